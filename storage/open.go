@@ -85,7 +85,7 @@ func (s *Store) openFiles(dir string, opts Options) (err error) {
 		return err
 	}
 	s.space.present = newPresence(dir)
-	s.searchMemory = int(opts.Memory / searchShare)
+	s.searchMemory = int(min(opts.Memory/searchShare, maxTail))
 	if s.cache, err = newCache(opts.Memory * 3 / 16); err != nil {
 		return err
 	}

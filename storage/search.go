@@ -12,7 +12,7 @@ import (
 // Bounds of one search. Past them it returns what it has found, and where to continue.
 const (
 	searchReads = 2000    // messages
-	searchIndex = 8 << 20 // bytes of the index
+	searchIndex = 8 << 20 // see search.Candidates.Cost
 	searchBatch = 256     // messages that are read together
 )
 
@@ -77,7 +77,7 @@ func (f *finder) run(c *search.Candidates) error {
 
 // spent reports whether the search has cost enough, and got anywhere.
 func (f *finder) spent(c *search.Candidates, at engine.Stamp) bool {
-	return at < f.first && (f.read >= searchReads || c.Read > searchIndex)
+	return at < f.first && (f.read >= searchReads || c.Cost > searchIndex)
 }
 
 // batch returns how many candidates to read next: as many as fill the page, if as many match as

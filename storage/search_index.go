@@ -24,14 +24,14 @@ var searchPrefix = append([]byte{kindLocal}, localSearch+"/"...)
 
 // searchVersion is the version of the index: its format, and how texts are divided into words. An
 // index of another version is deleted and made again.
-const searchVersion = 3
+const searchVersion = 4
 
 // searchShare is the part of Options.Memory that a tail may take. There are two, and writing one takes
 // as much again.
 const searchShare = 64
 
-// mergedShare is how many bytes of a tail's size there are for each document of a merged segment.
-const mergedShare = 16
+// maxTail bounds a tail however much memory there is, because a search scans it.
+const maxTail = 4 << 20
 
 const (
 	indexStep  = 1024 // events between two looks at the position
@@ -369,11 +369,7 @@ func (x *indexer) finish() {
 func (x *indexer) write(ctx context.Context, t *search.Tail, at engine.Position) error {
 	for failed := false; ; {
 		err := x.ingest("search.sst", func(w *sstable.Writer) (*search.Segment, error) {
-			var last *search.Segment
-			if n := len(x.segments); n > 0 {
-				last = x.segments[n-1]
-			}
-			return t.Write(searchPrefix, last, at.String(), w)
+			return t.Write(searchPrefix, x.lastSegment(), at.String(), w)
 		}, func(s *search.Segment) {
 			x.segments = append(slices.Clip(x.segments), s)
 			x.mu.Lock()
@@ -392,6 +388,15 @@ func (x *indexer) write(ctx context.Context, t *search.Tail, at engine.Position)
 			return ctx.Err()
 		}
 	}
+}
+
+func (x *indexer) lastSegment() *search.Segment {
+	x.tables.RLock()
+	defer x.tables.RUnlock()
+	if len(x.segments) == 0 {
+		return nil
+	}
+	return x.segments[len(x.segments)-1]
 }
 
 // ingest writes a segment to a table, which Pebble takes whole or not at all.
@@ -436,7 +441,7 @@ func (x *indexer) merge(ctx context.Context) {
 	defer x.merging.Unlock()
 	for ctx.Err() == nil {
 		x.tables.RLock()
-		in := search.Mergeable(x.segments, x.limit/mergedShare)
+		in := search.Mergeable(x.segments, x.limit)
 		x.tables.RUnlock()
 		if in == nil {
 			return

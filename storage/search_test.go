@@ -202,7 +202,7 @@ func TestSearchModel(t *testing.T) {
 				results += len(got)
 			}
 		}
-		if all := w.s.indexer.Load().segments; len(all) == 0 {
+		if w.s.indexer.Load().lastSegment() == nil {
 			t.Errorf("seed %d: nothing of the index went to disk: the test shows little", seed)
 		}
 		if err := w.s.Close(); err != nil {

@@ -11,13 +11,15 @@
 // Whatever Query.Match accepts, the index finds: a message's terms satisfy the patterns of each
 // query that it matches. Tests compare searches with a scan of all messages.
 //
-// A search reads the messages of the rooms that it is given, and their part of the index. Its
-// results say nothing of other rooms. Its time depends on how many messages those have, but hardly
-// on their words: the index is divided by time and not by room, and looking for a word is the same
-// work whether or not another room has it, but for a fraction of a microsecond in each segment.
+// A search reads the messages of the rooms that it is given, and scans their postings. Its results,
+// the ends of its pages and the steps that it takes are the same whether or not another room has the
+// word. Rooms do share segments and buckets. So a cursor may have the time of another room's message,
+// and the time of a search depends on the size of a bucket: on how much people write that begins
+// with the same letter and two similar ones.
 //
-// A search costs a bounded amount: it reads a fixed number of messages, and of bytes of the index.
-// Then it returns what it has, and the place to continue from.
+// A search costs a bounded amount, in the index and in messages. Then it returns what it has, and the
+// place to continue from. To get anywhere it must look into each segment that spans the time of its
+// cursor: one as a rule, more after edits of old messages and after events that arrived late.
 //
 // # Data flow
 //
@@ -30,14 +32,14 @@
 // A full Tail is written to one table, a Segment, together with the position that it covers, and
 // Pebble ingests it: whole or not at all, and without a large batch in the way of posts. The keys of
 // segments follow each other, so a table is moved to its last level at once, and no compaction
-// writes it again. Eight segments of one size become one in the background. What was only in memory
+// writes it again. Eight such segments become one in the background, once. What was only in memory
 // is read from the log again after a restart. The keys are in the node's own range, so each node has
 // an index of its own, and snapshots, exports and comparisons of nodes do not know it.
 //
 // Results are the newest first. So a search begins with the tail, and looks into a segment only when
 // one of its messages could come next: for frequent words that is seldom.
 //
-// segment.go has the format, and postings.go that of the lists of documents. Documents are numbered
+// segment.go has the format, and postings.go that of terms and documents. Documents are numbered
 // by room, so the rooms of a search are a few ranges, and it skips what lies between. An edit is
 // another document with the stamp of its message.
 //
@@ -56,6 +58,8 @@
 //   - Keys for terms in the committer's batches: a post would write some 15 keys, not two.
 //   - An index for each room. Nothing of a search would depend on other rooms, but one in 200 rooms
 //     looks up each word 200 times, which takes ten times as long.
+//   - A list of documents for each term. A search for a beginning then visits the words of all rooms,
+//     without a bound, and its time reveals them letter by letter.
 //   - Bloom filters to pass over segments without a word: the time would tell whether anybody
 //     writes it.
 //   - Positions of words in the index, for phrases and marks: twice its size, and the text has

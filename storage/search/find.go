@@ -1,7 +1,6 @@
 package search
 
 import (
-	"bytes"
 	"cmp"
 	"container/heap"
 	"math"
@@ -24,7 +23,9 @@ type Index struct {
 // Candidates lists the messages that may match a query, newest first, without reading them. It
 // looks into a part of the index only when one of its documents could come next.
 type Candidates struct {
-	Read int // bytes of the index, and what looking for them costs as much as
+	// Cost is the work so far, in postings that take as long to scan. It decides where a page ends, so
+	// nothing that other rooms write may count.
+	Cost int
 
 	query    *Query
 	stamps   stampRange
@@ -34,7 +35,8 @@ type Candidates struct {
 	runs     runs
 
 	reader reader
-	ranges []docRange
+	ranges []docRange // of each room in a segment
+	joined []docRange // the same, with neighbours joined
 	docs   docSet
 	other  docSet
 }
@@ -49,10 +51,13 @@ func (a hit) compare(b hit) int {
 	return cmp.Or(cmp.Compare(a.stamp, b.stamp), cmp.Compare(a.room, b.room))
 }
 
-// What it costs to look into a segment, and for a term, in bytes of postings that take as long.
+// Parts of Candidates.Cost.
 const (
 	segmentCost = 4096
-	termCost    = 64
+	roomCost    = 32  // in each segment
+	bucketCost  = 256 // whether or not it exists
+	rangeCost   = 32  // in each bucket
+	docCost     = 16  // that satisfies all patterns
 )
 
 // run is candidates in ascending order.
@@ -136,17 +141,18 @@ func (c *Candidates) Next() (id engine.ID, stamp engine.Stamp, ok bool, err erro
 // open adds the documents of a segment that satisfy all patterns. What it does depends on the given
 // rooms alone: whether others have a word takes it no further.
 func (c *Candidates) open(s *Segment) (err error) {
-	c.Read += segmentCost
+	c.Cost += segmentCost + roomCost*len(c.rooms)
 	if c.ranges, err = c.reader.ranges(c.ranges[:0], s, c.rooms); err != nil || len(c.ranges) == 0 {
 		return err
 	}
-	c.docs = c.docs.reset(s.count)
+	c.docs, c.joined = c.docs.reset(s.count), c.joined[:0]
 	for i := 0; i < len(c.ranges); {
 		start, end := c.ranges[i].start, c.ranges[i].end
 		for i++; i < len(c.ranges) && c.ranges[i].start == end; i++ {
 			end = c.ranges[i].end
 		}
 		c.docs.addRange(start, end)
+		c.joined = append(c.joined, docRange{start: start, end: end})
 	}
 	for i := range c.query.patterns {
 		c.other = c.other.reset(s.count)
@@ -155,6 +161,7 @@ func (c *Candidates) open(s *Segment) (err error) {
 		}
 	}
 	found := make(run, 0, c.docs.len())
+	c.Cost += docCost * cap(found)
 	var chunk rows
 	loaded, doc := -1, 0
 	for _, r := range c.ranges {
@@ -179,23 +186,15 @@ func (c *Candidates) open(s *Segment) (err error) {
 
 // postings puts the documents that satisfy a pattern into c.other.
 func (c *Candidates) postings(s *Segment, p *pattern) error {
-	r := &c.reader
-	r.key = p.append(s.appendKey(r.key[:0], r.prefix, sectionTerms))
-	from := len(r.key)
-	for ok := r.index.SeekGE(append(r.key, 0)); ok && bytes.HasPrefix(r.index.Key(), r.key); ok = r.index.Next() {
-		if p.size == 0 && len(r.index.Key()) > from+1 {
-			return nil // a longer term
-		}
-		v, err := r.index.ValueAndErr()
+	r, first, last := &c.reader, p.bucket(), p.last().bucket()
+	c.Cost += (last - first + 1) * (bucketCost + rangeCost*len(c.joined))
+	for n := r.seekBucket(s, first); n <= last; n = r.nextBucket() {
+		b, err := r.bucket()
 		if err != nil {
 			return err
 		}
-		list, err := parsePostings(v)
-		if err != nil {
-			return err
-		}
-		read, err := c.other.add(&list, c.ranges)
-		if c.Read += termCost + read; err != nil || p.size == 0 {
+		scanned, err := b.find(p, c.joined, c.other)
+		if c.Cost += scanned; err != nil || n == last {
 			return err
 		}
 	}

@@ -1,30 +1,24 @@
 package search
 
 import (
-	"bytes"
 	"cmp"
-	"encoding/binary"
 	"slices"
 
 	"github.com/cockroachdb/pebble/v2"
-
-	"github.com/klatch-chat/klatch/engine"
 )
 
 // fanIn is how many segments become one.
 const fanIn = 8
 
-// Mergeable returns segments to merge, all of one level, if the result has at most so many documents.
-func Mergeable(all []*Segment, docs int) []*Segment {
-	for i := range max(0, len(all)-fanIn+1) {
-		count := 0
-		for _, s := range all[i : i+fanIn] {
-			if count += s.count; s.level != all[i].level {
-				count = maxDocs + 1
-			}
-		}
-		if count <= min(docs, maxDocs) {
-			return all[i : i+fanIn]
+// Mergeable returns segments to merge, or nil. Each is merged once, and only if it was a tail of about
+// the given size or less. That bounds the memory of a merge, and the work of a search in one segment.
+func Mergeable(all []*Segment, tailSize int) []*Segment {
+	from := 0
+	for i, s := range all {
+		if s.level > 0 || s.size > tailSize*3/2 {
+			from = i + 1
+		} else if i+1-from == fanIn {
+			return all[from : i+1]
 		}
 	}
 	return nil
@@ -33,163 +27,135 @@ func Mergeable(all []*Segment, docs int) []*Segment {
 // merger makes one segment of several.
 type merger struct {
 	writer
-	in      []*Segment
-	numbers [][]uint32 // by segment: the new number of each document
-	docs    []row
-	rooms   []roomEnd
+	in    []input
+	terms []term
+	list  []posting
+}
+
+// input is a segment that is being merged.
+type input struct {
+	reader
+	segment *Segment
+	docs    []uint32 // the new number of each document
+	at      int      // the number of the current bucket
+	current bucket
 }
 
 // Merge writes one segment in the place of several, which it deletes. It opens an iterator over the
 // index for each.
 func Merge(prefix []byte, in []*Segment, open func() (*pebble.Iterator, error), out Sink) (*Segment, error) {
 	last := in[len(in)-1]
-	m := merger{in: in, writer: writer{prefix: prefix, out: out,
+	m := merger{writer: writer{prefix: prefix, out: out,
 		Segment: &Segment{Position: last.Position, number: last.number, level: last.level + 1}}}
 	start, end := append(in[0].appendKey(nil, prefix, sectionInfo), 0), append(last.appendKey(nil, prefix, sectionEnd), 0)
 	if err := out.DeleteRange(start, end); err != nil {
 		return nil, err
 	}
-	its := make([]*pebble.Iterator, len(in))
-	defer func() {
-		for _, it := range its {
-			if it != nil {
-				_ = it.Close()
-			}
-		}
-	}()
-	for i := range its {
-		var err error
-		if its[i], err = open(); err != nil {
+	for _, s := range in {
+		it, err := open()
+		if err != nil {
 			return nil, err
 		}
+		defer it.Close()
+		m.in = append(m.in, input{reader: reader{prefix: prefix, index: it}, segment: s})
+		m.count, m.size = m.count+s.count, m.size+s.size
 	}
-	if err := m.number(its); err != nil {
+	if err := m.mergeRooms(); err != nil {
 		return nil, err
 	}
-	if err := m.begin(m.rooms, m.docs); err != nil {
+	if err := m.mergeBuckets(); err != nil {
 		return nil, err
 	}
-	if err := m.terms(its); err != nil {
-		return nil, err
-	}
-	return m.Segment, m.end(m.docs)
+	return m.Segment, m.end()
 }
 
-// source is where a document was.
-type source struct {
-	row
-	segment int
-	doc     int
-}
-
-// number numbers the documents of all segments anew.
-func (m *merger) number(its []*pebble.Iterator) error {
-	type part struct {
-		id      engine.ID
-		segment int
-		docRange
-	}
-	var parts []part
-	all := make([][]row, len(m.in))
-	for i, s := range m.in {
-		r := reader{prefix: m.prefix, index: its[i]}
-		err := r.each(s, sectionRooms, func(_, v []byte) error {
-			for ; len(v) >= roomSize+4; v = v[roomSize:] {
-				parts = append(parts, part{engine.ID(v[4:roomSize]), i, docRange{
-					start: int(binary.BigEndian.Uint32(v)), end: int(binary.BigEndian.Uint32(v[roomSize:]))}})
-			}
-			return nil
-		})
-		if err == nil {
-			err = r.each(s, sectionRows, func(_, v []byte) error {
-				for doc := range len(v) / rowSize {
-					all[i] = append(all[i], rows(v).at(doc))
-				}
-				return nil
-			})
-		}
-		if err != nil {
+// mergeRooms numbers the documents of all segments anew, and begins the segment.
+func (m *merger) mergeRooms() (err error) {
+	var parts, rooms []roomDocs
+	all, numbers, order := make([]row, 0, m.count), make([]uint32, m.count), make([]uint32, 0, m.count)
+	for i := range m.in {
+		in := &m.in[i]
+		in.docs = numbers[len(all):][:in.segment.count]
+		if parts, all, err = in.documents(in.segment, parts, all); err != nil {
 			return err
 		}
-		m.numbers = append(m.numbers, make([]uint32, len(all[i])))
 	}
-	slices.SortStableFunc(parts, func(a, b part) int { return a.id.Compare(b.id) })
-	var docs []source
-	for i := 0; i < len(parts); {
-		id := parts[i].id
-		for docs = docs[:0]; i < len(parts) && parts[i].id == id; i++ {
-			p := &parts[i]
-			if p.start > p.end || p.end > len(all[p.segment]) {
-				return errFormat
-			}
-			for doc := p.start; doc < p.end; doc++ {
-				docs = append(docs, source{all[p.segment][doc], p.segment, doc})
+	slices.SortStableFunc(parts, func(a, b roomDocs) int { return a.id.Compare(b.id) })
+	for len(parts) > 0 {
+		id, start := parts[0].id, len(order)
+		for ; len(parts) > 0 && parts[0].id == id; parts = parts[1:] {
+			for doc := parts[0].start; doc < parts[0].end; doc++ {
+				order = append(order, uint32(doc))
 			}
 		}
-		slices.SortStableFunc(docs, func(a, b source) int { return cmp.Compare(a.stamp, b.stamp) })
-		for _, d := range docs {
-			m.numbers[d.segment][d.doc] = uint32(len(m.docs))
-			m.docs = append(m.docs, d.row)
+		slices.SortFunc(order[start:], func(a, b uint32) int { return cmp.Compare(all[a].stamp, all[b].stamp) })
+		rooms = append(rooms, roomDocs{id, start, len(order)})
+	}
+	for doc, old := range order {
+		numbers[old] = uint32(doc)
+	}
+	m.row = func(doc int) row { return all[order[doc]] }
+	return m.begin(rooms)
+}
+
+func (m *merger) mergeBuckets() error {
+	for i := range m.in {
+		m.in[i].at = m.in[i].seekBucket(m.in[i].segment, 0)
+	}
+	var having []*input
+	for n := range bucketCount {
+		having = having[:0]
+		for i := range m.in {
+			if m.in[i].at == n {
+				having = append(having, &m.in[i])
+			}
 		}
-		m.rooms = append(m.rooms, roomEnd{id, len(m.docs)})
+		if len(having) == 0 {
+			continue
+		}
+		if err := m.mergeBucket(n, having); err != nil {
+			return err
+		}
+	}
+	for i := range m.in {
+		if err := m.in[i].index.Error(); err != nil {
+			return err
+		}
 	}
 	return nil
 }
 
-// terms merges the postings of all segments.
-func (m *merger) terms(its []*pebble.Iterator) error {
-	terms := make([][]byte, len(its)) // where each iterator is; nil: at its end
-	at := func(i int, ok bool) error {
-		begin := len(m.prefix) + 6
-		if terms[i] = nil; ok && its[i].Key()[begin-1] == sectionTerms {
-			terms[i] = its[i].Key()[begin:]
-		}
-		return its[i].Error()
-	}
-	for i, s := range m.in {
-		if err := at(i, its[i].SeekGE(append(s.appendKey(nil, m.prefix, sectionTerms), 0))); err != nil {
+// mergeBucket writes the current buckets of some inputs as one, and moves these to their next.
+func (m *merger) mergeBucket(n int, having []*input) (err error) {
+	terms, postings := 0, 0
+	for _, in := range having {
+		if in.current, err = in.bucket(); err != nil {
 			return err
 		}
+		terms, postings = terms+in.current.terms, postings+in.current.postings
 	}
-	var term []byte
-	var docs []uint32
-	for {
-		term = term[:0]
-		for _, t := range terms {
-			if t != nil && (len(term) == 0 || bytes.Compare(t, term) < 0) {
-				term = append(term[:0], t...)
-			}
+	m.terms, m.list = slices.Grow(m.terms[:0], terms), slices.Grow(m.list[:0], postings)
+	for _, in := range having {
+		for i := range in.current.terms {
+			m.terms = append(m.terms, in.current.term(i))
 		}
-		if len(term) == 0 {
-			return nil
+	}
+	slices.SortFunc(m.terms, term.compare)
+	m.terms = slices.Compact(m.terms)
+	for _, in := range having {
+		numbers := make([]uint32, in.current.terms)
+		for i := range numbers {
+			at, _ := slices.BinarySearchFunc(m.terms, in.current.term(i), term.compare)
+			numbers[i] = uint32(at)
 		}
-		docs = docs[:0]
-		for i, t := range terms {
-			if !bytes.Equal(t, term) {
-				continue
-			}
-			v, err := its[i].ValueAndErr()
-			if err != nil {
-				return err
-			}
-			p, err := parsePostings(v)
-			before := len(docs)
-			if err == nil {
-				docs, err = p.list(docs, len(m.numbers[i]))
-			}
-			if err != nil {
-				return err
-			}
-			for k, doc := range docs[before:] {
-				docs[before+k] = m.numbers[i][doc]
-			}
-			if err := at(i, its[i].Next()); err != nil {
-				return err
-			}
-		}
-		slices.Sort(docs)
-		if err := m.term(term[:len(term)-1], docs); err != nil {
+		from := len(m.list)
+		if m.list, err = in.current.list(m.list, len(in.docs)); err != nil {
 			return err
 		}
+		for i, p := range m.list[from:] {
+			m.list[from+i] = makePosting(in.docs[p.doc()], numbers[p.term()])
+		}
+		in.at = in.nextBucket()
 	}
+	return m.bucket(n, m.terms, m.list)
 }

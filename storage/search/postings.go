@@ -2,200 +2,217 @@ package search
 
 import (
 	"encoding/binary"
-	"math/bits"
 	"sort"
 )
 
-// Postings are documents in ascending order, in chunks of 256: a search then reads only those of
-// its rooms. In a value there are
+// A bucket holds the terms of a segment that begin alike, with one list of postings for all of them.
+// The list is in order of documents, and so of rooms. A search scans the part that its rooms have,
+// whether or not the bucket has the word. The value is
 //
-//	uvarint          number of chunks but the first
-//	4 bytes, 4 bytes for each of these: its first document, and its place after this table
-//	uvarint          for each document: the distance to the one before it in its chunk, less one
+//	4 bytes, 4 bytes  the number of terms, and of postings
+//	12 bytes          for each term, in order
+//	4 bytes, 4 bytes  for each chunk of 64 postings but the first: the document before it, and the
+//	                  place of its distances
+//	1, 2 or 4 bytes   for each posting: the number of its term, as short as the terms allow
+//	uvarint           for each posting: the distance to the document before it; may be zero
 
-const postingChunk = 256
+const (
+	bucketHead   = 8
+	postingChunk = 64
+	skipSize     = 8
+	bucketCount  = 1 << 16
+)
 
-// appendPostings encodes postings.
-func appendPostings(dst []byte, docs []uint32) []byte {
-	more := (len(docs) - 1) / postingChunk
-	dst = binary.AppendUvarint(dst, uint64(more))
-	table := len(dst)
-	dst = append(dst, make([]byte, more*8)...)
-	begin, before := len(dst), -1
-	for i, doc := range docs {
-		if i > 0 && i%postingChunk == 0 {
-			binary.BigEndian.PutUint32(dst[table:], doc)
-			binary.BigEndian.PutUint32(dst[table+4:], uint32(len(dst)-begin))
-			table, before = table+8, -1
+// bucket returns the term's bucket: its first byte, and the low halves of the next two. So the terms
+// with any beginning lie in a range of at most 256 buckets, whatever people write.
+func (a term) bucket() int {
+	return int(a.high>>48&0xFF00 | a.high>>44&0xF0 | a.high>>40&0xF)
+}
+
+// posting is a document and the number of one of its terms, as an integer that sorts by document.
+type posting uint64
+
+func makePosting(doc, term uint32) posting { return posting(doc)<<32 | posting(term) }
+
+func (p posting) doc() uint32  { return uint32(p >> 32) }
+func (p posting) term() uint32 { return uint32(p) }
+
+// numberSize returns how many bytes the number of a term takes.
+func numberSize(terms int) int {
+	switch {
+	case terms <= 1<<8:
+		return 1
+	case terms <= 1<<16:
+		return 2
+	}
+	return 4
+}
+
+// appendBucket encodes a bucket. Terms and postings are in order, and not empty.
+func appendBucket(dst []byte, terms []term, list []posting) []byte {
+	dst = binary.BigEndian.AppendUint32(dst, uint32(len(terms)))
+	dst = binary.BigEndian.AppendUint32(dst, uint32(len(list)))
+	for _, t := range terms {
+		dst = binary.BigEndian.AppendUint32(binary.BigEndian.AppendUint64(dst, t.high), t.low)
+	}
+	skip := len(dst)
+	dst = append(dst, make([]byte, (len(list)-1)/postingChunk*skipSize)...)
+	size := numberSize(len(terms))
+	for _, p := range list {
+		for i := size - 1; i >= 0; i-- {
+			dst = append(dst, byte(p.term()>>(8*i)))
 		}
-		dst = binary.AppendUvarint(dst, uint64(int(doc)-before-1))
-		before = int(doc)
+	}
+	begin, before := len(dst), uint32(0)
+	for i, p := range list {
+		if i > 0 && i%postingChunk == 0 {
+			binary.BigEndian.PutUint32(dst[skip:], before)
+			binary.BigEndian.PutUint32(dst[skip+4:], uint32(len(dst)-begin))
+			skip += skipSize
+		}
+		dst = binary.AppendUvarint(dst, uint64(p.doc()-before))
+		before = p.doc()
 	}
 	return dst
 }
 
-// postings are divided into chunks.
-type postings struct {
-	table, docs []byte
+// bucket is an encoded bucket, divided into its parts.
+type bucket struct {
+	terms, postings                       int
+	dictionary, skips, numbers, distances []byte
 }
 
-func parsePostings(v []byte) (p postings, err error) {
-	more, n := binary.Uvarint(v)
-	if n <= 0 || more > uint64(len(v)-n)/8 {
-		return p, errFormat
+func parseBucket(v []byte) (b bucket, err error) {
+	if len(v) < bucketHead {
+		return b, ErrFormat
 	}
-	return postings{v[n : n+8*int(more)], v[n+8*int(more):]}, nil
+	b.terms, b.postings = int(binary.BigEndian.Uint32(v)), int(binary.BigEndian.Uint32(v[4:]))
+	if b.terms <= 0 || b.terms > b.postings || b.postings > len(v) {
+		return b, ErrFormat
+	}
+	skips := bucketHead + b.terms*termSize
+	numbers := skips + (b.postings-1)/postingChunk*skipSize
+	distances := numbers + b.postings*numberSize(b.terms)
+	if distances > len(v) {
+		return b, ErrFormat
+	}
+	b.dictionary, b.skips, b.numbers, b.distances = v[bucketHead:skips], v[skips:numbers], v[numbers:distances], v[distances:]
+	return b, nil
 }
 
-func (p *postings) chunks() int { return 1 + len(p.table)/8 }
-
-// first returns the lowest document that a chunk may have.
-func (p *postings) first(chunk int) int {
-	if chunk == 0 {
-		return 0
-	}
-	return int(binary.BigEndian.Uint32(p.table[chunk*8-8:]))
+func (b *bucket) term(i int) term {
+	v := b.dictionary[i*termSize:]
+	return term{binary.BigEndian.Uint64(v), binary.BigEndian.Uint32(v[8:])}
 }
 
-func (p *postings) place(chunk int) int {
-	switch chunk {
-	case 0:
-		return 0
-	case p.chunks():
-		return len(p.docs)
+// number returns the number of a posting's term.
+func (b *bucket) number(i int) uint32 {
+	switch numberSize(b.terms) {
+	case 1:
+		return uint32(b.numbers[i])
+	case 2:
+		return uint32(binary.BigEndian.Uint16(b.numbers[2*i:]))
 	}
-	return int(binary.BigEndian.Uint32(p.table[chunk*8-4:]))
+	return binary.BigEndian.Uint32(b.numbers[4*i:])
 }
 
-// distance decodes the distance to the next document, and returns its length. What is malformed
-// leads past the end of every segment.
-func distance(b []byte) (d, n int) {
-	if b[0] < 0x80 {
-		return 1 + int(b[0]), 1
-	}
-	v, n := binary.Uvarint(b)
-	if n <= 0 {
-		return maxDocs, len(b)
-	}
-	return 1 + int(min(v, maxDocs)), n
+// cursor is a place between two postings.
+type cursor struct {
+	next   int // the posting after it
+	doc    int // of the posting before it
+	offset int // in the distances
 }
 
-// list appends all documents of a segment that has count of them.
-func (p *postings) list(dst []uint32, count int) ([]uint32, error) {
-	for chunk := range p.chunks() {
-		from, to := p.place(chunk), p.place(chunk+1)
-		if from > to || to > len(p.docs) {
-			return nil, errFormat
+// chunk returns the beginning of any chunk but the first.
+func (b *bucket) chunk(i int) cursor {
+	v := b.skips[(i-1)*skipSize:]
+	return cursor{i * postingChunk, int(binary.BigEndian.Uint32(v)), int(binary.BigEndian.Uint32(v[4:]))}
+}
+
+// step moves over one posting. A malformed one leads past the end of every segment.
+func (b *bucket) step(c cursor) cursor {
+	v := b.distances[min(c.offset, len(b.distances)):]
+	if len(v) > 0 && v[0] < 0x80 {
+		return cursor{c.next + 1, c.doc + int(v[0]), c.offset + 1}
+	}
+	d, n := binary.Uvarint(v)
+	if n <= 0 || d > maxDocs {
+		return cursor{c.next + 1, maxDocs, c.offset}
+	}
+	return cursor{c.next + 1, c.doc + int(d), c.offset + n}
+}
+
+// seek moves over the postings of all documents before one.
+func (b *bucket) seek(c cursor, doc int) cursor {
+	chunk := sort.Search(len(b.skips)/skipSize, func(i int) bool { return b.chunk(i+1).doc >= doc })
+	if chunk*postingChunk > c.next {
+		c = b.chunk(chunk)
+	}
+	for c.next < b.postings {
+		after := b.step(c)
+		if after.doc >= doc {
+			break
 		}
-		doc := -1
-		for b := p.docs[from:to]; len(b) > 0; {
-			d, n := distance(b)
-			if doc, b = doc+d, b[n:]; doc >= count {
-				return nil, errFormat
+		c = after
+	}
+	return c
+}
+
+// scan returns the first posting from i on with one of n terms that begin at first; else end.
+func (b *bucket) scan(i, end int, first, n uint32) int {
+	if numberSize(b.terms) == 1 {
+		for k, v := range b.numbers[i:end] {
+			if uint32(v)-first < n {
+				return i + k
 			}
-			dst = append(dst, uint32(doc))
 		}
+		return end
+	}
+	for i < end && b.number(i)-first >= n {
+		i++
+	}
+	return i
+}
+
+// find adds the documents of the ranges that satisfy a pattern to a set. It returns how many postings
+// the ranges have. It must not return early if no term satisfies the pattern: the time would reveal
+// whether another room has the word.
+func (b *bucket) find(p *pattern, in []docRange, found docSet) (scanned int, err error) {
+	last := p.last()
+	first := uint32(sort.Search(b.terms, func(i int) bool { return b.term(i).compare(p.term) >= 0 }))
+	n := uint32(sort.Search(b.terms, func(i int) bool { return b.term(i).compare(last) > 0 })) - first
+	var end cursor
+	for _, r := range in {
+		c := b.seek(end, r.start)
+		end = b.seek(c, r.end)
+		scanned += end.next - c.next
+		for i := b.scan(c.next, end.next, first, n); i < end.next; i = b.scan(i+1, end.next, first, n) {
+			if i/postingChunk > c.next/postingChunk {
+				c = b.chunk(i / postingChunk)
+			}
+			for c.next <= i {
+				c = b.step(c)
+			}
+			if c.doc < r.start || c.doc >= r.end {
+				return scanned, ErrFormat
+			}
+			found[c.doc/64] |= 1 << (c.doc % 64)
+		}
+	}
+	return scanned, nil
+}
+
+// list appends all postings, and checks them. The segment has so many documents.
+func (b *bucket) list(dst []posting, docs int) ([]posting, error) {
+	var c cursor
+	for i := range b.postings {
+		if i > 0 && i%postingChunk == 0 && c != b.chunk(i/postingChunk) {
+			return nil, ErrFormat
+		}
+		if c = b.step(c); c.doc >= docs || int(b.number(i)) >= b.terms {
+			return nil, ErrFormat
+		}
+		dst = append(dst, makePosting(uint32(c.doc), b.number(i)))
 	}
 	return dst, nil
-}
-
-// docSet is a set of a segment's documents.
-type docSet []uint64
-
-// reset returns an empty set for so many documents, in the same memory if that is large enough.
-func (s docSet) reset(count int) docSet {
-	n := (count + 63) / 64
-	if cap(s) < n {
-		return make(docSet, n)
-	}
-	s = s[:n]
-	clear(s)
-	return s
-}
-
-func (s docSet) addRange(start, end int) {
-	if start >= end {
-		return
-	}
-	first, last := start/64, (end-1)/64
-	from, to := ^uint64(0)<<(start%64), ^uint64(0)>>(63-(end-1)%64)
-	if first == last {
-		s[first] |= from & to
-		return
-	}
-	s[first] |= from
-	for i := first + 1; i < last; i++ {
-		s[i] = ^uint64(0)
-	}
-	s[last] |= to
-}
-
-// add adds the postings of the ranges, and perhaps others. It returns how many bytes it has read.
-func (s docSet) add(p *postings, in []docRange) (read int, err error) {
-	chunk, chunks := 0, p.chunks()
-	for _, r := range in {
-		if chunk < chunks && chunks > 1 {
-			chunk = max(chunk, sort.Search(chunks-1, func(i int) bool { return p.first(i+1) > r.start }))
-		}
-		for ; chunk < chunks && p.first(chunk) < r.end; chunk++ {
-			from, to := p.place(chunk), p.place(chunk+1)
-			if from > to || to > len(p.docs) || !s.addChunk(p.docs[from:to]) {
-				return read, errFormat
-			}
-			read += to - from
-		}
-	}
-	return read, nil
-}
-
-func (s docSet) addChunk(b []byte) bool {
-	for doc := -1; len(b) > 0; {
-		if len(b) >= 8 && binary.BigEndian.Uint64(b) == 0 && (doc+8)/64 < len(s) { // a word that nearly all have
-			s.addRange(doc+1, doc+9)
-			doc, b = doc+8, b[8:]
-			continue
-		}
-		d, n := 1+int(b[0]), 1
-		if b[0] >= 0x80 {
-			d, n = distance(b)
-		}
-		if doc, b = doc+d, b[n:]; doc/64 >= len(s) {
-			return false
-		}
-		s[doc/64] |= 1 << (doc % 64)
-	}
-	return true
-}
-
-// intersect keeps what is in the other set too, and reports whether anything is.
-func (s docSet) intersect(other docSet) bool {
-	var some uint64
-	for i := range s {
-		s[i] &= other[i]
-		some |= s[i]
-	}
-	return some != 0
-}
-
-func (s docSet) len() (n int) {
-	for _, w := range s {
-		n += bits.OnesCount64(w)
-	}
-	return n
-}
-
-// next returns the first document from one on, or the end of the set.
-func (s docSet) next(doc int) int {
-	i := doc / 64
-	if i >= len(s) {
-		return len(s) * 64
-	}
-	for w := s[i] >> (doc % 64) << (doc % 64); ; w = s[i] {
-		if w != 0 {
-			return i*64 + bits.TrailingZeros64(w)
-		}
-		if i++; i == len(s) {
-			return i * 64
-		}
-	}
 }

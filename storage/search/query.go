@@ -33,6 +33,9 @@ type element struct {
 	start        bool // matches words that begin with the text
 }
 
+// maxPatterns bounds the work in one segment. Match still checks all words.
+const maxPatterns = 12
+
 // Compile prepares a query. It returns nil if the query names nothing that messages have: no word,
 // author, link or file. Then all messages would have to be read.
 func Compile(s *engine.SearchQuery) *Query {
@@ -60,6 +63,8 @@ func Compile(s *engine.SearchQuery) *Query {
 	}
 	// The longest beginning is the rarest, as a rule: the others may then find nothing left to do.
 	slices.SortStableFunc(q.patterns, func(a, b pattern) int { return b.rank() - a.rank() })
+	q.patterns = slices.Compact(q.patterns)
+	q.patterns = q.patterns[:min(len(q.patterns), maxPatterns)]
 	return q
 }
 

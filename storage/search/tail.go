@@ -85,6 +85,8 @@ func (t *Tail) Add(d *Document) {
 	t.entries = append(t.entries, entry{stamp: d.Stamp, room: room, before: before, end: uint32(len(t.high)), marks: m, pairs: pairs})
 }
 
+func (t *Tail) term(i uint32) term { return term{t.high[i], t.low[i]} }
+
 func (t *Tail) termsOf(i int32) (from, to uint32) {
 	if i > 0 {
 		from = t.entries[i-1].end

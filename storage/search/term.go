@@ -66,7 +66,10 @@ type marks struct{ starts, terms uint64 }
 // markedStart is how many bytes of a term a mark in marks.starts depends on.
 const markedStart = 3
 
-func mark(v uint64) uint64 { return 1 << (v * 0x9E3779B97F4A7C15 >> 58) }
+// mixer is the multiplier of Fibonacci hashing.
+const mixer = 0x9E3779B97F4A7C15
+
+func mark(v uint64) uint64 { return 1 << (v * mixer >> 58) }
 
 func pairMark(a, b term) uint64 { return mark((a.high+uint64(a.low))*31 + b.high + uint64(b.low)) }
 
@@ -89,23 +92,16 @@ func (m *marks) have(of *marks) bool {
 	return m.starts&of.starts == of.starts && m.terms&of.terms == of.terms
 }
 
-// append appends the term's bytes, without the zeros at its end.
-func (a term) append(dst []byte) []byte {
-	dst = binary.BigEndian.AppendUint32(binary.BigEndian.AppendUint64(dst, a.high), a.low)
-	for dst[len(dst)-1] == 0 {
-		dst = dst[:len(dst)-1]
-	}
-	return dst
-}
-
 // Terms that no text has say who wrote a message and what is in it.
 const (
 	markAuthor = 1
 	markHas    = 2
 )
 
+// authorTerm mixes the bits of an id, because ids begin with a time and would all share one bucket.
 func authorTerm(user engine.ID) term {
-	return term{markAuthor<<56 | binary.BigEndian.Uint64(user[:8])>>8, binary.BigEndian.Uint32(user[7:])}
+	stamp, origin := binary.BigEndian.Uint64(user[:8]), binary.BigEndian.Uint64(user[8:])
+	return term{high: markAuthor<<56 | (stamp+origin*mixer)*mixer>>8}
 }
 
 var (
@@ -135,6 +131,9 @@ func beginningWith(t term, n int) pattern {
 	}
 	return p
 }
+
+// last returns the highest term that satisfies the pattern. The lowest is its own.
+func (p *pattern) last() term { return term{p.high | ^p.mask.high, p.low | ^p.mask.low} }
 
 func (p *pattern) matches(high uint64, low uint32) bool {
 	return (high^p.high)&p.mask.high == 0 && (low^p.low)&p.mask.low == 0

@@ -1,7 +1,6 @@
 package search
 
 import (
-	"encoding/binary"
 	"math/rand/v2"
 	"slices"
 	"strings"
@@ -204,71 +203,5 @@ func TestLettersAreWords(t *testing.T) {
 	}
 	if short < 1000 {
 		t.Errorf("only %d of the texts went the short way", short)
-	}
-}
-
-func FuzzPostings(f *testing.F) {
-	f.Add([]byte{0, 5, 1, 3, 0x80, 0x80, 0x7F})
-	f.Add(binary.AppendUvarint(nil, 1<<63))
-	f.Fuzz(func(t *testing.T, b []byte) {
-		p, err := parsePostings(b)
-		if err != nil {
-			return
-		}
-		const count = 5000
-		list, err := p.list(nil, count)
-		set := docSet(nil).reset(count)
-		if _, serr := set.add(&p, []docRange{{end: count}}); err != nil || serr != nil {
-			return
-		}
-		for _, doc := range list {
-			if set[doc/64]&(1<<(doc%64)) == 0 {
-				t.Fatalf("%x: the list has %d, and the set has not", b, doc)
-			}
-		}
-	})
-}
-
-// TestPostings: a set has all documents of the rooms that it is asked for.
-func TestPostings(t *testing.T) {
-	rng := rand.New(rand.NewPCG(5, 5))
-	for range 300 {
-		count := 1 + rng.IntN(20_000)
-		var docs []uint32
-		for doc, step := rng.IntN(count), 1+rng.IntN(300); doc < count; doc += 1 + rng.IntN(step) {
-			docs = append(docs, uint32(doc))
-		}
-		p, err := parsePostings(appendPostings(nil, docs))
-		if err != nil {
-			t.Fatal(err)
-		}
-		if list, err := p.list(nil, count); err != nil || !slices.Equal(list, docs) {
-			t.Fatalf("%v are %v, %v", docs, list, err)
-		}
-		var rooms []docRange
-		for end := 0; end < count; {
-			start := end + rng.IntN(count-end)
-			end = start + 1 + rng.IntN(count-start)
-			rooms = append(rooms, docRange{start: start, end: end})
-		}
-		all, found, want := docSet(nil).reset(count), docSet(nil).reset(count), 0
-		for _, r := range rooms {
-			all.addRange(r.start, r.end)
-		}
-		if _, err := found.add(&p, rooms); err != nil {
-			t.Fatal(err)
-		}
-		found.intersect(all)
-		for _, doc := range docs {
-			if all.next(int(doc)) == int(doc) {
-				want++
-				if found.next(int(doc)) != int(doc) {
-					t.Fatalf("%v in %v: %d is missing", docs, rooms, doc)
-				}
-			}
-		}
-		if found.len() != want {
-			t.Fatalf("%v in %v: %d documents, and there are %d", docs, rooms, found.len(), want)
-		}
 	}
 }

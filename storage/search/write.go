@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"encoding/binary"
 	"maps"
+	"math"
 	"slices"
 
 	"github.com/klatch-chat/klatch/engine"
@@ -20,14 +21,8 @@ type writer struct {
 	*Segment
 	prefix     []byte
 	out        Sink
+	row        func(doc int) row
 	key, value []byte
-}
-
-// roomEnd is a room of a segment, and the end of its documents. They begin where those of the room
-// before end.
-type roomEnd struct {
-	id  engine.ID
-	end int
 }
 
 func (w *writer) set(section byte, rest []byte) error {
@@ -35,25 +30,23 @@ func (w *writer) set(section byte, rest []byte) error {
 	return w.out.Set(w.key, w.value)
 }
 
-// begin writes the segment's rooms. The rows are those of all documents.
-func (w *writer) begin(rooms []roomEnd, all []row) error {
-	w.count = len(all)
-	w.stamps = stampRange{all[0].stamp, all[0].stamp}
-	for _, d := range all {
-		w.stamps = stampRange{min(w.stamps.first, d.stamp), max(w.stamps.last, d.stamp)}
+// begin writes the segment's description and its rooms. Then come the buckets in order, and the end.
+func (w *writer) begin(rooms []roomDocs) error {
+	w.stamps = stampRange{first: math.MaxUint64}
+	for doc := range w.count {
+		s := w.row(doc).stamp
+		w.stamps = stampRange{min(w.stamps.first, s), max(w.stamps.last, s)}
 	}
 	w.value = w.appendInfo(w.value[:0])
 	if err := w.set(sectionInfo, nil); err != nil {
 		return err
 	}
-	start := 0
 	for chunk := range slices.Chunk(rooms, roomChunk) {
 		w.value = w.value[:0]
 		for _, r := range chunk {
-			w.value = append(binary.BigEndian.AppendUint32(w.value, uint32(start)), r.id[:]...)
-			start = r.end
+			w.value = append(binary.BigEndian.AppendUint32(w.value, uint32(r.start)), r.id[:]...)
 		}
-		w.value = binary.BigEndian.AppendUint32(w.value, uint32(start))
+		w.value = binary.BigEndian.AppendUint32(w.value, uint32(chunk[len(chunk)-1].end))
 		if err := w.set(sectionRooms, chunk[len(chunk)-1].id[:]); err != nil {
 			return err
 		}
@@ -61,104 +54,113 @@ func (w *writer) begin(rooms []roomEnd, all []row) error {
 	return nil
 }
 
-// term writes the documents of a term. The terms come in order, and then the end.
-func (w *writer) term(term []byte, docs []uint32) error {
-	w.value = appendPostings(w.value[:0], docs)
-	return w.set(sectionTerms, term)
+// bucket writes a bucket. The terms are in order. It sorts the postings, and drops repeated ones.
+func (w *writer) bucket(n int, terms []term, list []posting) error {
+	slices.Sort(list)
+	w.key = w.appendNumbered(w.key[:0], w.prefix, sectionTerms, n)
+	w.value = appendBucket(w.value[:0], terms, slices.Compact(list))
+	return w.out.Set(w.key, w.value)
 }
 
-func (w *writer) end(all []row) error {
-	number := uint16(0)
-	for chunk := range slices.Chunk(all, rowChunk) {
-		w.value = w.value[:0]
-		for _, d := range chunk {
+// end writes the rows.
+func (w *writer) end() error {
+	for first := 0; first < w.count; first += rowChunk {
+		w.key, w.value = w.appendNumbered(w.key[:0], w.prefix, sectionRows, first/rowChunk), w.value[:0]
+		for doc := first; doc < min(first+rowChunk, w.count); doc++ {
+			d := w.row(doc)
 			w.value = binary.BigEndian.AppendUint64(w.value, uint64(d.stamp))
 			w.value = binary.BigEndian.AppendUint64(w.value, d.pairs)
 		}
-		if err := w.set(sectionRows, binary.BigEndian.AppendUint16(nil, number)); err != nil {
+		if err := w.out.Set(w.key, w.value); err != nil {
 			return err
 		}
-		number++
 	}
 	return nil
-}
-
-// posting is a term of a document.
-type posting struct {
-	term
-	doc uint32
 }
 
 // Write writes the tail as the segment that follows another one, or as the first. Nobody may add to
 // the tail any more.
 func (t *Tail) Write(prefix []byte, after *Segment, position string, out Sink) (*Segment, error) {
-	w := writer{Segment: &Segment{Position: position}, prefix: prefix, out: out}
+	rooms, entries := t.byRoom()
+	w := writer{
+		Segment: &Segment{Position: position, count: len(entries), size: t.Size()}, prefix: prefix, out: out,
+		row: func(doc int) row { e := &t.entries[entries[doc]]; return row{e.stamp, e.pairs} },
+	}
 	if after != nil {
 		w.number = after.number + 1
 	}
-	rooms, entries := t.byRoom()
-	docs := make([]row, len(entries))
-	for doc, e := range entries {
-		docs[doc] = row{t.entries[e].stamp, t.entries[e].pairs}
-	}
-	all := t.postings(entries)
-	if err := w.begin(rooms, docs); err != nil {
+	if err := w.begin(rooms); err != nil {
 		return nil, err
 	}
-	var found []uint32
-	var text []byte
-	for i := 0; i < len(all); {
-		v := all[i].term
-		for found = found[:0]; i < len(all) && all[i].term == v; i++ {
-			if n := len(found); n == 0 || found[n-1] != all[i].doc { // a text may have a word twice
-				found = append(found, all[i].doc)
-			}
+	terms := dictionary{numbers: map[term]uint32{}}
+	for all := t.byBucket(entries); len(all) > 0; {
+		n, size := t.term(all[0].term()).bucket(), 0
+		for ; size < len(all) && t.term(all[size].term()).bucket() == n; size++ {
+			all[size] = makePosting(all[size].doc(), terms.number(t.term(all[size].term())))
 		}
-		text = v.append(text[:0])
-		if err := w.term(text, found); err != nil {
+		if err := w.bucket(n, terms.finish(all[:size]), all[:size]); err != nil {
 			return nil, err
 		}
+		all = all[size:]
 	}
-	return w.Segment, w.end(docs)
+	return w.Segment, w.end()
 }
 
-// postings returns the terms of all entries in order, and those of one term by entry. It first
-// divides them by their beginning, because many short lists are sorted sooner than a long one.
-func (t *Tail) postings(entries []int32) []posting {
-	const headShift = 64 - 16
-	ends := make([]int, 1<<16)
-	for _, v := range t.high {
-		ends[v>>headShift]++
+// dictionary numbers the terms of one bucket after another.
+type dictionary struct {
+	numbers map[term]uint32 // in order of arrival
+	terms   []term
+	sorted  []uint32 // the place of each number among the sorted terms
+}
+
+func (d *dictionary) number(t term) uint32 {
+	n, ok := d.numbers[t]
+	if !ok {
+		n = uint32(len(d.terms))
+		d.numbers[t], d.terms = n, append(d.terms, t)
 	}
-	for i := range ends[1:] {
-		ends[i+1] += ends[i]
+	return n
+}
+
+// finish returns the terms in order, and numbers those of the postings accordingly. They are valid
+// until the next bucket begins.
+func (d *dictionary) finish(list []posting) []term {
+	terms := d.terms
+	slices.SortFunc(terms, term.compare)
+	d.terms, d.sorted = terms[:0], slices.Grow(d.sorted[:0], len(terms))[:len(terms)]
+	for i, t := range terms {
+		d.sorted[d.numbers[t]] = uint32(i)
+		delete(d.numbers, t) // clear would cost as much as the largest bucket, each time
+	}
+	for i, p := range list {
+		list[i] = makePosting(p.doc(), d.sorted[p.term()])
+	}
+	return terms
+}
+
+// byBucket returns all postings by bucket and document, with a counting sort. The numbers of their
+// terms are places in the tail.
+func (t *Tail) byBucket(entries []int32) []posting {
+	starts := make([]uint32, bucketCount+1)
+	for k := range uint32(len(t.high)) {
+		starts[t.term(k).bucket()+1]++
+	}
+	for i := range bucketCount {
+		starts[i+1] += starts[i]
 	}
 	all := make([]posting, len(t.high))
-	for doc, e := range slices.Backward(entries) {
-		from, to := t.termsOf(e)
-		for k := from; k < to; k++ {
-			end := &ends[t.high[k]>>headShift]
-			*end--
-			all[*end] = posting{term{t.high[k], t.low[k]}, uint32(doc)}
+	for doc, e := range entries {
+		for k, end := t.termsOf(e); k < end; k++ {
+			at := &starts[t.term(k).bucket()]
+			all[*at] = makePosting(uint32(doc), k)
+			*at++
 		}
-	}
-	for i, start := range ends { // where the ends were, now the lists start
-		end := len(all)
-		if i+1 < len(ends) {
-			end = ends[i+1]
-		}
-		slices.SortFunc(all[start:end], func(a, b posting) int {
-			if c := a.compare(b.term); c != 0 {
-				return c
-			}
-			return cmp.Compare(a.doc, b.doc)
-		})
 	}
 	return all
 }
 
 // byRoom returns the rooms, and the entries in the order of a segment.
-func (t *Tail) byRoom() (rooms []roomEnd, entries []int32) {
+func (t *Tail) byRoom() (rooms []roomDocs, entries []int32) {
 	entries = make([]int32, 0, len(t.entries))
 	for _, id := range slices.SortedFunc(maps.Keys(t.newest), engine.ID.Compare) {
 		start := len(entries)
@@ -167,7 +169,7 @@ func (t *Tail) byRoom() (rooms []roomEnd, entries []int32) {
 		}
 		slices.Reverse(entries[start:])
 		slices.SortStableFunc(entries[start:], func(a, b int32) int { return cmp.Compare(t.entries[a].stamp, t.entries[b].stamp) })
-		rooms = append(rooms, roomEnd{id, len(entries)})
+		rooms = append(rooms, roomDocs{id, start, len(entries)})
 	}
 	return rooms, entries
 }

@@ -1,0 +1,67 @@
+package search
+
+import "math/bits"
+
+// docSet is a set of a segment's documents.
+type docSet []uint64
+
+// reset returns an empty set for so many documents, in the same memory if that is large enough.
+func (s docSet) reset(count int) docSet {
+	n := (count + 63) / 64
+	if cap(s) < n {
+		return make(docSet, n)
+	}
+	s = s[:n]
+	clear(s)
+	return s
+}
+
+func (s docSet) addRange(start, end int) {
+	if start >= end {
+		return
+	}
+	first, last := start/64, (end-1)/64
+	from, to := ^uint64(0)<<(start%64), ^uint64(0)>>(63-(end-1)%64)
+	if first == last {
+		s[first] |= from & to
+		return
+	}
+	s[first] |= from
+	for i := first + 1; i < last; i++ {
+		s[i] = ^uint64(0)
+	}
+	s[last] |= to
+}
+
+// intersect keeps what is in the other set too, and reports whether anything is.
+func (s docSet) intersect(other docSet) bool {
+	var some uint64
+	for i := range s {
+		s[i] &= other[i]
+		some |= s[i]
+	}
+	return some != 0
+}
+
+func (s docSet) len() (n int) {
+	for _, w := range s {
+		n += bits.OnesCount64(w)
+	}
+	return n
+}
+
+// next returns the first document from one on, or the end of the set.
+func (s docSet) next(doc int) int {
+	i := doc / 64
+	if i >= len(s) {
+		return len(s) * 64
+	}
+	for w := s[i] >> (doc % 64) << (doc % 64); ; w = s[i] {
+		if w != 0 {
+			return i*64 + bits.TrailingZeros64(w)
+		}
+		if i++; i == len(s) {
+			return i * 64
+		}
+	}
+}
