@@ -25,18 +25,28 @@ import (
 // searchRooms is the number of rooms. The user who searches is in all of them.
 const searchRooms = 200
 
-// searchCase is a search in both languages. PostgreSQL divides these words as klatch does.
-type searchCase struct{ name, klatch, tsquery string }
+// searchQuery is a search in both languages. PostgreSQL divides these words as klatch does.
+type searchQuery struct{ klatch, tsquery string }
+
+// searchCase makes other words for each round, so that no cache of results decides.
+type searchCase struct {
+	name  string
+	query func(round int) searchQuery
+}
 
 func searchCases(c *corpus.Corpus) []searchCase {
-	word := func(name, w string) searchCase { return searchCase{name, `"` + w + `"`, w} }
-	first, second := c.Word(30), c.Word(300)
+	from := func(rank, round int) string { return c.Word(rank + round%rank) }
+	word := func(w string) searchQuery { return searchQuery{`"` + w + `"`, w} }
 	return []searchCase{
-		word("a rare word", c.Word(20_000)),
-		word("a word in every message", corpus.Everywhere),
-		{"two words", `"` + first + `" "` + second + `"`, first + " & " + second},
-		{"a phrase", `"` + corpus.Everywhere + " " + second + `"`, corpus.Everywhere + " <-> " + second},
-		{"a beginning", c.Word(3000)[:3], c.Word(3000)[:3] + ":*"},
+		{"a rare word", func(i int) searchQuery { return word(from(20_000, i)) }},
+		{"a word in every message", func(int) searchQuery { return word(corpus.Everywhere) }},
+		{"two words", func(i int) searchQuery {
+			return searchQuery{`"` + from(30, i) + `" "` + from(300, i) + `"`, from(30, i) + " & " + from(300, i)}
+		}},
+		{"a phrase", func(i int) searchQuery {
+			return searchQuery{`"` + from(7, i) + " " + from(100, i) + `"`, from(7, i) + " <-> " + from(100, i)}
+		}},
+		{"a beginning", func(i int) searchQuery { return searchQuery{from(3000, i)[:3], from(3000, i)[:3] + ":*"} }},
 	}
 }
 
@@ -46,7 +56,7 @@ func searches(ctx context.Context, args []string, out, progress io.Writer) (err 
 	f := flag.NewFlagSet("compare search", flag.ContinueOnError)
 	f.SetOutput(progress)
 	messages := f.Int("messages", 1_000_000, "`N` messages in all rooms")
-	rounds := f.Int("rounds", 300, "how often each query is asked")
+	rounds := f.Int("rounds", 300, "`N` queries of each kind")
 	var given files
 	f.StringVar(&given.klatch, "klatch", "", "`BINARY` of klatch (default: built now)")
 	if err := f.Parse(args); err != nil {
@@ -144,6 +154,7 @@ func searchRoom(i int) string { return fmt.Sprintf("room-%03d", i) }
 
 type searchPage struct {
 	Items      []struct{ Body string }
+	Next       string
 	Incomplete bool
 }
 
@@ -157,11 +168,12 @@ func (u rest) search(ctx context.Context, q string) (p searchPage, err error) {
 
 func searchPath(q string) string { return "/search?limit=50&q=" + url.QueryEscape(q) }
 
-// fillPostgres makes a table of the same messages, with the usual index for full-text search.
+// fillPostgres makes a table of the same messages, with the usual index for full-text search. As in
+// klatch, accents do not count.
 func fillPostgres(ctx context.Context, db *pgx.Conn, messages int, progress io.Writer) error {
 	begun := time.Now()
 	if _, err := db.Exec(ctx, `create table messages (id bigint primary key, room int, body text,
-		words tsvector generated always as (to_tsvector('simple', body)) stored)`); err != nil {
+		words tsvector generated always as (to_tsvector('simple', translate(body, 'äöü', 'aou'))) stored)`); err != nil {
 		return err
 	}
 	texts, id := corpus.New(1), 0
@@ -179,6 +191,7 @@ func fillPostgres(ctx context.Context, db *pgx.Conn, messages int, progress io.W
 		"create index words on messages using gin (words)",
 		"create index newest on messages (room, id)",
 		"vacuum analyze messages",
+		"checkpoint",
 	} {
 		if _, err := db.Exec(ctx, s); err != nil {
 			return err
@@ -190,60 +203,93 @@ func fillPostgres(ctx context.Context, db *pgx.Conn, messages int, progress io.W
 	return err
 }
 
-const searchStatement = `select body from messages where words @@ to_tsquery('simple', $1) and room = any($2) order by id desc limit 50`
-
-// timeSearches sends each query to both servers, alternating, and checks that their answers are the
-// same. A time ends when the answer is there; what it says is for the client to find out.
-func timeSearches(ctx context.Context, k rest, db *pgx.Conn, rounds int, out io.Writer) error {
-	all := make([]int32, searchRooms)
-	for i := range all {
-		all[i] = int32(i)
+// askKlatch returns the newest 50 results, of several pages if one is short. The time ends when the
+// answers are there, before they are decoded. A room of -1 means all.
+func askKlatch(ctx context.Context, k rest, q string, room int) (found []string, ms float64, err error) {
+	if room >= 0 {
+		q += " in:" + searchRoom(room)
 	}
+	for path := searchPath(q); ; {
+		begun := time.Now()
+		answer, err := k.do(ctx, http.MethodGet, path, nil, nil)
+		ms += milliseconds(begun)
+		var page searchPage
+		if err = cmp.Or(err, json.Unmarshal(answer.body, &page)); err != nil {
+			return nil, 0, err
+		}
+		for _, m := range page.Items {
+			found = append(found, m.Body)
+		}
+		if len(found) >= 50 || page.Next == "" {
+			return found[:min(len(found), 50)], ms, nil
+		}
+		path = searchPath(q) + "&after=" + page.Next
+	}
+}
+
+// askPostgres is askKlatch for PostgreSQL, with a prepared statement.
+func askPostgres(ctx context.Context, db *pgx.Conn, q string, room int) (found []string, ms float64, err error) {
+	where, rooms := "room = $2", any(room)
+	if room < 0 {
+		all := make([]int32, searchRooms)
+		for i := range all {
+			all[i] = int32(i)
+		}
+		where, rooms = "room = any($2)", all
+	}
+	begun := time.Now()
+	rows, err := db.Query(ctx, `select body from messages where words @@ to_tsquery('simple', $1) and `+where+` order by id desc limit 50`, q, rooms)
+	if err == nil {
+		found, err = pgx.CollectRows(rows, pgx.RowTo[string])
+	}
+	return found, milliseconds(begun), err
+}
+
+// timeSearches times each case in one room and in all. It asks all queries of a case once, and then
+// again, when both servers have what they read in their caches.
+func timeSearches(ctx context.Context, k rest, db *pgx.Conn, rounds int, out io.Writer) error {
 	w := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)
-	fmt.Fprintln(w, "search\trooms\tresults\tklatch median\tp99\tPostgreSQL median\tp99\t(ms)")
-	for _, q := range searchCases(corpus.New(1)) {
-		for _, rooms := range [][]int32{all[7:8], all} {
-			text := q.klatch
-			if len(rooms) == 1 {
-				text += " in:" + searchRoom(int(rooms[0]))
+	fmt.Fprintln(w, "search\trooms\tasked\tresults\tklatch median\tp99\tPostgreSQL median\tp99\t(ms)")
+	for _, c := range searchCases(corpus.New(1)) {
+		for _, in := range []struct{ rooms, room int }{{1, 0}, {searchRooms, -1}} { // room 0 has the language of the words
+			if err := db.DeallocateAll(ctx); err != nil { // or the plan of another case would stay
+				return err
 			}
-			var times [2][]float64
-			var found [2][]string
-			for range rounds {
-				begun := time.Now()
-				answer, err := k.do(ctx, http.MethodGet, searchPath(text), nil, nil)
-				times[0] = append(times[0], milliseconds(begun))
-				var page searchPage
-				if err = cmp.Or(err, json.Unmarshal(answer.body, &page)); err != nil {
-					return err
+			for _, asked := range []string{"first", "again"} {
+				fmt.Fprintf(w, "%s\t%d\t%s", c.name, in.rooms, asked)
+				if err := c.time(ctx, k, db, in.room, rounds, w); err != nil {
+					return fmt.Errorf("%s in %d rooms: %w", c.name, in.rooms, err)
 				}
-				found[0] = nil
-				for _, m := range page.Items {
-					found[0] = append(found[0], m.Body)
-				}
-				begun = time.Now()
-				rows, err := db.Query(ctx, searchStatement, q.tsquery, rooms)
-				if err != nil {
-					return err
-				}
-				if found[1], err = pgx.CollectRows(rows, pgx.RowTo[string]); err != nil {
-					return err
-				}
-				times[1] = append(times[1], milliseconds(begun))
 			}
-			if !slices.Equal(found[0], found[1]) {
-				return fmt.Errorf("%s in %d rooms: klatch finds %d messages and PostgreSQL %d, or others:\n%.300s\n%.300s", q.name, len(rooms),
-					len(found[0]), len(found[1]), strings.Join(found[0], "\n"), strings.Join(found[1], "\n"))
-			}
-			fmt.Fprintf(w, "%s\t%d\t%d", q.name, len(rooms), len(found[0]))
-			for _, t := range times {
-				slices.Sort(t)
-				fmt.Fprintf(w, "\t%.2f\t%.2f", t[len(t)/2], t[len(t)*99/100])
-			}
-			fmt.Fprintln(w)
 		}
 	}
 	return w.Flush()
+}
+
+// time sends each query to both servers, alternating, and checks that their answers are the same.
+func (c searchCase) time(ctx context.Context, k rest, db *pgx.Conn, room, rounds int, w io.Writer) error {
+	var times [2][]float64
+	results := 0
+	for round := range rounds {
+		q := c.query(round)
+		ours, ourTime, ourErr := askKlatch(ctx, k, q.klatch, room)
+		theirs, theirTime, err := askPostgres(ctx, db, q.tsquery, room)
+		if err = errors.Join(ourErr, err); err != nil {
+			return err
+		}
+		if !slices.Equal(ours, theirs) {
+			return fmt.Errorf("%s: klatch finds %d messages and PostgreSQL %d, or others:\n%.300s\n%.300s", q.klatch,
+				len(ours), len(theirs), strings.Join(ours, "\n"), strings.Join(theirs, "\n"))
+		}
+		times[0], times[1], results = append(times[0], ourTime), append(times[1], theirTime), results+len(ours)
+	}
+	fmt.Fprintf(w, "\t%.1f", float64(results)/float64(rounds))
+	for _, t := range times {
+		slices.Sort(t)
+		fmt.Fprintf(w, "\t%.2f\t%.2f", t[len(t)/2], t[len(t)*99/100])
+	}
+	fmt.Fprintln(w)
+	return nil
 }
 
 func milliseconds(since time.Time) float64 { return float64(time.Since(since).Microseconds()) / 1000 }
