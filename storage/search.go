@@ -1,7 +1,6 @@
 package storage
 
 import (
-	"cmp"
 	"context"
 	"slices"
 
@@ -13,6 +12,7 @@ import (
 const (
 	searchReads = 2000    // messages
 	searchIndex = 8 << 20 // see search.Candidates.Cost
+	searchText  = 2 << 20 // see search.Query.Cost
 	searchBatch = 256     // messages that are read together
 )
 
@@ -68,16 +68,20 @@ func (f *finder) run(c *search.Candidates) error {
 		if err := f.take(c, f.batch(limit)); err != nil {
 			return err
 		}
+		left, err := f.matchTaken(limit)
+		if err != nil {
+			return err
+		}
+		if left > 0 {
+			return f.stop(limit, left)
+		}
 	}
-	if len(f.page.Items) > limit {
-		return f.stop(limit, 0)
-	}
-	return nil
+	return f.stop(limit, 0)
 }
 
 // spent reports whether the search has cost enough, and got anywhere.
 func (f *finder) spent(c *search.Candidates, at engine.Stamp) bool {
-	return at < f.first && (f.read >= searchReads || c.Cost > searchIndex)
+	return at < f.first && (f.read >= searchReads || c.Cost > searchIndex || f.query.Cost > searchText)
 }
 
 // batch returns how many candidates to read next: as many as fill the page, if as many match as
@@ -86,21 +90,23 @@ func (f *finder) batch(limit int) int {
 	return min((limit+1-len(f.page.Items))*(1+f.read)/(1+len(f.page.Items)), searchBatch)
 }
 
-// stop ends a page. Messages up to a stamp have not been read.
+// stop ends a page. Messages up to a stamp have not been matched; 0: all have.
 func (f *finder) stop(limit int, at engine.Stamp) error {
-	next := engine.MakeID(at+1, 0)
-	if len(f.page.Items) > limit {
+	slices.SortFunc(f.page.Items, func(a, b engine.SearchResult) int { return b.ID.Compare(a.ID) })
+	switch {
+	case len(f.page.Items) > limit:
 		f.page.Items = f.page.Items[:limit]
-		next = f.page.Items[limit-1].ID
+		f.page.Next = new(f.page.Items[limit-1].ID)
+	case at > 0:
+		f.page.Next = new(engine.MakeID(at+1, 0))
 	}
-	f.page.Next = &next
 	return nil
 }
 
-// take reads the next n candidates, in the order of their keys, because the disk has them so. Those
-// of one stamp stay together, so that the next page can begin after them.
+// take reads the next n candidates. Those of one stamp stay together, so that the next page can begin
+// after them.
 func (f *finder) take(c *search.Candidates, n int) error {
-	f.next = f.next[:0]
+	f.next = slices.Grow(f.next[:0], n)
 	for at := c.Newest(); at > 0; at = c.Newest() {
 		if got := len(f.next); (got >= n || f.spent(c, at)) && (got == 0 || at < f.next[got-1].stamp) {
 			break
@@ -113,21 +119,26 @@ func (f *finder) take(c *search.Candidates, n int) error {
 			f.next = append(f.next, candidate{room: room, stamp: stamp})
 		}
 	}
-	slices.SortFunc(f.next, func(a, b candidate) int { return cmp.Or(a.room.Compare(b.room), cmp.Compare(a.stamp, b.stamp)) })
-	if err := f.s.readFound(f.next); err != nil {
-		return err
-	}
-	before := len(f.page.Items)
 	f.read += len(f.next)
-	for _, c := range f.next {
-		for i := range c.messages {
-			if err := f.match(&c.messages[i]); err != nil {
-				return err
+	return f.s.readFound(f.next)
+}
+
+// matchTaken matches the candidates that were read, until the page is full or has cost enough. It
+// returns the stamp of the first one that is left, or 0.
+func (f *finder) matchTaken(limit int) (left engine.Stamp, err error) {
+	f.page.Items = slices.Grow(f.page.Items, min(len(f.next), limit+1-len(f.page.Items)))
+	for i := range f.next {
+		c := &f.next[i]
+		if i > 0 && c.stamp < f.next[i-1].stamp && (len(f.page.Items) > limit || f.query.Cost > searchText) {
+			return c.stamp, nil
+		}
+		for k := range c.messages {
+			if err := f.match(&c.messages[k]); err != nil {
+				return 0, err
 			}
 		}
 	}
-	slices.SortFunc(f.page.Items[before:], func(a, b engine.SearchResult) int { return b.ID.Compare(a.ID) })
-	return nil
+	return 0, nil
 }
 
 func (f *finder) match(m *engine.Message) error {

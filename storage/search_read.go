@@ -1,6 +1,7 @@
 package storage
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/klatch-chat/klatch/engine"
@@ -12,7 +13,6 @@ type candidate struct {
 	stamp engine.Stamp
 
 	messages []engine.Message // as everybody sees them; they are the cache's
-	known    bool             // by the cache
 	amended  engine.Mark
 	content  engine.Mark
 }
@@ -21,32 +21,32 @@ type candidate struct {
 // word finds many of the same messages again. As with all answers, the marks are older than what is
 // read.
 func (s *Store) readFound(list []candidate) error {
-	missing := false
+	var missing []*candidate
 	for i := range list {
 		c := &list[i]
 		about := c.about()
 		if e, ok := s.cache.entries.Get(about[:]); ok && s.cache.fresh(e.deps[:]) {
-			if c.messages, c.known = e.value.([]engine.Message); c.known {
+			if c.messages, ok = e.value.([]engine.Message); ok {
 				s.cache.hits.Add(1)
 				continue
 			}
 		}
 		s.cache.misses.Add(1)
 		amended, content := engine.About(engine.AboutAmended, c.room, engine.ID{}), engine.About(engine.AboutContent, c.room, engine.ID{})
-		c.amended, c.content, missing = s.cache.mark(&amended), s.cache.mark(&content), true
+		c.amended, c.content, missing = s.cache.mark(&amended), s.cache.mark(&content), append(missing, c)
 	}
-	if !missing {
+	if len(missing) == 0 {
 		return nil
 	}
 	it, err := s.iter([]byte{kindMessage})
 	if err != nil {
 		return err
 	}
-	for i := range list {
-		if c := &list[i]; !c.known {
-			if err := s.readCandidate(it, c); err != nil {
-				return done(it, err)
-			}
+	// The disk has them in this order.
+	slices.SortFunc(missing, func(a, b *candidate) int { return cmp.Or(a.room.Compare(b.room), cmp.Compare(a.stamp, b.stamp)) })
+	for _, c := range missing {
+		if err := s.readCandidate(it, c); err != nil {
+			return done(it, err)
 		}
 	}
 	return done(it, nil)

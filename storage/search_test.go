@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/cockroachdb/pebble/v2"
@@ -294,6 +295,41 @@ func TestSearchOldStore(t *testing.T) {
 			if got, want := other.search(*q), other.scan(q); !slices.Equal(got, want) {
 				t.Fatalf("indexing: %v, %+v finds %d messages, and there are %d", indexing, q, len(got), len(want))
 			}
+		}
+	}
+}
+
+// TestSearchIsBounded: a search that has many candidates, or long ones, ends with a short page, and
+// its cursor leads to every result.
+func TestSearchIsBounded(t *testing.T) {
+	sequential(t)
+	for name, load := range map[string]struct {
+		messages int
+		body     string
+	}{
+		"many": {3 * searchReads, "hay stack"},
+		"long": {300, "hay stack " + strings.Repeat("x", 16_000)},
+	} {
+		w := newSearchWorld(t, 1)
+		defer func() { _ = w.s.Close() }()
+		o := w.origins[0]
+		var events []*engine.Event
+		for i := range load.messages {
+			p := &engine.Posted{Body: load.body}
+			if i%(load.messages/10) == 0 {
+				p.Body = "hay needle"
+			}
+			events = append(events, o.event(engine.KindPosted, w.rooms[i%2], w.users[0], p))
+		}
+		for some := range slices.Chunk(events, 100) {
+			o.append(some...)
+		}
+		q := engine.SearchQuery{Rooms: w.rooms, Limit: 50, Words: []engine.SearchWords{{Text: "hay"}, {Text: "stack", Not: true}}}
+		if got := w.search(q); len(got) != 10 || !slices.Equal(got, w.scan(&q)) {
+			t.Errorf("%s: all pages have %d results, want 10", name, len(got))
+		}
+		if p, err := w.s.Search(t.Context(), &q, engine.ID{}); err != nil || p.Next == nil || len(p.Items) > 5 {
+			t.Errorf("%s: the first page has %d results and the cursor %v: %v", name, len(p.Items), p.Next, err)
 		}
 	}
 }

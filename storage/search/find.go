@@ -82,6 +82,9 @@ func (q *Query) Find(s *engine.SearchQuery, x *Index) *Candidates {
 	}
 	if !s.Before.IsZero() {
 		c.stamps.last = s.Before.Stamp()
+		if s.Before == engine.MakeID(c.stamps.last, 0) { // no message of that stamp is before it
+			c.stamps.last--
+		}
 	}
 	for _, t := range x.Tails {
 		c.tails = append(c.tails, t.search(c.rooms, q))

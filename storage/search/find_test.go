@@ -113,3 +113,16 @@ func TestOtherRoomsDoNotCount(t *testing.T) {
 		}
 	}
 }
+
+// TestCursorMoves: a page that has spent its bound ends below the first stamp of its search. That must
+// lie before the cursor, or the next page would have the same cursor.
+func TestCursorMoves(t *testing.T) {
+	tail := NewTail()
+	tail.Add(&Document{Room: roomID(0), Stamp: 20, Body: "hello"})
+	for origin, want := range []engine.Stamp{9, 10} {
+		s := &engine.SearchQuery{Words: parse([]string{"hello"}), Before: engine.MakeID(10, engine.Origin(origin))}
+		if got := Compile(s).Find(s, &Index{Tails: []*Tail{tail}}).Newest(); got != want {
+			t.Errorf("origin %d: the search begins at %d, want %d", origin, got, want)
+		}
+	}
+}

@@ -11,6 +11,9 @@ import (
 
 // Query is a compiled engine.SearchQuery. It belongs to one goroutine.
 type Query struct {
+	// Cost is the work of Match so far: bytes of text, and comparisons of words.
+	Cost int
+
 	clauses  []clause
 	from     engine.ID
 	link     bool
@@ -137,9 +140,11 @@ func (q *Query) Match(m *engine.Message) (marks [][2]int, ok bool) {
 		return nil, false
 	}
 	q.text.Set(m.Body)
+	q.Cost += len(m.Body)
 	var spans []span
 	for i := range q.clauses {
 		c := &q.clauses[i]
+		q.Cost += len(c.words) * len(q.text.words)
 		before := len(spans)
 		spans = c.find(&q.text, spans)
 		if found := len(spans) > before; found == c.not {
