@@ -102,19 +102,12 @@ func (id ID) String() string {
 // AppendText implements encoding.TextAppender.
 func (id ID) AppendText(b []byte) ([]byte, error) {
 	hi, lo := binary.BigEndian.Uint64(id[:8]), binary.BigEndian.Uint64(id[8:])
-	for shift := 125; shift >= 0; shift -= 5 {
-		var v uint64
-		switch {
-		case shift >= 64:
-			v = hi >> (shift - 64)
-		case shift > 59:
-			v = hi<<(64-shift) | lo>>shift
-		default:
-			v = lo >> shift
-		}
-		b = append(b, crockford[v&31])
+	var text [idLen]byte
+	for i := idLen - 1; i >= 0; i-- {
+		text[i] = crockford[lo&31]
+		hi, lo = hi>>5, lo>>5|hi<<59
 	}
-	return b, nil
+	return append(b, text[:]...), nil
 }
 
 // MarshalText implements encoding.TextMarshaler. The zero ID is empty text.
@@ -154,14 +147,15 @@ func StampAt(t time.Time) Stamp { return Stamp(max(0, t.UnixMilli())) << 16 }
 // decimals.
 type Time int64
 
-const timeFormat = "2006-01-02T15:04:05.000Z07:00"
-
 // Std returns the time as a time.Time.
 func (t Time) Std() time.Time { return time.UnixMilli(int64(t)).UTC() }
 
 // MarshalText implements encoding.TextMarshaler.
 func (t Time) MarshalText() ([]byte, error) {
-	return t.Std().AppendFormat(nil, timeFormat), nil
+	// Package time has a fast path for this layout, and none for one with three decimals.
+	at := t.Std()
+	b, ms := at.AppendFormat(make([]byte, 0, 24), time.RFC3339), at.Nanosecond()/1e6
+	return append(b[:len(b)-1], '.', byte('0'+ms/100), byte('0'+ms/10%10), byte('0'+ms%10), 'Z'), nil
 }
 
 // UnmarshalText implements encoding.TextUnmarshaler.

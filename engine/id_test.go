@@ -65,3 +65,12 @@ func FuzzParseID(f *testing.F) {
 		}
 	})
 }
+
+func TestTimeText(t *testing.T) {
+	for _, ms := range []Time{0, 1, 90, 999, -1, 1_798_188_705_120, 1 << 48} {
+		got, err := ms.MarshalText()
+		if want := ms.Std().Format("2006-01-02T15:04:05.000Z07:00"); err != nil || string(got) != want {
+			t.Errorf("%d is %s, want %s: %v", ms, got, want, err)
+		}
+	}
+}
