@@ -64,8 +64,8 @@
 //     writes it.
 //   - Positions of words in the index, for phrases and marks: twice its size, and the text has
 //     them.
-//   - Numbers for pairs of words that follow each other, to find phrases without reading all messages
-//     that have the words: the index grows by two thirds.
+//   - Terms for pairs of words, to find phrases: the index grows by two thirds. A filter of 64 bits
+//     for the pairs of a message is small, but long messages fill it, and those have most words.
 //   - Groups of messages as documents. The index would be smaller, but for two frequent words most
 //     groups would have both, and no message.
 package search

@@ -16,31 +16,13 @@ func (s docSet) reset(count int) docSet {
 	return s
 }
 
-func (s docSet) addRange(start, end int) {
-	if start >= end {
-		return
-	}
-	first, last := start/64, (end-1)/64
-	from, to := ^uint64(0)<<(start%64), ^uint64(0)>>(63-(end-1)%64)
-	if first == last {
-		s[first] |= from & to
-		return
-	}
-	s[first] |= from
-	for i := first + 1; i < last; i++ {
-		s[i] = ^uint64(0)
-	}
-	s[last] |= to
-}
+func (s docSet) add(doc int) { s[doc/64] |= 1 << (doc % 64) }
 
-// intersect keeps what is in the other set too, and reports whether anything is.
-func (s docSet) intersect(other docSet) bool {
-	var some uint64
+// intersect keeps what is in the other set too.
+func (s docSet) intersect(other docSet) {
 	for i := range s {
 		s[i] &= other[i]
-		some |= s[i]
 	}
-	return some != 0
 }
 
 func (s docSet) len() (n int) {

@@ -5,6 +5,7 @@ import (
 	"container/heap"
 	"math"
 	"slices"
+	"sync"
 
 	"github.com/cockroachdb/pebble/v2"
 
@@ -35,11 +36,19 @@ type Candidates struct {
 	runs     runs
 
 	reader reader
-	ranges []docRange // of each room in a segment
+	*buffers
+}
+
+// buffers are the memory for looking into one segment.
+type buffers struct {
+	ranges []docRange // of each room
 	joined []docRange // the same, with neighbours joined
-	docs   docSet
+	single []docRange // of one document each
+	docs   docSet     // that satisfy the patterns so far
 	other  docSet
 }
+
+var bufferPool = sync.Pool{New: func() any { return new(buffers) }}
 
 // hit is a document that satisfies all patterns.
 type hit struct {
@@ -48,7 +57,10 @@ type hit struct {
 }
 
 func (a hit) compare(b hit) int {
-	return cmp.Or(cmp.Compare(a.stamp, b.stamp), cmp.Compare(a.room, b.room))
+	if a.stamp != b.stamp {
+		return cmp.Compare(a.stamp, b.stamp)
+	}
+	return a.room - b.room
 }
 
 // Parts of Candidates.Cost.
@@ -144,59 +156,89 @@ func (c *Candidates) Next() (id engine.ID, stamp engine.Stamp, ok bool, err erro
 // open adds the documents of a segment that satisfy all patterns. What it does depends on the given
 // rooms alone: whether others have a word takes it no further.
 func (c *Candidates) open(s *Segment) (err error) {
+	c.buffers = bufferPool.Get().(*buffers)
+	defer bufferPool.Put(c.buffers)
 	c.Cost += segmentCost + roomCost*len(c.rooms)
 	if c.ranges, err = c.reader.ranges(c.ranges[:0], s, c.rooms); err != nil || len(c.ranges) == 0 {
 		return err
 	}
-	c.docs, c.joined = c.docs.reset(s.count), c.joined[:0]
-	for i := 0; i < len(c.ranges); {
-		start, end := c.ranges[i].start, c.ranges[i].end
-		for i++; i < len(c.ranges) && c.ranges[i].start == end; i++ {
-			end = c.ranges[i].end
-		}
-		c.docs.addRange(start, end)
-		c.joined = append(c.joined, docRange{start: start, end: end})
-	}
-	for i := range c.query.patterns {
-		c.other = c.other.reset(s.count)
-		if err := c.postings(s, &c.query.patterns[i]); err != nil || !c.docs.intersect(c.other) {
-			return err
-		}
+	if some, err := c.satisfy(s); !some {
+		return err
 	}
 	found := make(run, 0, c.docs.len())
 	c.Cost += docCost * cap(found)
-	var chunk rows
+	var chunk stampList
 	loaded, doc := -1, 0
 	for _, r := range c.ranges {
 		start := len(found)
 		for doc = c.docs.next(max(doc, r.start)); doc < r.end; doc = c.docs.next(doc + 1) {
-			if doc/rowChunk != loaded {
-				loaded = doc / rowChunk
-				if chunk, err = c.reader.rows(s, loaded); err != nil {
+			if doc/stampChunk != loaded {
+				loaded = doc / stampChunk
+				if chunk, err = c.reader.stamps(s, loaded); err != nil {
 					return err
 				}
 			}
-			if d := chunk.at(doc); c.stamps.has(d.stamp) && d.pairs&c.query.pairs == c.query.pairs {
-				found = append(found, hit{d.stamp, r.room})
+			if stamp := chunk.at(doc); c.stamps.has(stamp) {
+				found = append(found, hit{stamp, r.room})
 			}
 		}
 		if len(found) > start {
-			heap.Push(&c.runs, found[start:])
+			c.runs = append(c.runs, found[start:])
 		}
 	}
+	heap.Init(&c.runs)
 	return nil
 }
 
-// postings puts the documents that satisfy a pattern into c.other.
-func (c *Candidates) postings(s *Segment, p *pattern) error {
+// fewDocs is how many documents can be scanned in the time that seeking one takes.
+const fewDocs = 128
+
+// satisfy puts the documents of the rooms that satisfy all patterns into c.docs, and reports whether
+// there are any.
+func (c *Candidates) satisfy(s *Segment) (bool, error) {
+	c.joined = c.joined[:0]
+	own := 0
+	for _, r := range c.ranges {
+		own += r.end - r.start
+		if n := len(c.joined); n > 0 && c.joined[n-1].end == r.start {
+			c.joined[n-1].end = r.end
+		} else {
+			c.joined = append(c.joined, r)
+		}
+	}
+	for i := range c.query.patterns {
+		p, in := &c.query.patterns[i], c.joined
+		if i > 0 && p.bucket() == p.last().bucket() && c.docs.len() < own/fewDocs {
+			c.single = c.single[:0]
+			for doc := c.docs.next(0); doc < s.count; doc = c.docs.next(doc + 1) {
+				c.single = append(c.single, docRange{start: doc, end: doc + 1})
+			}
+			in = c.single
+		}
+		c.docs, c.other = c.other.reset(s.count), c.docs
+		if err := c.postings(s, p, in); err != nil {
+			return false, err
+		}
+		if i > 0 {
+			c.docs.intersect(c.other)
+		}
+		if c.docs.next(0) >= s.count {
+			return false, nil
+		}
+	}
+	return true, nil
+}
+
+// postings adds the documents of the ranges that satisfy a pattern to c.docs.
+func (c *Candidates) postings(s *Segment, p *pattern, in []docRange) error {
 	r, first, last := &c.reader, p.bucket(), p.last().bucket()
-	c.Cost += (last - first + 1) * (bucketCost + rangeCost*len(c.joined))
+	c.Cost += (last - first + 1) * (bucketCost + rangeCost*len(in))
 	for n := r.seekBucket(s, first); n <= last; n = r.nextBucket() {
 		b, err := r.bucket()
 		if err != nil {
 			return err
 		}
-		scanned, err := b.find(p, c.joined, c.other)
+		scanned, err := b.find(p, in, c.docs)
 		if c.Cost += scanned; err != nil || n == last {
 			return err
 		}

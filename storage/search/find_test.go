@@ -4,11 +4,13 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/vfs"
 
+	"github.com/klatch-chat/klatch/bench/corpus"
 	"github.com/klatch-chat/klatch/engine"
 )
 
@@ -123,6 +125,37 @@ func TestCursorMoves(t *testing.T) {
 		s := &engine.SearchQuery{Words: parse([]string{"hello"}), Before: engine.MakeID(10, engine.Origin(origin))}
 		if got := Compile(s).Find(s, &Index{Tails: []*Tail{tail}}).Newest(); got != want {
 			t.Errorf("origin %d: the search begins at %d, want %d", origin, got, want)
+		}
+	}
+}
+
+// TestSegmentsAgreeWithTail: written and merged segments of natural text have the candidates that a
+// scan of each document's terms finds.
+func TestSegmentsAgreeWithTail(t *testing.T) {
+	rng, texts, tail := rand.New(rand.NewPCG(2, 2)), corpus.New(1), NewTail()
+	docs := make([]Document, 5000)
+	for i, stamp := range rng.Perm(len(docs)) {
+		docs[i] = Document{Room: roomID(i % 20), Stamp: engine.Stamp(stamp + 1), Body: texts.Text(i % 20)}
+		tail.Add(&docs[i])
+	}
+	x := indexOf(t, docs)
+	for range 60 {
+		d := &docs[rng.IntN(len(docs))]
+		var rooms []engine.ID
+		for i := range 20 {
+			if roomID(i) == d.Room || rng.IntN(3) > 0 {
+				rooms = append(rooms, roomID(i))
+			}
+		}
+		words := strings.Fields(d.Body)
+		at := 1 + rng.IntN(len(words)-1)
+		a, b := words[at-1], words[at]
+		for _, q := range [][]string{{b}, {a, b}, {`"` + a + " " + b + `"`}, {a, string([]rune(b)[:1])}} {
+			got, _ := candidates(t, x, rooms, q...)
+			want, _ := candidates(t, &Index{Tails: []*Tail{tail}}, rooms, q...)
+			if !slices.Equal(got, want) || !slices.Contains(got, d.Stamp) {
+				t.Fatalf("%q has the candidates %v, want %v with %d", q, got, want, d.Stamp)
+			}
 		}
 	}
 }

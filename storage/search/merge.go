@@ -5,6 +5,8 @@ import (
 	"slices"
 
 	"github.com/cockroachdb/pebble/v2"
+
+	"github.com/klatch-chat/klatch/engine"
 )
 
 // fanIn is how many segments become one.
@@ -72,7 +74,7 @@ func Merge(prefix []byte, in []*Segment, open func() (*pebble.Iterator, error), 
 // mergeRooms numbers the documents of all segments anew, and begins the segment.
 func (m *merger) mergeRooms() (err error) {
 	var parts, rooms []roomDocs
-	all, numbers, order := make([]row, 0, m.count), make([]uint32, m.count), make([]uint32, 0, m.count)
+	all, numbers, order := make([]engine.Stamp, 0, m.count), make([]uint32, m.count), make([]uint32, 0, m.count)
 	for i := range m.in {
 		in := &m.in[i]
 		in.docs = numbers[len(all):][:in.segment.count]
@@ -88,13 +90,13 @@ func (m *merger) mergeRooms() (err error) {
 				order = append(order, uint32(doc))
 			}
 		}
-		slices.SortFunc(order[start:], func(a, b uint32) int { return cmp.Compare(all[a].stamp, all[b].stamp) })
+		slices.SortFunc(order[start:], func(a, b uint32) int { return cmp.Compare(all[a], all[b]) })
 		rooms = append(rooms, roomDocs{id, start, len(order)})
 	}
 	for doc, old := range order {
 		numbers[old] = uint32(doc)
 	}
-	m.row = func(doc int) row { return all[order[doc]] }
+	m.stamp = func(doc int) engine.Stamp { return all[order[doc]] }
 	return m.begin(rooms)
 }
 
@@ -153,7 +155,7 @@ func (m *merger) mergeBucket(n int, having []*input) (err error) {
 			return err
 		}
 		for i, p := range m.list[from:] {
-			m.list[from+i] = makePosting(in.docs[p.doc()], numbers[p.term()])
+			m.list[from+i] = makePosting(in.docs[p.doc()], numbers[p.term()], p.follower())
 		}
 		in.at = in.nextBucket()
 	}

@@ -2,6 +2,7 @@ package search
 
 import (
 	"encoding/binary"
+	"math/bits"
 	"sort"
 )
 
@@ -14,6 +15,7 @@ import (
 //	4 bytes, 4 bytes  for each chunk of 64 postings but the first: the document before it, and the
 //	                  place of its distances
 //	1, 2 or 4 bytes   for each posting: the number of its term, as short as the terms allow
+//	1 byte            for each posting: the follower of its term
 //	uvarint           for each posting: the distance to the document before it; may be zero
 
 const (
@@ -29,13 +31,19 @@ func (a term) bucket() int {
 	return int(a.high>>48&0xFF00 | a.high>>44&0xF0 | a.high>>40&0xF)
 }
 
-// posting is a document and the number of one of its terms, as an integer that sorts by document.
+// posting is a document, the number of one of its terms and that term's follower, as an integer that
+// sorts by document.
 type posting uint64
 
-func makePosting(doc, term uint32) posting { return posting(doc)<<32 | posting(term) }
+func makePosting(doc, term uint32, follower byte) posting {
+	return posting(doc)<<40 | posting(term)<<8 | posting(follower)
+}
 
-func (p posting) doc() uint32  { return uint32(p >> 32) }
-func (p posting) term() uint32 { return uint32(p) }
+func (p posting) doc() uint32    { return uint32(p >> 40) }
+func (p posting) term() uint32   { return uint32(p >> 8) }
+func (p posting) follower() byte { return byte(p) }
+
+func (p posting) withTerm(n uint32) posting { return makePosting(p.doc(), n, p.follower()) }
 
 // numberSize returns how many bytes the number of a term takes.
 func numberSize(terms int) int {
@@ -63,6 +71,9 @@ func appendBucket(dst []byte, terms []term, list []posting) []byte {
 			dst = append(dst, byte(p.term()>>(8*i)))
 		}
 	}
+	for _, p := range list {
+		dst = append(dst, p.follower())
+	}
 	begin, before := len(dst), uint32(0)
 	for i, p := range list {
 		if i > 0 && i%postingChunk == 0 {
@@ -78,8 +89,8 @@ func appendBucket(dst []byte, terms []term, list []posting) []byte {
 
 // bucket is an encoded bucket, divided into its parts.
 type bucket struct {
-	terms, postings                       int
-	dictionary, skips, numbers, distances []byte
+	terms, postings                                  int
+	dictionary, skips, numbers, followers, distances []byte
 }
 
 func parseBucket(v []byte) (b bucket, err error) {
@@ -92,11 +103,13 @@ func parseBucket(v []byte) (b bucket, err error) {
 	}
 	skips := bucketHead + b.terms*termSize
 	numbers := skips + (b.postings-1)/postingChunk*skipSize
-	distances := numbers + b.postings*numberSize(b.terms)
+	followers := numbers + b.postings*numberSize(b.terms)
+	distances := followers + b.postings
 	if distances > len(v) {
 		return b, ErrFormat
 	}
-	b.dictionary, b.skips, b.numbers, b.distances = v[bucketHead:skips], v[skips:numbers], v[numbers:distances], v[distances:]
+	b.dictionary, b.skips, b.numbers = v[bucketHead:skips], v[skips:numbers], v[numbers:followers]
+	b.followers, b.distances = v[followers:distances], v[distances:]
 	return b, nil
 }
 
@@ -142,34 +155,63 @@ func (b *bucket) step(c cursor) cursor {
 	return cursor{c.next + 1, c.doc + int(d), c.offset + n}
 }
 
+// leap moves over up to n postings at once: at most eight, whose distances have one byte each. It
+// moves over at least one.
+func (b *bucket) leap(c cursor, n int) cursor {
+	if c.offset+8 > len(b.distances) {
+		return b.step(c)
+	}
+	v := binary.LittleEndian.Uint64(b.distances[c.offset:])
+	if n = min(n, bits.TrailingZeros64(v&0x8080808080808080)/8); n == 0 {
+		return b.step(c)
+	}
+	v <<= 64 - 8*n
+	pairs := v&0x00FF00FF00FF00FF + v>>8&0x00FF00FF00FF00FF
+	return cursor{c.next + n, c.doc + int(pairs*0x0001000100010001>>48), c.offset + n}
+}
+
+// through moves over all postings up to one, and that one.
+func (b *bucket) through(c cursor, i int) cursor {
+	if i/postingChunk > c.next/postingChunk {
+		c = b.chunk(i / postingChunk)
+	}
+	for c.next <= i {
+		c = b.leap(c, i+1-c.next)
+	}
+	return c
+}
+
 // seek moves over the postings of all documents before one.
 func (b *bucket) seek(c cursor, doc int) cursor {
-	chunk := sort.Search(len(b.skips)/skipSize, func(i int) bool { return b.chunk(i+1).doc >= doc })
-	if chunk*postingChunk > c.next {
-		c = b.chunk(chunk)
+	next, last := c.next/postingChunk+1, len(b.skips)/skipSize
+	if next <= last && b.chunk(next).doc < doc {
+		c = b.chunk(next + sort.Search(last-next, func(i int) bool { return b.chunk(next+i+1).doc >= doc }))
 	}
-	for c.next < b.postings {
-		after := b.step(c)
-		if after.doc >= doc {
-			break
+	for n := 8; n > 0 && c.next < b.postings; {
+		if after := b.leap(c, min(n, b.postings-c.next)); after.doc < doc {
+			c = after
+		} else {
+			n = min(1, after.next-c.next-1) // too far: continue one by one
 		}
-		c = after
 	}
 	return c
 }
 
 // scan returns the first posting from i on with one of n terms that begin at first; else end.
 func (b *bucket) scan(i, end int, first, n uint32) int {
-	if numberSize(b.terms) == 1 {
-		for k, v := range b.numbers[i:end] {
-			if uint32(v)-first < n {
-				return i + k
-			}
+	switch numbers := b.numbers; numberSize(b.terms) {
+	case 1:
+		for i < end && uint32(numbers[i])-first >= n {
+			i++
 		}
-		return end
-	}
-	for i < end && b.number(i)-first >= n {
-		i++
+	case 2:
+		for i < end && (uint32(numbers[2*i])<<8|uint32(numbers[2*i+1]))-first >= n {
+			i++
+		}
+	default:
+		for i < end && b.number(i)-first >= n {
+			i++
+		}
 	}
 	return i
 }
@@ -187,16 +229,13 @@ func (b *bucket) find(p *pattern, in []docRange, found docSet) (scanned int, err
 		end = b.seek(c, r.end)
 		scanned += end.next - c.next
 		for i := b.scan(c.next, end.next, first, n); i < end.next; i = b.scan(i+1, end.next, first, n) {
-			if i/postingChunk > c.next/postingChunk {
-				c = b.chunk(i / postingChunk)
+			if !p.allows(b.followers[i]) {
+				continue
 			}
-			for c.next <= i {
-				c = b.step(c)
-			}
-			if c.doc < r.start || c.doc >= r.end {
+			if c = b.through(c, i); c.doc < r.start || c.doc >= r.end {
 				return scanned, ErrFormat
 			}
-			found[c.doc/64] |= 1 << (c.doc % 64)
+			found.add(c.doc)
 		}
 	}
 	return scanned, nil
@@ -212,7 +251,7 @@ func (b *bucket) list(dst []posting, docs int) ([]posting, error) {
 		if c = b.step(c); c.doc >= docs || int(b.number(i)) >= b.terms {
 			return nil, ErrFormat
 		}
-		dst = append(dst, makePosting(uint32(c.doc), b.number(i)))
+		dst = append(dst, makePosting(uint32(c.doc), b.number(i), b.followers[i]))
 	}
 	return dst, nil
 }

@@ -34,7 +34,7 @@ func randomBucket(rng *rand.Rand, terms, postings, docs int) (all []term, list [
 		all = append(all, term{high: 'a'<<56 | uint64(2*i)})
 	}
 	for i := range postings {
-		list = append(list, makePosting(uint32(rng.IntN(docs)), uint32(i%terms)))
+		list = append(list, makePosting(uint32(rng.IntN(docs)), uint32(i%terms), byte(rng.IntN(4))))
 	}
 	slices.Sort(list)
 	return all, slices.Compact(list)
@@ -65,14 +65,15 @@ func TestBucket(t *testing.T) {
 			exactly(terms[size-1]), exactly(term{high: some}), exactly(term{high: some + 1}),
 			beginningWith(term{high: some &^ 0xFF}, 7), beginningWith(terms[0], 1),
 		} {
+			p.next = byte(rng.IntN(2) * firstFollower)
 			got, want, own := docSet(nil).reset(docs), docSet(nil).reset(docs), 0
 			for _, v := range list {
 				doc := int(v.doc())
 				if !slices.ContainsFunc(rooms, func(r docRange) bool { return r.start <= doc && doc < r.end }) {
 					continue
 				}
-				if own++; p.matches(terms[v.term()].high, 0) {
-					want.addRange(doc, doc+1)
+				if own++; p.matches(terms[v.term()].high, 0) && p.allows(v.follower()) {
+					want.add(doc)
 				}
 			}
 			if scanned := must(b.find(&p, rooms, got)); scanned != own || !slices.Equal(got, want) {

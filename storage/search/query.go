@@ -2,6 +2,7 @@ package search
 
 import (
 	"bytes"
+	"math/bits"
 	"slices"
 	"strings"
 	"unicode/utf8"
@@ -19,8 +20,8 @@ type Query struct {
 	link     bool
 	file     bool
 	patterns []pattern // that a message's terms must satisfy
-	pairs    uint64    // that Text.pairs must have
 	text     Text
+	spans    []span
 }
 
 // clause is a word or a phrase.
@@ -48,7 +49,6 @@ func Compile(s *engine.SearchQuery) *Query {
 			q.clauses = append(q.clauses, c)
 			if !c.not {
 				q.patterns = c.patterns(q.patterns)
-				q.pairs |= c.pairs()
 			}
 		}
 	}
@@ -64,7 +64,7 @@ func Compile(s *engine.SearchQuery) *Query {
 	if len(q.patterns) == 0 {
 		return nil
 	}
-	// The longest beginning is the rarest, as a rule: the others may then find nothing left to do.
+	// The rarest comes first: the others then have little left to do.
 	slices.SortStableFunc(q.patterns, func(a, b pattern) int { return b.rank() - a.rank() })
 	q.patterns = slices.Compact(q.patterns)
 	q.patterns = q.patterns[:min(len(q.patterns), maxPatterns)]
@@ -75,12 +75,14 @@ func (q *Query) hasWords() bool {
 	return slices.ContainsFunc(q.clauses, func(c clause) bool { return !c.not })
 }
 
-// rank is higher for patterns that fewer terms satisfy.
+// rank is higher for patterns that fewer messages satisfy, as a rule. It is a guess, because the
+// counts of the index include other rooms.
 func (p *pattern) rank() int {
-	if p.size == 0 {
-		return termSize
+	length := 8 - bits.TrailingZeros64(p.high)/8
+	if p.next != anyFollower {
+		return termSize + length
 	}
-	return p.size
+	return length
 }
 
 func (q *Query) compile(s engine.SearchWords) clause {
@@ -109,25 +111,16 @@ func (c *clause) patterns(dst []pattern) []pattern {
 			continue // the pair before it has it
 		}
 		t, n := makeTerm(text)
+		p := exactly(t)
 		if start {
-			dst = append(dst, beginningWith(t, n))
-		} else {
-			dst = append(dst, exactly(t))
+			p = beginningWith(t, n)
+		} else if i+1 < len(c.words) && !w.char && !c.words[i+1].char && !c.words[i+1].start {
+			next, _ := makeTerm(c.words[i+1].text)
+			p.next = next.follower()
 		}
+		dst = append(dst, p)
 	}
 	return dst
-}
-
-// pairs returns the marks of whole words that follow each other.
-func (c *clause) pairs() (all uint64) {
-	for i := 1; i < len(c.words); i++ {
-		if a, b := &c.words[i-1], &c.words[i]; !a.char && !b.char && !b.start {
-			first, _ := makeTerm(a.text)
-			second, _ := makeTerm(b.text)
-			all |= pairMark(first, second)
-		}
-	}
-	return all
 }
 
 // span is a part of a text, in bytes.
@@ -141,7 +134,7 @@ func (q *Query) Match(m *engine.Message) (marks [][2]int, ok bool) {
 	}
 	q.text.Set(m.Body)
 	q.Cost += len(m.Body)
-	var spans []span
+	spans := q.spans[:0]
 	for i := range q.clauses {
 		c := &q.clauses[i]
 		q.Cost += len(c.words) * len(q.text.words)
@@ -151,6 +144,7 @@ func (q *Query) Match(m *engine.Message) (marks [][2]int, ok bool) {
 			return nil, false
 		}
 	}
+	q.spans = spans
 	return inUTF16(m.Body, join(spans)), true
 }
 

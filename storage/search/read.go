@@ -2,6 +2,7 @@ package search
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/binary"
 	"sort"
 
@@ -62,13 +63,13 @@ func (r *reader) ranges(dst []docRange, s *Segment, rooms []engine.ID) ([]docRan
 			return nil, ErrFormat
 		}
 		for at := 0; at < n && i < len(rooms); i++ {
-			if bytes.Compare(id(at), rooms[i][:]) < 0 {
+			if engine.ID(id(at)) != rooms[i] {
 				at += sort.Search(n-at, func(k int) bool { return bytes.Compare(id(at+k), rooms[i][:]) >= 0 })
 			}
 			if at == n {
 				break // a later chunk may have the room
 			}
-			if bytes.Equal(id(at), rooms[i][:]) {
+			if engine.ID(id(at)) == rooms[i] {
 				start, end := binary.BigEndian.Uint32(chunk[at*roomSize:]), binary.BigEndian.Uint32(chunk[(at+1)*roomSize:])
 				if start > end || int(end) > s.count {
 					return nil, ErrFormat
@@ -81,28 +82,21 @@ func (r *reader) ranges(dst []docRange, s *Segment, rooms []engine.ID) ([]docRan
 	return dst, nil
 }
 
-// row is what the index has of a document besides its terms.
-type row struct {
-	stamp engine.Stamp
-	pairs uint64
+// stampList is a chunk of the documents' stamps.
+type stampList []byte
+
+func (b stampList) at(doc int) engine.Stamp {
+	return engine.Stamp(binary.BigEndian.Uint64(b[doc%stampChunk*stampSize:]))
 }
 
-// rows are a chunk of them.
-type rows []byte
-
-func (b rows) at(doc int) row {
-	b = b[doc%rowChunk*rowSize:]
-	return row{engine.Stamp(binary.BigEndian.Uint64(b)), binary.BigEndian.Uint64(b[stampSize:])}
-}
-
-// rows returns a chunk. It is valid until the iterator moves.
-func (r *reader) rows(s *Segment, chunk int) (rows, error) {
-	r.key = s.appendNumbered(r.key[:0], r.prefix, sectionRows, chunk)
+// stamps returns a chunk. It is valid until the iterator moves.
+func (r *reader) stamps(s *Segment, chunk int) (stampList, error) {
+	r.key = s.appendNumbered(r.key[:0], r.prefix, sectionStamps, chunk)
 	if !r.index.SeekGE(r.key) || !bytes.Equal(r.index.Key(), r.key) {
-		return nil, ErrFormat
+		return nil, cmp.Or(r.index.Error(), ErrFormat)
 	}
 	v, err := r.index.ValueAndErr()
-	if err == nil && len(v) != rowSize*min(rowChunk, s.count-chunk*rowChunk) {
+	if err == nil && len(v) != stampSize*min(stampChunk, s.count-chunk*stampChunk) {
 		err = ErrFormat
 	}
 	return v, err
@@ -141,8 +135,8 @@ type roomDocs struct {
 	start, end int
 }
 
-// documents appends the rooms and the rows of a segment. The documents of the rooms are places in all.
-func (r *reader) documents(s *Segment, rooms []roomDocs, all []row) ([]roomDocs, []row, error) {
+// documents appends the rooms and the stamps of a segment. The documents of the rooms are places in all.
+func (r *reader) documents(s *Segment, rooms []roomDocs, all []engine.Stamp) ([]roomDocs, []engine.Stamp, error) {
 	base, end := len(all), 0
 	err := r.each(s, sectionRooms, func(v []byte) error {
 		for ; len(v) >= roomSize+4; v = v[roomSize:] {
@@ -155,9 +149,9 @@ func (r *reader) documents(s *Segment, rooms []roomDocs, all []row) ([]roomDocs,
 		return nil
 	})
 	if err == nil {
-		err = r.each(s, sectionRows, func(v []byte) error {
-			for doc := range len(v) / rowSize {
-				all = append(all, rows(v).at(doc))
+		err = r.each(s, sectionStamps, func(v []byte) error {
+			for doc := range len(v) / stampSize {
+				all = append(all, stampList(v).at(doc))
 			}
 			return nil
 		})

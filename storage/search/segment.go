@@ -17,25 +17,24 @@ import (
 //	1 | room      up to 1,024 rooms, of which this is the last: the first document of each, and its
 //	              id; then the end of the last one's documents
 //	2 | bucket    terms that begin alike, and the documents that have them (postings.go)
-//	3 | chunk     the stamps of 4,096 documents, each with the marks of its pairs of words
+//	3 | chunk     the stamps of 4,096 documents
 //
 // Numbers are big-endian, and each key ends with a zero.
 const (
 	sectionInfo = iota
 	sectionRooms
 	sectionTerms
-	sectionRows
+	sectionStamps
 	sectionEnd
 )
 
 const (
-	stampSize = 8
-	infoSize  = 8 + 2*stampSize
-	roomSize  = 4 + len(engine.ID{})
-	roomChunk = 1024
-	rowSize   = stampSize + 8
-	rowChunk  = 4096
-	maxDocs   = 1 << 20 // in a segment
+	stampSize  = 8
+	infoSize   = 8 + 2*stampSize
+	roomSize   = 4 + len(engine.ID{})
+	roomChunk  = 1024
+	stampChunk = 4096
+	maxDocs    = 1 << 20 // in a segment
 )
 
 // ErrFormat reports an index that cannot be parsed.
@@ -57,7 +56,7 @@ func (s *Segment) appendKey(dst, prefix []byte, section byte) []byte {
 	return append(binary.BigEndian.AppendUint32(append(dst, prefix...), s.number), s.level, section)
 }
 
-// appendNumbered appends the key of a bucket, or of a chunk of rows.
+// appendNumbered appends the key of a bucket, or of a chunk of stamps.
 func (s *Segment) appendNumbered(dst, prefix []byte, section byte, n int) []byte {
 	return append(binary.BigEndian.AppendUint16(s.appendKey(dst, prefix, section), uint16(n)), 0)
 }

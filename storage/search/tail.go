@@ -25,6 +25,7 @@ type Tail struct {
 	newestOf []engine.Stamp // the highest stamp of each tailPart entries
 	high     []uint64       // all terms; a query compares only these integers
 	low      []uint32
+	next     []byte // their followers
 
 	// Owned by the goroutine that adds.
 	text  Text
@@ -38,23 +39,21 @@ type entry struct {
 	before int32  // the entry before it in its room; -1: none
 	end    uint32 // of its terms, which begin where those of the entry before end
 	marks  marks
-	pairs  uint64 // see Text.pairs
 }
 
 // tailPart is how many entries a search looks at together.
-const tailPart = 1024
+const tailPart = 256
 
 // NewTail returns an empty tail.
 func NewTail() *Tail { return &Tail{newest: map[engine.ID]int32{}} }
 
 // Size returns roughly how many bytes the tail takes.
-func (t *Tail) Size() int { return len(t.high)*termSize + len(t.entries)*48 + len(t.newest)*48 }
+func (t *Tail) Size() int { return len(t.high)*(termSize+1) + len(t.entries)*40 + len(t.newest)*48 }
 
 // Add adds a document.
 func (t *Tail) Add(d *Document) {
 	t.text.Set(d.Body)
 	t.terms = t.text.terms(t.terms[:0])
-	pairs := t.text.pairs(t.terms)
 	t.terms = append(t.terms, authorTerm(d.Author))
 	if hasLink(d.Body) {
 		t.terms = append(t.terms, linkTerm)
@@ -77,12 +76,16 @@ func (t *Tail) Add(d *Document) {
 		t.high, t.low = append(t.high, v.high), append(t.low, v.low)
 		m.add(v)
 	}
+	t.next = t.text.followers(t.next, t.terms)
+	for len(t.next) < len(t.high) {
+		t.next = append(t.next, noFollower)
+	}
 	if len(t.entries)%tailPart == 0 {
 		t.newestOf = append(t.newestOf, 0)
 	}
 	last := &t.newestOf[len(t.newestOf)-1]
 	*last = max(*last, d.Stamp)
-	t.entries = append(t.entries, entry{stamp: d.Stamp, room: room, before: before, end: uint32(len(t.high)), marks: m, pairs: pairs})
+	t.entries = append(t.entries, entry{stamp: d.Stamp, room: room, before: before, end: uint32(len(t.high)), marks: m})
 }
 
 func (t *Tail) term(i uint32) term { return term{t.high[i], t.low[i]} }
@@ -99,7 +102,6 @@ type tailSearch struct {
 	tail   *Tail
 	rooms  []int          // the place of each of the tail's rooms in the list of those searched, or -1
 	marks  marks          // that entries must have
-	pairs  uint64         // the same
 	end    int            // of the entries that are left
 	newest []engine.Stamp // the highest stamp up to each part
 }
@@ -107,7 +109,7 @@ type tailSearch struct {
 func (t *Tail) search(rooms []engine.ID, q *Query) *tailSearch {
 	t.mu.RLock()
 	defer t.mu.RUnlock()
-	s := &tailSearch{tail: t, rooms: make([]int, len(t.newest)), pairs: q.pairs, end: len(t.entries), newest: slices.Clone(t.newestOf)}
+	s := &tailSearch{tail: t, rooms: make([]int, len(t.newest)), end: len(t.entries), newest: slices.Clone(t.newestOf)}
 	for i := 1; i < len(s.newest); i++ {
 		s.newest[i] = max(s.newest[i], s.newest[i-1])
 	}
@@ -140,9 +142,10 @@ func (s *tailSearch) look(patterns []pattern, stamps stampRange) (found run) {
 	t.mu.RLock()
 	defer t.mu.RUnlock()
 	begin := (s.end - 1) / tailPart * tailPart
-	for i := begin; i < s.end; i++ {
-		e := &t.entries[i]
-		if r := s.rooms[e.room]; r >= 0 && e.marks.have(&s.marks) && e.pairs&s.pairs == s.pairs && stamps.has(e.stamp) && t.satisfies(int32(i), patterns) {
+	part := t.entries[begin:s.end]
+	for i := range part {
+		e := &part[i]
+		if r := s.rooms[e.room]; r >= 0 && e.marks.have(&s.marks) && stamps.has(e.stamp) && t.satisfies(int32(begin+i), patterns) {
 			found = append(found, hit{e.stamp, r})
 		}
 	}
@@ -152,11 +155,11 @@ func (s *tailSearch) look(patterns []pattern, stamps stampRange) (found run) {
 
 func (t *Tail) satisfies(i int32, patterns []pattern) bool {
 	from, to := t.termsOf(i)
-	high, low := t.high[from:to], t.low[from:to]
+	high, low, next := t.high[from:to], t.low[from:to], t.next[from:to]
 	for k := range patterns {
 		p, found := &patterns[k], false
 		for j := range high {
-			if p.matches(high[j], low[j]) {
+			if p.matches(high[j], low[j]) && p.allows(next[j]) {
 				found = true
 				break
 			}

@@ -71,7 +71,18 @@ const mixer = 0x9E3779B97F4A7C15
 
 func mark(v uint64) uint64 { return 1 << (v * mixer >> 58) }
 
-func pairMark(a, b term) uint64 { return mark((a.high+uint64(a.low))*31 + b.high + uint64(b.low)) }
+// A follower is one byte that stands for the word after a term. It finds phrases without reading all
+// messages that have their words.
+const (
+	anyFollower = iota // of a pattern: it does not matter; of a term: the next word has parts
+	noFollower
+	firstFollower
+)
+
+// follower returns the byte that stands for the term.
+func (a term) follower() byte {
+	return firstFollower + byte((a.high^a.high>>32^uint64(a.low))*mixer>>32%(256-firstFollower))
+}
 
 func (m *marks) add(v term) {
 	m.starts |= mark(v.high >> (64 - 8*markedStart))
@@ -114,6 +125,7 @@ type pattern struct {
 	term
 	mask term // of the bits that count
 	size int  // bytes that count; 0: all
+	next byte // the follower
 }
 
 func exactly(t term) pattern { return pattern{term: t, mask: term{^uint64(0), ^uint32(0)}} }
@@ -137,4 +149,8 @@ func (p *pattern) last() term { return term{p.high | ^p.mask.high, p.low | ^p.ma
 
 func (p *pattern) matches(high uint64, low uint32) bool {
 	return (high^p.high)&p.mask.high == 0 && (low^p.low)&p.mask.low == 0
+}
+
+func (p *pattern) allows(follower byte) bool {
+	return p.next == anyFollower || follower == p.next || follower == anyFollower
 }

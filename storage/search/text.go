@@ -198,17 +198,24 @@ func (t *Text) closeWord(end int) {
 // textOf returns the folded text of a word.
 func (t *Text) textOf(w *word) []byte { return t.folded[w.from:w.to] }
 
-// pairs returns a filter of the words that directly follow each other: it has the mark of each pair.
-// The terms are those of the text. Characters of scripts without spaces have terms for their pairs.
-func (t *Text) pairs(terms []term) (all uint64) {
+// followers appends the follower of each word. The terms are those of the text. Characters of
+// scripts without spaces need none, because their terms are pairs.
+func (t *Text) followers(dst []byte, terms []term) []byte {
+	next := 0
 	for i := range t.words {
-		for k := i + 1; k < len(t.words) && t.words[k].at <= t.words[i].at+1; k++ {
-			if t.words[k].at > t.words[i].at && !t.words[i].char && !t.words[k].char {
-				all |= pairMark(terms[i], terms[k])
-			}
+		for next < len(t.words) && t.words[next].at <= t.words[i].at {
+			next++
+		}
+		switch {
+		case next == len(t.words) || t.words[i].char || t.words[next].char:
+			dst = append(dst, noFollower)
+		case next+1 < len(t.words) && t.words[next+1].at == t.words[next].at:
+			dst = append(dst, anyFollower)
+		default:
+			dst = append(dst, terms[next].follower())
 		}
 	}
-	return all
+	return dst
 }
 
 // terms appends what the index has of the text: each word, and for each character of a script

@@ -119,16 +119,10 @@ func checkTerms(t *testing.T, body, query string, exact bool) (matched bool) {
 			t.Fatalf("%q in %q: marks %v", query, body, marks)
 		}
 	}
-	var text Text
-	text.Set(body)
-	terms := text.terms(nil)
-	for _, p := range q.patterns {
-		if !slices.ContainsFunc(terms, func(v term) bool { return p.matches(v.high, v.low) }) {
-			t.Fatalf("%q matches %q (exact: %v), but the index would not find it: %x in %x", query, body, exact, p, terms)
-		}
-	}
-	if q.pairs&^text.pairs(terms) != 0 {
-		t.Fatalf("%q matches %q (exact: %v), but the index has not its pairs of words", query, body, exact)
+	tail := NewTail()
+	tail.Add(&Document{Body: body})
+	if !tail.satisfies(0, q.patterns) {
+		t.Fatalf("%q matches %q (exact: %v), but the index would not find it: %x in %x", query, body, exact, q.patterns, tail.terms)
 	}
 	return true
 }

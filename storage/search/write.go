@@ -21,7 +21,7 @@ type writer struct {
 	*Segment
 	prefix     []byte
 	out        Sink
-	row        func(doc int) row
+	stamp      func(doc int) engine.Stamp
 	key, value []byte
 }
 
@@ -34,7 +34,7 @@ func (w *writer) set(section byte, rest []byte) error {
 func (w *writer) begin(rooms []roomDocs) error {
 	w.stamps = stampRange{first: math.MaxUint64}
 	for doc := range w.count {
-		s := w.row(doc).stamp
+		s := w.stamp(doc)
 		w.stamps = stampRange{min(w.stamps.first, s), max(w.stamps.last, s)}
 	}
 	w.value = w.appendInfo(w.value[:0])
@@ -62,14 +62,12 @@ func (w *writer) bucket(n int, terms []term, list []posting) error {
 	return w.out.Set(w.key, w.value)
 }
 
-// end writes the rows.
+// end writes the stamps.
 func (w *writer) end() error {
-	for first := 0; first < w.count; first += rowChunk {
-		w.key, w.value = w.appendNumbered(w.key[:0], w.prefix, sectionRows, first/rowChunk), w.value[:0]
-		for doc := first; doc < min(first+rowChunk, w.count); doc++ {
-			d := w.row(doc)
-			w.value = binary.BigEndian.AppendUint64(w.value, uint64(d.stamp))
-			w.value = binary.BigEndian.AppendUint64(w.value, d.pairs)
+	for first := 0; first < w.count; first += stampChunk {
+		w.key, w.value = w.appendNumbered(w.key[:0], w.prefix, sectionStamps, first/stampChunk), w.value[:0]
+		for doc := first; doc < min(first+stampChunk, w.count); doc++ {
+			w.value = binary.BigEndian.AppendUint64(w.value, uint64(w.stamp(doc)))
 		}
 		if err := w.out.Set(w.key, w.value); err != nil {
 			return err
@@ -84,7 +82,7 @@ func (t *Tail) Write(prefix []byte, after *Segment, position string, out Sink) (
 	rooms, entries := t.byRoom()
 	w := writer{
 		Segment: &Segment{Position: position, count: len(entries), size: t.Size()}, prefix: prefix, out: out,
-		row: func(doc int) row { e := &t.entries[entries[doc]]; return row{e.stamp, e.pairs} },
+		stamp: func(doc int) engine.Stamp { return t.entries[entries[doc]].stamp },
 	}
 	if after != nil {
 		w.number = after.number + 1
@@ -96,7 +94,7 @@ func (t *Tail) Write(prefix []byte, after *Segment, position string, out Sink) (
 	for all := t.byBucket(entries); len(all) > 0; {
 		n, size := t.term(all[0].term()).bucket(), 0
 		for ; size < len(all) && t.term(all[size].term()).bucket() == n; size++ {
-			all[size] = makePosting(all[size].doc(), terms.number(t.term(all[size].term())))
+			all[size] = all[size].withTerm(terms.number(t.term(all[size].term())))
 		}
 		if err := w.bucket(n, terms.finish(all[:size]), all[:size]); err != nil {
 			return nil, err
@@ -133,7 +131,7 @@ func (d *dictionary) finish(list []posting) []term {
 		delete(d.numbers, t) // clear would cost as much as the largest bucket, each time
 	}
 	for i, p := range list {
-		list[i] = makePosting(p.doc(), d.sorted[p.term()])
+		list[i] = p.withTerm(d.sorted[p.term()])
 	}
 	return terms
 }
@@ -152,7 +150,7 @@ func (t *Tail) byBucket(entries []int32) []posting {
 	for doc, e := range entries {
 		for k, end := t.termsOf(e); k < end; k++ {
 			at := &starts[t.term(k).bucket()]
-			all[*at] = makePosting(uint32(doc), k)
+			all[*at] = makePosting(uint32(doc), k, t.next[k])
 			*at++
 		}
 	}
