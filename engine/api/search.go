@@ -37,7 +37,7 @@ func find(r *request, search searcher) (reply, error) {
 	page, err := search(r.Context(), r.who, in)
 	a := reply{status: http.StatusOK, body: page}
 	if page.Next != nil {
-		a.links = listLink(url.Values{"q": {in.Text}}.Encode()+"&", in.Limit, page.Next.String())
+		a.links = listLink(url.Values{"q": {in.Text}, "utc_offset": q["utc_offset"]}.Encode()+"&", in.Limit, page.Next.String())
 	}
 	return a, err
 }

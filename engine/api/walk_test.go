@@ -187,6 +187,10 @@ func walkSearch(t *testing.T, ann caller, room string, id engine.ID) {
 			t.Errorf("%s: %+v", search, found)
 		}
 	}
+	link := ann.do("GET", "/search?q=h&limit=1&utc_offset=-60", nil).want(200).Header.Get("Link")
+	if want := "<?q=h&utc_offset=-60&limit=1&after=" + id.String() + `>; rel="next"`; link != want {
+		t.Errorf("the next page is %s, want %s", link, want)
+	}
 	for _, search := range []string{"/search", "/search?q=in:" + room, "/search?q=x+in:nowhere", "/search?q=x&utc_offset=1441", "/search?q=x&after=x", "/search?q=x&limit=0"} {
 		ann.do("GET", search, nil).refused(422, engine.CodeInvalidField)
 	}
