@@ -54,6 +54,7 @@ const defaultFindings = 1000
 //	messages  each message with its parts, against those in the scratch store
 //	indexes   nonces, mentions, replies
 //	views     all other keys, against those in the scratch store, byte for byte
+//	search    the form of the search index, and its documents against the log
 //
 // Posts make up nearly all of a store, so what follows from them is not derived again.
 // Instead the check compares pairs of sets that must be equal: the posts that the log points
@@ -162,7 +163,7 @@ func (c *checkRun) run() error {
 	if err := c.lookUpDifferences(); err != nil {
 		return c.unreadable([]byte{kindMessage}, nil, err)
 	}
-	return nil
+	return c.checkSearch()
 }
 
 // firstCause returns the error that explains the others: one that is not a cancellation, if

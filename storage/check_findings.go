@@ -26,6 +26,7 @@ const (
 	CodePostUnlogged  Code = "post_unlogged"       // no log entry points to the message
 	CodePostMalformed Code = "post_malformed"      // a message that cannot be read
 	CodeImportCut     Code = "import_cut"          // an import was interrupted, and the rest of its events is missing
+	CodeSearch        Code = "search_index_wrong"  // the search index is malformed, or has other messages than the log
 	CodeLocal         Code = "local_malformed"     // the node's identity or format cannot be read
 )
 

@@ -59,20 +59,18 @@ func TestSearchCosts(t *testing.T) {
 			timeSearch(t, s, q.name, engine.SearchQuery{Words: q.words, Rooms: in, Limit: 50})
 		}
 	}
-	compareForeignWords(t, s, rooms[0])
+	compareForeignWords(t, s, rooms[2], texts.Word(0)) // a room in another alphabet
 }
 
-// foreignWord is in every message of all rooms but the first, and nobodysWord in none.
-const foreignWord, nobodysWord = "zqforeign", "zqnobody"
-
-// compareForeignWords times searches in the first room for a word that only other rooms have, and
+// compareForeignWords times searches in one room for a word that only other rooms have, and
 // for one that nobody has: the difference is what somebody could learn about rooms they are not in.
-func compareForeignWords(t *testing.T, s *Store, room engine.ID) {
+func compareForeignWords(t *testing.T, s *Store, room engine.ID, foreignWord string) {
 	t.Helper()
+	nobodysWord := foreignWord[:len(foreignWord)-1] + "q"
 	var times [2][]time.Duration
 	for i := range 20_000 {
 		word := []string{foreignWord, nobodysWord}[i%2]
-		q := engine.SearchQuery{Words: []engine.SearchWords{{Text: word, Exact: true}}, Rooms: []engine.ID{room}, Limit: 50}
+		q := engine.SearchQuery{Words: []engine.SearchWords{{Text: word}}, Rooms: []engine.ID{room}, Limit: 50}
 		begun := time.Now()
 		if p, err := s.Search(context.Background(), &q, engine.ID{}); err != nil || len(p.Items) > 0 {
 			t.Fatal(p, err)
@@ -82,7 +80,7 @@ func compareForeignWords(t *testing.T, s *Store, room engine.ID) {
 	for i := range times {
 		slices.Sort(times[i])
 	}
-	t.Logf("in 1 room, a word of all others takes %v, and a word of nobody %v", times[0][len(times[0])/2], times[1][len(times[1])/2])
+	t.Logf("in 1 room, a frequent word of others takes %v, and one of nobody that begins alike %v", times[0][len(times[0])/2], times[1][len(times[1])/2])
 }
 
 func searchedRoom(i int) engine.ID { return engine.ID{1, byte(i >> 8), byte(i)} }
@@ -98,9 +96,6 @@ func fillSearched(t *testing.T, s *Store, texts *corpus.Corpus) (bytes int, last
 		for range 1000 {
 			room := n * 7919 % searchedRooms
 			p.body, p.room = texts.Text(room), searchedRoom(room)
-			if room > 0 {
-				p.body += " " + foreignWord
-			}
 			bytes += len(p.body)
 			if len(p.body) < 200 && p.body[len(p.body)-1] < 0x80 {
 				last = p.body

@@ -1,16 +1,11 @@
 package storage
 
 import (
-	"bytes"
 	"context"
 	"errors"
-	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
-
-	"github.com/cockroachdb/pebble/v2"
-	"github.com/cockroachdb/pebble/v2/sstable"
 
 	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/storage/search"
@@ -206,45 +201,6 @@ func wait(ctx context.Context, d time.Duration) {
 	}
 }
 
-// load reads which segments are on disk, and how far they go.
-func (x *indexer) load() error {
-	version, err := getOf(x.s.view(), localKey(localSearch))
-	if err != nil {
-		return err
-	}
-	if !bytes.Equal(version, []byte{searchVersion}) {
-		return x.clear()
-	}
-	it, err := iterOf(x.s.view(), searchPrefix)
-	if err != nil {
-		return err
-	}
-	all, err := search.Load(searchPrefix, it)
-	if err = done(it, err); err != nil || len(all) == 0 {
-		return err
-	}
-	p, err := engine.ParsePosition(all[len(all)-1].Position)
-	if err != nil {
-		return err
-	}
-	x.tables.Lock()
-	defer x.tables.Unlock()
-	x.segments = all
-	x.reached(p)
-	return nil
-}
-
-// clear begins a new index.
-func (x *indexer) clear() error {
-	b := x.s.db.NewBatch()
-	defer b.Close()
-	lower, upper := bounds(searchPrefix)
-	if err := errors.Join(b.DeleteRange(lower, upper, nil), b.Set(localKey(localSearch), []byte{searchVersion}, nil)); err != nil {
-		return err
-	}
-	return b.Commit(pebble.Sync)
-}
-
 // step indexes the next events of each origin, and reports whether there are more.
 func (x *indexer) step(ctx context.Context) (more bool, err error) {
 	x.seen.Store(x.s.appended.Load())
@@ -257,10 +213,12 @@ func (x *indexer) step(ctx context.Context) (more bool, err error) {
 			continue
 		}
 		last, err := x.read(origin, after, min(seq, after+indexStep))
+		if last > after { // also after an error, or these events would be indexed twice
+			x.reached(x.position.With(origin, last))
+		}
 		if err != nil {
 			return false, err
 		}
-		x.reached(x.position.With(origin, last))
 		more = more || last < seq
 		if x.current.Size() >= x.limit {
 			if err := x.flush(ctx); err != nil {
@@ -312,153 +270,29 @@ func documentOf(origin engine.Origin, entry []byte, posts *prober) *search.Docum
 	if err != nil {
 		return nil
 	}
-	d := &search.Document{Room: head.Room, Stamp: head.Stamp}
-	switch head.Kind {
-	case engine.KindPosted:
-		v, err := posts.get(messageKey(head.Room, engine.MakeID(head.Stamp, origin), subPost))
-		if err != nil || v == nil {
-			return nil
-		}
-		p := &engine.Posted{}
-		_, author, data, err := parsePost(v)
-		if err != nil || decodeRecord(data, p) != nil {
-			return nil
-		}
-		d.Author, d.Body, d.Files = author, p.Body, len(p.Files) > 0
-	case engine.KindEdited:
-		p := &engine.Edited{}
-		if e == nil || decodeRecord(e.Data, p) != nil {
-			return nil
-		}
-		// The post has the files, and is indexed by itself.
-		d.Stamp, d.Author, d.Body = p.Message.Stamp(), e.User, p.Body
-	default:
+	if head.Kind != engine.KindPosted {
+		return editDocument(e)
+	}
+	v, err := posts.get(messageKey(head.Room, engine.MakeID(head.Stamp, origin), subPost))
+	if err != nil || v == nil {
 		return nil
 	}
-	return d
-}
-
-// flush begins to write the tail to a table, and starts a new one. It first waits until
-// the previous table is written, so there are never more than two tails.
-func (x *indexer) flush(ctx context.Context) error {
-	if x.written != nil {
-		select {
-		case <-x.written:
-		case <-ctx.Done():
-			return ctx.Err()
-		}
-	}
-	full, at := x.current, x.position
-	x.mu.Lock()
-	x.writing, x.current = full, search.NewTail()
-	x.mu.Unlock()
-	x.written = make(chan error, 1)
-	go func() { x.written <- x.write(ctx, full, at) }()
-	return nil
-}
-
-// finish waits for the tables that are being written.
-func (x *indexer) finish() {
-	if x.written != nil {
-		<-x.written
-	}
-	x.merges.Wait()
-}
-
-// write writes a tail to disk, and drops it. If that fails, it tries again.
-func (x *indexer) write(ctx context.Context, t *search.Tail, at engine.Position) error {
-	for failed := false; ; {
-		err := x.ingest("search.sst", func(w *sstable.Writer) (*search.Segment, error) {
-			return t.Write(searchPrefix, x.lastSegment(), at.String(), w)
-		}, func(s *search.Segment) {
-			x.segments = append(slices.Clip(x.segments), s)
-			x.mu.Lock()
-			x.writing = nil
-			x.mu.Unlock()
-		})
-		if err == nil {
-			x.merges.Go(func() { x.merge(ctx) })
-			return nil
-		}
-		if !failed && !errors.Is(err, engine.ErrUnavailable) {
-			x.s.log.Warn("could not write the search index; trying again", "err", err)
-			failed = true
-		}
-		if wait(ctx, indexRetry); ctx.Err() != nil {
-			return ctx.Err()
-		}
-	}
-}
-
-func (x *indexer) lastSegment() *search.Segment {
-	x.tables.RLock()
-	defer x.tables.RUnlock()
-	if len(x.segments) == 0 {
+	p := &engine.Posted{}
+	_, author, data, err := parsePost(v)
+	if err != nil || decodeRecord(data, p) != nil {
 		return nil
 	}
-	return x.segments[len(x.segments)-1]
+	return &search.Document{Room: head.Room, Stamp: head.Stamp, Author: author, Body: p.Body, Files: len(p.Files) > 0}
 }
 
-// ingest writes a segment to a table, which Pebble takes whole or not at all.
-func (x *indexer) ingest(name string, write func(*sstable.Writer) (*search.Segment, error), added func(*search.Segment)) (err error) {
-	s := x.s
-	if err := s.writable(); err != nil {
-		return err
+// editDocument returns what to index of an edit, and nil for other events. The post has the files, and
+// is indexed by itself.
+func editDocument(e *engine.Event) *search.Document {
+	p := &engine.Edited{}
+	if e == nil || e.Kind != engine.KindEdited || decodeRecord(e.Data, p) != nil {
+		return nil
 	}
-	path := s.guard.PathJoin(s.dir, tempPrefix+name)
-	f, err := createTable(s.guard, path)
-	if err != nil {
-		return err
-	}
-	defer func() {
-		if err != nil {
-			_ = s.guard.Remove(path)
-		}
-	}()
-	w := sstable.NewWriter(f, s.tables)
-	segment, err := write(w)
-	if err := errors.Join(err, w.Close()); err != nil {
-		return err
-	}
-	x.tables.Lock()
-	defer x.tables.Unlock()
-	if err := s.db.Ingest(context.Background(), []string{path}); err != nil {
-		return err
-	}
-	if err := s.guard.failure(); err != nil {
-		return err
-	}
-	added(segment)
-	return nil
-}
-
-// merge merges segments while there are enough of them. Only one goroutine does; what fails is tried
-// again after the next table.
-func (x *indexer) merge(ctx context.Context) {
-	if !x.merging.TryLock() {
-		return
-	}
-	defer x.merging.Unlock()
-	for ctx.Err() == nil {
-		x.tables.RLock()
-		in := search.Mergeable(x.segments, x.limit)
-		x.tables.RUnlock()
-		if in == nil {
-			return
-		}
-		err := x.ingest("search-merged.sst", func(w *sstable.Writer) (*search.Segment, error) {
-			return search.Merge(searchPrefix, in, func() (*pebble.Iterator, error) { return iterOf(x.s.view(), searchPrefix) }, w)
-		}, func(s *search.Segment) {
-			at := slices.Index(x.segments, in[0])
-			x.segments = slices.Concat(x.segments[:at], []*search.Segment{s}, x.segments[at+len(in):])
-		})
-		if err != nil {
-			if !errors.Is(err, engine.ErrUnavailable) {
-				x.s.log.Warn("could not merge parts of the search index", "err", err)
-			}
-			return
-		}
-	}
+	return &search.Document{Room: e.Room, Stamp: p.Message.Stamp(), Author: e.User, Body: p.Body}
 }
 
 // progressLog logs the indexing of a store that has many messages without an index.

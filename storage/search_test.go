@@ -203,6 +203,9 @@ func TestSearchModel(t *testing.T) {
 				results += len(got)
 			}
 		}
+		if r := runCheck(t, w.s); !r.OK() {
+			t.Errorf("seed %d: %+v", seed, r)
+		}
 		if w.s.indexer.Load().lastSegment() == nil {
 			t.Errorf("seed %d: nothing of the index went to disk: the test shows little", seed)
 		}
@@ -331,5 +334,30 @@ func TestSearchIsBounded(t *testing.T) {
 		if p, err := w.s.Search(t.Context(), &q, engine.ID{}); err != nil || p.Next == nil || len(p.Items) > 5 {
 			t.Errorf("%s: the first page has %d results and the cursor %v: %v", name, len(p.Items), p.Next, err)
 		}
+	}
+}
+
+// TestSearchReleasedStore: the messages that the first released version has stored are found.
+func TestSearchReleasedStore(t *testing.T) {
+	s, err := Open(unpackReleased(t, "cluster"), Options{Memory: minMemory})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer s.Close()
+	s.Index()
+	rooms, err := s.Rooms(engine.ID{}, 1000)
+	if err != nil {
+		t.Fatal(err)
+	}
+	w, results := searchWorld{t: t, s: s}, 0
+	for _, letter := range "abcdefghijklmnopqrstuvwxyz" {
+		q := engine.SearchQuery{Rooms: rooms, Limit: 50, Words: []engine.SearchWords{{Text: string(letter)}}}
+		got, want := w.search(q), w.scan(&q)
+		if results += len(got); !slices.Equal(got, want) {
+			t.Errorf("%c finds %d messages, and there are %d", letter, len(got), len(want))
+		}
+	}
+	if results == 0 {
+		t.Error("no results: the test shows nothing")
 	}
 }

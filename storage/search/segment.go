@@ -18,6 +18,7 @@ import (
 //	              id; then the end of the last one's documents
 //	2 | bucket    terms that begin alike, and the documents that have them (postings.go)
 //	3 | chunk     the stamps of 4,096 documents
+//	4             the number of all postings, as a uvarint: it reveals a missing bucket
 //
 // Numbers are big-endian, and each key ends with a zero.
 const (
@@ -25,6 +26,7 @@ const (
 	sectionRooms
 	sectionTerms
 	sectionStamps
+	sectionTotal
 	sectionEnd
 )
 

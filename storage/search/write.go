@@ -22,6 +22,7 @@ type writer struct {
 	prefix     []byte
 	out        Sink
 	stamp      func(doc int) engine.Stamp
+	postings   int // written so far
 	key, value []byte
 }
 
@@ -57,12 +58,14 @@ func (w *writer) begin(rooms []roomDocs) error {
 // bucket writes a bucket. The terms are in order. It sorts the postings, and drops repeated ones.
 func (w *writer) bucket(n int, terms []term, list []posting) error {
 	slices.Sort(list)
+	list = slices.Compact(list)
+	w.postings += len(list)
 	w.key = w.appendNumbered(w.key[:0], w.prefix, sectionTerms, n)
-	w.value = appendBucket(w.value[:0], terms, slices.Compact(list))
+	w.value = appendBucket(w.value[:0], terms, list)
 	return w.out.Set(w.key, w.value)
 }
 
-// end writes the stamps.
+// end writes the stamps and the total.
 func (w *writer) end() error {
 	for first := 0; first < w.count; first += stampChunk {
 		w.key, w.value = w.appendNumbered(w.key[:0], w.prefix, sectionStamps, first/stampChunk), w.value[:0]
@@ -73,7 +76,8 @@ func (w *writer) end() error {
 			return err
 		}
 	}
-	return nil
+	w.value = binary.AppendUvarint(w.value[:0], uint64(w.postings))
+	return w.set(sectionTotal, nil)
 }
 
 // Write writes the tail as the segment that follows another one, or as the first. Nobody may add to

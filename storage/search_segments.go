@@ -1,0 +1,190 @@
+package storage
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"slices"
+
+	"github.com/cockroachdb/pebble/v2"
+	"github.com/cockroachdb/pebble/v2/sstable"
+
+	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/storage/search"
+)
+
+var errNoIndex = errors.New("there is no search index of this version")
+
+// loadSegments returns the segments on disk, and the position up to which they have everything.
+func loadSegments(r pebble.Reader) (all []*search.Segment, at engine.Position, err error) {
+	version, err := getOf(r, localKey(localSearch))
+	if err != nil {
+		return nil, at, err
+	}
+	if !bytes.Equal(version, []byte{searchVersion}) {
+		return nil, at, errNoIndex
+	}
+	it, err := iterOf(r, searchPrefix)
+	if err != nil {
+		return nil, at, err
+	}
+	all, err = search.Load(searchPrefix, it)
+	if err = done(it, err); err != nil || len(all) == 0 {
+		return nil, at, err
+	}
+	if at, err = engine.ParsePosition(all[len(all)-1].Position); err != nil {
+		return nil, at, search.ErrFormat
+	}
+	return all, at, nil
+}
+
+// load continues the index on disk. It begins a new one if that cannot be parsed, or is ahead of a log
+// that has lost its end: the events that take those numbers would never be indexed.
+func (x *indexer) load() error {
+	all, at, err := loadSegments(x.s.view())
+	if errors.Is(err, errNoIndex) || errors.Is(err, search.ErrFormat) || at.Behind(x.s.Position()) > 0 {
+		return x.clear()
+	}
+	if err != nil {
+		return err
+	}
+	x.tables.Lock()
+	defer x.tables.Unlock()
+	x.segments = all
+	x.reached(at)
+	return nil
+}
+
+// clear begins a new index.
+func (x *indexer) clear() error {
+	b := x.s.db.NewBatch()
+	defer b.Close()
+	lower, upper := bounds(searchPrefix)
+	if err := errors.Join(b.DeleteRange(lower, upper, nil), b.Set(localKey(localSearch), []byte{searchVersion}, nil)); err != nil {
+		return err
+	}
+	return b.Commit(pebble.Sync)
+}
+
+// flush begins to write the tail to a table, and starts a new one. It first waits until
+// the previous table is written, so there are never more than two tails.
+func (x *indexer) flush(ctx context.Context) error {
+	if x.written != nil {
+		select {
+		case <-x.written:
+		case <-ctx.Done():
+			return ctx.Err()
+		}
+	}
+	full, at := x.current, x.position
+	x.mu.Lock()
+	x.writing, x.current = full, search.NewTail()
+	x.mu.Unlock()
+	x.written = make(chan error, 1)
+	go func() { x.written <- x.write(ctx, full, at) }()
+	return nil
+}
+
+// finish waits for the tables that are being written.
+func (x *indexer) finish() {
+	if x.written != nil {
+		<-x.written
+	}
+	x.merges.Wait()
+}
+
+// write writes a tail to disk, and drops it. If that fails, it tries again.
+func (x *indexer) write(ctx context.Context, t *search.Tail, at engine.Position) error {
+	for failed := false; ; {
+		err := x.ingest("search.sst", func(w *sstable.Writer) (*search.Segment, error) {
+			return t.Write(searchPrefix, x.lastSegment(), at.String(), w)
+		}, func(s *search.Segment) {
+			x.segments = append(slices.Clip(x.segments), s)
+			x.mu.Lock()
+			x.writing = nil
+			x.mu.Unlock()
+		})
+		if err == nil {
+			x.merges.Go(func() { x.merge(ctx) })
+			return nil
+		}
+		if !failed && !errors.Is(err, engine.ErrUnavailable) {
+			x.s.log.Warn("could not write the search index; trying again", "err", err)
+			failed = true
+		}
+		if wait(ctx, indexRetry); ctx.Err() != nil {
+			return ctx.Err()
+		}
+	}
+}
+
+func (x *indexer) lastSegment() *search.Segment {
+	x.tables.RLock()
+	defer x.tables.RUnlock()
+	if len(x.segments) == 0 {
+		return nil
+	}
+	return x.segments[len(x.segments)-1]
+}
+
+// ingest writes a segment to a table, which Pebble takes whole or not at all.
+func (x *indexer) ingest(name string, write func(*sstable.Writer) (*search.Segment, error), added func(*search.Segment)) (err error) {
+	s := x.s
+	if err := s.writable(); err != nil {
+		return err
+	}
+	path := s.guard.PathJoin(s.dir, tempPrefix+name)
+	f, err := createTable(s.guard, path)
+	if err != nil {
+		return err
+	}
+	defer func() {
+		if err != nil {
+			_ = s.guard.Remove(path)
+		}
+	}()
+	w := sstable.NewWriter(f, s.tables)
+	segment, err := write(w)
+	if err := errors.Join(err, w.Close()); err != nil {
+		return err
+	}
+	x.tables.Lock()
+	defer x.tables.Unlock()
+	if err := s.db.Ingest(context.Background(), []string{path}); err != nil {
+		return err
+	}
+	if err := s.guard.failure(); err != nil {
+		return err
+	}
+	added(segment)
+	return nil
+}
+
+// merge merges segments while there are enough of them. Only one goroutine does; what fails is tried
+// again after the next table.
+func (x *indexer) merge(ctx context.Context) {
+	if !x.merging.TryLock() {
+		return
+	}
+	defer x.merging.Unlock()
+	for ctx.Err() == nil {
+		x.tables.RLock()
+		in := search.Mergeable(x.segments, x.limit)
+		x.tables.RUnlock()
+		if in == nil {
+			return
+		}
+		err := x.ingest("search-merged.sst", func(w *sstable.Writer) (*search.Segment, error) {
+			return search.Merge(searchPrefix, in, func() (*pebble.Iterator, error) { return iterOf(x.s.view(), searchPrefix) }, w)
+		}, func(s *search.Segment) {
+			at := slices.Index(x.segments, in[0])
+			x.segments = slices.Concat(x.segments[:at], []*search.Segment{s}, x.segments[at+len(in):])
+		})
+		if err != nil {
+			if !errors.Is(err, engine.ErrUnavailable) {
+				x.s.log.Warn("could not merge parts of the search index", "err", err)
+			}
+			return
+		}
+	}
+}
