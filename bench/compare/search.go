@@ -1,6 +1,7 @@
 package main
 
 import (
+	"bufio"
 	"cmp"
 	"context"
 	"encoding/json"
@@ -8,6 +9,7 @@ import (
 	"flag"
 	"fmt"
 	"io"
+	"net"
 	"net/http"
 	"net/url"
 	"slices"
@@ -57,6 +59,7 @@ func searches(ctx context.Context, args []string, out, progress io.Writer) (err 
 	f.SetOutput(progress)
 	messages := f.Int("messages", 1_000_000, "`N` messages in all rooms")
 	rounds := f.Int("rounds", 300, "`N` queries of each kind")
+	marks := f.Bool("marks", false, "PostgreSQL also marks the words in its results, as klatch always does")
 	var given files
 	f.StringVar(&given.klatch, "klatch", "", "`BINARY` of klatch (default: built now)")
 	if err := f.Parse(args); err != nil {
@@ -95,13 +98,33 @@ func searches(ctx context.Context, args []string, out, progress io.Writer) (err 
 	if err := fillPostgres(ctx, db, *messages, progress); err != nil {
 		return fmt.Errorf("PostgreSQL: %w", err)
 	}
-	return timeSearches(ctx, k, db, *rounds, out)
+	conn, err := net.Dial("tcp", strings.TrimPrefix(servers[0].urls[0], "http://"))
+	if err != nil {
+		return err
+	}
+	defer conn.Close()
+	k.client = &http.Client{Transport: directTransport{conn, bufio.NewReaderSize(conn, 64<<10)}}
+	return timeSearches(ctx, k, database{db, *marks}, *rounds, out)
+}
+
+// directTransport writes a request and reads its answer in the caller's goroutine, uncompressed, as
+// PostgreSQL's client does. http.Transport wakes two more goroutines, which would count as the
+// server's time.
+type directTransport struct {
+	conn net.Conn
+	in   *bufio.Reader
+}
+
+func (t directTransport) RoundTrip(r *http.Request) (*http.Response, error) {
+	if err := errors.Join(t.conn.SetDeadline(time.Now().Add(restPatience)), r.Write(t.conn)); err != nil {
+		return nil, err
+	}
+	return http.ReadResponse(t.in, r)
 }
 
 // fillSearch posts the messages, and waits until all are indexed.
 func (r *running) fillSearch(ctx context.Context, messages int, progress io.Writer) (u rest, err error) {
-	transport := &http.Transport{DisableCompression: true} // PostgreSQL does not compress either
-	if u, err = r.user(&http.Client{Transport: transport, Timeout: restPatience}, "reader"); err != nil {
+	if u, err = r.user(&http.Client{Timeout: restPatience}, "reader"); err != nil {
 		return u, err
 	}
 	for i := range searchRooms {
@@ -227,8 +250,16 @@ func askKlatch(ctx context.Context, k rest, q string, room int) (found []string,
 	}
 }
 
+// database is PostgreSQL, and whether it marks the words that it finds.
+type database struct {
+	*pgx.Conn
+	marks bool
+}
+
+var unmark = strings.NewReplacer("<b>", "", "</b>", "")
+
 // askPostgres is askKlatch for PostgreSQL, with a prepared statement.
-func askPostgres(ctx context.Context, db *pgx.Conn, q string, room int) (found []string, ms float64, err error) {
+func askPostgres(ctx context.Context, db database, q string, room int) (found []string, ms float64, err error) {
 	where, rooms := "room = $2", any(room)
 	if room < 0 {
 		all := make([]int32, searchRooms)
@@ -237,17 +268,25 @@ func askPostgres(ctx context.Context, db *pgx.Conn, q string, room int) (found [
 		}
 		where, rooms = "room = any($2)", all
 	}
+	body := "body"
+	if db.marks {
+		body = `ts_headline('simple', body, to_tsquery('simple', $1), 'HighlightAll=true')`
+	}
 	begun := time.Now()
-	rows, err := db.Query(ctx, `select body from messages where words @@ to_tsquery('simple', $1) and `+where+` order by id desc limit 50`, q, rooms)
+	rows, err := db.Query(ctx, `select `+body+` from messages where words @@ to_tsquery('simple', $1) and `+where+` order by id desc limit 50`, q, rooms)
 	if err == nil {
 		found, err = pgx.CollectRows(rows, pgx.RowTo[string])
 	}
-	return found, milliseconds(begun), err
+	ms = milliseconds(begun)
+	for i := range found {
+		found[i] = unmark.Replace(found[i])
+	}
+	return found, ms, err
 }
 
 // timeSearches times each case in one room and in all. It asks all queries of a case once, and then
 // again, when both servers have what they read in their caches.
-func timeSearches(ctx context.Context, k rest, db *pgx.Conn, rounds int, out io.Writer) error {
+func timeSearches(ctx context.Context, k rest, db database, rounds int, out io.Writer) error {
 	w := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)
 	fmt.Fprintln(w, "search\trooms\tasked\tresults\tklatch median\tp99\tPostgreSQL median\tp99\t(ms)")
 	for _, c := range searchCases(corpus.New(1)) {
@@ -267,7 +306,7 @@ func timeSearches(ctx context.Context, k rest, db *pgx.Conn, rounds int, out io.
 }
 
 // time sends each query to both servers, alternating, and checks that their answers are the same.
-func (c searchCase) time(ctx context.Context, k rest, db *pgx.Conn, room, rounds int, w io.Writer) error {
+func (c searchCase) time(ctx context.Context, k rest, db database, room, rounds int, w io.Writer) error {
 	var times [2][]float64
 	results := 0
 	for round := range rounds {
