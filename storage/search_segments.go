@@ -76,9 +76,9 @@ func (x *indexer) flush(ctx context.Context) error {
 			return ctx.Err()
 		}
 	}
-	full, at := x.current, x.position
+	full, empty, at := x.current, x.current.Successor(), x.position
 	x.mu.Lock()
-	x.writing, x.current = full, search.NewTail()
+	x.writing, x.current = full, empty
 	x.mu.Unlock()
 	x.written = make(chan error, 1)
 	go func() { x.written <- x.write(ctx, full, at) }()

@@ -47,6 +47,15 @@ const tailPart = 256
 // NewTail returns an empty tail.
 func NewTail() *Tail { return &Tail{newest: map[engine.ID]int32{}} }
 
+// Successor returns an empty tail with space for a little more than this one has. Growing to that size
+// would allocate five times as much.
+func (t *Tail) Successor() *Tail {
+	n, terms := NewTail(), len(t.high)*33/32
+	n.entries = make([]entry, 0, len(t.entries)*33/32)
+	n.high, n.low, n.next = make([]uint64, 0, terms), make([]uint32, 0, terms), make([]byte, 0, terms)
+	return n
+}
+
 // Size returns roughly how many bytes the tail takes.
 func (t *Tail) Size() int { return len(t.high)*(termSize+1) + len(t.entries)*40 + len(t.newest)*48 }
 

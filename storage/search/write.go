@@ -95,15 +95,15 @@ func (t *Tail) Write(prefix []byte, after *Segment, position string, out Sink) (
 		return nil, err
 	}
 	terms := dictionary{numbers: map[term]uint32{}}
-	for all := t.byBucket(entries); len(all) > 0; {
-		n, size := t.term(all[0].term()).bucket(), 0
-		for ; size < len(all) && t.term(all[size].term()).bucket() == n; size++ {
-			all[size] = all[size].withTerm(terms.number(t.term(all[size].term())))
+	all, ends := t.byBucket(entries)
+	start := uint32(0)
+	for n, end := range ends {
+		if list := all[start:end]; len(list) > 0 {
+			if err := w.bucket(n, terms.renumber(t, list), list); err != nil {
+				return nil, err
+			}
 		}
-		if err := w.bucket(n, terms.finish(all[:size]), all[:size]); err != nil {
-			return nil, err
-		}
-		all = all[size:]
+		start = end
 	}
 	return w.Segment, w.end()
 }
@@ -124,9 +124,18 @@ func (d *dictionary) number(t term) uint32 {
 	return n
 }
 
-// finish returns the terms in order, and numbers those of the postings accordingly. They are valid
-// until the next bucket begins.
-func (d *dictionary) finish(list []posting) []term {
+// renumber returns the terms of a bucket in order, and gives the postings their numbers instead of
+// their places in the tail. The terms are valid until the next call.
+func (d *dictionary) renumber(t *Tail, list []posting) []term {
+	var fetched [64]term
+	for part := range slices.Chunk(list, len(fetched)) {
+		for i, p := range part { // in a loop of their own, the cache misses overlap
+			fetched[i] = t.term(p.term())
+		}
+		for i, p := range part {
+			part[i] = p.withTerm(d.number(fetched[i]))
+		}
+	}
 	terms := d.terms
 	slices.SortFunc(terms, term.compare)
 	d.terms, d.sorted = terms[:0], slices.Grow(d.sorted[:0], len(terms))[:len(terms)]
@@ -140,9 +149,9 @@ func (d *dictionary) finish(list []posting) []term {
 	return terms
 }
 
-// byBucket returns all postings by bucket and document, with a counting sort. The numbers of their
-// terms are places in the tail.
-func (t *Tail) byBucket(entries []int32) []posting {
+// byBucket returns all postings by bucket and document, and where each bucket ends. The numbers of
+// their terms are places in the tail.
+func (t *Tail) byBucket(entries []int32) (all []posting, ends []uint32) {
 	starts := make([]uint32, bucketCount+1)
 	for k := range uint32(len(t.high)) {
 		starts[t.term(k).bucket()+1]++
@@ -150,7 +159,7 @@ func (t *Tail) byBucket(entries []int32) []posting {
 	for i := range bucketCount {
 		starts[i+1] += starts[i]
 	}
-	all := make([]posting, len(t.high))
+	all = make([]posting, len(t.high))
 	for doc, e := range entries {
 		for k, end := t.termsOf(e); k < end; k++ {
 			at := &starts[t.term(k).bucket()]
@@ -158,7 +167,7 @@ func (t *Tail) byBucket(entries []int32) []posting {
 			*at++
 		}
 	}
-	return all
+	return all, starts[:bucketCount]
 }
 
 // byRoom returns the rooms, and the entries in the order of a segment.
