@@ -31,10 +31,10 @@
 //
 // A full Tail is written to one table, a Segment, together with the position that it covers, and
 // Pebble ingests it: whole or not at all, and without a large batch in the way of posts. The keys of
-// segments follow each other, so a table is moved to its last level at once, and no compaction
-// writes it again. Eight such segments become one in the background, once. What was only in memory
-// is read from the log again after a restart. The keys are in the node's own range, so each node has
-// an index of its own, and snapshots, exports and comparisons of nodes do not know it.
+// segments follow each other, so a new table overlaps no other segment. Eight such segments become
+// one in the background, once. What was only in memory is read from the log again after a restart.
+// The keys are in the node's own range, so each node has an index of its own: after a restore or a
+// rebuild it makes a new one. The store's check compares the documents with the log.
 //
 // Results are the newest first. So a search begins with the tail, and looks into a segment only when
 // one of its messages could come next: for frequent words that is seldom.
