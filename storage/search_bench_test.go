@@ -59,14 +59,16 @@ func TestSearchCosts(t *testing.T) {
 			timeSearch(t, s, q.name, engine.SearchQuery{Words: q.words, Rooms: in, Limit: 50})
 		}
 	}
-	compareForeignWords(t, s, rooms[2], texts.Word(0)) // a room in another alphabet
+	foreign := texts.Word(0)                                                    // room 2 has another alphabet, and no word has a q
+	for _, nobodys := range []string{foreign[:len(foreign)-1] + "q", "qqqqq"} { // in its bucket, and in none
+		compareForeignWords(t, s, rooms[2], foreign, nobodys)
+	}
 }
 
 // compareForeignWords times searches in one room for a word that only other rooms have, and
 // for one that nobody has: the difference is what somebody could learn about rooms they are not in.
-func compareForeignWords(t *testing.T, s *Store, room engine.ID, foreignWord string) {
+func compareForeignWords(t *testing.T, s *Store, room engine.ID, foreignWord, nobodysWord string) {
 	t.Helper()
-	nobodysWord := foreignWord[:len(foreignWord)-1] + "q"
 	var times [2][]time.Duration
 	for i := range 20_000 {
 		word := []string{foreignWord, nobodysWord}[i%2]
@@ -80,7 +82,8 @@ func compareForeignWords(t *testing.T, s *Store, room engine.ID, foreignWord str
 	for i := range times {
 		slices.Sort(times[i])
 	}
-	t.Logf("in 1 room, a frequent word of others takes %v, and one of nobody that begins alike %v", times[0][len(times[0])/2], times[1][len(times[1])/2])
+	t.Logf("in 1 room, %q of other rooms takes %v, and %q of nobody %v",
+		foreignWord, times[0][len(times[0])/2], nobodysWord, times[1][len(times[1])/2])
 }
 
 func searchedRoom(i int) engine.ID { return engine.ID{1, byte(i >> 8), byte(i)} }

@@ -216,15 +216,13 @@ func (x *indexer) step(ctx context.Context) (more bool, err error) {
 		if last > after { // also after an error, or these events would be indexed twice
 			x.reached(x.position.With(origin, last))
 		}
+		if x.current.Size() >= x.limit { // also after an error: read adds nothing to a full tail
+			err = errors.Join(err, x.flush(ctx))
+		}
 		if err != nil {
 			return false, err
 		}
 		more = more || last < seq
-		if x.current.Size() >= x.limit {
-			if err := x.flush(ctx); err != nil {
-				return false, err
-			}
-		}
 	}
 	if far && x.s.appended.Load() != x.seen.Load() {
 		wait(ctx, 2*time.Since(begun)) // leaves the processor to those who post meanwhile

@@ -1,6 +1,7 @@
 package storage
 
 import (
+	"context"
 	"fmt"
 	"sync"
 	"testing"
@@ -21,10 +22,7 @@ func TestSearchSeesEdits(t *testing.T) {
 	o.append(posts...)
 	find := func(version int) int {
 		q := engine.SearchQuery{Rooms: w.rooms, Words: []engine.SearchWords{{Text: "all"}, {Text: fmt.Sprintf("v%d", version), Exact: true}}, Limit: 200}
-		p, err := w.s.Search(t.Context(), &q, engine.ID{})
-		for err == nil && p.Incomplete { // the machine is busy
-			p, err = w.s.Search(t.Context(), &q, engine.ID{})
-		}
+		p, err := w.s.Search(context.Background(), &q, engine.ID{})
 		if err != nil {
 			t.Error(err)
 		}

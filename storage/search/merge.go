@@ -17,7 +17,7 @@ const fanIn = 8
 func Mergeable(all []*Segment, tailSize int) []*Segment {
 	from := 0
 	for i, s := range all {
-		if s.level > 0 || s.size > tailSize*3/2 {
+		if s.level > 0 || s.size > tailSize*3/2 || s.count > maxDocs/fanIn {
 			from = i + 1
 		} else if i+1-from == fanIn {
 			return all[from : i+1]
