@@ -9,9 +9,16 @@ import (
 	"strings"
 	"time"
 
+	"github.com/klatch-chat/klatch/cli/config"
 	"github.com/klatch-chat/klatch/cli/control"
+	"github.com/klatch-chat/klatch/cli/version"
 	"github.com/klatch-chat/klatch/storage/backup"
 )
+
+// backupSource describes what a backup of this node contains.
+func (h *controlHandler) backupSource() backup.Source {
+	return backup.Source{Store: h.store, Version: version.Current().Version, Config: h.config.BackupFiles(), Files: h.files, Now: config.Clock}
+}
 
 // backupHandler serves backups of the running node, one at a time.
 type backupHandler struct {

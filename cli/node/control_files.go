@@ -53,3 +53,17 @@ func (h *controlHandler) getFile(w http.ResponseWriter, r *http.Request) {
 		panic(http.ErrAbortHandler) // so that the client notices
 	}
 }
+
+// putFile stores the request's body if it has the hash in the path.
+func (h *controlHandler) putFile(w http.ResponseWriter, r *http.Request) {
+	hash, err := files.ParseHash(r.PathValue("sha256"))
+	if err != nil {
+		refuse(w, http.StatusBadRequest, err)
+		return
+	}
+	if err := h.receive(hash, r.ContentLength, r.Body); err != nil {
+		refuse(w, http.StatusServiceUnavailable, control.Sentence(err))
+		return
+	}
+	w.WriteHeader(http.StatusNoContent)
+}

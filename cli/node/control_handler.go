@@ -23,6 +23,7 @@ type controlHandler struct {
 	store   *storage.Store
 	files   files.Backend
 	open    func(context.Context, engine.FileHash) (io.ReadSeekCloser, error) // a file, from any node
+	receive func(engine.FileHash, int64, io.Reader) error                     // stores a file durably
 	engine  *engine.Engine
 	members *membership // nil: no cluster
 	invite  func(token string) string
@@ -51,6 +52,7 @@ func (h *controlHandler) handler() http.Handler {
 	mux.HandleFunc("POST /store/compact", h.compact)
 	mux.HandleFunc("GET /files", h.listFiles)
 	mux.HandleFunc("GET /files/{sha256}", h.getFile)
+	mux.HandleFunc("PUT /files/{sha256}", h.putFile)
 	mux.HandleFunc("POST /files/check", h.checkFiles)
 	mux.HandleFunc("POST /store/room", h.restoreRoom)
 	return mux

@@ -15,7 +15,6 @@ import (
 	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/engine/api"
 	"github.com/klatch-chat/klatch/storage"
-	"github.com/klatch-chat/klatch/storage/backup"
 	"github.com/klatch-chat/klatch/storage/files"
 	"github.com/klatch-chat/klatch/web"
 )
@@ -120,9 +119,8 @@ func (n *node) openEngine(c config.Config, store *storage.Store, uploads *files.
 	verifiers := newTokenVerifiers(n.log)
 	n.close = append(n.close, verifiers.close)
 	n.reload = &reloader{log: n.log, verifiers: verifiers}
-	n.control = &controlHandler{config: c, store: store, files: uploads.Backend(), open: uploads.Open, invite: n.inviteURL, public: n.publicAddress(), opened: make(chan struct{}), backups: newBackupHandler(func() backup.Source {
-		return backup.Source{Store: store, Version: version.Current().Version, Config: c.BackupFiles(), Files: uploads.Backend(), Now: config.Clock}
-	})}
+	n.control = &controlHandler{config: c, store: store, files: uploads.Backend(), open: uploads.Open, receive: uploads.Receive, invite: n.inviteURL, public: n.publicAddress(), opened: make(chan struct{})}
+	n.control.backups = newBackupHandler(n.control.backupSource)
 	n.close = append(n.close, n.control.backups.close)
 	control, err := openControl(c.Data)
 	if err != nil {
@@ -160,43 +158,6 @@ func (n *node) openEngine(c config.Config, store *storage.Store, uploads *files.
 		control.start(n.control.handler(), n.log)
 	}
 	return e, nil
-}
-
-// begin joins the cluster, and makes an invite for the first administrator if there is none.
-func (n *node) begin(ctx context.Context, c config.Config, e *engine.Engine) (err error) {
-	if n.members != nil {
-		if err := n.members.join(ctx, e); err != nil {
-			return err
-		}
-	}
-	if e.Alone() {
-		return nil // perhaps the others have an administrator: see greeting
-	}
-	if len(c.Join) == 0 || n.ready(ctx, e) {
-		n.setup, err = e.SetupInvite()
-	}
-	return err
-}
-
-// catchUp limits how long a joining node waits for the others' events before it checks
-// whether there is an administrator. A node that needs longer prints no invite: a cluster
-// with so many events most likely has one.
-const catchUp = 2 * time.Second
-
-func (n *node) ready(ctx context.Context, e *engine.Engine) bool {
-	look := time.NewTicker(10 * time.Millisecond)
-	defer look.Stop()
-	enough := time.After(catchUp)
-	for !e.Ready() {
-		select {
-		case <-look.C:
-		case <-enough:
-			return false
-		case <-ctx.Done():
-			return false
-		}
-	}
-	return ctx.Err() == nil // a node whose search was ended is ready too, but alone
 }
 
 // publicAddress returns the address for load balancers. It has no host if the node

@@ -1,0 +1,46 @@
+package node
+
+import (
+	"context"
+	"time"
+
+	"github.com/klatch-chat/klatch/cli/config"
+	"github.com/klatch-chat/klatch/engine"
+)
+
+// begin joins the cluster, and makes an invite for the first administrator if there is none.
+func (n *node) begin(ctx context.Context, c config.Config, e *engine.Engine) (err error) {
+	if n.members != nil {
+		if err := n.members.join(ctx, e); err != nil {
+			return err
+		}
+	}
+	if e.Alone() {
+		return nil // perhaps the others have an administrator: see greeting
+	}
+	if len(c.Join) == 0 || n.ready(ctx, e) {
+		n.setup, err = e.SetupInvite()
+	}
+	return err
+}
+
+// catchUp limits how long a joining node waits for the others' events before it checks
+// whether there is an administrator. A node that needs longer prints no invite: a cluster
+// with so many events most likely has one.
+const catchUp = 2 * time.Second
+
+func (n *node) ready(ctx context.Context, e *engine.Engine) bool {
+	look := time.NewTicker(10 * time.Millisecond)
+	defer look.Stop()
+	enough := time.After(catchUp)
+	for !e.Ready() {
+		select {
+		case <-look.C:
+		case <-enough:
+			return false
+		case <-ctx.Done():
+			return false
+		}
+	}
+	return ctx.Err() == nil // a node whose search was ended is ready too, but alone
+}
