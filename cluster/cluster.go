@@ -313,8 +313,10 @@ func (c *Cluster) unlink(l *link) {
 
 // status returns what this node reports about itself to a peer.
 func (c *Cluster) status(l *link) status {
+	missing, hasFiles := c.files()
 	c.mu.Lock()
-	s := status{Ready: c.caughtUp && !c.draining, Draining: c.draining}
+	serves := c.caughtUp && !c.draining
+	s := status{Ready: serves && hasFiles, Copying: serves && !hasFiles, Draining: c.draining, FilesMissing: missing}
 	c.mu.Unlock()
 	s.Full = !c.writable()
 	s.Connections, s.Floor = int(c.sessions.Load()), c.newestFloor()

@@ -67,6 +67,11 @@ type Config struct {
 
 	Tunnels int // limit of open tunnels that this node dialled, and of those that it accepted; default: 1,024
 
+	// Files returns how many files this node lacks (-1: unknown), and whether it has enough of
+	// them to be ready. A node that lacks files serves requests all the same. Files must be
+	// cheap, and must neither block nor call the cluster. nil: the node has no files.
+	Files func() (missing int64, ready bool)
+
 	// For tests.
 	startTimeout   time.Duration            // startTimeout
 	snapshotAfter  uint64                   // defaultSnapshotAfter

@@ -87,27 +87,3 @@ func (c *Cluster) Expects(o engine.Origin) bool {
 	have := c.store.Position().Seq(o)
 	return c.knownLocked().Seq(o) > have
 }
-
-// Ready implements engine.Peers. A node whose disk takes no writes leaves the traffic to the
-// others, if one of them takes writes. Otherwise people can still read here.
-func (c *Cluster) Ready() bool {
-	full := !c.writable()
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	return c.caughtUp && !c.draining && !(full && c.otherTakesWritesLocked())
-}
-
-func (c *Cluster) otherTakesWritesLocked() bool {
-	for _, l := range c.links {
-		if p := l.peerStatus.Load(); p.Ready && !p.Full {
-			return true
-		}
-	}
-	return false
-}
-
-// writable reports whether the store takes writes. The store looks at most once a second.
-func (c *Cluster) writable() bool {
-	s, ok := c.store.(interface{ Writable() error })
-	return !ok || s.Writable() == nil
-}

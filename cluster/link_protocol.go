@@ -92,6 +92,9 @@ type status struct {
 	Ahead       time.Duration `cbor:"9,keyasint,omitempty"`  // how far the machine's clock is ahead of Sent, if it was set
 	Writer      engine.Origin `cbor:"10,keyasint,omitempty"` // of the sender's events, if not its ID (writer.go)
 	Floor       uint64        `cbor:"11,keyasint,omitempty"` // the number of the newest that the sender has (floor.go)
+
+	FilesMissing *int64 `cbor:"12,keyasint,omitempty"` // nil: unknown
+	Copying      bool   `cbor:"13,keyasint,omitempty"` // only missing files keep it from being ready
 }
 
 // relay carries one notice that is not stored.

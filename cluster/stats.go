@@ -38,6 +38,10 @@ type Member struct {
 	Ahead       uint64    `json:"ahead"`             // events that the member has and this node lacks
 	Since       time.Time `json:"since"`             // start of the link or, without a link, of the membership
 	Problem     string    `json:"problem,omitempty"` // what an operator should look at: why there is no link, or that this node is alone
+
+	// FilesMissing is how many files the member lacks. It is nil if that is unknown: without a
+	// link, with an older version, or before the member has counted.
+	FilesMissing *int64 `json:"files_missing"`
 }
 
 // Stats holds the counters of a cluster node since New, and its present state.
@@ -82,11 +86,13 @@ type OriginStats struct {
 func (c *Cluster) Members() []Member {
 	suspects := c.suspects()
 	mine, sessions := c.store.Position(), c.engine.Stats().Sessions
+	ready := c.Ready()
+	missing, _ := c.files()
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	self := Member{
 		Node: c.origin.String(), State: StateSelf, Address: c.Addr(), Public: publicAddr(c.cfg.Public, c.Addr()), Version: c.cfg.Version,
-		Ready: c.caughtUp && !c.draining, Connections: sessions, Since: c.begun,
+		Ready: ready, FilesMissing: missing, Connections: sessions, Since: c.begun,
 	}
 	if c.draining {
 		self.State = StateLeaving
@@ -122,7 +128,7 @@ func (c *Cluster) memberLocked(s memberRecord, mine engine.Position, suspects ma
 	if l := c.links[s.Origin]; l != nil {
 		p := l.peerStatus.Load()
 		m.State, m.Version, m.Since = StateAlive, l.version, l.since
-		m.Ready, m.Connections = p.Ready, p.Connections
+		m.Ready, m.Connections, m.FilesMissing = p.Ready, p.Connections, p.FilesMissing
 		m.Behind, m.Ahead = mine.Behind(p.position), p.position.Behind(mine)
 		if p.Draining {
 			m.State = StateLeaving

@@ -288,11 +288,3 @@ func (e *Engine) MaxMessage() int { return e.cfg.MaxMessage }
 
 // Registration returns who may create an account.
 func (e *Engine) Registration() Registration { return e.Tuning().Registration }
-
-// Ready reports whether the node accepts traffic.
-func (e *Engine) Ready() bool {
-	if disk, ok := e.store.(interface{ Present() bool }); ok && !disk.Present() {
-		return false
-	}
-	return !e.draining.Load() && (e.cfg.Peers == nil || e.cfg.Peers.Ready())
-}

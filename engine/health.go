@@ -1,6 +1,9 @@
 package engine
 
-import "context"
+import (
+	"context"
+	"time"
+)
 
 // Alive returns nil once the committer has completed a round and the hub has answered. It
 // returns an error if ctx ends first: then the engine hangs. It writes nothing, so a disk
@@ -29,4 +32,45 @@ func (e *Engine) Alive(ctx context.Context) error {
 func (e *Engine) Alone() bool {
 	p, ok := e.cfg.Peers.(interface{ Alone() bool })
 	return ok && p.Alone()
+}
+
+var (
+	errNoDirectory = &Error{Code: CodeUnavailable, RetryAfter: time.Second, Message: "this node's data directory is gone: use another node"}
+	errDraining    = &Error{Code: CodeUnavailable, RetryAfter: time.Second, Message: "this node is leaving: use another node"}
+)
+
+// Ready reports whether load balancers should send traffic to the node.
+func (e *Engine) Ready() bool { return e.Readiness() == nil }
+
+// Readiness returns why the node is not ready, or nil. The error matches ErrUnavailable.
+func (e *Engine) Readiness() error {
+	if err := e.localReadiness(); err != nil {
+		return err
+	}
+	if p, ok := e.cfg.Peers.(interface{ Readiness() error }); ok {
+		return p.Readiness()
+	}
+	if e.cfg.Peers != nil && !e.cfg.Peers.Ready() {
+		return ErrUnavailable
+	}
+	return nil
+}
+
+func (e *Engine) localReadiness() error {
+	if disk, ok := e.store.(interface{ Present() bool }); ok && !disk.Present() {
+		return errNoDirectory
+	}
+	if e.draining.Load() {
+		return errDraining
+	}
+	return nil
+}
+
+// Serving returns why the node accepts no new sessions, or nil. A node that only lacks files
+// is not ready, but accepts them.
+func (e *Engine) Serving() error {
+	if p, ok := e.cfg.Peers.(interface{ CaughtUp() bool }); ok && p.CaughtUp() {
+		return e.localReadiness()
+	}
+	return e.Readiness()
 }

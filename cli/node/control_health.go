@@ -6,6 +6,7 @@ import (
 	"net/http"
 
 	"github.com/klatch-chat/klatch/cli/control"
+	"github.com/klatch-chat/klatch/engine"
 )
 
 // health answers klatch health.
@@ -17,9 +18,11 @@ func (h *controlHandler) health(w http.ResponseWriter, r *http.Request) {
 		refuse(w, http.StatusServiceUnavailable, errors.New("this node is not ready: it has just started"))
 	case h.engine.Alive(ctx) != nil:
 		refuse(w, http.StatusServiceUnavailable, errors.New("this node hangs: it does not commit"))
-	case !h.engine.Ready():
-		refuse(w, http.StatusServiceUnavailable, errors.New("this node is not ready: it is catching up or closing"))
 	default:
+		if err := h.engine.Readiness(); err != nil {
+			refuse(w, http.StatusServiceUnavailable, errors.New("this node is not ready: "+engine.AsError(err).Message))
+			return
+		}
 		w.WriteHeader(http.StatusNoContent)
 	}
 }

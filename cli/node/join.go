@@ -18,7 +18,7 @@ func (n *node) begin(ctx context.Context, c config.Config, e *engine.Engine) (er
 	if e.Alone() {
 		return nil // perhaps the others have an administrator: see greeting
 	}
-	if len(c.Join) == 0 || n.ready(ctx, e) {
+	if len(c.Join) == 0 || n.ready(ctx) {
 		n.setup, err = e.SetupInvite()
 	}
 	return err
@@ -29,11 +29,11 @@ func (n *node) begin(ctx context.Context, c config.Config, e *engine.Engine) (er
 // with so many events most likely has one.
 const catchUp = 2 * time.Second
 
-func (n *node) ready(ctx context.Context, e *engine.Engine) bool {
+func (n *node) ready(ctx context.Context) bool {
 	look := time.NewTicker(10 * time.Millisecond)
 	defer look.Stop()
 	enough := time.After(catchUp)
-	for !e.Ready() {
+	for !n.members.CaughtUp() {
 		select {
 		case <-look.C:
 		case <-enough:

@@ -2,8 +2,6 @@ package api
 
 import (
 	"net/http"
-
-	"github.com/klatch-chat/klatch/engine"
 )
 
 type health struct {
@@ -14,8 +12,8 @@ type health struct {
 func (s *server) healthz(*request) (reply, error) { return answer(health{Status: "alive"}) }
 
 func (s *server) readyz(*request) (reply, error) {
-	if !s.engine.Ready() {
-		return reply{}, &engine.Error{Code: engine.CodeUnavailable, Message: "the node is leaving, or its disk takes no writes: send traffic to another", RetryAfter: engine.ErrUnavailable.RetryAfter}
+	if err := s.engine.Readiness(); err != nil {
+		return reply{}, err
 	}
 	return answer(health{"ready", s.engine.Alone()})
 }

@@ -96,7 +96,7 @@ func New(c Config) *Handler {
 
 // ServeHTTP implements http.Handler.
 func (h *Handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
-	if !h.engine.Ready() {
+	if h.engine.Serving() != nil {
 		writeProblem(w, http.StatusServiceUnavailable, engine.ErrUnavailable)
 		return
 	}

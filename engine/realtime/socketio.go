@@ -93,7 +93,7 @@ func anySite(r *http.Request) (allow string, credentials bool) {
 
 // admit decides whether a session of Engine.IO may start.
 func (x *SocketIO) admit(r *http.Request) (release func(), err *engine.Error) {
-	if !x.handler.engine.Ready() {
+	if x.handler.engine.Serving() != nil {
 		return nil, engine.ErrUnavailable
 	}
 	leave, refusal := x.handler.admit(r)
