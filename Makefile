@@ -120,33 +120,45 @@ check-release:
 
 .PHONY: check-api check-model check-crash check-flips check-history check-queries check-stale check-growth check-load check-soak check-nemesis check-recovery bench-compare bench-peers bin/compare fuzz
 
-# Exported Go names of the released commit that no longer work as they did: prints
+# Exported Go names of the released commits that no longer work as they did: prints
 # them, and fails if there are any. A name that moves leaves a deprecated alias; apidiff
 # calls a type changed that has one, so cli/released_test.go checks what is in it.
-RELEASED := cbf9f0a
+RELEASED := cbf9f0a 91a9be7
 APIDIFF := golang.org/x/exp/cmd/apidiff@v0.0.0-20261211212107-2c960c75c82f
 
 check-api:
 	@old=$$(mktemp -d)
 	trap 'rm -rf "$$old"' EXIT
-	mkdir "$$old/tree"
 	GOBIN=$$old go install $(APIDIFF)
-	git archive $(RELEASED) | tar -x -C "$$old/tree"
-	(cd "$$old/tree" && "$$old/apidiff" -m -w "$$old/api" github.com/klatch-chat/klatch)
-	broken=$$("$$old/apidiff" -m -incompatible "$$old/api" github.com/klatch-chat/klatch |
-		sed -E -e '/changed from ([A-Za-z]+) to github.com\/klatch-chat\/klatch\/[a-z/]+\.\1$$/d' \
-			-e '/bench\/peers: removed$$/d') # a program, which nobody can import
-	[ -z "$$broken" ] || { printf '%s\n' "$$broken" >&2; exit 1; }
+	failed=0
+	for commit in $(RELEASED); do
+		mkdir "$$old/$$commit"
+		git archive $$commit | tar -x -C "$$old/$$commit"
+		(cd "$$old/$$commit" && "$$old/apidiff" -m -w "$$old/api" github.com/klatch-chat/klatch)
+		broken=$$("$$old/apidiff" -m -incompatible "$$old/api" github.com/klatch-chat/klatch |
+			sed -E -e '/changed from ([A-Za-z]+) to github.com\/klatch-chat\/klatch\/[a-z/]+\.\1$$/d' \
+				-e '/bench\/peers: removed$$/d') # a program, which nobody can import
+		[ -z "$$broken" ] || { printf 'since %s:\n%s\n' $$commit "$$broken" >&2; failed=1; }
+	done
+	exit $$failed
 
-# A cluster whose nodes change one by one from the released program to this one, and back.
+# A cluster whose nodes change one by one from each released binary to this one, and back.
 .PHONY: check-upgrade
 check-upgrade:
 	@old=$$(mktemp -d)
 	trap 'rm -rf "$$old"' EXIT
-	mkdir "$$old/tree"
-	git archive $(RELEASED) | tar -x -C "$$old/tree"
-	(cd "$$old/tree" && go build -o "$$old/klatch" ./cli/klatch)
-	go test ./cli/e2e -run TestRollingUpgrade -upgrade.old "$$old/klatch" -v -count=1
+	for commit in $(RELEASED); do
+		echo "from and to $$commit"
+		mkdir "$$old/$$commit"
+		git archive $$commit | tar -x -C "$$old/$$commit"
+		CGO_ENABLED=0 go -C "$$old/$$commit" build -trimpath -o "$$old/klatch-$$commit" ./cli/klatch
+		go test ./cli/e2e -run 'Upgrade|Downgrade' -upgrade.old "$$old/klatch-$$commit" -v -count=1
+	done
+
+# The tests of buckets, against a real S3 server: needs weed, of SeaweedFS, and curl.
+.PHONY: check-bucket
+check-bucket:
+	@.ci/check-bucket
 
 check-model:
 	@go test ./storage -run TestModel -storage.histories 12000 -timeout 60m
