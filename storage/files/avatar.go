@@ -17,7 +17,7 @@ const avatarSide = 256 // pixels
 
 var errNoAvatar = &engine.Error{Code: engine.CodeInvalidField, Message: "send a picture that the server can scale down: JPEG, PNG, GIF or WebP"}
 
-// Avatar stores a small copy of a picture. If nothing names it, it is removed within hours.
+// Avatar stores a small copy of a picture. If nothing names it, it is removed after a day.
 func (s *Store) Avatar(ctx context.Context, from io.Reader) (stored engine.StoredFile, err error) {
 	path := s.part(engine.MakeID(s.clock.Next(), s.options.Origin))
 	defer os.Remove(path) //nolint:errcheck // a later start removes what is left

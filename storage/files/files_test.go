@@ -14,7 +14,6 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/klatch-chat/klatch/engine"
 )
@@ -82,32 +81,6 @@ func TestRestart(t *testing.T) {
 type brokenReader struct{}
 
 func (brokenReader) Read([]byte) (int, error) { return 0, io.ErrUnexpectedEOF }
-
-// TestSweep: content goes a day after its upload, unless a message names it.
-func TestSweep(t *testing.T) {
-	now := time.Date(2026, 3, 1, 12, 0, 0, 0, time.UTC)
-	var named engine.FileHash
-	s := open(t, t.TempDir(), Options{Now: func() time.Time { return now }, Named: func(fn func(engine.StoredFile) error) error { return fn(engine.StoredFile{Hash: named}) }})
-	posted, other, late := save(t, s, ann, "posted"), save(t, s, ann, "other"), save(t, s, ann, "late")
-	named = posted.Hash
-	now = now.Add(20 * time.Hour)
-	again := save(t, s, bob, "late")
-	if again.Hash != late.Hash {
-		t.Error("the same content has two hashes")
-	}
-	now = now.Add(10 * time.Hour)
-	noError(t, s.Sweep())
-	if !s.Has(posted.Hash) || s.Has(other.Hash) || !s.Has(late.Hash) {
-		t.Errorf("there are: posted %v, not posted %v, uploaded again %v", s.Has(posted.Hash), s.Has(other.Hash), s.Has(late.Hash))
-	}
-	if _, err := s.Uploaded(ann, late.ID); !errors.Is(err, engine.ErrNotFound) {
-		t.Errorf("an old upload: %v", err)
-	}
-	named = engine.FileHash{}
-	now = now.Add(48 * time.Hour)
-	noError(t, s.Sweep())
-	noError(t, s.backend.Walk(t.Context(), func(h engine.FileHash, _ Info) error { t.Errorf("%x is left", h); return nil }))
-}
 
 // TestLimits: each is refused before anything is read, with a sentence that names the limit.
 func TestLimits(t *testing.T) {

@@ -4,8 +4,6 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/cockroachdb/pebble/v2/vfs"
-
 	"github.com/klatch-chat/klatch/engine"
 )
 
@@ -41,7 +39,7 @@ func (s *Store) admit(user engine.ID, size int64) error {
 
 // hasRoom refuses a file that would leave messages too little of the disk.
 func (s *Store) hasRoom(size int64) error {
-	disk, err := vfs.Default.GetDiskUsage(s.parts)
+	disk, err := s.options.Disk.GetDiskUsage(s.parts)
 	if err != nil {
 		return nil //nolint:nilerr // the file system cannot tell
 	}

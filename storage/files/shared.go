@@ -45,7 +45,7 @@ func (s *shared) Stat(ctx context.Context, h engine.FileHash) (Info, error) {
 // moveAll moves the files on this node's disk to those of all nodes, until none is left.
 func (s *Store) moveAll(to *shared) {
 	for pause := time.Minute; ; pause = min(2*pause, sweepEvery) {
-		moved, left, err := to.move(s.ctx)
+		moved, left, err := to.move(s.ctx, s.own)
 		if moved > 0 {
 			s.options.Logger.Info("moved files from this node's disk to the bucket", "files", moved, "left", left)
 		}
@@ -62,14 +62,14 @@ func (s *Store) moveAll(to *shared) {
 }
 
 // move moves all that can be moved. The error is that of the last file that could not.
-func (s *shared) move(ctx context.Context) (moved, left int, failed error) {
+func (s *shared) move(ctx context.Context, record func(engine.FileHash) error) (moved, left int, failed error) {
 	err := s.own.Walk(ctx, func(h engine.FileHash, own Info) error {
 		have, err := s.Backend.Stat(ctx, h)
 		switch {
 		case err == nil && have.Size == own.Size && !have.Placed.Before(own.Placed): // another node has moved it
 			_, err = s.own.Remove(ctx, h, own.Placed.Add(1))
 		case err == nil || errors.Is(err, engine.ErrNotFound):
-			if err = undamaged(ctx, s.own, h); err == nil {
+			if err = errors.Join(undamaged(ctx, s.own, h), record(h)); err == nil {
 				err = s.Backend.Place(ctx, h, s.own.Where(h))
 			}
 		}
@@ -103,13 +103,4 @@ func undamaged(ctx context.Context, b Backend, h engine.FileHash) error {
 		return fmt.Errorf("%s is damaged", b.Where(h))
 	}
 	return nil
-}
-
-// contentOf returns where a store keeps its content.
-func contentOf(dir string, o Options) Backend {
-	own := &directory{dir: dir, now: o.Now}
-	if o.Shared == nil {
-		return own
-	}
-	return &shared{o.Shared, own}
 }

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io"
 	"log/slog"
+	"os"
 	"path/filepath"
 	"sync"
 	"sync/atomic"
@@ -25,10 +26,14 @@ type Options struct {
 	Quota     int64 // bytes of all files
 	Origin    engine.Origin
 
-	// Shared keeps the content for all nodes; nil: it is on this node's disk. Settled returns an error
-	// if others may have messages that this node lacks: then it cannot tell what no message names.
-	Shared  Backend
+	// Shared keeps the content for all nodes; nil: it is on this node's disk.
+	Shared Backend
+	// Settled returns an error if others may have messages that this node lacks. A sweep then removes
+	// no content. Nil: there are no others.
 	Settled func(context.Context) error
+	// Ready reports whether the node has started, so that the first sweep can run. Nil: the first
+	// sweep runs after an hour.
+	Ready func() bool
 
 	// Used returns the size of the files in a user's messages.
 	Used func(user engine.ID) (int64, error)
@@ -36,18 +41,26 @@ type Options struct {
 	Named func(fn func(engine.StoredFile) error) error
 
 	Now    func() time.Time // time.Now
+	Disk   vfs.FS           // reports the free space; vfs.Default
 	Logger *slog.Logger
 }
 
 // Store is the files of one node. Its methods may be called from any goroutine.
 type Store struct {
 	options Options
+	dir     string
 	backend Backend
-	parts   string // directory of uploads that are not complete
+	disk    Backend // the part of backend that is on this node
+	parts   string  // directory of uploads that are not complete
 	clock   *engine.Clock
 
-	count, bytes atomic.Int64 // of the content
-	refused      atomic.Uint64
+	count, bytes     atomic.Int64 // of the content
+	refused, damaged atomic.Uint64
+	verdicts         verdicts
+
+	unused, owned markers
+	sweeping      sync.Mutex   // one sweep at a time
+	removing      sync.RWMutex // excludes Keep while a sweep removes a content
 
 	mu      sync.Mutex
 	uploads map[engine.ID]*upload
@@ -66,9 +79,17 @@ func Open(dir string, o Options) (*Store, error) {
 	if o.Logger == nil {
 		o.Logger = slog.New(slog.DiscardHandler)
 	}
+	if o.Disk == nil {
+		o.Disk = vfs.Default
+	}
+	disk := &directory{dir: dir, now: o.Now}
 	s := &Store{
-		options: o, backend: contentOf(dir, o), parts: filepath.Join(dir, "uploads"),
+		options: o, dir: dir, backend: disk, disk: disk, parts: filepath.Join(dir, "uploads"),
+		unused: markers(filepath.Join(dir, "unused")), owned: markers(filepath.Join(dir, "owned")),
 		clock: engine.NewClock(o.Now), uploads: map[engine.ID]*upload{},
+	}
+	if o.Shared != nil {
+		s.backend = &shared{o.Shared, disk}
 	}
 	s.ctx, s.cancel = context.WithCancel(context.Background())
 	for _, d := range []string{filepath.Join(dir, contentDir), s.parts} {
@@ -99,28 +120,40 @@ func (s *Store) Backend() Backend { return s.backend }
 // MaxUpload returns the most bytes of a file.
 func (s *Store) MaxUpload() int64 { return s.options.MaxUpload }
 
-// Open opens a content for reading. If this node does not have it, the error matches
-// engine.ErrNotFound.
+// Open opens a content for reading. If this node does not have it, or its file is damaged, the error
+// matches engine.ErrNotFound.
 func (s *Store) Open(ctx context.Context, h engine.FileHash) (io.ReadSeekCloser, error) {
 	f, err := s.backend.Open(ctx, h)
-	if errors.Is(err, ErrUnreachable) {
+	if file, ok := f.(*os.File); ok && !s.verify(h, file) {
+		_ = file.Close() // it was only read
+		if f, err = nil, engine.ErrNotFound; s.options.Shared != nil {
+			f, err = s.options.Shared.Open(ctx, h)
+		}
+	}
+	if err != nil && !errors.Is(err, engine.ErrNotFound) {
 		err = &engine.Error{Code: engine.CodeUnavailable, Message: "the server's files cannot be reached now", RetryAfter: 10 * time.Second, Err: err}
 	}
 	return f, err
 }
 
-// Has reports whether this node has a content.
+// Has reports whether this node has a content that is not known to be damaged.
 func (s *Store) Has(h engine.FileHash) bool {
-	_, err := s.backend.Stat(context.Background(), h)
-	return err == nil
+	file, err := s.backend.Stat(context.Background(), h)
+	return err == nil && !s.verdicts.damaged(h, file)
 }
 
 // place stores a complete file under its name.
 func (s *Store) place(path string, h engine.FileHash, size int64) error {
 	ctx := context.Background()
 	before, missing := s.backend.Stat(ctx, h)
+	if err := errors.Join(s.unused.remove(h), s.own(h)); err != nil {
+		return err
+	}
 	if err := s.backend.Place(ctx, h, path); err != nil {
 		return err
+	}
+	if file, err := s.disk.Stat(ctx, h); err == nil && s.options.Shared == nil {
+		s.judge(h, file, true) // the caller has just computed the hash
 	}
 	if missing != nil {
 		s.count.Add(1)

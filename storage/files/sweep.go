@@ -1,6 +1,7 @@
 package files
 
 import (
+	"cmp"
 	"errors"
 	"time"
 
@@ -9,25 +10,40 @@ import (
 
 const (
 	sweepEvery = time.Hour
-	// minAge is how long content stays that no message names. It is more than the life of an
-	// upload, so nothing that can still be posted is removed.
-	minAge = uploadLife + sweepEvery
+	// gracePeriod is how long content stays after a sweep has found that no message names it. It is
+	// more than the life of an upload plus clockSkew, so nothing that can still be posted is removed.
+	gracePeriod = uploadLife + time.Hour
+	// clockSkew is how far a bucket's clock may be ahead. S3 refuses requests beyond 15 minutes.
+	clockSkew = 30 * time.Minute
+	readyPoll = 100 * time.Millisecond
 )
 
+// run sweeps as soon as the node is ready, and then every hour.
 func (s *Store) run() {
 	if err := s.measure(); err != nil {
 		s.options.Logger.Error("could not list the files", "err", err)
 	}
-	tick := time.NewTicker(sweepEvery)
-	defer tick.Stop()
+	hourly, poll := time.NewTicker(sweepEvery), time.NewTicker(readyPoll)
+	defer hourly.Stop()
+	defer poll.Stop()
+	if s.options.Ready == nil {
+		poll.Stop()
+	}
 	for {
+		var err error
 		select {
 		case <-s.ctx.Done():
 			return
-		case <-tick.C:
-			if err := errors.Join(s.Sweep(), s.measure()); err != nil {
-				s.options.Logger.Error("could not remove old files", "err", err)
+		case <-poll.C:
+			if s.options.Ready() {
+				poll.Stop()
+				err = s.Sweep()
 			}
+		case <-hourly.C:
+			err = errors.Join(s.Sweep(), s.measure())
+		}
+		if err != nil && s.ctx.Err() == nil {
+			s.options.Logger.Error("could not remove old files", "err", err)
 		}
 	}
 }
@@ -48,13 +64,43 @@ func (s *Store) measure() error {
 	return err
 }
 
-// Sweep removes expired uploads, and old content that no message names.
+// Sweep removes expired uploads, and content that no message has named for a day.
 func (s *Store) Sweep() error {
-	now := s.options.Now()
+	s.sweeping.Lock()
+	defer s.sweeping.Unlock()
+	s.expireUploads()
+	if s.options.Named == nil {
+		return nil
+	}
+	var unsettled error
+	if s.options.Settled != nil {
+		unsettled = s.options.Settled(s.ctx)
+	}
+	named := hashSet{}
+	var unmarked error // a disk that is too full for markers needs the removals all the more
+	err := s.options.Named(func(f engine.StoredFile) error {
+		named.add(f.Hash)
+		unmarked = cmp.Or(unmarked, s.own(f.Hash))
+		return s.ctx.Err()
+	})
+	if err != nil {
+		return err
+	}
+	return errors.Join(unmarked, s.markUnused(named), s.removeUnused(named, unsettled))
+}
+
+// hashSet holds a prefix of each hash: a file that stays by chance does no harm.
+type hashSet map[[8]byte]bool
+
+func (s hashSet) add(h engine.FileHash)      { s[[8]byte(h[:])] = true }
+func (s hashSet) has(h engine.FileHash) bool { return s[[8]byte(h[:])] }
+
+func (s *Store) expireUploads() {
+	now := engine.Time(s.options.Now().UnixMilli())
 	s.mu.Lock()
 	var expired []*upload
 	for _, u := range s.uploads {
-		if u.expires <= engine.Time(now.UnixMilli()) {
+		if u.expires <= now {
 			expired = append(expired, u)
 		}
 	}
@@ -62,40 +108,78 @@ func (s *Store) Sweep() error {
 	for _, u := range expired {
 		s.forget(u)
 	}
-	if s.options.Named == nil {
+}
+
+// own records that a content in the bucket belongs to this installation. Everything on the node's own
+// disk does.
+func (s *Store) own(h engine.FileHash) error {
+	if s.options.Shared == nil {
 		return nil
+	}
+	return s.owned.add(h, s.options.Now())
+}
+
+// markUnused starts the grace period of owned content that no message names.
+func (s *Store) markUnused(named hashSet) error {
+	mark := func(h engine.FileHash) error {
+		if named.has(h) {
+			return s.ctx.Err()
+		}
+		return s.unused.add(h, s.options.Now())
 	}
 	if s.options.Shared != nil {
-		if err := s.options.Settled(s.ctx); err != nil {
-			s.options.Logger.Warn("files that no message names stay in the bucket for now", "err", err)
+		return s.owned.each(mark)
+	}
+	return s.disk.Walk(s.ctx, func(h engine.FileHash, _ Info) error { return mark(h) })
+}
+
+// removeUnused removes content whose grace period is over, unless the node is unsettled.
+func (s *Store) removeUnused(named hashSet, unsettled error) error {
+	removed, kept := 0, 0
+	err := s.unused.each(func(h engine.FileHash) error {
+		if named.has(h) {
+			return s.unused.remove(h)
+		}
+		s.removing.Lock()
+		defer s.removing.Unlock()
+		since, ok := s.unused.added(h)
+		if !ok || s.options.Now().Sub(since) < gracePeriod {
+			return s.ctx.Err()
+		}
+		if unsettled != nil {
+			kept++
 			return nil
 		}
-	}
-	named := map[[8]byte]struct{}{} // a part of the hash is enough: a file that stays by chance does no harm
-	err := s.options.Named(func(f engine.StoredFile) error {
-		named[[8]byte(f.Hash[:])] = struct{}{}
-		return nil
-	})
-	if err != nil {
-		return err
-	}
-	removed, before := 0, now.Add(-minAge)
-	err = s.backend.Walk(s.ctx, func(h engine.FileHash, info Info) error {
-		if _, ok := named[[8]byte(h[:])]; ok || !info.Placed.Before(before) {
-			return nil
-		}
-		gone, err := s.backend.Remove(s.ctx, h, before)
+		gone, err := s.remove(h, since.Add(clockSkew))
 		if gone {
 			removed++
-			s.count.Add(-1)
-			s.bytes.Add(-info.Size)
 		}
-		return err
+		return cmp.Or(err, s.ctx.Err())
 	})
 	if removed > 0 {
 		s.options.Logger.Info("removed files that no message names", "files", removed)
 	}
+	if kept > 0 {
+		s.options.Logger.Warn("files that no message names stay for now", "files", kept, "err", unsettled)
+	}
 	return err
+}
+
+// remove removes a content that was placed before a time, and its markers. Content that was placed
+// later belongs to the node that placed it.
+func (s *Store) remove(h engine.FileHash, before time.Time) (gone bool, err error) {
+	info, err := s.backend.Stat(s.ctx, h)
+	if err == nil {
+		gone, err = s.backend.Remove(s.ctx, h, before)
+	}
+	if err != nil && !errors.Is(err, engine.ErrNotFound) {
+		return false, err
+	}
+	if gone {
+		s.count.Add(-1)
+		s.bytes.Add(-info.Size)
+	}
+	return gone, errors.Join(s.owned.remove(h), s.unused.remove(h))
 }
 
 // Stats are the figures of a store.
@@ -103,11 +187,12 @@ type Stats struct {
 	Files, Bytes int64 // content
 	Uploads      int   // that can still be completed or posted
 	Refused      uint64
+	Damaged      uint64 // files that were found damaged
 }
 
 // Stats returns the figures.
 func (s *Store) Stats() Stats {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return Stats{s.count.Load(), s.bytes.Load(), len(s.uploads), s.refused.Load()}
+	return Stats{s.count.Load(), s.bytes.Load(), len(s.uploads), s.refused.Load(), s.damaged.Load()}
 }

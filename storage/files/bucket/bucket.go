@@ -106,7 +106,7 @@ func (b *Bucket) objects(ctx context.Context, h engine.FileHash) (list []minio.O
 		}
 		list = append(list, o)
 	}
-	return list, nil
+	return list, b.explain(ctx.Err()) // the listing ends silently with its context
 }
 
 func (b *Bucket) newest(ctx context.Context, h engine.FileHash) (minio.ObjectInfo, error) {

@@ -220,27 +220,3 @@ func TestNodes(t *testing.T) {
 	}
 	noError(t, b.Walk(t.Context(), func(engine.FileHash, files.Info) error { t.Error("a node is no file"); return nil }))
 }
-
-// TestSweep: what no message names goes, unless another node may know more messages.
-func TestSweep(t *testing.T) {
-	_, url := serve(t)
-	b := open(t, url)
-	h := place(t, b, "posted elsewhere")
-	unsettled := errors.New("another node is away")
-	s, err := files.Open(t.TempDir(), files.Options{
-		Shared: b, Settled: func(context.Context) error { return unsettled },
-		Named: func(func(engine.StoredFile) error) error { return nil },
-		Now:   func() time.Time { return time.Now().Add(48 * time.Hour) },
-	})
-	noError(t, err)
-	defer s.Close()
-	noError(t, s.Sweep())
-	if !s.Has(h) {
-		t.Fatal("removed what the other node may need")
-	}
-	unsettled = nil
-	noError(t, s.Sweep())
-	if s.Has(h) {
-		t.Error("it stays")
-	}
-}

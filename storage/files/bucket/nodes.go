@@ -22,13 +22,18 @@ func (b *Bucket) Announce(ctx context.Context, node string) error {
 
 // Nodes returns the nodes that have announced themselves since a time.
 func (b *Bucket) Nodes(ctx context.Context, since time.Time) (nodes []string, err error) {
-	for o := range b.client.Client.ListObjectsIter(ctx, b.name, minio.ListObjectsOptions{Prefix: b.prefix + nodesDir, Recursive: true}) {
+	return b.announced(ctx, nodesDir, since)
+}
+
+// announced returns the names of the objects below dir that were written since a time.
+func (b *Bucket) announced(ctx context.Context, dir string, since time.Time) (names []string, err error) {
+	for o := range b.client.Client.ListObjectsIter(ctx, b.name, minio.ListObjectsOptions{Prefix: b.prefix + dir, Recursive: true}) {
 		if o.Err != nil {
 			return nil, b.explain(o.Err)
 		}
 		if o.LastModified.After(since) {
-			nodes = append(nodes, strings.TrimPrefix(o.Key, b.prefix+nodesDir))
+			names = append(names, strings.TrimPrefix(o.Key, b.prefix+dir))
 		}
 	}
-	return nodes, nil
+	return names, ctx.Err()
 }

@@ -16,6 +16,9 @@ const noteFile = "bucket"
 
 // Note notes that the files of a store are in a bucket.
 func Note(dir, url string) error {
+	if noted, err := Noted(dir); err == nil && noted == url {
+		return nil // a node must start on a full disk, too
+	}
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return err
 	}

@@ -9,6 +9,7 @@ import (
 	"github.com/minio/minio-go/v7"
 
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/storage/files"
 )
 
 // reader reads an object from any place on. It continues after a lost connection, and with the
@@ -46,7 +47,10 @@ func (r *reader) Read(p []byte) (n int, err error) {
 			if errors.Is(err, io.EOF) {
 				err = io.ErrUnexpectedEOF
 			}
-			return 0, r.b.explain(err)
+			if err = r.b.explain(err); !errors.Is(err, files.ErrUnreachable) && !errors.Is(err, engine.ErrNotFound) {
+				err = fmt.Errorf("%w: %w", files.ErrUnreachable, err) // a refusal is not damage
+			}
+			return 0, err
 		}
 		if o, lookup := r.b.newest(r.ctx, r.hash); lookup == nil && o.Size == r.size {
 			r.key = o.Key
