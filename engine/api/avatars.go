@@ -1,9 +1,7 @@
 package api
 
 import (
-	"fmt"
 	"net/http"
-	"time"
 
 	"github.com/klatch-chat/klatch/engine"
 )
@@ -84,14 +82,6 @@ func (s *server) serveAvatar(w http.ResponseWriter, r *request, picture engine.F
 	if err != nil {
 		return err
 	}
-	content, err := s.openFile(r, picture)
-	if err != nil {
-		return err
-	}
-	defer content.Close()
-	h := w.Header()
-	secure(h, fileSecurity)
-	h["Cache-Control"], h["Etag"] = []string{avatarCache}, []string{fmt.Sprintf(`"%x"`, picture[:16])}
-	http.ServeContent(w, r.Request, "", time.Time{}, content) // the server made it, so its first bytes tell its type
-	return nil
+	// No Content-Type: the server made the image, so its first bytes tell.
+	return s.serveContent(w, r, engine.StoredFile{Hash: picture, Size: unknownSize}, http.Header{"Cache-Control": {avatarCache}})
 }

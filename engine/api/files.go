@@ -11,7 +11,6 @@ import (
 	"net/url"
 	"strconv"
 	"strings"
-	"time"
 
 	"github.com/klatch-chat/klatch/engine"
 )
@@ -131,7 +130,7 @@ func (s *server) getFile(w http.ResponseWriter, r *request) (reply, error) {
 	if err != nil {
 		return reply{}, err
 	}
-	return reply{}, s.serveFile(w, r, file.Hash, file.Type, file.Name)
+	return reply{}, s.serveFile(w, r, engine.StoredFile{Hash: file.Hash, Size: file.Size}, file.Type, file.Name)
 }
 
 func (s *server) getPreview(w http.ResponseWriter, r *request) (reply, error) {
@@ -142,7 +141,7 @@ func (s *server) getPreview(w http.ResponseWriter, r *request) (reply, error) {
 	if err != nil {
 		return reply{}, err
 	}
-	return reply{}, s.serveFile(w, r, file.PreviewHash, file.PreviewType, file.Name)
+	return reply{}, s.serveFile(w, r, engine.StoredFile{Hash: file.PreviewHash, Size: file.PreviewSize}, file.PreviewType, file.Name)
 }
 
 func (s *server) fileOf(r *request) (engine.Attachment, error) {
@@ -154,28 +153,9 @@ func (s *server) fileOf(r *request) (engine.Attachment, error) {
 	return s.engine.FileOf(r.who, message, place)
 }
 
-// openFile opens a content that something names, so it must be on a node.
-func (s *server) openFile(r *request, hash engine.FileHash) (io.ReadSeekCloser, error) {
-	content, err := s.Files.Open(r.Context(), hash)
-	if errors.Is(err, engine.ErrNotFound) {
-		err = &engine.Error{Code: engine.CodeUnavailable, Message: "no node that can be reached has this file now", RetryAfter: time.Minute}
-	}
-	return content, err
-}
-
-// serveFile sends a content, or the part that the client asks for.
-func (s *server) serveFile(w http.ResponseWriter, r *request, hash engine.FileHash, kind, name string) error {
-	content, err := s.openFile(r, hash)
-	if err != nil {
-		return err
-	}
-	defer content.Close()
-	h := w.Header()
-	secure(h, fileSecurity)
-	h["Content-Type"], h["Etag"] = []string{kind}, []string{fmt.Sprintf(`"%x"`, hash[:16])}
-	h["Content-Disposition"] = []string{disposition(inPlace[kind], name)}
-	http.ServeContent(&steadyWriter{ResponseWriter: w, control: http.NewResponseController(w)}, r.Request, "", time.Time{}, content)
-	return nil
+// serveFile sends a file of a message.
+func (s *server) serveFile(w http.ResponseWriter, r *request, file engine.StoredFile, kind, name string) error {
+	return s.serveContent(w, r, file, http.Header{"Content-Type": {kind}, "Content-Disposition": {disposition(inPlace[kind], name)}})
 }
 
 // disposition returns the field Content-Disposition (RFC 6266) with a name in any script (RFC
