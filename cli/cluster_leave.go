@@ -1,7 +1,10 @@
 package cli
 
 import (
+	"encoding/json"
+	"errors"
 	"fmt"
+	"net/http"
 	"time"
 
 	"github.com/urfave/cli/v2"
@@ -10,15 +13,12 @@ import (
 	"github.com/klatch-chat/klatch/cli/terminal"
 )
 
-// leaveTimeout limits the time that a node needs to send its events to a peer and stop.
-const leaveTimeout = time.Minute
-
 func leaveCommand() *cli.Command {
 	return &cli.Command{
 		Name:      "leave",
 		Usage:     "make a node leave the cluster permanently",
 		UsageText: "klatch cluster leave [--data DIR] [--node ID]",
-		Description: "Without --node, the node that runs in --data leaves permanently: it sends events that only it has to a peer, drains, and stops, and the others forget it. If no peer can receive its events, it stays.\n" +
+		Description: "Without --node, the node that runs in --data leaves permanently: it hands its files and events over to its peers, drains, and stops, and the others forget it. If they cannot take everything, or you interrupt the command, it stays.\n" +
 			"With --node, the cluster forgets a dead member, which then no longer counts for --write-concern majority.\n" +
 			"To stop a node temporarily, send it SIGTERM instead.\n\n" +
 			"Examples:\n   klatch cluster leave --data /var/lib/klatch\n   klatch cluster leave --node 7f97c18515774584",
@@ -31,22 +31,52 @@ func leaveCluster(c *cli.Context) error {
 	if err := terminal.NoArguments(c); err != nil {
 		return err
 	}
-	o := control.NewClient(c.String("data"), leaveTimeout)
 	if !c.IsSet("node") {
-		var gone control.Left
-		if err := o.Post("/cluster/leave", nil, &gone); err != nil {
+		gone, err := handOver(c)
+		if err != nil {
 			return fmt.Errorf("leave the cluster: %w", err)
 		}
-		_, err := fmt.Fprintf(c.App.Writer, "%s has left the cluster and ended\n", gone.Node)
+		_, err = fmt.Fprintf(c.App.Writer, "%s has left the cluster and ended\n", gone.Node)
 		return err
 	}
 	node := c.String("node")
 	if err := checkNodeID(node); err != nil {
 		return terminal.UsageErrorf(c, "--node: %w", err)
 	}
+	o := control.NewClient(c.String("data"), time.Minute)
 	if err := o.Post("/cluster/forget", control.ForgetRequest{Node: node}, nil); err != nil {
 		return fmt.Errorf("forget %s: %w", node, err)
 	}
 	_, err := fmt.Fprintf(c.App.Writer, "%s is forgotten\n", node)
 	return err
+}
+
+// handOver makes the node leave, and shows its progress. It has no timeout: files can take hours.
+func handOver(c *cli.Context) (gone control.Left, err error) {
+	response, err := control.NewClient(c.String("data"), 0).Open(c.Context, http.MethodPost, "/cluster/leave?progress", nil)
+	if err != nil {
+		return gone, err
+	}
+	defer func() { _ = response.Body.Close() }()
+	progress := terminal.NewProgress(c.App.ErrWriter)
+	defer progress.End()
+	for lines := json.NewDecoder(response.Body); ; {
+		var line struct {
+			control.StreamLine
+			control.Left // all that an older node sends
+		}
+		switch err := lines.Decode(&line); {
+		case err != nil:
+			return gone, fmt.Errorf("the handover did not finish: %w", err)
+		case line.Error != "":
+			return gone, errors.New(line.Error)
+		case line.Progress != nil:
+			progress.Show(terminal.Reached{What: "handing over", Done: line.Progress.Done, Total: line.Progress.Total, Unit: "files"})
+		case line.Result != nil:
+			err = json.Unmarshal(line.Result, &gone)
+			return gone, err
+		default:
+			return line.Left, nil
+		}
+	}
 }

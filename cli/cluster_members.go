@@ -21,7 +21,7 @@ func membersCommand() *cli.Command {
 		Name:      "members",
 		Usage:     "list the nodes of the cluster, as one of them sees them",
 		UsageText: "klatch cluster members [--data DIR] [--json]",
-		Description: "BEHIND is the number of this node's events that a member lacks, AHEAD the number of the member's events that this node lacks.\n\n" +
+		Description: "BEHIND is the number of this node's events that a member lacks, AHEAD the number of the member's events that this node lacks. FILES_MISSING is the number of files that the member has yet to copy.\n\n" +
 			"States: self; alive (linked); joining (not linked yet); suspect (does not answer); leaving (drains); left (stopped normally); dead. Members that left or are dead count for --write-concern majority until klatch cluster leave --node.\n\n" +
 			"Example:\n   klatch cluster members --data /var/lib/klatch",
 		Flags: []cli.Flag{control.DataFlag(), terminal.JSONFlag()},
@@ -53,18 +53,21 @@ func membersOf(o *control.Client) ([]cluster.Member, error) {
 
 func writeMembers(w io.Writer, members []cluster.Member) error {
 	table := tabwriter.NewWriter(w, 0, 0, 2, ' ', 0)
-	fmt.Fprintln(table, "NODE\tSTATE\tADDRESS\tPUBLIC\tVERSION\tCONNECTIONS\tBEHIND\tAHEAD\tSINCE")
+	fmt.Fprintln(table, "NODE\tSTATE\tADDRESS\tPUBLIC\tVERSION\tCONNECTIONS\tBEHIND\tAHEAD\tSINCE\tFILES_MISSING")
 	for _, m := range members {
 		connections, behind, ahead := "-", "-", "-"
 		if !slices.Contains([]cluster.State{cluster.StateDead, cluster.StateLeft, cluster.StateJoining}, m.State) { // their positions are unknown
 			connections, behind, ahead = fmt.Sprint(m.Connections), fmt.Sprint(m.Behind), fmt.Sprint(m.Ahead)
 		}
-		since := "-"
+		since, files := "-", "-"
+		if m.FilesMissing != nil {
+			files = fmt.Sprint(*m.FilesMissing)
+		}
 		if !m.Since.IsZero() {
 			since = m.Since.UTC().Format(time.RFC3339)
 		}
 		fmt.Fprintln(table, strings.Join([]string{m.Node, string(m.State), terminal.OrDash(m.Address), terminal.OrDash(m.Public), terminal.OrDash(m.Version),
-			connections, behind, ahead, since}, "\t"))
+			connections, behind, ahead, since, files}, "\t"))
 	}
 	if err := table.Flush(); err != nil {
 		return err

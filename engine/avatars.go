@@ -27,9 +27,7 @@ type Avatars interface {
 
 // SetAvatar gives the caller a picture, or takes it away if its hash is zero.
 func (e *Engine) SetAvatar(ctx context.Context, who *Identity, picture StoredFile) (u User, receipt Receipt, err error) {
-	receipt, err = e.write(ctx, func(b *batch) error {
-		return b.append(&Event{Kind: KindAvatarSet, User: who.User, Payload: &AvatarSet{picture.Hash, picture.Size, who.User}})
-	})
+	receipt, err = e.writeAvatar(ctx, who, ID{}, picture)
 	if err == nil {
 		u, err = e.store.User(who.User)
 	}
@@ -41,10 +39,22 @@ func (e *Engine) SetRoomAvatar(ctx context.Context, who *Identity, room ID, pict
 	if _, _, err := e.enter(who, room, actRename); err != nil {
 		return RoomView{}, Receipt{}, err
 	}
-	receipt, err := e.write(ctx, func(b *batch) error {
-		return b.append(&Event{Kind: KindAvatarSet, Room: room, User: who.User, Payload: &AvatarSet{picture.Hash, picture.Size, who.User}})
-	})
+	receipt, err := e.writeAvatar(ctx, who, room, picture)
 	return e.viewed(who, room, receipt, err)
+}
+
+// writeAvatar sets the avatar of a room or, if room is zero, of the caller.
+func (e *Engine) writeAvatar(ctx context.Context, who *Identity, room ID, image StoredFile) (receipt Receipt, err error) {
+	level := DurableMajority
+	if !image.Hash.IsZero() {
+		if level, err = e.secure([]StoredFile{image}); err != nil {
+			return receipt, err
+		}
+	}
+	receipt, err = e.write(ctx, func(b *batch) error {
+		return b.append(&Event{Kind: KindAvatarSet, Room: room, User: who.User, Payload: &AvatarSet{image.Hash, image.Size, who.User}})
+	})
+	return receipt.atMost(level), err
 }
 
 // AvatarOf returns the picture of a user.

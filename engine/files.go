@@ -43,6 +43,21 @@ type Attachment struct {
 	Preview string `json:"preview,omitempty" cbor:"-"`
 }
 
+// Contents returns what is stored for a file: itself and, if it has one, its preview.
+func (a Attachment) Contents() []StoredFile {
+	if a.PreviewHash.IsZero() {
+		return []StoredFile{{a.Hash, a.Size}}
+	}
+	return []StoredFile{{a.Hash, a.Size}, {a.PreviewHash, a.PreviewSize}}
+}
+
+func contentsOf(files []Attachment) (all []StoredFile) {
+	for _, f := range files {
+		all = append(all, f.Contents()...)
+	}
+	return all
+}
+
 // Attachments returns the files of a message with their addresses.
 func (p *Posted) Attachments(message ID) []Attachment {
 	if len(p.Files) == 0 {
@@ -64,6 +79,35 @@ type Uploads interface {
 	// Uploaded returns a file that a user has uploaded within the last day. Its content is
 	// complete and on stable storage. Otherwise the error matches ErrNotFound.
 	Uploaded(user, upload ID) (Attachment, error)
+}
+
+// ReplicatedUploads are the Uploads of a node in a cluster.
+type ReplicatedUploads interface {
+	Uploads
+	// Secure waits until files are on as many nodes as the write concern wants, and returns the level
+	// that they have reached. An error refuses the write that would name them.
+	Secure([]StoredFile) (Durability, error)
+}
+
+// secure applies the write concern to the files of a write, before its commit. It returns the most that
+// the receipt may promise.
+func (e *Engine) secure(files []StoredFile) (Durability, error) {
+	replicated, ok := e.cfg.Uploads.(ReplicatedUploads)
+	if !ok || e.cfg.Peers == nil {
+		return DurableMajority, nil
+	}
+	if err := e.cfg.Peers.Accepting(); err != nil {
+		return "", unavailable(err)
+	}
+	return replicated.Secure(files)
+}
+
+// atMost lowers the durability of a receipt to a level.
+func (r Receipt) atMost(level Durability) Receipt {
+	if r.Durability == DurableMajority || r.Durability == DurableOne && level == DurableLocal {
+		r.Durability = level
+	}
+	return r
 }
 
 // NewUpload is a file to upload.
@@ -93,7 +137,8 @@ const (
 )
 
 // attachments checks the files of a post.
-func (e *Engine) attachments(who *Identity, list []NewAttachment) ([]Attachment, error) {
+func (e *Engine) attachments(who *Identity, post NewMessage) ([]Attachment, error) {
+	list := *post.Attachments
 	if len(list) > maxAttachments {
 		return nil, invalidField("attachments", "too_long", fmt.Sprintf("a message may have at most %d files", maxAttachments))
 	}
@@ -105,7 +150,7 @@ func (e *Engine) attachments(who *Identity, list []NewAttachment) ([]Attachment,
 		if e.cfg.Uploads == nil {
 			return nil, invalidField("attachments", "unknown", "this server takes no uploads")
 		}
-		file, err := e.cfg.Uploads.Uploaded(who.User, n.Upload)
+		file, err := e.uploaded(who.User, post, n.Upload)
 		if errors.Is(err, ErrNotFound) {
 			return nil, invalidField("attachments", "unknown", "you have no such upload: it ends after a day")
 		}
@@ -118,19 +163,38 @@ func (e *Engine) attachments(who *Identity, list []NewAttachment) ([]Attachment,
 	return files, nil
 }
 
+// uploaded returns an upload for a post. A repeated post takes it from its first message, because the
+// upload may have expired or gone with its node since (I7).
+func (e *Engine) uploaded(user ID, post NewMessage, upload ID) (Attachment, error) {
+	if post.Nonce == "" {
+		return e.cfg.Uploads.Uploaded(user, upload)
+	}
+	refs, _, err := e.store.Nonce(user, post.Nonce)
+	if err != nil {
+		return Attachment{}, err
+	}
+	for _, ref := range inRoom(refs, post.Room) {
+		first, err := e.store.Message(ref.Room, ref.Message, ID{})
+		if err != nil && !errors.Is(err, ErrNotFound) {
+			return Attachment{}, err
+		}
+		for _, file := range first.Files {
+			if file.ID == upload {
+				file.URL, file.Preview = "", ""
+				return file, nil
+			}
+		}
+	}
+	return e.cfg.Uploads.Uploaded(user, upload)
+}
+
 // attached returns the event that follows a post with files; nil for other posts.
 func attached(post *Event) *Event {
 	p := post.Payload.(*Posted)
 	if len(p.Files) == 0 {
 		return nil
 	}
-	a := &Attached{Message: post.ID()}
-	for _, f := range p.Files {
-		a.Files = append(a.Files, StoredFile{f.Hash, f.Size})
-		if !f.PreviewHash.IsZero() {
-			a.Files = append(a.Files, StoredFile{f.PreviewHash, f.PreviewSize})
-		}
-	}
+	a := &Attached{Message: post.ID(), Files: contentsOf(p.Files)}
 	return &Event{Kind: KindAttached, Room: post.Room, User: post.User, Payload: a}
 }
 

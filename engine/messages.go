@@ -46,18 +46,32 @@ func (e *Engine) Post(ctx context.Context, who *Identity, n NewMessage) (Message
 
 // PostAsync is Post without waiting. It calls done once: before it returns, or later from
 // any goroutine, when the message is published and its write concern holds. done must not
-// block.
+// block. In a cluster, a post with files does wait until other nodes have confirmed those.
 func (e *Engine) PostAsync(who *Identity, n NewMessage, done func(Message, Receipt, error)) {
 	ev, known, err := e.newPost(who, n)
 	if err != nil {
 		done(Message{}, Receipt{}, err)
 		return
 	}
+	if files := ev.Payload.(*Posted).Files; len(files) > 0 {
+		level, err := e.secure(contentsOf(files))
+		if err != nil {
+			done(Message{}, Receipt{}, err)
+			return
+		}
+		e.submitPost(ev, known, func(m Message, r Receipt, err error) { done(m, r.atMost(level), err) })
+		return
+	}
+	e.submitPost(ev, known, done)
+}
+
+// submitPost gives the result of newPost to the committer.
+func (e *Engine) submitPost(ev *Event, known bool, done func(Message, Receipt, error)) {
 	var first *Message
-	err = e.submit(write{
+	err := e.submit(write{
 		size: writeOverhead + len(ev.Data),
 		prepare: func(b *batch) (err error) {
-			if n.Nonce != "" {
+			if ev.Payload.(*Posted).Nonce != "" {
 				if first, err = b.firstOf(ev); err != nil || first != nil {
 					return err
 				}
@@ -114,7 +128,7 @@ func (e *Engine) newPost(who *Identity, n NewMessage) (ev *Event, known bool, er
 	}
 	p := &Posted{Body: n.Body, Nonce: n.Nonce, ReplyTo: n.ReplyTo, Data: data}
 	if withFiles {
-		if p.Files, err = e.attachments(who, *n.Attachments); err != nil {
+		if p.Files, err = e.attachments(who, n); err != nil {
 			return nil, false, err
 		}
 	}

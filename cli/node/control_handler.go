@@ -103,8 +103,17 @@ func (h *controlHandler) conflicts(w http.ResponseWriter, _ *http.Request) {
 	reply(w, control.List[engine.Conflict]{Items: found})
 }
 
+// leave streams its progress if the client asks for that. Older clients do not.
 func (h *controlHandler) leave(w http.ResponseWriter, r *http.Request) {
-	if err := h.members.leaveForGood(r.Context()); err != nil {
+	_, _ = io.Copy(io.Discard, r.Body) // only then does net/http notice a client that has gone
+	if r.URL.Query().Has("progress") {
+		lines := newLineWriter(w)
+		lines.end(control.Left{Node: h.members.Node()}, h.members.leaveForGood(r.Context(), func(done, total int) {
+			lines.progress(storage.CheckProgress{Phase: "files", Done: uint64(done), Total: uint64(total)})
+		}))
+		return
+	}
+	if err := h.members.leaveForGood(r.Context(), func(int, int) {}); err != nil {
 		refuse(w, http.StatusServiceUnavailable, err)
 		return
 	}

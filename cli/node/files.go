@@ -1,18 +1,16 @@
 package node
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
-	"io"
 	"log/slog"
 	"path/filepath"
 	"time"
 
 	"github.com/klatch-chat/klatch/cli/config"
 	"github.com/klatch-chat/klatch/cluster"
-	"github.com/klatch-chat/klatch/cluster/filesync"
-	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/storage"
 	"github.com/klatch-chat/klatch/storage/files"
 	"github.com/klatch-chat/klatch/storage/files/bucket"
@@ -21,16 +19,22 @@ import (
 func (n *node) openFiles(ctx context.Context, c config.Config, store *storage.Store) (*files.Store, error) {
 	o := files.Options{
 		MaxUpload: c.MaxUpload, UserQuota: c.UserQuota, Quota: c.FilesQuota, Origin: store.Origin(), Used: store.FileBytes, Named: store.NamedFiles,
-		Now: config.Clock, Logger: n.log,
+		Now: config.Clock, Disk: config.Disk, Logger: n.log, Ready: func() bool { return true },
 	}
+	if c.Clustered() {
+		o.Ready, o.Settled = n.caughtUp, n.connected
+	}
+	dir, self := filepath.Join(c.Data, files.Dir), store.Origin().String()
 	if c.FilesBucket != "" {
-		b, err := openBucket(ctx, c, store.Origin().String(), n.log)
+		b, err := openBucket(ctx, c, self, n.log)
 		if err != nil {
 			return nil, err
 		}
-		o.Shared, o.Settled = b, func(ctx context.Context) error { return n.settled(ctx, b, store.Origin().String()) }
+		run := b.NewRun(dir, self)
+		o.Shared, o.Settled = b, func(ctx context.Context) error {
+			return cmp.Or(run.Unique(ctx, time.Now().Add(-absence)), n.settled(ctx, b, self))
+		}
 	}
-	dir := filepath.Join(c.Data, files.Dir)
 	if err := noteBucket(dir, c.FilesBucket, n.log); err != nil {
 		return nil, err
 	}
@@ -112,37 +116,17 @@ func (n *node) settled(ctx context.Context, b *bucket.Bucket, self string) error
 	return nil
 }
 
-var fileMetrics = []metric[files.Stats]{
-	gauge("files", "Stored files, each content once.",
-		func(s files.Stats) float64 { return float64(s.Files) }),
-	gauge("files_bytes", "Size of the stored files.",
-		func(s files.Stats) float64 { return float64(s.Bytes) }),
-	gauge("uploads", "Uploads that can still be completed or posted.",
-		func(s files.Stats) float64 { return float64(s.Uploads) }),
-	counter("uploads_refused", "Files that were refused: too large, over a quota, or a full disk.",
-		func(s files.Stats) float64 { return float64(s.Refused) }),
+// caughtUp reports whether the node knows the messages of its cluster.
+func (n *node) caughtUp() bool {
+	m := n.joined.Load()
+	return m != nil && m.hasJoined() && m.CaughtUp()
 }
 
-var fileSyncMetrics = []metric[filesync.Stats]{
-	gauge("cluster_files_missing", "Files that messages name and this node still lacks, of those found at the last look.",
-		func(s filesync.Stats) float64 { return float64(s.Missing) }),
-	counter("cluster_files_copied", "Files copied from other nodes.",
-		func(s filesync.Stats) float64 { return float64(s.Copied) }),
-	counter("cluster_files_copied_bytes", "Bytes of files copied from other nodes.",
-		func(s filesync.Stats) float64 { return float64(s.CopiedBytes) }),
-}
-
-// syncedFiles are the files of a node in a cluster: what is missing here comes from another node.
-type syncedFiles struct {
-	*files.Store
-	sync *filesync.Sync
-}
-
-func syncFiles(c config.Config, store *storage.Store, own *files.Store, members *membership, log *slog.Logger) *syncedFiles {
-	return &syncedFiles{own, filesync.New(filesync.Config{Store: own, Shared: c.FilesBucket != "", Peers: members, Named: store.NamedFiles, Logger: log})}
-}
-
-// Open implements api.Files.
-func (f *syncedFiles) Open(ctx context.Context, h engine.FileHash) (io.ReadSeekCloser, error) {
-	return f.sync.Open(ctx, h)
+// connected returns an error if this node may hold copies for messages that only others have received.
+// Of two members, each has every message whose receipt counted its copy.
+func (n *node) connected(context.Context) error {
+	if m := n.joined.Load(); !n.caughtUp() || len(m.Live()) == 0 && len(m.Absent()) > 1 {
+		return errors.New("this node is cut off from its cluster, or has not caught up")
+	}
+	return nil
 }

@@ -6,11 +6,13 @@ import (
 	"log/slog"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/klatch-chat/klatch/cli/config"
 	"github.com/klatch-chat/klatch/cli/version"
 	"github.com/klatch-chat/klatch/cluster"
+	"github.com/klatch-chat/klatch/cluster/filesync"
 	"github.com/klatch-chat/klatch/engine"
 )
 
@@ -24,7 +26,8 @@ const (
 // membership is the node's membership in its cluster, from listening to leaving.
 type membership struct {
 	*cluster.Cluster
-	log *slog.Logger
+	log   *slog.Logger
+	files atomic.Pointer[filesync.Sync] // set before the node joins
 
 	joined   chan struct{} // closed when the node has joined
 	resigned chan struct{} // closed when an operator removes the node permanently
@@ -34,17 +37,25 @@ type membership struct {
 }
 
 func openMembership(c config.Config, store engine.Store, now func() time.Time, public string, tunnels int, log *slog.Logger) (*membership, error) {
+	m := &membership{log: log, joined: make(chan struct{}), resigned: make(chan struct{}), gone: make(chan struct{})}
 	member, err := cluster.New(cluster.Config{
 		Store: store, Logger: log, Now: now, Machine: config.Clock,
 		Bind: c.ClusterAddr, Advertise: c.ClusterAdvertise, Join: c.Join, Key: c.ClusterKey,
-		Concern: c.WriteConcern, Version: version.Current().Version, Public: public, Tunnels: tunnels,
+		Concern: c.WriteConcern, Version: version.Current().Version, Public: public, Tunnels: tunnels, Files: m.fileStatus,
 	})
 	if err != nil {
 		return nil, err
 	}
-	m := &membership{Cluster: member, log: log, joined: make(chan struct{}), resigned: make(chan struct{}), gone: make(chan struct{})}
+	m.Cluster = member
 	m.resign = sync.OnceFunc(func() { close(m.resigned) })
 	return m, nil
+}
+
+func (m *membership) fileStatus() (missing int64, ready bool) {
+	if files := m.files.Load(); files != nil {
+		return files.Status()
+	}
+	return -1, false
 }
 
 // join returns when the node knows its peers' positions, or after some seconds without
@@ -59,13 +70,27 @@ func (m *membership) join(ctx context.Context, e *engine.Engine) error {
 
 func (m *membership) hasJoined() bool { return isClosed(m.joined) }
 
-// leaveForGood ends the node and makes the others forget it, after a peer has received all
-// events that only this node had. It returns when the node has left.
-func (m *membership) leaveForGood(ctx context.Context) error {
-	if !slices.ContainsFunc(m.Members(), func(o cluster.Member) bool { return o.State == cluster.StateAlive }) {
-		return errNobodyElse
+// handOverTimeout limits the time that a leaving node needs to send its events to a peer.
+const handOverTimeout = 45 * time.Second
+
+// leaveForGood ends the node and makes the others forget it, after peers have received its files
+// and the events that only this node had. It returns when the node has left.
+func (m *membership) leaveForGood(ctx context.Context, progress func(done, total int)) error {
+	flush := func() error {
+		ctx, cancel := context.WithTimeout(ctx, handOverTimeout)
+		defer cancel()
+		if err := m.Flush(ctx); err != nil {
+			return err
+		}
+		if !slices.ContainsFunc(m.Members(), func(o cluster.Member) bool { return o.State == cluster.StateAlive }) {
+			return errNobodyElse
+		}
+		return nil
 	}
-	if err := m.Flush(ctx); err != nil {
+	if err := flush(); err != nil {
+		return err
+	}
+	if err := m.files.Load().HandOver(ctx, progress, flush); err != nil {
 		return err
 	}
 	m.resign()

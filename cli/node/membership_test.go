@@ -76,7 +76,7 @@ func TestClusterOfOne(t *testing.T) {
 			t.Errorf("no %s in the metrics", line)
 		}
 	}
-	if err := n.members.leaveForGood(t.Context()); err != errNobodyElse {
+	if err := n.members.leaveForGood(t.Context(), func(int, int) {}); err != errNobodyElse {
 		t.Errorf("leaving nobody: %v", err)
 	}
 	if err := stop(); err != nil {

@@ -106,7 +106,11 @@ func openNode(ctx context.Context, c config.Config, manager *serviceManager, log
 		server.WriteTimeout = 0 // a profile takes as long as its request says
 		n.ops.Start(server)
 	}
-	return n, n.begin(ctx, c, e)
+	if err := n.begin(ctx, c, e); err != nil {
+		return n, err
+	}
+	n.awaitFileCount(ctx)
+	return n, nil
 }
 
 // answerMemory returns the share of --memory for the API's response cache. The store has the rest.
@@ -140,7 +144,7 @@ func (n *node) openEngine(c config.Config, store *storage.Store, uploads *files.
 		config.Peers = n.members
 		n.files = syncFiles(c, store, uploads, n.members, n.log)
 		n.close = append(n.close, n.files.sync.Close)
-		n.control.open = n.files.Open
+		n.control.open, n.control.receive = n.files.Open, n.files.restore
 		config.Attached, config.Uploads = n.files.sync.Attached, n.files.sync
 		clock.ask(n.members.Confirms)
 	}

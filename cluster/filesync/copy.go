@@ -2,123 +2,190 @@ package filesync
 
 import (
 	"errors"
+	"maps"
+	"slices"
 	"time"
 
 	"github.com/klatch-chat/klatch/engine"
 )
 
-// mostMissing bounds the list of missing files in memory: 1.6 MB. The next look finds the rest.
-const mostMissing = 1 << 15
+// catchUpPoll is how often the copier asks whether the node has its cluster's events.
+const catchUpPoll = 10 * time.Millisecond
 
-// copy fetches what this node lacks, one file after the other: new ones first. While something is
-// missing, it looks again after ever longer times.
-func (s *Sync) copy() {
-	tick := time.NewTicker(s.cfg.Every)
+// copier fetches what this node lacks, one file after the other: new ones first. Its fields belong to
+// one goroutine.
+type copier struct {
+	*Sync
+	lacking map[engine.FileHash]struct{}
+	sources map[engine.Origin]bool // peers that were live at some time while this node was filling
+
+	live, absent []engine.Origin // at the last scan
+}
+
+// run scans again after ever longer pauses while something is missing, and at once when peers change.
+func (c *copier) run() {
+	if !c.awaitEvents() {
+		return
+	}
+	shortest := max(c.cfg.Every/10, time.Millisecond)
+	tick := time.NewTicker(shortest)
 	defer tick.Stop()
-	for wait, pause := 1, 1; ; { // at first no other node is linked
-		if wait <= 0 || s.mustLook() {
-			if s.copyMissing() {
-				wait, pause = fullLook, 1
+	for pause, next := shortest, time.Now(); ; {
+		if c.mustScan() || !time.Now().Before(next) {
+			longest := fullLook * c.cfg.Every
+			if c.copyMissing() {
+				pause, next = shortest, time.Now().Add(longest)
 			} else {
-				wait, pause = pause, min(2*pause, fullLook)
+				if c.filling.Load() {
+					longest = c.cfg.Every
+				}
+				pause, next = min(2*pause, longest), time.Now().Add(pause)
 			}
 		}
 		select {
-		case <-s.ctx.Done():
+		case <-c.ctx.Done():
 			return
-		case <-s.woken:
-			if !s.copyFresh() {
-				wait, pause = min(wait, 1), 1
+		case <-c.woken:
+			if c.copyFresh() != nil && time.Until(next) > c.cfg.Every {
+				pause, next = c.cfg.Every, time.Now().Add(c.cfg.Every)
 			}
 		case <-tick.C:
-			wait--
 		}
 	}
 }
 
-func (s *Sync) mustLook() bool {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	look := s.overflow
-	s.overflow = false
-	return look
-}
-
-// copyFresh fetches the files of new messages. It returns false if some are still missing.
-func (s *Sync) copyFresh() (complete bool) {
-	complete = true
-	for s.ctx.Err() == nil {
-		s.mu.Lock()
-		list := s.fresh
-		s.fresh = nil
-		s.mu.Unlock()
-		if len(list) == 0 {
-			break
-		}
-		for _, w := range list {
-			if !s.cfg.Store.Has(w.Hash) && s.fetch(s.ctx, w, false) != nil {
-				complete = false
-			}
-		}
-	}
-	return complete
-}
-
-// copyMissing compares what messages name with the disk, and fetches the difference. It returns
-// false if something is still missing.
-func (s *Sync) copyMissing() bool {
-	list, err := s.look()
-	if err != nil {
-		if s.ctx.Err() == nil {
-			s.log.Warn("could not look for missing files", "err", err)
-		}
-		return false
-	}
-	s.missing.Store(int64(len(list)))
-	lost, failed, complete := 0, error(nil), len(list) < mostMissing
-	for _, w := range list {
-		complete = s.copyFresh() && complete
-		err := s.fetch(s.ctx, w, false)
-		switch {
-		case s.ctx.Err() != nil:
+// awaitEvents waits until the node knows which files it needs, and counts those that it knows so far.
+// It returns false after Close.
+func (c *copier) awaitEvents() bool {
+	poll, count := time.NewTicker(catchUpPoll), time.NewTicker(c.cfg.Every)
+	defer poll.Stop()
+	defer count.Stop()
+	for !c.cfg.Members.CaughtUp() {
+		select {
+		case <-c.ctx.Done():
 			return false
-		case err == nil:
-			s.missing.Add(-1)
-		case errors.Is(err, engine.ErrNotFound):
-			lost++
-		default:
+		case <-count.C:
+			_ = c.scan() // copyMissing reports an error that lasts
+		case <-poll.C:
+		}
+	}
+	return true
+}
+
+func (c *copier) mustScan() bool {
+	c.mu.Lock()
+	overflow := c.overflow
+	c.mu.Unlock()
+	return overflow || len(c.lacking) > 0 && (!slices.Equal(c.live, c.cfg.Peers.Live()) || !slices.Equal(c.absent, c.cfg.Members.Absent()))
+}
+
+// scan compares what messages name with the disk.
+func (c *copier) scan() error {
+	c.mu.Lock()
+	c.fresh, c.overflow = nil, false // their messages are stored, so the scan covers them
+	c.mu.Unlock()
+	c.live, c.absent = c.cfg.Peers.Live(), c.cfg.Members.Absent()
+	lacking := map[engine.FileHash]struct{}{}
+	err := c.cfg.Named(func(f engine.StoredFile) error {
+		if !c.has(f) {
+			lacking[f.Hash] = struct{}{}
+		}
+		return c.ctx.Err()
+	})
+	if err == nil {
+		c.lacking = lacking
+		c.missing.Store(int64(len(lacking)))
+	}
+	return err
+}
+
+func (c *copier) has(f engine.StoredFile) bool {
+	if c.cfg.Replicas != nil {
+		return c.cfg.Replicas.Intact(f)
+	}
+	return c.cfg.Store.Has(f.Hash)
+}
+
+func (c *copier) copy(w wanted) error {
+	if c.filling.Load() {
+		for _, node := range c.cfg.Peers.Live() {
+			c.sources[node] = true
+		}
+	}
+	err := c.fetch(c.ctx, w, false)
+	if err == nil {
+		delete(c.lacking, w.Hash)
+		c.missing.Store(int64(len(c.lacking)))
+	}
+	return err
+}
+
+// copyFresh fetches the files of new messages, and returns the last error.
+func (c *copier) copyFresh() (failed error) {
+	c.mu.Lock()
+	list := c.fresh
+	c.fresh = nil
+	c.mu.Unlock()
+	list = slices.DeleteFunc(list, func(w wanted) bool { return c.has(w.StoredFile) })
+	for _, w := range list {
+		c.lacking[w.Hash] = struct{}{}
+		c.missing.Store(int64(len(c.lacking)))
+	}
+	for _, w := range list {
+		if err := c.copy(w); err != nil {
 			failed = err
 		}
 	}
-	if lost > 0 {
-		s.log.Warn("no live node has some files that messages name", "files", lost)
-	}
-	if failed != nil {
-		s.log.Warn("could not copy all missing files", "err", failed)
-	}
-	return complete && lost == 0 && failed == nil
+	return failed
 }
 
-var errEnough = errors.New("enough")
-
-func (s *Sync) look() ([]wanted, error) {
-	var list []wanted
-	seen := map[engine.FileHash]bool{}
-	err := s.cfg.Named(func(f engine.StoredFile) error {
-		if s.ctx.Err() != nil {
-			return s.ctx.Err()
+// copyMissing fetches all that messages name and the disk lacks. It returns false if something is
+// still missing.
+func (c *copier) copyMissing() bool {
+	if err := c.scan(); err != nil {
+		if c.ctx.Err() == nil {
+			c.log.Warn("could not look for missing files", "err", err)
 		}
-		if seen[f.Hash] || s.cfg.Store.Has(f.Hash) {
-			return nil
-		}
-		seen[f.Hash] = true
-		if list = append(list, wanted{StoredFile: f}); len(list) == mostMissing {
-			return errEnough
-		}
-		return nil
-	})
-	if errors.Is(err, errEnough) {
-		err = nil
+		return false
 	}
-	return list, err
+	if c.filling.Load() && len(c.lacking) > 0 {
+		c.log.Info("copying the cluster's files: this node is ready when it has them", "files", len(c.lacking))
+	}
+	lost, failed := 0, error(nil)
+	for _, h := range slices.Collect(maps.Keys(c.lacking)) {
+		err := c.copy(wanted{StoredFile: engine.StoredFile{Hash: h}})
+		switch {
+		case c.ctx.Err() != nil:
+			return false
+		case errors.Is(err, engine.ErrNotFound):
+			lost++
+		case err != nil:
+			failed = err
+		}
+		_ = c.copyFresh() // what fails stays in lacking
+	}
+	if lost > 0 {
+		c.log.Warn("no live node has some files that messages name", "files", lost, "absent", c.absent)
+	}
+	if failed != nil {
+		c.log.Warn("could not copy all missing files", "err", failed)
+	}
+	if c.filling.Load() && lost >= len(c.lacking) && !c.mustScan() && (lost == 0 || !c.cutOff()) {
+		c.noteFilling(c.cfg.Replicas.EndFilling())
+		c.filling.Store(false)
+	}
+	return len(c.lacking) == 0
+}
+
+// cutOff reports whether files that no live peer has may be on a node that this one has lost contact
+// with. A member that was absent all along does not count: it is most likely the one being replaced,
+// and files lost with it must not keep its successor out of service.
+func (c *copier) cutOff() bool {
+	return slices.ContainsFunc(c.absent, func(node engine.Origin) bool { return c.sources[node] || len(c.live) == 0 })
+}
+
+func (s *Sync) noteFilling(err error) {
+	if err != nil {
+		s.log.Warn("could not record whether this node has all files", "err", err)
+	}
 }

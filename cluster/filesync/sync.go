@@ -22,7 +22,7 @@ type Store interface {
 	// Open returns an error that matches engine.ErrNotFound if this node lacks the file.
 	Open(context.Context, engine.FileHash) (io.ReadSeekCloser, error)
 	// Receive stores a file durably, unless its content is not the one that the hash names or
-	// the disk has no room for it.
+	// the disk has no room for it. In the second case the error matches engine.ErrUnavailable.
 	Receive(h engine.FileHash, size int64, from io.Reader) error
 	engine.Uploads
 }
@@ -35,6 +35,40 @@ type Peers interface {
 	Dial(context.Context, engine.Origin) (net.Conn, error)
 }
 
+// Replicas is what a Store needs to hold copies for other nodes. Package storage/files implements it,
+// and describes each method.
+type Replicas interface {
+	Intact(engine.StoredFile) bool
+	Keep(context.Context, engine.FileHash) error
+	OnDisk(context.Context) ([]engine.StoredFile, error)
+
+	Adopt(user engine.ID, u engine.Upload) error
+	Discard(user, upload engine.ID) error
+	Completed() map[engine.ID][]engine.Upload
+
+	BeginFilling() (bool, error)
+	EndFilling() error
+}
+
+// Members is the state of the cluster. Package cluster implements it, and describes each method.
+type Members interface {
+	CaughtUp() bool
+	Absent() []engine.Origin
+
+	Concern() engine.Durability
+	CopiesNeeded() int
+	Reached(copies int) engine.Durability
+}
+
+// anyMembers is the default of Config.Members.
+type anyMembers struct{}
+
+func (anyMembers) CaughtUp() bool                { return true }
+func (anyMembers) Absent() []engine.Origin       { return nil }
+func (anyMembers) Concern() engine.Durability    { return engine.DurableLocal }
+func (anyMembers) CopiesNeeded() int             { return 1 }
+func (anyMembers) Reached(int) engine.Durability { return engine.DurableLocal }
+
 // Config is what New needs.
 type Config struct {
 	Store  Store
@@ -43,6 +77,11 @@ type Config struct {
 	// Named calls fn for all files that messages name.
 	Named  func(fn func(engine.StoredFile) error) error
 	Logger *slog.Logger
+
+	// Without these three, files only follow their messages, and write concerns do not cover them.
+	Node     engine.Origin // this one
+	Replicas Replicas
+	Members  Members
 
 	Rate  int           // bytes a second that are copied in the background; 32 MiB if zero
 	Every time.Duration // until a look for files that were missing; 10 seconds if zero
@@ -69,7 +108,9 @@ type Sync struct {
 	woken  chan struct{}
 
 	copied, copiedBytes atomic.Uint64
-	missing             atomic.Int64
+	missing             atomic.Int64 // -1 before the first scan
+	filling             atomic.Bool  // the node began without files, and does not have them all yet
+	leaving             atomic.Bool  // its copies do not count
 
 	mu        sync.Mutex
 	closing   bool
@@ -94,15 +135,26 @@ func New(cfg Config) *Sync {
 	if cfg.Every == 0 {
 		cfg.Every = defaultEvery
 	}
+	if cfg.Members == nil {
+		cfg.Members = anyMembers{}
+	}
 	s := &Sync{
 		cfg: cfg, log: cfg.Logger, limit: rate.NewLimiter(rate.Limit(cfg.Rate), max(cfg.Rate, chunk)),
 		woken: make(chan struct{}, 1), transfers: map[engine.FileHash]*transfer{},
 	}
 	s.client = &http.Client{Transport: s.transport()}
 	s.ctx, s.cancel = context.WithCancel(context.Background())
-	if !cfg.Shared {
-		s.wg.Go(s.copy)
+	if cfg.Shared {
+		return s
 	}
+	s.missing.Store(-1)
+	if cfg.Replicas != nil {
+		filling, err := cfg.Replicas.BeginFilling()
+		s.filling.Store(filling)
+		s.noteFilling(err)
+	}
+	c := &copier{Sync: s, lacking: map[engine.FileHash]struct{}{}, sources: map[engine.Origin]bool{}}
+	s.wg.Go(c.run)
 	return s
 }
 
@@ -119,26 +171,49 @@ func (s *Sync) Close() error {
 
 // Stats are counters for monitoring.
 type Stats struct {
-	Missing             int64 // files that messages name and this node lacks, at the last look
+	Missing             int64 // files that messages name and this node lacks
 	Copied, CopiedBytes uint64
 }
 
 // Stats returns the current counters.
 func (s *Sync) Stats() Stats {
-	return Stats{Missing: s.missing.Load(), Copied: s.copied.Load(), CopiedBytes: s.copiedBytes.Load()}
+	return Stats{Missing: max(0, s.missing.Load()), Copied: s.copied.Load(), CopiedBytes: s.copiedBytes.Load()}
 }
 
-// Open opens a file, and fetches it first if this node lacks it. The error matches
-// engine.ErrNotFound if no live node has it.
+// Status returns how many files this node lacks, or -1 if it has not counted yet. A node that began
+// without files is not ready until it has all that its peers have.
+func (s *Sync) Status() (missing int64, ready bool) {
+	ready = !s.filling.Load()
+	return s.missing.Load(), ready
+}
+
+// Open opens a file, and fetches it first if this node lacks it. If the node cannot store it, the
+// result reads from a peer while ctx lasts. The error matches engine.ErrNotFound if no live node has it.
 func (s *Sync) Open(ctx context.Context, h engine.FileHash) (io.ReadSeekCloser, error) {
 	f, err := s.cfg.Store.Open(ctx, h)
 	if !errors.Is(err, engine.ErrNotFound) {
 		return f, err
 	}
-	if err := s.fetch(ctx, wanted{StoredFile: engine.StoredFile{Hash: h}}, true); err != nil {
-		return nil, err
+	w := wanted{StoredFile: engine.StoredFile{Hash: h}}
+	if err = s.fetch(ctx, w, true); err == nil {
+		return s.cfg.Store.Open(ctx, h)
 	}
-	return s.cfg.Store.Open(ctx, h)
+	if cannotStore(err) {
+		err = s.fromAnyPeer(ctx, w, func(r *remoteFile) error { f = r; return nil })
+	}
+	if err != nil && !errors.Is(err, engine.ErrNotFound) {
+		err = unavailable("the file is on another node, which does not send it now", err)
+	}
+	return f, err
+}
+
+// unavailable returns an error that asks the client to try again. It never matches engine.ErrNotFound,
+// which callers treat as final.
+func unavailable(message string, cause error) error {
+	if errors.Is(cause, engine.ErrNotFound) {
+		cause = errors.New("no live node has the file")
+	}
+	return &engine.Error{Code: engine.CodeUnavailable, Message: message, RetryAfter: retryAfter, Err: cause}
 }
 
 // Attached copies the files that a new message names soon. Without files it looks for all that are

@@ -5,13 +5,9 @@ import (
 	"encoding/hex"
 	"errors"
 	"fmt"
-	"io"
 	"math/rand/v2"
 	"net"
-	"net/http"
 	"slices"
-	"strconv"
-	"strings"
 	"sync"
 	"time"
 
@@ -73,30 +69,39 @@ func (s *Sync) fetch(ctx context.Context, w wanted, urgent bool) error {
 	}
 }
 
-// run asks one node after the other.
+// run stores the file of a transfer.
 func (s *Sync) run(t *transfer, w wanted) error {
 	if s.cfg.Store.Has(w.Hash) { // the transfer before this one ended just now
 		return nil
 	}
+	return s.fromAnyPeer(s.ctx, w, func(r *remoteFile) error {
+		defer r.endRange()
+		err := s.cfg.Store.Receive(w.Hash, r.size, pacedReader{r, t})
+		if err == nil {
+			s.copied.Add(1)
+			s.copiedBytes.Add(uint64(r.size))
+		}
+		return err
+	})
+}
+
+// cannotStore reports whether a transfer failed because of this node's disk.
+func cannotStore(err error) bool { return errors.Is(err, engine.ErrUnavailable) }
+
+// fromAnyPeer opens a file on one peer after the other, until use succeeds. use owns the file.
+func (s *Sync) fromAnyPeer(ctx context.Context, w wanted, use func(*remoteFile) error) error {
 	nodes := s.cfg.Peers.Live()
 	rand.Shuffle(len(nodes), func(i, j int) { nodes[i], nodes[j] = nodes[j], nodes[i] })
 	if i := slices.Index(nodes, w.from); i > 0 {
 		nodes[0], nodes[i] = nodes[i], nodes[0]
 	}
-	var failed error
+	var failed error = engine.ErrNotFound
 	for _, node := range nodes {
-		r := &remoteFile{s: s, t: t, url: "http://" + node.String() + Path + hex.EncodeToString(w.Hash[:])}
-		err := r.next()
+		r, err := s.openRemote(ctx, node, w.Hash)
 		if err == nil {
-			err = s.cfg.Store.Receive(w.Hash, r.size, r)
-			r.close()
+			err = use(r)
 		}
-		if err == nil {
-			s.copied.Add(1)
-			s.copiedBytes.Add(uint64(r.size))
-			return nil
-		}
-		if s.ctx.Err() != nil {
+		if err == nil || cannotStore(err) || ctx.Err() != nil {
 			return err
 		}
 		if !errors.Is(err, engine.ErrNotFound) {
@@ -104,82 +109,22 @@ func (s *Sync) run(t *transfer, w wanted) error {
 			failed = fmt.Errorf("fetch a file from node %s: %w", node, err)
 		}
 	}
-	if failed != nil {
-		return failed
-	}
-	return engine.ErrNotFound
+	return failed
 }
 
-// remoteFile reads a file of another node, range by range.
-type remoteFile struct {
-	s        *Sync
-	t        *transfer
-	url      string
-	body     io.ReadCloser
-	at, size int64
+// pacedReader keeps a transfer to the rate while nobody waits for it.
+type pacedReader struct {
+	from *remoteFile
+	t    *transfer
 }
 
-// next requests the next range.
-func (r *remoteFile) next() error {
-	r.close()
-	request, err := http.NewRequestWithContext(r.s.ctx, http.MethodGet, r.url, http.NoBody)
-	if err != nil {
-		return err
+// Read implements io.Reader.
+func (r pacedReader) Read(b []byte) (int, error) {
+	n, err := r.from.Read(b[:min(len(b), chunk)])
+	if err == nil {
+		err = r.from.s.pace(r.t, n)
 	}
-	request.Header.Set("Range", fmt.Sprintf("bytes=%d-%d", r.at, r.at+rangeSize-1))
-	answer, err := r.s.client.Do(request)
-	if err != nil {
-		return err
-	}
-	r.body = answer.Body
-	switch answer.StatusCode {
-	case http.StatusPartialContent:
-		_, size, _ := strings.Cut(answer.Header.Get("Content-Range"), "/")
-		r.size, err = strconv.ParseInt(size, 10, 64)
-	case http.StatusOK: // an empty file has no ranges
-		r.size = answer.ContentLength
-	case http.StatusNotFound:
-		err = engine.ErrNotFound
-	default:
-		err = errors.New(answer.Status)
-	}
-	if err != nil {
-		r.close()
-	}
-	return err
-}
-
-func (r *remoteFile) close() {
-	if r.body != nil {
-		_ = r.body.Close()
-		r.body = nil
-	}
-}
-
-// Read implements io.Reader. While nobody waits for the file, it keeps to the rate.
-func (r *remoteFile) Read(b []byte) (int, error) {
-	for {
-		if r.body == nil {
-			if r.at >= r.size {
-				return 0, io.EOF
-			}
-			if err := r.next(); err != nil {
-				return 0, err
-			}
-		}
-		n, err := r.body.Read(b[:min(len(b), chunk)])
-		r.at += int64(n)
-		if errors.Is(err, io.EOF) {
-			r.close()
-			err = nil
-		}
-		if err == nil {
-			err = r.s.pace(r.t, n)
-		}
-		if n > 0 || err != nil || len(b) == 0 {
-			return n, err
-		}
-	}
+	return n, err
 }
 
 // pace waits until n more bytes are within the rate, or somebody waits for the file.
@@ -201,56 +146,4 @@ func (s *Sync) pace(t *transfer, n int) error {
 	case <-s.ctx.Done():
 		return s.ctx.Err()
 	}
-}
-
-func (s *Sync) transport() *http.Transport {
-	return &http.Transport{
-		DialContext: func(ctx context.Context, _, addr string) (net.Conn, error) {
-			host, _, _ := net.SplitHostPort(addr)
-			node, err := engine.ParseOrigin(host)
-			if err != nil {
-				return nil, err
-			}
-			return s.cfg.Peers.Dial(ctx, node)
-		},
-		DisableCompression:    true,
-		MaxIdleConnsPerHost:   2,
-		IdleConnTimeout:       30 * time.Second,
-		ResponseHeaderTimeout: answerTimeout,
-	}
-}
-
-// Handler answers other nodes with the files on this node's disk. It must be reachable through
-// tunnels alone: it asks for no rights.
-func (s *Sync) Handler() http.Handler {
-	mux := http.NewServeMux()
-	mux.HandleFunc("GET "+uploadsPath+"{upload}/{user}", s.serveUpload)
-	mux.HandleFunc("GET "+Path+"{hash}", s.serveFile)
-	return mux
-}
-
-func (s *Sync) serveFile(w http.ResponseWriter, r *http.Request) {
-	var h engine.FileHash
-	name := r.PathValue("hash")
-	if len(name) != hex.EncodedLen(len(h)) {
-		http.NotFound(w, r)
-		return
-	}
-	if _, err := hex.Decode(h[:], []byte(name)); err != nil {
-		http.NotFound(w, r)
-		return
-	}
-	f, err := s.cfg.Store.Open(r.Context(), h)
-	if errors.Is(err, engine.ErrNotFound) {
-		http.NotFound(w, r)
-		return
-	}
-	if err != nil {
-		s.log.Warn("could not open a file for another node", "file", name, "err", err)
-		http.Error(w, "the disk failed", http.StatusInternalServerError)
-		return
-	}
-	defer f.Close()
-	w.Header().Set("Content-Type", "application/octet-stream")
-	http.ServeContent(w, r, "", time.Time{}, f)
 }

@@ -2,10 +2,12 @@ package filesync
 
 import (
 	"context"
+	"errors"
 	"fmt"
-	"io"
 	"net/http"
 	"slices"
+	"sync/atomic"
+	"time"
 
 	"github.com/fxamacker/cbor/v2"
 
@@ -15,54 +17,117 @@ import (
 // uploadsPath is where Handler describes uploads, followed by the IDs of the upload and its user.
 const uploadsPath = Path + "uploads/"
 
-const maxDescribed = 64 << 10 // bytes of a description
+// lookupTimeout limits a request about an upload.
+const lookupTimeout = 5 * time.Second
+
+// sharedUpload is a complete upload in a copyRequest.
+type sharedUpload struct {
+	User    engine.ID         `cbor:"1,keyasint"`
+	File    engine.Attachment `cbor:"2,keyasint"`
+	Length  int64             `cbor:"3,keyasint"`
+	Expires engine.Time       `cbor:"4,keyasint"`
+}
+
+func (s *Sync) uploadRequest(user engine.ID, u engine.Upload) copyRequest {
+	r := copyRequest{From: s.cfg.Node, Upload: &sharedUpload{user, u.Attachment, u.Length, u.Expires}}
+	if !s.cfg.Shared {
+		r.Files = u.Contents()
+	}
+	return r
+}
+
+// Share copies a complete upload to the peers, and waits for as many as the write concern wants. It
+// reports no failure: Secure decides when the upload is posted. It needs Config.Replicas.
+func (s *Sync) Share(user engine.ID, u engine.Upload) {
+	s.replicate(s.uploadRequest(user, u), s.cfg.Members.CopiesNeeded())
+}
+
+// Unshare tells the live peers that a user has discarded an upload. On other nodes it expires.
+func (s *Sync) Unshare(user, upload engine.ID) {
+	for _, err := range s.askAll(s.cfg.Peers.Live(), func(node engine.Origin) error {
+		_, err := s.callUpload(node, http.MethodDelete, user, upload)
+		return err
+	}) {
+		if err != nil {
+			s.log.Debug("could not discard the copy of an upload", "upload", upload, "err", err)
+		}
+	}
+}
 
 // Uploaded implements engine.Uploads for files that other nodes have taken: behind a balancer, an
-// upload and its message can reach different nodes. The content is copied first, so that it is on
-// this node's disk before the message is acknowledged.
+// upload and its message can reach different nodes. The content is copied first, if this node has room
+// for it. While a node that may have the upload is away, the error matches engine.ErrUnavailable.
 func (s *Sync) Uploaded(user, upload engine.ID) (engine.Attachment, error) {
 	file, err := s.cfg.Store.Uploaded(user, upload)
-	if owner := upload.Origin(); err != nil && slices.Contains(s.cfg.Peers.Live(), owner) {
-		ctx, cancel := context.WithTimeout(s.ctx, answerTimeout)
-		defer cancel()
-		if file, err = s.describe(ctx, owner, user, upload); err != nil {
-			return file, err
-		}
-		for _, h := range []engine.FileHash{file.Hash, file.PreviewHash} {
-			if h.IsZero() || s.cfg.Store.Has(h) {
-				continue
-			}
-			if err := s.fetch(ctx, wanted{engine.StoredFile{Hash: h}, owner}, true); err != nil {
-				return file, &engine.Error{Code: engine.CodeUnavailable, Message: "the file is on another node, which does not send it now", RetryAfter: retryAfter, Err: err}
-			}
-		}
+	if err == nil {
+		return file, nil
 	}
-	return file, err
-}
-
-// describe asks a node for one of its uploads.
-func (s *Sync) describe(ctx context.Context, owner engine.Origin, user, upload engine.ID) (file engine.Attachment, err error) {
-	url := fmt.Sprintf("http://%s%s%s/%s", owner, uploadsPath, upload, user)
-	request, err := http.NewRequestWithContext(ctx, http.MethodGet, url, http.NoBody)
-	if err != nil {
+	if file, err = s.findUpload(user, upload); err != nil {
 		return file, err
 	}
-	answer, err := s.client.Do(request)
-	if err != nil {
-		return file, &engine.Error{Code: engine.CodeUnavailable, Message: "the node that has the file does not answer", RetryAfter: retryAfter, Err: err}
+	ctx, cancel := context.WithTimeout(s.ctx, answerTimeout)
+	defer cancel()
+	for _, f := range file.Contents() {
+		if err := s.fetch(ctx, wanted{f, upload.Origin()}, true); err != nil && !cannotStore(err) {
+			return file, unavailable("the file is on another node, which does not send it now", err)
+		}
 	}
-	defer answer.Body.Close()
-	if answer.StatusCode != http.StatusOK {
-		return file, engine.ErrNotFound
+	return file, nil
+}
+
+// findUpload asks all live peers for an upload.
+func (s *Sync) findUpload(user, upload engine.ID) (engine.Attachment, error) {
+	var found atomic.Pointer[engine.Attachment]
+	var failed error
+	live := s.cfg.Peers.Live()
+	denied := upload.Origin() == s.cfg.Node // by the node that would have taken it
+	for node, err := range s.askAll(live, func(node engine.Origin) error {
+		file, err := s.describe(node, user, upload)
+		if err == nil {
+			found.Store(&file)
+		}
+		return err
+	}) {
+		switch {
+		case err == nil:
+			return *found.Load(), nil
+		case !errors.Is(err, engine.ErrNotFound):
+			failed = err
+		case node == upload.Origin():
+			denied = true
+		}
 	}
-	b, err := io.ReadAll(io.LimitReader(answer.Body, maxDescribed))
-	if err == nil {
-		err = cbor.Unmarshal(b, &file)
+	allAsked := failed == nil && s.cfg.Members.CaughtUp() && len(s.cfg.Members.Absent()) == 0 && slices.Equal(live, s.cfg.Peers.Live())
+	if denied || allAsked || time.Since(upload.Time().Std()) > uploadLife {
+		return engine.Attachment{}, engine.ErrNotFound
+	}
+	return engine.Attachment{}, unavailable("the node that has this upload cannot be reached: try again, or upload the file again", failed)
+}
+
+// uploadLife is the day that engine.Uploads promises.
+const uploadLife = 24 * time.Hour
+
+func (s *Sync) describe(node engine.Origin, user, upload engine.ID) (file engine.Attachment, err error) {
+	got, err := s.callUpload(node, http.MethodGet, user, upload)
+	switch {
+	case err != nil:
+	case got.status == http.StatusOK:
+		err = cbor.Unmarshal(got.body, &file)
+	case got.status == http.StatusNotFound:
+		err = engine.ErrNotFound
+	default:
+		err = errors.New(http.StatusText(got.status))
 	}
 	return file, err
 }
 
-// serveUpload describes an upload of this node to another one.
+func (s *Sync) callUpload(node engine.Origin, method string, user, upload engine.ID) (response, error) {
+	ctx, cancel := context.WithTimeout(s.ctx, lookupTimeout)
+	defer cancel()
+	return s.call(ctx, node, method, fmt.Sprintf("%s%s/%s", uploadsPath, upload, user), http.NoBody)
+}
+
+// serveUpload describes or discards an upload of this node for another one.
 func (s *Sync) serveUpload(w http.ResponseWriter, r *http.Request) {
 	upload, err := engine.ParseID(r.PathValue("upload"))
 	user, malformed := engine.ParseID(r.PathValue("user"))
@@ -71,6 +136,9 @@ func (s *Sync) serveUpload(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	file, err := s.cfg.Store.Uploaded(user, upload)
+	if err == nil && r.Method == http.MethodDelete {
+		err = s.cfg.Replicas.Discard(user, upload)
+	}
 	var b []byte
 	if err == nil {
 		b, err = cbor.Marshal(file)
