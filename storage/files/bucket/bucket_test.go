@@ -32,7 +32,7 @@ func noError(t *testing.T, err error) {
 
 // real is an empty bucket of another server: weed server -ip 127.0.0.1 -s3, and for credentials the
 // environment.
-var real = flag.String("bucket", "", "`URL` of a bucket that TestBackend uses in place of one in this process")
+var real = flag.String("bucket", "", "`URL` of a bucket to use in place of one in this process")
 
 // serve starts an S3 server in this process, with the bucket "chat".
 func serve(t *testing.T) (server *httptest.Server, url string) {
@@ -45,6 +45,16 @@ func serve(t *testing.T) (server *httptest.Server, url string) {
 	server = httptest.NewServer(gofakes3.New(memory).Server())
 	t.Cleanup(server.Close)
 	return server, server.URL + "/chat/files"
+}
+
+// emptyBucket returns the URL of the real bucket if there is one.
+func emptyBucket(t *testing.T) string {
+	t.Helper()
+	if *real != "" {
+		return *real
+	}
+	_, url := serve(t)
+	return url
 }
 
 func open(t *testing.T, url string) *Bucket {
@@ -69,10 +79,7 @@ func place(t *testing.T, b files.Backend, content string) engine.FileHash {
 
 // TestBackend does with a bucket and with a directory what a node does, and expects the same.
 func TestBackend(t *testing.T) {
-	url := *real
-	if url == "" {
-		_, url = serve(t)
-	}
+	url := emptyBucket(t)
 	bucket := open(t, url)
 	noError(t, bucket.Check(t.Context()))
 	for name, b := range map[string]files.Backend{"bucket": bucket, "directory": files.Directory(t.TempDir())} {
@@ -116,7 +123,7 @@ func TestBackend(t *testing.T) {
 
 // TestMove: a node that gets a bucket gives it the files on its disk, and shows them meanwhile.
 func TestMove(t *testing.T) {
-	_, url := serve(t)
+	url := emptyBucket(t)
 	b, dir := open(t, url), t.TempDir()
 	h := place(t, files.Directory(dir), "from before")
 	both := files.Shared(b, dir)
@@ -211,7 +218,7 @@ func TestRemedies(t *testing.T) {
 
 // TestNodes: those who use a bucket find each other in it.
 func TestNodes(t *testing.T) {
-	_, url := serve(t)
+	url := emptyBucket(t)
 	b := open(t, url)
 	noError(t, errors.Join(b.Announce(t.Context(), "0007"), b.Announce(t.Context(), "0009"), b.Announce(t.Context(), "0007")))
 	nodes, err := b.Nodes(t.Context(), time.Now().Add(-time.Minute))
