@@ -220,6 +220,20 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} has lacked events of its cluster for {{ $value | humanizeDuration }}"
           runbook_url: troubleshooting.md#a-node-lags-behind
+      - alert: KlatchFilesMissing
+        expr: klatch_cluster_files_missing > 0
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} lacks {{ $value }} files that messages name"
+          runbook_url: troubleshooting.md#files-are-missing
+      - alert: KlatchFileDamaged
+        expr: increase(klatch_files_damaged_total[1h]) > 0
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} has found a damaged file on its disk"
+          runbook_url: troubleshooting.md#a-file-is-damaged
       - alert: KlatchDegraded
         expr: rate(klatch_write_concern_degraded_total[5m]) > 0
         for: 5m
