@@ -9,6 +9,8 @@ import (
 	"time"
 
 	"github.com/cockroachdb/pebble/v2"
+
+	"github.com/klatch-chat/klatch/engine"
 )
 
 // CheckOptions configure a check.
@@ -37,6 +39,9 @@ type CheckReport struct {
 	Messages   uint64          `json:"messages"`
 	Lost       uint64          `json:"lost"` // events that an earlier rebuild could not read
 	Seconds    float64         `json:"seconds"`
+
+	// OtherVersion says that another version wrote last, so the node's next start may repair findings.
+	OtherVersion bool `json:"other_version,omitempty"`
 }
 
 // OK reports whether the check was complete and found nothing.
@@ -127,8 +132,13 @@ func (s *Store) runCheck(ctx context.Context, o CheckOptions) (r CheckReport, er
 		return r, errors.Join(err, snap.Close())
 	}
 	err = c.run()
+	other := false
+	if pos, err := readPosition(snap); err == nil { // the check has reported read errors
+		other, _ = otherVersionWrote(snap, pos.Behind(engine.Position{}))
+	}
 	err = errors.Join(err, c.scratch.close(), snap.Close())
 	r = c.report()
+	r.OtherVersion = other && !r.OK()
 	r.Seconds = time.Since(start).Seconds()
 	return r, err
 }

@@ -66,7 +66,8 @@
 // arrive before its post; it then waits under the keys that it would have anyway.
 //
 // Events of kinds that only a later version knows stay in the log, with a note. That version
-// derives their views when it first opens the store (view_unknown.go).
+// derives their views when it first opens the store (view_unknown.go). It also repairs the views that
+// an older version has left wrong after a downgrade (view_repair.go).
 //
 // A snapshot for another node is every key but this node's own, in order, in chunks with a
 // running checksum (snapshot.go, snapshot_chunk.go). The other node writes them to tables in a

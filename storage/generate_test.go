@@ -90,6 +90,21 @@ func (w *world) step() {
 		w.now[i]++
 		w.add(w.attach(o, engine.Stamp(w.now[i]), e.User))
 	}
+	if w.files.IntN(20) == 0 {
+		w.now[i]++
+		w.add(w.setAvatar(o, engine.Stamp(w.now[i]), e.User))
+	}
+}
+
+// setAvatar sets or removes the image of a user or room. Messages may name the same content.
+func (w *world) setAvatar(o engine.Origin, at engine.Stamp, user engine.ID) *engine.Event {
+	n := w.files.IntN(5)
+	e := &engine.Event{Origin: o, Seq: uint64(len(w.logs[o]) + 1), Stamp: at, Kind: engine.KindAvatarSet, User: user,
+		Payload: &engine.AvatarSet{Hash: engine.FileHash{byte(n)}, Size: int64(100 * n), By: user}}
+	if w.files.IntN(2) == 0 || user.IsZero() {
+		e.Room = w.rooms[w.files.IntN(len(w.rooms))]
+	}
+	return e
 }
 
 // attach names files for any message, so that several events may do that for one.
@@ -97,7 +112,7 @@ func (w *world) attach(o engine.Origin, at engine.Stamp, user engine.ID) *engine
 	ref := w.messages[w.files.IntN(len(w.messages))]
 	files := make([]engine.StoredFile, 1+w.files.IntN(2))
 	for i := range files {
-		files[i] = engine.StoredFile{Hash: engine.FileHash{byte(w.files.IntN(5))}, Size: int64(w.files.IntN(1000))}
+		files[i] = engine.StoredFile{Hash: engine.FileHash{byte(1 + w.files.IntN(50))}, Size: int64(w.files.IntN(1000))}
 	}
 	return &engine.Event{Origin: o, Seq: uint64(len(w.logs[o]) + 1), Stamp: at, Kind: engine.KindAttached, Room: ref.Room, User: user,
 		Payload: &engine.Attached{Message: ref.Message, Files: files}}

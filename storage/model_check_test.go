@@ -55,6 +55,7 @@ func (c *check) all() {
 	c.publicRooms()
 	c.registry()
 	c.blocks()
+	c.files()
 }
 
 // blocks checks whom each user blocks.
@@ -100,7 +101,7 @@ func (c *check) users(r engine.Reader, s engine.Secrets) {
 				admins++
 			}
 		}
-		c.same("user", u, engine.User{ID: id, Username: names[id], DisplayName: want.display, Role: role, Bot: want.bot}, nil)
+		c.same("user", u, engine.User{ID: id, Username: names[id], DisplayName: want.display, Role: role, Bot: want.bot, Avatar: engine.AvatarURL("users", id, c.o.avatar(id).Hash)}, nil)
 		phc, changed, err := s.Credentials(id)
 		c.same("credentials", []any{phc, changed}, []any{want.phc, want.changed}, err)
 		st, err := s.Standing(id)
@@ -161,7 +162,7 @@ func (c *check) rooms(r engine.Reader) {
 		c.same("room exists", exists, want.createdOrEnded, err)
 		got, err := r.Room(id)
 		if c.found("room", want.made, err) {
-			c.same("room", got, engine.Room{ID: id, Name: names[id], Title: want.title, Default: want.open, Topic: want.topic, Private: want.private, Direct: want.dir, Archived: want.archived, Members: len(c.o.members(id))}, nil)
+			c.same("room", got, engine.Room{ID: id, Name: names[id], Title: want.title, Default: want.open, Topic: want.topic, Private: want.private, Direct: want.dir, Archived: want.archived, Members: len(c.o.members(id)), Avatar: engine.AvatarURL("rooms", id, c.o.avatar(id).Hash)}, nil)
 		}
 		for _, u := range c.w.users {
 			role, err := r.Role(id, u)

@@ -63,10 +63,10 @@ func (s *Store) open(dir string, opts Options) (err error) {
 			return err
 		}
 	}
-	if err := s.load(); err != nil || s.readOnly || opts.access == toDerive {
+	if err := s.load(); err != nil || opts.access == toDerive {
 		return err
 	}
-	return s.compareNonces(&s.heads)
+	return s.repairViews(&s.heads)
 }
 
 func (s *Store) openFiles(dir string, opts Options) (err error) {
@@ -248,6 +248,7 @@ func (s *Store) readHeads() (h heads, err error) {
 		if err != nil {
 			return h, fmt.Errorf("%w: log entry %s/%d: %w", ErrDamaged, o, seq, err)
 		}
+		h.events += seq
 		h.stamps[o] = head.Stamp
 		h.newest = max(h.newest, head.Stamp)
 	}

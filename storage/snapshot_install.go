@@ -16,8 +16,8 @@ import (
 //  1. Events of this node that the snapshot lacks are saved under local keys, and synced.
 //  2. Pebble ingests the tables: after a crash either all of them or none.
 //  3. The saved events are appended again, and the local keys removed, in one batch.
-//     Views are derived from events of kinds that the sender did not know, and nonces are
-//     compared (view_nonce_rooms.go).
+//     Views are derived from events of kinds that the sender did not know, and those that an
+//     older version may have left wrong are repaired (view_repair.go).
 //  4. The state in memory is updated: position, stamps, caches.
 //
 // After a crash that follows step 2, Open does step 3. Readers may briefly see the state between
@@ -38,7 +38,7 @@ func (s *Store) install(pos engine.Position, paths []string) error {
 	if err := s.noteCarried(own); err != nil {
 		return err
 	}
-	if err := s.db.Delete(localKey(localNonces), pebble.Sync); err != nil {
+	if err := s.db.Delete(localKey(localApplied), pebble.Sync); err != nil {
 		return err
 	}
 	return s.replace(paths)
@@ -61,7 +61,7 @@ func (s *Store) replace(paths []string) error {
 		err = s.finishInstall(&h)
 	}
 	if err == nil {
-		err = s.compareNonces(&h)
+		err = s.repairViews(&h)
 	}
 	if err != nil {
 		return s.fail(before, err)

@@ -25,6 +25,7 @@ var ErrNotEmpty = errors.New("the directory is not empty")
 type Restoration struct {
 	fs       vfs.FS
 	dir      string
+	mounted  bool // filesDir was there before
 	origin   engine.Origin
 	store    *Store // nil: closed
 	receiver engine.Seed
@@ -36,7 +37,11 @@ const (
 	unfinishedText = "A restore is running here, or was stopped before its end. If none runs, empty this directory and restore again.\n"
 )
 
-// Restore begins a restoration in an empty directory, which is made if it is missing.
+// filesDir is the directory of package files. It may be a volume of its own, or a link to one.
+const filesDir = "files"
+
+// Restore begins a restoration in an empty directory, which is made if it is missing. It may contain
+// an empty directory files.
 func Restore(dir string, opts Options) (*Restoration, error) {
 	opts = opts.withDefaults()
 	if err := markUnfinished(opts.FS, dir); err != nil {
@@ -47,7 +52,7 @@ func Restore(dir string, opts Options) (*Restoration, error) {
 	if errors.Is(err, ErrLocked) {
 		return nil, err // another process uses the directory
 	}
-	r := &Restoration{fs: opts.FS, dir: dir, store: s}
+	r := &Restoration{fs: opts.FS, dir: dir, store: s, mounted: hasEmptyFilesDir(opts.FS, dir)}
 	if err == nil {
 		r.origin = s.Origin()
 		r.receiver, err = s.Seed()
@@ -61,6 +66,7 @@ func Restore(dir string, opts Options) (*Restoration, error) {
 // markUnfinished creates an empty directory with the marker file.
 func markUnfinished(disk vfs.FS, dir string) error {
 	names, err := list(disk, dir)
+	names = slices.DeleteFunc(names, func(name string) bool { return name == filesDir && hasEmptyFilesDir(disk, dir) })
 	switch {
 	case err != nil && !errors.Is(err, fs.ErrNotExist):
 		return fmt.Errorf("look into %s: %w", dir, err)
@@ -73,6 +79,11 @@ func markUnfinished(disk vfs.FS, dir string) error {
 		return fmt.Errorf("make %s: %w", dir, err)
 	}
 	return durable.WriteFile(disk, dir, unfinishedName, []byte(unfinishedText))
+}
+
+func hasEmptyFilesDir(disk vfs.FS, dir string) bool {
+	names, err := list(disk, disk.PathJoin(dir, filesDir))
+	return err == nil && len(names) == 0
 }
 
 // list returns the names in a directory, in order, without those that a file system itself
@@ -135,6 +146,12 @@ func (r *Restoration) Part(path string, at int64, content []byte) (err error) {
 	return f.Sync()
 }
 
+// Remove removes a file that Part has written.
+func (r *Restoration) Remove(path string) error {
+	path = r.fs.PathJoin(r.dir, path)
+	return errors.Join(r.fs.Remove(path), durable.SyncDir(r.fs, r.fs.PathDir(path)))
+}
+
 // Finish installs the snapshot. When it returns without an error, the directory is a store
 // that Open accepts.
 func (r *Restoration) Finish() error {
@@ -156,8 +173,15 @@ func (r *Restoration) Discard() error {
 	_ = r.shut() // errors do not matter: everything is deleted
 	names, err := list(r.fs, r.dir)
 	errs := []error{err}
+	if r.mounted {
+		inside, err := list(r.fs, r.fs.PathJoin(r.dir, filesDir))
+		errs = append(errs, err)
+		for _, name := range inside {
+			names = append(names, r.fs.PathJoin(filesDir, name))
+		}
+	}
 	for _, name := range names {
-		if name != unfinishedName {
+		if name != unfinishedName && (name != filesDir || !r.mounted) {
 			errs = append(errs, r.fs.RemoveAll(r.fs.PathJoin(r.dir, name)))
 		}
 	}

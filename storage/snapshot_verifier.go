@@ -186,11 +186,15 @@ var ErrOther = errOther
 
 // SnapshotVerifier verifies the chunks of a Snapshot without storing them. It belongs to one
 // goroutine.
-type Inspection struct{ in chunkVerifier }
+type Inspection struct {
+	in    chunkVerifier
+	files *fileCollector
+}
 
 // NewSnapshotVerifier returns a SnapshotVerifier that expects the first chunk.
 func NewInspection() *Inspection {
-	return &Inspection{newChunkVerifier((&Store{}).kinds(), nil)}
+	files := newFileCollector()
+	return &Inspection{newChunkVerifier((&Store{}).kinds(), files), files}
 }
 
 // Write verifies the next chunk. The error says what is wrong with it.

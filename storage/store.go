@@ -35,6 +35,9 @@ type Store struct {
 	fallback atomic.Pointer[pebble.Snapshot] // what readers see after a commit has failed
 	appended atomic.Uint64
 
+	unrepaired atomic.Bool // the views are as another version has left them: see view_repair.go
+	restored   sync.Map    // a restoredLog for each engine.Origin
+
 	// The last error of a flush or compaction, until one succeeds again.
 	background atomic.Pointer[error]
 	corrupt    atomic.Uint64
@@ -73,7 +76,8 @@ type heads struct {
 	stamps   map[engine.Origin]engine.Stamp // of the last event of each origin
 	newest   engine.Stamp                   // the highest of stamps
 	ends     *roomEnds
-	early    int // keys of kind E
+	early    int    // keys of kind E
+	events   uint64 // in the log
 }
 
 // advance updates the heads after a batch.
@@ -87,6 +91,7 @@ func (h *heads) advance(t *Tx) {
 		h.ends.set(room, id)
 	}
 	h.early = t.early
+	h.events += t.count
 }
 
 // The names of this node's own values.

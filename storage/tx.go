@@ -212,6 +212,9 @@ func (t *Tx) Commit() error {
 	if t.count == 0 {
 		return nil
 	}
+	if !t.s.unrepaired.Load() {
+		t.overlay[appliedKey] = appliedValue(t.base.events + t.count)
+	}
 	if err := t.seal(); err != nil {
 		return unavailable("the node could not write its batch", err)
 	}

@@ -146,13 +146,36 @@ func (s *Store) NamedFiles(fn func(engine.StoredFile) error) error {
 
 // FileUses calls fn for each content of each message. Of an avatar both IDs are its owner's.
 func (s *Store) FileUses(fn func(room, message engine.ID, f engine.StoredFile) error) error {
-	return s.scan([]byte{kindFiles}, func(k key, v []byte) error {
-		r, err := parseFiles(v)
-		for _, f := range r.files {
-			if err == nil {
-				err = fn(k.ids[0], k.ids[1], f)
+	each := func(room, message engine.ID, files []engine.StoredFile) error {
+		for _, f := range files {
+			if err := fn(room, message, f); err != nil {
+				return err
 			}
 		}
-		return err
+		return nil
+	}
+	// Restored rooms come first, so that a message whose event arrives meanwhile is not missed.
+	for o := range s.Position().All() {
+		room, posts, err := s.unattached(o)
+		if err != nil {
+			return err
+		}
+		for _, p := range posts {
+			if err := each(room, p.version, p.files); err != nil {
+				return err
+			}
+		}
+	}
+	return s.scan([]byte{kindFiles}, func(k key, v []byte) error {
+		if s.unrepaired.Load() {
+			if deleted, err := isDeleted(s, k.ids[0], k.ids[1]); err != nil || deleted {
+				return err
+			}
+		}
+		r, err := parseFiles(v)
+		if err != nil {
+			return err
+		}
+		return each(k.ids[0], k.ids[1], r.files)
 	})
 }

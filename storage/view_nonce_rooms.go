@@ -11,11 +11,8 @@ import (
 
 // Earlier versions counted a nonce for all rooms of its user together. So nodes that had accepted
 // the same nonce in two rooms before they met hid the later message. The format is the same: only
-// the marks of hidden messages differ. A store compares these with the claims once, when it first
-// opens in this version, and after each snapshot, which may come from an older node.
-//
-// A version that counts for all rooms may open the store again later. Only a rebuild repairs what
-// it hides then.
+// the marks of hidden messages differ. A store compares these with the claims after another version
+// has written to it, and after each snapshot, which may come from an older node (view_repair.go).
 
 // localNonces names the local value that says how far the comparison has come: the key to
 // continue from, or noncesCompared.

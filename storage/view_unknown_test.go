@@ -11,12 +11,14 @@ import (
 	"github.com/klatch-chat/klatch/engine"
 )
 
-var worldKinds = []engine.Kind{
-	engine.KindNodeKey, engine.KindUserCreated, engine.KindUserUpdated, engine.KindTokenRevoked, engine.KindTokenIssued,
-	engine.KindRoomCreated, engine.KindRoomUpdated, engine.KindRoomDeleted, engine.KindMemberSet,
-	engine.KindAccountSet, engine.KindUserBanned, engine.KindNetBanned, engine.KindInvited, engine.KindRoomArchived, engine.KindBlocked, engine.KindRoomDetails, engine.KindGroupInvited, engine.KindInviteTaken,
-	engine.KindPosted, engine.KindEdited, engine.KindDeleted, engine.KindReacted, engine.KindRead,
-}
+var worldKinds = func() (kinds []engine.Kind) {
+	for k := range 256 {
+		if engine.NewPayload(engine.Kind(k)) != nil {
+			kinds = append(kinds, engine.Kind(k))
+		}
+	}
+	return kinds
+}()
 
 // olderVersion is one that does not know some of the kinds.
 func olderVersion(rng *rand.Rand, percent int) func(engine.Kind) bool {

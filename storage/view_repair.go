@@ -1,0 +1,150 @@
+package storage
+
+import (
+	"bytes"
+	"encoding/binary"
+	"errors"
+
+	"github.com/cockroachdb/pebble/v2"
+
+	"github.com/klatch-chat/klatch/engine"
+)
+
+// After a downgrade, an older version applies the events that it knows, but not to views that were
+// added later (view_unknown.go covers only the events that it does not know). The first release:
+//
+//   - deletes messages, rooms and accounts without releasing their files,
+//   - drops the avatar, title and default flag from each record that it rewrites,
+//   - leaves closed rooms among the default ones,
+//   - hides a message for a nonce of another room (view_nonce_rooms.go).
+//
+// Each commit of this version stores the number of events in the log. If the number is missing or
+// differs when the store opens, another version has written, and these views are repaired. So are
+// those of a snapshot. The repair scans the log without reading any post, and is idempotent: after a
+// crash it starts again. Every other start, also after a crash, costs one look-up.
+//
+// A new view that depends on events of released kinds needs a step here, and another name for
+// localApplied.
+const localApplied = "applied"
+
+var appliedKey = string(localKey(localApplied))
+
+func appliedValue(events uint64) []byte { return binary.BigEndian.AppendUint64(nil, events) }
+
+// otherVersionWrote reports whether the views need the repair.
+func otherVersionWrote(r pebble.Reader, events uint64) (bool, error) {
+	v, err := getOf(r, localKey(localApplied))
+	return events > 0 && !bytes.Equal(v, appliedValue(events)), err
+}
+
+// repairViews repairs the views if another version has written, and the store is writable.
+func (s *Store) repairViews(h *heads) error {
+	needed, err := otherVersionWrote(s.db, h.events)
+	if s.unrepaired.Store(needed); err != nil || s.readOnly {
+		return err
+	}
+	if needed {
+		r := &viewRepair{s: s, h: h, t: newTx(s, *h)}
+		err = r.run()
+		r.t.close()
+		s.cache.invalidateAll()
+		s.unrepaired.Store(err != nil)
+	}
+	if pebble.IsCorruptionError(err) || errors.Is(err, errRecord) || errors.Is(err, errKey) {
+		// The rest of the store can serve, and the next start tries again.
+		s.log.Error("damaged data on disk", "path", s.dir, "err", err)
+	} else if err != nil {
+		return err
+	}
+	return s.compareNonces(h)
+}
+
+// viewRepair is one run of the repair.
+type viewRepair struct {
+	s *Store
+	h *heads
+	t *Tx
+}
+
+const repairBatch = 4096 // keys
+
+func (r *viewRepair) run() error {
+	if err := r.replayRegisters(); err != nil {
+		return err
+	}
+	if err := r.commit(); err != nil {
+		return err
+	}
+	if err := errors.Join(r.s.scan([]byte{kindFiles}, r.files), r.s.scan([]byte{kindDefault}, r.defaultRoom)); err != nil {
+		return err
+	}
+	r.t.note(r.t.del(localKey(localNonces)))
+	r.t.note(r.t.set(localKey(localApplied), appliedValue(r.h.events)))
+	return r.commit()
+}
+
+func (r *viewRepair) commit() error {
+	err := r.s.commitInstall(r.t, r.h)
+	r.t.close()
+	r.t = newTx(r.s, *r.h)
+	return err
+}
+
+// changed takes the result of a change, and commits a full batch.
+func (r *viewRepair) changed(err error) error {
+	if err != nil || len(r.t.overlay) < repairBatch {
+		return err
+	}
+	return r.commit()
+}
+
+// replayRegisters derives the events again whose registers may have been dropped.
+func (r *viewRepair) replayRegisters() error {
+	it, err := iterOf(r.s.db, []byte{kindLog})
+	if err != nil {
+		return err
+	}
+	for ok := it.First(); ok && err == nil; ok = it.Next() {
+		var e *engine.Event
+		_, e, err = parseEntry(it.Value())
+		if e != nil && (e.Kind == engine.KindAvatarSet || e.Kind == engine.KindRoomDetails) && r.s.DecodePayload(e) == nil {
+			err = r.changed(r.t.derive(e))
+		}
+	}
+	return done(it, err)
+}
+
+// files releases a record of files that nothing needs.
+func (r *viewRepair) files(k key, v []byte) error {
+	stale, err := isDeleted(r.t, k.ids[0], k.ids[1])
+	if err == nil && !stale && k.ids[0] == k.ids[1] {
+		room, roomErr := readRoomRecord(r.t, k.ids[0])
+		user, userErr := readUserRecord(r.t, k.ids[0])
+		stale, err = room.avatar().Hash.IsZero() && user.avatar().Hash.IsZero(), errors.Join(roomErr, userErr)
+	}
+	if err != nil || !stale {
+		return err
+	}
+	return r.changed(r.t.release(k.build(), v))
+}
+
+func (r *viewRepair) defaultRoom(k key, _ []byte) error {
+	room, err := readRoomRecord(r.t, k.ids[0])
+	if err != nil || room.open() {
+		return err
+	}
+	return r.changed(r.t.del(k.build()))
+}
+
+// isDeleted reports whether a message or its room is deleted. For an avatar both IDs are its owner's.
+func isDeleted(g getter, room, message engine.ID) (bool, error) {
+	r, err := readRoomRecord(g, room)
+	if err != nil || !r.Deleted.IsZero() {
+		return err == nil, err
+	}
+	if room == message {
+		u, err := readUserRecord(g, room)
+		return u.deleted(), err
+	}
+	return isPresent(g.get(messageKey(room, message, subDeleted)))
+}
