@@ -4,8 +4,10 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"net/http"
 	"os"
+	"path/filepath"
 	"time"
 
 	"github.com/urfave/cli/v2"
@@ -14,15 +16,17 @@ import (
 	"github.com/klatch-chat/klatch/cli/control"
 	"github.com/klatch-chat/klatch/cli/terminal"
 	"github.com/klatch-chat/klatch/cli/version"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/storage"
 	"github.com/klatch-chat/klatch/storage/backup"
+	"github.com/klatch-chat/klatch/storage/files"
 )
 
 func backupCommand() *cli.Command {
 	c := storeCommand(&cli.Command{
 		Name: "backup", Usage: "back up a node, running or stopped", ArgsUsage: "DIR",
 		Description: "Writes a snapshot of the store, and the configuration, to DIR, which must be missing or empty. With - in place of DIR it writes a tar stream to standard output. " +
-			"A running node continues to serve. If the exit code is 0, the backup is complete and on disk.\n\n" +
+			"A running node continues to serve. If the exit code is 0, the backup is complete and on disk. If files of messages cannot be read, the command keeps the backup without them, lists them, and exits with 1.\n\n" +
 			"A backup contains secrets: password hashes, the cluster key and the secret for another backend's tokens. Only its owner can read the files; keep it so.\n\n" +
 			"Examples:\n   klatch admin backup /var/backups/klatch/monday --data /var/lib/klatch\n" +
 			"   klatch admin backup - --data /var/lib/klatch | zstd >monday.tar.zst\n" +
@@ -56,9 +60,9 @@ func runBackup(ctx context.Context, c *cli.Context) error {
 		return advise(c, err)
 	case where == standardStream:
 		_, err = fmt.Fprintf(c.App.ErrWriter, "klatch: backed up %d events of node %s; the manifest's SHA-256 is %s\n", sum.Events, sum.Node, sum.SHA256)
-		return err
+		return errors.Join(err, incomplete(c, sum, backupRemedy))
 	}
-	return writeSummary(c, where, sum)
+	return errors.Join(writeSummary(c, where, sum), incomplete(c, sum, backupRemedy))
 }
 
 // backUp asks the running node for a backup. If none runs, it reads the directory.
@@ -71,7 +75,7 @@ func backUp(ctx context.Context, c *cli.Context, where string) (backup.Summary, 
 		if err != nil {
 			return sum, err
 		}
-		stream, err := o.Backup(ctx, control.BackupRequest{Have: have})
+		stream, err := o.Backup(ctx, control.BackupRequest{Have: have, KeepIncomplete: true})
 		if err != nil {
 			to.Discard()
 			return sum, err
@@ -107,9 +111,11 @@ func backUpStopped(ctx context.Context, c *cli.Context, where string, tell func(
 		}
 		settings = config.BackupFiles()
 	}
-	from, err := stoppedFiles(c)
-	if err != nil {
-		return sum, err
+	source := backup.Source{Version: version.Current().Version, Config: settings, Now: config.Clock, KeepIncomplete: true}
+	var unusable error
+	if source.Files, unusable = stoppedFiles(c); unusable != nil { // without the bucket, everything else can be saved
+		source.Files = files.Directory(filepath.Join(c.String("data"), files.Dir))
+		source.Fetch = func(context.Context, engine.FileHash) (io.ReadSeekCloser, error) { return nil, unusable }
 	}
 	store, err := openStoppedFor(ctx, c)
 	if err != nil {
@@ -120,7 +126,8 @@ func backUpStopped(ctx context.Context, c *cli.Context, where string, tell func(
 	if err != nil {
 		return sum, err
 	}
-	return backup.Make(ctx, backup.Source{Store: store, Version: version.Current().Version, Config: settings, Files: from, Have: have, Now: config.Clock}, to, tell)
+	source.Store, source.Have = store, have
+	return backup.Make(ctx, source, to, tell)
 }
 
 // backupTarget also returns the files that need no copy, because an earlier backup beside the new one
@@ -152,10 +159,11 @@ type backupFacts struct {
 	Files    int       `json:"files"`
 	Bytes    int64     `json:"bytes"`
 	SHA256   string    `json:"sha256"`
+	missingFiles
 }
 
 func factsOf(where string, s backup.Summary) backupFacts {
-	return backupFacts{where, true, s.Klatch, s.Node, s.Position.String(), s.Events, s.At, len(s.Files), s.Bytes(), s.SHA256}
+	return backupFacts{where, s.Missing == 0, s.Klatch, s.Node, s.Position.String(), s.Events, s.At, len(s.Files), s.Bytes(), s.SHA256, missingOf(s)}
 }
 
 func writeSummary(c *cli.Context, where string, s backup.Summary) error {

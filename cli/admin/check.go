@@ -93,6 +93,9 @@ func verdict(r storage.CheckReport) error {
 	if r.Unmendable > 0 {
 		text += fmt.Sprintf(", of which a rebuild may not fix %d", r.Unmendable)
 	}
+	if r.OtherVersion {
+		text += ". Another version of klatch wrote to it last: start the node once, which updates the derived data, and check again"
+	}
 	return errors.New(text)
 }
 

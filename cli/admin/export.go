@@ -2,6 +2,7 @@ package admin
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"io"
 
@@ -75,7 +76,7 @@ func export(ctx context.Context, c *cli.Context) error {
 		}
 	}
 	progress.End()
-	return done.print(c)
+	return errors.Join(done.print(c), done.report(c, "the export is incomplete", "It has everything else. Fix the cause, then run the command again with --resume"))
 }
 
 func exportOptions(c *cli.Context) (o control.ExportRequest, err error) {
@@ -97,7 +98,7 @@ type exportResult struct {
 
 	Directory string `json:"files_in,omitempty"` // of the files of messages
 	Files     int    `json:"files,omitempty"`
-	Missing   int    `json:"missing_files,omitempty"`
+	missingFiles
 
 	names fileNames // that the export names
 }
@@ -113,9 +114,6 @@ func (r exportResult) print(c *cli.Context) error {
 	fmt.Fprintf(out, "exported %d events to %s, up to position %s\n", r.Events, where, r.Position)
 	if r.Files > 0 {
 		fmt.Fprintf(out, "exported %d files of messages to %s\n", r.Files, r.Directory)
-	}
-	if r.Missing > 0 {
-		fmt.Fprintf(c.App.ErrWriter, "klatch: %d files of messages are missing or damaged, and not in the export: klatch admin check lists them\n", r.Missing)
 	}
 	if r.File == "" && r.Directory == "" && len(r.names) > 0 {
 		fmt.Fprintln(c.App.ErrWriter, "klatch: the files of messages are not in the export: add --files DIR")

@@ -15,6 +15,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/klatch-chat/klatch/cli/config"
 	"github.com/klatch-chat/klatch/cli/control"
@@ -36,7 +37,10 @@ func (n fileNames) event(line []byte) error {
 	var e struct {
 		Content     string // of an avatar
 		Files       []struct{ SHA256 string }
-		Attachments []struct{ Name, SHA256 string }
+		Attachments []struct {
+			Name, SHA256 string
+			Preview      string `json:"preview_sha256"`
+		}
 	}
 	if err := json.Unmarshal(line, &e); err != nil {
 		return fmt.Errorf("read the files of an event: %w", err)
@@ -44,6 +48,7 @@ func (n fileNames) event(line []byte) error {
 	n.add(e.Content, "")
 	for _, a := range e.Attachments {
 		n.add(a.SHA256, a.Name)
+		n.add(a.Preview, "")
 	}
 	for _, f := range e.Files {
 		n.add(f.SHA256, "")
@@ -76,18 +81,25 @@ func exportFiles(ctx context.Context, from fileSource, names fileNames, dir stri
 	for _, sum := range needed {
 		now[sum] = true
 	}
+	lastSaved := time.Now()
 	for _, sum := range slices.Sorted(maps.Keys(names)) {
 		if !now[sum] {
 			continue
 		}
 		switch err := exportFile(ctx, from, sum, names[sum], dir); {
 		case errors.Is(err, engine.ErrNotFound), errors.Is(err, files.ErrOther):
-			r.Missing++
+			r.add(missingFile{Name: names[sum], SHA256: sum})
+		case errors.Is(err, errUnreadable) && ctx.Err() == nil && time.Since(lastSaved) < maxOutage:
+			r.add(missingFile{Name: names[sum], SHA256: sum})
+			r.Causes = []string{err.Error()}
 		case err != nil:
 			return fmt.Errorf("files of messages: %w", err)
 		default:
-			r.Files, r.Directory = r.Files+1, dir
+			r.Files, r.Directory, lastSaved = r.Files+1, dir, time.Now()
 		}
+	}
+	if r.Count > 0 { // the directory tells an import to expect files, even if none could be read
+		return config.Disk.MkdirAll(dir, 0o700)
 	}
 	return nil
 }
@@ -103,10 +115,26 @@ func exportFile(ctx context.Context, from fileSource, sum, name, dir string) err
 	}
 	content, err := from.open(ctx, h)
 	if err != nil {
-		return err
+		return fmt.Errorf("%w: %w", errUnreadable, err)
 	}
 	defer content.Close()
-	return files.Write(config.Disk, path, h, content)
+	return files.Write(config.Disk, path, h, sourceReader{content})
+}
+
+// An export continues after errUnreadable, until no file could be read for maxOutage.
+var errUnreadable = errors.New("a file cannot be read")
+
+const maxOutage = time.Minute
+
+// sourceReader marks read errors, to tell them from those of the export's disk.
+type sourceReader struct{ r io.Reader }
+
+func (s sourceReader) Read(p []byte) (int, error) {
+	n, err := s.r.Read(p)
+	if err != nil && err != io.EOF {
+		err = fmt.Errorf("%w: %w", errUnreadable, err)
+	}
+	return n, err
 }
 
 func (s *directorySource) needed() (list []string, err error) {

@@ -57,7 +57,7 @@ type importResult struct {
 	Position string `json:"position"`
 	DryRun   bool   `json:"dry_run,omitempty"`
 	Files    int    `json:"files,omitempty"` // of messages
-	Missing  int    `json:"missing_files,omitempty"`
+	missingFiles
 }
 
 func importStore(ctx context.Context, c *cli.Context) (err error) {
@@ -89,7 +89,15 @@ func importStore(ctx context.Context, c *cli.Context) (err error) {
 	if err != nil {
 		return fmt.Errorf("import %s: %w", in.name, err)
 	}
-	return done.print(c)
+	if err := done.print(c); err != nil || done.Count == 0 {
+		return err
+	}
+	const remedy = "If you have them, import the same export again with --files DIR"
+	if _, err := os.Stat(in.filesIn(c)); err != nil { // an export may be made without files
+		_, err = fmt.Fprintf(c.App.ErrWriter, "klatch: %d files of messages are missing: klatch admin check lists them. %s\n", done.Count, remedy)
+		return err
+	}
+	return done.report(c, "the import is incomplete", "Everything else is stored. "+remedy)
 }
 
 func (r importResult) print(c *cli.Context) error {
@@ -106,9 +114,6 @@ func (r importResult) print(c *cli.Context) error {
 	fmt.Fprintf(c.App.Writer, "%s, up to position %s\n", text, r.Position)
 	if r.Files > 0 {
 		fmt.Fprintf(c.App.Writer, "the messages have %d files\n", r.Files)
-	}
-	if r.Missing > 0 {
-		fmt.Fprintf(c.App.ErrWriter, "klatch: %d files of messages are missing: klatch admin check lists them. If you have them, import the same export again with --files DIR\n", r.Missing)
 	}
 	return nil
 }
@@ -175,7 +180,7 @@ func (f *importFile) store(ctx context.Context, c *cli.Context) (r importResult,
 	}
 	r = importResult{Events: done.Events, Skipped: done.Skipped, Position: store.Position().String()}
 	if err == nil {
-		r.Files, r.Missing, err = countFiles(ctx, c, store)
+		r.Files, r.missingFiles, err = countFiles(ctx, c, store)
 	}
 	return r, err
 }

@@ -66,13 +66,13 @@ func copyImported(from, to string, h engine.FileHash) error {
 }
 
 // countFiles counts the contents that messages name, those that are there and those that are not.
-func countFiles(ctx context.Context, c *cli.Context, store *storage.Store) (there, missing int, err error) {
+func countFiles(ctx context.Context, c *cli.Context, store *storage.Store) (there int, missing missingFiles, err error) {
 	from, err := stoppedFiles(c)
 	if err != nil {
-		return 0, 0, err
+		return 0, missing, err
 	}
 	seen := map[engine.FileHash]bool{}
-	err = store.NamedFiles(func(f engine.StoredFile) error {
+	err = store.FileUses(func(room, message engine.ID, f engine.StoredFile) error {
 		if seen[f.Hash] {
 			return nil
 		}
@@ -80,7 +80,10 @@ func countFiles(ctx context.Context, c *cli.Context, store *storage.Store) (ther
 		_, err := from.Stat(ctx, f.Hash)
 		switch {
 		case errors.Is(err, engine.ErrNotFound):
-			missing++
+			if message == room { // an avatar
+				message = engine.ID{}
+			}
+			missing.add(missingFileOf(storage.NeededFile{StoredFile: f, Message: message}))
 		case err != nil:
 			return err
 		default:

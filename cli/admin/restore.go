@@ -18,9 +18,9 @@ func restoreCommand() *cli.Command {
 	return storeCommand(&cli.Command{
 		Name: "restore", Usage: "create the data directory of a new node from a backup, or bring back one room", ArgsUsage: "BACKUP",
 		Description: "BACKUP is a directory, a file with a tar stream, or - for a tar stream on standard input. It is verified first. --data must be missing or empty. The node that starts there is a new node with all data of the backup: " +
-			"users stay signed in, and a cluster sends it all later events.\n\n" +
+			"users stay signed in, and a cluster sends it all later events. If the backup lacks files of messages, the command restores the rest, lists them, and exits with 1.\n\n" +
 			"The backup's configuration is stored in restored/ in the data directory. It has no effect until you name it with --config; then the node joins the old node's cluster.\n\n" +
-			"With --room, the node that runs in --data gets that room back, as a new one with its messages and members. This needs space for the whole backup in the directory for temporary files, which TMPDIR names.\n\n" +
+			"With --room, the node that runs in --data gets that room back, as a new one with its messages, files and members. This needs space for twice the backup's store, and the room's files in TMPDIR or, if that does not exist, in --data. If the room was restored before, it only gets back the files that it lacks.\n\n" +
 			"Examples:\n   klatch admin restore /var/backups/klatch/monday --data /var/lib/klatch\n" +
 			"   zstd -dc monday.tar.zst | klatch admin restore - --data /var/lib/klatch\n" +
 			"   klatch admin restore /var/backups/klatch/monday --room general --as general-monday --data /var/lib/klatch",
@@ -38,6 +38,7 @@ type restored struct {
 	From   string `json:"from"` // the node that made the backup
 	Events uint64 `json:"events"`
 	SHA256 string `json:"sha256"`
+	missingFiles
 }
 
 func runRestore(ctx context.Context, c *cli.Context) error {
@@ -56,13 +57,14 @@ func runRestore(ctx context.Context, c *cli.Context) error {
 		return err
 	}
 	if c.Bool("json") {
-		return terminal.WriteJSON(c.App.Writer, restored{data, origin.String(), sum.Node, sum.Events, sum.SHA256})
+		err := terminal.WriteJSON(c.App.Writer, restored{data, origin.String(), sum.Node, sum.Events, sum.SHA256, missingOf(sum)})
+		return errors.Join(err, incomplete(c, sum, restoreRemedy))
 	}
 	fmt.Fprintf(c.App.Writer, "%s has %d events of node %s, and is node %s\n", data, sum.Events, sum.Node, origin)
 	fmt.Fprintf(c.App.ErrWriter, "Start it by klatch serve --data %s, with --config %s if it is to run as the old node did.\n"+
 		"In a cluster, if the old node will not return, make the others forget it: klatch cluster leave --node %s\n",
 		data, filepath.Join(data, "restored", "settings.yaml"), sum.Node)
-	return nil
+	return incomplete(c, sum, restoreRemedy)
 }
 
 func restore(ctx context.Context, c *cli.Context, from, data string) (backup.Summary, engine.Origin, error) {
@@ -71,6 +73,11 @@ func restore(ctx context.Context, c *cli.Context, from, data string) (backup.Sum
 			return backup.Summary{}, 0, err
 		}
 	}
+	return unpack(ctx, c, from, data, func(engine.FileHash) bool { return true })
+}
+
+// unpack restores the store, and the contents that want accepts.
+func unpack(ctx context.Context, c *cli.Context, from, data string, want func(engine.FileHash) bool) (backup.Summary, engine.Origin, error) {
 	a, shut, err := openArchive(c, from)
 	if err != nil {
 		return backup.Summary{}, 0, err
@@ -78,5 +85,5 @@ func restore(ctx context.Context, c *cli.Context, from, data string) (backup.Sum
 	defer shut()
 	progress := newProgress(c.App.ErrWriter)
 	defer progress.End()
-	return backup.Restore(ctx, a, data, toolOptions(), progress.bytes("restore"))
+	return backup.RestoreOnly(ctx, a, data, toolOptions(), progress.bytes("restore"), want)
 }

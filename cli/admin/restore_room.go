@@ -29,13 +29,16 @@ func restoreRoom(ctx context.Context, c *cli.Context) (err error) {
 	} else if !runs {
 		return fmt.Errorf("no node runs in %s: a room is restored into a running node, so start it first", o.Data)
 	}
-	dir, err := os.MkdirTemp("", "klatch-restore-")
+	dir, err := scratchDir(o.Data)
 	if err != nil {
 		return err
 	}
 	defer func() { err = errors.Join(err, os.RemoveAll(dir)) }()
 	data := filepath.Join(dir, "data")
-	if _, _, err := restore(ctx, c, c.Args().First(), data); err != nil {
+	// The store says which contents the room needs. A stream cannot be read again for them.
+	from := c.Args().First()
+	sum, _, err := unpack(ctx, c, from, data, func(engine.FileHash) bool { return from == standardStream })
+	if err != nil {
 		return err
 	}
 	s, err := readStopped(data)
@@ -52,14 +55,53 @@ func restoreRoom(ctx context.Context, c *cli.Context) (err error) {
 		return err
 	}
 	copied := backup.RoomCopy{Room: room, Name: engine.NormalName(cmp.Or(c.String("as"), name)), Origin: engine.Origin(binary.BigEndian.Uint64(origin[:])), Now: config.Clock}
-	made, err := o.MakeRoom(ctx, copied.Name, func(give func(*engine.Event) error) error { return copied.Events(ctx, s, give) })
+	r := &roomRestore{node: &nodeSource{o}, store: s, copy: copied, data: data, wanted: map[engine.FileHash]bool{}}
+	if err := r.unpackFiles(ctx, c, from, filepath.Join(dir, "room")); err != nil {
+		return err
+	}
+	result, err := r.run(ctx)
 	if err != nil {
 		return err
 	}
-	if c.Bool("json") {
-		return terminal.WriteJSON(c.App.Writer, made)
+	for _, f := range sum.Lacks() {
+		if f.Room == room && r.wanted[f.Hash] && !r.nodeHas(ctx, f.Hash) {
+			result.add(missingFileOf(f))
+		}
 	}
-	_, err = fmt.Fprintf(c.App.Writer, "the room %s is back, with %d messages\n", made.Name, made.Messages)
+	return errors.Join(result.print(c), result.report(c, "the room is incomplete", "Neither this backup nor the node has them: run the command again with a backup that does"))
+}
+
+// scratchDir creates a directory for an unpacked backup. A container may have no directory for
+// temporary files. In the data directory, the node's next start removes what has this prefix.
+func scratchDir(data string) (string, error) {
+	dir, noTemp := os.MkdirTemp("", "klatch-restore-")
+	if noTemp == nil {
+		return dir, nil
+	}
+	dir = filepath.Join(data, "seed-room-"+rand.Text())
+	if err := config.Disk.MkdirAll(dir, 0o700); err != nil {
+		return "", fmt.Errorf("no place to unpack the backup: set TMPDIR to a writable directory (%w; %w)", noTemp, err)
+	}
+	return dir, nil
+}
+
+// roomResult is the result in JSON.
+type roomResult struct {
+	control.RoomMade
+	Files    int  `json:"files,omitempty"` // contents that the node has received
+	Repaired bool `json:"repaired,omitempty"`
+	missingFiles
+}
+
+func (r roomResult) print(c *cli.Context) (err error) {
+	switch {
+	case c.Bool("json"):
+		err = terminal.WriteJSON(c.App.Writer, r)
+	case r.Repaired:
+		_, err = fmt.Fprintf(c.App.Writer, "the room %s was restored before, and is repaired: %d files are back, and its messages are unchanged\n", r.Name, r.Files)
+	default:
+		_, err = fmt.Fprintf(c.App.Writer, "the room %s is back, with %d messages\n", r.Name, r.Messages)
+	}
 	return err
 }
 

@@ -41,7 +41,7 @@ const AnswerTimeout = 10 * time.Second
 // 0 is no limit.
 func NewClient(data string, timeout time.Duration) *Client {
 	o := &Client{Data: data, Notices: os.Stderr}
-	o.HTTP = http.Client{Timeout: timeout, Transport: &http.Transport{DialContext: o.dial, DisableKeepAlives: true}}
+	o.HTTP = http.Client{Timeout: timeout, Transport: &http.Transport{DialContext: o.dial, DisableKeepAlives: true, ExpectContinueTimeout: AnswerTimeout}}
 	return o
 }
 
@@ -137,6 +137,12 @@ func (o *Client) send(ctx context.Context, method, path, mediaType string, body 
 		return nil, err
 	}
 	r.Header.Set("Content-Type", mediaType)
+	if section, ok := body.(*io.SectionReader); ok {
+		if r.ContentLength = section.Size(); r.ContentLength == 0 {
+			r.Body = http.NoBody
+		}
+		r.Header.Set("Expect", "100-continue") // a refusal must not get lost in a broken pipe
+	}
 	resp, err := o.HTTP.Do(r)
 	if err != nil {
 		return nil, o.Unreached(err)

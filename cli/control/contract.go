@@ -44,6 +44,23 @@ type RoomMade struct {
 	Messages uint64 `json:"messages"`
 }
 
+// RepairParam marks a POST /store/room whose body is a RoomRepair.
+const RepairParam = "repair"
+
+// RoomRepair asks to add the events for files and the avatar to a room, if that was restored earlier
+// from the same original.
+type RoomRepair struct {
+	Name    string            `json:"name"`
+	Created time.Time         `json:"created"` // of the original
+	Avatar  engine.StoredFile `json:"avatar"`
+}
+
+// RoomRepaired is the response.
+type RoomRepaired struct {
+	Room   string `json:"room"` // its id; empty: it is another room
+	Events int    `json:"events"`
+}
+
 // Left is the last response of a node that leaves permanently.
 type Left struct {
 	Node string `json:"node"`
@@ -72,6 +89,8 @@ type Refusal struct {
 // BackupRequest asks for a backup.
 type BackupRequest struct {
 	Have []backup.File `json:"have,omitempty"` // parts of files that the node need not send
+
+	KeepIncomplete bool `json:"keep_incomplete,omitempty"` // the client reports missing files
 }
 
 // BackupError is the trailer with the reason why a backup ended early.

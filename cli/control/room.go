@@ -15,6 +15,7 @@ import (
 )
 
 // MakeRoom has the node create a room from events, which a function passes to its argument.
+// Without events the node only checks that the name is free.
 func (o *Client) MakeRoom(ctx context.Context, name string, events func(give func(*engine.Event) error) error) (made RoomMade, err error) {
 	r, w := io.Pipe()
 	done := make(chan struct{})
@@ -34,6 +35,15 @@ func (o *Client) MakeRoom(ctx context.Context, name string, events func(give fun
 	}
 	defer resp.Body.Close()
 	return made, json.NewDecoder(resp.Body).Decode(&made)
+}
+
+// PutFile stores a content on the node.
+func (o *Client) PutFile(ctx context.Context, h engine.FileHash, content *io.SectionReader) error {
+	resp, err := o.send(ctx, http.MethodPut, fmt.Sprintf("/files/%x", h[:]), "application/octet-stream", content)
+	if err != nil {
+		return err
+	}
+	return resp.Body.Close()
 }
 
 func writeEvent(w io.Writer, e *engine.Event) error {

@@ -17,7 +17,11 @@ import (
 
 // backupSource describes what a backup of this node contains.
 func (h *controlHandler) backupSource() backup.Source {
-	return backup.Source{Store: h.store, Version: version.Current().Version, Config: h.config.BackupFiles(), Files: h.files, Now: config.Clock}
+	source := backup.Source{Store: h.store, Version: version.Current().Version, Config: h.config.BackupFiles(), Files: h.files, Now: config.Clock}
+	if h.members != nil {
+		source.Fetch = h.open
+	}
+	return source
 }
 
 // backupHandler serves backups of the running node, one at a time.
@@ -66,7 +70,7 @@ func (a *backupHandler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	w.Header().Set("Content-Type", "application/x-tar")
 	out := &patientWriter{w: w, control: http.NewResponseController(w)}
 	source := a.source()
-	source.Have = in.Have
+	source.Have, source.KeepIncomplete = in.Have, in.KeepIncomplete
 	_, err := backup.Make(ctx, source, backup.NewTar(out), nil)
 	switch {
 	case err == nil:

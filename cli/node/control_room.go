@@ -2,10 +2,13 @@ package node
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
+	"math/rand/v2"
 	"net/http"
+	"slices"
 
 	"github.com/klatch-chat/klatch/cli/control"
 	"github.com/klatch-chat/klatch/engine"
@@ -19,6 +22,10 @@ const (
 
 // restoreRoom stores the copy of a room from a backup: the log of a node that never ran.
 func (h *controlHandler) restoreRoom(w http.ResponseWriter, r *http.Request) {
+	if r.URL.Query().Has(control.RepairParam) {
+		h.repairRoom(w, r)
+		return
+	}
 	name, next := control.ReadRoom(r)
 	err := engine.CheckRoomName(name)
 	if err == nil {
@@ -37,6 +44,38 @@ func (h *controlHandler) restoreRoom(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	reply(w, control.RoomMade{Room: m.room.String(), Name: name, Messages: m.messages})
+}
+
+// repairRoom adds the events that an earlier version left out of a restored room.
+func (h *controlHandler) repairRoom(w http.ResponseWriter, r *http.Request) {
+	var in control.RoomRepair
+	if err := json.NewDecoder(http.MaxBytesReader(w, r.Body, 4<<10)).Decode(&in); err != nil {
+		refuse(w, http.StatusBadRequest, err)
+		return
+	}
+	done, err := h.repair(r.Context(), in)
+	if err != nil && !errors.Is(err, engine.ErrNotFound) {
+		refuse(w, http.StatusServiceUnavailable, control.Sentence(err))
+		return
+	}
+	reply(w, done)
+}
+
+func (h *controlHandler) repair(ctx context.Context, in control.RoomRepair) (done control.RoomRepaired, err error) {
+	room, err := h.store.RoomNamed(in.Name)
+	if err != nil || room.Stamp() != engine.StampAt(in.Created) { // a copy has the time of its original
+		return done, err
+	}
+	events, err := h.store.RepairRoom(room, in.Avatar, engine.Origin(rand.Uint64()|1))
+	if err != nil {
+		return done, err
+	}
+	for batch := range slices.Chunk(events, roomEvents) {
+		if _, err := h.engine.Apply(ctx, batch); err != nil {
+			return done, err
+		}
+	}
+	return control.RoomRepaired{Room: room.String(), Events: len(events)}, nil
 }
 
 // roomMaker stores the events of one room.

@@ -7,12 +7,17 @@
 // was acknowledged before the backup began. The node serves meanwhile. While users post, the
 // backup uses at most a twentieth of the machine's processors (pace.go).
 //
-// A backup is either complete or refused. The manifest is written last, when everything else is on
+// A backup is either finished or refused. The manifest is written last, when everything else is on
 // stable storage, so a crash, a full disk or a broken pipe leaves a backup without one. Verify
 // notices and names every changed byte, and every part that is missing, cut off, or foreign. Then
 // it reads the chunks as a restore would, and checks that the log has no gaps and all its messages
 // (I2). Restore does the same before it installs anything. Make reads in the same way what it
 // writes, so a store with a damaged log cannot be backed up.
+//
+// The snapshot decides which files a backup needs. A file that neither an earlier backup, the node
+// nor a peer can supply does not end the backup: the messages and the other files are worth keeping.
+// Make, Copy, Verify and Restore list it in Summary.Lacks. They compute that from the content, so it
+// holds for backups of earlier versions too. Restore leaves out a file of which only parts were saved.
 //
 // A restored node is a new node with an origin of its own. So no sequence number of the old node is
 // used again (I2), whatever the old node wrote after the backup. A cluster treats it as a new
@@ -28,8 +33,9 @@
 // an origin of its own, and each event has the time of the one that it repeats. Nodes exchange it like
 // any other log, also with earlier versions.
 //
-//   - Messages have new IDs, and their authors, dates, edits and reactions, and the files that the node
-//     still has. Replies point to the copies. IDs that still exist are not touched, so links to old messages stay as they are.
+//   - Messages have new IDs, and their authors, dates, edits, reactions and files. Replies point to
+//     the copies. IDs that still exist are not touched, so links to old messages stay as they are.
+//   - The caller stores the contents (RoomCopy.Files) before the events that name them.
 //   - Messages that had been deleted before the backup are left out, so their text does not return.
 //   - Mentions and nonces are left out: nobody is called again, and apps may use their nonces again.
 //   - The room gets its name last, and then its members, with the roles that they had. So their
@@ -56,7 +62,8 @@
 //	config/file.yaml            the file that the node was given by --config, if there was one
 //	manifest.json               a description of the backup, with each file's size and SHA-256 (manifest.go)
 //
-// The tar stream has the same files in this order (POSIX.1-1988 ustar), each with mode 0600, no
+// The tar stream (POSIX.1-1988 ustar) has config, store, files and the manifest, in this order,
+// each with mode 0600, no
 // owner and the time 0. So the files determine every byte of the stream, and Verify compares them.
 // A directory that was unpacked from the stream is a backup too.
 //

@@ -5,6 +5,9 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"slices"
+	"strings"
+	"sync"
 	"time"
 
 	"github.com/klatch-chat/klatch/engine"
@@ -27,12 +30,19 @@ type Source struct {
 	Files   files.Backend     // the files that messages name; nil: none
 	Have    []File            // parts of files that the target has already (Directory.Have)
 	Now     func() time.Time
+
+	// Fetch opens a content that Files lacks or has damaged, from another node. It may be nil.
+	Fetch func(context.Context, engine.FileHash) (io.ReadSeekCloser, error)
+	// KeepIncomplete finishes the backup also if Files cannot be reached.
+	KeepIncomplete bool
 }
 
 // Summary describes a backup.
 type Summary struct {
 	Manifest
 	SHA256 string // the manifest's checksum, which covers the whole backup
+
+	lacks []storage.NeededFile
 }
 
 // ErrStore is returned if the store itself is damaged, because its backup would be refused.
@@ -40,6 +50,8 @@ var ErrStore = errors.New("the store is damaged: klatch admin check says where")
 
 // Make makes a backup. After an error it removes what it has written, as far as the target can do
 // that. If progress is not nil, it is called with the number of bytes written so far.
+//
+// A file that cannot be read is no error: the caller must look at Summary.Lacks.
 func Make(ctx context.Context, src Source, to Target, progress func(bytes int64)) (Summary, error) {
 	return newMaking(ctx, src, to, progress).make(src)
 }
@@ -75,7 +87,8 @@ func (m *making) run(src Source) (Summary, error) {
 	if err != nil {
 		return Summary{}, err
 	}
-	defer snap.Close()
+	release := sync.OnceFunc(func() { _ = snap.Close() })
+	defer release()
 	m.manifest.Position = snap.Position()
 	m.manifest.Events = snap.Position().Behind(engine.Position{})
 	for _, name := range sortedNames(src.Config) {
@@ -83,17 +96,20 @@ func (m *making) run(src Source) (Summary, error) {
 			return Summary{}, err
 		}
 	}
-	if err := m.files(src); err != nil {
-		return Summary{}, err
-	}
 	if err := m.chunks(snap); err != nil {
 		return Summary{}, err
 	}
+	release() // files may take hours, and a snapshot keeps old versions on the disk
+	lacks, err := m.files(src)
+	if err != nil {
+		return Summary{}, err
+	}
+	slices.SortFunc(m.manifest.Files, func(a, b File) int { return strings.Compare(a.Name, b.Name) })
 	b, sum, err := m.manifest.encode()
 	if err != nil {
 		return Summary{}, err
 	}
-	return Summary{m.manifest, sum}, m.to.File(manifestName, b)
+	return Summary{m.manifest, sum, lacks}, m.to.File(manifestName, b)
 }
 
 // chunks writes the snapshot, one file at a time.

@@ -25,6 +25,7 @@ type Manifest struct {
 	At       time.Time       `json:"at"`                // the time when the backup began, in UTC
 	Files    []File          `json:"files"`             // in order of name
 	Missing  int             `json:"missing,omitempty"` // files of messages that the node did not have, or that were damaged
+	Causes   []string        `json:"causes,omitempty"`  // the first reasons why files are missing
 }
 
 // File is one file of a backup.

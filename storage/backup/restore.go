@@ -4,10 +4,12 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"path/filepath"
 	"strings"
 
 	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/storage"
+	"github.com/klatch-chat/klatch/storage/files"
 )
 
 // restoredDir is the directory for the backup's configuration, inside the new node's data directory.
@@ -18,12 +20,20 @@ const restoredDir = "restored"
 // backup has been verified. After an error the directory is empty. After a crash storage.Open
 // refuses it.
 func Restore(ctx context.Context, a Archive, dir string, opts storage.Options, progress func(bytes int64)) (Summary, engine.Origin, error) {
+	return RestoreOnly(ctx, a, dir, opts, progress, func(engine.FileHash) bool { return true })
+}
+
+// RestoreOnly is Restore for only those contents that want accepts.
+func RestoreOnly(ctx context.Context, a Archive, dir string, opts storage.Options, progress func(bytes int64), want func(engine.FileHash) bool) (Summary, engine.Origin, error) {
 	to, err := storage.Restore(dir, opts)
 	if err != nil {
 		return Summary{}, 0, err
 	}
 	r := &reading{chunk: to.Write, progress: progress, file: func(name string, content []byte) error {
 		if strings.HasPrefix(name, filesDir+"/") {
+			if h, _ := splitPartName(name); !want(h) {
+				return nil
+			}
 			return restoreFile(to, name, content)
 		}
 		base, ok := strings.CutPrefix(name, configDir+"/")
@@ -33,6 +43,11 @@ func Restore(ctx context.Context, a Archive, dir string, opts storage.Options, p
 		return to.File(restoredDir, base, content)
 	}}
 	sum, err := r.run(ctx, a)
+	for h, whole := range r.contents.whole {
+		if err == nil && !whole && want(h) {
+			err = to.Remove(filepath.Join(files.Dir, files.Path(h)))
+		}
+	}
 	origin := to.Origin()
 	if err == nil {
 		err = to.Finish()

@@ -30,7 +30,8 @@ type roomCopier struct {
 	room  engine.ID // the copy
 	seq   uint64
 	stamp engine.Stamp
-	ids   map[engine.ID]engine.ID // of the copied messages, by their old ones
+	ids   map[engine.ID]engine.ID           // of the copied messages, by their old ones
+	files map[engine.ID][]engine.StoredFile // by the old ID of a message, or of the room for its avatar
 }
 
 // Events calls give for each event of the copy, in order. s is the store of a backup.
@@ -52,6 +53,9 @@ func (c RoomCopy) Events(ctx context.Context, s *storage.Store, give func(*engin
 	}
 	first := engine.StampAt(made.Std())
 	o := &roomCopier{RoomCopy: c, s: s, give: give, room: engine.MakeID(first, c.Origin), ids: map[engine.ID]engine.ID{}}
+	if o.files, err = c.Files(s); err != nil {
+		return err
+	}
 	// Nobody can find the copy before it is complete: it has no name yet, and no members.
 	if err := o.add(first, engine.KindRoomCreated, engine.ID{}, &engine.RoomCreated{Topic: r.Topic, Private: true}); err != nil {
 		return err
@@ -65,6 +69,18 @@ func (c RoomCopy) Events(ctx context.Context, s *storage.Store, give func(*engin
 		}
 	}
 	return o.open(&r)
+}
+
+// Files returns the contents that the copy needs, by the ID of their message in the backup. The avatar
+// has the ID of the room.
+func (c RoomCopy) Files(s *storage.Store) (map[engine.ID][]engine.StoredFile, error) {
+	list := map[engine.ID][]engine.StoredFile{}
+	return list, s.FileUses(func(room, message engine.ID, f engine.StoredFile) error {
+		if room == c.Room {
+			list[message] = append(list[message], f)
+		}
+		return nil
+	})
 }
 
 // roomEvent says where an event is in the log of a backup.
@@ -125,6 +141,9 @@ func (o *roomCopier) copy(e roomEvent) error {
 			p.Nonce, p.Mentions, p.Everyone, p.ReplyTo = "", nil, false, o.ids[p.ReplyTo]
 			err = o.add(e.stamp, old.Kind, old.User, p)
 			o.ids[old.ID()] = engine.MakeID(o.stamp, o.Origin)
+			if files := o.files[old.ID()]; err == nil && len(files) > 0 {
+				err = o.add(e.stamp, engine.KindAttached, old.User, &engine.Attached{Message: o.ids[old.ID()], Files: files})
+			}
 			return err
 		case *engine.Edited:
 			p.Message, p.Mentions, p.Everyone = o.ids[p.Message], nil, false
@@ -156,6 +175,16 @@ func (o *roomCopier) open(r *engine.Room) error {
 	}
 	if r.Title != "" {
 		if err := o.add(now, engine.KindRoomDetails, engine.ID{}, &engine.RoomDetails{Title: &r.Title}); err != nil {
+			return err
+		}
+	}
+	if r.Default && o.Name == r.Name { // new accounts should not join a copy beside the original
+		if err := o.add(now, engine.KindRoomDetails, engine.ID{}, &engine.RoomDetails{Default: &r.Default}); err != nil {
+			return err
+		}
+	}
+	for _, f := range o.files[o.Room] {
+		if err := o.add(now, engine.KindAvatarSet, engine.ID{}, &engine.AvatarSet{Hash: f.Hash, Size: f.Size}); err != nil {
 			return err
 		}
 	}

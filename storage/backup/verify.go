@@ -31,6 +31,7 @@ type reading struct {
 	shared map[string]File // parts of files that are not in the archive, because the target has them
 
 	seen      map[string]File
+	contents  wholeFiles
 	bytes     int64
 	damage    DamageError
 	chunks    *storage.Inspection
@@ -39,7 +40,8 @@ type reading struct {
 	manifest  []byte
 }
 
-// Verify reads a whole backup. If it is damaged, the error is a *DamageError.
+// Verify reads a whole backup. If it is damaged, the error is a *DamageError. One that was made
+// without some files is not damaged: Summary.Lacks lists them.
 func Verify(ctx context.Context, a Archive, progress func(bytes int64)) (Summary, error) {
 	return (&reading{progress: progress}).run(ctx, a)
 }
@@ -62,7 +64,7 @@ func Copy(ctx context.Context, a Archive, to Target, progress func(bytes int64))
 }
 
 func (r *reading) run(ctx context.Context, a Archive) (Summary, error) {
-	r.seen, r.chunks = map[string]File{}, storage.NewInspection()
+	r.seen, r.chunks, r.contents = map[string]File{}, storage.NewInspection(), newWholeFiles()
 	for {
 		if err := ctx.Err(); err != nil {
 			return Summary{}, err
@@ -97,6 +99,9 @@ func (r *reading) take(name string, content []byte) error {
 		return nil
 	}
 	r.seen[name] = File{name, int64(len(content)), sumOf(content)}
+	if strings.HasPrefix(name, filesDir+"/") {
+		r.contents.add(r.seen[name], content)
+	}
 	if err := r.split(name, content); err != nil {
 		return err
 	}
@@ -159,7 +164,7 @@ func (r *reading) end() (Summary, error) {
 		return Summary{}, &r.damage
 	}
 	r.compare(&m)
-	return Summary{m, sum}, r.damage.orNil()
+	return r.summary(m, sum), r.damage.orNil()
 }
 
 func (r *reading) compare(m *Manifest) {

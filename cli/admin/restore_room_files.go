@@ -1,0 +1,129 @@
+package admin
+
+import (
+	"context"
+	"crypto/sha256"
+	"encoding/hex"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+
+	"github.com/urfave/cli/v2"
+
+	"github.com/klatch-chat/klatch/cli/control"
+	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/storage"
+	"github.com/klatch-chat/klatch/storage/backup"
+	"github.com/klatch-chat/klatch/storage/files"
+)
+
+// roomRestore sends a room of an unpacked backup to a node.
+type roomRestore struct {
+	node   *nodeSource
+	store  *storage.Store // of the backup
+	copy   backup.RoomCopy
+	data   string // the directory with the unpacked contents
+	wanted map[engine.FileHash]bool
+	avatar engine.StoredFile
+	sent   int
+}
+
+// unpackFiles finds the room's contents, and unpacks them to dir unless a stream has brought them.
+func (r *roomRestore) unpackFiles(ctx context.Context, c *cli.Context, from, dir string) error {
+	uses, err := r.copy.Files(r.store)
+	for id, list := range uses {
+		for _, f := range list {
+			if r.wanted[f.Hash] = true; id == r.copy.Room {
+				r.avatar = f
+			}
+		}
+	}
+	if err != nil || from == standardStream || len(r.wanted) == 0 {
+		return err
+	}
+	r.data = dir
+	_, _, err = unpack(ctx, c, from, dir, func(h engine.FileHash) bool { return r.wanted[h] })
+	return err
+}
+
+// run sends the contents before the events, so that no interruption leaves a message without its
+// files. It also sends those that the node has: a sweep may be about to remove them.
+func (r *roomRestore) run(ctx context.Context) (result roomResult, err error) {
+	if _, refused := r.node.MakeRoom(ctx, r.copy.Name, func(func(*engine.Event) error) error { return nil }); refused != nil {
+		if result, err = r.repair(ctx); err != nil || !result.Repaired {
+			err = errors.Join(refused, err)
+		}
+		return result, err
+	}
+	for h := range r.wanted {
+		if err := r.send(ctx, h); err != nil {
+			return result, err
+		}
+	}
+	made, err := r.node.MakeRoom(ctx, r.copy.Name, func(give func(*engine.Event) error) error { return r.copy.Events(ctx, r.store, give) })
+	return roomResult{RoomMade: made, Files: r.sent}, err
+}
+
+// repair completes the room that has the name, if it is an earlier copy of the same room. Its
+// messages exist already, so the node first says which contents they still need. An interrupted
+// repair can be repeated.
+func (r *roomRestore) repair(ctx context.Context) (result roomResult, err error) {
+	created, err := r.store.RoomMade(r.copy.Room)
+	if err != nil {
+		return result, err
+	}
+	var done control.RoomRepaired
+	request := control.RoomRepair{Name: r.copy.Name, Created: created.Std(), Avatar: r.avatar}
+	if err := r.node.Post("/store/room?"+control.RepairParam, request, &done); err != nil || done.Room == "" {
+		return result, err
+	}
+	needed, err := r.node.needed()
+	if err != nil {
+		return result, err
+	}
+	slices.Sort(needed)
+	for h := range r.wanted {
+		if _, ok := slices.BinarySearch(needed, hex.EncodeToString(h[:])); !ok || r.nodeHas(ctx, h) {
+			delete(r.wanted, h)
+		} else if err := r.send(ctx, h); err != nil {
+			return result, err
+		}
+	}
+	return roomResult{RoomMade: control.RoomMade{Room: done.Room, Name: r.copy.Name}, Files: r.sent, Repaired: done.Events+len(r.wanted) > 0}, nil
+}
+
+// send stores a content on the node, if the backup has it.
+func (r *roomRestore) send(ctx context.Context, h engine.FileHash) (err error) {
+	f, err := os.Open(filepath.Join(r.data, files.Dir, files.Path(h)))
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil // it is among those that the backup lacks
+	}
+	if err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, f.Close()) }()
+	info, err := f.Stat()
+	if err != nil {
+		return err
+	}
+	if err := r.node.PutFile(ctx, h, io.NewSectionReader(f, 0, info.Size())); err != nil {
+		return fmt.Errorf("send the room's files to the node: %w", err)
+	}
+	r.sent++
+	return nil
+}
+
+// nodeHas reports whether the node can serve a content undamaged.
+func (r *roomRestore) nodeHas(ctx context.Context, h engine.FileHash) bool {
+	content, err := r.node.open(ctx, h)
+	if err != nil {
+		return false
+	}
+	sum := sha256.New()
+	_, err = io.Copy(sum, content)
+	return errors.Join(err, content.Close()) == nil && engine.FileHash(sum.Sum(nil)) == h
+}

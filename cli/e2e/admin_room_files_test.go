@@ -1,0 +1,212 @@
+package e2e_test
+
+import (
+	"bytes"
+	"errors"
+	"maps"
+	"net/http"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/klatch-chat/klatch/cli/control"
+	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/engine/client"
+	"github.com/klatch-chat/klatch/storage"
+	"github.com/klatch-chat/klatch/storage/backup"
+	"github.com/klatch-chat/klatch/storage/files"
+	"github.com/klatch-chat/klatch/storage/files/bucket"
+)
+
+// furnishTea gives the room four contents: an avatar, an image, its preview and a text.
+func furnishTea(t *testing.T, owner client.REST) {
+	t.Helper()
+	postFile(t, owner, "photo.png", noise(t, 1))
+	postFile(t, owner, "menu.txt", []byte("green"))
+	r, err := http.NewRequestWithContext(t.Context(), http.MethodPut, owner.URL+"/api/v1/rooms/tea/avatar", bytes.NewReader(noise(t, 2)))
+	mustSucceed(t, err)
+	r.Header.Set("Authorization", "Bearer "+owner.Token)
+	r.Header.Set("Content-Type", "image/png")
+	resp, err := oneShot.Do(r)
+	mustSucceed(t, err)
+	mustSucceed(t, resp.Body.Close())
+	if resp.StatusCode != http.StatusOK {
+		t.Fatalf("set the avatar: %s", resp.Status)
+	}
+}
+
+// checkTea downloads what furnishTea has uploaded.
+func checkTea(t *testing.T, member client.REST) {
+	t.Helper()
+	var room struct{ Avatar string }
+	var page struct{ Items []client.Message }
+	mustSucceed(t, member.Do(t.Context(), http.MethodGet, "/rooms/tea", nil, &room))
+	mustSucceed(t, member.Do(t.Context(), http.MethodGet, "/rooms/tea/messages", nil, &page))
+	urls := room.Avatar
+	for _, m := range page.Items {
+		urls += " " + m.Attachments[0].URL + " " + m.Attachments[0].Preview
+	}
+	if len(strings.Fields(urls)) != 4 {
+		t.Errorf("the room has the files %s", urls)
+	}
+	for url := range strings.FieldsSeq(urls) {
+		if _, err := download(member, url); err != nil {
+			t.Errorf("%s: %v", url, err)
+		}
+	}
+}
+
+// removeContents empties a node's directory or bucket, as a sweep does after a room is deleted.
+func removeContents(t *testing.T, data string) {
+	t.Helper()
+	b, err := bucket.Of(filepath.Join(data, files.Dir))
+	mustSucceed(t, err)
+	mustSucceed(t, b.Walk(t.Context(), func(h engine.FileHash, _ files.Info) error {
+		_, err := b.Remove(t.Context(), h, time.Now().Add(time.Hour))
+		return err
+	}))
+}
+
+// sweepForAWeek sweeps the directory of a stopped node, and returns how many contents its store names.
+func sweepForAWeek(t *testing.T, data string) (named int) {
+	t.Helper()
+	store, err := storage.Open(data, storage.Options{Memory: 8 << 20})
+	mustSucceed(t, err)
+	for day := range 7 {
+		s, err := files.Open(filepath.Join(data, files.Dir), files.Options{Named: store.NamedFiles, Now: func() time.Time { return time.Now().AddDate(0, 0, day) }})
+		mustSucceed(t, err)
+		mustSucceed(t, errors.Join(s.Sweep(), s.Close()))
+	}
+	mustSucceed(t, errors.Join(store.NamedFiles(func(engine.StoredFile) error { named++; return nil }), store.Close()))
+	return named
+}
+
+// TestRestoreRoomWithFiles: attachments and the avatar come back from the backup and stay, also
+// without a directory for temporary files.
+func TestRestoreRoomWithFiles(t *testing.T) {
+	for _, place := range []string{"disk", "bucket", "no temporary directory"} {
+		t.Run(place, func(t *testing.T) {
+			flags, saved := values{}, filepath.Join(t.TempDir(), "backup")
+			if place == "bucket" {
+				flags["files-bucket"], _ = faultyBucket(t)
+			}
+			data, ann, stop := startTeaNode(t, flags)
+			if place == "no temporary directory" {
+				t.Setenv("TMPDIR", filepath.Join(data, "missing"))
+			}
+			furnishTea(t, ann)
+			want := filesIn(t, data)
+			mustRun(t, "admin", "backup", saved, "--data", data)
+			mustRun(t, "admin", "backup", "verify", saved)
+			mustRun(t, "admin", "room", "delete", "tea", "--yes", "--data", data)
+			removeContents(t, data)
+			mustRun(t, "admin", "restore", saved, "--room", "tea", "--data", data)
+			checkTea(t, ann)
+			mustRun(t, "admin", "check", "--data", data)
+			if left, _ := filepath.Glob(filepath.Join(data, "seed-*")); len(left) > 0 {
+				t.Errorf("%q is left", left)
+			}
+			mustSucceed(t, stop())
+			if named := sweepForAWeek(t, data); named != 4 || !maps.Equal(filesIn(t, data), want) {
+				t.Errorf("the store names %d contents, and %d of %d are left", named, len(filesIn(t, data)), len(want))
+			}
+		})
+	}
+}
+
+func TestRestoreRoomFromIncompleteBackup(t *testing.T) {
+	data, ann, _ := startTeaNode(t, values{})
+	postFile(t, ann, "menu.txt", []byte("green"))
+	removeContents(t, data)
+	saved := filepath.Join(t.TempDir(), "backup")
+	mustReport(t, []string{"menu.txt"}, "admin", "backup", saved, "--data", data)
+	if said := mustReport(t, []string{"menu.txt"}, "admin", "restore", saved, "--room", "tea", "--as", "second", "--data", data); !strings.Contains(said, "is back") {
+		t.Error(said)
+	}
+	mustRun(t, "admin", "restore", saved, "--room", "hall", "--as", "third", "--data", data) // it needs no file
+	postFile(t, ann, "again.txt", []byte("green"))
+	mustRun(t, "admin", "restore", saved, "--room", "tea", "--as", "fourth", "--data", data) // the node has the content
+}
+
+// restoreWithoutFiles restores the room tea as version 91a9be7 does.
+func restoreWithoutFiles(t *testing.T, saved, data string) {
+	t.Helper()
+	dir := t.TempDir()
+	mustRun(t, "admin", "restore", saved, "--data", dir)
+	s, err := storage.Open(dir, storage.Options{Memory: 8 << 20})
+	mustSucceed(t, err)
+	room, err := s.RoomNamed("tea")
+	mustSucceed(t, err)
+	_, err = control.NewClient(data, 0).MakeRoom(t.Context(), "tea", func(give func(*engine.Event) error) error {
+		return backup.RoomCopy{Room: room, Name: "tea", Origin: 7, Now: time.Now}.Events(t.Context(), s, func(e *engine.Event) error {
+			if e.Kind == engine.KindAttached || e.Kind == engine.KindAvatarSet {
+				return nil
+			}
+			return give(e)
+		})
+	})
+	mustSucceed(t, errors.Join(err, s.Close()))
+}
+
+// TestRepairRestoredRoom: a room that was restored without the events for its files keeps the
+// contents that are left, and a second restore brings back the others.
+func TestRepairRestoredRoom(t *testing.T) {
+	data, ann, stop := startTeaNode(t, values{})
+	furnishTea(t, ann)
+	saved := filepath.Join(t.TempDir(), "backup")
+	mustRun(t, "admin", "backup", saved, "--data", data)
+	mustRun(t, "admin", "room", "delete", "tea", "--yes", "--data", data)
+	restoreWithoutFiles(t, saved, data)
+	mustSucceed(t, stop())
+	if named := sweepForAWeek(t, data); named != 3 || len(filesIn(t, data)) != 3 {
+		t.Errorf("the store names %d contents, and %d are left; want all but the avatar", named, len(filesIn(t, data)))
+	}
+	if said := mustRun(t, "admin", "export", filepath.Join(t.TempDir(), "chat.jsonl"), "--data", data); !strings.Contains(said, "exported 3 files") {
+		t.Error(said)
+	}
+	removeContents(t, data)
+	mustReport(t, []string{"menu.txt", "preview of photo.png"}, "admin", "backup", filepath.Join(t.TempDir(), "later"), "--data", data)
+
+	n, stop := startNode(t, data, values{})
+	ann.URL = n.public.url()
+	mustRun(t, "admin", "restore", saved, "--room", "tea", "--data", data)
+	checkTea(t, ann)
+	mustRun(t, "admin", "check", "--data", data)
+	mustReport(t, []string{"there is a room tea"}, "admin", "restore", saved, "--room", "tea", "--data", data)
+	mustSucceed(t, stop())
+	if named := sweepForAWeek(t, data); named != 4 {
+		t.Errorf("after the repair the store names %d contents", named)
+	}
+}
+
+// TestClusterBackupAndRestoreRoom: a backup takes from a peer what its node lacks, and a restored
+// room's files reach every node.
+func TestClusterBackupAndRestoreRoom(t *testing.T) {
+	g := newGroup(t, buildKlatch(t), 2)
+	a, b := g.nodes[0], g.nodes[1]
+	ann := client.REST{URL: a.url(), Token: openHall(t, a.url()).token, HTTP: oneShot}
+	mustRun(t, "admin", "room", "add", "tea", "--owner", "ann", "--data", a.data)
+	furnishTea(t, ann)
+	want := filesIn(t, a.data)
+	await(t, "the files on the second node", func() bool { return maps.Equal(filesIn(t, b.data), want) })
+	removeContents(t, a.data)
+	mustSucceed(t, os.WriteFile(storedAt(a.data, "green"), []byte("gr"), 0o600))
+	saved := filepath.Join(t.TempDir(), "backup")
+	mustRun(t, "admin", "backup", saved, "--data", a.data)
+	if got := filesOf(t, saved, ""); len(got) != len(want) {
+		t.Fatalf("the backup has %d of %d files", len(got), len(want))
+	}
+
+	mustRun(t, "admin", "room", "delete", "tea", "--yes", "--data", a.data)
+	removeContents(t, a.data)
+	removeContents(t, b.data)
+	mustRun(t, "admin", "restore", saved, "--room", "tea", "--data", a.data)
+	checkTea(t, ann)
+	await(t, "the restored files on the second node", func() bool { return maps.Equal(filesIn(t, b.data), want) })
+	b.stop()
+	if sweepForAWeek(t, b.data); !maps.Equal(filesIn(t, b.data), want) {
+		t.Error("the second node sweeps the restored files")
+	}
+}
