@@ -96,11 +96,11 @@ var mendable = []damage{
 	}},
 	{"a user's list lacks a room", "user_room_missing", func(p *patient) { p.drop(kindUserRoom, nil) }},
 	{"a count of members is wrong", "member_count_wrong", func(p *patient) { p.spoil(kindMembers, nil, addOne) }},
-	{"a room is lost", "room_missing", func(p *patient) { p.drop(kindRoom, nil) }},
+	{"a room is lost", "room_missing", func(p *patient) { p.drop(kindRoom, plainRecord) }},
 	{"a room is encoded another way", "room_wrong", func(p *patient) {
-		p.spoil(kindRoom, nil, func(v []byte) []byte { return append([]byte{0xB8, v[0] & 0x1F}, v[1:]...) }) // the map's length in two bytes
+		p.spoil(kindRoom, plainRecord, func(v []byte) []byte { return append([]byte{0xB8, v[0] & 0x1F}, v[1:]...) }) // the map's length in two bytes
 	}},
-	{"a user is lost", "user_missing", func(p *patient) { p.drop(kindUser, nil) }},
+	{"a user is lost", "user_missing", func(p *patient) { p.drop(kindUser, plainRecord) }},
 	{"a user cannot be read", "user_wrong", func(p *patient) { p.spoil(kindUser, nil, func([]byte) []byte { return []byte{0xFF} }) }},
 	{"a claim of a name is lost", "name_missing", func(p *patient) { p.drop(kindName, nil) }},
 	{"claims of a name are out of order", "name_wrong", func(p *patient) {

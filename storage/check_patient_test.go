@@ -3,6 +3,7 @@ package storage
 import (
 	"bytes"
 	"math/rand/v2"
+	"slices"
 	"sync"
 	"testing"
 
@@ -145,4 +146,11 @@ func (p *patient) post(fits func(m *message) bool) *message {
 		return found != nil
 	})
 	return found
+}
+
+// plainRecord selects a room or user whose record a restore does not rewrite (view_repair.go).
+func plainRecord(k *key, _ []byte) bool {
+	return !slices.ContainsFunc(well().w.all, func(e *engine.Event) bool {
+		return (e.Kind == engine.KindAvatarSet || e.Kind == engine.KindRoomDetails) && (e.Room == k.ids[0] || e.User == k.ids[0])
+	})
 }

@@ -13,7 +13,8 @@ import (
 type world struct {
 	rng     *rand.Rand
 	files   *rand.Rand // for the files of messages
-	pad     int        // bytes added to bodies, so that tables get written
+	avatars *rand.Rand
+	pad     int // bytes added to bodies, so that tables get written
 	origins []engine.Origin
 	now     []int64 // each origin's clock, in stamps
 	logs    map[engine.Origin][]*engine.Event
@@ -36,7 +37,7 @@ var (
 )
 
 func newWorld(seed uint64, origins, events, pad int) *world {
-	w := &world{pad: pad, rng: rand.New(rand.NewPCG(seed, 1)), files: rand.New(rand.NewPCG(seed, 3)), logs: map[engine.Origin][]*engine.Event{}, owners: map[engine.ID]engine.ID{}}
+	w := &world{pad: pad, rng: rand.New(rand.NewPCG(seed, 1)), files: rand.New(rand.NewPCG(seed, 3)), avatars: rand.New(rand.NewPCG(seed, 4)), logs: map[engine.Origin][]*engine.Event{}, owners: map[engine.ID]engine.ID{}}
 	for i := range origins {
 		w.origins = append(w.origins, engine.Origin(w.rng.Uint64()|1))
 		w.now = append(w.now, int64(engine.StampAt(engine.Time(1_700_000_000_000+int64(i)*w.rng.Int64N(5000)).Std())))
@@ -88,23 +89,21 @@ func (w *world) step() {
 	w.add(e)
 	if len(w.messages) > 0 && w.files.IntN(20) == 0 {
 		w.now[i]++
-		w.add(w.attach(o, engine.Stamp(w.now[i]), e.User))
-	}
-	if w.files.IntN(20) == 0 {
-		w.now[i]++
-		w.add(w.setAvatar(o, engine.Stamp(w.now[i]), e.User))
+		file := w.attach(o, engine.Stamp(w.now[i]), e.User)
+		if w.avatars.IntN(2) == 0 {
+			w.fillAvatar(file)
+		}
+		w.add(file)
 	}
 }
 
-// setAvatar sets or removes the image of a user or room. Messages may name the same content.
-func (w *world) setAvatar(o engine.Origin, at engine.Stamp, user engine.ID) *engine.Event {
-	n := w.files.IntN(5)
-	e := &engine.Event{Origin: o, Seq: uint64(len(w.logs[o]) + 1), Stamp: at, Kind: engine.KindAvatarSet, User: user,
-		Payload: &engine.AvatarSet{Hash: engine.FileHash{byte(n)}, Size: int64(100 * n), By: user}}
-	if w.files.IntN(2) == 0 || user.IsZero() {
-		e.Room = w.rooms[w.files.IntN(len(w.rooms))]
+// fillAvatar sets or removes the image of a user or room. Messages may name the same content.
+func (w *world) fillAvatar(e *engine.Event) {
+	n := w.avatars.IntN(5)
+	e.Kind, e.Payload = engine.KindAvatarSet, &engine.AvatarSet{Hash: engine.FileHash{byte(n)}, Size: int64(100 * n), By: e.User}
+	if w.avatars.IntN(2) == 0 && !e.User.IsZero() {
+		e.Room = engine.ID{}
 	}
-	return e
 }
 
 // attach names files for any message, so that several events may do that for one.

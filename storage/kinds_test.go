@@ -32,60 +32,100 @@ var notInRoomCopy = map[engine.Kind]string{
 	engine.KindInviteTaken:  "invites to the server, not to a room",
 }
 
+// What TestEveryEventKind reports.
+const (
+	notInModel = "model: the generator never emits it (generate_test.go)"
+	notInViews = "views: it changes none (Tx.derive)"
+	notInCheck = "check: it accepts a store without the views of this kind"
+	notInRoom  = "room restore: it is ignored. Copy it (backup/room.go), or add it to notInRoomCopy"
+)
+
 // TestEveryEventKind tries all 256 numbers, so it finds a new kind as soon as that has a payload. It
-// takes each kind out of a history, and expects every part of the store to notice.
+// takes each kind out of a history, and expects every part of the store to notice. Later events can
+// overwrite all of a kind, so it tries several histories.
 func TestEveryEventKind(t *testing.T) {
-	history := storage.ModelHistory(1, 1000)
-	whole := storeWith(t, history, 0)
-	views, rooms := viewsOf(t, whole), roomCopies(t, whole)
-	if r, err := whole.Check(t.Context(), storage.CheckOptions{}); err != nil || !r.OK() {
-		t.Fatalf("check: %+v, %v", r.Findings, err)
+	unproven := map[engine.Kind]map[string]bool{}
+	for n := range 256 {
+		if kind := engine.Kind(n); engine.NewPayload(kind) != nil {
+			unproven[kind] = map[string]bool{notInModel: true, notInViews: true, notInCheck: true, notInRoom: true}
+		}
+	}
+	for seed := uint64(0); seed < 30 && len(unproven) > 0; seed++ {
+		h := newHistory(t, seed)
+		for kind, faults := range unproven {
+			t.Run(fmt.Sprintf("%d/%T", seed, engine.NewPayload(kind)), func(t *testing.T) { h.ruleOut(t, kind, faults) })
+			if len(faults) == 0 {
+				delete(unproven, kind)
+			}
+		}
+	}
+	for kind, faults := range unproven {
+		for fault := range faults {
+			t.Errorf("%T: %s", engine.NewPayload(kind), fault)
+		}
+	}
+}
+
+// history is a list of events, and what each part of the store makes of it.
+type history struct {
+	events               []*engine.Event
+	views, rooms, export string
+}
+
+func newHistory(t *testing.T, seed uint64) *history {
+	t.Helper()
+	events := storage.ModelHistory(seed, 300)
+	s, imported := storeWith(t, events, 0), storeWith(t, nil, 0)
+	if !passesCheck(t, s) {
+		t.Fatal("check: it reports damage in a healthy store")
 	}
 	var file bytes.Buffer
-	_, err := whole.Export(t.Context(), &file, storage.ExportOptions{Everything: true, Secrets: true})
+	_, err := s.Export(t.Context(), &file, storage.ExportOptions{Everything: true, Secrets: true})
 	succeed(t, err)
-	export, imported := file.String(), storeWith(t, nil, 0)
+	h := &history{events, viewsOf(t, s), roomCopies(t, s), file.String()}
 	_, err = imported.Import(t.Context(), &file, nil)
 	succeed(t, err)
-	if viewsOf(t, imported) != views {
+	if viewsOf(t, imported) != h.views {
 		t.Error("export: an import has other views")
 	}
+	return h
+}
 
-	for n := range 256 {
-		kind := engine.Kind(n)
-		if engine.NewPayload(kind) == nil {
+// ruleOut deletes the faults that this history disproves for a kind.
+func (h *history) ruleOut(t *testing.T, kind engine.Kind, faults map[string]bool) {
+	without := slices.Clone(h.events)
+	for i, e := range h.events {
+		if e.Kind != kind {
 			continue
 		}
-		t.Run(fmt.Sprintf("%T", engine.NewPayload(kind)), func(t *testing.T) {
-			without, found := slices.Clone(history), false
-			for i, e := range history {
-				if e.Kind != kind {
-					continue
-				}
-				without[i], found = &engine.Event{Origin: e.Origin, Seq: e.Seq, Stamp: e.Stamp, Kind: engine.KindLost}, true
-				_, rest, ok := strings.Cut(export, fmt.Sprintf(`"seq":%d,"id":"%s"`, e.Seq, e.ID()))
-				if line, _, _ := strings.Cut(rest, "\n"); !ok || strings.Contains(line, `"data":`) || strings.Contains(line, `"extra":`) {
-					t.Fatalf("export: the fields have no names (portable/table.go): %s", line)
-				}
-			}
-			if !found {
-				t.Fatal("model: the generator never emits it (generate_test.go)")
-			}
-			other := storeWith(t, without, 0)
-			if viewsOf(t, other) == views {
-				t.Error("views: it changes none (Tx.derive)")
-			}
-			if r, err := storeWith(t, history, kind).Check(t.Context(), storage.CheckOptions{}); err != nil || r.OK() {
-				t.Errorf("check: it accepts a store without the views of this kind (%v)", err)
-			}
-			switch ignored, reason := roomCopies(t, other) == rooms, notInRoomCopy[kind]; {
-			case ignored && reason == "":
-				t.Error("room restore: it is ignored. Copy it (backup/room.go), or add it to notInRoomCopy")
-			case !ignored && reason != "":
-				t.Errorf("room restore: it has an effect, but is exempt: %s", reason)
-			}
-		})
+		delete(faults, notInModel)
+		without[i] = &engine.Event{Origin: e.Origin, Seq: e.Seq, Stamp: e.Stamp, Kind: engine.KindLost}
+		_, rest, ok := strings.Cut(h.export, fmt.Sprintf(`"seq":%d,"id":"%s"`, e.Seq, e.ID()))
+		if line, _, _ := strings.Cut(rest, "\n"); !ok || strings.Contains(line, `"data":`) || strings.Contains(line, `"extra":`) {
+			t.Fatalf("export: the fields have no names (portable/table.go): %s", line)
+		}
 	}
+	other := storeWith(t, without, 0)
+	if viewsOf(t, other) != h.views {
+		delete(faults, notInViews)
+	}
+	if !passesCheck(t, storeWith(t, h.events, kind)) {
+		delete(faults, notInCheck)
+	}
+	copied, reason := roomCopies(t, other) != h.rooms, notInRoomCopy[kind]
+	if copied && reason != "" {
+		t.Errorf("room restore: it has an effect, but is exempt: %s", reason)
+	}
+	if copied || reason != "" {
+		delete(faults, notInRoom)
+	}
+}
+
+func passesCheck(t *testing.T, s *storage.Store) bool {
+	t.Helper()
+	r, err := s.Check(t.Context(), storage.CheckOptions{})
+	succeed(t, err)
+	return r.OK()
 }
 
 func succeed(t *testing.T, err error) {

@@ -56,10 +56,8 @@ func (c *check) files() {
 		return nil
 	})
 	c.same("files", got, want, err)
-	snapshot := NewInspection()
-	for _, chunk := range takeChunks(c.t, c.s, chunkSize) {
-		noError(c.t, snapshot.Write(chunk))
-	}
+	snapshot := NewInspection() // fed directly, because a store whose disk has failed makes no snapshots
+	noError(c.t, c.s.scan(nil, func(k key, v []byte) error { return snapshot.files.add(k.build(), v) }))
 	clear(got)
 	for _, f := range snapshot.Files() {
 		at := idPair{f.Room, cmp.Or(f.Message, f.Room)}

@@ -56,16 +56,28 @@ func (s *Store) newScratch() (*scratch, error) {
 	err := c.open()
 	if s.readOnly && (errors.Is(err, ErrNotWritable) || errors.Is(err, ErrFull) || errors.Is(err, ErrDisk)) {
 		// A check must work on such a disk, and may use another one.
-		if c.dir, err = os.MkdirTemp("", "klatch-check-"); err == nil {
-			c.disk = vfs.Default
-			err = c.open()
-		}
+		err = c.openElsewhere()
 	}
 	if err != nil {
 		return nil, err
 	}
 	c.heads = c.s.heads
 	return c, nil
+}
+
+// maxScratchInMemory is the size of the largest store whose scratch may be kept in memory.
+const maxScratchInMemory = 256 << 20
+
+// openElsewhere uses the directory for temporary files or, in a container without one, memory.
+func (c *scratch) openElsewhere() (err error) {
+	c.disk = vfs.Default
+	if c.dir, err = os.MkdirTemp("", "klatch-check-"); err != nil {
+		if c.of.db.Metrics().DiskSpaceUsage() > maxScratchInMemory {
+			return fmt.Errorf("the data directory is full or read-only: set TMPDIR to a writable directory (%w)", err)
+		}
+		c.disk, c.dir = vfs.NewMem(), "scratch"
+	}
+	return c.open()
 }
 
 func (c *scratch) open() (err error) {

@@ -52,4 +52,6 @@ func TestFullDisk(t *testing.T) {
 	if left, _ := filepath.Glob(filepath.Join(os.TempDir(), "klatch-check-*")); len(left) > 0 {
 		t.Errorf("left behind: %v", left)
 	}
+	t.Setenv("TMPDIR", filepath.Join(out, "missing")) // as in the container image
+	mustRun(t, "admin", "check", "--data", data)
 }

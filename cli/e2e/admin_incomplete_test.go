@@ -5,6 +5,7 @@ import (
 	"crypto/rand"
 	"crypto/sha256"
 	"encoding/json"
+	"flag"
 	"fmt"
 	"net/http"
 	"net/http/httptest"
@@ -57,11 +58,13 @@ func storedAt(data, content string) string {
 	return filepath.Join(data, files.Dir, files.Path(sha256.Sum256([]byte(content))))
 }
 
+var realBucket = flag.String("bucket", "", "`URL` of a bucket to use in place of one in this process")
+
 // faultyBucket returns the URL of a bucket that responds with status while that is not zero. The
-// server is a fake, unless KLATCH_TEST_BUCKET has the URL of a real bucket.
+// server is a fake, unless -bucket has the URL of a real bucket.
 func faultyBucket(t *testing.T) (address string, status *atomic.Int32) {
 	t.Helper()
-	configured := os.Getenv("KLATCH_TEST_BUCKET")
+	configured := *realBucket
 	u, err := url.Parse(cmp.Or(configured, "/chat"))
 	mustSucceed(t, err)
 	var s3 http.Handler = httputil.NewSingleHostReverseProxy(&url.URL{Scheme: u.Scheme, Host: u.Host})

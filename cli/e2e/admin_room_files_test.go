@@ -46,7 +46,9 @@ func checkTea(t *testing.T, member client.REST) {
 	mustSucceed(t, member.Do(t.Context(), http.MethodGet, "/rooms/tea/messages", nil, &page))
 	urls := room.Avatar
 	for _, m := range page.Items {
-		urls += " " + m.Attachments[0].URL + " " + m.Attachments[0].Preview
+		for _, f := range m.Attachments {
+			urls += " " + f.URL + " " + f.Preview
+		}
 	}
 	if len(strings.Fields(urls)) != 4 {
 		t.Errorf("the room has the files %s", urls)
@@ -83,9 +85,9 @@ func sweepForAWeek(t *testing.T, data string) (named int) {
 	return named
 }
 
-// TestRestoreRoomWithFiles: attachments and the avatar come back from the backup and stay, also
+// TestRestoreRoomOnDiskAndInBucket: attachments and the avatar come back from the backup and stay, also
 // without a directory for temporary files.
-func TestRestoreRoomWithFiles(t *testing.T) {
+func TestRestoreRoomOnDiskAndInBucket(t *testing.T) {
 	for _, place := range []string{"disk", "bucket", "no temporary directory"} {
 		t.Run(place, func(t *testing.T) {
 			flags, saved := values{}, filepath.Join(t.TempDir(), "backup")
