@@ -28,6 +28,10 @@ type room struct {
 var star = []room{
 	{dir: "internal/fold", std: true,
 		reason: "how texts are compared is the same for names and messages: it knows neither"},
+	{dir: "internal/pipenet", std: true,
+		reason: "the in-memory network is for the tests of any package, so it imports none"},
+	{dir: "internal/starve", std: true,
+		reason: "starve runs any test binary: it knows no part of klatch"},
 	{dir: "engine", may: []string{"internal/fold"}, std: true,
 		reason: "the engine is the chat itself: it stands on the standard library and golang.org/x alone, so that it can be embedded, tested and read without any technology"},
 	{dir: "engine/socket", may: []string{"engine"},
