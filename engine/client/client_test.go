@@ -130,31 +130,6 @@ func TestResetIsNotLost(t *testing.T) {
 	_ = c.Close()
 }
 
-// TestSilence: a client that hears nothing asks, then takes the server for dead.
-func TestSilence(t *testing.T) {
-	s := newScript(t)
-	why := make(chan error, 10)
-	c, p := s.open(func(c *Config) { c.OnDisconnect = func(err error) { why <- err } })
-	p.say(`{"type":"ready","cursor":"c1","resumed":true,"heartbeat":{"interval_ms":20,"timeout_ms":60}}`)
-	p.next("ping")
-	if err := <-why; !errors.Is(err, errSilent) {
-		t.Fatal(err)
-	}
-	s.next().greet()
-	if c.Err() != nil {
-		t.Fatal(c.Err())
-	}
-}
-
-// TestNoReady: a server that accepts and says nothing is given up.
-func TestNoReady(t *testing.T) {
-	s := newScript(t)
-	_, err := Dial(testContext(t), Config{URL: s.http.URL, HandshakeTimeout: 50 * time.Millisecond})
-	if !errors.Is(err, errSilent) {
-		t.Fatal(err)
-	}
-}
-
 // TestClose: Close ends everything, twice as once; calls fail with ErrClosed, waiting or new.
 func TestClose(t *testing.T) {
 	s := newScript(t)

@@ -18,6 +18,7 @@
 //     only one message. Other calls fail with ErrDisconnected if the connection ends before
 //     their answer. Calls that were not sent yet wait.
 //   - A server that has gone silent is detected within the interval and timeout of the heartbeat.
+//     A client that was itself paused for longer pings first, and waits for the response.
 //
 // # Cost
 //

@@ -93,5 +93,3 @@ func (l *link) OnClose(_ *gws.Conn, err error) {
 }
 
 func (l *link) hear() { l.heard.Store(int64(time.Since(l.born))) }
-
-func (l *link) silence() time.Duration { return time.Since(l.born) - time.Duration(l.heard.Load()) }

@@ -3,6 +3,7 @@ package client
 import (
 	"context"
 	"encoding/json"
+	"net"
 	"net/http"
 	"net/http/httptest"
 	"testing"
@@ -10,11 +11,13 @@ import (
 
 	"github.com/lxzan/gws"
 	"go.uber.org/goleak"
+
+	"github.com/klatch-chat/klatch/internal/pipenet"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
-const patience = 30 * time.Second
+const patience = time.Minute
 
 // script is a server that does what a test tells it: the ends of connections
 // that matter here cannot be had from a real one at a given moment.
@@ -22,6 +25,7 @@ type script struct {
 	gws.BuiltinEventHandler
 	t     *testing.T
 	http  *httptest.Server
+	dial  func(ctx context.Context, network, addr string) (net.Conn, error) // nil for TCP
 	peers chan *peer
 }
 
@@ -33,10 +37,20 @@ type peer struct {
 	closed chan struct{}
 }
 
-func newScript(t *testing.T) *script {
-	s := &script{t: t, peers: make(chan *peer, 100)}
+func newScript(t *testing.T) *script { return startScript(t, httptest.NewUnstartedServer(nil)) }
+
+// newPipeScript is newScript for a synctest bubble.
+func newPipeScript(t *testing.T) *script {
+	l := pipenet.Listen()
+	s := startScript(t, &httptest.Server{Listener: l, Config: &http.Server{}})
+	s.dial = l.Dial
+	return s
+}
+
+func startScript(t *testing.T, server *httptest.Server) *script {
+	s := &script{t: t, http: server, peers: make(chan *peer, 100)}
 	upgrader := gws.NewUpgrader(s, &gws.ServerOption{SubProtocols: []string{string(JSON)}})
-	s.http = httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+	server.Config.Handler = http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		conn, err := upgrader.Upgrade(w, r)
 		if err != nil {
 			return
@@ -45,7 +59,8 @@ func newScript(t *testing.T) *script {
 		conn.Session().Store("peer", p)
 		s.peers <- p
 		conn.ReadLoop()
-	}))
+	})
+	server.Start()
 	t.Cleanup(s.http.Close)
 	return s
 }
@@ -106,7 +121,7 @@ func (p *peer) greet() map[string]any {
 // open dials, answers by greet and returns both sides.
 func (s *script) open(change ...func(*Config)) (*Client, *peer) {
 	s.t.Helper()
-	cfg := Config{URL: s.http.URL, Token: "t", Backoff: Backoff{Min: time.Millisecond, Max: time.Millisecond}}
+	cfg := Config{URL: s.http.URL, Dialer: s.dial, Token: "t", Backoff: Backoff{Min: time.Millisecond, Max: time.Millisecond}}
 	for _, f := range change {
 		f(&cfg)
 	}

@@ -13,6 +13,8 @@ type watch struct {
 	mu     sync.Mutex
 	timer  *time.Timer // nil when stopped
 	limits watchLimits
+	heard  int64 // link.heard at the last check
+	steps  int   // steps begun since the unanswered ping; 0 if there is none
 }
 
 // watchLimits are two durations of silence: after the first the client sends a ping, and
@@ -22,11 +24,16 @@ type watchLimits struct{ ping, dead time.Duration }
 
 const never = 1<<63 - 1
 
+// answerSteps is the number of timer periods into which the wait after a ping is divided.
+// A pause of this process, however long, uses up only one of them. With a single deadline
+// the client would give up on resuming, before it has sent the ping or read the response.
+const answerSteps = 4
+
 func (w *watch) start(l *link, limits watchLimits) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.limits = limits
-	w.timer = time.AfterFunc(limits.next(0), func() { w.look(l) })
+	w.timer = time.AfterFunc(limits.first(), func() { w.look(l) })
 }
 
 func (w *watch) stop() {
@@ -42,7 +49,7 @@ func (w *watch) relax(limits watchLimits) {
 	defer w.mu.Unlock()
 	w.limits = limits
 	if w.timer != nil {
-		w.timer.Reset(limits.next(0))
+		w.timer.Reset(limits.first())
 	}
 }
 
@@ -53,25 +60,27 @@ func (w *watch) look(l *link) {
 	if w.timer == nil {
 		return
 	}
-	silence := l.silence()
+	if heard := l.heard.Load(); heard != w.heard {
+		w.heard, w.steps = heard, 0
+	}
+	silence := time.Since(l.born) - time.Duration(w.heard)
 	switch {
-	case silence >= w.limits.dead:
+	case silence < w.limits.first():
+		w.timer.Reset(w.limits.first() - silence)
+	case w.limits.ping == never || w.steps == answerSteps:
 		w.dead.Store(true)
 		l.cut()
-		return
-	case silence >= w.limits.ping:
-		go l.ping()
+	default:
+		if w.steps == 0 {
+			go l.ping()
+		}
+		w.steps++
+		w.timer.Reset((w.limits.dead - w.limits.ping) / answerSteps)
 	}
-	w.timer.Reset(w.limits.next(silence))
 }
 
-// next returns how long to wait until the next check, given the present silence.
-func (w watchLimits) next(silence time.Duration) time.Duration {
-	if silence < w.ping {
-		return min(w.ping, w.dead) - silence
-	}
-	return w.dead - silence
-}
+// first returns the silence after which the watch first acts.
+func (w watchLimits) first() time.Duration { return min(w.ping, w.dead) }
 
 // ping requests a sign of life. It sends a frame of the protocol instead of a WebSocket
 // ping, because only the former brings a checkpoint.
