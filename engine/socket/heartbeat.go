@@ -37,7 +37,7 @@ func (c *Conn) heartbeat(now int64) int64 {
 	case seen == awaited && now < c.pinged+w.ticks(c.server.config.HeartbeatTimeout):
 		return c.pinged + w.ticks(c.server.config.HeartbeatTimeout)
 	case seen == awaited:
-		return c.silent()
+		return c.silent(now)
 	case now-seen < c.server.beatAfter(1):
 		return seen + c.server.beatAfter(rand.Float64())
 	case !c.seen.CompareAndSwap(seen, awaited): // a frame has just arrived
@@ -49,8 +49,11 @@ func (c *Conn) heartbeat(now int64) int64 {
 	return now + w.ticks(c.server.config.HeartbeatTimeout)
 }
 
-// silent ends a connection whose peer has not answered.
-func (c *Conn) silent() int64 {
+// silent ends a connection whose peer has not answered, unless this process was just paused.
+func (c *Conn) silent(now int64) int64 {
+	if now < c.server.timerWheel.graceUntil {
+		return now + 1
+	}
 	c.flusher.tally.evictedSilent.Add(1)
 	c.abort(&ending{code: CloseAbnormal, err: ErrHeartbeat})
 	return never
@@ -70,7 +73,7 @@ func (c *Conn) steadyBeat(now int64, frame []byte) int64 {
 	}
 	switch {
 	case deadline != never && now >= deadline:
-		return c.silent()
+		return c.silent(now)
 	case c.pinged != 0 && now < c.pinged+interval:
 		return earlier(c.pinged+interval, deadline)
 	case deadline != never && len(frame) > 0:

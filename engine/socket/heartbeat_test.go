@@ -239,3 +239,25 @@ func TestClockJump(t *testing.T) {
 		p.expect(opPing, "")
 	})
 }
+
+// A server that is paused just before it writes a ping still gives the peer time to respond.
+func TestPauseDuringHeartbeat(t *testing.T) {
+	for _, steady := range []bool{false, true} {
+		synctest.Test(t, func(t *testing.T) {
+			r := newRecorder()
+			pause := sync.OnceFunc(func() { time.Sleep(time.Minute) })
+			r.onBeat = func(*Conn) { pause() }
+			_, c, p := bubble(t, Config{}, r)
+			if steady {
+				c.PingWith(newFrame(opPing, nil))
+			}
+			p.expect(opPing, "")
+			time.Sleep(15 * time.Second)
+			p.write(masked(newFrame(opPong, nil)))
+			p.expect(opPing, "")
+			if e := r.end(t, c); !errors.Is(e.err, ErrHeartbeat) {
+				t.Errorf("closed with %v", e)
+			}
+		})
+	}
+}

@@ -19,7 +19,12 @@ type timerWheel struct {
 	now        func() time.Time
 	start      time.Time
 	resolution time.Duration
+	timeout    time.Duration // Config.HeartbeatTimeout
 	quit       chan struct{}
+
+	// graceUntil is the tick before which no connection is evicted for silence. After a pause
+	// of this process, pings may be unwritten and responses unread. Owned by the wheel's goroutine.
+	graceUntil int64
 
 	tick atomic.Int64 // a coarse clock, advanced by the wheel's goroutine
 
@@ -42,6 +47,7 @@ func newTimerWheel(c Config) *timerWheel {
 		now:        c.Now,
 		start:      c.Now(),
 		resolution: resolution(c),
+		timeout:    c.HeartbeatTimeout,
 		quit:       make(chan struct{}),
 	}
 }
@@ -61,10 +67,17 @@ func (w *timerWheel) ticks(d time.Duration) int64 {
 func (w *timerWheel) run() {
 	ticker := time.NewTicker(w.resolution)
 	defer ticker.Stop()
+	last := time.Now() // not w.now: a jump of an injected clock is not a pause
 	for {
 		select {
 		case <-ticker.C:
-			w.advance(int64(w.now().Sub(w.start) / w.resolution))
+			to := int64(w.now().Sub(w.start) / w.resolution)
+			woken := time.Now()
+			if woken.Sub(last) > max(w.timeout/2, 2*w.resolution) {
+				w.graceUntil = to + w.ticks(w.timeout)
+			}
+			last = woken
+			w.advance(to)
 		case <-w.quit:
 			return
 		}

@@ -5,6 +5,7 @@ import (
 	"strconv"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 )
 
@@ -36,14 +37,16 @@ func (w *world) webSocket3() (*made, *wsClient) {
 }
 
 func TestV3Handshake(t *testing.T) {
-	w := newWorld3(t, on{sockets: quick()})
-	_, text := w.do("GET", "EIO=3&transport=polling", "")
-	_, packet, _ := strings.Cut(text, ":")
-	checkHandshake(t, packet, "websocket")
-	checkHandshake(t, w.dial("EIO=3&transport=websocket").next())
-	w.expectFailure("GET", "transport=polling", unsupportedProtocol)
-	w.expectFailure("GET", "EIO=abc&transport=polling", unsupportedProtocol)
-	w.expectFailure("POST", "EIO=3&transport=polling", badHandshakeMethod)
+	synctest.Test(t, func(t *testing.T) {
+		w := newWorld3(t, on{pipes: true, sockets: quick()})
+		_, text := w.do("GET", "EIO=3&transport=polling", "")
+		_, packet, _ := strings.Cut(text, ":")
+		checkHandshake(t, packet, "websocket")
+		checkHandshake(t, w.dial("EIO=3&transport=websocket").next())
+		w.expectFailure("GET", "transport=polling", unsupportedProtocol)
+		w.expectFailure("GET", "EIO=abc&transport=polling", unsupportedProtocol)
+		w.expectFailure("POST", "EIO=3&transport=polling", badHandshakeMethod)
+	})
 }
 
 func TestV3PollingMessages(t *testing.T) {
@@ -96,24 +99,26 @@ func TestV3WebSocketMessages(t *testing.T) {
 
 // The client pings, and the server does not.
 func TestV3Heartbeat(t *testing.T) {
-	w := newWorld3(t, on{sockets: lively(time.Second)})
-	m, session := w.polling3()
-	for range 3 {
-		w.post(session, "1:2")
-		w.poll(session, "1:3")
-	}
-	w.poll(session, "1:1") // waits until the session ends
-	m.expectEnd(ReasonPingTimeout)
-	ws, c := w.webSocket3()
-	for range 3 {
-		c.text("2")
-		c.expect("3")
-	}
-	c.expectClose()
-	ws.expectEnd(ReasonPingTimeout)
-	if m.pulses.Load() == 0 || ws.pulses.Load() == 0 {
-		t.Errorf("%d and %d beats", m.pulses.Load(), ws.pulses.Load())
-	}
+	synctest.Test(t, func(t *testing.T) {
+		w := newWorld3(t, on{pipes: true, sockets: lively(time.Second)})
+		m, session := w.polling3()
+		for range 3 {
+			w.post(session, "1:2")
+			w.poll(session, "1:3")
+		}
+		w.poll(session, "1:1") // waits until the session ends
+		m.expectEnd(ReasonPingTimeout)
+		ws, c := w.webSocket3()
+		for range 3 {
+			c.text("2")
+			c.expect("3")
+		}
+		c.expectClose()
+		ws.expectEnd(ReasonPingTimeout)
+		if m.pulses.Load() == 0 || ws.pulses.Load() == 0 {
+			t.Errorf("%d and %d beats", m.pulses.Load(), ws.pulses.Load())
+		}
+	})
 }
 
 func TestV3PongIsAnError(t *testing.T) {

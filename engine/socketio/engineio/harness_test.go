@@ -21,6 +21,7 @@ import (
 	"go.uber.org/goleak"
 
 	"github.com/klatch-chat/klatch/engine/socket"
+	"github.com/klatch-chat/klatch/internal/pipenet"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
@@ -98,13 +99,14 @@ func messageFrame(isBinary bool, data string) []byte {
 	return socket.TextFrame([]byte("4" + data))
 }
 
-// world is a Server behind a real listener.
+// world is a Server behind a listener.
 type world struct {
 	t testing.TB
 	*Server
-	url  string
-	http *http.Client
-	made chan *made // sessions in the order of their handshakes
+	url    string
+	http   *http.Client
+	dialer func(ctx context.Context, network, addr string) (net.Conn, error)
+	made   chan *made // sessions in the order of their handshakes
 }
 
 type made struct {
@@ -118,6 +120,7 @@ type on struct {
 	sockets socket.Config
 	handler func(*Session, *echo)
 	web     func(*http.Server)
+	pipes   bool // connect in memory, for a synctest bubble
 }
 
 func newWorld(t testing.TB, o on) *world {
@@ -135,12 +138,18 @@ func newWorld(t testing.TB, o on) *world {
 		t.Fatal(err)
 	}
 	web := httptest.NewUnstartedServer(w.Server)
+	w.dialer = new(net.Dialer).DialContext
+	if o.pipes {
+		_ = web.Listener.Close()
+		l := pipenet.Listen()
+		web.Listener, w.dialer = l, l.Dial
+	}
 	if o.web != nil {
 		o.web(web.Config)
 	}
 	web.Start()
 	w.url = web.URL
-	transport := &http.Transport{DisableCompression: true, MaxIdleConnsPerHost: 64}
+	transport := &http.Transport{DialContext: w.dialer, DisableCompression: true, MaxIdleConnsPerHost: 64}
 	w.http = &http.Client{Transport: transport, Timeout: patience}
 	t.Cleanup(func() {
 		ctx, cancel := context.WithTimeout(context.Background(), patience)
@@ -288,7 +297,7 @@ func (w *world) tryDial(query string, header ...string) (*wsClient, int) {
 
 func (w *world) connect(query string, header ...string) (*wsClient, int, error) {
 	address, _ := url.Parse(w.url)
-	conn, err := net.Dial("tcp", address.Host)
+	conn, err := w.dialer(w.t.Context(), "tcp", address.Host)
 	if err != nil {
 		return nil, 0, err
 	}

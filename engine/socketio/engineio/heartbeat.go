@@ -2,6 +2,10 @@ package engineio
 
 import "time"
 
+// pongSteps is the number of timer periods into which PingTimeout is divided. A pause of this
+// process, however long, uses up only one of them, so a pong that arrived meanwhile is read.
+const pongSteps = 4
+
 // startLocked starts the heartbeat of a polling session.
 func (h *heartbeat) startLocked(s *Session) {
 	c := s.server.config
@@ -31,8 +35,8 @@ func (h *heartbeat) heardLocked(s *Session) {
 		return
 	}
 	h.heard = s.server.config.Now()
-	if h.awaiting {
-		h.awaiting = false
+	if h.steps > 0 {
+		h.steps = 0
 		h.timer.Reset(s.server.config.PingInterval)
 	}
 }
@@ -69,12 +73,12 @@ func (h *heartbeat) dueLocked(s *Session) (beats, dead bool) {
 		h.timer.Reset(min(deadline.Sub(now), h.next.Sub(now)))
 		return beats, !now.Before(deadline)
 	}
-	if h.awaiting {
+	if h.steps == pongSteps {
 		return false, true
 	}
-	h.awaiting = true
-	h.timer.Reset(c.PingTimeout)
-	return true, false
+	h.steps++
+	h.timer.Reset(c.PingTimeout / pongSteps)
+	return h.steps == 1, false
 }
 
 func (s *Session) beatAndPing() {

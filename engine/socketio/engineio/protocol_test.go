@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 )
 
@@ -30,13 +31,15 @@ func checkHandshake(t *testing.T, text string, upgrades ...string) {
 }
 
 func TestHandshake(t *testing.T) {
-	w := newWorld(t, on{sockets: quick()})
-	status, text := w.do("GET", "EIO=4&transport=polling", "")
-	if status != 200 {
-		t.Fatal(status)
-	}
-	checkHandshake(t, text, "websocket")
-	checkHandshake(t, w.dial("EIO=4&transport=websocket").next())
+	synctest.Test(t, func(t *testing.T) {
+		w := newWorld(t, on{pipes: true, sockets: quick()})
+		status, text := w.do("GET", "EIO=4&transport=polling", "")
+		if status != 200 {
+			t.Fatal(status)
+		}
+		checkHandshake(t, text, "websocket")
+		checkHandshake(t, w.dial("EIO=4&transport=websocket").next())
+	})
 }
 
 func TestHandshakeErrors(t *testing.T) {
@@ -194,27 +197,31 @@ func TestMalformedWebSocketMessageCloses(t *testing.T) {
 }
 
 func TestPollingHeartbeat(t *testing.T) {
-	w := newWorld(t, on{sockets: lively(patience)})
-	m, session := w.polling()
-	for range 3 {
-		w.poll(session, "2")
-		w.post(session, "3")
-	}
-	if m.pulses.Load() < 3 {
-		t.Errorf("%d beats", m.pulses.Load())
-	}
+	synctest.Test(t, func(t *testing.T) {
+		w := newWorld(t, on{pipes: true, sockets: lively(patience)})
+		m, session := w.polling()
+		for range 3 {
+			w.poll(session, "2")
+			w.post(session, "3")
+		}
+		if m.pulses.Load() < 3 {
+			t.Errorf("%d beats", m.pulses.Load())
+		}
+	})
 }
 
 func TestWebSocketHeartbeat(t *testing.T) {
-	w := newWorld(t, on{sockets: lively(patience)})
-	m, c := w.webSocket()
-	for range 3 {
-		c.expect("2")
-		c.text("3")
-	}
-	if m.pulses.Load() < 3 {
-		t.Errorf("%d beats", m.pulses.Load())
-	}
+	synctest.Test(t, func(t *testing.T) {
+		w := newWorld(t, on{pipes: true, sockets: lively(patience)})
+		m, c := w.webSocket()
+		for range 3 {
+			c.expect("2")
+			c.text("3")
+		}
+		if m.pulses.Load() < 3 {
+			t.Errorf("%d beats", m.pulses.Load())
+		}
+	})
 }
 
 // A client ends itself without pings, however much else it gets.
@@ -232,25 +239,29 @@ func TestBusyWebSocketIsPinged(t *testing.T) {
 }
 
 func TestPingTimeout(t *testing.T) {
-	w := newWorld(t, on{sockets: quick()})
-	polling, session := w.polling()
-	ws, c := w.webSocket()
-	polling.expectEnd(ReasonPingTimeout)
-	w.expectFailure("GET", session, unknownSID)
-	ws.expectEnd(ReasonPingTimeout)
-	c.expectClose()
-	if w.Sessions() != 0 {
-		t.Errorf("%d sessions are left", w.Sessions())
-	}
+	synctest.Test(t, func(t *testing.T) {
+		w := newWorld(t, on{pipes: true, sockets: quick()})
+		polling, session := w.polling()
+		ws, c := w.webSocket()
+		polling.expectEnd(ReasonPingTimeout)
+		w.expectFailure("GET", session, unknownSID)
+		ws.expectEnd(ReasonPingTimeout)
+		c.expectClose()
+		if w.Sessions() != 0 {
+			t.Errorf("%d sessions are left", w.Sessions())
+		}
+	})
 }
 
 // A client that polls, but answers no ping.
 func TestIgnoredPings(t *testing.T) {
-	w := newWorld(t, on{sockets: lively(time.Second)})
-	m, session := w.polling()
-	w.poll(session, "2")
-	w.poll(session, "1") // waits until the timeout is over
-	m.expectEnd(ReasonPingTimeout)
+	synctest.Test(t, func(t *testing.T) {
+		w := newWorld(t, on{pipes: true, sockets: lively(time.Second)})
+		m, session := w.polling()
+		w.poll(session, "2")
+		w.poll(session, "1") // waits until the timeout is over
+		m.expectEnd(ReasonPingTimeout)
+	})
 }
 
 func TestPingFromTheClientIsAnError(t *testing.T) {
@@ -347,13 +358,15 @@ func closesInTwoPolls(w *world, m *made, session, last, end string) {
 
 // A client that takes its last packets and no more is not waited for either.
 func TestServerClosesWithoutASecondPoll(t *testing.T) {
-	w := newWorld(t, on{config: func(c *Config) { c.CloseTimeout = 100 * time.Millisecond }})
-	m, session := w.polling()
-	answer := w.waitingPoll(m, session)
-	m.Send(messageFrame(false, "last"))
-	m.Close(0, "")
-	receive(t, answer, "the poll")
-	m.expectEnd(ReasonForcedClose)
+	synctest.Test(t, func(t *testing.T) {
+		w := newWorld(t, on{pipes: true, config: func(c *Config) { c.CloseTimeout = 100 * time.Millisecond }})
+		m, session := w.polling()
+		answer := w.waitingPoll(m, session)
+		m.Send(messageFrame(false, "last"))
+		m.Close(0, "")
+		receive(t, answer, "the poll")
+		m.expectEnd(ReasonForcedClose)
+	})
 }
 
 // A client that never comes for its last packets is not waited for for ever.

@@ -6,6 +6,7 @@ import (
 	"net/http"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/klatch-chat/klatch/engine/socket"
@@ -158,22 +159,24 @@ func handlerCloses(t *testing.T, when string, sockets socket.Config) {
 // A poll outlives what the HTTP server allows a request, and its connection is
 // as good as before.
 func TestPollOutlivesTheServersDeadlines(t *testing.T) {
-	const deadline = 300 * time.Millisecond
-	w := newWorld(t, on{web: func(s *http.Server) { s.ReadTimeout, s.WriteTimeout = deadline, deadline }})
-	m, session := w.polling()
-	for range 2 {
-		answer := w.waitingPoll(m, session)
-		timer := time.NewTimer(2 * deadline)
-		select {
-		case got := <-answer:
-			t.Fatalf("the poll got %q", got)
-		case <-timer.C:
+	synctest.Test(t, func(t *testing.T) {
+		const deadline = 300 * time.Millisecond
+		w := newWorld(t, on{pipes: true, web: func(s *http.Server) { s.ReadTimeout, s.WriteTimeout = deadline, deadline }})
+		m, session := w.polling()
+		for range 2 {
+			answer := w.waitingPoll(m, session)
+			timer := time.NewTimer(2 * deadline)
+			select {
+			case got := <-answer:
+				t.Fatalf("the poll got %q", got)
+			case <-timer.C:
+			}
+			w.post(session, "4hello")
+			if got := receive(t, answer, "the poll"); got != "4hello" {
+				t.Errorf("the poll got %q", got)
+			}
 		}
-		w.post(session, "4hello")
-		if got := receive(t, answer, "the poll"); got != "4hello" {
-			t.Errorf("the poll got %q", got)
-		}
-	}
+	})
 }
 
 func TestRequestIsKept(t *testing.T) {

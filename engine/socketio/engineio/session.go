@@ -382,8 +382,8 @@ func (s *Session) guard(f func()) (panicked bool) {
 // heartbeat is the time of a session that polls; guarded by Session.mu.
 // A session's WebSocket has the wheel's.
 type heartbeat struct {
-	timer    *time.Timer
-	awaiting bool      // a ping is unanswered
-	heard    time.Time // v3: the last sign of life
-	next     time.Time // v3: the next beat
+	timer *time.Timer
+	steps int       // steps begun since the unanswered ping; 0 if there is none
+	heard time.Time // v3: the last sign of life
+	next  time.Time // v3: the next beat
 }

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"testing/synctest"
 	"time"
 )
 
@@ -149,12 +150,14 @@ func TestFailedProbesLeaveTheSessionAlone(t *testing.T) {
 }
 
 func TestProbeTimeout(t *testing.T) {
-	w := newWorld(t, on{config: func(c *Config) { c.UpgradeTimeout = time.Millisecond }})
-	_, session := w.polling()
-	c := w.dial(strings.Replace(session, "polling", "websocket", 1))
-	c.expectClose()
-	w.post(session, "4hello")
-	w.poll(session, "4hello")
+	synctest.Test(t, func(t *testing.T) {
+		w := newWorld(t, on{pipes: true, config: func(c *Config) { c.UpgradeTimeout = time.Millisecond }})
+		_, session := w.polling()
+		c := w.dial(strings.Replace(session, "polling", "websocket", 1))
+		c.expectClose()
+		w.post(session, "4hello")
+		w.poll(session, "4hello")
+	})
 }
 
 func TestEndWhileProbing(t *testing.T) {
@@ -168,16 +171,18 @@ func TestEndWhileProbing(t *testing.T) {
 }
 
 func TestUpgradedSessionIsPinged(t *testing.T) {
-	w := newWorld(t, on{sockets: lively(time.Second)})
-	m, session := w.polling()
-	c := w.upgrade(m, session)
-	for range 3 {
+	synctest.Test(t, func(t *testing.T) {
+		w := newWorld(t, on{pipes: true, sockets: lively(time.Second)})
+		m, session := w.polling()
+		c := w.upgrade(m, session)
+		for range 3 {
+			c.expect("2")
+			c.text("3")
+		}
 		c.expect("2")
-		c.text("3")
-	}
-	c.expect("2")
-	c.expectClose()
-	m.expectEnd(ReasonPingTimeout)
+		c.expectClose()
+		m.expectEnd(ReasonPingTimeout)
+	})
 }
 
 // I5: whatever the moment of the upgrade, what is sent arrives once and in
