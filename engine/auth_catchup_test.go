@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
@@ -38,118 +39,126 @@ func brief() (context.Context, context.CancelFunc) {
 // I8, I9: a token that is ahead of the node is waited for, step by step, while its
 // origin is expected; then it is not_caught_up. Of an origin that is not, it is void at once.
 func TestI8TokensAheadOfTheNode(t *testing.T) {
-	a, p := openNode(t), newPeers()
-	b := openNode(t, p.with)
-	token := a.signUp("ann")
-	events := eventsOf(t, a)
-	start := time.Now()
-	if _, err := b.Authenticate(bg, token); !errors.Is(err, engine.ErrUnauthorized) || time.Since(start) >= engine.WaitLimit {
-		t.Errorf("of a stranger's node, after %v: %v", time.Since(start), err)
-	}
-	p.set(func() { p.expected[a.store.Origin()] = true })
-	for have, missing := range []string{"the key", "the user"} {
-		b.give(events[:have])
-		ctx, cancel := brief()
-		if _, err := b.Authenticate(ctx, token); !errors.Is(err, engine.ErrNotCaughtUp) {
-			t.Errorf("without %s: %v", missing, err)
+	synctest.Test(t, func(t *testing.T) {
+		a, p := openNode(t), newPeers()
+		b := openNode(t, p.with)
+		token := a.signUp("ann")
+		events := eventsOf(t, a)
+		start := time.Now()
+		if _, err := b.Authenticate(bg, token); !errors.Is(err, engine.ErrUnauthorized) || time.Since(start) >= engine.WaitLimit {
+			t.Errorf("of a stranger's node, after %v: %v", time.Since(start), err)
 		}
-		cancel()
-	}
-	asked := p.asking()
-	signedIn := make(chan error, 1)
-	go func() {
-		_, err := b.Authenticate(bg, token)
-		signedIn <- err
-	}()
-	soon(t, "question", asked) // the user is not here: it is about to wait
-	b.give(events)
-	if err := <-signedIn; err != nil {
-		t.Errorf("once the user has come: %v", err)
-	}
+		p.set(func() { p.expected[a.store.Origin()] = true })
+		for have, missing := range []string{"the key", "the user"} {
+			b.give(events[:have])
+			ctx, cancel := brief()
+			if _, err := b.Authenticate(ctx, token); !errors.Is(err, engine.ErrNotCaughtUp) {
+				t.Errorf("without %s: %v", missing, err)
+			}
+			cancel()
+		}
+		asked := p.asking()
+		signedIn := make(chan error, 1)
+		go func() {
+			_, err := b.Authenticate(bg, token)
+			signedIn <- err
+		}()
+		soon(t, "question", asked) // the user is not here: it is about to wait
+		b.give(events)
+		if err := <-signedIn; err != nil {
+			t.Errorf("once the user has come: %v", err)
+		}
+	})
 }
 
 // I8: an account of one node, signed in on a second, shown to a third that has
 // only the second's events: not yet, unless nobody can bring it any more.
 func TestI8TokensOfOthersAccounts(t *testing.T) {
-	home, issuer, p := openNode(t), openNode(t), newPeers()
-	n := openNode(t, p.with)
-	home.signUp("ann")
-	issuer.give(eventsOf(t, home))
-	_, token, err := issuer.Login(bg, "ann", "password-ann", "")
-	if err != nil {
-		t.Fatal(err)
-	}
-	n.give(eventsOf(t, issuer))
-	p.set(func() { p.expected[home.store.Origin()] = true })
-	if _, err := n.Authenticate(bg, token); !errors.Is(err, engine.ErrNotCaughtUp) {
-		t.Errorf("while the account may come: %v", err)
-	}
-	p.set(func() { clear(p.expected) })
-	if _, err := n.Authenticate(bg, token); !errors.Is(err, engine.ErrUnauthorized) {
-		t.Errorf("when it cannot: %v", err)
-	}
-	n.give(eventsOf(t, home))
-	if _, err := n.Authenticate(bg, token); err != nil {
-		t.Errorf("when it has come: %v", err)
-	}
+	synctest.Test(t, func(t *testing.T) {
+		home, issuer, p := openNode(t), openNode(t), newPeers()
+		n := openNode(t, p.with)
+		home.signUp("ann")
+		issuer.give(eventsOf(t, home))
+		_, token, err := issuer.Login(bg, "ann", "password-ann", "")
+		if err != nil {
+			t.Fatal(err)
+		}
+		n.give(eventsOf(t, issuer))
+		p.set(func() { p.expected[home.store.Origin()] = true })
+		if _, err := n.Authenticate(bg, token); !errors.Is(err, engine.ErrNotCaughtUp) {
+			t.Errorf("while the account may come: %v", err)
+		}
+		p.set(func() { clear(p.expected) })
+		if _, err := n.Authenticate(bg, token); !errors.Is(err, engine.ErrUnauthorized) {
+			t.Errorf("when it cannot: %v", err)
+		}
+		n.give(eventsOf(t, home))
+		if _, err := n.Authenticate(bg, token); err != nil {
+			t.Errorf("when it has come: %v", err)
+		}
+	})
 }
 
 // I8: an invite may be used on a node that has not seen the inviting one's key yet.
 func TestI8InvitesAheadOfTheNode(t *testing.T) {
-	a, p := openNode(t), newPeers()
-	b := openNode(t, p.with, func(c *engine.Config) { c.Registration = engine.RegistrationInvite })
-	invite, err := a.SetupInvite()
-	if err != nil {
-		t.Fatal(err)
-	}
-	p.set(func() { p.expected[a.store.Origin()] = true })
-	register := func(ctx context.Context) error {
-		_, _, _, err := b.Register(ctx, engine.Registering{Username: "ann", Password: "password-ann", Invite: invite})
-		return err
-	}
-	ctx, cancel := brief()
-	defer cancel()
-	if err := register(ctx); !errors.Is(err, engine.ErrNotCaughtUp) {
-		t.Errorf("without the key: %v", err)
-	}
-	b.give(eventsOf(t, a))
-	if err := register(bg); err != nil {
-		t.Errorf("with it: %v", err)
-	}
+	synctest.Test(t, func(t *testing.T) {
+		a, p := openNode(t), newPeers()
+		b := openNode(t, p.with, func(c *engine.Config) { c.Registration = engine.RegistrationInvite })
+		invite, err := a.SetupInvite()
+		if err != nil {
+			t.Fatal(err)
+		}
+		p.set(func() { p.expected[a.store.Origin()] = true })
+		register := func(ctx context.Context) error {
+			_, _, _, err := b.Register(ctx, engine.Registering{Username: "ann", Password: "password-ann", Invite: invite})
+			return err
+		}
+		ctx, cancel := brief()
+		defer cancel()
+		if err := register(ctx); !errors.Is(err, engine.ErrNotCaughtUp) {
+			t.Errorf("without the key: %v", err)
+		}
+		b.give(eventsOf(t, a))
+		if err := register(bg); err != nil {
+			t.Errorf("with it: %v", err)
+		}
+	})
 }
 
 // I6: tokens that anybody can make up have few places to wait for their key.
 func TestI6UnprovenTokensHaveFewPlaces(t *testing.T) {
-	a, p := openNode(t), newPeers()
-	b := openNode(t, p.with)
-	token := a.signUp("ann")
-	p.set(func() { p.expected[a.store.Origin()] = true })
-	const crowd = 1000
-	answers := make(chan error, crowd)
-	for range crowd {
-		go func() {
-			_, err := b.Authenticate(bg, token)
-			answers <- err
-		}()
-	}
-	most := 0
-	eventually(t, "place or answer for each", func() bool {
-		n := b.Waiters()
-		most = max(most, n)
-		return n+len(answers) == crowd
-	})
-	if most == 0 || most > 256 {
-		t.Errorf("%d waited", most)
-	}
-	b.give(eventsOf(t, a))
-	for range crowd {
-		if err := <-answers; err != nil && !errors.Is(err, engine.ErrNotCaughtUp) {
-			t.Fatal(err)
+	synctest.Test(t, func(t *testing.T) {
+		a, p := openNode(t), newPeers()
+		b := openNode(t, p.with)
+		token := a.signUp("ann")
+		p.set(func() { p.expected[a.store.Origin()] = true })
+		const crowd = 1000
+		answers := make(chan error, crowd)
+		for range crowd {
+			go func() {
+				_, err := b.Authenticate(bg, token)
+				answers <- err
+			}()
 		}
-	}
-	if _, err := b.Authenticate(bg, token); err != nil {
-		t.Errorf("once the key is here: %v", err)
-	}
+		most := 0
+		eventually(t, "place or answer for each", func() bool {
+			n := b.Waiters()
+			most = max(most, n)
+			return n+len(answers) == crowd
+		})
+		if most == 0 || most > 256 {
+			t.Errorf("%d waited", most)
+		}
+		b.give(eventsOf(t, a))
+		for range crowd {
+			if err := <-answers; err != nil && !errors.Is(err, engine.ErrNotCaughtUp) {
+				t.Fatal(err)
+			}
+		}
+		if _, err := b.Authenticate(bg, token); err != nil {
+			t.Errorf("once the key is here: %v", err)
+		}
+	})
 }
 
 // I5: a cursor that is ahead in one origin and behind in another is served: at
@@ -157,36 +166,38 @@ func TestI6UnprovenTokensHaveFewPlaces(t *testing.T) {
 func TestI5CursorsAheadAndBehind(t *testing.T) {
 	for _, ring := range []int{8192, 1} {
 		t.Run(fmt.Sprint("ring ", ring), func(t *testing.T) {
-			p := newPeers()
-			a, b := openNode(t, p.with), openNode(t)
-			a.ShrinkRing(ring)
-			ann := a.user("ann")
-			room := a.room("general", ann)
-			b.give(eventsOf(t, a))
-			b.post(ann, room, "b's first, on both")
-			hand(t, b, a)
-			tail := b.post(ann, room, "b's tail, lost with b")
-			cursor := b.Position().String() // covers the tail, and nothing of what a writes now
-			var missed []engine.Message
-			for i := range 5 {
-				missed = append(missed, a.post(ann, room, fmt.Sprint("missed ", i)))
-			}
-			start := time.Now()
-			c := a.connect(ann, cursor)
-			if took := time.Since(start); took >= engine.WaitLimit {
-				t.Errorf("waited %v for what nobody expects", took)
-			}
-			c.await("checkpoint", func(v notice) bool { return v.Type == "checkpoint" && isCursorOf(v.Cursor, a.Position()) })
-			for _, m := range missed {
-				c.await("missed", is("message", m.ID))
-			}
-			for _, v := range c.all() {
-				if v.Type == "reset" || v.Type == "ready" && !v.Resumed || v.ID == tail.ID {
-					t.Errorf("was told %+v", v)
+			synctest.Test(t, func(t *testing.T) {
+				p := newPeers()
+				a, b := openNode(t, p.with), openNode(t)
+				a.ShrinkRing(ring)
+				ann := a.user("ann")
+				room := a.room("general", ann)
+				b.give(eventsOf(t, a))
+				b.post(ann, room, "b's first, on both")
+				hand(t, b, a)
+				tail := b.post(ann, room, "b's tail, lost with b")
+				cursor := b.Position().String() // covers the tail, and nothing of what a writes now
+				var missed []engine.Message
+				for i := range 5 {
+					missed = append(missed, a.post(ann, room, fmt.Sprint("missed ", i)))
 				}
-			}
-			hand(t, b, a)
-			c.await("tail", is("message", tail.ID))
+				start := time.Now()
+				c := a.connect(ann, cursor)
+				if took := time.Since(start); took >= engine.WaitLimit {
+					t.Errorf("waited %v for what nobody expects", took)
+				}
+				c.await("checkpoint", func(v notice) bool { return v.Type == "checkpoint" && isCursorOf(v.Cursor, a.Position()) })
+				for _, m := range missed {
+					c.await("missed", is("message", m.ID))
+				}
+				for _, v := range c.all() {
+					if v.Type == "reset" || v.Type == "ready" && !v.Resumed || v.ID == tail.ID {
+						t.Errorf("was told %+v", v)
+					}
+				}
+				hand(t, b, a)
+				c.await("tail", is("message", tail.ID))
+			})
 		})
 	}
 }

@@ -43,7 +43,7 @@ func newScript(t *testing.T) *script { return startScript(t, httptest.NewUnstart
 func newPipeScript(t *testing.T) *script {
 	l := pipenet.Listen()
 	s := startScript(t, &httptest.Server{Listener: l, Config: &http.Server{}})
-	s.dial = l.Dial
+	s.dial = l.DialContext
 	return s
 }
 

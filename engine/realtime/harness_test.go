@@ -19,6 +19,7 @@ import (
 	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/engine/client"
 	"github.com/klatch-chat/klatch/engine/socket"
+	"github.com/klatch-chat/klatch/internal/pipenet"
 	"github.com/klatch-chat/klatch/storage"
 )
 
@@ -46,6 +47,7 @@ type nodeConfig struct {
 	engine   engine.Config
 	sockets  socket.Config
 	realtime Config
+	pipes    *pipenet.Listener // replaces TCP for raw WebSockets, in a synctest bubble
 }
 
 func newNode(t testing.TB, configs ...nodeConfig) *node {
@@ -60,7 +62,12 @@ func newNode(t testing.TB, configs ...nodeConfig) *node {
 	}
 	n.store = store
 	n.start()
-	n.http = httptest.NewServer(n)
+	n.http = httptest.NewUnstartedServer(n)
+	if n.config.pipes != nil {
+		_ = n.http.Listener.Close()
+		n.http.Listener = n.config.pipes
+	}
+	n.http.Start()
 	t.Cleanup(func() {
 		n.stop()
 		n.http.Close()

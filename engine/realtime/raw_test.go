@@ -56,7 +56,11 @@ func (n *node) rawIn(t testing.TB, f client.Format, header http.Header) (*raw, *
 	if f != "" {
 		header.Set("Sec-WebSocket-Protocol", string(f))
 	}
-	conn, resp, err := gws.NewClient(r, &gws.ClientOption{Addr: n.url(), RequestHeader: header})
+	option := &gws.ClientOption{Addr: n.url(), RequestHeader: header}
+	if n.config.pipes != nil {
+		option.NewDialer = func() (gws.Dialer, error) { return n.config.pipes, nil }
+	}
+	conn, resp, err := gws.NewClient(r, option)
 	if err != nil {
 		return nil, resp, err
 	}

@@ -7,17 +7,22 @@ import (
 	"sync"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/engine/client"
 	"github.com/klatch-chat/klatch/engine/socket"
+	"github.com/klatch-chat/klatch/internal/pipenet"
 )
 
 // gated is a node with so many places for openings, lent for so long.
 func gated(t testing.TB, places int, lent time.Duration, c Config) (*node, *socket.Gate) {
 	t.Helper()
-	n := newNode(t, nodeConfig{realtime: c})
+	return gate(newNode(t, nodeConfig{realtime: c}), places, lent)
+}
+
+func gate(n *node, places int, lent time.Duration) (*node, *socket.Gate) {
 	g := socket.NewGate(places, lent)
 	n.handler.Load().gate = g
 	return n, g
@@ -28,21 +33,23 @@ func (r *raw) sendHello(who account) { r.send(fields{"type": "hello", "token": w
 // TestOpeningWaits: a client who has said hello in time is not punished for
 // having to wait, nor are the frames that it sends meanwhile lost; one who has not, is.
 func TestOpeningWaits(t *testing.T) {
-	n, g := gated(t, 1, time.Hour, Config{HandshakeTimeout: 50 * time.Millisecond})
-	ann := n.register("ann")
-	var held socket.Turn
-	g.Enter(&held, func() {})
-	polite := n.raw(client.JSON)
-	polite.sendHello(ann)
-	polite.send(fields{"type": "ping", "ref": 1})
-	eventually(t, "the hello", func() bool { return g.Waiting() == 1 })
-	n.raw(client.JSON).wantClose(engine.CloseTooSlow) // who came later has had all the time there is
-	if g.Waiting() != 1 {
-		t.Fatalf("%d wait", g.Waiting())
-	}
-	g.Leave(&held)
-	polite.next("ready")
-	want(t, polite.answer(1), fields{"type": "pong"})
+	synctest.Test(t, func(t *testing.T) {
+		n, g := gate(newNode(t, nodeConfig{pipes: pipenet.Listen()}), 1, time.Hour)
+		ann := n.register("ann")
+		var held socket.Turn
+		g.Enter(&held, func() {})
+		polite := n.raw(client.JSON)
+		polite.sendHello(ann)
+		polite.send(fields{"type": "ping", "ref": 1})
+		eventually(t, "the hello", func() bool { return g.Waiting() == 1 })
+		n.raw(client.JSON).wantClose(engine.CloseTooSlow) // who came later has had all the time there is
+		if g.Waiting() != 1 {
+			t.Fatalf("%d wait", g.Waiting())
+		}
+		g.Leave(&held)
+		polite.next("ready")
+		want(t, polite.answer(1), fields{"type": "pong"})
+	})
 }
 
 // TestOpeningAbandoned (I6): who goes while waiting is forgotten, place, count and all.
@@ -70,17 +77,19 @@ func TestOpeningAbandoned(t *testing.T) {
 // TestOpeningSlow (I6): an opening that waits, here for a position that this
 // node will not see, holds nobody up.
 func TestOpeningSlow(t *testing.T) {
-	n, _ := gated(t, 1, time.Millisecond, Config{})
-	ann, bob := n.register("ann"), n.register("bob")
-	own := n.store.Origin()
-	ahead := n.engine.Position().With(own, n.engine.Position().Seq(own)+1000)
-	slow := n.raw(client.JSON)
-	slow.send(fields{"type": "hello", "token": ann.token, "cursor": ahead.String()})
-	n.raw(client.JSON).hello(bob, "")
-	if n.engine.Stats().Resets != 0 {
-		t.Error("the second came in only after the first")
-	}
-	slow.next("reset")
+	synctest.Test(t, func(t *testing.T) {
+		n, _ := gate(newNode(t, nodeConfig{pipes: pipenet.Listen()}), 1, time.Millisecond)
+		ann, bob := n.register("ann"), n.register("bob")
+		own := n.store.Origin()
+		ahead := n.engine.Position().With(own, n.engine.Position().Seq(own)+1000)
+		slow := n.raw(client.JSON)
+		slow.send(fields{"type": "hello", "token": ann.token, "cursor": ahead.String()})
+		n.raw(client.JSON).hello(bob, "")
+		if n.engine.Stats().Resets != 0 {
+			t.Error("the second came in only after the first")
+		}
+		slow.next("reset")
+	})
 }
 
 // TestOpeningStorm: of a crowd at a narrow gate, some of whom give up, all the

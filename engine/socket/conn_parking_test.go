@@ -4,10 +4,12 @@ package socket
 
 import (
 	"bytes"
+	"errors"
 	"fmt"
 	"io"
 	"math/rand/v2"
 	"net"
+	"os"
 	"runtime"
 	"slices"
 	"sync"
@@ -129,7 +131,10 @@ func TestEndsWhileParked(t *testing.T) {
 		{"abort", Config{}, func(_ *world, c *Conn, _ *client) { c.abort(&ending{code: CloseAbnormal, err: ErrClosed}) }, CloseAbnormal},
 	} {
 		t.Run(test.name, func(t *testing.T) {
+			now, release := heldClock()
+			test.config.Now = now
 			w, c, p, r := parking(t, test.config)
+			release()
 			test.end(w, c, p)
 			if e := r.end(t, c); e.code != test.code {
 				t.Errorf("closed with %v", e)
@@ -267,8 +272,11 @@ func TestBusyDoesNotStarveQuiet(t *testing.T) {
 	})
 	flood := bytes.Repeat(masked(BinaryFrame(make([]byte, size))), frames)
 	go func() {
-		_ = p.SetWriteDeadline(time.Now().Add(100 * time.Millisecond)) // what fits
-		_, _ = p.Write(flood)
+		// Write what fits. After a pause, the deadline may be over before the first byte.
+		for n, err := 0, os.ErrDeadlineExceeded; n == 0 && errors.Is(err, os.ErrDeadlineExceeded); {
+			_ = p.SetWriteDeadline(time.Now().Add(100 * time.Millisecond))
+			n, err = p.Write(flood)
+		}
 		close(ready)
 	}()
 	receive(t, done, "the quiet one's message")

@@ -13,6 +13,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -330,4 +331,21 @@ func (p *client) expectEnd() {
 func (p *client) reset() {
 	_ = p.Conn.(*net.TCPConn).SetLinger(0)
 	_ = p.Conn.Close()
+}
+
+// heldClock returns a Config.Now that stands still until release is called, so that no
+// short timeout expires while a test on real sockets is still setting up.
+func heldClock() (now func() time.Time, release func()) {
+	start := time.Now()
+	var released atomic.Pointer[time.Time]
+	now = func() time.Time {
+		if at := released.Load(); at != nil {
+			return start.Add(time.Since(*at))
+		}
+		return start
+	}
+	return now, func() {
+		at := time.Now()
+		released.Store(&at)
+	}
 }

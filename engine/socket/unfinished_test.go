@@ -176,10 +176,12 @@ func TestNoDeadlineAfterASlowMessage(t *testing.T) {
 
 // A deadline that passes while the connection closes changes nothing.
 func TestUnfinishedWhileClosing(t *testing.T) {
-	_, c, p, r := one(t, Config{FrameTimeout: 10 * time.Millisecond, CloseTimeout: 100 * time.Millisecond})
+	now, release := heldClock()
+	_, c, p, r := one(t, Config{Now: now, FrameTimeout: 10 * time.Millisecond, CloseTimeout: 100 * time.Millisecond})
 	c.Close(engine.CloseReplaced, "")
 	p.write(masked(TextFrame([]byte("half")))[:8])
 	p.expectClose(engine.CloseReplaced)
+	release()
 	if e := r.end(t, c); e.code != engine.CloseReplaced || errors.Is(e.err, ErrFrameTimeout) {
 		t.Errorf("closed with %v", e)
 	}

@@ -16,6 +16,7 @@ import (
 	"go.uber.org/goleak"
 
 	"github.com/klatch-chat/klatch/engine/socketio/engineio"
+	"github.com/klatch-chat/klatch/internal/pipenet"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
@@ -26,11 +27,26 @@ const patience = 30 * time.Second
 // house is a server and its address.
 type house struct {
 	*Server
-	t   testing.TB
-	url string // ws://...
+	t      testing.TB
+	url    string                     // ws://...
+	dialer func() (gws.Dialer, error) // nil for TCP
 }
 
 func open(t testing.TB, c Config) *house {
+	t.Helper()
+	return openOn(t, c, httptest.NewUnstartedServer(nil))
+}
+
+// openPipes is open for a synctest bubble.
+func openPipes(t testing.TB, c Config) *house {
+	t.Helper()
+	l := pipenet.Listen()
+	h := openOn(t, c, &httptest.Server{Listener: l, Config: &http.Server{}})
+	h.dialer = func() (gws.Dialer, error) { return l, nil }
+	return h
+}
+
+func openOn(t testing.TB, c Config, web *httptest.Server) *house {
 	t.Helper()
 	if c.Logger == nil {
 		c.Logger = slog.New(slog.DiscardHandler)
@@ -39,7 +55,8 @@ func open(t testing.TB, c Config) *house {
 	if err != nil {
 		t.Fatal(err)
 	}
-	web := httptest.NewServer(s)
+	web.Config.Handler = s
+	web.Start()
 	t.Cleanup(func() {
 		ctx, cancel := context.WithTimeout(context.Background(), patience)
 		defer cancel()
@@ -48,7 +65,7 @@ func open(t testing.TB, c Config) *house {
 		}
 		web.Close()
 	})
-	return &house{s, t, "ws" + strings.TrimPrefix(web.URL, "http")}
+	return &house{Server: s, t: t, url: "ws" + strings.TrimPrefix(web.URL, "http")}
 }
 
 // old lets clients of Socket.IO v2 in.
@@ -75,16 +92,19 @@ type peer struct {
 // handshake has been read when it returns.
 func (h *house) dial(query ...string) *peer {
 	h.t.Helper()
-	p := h.dialMute(query...)
-	p.mute = false
-	return p
+	return h.dialPeer(false, query)
 }
 
 func (h *house) dialMute(query ...string) *peer {
 	h.t.Helper()
-	p := &peer{t: h.t, mute: true, sees: make(chan string, 4096), close: make(chan struct{}), heal: make(chan struct{})}
+	return h.dialPeer(true, query)
+}
+
+func (h *house) dialPeer(mute bool, query []string) *peer {
+	h.t.Helper()
+	p := &peer{t: h.t, mute: mute, sees: make(chan string, 4096), close: make(chan struct{}), heal: make(chan struct{})}
 	url := h.url + "/socket.io/?transport=websocket&" + strings.Join(append(query, "EIO=4"), "&")
-	conn, answer, err := gws.NewClient(p, &gws.ClientOption{Addr: url, RequestHeader: http.Header{"X-Test": {"yes"}}, ReadMaxPayloadSize: 4 << 20})
+	conn, answer, err := gws.NewClient(p, &gws.ClientOption{Addr: url, NewDialer: h.dialer, RequestHeader: http.Header{"X-Test": {"yes"}}, ReadMaxPayloadSize: 4 << 20})
 	if err != nil {
 		h.t.Fatalf("dial: %v (%v)", err, answer)
 	}

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/klatch-chat/klatch/engine/socketio/engineio"
@@ -21,26 +22,30 @@ func (h *house) listen() <-chan string {
 // I6: a client that never connects to a namespace is cut off, also one that is
 // refused again and again.
 func TestConnectTimeout(t *testing.T) {
-	h := open(t, Config{ConnectTimeout: time.Second})
-	idle, busy := h.dial(), h.dial()
-	for range 3 {
-		busy.send("40/unknown")
-		busy.is(`44/unknown,{"message":"Invalid namespace"}`)
-	}
-	idle.closed()
-	busy.closed()
+	synctest.Test(t, func(t *testing.T) {
+		h := openPipes(t, Config{ConnectTimeout: time.Second})
+		idle, busy := h.dial(), h.dial()
+		for range 3 {
+			busy.send("40/unknown")
+			busy.is(`44/unknown,{"message":"Invalid namespace"}`)
+		}
+		idle.closed()
+		busy.closed()
+	})
 }
 
 func TestConnectTimeoutSparesWhoConnected(t *testing.T) {
-	h := open(t, Config{ConnectTimeout: time.Second})
-	h.OnConnection(echoes)
-	idle, p := h.dial(), h.dial()
-	p.join("/")
-	p.is(`42["auth",{}]`)
-	idle.closed()
-	h.dial().closed() // by now p has been there for longer than that
-	p.send(`42["message",1]`)
-	p.is(`42["message-back",1]`)
+	synctest.Test(t, func(t *testing.T) {
+		h := openPipes(t, Config{ConnectTimeout: time.Second})
+		h.OnConnection(echoes)
+		idle, p := h.dial(), h.dial()
+		p.join("/")
+		p.is(`42["auth",{}]`)
+		idle.closed()
+		h.dial().closed() // by now p has been there for longer than that
+		p.send(`42["message",1]`)
+		p.is(`42["message-back",1]`)
+	})
 }
 
 // I6: namespaces of a connection.

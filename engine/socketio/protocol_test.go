@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/klatch-chat/klatch/engine/socketio/engineio"
@@ -92,11 +93,13 @@ func TestDisconnect(t *testing.T) {
 
 // A client that leaves the last namespace may enter another, but not just stay.
 func TestDisconnectFromTheMainNamespace(t *testing.T) {
-	h := open(t, Config{ConnectTimeout: time.Second})
-	p := h.dial()
-	p.join("/")
-	p.send("41")
-	p.closed()
+	synctest.Test(t, func(t *testing.T) {
+		h := openPipes(t, Config{ConnectTimeout: time.Second})
+		p := h.dial()
+		p.join("/")
+		p.send("41")
+		p.closed()
+	})
 }
 
 func TestMessage(t *testing.T) {
@@ -201,24 +204,26 @@ func TestInvalidHandshake(t *testing.T) {
 }
 
 func TestHeartbeat(t *testing.T) {
-	h := open(t, Config{Config: engineio.Config{PingInterval: 100 * time.Millisecond, PingTimeout: 2 * time.Second}})
-	reasons := make(chan string, 1)
-	h.OnConnection(func(s *Socket) { s.OnDisconnect(func(reason string) { reasons <- reason }) })
-	p := h.dialMute()
-	p.send("40")
-	for pings := 0; pings < 3; {
-		switch got := await(t, p.sees); {
-		case got == "2":
-			pings++
-			p.send("3")
-		case !strings.HasPrefix(got, `40{"sid"`):
-			t.Fatalf("got %q", got)
+	synctest.Test(t, func(t *testing.T) {
+		h := openPipes(t, Config{Config: engineio.Config{PingInterval: 100 * time.Millisecond, PingTimeout: 2 * time.Second}})
+		reasons := make(chan string, 1)
+		h.OnConnection(func(s *Socket) { s.OnDisconnect(func(reason string) { reasons <- reason }) })
+		p := h.dialMute()
+		p.send("40")
+		for pings := 0; pings < 3; {
+			switch got := await(t, p.sees); {
+			case got == "2":
+				pings++
+				p.send("3")
+			case !strings.HasPrefix(got, `40{"sid"`):
+				t.Fatalf("got %q", got)
+			}
 		}
-	}
-	p.closed()
-	if reason := await(t, reasons); reason != ReasonPingTimeout {
-		t.Fatalf("disconnected for %q", reason)
-	}
+		p.closed()
+		if reason := await(t, reasons); reason != ReasonPingTimeout {
+			t.Fatalf("disconnected for %q", reason)
+		}
+	})
 }
 
 // Clients of Socket.IO v2 are in "/" unasked, and give their auth as a query.

@@ -7,6 +7,7 @@ import (
 	"sync"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/klatch-chat/klatch/engine"
@@ -139,16 +140,18 @@ func TestRawEndsInPacket(t *testing.T) {
 }
 
 func TestRawBeats(t *testing.T) {
-	h := open(t, Config{Config: engineio.Config{PingInterval: 50 * time.Millisecond}})
-	r := &scribe{t: t, says: make(chan string, 64)}
-	h.Raw(func(*Socket, json.RawMessage) (Receiver, string, error) { return r, "", nil })
-	p := h.dial()
-	p.join("/")
-	for beats := 0; beats < 2; {
-		if await(t, r.says) == "beat" {
-			beats++
+	synctest.Test(t, func(t *testing.T) {
+		h := openPipes(t, Config{Config: engineio.Config{PingInterval: 50 * time.Millisecond}})
+		r := &scribe{t: t, says: make(chan string, 64)}
+		h.Raw(func(*Socket, json.RawMessage) (Receiver, string, error) { return r, "", nil })
+		p := h.dial()
+		p.join("/")
+		for beats := 0; beats < 2; {
+			if await(t, r.says) == "beat" {
+				beats++
+			}
 		}
-	}
+	})
 }
 
 // A panic of the receiver ends the connection, and it is told.

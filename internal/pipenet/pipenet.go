@@ -22,8 +22,8 @@ func Listen() *Listener {
 	return &Listener{conns: make(chan net.Conn), closed: make(chan struct{})}
 }
 
-// Dial connects to l, whatever the address. It has the signature of net.Dialer.DialContext.
-func (l *Listener) Dial(ctx context.Context, _, _ string) (net.Conn, error) {
+// DialContext connects to l, whatever the address.
+func (l *Listener) DialContext(ctx context.Context, _, _ string) (net.Conn, error) {
 	client, server := net.Pipe()
 	select {
 	case l.conns <- server:
@@ -33,6 +33,11 @@ func (l *Listener) Dial(ctx context.Context, _, _ string) (net.Conn, error) {
 	case <-ctx.Done():
 		return nil, ctx.Err()
 	}
+}
+
+// Dial is DialContext without a context.
+func (l *Listener) Dial(network, addr string) (net.Conn, error) {
+	return l.DialContext(context.Background(), network, addr)
 }
 
 // Accept implements net.Listener.

@@ -142,7 +142,7 @@ func newWorld(t testing.TB, o on) *world {
 	if o.pipes {
 		_ = web.Listener.Close()
 		l := pipenet.Listen()
-		web.Listener, w.dialer = l, l.Dial
+		web.Listener, w.dialer = l, l.DialContext
 	}
 	if o.web != nil {
 		o.web(web.Config)
