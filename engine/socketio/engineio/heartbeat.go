@@ -61,17 +61,21 @@ func (s *Session) onTime() {
 	}
 }
 
-// dueLocked returns what is due, and sets the timer for the next check.
+// dueLocked returns what is due, a beat or the end but never both, and
+// sets the timer for the next check.
 func (h *heartbeat) dueLocked(s *Session) (beats, dead bool) {
 	c := s.server.config
 	if s.protocol == 3 { // the client pings
 		now := c.Now()
 		deadline := h.heard.Add(c.PingInterval + c.PingTimeout)
+		if !now.Before(deadline) {
+			return false, true
+		}
 		if beats = !now.Before(h.next); beats {
 			h.next = now.Add(c.PingInterval)
 		}
 		h.timer.Reset(min(deadline.Sub(now), h.next.Sub(now)))
-		return beats, !now.Before(deadline)
+		return beats, false
 	}
 	if h.steps == pongSteps {
 		return false, true

@@ -22,3 +22,12 @@ func TestPauseAfterPing(t *testing.T) {
 		m.expectEnd(ReasonPingTimeout)
 	})
 }
+
+// A session ends completely if its timeout and a beat are due together, as after a pause.
+func TestV3TimeoutDuringBeat(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		w := newWorld3(t, on{pipes: true, sockets: lively(quickInterval)})
+		m, _ := w.polling3()
+		m.expectEnd(ReasonPingTimeout)
+	})
+}
