@@ -10,7 +10,9 @@ import (
 	"net/http/httptest"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
+	"time"
 )
 
 // fake is a WebSocket server with one room: it gives each message an id and
@@ -25,6 +27,7 @@ type fake struct {
 	conns    []net.Conn
 	messages int
 	refused  int
+	written  int64 // frames to all clients
 }
 
 // start serves until the test's end.
@@ -96,6 +99,7 @@ func (f *fake) posted(body []byte) {
 	for _, m := range out {
 		for _, c := range f.conns {
 			_, _ = c.Write(serverFrame(final|opText, m))
+			f.written++
 		}
 	}
 }
@@ -117,4 +121,37 @@ func (shout) Message(c *Client, data []byte) {
 		return
 	}
 	c.Delivered(data[min(idLength, len(data)):], upTo(data, idLength))
+}
+
+// lockstep is shout, but a post returns only when the clients have handled all that the fake
+// sent for it. So the order and the number of deliveries do not depend on scheduling.
+type lockstep struct {
+	shout
+	server  *fake
+	posts   int // owned by the pacer
+	handled atomic.Int64
+}
+
+func (l *lockstep) Post(c *Client, body []byte) bool {
+	if !l.shout.Post(c, body) {
+		return false
+	}
+	l.posts++
+	for deadline := time.Now().Add(30 * time.Second); !l.settled(); time.Sleep(time.Millisecond) {
+		if time.Now().After(deadline) {
+			panic("the clients did not receive what the fake server sent")
+		}
+	}
+	return true
+}
+
+func (l *lockstep) settled() bool {
+	l.server.mu.Lock()
+	defer l.server.mu.Unlock()
+	return l.server.messages == l.posts && l.server.written == l.handled.Load()
+}
+
+func (l *lockstep) Message(c *Client, data []byte) {
+	l.shout.Message(c, data)
+	l.handled.Add(1)
 }

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"net/http"
 	"net/http/httptest"
+	"slices"
 	"testing"
 	"time"
 )
@@ -14,7 +15,7 @@ const faultUsers = 8
 // shortly is a load of fifty posts.
 func shortly(f *fake) Config {
 	return Config{
-		Kind: Fanout, URLs: []string{f.url}, Protocol: shout{}, Users: faultUsers, Rooms: 1,
+		Kind: Fanout, URLs: []string{f.url}, Protocol: &lockstep{server: f}, Users: faultUsers, Rooms: 1,
 		Rate: 100, Body: 200, Duration: 500 * time.Millisecond,
 	}
 }
@@ -157,13 +158,18 @@ func TestRunEndsWithItsContext(t *testing.T) {
 // The samples tell of every delivery and of latency once it is counted.
 func TestSeries(t *testing.T) {
 	cfg := shortly((&fake{}).start(t))
-	cfg.Warmup, cfg.Duration = 600*time.Millisecond, 600*time.Millisecond
-	r := fanned(t, cfg)
-	if len(r.Series) < 2 {
-		t.Fatalf("%d samples of 1.2 s", len(r.Series))
+	// A sample may be taken late, so the warm-up is a run of its own.
+	cfg.Warmup, cfg.Duration = 600*time.Millisecond, 0
+	delivers := func(s Sample) bool { return s.Deliveries > 0 }
+	measures := func(s Sample) bool { return s.P99 > 0 }
+	if s := fanned(t, cfg).Series; !slices.ContainsFunc(s, delivers) || slices.ContainsFunc(s, measures) {
+		t.Errorf("in the warm-up %+v", s)
 	}
-	if first, second := r.Series[0], r.Series[1]; first.Deliveries == 0 || first.P99 != 0 || second.P99 == 0 {
-		t.Errorf("in the warm-up %+v, after it %+v", first, second)
+	cfg = shortly((&fake{}).start(t))
+	cfg.Warmup, cfg.Duration = 10*time.Millisecond, 600*time.Millisecond
+	r := fanned(t, cfg)
+	if !slices.ContainsFunc(r.Series, measures) {
+		t.Errorf("after the warm-up %+v", r.Series)
 	}
 	if len(r.Latency) == 0 || r.P50 == 0 || r.P50 > r.P99 || r.P99 > r.Max {
 		t.Errorf("p50 %g, p99 %g, max %g, %d quantiles", r.P50, r.P99, r.Max, len(r.Latency))
