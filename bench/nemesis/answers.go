@@ -23,6 +23,10 @@ type NodeAnswers struct {
 	// room/user -> id.
 	Members map[string]string
 	Marks   map[string]string
+
+	avatars map[string]string // digests that users and rooms name, by path
+	files   map[string]string // digests of the files and avatars that the node returned, by path
+	found   map[string]bool   // ids that a search for commonWord returned
 }
 
 // Message is a message as a node shows it.
@@ -34,6 +38,8 @@ type Message struct {
 	Deleted   bool
 	Reactions map[string]int
 	Raw       uint64 // hash of its bytes
+
+	hasFile bool
 }
 
 // value is the register that a message's body is.

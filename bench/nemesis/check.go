@@ -17,6 +17,7 @@ func Check(h *History, a *Answers) *Verdict {
 		c.order(&a.Nodes[i])
 		c.doubled(&a.Nodes[i])
 		c.differing(&a.Nodes[0], &a.Nodes[i])
+		c.indexed(fmt.Sprintf("node %d", a.Nodes[i].Node), &a.Nodes[i])
 	}
 	c.invented()
 	for _, o := range h.Ops {
@@ -24,6 +25,14 @@ func Check(h *History, a *Answers) *Verdict {
 		c.sorted(o)
 		c.read(o)
 		c.blind(o)
+		c.downloaded(o)
+		c.attached(o)
+		c.reposted(o)
+		c.searched(o)
+	}
+	complete := c.files()
+	for _, b := range h.backups {
+		c.backup(b, complete)
 	}
 	c.registers()
 	for _, s := range h.Sessions {
@@ -31,7 +40,7 @@ func Check(h *History, a *Answers) *Verdict {
 	}
 	c.presence()
 	c.faults()
-	for crime, list := range map[Crime][]string{Ejected: h.Ejected, Divergent: h.Unhealed, Unanswered: h.Unanswered} {
+	for crime, list := range map[Crime][]string{Ejected: h.Ejected, Divergent: h.Unhealed, Unanswered: h.Unanswered, unhealthy: h.unhealthy} {
 		for _, why := range list {
 			c.v.charge(crime, "%s", why)
 		}
@@ -49,6 +58,7 @@ type checker struct {
 	rooms    map[string]string    // of messages, by id
 	byNonce  map[nonce][]*Message // what any node shows; mostly one
 	posts    map[nonce]*Op
+	avatars  map[string]*Op     // the first acknowledged write, by digest
 	writes   map[register][]*Op // but posts and what was refused, in order of each client
 	wiped    bool               // a disk has gone: nothing else may lose what is durable on one node
 	frail    map[string]bool    // messages whose changes may have gone with it
@@ -66,7 +76,11 @@ func (c *checker) index() {
 		}
 	}
 	c.posts, c.writes = map[nonce]*Op{}, map[register][]*Op{}
+	c.avatars = map[string]*Op{}
 	for _, o := range c.h.Ops {
+		if o.Kind == avatar && o.Outcome == Done && c.avatars[o.Value] == nil {
+			c.avatars[o.Value] = o
+		}
 		switch {
 		case o.Kind == Post:
 			c.posts[c.nonceOf(o)] = o

@@ -76,6 +76,8 @@ func (c *checker) registers() {
 			c.member(r, writes)
 		case Mark:
 			c.mark(r, writes)
+		case avatar:
+			c.avatar(r, writes)
 		}
 	}
 	for r, who := range reactions {

@@ -23,7 +23,7 @@ type Config struct {
 	Time    time.Duration // 20 s
 	Faults  int
 	Longest time.Duration // of one fault; 15 s
-	Only    string        // troubles whose name contains it
+	Only    string        // troubles whose name contains it, or one of its parts between |
 
 	Users int           // 8
 	Pause time.Duration // between the operations of one user, on average; 60 ms

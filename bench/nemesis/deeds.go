@@ -63,9 +63,13 @@ func (u *user) mark(ctx context.Context) {
 	u.verify(ctx, o)
 }
 
-// verify reads what was just written, on a random node, two times of three.
+// verify reads or searches for what was just written, on a random node, two times of three.
 func (u *user) verify(ctx context.Context, w *Op) {
-	if w.Outcome != Done || u.rng.IntN(3) == 0 {
+	if w.Outcome != Done || u.pinned != nil || u.rng.IntN(3) == 0 {
+		return
+	}
+	if w.post() != nil && u.rng.IntN(6) == 0 {
+		u.search(ctx, w)
 		return
 	}
 	o := u.begin(Read, w.Room)

@@ -10,7 +10,7 @@ import (
 // looks every 20 ms while it works.
 type Disturbance struct {
 	SkewMS int64  `json:"skew_ms"`
-	Disk   string `json:"disk"`    // ok, slow or full
+	Disk   string `json:"disk"`    // ok, slow, low or full
 	SlowMS int64  `json:"slow_ms"` // of each sync, when slow
 	// GraceMS is for how long a full disk still takes what is written: within it a
 	// node finds out by itself that there is little left.
@@ -21,6 +21,7 @@ type Disturbance struct {
 const (
 	diskOK   = "ok"
 	diskSlow = "slow"
+	diskLow  = "low" // has room for messages, but not for files
 	diskFull = "full"
 )
 

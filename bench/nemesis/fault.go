@@ -30,10 +30,20 @@ const (
 	Full    Trouble = "full disk"
 	Replace Trouble = "leave, new node joins"
 	Rewind  Trouble = "disk restored from a snapshot"
+
+	replaceAll Trouble = "every node replaced in turn"
+	lateJoin   Trouble = "disk lost, peers answer late"
+	nearlyFull Trouble = "nearly full disk"
+	truncated  Trouble = "file truncated"
+	flipped    Trouble = "file with a flipped bit"
+	backedUp   Trouble = "backup and restore"
 )
 
 // Troubles is all of them.
-var Troubles = []Trouble{Kill, Wipe, Strand, Pause, Drain, Rolling, Isolate, Deaf, Mute, Hidden, Caged, Unlink, Slow, Lossy, Skew, BadDisk, Full, Replace, Rewind}
+var Troubles = []Trouble{
+	Kill, Wipe, Strand, Pause, Drain, Rolling, Isolate, Deaf, Mute, Hidden, Caged, Unlink, Slow, Lossy, Skew, BadDisk, Full, Replace, Rewind,
+	replaceAll, lateJoin, nearlyFull, truncated, flipped, backedUp,
+}
 
 // Fault is one trouble with one node.
 type Fault struct {
@@ -49,7 +59,7 @@ type Fault struct {
 
 func (f Fault) String() string {
 	words := []string{string(f.Trouble)}
-	if f.Trouble != Rolling {
+	if f.Trouble != Rolling && f.Trouble != replaceAll {
 		words = append(words, fmt.Sprintf("node %d", f.Victim))
 	}
 	switch f.Trouble {
@@ -69,5 +79,5 @@ func (f Fault) String() string {
 
 // wipes reports whether a disk goes without the others having what it held.
 func (f Fault) wipes() bool {
-	return f.Trouble == Wipe || f.Trouble == Strand || f.Trouble == Rewind
+	return f.Trouble == Wipe || f.Trouble == Strand || f.Trouble == Rewind || f.Trouble == replaceAll || f.Trouble == lateJoin
 }

@@ -67,10 +67,10 @@ func (w *warden) online(ctx context.Context, n *node, room string) (ids []string
 }
 
 // answers asks a node for everything that it shows.
-func (w *warden) answers(ctx context.Context, n *node, users []*user) (*NodeAnswers, error) {
+func (w *warden) answers(ctx context.Context, n *node) (*NodeAnswers, error) {
 	a := &NodeAnswers{
 		Node: n.index, Rooms: map[string][]Message{}, Documents: map[string]string{},
-		Members: map[string]string{}, Marks: map[string]string{},
+		Members: map[string]string{}, Marks: map[string]string{}, avatars: map[string]string{},
 	}
 	collect := func(path, token, who string, each func(json.RawMessage) error) error {
 		return listAll(ctx, n, path, token, func(page int, body []byte, items []json.RawMessage) error {
@@ -83,8 +83,7 @@ func (w *warden) answers(ctx context.Context, n *node, users []*user) (*NodeAnsw
 			return nil
 		})
 	}
-	nothing := func(json.RawMessage) error { return nil }
-	if err := collect("/rooms?filter=public", w.token, w.name, nothing); err != nil {
+	if err := collect("/rooms?filter=public", w.token, w.name, a.avatarOf("rooms")); err != nil {
 		return nil, err
 	}
 	for _, room := range w.all {
@@ -95,7 +94,7 @@ func (w *warden) answers(ctx context.Context, n *node, users []*user) (*NodeAnsw
 			return nil, err
 		}
 	}
-	for _, u := range users {
+	for _, u := range w.users {
 		if err := collect("/rooms?filter=joined", u.token, u.name, a.marked(u.id)); err != nil {
 			return nil, err
 		}
@@ -104,6 +103,9 @@ func (w *warden) answers(ctx context.Context, n *node, users []*user) (*NodeAnsw
 			return nil, err
 		}
 		a.Documents["/users/"+u.id] = string(body.body)
+		if err := a.avatarOf("users")(body.body); err != nil {
+			return nil, err
+		}
 	}
 	return a, nil
 }
@@ -195,6 +197,7 @@ func readMessage(raw json.RawMessage) (Message, error) {
 	var m struct {
 		ID, User, Nonce, Body string
 		Deleted               bool
+		Attachments           []struct{}
 		Reactions             []struct {
 			Emoji string
 			Count int
@@ -203,7 +206,7 @@ func readMessage(raw json.RawMessage) (Message, error) {
 	if err := json.Unmarshal(raw, &m); err != nil {
 		return Message{}, err
 	}
-	out := Message{ID: m.ID, User: m.User, Nonce: m.Nonce, Body: m.Body, Deleted: m.Deleted, Raw: hash(string(raw))}
+	out := Message{ID: m.ID, User: m.User, Nonce: m.Nonce, Body: m.Body, Deleted: m.Deleted, Raw: hash(string(raw)), hasFile: len(m.Attachments) > 0}
 	for _, r := range m.Reactions {
 		if out.Reactions == nil {
 			out.Reactions = map[string]int{}

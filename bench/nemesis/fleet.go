@@ -15,20 +15,24 @@ import (
 type fleet struct {
 	network Network
 	nodes   []*node
+	spare   *node // outside the cluster; runs only to serve a restored backup
 }
 
 // openFleet starts the nodes one after the other, each joining those before it.
-func openFleet(ctx context.Context, c Config) (f *fleet, err error) {
-	network, err := OpenNetwork(c.Network, c.Nodes)
+func openFleet(ctx context.Context, c Config) (_ *fleet, err error) {
+	network, err := OpenNetwork(c.Network, c.Nodes+1)
 	if err != nil {
 		return nil, err
 	}
-	f = &fleet{network: network}
+	f := &fleet{network: network}
 	defer func() {
 		if err != nil {
 			err = errors.Join(err, f.close())
 		}
 	}()
+	if f.spare, err = newNode(c.Nodes, network, c.Binary, c.Dir, serveArgs(Config{}, network, 0), nil); err != nil {
+		return nil, err
+	}
 	key := make([]byte, 32)
 	_, _ = rand.Read(key)
 	for i := range c.Nodes {
@@ -91,6 +95,11 @@ func (f *fleet) any() *node {
 		}
 	}
 	return n
+}
+
+// other returns a random node other than node i.
+func (f *fleet) other(i int) *node {
+	return f.nodes[(i+1+mathrand.IntN(len(f.nodes)-1))%len(f.nodes)]
 }
 
 // balancer connects one client to a node at random, each time anew.

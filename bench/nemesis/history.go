@@ -16,6 +16,9 @@ type History struct {
 	Unhealed   []string // what was not right again at the end, when nothing had failed for long
 	Unanswered []string // nodes that would not say what they hold
 	Ejected    []string // sessions that a node ended for ever, and requests that it called unauthorized
+
+	unhealthy []string // nodes that did not react to a fault of their disk
+	backups   []backup
 }
 
 // Kind is what an operation does.
@@ -32,6 +35,16 @@ const (
 	Mark   Kind = "mark read"
 	Read   Kind = "read" // of what the client wrote last
 	Look   Kind = "look" // at a page, or at who is online
+)
+
+// The operations on files and the search index. Only avatar writes an event.
+const (
+	formUpload Kind = "upload by form"
+	tusUpload  Kind = "upload by tus"
+	download   Kind = "download"
+	avatar     Kind = "set avatar"
+	repeat     Kind = "repeat post" // an acknowledged one with a file
+	search     Kind = "search"
 )
 
 // Outcome is what a client knows of its operation.
@@ -74,6 +87,9 @@ type Op struct {
 	// Of is the write that a read looks for, Saw what it found.
 	Of  *Op
 	Saw string
+
+	file   string // digest of the file that is uploaded, posted or expected
+	upload *Op    // that a post attaches
 }
 
 // Values of registers that are no text of their own.
@@ -88,7 +104,21 @@ const (
 func (o *Op) covers(w *Op) bool { return o.Base <= w.Seq && w.Seq < o.Seq }
 
 // writes reports whether the operation changes something.
-func (o *Op) writes() bool { return o.Kind != Read && o.Kind != Look }
+func (o *Op) writes() bool {
+	switch o.Kind {
+	case Read, Look, formUpload, tusUpload, download, repeat, search:
+		return false
+	}
+	return true
+}
+
+// post returns the post of the message that a post, edit or deletion writes, and otherwise nil.
+func (o *Op) post() *Op {
+	if o.Kind == Post {
+		return o
+	}
+	return o.Of
+}
 
 // Session is what one client was told over all its connections.
 type Session struct {

@@ -1,7 +1,10 @@
 package nemesis
 
 import (
+	"fmt"
 	"os"
+	"os/exec"
+	"path/filepath"
 	"sync"
 	"testing"
 
@@ -37,11 +40,28 @@ func klatch(t *testing.T) string {
 	t.Helper()
 	built.once.Do(func() {
 		if built.dir, built.err = os.MkdirTemp("", "nemesis-klatch-"); built.err == nil {
-			built.binary, built.err = Build(built.dir)
+			built.binary, built.err = buildCommit(*commit, built.dir)
 		}
 	})
 	if built.err != nil {
 		t.Fatal(built.err)
 	}
 	return built.binary
+}
+
+// buildCommit builds a commit of this repository, or the working tree if commit is empty.
+func buildCommit(commit, dir string) (string, error) {
+	if commit == "" {
+		return Build(dir)
+	}
+	archive := filepath.Join(dir, "tree.tar")
+	for _, cmd := range []*exec.Cmd{
+		exec.Command("git", "-C", "../..", "archive", "--prefix", "tree/", "-o", archive, commit),
+		exec.Command("tar", "-xf", archive, "-C", dir),
+	} {
+		if out, err := cmd.CombinedOutput(); err != nil {
+			return "", fmt.Errorf("%s: %w\n%s", cmd, err, out)
+		}
+	}
+	return buildTree(filepath.Join(dir, "tree"), dir)
 }

@@ -18,10 +18,11 @@ var (
 	nodes   = flag.Int("nemesis.nodes", 3, "how many nodes")
 	network = flag.String("nemesis.network", Auto, "netns, proxy or auto")
 	concern = flag.String("nemesis.concern", "one", "write concern: local, one or majority; or all of them in turn")
-	only    = flag.String("nemesis.only", "", "only the troubles whose name contains this")
+	only    = flag.String("nemesis.only", "", "only the troubles whose name contains this; | separates alternatives")
 	users   = flag.Int("nemesis.users", 8, "how many users")
 	pause   = flag.Duration("nemesis.pause", 60*time.Millisecond, "of a user between two operations, on average")
 	report  = flag.String("nemesis.report", "", "write the report to this file")
+	commit  = flag.String("nemesis.commit", "", "test a build of this commit instead of the working tree")
 	keep    = flag.String("nemesis.keep", "", "keep data and logs in this directory")
 )
 
@@ -67,7 +68,7 @@ func plan() []Config {
 		one, most, local := c, c, c
 		one.Concern, one.Time, one.Faults = "one", c.Time*45/100, c.Faults*50/100
 		most.Concern, most.Time, most.Faults, most.Nodes = "majority", c.Time*45/100, c.Faults*50/100, max(c.Nodes, 5)
-		local.Concern, local.Time, local.Faults, local.Only = "local", c.Time/10, 0, "disk lost"
+		local.Concern, local.Time, local.Faults, local.Only = "local", c.Time/10, 0, "disk lost|leave"
 		if c.Network == Auto {
 			local.Network = Proxy
 		}

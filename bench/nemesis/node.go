@@ -38,10 +38,11 @@ type node struct {
 
 // Patience with a node.
 const (
-	startPatience = 60 * time.Second
-	stopPatience  = 20 * time.Second
-	requestLimit  = 5 * time.Second
-	pollEvery     = 50 * time.Millisecond
+	transferTimeout = 2 * time.Minute  // for work that grows with the data, such as joining
+	reactionTimeout = 45 * time.Second // longer than any fault of another node in the same round
+	stopPatience    = 20 * time.Second
+	requestLimit    = 5 * time.Second
+	pollEvery       = 50 * time.Millisecond
 )
 
 func newNode(i int, network Network, binary, dir string, args, env []string) (*node, error) {
@@ -139,7 +140,7 @@ func environ() []string {
 
 // awaitReady waits until the node answers /readyz, or has ended.
 func (n *node) awaitReady(ctx context.Context) error {
-	ctx, cancel := context.WithTimeout(ctx, startPatience)
+	ctx, cancel := context.WithTimeout(ctx, transferTimeout)
 	defer cancel()
 	n.mu.Lock()
 	exited := n.exited

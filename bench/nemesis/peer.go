@@ -5,7 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	mathrand "math/rand/v2"
+	"slices"
 	"time"
 )
 
@@ -15,6 +15,8 @@ type peer struct {
 	State  string `json:"state"`
 	Behind uint64 `json:"behind"`
 	Ahead  uint64 `json:"ahead"`
+
+	FilesMissing int `json:"files_missing"`
 }
 
 // commandLimit bounds what an operator waits for a node that may be stopped.
@@ -31,15 +33,15 @@ func (n *node) peers(ctx context.Context) ([]peer, error) {
 	return list.Items, json.Unmarshal(out, &list)
 }
 
-// self is the node's id, which is its disk's.
-func (n *node) self(ctx context.Context) (string, error) {
+// self is the node as it sees itself. Its id is its disk's.
+func (n *node) self(ctx context.Context) (peer, error) {
 	peers, err := n.peers(ctx)
 	for _, p := range peers {
 		if p.State == "self" {
-			return p.Node, nil
+			return p, nil
 		}
 	}
-	return "", errors.Join(fmt.Errorf("node %d does not tell its id", n.index), err)
+	return peer{}, errors.Join(fmt.Errorf("node %d does not tell its id", n.index), err)
 }
 
 // forget does what an operator does when a node's disk is lost: the id that went
@@ -48,7 +50,7 @@ func (f *fleet) forget(ctx context.Context, victim *node, id string) error {
 	ctx, cancel := context.WithTimeout(ctx, convergePatience)
 	defer cancel()
 	err := poll(ctx, 500*time.Millisecond, func() error {
-		n := f.nodes[(victim.index+1+mathrand.IntN(len(f.nodes)-1))%len(f.nodes)]
+		n := f.other(victim.index)
 		ctx, cancel := context.WithTimeout(ctx, commandLimit)
 		defer cancel()
 		_, err := n.command(ctx, "cluster", "leave", "--node", id)
@@ -78,5 +80,25 @@ func (f *fleet) complete(ctx context.Context) error {
 			}
 			return nil
 		})
+	})
+}
+
+// copied returns when all nodes lack the same number of files: none, unless some were lost
+// with their only disk.
+func (f *fleet) copied(ctx context.Context) error {
+	if len(f.nodes) == 1 {
+		return nil
+	}
+	return poll(ctx, 200*time.Millisecond, func() error {
+		lacking := make([]int, len(f.nodes))
+		err := f.each(func(n *node) error {
+			p, err := n.self(ctx)
+			lacking[n.index] = p.FilesMissing
+			return err
+		})
+		if err == nil && slices.Min(lacking) != slices.Max(lacking) {
+			err = fmt.Errorf("the nodes lack %v files", lacking)
+		}
+		return err
 	})
 }

@@ -14,19 +14,34 @@ import (
 func (u *user) newPost(room string) *Op {
 	o := u.begin(Post, room)
 	o.Nonce = fmt.Sprintf("u%d-%d", u.index, o.Seq)
-	o.Value = fmt.Sprintf("message %s of %s", o.Nonce, u.name)
+	o.Value = fmt.Sprintf("%s %s of %s", commonWord, keyword(o), u.name)
 	return o
+}
+
+// attachments returns the files of a post, or nil.
+func (o *Op) attachments() *[]client.File {
+	if o.upload == nil {
+		return nil
+	}
+	return &[]client.File{{ID: o.upload.Value}}
+}
+
+func postRequest(o *Op) request {
+	body := map[string]any{"body": o.Value, "nonce": o.Nonce}
+	if o.upload != nil {
+		body["attachments"] = o.attachments()
+	}
+	return roomRequest(http.MethodPost, o.Room, "/messages", body)
 }
 
 // say posts through the session, which repeats the post on its next connection.
 // Where that takes too long the user tries elsewhere.
-func (u *user) say(ctx context.Context) {
-	o := u.newPost(u.room())
+func (u *user) say(ctx context.Context, o *Op) {
 	before := u.session.see(o.Room)
 	o.Node, o.Attempts, o.Above, o.Beyond = before.node, 1, before.here, before.newest
 	call, cancel := context.WithTimeout(ctx, callLimit)
 	defer cancel()
-	posted, err := before.client.Post(call, client.Post{Room: o.Room, Body: o.Value, Nonce: o.Nonce})
+	posted, err := before.client.Post(call, client.Post{Room: o.Room, Body: o.Value, Nonce: o.Nonce, Files: o.attachments()})
 	if after := u.session.see(o.Room); after.conn != before.conn {
 		// It may have been sent twice, to nodes that do not know what the user had seen.
 		o.Above, o.Attempts, o.Node = "", 2, after.node
@@ -38,6 +53,9 @@ func (u *user) say(ctx context.Context) {
 		u.acknowledged(o, posted.Position, false)
 	case errors.As(err, &refused) && refused.Code != "unavailable":
 		o.Outcome, o.Why = Refused, refused.Code
+		if o.Attempts > 1 { // the first attempt may have been stored
+			o.Outcome = Unknown
+		}
 	default:
 		o.Outcome, o.Why, o.Above = Unknown, err.Error(), ""
 		u.insist(ctx, o)
@@ -46,9 +64,10 @@ func (u *user) say(ctx context.Context) {
 }
 
 // post posts by REST.
-func (u *user) post(ctx context.Context) {
-	o := u.newPost(u.room())
-	o.Outcome, o.Beyond = Unknown, u.session.see(o.Room).newest
+func (u *user) post(ctx context.Context, o *Op) {
+	if u.session != nil {
+		o.Beyond = u.session.see(o.Room).newest
+	}
 	u.insist(ctx, o)
 	u.finish(ctx, o)
 }
@@ -57,7 +76,7 @@ func (u *user) post(ctx context.Context) {
 func (u *user) insist(ctx context.Context, o *Op) {
 	open := o.Attempts > 0 // an attempt may have been carried out
 	for range postAttempts {
-		a := u.send(ctx, o, roomRequest(http.MethodPost, o.Room, "/messages", map[string]string{"body": o.Value, "nonce": o.Nonce}))
+		a := u.send(ctx, o, postRequest(o))
 		var m struct{ ID string }
 		if o.Outcome == Done {
 			if err := json.Unmarshal(a.body, &m); err != nil || m.ID == "" {

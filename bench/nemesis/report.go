@@ -54,6 +54,13 @@ func (r *Result) crimes(b *strings.Builder) {
 	fmt.Fprintf(b, "Sessions had to be told of %d messages, over %d resumes and %d resets. ", v.Expected, v.Resumes, v.Resets)
 	fmt.Fprintf(b, "%d messages were told again on one connection, for a repeat of their nonce had come and gone. ", v.Repeated)
 	fmt.Fprintf(b, "%d posts sort before a message that their author had seen elsewhere and that their node could not know of.\n", v.Unordered)
+	fmt.Fprintf(b, "%d files were checked on every node, and %d searches against the write before them. ", v.files, v.searches)
+	fmt.Fprintf(b, "%d of %d backups exited 0 and were restored.\n", v.restored, len(r.History.backups))
+	for _, backup := range r.History.backups {
+		if backup.refused != nil {
+			fmt.Fprintf(b, "The backup at %s failed: %.300q.\n", seconds(backup.start), backup.refused)
+		}
+	}
 }
 
 // losses is what writes acknowledged as local went with a disk.
@@ -86,7 +93,7 @@ func (r *Result) faults(b *strings.Builder) {
 }
 
 // kinds is all operations in the order of reports.
-var kinds = []Kind{Post, Edit, Delete, React, Join, Leave, Mark, Read, Look}
+var kinds = []Kind{Post, Edit, Delete, React, Join, Leave, Mark, Read, Look, formUpload, tusUpload, download, avatar, repeat, search}
 
 func (r *Result) operations(b *strings.Builder) {
 	fmt.Fprint(b, "\n| operation | done | refused | unknown | local | one | majority |\n| --- | ---: | ---: | ---: | ---: | ---: | ---: |\n")

@@ -14,7 +14,9 @@ type request struct {
 	method, path string // below /api/v1
 	token        string
 	after        string // Klatch-After
-	body         any
+	body         any    // sent as JSON
+	raw          []byte // sent as it is
+	header       map[string]string
 }
 
 // answer is what came back; status 0 where nothing did.
@@ -23,6 +25,7 @@ type answer struct {
 	code       string // of a problem
 	position   string // Klatch-Position
 	durability string // Klatch-Durability
+	header     http.Header
 	body       []byte
 }
 
@@ -42,7 +45,7 @@ func (n *node) call(ctx context.Context, r request) (a answer, err error) {
 	if a.body, err = io.ReadAll(io.LimitReader(resp.Body, maxAnswer)); err != nil {
 		return answer{}, err
 	}
-	a.status = resp.StatusCode
+	a.status, a.header = resp.StatusCode, resp.Header
 	a.position, a.durability = resp.Header.Get("Klatch-Position"), resp.Header.Get("Klatch-Durability")
 	if a.status >= 300 {
 		a.code = problemCode(a)
@@ -51,7 +54,7 @@ func (n *node) call(ctx context.Context, r request) (a answer, err error) {
 }
 
 func (n *node) httpRequest(ctx context.Context, r request) (*http.Request, error) {
-	var body []byte
+	body := r.raw
 	if r.body != nil {
 		var err error
 		if body, err = json.Marshal(r.body); err != nil {
@@ -67,6 +70,9 @@ func (n *node) httpRequest(ctx context.Context, r request) (*http.Request, error
 	req.GetBody = nil
 	if r.body != nil {
 		req.Header.Set("Content-Type", "application/json")
+	}
+	for name, value := range r.header {
+		req.Header.Set(name, value)
 	}
 	if r.token != "" {
 		req.Header.Set("Authorization", "Bearer "+r.token)

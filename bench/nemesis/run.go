@@ -135,7 +135,7 @@ const failuresTaken = 3
 // torment does one round of faults after the other.
 func (r *run) torment(ctx context.Context) {
 	s := newSchedule(r.config)
-	strikes := &strikes{fleet: r.fleet, warden: r.warden}
+	strikes := &strikes{fleet: r.fleet, warden: r.warden, sessions: slices.Concat(r.sessions, r.seconds)}
 	failed := 0
 	for done := 0; r.rec.now() < r.config.Time || done < r.config.Faults; {
 		round := s.next()
@@ -198,11 +198,19 @@ func (r *run) finale(ctx context.Context) *Answers {
 	r.seconds = r.leave(r.seconds)
 	a.Gone = r.presence(ctx)
 	for _, n := range r.fleet.nodes {
-		if answers, err := r.warden.answers(ctx, n, r.users); err != nil {
+		answers, err := r.warden.answers(ctx, n)
+		if err == nil {
+			err = r.warden.searchAll(ctx, n, answers)
+		}
+		if err != nil {
 			r.rec.h.Unanswered = append(r.rec.h.Unanswered, err.Error())
 		} else {
 			a.Nodes = append(a.Nodes, *answers)
 		}
+	}
+	r.downloadApart(ctx, a.Nodes)
+	if len(a.Nodes) > 0 {
+		r.last(r.warden.backUp(ctx, &a.Nodes[0], true))
 	}
 	slices.SortStableFunc(r.rec.h.Ops, func(a, b *Op) int { return int(a.Start - b.Start) })
 	return a

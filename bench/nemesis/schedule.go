@@ -26,13 +26,19 @@ type round struct {
 	rest   time.Duration
 }
 
+// joinDelay is longer than a node that has data waits for its peers before it serves alone.
+const joinDelay = 7 * time.Second
+
 func newSchedule(c Config) *schedule {
 	s := &schedule{rng: rand.New(rand.NewPCG(c.Seed, hash(c.Concern))), nodes: c.Nodes, together: 1, longest: c.Longest}
 	if c.Concern == "majority" {
 		s.together = (c.Nodes - 1) / 2
 	}
 	for _, t := range Troubles {
-		if c.Only == "" || strings.Contains(string(t), c.Only) {
+		if c.Only == "" && c.Longest < joinDelay && (t == replaceAll || t == lateJoin) {
+			continue // they take longer
+		}
+		if slices.ContainsFunc(strings.Split(c.Only, "|"), func(part string) bool { return strings.Contains(string(t), part) }) {
 			s.only = append(s.only, t)
 		}
 	}
@@ -45,7 +51,8 @@ func newSchedule(c Config) *schedule {
 // needsOthers is what a node alone cannot suffer, or not without loss.
 func needsOthers(t Trouble) bool {
 	switch t {
-	case Wipe, Strand, Isolate, Deaf, Mute, Hidden, Caged, Unlink, Slow, Lossy, Replace, Rewind:
+	case Wipe, Strand, Isolate, Deaf, Mute, Hidden, Caged, Unlink, Slow, Lossy, Replace, Rewind,
+		replaceAll, lateJoin, nearlyFull, truncated, flipped:
 		return true
 	}
 	return false
@@ -61,6 +68,14 @@ func (s *schedule) next() round {
 	victims := s.rng.Perm(s.nodes)
 	for _, victim := range victims[:n] {
 		t := s.draw()
+		if t == replaceAll {
+			if len(r.faults) == 0 {
+				r.faults = []Fault{{Trouble: t}}
+			} else {
+				s.deck = slices.Insert(s.deck, 0, t) // it needs a round of its own
+			}
+			break
+		}
 		if t == Rolling && n > 1 {
 			t = Drain // a rolling restart takes every node
 		}
@@ -85,6 +100,12 @@ func (s *schedule) fault(t Trouble, victim int) Fault {
 	switch t {
 	case Kill, Wipe, Drain, Rolling, Replace:
 		f.For = s.between(0, min(s.longest, 3*time.Second)) // that it is away
+	case lateJoin:
+		f.For = joinDelay
+	case truncated, flipped:
+		f.For = 0
+	case nearlyFull, backedUp:
+		f.For = s.between(time.Second, 2*time.Second)
 	case Pause:
 		f.For = s.between(time.Second, s.longest)
 	case Isolate, Strand, Deaf, Mute, Hidden, Caged:

@@ -6,14 +6,16 @@ import (
 	"fmt"
 	"net/http"
 	"os"
+	"sync"
 	"syscall"
 	"time"
 )
 
 // strikes carries out faults on a fleet.
 type strikes struct {
-	fleet  *fleet
-	warden *warden
+	fleet    *fleet
+	warden   *warden
+	sessions []*session
 }
 
 // strike does one fault from its beginning to its healing. An error is a node
@@ -24,11 +26,21 @@ func (s *strikes) strike(ctx context.Context, f Fault) error {
 	case Kill:
 		return s.away(ctx, n, f.For, n.kill)
 	case Wipe:
-		return s.loseDisk(ctx, n, f.For, func() {})
+		return s.loseDisk(ctx, n, f.For, func() error { s.warden.lastWrite(ctx, n); return n.kill() })
+	case replaceAll:
+		return s.replaceAll(ctx)
+	case lateJoin:
+		return s.lateJoin(ctx, n, f)
+	case truncated, flipped:
+		return s.damage(ctx, f)
+	case nearlyFull:
+		return s.disturb(ctx, n, f.For, Disturbance{Disk: diskLow}, func() { s.relay(ctx, f) })
+	case backedUp:
+		return s.backUp(ctx, n, f)
 	case Strand: // what it acknowledges alone goes with it
 		s.network(f, Rule{Drop: true}, Rule{Drop: true})
 		hold(ctx, f.For)
-		return s.loseDisk(ctx, n, 0, func() { s.network(f, Rule{}, Rule{}) })
+		return s.loseDisk(ctx, n, 0, func() error { defer s.network(f, Rule{}, Rule{}); return n.kill() })
 	case Rewind:
 		return s.rewind(ctx, f)
 	case Hidden, Caged: // a restart, so that all connections are made anew
@@ -51,9 +63,9 @@ func (s *strikes) strike(ctx context.Context, f Fault) error {
 		hold(ctx, f.For)
 		return n.signal(syscall.SIGCONT)
 	case Skew:
-		return s.disturb(ctx, n, f.For, Disturbance{SkewMS: f.Skew.Milliseconds()})
+		return s.disturb(ctx, n, f.For, Disturbance{SkewMS: f.Skew.Milliseconds()}, func() {})
 	case BadDisk:
-		return s.disturb(ctx, n, f.For, Disturbance{Disk: diskSlow, SlowMS: f.Sync.Milliseconds()})
+		return s.disturb(ctx, n, f.For, Disturbance{Disk: diskSlow, SlowMS: f.Sync.Milliseconds()}, func() {})
 	case Full:
 		return s.full(ctx, n, f)
 	}
@@ -85,16 +97,35 @@ func (s *strikes) away(ctx context.Context, n *node, d time.Duration, end func()
 }
 
 // loseDisk ends a node and its disk. What starts in its place is another member.
-func (s *strikes) loseDisk(ctx context.Context, n *node, d time.Duration, then func()) error {
-	id, err := n.self(ctx)
+func (s *strikes) loseDisk(ctx context.Context, n *node, d time.Duration, end func() error) error {
+	old, err := n.self(ctx)
 	if err != nil {
 		return err
 	}
-	err = s.away(ctx, n, d, func() error {
-		defer then()
-		return errors.Join(n.kill(), n.wipe())
+	err = s.away(ctx, n, d, func() error { return errors.Join(end(), n.wipe()) })
+	return errors.Join(err, s.fleet.forget(ctx, n, old.Node))
+}
+
+// replaceAll replaces every node with an empty one, each as soon as the one before is ready.
+func (s *strikes) replaceAll(ctx context.Context) error {
+	for _, n := range s.fleet.nodes {
+		if err := s.loseDisk(ctx, n, 0, n.drain); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// lateJoin replaces a node with an empty one that cannot reach its peers at first. Users send it
+// requests meanwhile, and it must not reject their tokens.
+func (s *strikes) lateJoin(ctx context.Context, n *node, f Fault) error {
+	var cut sync.WaitGroup
+	defer cut.Wait()
+	return s.loseDisk(ctx, n, 0, func() error {
+		s.network(f, Rule{Drop: true}, Rule{Drop: true})
+		cut.Go(func() { hold(ctx, f.For); s.network(f, Rule{}, Rule{}) })
+		return n.kill()
 	})
-	return errors.Join(err, s.fleet.forget(ctx, n, id))
 }
 
 // rewind gives a node its disk back as it was some time ago. The node starts while the others
@@ -127,10 +158,19 @@ func (s *strikes) rolling(ctx context.Context, d time.Duration) error {
 }
 
 // leave has a node leave for good. What comes after in its place has a new disk.
+// The command may refuse while a peer has a fault, but then the node has to stay.
 func (s *strikes) leave(ctx context.Context, n *node) error {
-	ctx, cancel := context.WithTimeout(ctx, stopPatience)
+	ctx, cancel := context.WithTimeout(ctx, transferTimeout)
 	defer cancel()
-	if _, err := n.command(ctx, "cluster", "leave"); err != nil {
+	s.warden.lastWrite(ctx, n)
+	err := poll(ctx, time.Second, func() error {
+		_, err := n.command(ctx, "cluster", "leave")
+		if err != nil && !n.alive() {
+			return final{fmt.Errorf("node %d ended although its leave failed: %w", n.index, err)}
+		}
+		return err
+	})
+	if err != nil {
 		return err
 	}
 	if err := n.ended(ctx); err != nil {
@@ -139,21 +179,32 @@ func (s *strikes) leave(ctx context.Context, n *node) error {
 	return n.wipe()
 }
 
-func (s *strikes) disturb(ctx context.Context, n *node, d time.Duration, what Disturbance) error {
+// disturb applies a disturbance for a time, and then until check has returned.
+func (s *strikes) disturb(ctx context.Context, n *node, d time.Duration, what Disturbance, check func()) error {
 	if err := what.write(n.control()); err != nil {
 		return err
 	}
 	hold(ctx, d)
+	check()
 	return Disturbance{}.write(n.control())
 }
 
 // full fills the disk and then makes room again. A node whose write failed
 // before it saw that there was no space takes none until it is started again.
 func (s *strikes) full(ctx context.Context, n *node, f Fault) error {
-	if err := s.disturb(ctx, n, f.For, Disturbance{Disk: diskFull, GraceMS: f.Grace.Milliseconds()}); err != nil {
+	err := s.disturb(ctx, n, f.For, Disturbance{Disk: diskFull, GraceMS: f.Grace.Milliseconds()}, func() {
+		if len(s.fleet.nodes) > 1 {
+			s.warden.expect(ctx, f, func() error { return s.withdrawn(ctx, n) })
+		}
+	})
+	if err != nil {
 		return err
 	}
-	ctx2, cancel := context.WithTimeout(ctx, 3*time.Second)
+	timeout := 3 * time.Second
+	if f.Grace > 0 {
+		timeout = reactionTimeout
+	}
+	ctx2, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 	if err := s.warden.writable(ctx2, n); err == nil || ctx.Err() != nil {
 		return nil
@@ -162,6 +213,21 @@ func (s *strikes) full(ctx context.Context, n *node, f Fault) error {
 		return fmt.Errorf("node %d had time to see that its disk was full, and takes no writes when there is room again", n.index)
 	}
 	return s.away(ctx, n, 0, n.drain)
+}
+
+// withdrawn returns an error while a node serves history or has a session.
+func (s *strikes) withdrawn(ctx context.Context, n *node) error {
+	r := roomRequest(http.MethodGet, s.warden.marks, "/messages", nil)
+	r.token = s.warden.token
+	if a, err := n.call(ctx, r); a.status != http.StatusServiceUnavailable {
+		return errors.Join(fmt.Errorf("history returns %d, not 503", a.status), err)
+	}
+	for _, session := range s.sessions {
+		if session.see("").node == n.index {
+			return fmt.Errorf("the session of user %d stays on it", session.user.index)
+		}
+	}
+	return nil
 }
 
 // rules are those of a fault of the network: from the victim, and to it.

@@ -1,6 +1,7 @@
 package nemesis
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -34,6 +35,9 @@ type user struct {
 	behind   int    // answers in a row that it is not reached
 	mine     []*Op  // posts that can be edited
 	posted   map[string]*Op
+	unposted *Op // an upload
+	shared   []sharedFile
+	pinned   *node // receives all requests, if set
 }
 
 // Bounds of what a user remembers and tries.
@@ -60,8 +64,8 @@ func (u *user) baseNow() int {
 
 // send makes one attempt at an operation on a random node, and notes what came of it.
 func (u *user) send(ctx context.Context, o *Op, r request) answer {
-	n := u.fleet.any()
-	r.token, r.after = u.token, u.position
+	n := cmp.Or(u.pinned, u.fleet.any())
+	r.token, r.after = u.token, cmp.Or(r.after, u.position)
 	o.Node, o.Base = n.index, u.baseNow()
 	o.Attempts++
 	a, err := n.call(ctx, r)
@@ -126,10 +130,17 @@ func (u *user) work(ctx context.Context, pause time.Duration) {
 // act is one operation, by weight.
 func (u *user) act(ctx context.Context) {
 	switch d := u.rng.IntN(100); {
-	case d < 40:
-		u.say(ctx)
+	case d < 2:
+		u.share(ctx)
+	case d < 5:
+		u.revisit(ctx)
+	case d < 6:
+		u.setAvatar(ctx, "")
+		u.downloadAvatar(ctx)
+	case d < 42:
+		u.say(ctx, u.newPost(u.room()))
 	case d < 60:
-		u.post(ctx)
+		u.post(ctx, u.newPost(u.room()))
 	case d < 70:
 		u.edit(ctx)
 	case d < 74:

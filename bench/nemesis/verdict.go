@@ -23,6 +23,14 @@ const (
 	Divergent  Crime = "divergent"
 	Ejected    Crime = "ejected"
 	Unanswered Crime = "unanswered"
+
+	lostFile  Crime = "lost file"
+	uncopied  Crime = "uncopied"
+	corrupt   Crime = "corrupt"
+	rejected  Crime = "rejected"
+	badSearch Crime = "wrong search"
+	badBackup Crime = "bad backup"
+	unhealthy Crime = "unhealthy"
 )
 
 // crimes is all of them, in the order of reports, with what they mean.
@@ -43,6 +51,13 @@ var crimes = []struct {
 	{Divergent, "a node that did not come back, or catch up, in time"},
 	{Ejected, "a good token that was refused, a session that was ended for ever"},
 	{Unanswered, "a node that did not say what it holds"},
+	{lostFile, "I1: an acknowledged attachment or avatar that no node has"},
+	{uncopied, "a file that some nodes lack after healing, although they report no more missing files than the others"},
+	{corrupt, "a 200 response with other bytes than those of the file"},
+	{rejected, "422 for an upload whose node is still a member, or for a repeat of an acknowledged post"},
+	{badSearch, "a complete search that misses a message, or finds a deleted one"},
+	{badBackup, "a backup that exits 0 and lacks a message or file, or that fails in a healthy cluster"},
+	{unhealthy, "a node that keeps its clients with a full disk, or does not serve or repair a file that a peer has"},
 }
 
 // Verdict is what the checker found.
@@ -62,6 +77,8 @@ type Verdict struct {
 	// Unordered are posts that sort before what their author had seen, where
 	// no node could know that.
 	Unordered int
+
+	files, searches, restored int // how many files, searches and backups were checked
 }
 
 // detailsOfEach bounds the examples of a crime.

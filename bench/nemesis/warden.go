@@ -6,16 +6,21 @@ import (
 	"fmt"
 	"net/http"
 	"slices"
+	"sync"
 	"time"
 )
 
 // warden is the user who looks after the run: it makes the rooms, and its
 // messages, the marks, show what has reached whom. Its Ops are in the history like
-// all others. It is used by one goroutine.
+// all others. Between rounds one goroutine uses it.
 type warden struct {
 	*user
 	marks string // the room of its marks
 	all   []string
+	users []*user
+
+	mu      sync.Mutex // guards user during a round
+	spareMu sync.Mutex // guards the spare node
 }
 
 // convergePatience is how long nodes may take to have each other's last writes after a fault.
@@ -47,6 +52,7 @@ func (w *warden) mark(ctx context.Context, n *node, room string) (*Op, error) {
 
 // converge returns when each node shows what has been written last on every
 // other. Events of one node come in order: then they show all before it, too.
+// It also waits until they have copied each other's files.
 func (w *warden) converge(ctx context.Context, f *fleet) error {
 	ctx, cancel := context.WithTimeout(ctx, convergePatience)
 	defer cancel()
@@ -58,7 +64,10 @@ func (w *warden) converge(ctx context.Context, f *fleet) error {
 		}
 		marks = append(marks, o)
 	}
-	return f.each(func(n *node) error { return w.shows(ctx, n, marks) })
+	if err := f.each(func(n *node) error { return w.shows(ctx, n, marks) }); err != nil {
+		return err
+	}
+	return f.copied(ctx)
 }
 
 // shows returns when a node shows all these messages.
@@ -76,6 +85,7 @@ func (w *warden) shows(ctx context.Context, n *node, marks []*Op) error {
 
 // open makes the users, the rooms and the memberships, and returns when all nodes have them.
 func (w *warden) open(ctx context.Context, f *fleet, users []*user) error {
+	w.users = users
 	first := f.nodes[0]
 	for _, u := range append(slices.Clone(users), w.user) {
 		if err := u.register(ctx, first); err != nil {

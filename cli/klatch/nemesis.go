@@ -30,7 +30,7 @@ func init() {
 // disturbance is the content of the file.
 type disturbance struct {
 	SkewMS  int64  `json:"skew_ms"`
-	Disk    string `json:"disk"`     // ok, slow or full
+	Disk    string `json:"disk"`     // ok, slow, low or full
 	SlowMS  int64  `json:"slow_ms"`  // duration of each sync on a slow disk
 	GraceMS int64  `json:"grace_ms"` // for this time a full disk still accepts writes
 }
@@ -102,7 +102,10 @@ func (d disturbed) Unwrap() vfs.FS { return d.FS }
 
 func (d disturbed) GetDiskUsage(path string) (vfs.DiskUsage, error) {
 	usage, err := d.FS.GetDiskUsage(path)
-	if now, _ := d.n.present(); now.Disk == "full" {
+	switch now, _ := d.n.present(); now.Disk {
+	case "low": // enough for messages, too little for files
+		usage.AvailBytes = 200 << 20
+	case "full":
 		usage.AvailBytes = 0
 	}
 	return usage, err
