@@ -3,17 +3,20 @@ package e2e_test
 import (
 	"flag"
 	"fmt"
+	"net/http"
 	"slices"
 	"sync"
 	"testing"
 	"time"
+
+	"github.com/klatch-chat/klatch/engine/client"
 )
 
 var upgradeOld = flag.String("upgrade.old", "", "the program of another version, with which a cluster of this one must work")
 
 // TestRollingUpgrade (I1, I3): the nodes of a cluster change one by one from the other version
 // to this one, or back, while people post on all of them. No acknowledged message is lost or
-// doubled, and all nodes show the same.
+// doubled, and all nodes show the same, including files and avatars if their version has them.
 func TestRollingUpgrade(t *testing.T) {
 	if *upgradeOld == "" {
 		t.Skip("make check-upgrade builds the released program and runs this")
@@ -27,6 +30,8 @@ func TestRollingUpgrade(t *testing.T) {
 func rollingUpgrade(t *testing.T, from, to string) {
 	const room = "hall"
 	g := newGroup(t, from, 3)
+	shared := upgradeFiles{}
+	shared.exchange(t, g)
 	stop := make(chan struct{})
 	var posted sync.WaitGroup
 	acknowledged := make([][]string, len(g.nodes))
@@ -59,21 +64,40 @@ func rollingUpgrade(t *testing.T, from, to string) {
 				n.awaitState(other, "alive")
 			}
 		}
+		shared.exchange(t, g)
 	}
 	end()
 	want := slices.Concat(acknowledged...)
 	slices.Sort(want)
-	if len(want) == 0 || len(want) > 200 {
-		t.Fatalf("%d messages fit no page", len(want))
+	if len(want) == 0 || len(shared) == 0 {
+		t.Fatalf("only %d messages and %d files were acknowledged", len(want), len(shared))
 	}
 	for _, n := range g.nodes {
 		await(t, "all messages on "+n.addr, func() bool {
-			got, err := bodies(rest(t, n.url(), "ada", room), room)
+			got, err := wholeHistory(t, rest(t, n.url(), "ada", room), room)
 			slices.Sort(got)
 			return err == nil && len(slices.Compact(slices.Clone(got))) == len(got) && containsAll(got, want)
 		})
 	}
-	t.Logf("%d messages were acknowledged meanwhile", len(want))
+	t.Logf("%d messages and %d files were acknowledged meanwhile", len(want), len(shared))
+}
+
+// wholeHistory returns the bodies of all messages of a room.
+func wholeHistory(t *testing.T, r client.REST, room string) (all []string, err error) {
+	for before := ""; ; {
+		var page struct {
+			Items []client.Message
+			Prev  string
+		}
+		err := r.Do(t.Context(), http.MethodGet, "/rooms/"+room+"/messages?limit=200"+before, nil, &page)
+		for _, m := range page.Items {
+			all = append(all, m.Body)
+		}
+		if err != nil || page.Prev == "" {
+			return all, err
+		}
+		before = "&before=" + page.Prev
+	}
 }
 
 func containsAll(all, some []string) bool {
