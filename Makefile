@@ -164,6 +164,7 @@ check-model:
 	@go test ./storage -run TestModel -storage.histories 12000 -timeout 60m
 	@go test ./cluster -run TestSearchThreeNodes -cluster.searches 300 -timeout 60m
 
+# kill -9 during posts and uploads; then power loss and disk errors in the store.
 check-crash:
 	@go test ./cli/e2e -run TestI1KillNine -crash.rounds 100 -timeout 60m
 	go test ./storage -run 'Crash|DiskErrors' -storage.rounds 1000 -timeout 60m

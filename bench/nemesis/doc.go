@@ -5,7 +5,8 @@
 // # What it is
 //
 // A run starts nodes on a network of its own making, has users post, edit,
-// delete, react, join, leave, mark and read on nodes chosen at random, and does
+// delete, react, join, leave, mark, read, search, upload, download and set avatars
+// on nodes chosen at random, and does
 // one round of faults after the other to the nodes. Then it heals everything, waits
 // for the nodes to agree, asks each for all that it shows, and hands what the
 // clients were told and what the nodes say to a checker.
@@ -47,9 +48,24 @@
 // The checker has its own tests, with a small history spoiled in every way
 // (check_test.go), and has been tried on nodes with mistakes put in.
 //
+// # Files and backups
+//
+// The durability of a post or avatar covers its file. A file acknowledged as local
+// may be lost only with a disk, and only until the next round ends: rounds wait
+// for files_missing. They do not download to converge, because a download makes a
+// node fetch the file and would hide a copy that never happens. For the same
+// reason the last downloads run with all links cut.
+//
+// A backup is restored on a spare node outside the cluster. That node must show
+// the messages and avatars that the source showed before the backup, and serve
+// every file that it lists. A backup may exit non-zero during faults, but the last
+// one only if a file was lost.
+//
 // # What it does not see
 //
 // Power loss: a killed process leaves its page cache (storage's crash tests have
 // that). Rooms that users come to and leave while others post: a post and
 // a join on two nodes have no order. Socket.IO and long-polling. Disks that lie.
+// Buckets. A write of a file that fails halfway: for files, a full disk only
+// reports that it has no space.
 package nemesis
