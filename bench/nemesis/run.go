@@ -208,7 +208,9 @@ func (r *run) finale(ctx context.Context) *Answers {
 			a.Nodes = append(a.Nodes, *answers)
 		}
 	}
+	r.progress("histories and searches read")
 	r.downloadApart(ctx, a.Nodes)
+	r.progress("files downloaded")
 	if len(a.Nodes) > 0 {
 		r.last(r.warden.backUp(ctx, &a.Nodes[0], true))
 	}
@@ -232,4 +234,9 @@ func (r *run) last(err error) {
 	if err != nil {
 		r.rec.h.Unhealed = append(r.rec.h.Unhealed, err.Error())
 	}
+}
+
+// progress logs a step of the finale.
+func (r *run) progress(step string) {
+	_, _ = fmt.Fprintf(r.config.Log, "%7.1fs %s\n", r.rec.now().Seconds(), step)
 }

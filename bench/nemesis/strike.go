@@ -116,14 +116,23 @@ func (s *strikes) replaceAll(ctx context.Context) error {
 	return nil
 }
 
-// lateJoin replaces a node with an empty one that cannot reach its peers at first. Users send it
-// requests meanwhile, and it must not reject their tokens.
+// lateJoin replaces a node with an empty one that cannot reach its peers at first. Meanwhile it
+// must not reject a valid token.
 func (s *strikes) lateJoin(ctx context.Context, n *node, f Fault) error {
 	var cut sync.WaitGroup
 	defer cut.Wait()
 	return s.loseDisk(ctx, n, 0, func() error {
 		s.network(f, Rule{Drop: true}, Rule{Drop: true})
-		cut.Go(func() { hold(ctx, f.For); s.network(f, Rule{}, Rule{}) })
+		cut.Go(func() {
+			defer s.network(f, Rule{}, Rule{})
+			ctx, cancel := context.WithTimeout(ctx, f.For)
+			defer cancel()
+			for ; ctx.Err() == nil; hold(ctx, 250*time.Millisecond) {
+				if a, _ := n.call(ctx, request{method: http.MethodGet, path: "/me", token: s.warden.token}); a.status == http.StatusUnauthorized {
+					s.warden.rec.ejected(fmt.Sprintf("node %d returned 401 at %s, before it had joined", n.index, s.warden.rec.now()))
+				}
+			}
+		})
 		return n.kill()
 	})
 }
