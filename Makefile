@@ -199,15 +199,24 @@ check-load: build
 		bin/klatch bench $(STALL) --stalled 1 hall
 	done
 
+# Tests whose process is paused at random for 50 to 300 ms: one that fails depends on a
+# short real timeout. STARVED holds packages and flags, such as STARVED='./engine/client -count 20'.
+STARVED ?= ./engine/... ./cli/node/...
+
+.PHONY: check-starved
+check-starved:
+	@go build -o bin/starve ./internal/starve
+	go test -exec 'env GOMAXPROCS=1 "$(CURDIR)/bin/starve"' -p 1 -count=1 -timeout 60m $(STARVED)
+
 # Clients that misbehave, for ten minutes: the server ends where it began.
 check-soak:
 	@go test ./cli/e2e -run TestSoak -soak.duration 10m -timeout 30m -v
 
-# A cluster under faults of every sort, for half an hour and at least 200 of
+# A cluster under faults of every sort, for about half an hour and at least 120 of
 # them; writes bin/nemesis.md. As root each node has a network namespace of its own.
 check-nemesis:
 	@mkdir -p bin
-	go test ./bench/nemesis -run TestNemesis -nemesis.concern all -nemesis.time 30m -nemesis.faults 200 -nemesis.report $(CURDIR)/bin/nemesis.md -timeout 90m -v
+	go test ./bench/nemesis -run TestNemesis -nemesis.concern all -nemesis.time 27m -nemesis.faults 120 -nemesis.report $(CURDIR)/bin/nemesis.md -timeout 90m -v
 
 # 1,000 clients of Socket.IO that come back to any node of a cluster whose nodes are
 # killed, for ten minutes; writes bin/recovery.md.

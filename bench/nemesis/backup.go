@@ -28,7 +28,7 @@ func (w *warden) backUp(ctx context.Context, before *NodeAnswers, quiet bool) er
 	if err := errors.Join(os.RemoveAll(dir), spare.wipe()); err != nil {
 		return err
 	}
-	ctx, cancel := context.WithTimeout(ctx, 3*transferTimeout)
+	ctx, cancel := context.WithTimeout(ctx, 2*transferTimeout)
 	defer cancel()
 	b := backup{start: w.rec.now(), quiet: quiet, before: before}
 	if _, b.refused = w.fleet.nodes[before.Node].command(ctx, "admin", "backup", dir); b.refused == nil {

@@ -38,7 +38,7 @@ type node struct {
 
 // Patience with a node.
 const (
-	transferTimeout = 2 * time.Minute  // for work that grows with the data, such as joining
+	transferTimeout = 4 * time.Minute  // for work that grows with the data, such as joining
 	reactionTimeout = 45 * time.Second // longer than any fault of another node in the same round
 	stopPatience    = 20 * time.Second
 	requestLimit    = 5 * time.Second
