@@ -142,6 +142,10 @@ func (e *Engine) attachments(who *Identity, post NewMessage) ([]Attachment, erro
 	if len(list) > maxAttachments {
 		return nil, invalidField("attachments", "too_long", fmt.Sprintf("a message may have at most %d files", maxAttachments))
 	}
+	repeated, _, err := e.repeatedFiles(who.User, post)
+	if err != nil {
+		return nil, err
+	}
 	files := make([]Attachment, 0, len(list))
 	for _, n := range list {
 		if err := checkText("description", n.Description, 0, maxDescription); err != nil {
@@ -150,7 +154,7 @@ func (e *Engine) attachments(who *Identity, post NewMessage) ([]Attachment, erro
 		if e.cfg.Uploads == nil {
 			return nil, invalidField("attachments", "unknown", "this server takes no uploads")
 		}
-		file, err := e.uploaded(who.User, post, n.Upload)
+		file, err := e.uploaded(who.User, n.Upload, repeated)
 		if errors.Is(err, ErrNotFound) {
 			return nil, invalidField("attachments", "unknown", "you have no such upload: it ends after a day")
 		}
@@ -163,29 +167,43 @@ func (e *Engine) attachments(who *Identity, post NewMessage) ([]Attachment, erro
 	return files, nil
 }
 
-// uploaded returns an upload for a post. A repeated post takes it from its first message, because the
-// upload may have expired or gone with its node since (I7).
-func (e *Engine) uploaded(user ID, post NewMessage, upload ID) (Attachment, error) {
-	if post.Nonce == "" {
-		return e.cfg.Uploads.Uploaded(user, upload)
+// repeatedFiles returns the files of the message that a post repeats, if there is one, and whether it
+// has been deleted. Its uploads may have expired or gone with their node since (I7).
+func (e *Engine) repeatedFiles(user ID, post NewMessage) (files []Attachment, deleted bool, err error) {
+	store, ok := e.store.(PostReader)
+	if !ok || post.Nonce == "" {
+		return nil, false, nil
 	}
 	refs, _, err := e.store.Nonce(user, post.Nonce)
-	if err != nil {
-		return Attachment{}, err
+	if refs = inRoom(refs, post.Room); err != nil || len(refs) == 0 {
+		return nil, false, err
 	}
-	for _, ref := range inRoom(refs, post.Room) {
-		first, err := e.store.Message(ref.Room, ref.Message, ID{})
-		if err != nil && !errors.Is(err, ErrNotFound) {
-			return Attachment{}, err
-		}
-		for _, file := range first.Files {
-			if file.ID == upload {
-				file.URL, file.Preview = "", ""
-				return file, nil
-			}
-		}
+	id := refs[len(refs)-1].Message
+	if e.cfg.Now().Sub(id.Time().Std()) >= nonceWindow {
+		return nil, false, nil
+	}
+	first, err := store.Posted(post.Room, id)
+	if err != nil {
+		return nil, false, err
+	}
+	m, err := e.store.Message(post.Room, id, ID{})
+	return first.Files, err == nil && m.Deleted, nil // the committer reads it again, and reports an error
+}
+
+// uploaded returns an upload from the files of a repeated message, or from Uploads.
+func (e *Engine) uploaded(user, upload ID, repeated []Attachment) (Attachment, error) {
+	if i := slices.IndexFunc(repeated, func(f Attachment) bool { return f.ID == upload }); i >= 0 {
+		return repeated[i], nil
 	}
 	return e.cfg.Uploads.Uploaded(user, upload)
+}
+
+// securePost is secure for a post. One that repeats a deleted message needs no files.
+func (e *Engine) securePost(user ID, post NewMessage, files []Attachment) (Durability, error) {
+	if first, deleted, err := e.repeatedFiles(user, post); err != nil || deleted && slices.Equal(first, files) {
+		return DurableMajority, err
+	}
+	return e.secure(contentsOf(files))
 }
 
 // attached returns the event that follows a post with files; nil for other posts.

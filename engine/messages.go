@@ -54,7 +54,7 @@ func (e *Engine) PostAsync(who *Identity, n NewMessage, done func(Message, Recei
 		return
 	}
 	if files := ev.Payload.(*Posted).Files; len(files) > 0 {
-		level, err := e.secure(contentsOf(files))
+		level, err := e.securePost(who.User, n, files)
 		if err != nil {
 			done(Message{}, Receipt{}, err)
 			return

@@ -242,6 +242,16 @@ func TestUploadOutlivesItsNode(t *testing.T) {
 	if again, _, err := postUpload(t, onB, uncopied); err != nil || again.ID != first.ID {
 		t.Errorf("a repeated post whose upload has gone: %+v, %v", again, err)
 	}
+	err = onB.Do(t.Context(), http.MethodDelete, "/rooms/tea/messages/"+first.ID, nil, nil)
+	for _, n := range g.nodes {
+		err = errors.Join(err, os.RemoveAll(filepath.Join(n.data, "files", "content")))
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	if again, _, err := postUpload(t, onB, uncopied); err != nil || again.ID != first.ID || !again.Deleted {
+		t.Errorf("a repeated post whose message and file have gone: %+v, %v", again, err)
+	}
 	if _, _, err := postUpload(t, onB, discarded); !errors.Is(err, &client.Error{Code: "invalid_field"}) {
 		t.Errorf("a discarded upload: %v", err)
 	}
