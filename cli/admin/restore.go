@@ -8,6 +8,7 @@ import (
 
 	"github.com/urfave/cli/v2"
 
+	"github.com/klatch-chat/klatch/cli/config"
 	"github.com/klatch-chat/klatch/cli/terminal"
 	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/storage"
@@ -85,5 +86,27 @@ func unpack(ctx context.Context, c *cli.Context, from, data string, want func(en
 	defer shut()
 	progress := newProgress(c.App.ErrWriter)
 	defer progress.End()
-	return backup.RestoreOnly(ctx, a, data, toolOptions(), progress.bytes("restore"), want)
+	ctx, cancel := context.WithCancelCause(ctx)
+	defer cancel(nil)
+	show := progress.bytes("restore")
+	sum, origin, err := backup.RestoreOnly(ctx, a, data, toolOptions(), func(n int64) {
+		show(n)
+		if c.IsSet("room") && crowdsNode(data, c.String("data")) {
+			cancel(fmt.Errorf("unpacking the backup in %s would fill the node's disk: set TMPDIR to a directory on another one", data))
+		}
+	}, want)
+	if errors.Is(err, context.Canceled) {
+		err = context.Cause(ctx)
+	}
+	return sum, origin, err
+}
+
+// crowdsNode reports whether both a scratch directory and the running node are nearly out of space,
+// as they are on one disk. The node refuses writes at half of this limit.
+func crowdsNode(scratch, data string) bool {
+	low := func(dir string) bool {
+		usage, err := config.Disk.GetDiskUsage(dir)
+		return err == nil && usage.AvailBytes < 128<<20
+	}
+	return low(scratch) && low(data)
 }

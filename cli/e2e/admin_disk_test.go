@@ -55,3 +55,20 @@ func TestFullDisk(t *testing.T) {
 	t.Setenv("TMPDIR", filepath.Join(out, "missing")) // as in the container image
 	mustRun(t, "admin", "check", "--data", data)
 }
+
+// tightDisk has enough room for a node, and little more.
+type tightDisk struct{ vfs.FS }
+
+func (tightDisk) GetDiskUsage(string) (vfs.DiskUsage, error) {
+	return vfs.DiskUsage{AvailBytes: 100 << 20, TotalBytes: 1 << 30}, nil
+}
+
+func TestRestoreRoomLeavesSpace(t *testing.T) {
+	before := config.Disk
+	t.Cleanup(func() { config.Disk = before })
+	config.Disk = tightDisk{before}
+	data, _, _ := startTeaNode(t, values{})
+	saved := filepath.Join(t.TempDir(), "backup")
+	mustRun(t, "admin", "backup", saved, "--data", data)
+	mustReport(t, []string{"would fill the node's disk"}, "admin", "restore", saved, "--room", "tea", "--as", "copy", "--data", data)
+}
