@@ -59,6 +59,7 @@ func applyAsRelease(t *testing.T, s *Store, e engine.Event, first bool) {
 // TestI3Downgrade: after released versions have written to a store, it has the same bytes as one that
 // was never downgraded. So has a node that receives its snapshot.
 func TestI3Downgrade(t *testing.T) {
+	sequential(t)
 	for seed := range uint64(max(*histories/10, 20)) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			w, disk := newWorld(seed, 3, 300, 0), vfs.NewMem()
