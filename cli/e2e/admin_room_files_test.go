@@ -207,6 +207,13 @@ func TestClusterBackupAndRestoreRoom(t *testing.T) {
 	mustRun(t, "admin", "restore", saved, "--room", "tea", "--data", a.data)
 	checkTea(t, ann)
 	await(t, "the restored files on the second node", func() bool { return maps.Equal(filesIn(t, b.data), want) })
+	var room struct{ ID string }
+	mustSucceed(t, ann.Do(t.Context(), http.MethodGet, "/rooms/tea", nil, &room))
+	ann.URL = b.url()
+	await(t, "the restored room on the second node", func() bool { // its events may follow the files
+		return ann.Do(t.Context(), http.MethodGet, "/rooms/"+room.ID+"/messages", nil, nil) == nil
+	})
+	checkTea(t, ann)
 	b.stop()
 	if sweepForAWeek(t, b.data); !maps.Equal(filesIn(t, b.data), want) {
 		t.Error("the second node sweeps the restored files")
