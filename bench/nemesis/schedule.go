@@ -27,7 +27,7 @@ type round struct {
 }
 
 // joinDelay is longer than a node that has data waits for its peers before it serves alone.
-const joinDelay = 7 * time.Second
+const joinDelay = 12 * time.Second
 
 func newSchedule(c Config) *schedule {
 	s := &schedule{rng: rand.New(rand.NewPCG(c.Seed, hash(c.Concern))), nodes: c.Nodes, together: 1, longest: c.Longest}
