@@ -60,6 +60,10 @@ func (r *run) run(ctx context.Context) (*Answers, error) {
 	if err := r.warden.open(ctx, r.fleet, r.users); err != nil {
 		return nil, fmt.Errorf("open the rooms: %w", err)
 	}
+	// A node that restarts without any file counts as new: behind a firewall it is never ready.
+	for _, n := range r.fleet.nodes {
+		r.warden.shareOn(ctx, n, smallFile)
+	}
 	if err := r.connect(ctx); err != nil {
 		return nil, fmt.Errorf("open a session: %w", err)
 	}
