@@ -1,12 +1,9 @@
 package cluster
 
-import (
-	"errors"
-	"strings"
-)
+import "strings"
 
 // Alone reports whether this node was told to join others and knows no live one. It then
-// serves a chat of its own: several such nodes behind one load balancer are as many chats.
+// serves the data that it has or, if it has never joined, refuses clients.
 func (c *Cluster) Alone() bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -20,6 +17,15 @@ const aloneProblem = "no other member found: it serves alone"
 // reportAlone logs that this node is alone, at most once a minute. The addresses of --join may
 // be this node's own, which always answers.
 func (c *Cluster) reportAlone(tried []string, err error) {
+	if c.joining.Load() {
+		if err == nil || len(c.allLinks()) > 0 {
+			return
+		}
+		if _, ok := c.reports.Allow("joining"); ok {
+			c.log.Warn("this node has not joined its cluster, and refuses clients", "addresses", strings.Join(tried, " "), "err", joinText(err), "remedy", joinRemedy)
+		}
+		return
+	}
 	if !c.Alone() {
 		return
 	}
@@ -28,18 +34,10 @@ func (c *Cluster) reportAlone(tried []string, err error) {
 	}
 }
 
-// joinText returns why no other member was found, on one line: memberlist's errors take several.
+// joinText returns why no other member was found, on one line.
 func joinText(err error) string {
 	if err == nil {
 		return "only this node answers there"
 	}
-	var several interface{ WrappedErrors() []error }
-	if !errors.As(err, &several) {
-		return err.Error()
-	}
-	var texts []string
-	for _, e := range several.WrappedErrors() {
-		texts = append(texts, e.Error())
-	}
-	return strings.Join(texts, "; ")
+	return strings.ReplaceAll(strings.TrimSpace(err.Error()), "\n", "; ")
 }

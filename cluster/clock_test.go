@@ -71,10 +71,13 @@ func TestClockSetBack(t *testing.T) {
 	converge(t, lower, back)
 }
 
-// TestAlone: a node whose list of members names only itself, as the same list does on every
-// node, says that it is alone until it finds somebody.
+// TestAlone: a node with data whose --join does not answer says that it is alone until it finds
+// somebody.
 func TestAlone(t *testing.T) {
-	a := openNodeWith(t, vfs.NewMem(), func(c *Config) {
+	a := openNode(t, vfs.NewMem(), engine.DurableOne)
+	a.user("ann")
+	a.stop()
+	a = openNodeWith(t, a.fs, func(c *Config) {
 		c.Join, c.startTimeout = []string{"127.0.0.1:1"}, 100*time.Millisecond
 	})
 	if !a.Alone() || !a.cluster.Stats().Alone || a.cluster.Members()[0].Problem == "" {

@@ -49,13 +49,16 @@ type Cluster struct {
 	ctx       context.Context // ends with Close
 	cancel    context.CancelFunc
 	replanNow chan struct{}
-	saving    chan struct{}  // holds one value while the roster is written to disk: a lock
+	saving    chan struct{}  // holds one value while a local value is written to disk: a lock
+	gossiping chan struct{}  // closed when list is set
 	wg        sync.WaitGroup // every goroutine; call Add under mu, and never after closing is set
 
 	dropped, snapshotsTaken atomic.Uint64
-	sessions                atomic.Int64  // on this node, updated every second
-	writer                  atomic.Uint64 // the origin of this node's events: origin, or the one that it took since
-	unconfirmed             atomic.Bool   // nobody knows how far this node's events go, and it has no new origin yet
+	sessions                atomic.Int64                 // on this node, updated every second
+	writer                  atomic.Uint64                // the origin of this node's events: origin, or the one that it took since
+	unconfirmed             atomic.Bool                  // nobody knows how far this node's events go, and it has no new origin yet
+	joining                 atomic.Bool                  // the node started empty, and lacks the cluster's data (join.go)
+	stale                   atomic.Pointer[engine.Error] // why the node leaves its clients to a peer; nil: it does not (readiness.go)
 
 	mu               sync.Mutex         // taken before link.mu; never held during a call of memberlist, the store or the engine that may wait
 	runs             map[string]*member // by name: each run of a node that gossip reports as alive
@@ -68,6 +71,10 @@ type Cluster struct {
 	streams          map[engine.Origin]*source
 	roster           roster
 	unsaved          bool
+	adopted          lineage         // origins of this cluster that the log and the roster may lack
+	verifying        map[string]bool // addresses of unknown nodes that are being probed
+	onlySelf         bool            // the last search found this node at every address
+	recoverTo        engine.Position // what the peers had when the disk last accepted no writes
 	snapshotTransfer *snapshotTransfer
 	snapshotTries    int
 	started          bool
@@ -89,13 +96,19 @@ func New(cfg Config) (*Cluster, error) {
 		concern: newWriteConcern(cfg.Concern), relays: newRelayLimit(), reports: engine.NewLimiter[string](engine.Rate{PerSecond: 1. / 60, Burst: 1}, time.Now),
 		replanNow: make(chan struct{}, 1), saving: make(chan struct{}, 1),
 		runs: map[string]*member{}, members: map[engine.Origin]*member{}, drained: map[engine.Origin]bool{}, problems: map[engine.Origin]string{}, open: map[*link]struct{}{}, links: map[engine.Origin]*link{}, unlinkedSince: map[engine.Origin]time.Time{},
-		streams: map[engine.Origin]*source{},
+		streams: map[engine.Origin]*source{}, adopted: lineage{}, verifying: map[string]bool{}, gossiping: make(chan struct{}),
 	}
 	c.ctx, c.cancel = context.WithCancel(context.Background())
 	if err := c.loadRoster(); err != nil {
 		return nil, err
 	}
-	c.transport, err = listen(transportConfig{Bind: cfg.Bind, Advertise: cfg.Advertise, Key: cfg.Key, Logger: cfg.Logger, Now: cfg.Now, Tunnels: cfg.Tunnels, Members: cfg.Join})
+	if err := c.loadJoining(); err != nil {
+		return nil, fmt.Errorf("read whether the node has joined its cluster: %w", err)
+	}
+	if !c.writable() && c.expectsMembers() {
+		c.stale.Store(errFull)
+	}
+	c.transport, err = listen(transportConfig{Bind: cfg.Bind, Advertise: cfg.Advertise, Key: cfg.Key, Logger: cfg.Logger, Now: cfg.Now, Tunnels: cfg.Tunnels, Members: cfg.Join, AdmitsTunnel: c.admitsTunnel})
 	if err != nil {
 		return nil, err
 	}
@@ -117,6 +130,7 @@ func (c *Cluster) Start(ctx context.Context, e *engine.Engine) error {
 		return fmt.Errorf("start gossip: %w", err)
 	}
 	c.list = list
+	close(c.gossiping)
 	c.startWorker(c.accept)
 	c.startWorker(c.replicate)
 	first := make(chan struct{})
@@ -131,8 +145,9 @@ func (c *Cluster) Start(ctx context.Context, e *engine.Engine) error {
 	}
 	c.mu.Lock()
 	c.started = true
-	alone := len(c.links) == 0 && c.roster.size() > 1
+	alone := len(c.links) == 0 && c.roster.size() > 1 && !c.joining.Load()
 	c.mu.Unlock()
+	c.finishJoining()
 	c.replan()
 	if alone {
 		c.log.Warn("no link to any member of the cluster: serving alone, and retrying")
@@ -231,13 +246,18 @@ func (c *Cluster) allLinks() []*link {
 // dialled.
 func (c *Cluster) hello(to engine.Origin) []byte {
 	c.mu.Lock()
-	records := c.roster.list()
+	records, phase, adopted := c.roster.list(), c.phaseLocked(), c.adopted.list()
 	c.mu.Unlock()
+	var join []string
+	if phase == phaseSearching {
+		join = c.cfg.Join
+	}
 	now := c.cfg.Now()
 	return encodeFrame(frameHello, hello{
 		Oldest: protocolOldest, Newest: protocolVersion, Origin: c.origin,
 		Position: c.store.Position().String(), Version: c.cfg.Version, Roster: records, Boot: c.boot, To: to,
 		Clock: now.UnixMicro(), Latest: c.engine.Newest(), Ahead: c.machineAhead(now),
+		Phase: phase, Adopted: adopted, Join: join,
 	})
 }
 
@@ -315,10 +335,10 @@ func (c *Cluster) unlink(l *link) {
 func (c *Cluster) status(l *link) status {
 	missing, hasFiles := c.files()
 	c.mu.Lock()
-	serves := c.caughtUp && !c.draining
+	serves := c.caughtUp && !c.draining && c.stale.Load() == nil
 	s := status{Ready: serves && hasFiles, Copying: serves && !hasFiles, Draining: c.draining, FilesMissing: missing}
 	c.mu.Unlock()
-	s.Full = !c.writable()
+	s.Full, s.Joined = !c.writable(), !c.joining.Load()
 	s.Connections, s.Floor = int(c.sessions.Load()), c.newestFloor()
 	p, here := l.peerStatus.Load(), c.store.Position()
 	if s.Position = here.String(); p != nil && p.Floor == here.Floor() {
@@ -333,6 +353,13 @@ func (c *Cluster) status(l *link) status {
 		s.Echo, s.Held = p.Sent, time.Since(p.received)
 	}
 	return s
+}
+
+// announce sends this node's status to all peers.
+func (c *Cluster) announce() {
+	for _, l := range c.allLinks() {
+		l.queueStatus()
+	}
 }
 
 // Node returns this node's ID.

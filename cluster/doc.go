@@ -21,6 +21,9 @@
 //     and no event from the future is taken (clock.go).
 //   - Users of a dead node are not shown as present. After a partition heals, all nodes agree
 //     within seconds.
+//   - Installations with no history in common do not merge, even with the same key.
+//   - A node refuses clients with a retryable error until it has joined, and while it cannot
+//     apply events and a peer can serve them (readiness.go).
 //
 // # Not guaranteed
 //
@@ -77,7 +80,39 @@
 // Dialled tunnels end when gossip reports the peer as dead, so that their users need not
 // wait for TCP to notice.
 //
+// # Identity
+//
+// The identity of a cluster is its history. A node's lineage is the set of origins in its log
+// and its roster. Origins are random, so two nodes belong to one cluster exactly if their
+// lineages overlap (identity.go). Lineages only grow, and overlap from the first link on, so no
+// partition, restart, upgrade or downgrade splits a cluster. Backups and exports carry the
+// log, and with it the identity. The hello of every released version has position and roster.
+//
+// A probe reads a node's hello and makes no link. A node probes an address before it gossips
+// with it, and keeps an unknown node out of the member list until it has probed it. Each link
+// checks the lineage again before rosters, events or snapshots pass. A tunnel names the member
+// that it is for, which an older version neither does nor checks.
+//
+// # Joining
+//
+// A node without --join is an installation from its first start. An empty node with --join
+// probes those addresses and adopts the lineage that it finds (join_search.go), never that of a
+// node that merely calls it. Where it finds other empty nodes, it follows their --join too. If
+// every address answers and none has a cluster, it adopts the IDs of all these nodes. Their
+// sets overlap, so they form one cluster without an election. If an address does not answer,
+// they wait: that node may have the data. A node that finds only itself starts a cluster.
+//
+// The node has joined when it has the events of a peer that has joined, or of every node of its
+// lineage (join.go). Without a link it accepts no write, not even the operator's: that would
+// make it an installation of its own.
+//
 // # Rejected alternatives
+//
+// A random cluster ID: the halves of a cluster that is partitioned during its upgrade would
+// choose two, and older versions and their backups have none. Only the common history could
+// settle those cases, and then the ID adds nothing. A label in memberlist, or keys derived
+// from an ID: older versions could not take part. A timeout after which empty nodes start a
+// cluster: they would sign out the users of a cluster that is only down.
 //
 // Events over memberlist: its reliable send dials a connection for each message, and its
 // packets hold 1,400 bytes. Nodes that push what they think others lack: with three nodes,

@@ -45,6 +45,8 @@ func (c *Cluster) Accepting() error {
 	switch {
 	case !c.started:
 		return errSearching
+	case c.joining.Load() && len(c.links) == 0:
+		return errNotJoined
 	case c.unconfirmed.Load():
 		return errUnconfirmed
 	case c.lacksOwnLocked():
@@ -73,7 +75,7 @@ var errLost = &engine.Error{
 func (c *Cluster) Expects(o engine.Origin) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if !c.started && c.expectsMembersLocked() {
+	if c.joining.Load() || !c.started && c.expectsMembersLocked() {
 		return true
 	}
 	if c.members[o] != nil || c.links[o] != nil {

@@ -64,5 +64,8 @@ func parseGossipLine(line []byte) (slog.Level, string) {
 		}
 	}
 	line = bytes.TrimPrefix(line, []byte("memberlist: "))
+	if bytes.HasSuffix(line, []byte(errUnverified.Error())) {
+		level = slog.LevelDebug // every new node is unknown at first
+	}
 	return level, string(line[:min(len(line), gossipLogLine)])
 }

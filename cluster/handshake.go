@@ -65,6 +65,12 @@ var (
 type handshaker struct {
 	key         []byte
 	certificate tls.Certificate
+	serverName  string
+}
+
+// naming returns a copy that sends a TLS server name when it dials.
+func (h *handshaker) naming(name string) *handshaker {
+	return &handshaker{h.key, h.certificate, name}
 }
 
 func newHandshaker(key []byte) (*handshaker, error) {
@@ -93,6 +99,7 @@ func throwAwayCertificate() (tls.Certificate, error) {
 func (h *handshaker) config(protocols ...string) *tls.Config {
 	return &tls.Config{
 		MinVersion:             tls.VersionTLS13,
+		ServerName:             h.serverName,
 		NextProtos:             protocols,
 		Certificates:           []tls.Certificate{h.certificate},
 		SessionTicketsDisabled: true,

@@ -36,9 +36,7 @@ func (c *Cluster) Drain() {
 	c.mu.Lock()
 	c.draining = true
 	c.mu.Unlock()
-	for _, l := range c.allLinks() {
-		l.queueStatus()
-	}
+	c.announce()
 }
 
 // Leave removes this node from the member list at once. The node still counts for

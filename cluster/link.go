@@ -51,6 +51,11 @@ type link struct {
 	version       string // of the peer's program
 	since         time.Time
 	helloPosition engine.Position // the position in the peer's hello
+	info          *peerInfo
+	probing       bool // this node dialled only to read the peer's hello
+	probed        bool // the peer did
+
+	joinedAt atomic.Pointer[engine.Position] // the peer's position when it first said that it has joined
 
 	heard  atomic.Int64 // when the last frame came, as time since processStart
 	wake   chan struct{}
@@ -98,8 +103,12 @@ const gwsBuffer = 32 << 10
 
 // clientSocket opens the WebSocket connection on a connection that this node dialled.
 func clientSocket(l *link) (*gws.Conn, error) {
+	path := linkPath
+	if l.probing {
+		path = probePath
+	}
 	ws, _, err := gws.NewClientFromConn(l, &gws.ClientOption{
-		Addr: "ws://klatch/link", ReadMaxPayloadSize: maxFrame, ReadBufferSize: gwsBuffer, WriteMaxPayloadSize: maxFrame,
+		Addr: "ws://klatch" + path, ReadMaxPayloadSize: maxFrame, ReadBufferSize: gwsBuffer, WriteMaxPayloadSize: maxFrame,
 		HandshakeTimeout: helloTimeout, Logger: noLogger{},
 	}, l.net)
 	return ws, err
@@ -114,6 +123,7 @@ func serverSocket(l *link) (*gws.Conn, error) {
 	if err != nil {
 		return nil, err
 	}
+	l.probed = r.URL.Path == probePath
 	up := gws.NewUpgrader(l, &gws.ServerOption{
 		ReadMaxPayloadSize: maxFrame, ReadBufferSize: gwsBuffer, WriteMaxPayloadSize: maxFrame,
 		HandshakeTimeout: helloTimeout, Logger: noLogger{},
@@ -138,7 +148,7 @@ func (l *link) run() error {
 	}
 	defer l.cluster.unlink(l)
 	var err error
-	if l.to != 0 {
+	if l.to != 0 || l.probing {
 		l.ws, err = clientSocket(l)
 	} else {
 		l.ws, err = serverSocket(l)
@@ -149,7 +159,9 @@ func (l *link) run() error {
 	if err := l.net.SetReadDeadline(time.Now().Add(helloTimeout)); err != nil {
 		return err
 	}
-	l.send(l.cluster.hello(l.to))
+	if l.to != 0 || l.probed {
+		l.send(l.cluster.hello(l.to))
+	}
 	written := make(chan struct{})
 	go func() { defer close(written); l.write() }()
 	l.read()
@@ -217,6 +229,9 @@ func (l *link) OnPong(*gws.Conn, []byte) {}
 // OnMessage implements gws.Event. gws calls it for one frame at a time.
 func (l *link) OnMessage(_ *gws.Conn, m *gws.Message) {
 	defer m.Close()
+	if !l.greeted && l.ended() {
+		return // buffered behind a hello that was refused
+	}
 	b := m.Bytes()
 	l.heard.Store(int64(time.Since(processStart)))
 	l.stats.bytesReceived.Add(uint64(len(b)))

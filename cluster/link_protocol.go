@@ -31,11 +31,27 @@ import (
 //	snapshot {}                                  ->   "send me all that you have"
 //	                                            <-    chunks, then an empty one
 //
+// The dialler sends hello first, and the listener answers only a node of its cluster. On a
+// connection to probePath the listener sends hello first, as older versions always do, and no
+// link follows.
+//
 // maxFrame bounds the size of a frame, and window the bytes of events that are sent and not
 // acknowledged.
 const (
 	protocolVersion = 1 // the newest version; hello also names the oldest
 	protocolOldest  = 1
+)
+
+const linkPath, probePath = "/link", "/probe"
+
+// phase says how far a node is with joining its cluster.
+type phase uint8
+
+const (
+	phaseUnknown   phase = 0 // an older version
+	phaseSearching phase = 1 // empty, and has found no cluster
+	phaseJoining   phase = 2 // has adopted a lineage, and waits for the events
+	phaseJoined    phase = 3
 )
 
 type frameKind byte
@@ -71,6 +87,10 @@ type hello struct {
 	Clock    int64          `cbor:"9,keyasint,omitempty"`  // microseconds of the sender's clock
 	Latest   engine.Stamp   `cbor:"10,keyasint,omitempty"` // of the newest event that the sender has
 	Ahead    time.Duration  `cbor:"11,keyasint,omitempty"` // of the machine's clock, if that was set: see status
+
+	Phase   phase           `cbor:"12,keyasint,omitempty"`
+	Adopted []engine.Origin `cbor:"13,keyasint,omitempty"` // its lineage, with Position and Roster
+	Join    []string        `cbor:"14,keyasint,omitempty"` // its --join, in phaseSearching
 }
 
 type want struct {
@@ -95,6 +115,7 @@ type status struct {
 
 	FilesMissing *int64 `cbor:"12,keyasint,omitempty"` // nil: unknown
 	Copying      bool   `cbor:"13,keyasint,omitempty"` // only missing files keep it from being ready
+	Joined       bool   `cbor:"14,keyasint,omitempty"` // it is in phaseJoined
 }
 
 // relay carries one notice that is not stored.

@@ -55,6 +55,9 @@ func (l *link) greet(body []byte) error {
 	if err != nil || h.Origin == 0 {
 		return fmt.Errorf("%w: hello", errFrame)
 	}
+	if err := l.identify(newPeerInfo(h, pos)); err != nil {
+		return err
+	}
 	if h.To != 0 && h.To != l.cluster.origin || l.to != 0 && h.Origin != l.to {
 		return errMoved
 	}
@@ -142,6 +145,9 @@ func (l *link) position(body []byte) error {
 		p.rtt = max(0, l.cluster.cfg.Now().Sub(time.UnixMicro(s.Echo))-s.Held)
 	}
 	l.peerStatus.Store(p)
+	if (s.Joined || s.Ready) && l.joinedAt.CompareAndSwap(nil, &p.position) {
+		l.cluster.replan()
+	}
 	l.mu.Lock()
 	opened := l.snd.acknowledge(pos)
 	l.mu.Unlock()

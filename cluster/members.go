@@ -19,6 +19,7 @@ import (
 
 const (
 	rejoinEvery  = 3 * time.Second
+	searchLeast  = 100 * time.Millisecond // the first pause of a node that has not joined
 	leaveTimeout = 2 * time.Second
 	// The pause between two attempts to dial a member.
 	redialLeast, redialMost = 100 * time.Millisecond, 2 * time.Second
@@ -29,6 +30,8 @@ const (
 type meta struct {
 	Version string `cbor:"1,keyasint"`
 	Public  string `cbor:"2,keyasint"`
+
+	NamesTunnels bool `cbor:"3,keyasint,omitempty"` // see tunnelName
 }
 
 // boot identifies one run of a node: it is the time of its start in milliseconds. A node's
@@ -64,7 +67,7 @@ type member struct {
 func (c *Cluster) gossip() *memberlist.Config {
 	m := memberlist.DefaultLANConfig()
 	m.Name = memberName(c.origin, c.boot)
-	m.Delegate, m.Events = (*delegate)(c), (*delegate)(c)
+	m.Delegate, m.Events, m.Alive = (*delegate)(c), (*delegate)(c), (*delegate)(c)
 	m.TCPTimeout = 5 * time.Second
 	m.PushPullInterval = 10 * time.Second
 	m.SuspicionMaxTimeoutMult = 2
@@ -84,7 +87,7 @@ var (
 
 // NodeMeta implements memberlist.Delegate.
 func (g *delegate) NodeMeta(limit int) []byte {
-	b := encodeFrame(0, meta{g.cfg.Version, g.cfg.Public})[1:]
+	b := encodeFrame(0, meta{g.cfg.Version, g.cfg.Public, true})[1:]
 	if len(b) > limit {
 		return nil
 	}
@@ -118,7 +121,7 @@ func (c *Cluster) joined(n *memberlist.Node) {
 		return
 	}
 	m := &member{origin: o, boot: b, address: n.Address(), since: time.Now(), gone: make(chan struct{})}
-	_ = decodeFrame(n.Meta, &m.meta) // for display only
+	_ = decodeFrame(n.Meta, &m.meta) // without it, the node counts as an older version
 	c.mu.Lock()
 	old := c.runs[n.Name]
 	c.runs[n.Name] = m
@@ -276,7 +279,7 @@ func (c *Cluster) accept() {
 func (c *Cluster) serve(conn net.Conn) {
 	l := newLink(c, conn, 0)
 	err := l.run()
-	if l.peer == 0 && !errors.Is(err, errClock) || errors.Is(err, errDuplicateID) {
+	if l.peer == 0 && !l.probed && !errors.Is(err, errClock) || errors.Is(err, errDuplicateID) {
 		c.reportLink(0, conn.RemoteAddr().String(), err)
 	}
 }
@@ -284,7 +287,7 @@ func (c *Cluster) serve(conn net.Conn) {
 // reportLink logs why a link failed, at most once a minute for each node, host and level.
 // What an administrator must fix is logged as an error.
 func (c *Cluster) reportLink(o engine.Origin, address string, err error) {
-	if err == nil || errors.Is(err, errClosing) || errors.Is(err, errReplaced) {
+	if err == nil || errors.Is(err, errClosing) || errors.Is(err, errReplaced) || errors.Is(err, errForeign) {
 		return
 	}
 	level := slog.LevelInfo
@@ -316,14 +319,20 @@ func (c *Cluster) noteProblem(o engine.Origin, err error) {
 
 // join contacts known members that are not alive here, until Close.
 func (c *Cluster) join(first chan<- struct{}) {
+	pause := searchLeast
 	for n := 0; ; n++ {
-		if addrs := c.missing(n == 0); len(addrs) > 0 {
-			found, err := c.list.Join(addrs)
+		if addrs := c.missing(n == 0); c.mayAdopt() {
+			c.reportAlone(addrs, c.search())
+		} else if len(addrs) > 0 {
+			err := c.contactAll(addrs)
 			if len(c.cfg.Join) > 0 {
 				c.reportAlone(addrs, err)
-			} else if found == 0 && n%20 == 0 {
+			} else if err != nil && n%20 == 0 && len(c.missing(false)) >= len(addrs) {
 				c.log.Warn("no member answers; trying again", "addresses", strings.Join(addrs, " "), "err", joinText(err))
 			}
+		}
+		if !c.joining.Load() {
+			pause = rejoinEvery
 		}
 		if n == 0 {
 			close(first)
@@ -331,8 +340,9 @@ func (c *Cluster) join(first chan<- struct{}) {
 		select {
 		case <-c.ctx.Done():
 			return
-		case <-time.After(rejoinEvery):
+		case <-time.After(pause):
 		}
+		pause = min(pause*3/2, rejoinEvery)
 	}
 }
 
@@ -340,8 +350,8 @@ func (c *Cluster) join(first chan<- struct{}) {
 const maxTried = 16
 
 // missing lists addresses of known members that are not alive here, others each time if there are
-// many. The first time, and while this node knows no live member, it adds those of --join: a name
-// may resolve to new addresses.
+// many. The first time, and while this node knows no live member or has not joined, it adds
+// those of --join: a name may resolve to new addresses.
 func (c *Cluster) missing(first bool) (addrs []string) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -354,7 +364,7 @@ func (c *Cluster) missing(first bool) (addrs []string) {
 		rand.Shuffle(len(addrs), func(i, j int) { addrs[i], addrs[j] = addrs[j], addrs[i] })
 		addrs = addrs[:maxTried]
 	}
-	if first || len(c.members) == 0 {
+	if first || len(c.members) == 0 || c.joining.Load() {
 		for _, a := range c.cfg.Join {
 			addrs = append(addrs, WithPort(a))
 		}

@@ -11,7 +11,10 @@ func unavailable(message string) *engine.Error {
 	return &engine.Error{Code: engine.CodeUnavailable, RetryAfter: time.Second, Message: message}
 }
 
+const joinRemedy = "start a member that --join names, or correct --join and --cluster-key. To create a new cluster, start all nodes that --join names, or one node without --join"
+
 var (
+	errNotJoined  = unavailable("this node has not joined its cluster yet: try again, or use another node. Its operator must " + joinRemedy)
 	errDraining   = unavailable("this node is leaving: use another node")
 	errCatchingUp = unavailable("this node is still receiving the events of its cluster: try again, or use another node")
 	errFull       = unavailable("this node's disk accepts no writes, so its data is out of date: use another node. It recovers by itself when the disk has space again")
@@ -22,15 +25,14 @@ func (c *Cluster) Ready() bool { return c.Readiness() == nil }
 
 // Readiness returns the reason why load balancers should avoid this node, or nil.
 func (c *Cluster) Readiness() error {
-	full := !c.writable()
 	missing, hasFiles := c.files()
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	switch {
+	switch refusal := c.refusalLocked(); {
 	case c.draining:
 		return errDraining
-	case full && c.healthyPeerLocked():
-		return errFull
+	case refusal != nil:
+		return refusal
 	case !c.started:
 		return errSearching
 	case !c.caughtUp:
@@ -41,6 +43,70 @@ func (c *Cluster) Readiness() error {
 		return unavailable("this node still checks which files it must copy from the other nodes: keep them running")
 	}
 	return unavailable(fmt.Sprintf("this node still copies %d files from the other nodes: keep them running", *missing))
+}
+
+// Refusal returns why the node must not answer clients from its data, or nil. The engine calls
+// it for every request, so it takes no lock while the node serves.
+func (c *Cluster) Refusal() error {
+	if !c.joining.Load() && c.stale.Load() == nil {
+		return nil
+	}
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if err := c.refusalLocked(); err != nil {
+		return err
+	}
+	return nil
+}
+
+func (c *Cluster) refusalLocked() *engine.Error {
+	if err := c.stale.Load(); err != nil || !c.joining.Load() {
+		return err
+	}
+	for _, l := range c.links {
+		if l.joinedAt.Load() != nil {
+			return errCatchingUp
+		}
+	}
+	return errNotJoined
+}
+
+// checkDisk moves the clients away when the disk accepts no writes and a peer is healthy. It
+// admits them again when the node has the events that it missed, or when no peer is healthy.
+func (c *Cluster) checkDisk() {
+	full, was := !c.writable(), c.stale.Load()
+	if !full && was == nil {
+		return
+	}
+	reason := c.staleReason(full, was)
+	c.stale.Store(reason)
+	switch {
+	case was == nil && reason != nil:
+		c.log.Warn("the disk accepts no writes: moving clients to other nodes")
+		c.startWorker(c.engine.Dismiss)
+		c.announce()
+	case was != nil && reason == nil:
+		c.log.Info("serving clients again", "writable", !full)
+		c.announce()
+	}
+}
+
+func (c *Cluster) staleReason(full bool, was *engine.Error) *engine.Error {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	known := c.knownLocked()
+	if was == errFull {
+		c.recoverTo = known
+	}
+	switch healthy, unknown := c.peerHealthLocked(); {
+	case !healthy && unknown:
+		return was
+	case healthy && full:
+		return errFull
+	case healthy && !c.store.Position().Covers(c.recoverTo.Within(known)):
+		return errCatchingUp
+	}
+	return nil
 }
 
 // CaughtUp reports whether the node has joined its cluster and has received the events that
@@ -63,14 +129,15 @@ func (c *Cluster) files() (missing *int64, ready bool) {
 	return &n, ready
 }
 
-// healthyPeerLocked reports whether a linked peer can serve this node's clients.
-func (c *Cluster) healthyPeerLocked() bool {
+// peerHealthLocked reports whether a linked peer can serve this node's clients, and whether
+// there may be peers that have not said so yet.
+func (c *Cluster) peerHealthLocked() (healthy, unknown bool) {
 	for _, l := range c.links {
-		if p := l.peerStatus.Load(); (p.Ready || p.Copying) && !p.Full {
-			return true
-		}
+		p := l.peerStatus.Load()
+		healthy = healthy || (p.Ready || p.Copying) && !p.Full
+		unknown = unknown || p.Sent == 0
 	}
-	return false
+	return healthy, unknown || !c.started
 }
 
 // writable reports whether the store takes writes. The store looks at most once a second.

@@ -36,6 +36,7 @@ func (c *Cluster) replicate() {
 			c.plan()
 		case <-t.C:
 			c.concern.tick()
+			c.checkDisk()
 			if plans++; plans%plansPerSecond == 0 {
 				c.everySecond()
 			}
@@ -78,6 +79,7 @@ func (c *Cluster) replan() {
 // plan chooses a link for the events of each origin, and sends requests where the choice
 // changed.
 func (c *Cluster) plan() {
+	c.finishJoining()
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	mine, now := c.store.Position(), time.Now()
@@ -189,7 +191,7 @@ func (c *Cluster) stopStreamsLocked() {
 // lookReadyLocked makes the node ready, permanently, once it has every event that its peers
 // had when their links came up.
 func (c *Cluster) lookReadyLocked(mine engine.Position, now time.Time) {
-	if c.caughtUp || !c.started || c.snapshotTransfer != nil {
+	if c.caughtUp || !c.started || c.joining.Load() || c.snapshotTransfer != nil {
 		return
 	}
 	for _, l := range c.links {

@@ -97,7 +97,9 @@ func (c *Cluster) Members() []Member {
 	if c.draining {
 		self.State = StateLeaving
 	}
-	if c.aloneLocked() {
+	if err := c.refusalLocked(); err != nil {
+		self.Problem = err.Message
+	} else if c.aloneLocked() {
 		self.Problem = aloneProblem
 	}
 	var others []Member

@@ -40,6 +40,7 @@ type transport struct {
 	linked     chan net.Conn
 	tunnels    *tunnels
 
+	admitsTunnel     func(name string) bool
 	handshakeLimiter *handshakeLimiter
 	refused          *refusals
 
@@ -59,7 +60,8 @@ type transportConfig struct {
 	Key             Key
 	Logger          *slog.Logger
 	Now             func() time.Time
-	Tunnels         int // limit for each direction
+	Tunnels         int                    // limit for each direction
+	AdmitsTunnel    func(name string) bool // by its TLS server name; nil: all
 }
 
 const (
@@ -76,6 +78,7 @@ func listen(cfg transportConfig) (*transport, error) {
 	t := &transport{
 		logger:           cfg.Logger,
 		now:              cfg.Now,
+		admitsTunnel:     cfg.AdmitsTunnel,
 		packets:          make(chan *memberlist.Packet, packetsWait),
 		gossip:           make(chan net.Conn),
 		linked:           make(chan net.Conn),
@@ -158,6 +161,11 @@ func (t *transport) dialLink(ctx context.Context, addr string) (net.Conn, error)
 }
 
 func (t *transport) dial(ctx context.Context, addr, protocol string) (*tls.Conn, error) {
+	return t.dialNamed(ctx, addr, protocol, "")
+}
+
+// dialNamed is dial with a TLS server name.
+func (t *transport) dialNamed(ctx context.Context, addr, protocol, name string) (*tls.Conn, error) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	defer context.AfterFunc(t.live, cancel)()
@@ -165,7 +173,7 @@ func (t *transport) dial(ctx context.Context, addr, protocol string) (*tls.Conn,
 	if err != nil {
 		return nil, err
 	}
-	session, err := t.hands.dial(ctx, conn, protocol)
+	session, err := t.hands.naming(name).dial(ctx, conn, protocol)
 	if err != nil {
 		return nil, errors.Join(err, conn.Close())
 	}

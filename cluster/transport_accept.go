@@ -68,6 +68,10 @@ func (t *transport) admitGossip(session *tls.Conn) {
 }
 
 func (t *transport) admitTunnel(session *tls.Conn) {
+	if t.admitsTunnel != nil && !t.admitsTunnel(session.ConnectionState().ServerName) {
+		_ = session.NetConn().Close()
+		return
+	}
 	if s, err := t.tunnels.accepted(session); err == nil {
 		t.offer(t.tunnels.came, s)
 	} else {

@@ -59,7 +59,7 @@ func (c *Cluster) dialTunnel(ctx context.Context, o engine.Origin) (*tunnel, err
 	ctx, cancel := context.WithTimeout(ctx, tunnelDialTime)
 	defer cancel()
 	name := memberName(o, m.boot)
-	t, err := c.transport.dialTunnel(ctx, m.address, name)
+	t, err := c.transport.dialTunnel(ctx, m.address, name, o)
 	if err != nil {
 		return nil, err
 	}
@@ -89,11 +89,11 @@ func (c *Cluster) isRunning(name string) bool {
 	return c.runs[name] != nil
 }
 
-func (t *transport) dialTunnel(ctx context.Context, addr, peer string) (*tunnel, error) {
+func (t *transport) dialTunnel(ctx context.Context, addr, peer string, o engine.Origin) (*tunnel, error) {
 	if err := t.tunnels.enter(outward); err != nil {
 		return nil, err
 	}
-	session, err := t.dial(ctx, addr, tunnelALPN)
+	session, err := t.dialNamed(ctx, addr, tunnelALPN, tunnelName(o))
 	if err != nil {
 		t.tunnels.leave(outward)
 		return nil, err

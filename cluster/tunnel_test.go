@@ -286,7 +286,7 @@ func TestI9TunnelOfAnotherKey(t *testing.T) {
 	b := openTransport(t, newKey(t), "127.0.0.2", &journal{})
 	taken := make(chan error, 1)
 	go func() { _, err := b.tunnels.Accept(); taken <- err }()
-	_, err := a.dialTunnel(t.Context(), b.addr(), "b")
+	_, err := a.dialTunnel(t.Context(), b.addr(), "b", 0)
 	wantErr(t, err, ErrWrongKey)
 	eventually(t, "refused", func() bool { return b.refusals() == 1 })
 	must(t, b.tunnels.Close())

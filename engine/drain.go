@@ -16,7 +16,16 @@ const leaving = "the node is leaving; reconnect with your cursor"
 // returns when all have been told: at once where they are few, else within drainLimit.
 func (e *Engine) Drain() {
 	e.draining.Store(true)
-	sessions := e.hub.shut()
+	dismiss(e.hub.sessions(true), leaving)
+}
+
+// Dismiss tells every session to go to another node, at the pace of Drain. The cluster calls it
+// once Refusal keeps new sessions out.
+func (e *Engine) Dismiss() {
+	dismiss(e.hub.sessions(false), "the node cannot receive events; reconnect with your cursor")
+}
+
+func dismiss(sessions []*Session, reason string) {
 	steps := drainSteps(len(sessions))
 	pause := time.NewTicker(drainStep)
 	defer pause.Stop()
@@ -26,7 +35,7 @@ func (e *Engine) Drain() {
 		}
 		for _, s := range sessions[len(sessions)*i/steps : len(sessions)*(i+1)/steps] {
 			s.Checkpoint() // without it the client would ask the next node for all since its last heartbeat
-			s.conn.Close(CloseLeaving, leaving)
+			s.conn.Close(CloseLeaving, reason)
 		}
 	}
 }
@@ -36,11 +45,11 @@ func drainSteps(sessions int) int {
 	return min(int(drainLimit/drainStep), 1+sessions*int(time.Second/drainStep)/drainRate)
 }
 
-// shut refuses new sessions, and returns those that there are.
-func (h *hub) shut() []*Session {
+// sessions returns all sessions. With shut, the hub refuses new ones from now on.
+func (h *hub) sessions(shut bool) []*Session {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	h.closed = true
+	h.closed = h.closed || shut
 	sessions := make([]*Session, 0, h.count)
 	for _, us := range h.users {
 		sessions = append(sessions, us...)

@@ -27,8 +27,8 @@ func (e *Engine) Alive(ctx context.Context) error {
 	return nil
 }
 
-// Alone reports whether the node was told to join a cluster and finds no other member. It is
-// ready then, and serves a chat of its own.
+// Alone reports whether the node was told to join a cluster and finds no other member. It
+// then serves the data that it has, unless it has never joined.
 func (e *Engine) Alone() bool {
 	p, ok := e.cfg.Peers.(interface{ Alone() bool })
 	return ok && p.Alone()
@@ -70,7 +70,17 @@ func (e *Engine) localReadiness() error {
 // is not ready, but accepts them.
 func (e *Engine) Serving() error {
 	if p, ok := e.cfg.Peers.(interface{ CaughtUp() bool }); ok && p.CaughtUp() {
-		return e.localReadiness()
+		return firstError(e.localReadiness(), e.Refusal())
 	}
 	return e.Readiness()
+}
+
+// Refusal returns why the node must not answer clients from its data, or nil: it has not joined
+// its cluster, or it cannot apply events while a peer can. The error matches ErrUnavailable.
+// Protocols call it before they authenticate. It does not apply to the operator.
+func (e *Engine) Refusal() error {
+	if p, ok := e.cfg.Peers.(interface{ Refusal() error }); ok {
+		return p.Refusal()
+	}
+	return nil
 }

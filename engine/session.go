@@ -58,7 +58,8 @@ func (e *Engine) Connect(ctx context.Context, who *Identity, conn Conn, wire Wir
 	}
 	e.presence.compareSizes(ready.Rooms)
 	// A revocation or ban since Authenticate was published before the session could hear of it.
-	if err := firstError(e.holds(who), e.admits(conn)); err != nil {
+	// Dismiss may have missed the session in the same way.
+	if err := firstError(e.Refusal(), e.holds(who), e.admits(conn)); err != nil {
 		switch AsError(err).Code { // as to those who were live
 		case CodeUnauthorized:
 			conn.Close(CloseReplaced, "the token was revoked")

@@ -41,8 +41,8 @@ func (h *controlHandler) handler() http.Handler {
 	mux := http.NewServeMux()
 	mux.HandleFunc("GET /node", h.node)
 	mux.HandleFunc("GET /health", h.health)
-	mux.HandleFunc("GET /export", h.export)
-	mux.Handle("POST /backup", h.backups)
+	mux.HandleFunc("GET /export", h.withData(h.export))
+	mux.HandleFunc("POST /backup", h.withData(h.backups.ServeHTTP))
 	mux.HandleFunc("GET /cluster/members", h.inCluster(h.list))
 	mux.HandleFunc("GET /cluster/conflicts", h.conflicts)
 	mux.HandleFunc("POST /cluster/leave", h.inCluster(h.leave))
@@ -56,6 +56,20 @@ func (h *controlHandler) handler() http.Handler {
 	mux.HandleFunc("POST /files/check", h.checkFiles)
 	mux.HandleFunc("POST /store/room", h.restoreRoom)
 	return mux
+}
+
+// withData refuses to copy a node that has not received its cluster's data: an empty backup would
+// look like a good one.
+func (h *controlHandler) withData(next http.HandlerFunc) http.HandlerFunc {
+	return func(w http.ResponseWriter, r *http.Request) {
+		if h.members != nil && !h.members.CaughtUp() {
+			if err := h.members.Refusal(); err != nil {
+				refuse(w, http.StatusServiceUnavailable, control.Sentence(err))
+				return
+			}
+		}
+		next(w, r)
+	}
 }
 
 // inCluster refuses requests that need a cluster if there is none, or not yet.

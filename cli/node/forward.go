@@ -130,6 +130,7 @@ func address(p *httputil.ProxyRequest, owner engine.Origin) {
 	if p.In.TLS != nil {
 		p.Out.Header.Set("X-Forwarded-Proto", "https")
 	}
+	p.Out.Header.Del("Klatch-Retry") // no other node can answer for the owner
 	p.Out.Header.Set(clientHeader, p.In.RemoteAddr)
 	if p.Out.Body == nil {
 		p.Out.Body = sentOnce{}

@@ -155,7 +155,9 @@ func (n *node) greeting(out io.Writer) string {
 	if n.members != nil {
 		fmt.Fprintf(&b, "%s gossip and links of the cluster\n", n.members.Addr())
 	}
-	if n.members != nil && n.members.Alone() {
+	if n.members != nil && n.members.Alone() && n.members.Refusal() != nil {
+		b.WriteString("no other member found: this node returns 503 until it has joined. In a new cluster, klatch admin invite add --admin then prints a link for the first administrator\n")
+	} else if n.members != nil && n.members.Alone() {
 		b.WriteString("no other member found: this node serves alone. klatch admin invite add --admin prints a link for the first administrator, if the cluster has none\n")
 	}
 	f, _ := out.(*os.File)

@@ -29,6 +29,9 @@ type operation struct {
 func (o *operation) ServeHTTP(w http.ResponseWriter, hr *http.Request) {
 	r := &request{Request: hr, requestInfo: infoOf(hr), route: &o.route}
 	r.requestInfo.route = o.name
+	if !o.operator && o.positioned() && o.server.refused(w, hr) {
+		return
+	}
 	switch {
 	case o.transfer != nil:
 		steady(w, hr) // the files have a limit of their own

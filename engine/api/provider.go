@@ -89,6 +89,9 @@ func callbackOf(r *http.Request, base string) string {
 // endAtProvider signs in whoever comes back from the provider, and shows the page.
 func (s *server) endAtProvider(w http.ResponseWriter, r *http.Request) {
 	infoOf(r).route = providerEnd
+	if s.refused(w, r) {
+		return
+	}
 	if err := s.limits().signIns.take(w.Header(), engine.ClientNetwork(infoOf(r).client)); err != nil {
 		s.fail(w, r, err)
 		return

@@ -108,6 +108,10 @@ func (s *server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	if h := s.realtimeHandler(r.URL.Path); h != nil {
+		// A node that has not joined cannot forward a poll to the node of its session.
+		if s.engine.Refusal() != nil && r.URL.Query().Get("sid") != "" && misdirected(w, r) {
+			return
+		}
 		r.Header.Set("X-Request-Id", infoOf(r).id) // identifies its log lines
 		h.ServeHTTP(w, r)                          // takes the connection over, so nothing of ours may wrap w
 		return

@@ -96,8 +96,8 @@ func New(c Config) *Handler {
 
 // ServeHTTP implements http.Handler.
 func (h *Handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
-	if h.engine.Serving() != nil {
-		writeProblem(w, http.StatusServiceUnavailable, engine.ErrUnavailable)
+	if err := h.engine.Serving(); err != nil {
+		writeProblem(w, http.StatusServiceUnavailable, engine.AsError(err))
 		return
 	}
 	release, refusal := h.admit(r)

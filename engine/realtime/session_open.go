@@ -165,6 +165,9 @@ func (c *connection) prove(ctx context.Context, token string) error {
 	if err := e.AdmitAddress(c.address); err != nil { // may have been banned after the connection was accepted
 		return err
 	}
+	if err := e.Refusal(); err != nil {
+		return err
+	}
 	who, err := e.Authenticate(ctx, token)
 	if err != nil {
 		return err

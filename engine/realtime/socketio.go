@@ -93,8 +93,8 @@ func anySite(r *http.Request) (allow string, credentials bool) {
 
 // admit decides whether a session of Engine.IO may start.
 func (x *SocketIO) admit(r *http.Request) (release func(), err *engine.Error) {
-	if x.handler.engine.Serving() != nil {
-		return nil, engine.ErrUnavailable
+	if err := x.handler.engine.Serving(); err != nil {
+		return nil, engine.AsError(err)
 	}
 	leave, refusal := x.handler.admit(r)
 	if refusal != nil {

@@ -1,0 +1,130 @@
+package e2e_test
+
+import (
+	"errors"
+	"fmt"
+	"net/http"
+	"path/filepath"
+	"slices"
+	"strings"
+	"sync/atomic"
+	"testing"
+
+	"github.com/cockroachdb/pebble/v2/vfs"
+
+	"github.com/klatch-chat/klatch/cli/config"
+	"github.com/klatch-chat/klatch/cli/nodetest"
+	"github.com/klatch-chat/klatch/cluster"
+	"github.com/klatch-chat/klatch/engine/client"
+)
+
+// fillableDisk reports no free space while full is set.
+type fillableDisk struct {
+	vfs.FS
+	full *atomic.Bool
+}
+
+func (d fillableDisk) GetDiskUsage(path string) (vfs.DiskUsage, error) {
+	usage, err := d.FS.GetDiskUsage(path)
+	if d.full.Load() {
+		usage.AvailBytes = 0
+	}
+	return usage, err
+}
+
+// TestFullNodeMovesClients fills the disk of one node of two. Its sessions end, it returns 503 instead of
+// stale data, and users behind nginx and HAProxy notice nothing. It recovers by itself.
+func TestFullNodeMovesClients(t *testing.T) {
+	healthy := newGroup(t, buildKlatch(t), 1).nodes[0]
+	disk := fillableDisk{config.Disk, new(atomic.Bool)}
+	config.Disk = disk
+	t.Cleanup(func() { config.Disk = disk.FS })
+	n, _ := startNode(t, t.TempDir(), values{"cluster-addr": "127.0.0.1:0", "join": healthy.cluster, "auth-jwt-secret": groupSecret, "rate-limit": "off"})
+	full := &groupNode{t: t, addr: strings.TrimPrefix(n.public.url(), "http://")}
+	await(t, "readiness", full.ready)
+	healthy.awaitState(full, cluster.StateAlive)
+	var moved atomic.Bool
+	session, err := client.Dial(t.Context(), client.Config{URL: full.url(), Token: groupToken(t, "ada", "tea"), OnDisconnect: func(error) { moved.Store(true) }})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer func() { _ = session.Close() }()
+	nginx, haproxy := startBalancer(t, healthy, "nginx"), startBalancer(t, healthy, "haproxy")
+
+	disk.full.Store(true)
+	await(t, "the end of readiness", func() bool { return !full.ready() })
+	if got, err := bodies(rest(t, full.url(), "ada", "tea"), "tea"); !errors.Is(err, errRetry) {
+		t.Fatalf("the full node returns %q, %v", got, err)
+	}
+	await(t, "the end of the session", moved.Load)
+	wantStatus(t, http.MethodGet, full.url()+"/healthz", "", http.StatusOK)
+	awaitSteady(t, "HAProxy's health check", haproxy+"/readyz")
+	last := ""
+	for i := range 10 {
+		ada := rest(t, []string{nginx, haproxy}[i%2], "ada", "tea")
+		for j := range 2 { // a balancer alternates between the nodes
+			last = fmt.Sprint(i, j)
+			if _, err := post(ada, "tea", posting{Body: last}); err != nil {
+				t.Errorf("post through %s: %v", ada.URL, err)
+			}
+		}
+		if got, err := bodies(ada, "tea"); err != nil || len(got) != 2*(i+1) {
+			t.Errorf("history through %s: %q, %v", ada.URL, got, err)
+		}
+	}
+
+	disk.full.Store(false)
+	await(t, "recovery", full.ready)
+	if got, err := bodies(rest(t, full.url(), "ada", "tea"), "tea"); err != nil || !slices.Contains(got, last) {
+		t.Errorf("after recovery: %q, %v", got, err)
+	}
+}
+
+// TestEmptyNodeWaitsForJoin must not sign anybody out while the node that --join names is down.
+func TestEmptyNodeWaitsForJoin(t *testing.T) {
+	first := newGroup(t, buildKlatch(t), 1).nodes[0]
+	ada, err := client.REST{URL: first.url(), HTTP: oneShot}.Register(t.Context(), client.Registration{Username: "ada", Password: "correct horse ada"})
+	if err != nil {
+		t.Fatal(err)
+	}
+	first.kill()
+	empty := successorOf(t, first)
+	empty.launch()
+	await(t, "the end of its start", func() bool { return strings.Contains(empty.said.String(), "web client") })
+	for _, path := range []string{"/readyz", "/api/v1/me", "/api/v1/ws", "/socket.io/?EIO=4&transport=polling"} {
+		var text string
+		if status := nodetest.Call(t, http.MethodGet, empty.url()+path, ada.Token, nil, &text); status != http.StatusServiceUnavailable || !strings.Contains(text, "--join") {
+			t.Errorf("%s returns %d: %s", path, status, text)
+		}
+	}
+	if _, errs, err := empty.klatch("admin", "backup", filepath.Join(t.TempDir(), "backup")); err == nil || !strings.Contains(errs, "--join") {
+		t.Errorf("a backup of nothing: %v: %s", err, errs)
+	}
+	first.start()
+	await(t, "readiness", empty.ready)
+	if status := nodetest.Call(t, http.MethodGet, empty.url()+"/api/v1/me", ada.Token, nil, nil); status != http.StatusOK {
+		t.Errorf("after joining, the token gets %d", status)
+	}
+}
+
+// TestInstallationsStayApart starts another installation at the address of a dead member.
+func TestInstallationsStayApart(t *testing.T) {
+	g := newGroup(t, buildKlatch(t), 2)
+	awaitLinks(g)
+	other, ours := g.nodes[0], g.nodes[1] // the first has no --join
+	if _, err := post(rest(t, ours.url(), "ada", "tea"), "tea", posting{Body: "ours"}); err != nil {
+		t.Fatal(err)
+	}
+	other.stop()
+	other.data = filepath.Join(t.TempDir(), "data")
+	other.start()
+	await(t, "a refusal in the log", func() bool {
+		if got, _ := bodies(rest(t, other.url(), "ada", "tea"), "tea"); len(got) > 0 {
+			t.Fatalf("the other installation has our messages: %q", got)
+		}
+		return strings.Contains(ours.said.String(), "refused a node of another installation")
+	})
+	if members := other.states(); len(members) != 1 {
+		t.Errorf("the other installation has the members %v", members)
+	}
+}
