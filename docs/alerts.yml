@@ -204,7 +204,7 @@ groups:
         for: 2m
         labels: {severity: critical}
         annotations:
-          summary: "{{ $labels.instance }} finds no other member, and serves a chat of its own"
+          summary: "{{ $labels.instance }} finds no other member"
           runbook_url: troubleshooting.md#a-node-is-alone
       - alert: KlatchLinkDown
         expr: klatch_link_up == 0

@@ -69,7 +69,8 @@ info:
     the server; else its transport is closed, and the library reconnects.
 
     **Refused handshakes** are HTTP answers with `application/problem+json`: 403 for an address that is banned, 426 and 400 for what is no WebSocket
-    handshake of version 13, 429 and 503 with `Retry-After` where there are too many connections or the node is leaving.
+    handshake of version 13, 429 and 503 with `Retry-After` where there are too many connections, or the node is leaving,
+    has not joined its cluster, or has a full disk.
 defaultContentType: application/json
 
 servers:
