@@ -15,6 +15,7 @@ import (
 	"regexp"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 
 	"github.com/klatch-chat/klatch/web"
@@ -25,6 +26,8 @@ import (
 type front struct {
 	server *httptest.Server
 	proxy  *httputil.ReverseProxy
+
+	unavailable atomic.Bool // the API and /readyz return 503
 
 	mu    sync.Mutex
 	held  chan struct{}     // requests of the API wait until it is closed; nil lets them pass
@@ -52,6 +55,10 @@ func (f *front) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	f.mu.Lock()
 	held, files, dull := f.held, f.files, f.dull
 	f.mu.Unlock()
+	if f.unavailable.Load() && (strings.HasPrefix(r.URL.Path, "/api/") || r.URL.Path == "/readyz") {
+		http.Error(w, `{"code":"unavailable"}`, http.StatusServiceUnavailable)
+		return
+	}
 	if dull && r.Header.Get("Upgrade") != "" {
 		http.Error(w, "no upgrade", http.StatusBadRequest)
 		return

@@ -44,7 +44,7 @@ func TestOldCopy(t *testing.T) {
 	ada.Eval(`localStorage.setItem("klatch-answered", Date.now() - 25 * 3600_000)`)
 	ada.Run(chromedp.Reload())
 	ada.Until("be asked to try again", `document.body.textContent.includes("cannot be reached") && !document.body.textContent.includes("for my eyes")`)
-	n.start(t)
 	ada.Click("Try again")
+	n.start(t)
 	ada.Sees("for my eyes")
 }

@@ -1,11 +1,12 @@
 // The client without its face: the store, the connection and REST put together. Knows no DOM.
 
 import { batch, signal } from "@preact/signals";
-import type { Told } from "../keep/tabs.ts";
+import type { SignOut, Told } from "../keep/tabs.ts";
 import { isRecent, lastBlocked, lastUser, oweLogout, owesLogout, rememberAnswer } from "../keep/who.ts";
 import { calledOf } from "../store/rooms.ts";
 import { Store } from "../store/store.ts";
 import { api, type Credentials } from "../wire/api.ts";
+import { backoff } from "../wire/backoff.ts";
 import { Connection, type Listener, type State } from "../wire/connection.ts";
 import { hasCode } from "../wire/errors.ts";
 import type { Message, Notice, Room, User } from "../wire/types.ts";
@@ -35,6 +36,8 @@ export class Chat implements Listener {
   private readonly connection: Connection;
   private recall: Recall | null = null;
   private ending: Promise<boolean> | null = null;
+  private starting: Promise<void> | null = null;
+  private retry: ReturnType<typeof setTimeout> | undefined;
   private wanted = ""; // the room that a start is for
   /** Is told of each message that comes. */
   said: (m: Message) => void = () => undefined;
@@ -64,6 +67,20 @@ export class Chat implements Listener {
    */
   async restore(room = "", reopen: (room: string) => boolean = () => false): Promise<void> {
     this.phase.value = "starting";
+    await this.startWithRetry(room, reopen, 0);
+  }
+
+  /** Runs one start at a time, and repeats it with growing delays while the server is unavailable. */
+  private async startWithRetry(room: string, reopen: (room: string) => boolean, attempt: number): Promise<void> {
+    await (this.starting ??= this.start(room, reopen).finally(() => (this.starting = null)));
+    clearTimeout(this.retry);
+    if (this.phase.peek() !== "failed") return;
+    this.retry = setTimeout(() => {
+      if (this.phase.peek() === "failed") void this.startWithRetry(room, reopen, attempt + 1);
+    }, backoff(attempt));
+  }
+
+  private async start(room: string, reopen: (room: string) => boolean): Promise<void> {
     if (owesLogout() && !(await this.endSession())) return void (this.phase.value = "out");
     const user = lastUser();
     if (user) return this.comeBack(user, room, reopen);
@@ -80,6 +97,7 @@ export class Chat implements Listener {
       const [user, room] = await Promise.all([api.me(), asked, page]);
       this.enter(user, room);
     } catch (e) {
+      if (this.phase.peek() === "in") return; // signed in during a retry
       this.connection.stop();
       this.phase.value = hasCode(e, "unauthorized") ? "out" : "failed";
     }
@@ -104,14 +122,14 @@ export class Chat implements Listener {
   async setPassword(token: string, password: string): Promise<void> {
     if (owesLogout()) await this.endSession();
     const { user } = await api.setPassword(token, password);
-    if (this.phase.peek() === "in") this.signOut(); // it may be somebody else's link
+    if (this.phase.peek() === "in") this.signOut("expired"); // it may be somebody else's link
     this.enter(user);
   }
 
   /** Erases what is here first: the server may be out of reach, and hears of it later. */
   async logout(): Promise<void> {
     oweLogout(true);
-    this.signOut();
+    this.signOut("out");
     if (!(await this.endSession())) this.report(words.signedOutHere);
   }
 
@@ -131,9 +149,9 @@ export class Chat implements Listener {
     return true;
   }
 
-  private signOut(): void {
-    this.recall?.tell({ kind: "out" });
-    this.leave();
+  private signOut(kind: SignOut): void {
+    this.recall?.tell({ kind });
+    this.leave(kind);
   }
 
   private async comeBack(user: User, room: string, reopen: (room: string) => boolean): Promise<void> {
@@ -158,12 +176,17 @@ export class Chat implements Listener {
   /** Asks the server before anything is shown that was kept. */
   private async isStillIn(user: User): Promise<boolean> {
     try {
-      await api.me();
-      return true;
+      const current = await api.me();
+      if (this.phase.peek() === "in") return false; // signed in during a retry
+      if (current.id === user.id) return true;
+      this.remember(user);
+      this.becomeAnother(current);
+      return false;
     } catch (e) {
+      if (this.phase.peek() === "in") return false;
       if (hasCode(e, "unauthorized")) {
         this.remember(user);
-        this.signOut();
+        this.signOut("expired");
       } else {
         this.phase.value = "failed";
       }
@@ -175,7 +198,7 @@ export class Chat implements Listener {
     if (this.phase.peek() === "in") return; // the socket was faster
     batch(() => {
       this.store.signedIn(user);
-      this.remember(user);
+      void this.remember(user).begin("", false); // unsent text of an earlier session
       if (room) this.store.setRoom(room);
       this.pager.release();
       if (this.wanted) this.store.rooms.open.value = this.wanted;
@@ -194,7 +217,8 @@ export class Chat implements Listener {
   private heard(t: Told): void {
     switch (t.kind) {
       case "out":
-        return this.leave();
+      case "expired":
+        return this.leave(t.kind);
       case "draft":
         return this.store.drafts.tell(t.room, t.text);
       case "read":
@@ -216,8 +240,8 @@ export class Chat implements Listener {
     this.recall?.hurry();
   }
 
-  private leave(): void {
-    void this.recall?.end();
+  private leave(kind: SignOut): void {
+    void this.recall?.end(kind);
     this.recall = null;
     this.connection.stop();
     this.posting.clear();
@@ -254,13 +278,14 @@ export class Chat implements Listener {
   /** A new password ends all sessions but that of a new cookie, which may be a moment behind the end of the old one. */
   private async renew(tries: number, reason: string): Promise<void> {
     for (; tries > 0; tries--) {
-      const user = await api.me().catch(() => null);
+      // A 503 says nothing about the cookie: the next connection checks it.
+      const reconnect = await api.me().then((user) => user.id === this.store.myId, (e: unknown) => hasCode(e, "unavailable"));
       if (this.phase.peek() !== "in") return;
-      if (user?.id === this.store.myId) return this.connection.start(this.connection.position);
+      if (reconnect) return this.connection.start(this.connection.position);
       await new Promise((later) => setTimeout(later, renewEvery));
     }
     if (this.phase.peek() !== "in") return;
-    this.signOut();
+    this.signOut("expired");
     this.report(words.signedOut(reason));
   }
 
@@ -330,7 +355,7 @@ export class Chat implements Listener {
 
   /** Somebody else has signed in, in another tab: the cookie is theirs now. */
   private becomeAnother(user: User): void {
-    this.leave();
+    this.leave("expired");
     this.enter(user);
   }
 

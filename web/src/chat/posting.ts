@@ -19,7 +19,7 @@ export interface PostBox {
   putPost(p: KeptPost): void;
   dropPost(nonce: string): void;
 }
-const mayPass = new Set(["rate_limited", "unavailable", "not_caught_up"]);
+const mayPass = new Set(["rate_limited", "unavailable", "not_caught_up", "unauthorized"]);
 
 export class Posting {
   private readonly outbox: Outbox;

@@ -7,7 +7,7 @@ import { dropGlance, glanceAt, type Glance } from "../keep/glance.ts";
 import { Keep } from "../keep/keep.ts";
 import type { Books, Keeper } from "../keep/keeper.ts";
 import type { KeptPage, Overview, Weight } from "../keep/shape.ts";
-import { Tabs, type Told } from "../keep/tabs.ts";
+import { Tabs, type SignOut, type Told } from "../keep/tabs.ts";
 import { rememberUser } from "../keep/who.ts";
 import type { Store, Watcher } from "../store/store.ts";
 import type { User } from "../wire/types.ts";
@@ -71,7 +71,7 @@ export class Recall implements Watcher, Books {
     const { glanced } = this;
     if (glanced && glanced.turn !== overview?.turn) this.store.timeline(glanced.page.room).forget();
     if (overview && recent) this.take(overview, page);
-    for (const d of drafts) this.store.drafts.tell(d.room, d.text);
+    for (const d of drafts) if (!this.store.drafts.get(d.room)) this.store.drafts.tell(d.room, d.text);
     this.posting.restore(posts);
     return { cursor: (recent && overview?.cursor) || "", open: overview?.open ?? "" };
   }
@@ -139,7 +139,7 @@ export class Recall implements Watcher, Books {
   }
 
   /** The account is left. */
-  async end(): Promise<void> {
+  async end(kind: SignOut = "out"): Promise<void> {
     this.over = true;
     this.keeper?.stop();
     this.tabs.close();
@@ -147,6 +147,6 @@ export class Recall implements Watcher, Books {
     this.store.drafts.written = () => undefined;
     rememberUser(null);
     dropGlance();
-    await this.keep.erase();
+    await (kind === "out" ? this.keep.erase() : this.keep.eraseHistory());
   }
 }

@@ -100,6 +100,23 @@ export class Keep {
     (await this.opened)?.close();
   }
 
+  /** Erases rooms and messages, saves unsent text, and closes. If that fails it erases everything: history must not stay. */
+  async eraseHistory(): Promise<void> {
+    this.writeDrafts();
+    const db = (await this.opened) ?? (await this.open()); // not use(): a full or slow database can still be cleared
+    if (!db) return this.erase();
+    try {
+      const t = writing(db, ["overview", "pages"]);
+      t.objectStore("overview").clear();
+      t.objectStore("pages").clear();
+      t.commit();
+      db.close();
+      await Promise.all([done(t), this.close()]);
+    } catch {
+      await this.erase();
+    }
+  }
+
   /** The account is left: nothing of it stays here. */
   async erase(): Promise<void> {
     await this.close();

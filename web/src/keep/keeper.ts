@@ -83,7 +83,7 @@ export class Keeper {
       return done(t).then(() => true);
     });
     if (!written) this.forget();
-    else if (now) this.putGlance(now);
+    else if (now && this.writes) this.putGlance(now);
     if (books.due) this.soon();
   }
 

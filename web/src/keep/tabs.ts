@@ -2,8 +2,11 @@
 
 import { ownName } from "../wire/base.ts";
 
+/** "out" is a sign-out that the user asked for. "expired" is any other end of a session, and keeps unsent text. */
+export type SignOut = "out" | "expired";
+
 export type Told =
-  | { kind: "out" }
+  | { kind: SignOut }
   | { kind: "draft"; room: string; text: string }
   | { kind: "read"; room: string; id: string }
   | { kind: "discarded"; nonce: string };

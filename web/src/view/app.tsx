@@ -51,7 +51,7 @@ function Face({ chat }: { chat: Chat }) {
     case "out":
       return r.kind === "register" ? <Register key={r.invite} invite={r.invite} /> : <SignIn />;
     case "in":
-      return <Shell />;
+      return <Shell key={chat.store.me.value?.id} />; // no typed text passes to the next user
   }
 }
 

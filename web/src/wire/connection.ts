@@ -194,7 +194,7 @@ export class Connection {
     this.silence = { interval: frame.heartbeat.interval_ms, timeout: frame.heartbeat.timeout_ms };
     this.alive();
     this.listener.notice(frame);
-    this.become("online");
+    if (this.socket) this.become("online"); // the listener stops a connection that belongs to another user
   }
 
   private take(ref: number | undefined): Waiter | undefined {
