@@ -77,15 +77,6 @@ func (s *server) startAtProvider(w http.ResponseWriter, r *http.Request) {
 	redirect(w, address)
 }
 
-// callbackOf returns the address of providerEnd as the browser knows it.
-func callbackOf(r *http.Request, base string) string {
-	u := url.URL{Scheme: "http", Host: r.Host, Path: strings.TrimSuffix(base, "/") + providerEnd}
-	if infoOf(r).secure {
-		u.Scheme = "https"
-	}
-	return u.String()
-}
-
 // endAtProvider signs in whoever comes back from the provider, and shows the page.
 func (s *server) endAtProvider(w http.ResponseWriter, r *http.Request) {
 	infoOf(r).route = providerEnd
@@ -97,7 +88,7 @@ func (s *server) endAtProvider(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	var kept url.Values
-	if c, err := r.Cookie(cookie.Name(providerCookie, r.Host)); err == nil {
+	if c, err := cookie.Find(r, providerCookie); err == nil {
 		kept, _ = url.ParseQuery(c.Value) // without it Finish says what is wrong
 	}
 	base := "/"
