@@ -59,6 +59,7 @@ const (
 	KindRead         Kind = 24 // Read; User is the reader
 	KindAttached     Kind = 25 // Attached; User is the author
 	KindAvatarSet    Kind = 26 // AvatarSet, of Room or, if that is zero, of User
+	KindRecordSet    Kind = 27 // RecordSet
 )
 
 // KindLost is the kind of an event that stands in the log for one that a disk has lost. It has no
@@ -313,6 +314,8 @@ func NewPayload(k Kind) any {
 		return new(Attached)
 	case KindAvatarSet:
 		return new(AvatarSet)
+	case KindRecordSet:
+		return new(RecordSet)
 	}
 	return nil
 }

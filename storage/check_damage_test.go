@@ -51,6 +51,7 @@ var mendable = []damage{
 	{"the files of a message are lost", "message_files_missing", func(p *patient) { p.drop(kindFiles, nil) }},
 	{"the size of a user's files is lost", "file_bytes_missing", func(p *patient) { p.drop(kindFileBytes, nil) }},
 	{"the uses of an invite are lost", "invite_uses_missing", func(p *patient) { p.drop(kindInviteUses, nil) }},
+	{"a record is lost", "record_missing", func(p *patient) { p.drop(kindRecord, nil) }},
 	{"a block is lost", "block_missing", func(p *patient) { p.drop(kindBlock, nil) }},
 	{"a nonce is lost", "nonce_missing", func(p *patient) { p.drop(kindNonce, nil) }},
 	{"a nonce has a claim too many", "nonce_extra", func(p *patient) {

@@ -14,6 +14,7 @@ type world struct {
 	rng     *rand.Rand
 	files   *rand.Rand // for the files of messages
 	avatars *rand.Rand
+	records *rand.Rand
 	pad     int // bytes added to bodies, so that tables get written
 	origins []engine.Origin
 	now     []int64 // each origin's clock, in stamps
@@ -37,7 +38,7 @@ var (
 )
 
 func newWorld(seed uint64, origins, events, pad int) *world {
-	w := &world{pad: pad, rng: rand.New(rand.NewPCG(seed, 1)), files: rand.New(rand.NewPCG(seed, 3)), avatars: rand.New(rand.NewPCG(seed, 4)), logs: map[engine.Origin][]*engine.Event{}, owners: map[engine.ID]engine.ID{}}
+	w := &world{pad: pad, rng: rand.New(rand.NewPCG(seed, 1)), files: rand.New(rand.NewPCG(seed, 3)), avatars: rand.New(rand.NewPCG(seed, 4)), records: rand.New(rand.NewPCG(seed, 5)), logs: map[engine.Origin][]*engine.Event{}, owners: map[engine.ID]engine.ID{}}
 	for i := range origins {
 		w.origins = append(w.origins, engine.Origin(w.rng.Uint64()|1))
 		w.now = append(w.now, int64(engine.StampAt(engine.Time(1_700_000_000_000+int64(i)*w.rng.Int64N(5000)).Std())))
@@ -54,6 +55,11 @@ func newWorld(seed uint64, origins, events, pad int) *world {
 	}
 	for range events {
 		w.step()
+	}
+	for range events / 15 {
+		i := w.records.IntN(origins)
+		w.now[i]++
+		w.add(w.record(w.origins[i], engine.Stamp(w.now[i])))
 	}
 	return w
 }

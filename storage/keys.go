@@ -47,6 +47,7 @@ import (
 //	d | room                       empty: a room that new accounts join
 //	f | room | message             the content that the message names: see view_file.go
 //	i | invite                     number of accounts that an invite for several people has made
+//	k | owner | type 0 key         record register: version, value (see view_record.go)
 //	m | room | user                role, for present members
 //	q |                            number of disabled administrators
 //	r | user | room                role, for present members
@@ -82,6 +83,7 @@ const (
 	kindDefault        = 'd'
 	kindFiles          = 'f'
 	kindInviteUses     = 'i'
+	kindRecord         = 'k'
 	kindRoomMember     = 'm'
 	kindDisabledAdmins = 'q'
 	kindUserRoom       = 'r'
@@ -231,7 +233,7 @@ func idsOf(kind byte) (n int, text bool) {
 		return 3, false
 	case kindEarly, kindMemberReg, kindSignIn, kindMarker, kindRoomMember, kindUserRoom, kindBlock, kindFiles:
 		return 2, false
-	case kindNonce:
+	case kindNonce, kindRecord:
 		return 1, true
 	case kindUserBan, kindInvitation, kindInvite, kindInviteUses, kindLatest, kindRoom, kindDefault, kindMembers, kindToken, kindUser, kindFileBytes:
 		return 1, false

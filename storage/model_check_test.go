@@ -56,6 +56,7 @@ func (c *check) all() {
 	c.registry()
 	c.blocks()
 	c.files()
+	c.records()
 }
 
 // blocks checks whom each user blocks.

@@ -193,6 +193,8 @@ func (t *Tx) derive(e *engine.Event) error {
 		return t.attach(e, p)
 	case *engine.AvatarSet:
 		return t.setAvatar(e, p)
+	case *engine.RecordSet:
+		return t.setRecord(e, p)
 	}
 	return nil
 }

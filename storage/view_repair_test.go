@@ -28,7 +28,7 @@ func afterFirstRelease(k engine.Kind) bool {
 // does not touch the views of files and default rooms, and drops the fields that it does not know.
 func applyAsRelease(t *testing.T, s *Store, e engine.Event, first bool) {
 	t.Helper()
-	s.hidden = func(k engine.Kind) bool { return first && afterFirstRelease(k) }
+	s.hidden = func(k engine.Kind) bool { return k > engine.KindAvatarSet || first && afterFirstRelease(k) }
 	tx, h := newTx(s, s.heads), s.heads
 	defer tx.close()
 	e.Payload = nil

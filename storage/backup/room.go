@@ -188,6 +188,9 @@ func (o *roomCopier) open(r *engine.Room) error {
 			return err
 		}
 	}
+	if err := o.copyRecords(now); err != nil {
+		return err
+	}
 	if r.Archived {
 		if err := o.add(now, engine.KindRoomArchived, engine.ID{}, &engine.RoomArchived{Archived: true}); err != nil {
 			return err
@@ -205,4 +208,13 @@ func (o *roomCopier) open(r *engine.Room) error {
 		}
 		after = members[len(members)-1].ID
 	}
+}
+
+// copyRecords gives the copy the records of its original.
+func (o *roomCopier) copyRecords(now engine.Stamp) error {
+	records, err := o.s.RecordsOf(o.Room)
+	for i := 0; err == nil && i < len(records); i++ {
+		err = o.add(now, engine.KindRecordSet, engine.ID{}, &records[i])
+	}
+	return err
 }

@@ -195,6 +195,11 @@ var table = []kind{
 		{2, "size", formCount, 0, nil},
 		{3, "by", formID, 0, nil},
 	}},
+	{engine.KindRecordSet, "record_set", []field{
+		{1, "record_type", formText, 0, nil},
+		{2, "key", formText, 0, nil},
+		{3, "value", formText, 0, nil},
+	}},
 	{engine.KindAttached, "files_attached", []field{
 		{1, "message", formID, 0, nil},
 		{2, "files", formItems, 0, []field{
