@@ -14,6 +14,7 @@ import (
 	"github.com/klatch-chat/klatch/cli/jwks"
 	"github.com/klatch-chat/klatch/cluster"
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/weborigin"
 )
 
 // setting is a flag, an environment variable and a key of the configuration file.
@@ -127,10 +128,10 @@ var Settings = []setting{
 		Usage: "path under which a proxy passes requests on, such as /chat for https://example.org/chat/",
 		Set:   setBasePath},
 	{Name: "public-url", Value: "URL", Derived: "https and the first --acme-domain",
-		Usage: "address at which people open the page, such as https://chat.example.org; links of invitations begin with it",
+		Usage: "address at which people open the page, such as https://chat.example.org; invitation links, cookies, the origin check and the OpenID Connect redirect URI follow it",
 		Set:   setPublicURL},
 	{Name: "cors-origins", Live: true, Shape: ListShape, Value: "ORIGIN,...",
-		Usage: "origins whose pages may call REST with a token, such as https://app.example.org",
+		Usage: "origins whose pages may call REST with a token, such as https://app.example.org, or https://*.example.org for all subdomains",
 		Set:   setCORSOrigins},
 	{Name: "auth-jwt-secret", Live: true, Shape: secretShape, Value: "SECRET",
 		Usage: "accept users of another backend by its HS256 JWTs, signed with this secret; better in the environment, because other users of the machine can see flags",
@@ -305,6 +306,9 @@ func setPublicURL(c *Config, text string) error {
 	if err != nil || u.Scheme != "http" && u.Scheme != "https" || u.Host == "" || u.User != nil || u.RawQuery != "" || u.Fragment != "" {
 		return fmt.Errorf("%q is not the address of a page: write https://chat.example.org", text)
 	}
+	if _, err := weborigin.Of(u); err != nil {
+		return fmt.Errorf("%q is not the address of a page: %w", text, err)
+	}
 	c.PublicURL = strings.TrimRight(text, "/")
 	return nil
 }
@@ -315,11 +319,9 @@ func setCORSOrigins(c *Config, text string) error {
 		return nil
 	}
 	for word := range strings.SplitSeq(text, ",") {
-		word = strings.TrimSpace(word)
-		origin := strings.ToLower(strings.TrimSuffix(word, "/"))
-		u, err := url.Parse(origin)
-		if err != nil || u.Host == "" || u.Scheme+"://"+u.Host != origin {
-			return fmt.Errorf("%q is not an origin: write https://app.example.org, without a path", word)
+		origin, err := weborigin.ParsePattern(strings.TrimSpace(word))
+		if err != nil {
+			return err
 		}
 		c.CORSOrigins = append(c.CORSOrigins, origin)
 	}

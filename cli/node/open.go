@@ -217,6 +217,7 @@ func (n *node) newAPI(c config.Config, e *engine.Engine, l *realtimeServer, file
 		Engine: e, Logger: n.log, Version: version.Current().Version,
 		Realtime: l.native, SocketIO: l.socketIO, Assets: web.Assets(),
 		BasePath:      c.BasePath,
+		PublicURL:     c.PublicURL,
 		Provider:      n.openProvider(c.OIDC, n.log),
 		Files:         files,
 		Forward:       forward,

@@ -34,6 +34,10 @@ type Config struct {
 	// BasePath is the path under which a proxy passes requests on, such as /chat; empty:
 	// none.
 	BasePath string
+	// PublicURL is the address at which people open the page, such as https://example.org/chat.
+	// Cookies, the origin check (also of Realtime and SocketIO) and the provider's redirect URI
+	// follow it. Empty: they follow each request's Host and TLS.
+	PublicURL string
 
 	Tuning
 
@@ -58,7 +62,7 @@ type Tuning struct {
 	// trusts. Realtime and SocketIO then see the client's address as RemoteAddr.
 	TrustedProxies []netip.Prefix
 	// CORSOrigins are the origins, as browsers write them, whose pages may call the API with a
-	// token. Their cookies do not count.
+	// token. Their cookies do not count. https://*.example.org stands for all subdomains.
 	CORSOrigins []string
 	// AccessLog logs every request at level info, and not only refused and failed ones.
 	AccessLog bool

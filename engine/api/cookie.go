@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/klatch-chat/klatch/engine/internal/cookie"
+	"github.com/klatch-chat/klatch/engine/internal/origin"
 )
 
 const (
@@ -33,7 +34,7 @@ func (s *server) setHeaders(w http.ResponseWriter, r *request, a reply) error {
 	}
 	if a.signOut {
 		s.setCookie(w, r, http.Cookie{Name: sessionCookie, MaxAge: -1})
-		s.dropPlainSession(w, r)
+		s.dropOlderSessions(w, r)
 	}
 	if a.signIn == "" {
 		return nil
@@ -44,37 +45,43 @@ func (s *server) setHeaders(w http.ResponseWriter, r *request, a reply) error {
 	}
 	seconds := int(who.Expires.Sub(s.Now()) / time.Second)
 	s.setCookie(w, r, http.Cookie{Name: sessionCookie, Value: a.signIn, MaxAge: max(1, seconds)})
-	s.dropPlainSession(w, r)
+	s.dropOlderSessions(w, r)
 	return nil
 }
 
-// dropPlainSession removes a session cookie without a port in its name, which an earlier
-// version has set, if it is this server's: it would sign the user in again. One that another
-// server on the same host has set stays.
-func (s *server) dropPlainSession(w http.ResponseWriter, r *request) {
-	c, err := r.Cookie(sessionCookie)
-	if err != nil || cookie.Name(sessionCookie, r.Host) == sessionCookie {
-		return
-	}
+// dropOlderSessions removes session cookies under the names of earlier versions, if they are
+// this server's: they would sign the user in again. Those that another server on the same host
+// has set stay.
+func (s *server) dropOlderSessions(w http.ResponseWriter, r *request) {
 	token, fromCookie := credentials(r.Request)
-	ours := fromCookie && token == c.Value && r.who != nil
-	if !ours {
-		_, err = s.engine.Authenticate(r.Context(), c.Value)
-		ours = err == nil
-	}
-	if ours {
-		s.setNamedCookie(w, r, http.Cookie{Name: sessionCookie, MaxAge: -1})
+	for _, name := range cookie.Names(r.Request, sessionCookie)[1:] {
+		c, err := r.Cookie(name)
+		if err != nil {
+			continue
+		}
+		ours := fromCookie && token == c.Value && r.who != nil
+		if !ours {
+			_, err = s.engine.Authenticate(r.Context(), c.Value)
+			ours = err == nil
+		}
+		if ours {
+			s.setNamedCookie(w, r, http.Cookie{Name: name, MaxAge: -1})
+		}
 	}
 }
 
 // setCookie sets a cookie of this server, whose name gets the port of the URL.
 func (s *server) setCookie(w http.ResponseWriter, r *request, c http.Cookie) {
-	c.Name = cookie.Name(c.Name, r.Host)
+	c.Name = cookie.Names(r.Request, c.Name)[0]
 	s.setNamedCookie(w, r, c)
 }
 
 func (s *server) setNamedCookie(w http.ResponseWriter, r *request, c http.Cookie) {
+	if r.requestInfo.noCookies {
+		return
+	}
+	public := origin.Public(r.Request)
 	c.Path, c.HttpOnly, c.SameSite = s.cookiePath(r.Request), true, http.SameSiteLaxMode
-	c.Secure = s.SecureCookies || r.requestInfo.secure
+	c.Secure = s.SecureCookies || r.requestInfo.secure || public != nil && public.Scheme == "https"
 	http.SetCookie(w, &c)
 }

@@ -121,8 +121,8 @@ var inPlace = map[string]bool{
 // fileSecurity is for files of users: whatever is in them, the browser gives it no rights.
 var fileSecurity = map[string][]string{
 	"Content-Security-Policy": {"default-src 'none'; img-src 'self'; media-src 'self'; style-src 'unsafe-inline'; frame-ancestors 'none'; sandbox"},
-	"Cache-Control":           {"private, max-age=3600"}, // the content never changes
-	"Vary":                    {"Authorization, Cookie"}, // so that the next user of the browser must ask again
+	"Cache-Control":           {"private, max-age=3600"},         // the content never changes
+	"Vary":                    {"Authorization, Cookie, Origin"}, // so that the next user of the browser must ask again
 }
 
 func (s *server) getFile(w http.ResponseWriter, r *request) (reply, error) {

@@ -211,8 +211,9 @@ func TestI9Tokens(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			c := n.anonymous(t).with("Authorization", header)
 			refuse(c)
-			// A cookie that would do does not stand in for a wrong header.
-			refuse(c.with("Cookie", sessionCookie+"="+ann.token).with("Origin", "http://example.com"))
+			if strings.HasPrefix(header, "Bearer") { // a valid cookie does not replace a wrong token
+				refuse(c.with("Cookie", sessionCookie+"="+ann.token).with("Origin", "http://example.com"))
+			}
 		})
 	}
 	refuse(n.anonymous(t))

@@ -117,7 +117,7 @@ func (o *operation) admit(w http.ResponseWriter, r *request) error {
 	token, fromCookie := credentials(r.Request)
 	if o.unsafe() && !o.anyone && fromCookie && !sameOrigin(r.Request) {
 		o.server.origins.Refused(o.server.Logger, r.Request)
-		return &engine.Error{Code: engine.CodeForbidden, Message: "a page of another origin may not do this: Origin must name this host"}
+		return &engine.Error{Code: engine.CodeForbidden, Message: "a page of another origin may not do this: Origin must name this host. Behind a proxy, set --public-url"}
 	}
 	if !o.positioned() {
 		return nil // its answer does not depend on the state

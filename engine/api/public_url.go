@@ -1,16 +1,70 @@
 package api
 
 import (
+	"fmt"
 	"net/http"
 	"net/url"
 	"strings"
+
+	"github.com/klatch-chat/klatch/engine/internal/origin"
+	"github.com/klatch-chat/klatch/internal/weborigin"
 )
 
-// callbackOf returns the address of providerEnd as the browser knows it.
-func callbackOf(r *http.Request, base string) string {
-	u := url.URL{Scheme: "http", Host: r.Host, Path: strings.TrimSuffix(base, "/") + providerEnd}
+// Config.PublicURL decides the origin check, the names of cookies, their Secure attribute and the
+// redirect URI, whatever a proxy does to Host and whether or not it adds forwarding headers. A
+// browser that uses another address of the node is treated as if there were no public URL: see
+// origin.WithPublic.
+
+// parsePublicURL returns the scheme, host and path of Config.PublicURL; nil if it is empty.
+func parsePublicURL(text string) (*url.URL, error) {
+	if text == "" {
+		return nil, nil
+	}
+	u, err := url.Parse(text)
+	if err != nil || u.Scheme != "http" && u.Scheme != "https" {
+		return nil, fmt.Errorf("api: PublicURL is %q: it begins with http:// or https://", text)
+	}
+	normal, err := weborigin.Of(u)
+	if err != nil {
+		return nil, fmt.Errorf("api: PublicURL is %q: %w", text, err)
+	}
+	return &url.URL{Scheme: u.Scheme, Host: strings.TrimPrefix(normal, u.Scheme+"://"), Path: strings.TrimRight(u.Path, "/")}, nil
+}
+
+// pageURL returns the address of the page as the browser knows it, without a slash at the end.
+// base is the path of the request's cookies.
+func pageURL(r *http.Request, base string) *url.URL {
+	u := &url.URL{Scheme: "http", Host: r.Host}
 	if infoOf(r).secure {
 		u.Scheme = "https"
 	}
-	return u.String()
+	if public := origin.Public(r); public != nil {
+		*u = *public
+	}
+	if u.Path == "" {
+		u.Path = strings.TrimSuffix(base, "/")
+	}
+	return u
+}
+
+// callbackOf returns the address of providerEnd as the browser knows it.
+func callbackOf(r *http.Request, base string) string { return pageURL(r, base).String() + providerEnd }
+
+// sentToPublicURL redirects a browser that starts a sign-in at the provider from another address
+// than the public one, and reports whether it did. The provider sends it back to the public
+// address, where it needs the cookie of the start.
+func (s *server) sentToPublicURL(w http.ResponseWriter, r *http.Request) bool {
+	if s.public == nil || s.Provider == nil || r.Method != http.MethodGet || r.URL.Path != providerStart || origin.Public(r) != nil {
+		return false
+	}
+	infoOf(r).route = providerStart
+	to := *s.public
+	if to.Path == "" {
+		to.Path = strings.TrimSuffix(s.cookiePath(r), "/")
+	}
+	to.Path, to.RawQuery = to.Path+providerStart, r.URL.RawQuery
+	w.Header().Set("Referrer-Policy", "no-referrer") // or the next request would count as direct too
+	w.Header().Set("Location", to.String())
+	w.WriteHeader(http.StatusSeeOther)
+	return true
 }

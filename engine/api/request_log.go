@@ -27,7 +27,8 @@ type requestInfo struct {
 	route  string // for Observation
 	user   engine.ID
 
-	operator bool // served by the operator's handler
+	operator  bool // served by the operator's handler
+	noCookies bool // from a page of another origin, which may read the response
 }
 
 type requestInfoKey struct{}

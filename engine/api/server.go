@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"io"
 	"net/http"
+	"net/url"
 	"path"
 	"strings"
 	"sync/atomic"
@@ -16,6 +17,7 @@ import (
 type server struct {
 	Config
 	engine     *engine.Engine
+	public     *url.URL // PublicURL; nil: unknown
 	mux        *http.ServeMux
 	operations *http.ServeMux // only operations, to look up the methods of a path
 	responses  *responses
@@ -53,6 +55,9 @@ func New(c Config) (Handler, error) {
 		strangers: make(chan struct{}, maxAnonymousWaits),
 	}
 	s.tuned.Store(newTuned(&c, nil))
+	if s.public, err = parsePublicURL(c.PublicURL); err != nil {
+		return nil, err
+	}
 	if s.assets, err = readAssets(c.Assets); err != nil {
 		return nil, fmt.Errorf("api: read the assets: %w", err)
 	}
@@ -100,6 +105,9 @@ func (s *server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		secure(w.Header(), transportSecurity)
 	}
 	r = s.begin(s.belowBase(r))
+	if s.public != nil {
+		r = origin.WithPublic(r, s.public)
+	}
 	if err := s.engine.AdmitAddress(infoOf(r).client); err != nil {
 		s.observed(w, r, func(w http.ResponseWriter, r *http.Request) {
 			secure(w.Header(), security)
@@ -134,7 +142,7 @@ func (s *server) realtimeHandler(path string) http.Handler {
 // here it is not found.
 func (s *server) dispatch(w http.ResponseWriter, r *http.Request) {
 	secure(w.Header(), security)
-	if s.allowOrigin(w, r) {
+	if s.allowOrigin(w, r) || s.sentToPublicURL(w, r) {
 		return
 	}
 	if isUnclean(r) {

@@ -25,7 +25,8 @@ type Config struct {
 
 	// CheckOrigin reports whether a request may use the session cookie, because a page of
 	// this server sent it. Default: Sec-Fetch-Site is same-origin, or Origin names the
-	// request's host, or is missing, so that no browser sent the request.
+	// request's host or the public URL of package api, or is missing, so that no browser sent
+	// the request.
 	CheckOrigin func(*http.Request) bool
 
 	// Admit decides whether a request may become a connection. release is called when the

@@ -103,8 +103,9 @@ func (x *SocketIO) admit(r *http.Request) (release func(), err *engine.Error) {
 	// CONNECT reads the header again, and cannot tell then which page sent it, nor the host
 	// that is in the cookie's name.
 	session, missing := cookie.Find(r, sessionCookie)
+	counts := missing == nil && x.handler.mayUseCookie(r)
 	r.Header.Del("Cookie")
-	if missing == nil && x.handler.mayUseCookie(r) {
+	if counts {
 		r.Header.Set("Cookie", (&http.Cookie{Name: sessionCookie, Value: session.Value}).String())
 	}
 	x.sessions.Add(1)

@@ -2,14 +2,17 @@
 //
 // Browsers send the cookies of a host name to every port of it (RFC 6265, section 8.5). So
 // where the URL has a port, the name of a cookie has it too: two servers on one host then
-// do not replace each other's. The port is that of the Host header, which is the same for
-// all nodes behind one load balancer.
+// do not replace each other's. The port is that of the public URL, which is the same for
+// all nodes behind one load balancer; without one, that of the Host header.
 package cookie
 
 import (
 	"net"
 	"net/http"
+	"slices"
 	"strconv"
+
+	"github.com/klatch-chat/klatch/engine/internal/origin"
 )
 
 // The names of the cookies where the URL has no port.
@@ -28,11 +31,31 @@ func Name(name, host string) string {
 	return name
 }
 
-// Find returns the cookie of a request. Without one of the full name it returns the one of
-// the plain name, which versions before the port was in the names have set.
-func Find(r *http.Request, name string) (*http.Cookie, error) {
-	if c, err := r.Cookie(Name(name, r.Host)); err == nil {
-		return c, nil
+// Names returns the names that a cookie may have in a request. The first is the one to set.
+// Earlier versions have set the others: by the port of Host behind a proxy too, and before
+// that without a port.
+func Names(r *http.Request, name string) []string {
+	names := make([]string, 0, 3)
+	if public := origin.Public(r); public != nil {
+		names = append(names, Name(name, public.Host))
 	}
-	return r.Cookie(name)
+	for _, other := range []string{Name(name, r.Host), name} {
+		if !slices.Contains(names, other) {
+			names = append(names, other)
+		}
+	}
+	return names
+}
+
+// Find returns the cookie of a request that has the first of its Names.
+func Find(r *http.Request, name string) (*http.Cookie, error) {
+	if len(r.Header["Cookie"]) == 0 {
+		return nil, http.ErrNoCookie
+	}
+	for _, name := range Names(r, name) {
+		if c, err := r.Cookie(name); err == nil {
+			return c, nil
+		}
+	}
+	return nil, http.ErrNoCookie
 }

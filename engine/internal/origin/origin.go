@@ -13,7 +13,8 @@ import (
 // Same reports whether a browser shows that a page of this server sent a request. Browsers
 // set Sec-Fetch-Site themselves, and pages cannot change it. It comes first, because a proxy
 // that does not pass on Host makes Origin name another host (net/http's
-// CrossOriginProtection has the same order). Browsers send it only to https and to localhost.
+// CrossOriginProtection has the same order). Browsers send it only to https and to localhost,
+// and Chromium not with WebSockets. Then Origin must be the public origin, or name Host.
 func Same(r *http.Request) bool {
 	if r.Header.Get("Sec-Fetch-Site") == "same-origin" {
 		return true
@@ -21,6 +22,9 @@ func Same(r *http.Request) bool {
 	origins := r.Header.Values("Origin")
 	if len(origins) != 1 {
 		return false
+	}
+	if public := Public(r); public != nil && origins[0] == public.Scheme+"://"+public.Host {
+		return true
 	}
 	u, err := url.Parse(origins[0])
 	return err == nil && u.Host != "" && strings.EqualFold(u.Host, r.Host)
@@ -52,6 +56,7 @@ func (l *Log) Refused(log *slog.Logger, r *http.Request) {
 	}
 	l.mu.Unlock()
 	if !known {
-		log.Warn("cookie ignored: Origin is not this host", "origin", pair[0], "host", pair[1])
+		log.Warn("cookie ignored: Origin is not this host", "origin", pair[0], "host", pair[1],
+			"remedy", "if origin is the address of this chat, set --public-url to it")
 	}
 }
