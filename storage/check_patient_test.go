@@ -32,7 +32,8 @@ var well = sync.OnceValue(func() *patient {
 	p := &patient{w: newWorld(patientSeed, 3, 600, 60), fs: vfs.NewMem(), dir: "data"}
 	p.at = p.w.end()
 	for _, o := range p.w.origins[1:] {
-		p.at = p.at.With(o, p.at.Seq(o)*9/10)
+		log := slices.DeleteFunc(slices.Clone(p.w.logs[o]), func(e *engine.Event) bool { return e.Kind == engine.KindRecordSet })
+		p.at = p.at.With(o, uint64(len(log))*9/10) // without the records, which come last
 	}
 	return p
 })
