@@ -27,6 +27,7 @@ const (
 	useInvite   tokenUse = "invite"
 	useRecovery tokenUse = "recovery"
 	usePassword tokenUse = "password" // sets a new password, once
+	useFile     tokenUse = "file"     // reads one file
 )
 
 type claims struct {
@@ -37,6 +38,7 @@ type claims struct {
 	Setup   bool      `json:"setup,omitempty"` // only for the first administrator
 	Uses    int       `json:"uses,omitempty"`  // how many people may use an invite; 0: one
 	By      ID        `json:"by,omitzero"`     // the administrator who made a link for a new password; zero: the operator
+	File    string    `json:"file,omitempty"`  // the hash of the name of the file that it reads
 	Expires time.Time `json:"exp"`
 	At      uint64    `json:"at,omitzero"` // the issuer's own seq at that time: nodes that are behind wait for it
 
@@ -108,7 +110,9 @@ func (e *Engine) openToken(token string, use tokenUse) (c claims, err error) {
 		if v, err = e.verify(token); err != nil {
 			return v.claims, err
 		}
-		e.verdicts.put(sum, v)
+		if v.claims.Use != useFile { // they are many, and would push sessions out
+			e.verdicts.put(sum, v)
+		}
 	}
 	if v.claims.Use != use || !e.now().Before(v.claims.Expires) {
 		return claims{}, errToken

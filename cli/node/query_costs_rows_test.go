@@ -375,6 +375,9 @@ func (w *costWorld) messageWrites() []costRow {
 		w.call("editMessage", "", http.StatusOK, "PATCH", mine(0), func(int) any { return costBody{"body": "mended"} }),
 		w.call("deleteMessage", "", http.StatusNoContent, "DELETE", mine(1), nil),
 		w.call("removeAvatar", "", http.StatusOK, "DELETE", costPath("/me/avatar"), nil),
+		w.call("signURLs", "", http.StatusOK, "POST", costPath("/signed-urls"), func(i int) any {
+			return costBody{"urls": []string{fmt.Sprintf("api/v1/messages/%s/previews/0", w.deep[i])}}
+		}),
 		picture,
 		put, undo, read, fresh,
 	}

@@ -2,6 +2,7 @@ package api
 
 import (
 	"net/http"
+	"strings"
 
 	"github.com/klatch-chat/klatch/engine"
 )
@@ -77,6 +78,10 @@ func (s *server) getRoomAvatar(w http.ResponseWriter, r *request) (reply, error)
 
 func (s *server) serveAvatar(w http.ResponseWriter, r *request, picture engine.FileHash, err error) error {
 	if err == nil && s.Files == nil {
+		err = engine.ErrNotFound
+	}
+	// A signed URL is for one picture, and not for those that replace it.
+	if err == nil && r.signed && !strings.HasSuffix(engine.AvatarURL("", engine.ID{}, picture), "?v="+r.URL.Query().Get(versionParameter)) {
 		err = engine.ErrNotFound
 	}
 	if err != nil {

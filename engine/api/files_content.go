@@ -39,6 +39,9 @@ func (s *server) serveContent(w http.ResponseWriter, r *request, file engine.Sto
 	serve := func(w http.ResponseWriter, content io.ReadSeeker) {
 		secure(w.Header(), fileSecurity)
 		secure(w.Header(), fields)
+		if r.signed {
+			secure(w.Header(), s.signedFields(r))
+		}
 		w.Header().Set("Etag", fmt.Sprintf(`"%x"`, file.Hash[:16]))
 		http.ServeContent(w, r.Request, "", time.Time{}, content)
 	}

@@ -88,6 +88,9 @@ func (rt route) describe() object {
 	if rt.anyone {
 		o["security"] = []any{}
 	}
+	if rt.signable {
+		o["security"] = []any{object{"bearer": []any{}}, object{"cookie": []any{}}, object{"signature": []any{}}}
+	}
 	if rt.body != "" {
 		o["requestBody"] = object{"required": !rt.bodyOptional, "content": content(rt.bodyType(), ref("schemas", rt.body))}
 	}

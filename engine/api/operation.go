@@ -14,6 +14,7 @@ type request struct {
 	requestInfo *requestInfo
 	route       *route
 	who         *engine.Identity // nil where anyone may call
+	signed      bool             // by a signed URL
 }
 
 // operation is a route on a server.
@@ -115,6 +116,9 @@ func (o *operation) admit(w http.ResponseWriter, r *request) error {
 		return o.admitOperator(r)
 	}
 	token, fromCookie := credentials(r.Request)
+	if signature := signatureOf(r); signature != "" {
+		token, fromCookie, r.signed = signature, false, true
+	}
 	if o.unsafe() && !o.anyone && fromCookie && !sameOrigin(r.Request) {
 		o.server.origins.Refused(o.server.Logger, r.Request)
 		return &engine.Error{Code: engine.CodeForbidden, Message: "a page of another origin may not do this: Origin must name this host. Behind a proxy, set --public-url"}
@@ -177,7 +181,9 @@ func (o *operation) identify(r *request, token string, after engine.Position) er
 }
 
 func (o *operation) authenticate(r *request, token string) (err error) {
-	if !o.anyone {
+	if r.signed {
+		r.who, err = o.server.engine.AuthenticateFile(r.Context(), token, fileAt(r.URL))
+	} else if !o.anyone {
 		r.who, err = o.server.engine.Authenticate(r.Context(), token)
 	}
 	if r.who == nil {

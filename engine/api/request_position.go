@@ -17,6 +17,9 @@ func (s *server) after(w http.ResponseWriter, r *request) (engine.Position, erro
 	if p, given, err := s.afterHeader(r); given {
 		return p, err
 	}
+	if r.signed {
+		return s.signedPosition(r), nil
+	}
 	c, err := cookie.Find(r.Request, afterCookie)
 	if err != nil {
 		return engine.Position{}, nil

@@ -27,6 +27,7 @@ type route struct {
 	anyone       bool          // needs no token
 	admin        bool          // for administrators and the operator
 	signs        bool          // unsafe, but only signs a token, so that its answer has no receipt
+	signable     bool          // a file that a signed URL may fetch
 	root         bool          // not under basePath
 	costly       bool          // a read that counts as a write, of which users have fewer
 	ttl          time.Duration // how long the cache stores the view

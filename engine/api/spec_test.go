@@ -306,7 +306,7 @@ func TestRequestsAsDocumented(t *testing.T) {
 		"NewMessage": newMessage{}, "MessageChange": messageChange{}, "ReadMark": readMark{},
 		"NewAccount": newAccount{}, "AccountChange": accountChange{}, "NewToken": newToken{}, "NewAdminRoom": newAdminRoom{}, "AdminRoomChange": adminRoomChange{},
 		"Purge": purgeRequest{}, "NewInvitation": newInvitation{}, "NewBan": newBan{}, "NewPassword": newPassword{}, "NewPasswordLink": newPasswordLink{},
-		"UploadBytes": struct{}{}, "UploadForm": struct {
+		"URLsToSign": urlsToSign{}, "UploadBytes": struct{}{}, "UploadForm": struct {
 			File string `json:"file"`
 		}{},
 	}

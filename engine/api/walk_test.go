@@ -280,6 +280,7 @@ func walkFiles(room string, ann, bob caller) {
 	bob.raw("GET", "/"+m.Files[0].URL, nil).want(200)
 	ann.postFile(room, ann.uploaded("noise.png", "image/png", nodetest.Picture(ann.t, 500, 400)), "").want(201).into(&m)
 	bob.raw("GET", "/"+m.Files[0].Preview, nil).want(200)
+	bob.sign(m.Files[0].Preview)
 	picture := drawing(ann.t, 10, color.Black)
 	for _, of := range []string{"/me", "/rooms/" + room} {
 		ann.put(of+"/avatar", picture).want(200)

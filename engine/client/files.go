@@ -5,6 +5,7 @@ import (
 	"io"
 	"mime/multipart"
 	"net/http"
+	"time"
 )
 
 // File is an uploaded file to post with a message.
@@ -39,6 +40,23 @@ func (r REST) Upload(ctx context.Context, name string, content io.Reader) (File,
 		return File{}, err
 	}
 	return answer.Files[0], nil
+}
+
+// SignedURLs are URLs of files that need no token.
+type SignedURLs struct {
+	URLs    []string  `json:"urls"` // below the server's address, in the order of the request
+	Expires time.Time `json:"expires_at"`
+}
+
+// SignURLs signs up to 200 URLs of attachments, previews and avatars. Their holder can read those
+// files as the caller for at most lifetime (zero: an hour), and no longer than Token is valid.
+func (r REST) SignURLs(ctx context.Context, urls []string, lifetime time.Duration) (signed SignedURLs, err error) {
+	in := map[string]any{"urls": append([]string{}, urls...)}
+	if lifetime != 0 {
+		in["expires_in"] = int64(lifetime / time.Second)
+	}
+	err = r.Do(ctx, http.MethodPost, "/signed-urls", in, &signed)
+	return signed, err
 }
 
 // Download opens a file of a message by its URL or Preview. The caller closes it.

@@ -33,6 +33,7 @@ var restBodies = map[string]string{
 	"PATCH /api/v1/rooms/{room}/messages/{id}":                       `{"body":"new"}`,
 	"PUT /api/v1/rooms/{room}/read":                                  `{"id":"$message"}`,
 	"POST /api/v1/files":                                             "--x\r\nContent-Disposition: form-data; name=file; filename=plan\r\n\r\nhi\r\n--x--\r\n",
+	"POST /api/v1/signed-urls":                                       `{"urls":["api/v1/messages/$message/previews/0"]}`,
 	"PATCH /api/v1/uploads/{upload}":                                 "hi",
 	"POST /api/v1/admin/users":                                       `{"username":"$fresh","password":"correct horse"}`,
 	"PATCH /api/v1/admin/users/{user}":                               `{"display_name":"New"}`,
