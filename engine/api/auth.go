@@ -20,6 +20,14 @@ func credentials(r *http.Request) (token string, fromCookie bool) {
 	return "", false
 }
 
+// browserSignedInAtProxy reports whether a browser sends credentials of another scheme than ours.
+// It would take our 401 for their refusal, forget them, and ask its user for the proxy's password
+// again. So it gets 403, with the same code. Programs keep their 401.
+func browserSignedInAtProxy(r *http.Request) bool {
+	scheme, _, _ := strings.Cut(r.Header.Get("Authorization"), " ")
+	return scheme != "" && !strings.EqualFold(scheme, "Bearer") && (r.Header.Get("Sec-Fetch-Site") != "" || r.Referer() != "")
+}
+
 // sameOrigin reports whether a request shows that a page of this host sent it. It matters
 // only for requests that rely on the cookie, which a browser also adds to requests from
 // other sites' pages. Signing in needs no cookie. Only the origins that CORS allows can send

@@ -65,7 +65,7 @@ func TestCORSWithoutCookies(t *testing.T) {
 		"our host, but not https": browser.with("Origin", "http://example.com").with("Sec-Fetch-Site", "cross-site"),
 	} {
 		app.do("GET", "/me", nil).want(401)
-		app.with("Authorization", "Basic YTpi").do("POST", "/logout", nil).want(401)
+		app.do("POST", "/logout", nil).want(401)
 		var in signedIn
 		login := app.do("POST", "/login", annLogin).want(200)
 		login.into(&in)

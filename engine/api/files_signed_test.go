@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/klatch-chat/klatch/cli/nodetest"
@@ -149,6 +150,29 @@ func TestSignedURLsOfJWT(t *testing.T) {
 	a.img.raw("GET", target, nil).want(200)
 	a.admin.do("PATCH", "/admin/users/buyer", map[string]any{"disabled": true}).want(200)
 	a.img.raw("GET", target, nil).want(401)
+}
+
+// TestSignedURLsWait: an image is not requested again, so a node that is behind must wait.
+func TestSignedURLsWait(t *testing.T) {
+	dir := t.TempDir()
+	synctest.Test(t, func(t *testing.T) {
+		store, err := files.Open(dir, files.Options{})
+		must(t, err)
+		defer func() { must(t, store.Close()) }()
+		withFiles := func(ec *engine.Config, ac *Config) { ec.Uploads, ac.Files, ec.Peers = store, store, peerOf{} }
+		here, there := newNode(t, withFiles), newNode(t, withFiles)
+		ann := here.user(t, "ann")
+		ann.room("album", true)
+		replicate(t, here, there)
+		var m engine.Message
+		ann.postFile("album", ann.uploaded("a.txt", "text/plain", []byte("a")), "").want(201).into(&m)
+		target := ann.sign(m.Files[0].URL)[0]
+		answer := make(chan *response, 1)
+		go func() { answer <- there.anonymous(t).raw("GET", target, nil) }()
+		synctest.Wait()
+		replicate(t, here, there)
+		(<-answer).want(200)
+	})
 }
 
 func TestSignURLsInput(t *testing.T) {

@@ -57,6 +57,7 @@ const overview = "The REST API of the chat. Times are RFC 3339 in UTC with milli
 	"Lists and pages link to their neighbours in Link (RFC 8288), relative to the request. " +
 	"RateLimit-Policy and RateLimit (draft-ietf-httpapi-ratelimit-headers) give the limit and what is left of it. " +
 	"With the session cookie, methods other than GET and HEAD need Sec-Fetch-Site: same-origin or an Origin that names the host or is that of --public-url. " +
+	"Other schemes in Authorization are ignored; a browser that sends one gets unauthorized with status 403, so that it keeps the password of its proxy. " +
 	"Pages of the origins in --cors-origins may call with a token. " +
 	"The routes under /admin are for administrators; the node's control socket serves them, and no others, to its operator without a token. " +
 	"The page docs/permissions.md lists who may do what. " +

@@ -53,6 +53,8 @@ func (s *server) fail(w http.ResponseWriter, r *http.Request, err error) {
 	switch {
 	case e == errMediaType || e == errUploadType:
 		status = http.StatusUnsupportedMediaType
+	case status == http.StatusUnauthorized && browserSignedInAtProxy(r):
+		status = http.StatusForbidden
 	case !known || e.Code == engine.CodeInternal:
 		status, e = http.StatusInternalServerError, internal(err)
 	}

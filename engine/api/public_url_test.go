@@ -129,6 +129,9 @@ func TestOtherScheme(t *testing.T) {
 	for _, header := range []string{"Basic YTpi", "Negotiate YTpi", `Digest username="a"`} {
 		browser := n.anonymous(t).with("Authorization", header).with("Cookie", sessionCookie+"="+ann.token)
 		browser.do("GET", "/me", nil).want(200)
+		signedOut := n.anonymous(t).with("Authorization", header)
+		signedOut.do("GET", "/me", nil).want(401)
+		signedOut.unchecked(signedOut.with("Sec-Fetch-Site", "same-origin").request("GET", basePath+"/me")).refused(403, engine.CodeUnauthorized)
 		upload := browser.with("Upload-Length", "1")
 		upload.with("Origin", "http://example.com").do("POST", "/uploads", nil).want(201)
 		upload.with("Origin", "http://app.example.com").do("POST", "/uploads", nil).want(403)
