@@ -76,7 +76,7 @@ bench:
 	@go test -run '^$$' -bench . -benchmem -timeout 60m ./...
 
 # What the tests need beside go: a C compiler for the race detector, two browsers for
-# the web client's tests, the load balancers that clusters are tested behind, and
+# the web client's tests, the proxies and load balancers that klatch is tested behind, and
 # wrk, whose report bench/compare reads.
 # Silent when all are there.
 BROWSERS := chromium chromium-browser headless_shell headless-shell google-chrome google-chrome-stable
@@ -88,7 +88,7 @@ setup:
 	missing=(chromium)
 	for browser in $(BROWSERS); do ! command -v "$$browser" >/dev/null || missing=(); done
 	balancers=()
-	for balancer in haproxy nginx; do command -v "$$balancer" >/dev/null || balancers+=("$$balancer"); done
+	for balancer in haproxy nginx apache2; do command -v "$$balancer" >/dev/null || balancers+=("$$balancer"); done
 	missing+=("$${balancers[@]}")
 	command -v wrk >/dev/null || missing+=(wrk)
 	command -v firefox-esr >/dev/null || command -v firefox >/dev/null || missing+=(firefox-esr)

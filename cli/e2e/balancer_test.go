@@ -52,6 +52,7 @@ func runBalancer(t *testing.T, program, config string, h *http.Client, url strin
 	args := map[string][]string{
 		"haproxy": {"-db", "-f", file},
 		"nginx":   {"-c", file, "-p", dir, "-e", filepath.Join(dir, "errors"), "-g", "daemon off; pid " + filepath.Join(dir, "pid") + ";"},
+		"apache2": {"-X", "-d", dir, "-f", file}, // one process, which signals no process group
 		"caddy":   {"run", "--adapter", "caddyfile", "--config", file},
 	}[program]
 	var said bytes.Buffer
@@ -65,6 +66,9 @@ func runBalancer(t *testing.T, program, config string, h *http.Client, url strin
 	go func() { exited <- cmd.Wait() }()
 	t.Cleanup(func() {
 		_ = cmd.Process.Signal(os.Interrupt) // its workers go with it
+		if program == "apache2" {            // has no workers, and ignores that signal
+			_ = cmd.Process.Kill()
+		}
 		select {
 		case <-exited:
 		case <-time.After(10 * time.Second):

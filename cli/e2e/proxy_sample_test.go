@@ -35,6 +35,17 @@ var proxySamples = map[string]struct {
 			}
 		},
 	},
+	"apache2": {
+		fence: "```apache", file: apacheFile, mustRun: true,
+		change: func(listen, node, cert, key string) [][2]string {
+			return [][2]string{
+				{"<VirtualHost *:443>", "Listen " + listen + "\n<VirtualHost " + listen + ">"},
+				{"http://127.0.0.1:8080", node},
+				{"/etc/letsencrypt/live/chat.example.org/fullchain.pem", cert},
+				{"/etc/letsencrypt/live/chat.example.org/privkey.pem", key},
+			}
+		},
+	},
 	"caddy": {
 		fence: "```caddy", file: "{\nadmin off\nauto_https disable_redirects\n}\n%s\n",
 		change: func(listen, node, cert, key string) [][2]string {
@@ -46,19 +57,22 @@ var proxySamples = map[string]struct {
 	},
 }
 
-// TestProxySample runs nginx, and Caddy where it is installed, with the configurations of
+// TestProxySample runs nginx, Apache, and Caddy where it is installed, with the configurations of
 // docs/install.md in front of one node. A client opens a WebSocket by TLS, the node knows that
 // it came by TLS, and a file of 2 MiB passes.
 func TestProxySample(t *testing.T) {
-	n, _ := startNode(t, t.TempDir(), nil)
-	ann, _ := register(t, n, "ann", "")
 	cert, key, trusted := certificateFiles(t)
 	for program, s := range proxySamples {
 		t.Run(program, func(t *testing.T) {
 			if _, err := exec.LookPath(program); err != nil && !s.mustRun {
 				t.Skip(err)
 			}
-			listen := freeAddress(t)
+			listen, flags := freeAddress(t), values{}
+			if program == "apache2" { // the others say that they use TLS
+				flags["public-url"] = "https://" + listen
+			}
+			n, _ := startNode(t, t.TempDir(), flags)
+			ann, _ := register(t, n, "ann", "")
 			settings := &tls.Config{RootCAs: trusted}
 			h := &http.Client{Transport: &http.Transport{TLSClientConfig: settings, DisableKeepAlives: true}}
 			runBalancer(t, program, sampleConfig(t, program, listen, n.public.url(), cert, key), h, "https://"+listen)

@@ -61,6 +61,7 @@ func (b *browser) start() error {
 		chromedp.DisableGPU,
 		chromedp.Flag("disable-quic", true),
 		chromedp.Flag("disable-component-update", true),
+		chromedp.IgnoreCertErrors, // of the proxies that tests start on loopback
 		chromedp.Flag("lang", "en-GB"),
 	)
 	alloc, endAlloc := chromedp.NewExecAllocator(context.Background(), options...)
