@@ -6,39 +6,253 @@ import (
 )
 
 // ProvidedUser is a person whom an identity provider has signed in. Issuer and Subject name the
-// account permanently; the other fields are only for a new one.
+// account (see auth_provider_links.go). Username and DisplayName are only for a new one.
 type ProvidedUser struct {
 	Issuer, Subject string
 	Username        string // any text: other characters than those of usernames are replaced
 	DisplayName     string
+
+	Session string       // the provider's name for its own session, for LogoutProvided; may be empty
+	Role    ProvidedRole // what the provider's groups say
+
+	Refusal    string // which of the server's admission rules the person fails, for the log; empty: none
+	InviteOnly bool   // a new account needs Invite even without a Refusal
+	Invite     string // the invitation with which the person came, if any
 }
 
+// ProvidedRole is the role that a provider gives a person. The zero value leaves the role as it is.
+type ProvidedRole uint8
+
+// The roles that a provider can give.
+const (
+	ProvidedMember ProvidedRole = iota + 1 // withdraws the role of administrator, if the provider granted it
+	ProvidedAdmin
+)
+
+// NotAdmittedError says that the provider knows a person, and this server does not admit them.
+type NotAdmittedError struct {
+	Reason string // for the log
+	Invite error  // why their invitation does not count; nil if they had none
+}
+
+func (e *NotAdmittedError) Error() string {
+	if e.Invite != nil {
+		return e.Reason + ", and " + AsError(e.Invite).Message
+	}
+	return e.Reason
+}
+
+// Unwrap returns ErrForbidden.
+func (e *NotAdmittedError) Unwrap() error { return ErrForbidden }
+
+// These records of a user are flags. They are apart from the link, so that a sign-in on a node that
+// is behind cannot undo an administrator's change of the link.
+const (
+	providerGuest recordType[bool] = "provider.guest" // an invitation admitted the account against the rules
+	providerAdmin recordType[bool] = "provider.admin" // the provider made it an administrator, and may undo that
+)
+
 // SignInProvided signs in the user of an identity provider, and creates the account at the first
-// time, whatever the registration: the provider decides who gets in. It never opens an account
-// that it has not created, so nobody takes one over by its name or e-mail address.
+// time, whatever the registration. It opens only accounts that it has created or that were linked,
+// so nobody takes one over by its name or e-mail address.
+//
+// A person with a Refusal gets a *NotAdmittedError, unless an invitation admits them now or did
+// before. If they have an account, its sessions from the provider end, and it loses the role that the
+// provider granted.
 func (e *Engine) SignInProvided(ctx context.Context, p ProvidedUser, agent string) (token string, r Receipt, err error) {
-	if err := firstError(checkText("iss", p.Issuer, 1, maxSubject), checkText("sub", p.Subject, 1, maxSubject)); err != nil {
+	if err := checkIdentity(p.Issuer, p.Subject); err != nil {
 		return "", Receipt{}, err
 	}
-	user := DerivedID("user of "+p.Issuer, p.Subject) // the same on every node that the person comes to at first
-	if err := e.checkAccount(user); err != nil && !errors.Is(err, ErrNotFound) {
-		return "", Receipt{}, err
-	}
-	var session claims
-	r, err = e.write(ctx, func(b *batch) error {
-		if _, err := b.tx.User(user); errors.Is(err, ErrNotFound) {
-			err = b.provision(user, ExternalUser{Username: p.Username, DisplayName: shownText(p.DisplayName, maxDisplayName)})
-			if err != nil {
-				return err
-			}
-		} else if err != nil {
-			return err
+	s := providedSignIn{e: e, ProvidedUser: p, agent: agent}
+	if p.Invite != "" {
+		s.invite, err = e.openTokenOf(ctx, p.Invite, useInvite)
+		if errors.Is(err, ErrNotCaughtUp) {
+			return "", Receipt{}, err
 		}
-		session = e.session(user, b.id(b.stamp()))
-		return b.signedIn(&session, agent)
-	})
-	if err != nil {
+		if err != nil {
+			s.invite, s.inviteErr = claims{}, &Error{Code: CodeForbidden, Message: "the invite is not valid or has expired", Err: err}
+		}
+	}
+	if r, err = e.write(ctx, s.prepare); err != nil {
 		return "", r, err
 	}
-	return e.issue(session), r, nil
+	if s.keptAdmin {
+		e.log.Warn("the last administrator keeps the role that the provider has withdrawn", "user", s.user)
+	}
+	if s.refused != nil {
+		return "", r, s.refused
+	}
+	return e.issue(s.session), r, nil
+}
+
+// providedSignIn is the state of one SignInProvided.
+type providedSignIn struct {
+	ProvidedUser
+	e         *Engine
+	agent     string
+	invite    claims // zero: there is none, or inviteErr says why it is invalid
+	inviteErr error
+
+	user      ID
+	session   claims
+	refused   error // not returned by prepare, because a refusal has events of its own
+	keptAdmin bool
+}
+
+func (s *providedSignIn) prepare(b *batch) error {
+	err := firstError(checkInvite(b.tx, s.invite), s.e.checkInviter(b.tx, s.invite))
+	if errors.Is(err, ErrForbidden) {
+		s.invite, s.inviteErr = claims{}, err
+	} else if err != nil {
+		return err
+	}
+	var exists bool
+	if s.user, exists, err = accountOf(b.tx, s.Issuer, s.Subject); err != nil {
+		return err
+	}
+	if exists {
+		err = s.admitAgain(b)
+	} else {
+		err = s.admitNew(b)
+	}
+	if err != nil || s.refused != nil {
+		return err
+	}
+	if err := b.link(s.user, s.Issuer, s.Subject); err != nil {
+		return err
+	}
+	if err := s.applyRole(b); err != nil {
+		return err
+	}
+	s.session = s.e.session(s.user, providedToken(b.stamp(), s.Issuer, s.Session))
+	return s.e.addSignIn(b, &s.session, s.agent)
+}
+
+// admitNew creates an account. Like Register, it uses up an invitation even if none is needed.
+func (s *providedSignIn) admitNew(b *batch) error {
+	name := shownText(s.DisplayName, maxDisplayName)
+	switch {
+	case !s.invite.ID.IsZero():
+		return s.createInvited(b, name)
+	case s.Refusal != "":
+		return &NotAdmittedError{s.Refusal, s.inviteErr}
+	case s.InviteOnly:
+		return &NotAdmittedError{"a new account needs an invitation", s.inviteErr}
+	}
+	return b.provision(s.user, ExternalUser{Username: s.Username, DisplayName: name})
+}
+
+func (s *providedSignIn) createInvited(b *batch, displayName string) error {
+	p := &UserCreated{Username: usernameOf(s.Username), DisplayName: displayName}
+	if s.invite.Uses < 2 {
+		p.Invite = s.invite.ID // marks it as used
+	}
+	if err := b.append(&Event{Kind: KindUserCreated, User: s.user, Payload: p}); err != nil {
+		return err
+	}
+	if err := b.welcome(s.user); err != nil {
+		return err
+	}
+	return s.acceptInvite(b)
+}
+
+// admitAgain checks an existing account. It uses an invitation only if that changes something.
+func (s *providedSignIn) admitAgain(b *batch) error {
+	switch err := s.e.checkAccountIn(b.tx, s.user); {
+	case errors.Is(err, ErrUnauthorized), errors.Is(err, ErrForbidden):
+		return &NotAdmittedError{Reason: "the account " + s.user.String() + " is disabled, deleted or banned"}
+	case err != nil:
+		return err
+	}
+	u, err1 := b.tx.User(s.user)
+	guest, _, err2 := providerGuest.get(b.tx, s.user, "")
+	if err := firstError(err1, err2); err != nil {
+		return err
+	}
+	admitted := s.Refusal == "" || guest
+	switch {
+	case !s.invite.ID.IsZero() && (!admitted || s.invite.Admin && !u.Admin()):
+		if s.invite.Uses < 2 { // only the creation of an account can mark it as used
+			if err := b.revoke(ID{}, s.invite.ID, Time(s.invite.Expires.UnixMilli())); err != nil {
+				return err
+			}
+		}
+		return s.acceptInvite(b)
+	case admitted:
+		return nil
+	}
+	s.refused = &NotAdmittedError{s.Refusal, s.inviteErr}
+	if err := s.withdrawAdmin(b); err != nil {
+		return err
+	}
+	return s.e.endSignIns(b, s.user, isProvidedToken)
+}
+
+// acceptInvite counts an invitation for several people, and gives the account what it promises.
+func (s *providedSignIn) acceptInvite(b *batch) (err error) {
+	if s.invite.Uses > 1 {
+		err = b.append(&Event{Kind: KindInviteTaken, User: s.user, Payload: &InviteTaken{Invite: s.invite.ID}})
+	}
+	if err == nil && s.Refusal != "" {
+		err = providerGuest.set(b, ofUser(s.user), "", true)
+	}
+	if err != nil || !s.invite.Admin {
+		return err
+	}
+	if err := providerAdmin.remove(b, ofUser(s.user), ""); err != nil {
+		return err
+	}
+	return b.appoint(s.user)
+}
+
+// applyRole follows the provider's groups. Administrators whom a person appointed are left alone.
+func (s *providedSignIn) applyRole(b *batch) error {
+	if s.Role == ProvidedMember {
+		return s.withdrawAdmin(b)
+	}
+	u, err := b.tx.User(s.user)
+	if err != nil || s.Role != ProvidedAdmin || u.Admin() {
+		return err
+	}
+	if err := providerAdmin.set(b, ofUser(s.user), "", true); err != nil {
+		return err
+	}
+	return b.appoint(s.user)
+}
+
+// withdrawAdmin spares the last administrator: a mistake in the provider's groups must not leave the
+// server without one. A later sign-in tries again.
+func (s *providedSignIn) withdrawAdmin(b *batch) error {
+	err := b.withdrawProvidedAdmin(&Identity{User: s.user}, s.user)
+	if s.keptAdmin = errors.Is(err, errLastAdmin); s.keptAdmin {
+		return nil
+	}
+	return err
+}
+
+// withdrawProvidedAdmin takes back the role that the provider granted, if it did. It returns
+// errLastAdmin before its first event.
+func (b *batch) withdrawProvidedAdmin(who *Identity, user ID) error {
+	if granted, _, err := providerAdmin.get(b.tx, user, ""); err != nil || !granted {
+		return err
+	}
+	if err := b.leavesAdmin(who, user); err != nil {
+		return err
+	}
+	if err := b.append(&Event{Kind: KindUserUpdated, User: user, Payload: &UserUpdated{Admin: new(false)}}); err != nil {
+		return err
+	}
+	return providerAdmin.remove(b, ofUser(user), "")
+}
+
+// appoint makes a user an administrator. The first one also gets the first room.
+func (b *batch) appoint(user ID) error {
+	had, err := b.tx.HasAdmin()
+	if err == nil {
+		err = b.append(&Event{Kind: KindUserUpdated, User: user, Payload: &UserUpdated{Admin: new(true)}})
+	}
+	if err != nil || had {
+		return err
+	}
+	return b.welcomeFirst(user)
 }

@@ -47,22 +47,27 @@ func cleanAgent(s string) string {
 // other. The write does not wait for other nodes: they can verify the token without it.
 func (e *Engine) recordSignIn(ctx context.Context, session *claims, agent string) error {
 	_, err := e.await(ctx, write{size: writeOverhead, internal: true, prepare: func(b *batch) error {
-		list, err := e.signIns(b.tx, session.User)
-		if err != nil {
-			return err
-		}
-		if more := len(list) - (SignInLimit - 1); more > 0 {
-			if err := b.revokeAll(session.User, list[:more]); err != nil {
-				return err
-			}
-		}
-		return b.signedIn(session, agent)
+		return e.addSignIn(b, session, agent)
 	}})
 	if errors.Is(err, ErrUnavailable) {
 		e.log.Warn("could not record a sign-in; its token is valid", "user", session.User, "err", err)
 		return nil
 	}
 	return err
+}
+
+// addSignIn is signedIn, and ends the oldest sign-ins beyond SignInLimit.
+func (e *Engine) addSignIn(b *batch, session *claims, agent string) error {
+	list, err := e.signIns(b.tx, session.User)
+	if err != nil {
+		return err
+	}
+	if more := len(list) - (SignInLimit - 1); more > 0 {
+		if err := b.revokeAll(session.User, list[:more]); err != nil {
+			return err
+		}
+	}
+	return b.signedIn(session, agent)
 }
 
 // signedIn adds the event of a sign-in.
