@@ -27,7 +27,7 @@ func Command() *cli.Command {
 			"   klatch admin export chat.jsonl --data /var/lib/klatch\n" +
 			"   klatch admin import chat.jsonl --data ./new",
 		Subcommands: []*cli.Command{
-			userCommand(), roomCommand(), messageCommand(), inviteCommand(), tokenCommand(), banCommand(), statsCommand(),
+			userCommand(), roomCommand(), messageCommand(), inviteCommand(), tokenCommand(), banCommand(), providerCommand(), statsCommand(),
 			checkCommand(), compactCommand(), backupCommand(), restoreCommand(), exportCommand(), importCommand(),
 		},
 		Action: terminal.NoSuchSubcommand,

@@ -23,13 +23,14 @@ func (t namedItem) String() string { return fmt.Sprintf("%s %q", t.kind, t.name)
 
 // listOf names the command that lists items of a kind.
 var listOf = map[string]string{
-	"user":    "klatch admin user list",
-	"owner":   "klatch admin user list",
-	"room":    "klatch admin room list",
-	"invite":  "klatch admin invite list",
-	"token":   "klatch admin token list",
-	"ban of":  "klatch admin ban list",
-	"session": "klatch admin user sessions",
+	"user":      "klatch admin user list",
+	"owner":     "klatch admin user list",
+	"room":      "klatch admin room list",
+	"invite":    "klatch admin invite list",
+	"token":     "klatch admin token list",
+	"ban of":    "klatch admin ban list",
+	"move from": "klatch admin provider moves",
+	"session":   "klatch admin user sessions",
 }
 
 // collection returns the path of a list of the API.

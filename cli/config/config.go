@@ -34,7 +34,8 @@ type Config struct {
 	JWTIssuer   string   // empty: any
 	JWTAudience []string // empty: any
 
-	OIDC OIDC // people who sign in at an OpenID Connect provider
+	OIDC      OIDC // people who sign in at an OpenID Connect provider
+	OIDCRules OIDCRules
 
 	ClusterAddr      string   // gossip and links; empty: no cluster
 	ClusterAdvertise string   // empty: derived from ClusterAddr
@@ -104,6 +105,9 @@ func (c *Config) finish() error {
 		return errors.New("--auth-issuer and --auth-audience say which JWTs to accept: name --auth-jwks or --auth-jwt-secret too")
 	}
 	if err := c.OIDC.finish(); err != nil {
+		return err
+	}
+	if err := c.OIDCRules.finish(c.OIDC.Issuer); err != nil {
 		return err
 	}
 	return c.finishCluster()

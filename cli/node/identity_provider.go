@@ -11,25 +11,41 @@ import (
 	"github.com/klatch-chat/klatch/engine/api"
 )
 
-var _ api.IdentityProvider = (*identityProvider)(nil)
+var (
+	_ api.IdentityProvider = (*identityProvider)(nil)
+	_ api.FreshStarter     = (*identityProvider)(nil)
+	_ api.LogoutVerifier   = (*identityProvider)(nil)
+)
 
 // identityProvider lets people sign in at an OpenID Connect provider.
 type identityProvider struct {
 	*oidc.Provider
-	name string
+	name  string
+	rules config.OIDCRules
 }
 
 // openProvider returns nil if there is no provider.
-func (n *node) openProvider(c config.OIDC, log *slog.Logger) api.IdentityProvider {
+func (n *node) openProvider(c config.OIDC, rules config.OIDCRules, log *slog.Logger) api.IdentityProvider {
 	if c.Issuer == "" {
 		return nil
 	}
+	if !rules.Restricted() {
+		log.Warn("everybody whom the identity provider signs in gets an account: set --oidc-allowed-domains, --oidc-allowed-claims or --oidc-invite-only", "issuer", c.Issuer)
+	}
 	p := oidc.New(oidc.Config{
 		Issuer: c.Issuer, ClientID: c.ClientID, ClientSecret: c.ClientSecret, UsernameClaim: c.UsernameClaim,
-		Now: config.Clock, Logger: log,
+		Now: config.Clock, Logger: log, Scopes: rules.Scopes,
+		Rules: oidc.Rules{Domains: rules.Domains, Claims: oidcClaims(rules.Claims), Admins: oidcClaims(rules.Admins)},
 	})
 	n.close = append(n.close, p.Close)
-	return &identityProvider{p, c.Name}
+	return &identityProvider{p, c.Name, rules}
+}
+
+func oidcClaims(list []config.OIDCClaim) (claims []oidc.Claim) {
+	for _, c := range list {
+		claims = append(claims, oidc.Claim(c))
+	}
+	return claims
 }
 
 // Name implements api.IdentityProvider.
@@ -38,5 +54,20 @@ func (p *identityProvider) Name() string { return p.name }
 // Finish implements api.IdentityProvider.
 func (p *identityProvider) Finish(ctx context.Context, callback, secret string, query url.Values) (engine.ProvidedUser, error) {
 	u, err := p.Provider.Finish(ctx, callback, secret, query)
-	return engine.ProvidedUser{Issuer: u.Issuer, Subject: u.Subject, Username: u.Username, DisplayName: u.Name}, err
+	user := engine.ProvidedUser{
+		Issuer: u.Issuer, Subject: u.Subject, Username: u.Username, DisplayName: u.Name,
+		Session: u.Session, Refusal: u.Refusal, InviteOnly: p.rules.InviteOnly,
+	}
+	if u.Admin {
+		user.Role = engine.ProvidedAdmin
+	} else if len(p.rules.Admins) > 0 {
+		user.Role = engine.ProvidedMember
+	}
+	return user, err
+}
+
+// VerifyLogout implements api.LogoutVerifier.
+func (p *identityProvider) VerifyLogout(ctx context.Context, token string) (engine.ProvidedLogout, error) {
+	l, err := p.Provider.VerifyLogout(ctx, token)
+	return engine.ProvidedLogout(l), err
 }

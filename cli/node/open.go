@@ -218,7 +218,7 @@ func (n *node) newAPI(c config.Config, e *engine.Engine, l *realtimeServer, file
 		Realtime: l.native, SocketIO: l.socketIO, Assets: web.Assets(),
 		BasePath:      c.BasePath,
 		PublicURL:     c.PublicURL,
-		Provider:      n.openProvider(c.OIDC, n.log),
+		Provider:      n.openProvider(c.OIDC, c.OIDCRules, n.log),
 		Files:         files,
 		Forward:       forward,
 		Tuning:        apiTuning(c),

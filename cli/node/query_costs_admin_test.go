@@ -14,6 +14,8 @@ func (w *costWorld) adminGets() []costRow {
 		get("adminListUsers", "limit 50", "/users?limit=50"),
 		get("adminGetUser", "", "/users/ann"),
 		get("adminListSessions", "", "/users/ann/sessions"),
+		get("adminGetProviderLink", "", "/users/ann/provider"),
+		get("adminListProviderMoves", "", "/provider/moves"),
 		get("adminListRooms", "limit 50", "/rooms?limit=50"),
 		get("adminGetRoom", "", "/rooms/room-00000"),
 		get("adminListMembers", "limit 50", "/rooms/"+w.hall.String()+"/members?limit=50"),
@@ -71,7 +73,11 @@ func (w *costWorld) adminUserWrites() []costRow {
 		return costCall{method: "DELETE", path: "/admin/users/dave/sessions/" + list.Items[0].ID.String(), token: w.token["root"], status: http.StatusNoContent}
 	}}
 	revoke.always, revoke.why = engine.SignInLimit, "the user's sign-ins, at most 100"
+	move := w.rootCall("adminMoveProvider", http.StatusNoContent, "POST", costPath("/provider/moves"), func(int) any { return costBody{"from": "old", "to": "new"} })
 	return []costRow{
+		move, w.rootCall("adminRemoveProviderMove", http.StatusNoContent, "DELETE", costPath("/provider/moves?from=old"), nil).after(move),
+		w.rootCall("adminLinkProvider", http.StatusNoContent, "PUT", costUserPath(600, "/provider"), func(i int) any { return costBody{"issuer": "new", "subject": fmt.Sprint(i)} }),
+		w.rootCall("adminUnlinkProvider", http.StatusNoContent, "DELETE", costUserPath(600, "/provider"), nil),
 		w.rootCall("adminAddUser", http.StatusCreated, "POST", costPath("/users"), func(i int) any { return costBody{"username": fmt.Sprint("hired-", i)} }),
 		w.rootCall("adminChangeUser", http.StatusOK, "PATCH", costUserPath(500, ""), func(int) any { return costBody{"display_name": "New"} }),
 		remove, revoke,

@@ -60,6 +60,7 @@ func (w *costWorld) fixed() []costRow {
 func (w *costWorld) accounts() []costRow {
 	return []costRow{
 		w.get("getMe", "", "/me"),
+		w.get("getProviderLink", "", "/me/provider"),
 		w.get("listSessions", fmt.Sprint("all ", engine.SignInLimit), "/me/sessions"),
 		w.get("listBlocks", "", "/me/blocks"),
 		w.get("getUser", "by id", "/users/"+costUser(17).String()),
@@ -227,6 +228,7 @@ func (w *costWorld) accountWrites() []costRow {
 		return costCall{method: "POST", path: "/password", body: costBody{"token": made.Token, "password": costPassword}, status: http.StatusOK}
 	}}
 	password.always, password.why = 2*engine.SignInLimit, "the user's sign-ins, at most 100, twice"
+	proof := func(int) any { return costBody{"current_password": costPassword} }
 	invite := w.call("createInvite", "", http.StatusCreated, "POST", costPath("/invites"), nil)
 	return []costRow{
 		w.call("register", "", http.StatusCreated, "POST", costPath("/register"), func(i int) any {
@@ -250,6 +252,8 @@ func (w *costWorld) accountWrites() []costRow {
 			return costCall{method: "DELETE", path: "/me/sessions", token: w.token["carol"], status: http.StatusNoContent}
 		}}),
 		w.as("root", invite),
+		w.call("beginProviderLink", "", http.StatusCreated, "POST", costPath("/me/provider/link"), proof),
+		costSignIns(w.call("unlinkProvider", "", http.StatusNoContent, "POST", costPath("/me/provider/unlink"), proof)),
 		w.call("block", "", http.StatusNoContent, "PUT", func(i int) string { return "/me/blocks/" + costUser(i).String() }, nil),
 		w.call("unblock", "", http.StatusNoContent, "DELETE", func(i int) string { return "/me/blocks/" + costUser(i).String() }, nil),
 		w.call("updateMe", "display name", http.StatusOK, "PATCH", costPath("/me"), func(i int) any {

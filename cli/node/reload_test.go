@@ -253,6 +253,7 @@ func TestRetuned(t *testing.T) {
 		"access-log": "on", "log-format": "json", "log-level": "debug", "cors-origins": "https://app.example.com",
 		"base-path": "/chat", "public-url": "https://chat.example.com",
 		"oidc-issuer": "https://id.example.com/", "oidc-client-id": "x", "oidc-client-secret": "x", "oidc-username-claim": "x", "oidc-name": "x",
+		"oidc-allowed-domains": "example.com", "oidc-allowed-claims": "a=b", "oidc-admin-claims": "a=b", "oidc-invite-only": "on", "oidc-scopes": "x",
 	}
 	if names := config.SettingNames(); len(names) != len(other) {
 		t.Errorf("%d settings and %d other values", len(names), len(other))

@@ -14,6 +14,7 @@ import (
 	"log/slog"
 	"net/http"
 	"net/url"
+	"slices"
 	"strings"
 	"sync"
 	"time"
@@ -22,13 +23,16 @@ import (
 	"golang.org/x/oauth2"
 )
 
-// Config configures a Provider. All fields are required.
+// Config configures a Provider. All fields are required, except Scopes and Rules.
 type Config struct {
 	Issuer, ClientID, ClientSecret string
 
 	UsernameClaim string // the claim that new usernames are made from
 	Now           func() time.Time
 	Logger        *slog.Logger
+
+	Scopes []string // to request besides openid, profile and email
+	Rules  Rules
 }
 
 // Provider is an OpenID Provider with which this server is registered. Its methods may be called
@@ -36,10 +40,12 @@ type Config struct {
 type Provider struct {
 	cfg    Config
 	client *http.Client
+	paced  pacedTransport // for the keys of logout tokens
 
 	mu       sync.Mutex
-	found    *oidc.Provider // nil until the provider has answered once
-	callback string         // was logged
+	found    *oidc.Provider        // nil until the provider has answered once
+	logouts  *oidc.IDTokenVerifier // nil until the first logout
+	callback string                // was logged
 }
 
 // timeout limits each request to the provider.
@@ -48,9 +54,10 @@ const timeout = 10 * time.Second
 // New returns a provider. It is asked for its endpoints when somebody signs in, so it may be down
 // until then.
 func New(c Config) *Provider {
-	return &Provider{cfg: c, client: &http.Client{Timeout: timeout, Transport: &http.Transport{
+	transport := &http.Transport{
 		Proxy: http.ProxyFromEnvironment, TLSHandshakeTimeout: timeout, IdleConnTimeout: time.Minute, MaxIdleConnsPerHost: 4, ForceAttemptHTTP2: true,
-	}}}
+	}
+	return &Provider{cfg: c, client: &http.Client{Timeout: timeout, Transport: transport}, paced: pacedTransport{next: transport}}
 }
 
 // Close closes idle connections.
@@ -62,13 +69,23 @@ func (p *Provider) Close() error {
 // Start returns the provider's address to which the browser goes, and the secret that Finish needs.
 // The provider sends the browser back to callback.
 func (p *Provider) Start(ctx context.Context, callback string) (address, secret string, err error) {
+	return p.start(ctx, callback)
+}
+
+// StartAfresh is Start, but the provider asks who the person is even if it has a session in this
+// browser (OpenID Connect Core 1.0, section 3.1.2.1).
+func (p *Provider) StartAfresh(ctx context.Context, callback string) (address, secret string, err error) {
+	return p.start(ctx, callback, oauth2.SetAuthURLParam("prompt", "login"))
+}
+
+func (p *Provider) start(ctx context.Context, callback string, options ...oauth2.AuthCodeOption) (address, secret string, err error) {
 	found, err := p.discover(oidc.ClientContext(ctx, p.client))
 	if err != nil {
 		return "", "", err
 	}
 	p.report(callback)
 	state, nonce, verifier := rand.Text(), rand.Text(), oauth2.GenerateVerifier()
-	address = p.registration(found, callback).AuthCodeURL(state, oidc.Nonce(nonce), oauth2.S256ChallengeOption(verifier))
+	address = p.registration(found, callback).AuthCodeURL(state, append(options, oidc.Nonce(nonce), oauth2.S256ChallengeOption(verifier))...)
 	return address, state + "." + nonce + "." + verifier, nil
 }
 
@@ -76,6 +93,10 @@ func (p *Provider) Start(ctx context.Context, callback string) (address, secret 
 // permanently; the rest may change.
 type User struct {
 	Issuer, Subject, Username, Name string
+
+	Session string // the sid of the ID token, if it has one
+	Refusal string // which of the Rules the person fails, and why; empty: they are admitted
+	Admin   bool   // one of Rules.Admins matches
 }
 
 // Finish checks the query with which the browser has come back, and returns who they are. Errors say
@@ -111,9 +132,15 @@ func (p *Provider) Finish(ctx context.Context, callback, secret string, query ur
 
 // registration returns what the provider knows about this server.
 func (p *Provider) registration(found *oidc.Provider, callback string) *oauth2.Config {
+	scopes := []string{oidc.ScopeOpenID, "profile", "email"}
+	for _, scope := range p.cfg.Scopes {
+		if !slices.Contains(scopes, scope) {
+			scopes = append(scopes, scope)
+		}
+	}
 	return &oauth2.Config{
 		ClientID: p.cfg.ClientID, ClientSecret: p.cfg.ClientSecret, Endpoint: found.Endpoint(), RedirectURL: callback,
-		Scopes: []string{oidc.ScopeOpenID, "profile", "email"},
+		Scopes: scopes,
 	}
 }
 

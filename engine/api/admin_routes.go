@@ -31,6 +31,20 @@ var adminRoutes = []route{
 		body: "NewToken", bodyOptional: true, status: 201, result: "IssuedToken", also: codes(engine.CodeConflict), admin: true,
 		serve: account((*server).issueToken)},
 
+	{method: "GET", path: "/admin/users/{user}/provider", id: "adminGetProviderLink", summary: "The identity at a provider that opens an account",
+		status: 200, result: "ProviderLink", admin: true, serve: account((*server).showLink)},
+	{method: "PUT", path: "/admin/users/{user}/provider", id: "adminLinkProvider", summary: "Link an account to an identity at a provider, in place of any other",
+		body: "ProviderLink", status: 204, also: codes(engine.CodeConflict), admin: true, serve: account((*server).linkAccount)},
+	{method: "DELETE", path: "/admin/users/{user}/provider", id: "adminUnlinkProvider", summary: "Unlink an account from the provider. Its sessions from the provider end",
+		status: 204, also: codes(engine.CodeConflict), admin: true, serve: account((*server).unlinkAccount)},
+
+	{method: "GET", path: "/admin/provider/moves", id: "adminListProviderMoves", summary: "The changes of the provider's issuer; all on one page",
+		status: 200, result: "ProviderMoveList", admin: true, serve: (*server).listMoves},
+	{method: "POST", path: "/admin/provider/moves", id: "adminMoveProvider", summary: "Relink all accounts of an issuer to a new one with the same subjects",
+		body: "ProviderMove", status: 204, also: codes(engine.CodeConflict), admin: true, serve: (*server).addMove},
+	{method: "DELETE", path: "/admin/provider/moves", id: "adminRemoveProviderMove", summary: "Remove a move. Accounts that have signed in since keep their new link",
+		query: []string{"from"}, status: 204, also: codes(engine.CodeNotFound), admin: true, serve: (*server).removeMove},
+
 	{method: "GET", path: "/admin/rooms", id: "adminListRooms", summary: "All rooms, direct ones too, in order of id",
 		query: listQuery, status: 200, result: "AdminRoomList", admin: true, serve: (*server).listAllRooms},
 	{method: "POST", path: "/admin/rooms", id: "adminAddRoom", summary: "Create a room for a user, who becomes its owner",

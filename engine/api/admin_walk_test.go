@@ -13,6 +13,7 @@ func walkAdmin(t *testing.T, admin, bob caller) {
 	walkAdminUsers(t, admin)
 	walkAdminSessions(t, admin)
 	walkPasswordLink(t, admin)
+	walkProviderLinks(t, admin)
 	walkAdminRooms(t, admin, bob)
 	walkNewRooms(t, admin, bob)
 	walkAdminInvites(t, admin)

@@ -2,12 +2,14 @@ package api
 
 import (
 	"context"
+	"errors"
 	"net/http"
 	"net/url"
 	"strings"
 
 	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/engine/internal/cookie"
+	"github.com/klatch-chat/klatch/engine/internal/origin"
 )
 
 // IdentityProvider signs people in elsewhere, in two steps. Between them the browser goes to the
@@ -23,6 +25,12 @@ type IdentityProvider interface {
 	Finish(ctx context.Context, callback, secret string, query url.Values) (engine.ProvidedUser, error)
 }
 
+// FreshStarter is an optional interface of IdentityProvider.
+type FreshStarter interface {
+	// StartAfresh is Start, but the provider asks who the person is even if it knows the browser.
+	StartAfresh(ctx context.Context, callback string) (address, secret string, err error)
+}
+
 // The paths of signing in at the identity provider. Browsers open the last two as pages, so they
 // are no operations of the API.
 const (
@@ -30,9 +38,6 @@ const (
 	providerStart = "/signin/start"
 	providerEnd   = "/signin/callback"
 )
-
-// failedSignIn is the fragment by which the page learns that a sign-in has failed.
-const failedSignIn = "#/sign-in-failed"
 
 const providerCookie = "klatch_signin"
 
@@ -44,6 +49,10 @@ func (s *server) mountProvider() {
 	if s.Provider != nil {
 		s.mux.HandleFunc("GET "+providerStart, s.startAtProvider)
 		s.mux.HandleFunc("GET "+providerEnd, s.endAtProvider)
+		s.mux.HandleFunc("POST "+providerStart, s.startAtProvider)
+	}
+	if v, ok := s.Provider.(LogoutVerifier); ok {
+		s.mux.HandleFunc("POST "+providerLogout, func(w http.ResponseWriter, r *http.Request) { s.logoutByProvider(w, r, v) })
 	}
 }
 
@@ -58,26 +67,75 @@ func (s *server) describeProvider(w http.ResponseWriter, r *http.Request) {
 	writeJSON(w, r, http.StatusOK, jsonType, encode(about))
 }
 
-// startAtProvider sends the browser to the provider.
+// providerRequest is what the page sends to providerStart. It is a body, because addresses are logged.
+type providerRequest struct {
+	Invite string `json:"invite"`
+	Ticket string `json:"ticket"` // of engine.ProviderLinkTicket: link the session's account, and do not sign in
+	Afresh bool   `json:"afresh"` // let the person choose another account at the provider
+}
+
+// maxProviderRequest keeps the cookie below the 4,096 bytes that browsers store.
+const maxProviderRequest = 2 << 10
+
+// startAtProvider sends the browser to the provider: by a redirect after GET, and after POST by the
+// address in the response. The policy of the page forbids forms that lead to another origin.
 func (s *server) startAtProvider(w http.ResponseWriter, r *http.Request) {
 	infoOf(r).route = providerStart
-	if err := s.limits().signIns.take(w.Header(), engine.ClientNetwork(infoOf(r).client)); err != nil {
+	q := &request{Request: r, requestInfo: infoOf(r)}
+	var asked providerRequest
+	err := s.limits().signIns.take(w.Header(), engine.ClientNetwork(infoOf(r).client))
+	if err == nil && r.Method == http.MethodPost {
+		r.Body = http.MaxBytesReader(w, r.Body, maxProviderRequest)
+		asked, err = decode[providerRequest](q)
+	}
+	if err != nil {
 		s.fail(w, r, err)
 		return
 	}
-	base := s.cookiePath(r)
-	address, secret, err := s.Provider.Start(r.Context(), callbackOf(r, base))
-	if err != nil {
-		s.signInFailed(w, r, base, err)
+	if s.public != nil && origin.Public(r) == nil {
+		s.startAtPublicURL(w, r, asked)
 		return
 	}
-	// The path of the callback, because a proxy may remove it from that request.
-	kept := url.Values{"base": {base}, "secret": {secret}}.Encode()
-	s.setCookie(w, &request{Request: r, requestInfo: infoOf(r)}, http.Cookie{Name: providerCookie, Value: kept, MaxAge: providerSeconds})
+	start := s.Provider.Start
+	// Whoever used this browser last may still be signed in at the provider, and must not be linked.
+	if p, ok := s.Provider.(FreshStarter); ok && (asked.Afresh || asked.Ticket != "") {
+		start = p.StartAfresh
+	}
+	base := s.cookiePath(r)
+	address, secret, err := start(r.Context(), callbackOf(r, base))
+	if err != nil {
+		address = pageBelow(base) + s.outcome(r, asked.Ticket != "", err)
+	} else {
+		// The path of the callback, because a proxy may remove it from that request.
+		kept := url.Values{"base": {base}, "secret": {secret}, "invite": {asked.Invite}, "ticket": {asked.Ticket}}.Encode()
+		s.setCookie(w, q, http.Cookie{Name: providerCookie, Value: kept, MaxAge: providerSeconds})
+	}
+	if r.Method == http.MethodPost {
+		writeJSON(w, r, http.StatusOK, jsonType, encode(map[string]string{"address": address}))
+		return
+	}
 	redirect(w, address)
 }
 
-// endAtProvider signs in whoever comes back from the provider, and shows the page.
+// startAtPublicURL responds to a page at another address than the public one. The provider sends the
+// browser back to the public address, so the cookie must be set there.
+func (s *server) startAtPublicURL(w http.ResponseWriter, r *http.Request, asked providerRequest) {
+	page := s.public.String()
+	if s.public.Path == "" {
+		page += strings.TrimSuffix(s.cookiePath(r), "/")
+	}
+	address := page + providerStart
+	switch {
+	case asked.Ticket != "":
+		s.fail(w, r, &engine.Error{Code: engine.CodeConflict, Message: "sign in at " + page + " to link the provider"})
+		return
+	case asked.Invite != "":
+		address = page + "/#invite=" + url.QueryEscape(asked.Invite)
+	}
+	writeJSON(w, r, http.StatusOK, jsonType, encode(map[string]string{"address": address}))
+}
+
+// endAtProvider signs in or links the person who comes back from the provider, and shows the page.
 func (s *server) endAtProvider(w http.ResponseWriter, r *http.Request) {
 	infoOf(r).route = providerEnd
 	if s.refused(w, r) {
@@ -100,26 +158,61 @@ func (s *server) endAtProvider(w http.ResponseWriter, r *http.Request) {
 	q := &request{Request: r, requestInfo: infoOf(r)}
 	s.setCookie(w, q, http.Cookie{Name: providerCookie, MaxAge: -1})
 
-	who, err := s.Provider.Finish(r.Context(), callback, kept.Get("secret"), r.URL.Query())
-	if err != nil {
-		s.signInFailed(w, r, base, err)
-		return
+	ticket := kept.Get("ticket")
+	user, err := s.Provider.Finish(r.Context(), callback, kept.Get("secret"), r.URL.Query())
+	var done reply
+	switch {
+	case err != nil:
+	case ticket != "":
+		done.receipt, err = s.linkProvided(r, ticket, user)
+	default:
+		user.Invite = kept.Get("invite")
+		done.signIn, done.receipt, err = s.engine.SignInProvided(r.Context(), user, r.UserAgent())
 	}
-	token, receipt, err := s.engine.SignInProvided(r.Context(), who, r.UserAgent())
 	if err == nil {
-		err = s.setHeaders(w, q, reply{signIn: token, receipt: receipt})
+		err = s.setHeaders(w, q, done)
 	}
-	if err != nil {
-		s.signInFailed(w, r, base, err)
-		return
-	}
-	redirect(w, pageBelow(base))
+	redirect(w, pageBelow(base)+s.outcome(r, ticket != "", err, "issuer", user.Issuer, "subject", user.Subject, "name", user.Username))
 }
 
-// signInFailed shows the page again, which says that the sign-in has failed. The log says why.
-func (s *server) signInFailed(w http.ResponseWriter, r *http.Request, base string, err error) {
-	s.Logger.WarnContext(r.Context(), "a sign-in at the identity provider failed", "request", infoOf(r).id, "err", err)
-	redirect(w, pageBelow(base)+failedSignIn)
+func (s *server) linkProvided(r *http.Request, ticket string, user engine.ProvidedUser) (engine.Receipt, error) {
+	token, _ := credentials(r)
+	who, err := s.engine.Authenticate(r.Context(), token)
+	if err != nil {
+		return engine.Receipt{}, err
+	}
+	infoOf(r).user = who.User
+	return s.engine.LinkProvided(r.Context(), who, ticket, user)
+}
+
+// outcome returns the fragment by which the page learns how a sign-in or a link has ended, and logs
+// why it failed. person holds the attributes that name whoever the provider signed in.
+func (s *server) outcome(r *http.Request, linking bool, err error, person ...any) string {
+	var refused *engine.NotAdmittedError
+	log := s.Logger.With("request", infoOf(r).id)
+	switch {
+	case errors.As(err, &refused):
+		log.WarnContext(r.Context(), "a person of the identity provider is not admitted", append(person, "reason", refused.Error())...)
+	case err != nil:
+		log.WarnContext(r.Context(), "a sign-in at the identity provider failed", "err", err)
+	}
+	switch {
+	case !linking && err == nil:
+		return ""
+	case !linking && refused == nil:
+		return "#/sign-in-failed"
+	case !linking && refused.Invite != nil:
+		return "#/invite-refused"
+	case !linking:
+		return "#/not-admitted"
+	case err == nil:
+		return "#/link/done"
+	case refused != nil:
+		return "#/link/not-admitted"
+	case errors.Is(err, engine.ErrIdentityTaken):
+		return "#/link/taken"
+	}
+	return "#/link/failed"
 }
 
 func pageBelow(base string) string { return strings.TrimSuffix(base, "/") + "/" }

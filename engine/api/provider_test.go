@@ -75,3 +75,57 @@ func TestProvider(t *testing.T) {
 		}
 	}
 }
+
+// TestProviderStartByPost: the page's request sets the cookie only where the provider sends the browser back.
+func TestProviderStartByPost(t *testing.T) {
+	n := newFront(t, func(c *Config) { c.Provider, c.PublicURL = somebody{}, "https://chat.example" })
+	for _, tt := range []struct {
+		origin, kind, body, want string
+		cookies                  int
+	}{
+		{"https://chat.example", "application/json", `{"invite":"i"}`, `"https://id.example/?to=https%3A%2F%2Fchat.example%2Fsignin%2Fcallback"`, 1},
+		{"https://other.example", "text/plain", `{"ticket":"t"}`, `"status":415`, 0},
+		{"https://chat.example", "application/json", `{"invite":"` + strings.Repeat("i", 3000) + `"}`, `"status":413`, 0},
+		{"http://example.com", "application/json", `{}`, `"https://chat.example/signin/start"`, 0},
+		{"http://example.com", "application/json", `{"invite":"i"}`, `"https://chat.example/#invite=i"`, 0},
+		{"http://example.com", "application/json", `{"ticket":"t"}`, "sign in at https://chat.example to link", 0},
+	} {
+		r, w := httptest.NewRequest("POST", "/signin/start", strings.NewReader(tt.body)), httptest.NewRecorder()
+		r.Header.Set("Origin", tt.origin)
+		r.Header.Set("Content-Type", tt.kind)
+		if n.handler.ServeHTTP(w, r); !strings.Contains(w.Body.String(), tt.want) || len(w.Result().Cookies()) != tt.cookies {
+			t.Errorf("%.30s from %s: %s with %v", tt.body, tt.origin, w.Body, w.Result().Cookies())
+		}
+	}
+}
+
+func walkProviderLinks(t *testing.T, admin caller) {
+	ida, right := admin.n.user(t, "ida"), map[string]any{"current_password": "correct horse"}
+	want := engine.ProviderLink{Issuer: "https://id.example", Subject: "1"}
+	admin.do("PUT", "/admin/users/ida/provider", want).want(204)
+	admin.do("PUT", "/admin/users/ann/provider", want).refused(409, engine.CodeConflict)
+	var link engine.ProviderLink
+	var own engine.OwnProviderLink
+	admin.do("GET", "/admin/users/ida/provider", nil).want(200).into(&link)
+	ida.do("GET", "/me/provider", nil).want(200).into(&own)
+	if link != want || !own.Linked || !own.Password {
+		t.Errorf("linked: %+v, %+v", link, own)
+	}
+	ida.do("POST", "/me/provider/link", map[string]any{"current_password": "wrong"}).refused(403, engine.CodeForbidden)
+	ida.do("POST", "/me/provider/link", right).want(201)
+	ida.do("POST", "/me/provider/unlink", right).want(204)
+	if ida.do("GET", "/me/provider", nil).want(200).into(&own); own.Linked {
+		t.Error("still linked")
+	}
+	admin.do("DELETE", "/admin/users/ida/provider", nil).want(204)
+
+	move := engine.ProviderMove{From: "https://old.example/", To: "https://id.example"}
+	admin.do("POST", "/admin/provider/moves", move).want(204)
+	var moves list[engine.ProviderMove]
+	if admin.do("GET", "/admin/provider/moves", nil).want(200).into(&moves); len(moves.Items) != 1 || moves.Items[0] != move {
+		t.Errorf("the moves are %+v", moves)
+	}
+	remove := "/admin/provider/moves?from=" + url.QueryEscape(move.From)
+	admin.do("DELETE", remove, nil).want(204)
+	admin.do("DELETE", remove, nil).refused(404, engine.CodeNotFound)
+}

@@ -16,6 +16,8 @@ import (
 	"testing"
 
 	"github.com/santhosh-tekuri/jsonschema/v6"
+
+	"github.com/klatch-chat/klatch/engine"
 )
 
 var update = flag.Bool("update", false, "write docs/openapi.json")
@@ -306,6 +308,7 @@ func TestRequestsAsDocumented(t *testing.T) {
 		"NewMessage": newMessage{}, "MessageChange": messageChange{}, "ReadMark": readMark{},
 		"NewAccount": newAccount{}, "AccountChange": accountChange{}, "NewToken": newToken{}, "NewAdminRoom": newAdminRoom{}, "AdminRoomChange": adminRoomChange{},
 		"Purge": purgeRequest{}, "NewInvitation": newInvitation{}, "NewBan": newBan{}, "NewPassword": newPassword{}, "NewPasswordLink": newPasswordLink{},
+		"CurrentPassword": passwordProof{}, "ProviderLink": engine.ProviderLink{}, "ProviderMove": engine.ProviderMove{},
 		"URLsToSign": urlsToSign{}, "UploadBytes": struct{}{}, "UploadForm": struct {
 			File string `json:"file"`
 		}{},

@@ -41,6 +41,10 @@ var restBodies = map[string]string{
 	"POST /api/v1/admin/rooms":                                       `{"name":"$fresh","owner":"author"}`,
 	"PATCH /api/v1/admin/rooms/{room}":                               `{"archived":true}`,
 	"PUT /api/v1/admin/rooms/{room}/members/{user}":                  `{"role":"member"}`,
+	"POST /api/v1/me/provider/link":                                  `{"current_password":"correct horse"}`,
+	"POST /api/v1/me/provider/unlink":                                `{"current_password":"correct horse"}`,
+	"PUT /api/v1/admin/users/{user}/provider":                        `{"issuer":"https://id.example","subject":"$fresh"}`,
+	"POST /api/v1/admin/provider/moves":                              `{"from":"https://old.example","to":"https://id.example"}`,
 	"POST /api/v1/admin/purge":                                       `{"user":"$target"}`,
 	"POST /api/v1/admin/bans":                                        `{"user":"$target"}`,
 	"POST /api/v1/admin/bans of an administrator":                    `{"user":"administrator"}`,
@@ -85,6 +89,11 @@ func (s *scene) fill(p permission) (path, body string) {
 	}
 	if p.name() == "DELETE /api/v1/admin/bans" {
 		path += "?user=" + s.bannedUser()
+	}
+	if p.name() == "DELETE /api/v1/admin/provider/moves" {
+		_, err := s.engine.MoveProvider(testContext(s.t), engine.TheOperator, engine.ProviderMove{From: "old", To: "new"})
+		noError(s.t, err)
+		path += "?from=old"
 	}
 	if strings.HasSuffix(p.target, "/search") {
 		path += "?q=hi"

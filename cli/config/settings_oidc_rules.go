@@ -1,0 +1,75 @@
+package config
+
+import (
+	"errors"
+	"fmt"
+	"regexp"
+	"strings"
+)
+
+// OIDCRules say whom of the provider's people to admit, and who is an administrator.
+type OIDCRules struct {
+	Domains        []string // in lower case
+	Claims, Admins []OIDCClaim
+	InviteOnly     bool
+	Scopes         []string // besides openid, profile and email
+}
+
+// OIDCClaim is a value that a claim must be or contain.
+type OIDCClaim struct{ Name, Value string }
+
+// Restricted reports whether the rules refuse anybody.
+func (r *OIDCRules) Restricted() bool { return len(r.Domains) > 0 || len(r.Claims) > 0 || r.InviteOnly }
+
+func (r *OIDCRules) finish(issuer string) error {
+	if issuer == "" && (r.Restricted() || len(r.Admins) > 0 || len(r.Scopes) > 0) {
+		return errors.New("--oidc-allowed-domains, --oidc-allowed-claims, --oidc-admin-claims, --oidc-invite-only and --oidc-scopes belong to --oidc-issuer: name that too")
+	}
+	return nil
+}
+
+// splitEscaped splits a list at its commas. `\,` is a comma within an item, as in an LDAP name.
+func splitEscaped(text string) (items []string) {
+	if text == "none" || text == "" { // none is an empty list of the file
+		return nil
+	}
+	start := 0
+	for i := range len(text) + 1 {
+		if i == len(text) || text[i] == ',' && (i == 0 || text[i-1] != '\\') {
+			items = append(items, strings.TrimSpace(strings.ReplaceAll(text[start:i], `\,`, ",")))
+			start = i + 1
+		}
+	}
+	return items
+}
+
+var emailDomain = regexp.MustCompile(`^[A-Za-z0-9-]+(\.[A-Za-z0-9-]+)*$`)
+
+func setOIDCDomains(c *Config, text string) error {
+	c.OIDCRules.Domains = nil
+	for _, domain := range splitEscaped(text) {
+		if !emailDomain.MatchString(domain) {
+			return fmt.Errorf("%q is not a domain such as example.org: write it without @ or *, and list each subdomain", domain)
+		}
+		c.OIDCRules.Domains = append(c.OIDCRules.Domains, strings.ToLower(domain))
+	}
+	return nil
+}
+
+func setOIDCClaims(list *[]OIDCClaim, text string) error {
+	*list = nil
+	for _, item := range splitEscaped(text) {
+		name, value, _ := strings.Cut(item, "=")
+		c := OIDCClaim{strings.TrimSpace(name), strings.TrimSpace(value)}
+		if c.Name == "" || c.Value == "" {
+			return fmt.Errorf("%q is not CLAIM=VALUE, such as groups=staff", item)
+		}
+		*list = append(*list, c)
+	}
+	return nil
+}
+
+func setOIDCScopes(c *Config, text string) error {
+	c.OIDCRules.Scopes = strings.Fields(strings.Join(splitEscaped(text), " "))
+	return nil
+}

@@ -1,0 +1,53 @@
+package api
+
+import (
+	"context"
+	"net/http"
+
+	"github.com/klatch-chat/klatch/engine"
+)
+
+// LogoutVerifier is an optional interface of IdentityProvider, for OpenID Connect Back-Channel Logout 1.0.
+type LogoutVerifier interface {
+	// VerifyLogout validates a logout token. Only the log has its errors.
+	VerifyLogout(ctx context.Context, token string) (engine.ProvidedLogout, error)
+}
+
+const (
+	providerLogout = "/signin/backchannel-logout"
+
+	maxLogoutBody = 32 << 10
+)
+
+// logoutByProvider responds to the provider's request (sections 2.5 and 2.8). Only invalid requests count
+// against the rate limit, because a provider may end thousands of sessions at once.
+func (s *server) logoutByProvider(w http.ResponseWriter, r *http.Request, verifier LogoutVerifier) {
+	infoOf(r).route = providerLogout
+	w.Header().Set("Cache-Control", "no-store")
+	if s.refused(w, r) {
+		return
+	}
+	r.Body = http.MaxBytesReader(w, r.Body, maxLogoutBody)
+	var logout engine.ProvidedLogout
+	err := r.ParseForm()
+	if err == nil {
+		logout, err = verifier.VerifyLogout(r.Context(), r.PostForm.Get("logout_token"))
+	}
+	if err != nil {
+		if limited := s.limits().strangers.take(w.Header(), engine.ClientNetwork(infoOf(r).client)); limited != nil {
+			s.fail(w, r, limited)
+			return
+		}
+	} else {
+		// A provider that stops waiting does not try again, so the logout continues without it.
+		_, err = s.engine.LogoutProvided(context.WithoutCancel(r.Context()), logout)
+	}
+	if err != nil {
+		s.Logger.WarnContext(r.Context(), "a logout by the identity provider failed", "request", infoOf(r).id, "err", err)
+		writeJSON(w, r, http.StatusBadRequest, jsonType, encode(map[string]string{
+			"error": "invalid_request", "error_description": "the logout failed; the server's log says why",
+		}))
+		return
+	}
+	w.WriteHeader(http.StatusOK)
+}
