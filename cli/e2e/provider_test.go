@@ -146,7 +146,17 @@ func TestProviderInCluster(t *testing.T) {
 
 // TestProviderDown: a node starts and serves while its provider does not answer.
 func TestProviderDown(t *testing.T) {
-	n, _ := startNode(t, t.TempDir(), providerFlags("http://"+freeAddress(t)))
+	flags, warned := providerFlags("http://"+freeAddress(t)), new(atomic.Bool)
+	flags["log-level"] = "warn"
+	n, _ := startNodeWithLog(t, t.TempDir(), flags, writerFunc(func(line []byte) (int, error) {
+		if strings.Contains(string(line), "everybody whom the identity provider signs in gets an account") {
+			warned.Store(true)
+		}
+		return len(line), nil
+	}))
+	if !warned.Load() {
+		t.Error("no warning that nothing restricts admission")
+	}
 	p := newPerson(t)
 	p.at(n)
 	if end := p.open("http://chat.example/signin/start"); end.Fragment != "/sign-in-failed" {

@@ -5,7 +5,7 @@ import { Logo } from "../view/icon.tsx";
 import { goTo, home, registering } from "../view/route.ts";
 import { words } from "../words/parts.ts";
 import { Form, type Field } from "./form.tsx";
-import { ProviderButton } from "./provider.tsx";
+import { ProviderButton, providerProblem } from "./provider.tsx";
 
 const username = (): Field => ({ name: "username", label: words.username, autocomplete: "username", required: true });
 
@@ -15,9 +15,10 @@ export function SignIn() {
     username(),
     { name: "password", label: words.password, type: "password", autocomplete: "current-password", required: true },
   ];
+  const focus = !providerProblem(); // a phone's keyboard would cover the message
   return (
     <Account title={words.signIn} intro={words.signInIntro} question={words.newHere} href={registering} link={words.makeAccount}>
-      <Form fields={fields} submit={words.signIn} then={(v) => chat.login(v["username"]!.trim(), v["password"]!)} />
+      <Form fields={fields} submit={words.signIn} then={(v) => chat.login(v["username"]!.trim(), v["password"]!)} focus={focus} />
     </Account>
   );
 }
@@ -40,7 +41,7 @@ export function Register({ invite }: { invite: string }) {
     goTo(home);
   };
   return (
-    <Account title={words.makeAccount} intro={invite ? words.invited : ""} question={words.haveOne} href={home} link={words.signIn}>
+    <Account title={words.makeAccount} intro={invite ? words.invited : ""} question={words.haveOne} href={home} link={words.signIn} invite={invite}>
       <Form fields={fields} submit={words.makeMyAccount} then={register} />
     </Account>
   );
@@ -67,10 +68,11 @@ interface AccountProps {
   question: string;
   href: string;
   link: string;
+  invite?: string;
   children: preact.ComponentChildren;
 }
 
-function Account({ title, intro, question, href, link, children }: AccountProps) {
+function Account({ title, intro, question, href, link, invite = "", children }: AccountProps) {
   return (
     <main class="account">
       <div class="card">
@@ -85,7 +87,7 @@ function Account({ title, intro, question, href, link, children }: AccountProps)
           </p>
         )}
         {children}
-        <ProviderButton />
+        <ProviderButton invite={invite} />
         <p class="other">
           {question} <a href={href}>{link}</a>
         </p>

@@ -1,40 +1,76 @@
 // Signing in at the server's identity provider, if it has one.
 
-import { signal } from "@preact/signals";
+import { signal, useSignal } from "@preact/signals";
 import { useEffect } from "preact/hooks";
-import { base } from "../wire/base.ts";
+import { reasonOf, sentence } from "../chat/reason.ts";
+import { call } from "../wire/rest.ts";
 import { words } from "../words/parts.ts";
 import { useChat } from "../view/context.ts";
 
-const name = signal(""); // of the provider; "" while there is none, or nobody knows
-const failed = "#/sign-in-failed"; // the server's word for it
+const name = signal("");
 
-async function ask(): Promise<void> {
-  try {
-    const response = await fetch(`${base}signin/provider.json`);
-    if (response.ok) name.value = ((await response.json()) as { name: string }).name;
-  } catch {
-    // There is no network: the password's form says so.
-  }
+/** Returns the provider's name; "" if there is none, and until the server has responded. */
+export function useProviderName(): string {
+  useEffect(() => {
+    call<{ name: string }>("GET", "signin/provider.json").then(
+      (about) => (name.value = about.name),
+      () => undefined, // offline: the other forms say so
+    );
+  }, []);
+  return name.value;
 }
 
-export function ProviderButton() {
-  const chat = useChat();
-  useEffect(() => void ask(), []);
-  if (!name.value) return null;
-  const leave = async (): Promise<void> => {
-    if (await chat.maySignIn()) location.href = `${base}signin/start`;
+/** Leaves the page for the provider. If that is down, the address is the page's own, with the outcome. */
+export async function goToProvider(request: { invite?: string; ticket?: string; afresh?: boolean }): Promise<void> {
+  const to = new URL((await call<{ address: string }>("POST", "signin/start", request)).address, location.href);
+  const here = to.href.split("#")[0] === location.href.split("#")[0];
+  if (here) throw new Error(words.providerFailed(name.peek())); // stay, and keep the invitation in the address
+  location.href = to.href;
+}
+
+/** Returns why a sign-in at the provider has just failed, which the server names in the fragment. */
+export function providerProblem(provider = ""): string | undefined {
+  const problems: Record<string, string> = {
+    "#/sign-in-failed": words.providerFailed(provider),
+    "#/not-admitted": words.notAdmitted(provider),
+    "#/invite-refused": words.inviteRefused,
   };
+  return problems[location.hash];
+}
+
+export function ProviderButton({ invite }: { invite: string }) {
+  const chat = useChat();
+  const provider = useProviderName();
+  const error = useSignal("");
+  if (!provider) return null;
+  const leave = async (afresh: boolean): Promise<void> => {
+    try {
+      if (await chat.maySignIn()) await goToProvider({ invite, afresh });
+    } catch (e) {
+      error.value = sentence(reasonOf(e));
+    }
+  };
+  const problem = error.value || providerProblem(provider);
   return (
     <div class="provider">
-      {location.hash === failed && (
-        <p class="form-error" role="alert">
-          {words.providerFailed(name.value)}
+      {invite && (
+        <p class="soft" data-testid="provider-invite">
+          {words.inviteWithProvider(provider)}
         </p>
       )}
-      <button type="button" onClick={() => void leave()}>
-        {words.signInAt(name.value)}
+      {problem && (
+        <p class="form-error" role="alert" data-testid="provider-error">
+          {problem}
+        </p>
+      )}
+      <button type="button" onClick={() => void leave(false)}>
+        {words.signInAt(provider)}
       </button>
+      {location.hash === "#/not-admitted" && (
+        <button type="button" onClick={() => void leave(true)}>
+          {words.otherProviderAccount(provider)}
+        </button>
+      )}
     </div>
   );
 }

@@ -19,7 +19,8 @@ import { words } from "../words/parts.ts";
 import { locale } from "../words/words.ts";
 import { Form, type Values } from "./form.tsx";
 import { PictureField } from "./picturefield.tsx";
-import { Choice, Saved, Section } from "./settings.tsx";
+import { Section } from "./section.tsx";
+import { Choice, Saved } from "./settings.tsx";
 
 const mostShown = 50;
 const mostCounted = 10; // pages

@@ -16,6 +16,8 @@ import { words } from "../words/parts.ts";
 import { Form, type Values } from "./form.tsx";
 import { LinkField } from "./linkfield.tsx";
 import { PictureField } from "./picturefield.tsx";
+import { ProviderLink } from "./providerlink.tsx";
+import { Section } from "./section.tsx";
 import { Sessions } from "./sessions.tsx";
 
 export function Settings({ chat }: { chat: Chat }) {
@@ -45,6 +47,7 @@ export function Settings({ chat }: { chat: Chat }) {
       <Section title={words.password}>
         <Password username={me.username} changed={() => passwords.value++} />
       </Section>
+      <ProviderLink username={me.username} unlinked={() => passwords.value++} />
       <Section title={words.signedIn}>
         <Sessions key={passwords.value} />
       </Section>
@@ -66,16 +69,6 @@ export function Settings({ chat }: { chat: Chat }) {
         </button>
       </div>
     </Dialog>
-  );
-}
-
-export function Section({ title, children }: { title: string; children: ComponentChildren }) {
-  const id = useId();
-  return (
-    <section class="section" aria-labelledby={id}>
-      <h3 id={id}>{title}</h3>
-      {children}
-    </section>
   );
 }
 

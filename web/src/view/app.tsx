@@ -9,7 +9,7 @@ import { isolated } from "../text/isolate.ts";
 import { words } from "../words/words.ts";
 import { ChatContext, useChat } from "./context.ts";
 import { closeDialog, DialogHost } from "./dialog.tsx";
-import { search, switchRoom } from "./doors.tsx";
+import { search, settings, switchRoom } from "./doors.tsx";
 import { lazy } from "./lazy.tsx";
 import { NewVersion } from "./newversion.tsx";
 import { RoomPane } from "./room.tsx";
@@ -76,6 +76,9 @@ function Shell() {
   useSignalEffect(() => {
     // The room is gone: the address asks for the list, so that a link to the room leads there again.
     if (rooms.open.value === "" && chat.store.me.peek() && route.peek().kind === "room") goTo(home);
+  });
+  useSignalEffect(() => {
+    if (route.value.kind === "link") settings(chat);
   });
   useEffect(() => {
     const key = (e: KeyboardEvent): void => {

@@ -6,6 +6,7 @@ export type Route =
   | { kind: "home" }
   | { kind: "register"; invite: string }
   | { kind: "password"; token: string }
+  | { kind: "link"; outcome: string }
   | { kind: "room"; room: string; message: string };
 
 export const route = signal<Route>({ kind: "home" });
@@ -15,6 +16,7 @@ export function parseRoute(hash: string): Route {
   if (invite || hash.startsWith("#/register")) return { kind: "register", invite: decoded(invite) };
   const token = /[#?&]password=([^&]+)/.exec(hash)?.[1];
   if (token) return { kind: "password", token: decoded(token) };
+  if (hash.startsWith("#/link/")) return { kind: "link", outcome: hash.slice(7) }; // back from the identity provider
   const [, room = "", message = ""] = /^#\/room\/([^/]+)(?:\/([^/]+))?$/.exec(hash) ?? [];
   return room ? { kind: "room", room: decoded(room), message: decoded(message) } : { kind: "home" };
 }

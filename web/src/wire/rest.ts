@@ -18,7 +18,10 @@ const longest = 30_000; // a request that takes longer counts as lost
 /** With keepalive a request goes on when the page is closed; a signal aborts it, and is then its only limit of time. */
 type Options = Pick<RequestInit, "keepalive" | "signal">;
 
-export async function request<T>(method: Method, path: string, body?: unknown, options?: Options): Promise<T> {
+export const request = <T>(method: Method, path: string, body?: unknown, options?: Options): Promise<T> => call(method, `api/v1${path}`, body, options);
+
+/** Like request, for a path below the page's own. */
+export async function call<T>(method: Method, path: string, body?: unknown, options?: Options): Promise<T> {
   const response = await send(method, path, body, options);
   if (!response.ok) throw await refusal(response);
   if (response.status === 204) return undefined as T;
@@ -39,7 +42,7 @@ async function send(method: Method, path: string, body: unknown, options?: Optio
     headers["Content-Type"] = "application/json";
   }
   try {
-    return await fetch(`${base}api/v1${path}`, init);
+    return await fetch(base + path, init);
   } catch {
     throw new OfflineError();
   }

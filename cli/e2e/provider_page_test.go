@@ -1,0 +1,105 @@
+package e2e_test
+
+import (
+	"flag"
+	"fmt"
+	"os"
+	"path/filepath"
+	"testing"
+
+	"github.com/chromedp/chromedp"
+
+	"github.com/klatch-chat/klatch/web/browsertest"
+)
+
+var providerShots = flag.String("provider.shots", "", "a directory for screenshots of the page's parts for the identity provider")
+
+// providerShows waits for an element with a text, and checks that it is visible on a phone too.
+func providerShows(w *browsertest.Window, state, testID, text string) {
+	w.T.Helper()
+	element := fmt.Sprintf(`document.querySelector("[data-testid=%s]")`, testID)
+	w.Until("see "+state, `%s?.textContent.includes(%q)`, element, text)
+	w.Until("have "+state+" in view", `((r) => r.height > 0 && r.top >= 0 && r.bottom <= innerHeight)(%s.getBoundingClientRect())`, element)
+	for _, width := range []int64{390, 1280} {
+		w.Size(width, 844, "light")
+		w.Until("fit "+state, `((r) => r.left >= 0 && r.right <= %d)(%s.getBoundingClientRect())`, width, element)
+		if *providerShots == "" {
+			continue
+		}
+		w.Settle()
+		name := filepath.Join(*providerShots, fmt.Sprintf("%s-%d.png", state, width))
+		if err := os.WriteFile(name, browsertest.Get(w, chromedp.CaptureScreenshot()), 0o600); err != nil {
+			w.T.Fatal(err)
+		}
+	}
+}
+
+// testProviderPage goes the ways of people in a browser.
+func testProviderPage(t *testing.T, dir string) {
+	address := freeAddress(t)
+	page := "http://" + address
+	provider := startCertified(t, dir, page, address, false)
+	n, _ := startNode(t, t.TempDir(), provider.flags(values{"addr": address, "oidc-allowed-domains": "example.org"}))
+	for _, subject := range []string{"ada-1", "bob"} {
+		provider.set(subject, jsonObject{"email": subject + "@example.org", "email_verified": true})
+	}
+	prove := func(w *browsertest.Window, subject string) {
+		t.Helper()
+		w.Until("see the provider's form", `document.querySelector("input[name=subject]")`)
+		w.Fill("subject", subject)
+		w.Click("Continue")
+	}
+	signedIn := func(w *browsertest.Window, name string) {
+		t.Helper()
+		w.Until("be signed in", `document.querySelector("[data-testid=my-name]")?.textContent === %q`, name)
+	}
+	withPassword := func(w *browsertest.Window, button string) {
+		t.Helper()
+		w.Until("see the form", `document.querySelector("input[name=provider_password]")`)
+		w.Fill("provider_password", "correct horse ada")
+		w.Click(button)
+	}
+
+	// A refused person chooses another account, and a logout at the provider reaches the open page.
+	bob := browsertest.Open(t, "bob", page)
+	bob.Click("Sign in with Example")
+	prove(bob, "private")
+	providerShows(bob, "not-admitted", "provider-error", "is not admitted to this chat")
+	bob.Click("Use another Example account")
+	prove(bob, "bob")
+	signedIn(bob, "bob")
+	bob.Tab("provider", provider.issuer+"/session/end").Click("Log out")
+	bob.Until("be signed out", `document.querySelector("input[name=password]")`)
+
+	root, _ := register(t, n, "ada", n.setup)
+	var made struct{ Invite string }
+	callAPI(t, n, root.Token, "POST", "/admin/invites", jsonObject{}, &made)
+	guest := browsertest.Open(t, "guest", page+"/#invite="+made.Invite)
+	providerShows(guest, "invited", "provider-invite", "accept the invitation with your Example account")
+	guest.Click("Sign in with Example")
+	prove(guest, "guest")
+	signedIn(guest, "guest")
+	guest.Click("Settings")
+	guest.Until("be told that unlinking needs a password", `document.querySelector("dialog[open]")?.textContent.includes("To unlink it you need a password")`)
+
+	ada := browsertest.Open(t, "ada", page)
+	ada.Until("see the form", `document.querySelector("input[name=password]")`)
+	ada.Fill("username", "ada")
+	ada.Fill("password", "correct horse ada")
+	ada.Click("Sign in")
+	ada.Click("Settings")
+	withPassword(ada, "Link Example")
+	prove(ada, "bob")
+	providerShows(ada, "taken", "link-outcome", "already signs in to another account")
+	withPassword(ada, "Link Example")
+	prove(ada, "ada-1") // the provider asks again, although it has a session
+	providerShows(ada, "linked", "link-outcome", "Linked.")
+
+	phone := browsertest.Open(t, "phone", page)
+	phone.Click("Sign in with Example")
+	prove(phone, "ada-1")
+	signedIn(phone, "ada")
+	withPassword(ada, "Unlink Example")
+	providerShows(ada, "unlinked", "link-outcome", "Unlinked.")
+	phone.Until("be signed out", `document.querySelector("input[name=password]")`)
+}
