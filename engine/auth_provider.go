@@ -185,7 +185,7 @@ func (s *providedSignIn) admitAgain(b *batch) error {
 	if err := s.withdrawAdmin(b); err != nil {
 		return err
 	}
-	return s.e.endSignIns(b, s.user, isProvidedToken)
+	return s.e.endProvidedSignIns(b, s.user, ID{})
 }
 
 // acceptInvite counts an invitation for several people, and gives the account what it promises.

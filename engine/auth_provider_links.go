@@ -140,7 +140,7 @@ func (e *Engine) unlink(b *batch, who *Identity, user ID) error {
 	if err := providerGuest.remove(b, ofUser(user), ""); err != nil {
 		return err
 	}
-	return e.endSignIns(b, user, func(token ID) bool { return token != who.Token && isProvidedToken(token) })
+	return e.endProvidedSignIns(b, user, who.Token)
 }
 
 // OwnProviderLink says how the caller can sign in.
@@ -210,7 +210,7 @@ func (e *Engine) relink(b *batch, who *Identity, user ID, to ProviderLink) error
 	if err := b.link(user, to.Issuer, to.Subject); err != nil || holder == user {
 		return err
 	}
-	return e.endSignIns(b, user, func(token ID) bool { return token != who.Token && isProvidedToken(token) })
+	return e.endProvidedSignIns(b, user, who.Token)
 }
 
 // UnlinkMe removes the caller's link. It needs their password, which is then their only way in.

@@ -15,11 +15,26 @@ import (
 // releasedAccount creates an account as the released versions did: a derived ID, and no record.
 func (n *node) releasedAccount(subject string) engine.ID {
 	n.t.Helper()
-	const origin = 7
-	ev := &engine.Event{
-		Origin: origin, Seq: n.Position().Seq(origin) + 1, Kind: engine.KindUserCreated,
-		User: engine.DerivedID("user of "+issuer, subject), Payload: &engine.UserCreated{Username: subject},
+	user := engine.DerivedID("user of "+issuer, subject)
+	n.fromReleasedNode(engine.KindUserCreated, user, &engine.UserCreated{Username: subject})
+	return user
+}
+
+// releasedSignIn adds a sign-in whose token, as in the released versions, says nothing of a provider.
+func (n *node) releasedSignIn(user engine.ID) *engine.Identity {
+	n.t.Helper()
+	who := &engine.Identity{User: user, Token: engine.MakeID(engine.NewClock(time.Now).Next(), engine.Origin(rand.Uint32()))}
+	n.fromReleasedNode(engine.KindTokenIssued, user, &engine.TokenIssued{Token: who.Token, Expires: engine.Time(time.Now().Add(time.Hour).UnixMilli())})
+	if n.Refuses(who) {
+		n.t.Fatal("the sign-in is not valid")
 	}
+	return who
+}
+
+func (n *node) fromReleasedNode(kind engine.Kind, user engine.ID, payload any) {
+	n.t.Helper()
+	const origin = 7
+	ev := &engine.Event{Origin: origin, Seq: n.Position().Seq(origin) + 1, Kind: kind, User: user, Payload: payload}
 	ev.Stamp = engine.StampAt(time.Now().Add(-time.Hour)) + engine.Stamp(ev.Seq)
 	var err error
 	if ev.Data, err = n.store.EncodePayload(ev.Payload); err == nil {
@@ -28,7 +43,6 @@ func (n *node) releasedAccount(subject string) engine.ID {
 	if err != nil {
 		n.t.Fatal(err)
 	}
-	return ev.User
 }
 
 // learn applies all that another node has written.
@@ -100,6 +114,26 @@ func TestLinkProvided(t *testing.T) {
 	}
 	if n.provided(person("1")).User == ada.User {
 		t.Error("the identity still opens the account")
+	}
+}
+
+// TestReleasedSignInsEnd: whatever ends sessions from the provider also ends those from before the upgrade.
+func TestReleasedSignInsEnd(t *testing.T) {
+	n := openNode(t)
+	for subject, end := range map[string]func(engine.ID){
+		"refused": func(engine.ID) {
+			n.notAdmitted(engine.ProvidedUser{Issuer: issuer, Subject: "refused", Refusal: "no group"}, "no group")
+		},
+		"leaving": func(engine.ID) { n.logout(engine.ProvidedLogout{Subject: "leaving", Session: "s"}) },
+		"unlinked": func(user engine.ID) {
+			r, err := n.UnlinkAccount(bg, engine.TheOperator, user)
+			ok(t, r, err)
+		},
+	} {
+		who := n.releasedSignIn(n.releasedAccount(subject))
+		if end(who.User); !n.Refuses(who) {
+			t.Errorf("%s: the session continues", subject)
+		}
 	}
 }
 

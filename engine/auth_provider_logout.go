@@ -35,6 +35,17 @@ func (e *Engine) endSignIns(b *batch, user ID, ends func(token ID) bool) error {
 	return b.revokeAll(user, slices.DeleteFunc(list, func(s SignIn) bool { return !ends(s.ID) }))
 }
 
+// endProvidedSignIns revokes a user's sign-ins from a provider, except one. Earlier versions did not
+// mark theirs, but a person without a password has no others.
+func (e *Engine) endProvidedSignIns(b *batch, user, except ID) error {
+	u, err1 := b.tx.User(user)
+	phc, _, err2 := b.tx.Credentials(user)
+	if err := firstError(err1, err2); err != nil || u.Bot {
+		return err
+	}
+	return e.endSignIns(b, user, func(token ID) bool { return token != except && (phc == "" || isProvidedToken(token)) })
+}
+
 // ProvidedLogout is a provider's verified request to end sessions. It has a Subject, a Session or both.
 type ProvidedLogout struct {
 	Issuer, Subject, Session string
