@@ -20,6 +20,9 @@ type Account struct {
 type NewAccount struct {
 	Username, Password, DisplayName string
 	Admin, Bot                      bool
+	// Subject is the sub claim of the tokens that sign in to the account. With it, Username is
+	// optional, and an account that exists is returned.
+	Subject string
 }
 
 // AccountChange lists what to change of an account. Nil fields stay as they are.
@@ -57,6 +60,9 @@ func (e *Engine) Account(who *Identity, user ID) (Account, error) {
 func (e *Engine) AddAccount(ctx context.Context, who *Identity, n NewAccount) (Account, Receipt, error) {
 	if err := e.administers(who); err != nil {
 		return Account{}, Receipt{}, err
+	}
+	if n.Subject != "" {
+		return e.addSubject(ctx, who, n)
 	}
 	n.Username, n.DisplayName = nameAsTyped(n.Username, n.DisplayName)
 	err := firstError(checkUsername(n.Username), checkDisplayName(n.DisplayName))
@@ -137,6 +143,11 @@ func (e *Engine) ChangeAccount(ctx context.Context, who *Identity, user ID, c Ac
 		}
 		if *p != (UserUpdated{}) {
 			if err := b.append(&Event{Kind: KindUserUpdated, User: user, Payload: p}); err != nil {
+				return err
+			}
+		}
+		if c.DisplayName != nil && e.Tuning().External != nil {
+			if err := b.namedByAdministrator(user); err != nil {
 				return err
 			}
 		}

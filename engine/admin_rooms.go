@@ -5,8 +5,9 @@ import "context"
 // AdminRoom is a room as administrators see it.
 type AdminRoom struct {
 	Room
-	CreatedAt Time  `json:"created_at"`
-	Last      *Last `json:"last"` // the newest message; nil in an empty room
+	Key       string `json:"key,omitempty"` // the backend's own identifier
+	CreatedAt Time   `json:"created_at"`
+	Last      *Last  `json:"last"` // the newest message; nil in an empty room
 }
 
 // AllRooms lists all rooms in order of ID, starting after a given one. next is the ID to
@@ -42,32 +43,14 @@ func (e *Engine) adminRoom(room ID) (AdminRoom, error) {
 		return AdminRoom{}, err
 	}
 	a := AdminRoom{Room: r, CreatedAt: made}
+	if a.Key, err = e.keyOf(room); err != nil {
+		return AdminRoom{}, err
+	}
 	last, err := e.store.Last(room)
 	if err == nil && !last.IsZero() {
 		a.Last = &Last{ID: last, At: last.Time()}
 	}
 	return a, err
-}
-
-// AdminCreateRoom creates a room on behalf of a user, who becomes its owner and first
-// member.
-func (e *Engine) AdminCreateRoom(ctx context.Context, who *Identity, owner ID, n NewRoom) (AdminRoom, Receipt, error) {
-	if err := e.administers(who); err != nil {
-		return AdminRoom{}, Receipt{}, err
-	}
-	st, err := e.store.Standing(owner)
-	if err == nil && st.Deleted {
-		err = errDeleted
-	}
-	if err != nil {
-		return AdminRoom{}, Receipt{}, err
-	}
-	made, receipt, err := e.CreateRoom(ctx, &Identity{User: owner}, n)
-	if err != nil {
-		return AdminRoom{}, Receipt{}, err
-	}
-	r, err := e.adminRoom(made.ID)
-	return r, receipt, err
 }
 
 // ArchiveRoom makes a room read-only, or writable again.
@@ -115,7 +98,8 @@ func (e *Engine) AdminMembers(who *Identity, room, after ID, limit int) (members
 }
 
 // AdminSetMember sets a user's role in any room except direct ones. RoleNone removes the
-// user.
+// user. In app mode, and from a room with a key, it also removes a user who has not joined yet, so
+// that their tokens no longer let them in.
 func (e *Engine) AdminSetMember(ctx context.Context, who *Identity, room, user ID, role Role) (Receipt, error) {
 	r, err := e.AdminRoom(who, room)
 	if err != nil {
@@ -130,6 +114,10 @@ func (e *Engine) AdminSetMember(ctx context.Context, who *Identity, room, user I
 		err = invalidField("role", "unknown", "role must be owner, moderator or member")
 	case role != RoleNone:
 		err = e.mayEnter(r.Room, user, had)
+	case e.cfg.AppMode || r.Key != "":
+		return e.manage(ctx, who, writeOverhead, func(b *batch) error {
+			return b.append(&Event{Kind: KindMemberSet, Room: room, User: user, Payload: &MemberSet{By: who.User}})
+		})
 	case had == RoleNone:
 		err = ErrNotFound
 	}

@@ -234,6 +234,9 @@ func (e *Engine) UpdateMe(ctx context.Context, who *Identity, c ProfileChange) (
 	var session claims
 	if c.DisplayName != nil {
 		err = checkDisplayName(*c.DisplayName)
+		if e.restricted(who) {
+			err = errBackendName
+		}
 	}
 	if err == nil && c.Password != nil {
 		p.Password, checked, err = e.newPassword(who, c)
@@ -289,15 +292,4 @@ func (b *batch) passwordIs(user, checked ID) error {
 		err = errCurrentPassword
 	}
 	return err
-}
-
-// FindUser returns a user by ID or displayed username.
-func (e *Engine) FindUser(ref string) (User, error) {
-	id, err := ParseID(ref)
-	if err != nil {
-		if id, err = e.store.UserNamed(NormalName(ref)); err != nil {
-			return User{}, err
-		}
-	}
-	return e.store.User(id)
 }

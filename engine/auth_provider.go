@@ -139,7 +139,7 @@ func (s *providedSignIn) admitNew(b *batch) error {
 	case s.InviteOnly:
 		return &NotAdmittedError{"a new account needs an invitation", s.inviteErr}
 	}
-	return b.provision(s.user, ExternalUser{Username: s.Username, DisplayName: name})
+	return b.createExternal(s.user, s.Username, name)
 }
 
 func (s *providedSignIn) createInvited(b *batch, displayName string) error {

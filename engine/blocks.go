@@ -48,7 +48,7 @@ func (e *Engine) BlockedBy(who *Identity) (users []User, rooms []ID, err error) 
 	}
 	targets, err := list.Blocks(who.User)
 	for _, id := range targets {
-		switch u, err := e.store.User(id); {
+		switch u, err := e.shownUser(who, id.String()); {
 		case err == nil:
 			users = append(users, u)
 		case errors.Is(err, ErrNotFound):

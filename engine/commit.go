@@ -39,6 +39,7 @@ type committer struct {
 	peers   Peers // nil: alone
 	stats   *commitStats
 	outlets outlets
+	appMode bool // set before the first write
 
 	mu      sync.Mutex
 	wake    sync.Cond // waiting non-empty, or closed

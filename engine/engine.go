@@ -45,6 +45,12 @@ type Config struct {
 	// may cache an accepted token for a minute, but never past Expires.
 	External func(token string) (ExternalUser, error)
 
+	// AppMode is for chat inside another app. Users see only the people with whom they share a
+	// room; only administrators and the tokens of External create rooms, change membership and set
+	// names. There are no default rooms, and open registration counts as RegistrationInvite. All
+	// nodes of a cluster need the same setting.
+	AppMode bool
+
 	// Addresses that, like those of loopback, only a ban of exactly that address refuses.
 	TrustedProxies []netip.Prefix
 
@@ -65,6 +71,9 @@ const WaitLimit = 2 * time.Second
 func (c Config) withDefaults() (Config, error) {
 	if c.Store == nil {
 		return c, errors.New("engine: a Store is needed")
+	}
+	if _, ok := c.Store.(NameHistory); c.AppMode && !ok {
+		return c, errors.New("engine: AppMode needs a Store that implements NameHistory")
 	}
 	if c.Logger == nil {
 		c.Logger = slog.New(slog.DiscardHandler)
@@ -104,6 +113,7 @@ type Engine struct {
 	// Fixed after Open.
 	cfg        Config
 	store      Store
+	history    NameHistory
 	log        *slog.Logger
 	now        func() time.Time
 	clock      *Clock
@@ -131,7 +141,7 @@ type Engine struct {
 	commits                   *commitStats
 	conflicts, hidden         atomic.Uint64
 	resumed, resets, replayed atomic.Uint64
-	refused                   atomic.Int64 // when the refusal of an external token was last logged
+	refused, ambiguous        logThrottle // for external tokens
 	draining                  atomic.Bool
 	closeOnce                 sync.Once
 }
@@ -146,7 +156,7 @@ func Open(cfg Config) (*Engine, error) {
 		return nil, err
 	}
 	e := &Engine{
-		cfg: cfg, store: cfg.Store, log: cfg.Logger, now: cfg.Now,
+		cfg: cfg, store: cfg.Store, history: historyOf(cfg.Store), log: cfg.Logger, now: cfg.Now,
 		clock:      NewClock(cfg.Now),
 		verdicts:   newVerdicts[verdict](),
 		userRate:   NewLimiter[ID](cfg.UserRate, cfg.Now),
@@ -175,6 +185,11 @@ func Open(cfg Config) (*Engine, error) {
 	if err := e.reportReserved(); err != nil {
 		return nil, fmt.Errorf("look for reserved names: %w", err)
 	}
+	if cfg.AppMode {
+		if err := e.reportDefaultRooms(); err != nil {
+			return nil, fmt.Errorf("look for default rooms: %w", err)
+		}
+	}
 	e.bans = newBans(cfg.Now, cfg.TrustedProxies)
 	if err := e.bans.load(e.store); err != nil {
 		return nil, fmt.Errorf("read the bans: %w", err)
@@ -186,6 +201,7 @@ func Open(cfg Config) (*Engine, error) {
 	}
 	e.presence = newPresence(e)
 	e.committer = newCommitter(e.store, e.Writer(), e.clock, e.commits, cfg.Peers, e.publish)
+	e.committer.appMode = cfg.AppMode
 	if err := e.loadKey(); err != nil {
 		e.committer.close()
 		e.presence.close()
@@ -287,4 +303,10 @@ func (e *Engine) WaitFor(ctx context.Context, p Position) error {
 func (e *Engine) MaxMessage() int { return e.cfg.MaxMessage }
 
 // Registration returns who may create an account.
-func (e *Engine) Registration() Registration { return e.Tuning().Registration }
+func (e *Engine) Registration() Registration {
+	r := e.Tuning().Registration
+	if e.cfg.AppMode && r == RegistrationOpen { // a stranger could choose any name, and find out which are taken
+		return RegistrationInvite
+	}
+	return r
+}

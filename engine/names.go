@@ -3,7 +3,6 @@ package engine
 import (
 	"encoding/hex"
 	"errors"
-	"slices"
 	"strings"
 	"unicode"
 )
@@ -91,13 +90,8 @@ func shownText(s string, most int) string {
 	return s
 }
 
-// validNames returns the rooms that another backend names, without what cannot be a room's name:
-// one odd entry must not lock the user out.
-func validNames(rooms []string) (valid []string) {
-	for _, name := range rooms {
-		if name = NormalName(name); checkName("rooms", name) == nil && !slices.Contains(valid, name) {
-			valid = append(valid, name)
-		}
-	}
-	return valid
+// withoutSuffix returns the name that a user or room has claimed, given the one that is shown.
+func withoutSuffix(shown string) string {
+	name, _, _ := strings.Cut(shown, "~")
+	return name
 }

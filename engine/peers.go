@@ -1,5 +1,7 @@
 package engine
 
+import "context"
+
 // Peers is what an engine needs of a cluster. Package cluster implements it on memberlist;
 // a node that works alone has none.
 //
@@ -29,6 +31,13 @@ type Peers interface {
 	Expects(Origin) bool
 	// Ready reports whether the node has every event that its peers had when it linked to them.
 	Ready() bool
+}
+
+// LatestPosition is an optional interface of Peers.
+type LatestPosition interface {
+	// Latest asks the peers what they have now, and waits for their answers until the context ends.
+	// enough reports that at least half of all members have answered, counting this node.
+	Latest(ctx context.Context) (p Position, enough bool)
 }
 
 // Durability says where an acknowledged write is on stable storage.

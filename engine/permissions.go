@@ -87,6 +87,11 @@ func (e *Engine) enter(who *Identity, room ID, a action) (Room, Role, error) {
 	if err != nil {
 		return Room{}, RoleNone, err
 	}
+	if e.cfg.AppMode {
+		if err := e.allowInApp(who, a, r, role); err != nil {
+			return Room{}, RoleNone, err
+		}
+	}
 	admin := false
 	if permissions[a].admin && role < RoleOwner {
 		u, err := e.store.User(who.User)

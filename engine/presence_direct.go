@@ -17,11 +17,16 @@ func (e *Engine) takesPart(r Room, user ID) (bool, error) {
 	return !marker.IsZero(), err
 }
 
-// shares reports whether two users are in a room in which the second one takes part. It looks
-// at the rooms of both in turn, and skips those before the other's next one, so that it costs
-// little if one of them is in few rooms.
+// shares reports whether two users are in a room in which the second one takes part.
 func (e *Engine) shares(viewer, user ID) (bool, error) {
-	after, both := ID{}, [2]ID{viewer, user}
+	return e.sharesRoom(viewer, user, func(r Room) (bool, error) { return e.takesPart(r, user) })
+}
+
+// sharesRoom reports whether two users are in a room that counts. It looks at the rooms of both in
+// turn, and skips those before the other's next one, so that it costs little if one of them is in
+// few rooms.
+func (e *Engine) sharesRoom(a, b ID, counts func(Room) (bool, error)) (bool, error) {
+	after, both := ID{}, [2]ID{a, b}
 	for i := 0; ; i = 1 - i {
 		next, err := e.store.RoomsOf(both[i], after, 1)
 		if err != nil || len(next) == 0 {
@@ -42,7 +47,7 @@ func (e *Engine) shares(viewer, user ID) (bool, error) {
 		if err != nil {
 			return false, err
 		}
-		if ok, err := e.takesPart(r, user); ok || err != nil {
+		if ok, err := counts(r); ok || err != nil {
 			return ok, err
 		}
 	}

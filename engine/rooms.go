@@ -19,10 +19,14 @@ type NewRoom struct {
 	Topic   string
 	Private bool
 	Title   string
+	// Key is a backend's own identifier of the room. Only administrators may give one. If the key has
+	// a room, that room is returned.
+	Key string
 }
 
 // RoomChange lists what to change of a room. Nil fields stay as they are, except that a new title
-// brings a new name, and a new name alone removes the title: clients that know only names show it.
+// replaces a name that was derived from the old title, and a new name alone removes the title:
+// clients that know only names show it.
 type RoomChange struct {
 	Name    *string
 	Topic   *string
@@ -87,6 +91,9 @@ func (e *Engine) JoinedRooms(user, after ID, limit int) (rooms []RoomView, next 
 
 // PublicRooms lists the public rooms, each as the caller sees it.
 func (e *Engine) PublicRooms(who *Identity, after string, limit int) (views []RoomView, next string, err error) {
+	if e.restricted(who) {
+		return nil, "", nil
+	}
 	rooms, next, err := e.store.PublicRooms(after, limit)
 	for _, r := range rooms {
 		role, err := e.store.Role(r.ID, who.User)
@@ -100,50 +107,6 @@ func (e *Engine) PublicRooms(who *Identity, after string, limit int) (views []Ro
 		views = append(views, v)
 	}
 	return views, next, err
-}
-
-// CreateRoom creates a room; the caller becomes its owner.
-func (e *Engine) CreateRoom(ctx context.Context, who *Identity, n NewRoom) (RoomView, Receipt, error) {
-	n.Name, n.Title = NormalName(n.Name), strings.TrimSpace(n.Title)
-	err := firstError(checkTitle(n.Title), checkText("topic", n.Topic, 0, maxTopic))
-	if err == nil && (n.Name != "" || n.Title == "") {
-		err = checkName("name", n.Name)
-	}
-	if err != nil {
-		return RoomView{}, Receipt{}, err
-	}
-	if err := e.mayJoin(who.User, false); err != nil {
-		return RoomView{}, Receipt{}, err
-	}
-	var id ID
-	receipt, err := e.write(ctx, func(b *batch) error {
-		first, err := b.untouchedFirst(who.User, n.Name)
-		if err != nil {
-			return err
-		}
-		if id = first; !first.IsZero() {
-			return b.takeFirst(first, who.User, n)
-		}
-		s := b.stamp()
-		id = b.id(s)
-		name := n.Name
-		if name == "" {
-			name, err = freeNameFor(b.tx, who.User, n.Title, id)
-		} else {
-			err = roomNameFree(b.tx, who.User, name, ID{})
-		}
-		if err != nil {
-			return err
-		}
-		err = b.append(&Event{Stamp: s, Kind: KindRoomCreated, Room: id, User: who.User, Payload: &RoomCreated{
-			Name: name, Topic: n.Topic, Private: n.Private, Members: []MemberRole{{who.User, RoleOwner}},
-		}})
-		if err != nil || n.Title == "" || n.Title == name {
-			return err
-		}
-		return b.titled(id, who.User, n.Title)
-	})
-	return e.viewed(who, id, receipt, err)
 }
 
 // viewed returns a room as it is after a write, even if the write ended the caller's
@@ -172,6 +135,9 @@ func (e *Engine) DirectRoom(ctx context.Context, who *Identity, users []ID) (Roo
 	all = slices.Compact(all)
 	if len(all) < 2 || len(all) > maxDirect {
 		return RoomView{}, Receipt{}, invalidField("users", "malformed", fmt.Sprintf("name 1 to %d other users", maxDirect-1))
+	}
+	if err := e.mayContact(who, all); err != nil {
+		return RoomView{}, Receipt{}, err
 	}
 	key := make([]byte, 0, len(all)*16)
 	members := make([]MemberRole, len(all))
@@ -217,7 +183,23 @@ func (e *Engine) UpdateRoom(ctx context.Context, who *Identity, room ID, c RoomC
 			err = errOpening
 		}
 	}
-	if err == nil && c.Name != nil {
+	if err == nil {
+		c, err = checkedChange(c)
+	}
+	if err != nil {
+		return RoomView{}, Receipt{}, err
+	}
+	if c == (RoomChange{}) {
+		receipt, err := e.settled(ctx)
+		return e.viewed(who, room, receipt, err)
+	}
+	receipt, err := e.write(ctx, func(b *batch) error { return e.changeRoom(b, who.User, r, c) })
+	return e.viewed(who, room, receipt, err)
+}
+
+// checkedChange returns a change with its values as they are stored, or why they cannot be.
+func checkedChange(c RoomChange) (_ RoomChange, err error) {
+	if c.Name != nil {
 		name := NormalName(*c.Name)
 		c.Name, err = &name, checkName("name", name)
 	}
@@ -228,15 +210,7 @@ func (e *Engine) UpdateRoom(ctx context.Context, who *Identity, room ID, c RoomC
 	if err == nil && c.Topic != nil {
 		err = checkText("topic", *c.Topic, 0, maxTopic)
 	}
-	if err != nil {
-		return RoomView{}, Receipt{}, err
-	}
-	if c == (RoomChange{}) {
-		receipt, err := e.settled(ctx)
-		return e.viewed(who, room, receipt, err)
-	}
-	receipt, err := e.write(ctx, func(b *batch) error { return b.changeRoom(who.User, r, c) })
-	return e.viewed(who, room, receipt, err)
+	return c, err
 }
 
 var errOpening = &Error{Code: CodeForbidden, Message: "only owners may make a private room public: everybody could read its whole past"}
@@ -309,16 +283,18 @@ func (e *Engine) Leave(ctx context.Context, who *Identity, room ID) (Receipt, er
 }
 
 func (e *Engine) setRole(ctx context.Context, who *Identity, room, user ID, role Role) (Receipt, error) {
-	return e.write(ctx, func(b *batch) error {
-		had, err := b.tx.Role(room, user)
-		if err != nil || had == role {
-			return err
-		}
-		if had == RoleNone {
-			return b.join(room, user, role, who.User)
-		}
-		return b.append(&Event{Kind: KindMemberSet, Room: room, User: user, Payload: &MemberSet{Role: role, By: who.User}})
-	})
+	return e.write(ctx, func(b *batch) error { return b.setRole(room, user, role, who.User) })
+}
+
+func (b *batch) setRole(room, user ID, role Role, by ID) error {
+	had, err := b.tx.Role(room, user)
+	if err != nil || had == role {
+		return err
+	}
+	if had == RoleNone {
+		return b.join(room, user, role, by)
+	}
+	return b.append(&Event{Kind: KindMemberSet, Room: room, User: user, Payload: &MemberSet{Role: role, By: by}})
 }
 
 // SetMember adds a user to a room or changes their role. Only owners can assign roles above
@@ -327,7 +303,7 @@ func (e *Engine) SetMember(ctx context.Context, who *Identity, room, user ID, ro
 	if role == RoleNone {
 		return Receipt{}, invalidField("role", "required", "role must be owner, moderator or member")
 	}
-	if err := e.exists(user); err != nil {
+	if err := firstError(e.mayKnow(who, user), e.exists(user)); err != nil {
 		return Receipt{}, err
 	}
 	had, err := e.store.Role(room, user)

@@ -33,6 +33,9 @@ func defaultRooms(s Store) ([]ID, error) {
 
 // welcome adds a new account to the default rooms.
 func (b *batch) welcome(user ID) error {
+	if b.k.appMode {
+		return nil
+	}
 	rooms, err := defaultRooms(b.k.store)
 	for _, room := range rooms {
 		if err == nil {
@@ -46,7 +49,7 @@ func (b *batch) welcome(user ID) error {
 // a public room of its name already, that one becomes the default room.
 func (b *batch) welcomeFirst(admin ID) error {
 	rooms, err := defaultRooms(b.k.store)
-	if err != nil || len(rooms) > 0 {
+	if err != nil || len(rooms) > 0 || b.k.appMode {
 		return firstError(err, b.welcome(admin))
 	}
 	on, title := true, firstRoomTitle
@@ -76,7 +79,10 @@ func (b *batch) createFirst(admin ID) (ID, error) {
 		room = b.id(ev.Stamp)
 	}
 	ev.Room = room
-	return room, b.append(ev)
+	if err := b.append(ev); err != nil {
+		return room, err
+	}
+	return room, derivedNames.set(b, ofRoom(room), "", firstRoomName)
 }
 
 // untouchedFirst returns the first administrator's room if nobody has written there, and its owner
@@ -101,6 +107,9 @@ func (b *batch) untouchedFirst(owner ID, name string) (ID, error) {
 // takeFirst makes the first administrator's room what the owner wanted to create.
 func (b *batch) takeFirst(room, owner ID, n NewRoom) error {
 	err := b.append(&Event{Kind: KindRoomUpdated, Room: room, User: owner, Payload: &RoomUpdated{Topic: &n.Topic, Private: &n.Private, By: owner}})
+	if err == nil {
+		err = derivedNames.remove(b, ofRoom(room), "")
+	}
 	if err != nil || n.Title == "" {
 		return err
 	}
@@ -125,6 +134,9 @@ func (b *batch) publicRoomNamed(name string) (ID, error) {
 // they do not.
 func (e *Engine) SetDefaultRoom(ctx context.Context, who *Identity, room ID, on bool) (Receipt, error) {
 	r, err := e.AdminRoom(who, room)
+	if err == nil && on && e.cfg.AppMode {
+		err = errNoDefaults
+	}
 	if err == nil && on && (r.Private || r.Direct || r.Archived) {
 		err = &Error{Code: CodeConflict, Message: "only a public room can be a default room, and not while it is archived"}
 	}

@@ -9,7 +9,8 @@ import (
 )
 
 // Rooms have a title in any script for people, and a name for links and commands, which is their
-// address. The engine derives the name from the title unless the client gives one.
+// address. The engine derives the name from the title unless the client gives one. Only a name that
+// was derived follows later titles: programs and tokens rely on one that they chose.
 //
 // Accents are dropped: Küche becomes kuche. The server does not know the language of a title, and
 // only German writes ü as ue; elsewhere that would be a spelling mistake. Scripts without Latin
@@ -19,6 +20,9 @@ const (
 	maxTitle    = 100 // characters
 	neutralName = "room"
 )
+
+// derivedNames holds a room's name while that is derived from its title.
+const derivedNames recordType[string] = "room.derived_name"
 
 // letters has what folding keeps, though people type the plain letters for it, or nothing.
 var letters = strings.NewReplacer("ð", "d", "þ", "th", "'", "", "’", "")
@@ -75,7 +79,12 @@ func freeNameFor(r Reader, user ID, title string, room ID) (string, error) {
 var errTitleTaken = &Error{Code: CodeConflict, Message: "a room of this title exists", Fields: []FieldError{{"title", "taken"}}}
 
 // changeRoom applies a change whose values have been checked.
-func (b *batch) changeRoom(user ID, r Room, c RoomChange) (err error) {
+func (e *Engine) changeRoom(b *batch, user ID, r Room, c RoomChange) error {
+	derived, follows, err := derivedNames.get(b.tx, r.ID, "")
+	if err != nil {
+		return err
+	}
+	follows = follows && derived == withoutSuffix(r.Name) && c.Name == nil && !e.cfg.AppMode
 	name, none := r.Name, ""
 	if c.Title != nil && *c.Title == cmp.Or(r.Title, r.Name) {
 		c.Title = nil
@@ -85,7 +94,7 @@ func (b *batch) changeRoom(user ID, r Room, c RoomChange) (err error) {
 		if name = *c.Name; c.Title == nil && name != r.Name && r.Title != "" {
 			c.Title = &none
 		}
-	case c.Title != nil && *c.Title != "" && *c.Title != r.Title:
+	case follows && c.Title != nil && *c.Title != "" && *c.Title != r.Title:
 		if name, err = freeNameFor(b.tx, user, *c.Title, r.ID); err != nil {
 			return err
 		}
@@ -93,7 +102,7 @@ func (b *batch) changeRoom(user ID, r Room, c RoomChange) (err error) {
 	}
 	opens := r.Private && c.Private != nil && !*c.Private // its name becomes a public one
 	if c.Name != nil || opens {
-		if err := roomNameFree(b.tx, user, name, r.ID); err != nil {
+		if err := e.nameAvailable(b.tx, user, name, r.ID); err != nil {
 			return err
 		}
 	}
@@ -102,8 +111,13 @@ func (b *batch) changeRoom(user ID, r Room, c RoomChange) (err error) {
 			return err
 		}
 	}
-	if c.Title == nil || *c.Title == r.Title {
-		return nil
+	if c.Name != nil && follows {
+		err = derivedNames.set(b, ofRoom(r.ID), "", name)
+	} else if c.Name != nil {
+		err = derivedNames.remove(b, ofRoom(r.ID), "")
+	}
+	if err != nil || c.Title == nil || *c.Title == r.Title {
+		return err
 	}
 	if *c.Title == name {
 		c.Title = &none

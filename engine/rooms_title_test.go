@@ -45,7 +45,11 @@ func TestRoomTitles(t *testing.T) {
 func TestRoomTitlesAndNamesChangeTogether(t *testing.T) {
 	n := openNode(t)
 	ann := n.user("ann")
-	room := n.room("kitchen", ann)
+	made, _, err := n.CreateRoom(bg, ann, engine.NewRoom{Title: "kitchen"})
+	if err != nil {
+		t.Fatal(err)
+	}
+	room := made.ID
 	live := n.connect(ann, "")
 	change := func(c engine.RoomChange, title, name string) {
 		t.Helper()
@@ -56,9 +60,18 @@ func TestRoomTitlesAndNamesChangeTogether(t *testing.T) {
 	}
 	change(engine.RoomChange{Title: ref("Küche")}, "Küche", "kuche")
 	live.await("the title", is("room_updated", room))
-	change(engine.RoomChange{Name: ref("kuche"), Topic: ref("pots")}, "Küche", "kuche")
+	change(engine.RoomChange{Title: ref("Große Küche")}, "Große Küche", "grosse-kuche")
+	change(engine.RoomChange{Name: ref("grosse-kuche"), Topic: ref("pots")}, "Große Küche", "grosse-kuche")
+	change(engine.RoomChange{Title: ref("Küche")}, "Küche", "grosse-kuche") // the name has been set
 	change(engine.RoomChange{Title: ref("Küche 2"), Name: ref("k2")}, "Küche 2", "k2")
 	change(engine.RoomChange{Name: ref("cellar")}, "", "cellar")
-	change(engine.RoomChange{Title: ref("Keller"), Private: ref(true)}, "Keller", "keller")
-	change(engine.RoomChange{Title: ref("")}, "", "keller")
+	change(engine.RoomChange{Title: ref("Keller"), Private: ref(true)}, "Keller", "cellar")
+	change(engine.RoomChange{Title: ref("")}, "", "cellar")
+
+	// A name that was given stays, even if it is the one that the title would have brought.
+	if made, _, err = n.CreateRoom(bg, ann, engine.NewRoom{Name: "order-7", Title: "Order 7"}); err != nil {
+		t.Fatal(err)
+	}
+	room = made.ID
+	change(engine.RoomChange{Title: ref("Blue bike")}, "Blue bike", "order-7")
 }

@@ -150,11 +150,8 @@ func (e *Engine) searchedUser(who *Identity, ref string) (ID, error) {
 	if NormalName(ref) == "me" && !who.Operator {
 		return who.User, nil
 	}
-	if id, err := ParseID(ref); err == nil {
-		_, err = e.store.User(id)
-		return id, err
-	}
-	return e.store.UserNamed(NormalName(ref))
+	u, err := e.shownUser(who, ref)
+	return u.ID, err
 }
 
 func (e *Engine) searchedRoom(who *Identity, ref string) (ID, error) {

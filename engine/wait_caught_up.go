@@ -29,6 +29,21 @@ func (e *Engine) Attainable(p Position) Position {
 	return p
 }
 
+// CatchUp waits until this node has the events that its peers have now, for about WaitLimit at most.
+// If it returns true, the node has every write that a majority had acknowledged before the call.
+func (e *Engine) CatchUp(ctx context.Context) bool {
+	peers, ok := e.cfg.Peers.(LatestPosition)
+	if !ok {
+		return true
+	}
+	ctx, cancel := context.WithTimeout(ctx, WaitLimit)
+	defer cancel()
+	asking, stop := context.WithTimeout(ctx, WaitLimit*3/4) // a peer that hangs must leave time for the others' events
+	defer stop()
+	p, enough := peers.Latest(asking)
+	return e.WaitFor(ctx, p) == nil && enough
+}
+
 // openTokenOf opens a token whose key may not be here yet. A node publishes its
 // key with its first event.
 func (e *Engine) openTokenOf(ctx context.Context, token string, use tokenUse) (claims, error) {

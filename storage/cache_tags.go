@@ -6,7 +6,7 @@ import "github.com/klatch-chat/klatch/engine"
 // whenever one of its answers changes, and sometimes when none does:
 //
 //	AboutUser       User, Credentials, Standing
-//	AboutRoom       Room, RoomExists; Members and their roles, with each one's AboutUser
+//	AboutRoom       Room, RoomExists, RoomState; Members and their roles, with each one's AboutUser
 //	AboutRole       Role
 //	AboutRoomsOf    RoomsOf
 //	AboutToken      TokenRevoked
@@ -18,7 +18,7 @@ import "github.com/klatch-chat/klatch/engine"
 //	AboutMarker     Unread, with AboutContent
 //	AboutPublic     DefaultRooms; PublicRooms; their counts of members with each room's AboutRoom
 //	AboutKeyOf      NodeKey
-//	AboutUserName, AboutRoomName    UserNamed, RoomNamed
+//	AboutUserName, AboutRoomName    UserNamed, RoomNamed, RoomsEverNamed
 
 var publicTag = engine.About(engine.AboutPublic, engine.ID{}, engine.ID{})
 

@@ -52,6 +52,7 @@ var mendable = []damage{
 	{"the size of a user's files is lost", "file_bytes_missing", func(p *patient) { p.drop(kindFileBytes, nil) }},
 	{"the uses of an invite are lost", "invite_uses_missing", func(p *patient) { p.drop(kindInviteUses, nil) }},
 	{"a record is lost", "record_missing", func(p *patient) { p.drop(kindRecord, nil) }},
+	{"a former name is lost", "name_history_missing", func(p *patient) { p.drop(kindNameHistory, nil) }},
 	{"a block is lost", "block_missing", func(p *patient) { p.drop(kindBlock, nil) }},
 	{"a nonce is lost", "nonce_missing", func(p *patient) { p.drop(kindNonce, nil) }},
 	{"a nonce has a claim too many", "nonce_extra", func(p *patient) {

@@ -65,6 +65,7 @@ var kindNames = map[byte]string{
 	kindDefault:        "default_room",
 	kindInviteUses:     "invite_uses",
 	kindFiles:          "message_files",
+	kindNameHistory:    "name_history",
 	kindRecord:         "record",
 	kindFileBytes:      "file_bytes",
 	kindDisabledAdmins: "disabled_admin_count",

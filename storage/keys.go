@@ -46,6 +46,7 @@ import (
 //	c | user | target              block register: see view_block.go
 //	d | room                       empty: a room that new accounts join
 //	f | room | message             the content that the message names: see view_file.go
+//	h | hash of a name | room      register of who gave the room that name: version, user
 //	i | invite                     number of accounts that an invite for several people has made
 //	k | owner | type 0 key         record register: version, value (see view_record.go)
 //	m | room | user                role, for present members
@@ -82,6 +83,7 @@ const (
 	kindBlock          = 'c'
 	kindDefault        = 'd'
 	kindFiles          = 'f'
+	kindNameHistory    = 'h'
 	kindInviteUses     = 'i'
 	kindRecord         = 'k'
 	kindRoomMember     = 'm'
@@ -231,7 +233,7 @@ func idsOf(kind byte) (n int, text bool) {
 		return 3, true
 	case kindMention, kindReply:
 		return 3, false
-	case kindEarly, kindMemberReg, kindSignIn, kindMarker, kindRoomMember, kindUserRoom, kindBlock, kindFiles:
+	case kindEarly, kindMemberReg, kindSignIn, kindMarker, kindRoomMember, kindUserRoom, kindBlock, kindFiles, kindNameHistory:
 		return 2, false
 	case kindNonce, kindRecord:
 		return 1, true

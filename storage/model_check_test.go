@@ -57,6 +57,7 @@ func (c *check) all() {
 	c.blocks()
 	c.files()
 	c.records()
+	c.nameHistory()
 }
 
 // blocks checks whom each user blocks.

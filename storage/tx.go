@@ -168,9 +168,9 @@ func (t *Tx) derive(e *engine.Event) error {
 	case *engine.InviteTaken:
 		return t.addCount(idKey(kindInviteUses, p.Invite), 1)
 	case *engine.RoomCreated:
-		return t.createRoom(e, p)
+		return errors.Join(t.createRoom(e, p), t.noteName(e))
 	case *engine.RoomUpdated:
-		return t.updateRoom(e, p)
+		return errors.Join(t.updateRoom(e, p), t.noteName(e))
 	case *engine.RoomDeleted:
 		return t.deleteRoom(e)
 	case *engine.RoomArchived:

@@ -18,6 +18,8 @@ import (
 //   - leaves closed rooms among the default ones,
 //   - hides a message for a nonce of another room (view_nonce_rooms.go).
 //
+// Neither release keeps the history of rooms' names (view_name_history.go).
+//
 // Each commit of this version stores the number of events in the log. If the number is missing or
 // differs when the store opens, another version has written, and these views are repaired. So are
 // those of a snapshot. The repair scans the log without reading any post, and is idempotent: after a
@@ -25,7 +27,7 @@ import (
 //
 // A new view that depends on events of released kinds needs a step here, and another name for
 // localApplied.
-const localApplied = "applied"
+const localApplied = "applied.2"
 
 var appliedKey = string(localKey(localApplied))
 
@@ -107,8 +109,12 @@ func (r *viewRepair) replayRegisters() error {
 	for ok := it.First(); ok && err == nil; ok = it.Next() {
 		var e *engine.Event
 		_, e, err = parseEntry(it.Value())
-		if e != nil && (e.Kind == engine.KindAvatarSet || e.Kind == engine.KindRoomDetails) && r.s.DecodePayload(e) == nil {
+		switch {
+		case e == nil:
+		case (e.Kind == engine.KindAvatarSet || e.Kind == engine.KindRoomDetails) && r.s.DecodePayload(e) == nil:
 			err = r.changed(r.t.derive(e))
+		case (e.Kind == engine.KindRoomCreated || e.Kind == engine.KindRoomUpdated) && r.s.DecodePayload(e) == nil:
+			err = r.changed(r.t.noteName(e))
 		}
 	}
 	return done(it, err)

@@ -36,6 +36,8 @@ func applyAsRelease(t *testing.T, s *Store, e engine.Event, first bool) {
 	noError(t, err)
 	for k, v := range tx.overlay {
 		switch {
+		case k[0] == kindNameHistory:
+			delete(tx.overlay, k)
 		case !first:
 		case slices.Contains([]byte{kindFiles, kindFileBytes, kindDefault}, k[0]):
 			delete(tx.overlay, k)

@@ -172,6 +172,10 @@ func (t *Tx) changeRoom(id engine.ID, apply func(r *roomRecord)) error {
 		return err
 	}
 	t.invalidate(engine.About(engine.AboutRoom, id, engine.ID{}))
+	if !r.Deleted.IsZero() { // a late event may change whether RoomsEverNamed lists it
+		t.invalidate(nameTag(spaceRoom, name))
+		t.invalidate(nameTag(spaceRoom, r.Name.Value))
+	}
 	if wasPublic || r.public() {
 		t.invalidate(publicTag)
 	}

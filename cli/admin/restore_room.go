@@ -5,8 +5,10 @@ import (
 	"context"
 	"crypto/rand"
 	"encoding/binary"
+	"encoding/json"
 	"errors"
 	"fmt"
+	"math"
 	"os"
 	"path/filepath"
 	"strings"
@@ -105,10 +107,25 @@ func (r roomResult) print(c *cli.Context) (err error) {
 	return err
 }
 
-// roomOfBackup finds a room by its name or id.
+// roomOfBackup finds a room by its name, key or id.
 func roomOfBackup(s *storage.Store, typed string) (id engine.ID, name string, err error) {
 	if id, err = engine.ParseID(typed); err != nil {
-		id, err = s.RoomNamed(engine.NormalName(strings.TrimPrefix(typed, "#")))
+		var rooms []engine.ID
+		if key, ok := strings.CutPrefix(typed, "key:"); ok {
+			rooms, err = roomsWithKey(s, key)
+		} else {
+			name = engine.NormalName(strings.TrimPrefix(typed, "#"))
+			rooms, err = s.RoomsNamed(name)
+		}
+		switch {
+		case err != nil:
+		case len(rooms) > 1:
+			err = fmt.Errorf("the backup has several rooms %q: name one by its id %v", typed, rooms)
+		case len(rooms) == 1:
+			id = rooms[0]
+		default: // a name with a suffix
+			id, err = s.RoomNamed(name)
+		}
 	}
 	var r engine.Room
 	if err == nil {
@@ -118,4 +135,23 @@ func roomOfBackup(s *storage.Store, typed string) (id engine.ID, name string, er
 		err = fmt.Errorf("the backup has no room %q", typed)
 	}
 	return id, r.Name, err
+}
+
+// roomsWithKey lists the rooms of a backup that were created with a key, or are copies of such a room.
+func roomsWithKey(s *storage.Store, key string) (rooms []engine.ID, err error) {
+	all, err := s.Rooms(engine.ID{}, math.MaxInt32)
+	for _, id := range all {
+		text, err := s.Record(id, engine.RecordRoomKey, "")
+		if errors.Is(err, engine.ErrNotFound) {
+			continue
+		}
+		var record struct{ Key string }
+		if err := cmp.Or(err, json.Unmarshal([]byte(text), &record)); err != nil {
+			return nil, err
+		}
+		if record.Key == key {
+			rooms = append(rooms, id)
+		}
+	}
+	return rooms, err
 }

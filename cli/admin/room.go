@@ -69,8 +69,12 @@ var memberColumns = []terminal.Column[engine.Member]{
 }
 
 func writeRoom(w io.Writer, r *adminRoom) error {
-	return terminal.WriteFields(w, "id", r.ID.String(), "name", r.Name, "title", r.Title, "kind", r.kind(), "topic", r.Topic,
-		"members", fmt.Sprint(r.Members), "created", timeText(r.CreatedAt), "last message", r.lastAt())
+	fields := []string{"id", r.ID.String(), "name", r.Name, "title", r.Title, "kind", r.kind(), "topic", r.Topic,
+		"members", fmt.Sprint(r.Members), "created", timeText(r.CreatedAt), "last message", r.lastAt()}
+	if r.Key != "" {
+		fields = append(fields, "key", r.Key)
+	}
+	return terminal.WriteFields(w, fields...)
 }
 
 func roomListCommand() *cli.Command {

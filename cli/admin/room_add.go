@@ -15,25 +15,27 @@ type newRoom struct {
 	Title   string `json:"title,omitempty"`
 	Topic   string `json:"topic,omitempty"`
 	Private bool   `json:"private,omitempty"`
-	Owner   string `json:"owner"`
+	Owner   string `json:"owner,omitempty"`
+	Key     string `json:"key,omitempty"`
 }
 
 func roomAddCommand() *cli.Command {
 	return newCommand(&cli.Command{
 		Name: "add", Usage: "create a room", ArgsUsage: "NAME",
 		Description: "A NAME with spaces or other characters than a-z, 0-9, - _ and . is the room's title: the name for links and commands is derived from it, and printed.\n\n" +
-			"Examples:\n   klatch admin room add \"Team Nord\" --owner ada\n   klatch admin room add lobby --owner ada --topic \"all and sundry\"\n   klatch admin room add den --owner ada --private",
+			"Examples:\n   klatch admin room add \"Team Nord\" --owner ada\n   klatch admin room add lobby --owner ada --topic \"all and sundry\"\n   klatch admin room add den --owner ada --private\n   klatch admin room add \"Blue bike\" --key order-7",
 		Flags: []cli.Flag{
 			&cli.StringFlag{Name: "owner", Usage: "the `USER` who becomes its owner and first member"},
 			&cli.StringFlag{Name: "topic", Usage: "`TEXT` that describes the room"},
 			&cli.BoolFlag{Name: "private", Usage: "only for invited users"},
+			&cli.StringFlag{Name: "key", Usage: "your app's own `KEY` for a private room, which needs no owner; other commands then accept key:KEY"},
 		},
 	}, addRoom)
 }
 
 func addRoom(e *adminCommand) error {
-	n := newRoom{Name: e.Args().First(), Topic: e.String("topic"), Private: e.Bool("private"), Owner: username(e.String("owner"))}
-	if n.Owner == "" {
+	n := newRoom{Name: e.Args().First(), Topic: e.String("topic"), Private: e.Bool("private"), Owner: username(e.String("owner")), Key: e.String("key")}
+	if n.Owner == "" && n.Key == "" {
 		return terminal.UsageErrorf(e.Context, "name the room's --owner")
 	}
 	if strings.ContainsFunc(engine.NormalName(n.Name), notInNames) {

@@ -17,6 +17,7 @@ type newAccount struct {
 	DisplayName string `json:"display_name,omitempty"`
 	Role        string `json:"role,omitempty"`
 	Bot         bool   `json:"bot,omitempty"`
+	Sub         string `json:"sub,omitempty"`
 }
 
 func userAddCommand() *cli.Command {
@@ -28,16 +29,20 @@ func userAddCommand() *cli.Command {
 			&cli.StringFlag{Name: "display-name", Usage: "`TEXT` to show in place of the name"},
 			&cli.StringFlag{Name: "role", Usage: "role on the server: `user|admin`", Value: "user"},
 			&cli.BoolFlag{Name: "bot", Usage: "an account for a program, which signs in with tokens only"},
+			&cli.StringFlag{Name: "sub", Usage: "the `SUBJECT` of your backend's JWTs for this account, which has no password; other commands then accept sub:SUBJECT"},
 		}, passwordFlags()...),
 	}, addUser)
 }
 
 func addUser(e *adminCommand) (err error) {
-	n := newAccount{Username: e.Args().First(), DisplayName: e.String("display-name"), Role: e.String("role"), Bot: e.Bool("bot")}
+	n := newAccount{Username: e.Args().First(), DisplayName: e.String("display-name"), Role: e.String("role"), Bot: e.Bool("bot"), Sub: e.String("sub")}
 	if n.Role != "user" && n.Role != "admin" {
 		return terminal.UsageErrorf(e.Context, "--role: %q is not user or admin", n.Role)
 	}
 	switch {
+	case n.Sub != "" && e.Bool("password-stdin"):
+		err = terminal.UsageErrorf(e.Context, "an account with --sub has no password: it signs in with your backend's JWTs")
+	case n.Sub != "":
 	case !n.Bot:
 		if err = e.beforePassword(n.Username); err == nil {
 			n.Password, err = e.password()

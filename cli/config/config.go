@@ -21,6 +21,7 @@ type Config struct {
 	Memory int64 // bytes of all caches together
 
 	Registration engine.Registration
+	AppMode      bool
 	MaxMessage   int
 	// Bytes of one file, of one user's files, and of all files of the node. Zero is no quota.
 	MaxUpload, UserQuota, FilesQuota int64

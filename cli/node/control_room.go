@@ -105,7 +105,7 @@ func (m *roomMaker) store(next func() (*engine.Event, error)) error {
 				return errors.New("these are not the events of a new room")
 			}
 		}
-		if e.Room != m.room {
+		if e.Room != m.room && e.Kind != engine.KindRecordSet { // the original points to its successor
 			return errors.New("an event is of another room")
 		}
 		gone, err := m.gone(e.User)

@@ -11,6 +11,7 @@ import (
 
 	"github.com/klatch-chat/klatch/cli/jwks"
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/jsonid"
 )
 
 // jwtRules says which JWTs are accepted.
@@ -27,8 +28,10 @@ const jwtLeeway = 30 * time.Second
 // externalClaims are the claims of RFC 7519 and our own in another backend's token.
 type externalClaims struct {
 	jwt.RegisteredClaims
-	Name  lenientText  `json:"name"`
-	Rooms lenientTexts `json:"rooms"`
+	Sub      jsonid.ID    `json:"sub"` // RFC 7519, 4.1.2 asks for a string, but many backends write a number
+	Username lenientText  `json:"preferred_username"`
+	Name     lenientText  `json:"name"`
+	Rooms    lenientTexts `json:"rooms"`
 }
 
 // lenientText and lenientTexts take what is text in a claim and ignore anything else: a claim
@@ -75,7 +78,7 @@ func verifyJWT(rules jwtRules, now func() time.Time) func(token string) (engine.
 				Message: "cannot verify this token now: the issuer of its key does not answer"}
 		case err != nil:
 			return engine.ExternalUser{}, fmt.Errorf("verify JWT: %w%s", err, rules.difference(err, &claims))
-		case claims.Subject == "":
+		case claims.Sub == "":
 			return engine.ExternalUser{}, errors.New("verify JWT: no sub claim to name the user")
 		}
 		return claims.user(), nil
@@ -103,7 +106,10 @@ func (t *jwtRules) difference(err error, c *externalClaims) string {
 const keysRetry = 10 * time.Second
 
 func (c *externalClaims) user() engine.ExternalUser {
-	user := engine.ExternalUser{Username: c.Subject, DisplayName: string(c.Name), Rooms: c.Rooms}
+	user := engine.ExternalUser{Username: string(c.Sub), PreferredUsername: string(c.Username), DisplayName: string(c.Name), Rooms: c.Rooms}
+	if c.IssuedAt != nil {
+		user.Issued = c.IssuedAt.Time
+	}
 	if c.ExpiresAt != nil {
 		user.Expires = c.ExpiresAt.Add(jwtLeeway)
 	}

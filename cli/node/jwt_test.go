@@ -43,6 +43,10 @@ func TestVerifyJWT(t *testing.T) {
 	if err != nil || !reflect.DeepEqual(got, want) {
 		t.Fatalf("verify = %+v, %v; want %+v", got, err, want)
 	}
+	got, err = verify(sign(jwt.SigningMethodHS256, secret, jwt.MapClaims{"sub": 7, "preferred_username": "ada", "iat": now.Unix()}))
+	if err != nil || got.Username != "7" || got.PreferredUsername != "ada" || !got.Issued.Equal(now) {
+		t.Errorf("with a numeric sub: %+v, %v", got, err)
+	}
 	if got, err = verify(without("exp")); err != nil || !got.Expires.IsZero() {
 		t.Errorf("without exp: %+v, %v", got, err)
 	}
@@ -69,7 +73,7 @@ func TestVerifyJWT(t *testing.T) {
 		"ends now":       with("exp", now.Add(-jwtLeeway).Unix()),
 		"not yet":        with("nbf", now.Add(jwtLeeway+time.Second).Unix()),
 		"no sub":         without("sub"),
-		"sub of no text": with("sub", 7),
+		"sub of no text": with("sub", 7.5),
 		"exp of no use":  with("exp", "tomorrow"),
 	} {
 		if got, err := verify(token); err == nil || !reflect.DeepEqual(got, engine.ExternalUser{}) {

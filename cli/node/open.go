@@ -193,6 +193,7 @@ func engineConfig(c config.Config, store engine.Store, now func() time.Time, log
 	return engine.Config{
 		Store: store, Logger: log, Now: now,
 		Registration:   c.Registration,
+		AppMode:        c.AppMode,
 		TrustedProxies: c.TrustedProxies,
 		UserRate:       c.UserRate, MaxMessage: c.MaxMessage,
 		HeartbeatInterval: c.HeartbeatInterval, HeartbeatTimeout: c.HeartbeatTimeout,

@@ -26,9 +26,9 @@ func (s *server) removeAdminMember(r *request, room engine.ID) (reply, error) {
 }
 
 func (s *server) giveRole(r *request, room engine.ID, role engine.Role) (reply, error) {
-	u, err := s.engine.FindUser(r.PathValue("user"))
+	user, err := s.engine.UserID(r.PathValue("user"))
 	if err != nil {
 		return reply{}, err
 	}
-	return done(s.engine.AdminSetMember(r.Context(), r.who, room, u.ID, role))
+	return done(s.engine.AdminSetMember(r.Context(), r.who, room, user, role))
 }

@@ -4,19 +4,35 @@ import (
 	"net/http"
 
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/jsonid"
 )
 
 type newAdminRoom struct {
-	Name    string `json:"name"`
-	Title   string `json:"title"`
-	Topic   string `json:"topic"`
-	Private bool   `json:"private"`
-	Owner   string `json:"owner"`
+	Name    string     `json:"name"`
+	Title   string     `json:"title"`
+	Topic   string     `json:"topic"`
+	Private *bool      `json:"private"`
+	Key     *jsonid.ID `json:"key"`
+	Owner   string     `json:"owner"`
 }
 
 type adminRoomChange struct {
-	Archived *bool `json:"archived"`
-	Default  *bool `json:"default"`
+	Archived *bool   `json:"archived"`
+	Default  *bool   `json:"default"`
+	Name     *string `json:"name"`
+	Title    *string `json:"title"`
+	Topic    *string `json:"topic"`
+}
+
+// anyRoom is room for administrators, who can mean any room, also one that they are not in.
+func anyRoom(do func(*server, *request, engine.ID) (reply, error)) func(*server, *request) (reply, error) {
+	return func(s *server, r *request) (reply, error) {
+		id, err := s.engine.FindRoom(r.PathValue("room"))
+		if err != nil {
+			return reply{}, err
+		}
+		return do(s, r, id)
+	}
 }
 
 func (s *server) listAllRooms(r *request) (reply, error) {
@@ -30,14 +46,24 @@ func (s *server) addAdminRoom(r *request) (reply, error) {
 	if err != nil {
 		return reply{}, err
 	}
-	if b.Owner == "" {
+	n := engine.NewRoom{Name: b.Name, Topic: b.Topic, Title: b.Title}
+	if b.Key != nil {
+		if n.Key, n.Private = string(*b.Key), true; n.Key == "" { // an unset variable must not create a room without a key
+			return reply{}, fieldError("key", "required", "key is empty")
+		}
+	}
+	if b.Private != nil {
+		n.Private = *b.Private
+	}
+	var owner engine.User
+	if b.Owner != "" {
+		if owner, err = s.engine.FindUser(b.Owner); err != nil {
+			return reply{}, unknownIn("owner", err)
+		}
+	} else if n.Key == "" && !s.engine.AppMode() {
 		return reply{}, fieldError("owner", "required", "owner is missing: a user, who becomes the room's owner")
 	}
-	owner, err := s.engine.FindUser(b.Owner)
-	if err != nil {
-		return reply{}, unknownIn("owner", err)
-	}
-	v, receipt, err := s.engine.AdminCreateRoom(r.Context(), r.who, owner.ID, engine.NewRoom{Name: b.Name, Topic: b.Topic, Private: b.Private, Title: b.Title})
+	v, receipt, err := s.engine.AdminCreateRoom(r.Context(), r.who, owner.ID, n)
 	return wrote(http.StatusCreated, v, receipt, err)
 }
 
@@ -51,11 +77,14 @@ func (s *server) changeAdminRoom(r *request, room engine.ID) (reply, error) {
 	if err != nil {
 		return reply{}, err
 	}
-	if b.Archived == nil && b.Default == nil {
-		return reply{}, fieldError("archived", "required", "archived and default are missing: set one, true or false")
+	if b == (adminRoomChange{}) {
+		return reply{}, fieldError("archived", "required", "nothing to change: set name, title, topic, archived or default")
 	}
 	var receipt engine.Receipt
-	if b.Archived != nil {
+	if c := (engine.RoomChange{Name: b.Name, Title: b.Title, Topic: b.Topic}); c != (engine.RoomChange{}) {
+		receipt, err = s.engine.AdminUpdateRoom(r.Context(), r.who, room, c)
+	}
+	if err == nil && b.Archived != nil {
 		receipt, err = s.engine.ArchiveRoom(r.Context(), r.who, room, *b.Archived)
 	}
 	if err == nil && b.Default != nil {

@@ -4,14 +4,16 @@ import (
 	"net/http"
 
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/jsonid"
 )
 
 type newAccount struct {
-	Username    string `json:"username"`
-	Password    string `json:"password"`
-	DisplayName string `json:"display_name"`
-	Role        string `json:"role"`
-	Bot         bool   `json:"bot"`
+	Username    string     `json:"username"`
+	Password    string     `json:"password"`
+	DisplayName string     `json:"display_name"`
+	Role        string     `json:"role"`
+	Bot         bool       `json:"bot"`
+	Sub         *jsonid.ID `json:"sub"`
 }
 
 type accountChange struct {
@@ -90,6 +92,11 @@ func (s *server) addAccount(r *request) (reply, error) {
 		return reply{}, err
 	}
 	n := engine.NewAccount{Username: b.Username, Password: b.Password, DisplayName: b.DisplayName, Bot: b.Bot}
+	if b.Sub != nil {
+		if n.Subject = string(*b.Sub); n.Subject == "" {
+			return reply{}, fieldError("sub", "required", "sub is empty")
+		}
+	}
 	if b.Role != "" {
 		if n.Admin, err = isAdmin(b.Role); err != nil {
 			return reply{}, err

@@ -59,7 +59,7 @@ func (s *server) removeRoomAvatar(r *request, room engine.ID) (reply, error) {
 }
 
 func (s *server) getAvatar(w http.ResponseWriter, r *request) (reply, error) {
-	u, err := s.engine.FindUser(r.PathValue("user"))
+	u, err := s.engine.FindUserOf(r.who, r.PathValue("user"))
 	var picture engine.FileHash
 	if err == nil {
 		picture, err = s.engine.AvatarOf(u.ID)

@@ -24,7 +24,7 @@ func (s *server) unblock(r *request) (reply, error) { return s.setBlock(r, false
 // setBlock takes the ID or name of a user, or the ID of a room.
 func (s *server) setBlock(r *request, block bool) (reply, error) {
 	ref := r.PathValue("blocked")
-	u, err := s.engine.FindUser(ref)
+	u, err := s.engine.FindUserOf(r.who, ref)
 	id := u.ID
 	if errors.Is(err, engine.ErrNotFound) {
 		if id, err = engine.ParseID(ref); err != nil {

@@ -31,7 +31,7 @@ func (s *server) setMember(r *request, room engine.ID) (reply, error) {
 	if err != nil {
 		return reply{}, err
 	}
-	u, err := s.engine.FindUser(r.PathValue("user"))
+	u, err := s.engine.FindInvitee(r.who, r.PathValue("user"))
 	if err != nil {
 		return reply{}, err
 	}
@@ -48,7 +48,7 @@ func roleBody(r *request) (role engine.Role, err error) {
 }
 
 func (s *server) removeMember(r *request, room engine.ID) (reply, error) {
-	u, err := s.engine.FindUser(r.PathValue("user"))
+	u, err := s.engine.FindInvitee(r.who, r.PathValue("user"))
 	if err != nil {
 		return reply{}, err
 	}

@@ -196,6 +196,9 @@ func (rt route) codes() []engine.Code {
 	if strings.Contains(rt.path, "{") {
 		all = append(all, engine.CodeNotFound)
 	}
+	if rt.takesNames() {
+		all = append(all, engine.CodeConflict) // a name may be ambiguous
+	}
 	if rt.body != "" {
 		all = append(all, engine.CodeInvalidJSON, engine.CodeTooLarge)
 	}

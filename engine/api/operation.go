@@ -65,6 +65,11 @@ func (o *operation) answer(w http.ResponseWriter, r *request) error {
 		}
 		return err
 	}
+	if o.admin && o.takesNames() {
+		// A backend's previous request may have gone to another node. If too few nodes answer, it
+		// gets this node's state, like every other request.
+		o.server.engine.CatchUp(r.Context())
+	}
 	a, err := o.serve(o.server, r)
 	if err != nil {
 		return err

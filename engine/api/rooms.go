@@ -165,7 +165,7 @@ func (s *server) openDirectRoom(r *request) (reply, error) {
 	}
 	users := make([]engine.ID, 0, len(b.Users))
 	for _, ref := range b.Users {
-		u, err := s.engine.FindUser(ref)
+		u, err := s.engine.FindInvitee(r.who, ref)
 		if errors.Is(err, engine.ErrNotFound) {
 			err = fieldError("users", "unknown", "there is no such user among users")
 		}

@@ -3,6 +3,7 @@ package api
 import (
 	"net/http"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/klatch-chat/klatch/engine"
@@ -57,6 +58,13 @@ func (rt route) fullPath() string {
 
 // unsafe reports whether the operation may change anything, including who is signed in.
 func (rt route) unsafe() bool { return rt.method != http.MethodGet && rt.method != http.MethodHead }
+
+// takesNames reports whether a request may name rooms or users.
+func (rt route) takesNames() bool {
+	return slices.ContainsFunc([]string{"{room}", "{user}", "{blocked}"}, func(p string) bool { return strings.Contains(rt.path, p) }) ||
+		slices.ContainsFunc([]string{"member_of", "q", "banned_user", "message_user"}, func(q string) bool { return slices.Contains(rt.query, q) }) ||
+		slices.Contains([]string{"DirectRoom", "Purge", "NewBan", "NewAdminRoom", "NewAccount"}, rt.body)
+}
 
 // writes reports whether the operation stores something.
 func (rt route) writes() bool { return rt.unsafe() && !rt.signs }

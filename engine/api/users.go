@@ -31,7 +31,7 @@ func (s *server) userView(id engine.ID) view {
 func (s *server) viewMe(r *request) (view, error) { return s.userView(r.who.User), nil }
 
 func (s *server) viewUser(r *request) (view, error) {
-	u, err := s.engine.FindUser(r.PathValue("user"))
+	u, err := s.engine.FindUserOf(r.who, r.PathValue("user"))
 	return s.userView(u.ID), err
 }
 
@@ -60,7 +60,7 @@ func (s *server) findUsers(r *request) (reply, error) {
 	case q.Has("ids") == q.Has("search"):
 		err = fieldError("search", "required", "give either search or ids")
 	case q.Has("ids"):
-		users, err = s.usersOf(strings.Split(q.Get("ids"), ","))
+		users, err = s.usersOf(r, strings.Split(q.Get("ids"), ","))
 	default:
 		n, lerr := limit(q)
 		switch err = lerr; {
@@ -68,7 +68,7 @@ func (s *server) findUsers(r *request) (reply, error) {
 		case q.Has("member_of"):
 			users, err = s.membersNamed(r, q.Get("member_of"), q.Get("search"), n)
 		default:
-			users, err = s.engine.FindPeople(q.Get("search"), n)
+			users, err = s.engine.FindPeopleOf(r.who, q.Get("search"), n)
 		}
 	}
 	return reply{status: http.StatusOK, body: newList(users, "")}, err
@@ -76,13 +76,16 @@ func (s *server) findUsers(r *request) (reply, error) {
 
 func (s *server) membersNamed(r *request, room, text string, n int) ([]engine.User, error) {
 	id, err := s.engine.FindRoomOf(r.who, room)
+	if _, notID := engine.ParseID(room); err == nil && notID != nil {
+		_, err = s.engine.Readable(r.who, id) // the name of a private room must look like an unused one
+	}
 	if err != nil {
 		return nil, unknownIn("member_of", err)
 	}
 	return s.engine.MembersNamed(r.who, id, text, n)
 }
 
-func (s *server) usersOf(refs []string) ([]engine.User, error) {
+func (s *server) usersOf(r *request, refs []string) ([]engine.User, error) {
 	if len(refs) > maxUsersNamed {
 		return nil, fieldError("ids", "too_long", "too many users are named")
 	}
@@ -94,5 +97,5 @@ func (s *server) usersOf(refs []string) ([]engine.User, error) {
 		}
 		ids = append(ids, id)
 	}
-	return s.engine.UsersOf(ids)
+	return s.engine.KnownUsers(r.who, ids)
 }

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strconv"
 	"time"
 
 	"github.com/klatch-chat/klatch/engine"
@@ -110,13 +111,17 @@ func eventsOf(ctx context.Context, s *storage.Store, room engine.ID) (list []roo
 
 // add gives an event that happened at a stamp, or right after the one before it.
 func (o *roomCopier) add(at engine.Stamp, kind engine.Kind, user engine.ID, payload any) error {
+	return o.addTo(o.room, at, kind, user, payload)
+}
+
+func (o *roomCopier) addTo(room engine.ID, at engine.Stamp, kind engine.Kind, user engine.ID, payload any) error {
 	data, err := o.s.EncodePayload(payload)
 	if err != nil {
 		return err
 	}
 	o.seq++
 	o.stamp = max(o.stamp+1, at)
-	return o.give(&engine.Event{Origin: o.Origin, Seq: o.seq, Stamp: o.stamp, Kind: kind, Room: o.room, User: user, Data: data})
+	return o.give(&engine.Event{Origin: o.Origin, Seq: o.seq, Stamp: o.stamp, Kind: kind, Room: room, User: user, Data: data})
 }
 
 // copy repeats an event of a message that the backup shows.
@@ -188,7 +193,7 @@ func (o *roomCopier) open(r *engine.Room) error {
 			return err
 		}
 	}
-	if err := o.copyRecords(now); err != nil {
+	if err := o.copyRecords(now, o.Name == r.Name); err != nil {
 		return err
 	}
 	if r.Archived {
@@ -210,11 +215,26 @@ func (o *roomCopier) open(r *engine.Room) error {
 	}
 }
 
-// copyRecords gives the copy the records of its original.
-func (o *roomCopier) copyRecords(now engine.Stamp) error {
+// copyRecords gives the copy the records of its original. A copy that takes the original's name also
+// inherits its key.
+func (o *roomCopier) copyRecords(now engine.Stamp, replaces bool) error {
 	records, err := o.s.RecordsOf(o.Room)
-	for i := 0; err == nil && i < len(records); i++ {
-		err = o.add(now, engine.KindRecordSet, engine.ID{}, &records[i])
+	if err != nil {
+		return err
 	}
-	return err
+	for _, r := range records {
+		if r.Type == engine.RecordRoomSuccessor {
+			continue
+		}
+		if err := o.add(now, engine.KindRecordSet, engine.ID{}, &r); err != nil {
+			return err
+		}
+		if r.Type == engine.RecordRoomKey && replaces {
+			successor := &engine.RecordSet{Type: engine.RecordRoomSuccessor, Value: strconv.Quote(o.room.String())}
+			if err := o.addTo(o.Room, now, engine.KindRecordSet, engine.ID{}, successor); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
 }

@@ -1,0 +1,196 @@
+package engine
+
+import (
+	"cmp"
+	"errors"
+	"slices"
+	"strings"
+)
+
+// App mode (Config.AppMode) is for chat inside another app, whose users are strangers to each other.
+// Administrators, which includes the app's backend, and the claims of its tokens decide who talks to
+// whom. Every other user is restricted:
+//
+//   - A room exists for them only while they are in it, also a public one.
+//   - Another user exists for them only while both are in a room. Strangers and unknown names
+//     return the same errors.
+//   - They create no rooms, and change no membership and no name. The exception is a direct room of
+//     two people who share another room. It accepts posts only as long as they do.
+//
+// Nothing is stored for the mode. It restricts requests, so it also applies to what existed before.
+
+var (
+	errBackendOnly = &Error{Code: CodeForbidden, Message: "in app mode only the backend creates rooms, and changes their members and names"}
+	errBackendName = &Error{Code: CodeForbidden, Message: "in app mode only the backend sets names", Fields: []FieldError{{"display_name", "forbidden"}}}
+	errNoContact   = &Error{Code: CodeForbidden, Message: "in app mode a direct room is for two people, and only while they share another room"}
+	errNoDefaults  = &Error{Code: CodeConflict, Message: "in app mode there are no default rooms: their members would see each other"}
+)
+
+// AppMode reports whether the engine runs in app mode.
+func (e *Engine) AppMode() bool { return e.cfg.AppMode }
+
+// restricted reports whether app mode restricts the caller. If their account cannot be read, it does.
+func (e *Engine) restricted(who *Identity) bool {
+	return e.cfg.AppMode && e.administers(who) != nil
+}
+
+// allowInApp applies the restrictions to an action in a room, before the table of permissions.
+func (e *Engine) allowInApp(who *Identity, a action, r Room, role Role) error {
+	switch {
+	case role == RoleNone:
+		if e.restricted(who) {
+			return ErrNotFound
+		}
+	case a == actPost || a == actReact || a == actEditOwn:
+		return e.mayContactIn(who, r)
+	case a == actLeave && r.Direct:
+	case a == actLeave || a == actRename || a == actOpen || a == actInvite || a == actPromote || a == actRemove || a == actDeleteRoom:
+		if e.restricted(who) {
+			return errBackendOnly
+		}
+	}
+	return nil
+}
+
+// mayKnow returns ErrNotFound if app mode hides a user from the caller.
+func (e *Engine) mayKnow(who *Identity, user ID) error {
+	if user == who.User || !e.restricted(who) {
+		return nil
+	}
+	shared, err := e.sharesRoom(who.User, user, func(Room) (bool, error) { return true, nil })
+	if err == nil && !shared {
+		err = ErrNotFound
+	}
+	return err
+}
+
+// mayContact checks that the caller may open a direct room of some users, who include the caller.
+func (e *Engine) mayContact(who *Identity, users []ID) error {
+	if !e.restricted(who) {
+		return nil
+	}
+	for _, u := range users {
+		if err := e.mayKnow(who, u); err != nil {
+			return err
+		}
+	}
+	if len(users) != 2 { // a larger one would introduce strangers
+		return errNoContact
+	}
+	shared, err := e.sharesRoom(users[0], users[1], func(r Room) (bool, error) { return !r.Direct, nil })
+	if err == nil && !shared {
+		err = errNoContact
+	}
+	return err
+}
+
+// mayContactIn checks that the caller may still write to a room. They may always answer an
+// administrator.
+func (e *Engine) mayContactIn(who *Identity, r Room) error {
+	if !r.Direct || !e.restricted(who) {
+		return nil
+	}
+	members, err := e.store.Members(r.ID, ID{}, maxDirect)
+	if err != nil || slices.ContainsFunc(members, func(m Member) bool { return m.Admin() }) {
+		return err
+	}
+	users := make([]ID, len(members))
+	for i := range members {
+		users[i] = members[i].ID
+	}
+	return e.mayContact(who, users)
+}
+
+// KnownUsers is UsersOf without the users whom app mode hides from the caller.
+func (e *Engine) KnownUsers(who *Identity, ids []ID) ([]User, error) {
+	return each(ids, func(id ID) (User, error) {
+		if err := e.mayKnow(who, id); err != nil {
+			return User{}, err
+		}
+		return e.store.User(id)
+	})
+}
+
+// FindPeopleOf is FindPeople among the users whom the caller may see.
+func (e *Engine) FindPeopleOf(who *Identity, text string, limit int) ([]User, error) {
+	if !e.restricted(who) {
+		return e.FindPeople(text, limit)
+	}
+	if err := checkText("search", text, 0, maxSearch); err != nil {
+		return nil, err
+	}
+	words, found := wordsOf(text), map[ID]User{}
+	if len(words) == 0 {
+		return nil, nil
+	}
+	// The index of all accounts would mostly find strangers, so this reads the caller's rooms.
+	var large []ID
+	for after, read := (ID{}), 0; read < maxAcquaintances; {
+		rooms, err := e.store.RoomsOf(who.User, after, roomsPage)
+		if err != nil {
+			return nil, err
+		}
+		for _, m := range rooms {
+			members, err := e.store.Members(m.Room, ID{}, PresenceLimit+1)
+			if err != nil {
+				return nil, err
+			}
+			if after, read = m.Room, read+len(members); len(members) > PresenceLimit {
+				large = append(large, m.Room)
+			}
+			for _, m := range members {
+				if hasWords(searchable(m.DisplayName, m.Username), words) {
+					found[m.ID] = m.User
+				}
+			}
+		}
+		if len(rooms) < roomsPage {
+			break
+		}
+	}
+	for _, room := range large {
+		members, err := e.MembersNamed(who, room, text, limit)
+		if err != nil && !errors.Is(err, ErrNotFound) {
+			return nil, err
+		}
+		for _, u := range members {
+			found[u.ID] = u
+		}
+	}
+	users, err := e.usersOf(ranked(found, text), true)
+	return users[:min(len(users), limit)], err
+}
+
+// maxAcquaintances is about how many members of their rooms one search of a restricted user reads.
+const maxAcquaintances = 20_000
+
+// ranked orders users by username, with the one who has the text as username first.
+func ranked(users map[ID]User, text string) (ids []ID) {
+	exact := NormalName(strings.TrimPrefix(text, "@"))
+	order := func(id ID) string {
+		if name := users[id].Username; name != exact {
+			return name
+		}
+		return ""
+	}
+	for id := range users {
+		ids = append(ids, id)
+	}
+	slices.SortFunc(ids, func(a, b ID) int { return cmp.Compare(order(a), order(b)) })
+	return ids
+}
+
+// reportDefaultRooms warns of rooms that everybody joined before app mode was turned on.
+func (e *Engine) reportDefaultRooms() error {
+	ids, err := defaultRooms(e.store)
+	if err != nil {
+		return err
+	}
+	rooms, err := each(ids, e.store.Room)
+	for _, r := range rooms {
+		if r.Members > 1 {
+			e.log.Warn("app mode: the members of this former default room see each other; delete it unless they should", "room", r.Name, "id", r.ID, "members", r.Members)
+		}
+	}
+	return err
+}

@@ -1,0 +1,220 @@
+package engine
+
+import (
+	"cmp"
+	"context"
+	"crypto/sha256"
+	"errors"
+	"strings"
+	"sync/atomic"
+	"time"
+)
+
+// ExternalUser is what the token of another backend says about its user.
+type ExternalUser struct {
+	Username    string // the subject, which names the account permanently
+	DisplayName string
+	Rooms       []string // names or keys of rooms that the user joins; missing ones are created
+	Expires     time.Time
+
+	// PreferredUsername is the username of a new account. Without it the subject is. Characters
+	// that usernames cannot have are replaced.
+	PreferredUsername string
+	// Issued tells which of two tokens is newer, and whether a token is older than a removal
+	// from a room. Zero means unknown.
+	Issued time.Time
+}
+
+// grant is a verified token of another backend. Only compared changes.
+type grant struct {
+	ExternalUser
+	user   ID
+	digest [sha256.Size]byte // of the token
+	claims []roomClaim
+
+	compared atomic.Bool // the node has caught up with its peers since it first saw the token
+}
+
+// recentToken is the age up to which a token may name rooms that have not reached every node.
+const recentToken = time.Minute
+
+// mayBeAhead reports whether a token may name rooms that this node does not have yet, or in their
+// place rooms that had the same names.
+func (e *Engine) mayBeAhead(g *grant) bool {
+	return e.cfg.Peers != nil && len(g.claims) > 0 && !g.compared.Load() && (g.Issued.IsZero() || e.now().Sub(g.Issued) < recentToken)
+}
+
+func (g *grant) issued() Time { return timeOrZero(g.Issued) }
+
+func timeOrZero(t time.Time) Time {
+	if t.IsZero() {
+		return 0
+	}
+	return Time(t.UnixMilli())
+}
+
+// userOfSubject returns the ID of the account that tokens with a subject sign in to.
+func userOfSubject(sub string) ID { return DerivedID("user", sub) }
+
+// external authenticates a user of another backend, and stores what the token adds: the account, its
+// display name, rooms and memberships.
+func (e *Engine) external(ctx context.Context, token string) (*Identity, error) {
+	g, err := e.grantOf(token)
+	if err != nil {
+		return nil, err
+	}
+	who := &Identity{User: g.user, Expires: g.Expires, grant: g}
+	if err := e.holds(who); err != nil {
+		return nil, err
+	}
+	if pending, err := e.grantPending(g, true); err != nil || !pending && !e.mayBeAhead(g) {
+		return whoUnless(who, err)
+	}
+	// Another node may have created the account or the room, or removed the user from it.
+	current := e.CatchUp(ctx)
+	who.postponed = !current
+	g.compared.Store(true)
+	if err := e.holds(who); err != nil {
+		return nil, err
+	}
+	if pending, err := e.grantPending(g, current); err != nil || !pending {
+		return whoUnless(who, err)
+	}
+	_, err = e.write(ctx, func(b *batch) error { return e.provision(b, g, current) })
+	return who, err
+}
+
+func whoUnless(who *Identity, err error) (*Identity, error) {
+	if err != nil {
+		return nil, err
+	}
+	return who, nil
+}
+
+// FirstSight reports whether Authenticate must write what the token of another backend
+// says, an account or a membership, or ask the peers about its rooms, and so must wait.
+func (e *Engine) FirstSight(token string) bool {
+	if e.Tuning().External == nil || strings.HasPrefix(token, tokenHeader) {
+		return false
+	}
+	g, err := e.grantOf(token)
+	if err != nil {
+		return false
+	}
+	pending, err := e.grantPending(g, true)
+	return err == nil && (pending || e.mayBeAhead(g))
+}
+
+// grantOf returns what the token of another backend says, if the token is valid.
+func (e *Engine) grantOf(token string) (*grant, error) {
+	t, sum := e.tuned.Load(), sha256.Sum256([]byte(token))
+	if t.External == nil {
+		return nil, ErrUnauthorized
+	}
+	if v, ok := t.externals.get(sum); ok && e.now().Before(v.until) {
+		return v.grant, nil
+	}
+	x, err := t.External(token)
+	if errors.Is(err, ErrUnavailable) {
+		return nil, err // not yet known: if clients took it for a refusal, they would sign out
+	}
+	if err != nil {
+		if e.refused.due(e.now()) { // its sender does not learn why
+			e.log.Info("the token of another backend was refused", "err", err)
+		}
+		return nil, &Error{Code: CodeUnauthorized, Message: "the token was not accepted", Err: err}
+	}
+	if err := checkText("sub", x.Username, 1, maxSubject); err != nil {
+		return nil, err
+	}
+	x.DisplayName = shownText(x.DisplayName, maxDisplayName)
+	g := &grant{ExternalUser: x, user: userOfSubject(x.Username), digest: sum, claims: parseClaims(x.Rooms)}
+	if len(token) <= maxTokenLen {
+		t.externals.put(sum, externalEntry{g, x.cacheUntil(e.now())})
+	}
+	return g, nil
+}
+
+// refusedEvery is how often a problem with a token is logged: every request may repeat it.
+const refusedEvery = 10 * time.Second
+
+// logThrottle allows one line in refusedEvery.
+type logThrottle struct{ last atomic.Int64 }
+
+func (t *logThrottle) due(at time.Time) bool {
+	now, last := at.UnixNano(), t.last.Load()
+	return (last == 0 || now-last >= int64(refusedEvery)) && t.last.CompareAndSwap(last, now)
+}
+
+// externalCacheTime is how long the token of another backend is not verified again. It is short
+// because that backend's keys may change.
+const externalCacheTime = time.Minute
+
+type externalEntry struct {
+	grant *grant
+	until time.Time
+}
+
+func (x *ExternalUser) cacheUntil(now time.Time) time.Time {
+	until := now.Add(externalCacheTime)
+	if !x.Expires.IsZero() && x.Expires.Before(until) {
+		return x.Expires
+	}
+	return until
+}
+
+// grantPending reports whether the store lacks something that a token says. current is false if the
+// node may lack acknowledged events: then only claims of public rooms count.
+func (e *Engine) grantPending(g *grant, current bool) (bool, error) {
+	u, err := e.store.User(g.user)
+	if err != nil {
+		return errors.Is(err, ErrNotFound), ignoreNotFound(err)
+	}
+	if renames, _, err := g.renames(e.store, u); err != nil || renames {
+		return renames, err
+	}
+	for _, c := range g.claims {
+		pending, t, err := e.claimPending(e.store, g.user, g, c)
+		if err != nil || pending && (current || e.joinsPublic(e.store, t)) {
+			return err == nil, err
+		}
+	}
+	return false, nil
+}
+
+// provision stores what a token says. None of its events may be refused, because half a write must
+// not be kept.
+func (e *Engine) provision(b *batch, g *grant, current bool) error {
+	u, err := b.tx.User(g.user)
+	if errors.Is(err, ErrNotFound) {
+		err = b.createExternal(g.user, cmp.Or(g.PreferredUsername, g.Username), g.DisplayName)
+		if err == nil && g.DisplayName != "" {
+			err = b.namedByToken(g, nameSource{})
+		}
+	} else if err == nil {
+		err = b.renameByToken(g, u)
+	}
+	if err != nil {
+		return err
+	}
+	for _, c := range g.claims {
+		pending, t, err := e.claimPending(b.tx, g.user, g, c)
+		if err == nil && pending && (current || e.joinsPublic(b.tx, t)) {
+			err = b.applyClaim(g.user, c, t)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// createExternal creates the account of a user whom a backend or a provider vouches for. If another
+// account has the name, this one gets a suffix. It never takes that account over.
+func (b *batch) createExternal(user ID, username, displayName string) error {
+	err := b.append(&Event{Kind: KindUserCreated, User: user, Payload: &UserCreated{Username: usernameOf(username), DisplayName: displayName}})
+	if err != nil {
+		return err
+	}
+	return b.welcome(user)
+}

@@ -1,0 +1,93 @@
+package engine
+
+import (
+	"context"
+	"strings"
+)
+
+// CreateRoom creates a room; the caller becomes its owner.
+func (e *Engine) CreateRoom(ctx context.Context, who *Identity, n NewRoom) (RoomView, Receipt, error) {
+	if e.restricted(who) {
+		return RoomView{}, Receipt{}, errBackendOnly
+	}
+	if n.Key != "" {
+		if err := e.administers(who); err != nil {
+			return RoomView{}, Receipt{}, err
+		}
+	}
+	id, receipt, err := e.createRoom(ctx, who, who.User, n)
+	return e.viewed(who, id, receipt, err)
+}
+
+// createRoom creates a room for a caller who may do that. owner may be zero.
+func (e *Engine) createRoom(ctx context.Context, who *Identity, owner ID, n NewRoom) (id ID, receipt Receipt, err error) {
+	n.Name, n.Title, n.Private = NormalName(n.Name), strings.TrimSpace(n.Title), n.Private || e.cfg.AppMode
+	err = firstError(checkTitle(n.Title), checkText("topic", n.Topic, 0, maxTopic))
+	if err == nil && n.Key != "" {
+		err = checkKey(n.Key)
+	}
+	if err == nil && (n.Name != "" || n.Title == "" && n.Key == "") {
+		err = checkName("name", n.Name)
+	}
+	if err == nil && !owner.IsZero() {
+		err = e.mayJoin(owner, false)
+	}
+	if err != nil {
+		return ID{}, Receipt{}, err
+	}
+	var made ID // the committer may still write it after a timeout
+	receipt, err = e.write(ctx, func(b *batch) (err error) {
+		if n.Key != "" {
+			made, err = e.createKeyed(b, who.User, owner, n)
+		} else {
+			made, err = e.createNamed(b, who.User, owner, n)
+		}
+		return err
+	})
+	if err != nil {
+		return ID{}, Receipt{}, err
+	}
+	return made, receipt, nil
+}
+
+// createNamed creates a room without a key.
+func (e *Engine) createNamed(b *batch, by, owner ID, n NewRoom) (ID, error) {
+	first, err := b.untouchedFirst(owner, n.Name)
+	if err != nil {
+		return ID{}, err
+	}
+	if !first.IsZero() {
+		return first, b.takeFirst(first, owner, n)
+	}
+	s := b.stamp()
+	id, derived := b.id(s), false
+	switch {
+	case n.Name != "":
+		err = e.nameAvailable(b.tx, owner, n.Name, id)
+	case e.cfg.AppMode: // a title may be a customer's text, and must not become another room's claim
+		n.Name = anonymousName(id)
+	default:
+		n.Name, err = freeNameFor(b.tx, owner, n.Title, id)
+		derived = true
+	}
+	if err == nil {
+		err = b.appendRoom(&Event{Stamp: s, Room: id, User: by}, owner, n)
+	}
+	if err == nil && derived {
+		err = derivedNames.set(b, ofRoom(id), "", n.Name)
+	}
+	return id, err
+}
+
+// appendRoom completes and appends the event that creates a room, and its title.
+func (b *batch) appendRoom(ev *Event, owner ID, n NewRoom) error {
+	p := &RoomCreated{Name: n.Name, Topic: n.Topic, Private: n.Private}
+	if !owner.IsZero() {
+		p.Members = []MemberRole{{owner, RoleOwner}}
+	}
+	ev.Kind, ev.Payload = KindRoomCreated, p
+	if err := b.append(ev); err != nil || n.Title == "" || n.Title == n.Name {
+		return err
+	}
+	return b.titled(ev.Room, ev.User, n.Title)
+}

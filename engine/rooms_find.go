@@ -1,0 +1,268 @@
+package engine
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+)
+
+// This file finds the room that a name stands for.
+//
+// Names are not unique. A private room does not reserve its name, because the refusal would reveal
+// the room, and a renamed or deleted room frees its name. So anybody can give their own room the
+// name under which a backend knows a private one, and wait for its members and posts. Two rules
+// prevent that:
+//
+//   - If several rooms that the caller could mean have the name, it is ambiguous.
+//   - If a private room that the caller could mean had the name, another room inherits it only if
+//     an administrator or an owner of that room gave it. Both could reach the same people anyway.
+//
+// A backend, and a token's claim, could mean any room. A user could mean the public one, and those
+// in which they are or were.
+//
+// Rejected: preferring the oldest room, which an attacker can create first; following a renamed room
+// by its old name, which puts the users of a reused name into the old room; reserving private names,
+// which reveals them.
+
+// namesakes are the rooms of one name.
+type namesakes struct {
+	name    string
+	present []Room
+	former  []formerRoom // private rooms that were renamed or deleted
+	more    bool         // the history is too long to examine
+}
+
+type formerRoom struct {
+	id    ID
+	until Time // it had the name until then at the latest
+}
+
+// namesakes reads present names from r, which may be a batch, and the history from the store.
+func (e *Engine) namesakes(r Reader, name string) (n namesakes, err error) {
+	n.name = name
+	ids, err := roomsNamed(r, name)
+	if err != nil {
+		return n, err
+	}
+	if n.present, err = each(ids, r.Room); err != nil {
+		return n, err
+	}
+	n.present = slices.DeleteFunc(n.present, func(r Room) bool { return r.Name != name }) // shown with a suffix
+	// The history comes second, so that a room that is renamed meanwhile is in one of the lists.
+	if ids, err = e.history.RoomsEverNamed(name); err != nil {
+		return n, err
+	}
+	n.more = len(ids) > MaxNameHistory
+	for _, id := range ids {
+		if slices.ContainsFunc(n.present, func(r Room) bool { return r.ID == id }) {
+			continue
+		}
+		state, err := e.history.RoomState(id)
+		if err != nil && !errors.Is(err, ErrNotFound) {
+			return n, err
+		}
+		switch {
+		case !state.Private:
+		case state.Name == name && state.Deleted != 0:
+			n.former = append(n.former, formerRoom{id, state.Deleted})
+		default:
+			n.former = append(n.former, formerRoom{id, state.Named})
+		}
+	}
+	return n, nil
+}
+
+// unused reports whether no room has the name, and no private room ever had it.
+func (n *namesakes) unused() bool { return len(n.present) == 0 && len(n.former) == 0 && !n.more }
+
+// rivalsOf lists the other private rooms that have or had the name.
+func (n *namesakes) rivalsOf(room ID) (rivals []ID) {
+	for _, r := range n.present {
+		if r.Private && r.ID != room {
+			rivals = append(rivals, r.ID)
+		}
+	}
+	for _, f := range n.former {
+		if f.id != room {
+			rivals = append(rivals, f.id)
+		}
+	}
+	return rivals
+}
+
+// only returns the room that the name stands for if any room could be meant.
+func (e *Engine) only(n namesakes) (ID, error) {
+	switch len(n.present) {
+	case 0:
+		return ID{}, ErrNotFound
+	case 1:
+		return e.inheriting(n, n.present[0].ID, n.rivalsOf(n.present[0].ID))
+	}
+	return ID{}, errSeveralRooms
+}
+
+// inheriting returns room if it may stand for the name in place of some private rooms.
+func (e *Engine) inheriting(n namesakes, room ID, rivals []ID) (ID, error) {
+	if len(rivals) == 0 && !n.more {
+		return room, nil
+	}
+	by, admin, err := e.namer(room, n.name)
+	switch {
+	case errors.Is(err, ErrNotFound) || err == nil && n.more && !admin:
+		return ID{}, errReusedName
+	case err != nil || admin:
+		return room, err
+	}
+	for _, id := range rivals {
+		if role, err := e.store.Role(id, by); err != nil || role != RoleOwner {
+			return ID{}, firstError(err, errReusedName)
+		}
+	}
+	return room, nil
+}
+
+// namer returns who gave a room its name, and whether they administer the server.
+func (e *Engine) namer(room ID, name string) (user ID, admin bool, err error) {
+	if user, _, err = e.history.NamedBy(room, name); err != nil || user.IsZero() {
+		return user, err == nil, err
+	}
+	u, err := e.store.User(user)
+	return user, u.Admin(), err
+}
+
+var (
+	errSeveralRooms = &Error{Code: CodeConflict, Message: "several rooms have this name: name one by its id"}
+	errReusedName   = &Error{Code: CodeConflict, Message: "this name may also stand for another, private room: name the room by its id"}
+)
+
+// parseRoomRef resolves an ID, a key, or a name with a suffix. For a plain name, done is false.
+func (e *Engine) parseRoomRef(ref string) (id ID, done bool, err error) {
+	if id, err := ParseID(ref); err == nil {
+		return id, true, nil
+	}
+	if key, ok := strings.CutPrefix(ref, keyPrefix); ok {
+		k, err := e.roomOfKey(e.store, key)
+		if err == nil && k.state != keyInUse {
+			err = ErrNotFound
+		}
+		return k.id, true, err
+	}
+	if strings.Contains(ref, "~") {
+		id, err := e.store.RoomNamed(NormalName(ref))
+		return id, true, err
+	}
+	return ID{}, false, nil
+}
+
+// FindRoom returns the ID of a room, given its ID, its name or "key:" and its key, for callers who
+// manage all rooms. It does not check whether the caller may see the room. An ambiguous name
+// returns a conflict.
+func (e *Engine) FindRoom(ref string) (ID, error) {
+	if id, done, err := e.parseRoomRef(ref); done {
+		return id, err
+	}
+	n, err := e.namesakes(e.store, NormalName(ref))
+	if err != nil {
+		return ID{}, err
+	}
+	keyed, err := e.roomOfKey(e.store, ref)
+	if err != nil {
+		return ID{}, err
+	}
+	candidates := make([]string, 0, len(n.present)+1)
+	for _, r := range n.present {
+		candidates = append(candidates, r.ID.String())
+	}
+	var id ID
+	switch {
+	case keyed.state != keyInUse:
+		id, err = e.only(n)
+	case slices.ContainsFunc(n.present, func(r Room) bool { return r.ID != keyed.id }):
+		err = errSeveralRooms
+		candidates = append(slices.DeleteFunc(candidates, func(s string) bool { return s == keyed.id.String() }), keyPrefix+ref)
+	default:
+		id = keyed.id
+	}
+	if errors.Is(err, errSeveralRooms) { // any conflict
+		err = &Error{Code: CodeConflict, Message: fmt.Sprintf("%s (%s)", AsError(err).Message, someOf(candidates))}
+	}
+	return id, err
+}
+
+// someOf lists the first few candidates for an ambiguous name.
+func someOf(candidates []string) string {
+	const most = 5
+	if len(candidates) > most {
+		candidates = append(candidates[:most], "...")
+	}
+	return strings.Join(candidates, ", ")
+}
+
+// FindRoomOf returns the ID of a room that a user names, by its ID, its displayed name or "key:" and
+// its key. A name that the user's token claims stands for the room of that claim. Any other name
+// stands for the room that the user is in, else for the public one. An ambiguous name returns a
+// conflict. FindRoomOf does not check whether the user may see the room.
+func (e *Engine) FindRoomOf(who *Identity, ref string) (ID, error) {
+	if id, err := ParseID(ref); err == nil {
+		return id, nil
+	}
+	if c, ok := who.claimOf(ref); ok {
+		return e.findClaimed(who, c)
+	}
+	if id, done, err := e.parseRoomRef(ref); done {
+		return id, err
+	}
+	n, err := e.namesakes(e.store, NormalName(ref))
+	if err != nil {
+		return ID{}, err
+	}
+	return e.meantBy(who, n)
+}
+
+// meantBy returns the room that a name stands for when a user gives it.
+func (e *Engine) meantBy(who *Identity, n namesakes) (ID, error) {
+	if len(n.present) == 1 && len(n.former) == 0 && !n.more {
+		return n.present[0].ID, nil
+	}
+	room, err := e.joinedOf(who.User, n.present)
+	all := false // every private room is a rival, not only those that the user was in
+	if errors.Is(err, ErrNotFound) {
+		i := slices.IndexFunc(n.present, func(r Room) bool { return !r.Private })
+		if i < 0 || e.restricted(who) {
+			return ID{}, ErrNotFound
+		}
+		room, all, err = n.present[i].ID, e.administers(who) == nil, nil
+	}
+	if err != nil {
+		return ID{}, err
+	}
+	rivals := slices.DeleteFunc(n.rivalsOf(room), func(id ID) bool {
+		changed, readErr := e.history.RoleChanged(id, who.User)
+		err = firstError(err, readErr)
+		return !all && changed == 0
+	})
+	if err != nil {
+		return ID{}, err
+	}
+	return e.inheriting(n, room, rivals)
+}
+
+// joinedOf returns the only one of some rooms that a user is in.
+func (e *Engine) joinedOf(user ID, rooms []Room) (joined ID, err error) {
+	for _, r := range rooms {
+		switch role, err := e.store.Role(r.ID, user); {
+		case err != nil:
+			return ID{}, err
+		case role == RoleNone:
+		case !joined.IsZero():
+			return ID{}, errSeveralRooms
+		default:
+			joined = r.ID
+		}
+	}
+	if joined.IsZero() {
+		err = ErrNotFound
+	}
+	return joined, err
+}
