@@ -338,7 +338,7 @@ func (c *Cluster) status(l *link) status {
 	serves := c.caughtUp && !c.draining && c.stale.Load() == nil
 	s := status{Ready: serves && hasFiles, Copying: serves && !hasFiles, Draining: c.draining, FilesMissing: missing}
 	c.mu.Unlock()
-	s.Full, s.Joined = !c.writable(), !c.joining.Load()
+	s.Full, s.Joined, s.AppMode = !c.writable(), !c.joining.Load(), c.engine.AppMode()
 	s.Connections, s.Floor = int(c.sessions.Load()), c.newestFloor()
 	p, here := l.peerStatus.Load(), c.store.Position()
 	if s.Position = here.String(); p != nil && p.Floor == here.Floor() {

@@ -75,7 +75,7 @@ func openNode(t testing.TB, fs vfs.FS, concern engine.Durability, join ...*node)
 	})
 }
 
-func openNodeWith(t testing.TB, fs vfs.FS, change func(*Config)) *node {
+func openNodeWith(t testing.TB, fs vfs.FS, change func(*Config), changeEngine ...func(*engine.Config)) *node {
 	t.Helper()
 	n := &node{t: t, fs: fs}
 	var err error
@@ -87,8 +87,11 @@ func openNodeWith(t testing.TB, fs vfs.FS, change func(*Config)) *node {
 	if n.cluster, err = New(cfg); err != nil {
 		t.Fatal(err)
 	}
-	n.Engine, err = engine.Open(engine.Config{Store: n.store, Peers: n.cluster, Now: cfg.Now,
-		Password: engine.PasswordCost{MemoryKiB: 64, Passes: 1, Lanes: 1}})
+	engineCfg := engine.Config{Store: n.store, Peers: n.cluster, Now: cfg.Now, Password: engine.PasswordCost{MemoryKiB: 64, Passes: 1, Lanes: 1}}
+	for _, f := range changeEngine {
+		f(&engineCfg)
+	}
+	n.Engine, err = engine.Open(engineCfg)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -64,10 +64,11 @@ type link struct {
 	failed sync.Once
 
 	// Owned by the reader.
-	greeted    bool
-	filling    bool            // the peer lacked many events when the link came up, and has not reached goal
-	caughtUpAt engine.Position // this node's position when the link came up
-	apply      chan struct{}   // holds one value for each frame of events that is being applied
+	greeted      bool
+	comparedMode bool            // the first status has been checked for app mode
+	filling      bool            // the peer lacked many events when the link came up, and has not reached goal
+	caughtUpAt   engine.Position // this node's position when the link came up
+	apply        chan struct{}   // holds one value for each frame of events that is being applied
 
 	mu  sync.Mutex // after Cluster.mu
 	out outbox     // guarded by mu
@@ -83,6 +84,7 @@ type peerStatus struct {
 	position engine.Position
 	received time.Time
 	rtt      time.Duration
+	replaced chan struct{} // closed when the next status has arrived
 }
 
 type linkCounters struct {

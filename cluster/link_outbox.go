@@ -19,6 +19,7 @@ type outbox struct {
 	relays      [][]byte
 	relayBytes  int
 	positionDue bool
+	asking      bool                        // that status asks for the peer's
 	users       map[engine.ID]engine.Status // changes of presence that the peer has not received
 	begin       bool                        // the next presence frame replaces everything sent before
 	usersDue    bool
@@ -77,13 +78,15 @@ func (l *link) writeOnce() (more bool) {
 		return false
 	}
 	l.mu.Lock()
-	frames, due := l.out.frames, l.out.positionDue
+	frames, due, asking := l.out.frames, l.out.positionDue, l.out.asking
 	frames = append(frames, l.out.relays...)
-	l.out.frames, l.out.relays, l.out.relayBytes, l.out.positionDue = nil, nil, 0, false
+	l.out.frames, l.out.relays, l.out.relayBytes, l.out.positionDue, l.out.asking = nil, nil, 0, false, false
 	users := l.usersFrameLocked()
 	l.mu.Unlock()
 	if due {
-		frames = append(frames, encodeFrame(framePosition, l.cluster.status(l)))
+		s := l.cluster.status(l)
+		s.Asking = asking
+		frames = append(frames, encodeFrame(framePosition, s))
 	}
 	if users != nil {
 		frames = append(frames, users)

@@ -116,6 +116,8 @@ type status struct {
 	FilesMissing *int64 `cbor:"12,keyasint,omitempty"` // nil: unknown
 	Copying      bool   `cbor:"13,keyasint,omitempty"` // only missing files keep it from being ready
 	Joined       bool   `cbor:"14,keyasint,omitempty"` // it is in phaseJoined
+	Asking       bool   `cbor:"15,keyasint,omitempty"` // the peer should send its status now (latest.go)
+	AppMode      bool   `cbor:"16,keyasint,omitempty"`
 }
 
 // relay carries one notice that is not stored.

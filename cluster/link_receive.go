@@ -72,7 +72,7 @@ func (l *link) greet(body []byte) error {
 		}
 	}
 	l.greeted, l.peer, l.boot, l.version, l.since, l.helloPosition = true, h.Origin, h.Boot, h.Version, time.Now(), pos
-	l.peerStatus.Store(&peerStatus{position: pos, received: time.Now()})
+	l.peerStatus.Store(&peerStatus{position: pos, received: time.Now(), replaced: make(chan struct{})})
 	if err := l.net.SetReadDeadline(time.Time{}); err != nil {
 		return err
 	}
@@ -137,14 +137,23 @@ func (l *link) position(body []byte) error {
 			return err
 		}
 	}
-	p := &peerStatus{status: s, position: pos, received: time.Now()}
+	p := &peerStatus{status: s, position: pos, received: time.Now(), replaced: make(chan struct{})}
 	if old := l.peerStatus.Load(); old != nil {
 		p.rtt = old.rtt
 	}
 	if s.Echo != 0 {
 		p.rtt = max(0, l.cluster.cfg.Now().Sub(time.UnixMicro(s.Echo))-s.Held)
 	}
-	l.peerStatus.Store(p)
+	if old := l.peerStatus.Swap(p); old != nil {
+		close(old.replaced)
+	}
+	if !l.comparedMode && l.cluster.engine.AppMode() && !s.AppMode {
+		l.cluster.log.Warn("another node runs without app mode, so its users see everybody: start it with --app-mode on", "peer", l.peer)
+	}
+	l.comparedMode = true
+	if s.Asking {
+		l.queueStatus()
+	}
 	if (s.Joined || s.Ready) && l.joinedAt.CompareAndSwap(nil, &p.position) {
 		l.cluster.replan()
 	}
