@@ -18,7 +18,7 @@ import (
 func TestJWTApp(t *testing.T) {
 	app := startApp(t)
 	n := &groupNode{t: t, binary: buildKlatch(t), data: filepath.Join(t.TempDir(), "data"), addr: freeAddress(t), ops: "off",
-		args: []string{"--memory", "32MiB", "--registration", "closed", "--auth-jwks", app + "/jwks.json", "--auth-issuer", app, "--auth-audience", "chat"}}
+		args: []string{"--memory", "32MiB", "--app-mode", "on", "--auth-jwks", app + "/jwks.json", "--auth-issuer", app, "--auth-audience", "chat"}}
 	n.start()
 	t.Cleanup(n.end)
 

@@ -4,7 +4,7 @@
 // Set (RFC 7517). Nothing here is from npm.
 //
 //   node app.mjs 4000
-//   klatch serve --registration closed --auth-jwks http://127.0.0.1:4000/jwks.json \
+//   klatch serve --app-mode on --auth-jwks http://127.0.0.1:4000/jwks.json \
 //     --auth-issuer http://127.0.0.1:4000 --auth-audience chat
 //
 //   GET  /jwks.json                       the public keys
@@ -36,8 +36,8 @@ const published = () => ({
   keys: keys.map((k) => ({ ...k.publicKey.export({ format: "jwk" }), kid: k.id, use: "sig", alg: "ES256" })),
 });
 
-// What klatch reads of a token: sub is the username there (a-z 0-9 - _ . and at
-// most 64 of them), name is shown, rooms are joined, and made, on first sight.
+// What klatch reads of a token: sub identifies the user, and name is shown. The user
+// joins the rooms, which are private, and created if they are missing.
 function makeToken(issuer, username) {
   const part = (value) => Buffer.from(JSON.stringify(value)).toString("base64url");
   const { id, privateKey } = keys[0];

@@ -8,7 +8,8 @@ import { fileURLToPath } from "node:url";
 const part = (value) => Buffer.from(JSON.stringify(value)).toString("base64url");
 
 export function makeToken(secret, username, rooms, seconds = 3600) {
-  const claims = { sub: username, rooms, exp: Math.floor(Date.now() / 1000) + seconds };
+  const now = Math.floor(Date.now() / 1000);
+  const claims = { sub: username, rooms, iat: now, exp: now + seconds };
   const text = `${part({ alg: "HS256", typ: "JWT" })}.${part(claims)}`;
   return `${text}.${createHmac("sha256", secret).update(text).digest("base64url")}`;
 }

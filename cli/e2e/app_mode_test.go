@@ -1,0 +1,71 @@
+package e2e_test
+
+import (
+	"errors"
+	"maps"
+	"net/http"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/golang-jwt/jwt/v5"
+
+	"github.com/klatch-chat/klatch/cli/nodetest"
+	"github.com/klatch-chat/klatch/engine/client"
+)
+
+// appUser returns a client with a token of the group's backend.
+func appUser(t *testing.T, n *groupNode, claims jwt.MapClaims) client.REST {
+	t.Helper()
+	all := jwt.MapClaims{"iat": time.Now().Unix()}
+	maps.Copy(all, claims)
+	return client.REST{URL: n.url(), Token: nodetest.Signed(t, jwt.SigningMethodHS256, []byte(groupSecret), nil, all), HTTP: oneShot}
+}
+
+// TestAppMode follows a room with a key through another node, kill -9, a deletion and a restore.
+func TestAppMode(t *testing.T) {
+	g := newGroup(t, buildKlatch(t), 2, "--app-mode", "on")
+	a, b := g.nodes[0], g.nodes[1]
+	mustRun(t, "admin", "user", "add", "backend", "--sub", "backend", "--bot", "--role", "admin", "--data", a.data)
+	var made [2]struct{ ID, Key, Name, Username string }
+	for i, n := range g.nodes {
+		backend := appUser(t, n, jwt.MapClaims{"sub": "backend"})
+		mustSucceed(t, backend.Do(t.Context(), http.MethodPost, "/admin/users", map[string]any{"sub": 42, "username": "sam"}, &made[i]))
+		mustSucceed(t, backend.Do(t.Context(), http.MethodPost, "/admin/rooms", map[string]any{"key": "orders/7", "title": "Blue bike"}, &made[i]))
+	}
+	if made[0] != made[1] || made[0].Key != "orders/7" || made[0].Username != "sam" {
+		t.Fatalf("the nodes created %+v", made)
+	}
+	const room = "key:orders%2F7"
+	mustRun(t, "admin", "room", "role", "key:orders/7", "sub:42", "member", "--data", b.data)
+	buyer := appUser(t, a, jwt.MapClaims{"sub": 9007199254740993, "preferred_username": "Bea", "rooms": []string{"orders/7"}})
+	mustSucceed(t, buyer.Do(t.Context(), http.MethodPost, "/rooms/"+room+"/messages", posting{Body: "still there?"}, nil))
+	if out := mustRun(t, "admin", "user", "show", "sub:9007199254740993", "--data", b.data); !strings.Contains(out, "bea") {
+		t.Errorf("the buyer is %s", out)
+	}
+
+	saved := filepath.Join(t.TempDir(), "backup")
+	mustRun(t, "admin", "room", "role", "key:orders/7", "bea", "none", "--data", a.data)
+	mustRun(t, "admin", "backup", saved, "--data", a.data)
+	a.kill()
+	a.start()
+	keptOut := func() {
+		t.Helper()
+		var refusal *client.Error
+		if err := buyer.Do(t.Context(), http.MethodGet, "/rooms/"+room, nil, nil); !errors.As(err, &refusal) || refusal.Code != "not_found" {
+			t.Errorf("the token of a removed buyer: %v", err)
+		}
+	}
+	keptOut()
+	mustRun(t, "admin", "room", "delete", "key:orders/7", "--yes", "--data", a.data)
+	mustRun(t, "admin", "restore", saved, "--room", "key:orders/7", "--data", a.data)
+	keptOut()
+	mustRun(t, "admin", "room", "show", "key:orders/7", "--data", b.data)
+	var page struct{ Items []client.Message }
+	mustSucceed(t, appUser(t, b, jwt.MapClaims{"sub": "42"}).Do(t.Context(), http.MethodGet, "/rooms/"+room+"/messages", nil, &page))
+	if len(page.Items) != 1 {
+		t.Errorf("the restored room has %+v", page.Items)
+	}
+	mustRun(t, "admin", "check", "--data", b.data)
+}
