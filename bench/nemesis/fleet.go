@@ -15,7 +15,8 @@ import (
 type fleet struct {
 	network Network
 	nodes   []*node
-	spare   *node // outside the cluster; runs only to serve a restored backup
+	spare   *node  // outside the cluster; runs only to serve a restored backup
+	secret  string // of the shop's JWTs
 }
 
 // openFleet starts the nodes one after the other, each joining those before it.
@@ -24,7 +25,7 @@ func openFleet(ctx context.Context, c Config) (_ *fleet, err error) {
 	if err != nil {
 		return nil, err
 	}
-	f := &fleet{network: network}
+	f := &fleet{network: network, secret: rand.Text() + rand.Text()}
 	defer func() {
 		if err != nil {
 			err = errors.Join(err, f.close())
@@ -36,7 +37,7 @@ func openFleet(ctx context.Context, c Config) (_ *fleet, err error) {
 	key := make([]byte, 32)
 	_, _ = rand.Read(key)
 	for i := range c.Nodes {
-		n, err := newNode(i, network, c.Binary, c.Dir, serveArgs(c, network, i), []string{"KLATCH_CLUSTER_KEY=" + base64.StdEncoding.EncodeToString(key)})
+		n, err := newNode(i, network, c.Binary, c.Dir, serveArgs(c, network, i), []string{"KLATCH_CLUSTER_KEY=" + base64.StdEncoding.EncodeToString(key), "KLATCH_AUTH_JWT_SECRET=" + f.secret})
 		if err != nil {
 			return nil, err
 		}

@@ -19,6 +19,9 @@ type History struct {
 
 	unhealthy []string // nodes that did not react to a fault of their disk
 	backups   []backup
+
+	leaks        []string // posts of the shop that left their private room
+	privatePosts int      // that were acknowledged
 }
 
 // Kind is what an operation does.

@@ -55,6 +55,7 @@ func (r *Result) crimes(b *strings.Builder) {
 	fmt.Fprintf(b, "%d messages were told again on one connection, for a repeat of their nonce had come and gone. ", v.Repeated)
 	fmt.Fprintf(b, "%d posts sort before a message that their author had seen elsewhere and that their node could not know of.\n", v.Unordered)
 	fmt.Fprintf(b, "%d files were checked on every node, and %d searches against the write before them. ", v.files, v.searches)
+	fmt.Fprintf(b, "%d posts went to private rooms by claims. ", r.History.privatePosts)
 	fmt.Fprintf(b, "%d of %d backups exited 0 and were restored.\n", v.restored, len(r.History.backups))
 	for _, backup := range r.History.backups {
 		if backup.refused != nil {

@@ -73,6 +73,7 @@ func (r *run) run(ctx context.Context) (*Answers, error) {
 	for _, u := range r.users {
 		work.Go(func() { u.work(working, r.config.Pause) })
 	}
+	work.Go(func() { (&shop{r.fleet, r.rec}).work(working) })
 	r.torment(ctx)
 	stop()
 	work.Wait()

@@ -31,6 +31,7 @@ const (
 	badSearch Crime = "wrong search"
 	badBackup Crime = "bad backup"
 	unhealthy Crime = "unhealthy"
+	leaked    Crime = "leaked"
 )
 
 // crimes is all of them, in the order of reports, with what they mean.
@@ -58,6 +59,7 @@ var crimes = []struct {
 	{badSearch, "a complete search that misses a message, or finds a deleted one"},
 	{badBackup, "a backup that exits 0 and lacks a message or file, or that fails in a healthy cluster"},
 	{unhealthy, "a node that keeps its clients with a full disk, or does not serve or repair a file that a peer has"},
+	{leaked, "I12: a post for a private room that is in another room, or that a stranger reads"},
 }
 
 // Verdict is what the checker found.

@@ -119,7 +119,8 @@ func (s *server) markPublic(user engine.ID, after string, n int, plain bool) ([]
 	if plain {
 		return nil, nil
 	}
-	marks := s.mark(engine.About(engine.AboutPublic, engine.ID{}, engine.ID{}))
+	// In app mode the list depends on whether the user is an administrator.
+	marks := s.mark(engine.About(engine.AboutPublic, engine.ID{}, engine.ID{}), engine.About(engine.AboutUser, user, engine.ID{}))
 	listed, _, err := s.engine.Store().PublicRooms(after, n)
 	for i := range listed {
 		marks = append(marks, s.markRoom(listed[i].ID, user)...)
