@@ -23,7 +23,7 @@ import (
 // Each commit of this version stores the number of events in the log. If the number is missing or
 // differs when the store opens, another version has written, and these views are repaired. So are
 // those of a snapshot. The repair scans the log without reading any post, and is idempotent: after a
-// crash it starts again. Every other start, also after a crash, costs one look-up.
+// crash it starts again. Every other start, also after a crash, costs two look-ups.
 //
 // A new view that depends on events of released kinds needs a step here, and another name for
 // localApplied.
@@ -36,7 +36,30 @@ func appliedValue(events uint64) []byte { return binary.BigEndian.AppendUint64(n
 // otherVersionWrote reports whether the views need the repair.
 func otherVersionWrote(r pebble.Reader, events uint64) (bool, error) {
 	v, err := getOf(r, localKey(localApplied))
-	return events > 0 && !bytes.Equal(v, appliedValue(events)), err
+	if err != nil || events == 0 {
+		return false, err
+	}
+	if !bytes.Equal(v, appliedValue(events)) {
+		return true, nil
+	}
+	return nameHistoryDropped(r), nil
+}
+
+var errFound = errors.New("found")
+
+// nameHistoryDropped reports whether a room has a name, and no name has a history. An older version
+// leaves that when it rebuilds the store, which adds no event. Damage is left to the check.
+func nameHistoryDropped(r pebble.Reader) bool {
+	if scanOf(r, []byte{kindNameHistory}, func(key, []byte) error { return errFound }) != nil {
+		return false
+	}
+	return errors.Is(scanOf(r, []byte{kindRoom}, func(_ key, v []byte) error {
+		var room roomRecord
+		if decodeRecord(v, &room) == nil && room.Name.Value != "" {
+			return errFound
+		}
+		return nil
+	}), errFound)
 }
 
 // repairViews repairs the views if another version has written, and the store is writable.

@@ -123,3 +123,19 @@ func TestRepairRunsOnce(t *testing.T) {
 	expect(false)
 	noError(t, s.Close())
 }
+
+// TestRepairAfterOlderRebuild: a released version's rebuild drops the history of names without
+// writing an event.
+func TestRepairAfterOlderRebuild(t *testing.T) {
+	w, disk := newWorld(1, 3, 100, 0), vfs.NewMem()
+	s := openMem(t, disk)
+	apply(t, s, w, w.end(), rand.New(rand.NewPCG(1, 0)))
+	want := dumpOf(t, s)
+	lower, upper := bounds([]byte{kindNameHistory})
+	noError(t, errors.Join(s.db.DeleteRange(lower, upper, nil), s.Close()))
+	s = openMem(t, disk)
+	if got := dumpOf(t, s); got != want {
+		t.Error(firstDifference(want, got))
+	}
+	noError(t, s.Close())
+}
