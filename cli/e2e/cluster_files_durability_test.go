@@ -56,20 +56,24 @@ func successorOf(t *testing.T, seed *groupNode) *groupNode {
 	return n
 }
 
-// blockFiles makes a node unable to store any file: the directories that it needs are dangling links.
+// blockFiles makes a node unable to store files: the directories that it lacks become dangling links.
 func blockFiles(t *testing.T, n *groupNode) (unblock func()) {
 	t.Helper()
 	dir := filepath.Join(n.data, "files", "content")
 	err := os.MkdirAll(dir, 0o700)
+	var links []string
 	for i := range 256 {
-		err = errors.Join(err, os.Symlink("nowhere", fmt.Sprintf("%s/%02x", dir, i)))
+		link := fmt.Sprintf("%s/%02x", dir, i)
+		if _, missing := os.Stat(link); missing != nil {
+			links, err = append(links, link), errors.Join(err, os.Symlink("nowhere", link))
+		}
 	}
 	if err != nil {
 		t.Fatal(err)
 	}
 	return func() {
-		for i := range 256 {
-			if err := os.Remove(fmt.Sprintf("%s/%02x", dir, i)); err != nil {
+		for _, link := range links {
+			if err := os.Remove(link); err != nil {
 				t.Fatal(err)
 			}
 		}
@@ -150,6 +154,48 @@ func TestFilesMissingOnNewNode(t *testing.T) {
 	first.awaitEnd()
 	files.expectOn(t, second)
 	await(t, "readiness", second.ready)
+}
+
+// TestSeededNodeWaitsForFiles starts a new node with the files of an earlier day. It must not be ready
+// without the later ones, or its operator destroys the next node.
+func TestSeededNodeWaitsForFiles(t *testing.T) {
+	first := newGroup(t, buildKlatch(t), 1).nodes[0]
+	postFile(t, rest(t, first.url(), "ada", "tea"), "early.txt", []byte("early"))
+	saved, export := filepath.Join(t.TempDir(), "backup"), filepath.Join(t.TempDir(), "chat.jsonl")
+	mustRun(t, "admin", "backup", saved, "--data", first.data)
+	mustRun(t, "admin", "export", export, "--everything", "--data", first.data)
+	files := postSeededFiles(t, first, 3, 1000)
+	for name, seed := range map[string]func(t *testing.T, n *groupNode){
+		"restore": func(t *testing.T, n *groupNode) { mustRun(t, "admin", "restore", saved, "--data", n.data) },
+		"import":  func(t *testing.T, n *groupNode) { mustRun(t, "admin", "import", export, "--data", n.data) },
+		"restore and a trial run": func(t *testing.T, n *groupNode) {
+			mustRun(t, "admin", "restore", saved, "--data", n.data)
+			_, stop := startNode(t, n.data, values{})
+			mustSucceed(t, stop())
+		},
+		"a volume with files": func(t *testing.T, n *groupNode) {
+			path := storedAt(n.data, "early")
+			mustSucceed(t, errors.Join(os.MkdirAll(filepath.Dir(path), 0o700), os.WriteFile(path, []byte("early"), 0o600)))
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			n := successorOf(t, first)
+			seed(t, n)
+			unblock := blockFiles(t, n)
+			n.launch()
+			await(t, "a failed copy", func() bool { return strings.Contains(n.said.String(), "could not copy all missing files") })
+			await(t, "the end of its start", func() bool { return strings.Contains(n.said.String(), "web client") })
+			if n.ready() {
+				t.Fatal("the node is ready without 3 of 4 files")
+			}
+			unblock()
+			await(t, "readiness", n.ready)
+			if got := filesIn(t, n.data); len(got) != len(files)+1 {
+				t.Errorf("the node is ready with %d of 4 files", len(got))
+			}
+			n.stop()
+		})
+	}
 }
 
 // TestFilesPassThrough uses a node that cannot store files: it serves them all the same, and does not

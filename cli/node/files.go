@@ -38,7 +38,15 @@ func (n *node) openFiles(ctx context.Context, c config.Config, store *storage.St
 	if err := noteBucket(dir, c.FilesBucket, n.log); err != nil {
 		return nil, err
 	}
-	return files.Open(dir, o)
+	s, err := files.Open(dir, o)
+	// The engine writes a node's first event later, so a crash cannot skip this. A node that serves
+	// alone keeps the mark, in case it joins a cluster after a trial run.
+	if err == nil && o.Shared == nil && store.Position().Seq(store.Origin()) == 0 {
+		if err := s.RequireFilling(); err != nil {
+			return nil, errors.Join(fmt.Errorf("record that this node is new: %w", err), s.Close())
+		}
+	}
+	return s, err
 }
 
 // How long a start waits for the server of the bucket, and when it begins to say so.

@@ -13,7 +13,7 @@
 //   - Every node gets every file that a message names, if one live node has it: new ones at
 //     once, and after a lost disk or an absence all that are missing. Nobody keeps a list of
 //     who has what: the messages say what a node needs, its disk says what it has.
-//   - A node that starts without files is not ready until it has copied them (Status).
+//   - A node that is new, or starts without files, is not ready until it has copied them (Status).
 //   - A node that leaves for good first has its files confirmed by its peers (HandOver). Meanwhile
 //     its own copies count for nothing, so two leaving nodes cannot rely on each other.
 //   - A reader of a missing or damaged file waits while it comes from a live node. Readers share

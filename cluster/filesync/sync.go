@@ -109,7 +109,7 @@ type Sync struct {
 
 	copied, copiedBytes atomic.Uint64
 	missing             atomic.Int64 // -1 before the first scan
-	filling             atomic.Bool  // the node began without files, and does not have them all yet
+	filling             atomic.Bool  // the node is new or began without files, and does not have them all yet
 	leaving             atomic.Bool  // its copies do not count
 
 	mu        sync.Mutex
@@ -180,8 +180,8 @@ func (s *Sync) Stats() Stats {
 	return Stats{Missing: max(0, s.missing.Load()), Copied: s.copied.Load(), CopiedBytes: s.copiedBytes.Load()}
 }
 
-// Status returns how many files this node lacks, or -1 if it has not counted yet. A node that began
-// without files is not ready until it has all that its peers have.
+// Status returns how many files this node lacks, or -1 if it has not counted yet. A node that is new
+// or began without files is not ready until it has all that its peers have.
 func (s *Sync) Status() (missing int64, ready bool) {
 	ready = !s.filling.Load()
 	return s.missing.Load(), ready

@@ -5,7 +5,7 @@
 //	uploads/ID.json      what is known about an upload
 //	unused/HASH          empty; its time says since when no message names the content
 //	owned/HASH           empty; this node stored the content in the bucket, or saw a message name it
-//	filling              empty; the store began without content, and has not yet copied its cluster's
+//	filling              empty; the node is new or began without content, and has not copied a cluster's
 //
 // # Guarantees
 //

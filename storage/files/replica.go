@@ -72,8 +72,14 @@ func (s *Store) OnDisk(ctx context.Context) (all []engine.StoredFile, err error)
 
 const fillingFile = "filling"
 
+// RequireFilling makes BeginFilling return true until EndFilling, whatever the store has. It is for a
+// new node, whose files may come from an old backup.
+func (s *Store) RequireFilling() error {
+	return durable.WriteFile(vfs.Default, s.dir, fillingFile, nil)
+}
+
 // BeginFilling reports whether the store must copy its cluster's files before it can replace another
-// node: it is empty, or was empty at an earlier start that did not reach EndFilling.
+// node: it is empty, or it was empty or new at a start that did not reach EndFilling.
 func (s *Store) BeginFilling() (bool, error) {
 	if _, err := os.Stat(filepath.Join(s.dir, fillingFile)); err == nil {
 		return true, nil
@@ -86,7 +92,7 @@ func (s *Store) BeginFilling() (bool, error) {
 	if err != nil || !empty {
 		return empty, err
 	}
-	return true, durable.WriteFile(vfs.Default, s.dir, fillingFile, nil)
+	return true, s.RequireFilling()
 }
 
 // EndFilling records that the store has its cluster's files.
