@@ -111,7 +111,13 @@ func TestEmptyNodeWaitsForJoin(t *testing.T) {
 func TestInstallationsStayApart(t *testing.T) {
 	g := newGroup(t, buildKlatch(t), 2)
 	awaitLinks(g)
-	other, ours := g.nodes[0], g.nodes[1] // the first has no --join
+	expectApart(t, g)
+}
+
+// expectApart replaces the first node of a group, which has no --join, with a new installation.
+func expectApart(t *testing.T, g *group) {
+	t.Helper()
+	other, ours := g.nodes[0], g.nodes[1]
 	if _, err := post(rest(t, ours.url(), "ada", "tea"), "tea", posting{Body: "ours"}); err != nil {
 		t.Fatal(err)
 	}

@@ -80,6 +80,9 @@ func rollingUpgrade(t *testing.T, from, to string) {
 		})
 	}
 	t.Logf("%d messages and %d files were acknowledged meanwhile", len(want), len(shared))
+	if to != *upgradeOld { // the cluster now has an identity
+		expectApart(t, g)
+	}
 }
 
 // wholeHistory returns the bodies of all messages of a room.
