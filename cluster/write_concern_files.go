@@ -1,6 +1,7 @@
 package cluster
 
 import (
+	"maps"
 	"slices"
 	"time"
 
@@ -42,6 +43,13 @@ func (c *Cluster) Reached(copies int) engine.Durability {
 		w.degraded++
 	}
 	return level
+}
+
+// Linked returns the peers that this node has a link to, in order.
+func (c *Cluster) Linked() []engine.Origin {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return slices.Sorted(maps.Keys(c.links))
 }
 
 // Absent returns the members that are not live and have not been removed, in order.

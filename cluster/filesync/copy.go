@@ -17,7 +17,7 @@ const catchUpPoll = 10 * time.Millisecond
 type copier struct {
 	*Sync
 	lacking map[engine.FileHash]struct{}
-	sources map[engine.Origin]bool // peers that were live at some time while this node was filling
+	sources map[engine.Origin]bool // peers that were linked at some time while this node was filling
 
 	live, absent []engine.Origin // at the last scan
 }
@@ -108,7 +108,7 @@ func (c *copier) has(f engine.StoredFile) bool {
 
 func (c *copier) copy(w wanted) error {
 	if c.filling.Load() {
-		for _, node := range c.cfg.Peers.Live() {
+		for _, node := range c.cfg.Members.Linked() { // not Live, which lists a crashed node for some seconds
 			c.sources[node] = true
 		}
 	}
@@ -178,7 +178,7 @@ func (c *copier) copyMissing() bool {
 }
 
 // cutOff reports whether files that no live peer has may be on a node that this one has lost contact
-// with. A member that was absent all along does not count: it is most likely the one being replaced,
+// with. A member that it never linked to does not count: it is most likely the one being replaced,
 // and files lost with it must not keep its successor out of service.
 func (c *copier) cutOff() bool {
 	return slices.ContainsFunc(c.absent, func(node engine.Origin) bool { return c.sources[node] || len(c.live) == 0 })

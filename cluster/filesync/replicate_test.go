@@ -43,6 +43,7 @@ type diskNode struct {
 	stop  func()
 
 	up, removed, full, frozen atomic.Bool
+	unnoticed                 atomic.Bool // it is down, but gossip still lists it as live
 }
 
 // newDiskCluster starts the first nodes of three members.
@@ -117,17 +118,26 @@ func (n *diskNode) Dial(ctx context.Context, o engine.Origin) (net.Conn, error) 
 	}
 }
 
-func (n *diskNode) others(up bool) (list []engine.Origin) {
+func (n *diskNode) live() bool { return n.up.Load() || n.unnoticed.Load() }
+
+func (n *diskNode) others(match func(*diskNode) bool) (list []engine.Origin) {
 	for _, other := range n.all.nodes {
-		if other != n && !other.removed.Load() && other.up.Load() == up {
+		if other != n && !other.removed.Load() && match(other) {
 			list = append(list, other.origin)
 		}
 	}
 	return list
 }
 
-func (n *diskNode) Live() []engine.Origin      { return n.others(true) }
-func (n *diskNode) Absent() []engine.Origin    { return n.others(false) }
+func (n *diskNode) Linked() []engine.Origin {
+	return n.others(func(other *diskNode) bool { return other.up.Load() })
+}
+
+func (n *diskNode) Absent() []engine.Origin {
+	return n.others(func(other *diskNode) bool { return !other.live() })
+}
+
+func (n *diskNode) Live() []engine.Origin      { return n.others((*diskNode).live) }
 func (n *diskNode) CaughtUp() bool             { return true }
 func (n *diskNode) Concern() engine.Durability { return n.all.concern }
 func (n *diskNode) CopiesNeeded() int          { return 2 }
@@ -210,6 +220,21 @@ func TestFillingWithLostFiles(t *testing.T) {
 		c.expectAfter(time.Minute, "while the node may return", true, false)
 		a.removed.Store(true)
 		c.expectAfter(2*time.Second, "after its removal", true, true)
+	})
+}
+
+// TestFillingAfterCrash replaces a node before gossip has noticed its end. The files that were lost
+// with it must not keep its successor out of service.
+func TestFillingAfterCrash(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		a, _, c := newDiskCluster(t, engine.DurableLocal, 2)
+		a.add(1)
+		a.unnoticed.Store(true)
+		a.stop()
+		c.start(func(*Config) {})
+		c.expectAfter(5*time.Second, "while the node counts as live", true, false)
+		a.unnoticed.Store(false)
+		c.expectAfter(2*time.Second, "when it is known to be dead", true, true)
 	})
 }
 

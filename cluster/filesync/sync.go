@@ -53,6 +53,7 @@ type Replicas interface {
 // Members is the state of the cluster. Package cluster implements it, and describes each method.
 type Members interface {
 	CaughtUp() bool
+	Linked() []engine.Origin
 	Absent() []engine.Origin
 
 	Concern() engine.Durability
@@ -64,6 +65,7 @@ type Members interface {
 type anyMembers struct{}
 
 func (anyMembers) CaughtUp() bool                { return true }
+func (anyMembers) Linked() []engine.Origin       { return nil }
 func (anyMembers) Absent() []engine.Origin       { return nil }
 func (anyMembers) Concern() engine.Durability    { return engine.DurableLocal }
 func (anyMembers) CopiesNeeded() int             { return 1 }
