@@ -146,6 +146,11 @@ func (e *Engine) ChangeAccount(ctx context.Context, who *Identity, user ID, c Ac
 				return err
 			}
 		}
+		if c.Admin != nil { // a role that a person has set is no longer the provider's to withdraw
+			if err := providerAdmin.remove(b, ofUser(user), ""); err != nil {
+				return err
+			}
+		}
 		if c.DisplayName != nil && e.Tuning().External != nil {
 			if err := b.namedByAdministrator(user); err != nil {
 				return err

@@ -201,6 +201,11 @@ func TestProvidedRole(t *testing.T) {
 	r, err = n.UnlinkAccount(bg, bob, ada.User)
 	ok(t, r, err)
 	n.wantAdmin(ada, false, "unlinked")
+
+	cy := as("cy", engine.ProvidedAdmin)
+	_, r, err = n.ChangeAccount(bg, bob, cy.User, engine.AccountChange{Admin: new(true)})
+	ok(t, r, err)
+	n.wantAdmin(as("cy", engine.ProvidedMember), true, "confirmed by hand")
 }
 
 func TestProvidedSignInLimit(t *testing.T) {

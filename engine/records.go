@@ -30,12 +30,6 @@ type RecordReader interface {
 	Record(owner ID, typ, key string) (string, error)
 }
 
-// RecordLister is an optional interface of Store.
-type RecordLister interface {
-	// EachRecord calls fn for an owner's records of one type, in order of key, until fn fails.
-	EachRecord(owner ID, typ string, fn func(key, value string) error) error
-}
-
 // recordType names the records whose values are a T. Names are stored, so they never change.
 type recordType[T any] string
 
@@ -58,31 +52,12 @@ func (t recordType[T]) get(r Reader, owner ID, key string) (value T, found bool,
 		return value, false, nil
 	}
 	if err == nil {
-		value, err = t.decode(text)
+		err = json.Unmarshal([]byte(text), &value)
 	}
-	return value, err == nil, err
-}
-
-// each calls fn for the committed records of an owner.
-func (t recordType[T]) each(s Store, owner ID, fn func(key string, value T) error) error {
-	records, ok := s.(RecordLister)
-	if !ok {
-		return nil
+	if err != nil {
+		return value, false, fmt.Errorf("read a record of type %s: %w", t, err)
 	}
-	return records.EachRecord(owner, string(t), func(key, text string) error {
-		value, err := t.decode(text)
-		if err != nil {
-			return err
-		}
-		return fn(key, value)
-	})
-}
-
-func (t recordType[T]) decode(text string) (value T, err error) {
-	if err := json.Unmarshal([]byte(text), &value); err != nil {
-		return value, fmt.Errorf("decode a record of type %s: %w", t, err)
-	}
-	return value, nil
+	return value, true, nil
 }
 
 // set writes a record. Callers check the size of users' input first: an error here fails the whole

@@ -8,7 +8,7 @@ import (
 	"github.com/klatch-chat/klatch/engine"
 )
 
-// One type is a prefix of the other, so that a scan that misses the separator finds both.
+// One type is a prefix of the other, so that a key without the separator would confuse them.
 var (
 	worldRecordTypes = []string{"pin", "pinned"}
 	worldRecordKeys  = []string{"", "a", "a\x00b"}
@@ -32,7 +32,7 @@ func (w *world) record(o engine.Origin, at engine.Stamp) *engine.Event {
 	return e
 }
 
-// records checks each record alone, and the lists of each type.
+// records checks each record alone, and the list of each owner.
 func (c *check) records() {
 	type name struct {
 		owner    engine.ID
@@ -45,17 +45,17 @@ func (c *check) records() {
 		}
 	}
 	for _, owner := range slices.Concat(c.w.rooms, []engine.ID{{}, c.w.users[0]}) {
+		var want []engine.RecordSet
 		for _, typ := range worldRecordTypes {
-			var want, got []string
 			for _, key := range worldRecordKeys {
 				value := values[name{owner, typ, key}]
 				if text, err := c.s.Record(owner, typ, key); c.found("record", value != "", err) {
 					c.same("record", text, value, nil)
-					want = append(want, key, value)
+					want = append(want, engine.RecordSet{Type: typ, Key: key, Value: value})
 				}
 			}
-			err := c.s.EachRecord(owner, typ, func(key, value string) error { got = append(got, key, value); return nil })
-			c.same("records", got, want, err)
 		}
+		got, err := c.s.RecordsOf(owner)
+		c.same("records", got, want, err)
 	}
 }

@@ -13,7 +13,6 @@ import (
 var (
 	_ engine.RecordReader = (*Store)(nil)
 	_ engine.RecordReader = (*Tx)(nil)
-	_ engine.RecordLister = (*Store)(nil)
 )
 
 const afterType = "\x00" // separates the type of a record from its key
@@ -63,26 +62,16 @@ func (t *Tx) Record(owner engine.ID, typ, key string) (string, error) {
 	return readRecord(t, owner, typ, key)
 }
 
-// EachRecord implements engine.RecordLister.
-func (s *Store) EachRecord(owner engine.ID, typ string, fn func(key, value string) error) error {
-	return s.records(owner, typ+afterType, func(r engine.RecordSet) error { return fn(r.Key, r.Value) })
-}
-
 // RecordsOf returns all records of a user or room, in order of type and key.
 func (s *Store) RecordsOf(owner engine.ID) (list []engine.RecordSet, err error) {
-	err = s.records(owner, "", func(r engine.RecordSet) error { list = append(list, r); return nil })
-	return list, err
-}
-
-func (s *Store) records(owner engine.ID, prefix string, fn func(engine.RecordSet) error) error {
-	return s.scan(append(appendIDs(nil, kindRecord, owner), prefix...), func(k key, v []byte) error {
-		switch {
-		case len(v) < idSize:
+	err = s.scan(appendIDs(nil, kindRecord, owner), func(k key, v []byte) error {
+		if len(v) < idSize {
 			return errRecord
-		case len(v) == idSize:
-			return nil
 		}
-		typ, name, _ := strings.Cut(k.text, afterType)
-		return fn(engine.RecordSet{Type: typ, Key: name, Value: string(v[idSize:])})
+		if typ, name, _ := strings.Cut(k.text, afterType); len(v) > idSize {
+			list = append(list, engine.RecordSet{Type: typ, Key: name, Value: string(v[idSize:])})
+		}
+		return nil
 	})
+	return list, err
 }

@@ -206,4 +206,5 @@ func TestBehindBasicAuth(t *testing.T) {
 	signIn(w, "ann")
 	wantSockets(w, true)
 	chatWithFile(t, w)
+	w.Until("install the service worker", `(navigator.serviceWorker.getRegistration().then(r => { window.installed = !!r?.active }), window.installed === true)`)
 }

@@ -104,7 +104,7 @@ func (s *server) startAtProvider(w http.ResponseWriter, r *http.Request) {
 	base := s.cookiePath(r)
 	address, secret, err := start(r.Context(), callbackOf(r, base))
 	if err != nil {
-		address = pageBelow(base) + s.outcome(r, asked.Ticket != "", err)
+		address = pageBelow(r, base) + s.outcome(r, asked.Ticket != "", err)
 	} else {
 		// The path of the callback, because a proxy may remove it from that request.
 		kept := url.Values{"base": {base}, "secret": {secret}, "invite": {asked.Invite}, "ticket": {asked.Ticket}}.Encode()
@@ -172,7 +172,7 @@ func (s *server) endAtProvider(w http.ResponseWriter, r *http.Request) {
 	if err == nil {
 		err = s.setHeaders(w, q, done)
 	}
-	redirect(w, pageBelow(base)+s.outcome(r, ticket != "", err, "issuer", user.Issuer, "subject", user.Subject, "name", user.Username))
+	redirect(w, pageBelow(r, base)+s.outcome(r, ticket != "", err, "issuer", user.Issuer, "subject", user.Subject, "name", user.Username))
 }
 
 func (s *server) linkProvided(r *http.Request, ticket string, user engine.ProvidedUser) (engine.Receipt, error) {
@@ -215,7 +215,8 @@ func (s *server) outcome(r *http.Request, linking bool, err error, person ...any
 	return "#/link/failed"
 }
 
-func pageBelow(base string) string { return strings.TrimSuffix(base, "/") + "/" }
+// pageBelow returns the path of the page as the browser knows it.
+func pageBelow(r *http.Request, base string) string { return pageURL(r, base).Path + "/" }
 
 func redirect(w http.ResponseWriter, to string) {
 	w.Header().Set("Location", to)

@@ -90,6 +90,7 @@ func TestPublicURLProvider(t *testing.T) {
 	for name, tt := range map[string]struct{ public, base, passed, page string }{
 		"at the root":      {publicOrigin, "", "", publicOrigin},
 		"path passed on":   {publicOrigin + "/chat", "/chat", "/chat", publicOrigin + "/chat"},
+		"path removed":     {publicOrigin + "/chat", "", "", publicOrigin + "/chat"},
 		"only a base path": {publicOrigin, "/chat", "/chat", publicOrigin + "/chat"},
 	} {
 		t.Run(name, func(t *testing.T) {

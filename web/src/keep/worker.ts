@@ -77,7 +77,7 @@ async function open(href: string): Promise<void> {
 /** Nodes may be of two builds while they are exchanged: a page of another one than ours is refused. */
 async function install(): Promise<void> {
   const cache = await caches.open(cacheName);
-  const got = await fetch(new Request(base, { cache: "reload", credentials: "omit" }));
+  const got = await fetch(new Request(base, { cache: "reload" })); // with credentials: a proxy may need them
   const digest = new Uint8Array(await crypto.subtle.digest("SHA-256", await got.clone().arrayBuffer()));
   const hash = Array.from(digest, (b) => b.toString(16).padStart(2, "0")).join("");
   if (!got.ok || hash !== __PAGE_HASH__) throw new Error("the page is of another build");
