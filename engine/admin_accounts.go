@@ -13,6 +13,8 @@ type Account struct {
 	Password   bool `json:"password"` // has one
 	CreatedAt  Time `json:"created_at"`
 	LastSignIn Time `json:"last_sign_in_at,omitzero"`
+
+	Subject string `json:"sub,omitempty"` // of another backend's tokens
 }
 
 // NewAccount describes an account to make. Without a Password nobody can sign in to it by
@@ -44,7 +46,7 @@ func (e *Engine) Accounts(who *Identity, after ID, limit int) (items []Account, 
 		return nil, ID{}, err
 	}
 	ids, next = pageOfIDs(ids, limit)
-	items, err = each(ids, e.store.Account)
+	items, err = each(ids, e.account)
 	return items, next, err
 }
 
@@ -53,7 +55,7 @@ func (e *Engine) Account(who *Identity, user ID) (Account, error) {
 	if err := e.administers(who); err != nil {
 		return Account{}, err
 	}
-	return e.store.Account(user)
+	return e.account(user)
 }
 
 // AddAccount creates an account.
@@ -111,7 +113,7 @@ func (e *Engine) accounted(user ID, receipt Receipt, err error) (Account, Receip
 	if err != nil {
 		return Account{}, Receipt{}, err
 	}
-	a, err := e.store.Account(user)
+	a, err := e.account(user)
 	return a, receipt, err
 }
 

@@ -11,8 +11,26 @@ import (
 // request, on any node, returns what the first one created and changes nothing. If a token was
 // faster and created the account or room, the first request completes it.
 
-// describedAccounts marks the accounts with a subject that an administrator has created.
-const describedAccounts recordType[bool] = "user.described"
+const subjects recordType[subject] = "user.subject"
+
+// subject is the sub claim of an account's tokens. Accounts of earlier versions have no such record.
+type subject struct {
+	Sub       string `json:"sub"`
+	Described bool   `json:"described,omitempty"` // an administrator has created or completed the account
+}
+
+var errSubjectDeleted = &Error{Code: CodeConflict, Message: "the account of this sub is deleted, which is permanent: use another sub"}
+
+// account returns an account with its subject.
+func (e *Engine) account(user ID) (Account, error) {
+	a, err := e.store.Account(user)
+	if err != nil || a.Deleted {
+		return a, err
+	}
+	s, _, err := subjects.get(e.store, user, "")
+	a.Subject = s.Sub
+	return a, err
+}
 
 // addSubject is AddAccount for an account that the tokens of another backend sign in to.
 func (e *Engine) addSubject(ctx context.Context, who *Identity, n NewAccount) (Account, Receipt, error) {
@@ -33,10 +51,10 @@ func (e *Engine) addSubject(ctx context.Context, who *Identity, n NewAccount) (A
 		st, err := b.tx.Standing(id)
 		exists := err == nil
 		if exists && st.Deleted {
-			return errDeleted
+			return errSubjectDeleted
 		}
-		_, described, readErr := describedAccounts.get(b.tx, id, "")
-		if err := firstError(ignoreNotFound(err), readErr); err != nil || exists && described {
+		known, _, readErr := subjects.get(b.tx, id, "")
+		if err := firstError(ignoreNotFound(err), readErr); err != nil || exists && known.Described {
 			return err
 		}
 		if exists {
@@ -54,7 +72,7 @@ func (e *Engine) addSubject(ctx context.Context, who *Identity, n NewAccount) (A
 		if err != nil {
 			return err
 		}
-		return describedAccounts.set(b, ofUser(id), "", true)
+		return subjects.set(b, ofUser(id), "", subject{n.Subject, true})
 	})
 	return e.accounted(id, receipt, err)
 }

@@ -20,7 +20,7 @@ import (
 // Nothing is stored for the mode. It restricts requests, so it also applies to what existed before.
 
 var (
-	errBackendOnly = &Error{Code: CodeForbidden, Message: "in app mode only the backend creates rooms, and changes their members and names"}
+	errBackendOnly = &Error{Code: CodeForbidden, Message: "in app mode only the backend creates, changes and deletes rooms, and decides who is in them"}
 	errBackendName = &Error{Code: CodeForbidden, Message: "in app mode only the backend sets names", Fields: []FieldError{{"display_name", "forbidden"}}}
 	errNoContact   = &Error{Code: CodeForbidden, Message: "in app mode a direct room is for two people, and only while they share another room"}
 	errNoDefaults  = &Error{Code: CodeConflict, Message: "in app mode there are no default rooms: their members would see each other"}

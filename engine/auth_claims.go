@@ -81,12 +81,8 @@ func (e *Engine) resolveClaim(r Reader, c roomClaim) (claimTarget, error) {
 			return claimTarget{}, err
 		}
 	}
-	if k.state == keyDeleted { // the claim stood for that room until then, whatever its name was
-		state, err := e.history.RoomState(k.id)
-		if err != nil {
-			return claimTarget{}, err
-		}
-		n.former = append(n.former, formerRoom{k.id, state.Deleted})
+	if n, err = e.withKey(r, n, k); err != nil {
+		return claimTarget{}, err
 	}
 	switch {
 	case !n.unused():
@@ -100,8 +96,18 @@ func (e *Engine) resolveClaim(r Reader, c roomClaim) (claimTarget, error) {
 }
 
 func (e *Engine) namedTarget(n namesakes) (t claimTarget, err error) {
-	if t.id, err = e.only(n); err != nil || len(n.former) == 0 {
+	if t.id, err = e.only(n); err != nil {
 		return t, err
+	}
+	// A customer may have created the room before app mode was turned on. One that a claim created
+	// has a derived ID.
+	if e.cfg.AppMode && t.id != DerivedID("room", n.name) {
+		if _, admin, err := e.namer(t.id, n.name); ignoreNotFound(err) != nil || !admin {
+			return t, firstError(ignoreNotFound(err), errAmbiguousClaim)
+		}
+	}
+	if len(n.former) == 0 {
+		return t, nil
 	}
 	_, named, err := e.history.NamedBy(t.id, n.name)
 	for _, f := range n.former {
@@ -114,7 +120,7 @@ func (e *Engine) namedTarget(n namesakes) (t claimTarget, err error) {
 func (e *Engine) findClaimed(who *Identity, c roomClaim) (ID, error) {
 	t, err := e.resolveClaim(e.store, c)
 	if errors.Is(err, errSeveralRooms) { // any conflict
-		return e.claimedAmongSeveral(who, c, err)
+		return e.claimedAmongSeveral(who, c)
 	}
 	if err != nil {
 		return ID{}, err
@@ -130,12 +136,14 @@ func (e *Engine) findClaimed(who *Identity, c roomClaim) (ID, error) {
 	return t.id, nil
 }
 
+var errAmbiguousClaim = &Error{Code: CodeConflict, Message: "the name in the token may stand for another user's room: the backend must give the room a key, and claim that"}
+
 var errClaimPostponed = &Error{Code: CodeUnavailable, RetryAfter: time.Second,
 	Message: "this node reaches too few members of its cluster to know which room the token names: try again"}
 
 // claimedAmongSeveral keeps a conversation working when somebody else uses its name: if the user is
 // in only one of the rooms and an administrator named it, that one is meant.
-func (e *Engine) claimedAmongSeveral(who *Identity, c roomClaim, ambiguous error) (ID, error) {
+func (e *Engine) claimedAmongSeveral(who *Identity, c roomClaim) (ID, error) {
 	n, err := e.namesakes(e.store, c.name)
 	if err != nil {
 		return ID{}, err
@@ -145,7 +153,7 @@ func (e *Engine) claimedAmongSeveral(who *Identity, c roomClaim, ambiguous error
 			return room, nil
 		}
 	}
-	return ID{}, ambiguous
+	return ID{}, errAmbiguousClaim
 }
 
 // claimPending reports whether a claim has a room to create or to join.

@@ -175,6 +175,44 @@ func TestAmbiguousRoomName(t *testing.T) {
 	a.arrives(a.token("buyer", "order-31"), "order-31", keyed)
 }
 
+// A room with a key counts among the rooms of that name, also if it is called otherwise or deleted.
+func TestKeyMakesNameAmbiguous(t *testing.T) {
+	a := openApp(t, false)
+	eve := a.signIn(a.token("eve"))
+	trap, _, err := a.CreateRoom(bg, eve, engine.NewRoom{Name: "b-1"})
+	a.must(err)
+	keyed := a.create(engine.NewRoom{Key: "b-1", Private: true}).ID
+	a.arrives(a.token("shop"), "b-1", keyed)
+	_, err = a.SetMember(bg, eve, trap.ID, a.shop.User, engine.RoleMember)
+	a.must(err)
+	for range 2 {
+		a.bounces(a.token("shop"), "b-1", errConflict)
+		a.refused("the backend's look-up", second(a.FindRoom("b-1")), errConflict)
+		_, err = a.AdminDeleteRoom(bg, engine.TheOperator, keyed)
+		if !errors.Is(err, engine.ErrNotFound) {
+			a.must(err)
+		}
+	}
+}
+
+// App mode does not trust a name that a user gave before, until an administrator gives it again.
+func TestAppModeOnExistingRooms(t *testing.T) {
+	fs := vfs.NewMem()
+	before := openAppOn(t, fs, false)
+	old, _, err := before.CreateRoom(bg, before.shop, engine.NewRoom{Name: "order-9", Private: true})
+	before.must(err)
+	claimed, err := before.postBy(before.token("ann", "lobby"), "lobby")
+	before.must(err)
+	before.shut()
+
+	a := openAppOn(t, fs, true)
+	a.arrives(a.token("bob", "lobby"), "lobby", claimed)
+	a.bounces(a.token("bob", "order-9"), "order-9", errConflict)
+	_, err = a.AdminUpdateRoom(bg, engine.TheOperator, old.ID, engine.RoomChange{Name: ref("order-9")})
+	a.must(err)
+	a.arrives(a.token("bob", "order-9"), "order-9", old.ID)
+}
+
 func TestOwnerReusesName(t *testing.T) {
 	a := openApp(t, false)
 	for range 2 {
@@ -217,7 +255,7 @@ func TestCreateBySubjectAndKey(t *testing.T) {
 		first := add(engine.NewAccount{Subject: "auth0|7", Username: "ann", DisplayName: "Ann"})
 		room := a.create(engine.NewRoom{Key: "Orders/7", Title: "Blue bike", Private: true})
 		before := a.Position()
-		if again := add(engine.NewAccount{Subject: "auth0|7", Username: "other"}); again != first {
+		if again := add(engine.NewAccount{Subject: "auth0|7", Username: "other"}); again != first || first.Subject != "auth0|7" {
 			a.t.Errorf("%+v, then %+v", first, again)
 		}
 		if again := a.create(engine.NewRoom{Key: "Orders/7", Title: "Red bike"}); again != room || room.Key != "Orders/7" || !a.Position().Equal(before) {
@@ -278,7 +316,8 @@ func TestRemovalOutlastsOlderTokens(t *testing.T) {
 		_, err = a.AdminSetMember(bg, engine.TheOperator, room, id, engine.RoleNone)
 		a.must(err)
 	}
-	for _, token := range []string{old, unused, undated} {
+	inMilliseconds := a.tokenOf(engine.ExternalUser{Username: "ann", Rooms: []string{"order-7"}, Issued: a.now().AddDate(5000, 0, 0)})
+	for _, token := range []string{old, unused, undated, inMilliseconds} {
 		a.bounces(token, "order-7", engine.ErrNotFound)
 	}
 	a.arrives(a.token("ann", "order-7"), "order-7", room)
@@ -359,6 +398,14 @@ func TestAppModeRights(t *testing.T) {
 	a.post(ann, direct.ID, "hello")
 	_, err = a.AdminSetMember(bg, engine.TheOperator, room.ID, bob.User, engine.RoleNone)
 	a.must(err)
+	a.connect(ann, "")
+	members, _, err := a.Members(bob, direct.ID, engine.ID{}, 10)
+	a.must(err)
+	for _, m := range members {
+		if m.ID == ann.User && m.Status != "" {
+			t.Errorf("without a shared room, the other is %s", m.Status)
+		}
+	}
 	a.refused("a direct post without a shared room", last(a.Post(bg, bob, engine.NewMessage{Room: direct.ID, Body: "still here"})), engine.ErrForbidden)
 }
 

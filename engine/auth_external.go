@@ -127,6 +127,12 @@ func (e *Engine) grantOf(token string) (*grant, error) {
 	if err := checkText("sub", x.Username, 1, maxSubject); err != nil {
 		return nil, err
 	}
+	if x.Issued.After(e.now().Add(issuedLeeway)) { // it would outlast every removal, and every later token
+		if e.postdated.due(e.now()) {
+			e.log.Warn("a token's iat is in the future, and is ignored: write it in seconds, and synchronise the clocks", "iat", x.Issued.Unix())
+		}
+		x.Issued = time.Time{}
+	}
 	x.DisplayName = shownText(x.DisplayName, maxDisplayName)
 	g := &grant{ExternalUser: x, user: userOfSubject(x.Username), digest: sum, claims: parseClaims(x.Rooms)}
 	if len(token) <= maxTokenLen {
@@ -134,6 +140,9 @@ func (e *Engine) grantOf(token string) (*grant, error) {
 	}
 	return g, nil
 }
+
+// issuedLeeway is how far the clock of a token's issuer may be ahead.
+const issuedLeeway = 30 * time.Second
 
 // refusedEvery is how often a problem with a token is logged: every request may repeat it.
 const refusedEvery = 10 * time.Second
@@ -188,6 +197,9 @@ func (e *Engine) provision(b *batch, g *grant, current bool) error {
 	u, err := b.tx.User(g.user)
 	if errors.Is(err, ErrNotFound) {
 		err = b.createExternal(g.user, cmp.Or(g.PreferredUsername, g.Username), g.DisplayName)
+		if err == nil {
+			err = subjects.set(b, ofUser(g.user), "", subject{Sub: g.Username})
+		}
 		if err == nil && g.DisplayName != "" {
 			err = b.namedByToken(g, nameSource{})
 		}

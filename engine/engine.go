@@ -138,12 +138,12 @@ type Engine struct {
 	tuned  atomic.Pointer[tuned]
 	writer atomic.Uint64 // an Origin: see Writer
 
-	commits                   *commitStats
-	conflicts, hidden         atomic.Uint64
-	resumed, resets, replayed atomic.Uint64
-	refused, ambiguous        logThrottle // for external tokens
-	draining                  atomic.Bool
-	closeOnce                 sync.Once
+	commits                       *commitStats
+	conflicts, hidden             atomic.Uint64
+	resumed, resets, replayed     atomic.Uint64
+	refused, ambiguous, postdated logThrottle // for external tokens
+	draining                      atomic.Bool
+	closeOnce                     sync.Once
 }
 
 // replaysAtOnce bounds how many sessions read the log at the same time.

@@ -329,5 +329,5 @@ func (e *Engine) AccountsNamed(who *Identity, text string, limit int) ([]Account
 	if err != nil {
 		return nil, err
 	}
-	return each(ids, e.store.Account)
+	return each(ids, e.account)
 }

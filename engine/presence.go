@@ -229,7 +229,7 @@ func (p *presence) tellUser(user ID, status Status, rooms []ID) {
 			p.onlineCounter.add(id)
 			continue
 		}
-		in, err := p.engine.takesPart(r, user)
+		in, err := p.engine.showsPresence(r, user)
 		if err == nil && !in {
 			var some []ID
 			some, err = p.engine.viewers(r, user)

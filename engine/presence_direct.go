@@ -8,7 +8,16 @@ import "errors"
 // replicated, so every node decides alike. Until then those members see it who share another
 // room with them.
 
-// takesPart reports whether a member's presence is shown to a whole room.
+// showsPresence reports whether a member's presence is shown to a whole room. In app mode a direct
+// room never shows it by itself, because it outlasts the room that let its members meet.
+func (e *Engine) showsPresence(r Room, user ID) (bool, error) {
+	if r.Direct && e.cfg.AppMode {
+		return false, nil
+	}
+	return e.takesPart(r, user)
+}
+
+// takesPart reports whether a member has taken part in a room. Only direct rooms tell.
 func (e *Engine) takesPart(r Room, user ID) (bool, error) {
 	if !r.Direct {
 		return true, nil
@@ -19,7 +28,7 @@ func (e *Engine) takesPart(r Room, user ID) (bool, error) {
 
 // shares reports whether two users are in a room in which the second one takes part.
 func (e *Engine) shares(viewer, user ID) (bool, error) {
-	return e.sharesRoom(viewer, user, func(r Room) (bool, error) { return e.takesPart(r, user) })
+	return e.sharesRoom(viewer, user, func(r Room) (bool, error) { return e.showsPresence(r, user) })
 }
 
 // sharesRoom reports whether two users are in a room that counts. It looks at the rooms of both in
@@ -58,7 +67,7 @@ func (e *Engine) sees(viewer, user ID, r Room) (bool, error) {
 	if viewer == user {
 		return true, nil
 	}
-	if ok, err := e.takesPart(r, user); ok || err != nil {
+	if ok, err := e.showsPresence(r, user); ok || err != nil {
 		return ok, err
 	}
 	return e.shares(viewer, user)
@@ -92,7 +101,7 @@ type entrance struct{ room, user ID }
 // entered records that a user has a first read marker in a room. If it is a direct room, the
 // others are sent the user's presence with the next changes.
 func (p *presence) entered(room, user ID) {
-	if r, err := p.engine.store.Room(room); err != nil || !r.Direct {
+	if r, err := p.engine.store.Room(room); err != nil || !r.Direct || p.engine.cfg.AppMode {
 		return
 	}
 	p.mu.Lock()

@@ -28,6 +28,7 @@ import (
 // namesakes are the rooms of one name.
 type namesakes struct {
 	name    string
+	keyed   ID // the present room that has the name as its key; set by withKey
 	present []Room
 	former  []formerRoom // private rooms that were renamed or deleted
 	more    bool         // the history is too long to examine
@@ -73,6 +74,36 @@ func (e *Engine) namesakes(r Reader, name string) (n namesakes, err error) {
 	return n, nil
 }
 
+// withKey adds the last room of a key that equals the name: a caller may mean that room, whatever
+// its own name is.
+func (e *Engine) withKey(r Reader, n namesakes, k keyedRoom) (namesakes, error) {
+	switch k.state {
+	case keyInUse:
+		n.keyed = k.id
+		n.former = slices.DeleteFunc(n.former, func(f formerRoom) bool { return f.id == k.id })
+		if !slices.ContainsFunc(n.present, func(r Room) bool { return r.ID == k.id }) {
+			room, err := r.Room(k.id)
+			n.present = append(n.present, room)
+			return n, err
+		}
+	case keyDeleted:
+		state, err := e.history.RoomState(k.id)
+		n.former = append(n.former, formerRoom{k.id, state.Deleted})
+		return n, err
+	}
+	return n, nil
+}
+
+// candidates returns the rooms that have or had a text as name or key.
+func (e *Engine) candidates(ref string) (namesakes, error) {
+	n, err1 := e.namesakes(e.store, NormalName(ref))
+	k, err2 := e.roomOfKey(e.store, ref)
+	if err := firstError(err1, err2); err != nil {
+		return n, err
+	}
+	return e.withKey(e.store, n, k)
+}
+
 // unused reports whether no room has the name, and no private room ever had it.
 func (n *namesakes) unused() bool { return len(n.present) == 0 && len(n.former) == 0 && !n.more }
 
@@ -104,7 +135,7 @@ func (e *Engine) only(n namesakes) (ID, error) {
 
 // inheriting returns room if it may stand for the name in place of some private rooms.
 func (e *Engine) inheriting(n namesakes, room ID, rivals []ID) (ID, error) {
-	if len(rivals) == 0 && !n.more {
+	if len(rivals) == 0 && !n.more || room == n.keyed {
 		return room, nil
 	}
 	by, admin, err := e.namer(room, n.name)
@@ -162,30 +193,19 @@ func (e *Engine) FindRoom(ref string) (ID, error) {
 	if id, done, err := e.parseRoomRef(ref); done {
 		return id, err
 	}
-	n, err := e.namesakes(e.store, NormalName(ref))
+	n, err := e.candidates(ref)
 	if err != nil {
 		return ID{}, err
 	}
-	keyed, err := e.roomOfKey(e.store, ref)
-	if err != nil {
-		return ID{}, err
-	}
-	candidates := make([]string, 0, len(n.present)+1)
-	for _, r := range n.present {
-		candidates = append(candidates, r.ID.String())
-	}
-	var id ID
-	switch {
-	case keyed.state != keyInUse:
-		id, err = e.only(n)
-	case slices.ContainsFunc(n.present, func(r Room) bool { return r.ID != keyed.id }):
-		err = errSeveralRooms
-		candidates = append(slices.DeleteFunc(candidates, func(s string) bool { return s == keyed.id.String() }), keyPrefix+ref)
-	default:
-		id = keyed.id
-	}
+	id, err := e.only(n)
 	if errors.Is(err, errSeveralRooms) { // any conflict
-		err = &Error{Code: CodeConflict, Message: fmt.Sprintf("%s (%s)", AsError(err).Message, someOf(candidates))}
+		ids := make([]string, len(n.present))
+		for i, r := range n.present {
+			if ids[i] = r.ID.String(); r.ID == n.keyed {
+				ids[i] = keyPrefix + ref
+			}
+		}
+		err = &Error{Code: CodeConflict, Message: fmt.Sprintf("%s (%s)", AsError(err).Message, someOf(ids))}
 	}
 	return id, err
 }
@@ -202,18 +222,35 @@ func someOf(candidates []string) string {
 // FindRoomOf returns the ID of a room that a user names, by its ID, its displayed name or "key:" and
 // its key. A name that the user's token claims stands for the room of that claim. Any other name
 // stands for the room that the user is in, else for the public one. An ambiguous name returns a
-// conflict. FindRoomOf does not check whether the user may see the room.
+// conflict.
+//
+// FindRoomOf does not check an ID. For a name or key of a room that is hidden from the user it
+// returns ErrNotFound, so that no later error reveals the room. Administrators may know of all rooms.
 func (e *Engine) FindRoomOf(who *Identity, ref string) (ID, error) {
 	if id, err := ParseID(ref); err == nil {
 		return id, nil
 	}
+	id, err := e.findRoomOf(who, ref)
+	if err != nil {
+		return ID{}, err
+	}
+	if role, err := e.store.Role(id, who.User); err != nil || role != RoleNone || e.administers(who) == nil {
+		return id, err
+	}
+	if _, err := e.Readable(who, id); err != nil {
+		return ID{}, err
+	}
+	return id, nil
+}
+
+func (e *Engine) findRoomOf(who *Identity, ref string) (ID, error) {
 	if c, ok := who.claimOf(ref); ok {
 		return e.findClaimed(who, c)
 	}
 	if id, done, err := e.parseRoomRef(ref); done {
 		return id, err
 	}
-	n, err := e.namesakes(e.store, NormalName(ref))
+	n, err := e.candidates(ref)
 	if err != nil {
 		return ID{}, err
 	}

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"io"
 	"net/url"
+	"strings"
 
 	"github.com/urfave/cli/v2"
 
@@ -42,6 +43,9 @@ func providerLinkCommand() *cli.Command {
 			"Example:\n   klatch admin provider link ada https://id.example.org/realms/main 5f7c8ec7",
 	}, func(e *adminCommand) error {
 		user, link := e.Args().First(), engine.ProviderLink{Issuer: e.Args().Get(1), Subject: e.Args().Get(2)}
+		if !strings.HasPrefix(link.Issuer, "https://") && !strings.HasPrefix(link.Issuer, "http://") {
+			return terminal.UsageErrorf(e.Context, "the issuer %q is not a URL: write the value of --oidc-issuer, then the subject", link.Issuer)
+		}
 		return e.change("PUT", providerLinkOf(user), link, "%s now signs in as %s at %s", user, link.Subject, link.Issuer)
 	})
 }

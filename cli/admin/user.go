@@ -47,9 +47,14 @@ var accountColumns = []terminal.Column[adminAccount]{
 }
 
 func writeAccount(w io.Writer, a *adminAccount) error {
-	return terminal.WriteFields(w,
+	fields := []string{
 		"id", a.ID.String(), "username", a.Username, "display name", a.DisplayName, "role", a.kind(), "state", a.state(),
-		"password", terminal.YesNo(a.Password), "created", timeText(a.CreatedAt), "last sign-in", timeText(a.LastSignIn))
+		"password", terminal.YesNo(a.Password), "created", timeText(a.CreatedAt), "last sign-in", timeText(a.LastSignIn),
+	}
+	if a.Subject != "" {
+		fields = append(fields, "sub", a.Subject)
+	}
+	return terminal.WriteFields(w, fields...)
 }
 
 func userListCommand() *cli.Command {

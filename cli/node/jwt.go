@@ -20,6 +20,9 @@ type jwtRules struct {
 	keys     *jwks.Source // public keys; nil: no such tokens
 	issuer   string       // required value of iss; empty: any
 	audience []string     // aud must contain one of them; empty: any
+	// numbers says that whole numbers in the claim rooms are keys. Released versions ignore them,
+	// so this holds only in app mode.
+	numbers bool
 }
 
 // jwtLeeway is the accepted difference between the issuer's clock and ours.
@@ -38,7 +41,7 @@ type externalClaims struct {
 // that is not ours, though it has the name, must not lock a user out.
 type (
 	lenientText  string
-	lenientTexts []string
+	lenientTexts []json.RawMessage
 )
 
 // UnmarshalJSON implements json.Unmarshaler.
@@ -52,15 +55,22 @@ func (t *lenientText) UnmarshalJSON(b []byte) error {
 
 // UnmarshalJSON implements json.Unmarshaler.
 func (t *lenientTexts) UnmarshalJSON(b []byte) error {
-	var list []lenientText
+	var list []json.RawMessage
 	if json.Unmarshal(b, &list) == nil {
-		for _, s := range list {
-			if s != "" {
-				*t = append(*t, string(s))
-			}
-		}
+		*t = list
 	}
 	return nil
+}
+
+// texts returns the entries that are strings and, with numbers, those that are whole numbers.
+func (t lenientTexts) texts(numbers bool) (list []string) {
+	for _, entry := range t {
+		var id jsonid.ID
+		if (numbers || entry[0] == '"') && json.Unmarshal(entry, &id) == nil && id != "" {
+			list = append(list, string(id))
+		}
+	}
+	return list
 }
 
 // verifyJWT returns a function that verifies another backend's tokens. A token cannot
@@ -81,7 +91,7 @@ func verifyJWT(rules jwtRules, now func() time.Time) func(token string) (engine.
 		case claims.Sub == "":
 			return engine.ExternalUser{}, errors.New("verify JWT: no sub claim to name the user")
 		}
-		return claims.user(), nil
+		return claims.user(rules.numbers), nil
 	}
 }
 
@@ -105,8 +115,8 @@ func (t *jwtRules) difference(err error, c *externalClaims) string {
 // keysRetry tells clients when to try again if the issuer does not answer.
 const keysRetry = 10 * time.Second
 
-func (c *externalClaims) user() engine.ExternalUser {
-	user := engine.ExternalUser{Username: string(c.Sub), PreferredUsername: string(c.Username), DisplayName: string(c.Name), Rooms: c.Rooms}
+func (c *externalClaims) user(numbers bool) engine.ExternalUser {
+	user := engine.ExternalUser{Username: string(c.Sub), PreferredUsername: string(c.Username), DisplayName: string(c.Name), Rooms: c.Rooms.texts(numbers)}
 	if c.IssuedAt != nil {
 		user.Issued = c.IssuedAt.Time
 	}

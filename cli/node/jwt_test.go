@@ -47,6 +47,12 @@ func TestVerifyJWT(t *testing.T) {
 	if err != nil || got.Username != "7" || got.PreferredUsername != "ada" || !got.Issued.Equal(now) {
 		t.Errorf("with a numeric sub: %+v, %v", got, err)
 	}
+	for numbers, want := range map[bool][]string{false: {"tea"}, true: {"77", "tea"}} {
+		got, err := verifyJWT(jwtRules{secret: secret, numbers: numbers}, func() time.Time { return now })(with("rooms", []any{77, 1.5, nil, "tea"}))
+		if err != nil || !reflect.DeepEqual(got.Rooms, want) {
+			t.Errorf("numbers %v: the rooms %q, %v", numbers, got.Rooms, err)
+		}
+	}
 	if got, err = verify(without("exp")); err != nil || !got.Expires.IsZero() {
 		t.Errorf("without exp: %+v, %v", got, err)
 	}

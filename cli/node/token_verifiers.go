@@ -39,7 +39,7 @@ func (t *tokenVerifiers) set(c config.Config) (external func(string) (engine.Ext
 	if c.JWTSecret == nil && t.keys == nil {
 		return nil, forget
 	}
-	return verifyJWT(jwtRules{secret: c.JWTSecret, keys: t.keys, issuer: c.JWTIssuer, audience: c.JWTAudience}, t.now), forget
+	return verifyJWT(jwtRules{secret: c.JWTSecret, keys: t.keys, issuer: c.JWTIssuer, audience: c.JWTAudience, numbers: c.AppMode}, t.now), forget
 }
 
 func (t *tokenVerifiers) open(url string) *jwks.Source {

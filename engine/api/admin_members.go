@@ -1,6 +1,8 @@
 package api
 
 import (
+	"errors"
+
 	"github.com/klatch-chat/klatch/engine"
 )
 
@@ -26,7 +28,14 @@ func (s *server) removeAdminMember(r *request, room engine.ID) (reply, error) {
 }
 
 func (s *server) giveRole(r *request, room engine.ID, role engine.Role) (reply, error) {
-	user, err := s.engine.UserID(r.PathValue("user"))
+	ref := r.PathValue("user")
+	user, err := s.engine.UserID(ref)
+	if err == nil && role != engine.RoleNone { // a removal may come before the user's first request
+		_, err = s.engine.FindUser(ref)
+	}
+	if errors.Is(err, engine.ErrNotFound) {
+		err = &engine.Error{Code: engine.CodeNotFound, Message: "there is no such user: name them by id, by username, or by sub: and their subject. POST /admin/users creates an account in advance"}
+	}
 	if err != nil {
 		return reply{}, err
 	}

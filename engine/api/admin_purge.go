@@ -3,6 +3,7 @@ package api
 import (
 	"errors"
 	"net/http"
+	"strings"
 
 	"github.com/klatch-chat/klatch/engine"
 )
@@ -65,7 +66,7 @@ func givenTime(field string, t *engine.Time) (engine.Time, error) {
 // unknownIn converts ErrNotFound to an error that names the field of the request.
 func unknownIn(field string, err error) error {
 	if errors.Is(err, engine.ErrNotFound) {
-		return fieldError(field, "unknown", "there is no such "+field)
+		return fieldError(field, "unknown", "there is no such "+strings.Replace(field, "member_of", "room", 1))
 	}
 	return err
 }

@@ -1,6 +1,7 @@
 package api
 
 import (
+	"errors"
 	"net/http"
 
 	"github.com/klatch-chat/klatch/engine"
@@ -28,6 +29,9 @@ type adminRoomChange struct {
 func anyRoom(do func(*server, *request, engine.ID) (reply, error)) func(*server, *request) (reply, error) {
 	return func(s *server, r *request) (reply, error) {
 		id, err := s.engine.FindRoom(r.PathValue("room"))
+		if errors.Is(err, engine.ErrNotFound) {
+			err = &engine.Error{Code: engine.CodeNotFound, Message: "there is no such room: name it by its id, its name, or key: and its key"}
+		}
 		if err != nil {
 			return reply{}, err
 		}

@@ -76,9 +76,6 @@ func (s *server) findUsers(r *request) (reply, error) {
 
 func (s *server) membersNamed(r *request, room, text string, n int) ([]engine.User, error) {
 	id, err := s.engine.FindRoomOf(r.who, room)
-	if _, notID := engine.ParseID(room); err == nil && notID != nil {
-		_, err = s.engine.Readable(r.who, id) // the name of a private room must look like an unused one
-	}
 	if err != nil {
 		return nil, unknownIn("member_of", err)
 	}

@@ -252,6 +252,9 @@ func (w *appWalk) walkRoute(p permission) {
 	if bodies == nil {
 		bodies = []string{p.body()}
 	}
+	if bodies[0] != "" { // an error about the body must not tell whether the room exists
+		bodies = append(slices.Clone(bodies), "nonsense")
+	}
 	for _, query := range queries {
 		for _, body := range bodies {
 			w.compare(p.name()+query+" "+strings.TrimPrefix(body, p.body()), func(r references) (string, string) {
@@ -287,6 +290,9 @@ func (w *appWalk) walkFrame(p permission, s *raw) {
 		given = frameFields[p.target]
 	}
 	variants := []fields{given}
+	if given["room"] != nil { // the same for an error about a field
+		variants = append(variants, fields{"room": "$room", "id": "nonsense", "before": "nonsense"})
+	}
 	if p.target == typeSearch {
 		variants = append(variants, fields{"q": "from:{user}"})
 	}
