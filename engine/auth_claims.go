@@ -84,6 +84,10 @@ func (e *Engine) resolveClaim(r Reader, c roomClaim) (claimTarget, error) {
 	if n, err = e.withKey(r, n, k); err != nil {
 		return claimTarget{}, err
 	}
+	if k.state == keyUnused { // another claim may be creating it: the committer will tell
+		n.present = slices.DeleteFunc(n.present, func(r Room) bool { return r.ID == k.id })
+		n.former = slices.DeleteFunc(n.former, func(f formerRoom) bool { return f.id == k.id })
+	}
 	switch {
 	case !n.unused():
 		return e.namedTarget(n)

@@ -86,7 +86,11 @@ func (b *batch) appendRoom(ev *Event, owner ID, n NewRoom) error {
 		p.Members = []MemberRole{{owner, RoleOwner}}
 	}
 	ev.Kind, ev.Payload = KindRoomCreated, p
-	if err := b.append(ev); err != nil || n.Title == "" || n.Title == n.Name {
+	err := b.append(ev)
+	if err == nil && n.Private {
+		err = b.namedPrivate(ev.Room, ev.User, n.Name)
+	}
+	if err != nil || n.Title == "" || n.Title == n.Name {
 		return err
 	}
 	return b.titled(ev.Room, ev.User, n.Title)

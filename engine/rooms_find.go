@@ -153,13 +153,33 @@ func (e *Engine) inheriting(n namesakes, room ID, rivals []ID) (ID, error) {
 	return room, nil
 }
 
-// namer returns who gave a room its name, and whether they administer the server.
+// adminNames remembers that an administrator named a private room, for when they are none any more.
+const adminNames recordType[naming] = "room.admin_name"
+
+type naming struct {
+	Name string `json:"name"`
+	By   ID     `json:"by"`
+}
+
+// namedPrivate is called after a user has given a private room a name.
+func (b *batch) namedPrivate(room, by ID, name string) error {
+	if u, err := b.tx.User(by); err != nil || !u.Admin() {
+		return ignoreNotFound(err) // the operator has no account
+	}
+	return adminNames.set(b, ofRoom(room), "", naming{name, by})
+}
+
+// namer returns who gave a room its name, and whether they are or were then an administrator.
 func (e *Engine) namer(room ID, name string) (user ID, admin bool, err error) {
 	if user, _, err = e.history.NamedBy(room, name); err != nil || user.IsZero() {
 		return user, err == nil, err
 	}
 	u, err := e.store.User(user)
-	return user, u.Admin(), err
+	if err != nil || u.Admin() {
+		return user, u.Admin(), err
+	}
+	named, _, err := adminNames.get(e.store, room, "")
+	return user, named == naming{name, user}, err
 }
 
 var (

@@ -64,7 +64,10 @@ func (e *Engine) roomOfKey(r Reader, key string) (keyedRoom, error) {
 			return k, err
 		}
 		state, err := e.history.RoomState(k.id)
-		if errors.Is(err, ErrNotFound) && k.uses == 0 {
+		// Outside the committer the two reads may straddle the creation. Inside, a room that the store
+		// has and the batch has not is deleted by the batch.
+		_, inBatch := r.(Tx)
+		if k.uses == 0 && (errors.Is(err, ErrNotFound) || err == nil && state.Deleted == 0 && !inBatch) {
 			return k, nil
 		}
 		if err != nil && !errors.Is(err, ErrNotFound) {

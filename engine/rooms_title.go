@@ -116,6 +116,9 @@ func (e *Engine) changeRoom(b *batch, user ID, r Room, c RoomChange) error {
 	} else if c.Name != nil {
 		err = derivedNames.remove(b, ofRoom(r.ID), "")
 	}
+	if err == nil && c.Name != nil && r.Private {
+		err = b.namedPrivate(r.ID, user, name)
+	}
 	if err != nil || c.Title == nil || *c.Title == r.Title {
 		return err
 	}
