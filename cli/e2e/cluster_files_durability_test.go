@@ -2,8 +2,10 @@ package e2e_test
 
 import (
 	"bytes"
+	"encoding/json"
 	"errors"
 	"fmt"
+	"io"
 	"math/rand/v2"
 	"net/http"
 	"os"
@@ -13,6 +15,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/klatch-chat/klatch/cli/control"
 	"github.com/klatch-chat/klatch/cli/nodetest"
 	"github.com/klatch-chat/klatch/cluster"
 	"github.com/klatch-chat/klatch/engine/client"
@@ -154,6 +157,22 @@ func TestFilesMissingOnNewNode(t *testing.T) {
 	first.awaitEnd()
 	files.expectOn(t, second)
 	await(t, "readiness", second.ready)
+}
+
+// TestLeaveReportsProgress reads the stream that cluster leave shows.
+func TestLeaveReportsProgress(t *testing.T) {
+	first := newGroup(t, buildKlatch(t), 2).nodes[0]
+	postSeededFiles(t, first, 3, 1000)
+	response, err := control.NewClient(first.data, 0).Open(t.Context(), http.MethodPost, "/cluster/leave?progress", nil)
+	mustSucceed(t, err)
+	var line control.StreamLine
+	mustSucceed(t, json.NewDecoder(response.Body).Decode(&line))
+	if line.Progress == nil || line.Progress.Total != 3 {
+		t.Errorf("the first line is %+v", line)
+	}
+	_, err = io.Copy(io.Discard, response.Body)
+	mustSucceed(t, errors.Join(err, response.Body.Close()))
+	first.awaitEnd()
 }
 
 // TestSeededNodeWaitsForFiles starts a new node with the files of an earlier day. It must not be ready
