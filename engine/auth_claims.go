@@ -178,7 +178,9 @@ func (e *Engine) claimPending(r Reader, user ID, g *grant, c roomClaim) (pending
 		return false, t, err
 	}
 	if room, err := r.Room(t.id); err != nil || room.Archived {
-		return false, t, ignoreNotFound(err)
+		// Outside the committer, a room that is being created may be found only now and then.
+		_, inBatch := r.(Tx)
+		return errors.Is(err, ErrNotFound) && !inBatch, t, ignoreNotFound(err)
 	}
 	if t.keyed && c.name != "" {
 		if t.since, err = e.keyTookName(r, c.name, t); err != nil {
