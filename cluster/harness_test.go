@@ -214,11 +214,17 @@ func converge(t testing.TB, nodes ...*node) {
 	}
 }
 
+// linked waits for links and for gossip, which lists a new node only after it has verified it.
 func linked(nodes ...*node) func() bool {
 	return func() bool {
 		for _, n := range nodes {
 			if len(n.cluster.allLinks()) != len(nodes)-1 || !n.Ready() {
 				return false
+			}
+			for _, other := range nodes {
+				if other != n && !n.cluster.Reaches(other.cluster.origin) {
+					return false
+				}
 			}
 		}
 		return true

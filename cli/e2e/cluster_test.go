@@ -168,8 +168,9 @@ func keyIsNeverShown(t *testing.T, binary string) {
 	wrong := base64.StdEncoding.EncodeToString([]byte(strings.Repeat("w", cluster.KeySize)))
 	stranger := &groupNode{t: t, binary: binary, data: filepath.Join(t.TempDir(), "data"), addr: freeAddress(t), ops: freeAddress(t), cluster: freeAddress(t)}
 	stranger.args = []string{"--log-level", "debug", "--cluster-addr", stranger.cluster, "--join", first.cluster, "--cluster-key", wrong}
-	stranger.start()
+	stranger.launch() // it never becomes ready
 	t.Cleanup(stranger.end)
+	await(t, "the end of its search", func() bool { _, _, err := stranger.klatch("cluster", "members"); return err == nil })
 
 	for _, n := range append(g.nodes, stranger) {
 		n.show(shown)

@@ -14,6 +14,8 @@ import (
 	"sync"
 	"testing"
 	"time"
+
+	"github.com/klatch-chat/klatch/cli/nodetest"
 )
 
 // The model of the caches: no cached answer is one that the uncached path could
@@ -139,7 +141,9 @@ func (x *stale) open() {
 			flags["join"] = x.nodes[0].members.Addr()
 		}
 		n, _ := startNode(x.t, x.t.TempDir(), flags)
-		awaitStatus(x.t, n.public.URL()+"/readyz", http.StatusOK)
+		await(x.t, "readiness", func() bool { // a new node first checks which files it lacks
+			return nodetest.Call(x.t, "GET", n.public.URL()+"/readyz", "", nil, nil) == http.StatusOK
+		})
 		x.nodes = append(x.nodes, n)
 	}
 	x.viewer = x.persona("viewer", 0)
