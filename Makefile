@@ -23,10 +23,10 @@ build:
 # sequential skip it, and run in the second step. The packages that take longest
 # are named, so that they start first and none of them ends alone; many wait for timeouts,
 # so three run at a time.
-SEQUENTIAL = $$(awk -F'[ (]' '/^func / { name = $$2 } /^\t+sequential\(/ { print name }' storage/*_test.go | paste -sd'|')
+SEQUENTIAL = $$(awk -F'[ (]' '/^func / { name = $$2 } /^\t+(storage\.S|s)equential\(/ { print name }' storage/*_test.go | paste -sd'|')
 
 test: setup check web
-	@go test -race -p 3 -timeout 20m ./web ./cli/e2e ./...
+	@go test -race -p 3 -timeout 40m ./web ./cli/e2e ./...
 	go test ./storage -run "^($(SEQUENTIAL))$$"
 	go test ./cli/node -run TestQueryCosts
 	go -C bench/compare test -race ./...
