@@ -206,7 +206,8 @@ func TestDamagedIsNotPassedOn(t *testing.T) {
 			}
 			outcomes["backup made"]++
 			copied, err := restored(t, stream).Check(t.Context(), storage.CheckOptions{})
-			repaired := copied.OK() && strings.HasPrefix(string(d.Code), "hidden_") // a restore compares nonces
+			// A restore compares nonces, and derives the history of names again.
+			repaired := copied.OK() && (strings.HasPrefix(string(d.Code), "hidden_") || d.Code == "name_history_missing")
 			if err != nil || copied.Counts[d.Code] == 0 && !repaired {
 				t.Errorf("the check of what was restored does not find %s: %+v, %v", d.Code, copied, err)
 			}
