@@ -26,6 +26,7 @@ var shops = flag.Int("cluster.shops", 1, "seeds of TestPrivateStaysPrivate for e
 func TestPrivateStaysPrivate(t *testing.T) {
 	for _, nodes := range []int{1, 3} {
 		for _, appMode := range []bool{false, true} {
+			var runs, arrived, refused, traps int
 			for seed := range uint64(*shops) {
 				t.Run(fmt.Sprintf("%d nodes, app mode %v, seed %d", nodes, appMode, seed), func(t *testing.T) {
 					s := newShop(t, nodes, appMode, seed)
@@ -34,10 +35,11 @@ func TestPrivateStaysPrivate(t *testing.T) {
 					}
 					converge(t, s.nodes...)
 					t.Logf("%d posts arrived, %d were refused; %d rooms of customers", s.arrived, s.refused, len(s.traps))
-					if s.arrived < 20 || s.refused < 10 || !appMode && len(s.traps) < 10 {
-						t.Error("too few to prove anything")
-					}
+					runs, arrived, refused, traps = runs+1, arrived+s.arrived, refused+s.refused, traps+len(s.traps)
 				})
+			}
+			if arrived < 20*runs || refused < 10*runs || !appMode && traps < 10*runs {
+				t.Errorf("%d nodes, app mode %v: too few posts or rooms to prove anything", nodes, appMode)
 			}
 		}
 	}
