@@ -15,11 +15,12 @@ import (
 	"github.com/klatch-chat/klatch/engine/client"
 )
 
-// appUser returns a client with a token of the group's backend.
+// appUser returns a client with a token of the group's backend. It leaves out claims that are nil.
 func appUser(t *testing.T, n *groupNode, claims jwt.MapClaims) client.REST {
 	t.Helper()
 	all := jwt.MapClaims{"iat": time.Now().Unix()}
 	maps.Copy(all, claims)
+	maps.DeleteFunc(all, func(_ string, value any) bool { return value == nil })
 	return client.REST{URL: n.url(), Token: nodetest.Signed(t, jwt.SigningMethodHS256, []byte(groupSecret), nil, all), HTTP: oneShot}
 }
 
@@ -50,11 +51,14 @@ func TestAppMode(t *testing.T) {
 	mustRun(t, "admin", "backup", saved, "--data", a.data)
 	a.kill()
 	a.start()
+	undated := appUser(t, a, jwt.MapClaims{"sub": 9007199254740993, "iat": nil, "rooms": []string{"orders/7"}})
 	keptOut := func() {
 		t.Helper()
-		var refusal *client.Error
-		if err := buyer.Do(t.Context(), http.MethodGet, "/rooms/"+room, nil, nil); !errors.As(err, &refusal) || refusal.Code != "not_found" {
-			t.Errorf("the token of a removed buyer: %v", err)
+		for name, token := range map[string]client.REST{"with": buyer, "without": undated} {
+			var refusal *client.Error
+			if err := token.Do(t.Context(), http.MethodGet, "/rooms/"+room, nil, nil); !errors.As(err, &refusal) || refusal.Code != "not_found" {
+				t.Errorf("a removed buyer's token %s iat: %v", name, err)
+			}
 		}
 	}
 	keptOut()

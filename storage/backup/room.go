@@ -33,6 +33,7 @@ type roomCopier struct {
 	stamp engine.Stamp
 	ids   map[engine.ID]engine.ID           // of the copied messages, by their old ones
 	files map[engine.ID][]engine.StoredFile // by the old ID of a message, or of the room for its avatar
+	left  []engine.ID                       // users who left or were removed at some time
 }
 
 // Events calls give for each event of the copy, in order. s is the store of a backup.
@@ -91,14 +92,17 @@ type roomEvent struct {
 	seq    uint64
 }
 
-// eventsOf lists what happened to the messages of a room, in the order of time.
+// copiedKinds are the events of a room that copy reads.
+var copiedKinds = []engine.Kind{engine.KindPosted, engine.KindEdited, engine.KindReacted, engine.KindRead, engine.KindMemberSet}
+
+// eventsOf lists what happened to the messages and members of a room, in the order of time.
 func eventsOf(ctx context.Context, s *storage.Store, room engine.ID) (list []roomEvent, err error) {
 	for o, last := range s.Position().All() {
 		for e, err := range s.Events(o, 0, last) {
 			if err = cmp.Or(err, ctx.Err()); err != nil {
 				return nil, err
 			}
-			if e.Room == room && slices.Contains([]engine.Kind{engine.KindPosted, engine.KindEdited, engine.KindReacted, engine.KindRead}, e.Kind) {
+			if e.Room == room && slices.Contains(copiedKinds, e.Kind) {
 				list = append(list, roomEvent{e.Stamp, o, e.Seq})
 			}
 		}
@@ -159,6 +163,26 @@ func (o *roomCopier) copy(e roomEvent) error {
 		case *engine.Read:
 			p.Message = o.ids[p.Message]
 			return o.about(p.Message, e, old, p)
+		case *engine.MemberSet:
+			if p.Role == engine.RoleNone {
+				o.left = append(o.left, old.User)
+			}
+		}
+	}
+	return nil
+}
+
+// copyRemovals removes from the copy those who were removed from the original and did not return.
+// Otherwise an old token that claims the room would make them members again.
+func (o *roomCopier) copyRemovals(now engine.Stamp) error {
+	slices.SortFunc(o.left, engine.ID.Compare)
+	for _, user := range slices.Compact(o.left) {
+		role, err := o.s.Role(o.Room, user)
+		if err == nil && role == engine.RoleNone {
+			err = o.add(now, engine.KindMemberSet, user, &engine.MemberSet{Role: role})
+		}
+		if err != nil {
+			return err
 		}
 	}
 	return nil
@@ -175,6 +199,9 @@ func (o *roomCopier) about(message engine.ID, e roomEvent, old *engine.Event, pa
 // open gives the copy its name and its members, as of now.
 func (o *roomCopier) open(r *engine.Room) error {
 	now := engine.StampAt(o.Now())
+	if err := o.copyRemovals(now); err != nil { // before a claim can find the copy
+		return err
+	}
 	if err := o.add(now, engine.KindRoomUpdated, engine.ID{}, &engine.RoomUpdated{Name: &o.Name, Private: &r.Private}); err != nil {
 		return err
 	}
