@@ -254,7 +254,7 @@ bench-compare: build bin/compare
 		echo "installing $${missing[*]} for the other servers" >&2
 		{ $$sudo apt-get update -q && $$sudo env DEBIAN_FRONTEND=noninteractive apt-get install -q -y --no-install-recommends "$${missing[@]}"; } >"$$log" 2>&1 || { cat "$$log" >&2; exit 1; }
 	fi
-	for server in socketio express; do
+	for server in socketio express uwebsockets; do
 		npm --prefix "bench/compare/$$server" ci --ignore-scripts --no-audit --no-fund >"$$log" 2>&1 || { cat "$$log" >&2; exit 1; }
 	done
 	bin/compare --klatch bin/klatch --check >&2

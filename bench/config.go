@@ -33,6 +33,7 @@ type Config struct {
 
 	Users    int           // connections, one a user
 	Rooms    int           // every user is in one
+	Senders  int           // users of each room who post, in turn; 0: all
 	Rate     float64       // posts a second in all; of pages for History and Pages; where FindMax begins
 	Posts    float64       // a second in all, beside the pages of Pages
 	Warmup   time.Duration // load before the counting starts
@@ -106,6 +107,8 @@ func (c Config) Validate() error {
 		return fmt.Errorf("a body needs %d bytes for its mark", minBody)
 	case c.Stalled < 0 || c.Stalled >= c.Users || c.Stalled > 0 && c.Kind != Fanout:
 		return fmt.Errorf("%d of %d users cannot stall", c.Stalled, c.Users)
+	case c.Senders < 0:
+		return errors.New("the senders of a room must be 0 or more")
 	case c.Posts < 0:
 		return errors.New("the posts a second must be 0 or more")
 	case c.Messages < 0 || (c.Kind == History || c.Kind == Pages) && c.Messages < pageLimit:

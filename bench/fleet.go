@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"net/http"
+	"runtime"
 	"sync"
 	"sync/atomic"
 	"syscall"
@@ -40,6 +41,11 @@ const loopCount = 2
 const patience = 2 * time.Minute
 
 func newFleet(cfg Config) (*fleet, error) {
+	// The loops and the pacer block in system calls. One that wakes and finds no
+	// free P waits for the runtime to take another's, for up to 10 ms.
+	if need := loopCount + 2; runtime.GOMAXPROCS(0) < need {
+		runtime.GOMAXPROCS(need)
+	}
 	f := &fleet{cfg: cfg, start: time.Now(), changed: make(chan struct{})}
 	for range loopCount {
 		l, err := newLoop(f)
@@ -244,6 +250,13 @@ func (f *fleet) countFrom(nanos int64) { f.each(func(l *loop) { l.tally.from = n
 func (f *fleet) delivered() (n uint64) {
 	for _, l := range f.loops {
 		n += l.tally.delivered.Load()
+	}
+	return n
+}
+
+func (f *fleet) received() (n uint64) {
+	for _, l := range f.loops {
+		n += l.tally.received.Load()
 	}
 	return n
 }

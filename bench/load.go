@@ -3,7 +3,6 @@ package bench
 import (
 	"context"
 	"errors"
-	"runtime"
 	"time"
 )
 
@@ -30,8 +29,7 @@ type pacer struct {
 
 // run sends until the time is over.
 func (p *pacer) run(ctx context.Context, since func() int64) error {
-	runtime.LockOSThread() // the kernel wakes it in time; the runtime has other work
-	defer runtime.UnlockOSThread()
+	defer preciseTimers()()
 	begin := since()
 	for i := range int(p.rate * p.total.Seconds()) {
 		at := begin + int64(float64(i)/p.rate*float64(time.Second))
@@ -41,7 +39,7 @@ func (p *pacer) run(ctx context.Context, since func() int64) error {
 				return context.Cause(ctx)
 			}
 			p.progress(float64(at-begin) / float64(p.total))
-			time.Sleep(min(time.Duration(-behind), 100*time.Millisecond))
+			sleep(min(time.Duration(-behind), 100*time.Millisecond))
 		}
 		if behind > int64(lateAfter) {
 			p.late++
@@ -67,17 +65,19 @@ func (r *run) fanout(ctx context.Context) error {
 	if err := r.connect(ctx); err != nil {
 		return err
 	}
+	r.untilQuiet(ctx)
 	stalled := f.clients[:r.cfg.Stalled]
 	for _, c := range stalled {
 		c.loop.do(func() { c.loop.pause(c, true) })
 	}
 	p := r.pacer()
 	p.send = r.post
-	watch := r.watch(f)
+	watch, received := r.watch(f), f.received()
 	f.countFrom(f.since() + int64(r.cfg.Warmup))
 	err = p.run(ctx, f.since)
 	r.settle(ctx, f.delivered, r.expected())
 	r.result.Usage, r.result.Series = watch.stop()
+	r.result.Received = f.received() - received
 	if err != nil {
 		return err
 	}
@@ -98,9 +98,23 @@ func (r *run) connect(ctx context.Context) error {
 	return r.fleet.untilLive(ctx, len(r.fleet.clients), r.phase("connecting"))
 }
 
+// untilQuiet waits until the server has sent nothing for a moment, or for long
+// enough. The notices of new members and of presence are not part of the load.
+func (r *run) untilQuiet(ctx context.Context) {
+	const quiet = 200 * time.Millisecond
+	deadline := time.Now().Add(r.settleFor)
+	for had := uint64(0); had != r.fleet.received() && time.Now().Before(deadline) && ctx.Err() == nil; {
+		had = r.fleet.received()
+		time.Sleep(quiet)
+	}
+}
+
 // post has one user post. A stride through the users changes the room with every post.
 func (r *run) post(i int, at int64) bool {
 	senders := r.fleet.clients[r.cfg.Stalled:]
+	if n := r.cfg.Senders * r.cfg.Rooms; n > 0 {
+		senders = senders[:min(n, len(senders))]
+	}
 	return r.postAs(senders[i%len(senders)], at)
 }
 

@@ -278,6 +278,7 @@ func (l *loop) readable(c *Client) {
 			l.end(c, errClosed)
 			return
 		}
+		l.tally.received.Add(uint64(n))
 		more = n == len(l.buffer)-k
 		p := l.buffer[:k+n]
 		taken, err := c.consume(p)

@@ -26,6 +26,7 @@ type Result struct {
 	Delivered    uint64  `json:"delivered"`
 	Expected     uint64  `json:"expected"`
 	DeliveryRate float64 `json:"deliveries_per_second,omitempty"`
+	Received     uint64  `json:"received_bytes,omitempty"` // by all WebSockets during the load, without the overhead of TLS
 	Lost         uint64  `json:"lost"`
 	Doubled      uint64  `json:"doubled"`
 	Disordered   uint64  `json:"disordered"`

@@ -12,6 +12,7 @@ import (
 type tally struct {
 	delivered atomic.Uint64 // once each: neither doubled nor foreign
 	answered  atomic.Uint64 // pages
+	received  atomic.Uint64 // bytes
 
 	doubled, disordered, foreign, errors uint64
 	firstError                           string

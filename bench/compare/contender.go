@@ -32,6 +32,7 @@ type loads struct {
 var contenders = []contender{
 	{"klatch", "every message stored and synced before anybody gets it", []string{"klatch", "wrk"}, loads{chat: true, pages: true}, (*running).klatch},
 	{"baseline", "another klatch, given with --baseline", []string{"baseline"}, loads{chat: true}, (*running).baseline},
+	{"uwebsockets", "uWebSockets (C++) as Bun ships it, one thread, in memory", []string{"bun"}, loads{chat: true}, (*running).uWebSockets},
 	{"klatch-socketio", "the same klatch, to clients of Socket.IO", []string{"klatch"}, loads{chat: true}, (*running).klatchSocketIO},
 	{"centrifuge", "a chat on the Centrifuge library, in memory", []string{"centrifuge"}, loads{chat: true}, (*running).centrifuge},
 	{"centrifuge-synced", "the same, each message written to a file and synced first", []string{"centrifuge"}, loads{chat: true}, (*running).centrifugeSynced},
@@ -45,10 +46,11 @@ var contenders = []contender{
 
 // files is where the contenders come from.
 type files struct {
-	klatch   string // binary
-	baseline string // likewise, to compare with; may be empty
-	socketIO string // directory of server.mjs and its node_modules
-	express  string // likewise
+	klatch      string // binary
+	baseline    string // likewise, to compare with; may be empty
+	socketIO    string // directory of server.mjs and its node_modules
+	express     string // likewise
+	uWebSockets string // directory of server.ts and its node_modules
 }
 
 // running is a contender that has been started.
@@ -174,7 +176,7 @@ func chosen(names string, f files) (list []contender, err error) {
 		case i < 0:
 			return nil, fmt.Errorf("there is no server %q", name)
 		case name == "baseline" && f.baseline == "":
-			return nil, errors.New("the server baseline needs --baseline BINARY")
+			return nil, errors.New("the server baseline needs --baseline with a binary or a commit")
 		}
 		list = append(list, contenders[i])
 	}

@@ -13,7 +13,8 @@
 // is another binary of it, such as the last release (baseline). The others are
 // what one would build a chat from: the Centrifuge library; Socket.IO (server.mjs)
 // alone, with its Redis adapter, and with a row in PostgreSQL before each
-// broadcast; and NATS, which relays what clients write. The bare server is the
+// broadcast; NATS, which relays what clients write; and uWebSockets
+// (uwebsockets/server.ts), the fastest of them. The bare server is the
 // floor: what the kernel needs for the same deliveries.
 //
 // The curves (rooms-curve, hall-curve) measure latency and CPU at each rate up to
@@ -57,7 +58,6 @@ import (
 	"io"
 	"maps"
 	"os"
-	"os/exec"
 	"os/signal"
 	"path/filepath"
 	"slices"
@@ -88,6 +88,7 @@ type options struct {
 	files    files
 	servers  string
 	rounds   int
+	senders  int
 	duration time.Duration
 	rates    rates
 	json     bool
@@ -122,14 +123,16 @@ func parse(args []string, messages io.Writer) (o options, err error) {
 	f.SetOutput(messages)
 	f.StringVar(&o.servers, "servers", "", "`NAMES` of servers, with commas between (default: all)")
 	f.IntVar(&o.rounds, "rounds", 2, "how often everything is measured")
+	f.IntVar(&o.senders, "senders", 0, "users of each room who post (default: all, in turn)")
 	f.DurationVar(&o.duration, "duration", 0, "how long each load at a fixed rate is measured (default: the scenario's)")
 	f.Var(&o.rates, "rates", "`DELIVERIES` a second that curves measure, such as 4000,30000 (default: from 1000 to the knee)")
 	f.BoolVar(&o.json, "json", false, "print all results as JSON")
 	f.BoolVar(&o.check, "check", false, "only see whether every server works")
-	f.StringVar(&o.files.klatch, "klatch", "", "`BINARY` of klatch (default: built now)")
-	f.StringVar(&o.files.baseline, "baseline", "", "another `BINARY` of klatch, to compare with: the server baseline")
+	f.StringVar(&o.files.klatch, "klatch", "", "`BINARY` of klatch (default: make build)")
+	f.StringVar(&o.files.baseline, "baseline", "", "another klatch to compare with, the server baseline: a binary, or a `COMMIT` that is built into bin")
 	f.StringVar(&o.files.socketIO, "socketio", "bench/compare/socketio", "`DIRECTORY` of the Socket.IO server")
 	f.StringVar(&o.files.express, "express", "bench/compare/express", "`DIRECTORY` of the Express server")
+	f.StringVar(&o.files.uWebSockets, "uwebsockets", "bench/compare/uwebsockets", "`DIRECTORY` of the uWebSockets server")
 	f.Usage = func() {
 		fmt.Fprintf(messages, "usage: compare [flags] [SCENARIO ...]\n\nscenarios: %s\nservers:\n", namesOf(scenarios(options{})))
 		for _, c := range contenders {
@@ -174,20 +177,23 @@ func compare(ctx context.Context, o options, out, progress io.Writer) (err error
 
 // prepared builds klatch where it is needed and not given.
 func prepared(ctx context.Context, c *comparison, f files) (_ files, err error) {
-	for _, dir := range []*string{&f.socketIO, &f.express} {
+	for _, dir := range []*string{&f.socketIO, &f.express, &f.uWebSockets} {
 		if *dir, err = filepath.Abs(*dir); err != nil {
 			return f, err
 		}
 	}
-	isKlatch := func(one contender) bool { return slices.Contains(one.tools, "klatch") }
-	if f.klatch != "" || !slices.ContainsFunc(c.contenders, isKlatch) {
-		return f, nil
+	needs := func(tool string) bool {
+		return slices.ContainsFunc(c.contenders, func(one contender) bool { return slices.Contains(one.tools, tool) })
 	}
-	f.klatch = filepath.Join(c.house.dir, "klatch")
-	if said, err := exec.CommandContext(ctx, "go", "build", "-o", f.klatch, "./cli/klatch").CombinedOutput(); err != nil {
-		return f, fmt.Errorf("build klatch: %w\n%s", err, said)
+	if needs("klatch") && f.klatch == "" {
+		if f.klatch, err = buildWorkingTree(ctx); err != nil {
+			return f, err
+		}
 	}
-	return f, nil
+	if needs("baseline") {
+		f.baseline, err = baselineBinary(ctx, f.baseline, c.house.dir)
+	}
+	return f, err
 }
 
 func (c *comparison) report(out io.Writer, asJSON bool, had map[string]string) error {

@@ -29,6 +29,7 @@ func scenarios(o options) (all []scenario) {
 			all = append(all, scenario{Name: name, config: c})
 			continue
 		}
+		c.Senders = o.senders
 		curve := c.ToCurve()
 		c.Duration, curve.Duration = cmp.Or(o.duration, c.Duration), cmp.Or(o.duration, curve.Duration)
 		curve.Rates = o.rates

@@ -47,12 +47,12 @@ var (
 // columnsOf are the figures of a scenario. The bare server is a measure of what
 // a delivery costs, not of how many are possible: it cuts off who is slow.
 func columnsOf(kind bench.Kind) []column {
-	socketIO, both := []string{"socketio"}, []string{"socketio", "bare"}
+	socketIO, both := []string{"socketio"}, []string{"uwebsockets", "socketio", "bare"}
 	switch kind {
 	case bench.FindMax:
-		return []column{deliveries.ratioTo([]string{"socketio", "klatch"}), p50, p99, cpu.ratioTo(both), memory}
+		return []column{deliveries.ratioTo([]string{"uwebsockets", "socketio", "klatch"}), p50, p99, cpu.ratioTo(both), memory}
 	case bench.Curve:
-		return []column{deliveries.ratioTo([]string{"baseline", "centrifuge", "nats", "socketio"}), p50, p99, cpu, memory}
+		return []column{deliveries.ratioTo([]string{"baseline", "uwebsockets", "centrifuge", "nats", "socketio"}), p50, p99, cpu, memory}
 	case bench.Storm:
 		return []column{back.ratioTo(socketIO), entry, cpuBack.ratioTo(socketIO), before, afterwards}
 	case bench.Pages:

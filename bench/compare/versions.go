@@ -40,6 +40,8 @@ func versionOf(ctx context.Context, tool string, f files) string {
 			return ""
 		}
 		return dotted.FindString(firstLine(ctx, path, "--version"))
+	case "bun":
+		return packageVersion(filepath.Join(f.uWebSockets, "node_modules", tool))
 	case "socket.io":
 		return packageVersion(filepath.Join(f.socketIO, "node_modules", tool))
 	case "express", "compression":

@@ -1,0 +1,67 @@
+package main
+
+import (
+	"context"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+)
+
+// buildWorkingTree builds klatch with make, and returns the binary.
+func buildWorkingTree(ctx context.Context) (string, error) {
+	if _, err := output(exec.CommandContext(ctx, "make", "build")); err != nil {
+		return "", err
+	}
+	return filepath.Abs("bin/klatch")
+}
+
+// baselineBinary returns the binary of --baseline: the file of that name, or else
+// the commit of that name, built once into bin. The sources are unpacked in scratch.
+func baselineBinary(ctx context.Context, name, scratch string) (string, error) {
+	if info, err := os.Stat(name); err == nil && !info.IsDir() {
+		return filepath.Abs(name)
+	}
+	commit, err := output(exec.CommandContext(ctx, "git", "rev-parse", "--short", "--verify", "--end-of-options", name+"^{commit}"))
+	if err != nil {
+		return "", fmt.Errorf("--baseline %s is neither a file nor a commit: %w", name, err)
+	}
+	binary, err := filepath.Abs("bin/klatch-" + commit)
+	if err != nil {
+		return "", err
+	}
+	if _, err := os.Stat(binary); err == nil {
+		return binary, nil
+	}
+	return binary, buildCommit(ctx, commit, binary, filepath.Join(scratch, commit))
+}
+
+// buildCommit builds a commit with the settings of make build.
+func buildCommit(ctx context.Context, commit, binary, dir string) error {
+	if err := os.Mkdir(dir, 0o700); err != nil {
+		return err
+	}
+	build := exec.CommandContext(ctx, "go", "build", "-o", binary,
+		"-ldflags", "-X github.com/klatch-chat/klatch/cli/version.linked="+commit, "./cli/klatch")
+	build.Dir, build.Env = dir, append(os.Environ(), "CGO_ENABLED=0")
+	for _, cmd := range []*exec.Cmd{
+		exec.CommandContext(ctx, "git", "archive", "-o", dir+".tar", commit),
+		exec.CommandContext(ctx, "tar", "-xf", dir+".tar", "-C", dir),
+		build,
+	} {
+		if _, err := output(cmd); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// output runs a command and returns what it printed.
+func output(cmd *exec.Cmd) (string, error) {
+	out, err := cmd.CombinedOutput()
+	if err != nil {
+		return "", fmt.Errorf("%s: %w\n%s", strings.Join(cmd.Args[:2], " "), err, out)
+	}
+	return strings.TrimSpace(string(out)), nil
+}
