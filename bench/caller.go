@@ -4,12 +4,12 @@ import (
 	"bufio"
 	"bytes"
 	"context"
+	"crypto/tls"
 	"errors"
 	"fmt"
 	"io"
 	"net"
 	"net/http"
-	"strings"
 	"time"
 )
 
@@ -25,6 +25,7 @@ var errBigAnswer = errors.New("the answer is larger than any that was asked for"
 type caller struct {
 	ctx     context.Context
 	address string // of its node, IP:PORT
+	secure  bool
 
 	conn    net.Conn // nil: none, or one that nothing may follow on
 	release func() bool
@@ -34,8 +35,8 @@ type caller struct {
 }
 
 func newCaller(ctx context.Context, base string) *caller {
-	address := strings.TrimPrefix(strings.TrimRight(base, "/"), "http://")
-	return &caller{ctx: ctx, address: address, in: bufio.NewReaderSize(nil, 16<<10)}
+	address, secure := splitBase(base)
+	return &caller{ctx: ctx, address: address, secure: secure, in: bufio.NewReaderSize(nil, 16<<10)}
 }
 
 // reply is an answer. Its body is valid until the next exchange.
@@ -113,7 +114,10 @@ func (c *caller) dial() error {
 	}
 	c.conn = conn
 	c.release = context.AfterFunc(c.ctx, func() { _ = conn.Close() })
-	c.in.Reset(conn)
+	if c.secure {
+		c.conn = tls.Client(conn, clientTLS)
+	}
+	c.in.Reset(c.conn)
 	return nil
 }
 

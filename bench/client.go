@@ -41,6 +41,7 @@ type Client struct {
 	fd         int        // -1: none
 	generation int32      // of fd, so that a late event meets nobody
 	out        []byte     // what the socket has not taken yet
+	tls        *tlsStream // nil: plain
 	armed      bool       // waiting for the socket to take it
 
 	number uint32 // of the next post; owned by the pacer
@@ -159,7 +160,7 @@ func (c *Client) handshake() ([]byte, error) {
 		return nil, err
 	}
 	var b bytes.Buffer
-	host := strings.TrimPrefix(c.base, "http://")
+	host, _ := splitBase(c.base)
 	fmt.Fprintf(&b, "GET %s HTTP/1.1\r\nHost: %s\r\nConnection: Upgrade\r\nUpgrade: websocket\r\n"+
 		"Sec-WebSocket-Version: 13\r\nSec-WebSocket-Key: AAAAAAAAAAAAAAAAAAAAAA==\r\n", path, host)
 	if err := header.Write(&b); err != nil {

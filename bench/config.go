@@ -27,7 +27,7 @@ const (
 type Config struct {
 	Summary  string // of a scenario, for --help
 	Kind     Kind
-	URLs     []string // base addresses of the nodes, http://host:port; clients take turns
+	URLs     []string // base addresses of the nodes, http://IP:PORT or https://IP:PORT; clients take turns
 	Protocol Protocol // that they speak; nil: klatch's, in JSON, with Secret
 	Secret   []byte   // the HS256 secret of --auth-jwt-secret: users and rooms are made by token
 
@@ -122,12 +122,18 @@ func (c Config) Validate() error {
 	return nil
 }
 
+// splitBase returns the IP:PORT of a node, and whether it speaks TLS.
+func splitBase(base string) (address string, secure bool) {
+	address, secure = strings.CutPrefix(strings.TrimRight(base, "/"), "https://")
+	return strings.TrimPrefix(address, "http://"), secure
+}
+
 // parseBase reads the address of a node. Names are not looked up: a bench says
 // which machine it means.
 func parseBase(base string) (netip.AddrPort, error) {
-	rest, ok := strings.CutPrefix(strings.TrimRight(base, "/"), "http://")
-	if !ok {
-		return netip.AddrPort{}, fmt.Errorf("%s: the load generator speaks plain http://", base)
+	rest, secure := splitBase(base)
+	if !secure && !strings.HasPrefix(base, "http://") {
+		return netip.AddrPort{}, fmt.Errorf("%s: the load generator speaks http:// and https://", base)
 	}
 	if strings.HasPrefix(rest, "localhost:") {
 		rest = "127.0.0.1" + strings.TrimPrefix(rest, "localhost")

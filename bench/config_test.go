@@ -43,7 +43,7 @@ func TestValidate(t *testing.T) {
 		"the posts a second must be 0":    func(c *Config) { c.Kind, c.Messages, c.Posts = Pages, 50, -1 },
 		"49 messages are too few to":      func(c *Config) { c.Kind, c.Messages = Pages, 49 },
 		"49 messages are too few":         func(c *Config) { c.Kind, c.Messages = History, 49 },
-		"speaks plain http://":            func(c *Config) { c.URLs = []string{"https://127.0.0.1:1"} },
+		"speaks http:// and https://":     func(c *Config) { c.URLs = []string{"wss://127.0.0.1:1"} },
 		"want http://ADDRESS:PORT":        func(c *Config) { c.URLs = []string{"http://example.org:80"} },
 		"want http://ADDRESS:PORT with a": func(c *Config) { c.URLs = append(c.URLs, "http://127.0.0.1") },
 	} {

@@ -19,6 +19,7 @@ import (
 // sends it to all. What it does wrong is the test's.
 type fake struct {
 	url    string
+	secure bool                                 // serve TLS
 	refuse int                                  // handshakes to answer with 503 first
 	wrong  func(n int, message []byte) [][]byte // what to send for the n-th message; nil: itself
 	wg     sync.WaitGroup
@@ -32,7 +33,12 @@ type fake struct {
 
 // start serves until the test's end.
 func (f *fake) start(t *testing.T) *fake {
-	s := httptest.NewServer(http.HandlerFunc(f.serve))
+	s := httptest.NewUnstartedServer(http.HandlerFunc(f.serve))
+	if f.secure {
+		s.StartTLS()
+	} else {
+		s.Start()
+	}
 	f.url = s.URL
 	t.Cleanup(func() {
 		s.Close()

@@ -29,8 +29,9 @@ type loop struct {
 	over bool
 
 	// Owned by the goroutine.
-	events [loopEvents]unix.EpollEvent
-	buffer []byte
+	events    [loopEvents]unix.EpollEvent
+	buffer    []byte
+	encrypted []byte // what TLS has yet to decrypt
 }
 
 // bellIndex marks the bell's events; the others carry a client's index.
@@ -46,7 +47,7 @@ func newLoop(f *fleet) (*loop, error) {
 		_ = unix.Close(set)
 		return nil, os.NewSyscallError("eventfd", err)
 	}
-	l := &loop{fleet: f, tally: newTally(), set: set, bell: bell, stopped: make(chan struct{}), buffer: make([]byte, loopBytes)}
+	l := &loop{fleet: f, tally: newTally(), set: set, bell: bell, stopped: make(chan struct{}), buffer: make([]byte, loopBytes), encrypted: make([]byte, loopBytes)}
 	event := unix.EpollEvent{Events: unix.EPOLLIN, Fd: bellIndex}
 	if err := unix.EpollCtl(set, unix.EPOLL_CTL_ADD, bell, &event); err != nil {
 		l.closeSet()
@@ -204,12 +205,18 @@ func (l *loop) connected(c *Client) error {
 		return err
 	}
 	c.phase = handshaking
+	_, secure := splitBase(c.base)
 	c.mu.Lock()
-	defer c.mu.Unlock()
-	c.out = append(c.out, request...)
-	err = l.flushLocked(c)
+	if !secure {
+		c.out = append(c.out, request...)
+		err = l.flushLocked(c)
+	}
 	c.armed = len(c.out) > 0
 	l.interest(c)
+	c.mu.Unlock()
+	if secure {
+		return c.startTLS(request)
+	}
 	return err
 }
 
@@ -231,10 +238,23 @@ func (c *Client) send(op byte, payload []byte) bool {
 	p := appendFrame((*scratch)[:0], op, payload)
 	*scratch = p
 	c.mu.Lock()
-	defer c.mu.Unlock()
-	if c.fd < 0 || len(c.out) > maxUnsent {
-		return false
+	s := c.tls
+	ok := c.fd >= 0 && len(c.out) <= maxUnsent
+	if s == nil {
+		defer c.mu.Unlock()
+		return ok && c.writeLocked(p)
 	}
+	ok = ok && s.established
+	c.mu.Unlock() // conn writes through s, which locks
+	if ok {
+		_, err := s.conn.Write(p)
+		ok = err == nil
+	}
+	return ok
+}
+
+// writeLocked writes to the socket, and queues what it does not take.
+func (c *Client) writeLocked(p []byte) bool {
 	if len(c.out) == 0 {
 		n, err := unix.Write(c.fd, p)
 		if err != nil && err != unix.EAGAIN && err != unix.EINTR {
@@ -267,7 +287,7 @@ func (l *loop) readable(c *Client) {
 			l.buffer = make([]byte, 2*len(l.buffer))
 		}
 		k := copy(l.buffer, c.rest)
-		n, err := unix.Read(c.fd, l.buffer[k:])
+		n, err := c.read(l.buffer[k:])
 		switch {
 		case err == unix.EAGAIN || err == unix.EINTR:
 			return
@@ -295,6 +315,13 @@ func (l *loop) readable(c *Client) {
 	}
 }
 
+func (c *Client) read(p []byte) (int, error) {
+	if c.tls != nil {
+		return c.tls.read(p)
+	}
+	return unix.Read(c.fd, p)
+}
+
 // end closes the connection and reports it.
 func (l *loop) end(c *Client, err error) {
 	wasReady := c.ready
@@ -308,9 +335,13 @@ func (l *loop) hangUp(c *Client) {
 	if c.fd >= 0 {
 		_ = unix.Close(c.fd)
 	}
-	c.fd, c.out, c.armed = -1, nil, false
+	s := c.tls
+	c.fd, c.out, c.armed, c.tls = -1, nil, false, nil
 	c.generation++
 	c.mu.Unlock()
+	if s != nil {
+		s.cancel()
+	}
 	c.phase, c.ready, c.rest, c.pieces = closed, false, nil, nil
 }
 

@@ -7,6 +7,8 @@ import "errors"
 // loop needs epoll: elsewhere nothing can be measured.
 type loop struct{ tally tally }
 
+type tlsStream struct{}
+
 var (
 	errLinux  = errors.New("the load generator needs Linux (epoll)")
 	errClosed = errors.New("the server closed the connection")

@@ -15,6 +15,7 @@ type Result struct {
 	Began    time.Time `json:"began"`
 	Kind     Kind      `json:"kind"`
 	Protocol string    `json:"protocol"`
+	TLS      bool      `json:"tls,omitempty"`
 	Users    int       `json:"users"`
 	Rooms    int       `json:"rooms"`
 	Rate     float64   `json:"posts_per_second,omitempty"`

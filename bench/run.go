@@ -36,6 +36,9 @@ func newRun(cfg Config) *run {
 		Kind: cfg.Kind, Protocol: cfg.Protocol.Name(), Users: cfg.Users, Rooms: cfg.Rooms,
 		Rate: cfg.Rate, Body: cfg.Body, Began: time.Now().UTC().Truncate(time.Second),
 	}
+	for _, base := range cfg.URLs {
+		_, r.result.TLS = splitBase(base)
+	}
 	if cfg.Kind == Pages {
 		r.result.Protocol = "HTTP/1.1"
 	}

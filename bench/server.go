@@ -34,6 +34,7 @@ type ServerConfig struct {
 	Secret []byte   // a new one if empty
 	Args   []string // further flags of serve
 	Stderr io.Writer
+	TLS    bool // serve with a self-signed certificate, which is written into Data
 }
 
 const (
@@ -52,6 +53,13 @@ func StartServer(ctx context.Context, c ServerConfig) (*Server, error) {
 		c.Secret = []byte(hex.EncodeToString(b))
 	}
 	args := append([]string{"serve", "--addr", c.Addr, "--data", c.Data, "--ops-addr", "127.0.0.1:0", "--rate-limit", "off"}, c.Args...)
+	if c.TLS {
+		cert, key, err := WriteCertificate(c.Data)
+		if err != nil {
+			return nil, err
+		}
+		args = append(args, "--tls-cert", cert, "--tls-key", key)
+	}
 	s := &Server{Secret: c.Secret, Data: c.Data, cmd: exec.Command(c.Binary, args...), exited: make(chan error, 1)}
 	s.cmd.Env = append(environ(), "KLATCH_AUTH_JWT_SECRET="+string(c.Secret))
 	s.cmd.Stderr = c.Stderr
@@ -67,7 +75,7 @@ func StartServer(ctx context.Context, c ServerConfig) (*Server, error) {
 	go func() {
 		lines := bufio.NewScanner(out)
 		for lines.Scan() {
-			if address, _, _ := strings.Cut(lines.Text(), " "); strings.HasPrefix(address, "http://") {
+			if address, _, _ := strings.Cut(lines.Text(), " "); strings.HasPrefix(address, "http://") || strings.HasPrefix(address, "https://") {
 				select {
 				case addresses <- strings.TrimRight(address, "/"):
 				default:

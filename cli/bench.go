@@ -60,7 +60,7 @@ func runBench(c *cli.Context) error {
 func (p *benchPlan) run(ctx context.Context, c *cli.Context) (r bench.Result, err error) {
 	p.server = runningServer(p.config.URLs)
 	if len(p.config.URLs) == 0 {
-		own, err := startOwnServer(ctx, c.App.ErrWriter, p.config)
+		own, err := startOwnServer(ctx, c.App.ErrWriter, p.config, c.Bool("tls"))
 		if err != nil {
 			return r, err
 		}

@@ -41,9 +41,10 @@ func benchDescription() string {
 
 func benchFlags() []cli.Flag {
 	return []cli.Flag{
-		&cli.StringSliceFlag{Name: "url", Usage: "base `ADDRESS` of a running node, http://IP:PORT; may repeat, to spread the users of each room over several nodes"},
+		&cli.StringSliceFlag{Name: "url", Usage: "base `ADDRESS` of a running node, http://IP:PORT or https://IP:PORT (the certificate is not verified); may repeat, to spread the users of each room over several nodes"},
 		&cli.StringSliceFlag{Name: "metrics", Usage: "`ADDRESS` of a node's metrics (its --ops-addr), to measure its CPU and memory; may repeat, for the sum of all"},
 		&cli.StringFlag{Name: "auth-jwt-secret", Usage: "the `SECRET` of the nodes of --url", EnvVars: []string{config.EnvName("auth-jwt-secret")}},
+		&cli.BoolFlag{Name: "tls", Usage: "start the server with a self-signed certificate, and connect over TLS"},
 		&cli.StringFlag{Name: "protocol", Usage: "`FORMAT` of the users' frames: json, cbor or socketio (klatch's protocol over Socket.IO)", Value: "json"},
 		&cli.IntFlag{Name: "users", Usage: "connections", DefaultText: ofScenario},
 		&cli.IntFlag{Name: "rooms", Usage: "number of rooms", DefaultText: ofScenario},

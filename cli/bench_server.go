@@ -24,7 +24,7 @@ type ownServer struct {
 const spareConnections = 1024
 
 // startOwnServer starts this program with a new data directory.
-func startOwnServer(ctx context.Context, stderr io.Writer, cfg bench.Config) (*ownServer, error) {
+func startOwnServer(ctx context.Context, stderr io.Writer, cfg bench.Config, tls bool) (*ownServer, error) {
 	connections := cfg.Users + cfg.Rooms
 	if err := enoughDescriptors(connections); err != nil {
 		return nil, err
@@ -38,7 +38,7 @@ func startOwnServer(ctx context.Context, stderr io.Writer, cfg bench.Config) (*o
 		return nil, err
 	}
 	s := &ownServer{said: &tail{}, stderr: stderr}
-	s.Server, err = bench.StartServer(ctx, bench.ServerConfig{Binary: self, Data: data, Stderr: s.said, Args: []string{
+	s.Server, err = bench.StartServer(ctx, bench.ServerConfig{Binary: self, Data: data, TLS: tls, Stderr: s.said, Args: []string{
 		"--max-connections", strconv.Itoa(connections + spareConnections),
 		"--max-user-connections", "0", "--max-address-connections", "0",
 	}})

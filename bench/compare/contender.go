@@ -26,14 +26,15 @@ type contender struct {
 type loads struct {
 	chat  bool // messages to the room's clients
 	pages bool // pages of messages over HTTP
+	tls   bool // chat over TLS
 }
 
 // contenders are all servers, in the order of the tables.
 var contenders = []contender{
-	{"klatch", "every message stored and synced before anybody gets it", []string{"klatch", "wrk"}, loads{chat: true, pages: true}, (*running).klatch},
-	{"baseline", "another klatch, given with --baseline", []string{"baseline"}, loads{chat: true}, (*running).baseline},
-	{"uwebsockets", "uWebSockets (C++) as Bun ships it, one thread, in memory", []string{"bun"}, loads{chat: true}, (*running).uWebSockets},
-	{"klatch-socketio", "the same klatch, to clients of Socket.IO", []string{"klatch"}, loads{chat: true}, (*running).klatchSocketIO},
+	{"klatch", "every message stored and synced before anybody gets it", []string{"klatch", "wrk"}, loads{chat: true, pages: true, tls: true}, (*running).klatch},
+	{"baseline", "another klatch, given with --baseline", []string{"baseline"}, loads{chat: true, tls: true}, (*running).baseline},
+	{"uwebsockets", "uWebSockets (C++) as Bun ships it, one thread, in memory", []string{"bun"}, loads{chat: true, tls: true}, (*running).uWebSockets},
+	{"klatch-socketio", "the same klatch, to clients of Socket.IO", []string{"klatch"}, loads{chat: true, tls: true}, (*running).klatchSocketIO},
 	{"centrifuge", "a chat on the Centrifuge library, in memory", []string{"centrifuge"}, loads{chat: true}, (*running).centrifuge},
 	{"centrifuge-synced", "the same, each message written to a file and synced first", []string{"centrifuge"}, loads{chat: true}, (*running).centrifugeSynced},
 	{"socketio", "Socket.IO, one process, in memory", []string{"socket.io", "node"}, loads{chat: true}, (*running).socketIO},
@@ -44,13 +45,15 @@ var contenders = []contender{
 	{"express", "Express, a process for each core, PostgreSQL, and answers kept in Redis", []string{"express", "compression", "node", "redis-server", "postgres", "wrk"}, loads{pages: true}, (*running).express},
 }
 
-// files is where the contenders come from.
+// files is where the contenders come from, and how they listen.
 type files struct {
 	klatch      string // binary
 	baseline    string // likewise, to compare with; may be empty
 	socketIO    string // directory of server.mjs and its node_modules
 	express     string // likewise
 	uWebSockets string // directory of server.ts and its node_modules
+
+	tls bool
 }
 
 // running is a contender that has been started.
@@ -102,7 +105,7 @@ func (r *running) process(ctx context.Context, cmd *exec.Cmd, sign string, end s
 
 // listener starts a process that prints the http address where it listens.
 func (r *running) listener(ctx context.Context, cmd *exec.Cmd) error {
-	p, err := r.process(ctx, cmd, "http://", syscall.SIGTERM)
+	p, err := r.process(ctx, cmd, " on http", syscall.SIGTERM)
 	if err != nil {
 		return err
 	}
@@ -116,7 +119,7 @@ func (r *running) baseline(ctx context.Context) error { return r.klatchOf(ctx, r
 
 func (r *running) klatchOf(ctx context.Context, binary string) error {
 	var said tail
-	s, err := bench.StartServer(ctx, bench.ServerConfig{Binary: binary, Data: r.dir, Stderr: &said})
+	s, err := bench.StartServer(ctx, bench.ServerConfig{Binary: binary, Data: r.dir, TLS: r.files.tls, Stderr: &said})
 	if err != nil {
 		return fmt.Errorf("%w:\n%s", err, &said)
 	}
@@ -165,10 +168,12 @@ func (r *running) self(ctx context.Context, role string) error {
 }
 
 // chosen returns the contenders of these names, with commas between, or all that
-// there are files for.
+// can run as f says.
 func chosen(names string, f files) (list []contender, err error) {
 	if names == "" {
-		return slices.DeleteFunc(slices.Clone(contenders), func(c contender) bool { return c.name == "baseline" && f.baseline == "" }), nil
+		return slices.DeleteFunc(slices.Clone(contenders), func(c contender) bool {
+			return c.name == "baseline" && f.baseline == "" || f.tls && !c.does.tls
+		}), nil
 	}
 	for name := range strings.SplitSeq(names, ",") {
 		i := slices.IndexFunc(contenders, func(c contender) bool { return c.name == name })
@@ -177,6 +182,8 @@ func chosen(names string, f files) (list []contender, err error) {
 			return nil, fmt.Errorf("there is no server %q", name)
 		case name == "baseline" && f.baseline == "":
 			return nil, errors.New("the server baseline needs --baseline with a binary or a commit")
+		case f.tls && !contenders[i].does.tls:
+			return nil, fmt.Errorf("the server %s is not set up for --tls", name)
 		}
 		list = append(list, contenders[i])
 	}

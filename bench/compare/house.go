@@ -139,10 +139,10 @@ func (p *process) stop() error {
 	return errors.Join(err, p.house.guard.forget(p.pid()))
 }
 
-// address is the http address that a process has printed.
+// address is the URL that a process has printed, as in "NAME on URL".
 func (p *process) address() string {
-	_, rest, _ := strings.Cut(p.ready, "http://")
-	return "http://" + rest
+	_, rest, _ := strings.Cut(p.ready, " on ")
+	return rest
 }
 
 // tail keeps the end of what is written to it.

@@ -126,6 +126,7 @@ func parse(args []string, messages io.Writer) (o options, err error) {
 	f.IntVar(&o.senders, "senders", 0, "users of each room who post (default: all, in turn)")
 	f.DurationVar(&o.duration, "duration", 0, "how long each load at a fixed rate is measured (default: the scenario's)")
 	f.Var(&o.rates, "rates", "`DELIVERIES` a second that curves measure, such as 4000,30000 (default: from 1000 to the knee)")
+	f.BoolVar(&o.files.tls, "tls", false, "connect over TLS: only klatch, baseline, klatch-socketio and uwebsockets, and no newest-page")
 	f.BoolVar(&o.json, "json", false, "print all results as JSON")
 	f.BoolVar(&o.check, "check", false, "only see whether every server works")
 	f.StringVar(&o.files.klatch, "klatch", "", "`BINARY` of klatch (default: make build)")

@@ -35,6 +35,9 @@ func scenarios(o options) (all []scenario) {
 		curve.Rates = o.rates
 		all = append(all, scenario{Name: name, config: c}, scenario{Name: name + "-max", config: c.ToFindMax()}, scenario{Name: name + "-curve", config: curve})
 	}
+	if o.files.tls {
+		return all
+	}
 	c := newestPage
 	c.Duration = cmp.Or(o.duration, c.Duration)
 	for _, who := range askers {
@@ -214,7 +217,7 @@ func (c *comparison) checkOne(ctx context.Context, one contender) error {
 	if err != nil {
 		return err
 	}
-	if one.does.pages {
+	if one.does.pages && !c.files.tls {
 		err = r.checkPages(ctx)
 	}
 	if one.does.chat {
