@@ -20,6 +20,8 @@ type Client struct {
 	State  any
 	Cursor []byte // the last one the server gave, where it gives any
 
+	background int // it is also in so many rooms after Room
+
 	fleet *fleet
 	loop  *loop
 	base  string // address of its node
@@ -35,7 +37,7 @@ type Client struct {
 	refusal refusal
 	order   *sequence
 	lastID  [idLength]byte
-	heads   [][idLength]byte // the last id of each node's senders
+	heads   [][idLength]byte // the last id of each node's senders, in each room
 
 	mu         sync.Mutex // the connection, shared with the pacer
 	fd         int        // -1: none
@@ -66,7 +68,9 @@ type refusal struct {
 const codeNone = 1006
 
 // RoomName is the name of the client's room.
-func (c *Client) RoomName() string { return "bench-" + strconv.Itoa(c.Room) }
+func (c *Client) RoomName() string { return roomName(c.Room) }
+
+func roomName(room int) string { return "bench-" + strconv.Itoa(room) }
 
 // Name is the name of the client's user.
 func (c *Client) Name() string { return "bench-user-" + strconv.Itoa(c.Index) }
@@ -117,16 +121,20 @@ func (c *Client) Delivered(body, id []byte) {
 // numbered, and so are the messages of each of them.
 func (c *Client) check(m mark, id []byte) {
 	t := &c.loop.tally
+	rooms, senders, nodes := c.fleet.cfg.Rooms, c.fleet.sendersPerRoom(), max(1, len(c.fleet.cfg.URLs))
 	if c.order == nil {
-		c.order = newSequence(c.fleet.sendersPerRoom())
-		c.heads = make([][idLength]byte, max(1, len(c.fleet.cfg.URLs)))
+		c.order = newSequence((c.background + 1) * senders)
+		c.heads = make([][idLength]byte, (c.background+1)*nodes)
 	}
-	i := m.sender / c.fleet.cfg.Rooms
-	if m.sender%c.fleet.cfg.Rooms != c.Room || i < 0 || i >= len(c.order.next) {
+	i, room := m.sender/rooms, m.sender%rooms-c.Room // 0 is the client's own
+	if room < 0 {
+		room += rooms
+	}
+	if room > c.background || m.sender < 0 || i >= senders {
 		t.foreign++
 		return
 	}
-	switch c.order.take(i, m.number) {
+	switch c.order.take(room*senders+i, m.number) {
 	case again:
 		t.doubled++
 		return
@@ -137,7 +145,7 @@ func (c *Client) check(m mark, id []byte) {
 	}
 	t.delivered.Add(1)
 	if len(id) == len(c.lastID) {
-		if !c.rises(nodeOf(m.sender, c.fleet.cfg.Rooms, len(c.heads)), id) {
+		if !c.rises(room*nodes+nodeOf(m.sender, rooms, nodes), id) {
 			t.disordered++
 		}
 		copy(c.lastID[:], id)
@@ -146,8 +154,8 @@ func (c *Client) check(m mark, id []byte) {
 
 // rises reports whether a node's id is above those that it gave before. The ids
 // of two nodes may come in any order: they meet only where the messages do.
-func (c *Client) rises(node int, id []byte) bool {
-	head := c.heads[node][:]
+func (c *Client) rises(i int, id []byte) bool {
+	head := c.heads[i][:]
 	before := bytes.Compare(id, head)
 	copy(head, id)
 	return before > 0

@@ -1,6 +1,7 @@
 package bench
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"maps"
@@ -21,6 +22,7 @@ const (
 	Storm   Kind = "storm"    // cut all connections at once, and have all come back
 	History Kind = "history"  // load random pages of a large room
 	Pages   Kind = "pages"    // read the newest pages of many rooms over HTTP while messages come
+	Readers Kind = "readers"  // post at a rate to clients that behave like the web page; klatch only
 )
 
 // Config is one run.
@@ -44,6 +46,12 @@ type Config struct {
 
 	NoCache bool // Pages: ask with Cache-Control: no-cache, so that the server answers without its caches
 
+	Background int  // Readers: further rooms that each user is in, and does not have open
+	Passive    bool // Readers: first measure the same posts with clients that only listen
+
+	// Restart, if set, restarts the server after Readers has stored its Messages.
+	Restart func(context.Context) (*Server, error)
+
 	MaxP99 time.Duration // FindMax, Curve: the bound to keep
 	Rates  []float64     // Curve: deliveries a second to measure; none: from 1,000 to the highest that keeps the bound
 
@@ -61,12 +69,14 @@ type Progress struct {
 
 // Scenarios are the named loads: as data, for the command line and the docs.
 var Scenarios = map[string]Config{
-	"rooms":   {Summary: "1,000 users in 50 rooms of 20, 200 posts a second", Kind: Fanout, Users: 1000, Rooms: 50, Rate: 200, Body: 200, Warmup: 2 * time.Second, Duration: 15 * time.Second},
-	"hall":    {Summary: "1,000 users in one room, 20 posts a second", Kind: Fanout, Users: 1000, Rooms: 1, Rate: 20, Body: 200, Warmup: 2 * time.Second, Duration: 15 * time.Second},
-	"idle":    {Summary: "hold 15,000 connections, and tell what one costs", Kind: Idle, Users: 15000, Rooms: 750, Duration: 30 * time.Second},
-	"storm":   {Summary: "cut 10,000 sessions off, and have all come back at once", Kind: Storm, Users: 10000, Rooms: 500, Messages: 5, Body: 200, Duration: time.Minute},
-	"history": {Summary: "random pages of a room with 100,000 messages, 200 a second", Kind: History, Users: 50, Rooms: 1, Rate: 200, Messages: 100_000, Body: 200, Warmup: time.Second, Duration: 15 * time.Second},
-	"pages":   {Summary: "1,000 users read the newest pages of 200 rooms, 2,000 a second, with 50 posts a second", Kind: Pages, Users: 1000, Rooms: 200, Rate: 2000, Posts: 50, Messages: 200, Body: 200, Warmup: 2 * time.Second, Duration: 15 * time.Second},
+	"rooms":     {Summary: "1,000 users in 50 rooms of 20, 200 posts a second", Kind: Fanout, Users: 1000, Rooms: 50, Rate: 200, Body: 200, Warmup: 2 * time.Second, Duration: 15 * time.Second},
+	"hall":      {Summary: "1,000 users in one room, 20 posts a second", Kind: Fanout, Users: 1000, Rooms: 1, Rate: 20, Body: 200, Warmup: 2 * time.Second, Duration: 15 * time.Second},
+	"idle":      {Summary: "hold 15,000 connections, and tell what one costs", Kind: Idle, Users: 15000, Rooms: 750, Duration: 30 * time.Second},
+	"storm":     {Summary: "cut 10,000 sessions off, and have all come back at once", Kind: Storm, Users: 10000, Rooms: 500, Messages: 5, Body: 200, Duration: time.Minute},
+	"history":   {Summary: "random pages of a room with 100,000 messages, 200 a second", Kind: History, Users: 50, Rooms: 1, Rate: 200, Messages: 100_000, Body: 200, Warmup: time.Second, Duration: 15 * time.Second},
+	"pages":     {Summary: "1,000 users read the newest pages of 200 rooms, 2,000 a second, with 50 posts a second", Kind: Pages, Users: 1000, Rooms: 200, Rate: 2000, Posts: 50, Messages: 200, Body: 200, Warmup: 2 * time.Second, Duration: 15 * time.Second},
+	"readers":   {Summary: "1,000 users like the web page in rooms of 200, 25 posts a second, against passive listeners", Kind: Readers, Passive: true, Users: 1000, Rooms: 5, Rate: 25, Messages: 200, Body: 200, Warmup: time.Second, Duration: 15 * time.Second},
+	"community": {Summary: "1,000 users like the web page, each in 5 of 50 rooms with 2,000,000 messages, 50 posts a second", Kind: Readers, Users: 1000, Rooms: 50, Background: 4, Rate: 50, Messages: 40_000, Body: 200, Warmup: 2 * time.Second, Duration: 30 * time.Second},
 }
 
 // ToFindMax turns a fanout into the search for its highest rate.
@@ -107,6 +117,8 @@ func (c Config) Validate() error {
 		return fmt.Errorf("a body needs %d bytes for its mark", minBody)
 	case c.Stalled < 0 || c.Stalled >= c.Users || c.Stalled > 0 && c.Kind != Fanout:
 		return fmt.Errorf("%d of %d users cannot stall", c.Stalled, c.Users)
+	case c.Background < 0 || c.Background >= c.Rooms || c.Background > 0 && c.Kind != Readers:
+		return fmt.Errorf("a user cannot be in %d of %d rooms", c.Background+1, c.Rooms)
 	case c.Senders < 0:
 		return errors.New("the senders of a room must be 0 or more")
 	case c.Posts < 0:

@@ -34,6 +34,7 @@ func TestValidate(t *testing.T) {
 		"0 users cannot be in 2 rooms":    func(c *Config) { c.Users = 0 },
 		"10 users cannot be in 11 rooms":  func(c *Config) { c.Rooms = 11 },
 		"the senders of a room must be":   func(c *Config) { c.Senders = -1 },
+		"cannot be in 3 of 2 rooms":       func(c *Config) { c.Kind, c.Background = Readers, 2 },
 		"the rate must be above 0":        func(c *Config) { c.Rate = -1 },
 		"the rates must be above 0":       func(c *Config) { c.Rates = []float64{1000, 0} },
 		"the duration must be above 0":    func(c *Config) { c.Duration = 0 },

@@ -56,7 +56,7 @@ func newFleet(cfg Config) (*fleet, error) {
 		f.loops = append(f.loops, l)
 	}
 	for i := range cfg.Users {
-		c := &Client{Index: i, Room: i % cfg.Rooms, fleet: f, fd: -1}
+		c := &Client{Index: i, Room: i % cfg.Rooms, background: cfg.Background, fleet: f, fd: -1}
 		c.base = cfg.URLs[nodeOf(i, cfg.Rooms, len(cfg.URLs))]
 		c.loop = f.loops[i%len(f.loops)]
 		c.narrow = i < cfg.Stalled

@@ -57,8 +57,12 @@ func (k *klatch) sign(c *Client) error {
 }
 
 func (k *klatch) token(c *Client) (string, error) {
+	rooms := []string{c.RoomName()}
+	for i := range c.background {
+		rooms = append(rooms, roomName((c.Room+1+i)%c.fleet.cfg.Rooms))
+	}
 	claims := jwt.MapClaims{
-		"sub": c.Name(), "rooms": []string{c.RoomName()}, "exp": time.Now().Add(24 * time.Hour).Unix(),
+		"sub": c.Name(), "rooms": rooms, "exp": time.Now().Add(24 * time.Hour).Unix(),
 	}
 	return jwt.NewWithClaims(jwt.SigningMethodHS256, claims).SignedString(k.secret)
 }

@@ -55,7 +55,10 @@ func (p *pacer) run(ctx context.Context, since func() int64) error {
 }
 
 // fanout connects the users, posts at a rate, and checks what is delivered.
-func (r *run) fanout(ctx context.Context) error {
+func (r *run) fanout(ctx context.Context) error { return r.fanoutOf(ctx, r.post) }
+
+// fanoutOf is fanout with send in the place of post.
+func (r *run) fanoutOf(ctx context.Context, send func(i int, at int64) bool) error {
 	f, err := newFleet(r.cfg)
 	if err != nil {
 		return err
@@ -71,7 +74,7 @@ func (r *run) fanout(ctx context.Context) error {
 		c.loop.do(func() { c.loop.pause(c, true) })
 	}
 	p := r.pacer()
-	p.send = r.post
+	p.send = send
 	watch, received := r.watch(f), f.received()
 	f.countFrom(f.since() + int64(r.cfg.Warmup))
 	err = p.run(ctx, f.since)
@@ -101,7 +104,10 @@ func (r *run) connect(ctx context.Context) error {
 // untilQuiet waits until the server has sent nothing for a moment, or for long
 // enough. The notices of new members and of presence are not part of the load.
 func (r *run) untilQuiet(ctx context.Context) {
-	const quiet = 200 * time.Millisecond
+	quiet := 200 * time.Millisecond
+	if r.cfg.Kind == Readers { // it compares bytes, and klatch sends presence once a second
+		quiet = 1100 * time.Millisecond
+	}
 	deadline := time.Now().Add(r.settleFor)
 	for had := uint64(0); had != r.fleet.received() && time.Now().Before(deadline) && ctx.Err() == nil; {
 		had = r.fleet.received()
@@ -109,13 +115,15 @@ func (r *run) untilQuiet(ctx context.Context) {
 	}
 }
 
-// post has one user post. A stride through the users changes the room with every post.
-func (r *run) post(i int, at int64) bool {
+func (r *run) post(i int, at int64) bool { return r.postAs(r.sender(i), at) }
+
+// sender returns the user of the i-th post. A stride through the users changes the room with every post.
+func (r *run) sender(i int) *Client {
 	senders := r.fleet.clients[r.cfg.Stalled:]
 	if n := r.cfg.Senders * r.cfg.Rooms; n > 0 {
 		senders = senders[:min(n, len(senders))]
 	}
-	return r.postAs(senders[i%len(senders)], at)
+	return senders[i%len(senders)]
 }
 
 func (r *run) postAs(c *Client, at int64) bool {
@@ -148,7 +156,9 @@ func (r *run) untilDelivered(ctx context.Context, want uint64) error {
 func (r *run) expected() (n uint64) {
 	readers := make([]uint64, r.cfg.Rooms)
 	for _, c := range r.fleet.clients[r.cfg.Stalled:] {
-		readers[c.Room]++
+		for i := range c.background + 1 {
+			readers[(c.Room+i)%r.cfg.Rooms]++
+		}
 	}
 	for _, c := range r.fleet.clients {
 		n += uint64(c.number) * readers[c.Room]

@@ -6,6 +6,7 @@ import (
 	"os"
 	"sync"
 	"syscall"
+	"time"
 
 	"golang.org/x/sys/unix"
 )
@@ -31,7 +32,8 @@ type loop struct {
 	// Owned by the goroutine.
 	events    [loopEvents]unix.EpollEvent
 	buffer    []byte
-	encrypted []byte // what TLS has yet to decrypt
+	encrypted []byte  // what TLS has yet to decrypt
+	timers    []timer // in the order in which they are due
 }
 
 // bellIndex marks the bell's events; the others carry a client's index.
@@ -83,7 +85,7 @@ func (l *loop) run() {
 	defer close(l.stopped)
 	defer l.closeSet()
 	for !l.over {
-		n, err := unix.EpollWait(l.set, l.events[:], -1)
+		n, err := unix.EpollWait(l.set, l.events[:], l.runTimers())
 		if err != nil && err != unix.EINTR {
 			return // of a set of ours: cannot be
 		}
@@ -91,6 +93,30 @@ func (l *loop) run() {
 			l.handle(e)
 		}
 	}
+}
+
+type timer struct {
+	at time.Time
+	do func()
+}
+
+// after calls do on the loop after d, which must be the same in all calls. Only
+// the loop may call it.
+func (l *loop) after(d time.Duration, do func()) {
+	l.timers = append(l.timers, timer{time.Now().Add(d), do})
+}
+
+// runTimers runs the timers that are due, and returns the milliseconds to the next, or -1.
+func (l *loop) runTimers() int {
+	for len(l.timers) > 0 {
+		t := l.timers[0]
+		if left := time.Until(t.at); left > 0 {
+			return int(left/time.Millisecond) + 1
+		}
+		l.timers = l.timers[1:]
+		t.do()
+	}
+	return -1
 }
 
 func (l *loop) handle(e unix.EpollEvent) {

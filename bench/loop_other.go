@@ -2,7 +2,10 @@
 
 package bench
 
-import "errors"
+import (
+	"errors"
+	"time"
+)
 
 // loop needs epoll: elsewhere nothing can be measured.
 type loop struct{ tally tally }
@@ -14,11 +17,12 @@ var (
 	errClosed = errors.New("the server closed the connection")
 )
 
-func newLoop(*fleet) (*loop, error)      { return nil, errLinux }
-func (l *loop) do(func())                {}
-func (l *loop) stop()                    {}
-func (l *loop) connect(*Client)          {}
-func (l *loop) hangUp(*Client)           {}
-func (l *loop) pause(*Client, bool)      {}
-func (l *loop) reset(*Client)            {}
-func (c *Client) send(byte, []byte) bool { return false }
+func newLoop(*fleet) (*loop, error)         { return nil, errLinux }
+func (l *loop) do(func())                   {}
+func (l *loop) after(time.Duration, func()) {}
+func (l *loop) stop()                       {}
+func (l *loop) connect(*Client)             {}
+func (l *loop) hangUp(*Client)              {}
+func (l *loop) pause(*Client, bool)         {}
+func (l *loop) reset(*Client)               {}
+func (c *Client) send(byte, []byte) bool    { return false }

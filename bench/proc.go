@@ -17,12 +17,14 @@ type reading struct {
 	cpu        float64 // seconds since its start
 	resident   float64 // MiB
 	goroutines float64 // 0: not told
+	events     float64 // stored since its start; 0: not told
 }
 
 func (r *reading) add(o reading) {
 	r.cpu += o.cpu
 	r.resident += o.resident
 	r.goroutines += o.goroutines
+	r.events += o.events
 }
 
 // readProcess reads /proc of one process.
@@ -65,6 +67,14 @@ func residentMiB(pid int) (float64, error) {
 	}
 	pages, err := strconv.ParseFloat(f[1], 64)
 	return pages * float64(os.Getpagesize()) / (1 << 20), err
+}
+
+// peakMiB is the most that a process has had resident, or 0 if that cannot be read.
+func peakMiB(pid int) float64 {
+	b, _ := os.ReadFile(fmt.Sprintf("/proc/%d/status", pid))
+	var kib float64
+	_, _ = fmt.Sscan(string(after(b, "VmHWM:")), &kib)
+	return kib / 1024
 }
 
 // ownCPU is the time that this process has used, in seconds.

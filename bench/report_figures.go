@@ -139,6 +139,9 @@ func (r Report) facts() (all []fact) {
 		add("bytes of an answer", "%s", grouped(p.Bytes))
 		add("posts acknowledged", "%s, p50 %s, p99 %s ms", grouped(p.Acknowledged), figureOf(p.PostP50), figureOf(p.PostP99))
 	}
+	if res.Readers != nil {
+		all = append(all, res.Readers.facts()...)
+	}
 	add("errors, dropped connections", "%s, %s", grouped(res.Errors), grouped(res.Dropped))
 	add("told to come again later", "%s", grouped(res.Refused))
 	for code, n := range res.StalledCodes {

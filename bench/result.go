@@ -46,10 +46,11 @@ type Result struct {
 	Max     float64    `json:"max_ms"`
 	Latency []Quantile `json:"latency,omitempty"` // the whole distribution
 
-	Trials []Trial      `json:"trials,omitempty"`
-	Idle   *IdleResult  `json:"idle,omitempty"`
-	Storm  *StormResult `json:"storm,omitempty"`
-	Pages  *PagesResult `json:"pages,omitempty"`
+	Trials  []Trial        `json:"trials,omitempty"`
+	Idle    *IdleResult    `json:"idle,omitempty"`
+	Storm   *StormResult   `json:"storm,omitempty"`
+	Pages   *PagesResult   `json:"pages,omitempty"`
+	Readers *ReadersResult `json:"readers,omitempty"`
 
 	Usage      Usage    `json:"server_usage"`
 	Series     []Sample `json:"series,omitempty"`

@@ -59,6 +59,8 @@ func (r *run) scenario() func(context.Context) error {
 		return r.history
 	case Pages:
 		return r.pages
+	case Readers:
+		return r.readers
 	}
 	return r.fanout
 }

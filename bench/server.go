@@ -22,6 +22,7 @@ type Server struct {
 	Metrics string // address of /metrics
 	Secret  []byte
 	Data    string
+	config  ServerConfig
 	cmd     *exec.Cmd
 	exited  chan error
 }
@@ -60,7 +61,7 @@ func StartServer(ctx context.Context, c ServerConfig) (*Server, error) {
 		}
 		args = append(args, "--tls-cert", cert, "--tls-key", key)
 	}
-	s := &Server{Secret: c.Secret, Data: c.Data, cmd: exec.Command(c.Binary, args...), exited: make(chan error, 1)}
+	s := &Server{Secret: c.Secret, Data: c.Data, config: c, cmd: exec.Command(c.Binary, args...), exited: make(chan error, 1)}
 	s.cmd.Env = append(environ(), "KLATCH_AUTH_JWT_SECRET="+string(c.Secret))
 	s.cmd.Stderr = c.Stderr
 	s.cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true} // a Ctrl-C is for us, and we end it in order
@@ -72,7 +73,9 @@ func StartServer(ctx context.Context, c ServerConfig) (*Server, error) {
 		return nil, err
 	}
 	addresses := make(chan string, 2) // public, then ops: the order in which serve prints them
+	cmd, exited := s.cmd, s.exited
 	go func() {
+		defer close(exited) // a second Stop returns at once
 		lines := bufio.NewScanner(out)
 		for lines.Scan() {
 			if address, _, _ := strings.Cut(lines.Text(), " "); strings.HasPrefix(address, "http://") || strings.HasPrefix(address, "https://") {
@@ -82,7 +85,7 @@ func StartServer(ctx context.Context, c ServerConfig) (*Server, error) {
 				}
 			}
 		}
-		s.exited <- s.cmd.Wait()
+		exited <- cmd.Wait()
 	}()
 	patience := time.After(startPatience)
 	for _, address := range []*string{&s.URL, &s.Metrics} {
@@ -99,6 +102,19 @@ func StartServer(ctx context.Context, c ServerConfig) (*Server, error) {
 		return nil, errors.Join(err, s.Kill())
 	}
 	return s, nil
+}
+
+// Restart stops the server, and starts it again with the same data and secret.
+// Its addresses and its process change.
+func (s *Server) Restart(ctx context.Context) error {
+	if err := s.Stop(); err != nil {
+		return err
+	}
+	next, err := StartServer(ctx, s.config)
+	if err == nil {
+		*s = *next
+	}
+	return err
 }
 
 // environ is ours without klatch's own settings: they are for another server.

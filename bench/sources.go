@@ -29,7 +29,7 @@ func (s sources) read() reading {
 			continue
 		}
 		if len(s.pids) > 0 {
-			r = reading{goroutines: r.goroutines}
+			r = reading{goroutines: r.goroutines, events: r.events}
 		}
 		sum.add(r)
 	}
@@ -77,6 +77,8 @@ func parseMetrics(body io.Reader) (r reading, err error) {
 			r.resident = v / (1 << 20)
 		case "go_goroutines":
 			r.goroutines = v
+		case "klatch_commit_events_total":
+			r.events = v
 		}
 	}
 	return r, lines.Err()

@@ -19,6 +19,9 @@ func (r Result) WriteTable(w io.Writer) error {
 		t.storm(r.Storm, r)
 	case Pages:
 		t.pages(r.Pages, r)
+	case Readers:
+		t.load(r)
+		t.readers(r.Readers)
 	case Curve:
 		if err := writeCurve(w, r.Curve()); err != nil {
 			return err
@@ -63,6 +66,15 @@ func (t table) load(r Result) {
 	}
 	t.row("latency p50, p90, p99, max", "%.2f, %.2f, %.2f, %.2f ms", r.P50, r.P90, r.P99, r.Max)
 	t.usage(r)
+}
+
+func (t table) readers(r *ReadersResult) {
+	if r == nil {
+		return
+	}
+	for _, f := range r.facts() {
+		t.row(f.Name, "%s", f.Value)
+	}
 }
 
 func (t table) troubles(r Result) {

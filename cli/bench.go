@@ -68,6 +68,7 @@ func (p *benchPlan) run(ctx context.Context, c *cli.Context) (r bench.Result, er
 		p.server = version.Current().String()
 		p.config.URLs, p.config.Secret = []string{own.URL}, own.Secret
 		p.config.PIDs, p.config.Metrics = []int{own.PID()}, []string{own.Metrics}
+		p.config.Restart = func(ctx context.Context) (*bench.Server, error) { return own.Server, own.Restart(ctx) }
 	}
 	p.config.Protocol = p.protocol(p.config.Secret)
 	bar := terminal.NewProgressBar(c.App.ErrWriter)

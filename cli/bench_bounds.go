@@ -40,6 +40,9 @@ func (b benchBounds) broken(r bench.Result) error {
 	if r.Pages != nil {
 		lost, what = r.Lost+r.Pages.Stale, "pages lost or stale"
 	}
+	if r.Readers != nil {
+		p99 = max(p99, r.Readers.RequestP99)
+	}
 	took := time.Duration(p99 * float64(time.Millisecond))
 	switch wrong := lost + r.Doubled + r.Disordered; {
 	case b.lossless && wrong > b.lost:

@@ -24,15 +24,16 @@ type contender struct {
 
 // loads are what a contender can be put under.
 type loads struct {
-	chat  bool // messages to the room's clients
-	pages bool // pages of messages over HTTP
-	tls   bool // chat over TLS
+	chat    bool // messages to the room's clients
+	pages   bool // pages of messages over HTTP
+	tls     bool // chat over TLS
+	readers bool // clients like klatch's page
 }
 
 // contenders are all servers, in the order of the tables.
 var contenders = []contender{
-	{"klatch", "every message stored and synced before anybody gets it", []string{"klatch", "wrk"}, loads{chat: true, pages: true, tls: true}, (*running).klatch},
-	{"baseline", "another klatch, given with --baseline", []string{"baseline"}, loads{chat: true, tls: true}, (*running).baseline},
+	{"klatch", "every message stored and synced before anybody gets it", []string{"klatch", "wrk"}, loads{chat: true, pages: true, tls: true, readers: true}, (*running).klatch},
+	{"baseline", "another klatch, given with --baseline", []string{"baseline"}, loads{chat: true, tls: true, readers: true}, (*running).baseline},
 	{"uwebsockets", "uWebSockets (C++) as Bun ships it, one thread, in memory", []string{"bun"}, loads{chat: true, tls: true}, (*running).uWebSockets},
 	{"klatch-socketio", "the same klatch, to clients of Socket.IO", []string{"klatch"}, loads{chat: true, tls: true}, (*running).klatchSocketIO},
 	{"centrifuge", "a chat on the Centrifuge library, in memory", []string{"centrifuge"}, loads{chat: true}, (*running).centrifuge},
@@ -45,7 +46,7 @@ var contenders = []contender{
 	{"express", "Express, a process for each core, PostgreSQL, and answers kept in Redis", []string{"express", "compression", "node", "redis-server", "postgres", "wrk"}, loads{pages: true}, (*running).express},
 }
 
-// files is where the contenders come from, and how they listen.
+// files is where the contenders come from, and how they are started.
 type files struct {
 	klatch      string // binary
 	baseline    string // likewise, to compare with; may be empty
@@ -53,29 +54,34 @@ type files struct {
 	express     string // likewise
 	uWebSockets string // directory of server.ts and its node_modules
 
-	tls bool
+	tls  bool
+	data string // a directory that outlives the run; empty: a new one
 }
 
 // running is a contender that has been started.
 type running struct {
 	house *house
 	files files
-	dir   string // its data, empty at the start
+	dir   string // its data
 
 	urls     []string
 	protocol bench.Protocol // of chat
 	secret   []byte         // of the tokens that pages are asked for with
 	pids     []int          // all its processes
+	server   *bench.Server  // if it is klatch
 	stops    []func() error // in the order of starting
 }
 
-// run starts a contender on new data.
+// run starts a contender on new data, or on f.data.
 func (c contender) run(ctx context.Context, h *house, f files) (*running, error) {
-	dir, err := h.room(c.name)
-	if err != nil {
-		return nil, err
+	r := &running{house: h, files: f, dir: f.data}
+	if r.dir == "" {
+		dir, err := h.room(c.name)
+		if err != nil {
+			return nil, err
+		}
+		r.dir, r.stops = dir, []func() error{func() error { return os.RemoveAll(dir) }}
 	}
-	r := &running{house: h, files: f, dir: dir, stops: []func() error{func() error { return os.RemoveAll(dir) }}}
 	if err := c.start(r, ctx); err != nil {
 		return nil, errors.Join(err, r.stop())
 	}
@@ -125,7 +131,18 @@ func (r *running) klatchOf(ctx context.Context, binary string) error {
 	}
 	r.stops = append(r.stops, func() error { return errors.Join(s.Stop(), r.house.guard.forget(s.PID())) })
 	r.urls, r.pids, r.protocol, r.secret = []string{s.URL}, []int{s.PID()}, bench.Klatch(s.Secret), s.Secret
+	r.server = s
 	return r.house.guard.watch(s.PID(), syscall.SIGTERM)
+}
+
+// restart restarts klatch on its data.
+func (r *running) restart(ctx context.Context) (*bench.Server, error) {
+	s, old := r.server, r.server.PID()
+	if err := s.Restart(ctx); err != nil {
+		return nil, err
+	}
+	r.urls, r.pids = []string{s.URL}, []int{s.PID()}
+	return s, errors.Join(r.house.guard.forget(old), r.house.guard.watch(s.PID(), syscall.SIGTERM))
 }
 
 func (r *running) klatchSocketIO(ctx context.Context) error {

@@ -6,6 +6,8 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 	"time"
@@ -23,8 +25,11 @@ type scenario struct {
 // scenarios are the bench's own, for each fanout the search for its highest rate
 // and its curve, and wrk's.
 func scenarios(o options) (all []scenario) {
-	for _, name := range []string{"rooms", "hall", "storm"} {
+	for _, name := range []string{"rooms", "hall", "storm", "readers", "community"} {
 		c := bench.Scenarios[name]
+		if c.Kind == bench.Readers {
+			c.Duration = cmp.Or(o.duration, c.Duration)
+		}
 		if c.Kind != bench.Fanout {
 			all = append(all, scenario{Name: name, config: c})
 			continue
@@ -48,16 +53,19 @@ func scenarios(o options) (all []scenario) {
 
 // fits reports whether a contender can be put under the load.
 func (s scenario) fits(c contender) bool {
-	if s.config.Kind == bench.Pages {
+	switch s.config.Kind {
+	case bench.Pages:
 		return c.does.pages
+	case bench.Readers:
+		return c.does.readers
 	}
 	return c.does.chat
 }
 
-// choose returns the scenarios of these names, or all but the curves, which take long.
+// choose returns the scenarios of these names, or all but the curves and community, which take long.
 func choose(all []scenario, names []string) (list []scenario, err error) {
 	if len(names) == 0 {
-		return slices.DeleteFunc(all, func(s scenario) bool { return s.config.Kind == bench.Curve }), nil
+		return slices.DeleteFunc(all, func(s scenario) bool { return s.config.Kind == bench.Curve || s.Name == "community" }), nil
 	}
 	for _, name := range names {
 		i := slices.IndexFunc(all, func(s scenario) bool { return s.Name == name })
@@ -126,7 +134,17 @@ func (c *comparison) turn(ctx context.Context, round int, s scenario, one conten
 		return nil
 	}
 	fmt.Fprintf(c.progress, "round %d of %d, %s, %s: ", round+1, c.rounds, s.Name, one.name)
-	r, err := one.run(ctx, c.house, c.files)
+	f := c.files
+	if s.config.Kind == bench.Readers { // its rooms are filled once for all rounds
+		f.data = filepath.Join(c.house.dir, s.Name+"-"+one.name)
+		if err := os.MkdirAll(f.data, 0o700); err != nil {
+			return err
+		}
+		if c.results[cell{s.Name, one.name}] != nil {
+			s.config.Messages = 0
+		}
+	}
+	r, err := one.run(ctx, c.house, f)
 	if err != nil {
 		c.out[one.name] = true
 		return c.failed(ctx, fmt.Errorf("%s: %w", one.name, err))
@@ -143,7 +161,7 @@ func (c *comparison) turn(ctx context.Context, round int, s scenario, one conten
 		if res.Server != one.name {
 			fmt.Fprintf(c.progress, "  %s: ", res.Server)
 		}
-		fmt.Fprintln(c.progress, brief(res))
+		fmt.Fprintln(c.progress, brief(s.config, res))
 	}
 	return nil
 }
@@ -187,6 +205,9 @@ func measure(ctx context.Context, r *running, s scenario, round int) ([]bench.Re
 	cfg.URLs, cfg.Protocol, cfg.PIDs = r.urls, r.protocol, r.pids
 	if cfg.Kind == bench.Pages {
 		return r.newestPage(ctx, cfg, s.asker, round%2 == 1)
+	}
+	if cfg.Kind == bench.Readers {
+		cfg.Secret, cfg.Metrics, cfg.Restart = r.secret, []string{r.server.Metrics}, r.restart
 	}
 	res, err := bench.Run(ctx, cfg)
 	return []bench.Result{res}, err

@@ -35,6 +35,14 @@ var (
 	serverCores = column{name: "server cores", format: "%.2f", value: func(r *bench.Result) float64 { return r.Usage.CPU / r.Usage.Seconds }}
 	wrkCores    = column{name: "wrk cores", format: "%.2f", value: func(r *bench.Result) float64 { return r.Usage.Generator / r.Usage.Seconds }}
 
+	postCPU    = column{name: "CPU µs/post", format: "%.0f", value: func(r *bench.Result) float64 { return r.Readers.Page.CPU }}
+	postBytes  = column{name: "bytes/post", format: "%.0f", value: func(r *bench.Result) float64 { return r.Readers.Page.Bytes }}
+	postEvents = column{name: "events/post", format: "%.2f", value: func(r *bench.Result) float64 { return r.Readers.Page.Events }}
+	moreCPU    = column{name: "× passive CPU", format: "%.2f", value: func(r *bench.Result) float64 { return r.Readers.Page.CPU / r.Readers.Passive.CPU }}
+	moreBytes  = column{name: "× passive bytes", format: "%.2f", value: func(r *bench.Result) float64 { return r.Readers.Page.Bytes / r.Readers.Passive.Bytes }}
+	requestP99 = column{name: "request p99 ms", format: "%.1f", value: func(r *bench.Result) float64 { return r.Readers.RequestP99 }}
+	peak       = column{name: "peak MiB", format: "%.0f", value: func(r *bench.Result) float64 { return r.Readers.PeakMiB }}
+
 	taken = column{name: "taken by others %", format: "%.1f", value: func(r *bench.Result) float64 { return 100 * r.Usage.Steal }}
 
 	back       = column{name: "all back s", format: "%.2f", value: func(r *bench.Result) float64 { return r.Storm.Seconds }}
@@ -46,9 +54,14 @@ var (
 
 // columnsOf are the figures of a scenario. The bare server is a measure of what
 // a delivery costs, not of how many are possible: it cuts off who is slow.
-func columnsOf(kind bench.Kind) []column {
+func columnsOf(cfg bench.Config) []column {
 	socketIO, both := []string{"socketio"}, []string{"uwebsockets", "socketio", "bare"}
-	switch kind {
+	switch cfg.Kind {
+	case bench.Readers:
+		if cfg.Passive {
+			return []column{postCPU, moreCPU, postBytes, moreBytes, postEvents, p99}
+		}
+		return []column{p50, p99, requestP99, peak, postCPU, postEvents}
 	case bench.FindMax:
 		return []column{deliveries.ratioTo([]string{"uwebsockets", "socketio", "klatch"}), p50, p99, cpu.ratioTo(both), memory}
 	case bench.Curve:
@@ -66,9 +79,9 @@ func (c column) ratioTo(servers []string) column {
 	return c
 }
 
-func brief(r bench.Result) string {
+func brief(cfg bench.Config, r bench.Result) string {
 	var s []string
-	for _, c := range columnsOf(r.Kind) {
+	for _, c := range columnsOf(cfg) {
 		s = append(s, fmt.Sprintf(c.format, c.value(&r))+" "+c.name)
 	}
 	return strings.Join(append(s, remarks([]bench.Result{r})...), ", ")
@@ -90,7 +103,7 @@ func (c *comparison) write(w io.Writer) error {
 func (c *comparison) writeScenario(w io.Writer, s scenario) error {
 	fmt.Fprintf(w, "\n%s: %s\n\n", s.Name, loadOf(s))
 	t := tabwriter.NewWriter(w, 0, 0, 2, ' ', 0)
-	columns := columnsOf(s.config.Kind)
+	columns := columnsOf(s.config)
 	head := []string{"server"}
 	for _, col := range columns {
 		head = append(head, col.name)
@@ -120,7 +133,7 @@ func (c *comparison) yardsticks(s scenario, col column) (list []string) {
 
 func (c *comparison) row(s scenario, name string, results []bench.Result) []string {
 	row := []string{name}
-	for _, col := range columnsOf(s.config.Kind) {
+	for _, col := range columnsOf(s.config) {
 		values := col.values(results)
 		row = append(row, spreadOf(col.format, values))
 		for _, y := range c.yardsticks(s, col) {
@@ -207,6 +220,8 @@ func loadOf(s scenario) string {
 		return fmt.Sprintf("%s, the knee: the highest rate with p99 within %s and nothing lost", users, c.MaxP99)
 	case bench.Pages:
 		return fmt.Sprintf("the newest page of a room with %d messages of %d bytes, %d connections asking at once (wrk), %s%s", c.Messages, c.Body, c.Users, c.Duration, s.asker.about())
+	case bench.Readers:
+		return fmt.Sprintf("%s, %s", c.Summary, c.Duration)
 	case bench.Storm:
 		return users + " come back at once, klatch's with cursors, the others' anew"
 	}

@@ -56,7 +56,7 @@ func TestBrief(t *testing.T) {
 			Pages: &bench.PagesResult{XCache: map[string]uint64{"HIT": 1}, Bytes: 5300},
 		}, "100 requests/s, 1.00 p50 ms, 2.00 p99 ms, 100.0 CPU µs/request, 5300 bytes, 0.10 server cores, 0.00 wrk cores, 64 memory MiB, 2.0 taken by others %"},
 	} {
-		if got := brief(c.r); got != c.want {
+		if got := brief(bench.Config{Kind: c.r.Kind}, c.r); got != c.want {
 			t.Errorf("got %q, want %q", got, c.want)
 		}
 	}

@@ -1,0 +1,109 @@
+package bench
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/klatch-chat/klatch/bench/corpus"
+)
+
+const (
+	corpusSeed = 1
+	fillWindow = 100             // posts of one connection that await their ack
+	idleWait   = 3 * time.Minute // for the index and compactions after a fill
+)
+
+// populate creates the users and their rooms, and stores Config.Messages in each.
+// Then it restarts the server, so that the load meets cold caches.
+func (r *run) populate(ctx context.Context) error {
+	if err := r.connected(ctx, r.cfg, func(*fleet) error { return nil }); err != nil || r.cfg.Messages == 0 {
+		return err
+	}
+	cfg := r.cfg
+	cfg.Users, cfg.Background, cfg.Protocol = cfg.Rooms, 0, &fillProtocol{*Klatch(cfg.Secret).(*klatchJSON)}
+	if err := r.connected(ctx, cfg, func(f *fleet) error { return r.fillRooms(ctx, f) }); err != nil {
+		return fmt.Errorf("fill the rooms: %w", err)
+	}
+	if err := r.untilIdle(ctx); err != nil || r.cfg.Restart == nil {
+		return err
+	}
+	s, err := r.cfg.Restart(ctx)
+	if err != nil {
+		return fmt.Errorf("restart the server: %w", err)
+	}
+	r.cfg.URLs, r.cfg.PIDs, r.cfg.Metrics = []string{s.URL}, []int{s.PID()}, []string{s.Metrics}
+	return nil
+}
+
+// connected calls do while the users of cfg are connected.
+func (r *run) connected(ctx context.Context, cfg Config, do func(*fleet) error) error {
+	f, err := newFleet(cfg)
+	if err != nil {
+		return err
+	}
+	defer f.close()
+	r.fleet = f
+	if err := r.connect(ctx); err != nil {
+		return err
+	}
+	return do(f)
+}
+
+// fillRooms posts as fast as the server stores. It has one client in each room,
+// so that nothing is spent on fan-out.
+func (r *run) fillRooms(ctx context.Context, f *fleet) error {
+	texts, tell := corpus.New(corpusSeed), r.phase("filling the rooms")
+	for n := range r.cfg.Messages {
+		if err := untilAnswered(ctx, f, (n-fillWindow)*len(f.clients)); err != nil {
+			return err
+		}
+		for _, c := range f.clients {
+			if !f.cfg.Protocol.Post(c, []byte(texts.Text(c.Room))) {
+				return errClosed
+			}
+		}
+		tell(float64(n) / float64(r.cfg.Messages))
+	}
+	return untilAnswered(ctx, f, r.cfg.Messages*len(f.clients))
+}
+
+func untilAnswered(ctx context.Context, f *fleet, n int) error {
+	for begun := time.Now(); int(f.answered()) < n && ctx.Err() == nil; time.Sleep(time.Millisecond) {
+		if time.Since(begun) > answerPatience {
+			return errors.New("posts are not acknowledged: " + f.sum().firstError)
+		}
+	}
+	return context.Cause(ctx)
+}
+
+// untilIdle waits until the server uses less than a tenth of a core.
+func (r *run) untilIdle(ctx context.Context) error {
+	const interval = 500 * time.Millisecond
+	tell := r.phase("waiting for the index")
+	for begun := time.Now(); time.Since(begun) < idleWait; {
+		before := r.sources().read().cpu
+		if err := wait(ctx, interval, tell); err != nil {
+			return err
+		}
+		if r.sources().read().cpu-before < interval.Seconds()/10 {
+			break
+		}
+	}
+	return nil
+}
+
+// fillProtocol counts acknowledgements, and ignores messages.
+type fillProtocol struct{ klatchJSON }
+
+// Message implements Protocol.
+func (p *fillProtocol) Message(c *Client, data []byte) {
+	switch string(text(after(data, `"type":"`))) {
+	case "ack":
+		c.loop.tally.answered.Add(1)
+	case "message":
+	default:
+		p.klatchJSON.Message(c, data)
+	}
+}
