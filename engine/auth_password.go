@@ -47,8 +47,9 @@ type passwords struct {
 
 func newPasswords(cost PasswordCost, rand io.Reader) (*passwords, error) {
 	p := &passwords{cost: cost, rand: rand, slots: make(chan struct{}, passwordAtOnce)}
-	var err error
-	p.dummy, err = p.hash("")
+	salt, err := p.salt()
+	// No password has to match the dummy, so the start saves the time and memory of a hash.
+	p.dummy = formatPHC(cost, salt, make([]byte, passwordKey))
 	return p, err
 }
 
@@ -64,14 +65,19 @@ func prepare(password string) string {
 
 // hash returns the PHC string of a password, with a new salt.
 func (p *passwords) hash(password string) (string, error) {
-	password = prepare(password)
+	salt, err := p.salt()
+	if err != nil {
+		return "", err
+	}
+	return formatPHC(p.cost, salt, p.derive(prepare(password), salt, p.cost, passwordKey)), nil
+}
+
+func (p *passwords) salt() ([]byte, error) {
 	salt := make([]byte, passwordSalt)
 	if _, err := io.ReadFull(p.rand, salt); err != nil {
-		return "", fmt.Errorf("make salt: %w", err)
+		return nil, fmt.Errorf("make salt: %w", err)
 	}
-	key := p.derive(password, salt, p.cost, passwordKey)
-	return fmt.Sprintf("$argon2id$v=%d$m=%d,t=%d,p=%d$%s$%s", argon2.Version, p.cost.MemoryKiB, p.cost.Passes,
-		p.cost.Lanes, phcEncoding.EncodeToString(salt), phcEncoding.EncodeToString(key)), nil
+	return salt, nil
 }
 
 // check reports whether a password matches a hash. No password matches an empty hash.
@@ -99,6 +105,11 @@ func (p *passwords) derive(password string, salt []byte, c PasswordCost, n uint3
 	p.slots <- struct{}{}
 	defer func() { <-p.slots }()
 	return argon2.IDKey([]byte(password), salt, c.Passes, c.MemoryKiB, c.Lanes, n)
+}
+
+func formatPHC(c PasswordCost, salt, key []byte) string {
+	return fmt.Sprintf("$argon2id$v=%d$m=%d,t=%d,p=%d$%s$%s", argon2.Version, c.MemoryKiB, c.Passes, c.Lanes,
+		phcEncoding.EncodeToString(salt), phcEncoding.EncodeToString(key))
 }
 
 // parsePHC parses "$argon2id$v=19$m=,t=,p=$salt$key".

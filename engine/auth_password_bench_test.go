@@ -23,7 +23,7 @@ func TestDummyCosts(t *testing.T) {
 	if errA != nil || errB != nil || a != b || a != p.cost || len(saltA) != len(saltB) || len(keyA) != len(keyB) {
 		t.Errorf("%v, %v of %s and %s", errA, errB, p.dummy, real)
 	}
-	if p.check("", p.dummy) != true || p.check("", "") || !p.check("password", real) {
+	if p.check("", p.dummy) || p.check("", "") || !p.check("password", real) {
 		t.Error("the wrong ones are let in")
 	}
 }
