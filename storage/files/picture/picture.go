@@ -28,7 +28,8 @@
 //
 // Decoding a photo of 12 megapixels takes some 50 MB, and a file of a few kilobytes can claim
 // gigapixels. Scale computes the need from the header, refuses more than 256 MiB, and lets
-// decoders run at the same time only while they need less than that together.
+// decoders run at the same time only while they need less than that together. If the Go runtime
+// has a memory limit, the bound is at most a third of it.
 //
 // # Libraries
 //

@@ -10,6 +10,7 @@ import (
 	"image/jpeg"
 	"image/png"
 	"io"
+	"runtime/debug"
 
 	"golang.org/x/image/draw"
 	"golang.org/x/sync/semaphore"
@@ -29,6 +30,9 @@ const (
 var ErrTooLarge = errors.New("the picture has too many pixels to be scaled")
 
 var decoders = semaphore.NewWeighted(decoderMemory)
+
+// decoderBudget returns the memory for all decoders: at most a third of the runtime's soft limit.
+func decoderBudget() int64 { return max(1, min(decoderMemory, debug.SetMemoryLimit(-1)/3)) }
 
 // Scaled is a picture made from another.
 type Scaled struct {
@@ -76,10 +80,11 @@ func (s *source) shrink(ctx context.Context, longest int) (small *image.RGBA, fo
 	if format == "jpeg" {
 		need = jpegMemory(s, pixels)
 	}
-	if pixels > decoderMemory || need > decoderMemory {
+	budget := decoderBudget()
+	if pixels > budget || need > budget {
 		return nil, "", ErrTooLarge
 	}
-	need = max(need, leastMemory)
+	need = max(need*decoderMemory/budget, leastMemory) // the same share of the semaphore as of the budget
 	if err := decoders.Acquire(ctx, need); err != nil {
 		return nil, "", fmt.Errorf("wait for memory to scale a picture: %w", err)
 	}

@@ -7,6 +7,7 @@ import (
 	"image"
 	"image/color"
 	"image/jpeg"
+	"runtime/debug"
 	"strings"
 	"testing"
 	"time"
@@ -117,6 +118,22 @@ func TestTooManyPixels(t *testing.T) {
 	_, err := Scale(t.Context(), bytes.NewReader(file), int64(len(file)), 1280)
 	if !errors.Is(err, ErrTooLarge) {
 		t.Fatalf("got %v, want ErrTooLarge", err)
+	}
+}
+
+// Under a memory limit, an image is refused that a large machine would decode.
+func TestScaleWithinTheMemoryLimit(t *testing.T) {
+	file := read(t, "palette.png")
+	header := append([]byte{0, 0, 0x1F, 0x40, 0, 0, 0x1F, 0x40}, file[24:29]...) // 8,000 x 8,000: 122 MiB
+	file = append(append(file[:8:8], pngChunk("IHDR", header)...), file[pngHeader:]...)
+	defer debug.SetMemoryLimit(debug.SetMemoryLimit(-1))
+	ctx, cancel := context.WithCancel(t.Context())
+	cancel() // an admitted image stops before it is decoded
+	for limit, want := range map[int64]error{300 << 20: ErrTooLarge, 400 << 20: context.Canceled} {
+		debug.SetMemoryLimit(limit)
+		if _, err := Scale(ctx, bytes.NewReader(file), int64(len(file)), 1280); !errors.Is(err, want) {
+			t.Errorf("with a limit of %d MiB got %v, want %v", limit>>20, err, want)
+		}
 	}
 }
 
