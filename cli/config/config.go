@@ -70,6 +70,10 @@ type Config struct {
 // TLS reports whether the node speaks TLS itself.
 func (c *Config) TLS() bool { return c.TLSCert != "" || len(c.ACMEDomains) > 0 }
 
+// defaultMemory is not the setting's Fallback, so that a node knows whether it may use less, and
+// a backup does not carry it to a smaller machine.
+const defaultMemory = 256 << 20
+
 // minMemory is the least memory with which the store works well.
 const minMemory = 8 << 20
 

@@ -30,6 +30,18 @@ func TestEffectiveConfigIsAConfiguration(t *testing.T) {
 	}
 }
 
+// The default of --memory depends on the machine, so it must not look like a choice of the operator.
+func TestDefaultMemoryIsNotWritten(t *testing.T) {
+	unset := func(string) (string, bool) { return "", false }
+	c, written, err := LoadSettings(unset, unset)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if settings := string(c.BackupFiles()["settings.yaml"]); written["memory"] != "" || strings.Contains(settings, "memory:") {
+		t.Errorf("memory is %q, and a backup has\n%s", written["memory"], settings)
+	}
+}
+
 func TestEffectiveConfigIsNeverPrinted(t *testing.T) {
 	c, err := load(values{"auth-jwt-secret": "0123456789abcdef0123456789abcdef"}, nil)
 	if err != nil {

@@ -28,7 +28,7 @@ func LoadSettings(flags, environment lookup) (c Config, written Texts, err error
 	if err != nil {
 		return Config{}, nil, err
 	}
-	c.effective.file = text
+	c.Memory, c.effective.file = defaultMemory, text
 	written = Texts{}
 	for i := range Settings {
 		s := &Settings[i]

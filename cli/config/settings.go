@@ -24,7 +24,7 @@ type setting struct {
 	Value    string // the placeholder in --help
 	Usage    string
 	Fallback string // the default as text; empty: unset
-	Derived  string // describes a default that depends on other settings
+	Derived  string // describes a default that depends on other settings or on the machine
 	Live     bool   // SIGHUP applies it to a running node
 	tls      bool   // cannot make a running node start or stop using TLS
 	Set      func(c *Config, text string) error
@@ -49,7 +49,7 @@ var Settings = []setting{
 	{Name: "data", Value: "DIR", Fallback: "./klatch-data",
 		Usage: "the data directory, created if missing",
 		Set:   func(c *Config, text string) error { c.Data = text; return nil }},
-	{Name: "memory", Shape: sizeShape, Value: "SIZE", Fallback: "256MiB",
+	{Name: "memory", Shape: sizeShape, Value: "SIZE", Derived: "256MiB, or less to fit the memory limit",
 		Usage: "total size of all caches",
 		Set:   func(c *Config, text string) (err error) { c.Memory, err = parseSize(text); return err }},
 	{Name: "registration", Live: true, Value: "WHO", Derived: "open on a loopback --addr, else invite",

@@ -7,6 +7,7 @@ import (
 	"io"
 	"os"
 	"os/signal"
+	"runtime/debug"
 	"syscall"
 
 	"github.com/KimMachineGun/automemlimit/memlimit"
@@ -23,7 +24,9 @@ func Run(ctx context.Context, read func() (config.Config, config.Texts, error), 
 		return err
 	}
 	log, tuning := newLogger(logs, config)
-	limitMemory(memlimit.FromCgroup, log)
+	limit := readMemoryLimit(memlimit.FromCgroup, memlimit.FromSystem, log).apply(log)
+	config.Memory = limit.caches(config.Memory, written["memory"] != "", log)
+	excludeCaches(config.Memory)
 	manager, err := openServiceManager()
 	if err != nil {
 		return err
@@ -42,6 +45,8 @@ func Run(ctx context.Context, read func() (config.Config, config.Texts, error), 
 	if err != nil {
 		return errors.Join(err, manager.close())
 	}
+	debug.FreeOSMemory() // an idle node would keep the garbage of its start for minutes
+	defer raiseHeapGoal(min(minHeapGoal, limit.usable/4))()
 	n.hangups = hangups
 	n.reload.read, n.reload.texts, n.reload.logs = read, written, tuning
 	if opening.Err() == nil {
