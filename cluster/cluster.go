@@ -32,6 +32,7 @@ type Cluster struct {
 	tail      tail
 	concern   *writeConcern
 	relays    *rate.Limiter
+	markers   *rate.Limiter           // relays of read markers
 	reports   *engine.Limiter[string] // of repeated log lines
 
 	// Fixed after Start.
@@ -93,7 +94,7 @@ func New(cfg Config) (*Cluster, error) {
 	}
 	c := &Cluster{
 		cfg: cfg, log: cfg.Logger, store: cfg.Store, origin: cfg.Store.Origin(), boot: boot(cfg.Now().UnixMilli()),
-		concern: newWriteConcern(cfg.Concern), relays: newRelayLimit(), reports: engine.NewLimiter[string](engine.Rate{PerSecond: 1. / 60, Burst: 1}, time.Now),
+		concern: newWriteConcern(cfg.Concern), relays: newRelayLimit(), markers: rate.NewLimiter(markerRate, relayBytes), reports: engine.NewLimiter[string](engine.Rate{PerSecond: 1. / 60, Burst: 1}, time.Now),
 		replanNow: make(chan struct{}, 1), saving: make(chan struct{}, 1),
 		runs: map[string]*member{}, members: map[engine.Origin]*member{}, drained: map[engine.Origin]bool{}, problems: map[engine.Origin]string{}, open: map[*link]struct{}{}, links: map[engine.Origin]*link{}, unlinkedSince: map[engine.Origin]time.Time{},
 		streams: map[engine.Origin]*source{}, adopted: lineage{}, verifying: map[string]bool{}, gossiping: make(chan struct{}),

@@ -122,11 +122,12 @@ type status struct {
 
 // relay carries one notice that is not stored.
 type relay struct {
-	Type string    `cbor:"1,keyasint"` // typing or signal
+	Type string    `cbor:"1,keyasint"` // typing, signal or read; a node ignores those that it does not know
 	Room engine.ID `cbor:"2,keyasint"`
 	User engine.ID `cbor:"3,keyasint"`
 	Name string    `cbor:"4,keyasint,omitempty"`
 	Data any       `cbor:"5,keyasint,omitempty"`
+	ID   engine.ID `cbor:"6,keyasint,omitzero"` // of the message that has been read
 }
 
 var errFrame = errors.New("malformed frame")

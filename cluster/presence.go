@@ -14,6 +14,7 @@ const (
 	usersEvery = time.Second
 	usersFrame = 16 << 10  // users in one frame: 17 bytes each
 	relayRate  = 512 << 10 // bytes of typing and signals a second
+	markerRate = 2 << 20   // bytes of read markers a second
 	// presenceTimeout is how long a peer's users stay present after the link to it ends.
 	presenceTimeout = 3 * time.Second
 )
@@ -106,7 +107,11 @@ func (c *Cluster) Relay(notice any) {
 	if len(links) == 0 {
 		return
 	}
-	if !c.relays.AllowN(time.Now(), len(frame)) {
+	limit := c.relays
+	if r.Type == "read" { // markers are many, and must not crowd out the rest
+		limit = c.markers
+	}
+	if !limit.AllowN(time.Now(), len(frame)) {
 		c.dropped.Add(1)
 		return
 	}
@@ -124,7 +129,9 @@ func relayOf(notice any) (relay, bool) {
 	case *engine.TypingNotice:
 		return relay{Type: n.Type, Room: n.Room, User: n.User}, true
 	case *engine.SignalNotice:
-		return relay{n.Type, n.Room, n.User, n.Name, n.Data}, true
+		return relay{Type: n.Type, Room: n.Room, User: n.User, Name: n.Name, Data: n.Data}, true
+	case *engine.ReadNotice:
+		return relay{Type: n.Type, Room: n.Room, User: n.User, ID: n.ID}, true
 	}
 	return relay{}, false
 }
@@ -139,6 +146,8 @@ func (l *link) relayed(body []byte) error {
 		l.cluster.engine.PeerNotice(&engine.TypingNotice{Type: r.Type, Room: r.Room, User: r.User})
 	case "signal":
 		l.cluster.engine.PeerNotice(&engine.SignalNotice{Type: r.Type, Room: r.Room, User: r.User, Name: r.Name, Data: r.Data})
+	case "read":
+		l.cluster.engine.PeerNotice(&engine.ReadNotice{Type: r.Type, Room: r.Room, User: r.User, ID: r.ID})
 	}
 	return nil
 }

@@ -114,6 +114,19 @@ func TestPresenceOverNodes(t *testing.T) {
 	eventually(t, "typing", func() bool { return ear.heard(`"typing"`, bob.User.String()) != "" })
 	eventually(t, "signal", func() bool { return ear.heard(`"signal"`, `"wave"`, `{"list":["x",true],"n":3}`) != "" })
 
+	// So do read markers, before they are stored.
+	m, _, err := b.Post(t.Context(), ann, engine.NewMessage{Room: room, Body: "read me"})
+	if err == nil {
+		err = bobThere.MarkRead(room, m.ID)
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	eventually(t, "marker", func() bool { return ear.heard(`"type":"read"`, bob.User.String(), m.ID.String()) != "" })
+	if stored, err := b.Store().Marker(room, bob.User); err != nil || stored == m.ID {
+		t.Errorf("the marker arrived only when it was stored (%v)", err)
+	}
+
 	// A node that dies takes its users' presence with it.
 	b.stop()
 	eventually(t, "bob is gone with his node", func() bool { return status(a, bob) == engine.Offline })

@@ -32,6 +32,11 @@ info:
     Events are delivered at least once and tell the state of their subject, so that applying one twice does no harm.
     After a reconnect with the cursor of the last `checkpoint` nothing is missing.
 
+    **Read markers.** A session receives the markers of all members. With `markers=direct` in the URL it receives only
+    its user's own and those of direct rooms, also when it resumes. A `read` with a `ref` is stored before its `ack`. One
+    without reaches sessions and queries at once, but only the newest of a user and room is stored, within 30 seconds, so
+    a crash may lose it. Its `ack` has no `position`; with `markers=direct` its sender gets neither an `ack` nor an echo.
+
     **Limits.** Every frame counts against the user's rate (by default 20 a second, 60 at once), except that signals
     have a rate of their own, which is three times as high; past it frames are refused with `rate_limited`, and after
     100 refused in a row the connection is closed. A frame may have 104 KiB by default: six times the longest message, as
@@ -56,7 +61,7 @@ info:
     | 4029 | rate limited: too many frames or connections |
 
     **Socket.IO.** The same protocol is spoken at `/socket.io/` to every client of Socket.IO 3 and 4 (Engine.IO v4, by
-    WebSocket and long-polling), in the main namespace. `auth: {token}` takes the place of `hello`; a token in the
+    WebSocket and long-polling), in the main namespace. `auth: {token}` takes the place of `hello`, and takes `markers` too; a token in the
     `Authorization` header or, for pages of the server's own origin, in the cookie counts too. Each message of this document
     is an event of its name with its fields as first argument, and the acknowledgement takes the place of `ref`: it is
     `{ok: true, ...}` with the fields of `ack`, or `{ok: false, error: {code, message, retry_after_ms?, errors?}}`.
@@ -68,7 +73,7 @@ info:
     `data: {code, retry_after_ms?}`. Where a WebSocket would be closed with 4001, 4002 or 4009 the socket is disconnected by
     the server; else its transport is closed, and the library reconnects.
 
-    **Refused handshakes** are HTTP answers with `application/problem+json`: 403 for an address that is banned, 426 and 400 for what is no WebSocket
+    **Refused handshakes** are HTTP answers with `application/problem+json`: 403 for an address that is banned, 400 for an unknown value of `markers`, 426 and 400 for what is no WebSocket
     handshake of version 13, 429 and 503 with `Retry-After` where there are too many connections, or the node is leaving,
     has not joined its cluster, or has a full disk.
 defaultContentType: application/json
@@ -88,6 +93,14 @@ channels:
     bindings:
       ws:
         method: GET
+        query:
+          type: object
+          properties:
+            markers:
+              type: string
+              enum: [all, direct]
+              default: all
+              description: Whose read markers the session receives. With direct, only the user's own and those of direct rooms.
         headers:
           type: object
           properties:
@@ -739,7 +752,7 @@ components:
           by: {$ref: '#/components/schemas/Id'}
     server.read:
       name: read
-      summary: 'A user has read up to a message. In rooms of more than 250 members only the user''s own sessions are told.'
+      summary: 'A user has read up to a message. In rooms of more than 250 members only the user''s own sessions are told. See also the query parameter markers.'
       payload:
         type: object
         required: [type, room, user, id]

@@ -18,6 +18,8 @@
 // was reached (Receipt). An event from another node enters at the committer as its origin
 // stamped it, and takes the same path (commit_apply.go).
 //
+// Read markers that nobody waits for are sent at once, and stored later (markers.go).
+//
 // A node that catches up while nobody is connected makes no notices. A node that installs a
 // snapshot does so between two batches, and its sessions resume.
 //
@@ -68,7 +70,7 @@
 //
 // # Locks
 //
-// Take hub.mu before a Conn's own lock and before bans.mu. Never hold committer.mu,
-// presence.mu or logIndex.mu together with another lock. No lock is held during a disk
-// read, a sync or an operation on a socket.
+// Take hub.mu before markers.mu and bans.mu, and these before a Conn's own lock. Never hold
+// committer.mu, presence.mu or logIndex.mu together with another lock. No lock is held during
+// a disk read, a sync or an operation on a socket.
 package engine

@@ -12,10 +12,11 @@ const (
 
 const leaving = "the node is leaving; reconnect with your cursor"
 
-// Drain makes Ready false and tells every session to go to another node. It
-// returns when all have been told: at once where they are few, else within drainLimit.
+// Drain makes Ready false, stores the pending read markers, and tells every session to go to
+// another node. It returns when all have been told: at once where they are few, else within drainLimit.
 func (e *Engine) Drain() {
 	e.draining.Store(true)
+	e.markers.drain()
 	dismiss(e.hub.sessions(true), leaving)
 }
 
@@ -62,6 +63,7 @@ func (h *hub) sessions(shut bool) []*Session {
 func (e *Engine) Close() error {
 	e.closeOnce.Do(func() {
 		e.Drain()
+		e.markers.close()
 		e.committer.close()
 		e.presence.close()
 	})

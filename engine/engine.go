@@ -126,6 +126,7 @@ type Engine struct {
 	hub        *hub
 	committer  *committer
 	presence   *presence
+	markers    *markers
 	people     people
 	allowance  roomAllowance
 	recent     *logIndex
@@ -195,6 +196,7 @@ func Open(cfg Config) (*Engine, error) {
 		return nil, fmt.Errorf("read the bans: %w", err)
 	}
 	e.hub = newHub(e)
+	e.markers = newMarkers(e)
 	e.recent = newLogIndex(e.store, e.large, cfg.ResumeLimit)
 	if err := e.recent.load(); err != nil {
 		return nil, fmt.Errorf("index the log: %w", err)
@@ -207,6 +209,7 @@ func Open(cfg Config) (*Engine, error) {
 		e.presence.close()
 		return nil, fmt.Errorf("load the node's key: %w", err)
 	}
+	go e.markers.run()
 	if s, ok := e.store.(Searcher); ok {
 		s.Index()
 	}

@@ -71,3 +71,28 @@ func (e *Engine) FillQueue() (n int) {
 	}
 	return n
 }
+
+// StopMarkers ends the storing of pending markers once a second; TickMarkers counts seconds instead.
+func (e *Engine) StopMarkers() {
+	e.markers.close()
+	e.markers.stop = make(chan struct{}) // for Close
+}
+
+func (e *Engine) TickMarkers(ticks int) {
+	for range ticks {
+		e.markers.flush(e.markers.takeDue(false))
+	}
+}
+
+// MarkerDelay is the number of ticks after which a marker is stored.
+const MarkerDelay = markerDelay
+
+// LimitMarkers sets how many markers may be pending.
+func (e *Engine) LimitMarkers(most int) { e.markers.limit = most }
+
+// PendingMarkers returns how many markers are pending.
+func (e *Engine) PendingMarkers() int {
+	e.markers.mu.Lock()
+	defer e.markers.mu.Unlock()
+	return e.markers.count
+}

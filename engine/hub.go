@@ -40,6 +40,8 @@ type hub struct {
 	rooms    map[ID]*room
 	users    map[ID][]*Session
 	count    int
+	attaches uint64     // how many sessions have become live
+	audience []*Session // reused by markerAudienceLocked
 	wires    []Wire
 	mark     uint64 // marks sessions already reached by one fan-out
 

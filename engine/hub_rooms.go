@@ -10,6 +10,17 @@ type room struct {
 	sessions []*Session
 	entered  uint64 // how many sessions have entered
 	named    map[ID]namedAuthor
+
+	allMarkers int  // sessions that receive the read markers of all members
+	known      []ID // messages that markers have named, the latest first
+}
+
+func (r *room) add(s *Session) {
+	r.sessions = append(r.sessions, s)
+	r.entered++
+	if s.allMarkers {
+		r.allMarkers++
+	}
 }
 
 // enterLocked puts a new session into the rooms that it starts in, each named once.
@@ -17,8 +28,7 @@ func (h *hub) enterLocked(s *Session) {
 	s.rooms = make([]*room, len(s.start))
 	for i, id := range s.start {
 		r := h.roomLocked(id)
-		r.sessions = append(r.sessions, s)
-		r.entered++
+		r.add(s)
 		s.rooms[i] = r
 	}
 	s.start = nil
@@ -50,8 +60,7 @@ func (h *hub) inLocked(s *Session, id ID) bool {
 func (h *hub) joinLocked(s *Session, id ID) {
 	if !h.inLocked(s, id) {
 		r := h.roomLocked(id)
-		r.sessions = append(r.sessions, s)
-		r.entered++
+		r.add(s)
 		s.rooms = append(s.rooms, r)
 	}
 }
@@ -65,6 +74,9 @@ func (h *hub) leaveLocked(s *Session, id ID) {
 }
 
 func (h *hub) dropLocked(r *room, s *Session) {
+	if s.allMarkers {
+		r.allMarkers--
+	}
 	if r.sessions = remove(r.sessions, slices.Index(r.sessions, s)); len(r.sessions) == 0 {
 		delete(h.rooms, r.id)
 	}

@@ -12,6 +12,7 @@ type delivery struct {
 	notice     any
 	of         *entry           // nil: it is of no event
 	whole      bool             // all that its entry tells has been sent with it
+	optional   bool             // a read marker that sessions of other users may opt out of
 	frames     [maxWires][]byte // encoded on first need, then shared
 }
 
@@ -122,6 +123,10 @@ func (h *hub) publishLocked(en *entry) {
 	}
 	for i := range en.deliveries {
 		d := &en.deliveries[i]
+		if n, ok := d.notice.(*ReadNotice); ok {
+			h.publishMarkerLocked(d, n)
+			continue
+		}
 		h.introduceLocked(d)
 		h.tellLocked(h.audienceLocked(d), d)
 	}

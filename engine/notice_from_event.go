@@ -38,11 +38,7 @@ func (e *Engine) entry(c committed) *entry {
 		if c.effects.Entered {
 			e.presence.entered(c.Room, c.User)
 		}
-		if c.Origin == e.Writer() {
-			en.deliveries, err = e.read(c.Event, p.Message)
-		} else { // a newer marker may have been stored before it
-			en.deliveries, err = e.past(c.Event)
-		}
+		en.deliveries, err = e.past(c.Event) // a newer marker may have been stored before it
 	case *RoomCreated:
 		if en.deliveries, err = e.past(c.Event); err == nil && len(en.deliveries) > 0 {
 			err = en.enterAll(e.store)
@@ -255,24 +251,15 @@ func (e *Engine) pastReaction(ev *Event, p *Reacted) ([]delivery, error) {
 }
 
 func (e *Engine) pastRead(ev *Event) ([]delivery, error) {
-	u, err := e.store.Unread(ev.Room, ev.User)
+	marker, err := e.store.Marker(ev.Room, ev.User)
 	if err != nil {
 		return nil, err
 	}
-	return e.read(ev, u.LastRead)
-}
-
-// read returns the notice of a read marker.
-func (e *Engine) read(ev *Event, marker ID) ([]delivery, error) {
 	r, err := e.store.Room(ev.Room)
 	if err != nil {
 		return nil, err
 	}
-	d := delivery{room: ev.Room, notice: &ReadNotice{"read", ev.Room, ev.User, marker}}
-	if r.Members > PresenceLimit {
-		d.room, d.user = ID{}, ev.User
-	}
-	return []delivery{d}, nil
+	return []delivery{markerDelivery(ReadNotice{"read", ev.Room, ev.User, marker}, r.Direct, r.Members > PresenceLimit)}, nil
 }
 
 // pastMember returns the notice that a user joined, left or changed role. Above

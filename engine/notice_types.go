@@ -44,6 +44,13 @@ type Located interface {
 	Address() netip.Addr // the zero Addr if it is unknown
 }
 
+// MarkerFilter is a Conn whose client may opt out of the read markers of other users.
+type MarkerFilter interface {
+	// DirectMarkersOnly reports whether the session receives only its own user's markers and
+	// those of direct rooms. Such a session gets no echo of its calls of Session.MarkRead.
+	DirectMarkersOnly() bool
+}
+
 // TimedConn is a Conn that can report when a frame has been written.
 type TimedConn interface {
 	Conn
@@ -180,7 +187,7 @@ type UserNotice struct {
 }
 
 // ReadNotice is a user's read marker. In rooms of more than PresenceLimit members only the
-// user's own sessions receive it.
+// user's own sessions receive it. See also MarkerFilter.
 type ReadNotice struct {
 	Type string `json:"type"` // read
 	Room ID     `json:"room"`

@@ -53,14 +53,16 @@ func (e *Engine) Presences() []Presence {
 	return all
 }
 
-// PeerNotice sends a notice that a peer relayed, a *TypingNotice or *SignalNotice, to the
-// sessions on this node.
+// PeerNotice sends a notice that a peer relayed, a *TypingNotice, *SignalNotice or *ReadNotice,
+// to the sessions on this node.
 func (e *Engine) PeerNotice(notice any) {
 	switch n := notice.(type) {
 	case *TypingNotice:
 		e.tellTyping(n, e.large(n.Room))
 	case *SignalNotice:
 		e.hub.broadcast(n.Room, n, ID{})
+	case *ReadNotice:
+		e.markers.relayed(*n)
 	}
 }
 

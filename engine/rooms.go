@@ -56,7 +56,7 @@ func (e *Engine) view(r Room, role Role, user ID) (RoomView, error) {
 	if role == RoleNone {
 		return v, nil
 	}
-	u, err := e.store.Unread(r.ID, user)
+	u, err := e.markers.unread(r.ID, user)
 	v.Unread, v.Mentions, v.LastRead = u.Messages, u.Mentions, u.LastRead
 	return v, err
 }

@@ -15,13 +15,15 @@ type Session struct {
 	conn     Conn
 	wire     Wire
 
-	wireIndex int  // of wire, in the hub
-	start     []ID // rooms to enter when attached; owned by Connect
+	wireIndex  int  // of wire, in the hub
+	allMarkers bool // see MarkerFilter
+	start      []ID // rooms to enter when attached; owned by Connect
 
 	// Guarded by hub.mu.
 	rooms    []*room
 	attached bool
 	mark     uint64
+	number   uint64 // hub.attaches when it became live
 
 	status    atomic.Value // Status
 	closeOnce sync.Once
@@ -36,6 +38,8 @@ func (e *Engine) Connect(ctx context.Context, who *Identity, conn Conn, wire Wir
 		return nil, ErrUnavailable
 	}
 	s := &Session{engine: e, identity: who, conn: conn, wire: wire, wireIndex: e.hub.wireIndex(wire)}
+	filter, ok := conn.(MarkerFilter)
+	s.allMarkers = !ok || !filter.DirectMarkersOnly()
 	s.status.Store(Online)
 	from, resumed, reason := e.resumePoint(ctx, cursor)
 	r := &resumption{from: from, resumed: resumed, made: e.recent.next(), named: map[ID]bool{}}
@@ -146,6 +150,7 @@ func (s *Session) Close() {
 	s.closeOnce.Do(func() {
 		s.engine.hub.detach(s)
 		s.engine.presence.left(s)
+		s.engine.markers.hurry(s.identity.User)
 	})
 }
 

@@ -285,7 +285,7 @@ func (f *follower) messages() {
 		ask(f, "last", room.String(), func() (engine.ID, error) { return f.s.readLast(room) },
 			func() (engine.ID, error) { return f.s.Last(room) }, []engine.Subject{content}, nil)
 		for _, u := range f.w.users {
-			ask(f, "unread", room.String()+u.String(), func() (engine.Unread, error) { return f.s.countUnread(room, u) },
+			ask(f, "unread", room.String()+u.String(), func() (engine.Unread, error) { return f.s.UnreadAfter(room, u, engine.ID{}) },
 				func() (engine.Unread, error) { return f.s.Unread(room, u) }, append(one(engine.AboutMarker, room, u), content), nil)
 		}
 		checkNewest(f.t, f.s, room, f.w.users, 1+i, defaultPage)

@@ -33,7 +33,14 @@ func (t *Tx) read(e *engine.Event, p *engine.Read) error {
 func (s *Store) Unread(room, user engine.ID) (engine.Unread, error) {
 	mine := engine.About(engine.AboutMarker, room, user)
 	content := engine.About(engine.AboutContent, room, engine.ID{})
-	return cached(s.cache, mine, mine, content, 0, func() (engine.Unread, error) { return s.countUnread(room, user) })
+	return cached(s.cache, mine, mine, content, 0, func() (engine.Unread, error) { return s.UnreadAfter(room, user, engine.ID{}) })
+}
+
+// InvalidateMarker makes cached answers about a user's marker stale. The engine calls it for
+// markers that it has not stored yet.
+func (s *Store) InvalidateMarker(room, user engine.ID) {
+	about := engine.About(engine.AboutMarker, room, user)
+	s.cache.invalidate(s.cache.shard(&about))
 }
 
 // Marker implements engine.Pages.
@@ -45,9 +52,13 @@ func (s *Store) Marker(room, user engine.ID) (engine.ID, error) {
 	return parseID(v)
 }
 
-func (s *Store) countUnread(room, user engine.ID) (u engine.Unread, err error) {
+// UnreadAfter is Unread as if the user had read up to a message. It is not cached.
+func (s *Store) UnreadAfter(room, user, marker engine.ID) (u engine.Unread, err error) {
 	if u.LastRead, err = s.Marker(room, user); err != nil {
 		return u, err
+	}
+	if marker.Compare(u.LastRead) > 0 {
+		u.LastRead = marker
 	}
 	if u.Messages, err = s.countMessages(room, user, u.LastRead); err != nil {
 		return u, err

@@ -19,7 +19,7 @@ var clusterMetrics = []metric[clusterView]{
 		func(v clusterView) float64 { return float64(v.stats.Degraded) }),
 	counter("write_concern_refused", "Writes refused because too few nodes were reachable for their write concern.",
 		func(v clusterView) float64 { return float64(v.stats.Refused) }),
-	counter("cluster_dropped", "Typing notices and signals not sent to peers because too many bytes were queued.",
+	counter("cluster_dropped", "Typing notices, signals and read markers not sent to peers because too many bytes were queued.",
 		func(v clusterView) float64 { return float64(v.stats.Dropped) }),
 	counter("cluster_strangers", "Connections and packets refused because the sender does not have the cluster key.",
 		func(v clusterView) float64 { return float64(v.stats.Refusals) }),

@@ -31,6 +31,10 @@ type Config struct {
 	Format Format // JSON
 	Cursor string // cursor of an earlier session, to resume it; "" starts a new one
 
+	// DirectMarkersOnly opts out of the read markers of other users, except in direct rooms.
+	// Nodes of earlier versions ignore it.
+	DirectMarkersOnly bool
+
 	// OnEvent receives everything except the answers to calls. It runs on the goroutine that
 	// reads the connection, and blocks further reading. So it must not wait for a call of the
 	// same client, or for Close.
@@ -98,6 +102,11 @@ func (c Config) socketURL() (*url.URL, error) {
 	}
 	if u.Path == "" || strings.HasSuffix(u.Path, "/") {
 		u.Path = strings.TrimSuffix(u.Path, "/") + endpoint
+	}
+	if c.DirectMarkersOnly {
+		q := u.Query()
+		q.Set("markers", "direct")
+		u.RawQuery = q.Encode()
 	}
 	return u, nil
 }

@@ -46,6 +46,12 @@ func (c *connection) read(f *frame) (any, error) {
 	if err != nil {
 		return nil, err
 	}
+	if s := c.session.Load(); s != nil && f.Ref == nil {
+		if err := s.MarkRead(room, id); err != nil || c.directMarkers {
+			return nil, err
+		}
+		return &ackFrame{Type: typeAck}, nil // clients of earlier versions may count on an answer
+	}
 	return c.write(f, func(ctx context.Context) (engine.Receipt, error) {
 		return c.handler.engine.MarkRead(ctx, c.who, room, id)
 	})

@@ -9,8 +9,9 @@ import (
 )
 
 var (
-	_ engine.TimedConn = (*connection)(nil)
-	_ engine.Located   = (*connection)(nil)
+	_ engine.TimedConn    = (*connection)(nil)
+	_ engine.Located      = (*connection)(nil)
+	_ engine.MarkerFilter = (*connection)(nil)
 )
 
 // link is the transport of a connection, and the form of its answers.
@@ -32,6 +33,8 @@ type connection struct {
 	handler *Handler
 	address netip.Addr
 	name    string // in the log: see sessionName
+
+	directMarkers bool // the client asked for markers=direct
 
 	// Set before the first frame is handled, and only read afterwards.
 	link link
@@ -151,6 +154,17 @@ func (c *connection) Drained(ctx context.Context) error { return c.link.Drained(
 
 // Address implements engine.Located.
 func (c *connection) Address() netip.Addr { return c.address }
+
+// DirectMarkersOnly implements engine.MarkerFilter.
+func (c *connection) DirectMarkersOnly() bool { return c.directMarkers }
+
+// parseMarkers reads the option that says whose read markers a client receives.
+func parseMarkers(value string) (direct bool, err error) {
+	if value != "" && value != markersAll && value != markersDirect {
+		return false, invalid("markers", "unknown", "markers must be all or direct")
+	}
+	return value == markersDirect, nil
+}
 
 // Close implements engine.Conn.
 func (c *connection) Close(code engine.CloseCode, reason string) { c.link.Close(code, reason) }

@@ -101,12 +101,18 @@ func (h *Handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		writeProblem(w, http.StatusServiceUnavailable, engine.AsError(err))
 		return
 	}
+	direct, err := parseMarkers(r.URL.Query().Get("markers"))
+	if err != nil {
+		writeProblem(w, http.StatusBadRequest, engine.AsError(err))
+		return
+	}
 	release, refusal := h.admit(r)
 	if refusal != nil {
 		writeProblem(w, statusOf(refusal.Code), refusal)
 		return
 	}
 	c := newWebSocket(h, r, release)
+	c.directMarkers = direct
 	conn, err := h.config.Sockets.Accept(w, r, socket.Accept{
 		Subprotocols: []string{SubprotocolJSON, SubprotocolCBOR},
 		Handler:      c,

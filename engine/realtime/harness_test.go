@@ -35,6 +35,7 @@ type node struct {
 	store  *storage.Store
 	http   *httptest.Server
 	config nodeConfig
+	query  string // of the URL of new WebSockets
 
 	handler atomic.Pointer[Handler]
 	sockets *socket.Server
@@ -252,7 +253,7 @@ func kinds(events []event) (list []string) {
 	return list
 }
 
-func (n *node) url() string { return "ws" + n.http.URL[len("http"):] + "/api/v1/ws" }
+func (n *node) url() string { return "ws" + n.http.URL[len("http"):] + "/api/v1/ws" + n.query }
 
 // dial connects a Go client.
 func (n *node) dial(who account, f client.Format, cursor string, change ...func(*client.Config)) *seen {

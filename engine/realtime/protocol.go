@@ -33,7 +33,8 @@ import (
 // in the Authorization header or, from our own pages, in the cookie. Every other
 // frame is answered by an ack with its result or by an error, either with its ref
 // if it had one. Frames may follow each other without waiting; all but posts
-// are done one after the other.
+// are done one after the other. A read without ref is stored later (see
+// engine.Session.MarkRead): its ack has no position, and with markers=direct there is none.
 //
 // The server closes with the codes of engine.CloseCode. After all but 4001, 4002
 // and 4009 a client comes back, with backoff, jitter and its last cursor.
@@ -44,7 +45,7 @@ import (
 // if one is asked for, takes the place of ref:
 //
 //	client                                       server
-//	CONNECT {token, pid?, offset?, recovery?} ->
+//	CONNECT {token, pid?, offset?, ...}       ->
 //	                                          <- CONNECT {sid, pid}, or CONNECT_ERROR
 //	                                             {message, data: {code, retry_after_ms?}}
 //	                                          <- EVENT "ready" {...}, cursor
@@ -89,6 +90,12 @@ const (
 	typeAck   = "ack"
 	typeError = "error"
 	typePong  = "pong"
+)
+
+// The values of markers, which is in the query of a WebSocket's URL and in the auth of Socket.IO.
+const (
+	markersAll    = "all"    // the read markers of all members; the default
+	markersDirect = "direct" // only the user's own, and those of direct rooms
 )
 
 // Bounds of the protocol.

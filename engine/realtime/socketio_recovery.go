@@ -20,6 +20,8 @@ type auth struct {
 	// Recovery is false for clients that cannot recover, and whose handlers take one argument:
 	// libraries for Python and Dart pass on each argument of an event.
 	Recovery *bool `json:"recovery"`
+
+	Markers string `json:"markers"` // see parseMarkers
 }
 
 // accept decides whether a client may connect, and whether its session continues.
@@ -34,12 +36,15 @@ func (x *SocketIO) accept(s *socketio.Socket, given json.RawMessage) (socketio.R
 func (x *SocketIO) begin(s *socketio.Socket, given json.RawMessage) (c *socketIOClient, pid string, err error) {
 	var a auth
 	if err := json.Unmarshal(given, &a); err != nil {
-		return nil, "", invalid("auth", "malformed", "token, pid and offset must be strings, and recovery true or false")
+		return nil, "", invalid("auth", "malformed", "token, pid, offset and markers must be strings, and recovery true or false")
 	}
 	c = &socketIOClient{socketIOLink: socketIOLink{Socket: s, do: x.sockets.Do}, server: x}
 	c.connection = connection{
 		handler: x.handler, address: addressOf(s.Handshake().Address), name: sessionName(s.Handshake().Header),
 		link: &c.socketIOLink, wire: socketIOWire{oneArgument: a.Recovery != nil && !*a.Recovery},
+	}
+	if c.directMarkers, err = parseMarkers(a.Markers); err != nil {
+		return nil, "", err
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), x.handler.config.WriteTimeout)
 	defer cancel()
