@@ -320,6 +320,7 @@ export class Chat implements Listener {
     const elsewhere = n.type === "read" && n.user === this.store.myId && n.id > (this.store.rooms.peek(n.room)?.last_read ?? "");
     const open = this.store.rooms.open.peek();
     const left = this.store.rooms.peek(n.type === "member_left" ? n.room : open);
+    const lost = n.type === "ready" ? this.reading.lost(n.rooms) : [];
     this.store.apply(n);
     if (left?.role && !this.store.rooms.peek(left.id)) this.tellGone(left, n);
     switch (n.type) {
@@ -327,6 +328,8 @@ export class Chat implements Listener {
         if (!n.resumed) this.missing.forget();
         void this.rooms.loadBlocked().catch((e: unknown) => console.warn(reasonOf(e)));
         for (const r of n.rooms) if (r.direct) void this.rooms.loadMembers(r.id);
+        // Only the server can count what is unread after a marker that it had lost.
+        for (const [room, id] of lost) void api.markRead(room, id).then(() => this.rooms.loadRoom(room), () => undefined);
         return;
       case "reset":
         this.missing.forget();

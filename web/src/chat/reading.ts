@@ -3,13 +3,17 @@
 import type { Store } from "../store/store.ts";
 import { api } from "../wire/api.ts";
 import type { Connection } from "../wire/connection.ts";
+import type { Room } from "../wire/types.ts";
 
 const delay = 300;
+/** The least time between two markers of a room: every reader of a busy room sends them. */
+const interval = 1000;
 
 export class Reading {
   /** Is told of what is read here. */
   marked: (room: string, id: string) => void = () => undefined;
   private readonly told = new Map<string, string>(); // room to what the server will be told
+  private last = { room: "", at: 0 }; // the latest marker that was sent
 
   constructor(
     private readonly store: Store,
@@ -25,7 +29,16 @@ export class Reading {
     this.marked(room, id);
     const waiting = this.told.has(room);
     this.told.set(room, id);
-    if (!waiting) setTimeout(() => this.tell(room), delay);
+    const rest = this.last.room === room ? this.last.at + interval - performance.now() : 0;
+    if (!waiting) setTimeout(() => this.tell(room), Math.max(delay, rest));
+  }
+
+  /** Returns the markers that are newer here than in the server's rooms: a crash or a lost connection dropped them. */
+  lost(rooms: readonly Room[]): [room: string, id: string][] {
+    return rooms.flatMap((r) => {
+      const id = this.store.rooms.peek(r.id)?.last_read ?? "";
+      return id > r.last_read ? [[r.id, id]] : [];
+    });
   }
 
   /** The page may end: what waits is told now, by a request that outlives it. */
@@ -39,6 +52,8 @@ export class Reading {
   private tell(room: string): void {
     const id = this.told.get(room);
     this.told.delete(room);
-    if (id) this.connection.send({ type: "read", room, id });
+    if (!id) return;
+    this.last = { room, at: performance.now() };
+    this.connection.send({ type: "read", room, id });
   }
 }

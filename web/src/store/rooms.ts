@@ -30,6 +30,12 @@ const mostThreads = 50; // of a room, whose last seen reply is remembered
 /** What people call a room that is not direct. */
 export const calledOf = (r: Pick<RoomFacts, "name" | "title">): string => r.title || r.name;
 
+function withMarker(r: Room, id: string): Room {
+  if (r.last_read >= id) return r;
+  const all = !r.last || r.last.id <= id;
+  return { ...r, last_read: id, unread: all ? 0 : r.unread, mentions: all ? 0 : r.mentions };
+}
+
 export class Rooms {
   private readonly all = new Keyed<Room>();
   /** The one that is shown; "" for none. */
@@ -80,8 +86,9 @@ export class Rooms {
     return seen !== undefined && replies.some((r) => r > seen);
   }
 
+  /** Keeps a newer read marker, which may still be on its way to the server. */
   set(r: Room): void {
-    this.all.set(r.id, r);
+    this.all.set(r.id, withMarker(r, this.peek(r.id)?.last_read ?? ""));
   }
 
   delete(id: string): void {
@@ -97,7 +104,7 @@ export class Rooms {
   replace(rooms: Room[]): string[] {
     const has = new Set(rooms.map((r) => r.id));
     const gone = this.all.peekKeys().filter((id) => !has.has(id));
-    for (const r of rooms) this.all.set(r.id, r);
+    for (const r of rooms) this.set(r);
     return gone;
   }
 
@@ -131,10 +138,6 @@ export class Rooms {
 
   /** The user has seen all up to a message. Of what came after it the counts stay. */
   markRead(room: string, id: string): void {
-    this.all.update(room, (r) => {
-      if (r.last_read >= id) return r;
-      const all = !r.last || r.last.id <= id;
-      return { ...r, last_read: id, unread: all ? 0 : r.unread, mentions: all ? 0 : r.mentions };
-    });
+    this.all.update(room, (r) => withMarker(r, id));
   }
 }

@@ -123,7 +123,7 @@ export class Connection {
   private open(): void {
     this.become("connecting");
     const polls = this.unopened >= unopenedTries && this.polling;
-    const socket = polls ? new polls.PollingLine(this.beside("socket.io/")) : new WebSocket(this.url, [this.codec.subprotocol]);
+    const socket = polls ? new polls.PollingLine(this.beside("socket.io/")) : new WebSocket(`${this.url}?markers=direct`, [this.codec.subprotocol]);
     if (socket instanceof WebSocket) socket.binaryType = "arraybuffer";
     this.opened = false;
     this.socket = socket;

@@ -71,7 +71,7 @@ export class PollingLine implements Line {
 
   send(data: string | ArrayBuffer): void {
     const { type, ref = "", ...fields } = JSON.parse(String(data)) as { type: string; ref?: number; cursor?: string };
-    if (type === "hello") this.post(`40${JSON.stringify(fields.cursor ? { pid, offset: fields.cursor } : {})}`);
+    if (type === "hello") this.post(`40${JSON.stringify({ markers: "direct", ...(fields.cursor ? { pid, offset: fields.cursor } : {}) })}`);
     else this.post(`42${ref}${JSON.stringify([type, fields])}`);
   }
 

@@ -52,6 +52,11 @@ afterEach(() => {
   vi.unstubAllGlobals();
 });
 
+test("the page opts out of the read markers of others", () => {
+  connection.start();
+  expect(FakeSocket.last.url).toBe("ws://x?markers=direct");
+});
+
 function goOnline(): void {
   connection.start();
   FakeSocket.last.onopen?.();

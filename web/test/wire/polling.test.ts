@@ -35,5 +35,5 @@ test("frames travel as events and acknowledgements of Socket.IO", async () => {
     { type: "error", ref: 8, code: "forbidden", message: "no" },
     { type: "pong" },
   ]);
-  expect(posted.join("\x1e").split("\x1e")).toEqual(["40{}", '427["post",{"room":"R","body":"hi"}]', "3"]);
+  expect(posted.join("\x1e").split("\x1e")).toEqual(['40{"markers":"direct"}', '427["post",{"room":"R","body":"hi"}]', "3"]);
 });
