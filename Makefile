@@ -118,7 +118,7 @@ check-release:
 
 # The long ones, for before a release.
 
-.PHONY: check-api check-model check-crash check-flips check-history check-queries check-stale check-growth check-load check-soak check-nemesis check-recovery bench-compare bench-peers bin/compare fuzz
+.PHONY: check-api check-model check-crash check-flips check-history check-queries check-stale check-growth check-load check-soak check-nemesis check-recovery bench-compare bench-guard bench-peers bin/compare fuzz
 
 # Exported Go names of the released commits that no longer work as they did: prints
 # them, and fails if there are any. A name that moves leaves a deprecated alias; apidiff
@@ -259,6 +259,14 @@ bench-compare: build bin/compare
 	done
 	bin/compare --klatch bin/klatch --check >&2
 	bin/compare --klatch bin/klatch $(COMPARE)
+
+# The working tree against the last release, in small rooms and in a large one, at a low
+# and a high load. It fails on a clear regression. It takes three minutes on an idle machine.
+BASELINE ?= $(lastword $(RELEASED))
+
+bench-guard: bin/compare
+	@bin/compare --no-regression --baseline $(BASELINE) --servers klatch,baseline --senders 5 --rounds 5 --duration 2s \
+		rooms@4000 rooms@45000 hall@30000 hall@600000
 
 # Every fuzz target of every package of both modules for FUZZTIME, one after the other. A target
 # that fails prints its log and the others still run. Go before 1.27 now and then

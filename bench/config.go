@@ -53,7 +53,7 @@ type Config struct {
 	Restart func(context.Context) (*Server, error)
 
 	MaxP99 time.Duration // FindMax, Curve: the bound to keep
-	Rates  []float64     // Curve: deliveries a second to measure; none: from 1,000 to the highest that keeps the bound
+	Rates  []float64     // Curve: deliveries a second to measure; none: from 1,000 to the highest that keeps the bound. FindMax: a guess at the result
 
 	PIDs    []int    // processes of the server, to watch in /proc
 	Metrics []string // addresses of the nodes' /metrics, to watch where there is no PID

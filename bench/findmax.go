@@ -8,6 +8,9 @@ import (
 
 func (r *run) findMax(ctx context.Context) error {
 	s := r.search(ctx)
+	if s.near = len(r.cfg.Rates) > 0; s.near {
+		return r.found(s, s.run(smallStep, r.cfg.posts(r.cfg.Rates)[0]))
+	}
 	return r.found(s, s.run(bigStep, r.cfg.Rate))
 }
 

@@ -8,7 +8,8 @@ import (
 // The search for the highest rate: in steps up to the first that fails, then
 // between that and the last that held.
 const (
-	bigStep   = 4 // from one rate to the next
+	bigStep   = 4    // from one rate to the next
+	smallStep = 1.16 // from a rate that is thought to be near; one bisection reaches the precision
 	precision = 1.08
 	attempts  = 2 // a rate has failed when it fails this often in a row: others use this machine too
 	leastRate = 1
@@ -32,6 +33,8 @@ type Trial struct {
 type search struct {
 	bound time.Duration // of p99
 	try   func(rate float64) (Result, error)
+
+	near bool // the first rate is thought to be near the highest: steps grow from the given one
 
 	trials []Trial
 	good   float64 // the highest rate that held; 0: none has
@@ -57,10 +60,15 @@ func (s *search) run(step float64, rates ...float64) error {
 			rate *= step
 		case s.good == 0 && bad <= leastRate, s.good > 0 && bad/s.good <= precision:
 			return nil
+		case s.good == 0 && s.near:
+			rate = max(leastRate, rate/step)
 		case s.good == 0:
 			rate = max(leastRate, rate/bigStep)
 		default:
 			rate = math.Sqrt(s.good * bad)
+		}
+		if s.near {
+			step = min(bigStep, step*smallStep)
 		}
 	}
 	return nil

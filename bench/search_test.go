@@ -31,6 +31,15 @@ func TestSearchFindsTheThreshold(t *testing.T) {
 	}
 }
 
+func TestSearchFromAGuess(t *testing.T) {
+	for guess, mostTrials := range map[float64]int{4600: 5, 5400: 5, 200: 20, 100_000: 30} {
+		s := search{bound: 100 * time.Millisecond, try: bears(5000), near: true}
+		if err := s.run(smallStep, guess); err != nil || s.good > 5000 || s.good*precision < 5000 || len(s.trials) > mostTrials {
+			t.Errorf("from %g: found %g in %d trials, %v", guess, s.good, len(s.trials), err)
+		}
+	}
+}
+
 // A server that always holds is not asked for ever.
 func TestSearchEnds(t *testing.T) {
 	s := search{bound: time.Second, try: bears(1e12)}

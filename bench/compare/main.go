@@ -20,7 +20,7 @@
 // The curves (rooms-curve, hall-curve) measure latency and CPU at each rate up to
 // the knee, the highest that keeps p99 within 100 ms. They take two minutes for a
 // server and are run only by name; --rates measures some rates alone, which has
-// the servers alternate more often.
+// the servers alternate more often. docs/benchmarks.md describes the other scenarios.
 //
 // Pages of messages over HTTP are compared with what many put in front of their
 // database: Express with answers kept in Redis (express/server.mjs). Both are
@@ -93,6 +93,7 @@ type options struct {
 	rates    rates
 	json     bool
 	check    bool
+	guard    bool
 	names    []string // of scenarios
 }
 
@@ -107,6 +108,9 @@ func run(args []string, out, progress io.Writer) error {
 	}
 	if len(args) > 0 && args[0] == "files" {
 		return uploads(ctx, args[1:], out, progress)
+	}
+	if len(args) > 0 && args[0] == "plot" {
+		return plot(args[1:], out)
 	}
 	o, err := parse(args, progress)
 	if errors.Is(err, flag.ErrHelp) {
@@ -124,18 +128,20 @@ func parse(args []string, messages io.Writer) (o options, err error) {
 	f.StringVar(&o.servers, "servers", "", "`NAMES` of servers, with commas between (default: all)")
 	f.IntVar(&o.rounds, "rounds", 2, "how often everything is measured")
 	f.IntVar(&o.senders, "senders", 0, "users of each room who post (default: all, in turn)")
-	f.DurationVar(&o.duration, "duration", 0, "how long each load at a fixed rate is measured (default: the scenario's)")
+	f.DurationVar(&o.duration, "duration", 0, "how long each rate is measured (default: the scenario's)")
 	f.Var(&o.rates, "rates", "`DELIVERIES` a second that curves measure, such as 4000,30000 (default: from 1000 to the knee)")
 	f.BoolVar(&o.files.tls, "tls", false, "connect over TLS: only klatch, baseline, klatch-socketio and uwebsockets, and no newest-page")
 	f.BoolVar(&o.json, "json", false, "print all results as JSON")
 	f.BoolVar(&o.check, "check", false, "only see whether every server works")
+	f.BoolVar(&o.guard, "no-regression", false, "fail if klatch is clearly worse than the baseline, at fixed rates")
 	f.StringVar(&o.files.klatch, "klatch", "", "`BINARY` of klatch (default: make build)")
 	f.StringVar(&o.files.baseline, "baseline", "", "another klatch to compare with, the server baseline: a binary, or a `COMMIT` that is built into bin")
 	f.StringVar(&o.files.socketIO, "socketio", "bench/compare/socketio", "`DIRECTORY` of the Socket.IO server")
 	f.StringVar(&o.files.express, "express", "bench/compare/express", "`DIRECTORY` of the Express server")
 	f.StringVar(&o.files.uWebSockets, "uwebsockets", "bench/compare/uwebsockets", "`DIRECTORY` of the uWebSockets server")
 	f.Usage = func() {
-		fmt.Fprintf(messages, "usage: compare [flags] [SCENARIO ...]\n\nscenarios: %s\nservers:\n", namesOf(scenarios(options{})))
+		fmt.Fprintf(messages, "usage: compare [flags] [SCENARIO ...]\n       compare plot RESULTS.json ...\n\nscenarios: %s\n"+
+			"  rooms@45000 is rooms at 45,000 deliveries a second; rooms-max@45000 begins its search there\nservers:\n", namesOf(scenarios(options{})))
 		for _, c := range contenders {
 			fmt.Fprintf(messages, "  %-15s  %s\n", c.name, c.about)
 		}
@@ -146,6 +152,9 @@ func parse(args []string, messages io.Writer) (o options, err error) {
 	o.names = f.Args()
 	if err == nil && o.rounds < 1 {
 		err = errors.New("--rounds must be at least 1")
+	}
+	if err == nil && o.guard && o.files.baseline == "" {
+		err = errors.New("--no-regression needs --baseline")
 	}
 	return o, err
 }
@@ -173,6 +182,9 @@ func compare(ctx context.Context, o options, out, progress io.Writer) (err error
 		writeVersions(out, had)
 	}
 	err = c.run(ctx)
+	if err == nil && o.guard {
+		err = c.regressionCheck()
+	}
 	return errors.Join(err, c.report(out, o.json, had), errors.Join(c.errs...))
 }
 

@@ -9,6 +9,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -38,7 +39,9 @@ func scenarios(o options) (all []scenario) {
 		curve := c.ToCurve()
 		c.Duration, curve.Duration = cmp.Or(o.duration, c.Duration), cmp.Or(o.duration, curve.Duration)
 		curve.Rates = o.rates
-		all = append(all, scenario{Name: name, config: c}, scenario{Name: name + "-max", config: c.ToFindMax()}, scenario{Name: name + "-curve", config: curve})
+		highest := c.ToFindMax()
+		highest.Duration = curve.Duration
+		all = append(all, scenario{Name: name, config: c}, scenario{Name: name + "-max", config: highest}, scenario{Name: name + "-curve", config: curve})
 	}
 	if o.files.tls {
 		return all
@@ -68,13 +71,38 @@ func choose(all []scenario, names []string) (list []scenario, err error) {
 		return slices.DeleteFunc(all, func(s scenario) bool { return s.config.Kind == bench.Curve || s.Name == "community" }), nil
 	}
 	for _, name := range names {
+		name, rate, hasRate := strings.Cut(name, "@")
 		i := slices.IndexFunc(all, func(s scenario) bool { return s.Name == name })
 		if i < 0 {
 			return nil, fmt.Errorf("there is no scenario %q; the scenarios are %s", name, namesOf(all))
 		}
-		list = append(list, all[i])
+		s := all[i]
+		if hasRate {
+			if s, err = s.at(rate); err != nil {
+				return nil, err
+			}
+		}
+		list = append(list, s)
 	}
 	return list, nil
+}
+
+// at returns a fanout at so many deliveries a second, or a search that begins there.
+func (s scenario) at(text string) (scenario, error) {
+	c := &s.config
+	s.Name += "@" + text
+	rate, err := strconv.ParseFloat(text, 64)
+	switch {
+	case err != nil || !(rate > 0):
+		return s, fmt.Errorf("%s: the deliveries a second must be a number above 0", s.Name)
+	case c.Kind == bench.Fanout:
+		c.Rate, c.Warmup = rate*float64(c.Rooms)/float64(c.Users), time.Second
+	case c.Kind == bench.FindMax:
+		c.Rates = []float64{rate}
+	default:
+		return s, fmt.Errorf("%s: only rooms, hall, rooms-max and hall-max take a rate", s.Name)
+	}
+	return s, nil
 }
 
 func namesOf(all []scenario) string {
@@ -134,13 +162,17 @@ func (c *comparison) turn(ctx context.Context, round int, s scenario, one conten
 		return nil
 	}
 	fmt.Fprintf(c.progress, "round %d of %d, %s, %s: ", round+1, c.rounds, s.Name, one.name)
+	earlier := c.results[cell{s.Name, one.name}]
+	if s.config.Kind == bench.FindMax && earlier != nil { // begin at the last round's result
+		s.config.Rates = []float64{earlier[len(earlier)-1].DeliveryRate}
+	}
 	f := c.files
 	if s.config.Kind == bench.Readers { // its rooms are filled once for all rounds
 		f.data = filepath.Join(c.house.dir, s.Name+"-"+one.name)
 		if err := os.MkdirAll(f.data, 0o700); err != nil {
 			return err
 		}
-		if c.results[cell{s.Name, one.name}] != nil {
+		if earlier != nil {
 			s.config.Messages = 0
 		}
 	}

@@ -55,7 +55,7 @@ var (
 // columnsOf are the figures of a scenario. The bare server is a measure of what
 // a delivery costs, not of how many are possible: it cuts off who is slow.
 func columnsOf(cfg bench.Config) []column {
-	socketIO, both := []string{"socketio"}, []string{"uwebsockets", "socketio", "bare"}
+	socketIO, both := []string{"socketio"}, []string{"baseline", "uwebsockets", "socketio", "bare"}
 	switch cfg.Kind {
 	case bench.Readers:
 		if cfg.Passive {
