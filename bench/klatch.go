@@ -128,7 +128,8 @@ func (*klatchJSON) Message(c *Client, data []byte) {
 func (c *Client) told(kind, data []byte) {
 	switch string(kind) {
 	case "message":
-		c.Delivered(after(data, `"body":"`), upTo(after(data, `"id":"`), idLength))
+		id := after(data, `"id":"`)
+		c.Delivered(bodyAfter(id), upTo(id, idLength))
 	case "ready":
 		setRoomID(c, before(data, `","name":"`+c.RoomName()+`"`, idLength))
 		c.welcomed(text(after(data, `"cursor":"`)), bytes.Contains(data, []byte(`"resumed":true`)))
@@ -137,6 +138,16 @@ func (c *Client) told(kind, data []byte) {
 	case "reset", "error":
 		c.Failed(string(data))
 	}
+}
+
+// bodyAfter finds the body in the fields of a message from its id on. It looks
+// first where the body usually is, because a search is most of a delivery's cost.
+func bodyAfter(fields []byte) []byte {
+	const key, usual = `"body":"`, 3*idLength + len(`","room":"","user":"",`)
+	if body, ok := bytes.CutPrefix(fields[min(usual, len(fields)):], []byte(key)); ok {
+		return body
+	}
+	return after(fields, key)
 }
 
 // welcomed takes ready: who has brought a cursor is live with the checkpoint

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"slices"
 	"sync"
 	"syscall"
 	"time"
@@ -100,10 +101,11 @@ type timer struct {
 	do func()
 }
 
-// after calls do on the loop after d, which must be the same in all calls. Only
-// the loop may call it.
+// after calls do on the loop after d. Only the loop may call it.
 func (l *loop) after(d time.Duration, do func()) {
-	l.timers = append(l.timers, timer{time.Now().Add(d), do})
+	at := time.Now().Add(d)
+	i, _ := slices.BinarySearchFunc(l.timers, at, func(t timer, at time.Time) int { return t.at.Compare(at) })
+	l.timers = slices.Insert(l.timers, i, timer{at, do})
 }
 
 // runTimers runs the timers that are due, and returns the milliseconds to the next, or -1.

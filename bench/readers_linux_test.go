@@ -45,7 +45,10 @@ func TestPageSendsOneMarkerForItsOpenRoom(t *testing.T) {
 		t.Errorf("sent %q, %v, want %q", sent[:max(n, 0)], err, want)
 	}
 	if receive(open, 2, 2, 6); len(c.loop.timers) != 2 {
-		t.Error("a message after the marker starts no timer")
+		t.Fatal("a message after the marker starts no timer")
+	}
+	if gap := c.loop.timers[1].at.Sub(p.markers[c.Index].sent); gap < markerInterval {
+		t.Errorf("the next marker is due after %s", gap)
 	}
 	if path, _, _ := p.Request(c); !strings.HasSuffix(path, "?markers=direct") {
 		t.Errorf("connects to %s", path)

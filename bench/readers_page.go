@@ -10,8 +10,9 @@ import (
 )
 
 const (
-	markerDelay = 300 * time.Millisecond // as in web/src/chat/reading.ts
-	typingTime  = 2 * time.Second        // before a post; the page repeats its notice only after 3 s
+	markerDelay    = 300 * time.Millisecond // as in web/src/chat/reading.ts
+	markerInterval = time.Second            // likewise
+	typingTime     = 2 * time.Second        // before a post; the page repeats its notice only after 3 s
 )
 
 // pageProtocol sends the frames that the web page sends while one room is open
@@ -27,7 +28,8 @@ type pageProtocol struct {
 // pendingMarker is the newest message that a client has seen.
 type pendingMarker struct {
 	id      [idLength]byte
-	waiting bool // a timer will send it
+	sent    time.Time // the previous one
+	waiting bool      // a timer will send it
 }
 
 func newPageProtocol(cfg Config, reads bool) *pageProtocol {
@@ -69,7 +71,7 @@ func (p *pageProtocol) Message(c *Client, data []byte) {
 	}
 }
 
-// seen sends one marker for all messages that arrive within markerDelay.
+// seen sends one marker for all messages that arrive before it is due.
 func (p *pageProtocol) seen(c *Client, id []byte) {
 	m := &p.markers[c.Index]
 	copy(m.id[:], id)
@@ -77,8 +79,8 @@ func (p *pageProtocol) seen(c *Client, id []byte) {
 		return
 	}
 	m.waiting = true
-	c.loop.after(markerDelay, func() {
-		m.waiting = false
+	c.loop.after(max(markerDelay, markerInterval-time.Since(m.sent)), func() {
+		m.waiting, m.sent = false, time.Now()
 		c.Send(false, fmt.Appendf(nil, `{"type":"read","room":"%s","id":"%s"}`, roomID(c), m.id[:]))
 	})
 }

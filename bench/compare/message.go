@@ -46,6 +46,10 @@ func parseMessage(data []byte) (body, id []byte, ok bool) {
 	}
 	id = data[i+len(idKey):][:wideLength]
 	rest := data[i+len(idKey)+wideLength:]
+	const usual = 2*wideLength + len(`","room":"","user":"",`) // the same shortcut as for klatch's frames
+	if body, ok := bytes.CutPrefix(rest[min(usual, len(rest)):], bodyKey); ok {
+		return body, id, true
+	}
 	j := bytes.Index(rest, bodyKey)
 	if j < 0 {
 		return nil, nil, false
