@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"io"
+	"slices"
 	"strings"
 	"sync"
 
@@ -64,6 +65,9 @@ func (w jsonWire) frame(payload []byte) []byte {
 }
 
 func (jsonWire) decode(data []byte, f *frame) error {
+	if decodeRead(data, f) {
+		return nil
+	}
 	err := json.Unmarshal(data, f)
 	var wrong *json.UnmarshalTypeError
 	switch {
@@ -77,6 +81,27 @@ func (jsonWire) decode(data []byte, f *frame) error {
 		return malformed(err)
 	}
 	return nil
+}
+
+// decodeRead decodes a read marker in the form that the page sends, and reports whether data is
+// one. Markers are most of the frames in a busy room, and encoding/json costs more than their work.
+func decodeRead(data []byte, f *frame) bool {
+	rest, begins := bytes.CutPrefix(data, []byte(`{"type":"read","room":"`))
+	rest, ends := bytes.CutSuffix(rest, []byte(`"}`))
+	if !begins || !ends {
+		return false
+	}
+	room, id, found := bytes.Cut(rest, []byte(`","id":"`))
+	if !found || !isIDText(room) || !isIDText(id) {
+		return false
+	}
+	f.Type, f.Room, f.ID = typeRead, string(room), string(id)
+	return true
+}
+
+// isIDText reports whether text has only digits and capitals, and so needs no unescaping.
+func isIDText(text []byte) bool {
+	return !slices.ContainsFunc(text, func(c byte) bool { return (c < '0' || c > '9') && (c < 'A' || c > 'Z') })
 }
 
 func isObject(data []byte) bool { return bytes.HasPrefix(bytes.TrimLeft(data, " \t\r\n"), []byte("{")) }
