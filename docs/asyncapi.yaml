@@ -763,7 +763,7 @@ components:
           id: {$ref: '#/components/schemas/Id'}
     server.typing:
       name: typing
-      summary: 'A user types; in rooms of more than 250 members, how many do.'
+      summary: 'A user types; in rooms of more than 250 members, how many do. Where 32 or more sessions are connected it may wait up to 250 ms.'
       payload:
         type: object
         required: [type, room]

@@ -2,6 +2,7 @@ package engine
 
 import (
 	"slices"
+	"time"
 )
 
 // room is a room that has sessions here.
@@ -13,6 +14,9 @@ type room struct {
 
 	allMarkers int  // sessions that receive the read markers of all members
 	known      []ID // messages that markers have named, the latest first
+
+	typing      []*TypingNotice // that wait to be sent, one for each user
+	typingTimer *time.Timer
 }
 
 func (r *room) add(s *Session) {

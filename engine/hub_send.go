@@ -127,6 +127,7 @@ func (h *hub) publishLocked(en *entry) {
 			h.publishMarkerLocked(d, n)
 			continue
 		}
+		h.flushTypingLocked(h.rooms[d.room])
 		h.introduceLocked(d)
 		h.tellLocked(h.audienceLocked(d), d)
 	}
@@ -219,6 +220,10 @@ func (h *hub) broadcast(room ID, notice any, except ID) {
 	d := &delivery{room: room, notice: notice}
 	h.mu.Lock()
 	defer h.mu.Unlock()
+	h.broadcastLocked(d, except)
+}
+
+func (h *hub) broadcastLocked(d *delivery, except ID) {
 	for _, s := range h.audienceLocked(d) {
 		if s.identity.User != except {
 			h.sendLocked(s, d)

@@ -21,7 +21,7 @@ func (e *Engine) tellTyping(n *TypingNotice, large bool) {
 	if large {
 		e.presence.typingIn(n.Room, n.User)
 	} else {
-		e.hub.broadcast(n.Room, n, n.User)
+		e.hub.typing(n)
 	}
 }
 
