@@ -9,6 +9,10 @@ import (
 // lateAfter is how far behind its schedule a post may start before it counts as late.
 const lateAfter = 5 * time.Millisecond
 
+// burstEvery is how often the pacer wakes at rates with shorter gaps between
+// posts. To wake for each of them would take much of a core from the server.
+const burstEvery = 200 * time.Microsecond
+
 // settle is how long deliveries may still come after the last post of an ordinary run.
 const settle = 10 * time.Second
 
@@ -30,6 +34,10 @@ type pacer struct {
 // run sends until the time is over.
 func (p *pacer) run(ctx context.Context, since func() int64) error {
 	defer preciseTimers()()
+	var shortest time.Duration
+	if p.rate*burstEvery.Seconds() > 1 {
+		shortest = burstEvery
+	}
 	begin := since()
 	for i := range int(p.rate * p.total.Seconds()) {
 		at := begin + int64(float64(i)/p.rate*float64(time.Second))
@@ -39,7 +47,7 @@ func (p *pacer) run(ctx context.Context, since func() int64) error {
 				return context.Cause(ctx)
 			}
 			p.progress(float64(at-begin) / float64(p.total))
-			sleep(min(time.Duration(-behind), 100*time.Millisecond))
+			sleep(min(max(time.Duration(-behind), shortest), 100*time.Millisecond))
 		}
 		if behind > int64(lateAfter) {
 			p.late++
