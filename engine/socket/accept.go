@@ -61,6 +61,9 @@ func (s *Server) Accept(w http.ResponseWriter, r *http.Request, a Accept) (*Conn
 	if err := s.upgrade(c, r); err != nil {
 		return nil, fmt.Errorf("answer websocket handshake: %w", err)
 	}
+	if t := transportOf(c.conn); t != nil {
+		t.adopt(c)
+	}
 	if !s.admit(c) {
 		_ = underTLS(c.conn).Close()
 		return nil, ErrClosed
@@ -80,7 +83,7 @@ func (s *Server) start(c *Conn) {
 func (s *Server) newConn(h Handler, subprotocol string) *Conn {
 	c := &Conn{
 		server:      s,
-		flusher:     s.flushers[rand.N(len(s.flushers))],
+		tally:       &s.flushers[rand.N(len(s.flushers))].tally,
 		handler:     h,
 		subprotocol: subprotocol,
 	}

@@ -25,6 +25,7 @@ type Config struct {
 	Logger *slog.Logger // default slog.Default()
 
 	unparked bool // use a goroutine for every connection, as on systems without a poller
+	flushers int  // 0: by the number of processors
 }
 
 func (c Config) withDefaults() Config {

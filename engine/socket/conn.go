@@ -46,24 +46,28 @@ type Handler interface {
 // Conn is an accepted connection. Its methods may be called at any time from any goroutine,
 // including handlers. After the connection has ended they do nothing.
 type Conn struct {
+	// What a delivery touches comes first, to share cache lines: in a large room each is a miss.
+	box       outbox // has its own lock
+	nextFlush *Conn  // guarded by flushQueue.mu
+	overdue   bool   // a write timeout has passed; owned by the outbox's writer
+
 	// Static after Accept.
 	server      *Server
-	flusher     *flusher
-	handler     Handler
-	conn        net.Conn
 	raw         syscall.RawConn // descriptor of conn; nil if writes to it can block
+	tls         *transport      // below conn; nil without TLS, or if raw is nil
+	conn        net.Conn
+	tally       *tally // of what is read, and of evictions
+	handler     Handler
 	gws         *gws.Conn
 	id          uint64  // never reused
 	poller      *poller // nil if the connection keeps its reading goroutine
 	subprotocol string
 	done        atomic.Pointer[chan struct{}] // made on first use
 
-	stream stream      // owned by the reading goroutine
-	parked atomic.Bool // no goroutine reads; whoever clears this starts one
-	box    outbox      // has its own lock
-
-	nextFlush *Conn // guarded by flusher.mu
-	overdue   bool  // a write timeout has passed; owned by the outbox's writer
+	stream   stream      // owned by the reading goroutine
+	parked   atomic.Bool // no goroutine reads; whoever clears this starts one
+	reported atomic.Bool // the poller has reported data since the last read
+	hungUp   atomic.Bool // the poller has reported an error or the end of the stream
 
 	ending  atomic.Pointer[ending] // the first reason wins
 	aborted atomic.Bool
@@ -103,9 +107,9 @@ func (c *Conn) SendTimed(frame []byte, written func()) {
 func (c *Conn) pushed(v verdict) {
 	switch v {
 	case wake:
-		c.flusher.add(c)
+		c.server.flushQueue.add(c)
 	case overflow:
-		c.evict(&c.flusher.tally.evictedFull)
+		c.evict(&c.tally.evictedFull)
 	}
 }
 
@@ -174,12 +178,12 @@ func (c *Conn) end() {
 
 func (c *Conn) pong(payload []byte) {
 	if c.box.pushPong(payload) == wake {
-		c.flusher.add(c)
+		c.server.flushQueue.add(c)
 	}
 }
 
 func (c *Conn) ping() {
 	if c.box.pushPing() == wake {
-		c.flusher.add(c)
+		c.server.flushQueue.add(c)
 	}
 }

@@ -117,7 +117,7 @@ func (c *Conn) shut(e *ending, frame []byte, drop bool) bool {
 	}
 	c.server.timerWheel.cutOff(c)
 	if c.box.close(frame, drop) == wake {
-		c.flusher.add(c)
+		c.server.flushQueue.add(c)
 	}
 	return true
 }
@@ -155,6 +155,9 @@ func resetOnClose(conn net.Conn) {
 // underTLS returns the connection below TLS. It can be closed without sending an alert,
 // which could block.
 func underTLS(conn net.Conn) net.Conn {
+	if t := transportOf(conn); t != nil {
+		return t.Conn
+	}
 	if t, ok := conn.(interface{ NetConn() net.Conn }); ok {
 		return t.NetConn()
 	}
@@ -165,6 +168,7 @@ func underTLS(conn net.Conn) net.Conn {
 // descriptor. Closing a descriptor with unread data resets the connection, and the peer
 // might then never see the close frame.
 func (c *Conn) linger() {
+	c.stream.stays = true
 	if half, ok := c.conn.(interface{ CloseWrite() error }); ok {
 		_ = half.CloseWrite()
 	}

@@ -21,6 +21,7 @@ var errLeft = errors.New("nothing to read")
 // for an error. Conn.call recovers. Nothing in between needs to be undone.
 func (s *stream) leave() {
 	s.turn = 0
+	s.release()
 	panic(errLeft)
 }
 
@@ -30,31 +31,48 @@ func (s *stream) yield(n int) {
 		return
 	}
 	s.turn = 0
-	if s.c.poller != nil {
-		s.c.poller.round()
+	s.c.poller.yield()
+}
+
+// yield lets other goroutines run, including the readers of connections that have data. The
+// runtime checks for data only when a processor is idle, or after 10 ms. p may be nil.
+func (p *poller) yield() {
+	if p != nil {
+		p.round()
 	}
 	runtime.Gosched()
 }
 
 // park hands c to the poller after its reader has left. Once parked is set, c.stream
-// belongs to whoever wakes c, which may happen before arm returns.
+// belongs to whoever wakes c.
 func (c *Conn) park() {
-	again := c.stream.armed
-	c.stream.idle, c.stream.armed = false, true
-	c.parked.Store(true)
-	if c.poller.arm(c, again) == nil {
+	if !c.stream.armed {
+		c.stream.armed = true
+		// It fails if the descriptor is closed, which the next read will notice, or the kernel
+		// watches no further ones.
+		c.stream.stays = c.poller.arm(c) != nil
+	}
+	if c.stream.stays {
+		c.server.readers.do(c)
 		return
 	}
-	// The descriptor is closed, which the next read will notice, or the kernel watches no
-	// further ones.
-	if c.parked.CompareAndSwap(true, false) {
-		c.stream.stays = true
-		c.server.readers.do(c)
+	c.parked.Store(true)
+	if c.reported.Load() || c.aborted.Load() {
+		c.wake()
 	}
 }
 
-// wake starts reading a parked connection again. The poller calls it, and so does abort,
-// because epoll does not report closed descriptors. Only one of them starts the reader.
+// notify is called by the poller when data has arrived, or the peer has closed its side.
+func (c *Conn) notify(hungUp bool) {
+	if hungUp {
+		c.hungUp.Store(true)
+	}
+	c.reported.Store(true)
+	c.wake()
+}
+
+// wake starts reading a parked connection again. abort calls it too, because epoll does not
+// report closed descriptors. Only one caller starts the reader.
 func (c *Conn) wake() {
 	if c.parked.CompareAndSwap(true, false) {
 		c.server.readers.do(c)

@@ -109,7 +109,7 @@ func TestEndsWhileParked(t *testing.T) {
 	}{
 		{"reset", Config{}, func(_ *world, _ *Conn, p *client) { p.reset() }, CloseAbnormal},
 		{"closed", Config{}, func(_ *world, _ *Conn, p *client) { _ = p.Conn.Close() }, CloseAbnormal},
-		{"half-close", Config{}, func(_ *world, _ *Conn, p *client) { _ = p.Conn.(*net.TCPConn).CloseWrite() }, CloseAbnormal},
+		{"half-close", Config{}, func(_ *world, _ *Conn, p *client) { _ = p.tcp().CloseWrite() }, CloseAbnormal},
 		{"close frame", Config{}, func(_ *world, _ *Conn, p *client) { p.write(masked(closeFrame(1000, ""))) }, 1000},
 		{"violation", Config{}, func(_ *world, _ *Conn, p *client) {
 			p.write(TextFrame([]byte("unmasked")))
@@ -159,16 +159,14 @@ func TestPanicAfterParking(t *testing.T) {
 
 // A connection that the poller does not take reads in a goroutine.
 func TestPollerThatTakesNobody(t *testing.T) {
-	w, c, p, r := parking(t, Config{})
+	w, _, _, r := parking(t, Config{})
 	w.stopPoller()
-	_, late := w.connect(t)
-	late.send("late")
-	receive(t, r.arrived, "the late one's message")
-	_ = c.poller.arm(c, true) // its set is closed
-	c.wake()
-	p.send("early")
-	receive(t, r.arrived, "the early one's message")
-	if w.Stats().Parked != 0 {
+	c, late := w.connect(t)
+	for _, text := range []string{"first", "second"} {
+		late.send(text)
+		receive(t, r.arrived, "the late one's message")
+	}
+	if c.parked.Load() {
 		t.Error("parked without a poller")
 	}
 }

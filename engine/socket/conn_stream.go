@@ -25,16 +25,18 @@ type stream struct {
 	frames frameScanner
 	buffer *[readBytes]byte // nil while it would be empty
 	in     []byte           // data that gws has not read yet
-	direct []byte           // target of a large read, which bypasses the buffer
-	n      int
-	err    error // the error of the last read, after which reading ends
-	try    func(fd uintptr) bool
+	err    error            // the error of the last read, after which reading ends
+
+	// The argument and results of try, which is tryRead.
+	try     func(fd uintptr) bool
+	into    []byte
+	n       int
+	failure error
 
 	turn  int  // bytes read since other connections had their turn
 	empty bool // the last read emptied the socket
-	idle  bool // nothing to read and nothing buffered: the goroutine is leaving
 	armed bool // the descriptor is in the poller's set
-	stays bool // the poller did not accept it
+	stays bool // it is not parked any more: the poller did not accept it, or it is closing
 
 	closeCode uint16 // code of the close frame that gws wrote; 0 if none
 	ended     bool   // the peer has closed, in an orderly way or not: no more data follows
@@ -79,7 +81,7 @@ func (s *stream) follow(p []byte) error {
 	done, err := s.frames.advance(p)
 	if done.frames > 0 {
 		s.c.seen.Store(s.c.server.timerWheel.tick.Load())
-		s.c.flusher.tally.framesIn.Add(uint64(done.frames))
+		s.c.tally.framesIn.Add(uint64(done.frames))
 	}
 	if done.whole && s.c.wholeBy.Load() != 0 {
 		s.c.wholeBy.Store(0)
@@ -97,20 +99,36 @@ func (s *stream) willWait() {
 
 // fill waits for data, and reads it into direct or a buffer.
 func (s *stream) fill(direct []byte) (int, error) {
-	if s.c.raw == nil {
+	switch {
+	case s.c.tls != nil:
+		return s.fillTLS(direct)
+	case s.c.raw == nil:
 		return s.fillBlocking(direct)
 	}
-	s.direct = direct
-	err := s.c.raw.Read(s.try)
-	s.direct = nil
-	if err != nil {
-		return 0, err
-	}
-	if s.idle {
+	n, err := s.receive(direct)
+	if err == errWouldBlock {
 		s.leave()
 	}
-	s.yield(s.n)
-	return s.n, s.err
+	return s.arrived(direct, n, err)
+}
+
+// receive reads from the socket into p, or into a buffer if p is nil. If the socket is empty it
+// waits, or returns errWouldBlock if the poller can wait instead.
+func (s *stream) receive(p []byte) (int, error) {
+	s.into = p
+	err := s.c.raw.Read(s.try)
+	n := s.n
+	s.into = nil
+	switch {
+	case err != nil:
+		return 0, err
+	case s.failure != nil:
+		return 0, s.failure
+	case n == 0:
+		return 0, io.EOF
+	}
+	s.yield(n)
+	return n, nil
 }
 
 // tryRead is called by the runtime's poller until it returns true. So no buffer is
@@ -119,56 +137,52 @@ func (s *stream) tryRead(fd uintptr) bool {
 	if s.empty && s.canPark() { // the poller will report data that has arrived since
 		return s.ranDry()
 	}
-	p := s.target()
-	for {
-		n, err := unix.Read(int(fd), p)
-		switch {
-		case err == unix.EINTR:
-			continue
-		case err == unix.EAGAIN:
-			return s.ranDry()
-		}
-		s.empty = 0 < n && n < len(p)
-		s.arrived(n, err)
-		return true
+	p := s.target(s.into)
+	s.c.reported.Store(false)
+	for s.failure = unix.EINTR; s.failure == unix.EINTR; {
+		s.n, s.failure = receiveNow(fd, p)
 	}
+	if s.failure == unix.EAGAIN {
+		return s.ranDry()
+	}
+	// The poller reports the end of the stream only once, perhaps together with the last data.
+	s.empty = s.n < len(p) && !s.c.hungUp.Load()
+	return true
 }
 
 // ranDry reports whether the goroutine may leave, because the socket is empty.
 func (s *stream) ranDry() bool {
-	s.release()
+	if s.into == nil {
+		s.release()
+	}
 	s.willWait()
-	s.empty, s.idle = false, s.canPark()
-	return s.idle
+	s.empty, s.failure = false, errWouldBlock
+	return s.canPark()
 }
 
 func (s *stream) fillBlocking(direct []byte) (int, error) {
 	s.willWait()
-	s.direct = direct
-	n, err := s.Conn.Read(s.target())
+	n, err := s.Conn.Read(s.target(direct))
 	if n > 0 {
 		err = nil // the next read returns it again
-	}
-	s.arrived(n, err)
-	s.direct = nil
-	return s.n, s.err
-}
-
-// arrived records the result of a read.
-func (s *stream) arrived(n int, err error) {
-	if n <= 0 && err == nil {
+	} else if err == nil {
 		err = io.EOF
 	}
-	s.n, s.err = max(n, 0), err
-	s.c.flusher.tally.bytesIn.Add(uint64(s.n))
-	if s.direct == nil && err == nil {
-		s.in = s.buffer[:n]
-	}
+	return s.arrived(direct, n, err)
 }
 
-func (s *stream) target() []byte {
-	if s.direct != nil {
-		return s.direct
+// arrived records the result of a read into target(direct), and returns it.
+func (s *stream) arrived(direct []byte, n int, err error) (int, error) {
+	s.c.tally.bytesIn.Add(uint64(n))
+	if direct == nil && err == nil {
+		s.in = s.buffer[:n]
+	}
+	return n, err
+}
+
+func (s *stream) target(direct []byte) []byte {
+	if direct != nil {
+		return direct
 	}
 	if s.buffer == nil {
 		s.buffer = readBuffers.Get().(*[readBytes]byte)

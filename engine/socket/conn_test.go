@@ -221,7 +221,7 @@ func TestPeerVanishes(t *testing.T) {
 		for how, vanish := range map[string]func(p *client){
 			"reset":      (*client).reset,
 			"closed":     func(p *client) { _ = p.Conn.Close() },
-			"half-close": func(p *client) { _ = p.Conn.(*net.TCPConn).CloseWrite() },
+			"half-close": func(p *client) { _ = p.tcp().CloseWrite() },
 		} {
 			t.Run(test.name+"/"+how, func(t *testing.T) {
 				_, c, p, r := one(t, Config{})

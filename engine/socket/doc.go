@@ -24,7 +24,8 @@
 //   - No message is larger than Config.ReadLimit, before or after decompression.
 //   - If a handler panics, only its connection ends, with code 1011.
 //   - On Linux, a TCP or Unix connection that is silent between two frames uses no goroutine,
-//     no read buffer and no timer: it is parked.
+//     no read buffer and no timer: it is parked. So is a TLS connection from a listener of
+//     UnderTLS.
 //   - A connection that always has more to read gives others their turn after 16 KiB.
 //
 // # Not guaranteed
@@ -40,8 +41,8 @@
 //   - That compression hides its content. The size of a frame reveals something to attackers who
 //     can observe the connection and also write part of the frame (CRIME). Two messages never
 //     share a compression window, but the messages of a page of history share a frame.
-//   - Parking in all cases: TLS connections, pipes, other systems, a kernel that watches no
-//     further descriptors, and a connection inside a frame need a goroutine each.
+//   - Parking in all cases: other TLS connections, pipes, other systems, a kernel that watches
+//     no further descriptors, and a connection inside a frame need a goroutine each.
 //
 // # Data flow
 //
@@ -51,23 +52,29 @@
 // gws checks and unmasks them and calls events, which calls the Handler.
 //
 // When the socket is empty, gws holds no data either. If that happens at the end of a
-// frame, a panic of ours leaves ReadLoop, the descriptor is armed in the Server's epoll set
-// for one report, Conn.parked is set, and the goroutine serves another connection. Whoever
-// clears parked makes a worker start ReadLoop again: the poller when epoll reports the
-// descriptor, or Conn.abort, because epoll does not report closed descriptors. Inside a
-// frame the goroutine waits. The set identifies a connection by a number that is never
-// reused, so that a reused descriptor cannot be mistaken for the previous one.
+// frame, a panic of ours leaves ReadLoop, Conn.parked is set, and the goroutine serves
+// another connection. The Server's epoll set reports each arrival of data once. Whoever
+// clears parked makes a worker start ReadLoop again: the poller, the reader itself if a report
+// came since its last read, or Conn.abort, because epoll does not report closed descriptors.
+// Inside a frame the goroutine waits. The set identifies a connection by a number that is
+// never reused, so that a reused descriptor cannot be mistaken for the previous one.
 //
 // Writing: Send puts the frame into the connection's outbox. If the outbox was empty, the
-// connection is added to the list of its flusher; there is one flusher for each processor.
-// The flusher takes one connection after the other, and writes what has gathered by then
-// with one non-blocking write. So a message in an idle room is sent at once, and the frames
-// of a busy room share a write. While the engine's committer publishes a batch it holds the
-// flushers (Server.Hold). If no write waits afterwards, it writes for up to 32 connections
-// of each flusher itself, so that an ack and the echo before it share a write, and no
-// flusher has to be woken. If a socket accepts no more data, a goroutine waits until it
-// does, and the connection returns to the list. Writes to TLS connections and pipes can
-// block, so the flusher starts a goroutine for them, which ends when nothing waits.
+// connection joins the flush queue. Flushers take connections from it, and write what has
+// gathered for each by then with one non-blocking write. So a message in an idle room is sent
+// at once, and the frames of a busy room share a write. One flusher is woken for every 64
+// connections that wait, up to half of the processors. After each 64 a busy flusher lets
+// readers and the committer run. While the engine's committer publishes
+// a batch it holds the queue (Server.Hold), so that an ack and the echo before it share a
+// write. If no write waits afterwards it serves up to 64 connections itself, and no flusher
+// has to be woken. If a socket accepts no more data, a goroutine waits until it does, and the
+// connection returns to the queue. Where writes can block, the flusher starts a goroutine for
+// them, which ends when nothing waits.
+//
+// TLS: crypto/tls does all cryptography, on a net.Conn of ours (type transport) that never
+// blocks. A flusher encrypts a batch into its own buffer and writes that. Only what the
+// socket does not accept stays with the connection. A read of an empty socket returns a
+// temporary error through crypto/tls, and the connection is parked.
 //
 // gws writes nothing to the descriptor. Its pings go through events, which answers them.
 // The close frame that it writes of its own accord ends in stream.Write, which records the
@@ -109,10 +116,11 @@
 // 100,000 at once. One iovec for each frame, instead of copying small frames together, made
 // no difference, and a write from one buffer uses the same code for TLS.
 //
-// Flushers that paused between their passes while they were busy, so that more frames
-// shared a write, saved a fifth of the processor time in a room of 1,000, and cost ten
-// times the latency in rooms of 20. If the processors are the limit, a pass takes long
-// enough for frames to gather.
+// Flushers that pause between their passes, so that more frames share a write, save processor
+// time in a large room, but cost ten times the latency in small ones. A flusher for each
+// processor starves everything else in a large room. Sending a room's frames with one call of
+// io_uring saves a tenth of the kernel's time, but needs a second write path, and container
+// runtimes often forbid it. Kernel TLS needs a module and keys that crypto/tls does not export.
 //
 // A goroutine for each connection is used where parking is impossible. An idle connection
 // then needs more than twice the memory of a parked one (BenchmarkIdle, with and without
@@ -120,7 +128,7 @@
 // occupies a processor until the runtime notices. Ours waits for the epoll set in the
 // runtime's poller, and closing the set wakes it. runtime.Gosched alone does not give other
 // connections their turn, because the runtime checks for data only when a processor is idle
-// or after 10 ms. So busy readers check epoll themselves.
+// or after 10 ms. So busy readers and flushers check epoll themselves.
 //
 // gws's own WriteAsync has no bound. Its WriteClose holds a mutex during the write, so that
 // it hangs on exactly those clients that it should evict.

@@ -126,8 +126,14 @@ func TestStalledReaderRecovers(t *testing.T) {
 
 // A peer that takes little in WriteTimeout stays, one that takes nothing goes.
 func TestProgressIsNotAStall(t *testing.T) {
-	s := NewServer(Config{WriteTimeout: 10 * time.Millisecond})
-	defer s.Close(context.Background())
+	s := &Server{config: Config{WriteTimeout: 10 * time.Millisecond}.withDefaults()}
+	s.timerWheel = newTimerWheel(s.config)
+	s.flushQueue.init(1)
+	s.flushers = []*flusher{newFlusher(s)} // not running: the test takes its turns
+	f, next := s.flushers[0], func() *Conn {
+		s.workers.Wait() // for the write timeout
+		return s.flushQueue.take()
+	}
 	l, err := net.Listen("unix", filepath.Join(t.TempDir(), "s"))
 	if err != nil {
 		t.Fatal(err)
@@ -142,28 +148,27 @@ func TestProgressIsNotAStall(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	f := newFlusher(s) // not running: the test takes its turns
 	c := s.newConn(newQuiet(), "")
-	c.flusher, c.conn, c.raw = f, conn, rawConn(conn)
+	c.conn, c.raw = conn, rawConn(conn)
 	defer c.abort(&ending{})
 	c.Send(TextFrame(make([]byte, 4<<20)))
-	f.turn(&f.own, f.take())
-	if f.take(); !c.overdue {
+	f.turn(next())
+	if next(); !c.overdue {
 		t.Fatal("the socket takes 4 MiB at once")
 	}
 	if _, err := io.ReadFull(peer, make([]byte, 64<<10)); err != nil {
 		t.Fatal(err)
 	}
-	f.turn(&f.own, c)
+	f.turn(c)
 	if c.ending.Load() != nil {
 		t.Fatal("evicted in spite of its progress")
 	}
-	f.take()
-	f.turn(&f.own, c)
+	next()
+	f.turn(c)
 	if e := c.ending.Load(); e == nil || e.code != engine.CloseTooSlow {
 		t.Errorf("closed with %v", e)
 	}
-	f.take()
+	next()
 }
 
 // I6: pings of a client that does not read cost one pong of memory, then the connection.
@@ -193,20 +198,10 @@ func TestI6PingFlood(t *testing.T) {
 func TestWritesCoalesce(t *testing.T) {
 	w, c, p, _ := one(t, Config{})
 	const frames = 2_000
-	started := make(chan struct{})
-	go func() {
-		defer close(started)
-		f := c.flusher
-		f.mu.Lock() // no turn begins before all wait
-		defer f.mu.Unlock()
-		for range frames {
-			if c.box.push(TextFrame([]byte("0123456789"))) == wake {
-				f.head, f.tail, f.count = c, c, 1
-			}
-		}
-	}()
-	<-started
-	c.flusher.ready.Signal()
+	for range frames {
+		c.box.push(TextFrame([]byte("0123456789"))) // no turn begins before all wait
+	}
+	w.flushQueue.add(c)
 	for range frames {
 		p.expect(opText, "0123456789")
 	}

@@ -32,7 +32,7 @@ func TestHeldFramesShareAWrite(t *testing.T) {
 func TestHeldFlusherWakesForMany(t *testing.T) {
 	w, c, p, _ := one(t, Config{})
 	conns, peers := []*Conn{c}, []*client{p}
-	for range len(w.flushers) * (inlineConns + 1) { // so that one flusher at least has more than inlineConns
+	for range inlineConns {
 		c, p := w.connect(t)
 		conns, peers = append(conns, c), append(peers, p)
 	}
@@ -86,4 +86,53 @@ func TestReleaseAfterClose(t *testing.T) {
 	w.Hold()
 	c.Send(TextFrame([]byte("x")))
 	w.Release(true)
+}
+
+// The queue wakes one flusher for a small room, and one more for each share that waits.
+func TestFlushersAreWokenAsNeeded(t *testing.T) {
+	for _, c := range []struct{ conns, flushers, awake int }{
+		{1, 4, 1}, {shareConns, 4, 1}, {shareConns + 1, 4, 2}, {3 * shareConns, 4, 3}, {1000, 4, 4}, {1000, 1, 1},
+	} {
+		q := &flushQueue{asleep: c.flushers}
+		q.ready.L = &q.mu
+		conns := make([]Conn, c.conns)
+		for i := range conns {
+			q.add(&conns[i])
+		}
+		if q.awake != c.awake {
+			t.Errorf("%d connections wake %d of %d flushers, want %d", c.conns, q.awake, c.flushers, c.awake)
+		}
+		for i := 0; i < len(conns); {
+			for taken := q.take(); taken != nil; taken, i = taken.nextFlush, i+1 {
+				if taken != &conns[i] {
+					t.Fatalf("connection %d of %d is out of order", i, c.conns)
+				}
+			}
+		}
+	}
+}
+
+// Each connection receives its frames in order, whichever flusher writes them.
+func TestManyFlushersKeepOrder(t *testing.T) {
+	w, c, p, _ := one(t, Config{flushers: 4})
+	conns, peers := []*Conn{c}, []*client{p}
+	for range 3 * shareConns {
+		c, p := w.connect(t)
+		conns, peers = append(conns, c), append(peers, p)
+	}
+	const rounds = 50
+	for i := range rounds {
+		w.Hold()
+		for _, c := range conns[:1+i*37%len(conns)] {
+			c.Send(TextFrame(fmt.Append(nil, i)))
+		}
+		w.Release(i%2 == 0)
+	}
+	for n, p := range peers {
+		for i := range rounds {
+			if n <= i*37%len(conns) {
+				p.expect(opText, fmt.Sprint(i))
+			}
+		}
+	}
 }

@@ -16,7 +16,7 @@ func (c *Conn) look(now int64) int64 {
 	}
 	whole := c.wholeBy.Load()
 	if whole != 0 && now >= whole {
-		c.flusher.tally.evictedUnfinished.Add(1)
+		c.tally.evictedUnfinished.Add(1)
 		c.abort(&ending{code: CloseAbnormal, err: ErrFrameTimeout})
 		return never
 	}
@@ -54,7 +54,7 @@ func (c *Conn) silent(now int64) int64 {
 	if now < c.server.timerWheel.graceUntil {
 		return now + 1
 	}
-	c.flusher.tally.evictedSilent.Add(1)
+	c.tally.evictedSilent.Add(1)
 	c.abort(&ending{code: CloseAbnormal, err: ErrHeartbeat})
 	return never
 }

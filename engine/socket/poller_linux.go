@@ -23,7 +23,7 @@ type poller struct {
 	set    syscall.RawConn
 
 	events [roundEvents]unix.EpollEvent // owned by run
-	rounds atomic.Uint64                // rounds of busy readers; for tests
+	rounds atomic.Uint64                // calls of round; for tests
 }
 
 func newPoller(s *Server) (*poller, error) {
@@ -46,51 +46,48 @@ func newPoller(s *Server) (*poller, error) {
 // run wakes the connections that have data to read, until stop.
 func (p *poller) run() {
 	_ = p.set.Read(func(set uintptr) bool {
-		for p.take(int(set), p.events[:]) == roundEvents {
+		for p.take(set, p.events[:]) == roundEvents {
 		}
 		return false
 	})
 }
 
 // stop ends run, which takes Server.mu, so the caller must not hold it. Connections that
-// would be parked later keep their goroutine.
+// are not in the set yet keep their goroutine.
 func (p *poller) stop() { _ = p.file.Close() }
 
-// round is called by the goroutine of a busy reader, to give other connections their turn.
-// The runtime checks its own poller only when a processor is idle, or after 10 ms.
+// round is take for any goroutine.
 func (p *poller) round() {
 	p.rounds.Add(1)
-	events := make([]unix.EpollEvent, roundEvents)
-	_ = p.set.Control(func(set uintptr) { p.take(int(set), events) })
+	_ = p.set.Control(func(set uintptr) {
+		var events [roundEvents]unix.EpollEvent
+		p.take(set, events[:])
+	})
 }
 
 // take wakes the connections that are ready now, and returns their number.
-func (p *poller) take(set int, events []unix.EpollEvent) int {
-	n, err := unix.EpollWait(set, events, 0)
+func (p *poller) take(set uintptr, events []unix.EpollEvent) int {
+	n, err := pollNow(set, events)
 	for err == unix.EINTR {
-		n, err = unix.EpollWait(set, events, 0)
+		n, err = pollNow(set, events)
 	}
-	for _, e := range events[:max(n, 0)] {
+	for _, e := range events[:n] {
 		// IDs are never reused, so a late report for a closed descriptor matches no connection.
 		if c := p.server.find(eventID(e)); c != nil {
-			c.wake()
+			c.notify(e.Events&^unix.EPOLLIN != 0)
 		}
 	}
 	return n
 }
 
-// arm requests one report for c, which comes at once if data is waiting. Errors and the end
-// of the connection are reported too. Both descriptors stay open in the meantime. Closing
-// c's descriptor removes it from the set.
-func (p *poller) arm(c *Conn, again bool) error {
-	op := unix.EPOLL_CTL_ADD
-	if again {
-		op = unix.EPOLL_CTL_MOD
-	}
+// arm adds c to the set, which from then on reports each arrival of data once, beginning with
+// data that is waiting. Errors and the end of the connection are reported too. Closing c's
+// descriptor removes it from the set.
+func (p *poller) arm(c *Conn) error {
 	event := newEvent(c.id)
 	var armed, closed error
 	err := p.set.Control(func(set uintptr) {
-		closed = c.raw.Control(func(fd uintptr) { armed = unix.EpollCtl(int(set), op, int(fd), event) })
+		closed = c.raw.Control(func(fd uintptr) { armed = unix.EpollCtl(int(set), unix.EPOLL_CTL_ADD, int(fd), event) })
 	})
 	return errors.Join(err, closed, armed)
 }
@@ -98,7 +95,7 @@ func (p *poller) arm(c *Conn, again bool) error {
 // An event carries 64 bits of user data, which package unix names Fd and Pad.
 func newEvent(id uint64) *unix.EpollEvent {
 	return &unix.EpollEvent{
-		Events: unix.EPOLLIN | unix.EPOLLRDHUP | unix.EPOLLONESHOT,
+		Events: unix.EPOLLIN | unix.EPOLLRDHUP | unix.EPOLLET,
 		Fd:     int32(id), Pad: int32(id >> 32),
 	}
 }

@@ -9,7 +9,7 @@ type poller struct{}
 
 func newPoller(*Server) (*poller, error) { return nil, errors.ErrUnsupported }
 
-func (*poller) run()                  {}
-func (*poller) stop()                 {}
-func (*poller) round()                {}
-func (*poller) arm(*Conn, bool) error { return errors.ErrUnsupported }
+func (*poller) run()            {}
+func (*poller) stop()           {}
+func (*poller) round()          {}
+func (*poller) arm(*Conn) error { return errors.ErrUnsupported }

@@ -1,6 +1,7 @@
 package socket
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -25,12 +26,14 @@ type Server struct {
 	config     Config
 	timerWheel *timerWheel
 	flushers   []*flusher
+	inline     *flusher // of the goroutine that calls Release
 
-	readers  workerPool[*Conn]
-	helpers  workerPool[func()]
-	workers  sync.WaitGroup // flushers, the wheel, the poller, and goroutines that flushers start
-	accepted atomic.Uint64
-	refused  atomic.Uint64
+	flushQueue flushQueue
+	readers    workerPool[*Conn]
+	helpers    workerPool[func()]
+	workers    sync.WaitGroup // flushers, the wheel, the poller, and goroutines that flushers start
+	accepted   atomic.Uint64
+	refused    atomic.Uint64
 
 	mu        sync.Mutex
 	conns     map[uint64]*Conn // by id
@@ -63,7 +66,10 @@ func NewServer(config Config) *Server {
 	s.helpers.work, s.helpers.most = func(f func()) { f() }, idleHelpers
 	s.readers.start()
 	s.helpers.start()
-	for range runtime.GOMAXPROCS(0) {
+	flushers := cmp.Or(config.flushers, flushersFor(runtime.GOMAXPROCS(0)))
+	s.flushQueue.init(flushers)
+	s.inline = newFlusher(s)
+	for range flushers {
 		f := newFlusher(s)
 		s.flushers = append(s.flushers, f)
 		s.workers.Go(f.run)
@@ -73,19 +79,13 @@ func NewServer(config Config) *Server {
 }
 
 // Hold implements engine.Outlet: until Release, frames may gather.
-func (s *Server) Hold() {
-	for _, f := range s.flushers {
-		f.hold()
-	}
-}
+func (s *Server) Hold() { s.flushQueue.hold() }
 
 // Release implements engine.Outlet.
 func (s *Server) Release(inline bool) {
-	for _, f := range s.flushers {
-		if list := f.release(inline); list != nil {
-			f.pass(&f.inline, list)
-			s.workers.Done()
-		}
+	if list := s.flushQueue.release(inline, &s.workers); list != nil {
+		s.inline.pass(list)
+		s.workers.Done()
 	}
 }
 
@@ -113,9 +113,7 @@ func (s *Server) Close(ctx context.Context) error {
 	}
 	s.CloseAll(engine.CloseLeaving, "the server is going away")
 	err := s.wait(ctx)
-	for _, f := range s.flushers {
-		f.stop()
-	}
+	s.flushQueue.stop()
 	s.timerWheel.stop()
 	s.stopPoller()
 	s.readers.stop()

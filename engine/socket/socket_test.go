@@ -3,6 +3,7 @@ package socket
 import (
 	"bufio"
 	"context"
+	"crypto/tls"
 	"encoding/binary"
 	"errors"
 	"flag"
@@ -25,17 +26,30 @@ import (
 // unparked has tests and benchmarks run as on systems that have no poller.
 var unparked = flag.Bool("unparked", false, "keep a goroutine for each connection")
 
-func TestMain(m *testing.M) { goleak.VerifyTestMain(bothWays{m}) }
+// secure has newWorld and dial use TLS.
+var secure = flag.Bool("tls", false, "connect over TLS")
 
-// bothWays runs the tests with parked connections and with a goroutine for each.
-type bothWays struct{ *testing.M }
+// overTLS names the tests that also run over TLS.
+const overTLS = "^Test(Echo|Fragments|OrderOf|Close|PeerVanishes|Abrupt|HandlerPanics|Drained|FrameLarger|I6Slow|I6Evicted|I6Stalled|I6PingFlood|" +
+	"StalledReader|WritesCoalesce|ServerClose|Held|HoldLoses|WakesFor|ParksBetween|EndsWhile|PanicAfter|Violations|PeersClose|MessageAt|FloodAfter)"
 
-func (b bothWays) Run() int {
-	if code := b.M.Run(); code != 0 || *unparked || special() {
+func TestMain(m *testing.M) { goleak.VerifyTestMain(allWays{m}) }
+
+// allWays runs the tests with parked connections, with a goroutine for each, and over TLS.
+type allWays struct{ *testing.M }
+
+func (m allWays) Run() int {
+	if code := m.M.Run(); code != 0 || *unparked || *secure || special() {
 		return code
 	}
 	*unparked = true
-	return b.M.Run()
+	run := flag.Lookup("test.run").Value
+	if code := m.M.Run(); code != 0 || run.String() != "" {
+		return code
+	}
+	*unparked, *secure = false, true
+	_ = run.Set(overTLS)
+	return m.M.Run()
 }
 
 // special reports whether this is not a plain run of the tests.
@@ -162,6 +176,9 @@ func newWorld(t testing.TB, config Config, accept func() Accept) *world {
 		t.Fatal(err)
 	}
 	w.addr = l.Addr().String()
+	if *secure {
+		l = tls.NewListener(UnderTLS(l), certified().server)
+	}
 	web := &http.Server{Handler: w}
 	var serving sync.WaitGroup
 	serving.Go(func() { _ = web.Serve(l) })
@@ -213,6 +230,9 @@ func dial(t testing.TB, addr string) *client {
 	conn, err := net.Dial("tcp", addr)
 	if err != nil {
 		t.Fatal(err)
+	}
+	if *secure {
+		conn = tls.Client(conn, certified().client)
 	}
 	return handshakeOn(t, conn, "")
 }
@@ -328,9 +348,11 @@ func (p *client) expectEnd() {
 	}
 }
 
+func (p *client) tcp() *net.TCPConn { return underTLS(p.Conn).(*net.TCPConn) }
+
 func (p *client) reset() {
-	_ = p.Conn.(*net.TCPConn).SetLinger(0)
-	_ = p.Conn.Close()
+	_ = p.tcp().SetLinger(0)
+	_ = p.tcp().Close()
 }
 
 // heldClock returns a Config.Now that stands still until release is called, so that no

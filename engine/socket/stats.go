@@ -61,5 +61,6 @@ func (s *Server) Stats() Stats {
 	for _, f := range s.flushers {
 		f.tally.addTo(&sum)
 	}
+	s.inline.tally.addTo(&sum)
 	return sum
 }

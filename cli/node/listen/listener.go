@@ -11,6 +11,8 @@ import (
 	"net/http"
 	"syscall"
 	"time"
+
+	"github.com/klatch-chat/klatch/engine/socket"
 )
 
 // The timeouts of HTTP connections. None applies to hijacked ones, for which package socket
@@ -69,6 +71,9 @@ func NewServer(h http.Handler, conf *tls.Config, log *slog.Logger) *http.Server 
 
 // Queue puts an Queue between the address and a server that will be started.
 func (l *Listener) Queue(server *http.Server, bounds Bounds, log *slog.Logger) {
+	if server.TLSConfig != nil {
+		l.net = socket.UnderTLS(l.net) // below the queue, which recognises a connection by what is below TLS
+	}
 	l.queue = newQueue(l.net, bounds, server.TLSConfig != nil, log)
 	l.net, server.ConnState = l.queue, l.queue.connState
 }
