@@ -38,3 +38,20 @@ func (c *workerPool[T]) waiting() int {
 	defer c.mu.Unlock()
 	return len(c.idle)
 }
+
+// Tasks that block keep no other task waiting.
+func TestPoolRunsBlockedTasksTogether(t *testing.T) {
+	const tasks = 500
+	var begun sync.WaitGroup
+	ended := make(chan struct{})
+	p := &workerPool[int]{most: 2, work: func(int) { begun.Done(); begun.Wait(); ended <- struct{}{} }}
+	p.start()
+	defer p.stop()
+	begun.Add(tasks)
+	for i := range tasks {
+		p.do(i)
+	}
+	for range tasks {
+		receive(t, ended, "a task that waits for all others")
+	}
+}
