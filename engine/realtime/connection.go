@@ -29,16 +29,18 @@ type link interface {
 
 // connection is one client of any protocol. It is also the Conn of its session.
 type connection struct {
-	// Fixed when it is made.
-	handler *Handler
-	address netip.Addr
-	name    string // in the log: see sessionName
-
-	directMarkers bool // the client asked for markers=direct
+	sessionOpening atomic.Pointer[sessionOpening] // nil once Connect has returned
+	session        atomic.Pointer[engine.Session] // nil until then, and if it failed
 
 	// Set before the first frame is handled, and only read afterwards.
 	link link
 	wire engine.Wire
+
+	// Fixed when it is made.
+	handler       *Handler
+	address       netip.Addr
+	name          string // in the log: see sessionName
+	directMarkers bool   // the client asked for markers=direct
 
 	// Owned by the goroutine that reads frames.
 	refused int           // consecutive frames that exceeded the rate
@@ -47,9 +49,6 @@ type connection struct {
 	// Set before opening.ready closes.
 	who     *engine.Identity // nil if hello failed
 	entered engine.ID        // the user for whom handler.users counts the connection
-
-	sessionOpening atomic.Pointer[sessionOpening] // nil once Connect has returned
-	session        atomic.Pointer[engine.Session] // nil until then, and if it failed
 }
 
 // admitted waits until ready has been queued, so that no answer overtakes it. Until the

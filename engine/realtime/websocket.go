@@ -15,6 +15,7 @@ var (
 
 // webSocket is one client of klatch's own protocol, and the handler of its socket.
 type webSocket struct {
+	own webSocketLink // the link of connection; beside it, which saves each delivery a cache miss
 	connection
 	release func()
 
@@ -43,7 +44,8 @@ func newWebSocket(h *Handler, r *http.Request, release func()) *webSocket {
 func (c *webSocket) Message(conn *socket.Conn, binary bool, data []byte) {
 	if c.link == nil {
 		c.format = wireOf(conn)
-		c.link, c.wire = &webSocketLink{conn, c.format}, c.format
+		c.own = webSocketLink{conn, c.format}
+		c.link, c.wire = &c.own, c.format
 	}
 	if binary != c.format.binary() {
 		c.violate(nil, "the subprotocol sends text for JSON and binary for CBOR")
