@@ -66,10 +66,10 @@
 // connections that wait, up to half of the processors. After each 64 a busy flusher lets
 // readers and the committer run. While the engine's committer publishes
 // a batch it holds the queue (Server.Hold), so that an ack and the echo before it share a
-// write. If no write waits afterwards it serves up to 64 connections itself, and no flusher
-// has to be woken. If a socket accepts no more data, a goroutine waits until it does, and the
-// connection returns to the queue. Where writes can block, the flusher starts a goroutine for
-// them, which ends when nothing waits.
+// write. Afterwards it serves up to 64 connections itself, so that no flusher has to be woken,
+// unless further writes wait and there are several flushers. If a socket accepts no more data,
+// a goroutine waits until it does, and the connection returns to the queue. Where writes can
+// block, the flusher starts a goroutine for them, which ends when nothing waits.
 //
 // TLS: crypto/tls does all cryptography, on a net.Conn of ours (type transport) that never
 // blocks. A flusher encrypts a batch into its own buffer and writes that. Only what the

@@ -68,7 +68,7 @@ func (q *flushQueue) release(inline bool, workers *sync.WaitGroup) *Conn {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	q.held = false
-	if inline && q.head != nil && q.awake == 0 && q.count <= inlineConns && !q.stopped {
+	if inline && q.head != nil && q.count <= inlineConns && !q.stopped {
 		workers.Add(1) // above zero already: each flusher is one
 		return q.takeLocked(inlineConns)
 	}
@@ -113,9 +113,9 @@ func (q *flushQueue) stop() {
 	q.ready.Broadcast()
 }
 
-// backlog reports whether connections wait.
+// backlog reports whether a whole share of connections waits.
 func (q *flushQueue) backlog() bool {
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	return q.head != nil
+	return q.count >= shareConns
 }

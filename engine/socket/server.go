@@ -83,6 +83,7 @@ func (s *Server) Hold() { s.flushQueue.hold() }
 
 // Release implements engine.Outlet.
 func (s *Server) Release(inline bool) {
+	inline = inline || len(s.flushers) == 1 // no processor is likely to be free for the flusher
 	if list := s.flushQueue.release(inline, &s.workers); list != nil {
 		s.inline.pass(list)
 		s.workers.Done()
