@@ -106,7 +106,11 @@ func (r *ReadersResult) facts() (all []fact) {
 	if r.PeakMiB > 0 {
 		add("server memory at its peak", "%.1f MiB", r.PeakMiB)
 	}
-	add("history and search requests", "%d, p50 %.2f, p99 %.2f ms", r.Requests, r.RequestP50, r.RequestP99)
+	if r.RequestP99 > 0 {
+		add("history and search requests", "%d, p50 %.2f, p99 %.2f ms", r.Requests, r.RequestP50, r.RequestP99)
+	} else {
+		add("history and search requests", "%d, none timed after the warm-up: run longer, or with more users", r.Requests)
+	}
 	const cost = "%.0f µs of CPU, %.0f bytes sent, %.2f events stored"
 	add("a post with readers", cost, r.Page.CPU, r.Page.Bytes, r.Page.Events)
 	add("of these bytes", "%.0f markers, %.0f typing, %.0f history and search", r.MarkerBytes, r.TypingBytes, r.HTTPBytes)

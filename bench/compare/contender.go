@@ -196,7 +196,7 @@ func chosen(names string, f files) (list []contender, err error) {
 		i := slices.IndexFunc(contenders, func(c contender) bool { return c.name == name })
 		switch {
 		case i < 0:
-			return nil, fmt.Errorf("there is no server %q", name)
+			return nil, fmt.Errorf("there is no server %q; -h lists the servers", name)
 		case name == "baseline" && f.baseline == "":
 			return nil, errors.New("the server baseline needs --baseline with a binary or a commit")
 		case f.tls && !contenders[i].does.tls:

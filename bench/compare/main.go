@@ -140,7 +140,8 @@ func parse(args []string, messages io.Writer) (o options, err error) {
 	f.StringVar(&o.files.express, "express", "bench/compare/express", "`DIRECTORY` of the Express server")
 	f.StringVar(&o.files.uWebSockets, "uwebsockets", "bench/compare/uwebsockets", "`DIRECTORY` of the uWebSockets server")
 	f.Usage = func() {
-		fmt.Fprintf(messages, "usage: compare [flags] [SCENARIO ...]\n       compare plot RESULTS.json ...\n\nscenarios: %s\n"+
+		fmt.Fprintf(messages, "usage: compare [flags] [SCENARIO ...]\n       compare plot RESULTS.json ...\n"+
+			"       compare search|files [flags]\n\nscenarios: %s\n"+
 			"  rooms@45000 is rooms at 45,000 deliveries a second; rooms-max@45000 begins its search there\nservers:\n", namesOf(scenarios(options{})))
 		for _, c := range contenders {
 			fmt.Fprintf(messages, "  %-15s  %s\n", c.name, c.about)

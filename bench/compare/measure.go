@@ -94,7 +94,7 @@ func (s scenario) at(text string) (scenario, error) {
 	rate, err := strconv.ParseFloat(text, 64)
 	switch {
 	case err != nil || !(rate > 0):
-		return s, fmt.Errorf("%s: the deliveries a second must be a number above 0", s.Name)
+		return s, fmt.Errorf("%s: the deliveries a second must be a number above 0, such as 4000", s.Name)
 	case c.Kind == bench.Fanout:
 		c.Rate, c.Warmup = rate*float64(c.Rooms)/float64(c.Users), time.Second
 	case c.Kind == bench.FindMax:
