@@ -6,6 +6,7 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"net/url"
+	"sync"
 	"testing"
 	"time"
 
@@ -89,12 +90,33 @@ func TestUploadRefused(t *testing.T) {
 	ann.tus("PATCH", path, bytes.NewReader([]byte("123456")), "Content-Type", tusBody, "Upload-Offset", "0").refused(413, engine.CodeTooLarge)
 }
 
+// stalledBody calls waits when its reader wants more than the bytes that were sent.
+type stalledBody struct {
+	io.ReadCloser
+	unread int
+	waits  func()
+}
+
+func (b *stalledBody) Read(p []byte) (int, error) {
+	if b.unread == 0 {
+		b.waits()
+	}
+	n, err := b.ReadCloser.Read(p)
+	b.unread -= n
+	return n, err
+}
+
 // TestUploadReturns: a client that returns ends the connection that it has lost.
 func TestUploadReturns(t *testing.T) {
 	n := newFileNode(t)
 	ann := n.user(t, "ann")
 	path := ann.begin("10")
-	server := httptest.NewServer(n.handler)
+	stalled := make(chan struct{})
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		r = r.Clone(r.Context())
+		r.Body = &stalledBody{r.Body, len("0123"), sync.OnceFunc(func() { close(stalled) })}
+		n.handler.ServeHTTP(w, r)
+	}))
 	defer server.Close()
 	body, sender := io.Pipe()
 	defer sender.Close()
@@ -110,19 +132,13 @@ func TestUploadReturns(t *testing.T) {
 			a.Body.Close()
 		}
 	}()
-	_, err = sender.Write([]byte("0123")) // the client's transport has read it
+	_, err = sender.Write([]byte("0123"))
 	must(t, err)
-	content := "0123456789"
-	for tries := 0; ; tries++ {
-		offset := ann.tus("HEAD", path, nil).want(200).Header.Get("Upload-Offset")
-		at := int(offset[0] - '0')
-		a := ann.tus("PATCH", path, bytes.NewReader([]byte(content[at:])), "Content-Type", tusBody, "Upload-Offset", offset)
-		if a.StatusCode == http.StatusConflict && tries == 0 { // the lost request came only now: clients ask once more
-			continue
-		}
-		a.want(204)
-		break
+	<-stalled // otherwise the lost request could be the later one, and end the other
+	if offset := ann.tus("HEAD", path, nil).want(200).Header.Get("Upload-Offset"); offset != "4" {
+		t.Fatalf("the upload is at %s", offset)
 	}
+	ann.tus("PATCH", path, bytes.NewReader([]byte("456789")), "Content-Type", tusBody, "Upload-Offset", "4").want(204)
 	sender.Close()
 	<-ended
 }
