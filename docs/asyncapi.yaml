@@ -33,9 +33,9 @@ info:
     After a reconnect with the cursor of the last `checkpoint` nothing is missing.
 
     **Read markers.** A session receives the markers of all members. With `markers=direct` in the URL it receives only
-    its user's own and those of direct rooms, also when it resumes. A `read` with a `ref` is stored before its `ack`. One
-    without reaches sessions and queries at once, but only the newest of a user and room is stored, within 30 seconds, so
-    a crash may lose it. Its `ack` has no `position`; with `markers=direct` its sender gets neither an `ack` nor an echo.
+    its user's own and those of direct rooms, also when it resumes. A `read` is stored before its `ack`. It gets no `ack`
+    if it has no `ref` and `markers=direct` is set, or in Socket.IO if it has no callback. Then it reaches sessions and
+    queries at once, but only the newest of a user and room is stored, within 30 seconds, so a crash may lose it.
 
     **Limits.** Every frame counts against the user's rate (by default 20 a second, 60 at once), except that signals
     have a rate of their own, which is three times as high; past it frames are refused with `rate_limited`, and after

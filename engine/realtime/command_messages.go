@@ -46,11 +46,11 @@ func (c *connection) read(f *frame) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	if s := c.session.Load(); s != nil && f.Ref == nil {
-		if err := s.MarkRead(room, id); err != nil || c.directMarkers {
-			return nil, err
-		}
-		return &ackFrame{Type: typeAck}, nil // clients of earlier versions may count on an answer
+	// Only a marker that gets no ack may be stored later. A WebSocket client that has not opted
+	// out gets one even without a ref.
+	_, socketIO := c.link.(*socketIOLink)
+	if s := c.session.Load(); s != nil && f.Ref == nil && (socketIO || c.directMarkers) {
+		return nil, s.MarkRead(room, id)
 	}
 	return c.write(f, func(ctx context.Context) (engine.Receipt, error) {
 		return c.handler.engine.MarkRead(ctx, c.who, room, id)

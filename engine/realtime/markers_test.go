@@ -60,8 +60,10 @@ func TestMarkersWithoutAck(t *testing.T) {
 			annBot.send(fields{"type": "read", "room": "lobby", "id": m.ID.String()})
 			want(t, annBot.next("read"), fields{"user": ann.ID.String()})
 			if annBot.io == nil {
-				if ack := annBot.next(typeAck); len(ack) != 1 {
-					t.Errorf("the ack of a marker that is not stored is %v", ack)
+				// Released clients receive an ack, so their marker must be stored.
+				ack := annBot.next(typeAck)
+				if stored, err := n.store.Marker(m.Room, ann.ID); err != nil || stored != m.ID || ack["position"] == nil {
+					t.Errorf("the ack is %v, and the stored marker %v, %v", ack, stored, err)
 				}
 			}
 		})

@@ -33,8 +33,8 @@ import (
 // in the Authorization header or, from our own pages, in the cookie. Every other
 // frame is answered by an ack with its result or by an error, either with its ref
 // if it had one. Frames may follow each other without waiting; all but posts
-// are done one after the other. A read without ref is stored later (see
-// engine.Session.MarkRead): its ack has no position, and with markers=direct there is none.
+// are done one after the other. With markers=direct, a read without ref gets no ack
+// and is stored later (see engine.Session.MarkRead).
 //
 // The server closes with the codes of engine.CloseCode. After all but 4001, 4002
 // and 4009 a client comes back, with backoff, jitter and its last cursor.
