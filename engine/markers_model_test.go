@@ -9,7 +9,7 @@ import (
 )
 
 // markerModel has users read on two nodes, with and without an ack. The nodes exchange their logs
-// late, and relays are late or lost, as all are for a peer of an earlier version.
+// late. Relays arrive late or never; a peer of an earlier version ignores all of them.
 type markerModel struct {
 	t       *testing.T
 	rng     *rand.Rand

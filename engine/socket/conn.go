@@ -65,7 +65,7 @@ type Conn struct {
 	done        atomic.Pointer[chan struct{}] // made on first use
 
 	stream   stream      // owned by the reading goroutine
-	parked   atomic.Bool // no goroutine reads; whoever clears this starts one
+	parked   atomic.Bool // no goroutine reads; wake clears this and starts one
 	reported atomic.Bool // the poller has reported data since the last read
 	hungUp   atomic.Bool // the poller has reported an error or the end of the stream
 

@@ -44,7 +44,7 @@ func (p *poller) yield() {
 }
 
 // park hands c to the poller after its reader has left. Once parked is set, c.stream
-// belongs to whoever wakes c.
+// belongs to the next reader.
 func (c *Conn) park() {
 	if !c.stream.armed {
 		c.stream.armed = true

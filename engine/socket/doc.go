@@ -53,9 +53,10 @@
 //
 // When the socket is empty, gws holds no data either. If that happens at the end of a
 // frame, a panic of ours leaves ReadLoop, Conn.parked is set, and the goroutine serves
-// another connection. The Server's epoll set reports each arrival of data once. Whoever
-// clears parked makes a worker start ReadLoop again: the poller, the reader itself if a report
-// came since its last read, or Conn.abort, because epoll does not report closed descriptors.
+// another connection. The Server's epoll set reports each arrival of data once. Conn.wake
+// clears parked and makes a worker start ReadLoop again. The poller calls it. So does the
+// reader if a report came since its last read, and Conn.abort, because epoll does not report
+// closed descriptors.
 // Inside a frame the goroutine waits. The set identifies a connection by a number that is
 // never reused, so that a reused descriptor cannot be mistaken for the previous one.
 //
@@ -63,10 +64,11 @@
 // connection joins the flush queue. Flushers take connections from it, and write what has
 // gathered for each by then with one non-blocking write. So a message in an idle room is sent
 // at once, and the frames of a busy room share a write. One flusher is woken for every 64
-// connections that wait, up to half of the processors. After each 64 a busy flusher lets
-// readers and the committer run. While the engine's committer publishes
-// a batch it holds the queue (Server.Hold), so that an ack and the echo before it share a
-// write. Afterwards it serves up to 64 connections itself, so that no flusher has to be woken,
+// connections that wait, up to half of the processors. While that many still wait, a flusher
+// lets readers and the committer run after each 64.
+//
+// While the engine's committer publishes a batch it holds the queue (Server.Hold), so that an
+// ack and the echo before it share a write. Afterwards it serves up to 64 connections itself,
 // unless further writes wait and there are several flushers. If a socket accepts no more data,
 // a goroutine waits until it does, and the connection returns to the queue. Where writes can
 // block, the flusher starts a goroutine for them, which ends when nothing waits.
