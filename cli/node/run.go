@@ -46,7 +46,6 @@ func Run(ctx context.Context, read func() (config.Config, config.Texts, error), 
 		return errors.Join(err, manager.close())
 	}
 	debug.FreeOSMemory() // an idle node would keep the garbage of its start for minutes
-	defer raiseHeapGoal(min(minHeapGoal, limit.usable/4))()
 	n.hangups = hangups
 	n.reload.read, n.reload.texts, n.reload.logs = read, written, tuning
 	if opening.Err() == nil {
