@@ -10,6 +10,8 @@ type Answers struct {
 	// sessions open, with the second ones of some users, and after all had been closed.
 	Present []Seen
 	Gone    []Seen
+
+	markers []markerView // of each node, before and after the last markers were sent
 }
 
 // NodeAnswers are what one node says.

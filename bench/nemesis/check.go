@@ -35,6 +35,7 @@ func Check(h *History, a *Answers) *Verdict {
 		c.backup(b, complete)
 	}
 	c.registers()
+	c.markers()
 	for _, s := range h.Sessions {
 		c.session(s)
 	}

@@ -15,6 +15,8 @@ func registerOf(o *Op) register {
 		return register{kind: Edit, subject: o.Message}
 	case React:
 		return register{React, o.Message, o.Emoji, o.Client}
+	case Mark, markAsync:
+		return register{Mark, o.Room, "", o.Client}
 	case Join, Leave:
 		return register{Join, o.Room, "", o.Client}
 	}
@@ -145,19 +147,6 @@ func (c *checker) member(r register, writes []*Op) {
 		if w := last(writes); w != nil && !possible(off, writes)[value] {
 			c.lost(w, "node %d has the membership %s", c.a.Nodes[i].Node, value)
 			return
-		}
-	}
-}
-
-// mark checks a read marker, which only moves forward.
-func (c *checker) mark(r register, writes []*Op) {
-	for i := range c.a.Nodes {
-		value := c.a.Nodes[i].Marks[r.subject+"/"+c.h.Users[r.client]]
-		for _, w := range writes {
-			if w.Outcome == Done && w.Value > value {
-				c.lost(w, "node %d has the marker at %s", c.a.Nodes[i].Node, value)
-				return
-			}
 		}
 	}
 }

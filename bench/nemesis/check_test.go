@@ -158,7 +158,7 @@ func TestCheck(t *testing.T) {
 		{"I1: a reaction is lost", []string{"1 lost", "2 misled"}, func(s *story) { s.change("ID1", func(m *Message) { m.Reactions = nil }) }},
 		{"I1: a reaction counts twice", []string{"1 lost", "2 misled"}, func(s *story) { s.change("ID1", func(m *Message) { m.Reactions["+"] = 2 }) }},
 		{"I1: a membership is lost", []string{"1 lost"}, func(s *story) { delete(s.a.Nodes[1].Members, yard+"/"+ann) }},
-		{"I1: a read marker goes back", []string{"1 lost"}, func(s *story) { s.a.Nodes[0].Marks[hall+"/"+ann] = "ID0" }},
+		{"I1: a read marker goes back", []string{"1 lost"}, func(s *story) { s.a.Nodes[0].Marks[hall+"/"+ann] = "" }},
 
 		{"I7: one nonce is two messages", []string{"2 doubled"}, func(s *story) {
 			for i := range s.a.Nodes {
@@ -198,8 +198,11 @@ func TestCheck(t *testing.T) {
 			s.join.Base = 7
 			s.read.Seq, s.read.Base, s.read.Of, s.read.Saw = 9, 7, s.join, off
 		}},
-		{"I8: a read finds an older marker", []string{"1 stale"}, func(s *story) { s.read.Seq, s.read.Of, s.read.Saw = 9, s.mark, "ID0" }},
-		{"a read finds a newer marker", nil, func(s *story) { s.read.Seq, s.read.Of, s.read.Saw = 9, s.mark, "ID3" }},
+		{"I8: a read finds an older marker", []string{"1 stale"}, func(s *story) { s.read.Seq, s.read.Of, s.read.Saw = 9, s.mark, "" }},
+		{"a read finds a newer marker", nil, func(s *story) {
+			s.op(0, Op{Seq: 9, Kind: markAsync, Room: hall, Value: "ID3"}).Outcome = Unknown
+			s.read.Seq, s.read.Of, s.read.Saw = 10, s.mark, "ID3"
+		}},
 		{"a read without a position may be old", nil, func(s *story) { s.read.Base, s.read.Saw = 3, "first" }},
 		{"a read may show a write without an answer", nil, func(s *story) {
 			s.op(0, Op{Seq: 3, Kind: Edit, Room: hall, Message: "ID1", Value: "first, edited again", Base: 1}).Outcome = Unknown

@@ -78,9 +78,9 @@ func (c *checker) read(o *Op) {
 
 // contested reports whether a value is that of another write to the same register which
 // may win: one that had no answer may come to pass at any time, and of an earlier one the
-// node of w need not have known.
+// node of w need not have known. Among read markers the highest always wins.
 func (c *checker) contested(w *Op, value string) bool {
-	return slices.ContainsFunc(c.writes[registerOf(w)], func(u *Op) bool {
+	return w.Kind != Mark && slices.ContainsFunc(c.writes[registerOf(w)], func(u *Op) bool {
 		return u.Value == value && (u.Outcome == Unknown || u.Outcome == Done && u.Seq < w.Seq && !w.covers(u))
 	})
 }

@@ -60,6 +60,9 @@ func (u *user) mark(ctx context.Context) {
 	o.Value = newest
 	u.send(ctx, o, roomRequest(http.MethodPut, room, "/read", map[string]string{"id": newest}))
 	u.rec.end(o)
+	if o.Outcome == Done {
+		u.marked[room] = o
+	}
 	u.verify(ctx, o)
 }
 

@@ -40,6 +40,9 @@ const (
 	Look   Kind = "look" // at a page, or at who is online
 )
 
+// markAsync is a read marker that gets no ack. Its outcome is unknown while faults may follow.
+const markAsync Kind = "mark read, no ack"
+
 // The operations on files and the search index. Only avatar writes an event.
 const (
 	formUpload Kind = "upload by form"

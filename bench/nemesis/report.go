@@ -94,7 +94,7 @@ func (r *Result) faults(b *strings.Builder) {
 }
 
 // kinds is all operations in the order of reports.
-var kinds = []Kind{Post, Edit, Delete, React, Join, Leave, Mark, Read, Look, formUpload, tusUpload, download, avatar, repeat, search}
+var kinds = []Kind{Post, Edit, Delete, React, Join, Leave, Mark, markAsync, Read, Look, formUpload, tusUpload, download, avatar, repeat, search}
 
 func (r *Result) operations(b *strings.Builder) {
 	fmt.Fprint(b, "\n| operation | done | refused | unknown | local | one | majority |\n| --- | ---: | ---: | ---: | ---: | ---: | ---: |\n")
@@ -126,7 +126,7 @@ func (r *Result) latencies(b *strings.Builder) {
 	fmt.Fprint(b, "\n| acknowledged writes | count | p50 | p99 | max |\n| --- | ---: | ---: | ---: | ---: |\n")
 	var calm, struck []time.Duration
 	for _, o := range r.History.Ops {
-		if !o.writes() || o.Outcome != Done {
+		if !o.writes() || o.Outcome != Done || o.Kind == markAsync {
 			continue
 		}
 		if r.met(o) {

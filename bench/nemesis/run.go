@@ -89,7 +89,7 @@ func (r *run) people() {
 		u := &user{
 			index: i, name: fmt.Sprintf("user%d", i), fleet: r.fleet, rec: r.rec,
 			rng:    rand.New(rand.NewPCG(r.config.Seed, uint64(i+1))),
-			inside: map[string]bool{}, posted: map[string]*Op{},
+			inside: map[string]bool{}, posted: map[string]*Op{}, marked: map[string]*Op{},
 		}
 		if i == r.config.Users {
 			u.name = "warden"
@@ -197,11 +197,13 @@ func (r *run) finale(ctx context.Context) *Answers {
 	for _, u := range append(slices.Clone(r.users), r.warden.user) {
 		r.rec.h.Users = append(r.rec.h.Users, u.id)
 	}
+	a.markers = r.lastMarkers(ctx)
 	a.Present = r.presence(ctx)
 	r.sessions = r.leave(r.sessions)
 	a.Present = append(a.Present, r.presence(ctx)...)
 	r.seconds = r.leave(r.seconds)
 	a.Gone = r.presence(ctx)
+	a.markers = append(a.markers, r.storedMarkers(ctx)...)
 	for _, n := range r.fleet.nodes {
 		answers, err := r.warden.answers(ctx, n)
 		if err == nil {

@@ -54,7 +54,7 @@ func openSession(ctx context.Context, u *user, f *fleet, rec *recorder, rooms []
 func (s *session) config(cursor string) client.Config {
 	return client.Config{
 		URL: "http://klatch", Token: s.user.token, Cursor: cursor,
-		OnEvent: s.hear, Dialer: s.balancer.dial,
+		OnEvent: s.hear, Dialer: s.balancer.dial, DirectMarkersOnly: true,
 		Backoff:          client.Backoff{Min: 50 * time.Millisecond, Max: time.Second},
 		HandshakeTimeout: 5 * time.Second,
 	}

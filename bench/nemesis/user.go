@@ -35,7 +35,8 @@ type user struct {
 	behind   int    // answers in a row that it is not reached
 	mine     []*Op  // posts that can be edited
 	posted   map[string]*Op
-	unposted *Op // an upload
+	marked   map[string]*Op // the last acknowledged read marker, by room
+	unposted *Op            // an upload
 	shared   []sharedFile
 	pinned   *node // receives all requests, if set
 }
@@ -149,8 +150,10 @@ func (u *user) act(ctx context.Context) {
 		u.react(ctx)
 	case d < 87:
 		u.move(ctx)
-	case d < 92:
+	case d < 90:
 		u.mark(ctx)
+	case d < 95:
+		u.markAsync(ctx)
 	default:
 		u.look(ctx)
 	}

@@ -16,7 +16,8 @@ var upgradeOld = flag.String("upgrade.old", "", "the program of another version,
 
 // TestRollingUpgrade (I1, I3): the nodes of a cluster change one by one from the other version
 // to this one, or back, while people post on all of them. No acknowledged message is lost or
-// doubled, and all nodes show the same, including files and avatars if their version has them.
+// doubled, and all nodes show the same, including read markers, and files and avatars if their version
+// has them.
 func TestRollingUpgrade(t *testing.T) {
 	if *upgradeOld == "" {
 		t.Skip("make check-upgrade builds the released program and runs this")
@@ -65,6 +66,7 @@ func rollingUpgrade(t *testing.T, from, to string) {
 			}
 		}
 		shared.exchange(t, g)
+		exchangeMarkers(t, g)
 	}
 	end()
 	want := slices.Concat(acknowledged...)

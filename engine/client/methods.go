@@ -160,6 +160,24 @@ func (c *Client) Read(ctx context.Context, room, id string) (Receipt, error) {
 	return c.write(ctx, request{Type: "read", Room: room, ID: id})
 }
 
+// ReadAsync is Read without a response. With Config.DirectMarkersOnly the server stores the marker
+// later, which costs it less, and a crash may lose it. Between connections ReadAsync returns
+// ErrDisconnected; a refusal arrives as an event of TypeError.
+func (c *Client) ReadAsync(room, id string) error {
+	payload, err := c.codec.marshal(&request{Type: "read", Room: room, ID: id})
+	if err != nil {
+		return err
+	}
+	c.mu.Lock()
+	l := c.live
+	c.mu.Unlock()
+	if l == nil {
+		return ErrDisconnected
+	}
+	l.write(payload)
+	return nil
+}
+
 // Typing tells a room that the user is typing.
 func (c *Client) Typing(ctx context.Context, room string) error {
 	_, err := c.call(ctx, request{Type: "typing", Room: room}, false)
