@@ -5,6 +5,7 @@ import (
 	"context"
 	"maps"
 	"slices"
+	"time"
 )
 
 // call is a request that has no answer yet.
@@ -13,14 +14,24 @@ type call struct {
 	repeat  bool  // safe to send again, because it is a post with a nonce
 	link    *link // the link on which it was sent; nil if it was not; guarded by Client.mu
 	done    func(*reply, error)
+	async   bool // done runs the program's code
+}
+
+// end reports the outcome of a call. l is as for callbacks.deliver.
+func (c *Client) end(l *link, k *call, r *reply, err error) {
+	if !k.async {
+		k.done(r, err)
+		return
+	}
+	c.callbacks.deliver(l, callback{f: func() { k.done(r, err) }, result: true})
 }
 
 // start registers a call and sends it, or keeps it for the next connection. Unless start
-// returns an error it calls done once, which must not block.
-func (c *Client) start(r request, repeat bool, done func(*reply, error)) (ref int64, err error) {
+// returns an error it calls done once.
+func (c *Client) start(k *call) (ref int64, err error) {
 	c.sending.Lock()
 	defer c.sending.Unlock()
-	k, l, err := c.register(r, repeat, done)
+	l, err := c.register(k)
 	if err != nil {
 		return 0, err
 	}
@@ -38,20 +49,23 @@ func (c *Client) start(r request, repeat bool, done func(*reply, error)) (ref in
 
 // register stores a call, and returns the link on which to send it; nil means the next one.
 // Once c.mu is free, the call may be detached from its link at any time.
-func (c *Client) register(r request, repeat bool, done func(*reply, error)) (*call, *link, error) {
+func (c *Client) register(k *call) (*link, error) {
+	results := 0
+	if k.async {
+		results = c.callbacks.waitingResults()
+	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	switch {
 	case c.err != nil:
-		return nil, nil, c.err
-	case len(c.calls) >= c.cfg.MaxPending:
-		return nil, nil, ErrTooMany
+		return nil, c.err
+	case len(c.calls)+results >= c.cfg.MaxPending:
+		return nil, ErrTooMany
 	}
 	c.lastRef++
-	r.Ref = c.lastRef
-	k := &call{request: r, repeat: repeat, link: c.live, done: done}
-	c.calls[r.Ref] = k
-	return k, c.live, nil
+	k.request.Ref, k.link = c.lastRef, c.live
+	c.calls[c.lastRef] = k
+	return c.live, nil
 }
 
 // forget removes a call, and returns nil if it has been answered.
@@ -70,21 +84,33 @@ func (c *Client) call(ctx context.Context, r request, repeat bool) (*reply, erro
 		err   error
 	}
 	answered := make(chan answer, 1)
-	ref, err := c.start(r, repeat, func(r *reply, err error) { answered <- answer{r, err} })
+	if c.callbacks.blocking() != 0 && inCallback() {
+		c.callbacks.startQueueing()
+	}
+	ref, err := c.start(&call{request: r, repeat: repeat, done: func(r *reply, err error) { answered <- answer{r, err} }})
 	if err != nil {
 		return nil, err
 	}
-	select {
-	case a := <-answered:
-		return a.reply, a.err
-	case <-ctx.Done():
-		c.forget(ref)
-		return nil, ctx.Err()
+	check := time.NewTicker(stuckAfter / 2)
+	defer check.Stop()
+	for blocking := uint64(0); ; {
+		select {
+		case a := <-answered:
+			return a.reply, a.err
+		case <-ctx.Done():
+			c.forget(ref)
+			return nil, ctx.Err()
+		case <-check.C: // a callback may be waiting for this goroutine
+			before := blocking
+			if blocking = c.callbacks.blocking(); blocking != 0 && blocking == before {
+				c.callbacks.startQueueing()
+			}
+		}
 	}
 }
 
 // answer passes a reply to its call, and reports whether there was one.
-func (c *Client) answer(r *reply) bool {
+func (c *Client) answer(l *link, r *reply) bool {
 	if r.Ref == 0 {
 		return false
 	}
@@ -93,9 +119,9 @@ func (c *Client) answer(r *reply) bool {
 		return r.Type != TypeError // the caller no longer waits
 	}
 	if err := r.err(); err != nil {
-		k.done(nil, err)
+		c.end(l, k, nil, err)
 	} else {
-		k.done(r, nil)
+		c.end(l, k, r, nil)
 	}
 	return true
 }
@@ -140,7 +166,7 @@ func (c *Client) resend(l *link) {
 		payload, err := c.codec.marshal(&k.request)
 		if err != nil {
 			if c.forget(k.request.Ref) != nil {
-				k.done(nil, err)
+				c.workers.Go(func() { c.end(nil, k, nil, err) }) // not while holding c.sending
 			}
 			continue
 		}
@@ -170,7 +196,7 @@ func (c *Client) detach(l *link, end *CloseError) {
 	}
 	c.mu.Unlock()
 	for _, k := range failed {
-		k.done(nil, disconnected(end))
+		c.end(nil, k, nil, disconnected(end))
 	}
 }
 
@@ -192,6 +218,6 @@ func (c *Client) finish(err error) {
 	c.calls = map[int64]*call{}
 	c.mu.Unlock()
 	for _, k := range calls {
-		k.done(nil, err)
+		c.end(nil, k, nil, err)
 	}
 }

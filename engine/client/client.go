@@ -12,12 +12,14 @@ import (
 type Client struct {
 	// Fixed by Dial.
 	cfg    Config
-	url    *url.URL
 	codec  *codec
 	ctx    context.Context // ends with Close
 	cancel context.CancelFunc
 	opened chan struct{} // closed with the first ready
-	done   chan struct{} // closed when the reading goroutine has ended
+	done   chan struct{} // closed when the reading goroutine and all callbacks have ended
+
+	url       *url.URL // where the WebSocket is; the first connection may correct it
+	callbacks callbacks
 
 	workers sync.WaitGroup // resends
 	sending sync.Mutex     // keeps frames in the order of their calls; taken before mu
@@ -43,15 +45,19 @@ func Dial(ctx context.Context, cfg Config) (*Client, error) {
 		cfg: cfg, url: u, codec: codecOf(cfg.Format), cursor: cfg.Cursor, calls: map[int64]*call{},
 		opened: make(chan struct{}), done: make(chan struct{}),
 	}
+	c.callbacks.client, c.callbacks.resume, c.callbacks.changed.L = c, cfg.Cursor, &c.callbacks.mu
 	c.ctx, c.cancel = context.WithCancel(context.Background())
 	stop := context.AfterFunc(ctx, c.cancel)
-	first, err := c.connect()
+	first, err := c.connectFirst()
 	if err != nil {
 		stop()
 		c.cancel()
 		return nil, cmp.Or(ctx.Err(), err)
 	}
-	go c.run(first)
+	go func() {
+		first.greet()
+		c.run(first)
+	}()
 	select {
 	case <-c.opened:
 	case <-c.done:
@@ -68,7 +74,9 @@ func Dial(ctx context.Context, cfg Config) (*Client, error) {
 }
 
 // Close ends the session, and returns when everything has stopped. Unanswered calls fail.
+// Inside a callback it returns without waiting; OnEvent is not called again.
 func (c *Client) Close() error {
+	c.callbacks.close()
 	c.mu.Lock()
 	if c.err == nil {
 		c.err = ErrClosed
@@ -79,7 +87,9 @@ func (c *Client) Close() error {
 	if l != nil {
 		l.leave()
 	}
-	<-c.done
+	if !inCallback() {
+		<-c.done
+	}
 	return nil
 }
 

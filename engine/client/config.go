@@ -4,11 +4,8 @@ import (
 	"cmp"
 	"context"
 	"crypto/tls"
-	"fmt"
 	"net"
 	"net/http"
-	"net/url"
-	"strings"
 	"time"
 )
 
@@ -23,9 +20,9 @@ const (
 
 // Config configures a Client. URL and Token are required; everything else has a default.
 type Config struct {
-	// URL is the address of the node, such as https://example.org, or https://example.org/chat/
-	// with a slash at the end. A path without that slash is the path of a WebSocket. The scheme
-	// is http, https, ws or wss.
+	// URL is the address of the node, such as https://example.org or https://example.org/chat, or
+	// that of its WebSocket. The scheme is http, https, ws or wss. The client follows redirects
+	// within the host.
 	URL    string
 	Token  string
 	Format Format // JSON
@@ -35,13 +32,12 @@ type Config struct {
 	// Nodes of earlier versions ignore it.
 	DirectMarkersOnly bool
 
-	// OnEvent receives everything except the answers to calls. It runs on the goroutine that
-	// reads the connection, and blocks further reading. So it must not wait for a call of the
-	// same client, or for Close.
+	// OnEvent receives everything except the replies to calls, in order. It may use every method of
+	// Event.Client, including Close. The next callback waits until it returns.
 	OnEvent func(Event)
 
 	// OnDisconnect receives the reason why a connection ended, before the client reconnects.
-	// It runs on the same goroutine.
+	// Like OnEvent it may make calls, and never runs at the same time as another callback.
 	OnDisconnect func(error)
 
 	Backoff          Backoff
@@ -64,8 +60,6 @@ type Backoff struct {
 	Max time.Duration // 30 s
 }
 
-const endpoint = "/api/v1/ws"
-
 func (c Config) withDefaults() Config {
 	c.Format = cmp.Or(c.Format, JSON)
 	c.Backoff.Min = cmp.Or(c.Backoff.Min, 250*time.Millisecond)
@@ -84,38 +78,4 @@ func (c Config) withDefaults() Config {
 		c.Dialer = (&net.Dialer{}).DialContext
 	}
 	return c
-}
-
-// socketURL returns the address of the WebSocket.
-func (c Config) socketURL() (*url.URL, error) {
-	u, err := url.Parse(c.URL)
-	if err != nil {
-		return nil, err
-	}
-	switch u.Scheme {
-	case "http", "ws":
-		u.Scheme = "ws"
-	case "https", "wss":
-		u.Scheme = "wss"
-	default:
-		return nil, fmt.Errorf("klatch: the URL %q is not of http, https, ws or wss", c.URL)
-	}
-	if u.Path == "" || strings.HasSuffix(u.Path, "/") {
-		u.Path = strings.TrimSuffix(u.Path, "/") + endpoint
-	}
-	if c.DirectMarkersOnly {
-		q := u.Query()
-		q.Set("markers", "direct")
-		u.RawQuery = q.Encode()
-	}
-	return u, nil
-}
-
-// address returns the host and port to dial.
-func address(u *url.URL) string {
-	port := u.Port()
-	if port == "" {
-		port = map[string]string{"ws": "80", "wss": "443"}[u.Scheme]
-	}
-	return net.JoinHostPort(u.Hostname(), port)
 }

@@ -7,11 +7,14 @@
 //   - Once Dial has returned a client, it stays connected. After every end of its connection,
 //     except with the close codes 4001, 4002 and 4009, it reconnects with exponential backoff,
 //     full jitter and its last cursor.
-//   - Events are delivered in order, on one goroutine, at least once. After a reconnect, those
+//   - Events are delivered in order, one at a time, at least once. After a reconnect, those
 //     since the last checkpoint come again. An event describes the state of its subject (a
 //     message's ID and content, a reaction and its count), so applying it twice has the same
 //     effect as applying it once. The client does not remove duplicates: a list of known IDs
 //     would cost each connection memory, and would have to be limited anyway.
+//   - Callbacks may make calls and wait for them, and may call Close. From then on up to 8 MiB of
+//     events wait in a queue, and a reply may overtake the events before it. If the queue
+//     overflows, the client reconnects once it is empty, and receives the rest again.
 //   - If the server cannot resume, the client delivers the event "reset", even if the connection
 //     breaks before the server's own reset arrives.
 //   - A post without an ack is sent again after a reconnect, with its nonce, so that there is
@@ -23,5 +26,6 @@
 // # Cost
 //
 // A connected client uses one goroutine, one timer and Config.ReadBuffer bytes, so that a
-// load generator can hold thousands of them. Events are decoded only on request.
+// load generator can hold thousands of them. Events are decoded only on request. A client whose
+// callbacks make calls uses a second goroutine while they run.
 package client

@@ -21,7 +21,12 @@ type StatusError struct {
 	Location string // where a redirect points
 }
 
-func (e *StatusError) Error() string { return "klatch: HTTP " + e.Status }
+func (e *StatusError) Error() string {
+	if e.Location != "" {
+		return "klatch: HTTP " + e.Status + ": redirected to " + e.Location
+	}
+	return "klatch: HTTP " + e.Status
+}
 
 // FieldError names a field, and what is wrong with it.
 type FieldError struct {
@@ -78,11 +83,13 @@ var (
 	ErrTooMany      = errors.New("klatch: too many calls wait for an answer")
 
 	errSilent = errors.New("the server has been silent for too long")
+	errBehind = errors.New("OnEvent fell too far behind, so the client resumes from its last checkpoint")
 )
 
 // handshakeError is an HTTP answer that did not open a WebSocket.
 type handshakeError struct {
 	status     int
+	location   string
 	retryAfter time.Duration
 	err        error
 }

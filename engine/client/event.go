@@ -29,6 +29,7 @@ type Event struct {
 	Type   string
 	Data   []byte // the received frame
 	Format Format
+	Client *Client // the receiver; events arrive before Dial has returned it
 }
 
 // Decode decodes the event into the struct of its type.

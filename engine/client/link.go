@@ -16,12 +16,15 @@ type link struct {
 	sent   string // the cursor that hello contained
 	born   time.Time
 
-	heard atomic.Int64 // nanoseconds from born to the last frame
-	watch watch
+	heard  atomic.Int64 // nanoseconds from born to the last frame
+	watch  watch
+	behind atomic.Bool // cut in order to receive dropped events again
 
 	over bool // guarded by Client.mu
 
 	// Owned by the reading goroutine.
+	attempt       int // of reconnecting; 0 for the link of Dial
+	wasReady      bool
 	pendingCursor string // cursor of a ready that did not resume, until reset arrives
 	refusal       *Error // the last error that did not answer a call
 	end           *CloseError
@@ -29,17 +32,14 @@ type link struct {
 
 var _ gws.Event = (*link)(nil)
 
-// run sends hello and reads until the connection ends.
-func (l *link) run() *CloseError {
+// greet sends hello. The link must then be read.
+func (l *link) greet() {
 	c := l.client
 	l.watch.start(l, watchLimits{ping: never, dead: c.cfg.HandshakeTimeout})
-	defer l.watch.stop()
 	hello := request{Type: "hello", Token: c.cfg.Token, Cursor: l.sent}
 	if payload, err := c.codec.marshal(&hello); err == nil {
 		l.write(payload)
 	}
-	l.conn.ReadLoop()
-	return l.end
 }
 
 // write sends a frame. If that fails the connection ends.
@@ -89,6 +89,8 @@ func (l *link) OnClose(_ *gws.Conn, err error) {
 		}
 	} else if l.watch.dead.Load() {
 		l.end.Err = errSilent
+	} else if l.behind.Load() {
+		l.end.Err = errBehind
 	}
 }
 

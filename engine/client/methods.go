@@ -57,16 +57,16 @@ func (c *Client) Post(ctx context.Context, p Post) (Posted, error) {
 	return r.posted(), nil
 }
 
-// PostAsync is Post without waiting. Unless it returns an error it calls done once, on the
-// reading goroutine. done must not block.
+// PostAsync is Post without waiting. Unless it returns an error it calls done once. Like
+// OnEvent, done may make calls, and never runs at the same time as another callback.
 func (c *Client) PostAsync(p Post, done func(Posted, error)) error {
-	_, err := c.start(p.request(), true, func(r *reply, err error) {
+	_, err := c.start(&call{request: p.request(), repeat: true, async: true, done: func(r *reply, err error) {
 		if err != nil {
 			done(Posted{}, err)
 			return
 		}
 		done(r.posted(), nil)
-	})
+	}})
 	return err
 }
 

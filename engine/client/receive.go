@@ -7,21 +7,26 @@ func (l *link) receive(data []byte) error {
 	if err != nil {
 		return err
 	}
-	ev := Event{Type: t, Data: data, Format: c.cfg.Format}
+	ev := Event{Type: t, Data: data, Format: c.cfg.Format, Client: c}
 	switch t {
 	case "ack", "pong", TypeError:
 		return l.answer(ev)
 	case TypeReady:
 		return l.ready(ev)
 	case TypeReset:
-		c.cfg.OnEvent(ev)
-		c.setCursor(l.pendingCursor)
+		l.deliver(ev, l.pendingCursor)
 		return nil
 	case TypeCheckpoint:
 		return l.checkpoint(ev)
 	}
-	c.cfg.OnEvent(ev)
+	l.deliver(ev, "")
 	return nil
+}
+
+// deliver passes an event to OnEvent, and then moves the cursor unless that is "". It may not return,
+// so it is the last step for a frame.
+func (l *link) deliver(ev Event, cursor string) {
+	l.client.callbacks.deliver(l, callback{event: ev, cursor: cursor})
 }
 
 func (l *link) answer(ev Event) error {
@@ -29,11 +34,11 @@ func (l *link) answer(ev Event) error {
 	if err := ev.Decode(&r); err != nil {
 		return err
 	}
-	if l.client.answer(&r) || ev.Type != TypeError {
+	if l.client.answer(l, &r) || ev.Type != TypeError {
 		return nil
 	}
 	l.refusal = r.err().(*Error)
-	l.client.cfg.OnEvent(ev)
+	l.deliver(ev, "")
 	return nil
 }
 
@@ -45,20 +50,17 @@ func (l *link) ready(ev Event) error {
 	if err := ev.Decode(&r); err != nil {
 		return err
 	}
-	c.cfg.OnEvent(ev)
+	cursor := r.Cursor
 	if l.sent != "" && !r.Resumed {
-		l.pendingCursor = r.Cursor
-	} else {
-		c.setCursor(r.Cursor)
+		l.pendingCursor, cursor = r.Cursor, ""
 	}
+	l.wasReady = true
 	l.watch.relax(watchLimits{
 		ping: r.Heartbeat.interval() + r.Heartbeat.timeout()/2,
 		dead: r.Heartbeat.interval() + r.Heartbeat.timeout(),
 	})
 	c.goLive(l)
-	if !c.wasOpened() {
-		close(c.opened)
-	}
+	l.deliver(ev, cursor)
 	return nil
 }
 
@@ -68,7 +70,6 @@ func (l *link) checkpoint(ev Event) error {
 	if err := ev.Decode(&p); err != nil {
 		return err
 	}
-	l.client.cfg.OnEvent(ev)
-	l.client.setCursor(p.Cursor)
+	l.deliver(ev, p.Cursor)
 	return nil
 }

@@ -2,20 +2,20 @@ package client
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
 	"io"
 	"net/http"
 	"strconv"
-	"strings"
 	"time"
 )
 
 // REST makes calls of the HTTP API. It has methods for those that are needed to get a token
 // and a room. If HTTP is nil it uses http.DefaultClient.
 type REST struct {
-	URL   string // of the server, without /api/v1
+	URL   string // of the node, in any form that Config.URL accepts
 	Token string
 	After string // a Receipt's position: answers are at least that new
 	HTTP  *http.Client
@@ -84,11 +84,19 @@ func (r REST) Write(ctx context.Context, method, path string, in, out any) (Rece
 	return r.send(req, out)
 }
 
+// client does not follow redirects that turn a write into a GET, whose response would look like
+// success.
 func (r REST) client() *http.Client {
-	if r.HTTP == nil {
-		return http.DefaultClient
+	c := *cmp.Or(r.HTTP, http.DefaultClient)
+	if c.CheckRedirect == nil {
+		c.CheckRedirect = func(next *http.Request, via []*http.Request) error {
+			if next.Method != via[0].Method || len(via) >= 10 {
+				return http.ErrUseLastResponse
+			}
+			return nil
+		}
 	}
-	return r.HTTP
+	return &c
 }
 
 func (r REST) send(req *http.Request, out any) (Receipt, error) {
@@ -114,7 +122,7 @@ func (r REST) send(req *http.Request, out any) (Receipt, error) {
 const maxAnswer = 64 << 20 // bytes
 
 func (r REST) request(ctx context.Context, method, path string, in any) (*http.Request, error) {
-	return r.requestTo(ctx, method, "/api/v1"+path, in)
+	return r.requestTo(ctx, method, apiPath+path, in)
 }
 
 func (r REST) requestTo(ctx context.Context, method, path string, in any) (*http.Request, error) {
@@ -125,8 +133,11 @@ func (r REST) requestTo(ctx context.Context, method, path string, in any) (*http
 			return nil, err
 		}
 	}
-	url := strings.TrimSuffix(r.URL, "/") + path
-	req, err := http.NewRequestWithContext(ctx, method, url, bytes.NewReader(body))
+	base, err := restBase(r.URL)
+	if err != nil {
+		return nil, err
+	}
+	req, err := http.NewRequestWithContext(ctx, method, base+path, bytes.NewReader(body))
 	if err != nil {
 		return nil, err
 	}

@@ -6,26 +6,34 @@ import (
 	"time"
 )
 
-// run reads one connection after the other, until the client ends.
+// run reads one connection after the other, until the client ends. Another goroutine may take over
+// in the middle of ReadLoop (callbacks.go), so run defers nothing, and its state is in the link.
 func (c *Client) run(l *link) {
-	defer close(c.done)
-	defer c.workers.Wait()
-	for attempt := 0; l != nil; {
-		began := time.Now()
-		end := l.run()
-		c.detach(l, end)
-		c.cfg.OnDisconnect(end)
-		if end.final() || !c.wasOpened() {
-			c.finish(end)
+	for l != nil {
+		l.conn.ReadLoop()
+		l.watch.stop()
+		c.detach(l, l.end)
+		if l.end.final() || !l.wasReady && l.attempt == 0 { // Dial does not retry
+			c.finish(l.end) // first, so that calls of OnDisconnect fail and do not wait
+			c.disconnected(l.end)
 			break
 		}
-		if time.Since(began) > c.cfg.Backoff.Max {
+		c.disconnected(l.end)
+		attempt := l.attempt
+		if time.Since(l.born) > c.cfg.Backoff.Max {
 			attempt = 0 // the connection was stable: this is a new failure
 		}
-		l, attempt = c.reconnect(attempt)
+		l = c.reconnect(attempt)
 	}
 	c.finish(ErrClosed)
 	c.cancel()
+	c.workers.Wait()
+	c.callbacks.wait()
+	close(c.done)
+}
+
+func (c *Client) disconnected(why error) {
+	c.callbacks.deliver(nil, callback{f: func() { c.cfg.OnDisconnect(why) }})
 }
 
 // wasOpened reports whether there has been a session. If not, Dial fails.
@@ -39,22 +47,24 @@ func (c *Client) wasOpened() bool {
 }
 
 // reconnect tries until there is a connection. It returns nil when the client is closed.
-func (c *Client) reconnect(attempt int) (*link, int) {
+func (c *Client) reconnect(attempt int) *link {
 	least := time.Duration(0)
 	for {
 		if !c.sleep(max(least, c.cfg.Backoff.wait(attempt))) {
-			return nil, attempt
+			return nil
 		}
 		attempt++
-		l, err := c.connect()
+		l, err := c.connect(c.url)
 		if err == nil {
-			return l, attempt
+			l.attempt = attempt
+			l.greet()
+			return l
 		}
 		var refused *handshakeError
 		if least = 0; errors.As(err, &refused) {
 			least = refused.retryAfter
 		}
-		c.cfg.OnDisconnect(err)
+		c.disconnected(err)
 	}
 }
 
