@@ -4,7 +4,6 @@ import (
 	"context"
 	"crypto/sha256"
 	"errors"
-	"strings"
 	"time"
 )
 
@@ -41,7 +40,7 @@ func (e *Engine) Authenticate(ctx context.Context, token string) (*Identity, err
 	if token == "" {
 		return nil, ErrUnauthorized
 	}
-	if e.Tuning().External != nil && !strings.HasPrefix(token, tokenHeader) {
+	if e.verifierOf(token, e.tuned.Load()) != nil {
 		return e.external(ctx, token)
 	}
 	c, err := e.openToken(token, useSession)

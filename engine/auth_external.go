@@ -94,7 +94,7 @@ func whoUnless(who *Identity, err error) (*Identity, error) {
 // FirstSight reports whether Authenticate must write what the token of another backend
 // says, an account or a membership, or ask the peers about its rooms, and so must wait.
 func (e *Engine) FirstSight(token string) bool {
-	if e.Tuning().External == nil || strings.HasPrefix(token, tokenHeader) {
+	if e.verifierOf(token, e.tuned.Load()) == nil {
 		return false
 	}
 	g, err := e.grantOf(token)
@@ -108,13 +108,14 @@ func (e *Engine) FirstSight(token string) bool {
 // grantOf returns what the token of another backend says, if the token is valid.
 func (e *Engine) grantOf(token string) (*grant, error) {
 	t, sum := e.tuned.Load(), sha256.Sum256([]byte(token))
-	if t.External == nil {
+	verify := e.verifierOf(token, t)
+	if verify == nil {
 		return nil, ErrUnauthorized
 	}
 	if v, ok := t.externals.get(sum); ok && e.now().Before(v.until) {
 		return v.grant, nil
 	}
-	x, err := t.External(token)
+	x, err := verify(token)
 	if errors.Is(err, ErrUnavailable) {
 		return nil, err // not yet known: if clients took it for a refusal, they would sign out
 	}
@@ -135,7 +136,7 @@ func (e *Engine) grantOf(token string) (*grant, error) {
 	}
 	x.DisplayName = shownText(x.DisplayName, maxDisplayName)
 	g := &grant{ExternalUser: x, user: userOfSubject(x.Username), digest: sum, claims: parseClaims(x.Rooms)}
-	if len(token) <= maxTokenLen {
+	if len(token) <= maxTokenLen || strings.HasPrefix(token, vouchHeader) {
 		t.externals.put(sum, externalEntry{g, x.cacheUntil(e.now())})
 	}
 	return g, nil

@@ -37,6 +37,10 @@ type Config struct {
 	// storage, and without files when the node has taken a snapshot, which may name any. It must
 	// not block; nil: nobody copies files.
 	Attached func(files []StoredFile, from Origin)
+	// BeforePost returns the body to store for a post, whose ID is zero, or an edit; nil: the
+	// author's. An Error with CodeForbidden rejects it, and the author sees its Message. Any other
+	// error is internal. It runs concurrently, outside the committer, for at most five seconds.
+	BeforePost func(context.Context, MessageDetails) (body string, err error)
 
 	Registration  Registration  // open
 	Password      PasswordCost  // DefaultPasswordCost
@@ -120,6 +124,7 @@ type Engine struct {
 	key        ed25519.PrivateKey
 	passwords  *passwords
 	verdicts   *verdicts[verdict]
+	vouched    *verdicts[vouchEntry]
 	userRate   *Limiter[ID]
 	signalRate *Limiter[ID]
 	bans       *bans
@@ -160,6 +165,7 @@ func Open(cfg Config) (*Engine, error) {
 		cfg: cfg, store: cfg.Store, history: historyOf(cfg.Store), log: cfg.Logger, now: cfg.Now,
 		clock:      NewClock(cfg.Now),
 		verdicts:   newVerdicts[verdict](),
+		vouched:    newVerdicts[vouchEntry](),
 		userRate:   NewLimiter[ID](cfg.UserRate, cfg.Now),
 		signalRate: NewLimiter[ID](signalRate(cfg.UserRate), cfg.Now),
 		commits:    newCommitStats(),

@@ -35,7 +35,7 @@ func (e *Engine) Post(ctx context.Context, who *Identity, n NewMessage) (Message
 		err     error
 	}
 	done := make(chan answer, 1)
-	e.PostAsync(who, n, func(m Message, receipt Receipt, err error) { done <- answer{m, receipt, err} })
+	e.post(ctx, who, n, func(m Message, receipt Receipt, err error) { done <- answer{m, receipt, err} })
 	select {
 	case a := <-done:
 		return a.m, a.receipt, a.err
@@ -47,34 +47,53 @@ func (e *Engine) Post(ctx context.Context, who *Identity, n NewMessage) (Message
 // PostAsync is Post without waiting. It calls done once: before it returns, or later from
 // any goroutine, when the message is published and its write concern holds. done must not
 // block. In a cluster, a post with files does wait until other nodes have confirmed those.
+// Every post waits for Config.BeforePost.
 func (e *Engine) PostAsync(who *Identity, n NewMessage, done func(Message, Receipt, error)) {
-	ev, known, err := e.newPost(who, n)
+	e.post(context.Background(), who, n, done)
+}
+
+// post is a checked post, ready for the committer.
+type post struct {
+	event   *Event
+	known   bool // its author has taken part in the room before
+	repeats bool // it has skipped Config.BeforePost, so it must not be stored
+}
+
+func (e *Engine) post(ctx context.Context, who *Identity, n NewMessage, done func(Message, Receipt, error)) {
+	p, err := e.newPost(who, n)
+	if err == nil && e.cfg.BeforePost != nil {
+		p, err = e.hookPost(ctx, who, n, p)
+	}
 	if err != nil {
 		done(Message{}, Receipt{}, err)
 		return
 	}
-	if files := ev.Payload.(*Posted).Files; len(files) > 0 {
+	if files := p.event.Payload.(*Posted).Files; len(files) > 0 {
 		level, err := e.securePost(who.User, n, files)
 		if err != nil {
 			done(Message{}, Receipt{}, err)
 			return
 		}
-		e.submitPost(ev, known, func(m Message, r Receipt, err error) { done(m, r.atMost(level), err) })
+		e.submitPost(p, func(m Message, r Receipt, err error) { done(m, r.atMost(level), err) })
 		return
 	}
-	e.submitPost(ev, known, done)
+	e.submitPost(p, done)
 }
 
 // submitPost gives the result of newPost to the committer.
-func (e *Engine) submitPost(ev *Event, known bool, done func(Message, Receipt, error)) {
+func (e *Engine) submitPost(p post, done func(Message, Receipt, error)) {
+	ev, known, repeats, sameBody := p.event, p.known, p.repeats, e.cfg.BeforePost == nil
 	var first *Message
 	err := e.submit(write{
 		size: writeOverhead + len(ev.Data),
 		prepare: func(b *batch) (err error) {
 			if ev.Payload.(*Posted).Nonce != "" {
-				if first, err = b.firstOf(ev); err != nil || first != nil {
+				if first, err = b.firstOf(ev, sameBody); err != nil || first != nil {
 					return err
 				}
+			}
+			if repeats { // the nonce has just expired: the next attempt runs the hook
+				return ErrUnavailable
 			}
 			if err = b.append(ev); err != nil {
 				return err
@@ -103,43 +122,42 @@ func (e *Engine) submitPost(ev *Event, known bool, done func(Message, Receipt, e
 	}
 }
 
-// newPost checks a post and returns its event, and whether its author has taken part in the
-// room before. It encodes the event here, so that the committer need not.
-func (e *Engine) newPost(who *Identity, n NewMessage) (ev *Event, known bool, err error) {
+// newPost checks a post. It encodes the event here, so that the committer need not.
+func (e *Engine) newPost(who *Identity, n NewMessage) (post, error) {
 	data, err := compactData(n.Data)
 	withFiles := n.Attachments != nil && len(*n.Attachments) > 0
 	if err = firstError(e.checkBody(n.Body, withFiles), checkText("nonce", n.Nonce, 0, maxNonce), err); err != nil {
-		return nil, false, err
+		return post{}, err
 	}
 	r, _, err := e.enter(who, n.Room, actPost)
 	if err == nil {
 		err = e.acceptsPost(who.User, r)
 	}
 	if err != nil {
-		return nil, false, err
+		return post{}, err
 	}
 	if !n.ReplyTo.IsZero() {
 		if _, err := e.store.Message(n.Room, n.ReplyTo, ID{}); err != nil {
 			if errors.Is(err, ErrNotFound) {
 				err = invalidField("reply_to", "unknown", "the room has no such message")
 			}
-			return nil, false, err
+			return post{}, err
 		}
 	}
 	p := &Posted{Body: n.Body, Nonce: n.Nonce, ReplyTo: n.ReplyTo, Data: data}
 	if withFiles {
 		if p.Files, err = e.attachments(who, n); err != nil {
-			return nil, false, err
+			return post{}, err
 		}
 	}
 	if p.Mentions, p.Everyone, err = e.mentions(n.Room, n.Body); err != nil {
-		return nil, false, err
+		return post{}, err
 	}
-	ev = &Event{Kind: KindPosted, Room: n.Room, User: who.User, Payload: p}
+	ev, known := &Event{Kind: KindPosted, Room: n.Room, User: who.User, Payload: p}, false
 	if ev.Data, err = e.store.EncodePayload(p); err == nil {
 		known, err = e.takesPart(r, who.User)
 	}
-	return ev, known, err
+	return post{event: ev, known: known}, err
 }
 
 var errNonceTaken = &Error{
@@ -150,7 +168,8 @@ var errNonceTaken = &Error{
 
 // firstOf returns the message that a post repeats, as its author sees it, if there is one. If
 // the user has given its nonce to another message of the room, it returns errNonceTaken.
-func (b *batch) firstOf(ev *Event) (*Message, error) {
+// sameBody says whether a repeat must have the stored body.
+func (b *batch) firstOf(ev *Event, sameBody bool) (*Message, error) {
 	n := ev.Payload.(*Posted)
 	refs, _, err := b.tx.Nonce(ev.User, n.Nonce)
 	refs = inRoom(refs, ev.Room)
@@ -167,7 +186,7 @@ func (b *batch) firstOf(ev *Event) (*Message, error) {
 		if err != nil {
 			return nil, err
 		}
-		if p.Body != n.Body || p.ReplyTo != n.ReplyTo || p.Data != n.Data || !slices.Equal(p.Files, n.Files) {
+		if sameBody && p.Body != n.Body || p.ReplyTo != n.ReplyTo || p.Data != n.Data || !slices.Equal(p.Files, n.Files) {
 			return nil, errNonceTaken
 		}
 	}
@@ -274,11 +293,11 @@ const nobody action = -1
 
 // Edit replaces the body of the caller's own message.
 func (e *Engine) Edit(ctx context.Context, who *Identity, room, id ID, body string) (Message, Receipt, error) {
-	m, err := e.target(who, room, id, actEditOwn, nobody)
-	if err = firstError(e.checkBody(body, len(m.Files) > 0), err); err == nil {
-		var r Room
-		if r, err = e.store.Room(room); err == nil {
-			err = e.acceptsPost(who.User, r)
+	m, err := e.checkEdit(who, room, id, body)
+	if err == nil && e.cfg.BeforePost != nil {
+		m.Body = body
+		if body, err = e.runHook(ctx, m); err == nil {
+			_, err = e.checkEdit(who, room, id, body)
 		}
 	}
 	if err != nil {
@@ -296,6 +315,19 @@ func (e *Engine) Edit(ctx context.Context, who *Identity, room, id ID, body stri
 	}
 	m, err = e.store.Message(room, id, who.User)
 	return m, receipt, err
+}
+
+// checkEdit returns a message, if the caller may give it this body.
+func (e *Engine) checkEdit(who *Identity, room, id ID, body string) (Message, error) {
+	m, err := e.target(who, room, id, actEditOwn, nobody)
+	if err = firstError(e.checkBody(body, len(m.Files) > 0), err); err != nil {
+		return m, err
+	}
+	r, err := e.store.Room(room)
+	if err != nil {
+		return m, err
+	}
+	return m, e.acceptsPost(who.User, r)
 }
 
 // Delete permanently hides the content of a message.

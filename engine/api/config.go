@@ -31,6 +31,10 @@ type Config struct {
 	Forward func(w http.ResponseWriter, r *http.Request, node string) bool
 	// Provider signs in people who have no password here; nil: nobody.
 	Provider IdentityProvider
+	// Authenticate returns the user that the embedding program knows a request to be from, or nil.
+	// It has priority over the session cookie and the same protection against other origins. An
+	// error is logged, and the response is 503. Default: there is no such program.
+	Authenticate func(*http.Request) (*engine.ExternalUser, error)
 	// BasePath is the path under which a proxy passes requests on, such as /chat; empty:
 	// none.
 	BasePath string

@@ -120,13 +120,16 @@ func (o *operation) admit(w http.ResponseWriter, r *request) error {
 	if o.operator {
 		return o.admitOperator(r)
 	}
+	if err := o.hostUser(r); err != nil {
+		return err
+	}
 	token, fromCookie := credentials(r.Request)
 	if signature := signatureOf(r); signature != "" {
 		token, fromCookie, r.signed = signature, false, true
 	}
 	if o.unsafe() && !o.anyone && fromCookie && !sameOrigin(r.Request) {
 		o.server.origins.Refused(o.server.Logger, r.Request)
-		return &engine.Error{Code: engine.CodeForbidden, Message: "a page of another origin may not do this: Origin must name this host. Behind a proxy, set --public-url"}
+		return errForeignOrigin
 	}
 	if !o.positioned() {
 		return nil // its answer does not depend on the state

@@ -109,10 +109,7 @@ func (s *server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		r = origin.WithPublic(r, s.public)
 	}
 	if err := s.engine.AdmitAddress(infoOf(r).client); err != nil {
-		s.observed(w, r, func(w http.ResponseWriter, r *http.Request) {
-			secure(w.Header(), security)
-			s.fail(w, r, err)
-		})
+		s.failEarly(w, r, err)
 		return
 	}
 	if h := s.realtimeHandler(r.URL.Path); h != nil {
@@ -120,11 +117,23 @@ func (s *server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		if s.engine.Refusal() != nil && r.URL.Query().Get("sid") != "" && misdirected(w, r) {
 			return
 		}
+		if err := s.hostUserOfSession(r); err != nil {
+			s.failEarly(w, r, err)
+			return
+		}
 		r.Header.Set("X-Request-Id", infoOf(r).id) // identifies its log lines
 		h.ServeHTTP(w, r)                          // takes the connection over, so nothing of ours may wrap w
 		return
 	}
 	s.observed(w, r, s.dispatch)
+}
+
+// failEarly responds with an error to a request that has not been dispatched.
+func (s *server) failEarly(w http.ResponseWriter, r *http.Request, err error) {
+	s.observed(w, r, func(w http.ResponseWriter, r *http.Request) {
+		secure(w.Header(), security)
+		s.fail(w, r, err)
+	})
 }
 
 // realtimeHandler returns the real-time handler of a path; nil for all other paths.
