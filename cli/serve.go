@@ -2,6 +2,7 @@ package cli
 
 import (
 	"fmt"
+	_ "net/http/pprof" // for --ops-addr; no listener serves the default mux
 	"os"
 
 	"github.com/urfave/cli/v2"

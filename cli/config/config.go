@@ -14,7 +14,7 @@ import (
 
 // Config has all settings of klatch serve. Their defaults are in Settings.
 type Config struct {
-	Addr    string
+	Addr    string // empty: the node is embedded in another program
 	OpsAddr string // empty: none
 
 	Data   string
@@ -95,7 +95,7 @@ func (c *Config) finish() error {
 		return errors.New("--acme-domain and --tls-cert are two ways to one certificate: name one of them")
 	case len(c.ACMEDomains) == 0 && (c.ACMEDirectory != "" || c.ACMEEmail != ""):
 		return errors.New("--acme-directory and --acme-email belong to --acme-domain: name that too")
-	case c.OpsAddr == c.Addr && !ephemeral(c.Addr):
+	case c.OpsAddr != "" && c.OpsAddr == c.Addr && !ephemeral(c.Addr):
 		return fmt.Errorf("--addr and --ops-addr are both %s: metrics need an address of their own", c.Addr)
 	case c.Memory < minMemory:
 		return fmt.Errorf("--memory must be at least %d MiB", minMemory>>20)

@@ -24,6 +24,14 @@ func LoadConfig(flags, environment lookup) (Config, error) {
 
 // LoadSettings is LoadConfig that also returns the text of each setting.
 func LoadSettings(flags, environment lookup) (c Config, written Texts, err error) {
+	if c, written, err = loadSettings(flags, environment, nil); err != nil {
+		return c, nil, err
+	}
+	return c, written, c.finish()
+}
+
+// loadSettings reads the settings, without Config.finish. defaults replace those of Settings.
+func loadSettings(flags, environment lookup, defaults map[string]string) (c Config, written Texts, err error) {
 	file, text, err := configFile(flags, environment)
 	if err != nil {
 		return Config{}, nil, err
@@ -31,7 +39,10 @@ func LoadSettings(flags, environment lookup) (c Config, written Texts, err error
 	c.Memory, c.effective.file = defaultMemory, text
 	written = Texts{}
 	for i := range Settings {
-		s := &Settings[i]
+		s := Settings[i]
+		if text, ok := defaults[s.Name]; ok {
+			s.Fallback = text
+		}
 		v, ok := s.find(flags, environment, file)
 		if !ok {
 			continue
@@ -40,9 +51,9 @@ func LoadSettings(flags, environment lookup) (c Config, written Texts, err error
 			return Config{}, nil, fmt.Errorf("%s: %w", v.where, err)
 		}
 		written[s.Name] = v.text
-		c.effective.add(s, v.text)
+		c.effective.add(&s, v.text)
 	}
-	return c, written, c.finish()
+	return c, written, nil
 }
 
 func configFile(flags, environment lookup) (map[string]found, []byte, error) {

@@ -24,3 +24,12 @@ func RaiseDescriptors() (uint64, error) {
 	}
 	return uint64(limit.Cur), nil
 }
+
+// descriptorLimit returns the limit of open files.
+func descriptorLimit() (uint64, error) {
+	var limit unix.Rlimit
+	if err := unix.Getrlimit(unix.RLIMIT_NOFILE, &limit); err != nil {
+		return 0, fmt.Errorf("read the descriptor limit: %w", err)
+	}
+	return uint64(limit.Cur), nil
+}

@@ -1,6 +1,7 @@
 // Package node opens a node, runs it, reloads its configuration, and closes it.
 //
-// openNode (open.go) opens the parts in order and connects them: listeners, TLS, storage,
+// node.open (open.go) opens the parts in order and connects them: listeners, TLS, storage,
 // engine, cluster, real-time protocols, REST, metrics. node.shut closes them in reverse
-// order. Run does both, and handles signals in between.
+// order. Run does both, and handles signals in between. Embed does both for package klatch,
+// without the public listener.
 package node

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io"
 	"log/slog"
+	"net/http"
 	"os"
 	"strings"
 	"sync/atomic"
@@ -32,8 +33,11 @@ const duplicateSignalWindow = time.Second
 // node is one running klatch, with its parts in the order in which they open.
 type node struct {
 	log         *slog.Logger
-	descriptors uint64 // open files that the process may have
-	public      *listen.Listener
+	host        Host                       // zero unless the node is embedded
+	descriptors uint64                     // open files that the process may have
+	handler     http.Handler               // of the public address
+	public      *listen.Listener           // nil: embedded
+	requests    *requestGate               // those of the host's server; nil: not embedded
 	ops         *listen.Listener           // nil: none
 	members     *membership                // nil: no cluster
 	forward     *forwarder                 // to other members; nil: no cluster
@@ -54,6 +58,9 @@ type node struct {
 	drain func(ctx context.Context)
 	close []func() error // of the parts behind the listeners, in the order in which they opened
 }
+
+// embedded reports whether the node runs inside another program, whose server accepts the requests.
+func (n *node) embedded() bool { return n.requests != nil }
 
 // run serves until a signal or until a listener fails, then closes the node. After a second
 // signal, or after endTimeout, it returns without closing the rest. No acknowledged write
@@ -120,6 +127,9 @@ func (n *node) shut() error {
 	if n.forward != nil {
 		n.forward.close(requests)
 	}
+	if n.embedded() {
+		n.requests.close(requests)
+	}
 	for _, l := range []*listen.Listener{n.public, n.ops, n.tunnels} {
 		if l != nil {
 			l.Stop(requests)
@@ -136,8 +146,14 @@ func (n *node) closeParts() error {
 	return errors.Join(errs...)
 }
 
-// pageURL returns the address of the page, without a slash at the end.
-func (n *node) pageURL() string { return n.public.URL() + n.basePath }
+// pageURL returns the address of the page, without a slash at the end. An embedded node knows only
+// its path.
+func (n *node) pageURL() string {
+	if n.embedded() {
+		return n.basePath
+	}
+	return n.public.URL() + n.basePath
+}
 
 // inviteURL returns the link to the page that accepts an invite.
 func (n *node) inviteURL(token string) string {

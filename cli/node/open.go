@@ -19,41 +19,48 @@ import (
 	"github.com/klatch-chat/klatch/web"
 )
 
-// openNode opens the parts of a node in order, connects them and starts to serve.
-// Steps that fail without changing the disk come first. The public address answers
-// while the node still looks for its cluster, but the node is not ready until it has
-// joined; ctx ends the search early. manager is nil if there is no service manager.
-func openNode(ctx context.Context, c config.Config, manager *serviceManager, log *slog.Logger) (n *node, err error) {
-	n = &node{log: log, manager: manager, basePath: c.BasePath, publicURL: c.PublicURL, drain: func(context.Context) {}}
+// openNode opens the node of klatch serve. manager is nil if there is no service manager.
+func openNode(ctx context.Context, c config.Config, manager *serviceManager, log *slog.Logger) (*node, error) {
+	n := &node{log: log, manager: manager}
+	return n, n.open(ctx, c)
+}
+
+// open opens the parts of a node in order, connects them and starts to serve. It is the only
+// wiring, for klatch serve and for embedded nodes. Steps that fail without changing the disk come
+// first. The public address answers while the node still looks for its cluster, but the node is
+// not ready until it has joined; ctx ends the search early.
+func (n *node) open(ctx context.Context, c config.Config) (err error) {
+	log := n.log
+	n.basePath, n.publicURL, n.drain = c.BasePath, c.PublicURL, func(context.Context) {}
 	defer func() {
 		if err != nil {
 			err = errors.Join(err, n.shut())
 		}
 	}()
 	if err := n.listen(&c); err != nil {
-		return n, err
+		return err
 	}
 	certificates, err := openTLS(c, log)
 	if err != nil {
-		return n, err
+		return err
 	}
 	n.close = append(n.close, certificates.close)
 	store, err := storage.Open(c.Data, storage.Options{Memory: c.Memory - answerMemory(c), Logger: log, FS: config.Disk, Now: config.Clock})
 	if err != nil {
-		return n, err
+		return err
 	}
 	n.close = append(n.close, store.Close)
 	if err := store.ImportComplete(); err != nil {
-		return n, fmt.Errorf("%w. Run klatch admin import with the whole export again, or klatch admin import --as-is to keep what is there", err)
+		return fmt.Errorf("%w. Run klatch admin import with the whole export again, or klatch admin import --as-is to keep what is there", err)
 	}
 	uploads, err := n.openFiles(ctx, c, store)
 	if err != nil {
-		return n, err
+		return err
 	}
 	n.close = append(n.close, uploads.Close)
 	e, err := n.openEngine(c, store, uploads)
 	if err != nil {
-		return n, err
+		return err
 	}
 	admission := newAdmission(c)
 	var forward forwardFunc
@@ -63,10 +70,9 @@ func openNode(ctx context.Context, c config.Config, manager *serviceManager, log
 	}
 	l, err := openRealtime(c, e, admission, forward, log)
 	if err != nil {
-		return n, err
+		return err
 	}
 	n.drain = drain(e, l, n.members, log)
-	n.close = append(n.close, releaseMemory(l.websockets))
 	metrics := newMetrics(store, e, l, func() refusedConnections {
 		refused := admission.refusals()
 		refused.user = l.native.Stats().UsersRefused
@@ -80,7 +86,7 @@ func openNode(ctx context.Context, c config.Config, manager *serviceManager, log
 	}
 	handler, err := n.newAPI(c, e, l, served, forward, newRequestMetrics(metrics), stats)
 	if err != nil {
-		return n, err
+		return err
 	}
 	stats.answers = handler.Stats
 	n.control.openAdmin(handler.Operator())
@@ -89,11 +95,14 @@ func openNode(ctx context.Context, c config.Config, manager *serviceManager, log
 		&collector[limitStats]{func() limitStats { return limitStats{e.Stats(), handler.Stats()} }, limitMetrics})
 	n.reload.api, n.reload.admission, n.reload.native = handler, admission, l.native
 	n.reload.engine, n.reload.certificate, n.reload.config = e, certificates.file, c
-	server := listen.NewServer(handler, certificates.config, log)
-	n.public.Queue(server, listen.BoundsFor(allFor(clientDescriptors(&c, n.descriptors)), l.websockets), log)
-	metrics.MustRegister(&collector[listen.Stats]{n.public.Stats, queueMetrics})
-	n.public.Start(server)
-	certificates.start()
+	if n.handler = handler; !n.embedded() {
+		n.close = append(n.close, releaseMemory(l.websockets))
+		server := listen.NewServer(handler, certificates.config, log)
+		n.public.Queue(server, listen.BoundsFor(allFor(clientDescriptors(&c, n.descriptors)), l.websockets), log)
+		metrics.MustRegister(&collector[listen.Stats]{n.public.Stats, queueMetrics})
+		n.public.Start(server)
+		certificates.start()
+	}
 	if n.members != nil {
 		n.tunnels = listen.On(n.members.Listener())
 		peers := http.NewServeMux()
@@ -107,10 +116,10 @@ func openNode(ctx context.Context, c config.Config, manager *serviceManager, log
 		n.ops.Start(server)
 	}
 	if err := n.begin(ctx, c, e); err != nil {
-		return n, err
+		return err
 	}
 	n.awaitFileCount(ctx)
-	return n, nil
+	return nil
 }
 
 // answerMemory returns the share of --memory for the API's response cache. The store has the rest.
@@ -135,7 +144,7 @@ func (n *node) openEngine(c config.Config, store *storage.Store, uploads *files.
 	clock := newSteadyClock(config.Clock, time.Now, asleep, n.log)
 	config := engineConfig(c, store, clock.now, n.log)
 	config.External, _ = verifiers.set(c)
-	config.Uploads = uploads
+	config.Uploads, config.BeforePost = uploads, n.host.BeforePost
 	if c.Clustered() {
 		if n.members, err = openMembership(c, store, clock.now, n.publicAddress(), tunnelsFor(n.descriptors), n.log); err != nil {
 			return nil, err
@@ -165,8 +174,11 @@ func (n *node) openEngine(c config.Config, store *storage.Store, uploads *files.
 }
 
 // publicAddress returns the address for load balancers. It has no host if the node
-// listens on all addresses of the machine.
+// listens on all addresses of the machine. An embedded node does not know it.
 func (n *node) publicAddress() string {
+	if n.embedded() {
+		return ""
+	}
 	addr := n.public.Addr()
 	if addr.IP.IsUnspecified() {
 		return fmt.Sprintf(":%d", addr.Port)
@@ -176,14 +188,18 @@ func (n *node) publicAddress() string {
 
 // listen opens the listeners, and adapts the limit of connections to the descriptors.
 func (n *node) listen(c *config.Config) (err error) {
-	if n.descriptors, err = RaiseDescriptors(); err != nil {
+	limit := RaiseDescriptors
+	if n.embedded() {
+		limit = descriptorLimit
+	}
+	if n.descriptors, err = limit(); err != nil {
 		return err
 	}
 	holdTo(c, n.descriptors, n.log)
-	if n.public, err = n.manager.listen(publicSocket, "--addr", c.Addr); err != nil {
-		return err
+	if !n.embedded() {
+		n.public, err = n.manager.listen(publicSocket, "--addr", c.Addr)
 	}
-	if c.OpsAddr != "" {
+	if err == nil && c.OpsAddr != "" {
 		n.ops, err = n.manager.listen(opsSocket, "--ops-addr", c.OpsAddr)
 	}
 	return err
@@ -220,6 +236,7 @@ func (n *node) newAPI(c config.Config, e *engine.Engine, l *realtimeServer, file
 		BasePath:      c.BasePath,
 		PublicURL:     c.PublicURL,
 		Provider:      n.openProvider(c.OIDC, c.OIDCRules, n.log),
+		Authenticate:  n.host.Authenticate,
 		Files:         files,
 		Forward:       forward,
 		Tuning:        apiTuning(c),

@@ -3,6 +3,7 @@ package node
 import (
 	"net/http"
 	"net/http/httptest"
+	_ "net/http/pprof"
 	"strings"
 	"testing"
 

@@ -10,6 +10,8 @@ import (
 // has the module's version instead.
 var linked string
 
+const module = "github.com/klatch-chat/klatch"
+
 // Info describes the version of the program.
 type Info struct {
 	Version  string `json:"version"`
@@ -30,6 +32,11 @@ func versionFrom(linked string, info *debug.BuildInfo) Info {
 	v := Info{Version: linked, Go: runtime.Version(), OS: runtime.GOOS, Arch: runtime.GOARCH}
 	if info == nil {
 		info = &debug.BuildInfo{}
+	}
+	for _, dep := range info.Deps {
+		if dep.Path == module { // klatch is embedded: the rest describes the host program
+			info = &debug.BuildInfo{Main: *dep}
+		}
 	}
 	if v.Version == "" {
 		v.Version = info.Main.Version

@@ -14,6 +14,10 @@ func TestVersionFrom(t *testing.T) {
 	if v := versionFrom("", info); v.Version != "v1.2.3" {
 		t.Errorf("installed: %+v", v)
 	}
+	info.Deps = []*debug.Module{{Path: "example.org/other", Version: "v7.0.0"}, {Path: module, Version: "v0.3.0"}}
+	if v := versionFrom("", info); v.Version != "v0.3.0" || v.Revision != "" {
+		t.Errorf("embedded: %+v", v)
+	}
 	if v := versionFrom("", nil); v.Version != "(devel)" || v.Go == "" {
 		t.Errorf("bare: %+v", v)
 	}
