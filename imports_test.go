@@ -26,6 +26,10 @@ type room struct {
 }
 
 var star = []room{
+	{dir: ".", may: []string{"engine", "cli/node"},
+		reason: "the root package is the API for embedding: cli/node does the wiring"},
+	{dir: "docs/examples", may: []string{"."},
+		reason: "an example uses only the packages that are meant for users"},
 	{dir: "internal/fold", std: true,
 		reason: "how texts are compared is the same for names and messages: it knows neither"},
 	{dir: "internal/jsonid", std: true,
@@ -122,6 +126,9 @@ func (r room) mayImport(imported string) bool {
 // roomOf returns the innermost room that a package of ours is in.
 func roomOf(pkg string) (found room, ok bool) {
 	rel := strings.TrimPrefix(pkg, module+"/")
+	if pkg == module {
+		rel = "."
+	}
 	for _, r := range star {
 		inside := rel == r.dir || strings.HasPrefix(rel, r.dir+"/")
 		if inside && len(r.dir) > len(found.dir) {
@@ -256,7 +263,8 @@ func TestStarBreaks(t *testing.T) {
 		{"cli on the unknown", "cli", module + "/attic", "tree of commands"},
 		{"a new room", "attic", "fmt", "no place in the star"},
 		{"a new room in the engine", "engine/attic", "fmt", "no place in the star"},
-		{"the root", "", "fmt", "no place in the star"},
+		{"the root on the wiring", "", module + "/cli/node", ""},
+		{"the root on storage", "", module + "/storage", "does the wiring"},
 		{"a vague name", "storage/util", "fmt", "says nothing"},
 		{"another", "cli/helpers", "fmt", "says nothing"},
 	} {

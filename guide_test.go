@@ -1,0 +1,92 @@
+package klatch_test
+
+import (
+	"bufio"
+	"io"
+	"net/http"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/klatch-chat/klatch/cli/control"
+)
+
+const guideProgram = "docs/examples/embed/main.go"
+
+func readText(t *testing.T, name string) string {
+	t.Helper()
+	text, err := os.ReadFile(name)
+	check(t, err)
+	return string(text)
+}
+
+// All Go code in the guide is a copy of code that compiles.
+func TestGuideCodeCompiles(t *testing.T) {
+	blocks := regexp.MustCompile("(?s)```go\n(.*?)```").FindAllStringSubmatch(readText(t, "docs/go.md"), -1)
+	if len(blocks) < 2 || blocks[0][1] != readText(t, guideProgram) || strings.Count(blocks[0][1], "\n") > 25 {
+		t.Fatalf("docs/go.md must begin with %s, in at most 25 lines", guideProgram)
+	}
+	examples := strings.ReplaceAll(readText(t, "example_test.go"), "\n\t", "\n")
+	for _, block := range blocks[1:] {
+		if !strings.Contains(examples, block[1]) {
+			t.Errorf("example_test.go lacks this code of docs/go.md:\n%s", block[1])
+		}
+	}
+}
+
+// anyPort replaces the program's fixed port.
+const anyPort = `package main
+
+import ("fmt"; "net"; "net/http")
+
+func serveOnAnyPort(_ string, h http.Handler) error {
+	l, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		return err
+	}
+	fmt.Println(l.Addr())
+	return http.Serve(l, h)
+}
+`
+
+// The guide's program serves the chat, rejects a post, and hands out a backup while it runs.
+func TestGuideProgram(t *testing.T) {
+	t.Parallel()
+	dir := t.TempDir()
+	binary, main, port := filepath.Join(dir, "program"), filepath.Join(dir, "main.go"), filepath.Join(dir, "port.go")
+	check(t, os.WriteFile(main, []byte(strings.Replace(readText(t, guideProgram), "http.ListenAndServe", "serveOnAnyPort", 1)), 0o600))
+	check(t, os.WriteFile(port, []byte(anyPort), 0o600))
+	if out, err := exec.Command("go", "build", "-ldflags=-s -w", "-o", binary, main, port).CombinedOutput(); err != nil {
+		t.Fatalf("%v: %s", err, out)
+	}
+	program := exec.CommandContext(t.Context(), binary)
+	program.Dir, program.Stderr = dir, t.Output()
+	out, err := program.StdoutPipe()
+	check(t, err)
+	check(t, program.Start())
+	t.Cleanup(func() { _ = program.Wait() })
+	addr, err := bufio.NewReader(out).ReadString('\n')
+	check(t, err)
+	url := "http://" + strings.TrimSpace(addr) + "/chat"
+	send(t, "GET", url+"/", "").want(t, http.StatusOK, "<html")
+
+	operator := control.NewClient(filepath.Join(dir, "klatch-data"), time.Minute) // as klatch admin does
+	const ann = `{"username":"ann","password":"correct horse"}`
+	check(t, operator.Post("/api/v1/admin/users", map[string]string{"username": "ann", "password": "correct horse"}, nil))
+	bearer := "Bearer " + send(t, "POST", url+"/api/v1/login", ann).want(t, http.StatusOK).field("token")
+	for room, status := range map[string]int{"tea": http.StatusCreated, "news": http.StatusForbidden} {
+		send(t, "POST", url+"/api/v1/rooms", `{"name":"`+room+`"}`, "Authorization", bearer).want(t, http.StatusCreated)
+		send(t, "POST", url+"/api/v1/rooms/"+room+"/messages", `{"body":"hello"}`, "Authorization", bearer).want(t, status)
+	}
+	backup, err := operator.HTTP.Post("http://node/backup", "application/json", nil)
+	check(t, err)
+	defer backup.Body.Close()
+	archive, err := io.ReadAll(backup.Body)
+	if err != nil || backup.StatusCode != http.StatusOK || backup.Trailer.Get(control.BackupError) != "" || !strings.Contains(string(archive), `base-path: "/chat"`) {
+		t.Errorf("the backup: %s, %d bytes, %v, %v", backup.Status, len(archive), backup.Trailer, err)
+	}
+}
