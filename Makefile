@@ -169,6 +169,7 @@ check-model:
 check-crash:
 	@go test ./cli/e2e -run TestI1KillNine -crash.rounds 100 -timeout 60m
 	go test ./storage -run 'Crash|DiskErrors' -storage.rounds 1000 -timeout 60m
+	go test ./cluster -run TestConsumerKillNine -consumer.rounds 50 -timeout 60m
 
 # One wrong byte at random places of every kind of file of a store.
 check-flips:

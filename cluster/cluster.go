@@ -78,6 +78,7 @@ type Cluster struct {
 	recoverTo        engine.Position // what the peers had when the disk last accepted no writes
 	snapshotTransfer *snapshotTransfer
 	snapshotTries    int
+	offers           []uint64 // consumers that this node can run; replaced, never changed
 	started          bool
 	caughtUp         bool
 	draining         bool
@@ -337,7 +338,7 @@ func (c *Cluster) status(l *link) status {
 	missing, hasFiles := c.files()
 	c.mu.Lock()
 	serves := c.caughtUp && !c.draining && c.stale.Load() == nil
-	s := status{Ready: serves && hasFiles, Copying: serves && !hasFiles, Draining: c.draining, FilesMissing: missing}
+	s := status{Ready: serves && hasFiles, Copying: serves && !hasFiles, Draining: c.draining, FilesMissing: missing, Consumers: c.offers}
 	c.mu.Unlock()
 	s.Full, s.Joined, s.AppMode = !c.writable(), !c.joining.Load(), c.engine.AppMode()
 	s.Connections, s.Floor = int(c.sessions.Load()), c.newestFloor()

@@ -74,6 +74,9 @@
 // Each node reports the presence of the users on its own sessions: all of them when a link
 // begins, then changes once a second (presence.go).
 //
+// The status of a node lists the log consumers that it can run, from which each node works out their
+// owners (consumers.go).
+//
 // Tunnels are byte streams for everything that is neither event nor presence, such as a
 // request that belongs to a session on another node (Dial, Listener; tunnel_listener.go).
 // Their number is bounded in each direction, and no goroutine of this package serves them.

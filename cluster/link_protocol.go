@@ -118,6 +118,8 @@ type status struct {
 	Joined       bool   `cbor:"14,keyasint,omitempty"` // it is in phaseJoined
 	Asking       bool   `cbor:"15,keyasint,omitempty"` // the peer should send its status now (latest.go)
 	AppMode      bool   `cbor:"16,keyasint,omitempty"`
+
+	Consumers []uint64 `cbor:"17,keyasint,omitempty"` // that it offers to run (consumers.go)
 }
 
 // relay carries one notice that is not stored.

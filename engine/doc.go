@@ -20,6 +20,8 @@
 //
 // Read markers that nobody waits for are sent at once, and stored later (markers.go).
 //
+// Work that follows the log, once for the whole cluster, is a Consumer (consumer.go).
+//
 // A node that catches up while nobody is connected makes no notices. A node that installs a
 // snapshot does so between two batches, and its sessions resume.
 //

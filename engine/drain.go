@@ -12,10 +12,12 @@ const (
 
 const leaving = "the node is leaving; reconnect with your cursor"
 
-// Drain makes Ready false, stores the pending read markers, and tells every session to go to
-// another node. It returns when all have been told: at once where they are few, else within drainLimit.
+// Drain makes Ready false, stops the consumers, stores the pending read markers, and tells every
+// session to go to another node. It returns when all have been told: at once where they are few, else
+// within drainLimit.
 func (e *Engine) Drain() {
 	e.draining.Store(true)
+	e.consumers.close()
 	e.markers.drain()
 	dismiss(e.hub.sessions(true), leaving)
 }

@@ -132,6 +132,7 @@ type Engine struct {
 	committer  *committer
 	presence   *presence
 	markers    *markers
+	consumers  consumers
 	people     people
 	allowance  roomAllowance
 	recent     *logIndex
@@ -255,6 +256,9 @@ const nodeKeyName = "node-key"
 func (e *Engine) loadKey() error {
 	seed, err := e.store.Local(nodeKeyName)
 	if errors.Is(err, ErrNotFound) {
+		if err := e.noteImported(); err != nil {
+			return err
+		}
 		seed = make([]byte, ed25519.SeedSize)
 		if _, err := io.ReadFull(e.cfg.Rand, seed); err != nil {
 			return err
@@ -288,6 +292,7 @@ func (e *Engine) publish(events []committed, pos Position) {
 		e.noteFiles(ev)
 	}
 	e.hub.publish(events, pos)
+	e.consumers.wake()
 }
 
 // Store returns the store, for queries that need no rights.

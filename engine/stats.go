@@ -25,6 +25,8 @@ type Stats struct {
 
 	Conflicts uint64 // names that were claimed twice
 	Hidden    uint64 // messages hidden because they repeat the nonce of an earlier one
+
+	Consumers []ConsumerStats // those that are started on this node
 }
 
 type commitStats struct {
@@ -81,5 +83,6 @@ func (e *Engine) Stats() Stats {
 		SignalsLimited: e.signalRate.Refused(),
 		Resumed:        e.resumed.Load(), Resets: e.resets.Load(), ReplayedEvents: e.replayed.Load(),
 		Conflicts: e.conflicts.Load(), Hidden: e.hidden.Load(),
+		Consumers: e.consumers.stats(),
 	}
 }

@@ -41,6 +41,22 @@ var engineMetrics = []metric[engine.Stats]{
 		func(s engine.Stats) float64 { return float64(s.Conflicts) }),
 	counter("repeats_hidden", "Messages hidden because another node had accepted the same one.",
 		func(s engine.Stats) float64 { return float64(s.Hidden) }),
+	gauges("consumer_owner", "1 if this node runs a log consumer now, 0 if it stands by.",
+		[]string{"consumer"}, perConsumer(func(c engine.ConsumerStats) float64 { return boolean(c.Owner) })),
+	gauges("consumer_lag_events", "Events that a log consumer has not passed yet, on the node that runs it.",
+		[]string{"consumer"}, perConsumer(func(c engine.ConsumerStats) float64 { return float64(c.Lag) })),
+	counters("consumer_handled", "Events that a log consumer has handled on this node.",
+		[]string{"consumer"}, perConsumer(func(c engine.ConsumerStats) float64 { return float64(c.Handled) })),
+	counters("consumer_failures", "Failed attempts of a log consumer to handle an event; each is retried.",
+		[]string{"consumer"}, perConsumer(func(c engine.ConsumerStats) float64 { return float64(c.Failures) })),
+}
+
+func perConsumer(value func(engine.ConsumerStats) float64) func(engine.Stats, series) {
+	return func(s engine.Stats, each series) {
+		for _, c := range s.Consumers {
+			each(value(c), c.Name)
+		}
+	}
 }
 
 var socketMetrics = []metric[socket.Stats]{

@@ -37,7 +37,7 @@ Prometheus reads these from ` + "`/metrics`" + ` on ` + "`--ops-addr`" + `, with
 `
 
 // openLabels have values that no table could list.
-var openLabels = []string{"peer", "origin", "route", "method", "status", "version", "revision", "go"}
+var openLabels = []string{"consumer", "peer", "origin", "route", "method", "status", "version", "revision", "go"}
 
 func metricsPage(t *testing.T) string {
 	t.Helper()
@@ -80,7 +80,7 @@ func sampleRegistry(t *testing.T) *prometheus.Registry {
 	sources{
 		version:  version.Info{Version: "v", Revision: "r", Go: "go"},
 		ready:    func() bool { return true },
-		engine:   func() engine.Stats { return engine.Stats{} },
+		engine:   func() engine.Stats { return engine.Stats{Consumers: []engine.ConsumerStats{{Name: "c"}}} },
 		sockets:  func() socket.Stats { return socket.Stats{} },
 		realtime: func() realtime.Stats { return idle },
 		socketIO: func() realtime.SocketIOStats { return realtime.SocketIOStats{} },

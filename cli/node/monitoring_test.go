@@ -43,7 +43,7 @@ func TestMonitoring(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, f := range families {
-		if name := f.GetName(); !strings.HasPrefix(name, "klatch_cluster_lag_") && !slices.Contains(all.families, name) { // which nodes without lag lack
+		if name := f.GetName(); !strings.HasPrefix(name, "klatch_cluster_lag_") && !strings.HasPrefix(name, "klatch_consumer_") && !slices.Contains(all.families, name) { // which nodes without lag or consumers lack
 			t.Errorf("docs/metrics.md tells of %s, which no node has", name)
 		}
 	}

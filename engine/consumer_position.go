@@ -1,0 +1,184 @@
+package engine
+
+import (
+	"context"
+	"errors"
+	"maps"
+	"time"
+)
+
+// A consumer's position is a record of the server for each origin, with the key NAME/ORIGIN. An
+// origin without one starts at its first event. The record with the key NAME says that the consumer
+// is registered; it follows the records of the starting position in the log.
+const consumerRecords recordType[uint64] = "consumer"
+
+const (
+	checkpointDelay   = 5 * time.Second // after the first event that is handled
+	checkpointSkipped = 10_000          // unwanted events that cause a checkpoint too, so that no owner reads them again
+	checkpointTimeout = 10 * time.Second
+)
+
+func isCheckpoint(ev *Event) bool {
+	p, ok := ev.Payload.(*RecordSet)
+	return ok && p.Type == string(consumerRecords)
+}
+
+func (c *consumer) key(o Origin) string { return c.Name + "/" + o.String() }
+
+// stored returns the seq up to which the events of an origin are done, according to a store or batch.
+func (c *consumer) stored(r Reader, o Origin) (uint64, error) {
+	seq, _, err := consumerRecords.get(r, ID{}, c.key(o))
+	return seq, err
+}
+
+// advance writes the records of those origins whose stored seq is lower.
+func (c *consumer) advance(b *batch, to map[Origin]uint64) error {
+	var lower []Origin
+	for o, seq := range to { // a write must not fail after its first event
+		stored, err := c.stored(b.tx, o)
+		if err != nil {
+			return err
+		}
+		if stored < seq {
+			lower = append(lower, o)
+		}
+	}
+	for _, o := range lower {
+		if err := consumerRecords.set(b, ofServer, c.key(o), to[o]); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// write stores records of the position. It waits for no peer: if they are lost, events only repeat.
+func (c *consumer) write(origins int, prepare func(*batch) error) error {
+	if err := c.engine.writable(); err != nil {
+		return err
+	}
+	ctx, cancel := context.WithTimeout(context.Background(), checkpointTimeout)
+	defer cancel()
+	_, err := c.engine.await(ctx, write{size: (1 + origins) * writeOverhead, internal: true, prepare: prepare})
+	return err
+}
+
+// writable returns why the node must not or cannot write now, or nil.
+func (e *Engine) writable() error {
+	if s, ok := e.store.(interface{ Writable() error }); ok {
+		if err := s.Writable(); err != nil {
+			return err
+		}
+	}
+	if e.cfg.Peers != nil {
+		return e.cfg.Peers.Accepting()
+	}
+	return nil
+}
+
+func (c *consumer) scheduleCheckpoint() {
+	if c.saveAt.IsZero() {
+		c.saveAt = time.Now().Add(checkpointDelay)
+	}
+}
+
+func (c *consumer) checkpoint() {
+	changed := map[Origin]uint64{}
+	for o, p := range c.origins {
+		if p.seq > p.saved {
+			changed[o] = p.seq
+		}
+	}
+	c.saveAt = time.Time{}
+	if err := c.write(len(changed), func(b *batch) error { return c.advance(b, changed) }); err != nil {
+		c.warnNotStored(err)
+		c.scheduleCheckpoint()
+		return
+	}
+	c.skipped = 0
+	for o, seq := range changed {
+		c.origins[o].saved = seq
+	}
+}
+
+func (c *consumer) warnNotStored(err error) {
+	if _, ok := c.warnings.Allow("store"); ok {
+		c.engine.log.Warn("could not store the position of a consumer", "consumer", c.Name, "err", err)
+	}
+}
+
+// register makes sure that the consumer has a position, and reports whether it may run. The node has
+// caught up with its peers, so it knows of an earlier registration.
+func (c *consumer) register() bool {
+	if c.registered {
+		return true
+	}
+	var owner Origin
+	if c.elector != nil {
+		var known bool
+		if owner, known = c.elector.Owner(c.Name); !known {
+			return false
+		}
+	}
+	err := c.storeStart()
+	if err == nil {
+		err = c.skipImported(owner != 0)
+	}
+	if err != nil {
+		c.warnNotStored(err)
+	}
+	c.registered = err == nil
+	return c.registered
+}
+
+// storeStart stores the end of the log as the position of a consumer that has none. What this node
+// has written since Consume was called is not part of it.
+func (c *consumer) storeStart() error {
+	e := c.engine
+	start := maps.Collect(e.Position().With(e.Writer(), 0).With(c.writer, c.written).All())
+	return c.write(len(start), func(b *batch) error {
+		if _, found, err := consumerRecords.get(b.tx, ID{}, c.Name); found || err != nil {
+			return err
+		}
+		if err := c.advance(b, start); err != nil {
+			return err
+		}
+		return consumerRecords.set(b, ofServer, c.Name, 1)
+	})
+}
+
+// importedName is the local value with the position that the store had before its first engine opened
+// it. Only an import or the restore of a backup puts events there. importedName/NAME says that a
+// consumer has dealt with it.
+const importedName = "imported"
+
+// noteImported is called when a store is opened for the first time.
+func (e *Engine) noteImported() error {
+	if p := e.store.Position(); !p.IsZero() {
+		return e.store.SetLocal(importedName, []byte(p.String()))
+	}
+	return nil
+}
+
+// skipImported moves the position past the events of an import or restore, once. If another node runs
+// the consumer, this one has joined a live cluster, whose backlog must stay.
+func (c *consumer) skipImported(running bool) error {
+	s, doneName := c.engine.store, importedName+"/"+c.Name
+	text, err := s.Local(importedName)
+	if err != nil {
+		return unlessNotFound(err)
+	}
+	if _, err := s.Local(doneName); !errors.Is(err, ErrNotFound) {
+		return err
+	}
+	if !running {
+		p, err := ParsePosition(string(text))
+		if err != nil {
+			return err
+		}
+		to := maps.Collect(p.All())
+		if err := c.write(len(to), func(b *batch) error { return c.advance(b, to) }); err != nil {
+			return err
+		}
+	}
+	return s.SetLocal(doneName, []byte{1})
+}

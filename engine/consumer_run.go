@@ -1,0 +1,300 @@
+package engine
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"runtime/debug"
+	"slices"
+	"sync"
+	"sync/atomic"
+	"time"
+)
+
+const (
+	consumerTick     = 200 * time.Millisecond // between two elections; also the first backoff
+	consumerBackoff  = time.Minute            // the longest
+	consumerHandover = time.Second            // a new owner waits this long for the last checkpoint of the old one
+
+	// Bounds of the events that are read at once. No iterator is open while a handler runs.
+	consumerBatch      = 256
+	consumerBatchBytes = 1 << 20
+)
+
+// consumer runs a Consumer on this node.
+type consumer struct {
+	// Fixed after newConsumer.
+	Consumer
+	engine   *Engine
+	elector  Elector // nil: the node is alone
+	writer   Origin  // of this node's events when Consume was called
+	written  uint64  // the writer's seq then
+	ctx      context.Context
+	cancel   context.CancelFunc
+	grown    chan struct{}
+	stopped  chan struct{}
+	warnings *Limiter[string]
+
+	owner             atomic.Bool
+	handled, failures atomic.Uint64
+
+	mu      sync.Mutex // guards changes of origins and of their seq, for lag
+	origins map[Origin]*originProgress
+
+	// Owned by the goroutine.
+	registered bool
+	elected    time.Time        // since when the elector has chosen this node; zero: it has not
+	nextVote   time.Time        // when elect is due
+	saveAt     time.Time        // when a checkpoint is due; zero: none is needed
+	skipped    uint64           // events passed without a call since the last checkpoint
+	missing    map[ID]time.Time // what events have waited for, and since when
+}
+
+// originProgress is how far a consumer is with the events of one origin.
+type originProgress struct {
+	seq, saved uint64 // done, and stored
+	inspected  bool   // restored is set
+	restored   bool   // see isRestoredLog
+	backoff    time.Duration
+	retryAt    time.Time
+}
+
+func newConsumer(e *Engine, c Consumer, elector Elector) *consumer {
+	c.Kinds = slices.Clone(c.Kinds)
+	r := &consumer{
+		Consumer: c, engine: e, elector: elector, writer: e.Writer(),
+		grown: make(chan struct{}, 1), stopped: make(chan struct{}),
+		warnings: NewLimiter[string](Rate{PerSecond: 1. / 60, Burst: 1}, time.Now),
+		origins:  map[Origin]*originProgress{}, missing: map[ID]time.Time{},
+	}
+	r.written = e.Position().Seq(r.writer)
+	r.ctx, r.cancel = context.WithCancel(context.Background())
+	return r
+}
+
+func (c *consumer) stop() {
+	c.cancel()
+	<-c.stopped
+}
+
+func (c *consumer) run() {
+	defer close(c.stopped)
+	defer c.engine.consumers.remove(c)
+	defer c.resign()
+	tick := time.NewTicker(consumerTick)
+	defer tick.Stop()
+	for {
+		for c.proceed() && c.pass() {
+		}
+		select {
+		case <-c.ctx.Done():
+			return
+		case <-c.grown:
+		case <-tick.C:
+			c.elect()
+		}
+	}
+}
+
+// proceed does the election and the checkpoint if they are due, and reports whether to handle
+// another event.
+func (c *consumer) proceed() bool {
+	now := time.Now()
+	if !now.Before(c.nextVote) {
+		c.elect()
+	}
+	if !c.saveAt.IsZero() && !now.Before(c.saveAt) {
+		c.checkpoint()
+	}
+	return c.owner.Load() && c.ctx.Err() == nil
+}
+
+// elect decides whether this node is the owner.
+func (c *consumer) elect() {
+	e, now := c.engine, time.Now()
+	c.nextVote = now.Add(consumerTick)
+	if e.Serving() != nil || e.writable() != nil || !c.register() {
+		c.resign()
+		return
+	}
+	if c.elector == nil {
+		c.owner.Store(true)
+		return
+	}
+	c.elector.Offer(c.Name, true)
+	switch node, known := c.elector.Owner(c.Name); {
+	case !known:
+	case node != e.store.Origin():
+		c.handOver()
+	case c.elected.IsZero():
+		c.elected = now
+	case now.Sub(c.elected) >= consumerHandover && !c.owner.Swap(true):
+		e.log.Info("this node runs a consumer now", "consumer", c.Name)
+	}
+}
+
+func (c *consumer) handOver() {
+	c.elected = time.Time{}
+	if c.owner.Swap(false) && !c.saveAt.IsZero() {
+		c.checkpoint()
+	}
+}
+
+func (c *consumer) resign() {
+	c.handOver()
+	if c.elector != nil {
+		c.elector.Offer(c.Name, false)
+	}
+}
+
+// pass handles one batch of each origin, and reports whether there may be more to do at once.
+func (c *consumer) pass() (more bool) {
+	for o, head := range c.engine.Position().All() {
+		p := c.progress(o)
+		if p.seq >= head || time.Now().Before(p.retryAt) {
+			continue
+		}
+		err := c.follow(o, p, head)
+		switch {
+		case c.ctx.Err() != nil || !c.owner.Load():
+			return false
+		case err == nil:
+			more = more || p.seq < head
+		case errors.Is(err, errNotArrived):
+			p.retryAt = time.Now().Add(consumerTick / 2) // at the next tick
+		default:
+			p.backoff = min(max(2*p.backoff, consumerTick), consumerBackoff)
+			p.retryAt = time.Now().Add(p.backoff)
+			c.failures.Add(1)
+			c.engine.log.Warn("a consumer failed to handle an event, and will retry", "consumer", c.Name, "origin", o, "seq", p.seq+1, "retry_in", p.backoff, "err", err)
+		}
+	}
+	return more
+}
+
+func (c *consumer) progress(o Origin) *originProgress {
+	p := c.origins[o]
+	if p == nil {
+		p = &originProgress{}
+		c.mu.Lock()
+		c.origins[o] = p
+		c.mu.Unlock()
+	}
+	return p
+}
+
+// follow handles the next batch of an origin. It reads the stored position first, which another
+// owner may have advanced.
+func (c *consumer) follow(o Origin, p *originProgress, head uint64) (err error) {
+	if p.saved, err = c.stored(c.engine.store, o); err != nil {
+		return err
+	}
+	if c.moveTo(p, p.saved); p.seq >= head {
+		return nil
+	}
+	if !p.inspected {
+		if p.restored, err = isRestoredLog(c.engine.store, o); err != nil {
+			return err
+		}
+		p.inspected = true
+	}
+	if p.restored {
+		c.moveTo(p, head)
+		return nil
+	}
+	events, through, err := c.read(o, p.seq, min(head, p.seq+consumerBatch))
+	for _, ev := range events {
+		c.skipTo(p, ev.Seq-1)
+		if !c.proceed() {
+			return nil
+		}
+		if err := c.deliver(ev); err != nil {
+			return err
+		}
+		c.moveTo(p, ev.Seq)
+		c.scheduleCheckpoint()
+	}
+	c.skipTo(p, through)
+	return err
+}
+
+func (c *consumer) moveTo(p *originProgress, seq uint64) {
+	if seq > p.seq {
+		c.mu.Lock()
+		p.seq, p.backoff = seq, 0
+		c.mu.Unlock()
+	}
+}
+
+// skipTo passes events that the consumer does not want.
+func (c *consumer) skipTo(p *originProgress, seq uint64) {
+	if c.skipped += seq - p.seq; c.skipped >= checkpointSkipped {
+		c.scheduleCheckpoint()
+	}
+	c.moveTo(p, seq)
+}
+
+// read returns the wanted events with after < seq <= through. through may be less than last, and
+// both results are valid after an error too.
+func (c *consumer) read(o Origin, after, last uint64) (events []*Event, through uint64, err error) {
+	size, through := 0, after
+	for entry, err := range c.engine.store.Events(o, after, last) {
+		var ev *Event
+		if err == nil {
+			ev, err = c.load(entry)
+		}
+		if err != nil {
+			return events, through, fmt.Errorf("read the log: %w", err)
+		}
+		if through = entry.Seq; ev != nil {
+			events = append(events, ev)
+			if size += len(ev.Data); size >= consumerBatchBytes {
+				break
+			}
+		}
+	}
+	return events, through, nil
+}
+
+func (c *consumer) deliver(ev *Event) error {
+	if err := c.awaitReferences(ev); err != nil {
+		return err
+	}
+	if repeated, err := isRepeatedPost(c.engine.store, ev); repeated || err != nil {
+		return err
+	}
+	if err := c.call(ev); err != nil {
+		return err
+	}
+	c.handled.Add(1)
+	return nil
+}
+
+func (c *consumer) call(ev *Event) (err error) {
+	defer func() {
+		if v := recover(); v != nil {
+			err = fmt.Errorf("panic: %v\n%s", v, debug.Stack())
+		}
+	}()
+	return c.Handle(c.ctx, ev)
+}
+
+// lag counts the events that the owner has not passed. Any goroutine may call it.
+func (c *consumer) lag() (n uint64) {
+	if !c.owner.Load() {
+		return 0
+	}
+	for o, head := range c.engine.Position().All() {
+		var seq uint64
+		c.mu.Lock()
+		if p := c.origins[o]; p != nil {
+			seq = p.seq
+		}
+		c.mu.Unlock()
+		if seq == 0 {
+			seq, _ = c.stored(c.engine.store, o) // follow reports errors
+		}
+		n += head - min(head, seq)
+	}
+	return n
+}
