@@ -95,7 +95,7 @@ func noSuchCommand(c *cli.Context) error {
 	word := c.Args().First()
 	for _, group := range c.App.Commands {
 		if sub := group.Command(word); sub != nil {
-			return terminal.UsageErrorf(c, "there is no command %q: did you mean \"%s %s\"?", word, group.Name, sub.Name)
+			return terminal.UsageErrorf(c, "unknown command %q: did you mean \"%s %s\"?", word, group.Name, sub.Name)
 		}
 	}
 	return terminal.NoSuchCommand(c, c.App.Commands)

@@ -17,7 +17,7 @@ import (
 func benchCommand() *cli.Command {
 	return &cli.Command{
 		Name:        "bench",
-		Usage:       "put a node under load and report",
+		Usage:       "run a load test against a node",
 		UsageText:   "klatch bench [flags] [SCENARIO]\nklatch bench [flags] find-max|curve [rooms|hall]",
 		Description: benchDescription(),
 		Flags:       benchFlags(),

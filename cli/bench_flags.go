@@ -30,7 +30,7 @@ func benchDescription() string {
 	}
 	fmt.Fprintf(&b, "   %-10s the highest rate of rooms (or hall) that keeps p99 within --max-p99\n", "find-max")
 	fmt.Fprintf(&b, "   %-10s latency and CPU of rooms (or hall) at each rate, from 1,000 deliveries a second up to that one\n\n", "curve")
-	b.WriteString("Without --url it starts a server of its own on a new data directory, and removes both.\n" +
+	b.WriteString("Without --url it starts its own server on a new data directory, and removes both.\n" +
 		"The exit code is 1 if the run failed or exceeded a bound.\n\n" +
 		"Examples:\n   klatch bench --rate 400 --duration 30s rooms\n" +
 		"   klatch bench --max-p99 5ms --max-lost 0 --report rooms.html rooms\n" +
@@ -82,7 +82,7 @@ func benchConfig(c *cli.Context) (name string, cfg bench.Config, err error) {
 	}
 	for _, flag := range unused[cfg.Kind] {
 		if c.IsSet(flag) {
-			return name, cfg, terminal.UsageErrorf(c, "--%s means nothing to %s", flag, name)
+			return name, cfg, terminal.UsageErrorf(c, "--%s does not apply to %s", flag, name)
 		}
 	}
 	for flag, field := range map[string]*int{
@@ -128,7 +128,7 @@ func benchScenario(c *cli.Context) (name string, cfg bench.Config, err error) {
 		return name, cfg, terminal.UsageErrorf(c, "bench takes one scenario, after the flags, not also %q", name)
 	case !ok:
 		names := slices.Concat(bench.ScenarioNames(), slices.Sorted(maps.Keys(searches)))
-		return name, cfg, terminal.UsageErrorf(c, "there is no scenario %q%s; the scenarios are %s", name, terminal.DidYouMean(name, names), strings.Join(names, ", "))
+		return name, cfg, terminal.UsageErrorf(c, "unknown scenario %q%s; the scenarios are %s", name, terminal.DidYouMean(name, names), strings.Join(names, ", "))
 	case len(args) > 0:
 		return name, cfg, terminal.UsageErrorf(c, "bench takes one scenario, after the flags, not also %q", args[0])
 	case search != "" && cfg.Kind != bench.Fanout:

@@ -45,9 +45,9 @@ func benchPlanOf(c *cli.Context) (p *benchPlan, err error) {
 	case !own && len(p.config.Secret) == 0:
 		return nil, terminal.UsageErrorf(c, "--url needs --auth-jwt-secret: the load's users sign in with tokens made from it")
 	case !own && c.Bool("tls"):
-		return nil, terminal.UsageErrorf(c, "--tls is for a server of its own: with --url, write https://")
+		return nil, terminal.UsageErrorf(c, "--tls cannot be used with --url: write https:// in the URL instead")
 	case own && len(p.config.Metrics) > 0:
-		return nil, terminal.UsageErrorf(c, "--metrics belongs to --url: a server of its own is watched anyway")
+		return nil, terminal.UsageErrorf(c, "--metrics requires --url: a server that bench starts is always measured")
 	}
 	check := p.config
 	if own {

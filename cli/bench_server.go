@@ -70,7 +70,7 @@ func enoughDescriptors(connections int) error {
 func (s *ownServer) stop(ctx context.Context, run error) error {
 	err := s.Stop()
 	if err != nil {
-		err = fmt.Errorf("the bench's server: %w", err)
+		err = fmt.Errorf("the benchmark's server: %w", err)
 	}
 	if (err != nil || run != nil) && ctx.Err() == nil {
 		s.said.print(s.stderr)

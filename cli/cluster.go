@@ -26,7 +26,7 @@ const nodeIDLength = 16
 
 func checkNodeID(text string) error {
 	if len(text) != nodeIDLength || strings.Trim(text, "0123456789abcdef") != "" {
-		return fmt.Errorf("%q is not the id of a node: see the column NODE of klatch cluster members", text)
+		return fmt.Errorf("%q is not a valid node id: see the column NODE of klatch cluster members", text)
 	}
 	return nil
 }

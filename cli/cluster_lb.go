@@ -29,7 +29,7 @@ var balancers = []string{"haproxy", "nginx", "caddy"}
 func lbCommand() *cli.Command {
 	return &cli.Command{
 		Name:      "lb",
-		Usage:     "print a load balancer's configuration for the members of the cluster, or for a node alone",
+		Usage:     "print a load balancer's configuration for the members of the cluster, or for a single node",
 		UsageText: "klatch cluster lb [--data DIR] [--listen HOST:PORT] haproxy|nginx|caddy",
 		Description: "The configuration is complete and works as printed. Print it again when members join or leave.\n\n" +
 			"Example:\n   klatch cluster lb --listen :80 haproxy > /etc/haproxy/haproxy.cfg",

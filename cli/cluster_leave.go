@@ -36,7 +36,7 @@ func leaveCluster(c *cli.Context) error {
 		if err != nil {
 			return fmt.Errorf("leave the cluster: %w", err)
 		}
-		_, err = fmt.Fprintf(c.App.Writer, "%s has left the cluster and ended\n", gone.Node)
+		_, err = fmt.Fprintf(c.App.Writer, "%s has left the cluster and stopped\n", gone.Node)
 		return err
 	}
 	node := c.String("node")

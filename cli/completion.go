@@ -51,7 +51,7 @@ func completionCommand() *cli.Command {
 func completeCommand() *cli.Command {
 	return &cli.Command{
 		Name:            "complete",
-		Usage:           "print what a command line may go on with",
+		Usage:           "print the completions of a command line",
 		UsageText:       "klatch complete WORD...",
 		Description:     "Example:\n   klatch complete admin user sh",
 		Hidden:          true,

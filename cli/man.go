@@ -43,7 +43,7 @@ func writeManual(w io.Writer, app *cli.App) error {
 	}
 	m.macro("SH", "EXIT STATUS")
 	m.item("0", "done")
-	m.item("1", "something failed, which standard error tells")
+	m.item("1", "failure; standard error has the reason")
 	m.item("2", "wrong usage; nothing was done")
 	_, err := io.WriteString(w, m.String())
 	return err

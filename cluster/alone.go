@@ -37,7 +37,7 @@ func (c *Cluster) reportAlone(tried []string, err error) {
 // joinText returns why no other member was found, on one line.
 func joinText(err error) string {
 	if err == nil {
-		return "only this node answers there"
+		return "only this node responds there"
 	}
 	return strings.ReplaceAll(strings.TrimSpace(err.Error()), "\n", "; ")
 }

@@ -21,7 +21,7 @@ const maxAhead = 10 * time.Second
 // newcomerEvents is how many events a node may have and still count as one without any.
 const newcomerEvents = 10
 
-var errClock = errors.New("its time is too far ahead of this node's: set its clock")
+var errClock = errors.New("its clock is too far ahead of this node's: synchronize the clocks")
 
 // checkTime returns an error if a peer's clock, or its newest event, is too far ahead. A peer
 // of an older version does not say what its newest event is (zero).

@@ -32,7 +32,7 @@ func TestClockAhead(t *testing.T) {
 	})
 	eventually(t, "the wrong clock is named", func() bool {
 		for _, m := range a.cluster.Members() {
-			if strings.Contains(m.Problem, "set its clock") && m.Node == wrong.cluster.Node() {
+			if strings.Contains(m.Problem, "synchronize the clocks") && m.Node == wrong.cluster.Node() {
 				return a.cluster.Stats().Unlinked == 1
 			}
 		}

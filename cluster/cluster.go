@@ -141,7 +141,7 @@ func (c *Cluster) Start(ctx context.Context, e *engine.Engine) error {
 	if err := c.renewWriter(ctx); ctx.Err() != nil {
 		return err
 	} else if err != nil {
-		c.log.Warn("the node takes no writes yet: it cannot take a new origin, and no other node confirms its last event", "err", err)
+		c.log.Warn("the node accepts no writes yet: it cannot take a new origin, and no other node confirms its last event", "err", err)
 		c.unconfirmed.Store(true)
 		c.startWorker(c.retryWriter)
 	}

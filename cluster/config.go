@@ -23,7 +23,7 @@ type Key struct{ secret string }
 func ParseKey(text string) (Key, error) {
 	b, err := base64.StdEncoding.Strict().DecodeString(strings.TrimSpace(text))
 	if err != nil || len(b) != KeySize {
-		return Key{}, fmt.Errorf("a cluster key is %d bytes in base64: `klatch cluster key` makes one", KeySize)
+		return Key{}, fmt.Errorf("a cluster key is %d bytes in base64: `klatch cluster key` generates one", KeySize)
 	}
 	return Key{string(b)}, nil
 }
@@ -85,7 +85,7 @@ const DefaultPort = 7946
 
 func (c Config) withDefaults() (Config, error) {
 	if c.Store == nil {
-		return c, errors.New("cluster: a Store is needed")
+		return c, errors.New("cluster: a Store is required")
 	}
 	if c.Logger == nil {
 		c.Logger = slog.New(slog.DiscardHandler)
@@ -128,7 +128,7 @@ func (c Config) withDefaults() (Config, error) {
 }
 
 // ErrNoKey is returned for a cluster address that is not on loopback when there is no key.
-var ErrNoKey = errors.New("a cluster off loopback needs --cluster-key: `klatch cluster key` makes one, the same for all nodes")
+var ErrNoKey = errors.New("a cluster on non-loopback addresses needs --cluster-key: `klatch cluster key` generates one, the same for all nodes")
 
 // Loopback reports whether an address can be reached from this machine only.
 func Loopback(addr string) bool {

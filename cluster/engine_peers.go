@@ -57,12 +57,12 @@ func (c *Cluster) Accepting() error {
 
 var errSearching = &engine.Error{
 	Code: engine.CodeUnavailable, RetryAfter: time.Second,
-	Message: "this node is starting, and still looks for its cluster",
+	Message: "this node is starting, and is still looking for its cluster",
 }
 
 var errUnconfirmed = &engine.Error{
 	Code: engine.CodeUnavailable, RetryAfter: time.Second,
-	Message: "this node's disk takes no writes",
+	Message: "this node's disk accepts no writes",
 }
 
 var errLost = &engine.Error{

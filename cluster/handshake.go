@@ -57,7 +57,7 @@ var (
 	ErrNotKlatch = errors.New("does not speak klatch's cluster protocol")
 
 	errSilent   = errors.New("did not finish the handshake in time")
-	errBrokeOff = errors.New("broke off the handshake")
+	errBrokeOff = errors.New("aborted the handshake")
 )
 
 // handshaker proves the cluster key on new connections, and verifies the peer's proof. It

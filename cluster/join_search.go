@@ -34,7 +34,7 @@ func (c *Cluster) search() error {
 			}
 		}
 		if len(asked) > maxSearched {
-			return fmt.Errorf("--join leads to more than %d addresses: name fewer", maxSearched)
+			return fmt.Errorf("--join resolves to more than %d addresses: list fewer", maxSearched)
 		}
 		next = nil
 		unanswered = errors.Join(unanswered, c.eachAddress(names, func(address string) error {

@@ -67,7 +67,7 @@ func (c *Cluster) Leave(ctx context.Context) error {
 func (c *Cluster) Forget(node string) error {
 	o, err := engine.ParseOrigin(node)
 	if err != nil {
-		return fmt.Errorf("%q is not a node: they have 16 hexadecimal digits", node)
+		return fmt.Errorf("%q is not a valid node id: it must have 16 hexadecimal digits", node)
 	}
 	c.mu.Lock()
 	if o != c.origin && (c.members[o] != nil || c.links[o] != nil) {

@@ -27,11 +27,11 @@ const (
 
 var (
 	errSelf        = errors.New("it is this node: two nodes must not share a data directory or a copy of it")
-	errVersions    = errors.New("it speaks no version of the protocol that this node speaks")
-	errLinkTimeout = errors.New("it has been silent for too long")
-	errReplaced    = errors.New("a newer link took its place")
+	errVersions    = errors.New("its protocol version is incompatible with this node's")
+	errLinkTimeout = errors.New("heartbeat timeout")
+	errReplaced    = errors.New("a newer link replaced it")
 	errGone        = errors.New("it has left, or is dead")
-	errMoved       = errors.New("another node answers there by now")
+	errMoved       = errors.New("another node has that address now")
 	errDuplicateID = errors.New("another node with its identity is linked: two nodes must not share a data directory or a copy of it")
 	errClosing     = errors.New("this node is closing")
 )

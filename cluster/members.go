@@ -328,7 +328,7 @@ func (c *Cluster) join(first chan<- struct{}) {
 			if len(c.cfg.Join) > 0 {
 				c.reportAlone(addrs, err)
 			} else if err != nil && n%20 == 0 && len(c.missing(false)) >= len(addrs) {
-				c.log.Warn("no member answers; trying again", "addresses", strings.Join(addrs, " "), "err", joinText(err))
+				c.log.Warn("no member responds; trying again", "addresses", strings.Join(addrs, " "), "err", joinText(err))
 			}
 		}
 		if !c.joining.Load() {

@@ -40,9 +40,9 @@ func (c *Cluster) Readiness() error {
 	case hasFiles:
 		return nil
 	case missing == nil || *missing == 0:
-		return unavailable("this node still checks which files it must copy from the other nodes: keep them running")
+		return unavailable("this node is still checking which files it must copy from the other nodes: keep them running")
 	}
-	return unavailable(fmt.Sprintf("this node still copies %d files from the other nodes: keep them running", *missing))
+	return unavailable(fmt.Sprintf("this node is still copying %d files from the other nodes: keep them running", *missing))
 }
 
 // Refusal returns why the node must not answer clients from its data, or nil. The engine calls

@@ -20,7 +20,7 @@ func TestMissingFilesDelayReadiness(t *testing.T) {
 		c.Files = func() (int64, bool) { n := missing.Load(); return n, n == 0 }
 	})
 	eventually(t, "caught up", b.cluster.CaughtUp)
-	if err := b.Readiness(); err == nil || !strings.Contains(err.Error(), "copies 3 files") {
+	if err := b.Readiness(); err == nil || !strings.Contains(err.Error(), "copying 3 files") {
 		t.Errorf("readiness: %v", err)
 	}
 	if err := b.Serving(); err != nil {

@@ -29,7 +29,7 @@ func openSockets(bind string) (*net.TCPListener, *net.UDPConn, error) {
 			continue
 		}
 		if taken {
-			return nil, nil, fmt.Errorf("cluster address %s is in use, perhaps by another node: name a free one with --cluster-addr: %w", bind, err)
+			return nil, nil, fmt.Errorf("cluster address %s is in use, perhaps by another node: choose a free one with --cluster-addr: %w", bind, err)
 		}
 		return nil, nil, fmt.Errorf("listen on cluster address %s: %w", bind, err)
 	}
@@ -95,7 +95,7 @@ func privateAddress(bind string) (netip.Addr, error) {
 			return ip.Unmap(), nil
 		}
 	}
-	return netip.Addr{}, errors.New("this machine has no private address to advertise to the cluster: name an address to be reached at")
+	return netip.Addr{}, errors.New("this machine has no private address to advertise to the cluster: set --cluster-advertise")
 }
 
 // resolveAdvertise parses HOST or HOST:PORT; port 0 means the bound port. It resolves a
@@ -110,7 +110,7 @@ func resolveAdvertise(advertise string, port uint16) (netip.AddrPort, error) {
 	}
 	ip := at.AddrPort().Addr().Unmap()
 	if !ip.IsValid() || ip.IsUnspecified() {
-		return netip.AddrPort{}, fmt.Errorf("advertised address %s names no host", advertise)
+		return netip.AddrPort{}, fmt.Errorf("advertised address %s has no host", advertise)
 	}
 	if at.Port != 0 {
 		port = uint16(at.Port)

@@ -56,7 +56,7 @@ func (r *refusals) add(host netip.Addr, err error) {
 	total := r.count.Add(1)
 	reason := refusalReason(err)
 	if r.shouldLog(refusal{host, reason}) {
-		r.logger.Warn("cluster: refused a stranger", "host", host, "reason", reason, "refused", total)
+		r.logger.Warn("cluster: refused an unauthenticated connection", "host", host, "reason", reason, "refused", total)
 	}
 }
 

@@ -13,8 +13,8 @@ groups:
         for: 2m
         labels: {severity: critical}
         annotations:
-          summary: "{{ $labels.instance }} does not answer its metrics"
-          runbook_url: troubleshooting.md#a-node-does-not-answer
+          summary: "{{ $labels.instance }} does not serve its metrics"
+          runbook_url: troubleshooting.md#a-node-does-not-respond
       - alert: KlatchNotReady
         expr: klatch_ready == 0
         for: 5m
@@ -51,7 +51,7 @@ groups:
         for: 0m
         labels: {severity: critical}
         annotations:
-          summary: "the disk of {{ $labels.instance }} failed: it takes no writes until it is started again"
+          summary: "the disk of {{ $labels.instance }} failed: it accepts no writes until it is restarted"
           runbook_url: troubleshooting.md#the-disk-failed
       - alert: KlatchRefusesWrites
         expr: klatch_storage_refusing_writes == 1
@@ -86,7 +86,7 @@ groups:
         for: 1h
         labels: {severity: warning}
         annotations:
-          summary: "the disk of {{ $labels.instance }} is full within a day if this goes on"
+          summary: "the disk of {{ $labels.instance }} is full within a day if this continues"
           runbook_url: troubleshooting.md#the-disk-fills-up
       - alert: KlatchSlowSyncs
         expr: histogram_quantile(0.99, sum by (le, instance) (rate(klatch_storage_sync_seconds_bucket[5m]))) > 0.25
@@ -124,22 +124,22 @@ groups:
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: "HTTP answers of {{ $labels.instance }} take {{ $value | humanizeDuration }} (p99)"
-          runbook_url: troubleshooting.md#answers-are-slow
+          summary: "HTTP responses of {{ $labels.instance }} take {{ $value | humanizeDuration }} (p99)"
+          runbook_url: troubleshooting.md#responses-are-slow
       - alert: KlatchServerErrors
         expr: sum by (instance) (rate(klatch_http_request_seconds_count{status=~"5.."}[5m])) / sum by (instance) (rate(klatch_http_request_seconds_count[5m])) > 0.01
         for: 10m
         labels: {severity: critical}
         annotations:
-          summary: "{{ $value | humanizePercentage }} of the answers of {{ $labels.instance }} are 5xx"
-          runbook_url: troubleshooting.md#answers-are-5xx
+          summary: "{{ $value | humanizePercentage }} of the responses of {{ $labels.instance }} are 5xx"
+          runbook_url: troubleshooting.md#responses-are-5xx
       - alert: KlatchFrameErrors
         expr: sum by (instance) (rate(klatch_frame_errors_total{code="internal"}[5m])) > 0
         for: 5m
         labels: {severity: warning}
         annotations:
           summary: "real-time frames fail on {{ $labels.instance }}"
-          runbook_url: troubleshooting.md#answers-are-5xx
+          runbook_url: troubleshooting.md#responses-are-5xx
       - alert: KlatchEvictions
         expr: sum by (instance) (increase(klatch_socket_evictions_total{reason=~"full|stalled"}[15m])) > 20 + 0.05 * sum by (instance) (klatch_socket_connections)
         for: 15m
@@ -254,7 +254,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "somebody without the cluster key knocks at {{ $labels.instance }}"
-          runbook_url: troubleshooting.md#strangers-at-the-cluster-port
+          runbook_url: troubleshooting.md#unauthenticated-connections-to-the-cluster-port
       - alert: KlatchTunnels
         expr: rate(klatch_cluster_tunnels_refused_total[5m]) > 0
         for: 5m

@@ -62,7 +62,7 @@ func parseNetwork(s string) (p netip.Prefix, err error) {
 	}
 	if a := p.Addr(); a.Is4In6() {
 		if p.Bits() < 96 {
-			return p, invalidField("network", "malformed", "network must not hold all of IPv4 in IPv6")
+			return p, invalidField("network", "malformed", "network must not contain the whole IPv4-mapped IPv6 range")
 		}
 		p = netip.PrefixFrom(a.Unmap(), p.Bits()-96)
 	}
@@ -240,4 +240,4 @@ func (s *bans) ended(most int) (list []Ban) {
 	return list
 }
 
-var errTooManyBans = &Error{Code: CodeConflict, Message: fmt.Sprintf("there are %d bans of users, or of networks, already; lift some first", maxBans)}
+var errTooManyBans = &Error{Code: CodeConflict, Message: fmt.Sprintf("the limit of %d bans of users, or of networks, is reached; remove some first", maxBans)}

@@ -58,7 +58,7 @@ func (e *Engine) Ban(ctx context.Context, who *Identity, ban Ban) (Receipt, erro
 		err = checkText("reason", ban.Reason, 0, maxBanReason)
 	}
 	if err == nil && !ban.holds(e.now()) {
-		err = invalidField("until", "malformed", "until must be later than now")
+		err = invalidField("until", "malformed", "until must be in the future")
 	}
 	if err != nil {
 		return Receipt{}, err
@@ -111,7 +111,7 @@ func (e *Engine) Unban(ctx context.Context, who *Identity, ban Ban) (Receipt, er
 // banSubject checks which user or network a ban names, and normalises the network.
 func (e *Engine) banSubject(ban Ban) (Ban, error) {
 	if ban.User.IsZero() == (ban.Network == "") {
-		return ban, invalidField("user", "required", "name either a user or a network")
+		return ban, invalidField("user", "required", "specify either a user or a network")
 	}
 	if ban.Network == "" {
 		_, err := e.store.User(ban.User)

@@ -135,10 +135,10 @@ func (p *purge) endAfter(found int) {
 
 func (e *Engine) newPurge(f PurgeFilter, cursor string) (*purge, error) {
 	if f == (PurgeFilter{}) {
-		return nil, invalidField("user", "required", "name a user, a room or a time")
+		return nil, invalidField("user", "required", "specify a user, a room or a time")
 	}
 	if f.After < 0 || f.Before < 0 { // would act as no bound
-		return nil, invalidField("before", "malformed", "no message is so old")
+		return nil, invalidField("before", "malformed", "no message can be that old")
 	}
 	if !f.Room.IsZero() {
 		if _, err := e.store.Room(f.Room); err != nil {
@@ -154,7 +154,7 @@ func (e *Engine) newPurge(f PurgeFilter, cursor string) (*purge, error) {
 	p.room, err1 = ParseID(room)
 	p.after, err2 = ParseID(message)
 	if err1 != nil || err2 != nil || (!f.Room.IsZero() && f.Room != p.room) {
-		return nil, invalidField("cursor", "malformed", "this is not a cursor of this purge")
+		return nil, invalidField("cursor", "malformed", "the cursor is not valid for this purge")
 	}
 	return p, nil
 }

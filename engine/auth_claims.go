@@ -140,7 +140,7 @@ func (e *Engine) findClaimed(who *Identity, c roomClaim) (ID, error) {
 	return t.id, nil
 }
 
-var errAmbiguousClaim = &Error{Code: CodeConflict, Message: "the name in the token may stand for another user's room: the backend must give the room a key, and claim that"}
+var errAmbiguousClaim = &Error{Code: CodeConflict, Message: "the name in the token may refer to another user's room: the backend must give the room a key, and claim that"}
 
 var errClaimPostponed = &Error{Code: CodeUnavailable, RetryAfter: time.Second,
 	Message: "this node reaches too few members of its cluster to know which room the token names: try again"}

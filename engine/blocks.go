@@ -23,10 +23,10 @@ type Blocklist interface {
 func (e *Engine) Block(ctx context.Context, who *Identity, target ID, block bool) (Receipt, error) {
 	list, ok := e.store.(Blocklist)
 	if !ok {
-		return Receipt{}, &Error{Code: CodeUnavailable, Message: "this store keeps no blocks"}
+		return Receipt{}, &Error{Code: CodeUnavailable, Message: "this store does not support blocking"}
 	}
 	if target == who.User || target.IsZero() {
-		return Receipt{}, invalidField("id", "malformed", "name another user, or a room")
+		return Receipt{}, invalidField("id", "malformed", "specify another user, or a room")
 	}
 	return e.write(ctx, func(b *batch) error {
 		blocked, err := list.Blocks(who.User)
@@ -60,7 +60,7 @@ func (e *Engine) BlockedBy(who *Identity) (users []User, rooms []ID, err error) 
 	return users, rooms, err
 }
 
-var errBlocked = &Error{Code: CodeForbidden, Message: "this user does not want that"}
+var errBlocked = &Error{Code: CodeForbidden, Message: "this user does not accept this from you"}
 
 // accepts returns errBlocked if a user blocks any of the targets.
 func (e *Engine) accepts(user ID, targets ...ID) error {

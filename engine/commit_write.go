@@ -47,6 +47,6 @@ func (e *Engine) await(ctx context.Context, w write) (Receipt, error) {
 	case a := <-done:
 		return a.receipt, a.err
 	case <-ctx.Done():
-		return Receipt{}, &Error{Code: CodeUnavailable, Message: "gave up waiting; the write may still happen", Err: ctx.Err()}
+		return Receipt{}, &Error{Code: CodeUnavailable, Message: "timed out or cancelled; the write may still happen", Err: ctx.Err()}
 	}
 }

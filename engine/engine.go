@@ -74,7 +74,7 @@ const WaitLimit = 2 * time.Second
 // withDefaults sets defaults and validates the rest.
 func (c Config) withDefaults() (Config, error) {
 	if c.Store == nil {
-		return c, errors.New("engine: a Store is needed")
+		return c, errors.New("engine: a Store is required")
 	}
 	if _, ok := c.Store.(NameHistory); c.AppMode && !ok {
 		return c, errors.New("engine: AppMode needs a Store that implements NameHistory")
@@ -246,7 +246,7 @@ const datedAhead = 10 * time.Second
 // reportDates logs if the newest event is dated ahead of this machine's clock.
 func (e *Engine) reportDates() {
 	if ahead := e.Newest().Time().Std().Sub(e.now()); ahead > datedAhead {
-		e.log.Warn("the newest event is dated ahead of this machine's clock, and so are new messages until the clock gets there", "ahead", ahead.Round(time.Second))
+		e.log.Warn("the newest event is dated ahead of the system clock, and so are new messages until the clock catches up", "ahead", ahead.Round(time.Second))
 	}
 }
 

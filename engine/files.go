@@ -152,11 +152,11 @@ func (e *Engine) attachments(who *Identity, post NewMessage) ([]Attachment, erro
 			return nil, err
 		}
 		if e.cfg.Uploads == nil {
-			return nil, invalidField("attachments", "unknown", "this server takes no uploads")
+			return nil, invalidField("attachments", "unknown", "this server does not accept uploads")
 		}
 		file, err := e.uploaded(who.User, n.Upload, repeated)
 		if errors.Is(err, ErrNotFound) {
-			return nil, invalidField("attachments", "unknown", "you have no such upload: it ends after a day")
+			return nil, invalidField("attachments", "unknown", "you have no such upload: uploads expire after a day")
 		}
 		if err != nil {
 			return nil, err

@@ -103,7 +103,7 @@ func (h *hub) renew(pos Position) {
 	h.restartLocked(pos)
 	for _, us := range h.users {
 		for _, s := range us {
-			s.conn.Close(CloseLeaving, "the node has been renewed; resume")
+			s.conn.Close(CloseLeaving, "the node has installed a snapshot; resume")
 		}
 	}
 }

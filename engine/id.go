@@ -62,7 +62,7 @@ func ParseID(s string) (id ID, err error) {
 	for i := range len(s) {
 		v := crockfordValue[s[i]]
 		if v == 0xFF {
-			return ID{}, fmt.Errorf("id %q holds the character %q", s, s[i])
+			return ID{}, fmt.Errorf("id %q contains the invalid character %q", s, s[i])
 		}
 		acc = acc<<5 | uint64(v)
 		bits += 5

@@ -21,7 +21,7 @@ func (e *Engine) mentions(room ID, body string) (users []ID, everyone bool, err 
 			continue
 		}
 		if seen[name] = true; len(seen) > maxLookups {
-			return nil, false, invalidField("body", "too_long", fmt.Sprintf("a message may hold %d different names with @", maxLookups))
+			return nil, false, invalidField("body", "too_long", fmt.Sprintf("a message may contain at most %d different @names", maxLookups))
 		}
 		id, err := e.memberNamed(room, name)
 		if err != nil {
@@ -31,7 +31,7 @@ func (e *Engine) mentions(room ID, body string) (users []ID, everyone bool, err 
 			continue
 		}
 		if len(users) == maxMentions {
-			return nil, false, invalidField("body", "too_long", fmt.Sprintf("a message may mention %d members; @room mentions all", maxMentions))
+			return nil, false, invalidField("body", "too_long", fmt.Sprintf("a message may mention at most %d members; @room mentions all", maxMentions))
 		}
 		users = append(users, id)
 	}

@@ -40,7 +40,7 @@ func (e *Engine) Post(ctx context.Context, who *Identity, n NewMessage) (Message
 	case a := <-done:
 		return a.m, a.receipt, a.err
 	case <-ctx.Done():
-		return Message{}, Receipt{}, &Error{Code: CodeUnavailable, Message: "gave up waiting; repeat the post with its nonce", Err: ctx.Err()}
+		return Message{}, Receipt{}, &Error{Code: CodeUnavailable, Message: "timed out or cancelled; repeat the post with its nonce", Err: ctx.Err()}
 	}
 }
 

@@ -48,7 +48,7 @@ func compactData(text string) (string, error) {
 		return "", &Error{Code: CodeTooLarge, Message: fmt.Sprintf("data may have at most %d bytes as JSON", maxData),
 			Fields: []FieldError{{"data", "too_long"}}}
 	case depth(v) > maxDataDepth:
-		return "", invalidField("data", "malformed", fmt.Sprintf("data may have at most %d arrays and objects inside each other", maxDataDepth))
+		return "", invalidField("data", "malformed", fmt.Sprintf("data may be nested at most %d levels deep", maxDataDepth))
 	}
 	return b.String(), nil
 }

@@ -31,7 +31,7 @@ func (e *Engine) reportReserved() error {
 	for _, name := range everyoneNames {
 		switch id, err := e.store.UserNamed(name); {
 		case err == nil:
-			e.log.Warn("a mention of this user calls everybody in the room: rename the account", "user", id, "name", name)
+			e.log.Warn("a mention of this user notifies everybody in the room: rename the account", "user", id, "name", name)
 		case !errors.Is(err, ErrNotFound):
 			return err
 		}
@@ -42,10 +42,10 @@ func (e *Engine) reportReserved() error {
 // checkUsername checks the name of a new account, or a new name.
 func checkUsername(name string) error {
 	if strings.Contains(name, "@") {
-		return invalidField("username", "malformed", "a username is no e-mail address: choose a name such as ada or ada.lovelace")
+		return invalidField("username", "malformed", "a username cannot be an e-mail address: choose a name such as ada or ada.lovelace")
 	}
 	if isEveryone(name) {
-		return invalidField("username", "taken", "@"+name+" calls everybody in a room: choose another username")
+		return invalidField("username", "taken", "@"+name+" notifies everybody in a room: choose another username")
 	}
 	return checkName("username", name)
 }

@@ -45,7 +45,7 @@ const replayEvents = 1024
 
 // errFellBehind ends a session whose client reads more slowly than the chat goes on. It may
 // come back with its cursor, and is told to reset.
-var errFellBehind = errors.New("more has happened than the node keeps at hand while the client caught up")
+var errFellBehind = errors.New("too many events arrived while the client caught up")
 
 // resumption is a session on its way to being live.
 type resumption struct {
@@ -74,13 +74,13 @@ func (e *Engine) resumePoint(ctx context.Context, cursor string) (from Position,
 	case errors.Is(err, ErrNotCaughtUp):
 		reason = "this node has not seen the cursor's position"
 	case err != nil:
-		reason = "the cursor is not one of ours"
+		reason = "the cursor is not valid"
 	case !e.awaitCursor(ctx, from):
 		reason = "this node has not seen the cursor's position"
 	case !e.proves(from):
-		reason = "the node's data are from before the cursor"
+		reason = "the node's data is older than the cursor"
 	case e.Position().Behind(from) > e.cfg.ResumeLimit || !e.recent.reaches(from):
-		reason = "too much has happened since the cursor"
+		reason = "the cursor is too old to resume from"
 	default:
 		at := from.Within(e.Position())
 		if o := from.proof.origin; at.Seq(o) == from.Seq(o) {

@@ -134,7 +134,7 @@ func (e *Engine) DirectRoom(ctx context.Context, who *Identity, users []ID) (Roo
 	slices.SortFunc(all, ID.Compare)
 	all = slices.Compact(all)
 	if len(all) < 2 || len(all) > maxDirect {
-		return RoomView{}, Receipt{}, invalidField("users", "malformed", fmt.Sprintf("name 1 to %d other users", maxDirect-1))
+		return RoomView{}, Receipt{}, invalidField("users", "malformed", fmt.Sprintf("specify 1 to %d other users", maxDirect-1))
 	}
 	if err := e.mayContact(who, all); err != nil {
 		return RoomView{}, Receipt{}, err
@@ -213,7 +213,7 @@ func checkedChange(c RoomChange) (_ RoomChange, err error) {
 	return c, err
 }
 
-var errOpening = &Error{Code: CodeForbidden, Message: "only owners may make a private room public: everybody could read its whole past"}
+var errOpening = &Error{Code: CodeForbidden, Message: "only owners may make a private room public: everybody could read its whole history"}
 
 // DeleteRoom permanently deletes a room.
 func (e *Engine) DeleteRoom(ctx context.Context, who *Identity, room ID) (Receipt, error) {

@@ -155,4 +155,4 @@ func (e *Engine) SetDefaultRoom(ctx context.Context, who *Identity, room ID, on 
 	})
 }
 
-var errDefaultRooms = &Error{Code: CodeConflict, Message: "there are 20 default rooms, and there cannot be more"}
+var errDefaultRooms = &Error{Code: CodeConflict, Message: "the limit of 20 default rooms is reached"}

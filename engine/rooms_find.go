@@ -183,8 +183,8 @@ func (e *Engine) namer(room ID, name string) (user ID, admin bool, err error) {
 }
 
 var (
-	errSeveralRooms = &Error{Code: CodeConflict, Message: "several rooms have this name: name one by its id"}
-	errReusedName   = &Error{Code: CodeConflict, Message: "this name may also stand for another, private room: name the room by its id"}
+	errSeveralRooms = &Error{Code: CodeConflict, Message: "several rooms have this name: specify one by its id"}
+	errReusedName   = &Error{Code: CodeConflict, Message: "this name may also refer to another, private room: specify the room by its id"}
 )
 
 // parseRoomRef resolves an ID, a key, or a name with a suffix. For a plain name, done is false.

@@ -70,7 +70,7 @@ func (e *Engine) mayJoin(user ID, direct bool) error {
 		if err != nil {
 			return err
 		}
-		return &Error{Code: CodeForbidden, Message: fmt.Sprintf("%s is in %d %s, and nobody may be in more", u.Username, have, sort)}
+		return &Error{Code: CodeForbidden, Message: fmt.Sprintf("%s is in %d %s, which is the limit", u.Username, have, sort)}
 	}
 	e.allowance.set(of, (most-have)/2)
 	return nil

@@ -14,7 +14,7 @@ func roomsNamed(r Reader, name string) ([]ID, error) {
 	return []ID{id}, err
 }
 
-var errRoomNameTaken = &Error{Code: CodeConflict, Message: "a room of this name exists", Fields: []FieldError{{"name", "taken"}}}
+var errRoomNameTaken = &Error{Code: CodeConflict, Message: "a room with this name already exists", Fields: []FieldError{{"name", "taken"}}}
 
 // maxNamesakes bounds the private rooms of one name: each costs a look-up by that name.
 const maxNamesakes = 100

@@ -48,7 +48,7 @@ func nameFor(title string) string {
 // checkTitle checks a room's title; "" is none.
 func checkTitle(s string) error {
 	if s != "" && !visible(s) {
-		return invalidField("title", "malformed", "title must hold something that can be seen")
+		return invalidField("title", "malformed", "title must contain a visible character")
 	}
 	return checkText("title", s, 0, maxTitle)
 }
@@ -76,7 +76,7 @@ func freeNameFor(r Reader, user ID, title string, room ID) (string, error) {
 	}
 }
 
-var errTitleTaken = &Error{Code: CodeConflict, Message: "a room of this title exists", Fields: []FieldError{{"title", "taken"}}}
+var errTitleTaken = &Error{Code: CodeConflict, Message: "a room with this title already exists", Fields: []FieldError{{"title", "taken"}}}
 
 // changeRoom applies a change whose values have been checked.
 func (e *Engine) changeRoom(b *batch, user ID, r Room, c RoomChange) error {

@@ -47,7 +47,7 @@ type ambiguousUser struct{ candidates []string }
 func (a *ambiguousUser) Error() string { return a.Unwrap().Error() }
 
 func (a *ambiguousUser) Unwrap() error {
-	return &Error{Code: CodeConflict, Message: fmt.Sprintf("several accounts have this name: name one by its id, or by sub: and its subject (%s)", someOf(slices.Clone(a.candidates)))}
+	return &Error{Code: CodeConflict, Message: fmt.Sprintf("several accounts have this name: specify one by its id, or by sub: and its subject (%s)", someOf(slices.Clone(a.candidates)))}
 }
 
 // parseUserRef returns the account that a reference names. name is set if the reference is a username.
@@ -109,4 +109,4 @@ func (e *Engine) FindInvitee(who *Identity, ref string) (User, error) {
 	return u, nil
 }
 
-var errSeveralUsers = &Error{Code: CodeConflict, Message: "several accounts have this name: name one by its id"}
+var errSeveralUsers = &Error{Code: CodeConflict, Message: "several accounts have this name: specify one by its id"}

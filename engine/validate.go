@@ -29,14 +29,14 @@ func checkName(field, name string) error {
 	}
 	for _, c := range []byte(name) {
 		if (c < 'a' || c > 'z') && (c < '0' || c > '9') && c != '-' && c != '_' && c != '.' {
-			return invalidField(field, "malformed", field+" may hold a-z, 0-9, - _ and . only")
+			return invalidField(field, "malformed", field+" may contain only a-z, 0-9, - _ and .")
 		}
 	}
 	if _, err := ParseID(name); err == nil {
 		return invalidField(field, "malformed", field+" looks like an id; choose another")
 	}
 	if strings.Trim(name, ".") == "" {
-		return invalidField(field, "malformed", field+" must hold more than dots") // "." and ".." vanish from URLs
+		return invalidField(field, "malformed", field+" must contain more than dots") // "." and ".." vanish from URLs
 	}
 	return nil
 }
@@ -83,7 +83,7 @@ func visible(s string) bool {
 // checkDisplayName checks a name that people choose to be shown by; "" is none.
 func checkDisplayName(s string) error {
 	if s != "" && !visible(s) {
-		return invalidField("display_name", "malformed", "display name must hold something that can be seen")
+		return invalidField("display_name", "malformed", "display name must contain a visible character")
 	}
 	return checkText("display_name", s, 0, maxDisplayName)
 }
@@ -92,7 +92,7 @@ func checkDisplayName(s string) error {
 // earlier versions accepted other texts, which people can still take back.
 func checkEmoji(s string) error {
 	if strings.ContainsFunc(s, unicode.IsSpace) || strings.Contains(s, "/") {
-		return invalidField("emoji", "malformed", "emoji must hold no spaces and no slash")
+		return invalidField("emoji", "malformed", "emoji must not contain spaces or a slash")
 	}
 	return checkText("emoji", s, 1, maxEmoji)
 }

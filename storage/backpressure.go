@@ -59,7 +59,7 @@ func (s *space) checkLocked() error {
 		if err == nil && s.free < s.reserve {
 			s.err = unavailable(fmt.Sprintf("the node's disk is nearly full: %d MiB free, it keeps %d MiB in reserve", s.free>>20, s.reserve>>20), nil)
 		} else if err := s.ballast.keep(); err != nil {
-			s.err = unavailable("the node's disk has no room", err)
+			s.err = unavailable("the node's disk is full", err)
 		}
 	}
 	return s.err

@@ -37,7 +37,7 @@ func (c *checkRun) checkIndexes() error {
 func (c *checkRun) noteClaims(k *key, raw, value []byte) {
 	claims, err := parsePairs(value)
 	if err != nil || !ordered(claims) {
-		c.found.view(raw, isWrong, "it is no list of claims in order")
+		c.found.view(raw, isWrong, "it is not a sorted list of claims")
 		return
 	}
 	var buf [512]byte

@@ -164,7 +164,7 @@ func readEntry(k *key, value []byte) (head engine.LogEntry, e *engine.Event, err
 	case e == nil && head.Kind != engine.KindPosted:
 		err = fmt.Errorf("%w: it points to a message, and is of kind %d", errRecord, head.Kind)
 	case e != nil && head.Kind == engine.KindPosted:
-		err = fmt.Errorf("%w: a post that is no pointer", errRecord)
+		err = fmt.Errorf("%w: a post that is not a pointer", errRecord)
 	case e != nil && (e.Origin != k.origin || e.Seq != k.seq):
 		err = fmt.Errorf("%w: %s/%d", errEntry, e.Origin, e.Seq)
 	}
@@ -205,7 +205,7 @@ func (c *checkRun) checkPosition(k *key, v []byte, last mark) {
 		return
 	}
 	if len(v) != 8 {
-		c.found.add(viewCode(k, isWrong), k.String(), true, "it is no number")
+		c.found.add(viewCode(k, isWrong), k.String(), true, "it is not a number")
 		return
 	}
 	switch seq := binary.BigEndian.Uint64(v); {

@@ -206,8 +206,8 @@ func (p *messageCheck) open(s share) (err error) {
 		}
 	}
 	p.parts = keyComparison{
-		only:  func(k, _ []byte) { compared(func() { f.view(k, isMissing, "the log asks for it") }) },
-		other: func(k, _ []byte) { compared(func() { f.view(k, isExtra, "no event asks for it") }) },
+		only:  func(k, _ []byte) { compared(func() { f.view(k, isMissing, "the log requires it") }) },
+		other: func(k, _ []byte) { compared(func() { f.view(k, isExtra, "no event requires it") }) },
 		differs: func(k, v, expected []byte) {
 			compared(func() { f.view(k, isWrong, describe(k, v, expected)) })
 		},

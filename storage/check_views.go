@@ -36,8 +36,8 @@ func (c *checkRun) checkKind(kind byte) error {
 	}
 	f := c.found
 	b := keyComparison{
-		only:    func(k, _ []byte) { f.view(k, isMissing, "the log asks for it") },
-		other:   func(k, _ []byte) { f.view(k, isExtra, "no event asks for it") },
+		only:    func(k, _ []byte) { f.view(k, isMissing, "the log requires it") },
+		other:   func(k, _ []byte) { f.view(k, isExtra, "no event requires it") },
 		differs: func(k, v, expected []byte) { f.view(k, isWrong, describe(k, v, expected)) },
 	}
 	lower, upper := bounds([]byte{kind})
@@ -68,7 +68,7 @@ func (c *checkRun) checkLocal() error {
 		return err
 	}
 	if !format {
-		c.found.add(CodeLocal, localFormat, false, "the store's format is missing or another one")
+		c.found.add(CodeLocal, localFormat, false, "the store's format is missing or different")
 	}
 	if !origin {
 		c.found.add(CodeLocal, localOrigin, false, "the node's id is missing or malformed")
@@ -85,11 +85,11 @@ func describe(raw, value, expected []byte) string {
 	}
 	switch {
 	case k.kind == kindAdmins || k.kind == kindMembers:
-		return fmt.Sprintf("it says %s, and the log makes it %s", countText(value), countText(expected))
+		return fmt.Sprintf("it says %s, and the log implies %s", countText(value), countText(expected))
 	case k.kind == kindMessage && k.sub == subReactions:
-		return fmt.Sprintf("it says %s, and the log makes it %s", reactionText(value), reactionText(expected))
+		return fmt.Sprintf("it says %s, and the log implies %s", reactionText(value), reactionText(expected))
 	}
-	return "it is not what the log makes of it"
+	return "it differs from what the log implies"
 }
 
 func countText(b []byte) string {

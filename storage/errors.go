@@ -21,8 +21,8 @@ var (
 	ErrNewer       = errors.New("data directory has a newer format")
 	ErrDamaged     = errors.New("data directory is damaged")
 	ErrDisk        = errors.New("disk failed")
-	ErrFull        = errors.New("no room to open the store")
-	ErrUnfinished  = errors.New("data directory holds an unfinished restore")
+	ErrFull        = errors.New("not enough disk space to open the store")
+	ErrUnfinished  = errors.New("data directory contains an unfinished restore")
 )
 
 // OpenError says why a data directory does not open.
@@ -40,7 +40,7 @@ func (e *OpenError) Error() string {
 		if errors.Is(e.Err, fs.ErrExist) || errors.Is(e.Err, syscall.ENOTDIR) {
 			return fmt.Sprintf("the data directory %s is a file, or a link to a directory that is missing: %s. Mount or create what it names, or choose another with --data.", e.Dir, cause)
 		}
-		return fmt.Sprintf("cannot write in the data directory %s: %s. Give this user the right to write there, or choose another with --data.", e.Dir, cause)
+		return fmt.Sprintf("cannot write in the data directory %s: %s. Give this user write permission there, or choose another with --data.", e.Dir, cause)
 	case ErrLocked:
 		return fmt.Sprintf("the data directory %s is in use by another klatch process. Stop that one first, or choose another directory with --data.", e.Dir)
 	case ErrNewer:
@@ -48,11 +48,11 @@ func (e *OpenError) Error() string {
 	case ErrDamaged:
 		return fmt.Sprintf("the data directory %s is damaged: %s. See what klatch admin check --rebuild --dry-run says, restore a backup, or start with an empty directory and let the other nodes fill it.", e.Dir, cause)
 	case ErrFull:
-		return fmt.Sprintf("the disk under the data directory %s is full: %s. Make room there and try again; klatch admin backup and export work without.", e.Dir, cause)
+		return fmt.Sprintf("the disk under the data directory %s is full: %s. Free some space and try again; klatch admin backup and export need none.", e.Dir, cause)
 	case ErrUnfinished:
-		return fmt.Sprintf("the data directory %s holds a restore that has not been finished. If none is running, empty the directory and run klatch admin restore again.", e.Dir)
+		return fmt.Sprintf("the data directory %s contains an unfinished restore. If none is running, empty the directory and run klatch admin restore again.", e.Dir)
 	}
-	return fmt.Sprintf("the disk under the data directory %s fails: %s.", e.Dir, cause)
+	return fmt.Sprintf("the disk under the data directory %s is failing: %s.", e.Dir, cause)
 }
 
 // textOf returns the message of an error without the empty mark that Pebble adds for a damaged table.

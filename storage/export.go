@@ -46,13 +46,13 @@ func (s *Store) exportHeader(o ExportOptions) (portable.Header, error) {
 		h.Bodies = portable.BodiesAll
 	}
 	if !h.Position.Covers(o.Through) {
-		return h, refusedField("through", "this node does not have all that the file is to hold")
+		return h, refusedField("through", "this node lacks some events that the export must contain")
 	}
 	if !o.Through.Equal(engine.Position{}) {
 		h.Position = o.Through
 	}
 	if !h.Position.Covers(o.After) {
-		return h, refusedField("after", "this node has not come to the position after which the export is to begin")
+		return h, refusedField("after", "this node has not reached the position at which the export starts")
 	}
 	return h, nil
 }

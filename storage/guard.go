@@ -43,7 +43,7 @@ type guard struct {
 	syncs   syncMeter
 }
 
-var errFenced = errors.New("the store failed earlier and writes no more")
+var errFenced = errors.New("the store failed earlier and accepts no more writes")
 
 // retryPause is the pause between retries of failed background writes.
 const retryPause = 50 * time.Millisecond

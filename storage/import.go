@@ -13,9 +13,9 @@ import (
 
 // Reasons why an import does not begin.
 var (
-	ErrOtherEvents = errors.New("the store has events that the file has not")
-	ErrOwnLog      = errors.New("the file has events of this very node that the store has not: a seq must not be used twice")
-	ErrAhead       = errors.New("the file goes on from a position that the store has not reached")
+	ErrOtherEvents = errors.New("the store has events that are not in the file")
+	ErrOwnLog      = errors.New("the file has events of this node that are not in the store: a seq must not be used twice")
+	ErrAhead       = errors.New("the file continues from a position that the store has not reached")
 )
 
 // Imported is the result of an import.

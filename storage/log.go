@@ -181,7 +181,7 @@ func (s *Store) checkEnds(said engine.Position) error {
 		_, next := bounds(appendOrigin(nil, kindLog, first.origin))
 		it.SeekLT(next)
 		if last, err = parseKey(it.Key()); err == nil && last.seq > said.Seq(first.origin) {
-			err = fmt.Errorf("the log of %s goes on to %d, its position says %d", last.origin, last.seq, said.Seq(first.origin))
+			err = fmt.Errorf("the log of %s continues to %d, its position says %d", last.origin, last.seq, said.Seq(first.origin))
 		}
 		ok = it.SeekGE(next)
 	}

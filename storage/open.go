@@ -187,7 +187,7 @@ func (s *Store) identify(random io.Reader) error {
 	case err != nil:
 		return fmt.Errorf("%w: the format version is unreadable", ErrDamaged)
 	case v > formatVersion:
-		return fmt.Errorf("%w: format %d, this program knows %d", ErrNewer, v, formatVersion)
+		return fmt.Errorf("%w: format %d, this binary supports %d", ErrNewer, v, formatVersion)
 	}
 	o, err := s.get(localKey(localOrigin))
 	if err != nil {

@@ -300,7 +300,7 @@ func (b *rebuild) replace(local []keyValue) (err error) {
 	// Open has flushed everything, so the ingestion waits for no memtable.
 	_, err = s.db.IngestAndExcise(b.ctx, out.paths, nil, nil, pebble.KeyRange{Start: firstKey, End: endOfKeys})
 	if err != nil {
-		return fmt.Errorf("take in the new tables: %w", err)
+		return fmt.Errorf("ingest the new tables: %w", err)
 	}
 	return s.guard.failure()
 }

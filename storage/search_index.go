@@ -315,7 +315,7 @@ func (p *progressLog) step(err error) {
 	switch {
 	case p.begun.IsZero() && all-done > indexFar:
 		p.begun, p.last = now, now
-		log.Info("indexing messages for search; until the end, results are incomplete", "events", all-done)
+		log.Info("indexing messages for search; results are incomplete until that finishes", "events", all-done)
 	case !p.begun.IsZero() && all-done < indexStep:
 		log.Info("the search index is complete", "events", all, "seconds", int(now.Sub(p.begun).Seconds()))
 		p.begun = time.Time{}

@@ -41,8 +41,8 @@ const (
 )
 
 var (
-	errChunk = errors.New("malformed piece of a snapshot")
-	errOther = errors.New("the snapshot is of another version of klatch")
+	errChunk = errors.New("malformed snapshot chunk")
+	errOther = errors.New("the snapshot is from another version of klatch")
 )
 
 var castagnoli = crc32.MakeTable(crc32.Castagnoli)
@@ -78,14 +78,14 @@ func (r *chunkReader) open(b []byte) (sort byte, body []byte, err error) {
 	case n < chunkHeader+chunkChecksum:
 		return 0, nil, fmt.Errorf("%w: %d bytes", errChunk, n)
 	case b[0] != chunkVersion:
-		return 0, nil, fmt.Errorf("%w: pieces of version %d, this program knows %d", errOther, b[0], chunkVersion)
+		return 0, nil, fmt.Errorf("%w: chunks of version %d, this binary supports %d", errOther, b[0], chunkVersion)
 	case n > maxChunk:
 		return 0, nil, fmt.Errorf("%w: %d bytes", errChunk, n)
 	}
 	content := b[:len(b)-chunkChecksum]
 	sum := crc32.Update(r.sum, castagnoli, content)
 	if binary.BigEndian.Uint32(b[len(content):]) != sum {
-		return 0, nil, fmt.Errorf("%w: its checksum does not fit", errChunk)
+		return 0, nil, fmt.Errorf("%w: checksum mismatch", errChunk)
 	}
 	r.sum = sum
 	return content[1], content[chunkHeader:], nil
@@ -119,7 +119,7 @@ func parsePreamble(b []byte) (p preamble, err error) {
 		return p, err
 	}
 	if len(b) < len(p.kinds) {
-		return p, fmt.Errorf("%w: it ends early", errChunk)
+		return p, fmt.Errorf("%w: it is truncated", errChunk)
 	}
 	b = b[copy(p.kinds[:], b):]
 	last, n := engine.Origin(0), 0
@@ -159,7 +159,7 @@ func takeBytes(b []byte, limit uint64) (field, rest []byte, err error) {
 func takeNumber(b []byte) (n uint64, rest []byte, err error) {
 	n, size := binary.Uvarint(b)
 	if size <= 0 || (size > 1 && b[size-1] == 0) {
-		return 0, nil, fmt.Errorf("%w: a number is cut off, or longer than it need be", errChunk)
+		return 0, nil, fmt.Errorf("%w: a number is truncated or not minimally encoded", errChunk)
 	}
 	return n, b[size:], nil
 }
@@ -168,7 +168,7 @@ func takeNumber(b []byte) (n uint64, rest []byte, err error) {
 func parseEnd(b []byte) (keys uint64, err error) {
 	keys, rest, err := takeNumber(b)
 	if err == nil && len(rest) > 0 {
-		err = fmt.Errorf("%w: more after its end", errChunk)
+		err = fmt.Errorf("%w: unexpected data after its end", errChunk)
 	}
 	return keys, err
 }

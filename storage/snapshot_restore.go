@@ -69,7 +69,7 @@ func markUnfinished(disk vfs.FS, dir string) error {
 	names = slices.DeleteFunc(names, func(name string) bool { return name == filesDir && hasEmptyFilesDir(disk, dir) })
 	switch {
 	case err != nil && !errors.Is(err, fs.ErrNotExist):
-		return fmt.Errorf("look into %s: %w", dir, err)
+		return fmt.Errorf("read %s: %w", dir, err)
 	case slices.Contains(names, unfinishedName):
 		return unfinishedError(dir)
 	case len(names) > 0:

@@ -46,7 +46,7 @@ func (i *chunkVerifier) take(chunk []byte) error {
 	case sort == chunkEnd && i.stage == chunkData:
 		return i.end(body)
 	}
-	return fmt.Errorf("%w: sort %d is out of place", errChunk, sort)
+	return fmt.Errorf("%w: chunk type %d is out of order", errChunk, sort)
 }
 
 // begin refuses snapshots of versions that derive other views than this one.
@@ -55,7 +55,7 @@ func (i *chunkVerifier) begin(body []byte) (err error) {
 		return err
 	}
 	if i.preamble.format != formatVersion {
-		return fmt.Errorf("%w: format %d, this program has %d", errOther, i.preamble.format, formatVersion)
+		return fmt.Errorf("%w: format %d, this binary supports %d", errOther, i.preamble.format, formatVersion)
 	}
 	for k := range 256 {
 		if k := engine.Kind(k); i.preamble.kinds.has(k) && !i.known.has(k) {
@@ -95,7 +95,7 @@ func (i *chunkVerifier) check(k, v []byte) error {
 	case err != nil:
 		return fmt.Errorf("%w: %w %x", errChunk, err, k[:min(len(k), 64)])
 	case parsed.kind == kindLocal:
-		return fmt.Errorf("%w: a key of one node alone", errChunk)
+		return fmt.Errorf("%w: a node-local key", errChunk)
 	case i.keys > 0 && compare(k, i.last) <= 0:
 		return fmt.Errorf("%w: keys are out of order", errChunk)
 	}
@@ -110,7 +110,7 @@ func (i *chunkVerifier) end(body []byte) error {
 		return err
 	}
 	if keys != i.keys {
-		return fmt.Errorf("%w: %d keys of %d have come", errChunk, i.keys, keys)
+		return fmt.Errorf("%w: %d of %d keys were received", errChunk, i.keys, keys)
 	}
 	if err := i.logVerifier.close(i.preamble.position); err != nil {
 		return err
@@ -206,7 +206,7 @@ func (i *Inspection) Position() engine.Position { return i.in.preamble.position 
 // Close returns an error if the last chunk is missing.
 func (i *Inspection) Close() error {
 	if !i.in.complete() {
-		return fmt.Errorf("%w: the last one has not come", errChunk)
+		return fmt.Errorf("%w: the last chunk is missing", errChunk)
 	}
 	return nil
 }

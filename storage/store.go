@@ -131,16 +131,16 @@ func (s *Store) Begin() (engine.Tx, error) {
 		return nil, err
 	}
 	if !s.busy.CompareAndSwap(false, true) {
-		return nil, errors.New("a batch is open already")
+		return nil, errors.New("a batch is already open")
 	}
 	return newTx(s, s.heads), nil
 }
 
 func failed(cause error) error {
 	if errors.Is(cause, errRemoved) {
-		return unavailable("the node's data directory was removed or replaced: it takes no writes until it is started again", cause)
+		return unavailable("the node's data directory was removed or replaced: it accepts no writes until it is restarted", cause)
 	}
-	return unavailable("the node's disk has failed: it takes no writes until it is started again", cause)
+	return unavailable("the node's disk has failed: it accepts no writes until it is restarted", cause)
 }
 
 // writable returns the reason why the store refuses writes, or nil.
@@ -155,7 +155,7 @@ func (s *Store) writable() error {
 		return failed(err)
 	}
 	if p := s.background.Load(); p != nil {
-		return unavailable("the node's disk fails: it takes no writes until that ends", *p)
+		return unavailable("the node's disk is failing: it accepts no writes until the disk recovers", *p)
 	}
 	return s.space.check()
 }

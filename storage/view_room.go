@@ -256,7 +256,7 @@ func publicCursor(after string) ([]byte, error) {
 	}
 	if err != nil {
 		return nil, &engine.Error{
-			Code: engine.CodeInvalidField, Message: "this is not a cursor of the list of rooms",
+			Code: engine.CodeInvalidField, Message: "the cursor is not valid for the list of rooms",
 			Fields: []engine.FieldError{{Field: "after", Code: "malformed"}},
 		}
 	}

@@ -79,7 +79,7 @@ func (s *Store) deriveNotes(notes []key, h *heads) (n int, err error) {
 		e, err := s.logged(notes[i].origin, notes[i].seq)
 		if errors.Is(err, &engine.Error{Code: engine.CodeInvalidField}) {
 			// The event stays in the log unchanged. A node that knows the kind would not have accepted it.
-			s.log.Warn("an event's content cannot be read: its views stay without it", "origin", notes[i].origin, "seq", notes[i].seq, "err", err)
+			s.log.Warn("an event's content cannot be read: views omit it", "origin", notes[i].origin, "seq", notes[i].seq, "err", err)
 			continue
 		}
 		if err != nil {

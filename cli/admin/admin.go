@@ -17,7 +17,7 @@ func Command() *cli.Command {
 		Description: "Connects to the node that runs in --data, through a socket in that directory. Only root and the node's own user may open the socket. It needs no token and allows everything.\n" +
 			"Commands with --url also work from another machine, with an administrator's token in KLATCH_TOKEN. Administrators cannot read private and direct rooms that they are not members of.\n" +
 			"The commands for the whole store, from check on, also work on the directory of a stopped node.\n" +
-			"Users and rooms are given by name or id. Flags may stand before or after other arguments.\n\n" +
+			"Users and rooms are given by name or id. Flags may come before or after other arguments.\n\n" +
 			"Examples:\n   klatch admin user list --data /var/lib/klatch\n" +
 			"   KLATCH_TOKEN=... klatch admin user list --url https://chat.example.org\n" +
 			"   klatch admin check --data /var/lib/klatch\n" +

@@ -26,8 +26,8 @@ func backupCommand() *cli.Command {
 	c := storeCommand(&cli.Command{
 		Name: "backup", Usage: "back up a node, running or stopped", ArgsUsage: "DIR",
 		Description: "Writes a snapshot of the store, and the configuration, to DIR, which must be missing or empty. With - in place of DIR it writes a tar stream to standard output. " +
-			"A running node continues to serve. If the exit code is 0, the backup is complete and on disk. If files of messages cannot be read, the command keeps the backup without them, lists them, and exits with 1.\n\n" +
-			"A backup contains secrets: password hashes, the cluster key and the secret for another backend's tokens. Only its owner can read the files; keep it so.\n\n" +
+			"A running node continues to serve. If the exit code is 0, the backup is complete and on disk. If attachments cannot be read, the command keeps the backup without them, lists them, and exits with 1.\n\n" +
+			"A backup contains secrets: password hashes, the cluster key and the secret for another backend's tokens. Only its owner can read the files; keep these permissions.\n\n" +
 			"Examples:\n   klatch admin backup /var/backups/klatch/monday --data /var/lib/klatch\n" +
 			"   klatch admin backup - --data /var/lib/klatch | zstd >monday.tar.zst\n" +
 			"   klatch admin backup verify /var/backups/klatch/monday",

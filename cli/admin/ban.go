@@ -68,7 +68,7 @@ func bannedArgument(e *adminCommand) (b newBan, err error) {
 	b.User = username(e.Args().First())
 	text := e.String("address")
 	if (b.User != "") == (text != "") {
-		return b, terminal.UsageErrorf(e.Context, "name a USER or an --address, not both")
+		return b, terminal.UsageErrorf(e.Context, "give either a USER or --address, not both")
 	}
 	if text == "" {
 		return b, nil
@@ -89,10 +89,10 @@ func parseBanned(text string) (netip.Prefix, error) {
 	}
 	p, err := netip.ParsePrefix(text)
 	if err != nil {
-		return p, fmt.Errorf("%q is no address and no network: write 203.0.113.7 or 203.0.113.0/24", text)
+		return p, fmt.Errorf("%q is not a valid IP address or network: write 203.0.113.7 or 203.0.113.0/24", text)
 	}
 	if p.Masked() != p {
-		return p, fmt.Errorf("%s is an address in the network %s: write the one that you mean", text, p.Masked())
+		return p, fmt.Errorf("%s is an address in the network %s: write either the address or the network", text, p.Masked())
 	}
 	return p, nil
 }

@@ -50,7 +50,7 @@ func writeFiles(w io.Writer, r *files.CheckReport) error {
 	if r == nil || r.Files+int64(r.Missing) == 0 {
 		return nil
 	}
-	fmt.Fprintf(w, "read %d files of messages, %.1f MiB: %d are missing, %d are damaged\n", r.Files, float64(r.Bytes)/(1<<20), r.Missing, r.Damaged)
+	fmt.Fprintf(w, "read %d attachments, %.1f MiB: %d are missing, %d are damaged\n", r.Files, float64(r.Bytes)/(1<<20), r.Missing, r.Damaged)
 	if len(r.Findings) == 0 {
 		return nil
 	}
@@ -70,5 +70,5 @@ func verdictOnFiles(r *files.CheckReport) error {
 	if r == nil || r.OK() {
 		return nil
 	}
-	return fmt.Errorf("%d files of messages are missing and %d are damaged: take them from a backup; in a cluster the other nodes send what is missing", r.Missing, r.Damaged)
+	return fmt.Errorf("%d attachments are missing and %d are damaged: restore them from a backup; in a cluster the other nodes send what is missing", r.Missing, r.Damaged)
 }

@@ -62,7 +62,7 @@ func printResult[T any](e *adminCommand, answer []byte, text func(io.Writer, *T)
 	}
 	var v T
 	if err := json.Unmarshal(answer, &v); err != nil {
-		return fmt.Errorf("read the node's answer: %w", err)
+		return fmt.Errorf("read the node's response: %w", err)
 	}
 	return text(e.App.Writer, &v)
 }
@@ -79,7 +79,7 @@ func fetch[T any](e *adminCommand, t target) (v T, err error) {
 		return v, err
 	}
 	if err := json.Unmarshal(answer, &v); err != nil {
-		return v, fmt.Errorf("read the node's answer: %w", err)
+		return v, fmt.Errorf("read the node's response: %w", err)
 	}
 	return v, nil
 }

@@ -16,7 +16,7 @@ import (
 func exportCommand() *cli.Command {
 	return storeCommand(&cli.Command{
 		Name: "export", Usage: "write everything as JSON Lines", ArgsUsage: "[FILE]",
-		Description: "Writes all events of the log, ordered by time, to FILE, and the files of messages to a directory beside it. Without FILE, or with -, it writes to standard output. docs/export.md describes the format. The node that runs in --data makes the export; if none runs, the command reads the directory.\n" +
+		Description: "Writes all events of the log, ordered by time, to FILE, and the attachments to a directory beside it. Without FILE, or with -, it writes to standard output. docs/export.md describes the format. The node that runs in --data makes the export; if none runs, the command reads the directory.\n" +
 			"Without --everything the export omits deleted messages and former versions of edited ones. Without --secrets it omits password hashes and sign-ins. With both, an import restores an identical store.\n" +
 			"--resume FILE continues an interrupted export. To export only new events next time, give the last export's position with --after.\n\n" +
 			"Examples:\n   klatch admin export --data /var/lib/klatch chat.jsonl\n   klatch admin export | zstd >chat.jsonl.zst\n   klatch admin export --resume chat.jsonl",
@@ -25,7 +25,7 @@ func exportCommand() *cli.Command {
 			&cli.StringFlag{Name: "resume", Usage: "continue an interrupted `FILE`"},
 			&cli.BoolFlag{Name: "everything", Usage: "include deleted messages and former versions of edited ones"},
 			&cli.BoolFlag{Name: "secrets", Usage: "include password hashes and sign-ins"},
-			&cli.StringFlag{Name: "files", Usage: "`DIR` for the files of messages (default: beside FILE, with .files in place of .jsonl)"},
+			&cli.StringFlag{Name: "files", Usage: "`DIR` for the attachments (default: beside FILE, with .files in place of .jsonl)"},
 			skipDamagedFlag(),
 		},
 	}, export)
@@ -113,10 +113,10 @@ func (r exportResult) print(c *cli.Context) error {
 	}
 	fmt.Fprintf(out, "exported %d events to %s, up to position %s\n", r.Events, where, r.Position)
 	if r.Files > 0 {
-		fmt.Fprintf(out, "exported %d files of messages to %s\n", r.Files, r.Directory)
+		fmt.Fprintf(out, "exported %d attachments to %s\n", r.Files, r.Directory)
 	}
 	if r.File == "" && r.Directory == "" && len(r.names) > 0 {
-		fmt.Fprintln(c.App.ErrWriter, "klatch: the files of messages are not in the export: add --files DIR")
+		fmt.Fprintln(c.App.ErrWriter, "klatch: the attachments are not in the export: add --files DIR")
 	}
 	return nil
 }

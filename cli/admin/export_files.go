@@ -93,7 +93,7 @@ func exportFiles(ctx context.Context, from fileSource, names fileNames, dir stri
 			r.add(missingFile{Name: names[sum], SHA256: sum})
 			r.Causes = []string{err.Error()}
 		case err != nil:
-			return fmt.Errorf("files of messages: %w", err)
+			return fmt.Errorf("attachments: %w", err)
 		default:
 			r.Files, r.Directory, lastSaved = r.Files+1, dir, time.Now()
 		}

@@ -25,7 +25,7 @@ func importCommand() *cli.Command {
 			"FILE is checked to its end before anything is stored. If it is incomplete or was changed, the error names the line. After an interrupted import the node does not start until the import is complete, or --as-is has accepted the part.\n\n" +
 			"Examples:\n   klatch admin import --data ./new chat.jsonl\n   zstd -dc chat.jsonl.zst | klatch admin import --data ./new -",
 		Flags: []cli.Flag{
-			&cli.StringFlag{Name: "files", Usage: "`DIR` with the files of messages (default: beside FILE, with .files in place of .jsonl)"},
+			&cli.StringFlag{Name: "files", Usage: "`DIR` with the attachments (default: beside FILE, with .files in place of .jsonl)"},
 			&cli.BoolFlag{Name: "dry-run", Usage: "read and check the export, and store nothing"},
 			&cli.BoolFlag{Name: "as-is", Usage: "without a FILE: end an interrupted import with what it has stored"},
 		},
@@ -63,7 +63,7 @@ type importResult struct {
 func importStore(ctx context.Context, c *cli.Context) (err error) {
 	name := c.Args().First()
 	if c.Bool("as-is") != (name == "") {
-		return terminal.UsageErrorf(c, "name the export to import, or --as-is without one: klatch admin import [flags] FILE")
+		return terminal.UsageErrorf(c, "give the FILE to import, or --as-is without one: klatch admin import [flags] FILE")
 	}
 	if name == "" {
 		return acceptImport(c)
@@ -94,7 +94,7 @@ func importStore(ctx context.Context, c *cli.Context) (err error) {
 	}
 	const remedy = "If you have them, import the same export again with --files DIR"
 	if _, err := os.Stat(in.filesIn(c)); err != nil { // an export may be made without files
-		_, err = fmt.Fprintf(c.App.ErrWriter, "klatch: %d files of messages are missing: klatch admin check lists them. %s\n", done.Count, remedy)
+		_, err = fmt.Fprintf(c.App.ErrWriter, "klatch: %d attachments are missing: klatch admin check lists them. %s\n", done.Count, remedy)
 		return err
 	}
 	return done.report(c, "the import is incomplete", "Everything else is stored. "+remedy)
@@ -132,7 +132,7 @@ func (f *importFile) ours() error {
 	if n == 0 || bytes.Contains(first[:n], []byte(`"klatch_export"`)) || !isRegular(f.file) {
 		return nil
 	}
-	return errors.New("this is no export of klatch. Those of other chats have to be converted first: docs/export.md describes the format, and what becomes of their files")
+	return errors.New("this is not a klatch export. Exports of other chat servers must be converted first: docs/export.md describes the format, and what becomes of their files")
 }
 
 // check reads the whole export, as an import does.
@@ -146,7 +146,7 @@ func (f *importFile) check(ctx context.Context, c *cli.Context) (importResult, e
 	total := eventsOf(in.Header())
 	for err == nil && ctx.Err() == nil {
 		_, err = in.Next()
-		progress.events("import, dry", in.Events(), total)
+		progress.events("import, dry run", in.Events(), total)
 	}
 	if err == nil {
 		err = ctx.Err()
@@ -194,7 +194,7 @@ func (f *importFile) whole(ctx context.Context, c *cli.Context) (h portable.Head
 	progress := newProgress(c.App.ErrWriter)
 	defer progress.End()
 	relay := portable.NewRelay()
-	if _, err := io.Copy(io.MultiWriter(relay, progress.of("import, first reading", relay), untilEnd{ctx}), f.file); err != nil {
+	if _, err := io.Copy(io.MultiWriter(relay, progress.of("import, checking", relay), untilEnd{ctx}), f.file); err != nil {
 		return h, err
 	}
 	if _, err := relay.Close(); err != nil {

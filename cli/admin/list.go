@@ -31,7 +31,7 @@ type page struct {
 	Next  *string           `json:"next"`
 }
 
-var errNoProgress = errors.New("the node gives the same page again and again")
+var errNoProgress = errors.New("the node keeps returning the same page")
 
 // pages reads a list from a cursor until its end, or until it has limit items. It returns
 // the next cursor, or "" at the end.
@@ -80,7 +80,7 @@ func (n *adminNode) page(ctx context.Context, list target, after string, limit i
 		return p, err
 	}
 	if err := json.Unmarshal(answer, &p); err != nil {
-		return p, fmt.Errorf("read the node's answer: %w", err)
+		return p, fmt.Errorf("read the node's response: %w", err)
 	}
 	return p, nil
 }
@@ -97,7 +97,7 @@ func writeList[T any](e *adminCommand, list target, columns []terminal.Column[T]
 	next, err := e.pages(list, func(item json.RawMessage) error {
 		var v T
 		if err := json.Unmarshal(item, &v); err != nil {
-			return fmt.Errorf("read the node's answer: %w", err)
+			return fmt.Errorf("read the node's response: %w", err)
 		}
 		return t.Add(&v)
 	})
@@ -107,7 +107,7 @@ func writeList[T any](e *adminCommand, list target, columns []terminal.Column[T]
 	if err := t.End(); err != nil || next == "" {
 		return err
 	}
-	_, err = fmt.Fprintf(e.App.ErrWriter, "klatch: there is more: --%s %s\n", e.cursorFlag(), terminal.Printable(next))
+	_, err = fmt.Fprintf(e.App.ErrWriter, "klatch: more results: --%s %s\n", e.cursorFlag(), terminal.Printable(next))
 	return err
 }
 

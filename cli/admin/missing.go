@@ -70,7 +70,7 @@ func (m *missingFiles) report(c *cli.Context, verdict, remedy string) error {
 	}
 	table := terminal.NewTabwriter(c.App.ErrWriter)
 	_, err := io.WriteString(table, strings.Join(lines, "\n")+"\n")
-	return errors.Join(fmt.Errorf("%s: %d files of messages are missing. %s", verdict, m.Count, remedy), err, table.Flush())
+	return errors.Join(fmt.Errorf("%s: %d attachments are missing. %s", verdict, m.Count, remedy), err, table.Flush())
 }
 
 func missingOf(s backup.Summary) missingFiles {

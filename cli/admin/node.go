@@ -43,14 +43,14 @@ func nodeOf(c *cli.Context) (*adminNode, error) {
 	}
 	u, err := url.Parse(c.String("url"))
 	if err != nil || u.Host == "" || (u.Scheme != "http" && u.Scheme != "https") {
-		return nil, terminal.UsageErrorf(c, "--url: %q is no address of a node: write https://HOST or http://HOST:PORT", c.String("url"))
+		return nil, terminal.UsageErrorf(c, "--url: %q is not a valid node URL: write https://HOST or http://HOST:PORT", c.String("url"))
 	}
 	token := c.String("token")
 	if token == "" {
 		return nil, terminal.UsageErrorf(c, "--url needs the token of an administrator: set KLATCH_TOKEN")
 	}
 	if u.Scheme == "http" && !isLoopback(u.Hostname()) {
-		fmt.Fprintf(c.App.ErrWriter, "klatch: the token goes to %s in clear text: use https\n", terminal.Printable(u.Host))
+		fmt.Fprintf(c.App.ErrWriter, "klatch: the token is sent to %s in clear text: use https\n", terminal.Printable(u.Host))
 	}
 	return urlNode(u, token), nil
 }
@@ -118,7 +118,7 @@ func (n *adminNode) unreached(err error) error {
 	if errors.As(err, &wrapped) {
 		err = wrapped.Err
 	}
-	return fmt.Errorf("cannot speak with the node %s: %s", n.where, terminal.Printable(err.Error()))
+	return fmt.Errorf("cannot connect to the node %s: %s", n.where, terminal.Printable(err.Error()))
 }
 
 // pause waits before the next attempt: as long as the node asks, from one second to ten.

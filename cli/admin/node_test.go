@@ -99,19 +99,19 @@ func TestStrangeAnswers(t *testing.T) {
 		"redirect": {func(w http.ResponseWriter, r *http.Request) {
 			http.Redirect(w, r, "https://else.example/", http.StatusFound)
 		},
-			"points to https://else.example/"},
-		"page":    {func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(404); fmt.Fprint(w, "<html>") }, "it is no klatch node"},
-		"no code": {func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(409); fmt.Fprint(w, "{}") }, "it is no klatch node"},
-		"no list": {func(w http.ResponseWriter, _ *http.Request) { fmt.Fprint(w, "hello") }, "read the node's answer"},
+			"redirects to https://else.example/"},
+		"page":    {func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(404); fmt.Fprint(w, "<html>") }, "it is not a klatch node"},
+		"no code": {func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(409); fmt.Fprint(w, "{}") }, "it is not a klatch node"},
+		"no list": {func(w http.ResponseWriter, _ *http.Request) { fmt.Fprint(w, "hello") }, "read the node's response"},
 		"cut": {func(w http.ResponseWriter, _ *http.Request) {
 			w.Header().Set("Content-Length", "9")
 			fmt.Fprint(w, "{")
-		}, "cannot speak with the node at"},
+		}, "cannot connect to the node at"},
 		"hostile": {func(w http.ResponseWriter, _ *http.Request) {
 			w.WriteHeader(409)
 			fmt.Fprint(w, `{"code":"conflict","detail":"\u001b[2J"}`)
 		}, `\u001b[2J`},
-		"again": {func(w http.ResponseWriter, _ *http.Request) { fmt.Fprint(w, `{"items":[],"next":"x"}`) }, "the same page again"},
+		"again": {func(w http.ResponseWriter, _ *http.Request) { fmt.Fprint(w, `{"items":[],"next":"x"}`) }, "the same page"},
 	} {
 		n := impostor(t, test.answer)
 		_, err := n.pages(t.Context(), collection("users"), "", 0, func(json.RawMessage) error { return nil })

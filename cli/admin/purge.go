@@ -69,7 +69,7 @@ func purgeOf(e *adminCommand) (in purgeRequest, err error) {
 	case e.IsSet("user") && in.User == "", e.IsSet("room") && in.Room == "":
 		return in, terminal.UsageErrorf(e.Context, "--user or --room is empty: omit it, or give a name")
 	case in == purgeRequest{DryRun: in.DryRun}:
-		return in, terminal.UsageErrorf(e.Context, "say which messages: --user, --room, --after, --before")
+		return in, terminal.UsageErrorf(e.Context, "select messages with --user, --room, --after, --before")
 	case in.After != 0 && in.Before != 0 && in.After >= in.Before:
 		return in, terminal.UsageErrorf(e.Context, "--after is not earlier than --before: no message can match")
 	case in.Before == 0:
@@ -109,7 +109,7 @@ func (e *adminCommand) purge(in purgeRequest) (done purgeEnd, err error) {
 	for {
 		step, err := e.purgeStep(ctx, in)
 		if errors.Is(err, context.Canceled) {
-			return done, fmt.Errorf("interrupted after %d messages: the same command goes on from there", done.Deleted)
+			return done, fmt.Errorf("interrupted after %d messages: run the same command again to continue", done.Deleted)
 		}
 		if err != nil && done.Scanned > 0 {
 			err = fmt.Errorf("after %d messages: %w", done.Deleted, err)
@@ -136,7 +136,7 @@ func (e *adminCommand) purgeStep(ctx context.Context, in purgeRequest) (step eng
 		return step, err
 	}
 	if err := json.Unmarshal(answer, &step); err != nil {
-		return step, fmt.Errorf("read the node's answer: %w", err)
+		return step, fmt.Errorf("read the node's response: %w", err)
 	}
 	return step, nil
 }

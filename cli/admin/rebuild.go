@@ -30,7 +30,7 @@ func rebuild(ctx context.Context, c *cli.Context) error {
 		return err
 	}
 	if runs {
-		return fmt.Errorf("a node runs in %s: stop it first, a rebuild replaces what it works on", c.String("data"))
+		return fmt.Errorf("a node runs in %s: stop it first, because a rebuild replaces its data", c.String("data"))
 	}
 	var done rebuilt
 	if done.Before, err = checked(ctx, c); err != nil {
@@ -96,14 +96,14 @@ func writeRebuilt(w io.Writer, r rebuilt) error {
 		return err
 	}
 	if r.Rebuild.Recovered > 0 {
-		fmt.Fprintf(w, "%d entries of the log made again from their messages\n", r.Rebuild.Recovered)
+		fmt.Fprintf(w, "%d log entries recreated from their messages\n", r.Rebuild.Recovered)
 	}
 	if r.After == nil {
 		_, err := fmt.Fprintf(w, "would rebuild from %d events; nothing was changed\n", r.Rebuild.Events)
 		return err
 	}
 	if r.Rebuild.NewNode != "" {
-		fmt.Fprintf(w, "the node is %s from now on, for others may have events of it that it has lost\n", r.Rebuild.NewNode)
+		fmt.Fprintf(w, "the node's id is now %s, because other nodes may have events that it wrote and lost\n", r.Rebuild.NewNode)
 	}
 	fmt.Fprintf(w, "rebuilt from %d events in %.1f s\n", r.Rebuild.Events, r.Rebuild.Seconds)
 	return writeCheck(w, *r.After)

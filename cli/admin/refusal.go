@@ -30,7 +30,7 @@ func (n *adminNode) explain(err error, t target) error {
 	case errors.As(err, &foreign):
 		return errors.New(terminal.Printable(n.foreign(foreign)))
 	case errors.As(err, &malformed):
-		return fmt.Errorf("read the node's answer: %w", err)
+		return fmt.Errorf("read the node's response: %w", err)
 	}
 	return n.unreached(err)
 }
@@ -47,11 +47,11 @@ func unknown(no *client.Error) (fields []string) {
 
 // foreign describes a response that does not come from a node of this version.
 func (n *adminNode) foreign(e *client.StatusError) string {
-	text := fmt.Sprintf("what answers %s says %s", n.where, e.Status)
+	text := fmt.Sprintf("the server %s returned %s", n.where, e.Status)
 	if e.Location != "" {
-		return fmt.Sprintf("%s and points to %s: name that with --url", text, e.Location)
+		return fmt.Sprintf("%s and redirects to %s: use that as --url", text, e.Location)
 	}
-	return text + ": it is no klatch node, or one of another version"
+	return text + ": it is not a klatch node, or runs another version"
 }
 
 // missing says what does not exist, or is not visible to this administrator.
@@ -72,7 +72,7 @@ func (n *adminNode) sentence(no *client.Error, t target) string {
 			return cmp.Or(t.missing(fields...), detail)
 		}
 	case engine.CodeUnauthorized:
-		return fmt.Sprintf("the node %s does not take this token: %s; POST /api/v1/login answers a new one", n.where, detail)
+		return fmt.Sprintf("the node %s rejected this token: %s; POST /api/v1/login returns a new one", n.where, detail)
 	case engine.CodeForbidden:
 		if n.rest.Token != "" {
 			return fmt.Sprintf("%s: --url needs the token of an administrator; --data on the node's machine needs none", detail)

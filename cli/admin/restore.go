@@ -19,7 +19,7 @@ func restoreCommand() *cli.Command {
 	return storeCommand(&cli.Command{
 		Name: "restore", Usage: "create the data directory of a new node from a backup, or bring back one room", ArgsUsage: "BACKUP",
 		Description: "BACKUP is a directory, a file with a tar stream, or - for a tar stream on standard input. It is verified first. --data must be missing or empty. The node that starts there is a new node with all data of the backup: " +
-			"users stay signed in, and a cluster sends it all later events. If the backup lacks files of messages, the command restores the rest, lists them, and exits with 1.\n\n" +
+			"users stay signed in, and a cluster sends it all later events. If the backup lacks attachments, the command restores the rest, lists them, and exits with 1.\n\n" +
 			"The backup's configuration is stored in restored/ in the data directory. It has no effect until you name it with --config; then the node joins the old node's cluster.\n\n" +
 			"With --room, the node that runs in --data gets that room back, as a new one with its messages, files and members. This needs space for twice the backup's store, and the room's files in TMPDIR or, if that does not exist, in --data. If the room was restored before, it only gets back the files that it lacks.\n\n" +
 			"Examples:\n   klatch admin restore /var/backups/klatch/monday --data /var/lib/klatch\n" +
@@ -48,7 +48,7 @@ func runRestore(ctx context.Context, c *cli.Context) error {
 		return restoreRoom(ctx, c)
 	}
 	if c.IsSet("as") {
-		return terminal.UsageErrorf(c, "--as names a room: add --room")
+		return terminal.UsageErrorf(c, "--as requires --room")
 	}
 	sum, origin, err := restore(ctx, c, c.Args().First(), data)
 	if err != nil {
@@ -62,7 +62,7 @@ func runRestore(ctx context.Context, c *cli.Context) error {
 		return errors.Join(err, incomplete(c, sum, restoreRemedy))
 	}
 	fmt.Fprintf(c.App.Writer, "%s has %d events of node %s, and is node %s\n", data, sum.Events, sum.Node, origin)
-	fmt.Fprintf(c.App.ErrWriter, "Start it by klatch serve --data %s, with --config %s if it is to run as the old node did.\n"+
+	fmt.Fprintf(c.App.ErrWriter, "Start it with klatch serve --data %s, with --config %s if it is to run as the old node did.\n"+
 		"In a cluster, if the old node will not return, make the others forget it: klatch cluster leave --node %s\n",
 		data, filepath.Join(data, "restored", "settings.yaml"), sum.Node)
 	return incomplete(c, sum, restoreRemedy)

@@ -120,7 +120,7 @@ func roomOfBackup(s *storage.Store, typed string) (id engine.ID, name string, er
 		switch {
 		case err != nil:
 		case len(rooms) > 1:
-			err = fmt.Errorf("the backup has several rooms %q: name one by its id %v", typed, rooms)
+			err = fmt.Errorf("the backup has several rooms %q: specify one by its id %v", typed, rooms)
 		case len(rooms) == 1:
 			id = rooms[0]
 		default: // a name with a suffix

@@ -23,7 +23,7 @@ func roomAddCommand() *cli.Command {
 	return newCommand(&cli.Command{
 		Name: "add", Usage: "create a room", ArgsUsage: "NAME",
 		Description: "A NAME with spaces or other characters than a-z, 0-9, - _ and . is the room's title: the name for links and commands is derived from it, and printed.\n\n" +
-			"Examples:\n   klatch admin room add \"Team Nord\" --owner ada\n   klatch admin room add lobby --owner ada --topic \"all and sundry\"\n   klatch admin room add den --owner ada --private\n   klatch admin room add \"Blue bike\" --key order-7",
+			"Examples:\n   klatch admin room add \"Team Nord\" --owner ada\n   klatch admin room add lobby --owner ada --topic \"general chat\"\n   klatch admin room add den --owner ada --private\n   klatch admin room add \"Blue bike\" --key order-7",
 		Flags: []cli.Flag{
 			&cli.StringFlag{Name: "owner", Usage: "the `USER` who becomes its owner and first member"},
 			&cli.StringFlag{Name: "topic", Usage: "`TEXT` that describes the room"},
@@ -36,7 +36,7 @@ func roomAddCommand() *cli.Command {
 func addRoom(e *adminCommand) error {
 	n := newRoom{Name: e.Args().First(), Topic: e.String("topic"), Private: e.Bool("private"), Owner: username(e.String("owner")), Key: e.String("key")}
 	if n.Owner == "" && n.Key == "" {
-		return terminal.UsageErrorf(e.Context, "name the room's --owner")
+		return terminal.UsageErrorf(e.Context, "--owner is required")
 	}
 	if strings.ContainsFunc(engine.NormalName(n.Name), notInNames) {
 		n.Name, n.Title = "", n.Name

@@ -88,7 +88,7 @@ func (e *adminCommand) look(ctx context.Context, view statsView) error {
 	}
 	var now seenStats
 	if err := json.Unmarshal(answer, &now); err != nil {
-		return fmt.Errorf("read the node's answer: %w", err)
+		return fmt.Errorf("read the node's response: %w", err)
 	}
 	return view.show(answer, &now, time.Now())
 }

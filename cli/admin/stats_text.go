@@ -93,7 +93,7 @@ func (s *seenStats) writes() string {
 	if s.Store.Refusing {
 		return "refuses writes: see the node's log"
 	}
-	return "takes writes"
+	return "accepts writes"
 }
 
 // index says how far the search index is, if searches notice.

@@ -41,7 +41,7 @@ func parseSpan(text string) (time.Duration, error) {
 		}
 	}
 	if err != nil || d <= 0 || d > longestSpan {
-		return 0, fmt.Errorf("%q is not a length of time: write 90m, 12h, 30d or 2w", text)
+		return 0, fmt.Errorf("%q is not a valid duration: write 90m, 12h, 30d or 2w", text)
 	}
 	return d, nil
 }
@@ -58,7 +58,7 @@ func parseMoment(text string, now time.Time) (time.Time, error) {
 	}
 	d, err := parseSpan(text)
 	if err != nil {
-		return time.Time{}, fmt.Errorf("%q is not a time: write 2026-01-31, \"2026-01-31 12:00\" (UTC), 2026-01-31T12:00:00+01:00, or how long ago: 90m, 12h, 30d", text)
+		return time.Time{}, fmt.Errorf("%q is not a valid time: write 2026-01-31, \"2026-01-31 12:00\" (UTC), 2026-01-31T12:00:00+01:00, or how long ago: 90m, 12h, 30d", text)
 	}
 	return now.Add(-d).UTC(), nil
 }

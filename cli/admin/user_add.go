@@ -28,7 +28,7 @@ func userAddCommand() *cli.Command {
 		Flags: append([]cli.Flag{
 			&cli.StringFlag{Name: "display-name", Usage: "`TEXT` to show in place of the name"},
 			&cli.StringFlag{Name: "role", Usage: "role on the server: `user|admin`", Value: "user"},
-			&cli.BoolFlag{Name: "bot", Usage: "an account for a program, which signs in with tokens only"},
+			&cli.BoolFlag{Name: "bot", Usage: "a bot account, which signs in with tokens only"},
 			&cli.StringFlag{Name: "sub", Usage: "the `SUBJECT` of your backend's JWTs for this account, which has no password; other commands then accept sub:SUBJECT"},
 		}, passwordFlags()...),
 	}, addUser)

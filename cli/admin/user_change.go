@@ -48,7 +48,7 @@ func userRenameCommand() *cli.Command {
 			change.Username, became = &name, "is now "+name
 		}
 		if change == (accountChange{}) {
-			return terminal.UsageErrorf(e.Context, "name what to change: a NAME, --display-name, or both")
+			return terminal.UsageErrorf(e.Context, "nothing to change: give a NAME, --display-name, or both")
 		}
 		return e.changeUser(change, became)
 	})

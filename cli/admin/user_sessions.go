@@ -34,7 +34,7 @@ func userRevokeCommand() *cli.Command {
 		user, session := e.Args().First(), e.Args().Get(1)
 		switch {
 		case e.Bool("all") == (session != ""):
-			return terminal.UsageErrorf(e.Context, "name a SESSION from klatch admin user sessions, or add --all")
+			return terminal.UsageErrorf(e.Context, "give a SESSION from klatch admin user sessions, or add --all")
 		case session == "":
 			return e.change("DELETE", sessionsOf(user), nil, "every sign-in of %s has ended", user)
 		}

@@ -16,7 +16,7 @@ import (
 func verifyCommand() *cli.Command {
 	return longCommand(&cli.Command{
 		Name: "verify", Usage: "check that a backup is complete and undamaged", ArgsUsage: "BACKUP",
-		Description: "Reads all of BACKUP: a directory, a file with a tar stream, or - for a tar stream on standard input. The exit code is 1 if it is damaged, or lacks files of messages.\n\n" +
+		Description: "Reads all of BACKUP: a directory, a file with a tar stream, or - for a tar stream on standard input. The exit code is 1 if it is damaged, or lacks attachments.\n\n" +
 			"Examples:\n   klatch admin backup verify /var/backups/klatch/monday\n   zstd -dc monday.tar.zst | klatch admin backup verify -",
 	}, runVerify)
 }

@@ -18,10 +18,10 @@ var ownPaths = []string{"api", "socket.io", "healthz", "readyz", "signin"}
 func setBasePath(c *Config, text string) error {
 	base := strings.TrimRight(text, "/")
 	if base != "" && !plainPath.MatchString(base) {
-		return fmt.Errorf("%q is not a path that works everywhere: write /chat, of letters, digits and -._~", text)
+		return fmt.Errorf("%q is not a valid base path: write a path such as /chat, with only letters, digits and -._~", text)
 	}
 	if first, _, _ := strings.Cut(strings.TrimPrefix(base, "/"), "/"); slices.Contains(ownPaths, first) {
-		return fmt.Errorf("/%s is a path of klatch's own: choose another one", first)
+		return fmt.Errorf("/%s is reserved by klatch: choose another path", first)
 	}
 	c.BasePath = base
 	return nil

@@ -31,9 +31,9 @@ func (c *Config) finishCluster() error {
 	case !inside && c.ClusterKey.IsZero():
 		return cluster.ErrNoKey
 	case c.ClusterAddr == c.Addr && !ephemeral(c.Addr), c.ClusterAddr == c.OpsAddr && !ephemeral(c.OpsAddr):
-		return fmt.Errorf("--cluster-addr is %s like another address: gossip and links need a port of their own", c.ClusterAddr)
+		return fmt.Errorf("--cluster-addr %s is also used by another setting: gossip and links need their own port", c.ClusterAddr)
 	case inside && far >= 0:
-		return fmt.Errorf("--join %s is another machine, and cannot reach --cluster-addr %s: name an address that it can", c.Join[far], c.ClusterAddr)
+		return fmt.Errorf("--join %s is another machine, and cannot reach --cluster-addr %s: use an address that it can reach", c.Join[far], c.ClusterAddr)
 	}
 	return nil
 }
@@ -42,9 +42,9 @@ func (c *Config) finishCluster() error {
 func (c *Config) finishAlone() error {
 	switch {
 	case c.ClusterAdvertise != "":
-		return errors.New("--cluster-advertise belongs to --cluster-addr: name that too")
+		return errors.New("--cluster-advertise requires --cluster-addr")
 	case c.WriteConcern == engine.DurableMajority:
-		return errors.New("--write-concern majority needs a cluster: name --cluster-addr or --join")
+		return errors.New("--write-concern majority needs a cluster: set --cluster-addr or --join")
 	}
 	return nil
 }

@@ -90,13 +90,13 @@ func (c *Config) finish() error {
 	}
 	switch {
 	case (c.TLSCert == "") != (c.TLSKey == ""):
-		return errors.New("--tls-cert and --tls-key come together: name both or neither")
+		return errors.New("--tls-cert and --tls-key must be set together")
 	case c.TLSCert != "" && len(c.ACMEDomains) > 0:
-		return errors.New("--acme-domain and --tls-cert are two ways to one certificate: name one of them")
+		return errors.New("--acme-domain and --tls-cert are mutually exclusive: set only one of them")
 	case len(c.ACMEDomains) == 0 && (c.ACMEDirectory != "" || c.ACMEEmail != ""):
-		return errors.New("--acme-directory and --acme-email belong to --acme-domain: name that too")
+		return errors.New("--acme-directory and --acme-email require --acme-domain")
 	case c.OpsAddr != "" && c.OpsAddr == c.Addr && !ephemeral(c.Addr):
-		return fmt.Errorf("--addr and --ops-addr are both %s: metrics need an address of their own", c.Addr)
+		return fmt.Errorf("--addr and --ops-addr are both %s: metrics need a separate address", c.Addr)
 	case c.Memory < minMemory:
 		return fmt.Errorf("--memory must be at least %d MiB", minMemory>>20)
 	case c.MaxMessage < 1 || c.MaxMessage > maxMessage:
@@ -107,7 +107,7 @@ func (c *Config) finish() error {
 		return errors.New("--data must name a directory")
 	}
 	if c.JWTSecret == nil && c.JWKS == "" && (c.JWTIssuer != "" || len(c.JWTAudience) > 0) {
-		return errors.New("--auth-issuer and --auth-audience say which JWTs to accept: name --auth-jwks or --auth-jwt-secret too")
+		return errors.New("--auth-issuer and --auth-audience require --auth-jwks or --auth-jwt-secret")
 	}
 	if err := c.OIDC.finish(); err != nil {
 		return err

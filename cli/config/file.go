@@ -61,7 +61,7 @@ func readAtMost(name string, limit int64) ([]byte, error) {
 	defer f.Close()
 	data, err := io.ReadAll(io.LimitReader(f, limit+1))
 	if err == nil && int64(len(data)) > limit {
-		err = fmt.Errorf("%s is larger than %d KiB: it is no file of settings, which are lines of the form key: value", name, limit>>10)
+		err = fmt.Errorf("%s is larger than %d KiB: it is not a configuration file, which has lines of the form key: value", name, limit>>10)
 	}
 	return data, err
 }
@@ -100,7 +100,7 @@ func parseDocument(data []byte) (*yaml.Node, error) {
 		return nil, err
 	}
 	if err := d.Decode(&more); !errors.Is(err, io.EOF) {
-		return nil, errors.New("holds more than one YAML document")
+		return nil, errors.New("contains more than one YAML document")
 	}
 	root := doc.Content[0]
 	if root.Kind == yaml.ScalarNode && root.Tag == "!!null" {
@@ -146,7 +146,7 @@ func joinTexts(items []*yaml.Node) (string, error) {
 }
 
 func (s shape) String() string {
-	return [...]string{"text (put quotes around it)", "a size, such as 16KiB", "a number", "a list of texts", "on or off", "text (put quotes around it)"}[s]
+	return [...]string{"a string (put quotes around it)", "a size, such as 16KiB", "a number", "a list of strings", "on or off", "a string (put quotes around it)"}[s]
 }
 
 func describe(n *yaml.Node) string {
@@ -160,7 +160,7 @@ func describe(n *yaml.Node) string {
 	case n.Tag == "!!int" || n.Tag == "!!float":
 		return "the number " + n.Value
 	case n.Tag == "!!bool":
-		return "the truth value " + n.Value
+		return "the boolean " + n.Value
 	}
 	return fmt.Sprintf("%q", n.Value)
 }

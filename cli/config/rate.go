@@ -25,7 +25,7 @@ func parseRate(text string) (engine.Rate, error) {
 	}
 	m := rateForm.FindStringSubmatch(text)
 	if m == nil {
-		return engine.Rate{}, fmt.Errorf("%q is not a rate: write 20/s, 20/s,burst=60 or off", text)
+		return engine.Rate{}, fmt.Errorf("%q is not a valid rate: write 20/s, 20/s,burst=60 or off", text)
 	}
 	count, err := positive(m[1])
 	if err != nil {

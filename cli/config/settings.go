@@ -65,7 +65,7 @@ var Settings = []setting{
 		Usage: "address under which other nodes reach --cluster-addr, if it differs: behind NAT, or in a container with published ports",
 		Set:   setClusterAdvertise},
 	{Name: "join", Shape: ListShape, Value: "HOST[:PORT],...",
-		Usage: "members of the cluster; one that answers is enough",
+		Usage: "members of the cluster; one reachable member is enough",
 		Set:   setJoin},
 	{Name: "cluster-key", Shape: secretShape, Value: "KEY",
 		Usage: "secret of all nodes of the cluster, required unless all are on loopback; klatch cluster key prints a new one; better in the environment, because other users of the machine can see flags",
@@ -74,37 +74,37 @@ var Settings = []setting{
 		Usage: "nodes that have a write on disk when it is acknowledged: this node (local), one peer too (one), or more than half of all members (majority)",
 		Set:   setWriteConcern},
 	{Name: "heartbeat-interval", Value: "DURATION", Fallback: "25s",
-		Usage: "silence of a real-time connection before the node sends a ping",
+		Usage: "idle time of a real-time connection before the node sends a ping",
 		Set:   func(c *Config, text string) error { return setDuration(&c.HeartbeatInterval, text) }},
 	{Name: "heartbeat-timeout", Value: "DURATION", Fallback: "20s",
-		Usage: "time to answer the ping",
+		Usage: "timeout for the response to a ping",
 		Set:   func(c *Config, text string) error { return setDuration(&c.HeartbeatTimeout, text) }},
 	{Name: "compression", Shape: switchShape, Value: "SWITCH", Fallback: "off",
 		Usage: "on compresses WebSocket messages for clients that support it: fewer bytes, more CPU",
 		Set:   func(c *Config, text string) error { return setSwitch(&c.Compression, text) }},
 	{Name: "max-connections", Shape: countShape, Value: "N", Derived: "from the descriptor limit",
-		Usage: "most real-time connections of this node",
+		Usage: "maximum number of real-time connections of this node",
 		Set:   setMaxConnections},
 	{Name: "max-user-connections", Live: true, Shape: countShape, Value: "N", Fallback: "100",
-		Usage: "most real-time connections of one user; 0 is no limit",
+		Usage: "maximum number of real-time connections of one user; 0 is no limit",
 		Set:   func(c *Config, text string) error { return setCount(&c.MaxUserConnections, text) }},
 	{Name: "max-address-connections", Live: true, Shape: countShape, Value: "N", Fallback: "0",
-		Usage: "most real-time connections of one address; 0 is no limit",
+		Usage: "maximum number of real-time connections of one address; 0 is no limit",
 		Set:   func(c *Config, text string) error { return setCount(&c.MaxAddressConnections, text) }},
 	{Name: "rate-limit", Live: true, Value: "RATE", Fallback: "20/s,burst=60",
 		Usage: "rate limit of one user's frames and writing requests; off for benchmarks and trusted networks",
 		Set:   func(c *Config, text string) (err error) { c.UserRate, err = parseRate(text); return err }},
 	{Name: "max-message", Shape: sizeShape, Value: "SIZE", Fallback: "16KiB",
-		Usage: "largest body of a message",
+		Usage: "maximum size of a message's body",
 		Set:   setMaxMessage},
 	{Name: "max-upload", Shape: sizeShape, Value: "SIZE", Fallback: "32MiB",
-		Usage: "largest file that people may upload",
+		Usage: "maximum size of an uploaded file",
 		Set:   func(c *Config, text string) (err error) { c.MaxUpload, err = parseSize(text); return err }},
 	{Name: "user-quota", Shape: sizeShape, Value: "SIZE", Fallback: "0",
-		Usage: "most that the files of one user may take; 0 is no limit",
+		Usage: "storage quota for the files of one user; 0 is no limit",
 		Set:   func(c *Config, text string) (err error) { c.UserQuota, err = parseSize(text); return err }},
 	{Name: "files-quota", Shape: sizeShape, Value: "SIZE", Fallback: "0",
-		Usage: "most that all files of this node may take; 0 is no limit but the disk, of which a part stays free",
+		Usage: "storage quota for all files of this node; 0 is no limit except the disk, part of which stays free",
 		Set:   func(c *Config, text string) (err error) { c.FilesQuota, err = parseSize(text); return err }},
 	{Name: "files-bucket", Value: "URL",
 		Usage: "keep files in this bucket of an S3 server, https://SERVER/BUCKET[/PREFIX], the same on all nodes, and not on each node's disk; AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY have the credentials",
@@ -149,10 +149,10 @@ var Settings = []setting{
 		Usage: "accepted values of aud in JWTs; unset: any, including tokens that the issuer makes for other apps",
 		Set:   setJWTAudience},
 	{Name: "oidc-issuer", Value: "URL",
-		Usage: "let people sign in at this OpenID Connect provider, as its iss names it; without --oidc-allowed-domains, --oidc-allowed-claims or --oidc-invite-only, everybody whom it lets in gets an account",
+		Usage: "let people sign in at this OpenID Connect provider, as its iss names it; without --oidc-allowed-domains, --oidc-allowed-claims or --oidc-invite-only, everybody who can sign in there gets an account",
 		Set:   setOIDCIssuer},
 	{Name: "oidc-client-id", Value: "ID",
-		Usage: "this server's name at the provider, which must know the redirect address https://HOST/signin/callback",
+		Usage: "this server's client ID at the provider, which must know the redirect URI https://HOST/signin/callback",
 		Set:   func(c *Config, text string) error { c.OIDC.ClientID = text; return nil }},
 	{Name: "oidc-client-secret", Shape: secretShape, Value: "SECRET",
 		Usage: "the secret of --oidc-client-id; better in the environment or in the file, because other users of the machine can see flags",
@@ -211,10 +211,10 @@ func SettingNames() []string {
 func SetAddr(addr *string, text string) error {
 	host, port, err := net.SplitHostPort(text)
 	if err != nil || strings.ContainsFunc(host, notInHost) {
-		return fmt.Errorf("%q is not an address: write HOST:PORT, such as 127.0.0.1:8080 or :8080", text)
+		return fmt.Errorf("%q is not a valid address: write HOST:PORT, such as 127.0.0.1:8080 or :8080", text)
 	}
 	if _, err := strconv.ParseUint(port, 10, 16); err != nil {
-		return fmt.Errorf("%q is not a port: it is a number from 0 to 65535", port)
+		return fmt.Errorf("%q is not a valid port: write a number from 0 to 65535", port)
 	}
 	*addr = text
 	return nil
@@ -257,7 +257,7 @@ const minHeartbeat = time.Second
 func setDuration(d *time.Duration, text string) error {
 	v, err := time.ParseDuration(text)
 	if err != nil {
-		return fmt.Errorf("%q is not a duration: write 25s or 1m30s", text)
+		return fmt.Errorf("%q is not a valid duration: write 25s or 1m30s", text)
 	}
 	if v < minHeartbeat {
 		return fmt.Errorf("%s is too short: at least %s", text, minHeartbeat)
@@ -281,7 +281,7 @@ func setSwitch(on *bool, text string) error {
 func setCount(n *int, text string) error {
 	v, err := strconv.ParseUint(text, 10, 31)
 	if err != nil {
-		return fmt.Errorf("%q is not a count: write a number from 0 up", text)
+		return fmt.Errorf("%q is not a valid count: write 0 or a positive number", text)
 	}
 	*n = int(v)
 	return nil
@@ -292,7 +292,7 @@ func setMaxConnections(c *Config, text string) error {
 		return err
 	}
 	if c.MaxConnections == 0 {
-		return errors.New("0 connections would serve nobody")
+		return errors.New("the limit must be at least 1 connection")
 	}
 	return nil
 }
@@ -312,7 +312,7 @@ func setTrustedProxies(c *Config, text string) error {
 		word = strings.TrimSpace(word)
 		prefixes, err := parseNetwork(word)
 		if err != nil {
-			return fmt.Errorf("%q is not a network: write 10.0.0.0/8, an address, loopback or none", word)
+			return fmt.Errorf("%q is not a valid network: write 10.0.0.0/8, an address, loopback or none", word)
 		}
 		c.TrustedProxies = append(c.TrustedProxies, prefixes...)
 	}
@@ -322,10 +322,10 @@ func setTrustedProxies(c *Config, text string) error {
 func setPublicURL(c *Config, text string) error {
 	u, err := url.Parse(text)
 	if err != nil || u.Scheme != "http" && u.Scheme != "https" || u.Host == "" || u.User != nil || u.RawQuery != "" || u.Fragment != "" {
-		return fmt.Errorf("%q is not the address of a page: write https://chat.example.org", text)
+		return fmt.Errorf("%q is not a valid public URL: write https://chat.example.org", text)
 	}
 	if _, err := weborigin.Of(u); err != nil {
-		return fmt.Errorf("%q is not the address of a page: %w", text, err)
+		return fmt.Errorf("%q is not a valid public URL: %w", text, err)
 	}
 	c.PublicURL = strings.TrimRight(text, "/")
 	return nil

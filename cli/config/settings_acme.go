@@ -25,7 +25,7 @@ func setACMEDomains(c *Config, text string) error {
 		c.ACMEDomains = append(c.ACMEDomains, domain)
 	}
 	if len(c.ACMEDomains) > maxACMEDomains {
-		return fmt.Errorf("%d names are more than %d", len(c.ACMEDomains), maxACMEDomains)
+		return fmt.Errorf("%d names are too many: the limit is %d", len(c.ACMEDomains), maxACMEDomains)
 	}
 	return nil
 }
@@ -34,7 +34,7 @@ func setACMEDomains(c *Config, text string) error {
 func acmeName(word string) (string, error) {
 	name, err := idna.Lookup.ToASCII(word)
 	if err != nil || !strings.Contains(strings.Trim(name, "."), ".") || net.ParseIP(name) != nil || strings.HasSuffix(name, ".") {
-		return "", fmt.Errorf("%q is not the name of a host: write chat.example.com; addresses and *.example.com get no certificate this way", word)
+		return "", fmt.Errorf("%q is not a valid host name: write chat.example.com; IP addresses and wildcards are not supported", word)
 	}
 	return name, nil
 }

@@ -50,14 +50,14 @@ func memberAddress(word string) (string, error) {
 	if err != nil {
 		host, port = strings.TrimSuffix(strings.TrimPrefix(word, "["), "]"), strconv.Itoa(cluster.DefaultPort)
 		if _, err := netip.ParseAddr(host); err != nil && strings.ContainsAny(host, ":[]") {
-			return "", fmt.Errorf("%q is not an address: write HOST or HOST:PORT", word)
+			return "", fmt.Errorf("%q is not a valid address: write HOST or HOST:PORT", word)
 		}
 	}
 	if n, err := strconv.ParseUint(port, 10, 16); err != nil || n == 0 {
-		return "", fmt.Errorf("%q is not a port: it is a number from 1 to 65535", port)
+		return "", fmt.Errorf("%q is not a valid port: write a number from 1 to 65535", port)
 	}
 	if host == "" {
-		return "", fmt.Errorf("%q names no host: write HOST or HOST:PORT", word)
+		return "", fmt.Errorf("%q has no host: write HOST or HOST:PORT", word)
 	}
 	return net.JoinHostPort(host, port), nil
 }

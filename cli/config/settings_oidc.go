@@ -28,7 +28,7 @@ func setOIDCIssuer(c *Config, text string) error {
 func (o *OIDC) finish() error {
 	switch {
 	case o.Issuer == "" && (o.ClientID != "" || o.ClientSecret != ""):
-		return errors.New("--oidc-client-id and --oidc-client-secret belong to --oidc-issuer: name that too")
+		return errors.New("--oidc-client-id and --oidc-client-secret require --oidc-issuer")
 	case o.Issuer != "" && (o.ClientID == "" || o.ClientSecret == ""):
 		return errors.New("--oidc-issuer needs --oidc-client-id and --oidc-client-secret, which the provider gives to a confidential web client")
 	case o.Issuer == "" || o.Name != "":

@@ -23,7 +23,7 @@ func (r *OIDCRules) Restricted() bool { return len(r.Domains) > 0 || len(r.Claim
 
 func (r *OIDCRules) finish(issuer string) error {
 	if issuer == "" && (r.Restricted() || len(r.Admins) > 0 || len(r.Scopes) > 0) {
-		return errors.New("--oidc-allowed-domains, --oidc-allowed-claims, --oidc-admin-claims, --oidc-invite-only and --oidc-scopes belong to --oidc-issuer: name that too")
+		return errors.New("--oidc-allowed-domains, --oidc-allowed-claims, --oidc-admin-claims, --oidc-invite-only and --oidc-scopes require --oidc-issuer")
 	}
 	return nil
 }

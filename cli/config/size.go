@@ -20,10 +20,10 @@ func parseSize(text string) (int64, error) {
 	unit, known := sizeUnits[strings.ToLower(strings.TrimSpace(text[len(digits):]))]
 	n, err := strconv.ParseUint(digits, 10, 63)
 	if !known || err != nil {
-		return 0, fmt.Errorf("%q is not a size: write bytes as 16384, 16KiB, 256MiB or 1GiB", text)
+		return 0, fmt.Errorf("%q is not a valid size: write bytes as 16384, 16KiB, 256MiB or 1GiB", text)
 	}
 	if int64(n) > math.MaxInt64/unit {
-		return 0, fmt.Errorf("%q is more than any machine has", text)
+		return 0, fmt.Errorf("%q is too large", text)
 	}
 	return int64(n) * unit, nil
 }

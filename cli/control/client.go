@@ -72,7 +72,7 @@ func (o *Client) dial(ctx context.Context, _, _ string) (net.Conn, error) {
 	}
 }
 
-var errStarting = errors.New("a klatch process uses the directory, and does not answer")
+var errStarting = errors.New("a klatch process uses the directory, and does not respond")
 
 // starting reports whether a process uses the directory without answering there.
 func (o *Client) starting() bool {
@@ -116,7 +116,7 @@ func (o *Client) call(method, path string, in, out any) error {
 		return nil
 	}
 	if err := json.NewDecoder(resp.Body).Decode(out); err != nil {
-		return fmt.Errorf("read the node's answer: %w", err)
+		return fmt.Errorf("read the node's response: %w", err)
 	}
 	return nil
 }
@@ -153,7 +153,7 @@ func (o *Client) send(ctx context.Context, method, path, mediaType string, body 
 	defer resp.Body.Close()
 	var no Refusal
 	if err := json.NewDecoder(io.LimitReader(resp.Body, maxRefusal)).Decode(&no); err != nil || no.Detail == "" {
-		return nil, fmt.Errorf("the node in %s answers %s to %s: is it of another version?", o.Data, resp.Status, path)
+		return nil, fmt.Errorf("the node in %s returned %s for %s: it may run another version", o.Data, resp.Status, path)
 	}
 	return nil, errors.New(no.Detail)
 }
@@ -181,15 +181,15 @@ func (o *Client) Unreached(err error) error {
 	case errors.Is(err, context.Canceled):
 		return context.Canceled
 	case errors.Is(err, fs.ErrPermission):
-		return fmt.Errorf("not allowed to speak with the node in %s: be the user that it runs as, or root", o.Data)
+		return fmt.Errorf("permission denied for the node in %s: run this as the node's user, or as root", o.Data)
 	case errors.Is(err, errStarting), errors.Is(err, context.DeadlineExceeded) && o.starting():
 		return fmt.Errorf("%s: %w: try again when it has started or ended, or restart a node whose control socket is gone", o.Data, errStarting)
 	case errors.Is(missing, fs.ErrNotExist):
-		return fmt.Errorf("there is no directory %s: name the node's own with --data", o.Data)
+		return fmt.Errorf("there is no directory %s: set --data to the node's data directory", o.Data)
 	case errors.Is(err, fs.ErrNotExist), errors.Is(err, syscall.ECONNREFUSED), errors.Is(err, syscall.ENOTDIR):
 		return fmt.Errorf("no node runs in %s: start one, or name another directory with --data", o.Data)
 	}
-	return fmt.Errorf("speak with the node in %s: %w", o.Data, err)
+	return fmt.Errorf("connect to the node in %s: %w", o.Data, err)
 }
 
 // Backup requests a backup of the running node. The body is a tar stream.

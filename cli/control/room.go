@@ -63,7 +63,7 @@ func ReadRoom(r *http.Request) (name string, next func() (*engine.Event, error))
 	return r.URL.Query().Get(paramName), func() (*engine.Event, error) {
 		var size [4]byte
 		if _, err := io.ReadFull(body, size[:]); err != nil {
-			return nil, fmt.Errorf("the events end too early: %w", noEOF(err))
+			return nil, fmt.Errorf("the events are truncated: %w", noEOF(err))
 		}
 		n := binary.BigEndian.Uint32(size[:])
 		if n == 0 {
@@ -74,7 +74,7 @@ func ReadRoom(r *http.Request) (name string, next func() (*engine.Event, error))
 		}
 		b := make([]byte, n)
 		if _, err := io.ReadFull(body, b); err != nil {
-			return nil, fmt.Errorf("the events end too early: %w", noEOF(err))
+			return nil, fmt.Errorf("the events are truncated: %w", noEOF(err))
 		}
 		return engine.ParseEvent(b)
 	}

@@ -22,7 +22,7 @@ func (o *Client) Stream(ctx context.Context, path string, in, out any, tell func
 	for {
 		var line StreamLine
 		if err := lines.Decode(&line); err != nil {
-			return fmt.Errorf("the node in %s has not come to the end of it: %w", o.Data, cutOff(err))
+			return fmt.Errorf("the node in %s did not finish the request: %w", o.Data, cutOff(err))
 		}
 		switch {
 		case line.Error != "":

@@ -46,7 +46,7 @@ func TestFullDisk(t *testing.T) {
 		}
 	}
 	_, stderr, code := run(t, "serve", "--data", data, "--addr", "127.0.0.1:0", "--ops-addr", "off")
-	if code != 1 || !strings.Contains(stderr, "is full: ") || !strings.Contains(stderr, "Make room") {
+	if code != 1 || !strings.Contains(stderr, "is full: ") || !strings.Contains(stderr, "Free some space") {
 		t.Errorf("serve: exit code %d: %s", code, stderr)
 	}
 	if left, _ := filepath.Glob(filepath.Join(os.TempDir(), "klatch-check-*")); len(left) > 0 {

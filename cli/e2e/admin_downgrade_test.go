@@ -25,7 +25,7 @@ func TestFilesAfterDowngrade(t *testing.T) {
 	m, _ := postFile(t, ann, "secret.bin", make([]byte, size))
 	checkExport := func() {
 		t.Helper()
-		if said := mustRun(t, "admin", "export", filepath.Join(t.TempDir(), "chat.jsonl"), "--data", n.data); !strings.Contains(said, "exported 4 files") {
+		if said := mustRun(t, "admin", "export", filepath.Join(t.TempDir(), "chat.jsonl"), "--data", n.data); !strings.Contains(said, "exported 4 attachments") {
 			t.Error(said)
 		}
 	}

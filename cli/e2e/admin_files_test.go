@@ -83,7 +83,7 @@ func TestFilesOfMessages(t *testing.T) {
 	}
 
 	export := filepath.Join(t.TempDir(), "chat.jsonl")
-	if said := mustRun(t, "admin", "export", export, "--data", data); !strings.Contains(said, "exported 4 files of messages to ") {
+	if said := mustRun(t, "admin", "export", export, "--data", data); !strings.Contains(said, "exported 4 attachments to ") {
 		t.Error(said)
 	}
 	imported, restored := filepath.Join(t.TempDir(), "data"), filepath.Join(t.TempDir(), "data")
@@ -99,7 +99,7 @@ func TestFilesOfMessages(t *testing.T) {
 	missing := func(when string) {
 		t.Helper()
 		stdout, stderr, code := run(t, "admin", "check", "--data", data)
-		if code != 1 || !strings.Contains(stdout, "Übersicht (final).pdf  missing  tea") || !strings.Contains(stderr, "1 files of messages are missing") {
+		if code != 1 || !strings.Contains(stdout, "Übersicht (final).pdf  missing  tea") || !strings.Contains(stderr, "1 attachments are missing") {
 			t.Errorf("%s, a check of missing files exits with %d: %s%s", when, code, stdout, stderr)
 		}
 	}
@@ -118,7 +118,7 @@ func TestFilesOfMessages(t *testing.T) {
 		t.Fatal(err)
 	}
 	missing("of a stopped node")
-	if _, stderr, _ := run(t, "admin", "export", "--data", data, filepath.Join(t.TempDir(), "rest")); !strings.Contains(stderr, "1 files of messages are missing") {
+	if _, stderr, _ := run(t, "admin", "export", "--data", data, filepath.Join(t.TempDir(), "rest")); !strings.Contains(stderr, "1 attachments are missing") {
 		t.Errorf("an export without a file says %q", stderr)
 	}
 	if stdout, _, code := run(t, "admin", "check", "--rebuild", "--data", data); code != 1 || !strings.Contains(stdout, "missing  tea") {

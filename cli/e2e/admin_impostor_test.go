@@ -41,7 +41,7 @@ func TestPurgeInterrupted(t *testing.T) {
 		}
 		fmt.Fprintf(w, `{"scanned":10,"deleted":4,"next":"c%d"}`, steps)
 	}, "message", "purge", "--user", "mallory", "--yes")
-	if code != 1 || stderr != "klatch: interrupted after 8 messages: the same command goes on from there\n" {
+	if code != 1 || stderr != "klatch: interrupted after 8 messages: run the same command again to continue\n" {
 		t.Errorf("code %d: %s", code, stderr)
 	}
 }
@@ -53,7 +53,7 @@ func TestPurgeEnds(t *testing.T) {
 		steps++
 		fmt.Fprint(w, `{"scanned":10,"deleted":0,"next":"same"}`)
 	}, "message", "purge", "--user", "mallory", "--yes")
-	if code != 1 || steps != 2 || !strings.Contains(stderr, "again and again") {
+	if code != 1 || steps != 2 || !strings.Contains(stderr, "keeps returning the same page") {
 		t.Errorf("code %d after %d steps: %s", code, steps, stderr)
 	}
 }

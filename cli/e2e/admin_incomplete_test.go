@@ -172,7 +172,7 @@ func TestRestoreIntoMountedFiles(t *testing.T) {
 	mustReport(t, []string{"not empty"}, "admin", "restore", saved, "--data", to)
 	mustSucceed(t, os.Remove(stray))
 	mustRun(t, "admin", "restore", saved, "--data", to)
-	if said := mustRun(t, "admin", "check", "--data", to); !strings.Contains(said, "read 1 files") {
+	if said := mustRun(t, "admin", "check", "--data", to); !strings.Contains(said, "read 1 attachments") {
 		t.Error(said)
 	}
 }

@@ -165,7 +165,7 @@ func TestRepairRestoredRoom(t *testing.T) {
 	if named := sweepForAWeek(t, data); named != 3 || len(filesIn(t, data)) != 3 {
 		t.Errorf("the store names %d contents, and %d are left; want all but the avatar", named, len(filesIn(t, data)))
 	}
-	if said := mustRun(t, "admin", "export", filepath.Join(t.TempDir(), "chat.jsonl"), "--data", data); !strings.Contains(said, "exported 3 files") {
+	if said := mustRun(t, "admin", "export", filepath.Join(t.TempDir(), "chat.jsonl"), "--data", data); !strings.Contains(said, "exported 3 attachments") {
 		t.Error(said)
 	}
 	removeContents(t, data)

@@ -231,7 +231,7 @@ func (x *crash) checkHistory() {
 				x.t.Errorf("message %s is torn: %.80q", id, body)
 			}
 			if bodies[body] {
-				x.t.Errorf("%.20q is there twice", body)
+				x.t.Errorf("%.20q appears twice", body)
 			}
 			bodies[body] = true
 		}

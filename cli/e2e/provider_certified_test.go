@@ -196,7 +196,7 @@ func testProviderRules(t *testing.T, dir string, inToken bool) {
 			t.Errorf("%s: %q as %+v, logged: %v", reason, outcome, p.me(), logged(reason))
 		}
 	}
-	if logged("everybody whom the identity provider signs in") {
+	if logged("everybody who can sign in at the identity provider") {
 		t.Error("the node warns although there are rules")
 	}
 

@@ -149,7 +149,7 @@ func TestProviderDown(t *testing.T) {
 	flags, warned := providerFlags("http://"+freeAddress(t)), new(atomic.Bool)
 	flags["log-level"] = "warn"
 	n, _ := startNodeWithLog(t, t.TempDir(), flags, writerFunc(func(line []byte) (int, error) {
-		if strings.Contains(string(line), "everybody whom the identity provider signs in gets an account") {
+		if strings.Contains(string(line), "everybody who can sign in at the identity provider gets an account") {
 			warned.Store(true)
 		}
 		return len(line), nil
@@ -185,7 +185,7 @@ func TestProviderErrors(t *testing.T) {
 	issuer := startProvider(t, callback)
 	for want, change := range map[string]func(c *oidc.Config){
 		"":                                     func(*oidc.Config) {},
-		"they differ by the slash at the end":  func(c *oidc.Config) { c.Issuer += "/" },
+		"they differ by a trailing slash":      func(c *oidc.Config) { c.Issuer += "/" },
 		"does not accept --oidc-client-id":     func(c *oidc.Config) { c.ClientSecret = "other" },
 		"one of the two clocks is wrong":       func(c *oidc.Config) { c.Now = func() time.Time { return time.Now().Add(48 * time.Hour) } },
 		".well-known/openid-configuration: Ge": func(c *oidc.Config) { c.Issuer = "http://" + freeAddress(t) },

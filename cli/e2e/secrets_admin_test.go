@@ -149,7 +149,7 @@ func (l *life) jwtOf(secret string) string {
 // reloads has the node read files with secrets that change, and with such as are wrong.
 func (l *life) reloads() {
 	l.t.Helper()
-	const refused, read = "cannot apply the configuration", "read the configuration again"
+	const refused, read = "cannot apply the configuration", "reloaded the configuration"
 	hang := func(text string, n int) {
 		l.t.Helper()
 		l.fatal(l.cmd.Process.Signal(syscall.SIGHUP))

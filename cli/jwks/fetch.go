@@ -43,11 +43,11 @@ func CheckURL(text string) error {
 func safe(u *url.URL) error {
 	switch {
 	case u.User != nil:
-		return errors.New("the URL must not hold a password")
+		return errors.New("the URL must not contain a password")
 	case u.Scheme == "https", u.Scheme == "http" && private(u.Hostname()):
 		return nil
 	}
-	return fmt.Errorf("the keys of %s must come by https", u.Hostname())
+	return fmt.Errorf("the keys of %s must be fetched over https", u.Hostname())
 }
 
 func private(host string) bool {
@@ -94,14 +94,14 @@ func (s *Source) fetch(ctx context.Context) (keys []key, fresh time.Duration, er
 	}
 	defer resp.Body.Close()
 	if resp.StatusCode != http.StatusOK {
-		return nil, 0, fmt.Errorf("the issuer answers %s", resp.Status)
+		return nil, 0, fmt.Errorf("the issuer returned %s", resp.Status)
 	}
 	data, err := io.ReadAll(io.LimitReader(resp.Body, maxSet+1))
 	if err != nil {
-		return nil, 0, fmt.Errorf("read the answer: %w", err)
+		return nil, 0, fmt.Errorf("read the response: %w", err)
 	}
 	if len(data) > maxSet {
-		return nil, 0, fmt.Errorf("the answer has more than %d KiB", maxSet>>10)
+		return nil, 0, fmt.Errorf("the response has more than %d KiB", maxSet>>10)
 	}
 	keys, err = parseSet(data)
 	return keys, freshness(resp.Header), err

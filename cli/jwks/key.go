@@ -51,7 +51,7 @@ type jwk struct {
 }
 
 var (
-	errKey      = errors.New("not a key of use here")
+	errKey      = errors.New("unsupported key")
 	errTooMany  = fmt.Errorf("more than %d keys", maxKeys)
 	errEmptySet = errors.New("no key that verifies signatures")
 )

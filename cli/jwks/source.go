@@ -25,7 +25,7 @@ var (
 	// ErrMisfit: the key exists, but does not verify this algorithm.
 	ErrMisfit = errors.New("the key is not for this algorithm")
 	// ErrNoAnswer: the key may exist, but the issuer cannot be asked now.
-	ErrNoAnswer = errors.New("the issuer of keys does not answer")
+	ErrNoAnswer = errors.New("the JWKS endpoint does not respond")
 )
 
 // Config configures a Source. URL must have passed CheckURL; the other fields have
@@ -201,11 +201,11 @@ func (s *Source) end(ctx context.Context, keys []key, err error) {
 	switch {
 	case ctx.Err() != nil:
 	case err != nil && had == 0:
-		s.log.Warn("cannot fetch the keys of JWTs, no token of theirs is accepted before", "url", s.url, "err", err)
+		s.log.Warn("cannot fetch the JWKS; its tokens are refused until that succeeds", "url", s.url, "err", err)
 	case err != nil:
-		s.log.Warn("cannot fetch the keys of JWTs, keeping the old ones", "url", s.url, "err", err)
+		s.log.Warn("cannot fetch the JWKS, keeping the old keys", "url", s.url, "err", err)
 	case failed:
-		s.log.Info("fetched the keys of JWTs", "url", s.url, "keys", len(keys))
+		s.log.Info("fetched the JWKS", "url", s.url, "keys", len(keys))
 	}
 }
 

@@ -116,7 +116,7 @@ func (a *acmeCertificates) get(domain string) {
 		a.log.Error("cannot get a certificate; the next handshake tries again", "domain", domain, "err", err)
 		return
 	}
-	a.log.Info("has a certificate", "domain", domain, "until", certificate.Leaf.NotAfter)
+	a.log.Info("obtained a certificate", "domain", domain, "until", certificate.Leaf.NotAfter)
 }
 
 // close cancels requests to the authority. It does not wait long for the library, which may

@@ -80,7 +80,7 @@ func (c *certificate) refreshLocked() {
 		err = c.loadLocked(written)
 	}
 	if err != nil {
-		c.log.Error("cannot read the TLS certificate again, keeping the old one", "err", err)
+		c.log.Error("cannot reload the TLS certificate, keeping the old one", "err", err)
 	}
 }
 

@@ -37,7 +37,7 @@ func TestOperatorOverTheSocket(t *testing.T) {
 		t.Errorf("the figures of a node that has written: %+v", stats)
 	}
 	// The socket has no users' routes, and the public address has no operator.
-	if err := o.Get("/api/v1/me", nil); err == nil || !strings.Contains(err.Error(), "nothing at this path") {
+	if err := o.Get("/api/v1/me", nil); err == nil || !strings.Contains(err.Error(), "no route matches") {
 		t.Errorf("the operator's own account: %v", err)
 	}
 	if status := nodetest.Call(t, "GET", n.public.URL()+"/api/v1/admin/users", "", nil, nil); status != 401 {

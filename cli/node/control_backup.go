@@ -49,7 +49,7 @@ func (a *backupHandler) close() error {
 // replaced files before the backup ends.
 const readTimeout = 5 * time.Minute
 
-var errBackupRuns = errors.New("a backup of this node is under way already, or the node is stopping: try again later")
+var errBackupRuns = errors.New("a backup of this node is already in progress, or the node is stopping: try again later")
 
 func (a *backupHandler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	select {

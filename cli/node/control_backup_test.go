@@ -45,7 +45,7 @@ func TestOneBackupAtATime(t *testing.T) {
 	}
 	defer first.Body.Close()
 	<-h.At
-	if _, err := o.Backup(t.Context(), control.BackupRequest{}); err == nil || !strings.Contains(err.Error(), "under way already") {
+	if _, err := o.Backup(t.Context(), control.BackupRequest{}); err == nil || !strings.Contains(err.Error(), "already in progress") {
 		t.Errorf("a second one: %v", err)
 	}
 	h.Release()

@@ -77,9 +77,9 @@ func (h *controlHandler) inCluster(next http.HandlerFunc) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
 		switch {
 		case h.members == nil:
-			refuse(w, http.StatusConflict, errors.New("this node is in no cluster: it was started with neither --cluster-addr nor --join"))
+			refuse(w, http.StatusConflict, errors.New("this node is not in a cluster: it was started with neither --cluster-addr nor --join"))
 		case !h.members.hasJoined():
-			refuse(w, http.StatusServiceUnavailable, errors.New("this node has just started and still looks for the others: try again in a few seconds"))
+			refuse(w, http.StatusServiceUnavailable, errors.New("this node has just started and is still looking for other nodes: try again in a few seconds"))
 		default:
 			next(w, r)
 		}

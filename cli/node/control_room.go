@@ -106,7 +106,7 @@ func (m *roomMaker) store(next func() (*engine.Event, error)) error {
 			}
 		}
 		if e.Room != m.room && e.Kind != engine.KindRecordSet { // the original points to its successor
-			return errors.New("an event is of another room")
+			return errors.New("an event belongs to another room")
 		}
 		gone, err := m.gone(e.User)
 		if err != nil {
@@ -141,7 +141,7 @@ func (m *roomMaker) gone(user engine.ID) (bool, error) {
 			standing, err = m.engine.Store().Standing(user)
 		}
 		if errors.Is(err, engine.ErrNotFound) {
-			err = fmt.Errorf("the backup is of another chat: this one never had the user %s", user)
+			err = fmt.Errorf("the backup is from another installation: this one never had the user %s", user)
 		}
 		if err != nil {
 			return false, err

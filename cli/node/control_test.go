@@ -91,9 +91,9 @@ func TestWithoutControlSocket(t *testing.T) {
 func TestWhyNobodyAnswers(t *testing.T) {
 	data := t.TempDir()
 	for want, err := range map[string]error{
-		"not allowed to speak with the node": &net.OpError{Err: fs.ErrPermission},
-		"no node runs in":                    &net.OpError{Err: fs.ErrNotExist},
-		"speak with the node in":             errors.New("anything else"),
+		"permission denied for the node": &net.OpError{Err: fs.ErrPermission},
+		"no node runs in":                &net.OpError{Err: fs.ErrNotExist},
+		"connect to the node in":         errors.New("anything else"),
 	} {
 		if got := control.NewClient(data, time.Second).Unreached(err); !strings.Contains(got.Error(), want) {
 			t.Errorf("%v is told as %q, want %q", err, got, want)

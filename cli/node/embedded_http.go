@@ -31,7 +31,7 @@ func (e *Embedded) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	if mount := mountPoint(r.URL.Path, n.basePath); mount != "" {
-		writeProblem(w, http.StatusNotFound, engine.CodeNotFound, fmt.Sprintf("there is nothing at this path. If klatch is mounted at %s, set its BasePath to that: it is %q", mount, n.basePath))
+		writeProblem(w, http.StatusNotFound, engine.CodeNotFound, fmt.Sprintf("no route matches this path. If klatch is mounted at %s, set its BasePath to that: it is %q", mount, n.basePath))
 		return
 	}
 	switch upgrade := strings.EqualFold(r.Header.Get("Upgrade"), "websocket"); {

@@ -63,7 +63,7 @@ func openBucket(ctx context.Context, c config.Config, self string, log *slog.Log
 		err = tryBucket(ctx, b, self, log)
 	}
 	if errors.Is(err, files.ErrUnreachable) {
-		log.Error("the bucket for files does not answer: people can neither send nor open files until it does", "err", err)
+		log.Error("the S3 bucket does not respond: uploads and downloads fail until it does", "err", err)
 		err = nil
 	}
 	if err != nil {
@@ -76,7 +76,7 @@ func tryBucket(ctx context.Context, b *bucket.Bucket, self string, log *slog.Log
 	ctx, cancel := context.WithTimeout(ctx, bucketTimeout)
 	defer cancel()
 	notice := time.AfterFunc(bucketNotice, func() {
-		log.Warn("waiting for the bucket for files: the node starts once it answers, or without it", "timeout", bucketTimeout)
+		log.Warn("waiting for the S3 bucket: the node starts when it responds, or after the timeout", "timeout", bucketTimeout)
 	})
 	defer notice.Stop()
 	if err := b.Check(ctx); err != nil {

@@ -50,7 +50,7 @@ func TestSlowBucket(t *testing.T) {
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
 		line := make([]byte, 1000)
 		n, _ := read.Read(line) // until the node has logged something
-		if !strings.Contains(string(line[:n]), "waiting for the bucket") {
+		if !strings.Contains(string(line[:n]), "waiting for the S3 bucket") {
 			t.Errorf("logged %q", line[:n])
 		}
 		w.WriteHeader(http.StatusForbidden)

@@ -153,12 +153,12 @@ func (f *forwarder) fail(w http.ResponseWriter, r *http.Request, err error) {
 	f.log.Debug("could not forward a request", "request", r.Header.Get("X-Request-Id"), "node", r.URL.Host, "err", err)
 	if errors.Is(err, cluster.ErrTooManyTunnels) {
 		w.Header().Set("Retry-After", "5")
-		http.Error(w, "this node has all the tunnels to others that it can bear", http.StatusServiceUnavailable)
+		http.Error(w, "this node has reached its limit of tunnels to other nodes", http.StatusServiceUnavailable)
 		return
 	}
 	if strings.HasPrefix(r.URL.Path, uploading) {
 		w.Header().Set("Retry-After", "2")
-		http.Error(w, "the node that has the first part of this upload does not answer", http.StatusServiceUnavailable)
+		http.Error(w, "the node that has the first part of this upload does not respond", http.StatusServiceUnavailable)
 		return
 	}
 	w.Header().Set("Content-Type", "application/json")

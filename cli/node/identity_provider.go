@@ -30,7 +30,7 @@ func (n *node) openProvider(c config.OIDC, rules config.OIDCRules, log *slog.Log
 		return nil
 	}
 	if !rules.Restricted() {
-		log.Warn("everybody whom the identity provider signs in gets an account: set --oidc-allowed-domains, --oidc-allowed-claims or --oidc-invite-only", "issuer", c.Issuer)
+		log.Warn("everybody who can sign in at the identity provider gets an account: set --oidc-allowed-domains, --oidc-allowed-claims or --oidc-invite-only", "issuer", c.Issuer)
 	}
 	p := oidc.New(oidc.Config{
 		Issuer: c.Issuer, ClientID: c.ClientID, ClientSecret: c.ClientSecret, UsernameClaim: c.UsernameClaim,

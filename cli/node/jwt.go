@@ -85,7 +85,7 @@ func verifyJWT(rules jwtRules, now func() time.Time) func(token string) (engine.
 		switch {
 		case errors.Is(err, jwks.ErrNoAnswer):
 			return engine.ExternalUser{}, &engine.Error{Code: engine.CodeUnavailable, Err: err, RetryAfter: keysRetry,
-				Message: "cannot verify this token now: the issuer of its key does not answer"}
+				Message: "cannot verify this token now: the issuer of its key does not respond"}
 		case err != nil:
 			return engine.ExternalUser{}, fmt.Errorf("verify JWT: %w%s", err, rules.difference(err, &claims))
 		case claims.Sub == "":
@@ -101,7 +101,7 @@ func (t *jwtRules) difference(err error, c *externalClaims) string {
 	case errors.Is(err, jwt.ErrTokenInvalidIssuer):
 		text := fmt.Sprintf(": the token says %q, --auth-issuer %q", c.Issuer, t.issuer)
 		if strings.TrimSuffix(c.Issuer, "/") == strings.TrimSuffix(t.issuer, "/") {
-			text += "; they differ by the slash at the end"
+			text += "; they differ by a trailing slash"
 		}
 		return text
 	case errors.Is(err, jwt.ErrTokenInvalidAudience):

@@ -64,7 +64,7 @@ func TestVerifyJWT(t *testing.T) {
 		t.Errorf("with another claim of that name: %+v, %v", got, err)
 	}
 	strict := verifyJWT(jwtRules{secret: secret, issuer: "https://id.example", audience: []string{"chat"}}, func() time.Time { return now })
-	if _, err := strict(with("iss", "https://id.example/")); err == nil || !strings.Contains(err.Error(), "they differ by the slash at the end") {
+	if _, err := strict(with("iss", "https://id.example/")); err == nil || !strings.Contains(err.Error(), "they differ by a trailing slash") {
 		t.Errorf("an issuer with a slash: %v", err)
 	}
 

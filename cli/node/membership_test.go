@@ -38,7 +38,7 @@ func TestWhileJoining(t *testing.T) {
 		t.Errorf("readyz answers %d", status)
 	}
 	err = control.NewClient(data, time.Minute).Get("/cluster/members", nil)
-	if err == nil || !strings.Contains(err.Error(), "looks for the others") {
+	if err == nil || !strings.Contains(err.Error(), "looking for other nodes") {
 		t.Errorf("members: %v", err)
 	}
 	select {

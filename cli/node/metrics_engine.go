@@ -33,7 +33,7 @@ var engineMetrics = []metric[engine.Stats]{
 		func(s engine.Stats) engine.Distribution { return s.DeliveryTime }),
 	counter("resumed_sessions", "Sessions resumed from their cursor.",
 		func(s engine.Stats) float64 { return float64(s.Resumed) }),
-	counter("reset_sessions", "Sessions that had to start anew because their cursor was too old.",
+	counter("reset_sessions", "Sessions that were reset because their cursor was too old.",
 		func(s engine.Stats) float64 { return float64(s.Resets) }),
 	counter("replayed_events", "Events read from the log for resumed sessions.",
 		func(s engine.Stats) float64 { return float64(s.ReplayedEvents) }),
@@ -90,19 +90,19 @@ var socketMetrics = []metric[socket.Stats]{
 }
 
 var responseMetrics = []metric[api.Stats]{
-	counter("http_cache_hits", "Answers to GET requests from the response cache.",
+	counter("http_cache_hits", "Responses to GET requests from the response cache.",
 		func(s api.Stats) float64 { return float64(s.Hits) }),
-	counter("http_cache_misses", "Answers read from the store and added to the cache.",
+	counter("http_cache_misses", "Responses read from the store and added to the cache.",
 		func(s api.Stats) float64 { return float64(s.Misses) }),
-	counter("http_cache_joined", "Answers shared with another request that was already reading the same.",
+	counter("http_cache_joined", "Responses shared with another request that was already reading the same.",
 		func(s api.Stats) float64 { return float64(s.Joined) }),
-	counter("http_cache_bypassed", "Answers read from the store without the cache.",
+	counter("http_cache_bypassed", "Responses read from the store without the cache.",
 		func(s api.Stats) float64 { return float64(s.Bypassed) }),
 	counter("http_cache_read_ahead", "Pages read before a client requested them.",
 		func(s api.Stats) float64 { return float64(s.Ahead) }),
-	counter("http_cache_evicted", "Answers evicted to make room for others.",
+	counter("http_cache_evicted", "Responses evicted to make room for others.",
 		func(s api.Stats) float64 { return float64(s.Evicted) }),
-	counter("http_cache_failures", "Failures of the cache itself; the answers came from the store.",
+	counter("http_cache_failures", "Failures of the cache itself; the responses came from the store.",
 		func(s api.Stats) float64 { return float64(s.Failures) }),
 	gauge("http_cache_bytes", "Approximate memory of the response cache.",
 		func(s api.Stats) float64 { return float64(s.Bytes) }),
@@ -143,7 +143,7 @@ var admissionMetrics = []metric[refusedConnections]{
 }
 
 var realtimeMetrics = []metric[realtime.Stats]{
-	counters("frame_errors", "Real-time frames answered with an error, by its code.",
+	counters("frame_errors", "Real-time frames that got an error response, by its code.",
 		[]string{"code"}, func(s realtime.Stats, each series) {
 			for code, n := range s.Failed {
 				each(float64(n), string(code))
@@ -162,7 +162,7 @@ var socketIOMetrics = []metric[realtime.SocketIOStats]{
 var queueMetrics = []metric[listen.Stats]{
 	gauge("http_waiting", "Connections now in the accept queue.",
 		func(s listen.Stats) float64 { return float64(s.Queued) }),
-	counter("http_turned_away", "Connections answered 503 because the accept queue was full.",
+	counter("http_turned_away", "Connections refused with 503 because the accept queue was full.",
 		func(s listen.Stats) float64 { return float64(s.Rejected) }),
 }
 

@@ -19,7 +19,7 @@ var fileMetrics = []metric[files.Stats]{
 }
 
 var fileSyncMetrics = []metric[filesync.Stats]{
-	gauge("cluster_files_missing", "Files that messages name and this node still lacks.",
+	gauge("cluster_files_missing", "Files that messages refer to and this node still lacks.",
 		func(s filesync.Stats) float64 { return float64(s.Missing) }),
 	counter("cluster_files_copied", "Files copied from other nodes.",
 		func(s filesync.Stats) float64 { return float64(s.Copied) }),

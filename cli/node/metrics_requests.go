@@ -21,7 +21,7 @@ func newRequestMetrics(r prometheus.Registerer) *requestMetrics {
 	m := &requestMetrics{
 		seconds: prometheus.NewHistogramVec(prometheus.HistogramOpts{
 			Name:    "klatch_http_request_seconds",
-			Help:    "Time to answer HTTP requests, except real-time ones.",
+			Help:    "Duration of HTTP requests, except real-time ones.",
 			Buckets: []float64{.001, .0025, .005, .01, .025, .05, .1, .25, .5, 1, 2.5, 5},
 		}, []string{"route", "method", "status"}),
 		bytes: prometheus.NewCounter(prometheus.CounterOpts{

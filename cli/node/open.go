@@ -223,7 +223,7 @@ func drain(e *engine.Engine, l *realtimeServer, members *membership, log *slog.L
 		}
 		e.Drain()
 		if err := l.close(ctx); err != nil {
-			log.Warn("not all clients left in time", "err", err)
+			log.Warn("shutdown timeout: not all clients disconnected in time", "err", err)
 		}
 	}
 }

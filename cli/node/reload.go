@@ -48,7 +48,7 @@ func (r *reloader) reload() {
 		return
 	}
 	r.logChanges(written)
-	r.log.Info("read the configuration again")
+	r.log.Info("reloaded the configuration")
 }
 
 // apply puts a configuration in use. The steps that can fail come first.

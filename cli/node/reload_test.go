@@ -304,7 +304,7 @@ func TestReloadOfIssuers(t *testing.T) {
 		t.Errorf("nothing said of the audience:\n%s", said)
 	}
 	expect("for another app", one, 401)
-	if said := n.again("auth-jwks: " + one.URL + "\n"); !strings.Contains(said, "name --auth-audience") {
+	if said := n.again("auth-jwks: " + one.URL + "\n"); !strings.Contains(said, "set --auth-audience") {
 		t.Errorf("no warning of a missing audience:\n%s", said)
 	}
 	expect("of any audience, by keys that are there", one, 200)

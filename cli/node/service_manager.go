@@ -70,7 +70,7 @@ func (m *serviceManager) stopping(n *node) {
 
 func (m *serviceManager) logError(log *slog.Logger, err error) {
 	if err != nil {
-		log.Warn("the service manager does not listen", "err", err)
+		log.Warn("cannot notify the service manager", "err", err)
 	}
 }
 

@@ -74,7 +74,7 @@ func (c *steadyClock) now() time.Time {
 	lasted, confirms := steady.Sub(c.set), c.confirms
 	c.mu.Unlock()
 	if found {
-		c.log.Warn("the clock of this machine was set: messages are dated by the old time until other nodes have the new one, or a node alone had it for ten seconds", "by", wall.Sub(expected).Round(time.Second))
+		c.log.Warn("the system clock jumped: messages use the old time until other nodes have the new one, or for ten seconds on a single node", "by", wall.Sub(expected).Round(time.Second))
 	}
 	same, known := confirms(wall, expected)
 	if !same && (known || lasted < confirmAfter) {

@@ -56,7 +56,7 @@ func (p *Provider) user(ctx context.Context, found *oidc.Provider, source oauth2
 		case err != nil && undecided != "": // a guess would refuse somebody, or leave a role, wrongly
 			return User{}, fmt.Errorf("the ID token has no claim %s, and the userinfo endpoint failed: %w", undecided, err)
 		case err != nil: // the person is known, and lacks only a name
-			p.cfg.Logger.Warn("the provider does not say who somebody is", "issuer", p.cfg.Issuer, "err", err)
+			p.cfg.Logger.Warn("the provider's userinfo request failed", "issuer", p.cfg.Issuer, "err", err)
 		}
 	}
 	text := func(name string) string { return cmp.Or(info.text(name), token.text(name)) }

@@ -18,9 +18,9 @@ func (p *Provider) explainDiscovery(err error) error {
 	if errors.As(err, &other) {
 		how := ""
 		if strings.TrimSuffix(other.Discovered, "/") == strings.TrimSuffix(p.cfg.Issuer, "/") {
-			how = ": they differ by the slash at the end"
+			how = ": they differ by a trailing slash"
 		}
-		return fmt.Errorf("the provider calls itself %q, and --oidc-issuer is %q%s", other.Discovered, p.cfg.Issuer, how)
+		return fmt.Errorf("the provider's issuer is %q, and --oidc-issuer is %q%s", other.Discovered, p.cfg.Issuer, how)
 	}
 	return fmt.Errorf("read %s/.well-known/openid-configuration: %w", strings.TrimSuffix(p.cfg.Issuer, "/"), err)
 }
@@ -35,9 +35,9 @@ func (p *Provider) explainExchange(err error, callback string) error {
 	case "invalid_client", "unauthorized_client":
 		return fmt.Errorf("the provider does not accept --oidc-client-id %q with --oidc-client-secret: %w", p.cfg.ClientID, err)
 	case "invalid_grant":
-		return fmt.Errorf("the provider does not accept its own code: it was used before, or is too old, or the redirect address %s is not registered: %w", callback, err)
+		return fmt.Errorf("the provider does not accept its own code: it was used before, or is too old, or the redirect URI %s is not registered: %w", callback, err)
 	}
-	return fmt.Errorf("the provider gives no ID token: %w", err)
+	return fmt.Errorf("the provider returned no ID token: %w", err)
 }
 
 // explainToken says what to mend if an ID token is not valid.

@@ -108,7 +108,7 @@ func (p *Provider) Finish(ctx context.Context, callback, secret string, query ur
 		return User{}, errors.New("the browser did not begin this sign-in, or more than ten minutes ago: sign in again")
 	}
 	if code := query.Get("error"); code != "" {
-		return User{}, fmt.Errorf("the provider refuses: %s %q", code, query.Get("error_description"))
+		return User{}, fmt.Errorf("the provider returned an error: %s %q", code, query.Get("error_description"))
 	}
 	found, err := p.discover(ctx)
 	if err != nil {
@@ -171,6 +171,6 @@ func (p *Provider) report(callback string) {
 	p.callback = callback
 	p.mu.Unlock()
 	if !logged {
-		p.cfg.Logger.Info("people sign in at the provider, which must know this redirect address", "issuer", p.cfg.Issuer, "redirect", callback)
+		p.cfg.Logger.Info("OpenID Connect is on: register this redirect URI at the provider", "issuer", p.cfg.Issuer, "redirect", callback)
 	}
 }

@@ -24,7 +24,7 @@ func Listeners(getenv func(string) string, pid int) (map[string]net.Listener, er
 	}
 	count, err := strconv.Atoi(getenv("LISTEN_FDS"))
 	if err != nil || count < 0 || count > maxSockets {
-		return nil, fmt.Errorf("LISTEN_FDS=%s is no count of sockets", getenv("LISTEN_FDS"))
+		return nil, fmt.Errorf("LISTEN_FDS=%s is not a valid number of sockets", getenv("LISTEN_FDS"))
 	}
 	names := strings.Split(getenv("LISTEN_FDNAMES"), ":")
 	listeners := map[string]net.Listener{}

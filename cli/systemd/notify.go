@@ -62,7 +62,7 @@ func (n *Notifier) send(lines ...string) error {
 		return err
 	}
 	if _, err := n.conn.Write([]byte(strings.Join(lines, "\n"))); err != nil {
-		return fmt.Errorf("tell the service manager %s: %w", lines[0], err)
+		return fmt.Errorf("notify the service manager of %s: %w", lines[0], err)
 	}
 	return nil
 }

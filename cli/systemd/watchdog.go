@@ -21,7 +21,7 @@ func WatchdogInterval(getenv func(string) string, pid int) (time.Duration, error
 	}
 	usec, err := strconv.ParseInt(text, 10, 64)
 	if err != nil || usec <= 0 || usec > int64(1000*time.Hour/time.Microsecond) {
-		return 0, fmt.Errorf("WATCHDOG_USEC=%s is no time", text)
+		return 0, fmt.Errorf("WATCHDOG_USEC=%s is not a valid duration", text)
 	}
 	return time.Duration(usec) * time.Microsecond, nil
 }
@@ -58,11 +58,11 @@ func (n *Notifier) beat(ctx context.Context, timeout time.Duration, healthy func
 	defer cancel()
 	if err := healthy(look); err != nil {
 		if ctx.Err() == nil {
-			log.Error("no sign of life for the service manager, which will start this node again", "err", err)
+			log.Error("watchdog check failed: the service manager will restart this node", "err", err)
 		}
 		return
 	}
 	if err := n.alive(); err != nil && ctx.Err() == nil {
-		log.Warn("the service manager does not listen", "err", err)
+		log.Warn("cannot notify the service manager", "err", err)
 	}
 }

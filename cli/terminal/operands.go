@@ -49,7 +49,7 @@ func CheckArguments(c *cli.Context) error {
 				break
 			}
 			if words := o.Choices(); words != nil {
-				return UsageErrorf(c, "name one of %s: %s", strings.Join(words, ", "), usage)
+				return UsageErrorf(c, "expected one of %s: %s", strings.Join(words, ", "), usage)
 			}
 			return UsageErrorf(c, "%s is missing: %s", o.Name, usage)
 		}
@@ -66,9 +66,9 @@ func CheckArguments(c *cli.Context) error {
 func (o Operand) check(c *cli.Context, word string) error {
 	switch {
 	case !o.named(word) && o.file():
-		return UsageErrorf(c, "%q cannot stand for %s", word, o.Name)
+		return UsageErrorf(c, "%q is not valid as %s", word, o.Name)
 	case !o.named(word):
-		return UsageErrorf(c, "%q cannot stand for %s: write the id", word, o.Name)
+		return UsageErrorf(c, "%q is not valid as %s: write the id", word, o.Name)
 	case o.Choices() != nil && !slices.Contains(o.Choices(), word):
 		return UsageErrorf(c, "%q is not one of %s%s", word, strings.Join(o.Choices(), ", "), DidYouMean(word, o.Choices()))
 	}
@@ -98,16 +98,16 @@ func NoSuchCommand(c *cli.Context, commands []*cli.Command) error {
 	}
 	word := c.Args().First()
 	if word == "" {
-		return UsageErrorf(c, "name a command: %s", strings.Join(names, ", "))
+		return UsageErrorf(c, "a command is required: %s", strings.Join(names, ", "))
 	}
-	return UsageErrorf(c, "there is no command %q%s", word, DidYouMean(word, names))
+	return UsageErrorf(c, "unknown command %q%s", word, DidYouMean(word, names))
 }
 
 // OnlyArgument returns the only argument of a command.
 func OnlyArgument(c *cli.Context, what string) (string, error) {
 	switch c.Args().Len() {
 	case 0:
-		return "", UsageErrorf(c, "name %s", what)
+		return "", UsageErrorf(c, "expected %s", what)
 	case 1:
 		return c.Args().First(), nil
 	}

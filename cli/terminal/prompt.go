@@ -48,9 +48,9 @@ func PasswordLine(r io.Reader) (string, error) {
 	line = strings.TrimPrefix(strings.TrimSuffix(line, "\r"), "\ufeff") // both are from editors on Windows
 	switch {
 	case line == "":
-		return "", errors.New("standard input holds no password: --no-password is for none")
+		return "", errors.New("standard input has no password: use --no-password for an account without one")
 	case rest != "" || len(b) > maxPasswordLine:
-		return "", errors.New("standard input holds more than one line: write the password alone")
+		return "", errors.New("standard input has more than one line: write only the password")
 	case !utf8.ValidString(line):
 		return "", errors.New("the password on standard input is not UTF-8, so nobody could sign in with it: save the file with that encoding")
 	}
@@ -64,14 +64,14 @@ func AskPassword(terminal *os.File, prompts io.Writer) (string, error) {
 		return "", err
 	}
 	if first == "" {
-		return "", errors.New("that is no password: --no-password is for none")
+		return "", errors.New("the password is empty: use --no-password for an account without one")
 	}
-	again, err := readHidden(terminal, prompts, "Once more: ")
+	again, err := readHidden(terminal, prompts, "Repeat password: ")
 	switch {
 	case err != nil:
 		return "", err
 	case first != again:
-		return "", errors.New("these are two different passwords: nothing was changed")
+		return "", errors.New("the passwords do not match: nothing was changed")
 	}
 	return first, nil
 }

@@ -37,7 +37,7 @@ func WrongFlag(c *cli.Context, err error, _ bool) error {
 	text := err.Error()
 	if name, ok := strings.CutPrefix(text, "flag provided but not defined: -"); ok {
 		name = strings.TrimLeft(name, "-")
-		return UsageErrorf(c, "there is no flag --%s%s", name, DidYouMean(name, flagNames(c)))
+		return UsageErrorf(c, "unknown flag --%s%s", name, DidYouMean(name, flagNames(c)))
 	}
 	if name, ok := strings.CutPrefix(text, "flag needs an argument: -"); ok {
 		return UsageErrorf(c, "--%s needs a value", strings.TrimLeft(name, "-"))

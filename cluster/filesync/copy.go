@@ -165,7 +165,7 @@ func (c *copier) copyMissing() bool {
 		_ = c.copyFresh() // what fails stays in lacking
 	}
 	if lost > 0 {
-		c.log.Warn("no live node has some files that messages name", "files", lost, "absent", c.absent)
+		c.log.Warn("some attachments are on no live node", "files", lost, "absent", c.absent)
 	}
 	if failed != nil {
 		c.log.Warn("could not copy all missing files", "err", failed)

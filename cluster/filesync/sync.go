@@ -204,7 +204,7 @@ func (s *Sync) Open(ctx context.Context, h engine.FileHash) (io.ReadSeekCloser, 
 		err = s.fromAnyPeer(ctx, w, func(r *remoteFile) error { f = r; return nil })
 	}
 	if err != nil && !errors.Is(err, engine.ErrNotFound) {
-		err = unavailable("the file is on another node, which does not send it now", err)
+		err = unavailable("the file is on another node, which cannot send it now", err)
 	}
 	return f, err
 }

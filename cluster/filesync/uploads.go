@@ -69,7 +69,7 @@ func (s *Sync) Uploaded(user, upload engine.ID) (engine.Attachment, error) {
 	defer cancel()
 	for _, f := range file.Contents() {
 		if err := s.fetch(ctx, wanted{f, upload.Origin()}, true); err != nil && !cannotStore(err) {
-			return file, unavailable("the file is on another node, which does not send it now", err)
+			return file, unavailable("the file is on another node, which cannot send it now", err)
 		}
 	}
 	return file, nil

@@ -55,7 +55,7 @@ func (s *server) removeBan(r *request) (reply, error) {
 // banned parses which user or network a ban names.
 func (s *server) banned(user, network string) (ban engine.Ban, err error) {
 	if (user == "") == (network == "") {
-		return ban, fieldError("user", "required", "name either a user or a network")
+		return ban, fieldError("user", "required", "specify either a user or a network")
 	}
 	if network != "" {
 		p, err := engine.ParseNetwork(network)

@@ -7,7 +7,7 @@ import "github.com/klatch-chat/klatch/engine"
 var adminRoutes = []route{
 	{method: "GET", path: "/admin/users", id: "adminListUsers", summary: "All accounts, in order of id",
 		query: []string{"limit", "after", "search"}, status: 200, result: "AccountList", admin: true, serve: (*server).listAccounts},
-	{method: "POST", path: "/admin/users", id: "adminAddUser", summary: "Create an account. Without a password it has no sign-in by password. If its sub has an account, the answer is that account",
+	{method: "POST", path: "/admin/users", id: "adminAddUser", summary: "Create an account. Without a password it has no sign-in by password. If its sub has an account, the response is that account",
 		body: "NewAccount", status: 201, result: "Account", also: codes(engine.CodeConflict), admin: true, serve: (*server).addAccount},
 	{method: "GET", path: "/admin/users/{user}", id: "adminGetUser", summary: "An account, as administrators see it",
 		status: 200, result: "Account", admin: true, serve: account((*server).showAccount)},
@@ -47,7 +47,7 @@ var adminRoutes = []route{
 
 	{method: "GET", path: "/admin/rooms", id: "adminListRooms", summary: "All rooms, direct ones too, in order of id",
 		query: listQuery, status: 200, result: "AdminRoomList", admin: true, serve: (*server).listAllRooms},
-	{method: "POST", path: "/admin/rooms", id: "adminAddRoom", summary: "Create a room. If its key has a room, the answer is that room",
+	{method: "POST", path: "/admin/rooms", id: "adminAddRoom", summary: "Create a room. If its key has a room, the response is that room",
 		body: "NewAdminRoom", status: 201, result: "AdminRoom", also: codes(engine.CodeConflict), admin: true, serve: (*server).addAdminRoom},
 	{method: "GET", path: "/admin/rooms/{room}", id: "adminGetRoom", summary: "A room, as administrators see it",
 		status: 200, result: "AdminRoom", admin: true, serve: anyRoom((*server).showAdminRoom)},

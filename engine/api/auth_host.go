@@ -13,7 +13,7 @@ import (
 // is treated like klatch's own cookie: it does not count for a write or a real-time connection from
 // a page of another origin, nor for any request whose response such a page may read.
 
-var errForeignOrigin = &engine.Error{Code: engine.CodeForbidden, Message: "a page of another origin may not do this: Origin must name this host. Behind a proxy, set --public-url"}
+var errForeignOrigin = &engine.Error{Code: engine.CodeForbidden, Message: "cross-origin request refused: Origin must match this host. Behind a proxy, set --public-url"}
 
 // askHost gives a request the token of the user that Config.Authenticate names, and reports whether
 // there is one. The request must be the server's own copy. Without cookies, the function sees none.

@@ -180,6 +180,6 @@ func (c *responses) guard(found **cacheEntry) {
 	}
 	*found = nil
 	if n := c.failed.Add(1); n&(n-1) == 0 { // log the first, second, fourth and so on, because a broken cache fails at each request
-		c.log.Error("the response cache failed: answers are read instead", "err", v, "failures", n)
+		c.log.Error("the response cache failed: responses are read from the store", "err", v, "failures", n)
 	}
 }

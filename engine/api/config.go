@@ -106,7 +106,7 @@ type Observation struct {
 
 func (c Config) withDefaults() (Config, error) {
 	if c.Engine == nil {
-		return c, errors.New("api: an Engine is needed")
+		return c, errors.New("api: an Engine is required")
 	}
 	if c.Logger == nil {
 		c.Logger = slog.New(slog.DiscardHandler)
@@ -121,7 +121,7 @@ func (c Config) withDefaults() (Config, error) {
 		c.MaxBody = 12<<10 + 6*int64(c.Engine.MaxMessage()) // JSON may write a byte as \u00XX
 	}
 	if c.BasePath != "" && (c.BasePath[0] != '/' || !isClean(c.BasePath) || strings.HasSuffix(c.BasePath, "/")) {
-		return c, fmt.Errorf("api: BasePath is %q: it begins with a slash and ends with none", c.BasePath)
+		return c, fmt.Errorf("api: BasePath is %q: it must begin with a slash and not end with one", c.BasePath)
 	}
 	if c.MaxBody < 0 || c.Memory < 0 {
 		return c, fmt.Errorf("api: MaxBody is %d and Memory %d", c.MaxBody, c.Memory)

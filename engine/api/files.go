@@ -37,7 +37,7 @@ type Files interface {
 	Open(ctx context.Context, content engine.FileHash) (io.ReadSeekCloser, error)
 }
 
-var errNoUploads = &engine.Error{Code: engine.CodeForbidden, Message: "this server takes no uploads"}
+var errNoUploads = &engine.Error{Code: engine.CodeForbidden, Message: "this server does not accept uploads"}
 
 // uploadedFile is a file as the answer to its upload describes it.
 type uploadedFile struct {
@@ -90,7 +90,7 @@ func (s *server) uploadFiles(w http.ResponseWriter, r *request) (reply, error) {
 			break
 		}
 		if err != nil {
-			return reply{}, &engine.Error{Code: engine.CodeInvalidField, Message: "the form ended early", Err: err}
+			return reply{}, &engine.Error{Code: engine.CodeInvalidField, Message: "the form is truncated", Err: err}
 		}
 		if part.FileName() == "" {
 			continue // another field

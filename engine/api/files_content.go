@@ -63,7 +63,7 @@ func (s *server) serveContent(w http.ResponseWriter, r *request, file engine.Sto
 		return errUnreadable(err)
 	default:
 		if r.Context().Err() == nil {
-			s.Logger.ErrorContext(r.Context(), "answer cut", "request", infoOf(r.Request).id, "err", err)
+			s.Logger.ErrorContext(r.Context(), "response aborted", "request", infoOf(r.Request).id, "err", err)
 		}
 		panic(http.ErrAbortHandler)
 	}

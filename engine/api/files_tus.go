@@ -108,7 +108,7 @@ func (s *server) continueUpload(_ http.ResponseWriter, r *request) (engine.Uploa
 	}
 	offset, err := strconv.ParseInt(r.Header.Get("Upload-Offset"), 10, 64)
 	if err != nil {
-		return engine.Upload{}, 0, fieldError("Upload-Offset", "required", "Upload-Offset must say where the bytes belong")
+		return engine.Upload{}, 0, fieldError("Upload-Offset", "required", "Upload-Offset must be the offset in bytes at which the upload continues")
 	}
 	u, err := s.Files.Append(r.who.User, id, offset, r.Body)
 	return u, http.StatusNoContent, err

@@ -106,7 +106,7 @@ func (s *server) markRead(r *request, room engine.ID) (reply, error) {
 	}
 	id, err := idField("id", b.ID)
 	if err == nil && id.IsZero() {
-		err = fieldError("id", "required", "id is missing: name the newest message that was read")
+		err = fieldError("id", "required", "id is missing: send the id of the newest message that was read")
 	}
 	if err != nil {
 		return reply{}, err

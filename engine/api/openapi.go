@@ -131,7 +131,7 @@ func (rt route) responses() object {
 	}
 	if !rt.unsafe() {
 		all[strconv.Itoa(http.StatusNotModified)] = object{
-			"description": "Not Modified: what If-None-Match names is still so",
+			"description": "Not Modified: the ETag in If-None-Match is still current",
 			"headers":     rt.headers(),
 		}
 	}

@@ -192,7 +192,7 @@ func (s *server) outcome(r *http.Request, linking bool, err error, person ...any
 	log := s.Logger.With("request", infoOf(r).id)
 	switch {
 	case errors.As(err, &refused):
-		log.WarnContext(r.Context(), "a person of the identity provider is not admitted", append(person, "reason", refused.Error())...)
+		log.WarnContext(r.Context(), "a user of the identity provider is not admitted", append(person, "reason", refused.Error())...)
 	case err != nil:
 		log.WarnContext(r.Context(), "a sign-in at the identity provider failed", "err", err)
 	}

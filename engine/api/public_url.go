@@ -22,7 +22,7 @@ func parsePublicURL(text string) (*url.URL, error) {
 	}
 	u, err := url.Parse(text)
 	if err != nil || u.Scheme != "http" && u.Scheme != "https" {
-		return nil, fmt.Errorf("api: PublicURL is %q: it begins with http:// or https://", text)
+		return nil, fmt.Errorf("api: PublicURL is %q: it must begin with http:// or https://", text)
 	}
 	normal, err := weborigin.Of(u)
 	if err != nil {

@@ -50,7 +50,7 @@ func readBody(r *request) ([]byte, error) {
 		return nil, bodyTooLarge(tooLarge.Limit)
 	}
 	if err != nil {
-		return nil, &engine.Error{Code: engine.CodeInvalidJSON, Message: "the body ended early", Err: err}
+		return nil, &engine.Error{Code: engine.CodeInvalidJSON, Message: "the request body is truncated", Err: err}
 	}
 	return b, nil
 }
@@ -78,7 +78,7 @@ func unmarshal(b []byte, into any) error {
 	case field == "":
 		return &engine.Error{Code: engine.CodeInvalidJSON, Message: "the body must be a JSON object", Err: err}
 	case errors.Is(err, json.ErrUnknownName):
-		return fieldError(field, "unknown", "the body has a field that is not known here")
+		return fieldError(field, "unknown", "the body has an unknown field")
 	}
 	return fieldError(field, "malformed", "a field of the body has the wrong type")
 }

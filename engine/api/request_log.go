@@ -135,7 +135,7 @@ func (s *server) rescue(w *recorder, r *http.Request) {
 		s.fail(w, r, internal(err))
 		return
 	}
-	s.Logger.ErrorContext(r.Context(), "answer cut", "request", infoOf(r).id, "err", err)
+	s.Logger.ErrorContext(r.Context(), "response aborted", "request", infoOf(r).id, "err", err)
 	panic(http.ErrAbortHandler)
 }
 

@@ -40,7 +40,7 @@ func (s *server) afterHeader(r *request) (p engine.Position, given bool, err err
 		return engine.Position{}, true, err
 	}
 	if err != nil || len(values) > 1 {
-		return engine.Position{}, true, fieldError(afterKey, "malformed", "send the Klatch-Position of one answer, as it was")
+		return engine.Position{}, true, fieldError(afterKey, "malformed", "Klatch-After must be the unchanged Klatch-Position of one response")
 	}
 	return p, true, nil
 }

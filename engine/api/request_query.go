@@ -17,7 +17,7 @@ const defaultLimit = 50
 func (r *request) parameters() (url.Values, error) {
 	q, err := url.ParseQuery(r.URL.RawQuery)
 	if err != nil {
-		return nil, fieldError("query", "malformed", "the query is not well-formed")
+		return nil, fieldError("query", "malformed", "the query string is malformed")
 	}
 	for _, key := range r.route.query {
 		if name := sharedNames[key]; name != "" && q.Has(key) && !q.Has(name) {

@@ -162,13 +162,13 @@ func (s *server) openDirectRoom(r *request) (reply, error) {
 		return reply{}, err
 	}
 	if len(b.Users) > maxUsersNamed {
-		return reply{}, fieldError("users", "too_long", "too many users are named")
+		return reply{}, fieldError("users", "too_long", "too many users in the request")
 	}
 	users := make([]engine.ID, 0, len(b.Users))
 	for _, ref := range b.Users {
 		u, err := s.engine.FindInvitee(r.who, ref)
 		if errors.Is(err, engine.ErrNotFound) {
-			err = fieldError("users", "unknown", "there is no such user among users")
+			err = fieldError("users", "unknown", "users contains an unknown user")
 		}
 		if err != nil {
 			return reply{}, err

@@ -192,12 +192,12 @@ func (s *server) refuse(w http.ResponseWriter, r *http.Request, operations *http
 		s.refuseMethod(w, r, allowed)
 		return
 	}
-	s.fail(w, r, &engine.Error{Code: engine.CodeNotFound, Message: "there is nothing at this path"})
+	s.fail(w, r, &engine.Error{Code: engine.CodeNotFound, Message: "no route matches this path"})
 }
 
 func (s *server) refuseMethod(w http.ResponseWriter, r *http.Request, allowed string) {
 	w.Header().Set("Allow", allowed)
-	s.fail(w, r, &engine.Error{Code: codeMethodNotAllowed, Message: "this path answers to " + allowed})
+	s.fail(w, r, &engine.Error{Code: codeMethodNotAllowed, Message: "method not allowed; this path supports " + allowed})
 }
 
 // allowedMethods returns the Allow header of the mux's own answer to a request that no

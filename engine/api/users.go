@@ -84,13 +84,13 @@ func (s *server) membersNamed(r *request, room, text string, n int) ([]engine.Us
 
 func (s *server) usersOf(r *request, refs []string) ([]engine.User, error) {
 	if len(refs) > maxUsersNamed {
-		return nil, fieldError("ids", "too_long", "too many users are named")
+		return nil, fieldError("ids", "too_long", "too many users in the request")
 	}
 	ids := make([]engine.ID, 0, len(refs))
 	for _, ref := range refs {
 		id, err := engine.ParseID(ref)
 		if err != nil {
-			return nil, fieldError("ids", "malformed", "ids must be ids of users, with commas between them")
+			return nil, fieldError("ids", "malformed", "ids must be a comma-separated list of user ids")
 		}
 		ids = append(ids, id)
 	}

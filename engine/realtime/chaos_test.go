@@ -139,7 +139,7 @@ func (n *node) settle(t *testing.T, clients []*chaosClient) {
 	for _, m := range append(n.whole(clients[0].inn, clients[0].who), history...) {
 		stored[m.ID.String()] = true
 		if key := m.User.String() + m.Nonce; m.Nonce != "" && nonces[key] {
-			t.Errorf("nonce %s is there twice", m.Nonce)
+			t.Errorf("nonce %s appears twice", m.Nonce)
 		} else {
 			nonces[key] = true
 		}

@@ -55,7 +55,7 @@ func unknownType(name string) error {
 }
 
 func (c *connection) helloAgain(f *frame) (any, error) {
-	c.violate(f.Ref, "hello may come only once")
+	c.violate(f.Ref, "hello may be sent only once")
 	return nil, nil
 }
 
@@ -106,7 +106,7 @@ func optional(field, text string) (engine.ID, error) {
 	}
 	id, err := engine.ParseID(text)
 	if err != nil {
-		return id, invalid(field, "malformed", fmt.Sprintf("%s is no id: 26 characters of a ULID", field))
+		return id, invalid(field, "malformed", fmt.Sprintf("%s is not a valid id: it must be a ULID of 26 characters", field))
 	}
 	return id, nil
 }

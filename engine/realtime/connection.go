@@ -91,7 +91,7 @@ func (c *connection) handle(f *frame, err error) {
 func (c *connection) overRate(ref *int64, wait error) {
 	c.fail(ref, wait)
 	if c.refused++; c.refused >= refusals {
-		c.link.Close(engine.CloseRateLimited, "too many frames over the rate")
+		c.link.Close(engine.CloseRateLimited, "too many frames over the rate limit")
 	}
 }
 

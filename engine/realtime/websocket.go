@@ -69,7 +69,7 @@ func (c *webSocket) begin(f *frame, err error) {
 	switch {
 	case err != nil:
 		c.fail(f.Ref, err)
-		c.link.Close(engine.CloseProtocolError, "the first frame was no hello")
+		c.link.Close(engine.CloseProtocolError, "the first frame was not hello")
 		return
 	case f.Type != typeHello:
 		c.violate(f.Ref, "the first frame must be hello")

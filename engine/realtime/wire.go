@@ -47,7 +47,7 @@ func wireOf(c *socket.Conn) wire {
 var unwritable = &errorFrame{Type: typeError, Code: engine.CodeInternal, Message: "a notice could not be written in this format"}
 
 func malformed(err error) error {
-	return &engine.Error{Code: engine.CodeInvalidJSON, Message: "a frame is one object in the format of the subprotocol", Err: err}
+	return &engine.Error{Code: engine.CodeInvalidJSON, Message: "a frame must be one object in the format of the subprotocol", Err: err}
 }
 
 func invalid(field, code, message string) error {
@@ -57,5 +57,5 @@ func invalid(field, code, message string) error {
 func wrongType(field string) error { return invalid(field, "malformed", field+" has the wrong type") }
 
 func badData() error {
-	return invalid("data", "malformed", "data must be plain values, not nested too deep, with text as keys")
+	return invalid("data", "malformed", "data must be plain values, not nested too deeply, with strings as keys")
 }

@@ -59,7 +59,7 @@ func (s *Server) Accept(w http.ResponseWriter, r *http.Request, a Accept) (*Conn
 		return nil, s.refuse(w, r, a, &Refusal{http.StatusHTTPVersionNotSupported, needsHTTP11})
 	}
 	if err := s.upgrade(c, r); err != nil {
-		return nil, fmt.Errorf("answer websocket handshake: %w", err)
+		return nil, fmt.Errorf("respond to websocket handshake: %w", err)
 	}
 	if t := transportOf(c.conn); t != nil {
 		t.adopt(c)
@@ -192,13 +192,13 @@ const needsHTTP11 = "WebSocket needs HTTP/1.1"
 func check(r *http.Request, a Accept) (subprotocol string, _ *Refusal) {
 	switch {
 	case r.Method != http.MethodGet:
-		return "", &Refusal{http.StatusMethodNotAllowed, "a WebSocket handshake is a GET"}
+		return "", &Refusal{http.StatusMethodNotAllowed, "a WebSocket handshake must use GET"}
 	case !r.ProtoAtLeast(1, 1):
 		return "", &Refusal{http.StatusHTTPVersionNotSupported, needsHTTP11}
 	case !hasToken(r.Header, "Connection", "upgrade"), !hasToken(r.Header, "Upgrade", "websocket"):
-		return "", &Refusal{http.StatusUpgradeRequired, "this address speaks WebSocket"}
+		return "", &Refusal{http.StatusUpgradeRequired, "this endpoint requires a WebSocket upgrade"}
 	case strings.TrimSpace(r.Header.Get("Sec-WebSocket-Version")) != "13":
-		return "", &Refusal{http.StatusUpgradeRequired, "the WebSocket version served is 13"}
+		return "", &Refusal{http.StatusUpgradeRequired, "Sec-WebSocket-Version must be 13"}
 	case !validKey(r.Header.Get("Sec-WebSocket-Key")):
 		return "", &Refusal{http.StatusBadRequest, "Sec-WebSocket-Key is not 16 bytes in base64"}
 	case !originAllowed(r, a.Origin):
@@ -206,7 +206,7 @@ func check(r *http.Request, a Accept) (subprotocol string, _ *Refusal) {
 	}
 	subprotocol, ok := choose(a.Subprotocols, tokens(r.Header, "Sec-WebSocket-Protocol"))
 	if !ok {
-		return "", &Refusal{http.StatusBadRequest, "none of the subprotocols asked for is served"}
+		return "", &Refusal{http.StatusBadRequest, "none of the requested subprotocols is supported"}
 	}
 	return subprotocol, nil
 }

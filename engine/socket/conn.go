@@ -17,7 +17,7 @@ var _ engine.TimedConn = (*Conn)(nil)
 // These are the reasons why a connection ended, for Handler.Closed.
 var (
 	ErrTooSlow      = errors.New("the peer reads too slowly")
-	ErrHeartbeat    = errors.New("heartbeat timeout: no sign of life from the peer")
+	ErrHeartbeat    = errors.New("heartbeat timeout: no data from the peer")
 	ErrFrameTimeout = errors.New("frame timeout: the peer began a message and did not finish it")
 	ErrClosed       = errors.New("the connection is closed")
 	ErrPanic        = errors.New("the handler panicked")

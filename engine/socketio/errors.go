@@ -7,7 +7,7 @@ var (
 	ErrNotConnected       = errors.New("the socket is not connected")
 	ErrReserved           = errors.New("reserved event name")
 	ErrTooManyAttachments = errors.New("too many attachments")
-	ErrTooManyAcks        = errors.New("too many acknowledgements are waited for")
+	ErrTooManyAcks        = errors.New("too many pending acknowledgements")
 	ErrTooManyRooms       = errors.New("the socket is in too many rooms")
 	ErrMissing            = errors.New("missing argument")
 	ErrUnanswered         = errors.New("nobody waits for an acknowledgement, or it was sent")

@@ -128,7 +128,7 @@ func (p *parsed) check(maxDepth int) error {
 			return errors.New("the payload is nested too deeply")
 		}
 		if !jsontext.Value(p.data).IsValid(jsonAsInJavaScript...) {
-			return errors.New("the payload is no JSON")
+			return errors.New("the payload is not valid JSON")
 		}
 	}
 	switch p.kind {
@@ -181,7 +181,7 @@ func eventName(value []byte) (string, error) {
 	case c == '-' || '0' <= c && c <= '9':
 		return string(value), nil
 	default:
-		return "", errors.New("the event's name is no string")
+		return "", errors.New("the event's name is not a string")
 	}
 }
 

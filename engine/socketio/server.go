@@ -83,7 +83,7 @@ func (s *Server) wait(ctx context.Context) error {
 	case <-done:
 		return nil
 	case <-ctx.Done():
-		return fmt.Errorf("close socket.io server: listeners are still at work: %w", context.Cause(ctx))
+		return fmt.Errorf("close socket.io server: listeners are still running: %w", context.Cause(ctx))
 	}
 }
 

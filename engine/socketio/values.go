@@ -162,7 +162,7 @@ func (b *binder) bytes(from *jsontext.Decoder, to *[]byte) error {
 	}
 	a, is, err := b.attachment(object)
 	if !is && err == nil {
-		err = errors.New("an object is no binary data")
+		err = errors.New("an object is not binary data")
 	}
 	*to = a
 	return err

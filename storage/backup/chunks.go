@@ -21,7 +21,7 @@ func appendChunk(dst, chunk []byte) []byte {
 	return append(binary.BigEndian.AppendUint32(dst, uint32(len(chunk))), chunk...)
 }
 
-var errCut = errors.New("a piece is cut off")
+var errCut = errors.New("a chunk is truncated")
 
 // splitChunks calls take for each chunk of a file.
 func splitChunks(b []byte, take func([]byte) error) error {

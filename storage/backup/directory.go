@@ -37,7 +37,7 @@ func NewDirectory(disk vfs.FS, dir string) (*Directory, error) {
 			return nil, fmt.Errorf("make the directory %s: %w", dir, err)
 		}
 	case err != nil:
-		return nil, fmt.Errorf("look into the directory %s: %w", dir, err)
+		return nil, fmt.Errorf("read the directory %s: %w", dir, err)
 	case len(names) > 0:
 		return nil, fmt.Errorf("%w: %s has %s", storage.ErrNotEmpty, dir, slices.Min(names))
 	}
@@ -102,7 +102,7 @@ func OpenDirectory(disk vfs.FS, dir string) (Archive, error) {
 		return nil, fmt.Errorf("open the backup: %w", err)
 	}
 	if !slices.Contains(names, manifestName) && !slices.Contains(names, storeDir) {
-		return nil, fmt.Errorf("%s is no backup: it has no %s", dir, manifestName)
+		return nil, fmt.Errorf("%s is not a backup: it has no %s", dir, manifestName)
 	}
 	slices.Sort(names)
 	for _, name := range names {

@@ -70,7 +70,7 @@ func sumOf(b []byte) string {
 	return hex.EncodeToString(sum[:])
 }
 
-var errManifest = errors.New("its checksum does not fit: it has been cut or changed")
+var errManifest = errors.New("checksum mismatch: it has been truncated or changed")
 
 // parseManifest parses a manifest, and returns an error if any byte of it has changed.
 func parseManifest(b []byte) (m Manifest, sum string, err error) {
@@ -88,7 +88,7 @@ func parseManifest(b []byte) (m Manifest, sum string, err error) {
 		return m, "", fmt.Errorf("read it: %w", err)
 	}
 	if m.Format != manifestFormat {
-		return m, "", fmt.Errorf("%w: klatch %s made it, as a backup of format %d; this is a program for format %d", ErrOther, m.Klatch, m.Format, manifestFormat)
+		return m, "", fmt.Errorf("%w: klatch %s made it, as a backup of format %d; this binary reads format %d", ErrOther, m.Klatch, m.Format, manifestFormat)
 	}
 	return m, sum, nil
 }

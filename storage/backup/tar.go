@@ -98,7 +98,7 @@ func (s *stream) file(block []byte, begin int64) (name string, content []byte, e
 		return "", nil, s.cut(err, "in "+h.Name)
 	}
 	if !isZero(content[h.Size:]) {
-		return "", nil, s.broken("what fills up the block after %s has changed", h.Name)
+		return "", nil, s.broken("the padding after %s has changed", h.Name)
 	}
 	return h.Name, content[:h.Size], nil
 }
@@ -122,7 +122,7 @@ func (s *stream) trailer() error {
 		return s.broken("the block that ends it, at byte %d, has changed", s.at-blockSize)
 	}
 	if n, err := io.ReadFull(s.r, block[:1]); n > 0 {
-		return s.broken("there is more after its end, at byte %d", s.at)
+		return s.broken("unexpected data after its end, at byte %d", s.at)
 	} else if !errors.Is(err, io.EOF) {
 		return fmt.Errorf("read the backup: %w", err)
 	}

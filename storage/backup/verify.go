@@ -92,7 +92,7 @@ func (r *reading) take(name string, content []byte) error {
 	}
 	switch _, twice := r.seen[name]; {
 	case twice:
-		r.damage.add(name, "is there twice")
+		r.damage.add(name, "appears twice")
 		return nil
 	case !proper(name):
 		r.damage.add(name, "does not belong to a backup")
@@ -152,7 +152,7 @@ func (r *reading) split(name string, content []byte) error {
 // end compares the files with the manifest.
 func (r *reading) end() (Summary, error) {
 	if r.manifest == nil {
-		r.damage.add(manifestName, "is missing: the backup was not finished, or is cut off")
+		r.damage.add(manifestName, "is missing: the backup was not finished, or is truncated")
 		return Summary{}, &r.damage
 	}
 	m, sum, err := parseManifest(r.manifest)
@@ -193,9 +193,9 @@ func (r *reading) compare(m *Manifest) {
 		return
 	}
 	if r.malformed != nil {
-		r.damage.add(r.where, "was made wrong: %v", r.malformed)
+		r.damage.add(r.where, "was written incorrectly: %v", r.malformed)
 	} else if err := r.chunks.Close(); err != nil {
-		r.damage.add(storeDir, "was made wrong: %v", err)
+		r.damage.add(storeDir, "was written incorrectly: %v", err)
 	} else if !r.chunks.Position().Equal(m.Position) {
 		r.damage.add(storeDir, "is not at the manifest's position")
 	}

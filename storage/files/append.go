@@ -11,7 +11,7 @@ import (
 
 const copySize = 256 << 10
 
-var errTooLong = &engine.Error{Code: engine.CodeTooLarge, Message: "the file is larger than was said"}
+var errTooLong = &engine.Error{Code: engine.CodeTooLarge, Message: "the file is larger than its declared size"}
 
 // receive appends at most some bytes to an upload.
 func (s *Store) receive(u *upload, from io.Reader, most int64) (err error) {
@@ -29,7 +29,7 @@ func (s *Store) receive(u *upload, from io.Reader, most int64) (err error) {
 		u.sum = nil
 		return diskError(err)
 	case !errors.Is(ended, io.EOF):
-		return &engine.Error{Code: engine.CodeInvalidField, Message: "the file ended early", Err: ended}
+		return &engine.Error{Code: engine.CodeInvalidField, Message: "the file is truncated", Err: ended}
 	case n == most:
 		if more, _ := io.ReadFull(from, make([]byte, 1)); more > 0 {
 			return errTooLong

@@ -15,7 +15,7 @@ import (
 // avatarSide is the longest side of an avatar: enough for the largest on a page, on any screen.
 const avatarSide = 256 // pixels
 
-var errNoAvatar = &engine.Error{Code: engine.CodeInvalidField, Message: "send a picture that the server can scale down: JPEG, PNG, GIF or WebP"}
+var errNoAvatar = &engine.Error{Code: engine.CodeInvalidField, Message: "send an image that the server can scale down: JPEG, PNG, GIF or WebP"}
 
 // Avatar stores a small copy of a picture. If nothing names it, it is removed after a day.
 func (s *Store) Avatar(ctx context.Context, from io.Reader) (stored engine.StoredFile, err error) {

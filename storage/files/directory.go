@@ -136,7 +136,7 @@ func (d *directory) Walk(ctx context.Context, fn func(engine.FileHash, Info) err
 func ParseHash(text string) (engine.FileHash, error) {
 	h, ok := parseHash(text)
 	if !ok {
-		return h, fmt.Errorf("%q is no SHA-256", text)
+		return h, fmt.Errorf("%q is not a valid SHA-256", text)
 	}
 	return h, nil
 }

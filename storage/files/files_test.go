@@ -95,13 +95,13 @@ func TestLimits(t *testing.T) {
 	}
 	refused(ann, 101, "at most 100 bytes")
 	used = 200
-	refused(ann, 100, "your files may have 250 bytes")
+	refused(ann, 100, "your storage quota is 250 bytes")
 	used = 0
 	save(t, s, ann, strings.Repeat("a", 100))
 	save(t, s, ann, strings.Repeat("b", 100))
-	refused(ann, 51, "your files may have 250 bytes")
+	refused(ann, 51, "your storage quota is 250 bytes")
 	save(t, s, bob, strings.Repeat("c", 90))
-	refused(bob, 20, "the server's room for files")
+	refused(bob, 20, "the server's storage quota for files")
 }
 
 func TestCleanName(t *testing.T) {

@@ -54,7 +54,7 @@ func (s *Store) inspect(u *upload, file *engine.Attachment) (path string, err er
 	}
 	if info.CanScale() && file.Size > previewWorth {
 		if err := s.preview(path, file); err != nil {
-			s.options.Logger.Debug("could not scale a picture", "upload", u.id, "type", file.Type, "err", err)
+			s.options.Logger.Debug("could not scale an image", "upload", u.id, "type", file.Type, "err", err)
 		}
 	}
 	return path, nil
@@ -108,7 +108,7 @@ func (s *Store) preview(path string, file *engine.Attachment) (err error) {
 		err = s.place(part, h, size)
 	}
 	if err != nil {
-		return fmt.Errorf("store a scaled picture: %w", err)
+		return fmt.Errorf("store a scaled image: %w", err)
 	}
 	file.PreviewHash, file.PreviewSize, file.PreviewType = h, size, small.Type
 	return nil

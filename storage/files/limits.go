@@ -28,11 +28,11 @@ func (s *Store) admit(user engine.ID, size int64) error {
 			return err
 		}
 		if max(used, waiting)+size > o.UserQuota {
-			return &engine.Error{Code: engine.CodeTooLarge, Message: fmt.Sprintf("your files may have %s together, and have %s: delete messages with files that you no longer need", sizeText(o.UserQuota), sizeText(max(used, waiting)))}
+			return &engine.Error{Code: engine.CodeTooLarge, Message: fmt.Sprintf("your storage quota is %s, and your files use %s: delete messages with files that you no longer need", sizeText(o.UserQuota), sizeText(max(used, waiting)))}
 		}
 	}
 	if o.Quota > 0 && s.bytes.Load()+all+size > o.Quota {
-		return &engine.Error{Code: engine.CodeTooLarge, Message: fmt.Sprintf("the server's room for files, %s, is used up", sizeText(o.Quota))}
+		return &engine.Error{Code: engine.CodeTooLarge, Message: fmt.Sprintf("the server's storage quota for files, %s, is used up", sizeText(o.Quota))}
 	}
 	return s.hasRoom(size)
 }

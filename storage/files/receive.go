@@ -10,7 +10,7 @@ import (
 	"github.com/klatch-chat/klatch/engine"
 )
 
-var errOther = errors.New("the content is not the one that was named")
+var errOther = errors.New("the content does not match its hash")
 
 // Receive stores a content that another node sends durably, if it is what the hash names. The error
 // matches engine.ErrUnavailable if this node cannot store it.

@@ -157,10 +157,10 @@ func (s *Store) removeUnused(named hashSet, unsettled error) error {
 		return cmp.Or(err, s.ctx.Err())
 	})
 	if removed > 0 {
-		s.options.Logger.Info("removed files that no message names", "files", removed)
+		s.options.Logger.Info("removed unreferenced files", "files", removed)
 	}
 	if kept > 0 {
-		s.options.Logger.Warn("files that no message names stay for now", "files", kept, "err", unsettled)
+		s.options.Logger.Warn("unreferenced files are kept for now", "files", kept, "err", unsettled)
 	}
 	return err
 }

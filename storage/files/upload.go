@@ -197,7 +197,7 @@ func (s *Store) finish(u *upload) error {
 	}
 	u.file.Store(&file)
 	if err := s.save(u); err != nil { // it can be posted until the node restarts
-		s.options.Logger.Warn("could not note an upload", "upload", u.id, "err", err)
+		s.options.Logger.Warn("could not record an upload", "upload", u.id, "err", err)
 	}
 	if path != s.part(u.id) {
 		_ = os.Remove(s.part(u.id)) // a later start removes what is left

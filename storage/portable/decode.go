@@ -56,7 +56,7 @@ func (d *eventParser) take(m *member) (err error) {
 		if text, err = m.text(); err == nil {
 			d.event.Origin, err = engine.ParseOrigin(text)
 			if err != nil || len(text) != 16 || strings.ToLower(text) != text || d.event.Origin == 0 {
-				err = fieldErrorf(m.name, "%q is not the id of a node", text)
+				err = fieldErrorf(m.name, "%q is not a valid node id", text)
 			}
 		}
 	case nameSeq:
@@ -126,7 +126,7 @@ func (d *eventParser) fill(m *member) (err error) {
 		return d.takeWithheld(m)
 	}
 	if d.kind == nil {
-		return fieldErrorf(m.name, "there is no such field of a kind that is not known")
+		return fieldErrorf(m.name, "an unknown kind has no such field")
 	}
 	if m.name == nameExtra {
 		return d.takeExtra(m)
@@ -186,7 +186,7 @@ func (d *eventParser) takeExtra(m *member) error {
 func (d *eventParser) finish() (*engine.Event, error) {
 	switch {
 	case d.said[nameData] && len(d.parts) > 0:
-		return nil, fieldErrorf(nameData, "it stands beside fields of its content")
+		return nil, fieldErrorf(nameData, "it cannot be combined with fields of its content")
 	case d.said[nameData]:
 		d.event.Data = d.data
 	case d.kind == nil:

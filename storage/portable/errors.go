@@ -6,7 +6,7 @@ import (
 )
 
 // ErrCut is returned for a file that ends before its trailer.
-var ErrCut = errors.New("the file ends before its trailer: it was cut")
+var ErrCut = errors.New("the file ends before its trailer: it is truncated")
 
 // LineError says which line of a file has an error, and why.
 type LineError struct {

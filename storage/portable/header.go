@@ -49,14 +49,14 @@ func (h *Header) redactions() (all, spared Redaction) {
 func (h *Header) check() error {
 	switch {
 	case h.Version != Version:
-		return &fieldError{"klatch_export", fmt.Sprintf("it is of version %d of the form; this program knows %d", h.Version, Version)}
+		return &fieldError{"klatch_export", fmt.Sprintf("it has format version %d; this binary supports %d", h.Version, Version)}
 	case h.Bodies != BodiesShown && h.Bodies != BodiesAll:
 		return &fieldError{"bodies", fmt.Sprintf("%q is neither shown nor all", string(h.Bodies))}
 	case !h.Position.Covers(h.After):
 		return &fieldError{"after", "it is not before the position"}
 	}
 	if o, err := engine.ParseOrigin(h.Node); err != nil || o == 0 {
-		return &fieldError{"node", "it is not the id of a node"}
+		return &fieldError{"node", "it is not a valid node id"}
 	}
 	return nil
 }
@@ -71,7 +71,7 @@ type Trailer struct {
 func (t *Trailer) check(events uint64, sum []byte) error {
 	switch {
 	case t.Events != events:
-		return &fieldError{"events", fmt.Sprintf("it counts %d, and %d came", t.Events, events)}
+		return &fieldError{"events", fmt.Sprintf("it counts %d, but the file has %d", t.Events, events)}
 	case t.SHA256 != hex.EncodeToString(sum):
 		return &fieldError{"sha256", "the lines before it are not those that were written: the file has been changed or damaged"}
 	}

@@ -254,7 +254,7 @@ func (m *member) count() (uint64, error) {
 	}
 	n, err := strconv.ParseUint(string(m.value), 10, 64)
 	if err != nil {
-		return 0, fieldErrorf(m.name, "%s is not a whole number that is not negative", m.value)
+		return 0, fieldErrorf(m.name, "%s is not a non-negative integer", m.value)
 	}
 	return n, nil
 }
@@ -300,7 +300,7 @@ func (m *member) time() (t engine.Time, err error) {
 		return 0, err
 	}
 	if err := t.UnmarshalText([]byte(text)); err != nil || t < 0 || t > lastTime {
-		return 0, fieldErrorf(m.name, "%q is not a time as 2026-01-31T12:00:00.000Z", text)
+		return 0, fieldErrorf(m.name, "%q is not a valid time such as 2026-01-31T12:00:00.000Z", text)
 	}
 	return t, nil
 }

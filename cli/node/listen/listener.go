@@ -39,11 +39,11 @@ func Open(flag, addr string) (*Listener, error) {
 	l, err := net.Listen("tcp", addr)
 	switch {
 	case errors.Is(err, syscall.EADDRINUSE):
-		return nil, fmt.Errorf("%s is in use by another program: stop that or name another %s", addr, flag)
+		return nil, fmt.Errorf("%s is already in use by another process: stop that or choose another %s", addr, flag)
 	case errors.Is(err, syscall.EADDRNOTAVAIL):
-		return nil, fmt.Errorf("%s is not an address of this machine: name another %s", addr, flag)
+		return nil, fmt.Errorf("%s is not an address of this machine: choose another %s", addr, flag)
 	case errors.Is(err, fs.ErrPermission):
-		return nil, fmt.Errorf("not allowed to listen on %s: ports below 1024 need a privilege; name another %s", addr, flag)
+		return nil, fmt.Errorf("not allowed to listen on %s: ports below 1024 are privileged; choose another %s", addr, flag)
 	case err != nil:
 		return nil, fmt.Errorf("%s: %w", flag, err)
 	}

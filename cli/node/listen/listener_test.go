@@ -24,7 +24,7 @@ func testListener(t *testing.T, h http.Handler, conf *tls.Config) *Listener {
 func TestListenErrors(t *testing.T) {
 	l := testListener(t, http.NotFoundHandler(), nil)
 	for addr, want := range map[string]string{
-		l.net.Addr().String(): "is in use by another program",
+		l.net.Addr().String(): "is already in use by another process",
 		"192.0.2.1:0":         "is not an address of this machine",
 	} {
 		if _, err := Open("--addr", addr); err == nil || !strings.Contains(err.Error(), want) {

@@ -106,7 +106,7 @@ func (q *queue) acceptAll() {
 			q.add(conn)
 		case isShortage(err):
 			if !short {
-				q.log.Warn("the system grants no more connections for the moment", "err", err)
+				q.log.Warn("cannot accept connections: out of file descriptors or memory", "err", err)
 			}
 			short = true
 			q.pause()

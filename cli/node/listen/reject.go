@@ -36,7 +36,7 @@ func (q *queue) reject(conn net.Conn) {
 // writeRejection writes the response, and reports whether that worked. Retry-After is
 // random, so that the clients of a crowd do not all return in the same second.
 func writeRejection(conn net.Conn) bool {
-	const body = `{"type":"about:blank","title":"Service Unavailable","status":503,"code":"unavailable","detail":"too many clients connect at once"}` + "\n"
+	const body = `{"type":"about:blank","title":"Service Unavailable","status":503,"code":"unavailable","detail":"too many clients are connecting at once"}` + "\n"
 	_ = conn.SetDeadline(time.Now().Add(rejectTimeout))
 	_, err := fmt.Fprintf(conn, "HTTP/1.1 503 Service Unavailable\r\nContent-Type: application/problem+json\r\n"+
 		"Cache-Control: no-store\r\nRetry-After: %d\r\nContent-Length: %d\r\nConnection: close\r\n\r\n%s",

@@ -93,7 +93,7 @@ func (c Config) check(sockets socket.Config) error {
 	case sockets.ReadLimit < c.MaxPayload:
 		return fmt.Errorf("the sockets read %d bytes, which is less than a payload of %d", sockets.ReadLimit, c.MaxPayload)
 	case min(c.UpgradeTimeout, c.CloseTimeout, c.WriteTimeout) < 0 || min(c.MaxPayload, c.QueueBytes, c.MaxSessions) < 0:
-		return errors.New("engineio has no use for negative limits")
+		return errors.New("engineio limits must not be negative")
 	}
 	return nil
 }

@@ -16,7 +16,7 @@ func (s *Session) serveUpgrade(w http.ResponseWriter, r *http.Request) {
 	if !s.beginProbe(l) {
 		// Accepted and closed, as the reference does: a browser tells its page nothing of a refusal.
 		if c, err := sockets.Accept(w, r, s.server.acceptance(unwanted{})); err == nil {
-			c.Close(engine.CloseNormal, "the session has its WebSocket")
+			c.Close(engine.CloseNormal, "the session already has a WebSocket")
 		}
 		return
 	}

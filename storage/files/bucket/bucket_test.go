@@ -188,7 +188,7 @@ func TestRemedies(t *testing.T) {
 		{refusal(http.StatusForbidden, "AccessDenied"), "allow these credentials"},
 		{refusal(http.StatusForbidden, "RequestTimeTooSkewed"), "set the clock"},
 		{refusal(http.StatusBadRequest, "AuthorizationHeaderMalformed"), "set AWS_REGION"},
-		{refusal(http.StatusNotImplemented, ""), "no S3 server answers there"},
+		{refusal(http.StatusNotImplemented, ""), "is not an S3 server"},
 		{secure.URL + "/chat", "set AWS_CA_BUNDLE"},
 	} {
 		if err := open(t, c.url).Check(t.Context()); err == nil || !strings.Contains(err.Error(), c.want) || errors.Is(err, files.ErrUnreachable) {
@@ -201,7 +201,7 @@ func TestRemedies(t *testing.T) {
 	}
 	late, cancel := context.WithTimeout(t.Context(), 0)
 	defer cancel()
-	if err := open(t, url).Check(late); !errors.Is(err, files.ErrUnreachable) || !strings.Contains(err.Error(), "does not answer: check its address") {
+	if err := open(t, url).Check(late); !errors.Is(err, files.ErrUnreachable) || !strings.Contains(err.Error(), "does not respond: check its address") {
 		t.Errorf("a server that does not answer: %v", err)
 	}
 	for _, bad := range []string{"", "chat", "https://s3.example.org", "ftp://s3.example.org/chat", "https://ann:pw@s3.example.org/chat", "https://s3.example.org/chat?x=1"} {

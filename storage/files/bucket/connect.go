@@ -75,7 +75,7 @@ func trust(t *http.Transport, file string) error {
 		pool = x509.NewCertPool()
 	}
 	if !pool.AppendCertsFromPEM(pem) {
-		return fmt.Errorf("AWS_CA_BUNDLE: %s has no certificate in PEM", file)
+		return fmt.Errorf("AWS_CA_BUNDLE: %s has no PEM certificate", file)
 	}
 	if t.TLSClientConfig == nil {
 		t.TLSClientConfig = &tls.Config{MinVersion: tls.VersionTLS12}
@@ -129,13 +129,13 @@ func (b *Bucket) explain(err error) error {
 	case said.Code == "AuthorizationHeaderMalformed" || said.Code == "PermanentRedirect" || said.StatusCode == http.StatusMovedPermanently:
 		remedy = "set AWS_REGION to the region of the bucket " + b.name
 	case said.StatusCode == http.StatusNotImplemented || said.StatusCode == http.StatusMethodNotAllowed:
-		return fmt.Errorf("the bucket %s: no S3 server answers there, but one that refuses to store objects (%s): correct --files-bucket", b.url, http.StatusText(said.StatusCode)) // its message is a page
+		return fmt.Errorf("the bucket %s: the server is not an S3 server, and refuses to store objects (%s): correct --files-bucket", b.url, http.StatusText(said.StatusCode)) // its message is a page
 	case errors.As(err, &unknown):
 		remedy = "set AWS_CA_BUNDLE to a file with the certificate of the server's authority"
 	case errors.As(err, &host):
 		remedy = "use the name of the server that its certificate has"
 	case errors.Is(err, context.DeadlineExceeded):
-		return fmt.Errorf("%w: %s does not answer: check its address and port, and the firewalls and proxies on the way (%w)", files.ErrUnreachable, b.url, err)
+		return fmt.Errorf("%w: %s does not respond: check its address and port, and the firewalls and proxies on the way (%w)", files.ErrUnreachable, b.url, err)
 	default:
 		return fmt.Errorf("%w: %s: %w", files.ErrUnreachable, b.url, err)
 	}

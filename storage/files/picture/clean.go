@@ -18,7 +18,7 @@ func Clean(r io.ReaderAt, size int64) (io.Reader, error) {
 	if k.format != 0 {
 		m, err := in.measure(k.format)
 		if err != nil {
-			return nil, fmt.Errorf("measure a picture: %w", err)
+			return nil, fmt.Errorf("measure an image: %w", err)
 		}
 		turned = m.orientation
 	}

@@ -64,7 +64,7 @@ type Info struct {
 func (i Info) IsPicture() bool { return i.Width > 0 }
 
 // errNoPicture is what becomes a file: a picture by its first bytes alone.
-var errNoPicture = errors.New("not a picture that can be read")
+var errNoPicture = errors.New("not a readable image")
 
 // kind is a type of file whose insides this package knows.
 type kind struct {
@@ -98,7 +98,7 @@ func Inspect(r io.ReaderAt, size int64) (Info, error) {
 	}
 	m, err := in.measure(k.format)
 	if in.err != nil {
-		return Info{}, fmt.Errorf("read a picture: %w", in.err)
+		return Info{}, fmt.Errorf("read an image: %w", in.err)
 	}
 	if err != nil {
 		return Info{Type: "application/octet-stream"}, nil

@@ -27,7 +27,7 @@ const (
 
 // ErrTooLarge is returned for a picture that would take too much memory. People still see the
 // picture itself.
-var ErrTooLarge = errors.New("the picture has too many pixels to be scaled")
+var ErrTooLarge = errors.New("the image has too many pixels to be scaled")
 
 var decoders = semaphore.NewWeighted(decoderMemory)
 
@@ -60,7 +60,7 @@ func Scale(ctx context.Context, r io.ReaderAt, size int64, longest int) (Scaled,
 	}
 	m, err := in.measure(k.format)
 	if err != nil {
-		return Scaled{}, fmt.Errorf("measure a picture: %w", err)
+		return Scaled{}, fmt.Errorf("measure an image: %w", err)
 	}
 	small, format, err := in.shrink(ctx, longest)
 	if err != nil {
@@ -86,12 +86,12 @@ func (s *source) shrink(ctx context.Context, longest int) (small *image.RGBA, fo
 	}
 	need = max(need*decoderMemory/budget, leastMemory) // the same share of the semaphore as of the budget
 	if err := decoders.Acquire(ctx, need); err != nil {
-		return nil, "", fmt.Errorf("wait for memory to scale a picture: %w", err)
+		return nil, "", fmt.Errorf("wait for memory to scale an image: %w", err)
 	}
 	defer decoders.Release(need)
 	full, _, err := image.Decode(s.reader())
 	if err != nil {
-		return nil, "", fmt.Errorf("decode a picture: %w", err)
+		return nil, "", fmt.Errorf("decode an image: %w", err)
 	}
 	return shrink(full, longest), format, nil
 }
@@ -147,7 +147,7 @@ func encode(m *image.RGBA, profile []byte) (Scaled, error) {
 		out.Data = pngWithProfile(b.Bytes(), profile)
 	}
 	if err != nil {
-		return Scaled{}, fmt.Errorf("encode a scaled picture: %w", err)
+		return Scaled{}, fmt.Errorf("encode a scaled image: %w", err)
 	}
 	return out, nil
 }

@@ -111,7 +111,7 @@ const posts = 100;
 
 // fault says what is wrong with what a client heard and was told, by the room's
 // history. A post that two nodes took before they met, because the first died
-// before it answered, is there twice until they do; then the later one is taken
+// before it answered, appears twice until they do; then the later one is taken
 // back (docs/cluster.md), of which the oldest client may learn by history alone.
 function fault(page, acked, heard, takenBack) {
   const ids = new Map(page.map((m) => [m.body, m.id]));
