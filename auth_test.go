@@ -81,6 +81,7 @@ func TestIdentity(t *testing.T) {
 	id := s.do("before", "GET", "/me", "", http.StatusOK, `"username":"ada"`, `"display_name":"Ada"`).field("id")
 	s.do("after", "GET", "/me", "", http.StatusOK, id, `"username":"ada"`, `"display_name":"Countess"`)
 	s.do("after", "GET", "/rooms/key:order-7", "", http.StatusOK, `"private":true`)
+	s.do("after", "POST", "/logout", "", http.StatusForbidden, `"field":"token"`) // by which the page knows that it is still signed in
 	s.do("expired", "GET", "/me", "", http.StatusUnauthorized)
 	s.do("nobody", "GET", "/me", "", http.StatusUnauthorized)
 	s.do("empty", "GET", "/me", "", http.StatusServiceUnavailable)

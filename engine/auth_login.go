@@ -205,7 +205,8 @@ func (e *Engine) Login(ctx context.Context, username, password, agent string) (U
 // revoked here.
 func (e *Engine) Logout(ctx context.Context, who *Identity) (Receipt, error) {
 	if who.Token.IsZero() {
-		return Receipt{}, &Error{Code: CodeForbidden, Message: "this token belongs to another backend; sign out there"}
+		return Receipt{}, &Error{Code: CodeForbidden, Message: "you are signed in through another app: sign out there",
+			Fields: []FieldError{{"token", "wrong"}}}
 	}
 	return e.write(ctx, func(b *batch) error {
 		return b.revoke(who.User, who.Token, Time(who.Expires.UnixMilli()))

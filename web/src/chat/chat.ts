@@ -8,7 +8,7 @@ import { Store } from "../store/store.ts";
 import { api, type Credentials } from "../wire/api.ts";
 import { backoff } from "../wire/backoff.ts";
 import { Connection, type Listener, type State } from "../wire/connection.ts";
-import { hasCode } from "../wire/errors.ts";
+import { hasCode, ServerError } from "../wire/errors.ts";
 import type { Message, Notice, Room, User } from "../wire/types.ts";
 import { words } from "../words/words.ts";
 import { Missing } from "./missing.ts";
@@ -16,7 +16,7 @@ import { Pager } from "./pager.ts";
 import { Posting } from "./posting.ts";
 import { Reading } from "./reading.ts";
 import { Recall } from "./recall.ts";
-import { reasonOf } from "./reason.ts";
+import { reasonOf, sentence } from "./reason.ts";
 import { RoomDesk } from "./roomdesk.ts";
 
 /** failed: whether anybody is signed in could not be found out. */
@@ -143,7 +143,11 @@ export class Chat implements Listener {
     try {
       await api.logout();
     } catch (e) {
-      if (!hasCode(e, "unauthorized")) return false;
+      if (e instanceof ServerError && e.fields[0]?.field === "token") {
+        // The session belongs to the app that embeds klatch, so the user is still signed in.
+        this.report(sentence(e.message));
+        void this.ask();
+      } else if (!hasCode(e, "unauthorized")) return false;
     }
     oweLogout(false);
     return true;

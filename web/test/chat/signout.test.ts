@@ -99,3 +99,15 @@ test("a 503 while checking a renewed cookie reconnects", async () => {
   socket.onclose?.({ code: 4009, reason: "" });
   expect((await accept(me)).sent).toMatchObject([{ body: "unsent" }]);
 });
+
+test("a session of the embedding app continues after a sign-out, with the reason", async () => {
+  const report = vi.fn();
+  chat = new Chat("ws://localhost/api/v1/ws", report);
+  await chat.restore();
+  await accept(me);
+  vi.spyOn(api, "logout").mockRejectedValueOnce(new ServerError("forbidden", "sign out there", 0, [{ field: "token", code: "wrong" }]));
+  await chat.logout();
+  await accept(me);
+  expect(chat.phase.value).toBe("in");
+  expect(report.mock.calls).toEqual([["Sign out there."]]);
+});
