@@ -11,7 +11,7 @@ import (
 // request, on any node, returns what the first one created and changes nothing. If a token was
 // faster and created the account or room, the first request completes it.
 
-const subjects recordType[subject] = "user.subject"
+var subjects = RecordType[subject]{Name: "user.subject"}
 
 // subject is the sub claim of an account's tokens. Accounts of earlier versions have no such record.
 type subject struct {

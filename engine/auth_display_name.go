@@ -12,7 +12,7 @@ import (
 // Tokens are compared by the time of issue, else by their expiry. If that does not tell, a token
 // counts as newer the first time it is used, so that two tokens never alternate.
 
-const nameSources recordType[nameSource] = "user.name_source"
+var nameSources = RecordType[nameSource]{Name: "user.name_source"}
 
 // nameSource describes what set a display name: a token, or an administrator.
 type nameSource struct {

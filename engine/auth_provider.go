@@ -47,9 +47,9 @@ func (e *NotAdmittedError) Unwrap() error { return ErrForbidden }
 
 // These records of a user are flags. They are apart from the link, so that a sign-in on a node that
 // is behind cannot undo an administrator's change of the link.
-const (
-	providerGuest recordType[bool] = "provider.guest" // an invitation admitted the account against the rules
-	providerAdmin recordType[bool] = "provider.admin" // the provider made it an administrator, and may undo that
+var (
+	providerGuest = RecordType[bool]{Name: "provider.guest"} // an invitation admitted the account against the rules
+	providerAdmin = RecordType[bool]{Name: "provider.admin"} // the provider made it an administrator, and may undo that
 )
 
 // SignInProvided signs in the user of an identity provider, and creates the account at the first

@@ -17,9 +17,9 @@ import (
 //     account whose record disagrees.
 //
 // Nodes without contact may link one identity to two accounts. The later entry of the index wins.
-const (
-	providerLink  recordType[ProviderLink] = "provider.link"  // of a user
-	providerIndex recordType[ID]           = "provider.index" // of the server, by firstAccountOf
+var (
+	providerLink  = RecordType[ProviderLink]{Name: "provider.link"} // of a user
+	providerIndex = RecordType[ID]{Name: "provider.index"}          // of the server, by firstAccountOf
 )
 
 // ProviderLink is the identity that opens an account. It is zero if there is none, and for an account

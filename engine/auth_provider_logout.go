@@ -60,7 +60,7 @@ type lastLogout struct {
 	IssuedAt Time `json:"issued_at"`
 }
 
-const providerLogout recordType[lastLogout] = "provider.logout" // of a user
+var providerLogout = RecordType[lastLogout]{Name: "provider.logout"} // of a user
 
 // LogoutProvided ends tokens and their connections on every node: those that began with Session or,
 // without one, all of the subject's account (OpenID Connect Back-Channel Logout 1.0, section 2.4). It is

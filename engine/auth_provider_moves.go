@@ -16,7 +16,7 @@ type ProviderMove struct {
 	To   string `json:"to"`
 }
 
-const providerMoves recordType[[]ProviderMove] = "provider.moves" // of the server
+var providerMoves = RecordType[[]ProviderMove]{Name: "provider.moves"} // of the server
 
 // issuerAndFormer returns an issuer, then all that have moved to it, the nearest first.
 func issuerAndFormer(in Reader, issuer string) ([]string, error) {

@@ -24,6 +24,7 @@ const (
 	AboutAmended  SubjectKind = 'A' // the messages of a room: any change but one added at its end
 	AboutMarker   SubjectKind = 'V' // a user's (second) read marker in a room
 	AboutPublic   SubjectKind = 'W' // the list of public rooms
+	AboutRecords  SubjectKind = 'K' // the records of the server, a user, or a room and its messages
 	aboutNodeKey  SubjectKind = 'O'
 	aboutUserName SubjectKind = 'u'
 	aboutRoomName SubjectKind = 'r'

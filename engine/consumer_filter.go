@@ -10,13 +10,13 @@ import (
 // This file decides which events reach a consumer's handler, and when.
 
 // load returns the event of an entry, or nil if the consumer does not want it. No consumer sees
-// checkpoints, or kinds that this version does not know.
+// checkpoints, keys of secret records, or kinds that this version does not know.
 func (c *consumer) load(entry LogEntry) (*Event, error) {
 	if len(c.Kinds) > 0 && !slices.Contains(c.Kinds, entry.Kind) {
 		return nil, nil
 	}
 	ev, err := entry.Load()
-	if err != nil || ev.Payload == nil || isCheckpoint(ev) {
+	if err != nil || ev.Payload == nil || isCheckpoint(ev) || isRecordKey(ev) {
 		return nil, err
 	}
 	return ev, nil
@@ -99,7 +99,7 @@ func missingReference(s Store, ev *Event) (ID, error) {
 	}
 	if !ev.User.IsZero() {
 		if _, err := s.User(ev.User); err != nil {
-			return ev.User, unlessNotFound(err)
+			return ev.User, ignoreNotFound(err)
 		}
 	}
 	var message ID
@@ -114,14 +114,7 @@ func missingReference(s Store, ev *Event) (ID, error) {
 		return ID{}, nil
 	}
 	if _, err := s.RoomOf(message); err != nil {
-		return message, unlessNotFound(err)
+		return message, ignoreNotFound(err)
 	}
 	return ID{}, nil
-}
-
-func unlessNotFound(err error) error {
-	if errors.Is(err, ErrNotFound) {
-		return nil
-	}
-	return err
 }

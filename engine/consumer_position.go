@@ -10,7 +10,7 @@ import (
 // A consumer's position is a record of the server for each origin, with the key NAME/ORIGIN. An
 // origin without one starts at its first event. The record with the key NAME says that the consumer
 // is registered; it follows the records of the starting position in the log.
-const consumerRecords recordType[uint64] = "consumer"
+var consumerRecords = RecordType[uint64]{Name: "consumer"}
 
 const (
 	checkpointDelay   = 5 * time.Second // after the first event that is handled
@@ -20,7 +20,7 @@ const (
 
 func isCheckpoint(ev *Event) bool {
 	p, ok := ev.Payload.(*RecordSet)
-	return ok && p.Type == string(consumerRecords)
+	return ok && p.Type == consumerRecords.Name
 }
 
 func (c *consumer) key(o Origin) string { return c.Name + "/" + o.String() }
@@ -165,7 +165,7 @@ func (c *consumer) skipImported(running bool) error {
 	s, doneName := c.engine.store, importedName+"/"+c.Name
 	text, err := s.Local(importedName)
 	if err != nil {
-		return unlessNotFound(err)
+		return ignoreNotFound(err)
 	}
 	if _, err := s.Local(doneName); !errors.Is(err, ErrNotFound) {
 		return err

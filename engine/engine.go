@@ -122,6 +122,7 @@ type Engine struct {
 	now        func() time.Time
 	clock      *Clock
 	key        ed25519.PrivateKey
+	recordKey  recordKey
 	passwords  *passwords
 	verdicts   *verdicts[verdict]
 	vouched    *verdicts[vouchEntry]
@@ -144,6 +145,8 @@ type Engine struct {
 
 	tuned  atomic.Pointer[tuned]
 	writer atomic.Uint64 // an Origin: see Writer
+
+	recordNotices sync.Map // RecordNotice, by the name of its type
 
 	commits                       *commitStats
 	conflicts, hidden             atomic.Uint64
@@ -180,6 +183,10 @@ func Open(cfg Config) (*Engine, error) {
 	if e.passwords, err = newPasswords(cfg.Password, cfg.Rand); err != nil {
 		return nil, err
 	}
+	if names := missingInterfaces(e.store); names != nil {
+		e.log.Warn("the store lacks optional interfaces, so some features do not work", "interfaces", names)
+	}
+	rand.Read(e.recordKey[:])
 	if err := e.loadWriter(); err != nil {
 		return nil, fmt.Errorf("read the origin that the node writes under: %w", err)
 	}

@@ -104,7 +104,7 @@ func (h *hub) missedLocked(s *Session, from Position) (missed []*entry, ok bool)
 // sizeLocked returns how many bytes of frames an entry is to a session in its room.
 func (h *hub) sizeLocked(s *Session, en *entry) (size int) {
 	for i := range en.deliveries {
-		if d := &en.deliveries[i]; (d.user.IsZero() || d.user == s.identity.User) && s.wants(d) {
+		if d := &en.deliveries[i]; (d.user.IsZero() || d.isFor(s.identity.User)) && s.wants(d) {
 			size += len(frameLocked(s, d))
 		}
 	}
@@ -118,7 +118,7 @@ func (h *hub) catchUpLocked(s *Session, en *entry, named map[ID]bool) {
 		h.joinLocked(s, en.room)
 	}
 	for i := range en.deliveries {
-		if d := &en.deliveries[i]; s.wants(d) && (d.user == user || (d.user.IsZero() && h.inLocked(s, d.room))) {
+		if d := &en.deliveries[i]; s.wants(d) && (d.isFor(user) || (d.user.IsZero() && h.inLocked(s, d.room))) {
 			h.sendLocked(s, h.reintroduceLocked(d, named))
 		}
 	}

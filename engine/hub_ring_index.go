@@ -109,7 +109,7 @@ func (x *ringIndex) concerning(user ID, rooms []ID, since uint64) (list []*entry
 			list = append(list, atOrAfter(x.lists[en.room], en.number)...)
 		}
 	}
-	list = append(list, mine...)
+	list = slices.Concat(list, mine, atOrAfter(x.lists[allUsers], since))
 	slices.SortFunc(list, func(a, b *entry) int { return cmp.Compare(a.number, b.number) })
 	return slices.Compact(list)
 }

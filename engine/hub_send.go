@@ -1,6 +1,10 @@
 package engine
 
-import "net/netip"
+import (
+	"maps"
+	"net/netip"
+	"slices"
+)
 
 // bulkEvents is how many events of other nodes in one batch are not told one by
 // one where nobody is connected: a node that catches up has better things to do.
@@ -149,6 +153,9 @@ func (h *hub) publishLocked(en *entry) {
 }
 
 func (h *hub) audienceLocked(d *delivery) []*Session {
+	if d.user == allUsers {
+		return slices.Concat(slices.Collect(maps.Values(h.users))...)
+	}
 	if !d.user.IsZero() {
 		return h.users[d.user]
 	}

@@ -197,6 +197,8 @@ func (e *Engine) pastNotices(ev *Event) ([]delivery, error) {
 		return toRoom(&RoomNotice{"room_updated", r}), err
 	case *RoomDeleted:
 		return toRoom(&RoomDeletedNotice{"room_deleted", ev.Room, ev.Room}), nil
+	case *RecordSet:
+		return e.pastRecord(ev, p)
 	}
 	return nil, nil
 }

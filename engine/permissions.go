@@ -19,6 +19,7 @@ const (
 	actPromote
 	actRemove // take away a lesser role
 	actDeleteRoom
+	actModerate // what features reserve for moderators
 )
 
 // rule says who may do an action. Whatever no rule allows is forbidden (I9).
@@ -49,6 +50,7 @@ var permissions = map[action]rule{
 	actPromote:      {RoleOwner, false, true, false, false},
 	actRemove:       {RoleModerator, false, true, false, true},
 	actDeleteRoom:   {RoleOwner, false, true, false, true},
+	actModerate:     {RoleModerator, false, true, false, false},
 }
 
 var errArchived = &Error{Code: CodeConflict, Message: "the room is archived"}
@@ -107,5 +109,32 @@ func (e *Engine) enter(who *Identity, room ID, a action) (Room, Role, error) {
 // before every answer from a cache, so that users who lose the right lose access at once.
 func (e *Engine) Readable(who *Identity, room ID) (Room, error) {
 	r, _, err := e.enter(who, room, actRead)
+	return r, err
+}
+
+// Right is what a feature requires of its caller in a room.
+type Right int
+
+// The rights. Only RightRead holds in an archived room.
+const (
+	RightRead     = Right(actRead)
+	RightPost     = Right(actPost)     // members, unless their partner in a direct room blocks them
+	RightModerate = Right(actModerate) // moderators, owners and, in public rooms, administrators
+)
+
+// Authorize returns a room if the caller has a right in it, or why they do not. The operator has
+// every right.
+func (e *Engine) Authorize(who *Identity, room ID, right Right) (Room, error) {
+	if who.Operator {
+		r, err := e.store.Room(room)
+		if err == nil && r.Archived && right != RightRead {
+			err = errArchived
+		}
+		return r, err
+	}
+	r, _, err := e.enter(who, room, action(right))
+	if err == nil && right == RightPost {
+		err = e.acceptsPost(who.User, r)
+	}
 	return r, err
 }

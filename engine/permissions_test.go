@@ -30,6 +30,7 @@ func TestPermissions(t *testing.T) {
 		{actDeleteOwn, [8]int{no, ok, ok, ok, no, ok, ok, ok}, [8]int{hidden, ok, ok, ok, hidden, ok, ok, ok}, [8]int{hidden, ok, ok, ok, hidden, ok, ok, ok}},
 		{actDeleteOthers, [8]int{no, no, ok, ok, ok, ok, ok, ok}, [8]int{hidden, no, ok, ok, hidden, no, ok, ok}, [8]int{hidden, no, no, no, hidden, no, no, no}},
 		{actRename, [8]int{no, no, ok, ok, ok, ok, ok, ok}, [8]int{hidden, no, ok, ok, hidden, no, ok, ok}, [8]int{hidden, no, no, no, hidden, no, no, no}},
+		{actModerate, [8]int{no, no, ok, ok, ok, ok, ok, ok}, [8]int{hidden, no, ok, ok, hidden, no, ok, ok}, [8]int{hidden, no, no, no, hidden, no, no, no}},
 		{actOpen, [8]int{no, no, no, ok, no, no, no, ok}, [8]int{hidden, no, no, ok, hidden, no, no, ok}, [8]int{hidden, no, no, no, hidden, no, no, no}},
 		{actInvite, [8]int{no, no, ok, ok, ok, ok, ok, ok}, [8]int{hidden, no, ok, ok, hidden, no, ok, ok}, [8]int{hidden, no, no, no, hidden, no, no, no}},
 		{actPromote, [8]int{no, no, no, ok, ok, ok, ok, ok}, [8]int{hidden, no, no, ok, hidden, no, no, ok}, [8]int{hidden, no, no, no, hidden, no, no, no}},
@@ -61,8 +62,8 @@ func TestPermissions(t *testing.T) {
 			t.Errorf("I9: action %d in a stranger's archived room: %v", act, err)
 		}
 	}
-	if len(permissions) != 15 {
-		t.Errorf("the table has %d actions, this test 15", len(permissions))
+	if len(permissions) != 16 {
+		t.Errorf("the table has %d actions, this test 16", len(permissions))
 	}
 }
 

@@ -234,7 +234,7 @@ func (e *Engine) toldOf(s *Session, r *resumption, ev *Event) (told []any, err e
 		if !d.user.IsZero() {
 			room = ev.Room
 		}
-		if (d.user.IsZero() || d.user == me) && s.wants(&d) && (moved || slices.Contains(s.start, room)) {
+		if (d.user.IsZero() || d.isFor(me)) && s.wants(&d) && (moved || room.IsZero() || slices.Contains(s.start, room)) {
 			if n, ok := d.notice.(*MessageNotice); ok && !r.named[n.User] {
 				if err := e.addAuthor(n); err != nil {
 					return nil, err

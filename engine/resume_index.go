@@ -64,6 +64,10 @@ func (x *logIndex) add(c committed) {
 		}
 	case *RoomCreated:
 		subjects = append(subjects, ID{})
+	case *RecordSet:
+		if room.IsZero() && !isCheckpoint(c.Event) { // every resume would read those
+			subjects = append(subjects, recordAudience(c.Event))
+		}
 	}
 	if !room.IsZero() {
 		subjects = append(subjects, room)
@@ -158,6 +162,7 @@ func (x *logIndex) missed(user ID, rooms []ID, made uint64, from, to Position, l
 	for _, g := range x.segments {
 		list := g.collect(nil, ID{}, max(since, made), limit, wanted)
 		list = g.collect(list, user, since, limit, wanted)
+		list = g.collect(list, allUsers, since, limit, wanted)
 		for _, room := range rooms {
 			list = g.collect(list, room, since, limit, wanted)
 		}

@@ -67,6 +67,14 @@ func (le *originEntry) subjects(large func(room ID) bool) (ids []ID, err error) 
 			return nil, err
 		}
 		ids = append(ids, ev.User)
+	case KindRecordSet:
+		if le.Room.IsZero() {
+			ev, err := le.Load()
+			if err != nil || isCheckpoint(ev) {
+				return nil, err
+			}
+			ids = append(ids, recordAudience(ev))
+		}
 	}
 	return ids, nil
 }

@@ -154,7 +154,7 @@ func (e *Engine) inheriting(n namesakes, room ID, rivals []ID) (ID, error) {
 }
 
 // adminNames remembers that an administrator named a private room, for when they are none any more.
-const adminNames recordType[naming] = "room.admin_name"
+var adminNames = RecordType[naming]{Name: "room.admin_name"}
 
 type naming struct {
 	Name string `json:"name"`

@@ -27,9 +27,9 @@ const (
 	RecordRoomSuccessor = "room.successor"
 )
 
-const (
-	roomKeys       recordType[roomKey] = RecordRoomKey
-	roomSuccessors recordType[ID]      = RecordRoomSuccessor
+var (
+	roomKeys       = RecordType[roomKey]{Name: RecordRoomKey}
+	roomSuccessors = RecordType[ID]{Name: RecordRoomSuccessor}
 )
 
 type roomKey struct {

@@ -22,7 +22,7 @@ const (
 )
 
 // derivedNames holds a room's name while that is derived from its title.
-const derivedNames recordType[string] = "room.derived_name"
+var derivedNames = RecordType[string]{Name: "room.derived_name"}
 
 // letters has what folding keeps, though people type the plain letters for it, or nothing.
 var letters = strings.NewReplacer("ð", "d", "þ", "th", "'", "", "’", "")

@@ -40,6 +40,9 @@ const shardCount = 1 << 16
 // aboutCredentials names the cache entry of a user's credentials. Its tag is AboutUser.
 const aboutCredentials engine.SubjectKind = 'C'
 
+// aboutRecord names the cache entry of a record, with the hash of its key. Its tag is AboutRecords.
+const aboutRecord engine.SubjectKind = 'k'
+
 // defaultTag names the cache entry of the default rooms. Its tag is AboutPublic.
 var defaultTag = engine.About('D', engine.ID{}, engine.ID{})
 

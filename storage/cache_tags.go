@@ -17,6 +17,7 @@ import "github.com/klatch-chat/klatch/engine"
 //	                a cached newest page
 //	AboutMarker     Unread, with AboutContent
 //	AboutPublic     DefaultRooms; PublicRooms; their counts of members with each room's AboutRoom
+//	AboutRecords    Record, Records
 //	AboutKeyOf      NodeKey
 //	AboutUserName, AboutRoomName    UserNamed, RoomNamed, RoomsEverNamed
 

@@ -2,6 +2,8 @@ package storage
 
 import (
 	"bytes"
+	"cmp"
+	"errors"
 	"fmt"
 	"slices"
 
@@ -18,6 +20,9 @@ const maxDeletedRooms = 1 << 16
 // posts and edits. It returns false if the posts are larger than a window may be and there is
 // more than one.
 func (c *eventReader) lookUp(w *window, n int) (fits bool, err error) {
+	if err := c.redactRecords(w.events[:n]); err != nil {
+		return false, err
+	}
 	rooms := c.byRoom(w.events[:n])
 	if len(rooms) == 0 {
 		return true, nil
@@ -100,6 +105,33 @@ func (c *eventReader) redact(e *exportedEvent, r *messageReader) error {
 		e.redactions |= portable.Closed
 	}
 	return err
+}
+
+// redactRecords marks the values of records that have been replaced, removed, or deleted with
+// their owner.
+func (c *eventReader) redactRecords(events []exportedEvent) error {
+	get := func(k []byte) ([]byte, error) { return getOf(c.db, k) }
+	for i := range events {
+		if events[i].Kind != engine.KindRecordSet || !c.shown {
+			continue
+		}
+		e := events[i].Event
+		if decodePayload(&e) != nil {
+			continue // it has set nothing
+		}
+		p := e.Payload.(*engine.RecordSet)
+		deleted, err1 := ownerDeleted(get, &e, p)
+		version, err2 := recordVersion(get, cmp.Or(e.Room, e.User), p)
+		switch err := errors.Join(err1, err2); {
+		case err != nil:
+			return fmt.Errorf("event %s/%d: %w", e.Origin, e.Seq, err)
+		case c.within(deleted):
+			events[i].redactions = portable.Deleted
+		case c.within(version) && version != e.ID():
+			events[i].redactions = portable.Replaced
+		}
+	}
+	return nil
 }
 
 func (c *eventReader) roomDeleted(room engine.ID) (bool, error) {

@@ -200,6 +200,10 @@ func (x *exported) mayDiffer(o *oracle, line string) bool {
 		fmt.Sscan(words[2], &seq)
 		origin, _ := engine.ParseOrigin(words[1])
 		e := x.w.logs[origin][seq-1]
+		if e.Kind == engine.KindRecordSet {
+			present := o.records()[nameOfRecord(e)]
+			return present == nil || present.ID() != e.ID()
+		}
 		edit, ok := e.Payload.(*engine.Edited)
 		return ok && x.left(o, e.Room, edit.Message, e.ID())
 	case "M":
@@ -283,7 +287,7 @@ func TestI9ExportWithoutSecrets(t *testing.T) {
 	eachExported(t, 0, func(x *exported) {
 		s := imported(x.t, x.export(ExportOptions{Everything: true}))
 		for line := range differences(dumpOf(x.t, x.s), dumpOf(x.t, s)) {
-			if words := strings.Fields(line); words[0] != "U" && words[0] != "J" && words[0] != "L" {
+			if words := strings.Fields(line); words[0] != "U" && words[0] != "J" && words[0] != "L" && words[0] != "k" {
 				x.t.Errorf("differs: %s", line)
 			}
 		}

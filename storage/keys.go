@@ -48,7 +48,7 @@ import (
 //	f | room | message             the content that the message names: see view_file.go
 //	h | hash of a name | room      register of who gave the room that name: version, user
 //	i | invite                     number of accounts that an invite for several people has made
-//	k | owner | type 0 key         record register: version, value (see view_record.go)
+//	k | owner | type, key          record register: see view_record.go
 //	m | room | user                role, for present members
 //	q |                            number of disabled administrators
 //	r | user | room                role, for present members

@@ -56,7 +56,7 @@ func (c *check) all() {
 	c.registry()
 	c.blocks()
 	c.files()
-	c.records()
+	c.records(c.s)
 	c.nameHistory()
 }
 

@@ -3,59 +3,130 @@ package storage
 import (
 	"cmp"
 	"fmt"
+	"regexp"
 	"slices"
+	"testing"
 
 	"github.com/klatch-chat/klatch/engine"
 )
 
-// One type is a prefix of the other, so that a key without the separator would confuse them.
+// One type is a prefix of another, so that a key without the separator would confuse them. The last
+// one outlives its owner.
 var (
-	worldRecordTypes = []string{"pin", "pinned"}
+	worldRecordTypes = []string{"pin", "pinned", engine.RecordRoomSuccessor}
 	worldRecordKeys  = []string{"", "a", "a\x00b"}
 )
 
-// record sets or removes a record of the server, a user or a room.
+// record sets or removes a record of the server, a user, a room or a message.
 func (w *world) record(o engine.Origin, at engine.Stamp) *engine.Event {
 	r, seq := w.records, uint64(len(w.logs[o])+1)
-	p := &engine.RecordSet{Type: worldRecordTypes[r.IntN(2)], Key: worldRecordKeys[r.IntN(3)]}
-	if r.IntN(4) > 0 {
-		p.Value = fmt.Sprintf(`{"seq":%d}`, seq)
-	}
+	p := &engine.RecordSet{Type: worldRecordTypes[r.IntN(5)/2], Key: worldRecordKeys[r.IntN(3)]}
 	e := &engine.Event{Origin: o, Seq: seq, Stamp: at, Kind: engine.KindRecordSet, Payload: p}
-	switch r.IntN(4) {
+	switch owner := r.IntN(8); {
+	case owner == 0:
+	case owner < 3:
+		e.User = w.users[r.IntN(len(w.users))]
+	case owner < 5 || len(w.messages) == 0:
+		e.Room = w.rooms[r.IntN(len(w.rooms))]
+	default:
+		m := w.messages[r.IntN(len(w.messages))]
+		e.Room, p.Message = m.Room, m.Message
+	}
+	if earlier := w.all[len(w.all)-1]; earlier.Kind == engine.KindRecordSet && r.IntN(3) == 0 {
+		e.Room, e.User, *p = earlier.Room, earlier.User, *earlier.Payload.(*engine.RecordSet)
+	}
+	p.Value, p.Sealed = "", nil
+	switch value := fmt.Sprintf("%d%05d", o, seq); r.IntN(5) {
 	case 0:
 	case 1:
-		e.User = w.users[0]
+		p.Sealed = []byte(value)
 	default:
-		e.Room = w.rooms[r.IntN(len(w.rooms))]
+		p.Value = value
 	}
 	return e
 }
 
-// records checks each record alone, and the list of each owner.
-func (c *check) records() {
-	type name struct {
-		owner    engine.ID
-		typ, key string
-	}
-	values := map[name]string{}
-	for _, e := range c.o.events {
-		if p, ok := e.Payload.(*engine.RecordSet); ok {
-			values[name{cmp.Or(e.Room, e.User), p.Type, p.Key}] = p.Value
+// recordName identifies a record.
+type recordName struct {
+	owner, message engine.ID
+	typ, key       string
+}
+
+func nameOfRecord(e *engine.Event) recordName {
+	p := e.Payload.(*engine.RecordSet)
+	return recordName{cmp.Or(e.Room, e.User), p.Message, p.Type, p.Key}
+}
+
+// records returns the last event of each record whose owner is not deleted.
+func (o *oracle) records() map[recordName]*engine.Event {
+	last := map[recordName]*engine.Event{}
+	for _, e := range o.events {
+		p, ok := e.Payload.(*engine.RecordSet)
+		if !ok {
+			continue
+		}
+		gone := e.Room.IsZero() && !o.user(e.User).ended.IsZero() || !e.Room.IsZero() && o.released(e.Room, p.Message)
+		if !gone || p.Type == engine.RecordRoomSuccessor {
+			last[nameOfRecord(e)] = e
 		}
 	}
-	for _, owner := range slices.Concat(c.w.rooms, []engine.ID{{}, c.w.users[0]}) {
-		var want []engine.RecordSet
-		for _, typ := range worldRecordTypes {
-			for _, key := range worldRecordKeys {
-				value := values[name{owner, typ, key}]
-				if text, err := c.s.Record(owner, typ, key); c.found("record", value != "", err) {
-					c.same("record", text, value, nil)
-					want = append(want, engine.RecordSet{Type: typ, Key: key, Value: value})
-				}
+	return last
+}
+
+// records checks each record alone, and the lists of each owner.
+func (c *check) records(r engine.RecordReader) {
+	last, lists := c.o.records(), map[engine.ID][]engine.RecordSet{}
+	for _, e := range c.w.all {
+		if e.Kind != engine.KindRecordSet {
+			continue
+		}
+		name, want := nameOfRecord(e), engine.RecordSet{}
+		if last[name] != nil {
+			want = *last[name].Payload.(*engine.RecordSet)
+		}
+		got, err := r.Record(name.owner, name.message, name.typ, name.key)
+		if c.found("record", want.Value != "" || want.Sealed != nil, err) {
+			c.same("record", got, want, nil)
+			if last[name].ID() == e.ID() {
+				lists[name.owner] = append(lists[name.owner], want)
 			}
 		}
-		got, err := c.s.RecordsOf(owner)
-		c.same("records", got, want, err)
 	}
+	for _, owner := range slices.Concat(c.w.rooms, c.w.users, []engine.ID{{}}) {
+		want := lists[owner]
+		slices.SortFunc(want, func(a, b engine.RecordSet) int {
+			return cmp.Or(cmp.Compare(a.Type, b.Type), a.Message.Compare(b.Message), cmp.Compare(a.Key, b.Key))
+		})
+		var got []engine.RecordSet
+		for _, typ := range worldRecordTypes {
+			list, err := r.Records(owner, typ)
+			c.same("error of records", err, error(nil), nil)
+			got = append(got, list...)
+		}
+		c.same("records by type", got, want, nil)
+		if s, ok := r.(*Store); ok {
+			got, err := s.RecordsOf(owner)
+			c.same("records", got, want, err)
+		}
+	}
+}
+
+// An export has only the present values of records, and an import of it has the same records.
+func TestExportOfRecords(t *testing.T) {
+	sequential(t)
+	eachExported(t, 0, func(x *exported) {
+		o, shown := newOracle(x.w.all), x.export(ExportOptions{Secrets: true})
+		last := o.records()
+		for _, e := range x.w.all {
+			if p, ok := e.Payload.(*engine.RecordSet); ok && p.Value != "" {
+				present := last[nameOfRecord(e)]
+				x.holds(string(shown), p.Value, present != nil && present.ID() == e.ID())
+			}
+		}
+		s := imported(x.t, shown)
+		(&check{t: x.t, s: s, o: o, w: x.w, rng: x.w.rng}).records(s)
+		if regexp.MustCompile(`"sealed":"[^"]`).Match(x.export(ExportOptions{Everything: true})) {
+			x.t.Error("an export without secrets has an encrypted value")
+		}
+	})
 }

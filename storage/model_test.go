@@ -178,6 +178,7 @@ func (n *node) checkInside(tx engine.Tx, pos engine.Position) {
 		c.eachMessage(tx, room)
 	}
 	c.nonces(tx)
+	c.records(tx.(engine.RecordReader))
 }
 
 // checkLog reads the log back (I2): every event once, byte for byte.

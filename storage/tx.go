@@ -26,6 +26,7 @@ type Tx struct {
 	ends        map[engine.ID]engine.ID              // the newest post of each room, for roomEnds
 	newest      engine.Stamp                         // the highest of any origin
 	signIns     map[engine.ID]map[engine.ID]struct{} // tokens of each user that the batch has written
+	records     map[engine.ID][]string               // keys of each owner's records that the batch has written
 	invalidated map[uint32]struct{}                  // shards of the cache to make stale
 	olderShards []uint32                             // those of them that AboutAmended tags are in
 	early       int

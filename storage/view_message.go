@@ -2,6 +2,7 @@ package storage
 
 import (
 	"encoding/binary"
+	"errors"
 	"slices"
 
 	"github.com/klatch-chat/klatch/engine"
@@ -295,7 +296,7 @@ func (t *Tx) remove(e *engine.Event, p *engine.Deleted) error {
 	if err != nil {
 		return err
 	}
-	return t.releaseMessage(e.Room, p.Message)
+	return errors.Join(t.releaseMessage(e.Room, p.Message), t.deleteRecords(e.Room, p.Message))
 }
 
 // setHidden hides a message from the views, or shows it again.

@@ -150,7 +150,7 @@ func (t *Tx) deleteRoom(e *engine.Event) error {
 	if err != nil {
 		return err
 	}
-	return t.releaseRoom(e.Room)
+	return errors.Join(t.releaseRoom(e.Room), t.deleteRecords(e.Room, engine.ID{}))
 }
 
 // changeRoom applies an event to a room's record, and updates the indexes.

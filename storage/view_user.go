@@ -191,6 +191,9 @@ func (t *Tx) setAccount(e *engine.Event, p *engine.AccountSet) error {
 		if err := t.dropSignIns(e.User, func(engine.SignIn) bool { return true }); err != nil {
 			return err
 		}
+		if err := t.deleteRecords(e.User, engine.ID{}); err != nil {
+			return err
+		}
 	}
 	return t.changeUser(e.User, func(r *userRecord) {
 		if p.Disabled != nil {

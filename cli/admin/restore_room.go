@@ -5,7 +5,6 @@ import (
 	"context"
 	"crypto/rand"
 	"encoding/binary"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"math"
@@ -141,15 +140,11 @@ func roomOfBackup(s *storage.Store, typed string) (id engine.ID, name string, er
 func roomsWithKey(s *storage.Store, key string) (rooms []engine.ID, err error) {
 	all, err := s.Rooms(engine.ID{}, math.MaxInt32)
 	for _, id := range all {
-		text, err := s.Record(id, engine.RecordRoomKey, "")
-		if errors.Is(err, engine.ErrNotFound) {
-			continue
-		}
-		var record struct{ Key string }
-		if err := cmp.Or(err, json.Unmarshal([]byte(text), &record)); err != nil {
+		record, found, err := engine.RecordType[struct{ Key string }]{Name: engine.RecordRoomKey}.Get(s, engine.RecordOwner{Room: id}, "")
+		if err != nil {
 			return nil, err
 		}
-		if record.Key == key {
+		if found && record.Key == key {
 			rooms = append(rooms, id)
 		}
 	}

@@ -242,8 +242,8 @@ func (o *roomCopier) open(r *engine.Room) error {
 	}
 }
 
-// copyRecords gives the copy the records of its original. A copy that takes the original's name also
-// inherits its key.
+// copyRecords gives the copy the records of its original and of its messages. A copy that takes the
+// original's name also inherits its key.
 func (o *roomCopier) copyRecords(now engine.Stamp, replaces bool) error {
 	records, err := o.s.RecordsOf(o.Room)
 	if err != nil {
@@ -252,6 +252,11 @@ func (o *roomCopier) copyRecords(now engine.Stamp, replaces bool) error {
 	for _, r := range records {
 		if r.Type == engine.RecordRoomSuccessor {
 			continue
+		}
+		if !r.Message.IsZero() {
+			if r.Message = o.ids[r.Message]; r.Message.IsZero() {
+				continue
+			}
 		}
 		if err := o.add(now, engine.KindRecordSet, engine.ID{}, &r); err != nil {
 			return err

@@ -198,7 +198,9 @@ var table = []kind{
 	{engine.KindRecordSet, "record_set", []field{
 		{1, "record_type", formText, 0, nil},
 		{2, "key", formText, 0, nil},
-		{3, "value", formText, 0, nil},
+		{3, "value", formText, Replaced | gone, nil},
+		{4, "message", formID, 0, nil},
+		{5, "sealed", formBytes, Replaced | gone | Secret, nil},
 	}},
 	{engine.KindAttached, "files_attached", []field{
 		{1, "message", formID, 0, nil},
