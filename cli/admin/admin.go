@@ -1,6 +1,7 @@
 package admin
 
 import (
+	"slices"
 	"strings"
 
 	"github.com/urfave/cli/v2"
@@ -26,10 +27,11 @@ func Command() *cli.Command {
 			"   klatch admin restore /var/backups/klatch/monday --data ./new\n" +
 			"   klatch admin export chat.jsonl --data /var/lib/klatch\n" +
 			"   klatch admin import chat.jsonl --data ./new",
-		Subcommands: []*cli.Command{
-			userCommand(), roomCommand(), messageCommand(), inviteCommand(), tokenCommand(), banCommand(), providerCommand(), statsCommand(),
-			checkCommand(), compactCommand(), backupCommand(), restoreCommand(), exportCommand(), importCommand(),
-		},
+		Subcommands: slices.Concat(
+			[]*cli.Command{userCommand(), roomCommand(), messageCommand(), inviteCommand(), tokenCommand(), banCommand(), providerCommand()},
+			featureCommands(),
+			[]*cli.Command{statsCommand(), checkCommand(), compactCommand(), backupCommand(), restoreCommand(), exportCommand(), importCommand()},
+		),
 		Action: terminal.NoSuchSubcommand,
 	})
 }

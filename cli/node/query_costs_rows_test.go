@@ -4,8 +4,10 @@ import (
 	"fmt"
 	"net/http"
 	"slices"
+	"strings"
 
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/features"
 )
 
 // costRow is one way to call an operation of the API.
@@ -194,7 +196,29 @@ func (w *costWorld) searches() []costRow {
 
 // writes are the rows of all other operations: what they read, whoever does.
 func (w *costWorld) writes() []costRow {
-	return slices.Concat(w.accountWrites(), w.roomWrites(), w.memberWrites(), w.messageWrites(), w.adminWrites())
+	return slices.Concat(w.accountWrites(), w.roomWrites(), w.memberWrites(), w.messageWrites(), w.featureRows(), w.adminWrites())
+}
+
+// featureRows are the operations of features that take no input, as an administrator calls them.
+func (w *costWorld) featureRows() (rows []costRow) {
+	for _, op := range features.Operations() {
+		status := http.StatusNoContent
+		if op.Output != nil {
+			status = http.StatusOK
+		}
+		row := func(id, path string) costRow {
+			return w.as("root", w.call(id, "", status, op.Method, func(i int) string {
+				return strings.NewReplacer("{room}", w.rooms[0].String(), "{id}", w.deep[i].String()).Replace(path)
+			}, nil))
+		}
+		if op.Input == nil {
+			rows = append(rows, row(op.ID, op.Path))
+		}
+		if op.Command != "" {
+			rows = append(rows, row("admin"+strings.ToUpper(op.ID[:1])+op.ID[1:], op.AdminPath()))
+		}
+	}
+	return rows
 }
 
 // call is a row of bob's.

@@ -4,7 +4,9 @@ import "github.com/klatch-chat/klatch/engine"
 
 // adminRoutes are for administrators. The operator's handler has these routes and no
 // others. None has a view, so that their answers are never cached.
-var adminRoutes = []route{
+var adminRoutes = append(coreAdminRoutes, featureRoutes(true)...)
+
+var coreAdminRoutes = []route{
 	{method: "GET", path: "/admin/users", id: "adminListUsers", summary: "All accounts, in order of id",
 		query: []string{"limit", "after", "search"}, status: 200, result: "AccountList", admin: true, serve: (*server).listAccounts},
 	{method: "POST", path: "/admin/users", id: "adminAddUser", summary: "Create an account. Without a password it has no sign-in by password. If its sub has an account, the response is that account",

@@ -20,14 +20,19 @@ func fieldError(field, code, message string) *engine.Error {
 
 // decode parses a request's body into a struct.
 func decode[T any](r *request) (body T, err error) {
+	err = r.decodeInto(&body)
+	return body, err
+}
+
+func (r *request) decodeInto(body any) error {
 	if !isJSON(r.Header.Get("Content-Type")) {
-		return body, errMediaType
+		return errMediaType
 	}
 	b, err := readBody(r)
 	if err != nil {
-		return body, err
+		return err
 	}
-	return body, unmarshal(b, &body)
+	return unmarshal(b, body)
 }
 
 // decodeOptional is decode, but accepts an empty body as the empty object.

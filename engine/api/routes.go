@@ -94,7 +94,7 @@ var sharedNames = map[string]string{"after_message": "after", "banned_user": "us
 func (rt route) positioned() bool { return !rt.anyone || rt.unsafe() }
 
 // routes lists every operation of the API.
-var routes = slices.Concat(chatRoutes, fileRoutes, adminRoutes)
+var routes = slices.Concat(chatRoutes, featureRoutes(false), fileRoutes, adminRoutes)
 
 // chatRoutes are the routes for users. The field also lists the codes that do not follow
 // from the other fields of the route (see route.codes).

@@ -40,6 +40,7 @@ func TestWalk(t *testing.T) {
 	walkSessions(t, cat)
 	walkMessages(t, room, ann, bob)
 	walkFiles(room, ann, bob)
+	walkFeatures(room, ann, admin)
 	walkAdmin(t, admin, bob)
 	walkEnds(t, room, ann, bob)
 	for _, path := range []string{"/healthz", "/readyz", basePath + "/openapi.json"} {
@@ -48,6 +49,27 @@ func TestWalk(t *testing.T) {
 	for _, rt := range routes {
 		if !n.seen[fmt.Sprintf("%s %d", rt.id, rt.status)] {
 			t.Errorf("the walk never had %s answer %d", rt.id, rt.status)
+		}
+	}
+}
+
+// walkFeatures calls the routes of features that take no input, as the room's owner and as an
+// administrator. After each it reads their lists again, so that these are not always empty.
+func walkFeatures(room string, owner, admin caller) {
+	fill := strings.NewReplacer("{room}", room, "{id}", owner.post(room, "for features").ID.String())
+	list := append(featureRoutes(false), featureRoutes(true)...)
+	for _, rt := range list {
+		who := owner
+		if rt.admin {
+			who = admin
+		}
+		if rt.body == "" {
+			who.do(rt.method, fill.Replace(rt.path), nil).want(rt.status)
+		}
+		for _, get := range list {
+			if get.method == "GET" && get.admin == rt.admin {
+				who.do("GET", fill.Replace(get.path), nil).want(get.status)
+			}
 		}
 	}
 }

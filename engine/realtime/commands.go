@@ -13,7 +13,7 @@ import (
 type command func(c *connection, f *frame) (answer any, err error)
 
 // commands maps the types of frames to their commands.
-var commands = map[string]command{
+var commands = withFeatures(map[string]command{
 	typeHello:    (*connection).helloAgain,
 	typePost:     (*connection).post,
 	typeEdit:     (*connection).edit,
@@ -28,7 +28,7 @@ var commands = map[string]command{
 	typePresence: (*connection).presence,
 	typeSignal:   (*connection).signal,
 	typePing:     (*connection).ping,
-}
+})
 
 func (c *connection) run(f *frame) (any, error) {
 	if f.Type == "" {

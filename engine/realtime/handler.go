@@ -88,6 +88,7 @@ const (
 func New(c Config) *Handler {
 	c = c.withDefaults()
 	c.Engine.AddOutlet(c.Sockets)
+	addFeatureNotices(c.Engine)
 	return &Handler{
 		config: c, engine: c.Engine, users: userCounter{most: c.MaxUserConnections}, failures: newFailures(),
 		gate:      socket.NewGate(openingsPerProcessor*runtime.GOMAXPROCS(0), openingLent),

@@ -10,6 +10,7 @@ import (
 
 	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/engine/client"
+	"github.com/klatch-chat/klatch/internal/features"
 )
 
 // frameFields are what frames say beside their type.
@@ -35,6 +36,11 @@ func (s *scene) frame(p permission) fields {
 	given, ok := frameFields[p.String()]
 	if !ok {
 		given = frameFields[p.target]
+	}
+	for _, op := range features.Operations() {
+		if op.Frame == p.target && given == nil {
+			given = fields{"room": "$room", "id": "$message"}
+		}
 	}
 	message := s.message
 	if strings.HasPrefix(p.variant, ownOnly) {

@@ -105,6 +105,8 @@ func cborShape(notice any) any {
 		if len(n.Files) > 0 || len(n.Data) > 0 {
 			return &messageNotice{n.Type, cborMessage(n.Message), n.Author}
 		}
+	case *featureAck:
+		return n.plainResult()
 	case *historyAck:
 		ack := &cborHistoryAck{historyAck: *n, Items: make([]message, len(n.Items))}
 		for i, m := range n.Items {

@@ -1,0 +1,59 @@
+package api
+
+import (
+	"net/http"
+	"strings"
+
+	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/feature"
+	"github.com/klatch-chat/klatch/internal/features"
+)
+
+// featureRoutes returns the routes that features declare: those for users or, with admin, those of
+// their commands.
+func featureRoutes(admin bool) (list []route) {
+	for _, op := range features.Operations() {
+		if !admin || op.Command != "" {
+			list = append(list, featureRoute(op, admin))
+		}
+	}
+	return list
+}
+
+func featureRoute(op feature.Operation, admin bool) route {
+	rt := route{method: op.Method, path: op.Path, id: op.ID, summary: op.Summary, status: http.StatusNoContent, also: op.Errors, admin: admin}
+	if admin {
+		rt.path, rt.id = op.AdminPath(), "admin"+strings.ToUpper(op.ID[:1])+op.ID[1:]
+	}
+	if op.Input != nil {
+		rt.body = op.Input.Name()
+	}
+	if op.Output != nil {
+		rt.status, rt.result = http.StatusOK, op.Output.Name()
+	}
+	run := func(s *server, r *request, room, message engine.ID) (reply, error) {
+		call := &feature.Call{Engine: s.engine, Who: r.who, Room: room, Message: message}
+		output, err := op.Run(r.Context(), call, r.decodeInto)
+		return wrote(rt.status, output, call.Receipt, err)
+	}
+	inRoom := func(s *server, r *request, room engine.ID) (reply, error) { return run(s, r, room, engine.ID{}) }
+	switch {
+	case op.TakesMessage() && admin:
+		rt.serve = messageAlone(func(s *server, r *request, id engine.ID) (reply, error) {
+			m, err := s.engine.AdminMessage(r.who, id)
+			if err != nil {
+				return reply{}, err
+			}
+			return run(s, r, m.Room, id)
+		})
+	case op.TakesMessage():
+		rt.serve = message(run)
+	case op.TakesRoom() && admin:
+		rt.serve = anyRoom(inRoom)
+	case op.TakesRoom():
+		rt.serve = room(inRoom)
+	default:
+		rt.serve = func(s *server, r *request) (reply, error) { return inRoom(s, r, engine.ID{}) }
+	}
+	return rt
+}

@@ -1,0 +1,106 @@
+package realtime
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+
+	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/feature"
+	"github.com/klatch-chat/klatch/internal/features"
+)
+
+// featureAck answers the frame of a feature.
+type featureAck struct {
+	Type       string            `json:"type"`
+	Ref        *int64            `json:"ref,omitempty"`
+	Result     any               `json:"result,omitempty"`
+	Position   string            `json:"position,omitempty"`
+	Durability engine.Durability `json:"durability,omitempty"`
+}
+
+// withFeatures adds the frames that features declare.
+func withFeatures(all map[string]command) map[string]command {
+	for _, op := range features.Operations() {
+		if op.Frame == "" {
+			continue
+		}
+		if all[op.Frame] != nil {
+			panic("realtime: two commands are named " + op.Frame)
+		}
+		all[op.Frame] = func(c *connection, f *frame) (any, error) { return c.runFeature(&op, f) }
+	}
+	return all
+}
+
+// addFeatureNotices makes an engine send the notices that features declare.
+func addFeatureNotices(e *engine.Engine) {
+	for _, f := range features.All {
+		for _, n := range f.Notices {
+			e.AddNotice(n.Source)
+		}
+	}
+}
+
+func (c *connection) runFeature(op *feature.Operation, f *frame) (_ any, err error) {
+	call := &feature.Call{Engine: c.handler.engine, Who: c.who}
+	if op.TakesMessage() {
+		call.Room, call.Message, err = c.target(f)
+	} else if op.TakesRoom() {
+		call.Room, err = c.room(f)
+	}
+	if err != nil {
+		return nil, err
+	}
+	ctx, cancel := context.WithTimeout(context.Background(), c.handler.config.WriteTimeout)
+	defer cancel()
+	output, err := op.Run(ctx, call, func(input any) error { return c.decodeData(f, input) })
+	if err != nil {
+		return nil, err
+	}
+	ack := &featureAck{Type: typeAck, Ref: f.Ref, Result: output, Durability: call.Receipt.Durability}
+	if ack.Durability != "" {
+		ack.Position = call.Receipt.Cursor()
+	}
+	return ack, nil
+}
+
+// decodeData decodes a frame's data, in any format, into a struct.
+func (c *connection) decodeData(f *frame, into any) error {
+	value, err := c.link.value(f.Data)
+	if err != nil {
+		return err
+	}
+	if value == nil {
+		return invalid("data", "required", "data is missing")
+	}
+	text, err := json.Marshal(value)
+	if err != nil {
+		return badData()
+	}
+	d := json.NewDecoder(bytes.NewReader(text))
+	d.DisallowUnknownFields()
+	if err := d.Decode(into); err != nil {
+		return invalid("data", "malformed", "data has an unknown field, or a value of the wrong type")
+	}
+	return nil
+}
+
+// plainResult returns the ack with the result as plain values, so that CBOR has the keys and values
+// of JSON, whatever types the feature uses.
+func (a *featureAck) plainResult() any {
+	if a.Result == nil {
+		return a
+	}
+	text, err := json.Marshal(a.Result)
+	d := json.NewDecoder(bytes.NewReader(text))
+	d.UseNumber()
+	ack := *a
+	if ack.Result = nil; err != nil || d.Decode(&ack.Result) != nil {
+		return unwritable
+	}
+	if ack.Result, err = plain(ack.Result, -dataDepth); err != nil { // a result may contain an app's data
+		return unwritable
+	}
+	return &ack
+}

@@ -1,0 +1,58 @@
+package realtime
+
+import (
+	"context"
+	"fmt"
+	"testing"
+
+	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/engine/client"
+	"github.com/klatch-chat/klatch/internal/feature"
+)
+
+// A feature's frames, results and notices are the same in every format. Pins stand for all features.
+func TestFeatureFrames(t *testing.T) {
+	everywhere(t, func(t *testing.T, f client.Format) {
+		n := newNode(t)
+		ann, bob := n.register("ann"), n.register("bob")
+		room := n.room("tea", ann, bob)
+		m, _, err := n.engine.Post(testContext(t), ann.who, engine.NewMessage{Room: room, Body: "rules", Data: `{"tags":["a"]}`})
+		noError(t, err)
+		owner, member := n.raw(f), n.raw(f)
+		owner.hello(ann, "")
+		member.hello(bob, "")
+
+		if ack := owner.call(1, fields{"type": "pin", "id": m.ID.String()}); ack["position"] == nil || ack["durability"] != "local" {
+			t.Errorf("the ack of a write: %v", ack)
+		}
+		if got := member.next("pin_changed"); got["id"] != m.ID.String() || got["pinned"] != true || got["by"] != ann.ID.String() {
+			t.Errorf("the notice: %v", got)
+		}
+		ack := member.call(1, fields{"type": "pins", "room": "tea"})
+		pin := dig(ack, "result")["items"].([]any)[0]
+		if got := dig(pin, "message"); got["body"] != "rules" || fmt.Sprint(got["data"]) != "map[tags:[a]]" || ack["position"] != nil {
+			t.Errorf("the ack of a read: %v", ack)
+		}
+	})
+}
+
+func TestFeatureInput(t *testing.T) {
+	type greeting struct {
+		Name string `json:"name"`
+	}
+	op := &feature.Operation{Handler: feature.Handle(func(_ context.Context, _ *feature.Call, in greeting) (greeting, error) { return in, nil })}
+	c := &connection{handler: &Handler{config: Config{}.withDefaults()}, link: jsonLink{}}
+	if ack, err := c.runFeature(op, &frame{Data: rawData(`{"name":"ann"}`)}); err != nil || ack.(*featureAck).Result != (greeting{"ann"}) {
+		t.Errorf("valid input: %+v, %v", ack, err)
+	}
+	for _, data := range []string{``, `null`, `[]`, `{"name":1}`, `{"nam":"ann"}`} {
+		if _, err := c.runFeature(op, &frame{Data: rawData(data)}); err == nil || engine.AsError(err).Code != engine.CodeInvalidField {
+			t.Errorf("data %q: %v", data, err)
+		}
+	}
+}
+
+// jsonLink only decodes data.
+type jsonLink struct{ link }
+
+func (jsonLink) value(raw rawData) (any, error) { return jsonWire{}.value(raw) }

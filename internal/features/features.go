@@ -1,0 +1,20 @@
+// Package features lists the features of klatch. It is the only package that imports them.
+package features
+
+import (
+	"github.com/klatch-chat/klatch/internal/feature"
+	"github.com/klatch-chat/klatch/internal/pins"
+)
+
+// All is the list, in the order of the reference pages.
+var All = []feature.Feature{
+	pins.Feature,
+}
+
+// Operations returns the operations of all features.
+func Operations() (all []feature.Operation) {
+	for _, f := range All {
+		all = append(all, f.Operations...)
+	}
+	return all
+}

@@ -1,0 +1,172 @@
+// Package pins lets a room keep a short list of its important messages.
+//
+// A pin is a record of its message. So it ends when the message or the room is deleted, and moves
+// with the message into a restored room. Moderators pin and unpin; in a direct room, which has
+// none, every member does. Everybody who may read the room sees its pins.
+package pins
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/feature"
+)
+
+// Limit is the most pins of a room.
+const Limit = 50
+
+var records = engine.RecordType[record]{Name: "message.pin", Limit: Limit}
+
+type record struct {
+	By engine.ID   `json:"by,omitzero"`
+	At engine.Time `json:"at"`
+}
+
+// Feature is the feature.
+var Feature = feature.Feature{
+	Name: "pin", Summary: "pinned messages: list, add or remove them",
+	Operations: []feature.Operation{{
+		ID: "listPins", Summary: "List a room's pinned messages, last pinned first",
+		Method: "GET", Path: "/rooms/{room}/pins", Frame: "pins", Command: "list",
+		Handler: feature.Handle(list),
+	}, {
+		ID: "pinMessage", Summary: "Pin a message",
+		Method: "PUT", Path: "/rooms/{room}/messages/{id}/pin", Frame: "pin", Command: "add",
+		Errors: []engine.Code{engine.CodeConflict}, Handler: feature.Handle(pin),
+	}, {
+		ID: "unpinMessage", Summary: "Unpin a message",
+		Method: "DELETE", Path: "/rooms/{room}/messages/{id}/pin", Frame: "unpin", Command: "remove",
+		Errors: []engine.Code{engine.CodeConflict}, Handler: feature.Handle(unpin),
+	}},
+	Notices: []feature.Notice{
+		feature.Notify(noticeType, "A message was pinned or unpinned. Deleting a message unpins it without this notice", records, notice),
+	},
+}
+
+// Pin is a pinned message.
+type Pin struct {
+	Message engine.Message `json:"message"`
+	// By is the user who pinned it; absent for the operator.
+	By engine.ID `json:"by,omitzero"`
+	// At is when it was pinned.
+	At engine.Time `json:"at"`
+}
+
+// PinList is all pins of a room.
+type PinList struct {
+	Items []Pin `json:"items"`
+	// Users are the authors of the messages, and the users who pinned them.
+	Users []engine.User `json:"users"`
+}
+
+const noticeType = "pin_changed"
+
+// PinChanged says whether a message is pinned now.
+type PinChanged struct {
+	Type   string    `json:"type"` // pin_changed
+	Room   engine.ID `json:"room"`
+	ID     engine.ID `json:"id"`
+	Pinned bool      `json:"pinned"`
+	// By is the user who pinned it; absent for the operator, and if it is not pinned.
+	By engine.ID `json:"by,omitzero"`
+}
+
+func notice(r engine.Record[record], found bool) *PinChanged {
+	return &PinChanged{Type: noticeType, Room: r.Owner.Room, ID: r.Owner.Message, Pinned: found, By: r.Value.By}
+}
+
+// authorize checks that the caller may change the pins of the room.
+func authorize(c *feature.Call) error {
+	room, err := c.Engine.Authorize(c.Who, c.Room, engine.RightRead)
+	if err != nil {
+		return err
+	}
+	right := engine.RightModerate
+	if room.Direct {
+		right = engine.RightPost
+	}
+	_, err = c.Engine.Authorize(c.Who, c.Room, right)
+	return err
+}
+
+var errFull = &engine.Error{Code: engine.CodeConflict, Message: fmt.Sprintf("a room may have %d pinned messages: unpin one first", Limit)}
+
+func pin(ctx context.Context, c *feature.Call, none feature.None) (feature.None, error) {
+	if err := authorize(c); err != nil {
+		return none, err
+	}
+	message := engine.RecordOwner{Room: c.Room, Message: c.Message}
+	err := c.Update(ctx, func(u *engine.Update) error {
+		if _, pinned, err := records.Get(u, message, ""); err != nil || pinned {
+			return err
+		}
+		return records.Set(u, message, "", record{By: c.Who.User, At: u.Now()})
+	})
+	if errors.Is(err, engine.ErrRecordLimit) {
+		err = errFull
+	}
+	return none, err
+}
+
+func unpin(ctx context.Context, c *feature.Call, none feature.None) (feature.None, error) {
+	if err := authorize(c); err != nil {
+		return none, err
+	}
+	return none, c.Update(ctx, func(u *engine.Update) error {
+		if _, err := u.Message(c.Room, c.Message, engine.ID{}); err != nil {
+			return err
+		}
+		return records.Remove(u, engine.RecordOwner{Room: c.Room, Message: c.Message}, "")
+	})
+}
+
+func list(_ context.Context, c *feature.Call, _ feature.None) (PinList, error) {
+	l, store := PinList{Items: []Pin{}, Users: []engine.User{}}, c.Engine.Store()
+	if _, err := c.Engine.Authorize(c.Who, c.Room, engine.RightRead); err != nil {
+		return l, err
+	}
+	pins, err := records.List(store, engine.RecordOwner{Room: c.Room})
+	if err != nil {
+		return l, err
+	}
+	var users []engine.ID
+	for _, p := range pins {
+		m, err := store.Message(c.Room, p.Owner.Message, c.Who.User)
+		if errors.Is(err, engine.ErrNotFound) || m.Deleted {
+			continue // still on its way from another node, or deleted a moment ago
+		}
+		if err != nil {
+			return l, err
+		}
+		l.Items, users = append(l.Items, Pin{m, p.Value.By, p.Value.At}), append(users, m.User, p.Value.By)
+	}
+	slices.SortFunc(l.Items, func(a, b Pin) int { return cmp.Or(cmp.Compare(b.At, a.At), b.Message.ID.Compare(a.Message.ID)) })
+	slices.SortFunc(users, engine.ID.Compare)
+	for _, id := range slices.Compact(users) {
+		if u, err := store.User(id); err == nil {
+			l.Users = append(l.Users, u)
+		} else if !errors.Is(err, engine.ErrNotFound) {
+			return l, err
+		}
+	}
+	return l, nil
+}
+
+// Rows implements feature.Table.
+func (l *PinList) Rows() [][]string {
+	names := map[engine.ID]string{}
+	for _, u := range l.Users {
+		names[u.ID] = u.Username
+	}
+	rows := [][]string{{"MESSAGE", "PINNED", "BY", "AUTHOR", "BODY"}}
+	for _, p := range l.Items {
+		m := p.Message
+		rows = append(rows, []string{m.ID.String(), p.At.Std().UTC().Format(time.RFC3339), names[p.By], names[m.User], m.Body})
+	}
+	return rows
+}
