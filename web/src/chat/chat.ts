@@ -1,6 +1,7 @@
 // The client without its face: the store, the connection and REST put together. Knows no DOM.
 
 import { batch, signal } from "@preact/signals";
+import { Pins } from "../features/pins/pins.ts";
 import type { SignOut, Told } from "../keep/tabs.ts";
 import { isRecent, lastBlocked, lastUser, oweLogout, owesLogout, rememberAnswer } from "../keep/who.ts";
 import { calledOf } from "../store/rooms.ts";
@@ -29,6 +30,7 @@ export class Chat implements Listener {
   readonly store = new Store();
   readonly phase = signal<Phase>("starting");
   readonly missing = new Missing(this.store);
+  readonly pins = new Pins((users) => users.forEach((u) => this.store.people.users.set(u.id, u)));
   readonly pager: Pager;
   readonly rooms: RoomDesk;
   readonly posting: Posting;
@@ -326,6 +328,7 @@ export class Chat implements Listener {
     const left = this.store.rooms.peek(n.type === "member_left" ? n.room : open);
     const lost = n.type === "ready" ? this.reading.lost(n.rooms) : [];
     this.store.apply(n);
+    this.pins.apply(n);
     if (left?.role && !this.store.rooms.peek(left.id)) this.tellGone(left, n);
     switch (n.type) {
       case "ready":

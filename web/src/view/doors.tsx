@@ -46,3 +46,6 @@ export const roomSettings = (chat: Chat, room: string): void =>
 
 export const jumpToDate = (chat: Chat, room: string, goTo: (id: string) => void): void =>
   void open(chat, () => import("../parts/jumptodate.tsx"), ({ JumpToDate }) => <JumpToDate room={room} goTo={goTo} />);
+
+export const showPins = (chat: Chat, room: string, goTo: (id: string) => void): void =>
+  void open(chat, () => import("../features/pins/dialog.tsx"), ({ PinsDialog }) => <PinsDialog chat={chat} room={room} goTo={goTo} />);

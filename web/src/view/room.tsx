@@ -2,6 +2,7 @@ import { useSignal, type Signal } from "@preact/signals";
 import { useEffect, useMemo } from "preact/hooks";
 import type { Chat } from "../chat/chat.ts";
 import { reasonOf } from "../chat/reason.ts";
+import { PinsButton } from "../features/pins/controls.tsx";
 import { calledOf } from "../store/rooms.ts";
 import { isolated } from "../text/isolate.ts";
 import { isAside } from "../store/aside.ts";
@@ -47,6 +48,10 @@ function OpenRoom({ id, members }: RoomProps) {
     if (message) act.goTo(message);
   }, [message]);
   useEffect(() => () => void (opened.value = null), []); // its thread acts on this room's parts
+  useEffect(() => {
+    void chat.pins.show(id);
+    return () => void chat.pins.show("");
+  }, [chat, id]);
   if (!r) return null;
   return (
     <>
@@ -115,6 +120,7 @@ function Head({ room: r, members, act }: { room: Room; members?: Signal<boolean>
           </p>
         )}
       </div>
+      {act && <PinsButton chat={chat} room={r.id} goTo={act.goTo} />}
       {act && <IconButton name="search" label={words.searchMessages} onClick={() => search(chat)} />}
       {act && <IconButton name="calendar" label={words.jumpToDate} onClick={() => jumpToDate(chat, r.id, act.goTo)} />}
       {act && <IconButton name="sliders" label={words.roomSettings} onClick={() => roomSettings(chat, r.id)} />}

@@ -3,6 +3,7 @@
 
 import { useComputed } from "@preact/signals";
 import { useEffect } from "preact/hooks";
+import { PinLabel } from "../features/pins/controls.tsx";
 import type { Entry, Shown } from "../store/entry.ts";
 import type { Store } from "../store/store.ts";
 import { summary } from "../text/summary.ts";
@@ -68,6 +69,7 @@ export function Row({ entry, head, day, fresh, act, selection }: RowProps) {
               {Time({ at: m.at })}
             </div>
           )}
+          {PinLabel({ chat, id: m.id })}
           {m.reply_to && <Quote room={m.room} id={m.reply_to} act={act} />}
           {Content({ store, shown: entry.shown.value })}
           {m.attachments && !store.hides(m) && Attachments({ chat, message: m })}

@@ -2,6 +2,7 @@
 
 import { useSignal } from "@preact/signals";
 import { useEffect, useRef } from "preact/hooks";
+import { PinAction } from "../features/pins/controls.tsx";
 import type { Entry } from "../store/entry.ts";
 import { words } from "../words/words.ts";
 import { useChat } from "./context.ts";
@@ -81,6 +82,7 @@ function Toolbar({ entry, act, selection }: ToolsProps) {
           <IconButton name="reply" label={words.reply} onClick={then(() => act.reply(m))} />
           <IconButton name="link" label={words.copyLink} onClick={then(() => void copy())} />
           <IconButton name="unread" label={words.markUnread} onClick={then(() => act.markUnread(m))} />
+          <PinAction chat={chat} message={m} done={done} />
           {own && <IconButton name="pencil" label={words.edit} onClick={then(() => act.edit(m))} />}
           {(own || keeper) && <IconButton name="trash" label={words.delete} onClick={() => fromRow(() => act.remove(m))} />}
         </>

@@ -121,6 +121,17 @@ export interface SearchPage extends List<FoundMessage> {
   incomplete: boolean; // the server does not have all messages in its index yet
 }
 
+export interface Pin {
+  message: Message;
+  by?: string;
+  at: string;
+}
+
+export interface PinList {
+  items: Pin[];
+  users: User[];
+}
+
 export interface Ready {
   type: "ready";
   user: User;
@@ -163,6 +174,7 @@ export type Notice =
       status?: Status;
     }
   | { type: "member_left"; room: string; user: string; by?: string }
+  | { type: "pin_changed"; room: string; id: string; pinned: boolean; by?: string }
   | { type: "read"; room: string; user: string; id: string }
   | { type: "typing"; room: string; user?: string; count?: number }
   | ({ type: "user_updated" } & User)

@@ -219,6 +219,13 @@ export const words: Words = {
   found: "Gefunden",
 
   toFirstUnread: "Zur ersten ungelesenen",
+  pins: "Angeheftete Nachrichten",
+  pin: "Anheften",
+  unpin: "Lösen",
+  pinned: "Angeheftet",
+  pinnedBy: (name) => `Angeheftet von ${name}`,
+  pinsFull: "In diesem Raum sind zu viele Nachrichten angeheftet. Löse zuerst eine.",
+  noPins: "Keine Nachricht ist angeheftet.",
   jumpToDate: "Zu einem Tag springen",
   date: "Datum",
   jump: "Springen",

@@ -111,6 +111,12 @@ export const en = {
   moreEmoji: "More emoji",
 
   toFirstUnread: "Jump to first unread",
+  pins: "Pinned messages",
+  pin: "Pin",
+  unpin: "Unpin",
+  pinned: "Pinned",
+  pinnedBy: (name: string) => `Pinned by ${name}`,
+  pinsFull: "This room has too many pinned messages. Unpin one first.",
   jumpToDate: "Jump to a date",
   copyLink: "Copy link",
   linkCopied: "Link copied.",

@@ -125,6 +125,7 @@ export const enParts = {
 
   date: "Date",
   jump: "Jump",
+  noPins: "No messages are pinned.",
   nothingThen: "There are no messages yet.",
   copy: "Copy",
 

@@ -219,6 +219,13 @@ export const words: Words = {
   found: "Encontrados",
 
   toFirstUnread: "Ir al primero sin leer",
+  pins: "Mensajes fijados",
+  pin: "Fijar",
+  unpin: "Desfijar",
+  pinned: "Fijado",
+  pinnedBy: (name) => `Fijado por ${name}`,
+  pinsFull: "Esta sala tiene demasiados mensajes fijados. Desfija uno primero.",
+  noPins: "No hay mensajes fijados.",
   jumpToDate: "Ir a una fecha",
   date: "Fecha",
   jump: "Ir",

@@ -219,6 +219,13 @@ export const words: Words = {
   found: "Trouvés",
 
   toFirstUnread: "Aller au premier non lu",
+  pins: "Messages épinglés",
+  pin: "Épingler",
+  unpin: "Désépingler",
+  pinned: "Épinglé",
+  pinnedBy: (name) => `Épinglé par ${name}`,
+  pinsFull: "Ce salon a trop de messages épinglés. Désépinglez-en un d’abord.",
+  noPins: "Aucun message n’est épinglé.",
   jumpToDate: "Aller à une date",
   date: "Jour",
   jump: "Y aller",

@@ -1,0 +1,69 @@
+// The list of a room's pinned messages: a chunk of its own.
+
+import { useSignal } from "@preact/signals";
+import { useEffect } from "preact/hooks";
+import type { Chat } from "../../chat/chat.ts";
+import { reasonOf } from "../../chat/reason.ts";
+import { summary } from "../../text/summary.ts";
+import { fullTime, pastTime } from "../../text/time.ts";
+import { Avatar } from "../../view/avatar.tsx";
+import { closeDialog, Dialog } from "../../view/dialog.tsx";
+import type { Pin } from "../../wire/types.ts";
+import { words } from "../../words/parts.ts";
+import { PinAction } from "./controls.tsx";
+import { listPins } from "./pins.ts";
+
+export function PinsDialog({ chat, room, goTo }: { chat: Chat; room: string; goTo: (id: string) => void }) {
+  const { store, pins } = chat;
+  const { users } = store.people;
+  const items = useSignal<Pin[] | null>(null);
+  const error = useSignal("");
+  useEffect(() => {
+    let current = true;
+    listPins(room).then(
+      (list) => {
+        if (!current) return;
+        for (const u of list.users) users.set(u.id, u);
+        items.value = list.items;
+        error.value = "";
+      },
+      (e: unknown) => (error.value = current ? reasonOf(e) : ""),
+    );
+    return () => void (current = false);
+  }, [room, pins.by.value, pins.edits.value]);
+  const go = (id: string): void => {
+    closeDialog();
+    requestAnimationFrame(() => goTo(id)); // once the dialog has given the focus back
+  };
+  /** The button goes with its row, and must not take the focus with it. */
+  const keepFocus = (): void => document.querySelector<HTMLElement>("dialog header button")?.focus();
+  return (
+    <Dialog title={words.pins}>
+      <p role="status">{error.value || (items.value?.length === 0 && words.noPins)}</p>
+      <ul class="pins" data-testid="pins">
+        {items.value?.map(({ message: m }) => (
+          <li key={m.id}>
+            <button type="button" class="pin" onClick={() => go(m.id)}>
+              <Avatar id={m.user} name={users.nameOf(m.user)} picture={users.get(m.user)?.avatar} />
+              <span>
+                <span class="meta">
+                  <strong>
+                    <bdi>{users.nameOf(m.user)}</bdi>
+                  </strong>
+                  {users.handleOf(m.user) && <span class="handle">{users.handleOf(m.user)}</span>}
+                  <time dateTime={m.at} title={fullTime(m.at)}>
+                    {pastTime(m.at)}
+                  </time>
+                </span>
+                <span class="text" dir="auto">
+                  {store.hides(m) ? words.blockedMessage : summary(m)}
+                </span>
+              </span>
+            </button>
+            <PinAction chat={chat} message={m} done={keepFocus} />
+          </li>
+        ))}
+      </ul>
+    </Dialog>
+  );
+}

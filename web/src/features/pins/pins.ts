@@ -1,0 +1,65 @@
+// Which messages of the open room are pinned. Knows no DOM.
+
+import { signal } from "@preact/signals";
+import { request } from "../../wire/rest.ts";
+import type { Message, Notice, PinList, Room, User } from "../../wire/types.ts";
+
+export const listPins = (room: string): Promise<PinList> => request("GET", `/rooms/${room}/pins`);
+
+const none: ReadonlyMap<string, string> = new Map();
+
+export class Pins {
+  /** The user who pinned each message; "" for the operator. */
+  readonly by = signal(none);
+  /** False until the server has listed the pins. An older server never does. */
+  readonly known = signal(false);
+  /** Counts the edits of pinned messages. */
+  readonly edits = signal(0);
+  private room = "";
+  private loading: Notice[] | null = null; // the notices since the latest request began
+
+  constructor(private readonly learn: (users: User[]) => void) {}
+
+  /** Loads the pins of a room, and forgets those of the room before. "" is no room. */
+  async show(room: string): Promise<void> {
+    if (room !== this.room) {
+      this.room = room;
+      this.by.value = none;
+      this.known.value = false;
+    }
+    const missed: Notice[] = (this.loading = []);
+    const list = room ? await listPins(room).catch(() => null) : null; // the next connection tries again
+    if (this.loading !== missed) return;
+    this.loading = null;
+    if (!list) return;
+    this.learn(list.users);
+    this.by.value = list.items.length > 0 ? new Map(list.items.map((p) => [p.message.id, p.by ?? ""])) : none;
+    this.known.value = true;
+    for (const n of missed) this.apply(n);
+  }
+
+  apply(n: Notice): void {
+    if (n.type === "reset" || (n.type === "ready" && !(n.resumed && this.known.peek()))) return void this.show(this.room);
+    if ((n.type !== "pin_changed" && n.type !== "message_deleted" && n.type !== "message_edited") || n.room !== this.room) return;
+    this.loading?.push(n);
+    const by = new Map(this.by.peek());
+    if (n.type === "message_edited") {
+      if (by.has(n.id)) this.edits.value++;
+    } else if (n.type === "pin_changed" && n.pinned) {
+      this.by.value = by.set(n.id, n.by ?? "");
+    } else if (by.delete(n.id)) {
+      this.by.value = by;
+    }
+  }
+
+  /** Whether the server would let a user pin and unpin in a room. */
+  mayChange(room: Room | undefined, me: User | null): boolean {
+    if (!room || room.archived || !this.known.value) return false;
+    return room.direct || room.role === "owner" || room.role === "moderator" || (me?.role === "admin" && !room.private);
+  }
+
+  /** The change shows when its notice arrives. */
+  set(m: Message, pinned: boolean): Promise<void> {
+    return request(pinned ? "PUT" : "DELETE", `/rooms/${m.room}/messages/${m.id}/pin`);
+  }
+}

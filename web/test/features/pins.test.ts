@@ -1,0 +1,53 @@
+import { afterEach, expect, test, vi } from "vitest";
+import { Pins } from "../../src/features/pins/pins.ts";
+import type { Room, User } from "../../src/wire/types.ts";
+
+/** Each request waits until the test responds with the IDs of the pinned messages. */
+function server(): ((ids: string[] | null) => void)[] {
+  const waiting: ((ids: string[] | null) => void)[] = [];
+  const response = (ids: string[] | null): Response =>
+    ids ? Response.json({ items: ids.map((id) => ({ message: { id }, by: "ada" })), users: [] }) : Response.json({ code: "not_found" }, { status: 404 });
+  vi.stubGlobal("fetch", () => new Promise((resolve) => waiting.push((ids) => resolve(response(ids)))));
+  return waiting;
+}
+
+afterEach(() => vi.unstubAllGlobals());
+
+test("a list that was read before a change does not undo it", async () => {
+  const waiting = server();
+  const pins = new Pins(() => undefined);
+  const shown = pins.show("tea");
+  pins.apply({ type: "pin_changed", room: "tea", id: "a", pinned: false });
+  pins.apply({ type: "pin_changed", room: "tea", id: "c", pinned: true });
+  pins.apply({ type: "pin_changed", room: "coffee", id: "d", pinned: true });
+  waiting[0]!(["a", "b"]);
+  await shown;
+  expect([...pins.by.value]).toEqual([["b", "ada"], ["c", ""]]);
+});
+
+test("the late list of another room is ignored", async () => {
+  const waiting = server();
+  const pins = new Pins(() => undefined);
+  const first = pins.show("tea");
+  const second = pins.show("coffee");
+  waiting[1]!(["b"]);
+  await second;
+  waiting[0]!(["a"]);
+  await first;
+  expect([...pins.by.value.keys()]).toEqual(["b"]);
+});
+
+test("pinning is offered to those whom the server permits, and never by a server without pins", async () => {
+  const waiting = server();
+  const pins = new Pins(() => undefined);
+  const may = (room: Partial<Room>, role = "user"): boolean => pins.mayChange({ role: "member", ...room } as Room, { role } as User);
+  let shown = pins.show("tea");
+  waiting[0]!(null);
+  await shown;
+  expect(may({ role: "owner" })).toBe(false);
+  shown = pins.show("tea");
+  waiting[1]!([]);
+  await shown;
+  expect([may({ role: "owner" }), may({ role: "moderator" }), may({ direct: true }), may({}, "admin")]).toEqual([true, true, true, true]);
+  expect([may({}), may({ private: true }, "admin"), may({ role: "owner", archived: true })]).toEqual([false, false, false]);
+});
