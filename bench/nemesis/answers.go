@@ -28,6 +28,7 @@ type NodeAnswers struct {
 
 	avatars map[string]string // digests that users and rooms name, by path
 	files   map[string]string // digests of the files and avatars that the node returned, by path
+	pins    map[string]bool   // ids of pinned messages
 	found   map[string]bool   // ids that a search for commonWord returned
 }
 

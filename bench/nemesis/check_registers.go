@@ -15,6 +15,8 @@ func registerOf(o *Op) register {
 		return register{kind: Edit, subject: o.Message}
 	case React:
 		return register{React, o.Message, o.Emoji, o.Client}
+	case pin:
+		return register{kind: pin, subject: o.Message}
 	case Mark, markAsync:
 		return register{Mark, o.Room, "", o.Client}
 	case Join, Leave:
@@ -78,6 +80,8 @@ func (c *checker) registers() {
 			c.member(r, writes)
 		case Mark:
 			c.mark(r, writes)
+		case pin:
+			c.pin(r, writes)
 		case avatar:
 			c.avatar(r, writes)
 		}

@@ -36,6 +36,7 @@ type user struct {
 	mine     []*Op  // posts that can be edited
 	posted   map[string]*Op
 	marked   map[string]*Op // the last acknowledged read marker, by room
+	pins     []*Op          // posts that the user has tried to pin
 	unposted *Op            // an upload
 	shared   []sharedFile
 	pinned   *node // receives all requests, if set
@@ -140,8 +141,10 @@ func (u *user) act(ctx context.Context) {
 		u.downloadAvatar(ctx)
 	case d < 42:
 		u.say(ctx, u.newPost(u.room()))
-	case d < 60:
+	case d < 57:
 		u.post(ctx, u.newPost(u.room()))
+	case d < 60:
+		u.pin(ctx)
 	case d < 70:
 		u.edit(ctx)
 	case d < 74:

@@ -111,6 +111,11 @@ func (w *warden) open(ctx context.Context, f *fleet, users []*user) error {
 			if _, err := first.must(ctx, request{method: http.MethodPost, path: "/rooms/" + room + "/join", token: u.token}, nil); err != nil {
 				return err
 			}
+			promote := roomRequest(http.MethodPut, room, "/members/"+u.id, map[string]string{"role": "moderator"}) // to pin
+			promote.token = w.token
+			if _, err := first.must(ctx, promote, nil); err != nil {
+				return err
+			}
 		}
 	}
 	return w.converge(ctx, f)
