@@ -55,8 +55,8 @@ check:
 
 # The pages of docs that are made of the code; a test fails when they are stale.
 docs:
-	@go test ./engine/api -run 'Restate|Reference' -update
-	go test ./cli ./cli/node -run DocsAreGenerated -docs.update
+	@go test ./engine/api ./engine/realtime -run DocsAreGenerated -docs.update
+	go test ./internal/schema ./cli ./cli/node -run DocsAreGenerated -docs.update
 
 # Known holes in what we use, by the Go team's list. It says so where it cannot
 # reach the module proxy or that list: then nothing is known.

@@ -42,6 +42,8 @@ var star = []room{
 		reason: "tokens and the API must read a backend's identifiers alike: it knows neither"},
 	{dir: "internal/pipenet", std: true,
 		reason: "the in-memory network is for the tests of any package, so it imports none"},
+	{dir: "internal/schema", may: []string{"engine", "internal/jsonid"}, std: true,
+		reason: "the generator of schemas is for tests alone: no package imports it, which would put it into the binary"},
 	{dir: "internal/starve", std: true,
 		reason: "starve runs any test binary: it knows no part of klatch"},
 	{dir: "internal/weborigin", std: true,

@@ -1,5 +1,5 @@
-# The WebSocket protocol of klatch, version 1. A test in engine/realtime holds
-# this document against the code and against live sessions, both ways.
+# The WebSocket protocol of klatch, version 1. Edit only the text before the generated part.
+# A test in engine/realtime validates the frames of live sessions against this document.
 asyncapi: 3.0.0
 id: urn:klatch:realtime:v1
 info:
@@ -12,7 +12,7 @@ info:
     Rooms, messages and presence over one WebSocket connection.
 
     **Formats.** A client asks for the subprotocol `klatch.v1.json` (text messages, also when none is asked for) or
-    `klatch.v1.cbor` (binary messages, RFC 8949, the same shapes with text as keys). Each message is one object with
+    `klatch.v1.cbor` (binary messages, RFC 8949, the same shapes with strings as keys). Each message is one object with
     the field `type`. Ids are ULIDs and times RFC 3339 in UTC with milliseconds, as text in both formats. Only the
     `data` of a signal may differ: byte strings of CBOR are base64 (RFC 4648, section 4) in JSON. Unknown fields and,
     from the server, unknown types are to be ignored: later versions may add some. A field that is known must have
@@ -20,16 +20,16 @@ info:
 
     **Opening.** The first frame is `hello`, within 10 seconds. Its token is that in the frame, else that of the
     `Authorization: Bearer` header, else, for pages of the server's own origin, the cookie `klatch_session`
-    (`klatch_session_8080` where the URL has that port). The answer is `ready`; then comes everything missed since the cursor and a `checkpoint`, or `reset` if that is not
+    (`klatch_session_8080` where the URL has that port). The response is `ready`; then comes everything missed since the cursor and a `checkpoint`, or `reset` if that is not
     possible; then what happens.
 
-    **Answers.** The integer `ref` of a frame comes back in its `ack`, `error` or `pong`. Frames may follow each other
+    **Responses.** The integer `ref` of a frame comes back in its `ack`, `error` or `pong`. Frames may follow each other
     without waiting. All but posts are done one after the other; posts are stored side by side, up to 64 of a
     connection at a time, and acknowledged in their order. A bad frame changes nothing and keeps the
-    connection. `typing`, `presence` and `signal` are answered only if they have a `ref`.
+    connection. `typing`, `presence` and `signal` are acknowledged only if they have a `ref`.
 
     **Delivery.** A session receives the events of all rooms its user is a member of, the user's own included.
-    Events are delivered at least once and tell the state of their subject, so that applying one twice does no harm.
+    Events are delivered at least once and report the state of their subject, so that applying one twice does no harm.
     After a reconnect with the cursor of the last `checkpoint` nothing is missing.
 
     **Read markers.** A session receives the markers of all members. With `markers=direct` in the URL it receives only
@@ -49,23 +49,23 @@ info:
 
     | code | meaning |
     | --- | --- |
-    | 1000 | the client said goodbye |
+    | 1000 | the client closed the connection |
     | 1001 | the node is leaving, or cannot serve now |
     | 1007 | a text message was not UTF-8 |
     | 1009 | a frame was too large; do not send it again |
     | 1011 | the server failed; its log has the details |
     | 4001 | unauthorized: there was no valid token |
     | 4002 | protocol error: no hello first, a second one, or text where binary belongs |
-    | 4008 | too slow: the client did not read, or said no hello in time |
+    | 4008 | too slow: the client did not read, or sent no hello in time |
     | 4009 | replaced or revoked: the token was revoked or has expired, the account was disabled, or it or the address was banned |
     | 4029 | rate limited: too many frames or connections |
 
-    **Socket.IO.** The same protocol is spoken at `/socket.io/` to every client of Socket.IO 3 and 4 (Engine.IO v4, by
+    **Socket.IO.** The same protocol is served at `/socket.io/` to every client of Socket.IO 3 and 4 (Engine.IO v4, by
     WebSocket and long-polling), in the main namespace. `auth: {token}` takes the place of `hello`, and takes `markers` too; a token in the
     `Authorization` header or, for pages of the server's own origin, in the cookie counts too. Each message of this document
     is an event of its name with its fields as first argument, and the acknowledgement takes the place of `ref`: it is
     `{ok: true, ...}` with the fields of `ack`, or `{ok: false, error: {code, message, retry_after_ms?, errors?}}`.
-    Without one, only failures are answered, by the event `error`. Events of the log, `ready` and `checkpoint` have a
+    Without one, only failures get a response: the event `error`. Events of the log, `ready` and `checkpoint` have a
     cursor as last argument: connection state recovery works with it on every node, and where `socket.recovered` is false
     after a return, or `reset` comes, load the newest pages. Byte strings in the `data` of a signal are binary
     attachments both ways, ten at most; if there are more, they come as base64. With `recovery: false` in `auth` no event has
@@ -73,7 +73,7 @@ info:
     `data: {code, retry_after_ms?}`. Where a WebSocket would be closed with 4001, 4002 or 4009 the socket is disconnected by
     the server; else its transport is closed, and the library reconnects.
 
-    **Refused handshakes** are HTTP answers with `application/problem+json`: 403 for an address that is banned, 400 for an unknown value of `markers`, 426 and 400 for what is no WebSocket
+    **Refused handshakes** are HTTP responses with `application/problem+json`: 403 for an address that is banned, 400 for an unknown value of `markers`, 426 and 400 for a request that is not a WebSocket
     handshake of version 13, 429 and 503 with `Retry-After` where there are too many connections, or the node is leaving,
     has not joined its cluster, or has a full disk.
 defaultContentType: application/json
@@ -113,909 +113,997 @@ channels:
             Sec-WebSocket-Protocol:
               type: string
               enum: [klatch.v1.json, klatch.v1.cbor]
+# begin generated by make docs from the Go types
     messages:
-      client.hello:
-        $ref: '#/components/messages/client.hello'
-      client.post:
-        $ref: '#/components/messages/client.post'
-      client.edit:
-        $ref: '#/components/messages/client.edit'
-      client.delete:
-        $ref: '#/components/messages/client.delete'
-      client.react:
-        $ref: '#/components/messages/client.react'
-      client.join:
-        $ref: '#/components/messages/client.join'
-      client.leave:
-        $ref: '#/components/messages/client.leave'
-      client.history:
-        $ref: '#/components/messages/client.history'
-      client.search:
-        $ref: '#/components/messages/client.search'
-      client.read:
-        $ref: '#/components/messages/client.read'
-      client.typing:
-        $ref: '#/components/messages/client.typing'
-      client.presence:
-        $ref: '#/components/messages/client.presence'
-      client.signal:
-        $ref: '#/components/messages/client.signal'
-      client.ping:
-        $ref: '#/components/messages/client.ping'
-      server.ready:
-        $ref: '#/components/messages/server.ready'
-      server.ack:
-        $ref: '#/components/messages/server.ack'
-      server.error:
-        $ref: '#/components/messages/server.error'
-      server.pong:
-        $ref: '#/components/messages/server.pong'
-      server.message:
-        $ref: '#/components/messages/server.message'
-      server.message_edited:
-        $ref: '#/components/messages/server.message_edited'
-      server.message_deleted:
-        $ref: '#/components/messages/server.message_deleted'
-      server.reaction:
-        $ref: '#/components/messages/server.reaction'
-      server.room_created:
-        $ref: '#/components/messages/server.room_created'
-      server.room_updated:
-        $ref: '#/components/messages/server.room_updated'
-      server.room_deleted:
-        $ref: '#/components/messages/server.room_deleted'
-      server.member_joined:
-        $ref: '#/components/messages/server.member_joined'
-      server.member_left:
-        $ref: '#/components/messages/server.member_left'
-      server.read:
-        $ref: '#/components/messages/server.read'
-      server.typing:
-        $ref: '#/components/messages/server.typing'
-      server.user_updated:
-        $ref: '#/components/messages/server.user_updated'
-      server.presence:
-        $ref: '#/components/messages/server.presence'
-      server.signal:
-        $ref: '#/components/messages/server.signal'
-      server.checkpoint:
-        $ref: '#/components/messages/server.checkpoint'
-      server.reset:
-        $ref: '#/components/messages/server.reset'
+      client.delete: {$ref: '#/components/messages/client.delete'}
+      client.edit: {$ref: '#/components/messages/client.edit'}
+      client.hello: {$ref: '#/components/messages/client.hello'}
+      client.history: {$ref: '#/components/messages/client.history'}
+      client.join: {$ref: '#/components/messages/client.join'}
+      client.leave: {$ref: '#/components/messages/client.leave'}
+      client.pin: {$ref: '#/components/messages/client.pin'}
+      client.ping: {$ref: '#/components/messages/client.ping'}
+      client.pins: {$ref: '#/components/messages/client.pins'}
+      client.post: {$ref: '#/components/messages/client.post'}
+      client.presence: {$ref: '#/components/messages/client.presence'}
+      client.react: {$ref: '#/components/messages/client.react'}
+      client.read: {$ref: '#/components/messages/client.read'}
+      client.search: {$ref: '#/components/messages/client.search'}
+      client.signal: {$ref: '#/components/messages/client.signal'}
+      client.typing: {$ref: '#/components/messages/client.typing'}
+      client.unpin: {$ref: '#/components/messages/client.unpin'}
+      server.ack: {$ref: '#/components/messages/server.ack'}
+      server.checkpoint: {$ref: '#/components/messages/server.checkpoint'}
+      server.error: {$ref: '#/components/messages/server.error'}
+      server.member_joined: {$ref: '#/components/messages/server.member_joined'}
+      server.member_left: {$ref: '#/components/messages/server.member_left'}
+      server.message: {$ref: '#/components/messages/server.message'}
+      server.message_deleted: {$ref: '#/components/messages/server.message_deleted'}
+      server.message_edited: {$ref: '#/components/messages/server.message_edited'}
+      server.pin_changed: {$ref: '#/components/messages/server.pin_changed'}
+      server.pong: {$ref: '#/components/messages/server.pong'}
+      server.presence: {$ref: '#/components/messages/server.presence'}
+      server.reaction: {$ref: '#/components/messages/server.reaction'}
+      server.read: {$ref: '#/components/messages/server.read'}
+      server.ready: {$ref: '#/components/messages/server.ready'}
+      server.reset: {$ref: '#/components/messages/server.reset'}
+      server.room_created: {$ref: '#/components/messages/server.room_created'}
+      server.room_deleted: {$ref: '#/components/messages/server.room_deleted'}
+      server.room_updated: {$ref: '#/components/messages/server.room_updated'}
+      server.signal: {$ref: '#/components/messages/server.signal'}
+      server.typing: {$ref: '#/components/messages/server.typing'}
+      server.user_updated: {$ref: '#/components/messages/server.user_updated'}
 
 operations:
-  hello:
-    action: receive
-    summary: 'Opens the session; the first frame, once.'
-    channel:
-      $ref: '#/channels/session'
-    messages:
-      - $ref: '#/channels/session/messages/client.hello'
-    reply:
-      channel:
-        $ref: '#/channels/session'
-      messages:
-        - $ref: '#/channels/session/messages/server.ready'
-        - $ref: '#/channels/session/messages/server.reset'
-        - $ref: '#/channels/session/messages/server.error'
-  post:
-    action: receive
-    summary: Posts a message. Acknowledged when it is stored and told to all.
-    channel:
-      $ref: '#/channels/session'
-    messages:
-      - $ref: '#/channels/session/messages/client.post'
-    reply:
-      channel:
-        $ref: '#/channels/session'
-      messages:
-        - $ref: '#/channels/session/messages/server.ack'
-        - $ref: '#/channels/session/messages/server.error'
-  edit:
-    action: receive
-    summary: Replaces the body of an own message.
-    channel:
-      $ref: '#/channels/session'
-    messages:
-      - $ref: '#/channels/session/messages/client.edit'
-    reply:
-      channel:
-        $ref: '#/channels/session'
-      messages:
-        - $ref: '#/channels/session/messages/server.ack'
-        - $ref: '#/channels/session/messages/server.error'
   delete:
     action: receive
-    summary: 'Takes a message away: an own one or, for moderators, any.'
-    channel:
-      $ref: '#/channels/session'
+    channel: {$ref: '#/channels/session'}
     messages:
-      - $ref: '#/channels/session/messages/client.delete'
+      - {$ref: '#/channels/session/messages/client.delete'}
     reply:
-      channel:
-        $ref: '#/channels/session'
+      channel: {$ref: '#/channels/session'}
       messages:
-        - $ref: '#/channels/session/messages/server.ack'
-        - $ref: '#/channels/session/messages/server.error'
-  react:
+        - {$ref: '#/channels/session/messages/server.ack'}
+        - {$ref: '#/channels/session/messages/server.error'}
+    summary: Deletes one of the user's messages or, for moderators, any
+  edit:
     action: receive
-    summary: 'Adds the user''s reaction to a message, or removes it.'
-    channel:
-      $ref: '#/channels/session'
+    channel: {$ref: '#/channels/session'}
     messages:
-      - $ref: '#/channels/session/messages/client.react'
+      - {$ref: '#/channels/session/messages/client.edit'}
     reply:
-      channel:
-        $ref: '#/channels/session'
+      channel: {$ref: '#/channels/session'}
       messages:
-        - $ref: '#/channels/session/messages/server.ack'
-        - $ref: '#/channels/session/messages/server.error'
-  join:
+        - {$ref: '#/channels/session/messages/server.ack'}
+        - {$ref: '#/channels/session/messages/server.error'}
+    summary: Replaces the body of one of the user's messages
+  hello:
     action: receive
-    summary: Makes the user a member of a public room.
-    channel:
-      $ref: '#/channels/session'
+    channel: {$ref: '#/channels/session'}
     messages:
-      - $ref: '#/channels/session/messages/client.join'
+      - {$ref: '#/channels/session/messages/client.hello'}
     reply:
-      channel:
-        $ref: '#/channels/session'
+      channel: {$ref: '#/channels/session'}
       messages:
-        - $ref: '#/channels/session/messages/server.ack'
-        - $ref: '#/channels/session/messages/server.error'
-  leave:
-    action: receive
-    summary: Ends the membership.
-    channel:
-      $ref: '#/channels/session'
-    messages:
-      - $ref: '#/channels/session/messages/client.leave'
-    reply:
-      channel:
-        $ref: '#/channels/session'
-      messages:
-        - $ref: '#/channels/session/messages/server.ack'
-        - $ref: '#/channels/session/messages/server.error'
+        - {$ref: '#/channels/session/messages/server.ready'}
+        - {$ref: '#/channels/session/messages/server.reset'}
+        - {$ref: '#/channels/session/messages/server.error'}
+    summary: Opens the session; the first frame, sent once
   history:
     action: receive
-    summary: 'Asks for a page of a room: the newest, or that before, after or around a message.'
-    channel:
-      $ref: '#/channels/session'
+    channel: {$ref: '#/channels/session'}
     messages:
-      - $ref: '#/channels/session/messages/client.history'
+      - {$ref: '#/channels/session/messages/client.history'}
     reply:
-      channel:
-        $ref: '#/channels/session'
+      channel: {$ref: '#/channels/session'}
       messages:
-        - $ref: '#/channels/session/messages/server.ack'
-        - $ref: '#/channels/session/messages/server.error'
-  search:
+        - {$ref: '#/channels/session/messages/server.ack'}
+        - {$ref: '#/channels/session/messages/server.error'}
+    summary: 'Requests a page of a room: the newest, or that before, after or around a message'
+  join:
     action: receive
-    summary: 'Finds messages in the user''s rooms, newest first; with in:, in any room that they may read.'
-    channel:
-      $ref: '#/channels/session'
+    channel: {$ref: '#/channels/session'}
     messages:
-      - $ref: '#/channels/session/messages/client.search'
+      - {$ref: '#/channels/session/messages/client.join'}
     reply:
-      channel:
-        $ref: '#/channels/session'
+      channel: {$ref: '#/channels/session'}
       messages:
-        - $ref: '#/channels/session/messages/server.ack'
-        - $ref: '#/channels/session/messages/server.error'
-  read:
+        - {$ref: '#/channels/session/messages/server.ack'}
+        - {$ref: '#/channels/session/messages/server.error'}
+    summary: Makes the user a member of a public room
+  leave:
     action: receive
-    summary: 'Moves the user''s read marker to a message, never backwards.'
-    channel:
-      $ref: '#/channels/session'
+    channel: {$ref: '#/channels/session'}
     messages:
-      - $ref: '#/channels/session/messages/client.read'
+      - {$ref: '#/channels/session/messages/client.leave'}
     reply:
-      channel:
-        $ref: '#/channels/session'
+      channel: {$ref: '#/channels/session'}
       messages:
-        - $ref: '#/channels/session/messages/server.ack'
-        - $ref: '#/channels/session/messages/server.error'
-  typing:
+        - {$ref: '#/channels/session/messages/server.ack'}
+        - {$ref: '#/channels/session/messages/server.error'}
+    summary: Ends the membership
+  pin:
     action: receive
-    summary: Tells a room that the user types. Send it again every few seconds.
-    channel:
-      $ref: '#/channels/session'
+    channel: {$ref: '#/channels/session'}
     messages:
-      - $ref: '#/channels/session/messages/client.typing'
+      - {$ref: '#/channels/session/messages/client.pin'}
     reply:
-      channel:
-        $ref: '#/channels/session'
+      channel: {$ref: '#/channels/session'}
       messages:
-        - $ref: '#/channels/session/messages/server.ack'
-        - $ref: '#/channels/session/messages/server.error'
-  presence:
-    action: receive
-    summary: Sets how the user of this session wants to be seen.
-    channel:
-      $ref: '#/channels/session'
-    messages:
-      - $ref: '#/channels/session/messages/client.presence'
-    reply:
-      channel:
-        $ref: '#/channels/session'
-      messages:
-        - $ref: '#/channels/session/messages/server.ack'
-        - $ref: '#/channels/session/messages/server.error'
-  signal:
-    action: receive
-    summary: 'Sends an application''s own event to the sessions of a room. It is not stored.'
-    channel:
-      $ref: '#/channels/session'
-    messages:
-      - $ref: '#/channels/session/messages/client.signal'
-    reply:
-      channel:
-        $ref: '#/channels/session'
-      messages:
-        - $ref: '#/channels/session/messages/server.ack'
-        - $ref: '#/channels/session/messages/server.error'
+        - {$ref: '#/channels/session/messages/server.ack'}
+        - {$ref: '#/channels/session/messages/server.error'}
+    summary: Pin a message
   ping:
     action: receive
-    summary: Asks for a pong.
-    channel:
-      $ref: '#/channels/session'
+    channel: {$ref: '#/channels/session'}
     messages:
-      - $ref: '#/channels/session/messages/client.ping'
+      - {$ref: '#/channels/session/messages/client.ping'}
     reply:
-      channel:
-        $ref: '#/channels/session'
+      channel: {$ref: '#/channels/session'}
       messages:
-        - $ref: '#/channels/session/messages/server.pong'
-        - $ref: '#/channels/session/messages/server.error'
+        - {$ref: '#/channels/session/messages/server.pong'}
+        - {$ref: '#/channels/session/messages/server.error'}
+    summary: Requests a pong
+  pins:
+    action: receive
+    channel: {$ref: '#/channels/session'}
+    messages:
+      - {$ref: '#/channels/session/messages/client.pins'}
+    reply:
+      channel: {$ref: '#/channels/session'}
+      messages:
+        - {$ref: '#/channels/session/messages/server.ack'}
+        - {$ref: '#/channels/session/messages/server.error'}
+    summary: List a room's pinned messages, last pinned first. The result in its ack is PinList
+  post:
+    action: receive
+    channel: {$ref: '#/channels/session'}
+    messages:
+      - {$ref: '#/channels/session/messages/client.post'}
+    reply:
+      channel: {$ref: '#/channels/session'}
+      messages:
+        - {$ref: '#/channels/session/messages/server.ack'}
+        - {$ref: '#/channels/session/messages/server.error'}
+    summary: Posts a message. Acknowledged when it is stored and sent to all
+  presence:
+    action: receive
+    channel: {$ref: '#/channels/session'}
+    messages:
+      - {$ref: '#/channels/session/messages/client.presence'}
+    reply:
+      channel: {$ref: '#/channels/session'}
+      messages:
+        - {$ref: '#/channels/session/messages/server.ack'}
+        - {$ref: '#/channels/session/messages/server.error'}
+    summary: Sets the status that others see for the user of this session
+  react:
+    action: receive
+    channel: {$ref: '#/channels/session'}
+    messages:
+      - {$ref: '#/channels/session/messages/client.react'}
+    reply:
+      channel: {$ref: '#/channels/session'}
+      messages:
+        - {$ref: '#/channels/session/messages/server.ack'}
+        - {$ref: '#/channels/session/messages/server.error'}
+    summary: Adds the user's reaction to a message, or removes it
+  read:
+    action: receive
+    channel: {$ref: '#/channels/session'}
+    messages:
+      - {$ref: '#/channels/session/messages/client.read'}
+    reply:
+      channel: {$ref: '#/channels/session'}
+      messages:
+        - {$ref: '#/channels/session/messages/server.ack'}
+        - {$ref: '#/channels/session/messages/server.error'}
+    summary: Moves the user's read marker to a message, never backwards
+  search:
+    action: receive
+    channel: {$ref: '#/channels/session'}
+    messages:
+      - {$ref: '#/channels/session/messages/client.search'}
+    reply:
+      channel: {$ref: '#/channels/session'}
+      messages:
+        - {$ref: '#/channels/session/messages/server.ack'}
+        - {$ref: '#/channels/session/messages/server.error'}
+    summary: Finds messages in the user's rooms, newest first; with in:, in any room that they may read
+  signal:
+    action: receive
+    channel: {$ref: '#/channels/session'}
+    messages:
+      - {$ref: '#/channels/session/messages/client.signal'}
+    reply:
+      channel: {$ref: '#/channels/session'}
+      messages:
+        - {$ref: '#/channels/session/messages/server.ack'}
+        - {$ref: '#/channels/session/messages/server.error'}
+    summary: Sends an application's own event to the sessions of a room. It is not stored
   tell:
     action: send
-    summary: What the server tells of itself.
-    channel:
-      $ref: '#/channels/session'
+    channel: {$ref: '#/channels/session'}
     messages:
-      - $ref: '#/channels/session/messages/server.ready'
-      - $ref: '#/channels/session/messages/server.error'
-      - $ref: '#/channels/session/messages/server.message'
-      - $ref: '#/channels/session/messages/server.message_edited'
-      - $ref: '#/channels/session/messages/server.message_deleted'
-      - $ref: '#/channels/session/messages/server.reaction'
-      - $ref: '#/channels/session/messages/server.room_created'
-      - $ref: '#/channels/session/messages/server.room_updated'
-      - $ref: '#/channels/session/messages/server.room_deleted'
-      - $ref: '#/channels/session/messages/server.member_joined'
-      - $ref: '#/channels/session/messages/server.member_left'
-      - $ref: '#/channels/session/messages/server.read'
-      - $ref: '#/channels/session/messages/server.typing'
-      - $ref: '#/channels/session/messages/server.user_updated'
-      - $ref: '#/channels/session/messages/server.presence'
-      - $ref: '#/channels/session/messages/server.signal'
-      - $ref: '#/channels/session/messages/server.checkpoint'
-      - $ref: '#/channels/session/messages/server.reset'
+      - {$ref: '#/channels/session/messages/server.ready'}
+      - {$ref: '#/channels/session/messages/server.error'}
+      - {$ref: '#/channels/session/messages/server.message'}
+      - {$ref: '#/channels/session/messages/server.message_edited'}
+      - {$ref: '#/channels/session/messages/server.message_deleted'}
+      - {$ref: '#/channels/session/messages/server.reaction'}
+      - {$ref: '#/channels/session/messages/server.room_created'}
+      - {$ref: '#/channels/session/messages/server.room_updated'}
+      - {$ref: '#/channels/session/messages/server.room_deleted'}
+      - {$ref: '#/channels/session/messages/server.member_joined'}
+      - {$ref: '#/channels/session/messages/server.member_left'}
+      - {$ref: '#/channels/session/messages/server.read'}
+      - {$ref: '#/channels/session/messages/server.typing'}
+      - {$ref: '#/channels/session/messages/server.user_updated'}
+      - {$ref: '#/channels/session/messages/server.presence'}
+      - {$ref: '#/channels/session/messages/server.signal'}
+      - {$ref: '#/channels/session/messages/server.checkpoint'}
+      - {$ref: '#/channels/session/messages/server.reset'}
+      - {$ref: '#/channels/session/messages/server.pin_changed'}
+    summary: The frames that the server sends without a request
+  typing:
+    action: receive
+    channel: {$ref: '#/channels/session'}
+    messages:
+      - {$ref: '#/channels/session/messages/client.typing'}
+    reply:
+      channel: {$ref: '#/channels/session'}
+      messages:
+        - {$ref: '#/channels/session/messages/server.ack'}
+        - {$ref: '#/channels/session/messages/server.error'}
+    summary: Tells a room that the user is typing. Send it again every few seconds
+  unpin:
+    action: receive
+    channel: {$ref: '#/channels/session'}
+    messages:
+      - {$ref: '#/channels/session/messages/client.unpin'}
+    reply:
+      channel: {$ref: '#/channels/session'}
+      messages:
+        - {$ref: '#/channels/session/messages/server.ack'}
+        - {$ref: '#/channels/session/messages/server.error'}
+    summary: Unpin a message
 
 components:
   messages:
-    client.hello:
-      name: hello
-      summary: 'Opens the session; the first frame, once.'
-      payload:
-        type: object
-        required: [type]
-        properties:
-          type: {const: hello}
-          ref: {$ref: '#/components/schemas/Ref'}
-          token: {type: string, description: Overrides the header and the cookie.}
-          cursor: {$ref: '#/components/schemas/Cursor'}
-    client.post:
-      name: post
-      summary: Posts a message. Acknowledged when it is stored and told to all.
-      payload:
-        type: object
-        required: [type, room, body]
-        properties:
-          type: {const: post}
-          ref: {$ref: '#/components/schemas/Ref'}
-          room: {$ref: '#/components/schemas/RoomOrName'}
-          body: {type: string, description: 'At most 16 KiB by default, as UTF-8. May be empty if there are attachments.'}
-          nonce: {type: string, maxLength: 64, description: 'Makes a repeat harmless: within a day the same post with it is the first one. With another text or reply it is a conflict; in another room it is free.'}
-          reply_to: {$ref: '#/components/schemas/Id'}
-          data: {description: 'What an app attaches: any value that JSON can hold, at most 4 KiB of it.'}
-          attachments:
-            type: array
-            maxItems: 20
-            description: Files that the user has uploaded by REST within a day.
-            items:
-              type: object
-              required: [id]
-              properties:
-                id: {$ref: '#/components/schemas/Id'}
-                description: {type: string, maxLength: 1000, description: For those who do not see the file.}
-    client.edit:
-      name: edit
-      summary: Replaces the body of an own message.
-      payload:
-        type: object
-        required: [type, id, body]
-        properties:
-          type: {const: edit}
-          ref: {$ref: '#/components/schemas/Ref'}
-          id: {$ref: '#/components/schemas/Id'}
-          body: {type: string, minLength: 1, description: 'At most 16 KiB by default, as UTF-8.'}
     client.delete:
       name: delete
-      summary: 'Takes a message away: an own one or, for moderators, any.'
+      summary: Deletes one of the user's messages or, for moderators, any
       payload:
         type: object
         required: [type, id]
         properties:
+          id: {$ref: '#/components/schemas/Id'}
+          ref: {$ref: '#/components/schemas/Ref'}
           type: {const: delete}
-          ref: {$ref: '#/components/schemas/Ref'}
+    client.edit:
+      name: edit
+      summary: Replaces the body of one of the user's messages
+      payload:
+        type: object
+        required: [type, id, body]
+        properties:
+          body: {type: string, description: 'At most 16 KiB by default, as UTF-8. May be empty if the message has attachments'}
           id: {$ref: '#/components/schemas/Id'}
-    client.react:
-      name: react
-      summary: 'Adds the user''s reaction to a message, or removes it.'
+          ref: {$ref: '#/components/schemas/Ref'}
+          type: {const: edit}
+    client.hello:
+      name: hello
+      summary: Opens the session; the first frame, sent once
       payload:
         type: object
-        required: [type, id, emoji]
+        required: [type]
         properties:
-          type: {const: react}
+          cursor: {$ref: '#/components/schemas/Cursor'}
           ref: {$ref: '#/components/schemas/Ref'}
-          id: {$ref: '#/components/schemas/Id'}
-          emoji: {$ref: '#/components/schemas/Emoji'}
-          remove: {type: boolean}
-    client.join:
-      name: join
-      summary: Makes the user a member of a public room.
-      payload:
-        type: object
-        required: [type, room]
-        properties:
-          type: {const: join}
-          ref: {$ref: '#/components/schemas/Ref'}
-          room: {$ref: '#/components/schemas/RoomOrName'}
-    client.leave:
-      name: leave
-      summary: Ends the membership.
-      payload:
-        type: object
-        required: [type, room]
-        properties:
-          type: {const: leave}
-          ref: {$ref: '#/components/schemas/Ref'}
-          room: {$ref: '#/components/schemas/RoomOrName'}
+          token: {type: string, description: Overrides the header and the cookie}
+          type: {const: hello}
     client.history:
       name: history
-      summary: 'Asks for a page of a room: the newest, or that before, after or around a message.'
+      summary: 'Requests a page of a room: the newest, or that before, after or around a message'
       payload:
         type: object
         required: [type, room]
         properties:
-          type: {const: history}
-          ref: {$ref: '#/components/schemas/Ref'}
-          room: {$ref: '#/components/schemas/RoomOrName'}
-          before: {$ref: '#/components/schemas/Id'}
           after: {$ref: '#/components/schemas/Id'}
           around: {$ref: '#/components/schemas/Id'}
-          limit: {type: integer, minimum: 1, maximum: 200, default: 50}
-    client.search:
-      name: search
-      summary: 'Finds messages in the user''s rooms, newest first; with in:, in any room that they may read.'
-      payload:
-        type: object
-        required: [type, q]
-        properties:
-          type: {const: search}
-          ref: {$ref: '#/components/schemas/Ref'}
-          q: {type: string, minLength: 1, maxLength: 500, description: 'Words, "phrases", -words and filters, as GET /search takes them.'}
-          after: {$ref: '#/components/schemas/Id'}
-          limit: {type: integer, minimum: 1, maximum: 200, default: 50}
-          utc_offset: {type: integer, minimum: -1440, maximum: 1440, default: 0, description: 'Minutes by which the clock is ahead of UTC, for days in q.'}
-    client.read:
-      name: read
-      summary: 'Moves the user''s read marker to a message, never backwards.'
-      payload:
-        type: object
-        required: [type, room, id]
-        properties:
-          type: {const: read}
+          before: {$ref: '#/components/schemas/Id'}
+          limit: {type: integer, default: 50, minimum: 1, maximum: 200}
           ref: {$ref: '#/components/schemas/Ref'}
           room: {$ref: '#/components/schemas/RoomOrName'}
-          id: {$ref: '#/components/schemas/Id'}
-    client.typing:
-      name: typing
-      summary: Tells a room that the user types. Send it again every few seconds.
+          type: {const: history}
+    client.join:
+      name: join
+      summary: Makes the user a member of a public room
       payload:
         type: object
         required: [type, room]
         properties:
-          type: {const: typing}
           ref: {$ref: '#/components/schemas/Ref'}
           room: {$ref: '#/components/schemas/RoomOrName'}
+          type: {const: join}
+    client.leave:
+      name: leave
+      summary: Ends the membership
+      payload:
+        type: object
+        required: [type, room]
+        properties:
+          ref: {$ref: '#/components/schemas/Ref'}
+          room: {$ref: '#/components/schemas/RoomOrName'}
+          type: {const: leave}
+    client.pin:
+      name: pin
+      summary: Pin a message
+      payload:
+        type: object
+        required: [type, id]
+        properties:
+          id: {$ref: '#/components/schemas/Id'}
+          ref: {$ref: '#/components/schemas/Ref'}
+          type: {const: pin}
+    client.ping:
+      name: ping
+      summary: Requests a pong
+      payload:
+        type: object
+        required: [type]
+        properties:
+          ref: {$ref: '#/components/schemas/Ref'}
+          type: {const: ping}
+    client.pins:
+      name: pins
+      summary: List a room's pinned messages, last pinned first. The result in its ack is PinList
+      payload:
+        type: object
+        required: [type, room]
+        properties:
+          ref: {$ref: '#/components/schemas/Ref'}
+          room: {$ref: '#/components/schemas/RoomOrName'}
+          type: {const: pins}
+    client.post:
+      name: post
+      summary: Posts a message. Acknowledged when it is stored and sent to all
+      payload:
+        type: object
+        required: [type, room, body]
+        properties:
+          attachments: {type: array, description: Files that the user has uploaded by REST within a day, items: {$ref: '#/components/schemas/NewAttachment'}, maxItems: 20}
+          body: {type: string, description: 'At most 16 KiB by default, as UTF-8. May be empty if the message has attachments'}
+          data: {$ref: '#/components/schemas/SignalData', description: The app's own value. That of a post may have at most 4 KiB as JSON}
+          nonce: {type: string, description: 'Makes a repeat harmless: within a day the same post with it is the first one. With another text or reply it is a conflict; in another room it is free', maxLength: 64}
+          ref: {$ref: '#/components/schemas/Ref'}
+          reply_to: {$ref: '#/components/schemas/Id'}
+          room: {$ref: '#/components/schemas/RoomOrName'}
+          type: {const: post}
     client.presence:
       name: presence
-      summary: Sets how the user of this session wants to be seen.
+      summary: Sets the status that others see for the user of this session
       payload:
         type: object
         required: [type, status]
         properties:
-          type: {const: presence}
           ref: {$ref: '#/components/schemas/Ref'}
           status: {type: string, enum: [online, away, busy]}
-    client.signal:
-      name: signal
-      summary: 'Sends an application''s own event to the sessions of a room. It is not stored.'
+          type: {const: presence}
+    client.react:
+      name: react
+      summary: Adds the user's reaction to a message, or removes it
       payload:
         type: object
-        required: [type, room, name]
+        required: [type, id, emoji]
         properties:
-          type: {const: signal}
-          ref: {$ref: '#/components/schemas/Ref'}
-          room: {$ref: '#/components/schemas/RoomOrName'}
-          name: {$ref: '#/components/schemas/SignalName'}
-          data: {$ref: '#/components/schemas/SignalData'}
-    client.ping:
-      name: ping
-      summary: Asks for a pong.
-      payload:
-        type: object
-        required: [type]
-        properties:
-          type: {const: ping}
-          ref: {$ref: '#/components/schemas/Ref'}
-    server.ready:
-      name: ready
-      summary: Opens the session.
-      payload:
-        type: object
-        required: [type, user, node, rooms, cursor, resumed, heartbeat]
-        properties:
-          type: {const: ready}
-          user: {$ref: '#/components/schemas/User'}
-          node: {type: string, description: The node that serves the session.}
-          rooms: {type: array, items: {$ref: '#/components/schemas/Room'}}
-          cursor: {$ref: '#/components/schemas/Cursor'}
-          resumed: {type: boolean, description: 'The cursor was honoured: everything missed follows, then a checkpoint. The cursor here may lie before the one sent, where this node has not seen all of that yet: remember it.'}
-          catching_up: {type: boolean, description: 'What was missed must be read from the log first. Live events follow the first checkpoint without this field. Absent: the session is live at once.'}
-          heartbeat: {type: object, required: [interval_ms, timeout_ms], properties: {interval_ms: {type: integer, minimum: 0}, timeout_ms: {type: integer, minimum: 0}}}
-          max_message: {type: integer, minimum: 1, description: The most bytes of UTF-8 that the body of a message may have.}
-          at: {$ref: '#/components/schemas/Time'}
-    server.ack:
-      name: ack
-      summary: 'A frame is done. The other fields are its result; which, says the type of the frame.'
-      payload:
-        oneOf:
-          - $ref: '#/components/schemas/AckPlain'
-          - $ref: '#/components/schemas/AckWrite'
-          - $ref: '#/components/schemas/AckPost'
-          - $ref: '#/components/schemas/AckJoin'
-          - $ref: '#/components/schemas/AckHistory'
-          - $ref: '#/components/schemas/AckSearch'
-    server.error:
-      name: error
-      summary: 'A frame was not done, or the connection is about to be closed.'
-      payload:
-        type: object
-        required: [type, code, message]
-        properties:
-          type: {const: error}
-          ref: {$ref: '#/components/schemas/Ref'}
-          code: {$ref: '#/components/schemas/Code'}
-          message: {type: string, description: A sentence for people.}
-          retry_after_ms: {type: integer, minimum: 1}
-          errors: {type: array, description: 'With invalid_field and some others: which field, and what is wrong with it.', items: {type: object, required: [field, code], properties: {field: {type: string}, code: {type: string}}}}
-    server.pong:
-      name: pong
-      summary: Answers ping.
-      payload:
-        type: object
-        required: [type]
-        properties:
-          type: {const: pong}
-          ref: {$ref: '#/components/schemas/Ref'}
-    server.message:
-      name: message
-      summary: A message was posted.
-      payload:
-        type: object
-        required: [type, id, room, user, body, at]
-        properties:
-          type: {const: message}
+          emoji: {$ref: '#/components/schemas/Emoji'}
           id: {$ref: '#/components/schemas/Id'}
-          room: {$ref: '#/components/schemas/Id'}
-          user: {$ref: '#/components/schemas/Id'}
-          body: {type: string, description: Empty when deleted.}
-          at: {$ref: '#/components/schemas/Time'}
-          nonce: {type: string}
-          reply_to: {$ref: '#/components/schemas/Id'}
-          edited_at: {$ref: '#/components/schemas/Time'}
-          deleted: {type: boolean}
-          reactions: {type: array, items: {$ref: '#/components/schemas/ReactionCount'}}
-          attachments: {type: array, items: {$ref: '#/components/schemas/Attachment'}}
-          mentions: {type: array, items: {$ref: '#/components/schemas/Id'}}
-          everyone: {type: boolean, description: The whole room is mentioned.}
-          data: {description: What an app has attached.}
-          author: {$ref: '#/components/schemas/User', description: 'Who wrote it, unless the session has been sent the name before.'}
-    server.message_edited:
-      name: message_edited
-      summary: A message has new content.
-      payload:
-        type: object
-        required: [type, room, id, user, body, edited_at]
-        properties:
-          type: {const: message_edited}
-          room: {$ref: '#/components/schemas/Id'}
-          id: {$ref: '#/components/schemas/Id'}
-          user: {$ref: '#/components/schemas/Id'}
-          body: {type: string}
-          edited_at: {$ref: '#/components/schemas/Time'}
-          mentions: {type: array, items: {$ref: '#/components/schemas/Id'}}
-          everyone: {type: boolean}
-    server.message_deleted:
-      name: message_deleted
-      summary: A message has gone.
+          ref: {$ref: '#/components/schemas/Ref'}
+          remove: {type: boolean}
+          type: {const: react}
+    client.read:
+      name: read
+      summary: Moves the user's read marker to a message, never backwards
       payload:
         type: object
         required: [type, room, id]
         properties:
-          type: {const: message_deleted}
-          room: {$ref: '#/components/schemas/Id'}
           id: {$ref: '#/components/schemas/Id'}
-          user: {$ref: '#/components/schemas/Id'}
-          duplicate: {type: boolean, description: It left because an earlier post with its nonce came from another node.}
-    server.reaction:
-      name: reaction
-      summary: 'A user reacted to a message, or took the reaction back.'
-      payload:
-        type: object
-        required: [type, room, id, user, emoji, count]
-        properties:
-          type: {const: reaction}
-          room: {$ref: '#/components/schemas/Id'}
-          id: {$ref: '#/components/schemas/Id'}
-          user: {$ref: '#/components/schemas/Id'}
-          emoji: {$ref: '#/components/schemas/Emoji'}
-          remove: {type: boolean}
-          count: {type: integer, minimum: 0, description: Of this emoji now.}
-    server.room_created:
-      name: room_created
-      summary: A room was made with the user in it.
-      payload:
-        type: object
-        required: [type, id, name, topic, private, direct, members]
-        properties:
-          type: {const: room_created}
-          id: {$ref: '#/components/schemas/Id'}
-          name: {type: string, description: Empty for direct rooms.}
-          topic: {type: string}
-          private: {type: boolean}
-          direct: {type: boolean}
-          members: {type: integer, minimum: 0}
-          archived: {type: boolean, description: 'To be read and left, and not changed any more; absent: it is not.'}
-          title: {type: string, description: 'What people call the room, in any script; absent: its name.'}
-          default: {type: boolean, description: New accounts join the room.}
-          avatar: {$ref: '#/components/schemas/Avatar'}
-    server.room_updated:
-      name: room_updated
-      summary: 'A room has another name, topic or privacy, or was archived or opened again; in rooms of more than 250
-        members also: another number of members, told once a second.'
-      payload:
-        type: object
-        required: [type, id, name, topic, private, direct, members]
-        properties:
-          type: {const: room_updated}
-          id: {$ref: '#/components/schemas/Id'}
-          name: {type: string, description: Empty for direct rooms.}
-          topic: {type: string}
-          private: {type: boolean}
-          direct: {type: boolean}
-          members: {type: integer, minimum: 0}
-          archived: {type: boolean, description: 'To be read and left, and not changed any more; absent: it is not.'}
-          title: {type: string, description: 'What people call the room, in any script; absent: its name.'}
-          default: {type: boolean, description: New accounts join the room.}
-          avatar: {$ref: '#/components/schemas/Avatar'}
-    server.room_deleted:
-      name: room_deleted
-      summary: 'A room has gone, with its messages.'
-      payload:
-        type: object
-        required: [type, id, room]
-        properties:
-          type: {const: room_deleted}
-          id: {$ref: '#/components/schemas/Id'}
-          room: {$ref: '#/components/schemas/Id'}
-    server.member_joined:
-      name: member_joined
-      summary: 'A user came into a room, or has another role there. In rooms of more than 250 members only the user''s own
-        sessions are told; the others receive room_updated.'
-      payload:
-        type: object
-        required: [type, room, user]
-        properties:
-          type: {const: member_joined}
-          room: {$ref: '#/components/schemas/Id'}
-          user: {$ref: '#/components/schemas/Id'}
-          username: {type: string}
-          display_name: {type: string}
-          avatar: {$ref: '#/components/schemas/Avatar'}
-          role: {type: string, enum: [member, moderator, owner]}
-          status: {type: string, enum: [online, away, busy, offline], description: Presence on this node.}
-    server.member_left:
-      name: member_left
-      summary: 'A user left a room. In rooms of more than 250 members only the user''s own sessions are told; the others
-        receive room_updated. by removed the user; it is their own id if they left.'
-      payload:
-        type: object
-        required: [type, room, user]
-        properties:
-          type: {const: member_left}
-          room: {$ref: '#/components/schemas/Id'}
-          user: {$ref: '#/components/schemas/Id'}
-          by: {$ref: '#/components/schemas/Id'}
-    server.read:
-      name: read
-      summary: 'A user has read up to a message. In rooms of more than 250 members only the user''s own sessions are told. See also the query parameter markers.'
-      payload:
-        type: object
-        required: [type, room, user, id]
-        properties:
+          ref: {$ref: '#/components/schemas/Ref'}
+          room: {$ref: '#/components/schemas/RoomOrName'}
           type: {const: read}
-          room: {$ref: '#/components/schemas/Id'}
-          user: {$ref: '#/components/schemas/Id'}
-          id: {$ref: '#/components/schemas/Id'}
-    server.typing:
+    client.search:
+      name: search
+      summary: Finds messages in the user's rooms, newest first; with in:, in any room that they may read
+      payload:
+        type: object
+        required: [type, q]
+        properties:
+          after: {$ref: '#/components/schemas/Id'}
+          limit: {type: integer, default: 50, minimum: 1, maximum: 200}
+          q: {type: string, description: 'Words, "phrases", -words and filters, as GET /search takes them', minLength: 1, maxLength: 500}
+          ref: {$ref: '#/components/schemas/Ref'}
+          type: {const: search}
+          utc_offset: {type: integer, description: 'Minutes by which the clock is ahead of UTC, for days in q', default: 0, minimum: -1440, maximum: 1440}
+    client.signal:
+      name: signal
+      summary: Sends an application's own event to the sessions of a room. It is not stored
+      payload:
+        type: object
+        required: [type, room, name]
+        properties:
+          data: {$ref: '#/components/schemas/SignalData', description: The app's own value. That of a post may have at most 4 KiB as JSON}
+          name: {$ref: '#/components/schemas/SignalName'}
+          ref: {$ref: '#/components/schemas/Ref'}
+          room: {$ref: '#/components/schemas/RoomOrName'}
+          type: {const: signal}
+    client.typing:
       name: typing
-      summary: 'A user types; in rooms of more than 250 members, how many do. Where 32 or more sessions are connected it may wait up to 250 ms.'
+      summary: Tells a room that the user is typing. Send it again every few seconds
       payload:
         type: object
         required: [type, room]
         properties:
+          ref: {$ref: '#/components/schemas/Ref'}
+          room: {$ref: '#/components/schemas/RoomOrName'}
           type: {const: typing}
-          room: {$ref: '#/components/schemas/Id'}
-          user: {$ref: '#/components/schemas/Id'}
-          count: {type: integer, minimum: 0}
-    server.user_updated:
-      name: user_updated
-      summary: 'A user has another name. Told to rooms of up to 250 members; others see it when they look the user up.'
+    client.unpin:
+      name: unpin
+      summary: Unpin a message
       payload:
         type: object
-        required: [type, id, username, display_name, role, bot]
+        required: [type, id]
         properties:
-          type: {const: user_updated}
           id: {$ref: '#/components/schemas/Id'}
-          username: {type: string}
-          display_name: {type: string}
-          role: {type: string, enum: [user, admin]}
-          bot: {type: boolean}
-          avatar: {$ref: '#/components/schemas/Avatar'}
-    server.presence:
-      name: presence
-      summary: 'A user has another status; of rooms of more than 250 members, how many members are online.'
+          ref: {$ref: '#/components/schemas/Ref'}
+          type: {const: unpin}
+    server.ack:
+      name: ack
+      summary: A frame succeeded. The other fields are its result, and depend on the type of that frame
       payload:
-        type: object
-        required: [type]
-        properties:
-          type: {const: presence}
-          user: {$ref: '#/components/schemas/Id'}
-          status: {type: string, enum: [online, away, busy, offline]}
-          room: {$ref: '#/components/schemas/Id'}
-          online: {type: integer, minimum: 0}
-    server.signal:
-      name: signal
-      summary: 'An application''s own event.'
-      payload:
-        type: object
-        required: [type, room, user, name]
-        properties:
-          type: {const: signal}
-          room: {$ref: '#/components/schemas/Id'}
-          user: {$ref: '#/components/schemas/Id'}
-          name: {$ref: '#/components/schemas/SignalName'}
-          data: {$ref: '#/components/schemas/SignalData'}
+        oneOf:
+          - {$ref: '#/components/schemas/AckPlain'}
+          - {$ref: '#/components/schemas/AckWrite'}
+          - {$ref: '#/components/schemas/AckPost'}
+          - {$ref: '#/components/schemas/AckJoin'}
+          - {$ref: '#/components/schemas/AckHistory'}
+          - {$ref: '#/components/schemas/AckSearch'}
+          - {$ref: '#/components/schemas/AckResult'}
     server.checkpoint:
       name: checkpoint
-      summary: Everything before the cursor has been sent. Sent after catching up and with every heartbeat.
+      summary: A cursor for the client to store. The session has been sent everything before it. It arrives after catching up, and with every heartbeat
       payload:
         type: object
         required: [type, cursor]
         properties:
-          type: {const: checkpoint}
+          catching_up: {type: boolean, description: More missed events follow before live ones}
           cursor: {$ref: '#/components/schemas/Cursor'}
-          catching_up: {type: boolean, description: More of what was missed follows before live events.}
+          type: {const: checkpoint}
+    server.error:
+      name: error
+      summary: A frame failed, or the connection is about to be closed
+      payload:
+        type: object
+        required: [type, code, message]
+        properties:
+          code: {$ref: '#/components/schemas/Code'}
+          errors: {type: array, description: 'With invalid_field and some others: which field, and what is wrong with it', items: {$ref: '#/components/schemas/FieldError'}}
+          message: {type: string, description: A sentence for people}
+          ref: {$ref: '#/components/schemas/Ref'}
+          retry_after_ms: {type: integer, minimum: 1}
+          type: {const: error}
+    server.member_joined:
+      name: member_joined
+      summary: A user joined a room, or has a new role there. In rooms of more than 250 members only the user's own sessions receive it; the others receive room_updated
+      payload:
+        type: object
+        required: [type, room, user]
+        properties:
+          avatar: {$ref: '#/components/schemas/Avatar'}
+          display_name: {type: string}
+          role: {$ref: '#/components/schemas/RoleInRoom'}
+          room: {$ref: '#/components/schemas/Id'}
+          status: {type: string, description: The user's presence on this node, enum: [online, away, busy, offline]}
+          type: {const: member_joined}
+          user: {$ref: '#/components/schemas/Id'}
+          username: {type: string}
+    server.member_left:
+      name: member_left
+      summary: A user left a room, or was removed. In rooms of more than 250 members only the user's own sessions receive it; the others receive room_updated
+      payload:
+        type: object
+        required: [type, room, user]
+        properties:
+          by: {$ref: '#/components/schemas/Id', description: Who removed the user; their own id if they left}
+          room: {$ref: '#/components/schemas/Id'}
+          type: {const: member_left}
+          user: {$ref: '#/components/schemas/Id'}
+    server.message:
+      name: message
+      summary: A new message
+      payload:
+        type: object
+        required: [type, id, room, user, body, at]
+        properties:
+          at: {$ref: '#/components/schemas/Time'}
+          attachments: {type: array, items: {$ref: '#/components/schemas/Attachment'}}
+          author: {$ref: '#/components/schemas/User', description: 'Who wrote it, unless the session has been sent the name before'}
+          body: {type: string, description: Empty if the message is deleted}
+          data: {description: 'What an app has attached: any JSON value; removed when the message is deleted'}
+          deleted: {type: boolean, description: The body is empty then, const: true}
+          edited_at: {$ref: '#/components/schemas/Time'}
+          everyone: {type: boolean, description: The whole room is mentioned, const: true}
+          id: {$ref: '#/components/schemas/Id'}
+          mentions: {type: array, description: The members that the body mentions, items: {$ref: '#/components/schemas/Id'}}
+          nonce: {type: string}
+          reactions: {type: array, items: {$ref: '#/components/schemas/ReactionCount'}}
+          reply_to: {$ref: '#/components/schemas/Id'}
+          room: {$ref: '#/components/schemas/Id'}
+          type: {const: message}
+          user: {$ref: '#/components/schemas/Id'}
+    server.message_deleted:
+      name: message_deleted
+      summary: A message was deleted
+      payload:
+        type: object
+        required: [type, room, id]
+        properties:
+          duplicate: {type: boolean, description: 'It was hidden, because another node has an earlier post with the same nonce'}
+          id: {$ref: '#/components/schemas/Id'}
+          room: {$ref: '#/components/schemas/Id'}
+          type: {const: message_deleted}
+          user: {$ref: '#/components/schemas/Id', description: Who deleted it}
+    server.message_edited:
+      name: message_edited
+      summary: The new content of a message
+      payload:
+        type: object
+        required: [type, room, id, user, body, edited_at]
+        properties:
+          body: {type: string}
+          edited_at: {$ref: '#/components/schemas/Time'}
+          everyone: {type: boolean}
+          id: {$ref: '#/components/schemas/Id'}
+          mentions: {type: array, items: {$ref: '#/components/schemas/Id'}}
+          room: {$ref: '#/components/schemas/Id'}
+          type: {const: message_edited}
+          user: {$ref: '#/components/schemas/Id'}
+    server.pin_changed:
+      name: pin_changed
+      summary: A message was pinned or unpinned. Deleting a message unpins it without this notice
+      payload:
+        type: object
+        required: [type, room, id, pinned]
+        properties:
+          by: {$ref: '#/components/schemas/Id', description: 'The user who pinned it; absent for the operator, and if it is not pinned'}
+          id: {$ref: '#/components/schemas/Id'}
+          pinned: {type: boolean}
+          room: {$ref: '#/components/schemas/Id'}
+          type: {const: pin_changed}
+    server.pong:
+      name: pong
+      summary: The response to ping
+      payload:
+        type: object
+        required: [type]
+        properties:
+          ref: {$ref: '#/components/schemas/Ref'}
+          type: {const: pong}
+    server.presence:
+      name: presence
+      summary: A user's new status. For rooms of more than 250 members it names the room and the number of its online members instead
+      payload:
+        type: object
+        required: [type]
+        properties:
+          online: {type: integer, minimum: 0}
+          room: {$ref: '#/components/schemas/Id'}
+          status: {type: string, enum: [online, away, busy, offline]}
+          type: {const: presence}
+          user: {$ref: '#/components/schemas/Id'}
+    server.reaction:
+      name: reaction
+      summary: A user reacted to a message, or removed the reaction
+      payload:
+        type: object
+        required: [type, room, id, user, emoji, count]
+        properties:
+          count: {type: integer, description: The emoji's new count, minimum: 0}
+          emoji: {$ref: '#/components/schemas/Emoji'}
+          id: {$ref: '#/components/schemas/Id'}
+          remove: {type: boolean}
+          room: {$ref: '#/components/schemas/Id'}
+          type: {const: reaction}
+          user: {$ref: '#/components/schemas/Id'}
+    server.read:
+      name: read
+      summary: A user has read up to a message. In rooms of more than 250 members only the user's own sessions receive it. See also the query parameter markers
+      payload:
+        type: object
+        required: [type, room, user, id]
+        properties:
+          id: {$ref: '#/components/schemas/Id'}
+          room: {$ref: '#/components/schemas/Id'}
+          type: {const: read}
+          user: {$ref: '#/components/schemas/Id'}
+    server.ready:
+      name: ready
+      summary: The first notice of a session
+      payload:
+        type: object
+        required: [type, user, node, rooms, cursor, resumed, heartbeat]
+        properties:
+          at: {$ref: '#/components/schemas/Time', description: 'The time on the node''s clock, for clients whose own clock is wrong'}
+          catching_up: {type: boolean, description: 'The missed events must first be read from the log. Live events follow the first checkpoint without this field. Absent: the session is live at once'}
+          cursor: {$ref: '#/components/schemas/Cursor', description: 'Where the session starts. It may lie before the cursor that the client sent, if this node has not seen all of that yet: remember it'}
+          heartbeat: {$ref: '#/components/schemas/Heartbeat'}
+          max_message: {type: integer, description: The most bytes of UTF-8 that the body of a message may have, minimum: 1}
+          node: {type: string, description: The node that serves the session}
+          resumed: {type: boolean, description: 'The client''s cursor was accepted: the missed events follow, then a checkpoint'}
+          rooms: {type: array, items: {$ref: '#/components/schemas/Room'}}
+          type: {const: ready}
+          user: {$ref: '#/components/schemas/User'}
     server.reset:
       name: reset
-      summary: 'The cursor cannot be served: load the newest pages and go on from here.'
+      summary: 'The node cannot resume from the client''s cursor: load the newest pages, and continue from here'
       payload:
         type: object
         required: [type, reason]
         properties:
-          type: {const: reset}
           reason: {type: string}
-
+          type: {const: reset}
+    server.room_created:
+      name: room_created
+      summary: A room was created with the user in it
+      payload:
+        type: object
+        required: [type, id, name, topic, private, direct, members]
+        properties:
+          archived: {type: boolean, description: 'Members can read and leave the room, but not write', const: true}
+          avatar: {$ref: '#/components/schemas/Avatar', description: 'The URL of a small image, relative to the server''s; it changes with the image'}
+          default: {type: boolean, description: New accounts join it, const: true}
+          direct: {type: boolean}
+          id: {$ref: '#/components/schemas/Id'}
+          members: {type: integer, minimum: 0}
+          name: {type: string, description: Like a username; empty for direct rooms}
+          private: {type: boolean}
+          title: {type: string, description: 'What people call the room, in any script; absent: its name', minLength: 1, maxLength: 100}
+          topic: {type: string}
+          type: {const: room_created}
+    server.room_deleted:
+      name: room_deleted
+      summary: A room was deleted, with its messages
+      payload:
+        type: object
+        required: [type, id, room]
+        properties:
+          id: {$ref: '#/components/schemas/Id'}
+          room: {$ref: '#/components/schemas/Id'}
+          type: {const: room_deleted}
+    server.room_updated:
+      name: room_updated
+      summary: A room has a new name, topic or privacy, or was archived or opened again. In rooms of more than 250 members also a new number of members, once a second
+      payload:
+        type: object
+        required: [type, id, name, topic, private, direct, members]
+        properties:
+          archived: {type: boolean, description: 'Members can read and leave the room, but not write', const: true}
+          avatar: {$ref: '#/components/schemas/Avatar', description: 'The URL of a small image, relative to the server''s; it changes with the image'}
+          default: {type: boolean, description: New accounts join it, const: true}
+          direct: {type: boolean}
+          id: {$ref: '#/components/schemas/Id'}
+          members: {type: integer, minimum: 0}
+          name: {type: string, description: Like a username; empty for direct rooms}
+          private: {type: boolean}
+          title: {type: string, description: 'What people call the room, in any script; absent: its name', minLength: 1, maxLength: 100}
+          topic: {type: string}
+          type: {const: room_updated}
+    server.signal:
+      name: signal
+      summary: An event that an application defines
+      payload:
+        type: object
+        required: [type, room, user, name]
+        properties:
+          data: {$ref: '#/components/schemas/SignalData'}
+          name: {$ref: '#/components/schemas/SignalName'}
+          room: {$ref: '#/components/schemas/Id'}
+          type: {const: signal}
+          user: {$ref: '#/components/schemas/Id'}
+    server.typing:
+      name: typing
+      summary: A user is typing; in rooms of more than 250 members, how many users are. Where 32 or more sessions are connected it may be delayed by up to 250 ms
+      payload:
+        type: object
+        required: [type, room]
+        properties:
+          count: {type: integer, minimum: 0}
+          room: {$ref: '#/components/schemas/Id'}
+          type: {const: typing}
+          user: {$ref: '#/components/schemas/Id'}
+    server.user_updated:
+      name: user_updated
+      summary: A user has a new name or avatar. It goes to rooms of up to 250 members; the members of larger ones see the change when they look the user up
+      payload:
+        type: object
+        required: [type, id, username, display_name, role, bot]
+        properties:
+          avatar: {$ref: '#/components/schemas/Avatar', description: 'The URL of a small image, relative to the server''s; it changes with the image'}
+          bot: {type: boolean}
+          display_name: {type: string, maxLength: 100}
+          id: {$ref: '#/components/schemas/Id'}
+          role: {$ref: '#/components/schemas/ServerRole', description: 'On the server, not in a room'}
+          type: {const: user_updated}
+          username: {$ref: '#/components/schemas/ShownName', description: 'With a suffix, ~xxxxx, if an earlier account of another node has the name'}
   schemas:
-    Id:
+    AckHistory:
+      type: object
+      description: The response to history, oldest message first
+      required: [type, items, prev, next]
+      properties:
+        items: {type: array, items: {$ref: '#/components/schemas/Message'}}
+        next: {description: Pass as after; null at the end, anyOf: [{$ref: '#/components/schemas/Id'}, {type: "null"}]}
+        prev: {description: Pass as before; null at the beginning, anyOf: [{$ref: '#/components/schemas/Id'}, {type: "null"}]}
+        ref: {$ref: '#/components/schemas/Ref'}
+        type: {const: ack}
+        users: {type: array, description: 'Who wrote the messages, each once', items: {$ref: '#/components/schemas/User'}}
+    AckJoin:
+      type: object
+      description: The response to join
+      required: [type, room, position, durability]
+      properties:
+        durability: {$ref: '#/components/schemas/Durability'}
+        position: {$ref: '#/components/schemas/Position'}
+        ref: {$ref: '#/components/schemas/Ref'}
+        room: {$ref: '#/components/schemas/Room'}
+        type: {const: ack}
+    AckPlain:
+      type: object
+      description: 'The response to a frame that stores nothing: typing, presence and signal'
+      required: [type, ref]
+      properties:
+        ref: {$ref: '#/components/schemas/Ref'}
+        type: {const: ack}
+      additionalProperties: false
+    AckPost:
+      type: object
+      description: 'The response to post: the new message, or the first one with its nonce'
+      required: [type, id, at, position, durability]
+      properties:
+        at: {$ref: '#/components/schemas/Time'}
+        durability: {$ref: '#/components/schemas/Durability'}
+        id: {$ref: '#/components/schemas/Id'}
+        position: {$ref: '#/components/schemas/Position'}
+        ref: {$ref: '#/components/schemas/Ref'}
+        type: {const: ack}
+    AckResult:
+      type: object
+      description: The response to a frame that has a result, which the summary of that frame names
+      required: [type, result]
+      properties:
+        durability: {$ref: '#/components/schemas/Durability'}
+        position: {$ref: '#/components/schemas/Position'}
+        ref: {$ref: '#/components/schemas/Ref'}
+        result: {anyOf: [{$ref: '#/components/schemas/PinList'}]}
+        type: {const: ack}
+    AckSearch:
+      type: object
+      description: The response to search, newest message first. A page may be short or empty although there are more
+      required: [type, items, next, incomplete]
+      properties:
+        incomplete: {type: boolean, description: The node is still indexing its messages}
+        items: {type: array, items: {$ref: '#/components/schemas/FoundMessage'}}
+        next: {description: Pass as after; null at the end, anyOf: [{$ref: '#/components/schemas/Id'}, {type: "null"}]}
+        ref: {$ref: '#/components/schemas/Ref'}
+        type: {const: ack}
+    AckWrite:
+      type: object
+      description: The response to a write without a result, such as edit, delete, react, leave and read
+      required: [type, position, durability]
+      properties:
+        durability: {$ref: '#/components/schemas/Durability'}
+        position: {$ref: '#/components/schemas/Position'}
+        ref: {$ref: '#/components/schemas/Ref'}
+        type: {const: ack}
+      additionalProperties: false
+    Attachment:
+      type: object
+      description: An uploaded file that a message shows. Its id is that of the upload
+      required: [id, name, size, type, url]
+      properties:
+        description: {type: string, description: 'Alternative text, for those who do not see the file'}
+        height: {type: integer, minimum: 1}
+        id: {$ref: '#/components/schemas/Id'}
+        name: {type: string}
+        preview: {type: string, description: 'Like url, for an image of at most 1280 pixels'}
+        size: {type: integer, description: Bytes, minimum: 0}
+        type: {type: string, description: A media type}
+        url: {type: string, description: 'Where the file is, relative to the server''s address. Anyone who may read the message may read it'}
+        width: {type: integer, description: 'Of an image, as it is displayed', minimum: 1}
+    Avatar:
       type: string
-      description: A ULID; ids of messages sort by time.
-      pattern: '^[0-7][0-9A-HJKMNP-TV-Z]{25}$'
-    RoomOrName:
+      description: The URL of a small image, relative to the server's. It changes with the image; absent if there is none
+    Code:
       type: string
-      description: The id or the name of a room.
-      minLength: 1
-      maxLength: 70
-    Time:
-      type: string
-      description: RFC 3339 in UTC with milliseconds.
-      pattern: '^\d{4}-\d{2}-\d{2}T\d{2}:\d{2}:\d{2}\.\d{3}Z$'
-    Ref:
-      type: integer
-      description: The client's number of a frame, 64 bits, signed.
+      description: Stable, for programs. protocol_error comes before a close with 4002
+      enum: [invalid_json, invalid_field, unauthorized, forbidden, not_found, conflict, too_large, rate_limited, not_caught_up, unavailable, internal, protocol_error]
     Cursor:
       type: string
-      description: Where a session stands. Opaque; good on any node.
-    Position:
-      type: string
-      description: The state after a write. Sent as Klatch-After with a REST request, its answer is not older.
+      description: The position of a session. Opaque; valid on any node
     Durability:
-      description: Where a write is stored, synced, when it is answered. local is this node; one is also a peer; majority is more than half of all members.
+      type: string
+      description: Where a write is stored, synced, when it is acknowledged. local is this node; one is also a peer; majority is more than half of all members
       enum: [local, one, majority]
     Emoji:
       type: string
-      description: One emoji.
+      description: One emoji
       minLength: 1
       maxLength: 64
-    SignalName:
-      type: string
-      minLength: 1
-      maxLength: 64
-    SignalData:
-      description: |
-        Anything of null, booleans, 64-bit integers and floats, text, arrays and maps with text as keys, up to 16 levels
-        and 4,096 elements of one array or map; in CBOR also byte strings.
-    Code:
-      type: string
-      description: Stable, for machines. protocol_error comes before a close with 4002.
-      enum: [invalid_json, invalid_field, unauthorized, forbidden, not_found, conflict, too_large, rate_limited,
-        not_caught_up, unavailable, internal, protocol_error]
-    User:
+    FieldError:
       type: object
-      required: [id, username, display_name, role, bot]
+      description: What is wrong with a field or parameter of a request
+      required: [field, code]
       properties:
-        id: {$ref: '#/components/schemas/Id'}
-        username: {type: string}
-        display_name: {type: string}
-        role: {type: string, enum: [user, admin]}
-        bot: {type: boolean}
-        avatar: {$ref: '#/components/schemas/Avatar'}
-    Avatar: {type: string, description: 'The address of a small picture, below that of the server. It changes with the picture; absent if there is none.'}
-    Room:
+        code: {type: string, description: 'Required, too_short, too_long, malformed, taken, unknown or wrong'}
+        field: {type: string}
+    FoundMessage:
       type: object
-      description: A room as the user sees it.
-      required: [id, name, topic, private, direct, members, role, last, unread, mentions, last_read]
+      description: A message that a search has found
+      required: [id, room, user, body, at, marks]
       properties:
+        at: {$ref: '#/components/schemas/Time'}
+        attachments: {type: array, items: {$ref: '#/components/schemas/Attachment'}}
+        body: {type: string, description: Empty if the message is deleted}
+        data: {description: 'What an app has attached: any JSON value; removed when the message is deleted'}
+        deleted: {type: boolean, description: The body is empty then, const: true}
+        edited_at: {$ref: '#/components/schemas/Time'}
+        everyone: {type: boolean, description: The whole room is mentioned, const: true}
         id: {$ref: '#/components/schemas/Id'}
-        name: {type: string}
-        topic: {type: string}
-        private: {type: boolean}
-        direct: {type: boolean}
-        members: {type: integer, minimum: 0}
-        archived: {type: boolean, description: 'To be read and left, and not changed any more; absent: it is not.'}
-        title: {type: string, description: 'What people call the room, in any script; absent: its name.'}
-        default: {type: boolean, description: New accounts join the room.}
-        avatar: {$ref: '#/components/schemas/Avatar'}
-        role: {type: string, enum: ['', member, moderator, owner]}
-        last:
-          description: The newest message; null in an empty room.
-          type: ['null', object]
-          required: [id, at]
-          properties:
-            id: {$ref: '#/components/schemas/Id'}
-            at: {$ref: '#/components/schemas/Time'}
-        unread: {type: integer, minimum: 0, maximum: 100, description: 100 means that many or more.}
-        mentions: {type: integer, minimum: 0, maximum: 100}
-        last_read:
-          type: string
-          description: The id of the newest message read, or empty.
-    Message:
-      type: object
-      required: [id, room, user, body, at]
-      properties:
-        id: {$ref: '#/components/schemas/Id'}
+        marks: {type: array, description: 'The parts of the body that match: start and end, in UTF-16 code units as in JavaScript', items: {type: array, items: {type: integer, minimum: 0}, minItems: 2, maxItems: 2}}
+        mentions: {type: array, description: The members that the body mentions, items: {$ref: '#/components/schemas/Id'}}
+        nonce: {type: string}
+        reactions: {type: array, items: {$ref: '#/components/schemas/ReactionCount'}}
+        reply_to: {$ref: '#/components/schemas/Id'}
         room: {$ref: '#/components/schemas/Id'}
         user: {$ref: '#/components/schemas/Id'}
-        body: {type: string, description: Empty when deleted.}
+    Heartbeat:
+      type: object
+      description: How long the server may be silent
+      required: [interval_ms, timeout_ms]
+      properties:
+        interval_ms: {type: integer, minimum: 0}
+        timeout_ms: {type: integer, minimum: 0}
+    Id:
+      type: string
+      description: A ULID; ids of messages sort by time
+      examples: [01JD4ZV8E50008XKQ2M7T3W9RC]
+      pattern: ^[0-7][0-9A-HJKMNP-TV-Z]{25}$
+    Last:
+      type: object
+      description: The id and time of a room's newest message
+      required: [id, at]
+      properties:
         at: {$ref: '#/components/schemas/Time'}
-        nonce: {type: string}
-        reply_to: {$ref: '#/components/schemas/Id'}
-        edited_at: {$ref: '#/components/schemas/Time'}
-        deleted: {type: boolean}
-        reactions: {type: array, items: {$ref: '#/components/schemas/ReactionCount'}}
+        id: {$ref: '#/components/schemas/Id'}
+    Message:
+      type: object
+      description: A message in a room
+      required: [id, room, user, body, at]
+      properties:
+        at: {$ref: '#/components/schemas/Time'}
         attachments: {type: array, items: {$ref: '#/components/schemas/Attachment'}}
-        mentions: {type: array, items: {$ref: '#/components/schemas/Id'}}
-        everyone: {type: boolean, description: The whole room is mentioned.}
-        data: {description: What an app has attached.}
-        marks: {type: array, items: {type: array, items: {type: integer, minimum: 0}, minItems: 2, maxItems: 2}, description: 'Only in answers to search: the parts of the body that match, start and end in UTF-16 code units.'}
+        body: {type: string, description: Empty if the message is deleted}
+        data: {description: 'What an app has attached: any JSON value; removed when the message is deleted'}
+        deleted: {type: boolean, description: The body is empty then, const: true}
+        edited_at: {$ref: '#/components/schemas/Time'}
+        everyone: {type: boolean, description: The whole room is mentioned, const: true}
+        id: {$ref: '#/components/schemas/Id'}
+        marks: {type: array, description: 'Only in responses to search: see FoundMessage', deprecated: true, items: {type: array, items: {type: integer, minimum: 0}, minItems: 2, maxItems: 2}}
+        mentions: {type: array, description: The members that the body mentions, items: {$ref: '#/components/schemas/Id'}}
+        nonce: {type: string}
+        reactions: {type: array, items: {$ref: '#/components/schemas/ReactionCount'}}
+        reply_to: {$ref: '#/components/schemas/Id'}
+        room: {$ref: '#/components/schemas/Id'}
+        user: {$ref: '#/components/schemas/Id'}
+    NewAttachment:
+      type: object
+      description: A file of the sender, to show with a message
+      required: [id]
+      properties:
+        description: {type: string, description: 'Alternative text, for those who do not see the file', maxLength: 1000}
+        id: {$ref: '#/components/schemas/Id'}
+    Pin:
+      type: object
+      description: A pinned message
+      required: [message, at]
+      properties:
+        at: {$ref: '#/components/schemas/Time', description: When it was pinned}
+        by: {$ref: '#/components/schemas/Id', description: The user who pinned it; absent for the operator}
+        message: {$ref: '#/components/schemas/Message'}
+    PinList:
+      type: object
+      description: All pins of a room
+      required: [items, users]
+      properties:
+        items: {type: array, items: {$ref: '#/components/schemas/Pin'}}
+        users: {type: array, description: 'The authors of the messages, and the users who pinned them', items: {$ref: '#/components/schemas/User'}}
+    Position:
+      type: string
+      description: The state after a write. A REST request that sends it as Klatch-After gets a response that is not older
     ReactionCount:
       type: object
+      description: How many users reacted with one emoji
       required: [emoji, count, me]
       properties:
-        emoji: {$ref: '#/components/schemas/Emoji'}
         count: {type: integer, minimum: 1}
-        me: {type: boolean, description: Whether the reader is one of them. False in events that go to many.}
-    Attachment:
+        emoji: {$ref: '#/components/schemas/Emoji'}
+        me: {type: boolean, description: The reader is one of them; false in events that go to many}
+    Ref:
+      type: integer
+      description: The client's number of a frame, 64 bits, signed
+    RoleInRoom:
+      type: string
+      description: What a member may do in a room
+      enum: [owner, moderator, member]
+    Room:
       type: object
-      required: [id, name, size, type]
+      description: A room as one user sees it
+      required: [id, name, topic, private, direct, members, role, last, unread, mentions, last_read]
       properties:
+        archived: {type: boolean, description: 'Members can read and leave the room, but not write', const: true}
+        avatar: {$ref: '#/components/schemas/Avatar', description: 'The URL of a small image, relative to the server''s; it changes with the image'}
+        default: {type: boolean, description: New accounts join it, const: true}
+        direct: {type: boolean}
         id: {$ref: '#/components/schemas/Id'}
-        name: {type: string}
-        size: {type: integer, minimum: 0}
-        type: {type: string, description: A media type.}
-        width: {type: integer, minimum: 1, description: 'Of a picture, as people see it.'}
-        height: {type: integer, minimum: 1}
-        description: {type: string, description: For those who do not see the file.}
-        url: {type: string, description: 'Where the file is, relative to the server''s address.'}
-        preview: {type: string, description: Where a smaller picture is.}
-    AckPlain:
-      description: Answers typing, presence and signal.
+        last: {description: The newest message; null in an empty room, anyOf: [{$ref: '#/components/schemas/Last'}, {type: "null"}]}
+        last_read: {type: string, description: The id of the newest message read; empty if there is none}
+        members: {type: integer, minimum: 0}
+        mentions: {type: integer, description: 100 means that many or more, minimum: 0, maximum: 100}
+        name: {type: string, description: Like a username; empty for direct rooms}
+        private: {type: boolean}
+        role: {$ref: '#/components/schemas/RoomRole', description: Empty for users who are not members}
+        title: {type: string, description: 'What people call the room, in any script; absent: its name', minLength: 1, maxLength: 100}
+        topic: {type: string}
+        unread: {type: integer, description: 'The number of unread messages; 100 means that many or more. A reply with the data `{"klatch":{"aside":true}}`, which the browser client shows in its thread only, counts if it mentions the reader', minimum: 0, maximum: 100}
+    RoomOrName:
+      type: string
+      description: The id or the name of a room
+      minLength: 1
+      maxLength: 70
+    RoomRole:
+      type: string
+      description: A user's role in a room; empty if they are not a member
+      enum: [owner, moderator, member, ""]
+    ServerRole:
+      type: string
+      description: What a user may do on the server
+      enum: [admin, user]
+    ShownName:
+      type: string
+      description: A name, with a suffix ~xxxxx if another user or room had it first
+      pattern: ^[a-z0-9._-]{1,64}(~[a-z0-9]+)?$
+    SignalData:
+      description: Anything of null, booleans, 64-bit integers and floats, strings, arrays and maps with strings as keys, up to 16 levels and 4,096 elements of one array or map; in CBOR also byte strings
+    SignalName:
+      type: string
+      description: The name of an application's own event
+      minLength: 1
+      maxLength: 64
+    Time:
+      type: string
+      description: RFC 3339 in UTC with milliseconds
+      format: date-time
+      pattern: ^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{3}Z$
+    User:
       type: object
-      required: [type, ref]
+      description: An account
+      required: [id, username, display_name, role, bot]
       properties:
-        type: {const: ack}
-        ref: {$ref: '#/components/schemas/Ref'}
-      additionalProperties: false
-    AckWrite:
-      description: Answers edit, delete, react, leave and read.
-      type: object
-      required: [type, position, durability]
-      properties:
-        type: {const: ack}
-        ref: {$ref: '#/components/schemas/Ref'}
-        position: {$ref: '#/components/schemas/Position'}
-        durability: {$ref: '#/components/schemas/Durability'}
-      additionalProperties: false
-    AckPost:
-      description: Answers post, with the message or the first one of its nonce.
-      type: object
-      required: [type, id, at, position, durability]
-      properties:
-        type: {const: ack}
-        ref: {$ref: '#/components/schemas/Ref'}
+        avatar: {$ref: '#/components/schemas/Avatar', description: 'The URL of a small image, relative to the server''s; it changes with the image'}
+        bot: {type: boolean}
+        display_name: {type: string, maxLength: 100}
         id: {$ref: '#/components/schemas/Id'}
-        at: {$ref: '#/components/schemas/Time'}
-        position: {$ref: '#/components/schemas/Position'}
-        durability: {$ref: '#/components/schemas/Durability'}
-    AckJoin:
-      description: Answers join.
-      type: object
-      required: [type, room, position, durability]
-      properties:
-        type: {const: ack}
-        ref: {$ref: '#/components/schemas/Ref'}
-        room: {$ref: '#/components/schemas/Room'}
-        position: {$ref: '#/components/schemas/Position'}
-        durability: {$ref: '#/components/schemas/Durability'}
-    AckHistory:
-      description: Answers history, oldest message first.
-      type: object
-      required: [type, items, prev, next]
-      properties:
-        type: {const: ack}
-        ref: {$ref: '#/components/schemas/Ref'}
-        items:
-          type: array
-          items: {$ref: '#/components/schemas/Message'}
-        prev: {type: ['null', string], description: Pass as before; null at the beginning.}
-        next: {type: ['null', string], description: Pass as after; null at the end.}
-        users:
-          type: array
-          description: Who wrote the messages, each once.
-          items: {$ref: '#/components/schemas/User'}
-    AckSearch:
-      description: Answers search, newest message first. A page may be short or empty although there are more.
-      type: object
-      required: [type, items, next, incomplete]
-      properties:
-        type: {const: ack}
-        ref: {$ref: '#/components/schemas/Ref'}
-        items:
-          type: array
-          items: {$ref: '#/components/schemas/Message'}
-        next: {type: ['null', string], description: Pass as after; null at the end.}
-        incomplete: {type: boolean, description: The node is still indexing its messages.}
+        role: {$ref: '#/components/schemas/ServerRole', description: 'On the server, not in a room'}
+        username: {$ref: '#/components/schemas/ShownName', description: 'With a suffix, ~xxxxx, if an earlier account of another node has the name'}
+# end generated

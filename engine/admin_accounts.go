@@ -5,16 +5,16 @@ import (
 	"fmt"
 )
 
-// Account is a user as administrators see it.
+// Account is an account as administrators see it.
 type Account struct {
 	User
-	Disabled   bool `json:"disabled"`
-	Deleted    bool `json:"deleted"`
-	Password   bool `json:"password"` // has one
+	Disabled   bool `json:"disabled"` // it cannot sign in, and its tokens are invalid
+	Deleted    bool `json:"deleted"`  // it was deleted
+	Password   bool `json:"password"` // it has a password
 	CreatedAt  Time `json:"created_at"`
 	LastSignIn Time `json:"last_sign_in_at,omitzero"`
 
-	Subject string `json:"sub,omitempty"` // of another backend's tokens
+	Subject string `json:"sub,omitempty"` // the subject of another backend's JWTs that sign in to it
 }
 
 // NewAccount describes an account to make. Without a Password nobody can sign in to it by

@@ -10,14 +10,14 @@ import (
 	"time"
 )
 
-// Ban refuses a user or a network.
+// Ban is a banned user or network.
 type Ban struct {
 	User      ID     `json:"user,omitzero"`
-	Network   string `json:"network,omitempty"` // 203.0.113.0/24, 2001:db8::/32
+	Network   string `json:"network,omitempty" schema:"examples=203.0.113.0/24"` // an address with a prefix length: 203.0.113.0/24, 2001:db8::/32
 	Reason    string `json:"reason"`
 	CreatedAt Time   `json:"created_at"`
-	Until     Time   `json:"until,omitzero"` // zero: permanent
-	By        ID     `json:"by,omitzero"`    // zero: the operator
+	Until     Time   `json:"until,omitzero"` // the end; absent if the ban is permanent
+	By        ID     `json:"by,omitzero"`    // the administrator who created it; absent if the operator did
 }
 
 // holds reports whether the ban has not expired.

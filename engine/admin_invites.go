@@ -20,19 +20,19 @@ type InviteCounter interface {
 	InviteUses(invite ID) (int, error)
 }
 
-// Invitation describes an invite, without its token.
+// Invitation is an invitation, without its token.
 type Invitation struct {
 	ID        ID     `json:"id"`
-	Admin     bool   `json:"admin"` // whoever uses it becomes an administrator
+	Admin     bool   `json:"admin"` // the account becomes an administrator
 	Note      string `json:"note"`
 	CreatedAt Time   `json:"created_at"`
 	ExpiresAt Time   `json:"expires_at"`
-	By        ID     `json:"by,omitzero"` // zero: the operator
-	Used      bool   `json:"used"`        // by as many people as may use it
+	By        ID     `json:"by,omitzero"` // the administrator who created it; absent if the operator did
+	Used      bool   `json:"used"`        // as many people as may use it have done so
 	Revoked   bool   `json:"revoked"`
 
-	Uses  int `json:"uses,omitempty"`  // how many people may use it, if there are several
-	Taken int `json:"taken,omitempty"` // how many of them have
+	Uses  int `json:"uses,omitempty" schema:"minimum=2"`  // how many people may use it; absent: one
+	Taken int `json:"taken,omitempty" schema:"minimum=1"` // how many of several people have used it; absent: none
 }
 
 // NewInvite describes an invite to make.

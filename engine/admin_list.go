@@ -6,7 +6,7 @@ import "errors"
 // although there are more: a page reads a limited number of messages.
 type MessageList struct {
 	Items []Message `json:"items"`
-	Next  *string   `json:"next"` // the cursor of the next page; nil at the end
+	Next  *string   `json:"next"` // the cursor of the next page, to pass as after; nil at the end
 }
 
 // AdminMessages lists the messages that a filter selects: all to the operator, and to

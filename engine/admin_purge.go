@@ -26,11 +26,11 @@ type PurgeFilter struct {
 	After, Before Time // from After, inclusive, to Before, exclusive
 }
 
-// PurgeStep is what one step did, or would have done in a dry run.
+// PurgeStep is the result of one step of a purge.
 type PurgeStep struct {
-	Scanned int     `json:"scanned"`
-	Deleted int     `json:"deleted"`
-	Next    *string `json:"next"` // the cursor of the next step; nil at the end
+	Scanned int     `json:"scanned" schema:"minimum=0"`
+	Deleted int     `json:"deleted" schema:"minimum=0"` // in a dry run, the messages that would be deleted
+	Next    *string `json:"next" schema:"minLength=1"`  // pass it as cursor to continue; nil at the end
 }
 
 // Purge deletes the messages that a filter selects, in bounded steps. cursor is that of the

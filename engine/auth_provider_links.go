@@ -22,11 +22,11 @@ var (
 	providerIndex = RecordType[ID]{Name: "provider.index"}          // of the server, by firstAccountOf
 )
 
-// ProviderLink is the identity that opens an account. It is zero if there is none, and for an account
-// of an earlier version that has not signed in since.
+// ProviderLink is the identity at a provider that opens an account. In a response both fields are
+// empty if there is none, and for an account of an earlier version that has not signed in since.
 type ProviderLink struct {
-	Issuer  string `json:"issuer"`
-	Subject string `json:"subject"`
+	Issuer  string `json:"issuer" schema:"maxLength=255"`  // the provider's iss
+	Subject string `json:"subject" schema:"maxLength=255"` // the person's sub
 }
 
 func checkIdentity(issuer, subject string) error {
@@ -143,10 +143,10 @@ func (e *Engine) unlink(b *batch, who *Identity, user ID) error {
 	return e.endProvidedSignIns(b, user, who.Token)
 }
 
-// OwnProviderLink says how the caller can sign in.
+// OwnProviderLink is how the caller can sign in.
 type OwnProviderLink struct {
-	Linked   bool `json:"linked"`
-	Password bool `json:"password"` // has one, without which they can neither link nor unlink
+	Linked   bool `json:"linked"`   // an identity at the provider opens the account
+	Password bool `json:"password"` // the account has a password, which linking and unlinking need
 }
 
 // MyProviderLink returns how the caller can sign in.

@@ -6,14 +6,14 @@ import (
 	"slices"
 )
 
-// ProviderMove says that a provider has a new issuer and the same subjects. An identity of To then
-// opens the account of the same subject at From, and that sign-in links the account to To.
+// ProviderMove says that a provider has a new issuer and the same subjects. An identity of the new
+// issuer then opens the account of the same subject at the old one, and that sign-in relinks it.
 //
 // A move rewrites no account. It could not: earlier versions stored no subject, only an ID derived
 // from it. So it is one small write for any number of users.
 type ProviderMove struct {
-	From string `json:"from"`
-	To   string `json:"to"`
+	From string `json:"from" schema:"minLength=1,maxLength=255"` // the old issuer
+	To   string `json:"to" schema:"minLength=1,maxLength=255"`   // the new issuer
 }
 
 var providerMoves = RecordType[[]ProviderMove]{Name: "provider.moves"} // of the server

@@ -9,14 +9,14 @@ import (
 	"unicode/utf8"
 )
 
-// SignIn describes a valid session token of a user. Whoever has the token acts as that user
+// SignIn is a token that a user is signed in with. Anyone who has the token acts as that user
 // until it expires or is revoked.
 type SignIn struct {
-	ID      ID     `json:"id"` // the token's
+	ID      ID     `json:"id"` // the token's id
 	At      Time   `json:"at"`
 	Expires Time   `json:"expires_at"`
-	Agent   string `json:"agent"` // the User-Agent of the program that signed in; "" if it sent none
-	Current bool   `json:"current"`
+	Agent   string `json:"agent"`   // the User-Agent of the sign-in, at most 200 bytes; empty if there was none or it is not known
+	Current bool   `json:"current"` // it is the token of this request
 }
 
 // SignInLimit is the number of sign-ins that a user may have. One more ends the oldest.

@@ -32,10 +32,10 @@ type Error struct {
 	Err        error         // the cause, for logs only
 }
 
-// FieldError names a field of the request, and what is wrong with it.
+// FieldError is what is wrong with a field or parameter of a request.
 type FieldError struct {
 	Field string `json:"field"`
-	Code  string `json:"code"` // required, too_long, malformed, taken, unknown
+	Code  string `json:"code"` // required, too_short, too_long, malformed, taken, unknown or wrong
 }
 
 func (e *Error) Error() string {

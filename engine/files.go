@@ -22,25 +22,27 @@ type FileHash [sha256.Size]byte
 // IsZero reports whether there is no file.
 func (h FileHash) IsZero() bool { return h == FileHash{} }
 
-// Attachment is an uploaded file that a message shows. The ID is that of the upload.
+// Attachment is an uploaded file that a message shows. Its id is that of the upload.
 type Attachment struct {
 	ID   ID     `json:"id" cbor:"1,keyasint"`
 	Name string `json:"name" cbor:"2,keyasint"`
-	Size int64  `json:"size" cbor:"3,keyasint"`
-	Type string `json:"type" cbor:"4,keyasint"` // a media type
+	Size int64  `json:"size" cbor:"3,keyasint" schema:"minimum=0"` // bytes
+	Type string `json:"type" cbor:"4,keyasint"`                    // a media type
 
 	Hash        FileHash `json:"-" cbor:"5,keyasint,omitzero"`
-	Width       int      `json:"width,omitempty" cbor:"6,keyasint,omitempty"` // of a picture
-	Height      int      `json:"height,omitempty" cbor:"7,keyasint,omitempty"`
-	Description string   `json:"description,omitempty" cbor:"8,keyasint,omitempty"` // for those who do not see it
+	Width       int      `json:"width,omitempty" cbor:"6,keyasint,omitempty" schema:"minimum=1"` // of an image, as it is displayed
+	Height      int      `json:"height,omitempty" cbor:"7,keyasint,omitempty" schema:"minimum=1"`
+	Description string   `json:"description,omitempty" cbor:"8,keyasint,omitempty"` // alternative text, for those who do not see the file
 	PreviewHash FileHash `json:"-" cbor:"9,keyasint,omitzero"`                      // a scaled picture
 	PreviewSize int64    `json:"-" cbor:"10,keyasint,omitempty"`
 	PreviewType string   `json:"-" cbor:"11,keyasint,omitempty"`
 
-	// Addresses below that of the server. They begin without a slash, because the server may
-	// have only a path of a host.
-	URL     string `json:"url,omitempty" cbor:"-"`
-	Preview string `json:"preview,omitempty" cbor:"-"`
+	// URL is where the file is, relative to the server's address. Anyone who may read the message
+	// may read it.
+	//
+	// It begins without a slash, because the server may have only a path of a host.
+	URL     string `json:"url,omitempty" cbor:"-" schema:"required"`
+	Preview string `json:"preview,omitempty" cbor:"-"` // like url, for an image of at most 1280 pixels
 }
 
 // Contents returns what is stored for a file: itself and, if it has one, its preview.

@@ -77,37 +77,40 @@ const (
 
 // Ready is the first notice of a session.
 type Ready struct {
-	Type      string          `json:"type"` // ready
-	User      User            `json:"user"`
-	Node      string          `json:"node"`
-	Rooms     []RoomView      `json:"rooms"`
-	Cursor    string          `json:"cursor"`  // where the session starts: the client's own cursor, as far as the node has its events
+	Type  string     `json:"type"` // ready
+	User  User       `json:"user"`
+	Node  string     `json:"node"` // the node that serves the session
+	Rooms []RoomView `json:"rooms"`
+	// Cursor is where the session starts. It may lie before the cursor that the client sent, if
+	// this node has not seen all of that yet: remember it.
+	Cursor    string          `json:"cursor" schema:"SessionCursor"`
 	Resumed   bool            `json:"resumed"` // the client's cursor was accepted: the missed events follow, then a checkpoint
 	Heartbeat HeartbeatNotice `json:"heartbeat"`
-	// MaxMessage is the most bytes of a message's body.
-	MaxMessage int `json:"max_message"`
+	// MaxMessage is the most bytes of UTF-8 that the body of a message may have.
+	MaxMessage int `json:"max_message" schema:"minimum=1,optional"`
 	// At is the time on the node's clock, for clients whose own clock is wrong.
-	At Time `json:"at"`
-	// CatchingUp: the missed events must first be read from the log. Live notices follow
-	// the first checkpoint without this field.
+	At Time `json:"at" schema:"optional"`
+	// CatchingUp reports that the missed events must first be read from the log. Live events follow
+	// the first checkpoint without this field. Absent: the session is live at once.
 	CatchingUp bool `json:"catching_up,omitempty"`
 }
 
-// HeartbeatNotice tells a client how long the server may be silent.
+// HeartbeatNotice is how long the server may be silent.
 type HeartbeatNotice struct {
-	IntervalMS int64 `json:"interval_ms"`
-	TimeoutMS  int64 `json:"timeout_ms"`
+	IntervalMS int64 `json:"interval_ms" schema:"minimum=0"`
+	TimeoutMS  int64 `json:"timeout_ms" schema:"minimum=0"`
 }
 
-// Checkpoint carries a cursor for the client to store. The session has been sent everything
-// before it.
+// Checkpoint is a cursor for the client to store. The session has been sent everything
+// before it. It arrives after catching up, and with every heartbeat.
 type Checkpoint struct {
 	Type       string `json:"type"` // checkpoint
-	Cursor     string `json:"cursor"`
-	CatchingUp bool   `json:"catching_up,omitempty"` // more of what was missed follows
+	Cursor     string `json:"cursor" schema:"SessionCursor"`
+	CatchingUp bool   `json:"catching_up,omitempty"` // more missed events follow before live ones
 }
 
-// Reset says that the node cannot resume from the client's cursor.
+// Reset says that the node cannot resume from the client's cursor: load the newest pages, and
+// continue from here.
 type Reset struct {
 	Type   string `json:"type"` // reset
 	Reason string `json:"reason"`
@@ -133,25 +136,24 @@ type MessageEdited struct {
 	Everyone bool   `json:"everyone,omitempty"`
 }
 
-// MessageDeleted says that a message was deleted. If Duplicate is set, it was hidden
-// because another node has an earlier post with the same nonce.
+// MessageDeleted says that a message was deleted.
 type MessageDeleted struct {
 	Type      string `json:"type"` // message_deleted
 	Room      ID     `json:"room"`
 	ID        ID     `json:"id"`
-	User      ID     `json:"user,omitzero"` // who deleted it
-	Duplicate bool   `json:"duplicate,omitempty"`
+	User      ID     `json:"user,omitzero"`       // who deleted it
+	Duplicate bool   `json:"duplicate,omitempty"` // it was hidden, because another node has an earlier post with the same nonce
 }
 
-// ReactionNotice is a user's reaction, and the emoji's new count.
+// ReactionNotice says that a user reacted to a message, or removed the reaction.
 type ReactionNotice struct {
 	Type   string `json:"type"` // reaction
 	Room   ID     `json:"room"`
 	ID     ID     `json:"id"`
 	User   ID     `json:"user"`
-	Emoji  string `json:"emoji"`
+	Emoji  string `json:"emoji" schema:"Emoji"`
 	Remove bool   `json:"remove,omitempty"`
-	Count  int    `json:"count"`
+	Count  int    `json:"count" schema:"minimum=0"` // the emoji's new count
 }
 
 // RoomNotice is room_created (for the room's first members) or room_updated.
@@ -160,7 +162,7 @@ type RoomNotice struct {
 	Room
 }
 
-// RoomDeletedNotice says that a room was deleted.
+// RoomDeletedNotice says that a room was deleted, with its messages.
 type RoomDeletedNotice struct {
 	Type string `json:"type"` // room_deleted
 	ID   ID     `json:"id"`
@@ -174,20 +176,23 @@ type MemberNotice struct {
 	User        ID     `json:"user"`
 	Username    string `json:"username,omitempty"`
 	DisplayName string `json:"display_name,omitempty"`
-	Avatar      string `json:"avatar,omitempty"`
+	Avatar      string `json:"avatar,omitempty" schema:"Avatar"`
 	Role        Role   `json:"role,omitzero"`
-	Status      Status `json:"status,omitempty"` // presence of the user who joined
-	By          ID     `json:"by,omitzero"`      // with member_left: who removed the user; the user's own ID if they left
+	Status      Status `json:"status,omitempty"` // the user's presence on this node
+	By          ID     `json:"by,omitzero"`      // who removed the user; their own id if they left
 }
 
-// UserNotice is a changed account. Like presence, it goes to small rooms only.
+// UserNotice says that a user has a new name or avatar. It goes to rooms of up to 250 members; the
+// members of larger ones see the change when they look the user up.
 type UserNotice struct {
 	Type string `json:"type"` // user_updated
 	User
 }
 
-// ReadNotice is a user's read marker. In rooms of more than PresenceLimit members only the
-// user's own sessions receive it. See also MarkerFilter.
+// ReadNotice says that a user has read up to a message. In rooms of more than 250 members only the
+// user's own sessions receive it. See also the query parameter markers.
+//
+// The limit is PresenceLimit, and MarkerFilter implements the parameter.
 type ReadNotice struct {
 	Type string `json:"type"` // read
 	Room ID     `json:"room"`
@@ -195,31 +200,33 @@ type ReadNotice struct {
 	ID   ID     `json:"id"`
 }
 
-// TypingNotice says who is typing. In rooms of more than PresenceLimit members it says how
-// many users are.
+// TypingNotice says that a user is typing; in rooms of more than 250 members, how many users are.
+// Where 32 or more sessions are connected it may be delayed by up to 250 ms.
 type TypingNotice struct {
 	Type  string `json:"type"` // typing
 	Room  ID     `json:"room"`
 	User  ID     `json:"user,omitzero"`
-	Count int    `json:"count,omitempty"`
+	Count int    `json:"count,omitempty" schema:"minimum=0"`
 }
 
-// PresenceNotice is a user's status. For rooms of more than PresenceLimit members it names
+// PresenceNotice is a user's new status. For rooms of more than 250 members it names
 // the room and the number of its online members instead.
 type PresenceNotice struct {
 	Type   string `json:"type"` // presence
 	User   ID     `json:"user,omitzero"`
 	Status Status `json:"status,omitempty"`
 	Room   ID     `json:"room,omitzero"`
-	Online *int   `json:"online,omitempty"`
+	Online *int   `json:"online,omitempty" schema:"minimum=0"`
 }
 
-// SignalNotice is an event that an application defines. Data is what the sender's format
-// decoded. In CBOR it may contain byte strings, which JSON shows as base64.
+// SignalNotice is an event that an application defines.
+//
+// Data is what the sender's format decoded. In CBOR it may contain byte strings, which JSON shows
+// as base64.
 type SignalNotice struct {
 	Type string `json:"type"` // signal
 	Room ID     `json:"room"`
 	User ID     `json:"user"`
-	Name string `json:"name"`
-	Data any    `json:"data,omitempty"`
+	Name string `json:"name" schema:"SignalName"`
+	Data any    `json:"data,omitempty" schema:"SignalData"`
 }

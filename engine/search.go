@@ -36,16 +36,16 @@ type SearchWords struct {
 // SearchResult is a message that a search has found.
 type SearchResult struct {
 	Message
-	// Marks are the parts of the body that match: start and end, in UTF-16 code units.
-	Marks [][2]int `json:"marks"`
+	// Marks are the parts of the body that match: start and end, in UTF-16 code units as in JavaScript.
+	Marks [][2]int `json:"marks" schema:"minimum=0"`
 }
 
 // SearchPage is a page of results, newest first. It may be short or empty although there are more:
 // a search reads a limited number of messages.
 type SearchPage struct {
 	Items []SearchResult `json:"items"`
-	Next  *ID            `json:"next"` // pass it as SearchRequest.Cursor; nil at the end
-	// Incomplete reports that the index does not have all messages yet.
+	Next  *ID            `json:"next"` // the cursor of the next page, to pass as after; nil at the end
+	// Incomplete reports that the node is still indexing its messages, and may have more.
 	Incomplete bool `json:"incomplete"`
 }
 

@@ -184,8 +184,8 @@ type Range struct {
 // Page is a page of messages, oldest first.
 type Page struct {
 	Items []Message `json:"items"`
-	Prev  *ID       `json:"prev"` // pass it as Before; nil at the beginning
-	Next  *ID       `json:"next"` // pass it as After; nil at the end
+	Prev  *ID       `json:"prev"` // pass it as before; nil at the beginning
+	Next  *ID       `json:"next"` // pass it as after; nil at the end
 }
 
 // NewestPage is the newest page of a room, in the JSON form of Page.

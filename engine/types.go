@@ -8,11 +8,11 @@ import "encoding/json"
 // User is an account.
 type User struct {
 	ID          ID     `json:"id"`
-	Username    string `json:"username"` // with a suffix, ~xxxxx, if an earlier account of another node has the name
-	DisplayName string `json:"display_name"`
-	Role        string `json:"role"` // "admin" or "user": the server's, not a room's
+	Username    string `json:"username" schema:"ShownName"` // with a suffix, ~xxxxx, if an earlier account of another node has the name
+	DisplayName string `json:"display_name" schema:"maxLength=100"`
+	Role        string `json:"role" schema:"ServerRole"` // on the server, not in a room
 	Bot         bool   `json:"bot"`
-	Avatar      string `json:"avatar,omitempty"` // the address of a picture, below the server's
+	Avatar      string `json:"avatar,omitempty" schema:"Avatar"` // the URL of a small image, relative to the server's; it changes with the image
 }
 
 // Admin reports whether the user administers the server.
@@ -21,30 +21,33 @@ func (u *User) Admin() bool { return u.Role == "admin" }
 // Room is a room as everybody sees it. Deleted rooms are not found.
 type Room struct {
 	ID      ID     `json:"id"`
-	Name    string `json:"name"`            // like User.Username; empty for direct rooms
-	Title   string `json:"title,omitempty"` // what people call the room; empty: its name
+	Name    string `json:"name"`                                               // like a username; empty for direct rooms
+	Title   string `json:"title,omitempty" schema:"minLength=1,maxLength=100"` // what people call the room, in any script; absent: its name
 	Topic   string `json:"topic"`
 	Private bool   `json:"private"`
 	Direct  bool   `json:"direct"`
-	Members int    `json:"members"`
+	Members int    `json:"members" schema:"minimum=0"`
 
-	Archived bool `json:"archived,omitempty"` // read-only: members can only read it and leave
-	Default  bool `json:"default,omitempty"`  // new accounts join it
+	Archived bool `json:"archived,omitempty" schema:"const=true"` // members can read and leave the room, but not write
+	Default  bool `json:"default,omitempty" schema:"const=true"`  // new accounts join it
 
-	Avatar string `json:"avatar,omitempty"` // the address of a picture, below the server's
+	Avatar string `json:"avatar,omitempty" schema:"Avatar"` // the URL of a small image, relative to the server's; it changes with the image
 }
 
 // RoomView is a room as one user sees it.
 type RoomView struct {
 	Room
-	Role     Role  `json:"role"` // "" for users who are not members
-	Last     *Last `json:"last"` // the newest message; nil in an empty room
-	Unread   int   `json:"unread"`
-	Mentions int   `json:"mentions"`
-	LastRead ID    `json:"last_read"` // "" when nothing has been read
+	Role Role  `json:"role" schema:"RoomRole"` // empty for users who are not members
+	Last *Last `json:"last"`                   // the newest message; nil in an empty room
+	// Unread is the number of unread messages; 100 means that many or more. A reply with the data
+	// `{"klatch":{"aside":true}}`, which the browser client shows in its thread only, counts if it
+	// mentions the reader.
+	Unread   int `json:"unread" schema:"minimum=0,maximum=100"`
+	Mentions int `json:"mentions" schema:"minimum=0,maximum=100"` // 100 means that many or more
+	LastRead ID  `json:"last_read" schema:"type=string"`          // the id of the newest message read; empty if there is none
 }
 
-// Last names the newest message of a room.
+// Last is the id and time of a room's newest message.
 type Last struct {
 	ID ID   `json:"id"`
 	At Time `json:"at"`
@@ -65,7 +68,7 @@ type Unread struct {
 type Member struct {
 	User
 	RoomRole Role   `json:"room_role"`
-	Status   Status `json:"status,omitempty"` // presence, filled in by the engine
+	Status   Status `json:"status,omitempty"` // presence, for those who are in the room; in a direct room once the member has read or posted something
 }
 
 // Role is the role of a member in a room.
@@ -97,38 +100,38 @@ func (r *Role) UnmarshalText(b []byte) error {
 	return invalidField("role", "unknown", "role must be owner, moderator or member")
 }
 
-// Message is a message as everybody sees it, except Me in Reactions, which is for the
-// reader.
+// Message is a message in a room.
+//
+// All readers see the same, except Me in Reactions.
 type Message struct {
 	ID        ID              `json:"id"`
 	Room      ID              `json:"room"`
 	User      ID              `json:"user"`
-	Body      string          `json:"body"`
+	Body      string          `json:"body"` // empty if the message is deleted
 	At        Time            `json:"at"`
 	Nonce     string          `json:"nonce,omitempty"`
 	ReplyTo   ID              `json:"reply_to,omitzero"`
 	EditedAt  Time            `json:"edited_at,omitzero"`
-	Deleted   bool            `json:"deleted,omitempty"` // the body is empty then
+	Deleted   bool            `json:"deleted,omitempty" schema:"const=true"` // the body is empty then
 	Reactions []ReactionCount `json:"reactions,omitempty"`
 	Files     []Attachment    `json:"attachments,omitempty"`
-	Mentions  []ID            `json:"mentions,omitempty"`
-	Everyone  bool            `json:"everyone,omitempty"` // the whole room is mentioned
-	Data      json.RawMessage `json:"data,omitempty"`     // the app's own; gone when deleted
+	Mentions  []ID            `json:"mentions,omitempty"`                     // the members that the body mentions
+	Everyone  bool            `json:"everyone,omitempty" schema:"const=true"` // the whole room is mentioned
+	Data      json.RawMessage `json:"data,omitempty"`                         // what an app has attached: any JSON value; removed when the message is deleted
 }
 
 // ReactionCount is how many users reacted with one emoji.
 type ReactionCount struct {
-	Emoji string `json:"emoji"`
-	Count int    `json:"count"`
-	Me    bool   `json:"me"`
+	Emoji string `json:"emoji" schema:"Emoji"`
+	Count int    `json:"count" schema:"minimum=1"`
+	Me    bool   `json:"me"` // the reader is one of them; false in events that go to many
 }
 
-// Reactors are the users who reacted with one emoji. If there are many, Users has some of
-// them.
+// Reactors are the users who reacted with one emoji.
 type Reactors struct {
-	Emoji string `json:"emoji"`
-	Count int    `json:"count"`
-	Users []User `json:"users"`
+	Emoji string `json:"emoji" schema:"Emoji"`
+	Count int    `json:"count" schema:"minimum=1"`
+	Users []User `json:"users"` // in order of id; at most 64, while count includes all
 }
 
 // Status is a user's presence.

@@ -7,16 +7,17 @@ import (
 	"github.com/klatch-chat/klatch/engine"
 )
 
+// newBan is a ban of either a user or a network.
 type newBan struct {
-	User    string       `json:"user"`
-	Network string       `json:"network"`
-	Reason  string       `json:"reason"`
-	Until   *engine.Time `json:"until"`
+	User    string       `json:"user,omitempty" schema:"Ref"`
+	Network string       `json:"network,omitempty"`                                     // an address, or one with a prefix length
+	Reason  string       `json:"reason,omitempty"`                                      // shown to the user
+	Until   *engine.Time `json:"until,omitempty" schema:"type=string,format=date-time"` // the end; absent if the ban is permanent
 }
 
 func (s *server) listBans(r *request) (reply, error) {
 	items, err := s.engine.Bans(r.who)
-	return reply{status: http.StatusOK, body: newList(items, "")}, err
+	return reply{status: http.StatusOK, body: banList(newList(items, ""))}, err
 }
 
 func (s *server) addBan(r *request) (reply, error) {

@@ -6,13 +6,15 @@ import (
 	"github.com/klatch-chat/klatch/engine"
 )
 
+// newInvitation is what an invitation is for.
 type newInvitation struct {
-	Admin     bool   `json:"admin"`
-	Note      string `json:"note"`
-	ExpiresIn int64  `json:"expires_in_s"`
-	Uses      int    `json:"uses"`
+	Admin     bool   `json:"admin,omitempty"`                                // the account becomes an administrator
+	Note      string `json:"note,omitempty"`                                 // a reminder for administrators
+	ExpiresIn int64  `json:"expires_in_s,omitempty" schema:"minimum=0"`      // seconds from now; absent or 0: a week
+	Uses      int    `json:"uses,omitempty" schema:"minimum=0,maximum=1000"` // how many people may use it; absent or 0: one. An invitation for an administrator is for one
 }
 
+// madeInvitation is a token for one registration, which no later call returns, and its invitation.
 type madeInvitation struct {
 	invite
 	Invitation engine.Invitation `json:"invitation"`
@@ -20,7 +22,7 @@ type madeInvitation struct {
 
 func (s *server) listInvitations(r *request) (reply, error) {
 	items, err := s.engine.Invites(r.who)
-	return reply{status: http.StatusOK, body: newList(items, "")}, err
+	return reply{status: http.StatusOK, body: invitationList(newList(items, ""))}, err
 }
 
 func (s *server) addInvitation(r *request) (reply, error) {

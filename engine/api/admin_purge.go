@@ -8,13 +8,15 @@ import (
 	"github.com/klatch-chat/klatch/engine"
 )
 
+// purgeRequest is a selection of messages to delete, which must match every given field. At least
+// one of user, room, after and before is required.
 type purgeRequest struct {
-	User   *string      `json:"user"`
-	Room   *string      `json:"room"`
-	After  *engine.Time `json:"after"`
-	Before *engine.Time `json:"before"`
-	DryRun bool         `json:"dry_run"`
-	Cursor string       `json:"cursor"`
+	User   *string      `json:"user,omitempty" schema:"Ref"`
+	Room   *string      `json:"room,omitempty" schema:"Ref"`
+	After  *engine.Time `json:"after,omitempty" schema:"type=string,format=date-time"`  // posted at or after this
+	Before *engine.Time `json:"before,omitempty" schema:"type=string,format=date-time"` // posted before this
+	DryRun bool         `json:"dry_run,omitempty"`                                      // only count the messages
+	Cursor string       `json:"cursor,omitempty"`                                       // next of the previous response
 }
 
 func (s *server) purge(r *request) (reply, error) {

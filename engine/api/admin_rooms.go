@@ -8,21 +8,26 @@ import (
 	"github.com/klatch-chat/klatch/internal/jsonid"
 )
 
+// newAdminRoom is a new room, with a name, a title or a key. It needs an owner unless it has a key
+// or the server is in app mode.
 type newAdminRoom struct {
-	Name    string     `json:"name"`
-	Title   string     `json:"title"`
-	Topic   string     `json:"topic"`
-	Private *bool      `json:"private"`
-	Key     *jsonid.ID `json:"key"`
-	Owner   string     `json:"owner"`
+	Name    string     `json:"name,omitempty" schema:"Name"`
+	Title   string     `json:"title,omitempty" schema:"maxLength=100"` // what people call the room, in any script; the name is derived from it unless it is given
+	Topic   string     `json:"topic,omitempty" schema:"maxLength=1000"`
+	Private *bool      `json:"private,omitempty"` // by default true with a key; always true in app mode
+	Key     *jsonid.ID `json:"key,omitempty"`     // the backend's own identifier, of 1 to 255 characters. Repeating the request changes nothing
+	Owner   string     `json:"owner,omitempty" schema:"Ref"`
 }
 
+// adminRoomChange is a change of a room. Absent fields stay as they are.
+//
+//schema:minProperties=1
 type adminRoomChange struct {
-	Archived *bool   `json:"archived"`
-	Default  *bool   `json:"default"`
-	Name     *string `json:"name"`
-	Title    *string `json:"title"`
-	Topic    *string `json:"topic"`
+	Archived *bool   `json:"archived,omitempty"` // members can read and leave the room, but not write
+	Default  *bool   `json:"default,omitempty"`  // new accounts join the room; it must be public
+	Name     *string `json:"name,omitempty" schema:"Name"`
+	Title    *string `json:"title,omitempty" schema:"maxLength=100"` // replaces a name that was derived from the old title; a new name alone removes the title
+	Topic    *string `json:"topic,omitempty" schema:"maxLength=1000"`
 }
 
 // anyRoom is room for administrators, who can mean any room, also one that they are not in.

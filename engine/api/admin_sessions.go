@@ -7,19 +7,21 @@ import (
 	"github.com/klatch-chat/klatch/engine"
 )
 
+// newToken is what a bot's token is for.
 type newToken struct {
-	Label     string `json:"label"`
-	ExpiresIn int64  `json:"expires_in_s"`
+	Label     string `json:"label,omitempty"`                           // shown as the session's agent
+	ExpiresIn int64  `json:"expires_in_s,omitempty" schema:"minimum=0"` // seconds from now, at most ten years; absent or 0: one year
 }
 
+// issuedToken is a token, which no later call returns, and its session.
 type issuedToken struct {
-	Token   string        `json:"token"`
+	Token   string        `json:"token" schema:"minLength=1"`
 	Session engine.SignIn `json:"session"`
 }
 
 func (s *server) listSessionsOf(r *request, user engine.ID) (reply, error) {
 	items, err := s.engine.SessionsOf(r.who, user)
-	return reply{status: http.StatusOK, body: newList(items, "")}, err
+	return reply{status: http.StatusOK, body: sessionList(newList(items, ""))}, err
 }
 
 func (s *server) revokeSessionsOf(r *request, user engine.ID) (reply, error) {

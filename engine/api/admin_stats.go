@@ -7,16 +7,16 @@ import "github.com/klatch-chat/klatch/engine"
 type NodeStats struct {
 	Node     string `json:"node"`
 	Version  string `json:"version"`
-	Uptime   int64  `json:"uptime_s"`
+	Uptime   int64  `json:"uptime_s" schema:"minimum=0"`
 	Position string `json:"position"`
 
-	Connections int `json:"connections"`
-	Sessions    int `json:"sessions"`
-	RoomsLive   int `json:"rooms_live"`
+	Connections int `json:"connections" schema:"minimum=0"`
+	Sessions    int `json:"sessions" schema:"minimum=0"`
+	RoomsLive   int `json:"rooms_live" schema:"minimum=0"` // rooms that have a session
 
 	Posts      uint64 `json:"posts_total"`
 	Events     uint64 `json:"events_total"`
-	Deliveries uint64 `json:"deliveries_total"`
+	Deliveries uint64 `json:"deliveries_total"` // frames handed to sessions
 	Commits    uint64 `json:"commits_total"`
 
 	CommitTime   *Quantiles `json:"commit_seconds,omitempty"`
@@ -24,13 +24,13 @@ type NodeStats struct {
 
 	Cache   []CacheStats `json:"cache"`
 	Store   StoreStats   `json:"store"`
-	Cluster []PeerStats  `json:"cluster"` // empty for a node alone
+	Cluster []PeerStats  `json:"cluster"` // the other members; empty without a cluster
 }
 
-// Quantiles are the median and the 99th percentile of a time, in seconds.
+// Quantiles are the median and the 99th percentile of a duration, in seconds.
 type Quantiles struct {
-	P50 float64 `json:"p50"`
-	P99 float64 `json:"p99"`
+	P50 float64 `json:"p50" schema:"minimum=0"`
+	P99 float64 `json:"p99" schema:"minimum=0"`
 }
 
 // CacheStats describes one of the node's caches.
@@ -44,9 +44,9 @@ type CacheStats struct {
 // StoreStats describes the disk.
 type StoreStats struct {
 	DiskBytes   uint64 `json:"disk_bytes"`
-	FreeBytes   uint64 `json:"free_bytes"` // zero: unknown
+	FreeBytes   uint64 `json:"free_bytes"` // 0 if unknown
 	Compactions uint64 `json:"compactions_total"`
-	Refusing    bool   `json:"refusing"` // takes no writes at present
+	Refusing    bool   `json:"refusing"` // it refuses writes at present
 	// Events that the search index still lacks. Some hundred are normal: they wait for a search.
 	Unindexed uint64 `json:"search_behind"`
 }

@@ -7,21 +7,27 @@ import (
 	"github.com/klatch-chat/klatch/internal/jsonid"
 )
 
+// newAccount is a new account.
+//
+//schema:requiredAny=username|sub
 type newAccount struct {
-	Username    string     `json:"username"`
-	Password    string     `json:"password"`
-	DisplayName string     `json:"display_name"`
-	Role        string     `json:"role"`
-	Bot         bool       `json:"bot"`
-	Sub         *jsonid.ID `json:"sub"`
+	Username    string `json:"username,omitempty" schema:"Name"`
+	Password    string `json:"password,omitempty" schema:"maxLength=256"` // 8 to 256 bytes; without one the account has no sign-in by password
+	DisplayName string `json:"display_name,omitempty" schema:"maxLength=100"`
+	Role        string `json:"role,omitempty" schema:"enum=admin|user,default=user"`
+	Bot         bool   `json:"bot,omitempty"` // it belongs to a program
+	// Sub is the sub claim of the JWTs that sign in to the account, which then needs no username.
+	// Repeating the request changes nothing.
+	Sub *jsonid.ID `json:"sub,omitempty"`
 }
 
+// accountChange is a change of an account. Absent fields stay as they are.
 type accountChange struct {
-	Username    *string `json:"username"`
-	DisplayName *string `json:"display_name"`
-	Password    *string `json:"password"`
-	Role        *string `json:"role"`
-	Disabled    *bool   `json:"disabled"`
+	Username    *string `json:"username,omitempty" schema:"Name"`
+	DisplayName *string `json:"display_name,omitempty" schema:"maxLength=100"`
+	Password    *string `json:"password,omitempty" schema:"minLength=8,maxLength=256"` // ends all sign-ins of the account
+	Role        *string `json:"role,omitempty" schema:"enum=admin|user"`               // the last administrator cannot lose the role
+	Disabled    *bool   `json:"disabled,omitempty"`                                    // true ends all tokens of the account permanently
 }
 
 // account adapts a function that needs the user in the path to a route.
@@ -127,12 +133,15 @@ func (s *server) deleteAccount(r *request, user engine.ID) (reply, error) {
 	return done(s.engine.DeleteAccount(r.Context(), r.who, user))
 }
 
+// newPasswordLink is how long a link for a new password is valid.
 type newPasswordLink struct {
-	ExpiresIn int64 `json:"expires_in_s"`
+	ExpiresIn int64 `json:"expires_in_s,omitempty" schema:"minimum=0"` // seconds from now, at most 30 days; absent or 0: a day
 }
 
+// passwordLink is a token for one new password, which no later call returns. The page accepts it
+// at /#password=TOKEN.
 type passwordLink struct {
-	Token     string      `json:"token"`
+	Token     string      `json:"token" schema:"minLength=1"`
 	ExpiresAt engine.Time `json:"expires_at"`
 }
 

@@ -21,11 +21,6 @@ func walkAdmin(t *testing.T, admin, bob caller) {
 	admin.do("GET", "/admin/stats", nil).want(200)
 }
 
-type accountList struct {
-	Items []engine.Account
-	Next  *string
-}
-
 // accounts reads the whole list, by pages of a size.
 func (c caller) accounts(limit int) (all []engine.Account) {
 	c.t.Helper()

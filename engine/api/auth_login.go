@@ -6,21 +6,25 @@ import (
 	"github.com/klatch-chat/klatch/engine"
 )
 
+// registration is a new account.
 type registration struct {
-	Username    string `json:"username"`
-	Password    string `json:"password"`
-	DisplayName string `json:"display_name"`
-	Invite      string `json:"invite"`
+	Username    string `json:"username" schema:"Name"`
+	Password    string `json:"password" schema:"minLength=8,maxLength=256"` // 8 to 256 bytes
+	DisplayName string `json:"display_name,omitempty" schema:"maxLength=100"`
+	Invite      string `json:"invite,omitempty"` // required where registration is by invite
 }
 
+// login is a sign-in.
 type login struct {
 	Username string `json:"username"`
 	Password string `json:"password"`
 }
 
+// signedIn is an account and a token for it. The token is also in the cookie klatch_session, whose
+// name has the port of the URL.
 type signedIn struct {
 	User  engine.User `json:"user"`
-	Token string      `json:"token"`
+	Token string      `json:"token" schema:"minLength=1"`
 }
 
 func (s *server) register(r *request) (reply, error) {
@@ -54,9 +58,10 @@ func (s *server) logout(r *request) (reply, error) {
 	return reply{status: http.StatusNoContent, receipt: receipt, signOut: true}, err
 }
 
+// newPassword is a new password.
 type newPassword struct {
-	Token    string `json:"token"`
-	Password string `json:"password"`
+	Token    string `json:"token"`                                       // from a link that an administrator has made
+	Password string `json:"password" schema:"minLength=8,maxLength=256"` // 8 to 256 bytes
 }
 
 func (s *server) setPassword(r *request) (reply, error) {

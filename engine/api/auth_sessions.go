@@ -10,7 +10,7 @@ import (
 // token.
 func (s *server) listSessions(r *request) (reply, error) {
 	items, err := s.engine.Sessions(r.Context(), r.who)
-	return reply{status: http.StatusOK, body: newList(items, "")}, err
+	return reply{status: http.StatusOK, body: sessionList(newList(items, ""))}, err
 }
 
 // revokeSession ends a sign-in. If it is the caller's own, they are signed out.

@@ -7,6 +7,7 @@ import (
 	"github.com/klatch-chat/klatch/engine"
 )
 
+// blockList is what a user blocks, at most 1000.
 type blockList struct {
 	Users []engine.User `json:"users"`
 	Rooms []engine.ID   `json:"rooms"`

@@ -15,7 +15,8 @@
 // to the connection.
 //
 // The route table is the only list of calls. Both the mux and the OpenAPI document at
-// /api/v1/openapi.json are made from it. Routes for administrators check that role before
+// /api/v1/openapi.json are made from it, the document's schemas from the types that it names
+// (see package internal/schema). Routes for administrators check that role before
 // the route's function runs. A second handler serves the same routes to the operator, who
 // has no account (operator.go).
 //

@@ -25,11 +25,8 @@ func featureRoute(op feature.Operation, admin bool) route {
 	if admin {
 		rt.path, rt.id = op.AdminPath(), "admin"+strings.ToUpper(op.ID[:1])+op.ID[1:]
 	}
-	if op.Input != nil {
-		rt.body = op.Input.Name()
-	}
-	if op.Output != nil {
-		rt.status, rt.result = http.StatusOK, op.Output.Name()
+	if rt.body, rt.result = op.Input, op.Output; op.Output != nil {
+		rt.status = http.StatusOK
 	}
 	run := func(s *server, r *request, room, message engine.ID) (reply, error) {
 		call := &feature.Call{Engine: s.engine, Who: r.who, Room: room, Message: message}

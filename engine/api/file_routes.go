@@ -2,16 +2,24 @@ package api
 
 import "github.com/klatch-chat/klatch/engine"
 
+// uploadForm is a form with files, whatever their fields are called.
+type uploadForm struct {
+	File string `json:"file,omitempty" schema:"contentMediaType=application/octet-stream"`
+}
+
+// uploadBytes are the bytes of a file or of a part of it, as they are.
+type uploadBytes string
+
 // fileRoutes take and send files.
 var fileRoutes = []route{
 	{method: "POST", path: "/files", id: "uploadFiles", summary: "Upload files, each a field of a form: curl -F file=@picture.png. Their ids are for attachments of a message, within a day",
-		body: "UploadForm", media: "multipart/form-data", status: 201, result: "UploadedFiles", also: codes(engine.CodeTooLarge), transfer: (*server).uploadFiles},
+		body: of[uploadForm](), media: "multipart/form-data", status: 201, result: of[uploadedFiles](), also: codes(engine.CodeTooLarge), transfer: (*server).uploadFiles},
 	{method: "POST", path: "/uploads", id: "createUpload", summary: "Begin a resumable upload (tus 1.0) with Upload-Length, and filename in Upload-Metadata. Location is its address, and ends with the id for attachments",
 		status: 201, also: codes(engine.CodeTooLarge), transfer: tus((*server).createUpload)},
 	{method: "HEAD", path: "/uploads/{upload}", id: "getUpload", summary: "The progress of an upload, in Upload-Offset",
 		status: 200, transfer: tus((*server).uploadState)},
 	{method: "PATCH", path: "/uploads/{upload}", id: "continueUpload", summary: "Send the bytes of an upload from Upload-Offset on",
-		body: "UploadBytes", media: tusBody, status: 204, also: codes(engine.CodeConflict, engine.CodeTooLarge), transfer: tus((*server).continueUpload)},
+		body: of[uploadBytes](), media: tusBody, status: 204, also: codes(engine.CodeConflict, engine.CodeTooLarge), transfer: tus((*server).continueUpload)},
 	{method: "DELETE", path: "/uploads/{upload}", id: "discardUpload", summary: "Cancel an upload that has not been posted",
 		status: 204, transfer: tus((*server).discardUpload)},
 	{method: "GET", path: "/messages/{id}/files/{place}/{name}", id: "getFile", summary: "A file of a message, or a part of it. Images, audio and video can be shown inline; all others are downloads",
@@ -19,17 +27,17 @@ var fileRoutes = []route{
 	{method: "GET", path: "/messages/{id}/previews/{place}", id: "getPreview", summary: "An image of a message, scaled to at most 1280 pixels",
 		media: "image/*", status: 200, also: codes(engine.CodeUnavailable), signable: true, transfer: (*server).getPreview},
 	{method: "POST", path: "/signed-urls", id: "signURLs", summary: "Sign the URLs of attachments, previews and avatars, so that img and video elements of any origin can load them as you, for a limited time",
-		body: "URLsToSign", status: 200, result: "SignedURLs", signs: true, serve: (*server).signURLs},
+		body: of[urlsToSign](), status: 200, result: of[signedURLs](), signs: true, serve: (*server).signURLs},
 	{method: "PUT", path: "/me/avatar", id: "setAvatar", summary: "Set your avatar: JPEG, PNG, GIF or WebP, which the server scales down",
-		body: "UploadBytes", media: "image/*", status: 200, result: "User", also: codes(engine.CodeTooLarge), transfer: (*server).setAvatar},
+		body: of[uploadBytes](), media: "image/*", status: 200, result: of[engine.User](), also: codes(engine.CodeTooLarge), transfer: (*server).setAvatar},
 	{method: "DELETE", path: "/me/avatar", id: "removeAvatar", summary: "Remove your avatar",
-		status: 200, result: "User", serve: (*server).removeAvatar},
+		status: 200, result: of[engine.User](), serve: (*server).removeAvatar},
 	{method: "GET", path: "/users/{user}/avatar", id: "getAvatar", summary: "The avatar of a user",
 		media: "*/*", status: 200, also: codes(engine.CodeUnavailable), signable: true, transfer: (*server).getAvatar},
 	{method: "PUT", path: "/rooms/{room}/avatar", id: "setRoomAvatar", summary: "Set the avatar of a room, in the same formats as yours",
-		body: "UploadBytes", media: "image/*", status: 200, result: "Room", also: codes(engine.CodeTooLarge), transfer: (*server).setRoomAvatar},
+		body: of[uploadBytes](), media: "image/*", status: 200, result: of[engine.RoomView](), also: codes(engine.CodeTooLarge), transfer: (*server).setRoomAvatar},
 	{method: "DELETE", path: "/rooms/{room}/avatar", id: "removeRoomAvatar", summary: "Remove the avatar of a room",
-		status: 200, result: "Room", serve: room((*server).removeRoomAvatar)},
+		status: 200, result: of[engine.RoomView](), serve: room((*server).removeRoomAvatar)},
 	{method: "GET", path: "/rooms/{room}/avatar", id: "getRoomAvatar", summary: "The avatar of a room",
 		media: "*/*", status: 200, also: codes(engine.CodeUnavailable), signable: true, transfer: (*server).getRoomAvatar},
 }

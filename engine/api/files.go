@@ -39,16 +39,17 @@ type Files interface {
 
 var errNoUploads = &engine.Error{Code: engine.CodeForbidden, Message: "this server does not accept uploads"}
 
-// uploadedFile is a file as the answer to its upload describes it.
+// uploadedFile is a file that its user has uploaded.
 type uploadedFile struct {
 	ID     engine.ID `json:"id"`
 	Name   string    `json:"name"`
 	Type   string    `json:"type"`
-	Size   int64     `json:"size"`
-	Width  int       `json:"width,omitempty"`
-	Height int       `json:"height,omitempty"`
+	Size   int64     `json:"size" schema:"minimum=0"`
+	Width  int       `json:"width,omitempty" schema:"minimum=1"`
+	Height int       `json:"height,omitempty" schema:"minimum=1"`
 }
 
+// uploadedFiles are files that can be attached to messages.
 type uploadedFiles struct {
 	Files []uploadedFile `json:"files"`
 }

@@ -26,13 +26,15 @@ const (
 	maxSignedCaching      = time.Hour // as for files that are not signed
 )
 
+// urlsToSign are files to sign.
 type urlsToSign struct {
-	URLs      []string `json:"urls"`
-	ExpiresIn *int64   `json:"expires_in"` // seconds
+	URLs      []string `json:"urls" schema:"maxItems=200"`                            // the url or preview of attachments, and the avatar of users and rooms, as the API returned them
+	ExpiresIn *int64   `json:"expires_in,omitempty" schema:"minimum=1,maximum=86400"` // the most seconds that the URLs last; default 3600
 }
 
+// signedURLs are URLs that need no token. They expire no later than the token of the request.
 type signedURLs struct {
-	URLs    []string    `json:"urls"`
+	URLs    []string    `json:"urls"` // in the order of the request, relative to the server's address
 	Expires engine.Time `json:"expires_at"`
 }
 

@@ -4,9 +4,10 @@ import (
 	"net/http"
 )
 
+// health is the state of the node.
 type health struct {
-	Status string `json:"status"`
-	Alone  bool   `json:"alone,omitempty"` // no other member of the cluster was found
+	Status string `json:"status"`          // alive, or ready
+	Alone  bool   `json:"alone,omitempty"` // a node with --join finds no other member
 }
 
 func (s *server) healthz(*request) (reply, error) { return answer(health{Status: "alive"}) }

@@ -6,12 +6,14 @@ import (
 	"github.com/klatch-chat/klatch/engine"
 )
 
+// newInvite is what an invite is for.
 type newInvite struct {
-	Admin bool `json:"admin"`
+	Admin bool `json:"admin,omitempty"` // the account becomes an administrator
 }
 
+// invite is a token for one registration.
 type invite struct {
-	Invite    string      `json:"invite"`
+	Invite    string      `json:"invite" schema:"minLength=1"`
 	ExpiresAt engine.Time `json:"expires_at"`
 }
 

@@ -6,8 +6,9 @@ import (
 	"github.com/klatch-chat/klatch/engine"
 )
 
-type memberRole struct {
-	Role string `json:"role"`
+// roleChange is a role to give.
+type roleChange struct {
+	Role string `json:"role" schema:"RoleInRoom"`
 }
 
 func (s *server) listMembers(r *request, room engine.ID) (reply, error) {
@@ -23,7 +24,7 @@ func (s *server) listMembers(r *request, room engine.ID) (reply, error) {
 	if more {
 		next = members[len(members)-1].ID.String()
 	}
-	return reply{status: http.StatusOK, body: newList(members, next), links: listLink("", n, next)}, nil
+	return reply{status: http.StatusOK, body: memberList(newList(members, next)), links: listLink("", n, next)}, nil
 }
 
 func (s *server) setMember(r *request, room engine.ID) (reply, error) {
@@ -40,7 +41,7 @@ func (s *server) setMember(r *request, room engine.ID) (reply, error) {
 
 // roleBody reads the role from a request's body.
 func roleBody(r *request) (role engine.Role, err error) {
-	b, err := decode[memberRole](r)
+	b, err := decode[roleChange](r)
 	if err == nil {
 		err = role.UnmarshalText([]byte(b.Role))
 	}

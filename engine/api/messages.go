@@ -7,18 +7,20 @@ import (
 	"github.com/klatch-chat/klatch/engine"
 )
 
+// newMessage is a message to post.
 type newMessage struct {
-	Body    string          `json:"body"`
-	Nonce   string          `json:"nonce"`
-	ReplyTo string          `json:"reply_to"`
-	Data    json.RawMessage `json:"data"`
+	Body    string          `json:"body"`                                  // may be empty if there are attachments
+	Nonce   string          `json:"nonce,omitempty" schema:"maxLength=64"` // makes a repeat harmless: unique for the user and room within a day. With another text or reply it is a conflict
+	ReplyTo string          `json:"reply_to,omitempty" schema:"Id"`
+	Data    json.RawMessage `json:"data,omitempty"` // an app's own: any JSON value of at most 4 KiB, which klatch returns with the message
 
-	Attachments []newAttachment `json:"attachments"`
+	Attachments []newAttachment `json:"attachments,omitempty" schema:"maxItems=20"`
 }
 
+// newAttachment is an upload to show with a message.
 type newAttachment struct {
-	ID          string `json:"id"`
-	Description string `json:"description"`
+	ID          string `json:"id" schema:"Id"`
+	Description string `json:"description,omitempty" schema:"maxLength=1000"` // alternative text, for those who do not see the file
 }
 
 // uploadsOf returns the files of a post as the engine takes them.
@@ -37,12 +39,14 @@ func uploadsOf(list []newAttachment) (*[]engine.NewAttachment, error) {
 	return &files, nil
 }
 
+// messageChange is a message's new body.
 type messageChange struct {
-	Body string `json:"body"`
+	Body string `json:"body"` // may be empty if the message has attachments
 }
 
+// readMark is the newest message that has been read.
 type readMark struct {
-	ID string `json:"id"`
+	ID string `json:"id" schema:"Id"`
 }
 
 // message is room for routes that also name a message.
@@ -88,7 +92,7 @@ func (s *server) deleteMessage(r *request, room, id engine.ID) (reply, error) {
 
 func (s *server) listReactions(r *request, room, id engine.ID) (reply, error) {
 	items, err := s.engine.Reactors(r.who, room, id)
-	return reply{status: http.StatusOK, body: newList(items, "")}, err
+	return reply{status: http.StatusOK, body: reactionList(newList(items, ""))}, err
 }
 
 func (s *server) addReaction(r *request, room, id engine.ID) (reply, error) {

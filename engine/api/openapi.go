@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"net/http"
+	"reflect"
 	"regexp"
 	"slices"
 	"strconv"
@@ -14,7 +15,8 @@ import (
 	"github.com/klatch-chat/klatch/engine"
 )
 
-// components holds the schemas, parameters and headers that routes refer to.
+// components holds the schemas and parameters that routes refer to. make docs generates it from
+// their types and doc comments, which the binary does not have.
 //
 //go:embed components.json
 var components []byte
@@ -22,18 +24,39 @@ var components []byte
 // object is a JSON object.
 type object = map[string]any
 
+// openAPIDocument is an OpenAPI 3.1 document.
+type openAPIDocument map[string]any
+
+// schemaNames has the published names that are not those of the Go types.
+var schemaNames = map[reflect.Type]string{
+	of[engine.PurgeStep]():     "Purged",
+	of[engine.ReactionCount](): "Reaction",
+	of[engine.Reactors]():      "ReactionUsers",
+	of[engine.RoomView]():      "Room",
+	of[engine.SearchResult]():  "FoundMessage",
+	of[engine.SignIn]():        "Session",
+	of[openAPIDocument]():      "Document",
+	of[purgeRequest]():         "Purge",
+	of[urlsToSign]():           "URLsToSign",
+}
+
+// schemaName returns the name under which the schema of a type is published.
+func schemaName(t reflect.Type) string {
+	return cmp.Or(schemaNames[t], strings.ToUpper(t.Name()[:1])+t.Name()[1:])
+}
+
 func ref(kind, name string) object { return object{"$ref": "#/components/" + kind + "/" + name} }
 
 // OpenAPI returns the OpenAPI 3.1 document of the API, which is made from the route table.
-func OpenAPI(version string) ([]byte, error) { return openAPIBelow("", version) }
+func OpenAPI(version string) ([]byte, error) { return openAPIWith(components, "", version) }
 
-// openAPIBelow returns the document of a server below a base path.
-func openAPIBelow(base, version string) ([]byte, error) {
+// openAPIWith returns the document of a server below a base path.
+func openAPIWith(components []byte, base, version string) ([]byte, error) {
 	var parts object
 	if err := json.Unmarshal(components, &parts); err != nil {
 		return nil, fmt.Errorf("read components: %w", err)
 	}
-	parts["responses"] = problemResponses()
+	parts["responses"], parts["securitySchemes"] = problemResponses(), securitySchemes
 	return json.MarshalIndent(object{
 		"openapi": "3.1.0",
 		"info": object{
@@ -50,10 +73,10 @@ func openAPIBelow(base, version string) ([]byte, error) {
 const overview = "The REST API of the chat. Times are RFC 3339 in UTC with milliseconds; ids are ULIDs; a {room} or {user} is an id or a name. " +
 	"Authenticate with Authorization: Bearer TOKEN; POST /login returns a token, and klatch admin token add prints one for a bot. " +
 	"Send bodies with Content-Type: application/json, except files. Errors are application/problem+json (RFC 9457) with a stable code. " +
-	"Every answer to a write has the header Klatch-Position. A request with that value as Klatch-After is answered from a state at least that new, by any node; browsers do the same by a cookie. " +
-	"Klatch-Durability names where the write was stored when it was answered. " +
+	"Every response to a write has the header Klatch-Position. A request with that value as Klatch-After is served from a state at least that new, by any node; browsers do the same by a cookie. " +
+	"Klatch-Durability names where the write was stored when it was acknowledged. " +
 	"Every GET has a strong ETag: a request with it as If-None-Match gets 304 while nothing has changed. " +
-	"X-Cache says whether the answer came from the node's cache, which is never stale; Cache-Control: no-cache in a request bypasses it. " +
+	"X-Cache says whether the response came from the node's cache, which is never stale; Cache-Control: no-cache in a request bypasses it. " +
 	"Lists and pages link to their neighbours in Link (RFC 8288), relative to the request. " +
 	"RateLimit-Policy and RateLimit (draft-ietf-httpapi-ratelimit-headers) give the limit and what is left of it. " +
 	"With the session cookie, methods other than GET and HEAD need Sec-Fetch-Site: same-origin or an Origin that names the host or is that of --public-url. " +
@@ -63,6 +86,12 @@ const overview = "The REST API of the chat. Times are RFC 3339 in UTC with milli
 	"The page docs/permissions.md lists who may do what. " +
 	"Unknown paths are not_found (404); a wrong method is method_not_allowed (405) with Allow; HEAD works where GET does. " +
 	"Events arrive by WebSocket at /api/v1/ws."
+
+var securitySchemes = object{
+	"bearer":    object{"type": "http", "scheme": "bearer"},
+	"cookie":    object{"type": "apiKey", "in": "cookie", "name": "klatch_session", "description": "Where the URL has a port, so has the name: klatch_session_8080"},
+	"signature": object{"type": "apiKey", "in": "query", "name": "signature", "description": "Part of the URLs that POST /signed-urls returns"},
+}
 
 func paths(base string) object {
 	all := object{}
@@ -92,8 +121,8 @@ func (rt route) describe() object {
 	if rt.signable {
 		o["security"] = []any{object{"bearer": []any{}}, object{"cookie": []any{}}, object{"signature": []any{}}}
 	}
-	if rt.body != "" {
-		o["requestBody"] = object{"required": !rt.bodyOptional, "content": content(rt.bodyType(), ref("schemas", rt.body))}
+	if rt.body != nil {
+		o["requestBody"] = object{"required": !rt.bodyOptional, "content": content(rt.bodyType(), ref("schemas", schemaName(rt.body)))}
 	}
 	return o
 }
@@ -125,7 +154,7 @@ func (rt route) responses() object {
 	for _, c := range rt.codes() {
 		all[strconv.Itoa(statuses[c])] = ref("responses", strconv.Itoa(statuses[c]))
 	}
-	if rt.body != "" {
+	if rt.body != nil {
 		unsupported := strconv.Itoa(http.StatusUnsupportedMediaType)
 		all[unsupported] = ref("responses", unsupported)
 	}
@@ -141,8 +170,8 @@ func (rt route) responses() object {
 func (rt route) success() object {
 	o := object{"description": http.StatusText(rt.status)}
 	switch {
-	case rt.result != "":
-		o["content"] = content("application/json", ref("schemas", rt.result))
+	case rt.result != nil:
+		o["content"] = content("application/json", ref("schemas", schemaName(rt.result)))
 	case rt.media != "" && !rt.unsafe():
 		o["content"] = content(rt.media, object{})
 	}
@@ -199,7 +228,7 @@ func (rt route) codes() []engine.Code {
 	if rt.takesNames() {
 		all = append(all, engine.CodeConflict) // a name may be ambiguous
 	}
-	if rt.body != "" {
+	if rt.body != nil {
 		all = append(all, engine.CodeInvalidJSON, engine.CodeTooLarge)
 	}
 	return all

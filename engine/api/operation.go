@@ -39,7 +39,7 @@ func (o *operation) ServeHTTP(w http.ResponseWriter, hr *http.Request) {
 	case o.unsafe():
 		hr.Body = http.MaxBytesReader(w, hr.Body, o.server.MaxBody)
 	}
-	if o.body != "" && o.transfer == nil && hr.ContentLength > o.server.MaxBody {
+	if o.body != nil && o.transfer == nil && hr.ContentLength > o.server.MaxBody {
 		w.Header().Set("Connection", "close") // so that the server does not wait for the announced body
 		o.server.fail(w, hr, bodyTooLarge(o.server.MaxBody))
 		return

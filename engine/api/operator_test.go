@@ -110,7 +110,7 @@ func TestAdminRefusesBeforeItReads(t *testing.T) {
 	n := newNode(t, nil)
 	ann := n.user(t, "ann")
 	for _, rt := range adminRoutes {
-		if rt.body == "" {
+		if rt.body == nil {
 			continue
 		}
 		body := &watchedBody{}

@@ -77,10 +77,10 @@ func (s *server) readNewest(k pageKey, user engine.ID) (reading, error) {
 	}, err
 }
 
-// messagePage is a page with those who wrote its messages.
+// messagePage is a page of messages, oldest first.
 type messagePage struct {
 	engine.Page
-	Users []engine.User `json:"users,omitempty"`
+	Users []engine.User `json:"users,omitempty"` // who wrote the messages, each once; absent on an empty page
 }
 
 // appendUsers turns the JSON of an engine.Page into that of a messagePage.

@@ -35,14 +35,13 @@ var errMediaType = &engine.Error{Code: engine.CodeInvalidJSON, Message: "the bod
 // errUploadType is the same for the bytes of an upload.
 var errUploadType = &engine.Error{Code: engine.CodeInvalidJSON, Message: "send Content-Type: " + tusBody}
 
-// problem is an error in the form of RFC 9457. Its type is about:blank, so its title is
-// that of the status. The code distinguishes errors.
+// problem is an error (RFC 9457). Its type is about:blank, so its title is that of the status.
 type problem struct {
 	Type   string              `json:"type"`
 	Title  string              `json:"title"`
 	Status int                 `json:"status"`
-	Code   engine.Code         `json:"code"`
-	Detail string              `json:"detail"`
+	Code   engine.Code         `json:"code" schema:"type=string"` // for programs; stable
+	Detail string              `json:"detail"`                    // for people
 	Errors []engine.FieldError `json:"errors,omitempty"`
 }
 

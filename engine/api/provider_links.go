@@ -13,13 +13,20 @@ func (s *server) showOwnLink(r *request) (reply, error) {
 	return reply{status: http.StatusOK, body: link}, err
 }
 
-type passwordProof struct {
-	Password string `json:"current_password"`
+// linkTicket is valid for ten minutes, and only with the session that asked for it. The page sends
+// it to /signin/start.
+type linkTicket struct {
+	Ticket string `json:"ticket" schema:"minLength=1"`
+}
+
+// currentPassword is proof that the caller knows the account's password.
+type currentPassword struct {
+	Password string `json:"current_password" schema:"maxLength=256"`
 }
 
 // currentPassword reads the caller's password, of which they have as few guesses as when they change it.
 func (s *server) currentPassword(r *request) (string, error) {
-	b, err := decode[passwordProof](r)
+	b, err := decode[currentPassword](r)
 	if err != nil {
 		return "", err
 	}
@@ -32,7 +39,7 @@ func (s *server) beginLink(r *request) (reply, error) {
 		return reply{}, err
 	}
 	ticket, err := s.engine.ProviderLinkTicket(r.who, password)
-	return wrote(http.StatusCreated, map[string]string{"ticket": ticket}, engine.Receipt{Position: s.engine.Position()}, err)
+	return wrote(http.StatusCreated, linkTicket{ticket}, engine.Receipt{Position: s.engine.Position()}, err)
 }
 
 func (s *server) unlinkMe(r *request) (reply, error) {
@@ -62,7 +69,7 @@ func (s *server) unlinkAccount(r *request, user engine.ID) (reply, error) {
 
 func (s *server) listMoves(r *request) (reply, error) {
 	moves, err := s.engine.ProviderMoves(r.who)
-	return reply{status: http.StatusOK, body: newList(moves, "")}, err
+	return reply{status: http.StatusOK, body: providerMoveList(newList(moves, ""))}, err
 }
 
 func (s *server) addMove(r *request) (reply, error) {

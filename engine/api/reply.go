@@ -32,23 +32,6 @@ func done(r engine.Receipt, err error) (reply, error) {
 	return reply{status: http.StatusNoContent, receipt: r}, err
 }
 
-// list is a page of anything except messages.
-type list[T any] struct {
-	Items []T     `json:"items"`
-	Next  *string `json:"next"`
-}
-
-func newList[T any](items []T, next string) list[T] {
-	l := list[T]{Items: items}
-	if items == nil {
-		l.Items = []T{}
-	}
-	if next != "" {
-		l.Next = &next
-	}
-	return l
-}
-
 // send writes the answer to a write.
 func (s *server) send(w http.ResponseWriter, r *request, a reply) {
 	if a.body == nil {

@@ -20,7 +20,7 @@ func (r *request) parameters() (url.Values, error) {
 		return nil, fieldError("query", "malformed", "the query string is malformed")
 	}
 	for _, key := range r.route.query {
-		if name := sharedNames[key]; name != "" && q.Has(key) && !q.Has(name) {
+		if name := parameters[key].name; q.Has(key) && !q.Has(name) {
 			q[name] = q[key]
 		}
 	}

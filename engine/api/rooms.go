@@ -8,22 +8,27 @@ import (
 	"github.com/klatch-chat/klatch/engine"
 )
 
+// newRoom is a new room, with a name, a title or both.
+//
+//schema:minProperties=1
 type newRoom struct {
-	Name    string `json:"name"`
-	Title   string `json:"title"`
-	Topic   string `json:"topic"`
-	Private bool   `json:"private"`
+	Name    string `json:"name,omitempty" schema:"Name"`
+	Title   string `json:"title,omitempty" schema:"maxLength=100"` // what people call the room, in any script; the name is derived from it unless it is given
+	Topic   string `json:"topic,omitempty" schema:"maxLength=1000"`
+	Private bool   `json:"private,omitempty"`
 }
 
+// roomChange is a change of a room. Absent fields stay as they are.
 type roomChange struct {
-	Name    *string `json:"name"`
-	Title   *string `json:"title"`
-	Topic   *string `json:"topic"`
-	Private *bool   `json:"private"`
+	Name    *string `json:"name,omitempty" schema:"Name"`
+	Title   *string `json:"title,omitempty" schema:"maxLength=100"` // replaces a name that was derived from the old title; a new name alone removes the title
+	Topic   *string `json:"topic,omitempty" schema:"maxLength=1000"`
+	Private *bool   `json:"private,omitempty"`
 }
 
+// directRoom is the other users of a direct room.
 type directRoom struct {
-	Users []string `json:"users"`
+	Users []string `json:"users" schema:"Ref,minItems=1,maxItems=15"`
 }
 
 // room adapts a function that needs the room in the path to a route. The engine decides
@@ -100,7 +105,7 @@ func (s *server) readJoined(who *engine.Identity, after engine.ID, n int, marks 
 	if !next.IsZero() {
 		cursor = next.String()
 	}
-	return reading{body: newList(rooms, cursor), links: listLink("", n, cursor), marks: marks}, nil
+	return reading{body: roomList(newList(rooms, cursor)), links: listLink("", n, cursor), marks: marks}, nil
 }
 
 func (s *server) viewPublic(r *request) (view, error) {
@@ -133,7 +138,7 @@ func (s *server) readPublic(who *engine.Identity, after string, n int, marks []e
 	if err != nil {
 		return reading{}, err
 	}
-	return reading{body: newList(rooms, next), links: listLink("filter=public&", n, next), marks: marks}, nil
+	return reading{body: roomList(newList(rooms, next)), links: listLink("filter=public&", n, next), marks: marks}, nil
 }
 
 // markRoom returns the versions of what one user sees of a room.

@@ -2,6 +2,7 @@ package api
 
 import (
 	"net/http"
+	"reflect"
 	"slices"
 	"strings"
 	"time"
@@ -19,11 +20,11 @@ const (
 type route struct {
 	method, path string
 	id, summary  string
-	body         string // schema of the request's body, "" for none
+	body         reflect.Type // of the request's body; nil: none
 	bodyOptional bool
-	query        []string // query parameters, by their keys in components.json
-	status       int      // on success
-	result       string   // schema of the answer, "" for none
+	query        []string     // query parameters, by their keys in parameters
+	status       int          // on success
+	result       reflect.Type // of the response's body; nil: none
 	also         []engine.Code
 	anyone       bool          // needs no token
 	admin        bool          // for administrators and the operator
@@ -63,7 +64,7 @@ func (rt route) unsafe() bool { return rt.method != http.MethodGet && rt.method 
 func (rt route) takesNames() bool {
 	return slices.ContainsFunc([]string{"{room}", "{user}", "{blocked}"}, func(p string) bool { return strings.Contains(rt.path, p) }) ||
 		slices.ContainsFunc([]string{"member_of", "q", "banned_user", "message_user"}, func(q string) bool { return slices.Contains(rt.query, q) }) ||
-		slices.Contains([]string{"DirectRoom", "Purge", "NewBan", "NewAdminRoom", "NewAccount"}, rt.body)
+		slices.Contains([]reflect.Type{of[directRoom](), of[purgeRequest](), of[newBan](), of[newAdminRoom](), of[newAccount]()}, rt.body)
 }
 
 // writes reports whether the operation stores something.
@@ -73,22 +74,6 @@ var (
 	listQuery    = []string{"limit", "after"}
 	messageQuery = []string{"limit", "before", "after_message", "around"}
 )
-
-// queryNames returns the query parameters as requests name them. They are few, and
-// differ from the keys only where two parameters share a name.
-func (rt *route) queryNames() []string {
-	names := make([]string, 0, len(rt.query))
-	for _, key := range rt.query {
-		if name, ok := sharedNames[key]; ok {
-			key = name
-		}
-		names = append(names, key)
-	}
-	return names
-}
-
-// sharedNames maps keys of components.json to names of parameters, where they differ.
-var sharedNames = map[string]string{"after_message": "after", "banned_user": "user", "banned_network": "network", "message_user": "user", "message_room": "room"}
 
 // positioned reports whether the answer depends on what the node has applied.
 func (rt route) positioned() bool { return !rt.anyone || rt.unsafe() }
@@ -100,102 +85,104 @@ var routes = slices.Concat(chatRoutes, featureRoutes(false), fileRoutes, adminRo
 // from the other fields of the route (see route.codes).
 var chatRoutes = []route{
 	{method: "POST", path: "/register", id: "register", summary: "Create an account and sign in",
-		body: "Registration", status: 201, result: "SignedIn", also: codes(engine.CodeConflict), anyone: true,
+		body: of[registration](), status: 201, result: of[signedIn](), also: codes(engine.CodeConflict), anyone: true,
 		serve: (*server).register},
 	{method: "POST", path: "/login", id: "login", summary: "Sign in",
-		body: "Login", status: 200, result: "SignedIn", also: codes(engine.CodeUnauthorized), anyone: true, signs: true,
+		body: of[login](), status: 200, result: of[signedIn](), also: codes(engine.CodeUnauthorized), anyone: true, signs: true,
 		serve: (*server).login},
 	{method: "POST", path: "/password", id: "setPassword", summary: "Set a new password by a link of an administrator, and sign in. All earlier tokens end",
-		body: "NewPassword", status: 200, result: "SignedIn", anyone: true, serve: (*server).setPassword},
+		body: of[newPassword](), status: 200, result: of[signedIn](), anyone: true, serve: (*server).setPassword},
 	{method: "POST", path: "/logout", id: "logout", summary: "Revoke the token of this request on every node",
 		status: 204, serve: (*server).logout},
 	{method: "POST", path: "/invites", id: "createInvite", summary: "Create an invite for one person; for administrators",
-		body: "NewInvite", bodyOptional: true, status: 201, result: "Invite", serve: (*server).createInvite},
+		body: of[newInvite](), bodyOptional: true, status: 201, result: of[invite](), serve: (*server).createInvite},
 
 	{method: "GET", path: "/me", id: "getMe", summary: "Your account",
-		status: 200, result: "User", ttl: accountTTL, view: (*server).viewMe},
+		status: 200, result: of[engine.User](), ttl: accountTTL, view: (*server).viewMe},
 	{method: "PATCH", path: "/me", id: "updateMe",
 		summary: "Change your account. A new password requires the current one and revokes all tokens but the returned one",
-		body:    "ProfileChange", status: 200, result: "Me", serve: (*server).updateMe},
+		body:    of[profileChange](), status: 200, result: of[me](), serve: (*server).updateMe},
 	{method: "GET", path: "/me/sessions", id: "listSessions", summary: "Your sessions, newest first; all on one page",
-		status: 200, result: "SessionList", serve: (*server).listSessions},
+		status: 200, result: of[sessionList](), serve: (*server).listSessions},
 	{method: "DELETE", path: "/me/sessions", id: "revokeOthers", summary: "Revoke all your tokens but that of this request, on every node",
 		status: 204, serve: (*server).revokeOthers},
 	{method: "DELETE", path: "/me/sessions/{session}", id: "revokeSession", summary: "Revoke one of your tokens, on every node",
 		status: 204, serve: (*server).revokeSession},
 	{method: "GET", path: "/me/provider", id: "getProviderLink", summary: "Whether your account is linked to the identity provider, and has a password",
-		status: 200, result: "OwnProviderLink", serve: (*server).showOwnLink},
+		status: 200, result: of[engine.OwnProviderLink](), serve: (*server).showOwnLink},
 	{method: "POST", path: "/me/provider/link", id: "beginProviderLink",
 		summary: "Create a ticket with which this session links your account to the identity provider, in a browser",
-		body:    "CurrentPassword", status: 201, result: "LinkTicket", also: codes(engine.CodeConflict), signs: true, serve: (*server).beginLink},
+		body:    of[currentPassword](), status: 201, result: of[linkTicket](), also: codes(engine.CodeConflict), signs: true, serve: (*server).beginLink},
 	{method: "POST", path: "/me/provider/unlink", id: "unlinkProvider", summary: "Unlink your account from the identity provider. Your other sessions from it end",
-		body: "CurrentPassword", status: 204, also: codes(engine.CodeConflict), serve: (*server).unlinkMe},
+		body: of[currentPassword](), status: 204, also: codes(engine.CodeConflict), serve: (*server).unlinkMe},
 	{method: "GET", path: "/me/blocks", id: "listBlocks", summary: "The users and rooms that you block; all on one page",
-		status: 200, result: "BlockList", serve: (*server).listBlocks},
+		status: 200, result: of[blockList](), serve: (*server).listBlocks},
 	{method: "PUT", path: "/me/blocks/{blocked}", id: "block",
 		summary: "Block a user, who then can neither write to you in a direct room of two nor add you to rooms; or a room, to which nobody can then add you",
 		status:  204, also: codes(engine.CodeConflict), serve: (*server).block},
 	{method: "DELETE", path: "/me/blocks/{blocked}", id: "unblock", summary: "Unblock a user or room",
 		status: 204, serve: (*server).unblock},
 	{method: "GET", path: "/users", id: "findUsers", summary: "Find users by prefixes of the words in their names, or look them up by their ids; all on one page",
-		query: []string{"search", "member_of", "ids", "limit"}, status: 200, result: "UserList", serve: (*server).findUsers},
+		query: []string{"search", "member_of", "ids", "limit"}, status: 200, result: of[userList](), serve: (*server).findUsers},
 	{method: "GET", path: "/users/{user}", id: "getUser", summary: "An account",
-		status: 200, result: "User", ttl: accountTTL, view: (*server).viewUser},
+		status: 200, result: of[engine.User](), ttl: accountTTL, view: (*server).viewUser},
 
 	{method: "GET", path: "/rooms", id: "listRooms", summary: "The rooms that you are in, or all public rooms",
-		query: []string{"filter", "limit", "after"}, status: 200, result: "RoomList", ttl: listTTL, view: (*server).viewRooms},
+		query: []string{"filter", "limit", "after"}, status: 200, result: of[roomList](), ttl: listTTL, view: (*server).viewRooms},
 	{method: "POST", path: "/rooms", id: "createRoom", summary: "Create a room and become its owner",
-		body: "NewRoom", status: 201, result: "Room", also: codes(engine.CodeConflict), serve: (*server).createRoom},
+		body: of[newRoom](), status: 201, result: of[engine.RoomView](), also: codes(engine.CodeConflict), serve: (*server).createRoom},
 	{method: "POST", path: "/rooms/direct", id: "openDirectRoom", summary: "The direct room of exactly these users and you, created if it does not exist",
-		body: "DirectRoom", status: 200, result: "Room", serve: (*server).openDirectRoom},
+		body: of[directRoom](), status: 200, result: of[engine.RoomView](), serve: (*server).openDirectRoom},
 	{method: "GET", path: "/rooms/{room}", id: "getRoom", summary: "A room",
-		status: 200, result: "Room", ttl: listTTL, view: roomView((*server).viewRoom)},
+		status: 200, result: of[engine.RoomView](), ttl: listTTL, view: roomView((*server).viewRoom)},
 	{method: "PATCH", path: "/rooms/{room}", id: "updateRoom", summary: "Change a room's name, topic or privacy",
-		body: "RoomChange", status: 200, result: "Room", also: codes(engine.CodeConflict), serve: room((*server).updateRoom)},
+		body: of[roomChange](), status: 200, result: of[engine.RoomView](), also: codes(engine.CodeConflict), serve: room((*server).updateRoom)},
 	{method: "DELETE", path: "/rooms/{room}", id: "deleteRoom", summary: "Delete a room permanently",
 		status: 204, serve: room((*server).deleteRoom)},
 	{method: "POST", path: "/rooms/{room}/join", id: "joinRoom", summary: "Become a member",
-		status: 200, result: "Room", also: codes(engine.CodeConflict), serve: room((*server).joinRoom)},
+		status: 200, result: of[engine.RoomView](), also: codes(engine.CodeConflict), serve: room((*server).joinRoom)},
 	{method: "POST", path: "/rooms/{room}/leave", id: "leaveRoom", summary: "Leave a room",
 		status: 204, serve: room((*server).leaveRoom)},
 
 	{method: "GET", path: "/rooms/{room}/members", id: "listMembers", summary: "A room's members and their presence",
-		query: listQuery, status: 200, result: "MemberList", serve: room((*server).listMembers)},
+		query: listQuery, status: 200, result: of[memberList](), serve: room((*server).listMembers)},
 	{method: "PUT", path: "/rooms/{room}/members/{user}", id: "setMember", summary: "Add a user to a room, or change the role",
-		body: "RoleChange", status: 204, also: codes(engine.CodeConflict), serve: room((*server).setMember)},
+		body: of[roleChange](), status: 204, also: codes(engine.CodeConflict), serve: room((*server).setMember)},
 	{method: "DELETE", path: "/rooms/{room}/members/{user}", id: "removeMember", summary: "Remove a user from a room",
 		status: 204, also: codes(engine.CodeConflict), serve: room((*server).removeMember)},
 
 	{method: "GET", path: "/rooms/{room}/messages", id: "listMessages", summary: "A page of a room's messages; without before, after or around, the newest",
-		query: messageQuery, status: 200, result: "MessagePage", ttl: pageTTL, view: roomView((*server).viewMessages)},
+		query: messageQuery, status: 200, result: of[messagePage](), ttl: pageTTL, view: roomView((*server).viewMessages)},
 	{method: "POST", path: "/rooms/{room}/messages", id: "postMessage", summary: "Post a message. Repeated with its nonce within a day, the response is the first message",
-		body: "NewMessage", status: 201, result: "Message", also: codes(engine.CodeConflict), serve: room((*server).postMessage)},
+		body: of[newMessage](), status: 201, result: of[engine.Message](), also: codes(engine.CodeConflict), serve: room((*server).postMessage)},
 	{method: "GET", path: "/rooms/{room}/messages/{id}", id: "getMessage", summary: "A message",
-		status: 200, result: "Message", ttl: pageTTL, view: roomView((*server).viewMessage)},
+		status: 200, result: of[engine.Message](), ttl: pageTTL, view: roomView((*server).viewMessage)},
 	{method: "PATCH", path: "/rooms/{room}/messages/{id}", id: "editMessage", summary: "Replace the body of your message",
-		body: "MessageChange", status: 200, result: "Message", also: codes(engine.CodeConflict), serve: message((*server).editMessage)},
+		body: of[messageChange](), status: 200, result: of[engine.Message](), also: codes(engine.CodeConflict), serve: message((*server).editMessage)},
 	{method: "DELETE", path: "/rooms/{room}/messages/{id}", id: "deleteMessage", summary: "Delete a message permanently",
 		status: 204, serve: message((*server).deleteMessage)},
 	{method: "GET", path: "/rooms/{room}/messages/{id}/replies", id: "listReplies", summary: "A page of the replies to a message",
-		query: messageQuery, status: 200, result: "MessagePage", ttl: pageTTL, view: roomView((*server).viewReplies)},
+		query: messageQuery, status: 200, result: of[messagePage](), ttl: pageTTL, view: roomView((*server).viewReplies)},
 	{method: "GET", path: "/rooms/{room}/messages/{id}/reactions", id: "listReactions", summary: "Who reacted to a message; all on one page",
-		status: 200, result: "ReactionList", serve: message((*server).listReactions)},
+		status: 200, result: of[reactionList](), serve: message((*server).listReactions)},
 	{method: "PUT", path: "/rooms/{room}/messages/{id}/reactions/{emoji}", id: "addReaction", summary: "React to a message",
 		status: 204, also: codes(engine.CodeConflict), serve: message((*server).addReaction)},
 	{method: "DELETE", path: "/rooms/{room}/messages/{id}/reactions/{emoji}", id: "removeReaction", summary: "Remove your reaction",
 		status: 204, also: codes(engine.CodeConflict), serve: message((*server).removeReaction)},
 	{method: "PUT", path: "/rooms/{room}/read", id: "markRead", summary: "Move your read marker forward to a message",
-		body: "ReadMark", status: 204, serve: room((*server).markRead)},
+		body: of[readMark](), status: 204, serve: room((*server).markRead)},
 
 	{method: "GET", path: "/search", id: "search", summary: "Find messages in your rooms, newest first; with in:, in any room that you may read",
-		query: searchQuery, status: 200, result: "SearchPage", also: codes(engine.CodeUnavailable), costly: true, serve: (*server).search},
+		query: searchQuery, status: 200, result: of[engine.SearchPage](), also: codes(engine.CodeUnavailable), costly: true, serve: (*server).search},
 
-	{method: "GET", path: "/openapi.json", id: "describe", summary: "This document",
-		status: 200, result: "Document", anyone: true, cacheable: "public, max-age=300", serve: (*server).describe},
+	{method: "GET", path: "/openapi.json", id: "describe", summary: "The OpenAPI document of this API",
+		status: 200, result: of[openAPIDocument](), anyone: true, cacheable: "public, max-age=300", serve: (*server).describe},
 	{method: "GET", path: "/healthz", id: "healthz", summary: "Whether the process is alive",
-		status: 200, result: "Health", anyone: true, root: true, cacheable: "no-store", serve: (*server).healthz},
+		status: 200, result: of[health](), anyone: true, root: true, cacheable: "no-store", serve: (*server).healthz},
 	{method: "GET", path: "/readyz", id: "readyz", summary: "Whether the node is ready for traffic; unavailable while it starts or drains",
-		status: 200, result: "Health", also: codes(engine.CodeUnavailable), anyone: true, root: true, cacheable: "no-store", serve: (*server).readyz},
+		status: 200, result: of[health](), also: codes(engine.CodeUnavailable), anyone: true, root: true, cacheable: "no-store", serve: (*server).readyz},
 }
+
+func of[T any]() reflect.Type { return reflect.TypeFor[T]() }
 
 func codes(c ...engine.Code) []engine.Code { return c }

@@ -61,7 +61,7 @@ func New(c Config) (Handler, error) {
 	if s.assets, err = readAssets(c.Assets); err != nil {
 		return nil, fmt.Errorf("api: read the assets: %w", err)
 	}
-	document, err := openAPIBelow(c.BasePath, c.Version)
+	document, err := openAPIWith(components, c.BasePath, c.Version)
 	if err != nil {
 		return nil, fmt.Errorf("api: describe the routes: %w", err)
 	}

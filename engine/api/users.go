@@ -7,13 +7,14 @@ import (
 	"github.com/klatch-chat/klatch/engine"
 )
 
+// profileChange is a change of your account. Absent fields stay as they are.
 type profileChange struct {
-	DisplayName     *string `json:"display_name"`
-	Password        *string `json:"password"`
-	CurrentPassword string  `json:"current_password"`
+	DisplayName     *string `json:"display_name,omitempty" schema:"maxLength=100"`
+	Password        *string `json:"password,omitempty" schema:"minLength=8,maxLength=256"`
+	CurrentPassword string  `json:"current_password,omitempty"` // required with password
 }
 
-// me is a user, with their new token after a change of the password.
+// me is your account, with a new token after a change of the password.
 type me struct {
 	engine.User
 	Token string `json:"token,omitempty"`
@@ -71,7 +72,7 @@ func (s *server) findUsers(r *request) (reply, error) {
 			users, err = s.engine.FindPeopleOf(r.who, q.Get("search"), n)
 		}
 	}
-	return reply{status: http.StatusOK, body: newList(users, "")}, err
+	return reply{status: http.StatusOK, body: userList(newList(users, ""))}, err
 }
 
 func (s *server) membersNamed(r *request, room, text string, n int) ([]engine.User, error) {

@@ -18,16 +18,6 @@ type page struct {
 	Next  *string
 }
 
-type roomList struct {
-	Items []engine.RoomView
-	Next  *string
-}
-
-type memberList struct {
-	Items []engine.Member
-	Next  *string
-}
-
 // TestWalk goes through the whole table of the contract with several users, and
 // has made every documented operation succeed at its end.
 func TestWalk(t *testing.T) {
@@ -63,7 +53,7 @@ func walkFeatures(room string, owner, admin caller) {
 		if rt.admin {
 			who = admin
 		}
-		if rt.body == "" {
+		if rt.body == nil {
 			who.do(rt.method, fill.Replace(rt.path), nil).want(rt.status)
 		}
 		for _, get := range list {

@@ -45,6 +45,9 @@ type Ready struct {
 	Heartbeat Heartbeat `json:"heartbeat"`
 	// CatchingUp: live events follow the first Checkpoint that does not say so too.
 	CatchingUp bool `json:"catching_up"`
+
+	MaxMessage int       `json:"max_message"` // the most bytes of a message's body
+	At         time.Time `json:"at"`          // the time on the server's clock
 }
 
 // Heartbeat says how long the server may be silent.
@@ -95,6 +98,7 @@ type Member struct {
 	Role        string `json:"role"`
 	Status      string `json:"status"` // presence of the user who joined
 	By          string `json:"by"`     // of a user who left: who removed them, or their own ID
+	Avatar      string `json:"avatar"` // like User.Avatar
 }
 
 // Read is a user's read marker.

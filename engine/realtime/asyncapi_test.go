@@ -41,24 +41,12 @@ func dig(v any, path ...string) fields {
 	return v.(fields)
 }
 
-// TestAsyncAPITypes: the document has exactly the types that the code accepts
-// and sends, and its parts refer to each other.
+// TestAsyncAPITypes: serverFrames has exactly the types that the engine sends, and the parts of the
+// document refer to each other.
 func TestAsyncAPITypes(t *testing.T) {
 	doc := readAsyncAPI(t)
-	messages := dig(doc, "components", "messages")
-	if got, want := typesOf(messages, "client."), slices.Sorted(maps.Keys(commands)); !slices.Equal(got, want) {
-		t.Errorf("from the client the document has %q, the code %q", got, want)
-	}
-	if got, want := typesOf(messages, "server."), serverTypes(t); !slices.Equal(got, want) {
-		t.Errorf("from the server the document has %q, the code %q", got, want)
-	}
-	if in := dig(doc, "channels", "session", "messages"); !slices.Equal(slices.Sorted(maps.Keys(in)), slices.Sorted(maps.Keys(messages))) {
-		t.Error("the channel and the components have different messages")
-	}
-	for key, m := range messages {
-		if name := m.(fields)["name"]; "."+name.(string) != key[strings.IndexByte(key, '.'):] {
-			t.Errorf("%s has the name %s", key, name)
-		}
+	if got, want := coreServerTypes(), serverTypes(t); !slices.Equal(got, want) {
+		t.Errorf("serverFrames has %q, and the engine sends %q", got, want)
 	}
 	for _, ref := range refs(doc) {
 		if !resolves(doc, ref) {
@@ -72,11 +60,10 @@ func TestAsyncAPITypes(t *testing.T) {
 	}
 }
 
-func typesOf(messages fields, prefix string) (types []string) {
-	for key := range messages {
-		if t, ok := strings.CutPrefix(key, prefix); ok {
-			types = append(types, t)
-		}
+func coreServerTypes() []string {
+	types := []string{typeAck}
+	for _, f := range serverFrames {
+		types = append(types, f.name)
 	}
 	slices.Sort(types)
 	return types
@@ -174,40 +161,50 @@ func resolves(doc fields, ref string) bool {
 	return true
 }
 
-// TestAsyncAPILive: every frame of a live session is valid by the document, has
-// no field that the document lacks, and every message of the document has been seen.
+// TestAsyncAPILive: every frame of a live session is valid by the document, and the session has
+// every frame of the core.
 func TestAsyncAPILive(t *testing.T) {
+	for _, format := range []client.Format{client.JSON, client.CBOR} {
+		seen := checkFrames(t, contract(t, format)...)
+		for _, f := range clientFrames {
+			if !seen["client."+f.name] {
+				t.Errorf("the client sent no %s", f.name)
+			}
+		}
+		for _, name := range coreServerTypes() {
+			if !seen["server."+name] {
+				t.Errorf("the server sent no %s", name)
+			}
+		}
+	}
+}
+
+// checkFrames validates all frames of connections against the document, which must also have
+// each of their fields. It returns the keys of their messages.
+func checkFrames(t *testing.T, connections ...*raw) (seen map[string]bool) {
+	t.Helper()
 	doc := readAsyncAPI(t)
 	closeSchemas(doc["components"])
 	compiler := jsonschema.NewCompiler()
-	if err := compiler.AddResource("asyncapi.json", doc); err != nil {
-		t.Fatal(err)
-	}
-	seen := map[string]bool{}
-	check := func(key string, f fields) {
-		seen[key] = true
-		s, err := compiler.Compile("asyncapi.json#/components/messages/" + key + "/payload")
-		if err != nil {
-			t.Fatalf("%s: %v", key, err)
-		}
-		if err := s.Validate(f); err != nil {
-			t.Errorf("%s %v: %v", key, f, err)
-		}
-	}
-	for _, format := range []client.Format{client.JSON, client.CBOR} {
-		sent, got := contract(t, format)
-		for _, f := range sent {
-			check("client."+f["type"].(string), f)
-		}
-		for _, f := range got {
-			check("server."+f["type"].(string), f)
+	noError(t, compiler.AddResource("asyncapi.json", doc))
+	seen = map[string]bool{}
+	for _, r := range connections {
+		r.mu.Lock()
+		sides := map[string][]fields{"client.": slices.Clone(r.sent), "server.": slices.Clone(r.frames)}
+		r.mu.Unlock()
+		for side, frames := range sides {
+			for _, f := range frames {
+				key := side + f["type"].(string)
+				seen[key] = true
+				s, err := compiler.Compile("asyncapi.json#/components/messages/" + key + "/payload")
+				noError(t, err)
+				if err := s.Validate(f); err != nil {
+					t.Errorf("%s %v: %v", key, f, err)
+				}
+			}
 		}
 	}
-	for key := range dig(doc, "components", "messages") {
-		if !seen[key] {
-			t.Errorf("the session had no %s", key)
-		}
-	}
+	return seen
 }
 
 // closeSchemas lets no object have more than its properties.

@@ -10,12 +10,14 @@ import (
 	"github.com/klatch-chat/klatch/internal/features"
 )
 
-// featureAck answers the frame of a feature.
+// featureAck is the response to a frame that has a result, which the summary of that frame names.
+//
+// Without a result it has the form of ackFrame.
 type featureAck struct {
 	Type       string            `json:"type"`
-	Ref        *int64            `json:"ref,omitempty"`
-	Result     any               `json:"result,omitempty"`
-	Position   string            `json:"position,omitempty"`
+	Ref        *int64            `json:"ref,omitempty" schema:"FrameRef"`
+	Result     any               `json:"result,omitempty" schema:"required"`
+	Position   string            `json:"position,omitempty" schema:"Position"`
 	Durability engine.Durability `json:"durability,omitempty"`
 }
 

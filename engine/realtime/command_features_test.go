@@ -33,6 +33,7 @@ func TestFeatureFrames(t *testing.T) {
 		if got := dig(pin, "message"); got["body"] != "rules" || fmt.Sprint(got["data"]) != "map[tags:[a]]" || ack["position"] != nil {
 			t.Errorf("the ack of a read: %v", ack)
 		}
+		checkFrames(t, owner, member)
 	})
 }
 

@@ -8,13 +8,14 @@ import (
 	"github.com/klatch-chat/klatch/engine"
 )
 
-// searchAck answers search, newest message first.
+// searchAck is the response to search, newest message first. A page may be short or empty although
+// there are more.
 type searchAck struct {
 	Type       string                `json:"type"`
-	Ref        *int64                `json:"ref,omitempty"`
+	Ref        *int64                `json:"ref,omitempty" schema:"FrameRef"`
 	Items      []engine.SearchResult `json:"items"`
 	Next       *engine.ID            `json:"next"`       // pass as after; null at the end
-	Incomplete bool                  `json:"incomplete"` // the index does not have all messages yet
+	Incomplete bool                  `json:"incomplete"` // the node is still indexing its messages
 }
 
 func (c *connection) search(f *frame) (any, error) {

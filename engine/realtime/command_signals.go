@@ -21,7 +21,7 @@ func done(f *frame, err error) (any, error) {
 	if err != nil || f.Ref == nil {
 		return nil, err
 	}
-	return &ackFrame{Type: typeAck, Ref: f.Ref}, nil
+	return &plainAck{typeAck, *f.Ref}, nil
 }
 
 func (c *connection) typing(f *frame) (any, error) {

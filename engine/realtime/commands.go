@@ -13,22 +13,15 @@ import (
 type command func(c *connection, f *frame) (answer any, err error)
 
 // commands maps the types of frames to their commands.
-var commands = withFeatures(map[string]command{
-	typeHello:    (*connection).helloAgain,
-	typePost:     (*connection).post,
-	typeEdit:     (*connection).edit,
-	typeDelete:   (*connection).delete,
-	typeReact:    (*connection).react,
-	typeJoin:     (*connection).join,
-	typeLeave:    (*connection).leave,
-	typeHistory:  (*connection).history,
-	typeSearch:   (*connection).search,
-	typeRead:     (*connection).read,
-	typeTyping:   (*connection).typing,
-	typePresence: (*connection).presence,
-	typeSignal:   (*connection).signal,
-	typePing:     (*connection).ping,
-})
+var commands = withFeatures(coreCommands())
+
+func coreCommands() map[string]command {
+	all := map[string]command{}
+	for _, f := range clientFrames {
+		all[f.name] = f.run
+	}
+	return all
+}
 
 func (c *connection) run(f *frame) (any, error) {
 	if f.Type == "" {

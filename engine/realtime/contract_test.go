@@ -16,8 +16,8 @@ func TestContract(t *testing.T) {
 	everywhere(t, func(t *testing.T, f client.Format) { contract(t, f) })
 }
 
-// contract speaks every frame and returns what was sent and what came.
-func contract(t *testing.T, f client.Format) (sent, got []fields) {
+// contract speaks every frame and returns the connections.
+func contract(t *testing.T, f client.Format) []*raw {
 	n := newNode(t)
 	ann, bob := n.register("ann"), n.register("bob")
 	lobby := n.room("lobby", ann)
@@ -28,12 +28,7 @@ func contract(t *testing.T, f client.Format) (sent, got []fields) {
 		t.Errorf("garbage was resumed: %v", ready)
 	}
 	again.next("reset")
-	for _, r := range []*raw{a, b, again} {
-		r.mu.Lock()
-		sent, got = append(sent, r.sent...), append(got, r.frames...)
-		r.mu.Unlock()
-	}
-	return sent, got
+	return []*raw{a, b, again}
 }
 
 type conversation struct {

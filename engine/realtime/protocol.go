@@ -67,21 +67,21 @@ const (
 	sessionCookie = cookie.Session
 )
 
-// The types of frames from the client. Their fields are those of frame.
+// The types of frames from the client. clientFrames has their fields.
 const (
-	typeHello    = "hello"    // token?, cursor?
-	typePost     = "post"     // room, body, nonce?, reply_to?, data?, attachments?
-	typeEdit     = "edit"     // id, body
-	typeDelete   = "delete"   // id
-	typeReact    = "react"    // id, emoji, remove?
-	typeJoin     = "join"     // room
-	typeLeave    = "leave"    // room
-	typeHistory  = "history"  // room, one of before, after and around?, limit?
-	typeSearch   = "search"   // q, after?, limit?, utc_offset?
-	typeRead     = "read"     // room, id
-	typeTyping   = "typing"   // room
-	typePresence = "presence" // status
-	typeSignal   = "signal"   // room, name, data?
+	typeHello    = "hello"
+	typePost     = "post"
+	typeEdit     = "edit"
+	typeDelete   = "delete"
+	typeReact    = "react"
+	typeJoin     = "join"
+	typeLeave    = "leave"
+	typeHistory  = "history"
+	typeSearch   = "search"
+	typeRead     = "read"
+	typeTyping   = "typing"
+	typePresence = "presence"
+	typeSignal   = "signal"
 	typePing     = "ping"
 )
 
@@ -113,42 +113,44 @@ const codeProtocol engine.Code = "protocol_error"
 // closeInternal is RFC 6455's code for a server that failed.
 const closeInternal engine.CloseCode = 1011
 
-// frame is what a client sends: the fields of all types. A room is an id or a
-// name; the other references are ids. They are read by the commands, so that a
-// bad one is answered with its field and the frame's ref.
+// frame is what a client sends: the fields of all types, of which clientFrames names those of each.
+// A room is an id or a name; the other references are ids. They are read by the commands, so that
+// a bad one is answered with its field and the frame's ref.
 type frame struct {
 	Type string `json:"type"`
-	Ref  *int64 `json:"ref"` // comes back in the answer
+	Ref  *int64 `json:"ref,omitempty" schema:"FrameRef"`
 
-	Token  string `json:"token"`
-	Cursor string `json:"cursor"`
+	Token  string `json:"token"` // overrides the header and the cookie
+	Cursor string `json:"cursor" schema:"SessionCursor"`
 
-	Room        string   `json:"room"`
-	ID          string   `json:"id"`
-	Body        string   `json:"body"`
-	Nonce       string   `json:"nonce"`
-	ReplyTo     string   `json:"reply_to"`
-	Attachments []upload `json:"attachments"`
-	Emoji       string   `json:"emoji"`
+	Room string `json:"room" schema:"RoomOrName"`
+	ID   string `json:"id" schema:"Id"`
+	Body string `json:"body"` // at most 16 KiB by default, as UTF-8. May be empty if the message has attachments
+	// Nonce makes a repeat harmless: within a day the same post with it is the first one. With
+	// another text or reply it is a conflict; in another room it is free.
+	Nonce       string   `json:"nonce" schema:"maxLength=64"`
+	ReplyTo     string   `json:"reply_to" schema:"Id"`
+	Attachments []upload `json:"attachments" schema:"maxItems=20"` // files that the user has uploaded by REST within a day
+	Emoji       string   `json:"emoji" schema:"Emoji"`
 	Remove      bool     `json:"remove"`
 
-	Before string `json:"before"`
-	After  string `json:"after"`
-	Around string `json:"around"`
-	Limit  *int   `json:"limit"`
+	Before string `json:"before" schema:"Id"`
+	After  string `json:"after" schema:"Id"`
+	Around string `json:"around" schema:"Id"`
+	Limit  *int   `json:"limit,omitempty" schema:"minimum=1,maximum=200,default=50"`
 
-	Query     string `json:"q"`          // see engine.SearchRequest
-	UTCOffset int    `json:"utc_offset"` // minutes
+	Query     string `json:"q" schema:"minLength=1,maxLength=500"`                     // words, "phrases", -words and filters, as GET /search takes them
+	UTCOffset int    `json:"utc_offset" schema:"minimum=-1440,maximum=1440,default=0"` // minutes by which the clock is ahead of UTC, for days in q
 
-	Status engine.Status `json:"status"`
-	Name   string        `json:"name"`
-	Data   rawData       `json:"data"`
+	Status engine.Status `json:"status" schema:"enum=online|away|busy"`
+	Name   string        `json:"name" schema:"SignalName"`
+	Data   rawData       `json:"data" schema:"SignalData"` // the app's own value. That of a post may have at most 4 KiB as JSON
 }
 
 // upload is a file of the sender, to show with a message.
 type upload struct {
-	ID          string `json:"id"`
-	Description string `json:"description"`
+	ID          string `json:"id" schema:"Id"`
+	Description string `json:"description,omitempty" schema:"maxLength=1000"` // alternative text, for those who do not see the file
 }
 
 // rawData is a value in the connection's format, to be decoded when needed.
@@ -163,57 +165,63 @@ func (r *rawData) UnmarshalJSON(b []byte) error { *r = append(rawData(nil), b...
 
 func (r *rawData) UnmarshalCBOR(b []byte) error { *r = append(rawData(nil), b...); return nil }
 
-// ackFrame says that a frame is done. Position is the cursor-like token that
-// makes later reads see a write on any node (I8); Durability says where the
-// write is stored.
+// plainAck is the response to a frame that stores nothing: typing, presence and signal.
+type plainAck struct {
+	Type string `json:"type"`
+	Ref  int64  `json:"ref" schema:"FrameRef"`
+}
+
+// ackFrame is the response to a write without a result, such as edit, delete, react, leave and read.
+//
+// Position makes later reads see the write on any node (I8).
 type ackFrame struct {
 	Type       string            `json:"type"`
-	Ref        *int64            `json:"ref,omitempty"`
-	Position   string            `json:"position,omitempty"`
-	Durability engine.Durability `json:"durability,omitempty"`
+	Ref        *int64            `json:"ref,omitempty" schema:"FrameRef"`
+	Position   string            `json:"position" schema:"Position"`
+	Durability engine.Durability `json:"durability"`
 }
 
-// postAck answers post: the new message, or the first one with its nonce.
+// postAck is the response to post: the new message, or the first one with its nonce.
 type postAck struct {
 	Type       string            `json:"type"`
-	Ref        *int64            `json:"ref,omitempty"`
+	Ref        *int64            `json:"ref,omitempty" schema:"FrameRef"`
 	ID         engine.ID         `json:"id"`
 	At         engine.Time       `json:"at"`
-	Position   string            `json:"position"`
+	Position   string            `json:"position" schema:"Position"`
 	Durability engine.Durability `json:"durability"`
 }
 
-// joinAck answers join.
+// joinAck is the response to join.
 type joinAck struct {
 	Type       string            `json:"type"`
-	Ref        *int64            `json:"ref,omitempty"`
+	Ref        *int64            `json:"ref,omitempty" schema:"FrameRef"`
 	Room       engine.RoomView   `json:"room"`
-	Position   string            `json:"position"`
+	Position   string            `json:"position" schema:"Position"`
 	Durability engine.Durability `json:"durability"`
 }
 
-// historyAck answers history, oldest message first.
+// historyAck is the response to history, oldest message first.
 type historyAck struct {
 	Type  string           `json:"type"`
-	Ref   *int64           `json:"ref,omitempty"`
+	Ref   *int64           `json:"ref,omitempty" schema:"FrameRef"`
 	Items []engine.Message `json:"items"`
 	Prev  *engine.ID       `json:"prev"`            // pass as before; null at the beginning
 	Next  *engine.ID       `json:"next"`            // pass as after; null at the end
-	Users []engine.User    `json:"users,omitempty"` // who wrote them
+	Users []engine.User    `json:"users,omitempty"` // who wrote the messages, each once
 }
 
-// errorFrame says that a frame was not done. Fields names what is wrong with it.
+// errorFrame says that a frame failed, or the connection is about to be closed.
 type errorFrame struct {
 	Type         string              `json:"type"`
-	Ref          *int64              `json:"ref,omitempty"`
+	Ref          *int64              `json:"ref,omitempty" schema:"FrameRef"`
 	Code         engine.Code         `json:"code"`
-	Message      string              `json:"message"`
-	RetryAfterMS int64               `json:"retry_after_ms,omitempty"`
-	Fields       []engine.FieldError `json:"errors,omitempty"`
+	Message      string              `json:"message"` // a sentence for people
+	RetryAfterMS int64               `json:"retry_after_ms,omitempty" schema:"minimum=1"`
+	Fields       []engine.FieldError `json:"errors,omitempty"` // with invalid_field and some others: which field, and what is wrong with it
 }
 
-// pongFrame answers ping.
+// pongFrame is the response to ping.
 type pongFrame struct {
 	Type string `json:"type"`
-	Ref  *int64 `json:"ref,omitempty"`
+	Ref  *int64 `json:"ref,omitempty" schema:"FrameRef"`
 }

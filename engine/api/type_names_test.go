@@ -3,6 +3,8 @@ package api
 import (
 	"strings"
 	"testing"
+
+	"github.com/klatch-chat/klatch/internal/schema"
 )
 
 // TestTypeNames: generators of clients name a type after each schema and each parameter,
@@ -15,7 +17,7 @@ func TestTypeNames(t *testing.T) {
 		name := ""
 		for _, part := range parts {
 			for word := range strings.FieldsFuncSeq(part, func(r rune) bool { return r == '_' || r == '-' }) {
-				name += capital(word)
+				name += schema.Capitalize(word)
 			}
 		}
 		if other := seen[name]; other != "" {

@@ -1,0 +1,60 @@
+package api
+
+// parameter describes a parameter of requests, or a header of responses, for the documents.
+type parameter struct {
+	name        string
+	in          string // path, query or header
+	schema      string // written like the struct tag: see package internal/schema
+	description string
+}
+
+// parameters are the parameters of all routes. A route's query lists keys. A key differs from the
+// name where two parameters share a name, and ends with Path for a value of the path.
+var parameters = map[string]parameter{
+	"roomPath":    {"room", "path", "Ref", "A room's id or name, or `key:` and its key"},
+	"userPath":    {"user", "path", "Ref", "A user's id or name, or `sub:` and the subject of their tokens"},
+	"sessionPath": {"session", "path", "Id", "A session's id"},
+	"blockedPath": {"blocked", "path", "Ref", "A user's id or name, or a room's id"},
+	"invitePath":  {"invite", "path", "Id", "An invitation's id"},
+	"uploadPath":  {"upload", "path", "Id", "An upload's id"},
+	"placePath":   {"place", "path", "type=integer,minimum=0", "Which of the message's files; the first is 0"},
+	"namePath":    {"name", "path", "type=string,minLength=1", "The file's name. It is for people, and can be any"},
+	"idPath":      {"id", "path", "Id", "A message's id"},
+	"emojiPath":   {"emoji", "path", "type=string,minLength=1", "One emoji, percent-encoded"},
+
+	"from":           {"from", "query", "type=string,minLength=1,maxLength=255,required", "The old issuer"},
+	"message_user":   {"user", "query", "Ref", "The id or name of the author"},
+	"message_room":   {"room", "query", "Ref", "A room's id or name, or `key:` and its key"},
+	"since":          {"since", "query", "type=string,format=date-time", "Posted at this time or later"},
+	"until":          {"until", "query", "type=string,format=date-time", "Posted before this time"},
+	"banned_user":    {"user", "query", "Ref", "The id or name of the banned user; or give a network"},
+	"banned_network": {"network", "query", "type=string", "The banned network, as the ban names it"},
+	"limit":          {"limit", "query", "type=integer,minimum=1,default=50", "The most items to return; above 200 means 200"},
+	"search":         {"search", "query", "type=string,maxLength=100", "What words of the username or display name begin with; case and accents do not matter"},
+	"member_of":      {"member_of", "query", "Ref", "A room: with search, only its members are found"},
+	"ids":            {"ids", "query", "type=string", "At most 100 ids of users, separated by commas, in place of search"},
+	"filter":         {"filter", "query", "type=string,enum=joined|public,default=joined", "joined: your rooms; public: all public rooms"},
+	"after":          {"after", "query", "type=string", "In lists: next of the previous page"},
+	"before":         {"before", "query", "Id", "The newest messages before this id"},
+	"after_message":  {"after", "query", "Id", "In pages of messages: the oldest ones after this id; the id of all zeros starts at the first message"},
+	"q":              {"q", "query", "type=string,minLength=1,maxLength=500,required", `Words, which match whatever their case and accents, and also by prefix; "phrases" of whole words; -words that a message must not have; from:NAME, in:ROOM, has:link, has:file; before:, after: and during: with a day (2026-01-31), a month (2026-01, march), a year, today or yesterday`},
+	"utc_offset":     {"utc_offset", "query", "type=integer,minimum=-1440,maximum=1440,default=0", "Minutes by which your clock is ahead of UTC, for days in q"},
+	"around":         {"around", "query", "Id", "The messages around this id, with the message itself if it exists"},
+
+	"Klatch-After":  {"Klatch-After", "header", "type=string", "A Klatch-Position: respond from a state at least that new"},
+	"If-None-Match": {"If-None-Match", "header", "type=string", "ETags of responses that the client has stored"},
+}
+
+// responseHeaders are the headers of responses that the documents describe.
+var responseHeaders = []parameter{
+	{"Klatch-Position", "header", "type=string,minLength=1,required", "The state that has this write, for Klatch-After; also in the cookie klatch_after, whose name has the port of the URL"},
+	{"Klatch-Durability", "header", "type=string,enum=local|one|majority,required", "Where the write is stored, synced: on this node, on one peer too, or on more than half of all members"},
+	{"ETag", "header", `type=string,pattern=^"[!-~]+"$,required`, "The strong validator of this response, for If-None-Match"},
+	{"X-Cache", "header", "type=string,enum=HIT|MISS|BYPASS,required", "Where the response is from: the cache, the store (and now in the cache), or the store past the cache"},
+	{"Age", "header", "type=string,pattern=^[0-9]+$", "With HIT: seconds since the response was read"},
+	{"Link", "header", "type=string", "The pages before (prev) and after (next) this one"},
+	{"RateLimit-Policy", "header", `type=string,pattern=^"[a-z-]+";q=[0-9]+;w=[0-9]+$`, "The limit that this request counts against: at once (q), and the seconds in which that many come back (w); none where there is no limit"},
+	{"RateLimit", "header", `type=string,pattern=^"[a-z-]+";r=[0-9]+;t=[0-9]+$`, "How many are left (r), and the seconds until all are (t)"},
+	{"Retry-After", "header", "type=string,pattern=^[1-9][0-9]*$,required", "Seconds to wait"},
+	{"WWW-Authenticate", "header", "type=string,required", "Bearer"},
+}

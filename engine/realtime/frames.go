@@ -1,0 +1,66 @@
+package realtime
+
+import "github.com/klatch-chat/klatch/engine"
+
+// These tables list the frames of the core. make docs generates docs/asyncapi.yaml, the tables of
+// docs/websocket.md and the page's types from them and from the frames of features.
+
+// clientFrame is a type of frame that clients send.
+type clientFrame struct {
+	name     string
+	run      command
+	fields   string // those of frame that it uses; ? marks an optional one
+	response any    // on success
+	summary  string
+}
+
+var clientFrames = []clientFrame{
+	{typeHello, (*connection).helloAgain, "token? cursor?", engine.Ready{}, "Opens the session; the first frame, sent once"},
+	{typePost, (*connection).post, "room body nonce? reply_to? data? attachments?", postAck{}, "Posts a message. Acknowledged when it is stored and sent to all"},
+	{typeEdit, (*connection).edit, "id body", ackFrame{}, "Replaces the body of one of the user's messages"},
+	{typeDelete, (*connection).delete, "id", ackFrame{}, "Deletes one of the user's messages or, for moderators, any"},
+	{typeReact, (*connection).react, "id emoji remove?", ackFrame{}, "Adds the user's reaction to a message, or removes it"},
+	{typeJoin, (*connection).join, "room", joinAck{}, "Makes the user a member of a public room"},
+	{typeLeave, (*connection).leave, "room", ackFrame{}, "Ends the membership"},
+	{typeHistory, (*connection).history, "room before? after? around? limit?", historyAck{}, "Requests a page of a room: the newest, or that before, after or around a message"},
+	{typeSearch, (*connection).search, "q after? limit? utc_offset?", searchAck{}, "Finds messages in the user's rooms, newest first; with in:, in any room that they may read"},
+	{typeRead, (*connection).read, "room id", ackFrame{}, "Moves the user's read marker to a message, never backwards"},
+	{typeTyping, (*connection).typing, "room", plainAck{}, "Tells a room that the user is typing. Send it again every few seconds"},
+	{typePresence, (*connection).presence, "status", plainAck{}, "Sets the status that others see for the user of this session"},
+	{typeSignal, (*connection).signal, "room name data?", plainAck{}, "Sends an application's own event to the sessions of a room. It is not stored"},
+	{typePing, (*connection).ping, "", pongFrame{}, "Requests a pong"},
+}
+
+// serverFrame is a type of frame that the server sends, other than ack.
+type serverFrame struct {
+	name    string
+	payload any
+	// Where several frames have one Go type:
+	fields  string // those that this one uses; "" for all
+	summary string // in place of the type's doc comment
+}
+
+var serverFrames = []serverFrame{
+	{name: "ready", payload: engine.Ready{}},
+	{name: typeError, payload: errorFrame{}},
+	{name: typePong, payload: pongFrame{}},
+	{name: "message", payload: engine.MessageNotice{}},
+	{name: "message_edited", payload: engine.MessageEdited{}},
+	{name: "message_deleted", payload: engine.MessageDeleted{}},
+	{name: "reaction", payload: engine.ReactionNotice{}},
+	{name: "room_created", payload: engine.RoomNotice{}, summary: "A room was created with the user in it"},
+	{name: "room_updated", payload: engine.RoomNotice{},
+		summary: "A room has a new name, topic or privacy, or was archived or opened again. In rooms of more than 250 members also a new number of members, once a second"},
+	{name: "room_deleted", payload: engine.RoomDeletedNotice{}},
+	{name: "member_joined", payload: engine.MemberNotice{}, fields: "room user username? display_name? avatar? role? status?",
+		summary: "A user joined a room, or has a new role there. In rooms of more than 250 members only the user's own sessions receive it; the others receive room_updated"},
+	{name: "member_left", payload: engine.MemberNotice{}, fields: "room user by?",
+		summary: "A user left a room, or was removed. In rooms of more than 250 members only the user's own sessions receive it; the others receive room_updated"},
+	{name: "read", payload: engine.ReadNotice{}},
+	{name: "typing", payload: engine.TypingNotice{}},
+	{name: "user_updated", payload: engine.UserNotice{}},
+	{name: "presence", payload: engine.PresenceNotice{}},
+	{name: "signal", payload: engine.SignalNotice{}},
+	{name: "checkpoint", payload: engine.Checkpoint{}},
+	{name: "reset", payload: engine.Reset{}},
+}
