@@ -16,7 +16,7 @@ export function room(more: Partial<Room> = {}): Room {
 
 export function ready(more: Partial<Ready> = {}): Ready {
   const heartbeat = { interval_ms: 25_000, timeout_ms: 20_000 };
-  return { type: "ready", user: me, rooms: [room()], cursor: "c1", resumed: false, heartbeat, ...more };
+  return { type: "ready", user: me, node: "N", rooms: [room()], cursor: "c1", resumed: false, heartbeat, ...more };
 }
 
 export function storeWithRoom(more: Partial<Room> = {}): Store {

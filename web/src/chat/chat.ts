@@ -6,11 +6,11 @@ import type { SignOut, Told } from "../keep/tabs.ts";
 import { isRecent, lastBlocked, lastUser, oweLogout, owesLogout, rememberAnswer } from "../keep/who.ts";
 import { calledOf } from "../store/rooms.ts";
 import { Store } from "../store/store.ts";
-import { api, type Credentials } from "../wire/api.ts";
+import { api } from "../wire/api.ts";
 import { backoff } from "../wire/backoff.ts";
 import { Connection, type Listener, type State } from "../wire/connection.ts";
 import { hasCode, ServerError } from "../wire/errors.ts";
-import type { Message, Notice, Room, User } from "../wire/types.ts";
+import type { Message, Notice, Registration, Room, User } from "../wire/types.ts";
 import { words } from "../words/words.ts";
 import { Missing } from "./missing.ts";
 import { Pager } from "./pager.ts";
@@ -115,7 +115,7 @@ export class Chat implements Listener {
     this.enter((await api.login(username, password)).user);
   }
 
-  async register(c: Credentials): Promise<void> {
+  async register(c: Registration): Promise<void> {
     if (owesLogout()) await this.endSession();
     this.enter((await api.register(c)).user);
   }

@@ -9,7 +9,7 @@ import { Avatar } from "../view/avatar.tsx";
 import { Dialog } from "../view/dialog.tsx";
 import { passwordLink } from "../view/route.ts";
 import { api } from "../wire/api.ts";
-import type { Account } from "../wire/types.ts";
+import type { Account, AccountChange, ServerRole } from "../wire/types.ts";
 import { words } from "../words/parts.ts";
 import { LinkField } from "./linkfield.tsx";
 
@@ -64,7 +64,7 @@ function AccountRow({ account: a, me, changed, error }: AccountRowProps) {
     error.value = "";
     await what().catch((e: unknown) => (error.value = sentence(reasonOf(e))));
   };
-  const change = (c: { role?: string; disabled?: boolean }): void => void tried(async () => changed(await api.changeAccount(a.id, c)));
+  const change = (c: AccountChange): void => void tried(async () => changed(await api.changeAccount(a.id, c)));
   const makeLink = async (): Promise<void> => {
     const { token, expires_at } = await api.passwordLink(a.id);
     link.value = { link: passwordLink(token), until: words.holdsUntil(fullTime(expires_at)) };
@@ -84,7 +84,7 @@ function AccountRow({ account: a, me, changed, error }: AccountRowProps) {
       </div>
       {a.id !== me && (
         <div class="choices">
-          <select aria-label={words.roleOf(name)} value={a.role} onChange={(e) => change({ role: e.currentTarget.value })}>
+          <select aria-label={words.roleOf(name)} value={a.role} onChange={(e) => change({ role: e.currentTarget.value as ServerRole })}>
             <option value="user">{words.serverRoles.user}</option>
             <option value="admin">{words.serverRoles.admin}</option>
           </select>

@@ -13,8 +13,8 @@ import { closeDialog, Confirm, Dialog, openDialog } from "../view/dialog.tsx";
 import { IconButton } from "../view/icon.tsx";
 import { notifying } from "../view/preferences.ts";
 import { goTo, home } from "../view/route.ts";
-import { api, type RoomChange } from "../wire/api.ts";
-import type { Member, Room, RoomRole } from "../wire/types.ts";
+import { api } from "../wire/api.ts";
+import type { Member, Room, RoomChange, RoomRole } from "../wire/types.ts";
 import { words } from "../words/parts.ts";
 import { locale } from "../words/words.ts";
 import { Form, type Values } from "./form.tsx";
@@ -200,7 +200,7 @@ function Person({ chat, room: r, member: m, act }: PersonProps) {
   const may = rights(chat, r);
   const name = shownName(m);
   const own = m.id === chat.store.myId;
-  const lesser = m.room_role === "member" || m.room_role === "";
+  const lesser = m.room_role === "member";
   const setRole = (role: RoomRole): Promise<void> => act(() => api.setRole(r.id, m.id, role));
   return (
     <li>

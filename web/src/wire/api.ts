@@ -1,28 +1,10 @@
 // The calls of REST that the page makes.
 
 import { request } from "./rest.ts";
-import type { Account, List, Member, Message, Page, Reactors, Room, RoomRole, SearchPage, Session, User } from "./types.ts";
-
-export interface Credentials {
-  username: string;
-  password: string;
-  display_name?: string;
-  invite?: string;
-}
-
-/** What is absent stays. */
-export interface ProfileChange {
-  display_name?: string;
-  password?: string;
-  current_password?: string;
-}
-
-/** What is absent stays. */
-export interface RoomChange {
-  title?: string;
-  topic?: string;
-  private?: boolean;
-}
+import type {
+  Account, AccountChange, BlockList, List, MadeInvitation, Me, Member, Message, NewRoom, Page, PasswordLink, ProfileChange, Reactors, Registration,
+  Room, RoomChange, RoomRole, SearchPage, Session, SignedIn, User,
+} from "./types.ts";
 
 /** Which page of a room's messages. */
 export type Place = { kind: "newest" } | { kind: "before" | "after" | "around"; id: string };
@@ -47,22 +29,22 @@ async function all<T>(path: string, pages: number): Promise<T[]> {
 }
 
 export const api = {
-  register: (c: Credentials) => request<{ user: User }>("POST", "/register", c),
-  login: (username: string, password: string) => request<{ user: User }>("POST", "/login", { username, password }),
+  register: (c: Registration) => request<SignedIn>("POST", "/register", c),
+  login: (username: string, password: string) => request<SignedIn>("POST", "/login", { username, password }),
   logout: () => request<void>("POST", "/logout"),
   me: () => request<User>("GET", "/me"),
-  changeMe: (c: ProfileChange) => request<User>("PATCH", "/me", c),
+  changeMe: (c: ProfileChange) => request<Me>("PATCH", "/me", c),
   setPicture: (picture: Blob | null) => request<User>(picture ? "PUT" : "DELETE", "/me/avatar", picture ?? undefined),
   sessions: () => request<List<Session>>("GET", "/me/sessions"),
   endSession: (id: string) => request<void>("DELETE", `/me/sessions/${seg(id)}`),
   endOtherSessions: () => request<void>("DELETE", "/me/sessions"),
-  invite: (admin: boolean, uses: number) => request<{ invite: string; expires_at: string }>("POST", "/admin/invites", { admin, uses }),
-  setPassword: (token: string, password: string) => request<{ user: User }>("POST", "/password", { token, password }),
+  invite: (admin: boolean, uses: number) => request<MadeInvitation>("POST", "/admin/invites", { admin, uses }),
+  setPassword: (token: string, password: string) => request<SignedIn>("POST", "/password", { token, password }),
   accounts: (search: string) => request<List<Account>>("GET", `/admin/users?limit=50${search && `&search=${seg(search)}`}`),
-  changeAccount: (id: string, c: { role?: string; disabled?: boolean }) => request<Account>("PATCH", `/admin/users/${seg(id)}`, c),
-  passwordLink: (id: string) => request<{ token: string; expires_at: string }>("POST", `/admin/users/${seg(id)}/password-link`),
+  changeAccount: (id: string, c: AccountChange) => request<Account>("PATCH", `/admin/users/${seg(id)}`, c),
+  passwordLink: (id: string) => request<PasswordLink>("POST", `/admin/users/${seg(id)}/password-link`),
   setDefaultRoom: (id: string, on: boolean) => request<Room>("PATCH", `/admin${roomPath(id)}`, { default: on }),
-  blocks: () => request<{ users: User[] }>("GET", "/me/blocks"),
+  blocks: () => request<BlockList>("GET", "/me/blocks"),
   block: (user: string, on: boolean) => request<void>(on ? "PUT" : "DELETE", `/me/blocks/${seg(user)}`),
   user: (id: string) => request<User>("GET", `/users/${seg(id)}`),
 
@@ -72,7 +54,7 @@ export const api = {
 
   publicRooms: () => all<Room>("/rooms?filter=public&limit=200", 5),
   room: (id: string) => request<Room>("GET", roomPath(id)),
-  createRoom: (r: { title: string; topic: string; private: boolean }) => request<Room>("POST", "/rooms", r),
+  createRoom: (r: NewRoom) => request<Room>("POST", "/rooms", r),
   changeRoom: (id: string, c: RoomChange) => request<Room>("PATCH", roomPath(id), c),
   setRoomPicture: (id: string, picture: Blob | null) => request<Room>(picture ? "PUT" : "DELETE", `${roomPath(id)}/avatar`, picture ?? undefined),
   deleteRoom: (id: string) => request<void>("DELETE", roomPath(id)),

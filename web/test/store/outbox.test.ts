@@ -12,7 +12,7 @@ function make() {
   const server: { refuse: Refusal | null; hold: Promise<void> | null } = { refuse: null, hold: null };
   const ways = {
     request: async (f: Frame): Promise<Ack> => {
-      sent.push(f.type === "post" ? f.nonce : f.type);
+      sent.push(f.type === "post" ? (f.nonce ?? "no nonce") : f.type);
       await server.hold;
       if (server.refuse) throw server.refuse;
       return { id: "01", at: "now" };

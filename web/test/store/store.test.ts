@@ -113,7 +113,7 @@ test("leaving by another window removes the room; others leaving does not", () =
 
 test("a direct room is called by who is in it, and takes their new names", () => {
   const s = storeWithRoom({ direct: true, name: "" });
-  const bob = { id: "B", username: "bob", display_name: "Bob", role: "user", bot: false };
+  const bob = { id: "B", username: "bob", display_name: "Bob", role: "user", bot: false } as const;
   s.people.setMembers("R", [{ ...me, room_role: "member" }, { ...bob, room_role: "member" }]);
   expect(s.titleOf(s.rooms.peek("R")!)).toBe("Bob");
   s.apply({ type: "user_updated", ...bob, display_name: "Robert" });

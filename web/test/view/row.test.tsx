@@ -78,7 +78,7 @@ test("an own post is drawn when it is written and when it is stored, in the same
 });
 
 test("a new name draws the rows that show it", async () => {
-  const renamed = { id: "OTHER", username: "bob", display_name: "Robert", role: "user", bot: false };
+  const renamed = { id: "OTHER", username: "bob", display_name: "Robert", role: "user", bot: false } as const;
   expect(await draws(() => chat.notice({ type: "user_updated", ...renamed }))).toBe(3);
   expect(root.querySelector(".meta strong")?.textContent).toBe("Robert");
 });
