@@ -32,6 +32,7 @@ import (
 //
 // # Not guaranteed
 //
+// Takeover from a live node whose handler hangs: give it a timeout, and watch ConsumerStats.Lag.
 // Order between origins. Events between two first registrations on nodes that could not reach each
 // other: the later start may win. That an import stays silent if its node then joins a running
 // cluster which lacks the events: they are new there.

@@ -134,11 +134,11 @@ func (c *consumer) register() bool {
 // has written since Consume was called is not part of it.
 func (c *consumer) storeStart() error {
 	e := c.engine
-	start := maps.Collect(e.Position().With(e.Writer(), 0).With(c.writer, c.written).All())
-	return c.write(len(start), func(b *batch) error {
+	return c.write(0, func(b *batch) error {
 		if _, found, err := consumerRecords.get(b.tx, ID{}, c.Name); found || err != nil {
 			return err
 		}
+		start := maps.Collect(e.store.Position().With(e.Writer(), 0).With(c.writer, c.written).All())
 		if err := c.advance(b, start); err != nil {
 			return err
 		}
