@@ -2,6 +2,7 @@ package klatch_test
 
 import (
 	"context"
+	"database/sql"
 	"log"
 	"net/http"
 	"os"
@@ -71,6 +72,21 @@ func ExampleReject() {
 		}
 		m.Body = cardNumber.ReplaceAllString(m.Body, "[removed]")
 		return nil
+	}
+}
+
+func ExampleChat_AfterEvent() {
+	var chat *klatch.Chat // from Open
+	var db *sql.DB
+	err := chat.AfterEvent("archive", func(ctx context.Context, e klatch.Event) error {
+		if e.Type != klatch.MessagePosted {
+			return nil
+		}
+		_, err := db.ExecContext(ctx, "INSERT INTO archive VALUES ($1, $2, $3) ON CONFLICT DO NOTHING", e.ID, e.User.ExternalID, e.Message.Body)
+		return err
+	})
+	if err != nil {
+		log.Fatal(err)
 	}
 }
 

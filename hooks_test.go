@@ -78,16 +78,16 @@ func TestBeforePostHarmsOnlyItsRequest(t *testing.T) {
 		}
 		return nil
 	}})
-	c, results := s.dial("ann"), make(chan error, 4)
+	if r := s.do("bob", "POST", "/rooms/tea/messages", `{"body":"error"}`, http.StatusInternalServerError); strings.Contains(r.body, "secret") {
+		t.Errorf("the client sees the hook's error: %s", r.body)
+	}
+	c, bob, results := s.dial("ann"), s.dial("bob"), make(chan error, 4)
 	for _, body := range []string{"slow", "panic", "second", "third"} {
 		check(t, c.PostAsync(client.Post{Room: "tea", Body: body}, func(_ client.Posted, err error) { results <- err }))
 	}
 	<-entered
-	_, err := s.dial("bob").Post(t.Context(), client.Post{Room: "tea", Body: "meanwhile"})
+	_, err := bob.Post(t.Context(), client.Post{Room: "tea", Body: "meanwhile"})
 	check(t, err)
-	if r := s.do("bob", "POST", "/rooms/tea/messages", `{"body":"error"}`, http.StatusInternalServerError); strings.Contains(r.body, "secret") {
-		t.Errorf("the client sees the hook's error: %s", r.body)
-	}
 	close(proceed)
 	if err := errors.Join(<-results, <-results, <-results, <-results); fmt.Sprint(err) != "internal: the BeforePost hook failed" {
 		t.Errorf("the posts ended with %v", err)

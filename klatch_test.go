@@ -56,15 +56,15 @@ func TestBadConfig(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "file")
 	check(t, os.WriteFile(file, []byte("tls-cert: a.pem\n"), 0o600))
 	for want, c := range map[string]klatch.Config{
-		`"max-upload"`:            {Settings: map[string]string{"max-uplod": "1MiB"}},
-		"rate-limit":              {Settings: map[string]string{"rate-limit": "fast"}},
-		"addr has no effect":      {Settings: map[string]string{"addr": ":8080"}},
-		"tls-cert has no effect":  {Settings: map[string]string{"config": file}},
-		"write /chat":             {BasePath: "chat"},
-		"Config.BasePath and":     {BasePath: "/a", Settings: map[string]string{"base-path": "/b"}},
-		"is a file":               {Data: file},
-		"needs a cluster":         {Settings: map[string]string{"write-concern": "majority"}},
-		"not the address of a pa": {PublicURL: "example.org"},
+		`"max-upload"`:           {Settings: map[string]string{"max-uplod": "1MiB"}},
+		"rate-limit":             {Settings: map[string]string{"rate-limit": "fast"}},
+		"addr has no effect":     {Settings: map[string]string{"addr": ":8080"}},
+		"tls-cert has no effect": {Settings: map[string]string{"config": file}},
+		"such as /chat":          {BasePath: "chat"},
+		"Config.BasePath and":    {BasePath: "/a", Settings: map[string]string{"base-path": "/b"}},
+		"is a file":              {Data: file},
+		"needs a cluster":        {Settings: map[string]string{"write-concern": "majority"}},
+		"public-url":             {PublicURL: "example.org"},
 	} {
 		if c.Data == "" {
 			c.Data = t.TempDir()
@@ -253,8 +253,20 @@ func TestCluster(t *testing.T) {
 			time.Sleep(10 * time.Millisecond)
 		}
 	}
+	events := make(chan klatch.Event, 100)
+	for _, s := range []*site{a, b} {
+		check(t, s.chat.AfterEvent("posts", func(_ context.Context, e klatch.Event) error {
+			if e.Type == klatch.MessagePosted {
+				events <- e
+			}
+			return nil
+		}))
+	}
 	position := b.do("ann", "POST", "/rooms/tea/messages", `{"body":"from b"}`, http.StatusCreated).Header.Get("Klatch-Position")
 	send(t, "GET", a.url+"/api/v1/rooms/tea/messages", "", "X-User", "ann", "Klatch-After", position).want(t, http.StatusOK, "from b")
+	if e := <-events; e.Message.Body != "from b" {
+		t.Errorf("the hook got %+v", e)
+	}
 
 	created := send(t, "POST", a.url+"/api/v1/uploads", "", "X-User", "ann", "Tus-Resumable", "1.0.0", "Upload-Length", "4").want(t, http.StatusCreated)
 	upload := b.url + "/api/v1/uploads/" + filepath.Base(created.Header.Get("Location"))
