@@ -78,6 +78,9 @@ func (h *hub) moveMarkerLocked(from *Session, n ReadNotice, in *Room) (done, mov
 		p = m.findLocked(n.Room, n.User)
 	}
 	if p.id.Compare(n.ID) >= 0 {
+		if own && !p.own { // the client repeats it, perhaps because the peer has died
+			p.own, p.due = true, m.tick+markerDelay
+		}
 		return true, false
 	}
 	switch {

@@ -329,6 +329,14 @@ func TestMarkersOfAPeerExpire(t *testing.T) {
 	s.wantUnread(s.bob, s.m[0], 2)
 }
 
+func TestMarkersOfAPeerAreStoredIfTheClientRepeatsThem(t *testing.T) {
+	s := newMarkerScene(openNode(t))
+	s.PeerNotice(&engine.ReadNotice{Type: "read", Room: s.lobby, User: s.bob.User, ID: s.m[1].ID})
+	s.markRead(s.bob, s.m[1])
+	s.TickMarkers(2 * engine.MarkerDelay)
+	s.wantUnread(s.bob, s.m[1], 1)
+}
+
 // discard is a connection that has opted out, and drops its frames.
 type discard struct{ optedOut }
 
