@@ -17,21 +17,9 @@ import (
 func opsHandler(metrics prometheus.Gatherer) http.Handler {
 	mux := http.NewServeMux()
 	mux.Handle("GET /metrics", promhttp.HandlerFor(metrics, promhttp.HandlerOpts{}))
-	mux.HandleFunc("/debug/pprof/", serveProfile)
+	mux.HandleFunc(profilePath, serveProfile)
 	mux.HandleFunc("/debug/pprof/cmdline", showCommandLine)
 	return mux
-}
-
-// serveProfile uses the handlers of net/http/pprof if the program has them, as package cli does.
-// This package must not import it: that would publish the profiles on http.DefaultServeMux of
-// every program that embeds klatch.
-func serveProfile(w http.ResponseWriter, r *http.Request) {
-	get := &http.Request{Method: http.MethodGet, URL: r.URL} // it registers only GET, but symbol accepts POST
-	if h, pattern := http.DefaultServeMux.Handler(get); strings.Contains(pattern, "/debug/pprof/") {
-		h.ServeHTTP(w, r)
-		return
-	}
-	http.Error(w, `this program has no profiles: add import _ "net/http/pprof"`, http.StatusNotFound)
 }
 
 // showCommandLine is pprof.Cmdline without secrets.
