@@ -202,7 +202,7 @@ func (c *Client) detach(l *link, end *CloseError) {
 
 func disconnected(end *CloseError) error {
 	if end.Code == closeTooLarge {
-		return &Error{Code: "too_large", Message: "the server takes no frame of this size"}
+		return &Error{Code: "too_large", Message: "the frame is larger than the server accepts"}
 	}
 	return ErrDisconnected
 }

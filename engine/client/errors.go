@@ -82,7 +82,7 @@ var (
 	ErrDisconnected = errors.New("klatch: the connection ended before the answer came")
 	ErrTooMany      = errors.New("klatch: too many calls wait for an answer")
 
-	errSilent = errors.New("the server has been silent for too long")
+	errSilent = errors.New("heartbeat timeout: the server has sent nothing")
 	errBehind = errors.New("OnEvent fell too far behind, so the client resumes from its last checkpoint")
 )
 
