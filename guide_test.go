@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/klatch-chat/klatch/cli/control"
+	"github.com/klatch-chat/klatch/internal/testenv"
 )
 
 const guideProgram = "docs/examples/embed/main.go"
@@ -60,9 +61,7 @@ func TestGuideProgram(t *testing.T) {
 	binary, main, port := filepath.Join(dir, "program"), filepath.Join(dir, "main.go"), filepath.Join(dir, "port.go")
 	check(t, os.WriteFile(main, []byte(strings.Replace(readText(t, guideProgram), "http.ListenAndServe", "serveOnAnyPort", 1)), 0o600))
 	check(t, os.WriteFile(port, []byte(anyPort), 0o600))
-	if out, err := exec.Command("go", "build", "-ldflags=-s -w", "-o", binary, main, port).CombinedOutput(); err != nil {
-		t.Fatalf("%v: %s", err, out)
-	}
+	check(t, testenv.Build(binary, ".", main, port))
 	program := exec.CommandContext(t.Context(), binary)
 	program.Dir, program.Stderr = dir, t.Output()
 	out, err := program.StdoutPipe()

@@ -5,14 +5,13 @@ import (
 	"testing"
 
 	"go.uber.org/goleak"
+
+	"github.com/klatch-chat/klatch/internal/testenv"
 )
 
 func TestMain(m *testing.M) {
 	goleak.VerifyTestMain(m, goleak.Cleanup(func(code int) {
-		_ = os.RemoveAll(RemoveAtEnd)
+		testenv.Cleanup()
 		os.Exit(code)
 	}))
 }
-
-// RemoveAtEnd is a directory that tests share; empty if there is none.
-var RemoveAtEnd string

@@ -2,17 +2,14 @@ package cli_test
 
 import (
 	"context"
-	"fmt"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"strings"
-	"sync"
 	"testing"
 	"time"
 
 	"github.com/klatch-chat/klatch/bench"
-	"github.com/klatch-chat/klatch/cli"
+	"github.com/klatch-chat/klatch/internal/testenv"
 )
 
 // server is a server in a process of its own.
@@ -22,30 +19,11 @@ type server struct {
 	server *bench.Server
 }
 
-// program builds klatch once, with the flags of the Dockerfile, so that all tests share
-// the compiled packages.
-var program = sync.OnceValues(func() (binary string, err error) {
-	if cli.RemoveAtEnd, err = os.MkdirTemp("", "klatch-cli-"); err != nil {
-		return "", err
-	}
-	binary = filepath.Join(cli.RemoveAtEnd, "klatch")
-	build := exec.Command("go", "build", "-trimpath", "-o", binary, "github.com/klatch-chat/klatch/cli/klatch")
-	build.Env = append(os.Environ(), "CGO_ENABLED=0")
-	if out, err := build.CombinedOutput(); err != nil {
-		return "", fmt.Errorf("build: %w\n%s", err, out)
-	}
-	return binary, nil
-})
-
 // newServer returns a server that has not started.
 func newServer(t *testing.T) *server {
 	t.Helper()
-	binary, err := program()
-	if err != nil {
-		t.Fatal(err)
-	}
 	return &server{t: t, config: bench.ServerConfig{
-		Binary: binary, Data: filepath.Join(t.TempDir(), "data"), Secret: []byte(strings.Repeat("s", 32)), Stderr: os.Stderr, Args: []string{"--log-level", "error"},
+		Binary: testenv.Klatch(t), Data: filepath.Join(t.TempDir(), "data"), Secret: []byte(strings.Repeat("s", 32)), Stderr: os.Stderr, Args: []string{"--log-level", "error"},
 	}}
 }
 

@@ -50,6 +50,7 @@ func TestClockAhead(t *testing.T) {
 // TestClockSetBack: a node that ends without a word and returns with its clock set back is
 // linked again, once its previous run counts as dead.
 func TestClockSetBack(t *testing.T) {
+	t.Parallel()
 	a := openNode(t, vfs.NewMem(), engine.DurableOne)
 	b := openNode(t, vfs.NewMem(), engine.DurableOne, a)
 	eventually(t, "linked", linked(a, b))

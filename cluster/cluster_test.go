@@ -118,6 +118,7 @@ func TestI2LostTail(t *testing.T) {
 
 // TestI5Forwarding: a node that the origin cannot reach gets its events through another.
 func TestI5Forwarding(t *testing.T) {
+	t.Parallel()
 	a := openNode(t, vfs.NewMem(), engine.DurableOne)
 	b := openNode(t, vfs.NewMem(), engine.DurableOne, a)
 	ann := a.user("ann")
@@ -157,6 +158,7 @@ func openNodeSeeded(t *testing.T, fs vfs.FS, join *node) *node {
 }
 
 func TestSameIdentityIsRefused(t *testing.T) {
+	t.Parallel()
 	disk := vfs.NewCrashableMem()
 	a := openNode(t, disk, engine.DurableOne)
 	said := &saying{words: errSelf.Error()}
@@ -185,6 +187,7 @@ func (s *saying) Write(b []byte) (int, error) {
 func (s *saying) heard() bool { return s.found.Load() }
 
 func TestMajorityIsRefusedAlone(t *testing.T) {
+	t.Parallel()
 	a := openNode(t, vfs.NewMem(), engine.DurableMajority)
 	b := openNode(t, vfs.NewMem(), engine.DurableMajority, a)
 	eventually(t, "linked", linked(a, b))

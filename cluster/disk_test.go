@@ -114,6 +114,7 @@ func (d smallDisk) GetDiskUsage(string) (vfs.DiskUsage, error) {
 // TestFullDiskLeavesTraffic: a node whose disk is full sends people to the other node, and
 // is ready again by itself. If nobody takes writes, both serve those who read.
 func TestFullDiskLeavesTraffic(t *testing.T) {
+	t.Parallel()
 	disks := []smallDisk{{vfs.NewMem(), new(atomic.Uint64)}, {vfs.NewMem(), new(atomic.Uint64)}}
 	set := func(first, second uint64) { disks[0].free.Store(first); disks[1].free.Store(second) }
 	const full, ample = 1 << 20, 1 << 39

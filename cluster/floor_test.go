@@ -97,6 +97,7 @@ func TestGoneNodes(t *testing.T) {
 // TestReleasedNodeJoins: while a node is linked that knows no floors, cursors are such that it
 // reads them.
 func TestReleasedNodeJoins(t *testing.T) {
+	t.Parallel()
 	n := openNode(t, vfs.NewMem(), engine.DurableOne)
 	apply(t, n, written(t, n, 100, 1))
 	eventually(t, "short cursors", short(n))

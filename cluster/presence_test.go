@@ -67,6 +67,7 @@ func (n *node) connect(who *engine.Identity) (*engine.Session, *ear) {
 }
 
 func TestPresenceOverNodes(t *testing.T) {
+	t.Parallel()
 	a := openNode(t, vfs.NewMem(), engine.DurableOne)
 	b := openNode(t, vfs.NewMem(), engine.DurableOne, a)
 	eventually(t, "linked", linked(a, b))
@@ -157,6 +158,7 @@ func TestI6Relays(t *testing.T) {
 
 // TestI5ThroughAnother: two nodes that cannot link have each other's events through a third.
 func TestI5ThroughAnother(t *testing.T) {
+	t.Parallel()
 	var mu sync.Mutex
 	apart := map[engine.Origin]bool{}
 	open := func(joins ...*node) *node {

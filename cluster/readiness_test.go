@@ -12,6 +12,7 @@ import (
 
 // A node that lacks files serves requests but is not ready, and its peers see how many it lacks.
 func TestMissingFilesDelayReadiness(t *testing.T) {
+	t.Parallel()
 	var missing atomic.Int64
 	missing.Store(3)
 	a := openNode(t, vfs.NewMem(), engine.DurableOne)

@@ -40,6 +40,7 @@ func restored(t *testing.T, b []byte) (vfs.FS, engine.Origin) {
 // backup, while the others write. What it had written after the backup comes from
 // them, it writes on under a name of its own, and all three end up alike to the byte.
 func TestI2RestoredNode(t *testing.T) {
+	t.Parallel()
 	a := openNode(t, vfs.NewMem(), engine.DurableOne)
 	b := openNode(t, vfs.NewMem(), engine.DurableOne, a)
 	c := openNode(t, vfs.NewMem(), engine.DurableOne, b)

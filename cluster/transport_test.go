@@ -342,8 +342,9 @@ func TestGossipLog(t *testing.T) {
 			t.Errorf("%q did not become %q in\n%s", line, want, j)
 		}
 	}
+	long := []byte("[WARN] memberlist: " + strings.Repeat("x", 10_000))
 	for range 100_000 {
-		fmt.Fprint(g, "[WARN] memberlist: "+strings.Repeat("x", 10_000))
+		_, _ = g.Write(long)
 	}
 	if n := strings.Count(j.String(), "\n"); n != gossipLogBurst {
 		t.Errorf("%d lines", n)

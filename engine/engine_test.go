@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/testenv"
 )
 
 var bg = context.Background()
@@ -322,7 +323,7 @@ func TestPresenceTellsEveryEnd(t *testing.T) {
 	n.room("general", ann, bob)
 	b := n.connect(bob, "")
 	told := 0
-	for i := range 1000 {
+	for i := range testenv.Rounds(100, 1000) {
 		a := n.connect(ann, "")
 		n.TellPresence()
 		if err := a.session.SetStatus(engine.Busy); err != nil {

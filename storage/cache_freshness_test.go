@@ -20,7 +20,7 @@ import (
 func TestFreshness(t *testing.T) {
 	sequential(t)
 	var seen tally
-	for i := range max(*histories/5, 4) {
+	for i := range max(*histories/5, 10) {
 		if s := *firstSeed + uint64(i); !t.Run(fmt.Sprint(s), func(t *testing.T) { seen.add(followHistory(t, s)) }) {
 			return
 		}

@@ -345,7 +345,7 @@ func (p *patient) asWithout(r RebuildReport) {
 func TestDamageFlippedBits(t *testing.T) {
 	sequential(t)
 	size := int64(0)
-	for i := range int64(flips) {
+	for i := int64(0); i < flips; i += int64(slow) {
 		t.Run(fmt.Sprint(i), func(t *testing.T) {
 			p := newPatient(t, vfs.NewMem(), "data")
 			table := p.largestTable()

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/testenv"
 )
 
 var million = flag.Int("storage.million", 20_000, "messages in the store of TestCheckRate; its ratio is held from 1000000")
@@ -132,6 +133,7 @@ func fillCrowd(t testing.TB, s *Store, messages int) {
 // TestCheckRate holds the claim that a check is no slower than a quarter of a bare scan
 // of the same store. Both read what is on the disk, and no cache of the other's.
 func TestCheckRate(t *testing.T) {
+	testenv.Long(t, "a measurement")
 	sequential(t)
 	dir := t.TempDir()
 	s, err := Open(dir, Options{})

@@ -10,6 +10,8 @@ import (
 	"testing"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
+
+	"github.com/klatch-chat/klatch/internal/testenv"
 )
 
 var flipRounds = flag.Int("storage.flips", 1, "how many bytes TestFlippedBytes damages in each kind of file of each store")
@@ -44,7 +46,8 @@ func kindsOfFiles(t *testing.T, disk vfs.FS) map[string][]string {
 func TestFlippedBytes(t *testing.T) {
 	sequential(t)
 	outcomes := map[string]int{}
-	for _, a := range agedStores(t) {
+	stores := agedStores(t)
+	for _, a := range stores[:testenv.Rounds(1, len(stores))] {
 		kinds := kindsOfFiles(t, a.disk)
 		for kind, files := range kinds {
 			rng := rand.New(rand.NewPCG(uint64(len(a.name)), uint64(len(kind))))

@@ -10,6 +10,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/testenv"
 	"github.com/klatch-chat/klatch/storage/portable"
 )
 
@@ -90,6 +91,7 @@ func TestImportNamesTheLine(t *testing.T) {
 
 // A nonce that stands for too many messages is refused with its line, before it costs more than they are worth.
 func TestImportRefusesCrowdedNonce(t *testing.T) {
+	testenv.Long(t, "thousands of posts with one nonce")
 	sequential(t)
 	a := openMem(t, vfs.NewMem())
 	defer a.Close()

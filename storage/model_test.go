@@ -1,6 +1,7 @@
 package storage
 
 import (
+	"cmp"
 	"bytes"
 	"errors"
 	"flag"
@@ -16,12 +17,24 @@ import (
 )
 
 var (
-	histories = flag.Int("storage.histories", defaultHistories, "how many random histories the model test runs")
-	rounds    = flag.Int("storage.rounds", defaultRounds, "how many rounds each crash test runs")
+	histories = flag.Int("storage.histories", 0, "how many random histories the model test runs; 0: the default")
+	rounds    = flag.Int("storage.rounds", 0, "how many rounds each crash test runs; 0: the default")
 	firstSeed = flag.Uint64("storage.seed", 0, "the first history's seed")
 )
 
-func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
+func TestMain(m *testing.M) {
+	flag.Parse()
+	defaultHistories, defaultRounds := 200, 60
+	if raceDetector || testing.Short() {
+		defaultHistories, defaultRounds, slow = 5, 8, 5
+	}
+	*histories, *rounds = cmp.Or(*histories, defaultHistories), cmp.Or(*rounds, defaultRounds)
+	goleak.VerifyTestMain(m)
+}
+
+// slow divides the work of the long tests under -short, and under the race detector, which
+// makes everything about ten times slower.
+var slow = 1
 
 func openMem(t testing.TB, fs vfs.FS) *Store {
 	t.Helper()

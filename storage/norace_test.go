@@ -4,10 +4,6 @@ package storage
 
 import "testing"
 
-const (
-	slow             = 1
-	defaultHistories = 200
-	defaultRounds    = 60
-)
+const raceDetector = false
 
 func sequential(*testing.T) {}

@@ -29,7 +29,7 @@ func TestRebuildCrash(t *testing.T) {
 	_, _, total := rebuildCrashing(t, 0)
 	points, news := 0, 0
 	for n := int64(1); n <= total; n++ {
-		if n < total-40 && n%8 != 0 || n%slow != 0 {
+		if n < total-40 && n%8 != 0 || n%int64(slow) != 0 {
 			continue
 		}
 		points++
@@ -94,7 +94,7 @@ func rebuildCrashing(t *testing.T, n int64) (p *patient, damaged string, writes 
 func TestRebuildDiskErrors(t *testing.T) {
 	sequential(t)
 	failures := 0
-	for n := int64(1); ; n += 1 + n/20*slow {
+	for n := int64(1); ; n += 1 + n/20*int64(slow) {
 		reached := false
 		for _, ever := range []bool{false, true} {
 			ops, err := rebuildFailing(t, n, ever)

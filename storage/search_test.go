@@ -12,6 +12,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/testenv"
 	"github.com/klatch-chat/klatch/storage/search"
 )
 
@@ -182,7 +183,7 @@ func (w *searchWorld) search(q engine.SearchQuery) (found []engine.ID) {
 func TestSearchModel(t *testing.T) {
 	sequential(t)
 	results := 0
-	for seed := range uint64(5) {
+	for seed := range uint64(testenv.Rounds(2, 5)) {
 		w := newSearchWorld(t, seed)
 		for range 25 {
 			for range w.rng.IntN(8) {

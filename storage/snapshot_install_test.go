@@ -109,7 +109,7 @@ func TestInstallCrash(t *testing.T) {
 	for number := range uint64(2) {
 		i := newInstallation(t, number)
 		points, news, again := 0, 0, 0
-		for n := int64(1); ; n += slow {
+		for n := int64(1); ; n += int64(slow) {
 			cfg := vfs.CrashCloneCfg{UnsyncedDataPercent: []int{0, 40, 100}[n%3], RNG: rand.New(rand.NewPCG(number, uint64(n)))}
 			mem := vfs.NewCrashableMem()
 			fs, clone, armed := crashAt(mem, n, cfg)
@@ -181,7 +181,7 @@ func TestInstallDiskErrors(t *testing.T) {
 	sequential(t)
 	i := newInstallation(t, 5)
 	failures, tripped := 0, 0
-	for n := int64(1); ; n += slow {
+	for n := int64(1); ; n += int64(slow) {
 		reached := false
 		for _, ever := range []bool{false, true} {
 			mem := vfs.NewCrashableMem()

@@ -114,7 +114,7 @@ func TestUnknownCrash(t *testing.T) {
 	}
 	s.Close()
 	var want string
-	for n := int64(1); ; n += slow {
+	for n := int64(1); ; n += int64(slow) {
 		cfg := vfs.CrashCloneCfg{UnsyncedDataPercent: []int{0, 40, 100}[n%3], RNG: rand.New(rand.NewPCG(1, uint64(n)))}
 		fs, clone, armed := crashAt(mem.CrashClone(vfs.CrashCloneCfg{}), n, cfg)
 		armed.Store(true)

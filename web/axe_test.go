@@ -5,6 +5,7 @@ import (
 	"os"
 	"testing"
 
+	"github.com/klatch-chat/klatch/internal/testenv"
 	"github.com/klatch-chat/klatch/web/browsertest"
 )
 
@@ -64,9 +65,7 @@ func (w *window) violations(rules string) []violation {
 // TestAccessible looks at every face of the page with axe-core.
 func TestAccessible(t *testing.T) {
 	t.Parallel()
-	if _, err := os.Stat(axe); err != nil {
-		t.Skip("there is no axe-core: npm ci in web brings it")
-	}
+	testenv.Tool(t, axe)
 	n := startNode(t)
 	ada := openWindow(t, "ada", n.setupLink(t))
 	ada.Until("see the form", `document.querySelector("main h1")`)

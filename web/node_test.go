@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/klatch-chat/klatch/internal/testenv"
 	"github.com/klatch-chat/klatch/web/browsertest"
 )
 
@@ -50,6 +51,7 @@ func startCluster(t *testing.T, size int) []*node {
 
 func newNode(t *testing.T) *node {
 	t.Helper()
+	browsertest.Need(t)
 	n := &node{data: t.TempDir(), addr: "127.0.0.1:0", setup: make(chan string, 1)}
 	t.Cleanup(func() { n.kill(t) })
 	return n
@@ -73,12 +75,8 @@ func (n *node) start(t *testing.T) {
 
 func (n *node) launch(t *testing.T) (said string, ok bool) {
 	t.Helper()
-	path, err := klatch()
-	if err != nil {
-		t.Fatal(err)
-	}
 	var log bytes.Buffer
-	n.cmd = exec.Command(path, n.args()...)
+	n.cmd = exec.Command(testenv.Klatch(t), n.args()...)
 	n.cmd.Stderr = &log
 	out, err := n.cmd.StdoutPipe()
 	if err != nil {

@@ -11,6 +11,7 @@ import (
 
 	"github.com/chromedp/chromedp"
 
+	"github.com/klatch-chat/klatch/internal/testenv"
 	"github.com/klatch-chat/klatch/web/browsertest"
 )
 
@@ -18,12 +19,8 @@ import (
 // English has, read from right to left (test/words/pseudo.ts).
 func pseudoBuild(t *testing.T) map[string][]byte {
 	t.Helper()
-	if _, err := exec.LookPath("node"); err != nil {
-		t.Skip("there is no node, so the page cannot be built with other words")
-	}
-	if _, err := os.Stat("node_modules"); err != nil {
-		t.Skip("there are no node_modules, so the page cannot be built with other words")
-	}
+	testenv.Tool(t, "node")
+	testenv.Tool(t, "./node_modules")
 	dir := filepath.Join(t.TempDir(), "dist")
 	if out, err := exec.Command("node", "build.mjs", "--words", "test/words/pseudo.ts", dir).CombinedOutput(); err != nil {
 		t.Fatalf("building the page: %v\n%s", err, out)

@@ -5,11 +5,12 @@ import (
 	"math"
 	"net/http"
 	"net/http/httptest"
-	"os/exec"
 	"slices"
 	"sync/atomic"
 	"testing"
 	"time"
+
+	"github.com/klatch-chat/klatch/internal/testenv"
 )
 
 // What wrk 4.1.0 writes, word for word.
@@ -80,9 +81,7 @@ func TestWrkArguments(t *testing.T) {
 
 // What wrk calls refused decides whether a measurement counts: 304 is an answer, 400 is not.
 func TestWrkCounts(t *testing.T) {
-	if _, err := exec.LookPath("wrk"); err != nil {
-		t.Skip("wrk is not installed")
-	}
+	testenv.Tool(t, "wrk")
 	for status, refused := range map[int]bool{http.StatusNotModified: false, http.StatusBadRequest: true} {
 		var asked atomic.Uint64
 		s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {

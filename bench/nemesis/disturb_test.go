@@ -7,11 +7,14 @@ import (
 	"net/http"
 	"testing"
 	"time"
+
+	"github.com/klatch-chat/klatch/internal/testenv"
 )
 
 // The disturbances are what they say: a node whose disk only seemed full would
 // prove nothing.
 func TestDisturbances(t *testing.T) {
+	testenv.Long(t, "builds another binary")
 	c := Config{Binary: klatch(t), Dir: t.TempDir(), Network: Proxy, Nodes: 1}
 	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
 	defer cancel()

@@ -9,6 +9,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/klatch-chat/klatch/internal/testenv"
 )
 
 var (
@@ -29,6 +31,7 @@ var (
 // I1 to I8: real processes, real faults, and a checker that believes nothing
 // but what clients were told.
 func TestNemesis(t *testing.T) {
+	testenv.Long(t, "half a minute of faults in real time")
 	ctx, stop := signal.NotifyContext(t.Context(), os.Interrupt)
 	defer stop()
 	binary := klatch(t)

@@ -21,6 +21,8 @@ import (
 	"time"
 
 	"github.com/miekg/dns"
+
+	"github.com/klatch-chat/klatch/internal/testenv"
 )
 
 // acmeDomain is a name that only the test's resolver knows.
@@ -40,10 +42,8 @@ func newAuthority(t *testing.T, nodePort int) *authority {
 	t.Helper()
 	dir := t.TempDir()
 	binary := filepath.Join(dir, "pebble")
-	build := exec.Command("go", "build", "-trimpath", "-o", binary, "github.com/letsencrypt/pebble/v2/cmd/pebble")
-	build.Env = append(os.Environ(), "CGO_ENABLED=0") // shares compiled packages with the other tests
-	if out, err := build.CombinedOutput(); err != nil {
-		t.Fatalf("build Pebble: %v\n%s", err, out)
+	if err := testenv.Build(binary, ".", "github.com/letsencrypt/pebble/v2/cmd/pebble"); err != nil {
+		t.Fatal(err)
 	}
 	address, management := freeAddress(t), freeAddress(t)
 	a := &authority{directory: "https://" + address + "/dir", trusted: filepath.Join(dir, "cert.pem")}
@@ -155,9 +155,7 @@ func acmeNode(t *testing.T, a *authority, address string) *groupNode {
 // TestACME (RFC 8555, RFC 8737): a node gets a certificate for its name from an
 // authority that it proves it to, serves with it, and keeps it.
 func TestACME(t *testing.T) {
-	if testing.Short() {
-		t.Skip("builds Pebble")
-	}
+	testenv.Long(t, "builds an ACME server")
 	address := freeAddress(t)
 	_, portText, _ := net.SplitHostPort(address)
 	port, err := strconv.Atoi(portText)

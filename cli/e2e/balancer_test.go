@@ -11,6 +11,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/klatch-chat/klatch/internal/testenv"
 )
 
 // startBalancer runs a program with the configuration that a node prints for it.
@@ -56,7 +58,7 @@ func runBalancer(t *testing.T, program, config string, h *http.Client, url strin
 		"caddy":   {"run", "--adapter", "caddyfile", "--config", file},
 	}[program]
 	var said bytes.Buffer
-	cmd := exec.Command(findBalancer(t, program), args...)
+	cmd := exec.Command(testenv.Tool(t, program), args...)
 	cmd.Stdout, cmd.Stderr = &said, &said
 	cmd.Env = append(os.Environ(), "HOME="+dir, "XDG_CONFIG_HOME="+dir, "XDG_DATA_HOME="+dir)
 	if err := cmd.Start(); err != nil {
@@ -96,15 +98,3 @@ func runBalancer(t *testing.T, program, config string, h *http.Client, url strin
 }
 
 func tailOf(text string, most int) string { return text[max(0, len(text)-most):] }
-
-// findBalancer looks also where only root's PATH does.
-func findBalancer(t *testing.T, program string) string {
-	t.Helper()
-	for _, name := range []string{program, "/usr/sbin/" + program} {
-		if path, err := exec.LookPath(name); err == nil {
-			return path
-		}
-	}
-	t.Fatalf("this needs %s: install it (make setup does)", program)
-	return ""
-}

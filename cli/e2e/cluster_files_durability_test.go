@@ -114,6 +114,7 @@ var errRetry = &client.Error{Code: "unavailable"}
 // TestFilesSurviveReplacement destroys each node as soon as its successor is ready. There are more
 // files than the rate limit copies at once.
 func TestFilesSurviveReplacement(t *testing.T) {
+	t.Parallel()
 	n := newGroup(t, buildKlatch(t), 1).nodes[0]
 	files := postSeededFiles(t, n, 12, 4<<20)
 	for range 2 {
@@ -128,6 +129,7 @@ func TestFilesSurviveReplacement(t *testing.T) {
 // TestFilesMissingOnNewNode adds a node that cannot store files at first. It is not ready, everything
 // says why, and the node with the only copies refuses to leave. Then the handover succeeds.
 func TestFilesMissingOnNewNode(t *testing.T) {
+	t.Parallel()
 	first := newGroup(t, buildKlatch(t), 1).nodes[0]
 	files := postSeededFiles(t, first, 12, 100_000)
 	second := successorOf(t, first)
@@ -161,6 +163,7 @@ func TestFilesMissingOnNewNode(t *testing.T) {
 
 // TestLeaveReportsProgress reads the stream that cluster leave shows.
 func TestLeaveReportsProgress(t *testing.T) {
+	t.Parallel()
 	first := newGroup(t, buildKlatch(t), 2).nodes[0]
 	postSeededFiles(t, first, 3, 1000)
 	response, err := control.NewClient(first.data, 0).Open(t.Context(), http.MethodPost, "/cluster/leave?progress", nil)
@@ -178,6 +181,7 @@ func TestLeaveReportsProgress(t *testing.T) {
 // TestSeededNodeWaitsForFiles starts a new node with the files of an earlier day. It must not be ready
 // without the later ones, or its operator destroys the next node.
 func TestSeededNodeWaitsForFiles(t *testing.T) {
+	t.Parallel()
 	first := newGroup(t, buildKlatch(t), 1).nodes[0]
 	postFile(t, rest(t, first.url(), "ada", "tea"), "early.txt", []byte("early"))
 	saved, export := filepath.Join(t.TempDir(), "backup"), filepath.Join(t.TempDir(), "chat.jsonl")
@@ -220,6 +224,7 @@ func TestSeededNodeWaitsForFiles(t *testing.T) {
 // TestFilesPassThrough uses a node that cannot store files: it serves them all the same, and does not
 // count as a copy.
 func TestFilesPassThrough(t *testing.T) {
+	t.Parallel()
 	g := newGroup(t, buildKlatch(t), 2)
 	awaitLinks(g)
 	blockFiles(t, g.nodes[1])
@@ -241,6 +246,7 @@ func TestFilesPassThrough(t *testing.T) {
 // TestFilesUnderMajority refuses files and avatars that only one node can store, and loses that node
 // right after it has acknowledged one.
 func TestFilesUnderMajority(t *testing.T) {
+	t.Parallel()
 	g := newGroup(t, buildKlatch(t), 3, "--write-concern", "majority")
 	awaitLinks(g)
 	a, b := g.nodes[0], g.nodes[1]
@@ -273,6 +279,7 @@ func TestFilesUnderMajority(t *testing.T) {
 
 // TestUploadOutlivesItsNode posts uploads on one node while the node that took them is stopped.
 func TestUploadOutlivesItsNode(t *testing.T) {
+	t.Parallel()
 	g := newGroup(t, buildKlatch(t), 2)
 	awaitLinks(g)
 	a, b := g.nodes[0], g.nodes[1]
@@ -325,6 +332,7 @@ func TestUploadOutlivesItsNode(t *testing.T) {
 // TestDamagedFileIsFetchedAgain truncates a file on one node, changes a byte of it, and then damages
 // every copy.
 func TestDamagedFileIsFetchedAgain(t *testing.T) {
+	t.Parallel()
 	g := newGroup(t, buildKlatch(t), 2)
 	awaitLinks(g)
 	a, b := g.nodes[0], g.nodes[1]

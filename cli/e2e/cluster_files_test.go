@@ -23,6 +23,7 @@ import (
 // TestClusterFiles posts pictures on one node of three. The others show them at once, and have them
 // on their own disks soon, also one that has lost its disk. What nobody has is reported as such.
 func TestClusterFiles(t *testing.T) {
+	t.Parallel()
 	g := newGroup(t, buildKlatch(t), 3)
 	a, b, c := g.nodes[0], g.nodes[1], g.nodes[2]
 	ada, bob := rest(t, a.url(), "ada", "tea"), rest(t, b.url(), "bob", "tea")
@@ -124,6 +125,7 @@ func contents(t *testing.T, n *groupNode) (names []string) {
 // TestClusterUpload sends a file in parts that reach different nodes, and posts it on a third, as
 // behind a balancer.
 func TestClusterUpload(t *testing.T) {
+	t.Parallel()
 	g := newGroup(t, buildKlatch(t), 3)
 	ada := rest(t, g.nodes[0].url(), "ada", "tea")
 	written, err := ada.Write(t.Context(), http.MethodPost, "/rooms/tea/messages", map[string]string{"body": "a picture follows"}, nil)

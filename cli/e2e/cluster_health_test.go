@@ -16,6 +16,7 @@ import (
 	"github.com/klatch-chat/klatch/cli/nodetest"
 	"github.com/klatch-chat/klatch/cluster"
 	"github.com/klatch-chat/klatch/engine/client"
+	"github.com/klatch-chat/klatch/internal/testenv"
 )
 
 // fillableDisk reports no free space while full is set.
@@ -35,6 +36,7 @@ func (d fillableDisk) GetDiskUsage(path string) (vfs.DiskUsage, error) {
 // TestFullNodeMovesClients fills the disk of one node of two. Its sessions end, it returns 503 instead of
 // stale data, and users behind nginx and HAProxy notice nothing. It recovers by itself.
 func TestFullNodeMovesClients(t *testing.T) {
+	testenv.Long(t, "needs proxies")
 	healthy := newGroup(t, buildKlatch(t), 1).nodes[0]
 	disk := fillableDisk{config.Disk, new(atomic.Bool)}
 	config.Disk = disk
@@ -82,6 +84,7 @@ func TestFullNodeMovesClients(t *testing.T) {
 
 // TestEmptyNodeWaitsForJoin must not sign anybody out while the node that --join names is down.
 func TestEmptyNodeWaitsForJoin(t *testing.T) {
+	t.Parallel()
 	first := newGroup(t, buildKlatch(t), 1).nodes[0]
 	ada, err := client.REST{URL: first.url(), HTTP: oneShot}.Register(t.Context(), client.Registration{Username: "ada", Password: "correct horse ada"})
 	if err != nil {
@@ -109,6 +112,7 @@ func TestEmptyNodeWaitsForJoin(t *testing.T) {
 
 // TestInstallationsStayApart starts another installation at the address of a dead member.
 func TestInstallationsStayApart(t *testing.T) {
+	t.Parallel()
 	g := newGroup(t, buildKlatch(t), 2)
 	awaitLinks(g)
 	expectApart(t, g)

@@ -20,11 +20,15 @@ import (
 
 // TestCluster runs nodes as people do: one process each.
 func TestCluster(t *testing.T) {
+	t.Parallel()
 	binary := buildKlatch(t)
 	for name, test := range map[string]func(*testing.T, string){
 		"I1 I8 two nodes": twoNodes, "I1 a majority of three": majorityOfThree, "I9 the key is never shown": keyIsNeverShown,
 	} {
-		t.Run(name, func(t *testing.T) { test(t, binary) })
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			test(t, binary)
+		})
 	}
 }
 

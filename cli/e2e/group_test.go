@@ -14,6 +14,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"syscall"
 	"testing"
 	"time"
@@ -83,12 +84,18 @@ func newGroup(t *testing.T, binary string, size int, args ...string) *group {
 	return g
 }
 
+// Ports are tried in turn, so that parallel tests do not get the same one.
+var (
+	firstPort  = rand.Int32N(12000)
+	portsTried atomic.Int32
+)
+
 // freeAddress finds a port for TCP and UDP that the kernel gives to nobody by
 // itself: it must be free again after a node has been killed.
 func freeAddress(t *testing.T) string {
 	t.Helper()
 	for range 100 {
-		address := fmt.Sprintf("127.0.0.1:%d", 20000+rand.N(12000))
+		address := fmt.Sprintf("127.0.0.1:%d", 20000+(firstPort+portsTried.Add(1))%12000)
 		l, err := net.Listen("tcp", address)
 		if err != nil {
 			continue

@@ -9,14 +9,35 @@ import (
 	"runtime"
 	"strings"
 	"testing"
+
+	"github.com/klatch-chat/klatch/internal/testenv"
 )
+
+const builtVersion = "v7.8.9"
+
+// buildAsDockerfile runs the Dockerfile's go build command.
+func buildAsDockerfile(t *testing.T, dockerfile []byte) (binary string) {
+	t.Helper()
+	line := regexp.MustCompile(`(?m)^RUN (.*go build .*)$`).FindSubmatch(dockerfile)
+	if line == nil {
+		t.Fatal("the Dockerfile builds nothing")
+	}
+	binary = filepath.Join(t.TempDir(), "klatch")
+	build := exec.Command("/bin/sh", "-c", strings.Replace(string(line[1]), " -o /klatch ", " -o "+binary+" ", 1))
+	build.Dir, build.Env = "../..", append(os.Environ(), "VERSION="+builtVersion)
+	if out, err := build.CombinedOutput(); err != nil {
+		t.Fatalf("%s: %v\n%s", line[1], err, out)
+	}
+	return binary
+}
 
 // TestImage: what the Dockerfile builds runs where there is nothing else, and as
 // nobody of importance. Docker itself is not asked.
 func TestImage(t *testing.T) {
-	if testing.Short() || runtime.GOOS != "linux" {
-		t.Skip("builds the program for a container")
+	if runtime.GOOS != "linux" {
+		t.Skip("builds the binary for a Linux container")
 	}
+	testenv.Long(t, "links another binary")
 	text, err := os.ReadFile(filepath.Join("..", "..", "Dockerfile"))
 	if err != nil {
 		t.Fatal(err)
@@ -28,7 +49,7 @@ func TestImage(t *testing.T) {
 	if user := regexp.MustCompile(`(?m)^USER (\d+):(\d+)$`).FindStringSubmatch(final); user == nil || user[1] == "0" || user[2] == "0" {
 		t.Errorf("the image's user is %v", user)
 	}
-	binary := buildKlatch(t)
+	binary := buildAsDockerfile(t, text)
 	f, err := elf.Open(binary)
 	if err != nil {
 		t.Fatal(err)

@@ -11,11 +11,13 @@ import (
 	"testing"
 
 	"github.com/klatch-chat/klatch/engine/client"
+	"github.com/klatch-chat/klatch/internal/testenv"
 )
 
 // TestJWTApp runs the example of docs/examples/jwt-app as its page tells it: its
 // users talk in klatch, by keys that the app publishes, and rotates.
 func TestJWTApp(t *testing.T) {
+	t.Parallel()
 	app := startApp(t)
 	n := &groupNode{t: t, binary: buildKlatch(t), data: filepath.Join(t.TempDir(), "data"), addr: freeAddress(t), ops: "off",
 		args: []string{"--memory", "32MiB", "--app-mode", "on", "--auth-jwks", app + "/jwks.json", "--auth-issuer", app, "--auth-audience", "chat"}}
@@ -50,6 +52,7 @@ func TestJWTApp(t *testing.T) {
 // startApp runs the example and returns where it is.
 func startApp(t *testing.T) (url string) {
 	t.Helper()
+	testenv.Tool(t, "node")
 	var log said
 	cmd := exec.Command("node", filepath.Join("..", "..", "docs", "examples", "jwt-app", "app.mjs"), "0")
 	cmd.Stderr = &log

@@ -3,17 +3,18 @@ package e2e_test
 import (
 	"crypto/tls"
 	"net/http"
-	"os/exec"
 	"path/filepath"
 	"testing"
 
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/testenv"
 )
 
 // TestProxyOfOneNode runs proxies in front of a node that is in no cluster, with the configurations
 // that it prints and with those of docs/install.md. Refused requests, a start and a crash of the node
 // keep nobody away for longer than they last.
 func TestProxyOfOneNode(t *testing.T) {
+	t.Parallel()
 	binary := buildKlatch(t)
 	cert, key, trusted := certificateFiles(t)
 	h := &http.Client{Timeout: crashTimeout, Transport: &http.Transport{TLSClientConfig: &tls.Config{RootCAs: trusted}, DisableKeepAlives: true}}
@@ -26,9 +27,7 @@ func TestProxyOfOneNode(t *testing.T) {
 		{"documented for nginx", "nginx", false}, {"documented for Caddy", "caddy", false},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			if _, err := exec.LookPath(c.program); err != nil && c.program == "caddy" {
-				t.Skip(err) // Debian's is not among what the tests install
-			}
+			testenv.Tool(t, c.program)
 			t.Parallel() // most of its time it waits for the proxy
 			n := &groupNode{t: t, binary: binary, data: filepath.Join(t.TempDir(), "data"), addr: freeAddress(t), ops: "off", args: []string{"--memory", "32MiB"}}
 			n.environ = []string{"KLATCH_AUTH_JWT_SECRET=" + groupSecret}

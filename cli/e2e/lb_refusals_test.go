@@ -4,7 +4,6 @@ import (
 	"net"
 	"net/http"
 	"net/http/httptest"
-	"os/exec"
 	"slices"
 	"strings"
 	"sync"
@@ -12,6 +11,7 @@ import (
 	"time"
 
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/testenv"
 )
 
 // TestBalancersBesideRefusals runs load balancers, with the configuration that klatch
@@ -19,6 +19,8 @@ import (
 // refusals must not take the first one away from everybody, and new sessions of Socket.IO
 // must find it.
 func TestBalancersBesideRefusals(t *testing.T) {
+	t.Parallel()
+	testenv.Long(t, "needs load balancers")
 	g := newGroup(t, buildKlatch(t), 3, "--write-concern", "majority")
 	alive, starting, dead := g.nodes[0], g.nodes[1], g.nodes[2]
 	ada := rest(t, alive.url(), "ada", "lobby")
@@ -28,9 +30,6 @@ func TestBalancersBesideRefusals(t *testing.T) {
 	port := map[string]string{}
 	config := map[string]string{}
 	for _, program := range []string{"haproxy", "nginx", "caddy"} {
-		if _, err := exec.LookPath(program); err != nil && program == "caddy" {
-			continue // Debian's is not among what the tests install
-		}
 		_, port[program], _ = net.SplitHostPort(freeAddress(t))
 		config[program] = printBalancer(t, alive, program, ":"+port[program])
 	}

@@ -16,11 +16,12 @@ import (
 
 	"github.com/klatch-chat/klatch/cluster"
 	"github.com/klatch-chat/klatch/engine/client"
+	"github.com/klatch-chat/klatch/internal/testenv"
 )
 
 var (
 	lbRounds  = flag.Int("lb.rounds", 1, "how often each node fails in the load balancers' test")
-	lbProgram = flag.String("lb.programs", "haproxy,nginx", "the load balancers to test: haproxy, nginx, caddy")
+	lbProgram = flag.String("lb.programs", "haproxy,nginx,caddy", "the load balancers to test")
 )
 
 const (
@@ -42,6 +43,7 @@ func TestBehindLoadBalancers(t *testing.T) {
 }
 
 func behind(t *testing.T, binary, program string) {
+	testenv.Tool(t, program)
 	x := &lbTest{t: t, group: newGroup(t, binary, lbNodes), stop: make(chan struct{}), why: map[string]int{}}
 	x.url = startBalancer(t, x.group.nodes[0], program)
 	host := rest(t, x.url, "host", "lobby")

@@ -44,6 +44,7 @@ func postFiles(t *testing.T, r client.REST) (picture, video client.Attachment) {
 // TestOtherOrigins uses klatch behind Apache from pages of other origins, in a browser that also has
 // the session cookie.
 func TestOtherOrigins(t *testing.T) {
+	browsertest.Need(t)
 	app := httptest.NewTLSServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
 		_, _ = io.WriteString(w, "<!doctype html><title>app</title>")
 	}))

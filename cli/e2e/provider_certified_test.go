@@ -20,13 +20,12 @@ import (
 
 	"github.com/klatch-chat/klatch/cli/nodetest"
 	"github.com/klatch-chat/klatch/engine/client"
+	"github.com/klatch-chat/klatch/internal/testenv"
 )
 
 // TestCertifiedProvider runs admission, roles, links and logout against npm's oidc-provider.
 func TestCertifiedProvider(t *testing.T) {
-	if testing.Short() {
-		t.Skip("installs npm packages")
-	}
+	testenv.Tool(t, "npm")
 	dir := t.TempDir()
 	for _, name := range []string{"package.json", "package-lock.json", "provider.mjs"} {
 		copyFile(t, filepath.Join(dir, name), filepath.Join("testdata", "oidc-provider", name))

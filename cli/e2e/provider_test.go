@@ -17,6 +17,7 @@ import (
 	"time"
 
 	"github.com/klatch-chat/klatch/cli/oidc"
+	"github.com/klatch-chat/klatch/internal/testenv"
 	"github.com/klatch-chat/klatch/web/browsertest"
 )
 
@@ -24,9 +25,10 @@ import (
 // and test-user@127.0.0.1 and the client klatch.
 func startProvider(t *testing.T, redirects ...string) (issuer string) {
 	t.Helper()
+	testenv.Long(t, "builds an OpenID provider")
 	program := filepath.Join(t.TempDir(), "provider")
-	if out, err := exec.Command("go", "-C", "provider", "build", "-o", program, ".").CombinedOutput(); err != nil {
-		t.Fatalf("build the provider: %v\n%s", err, out)
+	if err := testenv.Build(program, "provider", "."); err != nil {
+		t.Fatal(err)
 	}
 	cmd := exec.Command(program, redirects...)
 	out, err := cmd.StdoutPipe()

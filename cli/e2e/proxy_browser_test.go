@@ -14,6 +14,7 @@ import (
 	"github.com/chromedp/chromedp"
 
 	"github.com/klatch-chat/klatch/cli/nodetest"
+	"github.com/klatch-chat/klatch/internal/testenv"
 	"github.com/klatch-chat/klatch/web/browsertest"
 )
 
@@ -164,6 +165,7 @@ func TestBehindApache(t *testing.T) {
 // TestApacheGetsPublicURL: a browser that signed in while the cookie had the node's port in its name
 // stays signed in.
 func TestApacheGetsPublicURL(t *testing.T) {
+	testenv.Long(t, "needs proxies")
 	p, data := newTLSProxy(t), t.TempDir()
 	flags := values{"addr": freeAddress(t)}
 	n, stop := startNode(t, data, flags)
@@ -185,6 +187,7 @@ func TestApacheGetsPublicURL(t *testing.T) {
 // TestBehindBasicAuth uses the page behind nginx with auth_basic, which passes the browser's
 // Authorization header on. The browser gets the proxy's password once, and must not need it again.
 func TestBehindBasicAuth(t *testing.T) {
+	testenv.Long(t, "needs proxies")
 	p := newTLSProxy(t)
 	n, _ := startNode(t, t.TempDir(), values{"public-url": p.origin})
 	register(t, n, "ann", "")

@@ -8,24 +8,23 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"strings"
 	"testing"
 
 	"github.com/klatch-chat/klatch/engine/client"
+	"github.com/klatch-chat/klatch/internal/testenv"
 )
 
 // proxySamples are the configurations of docs/install.md: where each begins on the page,
 // what the test changes in it, and what goes around it.
 var proxySamples = map[string]struct {
-	fence   string
-	change  func(listen, node, cert, key string) [][2]string
-	file    string
-	mustRun bool
+	fence  string
+	change func(listen, node, cert, key string) [][2]string
+	file   string
 }{
 	"nginx": {
-		fence: "```nginx", file: "events {}\nhttp {\naccess_log off;\n%s\n}\n", mustRun: true,
+		fence: "```nginx", file: "events {}\nhttp {\naccess_log off;\n%s\n}\n",
 		change: func(listen, node, cert, key string) [][2]string {
 			return [][2]string{
 				{"listen 443", "listen " + listen},
@@ -36,7 +35,7 @@ var proxySamples = map[string]struct {
 		},
 	},
 	"apache2": {
-		fence: "```apache", file: apacheFile, mustRun: true,
+		fence: "```apache", file: apacheFile,
 		change: func(listen, node, cert, key string) [][2]string {
 			return [][2]string{
 				{"<VirtualHost *:443>", "Listen " + listen + "\n<VirtualHost " + listen + ">"},
@@ -57,16 +56,14 @@ var proxySamples = map[string]struct {
 	},
 }
 
-// TestProxySample runs nginx, Apache, and Caddy where it is installed, with the configurations of
+// TestProxySample runs nginx, Apache and Caddy with the configurations of
 // docs/install.md in front of one node. A client opens a WebSocket by TLS, the node knows that
 // it came by TLS, and a file of 2 MiB passes.
 func TestProxySample(t *testing.T) {
 	cert, key, trusted := certificateFiles(t)
-	for program, s := range proxySamples {
+	for program := range proxySamples {
 		t.Run(program, func(t *testing.T) {
-			if _, err := exec.LookPath(program); err != nil && !s.mustRun {
-				t.Skip(err)
-			}
+			testenv.Tool(t, program)
 			listen, flags := freeAddress(t), values{}
 			if program == "apache2" { // the others say that they use TLS
 				flags["public-url"] = "https://" + listen

@@ -16,6 +16,7 @@ import (
 	"github.com/golang-jwt/jwt/v5"
 
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/testenv"
 )
 
 var (
@@ -59,6 +60,7 @@ type recovery struct {
 // I1, I5, I7: whoever comes back, to any node, is told what it missed, or that it
 // did; in the end everyone has every message.
 func TestI5RecoveryUnderFire(t *testing.T) {
+	testenv.Long(t, "hundreds of clients under faults in real time")
 	x := &recovery{t: t, size: recoveryPlan(), peace: make(chan struct{}), crimes: map[string][]string{}}
 	x.group = newGroup(t, buildKlatch(t), 3, "--heartbeat-interval", "5s", "--heartbeat-timeout", "5s", "--log-level", "error")
 	for _, n := range x.group.nodes {

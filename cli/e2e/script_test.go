@@ -17,6 +17,7 @@ import (
 	"go.uber.org/goleak"
 
 	"github.com/klatch-chat/klatch/cli"
+	"github.com/klatch-chat/klatch/internal/testenv"
 	"github.com/klatch-chat/klatch/web/browsertest"
 )
 
@@ -32,9 +33,7 @@ type leakChecked struct{ m *testing.M }
 func (l leakChecked) Run() int {
 	code := l.m.Run()
 	browsertest.Close()
-	if programDir != "" {
-		_ = os.RemoveAll(programDir)
-	}
+	testenv.Cleanup()
 	if err := leaked(); err != nil && code == 0 {
 		fmt.Fprintln(os.Stderr, err)
 		return 1
@@ -62,6 +61,7 @@ func leaked() (err error) {
 //	signal NAME CODE         sends SIGTERM and waits; it must end with this code
 //	ended NAME CODE          waits for a node that ends by itself
 //
+// The condition [tool:NAME] guards lines that need a tool: see [testenv.Find].
 // Only nodes run under the race detector.
 func TestScripts(t *testing.T) {
 	commands := map[string]func(*testscript.TestScript, bool, []string){
@@ -69,14 +69,24 @@ func TestScripts(t *testing.T) {
 	}
 	maps.Copy(commands, scriptCommands)
 	testscript.Run(t, testscript.Params{
-		Dir:  "testdata/script",
-		Cmds: commands,
+		Dir:       "testdata/script",
+		Cmds:      commands,
+		Condition: hasTool,
 		Setup: func(env *testscript.Env) error {
 			env.Setenv("PATH", programPath(t, env.Getenv("PATH")))
 			env.Values[nodesKey{}] = map[string]*runningNode{}
 			return nil
 		},
 	})
+}
+
+func hasTool(condition string) (bool, error) {
+	name, ok := strings.CutPrefix(condition, "tool:")
+	if !ok {
+		return false, fmt.Errorf("unknown condition %q", condition)
+	}
+	path, err := testenv.Find(name)
+	return path != "", err
 }
 
 func cmdExits(ts *testscript.TestScript, _ bool, args []string) {

@@ -19,6 +19,7 @@ import (
 	"github.com/golang-jwt/jwt/v5"
 
 	"github.com/klatch-chat/klatch/bench"
+	"github.com/klatch-chat/klatch/internal/testenv"
 )
 
 var (
@@ -51,6 +52,7 @@ const (
 // An attack is first run once or twice, so that pools, caches and the ring of
 // recent events are as full as they get. What was before is read after that.
 func TestSoak(t *testing.T) {
+	testenv.Long(t, "attacks a node with timeouts of two seconds")
 	s := newSoak(t)
 	s.start()
 	for i := range soakNeighbours {

@@ -10,6 +10,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/klatch-chat/klatch/internal/testenv"
 )
 
 const (
@@ -21,9 +23,7 @@ const (
 // unmodified clients on Node, against a node alone, and against three behind a
 // proxy that sends each request to another one. The suite has nodes killed.
 func TestSocketIOClients(t *testing.T) {
-	if testing.Short() {
-		t.Skip("installs npm packages and starts clusters")
-	}
+	testenv.Tool(t, "npm")
 	binary, dir := buildKlatch(t), installClients(t)
 	for _, size := range []int{1, 3} {
 		t.Run(fmt.Sprintf("%d nodes", size), func(t *testing.T) {

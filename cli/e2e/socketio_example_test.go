@@ -9,6 +9,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/klatch-chat/klatch/internal/testenv"
 )
 
 const chatTimeout = time.Minute
@@ -19,9 +21,7 @@ var exampleChat = filepath.Join("..", "..", "docs", "examples", "socketio-chat")
 // tells it: two people talk, the network of one is cut, and she comes back to all
 // that she missed, in order and once.
 func TestSocketIOExample(t *testing.T) {
-	if testing.Short() {
-		t.Skip("installs npm packages")
-	}
+	testenv.Tool(t, "npm")
 	dir := t.TempDir()
 	if err := os.CopyFS(dir, os.DirFS(exampleChat)); err != nil {
 		t.Fatal(err)

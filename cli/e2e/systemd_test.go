@@ -12,6 +12,8 @@ import (
 	"syscall"
 	"testing"
 	"time"
+
+	"github.com/klatch-chat/klatch/internal/testenv"
 )
 
 // manager is a service manager: it listens to what a node says of itself, and
@@ -210,10 +212,7 @@ func TestSocketsOfNoUse(t *testing.T) {
 
 // TestUnits: what systemd thinks of the units in the documentation.
 func TestUnits(t *testing.T) {
-	analyze, err := exec.LookPath("systemd-analyze")
-	if err != nil {
-		t.Skip("there is no systemd-analyze")
-	}
+	analyze := testenv.Tool(t, "systemd-analyze")
 	// In a place of their own, with a program that is there: verify looks for it.
 	dir, program := t.TempDir(), filepath.Join(t.TempDir(), "klatch")
 	if err := os.WriteFile(program, []byte("#!/bin/sh\n"), 0o700); err != nil {

@@ -11,6 +11,8 @@ import (
 	"time"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
+
+	"github.com/klatch-chat/klatch/internal/testenv"
 )
 
 // No query looks at what it does not return. A store is filled, a node opened on
@@ -47,6 +49,7 @@ var (
 )
 
 func TestQueryCosts(t *testing.T) {
+	testenv.Long(t, "fills two stores with thousands of members")
 	sequential(t)
 	size, disk := costLarge, costDisk{fs: vfs.NewMem(), memory: "8MiB", dir: "data"}
 	if *costMessages > 0 {

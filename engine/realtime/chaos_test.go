@@ -1,6 +1,7 @@
 package realtime
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"flag"
@@ -12,9 +13,10 @@ import (
 
 	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/engine/client"
+	"github.com/klatch-chat/klatch/internal/testenv"
 )
 
-var chaosCuts = flag.Int64("realtime.cuts", 400, "connections to cut in TestChaos")
+var chaosCuts = flag.Int64("realtime.cuts", 0, "connections to cut in TestChaos; 0: the default")
 
 // chaosClient is a client behind the proxy, its view, and its user's traffic.
 type chaosClient struct {
@@ -51,11 +53,12 @@ func TestChaos(t *testing.T) {
 	for _, c := range clients {
 		traffic.Go(func() { c.traffic(t, stop) })
 	}
+	cuts := cmp.Or(*chaosCuts, int64(testenv.Rounds(100, 400)))
 	for restarts := int64(1); restarts <= 3; restarts++ {
-		within(t, 10*patience, "enough cuts", func() bool { return proxy.cuts.Load() >= restarts**chaosCuts/4 })
+		within(t, 10*patience, "enough cuts", func() bool { return proxy.cuts.Load() >= restarts*cuts/4 })
 		n.restart()
 	}
-	within(t, 10*patience, "enough cuts", func() bool { return proxy.cuts.Load() >= *chaosCuts })
+	within(t, 10*patience, "enough cuts", func() bool { return proxy.cuts.Load() >= cuts })
 	proxy.calm.Store(true)
 	close(stop)
 	traffic.Wait()

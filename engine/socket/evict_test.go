@@ -174,6 +174,10 @@ func TestProgressIsNotAStall(t *testing.T) {
 // I6: pings of a client that does not read cost one pong of memory, then the connection.
 func TestI6PingFlood(t *testing.T) {
 	_, c, p, r := one(t, Config{WriteTimeout: 200 * time.Millisecond, CloseTimeout: 200 * time.Millisecond})
+	// A flusher that gets little CPU answers few pings, too few to fill a buffer of megabytes.
+	if err := underTLS(c.conn).(*net.TCPConn).SetWriteBuffer(4096); err != nil {
+		t.Fatal(err)
+	}
 	var pings []byte
 	ping := masked(newFrame(opPing, []byte(strings.Repeat("p", 125))))
 	for range 500 {

@@ -14,14 +14,13 @@ import (
 
 	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/engine/socketio/engineio"
+	"github.com/klatch-chat/klatch/internal/testenv"
 )
 
 // TestUnmodifiedClients runs testdata/js, the suite of the published clients on
 // Node, against a server of this process.
 func TestUnmodifiedClients(t *testing.T) {
-	if testing.Short() {
-		t.Skip("installs npm packages")
-	}
+	testenv.Tool(t, "npm")
 	dir := t.TempDir()
 	if err := os.CopyFS(dir, os.DirFS(filepath.Join("testdata", "js"))); err != nil {
 		t.Fatal(err)

@@ -137,7 +137,7 @@ func TestRestoreCrash(t *testing.T) {
 	n, k := backedUp(t)
 	want, position, b := dump(t, n.store), n.store.Position(), k.tar(t)
 	outcomes := map[string]int{}
-	for at := int64(1); ; at += slow {
+	for at := int64(1); ; at += int64(slow()) {
 		left := crashedAt(at, func(disk vfs.FS) {
 			if _, _, err := restoreTar(b, disk, "/a/data"); err != nil {
 				t.Fatal(err)
@@ -149,7 +149,7 @@ func TestRestoreCrash(t *testing.T) {
 		outcomes[outcome(t, left, want)]++
 	}
 	t.Log(outcomes)
-	if outcomes["nothing"] == 0 || outcomes["unfinished"] < 100/slow {
+	if outcomes["nothing"] == 0 || outcomes["unfinished"] < 100/slow() {
 		t.Error("the test attacks nothing")
 	}
 	mem := vfs.NewCrashableMem()
@@ -196,7 +196,7 @@ func TestRestoreDiskErrors(t *testing.T) {
 	n, k := backedUp(t)
 	want, b := dump(t, n.store), k.tar(t)
 	failures := 0
-	for at := int64(1); ; at += slow {
+	for at := int64(1); ; at += int64(slow()) {
 		var reached atomic.Bool
 		for _, ever := range []bool{false, true} {
 			mem := vfs.NewMem()
@@ -221,7 +221,16 @@ func TestRestoreDiskErrors(t *testing.T) {
 			break
 		}
 	}
-	if failures < 60/slow {
+	if failures < 60/slow() {
 		t.Errorf("only %d failures: the test attacks nothing", failures)
 	}
+}
+
+// slow spaces the points of the fault tests out under -short, and where the race detector makes
+// each cost ten times as much.
+func slow() int {
+	if raceDetector || testing.Short() {
+		return 9
+	}
+	return 1
 }

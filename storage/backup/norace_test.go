@@ -2,4 +2,4 @@
 
 package backup
 
-const slow = 1
+const raceDetector = false

@@ -17,12 +17,13 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"os/exec"
-	"strings"
 	"sync"
+	"testing"
 	"time"
 
 	"github.com/chromedp/chromedp"
+
+	"github.com/klatch-chat/klatch/internal/testenv"
 )
 
 // Patience is how long a condition may take to come true on a busy machine.
@@ -41,20 +42,16 @@ type browser struct {
 // Close ends the browser, if one was started, and waits for it.
 func Close() { shared.close() }
 
-func (b *browser) started() (context.Context, error) {
+func (b *browser) started(path string) (context.Context, error) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	if b.ctx == nil && b.err == nil {
-		b.err = b.start()
+		b.err = b.start(path)
 	}
 	return b.ctx, b.err
 }
 
-func (b *browser) start() error {
-	path, err := find()
-	if err != nil {
-		return err
-	}
+func (b *browser) start(path string) error {
 	options := append(chromedp.DefaultExecAllocatorOptions[:],
 		chromedp.ExecPath(path),
 		chromedp.NoSandbox, // CI runs as root
@@ -84,13 +81,9 @@ func (b *browser) close() {
 	b.ctx, b.end, b.err = nil, nil, errors.New("the browser was closed")
 }
 
-// find fails where there is no browser: the page would go untested.
-func find() (path string, err error) {
-	names := []string{"chromium", "chromium-browser", "headless_shell", "headless-shell", "google-chrome", "google-chrome-stable"}
-	for _, name := range names {
-		if path, err = exec.LookPath(name); err == nil {
-			return path, nil
-		}
-	}
-	return "", fmt.Errorf("find a browser: there is none of %s: install chromium (make setup does)", strings.Join(names, ", "))
+// Need returns the path of Chromium, or ends the test as [testenv.Tool] does. [Open] calls it;
+// a test calls it earlier to avoid starting servers in vain.
+func Need(t testing.TB) (path string) {
+	t.Helper()
+	return testenv.Tool(t, "chromium", "chromium-browser", "headless_shell", "headless-shell", "google-chrome", "google-chrome-stable")
 }

@@ -12,6 +12,8 @@ import (
 	"time"
 
 	"github.com/lxzan/gws"
+
+	"github.com/klatch-chat/klatch/internal/testenv"
 )
 
 // Firefox is a window of that browser, driven by WebDriver BiDi
@@ -44,12 +46,7 @@ type reply struct {
 // OpenFirefox starts Firefox and shows an address.
 func OpenFirefox(t testing.TB, url string) *Firefox {
 	t.Helper()
-	path, err := exec.LookPath("firefox-esr")
-	if err != nil {
-		if path, err = exec.LookPath("firefox"); err != nil {
-			t.Fatal("find Firefox: install firefox-esr (make setup does)")
-		}
-	}
+	path := testenv.Tool(t, "firefox-esr", "firefox")
 	f := &Firefox{T: t, waiting: map[int]chan reply{}}
 	f.connect(start(t, path))
 	var tree struct{ Contexts []struct{ Context string } }

@@ -26,7 +26,7 @@ type Window struct {
 // Open shows an address in a window whose browser context is its own.
 func Open(t testing.TB, name, url string) *Window {
 	t.Helper()
-	ctx, err := shared.started()
+	ctx, err := shared.started(Need(t))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -68,6 +68,7 @@ func servePage(t *testing.T) (url string) {
 
 // TestComplaints: what a page complains of fails its test, once the window has been closed.
 func TestComplaints(t *testing.T) {
+	Need(t)
 	url := servePage(t)
 	heard := &failures{}
 	t.Run("window", func(t *testing.T) {
