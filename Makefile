@@ -4,32 +4,43 @@ SHELL := bash
 .DEFAULT_GOAL := build
 
 VERSION := $(shell git describe --tags --always --dirty 2>/dev/null)
-LDFLAGS := -X github.com/klatch-chat/klatch/cli/version.linked=$(VERSION)
-STATICCHECK := go tool staticcheck
+LDFLAGS := -s -w -X github.com/klatch-chat/klatch/cli/version.linked=$(VERSION)
+
+# Without cgo the binary is static, and starts on any Linux whatever its C library.
+# Pebble then keeps its block cache in the Go heap. Tests and linters use the same
+# settings, so that each package is compiled once.
+SETTINGS = CGO_ENABLED=0 GOFLAGS="$$(go env GOFLAGS) -trimpath"
+GO = $(SETTINGS) go
 
 # The short ones.
 
-.PHONY: run build test check web docs vuln bench setup
+.PHONY: run build test test-all check web docs vuln bench setup
 run: build
 	@exec bin/klatch serve
 
-# Without cgo the program is static, and starts on any Linux whatever its C library.
-# Pebble then keeps its block cache in the Go heap.
+# Stripped: stack traces and profiles need no symbol table. For a debugger: go build ./cli/klatch.
 build:
 	@[ -e bin/klatch ] || echo 'compiling klatch: a minute or two the first time' >&2
-	CGO_ENABLED=0 go build -ldflags '$(LDFLAGS)' -o bin/klatch ./cli/klatch
+	$(GO) build -ldflags '$(LDFLAGS)' -o bin/klatch ./cli/klatch
+
+# internal/testenv reads these.
+test test-all: export TEST_KLATCH_BINARY = $(CURDIR)/bin/klatch
+test-all: export TEST_REQUIRE_TOOLS = 1
+
+# Needs only Go. Many tests wait, so four packages run at a time; the slowest start first.
+test: build
+	@$(GO) test -short -vet=off -count=1 -p 4 $(TESTFLAGS) ./cli/e2e ./cluster ./cli/node ./storage ./...
 
 # The race detector makes tests about ten times slower. Those that are marked as
 # sequential skip it, and run in the second step. The packages that take longest
 # are named, so that they start first and none of them ends alone; many wait for timeouts,
 # so three run at a time.
-SEQUENTIAL = $$(awk -F'[ (]' '/^func / { name = $$2 } /^\t+(storage\.S|s)equential\(/ { print name }' storage/*_test.go | paste -sd'|')
+SEQUENTIAL = $$(awk -F'[ (]' '/^func / { name = $$2 } /^\t+(storage\.S|s)equential\(/ { print name }' storage/*_test.go cli/node/*_test.go | paste -sd'|')
 
-test: setup check web
-	@go test -race -p 3 -timeout 40m ./web ./cli/e2e ./...
-	go test ./storage -run "^($(SEQUENTIAL))$$"
-	go test ./cli/node -run TestQueryCosts
-	go -C bench/compare test -race ./...
+test-all: setup build check check-workflows check-api web
+	@go test -race -vet=off -p 3 -timeout 40m $(TESTFLAGS) ./cli/e2e ./web ./...
+	$(GO) test -vet=off -timeout 20m $(TESTFLAGS) -run "^($(SEQUENTIAL))$$" ./storage ./cli/node
+	go -C bench/compare test -race -vet=off $(TESTFLAGS) ./...
 
 # The page's own checks: types, the linter, unit tests, and that web/dist is what web/src makes.
 web:
@@ -46,12 +57,16 @@ check:
 		printf 'not formatted, run gofmt -w on:\n%s\n' "$$unformatted" >&2
 		exit 1
 	fi
-	go vet ./...
-	go vet -tags nemesis ./cli/klatch
-	$(STATICCHECK) ./...
-	go -C bench/compare vet ./...
-	go -C cli/e2e/provider vet .
-	go -C bench/compare tool staticcheck ./...
+	$(GO) vet ./...
+	$(GO) vet -tags nemesis ./cli/klatch
+	$(GO) tool staticcheck ./...
+	$(GO) -C bench/compare vet ./...
+	$(GO) -C cli/e2e/provider vet .
+	$(GO) -C bench/compare tool staticcheck ./...
+
+.PHONY: check-workflows
+check-workflows:
+	@$(GO) run github.com/rhysd/actionlint/cmd/actionlint@v1.7.12 .github/workflows/*.yml
 
 # The pages of docs that are made of the code; a test fails when they are stale.
 docs:
@@ -75,36 +90,9 @@ vuln:
 bench:
 	@go test -run '^$$' -bench . -benchmem -timeout 60m ./...
 
-# What the tests need beside go: a C compiler for the race detector, two browsers for
-# the web client's tests, the proxies and load balancers that klatch is tested behind, and
-# wrk, whose report bench/compare reads.
-# Silent when all are there.
-BROWSERS := chromium chromium-browser headless_shell headless-shell google-chrome google-chrome-stable
-
+# Installs the tools of make test-all that are missing.
 setup:
-	@command -v npm >/dev/null || { echo "the tests of the page and of Socket.IO need Node.js 20 or later, with npm: install it" >&2; exit 1; }
-	command -v "$$(go env CC)" >/dev/null || { echo "the race detector needs a C compiler: install gcc" >&2; exit 1; }
-	PATH=$$PATH:/usr/sbin
-	missing=(chromium)
-	for browser in $(BROWSERS); do ! command -v "$$browser" >/dev/null || missing=(); done
-	balancers=()
-	for balancer in haproxy nginx apache2; do command -v "$$balancer" >/dev/null || balancers+=("$$balancer"); done
-	missing+=("$${balancers[@]}")
-	command -v wrk >/dev/null || missing+=(wrk)
-	command -v firefox-esr >/dev/null || command -v firefox >/dev/null || missing+=(firefox-esr)
-	[ "$${#missing[@]}" -gt 0 ] || exit 0
-	sudo=
-	if [ "$$(id -u)" != 0 ]; then
-		sudo=sudo
-		command -v sudo >/dev/null || { echo "the tests need $${missing[*]}: install that, or run this as root" >&2; exit 1; }
-	fi
-	command -v apt-get >/dev/null || { echo "the tests need $${missing[*]}, and there is no apt-get to install that with" >&2; exit 1; }
-	log=$$(mktemp)
-	trap 'rm -f "$$log"' EXIT
-	echo "installing $${missing[*]} for the tests" >&2
-	{ $$sudo apt-get update -q && $$sudo env DEBIAN_FRONTEND=noninteractive apt-get install -q -y --no-install-recommends "$${missing[@]}"; } >"$$log" 2>&1 || { cat "$$log" >&2; exit 1; }
-	# Debian's packages start a service; the tests start processes of their own.
-	[ ! -d /run/systemd/system ] || for balancer in "$${balancers[@]}"; do $$sudo systemctl disable --now -q "$$balancer"; done
+	@.ci/setup
 
 # Programs, packages, checksums and notes in bin/release: CONTRIBUTING.md has the steps.
 .PHONY: release
@@ -126,25 +114,34 @@ check-release:
 RELEASED := cbf9f0a 91a9be7
 APIDIFF := golang.org/x/exp/cmd/apidiff@v0.0.0-20261211212107-2c960c75c82f
 
-check-api:
-	@old=$$(mktemp -d)
+.PHONY: have-releases
+have-releases:
+	@for commit in $(RELEASED); do
+		git cat-file -e "$$commit^{commit}" && continue
+		echo "this check needs the released commit $$commit, which this checkout lacks: use a full clone, or run git fetch --unshallow" >&2
+		exit 1
+	done
+
+check-api: have-releases
+	@export $(SETTINGS)
+	old=$$(mktemp -d)
 	trap 'rm -rf "$$old"' EXIT
 	GOBIN=$$old go install $(APIDIFF)
 	failed=0
 	for commit in $(RELEASED); do
 		mkdir "$$old/$$commit"
 		git archive $$commit | tar -x -C "$$old/$$commit"
+		rm -rf "$$old/$$commit/bench/peers" # a program, which nobody can import, and slow to compile
 		(cd "$$old/$$commit" && "$$old/apidiff" -m -w "$$old/api" github.com/klatch-chat/klatch)
 		broken=$$("$$old/apidiff" -m -incompatible "$$old/api" github.com/klatch-chat/klatch |
-			sed -E -e '/changed from ([A-Za-z]+) to github.com\/klatch-chat\/klatch\/[a-z/]+\.\1$$/d' \
-				-e '/bench\/peers: removed$$/d') # a program, which nobody can import
+			sed -E -e '/changed from ([A-Za-z]+) to github.com\/klatch-chat\/klatch\/[a-z/]+\.\1$$/d')
 		[ -z "$$broken" ] || { printf 'since %s:\n%s\n' $$commit "$$broken" >&2; failed=1; }
 	done
 	exit $$failed
 
 # A cluster whose nodes change one by one from each released binary to this one, and back.
 .PHONY: check-upgrade
-check-upgrade:
+check-upgrade: have-releases
 	@old=$$(mktemp -d)
 	trap 'rm -rf "$$old"' EXIT
 	for commit in $(RELEASED); do
@@ -203,12 +200,12 @@ check-load: build
 
 # Tests whose process is paused at random for 50 to 300 ms: one that fails depends on a
 # short real timeout. STARVED holds packages and flags, such as STARVED='./engine/client -count 20'.
-STARVED ?= ./engine/... ./cli/node/...
+STARVED ?= -short ./...
 
 .PHONY: check-starved
 check-starved:
-	@go build -o bin/starve ./internal/starve
-	go test -exec 'env GOMAXPROCS=1 "$(CURDIR)/bin/starve"' -p 1 -count=1 -timeout 60m $(STARVED)
+	@$(GO) build -o bin/starve ./internal/starve
+	$(GO) test -vet=off -exec 'env GOMAXPROCS=1 "$(CURDIR)/bin/starve"' -p 1 -count=1 -timeout 60m $(STARVED)
 
 # Clients that misbehave, for ten minutes: the server ends where it began.
 check-soak:

@@ -1,8 +1,8 @@
 package storage
 
 import (
-	"cmp"
 	"bytes"
+	"cmp"
 	"errors"
 	"flag"
 	"fmt"
