@@ -23,6 +23,8 @@ import (
 	"log/slog"
 	"maps"
 	"net/http"
+	"net/url"
+	"strings"
 
 	"github.com/klatch-chat/klatch/cli/node"
 	"github.com/klatch-chat/klatch/engine"
@@ -93,6 +95,9 @@ func (c Config) settings() (map[string]string, error) {
 			return nil, fmt.Errorf("both Config.%s and Settings[%q] are set: remove one", f.field, f.name)
 		}
 		all[f.name] = f.value
+	}
+	if u, err := url.Parse(c.PublicURL); err == nil && u.Host != "" && strings.Trim(u.Path, "/") == "" && strings.Trim(c.BasePath, "/") != "" {
+		return nil, fmt.Errorf("the PublicURL lacks the path of the page: use %s", u.JoinPath(c.BasePath))
 	}
 	if c.Logger != nil && all["log-level"]+all["log-format"] != "" {
 		return nil, errors.New("log-level and log-format do not apply to Config.Logger: configure its handler instead")

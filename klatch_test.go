@@ -56,15 +56,16 @@ func TestBadConfig(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "file")
 	check(t, os.WriteFile(file, []byte("tls-cert: a.pem\n"), 0o600))
 	for want, c := range map[string]klatch.Config{
-		`"max-upload"`:           {Settings: map[string]string{"max-uplod": "1MiB"}},
-		"rate-limit":             {Settings: map[string]string{"rate-limit": "fast"}},
-		"addr has no effect":     {Settings: map[string]string{"addr": ":8080"}},
-		"tls-cert has no effect": {Settings: map[string]string{"config": file}},
-		"such as /chat":          {BasePath: "chat"},
-		"Config.BasePath and":    {BasePath: "/a", Settings: map[string]string{"base-path": "/b"}},
-		"is a file":              {Data: file},
-		"needs a cluster":        {Settings: map[string]string{"write-concern": "majority"}},
-		"public-url":             {PublicURL: "example.org"},
+		`"max-upload"`:                 {Settings: map[string]string{"max-uplod": "1MiB"}},
+		"rate-limit":                   {Settings: map[string]string{"rate-limit": "fast"}},
+		"addr has no effect":           {Settings: map[string]string{"addr": ":8080"}},
+		"tls-cert has no effect":       {Settings: map[string]string{"config": file}},
+		"such as /chat":                {BasePath: "chat"},
+		"Config.BasePath and":          {BasePath: "/a", Settings: map[string]string{"base-path": "/b"}},
+		"is a file":                    {Data: file},
+		"needs a cluster":              {Settings: map[string]string{"write-concern": "majority"}},
+		"use https://example.org/chat": {BasePath: "/chat", PublicURL: "https://example.org/"},
+		"public-url":                   {PublicURL: "example.org"},
 	} {
 		if c.Data == "" {
 			c.Data = t.TempDir()

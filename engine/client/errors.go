@@ -3,6 +3,7 @@ package client
 import (
 	"errors"
 	"fmt"
+	"strings"
 	"time"
 )
 
@@ -51,7 +52,7 @@ type CloseError struct {
 
 func (e *CloseError) Error() string {
 	s := fmt.Sprintf("klatch: connection closed with %d", e.Code)
-	if e.Reason != "" {
+	if e.Reason != "" && (e.Err == nil || !strings.Contains(e.Err.Error(), e.Reason)) {
 		s += ": " + e.Reason
 	}
 	if e.Err != nil {
