@@ -1,6 +1,7 @@
 package node
 
 import (
+	"encoding/json"
 	"fmt"
 	"net/http"
 	"slices"
@@ -199,21 +200,23 @@ func (w *costWorld) writes() []costRow {
 	return slices.Concat(w.accountWrites(), w.roomWrites(), w.memberWrites(), w.messageWrites(), w.featureRows(), w.adminWrites())
 }
 
-// featureRows are the operations of features that take no input, as an administrator calls them.
+// featureRows are the operations of features, as an administrator calls them.
 func (w *costWorld) featureRows() (rows []costRow) {
 	for _, op := range features.Operations() {
 		status := http.StatusNoContent
 		if op.Output != nil {
 			status = http.StatusOK
 		}
+		var body func(int) any
+		if op.Input != nil {
+			body = func(int) any { return json.RawMessage(op.Example) }
+		}
 		row := func(id, path string) costRow {
 			return w.as("root", w.call(id, "", status, op.Method, func(i int) string {
-				return strings.NewReplacer("{room}", w.rooms[0].String(), "{id}", w.deep[i].String()).Replace(path)
-			}, nil))
+				return strings.NewReplacer("{room}", w.rooms[0].String(), "{id}", w.deep[i*costPattern].String()).Replace(path)
+			}, body))
 		}
-		if op.Input == nil {
-			rows = append(rows, row(op.ID, op.Path))
-		}
+		rows = append(rows, row(op.ID, op.Path))
 		if op.Command != "" {
 			rows = append(rows, row("admin"+strings.ToUpper(op.ID[:1])+op.ID[1:], op.AdminPath()))
 		}

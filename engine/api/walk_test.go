@@ -9,6 +9,7 @@ import (
 
 	"github.com/klatch-chat/klatch/cli/nodetest"
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/features"
 )
 
 // page and rooms are lists as clients read them.
@@ -43,7 +44,7 @@ func TestWalk(t *testing.T) {
 	}
 }
 
-// walkFeatures calls the routes of features that take no input, as the room's owner and as an
+// walkFeatures calls the routes of features, as the room's owner and as an
 // administrator. After each it reads their lists again, so that these are not always empty.
 func walkFeatures(room string, owner, admin caller) {
 	fill := strings.NewReplacer("{room}", room, "{id}", owner.post(room, "for features").ID.String())
@@ -53,9 +54,13 @@ func walkFeatures(room string, owner, admin caller) {
 		if rt.admin {
 			who = admin
 		}
-		if rt.body == nil {
-			who.do(rt.method, fill.Replace(rt.path), nil).want(rt.status)
+		var body any
+		for _, op := range features.Operations() {
+			if op.ID == rt.id && op.Input != nil {
+				body = op.Example
+			}
 		}
+		who.do(rt.method, fill.Replace(rt.path), body).want(rt.status)
 		for _, get := range list {
 			if get.method == "GET" && get.admin == rt.admin {
 				who.do("GET", fill.Replace(get.path), nil).want(get.status)

@@ -1,6 +1,8 @@
 package realtime
 
 import (
+	"cmp"
+	"encoding/json"
 	"fmt"
 	"maps"
 	"slices"
@@ -39,7 +41,9 @@ func (s *scene) frame(p permission) fields {
 	}
 	for _, op := range features.Operations() {
 		if op.Frame == p.target && given == nil {
-			given = fields{"room": "$room", "id": "$message"}
+			var data any
+			noError(s.t, json.Unmarshal([]byte(cmp.Or(op.Example, "null")), &data))
+			given = fields{"room": "$room", "id": "$message", "data": data}
 		}
 	}
 	message := s.message

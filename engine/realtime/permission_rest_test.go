@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/features"
 )
 
 // smallPicture is a GIF of one pixel.
@@ -57,6 +58,11 @@ var fileBodies = map[string]string{"POST /api/v1/files": "multipart/form-data; b
 func (p permission) body() string {
 	if b, ok := restBodies[p.String()]; ok {
 		return b
+	}
+	for _, op := range features.Operations() {
+		if p.name() == op.Method+" /api/v1"+op.Path {
+			return op.Example
+		}
 	}
 	return restBodies[p.name()]
 }

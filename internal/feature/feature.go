@@ -49,6 +49,8 @@ type Operation struct {
 	// Command, if set, is the subcommand of klatch admin. It takes the message or else the room as
 	// its argument, and no input. It uses a second route, AdminPath.
 	Command string
+	// Example is a valid input as JSON, if there is an input. The tests of all routes and frames send it.
+	Example string
 	// Errors lists the codes that the operation adds to those of every route.
 	Errors []engine.Code
 	Handler
