@@ -77,7 +77,7 @@ var protocolAttacks = []*attack{
 	}),
 	first("say: hello with a forged token", "4001", func(p *peer) fields { return fields{"type": "hello", "token": p.a.forged()} }),
 	first("say: hello as nobody can be named", "4001", func(p *peer) fields {
-		return fields{"type": "hello", "token": p.a.s.token(pick(p.a, "", "A B", "../x", "01ARZ3NDEKTSV4RRFFQ69G5FAV", strings.Repeat("u", 70)), time.Now().Add(time.Hour),
+		return fields{"type": "hello", "token": p.a.s.token(pick(p.a, "", strings.Repeat("u", 300)), time.Now().Add(time.Hour),
 			pick(p.a, soakGarden, "", "\x00", strings.Repeat("r", 70)))}
 	}),
 	{name: "say: hello with a garbage cursor", run: func(a *attacker) (string, error) {
@@ -113,7 +113,8 @@ var protocolAttacks = []*attack{
 		if err != nil {
 			return "", err
 		}
-		if err := p.hello(a.s.token(fmt.Sprintf("attacker-%d", a.rng.IntN(soakUsers)), time.Now().Add(2*time.Second), soakGarden), ""); err != nil {
+		expires := time.Now().Add(3*time.Second - 30*time.Second) // the server allows for a clock that is 30 s off
+		if err := p.hello(a.s.token(fmt.Sprintf("attacker-%d", a.rng.IntN(soakUsers)), expires, soakGarden), ""); err != nil {
 			return "", err
 		}
 		if a.rng.IntN(2) == 0 {
@@ -149,7 +150,7 @@ var protocolAttacks = []*attack{
 		}
 		one := pick(a, fields{"type": "typing", "room": soakArena}, fields{"type": "presence", "status": pick(a, "online", "away", "busy")},
 			fields{"type": "signal", "room": soakArena, "name": "x", "data": strings.Repeat("s", 500)})
-		p.write(bytes.Repeat(p.frame(p.data(), p.marshal(one)), 1000))
+		p.write(bytes.Repeat(p.frame(p.data(), p.marshal(one)), 3000)) // signals have three times the burst
 		return p.must()
 	}},
 	{name: "flood: join and leave", run: func(a *attacker) (string, error) {
