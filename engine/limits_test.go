@@ -126,7 +126,7 @@ func TestMentionsAreNeverDropped(t *testing.T) {
 	}
 	for body, says := range map[string]string{
 		numbered("@member-", most+1): "@room mentions all",
-		numbered("@no-", 1001):       "1000 different names",
+		numbered("@no-", 1001):       "1000 different @names",
 	} {
 		_, _, err := n.Post(bg, ann, engine.NewMessage{Room: room, Body: body})
 		if m := refusal(t, err, engine.CodeInvalidField); !strings.Contains(m, says) {

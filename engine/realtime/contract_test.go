@@ -211,6 +211,7 @@ func TestSignalFormats(t *testing.T) {
 	inJSON, inCBOR := n.raw(client.JSON), n.raw(client.CBOR)
 	inJSON.hello(ann, "")
 	inCBOR.hello(bob, "")
+	eventually(t, "two live sessions", func() bool { return n.engine.Stats().Sessions == 2 }) // ready comes before that
 	bytes := []byte{0, 1, 0xFE, 0xFF}
 	inCBOR.send(fields{"type": "signal", "room": "lobby", "name": "blob", "data": fields{"list": []any{bytes}, "n": int64(1) << 60}})
 	want(t, inJSON.next("signal"), fields{"data": fields{"list": []any{base64.StdEncoding.EncodeToString(bytes)}, "n": int64(1) << 60}})

@@ -26,6 +26,7 @@ func TestSocketIOSignals(t *testing.T) {
 		s.hello(ann, "")
 		inCBOR.hello(bob, "")
 		inJSON.hello(bob, "")
+		eventually(t, "three live sessions", func() bool { return n.engine.Stats().Sessions == 3 }) // ready comes before that
 		blob, large := []byte{0, 1, 0xFE, 0xFF}, bytes.Repeat([]byte{7}, 30_000)
 		signal := func(from *raw, data any) {
 			from.send(fields{"type": "signal", "room": "lobby", "name": "blob", "data": data})
