@@ -255,13 +255,20 @@ func TestConsumerKillNine(t *testing.T) {
 		_, _ = fmt.Fprintln(p.stdin)
 		f.await("a node stops posting", func() bool { return p.quiet })
 	}
+	var missed []engine.ID
+	defer func() {
+		for _, id := range missed[:min(len(missed), 20)] {
+			t.Errorf("one of %d missed posts: of origin %s at %s", len(missed), id.Origin(), id.Time().Std().Format(time.RFC3339Nano))
+		}
+	}()
 	f.await("every acknowledged post is handled", func() bool {
+		missed = missed[:0]
 		for id := range f.acked {
 			if f.handled[id] == 0 && !slices.Contains(excused, id) {
-				return false
+				missed = append(missed, id)
 			}
 		}
-		return true
+		return len(missed) == 0
 	})
 	f.mu.Lock()
 	defer f.mu.Unlock()

@@ -33,8 +33,8 @@ import (
 // # Not guaranteed
 //
 // Takeover from a live node whose handler hangs: give it a timeout, and watch ConsumerStats.Lag.
-// Order between origins. Events between two first registrations on nodes that could not reach each
-// other: the later start may win. That an import stays silent if its node then joins a running
+// Order between origins. Events between two first registrations on nodes that had not heard of each
+// other's: the later start may win. That an import stays silent if its node then joins a running
 // cluster which lacks the events: they are new there.
 //
 // # Rejected alternatives
@@ -86,9 +86,9 @@ var consumerName = regexp.MustCompile(`^[A-Za-z0-9._:-]{1,64}$`)
 
 // Consume starts a consumer on this node. Call it on every node that may take the consumer over.
 //
-// The first registration of a name starts at the end of the log: before Consume returns or, if the
-// node is still joining its cluster or accepts no writes, as soon as it can. Later ones continue from
-// the stored position, however old that is.
+// The first registration of a name starts at the end of the log, before Consume returns. If the node
+// is still catching up after WaitLimit, or accepts no writes, it happens as soon as it can. Later ones
+// continue from the stored position, however old that is.
 //
 // stop cancels the handler's context, waits for it and stores the position. Drain and Close do so too.
 func (e *Engine) Consume(c Consumer) (stop func(), err error) {
@@ -109,7 +109,7 @@ func (e *Engine) Consume(c Consumer) (stop func(), err error) {
 		r.cancel()
 		return nil, err
 	}
-	r.elect()
+	r.awaitRegistration()
 	go r.run()
 	return r.stop, nil
 }

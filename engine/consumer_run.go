@@ -77,6 +77,16 @@ func (c *consumer) stop() {
 	<-c.stopped
 }
 
+// awaitRegistration holds Consume back while the node is about to become ready, as it is just after
+// it has joined or founded a cluster. Otherwise a peer could register first, and start after events
+// that were written when Consume had returned.
+func (c *consumer) awaitRegistration() {
+	end := time.Now().Add(WaitLimit)
+	for c.elect(); !c.registered && c.elector != nil && c.ctx.Err() == nil && time.Now().Before(end); c.elect() {
+		time.Sleep(consumerTick / 20)
+	}
+}
+
 func (c *consumer) run() {
 	defer close(c.stopped)
 	defer c.engine.consumers.remove(c)
