@@ -25,6 +25,7 @@ func open(t *testing.T, dir string, o Options) *Store {
 	s, err := Open(dir, o)
 	noError(t, err)
 	t.Cleanup(func() { noError(t, s.Close()) })
+	<-s.measured // a file that is stored before may count twice
 	return s
 }
 

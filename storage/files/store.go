@@ -59,8 +59,9 @@ type Store struct {
 	verdicts         verdicts
 
 	unused, owned markers
-	sweeping      sync.Mutex   // one sweep at a time
-	removing      sync.RWMutex // excludes Keep while a sweep removes a content
+	sweeping      sync.Mutex    // one sweep at a time
+	measured      chan struct{} // closed when the content has been counted for the first time
+	removing      sync.RWMutex  // excludes Keep while a sweep removes a content
 
 	mu      sync.Mutex
 	uploads map[engine.ID]*upload
@@ -84,7 +85,8 @@ func Open(dir string, o Options) (*Store, error) {
 	}
 	disk := &directory{dir: dir, now: o.Now}
 	s := &Store{
-		options: o, dir: dir, backend: disk, disk: disk, parts: filepath.Join(dir, "uploads"),
+		measured: make(chan struct{}),
+		options:  o, dir: dir, backend: disk, disk: disk, parts: filepath.Join(dir, "uploads"),
 		unused: markers(filepath.Join(dir, "unused")), owned: markers(filepath.Join(dir, "owned")),
 		clock: engine.NewClock(o.Now), uploads: map[engine.ID]*upload{},
 	}

@@ -23,6 +23,7 @@ func (s *Store) run() {
 	if err := s.measure(); err != nil {
 		s.options.Logger.Error("could not list the files", "err", err)
 	}
+	close(s.measured)
 	hourly, poll := time.NewTicker(sweepEvery), time.NewTicker(readyPoll)
 	defer hourly.Stop()
 	defer poll.Stop()
