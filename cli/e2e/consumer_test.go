@@ -4,6 +4,7 @@ import (
 	"context"
 	"path/filepath"
 	"slices"
+	"strings"
 	"sync"
 	"testing"
 
@@ -105,7 +106,11 @@ func consumerAndAdminCommands(t *testing.T, server, today string) {
 	n.start()
 	postOn(t, n, "backlog")
 	admin(server, "export", in("export.jsonl"))
-	admin(server, "restore", in("first"), "--room", "hall", "--as", "copy")
+	if help, _, err := (&groupNode{binary: server, data: n.data}).klatch("admin", "restore", "--help"); err != nil {
+		t.Fatal(err)
+	} else if server == today || strings.Contains(help, "--room") { // cbf9f0a restores no single room
+		admin(server, "restore", in("first"), "--room", "hall", "--as", "copy")
+	}
 	n.stop()
 	admin(today, "backup", in("backup"))
 	admin(today, "restore", in("backup"), "--data", in("restored"))
