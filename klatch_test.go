@@ -250,7 +250,10 @@ func TestCluster(t *testing.T) {
 	check(t, control.NewClient(dirA, time.Minute).Get("/cluster/members", &members))
 	b := open(dirB, members.Items[0].Address)
 	for _, s := range []*site{a, b} {
-		for send(t, "GET", s.url+"/readyz", "").StatusCode != http.StatusOK {
+		for end := time.Now().Add(time.Minute); send(t, "GET", s.url+"/readyz", "").StatusCode != http.StatusOK; {
+			if time.Now().After(end) {
+				t.Fatalf("%s is not ready after a minute", s.url)
+			}
 			time.Sleep(10 * time.Millisecond)
 		}
 	}

@@ -23,7 +23,7 @@ var (
 )
 
 // ProviderLink is the identity at a provider that opens an account. In a response both fields are
-// empty if there is none, and for an account of an earlier version that has not signed in since.
+// empty if the account has no link. An account from before an upgrade gets one at its next sign-in.
 type ProviderLink struct {
 	Issuer  string `json:"issuer" schema:"maxLength=255"`  // the provider's iss
 	Subject string `json:"subject" schema:"maxLength=255"` // the person's sub

@@ -741,7 +741,7 @@ export interface ProfileChange {
   password?: string;
 }
 
-/** The identity at a provider that opens an account. In a response both fields are empty if there is none, and for an account of an earlier version that has not signed in since */
+/** The identity at a provider that opens an account. In a response both fields are empty if the account has no link. An account from before an upgrade gets one at its next sign-in */
 export interface ProviderLink {
   /** The provider's iss */
   issuer: string;
