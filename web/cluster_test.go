@@ -162,7 +162,13 @@ func (x *clusterTest) check(t *testing.T) {
 // one row after another.
 func (w *window) readAll() []message {
 	w.T.Helper()
-	w.Until("reach the beginning", `(document.querySelector("[data-testid=log]").scrollTop = 0, document.querySelector("[data-testid=beginning]"))`)
+	// The rows of the previous position stay in the document until the next frame, far below the view.
+	w.Until("show the first messages", `(() => {
+		const log = document.querySelector("[data-testid=log]");
+		log.scrollTop = 0;
+		const first = log.querySelector("[data-testid=message]");
+		return log.querySelector("[data-testid=beginning]") && first.getBoundingClientRect().top < log.getBoundingClientRect().bottom;
+	})()`)
 	return browsertest.Value[[]message](w.Window, `(async () => {
 		const log = document.querySelector("[data-testid=log]");
 		const frame = () => new Promise((done) => requestAnimationFrame(done));
