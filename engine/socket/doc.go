@@ -64,8 +64,8 @@
 // connection joins the flush queue. Flushers take connections from it, and write what has
 // gathered for each by then with one non-blocking write. So a message in an idle room is sent
 // at once, and the frames of a busy room share a write. One flusher is woken for every 64
-// connections that wait, up to half of the processors. While that many still wait, a flusher
-// lets readers and the committer run after each 64.
+// connections that wait: on up to half of the processors while frames share writes, otherwise
+// on all. While 64 still wait, a flusher lets readers and the committer run after each 64.
 //
 // While the engine's committer publishes a batch it holds the queue (Server.Hold), so that an
 // ack and the echo before it share a write. Afterwards it serves up to 64 connections itself,
@@ -119,8 +119,9 @@
 // no difference, and a write from one buffer uses the same code for TLS.
 //
 // Flushers that pause between their passes, so that more frames share a write, save processor
-// time in a large room, but cost ten times the latency in small ones. A flusher for each
-// processor starves everything else in a large room. Sending a room's frames with one call of
+// time in a large room, but cost ten times the latency in small ones. Flushers on all
+// processors starve everything else in a busy large room; flushers on half of them fall behind
+// in small rooms, where waiting saves no writes. Sending a room's frames with one call of
 // io_uring saves a tenth of the kernel's time, but needs a second write path, and container
 // runtimes often forbid it. Kernel TLS needs a module and keys that crypto/tls does not export.
 //

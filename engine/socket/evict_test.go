@@ -132,7 +132,7 @@ func TestProgressIsNotAStall(t *testing.T) {
 	s.flushers = []*flusher{newFlusher(s)} // not running: the test takes its turns
 	f, next := s.flushers[0], func() *Conn {
 		s.workers.Wait() // for the write timeout
-		return s.flushQueue.take()
+		return s.flushQueue.take(passResult{})
 	}
 	l, err := net.Listen("unix", filepath.Join(t.TempDir(), "s"))
 	if err != nil {

@@ -9,13 +9,16 @@ const shareConns = 64
 // inlineConns is for how many connections the caller of Server.Release writes itself.
 const inlineConns = 64
 
-// flushersFor returns the number of flushers: half of the processors. In a large room each
-// flusher is always busy, whatever the rate. Further ones would split the same frames into
-// more writes, and starve the readers and the committer.
-func flushersFor(processors int) int { return max(1, processors/2) }
+// passResult is what a flusher has written for one list of connections.
+type passResult struct{ writes, frames int }
 
 // flushQueue holds the connections that have something to write, in order of arrival. It wakes
 // as few flushers as their number needs.
+//
+// There is a flusher for each processor, but while writes carry two frames or more on average,
+// only half of them work. That happens in a busy large room, where further flushers would split
+// the same frames into more writes, and starve the readers and the committer. In small rooms
+// each frame needs its own write however long it waits, so there every flusher helps.
 type flushQueue struct {
 	mu         sync.Mutex
 	ready      sync.Cond
@@ -23,6 +26,7 @@ type flushQueue struct {
 	count      int
 	asleep     int  // flushers that wait, and have not been signalled
 	awake      int  // the others
+	batching   bool // the writes of the last whole share carried two frames or more on average
 	held       bool // between Server.Hold and Release
 	stopped    bool
 }
@@ -46,9 +50,17 @@ func (q *flushQueue) add(c *Conn) {
 	}
 }
 
+// limitLocked returns how many flushers may be awake.
+func (q *flushQueue) limitLocked() int {
+	if q.batching {
+		return max(1, (q.awake+q.asleep)/2)
+	}
+	return q.awake + q.asleep
+}
+
 // recruitLocked reports whether the caller must wake a flusher.
 func (q *flushQueue) recruitLocked() bool {
-	if q.asleep == 0 || q.count <= q.awake*shareConns {
+	if q.awake >= q.limitLocked() || q.count <= q.awake*shareConns {
 		return false
 	}
 	q.asleep--
@@ -79,11 +91,17 @@ func (q *flushQueue) release(inline bool, workers *sync.WaitGroup) *Conn {
 }
 
 // take waits for connections and returns a list of them, or nil if the queue is stopped and
-// empty.
-func (q *flushQueue) take() *Conn {
+// empty. last describes the caller's previous list.
+func (q *flushQueue) take(last passResult) *Conn {
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	for q.head == nil && !q.stopped {
+	if last.writes == shareConns {
+		q.batching = last.frames >= 2*last.writes
+		if q.recruitLocked() {
+			q.ready.Signal()
+		}
+	}
+	for (q.head == nil || q.awake > q.limitLocked()) && !q.stopped {
 		q.awake--
 		q.asleep++
 		q.ready.Wait()

@@ -33,9 +33,10 @@ func newFlusher(s *Server) *flusher {
 // there is time to spare a wait only adds latency, and otherwise they gather in the queue.
 func (f *flusher) run() {
 	q := &f.server.flushQueue
-	for list := q.take(); list != nil; list = q.take() {
+	var last passResult
+	for list := q.take(last); list != nil; list = q.take(last) {
 		poller := list.poller
-		f.pass(list)
+		last = f.pass(list)
 		if q.backlog() {
 			poller.yield() // reading and committing cannot catch up in larger batches, as writing can
 		}
@@ -43,7 +44,7 @@ func (f *flusher) run() {
 }
 
 // pass gives each connection of a list its turn.
-func (f *flusher) pass(list *Conn) {
+func (f *flusher) pass(list *Conn) (r passResult) {
 	for list != nil {
 		c := list
 		list, c.nextFlush = c.nextFlush, nil
@@ -51,8 +52,10 @@ func (f *flusher) pass(list *Conn) {
 			f.server.workers.Go(func() { f.pump(c) })
 			continue
 		}
-		f.turn(c)
+		r.writes++
+		r.frames += f.turn(c)
 	}
+	return r
 }
 
 // outcome is the result of one attempt to write.
@@ -62,8 +65,9 @@ type outcome struct {
 	full     bool // and not all
 }
 
-// turn writes one batch, so that no connection holds up the others.
-func (f *flusher) turn(c *Conn) {
+// turn writes one batch, so that no connection holds up the others. It returns the number of
+// frames that it has completed.
+func (f *flusher) turn(c *Conn) (frames int) {
 	var o outcome
 	var err error
 	if c.tls != nil {
@@ -73,13 +77,12 @@ func (f *flusher) turn(c *Conn) {
 	}
 	if err != nil {
 		c.abort(&ending{code: CloseAbnormal, err: err})
-		return
+		return 0
 	}
 	stalled := c.overdue && !o.progress
 	c.overdue = false // before wrote: if nothing is left then, c may have its next writer at once
 	more := true
 	if o.taken > 0 {
-		var frames int
 		frames, more = c.box.wrote(o.taken)
 		f.tally.wrote(frames, o.taken)
 	}
@@ -92,6 +95,7 @@ func (f *flusher) turn(c *Conn) {
 	case more:
 		f.server.flushQueue.add(c)
 	}
+	return frames
 }
 
 // write writes as much as the socket accepts now.

@@ -4,7 +4,9 @@ import (
 	"context"
 	"fmt"
 	"sync"
+	"sync/atomic"
 	"testing"
+	"testing/synctest"
 )
 
 // What is sent between Hold and Release leaves in one write, whoever writes it.
@@ -103,13 +105,60 @@ func TestFlushersAreWokenAsNeeded(t *testing.T) {
 			t.Errorf("%d connections wake %d of %d flushers, want %d", c.conns, q.awake, c.flushers, c.awake)
 		}
 		for i := 0; i < len(conns); {
-			for taken := q.take(); taken != nil; taken, i = taken.nextFlush, i+1 {
+			for taken := q.take(passResult{}); taken != nil; taken, i = taken.nextFlush, i+1 {
 				if taken != &conns[i] {
 					t.Fatalf("connection %d of %d is out of order", i, c.conns)
 				}
 			}
 		}
 	}
+}
+
+// While frames share writes, half of the flushers sleep although connections wait. They return
+// when each frame needs its own write again.
+func TestHalfOfTheFlushersSleepWhileFramesShareWrites(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		const flushers = 4
+		q := &flushQueue{}
+		q.init(flushers)
+		results := make(chan passResult) // a busy flusher waits here for the end of its pass
+		var busy atomic.Int32
+		for range flushers {
+			go func() {
+				var last passResult
+				for q.take(last) != nil {
+					busy.Add(1)
+					last = <-results
+					busy.Add(-1)
+				}
+			}()
+		}
+		synctest.Wait()
+		conns := make([]Conn, 100*shareConns)
+		for i := range conns {
+			q.add(&conns[i])
+		}
+		for _, step := range []struct {
+			name string
+			each passResult
+			busy int32
+		}{
+			{"one frame a write", passResult{shareConns, shareConns}, flushers},
+			{"a short list, which does not count", passResult{1, 9}, flushers},
+			{"two frames a write", passResult{shareConns, 2 * shareConns}, flushers / 2},
+			{"fewer again", passResult{shareConns, 2*shareConns - 1}, flushers},
+		} {
+			for range flushers {
+				results <- step.each
+				synctest.Wait()
+			}
+			if got := busy.Load(); got != step.busy {
+				t.Errorf("%s: %d flushers are busy, want %d", step.name, got, step.busy)
+			}
+		}
+		q.stop()
+		close(results)
+	})
 }
 
 // Each connection receives its frames in order, whichever flusher writes them.

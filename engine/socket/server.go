@@ -66,7 +66,7 @@ func NewServer(config Config) *Server {
 	s.helpers.work, s.helpers.most = func(f func()) { f() }, idleHelpers
 	s.readers.start()
 	s.helpers.start()
-	flushers := cmp.Or(config.flushers, flushersFor(runtime.GOMAXPROCS(0)))
+	flushers := cmp.Or(config.flushers, runtime.GOMAXPROCS(0))
 	s.flushQueue.init(flushers)
 	s.inline = newFlusher(s)
 	for range flushers {
@@ -83,7 +83,7 @@ func (s *Server) Hold() { s.flushQueue.hold() }
 
 // Release implements engine.Outlet.
 func (s *Server) Release(inline bool) {
-	inline = inline || len(s.flushers) == 1 // no processor is likely to be free for the flusher
+	inline = inline || len(s.flushers) == 1 // there is no other processor for the flusher
 	if list := s.flushQueue.release(inline, &s.workers); list != nil {
 		s.inline.pass(list)
 		s.workers.Done()
