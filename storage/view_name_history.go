@@ -39,6 +39,20 @@ func (t *Tx) noteName(e *engine.Event) error {
 	return t.setVersioned(idKey(kindNameHistory, nameID(name), e.Room), e.ID(), by[:])
 }
 
+// setVersioned writes a version and a value to a key, unless the key has a later version.
+func (t *Tx) setVersioned(k []byte, version engine.ID, value []byte) error {
+	old, err := t.get(k)
+	switch {
+	case err != nil:
+		return err
+	case old != nil && len(old) < idSize:
+		return errRecord
+	case old != nil && version.Compare(engine.ID(old[:idSize])) <= 0:
+		return nil
+	}
+	return t.set(k, append(version[:], value...))
+}
+
 // RoomsEverNamed implements engine.NameHistory.
 func (s *Store) RoomsEverNamed(name string) ([]engine.ID, error) {
 	id, tag := nameID(name), nameTag(spaceRoom, name)

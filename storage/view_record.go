@@ -152,20 +152,6 @@ func (t *Tx) setRecord(e *engine.Event, p *engine.RecordSet) error {
 	return t.set(k, value)
 }
 
-// setVersioned writes a version and a value to a key, unless the key has a later version.
-func (t *Tx) setVersioned(k []byte, version engine.ID, value []byte) error {
-	old, err := t.get(k)
-	switch {
-	case err != nil:
-		return err
-	case old != nil && len(old) < idSize:
-		return errRecord
-	case old != nil && version.Compare(engine.ID(old[:idSize])) <= 0:
-		return nil
-	}
-	return t.set(k, append(version[:], value...))
-}
-
 // deleteRecords deletes the records of a user, or of a room and its messages. With a message it
 // deletes only the records of that one, and seeks from type to type past all others.
 func (t *Tx) deleteRecords(owner, message engine.ID) error {
