@@ -277,5 +277,17 @@ func (p *peer) ending(timeout time.Duration) string {
 	}
 }
 
+// flood repeats frames until the server ends the connection. One burst may not be enough: a busy
+// server reads it so slowly that the rate limit allows a frame now and then, and only an unbroken
+// series of refusals closes a connection.
+func (p *peer) flood(frames []byte) (string, error) {
+	for end := time.Now().Add(peerTimeout); time.Now().Before(end); {
+		if !p.write(frames) || !p.still(100*time.Millisecond) {
+			break
+		}
+	}
+	return p.must()
+}
+
 // must is ending for what the server has to end.
 func (p *peer) must() (string, error) { return p.ending(peerTimeout), nil }

@@ -130,8 +130,7 @@ var protocolAttacks = []*attack{
 			return "", err
 		}
 		post := p.frame(p.data(), p.marshal(fields{"type": "post", "ref": 1, "room": soakArena, "body": "shout"}))
-		p.write(bytes.Repeat(post, 1000))
-		return p.must()
+		return p.flood(bytes.Repeat(post, 1000))
 	}},
 	{name: "flood: large posts, the acks unread", run: func(a *attacker) (string, error) {
 		p, err := a.session(true)
@@ -150,8 +149,7 @@ var protocolAttacks = []*attack{
 		}
 		one := pick(a, fields{"type": "typing", "room": soakArena}, fields{"type": "presence", "status": pick(a, "online", "away", "busy")},
 			fields{"type": "signal", "room": soakArena, "name": "x", "data": strings.Repeat("s", 500)})
-		p.write(bytes.Repeat(p.frame(p.data(), p.marshal(one)), 3000)) // signals have three times the burst
-		return p.must()
+		return p.flood(bytes.Repeat(p.frame(p.data(), p.marshal(one)), 3000)) // signals have three times the burst
 	}},
 	{name: "flood: join and leave", run: func(a *attacker) (string, error) {
 		p, err := a.session(false)
