@@ -8,8 +8,8 @@ LDFLAGS := -s -w -X github.com/klatch-chat/klatch/cli/version.linked=$(VERSION)
 
 # Without cgo the binary is static, and starts on any Linux whatever its C library.
 # Pebble then keeps its block cache in the Go heap. Tests and linters use the same
-# settings, so that each package is compiled once.
-SETTINGS = CGO_ENABLED=0 GOFLAGS="$$(go env GOFLAGS) -trimpath"
+# settings, so that each package is compiled once. None of them needs debug information.
+SETTINGS = CGO_ENABLED=0 GOFLAGS="$$(go env GOFLAGS) -trimpath -gcflags=all=-dwarf=false"
 GO = $(SETTINGS) go
 
 # The short ones.
@@ -27,9 +27,9 @@ build:
 test test-all: export TEST_KLATCH_BINARY = $(CURDIR)/bin/klatch
 test-all: export TEST_REQUIRE_TOOLS = 1
 
-# Needs only Go. Many tests wait, so four packages run at a time; the slowest start first.
+# Needs only Go. Many tests wait, so four packages run at a time; those that wait most start first.
 test: build
-	@$(GO) test -short -vet=off -count=1 -p 4 $(TESTFLAGS) ./cli/e2e ./cluster ./cli/node ./storage ./...
+	@$(GO) test -short -vet=off -count=1 -p 4 $(TESTFLAGS) ./cli/e2e ./cluster ./engine/socket ./engine/realtime ./cli/node ./engine/socketio/engineio ./storage ./...
 
 # The race detector makes tests about ten times slower. Those that are marked as
 # sequential skip it, and run in the second step. The packages that take longest

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/klatch-chat/klatch/bench"
+	"github.com/klatch-chat/klatch/internal/testenv"
 )
 
 // The generator and a real server understand each other in every format, and
@@ -37,6 +38,7 @@ func TestBenchAgainstTheServer(t *testing.T) {
 }
 
 func TestBenchStormAndHistoryAgainstTheServer(t *testing.T) {
+	testenv.Long(t, "runs three benchmarks")
 	x := newServer(t)
 	x.start()
 	for name, protocol := range map[string]bench.Protocol{"cbor": bench.KlatchCBOR(x.server.Secret), "socketio": bench.KlatchSocketIO(x.server.Secret)} {

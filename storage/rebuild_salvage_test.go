@@ -11,11 +11,13 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/testenv"
 )
 
 // TestSalvageTable damages what says where the blocks of a table are, such as the index. No message
 // of the table is lost, even if index and filter are long.
 func TestSalvageTable(t *testing.T) {
+	testenv.Long(t, "reads a table of 100,000 messages six times")
 	sequential(t)
 	s := openMem(t, vfs.NewMem())
 	defer s.Close()

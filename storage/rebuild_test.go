@@ -13,6 +13,8 @@ import (
 	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/vfs"
 	"github.com/cockroachdb/pebble/v2/vfs/errorfs"
+
+	"github.com/klatch-chat/klatch/internal/testenv"
 )
 
 // hurt takes a user, a name and a pointer of the log away: a rebuild brings them back.
@@ -92,6 +94,7 @@ func rebuildCrashing(t *testing.T, n int64) (p *patient, damaged string, writes 
 // TestRebuildDiskErrors (I1): a write fails, once or all from then on, after all has been derived. With an
 // error all is as it was.
 func TestRebuildDiskErrors(t *testing.T) {
+	testenv.Long(t, "rebuilds a store for each failing disk operation")
 	sequential(t)
 	failures := 0
 	for n := int64(1); ; n += 1 + n/20*int64(slow) {

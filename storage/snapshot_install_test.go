@@ -12,6 +12,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs/errorfs"
 
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/testenv"
 )
 
 // installation is one that the tests below make again and again, and what must come of it.
@@ -178,6 +179,7 @@ func TestInstallAcknowledged(t *testing.T) {
 // with one the store shows what it showed before, and either takes writes still
 // or says that it does not until it is opened again.
 func TestInstallDiskErrors(t *testing.T) {
+	testenv.Long(t, "installs a snapshot for each failing disk operation")
 	sequential(t)
 	i := newInstallation(t, 5)
 	failures, tripped := 0, 0

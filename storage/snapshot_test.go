@@ -17,6 +17,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs/errorfs"
 
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/testenv"
 )
 
 // openAs opens a store; a new one is of this origin.
@@ -334,6 +335,7 @@ func TestSnapshotSynced(t *testing.T) {
 
 // TestSeedMemory (I6): sending and taking a large store needs memory for a few pieces and a table.
 func TestSeedMemory(t *testing.T) {
+	testenv.Long(t, "copies a large store")
 	sequential(t)
 	const bound = 8 << 20
 	open := func() *Store {

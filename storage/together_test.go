@@ -16,6 +16,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 	"github.com/cockroachdb/pebble/v2/vfs/errorfs"
 
+	"github.com/klatch-chat/klatch/internal/testenv"
 	"github.com/klatch-chat/klatch/storage"
 	"github.com/klatch-chat/klatch/storage/backup"
 	"github.com/klatch-chat/klatch/storage/internal/durable"
@@ -173,6 +174,7 @@ func TestRebuiltExports(t *testing.T) {
 // what is wrong; or they do not need what is damaged, and an import of the export is what was there before,
 // while the backup is a true copy: a check of what is restored finds the same.
 func TestDamagedIsNotPassedOn(t *testing.T) {
+	testenv.Long(t, "exports a store for each kind of damage")
 	storage.Sequential(t)
 	outcomes := map[string]int{}
 	for _, d := range storage.Damages() {

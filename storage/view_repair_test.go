@@ -10,6 +10,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/testenv"
 )
 
 func noError(t testing.TB, err error) {
@@ -62,7 +63,7 @@ func applyAsRelease(t *testing.T, s *Store, e engine.Event, first bool) {
 // was never downgraded. So has a node that receives its snapshot.
 func TestI3Downgrade(t *testing.T) {
 	sequential(t)
-	for seed := range uint64(max(*histories/10, 20)) {
+	for seed := range uint64(max(*histories/10, testenv.Rounds(4, 20))) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			w, disk := newWorld(seed, 3, 300, 0), vfs.NewMem()
 			s, middle := openMem(t, disk), engine.Position{}

@@ -9,6 +9,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/testenv"
 )
 
 // permute calls fn with every order of 0 to n-1.
@@ -31,6 +32,7 @@ func permute(n int, fn func([]int)) {
 // TestI3SignInOrders: sign-ins, their ends and a new password of as many nodes come in every
 // order, one a batch and all in one: a revoked, a void and an expired one are not listed.
 func TestI3SignInOrders(t *testing.T) {
+	testenv.Long(t, "opens 1,440 stores")
 	sequential(t)
 	user, password := engine.ID{1}, "new"
 	token := func(second int) engine.ID {

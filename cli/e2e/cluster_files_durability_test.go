@@ -19,6 +19,7 @@ import (
 	"github.com/klatch-chat/klatch/cli/nodetest"
 	"github.com/klatch-chat/klatch/cluster"
 	"github.com/klatch-chat/klatch/engine/client"
+	"github.com/klatch-chat/klatch/internal/testenv"
 )
 
 // postedFiles maps the URLs of files to their contents.
@@ -114,6 +115,7 @@ var errRetry = &client.Error{Code: "unavailable"}
 // TestFilesSurviveReplacement destroys each node as soon as its successor is ready. There are more
 // files than the rate limit copies at once.
 func TestFilesSurviveReplacement(t *testing.T) {
+	testenv.Long(t, "copies large files between three nodes")
 	t.Parallel()
 	n := newGroup(t, buildKlatch(t), 1).nodes[0]
 	files := postSeededFiles(t, n, 12, 4<<20)
@@ -181,6 +183,7 @@ func TestLeaveReportsProgress(t *testing.T) {
 // TestSeededNodeWaitsForFiles starts a new node with the files of an earlier day. It must not be ready
 // without the later ones, or its operator destroys the next node.
 func TestSeededNodeWaitsForFiles(t *testing.T) {
+	testenv.Long(t, "starts several clusters")
 	t.Parallel()
 	first := newGroup(t, buildKlatch(t), 1).nodes[0]
 	postFile(t, rest(t, first.url(), "ada", "tea"), "early.txt", []byte("early"))

@@ -84,6 +84,7 @@ func TestFullNodeMovesClients(t *testing.T) {
 
 // TestEmptyNodeWaitsForJoin must not sign anybody out while the node that --join names is down.
 func TestEmptyNodeWaitsForJoin(t *testing.T) {
+	testenv.Long(t, "waits until a node tries to join again")
 	t.Parallel()
 	first := newGroup(t, buildKlatch(t), 1).nodes[0]
 	ada, err := client.REST{URL: first.url(), HTTP: oneShot}.Register(t.Context(), client.Registration{Username: "ada", Password: "correct horse ada"})

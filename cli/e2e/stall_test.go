@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/klatch-chat/klatch/engine/client"
+	"github.com/klatch-chat/klatch/internal/testenv"
 )
 
 const (
@@ -23,6 +24,7 @@ const (
 // I5, I6: of a room's readers one stops reading. The others get everything, the
 // server ends the one's connection, and when it reads again it has missed nothing.
 func TestI6StalledReaderIsCutOffAndResumes(t *testing.T) {
+	testenv.Long(t, "fills the buffers of a connection")
 	x := newCrash(t)
 	x.start()
 	r := &reader{seen: map[string]int{}, hold: make(chan struct{}), gone: make(chan error, 1)}

@@ -17,6 +17,7 @@ import (
 	"time"
 
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/testenv"
 )
 
 // plainClient adds nothing to requests.
@@ -142,6 +143,7 @@ func TestForwardClientLeaves(t *testing.T) {
 // I5: an owner that dies while a poll waits is the end of the session, at once and in
 // the words that make a client begin anew.
 func TestForwardOwnerDies(t *testing.T) {
+	testenv.Long(t, "waits for gossip to notice a dead node")
 	places := openPlaces(t, placeConfig{}, placeConfig{})
 	first, owner := places[0], places[1]
 	type said struct {
