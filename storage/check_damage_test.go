@@ -12,6 +12,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/testenv"
 )
 
 // damage is one sort of it.
@@ -219,6 +220,7 @@ func (p *patient) healthy(want string) {
 // TestDamageMendable (I2, I3): each is found by its code, and after a rebuild no byte
 // tells that it was there.
 func TestDamageMendable(t *testing.T) {
+	testenv.Long(t, "rebuilds a store for each kind of damage")
 	sequential(t)
 	for _, d := range mendable {
 		t.Run(d.name, func(t *testing.T) {

@@ -15,6 +15,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/testenv"
 )
 
 func runCheck(t testing.TB, s *Store) CheckReport {
@@ -91,6 +92,7 @@ func TestCheckBesideWrites(t *testing.T) {
 
 // TestCheckEnds: Close ends a check and waits for it; nothing begins after that.
 func TestCheckEnds(t *testing.T) {
+	testenv.Long(t, "needs a store of 9,000 events")
 	s := openMem(t, vfs.NewMem())
 	apply(t, s, newWorld(4, 2, 9000, 0), newWorld(4, 2, 9000, 0).end(), rand.New(rand.NewPCG(4, 45)))
 	begun, closing := make(chan struct{}), make(chan error)

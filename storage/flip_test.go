@@ -44,6 +44,7 @@ func kindsOfFiles(t *testing.T, disk vfs.FS) map[string][]string {
 // TestFlippedBytes changes one byte of one file of a store. Then a node starts with every event, or
 // reports the damage, and a rebuild keeps every event except those that it lists.
 func TestFlippedBytes(t *testing.T) {
+	testenv.Long(t, "checks a store for each damaged file")
 	sequential(t)
 	outcomes := map[string]int{}
 	stores := agedStores(t)

@@ -132,6 +132,7 @@ func TestImportRefusesFuture(t *testing.T) {
 
 // What is larger than a frame between nodes is refused, and what a node may take itself is not.
 func TestImportRefusesHugeEvent(t *testing.T) {
+	testenv.Long(t, "needs a huge event")
 	sequential(t)
 	for size, good := range map[int]bool{16 << 20: true, engine.MaxEventData: false} {
 		a, b := openMem(t, vfs.NewMem()), openMem(t, vfs.NewMem())

@@ -221,6 +221,7 @@ func TestSearchModel(t *testing.T) {
 
 // TestSearchLongRoom has more messages in a room than a block of the index.
 func TestSearchLongRoom(t *testing.T) {
+	testenv.Long(t, "needs a room with many messages")
 	sequential(t)
 	w := newSearchWorld(t, 1)
 	defer func() { _ = w.s.Close() }()

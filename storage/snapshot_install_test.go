@@ -106,6 +106,7 @@ func crashAt(mem *vfs.MemFS, n int64, cfg vfs.CrashCloneCfg) (fs vfs.FS, clone *
 // TestInstallCrash (I1, I3): power fails at every point of taking and installing
 // a snapshot, and again somewhere in opening what is left.
 func TestInstallCrash(t *testing.T) {
+	testenv.Long(t, "installs a snapshot for each point of a crash")
 	sequential(t)
 	for number := range uint64(2) {
 		i := newInstallation(t, number)

@@ -9,6 +9,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/testenv"
 )
 
 var worldKinds = func() (kinds []engine.Kind) {
@@ -92,6 +93,7 @@ func TestUnknownNewer(t *testing.T) {
 // TestUnknownCrash (I1, I3): power fails anywhere in the first Open of a newer
 // version, which has several batches to derive.
 func TestUnknownCrash(t *testing.T) {
+	testenv.Long(t, "needs several batches of posts")
 	sequential(t)
 	mem := vfs.NewCrashableMem()
 	s := openAs(t, mem, 1, func(k engine.Kind) bool { return k == engine.KindPosted })

@@ -14,6 +14,7 @@ import (
 	"github.com/klatch-chat/klatch/cli/control"
 	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/engine/client"
+	"github.com/klatch-chat/klatch/internal/testenv"
 	"github.com/klatch-chat/klatch/storage"
 	"github.com/klatch-chat/klatch/storage/backup"
 	"github.com/klatch-chat/klatch/storage/files"
@@ -88,6 +89,7 @@ func sweepForAWeek(t *testing.T, data string) (named int) {
 // TestRestoreRoomOnDiskAndInBucket: attachments and the avatar come back from the backup and stay, also
 // without a directory for temporary files.
 func TestRestoreRoomOnDiskAndInBucket(t *testing.T) {
+	testenv.Long(t, "makes and restores several backups")
 	for _, place := range []string{"disk", "bucket", "no temporary directory"} {
 		t.Run(place, func(t *testing.T) {
 			flags, saved := values{}, filepath.Join(t.TempDir(), "backup")

@@ -131,6 +131,7 @@ func TestFilesSurviveReplacement(t *testing.T) {
 // TestFilesMissingOnNewNode adds a node that cannot store files at first. It is not ready, everything
 // says why, and the node with the only copies refuses to leave. Then the handover succeeds.
 func TestFilesMissingOnNewNode(t *testing.T) {
+	testenv.Long(t, "starts a cluster")
 	t.Parallel()
 	first := newGroup(t, buildKlatch(t), 1).nodes[0]
 	files := postSeededFiles(t, first, 12, 100_000)
@@ -249,6 +250,7 @@ func TestFilesPassThrough(t *testing.T) {
 // TestFilesUnderMajority refuses files and avatars that only one node can store, and loses that node
 // right after it has acknowledged one.
 func TestFilesUnderMajority(t *testing.T) {
+	testenv.Long(t, "starts a cluster")
 	t.Parallel()
 	g := newGroup(t, buildKlatch(t), 3, "--write-concern", "majority")
 	awaitLinks(g)
@@ -282,6 +284,7 @@ func TestFilesUnderMajority(t *testing.T) {
 
 // TestUploadOutlivesItsNode posts uploads on one node while the node that took them is stopped.
 func TestUploadOutlivesItsNode(t *testing.T) {
+	testenv.Long(t, "starts a cluster")
 	t.Parallel()
 	g := newGroup(t, buildKlatch(t), 2)
 	awaitLinks(g)

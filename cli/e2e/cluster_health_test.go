@@ -113,6 +113,7 @@ func TestEmptyNodeWaitsForJoin(t *testing.T) {
 
 // TestInstallationsStayApart starts another installation at the address of a dead member.
 func TestInstallationsStayApart(t *testing.T) {
+	testenv.Long(t, "starts two installations")
 	t.Parallel()
 	g := newGroup(t, buildKlatch(t), 2)
 	awaitLinks(g)

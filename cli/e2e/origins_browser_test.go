@@ -13,6 +13,7 @@ import (
 
 	"github.com/klatch-chat/klatch/cli/nodetest"
 	"github.com/klatch-chat/klatch/engine/client"
+	"github.com/klatch-chat/klatch/internal/testenv"
 	"github.com/klatch-chat/klatch/web/browsertest"
 )
 
@@ -98,6 +99,7 @@ func TestOtherOrigins(t *testing.T) {
 // TestSignedURLInCluster fetches a URL that one node has signed from another at once, and from the
 // first after a restart.
 func TestSignedURLInCluster(t *testing.T) {
+	testenv.Long(t, "starts a cluster")
 	data, gossip := t.TempDir(), freeAddress(t)
 	a, stop := startNode(t, data, values{"cluster-addr": gossip})
 	b, _ := startNode(t, t.TempDir(), values{"cluster-addr": "127.0.0.1:0", "join": gossip})

@@ -11,6 +11,7 @@ import (
 	"testing"
 
 	"github.com/klatch-chat/klatch/cli/nodetest"
+	"github.com/klatch-chat/klatch/internal/testenv"
 )
 
 const pollingPath = "/socket.io/?EIO=4&transport=polling"
@@ -19,6 +20,7 @@ const pollingPath = "/socket.io/?EIO=4&transport=polling"
 // send, none is answered with 5xx but those who are too many, others are served,
 // the log stays short, and the node holds in the end what it held before (I6, I9).
 func TestAbusedSocketIO(t *testing.T) {
+	testenv.Long(t, "waits for abandoned sessions to time out")
 	a := openAbused(t, false, values{"max-connections": "100", "ops-addr": "127.0.0.1:0", "heartbeat-interval": "1s", "heartbeat-timeout": "2s"})
 	io := &callers{abused: a, http: &http.Client{Transport: &http.Transport{MaxIdleConnsPerHost: 16}, Timeout: waitTimeout}}
 	io.session().end() // so that what is made once is there
