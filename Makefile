@@ -27,10 +27,10 @@ build:
 test test-all: export TEST_KLATCH_BINARY = $(CURDIR)/bin/klatch
 test-all: export TEST_REQUIRE_TOOLS = 1
 
-# Needs only Go. Many tests wait, so four packages run at a time; those that wait most start first.
+# Needs only Go. Many tests wait, so six packages run at a time; those that wait most start first.
 # On a cold cache, compiling takes more time than testing; GOGC speeds up the compiler alone.
 test: build
-	@GOGC=400 $(GO) test -exec 'env -u GOGC' -short -vet=off -count=1 -p 4 $(TESTFLAGS) \
+	@GOGC=400 $(GO) test -exec 'env -u GOGC' -short -vet=off -count=1 -p 6 $(TESTFLAGS) \
 		./cli/e2e ./cluster ./engine/socket ./engine/realtime ./cli/node ./engine/socketio/engineio ./storage ./...
 
 # The race detector makes tests about ten times slower. Those that are marked as
