@@ -164,3 +164,23 @@ func (c *staleChapter) find(r *staleRoom, reader int, path string) *staleView {
 	}
 	panic("there is no such view")
 }
+
+// The node reads the reader's role before the members. If the reader joins in between, the list
+// has the reader but no status yet. A list that is in no state is still wrong.
+func TestMembersOfTwoStates(t *testing.T) {
+	answer := func(body string) *staleAnswer { return &staleAnswer{status: http.StatusOK, body: []byte(body)} }
+	before, after := answer(`[{"id":"a"}]`), answer(`[{"id":"a","status":"offline"},{"id":"b","status":"offline"}]`)
+	for _, c := range []struct {
+		got    string
+		states []*staleAnswer
+		want   bool
+	}{
+		{`[{"id":"a"},{"id":"b"}]`, []*staleAnswer{before, after}, true},
+		{`[{"id":"b"}]`, []*staleAnswer{before, after}, false},
+		{`[{"id":"a","status":"offline"}]`, []*staleAnswer{before, before}, false},
+	} {
+		if got := kindMembers.patched(answer(c.got), c.states, false); got != c.want {
+			t.Errorf("%s is accepted: %v, want %v", c.got, got, c.want)
+		}
+	}
+}

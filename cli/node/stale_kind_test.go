@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"encoding/json"
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 )
@@ -12,11 +13,12 @@ import (
 type staleKind int
 
 const (
-	kindWhole  staleKind = iota // one record
-	kindPage                    // messages, read at once, and which reactions are the reader's
-	kindThread                  // an index of messages, and the messages
-	kindRoom                    // a room, a role, the newest message, what is unread
-	kindJoined                  // a list of rooms
+	kindWhole   staleKind = iota // one record
+	kindPage                     // messages, read at once, and which reactions are the reader's
+	kindThread                   // an index of messages, and the messages
+	kindRoom                     // a room, a role, the newest message, what is unread
+	kindJoined                   // a list of rooms
+	kindMembers                  // a list of members, and whether the reader may see their status
 )
 
 // staleParts are an answer's. What it lacks is a part too: the reader's reaction, where there are others'.
@@ -66,6 +68,8 @@ func counted(part string) bool {
 	return strings.HasPrefix(part, "unread ") || strings.HasPrefix(part, "mentions ")
 }
 
+var memberStatus = regexp.MustCompile(`,"status":"offline"`)
+
 func (k staleKind) parts(body []byte) (p staleParts, err error) {
 	switch k {
 	case kindPage:
@@ -76,6 +80,9 @@ func (k staleKind) parts(body []byte) (p staleParts, err error) {
 		err = p.addRoom(body)
 	case kindJoined:
 		err = p.addRooms(body)
+	case kindMembers:
+		list := memberStatus.ReplaceAll(body, nil)
+		p.has = []string{string(list), fmt.Sprint("with status ", len(list) < len(body))}
 	default:
 		p.has = []string{string(body)}
 	}

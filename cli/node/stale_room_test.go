@@ -136,7 +136,7 @@ func (r *staleRoom) views() *staleChapter {
 		add(2, kindPage, room+"/messages/"+near.id)
 		add(1, kindThread, room+"/messages/"+near.id+"/replies")
 		add(1, kindThread, room+"/messages/"+near.id+"/replies?limit=2")
-		add(1, kindWhole, room+"/members")
+		add(1, kindMembers, room+"/members")
 		if p == stalePlain {
 			plain = mine
 		}
