@@ -26,6 +26,13 @@ build:
 # internal/testenv reads these.
 test test-all: export TEST_KLATCH_BINARY = $(CURDIR)/bin/klatch
 test-all: export TEST_REQUIRE_TOOLS = 1
+test-all: export TEST_NATS_BINARY = $(CURDIR)/bin/nats-server
+
+# The version that bench/compare pins: programs that import klatch do not depend on it.
+bin/nats-server: bench/compare/go.mod
+	@[ -e $@ ] || echo 'compiling nats-server: a minute or two the first time' >&2
+	$(GO) -C bench/compare build -ldflags '-s -w' -o $(CURDIR)/$@ github.com/nats-io/nats-server/v2
+	touch $@
 
 # Needs only Go. Many tests wait, so six packages run at a time; those that wait most start first.
 # On a cold cache, compiling takes more time than testing; GOGC speeds up the compiler alone.
@@ -39,7 +46,7 @@ test: build
 # so three run at a time.
 SEQUENTIAL = $$(awk -F'[ (]' '/^func / { name = $$2 } /^\t+(storage\.S|s)equential\(/ { print name }' storage/*_test.go cli/node/*_test.go | paste -sd'|')
 
-test-all: setup build check check-workflows check-api web
+test-all: setup build bin/nats-server check check-workflows check-api web
 	@go test -race -vet=off -p 3 -timeout 40m $(TESTFLAGS) ./cli/e2e ./web ./...
 	$(GO) test -vet=off -timeout 20m $(TESTFLAGS) -run "^($(SEQUENTIAL))$$" ./storage ./cli/node
 	go -C bench/compare test -race -vet=off $(TESTFLAGS) ./...

@@ -48,6 +48,8 @@ var star = []room{
 		reason: "starve runs any test binary: it knows no part of klatch"},
 	{dir: "internal/testenv", std: true,
 		reason: "the tests of any package ask it for tools, so it imports none"},
+	{dir: "internal/testenv/s3test",
+		reason: "the S3 server is for the tests of any package, so it imports none of ours"},
 	{dir: "internal/weborigin", std: true,
 		reason: "the settings and the API must read an origin alike: it knows neither"},
 	{dir: "engine", may: []string{"internal/fold"}, std: true,

@@ -4,7 +4,10 @@ go 1.26.0
 
 replace github.com/klatch-chat/klatch => ../..
 
-tool honnef.co/go/tools/cmd/staticcheck
+tool (
+	github.com/nats-io/nats-server/v2
+	honnef.co/go/tools/cmd/staticcheck
+)
 
 require (
 	github.com/centrifugal/centrifuge v0.40.1
