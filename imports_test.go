@@ -70,6 +70,8 @@ var star = []room{
 		reason: "the cluster serves the engine's Peers contract; its links borrow the socket's outbox and nothing else"},
 	{dir: "bench", may: []string{"engine/client"},
 		reason: "bench drives any server through public protocols: seeing our insides would make it unfair"},
+	{dir: "bench/nemesis", may: []string{"engine/client", "internal/testenv", "internal/testenv/s3test"},
+		reason: "the fault suite sees nodes through public protocols, and starts the servers that they depend on"},
 	{dir: "web",
 		reason: "web is the built page: it knows the server by its address only"},
 	{dir: "web/browsertest", may: []string{"internal/testenv"},

@@ -11,7 +11,8 @@ type Answers struct {
 	Present []Seen
 	Gone    []Seen
 
-	markers []markerView // of each node, before and after the last markers were sent
+	markers []markerView    // of each node, before and after the last markers were sent
+	logged  map[string]bool // on NATS: ids of the messages in the nodes' logs
 }
 
 // NodeAnswers are what one node says.
@@ -30,6 +31,7 @@ type NodeAnswers struct {
 	files   map[string]string // digests of the files and avatars that the node returned, by path
 	pins    map[string]bool   // ids of pinned messages
 	found   map[string]bool   // ids that a search for commonWord returned
+	tokens  map[*Op]int       // the status that the token of each sign-in gets
 }
 
 // Message is a message as a node shows it.

@@ -39,6 +39,9 @@ func Check(h *History, a *Answers) *Verdict {
 	for _, s := range h.Sessions {
 		c.session(s)
 	}
+	if h.nats {
+		c.onNATS()
+	}
 	c.presence()
 	c.faults()
 	for crime, list := range map[Crime][]string{Ejected: h.Ejected, Divergent: h.Unhealed, Unanswered: h.Unanswered, unhealthy: h.unhealthy, leaked: h.leaks} {
@@ -97,7 +100,7 @@ func (c *checker) index() {
 	}
 	c.frail = map[string]bool{}
 	for r, list := range c.writes {
-		if slices.ContainsFunc(list, func(o *Op) bool { return c.excused(o) || c.wiped && o.Outcome == Unknown }) {
+		if !c.h.nats && slices.ContainsFunc(list, func(o *Op) bool { return c.excused(o) || c.wiped && o.Outcome == Unknown }) {
 			c.frail[r.subject] = true
 		}
 	}

@@ -20,7 +20,7 @@ func (c *checker) attached(o *Op) {
 	}
 	removed := slices.ContainsFunc(c.h.Faults, func(s Struck) bool {
 		f := s.Fault
-		return (f.wipes() || f.Trouble == Replace) && (f.Victim == o.upload.Node || f.Trouble == replaceAll) &&
+		return (f.wipes() || f.Trouble == Replace) && (f.Victim == o.upload.Node || f.wipesAll()) &&
 			s.Start < o.End && o.upload.Start < s.Converged
 	})
 	if !removed {
@@ -92,7 +92,7 @@ func (c *checker) files() (complete bool) {
 func (c *checker) nowhere(path string, o *Op) {
 	switch {
 	case o == nil || o.Outcome != Done:
-		if !c.wiped {
+		if !c.wiped || c.h.nats { // there the bucket has a file before its message exists
 			c.v.charge(lostFile, "%s is on no node, although no disk was lost", path)
 		}
 	case o.Level == "local" && c.exposed(o):

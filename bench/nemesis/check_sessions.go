@@ -146,9 +146,10 @@ func sameReactions(b *belief, m *Message) bool {
 }
 
 // ghosts looks for messages that a session believes in and that are nowhere.
-// Those that went with a disk before any other node had them are none of I5's.
+// Those that went with a disk before any other node had them are none of I5's,
+// except on NATS, where they cause a reset.
 func (c *checker) ghosts(s *Session, a *account) {
-	if c.wiped {
+	if c.wiped && !c.h.nats {
 		return
 	}
 	for id, b := range a.beliefs {

@@ -14,7 +14,7 @@ func (c *checker) lost(o *Op, format string, args ...any) {
 
 // excused reports whether a loss is what its acknowledgement allows: it was
 // durable on one node alone, and a disk has gone.
-func (c *checker) excused(o *Op) bool { return c.wiped && o.Level == "local" }
+func (c *checker) excused(o *Op) bool { return c.wiped && o.Level == "local" && !c.h.nats }
 
 // post looks for an acknowledged message. The one with its nonce counts: an
 // earlier attempt that was thought to have failed may have become the message.

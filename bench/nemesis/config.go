@@ -18,6 +18,7 @@ type Config struct {
 	Nodes   int    // 3
 	Concern string // local, one or majority; one
 	Network string // netns, proxy or auto; auto
+	NATS    bool   // stateless nodes on three brokers and a bucket; Concern is then majority
 
 	// The faults go on for Time, and until there have been Faults of them.
 	Time    time.Duration // 20 s
@@ -34,6 +35,9 @@ type Config struct {
 func (c Config) withDefaults() (Config, error) {
 	c.Nodes = cmp.Or(c.Nodes, 3)
 	c.Concern = cmp.Or(c.Concern, "one")
+	if c.NATS {
+		c.Concern = "majority"
+	}
 	c.Network = cmp.Or(c.Network, Auto)
 	c.Time = cmp.Or(c.Time, 20*time.Second)
 	c.Longest = cmp.Or(c.Longest, 15*time.Second)
@@ -47,6 +51,10 @@ func (c Config) withDefaults() (Config, error) {
 		return c, errors.New("nemesis: a binary and a directory are needed")
 	case c.Nodes < 1 || c.Nodes > 100:
 		return c, fmt.Errorf("nemesis: %d nodes", c.Nodes)
+	case c.NATS && c.Nodes < 2:
+		return c, errors.New("nemesis: a run on NATS needs at least two nodes")
+	case len(newSchedule(c).only) == 0:
+		return c, fmt.Errorf("nemesis: no fault of this run has %q in its name", c.Only)
 	case c.Users < 2:
 		return c, errors.New("nemesis: at least two users are needed")
 	}

@@ -61,11 +61,25 @@
 // every file that it lists. A backup may exit non-zero during faults, but the last
 // one only if a file was lost.
 //
+// # On NATS
+//
+// With Config.NATS the nodes are stateless. Three nats-server processes have sites of their
+// own on the same network, and this process serves the bucket. All checks above apply, and
+// a lost disk excuses nothing. Faults also hit one broker, a majority of them, or destroy
+// all nodes at once (schedule_nats.go). The further checks are in check_nats.go:
+//
+//   - An outage is the time from a fault's effect to the start of its healing, in which a node
+//     cannot reach a majority of the brokers. A write inside one must not be acknowledged.
+//   - A session may receive a message before the brokers have it. The nodes' exports tell which
+//     messages were lost that way. Each needs a node that lost its directory, and the session's
+//     next connection must get a reset. Lost edits and reactions show as a wrong final state.
+//   - Every node accepts each acknowledged token, and all exports have the same events.
+//
 // # What it does not see
 //
 // Power loss: a killed process leaves its page cache (storage's crash tests have
 // that). Rooms that users come to and leave while others post: a post and
 // a join on two nodes have no order. Socket.IO and long-polling. Disks that lie.
-// Buckets. A write of a file that fails halfway: for files, a full disk only
-// reports that it has no space.
+// Buckets that fail. Brokers that lose power, or several disks. A write of a file that fails
+// halfway: for files, a full disk only reports that it has no space.
 package nemesis

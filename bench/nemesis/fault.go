@@ -2,6 +2,7 @@ package nemesis
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 )
@@ -48,7 +49,7 @@ var Troubles = []Trouble{
 // Fault is one trouble with one node.
 type Fault struct {
 	Trouble Trouble
-	Victim  int
+	Victim  int // a node; among brokerTroubles, how many places after the stream's leader the broker is
 	Other   int // of Unlink
 	For     time.Duration
 	Rule    Rule          // of Slow and Lossy
@@ -59,13 +60,18 @@ type Fault struct {
 
 func (f Fault) String() string {
 	words := []string{string(f.Trouble)}
-	if f.Trouble != Rolling && f.Trouble != replaceAll {
+	switch {
+	case slices.Contains(brokerTroubles, f.Trouble) && f.Victim == 0:
+		words = append(words, "(the leader)")
+	case slices.Contains(brokerTroubles, f.Trouble):
+		words = append(words, "(a follower)")
+	case f.Trouble != Rolling && f.Trouble != replaceAll && !slices.Contains(clusterTroubles, f.Trouble):
 		words = append(words, fmt.Sprintf("node %d", f.Victim))
 	}
 	switch f.Trouble {
 	case Unlink:
 		words = append(words, fmt.Sprintf("and %d", f.Other))
-	case Slow, Lossy:
+	case Slow, Lossy, brokerSlow:
 		words = append(words, f.Rule.String())
 	case Skew:
 		words = append(words, f.Skew.String())
@@ -79,5 +85,10 @@ func (f Fault) String() string {
 
 // wipes reports whether a disk goes without the others having what it held.
 func (f Fault) wipes() bool {
-	return f.Trouble == Wipe || f.Trouble == Strand || f.Trouble == Rewind || f.Trouble == replaceAll || f.Trouble == lateJoin
+	return f.Trouble == Wipe || f.Trouble == Strand || f.Trouble == Rewind || f.Trouble == lateJoin || f.wipesAll()
+}
+
+// wipesAll reports whether every node loses its disk.
+func (f Fault) wipesAll() bool {
+	return f.Trouble == replaceAll || f.Trouble == destroyAll || f.Trouble == destroyUnsaved
 }

@@ -9,6 +9,9 @@ import (
 	mathrand "math/rand/v2"
 	"net"
 	"sync/atomic"
+	"time"
+
+	"github.com/klatch-chat/klatch/internal/testenv/s3test"
 )
 
 // fleet is the nodes of a run and the network between them.
@@ -17,11 +20,17 @@ type fleet struct {
 	nodes   []*node
 	spare   *node  // outside the cluster; runs only to serve a restored backup
 	secret  string // of the shop's JWTs
+
+	brokers *brokers // nil with gossip
 }
 
 // openFleet starts the nodes one after the other, each joining those before it.
 func openFleet(ctx context.Context, c Config) (_ *fleet, err error) {
-	network, err := OpenNetwork(c.Network, c.Nodes+1)
+	sites := c.Nodes + 1
+	if c.NATS {
+		sites += brokerCount
+	}
+	network, err := OpenNetwork(c.Network, sites)
 	if err != nil {
 		return nil, err
 	}
@@ -34,6 +43,11 @@ func openFleet(ctx context.Context, c Config) (_ *fleet, err error) {
 	if f.spare, err = newNode(c.Nodes, network, c.Binary, c.Dir, serveArgs(Config{}, network, 0), nil); err != nil {
 		return nil, err
 	}
+	if c.NATS {
+		if f.brokers, err = openBrokers(ctx, c, network); err != nil {
+			return nil, err
+		}
+	}
 	key := make([]byte, 32)
 	_, _ = rand.Read(key)
 	for i := range c.Nodes {
@@ -41,7 +55,16 @@ func openFleet(ctx context.Context, c Config) (_ *fleet, err error) {
 		if err != nil {
 			return nil, err
 		}
+		if c.NATS {
+			n.args, n.env = append(n.args, f.brokers.args[i]...), append(n.env, s3test.Env()...)
+		}
 		f.nodes = append(f.nodes, n)
+	}
+	if c.NATS { // all at once: they race to create the stream
+		if err := f.each(func(n *node) error { return n.start(ctx) }); err != nil {
+			return nil, err
+		}
+		return f, nil
 	}
 	for i, n := range f.nodes {
 		joining := n.args
@@ -62,9 +85,11 @@ func serveArgs(c Config, network Network, i int) []string {
 		"--registration", "open", "--rate-limit", "off", "--memory", "32MiB",
 		"--heartbeat-interval", "2s", "--heartbeat-timeout", "2s",
 	}
-	if c.Nodes > 1 {
-		site := network.Site(max(i, 0))
-		args = append(args, "--cluster-addr", site.Bind, "--cluster-advertise", site.Advertise, "--write-concern", c.Concern)
+	if site := network.Site(max(i, 0)); c.Nodes > 1 {
+		args = append(args, "--cluster-addr", site.Bind, "--cluster-advertise", site.Advertise)
+	}
+	if c.Nodes > 1 && !c.NATS {
+		args = append(args, "--write-concern", c.Concern)
 		for j := range c.Nodes {
 			if i >= 0 && j != i {
 				args = append(args, "--join", network.Site(j).Advertise)
@@ -83,7 +108,21 @@ func (f *fleet) close() error {
 		}
 		n.http.CloseIdleConnections()
 	}
+	if f.brokers != nil {
+		errs = append(errs, f.brokers.close())
+	}
 	return errors.Join(append(errs, f.network.Close())...)
+}
+
+// sites returns the sites of all nodes and brokers.
+func (f *fleet) sites() (sites []int) {
+	for _, n := range f.nodes {
+		sites = append(sites, n.index)
+	}
+	for i := 0; f.brokers != nil && i < brokerCount; i++ {
+		sites = append(sites, f.brokers.site(i))
+	}
+	return sites
 }
 
 // any is a node that runs, at random: what a load balancer does that knows
@@ -105,17 +144,19 @@ func (f *fleet) other(i int) *node {
 
 // balancer connects one client to a node at random, each time anew.
 type balancer struct {
-	fleet *fleet
-	node  atomic.Int32 // of the last connection
+	fleet  *fleet
+	node   atomic.Int32              // of the last connection
+	dialed atomic.Pointer[time.Time] // just before it was made
 }
 
 func (b *balancer) dial(ctx context.Context, _, _ string) (net.Conn, error) {
-	n := b.fleet.any()
+	n, now := b.fleet.any(), time.Now()
 	c, err := n.dial(ctx)
 	if err != nil {
 		return nil, fmt.Errorf("node %d: %w", n.index, err)
 	}
 	b.node.Store(int32(n.index))
+	b.dialed.Store(&now)
 	return c, nil
 }
 

@@ -68,15 +68,18 @@ func (g *gate) accept() {
 // as one whose first packet is lost; it is let go when the gate closes or the way opens.
 func (g *gate) carry(caller net.Conn) {
 	defer caller.Close()
-	from, ok := g.proxy.caller(caller.RemoteAddr())
-	if !ok {
-		return
+	if from, ok := g.proxy.caller(caller.RemoteAddr()); ok {
+		g.join(caller, from, g.target.String())
 	}
+}
+
+// join connects a caller from a site with an address of the node.
+func (g *gate) join(caller net.Conn, from int, target string) {
 	there, back := g.proxy.ways[from][g.node], g.proxy.ways[g.node][from]
 	if !there.open(g.ctx.Done()) || !back.pass(g.ctx.Done()) {
 		return
 	}
-	node, err := (&net.Dialer{LocalAddr: g.callback(from)}).DialContext(g.ctx, "tcp", g.target.String())
+	node, err := (&net.Dialer{LocalAddr: g.callback(from)}).DialContext(g.ctx, "tcp", target)
 	if err != nil {
 		return
 	}

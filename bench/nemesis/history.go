@@ -22,6 +22,10 @@ type History struct {
 
 	leaks        []string // posts of the shop that left their private room
 	privatePosts int      // that were acknowledged
+
+	nats    bool
+	outages []outage
+	wipes   map[int][]time.Duration // when each node lost its directory
 }
 
 // Kind is what an operation does.
@@ -96,6 +100,7 @@ type Op struct {
 
 	file   string // digest of the file that is uploaded, posted or expected
 	upload *Op    // that a post attaches
+	token  string // of a sign-in
 }
 
 // Values of registers that are no text of their own.
@@ -146,6 +151,10 @@ type Told struct {
 	Emoji string
 	Body  uint64
 	Flag  bool // ready: resumed; message: deleted; message_deleted: as a repeat of a nonce
+
+	// Of ready: the node of the connection, and when the session dialed it.
+	node   int
+	dialed time.Duration
 }
 
 // Struck is a fault that was done.

@@ -1,6 +1,7 @@
 package nemesis
 
 import (
+	"cmp"
 	"context"
 	"flag"
 	"math/rand/v2"
@@ -20,6 +21,7 @@ var (
 	nodes   = flag.Int("nemesis.nodes", 3, "how many nodes")
 	network = flag.String("nemesis.network", Auto, "netns, proxy or auto")
 	concern = flag.String("nemesis.concern", "one", "write concern: local, one or majority; or all of them in turn")
+	onNATS  = flag.Bool("nemesis.nats", false, "stateless nodes on NATS instead of gossip")
 	only    = flag.String("nemesis.only", "", "only the troubles whose name contains this; | separates alternatives")
 	users   = flag.Int("nemesis.users", 8, "how many users")
 	pause   = flag.Duration("nemesis.pause", 60*time.Millisecond, "of a user between two operations, on average")
@@ -37,7 +39,11 @@ func TestNemesis(t *testing.T) {
 	binary := klatch(t)
 	var results []*Result
 	for _, c := range plan() {
-		t.Run(c.Concern+" on "+c.Network, func(t *testing.T) {
+		mode := c.Concern
+		if c.NATS {
+			mode = "NATS"
+		}
+		t.Run(mode+" on "+c.Network, func(t *testing.T) {
 			c.Binary = binary
 			if r := torment(ctx, t, c); r != nil {
 				results = append(results, r)
@@ -56,12 +62,15 @@ func TestNemesis(t *testing.T) {
 func plan() []Config {
 	c := Config{
 		Seed: *seed, Nodes: *nodes, Concern: *concern, Network: *network, Time: *span, Faults: *faults,
-		Only: *only, Users: *users, Pause: *pause,
+		Only: *only, Users: *users, Pause: *pause, NATS: *onNATS,
 	}
 	for c.Seed == 0 {
 		c.Seed = rand.Uint64() >> 32 // to be typed
 	}
 	switch {
+	case *span == 0 && *faults == 0 && *onNATS:
+		return []Config{shortOnNATS(c)}
+	case *onNATS:
 	case *span == 0 && *faults == 0:
 		c.Time, c.Longest = 16*time.Second, 4*time.Second
 		one, most := c, c
@@ -80,9 +89,16 @@ func plan() []Config {
 	return []Config{c}
 }
 
+// shortOnNATS has each of three faults once.
+func shortOnNATS(c Config) Config {
+	c.NATS, c.Time, c.Faults, c.Longest = true, time.Millisecond, 3, 2*time.Second
+	c.Only = cmp.Or(c.Only, "every node destroyed|broker cut from all")
+	return c
+}
+
 func torment(ctx context.Context, t *testing.T, c Config) *Result {
 	c.Dir, c.Log = directory(t), logWriter{t}
-	t.Logf("seed %d, %d nodes, concern %s", c.Seed, c.Nodes, c.Concern)
+	t.Logf("seed %d, %d nodes", c.Seed, c.Nodes)
 	r, err := Run(ctx, c)
 	if err != nil {
 		t.Fatal(err)

@@ -86,6 +86,16 @@ func (n *netns) Dial(ctx context.Context, i int, addr string) (c net.Conn, err e
 	return c, err
 }
 
+func (n *netns) route(_, _ int, addr string) (string, error) { return addr, nil }
+
+func (n *netns) listen(site int) (l net.Listener, err error) {
+	err = n.spaces[site].visit(func() (err error) {
+		l, err = net.Listen("tcp", "127.0.0.1:0")
+		return err
+	})
+	return l, err
+}
+
 func (n *netns) Set(from, to int, r Rule) {
 	if from != to {
 		n.lanes[from][to].set(r)

@@ -33,7 +33,8 @@ type node struct {
 	cmd     *exec.Cmd     // nil: it does not run
 	exited  chan struct{} // closes when cmd has ended
 	exit    error
-	leaving bool // it is to be ended: nobody should call it any more
+	leaving bool        // it is to be ended: nobody should call it any more
+	wipes   []time.Time // when it lost its disk
 }
 
 // Patience with a node.
@@ -127,11 +128,11 @@ func (n *node) launch() error {
 	return nil
 }
 
-// environ is ours without klatch's own settings: they are for another server.
+// environ is ours without klatch's own settings and those of buckets: they are for another server.
 func environ() []string {
 	var env []string
 	for _, v := range os.Environ() {
-		if !strings.HasPrefix(v, "KLATCH_") {
+		if !strings.HasPrefix(v, "KLATCH_") && !strings.HasPrefix(v, "AWS_") {
 			env = append(env, v)
 		}
 	}
@@ -229,7 +230,12 @@ func (n *node) ended(ctx context.Context) error {
 }
 
 // wipe takes the node's disk away. It must not run.
-func (n *node) wipe() error { return os.RemoveAll(n.data()) }
+func (n *node) wipe() error {
+	n.mu.Lock()
+	n.wipes = append(n.wipes, time.Now())
+	n.mu.Unlock()
+	return os.RemoveAll(n.data())
+}
 
 // command runs another command of klatch where the node lives, and returns what it prints.
 func (n *node) command(ctx context.Context, args ...string) ([]byte, error) {

@@ -127,3 +127,26 @@ func (p *proxy) caller(addr net.Addr) (int, bool) {
 	}
 	return 0, false
 }
+
+// route opens a port for one pair of sites: NATS does not call from the address that it listens on,
+// so a gate cannot tell its callers apart.
+func (p *proxy) route(from, to int, addr string) (string, error) {
+	g := p.gates[to]
+	l, err := net.Listen("tcp", net.JoinHostPort(g.addr.Addr().String(), "0"))
+	if err != nil {
+		return "", err
+	}
+	context.AfterFunc(g.ctx, func() { _ = l.Close() })
+	g.done.Go(func() {
+		for {
+			c, err := l.Accept()
+			if err != nil {
+				return
+			}
+			g.done.Go(func() { defer c.Close(); g.join(c, from, addr) })
+		}
+	})
+	return l.Addr().String(), nil
+}
+
+func (p *proxy) listen(int) (net.Listener, error) { return net.Listen("tcp", "127.0.0.1:0") }

@@ -14,7 +14,7 @@ Real klatch processes in network namespaces of their own, users who write and re
 of faults after the other, and a checker that knows only what clients were told. ` + "`make check-nemesis`" + ` writes this
 page; ` + "`go doc ./bench/nemesis`" + ` says how it works and what it cannot see. A run can be repeated with
 ` + "`go test ./bench/nemesis -run TestNemesis -nemesis.seed SEED -nemesis.nodes N -nemesis.concern C -nemesis.time T`" + `: the
-same faults in the same order, though not the same instants.
+same faults in the same order, though not the same instants. A run on NATS also needs ` + "`-nemesis.nats`" + `.
 
 One node fails at a time with the write concerns one and local, a minority with majority. Convergence counts from the
 moment when the last fault of a round was healed until every node shows what was last written on every other. What writes
@@ -35,7 +35,11 @@ func Report(results []*Result) string {
 }
 
 func (r *Result) write(b *strings.Builder) {
-	fmt.Fprintf(b, "## Write concern %s, %d nodes, %s\n\n", r.Config.Concern, r.Config.Nodes, r.Network)
+	mode := "Write concern " + r.Config.Concern
+	if r.Config.NATS {
+		mode = "NATS with three brokers"
+	}
+	fmt.Fprintf(b, "## %s, %d nodes, %s\n\n", mode, r.Config.Nodes, r.Network)
 	fmt.Fprintf(b, "Seed %d; %s with %d faults; %d users.\n", r.Config.Seed, r.Length.Round(time.Second), len(r.History.Faults), r.Config.Users)
 	r.crimes(b)
 	r.losses(b)
@@ -57,6 +61,10 @@ func (r *Result) crimes(b *strings.Builder) {
 	fmt.Fprintf(b, "%d files were checked on every node, and %d searches against the write before them. ", v.files, v.searches)
 	fmt.Fprintf(b, "%d posts went to private rooms by claims. ", r.History.privatePosts)
 	fmt.Fprintf(b, "%d of %d backups exited 0 and were restored.\n", v.restored, len(r.History.backups))
+	if r.Config.NATS {
+		fmt.Fprintf(b, "%d writes were tried without quorum, and %d tokens on a node at the end. ", v.inOutage, v.tokens)
+		fmt.Fprintf(b, "%d times a session had received a message that was lost with its node, and then received a reset.\n", v.ghostsReset)
+	}
 	for _, backup := range r.History.backups {
 		if backup.refused != nil {
 			fmt.Fprintf(b, "The backup at %s failed: %.300q.\n", seconds(backup.start), backup.refused)
@@ -66,7 +74,7 @@ func (r *Result) crimes(b *strings.Builder) {
 
 // losses is what writes acknowledged as local went with a disk.
 func (r *Result) losses(b *strings.Builder) {
-	if !slices.ContainsFunc(r.History.Faults, func(s Struck) bool { return s.Fault.wipes() }) {
+	if r.Config.NATS || !slices.ContainsFunc(r.History.Faults, func(s Struck) bool { return s.Fault.wipes() }) {
 		return
 	}
 	total := 0
@@ -78,7 +86,7 @@ func (r *Result) losses(b *strings.Builder) {
 
 func (r *Result) faults(b *strings.Builder) {
 	fmt.Fprint(b, "\n| fault | count | time in all | convergence p50 | max |\n| --- | ---: | ---: | ---: | ---: |\n")
-	for _, t := range Troubles {
+	for _, t := range r.Config.troubles() {
 		var total time.Duration
 		var converged []time.Duration
 		for _, s := range r.History.Faults {
@@ -94,7 +102,7 @@ func (r *Result) faults(b *strings.Builder) {
 }
 
 // kinds is all operations in the order of reports.
-var kinds = []Kind{Post, Edit, Delete, React, pin, Join, Leave, Mark, markAsync, Read, Look, formUpload, tusUpload, download, avatar, repeat, search}
+var kinds = []Kind{Post, Edit, Delete, React, pin, Join, Leave, Mark, markAsync, Read, Look, formUpload, tusUpload, download, avatar, repeat, search, signIn, signOut}
 
 func (r *Result) operations(b *strings.Builder) {
 	fmt.Fprint(b, "\n| operation | done | refused | unknown | local | one | majority |\n| --- | ---: | ---: | ---: | ---: | ---: | ---: |\n")

@@ -2,11 +2,13 @@ package nemesis
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
 	"io"
 	"net/http"
+	"time"
 )
 
 // request is one call of the REST API.
@@ -17,6 +19,7 @@ type request struct {
 	body         any    // sent as JSON
 	raw          []byte // sent as it is
 	header       map[string]string
+	timeout      time.Duration // requestLimit
 }
 
 // answer is what came back; status 0 where nothing did.
@@ -37,7 +40,9 @@ func (n *node) call(ctx context.Context, r request) (a answer, err error) {
 	if err != nil {
 		return a, err
 	}
-	resp, err := n.http.Do(req)
+	client := *n.http
+	client.Timeout = cmp.Or(r.timeout, client.Timeout)
+	resp, err := client.Do(req)
 	if err != nil {
 		return a, err
 	}

@@ -36,7 +36,12 @@ func Run(ctx context.Context, c Config) (_ *Result, err error) {
 	if err != nil {
 		return nil, err
 	}
-	r.rec.h.Concern = c.Concern
+	r.rec.h.Concern, r.rec.h.nats, r.rec.h.wipes = c.Concern, c.NATS, map[int][]time.Duration{}
+	for _, n := range fleet.nodes {
+		for _, at := range n.wipes {
+			r.rec.h.wipes[n.index] = append(r.rec.h.wipes[n.index], at.Sub(r.rec.began))
+		}
+	}
 	return &Result{
 		Config: c, Network: fleet.network.Name(), History: r.rec.h,
 		Verdict: Check(&r.rec.h, answers), Length: r.rec.now(),
@@ -204,10 +209,18 @@ func (r *run) finale(ctx context.Context) *Answers {
 	r.seconds = r.leave(r.seconds)
 	a.Gone = r.presence(ctx)
 	a.markers = append(a.markers, r.storedMarkers(ctx)...)
+	if r.config.NATS {
+		var err error
+		a.logged, err = r.exportsAgree(ctx)
+		r.last(err)
+	}
 	for _, n := range r.fleet.nodes {
 		answers, err := r.warden.answers(ctx, n)
 		if err == nil {
 			err = r.warden.searchAll(ctx, n, answers)
+		}
+		if err == nil {
+			err = r.tryTokens(ctx, n, answers)
 		}
 		if err != nil {
 			r.rec.h.Unanswered = append(r.rec.h.Unanswered, err.Error())

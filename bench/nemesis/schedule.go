@@ -18,6 +18,7 @@ type schedule struct {
 	longest  time.Duration
 	deck     []Trouble // those that are yet to come before any comes again
 	only     []Trouble
+	nats     bool
 }
 
 // round is some faults at a time, and the quiet after it.
@@ -30,11 +31,11 @@ type round struct {
 const joinDelay = 12 * time.Second
 
 func newSchedule(c Config) *schedule {
-	s := &schedule{rng: rand.New(rand.NewPCG(c.Seed, hash(c.Concern))), nodes: c.Nodes, together: 1, longest: c.Longest}
+	s := &schedule{rng: rand.New(rand.NewPCG(c.Seed, hash(c.Concern))), nodes: c.Nodes, together: 1, longest: c.Longest, nats: c.NATS}
 	if c.Concern == "majority" {
 		s.together = (c.Nodes - 1) / 2
 	}
-	for _, t := range Troubles {
+	for _, t := range c.troubles() {
 		if c.Only == "" && c.Longest < joinDelay && (t == replaceAll || t == lateJoin) {
 			continue // they take longer
 		}
@@ -46,6 +47,14 @@ func newSchedule(c Config) *schedule {
 		s.only = slices.DeleteFunc(s.only, needsOthers)
 	}
 	return s
+}
+
+// troubles returns the troubles of the run's mode.
+func (c Config) troubles() []Trouble {
+	if c.NATS {
+		return natsTroubles
+	}
+	return Troubles
 }
 
 // needsOthers is what a node alone cannot suffer, or not without loss.
@@ -60,6 +69,9 @@ func needsOthers(t Trouble) bool {
 
 // next draws a round. Each of its faults has a victim of its own.
 func (s *schedule) next() round {
+	if s.nats {
+		return s.nextOnNATS()
+	}
 	n := 1
 	if s.together > 1 {
 		n += s.rng.IntN(s.together)

@@ -2,6 +2,7 @@ package nemesis
 
 import (
 	"fmt"
+	"strings"
 	"testing"
 	"time"
 )
@@ -63,5 +64,27 @@ func TestScheduleKeepsItsBounds(t *testing.T) {
 		if len(seen) != len(Troubles) {
 			t.Errorf("%s: only %d sorts of faults of %d", c.concern, len(seen), len(Troubles))
 		}
+	}
+}
+
+// On NATS every fault comes. Only one broker fails beside a node, and leaves the node's links alone.
+func TestScheduleOnNATS(t *testing.T) {
+	c := Config{Seed: 3, NATS: true}
+	rounds, seen, pairs := drawn(t, c, 400), map[Trouble]bool{}, 0
+	for _, r := range rounds {
+		seen[r.faults[0].Trouble] = true
+		if len(r.faults) == 1 {
+			continue
+		}
+		pairs++
+		if len(r.faults) > 2 || !strings.HasPrefix(string(r.faults[1].Trouble), "broker ") || strings.Contains(r.faults[0].String(), "broker") {
+			t.Errorf("these come together: %v", r.faults)
+		}
+	}
+	if len(seen) != len(natsTroubles) || pairs == 0 {
+		t.Errorf("%d sorts of faults of %d, and %d pairs", len(seen), len(natsTroubles), pairs)
+	}
+	if fmt.Sprint(rounds) != fmt.Sprint(drawn(t, c, 400)) {
+		t.Error("one seed has two schedules")
 	}
 }

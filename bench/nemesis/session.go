@@ -152,6 +152,7 @@ func (s *session) hear(ev client.Event) {
 		s.node = int(s.balancer.node.Load())
 		clear(s.here)
 		t.Conn, t.Flag = s.conn, e.Resumed
+		t.node, t.dialed = s.node, s.balancer.dialed.Load().Sub(s.rec.began)
 	case client.TypeMessage:
 		t.Body, t.Flag = hash(e.Body), e.Deleted
 		s.sawLocked(e.Room, e.ID)

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"net/http"
 	"os"
+	"slices"
 	"sync"
 	"syscall"
 	"time"
@@ -21,6 +22,12 @@ type strikes struct {
 // strike does one fault from its beginning to its healing. An error is a node
 // that did not come back as it should.
 func (s *strikes) strike(ctx context.Context, f Fault) error {
+	if slices.Contains(brokerTroubles, f.Trouble) {
+		return s.strikeBroker(ctx, f)
+	}
+	if slices.Contains(clusterTroubles, f.Trouble) {
+		return s.strikeCluster(ctx, f)
+	}
 	n := s.fleet.nodes[f.Victim]
 	switch f.Trouble {
 	case Kill:
@@ -98,6 +105,9 @@ func (s *strikes) away(ctx context.Context, n *node, d time.Duration, end func()
 
 // loseDisk ends a node and its disk. What starts in its place is another member.
 func (s *strikes) loseDisk(ctx context.Context, n *node, d time.Duration, end func() error) error {
+	if s.fleet.brokers != nil { // no operator has to remove the old one
+		return s.away(ctx, n, d, func() error { return errors.Join(end(), n.wipe()) })
+	}
 	old, err := n.self(ctx)
 	if err != nil {
 		return err
@@ -150,6 +160,9 @@ func (s *strikes) rewind(ctx context.Context, f Fault) error {
 	hold(ctx, f.For)
 	s.network(f, Rule{Drop: true}, Rule{Drop: true})
 	defer s.network(f, Rule{}, Rule{})
+	if s.fleet.brokers != nil { // a stateless node may wait for the brokers before it is ready
+		defer time.AfterFunc(f.For, func() { s.network(f, Rule{}, Rule{}) }).Stop()
+	}
 	err = s.away(ctx, n, 0, func() error { return errors.Join(n.kill(), n.wipe(), os.Rename(snapshot, n.data())) })
 	hold(ctx, f.For)
 	return err
@@ -257,8 +270,13 @@ func (f Fault) rules() (out, in Rule) {
 	return cut, cut
 }
 
+// network sets the rules between the victim and all other nodes and brokers.
 func (s *strikes) network(f Fault, out, in Rule) {
-	for other := range s.fleet.nodes {
+	s.warden.rec.endOutage(f.Victim)
+	if s.fleet.brokers != nil && f.Trouble != Unlink && (out.Drop || in.Drop) {
+		defer s.warden.rec.beginOutage(f.Victim)
+	}
+	for _, other := range s.fleet.sites() {
 		if other != f.Victim && (f.Trouble != Unlink || other == f.Other) {
 			s.fleet.network.Set(f.Victim, other, out)
 			s.fleet.network.Set(other, f.Victim, in)
@@ -281,10 +299,15 @@ func (w *warden) writable(ctx context.Context, n *node) error {
 // the next one means something.
 func (s *strikes) revive(ctx context.Context) error {
 	var errs []error
-	for i, n := range s.fleet.nodes {
-		for j := range s.fleet.nodes {
+	for _, i := range s.fleet.sites() {
+		for _, j := range s.fleet.sites() {
 			s.fleet.network.Set(i, j, Rule{})
 		}
+	}
+	if s.fleet.brokers != nil {
+		errs = append(errs, s.fleet.brokers.revive(ctx))
+	}
+	for _, n := range s.fleet.nodes {
 		errs = append(errs, Disturbance{}.write(n.control()))
 		if n.alive() {
 			errs = append(errs, n.signal(syscall.SIGCONT))

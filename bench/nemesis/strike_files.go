@@ -55,10 +55,14 @@ func (w *warden) expect(ctx context.Context, f Fault, condition func() error) {
 	ctx, cancel := context.WithTimeout(ctx, reactionTimeout)
 	defer cancel()
 	if err := poll(ctx, 100*time.Millisecond, condition); err != nil {
-		w.rec.mu.Lock()
-		defer w.rec.mu.Unlock()
-		w.rec.h.unhealthy = append(w.rec.h.unhealthy, fmt.Sprintf("%s, at %s: %v", f, w.rec.now(), err))
+		w.unhealthy(f, err)
 	}
+}
+
+func (w *warden) unhealthy(f Fault, err error) {
+	w.rec.mu.Lock()
+	defer w.rec.mu.Unlock()
+	w.rec.h.unhealthy = append(w.rec.h.unhealthy, fmt.Sprintf("%s, at %s: %v", f, w.rec.now(), err))
 }
 
 // relay posts a file on another node and waits until the victim serves it. The post is nil if

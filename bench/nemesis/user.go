@@ -67,7 +67,7 @@ func (u *user) baseNow() int {
 // send makes one attempt at an operation on a random node, and notes what came of it.
 func (u *user) send(ctx context.Context, o *Op, r request) answer {
 	n := cmp.Or(u.pinned, u.fleet.any())
-	r.token, r.after = u.token, cmp.Or(r.after, u.position)
+	r.token, r.after = cmp.Or(r.token, u.token), cmp.Or(r.after, u.position)
 	o.Node, o.Base = n.index, u.baseNow()
 	o.Attempts++
 	a, err := n.call(ctx, r)
@@ -132,6 +132,8 @@ func (u *user) work(ctx context.Context, pause time.Duration) {
 // act is one operation, by weight.
 func (u *user) act(ctx context.Context) {
 	switch d := u.rng.IntN(100); {
+	case d == 99 && u.fleet.brokers != nil && u.rng.IntN(2) == 0: // rarely: hashing a password takes long
+		u.visit(ctx)
 	case d < 2:
 		u.share(ctx)
 	case d < 5:

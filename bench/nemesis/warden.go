@@ -121,14 +121,16 @@ func (w *warden) open(ctx context.Context, f *fleet, users []*user) error {
 	return w.converge(ctx, f)
 }
 
+func (u *user) credentials() map[string]string {
+	return map[string]string{"username": u.name, "password": "correct horse " + u.name}
+}
+
 func (u *user) register(ctx context.Context, n *node) error {
 	var account struct {
 		User  struct{ ID string }
 		Token string
 	}
-	_, err := n.must(ctx, request{method: http.MethodPost, path: "/register", body: map[string]string{
-		"username": u.name, "password": "correct horse " + u.name,
-	}}, &account)
+	_, err := n.must(ctx, request{method: http.MethodPost, path: "/register", body: u.credentials()}, &account)
 	u.id, u.token = account.User.ID, account.Token
 	return err
 }

@@ -59,6 +59,16 @@ func (p *Process) PID() int { return p.cmd.Process.Pid }
 // Signal sends a signal.
 func (p *Process) Signal(s os.Signal) error { return p.cmd.Process.Signal(s) }
 
+// Pause stops a running process, and waits until it has stopped: its threads may continue for a
+// moment after SIGSTOP was sent.
+func (p *Process) Pause() error {
+	err := p.Signal(syscall.SIGSTOP)
+	for again := err == nil; again; again = err == syscall.EINTR {
+		_, err = syscall.Wait4(p.PID(), nil, syscall.WUNTRACED, nil)
+	}
+	return err
+}
+
 // Kill ends the process with SIGKILL, if it still runs, and waits for it.
 func (p *Process) Kill() {
 	_ = p.cmd.Process.Kill()

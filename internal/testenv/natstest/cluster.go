@@ -179,19 +179,51 @@ func (c *Cluster) Stop() {
 	}
 }
 
-// Pause stops server i with SIGSTOP.
-func (c *Cluster) Pause(i int) error { return c.signal(i, syscall.SIGSTOP) }
+// Pause stops server i with SIGSTOP, and returns when all its threads have stopped.
+func (c *Cluster) Pause(i int) error {
+	p := c.Process(i)
+	if p == nil || c.servers[i].paused.Swap(true) {
+		return fmt.Errorf("nats-server %d does not run", i)
+	}
+	return p.Pause()
+}
 
 // Resume continues server i with SIGCONT.
-func (c *Cluster) Resume(i int) error { return c.signal(i, syscall.SIGCONT) }
-
-func (c *Cluster) signal(i int, s syscall.Signal) error {
+func (c *Cluster) Resume(i int) error {
 	p := c.Process(i)
 	if p == nil {
 		return fmt.Errorf("nats-server %d does not run", i)
 	}
-	c.servers[i].paused.Store(s == syscall.SIGSTOP)
-	return p.Signal(s)
+	c.servers[i].paused.Store(false)
+	return p.Signal(syscall.SIGCONT)
+}
+
+// Leader returns the server that leads a stream of a cluster.
+func (c *Cluster) Leader(ctx context.Context, stream string) (int, error) {
+	for i := range c.servers {
+		if c.Process(i) == nil || c.servers[i].paused.Load() {
+			continue
+		}
+		var info struct {
+			Accounts []struct {
+				Streams []struct {
+					Name    string
+					Cluster struct{ Leader string }
+				} `json:"stream_detail"`
+			} `json:"account_details"`
+		}
+		if err := c.Monitor(ctx, i, "/jsz?streams=true", &info); err != nil {
+			return 0, err
+		}
+		for _, account := range info.Accounts {
+			for _, s := range account.Streams {
+				if s.Name == stream && s.Cluster.Leader == name(i) {
+					return i, nil
+				}
+			}
+		}
+	}
+	return 0, fmt.Errorf("the stream %s has no leader", stream)
 }
 
 // Wait returns when every server that is not killed or paused is current with all its streams,

@@ -38,6 +38,10 @@ func TestCluster(t *testing.T) {
 	if !strings.Contains(reply, `"did_create":true`) {
 		t.Fatalf("JetStream is not usable after Start: %s", reply)
 	}
+	leader, err := b.Leader(t.Context(), "s")
+	if err != nil || !strings.Contains(reply, `"leader":"`+name(leader)+`"`) {
+		t.Errorf("Leader returns %d, %v for %s", leader, err, reply)
+	}
 	b.Kill(0)
 	b.Pause(1)
 	if err := b.usable(t.Context()); err == nil {

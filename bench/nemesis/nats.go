@@ -1,0 +1,123 @@
+package nemesis
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net"
+	"net/http"
+	"os/exec"
+	"strings"
+
+	"github.com/klatch-chat/klatch/internal/testenv/natstest"
+	"github.com/klatch-chat/klatch/internal/testenv/s3test"
+)
+
+const brokerCount = 3
+
+// brokerNetwork is what brokers and a bucket need from a [Network].
+type brokerNetwork interface {
+	// route returns the address at which site from reaches addr of site to, under their rules.
+	route(from, to int, addr string) (string, error)
+	// listen opens a port on the loopback interface of a site. No rule applies to it.
+	listen(site int) (net.Listener, error)
+}
+
+// brokers is what stateless nodes depend on: three nats-server processes, each on a site of its
+// own, and a bucket that this process serves.
+type brokers struct {
+	*natstest.Cluster
+	first int // the site of broker 0
+	s3    *http.Server
+	args  [][]string // flags of serve, by node
+}
+
+func openBrokers(ctx context.Context, c Config, network Network) (_ *brokers, err error) {
+	b := &brokers{first: c.Nodes + 1, s3: &http.Server{Handler: s3test.Handler()}}
+	defer func() {
+		if err != nil {
+			err = errors.Join(err, b.close())
+		}
+	}()
+	routes := network.(brokerNetwork)
+	servers := make([]natstest.Server, brokerCount)
+	for i := range servers {
+		servers[i] = brokerOn(network, b.site(i))
+	}
+	for i := range servers {
+		for j, other := range servers {
+			if i == j {
+				continue
+			}
+			addr, err := routes.route(b.site(i), b.site(j), other.Route)
+			if err != nil {
+				return nil, err
+			}
+			servers[i].Routes = append(servers[i].Routes, addr)
+		}
+	}
+	for node := range c.Nodes {
+		var urls []string
+		for i, s := range servers {
+			addr, err := routes.route(node, b.site(i), s.Client)
+			if err != nil {
+				return nil, err
+			}
+			urls = append(urls, "nats://"+addr)
+		}
+		l, err := routes.listen(node)
+		if err != nil {
+			return nil, err
+		}
+		go func() { _ = b.s3.Serve(l) }() // until close
+		b.args = append(b.args, []string{"--nats", strings.Join(urls, ","), "--files-bucket", fmt.Sprintf("http://%s/%s", l.Addr(), s3test.Bucket)})
+	}
+	b.Cluster, err = natstest.Open(ctx, natstest.Options{Dir: c.Dir, Servers: servers})
+	return b, err
+}
+
+// brokerOn places a broker on a site, with the ports that a node would have there.
+func brokerOn(network Network, site int) natstest.Server {
+	s := network.Site(site)
+	host, _, _ := net.SplitHostPort(s.Bind)
+	_, port, _ := net.SplitHostPort(s.Public)
+	return natstest.Server{
+		Client: net.JoinHostPort(host, port), Route: s.Bind, Advertise: s.Advertise, Monitor: s.Ops,
+		Start: func(cmd *exec.Cmd) error { return network.Start(site, cmd) },
+		Dial:  func(ctx context.Context, _, addr string) (net.Conn, error) { return network.Dial(ctx, site, addr) },
+	}
+}
+
+func (b *brokers) site(i int) int { return b.first + i }
+
+func (b *brokers) close() error {
+	if b.Cluster != nil {
+		b.Stop()
+	}
+	return b.s3.Close()
+}
+
+// leader returns the broker that leads the nodes' stream.
+func (b *brokers) leader(ctx context.Context) (leader int, err error) {
+	ctx, cancel := context.WithTimeout(ctx, convergePatience)
+	defer cancel()
+	err = poll(ctx, pollEvery, func() (err error) {
+		leader, err = b.Leader(ctx, "klatch")
+		return err
+	})
+	return leader, err
+}
+
+// revive runs all brokers again, and waits until they are current. It reports one that has crashed.
+func (b *brokers) revive(ctx context.Context) error {
+	errs := []error{b.Exited()}
+	for i := range brokerCount {
+		if p := b.Process(i); p != nil && p.Exited() == nil {
+			errs = append(errs, b.Resume(i))
+		} else {
+			b.Kill(i)
+			errs = append(errs, b.Start(ctx, i))
+		}
+	}
+	return errors.Join(append(errs, b.Wait(ctx))...)
+}
