@@ -36,10 +36,13 @@ var contenders = []contender{
 	{"baseline", "another klatch, given with --baseline", []string{"baseline"}, loads{chat: true, tls: true, readers: true}, (*running).baseline},
 	{"uwebsockets", "uWebSockets (C++) as Bun ships it, one thread, in memory", []string{"bun"}, loads{chat: true, tls: true}, (*running).uWebSockets},
 	{"klatch-socketio", "the same klatch, to clients of Socket.IO", []string{"klatch"}, loads{chat: true, tls: true}, (*running).klatchSocketIO},
+	{"klatch-gossip", "three nodes of klatch with gossip and the write concern majority", []string{"klatch"}, loads{chat: true}, (*running).klatchGossip},
+	{"klatch-nats", "three stateless nodes of klatch, and three NATS servers that sync every write", []string{"klatch", "nats"}, loads{chat: true}, (*running).klatchNATS},
 	{"centrifuge", "a chat on the Centrifuge library, in memory", []string{"centrifuge"}, loads{chat: true}, (*running).centrifuge},
 	{"centrifuge-synced", "the same, each message written to a file and synced first", []string{"centrifuge"}, loads{chat: true}, (*running).centrifugeSynced},
 	{"socketio", "Socket.IO, one process, in memory", []string{"socket.io", "node"}, loads{chat: true}, (*running).socketIO},
 	{"socketio-redis", "Socket.IO, two processes with the Redis adapter, in memory", []string{"socket.io", "node", "redis-server"}, loads{chat: true}, (*running).socketIORedis},
+	{"socketio-redis3", "the same with three processes", []string{"socket.io", "node", "redis-server"}, loads{chat: true}, (*running).socketIORedis3},
 	{"socketio-pg", "Socket.IO, one process, each message committed by PostgreSQL first", []string{"socket.io", "node", "postgres"}, loads{chat: true}, (*running).socketIOPostgres},
 	{"nats", "NATS over WebSocket, in memory", []string{"nats"}, loads{chat: true}, (*running).nats},
 	{"bare", "one write(2) for each delivery and nothing else: the floor", nil, loads{chat: true}, (*running).bare},
@@ -124,13 +127,18 @@ func (r *running) klatch(ctx context.Context) error { return r.klatchOf(ctx, r.f
 func (r *running) baseline(ctx context.Context) error { return r.klatchOf(ctx, r.files.baseline) }
 
 func (r *running) klatchOf(ctx context.Context, binary string) error {
+	return r.klatchNode(ctx, bench.ServerConfig{Binary: binary, Data: r.dir, TLS: r.files.tls})
+}
+
+func (r *running) klatchNode(ctx context.Context, c bench.ServerConfig) error {
 	var said tail
-	s, err := bench.StartServer(ctx, bench.ServerConfig{Binary: binary, Data: r.dir, TLS: r.files.tls, Stderr: &said})
+	c.Stderr = &said
+	s, err := bench.StartServer(ctx, c)
 	if err != nil {
 		return fmt.Errorf("%w:\n%s", err, &said)
 	}
 	r.stops = append(r.stops, func() error { return errors.Join(s.Stop(), r.house.guard.forget(s.PID())) })
-	r.urls, r.pids, r.protocol, r.secret = []string{s.URL}, []int{s.PID()}, bench.Klatch(s.Secret), s.Secret
+	r.urls, r.pids, r.protocol, r.secret = append(r.urls, s.URL), append(r.pids, s.PID()), bench.Klatch(s.Secret), s.Secret
 	r.server = s
 	return r.house.guard.watch(s.PID(), syscall.SIGTERM)
 }

@@ -8,9 +8,10 @@
 // the servers that klatch is compared with.
 //
 // It starts each server itself, as processes on loopback with data in a temporary
-// directory, and ends them however it ends (guard). klatch has three names: its
+// directory, and ends them however it ends (guard). One node has three names: its
 // clients speak its own protocol (klatch), or Socket.IO (klatch-socketio), or it
-// is another binary of it, such as the last release (baseline). The others are
+// is another binary of it, such as the last release (baseline). Three nodes
+// are klatch-gossip or klatch-nats (cluster.go). The others are
 // what one would build a chat from: the Centrifuge library; Socket.IO (server.mjs)
 // alone, with its Redis adapter, and with a row in PostgreSQL before each
 // broadcast; NATS, which relays what clients write; and uWebSockets

@@ -21,14 +21,18 @@ func (r *running) socketIO(ctx context.Context) error {
 	return r.node(ctx, r.files.socketIO)
 }
 
-// socketIORedis checks no order by ids: each of the two processes counts for itself.
-func (r *running) socketIORedis(ctx context.Context) error {
+func (r *running) socketIORedis(ctx context.Context) error { return r.socketIOFleet(ctx, 2) }
+
+func (r *running) socketIORedis3(ctx context.Context) error { return r.socketIOFleet(ctx, clusterSize) }
+
+// socketIOFleet checks no order by ids: each process counts for itself.
+func (r *running) socketIOFleet(ctx context.Context, processes int) error {
 	r.protocol = socketIO{}
 	socket, err := r.redis(ctx)
 	if err != nil {
 		return err
 	}
-	for range 2 {
+	for range processes {
 		if err := r.node(ctx, r.files.socketIO, "--redis", socket); err != nil {
 			return err
 		}
