@@ -14,9 +14,15 @@ GO = $(SETTINGS) go
 
 # The short ones.
 
-.PHONY: run build test test-all check web docs vuln bench setup
+.PHONY: run run-nats build test test-all check web docs vuln bench setup
 run: build
 	@exec bin/klatch serve
+
+# Two stateless nodes with three NATS servers and an S3 server. Their state is in klatch-nats.
+PORT_OFFSET ?= 0
+run-nats: build bin/nats-server
+	@$(GO) build -o bin/run-nats ./internal/testenv/runnats
+	TEST_NATS_BINARY=bin/nats-server exec bin/run-nats -offset $(PORT_OFFSET)
 
 # Stripped: stack traces and profiles need no symbol table. For a debugger: go build ./cli/klatch.
 build:
@@ -225,6 +231,12 @@ check-soak:
 check-nemesis:
 	@mkdir -p bin
 	go test ./bench/nemesis -run TestNemesis -nemesis.concern all -nemesis.time 27m -nemesis.faults 120 -nemesis.report $(CURDIR)/bin/nemesis.md -timeout 90m -v
+
+# The same for stateless nodes on NATS, with faults of the brokers too; writes bin/nemesis-nats.md.
+.PHONY: check-nemesis-nats
+check-nemesis-nats:
+	@mkdir -p bin
+	go test ./bench/nemesis -run TestNemesis -nemesis.nats -nemesis.time 20m -nemesis.faults 100 -nemesis.report $(CURDIR)/bin/nemesis-nats.md -timeout 90m -v
 
 # 1,000 clients of Socket.IO that come back to any node of a cluster whose nodes are
 # killed, for ten minutes; writes bin/recovery.md.
