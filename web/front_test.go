@@ -27,7 +27,8 @@ type front struct {
 	server *httptest.Server
 	proxy  *httputil.ReverseProxy
 
-	unavailable atomic.Bool // the API and /readyz return 503
+	unavailable atomic.Bool   // the API and /readyz return 503
+	stalled     chan struct{} // receives when stalledFile is requested
 
 	mu    sync.Mutex
 	held  chan struct{}     // requests of the API wait until it is closed; nil lets them pass
@@ -35,18 +36,22 @@ type front struct {
 	files map[string][]byte // served in place of the node's page; nil for the node's own
 }
 
+// stalledFile is named like a file of a build. A request for it gets no response.
+const stalledFile = "/stalled-000000000000.js"
+
 func startFront(t *testing.T, n *node) *front {
 	t.Helper()
 	to, err := url.Parse(n.url())
 	if err != nil {
 		t.Fatal(err)
 	}
-	f := &front{proxy: &httputil.ReverseProxy{Rewrite: func(r *httputil.ProxyRequest) {
+	f := &front{stalled: make(chan struct{}, 1), proxy: &httputil.ReverseProxy{Rewrite: func(r *httputil.ProxyRequest) {
 		r.SetURL(to)
 		r.Out.Host = r.In.Host // the node compares it with Origin
 	}}}
 	f.server = httptest.NewServer(f)
 	t.Cleanup(f.server.Close)
+	t.Cleanup(f.server.CloseClientConnections) // ends a request for stalledFile
 	t.Cleanup(f.release)
 	return f
 }
@@ -55,6 +60,14 @@ func (f *front) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	f.mu.Lock()
 	held, files, dull := f.held, f.files, f.dull
 	f.mu.Unlock()
+	if r.URL.Path == stalledFile {
+		select {
+		case f.stalled <- struct{}{}:
+		default:
+		}
+		<-r.Context().Done()
+		return
+	}
 	if f.unavailable.Load() && (strings.HasPrefix(r.URL.Path, "/api/") || r.URL.Path == "/readyz") {
 		http.Error(w, `{"code":"unavailable"}`, http.StatusServiceUnavailable)
 		return

@@ -6,7 +6,10 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
+	"github.com/chromedp/cdproto/cdp"
+	"github.com/chromedp/cdproto/serviceworker"
 	"github.com/chromedp/chromedp"
 
 	"github.com/klatch-chat/klatch/web/browsertest"
@@ -201,6 +204,7 @@ func TestRevoked(t *testing.T) {
 func TestNewBuild(t *testing.T) {
 	t.Parallel()
 	ada, f := firstBuild(t)
+	retire := ada.activeWorker()
 	f.serve(otherBuild(t, "two"))
 	ada.Run(chromedp.Reload())
 	isBuild := `document.querySelector("meta[name=build]")?.content === %q && ` + inRoom
@@ -218,13 +222,12 @@ func TestNewBuild(t *testing.T) {
 	ada.Until("see rooms", `document.querySelector(".browse")`)
 	ada.Click("Close")
 
-	ada.Eval(`navigator.serviceWorker.getRegistration().then((r) => new Promise((done) => {
-		navigator.serviceWorker.addEventListener("controllerchange", () => done(true));
-		r.waiting.postMessage({ kind: "take over" });
-	}))`)
-	ada.Run(chromedp.Reload())
+	ada.Run(browsertest.OnNewDocument(countReplies))
+	ada.Click("Reload")
 	ada.Until("be the second build", isBuild, "two")
 	ada.Sees("of the first build")
+	ada.Until("hear from its own worker", `replies > 0`)
+	retire()
 	ada.Eval(`(async () => {
 		const end = Date.now() + 50_000;
 		while ((await caches.keys()).length !== 1) {
@@ -236,4 +239,90 @@ func TestNewBuild(t *testing.T) {
 			if (!names.includes(new URL(e.src).pathname)) throw new Error(e.src + " is not kept");
 		}
 	})()`)
+}
+
+// TestReloadWithBusyWorker loads the new build although the browser cannot activate its
+// worker, because the old one is still downloading a file for another tab.
+func TestReloadWithBusyWorker(t *testing.T) {
+	t.Parallel()
+	ada, f := firstBuild(t)
+	retire := ada.activeWorker()
+	other := ada.openTab("other", f.server.URL)
+	isBuild := `document.querySelector("meta[name=build]")?.content === %q && ` + inRoom
+	other.Until("be served by the worker", isBuild+` && navigator.serviceWorker.controller`, "one")
+	other.Eval(fmt.Sprintf(`void fetch(%q).catch(() => {})`, stalledFile))
+	select {
+	case <-f.stalled:
+	case <-time.After(patience):
+		t.Fatal("the worker did not request the file")
+	}
+
+	f.serve(otherBuild(t, "two"))
+	ada.Run(browsertest.OnNewDocument(countReplies))
+	ada.Eval(`navigator.serviceWorker.ready.then((r) => r.update())`)
+	ada.Click("Reload")
+	ada.Until("be the second build", isBuild, "two")
+	if !browsertest.Value[bool](ada.Window, `navigator.serviceWorker.ready.then((r) => r.waiting !== null)`) {
+		t.Fatal("the new worker is active: the download did not keep the old one busy")
+	}
+	offersNothing := func(replies int) {
+		t.Helper()
+		ada.Until("hear from its own worker", `replies >= %d`, replies)
+		ada.Settle()
+		if got := browsertest.Value[string](ada.Window, `document.querySelector("[data-testid=new-version]").textContent`); got != "" {
+			t.Errorf("the new build shows %q", got)
+		}
+	}
+	offersNothing(1)
+	retire()
+	offersNothing(2)
+
+	other.Click("Browse rooms") // from the first build's cache
+	other.Until("see rooms", `document.querySelector(".browse")`)
+	other.Click("Close")
+	other.Click("Reload")
+	other.Until("be the second build", isBuild, "two")
+}
+
+// countReplies counts the messages that arrive on the page's own channels.
+const countReplies = `window.replies = 0;
+	window.MessageChannel = class extends MessageChannel {
+		constructor() { super(); this.port1.addEventListener("message", () => replies++); }
+	}`
+
+// activeWorker notes the active service worker. The returned function stops that worker until
+// its successor is active. Browsers stop an idle worker after 30 seconds, but not while a test
+// is attached to it: a test must not wait for an activation in any other way.
+func (w *window) activeWorker() (retire func()) {
+	w.T.Helper()
+	active := make(chan string, 1)
+	w.Listen(func(event any) {
+		if e, ok := event.(*serviceworker.EventWorkerVersionUpdated); ok {
+			for _, v := range e.Versions {
+				if v.Status == serviceworker.VersionStatusActivated {
+					select {
+					case active <- v.VersionID:
+					default:
+					}
+				}
+			}
+		}
+	})
+	w.Run(browsertest.Command(serviceworker.Enable, cdp.Empty{}))
+	var id string
+	select {
+	case id = <-active:
+	case <-time.After(patience):
+		w.T.Fatalf("%s: no service worker is active", w.Name)
+	}
+	return func() {
+		w.T.Helper()
+		const waits = `new Promise((later) => setTimeout(later, 50)).then(() => navigator.serviceWorker.ready).then((r) => r.waiting !== null)`
+		for deadline := time.Now().Add(patience); browsertest.Value[bool](w.Window, waits); {
+			if time.Now().After(deadline) {
+				w.T.Fatalf("%s: the new service worker is not activated", w.Name)
+			}
+			w.Run(browsertest.Command(serviceworker.StopWorker, serviceworker.StopWorkerParams{VersionID: id}))
+		}
+	}
 }

@@ -11,9 +11,9 @@ export function buildOf(files: string[]): string {
 export const lockOf = (build: string): string => `klatch build ${build}`;
 export const cachePrefix = `${ownName("klatch-shell")}-`;
 
-/** What a page asks the worker for. */
+/** What a page asks the worker for. If the message has a port, the worker replies there with its build when it is done. */
 export interface Asked {
-  kind: "take over" | "tidy";
+  kind: "build" | "serve next" | "take over" | "tidy";
 }
 
 /** What the worker asks a page for: somebody has clicked on a notification. */

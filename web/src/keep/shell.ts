@@ -5,6 +5,8 @@ import { base } from "../wire/base.ts";
 import { buildOf, lockOf, type Asked, type Clicked } from "./build.ts";
 
 const lookEvery = 3_600_000;
+/** Workers of older releases never reply, nor does one whose request fails. */
+const replyTimeout = 10_000;
 
 let registration: ServiceWorkerRegistration | undefined;
 
@@ -15,7 +17,7 @@ export const Shell = {
     const build = buildOf(named());
     void navigator.locks?.request(lockOf(build), { mode: "shared" }, () => new Promise(() => undefined)); // for as long as this page lives
     registration = await navigator.serviceWorker.register(`${base}sw.js`, { updateViaCache: "none" });
-    watch(registration, newVersion);
+    watch(registration, build, newVersion);
     navigator.serviceWorker.addEventListener("message", ({ data }: MessageEvent<Clicked>) => {
       if (data.kind === "open") location.hash = data.href;
     });
@@ -23,14 +25,33 @@ export const Shell = {
     registration.active?.postMessage({ kind: "tidy" } satisfies Asked);
   },
 
-  /** Lets the other build in, and loads it. */
+  /** Loads the other build. It does not wait for the browser to activate that build's worker: see worker.ts. */
   async reload(): Promise<void> {
-    const waiting = registration?.waiting;
-    if (!waiting) return location.reload();
-    navigator.serviceWorker.addEventListener("controllerchange", () => location.reload(), { once: true });
-    waiting.postMessage({ kind: "take over" } satisfies Asked);
+    while (registration?.waiting) {
+      const { waiting } = registration;
+      // It may be activated meanwhile, or replaced by a newer one.
+      const changed = new Promise<void>((resolve) => waiting.addEventListener("statechange", () => resolve(), { once: true }));
+      if (await Promise.race([ask(waiting, "serve next"), changed])) break;
+      takeOver(waiting);
+      await changed;
+    }
+    location.reload();
   },
 };
+
+/** Sends a request to a worker. Returns its reply, which is its build, or undefined after the timeout. */
+function ask(worker: ServiceWorker, kind: Asked["kind"]): Promise<string | undefined> {
+  return new Promise((resolve) => {
+    const { port1, port2 } = new MessageChannel();
+    port1.onmessage = ({ data }: MessageEvent<string>) => resolve(data);
+    setTimeout(() => resolve(undefined), replyTimeout);
+    worker.postMessage({ kind } satisfies Asked, [port2]);
+  });
+}
+
+function takeOver(worker: ServiceWorker): void {
+  if (worker.state === "installed") worker.postMessage({ kind: "take over" } satisfies Asked);
+}
 
 /** The files that this page names. */
 function named(): string[] {
@@ -46,17 +67,24 @@ async function look(): Promise<void> {
   }
 }
 
-function watch(r: ServiceWorkerRegistration, newVersion: Signal<boolean>): void {
-  const installed = (w: ServiceWorker | null): void => {
-    // The first one ever is no news: the page that runs is its own.
-    if (w?.state === "installed" && navigator.serviceWorker.controller) newVersion.value = true;
+function watch(r: ServiceWorkerRegistration, build: string, newVersion: Signal<boolean>): void {
+  const compare = async (w: ServiceWorker): Promise<void> => {
+    if ((await ask(w, "build")) === build) takeOver(w); // after Reload, this page's own worker still waits
+    else newVersion.value = true;
   };
-  installed(r.waiting);
-  r.addEventListener("updatefound", () => {
-    const w = r.installing;
-    w?.addEventListener("statechange", () => installed(w));
+  const follow = (w: ServiceWorker | null): void => {
+    const check = (): void => {
+      // Without an active worker this is the first one, which the running page registered.
+      if (w?.state === "installed" && r.active) void compare(w);
+    };
+    check();
+    w?.addEventListener("statechange", check);
+  };
+  follow(r.waiting);
+  r.addEventListener("updatefound", () => follow(r.installing));
+  // A page of the new build has let it in.
+  navigator.serviceWorker.addEventListener("controllerchange", () => {
+    const { controller } = navigator.serviceWorker;
+    if (controller) void compare(controller);
   });
-  // Another tab has let it in: this page is of the build before.
-  const had = navigator.serviceWorker.controller;
-  if (had) navigator.serviceWorker.addEventListener("controllerchange", () => (newVersion.value = true));
 }

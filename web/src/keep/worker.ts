@@ -3,6 +3,11 @@
 //
 // A page of an older build that is still open finds its files in that build's cache, which stays as long as a page
 // holds its lock. The API is none of its business.
+//
+// Reload does not depend on activation. After skipWaiting, Chromium activates a worker only once the old one is idle,
+// and asks the old one to stop only once: a slow download, or a request that restarts it, delays activation by
+// 30 seconds to 5 minutes. A navigation that coincides with activation can hang. So the new worker puts its page into
+// a cache that the old one serves from, and the new page asks it to take over after it has loaded.
 
 import { base } from "../wire/base.ts";
 import { buildOf, cachePrefix, lockOf, type Asked, type Clicked } from "./build.ts";
@@ -14,6 +19,11 @@ interface Extendable extends Event {
 interface Fetched extends Extendable {
   readonly request: Request;
   respondWith(r: Promise<Response>): void;
+}
+
+interface Messaged extends Extendable {
+  readonly data: Asked;
+  readonly ports: readonly MessagePort[];
 }
 
 interface NotificationClicked extends Extendable {
@@ -35,7 +45,7 @@ interface Scope {
   addEventListener(type: "install" | "activate", on: (e: Extendable) => void): void;
   addEventListener(type: "fetch", on: (e: Fetched) => void): void;
   addEventListener(type: "notificationclick", on: (e: NotificationClicked) => void): void;
-  addEventListener(type: "message", on: (e: Extendable & { readonly data: Asked }) => void): void;
+  addEventListener(type: "message", on: (e: Messaged) => void): void;
 }
 
 /** Put here by the build: all files, those that the page names, and the page's hash (SHA-256), which its name does not hold. */
@@ -44,14 +54,14 @@ declare const __NAMED__: string[];
 declare const __PAGE_HASH__: string;
 
 const worker = self as unknown as Scope;
-const cacheName = cachePrefix + buildOf(__NAMED__);
+const build = buildOf(__NAMED__);
+const cacheName = cachePrefix + build;
+/** Holds the page of the waiting worker, from Reload until activation. */
+const nextCache = `${cachePrefix}next`;
 
 worker.addEventListener("install", (e) => e.waitUntil(install()));
-worker.addEventListener("activate", (e) => e.waitUntil(tidy()));
-worker.addEventListener("message", (e) => {
-  if (e.data.kind === "take over") e.waitUntil(worker.skipWaiting());
-  else if (e.data.kind === "tidy") e.waitUntil(tidy());
-});
+worker.addEventListener("activate", (e) => e.waitUntil(caches.delete(nextCache).then(tidy)));
+worker.addEventListener("message", (e) => e.waitUntil(respond(e)));
 worker.addEventListener("fetch", (e) => {
   const { request } = e;
   const url = new URL(request.url);
@@ -65,6 +75,20 @@ worker.addEventListener("notificationclick", (e) => {
   e.notification.close();
   e.waitUntil(open(e.notification.data as string));
 });
+
+async function respond({ data, ports }: Messaged): Promise<void> {
+  if (data.kind === "serve next") await serveNext();
+  else if (data.kind === "take over") await worker.skipWaiting();
+  else if (data.kind === "tidy") await tidy();
+  ports[0]?.postMessage(build);
+}
+
+/** Makes this build the one that the next navigation loads, whichever worker serves it. */
+async function serveNext(): Promise<void> {
+  const own = await cachedPage(cacheName);
+  if (!own) throw new Error("the page is not in the cache");
+  await (await caches.open(nextCache)).put(base, own);
+}
 
 /** Shows a room in a page that is open, or in a new one. */
 async function open(href: string): Promise<void> {
@@ -88,8 +112,11 @@ async function install(): Promise<void> {
 }
 
 async function page(request: Request): Promise<Response> {
-  const cache = await caches.open(cacheName);
-  return (await cache.match(base, { ignoreVary: true })) ?? fetch(request);
+  return (await cachedPage(nextCache)) ?? (await cachedPage(cacheName)) ?? fetch(request);
+}
+
+function cachedPage(cache: string): Promise<Response | undefined> {
+  return caches.match(base, { cacheName: cache, ignoreVary: true });
 }
 
 async function file(request: Request): Promise<Response> {
