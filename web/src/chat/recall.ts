@@ -6,7 +6,7 @@
 import { dropGlance, glanceAt, type Glance } from "../keep/glance.ts";
 import { Keep } from "../keep/keep.ts";
 import type { Books, Keeper } from "../keep/keeper.ts";
-import type { KeptPage, Overview, Weight } from "../keep/shape.ts";
+import type { KeptPage, Overview, Start, Weight } from "../keep/shape.ts";
 import { Tabs, type SignOut, type Told } from "../keep/tabs.ts";
 import { rememberUser } from "../keep/who.ts";
 import type { Store, Watcher } from "../store/store.ts";
@@ -66,14 +66,22 @@ export class Recall implements Watcher, Books {
    * recent, only what the user has written themselves.
    */
   async begin(room: string, recent = true): Promise<Remembered> {
-    const { overview, page, posts, drafts } = await this.keep.start(room);
+    const reading = this.keep.start(room);
+    const start = (await this.keep.opensSoon()) ? await reading : null;
     if (this.over) return { cursor: "", open: "" };
+    const overview = start?.overview;
     const { glanced } = this;
     if (glanced && glanced.turn !== overview?.turn) this.store.timeline(glanced.page.room).forget();
-    if (overview && recent) this.take(overview, page);
+    if (overview && recent) this.take(overview, start.page);
+    if (start) this.takeUnsent(start);
+    else void reading.then((late) => this.takeUnsent(late)); // the server has the rest
+    return { cursor: (recent && overview?.cursor) || "", open: overview?.open ?? "" };
+  }
+
+  private takeUnsent({ drafts, posts }: Start): void {
+    if (this.over) return;
     for (const d of drafts) if (!this.store.drafts.get(d.room)) this.store.drafts.tell(d.room, d.text);
     this.posting.restore(posts);
-    return { cursor: (recent && overview?.cursor) || "", open: overview?.open ?? "" };
   }
 
   private take(o: Overview, page: KeptPage | null): void {

@@ -4,7 +4,7 @@ export type Names = "overview" | "pages" | "posts" | "drafts";
 
 const stores: Record<Names, string | null> = { overview: null, pages: "room", posts: "nonce", drafts: "room" };
 
-const longest = 2000; // milliseconds; a database that takes longer to open is done without
+const longest = 60_000; // milliseconds; a database that takes longer to open is done without
 
 /** Opens a database, which is made on first use. Whoever deletes it, or opens it as a newer version, is not kept waiting. */
 export function openDatabase(name: string, version: number): Promise<IDBDatabase> {

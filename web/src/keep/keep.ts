@@ -5,6 +5,7 @@ import { answer, deleteDatabase, done, openDatabase, writing } from "./db.ts";
 import { databaseOf, version, type KeptDraft, type KeptPage, type KeptPost, type Overview, type Start } from "./shape.ts";
 
 const draftsWait = 300;
+const startWaits = 2000;
 const nothing: Start = { overview: null, page: null, posts: [], drafts: [] };
 
 export class Keep {
@@ -30,6 +31,17 @@ export class Keep {
     if (!this.broken && !this.closed) console.info("Nothing is kept in this browser:", e);
     this.broken = true;
     return null;
+  }
+
+  /** Reports whether a start should wait for the database. One that opens later is still written to. */
+  opensSoon(): Promise<boolean> {
+    return new Promise((resolve) => {
+      const timer = setTimeout(() => resolve(false), startWaits);
+      void this.opened.then(() => {
+        clearTimeout(timer);
+        resolve(true);
+      });
+    });
   }
 
   /** Does something with the database; null if that is not to be. */
@@ -119,7 +131,7 @@ export class Keep {
 
   /** The account is left: nothing of it stays here. */
   async erase(): Promise<void> {
-    await this.close();
+    void this.close(); // the deletion must be queued now, before a later sign-in opens the database
     try {
       await deleteDatabase(databaseOf(this.user));
     } catch {

@@ -189,6 +189,33 @@ test("drafts are kept, and emptied ones forgotten", async () => {
   expect(two.store.drafts.get("R")).toBe("half a wo");
 });
 
+test("a database that opens slowly does not delay the start, and still keeps drafts and messages", async () => {
+  const one = await first();
+  one.store.drafts.set("R", "half a wo");
+  one.recall.hurry();
+  await vi.waitFor(async () => expect((await new Keep(me.id).start("R")).drafts).toHaveLength(1));
+
+  let release!: () => void;
+  const opened = new Promise<void>((resolve) => (release = resolve));
+  const openNow = indexedDB.open.bind(indexedDB);
+  vi.spyOn(indexedDB, "open").mockImplementationOnce((name, version) => {
+    const request = openNow(name, version);
+    const delay = (success: () => void): void => request.addEventListener("success", () => void opened.then(success));
+    return Object.defineProperty(request, "onsuccess", { set: delay });
+  });
+  const two = open();
+  expect(await two.recall.begin("R")).toEqual({ cursor: "", open: "" });
+  two.store.drafts.set("S", "meanwhile");
+  two.cursor = "c2";
+  two.store.apply(ready());
+  release();
+  await vi.waitFor(() => expect(two.store.drafts.get("R")).toBe("half a wo"), { timeout: 20_000 });
+  await written(two);
+  const kept = await new Keep(me.id).start("R");
+  expect(kept.overview?.cursor).toBe("c2");
+  expect(kept.drafts.map((d) => d.text)).toEqual(["half a wo", "meanwhile"]);
+});
+
 test("leaving deletes all of the account", async () => {
   const one = await first();
   one.posting.post("R", "waiting");
