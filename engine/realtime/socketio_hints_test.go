@@ -1,8 +1,10 @@
 package realtime
 
 import (
+	"encoding/json"
 	"io"
 	"net/http"
+	"reflect"
 	"strings"
 	"testing"
 
@@ -48,6 +50,27 @@ func TestSocketIOOneArgument(t *testing.T) {
 			t.Errorf("there is an offset: %s", offset)
 		}
 	})
+}
+
+// TestAuthAsStrings connects as the Java client does, whose auth is a map of strings.
+func TestAuthAsStrings(t *testing.T) {
+	for field := range reflect.TypeFor[auth]().Fields() {
+		if err := json.Unmarshal([]byte(`{"`+field.Tag.Get("json")+`":"true"}`), new(auth)); err != nil {
+			t.Errorf("%s takes no string: %v", field.Name, err)
+		}
+	}
+	if json.Unmarshal([]byte(`{"recovery":"perhaps"}`), new(auth)) == nil {
+		t.Error("recovery takes any string")
+	}
+	n := newNode(t)
+	ann := n.register("ann")
+	for text, recovers := range map[string]bool{"false": false, "False": false, "true": true} {
+		s := n.speak(t, overPolling, fields{"token": ann.token, "recovery": text, "markers": "direct"})
+		s.next("ready")
+		if _, offset, _ := s.where(); (offset != "") != recovers {
+			t.Errorf("recovery %q: the offset is %q", text, offset)
+		}
+	}
 }
 
 func TestSocketIOClientScript(t *testing.T) {

@@ -5,13 +5,16 @@ import (
 	"context"
 	"encoding/json"
 	"net/http"
+	"strconv"
+	"strings"
 
 	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/engine/socketio"
 )
 
 // auth is what a client of Socket.IO sends with CONNECT. When it reconnects, its library
-// adds pid and offset.
+// adds pid and offset. Every field accepts a string, because the Java client can send no
+// other type.
 type auth struct {
 	Token  string `json:"token"`
 	PID    string `json:"pid"`    // from the answer to its first CONNECT
@@ -19,9 +22,19 @@ type auth struct {
 
 	// Recovery is false for clients that cannot recover, and whose handlers take one argument:
 	// libraries for Python and Dart pass on each argument of an event.
-	Recovery *bool `json:"recovery"`
+	Recovery *authSwitch `json:"recovery"`
 
 	Markers string `json:"markers"` // see parseMarkers
+}
+
+// authSwitch is true or false, with or without quotes.
+type authSwitch bool
+
+// UnmarshalJSON implements json.Unmarshaler.
+func (s *authSwitch) UnmarshalJSON(text []byte) error {
+	on, err := strconv.ParseBool(strings.Trim(string(text), `"`))
+	*s = authSwitch(on)
+	return err
 }
 
 // accept decides whether a client may connect, and whether its session continues.
@@ -41,7 +54,7 @@ func (x *SocketIO) begin(s *socketio.Socket, given json.RawMessage) (c *socketIO
 	c = &socketIOClient{socketIOLink: socketIOLink{Socket: s, do: x.sockets.Do}, server: x}
 	c.connection = connection{
 		handler: x.handler, address: addressOf(s.Handshake().Address), name: sessionName(s.Handshake().Header),
-		link: &c.socketIOLink, wire: socketIOWire{oneArgument: a.Recovery != nil && !*a.Recovery},
+		link: &c.socketIOLink, wire: socketIOWire{oneArgument: a.Recovery != nil && !bool(*a.Recovery)},
 	}
 	if c.directMarkers, err = parseMarkers(a.Markers); err != nil {
 		return nil, "", err

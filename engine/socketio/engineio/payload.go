@@ -53,12 +53,33 @@ func parseBase64(protocol int, text []byte) (packet, error) {
 		}
 		text = text[1:]
 	}
-	text = bytes.TrimRight(text, "=")
-	data := make([]byte, base64.RawStdEncoding.DecodedLen(len(text)))
-	if _, err := base64.RawStdEncoding.Decode(data, text); err != nil {
+	data, err := decodeBase64(text)
+	if err != nil {
 		return packet{}, errPacket
 	}
 	return packet{kind: typeMessage, binary: true, data: data}, nil
+}
+
+// decodeBase64 accepts the variants that the reference server does: both alphabets of RFC
+// 4648, with or without padding, and white space anywhere. The Java client ends each line of
+// 76 characters with a newline, also the last one.
+func decodeBase64(text []byte) ([]byte, error) {
+	if bytes.ContainsAny(text, " \t-_") { // the decoder itself skips CR and LF
+		text = bytes.Map(standardBase64, text)
+	}
+	return base64.RawStdEncoding.AppendDecode([]byte{}, bytes.TrimRight(text, "=\r\n"))
+}
+
+func standardBase64(r rune) rune {
+	switch r {
+	case ' ', '\t':
+		return -1
+	case '-':
+		return '+'
+	case '_':
+		return '/'
+	}
+	return r
 }
 
 // encodePayload returns the answer to a poll, with every packet of the frames.

@@ -2,6 +2,9 @@ package engineio
 
 import (
 	"bytes"
+	"encoding/base64"
+	"fmt"
+	"math/rand/v2"
 	"slices"
 	"testing"
 	"unicode/utf8"
@@ -24,6 +27,42 @@ func (p packet) frame() []byte {
 		return socket.BinaryFrame(p.data)
 	}
 	return frameOf(p.kind, string(p.data))
+}
+
+// TestBase64Variants checks that every common encoder's output decodes to exactly its input.
+func TestBase64Variants(t *testing.T) {
+	wrap := func(text, end string) (lines string) {
+		for line := range slices.Chunk([]byte(text), 76) {
+			lines += string(line) + end
+		}
+		return lines
+	}
+	random := rand.NewChaCha8([32]byte{})
+	for size := range 240 {
+		data := make([]byte, size)
+		_, _ = random.Read(data)
+		standard := base64.StdEncoding.EncodeToString(data)
+		for name, text := range map[string]string{
+			"standard": standard,
+			"Java":     wrap(standard, "\n"),
+			"MIME":     wrap(standard, "\r\n"),
+			"spaces":   wrap(standard, " \t"),
+			"unpadded": base64.RawStdEncoding.EncodeToString(data),
+			"URL":      wrap(base64.URLEncoding.EncodeToString(data), "\n"),
+		} {
+			for protocol, body := range map[int]string{4: "b" + text + "\x1e4x", 3: fmt.Sprintf("%d:b4%s2:4x", len(text)+2, text)} {
+				got, err := packetsOf(protocol, false, []byte(body))
+				if err != nil || len(got) != 2 || !bytes.Equal(got[0].data, data) {
+					t.Fatalf("%s, version %d, %d bytes: %v, %v", name, protocol, size, got, err)
+				}
+			}
+		}
+	}
+	for _, text := range []string{"A", "A\n", "AQ==AQ==", "AQ*D", "AQ-\xff"} {
+		if _, err := packetsOf(4, false, []byte("b"+text)); err == nil {
+			t.Errorf("%q was accepted", text)
+		}
+	}
 }
 
 // FuzzPayload: no POST panics, text is UTF-8, what is decoded is no more than
