@@ -16,6 +16,11 @@ import (
 type Config struct {
 	engineio.Config
 
+	// Adapter connects the Server to the others of a fleet. The caller closes it after the
+	// Server. Default: there are no others.
+	Adapter Adapter
+
+	RequestTimeout time.Duration // for replies to a broadcast, if its context has no deadline; default 5 s
 	ConnectTimeout time.Duration // how long a client may take to connect to a namespace; default 45 s
 	ListenTimeout  time.Duration // how long listeners may take to make room for another event; default 20 s
 	MaxAttachments int           // of a packet; default 10, as in clients
@@ -30,6 +35,7 @@ func (c Config) withDefaults() Config {
 	c.PingTimeout = cmp.Or(c.PingTimeout, 20*time.Second)
 	c.MaxPayload = cmp.Or(c.MaxPayload, 1e6)
 	c.Logger = cmp.Or(c.Logger, slog.Default())
+	c.RequestTimeout = cmp.Or(c.RequestTimeout, 5*time.Second)
 	c.ConnectTimeout = cmp.Or(c.ConnectTimeout, 45*time.Second)
 	c.ListenTimeout = cmp.Or(c.ListenTimeout, 20*time.Second)
 	c.MaxAttachments = cmp.Or(c.MaxAttachments, 10)

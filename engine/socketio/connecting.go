@@ -18,13 +18,14 @@ func (c *connection) begin() {
 
 // connect creates a socket.
 func (c *connection) connect(name string, auth json.RawMessage) {
-	n := c.server.find(name)
+	n := c.server.acquire(name)
 	if n == nil {
 		c.refuse(name, &Error{Message: "Invalid namespace"})
 		return
 	}
 	s := newSocket(n, c, auth)
 	if !c.add(s) {
+		n.release()
 		c.refuse(name, &Error{Message: "too many namespaces"})
 		return
 	}

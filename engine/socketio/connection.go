@@ -92,7 +92,7 @@ func (s *Socket) handle(p *parsed, attachments [][]byte) {
 		s.end(ReasonClientDisconnect)
 		s.conn.forget(s)
 	case TypeAck, TypeBinaryAck:
-		s.acks.answer(p.id, func() *Args { return copyArgs(elements(p.data), attachments) })
+		s.acks.answer(p.id, p.data, attachments)
 	default:
 		c := s.conn
 		c.packet = Packet{Type: p.kind, Namespace: s.namespace.name, ID: p.id, Data: p.data, Attachments: attachments}

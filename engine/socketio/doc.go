@@ -30,7 +30,8 @@
 //     to its CONNECT. An attachment follows its packet with nothing in between.
 //   - The listeners of a connection run one after the other, in the order of its
 //     events, and may wait, for acknowledgements of the same client too.
-//     OnDisconnect's come last, once. All have returned when Server.Close has,
+//     Those of OnDisconnecting and OnDisconnect come last, once.
+//     All have returned when Server.Close has,
 //     unless its ctx ended first.
 //   - A socket that a middleware refuses was never in its namespace: nothing is
 //     sent to it, and its events reach no listener (I9).
@@ -51,7 +52,7 @@
 //   - That an event arrives, unless it is acknowledged. Nothing is stored:
 //     connection state recovery is for the protocols above, by Namespace.Raw.
 //   - That a listener that never returns can be ended. It holds its connection.
-//   - Broadcasts to other processes.
+//   - That a command reaches the other servers of a fleet: an Adapter delivers at most once.
 //   - What a client of 2.x sees of an id's secrecy: its socket.id is the session's.
 //
 // # Data flow
@@ -74,6 +75,13 @@
 // A socket ends once, whether the client, the program or the connection ends it first. If
 // its Receiver is running then, Closed is called after it returns.
 //
+// # Several servers
+//
+// With Config.Adapter, a Broadcast executes on this server's sockets, and then hands a
+// Command to the adapter. Commands of other servers arrive in Namespace.execute, on the
+// adapter's goroutine, and never wait there. Package redisadapter joins a fleet of
+// Node.js servers in this way. Without an adapter none of this runs.
+//
 // # Different from the reference
 //
 //   - An event that arrives after the server has disconnected its socket is
@@ -84,8 +92,12 @@
 //   - A client that polls gets the close packet with a poll of its own: it acts on
 //     one before a DISCONNECT in the same answer, and would come back.
 //   - Leave does not take a socket out of the room of its own id.
-//   - There are no volatile events, dynamic namespaces, acknowledgements of
-//     broadcasts and listeners for outgoing events.
+//   - OnDisconnecting runs after the socket has left its rooms; Rooms still names them.
+//   - The middleware of Socket.Use also guards OnAny.
+//   - A volatile event is dropped if its client is behind, not whenever a write is under way.
+//   - Empty dynamic namespaces are always removed, as with cleanupEmptyChildNamespaces.
+//   - There are no listeners for outgoing events. docs/from-socketio.md lists what else is
+//     missing.
 //
 // # Rejected alternatives
 //

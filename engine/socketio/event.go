@@ -1,7 +1,6 @@
 package socketio
 
 import (
-	"encoding/json"
 	"slices"
 	"sync/atomic"
 )
@@ -44,13 +43,4 @@ func newEvent(s *Socket, p *Packet) *Event {
 	all := elements(data)
 	name, _ := eventName(all[0]) // has been checked
 	return &Event{Name: name, socket: s, id: p.ID, Args: Args{raw: all[1:], attachments: p.Attachments}}
-}
-
-// copyArgs copies the arguments, which are valid only during the call. Attachments were
-// copied when they arrived.
-func copyArgs(raw []json.RawMessage, attachments [][]byte) *Args {
-	for i := range raw {
-		raw[i] = slices.Clone(raw[i])
-	}
-	return &Args{raw: raw, attachments: attachments}
 }

@@ -98,13 +98,14 @@ func FuzzAcks(f *testing.F) {
 	f.Add([]byte{0, 1, 2, 130, 131, 200})
 	f.Fuzz(func(t *testing.T, ids []byte) {
 		var a acks
-		asked := map[int64]<-chan *Args{}
+		asked := map[int64]chan *Payload{}
 		answered := map[int64]bool{}
 		for _, b := range ids {
 			id := int64(b % 64)
 			if b < 128 {
 				before := len(a.waiting)
-				n, c, err := a.expect(8)
+				c := make(chan *Payload, 2)
+				n, err := a.expect(8, func(ack *Payload) { c <- ack })
 				if (err != nil) != (before == 8) {
 					t.Fatalf("expect: %v with %d waiting", err, before)
 				}
@@ -113,18 +114,16 @@ func FuzzAcks(f *testing.F) {
 				}
 				continue
 			}
-			a.answer(id, func() *Args {
-				if asked[id] == nil || answered[id] {
-					t.Fatalf("the answer %d was taken", id)
-				}
-				answered[id] = true
-				return &Args{}
-			})
+			a.answer(id, []byte{b}, nil)
+			answered[id] = asked[id] != nil
 		}
 		a.end()
 		for id, c := range asked {
-			if got, ok := <-c; ok != answered[id] || ok && got == nil {
-				t.Fatalf("question %d: answered %v, want %v", id, ok, answered[id])
+			if len(c) != 1 {
+				t.Fatalf("question %d has %d results", id, len(c))
+			}
+			if got := <-c; (got != nil) != answered[id] || got != nil && int64(got.JSON[0]%64) != id {
+				t.Fatalf("question %d: got %v, answered %v", id, got, answered[id])
 			}
 		}
 	})

@@ -14,12 +14,15 @@ type Handshake struct {
 	Header  http.Header     // of the same request; must not be changed
 	Address string          // the peer of its HTTP connection, which may be a proxy
 	Time    time.Time       // when
+	Host    string          // of the request
+	URL     string          // its path and query
+	Secure  bool            // it arrived over TLS
 }
 
 // Handshake returns how the client connected.
 func (s *Socket) Handshake() *Handshake {
 	r := s.session.Request()
-	return &Handshake{Auth: s.auth, Query: r.Query, Header: r.Header, Address: r.RemoteAddr, Time: r.Time}
+	return &Handshake{Auth: s.auth, Query: r.Query, Header: r.Header, Address: r.RemoteAddr, Time: r.Time, Host: r.Host, URL: r.URL, Secure: r.Secure}
 }
 
 // engineKeys are the keys of the query that belong to Engine.IO.

@@ -83,7 +83,8 @@ type peer struct {
 	mute  bool
 	deaf  atomic.Bool // reads no more until heal closes
 	heal  chan struct{}
-	sees  chan string // binary messages as "binary:..."
+	pause atomic.Pointer[sync.Mutex] // reads only while this is not locked
+	sees  chan string                // binary messages as "binary:..."
 	close chan struct{}
 	once  sync.Once
 }
@@ -126,6 +127,10 @@ func (p *peer) OnMessage(c *gws.Conn, m *gws.Message) {
 		text = "binary:" + text
 	}
 	_ = m.Close()
+	if pause := p.pause.Load(); pause != nil {
+		pause.Lock()
+		defer pause.Unlock()
+	}
 	if p.deaf.Load() {
 		<-p.heal
 	}

@@ -3,6 +3,7 @@ package socketio
 import (
 	"slices"
 	"sync"
+	"sync/atomic"
 
 	"github.com/klatch-chat/klatch/engine"
 )
@@ -12,10 +13,15 @@ import (
 type listeners struct {
 	box *mailbox
 
-	mu   sync.RWMutex
-	on   map[string][]func(*Event)
-	any  []func(*Event)
-	gone []func(reason string)
+	disconnecting atomic.Bool // the functions in leaving are running
+
+	mu      sync.RWMutex
+	uses    []func(*Event) error
+	failed  []func(*Event, error)
+	on      map[string][]func(*Event)
+	any     []func(*Event)
+	leaving []func(reason string)
+	gone    []func(reason string)
 }
 
 var _ Receiver = (*listeners)(nil)
@@ -43,6 +49,38 @@ func (s *Socket) OnAny(f func(e *Event)) {
 	}
 }
 
+// Use adds a middleware for the socket's events. It runs before all listeners, in the order
+// of the calls of Use, and may wait or change the event's Name. If it returns an error, the
+// event reaches only the functions of OnError.
+func (s *Socket) Use(f func(e *Event) error) {
+	if l := s.listeners; l != nil {
+		l.mu.Lock()
+		defer l.mu.Unlock()
+		l.uses = append(l.uses, f)
+	}
+}
+
+// OnError registers f for each event that a middleware of Use refuses. The client learns
+// nothing of that, unless f acknowledges the event or disconnects the socket.
+func (s *Socket) OnError(f func(e *Event, err error)) {
+	if l := s.listeners; l != nil {
+		l.mu.Lock()
+		defer l.mu.Unlock()
+		l.failed = append(l.failed, f)
+	}
+}
+
+// OnDisconnecting registers f for the end of the socket, before the functions of
+// OnDisconnect. While it runs, Rooms returns the rooms that the socket was in. Broadcasts no
+// longer select the socket.
+func (s *Socket) OnDisconnecting(f func(reason string)) {
+	if l := s.listeners; l != nil {
+		l.mu.Lock()
+		defer l.mu.Unlock()
+		l.leaving = append(l.leaving, f)
+	}
+}
+
 // OnDisconnect registers f for the end of the socket. It runs after all of the socket's
 // events.
 func (s *Socket) OnDisconnect(f func(reason string)) {
@@ -58,7 +96,8 @@ func (n *Namespace) admitListening(s *Socket) {
 	s.listeners = &listeners{box: s.conn.mailbox()}
 	s.receiver = s.listeners
 	s.listeners.later(s, 0, func() {
-		for _, check := range n.middleware() {
+		uses, _ := n.handlers()
+		for _, check := range uses {
 			if err := check(s); err != nil {
 				n.turnAway(s, err)
 				return
@@ -68,10 +107,14 @@ func (n *Namespace) admitListening(s *Socket) {
 	})
 }
 
-func (n *Namespace) middleware() []func(*Socket) error {
+// handlers returns the middleware and the functions of OnConnection, a parent's first.
+func (n *Namespace) handlers() (uses []func(*Socket) error, welcomes []func(*Socket)) {
+	if n.parent != nil {
+		uses, welcomes = n.parent.shared.handlers()
+	}
 	n.settings.RLock()
 	defer n.settings.RUnlock()
-	return slices.Clone(n.uses)
+	return append(uses, n.uses...), append(welcomes, n.welcomes...)
 }
 
 func (n *Namespace) welcome(s *Socket) {
@@ -79,9 +122,7 @@ func (n *Namespace) welcome(s *Socket) {
 		return
 	}
 	s.rest()
-	n.settings.RLock()
-	welcomes := slices.Clone(n.welcomes)
-	n.settings.RUnlock()
+	_, welcomes := n.handlers()
 	for _, f := range welcomes {
 		f(s)
 	}
@@ -99,16 +140,39 @@ func (l *listeners) Opened(*Socket) {}
 
 // Packet implements Receiver.
 func (l *listeners) Packet(s *Socket, p *Packet) {
-	size := len(p.Data)
-	for _, a := range p.Attachments {
+	e := newEvent(s, p)
+	l.later(s, sizeOf(p.Data, p.Attachments), func() { l.hear(e) })
+}
+
+func sizeOf(data []byte, attachments [][]byte) int {
+	size := len(data)
+	for _, a := range attachments {
 		size += len(a)
 	}
-	e := newEvent(s, p)
-	l.later(s, size, func() { l.hear(e) })
+	return size
+}
+
+// passes runs the middleware, and reports whether the event may reach its listeners.
+func (l *listeners) passes(e *Event) bool {
+	l.mu.RLock()
+	uses, failed := l.uses, l.failed // both only grow
+	l.mu.RUnlock()
+	for _, use := range uses {
+		if err := use(e); err != nil {
+			for _, f := range failed {
+				f(e, err)
+			}
+			return false
+		}
+		if e.socket.wasCut() {
+			return false
+		}
+	}
+	return true
 }
 
 func (l *listeners) hear(e *Event) {
-	if e.socket.wasCut() {
+	if e.socket.wasCut() || !l.passes(e) {
 		return
 	}
 	l.mu.RLock()
@@ -132,6 +196,16 @@ func (l *listeners) Beat(*Socket) {}
 
 // Closed implements Receiver.
 func (l *listeners) Closed(_ *Socket, reason string) {
+	l.box.putLast(func() { // a job of its own, so that OnDisconnect runs after a panic here
+		l.mu.RLock()
+		leaving := slices.Clone(l.leaving)
+		l.mu.RUnlock()
+		l.disconnecting.Store(true)
+		defer l.disconnecting.Store(false)
+		for _, f := range leaving {
+			f(reason)
+		}
+	})
 	l.box.putLast(func() {
 		l.mu.RLock()
 		gone := slices.Clone(l.gone)

@@ -22,7 +22,7 @@ func (c *connection) socket(namespace []byte) *Socket {
 func (c *connection) add(s *Socket) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.sockets = slices.DeleteFunc(c.sockets, func(o *Socket) bool { return o.namespace == s.namespace })
+	c.sockets = slices.DeleteFunc(c.sockets, func(o *Socket) bool { return o.namespace.name == s.namespace.name })
 	if c.over || len(c.sockets) >= c.server.config.MaxNamespaces {
 		return false
 	}

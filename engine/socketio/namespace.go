@@ -11,19 +11,25 @@ import (
 type Namespace struct {
 	server *Server
 	name   string
+	parent *ParentNamespace // nil unless it is dynamic
 
-	settings sync.RWMutex
-	raw      func(s *Socket, auth json.RawMessage) (r Receiver, pid string, err error)
-	uses     []func(*Socket) error
-	welcomes []func(*Socket)
+	// Guarded by server.mu.
+	holds       int    // a dynamic namespace exists while this is positive
+	unsubscribe func() // nil without a subscription at the adapter
+
+	settings     sync.RWMutex
+	raw          func(s *Socket, auth json.RawMessage) (r Receiver, pid string, err error)
+	uses         []func(*Socket) error
+	welcomes     []func(*Socket)
+	serverEvents map[string][]func(*ServerEvent)
 
 	mu      sync.RWMutex // held while frames are queued, which never blocks
 	sockets map[string]*Socket
 	rooms   map[string]*room
 }
 
-func newNamespace(s *Server, name string) *Namespace {
-	return &Namespace{server: s, name: name, sockets: make(map[string]*Socket), rooms: make(map[string]*room)}
+func newNamespace(s *Server, name string, parent *ParentNamespace) *Namespace {
+	return &Namespace{server: s, name: name, parent: parent, sockets: make(map[string]*Socket), rooms: make(map[string]*room)}
 }
 
 // Name returns the namespace's name, including its "/".
@@ -102,6 +108,7 @@ func (n *Namespace) turnAway(s *Socket, err error) {
 
 // remove removes a socket that has ended.
 func (n *Namespace) remove(s *Socket) {
+	defer n.release()
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	delete(n.sockets, s.id)

@@ -29,16 +29,20 @@ func (s *Socket) Leave(rooms ...string) {
 	n := s.namespace
 	n.mu.Lock()
 	defer n.mu.Unlock()
+	if s.status.Load() == statusClosed {
+		return
+	}
 	for _, name := range rooms {
 		n.leaveLocked(s, name)
 	}
 }
 
-// Rooms returns the rooms that the socket is in, starting with its own.
+// Rooms returns the rooms that the socket is in, starting with its own. After its end
+// there are none, except while the listeners of OnDisconnecting run.
 func (s *Socket) Rooms() []string {
 	s.namespace.mu.RLock()
 	defer s.namespace.mu.RUnlock()
-	if s.status.Load() == statusClosed {
+	if s.status.Load() == statusClosed && (s.listeners == nil || !s.listeners.disconnecting.Load()) {
 		return nil
 	}
 	names := []string{s.id}
@@ -78,7 +82,9 @@ func (n *Namespace) leaveAllLocked(s *Socket) {
 	for _, r := range s.rooms {
 		n.emptyLocked(r, s)
 	}
-	s.rooms = nil
+	if s.listeners == nil { // else OnDisconnecting needs their names
+		s.rooms = nil
+	}
 }
 
 func (n *Namespace) emptyLocked(r *room, s *Socket) {

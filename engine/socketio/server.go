@@ -1,6 +1,7 @@
 package socketio
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"encoding/base64"
@@ -10,6 +11,10 @@ import (
 	"runtime/debug"
 	"strings"
 	"sync"
+	"sync/atomic"
+	"time"
+
+	"golang.org/x/time/rate"
 
 	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/engine/socket"
@@ -28,8 +33,16 @@ type Server struct {
 	sockets *socket.Server // made here, or nil
 	workers sync.WaitGroup // of the mailboxes
 
+	volatileBytes  int          // see Socket.SendVolatile
+	broadcasts     atomic.Int64 // with acknowledgements; numbers them
+	serverEvents   *mailbox
+	failedCommands rate.Sometimes // limits their log lines
+
 	mu         sync.RWMutex
 	namespaces map[string]*Namespace
+	parents    []*ParentNamespace // only grows
+	closing    bool               // events of other servers are dropped
+	closed     bool               // nothing subscribes at the adapter
 }
 
 // New returns a server. Close ends what it starts.
@@ -44,13 +57,17 @@ func New(c Config) (*Server, error) {
 		c.Sockets = s.sockets
 	}
 	s.config = c
-	s.Namespace = s.Of("/")
+	queue := c.Sockets.Config().QueueBytes
+	s.volatileBytes = min(16<<10, queue/4, cmp.Or(c.QueueBytes, queue)/4)
+	s.serverEvents = s.newServerEventBox()
+	s.failedCommands.Interval = 10 * time.Second
 	e := c.Config
 	e.Accept = s.accept
 	var err error
 	if s.engine, err = engineio.New(e); err != nil {
 		return nil, errors.Join(fmt.Errorf("make engine.io server: %w", err), s.closeSockets(context.Background()))
 	}
+	s.Namespace = s.Of("/")
 	return s, nil
 }
 
@@ -61,8 +78,21 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) { s.engine.Se
 // Close ends all connections with "server shutting down" and waits for all
 // listeners to return, or for ctx. It must not be called from a listener.
 func (s *Server) Close(ctx context.Context) error {
+	s.mu.Lock()
+	s.closing = true
+	s.mu.Unlock()
+	defer s.unsubscribe() // last: listeners may still ask the other servers
 	err := s.engine.Close(ctx)
 	return errors.Join(err, s.wait(ctx), s.closeSockets(ctx))
+}
+
+func (s *Server) unsubscribe() {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.closed = true
+	for _, n := range s.namespaces {
+		n.unsubscribeLocked()
+	}
 }
 
 func (s *Server) closeSockets(ctx context.Context) error {
@@ -92,20 +122,17 @@ func (s *Server) work(f func()) { s.workers.Go(f) }
 
 // Of returns the namespace of a name, with or without its first "/", and makes
 // it if it does not exist. Clients may connect to it from then on. A name with a
-// comma or a question mark is a mistake, and panics: it cannot be sent.
+// comma or a question mark is a mistake, and panics: it cannot be sent. If a
+// parent of OfMatching matches the name, the namespace is its child, and is never removed.
 func (s *Server) Of(name string) *Namespace {
 	name = "/" + strings.TrimPrefix(name, "/")
 	if strings.ContainsAny(name, ",?") {
 		panic("socketio: a namespace cannot be called " + name)
 	}
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	n := s.namespaces[name]
-	if n == nil {
-		n = newNamespace(s, name)
-		s.namespaces[name] = n
+	if n := s.find(name); n != nil {
+		return s.hold(name, n.parent)
 	}
-	return n
+	return s.hold(name, s.parentOf(name))
 }
 
 // find returns the namespace of a name, or nil.

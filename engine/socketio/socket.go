@@ -48,7 +48,7 @@ type Socket struct {
 	data   atomic.Value // what the program keeps here
 	acks   acks         // has its own lock
 
-	rooms []*room // guarded by namespace.mu
+	rooms []*room // guarded by namespace.mu; after the end, those that it was in
 
 	mu     sync.Mutex // held for moments; takes the outbox's lock only
 	busy   bool       // the receiver is at work
@@ -73,7 +73,17 @@ func (s *Socket) Namespace() *Namespace { return s.namespace }
 // Connected reports whether the client is in the namespace.
 func (s *Socket) Connected() bool { return s.status.Load() == statusOpen }
 
-// SetData keeps a value with the socket: what a middleware found out.
+// Receiver returns what the accept function of a raw namespace returned for the socket, once
+// it is connected. In other namespaces it returns nil.
+func (s *Socket) Receiver() Receiver {
+	if s.listeners != nil {
+		return nil
+	}
+	return s.receiver
+}
+
+// SetData keeps a value with the socket: what a middleware found out. FetchSockets encodes
+// it as JSON on another goroutine, so replace the value instead of changing it.
 func (s *Socket) SetData(value any) { s.data.Store(&value) }
 
 // Data is what SetData was given last, or nil.
@@ -94,13 +104,23 @@ func (s *Socket) Emit(name string, args ...any) error {
 	return s.deliver(frame)
 }
 
+// EmitVolatile is Emit for an event that may be lost: see SendVolatile.
+func (s *Socket) EmitVolatile(name string, args ...any) error {
+	frame, err := s.conn.server.encodeEvent(s.namespace.name, NoID, name, args)
+	if err != nil || s.isBehind(frame) {
+		return err
+	}
+	return s.deliver(frame)
+}
+
 // EmitWithAck sends an event and waits for its acknowledgement, until ctx or the
 // connection ends. It must not be called from a Receiver's methods.
 func (s *Socket) EmitWithAck(ctx context.Context, name string, args ...any) (*Args, error) {
 	if !s.Connected() {
 		return nil, ErrNotConnected
 	}
-	id, answer, err := s.acks.expect(s.conn.server.config.MaxAcks)
+	answer := make(chan *Payload, 1)
+	id, err := s.acks.expect(s.conn.server.config.MaxAcks, func(ack *Payload) { answer <- ack })
 	if err != nil {
 		return nil, err
 	}
@@ -111,11 +131,11 @@ func (s *Socket) EmitWithAck(ctx context.Context, name string, args ...any) (*Ar
 	}
 	s.Send(frame)
 	select {
-	case a, ok := <-answer:
-		if !ok {
+	case ack := <-answer:
+		if ack == nil {
 			return nil, ErrNotConnected
 		}
-		return a, nil
+		return ack.args(), nil
 	case <-ctx.Done():
 		return nil, context.Cause(ctx)
 	}
@@ -123,6 +143,19 @@ func (s *Socket) EmitWithAck(ctx context.Context, name string, args ...any) (*Ar
 
 // Send queues a frame, as EventFrame and AckFrame make them. It never blocks.
 func (s *Socket) Send(frame []byte) { _ = s.deliver(frame) }
+
+// SendVolatile is Send, but drops the frame if the client is behind: something waits for it
+// already, and with the frame that would be more than 16 KiB, or a quarter of its queue.
+func (s *Socket) SendVolatile(frame []byte) {
+	if !s.isBehind(frame) {
+		s.Send(frame)
+	}
+}
+
+func (s *Socket) isBehind(frame []byte) bool {
+	queued := s.session.Queued()
+	return queued > 0 && queued+len(frame) > s.conn.server.volatileBytes
+}
 
 func (s *Socket) deliver(frame []byte) error {
 	if !s.Connected() {

@@ -71,6 +71,27 @@ func (s *Server) encodeAck(namespace string, id int64, args []any) ([]byte, erro
 	return s.encode(AckFrame, namespace, id, nil, args)
 }
 
+// eventPayload returns an event for an Adapter. Attachments are not copied.
+func (s *Server) eventPayload(name string, args []any) (Payload, error) {
+	if reserved(name) {
+		return Payload{}, fmt.Errorf("%w: %q", ErrReserved, name)
+	}
+	p, err := encodePayload(&name, args)
+	if len(p.Attachments) > s.config.MaxAttachments {
+		return Payload{}, fmt.Errorf("%w: %d", ErrTooManyAttachments, len(p.Attachments))
+	}
+	return p, err
+}
+
+func encodePayload(name *string, args []any) (Payload, error) {
+	e := encoders.Get().(*encoder)
+	defer e.free()
+	if err := e.args(name, args); err != nil {
+		return Payload{}, err
+	}
+	return Payload{JSON: bytes.Clone(e.json.Bytes()), Attachments: e.attachments}, nil
+}
+
 type frameMaker func(namespace string, id int64, array []byte, attachments [][]byte) []byte
 
 func (s *Server) encode(makeFrame frameMaker, namespace string, id int64, name *string, args []any) ([]byte, error) {
