@@ -39,6 +39,9 @@ type Config struct {
 	// PublicURL is the address at which people open the page, such as https://example.org/chat.
 	// Links contain it, and behind a proxy the origin check needs it.
 	PublicURL string
+	// SocketIORedis is the URL of a Redis, such as redis://:PASSWORD@HOST:6379. The events that
+	// @socket.io/redis-emitter and other Socket.IO servers send there reach the Chat's Socket.IO clients.
+	SocketIORedis string
 
 	// Settings sets any other flag of klatch serve by its name, such as "max-upload": "100MiB".
 	// "config" names a YAML file with further settings. Two defaults differ from the binary's:
@@ -87,6 +90,7 @@ func (c Config) settings() (map[string]string, error) {
 	maps.Copy(all, c.Settings)
 	for _, f := range []struct{ field, name, value string }{
 		{"Data", "data", c.Data}, {"BasePath", "base-path", c.BasePath}, {"PublicURL", "public-url", c.PublicURL},
+		{"SocketIORedis", "socketio-redis", c.SocketIORedis},
 	} {
 		if f.value == "" {
 			continue

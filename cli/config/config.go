@@ -61,6 +61,8 @@ type Config struct {
 	PublicURL      string   // of the page, without a slash at the end; empty: unknown
 	CORSOrigins    []string // in lower case, without a slash at the end
 
+	SocketIORedis string // URL, which may contain a password; empty: none
+
 	LogFormat string
 	LogLevel  slog.Level
 

@@ -73,6 +73,9 @@ func (n *node) open(ctx context.Context, c config.Config) (err error) {
 		return err
 	}
 	n.drain = drain(e, l, n.members, log)
+	if err := n.relayRedis(c.SocketIORedis, l.socketIO); err != nil {
+		return err
+	}
 	metrics := newMetrics(store, e, l, func() refusedConnections {
 		refused := admission.refusals()
 		refused.user = l.native.Stats().UsersRefused

@@ -6,6 +6,9 @@ import (
 	"math"
 	"net/http"
 	"sync/atomic"
+	"time"
+
+	"golang.org/x/time/rate"
 
 	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/engine/internal/cookie"
@@ -31,14 +34,15 @@ type SocketIO struct {
 	sockets *socket.Server
 	server  *socketio.Server
 
-	sessions atomic.Int64 // sessions of Engine.IO
+	sessions      atomic.Int64   // sessions of Engine.IO
+	droppedEvents rate.Sometimes // limits the log lines of Relay
 }
 
 // SocketIO returns the handler for Socket.IO. It shares the limits, Admit and gate of h.
 // Close it before the engine.
 func (h *Handler) SocketIO(c SocketIOConfig) (*SocketIO, error) {
 	h.engine.AddOutlet(c.Sockets)
-	x := &SocketIO{handler: h, sockets: c.Sockets}
+	x := &SocketIO{handler: h, sockets: c.Sockets, droppedEvents: rate.Sometimes{Interval: 10 * time.Second}}
 	var err error
 	x.server, err = socketio.New(socketio.Config{ConnectTimeout: h.config.HandshakeTimeout, Config: engineio.Config{
 		Sockets:      c.Sockets,
