@@ -90,5 +90,5 @@ func (f Fault) wipes() bool {
 
 // wipesAll reports whether every node loses its disk.
 func (f Fault) wipesAll() bool {
-	return f.Trouble == replaceAll || f.Trouble == destroyAll || f.Trouble == destroyUnsaved
+	return f.Trouble == replaceAll || f.Trouble == destroyAll || f.Trouble == destroyUnsaved || f.Trouble == destroyEarly
 }

@@ -92,7 +92,7 @@ func plan() []Config {
 // shortOnNATS has each of three faults once.
 func shortOnNATS(c Config) Config {
 	c.NATS, c.Time, c.Faults, c.Longest = true, time.Millisecond, 3, 2*time.Second
-	c.Only = cmp.Or(c.Only, "every node destroyed|broker cut from all")
+	c.Only = cmp.Or(c.Only, strings.Join([]string{string(destroyAll), string(destroyEarly), string(twoPaused)}, "|"))
 	return c
 }
 

@@ -22,8 +22,9 @@ const (
 	allHidden     Trouble = "no quorum, brokers cut from nodes"
 	brokerRolling Trouble = "brokers restarted in turn"
 
-	destroyAll     Trouble = "every node destroyed"
+	destroyAll     Trouble = "every node destroyed under load"
 	destroyUnsaved Trouble = "every node destroyed without quorum"
+	destroyEarly   Trouble = "every node destroyed just after the brokers"
 )
 
 var (
@@ -31,7 +32,7 @@ var (
 	// between nodes affect only forwarded requests, which Unlink covers.
 	statelessTroubles = []Trouble{Kill, Wipe, Strand, Pause, Drain, Isolate, Deaf, Mute, Unlink, Slow, Lossy, Skew, BadDisk, Full, Rewind, lateJoin, backedUp}
 	brokerTroubles    = []Trouble{brokerKill, brokerWipe, brokerPause, brokerIsolate, brokerHidden, brokerCut, brokerSlow}
-	clusterTroubles   = []Trouble{twoKilled, allKilled, twoPaused, allSplit, allHidden, brokerRolling, destroyAll, destroyUnsaved}
+	clusterTroubles   = []Trouble{twoKilled, allKilled, twoPaused, allSplit, allHidden, brokerRolling, destroyAll, destroyUnsaved, destroyEarly}
 
 	natsTroubles = slices.Concat(statelessTroubles, []Trouble{Rolling, replaceAll}, brokerTroubles, clusterTroubles)
 
@@ -47,8 +48,11 @@ func (s *schedule) nextOnNATS() round {
 		r.faults = []Fault{s.brokerFault(t)}
 	case slices.Contains(clusterTroubles, t):
 		r.faults = []Fault{{Trouble: t, Victim: s.rng.IntN(brokerCount), For: s.between(time.Second, min(s.longest, 10*time.Second))}}
-		if t == destroyAll || t == brokerRolling {
+		switch t {
+		case destroyAll, brokerRolling:
 			r.faults[0].For = s.between(0, min(s.longest, 2*time.Second))
+		case destroyEarly: // less than a heartbeat: most sessions get no cursor after the lost messages
+			r.faults[0].For = s.between(200*time.Millisecond, 500*time.Millisecond)
 		}
 	default:
 		r.faults = []Fault{s.fault(t, s.rng.IntN(s.nodes))}

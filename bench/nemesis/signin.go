@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"net/http"
+	"slices"
 )
 
 // Only runs on NATS sign in and out during faults.
@@ -12,28 +13,48 @@ const (
 	signOut Kind = "sign out" // Of is the sign-in
 )
 
-// signIn obtains another token. The user keeps working with the first one.
+// tokensKept stays below the 100 sign-ins of a user at which a node revokes the oldest.
+const tokensKept = 60
+
+// signIn obtains another token, and returns nil if it fails. The user keeps working with the first one.
 func (u *user) signIn(ctx context.Context) *Op {
+	if u.tokens >= tokensKept && len(u.signIns) > 0 {
+		u.signOut(ctx, 0)
+	}
+	if u.tokens >= tokensKept {
+		return nil
+	}
 	o := u.begin(signIn, "")
 	defer u.rec.end(o)
 	a := u.send(ctx, o, request{method: http.MethodPost, path: "/login", body: u.credentials()})
-	var session struct{ Token string }
-	if o.Outcome == Done && json.Unmarshal(a.body, &session) == nil {
-		o.token = session.Token
+	if o.Outcome != Refused {
+		u.tokens++
 	}
+	if o.Outcome != Done {
+		return nil
+	}
+	var session struct{ Token string }
+	_ = json.Unmarshal(a.body, &session) // the checker reports a token that does not work
+	o.token, u.signIns = session.Token, append(u.signIns, o)
 	return o
 }
 
-// visit signs in, and one time of three out again on another node.
-func (u *user) visit(ctx context.Context) {
-	in := u.signIn(ctx)
-	if in.Outcome != Done || u.rng.IntN(3) > 0 {
-		return
-	}
+// signOut revokes the token of u.signIns[i].
+func (u *user) signOut(ctx context.Context, i int) {
 	o := u.begin(signOut, "")
-	o.Of = in
-	u.send(ctx, o, request{method: http.MethodPost, path: "/logout", token: in.token})
-	u.rec.end(o)
+	defer u.rec.end(o)
+	o.Of = u.signIns[i]
+	u.signIns = slices.Delete(u.signIns, i, i+1)
+	if u.send(ctx, o, request{method: http.MethodPost, path: "/logout", token: o.Of.token}); o.Outcome == Done {
+		u.tokens--
+	}
+}
+
+// visit signs in, and one time of three out again on a random node.
+func (u *user) visit(ctx context.Context) {
+	if u.signIn(ctx) != nil && u.rng.IntN(3) == 0 {
+		u.signOut(ctx, len(u.signIns)-1)
+	}
 }
 
 // tryTokens records whether a node accepts the token of each acknowledged sign-in.

@@ -71,25 +71,29 @@ func (s *strikes) strikeCluster(ctx context.Context, f Fault) error {
 		return nil
 	}
 	var acknowledged []*Op
-	if f.Trouble == destroyUnsaved {
+	if f.wipesAll() {
 		acknowledged = s.lastWrites(ctx)
 	}
 	err := s.loseQuorum(f)
 	s.warden.rec.beginOutage(allNodes)
+	probing, cancel := context.WithCancel(ctx)
+	defer cancel()
 	var probes sync.WaitGroup
 	for _, n := range s.fleet.nodes {
-		probes.Go(func() { s.warden.probe(ctx, n, f) })
+		probes.Go(func() { s.warden.probe(probing, n, f) })
 	}
-	hold(ctx, f.For)
+	if hold(ctx, f.For); f.Trouble == destroyEarly {
+		cancel()
+	}
 	probes.Wait()
-	if f.Trouble == destroyUnsaved {
+	if f.wipesAll() {
 		err = errors.Join(err, s.destroy())
 	}
 	s.warden.rec.endOutage(allNodes)
 	for i := range brokerCount {
 		s.setBroker(i, Rule{}, true, true)
 	}
-	if err = errors.Join(err, b.revive(ctx)); f.Trouble == destroyUnsaved {
+	if err = errors.Join(err, b.revive(ctx)); f.wipesAll() {
 		err = errors.Join(err, s.recreate(ctx, f, acknowledged))
 	}
 	return err
@@ -104,7 +108,7 @@ func (s *strikes) loseQuorum(f Fault) (err error) {
 			s.setBroker(i, Rule{Drop: true}, true, false)
 		case f.Trouble == allHidden:
 			s.setBroker(i, Rule{Drop: true}, false, true)
-		case f.Trouble == allKilled, f.Trouble == destroyUnsaved, f.Trouble == twoKilled && i != f.Victim:
+		case f.Trouble == allKilled, f.wipesAll(), f.Trouble == twoKilled && i != f.Victim:
 			b.Kill(i)
 		case f.Trouble == twoPaused && i != f.Victim:
 			err = errors.Join(err, b.Pause(i))
@@ -143,7 +147,7 @@ const refusalTimeout = 10 * time.Second
 func (s *strikes) lastWrites(ctx context.Context) (acknowledged []*Op) {
 	for _, n := range s.fleet.nodes {
 		s.warden.on(n, func() {
-			if o := s.warden.signIn(ctx); o.Outcome == Done {
+			if o := s.warden.signIn(ctx); o != nil {
 				acknowledged = append(acknowledged, o)
 			}
 		})

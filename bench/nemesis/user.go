@@ -37,6 +37,8 @@ type user struct {
 	posted   map[string]*Op
 	marked   map[string]*Op // the last acknowledged read marker, by room
 	pins     []*Op          // posts that the user has tried to pin
+	signIns  []*Op          // acknowledged ones whose token the user has not tried to revoke
+	tokens   int            // that may be valid
 	unposted *Op            // an upload
 	shared   []sharedFile
 	pinned   *node // receives all requests, if set
