@@ -16,7 +16,8 @@ COPY --from=build /etc/ssl/certs/ca-certificates.crt /etc/ssl/certs/ca-certifica
 COPY --from=build /klatch /klatch
 COPY --from=build --chown=65532:65532 /data /var/lib/klatch
 USER 65532:65532
-ENV KLATCH_ADDR=:8080 KLATCH_DATA=/var/lib/klatch
+# It listens on $PORT, or else on 8080, unless --addr or KLATCH_ADDR is set.
+ENV KLATCH_ADDR_FROM_PORT=on KLATCH_DATA=/var/lib/klatch
 VOLUME /var/lib/klatch
 EXPOSE 8080 7946 7946/udp
 HEALTHCHECK --interval=30s --timeout=5s --start-period=60s CMD ["/klatch", "health"]

@@ -24,7 +24,11 @@ func LoadConfig(flags, environment lookup) (Config, error) {
 
 // LoadSettings is LoadConfig that also returns the text of each setting.
 func LoadSettings(flags, environment lookup) (c Config, written Texts, err error) {
-	if c, written, err = loadSettings(flags, environment, nil); err != nil {
+	environment, defaults, err := withPort(flags, environment)
+	if err != nil {
+		return c, nil, err
+	}
+	if c, written, err = loadSettings(flags, environment, defaults); err != nil {
 		return c, nil, err
 	}
 	return c, written, c.finish()

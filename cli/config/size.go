@@ -9,12 +9,13 @@ import (
 
 var sizeUnits = map[string]int64{
 	"": 1, "b": 1, "k": 1 << 10, "m": 1 << 20, "g": 1 << 30, "t": 1 << 40,
+	"ki": 1 << 10, "mi": 1 << 20, "gi": 1 << 30, "ti": 1 << 40,
 	"kib": 1 << 10, "mib": 1 << 20, "gib": 1 << 30, "tib": 1 << 40,
 	"kb": 1e3, "mb": 1e6, "gb": 1e9, "tb": 1e12,
 }
 
 // parseSize reads a number of bytes: 16384, 16KiB, 256MiB, 1GB. 256m is 256MiB, as in Docker and
-// systemd.
+// systemd, and so is 256Mi, as in Kubernetes.
 func parseSize(text string) (int64, error) {
 	digits := strings.TrimRight(text, "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ ")
 	unit, known := sizeUnits[strings.ToLower(strings.TrimSpace(text[len(digits):]))]

@@ -11,12 +11,13 @@ func TestParseSize(t *testing.T) {
 	for text, want := range map[string]int64{
 		"0": 0, "16384": 16384, "7B": 7, "16KiB": 16 << 10, "256MiB": 256 << 20, "1GiB": 1 << 30,
 		"2 TiB": 2 << 40, "1gib": 1 << 30, "5MB": 5e6, "1kb": 1000, "512m": 512 << 20, "1g": 1 << 30, "4K": 4 << 10,
+		"16Ki": 16 << 10, "512Mi": 512 << 20, "2Gi": 2 << 30, "1Ti": 1 << 40,
 	} {
 		if got, err := parseSize(text); err != nil || got != want {
 			t.Errorf("parseSize(%q) = %d, %v; want %d", text, got, err, want)
 		}
 	}
-	for _, text := range []string{"", "MiB", "-1", "1.5GiB", "12XB", "1 2", "16 K iB", "9999999999TiB", "99999999999999999999", "0x10", "+5"} {
+	for _, text := range []string{"", "MiB", "-1", "1.5GiB", "12XB", "1 2", "16 K iB", "9999999999TiB", "99999999999999999999", "0x10", "+5", "5i", "Mi", "9999999999Ti"} {
 		if got, err := parseSize(text); err == nil {
 			t.Errorf("parseSize(%q) = %d, want an error", text, got)
 		} else if !strings.Contains(err.Error(), text) {
