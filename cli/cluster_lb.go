@@ -31,7 +31,7 @@ func lbCommand() *cli.Command {
 		Name:      "lb",
 		Usage:     "print a load balancer's configuration for the members of the cluster, or for a single node",
 		UsageText: "klatch cluster lb [--data DIR] [--listen HOST:PORT] haproxy|nginx|caddy",
-		Description: "The configuration is complete and works as printed. Print it again when members join or leave.\n\n" +
+		Description: "The configuration is complete and works as printed. Print it again when members join or leave, or --max-upload changes.\n\n" +
 			"Example:\n   klatch cluster lb --listen :80 haproxy > /etc/haproxy/haproxy.cfg",
 		Flags: []cli.Flag{control.DataFlag(), &cli.StringFlag{Name: "listen", Usage: "address of the load balancer, `HOST:PORT`", Value: ":80"}},
 		Action: func(c *cli.Context) error {
@@ -65,6 +65,9 @@ type balancing struct {
 	BasePath   string // of the nodes; empty: none
 	Alone      bool   // the node is in no cluster
 	Idle       int    // seconds without data after which a connection may be closed
+
+	maxUpload  int64 // zero: an older node, which does not report it
+	maxMessage int
 }
 
 // backend is a node behind the load balancer.
@@ -94,6 +97,7 @@ func balancingOf(o *control.Client, listen string) (b balancing, err error) {
 	}
 	b, err = newBalancing(listen, members, time.Duration(facts.SilenceMS)*time.Millisecond)
 	b.BasePath, b.Alone = facts.BasePath, facts.Alone != ""
+	b.maxUpload, b.maxMessage = facts.MaxUpload, facts.MaxMessage
 	return b, err
 }
 
@@ -138,6 +142,14 @@ func (b balancing) Retries() int { return max(1, len(b.Nodes)-1) }
 
 // Tries is how often a request is sent in all.
 func (b balancing) Tries() int { return b.Retries() + 1 }
+
+// BodyMiB returns a limit that admits every request that the nodes accept. In JSON a byte of a
+// message can take six. The extra MiB is for the form around a file, and for polls.
+func (b balancing) BodyMiB() int64 {
+	const defaultUpload = 32 << 20
+	largest := max(cmp.Or(b.maxUpload, defaultUpload), 6*int64(b.maxMessage))
+	return (largest-1)>>20 + 2
+}
 
 // doubts returns the reasons why the configuration may not work.
 func (b balancing) doubts() (why []string) {

@@ -61,6 +61,21 @@ func TestBalancerUnderPath(t *testing.T) {
 	}
 }
 
+func TestBalancerBodyLimit(t *testing.T) {
+	for _, c := range []struct {
+		upload  int64
+		message int
+		want    int64
+	}{
+		{0, 0, 33}, {32 << 20, 16 << 10, 33}, {32<<20 + 1, 16 << 10, 34}, {5 << 30, 16 << 10, 5121},
+		{1, 1, 2}, {1 << 20, 16 << 20, 97},
+	} {
+		if got := (balancing{maxUpload: c.upload, maxMessage: c.message}).BodyMiB(); got != c.want {
+			t.Errorf("%+v: got %d MiB", c, got)
+		}
+	}
+}
+
 func TestBalancing(t *testing.T) {
 	b, err := newBalancing("127.0.0.1:8000", manyMembers, 4*time.Minute)
 	if err != nil || b.Idle != 270 || b.Retries() != 2 || b.Listen() != "127.0.0.1:8000" || len(b.doubts()) != 0 {

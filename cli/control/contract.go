@@ -20,6 +20,10 @@ type NodeFacts struct {
 	InviteURL string `json:"invite_url,omitempty"` // an invite's token follows it
 	SilenceMS int64  `json:"silence_ms"`           // longest time without a sign of life on a real-time connection
 	Alone     string `json:"alone,omitempty"`      // the address for a proxy, of a node that is in no cluster
+
+	// The settings, in bytes. Older nodes send neither.
+	MaxUpload  int64 `json:"max_upload"`
+	MaxMessage int   `json:"max_message"`
 }
 
 // List is the form of all lists.

@@ -98,6 +98,8 @@ func (h *controlHandler) node(w http.ResponseWriter, _ *http.Request) {
 		BasePath:  h.config.BasePath,
 		InviteURL: h.invite(""),
 		SilenceMS: (h.config.HeartbeatInterval + h.config.HeartbeatTimeout).Milliseconds(),
+
+		MaxUpload: h.config.MaxUpload, MaxMessage: h.config.MaxMessage,
 	})
 }
 

@@ -1,0 +1,41 @@
+package e2e_test
+
+import (
+	"bytes"
+	"errors"
+	"net/http"
+	"path/filepath"
+	"testing"
+
+	"github.com/klatch-chat/klatch/engine/client"
+	"github.com/klatch-chat/klatch/internal/testenv"
+)
+
+// TestLargeUploadThroughBalancer: no printed configuration has a lower limit than --max-upload.
+func TestLargeUploadThroughBalancer(t *testing.T) {
+	t.Parallel()
+	testenv.Long(t, "uploads large files through proxies")
+	const limit = 34 << 20
+	n := &groupNode{t: t, binary: buildKlatch(t), data: filepath.Join(t.TempDir(), "data"), addr: freeAddress(t), ops: "off",
+		args: []string{"--memory", "32Mi", "--max-upload", "34Mi"}, environ: []string{"KLATCH_AUTH_JWT_SECRET=" + groupSecret}}
+	n.start()
+	t.Cleanup(n.end)
+	content := make([]byte, limit+1)
+	for _, program := range []string{"haproxy", "nginx", "caddy"} {
+		t.Run(program, func(t *testing.T) {
+			testenv.Tool(t, program)
+			r := rest(t, startBalancer(t, n, program), "ada", "lobby")
+			r.HTTP = &http.Client{Timeout: crashTimeout, Transport: oneShot.Transport}
+			if file := mustUpload(t, r, content[:limit]); file.ID == "" {
+				t.Error("the response names no file")
+			}
+			if program != "nginx" {
+				return
+			}
+			// The node, not nginx, refuses a file that is just too large, and so names the limit.
+			if _, err := r.Upload(t.Context(), "a.bin", bytes.NewReader(content)); !errors.Is(err, &client.Error{Code: "too_large"}) {
+				t.Errorf("one byte more: %v", err)
+			}
+		})
+	}
+}
