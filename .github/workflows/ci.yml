@@ -30,4 +30,7 @@ jobs:
           node-version: 20
           cache: npm
           cache-dependency-path: "**/package-lock.json"
+      - uses: mamba-org/setup-micromamba@v2 # for .ci/setup
+        with:
+          init-shell: none
       - run: .ci/run
