@@ -66,6 +66,7 @@ func TestBadConfig(t *testing.T) {
 		"needs a cluster":              {Settings: map[string]string{"write-concern": "majority"}},
 		"use https://example.org/chat": {BasePath: "/chat", PublicURL: "https://example.org/"},
 		"public-url":                   {PublicURL: "example.org"},
+		"not a valid Redis URL":        {SocketIORedis: "127.0.0.1:6379"},
 	} {
 		if c.Data == "" {
 			c.Data = t.TempDir()
