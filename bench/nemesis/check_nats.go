@@ -42,6 +42,7 @@ func (c *checker) onNATS() {
 	c.signIns()
 	for _, s := range c.h.Sessions {
 		c.resets(s)
+		c.beforeResets(s)
 	}
 }
 
@@ -100,6 +101,53 @@ func (c *checker) resets(s *Session) {
 			} else {
 				c.v.charge(Lost, "message %s is in no log, although node %d kept its directory after client %d received it there:%s", t.ID, ready.node, s.Client, s.about(t.ID))
 			}
+		}
+	}
+}
+
+// beforeResets checks for missed messages before each reset, which the common check does not: on
+// NATS resets are so frequent that it would see only the end of a run. All nodes have a post that
+// was acknowledged before a round converged. A session that receives a later post live must
+// therefore have received that one.
+func (c *checker) beforeResets(s *Session) {
+	var since, connected, witness time.Duration
+	received := map[string]bool{}
+	for i, t := range s.Told {
+		switch m := c.messages[t.ID]; {
+		case t.Type == client.TypeReady:
+			if connected = t.At; i == 0 {
+				since = t.At
+			}
+		case t.Type == client.TypeReset:
+			c.missed(s, received, since, c.settledBefore(witness))
+			since = t.At
+		case m != nil:
+			received[t.ID] = true
+			if o := c.posts[nonce{m.User, m.Nonce}]; o != nil && o.Start > connected {
+				witness = max(witness, o.Start)
+			}
+		}
+	}
+}
+
+// settledBefore returns a time whose acknowledged writes were on all nodes at t.
+func (c *checker) settledBefore(t time.Duration) (settled time.Duration) {
+	for _, s := range c.h.Faults {
+		if s.Failed == "" && s.Converged < t {
+			settled = max(settled, s.Healed)
+		}
+	}
+	return settled
+}
+
+// missed reports the posts between two times that a session has not received.
+func (c *checker) missed(s *Session, received map[string]bool, from, to time.Duration) {
+	for _, o := range c.posts {
+		if o.Outcome != Done || o.Attempts > 1 || o.Start < from || o.End > to || !slices.Contains(s.Rooms, o.Room) {
+			continue
+		}
+		if c.v.Expected++; !received[o.Message] {
+			c.v.charge(Missed, "client %d never received message %s, acknowledged at %s by node %d, but later ones before its reset", s.Client, o.Message, o.End, o.Node)
 		}
 	}
 }

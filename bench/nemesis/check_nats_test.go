@@ -62,6 +62,16 @@ func TestCheckOnNATS(t *testing.T) {
 			s.told(resume)
 			reset(s)
 		}},
+		{"a gap long before a reset", []string{"1 missed"}, func(s *story, _ *Op) {
+			s.h.Faults[0].Healed, s.h.Faults[0].Converged = s.b1.End, s.a2.End
+			s.untell(names("ID2"))
+			reset(s)
+		}},
+		{"a gap that the reset covers", nil, func(s *story, _ *Op) {
+			s.h.Faults[0].Healed, s.h.Faults[0].Converged = s.b1.End, s.a3.End
+			s.untell(names("ID2"))
+			reset(s)
+		}},
 		{"a lost edit stays", []string{"2 misled"}, func(s *story, _ *Op) {
 			s.edit.Outcome = Unknown
 			s.change("ID1", func(m *Message) { m.Body = "first" })
