@@ -30,9 +30,8 @@
 //     to its CONNECT. An attachment follows its packet with nothing in between.
 //   - The listeners of a connection run one after the other, in the order of its
 //     events, and may wait, for acknowledgements of the same client too.
-//     Those of OnDisconnecting and OnDisconnect come last, once.
-//     All have returned when Server.Close has,
-//     unless its ctx ended first.
+//     Those of OnDisconnecting and OnDisconnect come last, once. All have returned
+//     when Server.Close has, unless its ctx ended first.
 //   - A socket that a middleware refuses was never in its namespace: nothing is
 //     sent to it, and its events reach no listener (I9).
 //   - A malformed packet ends the connection with "parse error"; one that does
