@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/klatch-chat/klatch/cluster/internal/peering"
 	"github.com/klatch-chat/klatch/engine"
 )
 
@@ -16,7 +17,7 @@ import (
 // peers. So a node that returns with its clock set back is linked, and dates its events like
 // the others. A node that started without events has nothing to lose, and may join a cluster
 // whose events are already dated ahead.
-const maxAhead = 10 * time.Second
+const maxAhead = peering.MaxAhead
 
 // newcomerEvents is how many events a node may have and still count as one without any.
 const newcomerEvents = 10
@@ -64,4 +65,12 @@ func (c *Cluster) checkEvents(events []*engine.Event) error {
 		return nil
 	}
 	return c.checkTime(time.Time{}, newest)
+}
+
+// Confirms reports whether most other nodes have a time to which this machine's clock was set, rather
+// than the old one. known is false if none has either.
+func (c *Cluster) Confirms(set, old time.Time) (same, known bool) { return c.clocks.Confirms(set, old) }
+
+func (c *Cluster) machineAhead(now time.Time) time.Duration {
+	return peering.MachineAhead(c.cfg.Machine(), now)
 }

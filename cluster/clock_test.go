@@ -142,7 +142,7 @@ func TestPeerClocks(t *testing.T) {
 	} {
 		var c Cluster
 		for i, ahead := range x.ahead {
-			c.clocks.note(engine.Origin(i+1), now.UnixMicro(), ahead)
+			c.clocks.Note(engine.Origin(i+1), now.UnixMicro(), ahead)
 		}
 		if same, known := c.Confirms(now.Add(hour), now); same != x.same || known != x.known {
 			t.Errorf("%s: %v, %v", name, same, known)

@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"github.com/hashicorp/memberlist"
-	"golang.org/x/time/rate"
 
+	"github.com/klatch-chat/klatch/cluster/internal/peering"
 	"github.com/klatch-chat/klatch/engine"
 )
 
@@ -31,8 +31,7 @@ type Cluster struct {
 	transport *transport
 	tail      tail
 	concern   *writeConcern
-	relays    *rate.Limiter
-	markers   *rate.Limiter           // relays of read markers
+	relays    peering.RelayLimit
 	reports   *engine.Limiter[string] // of repeated log lines
 
 	// Fixed after Start.
@@ -42,7 +41,7 @@ type Cluster struct {
 
 	startedEmpty bool // with next to no events
 
-	clocks    peerClocks
+	clocks    peering.Clocks
 	moving    atomic.Bool  // to another floor
 	origins   atomic.Int64 // that have ever written, at the last look
 	unapplied repeated
@@ -95,7 +94,7 @@ func New(cfg Config) (*Cluster, error) {
 	}
 	c := &Cluster{
 		cfg: cfg, log: cfg.Logger, store: cfg.Store, origin: cfg.Store.Origin(), boot: boot(cfg.Now().UnixMilli()),
-		concern: newWriteConcern(cfg.Concern), relays: newRelayLimit(), markers: rate.NewLimiter(markerRate, relayBytes), reports: engine.NewLimiter[string](engine.Rate{PerSecond: 1. / 60, Burst: 1}, time.Now),
+		concern: newWriteConcern(cfg.Concern), relays: peering.NewRelayLimit(), reports: engine.NewLimiter[string](engine.Rate{PerSecond: 1. / 60, Burst: 1}, time.Now),
 		replanNow: make(chan struct{}, 1), saving: make(chan struct{}, 1),
 		runs: map[string]*member{}, members: map[engine.Origin]*member{}, drained: map[engine.Origin]bool{}, problems: map[engine.Origin]string{}, open: map[*link]struct{}{}, links: map[engine.Origin]*link{}, unlinkedSince: map[engine.Origin]time.Time{},
 		streams: map[engine.Origin]*source{}, adopted: lineage{}, verifying: map[string]bool{}, gossiping: make(chan struct{}),

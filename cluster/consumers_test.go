@@ -11,6 +11,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
+	"github.com/klatch-chat/klatch/cluster/internal/peering"
 	"github.com/klatch-chat/klatch/engine"
 )
 
@@ -62,7 +63,7 @@ func nameRanked(nodes ...engine.Origin) string {
 	for i := 0; ; i++ {
 		name, sorted := fmt.Sprint("test-", i), true
 		for j := 1; j < len(nodes); j++ {
-			sorted = sorted && rank(consumerID(name), nodes[j-1]) > rank(consumerID(name), nodes[j])
+			sorted = sorted && peering.Rank(peering.ConsumerID(name), nodes[j-1]) > peering.Rank(peering.ConsumerID(name), nodes[j])
 		}
 		if sorted {
 			return name

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"maps"
 
+	"github.com/klatch-chat/klatch/cluster/internal/peering"
 	"github.com/klatch-chat/klatch/engine"
 )
 
@@ -28,7 +29,7 @@ func (c *Cluster) loadJoining() error {
 		return c.store.SetLocal(joiningName, nil)
 	}
 	c.joining.Store(true)
-	return decodeFrame(b, &c.adopted)
+	return peering.Decode(b, &c.adopted)
 }
 
 // mayAdopt reports whether the node has --join, has no data, and knows no other node.

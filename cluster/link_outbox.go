@@ -5,11 +5,12 @@ import (
 
 	"github.com/lxzan/gws"
 
+	"github.com/klatch-chat/klatch/cluster/internal/peering"
 	"github.com/klatch-chat/klatch/engine"
 )
 
 // relayBytes bounds the notices that wait for one link. Beyond it they are dropped.
-const relayBytes = 256 << 10
+const relayBytes = peering.RelayBytes
 
 // outbox holds what a link has to send besides events. Each part is bounded: the position
 // is read when it is sent, presence has one entry a user, relays have a limit in bytes, and

@@ -1,14 +1,9 @@
 package cluster
 
 import (
-	"encoding/binary"
-	"errors"
-	"fmt"
-	"reflect"
 	"time"
 
-	"github.com/fxamacker/cbor/v2"
-
+	"github.com/klatch-chat/klatch/cluster/internal/peering"
 	"github.com/klatch-chat/klatch/engine"
 )
 
@@ -62,7 +57,7 @@ const (
 	frameEvents   frameKind = 3  // uvarint length and the binary form of each event
 	framePosition frameKind = 4  // status
 	framePresence frameKind = 5  // begin, 1 or 0; then 16 bytes of ID and a byte of status for each user
-	frameRelay    frameKind = 6  // relay
+	frameRelay    frameKind = 6  // peering.Relay
 	frameRoster   frameKind = 7  // roster
 	frameSnapshot frameKind = 8  // no body
 	frameChunk    frameKind = 9  // a chunk of a snapshot; an empty one is the end, or means that there is none
@@ -122,71 +117,7 @@ type status struct {
 	Consumers []uint64 `cbor:"17,keyasint,omitempty"` // that it offers to run (consumers.go)
 }
 
-// relay carries one notice that is not stored.
-type relay struct {
-	Type string    `cbor:"1,keyasint"` // typing, signal or read; a node ignores those that it does not know
-	Room engine.ID `cbor:"2,keyasint"`
-	User engine.ID `cbor:"3,keyasint"`
-	Name string    `cbor:"4,keyasint,omitempty"`
-	Data any       `cbor:"5,keyasint,omitempty"`
-	ID   engine.ID `cbor:"6,keyasint,omitzero"` // of the message that has been read
-}
-
-var errFrame = errors.New("malformed frame")
+var errFrame = peering.ErrMalformed
 
 // encodeFrame returns a frame with a CBOR body.
-func encodeFrame(kind frameKind, body any) []byte {
-	b, err := encoder.Marshal(body)
-	if err != nil {
-		panic(err) // our own structs
-	}
-	return append([]byte{byte(kind)}, b...)
-}
-
-func decodeFrame(body []byte, v any) error {
-	if err := decoder.Unmarshal(body, v); err != nil {
-		return fmt.Errorf("%w: %w", errFrame, err)
-	}
-	return nil
-}
-
-var encoder, decoder = modes()
-
-func modes() (cbor.EncMode, cbor.DecMode) {
-	e, err := cbor.EncOptions{Time: cbor.TimeRFC3339Nano}.EncMode()
-	if err != nil {
-		panic(err)
-	}
-	d, err := cbor.DecOptions{
-		DupMapKey: cbor.DupMapKeyEnforcedAPF, MaxNestedLevels: 20,
-		MaxArrayElements: 1 << 17, MaxMapPairs: 1 << 17, IndefLength: cbor.IndefLengthForbidden,
-		IntDec: cbor.IntDecConvertSignedOrFail, DefaultMapType: reflect.TypeFor[map[string]any](),
-	}.DecMode()
-	if err != nil {
-		panic(err)
-	}
-	return e, d
-}
-
-// appendEvent appends one encoded event to a frame of events.
-func appendEvent(frame, event []byte) []byte {
-	frame = binary.AppendUvarint(frame, uint64(len(event)))
-	return append(frame, event...)
-}
-
-// parseEvents parses the body of a frame of events. The events refer to body.
-func parseEvents(body []byte) (events []*engine.Event, err error) {
-	for len(body) > 0 {
-		size, n := binary.Uvarint(body)
-		if n <= 0 || size > uint64(len(body)-n) {
-			return nil, errFrame
-		}
-		e, err := engine.ParseEvent(body[n : n+int(size)])
-		if err != nil {
-			return nil, fmt.Errorf("%w: %w", errFrame, err)
-		}
-		events = append(events, e)
-		body = body[n+int(size):]
-	}
-	return events, nil
-}
+func encodeFrame(kind frameKind, body any) []byte { return peering.Append([]byte{byte(kind)}, body) }

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/klatch-chat/klatch/cluster/internal/peering"
 	"github.com/klatch-chat/klatch/engine"
 )
 
@@ -29,7 +30,7 @@ func (l *link) receive(b []byte) error {
 	case framePresence:
 		return l.presence(body)
 	case frameRelay:
-		return l.relayed(body)
+		return peering.Deliver(l.cluster.engine, body)
 	case frameRoster:
 		return l.roster(body)
 	case frameSnapshot:
@@ -45,7 +46,7 @@ func (l *link) receive(b []byte) error {
 // greet handles the peer's hello, after which the link is up.
 func (l *link) greet(body []byte) error {
 	var h hello
-	if err := decodeFrame(body, &h); err != nil {
+	if err := peering.Decode(body, &h); err != nil {
 		return err
 	}
 	if h.Oldest > protocolVersion || h.Newest < protocolOldest {
@@ -65,7 +66,7 @@ func (l *link) greet(body []byte) error {
 		return errSelf
 	}
 	if h.Clock != 0 {
-		l.cluster.clocks.note(h.Origin, h.Clock, h.Ahead)
+		l.cluster.clocks.Note(h.Origin, h.Clock, h.Ahead)
 		if err := l.cluster.checkTime(time.UnixMicro(h.Clock), h.Latest); err != nil {
 			l.cluster.reportLink(h.Origin, l.net.RemoteAddr().String(), err)
 			return err
@@ -83,7 +84,7 @@ func (l *link) greet(body []byte) error {
 // wait there it blocks, so that nothing more is read and the sender's window closes.
 func (l *link) events(body []byte) error {
 	body = append([]byte(nil), body...) // events refer to it
-	evs, err := parseEvents(body)
+	evs, err := peering.ParseEvents(body)
 	if err != nil {
 		return err
 	}
@@ -123,7 +124,7 @@ func (l *link) events(body []byte) error {
 // position handles the peer's status. Above all it acknowledges this node's events.
 func (l *link) position(body []byte) error {
 	var s status
-	if err := decodeFrame(body, &s); err != nil {
+	if err := peering.Decode(body, &s); err != nil {
 		return err
 	}
 	pos, err := l.cluster.engine.ParseCursor(s.Position)
@@ -131,7 +132,7 @@ func (l *link) position(body []byte) error {
 		return fmt.Errorf("%w: position", errFrame)
 	}
 	if s.Sent != 0 {
-		l.cluster.clocks.note(l.peer, s.Sent, s.Ahead)
+		l.cluster.clocks.Note(l.peer, s.Sent, s.Ahead)
 		if err := l.cluster.checkTime(time.UnixMicro(s.Sent), 0); err != nil {
 			l.cluster.reportLink(l.peer, l.net.RemoteAddr().String(), err)
 			return err
@@ -173,7 +174,7 @@ func (l *link) position(body []byte) error {
 
 func (l *link) wanted(body []byte) error {
 	var w want
-	if err := decodeFrame(body, &w); err != nil {
+	if err := peering.Decode(body, &w); err != nil {
 		return err
 	}
 	l.mu.Lock()
@@ -185,7 +186,7 @@ func (l *link) wanted(body []byte) error {
 
 func (l *link) roster(body []byte) error {
 	var records []memberRecord
-	if err := decodeFrame(body, &records); err != nil {
+	if err := peering.Decode(body, &records); err != nil {
 		return err
 	}
 	l.cluster.mergeRoster(records)

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/klatch-chat/klatch/cluster/internal/peering"
 	"github.com/klatch-chat/klatch/engine"
 )
 
@@ -130,7 +131,7 @@ func (c *Cluster) eventsAfter(o engine.Origin, after, through uint64) (frame []b
 		if n > 0 && len(frame)+len(one) > eventsFrame {
 			break
 		}
-		frame = appendEvent(frame, one)
+		frame = peering.AppendEvent(frame, one)
 		last = entry.Seq
 		n++
 	}

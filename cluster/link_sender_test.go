@@ -5,6 +5,7 @@ import (
 	"encoding/binary"
 	"testing"
 
+	"github.com/klatch-chat/klatch/cluster/internal/peering"
 	"github.com/klatch-chat/klatch/engine"
 )
 
@@ -25,7 +26,7 @@ func TestI2TailIsContiguous(t *testing.T) {
 	if !ok || last != 10 || n != 7 {
 		t.Fatalf("%d events up to %d, %v", n, last, ok)
 	}
-	evs, err := parseEvents(frame[1:])
+	evs, err := peering.ParseEvents(frame[1:])
 	if err != nil || len(evs) != 7 || evs[0].Seq != 4 || evs[6].Seq != 10 {
 		t.Fatalf("%v, %v", evs, err)
 	}
@@ -129,31 +130,31 @@ func FuzzFrames(f *testing.F) {
 	f.Add(byte(frameWant), encodeFrame(frameWant, want{Origin: 3, After: 7})[1:])
 	f.Add(byte(framePosition), encodeFrame(framePosition, status{})[1:])
 	f.Add(byte(frameRoster), encodeRoster(roster{}))
-	f.Add(byte(frameRelay), encodeFrame(frameRelay, relay{Type: "signal", Data: map[string]any{"a": []any{1, "b"}}})[1:])
+	f.Add(byte(frameRelay), encodeFrame(frameRelay, peering.Relay{Type: "signal", Data: map[string]any{"a": []any{1, "b"}}})[1:])
 	f.Add(byte(frameEvents), binary.AppendUvarint(nil, 1<<62))
 	f.Fuzz(func(t *testing.T, kind byte, body []byte) {
 		keep := bytes.Clone(body)
 		var h hello
 		var w want
 		var s status
-		var r relay
-		if decodeFrame(body, &h) == nil {
+		var r peering.Relay
+		if peering.Decode(body, &h) == nil {
 			_, _ = engine.ParsePosition(h.Position)
 		}
-		_ = decodeFrame(body, &w)
-		_ = decodeFrame(body, &s)
-		_ = decodeFrame(body, &r)
+		_ = peering.Decode(body, &w)
+		_ = peering.Decode(body, &s)
+		_ = peering.Decode(body, &r)
 		if ro, err := parseRoster(body); err == nil && len(ro) > maxMembers {
 			t.Errorf("%d members", len(ro))
 		}
-		if evs, err := parseEvents(body); err == nil {
+		if evs, err := peering.ParseEvents(body); err == nil {
 			var again []byte
 			for _, e := range evs {
 				b, err := e.AppendBinary(nil)
 				if err != nil {
 					t.Fatal(err)
 				}
-				again = appendEvent(again, b)
+				again = peering.AppendEvent(again, b)
 			}
 			if len(again) > len(body) {
 				t.Errorf("%d bytes of %d", len(again), len(body))

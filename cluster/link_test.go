@@ -12,6 +12,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 	"github.com/lxzan/gws"
 
+	"github.com/klatch-chat/klatch/cluster/internal/peering"
 	"github.com/klatch-chat/klatch/engine"
 )
 
@@ -107,7 +108,7 @@ func TestVersionsMeet(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	i.send(appendEvent([]byte{byte(frameEvents)}, b))
+	i.send(peering.AppendEvent([]byte{byte(frameEvents)}, b))
 	eventually(t, "an event of an unknown kind is kept", func() bool { return n.store.Position().Seq(12345) == 1 })
 	other := openNode(t, vfs.NewMem(), engine.DurableOne, n)
 	converge(t, n, other) // and passed on

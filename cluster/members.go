@@ -14,6 +14,7 @@ import (
 
 	"github.com/hashicorp/memberlist"
 
+	"github.com/klatch-chat/klatch/cluster/internal/peering"
 	"github.com/klatch-chat/klatch/engine"
 )
 
@@ -121,7 +122,7 @@ func (c *Cluster) joined(n *memberlist.Node) {
 		return
 	}
 	m := &member{origin: o, boot: b, address: n.Address(), since: time.Now(), gone: make(chan struct{})}
-	_ = decodeFrame(n.Meta, &m.meta) // without it, the node counts as an older version
+	_ = peering.Decode(n.Meta, &m.meta) // without it, the node counts as an older version
 	c.mu.Lock()
 	old := c.runs[n.Name]
 	c.runs[n.Name] = m

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/klatch-chat/klatch/cluster/internal/peering"
 	"github.com/klatch-chat/klatch/engine"
 )
 
@@ -107,7 +108,7 @@ func encodeRoster(r roster) []byte { return encodeFrame(frameRoster, r.list())[1
 
 func parseRoster(b []byte) (roster, error) {
 	var records []memberRecord
-	if err := decodeFrame(b, &records); err != nil {
+	if err := peering.Decode(b, &records); err != nil {
 		return nil, err
 	}
 	r := roster{}

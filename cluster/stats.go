@@ -2,12 +2,12 @@ package cluster
 
 import (
 	"cmp"
-	"net"
 	"slices"
 	"time"
 
 	"github.com/hashicorp/memberlist"
 
+	"github.com/klatch-chat/klatch/cluster/internal/peering"
 	"github.com/klatch-chat/klatch/engine"
 )
 
@@ -91,7 +91,7 @@ func (c *Cluster) Members() []Member {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	self := Member{
-		Node: c.origin.String(), State: StateSelf, Address: c.Addr(), Public: publicAddr(c.cfg.Public, c.Addr()), Version: c.cfg.Version,
+		Node: c.origin.String(), State: StateSelf, Address: c.Addr(), Public: peering.PublicAddr(c.cfg.Public, c.Addr()), Version: c.cfg.Version,
 		Ready: ready, FilesMissing: missing, Connections: sessions, Since: c.begun,
 	}
 	if c.draining {
@@ -118,13 +118,13 @@ func (c *Cluster) Members() []Member {
 }
 
 func (c *Cluster) memberLocked(s memberRecord, mine engine.Position, suspects map[string]bool) Member {
-	m := Member{Node: s.Origin.String(), State: StateDead, Address: s.Address, Public: publicAddr(s.Public, s.Address)}
+	m := Member{Node: s.Origin.String(), State: StateDead, Address: s.Address, Public: peering.PublicAddr(s.Public, s.Address)}
 	if c.drained[s.Origin] {
 		m.State = StateLeft
 	}
 	if g := c.members[s.Origin]; g != nil {
 		m.State, m.Address, m.Version, m.Since = StateJoining, g.address, g.meta.Version, g.since
-		m.Public = publicAddr(g.meta.Public, g.address)
+		m.Public = peering.PublicAddr(g.meta.Public, g.address)
 	}
 	m.Problem = c.problems[s.Origin]
 	if l := c.links[s.Origin]; l != nil {
@@ -154,21 +154,6 @@ func (c *Cluster) suspects() map[string]bool {
 		}
 	}
 	return all
-}
-
-// publicAddr completes an HTTP address without a host with the host of the cluster address.
-func publicAddr(public, cluster string) string {
-	host, port, err := net.SplitHostPort(public)
-	if err != nil {
-		return public
-	}
-	if ip := net.ParseIP(host); host != "" && (ip == nil || !ip.IsUnspecified()) {
-		return public
-	}
-	if host, _, err = net.SplitHostPort(cluster); err != nil {
-		return public
-	}
-	return net.JoinHostPort(host, port)
 }
 
 // Stats returns the counters.

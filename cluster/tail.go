@@ -3,6 +3,7 @@ package cluster
 import (
 	"sync"
 
+	"github.com/klatch-chat/klatch/cluster/internal/peering"
 	"github.com/klatch-chat/klatch/engine"
 )
 
@@ -55,7 +56,7 @@ func (t *tail) appendTo(frame []byte, seq uint64, limit int) (_ []byte, last uin
 		if n > 0 && len(frame)+len(b) > limit {
 			break
 		}
-		frame = appendEvent(frame, b)
+		frame = peering.AppendEvent(frame, b)
 		n++
 	}
 	return frame, seq + uint64(n) - 1, n, true

@@ -1,0 +1,73 @@
+package peering
+
+import (
+	"time"
+
+	"golang.org/x/time/rate"
+
+	"github.com/klatch-chat/klatch/engine"
+)
+
+// Relay carries one notice that is not stored.
+type Relay struct {
+	Type string    `cbor:"1,keyasint"` // typing, signal or read; a node ignores those that it does not know
+	Room engine.ID `cbor:"2,keyasint"`
+	User engine.ID `cbor:"3,keyasint"`
+	Name string    `cbor:"4,keyasint,omitempty"`
+	Data any       `cbor:"5,keyasint,omitempty"`
+	ID   engine.ID `cbor:"6,keyasint,omitzero"` // of the message that has been read
+}
+
+// RelayOf converts the argument of Peers.Relay.
+func RelayOf(notice any) (Relay, bool) {
+	switch n := notice.(type) {
+	case *engine.TypingNotice:
+		return Relay{Type: n.Type, Room: n.Room, User: n.User}, true
+	case *engine.SignalNotice:
+		return Relay{Type: n.Type, Room: n.Room, User: n.User, Name: n.Name, Data: n.Data}, true
+	case *engine.ReadNotice:
+		return Relay{Type: n.Type, Room: n.Room, User: n.User, ID: n.ID}, true
+	}
+	return Relay{}, false
+}
+
+// Deliver decodes a Relay, and sends its notice to the sessions of this node.
+func Deliver(e *engine.Engine, b []byte) error {
+	var r Relay
+	if err := Decode(b, &r); err != nil {
+		return err
+	}
+	switch r.Type {
+	case "typing":
+		e.PeerNotice(&engine.TypingNotice{Type: r.Type, Room: r.Room, User: r.User})
+	case "signal":
+		e.PeerNotice(&engine.SignalNotice{Type: r.Type, Room: r.Room, User: r.User, Name: r.Name, Data: r.Data})
+	case "read":
+		e.PeerNotice(&engine.ReadNotice{Type: r.Type, Room: r.Room, User: r.User, ID: r.ID})
+	}
+	return nil
+}
+
+const (
+	// RelayBytes bounds a burst of notices, and those that wait to be sent.
+	RelayBytes = 256 << 10
+	signalRate = 512 << 10 // bytes of typing and signals a second
+	markerRate = 2 << 20   // bytes of read markers a second
+)
+
+// RelayLimit bounds the notices that a node sends. Read markers are many, and have a limit of their own
+// so that they do not crowd out the rest.
+type RelayLimit struct{ signals, markers *rate.Limiter }
+
+// NewRelayLimit returns a limit that allows a full burst.
+func NewRelayLimit() RelayLimit {
+	return RelayLimit{rate.NewLimiter(signalRate, RelayBytes), rate.NewLimiter(markerRate, RelayBytes)}
+}
+
+// Allow reports whether a notice of a size in bytes may be sent now.
+func (l RelayLimit) Allow(r Relay, size int) bool {
+	if r.Type == "read" {
+		return l.markers.AllowN(time.Now(), size)
+	}
+	return l.signals.AllowN(time.Now(), size)
+}
