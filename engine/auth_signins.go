@@ -45,11 +45,14 @@ func cleanAgent(s string) string {
 // no writes, the sign-in succeeds anyway, because locking users out of a node with a full
 // disk is worse than a list that lacks a line. A new password ends that token like any
 // other. The write does not wait for other nodes: they can verify the token without it.
+//
+// On a stateless node it is a write like any other: a token that is in no list cannot be revoked.
 func (e *Engine) recordSignIn(ctx context.Context, session *claims, agent string) error {
-	_, err := e.await(ctx, write{size: writeOverhead, internal: true, prepare: func(b *batch) error {
+	optional := !e.volatile()
+	_, err := e.await(ctx, write{size: writeOverhead, internal: optional, prepare: func(b *batch) error {
 		return e.addSignIn(b, session, agent)
 	}})
-	if errors.Is(err, ErrUnavailable) {
+	if optional && errors.Is(err, ErrUnavailable) {
 		e.log.Warn("could not record a sign-in; its token is valid", "user", session.User, "err", err)
 		return nil
 	}

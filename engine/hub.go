@@ -43,6 +43,7 @@ type hub struct {
 	attaches uint64     // how many sessions have become live
 	audience []*Session // reused by markerAudienceLocked
 	wires    []Wire
+	batches  uint64 // that were published
 	mark     uint64 // marks sessions already reached by one fan-out
 
 	checkpoints [maxWires][]byte // the frames of position's, where one has been sent

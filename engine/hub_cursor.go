@@ -56,7 +56,11 @@ func (en *entry) reached(whole bool) Position {
 // encode returns the frame of a delivery.
 func (d *delivery) encode(w Wire) []byte {
 	if stamped, ok := w.(StampedWire); ok && d.of != nil {
-		return stamped.EncodeAt(d.notice, d.of.reached(d.whole).Cursor())
+		at := d.of.reached(d.whole)
+		if !d.whole {
+			at.prove(d.of.witness)
+		}
+		return stamped.EncodeAt(d.notice, at.Cursor())
 	}
 	return w.Encode(d.notice)
 }

@@ -25,6 +25,7 @@ type entry struct {
 	origin     Origin
 	seq        uint64
 	proof      proof    // for cursors that cover it; zero: none
+	witness    proof    // zero unless the event may vanish (cursor_witness.go)
 	since      Position // see reached
 	size       int
 	room       ID   // the event's
@@ -53,10 +54,12 @@ func (h *hub) publish(events []committed, pos Position) {
 	for i, ev := range events {
 		entries[i] = h.engine.entry(ev) // reads the store: not under the lock
 	}
+	witness := h.engine.witnessOf(events, entries)
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	pos.proof = h.position.proof
 	place(entries, h.position)
+	h.beginBatchLocked(witness)
 	h.sample.since = h.engine.commits.durable
 	for _, en := range entries {
 		h.publishLocked(en)
@@ -133,7 +136,11 @@ func (h *hub) publishLocked(en *entry) {
 		}
 		h.flushTypingLocked(h.rooms[d.room])
 		h.introduceLocked(d)
-		h.tellLocked(h.audienceLocked(d), d)
+		audience := h.audienceLocked(d)
+		if en.witness != (proof{}) {
+			h.witnessLocked(audience)
+		}
+		h.tellLocked(audience, d)
 	}
 	for _, u := range en.left {
 		for _, s := range h.users[u] {

@@ -75,9 +75,9 @@ func (e *Engine) resumePoint(ctx context.Context, cursor string) (from Position,
 		reason = "this node has not seen the cursor's position"
 	case err != nil:
 		reason = "the cursor is not valid"
-	case !e.awaitCursor(ctx, from):
+	case e.volatile() && !e.awaitWitnessed(ctx, from), !e.volatile() && !e.awaitCursor(ctx, from):
 		reason = "this node has not seen the cursor's position"
-	case !e.proves(from):
+	case !e.volatile() && !e.proves(from):
 		reason = "the node's data is older than the cursor"
 	case e.Position().Behind(from) > e.cfg.ResumeLimit || !e.recent.reaches(from):
 		reason = "the cursor is too old to resume from"

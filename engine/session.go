@@ -20,10 +20,11 @@ type Session struct {
 	start      []ID // rooms to enter when attached; owned by Connect
 
 	// Guarded by hub.mu.
-	rooms    []*room
-	attached bool
-	mark     uint64
-	number   uint64 // hub.attaches when it became live
+	rooms     []*room
+	attached  bool
+	mark      uint64
+	witnessed uint64 // hub.batches when it was last sent a witness
+	number    uint64 // hub.attaches when it became live
 
 	status    atomic.Value // Status
 	closeOnce sync.Once
@@ -96,7 +97,7 @@ func (e *Engine) ready(ctx context.Context, s *Session, r *resumption) (*Ready, 
 	}
 	return &Ready{
 		Type: "ready", User: user, Node: e.store.Origin().String(), Rooms: rooms,
-		Cursor: r.from.String(), Resumed: r.resumed, CatchingUp: e.catchingUp(s, r),
+		Cursor: r.from.Cursor(), Resumed: r.resumed, CatchingUp: e.catchingUp(s, r),
 		Heartbeat:  HeartbeatNotice{e.cfg.HeartbeatInterval.Milliseconds(), e.cfg.HeartbeatTimeout.Milliseconds()},
 		MaxMessage: e.cfg.MaxMessage, At: Time(e.cfg.Now().UnixMilli()),
 	}, nil
