@@ -1,6 +1,7 @@
 package storage
 
 import (
+	"encoding/base64"
 	"encoding/binary"
 	"errors"
 	"fmt"
@@ -37,7 +38,7 @@ const (
 	maxChunkKey   = 64 << 10
 	maxChunkValue = 24 << 20 // a little more than the largest message
 	maxChunk      = chunkSize + maxChunkKey + maxChunkValue + 64
-	maxOrigins    = 4096
+	maxOrigins    = 50_000
 )
 
 var (
@@ -122,6 +123,7 @@ func parsePreamble(b []byte) (p preamble, err error) {
 		return p, fmt.Errorf("%w: it is truncated", errChunk)
 	}
 	b = b[copy(p.kinds[:], b):]
+	text := append([]byte{1}, b...) // the binary form of a position; Position.With would copy it for each origin
 	last, n := engine.Origin(0), 0
 	for ; len(b) > 0; n++ {
 		if len(b) < 8 || n == maxOrigins {
@@ -131,7 +133,10 @@ func parsePreamble(b []byte) (p preamble, err error) {
 		if seq, b, err = takeNumber(b[8:]); err != nil || o <= last || seq == 0 {
 			return p, fmt.Errorf("%w: its position", errChunk)
 		}
-		p.position, last = p.position.With(o, seq), o
+		last = o
+	}
+	if p.position, err = engine.ParsePosition(base64.RawURLEncoding.EncodeToString(text)); err != nil {
+		return p, fmt.Errorf("%w: its position", errChunk)
 	}
 	return p, nil
 }
