@@ -12,8 +12,20 @@ import (
 	"github.com/klatch-chat/klatch/engine"
 )
 
+// markerSet is a set of hashes, each with the time at which it was added.
+type markerSet interface {
+	added(engine.FileHash) (at time.Time, ok bool)
+	add(h engine.FileHash, now time.Time) error
+	remove(engine.FileHash) error
+	each(fn func(engine.FileHash) error) error
+	// load returns the set in a form for one sweep, which asks for every hash.
+	load() (markerSet, error)
+}
+
 // markers is a set of hashes on disk: a directory with an empty file for each.
 type markers string
+
+func (m markers) load() (markerSet, error) { return m, nil }
 
 func (m markers) path(h engine.FileHash) string {
 	return filepath.Join(string(m), hex.EncodeToString(h[:]))

@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"sync"
 	"time"
 
 	"github.com/klatch-chat/klatch/engine"
@@ -44,10 +45,14 @@ func (s *shared) Stat(ctx context.Context, h engine.FileHash) (Info, error) {
 
 // moveAll moves the files on this node's disk to those of all nodes, until none is left.
 func (s *Store) moveAll(to *shared) {
+	done := sync.OnceFunc(func() { close(s.moved) })
 	for pause := time.Minute; ; pause = min(2*pause, sweepEvery) {
 		moved, left, err := to.move(s.ctx, s.own)
 		if moved > 0 {
 			s.options.Logger.Info("moved files from this node's disk to the bucket", "files", moved, "left", left)
+		}
+		if !errors.Is(err, ErrUnreachable) && s.ctx.Err() == nil {
+			done()
 		}
 		if left == 0 && err == nil || s.ctx.Err() != nil {
 			return

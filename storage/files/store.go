@@ -28,6 +28,9 @@ type Options struct {
 
 	// Shared keeps the content for all nodes; nil: it is on this node's disk.
 	Shared Backend
+	// State keeps, for stateless nodes, the markers and the records of complete uploads; nil: they
+	// are on this node's disk. It needs Shared.
+	State Objects
 	// Settled returns an error if others may have messages that this node lacks. A sweep then removes
 	// no content. Nil: there are no others.
 	Settled func(context.Context) error
@@ -58,7 +61,8 @@ type Store struct {
 	refused, damaged atomic.Uint64
 	verdicts         verdicts
 
-	unused, owned markers
+	unused, owned markerSet
+	moved         chan struct{} // closed when the files on this disk are in Shared, but for damaged ones
 	sweeping      sync.Mutex    // one sweep at a time
 	measured      chan struct{} // closed when the content has been counted for the first time
 	removing      sync.RWMutex  // excludes Keep while a sweep removes a content
@@ -85,8 +89,8 @@ func Open(dir string, o Options) (*Store, error) {
 	}
 	disk := &directory{dir: dir, now: o.Now}
 	s := &Store{
-		measured: make(chan struct{}),
-		options:  o, dir: dir, backend: disk, disk: disk, parts: filepath.Join(dir, "uploads"),
+		measured: make(chan struct{}), moved: make(chan struct{}),
+		options: o, dir: dir, backend: disk, disk: disk, parts: filepath.Join(dir, "uploads"),
 		unused: markers(filepath.Join(dir, "unused")), owned: markers(filepath.Join(dir, "owned")),
 		clock: engine.NewClock(o.Now), uploads: map[engine.ID]*upload{},
 	}
@@ -94,6 +98,9 @@ func Open(dir string, o Options) (*Store, error) {
 		s.backend = &shared{o.Shared, disk}
 	}
 	s.ctx, s.cancel = context.WithCancel(context.Background())
+	if o.State != nil {
+		s.unused, s.owned = &objectMarkers{ctx: s.ctx, objects: o.State, dir: "unused/"}, &objectMarkers{ctx: s.ctx, objects: o.State, dir: "owned/"}
+	}
 	for _, d := range []string{filepath.Join(dir, contentDir), s.parts} {
 		if err := durable.MakeDir(vfs.Default, d); err != nil {
 			return nil, fmt.Errorf("make a directory for files: %w", err)
@@ -105,6 +112,8 @@ func Open(dir string, o Options) (*Store, error) {
 	s.stopped.Go(s.run)
 	if all, ok := s.backend.(*shared); ok {
 		s.stopped.Go(func() { s.moveAll(all) })
+	} else {
+		close(s.moved)
 	}
 	return s, nil
 }
@@ -115,6 +124,9 @@ func (s *Store) Close() error {
 	s.stopped.Wait()
 	return nil
 }
+
+// Moved is closed when the files on this node's own disk are in Options.Shared, except damaged ones.
+func (s *Store) Moved() <-chan struct{} { return s.moved }
 
 // Backend returns the place of the content.
 func (s *Store) Backend() Backend { return s.backend }
@@ -133,9 +145,13 @@ func (s *Store) Open(ctx context.Context, h engine.FileHash) (io.ReadSeekCloser,
 		}
 	}
 	if err != nil && !errors.Is(err, engine.ErrNotFound) {
-		err = &engine.Error{Code: engine.CodeUnavailable, Message: "the server's files cannot be reached now", RetryAfter: 10 * time.Second, Err: err}
+		err = unreachable(err)
 	}
 	return f, err
+}
+
+func unreachable(cause error) error {
+	return &engine.Error{Code: engine.CodeUnavailable, Message: "the server's files cannot be reached now", RetryAfter: 10 * time.Second, Err: cause}
 }
 
 // Has reports whether this node has a content that is not known to be damaged.

@@ -77,17 +77,27 @@ func (s *Store) Sweep() error {
 	if s.options.Settled != nil {
 		unsettled = s.options.Settled(s.ctx)
 	}
+	owned, err := s.owned.load()
+	if err != nil {
+		return err
+	}
+	unused, err := s.unused.load()
+	if err != nil {
+		return err
+	}
 	named := hashSet{}
 	var unmarked error // a disk that is too full for markers needs the removals all the more
-	err := s.options.Named(func(f engine.StoredFile) error {
+	err = s.options.Named(func(f engine.StoredFile) error {
 		named.add(f.Hash)
-		unmarked = cmp.Or(unmarked, s.own(f.Hash))
+		if s.options.Shared != nil {
+			unmarked = cmp.Or(unmarked, owned.add(f.Hash, s.options.Now()))
+		}
 		return s.ctx.Err()
 	})
 	if err != nil {
 		return err
 	}
-	return errors.Join(unmarked, s.markUnused(named), s.removeUnused(named, unsettled))
+	return errors.Join(unmarked, s.markUnused(named, owned, unused), s.removeUnused(named, unused, unsettled), s.expireRecords())
 }
 
 // hashSet holds a prefix of each hash: a file that stays by chance does no harm.
@@ -121,29 +131,29 @@ func (s *Store) own(h engine.FileHash) error {
 }
 
 // markUnused starts the grace period of owned content that no message names.
-func (s *Store) markUnused(named hashSet) error {
+func (s *Store) markUnused(named hashSet, owned, unused markerSet) error {
 	mark := func(h engine.FileHash) error {
 		if named.has(h) {
 			return s.ctx.Err()
 		}
-		return s.unused.add(h, s.options.Now())
+		return unused.add(h, s.options.Now())
 	}
 	if s.options.Shared != nil {
-		return s.owned.each(mark)
+		return owned.each(mark)
 	}
 	return s.disk.Walk(s.ctx, func(h engine.FileHash, _ Info) error { return mark(h) })
 }
 
 // removeUnused removes content whose grace period is over, unless the node is unsettled.
-func (s *Store) removeUnused(named hashSet, unsettled error) error {
+func (s *Store) removeUnused(named hashSet, unused markerSet, unsettled error) error {
 	removed, kept := 0, 0
-	err := s.unused.each(func(h engine.FileHash) error {
+	err := unused.each(func(h engine.FileHash) error {
 		if named.has(h) {
 			return s.unused.remove(h)
 		}
 		s.removing.Lock()
 		defer s.removing.Unlock()
-		since, ok := s.unused.added(h)
+		since, ok := unused.added(h)
 		if !ok || s.options.Now().Sub(since) < gracePeriod {
 			return s.ctx.Err()
 		}

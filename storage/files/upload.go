@@ -41,6 +41,14 @@ type fileRecord struct {
 	PreviewType string `json:"preview_type,omitempty"`
 }
 
+func (r fileRecord) attachment() engine.Attachment {
+	file := r.Attachment
+	copy(file.Hash[:], r.Hash)
+	copy(file.PreviewHash[:], r.PreviewHash)
+	file.PreviewSize, file.PreviewType = r.PreviewSize, r.PreviewType
+	return file
+}
+
 // upload is a file on its way, or one that is complete.
 type upload struct {
 	id       engine.ID
@@ -76,6 +84,18 @@ func (u *upload) complete() bool { return !u.file.Load().Hash.IsZero() }
 
 func (u *upload) state() engine.Upload {
 	return engine.Upload{Attachment: *u.file.Load(), Length: u.length, Received: u.received.Load(), Expires: u.expires}
+}
+
+func (u *upload) record() record {
+	file := *u.file.Load()
+	r := record{User: u.user, Expires: u.expires, Length: u.length, File: fileRecord{Attachment: file, PreviewSize: file.PreviewSize, PreviewType: file.PreviewType}}
+	if !file.Hash.IsZero() {
+		r.File.Hash = file.Hash[:]
+	}
+	if !file.PreviewHash.IsZero() {
+		r.File.PreviewHash = file.PreviewHash[:]
+	}
+	return r
 }
 
 func (s *Store) part(id engine.ID) string { return filepath.Join(s.parts, id.String()) }
@@ -146,6 +166,9 @@ func (s *Store) find(user, id engine.ID) (*upload, error) {
 // Upload returns how far an upload of a user has come. It ends a request that still sends it.
 func (s *Store) Upload(user, id engine.ID) (engine.Upload, error) {
 	u, err := s.find(user, id)
+	if s.options.State != nil && (err != nil || u.complete()) {
+		return s.findShared(user, id)
+	}
 	if err != nil {
 		return engine.Upload{}, err
 	}
@@ -158,6 +181,10 @@ func (s *Store) Upload(user, id engine.ID) (engine.Upload, error) {
 
 // Uploaded implements engine.Uploads.
 func (s *Store) Uploaded(user, id engine.ID) (engine.Attachment, error) {
+	if s.options.State != nil {
+		u, err := s.findShared(user, id)
+		return u.Attachment, err
+	}
 	u, err := s.find(user, id)
 	if err != nil || !u.complete() {
 		return engine.Attachment{}, engine.ErrNotFound
@@ -196,6 +223,12 @@ func (s *Store) finish(u *upload) error {
 		return diskError(err)
 	}
 	u.file.Store(&file)
+	if s.options.State != nil {
+		if err := s.shareRecord(u); err != nil {
+			s.forget(u) // its content has left the disk, so it cannot be finished again
+			return unreachable(err)
+		}
+	}
 	if err := s.save(u); err != nil { // it can be posted until the node restarts
 		s.options.Logger.Warn("could not record an upload", "upload", u.id, "err", err)
 	}
@@ -211,6 +244,9 @@ func (s *Store) Discard(user, id engine.ID) error {
 	if err == nil {
 		s.forget(u)
 	}
+	if s.options.State != nil && (err != nil || u.complete()) {
+		return s.discardShared(user, id)
+	}
 	return err
 }
 
@@ -225,15 +261,7 @@ func (s *Store) forget(u *upload) {
 // save writes the record of an upload. It is not synced: after a power failure the client begins
 // again.
 func (s *Store) save(u *upload) error {
-	file := *u.file.Load()
-	r := record{User: u.user, Expires: u.expires, Length: u.length, File: fileRecord{Attachment: file, PreviewSize: file.PreviewSize, PreviewType: file.PreviewType}}
-	if !file.Hash.IsZero() {
-		r.File.Hash = file.Hash[:]
-	}
-	if !file.PreviewHash.IsZero() {
-		r.File.PreviewHash = file.PreviewHash[:]
-	}
-	b, err := json.Marshal(r)
+	b, err := json.Marshal(u.record())
 	if err != nil {
 		return err
 	}
@@ -269,10 +297,7 @@ func (s *Store) load(name string) bool {
 	if err != nil || malformed != nil || json.Unmarshal(b, &r) != nil {
 		return false
 	}
-	file := r.File.Attachment
-	copy(file.Hash[:], r.File.Hash)
-	copy(file.PreviewHash[:], r.File.PreviewHash)
-	file.PreviewSize, file.PreviewType = r.File.PreviewSize, r.File.PreviewType
+	file := r.File.attachment()
 	u := &upload{id: id, user: r.User, expires: r.Expires, length: r.Length}
 	u.file.Store(&file)
 	u.received.Store(r.Length)
