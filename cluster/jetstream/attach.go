@@ -1,0 +1,194 @@
+package jetstream
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"time"
+
+	natsjs "github.com/nats-io/nats.go/jetstream"
+
+	"github.com/klatch-chat/klatch/engine"
+)
+
+// attach finds the stream, and checks that it is the one that the node has read so far. It returns the
+// number of a message that follows all acknowledged ones.
+func (n *Node) attach(ctx context.Context) (end uint64, err error) {
+	before := n.state()
+	if !before.admitted {
+		// Before the stream is read: a founder publishes its base first, and then writes a snapshot.
+		if before.snapshots, err = n.listSnapshots(ctx); err != nil {
+			return 0, err
+		}
+	}
+	stream, err := n.js.Stream(ctx, n.cfg.Stream)
+	if errors.Is(err, natsjs.ErrStreamNotFound) {
+		if !before.admitted && !before.recovering && len(before.marks()) > 0 {
+			return 0, n.lost(before) // the operator may want to restore the stream instead
+		}
+		stream, err = n.createStream(ctx)
+	}
+	if err != nil {
+		return 0, explainRequest(err)
+	}
+	info := stream.CachedInfo()
+	if err := n.checkStream(info.Config); err != nil {
+		return 0, err
+	}
+	if before.stream == nil {
+		n.reportRisks(info.Config)
+	}
+	n.update(func() { n.stream = stream })
+	n.noteInfo(info)
+	if end, err = n.publish(ctx, subjectBarrier, nil); isFull(err) {
+		end, err = info.State.LastSeq, nil // a node must start, to write the snapshots that make space
+	}
+	if err != nil {
+		return 0, explainRequest(err)
+	}
+	base, text, err := n.lastOf(ctx, stream, subjectBase)
+	if err != nil {
+		return 0, explainRequest(err)
+	}
+	if !before.admitted {
+		position, _ := engine.ParsePosition(string(text)) // the follower reports a malformed one
+		if err := n.admit(ctx, stream, before, checkpoint{base, position}); err != nil {
+			return 0, err
+		}
+	}
+	same, err := has(ctx, stream, before.read)
+	if err != nil {
+		return 0, explainRequest(err)
+	}
+	if !same {
+		n.noteDamage(fmt.Errorf("it was deleted or rolled back: message %d is not the one that this node has read", before.read.Seq))
+	}
+	n.update(func() {
+		if !same {
+			n.read, n.current = mark{}, false
+		}
+		n.end = end
+		n.noteBase(base)
+	})
+	return end, nil
+}
+
+// marks returns the latest messages that the node knows the stream to have had.
+func (s *logState) marks() (marks []mark) {
+	if s.read != (mark{}) {
+		marks = append(marks, s.read)
+	}
+	if len(s.snapshots) > 0 {
+		marks = append(marks, s.snapshots[0].Mark)
+	}
+	return marks
+}
+
+// markerName is an object that the founder writes. A bucket without it is not the stream's.
+const markerName = "founded"
+
+// admit decides whether a starting node may use the stream, and founds the installation if it is new.
+func (n *Node) admit(ctx context.Context, stream natsjs.Stream, s logState, base checkpoint) error {
+	repaired := base.Mark.Time
+	if len(s.snapshots) > 0 {
+		repaired = max(repaired, s.snapshots[0].Mark.Time)
+	}
+	for _, m := range s.marks() {
+		same, err := has(ctx, stream, m)
+		if err != nil {
+			return explainRequest(err)
+		}
+		// Unless a later base or snapshot says that running nodes have repaired it, nobody knows what is lost.
+		if !same && repaired <= m.Time && !s.recovering {
+			return n.lost(s)
+		}
+	}
+	if len(s.snapshots) == 0 {
+		if base.Mark == (mark{}) && stream.CachedInfo().State.FirstSeq <= 1 {
+			return n.found(ctx)
+		}
+		if _, err := n.cfg.Objects.Get(ctx, markerName); errors.Is(err, engine.ErrNotFound) {
+			return settingErrorf("the stream %s is in use, but the bucket has none of its snapshots: give all nodes the same --files-bucket", n.cfg.Stream)
+		} else if err != nil {
+			return err
+		}
+	}
+	history := base.Position
+	for _, m := range s.snapshots {
+		history = history.Merge(m.Position)
+	}
+	if !n.empty && n.store.Position().Within(history).Equal(engine.Position{}) {
+		return settingErrorf("the data directory and the stream %s belong to different installations. To join the stream's, use an empty directory. To move this one to NATS, choose an unused --nats-stream, and start this node before any other", n.cfg.Stream)
+	}
+	n.update(func() { n.admitted = true })
+	return nil
+}
+
+// found publishes the first base, unless another node is faster. The data that the node brings along goes
+// into the first snapshot, not through the stream.
+func (n *Node) found(ctx context.Context) error {
+	var brought engine.Position
+	if !n.empty {
+		brought = n.store.Position()
+	}
+	if err := n.cfg.Objects.Put(ctx, markerName, nil); err != nil {
+		return err
+	}
+	if _, err := n.publish(ctx, subjectBase, []byte(brought.String()), natsjs.WithExpectLastSequencePerSubject(0)); err != nil {
+		if code := errorCode(err); code == natsjs.JSErrCodeStreamWrongLastSequence || code == natsjs.JSErrCodeStreamWrongLastSequenceConstant {
+			return errAgain
+		}
+		return explainRequest(err)
+	}
+	n.log.Info("founded an installation on the stream", "stream", n.cfg.Stream, "events", brought.Behind(engine.Position{}))
+	return errAgain // to read the base like any other node
+}
+
+// noteBase records the last base, unless a snapshot follows it.
+func (s *logState) noteBase(base mark) {
+	if s.base = base; len(s.snapshots) > 0 && s.snapshots[0].Mark.reaches(base) {
+		s.base = mark{}
+	}
+}
+
+// lost returns the error of a starting node whose stream was deleted or rolled back.
+func (n *Node) lost(s logState) error {
+	var last time.Time
+	for _, m := range s.marks() {
+		if at := time.Unix(0, m.Time); at.After(last) {
+			last = at
+		}
+	}
+	return missingError{cause: fmt.Errorf("the stream %s was deleted or rolled back, and writes after %s may be lost", n.cfg.Stream, last.UTC().Format(time.RFC3339))}
+}
+
+// saveTicks is how often a node notes its place in the stream. After a crash it reads the rest again.
+const saveTicks = 10
+
+func (n *Node) checkpointName() string { return "jetstream/" + n.cfg.Stream }
+
+func (n *Node) loadCheckpoint() error {
+	b, err := n.store.Local(n.checkpointName())
+	if errors.Is(err, engine.ErrNotFound) {
+		return nil
+	}
+	var c checkpoint
+	if err == nil {
+		err = json.Unmarshal(b, &c)
+	}
+	n.read, n.stored, n.savedAt = c.Mark, c.Position, c.Mark
+	return err
+}
+
+// saveCheckpoint saves nothing while the stream is damaged, so that the next start finds the damage again.
+func (n *Node) saveCheckpoint() {
+	s := n.state()
+	if !s.current || s.damage != s.reported || s.read == s.savedAt {
+		return
+	}
+	b, err := json.Marshal(checkpoint{s.read, s.stored})
+	if err == nil && n.store.SetLocal(n.checkpointName(), b) == nil { // the store reports a full disk
+		n.update(func() { n.savedAt = s.read })
+	}
+}

@@ -1,0 +1,297 @@
+package jetstream
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+	"time"
+
+	natsjs "github.com/nats-io/nats.go/jetstream"
+	"golang.org/x/sync/semaphore"
+
+	"github.com/klatch-chat/klatch/cluster/internal/peering"
+	"github.com/klatch-chat/klatch/engine"
+)
+
+const (
+	// queueBytes and queueMessages bound what waits for the follower, and so one write of the store.
+	queueBytes    = 4 << 20
+	queueMessages = 4096
+	// consumerLife is how long the server keeps a consumer that nobody reads.
+	consumerLife = 10 * time.Second
+)
+
+// errAgain makes the follower attach again at once.
+var errAgain = errors.New("attach again")
+
+// missingError says that the follower cannot continue with the next message.
+type missingError struct {
+	cause  error
+	damage bool // the stream should have had it
+}
+
+func (e missingError) Error() string {
+	return e.cause.Error() + ". Start a node that has these events, or accept their loss with klatch cluster recover"
+}
+
+// follow applies the stream's events to the store.
+func (n *Node) follow(ctx context.Context) {
+	for ctx.Err() == nil {
+		select {
+		case <-n.wakeFollower: // the checks that it asks for follow
+		default:
+		}
+		known := n.knownPosition()
+		end, err := n.attach(ctx)
+		if err == nil && !n.state().followed {
+			err = n.bootstrap(ctx)
+		}
+		if err == nil {
+			err = n.readFrom(ctx, end, known)
+		}
+		var missing missingError
+		switch {
+		case ctx.Err() != nil, errors.Is(err, errAgain):
+		case errors.As(err, &missing):
+			n.repair(ctx, missing)
+		default:
+			if s := n.state(); s.offline == nil && (s.followed || !errors.As(err, new(settingError))) && n.firstInAMinute("follow") {
+				n.log.Warn("cannot read the stream: retrying", "err", err)
+			}
+			n.update(func() { n.detached = err })
+			pause(ctx, retryDelay)
+		}
+	}
+}
+
+// delivery is a message of the stream.
+type delivery struct {
+	mark
+	count   uint64 // of the consumer's messages
+	subject string
+	data    []byte
+}
+
+// reader is one consumer of the stream.
+type reader struct {
+	*Node
+	queue  chan delivery
+	space  *semaphore.Weighted // of the queue, in bytes
+	failed chan error
+	count  uint64 // messages taken from the queue
+}
+
+// readFrom reads the stream until something goes wrong. The store must cover known once it has passed end.
+func (n *Node) readFrom(ctx context.Context, end uint64, known engine.Position) error {
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	r := &reader{Node: n, queue: make(chan delivery, queueMessages), space: semaphore.NewWeighted(queueBytes), failed: make(chan error, 1)}
+	consuming, err := r.consume(ctx)
+	if err != nil {
+		return explainRequest(err)
+	}
+	defer func() { cancel(); consuming.Stop(); <-consuming.Closed() }()
+	watchdog := time.NewTicker(tick)
+	defer watchdog.Stop()
+	var due uint64 // the stream had this message at the last tick
+	var seen engine.Position
+	for reached, idle := false, false; ; {
+		if !reached && n.state().read.Seq >= end {
+			reached = true
+			n.reachEnd(ctx, known)
+		}
+		select {
+		case first := <-r.queue:
+			if err := r.apply(ctx, r.take(first)); err != nil {
+				return err
+			}
+			idle = false
+		case <-watchdog.C:
+			// The consumer may be on a server that is gone or cut off, or the stream may have lost
+			// events that other nodes have. Attaching again finds out.
+			s := n.state()
+			if len(r.queue) == 0 && (idle && s.read.Seq < due || reached && s.read.Seq >= s.end && !n.store.Position().Covers(seen)) {
+				return errAgain
+			}
+			due, seen, idle = s.end, n.knownPosition(), true
+		case <-n.wakeFollower:
+			return errAgain
+		case err := <-r.failed:
+			return explainRequest(err)
+		case <-ctx.Done():
+			return ctx.Err()
+		}
+	}
+}
+
+// consume starts a consumer after the last message that was read. It needs no acknowledgements and no
+// replicas: a node knows its own place.
+func (r *reader) consume(ctx context.Context) (natsjs.ConsumeContext, error) {
+	s := r.state()
+	consumer, err := s.stream.CreateConsumer(ctx, natsjs.ConsumerConfig{
+		Description: "klatch " + r.id.String(), DeliverPolicy: natsjs.DeliverByStartSequencePolicy, OptStartSeq: s.read.Seq + 1,
+		AckPolicy: natsjs.AckNonePolicy, Replicas: 1, MemoryStorage: true, InactiveThreshold: consumerLife,
+	})
+	if err != nil {
+		return nil, err
+	}
+	fail := func(err error) {
+		select {
+		case r.failed <- err:
+		default:
+		}
+	}
+	return consumer.Consume(func(m natsjs.Msg) {
+		meta, err := m.Metadata()
+		if err != nil {
+			fail(err)
+			return
+		}
+		d := delivery{mark{meta.Sequence.Stream, meta.Timestamp.UnixNano()}, meta.Sequence.Consumer, strings.TrimPrefix(m.Subject(), r.prefix), m.Data()}
+		if r.space.Acquire(ctx, d.weight()) == nil {
+			select {
+			case r.queue <- d:
+			case <-ctx.Done():
+			}
+		}
+	}, natsjs.PullMaxBytes(max(queueBytes, 2*r.conn.MaxPayload())), natsjs.ConsumeErrHandler(func(_ natsjs.ConsumeContext, err error) { fail(err) }))
+}
+
+func (d delivery) weight() int64 { return min(int64(len(d.data)), queueBytes) }
+
+// take returns the first message and those that wait behind it.
+func (r *reader) take(first delivery) []delivery {
+	all, weight := []delivery{first}, first.weight()
+	for range len(r.queue) {
+		d := <-r.queue
+		all, weight = append(all, d), weight+d.weight()
+	}
+	r.space.Release(weight)
+	return all
+}
+
+// progress is the effect of messages that have been checked, and not applied yet.
+type progress struct {
+	read   mark
+	base   mark
+	have   engine.Position // of the store, afterwards
+	stored engine.Position
+	events []*engine.Event
+}
+
+// apply applies messages in one write, up to the first one that does not fit.
+func (r *reader) apply(ctx context.Context, messages []delivery) (stopped error) {
+	s := r.state()
+	p := progress{read: s.read, have: r.store.Position(), stored: s.stored}
+	for _, d := range messages {
+		if r.count++; d.count != r.count {
+			stopped = errAgain // lost on its way here
+			break
+		}
+		if stopped = r.check(&p, d, s.recovering); stopped != nil {
+			break
+		}
+		p.read = d.mark
+	}
+	if len(p.events) > 0 {
+		r.update(func() { r.stored = r.stored.Merge(p.stored) }) // first, or the shipper would send them back
+		if _, err := r.engine.Apply(ctx, p.events); err != nil {
+			return fmt.Errorf("apply events: %w", err)
+		}
+	}
+	r.update(func() {
+		if p.read != r.read {
+			r.missing, r.detached = nil, nil
+		}
+		if r.read, r.stored = p.read, r.stored.Merge(p.stored); p.base != (mark{}) {
+			if r.baseRead = p.base; !r.base.reaches(p.base) {
+				r.noteBase(p.base)
+			}
+			r.wakeKeeper.send()
+		}
+	})
+	return stopped
+}
+
+// check adds a message to p. With skip it leaves out what does not fit, instead of returning an error.
+func (r *reader) check(p *progress, d delivery, skip bool) error {
+	if d.Seq != p.read.Seq+1 && !skip {
+		trimmed := d.Seq <= r.state().info.State.FirstSeq || d.count == 1 && p.read == mark{}
+		return missingError{fmt.Errorf("the stream lacks its messages %d to %d", p.read.Seq+1, d.Seq-1), !trimmed}
+	}
+	var err error
+	switch {
+	case strings.HasPrefix(d.subject, subjectEvents):
+		err = r.checkEvents(p, d, skip)
+	case d.subject == subjectBase:
+		err = p.checkBase(d)
+	case d.subject == subjectFloor:
+		r.addFloor(string(d.data))
+	}
+	if skip {
+		return nil
+	}
+	return err
+}
+
+func (r *reader) checkEvents(p *progress, d delivery, skip bool) error {
+	events, err := peering.ParseEvents(d.data)
+	for _, e := range events {
+		switch have := p.have.Seq(e.Origin); {
+		case e.Seq > have+1 && skip:
+			continue
+		case e.Seq > have+1:
+			return missingError{fmt.Errorf("the stream lacks the events %d to %d of %s, before its message %d", have+1, e.Seq-1, e.Origin, d.Seq), true}
+		case e.Seq == have+1:
+			if err = r.store.DecodePayload(e); err == nil {
+				p.events, p.have = append(p.events, e), p.have.With(e.Origin, e.Seq)
+			}
+		}
+		if err != nil {
+			break
+		}
+		if e.Seq > p.stored.Seq(e.Origin) {
+			p.stored = p.stored.With(e.Origin, e.Seq)
+		}
+	}
+	if err != nil {
+		return missingError{fmt.Errorf("message %d of the stream cannot be read: %w", d.Seq, err), true}
+	}
+	return nil
+}
+
+func (p *progress) checkBase(d delivery) error {
+	position, err := engine.ParsePosition(string(d.data))
+	switch {
+	case err != nil:
+		return missingError{fmt.Errorf("message %d of the stream cannot be read: %w", d.Seq, err), true}
+	case !p.have.Covers(position):
+		return missingError{cause: fmt.Errorf("this node lacks %d events from before message %d of the stream, and finds no snapshot with them yet", position.Behind(p.have), d.Seq)}
+	}
+	p.base, p.stored = d.mark, p.stored.Merge(position)
+	return nil
+}
+
+// reachEnd is called when the follower has read all that was acknowledged before it attached.
+func (n *Node) reachEnd(ctx context.Context, known engine.Position) {
+	s := n.state()
+	if behind := known.Behind(n.store.Position()); behind > 0 {
+		n.noteDamage(fmt.Errorf("other nodes have %d events that it lacks", behind))
+		n.fetchAll(ctx)
+	}
+	if !s.followed {
+		n.useFloor(ctx, n.newestFloor())
+	}
+	have := n.store.Position()
+	n.update(func() {
+		if s.recovering {
+			n.stored, n.recovering = have, false
+			n.damage++
+		}
+		n.followed, n.current, n.missing, n.detached = true, true, nil, nil
+	})
+	n.wakeShipper.send()
+	n.wakeKeeper.send()
+	n.wakeStatus.send()
+}

@@ -1,0 +1,370 @@
+package jetstream
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/nats-io/nats.go"
+
+	"github.com/klatch-chat/klatch/cluster"
+	"github.com/klatch-chat/klatch/cluster/internal/peering"
+	"github.com/klatch-chat/klatch/engine"
+)
+
+const (
+	// silence is after how long without a status a node counts as gone. Only time in which this node heard
+	// its own statuses counts, so neither its own pause nor an outage of NATS removes the others.
+	silence = 4 * time.Second
+	// statusGap is the least time between two statuses.
+	statusGap = 50 * time.Millisecond
+	// subscriptionBytes bounds the messages of core NATS that wait for one handler.
+	subscriptionBytes = 16 << 20
+	noticeQueue       = 4096
+)
+
+// peer is another node.
+type peer struct {
+	status
+	position engine.Position
+	since    time.Time
+	heard    time.Duration // memberState.listened at its last status
+	behind   time.Duration // its clock, compared with this node's
+	synced   bool          // no status was lost since it reported all its users
+	silent   bool          // it sends no status, but its port may still answer
+	checking bool          // somebody finds out
+}
+
+func (p *peer) live() bool { return !p.silent && !p.Left }
+
+type memberState struct {
+	peers    map[engine.Origin]*peer
+	users    map[engine.ID]engine.Status // changes that no status has carried yet
+	resend   bool                        // a node has asked for all users
+	echoes   int                         // own statuses that came back
+	lastEcho time.Time
+	listened time.Duration // how long they have been coming back
+
+	leftEchoed  bool
+	duplicateAt time.Time // of the last status of an older process with this ID
+}
+
+// subscribe passes the messages of a subject to handle until ctx ends. It calls subscribed first.
+func (n *Node) subscribe(ctx context.Context, subject string, subscribed func(), handle func(*nats.Msg) error) {
+	sub, err := n.conn.SubscribeSync(n.prefix + subject)
+	if err != nil {
+		return // the connection is closed
+	}
+	_ = sub.SetPendingLimits(-1, subscriptionBytes)
+	if subscribed != nil {
+		subscribed()
+	}
+	for ctx.Err() == nil {
+		m, err := sub.NextMsgWithContext(ctx)
+		if err == nil {
+			err = handle(m)
+		} else if !errors.Is(err, nats.ErrSlowConsumer) {
+			pause(ctx, retryDelay)
+		}
+		if err != nil && ctx.Err() == nil {
+			n.log.Debug("dropped a message of core NATS", "subject", subject, "err", err)
+		}
+	}
+}
+
+// listen receives the statuses and notices of the other nodes.
+func (n *Node) listen(ctx context.Context) {
+	var work sync.WaitGroup
+	defer work.Wait()
+	work.Go(func() {
+		n.subscribe(ctx, subjectNotice+"*", nil, func(m *nats.Msg) error {
+			if strings.HasSuffix(m.Subject, n.Node()) {
+				return nil
+			}
+			return peering.Deliver(n.engine, m.Data)
+		})
+	})
+	n.subscribe(ctx, subjectStatus, n.wakeStatus.send, func(m *nats.Msg) error {
+		var s status
+		if err := peering.Decode(m.Data, &s); err != nil {
+			return err
+		}
+		if s.Node != n.id {
+			return n.hear(s)
+		}
+		for node, p := range n.hearSelf(s) {
+			work.Go(func() { n.checkSilent(ctx, node, p) })
+		}
+		return nil
+	})
+}
+
+// hear records the status of another node.
+func (n *Node) hear(s status) error {
+	users, err := peering.ParsePresence(s.Users)
+	if err != nil || s.Node == 0 {
+		return errors.Join(err, peering.ErrMalformed)
+	}
+	position, unknownFloor := n.engine.ParseCursor(s.Position)
+	behind := n.cfg.Now().Sub(time.UnixMicro(s.Sent))
+	n.clocks.Note(s.Node, s.Sent, s.Ahead)
+	var anew, reply bool
+	n.update(func() {
+		p := n.peers[s.Node]
+		if p == nil || p.Writer != s.Writer {
+			p, reply = &peer{since: time.Now()}, true
+			n.peers[s.Node] = p
+		}
+		if inOrder := p.synced && s.Beat == p.Beat+1; !inOrder {
+			anew, p.synced = s.All, s.All
+		}
+		if slices.Contains(s.Resend, n.id) {
+			n.resend, reply = true, true
+		}
+		if unknownFloor == nil {
+			p.position = position
+		}
+		s.Users = nil
+		p.status, p.heard, p.behind, p.silent = s, n.listened, behind, false
+	})
+	if anew || s.Left {
+		n.engine.PeerGone(s.Node)
+	}
+	if !s.Left {
+		n.engine.PeerPresent(s.Node, users)
+	}
+	if reply {
+		n.wakeStatus.send()
+	}
+	return nil
+}
+
+// hearSelf handles a status with this node's ID. It returns the silent nodes to check.
+func (n *Node) hearSelf(s status) (check map[engine.Origin]*peer) {
+	var gone []engine.Origin
+	check = map[engine.Origin]*peer{}
+	n.update(func() {
+		if s.Writer != n.writer {
+			if s.Uptime > time.Since(n.begun) && !s.Left {
+				n.duplicateAt = time.Now()
+			} else {
+				n.wakeStatus.send()
+			}
+			return
+		}
+		switch n.echoes++; n.echoes {
+		case 1:
+			n.wakeStatus.send() // the others reply before the second one returns
+		case 2:
+			n.wakeKeeper.send() // now it knows whether it leads
+		}
+		n.listened += min(time.Since(n.lastEcho), tick)
+		n.lastEcho, n.leftEchoed = time.Now(), s.Left
+		for node, p := range n.peers {
+			switch {
+			case n.listened-p.heard < silence:
+			case p.Left:
+				delete(n.peers, node)
+			case !p.checking:
+				if !p.silent {
+					gone = append(gone, node)
+				}
+				p.silent, p.synced, p.checking, p.heard, check[node] = true, false, true, n.listened, p
+			}
+		}
+	})
+	for _, node := range gone {
+		n.log.Info("a node has gone silent", "node", node)
+		n.engine.PeerGone(node)
+		n.tunnels.Drop(node)
+	}
+	return check
+}
+
+// checkSilent forgets a silent node unless its port answers. One that is only cut off from NATS still
+// serves its long polls.
+func (n *Node) checkSilent(ctx context.Context, node engine.Origin, p *peer) {
+	conn, err := n.Dial(ctx, node)
+	if err == nil {
+		_ = conn.Close()
+	}
+	n.update(func() {
+		if p.checking = false; err != nil && p.silent && n.peers[node] == p {
+			delete(n.peers, node)
+		}
+	})
+}
+
+func (n *Node) duplicateLocked() error {
+	if n.caughtUp || time.Since(n.duplicateAt) > silence {
+		return nil
+	}
+	return settingErrorf("another running node has the ID %s, so this data directory is a copy: start with an empty one", n.id)
+}
+
+// announce sends this node's statuses and notices.
+func (n *Node) announce(ctx context.Context) {
+	var work sync.WaitGroup
+	defer work.Wait()
+	work.Go(func() {
+		for {
+			select {
+			case notice := <-n.notices:
+				if n.conn.Publish(n.prefix+subjectNotice+n.Node(), notice) != nil {
+					n.dropped.Add(1)
+				}
+			case <-ctx.Done():
+				return
+			}
+		}
+	})
+	var beat uint64
+	every(ctx, n.wakeStatus, func() {
+		beat++
+		// If it is lost, the others notice the missing beat, and ask for all users.
+		_ = n.conn.Publish(n.prefix+subjectStatus, peering.Append(nil, n.nextStatus(beat)))
+		pause(ctx, statusGap)
+	})
+}
+
+func (n *Node) nextStatus(beat uint64) status {
+	now, have := n.cfg.Now(), n.store.Position()
+	s := status{
+		Node: n.id, Writer: n.writer, Beat: beat, Uptime: time.Since(n.begun),
+		Address: n.Addr(), Public: n.cfg.Public, Version: n.cfg.Version,
+		Floor: n.newestFloor(), Connections: n.engine.Stats().Sessions,
+		Sent: now.UnixMicro(), Ahead: peering.MachineAhead(n.cfg.Machine(), now),
+	}
+	n.update(func() { s.All, n.resend = n.resend || beat == 1, false })
+	var all []engine.Presence
+	if s.All {
+		all = n.engine.Presences()
+	}
+	room := min(batchBytes, int(n.conn.MaxPayload())/2)
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	for _, p := range all {
+		if _, newer := n.users[p.User]; !newer {
+			n.users[p.User] = p.Status
+		}
+	}
+	if s.Users = peering.TakePresence(nil, n.users, room/peering.PresenceSize); len(n.users) > 0 {
+		n.wakeStatus.send()
+	}
+	for node, p := range n.peers {
+		if !p.synced && p.live() {
+			s.Resend = append(s.Resend, node)
+		}
+	}
+	if n.followed {
+		s.Position = have.Within(n.stored).Cursor()
+	}
+	s.Ready, s.Leads, s.Draining, s.Left = n.readinessLocked() == nil, n.mayLeadLocked(), n.draining, n.left
+	s.Consumers, s.Problem = n.offers, n.problemLocked()
+	return s
+}
+
+func (n *Node) mayLeadLocked() bool {
+	return n.current && !n.draining && n.ahead == nil && n.detached == nil && time.Since(n.failedAt) > keeperRest
+}
+
+// leads reports whether this node is the one to write snapshots and make floors.
+func (n *Node) leads() bool {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	may := n.mayLeadLocked()
+	for node, p := range n.peers {
+		if p.live() && p.Leads && (node < n.id || !may) {
+			return false
+		}
+	}
+	return n.echoes >= 2
+}
+
+// knownPosition returns the stored events that live nodes have reported.
+func (n *Node) knownPosition() (known engine.Position) {
+	known = n.store.Position()
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	for _, p := range n.peers {
+		if p.live() {
+			known = known.Merge(p.position)
+		}
+	}
+	return known
+}
+
+// Present implements engine.Peers. The next status carries the changes.
+func (n *Node) Present(changes []engine.Presence) {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	for _, p := range changes {
+		n.users[p.User] = p.Status
+	}
+}
+
+// Relay implements engine.Peers.
+func (n *Node) Relay(notice any) {
+	r, ok := peering.RelayOf(notice)
+	if !ok {
+		return
+	}
+	if b := peering.Append(nil, r); n.relays.Allow(r, len(b)) {
+		select {
+		case n.notices <- b:
+			return
+		default:
+		}
+	}
+	n.dropped.Add(1)
+}
+
+// Offer implements engine.Elector.
+func (n *Node) Offer(consumer string, offered bool) {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	if offers, changed := peering.Offer(n.offers, consumer, offered); changed {
+		n.offers = offers
+		n.wakeStatus.send()
+	}
+}
+
+// Owner implements engine.Elector.
+func (n *Node) Owner(consumer string) (owner engine.Origin, known bool) {
+	election := peering.Election{Consumer: peering.ConsumerID(consumer)}
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	election.Consider(n.id, n.offers)
+	for node, p := range n.peers {
+		if p.live() {
+			election.Consider(node, p.Consumers)
+		}
+	}
+	return election.Owner, n.caughtUp
+}
+
+// Reaches reports whether a node can be dialled.
+func (n *Node) Reaches(node engine.Origin) bool { return n.address(node) != "" }
+
+func (n *Node) address(node engine.Origin) string {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	if p := n.peers[node]; p != nil && !p.Left {
+		return p.Address
+	}
+	return ""
+}
+
+// Dial opens a tunnel to another node, like [cluster.Cluster.Dial].
+func (n *Node) Dial(ctx context.Context, node engine.Origin) (net.Conn, error) {
+	address := n.address(node)
+	if address == "" {
+		return nil, fmt.Errorf("dial node %s: %w", node, cluster.ErrNotMember)
+	}
+	return n.tunnels.Dial(ctx, node, address)
+}

@@ -1,0 +1,96 @@
+package jetstream
+
+import (
+	"time"
+
+	"github.com/klatch-chat/klatch/engine"
+)
+
+// Subjects begin with klatch.STREAM. Those below log. are in the stream:
+//
+//	log.events.WRITER   events of any origins, each after its length (peering.AppendEvent)
+//	log.base            the text of a position: events that the stream may lack
+//	log.floor           the text of a position: a floor for cursors
+//	log.barrier         nothing: whatever was acknowledged before has a lower number
+//
+// The others are core NATS, with CBOR:
+//
+//	status              status
+//	notice.NODE         peering.Relay
+//	fetch.NODE          a request with the text of the asker's position; the reply is fetched
+//
+// A node ignores subjects and fields that it does not know.
+const (
+	subjectLog     = "log."
+	subjectEvents  = "log.events."
+	subjectBase    = "log.base"
+	subjectFloor   = "log.floor"
+	subjectBarrier = "log.barrier"
+	subjectStatus  = "status"
+	subjectNotice  = "notice."
+	subjectFetch   = "fetch."
+)
+
+const (
+	// batchBytes is the size at which a message takes no further events.
+	batchBytes = 256 << 10
+	// headerBytes is what a message leaves for its headers, or for the other fields of a status.
+	headerBytes = 4 << 10
+
+	tick           = time.Second
+	requestTimeout = 2 * time.Second
+	retryDelay     = 250 * time.Millisecond
+)
+
+// mark names a message of the stream. The zero mark is the place before the first one.
+type mark struct {
+	Seq  uint64 `cbor:"1,keyasint" json:"seq"`
+	Time int64  `cbor:"2,keyasint" json:"time"` // nanoseconds of the server's clock
+}
+
+// reaches reports whether m is the other message or a later one.
+func (m mark) reaches(other mark) bool { return m.Seq >= other.Seq && m.Time >= other.Time }
+
+// checkpoint says that the stream or a snapshot holds the events of Position, and that they include all
+// events of the stream up to Mark.
+type checkpoint struct {
+	Mark     mark            `json:"mark"`
+	Position engine.Position `json:"position"`
+}
+
+// fetched is the reply to a fetch: events that the asker lacks. With Position, Mark is a checkpoint.
+type fetched struct {
+	Mark     mark   `cbor:"1,keyasint"`
+	Position string `cbor:"2,keyasint"`
+	Events   []byte `cbor:"3,keyasint"`
+}
+
+// status is what a node reports about itself.
+type status struct {
+	Node   engine.Origin `cbor:"1,keyasint"`
+	Writer engine.Origin `cbor:"2,keyasint"` // differs in each process
+	Beat   uint64        `cbor:"3,keyasint"` // counts its statuses
+	Uptime time.Duration `cbor:"4,keyasint"`
+
+	Address string `cbor:"5,keyasint"` // for tunnels
+	Public  string `cbor:"6,keyasint"`
+	Version string `cbor:"7,keyasint"`
+
+	Ready    bool `cbor:"8,keyasint,omitempty"`
+	Leads    bool `cbor:"9,keyasint,omitempty"` // it could write snapshots
+	Draining bool `cbor:"10,keyasint,omitempty"`
+	Left     bool `cbor:"11,keyasint,omitempty"`
+
+	Position    string   `cbor:"12,keyasint,omitempty"` // a cursor: what it has of the stored events
+	Floor       uint64   `cbor:"13,keyasint,omitempty"` // the number of the newest that it has
+	Connections int      `cbor:"14,keyasint,omitempty"`
+	Consumers   []uint64 `cbor:"15,keyasint,omitempty"` // that it offers to run
+
+	Sent  int64         `cbor:"16,keyasint"`           // microseconds of the node's clock
+	Ahead time.Duration `cbor:"17,keyasint,omitempty"` // of its machine's clock, if that was set
+
+	Users   []byte          `cbor:"18,keyasint,omitempty"` // changes of presence (peering.TakePresence)
+	All     bool            `cbor:"19,keyasint,omitempty"` // from this status on, it reports all its users again
+	Resend  []engine.Origin `cbor:"20,keyasint,omitempty"` // nodes that should do so
+	Problem string          `cbor:"21,keyasint,omitempty"` // why it is not ready
+}

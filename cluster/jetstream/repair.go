@@ -1,0 +1,237 @@
+package jetstream
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/nats-io/nats.go"
+
+	"github.com/klatch-chat/klatch/cluster/internal/peering"
+	"github.com/klatch-chat/klatch/engine"
+)
+
+const (
+	// installAfter is how many events a store must lack for a snapshot to be faster than the stream.
+	installAfter = 100_000
+	// fetchTime is how long a node fetches from others before it looks for a snapshot again.
+	fetchTime = 2 * time.Second
+)
+
+// bootstrap installs a snapshot if the store is empty or far behind.
+func (n *Node) bootstrap(ctx context.Context) error {
+	s, have := n.state(), n.store.Position()
+	if len(s.snapshots) == 0 {
+		return nil
+	}
+	if have.Behind(engine.Position{}) > 1 && s.snapshots[0].Position.Behind(have) < installAfter && !s.recovering {
+		return nil
+	}
+	_, err := n.restore(ctx, s.snapshots)
+	return err
+}
+
+// repair looks for the events that the follower lacks, until it finds some or should attach again.
+func (n *Node) repair(ctx context.Context, missing missingError) {
+	if missing.damage && n.state().missing == nil {
+		n.noteDamage(missing.cause)
+	}
+	n.update(func() {
+		if n.missing == nil {
+			n.missingSince = time.Now()
+		}
+		n.missing, n.current = missing, false
+	})
+	for start := time.Now(); ctx.Err() == nil; {
+		s := n.state()
+		// A snapshot ends all sessions, so a node that has some asks the others first.
+		if s.admitted && (s.followed && n.fetchAll(ctx) || n.restoreAny(ctx) || !s.followed && n.fetchAll(ctx)) {
+			return
+		}
+		if time.Since(start) >= tick && n.firstInAMinute("missing") {
+			n.log.Error("this node cannot continue in the stream, and is not ready", "err", missing)
+		}
+		select {
+		case <-n.wakeFollower:
+			return
+		case <-ctx.Done():
+		case <-time.After(tick):
+		}
+		if !s.admitted && time.Since(start) >= 2*tick {
+			return
+		}
+	}
+}
+
+func (n *Node) restoreAny(ctx context.Context) bool {
+	snapshots, err := n.listSnapshots(ctx)
+	restored := false
+	if err == nil {
+		restored, err = n.restore(ctx, snapshots)
+	}
+	if err != nil && ctx.Err() == nil && n.firstInAMinute("restore") {
+		n.log.Warn("could not look for a snapshot", "err", err)
+	}
+	return restored
+}
+
+// restore continues from the newest snapshot that is readable and helps. It reports whether there was one.
+func (n *Node) restore(ctx context.Context, snapshots []manifest) (bool, error) {
+	for _, m := range snapshots {
+		s, have := n.state(), n.store.Position()
+		same, err := has(ctx, s.stream, m.Mark)
+		if err != nil {
+			return false, explainRequest(err)
+		}
+		install := !have.Covers(m.Position)
+		if install && !m.Position.Covers(have.With(n.id, n.ownIn(have, m.Position))) || !install && (!same || m.Mark.Seq <= s.read.Seq) {
+			continue
+		}
+		if install {
+			if err := n.install(ctx, m); errors.Is(err, errUnreadable) {
+				if n.firstInAMinute(m.ID) {
+					n.log.Error("a snapshot is damaged: trying an older one", "snapshot", m.ID, "err", err)
+				}
+				n.update(func() { n.unreadable = m.ID })
+				continue
+			} else if err != nil {
+				return false, fmt.Errorf("install the snapshot %s: %w", m.ID, err)
+			}
+		}
+		for _, text := range m.Floors {
+			n.addFloor(text)
+		}
+		if !same {
+			m.Mark = mark{}
+		}
+		n.adopt(m.checkpoint)
+		return true, nil
+	}
+	return false, nil
+}
+
+// ownIn returns how many of the node's own events a snapshot must have. The store keeps its key.
+func (n *Node) ownIn(have, snapshot engine.Position) uint64 {
+	if own := have.Seq(n.id); own > 1 {
+		return own
+	}
+	return snapshot.Seq(n.id)
+}
+
+// adopt continues from a checkpoint that the store covers.
+func (n *Node) adopt(c checkpoint) {
+	n.update(func() {
+		if n.stored = n.stored.Merge(c.Position); c.Mark.Seq > n.read.Seq {
+			n.read = c.Mark
+		}
+	})
+}
+
+// fetchAll asks the other nodes for events. It reports whether that has moved this one forward.
+func (n *Node) fetchAll(ctx context.Context) (moved bool) {
+	for _, node := range n.sources() {
+		for start, more := time.Now(), true; more && time.Since(start) < fetchTime; moved = moved || more {
+			var complete bool
+			var err error
+			if more, complete, err = n.fetch(ctx, node); err != nil {
+				n.log.Debug("could not fetch events", "from", node, "err", err)
+			}
+			if complete {
+				moved = moved || more
+				break
+			}
+		}
+	}
+	return moved
+}
+
+// sources returns the live nodes that have read the stream, those with most events first.
+func (n *Node) sources() (nodes []engine.Origin) {
+	have := n.store.Position()
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	for node, p := range n.peers {
+		if p.live() && p.Position != "" {
+			nodes = append(nodes, node)
+		}
+	}
+	slices.SortFunc(nodes, func(a, b engine.Origin) int {
+		return cmp.Compare(n.peers[b].position.Behind(have), n.peers[a].position.Behind(have))
+	})
+	return nodes
+}
+
+// fetch applies one reply of another node. complete reports that the store has all that the node had.
+func (n *Node) fetch(ctx context.Context, node engine.Origin) (moved, complete bool, err error) {
+	asking, cancel := context.WithTimeout(ctx, requestTimeout)
+	defer cancel()
+	before := n.store.Position()
+	m, err := n.conn.RequestWithContext(asking, n.prefix+subjectFetch+node.String(), []byte(before.String()))
+	if err != nil {
+		return false, false, err
+	}
+	var reply fetched
+	if err := peering.Decode(m.Data, &reply); err != nil {
+		return false, false, err
+	}
+	position, err := engine.ParsePosition(reply.Position)
+	if err != nil {
+		return false, false, err
+	}
+	events, err := peering.ParseEvents(reply.Events)
+	if err != nil {
+		return false, false, err
+	}
+	if moved = len(events) > 0; moved {
+		n.adopt(checkpoint{Position: position})
+		if _, err := n.engine.Apply(ctx, events); err != nil {
+			return false, false, err
+		}
+		n.fetchedEvents.Add(uint64(len(events)))
+	}
+	s := n.state()
+	if complete = n.store.Position().Covers(position); complete && s.missing != nil && reply.Mark.Seq > s.read.Seq {
+		same, err := has(ctx, s.stream, reply.Mark)
+		if !same {
+			return moved, true, err
+		}
+		n.adopt(checkpoint{reply.Mark, position})
+		moved = true
+	}
+	return moved, complete, nil
+}
+
+// serveFetches answers the fetches of other nodes. It gives away only stored events.
+func (n *Node) serveFetches(ctx context.Context) {
+	n.subscribe(ctx, subjectFetch+n.id.String(), nil, func(m *nats.Msg) error {
+		theirs, err := engine.ParsePosition(string(m.Data))
+		s := n.state()
+		if err != nil || !s.admitted {
+			return err
+		}
+		mine := n.store.Position().Within(s.stored)
+		reply := fetched{Mark: s.read, Position: mine.String()}
+		// Without events the reply is still a checkpoint, so an event that is too large is no error.
+		reply.Events, _, _ = n.readEvents(theirs.On(mine), mine, int(n.maxPayload.Load())-len(reply.Position))
+		return m.Respond(peering.Append(nil, reply))
+	})
+}
+
+// Recover accepts the loss of the events that keep the node from reading on. The node applies what it can,
+// and writes a snapshot from which all nodes continue. Recover returns when the node accepts writes.
+func (n *Node) Recover(ctx context.Context) error {
+	var missing error
+	n.update(func() {
+		missing = n.missing
+		n.recovering = n.recovering || missing != nil
+	})
+	if missing == nil {
+		return errors.New("this node lacks no events of its stream: there is nothing to recover")
+	}
+	n.log.Warn("the operator has accepted the loss of events", "err", missing)
+	n.wakeFollower.send()
+	return n.wait(ctx, func() bool { return n.closed || n.caughtUp && !n.recovering && n.intact() })
+}

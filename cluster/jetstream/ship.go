@@ -1,0 +1,154 @@
+package jetstream
+
+import (
+	"context"
+	"encoding/binary"
+	"errors"
+	"fmt"
+
+	natsjs "github.com/nats-io/nats.go/jetstream"
+
+	"github.com/klatch-chat/klatch/cluster/internal/peering"
+	"github.com/klatch-chat/klatch/engine"
+)
+
+// Published implements engine.Peers. The shipper reads the log instead of these events, which leave out
+// other origins, such as that of a restored room.
+func (n *Node) Published([]*engine.Event) { n.wakeShipper.send() }
+
+// ship publishes the events that the stream lacks. One message is in flight, so the stream has each
+// origin's events in order, and writes that arrive meanwhile share the next one.
+func (n *Node) ship(ctx context.Context) {
+	var last uint64 // this node's last message
+	every(ctx, n.wakeShipper, func() {
+		for ctx.Err() == nil {
+			s, have := n.state(), n.store.Position()
+			if !s.followed || s.ahead != nil && !n.CaughtUp() {
+				return
+			}
+			if s.stored.Covers(have) {
+				if s.unpublished != nil { // the follower has seen the message arrive
+					n.update(func() { n.unpublished = nil })
+				}
+				return
+			}
+			data, through, err := n.readEvents(s.stored, have, int(n.maxPayload.Load()))
+			if err == nil {
+				last, err = n.shipOnce(ctx, s.stream, data, last)
+			}
+			switch {
+			case err == nil:
+				n.update(func() { n.stored, n.unpublished = n.stored.Merge(through), nil })
+			case !errors.Is(err, errRepeat) && ctx.Err() == nil:
+				if n.firstInAMinute("publish") {
+					n.log.Warn("could not publish to the stream: writes return 503 until that succeeds", "err", err)
+				}
+				n.update(func() { n.unpublished = err })
+				pause(ctx, retryDelay)
+			}
+		}
+	})
+}
+
+var errRepeat = errors.New("publish again")
+
+// shipOnce publishes events, and returns the number of this node's last message. The server accepts them
+// only if it still has the previous one. Otherwise they would be acknowledged behind a hole.
+func (n *Node) shipOnce(ctx context.Context, s natsjs.Stream, data []byte, last uint64) (uint64, error) {
+	subject := subjectEvents + n.writer.String()
+	seq, err := n.publish(ctx, subject, data, natsjs.WithExpectLastSequencePerSubject(last))
+	if err == nil {
+		return seq, nil
+	}
+	if errorCode(err) != natsjs.JSErrCodeStreamWrongLastSequence {
+		return last, explainRequest(err)
+	}
+	found, _, lookup := n.lastOf(ctx, s, subject)
+	switch {
+	case lookup != nil:
+		return last, explainRequest(lookup)
+	case found.Seq == last:
+		return last, explainRequest(err)
+	case found.Seq > last: // an attempt that timed out has arrived
+		return found.Seq, errRepeat
+	}
+	info, err := s.Info(ctx)
+	if err != nil {
+		return last, explainRequest(err)
+	}
+	if info.State.FirstSeq <= last { // not trimmed
+		n.noteDamage(fmt.Errorf("it lacks message %d, which it had acknowledged to this node", last))
+		n.wakeFollower.send()
+	}
+	return found.Seq, errRepeat
+}
+
+// readEvents returns one message of the events in to that from lacks, and the position that they reach.
+// This node's own come last, because they may refer to the others.
+func (n *Node) readEvents(from, to engine.Position, limit int) (data []byte, through engine.Position, err error) {
+	var origins []engine.Origin
+	for origin := range to.Beyond(from).All() {
+		if origin != n.writer {
+			origins = append(origins, origin)
+		}
+	}
+	through = from
+	var event []byte
+	for _, origin := range append(origins, n.writer) {
+		if from.Seq(origin) >= to.Seq(origin) {
+			continue
+		}
+		for entry, err := range n.store.Events(origin, from.Seq(origin), to.Seq(origin)) {
+			if err == nil {
+				event, err = entry.AppendBinary(event[:0])
+			}
+			if err != nil {
+				return nil, from, fmt.Errorf("read the log: %w", err)
+			}
+			more := peering.AppendEvent(data, event)
+			if len(data) > 0 && len(more) > min(batchBytes, limit) {
+				return data, through, nil
+			}
+			if len(more) > limit {
+				return nil, from, errTooLarge(len(more))
+			}
+			data, through = more, through.With(origin, entry.Seq)
+		}
+	}
+	return data, through, nil
+}
+
+func errTooLarge(size int) error {
+	return fmt.Errorf("an event of %d bytes does not fit into a NATS message: raise max_payload on the NATS servers", size)
+}
+
+// Import applies events of a new origin, such as those of a restored room, and waits until the stream has
+// them. After a timeout they are still in the store, and may reach the stream later.
+func (n *Node) Import(ctx context.Context, events []*engine.Event) error {
+	if err := n.Accepting(); err != nil {
+		return err
+	}
+	for _, e := range events {
+		// It would stop the shipper, and so all writes.
+		if size := binary.MaxVarintLen32 + engine.EventHeaderSize + len(e.Data); int64(size) > n.maxPayload.Load() {
+			return errTooLarge(size)
+		}
+	}
+	if _, err := n.engine.Apply(ctx, events); err != nil {
+		return err
+	}
+	ctx, cancel := context.WithTimeout(ctx, writeTimeout)
+	defer cancel()
+	return n.Flush(ctx)
+}
+
+// Flush returns when the stream has all events that the store has now.
+func (n *Node) Flush(ctx context.Context) error {
+	have := n.store.Position()
+	if n.wait(ctx, func() bool { return n.stored.Covers(have) || !n.followed && n.empty }) == nil {
+		return nil
+	}
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	return errors.Join(fmt.Errorf("the stream lacks %d events of this node", have.Behind(n.stored)), n.obstacleLocked())
+}

@@ -1,0 +1,245 @@
+package jetstream
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"crypto/rand"
+	"crypto/sha256"
+	"encoding/binary"
+	"encoding/hex"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"slices"
+	"time"
+
+	"github.com/klauspost/compress/s2"
+	"golang.org/x/sync/errgroup"
+
+	"github.com/klatch-chat/klatch/engine"
+)
+
+// A snapshot is these objects:
+//
+//	parts/ID/N      chunks of an engine.Snapshot, each after its length (uvarint); one S2 block
+//	snapshots/ID    the manifest in JSON; written last, when the parts have been read back
+const (
+	partsDir     = "parts/"
+	manifestsDir = "snapshots/"
+	partBytes    = 4 << 20
+	// maxPartBytes is more than a part with the largest chunk.
+	maxPartBytes = 64 << 20
+)
+
+type manifest struct {
+	ID string `json:"-"`
+	checkpoint
+	Created time.Time `json:"created"`
+	Version string    `json:"version"` // of the program
+	Parts   []string  `json:"parts"`   // the SHA-256 of each
+	Floors  []string  `json:"floors"`
+}
+
+func (m manifest) part(i int) string { return fmt.Sprintf("%s%s/%06d", partsDir, m.ID, i) }
+
+func digest(b []byte) string {
+	sum := sha256.Sum256(b)
+	return hex.EncodeToString(sum[:])
+}
+
+// errUnreadable is matched by the error of a snapshot that is damaged, as opposed to out of reach.
+var errUnreadable = errors.New("unreadable")
+
+// listSnapshots reads all manifests, the newest first, and records them.
+func (n *Node) listSnapshots(ctx context.Context) (all []manifest, err error) {
+	names, err := n.cfg.Objects.List(ctx, manifestsDir)
+	if err != nil {
+		return nil, fmt.Errorf("list the snapshots: %w", err)
+	}
+	known := n.state().snapshots
+	for id := range names {
+		if i := slices.IndexFunc(known, func(m manifest) bool { return m.ID == id }); i >= 0 {
+			all = append(all, known[i])
+			continue
+		}
+		b, err := n.cfg.Objects.Get(ctx, manifestsDir+id)
+		if errors.Is(err, engine.ErrNotFound) {
+			continue
+		}
+		if err != nil {
+			return nil, fmt.Errorf("read the snapshot %s: %w", id, err)
+		}
+		m, err := parseManifest(id, b)
+		if err == nil {
+			all = append(all, m)
+		} else if n.firstInAMinute(id) {
+			n.log.Error("a snapshot is damaged: trying an older one", "snapshot", id, "err", err)
+		}
+	}
+	slices.SortFunc(all, func(a, b manifest) int {
+		return cmp.Or(cmp.Compare(b.Mark.Time, a.Mark.Time), b.Created.Compare(a.Created))
+	})
+	n.update(func() {
+		n.snapshots = all
+		n.noteBase(n.base)
+	})
+	return all, nil
+}
+
+// A manifest is followed by a line with its SHA-256. A wrong digit in the mark would skip messages.
+func (m manifest) encode() ([]byte, error) {
+	b, err := json.Marshal(m)
+	return fmt.Appendf(b, "\n%s\n", digest(b)), err
+}
+
+func parseManifest(id string, b []byte) (m manifest, err error) {
+	text, sum, _ := bytes.Cut(b, []byte("\n"))
+	if string(sum) != digest(text)+"\n" {
+		return m, errors.New("the checksum of its manifest is wrong")
+	}
+	m.ID = id
+	return m, json.Unmarshal(text, &m)
+}
+
+// writeSnapshot writes a snapshot of the store, which has everything up to a mark. Unless it is urgent,
+// it rests as long as it works, and so leaves the CPUs to posts.
+func (n *Node) writeSnapshot(ctx context.Context, at mark, urgent bool) (m manifest, err error) {
+	snapshot, err := n.store.Snapshot()
+	if err != nil {
+		return m, err
+	}
+	defer func() { err = errors.Join(err, snapshot.Close()) }()
+	now := n.cfg.Now().UTC()
+	m = manifest{ID: now.Format("20060102T150405Z-") + rand.Text()[:8], checkpoint: checkpoint{at, snapshot.Position()}, Created: now, Version: n.cfg.Version}
+	for _, floor := range n.engine.Floors() {
+		m.Floors = append(m.Floors, floor.String())
+	}
+	last := time.Now()
+	rest := func() {
+		if !urgent {
+			pause(ctx, min(time.Since(last), 10*time.Millisecond))
+		}
+		last = time.Now()
+	}
+	for part, more := []byte(nil), true; more; rest() {
+		chunk, err := snapshot.Next()
+		if more = !errors.Is(err, io.EOF); more && err != nil {
+			return m, err
+		}
+		if more {
+			part = append(binary.AppendUvarint(part, uint64(len(chunk))), chunk...)
+		}
+		if len(part) >= partBytes || !more && len(part) > 0 {
+			packed := s2.Encode(nil, part)
+			if err := n.cfg.Objects.Put(ctx, m.part(len(m.Parts)), packed); err != nil {
+				return m, err
+			}
+			m.Parts, part = append(m.Parts, digest(packed)), part[:0]
+		}
+	}
+	verifier := n.cfg.Verifier()
+	if err := n.readSnapshot(ctx, m, func(chunk []byte) error { defer rest(); return verifier.Write(chunk) }); err != nil {
+		return m, err
+	}
+	if err := verifier.Close(); err != nil {
+		return m, err
+	}
+	// Its newest events should reach the running nodes too. A full stream must not prevent the snapshot.
+	shipping, cancel := context.WithTimeout(ctx, writeTimeout)
+	defer cancel()
+	_ = n.wait(shipping, func() bool { return n.full || n.stored.Covers(m.Position) })
+	b, err := m.encode()
+	if err != nil {
+		return m, err
+	}
+	return m, n.cfg.Objects.Put(ctx, manifestsDir+m.ID, b)
+}
+
+// readSnapshot passes the chunks of a snapshot to take. It downloads one part ahead.
+func (n *Node) readSnapshot(ctx context.Context, m manifest, take func(chunk []byte) error) error {
+	g, ctx := errgroup.WithContext(ctx)
+	parts := make(chan []byte)
+	g.Go(func() error {
+		defer close(parts)
+		for i := range m.Parts {
+			part, err := n.readPart(ctx, m, i)
+			if err != nil {
+				return err
+			}
+			select {
+			case parts <- part:
+			case <-ctx.Done():
+				return ctx.Err()
+			}
+		}
+		return nil
+	})
+	g.Go(func() error {
+		for part := range parts {
+			if err := eachChunk(part, take); err != nil {
+				return err
+			}
+		}
+		return nil
+	})
+	return g.Wait()
+}
+
+func (n *Node) readPart(ctx context.Context, m manifest, i int) ([]byte, error) {
+	packed, err := n.cfg.Objects.Get(ctx, m.part(i))
+	switch {
+	case errors.Is(err, engine.ErrNotFound):
+		return nil, fmt.Errorf("%w: %s is missing", errUnreadable, m.part(i))
+	case err != nil:
+		return nil, err
+	case digest(packed) != m.Parts[i]:
+		return nil, fmt.Errorf("%w: the checksum of %s is wrong", errUnreadable, m.part(i))
+	}
+	if size, err := s2.DecodedLen(packed); err != nil || size > maxPartBytes {
+		return nil, fmt.Errorf("%w: %s is not a part", errUnreadable, m.part(i))
+	}
+	return s2.Decode(nil, packed)
+}
+
+func eachChunk(part []byte, take func([]byte) error) error {
+	for len(part) > 0 {
+		size, n := binary.Uvarint(part)
+		if n <= 0 || size > uint64(len(part)-n) {
+			return fmt.Errorf("%w: a chunk is truncated", errUnreadable)
+		}
+		if err := take(part[n : n+int(size)]); err != nil {
+			return err
+		}
+		part = part[n+int(size):]
+	}
+	return nil
+}
+
+// install replaces the store's data with a snapshot.
+func (n *Node) install(ctx context.Context, m manifest) error {
+	start := time.Now()
+	seed, err := n.store.Seed()
+	if err != nil {
+		return err
+	}
+	defer seed.Discard()
+	if err := n.readSnapshot(ctx, m, func(chunk []byte) error {
+		err := seed.Write(chunk)
+		if err != nil && !errors.Is(err, engine.ErrUnavailable) { // not the disk: a later version's, perhaps
+			err = fmt.Errorf("%w: %w", errUnreadable, err)
+		}
+		return err
+	}); err != nil {
+		return err
+	}
+	n.adopt(checkpoint{Position: m.Position}) // first, or the shipper would send it all back
+	// The seed must outlive the committer's use of it.
+	if err := n.engine.Install(context.WithoutCancel(ctx), seed); err != nil {
+		return err
+	}
+	n.installed.Add(1)
+	n.log.Info("snapshot installed", "snapshot", m.ID, "events", m.Position.Behind(engine.Position{}), "took", time.Since(start).Round(time.Millisecond))
+	return nil
+}
