@@ -220,6 +220,27 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} has lacked events of its cluster for {{ $value | humanizeDuration }}"
           runbook_url: troubleshooting.md#a-node-lags-behind
+      - alert: KlatchNATSRefuses
+        expr: klatch_nats_writable == 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} accepts no writes: it cannot use its NATS stream"
+          runbook_url: troubleshooting.md#writes-on-nats-return-503
+      - alert: KlatchNATSDamage
+        expr: increase(klatch_nats_damage_total[1h]) > 0 or klatch_nats_missing == 1
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} has found that the NATS stream lost messages"
+          runbook_url: troubleshooting.md#the-stream-has-lost-messages
+      - alert: KlatchNATSSnapshots
+        expr: rate(klatch_nats_snapshot_failures_total[15m]) > 0
+        for: 30m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} cannot write snapshots, so the NATS stream grows"
+          runbook_url: troubleshooting.md#snapshots-fail
       - alert: KlatchFilesMissing
         expr: klatch_cluster_files_missing > 0
         for: 10m

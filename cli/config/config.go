@@ -43,6 +43,7 @@ type Config struct {
 	Join             []string // HOST:PORT of members
 	ClusterKey       cluster.Key
 	WriteConcern     engine.Durability
+	NATS             NATS
 
 	HeartbeatInterval, HeartbeatTimeout time.Duration
 	Compression                         bool // of WebSocket messages, for clients that offer it
@@ -115,6 +116,9 @@ func (c *Config) finish() error {
 		return err
 	}
 	if err := c.OIDCRules.finish(c.OIDC.Issuer); err != nil {
+		return err
+	}
+	if err := c.finishNATS(); err != nil {
 		return err
 	}
 	return c.finishCluster()

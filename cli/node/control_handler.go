@@ -47,6 +47,7 @@ func (h *controlHandler) handler() http.Handler {
 	mux.HandleFunc("GET /cluster/conflicts", h.conflicts)
 	mux.HandleFunc("POST /cluster/leave", h.inCluster(h.leave))
 	mux.HandleFunc("POST /cluster/forget", h.inCluster(h.forget))
+	mux.HandleFunc("POST /cluster/recover", h.inCluster(h.recoverStream))
 	mux.HandleFunc("/api/v1/", h.administer)
 	mux.HandleFunc("POST /store/check", h.check)
 	mux.HandleFunc("POST /store/compact", h.compact)
@@ -147,6 +148,19 @@ func (h *controlHandler) forget(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	if err := h.members.Forget(in.Node); err != nil {
+		refuse(w, http.StatusConflict, err)
+		return
+	}
+	w.WriteHeader(http.StatusNoContent)
+}
+
+func (h *controlHandler) recoverStream(w http.ResponseWriter, r *http.Request) {
+	_, _ = io.Copy(io.Discard, r.Body) // only then does net/http notice a client that has gone
+	err := errors.New("this node does not use NATS: members of a gossip cluster get lost events from each other")
+	if h.members.stream != nil {
+		err = h.members.stream.Recover(r.Context())
+	}
+	if err != nil {
 		refuse(w, http.StatusConflict, err)
 		return
 	}

@@ -38,7 +38,7 @@ func (h *controlHandler) restoreRoom(w http.ResponseWriter, r *http.Request) {
 		refuse(w, http.StatusConflict, control.Sentence(err))
 		return
 	}
-	m := &roomMaker{engine: h.engine, known: map[engine.ID]engine.Standing{}}
+	m := &roomMaker{engine: h.engine, apply: h.apply, known: map[engine.ID]engine.Standing{}}
 	if err := m.store(next); err != nil {
 		refuse(w, http.StatusConflict, errors.Join(control.Sentence(err), m.undo()))
 		return
@@ -71,16 +71,27 @@ func (h *controlHandler) repair(ctx context.Context, in control.RoomRepair) (don
 		return done, err
 	}
 	for batch := range slices.Chunk(events, roomEvents) {
-		if _, err := h.engine.Apply(ctx, batch); err != nil {
+		if err := h.apply(ctx, batch); err != nil {
 			return done, err
 		}
 	}
 	return control.RoomRepaired{Room: room.String(), Events: len(events)}, nil
 }
 
+// apply stores events of a room's copy. On NATS it also waits for the stream, because the node's disk
+// may vanish.
+func (h *controlHandler) apply(ctx context.Context, events []*engine.Event) error {
+	if h.members == nil || h.members.stream == nil {
+		_, err := h.engine.Apply(ctx, events)
+		return err
+	}
+	return h.members.stream.Import(ctx, events)
+}
+
 // roomMaker stores the events of one room.
 type roomMaker struct {
 	engine   *engine.Engine
+	apply    func(context.Context, []*engine.Event) error
 	known    map[engine.ID]engine.Standing
 	room     engine.ID
 	last     engine.Event // that was stored
@@ -158,11 +169,11 @@ func (m *roomMaker) flush() error {
 		return nil
 	}
 	last := *m.batch[len(m.batch)-1]
-	if _, err := m.engine.Apply(context.Background(), m.batch); err != nil {
-		return err
+	err := m.apply(context.Background(), m.batch)
+	if m.engine.Store().Position().Seq(last.Origin) == last.Seq { // also if NATS has not confirmed it
+		m.batch, m.size, m.last = nil, 0, last
 	}
-	m.batch, m.size, m.last = nil, 0, last
-	return nil
+	return err
 }
 
 // undo deletes the part of the room that has been stored.

@@ -25,6 +25,9 @@ func (n *node) openFiles(ctx context.Context, c config.Config, store *storage.St
 		o.Ready, o.Settled = n.caughtUp, n.connected
 	}
 	dir, self := filepath.Join(c.Data, files.Dir), store.Origin().String()
+	if c.Stateless() {
+		self = streamUser(c)
+	}
 	if c.FilesBucket != "" {
 		b, err := openBucket(ctx, c, self, n.log)
 		if err != nil {
@@ -33,6 +36,9 @@ func (n *node) openFiles(ctx context.Context, c config.Config, store *storage.St
 		run := b.NewRun(dir, self)
 		o.Shared, o.Settled = b, func(ctx context.Context) error {
 			return cmp.Or(run.Unique(ctx, time.Now().Add(-absence)), n.settled(ctx, b, self))
+		}
+		if n.bucket = b; c.Stateless() {
+			o.State, o.Settled = streamFolder(b, c), func(ctx context.Context) error { return n.streamSettled(ctx, b, self) }
 		}
 	}
 	if err := noteBucket(dir, c.FilesBucket, n.log); err != nil {
@@ -133,7 +139,7 @@ func (n *node) caughtUp() bool {
 // connected returns an error if this node may hold copies for messages that only others have received.
 // Of two members, each has every message whose receipt counted its copy.
 func (n *node) connected(context.Context) error {
-	if m := n.joined.Load(); !n.caughtUp() || len(m.Live()) == 0 && len(m.Absent()) > 1 {
+	if m := n.joined.Load(); !n.caughtUp() || len(m.gossip.Live()) == 0 && len(m.gossip.Absent()) > 1 {
 		return errors.New("this node is cut off from its cluster, or has not caught up")
 	}
 	return nil

@@ -24,8 +24,8 @@ var _ engine.ReplicatedUploads = (*filesync.Sync)(nil)
 
 func syncFiles(c config.Config, store *storage.Store, own *files.Store, members *membership, log *slog.Logger) *syncedFiles {
 	sync := filesync.New(filesync.Config{
-		Store: own, Shared: c.FilesBucket != "", Peers: members, Named: store.NamedFiles, Logger: log,
-		Node: store.Origin(), Replicas: own, Members: members,
+		Store: own, Shared: c.FilesBucket != "", Peers: members.gossip, Named: store.NamedFiles, Logger: log,
+		Node: store.Origin(), Replicas: own, Members: members.gossip,
 	})
 	members.files.Store(sync)
 	return &syncedFiles{own, sync}
@@ -88,7 +88,7 @@ func (n *node) awaitFileCount(ctx context.Context) {
 	defer cancel()
 	poll := time.NewTicker(time.Millisecond)
 	defer poll.Stop()
-	for ; n.caughtUp() && ctx.Err() == nil; <-poll.C {
+	for ; n.files != nil && n.caughtUp() && ctx.Err() == nil; <-poll.C {
 		if missing, ready := n.files.sync.Status(); ready || missing > 0 {
 			return
 		}

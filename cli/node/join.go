@@ -2,14 +2,23 @@ package node
 
 import (
 	"context"
+	"errors"
 	"time"
 
 	"github.com/klatch-chat/klatch/cli/config"
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/storage/files"
 )
 
 // begin joins the cluster, and makes an invite for the first administrator if there is none.
-func (n *node) begin(ctx context.Context, c config.Config, e *engine.Engine) (err error) {
+func (n *node) begin(ctx context.Context, c config.Config, e *engine.Engine, uploads *files.Store) (err error) {
+	if c.Stateless() { // its messages must not reach other nodes before their files
+		select {
+		case <-uploads.Moved():
+		case <-ctx.Done():
+			return errors.New("stopped before the files on this node's disk were in the bucket")
+		}
+	}
 	if n.members != nil {
 		if err := n.members.join(ctx, e); err != nil {
 			return err
@@ -18,7 +27,7 @@ func (n *node) begin(ctx context.Context, c config.Config, e *engine.Engine) (er
 	if e.Alone() {
 		return nil // perhaps the others have an administrator: see greeting
 	}
-	if len(c.Join) == 0 || n.ready(ctx) {
+	if len(c.Join) == 0 && !c.Stateless() || n.ready(ctx) {
 		n.setup, err = e.SetupInvite()
 	}
 	return err

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"log/slog"
+	"net"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -13,7 +14,9 @@ import (
 	"github.com/klatch-chat/klatch/cli/version"
 	"github.com/klatch-chat/klatch/cluster"
 	"github.com/klatch-chat/klatch/cluster/filesync"
+	"github.com/klatch-chat/klatch/cluster/jetstream"
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/storage/files/bucket"
 )
 
 // The time for a closing node to send a peer the events that only it has, and then to
@@ -23,11 +26,35 @@ const (
 	goodbyeTimeout = 2 * time.Second
 )
 
+// peerSet is what a node needs of its cluster, whether that uses gossip or NATS. Package cluster
+// describes the methods.
+type peerSet interface {
+	engine.Peers
+	peers
+	Start(context.Context, *engine.Engine) error
+	Drain()
+	Flush(context.Context) error
+	Forget(node string) error
+	Leave(context.Context) error
+	Close() error
+
+	Node() string
+	Addr() string
+	Listener() net.Listener
+	CaughtUp() bool
+	Refusal() error
+	Confirms(set, old time.Time) (same, known bool)
+	Members() []cluster.Member
+	Stats() cluster.Stats
+}
+
 // membership is the node's membership in its cluster, from listening to leaving.
 type membership struct {
-	*cluster.Cluster
-	log   *slog.Logger
-	files atomic.Pointer[filesync.Sync] // set before the node joins
+	peerSet
+	gossip *cluster.Cluster // either this is the peerSet,
+	stream *jetstream.Node  // or this
+	log    *slog.Logger
+	files  atomic.Pointer[filesync.Sync] // set before the node joins; nil on NATS
 
 	joined   chan struct{} // closed when the node has joined
 	resigned chan struct{} // closed when an operator removes the node permanently
@@ -36,20 +63,30 @@ type membership struct {
 	outcome  error         // error of leaving permanently; read it after gone
 }
 
-func openMembership(c config.Config, store engine.Store, now func() time.Time, public string, tunnels int, log *slog.Logger) (*membership, error) {
-	m := &membership{log: log, joined: make(chan struct{}), resigned: make(chan struct{}), gone: make(chan struct{})}
-	member, err := cluster.New(cluster.Config{
+// openMembership needs a bucket only for NATS.
+func openMembership(c config.Config, store engine.Store, b *bucket.Bucket, now func() time.Time, public string, tunnels int, log *slog.Logger) (m *membership, err error) {
+	m = &membership{log: log, joined: make(chan struct{}), resigned: make(chan struct{}), gone: make(chan struct{})}
+	common := cluster.Config{
 		Store: store, Logger: log, Now: now, Machine: config.Clock,
 		Bind: c.ClusterAddr, Advertise: c.ClusterAdvertise, Join: c.Join, Key: c.ClusterKey,
 		Concern: c.WriteConcern, Version: version.Current().Version, Public: public, Tunnels: tunnels, Files: m.fileStatus,
-	})
+	}
+	if c.Stateless() {
+		m.stream, err = openStream(c, common, b)
+		m.peerSet = m.stream
+	} else {
+		m.gossip, err = cluster.New(common)
+		m.peerSet = m.gossip
+	}
 	if err != nil {
 		return nil, err
 	}
-	m.Cluster = member
 	m.resign = sync.OnceFunc(func() { close(m.resigned) })
 	return m, nil
 }
+
+// alone reports whether the node was told to join others, and finds none.
+func (m *membership) alone() bool { return m.gossip != nil && m.gossip.Alone() }
 
 func (m *membership) fileStatus() (missing int64, ready bool) {
 	if files := m.files.Load(); files != nil {
@@ -82,7 +119,7 @@ func (m *membership) leaveForGood(ctx context.Context, progress func(done, total
 		if err := m.Flush(ctx); err != nil {
 			return err
 		}
-		if !slices.ContainsFunc(m.Members(), func(o cluster.Member) bool { return o.State == cluster.StateAlive }) {
+		if m.gossip != nil && !slices.ContainsFunc(m.Members(), func(o cluster.Member) bool { return o.State == cluster.StateAlive }) {
 			return errNobodyElse
 		}
 		return nil
@@ -90,8 +127,10 @@ func (m *membership) leaveForGood(ctx context.Context, progress func(done, total
 	if err := flush(); err != nil {
 		return err
 	}
-	if err := m.files.Load().HandOver(ctx, progress, flush); err != nil {
-		return err
+	if files := m.files.Load(); files != nil {
+		if err := files.HandOver(ctx, progress, flush); err != nil {
+			return err
+		}
 	}
 	m.resign()
 	select {
@@ -124,7 +163,7 @@ func (m *membership) end() error {
 		m.log.Warn("no peer has all of this node's events yet: they stay on its disk until it starts again", "err", flushed)
 	}
 	var forgotten error
-	if m.hasResigned() {
+	if m.hasResigned() && m.gossip != nil {
 		forgotten = m.Forget(m.Node())
 	}
 	left := within(goodbyeTimeout, m.Leave)

@@ -16,6 +16,7 @@ import (
 	"github.com/klatch-chat/klatch/cli/version"
 	"github.com/klatch-chat/klatch/cluster"
 	"github.com/klatch-chat/klatch/cluster/filesync"
+	"github.com/klatch-chat/klatch/cluster/jetstream"
 	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/engine/api"
 	"github.com/klatch-chat/klatch/engine/realtime"
@@ -97,6 +98,7 @@ func sampleRegistry(t *testing.T) *prometheus.Registry {
 	r.MustRegister(
 		&collector[api.Stats]{func() api.Stats { return api.Stats{} }, responseMetrics},
 		&collector[filesync.Stats]{func() filesync.Stats { return filesync.Stats{} }, fileSyncMetrics},
+		&collector[jetstream.StreamStats]{func() jetstream.StreamStats { return jetstream.StreamStats{} }, streamMetrics},
 		&collector[files.Stats]{func() files.Stats { return files.Stats{} }, fileMetrics},
 		&collector[limitStats]{func() limitStats { return limitStats{} }, limitMetrics},
 		&collector[listen.Stats]{func() listen.Stats { return listen.Stats{} }, queueMetrics},

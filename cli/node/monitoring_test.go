@@ -1,6 +1,10 @@
 package node
 
 import (
+	"context"
+	"io"
+	"log/slog"
+	"net"
 	"net/http"
 	"regexp"
 	"slices"
@@ -112,7 +116,7 @@ func servedSeries(t *testing.T) *seriesSet {
 	if !strings.Contains(text, "\nklatch_posts_total 1\n") || !strings.Contains(text, "\nklatch_sign_ins_total{outcome=\"wrong\"} 1\n") {
 		t.Errorf("what has been done is not counted:\n%s", text)
 	}
-	return parseSeries(text + scrape(t, b))
+	return parseSeries(text + scrape(t, b) + scrape(t, statelessWithoutNATS(t)))
 }
 
 var (
@@ -143,4 +147,29 @@ func scrape(t *testing.T, n *node) (text string) {
 		t.Fatalf("metrics answer %d", status)
 	}
 	return text
+}
+
+// statelessWithoutNATS opens a node whose NATS server is down. It serves its metrics all the same.
+func statelessWithoutNATS(t *testing.T) *node {
+	t.Helper()
+	closed, err := net.Listen("tcp", "127.0.0.1:0")
+	succeed(t, err)
+	succeed(t, closed.Close())
+	c, err := load(values{
+		"addr": "127.0.0.1:0", "ops-addr": "127.0.0.1:0", "data": t.TempDir(), "memory": "8MiB",
+		"nats": closed.Addr().String(), "files-bucket": emptyBucket(t),
+	}, nil)
+	succeed(t, err)
+	ctx, stopWaiting := context.WithCancel(t.Context())
+	defer stopWaiting()
+	log := slog.New(slog.NewTextHandler(io.Discard, &slog.HandlerOptions{ReplaceAttr: func(_ []string, a slog.Attr) slog.Attr {
+		if strings.HasPrefix(a.Value.String(), "no connection to NATS") {
+			stopWaiting()
+		}
+		return a
+	}}))
+	n, err := openNode(ctx, c, nil, log)
+	succeed(t, err)
+	t.Cleanup(func() { succeed(t, n.shut()) })
+	return n
 }

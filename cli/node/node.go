@@ -15,6 +15,7 @@ import (
 
 	"github.com/klatch-chat/klatch/cli/node/listen"
 	"github.com/klatch-chat/klatch/cli/systemd"
+	"github.com/klatch-chat/klatch/storage/files/bucket"
 )
 
 // The time that a closing node gives to its clients, and then to running requests. Together
@@ -42,7 +43,8 @@ type node struct {
 	members     *membership                // nil: no cluster
 	forward     *forwarder                 // to other members; nil: no cluster
 	tunnels     *listen.Listener           // requests that other members forward; nil: no cluster
-	files       *syncedFiles               // also those of other members; nil: no cluster
+	files       *syncedFiles               // also those of other members; nil: no gossip cluster
+	bucket      *bucket.Bucket             // nil: none
 	joined      atomic.Pointer[membership] // members, for those who run before they are there
 	control     *controlHandler            // answers on the control socket
 	basePath    string
@@ -168,12 +170,17 @@ func (n *node) greeting(out io.Writer) string {
 	if n.ops != nil {
 		fmt.Fprintf(&b, "%s metrics and profiles\n", n.ops.URL())
 	}
-	if n.members != nil {
-		fmt.Fprintf(&b, "%s gossip and links of the cluster\n", n.members.Addr())
+	if m := n.members; m != nil && m.stream != nil {
+		fmt.Fprintf(&b, "%s requests that other nodes forward\n", m.Addr())
+		if !m.CaughtUp() {
+			b.WriteString("not caught up with the NATS stream yet: this node returns 503 until it has, and klatch cluster members says what it waits for. In a new installation, klatch admin invite add --admin then prints a link for the first administrator\n")
+		}
+	} else if m != nil {
+		fmt.Fprintf(&b, "%s gossip and links of the cluster\n", m.Addr())
 	}
-	if n.members != nil && n.members.Alone() && n.members.Refusal() != nil {
+	if n.members != nil && n.members.alone() && n.members.Refusal() != nil {
 		b.WriteString("no other member found: this node returns 503 until it has joined. In a new cluster, klatch admin invite add --admin then prints a link for the first administrator\n")
-	} else if n.members != nil && n.members.Alone() {
+	} else if n.members != nil && n.members.alone() {
 		b.WriteString("no other member found: this node serves alone. klatch admin invite add --admin prints a link for the first administrator, if the cluster has none\n")
 	}
 	f, _ := out.(*os.File)

@@ -12,6 +12,7 @@ import (
 	"github.com/klatch-chat/klatch/cli/node/listen"
 	"github.com/klatch-chat/klatch/cli/version"
 	"github.com/klatch-chat/klatch/cluster/filesync"
+	"github.com/klatch-chat/klatch/cluster/jetstream"
 	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/engine/api"
 	"github.com/klatch-chat/klatch/storage"
@@ -87,6 +88,9 @@ func (n *node) open(ctx context.Context, c config.Config) (err error) {
 		served = n.files
 		metrics.MustRegister(&collector[filesync.Stats]{n.files.sync.Stats, fileSyncMetrics})
 	}
+	if c.Stateless() {
+		metrics.MustRegister(&collector[jetstream.StreamStats]{n.members.stream.StreamStats, streamMetrics})
+	}
 	handler, err := n.newAPI(c, e, l, served, forward, newRequestMetrics(metrics), stats)
 	if err != nil {
 		return err
@@ -110,7 +114,9 @@ func (n *node) open(ctx context.Context, c config.Config) (err error) {
 		n.tunnels = listen.On(n.members.Listener())
 		peers := http.NewServeMux()
 		peers.Handle("/", fromPeers(handler))
-		peers.Handle(filesync.Path, n.files.sync.Handler())
+		if n.files != nil {
+			peers.Handle(filesync.Path, n.files.sync.Handler())
+		}
 		n.tunnels.Start(listen.NewServer(peers, nil, log))
 	}
 	if n.ops != nil {
@@ -118,7 +124,7 @@ func (n *node) open(ctx context.Context, c config.Config) (err error) {
 		server.WriteTimeout = 0 // a profile takes as long as its request says
 		n.ops.Start(server)
 	}
-	if err := n.begin(ctx, c, e); err != nil {
+	if err := n.begin(ctx, c, e, uploads); err != nil {
 		return err
 	}
 	n.awaitFileCount(ctx)
@@ -149,16 +155,18 @@ func (n *node) openEngine(c config.Config, store *storage.Store, uploads *files.
 	config.External, _ = verifiers.set(c)
 	config.Uploads, config.BeforePost = uploads, n.host.BeforePost
 	if c.Clustered() {
-		if n.members, err = openMembership(c, store, clock.now, n.publicAddress(), tunnelsFor(n.descriptors), n.log); err != nil {
+		if n.members, err = openMembership(c, store, n.bucket, clock.now, n.publicAddress(), tunnelsFor(n.descriptors), n.log); err != nil {
 			return nil, err
 		}
 		n.joined.Store(n.members)
-		config.Peers = n.members
+		config.Peers = n.members.peerSet
+		clock.ask(n.members.Confirms)
+	}
+	if c.Clustered() && !c.Stateless() {
 		n.files = syncFiles(c, store, uploads, n.members, n.log)
 		n.close = append(n.close, n.files.sync.Close)
 		n.control.open, n.control.receive = n.files.Open, n.files.restore
 		config.Attached, config.Uploads = n.files.sync.Attached, n.files.sync
-		clock.ask(n.members.Confirms)
 	}
 	if e, err = engine.Open(config); err != nil {
 		if n.members != nil {

@@ -1,0 +1,102 @@
+package node
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/nats-io/nats.go"
+
+	"github.com/klatch-chat/klatch/cli/config"
+	"github.com/klatch-chat/klatch/cluster"
+	"github.com/klatch-chat/klatch/cluster/jetstream"
+	"github.com/klatch-chat/klatch/storage"
+	"github.com/klatch-chat/klatch/storage/files/bucket"
+)
+
+// streamFolder returns the place in the bucket of all that belongs to the node's stream.
+func streamFolder(b *bucket.Bucket, c config.Config) *bucket.Folder {
+	return b.Folder("streams/" + c.NATS.Stream)
+}
+
+// openStream returns the peers of a stateless node.
+func openStream(c config.Config, common cluster.Config, b *bucket.Bucket) (*jetstream.Node, error) {
+	options, err := natsOptions(c.NATS)
+	if err != nil {
+		return nil, err
+	}
+	return jetstream.New(jetstream.Config{
+		Config: common, URLs: c.NATS.URLs, Options: options, Stream: c.NATS.Stream, MaxMessage: c.MaxMessage,
+		Objects: streamFolder(b, c), Verifier: func() jetstream.Verifier { return storage.NewInspection() },
+	})
+}
+
+// natsOptions reads the files once, to report mistakes. The library reads them again for each connection,
+// so renewed ones need no restart.
+func natsOptions(c config.NATS) (options []nats.Option, err error) {
+	for _, o := range []struct {
+		flag, file string
+		option     nats.Option
+	}{
+		{"--nats-creds", c.Creds, nats.UserCredentials(c.Creds)},
+		{"--nats-ca", c.CA, nats.RootCAs(c.CA)},
+		{"--nats-cert and --nats-key", c.Cert, nats.ClientCert(c.Cert, c.Key)},
+	} {
+		if o.file == "" {
+			continue
+		}
+		if err := o.option(new(nats.Options)); err != nil {
+			return nil, fmt.Errorf("%s: %w", o.flag, err)
+		}
+		options = append(options, o.option)
+	}
+	return options, nil
+}
+
+// streamUser is how all nodes of a stream announce themselves in the bucket. They count as one user,
+// because they have the same messages.
+func streamUser(c config.Config) string { return "stream-" + c.NATS.Stream }
+
+// streamSettled returns an error if this node may lack messages that name files of the bucket.
+func (n *node) streamSettled(ctx context.Context, b *bucket.Bucket, self string) error {
+	if err := b.Announce(ctx, self); err != nil {
+		return err
+	}
+	users, err := b.Nodes(ctx, time.Now().Add(-absence))
+	if err != nil {
+		return err
+	}
+	for _, user := range users {
+		if user != self {
+			return fmt.Errorf("%s may have messages that this stream lacks: it used the bucket within a week", user)
+		}
+	}
+	ctx, cancel := context.WithTimeout(ctx, bucketTimeout)
+	defer cancel()
+	if n.caughtUp() {
+		if _, current := n.joined.Load().stream.Latest(ctx); current {
+			return nil
+		}
+	}
+	return errors.New("this node may not have all messages of the stream")
+}
+
+var streamMetrics = []metric[jetstream.StreamStats]{
+	gauge("nats_writable", "1 while this node accepts writes: JetStream has a quorum, and nothing is missing.",
+		func(s jetstream.StreamStats) float64 { return boolean(s.Writable) }),
+	gauge("nats_missing", "1 while this node cannot continue in the stream, because it lacks events.",
+		func(s jetstream.StreamStats) float64 { return boolean(s.Missing) }),
+	gauge("nats_unshipped_events", "Events of this node that the stream has not confirmed.",
+		func(s jetstream.StreamStats) float64 { return float64(s.Unshipped) }),
+	gauge("nats_unread_messages", "Messages of the stream that this node has not applied.",
+		func(s jetstream.StreamStats) float64 { return float64(s.Unread) }),
+	gauge("nats_stream_bytes", "Size of the stream.",
+		func(s jetstream.StreamStats) float64 { return float64(s.Bytes) }),
+	counter("nats_snapshot_failures", "Failed attempts to write a snapshot or to trim the stream.",
+		func(s jetstream.StreamStats) float64 { return float64(s.Failures) }),
+	counter("nats_damage", "Times that this node found that the stream had lost messages.",
+		func(s jetstream.StreamStats) float64 { return float64(s.Damage) }),
+	counter("nats_fetched_events", "Events that this node took from other nodes, because the stream no longer had them.",
+		func(s jetstream.StreamStats) float64 { return float64(s.Fetched) }),
+}
