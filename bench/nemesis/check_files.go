@@ -13,7 +13,7 @@ func (c *checker) downloaded(o *Op) {
 }
 
 // attached checks that a node calls an acknowledged upload unknown only if the upload's node was
-// removed.
+// removed. On NATS it never may: a finished upload is in the bucket.
 func (c *checker) attached(o *Op) {
 	if o.upload == nil || o.Why != "invalid_field" {
 		return
@@ -23,7 +23,7 @@ func (c *checker) attached(o *Op) {
 		return (f.wipes() || f.Trouble == Replace) && (f.Victim == o.upload.Node || f.wipesAll()) &&
 			s.Start < o.End && o.upload.Start < s.Converged
 	})
-	if !removed {
+	if !removed || c.h.nats {
 		c.v.charge(rejected, "node %d refused upload %s at %s, which node %d had acknowledged at %s", o.Node, o.upload.Value, o.End, o.upload.Node, o.upload.End)
 	}
 }

@@ -86,6 +86,12 @@ func TestCheckOnNATS(t *testing.T) {
 		{"a post that ends after the outage", nil, func(s *story, _ *Op) { around(s, allNodes, s.a2); s.a2.End += 2 }},
 		{"a post that fails without quorum", nil, func(s *story, _ *Op) { around(s, allNodes, s.a2); s.a2.Outcome = Unknown }},
 
+		{"an upload is lost with its node", []string{"1 rejected"}, func(s *story, _ *Op) {
+			s.h.Faults[0].Converged = time.Hour
+			o := s.op(0, Op{Seq: 10, Kind: Post, Room: hall, Nonce: "a4", Why: "invalid_field", upload: &Op{}})
+			o.Outcome = Refused
+		}},
+
 		{"a lost sign-in", []string{"1 lost"}, func(s *story, in *Op) { s.a.Nodes[1].tokens[in] = http.StatusUnauthorized }},
 		{"a lost sign-out", []string{"2 lost"}, func(s *story, in *Op) { signOut(s, in, Done) }},
 		{"a sign-out without a response", nil, func(s *story, in *Op) { signOut(s, in, Unknown) }},

@@ -19,6 +19,9 @@ type Config struct {
 	Concern string // local, one or majority; one
 	Network string // netns, proxy or auto; auto
 	NATS    bool   // stateless nodes on three brokers and a bucket; Concern is then majority
+	// StreamLimit, on NATS, bounds the messages of the stream, so that nodes write snapshots and trim
+	// it all the time. With 0 the nodes create the stream.
+	StreamLimit int
 
 	// The faults go on for Time, and until there have been Faults of them.
 	Time    time.Duration // 20 s

@@ -9,11 +9,17 @@ import (
 	"os/exec"
 	"strings"
 
+	"github.com/nats-io/nats.go"
+	"github.com/nats-io/nats.go/jetstream"
+
 	"github.com/klatch-chat/klatch/internal/testenv/natstest"
 	"github.com/klatch-chat/klatch/internal/testenv/s3test"
 )
 
-const brokerCount = 3
+const (
+	brokerCount = 3
+	streamName  = "klatch"
+)
 
 // brokerNetwork is what brokers and a bucket need from a [Network].
 type brokerNetwork interface {
@@ -73,7 +79,43 @@ func openBrokers(ctx context.Context, c Config, network Network) (_ *brokers, er
 		b.args = append(b.args, []string{"--nats", strings.Join(urls, ","), "--files-bucket", fmt.Sprintf("http://%s/%s", l.Addr(), s3test.Bucket)})
 	}
 	b.Cluster, err = natstest.Open(ctx, natstest.Options{Dir: c.Dir, Servers: servers})
+	if err == nil && c.StreamLimit > 0 {
+		err = createStream(ctx, siteDialer{ctx, network, b.site(0)}, servers[0].Client, c.StreamLimit)
+	}
 	return b, err
+}
+
+// siteDialer connects a NATS client to a broker, past all rules.
+type siteDialer struct {
+	ctx     context.Context
+	network Network
+	site    int
+}
+
+func (d siteDialer) Dial(_, addr string) (net.Conn, error) {
+	return d.network.Dial(d.ctx, d.site, addr)
+}
+
+// createStream creates a stream with a limit, as docs/nats.md tells operators to.
+func createStream(ctx context.Context, dialer siteDialer, addr string, limit int) error {
+	conn, err := nats.Connect("nats://"+addr, nats.SetCustomDialer(dialer), nats.Timeout(reactionTimeout), nats.NoReconnect())
+	if err != nil {
+		return err
+	}
+	defer conn.Close()
+	js, err := jetstream.New(conn)
+	if err != nil {
+		return err
+	}
+	ctx, cancel := context.WithTimeout(ctx, reactionTimeout)
+	defer cancel()
+	return poll(ctx, pollEvery, func() error {
+		_, err := js.CreateStream(context.Background(), jetstream.StreamConfig{ // with the library's short timeout
+			Name: streamName, Subjects: []string{"klatch." + streamName + ".log.>"},
+			Replicas: brokerCount, MaxMsgs: int64(limit), Discard: jetstream.DiscardNew,
+		})
+		return err
+	})
 }
 
 // brokerOn places a broker on a site, with the ports that a node would have there.
@@ -102,7 +144,7 @@ func (b *brokers) leader(ctx context.Context) (leader int, err error) {
 	ctx, cancel := context.WithTimeout(ctx, convergePatience)
 	defer cancel()
 	err = poll(ctx, pollEvery, func() (err error) {
-		leader, err = b.Leader(ctx, "klatch")
+		leader, err = b.Leader(ctx, streamName)
 		return err
 	})
 	return leader, err

@@ -22,6 +22,7 @@ var (
 	network = flag.String("nemesis.network", Auto, "netns, proxy or auto")
 	concern = flag.String("nemesis.concern", "one", "write concern: local, one or majority; or all of them in turn")
 	onNATS  = flag.Bool("nemesis.nats", false, "stateless nodes on NATS instead of gossip")
+	limit   = flag.Int("nemesis.stream", -1, "on NATS, the most messages of the stream; 0: no limit; by default a run of each")
 	only    = flag.String("nemesis.only", "", "only the troubles whose name contains this; | separates alternatives")
 	users   = flag.Int("nemesis.users", 8, "how many users")
 	pause   = flag.Duration("nemesis.pause", 60*time.Millisecond, "of a user between two operations, on average")
@@ -33,7 +34,7 @@ var (
 // I1 to I8: real processes, real faults, and a checker that believes nothing
 // but what clients were told.
 func TestNemesis(t *testing.T) {
-	testenv.Long(t, "half a minute of faults in real time")
+	testenv.Long(t, "over a minute of faults in real time")
 	ctx, stop := signal.NotifyContext(t.Context(), os.Interrupt)
 	defer stop()
 	binary := klatch(t)
@@ -58,7 +59,7 @@ func TestNemesis(t *testing.T) {
 }
 
 // plan is the runs that the flags ask for; without any the short mode, which has
-// both networks.
+// both networks, and NATS.
 func plan() []Config {
 	c := Config{
 		Seed: *seed, Nodes: *nodes, Concern: *concern, Network: *network, Time: *span, Faults: *faults,
@@ -70,12 +71,22 @@ func plan() []Config {
 	switch {
 	case *span == 0 && *faults == 0 && *onNATS:
 		return []Config{shortOnNATS(c)}
+	case *onNATS && *limit >= 0:
+		c.StreamLimit = *limit
 	case *onNATS:
+		small, unlimited := c, c
+		small.StreamLimit, small.Time, small.Faults = 2000, c.Time*2/3, c.Faults-c.Faults/3
+		unlimited.Time, unlimited.Faults = c.Time/3, c.Faults/3
+		return []Config{small, unlimited}
 	case *span == 0 && *faults == 0:
+		brokers := c
 		c.Time, c.Longest = 16*time.Second, 4*time.Second
 		one, most := c, c
 		most.Concern, most.Network, most.Time = "majority", Proxy, 10*time.Second
-		return []Config{one, most}
+		if c.Only != "" || c.Nodes < 2 || *commit != "" { // these are meant for gossip
+			return []Config{one, most}
+		}
+		return []Config{one, most, shortOnNATS(brokers)}
 	case *concern == "all":
 		one, most, local := c, c, c
 		one.Concern, one.Time, one.Faults = "one", c.Time*45/100, c.Faults*50/100
@@ -89,10 +100,13 @@ func plan() []Config {
 	return []Config{c}
 }
 
-// shortOnNATS has each of three faults once.
+// shortOnNATS has each of three faults once. The stream is small, so that new nodes start from a snapshot.
 func shortOnNATS(c Config) Config {
 	c.NATS, c.Time, c.Faults, c.Longest = true, time.Millisecond, 3, 2*time.Second
 	c.Only = cmp.Or(c.Only, strings.Join([]string{string(destroyAll), string(destroyEarly), string(twoPaused)}, "|"))
+	if c.StreamLimit = *limit; *limit < 0 {
+		c.StreamLimit = 200
+	}
 	return c
 }
 

@@ -37,7 +37,10 @@ func Report(results []*Result) string {
 func (r *Result) write(b *strings.Builder) {
 	mode := "Write concern " + r.Config.Concern
 	if r.Config.NATS {
-		mode = "NATS with three brokers"
+		mode = "NATS"
+	}
+	if r.Config.StreamLimit > 0 {
+		mode += fmt.Sprintf(" with a stream of at most %d messages", r.Config.StreamLimit)
 	}
 	fmt.Fprintf(b, "## %s, %d nodes, %s\n\n", mode, r.Config.Nodes, r.Network)
 	fmt.Fprintf(b, "Seed %d; %s with %d faults; %d users.\n", r.Config.Seed, r.Length.Round(time.Second), len(r.History.Faults), r.Config.Users)

@@ -139,7 +139,7 @@ func (w *warden) probe(ctx context.Context, n *node, f Fault) {
 	}
 }
 
-// refusalTimeout is the five seconds that the manual promises, and as many for a busy machine.
+// refusalTimeout is the six seconds that a node may take, and some for a busy machine.
 const refusalTimeout = 10 * time.Second
 
 // lastWrites signs in and posts a file on every node, and returns what was acknowledged.
