@@ -92,7 +92,8 @@ func TestComposeFiles(t *testing.T) {
 }
 
 func TestComposeSingle(t *testing.T) {
-	box := enterSandbox(t, "docker-compose")
+	deployTool(t, "docker-compose")
+	box := enterSandbox(t)
 	if box == nil {
 		return
 	}
@@ -110,7 +111,8 @@ func TestComposeSingle(t *testing.T) {
 
 func TestComposeCluster(t *testing.T) {
 	haproxy := testenv.Tool(t, "haproxy")
-	box := enterSandbox(t, "docker-compose")
+	deployTool(t, "docker-compose")
+	box := enterSandbox(t)
 	if box == nil {
 		return
 	}

@@ -74,7 +74,8 @@ func (m *manifests) startSet(box *sandbox, pods ...pod) []pod {
 // TestStatefulSetRestarts follows a cluster through a slow first start, and through restarts
 // after which every pod has another address.
 func TestStatefulSetRestarts(t *testing.T) {
-	box := enterSandbox(t, "kubectl")
+	deployTool(t, "kubectl")
+	box := enterSandbox(t)
 	if box == nil {
 		return
 	}
@@ -108,7 +109,8 @@ func TestStatefulSetRestarts(t *testing.T) {
 
 // TestStatefulSetScaling follows the steps of docs/deploy.md for scaling and for a lost volume.
 func TestStatefulSetScaling(t *testing.T) {
-	box := enterSandbox(t, "kubectl")
+	deployTool(t, "kubectl")
+	box := enterSandbox(t)
 	if box == nil {
 		return
 	}

@@ -35,16 +35,13 @@ type sandbox struct {
 }
 
 // enterSandbox runs the calling test again in new network, mount and PID namespaces, which end
-// with it. It returns the sandbox there, and nil in the original process.
-func enterSandbox(t *testing.T, tools ...string) *sandbox {
+// with it, and with further variables. It returns the sandbox there, and nil in the original process.
+func enterSandbox(t *testing.T, env ...string) *sandbox {
 	t.Helper()
 	s := &sandbox{t: t, dir: os.Getenv(sandboxVariable), ip: testenv.Tool(t, "ip"), nsenter: testenv.Tool(t, "nsenter"), last: netip.MustParseAddr(gateway)}
 	if s.dir != "" && os.Getpid() == 1 {
 		s.open()
 		return s
-	}
-	for _, name := range tools {
-		deployTool(t, name)
 	}
 	if err := exec.Command("unshare", "--net", "--mount", "--pid", "--fork", "true").Run(); err != nil {
 		t.Skipf("needs root, to create namespaces: %v", err)
@@ -55,6 +52,7 @@ func enterSandbox(t *testing.T, tools ...string) *sandbox {
 	cmd := exec.Command("unshare", "--net", "--mount-proc", "--pid", "--kill-child", os.Args[0], "-test.v", "-test.timeout=10m", "-test.run=^"+t.Name()+"$")
 	cmd.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
 	cmd.Env = append(os.Environ(), sandboxVariable+"="+t.TempDir(), "TEST_KLATCH_BINARY="+testenv.Klatch(t))
+	cmd.Env = append(cmd.Env, env...)
 	if out, err := cmd.CombinedOutput(); err != nil || !strings.Contains(string(out), "--- PASS: "+t.Name()) {
 		t.Errorf("in the sandbox: %v\n%s", err, out)
 	}
