@@ -49,7 +49,7 @@ func setNATS(c *Config, text string) error {
 			word = "nats://" + word
 		}
 		u, err := url.Parse(word)
-		if err != nil || !slices.Contains([]string{"nats", "tls", "ws", "wss"}, u.Scheme) || u.Hostname() == "" {
+		if err != nil || !slices.Contains([]string{"nats", "tls", "ws", "wss"}, u.Scheme) || u.Hostname() == "" || strings.Contains(u.Path+u.RawQuery+u.Fragment, "@") {
 			return fmt.Errorf("address %d is not a URL such as nats://nats.example.org:4222 or tls://USER:PASSWORD@nats.example.org; percent-encode signs in a password", i+1)
 		}
 		c.NATS.URLs = append(c.NATS.URLs, word)

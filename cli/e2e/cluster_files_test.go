@@ -127,6 +127,16 @@ func contents(t *testing.T, n *groupNode) (names []string) {
 func TestClusterUpload(t *testing.T) {
 	t.Parallel()
 	g := newGroup(t, buildKlatch(t), 3)
+	uploadInParts(t, g, func() {
+		if got := contents(t, g.nodes[1]); len(got) != 2 { // the picture and its preview
+			t.Errorf("when the message is acknowledged, its node has %q", got)
+		}
+	})
+}
+
+// uploadInParts calls acknowledged when the second node has acknowledged the message.
+func uploadInParts(t *testing.T, g *group, acknowledged func()) {
+	t.Helper()
 	ada := rest(t, g.nodes[0].url(), "ada", "tea")
 	written, err := ada.Write(t.Context(), http.MethodPost, "/rooms/tea/messages", map[string]string{"body": "a picture follows"}, nil)
 	if err != nil {
@@ -176,9 +186,7 @@ func TestClusterUpload(t *testing.T) {
 	if err := elsewhere.Do(t.Context(), http.MethodPost, "/rooms/tea/messages", body, &m); err != nil {
 		t.Fatal(err)
 	}
-	if got := contents(t, g.nodes[1]); len(got) != 2 { // the picture and its preview
-		t.Errorf("when the message is acknowledged, its node has %q", got)
-	}
+	acknowledged()
 	if got, err := download(elsewhere, m.Attachments[0].URL); err != nil || !bytes.Equal(got, content) {
 		t.Errorf("the node of the message sends %d bytes, %v; want %d", len(got), err, len(content))
 	}

@@ -25,12 +25,16 @@ const (
 func TestSocketIOClients(t *testing.T) {
 	testenv.Tool(t, "npm")
 	binary, dir := buildKlatch(t), installClients(t)
-	for _, size := range []int{1, 3} {
-		t.Run(fmt.Sprintf("%d nodes", size), func(t *testing.T) {
-			g := newGroup(t, binary, size)
+	for name, start := range map[string]func(*testing.T) *group{
+		"1 node":          func(t *testing.T) *group { return newGroup(t, binary, 1) },
+		"3 nodes":         func(t *testing.T) *group { return newGroup(t, binary, 3) },
+		"3 nodes on NATS": func(t *testing.T) *group { return newNATSSite(t).group(3) },
+	} {
+		t.Run(name, func(t *testing.T) {
+			g := start(t)
 			o := newOrders(t, g)
 			out, err := o.serve(t, exec.CommandContext(t.Context(), "node", "--test", "--test-reporter=tap", "klatch.test.mjs"), dir,
-				"SERVER="+newRounds(t, g).url(), "CONTROL="+o.url(), "SECRET="+groupSecret, fmt.Sprint("NODES=", size))
+				"SERVER="+newRounds(t, g).url(), "CONTROL="+o.url(), "SECRET="+groupSecret, fmt.Sprint("NODES=", len(g.nodes)))
 			if err != nil || !bytes.Contains(out, []byte("\n# fail 0")) || bytes.Contains(out, []byte("\n# pass 0")) {
 				t.Fatalf("the suite did not pass: %v\n%s", err, out)
 			}

@@ -105,11 +105,12 @@ func Tail(log string) string {
 }
 
 // FreeAddrs returns n different addresses on 127.0.0.1 that were free a moment ago. Their ports
-// are below the ephemeral range, so no outgoing connection takes one while its server restarts.
+// are below the ephemeral range, so no outgoing connection takes one while its server restarts, and
+// below those of the nodes in cli/e2e.
 func FreeAddrs(n int) (addrs []string, err error) {
 	for range n + 100 {
 		var l net.Listener
-		if l, err = net.Listen("tcp", "127.0.0.1:"+strconv.Itoa(10000+rand.IntN(22000))); err != nil {
+		if l, err = net.Listen("tcp", "127.0.0.1:"+strconv.Itoa(10000+rand.IntN(10000))); err != nil {
 			continue
 		}
 		defer l.Close()

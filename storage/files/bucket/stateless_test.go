@@ -1,0 +1,66 @@
+package bucket
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/storage/files"
+)
+
+// TestStatelessSweep: nodes that each live for one sweep remove unused files together, and nothing else.
+func TestStatelessSweep(t *testing.T) {
+	b := open(t, emptyBucket(t))
+	state := b.Folder("streams/chat")
+	var named []engine.FileHash
+	var unsettled error
+	node := func(later time.Duration) *files.Store {
+		s, err := files.Open(t.TempDir(), files.Options{
+			Shared: b, State: state, Now: func() time.Time { return time.Now().Add(later) },
+			Settled: func(context.Context) error { return unsettled },
+			Named: func(fn func(engine.StoredFile) error) (err error) {
+				for _, h := range named {
+					err = errors.Join(err, fn(engine.StoredFile{Hash: h}))
+				}
+				return err
+			},
+		})
+		noError(t, err)
+		t.Cleanup(func() { noError(t, s.Close()) })
+		return s
+	}
+	upload := func(content string) engine.Attachment {
+		file, err := node(0).Save(engine.ID{1}, engine.NewUpload{Size: int64(len(content))}, strings.NewReader(content))
+		noError(t, err)
+		return file
+	}
+	posted, abandoned := upload("posted"), upload("never posted")
+	deleted, foreign := place(t, b, "from before the migration"), place(t, b, "of another installation")
+	expect := func(after time.Duration, want ...engine.FileHash) {
+		t.Helper()
+		noError(t, node(after).Sweep())
+		for _, h := range []engine.FileHash{posted.Hash, abandoned.Hash, deleted, foreign} {
+			if _, err := b.Stat(t.Context(), h); (err == nil) != slices.Contains(want, h) {
+				t.Fatalf("after %s, %x: %v", after, h[:4], err)
+			}
+		}
+	}
+	named = []engine.FileHash{posted.Hash, deleted}
+	expect(0, posted.Hash, abandoned.Hash, deleted, foreign)
+	named = named[:1]
+	expect(23*time.Hour, posted.Hash, abandoned.Hash, deleted, foreign)
+	if _, err := node(23*time.Hour).Uploaded(engine.ID{1}, abandoned.ID); err != nil {
+		t.Errorf("an upload within its day: %v", err)
+	}
+	unsettled = errors.New("behind the stream")
+	expect(26*time.Hour, posted.Hash, abandoned.Hash, deleted, foreign)
+	unsettled = nil
+	expect(26*time.Hour, posted.Hash, foreign)
+	if left, err := state.List(t.Context(), ""); err != nil || len(left) != 1 {
+		t.Errorf("left are %v, %v; want the marker of one owned file", left, err)
+	}
+}
