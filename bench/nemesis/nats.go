@@ -161,5 +161,13 @@ func (b *brokers) revive(ctx context.Context) error {
 			errs = append(errs, b.Start(ctx, i))
 		}
 	}
-	return errors.Join(append(errs, b.Wait(ctx))...)
+	// After a partition, TCP's backoff can keep the routes down for longer than Wait waits.
+	ctx, cancel := context.WithTimeout(ctx, transferTimeout)
+	defer cancel()
+	return errors.Join(append(errs, poll(ctx, pollEvery, func() error {
+		if err := b.Exited(); err != nil {
+			return final{err}
+		}
+		return b.Wait(ctx)
+	}))...)
 }

@@ -2,6 +2,7 @@ package nemesis
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"net/http"
@@ -11,6 +12,10 @@ import (
 	"syscall"
 	"time"
 )
+
+// lasting is the time from which the fault of one broker stays until all nodes accept writes again.
+// Shorter ones end during an election.
+const lasting = 5 * time.Second
 
 // strikeBroker carries out one of brokerTroubles.
 func (s *strikes) strikeBroker(ctx context.Context, f Fault) error {
@@ -34,7 +39,9 @@ func (s *strikes) strikeBroker(ctx context.Context, f Fault) error {
 		brokers, nodes := f.Trouble != brokerHidden, f.Trouble != brokerIsolate
 		s.setBroker(victim, Rule{Drop: true}, brokers, nodes)
 	}
-	hold(ctx, f.For)
+	if hold(ctx, f.For); f.For >= lasting {
+		s.warden.expect(ctx, f, func() error { return s.warden.allWrite(ctx) })
+	}
 	s.setBroker(victim, Rule{}, true, !slices.Contains(besideNodes, f.Trouble))
 	return errors.Join(err, b.revive(ctx))
 }
@@ -120,23 +127,42 @@ func (s *strikes) loseQuorum(f Fault) (err error) {
 // probe checks that a node without quorum refuses a post with 503, and then still serves reads.
 // Sessions may see the post.
 func (w *warden) probe(ctx context.Context, n *node, f Fault) {
-	var o *Op
-	w.on(n, func() { o = w.newPost(w.all[0]) })
-	r := postRequest(o)
-	r.token, r.timeout = w.token, reactionTimeout
-	a, err := n.call(ctx, r)
-	o.Node, o.Attempts, o.Level = n.index, 1, a.durability
-	o.Outcome, o.Why = classify(a, err)
-	w.rec.end(o)
+	o, a, err := w.postOnce(ctx, n)
 	if a.status != http.StatusServiceUnavailable || o.End-o.Start > refusalTimeout {
 		err = errors.Join(err, fmt.Errorf("a post returns %d after %s, not 503 within %s", a.status, o.End-o.Start, refusalTimeout))
 	}
-	r = roomRequest(http.MethodGet, o.Room, "/messages", nil)
+	r := roomRequest(http.MethodGet, o.Room, "/messages", nil)
 	r.token = w.token
 	_, read := n.must(ctx, r, nil)
 	if err = errors.Join(err, read, n.ready(ctx)); err != nil && ctx.Err() == nil {
 		w.unhealthy(f, fmt.Errorf("node %d: %w", n.index, err))
 	}
+}
+
+// postOnce posts to a room that all sessions are in. Unlike user.send, it lets other calls run meanwhile.
+func (w *warden) postOnce(ctx context.Context, n *node) (o *Op, a answer, err error) {
+	w.on(n, func() { o = w.newPost(w.all[0]) })
+	defer w.rec.end(o)
+	r := postRequest(o)
+	r.token, r.timeout = w.token, reactionTimeout
+	a, err = n.call(ctx, r)
+	o.Node, o.Attempts, o.Level = n.index, 1, a.durability
+	if o.Outcome, o.Why = classify(a, err); o.Outcome == Done {
+		var m struct{ ID string }
+		err = json.Unmarshal(a.body, &m)
+		o.Message = m.ID
+	}
+	return o, a, err
+}
+
+// allWrite returns an error unless every node acknowledges a post.
+func (w *warden) allWrite(ctx context.Context) error {
+	return w.fleet.each(func(n *node) error {
+		if o, a, _ := w.postOnce(ctx, n); o.Outcome != Done {
+			return fmt.Errorf("node %d accepts no post, although two brokers work: %s %s", n.index, o.Why, a.body)
+		}
+		return nil
+	})
 }
 
 // refusalTimeout is the six seconds that a node may take, and some for a busy machine.

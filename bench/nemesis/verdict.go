@@ -59,7 +59,7 @@ var crimes = []struct {
 	{rejected, "422 for an upload whose node is still a member, or for a repeat of an acknowledged post"},
 	{badSearch, "a complete search that misses a message, or finds a deleted one"},
 	{badBackup, "a backup that exits 0 and lacks a message or file, or that fails in a healthy cluster"},
-	{unhealthy, "a node that keeps its clients with a full disk, or does not serve or repair a file that a peer has; on NATS also one that does not refuse writes or serve reads without quorum, or is ready too early"},
+	{unhealthy, "a node that keeps its clients with a full disk, or does not serve or repair a file that a peer has; on NATS also one that does not refuse writes or serve reads without quorum, accepts none with one, or is ready too early"},
 	{leaked, "I12: a post for a private room that is in another room, or that a stranger reads"},
 	{noQuorum, "on NATS: a write that was acknowledged without a majority of the brokers, or not as majority"},
 }
