@@ -34,7 +34,7 @@ func (e *Engine) witnessOf(events []committed, entries []*entry) (witness proof)
 // beginBatchLocked makes checkpoints carry a witness, until the hub advances.
 func (h *hub) beginBatchLocked(witness proof) {
 	if h.batches++; witness != (proof{}) {
-		h.position.proof, h.checkpoints = witness, [maxWires][]byte{}
+		h.witness, h.position.proof, h.checkpoints = witness, witness, [maxWires][]byte{}
 	}
 }
 
@@ -48,6 +48,14 @@ func (h *hub) witnessLocked(sessions []*Session) {
 				h.checkpointLocked(s)
 			}
 		}
+	}
+}
+
+// witnessCatchUpLocked does the same for a session that is about to be sent what it has missed.
+func (h *hub) witnessCatchUpLocked(s *Session, from Position, resumed bool) {
+	if _, stamped := s.wire.(StampedWire); !stamped && h.witness != (proof{}) && !from.Covers(h.position) {
+		from.proof = h.witness
+		s.conn.Send(s.wire.Encode(&Checkpoint{Type: "checkpoint", Cursor: from.Cursor(), CatchingUp: resumed}))
 	}
 }
 

@@ -43,6 +43,7 @@ type hub struct {
 	attaches uint64     // how many sessions have become live
 	audience []*Session // reused by markerAudienceLocked
 	wires    []Wire
+	witness  proof  // of the last batch that had one
 	batches  uint64 // that were published
 	mark     uint64 // marks sessions already reached by one fan-out
 

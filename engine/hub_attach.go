@@ -32,6 +32,7 @@ func (h *hub) attach(s *Session, from Position, checkpoint bool) (behind Positio
 	if h.closed {
 		return Position{}, false, ErrUnavailable
 	}
+	h.witnessCatchUpLocked(s, from, checkpoint)
 	if !from.Covers(h.base) {
 		return h.position, false, nil
 	}
