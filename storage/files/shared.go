@@ -2,6 +2,7 @@ package files
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"crypto/sha256"
 	"errors"
@@ -51,7 +52,7 @@ func (s *Store) moveAll(to *shared) {
 		if moved > 0 {
 			s.options.Logger.Info("moved files from this node's disk to the bucket", "files", moved, "left", left)
 		}
-		if !errors.Is(err, ErrUnreachable) && s.ctx.Err() == nil {
+		if (err == nil || errors.Is(err, errDamaged)) && s.ctx.Err() == nil {
 			done()
 		}
 		if left == 0 && err == nil || s.ctx.Err() != nil {
@@ -66,7 +67,10 @@ func (s *Store) moveAll(to *shared) {
 	}
 }
 
-// move moves all that can be moved. The error is that of the last file that could not.
+var errDamaged = errors.New("damaged")
+
+// move moves all that can be moved. The error is that of a file that could not. It matches errDamaged only
+// if all of them are damaged.
 func (s *shared) move(ctx context.Context, record func(engine.FileHash) error) (moved, left int, failed error) {
 	err := s.own.Walk(ctx, func(h engine.FileHash, own Info) error {
 		have, err := s.Backend.Stat(ctx, h)
@@ -83,14 +87,15 @@ func (s *shared) move(ctx context.Context, record func(engine.FileHash) error) (
 			return err
 		}
 		if err != nil {
-			left++
-			failed = err
+			if left++; failed == nil || errors.Is(failed, errDamaged) {
+				failed = err
+			}
 			return nil
 		}
 		moved++
 		return nil
 	})
-	return moved, left, errors.Join(failed, err)
+	return moved, left, cmp.Or(err, failed)
 }
 
 // undamaged returns an error if a content is not the one that its hash names.
@@ -105,7 +110,7 @@ func undamaged(ctx context.Context, b Backend, h engine.FileHash) error {
 		return err
 	}
 	if !bytes.Equal(sum.Sum(nil), h[:]) {
-		return fmt.Errorf("%s is damaged", b.Where(h))
+		return fmt.Errorf("%s is %w", b.Where(h), errDamaged)
 	}
 	return nil
 }
