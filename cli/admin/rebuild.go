@@ -12,6 +12,7 @@ import (
 	"github.com/klatch-chat/klatch/cli/control"
 	"github.com/klatch-chat/klatch/cli/terminal"
 	"github.com/klatch-chat/klatch/cluster"
+	"github.com/klatch-chat/klatch/cluster/jetstream"
 	"github.com/klatch-chat/klatch/storage"
 	"github.com/klatch-chat/klatch/storage/files"
 )
@@ -73,7 +74,12 @@ func rebuildStore(ctx context.Context, c *cli.Context, lose bool) (storage.Rebui
 	progress := newProgress(c.App.ErrWriter)
 	defer progress.End()
 	return storage.Rebuild(ctx, c.String("data"), toolOptions(),
-		storage.RebuildOptions{Lose: lose, Dry: c.Bool("dry-run"), Alone: cluster.Alone, Progress: progress.phases("rebuild")})
+		storage.RebuildOptions{Lose: lose, Dry: c.Bool("dry-run"), Alone: alone, Progress: progress.phases("rebuild")})
+}
+
+// alone reports whether no other node has the events of a stopped one.
+func alone(local func(name string) ([]byte, error)) bool {
+	return cluster.Alone(local) && !jetstream.Used(local)
 }
 
 // sureToLose asks whether to rebuild without the lost events. Without a terminal it returns

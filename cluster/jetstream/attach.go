@@ -2,7 +2,6 @@ package jetstream
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"time"
@@ -118,7 +117,10 @@ func (n *Node) admit(ctx context.Context, stream natsjs.Stream, s logState, base
 	for _, m := range s.snapshots {
 		history = history.Merge(m.Position)
 	}
-	if !n.empty && n.store.Position().Within(history).Equal(engine.Position{}) {
+	// Before the first snapshot of a new installation, its nodes have only each other's keys.
+	have := n.store.Position()
+	onlyKeys := n.empty || history.IsZero() && have.Behind(engine.Position{}) == uint64(countOrigins(have))
+	if !onlyKeys && have.Within(history).Equal(engine.Position{}) {
 		return settingErrorf("the data directory and the stream %s belong to different installations. To join the stream's, use an empty directory. To move this one to NATS, choose an unused --nats-stream, and start this node before any other", n.cfg.Stream)
 	}
 	n.update(func() { n.admitted = true })
@@ -160,35 +162,5 @@ func (n *Node) lost(s logState) error {
 			last = at
 		}
 	}
-	return missingError{cause: fmt.Errorf("the stream %s was deleted or rolled back, and writes after %s may be lost", n.cfg.Stream, last.UTC().Format(time.RFC3339))}
-}
-
-// saveTicks is how often a node notes its place in the stream. After a crash it reads the rest again.
-const saveTicks = 10
-
-func (n *Node) checkpointName() string { return "jetstream/" + n.cfg.Stream }
-
-func (n *Node) loadCheckpoint() error {
-	b, err := n.store.Local(n.checkpointName())
-	if errors.Is(err, engine.ErrNotFound) {
-		return nil
-	}
-	var c checkpoint
-	if err == nil {
-		err = json.Unmarshal(b, &c)
-	}
-	n.read, n.stored, n.savedAt = c.Mark, c.Position, c.Mark
-	return err
-}
-
-// saveCheckpoint saves nothing while the stream is damaged, so that the next start finds the damage again.
-func (n *Node) saveCheckpoint() {
-	s := n.state()
-	if !s.current || s.damage != s.reported || s.read == s.savedAt {
-		return
-	}
-	b, err := json.Marshal(checkpoint{s.read, s.stored})
-	if err == nil && n.store.SetLocal(n.checkpointName(), b) == nil { // the store reports a full disk
-		n.update(func() { n.savedAt = s.read })
-	}
+	return missingError{cause: fmt.Errorf("the stream %s was deleted or rolled back, and this node knows no writes after %s", n.cfg.Stream, last.UTC().Format(time.RFC3339)), replaced: true}
 }

@@ -34,7 +34,7 @@ func (n *Node) answerLocked() {
 	for !q.answering && len(q.writes) > 0 {
 		w, level, err := q.writes[0], engine.DurableMajority, error(nil)
 		switch waited := time.Since(w.since); {
-		case n.intact() && w.seq <= n.stored.Seq(n.writer):
+		case n.intact() && n.lossCovered() && w.seq <= n.stored.Seq(n.writer):
 			q.waits++
 			q.waited += waited
 		case n.closed || waited >= writeTimeout:
@@ -54,6 +54,20 @@ func (n *Node) answerLocked() {
 
 // intact reports whether the stream and the snapshots hold all stored events, as far as this node knows.
 func (s *logState) intact() bool { return s.base == mark{} && s.damage == s.reported }
+
+// lastLost returns the last message that the stream no longer has, because it was trimmed or deleted.
+func (s *logState) lastLost() uint64 {
+	if s.info == nil {
+		return 0
+	}
+	return max(s.deleted, max(s.info.State.FirstSeq, 1)-1)
+}
+
+// lossCovered reports whether a known snapshot has the messages that the stream no longer has. If not, the
+// keeper lists the snapshots: only that tells a trim from a purge.
+func (s *logState) lossCovered() bool {
+	return s.lastLost() == 0 || len(s.snapshots) > 0 && s.lastLost() <= s.snapshots[0].Mark.Seq
+}
 
 // noteDamage stops acknowledgements until a snapshot has replaced what the stream has lost.
 func (n *Node) noteDamage(reason error) {

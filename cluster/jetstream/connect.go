@@ -100,16 +100,16 @@ func (n *Node) firstInAMinute(topic string) bool {
 func (n *Node) probe(ctx context.Context) {
 	failures, ticks := 0, 0
 	every(ctx, nil, func() {
-		if ticks++; ticks%saveTicks == 0 {
-			n.saveCheckpoint()
+		if ticks++; ticks%saveTicks == 0 || n.state().savedAt == (mark{}) {
+			n.savePlace()
 		}
 		n.update(func() {}) // writes time out
 		n.checkHealth()
 		err := n.refreshInfo(ctx)
-		switch {
+		switch s := n.state(); {
 		case errors.Is(err, natsjs.ErrStreamNotFound):
 			n.wakeFollower.send()
-		case err == nil && n.state().unpublished == nil, n.state().full:
+		case s.full, err == nil && s.unpublished == nil && !errors.Is(s.detached, errNoResponse):
 			failures = 0
 		default:
 			if failures++; failures >= failuresToMove && n.conn.IsConnected() && len(n.conn.Servers()) > 1 {
@@ -123,12 +123,12 @@ func (n *Node) probe(ctx context.Context) {
 func (n *Node) refreshInfo(ctx context.Context) error {
 	before := n.state()
 	if before.stream == nil {
-		if errors.Is(before.detached, context.DeadlineExceeded) {
-			return before.detached
-		}
 		return nil
 	}
 	info, err := before.stream.Info(ctx)
+	if err == nil && info.Config.Replicas > 1 && info.Cluster != nil && info.Cluster.Leader == "" {
+		err = natsjs.ErrNoStreamResponse // a replica has answered in place of a leader
+	}
 	if err != nil {
 		n.update(func() { n.unreachable = explainRequest(err) })
 		return err
@@ -146,7 +146,12 @@ func (n *Node) noteInfo(info *natsjs.StreamInfo) {
 		n.clocks.Note(0, info.TimeStamp.UnixMicro(), 0)
 	}
 	n.update(func() {
-		n.info, n.unreachable, n.end = info, nil, max(n.end, info.State.LastSeq)
+		if n.unreachable != nil && n.detached != nil {
+			n.wakeFollower.send()
+		}
+		if n.info, n.unreachable, n.end = info, nil, max(n.end, info.State.LastSeq); !n.lossCovered() {
+			n.wakeKeeper.send()
+		}
 		n.ahead = n.judgeClockLocked(now, info.TimeStamp)
 	})
 }

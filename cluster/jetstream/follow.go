@@ -20,6 +20,9 @@ const (
 	queueMessages = 4096
 	// consumerLife is how long the server keeps a consumer that nobody reads.
 	consumerLife = 10 * time.Second
+
+	quickRetries = 40
+	slowRetry    = 10 * time.Second
 )
 
 // errAgain makes the follower attach again at once.
@@ -27,17 +30,22 @@ var errAgain = errors.New("attach again")
 
 // missingError says that the follower cannot continue with the next message.
 type missingError struct {
-	cause  error
-	damage bool // the stream should have had it
+	cause    error
+	damage   bool // only reading shows it, so the keeper does not know
+	replaced bool // the whole stream is another one
 }
 
 func (e missingError) Error() string {
-	return e.cause.Error() + ". Start a node that has these events, or accept their loss with klatch cluster recover"
+	remedy := "Start a node whose directory has these events, and one with an empty directory. If that does not help,"
+	if e.replaced {
+		remedy = "Restore the stream, or"
+	}
+	return fmt.Sprintf("%v. %s run klatch cluster recover on the node with the most recent data", e.cause, remedy)
 }
 
 // follow applies the stream's events to the store.
 func (n *Node) follow(ctx context.Context) {
-	for ctx.Err() == nil {
+	for failures := 0; ctx.Err() == nil; {
 		select {
 		case <-n.wakeFollower: // the checks that it asks for follow
 		default:
@@ -56,11 +64,28 @@ func (n *Node) follow(ctx context.Context) {
 		case errors.As(err, &missing):
 			n.repair(ctx, missing)
 		default:
-			if s := n.state(); s.offline == nil && (s.followed || !errors.As(err, new(settingError))) && n.firstInAMinute("follow") {
+			s := n.state()
+			if failures++; s.detached == nil {
+				failures = 0
+			}
+			if s.offline == nil && (s.followed || !errors.As(err, new(settingError))) && n.firstInAMinute("follow") {
 				n.log.Warn("cannot read the stream: retrying", "err", err)
 			}
 			n.update(func() { n.detached = err })
-			pause(ctx, retryDelay)
+			n.backOff(ctx, failures)
+		}
+	}
+}
+
+// backOff waits before the follower's next attempt, which adds a barrier to the stream. It retries quickly
+// for as long as an election takes.
+func (n *Node) backOff(ctx context.Context, failures int) {
+	pause(ctx, retryDelay)
+	if failures >= quickRetries {
+		select {
+		case <-ctx.Done():
+		case <-n.wakeFollower:
+		case <-time.After(slowRetry):
 		}
 	}
 }
@@ -160,6 +185,10 @@ func (r *reader) consume(ctx context.Context) (natsjs.ConsumeContext, error) {
 
 func (d delivery) weight() int64 { return min(int64(len(d.data)), queueBytes) }
 
+func (d delivery) malformed(err error) error {
+	return missingError{cause: fmt.Errorf("message %d of the stream cannot be read: %w", d.Seq, err), damage: true}
+}
+
 // take returns the first message and those that wait behind it.
 func (r *reader) take(first delivery) []delivery {
 	all, weight := []delivery{first}, first.weight()
@@ -217,8 +246,7 @@ func (r *reader) apply(ctx context.Context, messages []delivery) (stopped error)
 // check adds a message to p. With skip it leaves out what does not fit, instead of returning an error.
 func (r *reader) check(p *progress, d delivery, skip bool) error {
 	if d.Seq != p.read.Seq+1 && !skip {
-		trimmed := d.Seq <= r.state().info.State.FirstSeq || d.count == 1 && p.read == mark{}
-		return missingError{fmt.Errorf("the stream lacks its messages %d to %d", p.read.Seq+1, d.Seq-1), !trimmed}
+		return missingError{cause: fmt.Errorf("the stream lacks its messages %d to %d", p.read.Seq+1, d.Seq-1)}
 	}
 	var err error
 	switch {
@@ -242,7 +270,7 @@ func (r *reader) checkEvents(p *progress, d delivery, skip bool) error {
 		case e.Seq > have+1 && skip:
 			continue
 		case e.Seq > have+1:
-			return missingError{fmt.Errorf("the stream lacks the events %d to %d of %s, before its message %d", have+1, e.Seq-1, e.Origin, d.Seq), true}
+			return missingError{cause: fmt.Errorf("the stream lacks the events %d to %d of %s, before its message %d", have+1, e.Seq-1, e.Origin, d.Seq), damage: true}
 		case e.Seq == have+1:
 			if err = r.store.DecodePayload(e); err == nil {
 				p.events, p.have = append(p.events, e), p.have.With(e.Origin, e.Seq)
@@ -256,7 +284,7 @@ func (r *reader) checkEvents(p *progress, d delivery, skip bool) error {
 		}
 	}
 	if err != nil {
-		return missingError{fmt.Errorf("message %d of the stream cannot be read: %w", d.Seq, err), true}
+		return d.malformed(err)
 	}
 	return nil
 }
@@ -265,7 +293,7 @@ func (p *progress) checkBase(d delivery) error {
 	position, err := engine.ParsePosition(string(d.data))
 	switch {
 	case err != nil:
-		return missingError{fmt.Errorf("message %d of the stream cannot be read: %w", d.Seq, err), true}
+		return d.malformed(err)
 	case !p.have.Covers(position):
 		return missingError{cause: fmt.Errorf("this node lacks %d events from before message %d of the stream, and finds no snapshot with them yet", position.Behind(p.have), d.Seq)}
 	}

@@ -1,6 +1,7 @@
 package jetstream
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -24,11 +25,17 @@ const (
 	keeperRest = time.Minute
 )
 
-// keep repairs the stream, writes snapshots, and trims the stream.
+// keeper repairs the stream, writes snapshots, and trims the stream.
+type keeper struct {
+	*Node
+	deletions int       // of the stream, when they were last listed
+	trimmedAt time.Time // the last attempt
+}
+
 func (n *Node) keep(ctx context.Context) {
-	var deleted deletions
+	k := &keeper{Node: n}
 	every(ctx, n.wakeKeeper, func() {
-		err := n.keepOnce(ctx, &deleted)
+		err := k.work(ctx)
 		if err == nil || ctx.Err() != nil {
 			return
 		}
@@ -40,109 +47,126 @@ func (n *Node) keep(ctx context.Context) {
 	})
 }
 
-func (n *Node) keepOnce(ctx context.Context, deleted *deletions) error {
-	s := n.state()
-	if !s.current || s.offline != nil || s.ahead != nil {
+func (k *keeper) work(ctx context.Context) error {
+	s := k.state()
+	if !s.current || cmp.Or(s.offline, s.unreachable, s.ahead) != nil {
 		return nil
 	}
-	if s.damage != s.reported {
-		if err := n.publishBase(ctx, s); !isFull(err) {
+	if s.damage != s.reported && s.detached == nil {
+		if err := k.publishBase(ctx, s); !isFull(err) {
 			return err
 		}
 	}
-	lost, err := deleted.last(ctx, s)
-	if err != nil {
+	if err := k.listDeletions(ctx, s); err != nil {
 		return err
 	}
-	mine := n.leads() || s.unreadable != ""
-	if s.base == (mark{}) && !(mine && n.snapshotDue(s, lost)) {
+	s = k.state()
+	mine := k.leads() || s.unreadable != ""
+	if s.base == (mark{}) && s.lossCovered() && !(mine && (k.snapshotDue(s) || k.trimDue(s))) {
 		return nil
 	}
-	// Another node may have written one.
-	if _, err := n.listSnapshots(ctx); err != nil {
+	// Another node may have written one. The listing is newer than the stream's state in s.
+	snapshots, err := k.listSnapshots(ctx)
+	if err != nil || !mine {
 		return err
 	}
-	if s = n.state(); !mine || !s.current || !n.snapshotDue(s, lost) {
-		return nil
+	now := k.state()
+	s.snapshots, s.base, s.read = snapshots, now.base, now.read
+	switch {
+	case !now.current || s.read.Seq < s.base.Seq: // the follower is about to pass it
+	case s.intact() && !s.lossCovered() && !s.full:
+		k.noteDamage(fmt.Errorf("its message %d was removed before a snapshot had it", s.lastLost()))
+	case k.snapshotDue(s):
+		return k.snapshot(ctx, s)
+	case k.trimDue(s):
+		return k.trim(ctx, "")
 	}
-	if s.intact() && len(s.snapshots) > 0 && lost > s.snapshots[0].Mark.Seq {
-		n.noteDamage(fmt.Errorf("its message %d was deleted before a snapshot had it", lost))
-		return nil
-	}
-	if s.read.Seq < s.base.Seq {
-		return nil // the follower is about to pass it
-	}
-	start := time.Now()
-	m, err := n.writeSnapshot(ctx, s.read, !s.intact() || s.full)
-	if err != nil {
-		return errors.Join(err, n.removeSnapshot(ctx, m.ID))
-	}
-	n.log.Info("snapshot written", "snapshot", m.ID, "events", m.Position.Behind(engine.Position{}), "took", time.Since(start).Round(time.Millisecond))
-	n.update(func() { n.unreadable = "" })
-	n.wakeKeeper.send()
-	return n.trim(ctx, m.ID)
-}
-
-// publishBase tells all nodes that the stream may lack events which this node has.
-func (n *Node) publishBase(ctx context.Context, s logState) error {
-	seq, err := n.publish(ctx, subjectBase, []byte(n.store.Position().Within(s.stored).String()))
-	if err != nil {
-		return explainRequest(err)
-	}
-	reading, cancel := context.WithTimeout(ctx, writeTimeout)
-	defer cancel()
-	// Once the follower has read it, the base stops acknowledgements. Its place alone proves nothing: that
-	// may still be in the stream that was replaced.
-	if n.wait(reading, func() bool { return n.baseRead != s.baseRead && n.baseRead.Seq >= seq }) == nil {
-		n.update(func() { n.reported = s.damage })
-	}
-	n.wakeKeeper.send()
 	return nil
 }
 
-// deletions finds the last message that the stream no longer has.
-type deletions struct {
-	count int
-	seq   uint64
-}
-
-func (d *deletions) last(ctx context.Context, s logState) (uint64, error) {
-	if state := s.info.State; state.NumDeleted != d.count {
-		info, err := s.stream.Info(ctx, natsjs.WithDeletedDetails(true))
-		if err != nil {
-			return 0, explainRequest(err)
-		}
-		d.count, d.seq = state.NumDeleted, slices.Max(append(info.State.Deleted, 0))
+func (k *keeper) snapshot(ctx context.Context, s logState) error {
+	start := time.Now()
+	m, err := k.writeSnapshot(ctx, s.read, !s.intact() || s.full)
+	if err != nil {
+		return errors.Join(err, k.removeSnapshot(ctx, m.ID))
 	}
-	return max(d.seq, max(s.info.State.FirstSeq, 1)-1), nil
+	k.log.Info("snapshot written", "snapshot", m.ID, "events", m.Position.Behind(engine.Position{}), "took", time.Since(start).Round(time.Millisecond))
+	k.update(func() { k.unreadable = "" })
+	k.wakeKeeper.send()
+	return k.trim(ctx, m.ID)
 }
 
-// snapshotDue reports whether a snapshot is due. lost is the last message that the stream no longer has.
-func (n *Node) snapshotDue(s logState, lost uint64) bool {
-	if len(s.snapshots) == 0 || s.base != (mark{}) || s.unreadable != "" || len(s.snapshots) == 1 && lost > 0 {
+// publishBase tells all nodes that the stream may lack events which this node has.
+func (k *keeper) publishBase(ctx context.Context, s logState) error {
+	seq, err := k.publish(ctx, subjectBase, []byte(k.store.Position().Within(s.stored).String()))
+	if err != nil {
+		return explainRequest(err)
+	}
+	// Once the follower has read it, the base stops acknowledgements. Its place alone proves nothing: that
+	// may still be in the stream that was replaced.
+	read := false
+	_ = k.wait(ctx, func() bool {
+		read = k.baseRead != s.baseRead && k.baseRead.Seq >= seq
+		return read || k.damage != s.damage || cmp.Or(k.missing, k.detached) != nil
+	})
+	if read {
+		k.update(func() { k.reported = s.damage })
+	}
+	k.wakeKeeper.send()
+	return nil
+}
+
+// listDeletions finds the last message that was deleted from the middle of the stream.
+func (k *keeper) listDeletions(ctx context.Context, s logState) error {
+	if s.info.State.NumDeleted == k.deletions {
+		return nil
+	}
+	info, err := s.stream.Info(ctx, natsjs.WithDeletedDetails(true))
+	if err != nil {
+		return explainRequest(err)
+	}
+	k.deletions = s.info.State.NumDeleted
+	k.update(func() { k.deleted = slices.Max(append(info.State.Deleted, 0)) })
+	return nil
+}
+
+// tight reports whether the stream is more than half full.
+func (s *logState) tight() bool {
+	c, state := s.info.Config, s.info.State
+	return s.full || c.MaxBytes > 0 && state.Bytes > uint64(c.MaxBytes)/2 || c.MaxMsgs > 0 && state.Msgs > uint64(c.MaxMsgs)/2
+}
+
+func (k *keeper) snapshotDue(s logState) bool {
+	if len(s.snapshots) == 0 || s.base != (mark{}) || s.unreadable != "" || len(s.snapshots) == 1 && s.lastLost() > 0 {
 		return true
 	}
-	newest, older, have := s.snapshots[0], s.snapshots[min(1, len(s.snapshots)-1)], n.store.Position()
-	limit := max(n.cfg.snapshotAfter, have.Behind(engine.Position{})/snapshotShare)
-	c, state := s.info.Config, s.info.State
-	tight := s.full || c.MaxBytes > 0 && state.Bytes > uint64(c.MaxBytes)/2 || c.MaxMsgs > 0 && state.Msgs > uint64(c.MaxMsgs)/2
+	newest, older, have := s.snapshots[0], s.snapshots[min(1, len(s.snapshots)-1)], k.store.Position()
+	limit := max(k.cfg.snapshotAfter, have.Behind(engine.Position{})/snapshotShare)
 	return have.Behind(newest.Position) >= limit || s.read.Seq >= newest.Mark.Seq+limit ||
-		s.read.Seq > older.Mark.Seq && (tight || lost > older.Mark.Seq || n.cfg.Now().Sub(newest.Created) > snapshotAge)
+		s.read.Seq > older.Mark.Seq && (s.tight() || s.lastLost() > older.Mark.Seq || k.cfg.Now().Sub(newest.Created) > snapshotAge)
+}
+
+// trimDue reports whether to repeat a trim that has failed, on this node or another.
+func (k *keeper) trimDue(s logState) bool {
+	return len(s.snapshots) > 1 && s.info.State.FirstSeq < s.snapshots[1].Mark.Seq && (s.full || time.Since(k.trimmedAt) > keeperRest)
 }
 
 // trim keeps the two newest snapshots that are readable, and the stream from the older one on. It removes
 // everything else. verified names a snapshot that has just been read.
-func (n *Node) trim(ctx context.Context, verified string) error {
-	all, err := n.listSnapshots(ctx)
+func (k *keeper) trim(ctx context.Context, verified string) error {
+	k.trimmedAt = time.Now()
+	all, err := k.listSnapshots(ctx)
 	if err != nil {
 		return err
 	}
-	stream := n.state().stream
+	stream := k.state().stream
 	var kept []manifest
 	var obsolete []string
 	for _, m := range all {
 		if len(kept) < 2 && m.ID != verified {
-			err = n.readSnapshot(ctx, m, func([]byte) error { return nil })
+			if _, err = k.readManifest(ctx, m.ID); err == nil {
+				err = k.readSnapshot(ctx, m, func([]byte) error { return nil })
+			}
 		}
 		switch {
 		case len(kept) == 2, errors.Is(err, errUnreadable):
@@ -155,23 +179,28 @@ func (n *Node) trim(ctx context.Context, verified string) error {
 	}
 	if len(kept) == 2 {
 		for _, m := range kept {
-			if same, err := has(ctx, stream, m.Mark); !same {
-				return err // one is from before the stream was replaced
+			same, err := has(ctx, stream, m.Mark)
+			if err != nil {
+				return explainRequest(err)
+			}
+			if !same { // it is from before the stream was replaced
+				k.update(func() { k.unreadable = m.ID })
+				return nil
 			}
 		}
 		// The snapshot's own message stays: it proves that the stream is the same.
 		if err := stream.Purge(ctx, natsjs.WithPurgeSequence(max(2, min(kept[0].Mark.Seq, kept[1].Mark.Seq)))); err != nil {
 			return explainRequest(err)
 		}
-		n.update(func() { n.full = false })
-		if err := n.refreshInfo(ctx); err != nil {
+		k.update(func() { k.full = false })
+		if err := k.refreshInfo(ctx); err != nil {
 			return explainRequest(err)
 		}
 	}
 	for _, id := range obsolete {
-		err = errors.Join(err, n.removeSnapshot(ctx, id))
+		err = errors.Join(err, k.removeSnapshot(ctx, id))
 	}
-	return errors.Join(err, n.removeAbandoned(ctx))
+	return errors.Join(err, k.removeAbandoned(ctx))
 }
 
 func (n *Node) removeSnapshot(ctx context.Context, id string) error {

@@ -95,11 +95,12 @@ type logState struct {
 
 	base     mark   // the last one that no known snapshot follows; zero: none
 	baseRead mark   // the last one that the follower has read
+	deleted  uint64 // the last message that was deleted from the middle of the stream
 	damage   uint64 // counts the signs that the stream has lost messages
 	reported uint64 // damage, when this node last published a base
 
 	snapshots    []manifest // the newest first
-	unreadable   string     // ID of a snapshot that could not be installed, until there is a new one
+	unreadable   string     // ID of a snapshot that is of no use, until there is a new one
 	failures     uint64     // of this node to write a snapshot
 	failedAt     time.Time  // of the last one
 	missingSince time.Time
@@ -150,7 +151,7 @@ func New(cfg Config) (*Node, error) {
 	}
 	n.offline = errors.New("not connected to NATS yet")
 	n.refusal.Store(errCatchingUp)
-	if err := n.loadCheckpoint(); err != nil {
+	if err := n.loadPlace(); err != nil {
 		return nil, fmt.Errorf("read the node's place in the stream: %w", err)
 	}
 	cfg.Join = nil
@@ -302,6 +303,6 @@ func (n *Node) Close() error {
 		cancel()
 	}
 	n.wg.Wait()
-	n.saveCheckpoint()
+	n.savePlace()
 	return n.tunnels.Close()
 }

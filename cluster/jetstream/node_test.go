@@ -74,10 +74,9 @@ func TestNoQuorum(t *testing.T) {
 	s := newSite(t, 3)
 	a, b := s.add(), s.add()
 	c := a.newChat()
-	a.post(c, 1)
-	converge(t, a, b)
 	who, watcher := a.signIn(c), a.connect(c, "")
-	a.post(c, 1)
+	a.post(c, 2)
+	converge(t, a, b)
 	before := watcher.lastCursor()
 
 	// Paused servers keep their connections, so the node commits one more write before it notices.

@@ -87,7 +87,7 @@ func (n *Node) restore(ctx context.Context, snapshots []manifest) (bool, error) 
 			return false, explainRequest(err)
 		}
 		install := !have.Covers(m.Position)
-		if install && !m.Position.Covers(have.With(n.id, n.ownIn(have, m.Position))) || !install && (!same || m.Mark.Seq <= s.read.Seq) {
+		if install && !n.installable(m, have) || !install && (!same || m.Mark.Seq <= s.read.Seq) {
 			continue
 		}
 		if install {
@@ -104,6 +104,9 @@ func (n *Node) restore(ctx context.Context, snapshots []manifest) (bool, error) 
 		for _, text := range m.Floors {
 			n.addFloor(text)
 		}
+		if !s.followed {
+			n.useFloor(ctx, n.newestFloor()) // or each event of the catch-up would copy all origins
+		}
 		if !same {
 			m.Mark = mark{}
 		}
@@ -113,12 +116,12 @@ func (n *Node) restore(ctx context.Context, snapshots []manifest) (bool, error) 
 	return false, nil
 }
 
-// ownIn returns how many of the node's own events a snapshot must have. The store keeps its key.
-func (n *Node) ownIn(have, snapshot engine.Position) uint64 {
-	if own := have.Seq(n.id); own > 1 {
-		return own
+// installable reports whether a snapshot has all that the store has. The store keeps the node's key.
+func (n *Node) installable(m manifest, have engine.Position) bool {
+	if have.Seq(n.id) == 1 {
+		have = have.With(n.id, 0)
 	}
-	return snapshot.Seq(n.id)
+	return m.Position.Covers(have)
 }
 
 // adopt continues from a checkpoint that the store covers.
@@ -223,14 +226,20 @@ func (n *Node) serveFetches(ctx context.Context) {
 // Recover accepts the loss of the events that keep the node from reading on. The node applies what it can,
 // and writes a snapshot from which all nodes continue. Recover returns when the node accepts writes.
 func (n *Node) Recover(ctx context.Context) error {
-	var missing error
-	n.update(func() {
-		missing = n.missing
-		n.recovering = n.recovering || missing != nil
-	})
+	missing := n.state().missing
 	if missing == nil {
 		return errors.New("this node lacks no events of its stream: there is nothing to recover")
 	}
+	snapshots, err := n.listSnapshots(ctx)
+	if err != nil {
+		return err
+	}
+	for _, m := range snapshots {
+		if have := n.store.Position(); !have.Covers(m.Position) && !n.installable(m, have) {
+			return fmt.Errorf("this node lacks %d events of the snapshot %s, and cannot install it without losing its own. Start a node with an empty directory, and recover there if that is still needed", m.Position.Behind(have), m.ID)
+		}
+	}
+	n.update(func() { n.recovering = n.missing != nil })
 	n.log.Warn("the operator has accepted the loss of events", "err", missing)
 	n.wakeFollower.send()
 	return n.wait(ctx, func() bool { return n.closed || n.caughtUp && !n.recovering && n.intact() })

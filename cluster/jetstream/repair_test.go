@@ -97,6 +97,9 @@ func TestFullStream(t *testing.T) {
 	s.objects.refusePuts(nil)
 	n = s.add() // it must start, though it cannot publish
 	n.post(c, 40)
+	losses["the stream"](s, 0, "") // the next one has no limit
+	n.post(c, 1)
+	eventually(t, "both snapshots belong to the new stream", func() bool { return s.streamState().FirstSeq > 1 })
 	n.stop()
 	s.add().has(c)
 }
@@ -250,16 +253,80 @@ func TestRecover(t *testing.T) {
 	}
 }
 
+// TestRecoverKeepsSnapshots: a stale node with events of its own cannot replace newer snapshots. An empty
+// node brings it up to date.
+func TestRecoverKeepsSnapshots(t *testing.T) {
+	s := newSite(t, 1)
+	a, stale := s.add(frequentSnapshots), s.add()
+	c := a.newChat()
+	converge(t, a, stale)
+	stale.stop()
+	s.trimmed(a, c)
+	a.stop()
+	offline := alone(t, stale.fs)
+	offline.post(c, 1)
+	offline.stop()
+
+	stale = s.stuck(stale.fs, "with an empty directory")
+	if err := stale.peers.Recover(t.Context()); err == nil || !strings.Contains(err.Error(), "cannot install it") {
+		t.Fatalf("recover on a stale node: %v", err)
+	}
+	converge(t, s.add(), stale)
+	stale.has(c)
+}
+
+// TestRecoverFromDirectory: a directory that has everything loses nothing when the stream is gone.
+func TestRecoverFromDirectory(t *testing.T) {
+	for _, name := range []string{"the stream", "a rollback"} {
+		t.Run(name, func(t *testing.T) {
+			s := newSite(t, 1)
+			a, b := s.add(), s.add()
+			c, seq, earlier := s.beforeLoss(a, b)
+			a.stop()
+			b.stop()
+			losses[name](s, seq, earlier)
+			a = s.stuck(a.fs, "was deleted or rolled back")
+			must(t, a.peers.Recover(t.Context()))
+			a.stop()
+			s.add().has(c)
+		})
+	}
+}
+
+// TestCutLog: a node whose log is shorter than its saved place, as after a rebuild, reads the stream again.
+func TestCutLog(t *testing.T) {
+	s := newSite(t, 1)
+	a := s.add()
+	c := a.newChat()
+	earlier := a.copyDisk()
+	a.post(c, 3)
+	eventually(t, "the place is saved", func() bool { a.peers.savePlace(); return Used(a.store.Local) })
+	place, err := a.store.Local(placeName)
+	must(t, err)
+	a.stop()
+	cut := openStore(t, earlier).store
+	must(t, errors.Join(cut.SetLocal(placeName, place), cut.Close()))
+	s.ready(earlier).has(c)
+}
+
 // TestNoWritesUntilRepaired: while the bucket takes no snapshot, a damaged stream acknowledges nothing.
 func TestNoWritesUntilRepaired(t *testing.T) {
+	for _, name := range []string{"the stream", "all messages"} {
+		t.Run(name, func(t *testing.T) { noWritesUntilRepaired(t, name) })
+	}
+}
+
+func noWritesUntilRepaired(t *testing.T, loss string) {
 	s := newSite(t, 1)
 	n := s.add()
 	c := n.newChat()
 	n.post(c, 2)
 	who := n.signIn(c)
 	n.post(c, 1)
+	last := s.streamState().LastSeq
+	eventually(t, "the node has read all", func() bool { return n.peers.state().read.Seq >= last })
 	s.objects.refusePuts(errors.New("the bucket is down"))
-	losses["the stream"](s, 0, "")
+	losses[loss](s, 0, "")
 	for range 2 { // one before the node has noticed, and one after
 		if _, _, err := n.Post(t.Context(), who, engine.NewMessage{Room: c.room, Body: "late", Nonce: "late"}); !errors.Is(err, engine.ErrUnavailable) {
 			t.Fatalf("a write on a stream that lacks what came before: %v", err)

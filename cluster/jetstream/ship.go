@@ -63,22 +63,24 @@ func (n *Node) shipOnce(ctx context.Context, s natsjs.Stream, data []byte, last 
 	if errorCode(err) != natsjs.JSErrCodeStreamWrongLastSequence {
 		return last, explainRequest(err)
 	}
-	found, _, lookup := n.lastOf(ctx, s, subject)
-	switch {
-	case lookup != nil:
-		return last, explainRequest(lookup)
-	case found.Seq == last:
+	// Only after a barrier is it certain that the answer is not from a leader which has lost its majority.
+	if _, err := n.publish(ctx, subjectBarrier, nil); err != nil && !isFull(err) {
 		return last, explainRequest(err)
-	case found.Seq > last: // an attempt that timed out has arrived
-		return found.Seq, errRepeat
 	}
-	info, err := s.Info(ctx)
+	found, _, err := n.lastOf(ctx, s, subject)
+	if err == nil && found.Seq < last {
+		err = n.refreshInfo(ctx)
+	}
 	if err != nil {
 		return last, explainRequest(err)
 	}
-	if info.State.FirstSeq <= last { // not trimmed
+	// A higher number is an attempt that timed out and has arrived. For a trimmed one see lossCovered.
+	if found.Seq < last && n.state().info.State.FirstSeq <= last {
 		n.noteDamage(fmt.Errorf("it lacks message %d, which it had acknowledged to this node", last))
 		n.wakeFollower.send()
+	}
+	if found.Seq == last {
+		pause(ctx, retryDelay) // that attempt may still be on its way
 	}
 	return found.Seq, errRepeat
 }

@@ -64,17 +64,12 @@ func (n *Node) listSnapshots(ctx context.Context) (all []manifest, err error) {
 			all = append(all, known[i])
 			continue
 		}
-		b, err := n.cfg.Objects.Get(ctx, manifestsDir+id)
-		if errors.Is(err, engine.ErrNotFound) {
-			continue
-		}
-		if err != nil {
-			return nil, fmt.Errorf("read the snapshot %s: %w", id, err)
-		}
-		m, err := parseManifest(id, b)
-		if err == nil {
+		switch m, err := n.readManifest(ctx, id); {
+		case err == nil:
 			all = append(all, m)
-		} else if n.firstInAMinute(id) {
+		case !errors.Is(err, errUnreadable):
+			return nil, fmt.Errorf("read the snapshot %s: %w", id, err)
+		case !errors.Is(err, engine.ErrNotFound) && n.firstInAMinute(id):
 			n.log.Error("a snapshot is damaged: trying an older one", "snapshot", id, "err", err)
 		}
 	}
@@ -86,6 +81,19 @@ func (n *Node) listSnapshots(ctx context.Context) (all []manifest, err error) {
 		n.noteBase(n.base)
 	})
 	return all, nil
+}
+
+func (n *Node) readManifest(ctx context.Context, id string) (m manifest, err error) {
+	b, err := n.cfg.Objects.Get(ctx, manifestsDir+id)
+	if err == nil {
+		m, err = parseManifest(id, b)
+	} else if !errors.Is(err, engine.ErrNotFound) {
+		return m, err
+	}
+	if err != nil {
+		err = fmt.Errorf("%w: %w", errUnreadable, err)
+	}
+	return m, err
 }
 
 // A manifest is followed by a line with its SHA-256. A wrong digit in the mark would skip messages.

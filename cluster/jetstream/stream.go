@@ -23,6 +23,7 @@ const (
 const (
 	codeAccountFull      = 10002
 	codeNoPeers          = 10005
+	codeUnavailable      = 10008
 	codeNoResources      = 10023
 	codeStorageFull      = 10047
 	codeNotClustered     = 10074
@@ -41,6 +42,8 @@ func isFull(err error) bool {
 	return slices.Contains([]natsjs.ErrorCode{codeAccountFull, codeNoResources, codeStorageFull, codeStoreFailed}, errorCode(err))
 }
 
+var errNoResponse = errors.New("JetStream does not respond: most of its servers must run and reach each other, and this user needs the permissions in docs/nats.md")
+
 // explainRequest adds the likely cause and the remedy to an error of JetStream.
 func explainRequest(err error) error {
 	switch code := errorCode(err); {
@@ -52,8 +55,8 @@ func explainRequest(err error) error {
 		return settingErrorf("the NATS account requires a size limit: create the stream yourself, as docs/nats.md shows (%w)", err)
 	case code == natsjs.JSErrCodeJetStreamNotEnabled, code == natsjs.JSErrCodeJetStreamNotEnabledForAccount, errors.Is(err, nats.ErrNoResponders):
 		return fmt.Errorf("JetStream does not respond: enable it on the NATS servers and for the account (%w)", err)
-	case errors.Is(err, context.DeadlineExceeded), errors.Is(err, natsjs.ErrNoStreamResponse):
-		return fmt.Errorf("JetStream does not respond: most of its servers must run and reach each other, and this user needs the permissions in docs/nats.md (%w)", err)
+	case errors.Is(err, context.DeadlineExceeded), errors.Is(err, natsjs.ErrNoStreamResponse), code == codeUnavailable:
+		return fmt.Errorf("%w (%w)", errNoResponse, err)
 	}
 	return fmt.Errorf("JetStream: %w", err)
 }
