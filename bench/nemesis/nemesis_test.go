@@ -76,7 +76,7 @@ func plan() []Config {
 	case *onNATS:
 		small, unlimited := c, c
 		small.StreamLimit, small.Time, small.Faults = 2000, c.Time*2/3, c.Faults-c.Faults/3
-		unlimited.Time, unlimited.Faults = c.Time/3, c.Faults/3
+		unlimited.Seed, unlimited.Time, unlimited.Faults = c.Seed+1, c.Time/3, c.Faults/3
 		return []Config{small, unlimited}
 	case *span == 0 && *faults == 0:
 		brokers := c

@@ -65,10 +65,10 @@ func (f *fleet) forget(ctx context.Context, victim *node, id string) error {
 // complete returns when every node sees as many members as there are, all alive, and
 // no events missing anywhere.
 func (f *fleet) complete(ctx context.Context) error {
-	ctx, cancel := context.WithTimeout(ctx, convergePatience)
+	waiting, cancel := context.WithTimeout(ctx, convergePatience) // not for the command: its last output is the error
 	defer cancel()
 	return f.each(func(n *node) error {
-		return poll(ctx, 500*time.Millisecond, func() error {
+		return poll(waiting, 500*time.Millisecond, func() error {
 			peers, err := n.peers(ctx)
 			if err != nil {
 				return err
