@@ -157,6 +157,14 @@ func TestNATSUpgradeAndBack(t *testing.T) {
 	say(second, "only on the second")
 	second.stop()
 
+	// The usual mistake: an empty node comes first. The refused node must keep its files.
+	s.start("", "--nats-stream", "early").stop()
+	before := contents(t, first)
+	s.node(first.data, "--nats-stream", "early").refusesToStart("choose an unused --nats-stream")
+	if after := contents(t, first); !slices.Equal(after, before) {
+		t.Errorf("the refused node had the files %q, and has %q", before, after)
+	}
+
 	moved := []*groupNode{s.start(first.data), s.start(second.data)}
 	destroy(t, moved...)
 	stateless := s.start("")

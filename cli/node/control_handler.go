@@ -79,7 +79,7 @@ func (h *controlHandler) inCluster(next http.HandlerFunc) http.HandlerFunc {
 		switch {
 		case h.members == nil:
 			refuse(w, http.StatusConflict, errors.New("this node is not in a cluster: it was started with neither --cluster-addr nor --join"))
-		case !h.members.hasJoined():
+		case !h.members.hasJoined() && h.members.gossip != nil:
 			refuse(w, http.StatusServiceUnavailable, errors.New("this node has just started and is still looking for other nodes: try again in a few seconds"))
 		default:
 			next(w, r)

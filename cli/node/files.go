@@ -25,9 +25,6 @@ func (n *node) openFiles(ctx context.Context, c config.Config, store *storage.St
 		o.Ready, o.Settled = n.caughtUp, n.connected
 	}
 	dir, self := filepath.Join(c.Data, files.Dir), store.Origin().String()
-	if c.Stateless() {
-		self = streamUser(c)
-	}
 	if c.FilesBucket != "" {
 		b, err := openBucket(ctx, c, self, n.log)
 		if err != nil {
@@ -38,11 +35,13 @@ func (n *node) openFiles(ctx context.Context, c config.Config, store *storage.St
 			return cmp.Or(run.Unique(ctx, time.Now().Add(-absence)), n.settled(ctx, b, self))
 		}
 		if n.bucket = b; c.Stateless() {
-			o.State, o.Settled = streamFolder(b, c), func(ctx context.Context) error { return n.streamSettled(ctx, b, self) }
+			o.State, o.Settled = streamFolder(b, c), func(ctx context.Context) error { return n.streamSettled(ctx, b, streamUser(c)) }
 		}
 	}
-	if err := noteBucket(dir, c.FilesBucket, n.log); err != nil {
-		return nil, err
+	if !c.Stateless() { // see openStream
+		if err := noteBucket(dir, c.FilesBucket, n.log); err != nil {
+			return nil, err
+		}
 	}
 	s, err := files.Open(dir, o)
 	// The engine writes a node's first event later, so a crash cannot skip this. A node that serves
@@ -66,7 +65,7 @@ const (
 func openBucket(ctx context.Context, c config.Config, self string, log *slog.Logger) (*bucket.Bucket, error) {
 	b, err := bucket.New(c.FilesBucket)
 	if err == nil {
-		err = tryBucket(ctx, b, self, log)
+		err = tryBucket(ctx, b, self, !c.Stateless(), log)
 	}
 	if errors.Is(err, files.ErrUnreachable) {
 		log.Error("the S3 bucket does not respond: uploads and downloads fail until it does", "err", err)
@@ -78,14 +77,14 @@ func openBucket(ctx context.Context, c config.Config, self string, log *slog.Log
 	return b, nil
 }
 
-func tryBucket(ctx context.Context, b *bucket.Bucket, self string, log *slog.Logger) error {
+func tryBucket(ctx context.Context, b *bucket.Bucket, self string, announce bool, log *slog.Logger) error {
 	ctx, cancel := context.WithTimeout(ctx, bucketTimeout)
 	defer cancel()
 	notice := time.AfterFunc(bucketNotice, func() {
 		log.Warn("waiting for the S3 bucket: the node starts when it responds, or after the timeout", "timeout", bucketTimeout)
 	})
 	defer notice.Stop()
-	if err := b.Check(ctx); err != nil {
+	if err := b.Check(ctx); err != nil || !announce {
 		return err
 	}
 	return b.Announce(ctx, self)
@@ -93,10 +92,13 @@ func tryBucket(ctx context.Context, b *bucket.Bucket, self string, log *slog.Log
 
 // noteBucket notes where the files are, and warns if that has been forgotten.
 func noteBucket(dir, url string, log *slog.Logger) error {
+	before, err := bucket.Noted(dir)
 	if url != "" {
+		if before != "" && before != url {
+			log.Warn("--files-bucket has changed: people cannot open earlier files unless the new bucket has them", "before", before)
+		}
 		return bucket.Note(dir, url)
 	}
-	before, err := bucket.Noted(dir)
 	if before != "" {
 		log.Warn("earlier files are in a bucket, and --files-bucket is not set: people cannot open them", "bucket", before)
 	}

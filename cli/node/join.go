@@ -2,23 +2,14 @@ package node
 
 import (
 	"context"
-	"errors"
 	"time"
 
 	"github.com/klatch-chat/klatch/cli/config"
 	"github.com/klatch-chat/klatch/engine"
-	"github.com/klatch-chat/klatch/storage/files"
 )
 
 // begin joins the cluster, and makes an invite for the first administrator if there is none.
-func (n *node) begin(ctx context.Context, c config.Config, e *engine.Engine, uploads *files.Store) (err error) {
-	if c.Stateless() { // its messages must not reach other nodes before their files
-		select {
-		case <-uploads.Moved():
-		case <-ctx.Done():
-			return errors.New("stopped before the files on this node's disk were in the bucket")
-		}
-	}
+func (n *node) begin(ctx context.Context, c config.Config, e *engine.Engine) (err error) {
 	if n.members != nil {
 		if err := n.members.join(ctx, e); err != nil {
 			return err

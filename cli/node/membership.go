@@ -16,6 +16,7 @@ import (
 	"github.com/klatch-chat/klatch/cluster/filesync"
 	"github.com/klatch-chat/klatch/cluster/jetstream"
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/storage/files"
 	"github.com/klatch-chat/klatch/storage/files/bucket"
 )
 
@@ -63,8 +64,8 @@ type membership struct {
 	outcome  error         // error of leaving permanently; read it after gone
 }
 
-// openMembership needs a bucket only for NATS.
-func openMembership(c config.Config, store engine.Store, b *bucket.Bucket, now func() time.Time, public string, tunnels int, log *slog.Logger) (m *membership, err error) {
+// openMembership needs the bucket and the files only for NATS.
+func openMembership(c config.Config, store engine.Store, b *bucket.Bucket, uploads *files.Store, now func() time.Time, public string, tunnels int, log *slog.Logger) (m *membership, err error) {
 	m = &membership{log: log, joined: make(chan struct{}), resigned: make(chan struct{}), gone: make(chan struct{})}
 	common := cluster.Config{
 		Store: store, Logger: log, Now: now, Machine: config.Clock,
@@ -72,7 +73,7 @@ func openMembership(c config.Config, store engine.Store, b *bucket.Bucket, now f
 		Concern: c.WriteConcern, Version: version.Current().Version, Public: public, Tunnels: tunnels, Files: m.fileStatus,
 	}
 	if c.Stateless() {
-		m.stream, err = openStream(c, common, b)
+		m.stream, err = openStream(c, common, b, uploads)
 		m.peerSet = m.stream
 	} else {
 		m.gossip, err = cluster.New(common)

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"path/filepath"
 	"time"
 
 	"github.com/nats-io/nats.go"
@@ -12,6 +13,7 @@ import (
 	"github.com/klatch-chat/klatch/cluster"
 	"github.com/klatch-chat/klatch/cluster/jetstream"
 	"github.com/klatch-chat/klatch/storage"
+	"github.com/klatch-chat/klatch/storage/files"
 	"github.com/klatch-chat/klatch/storage/files/bucket"
 )
 
@@ -21,14 +23,22 @@ func streamFolder(b *bucket.Bucket, c config.Config) *bucket.Folder {
 }
 
 // openStream returns the peers of a stateless node.
-func openStream(c config.Config, common cluster.Config, b *bucket.Bucket) (*jetstream.Node, error) {
+func openStream(c config.Config, common cluster.Config, b *bucket.Bucket, uploads *files.Store) (*jetstream.Node, error) {
 	options, err := natsOptions(c.NATS)
 	if err != nil {
 		return nil, err
 	}
 	return jetstream.New(jetstream.Config{
 		Config: common, URLs: c.NATS.URLs, Options: options, Stream: c.NATS.Stream, MaxMessage: c.MaxMessage,
-		Objects: streamFolder(b, c), Verifier: func() jetstream.Verifier { return storage.NewInspection() },
+		Objects: streamFolder(b, c), Streams: b.Folder("stream-names"),
+		Verifier: func() jetstream.Verifier { return storage.NewInspection() },
+		// A refused node keeps its files, and the messages of an admitted one reach no other before them.
+		Admitted: func(ctx context.Context) error {
+			if err := noteBucket(filepath.Join(c.Data, files.Dir), c.FilesBucket, common.Logger); err != nil {
+				return err
+			}
+			return uploads.Move(ctx)
+		},
 	})
 }
 

@@ -124,7 +124,7 @@ func (n *node) open(ctx context.Context, c config.Config) (err error) {
 		server.WriteTimeout = 0 // a profile takes as long as its request says
 		n.ops.Start(server)
 	}
-	if err := n.begin(ctx, c, e, uploads); err != nil {
+	if err := n.begin(ctx, c, e); err != nil {
 		return err
 	}
 	n.awaitFileCount(ctx)
@@ -155,7 +155,7 @@ func (n *node) openEngine(c config.Config, store *storage.Store, uploads *files.
 	config.External, _ = verifiers.set(c)
 	config.Uploads, config.BeforePost = uploads, n.host.BeforePost
 	if c.Clustered() {
-		if n.members, err = openMembership(c, store, n.bucket, clock.now, n.publicAddress(), tunnelsFor(n.descriptors), n.log); err != nil {
+		if n.members, err = openMembership(c, store, n.bucket, uploads, clock.now, n.publicAddress(), tunnelsFor(n.descriptors), n.log); err != nil {
 			return nil, err
 		}
 		n.joined.Store(n.members)

@@ -4,6 +4,9 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
+	"slices"
+	"strings"
 	"time"
 
 	natsjs "github.com/nats-io/nats.go/jetstream"
@@ -20,11 +23,21 @@ func (n *Node) attach(ctx context.Context) (end uint64, err error) {
 		if before.snapshots, err = n.listSnapshots(ctx); err != nil {
 			return 0, err
 		}
+		if len(before.snapshots) > 0 {
+			if err := n.checkHistory(before.snapshots, engine.Position{}); err != nil {
+				return 0, err
+			}
+		}
 	}
 	stream, err := n.js.Stream(ctx, n.cfg.Stream)
 	if errors.Is(err, natsjs.ErrStreamNotFound) {
 		if !before.admitted && !before.recovering && len(before.marks()) > 0 {
 			return 0, n.lost(before) // the operator may want to restore the stream instead
+		}
+		if !before.admitted {
+			if err := n.checkName(ctx); err != nil {
+				return 0, err
+			}
 		}
 		stream, err = n.createStream(ctx)
 	}
@@ -84,9 +97,6 @@ func (s *logState) marks() (marks []mark) {
 	return marks
 }
 
-// markerName is an object that the founder writes. A bucket without it is not the stream's.
-const markerName = "founded"
-
 // admit decides whether a starting node may use the stream, and founds the installation if it is new.
 func (n *Node) admit(ctx context.Context, stream natsjs.Stream, s logState, base checkpoint) error {
 	repaired := base.Mark.Time
@@ -107,24 +117,50 @@ func (n *Node) admit(ctx context.Context, stream natsjs.Stream, s logState, base
 		if base.Mark == (mark{}) && stream.CachedInfo().State.FirstSeq <= 1 {
 			return n.found(ctx)
 		}
-		if _, err := n.cfg.Objects.Get(ctx, markerName); errors.Is(err, engine.ErrNotFound) {
+		if _, err := n.cfg.Streams.Get(ctx, n.cfg.Stream); errors.Is(err, engine.ErrNotFound) {
 			return settingErrorf("the stream %s is in use, but the bucket has none of its snapshots: give all nodes the same --files-bucket", n.cfg.Stream)
 		} else if err != nil {
 			return err
 		}
+		if err := n.checkHistory(nil, base.Position); err != nil {
+			return err
+		}
 	}
-	history := base.Position
-	for _, m := range s.snapshots {
+	if n.cfg.Admitted != nil {
+		if err := n.cfg.Admitted(ctx); err != nil {
+			return err
+		}
+	}
+	n.update(func() { n.admitted = true })
+	return nil
+}
+
+// checkHistory refuses a store that has no event in common with the snapshots or the first base.
+func (n *Node) checkHistory(snapshots []manifest, history engine.Position) error {
+	for _, m := range snapshots {
 		history = history.Merge(m.Position)
 	}
 	// Before the first snapshot of a new installation, its nodes have only each other's keys.
 	have := n.store.Position()
 	onlyKeys := n.empty || history.IsZero() && have.Behind(engine.Position{}) == uint64(countOrigins(have))
-	if !onlyKeys && have.Within(history).Equal(engine.Position{}) {
-		return settingErrorf("the data directory and the stream %s belong to different installations. To join the stream's, use an empty directory. To move this one to NATS, choose an unused --nats-stream, and start this node before any other", n.cfg.Stream)
+	if onlyKeys || !have.Within(history).Equal(engine.Position{}) {
+		return nil
 	}
-	n.update(func() { n.admitted = true })
-	return nil
+	return settingErrorf("the data directory and the stream %s, or its snapshots in the bucket, belong to different installations. To join the stream's, use an empty directory. To move this one to NATS, choose an unused --nats-stream, and start this node before any other", n.cfg.Stream)
+}
+
+// checkName keeps an empty node from founding a second installation in a bucket: a typing error is more
+// likely, and a load balancer would send users there.
+func (n *Node) checkName(ctx context.Context) error {
+	if !n.empty {
+		return nil
+	}
+	names, err := n.cfg.Streams.List(ctx, "")
+	if _, own := names[n.cfg.Stream]; err != nil || own || len(names) == 0 {
+		return err
+	}
+	return settingErrorf("the bucket belongs to the stream %s, not to %s: correct --nats-stream, or give a new installation its own prefix in --files-bucket",
+		strings.Join(slices.Sorted(maps.Keys(names)), " and "), n.cfg.Stream)
 }
 
 // found publishes the first base, unless another node is faster. The data that the node brings along goes
@@ -134,7 +170,10 @@ func (n *Node) found(ctx context.Context) error {
 	if !n.empty {
 		brought = n.store.Position()
 	}
-	if err := n.cfg.Objects.Put(ctx, markerName, nil); err != nil {
+	if err := n.checkName(ctx); err != nil {
+		return err
+	}
+	if err := n.cfg.Streams.Put(ctx, n.cfg.Stream, nil); err != nil {
 		return err
 	}
 	if _, err := n.publish(ctx, subjectBase, []byte(brought.String()), natsjs.WithExpectLastSequencePerSubject(0)); err != nil {

@@ -24,6 +24,11 @@ type Config struct {
 
 	// Objects keeps the snapshots. All nodes of the stream must have the same ones, and no other stream.
 	Objects Objects
+	// Streams has an empty object for each stream that uses the bucket.
+	Streams Objects
+	// Admitted, if set, is called when the store is known to belong to the stream, and before the node
+	// shares any of its events. After an error it is called again.
+	Admitted func(context.Context) error
 	// Verifier returns a Verifier for one snapshot.
 	Verifier func() Verifier
 	// MaxMessage is the largest body of a message in bytes. It must fit into a NATS message.
@@ -63,8 +68,8 @@ func CheckStream(name string) error {
 }
 
 func (c Config) check() error {
-	if c.Store == nil || c.Objects == nil || c.Verifier == nil || len(c.URLs) == 0 {
-		return errors.New("jetstream: Store, Objects, Verifier and URLs are required")
+	if c.Store == nil || c.Objects == nil || c.Streams == nil || c.Verifier == nil || len(c.URLs) == 0 {
+		return errors.New("jetstream: Store, Objects, Streams, Verifier and URLs are required")
 	}
 	return CheckStream(c.Stream)
 }

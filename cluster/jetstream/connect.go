@@ -76,7 +76,9 @@ func explainConnect(err error) error {
 }
 
 func (n *Node) setOnline(c *nats.Conn) {
-	n.log.Info("connected to NATS", "server", c.ConnectedAddr(), "version", c.ConnectedServerVersion())
+	if server := c.ConnectedAddr(); n.firstInAMinute(server) {
+		n.log.Info("connected to NATS", "server", server, "version", c.ConnectedServerVersion())
+	}
 	n.update(func() { n.offline = nil })
 	n.wakeFollower.send()
 	n.wakeStatus.send()

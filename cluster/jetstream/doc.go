@@ -43,7 +43,7 @@
 // data that it brings along; so does each node that finds the stream damaged. Every node needs these events
 // before it reads on, and accepts no writes until a later snapshot exists (attach.go, keeper.go).
 //
-// Nodes send a status every second, with their presence changes (members.go). The live node with the
+// Nodes send a status every second, with their presence changes (status.go, members.go). The live node with the
 // lowest ID writes snapshots and makes floors. Two nodes that both do so waste work, but do no harm.
 //
 // # Rejected alternatives

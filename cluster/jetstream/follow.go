@@ -68,10 +68,14 @@ func (n *Node) follow(ctx context.Context) {
 			if failures++; s.detached == nil {
 				failures = 0
 			}
-			if s.offline == nil && (s.followed || !errors.As(err, new(settingError))) && n.firstInAMinute("follow") {
+			if failures > 1 && s.offline == nil && (s.followed || !errors.As(err, new(settingError))) && n.firstInAMinute("follow") {
 				n.log.Warn("cannot read the stream: retrying", "err", err)
 			}
-			n.update(func() { n.detached = err })
+			n.update(func() {
+				if n.detached = err; !n.admitted {
+					n.missing = nil // it would hide this error
+				}
+			})
 			n.backOff(ctx, failures)
 		}
 	}

@@ -54,13 +54,14 @@ type site struct {
 	t       *testing.T
 	brokers *natstest.Brokers
 	objects *objects
+	streams *objects
 	change  func(*Config) // applies to every node
 }
 
 func newSite(t *testing.T, servers int, config ...string) *site {
 	t.Helper()
 	t.Parallel()
-	return &site{t: t, brokers: natstest.Start(t, servers, config...), objects: newObjects(), change: func(*Config) {}}
+	return &site{t: t, brokers: natstest.Start(t, servers, config...), objects: newObjects(), streams: newObjects(), change: func(*Config) {}}
 }
 
 // admin returns the operator's connection to JetStream.
@@ -113,7 +114,7 @@ func (s *site) start(fs *vfs.MemFS, change ...func(*Config)) (*node, error) {
 	n := openStore(s.t, fs)
 	cfg := Config{
 		Config: cluster.Config{Store: n.store, Bind: "127.0.0.1:0", Public: ":8080", Logger: logger(s.t, n.store.Origin())},
-		URLs:   s.brokers.URLs(), Stream: "chat", Objects: s.objects, MaxMessage: 16 << 10, startTimeout: testTimeout,
+		URLs:   s.brokers.URLs(), Stream: "chat", Objects: s.objects, Streams: s.streams, MaxMessage: 16 << 10, startTimeout: testTimeout,
 		Verifier: func() Verifier { return storage.NewInspection() },
 	}
 	for _, f := range append([]func(*Config){s.change}, change...) {

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"math"
 	"net"
 	"slices"
 	"strings"
@@ -37,7 +38,9 @@ type peer struct {
 	behind   time.Duration // its clock, compared with this node's
 	synced   bool          // no status was lost since it reported all its users
 	silent   bool          // it sends no status, but its port may still answer
-	checking bool          // somebody finds out
+	fault    string        // why its port does not answer
+	checkAt  time.Duration // memberState.listened when its port is to be checked
+	checking bool          // a goroutine dials it
 }
 
 func (p *peer) live() bool { return !p.silent && !p.Left }
@@ -98,7 +101,7 @@ func (n *Node) listen(ctx context.Context) {
 			return n.hear(s)
 		}
 		for node, p := range n.hearSelf(s) {
-			work.Go(func() { n.checkSilent(ctx, node, p) })
+			work.Go(func() { n.checkPort(ctx, node, p) })
 		}
 		return nil
 	})
@@ -144,7 +147,7 @@ func (n *Node) hear(s status) error {
 	return nil
 }
 
-// hearSelf handles a status with this node's ID. It returns the silent nodes to check.
+// hearSelf handles a status with this node's ID. It returns the nodes whose ports are to be checked.
 func (n *Node) hearSelf(s status) (check map[engine.Origin]*peer) {
 	var gone []engine.Origin
 	check = map[engine.Origin]*peer{}
@@ -168,6 +171,9 @@ func (n *Node) hearSelf(s status) (check map[engine.Origin]*peer) {
 		for node, p := range n.peers {
 			switch {
 			case n.listened-p.heard < silence:
+				if p.live() && !p.checking && n.listened >= p.checkAt {
+					p.checking, check[node] = true, p
+				}
 			case p.Left:
 				delete(n.peers, node)
 			case !p.checking:
@@ -186,18 +192,28 @@ func (n *Node) hearSelf(s status) (check map[engine.Origin]*peer) {
 	return check
 }
 
-// checkSilent forgets a silent node unless its port answers. One that is only cut off from NATS still
-// serves its long polls.
-func (n *Node) checkSilent(ctx context.Context, node engine.Origin, p *peer) {
+// checkPort dials a node. That finds a wrong key or a firewall before a client does. A silent node is
+// forgotten unless it answers: one that is only cut off from NATS still serves its long polls.
+func (n *Node) checkPort(ctx context.Context, node engine.Origin, p *peer) {
 	conn, err := n.Dial(ctx, node)
 	if err == nil {
 		_ = conn.Close()
 	}
+	again := false
 	n.update(func() {
-		if p.checking = false; err != nil && p.silent && n.peers[node] == p {
+		again = p.fault != "" && p.live()
+		p.checking, p.fault, p.checkAt = false, "", math.MaxInt64
+		if err != nil {
+			p.fault = fmt.Sprintf("its cluster port is out of reach, so long polls and uploads fail: check --cluster-key, --cluster-advertise and the firewall (%v)", err)
+			p.checkAt = n.listened + silence // by then a node that has died is silent
+		}
+		if err != nil && p.silent && n.peers[node] == p {
 			delete(n.peers, node)
 		}
 	})
+	if err != nil && again && ctx.Err() == nil && n.firstInAMinute("port") {
+		n.log.Warn("cannot reach the cluster port of a running node", "node", node, "err", err)
+	}
 }
 
 func (n *Node) duplicateLocked() error {
@@ -205,68 +221,6 @@ func (n *Node) duplicateLocked() error {
 		return nil
 	}
 	return settingErrorf("another running node has the ID %s, so this data directory is a copy: start with an empty one", n.id)
-}
-
-// announce sends this node's statuses and notices.
-func (n *Node) announce(ctx context.Context) {
-	var work sync.WaitGroup
-	defer work.Wait()
-	work.Go(func() {
-		for {
-			select {
-			case notice := <-n.notices:
-				if n.conn.Publish(n.prefix+subjectNotice+n.Node(), notice) != nil {
-					n.dropped.Add(1)
-				}
-			case <-ctx.Done():
-				return
-			}
-		}
-	})
-	var beat uint64
-	every(ctx, n.wakeStatus, func() {
-		beat++
-		// If it is lost, the others notice the missing beat, and ask for all users.
-		_ = n.conn.Publish(n.prefix+subjectStatus, peering.Append(nil, n.nextStatus(beat)))
-		pause(ctx, statusGap)
-	})
-}
-
-func (n *Node) nextStatus(beat uint64) status {
-	now, have := n.cfg.Now(), n.store.Position()
-	s := status{
-		Node: n.id, Writer: n.writer, Beat: beat, Uptime: time.Since(n.begun),
-		Address: n.Addr(), Public: n.cfg.Public, Version: n.cfg.Version,
-		Floor: n.newestFloor(), Connections: n.engine.Stats().Sessions,
-		Sent: now.UnixMicro(), Ahead: peering.MachineAhead(n.cfg.Machine(), now),
-	}
-	n.update(func() { s.All, n.resend = n.resend || beat == 1, false })
-	var all []engine.Presence
-	if s.All {
-		all = n.engine.Presences()
-	}
-	room := min(batchBytes, int(n.conn.MaxPayload())/2)
-	n.mu.Lock()
-	defer n.mu.Unlock()
-	for _, p := range all {
-		if _, newer := n.users[p.User]; !newer {
-			n.users[p.User] = p.Status
-		}
-	}
-	if s.Users = peering.TakePresence(nil, n.users, room/peering.PresenceSize); len(n.users) > 0 {
-		n.wakeStatus.send()
-	}
-	for node, p := range n.peers {
-		if !p.synced && p.live() {
-			s.Resend = append(s.Resend, node)
-		}
-	}
-	if n.followed {
-		s.Position = have.Within(n.stored).Cursor()
-	}
-	s.Ready, s.Leads, s.Draining, s.Left = n.readinessLocked() == nil, n.mayLeadLocked(), n.draining, n.left
-	s.Consumers, s.Problem = n.offers, n.problemLocked()
-	return s
 }
 
 func (n *Node) mayLeadLocked() bool {
@@ -297,31 +251,6 @@ func (n *Node) knownPosition() (known engine.Position) {
 		}
 	}
 	return known
-}
-
-// Present implements engine.Peers. The next status carries the changes.
-func (n *Node) Present(changes []engine.Presence) {
-	n.mu.Lock()
-	defer n.mu.Unlock()
-	for _, p := range changes {
-		n.users[p.User] = p.Status
-	}
-}
-
-// Relay implements engine.Peers.
-func (n *Node) Relay(notice any) {
-	r, ok := peering.RelayOf(notice)
-	if !ok {
-		return
-	}
-	if b := peering.Append(nil, r); n.relays.Allow(r, len(b)) {
-		select {
-		case n.notices <- b:
-			return
-		default:
-		}
-	}
-	n.dropped.Add(1)
 }
 
 // Offer implements engine.Elector.

@@ -240,6 +240,8 @@ func (n *Node) update(change func()) {
 	if ready {
 		n.caughtUp = true
 		n.refusal.Store(nil)
+	} else if !n.caughtUp {
+		n.refusal.Store(n.startingLocked())
 	}
 	if n.changed != nil {
 		close(n.changed)

@@ -16,6 +16,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 	natsjs "github.com/nats-io/nats.go/jetstream"
 
+	"github.com/klatch-chat/klatch/cluster"
 	"github.com/klatch-chat/klatch/engine"
 )
 
@@ -174,13 +175,27 @@ func TestTunnels(t *testing.T) {
 	eventually(t, "the node is offline", func() bool { return a.peers.Accepting() != nil })
 	out, err := a.peers.Dial(t.Context(), b.store.Origin())
 	must(t, err)
-	in, err := b.peers.Listener().Accept()
-	must(t, err)
 	_, err = io.WriteString(out, "poll\n")
 	must(t, err)
-	if line, err := bufio.NewReader(in).ReadString('\n'); line != "poll\n" {
-		t.Errorf("read %q, %v", line, err)
-	}
+	eventually(t, "the request arrives", func() bool { // after the checks of the port, which send nothing
+		in, err := b.peers.Listener().Accept()
+		must(t, err)
+		line, _ := bufio.NewReader(in).ReadString('\n')
+		return line == "poll\n"
+	})
+}
+
+// TestWrongKey: the list of members names a node to which polls cannot be forwarded.
+func TestWrongKey(t *testing.T) {
+	s := newSite(t, 1)
+	key, err := cluster.ParseKey(strings.Repeat("A", 43) + "=")
+	must(t, err)
+	a := s.add()
+	s.add(func(c *Config) { c.Key = key })
+	eventually(t, "the problem is shown", func() bool {
+		all := a.peers.Members()
+		return len(all) == 2 && strings.Contains(all[1].Problem, "the cluster keys differ")
+	})
 }
 
 // TestConsumer: one node runs a consumer, and a new one takes over when all were destroyed.
@@ -272,10 +287,22 @@ func TestMigration(t *testing.T) {
 	stranger := alone(t, vfs.NewCrashableMem())
 	stranger.newChat()
 	stranger.stop()
-	if _, err := s.start(stranger.fs); err == nil || !strings.Contains(err.Error(), "different installations") {
-		t.Errorf("a node of another installation: %v", err)
+	refuse := func() {
+		t.Helper()
+		n, err := s.start(stranger.fs, func(c *Config) {
+			c.Admitted = func(context.Context) error { t.Error("the stranger is admitted"); return nil }
+		})
+		if n.stop(); err == nil || !strings.Contains(err.Error(), "different installations") {
+			t.Errorf("a node of another installation: %v", err)
+		}
 	}
-	s.add().has(c)
+	refuse()
+	last := s.add()
+	last.has(c)
+	last.stop()
+	losses["the stream"](s, 0, "") // its snapshots remain
+	refuse()
+	s.ready(stranger.fs, func(c *Config) { c.Stream, c.Objects = "unused", newObjects() })
 }
 
 // TestWrongSettings: each mistake ends the start with its remedy.
@@ -292,13 +319,14 @@ func TestWrongSettings(t *testing.T) {
 		must(t, err)
 	}
 	other := func(stream string) func(*Config) {
-		return func(c *Config) { c.Stream, c.Objects = stream, newObjects() }
+		return func(c *Config) { c.Stream, c.Objects, c.Streams = stream, newObjects(), newObjects() }
 	}
 	for want, change := range map[string]func(*Config){
 		"Choose another name":     other("orders"),
 		"retention limits":        other("queue"),
 		"max_msg_size":            other("small"),
 		"the same --files-bucket": other("chat"),
+		"correct --nats-stream":   func(c *Config) { c.Stream, c.Objects = "caht", newObjects() },
 		"max_payload":             func(c *Config) { c.MaxMessage = 1 << 20 },
 	} {
 		n, err := s.start(vfs.NewCrashableMem(), change)

@@ -242,5 +242,9 @@ func (n *Node) Recover(ctx context.Context) error {
 	n.update(func() { n.recovering = n.missing != nil })
 	n.log.Warn("the operator has accepted the loss of events", "err", missing)
 	n.wakeFollower.send()
-	return n.wait(ctx, func() bool { return n.closed || n.caughtUp && !n.recovering && n.intact() })
+	var mistake settingError
+	err = n.wait(ctx, func() bool {
+		return n.closed || errors.As(n.detached, &mistake) || n.caughtUp && !n.recovering && n.intact()
+	})
+	return cmp.Or(err, mistake.error)
 }

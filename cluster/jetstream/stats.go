@@ -11,7 +11,13 @@ import (
 
 // Members returns this node, then the others in order of their IDs.
 func (n *Node) Members() []cluster.Member {
-	have, sessions := n.store.Position(), n.engine.Stats().Sessions
+	n.mu.Lock()
+	e := n.engine // nil before Start
+	n.mu.Unlock()
+	have, sessions := n.store.Position(), 0
+	if e != nil {
+		sessions = e.Stats().Sessions
+	}
 	none := new(int64) // files are in the bucket
 	n.mu.Lock()
 	defer n.mu.Unlock()
@@ -26,7 +32,7 @@ func (n *Node) Members() []cluster.Member {
 	for node, p := range n.peers {
 		m := cluster.Member{
 			Node: node.String(), State: cluster.StateAlive, Address: p.Address, Public: peering.PublicAddr(p.Public, p.Address), Version: p.Version,
-			Ready: p.Ready, Connections: p.Connections, Since: p.since, Problem: p.Problem, FilesMissing: none,
+			Ready: p.Ready, Connections: p.Connections, Since: p.since, Problem: cmp.Or(p.Problem, p.fault), FilesMissing: none,
 			Behind: have.Behind(p.position), Ahead: p.position.Behind(have),
 		}
 		switch {

@@ -54,8 +54,8 @@ func explainRequest(err error) error {
 	case code == codeMaxBytesRequired:
 		return settingErrorf("the NATS account requires a size limit: create the stream yourself, as docs/nats.md shows (%w)", err)
 	case code == natsjs.JSErrCodeJetStreamNotEnabled, code == natsjs.JSErrCodeJetStreamNotEnabledForAccount, errors.Is(err, nats.ErrNoResponders):
-		return fmt.Errorf("JetStream does not respond: enable it on the NATS servers and for the account (%w)", err)
-	case errors.Is(err, context.DeadlineExceeded), errors.Is(err, natsjs.ErrNoStreamResponse), code == codeUnavailable:
+		return fmt.Errorf("JetStream does not respond: if that lasts, enable it on the NATS servers and for the account (%w)", err)
+	case errors.Is(err, context.DeadlineExceeded), errors.Is(err, natsjs.ErrNoStreamResponse), errors.Is(err, nats.ErrReconnectBufExceeded), code == codeUnavailable:
 		return fmt.Errorf("%w (%w)", errNoResponse, err)
 	}
 	return fmt.Errorf("JetStream: %w", err)

@@ -8,7 +8,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"sync"
 	"time"
 
 	"github.com/klatch-chat/klatch/engine"
@@ -46,15 +45,8 @@ func (s *shared) Stat(ctx context.Context, h engine.FileHash) (Info, error) {
 
 // moveAll moves the files on this node's disk to those of all nodes, until none is left.
 func (s *Store) moveAll(to *shared) {
-	done := sync.OnceFunc(func() { close(s.moved) })
 	for pause := time.Minute; ; pause = min(2*pause, sweepEvery) {
-		moved, left, err := to.move(s.ctx, s.own)
-		if moved > 0 {
-			s.options.Logger.Info("moved files from this node's disk to the bucket", "files", moved, "left", left)
-		}
-		if (err == nil || errors.Is(err, errDamaged)) && s.ctx.Err() == nil {
-			done()
-		}
+		left, err := s.moveOnce(s.ctx, to)
 		if left == 0 && err == nil || s.ctx.Err() != nil {
 			return
 		}
@@ -65,6 +57,28 @@ func (s *Store) moveAll(to *shared) {
 		case <-time.After(pause):
 		}
 	}
+}
+
+func (s *Store) moveOnce(ctx context.Context, to *shared) (left int, err error) {
+	moved, left, err := to.move(ctx, s.own)
+	if moved > 0 {
+		s.options.Logger.Info("moved files from this node's disk to the bucket", "files", moved, "left", left)
+	}
+	return left, err
+}
+
+// Move moves the files on this node's disk to Options.Shared. It returns nil if only damaged ones are left.
+func (s *Store) Move(ctx context.Context) error {
+	to, ok := s.backend.(*shared)
+	if !ok {
+		return nil
+	}
+	left, err := s.moveOnce(ctx, to)
+	if errors.Is(err, errDamaged) {
+		s.options.Logger.Warn("could not move all files from this node's disk to the bucket", "left", left, "err", err)
+		return nil
+	}
+	return err
 }
 
 var errDamaged = errors.New("damaged")

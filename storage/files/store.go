@@ -29,7 +29,7 @@ type Options struct {
 	// Shared keeps the content for all nodes; nil: it is on this node's disk.
 	Shared Backend
 	// State keeps, for stateless nodes, the markers and the records of complete uploads; nil: they
-	// are on this node's disk. It needs Shared.
+	// are on this node's disk. It needs Shared, to which files then move only with Move.
 	State Objects
 	// Settled returns an error if others may have messages that this node lacks. A sweep then removes
 	// no content. Nil: there are no others.
@@ -62,7 +62,6 @@ type Store struct {
 	verdicts         verdicts
 
 	unused, owned markerSet
-	moved         chan struct{} // closed when the files on this disk are in Shared, but for damaged ones
 	sweeping      sync.Mutex    // one sweep at a time
 	measured      chan struct{} // closed when the content has been counted for the first time
 	removing      sync.RWMutex  // excludes Keep while a sweep removes a content
@@ -89,8 +88,8 @@ func Open(dir string, o Options) (*Store, error) {
 	}
 	disk := &directory{dir: dir, now: o.Now}
 	s := &Store{
-		measured: make(chan struct{}), moved: make(chan struct{}),
-		options: o, dir: dir, backend: disk, disk: disk, parts: filepath.Join(dir, "uploads"),
+		measured: make(chan struct{}),
+		options:  o, dir: dir, backend: disk, disk: disk, parts: filepath.Join(dir, "uploads"),
 		unused: markers(filepath.Join(dir, "unused")), owned: markers(filepath.Join(dir, "owned")),
 		clock: engine.NewClock(o.Now), uploads: map[engine.ID]*upload{},
 	}
@@ -110,10 +109,8 @@ func Open(dir string, o Options) (*Store, error) {
 		return nil, fmt.Errorf("read the uploads: %w", err)
 	}
 	s.stopped.Go(s.run)
-	if all, ok := s.backend.(*shared); ok {
+	if all, ok := s.backend.(*shared); ok && o.State == nil {
 		s.stopped.Go(func() { s.moveAll(all) })
-	} else {
-		close(s.moved)
 	}
 	return s, nil
 }
@@ -124,9 +121,6 @@ func (s *Store) Close() error {
 	s.stopped.Wait()
 	return nil
 }
-
-// Moved is closed when the files on this node's own disk are in Options.Shared, except damaged ones.
-func (s *Store) Moved() <-chan struct{} { return s.moved }
 
 // Backend returns the place of the content.
 func (s *Store) Backend() Backend { return s.backend }

@@ -3,8 +3,6 @@ package bucket
 import (
 	"context"
 	"errors"
-	"io"
-	"log/slog"
 	"os"
 	"slices"
 	"strings"
@@ -75,32 +73,20 @@ func (refusing) Place(context.Context, engine.FileHash, string) error {
 	return errors.New("access denied")
 }
 
-// TestMoved: a stateless node must not become ready while a sound file is only on its disk.
-func TestMoved(t *testing.T) {
+// TestStatelessMove: a stateless node must not become ready while a sound file is only on its disk.
+func TestStatelessMove(t *testing.T) {
 	b, dir := open(t, emptyBucket(t)), t.TempDir()
 	sound, damaged := place(t, files.Directory(dir), "sound"), place(t, files.Directory(dir), "damaged")
 	noError(t, os.WriteFile(files.Directory(dir).Where(damaged), []byte("dam"), 0o600))
-	warned := make(chan struct{})
-	log := slog.New(slog.NewTextHandler(io.Discard, &slog.HandlerOptions{ReplaceAttr: func(_ []string, a slog.Attr) slog.Attr {
-		if strings.HasPrefix(a.Value.String(), "could not move all files") {
-			close(warned)
-		}
-		return a
-	}}))
-	s, err := files.Open(dir, files.Options{Shared: refusing{b}, Logger: log})
-	noError(t, err)
-	<-warned
-	select {
-	case <-s.Moved():
-		t.Error("the files count as moved, though the bucket refused one")
-	default:
+	move := func(to files.Backend) error {
+		s, err := files.Open(dir, files.Options{Shared: to, State: b.Folder("streams/chat")})
+		noError(t, err)
+		return errors.Join(s.Move(t.Context()), s.Close())
 	}
-	noError(t, s.Close())
-
-	s, err = files.Open(dir, files.Options{Shared: b})
-	noError(t, err)
-	defer s.Close()
-	<-s.Moved()
-	_, err = b.Stat(t.Context(), sound)
+	if move(refusing{b}) == nil {
+		t.Error("the files count as moved, though the bucket refused one")
+	}
+	noError(t, move(b))
+	_, err := b.Stat(t.Context(), sound)
 	noError(t, err)
 }
