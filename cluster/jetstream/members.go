@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"math"
 	"net"
+	"os"
 	"slices"
 	"strings"
 	"sync"
@@ -197,6 +198,11 @@ func (n *Node) hearSelf(s status) (check map[engine.Origin]*peer) {
 func (n *Node) checkPort(ctx context.Context, node engine.Origin, p *peer) {
 	conn, err := n.Dial(ctx, node)
 	if err == nil {
+		// Another node at that address completes the handshake too, and then closes.
+		_ = conn.SetReadDeadline(time.Now().Add(retryDelay))
+		if _, read := conn.Read(make([]byte, 1)); !errors.Is(read, os.ErrDeadlineExceeded) {
+			err = fmt.Errorf("the node at its address refuses the tunnel: %w", read)
+		}
 		_ = conn.Close()
 	}
 	again := false

@@ -162,8 +162,9 @@ func TestPresenceAndNotices(t *testing.T) {
 	})
 	listener.session.Close()
 	a.stop()
+	s.add(func(c *Config) { c.Bind = a.peers.Addr() }) // a successor must not pass for it
 	eventually(t, "the user is offline", func() bool { return !online() })
-	eventually(t, "the node is forgotten", func() bool { return len(b.peers.Members()) == 1 })
+	eventually(t, "the node is forgotten", func() bool { return !b.peers.Reaches(a.store.Origin()) })
 }
 
 // TestTunnels: nodes reach each other also while NATS is down, because long polls depend on that.
