@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/nats-io/nats.go"
+	natsjs "github.com/nats-io/nats.go/jetstream"
 
 	"github.com/klatch-chat/klatch/cluster"
 )
@@ -37,6 +38,7 @@ type Config struct {
 	// For tests.
 	snapshotAfter uint64
 	startTimeout  time.Duration
+	wrap          func(natsjs.JetStream) natsjs.JetStream
 }
 
 // Objects is a folder in an object store. Package storage/files/bucket implements it.

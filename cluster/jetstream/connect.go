@@ -44,6 +44,9 @@ func (n *Node) connect(ended func()) error {
 		conn.Close()
 		return err
 	}
+	if n.cfg.wrap != nil {
+		js = n.cfg.wrap(js)
+	}
 	n.conn, n.js = conn, js
 	n.setOnline(conn)
 	return nil

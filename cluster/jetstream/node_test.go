@@ -127,6 +127,41 @@ func TestNoQuorum(t *testing.T) {
 	}
 }
 
+// hasty refuses every other message of events, as a server does that still counts the previous one as in flight.
+type hasty struct {
+	natsjs.JetStream
+	count atomic.Int64
+	check func()
+}
+
+func (h *hasty) Publish(ctx context.Context, subject string, data []byte, options ...natsjs.PublishOpt) (*natsjs.PubAck, error) {
+	if strings.Contains(subject, subjectEvents) {
+		if h.count.Add(1)%2 == 1 {
+			return nil, &natsjs.APIError{ErrorCode: natsjs.JSErrCodeStreamWrongLastSequenceConstant}
+		}
+		h.check()
+	}
+	return h.JetStream.Publish(ctx, subject, data, options...)
+}
+
+// TestStillInFlight: that refusal is no outage, so other writes must not fail.
+func TestStillInFlight(t *testing.T) {
+	s := newSite(t, 1)
+	var running atomic.Pointer[node]
+	js := &hasty{check: func() {
+		if n := running.Load(); n != nil && errorCode(n.peers.state().unpublished) != 0 {
+			t.Errorf("the node refuses writes: %s", n.problem())
+		}
+	}}
+	n := s.add(func(c *Config) {
+		c.wrap = func(real natsjs.JetStream) natsjs.JetStream { js.JetStream = real; return js }
+	})
+	running.Store(n)
+	c := n.newChat()
+	n.post(c, 3)
+	s.add().has(c)
+}
+
 // TestTailAfterRestart: events that only a node's disk has reach the stream at its next start.
 func TestTailAfterRestart(t *testing.T) {
 	s := newSite(t, 1)

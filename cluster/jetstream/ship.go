@@ -5,6 +5,7 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
+	"time"
 
 	natsjs "github.com/nats-io/nats.go/jetstream"
 
@@ -59,6 +60,12 @@ func (n *Node) shipOnce(ctx context.Context, s natsjs.Stream, data []byte, last 
 	seq, err := n.publish(ctx, subject, data, natsjs.WithExpectLastSequencePerSubject(last))
 	if err == nil {
 		return seq, nil
+	}
+	// A server acknowledges a message a moment before it stops counting that as in flight, and refuses
+	// the next one meanwhile.
+	if errorCode(err) == natsjs.JSErrCodeStreamWrongLastSequenceConstant && n.state().unpublished == nil {
+		pause(ctx, time.Millisecond)
+		return last, errRepeat
 	}
 	if errorCode(err) != natsjs.JSErrCodeStreamWrongLastSequence {
 		return last, explainRequest(err)
