@@ -572,7 +572,7 @@ components:
           - {$ref: '#/components/schemas/AckResult'}
     server.checkpoint:
       name: checkpoint
-      summary: A cursor for the client to store. The session has been sent everything before it. It arrives after catching up, and with every heartbeat
+      summary: A cursor for the client to store. The session has been sent everything before it. It arrives after catching up, with every heartbeat and, from stateless nodes, before most messages
       payload:
         type: object
         required: [type, cursor]

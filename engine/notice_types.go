@@ -102,7 +102,8 @@ type HeartbeatNotice struct {
 }
 
 // Checkpoint is a cursor for the client to store. The session has been sent everything
-// before it. It arrives after catching up, and with every heartbeat.
+// before it. It arrives after catching up, with every heartbeat and, from stateless nodes, before
+// most messages.
 type Checkpoint struct {
 	Type       string `json:"type"` // checkpoint
 	Cursor     string `json:"cursor" schema:"SessionCursor"`

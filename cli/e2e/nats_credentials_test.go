@@ -92,6 +92,15 @@ func TestNATSPasswordAndTLS(t *testing.T) {
 	}
 }
 
+func TestNATSTokenOverWebSocket(t *testing.T) {
+	t.Parallel()
+	addr := freeAddress(t)
+	s := newNATSSite(t, "authorization { token: s3cret }", fmt.Sprintf("websocket { listen: %q, no_tls: true }", addr))
+	s.url = "ws://s3cret@" + addr
+	_, err := post(rest(t, s.start("").url(), "ada", "tea"), "tea", posting{Body: "hello"})
+	mustSucceed(t, err)
+}
+
 // TestNATSCredentialsFile signs in at a server in operator mode, as managed NATS services require.
 func TestNATSCredentialsFile(t *testing.T) {
 	t.Parallel()

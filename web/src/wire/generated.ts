@@ -904,7 +904,7 @@ export interface SearchPage {
 /** A frame succeeded. The other fields are its result, and depend on the type of that frame */
 export type ServerAck = AckPlain | AckWrite | AckPost | AckJoin | AckHistory | AckSearch | AckResult;
 
-/** A cursor for the client to store. The session has been sent everything before it. It arrives after catching up, and with every heartbeat */
+/** A cursor for the client to store. The session has been sent everything before it. It arrives after catching up, with every heartbeat and, from stateless nodes, before most messages */
 export interface ServerCheckpoint {
   type: "checkpoint";
   cursor: string;
