@@ -2,6 +2,7 @@ package e2e_test
 
 import (
 	"bytes"
+	"context"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -102,7 +103,7 @@ func TestBackupInterrupted(t *testing.T) {
 	go func() { ended <- node.Serve(l) }()
 	defer func() {
 		h.Release()
-		_ = node.Close()
+		_ = node.Shutdown(context.Background()) // the handler must end before the store closes
 		<-ended
 	}()
 	out := filepath.Join(t.TempDir(), "out")

@@ -247,6 +247,7 @@ func TestPingTimeout(t *testing.T) {
 		w.expectFailure("GET", session, unknownSID)
 		ws.expectEnd(ReasonPingTimeout)
 		c.expectClose()
+		synctest.Wait() // a session counts until its handler has returned
 		if w.Sessions() != 0 {
 			t.Errorf("%d sessions are left", w.Sessions())
 		}
