@@ -224,13 +224,13 @@ func (n *node) newChat() *chat {
 
 func (n *node) signIn(c *chat) (who *engine.Identity) {
 	n.t.Helper()
-	n.CatchUp(n.t.Context())
 	retry(n.t, func() (err error) { who, err = n.Authenticate(n.t.Context(), c.token); return err })
 	return who
 }
 
 func (n *node) post(c *chat, count int) {
 	n.t.Helper()
+	eventually(n.t, "the node has the room", func() bool { return n.CatchUp(n.t.Context()) })
 	who := n.signIn(c)
 	for range count {
 		body := fmt.Sprintf("message %d", len(c.bodies))
