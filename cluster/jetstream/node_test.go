@@ -69,8 +69,8 @@ func TestRestart(t *testing.T) {
 	converge(t, again, s.add())
 }
 
-// TestNoQuorum: nothing is acknowledged, reads continue, and a client that saw a message of a node which is
-// then destroyed is told to reset.
+// TestNoQuorum: nothing is acknowledged, and reads continue. A client receives reset if it saw a message
+// that was lost with its node.
 func TestNoQuorum(t *testing.T) {
 	s := newSite(t, 3)
 	a, b := s.add(), s.add()
