@@ -17,7 +17,10 @@ type target struct {
 }
 
 // namedItem is a user, a room or the like that the command line names.
-type namedItem struct{ kind, name string }
+type namedItem struct {
+	kind, name string
+	list       string // the command that lists such items
+}
 
 func (t namedItem) String() string { return fmt.Sprintf("%s %q", t.kind, t.name) }
 
@@ -68,7 +71,7 @@ func username(typed string) string { return strings.TrimPrefix(typed, "@") }
 // naming adds an item that the request names elsewhere than in its path.
 func (t target) naming(kind, name string) target {
 	if name != "" {
-		t.named = append(t.named[:len(t.named):len(t.named)], namedItem{kind, name})
+		t.named = append(t.named[:len(t.named):len(t.named)], namedItem{kind, name, listOf[kind]})
 	}
 	return t
 }
@@ -98,8 +101,8 @@ func (t target) missing(kinds ...string) string {
 			continue
 		}
 		what = append(what, "no "+n.String())
-		if list := listOf[n.kind]; list != "" {
-			where = append(where, list)
+		if n.list != "" {
+			where = append(where, n.list)
 		}
 	}
 	if what == nil {

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/features"
 )
 
@@ -203,21 +204,24 @@ func (w *costWorld) writes() []costRow {
 // featureRows are the operations of features, as an administrator calls them.
 func (w *costWorld) featureRows() (rows []costRow) {
 	for _, op := range features.Operations() {
-		status := http.StatusNoContent
-		if op.Output != nil {
-			status = http.StatusOK
-		}
-		var body func(int) any
-		if op.Input != nil {
-			body = func(int) any { return json.RawMessage(op.Example) }
+		example := func(op feature.Operation) any {
+			if op.Input == nil {
+				return nil
+			}
+			return json.RawMessage(strings.ReplaceAll(op.Example, "{room}", w.rooms[0].String()))
 		}
 		row := func(id, path string) costRow {
-			return w.as("root", w.call(id, "", status, op.Method, func(i int) string {
-				return strings.NewReplacer("{room}", w.rooms[0].String(), "{id}", w.deep[i*costPattern].String()).Replace(path)
-			}, body))
+			return costRow{op: id, ask: func(n *costNode, i int) costCall {
+				var made struct{ ID engine.ID }
+				if creator, found := features.Creator(op); found {
+					n.decode(costCall{method: creator.Method, path: creator.Path, body: example(creator), token: w.token["root"], status: http.StatusCreated}, &made)
+				}
+				fill := strings.NewReplacer("{room}", w.rooms[0].String(), "{id}", w.deep[i*costPattern].String(), "{"+op.Object()+"}", made.ID.String())
+				return costCall{method: op.Method, path: fill.Replace(path), body: example(op), token: w.token["root"], status: op.Status()}
+			}}
 		}
 		rows = append(rows, row(op.ID, op.Path))
-		if op.Command != "" {
+		if op.Command != "" && !op.AdminOnly() {
 			rows = append(rows, row("admin"+strings.ToUpper(op.ID[:1])+op.ID[1:], op.AdminPath()))
 		}
 	}

@@ -1,7 +1,6 @@
 package api
 
 import (
-	"net/http"
 	"strings"
 
 	"github.com/klatch-chat/klatch/engine"
@@ -9,11 +8,11 @@ import (
 	"github.com/klatch-chat/klatch/internal/features"
 )
 
-// featureRoutes returns the routes that features declare: those for users or, with admin, those of
-// their commands.
+// featureRoutes returns the routes that features declare: those for users or, with admin, those for
+// administrators and commands.
 func featureRoutes(admin bool) (list []route) {
 	for _, op := range features.Operations() {
-		if !admin || op.Command != "" {
+		if admin == op.AdminOnly() || admin && op.Command != "" {
 			list = append(list, featureRoute(op, admin))
 		}
 	}
@@ -21,15 +20,22 @@ func featureRoutes(admin bool) (list []route) {
 }
 
 func featureRoute(op feature.Operation, admin bool) route {
-	rt := route{method: op.Method, path: op.Path, id: op.ID, summary: op.Summary, status: http.StatusNoContent, also: op.Errors, admin: admin}
-	if admin {
+	rt := route{method: op.Method, path: op.Path, id: op.ID, summary: op.Summary, status: op.Status(), also: op.Errors, admin: admin}
+	if admin && !op.AdminOnly() {
 		rt.path, rt.id = op.AdminPath(), "admin"+strings.ToUpper(op.ID[:1])+op.ID[1:]
 	}
-	if rt.body, rt.result = op.Input, op.Output; op.Output != nil {
-		rt.status = http.StatusOK
-	}
+	rt.body, rt.result = op.Input, op.Output
 	run := func(s *server, r *request, room, message engine.ID) (reply, error) {
 		call := &feature.Call{Engine: s.engine, Who: r.who, Room: room, Message: message}
+		if name := op.Object(); name != "" {
+			var err error
+			if call.Object, err = engine.ParseID(r.PathValue(name)); err != nil {
+				return reply{}, &engine.Error{Code: engine.CodeNotFound, Message: "there is no such " + name + ": name it by its id"}
+			}
+		}
+		if op.AdminOnly() && !r.route.takesNames() {
+			s.engine.CatchUp(r.Context()) // the caller's previous request may have gone to another node
+		}
 		output, err := op.Run(r.Context(), call, r.decodeInto)
 		return wrote(rt.status, output, call.Receipt, err)
 	}
@@ -53,4 +59,14 @@ func featureRoute(op feature.Operation, admin bool) route {
 		rt.serve = func(s *server, r *request) (reply, error) { return inRoom(s, r, engine.ID{}) }
 	}
 	return rt
+}
+
+// withFeatureParameters adds the parameters that name the objects of features.
+func withFeatureParameters(all map[string]parameter) map[string]parameter {
+	for _, op := range features.Operations() {
+		if name := op.Object(); name != "" {
+			all[name+"Path"] = parameter{name, "path", "Id", "The " + name + "'s id"}
+		}
+	}
+	return all
 }

@@ -10,7 +10,7 @@ type parameter struct {
 
 // parameters are the parameters of all routes. A route's query lists keys. A key differs from the
 // name where two parameters share a name, and ends with Path for a value of the path.
-var parameters = map[string]parameter{
+var parameters = withFeatureParameters(map[string]parameter{
 	"roomPath":    {"room", "path", "Ref", "A room's id or name, or `key:` and its key"},
 	"userPath":    {"user", "path", "Ref", "A user's id or name, or `sub:` and the subject of their tokens"},
 	"sessionPath": {"session", "path", "Id", "A session's id"},
@@ -43,7 +43,7 @@ var parameters = map[string]parameter{
 
 	"Klatch-After":  {"Klatch-After", "header", "type=string", "A Klatch-Position: respond from a state at least that new"},
 	"If-None-Match": {"If-None-Match", "header", "type=string", "ETags of responses that the client has stored"},
-}
+})
 
 // responseHeaders are the headers of responses that the documents describe.
 var responseHeaders = []parameter{

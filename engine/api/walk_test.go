@@ -55,14 +55,20 @@ func walkFeatures(room string, owner, admin caller) {
 			who = admin
 		}
 		var body any
+		path := fill.Replace(rt.path)
 		for _, op := range features.Operations() {
 			if op.ID == rt.id && op.Input != nil {
-				body = op.Example
+				body = fill.Replace(op.Example)
+			}
+			if creator, found := features.Creator(op); found && op.ID == rt.id {
+				var made struct{ ID engine.ID }
+				admin.do(creator.Method, creator.Path, fill.Replace(creator.Example)).want(201).into(&made)
+				path = strings.Replace(path, "{"+op.Object()+"}", made.ID.String(), 1)
 			}
 		}
-		who.do(rt.method, fill.Replace(rt.path), body).want(rt.status)
+		who.do(rt.method, path, body).want(rt.status)
 		for _, get := range list {
-			if get.method == "GET" && get.admin == rt.admin {
+			if get.method == "GET" && get.admin == rt.admin && !strings.Contains(fill.Replace(get.path), "{") {
 				who.do("GET", fill.Replace(get.path), nil).want(get.status)
 			}
 		}

@@ -86,7 +86,7 @@ func (s *scene) fill(p permission) (path, body string) {
 		"{session}", s.session(p, user), "{invite}", s.invitation(p),
 		"{upload}", s.author.ID.String(), "{place}", "0", "{name}", "plan", "{blocked}", "outsider", "$message", s.message.String(), "$fresh", s.fresh("fresh"), "$caller", s.caller.Username, "$target", s.victim(p), "$link", s.link(p),
 	)
-	path = replace.Replace(p.target)
+	path = replace.Replace(s.withObject(p))
 	if p.name() == "GET /api/v1/users" {
 		path += "?search=author"
 	}
@@ -105,6 +105,26 @@ func (s *scene) fill(p permission) (path, body string) {
 		path += "?q=hi"
 	}
 	return path, replace.Replace(p.body())
+}
+
+// withObject returns the call's path, with a new object of a feature if it names one.
+func (s *scene) withObject(p permission) string {
+	for _, op := range features.Operations() {
+		creator, found := features.Creator(op)
+		if !found || p.name() != op.Method+" /api/v1"+op.Path {
+			continue
+		}
+		r := httptest.NewRequest(creator.Method, "/api/v1"+creator.Path, strings.NewReader(strings.ReplaceAll(creator.Example, "{room}", s.room.String())))
+		r.Header.Set("Content-Type", "application/json")
+		w := httptest.NewRecorder()
+		s.rest.Operator().ServeHTTP(w, r)
+		var made struct{ ID engine.ID }
+		if json.Unmarshal(w.Body.Bytes(), &made) != nil || made.ID.IsZero() {
+			s.t.Fatalf("%s: %d %s", creator.ID, w.Code, w.Body)
+		}
+		return strings.Replace(p.target, "{"+op.Object()+"}", made.ID.String(), 1)
+	}
+	return p.target
 }
 
 // target is whom an administrator's call is about.

@@ -20,7 +20,9 @@ package feature
 
 import (
 	"context"
-	"encoding/json"
+	"errors"
+	"fmt"
+	"net/http"
 	"reflect"
 	"strings"
 
@@ -40,16 +42,26 @@ type Operation struct {
 	ID      string // the operationId in OpenAPI
 	Summary string
 	// Method and Path make the route, below /api/v1. The path may contain {room}, and then {id}
-	// for a message of that room.
+	// for a message of that room. A path below /admin/ makes an operation for administrators and
+	// the operator only. It has no Frame, and may contain one parameter of another name: the id of
+	// one of the feature's own objects, as in /admin/webhooks/{webhook}.
 	Method, Path string
+	// Creates makes the status 201. The output has the id of the new object as id.
+	Creates bool
 	// Frame, if set, is the type of the frame and the name of the Socket.IO event. A frame names
 	// the message as id or else the room as room, and has the input as data. Its ack has the
 	// output as result.
 	Frame string
-	// Command, if set, is the subcommand of klatch admin. It takes the message or else the room as
-	// its argument, and no input. It uses a second route, AdminPath.
+	// Command, if set, is the subcommand of klatch admin. Its first argument is the object, the
+	// message or else the room of the path; see Parameter for the input. It uses the route AdminPath.
 	Command string
-	// Example is a valid input as JSON, if there is an input. The tests of all routes and frames send it.
+	// Help is the command's description, and Samples are arguments and flags for its examples.
+	Help    string
+	Samples []string
+	// Secret names the field of Details that only this output has. The command's --quiet prints it alone.
+	Secret string
+	// Example is a valid input as JSON, if there is an input. The tests of all routes and frames send
+	// it, repeatedly, with a public room in place of {room}.
 	Example string
 	// Errors lists the codes that the operation adds to those of every route.
 	Errors []engine.Code
@@ -62,9 +74,42 @@ func (o *Operation) TakesRoom() bool { return strings.Contains(o.Path, "{room}")
 // TakesMessage reports whether a request names a message.
 func (o *Operation) TakesMessage() bool { return strings.Contains(o.Path, "{id}") }
 
+// AdminOnly reports whether only administrators and the operator may call the operation. The
+// protocol checks that.
+func (o *Operation) AdminOnly() bool { return strings.HasPrefix(o.Path, "/admin/") }
+
+// Object returns the name of the path's parameter for the feature's own object; "" if it has none.
+func (o *Operation) Object() string {
+	_, rest, _ := strings.Cut(o.Path, "{")
+	if name, _, _ := strings.Cut(rest, "}"); name != "room" {
+		return name
+	}
+	return ""
+}
+
+// Collection returns the path before the object. A POST to it creates such an object.
+func (o *Operation) Collection() string {
+	path, _, _ := strings.Cut(o.Path, "/{")
+	return path
+}
+
+// Status returns the HTTP status of a success.
+func (o *Operation) Status() int {
+	switch {
+	case o.Creates:
+		return http.StatusCreated
+	case o.Output != nil:
+		return http.StatusOK
+	}
+	return http.StatusNoContent
+}
+
 // AdminPath returns the path of the route for administrators and the operator. Like the other
 // routes under /admin, it names a message without its room.
 func (o *Operation) AdminPath() string {
+	if o.AdminOnly() {
+		return o.Path
+	}
 	return "/admin" + strings.Replace(o.Path, "/rooms/{room}/messages/{id}", "/messages/{id}", 1)
 }
 
@@ -74,6 +119,7 @@ type Call struct {
 	Who     *engine.Identity // may be the operator, if the operation has a Command
 	Room    engine.ID        // the caller's rights in it are not checked yet
 	Message engine.ID        // may not exist
+	Object  engine.ID        // may not exist
 
 	Receipt engine.Receipt // of Update; the protocol passes it to the client
 }
@@ -82,6 +128,29 @@ type Call struct {
 func (c *Call) Update(ctx context.Context, change func(*engine.Update) error) (err error) {
 	c.Receipt, err = c.Engine.Update(ctx, change)
 	return err
+}
+
+// FindRoom returns the room that a field of an administrator's input names: any room, by its id,
+// name or key.
+func (c *Call) FindRoom(field, ref string) (engine.Room, error) {
+	if ref == "" {
+		return engine.Room{}, Invalid(field, "required", field+" is missing: a room's id or name")
+	}
+	var room engine.AdminRoom
+	id, err := c.Engine.FindRoom(ref)
+	if err == nil {
+		room, err = c.Engine.AdminRoom(c.Who, id)
+	}
+	if errors.Is(err, engine.ErrNotFound) {
+		err = Invalid(field, "unknown", fmt.Sprintf("there is no room %.100q", ref))
+	}
+	return room.Room, err
+}
+
+// Invalid returns the error for a field of the input. The code is required, malformed, unknown or
+// too_long.
+func Invalid(field, code, message string) error {
+	return &engine.Error{Code: engine.CodeInvalidField, Message: message, Fields: []engine.FieldError{{Field: field, Code: code}}}
 }
 
 // None is the input or output of an operation that has none.
@@ -119,24 +188,6 @@ func typeOf[T any]() reflect.Type {
 		return t
 	}
 	return nil
-}
-
-// Table is an output that a command can print. Any other output is printed as JSON.
-type Table interface {
-	// Rows returns the titles of the columns, then the rows.
-	Rows() [][]string
-}
-
-// Rows decodes a response of the operation, and returns its rows; nil if it is no Table.
-func (h *Handler) Rows(response []byte) ([][]string, error) {
-	table, ok := reflect.New(h.Output).Interface().(Table)
-	if !ok {
-		return nil, nil
-	}
-	if err := json.Unmarshal(response, table); err != nil {
-		return nil, err
-	}
-	return table.Rows(), nil
 }
 
 // Notice is a frame that sessions receive when a record changes.

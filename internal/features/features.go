@@ -18,3 +18,13 @@ func Operations() (all []feature.Operation) {
 	}
 	return all
 }
+
+// Creator returns the operation that creates the object in another operation's path.
+func Creator(of feature.Operation) (creator feature.Operation, found bool) {
+	for _, op := range Operations() {
+		if of.Object() != "" && op.Creates && op.Path == of.Collection() {
+			return op, true
+		}
+	}
+	return creator, false
+}
