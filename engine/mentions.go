@@ -64,7 +64,7 @@ func (e *Engine) memberNamed(room ID, name string) (ID, error) {
 // backslash, are not mentions.
 //
 // The browser client parses bodies by the same rules and marks the same names:
-// web/src/text/markdown.ts describes them. Both are tested by
+// web/src/markdown/markdown.ts describes them. Both are tested by
 // testdata/mentions.json. No Markdown library is used here, because one that
 // disagreed with the page about where code begins would call people by text
 // that everybody sees as code.

@@ -46,7 +46,7 @@ const plainImports = {
 const withWords = (file) => ({
   name: "with-words",
   enforce: "pre",
-  resolveId: (source, importer) => (source === "./en.ts" && importer?.endsWith("/words/words.ts") ? resolve(file) : null),
+  resolveId: (source, importer) => (source === "./en.ts" && importer?.endsWith("/i18n/words.ts") ? resolve(file) : null),
 });
 
 async function buildPage(dir, plugins = []) {
@@ -105,7 +105,7 @@ async function buildWorker(dir) {
       target: "es2022",
       reportCompressedSize: false,
       rolldownOptions: {
-        input: resolve("src/keep/worker.ts"),
+        input: resolve("src/offline/service-worker.ts"),
         output: { format: "iife", entryFileNames: "sw.js" },
       },
     },

@@ -16,13 +16,13 @@ import (
 )
 
 // pseudoBuild is the page in a language made up for tests: longer words than
-// English has, read from right to left (test/words/pseudo.ts).
+// English has, read from right to left (test/i18n/pseudo.ts).
 func pseudoBuild(t *testing.T) map[string][]byte {
 	t.Helper()
 	testenv.Tool(t, "node")
 	testenv.Tool(t, "./node_modules")
 	dir := filepath.Join(t.TempDir(), "dist")
-	if out, err := exec.Command("node", "build.mjs", "--words", "test/words/pseudo.ts", dir).CombinedOutput(); err != nil {
+	if out, err := exec.Command("node", "build.mjs", "--words", "test/i18n/pseudo.ts", dir).CombinedOutput(); err != nil {
 		t.Fatalf("building the page: %v\n%s", err, out)
 	}
 	files := map[string][]byte{}

@@ -1,17 +1,17 @@
 import { effect } from "@preact/signals";
 import { render } from "preact";
-import { Chat } from "./chat/chat.ts";
-import { lastUser } from "./keep/who.ts";
+import { followDrops } from "./features/files/attach.ts";
+import { App } from "./features/shell/app.tsx";
+import { loadWords, words } from "./i18n/words.ts";
+import { base } from "./offline/base-path.ts";
+import { lastUser } from "./offline/last-session.ts";
+import { Chat } from "./state/chat.ts";
+import { followPreferences, notifying } from "./state/preferences.ts";
+import { followRoomPreferences } from "./state/room-preferences.ts";
+import { followRoute, parseRoute, roomHref } from "./state/route.ts";
 import "./style/index.css";
-import { App } from "./view/app.tsx";
-import { followDrops } from "./view/attach.ts";
-import { withNextFrame } from "./view/pace.ts";
-import { followPreferences, notifying } from "./view/preferences.ts";
-import { followRoomPreferences } from "./view/roompreferences.ts";
-import { followRoute, parseRoute, roomHref } from "./view/route.ts";
-import { toast } from "./view/toast.tsx";
-import { base } from "./wire/base.ts";
-import { loadWords, words } from "./words/words.ts";
+import { withNextFrame } from "./ui/next-frame.ts";
+import { toast } from "./ui/toast.tsx";
 
 const spoken = loadWords().then(() => {
   document.documentElement.lang = words.lang;
@@ -20,12 +20,12 @@ const spoken = loadWords().then(() => {
 followPreferences();
 
 // Who was not here before will sign in, most likely: the form loads while the server is asked.
-if (!lastUser()) void import("./parts/account.tsx").catch(() => undefined);
+if (!lastUser()) void import("./features/auth/sign-in.tsx").catch(() => undefined);
 
 const ws = `${location.protocol === "https:" ? "wss" : "ws"}://${location.host}${base}api/v1/ws`;
 const chat = new Chat(ws, toast);
 chat.said = (m) => {
-  if (notifying.peek() === "on") void import("./parts/notifier.ts").then(({ notifyOf }) => notifyOf(chat, m), () => undefined); // offline
+  if (notifying.peek() === "on") void import("./features/notifications/notifier.ts").then(({ notifyOf }) => notifyOf(chat, m), () => undefined); // offline
 };
 chat.pace = withNextFrame;
 followRoomPreferences(chat.store);
@@ -73,8 +73,8 @@ effect(() => {
 async function settle(): Promise<void> {
   try {
     await chat.settle();
-    const { Shell } = await import("./keep/shell.ts");
-    await Shell.start(chat.store.newVersion);
+    const { ServiceWorkerClient } = await import("./offline/service-worker-client.ts");
+    await ServiceWorkerClient.start(chat.store.newVersion);
   } catch (e) {
     console.info("The page is not kept for the next start:", e);
   }

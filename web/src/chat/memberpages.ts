@@ -1,9 +1,9 @@
 // Brings the members of rooms page by page: a first one at once, more as somebody scrolls or looks for a name.
 
+import { errorText } from "../state/error-text.ts";
 import type { Store } from "../store/store.ts";
 import { api } from "../wire/api.ts";
 import type { Member } from "../wire/types.ts";
-import { reasonOf } from "./reason.ts";
 
 const mostUnasked = 1000; // are loaded without anybody scrolling to them
 const mostNamed = 250; // of larger rooms the server tells how many are here, and not who
@@ -42,7 +42,7 @@ export class MemberPages {
     const before = this.running.get(room) ?? Promise.resolve();
     const turn = before.then(what).catch((e: unknown) => {
       this.pauses.set(room, Date.now() + pause);
-      console.warn(reasonOf(e));
+      console.warn(errorText(e));
     });
     this.running.set(room, turn);
     return turn.finally(() => {

@@ -1,6 +1,7 @@
 // Brings pages of messages: one request at a time for each room, and after a failure a pause.
 
 import { signal } from "@preact/signals";
+import { errorText } from "../state/error-text.ts";
 import { Keyed } from "../store/keyed.ts";
 import type { Store } from "../store/store.ts";
 import type { Timeline } from "../store/timeline.ts";
@@ -8,7 +9,6 @@ import { api, type Place } from "../wire/api.ts";
 import { OfflineError, ServerError } from "../wire/errors.ts";
 import type { Page } from "../wire/types.ts";
 import type { Missing } from "./missing.ts";
-import { reasonOf } from "./reason.ts";
 
 const pause = 3000;
 
@@ -126,7 +126,7 @@ export class Pager {
     const ms = Math.max(pause, wait);
     this.pauses.set(room, Date.now() + ms);
     setTimeout(() => this.resume(room), ms);
-    if (!(e instanceof OfflineError)) this.report(reasonOf(e));
+    if (!(e instanceof OfflineError)) this.report(errorText(e));
   }
 
   /** A pause is over; all are when the network is back. */

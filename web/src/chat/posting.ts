@@ -1,6 +1,7 @@
 // What the user says, and does with what was said.
 
-import type { KeptPost } from "../keep/shape.ts";
+import { words } from "../i18n/words.ts";
+import type { KeptPost } from "../offline/schema.ts";
 import { asideData, isAside } from "../store/aside.ts";
 import { Outbox, type Post, type Refusal } from "../store/outbox.ts";
 import type { Store } from "../store/store.ts";
@@ -8,7 +9,6 @@ import { api } from "../wire/api.ts";
 import type { Connection } from "../wire/connection.ts";
 import { ServerError } from "../wire/errors.ts";
 import type { Ack, Attachment, Message } from "../wire/types.ts";
-import { words } from "../words/words.ts";
 
 const typingEvery = 3000;
 const dayMs = 86_400_000;

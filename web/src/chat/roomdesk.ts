@@ -1,14 +1,14 @@
 // Rooms: found, made, joined, left; and who is in them.
 
-import { rememberBlocked } from "../keep/who.ts";
+import { words } from "../i18n/words.ts";
+import { rememberBlocked } from "../offline/last-session.ts";
+import { errorText } from "../state/error-text.ts";
 import type { Store } from "../store/store.ts";
 import { api } from "../wire/api.ts";
 import { hasCode } from "../wire/errors.ts";
 import type { Room } from "../wire/types.ts";
-import { words } from "../words/words.ts";
 import { MemberPages } from "./memberpages.ts";
 import type { Pager } from "./pager.ts";
-import { reasonOf } from "./reason.ts";
 
 export class RoomDesk {
   readonly members: MemberPages;
@@ -39,7 +39,7 @@ export class RoomDesk {
     try {
       this.entered(await this.current(room));
     } catch (e) {
-      this.report(hasCode(e, "not_found") ? words.noSuchRoom : reasonOf(e));
+      this.report(hasCode(e, "not_found") ? words.noSuchRoom : errorText(e));
       if (this.store.rooms.open.peek() === room) this.store.rooms.open.value = "";
     }
   }
@@ -64,7 +64,7 @@ export class RoomDesk {
       this.store.setRoom(r);
       if (r.direct) await this.loadMembers(id);
     } catch (e) {
-      console.warn(reasonOf(e));
+      console.warn(errorText(e));
     }
   }
 

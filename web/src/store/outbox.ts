@@ -1,8 +1,8 @@
 // Posts on their way, in the order they were written. Each has a nonce, so that sending it again after a lost
 // connection makes no second message. A post waits until those of its room before it are stored or refused.
 
+import { words } from "../i18n/words.ts";
 import type { Ack, Attachment, Frame } from "../wire/types.ts";
-import { words } from "../words/words.ts";
 import { asideData } from "./aside.ts";
 
 export interface Post {

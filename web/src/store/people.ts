@@ -1,9 +1,9 @@
 // Who there is: users, the members of rooms, and who is here now.
 
 import { batch, signal } from "@preact/signals";
+import { Users } from "../state/user-names.ts";
 import type { Member, Notice, Status, User } from "../wire/types.ts";
 import { Keyed } from "./keyed.ts";
-import { Users } from "./users.ts";
 
 type Joined = Extract<Notice, { type: "member_joined" }>;
 

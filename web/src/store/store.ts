@@ -1,13 +1,13 @@
 // All that this client knows of the chat. It knows no DOM and no network: notices and pages come in, views read.
 
 import { batch, signal } from "@preact/signals";
+import { Drafts } from "../offline/drafts.ts";
+import { ScrollPositions } from "../state/scroll-positions.ts";
 import { isolated } from "../text/isolate.ts";
 import type { Member, Message, Notice, Ready, Room, RoomFacts, User } from "../wire/types.ts";
-import { Drafts } from "./drafts.ts";
 import { deleted, edited, type Edit } from "./early.ts";
 import { Keyed } from "./keyed.ts";
 import { People } from "./people.ts";
-import { Places } from "./places.ts";
 import { react } from "./reactions.ts";
 import { calledOf, Rooms } from "./rooms.ts";
 import { Timeline } from "./timeline.ts";
@@ -32,7 +32,7 @@ export class Store {
   readonly people = new People();
   readonly typing = new Typing();
   readonly drafts = new Drafts();
-  readonly places = new Places();
+  readonly places = new ScrollPositions();
   readonly quotes = new Keyed<Message>(); // messages replied to that are on no page here
   /** Whether another build of the page is here and waits for this one to end. */
   readonly newVersion = signal(false);

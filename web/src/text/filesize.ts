@@ -1,4 +1,4 @@
-import { locale } from "../words/words.ts";
+import { locale } from "../i18n/words.ts";
 
 const units = ["byte", "kilobyte", "megabyte", "gigabyte", "terabyte"];
 

@@ -1,6 +1,6 @@
 // Times as people say them.
 
-import { locale } from "../words/words.ts";
+import { locale } from "../i18n/words.ts";
 import { memo } from "./memo.ts";
 
 /** A format is made when it is first of use: each costs milliseconds, which a start has not. */

@@ -1,10 +1,7 @@
 // The calls of REST that the page makes.
 
 import { request } from "./rest.ts";
-import type {
-  Account, AccountChange, BlockList, List, MadeInvitation, Me, Member, Message, NewRoom, Page, PasswordLink, ProfileChange, Reactors, Registration,
-  Room, RoomChange, RoomRole, SearchPage, Session, SignedIn, User,
-} from "./types.ts";
+import type { Account, AccountChange, BlockList, List, MadeInvitation, Me, Member, Message, NewRoom, Page, PasswordLink, ProfileChange, Reactors, Registration, Room, RoomChange, RoomRole, SearchPage, Session, SignedIn, User } from "./types.ts";
 
 /** Which page of a room's messages. */
 export type Place = { kind: "newest" } | { kind: "before" | "after" | "around"; id: string };

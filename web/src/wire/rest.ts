@@ -1,6 +1,6 @@
 // One REST request. The session is the HttpOnly cookie that login and register set.
 
-import { base } from "./base.ts";
+import { base } from "../offline/base-path.ts";
 import { OfflineError, ServerError, type FieldError } from "./errors.ts";
 
 export type Method = "GET" | "POST" | "PUT" | "PATCH" | "DELETE";

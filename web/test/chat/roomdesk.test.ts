@@ -1,6 +1,6 @@
 import { afterEach, expect, test, vi } from "vitest";
-import { Pager } from "../../src/chat/pager.ts";
 import { Missing } from "../../src/chat/missing.ts";
+import { Pager } from "../../src/chat/pager.ts";
 import { RoomDesk } from "../../src/chat/roomdesk.ts";
 import { api } from "../../src/wire/api.ts";
 import { at, message, room, storeWithRoom } from "../make.ts";

@@ -1,9 +1,9 @@
 import { effect } from "@preact/signals";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
-import { Store } from "../../src/store/store.ts";
 import { unreadLimit } from "../../src/store/rooms.ts";
-import { at, me, message, page, ready, room, storeWithRoom } from "../make.ts";
+import { Store } from "../../src/store/store.ts";
 import type { Status } from "../../src/wire/types.ts";
+import { at, me, message, page, ready, room, storeWithRoom } from "../make.ts";
 
 beforeEach(() => void vi.useFakeTimers());
 afterEach(() => void vi.useRealTimers());

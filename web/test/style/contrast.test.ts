@@ -1,7 +1,7 @@
 // The contrast of what is read and seen, computed from the tokens (WCAG 2.2, 1.4.3 and 1.4.11).
 
 import { expect, test } from "vitest";
-import { sources } from "../words/sources.ts";
+import { sources } from "../i18n/sources.ts";
 
 const styles = new Map(sources(".css"));
 const tokens = styles.get("style/tokens.css")!;

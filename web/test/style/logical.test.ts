@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { sources } from "../words/sources.ts";
+import { sources } from "../i18n/sources.ts";
 
 const physical = [
   /(?<![\w-])(margin|padding|border|scroll-margin|scroll-padding)-(left|right)\b/,

@@ -2,15 +2,15 @@
 
 import { useSignal } from "@preact/signals";
 import { useEffect } from "preact/hooks";
-import type { Chat } from "../../chat/chat.ts";
-import { reasonOf } from "../../chat/reason.ts";
-import { summary } from "../../text/summary.ts";
+import { words } from "../../i18n/lazy-words.ts";
+import { summary } from "../../markdown/summary.ts";
+import type { Chat } from "../../state/chat.ts";
+import { errorText } from "../../state/error-text.ts";
 import { fullTime, pastTime } from "../../text/time.ts";
-import { Avatar } from "../../view/avatar.tsx";
-import { closeDialog, Dialog } from "../../view/dialog.tsx";
+import { Avatar } from "../../ui/avatar.tsx";
+import { closeDialog, Dialog } from "../../ui/dialog.tsx";
 import type { Pin } from "../../wire/types.ts";
-import { words } from "../../words/parts.ts";
-import { PinAction } from "./controls.tsx";
+import { PinAction } from "./pin-action.tsx";
 import { listPins } from "./pins.ts";
 
 export function PinsDialog({ chat, room, goTo }: { chat: Chat; room: string; goTo: (id: string) => void }) {
@@ -27,7 +27,7 @@ export function PinsDialog({ chat, room, goTo }: { chat: Chat; room: string; goT
         items.value = list.items;
         error.value = "";
       },
-      (e: unknown) => (error.value = current ? reasonOf(e) : ""),
+      (e: unknown) => (error.value = current ? errorText(e) : ""),
     );
     return () => void (current = false);
   }, [room, pins.by.value, pins.edits.value]);

@@ -1,0 +1,76 @@
+// Signing in at the server's identity provider, if it has one.
+
+import { signal, useSignal } from "@preact/signals";
+import { useEffect } from "preact/hooks";
+import { words } from "../../i18n/lazy-words.ts";
+import { useChat } from "../../state/context.ts";
+import { errorText, sentence } from "../../state/error-text.ts";
+import { call } from "../../wire/rest.ts";
+
+const name = signal("");
+
+/** Returns the provider's name; "" if there is none, and until the server has responded. */
+export function useProviderName(): string {
+  useEffect(() => {
+    call<{ name: string }>("GET", "signin/provider.json").then(
+      (about) => (name.value = about.name),
+      () => undefined, // offline: the other forms say so
+    );
+  }, []);
+  return name.value;
+}
+
+/** Leaves the page for the provider. If that is down, the address is the page's own, with the outcome. */
+export async function goToProvider(request: { invite?: string; ticket?: string; afresh?: boolean }): Promise<void> {
+  const to = new URL((await call<{ address: string }>("POST", "signin/start", request)).address, location.href);
+  const here = to.href.split("#")[0] === location.href.split("#")[0];
+  if (here) throw new Error(words.providerFailed(name.peek())); // stay, and keep the invitation in the address
+  location.href = to.href;
+}
+
+/** Returns why a sign-in at the provider has just failed, which the server names in the fragment. */
+export function providerProblem(provider = ""): string | undefined {
+  const problems: Record<string, string> = {
+    "#/sign-in-failed": words.providerFailed(provider),
+    "#/not-admitted": words.notAdmitted(provider),
+    "#/invite-refused": words.inviteRefused,
+  };
+  return problems[location.hash];
+}
+
+export function ProviderButton({ invite }: { invite: string }) {
+  const chat = useChat();
+  const provider = useProviderName();
+  const error = useSignal("");
+  if (!provider) return null;
+  const leave = async (afresh: boolean): Promise<void> => {
+    try {
+      if (await chat.maySignIn()) await goToProvider({ invite, afresh });
+    } catch (e) {
+      error.value = sentence(errorText(e));
+    }
+  };
+  const problem = error.value || providerProblem(provider);
+  return (
+    <div class="provider">
+      {invite && (
+        <p class="soft" data-testid="provider-invite">
+          {words.inviteWithProvider(provider)}
+        </p>
+      )}
+      {problem && (
+        <p class="form-error" role="alert" data-testid="provider-error">
+          {problem}
+        </p>
+      )}
+      <button type="button" onClick={() => void leave(false)}>
+        {words.signInAt(provider)}
+      </button>
+      {location.hash === "#/not-admitted" && (
+        <button type="button" onClick={() => void leave(true)}>
+          {words.otherProviderAccount(provider)}
+        </button>
+      )}
+    </div>
+  );
+}

@@ -1,0 +1,188 @@
+// Uploads the files of a message while it is written, and shows how far they are. Uploads are resumable (tus.io).
+
+import { computed, signal, untracked, useSignalEffect, type Signal } from "@preact/signals";
+import { useEffect } from "preact/hooks";
+import { Upload, type DetailedError } from "tus-js-client";
+import { words } from "../../i18n/lazy-words.ts";
+import { base } from "../../offline/base-path.ts";
+import { errorText, sentence } from "../../state/error-text.ts";
+import { fileSize } from "../../text/filesize.ts";
+import { isolated } from "../../text/isolate.ts";
+import { Icon, IconButton } from "../../ui/icon.tsx";
+import { ServerError } from "../../wire/errors.ts";
+import type { Attachment } from "../../wire/types.ts";
+
+const endpoint = `${location.origin}${base}api/v1/uploads`;
+const mostFiles = 20; // the server's limit for a message
+const atOnce = 2; // browsers open six connections to a server, and messages need some
+const retryDelays = [0, 1000, 3000, ...new Array<number>(700).fill(5000)]; // for an hour without a byte
+
+type State = "waiting" | "sending" | "done" | "failed";
+
+interface Item {
+  readonly file: File;
+  readonly url: string;
+  readonly state: Signal<State>;
+  readonly sent: Signal<number>; // a part of 1
+  upload: Upload | null;
+  reason: string; // why it has failed
+  description: string;
+  width: number;
+  height: number;
+}
+
+/** The files of one message that is being written. */
+export class Uploads {
+  readonly items = signal<readonly Item[]>([]);
+  /** Whether the message is to be sent as soon as all files are there. */
+  readonly wanted = signal(false);
+  readonly ready = computed(() => this.items.value.every((i) => i.state.value === "done"));
+
+  add(files: readonly File[], report: (text: string) => void): void {
+    const had = this.items.peek();
+    if (had.length + files.length > mostFiles) report(words.tooManyFiles(mostFiles));
+    this.items.value = [...had, ...files.slice(0, mostFiles - had.length).map(newItem)];
+    this.advance();
+  }
+
+  remove(item: Item): void {
+    this.items.value = this.items.peek().filter((i) => i !== item);
+    void item.upload?.abort(true).catch(() => undefined); // else the server removes it in a day
+    URL.revokeObjectURL(item.url);
+    this.advance();
+  }
+
+  retry(item: Item): void {
+    item.state.value = "waiting";
+    this.advance();
+  }
+
+  /** The files for a message that is sent now; null if some are not there yet. Their addresses last as long as the page. */
+  take(): Attachment[] | null {
+    const items = this.items.peek();
+    this.wanted.value = !this.ready.peek() && !items.some((i) => i.state.peek() === "failed");
+    if (!this.ready.peek()) return null;
+    this.items.value = [];
+    return items.map(({ file: { name, type, size }, upload, description, width, height, url }) => {
+      const id = upload!.url!.replace(/.*\//, "");
+      return { id, name, type, size, url, description, ...(width ? { width, height } : {}) };
+    });
+  }
+
+  private advance(): void {
+    const busy = this.items.peek().filter((i) => i.state.peek() === "sending").length;
+    const next = this.items.peek().filter((i) => i.state.peek() === "waiting");
+    for (const item of next.slice(0, atOnce - busy)) this.send(item);
+  }
+
+  private send(item: Item): void {
+    const end = (state: State): void => {
+      item.state.value = state;
+      this.advance();
+    };
+    item.state.value = "sending";
+    item.upload ??= new Upload(item.file, {
+      endpoint,
+      retryDelays,
+      storeFingerprintForResuming: false,
+      metadata: { filename: item.file.name, filetype: item.file.type },
+      onShouldRetry: (e) => mayPass((e as DetailedError).originalResponse?.getStatus() ?? 0),
+      onProgress: (sent, all) => (item.sent.value = sent / all),
+      onSuccess: () => end("done"),
+      onError: (e) => {
+        item.reason = refusal(item.file, e as DetailedError);
+        end("failed");
+      },
+    });
+    item.upload.start();
+  }
+}
+
+function newItem(file: File): Item {
+  const url = URL.createObjectURL(file);
+  return { file, url, state: signal<State>("waiting"), sent: signal(0), upload: null, reason: "", description: "", width: 0, height: 0 };
+}
+
+/** Whether a refusal is for now only. Without an answer there is no connection. */
+function mayPass(status: number): boolean {
+  return status === 0 || status === 409 || status === 423 || status === 429 || status === 502 || status === 504;
+}
+
+/** Why the server takes no file: it says so before the file is sent. */
+function refusal({ size }: File, { originalResponse: answer }: DetailedError): string {
+  const most = Number(answer?.getHeader("Tus-Max-Size"));
+  if (most && size > most) return words.fileTooLarge(fileSize(most));
+  try {
+    const { code, detail } = JSON.parse(answer?.getBody() ?? "") as { code: string; detail: string };
+    return sentence(code === "too_large" ? detail : errorText(new ServerError(code, detail)));
+  } catch {
+    return words.notUploaded;
+  }
+}
+
+const all = new Map<string, Uploads>();
+
+/** The files at a place where somebody writes: they are still there when somebody comes back to it. */
+export function uploadsAt(place: string): Uploads {
+  const had = all.get(place) ?? new Uploads();
+  all.set(place, had);
+  return had;
+}
+
+export function UploadList({ uploads, submit }: { uploads: Uploads; submit: () => void }) {
+  useSignalEffect(() => {
+    if (uploads.wanted.value && uploads.ready.value) untracked(submit);
+  });
+  useEffect(() => () => void (uploads.wanted.value = false), [uploads]);
+  const items = uploads.items.value;
+  return (
+    <>
+      {items.length > 0 && (
+        <ul class="uploads" aria-label={words.files} data-testid="uploads">
+          {items.map((i) => (
+            <UploadItem key={i.url} item={i} uploads={uploads} />
+          ))}
+        </ul>
+      )}
+      <p class="hint" role="status">
+        {uploads.wanted.value && words.sentLater}
+      </p>
+    </>
+  );
+}
+
+function UploadItem({ item: i, uploads }: { item: Item; uploads: Uploads }) {
+  const { name, type, size } = i.file;
+  const state = i.state.value;
+  const isSeen = /^(image|video|audio)\//.test(type);
+  return (
+    <li data-state={state}>
+      {type.startsWith("image/") ? (
+        <img
+          src={i.url}
+          alt=""
+          onLoad={(e) => {
+            i.width = e.currentTarget.naturalWidth;
+            i.height = e.currentTarget.naturalHeight;
+          }}
+        />
+      ) : (
+        <Icon name="file" />
+      )}
+      <div>
+        <bdi>{name}</bdi>
+        <span class="soft">{fileSize(size)}</span>
+        {state === "failed" ? <span class="field-error" role="alert">{i.reason}</span> : state !== "done" && <progress value={i.sent.value} aria-label={words.uploading(isolated(name))} />}
+        {isSeen && state !== "failed" && (
+          <input placeholder={words.describe} aria-label={words.describeFile(isolated(name))} maxLength={1000} dir="auto" onInput={(e) => (i.description = e.currentTarget.value.trim())} />
+        )}
+        {state === "failed" && (
+          <button type="button" onClick={() => uploads.retry(i)}>
+            {words.tryAgain}
+          </button>
+        )}
+      </div>
+      <IconButton name="close" label={words.removeFile(isolated(name))} onClick={() => uploads.remove(i)} />
+    </li>
+  );
+}

@@ -1,0 +1,12 @@
+import type { Chat } from "../../state/chat.ts";
+import { openLazyDialog } from "../../ui/lazy-dialog.ts";
+import type { Room } from "../../wire/types.ts";
+
+const picker = () => import("./people-picker.tsx");
+
+export const messageSomeone = (chat: Chat): void => openLazyDialog(picker, ({ MessageSomeone }) => <MessageSomeone chat={chat} />);
+export const addSomeone = (chat: Chat, room: Room): void => openLazyDialog(picker, ({ AddSomeone }) => <AddSomeone chat={chat} room={room} />);
+
+/** Shows a user's profile. `mention` is called with their username. */
+export const showPerson = (chat: Chat, user: string, mention?: (name: string) => void): void =>
+  openLazyDialog(() => import("./profile.tsx"), ({ Person }) => <Person chat={chat} id={user} {...(mention ? { mention } : {})} />);

@@ -1,0 +1,208 @@
+// Finds people by any part of their names, to write to them or to add them to a room: a chunk of its own.
+
+import { signal, useSignal } from "@preact/signals";
+import { useEffect, useId, useMemo, useRef } from "preact/hooks";
+import { words } from "../../i18n/lazy-words.ts";
+import type { Chat } from "../../state/chat.ts";
+import { errorText, sentence } from "../../state/error-text.ts";
+import { goTo, roomHref } from "../../state/route.ts";
+import { calledOf } from "../../store/rooms.ts";
+import { closeDialog, Dialog } from "../../ui/dialog.tsx";
+import { Icon } from "../../ui/icon.tsx";
+import { isComposing } from "../../ui/keyboard.ts";
+import { optionId, Suggestions, type Choice } from "../../ui/suggestions.tsx";
+import { api } from "../../wire/api.ts";
+import type { Room, User } from "../../wire/types.ts";
+
+const mostFound = 8;
+const mostInDirect = 15; // the server's limit, without oneself
+const mostAdded = 50;
+const pause = 120; // ms without a key, before the server is asked
+
+export function MessageSomeone({ chat }: { chat: Chat }) {
+  const open = async (people: User[]): Promise<void> => goTo(roomHref((await chat.rooms.direct(...people.map((p) => p.id))).id));
+  return <PeopleDialog chat={chat} title={words.messageSomeone} hint={words.severalPeople} submit={words.open} most={mostInDirect} then={open} />;
+}
+
+export function AddSomeone({ chat, room }: { chat: Chat; room: Room }) {
+  const add = async (people: User[]): Promise<void> => {
+    for (const p of people) await chat.rooms.add(room.id, p.id);
+  };
+  return <PeopleDialog chat={chat} title={words.addTo(calledOf(room))} hint="" submit={words.add} most={mostAdded} then={add} />;
+}
+
+/** Who is looked for, found and chosen. */
+class Picker {
+  readonly typed = signal("");
+  readonly choices = signal<readonly Choice[]>([]);
+  readonly chosen = signal(0);
+  readonly people = signal<readonly User[]>([]);
+  private found: User[] = [];
+  private turn = 0;
+
+  constructor(
+    private readonly me: string,
+    private readonly most: number,
+  ) {}
+
+  async type(text: string): Promise<void> {
+    const turn = ++this.turn;
+    this.typed.value = text;
+    if (!text.trim()) return this.show([]);
+    await new Promise((done) => setTimeout(done, pause));
+    if (turn !== this.turn) return;
+    const found = await this.search(text).catch(() => []); // offline: sending says so
+    if (turn === this.turn) this.show(found);
+  }
+
+  private async search(text: string): Promise<User[]> {
+    const { items } = await api.findPeople(text.trim(), mostFound + 1 + this.people.peek().length);
+    const taken = new Set([this.me, ...this.people.peek().map((p) => p.id)]);
+    return items.filter((u) => !taken.has(u.id)).slice(0, mostFound);
+  }
+
+  private show(found: User[]): void {
+    this.found = found;
+    this.chosen.value = 0;
+    this.choices.value = found.map((u) => ({ key: u.id, sign: "", user: u.id, label: u.display_name || u.username, note: `@${u.username}`, text: "" }));
+  }
+
+  take(index: number): void {
+    const user = this.found[index];
+    if (!user || this.people.peek().length >= this.most) return;
+    this.turn++;
+    this.people.value = [...this.people.peek(), user];
+    this.typed.value = "";
+    this.show([]);
+  }
+
+  drop(id: string): void {
+    this.people.value = this.people.peek().filter((p) => p.id !== id);
+  }
+
+  /** Those who are chosen, with the one whose name is typed. */
+  async settle(): Promise<User[]> {
+    const text = this.typed.peek();
+    if (text.trim()) {
+      this.turn++;
+      if (this.found.length === 0) this.show(await this.search(text));
+      const name = text.trim().replace(/^@/, "").toLowerCase();
+      const exact = this.found.findIndex((u) => u.username === name);
+      if (this.found.length === 0) throw new Error(words.noSuchPerson);
+      if (exact < 0 && this.found.length > 1) throw new Error(words.whichPerson);
+      this.take(Math.max(exact, 0));
+    }
+    if (this.people.peek().length === 0) throw new Error(words.fillIn);
+    return [...this.people.peek()];
+  }
+}
+
+interface PeopleDialogProps {
+  chat: Chat;
+  title: string;
+  hint: string;
+  submit: string;
+  most: number;
+  then: (people: User[]) => Promise<void>;
+}
+
+function PeopleDialog({ chat, title, hint, submit, most, then }: PeopleDialogProps) {
+  const picker = useMemo(() => new Picker(chat.store.myId, most), []);
+  const busy = useSignal(false);
+  const error = useSignal("");
+  const input = useRef<HTMLInputElement>(null);
+  const id = useId();
+  useEffect(() => input.current?.focus(), []);
+  const take = (index: number): void => {
+    picker.take(index);
+    input.current?.focus();
+  };
+  const send = async (): Promise<void> => {
+    if (busy.peek()) return;
+    busy.value = true;
+    error.value = "";
+    try {
+      await then(await picker.settle());
+      closeDialog();
+    } catch (e) {
+      error.value = sentence(errorText(e));
+      input.current?.focus();
+    } finally {
+      busy.value = false;
+    }
+  };
+  const key = (e: KeyboardEvent): void => {
+    const n = picker.choices.peek().length;
+    const step = { ArrowDown: 1, ArrowUp: -1 }[e.key];
+    if (isComposing(e)) return;
+    if (e.key === "Backspace" && !picker.typed.peek()) return picker.drop(picker.people.peek().at(-1)?.id ?? "");
+    if (n === 0 || (!step && e.key !== "Enter")) return;
+    e.preventDefault();
+    if (step) picker.chosen.value = (picker.chosen.peek() + step + n) % n;
+    else take(picker.chosen.peek());
+  };
+  return (
+    <Dialog title={title}>
+      <form
+        noValidate
+        onSubmit={(e) => {
+          e.preventDefault();
+          void send();
+        }}
+      >
+        <Chosen picker={picker} />
+        <div class="field">
+          <label for={id}>{words.personName}</label>
+          <input
+            ref={input}
+            id={id}
+            name="users"
+            type="text"
+            role="combobox"
+            autocomplete="off"
+            autocapitalize="none"
+            spellcheck={false}
+            dir="auto"
+            value={picker.typed.value}
+            aria-autocomplete="list"
+            aria-expanded={picker.choices.value.length > 0}
+            aria-controls={`${id}-found`}
+            aria-activedescendant={picker.choices.value.length > 0 ? optionId(`${id}-found`, picker.chosen.value) : undefined}
+            aria-describedby={`${id}-hint`}
+            onInput={(e) => void picker.type(e.currentTarget.value)}
+            onKeyDown={key}
+          />
+          <span class="hint" id={`${id}-hint`}>
+            {hint}
+          </span>
+        </div>
+        <Suggestions id={`${id}-found`} completer={picker} take={take} />
+        <p class="form-error" role="alert" data-testid="form-error">
+          {error.value}
+        </p>
+        <button type="submit" class="primary" disabled={busy.value}>
+          {submit}
+        </button>
+      </form>
+    </Dialog>
+  );
+}
+
+function Chosen({ picker }: { picker: Picker }) {
+  if (picker.people.value.length === 0) return null;
+  return (
+    <ul class="chosen-people" data-testid="chosen">
+      {picker.people.value.map((p) => {
+        const name = p.display_name || p.username;
+        return (
+          <li key={p.id}>
+            <bdi>{name}</bdi>
+            <button type="button" class="icon-button" aria-label={words.removeMember(name)} onClick={() => picker.drop(p.id)}>
+              <Icon name="close" />
+            </button>
+          </li>
+        );
+      })}
+    </ul>
+  );
+}

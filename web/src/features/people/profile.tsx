@@ -1,0 +1,67 @@
+// Who somebody is: a chunk of its own.
+
+import { words } from "../../i18n/lazy-words.ts";
+import type { Chat } from "../../state/chat.ts";
+import { errorText } from "../../state/error-text.ts";
+import { goTo, roomHref } from "../../state/route.ts";
+import { isolated } from "../../text/isolate.ts";
+import { Avatar, Dot } from "../../ui/avatar.tsx";
+import { closeDialog, Confirm, Dialog, openDialog } from "../../ui/dialog.tsx";
+
+interface PersonProps {
+  chat: Chat;
+  id: string;
+  mention?: (name: string) => void;
+}
+
+export function Person({ chat, id, mention }: PersonProps) {
+  const { people } = chat.store;
+  const user = people.users.get(id);
+  if (!user) return null;
+  const status = people.presence.get(id);
+  const name = people.nameOf(id);
+  const message = (): void => {
+    chat.rooms.direct(user.username).then(
+      (r) => {
+        closeDialog();
+        goTo(roomHref(r.id));
+      },
+      (e: unknown) => chat.report(errorText(e)),
+    );
+  };
+  const blocked = people.blocked.value.has(id);
+  const block = (): void => void chat.rooms.block(id, !blocked).catch((e: unknown) => chat.report(errorText(e)));
+  const ask = (): void => openDialog(<Confirm title={words.blockAsk(isolated(people.users.titleOf(id)))} text={words.blockText} yes={words.block} then={block} />);
+  const call = (): void => {
+    closeDialog();
+    mention?.(user.username);
+  };
+  return (
+    <Dialog title={name}>
+      <div class="person" data-testid="person">
+        <Avatar id={id} name={name} picture={user.avatar} />
+        <div class="who">
+          <bdi>@{user.username}</bdi>
+          <span class="soft">
+            <Dot status={status} /> {[status && words.status[status], user.bot && words.bot].filter(Boolean).join(" · ")}
+          </span>
+        </div>
+      </div>
+      {id !== chat.store.myId && (
+        <div class="choices">
+          <button type="button" onClick={blocked ? block : ask}>
+            {blocked ? words.unblock : words.block}
+          </button>
+          {mention && (
+            <button type="button" onClick={call}>
+              {words.mention}
+            </button>
+          )}
+          <button type="button" class="primary" onClick={message}>
+            {words.message}
+          </button>
+        </div>
+      )}
+    </Dialog>
+  );
+}

@@ -1,0 +1,17 @@
+import { words } from "../../i18n/words.ts";
+import type { Chat } from "../../state/chat.ts";
+import { errorText } from "../../state/error-text.ts";
+import { IconButton } from "../../ui/icon.tsx";
+import { hasCode } from "../../wire/errors.ts";
+import type { Message } from "../../wire/types.ts";
+
+export function PinAction({ chat, message: m, done }: { chat: Chat; message: Message; done?: () => void }) {
+  const { pins, store } = chat;
+  if (!pins.mayChange(store.rooms.get(m.room), store.me.value)) return null;
+  const pinned = pins.by.value.has(m.id);
+  const toggle = (): void => {
+    pins.set(m, !pinned).catch((e: unknown) => chat.report(!pinned && hasCode(e, "conflict") ? words.pinsFull : errorText(e)));
+    done?.();
+  };
+  return <IconButton name={pinned ? "unpin" : "pin"} label={pinned ? words.unpin : words.pin} onClick={toggle} />;
+}

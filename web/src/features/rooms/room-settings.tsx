@@ -1,0 +1,266 @@
+// The settings of a room, and who may do what in it: a chunk of its own.
+
+import { useComputed, useSignal } from "@preact/signals";
+import { useEffect, useId } from "preact/hooks";
+import { words } from "../../i18n/lazy-words.ts";
+import { locale } from "../../i18n/words.ts";
+import type { Chat } from "../../state/chat.ts";
+import { errorText, sentence } from "../../state/error-text.ts";
+import { notifying } from "../../state/preferences.ts";
+import { goTo, home } from "../../state/route.ts";
+import { shownName } from "../../state/user-names.ts";
+import { calledOf, levels } from "../../store/rooms.ts";
+import { isolated } from "../../text/isolate.ts";
+import { firstIdAt } from "../../text/ulid.ts";
+import { Avatar } from "../../ui/avatar.tsx";
+import { closeDialog, Confirm, Dialog, openDialog } from "../../ui/dialog.tsx";
+import { Form, type Values } from "../../ui/form.tsx";
+import { IconButton } from "../../ui/icon.tsx";
+import { PictureField } from "../../ui/picture-field.tsx";
+import { Section } from "../../ui/section.tsx";
+import { api } from "../../wire/api.ts";
+import type { Member, Room, RoomChange, RoomRole } from "../../wire/types.ts";
+import { Choice, Saved } from "../settings/settings.tsx";
+
+const mostShown = 50;
+const mostCounted = 10; // pages
+const roles = ["member", "moderator", "owner"] as const;
+
+/** What the server would let this user do; it decides, this only leaves out what it would refuse. */
+function rights(chat: Chat, r: Room): { change: boolean; own: boolean } {
+  const admin = chat.store.me.value?.role === "admin" && !r.private;
+  return { change: admin || r.role === "owner" || r.role === "moderator", own: admin || r.role === "owner" };
+}
+
+export function RoomSettings({ chat, id }: { chat: Chat; id: string }) {
+  const r = chat.store.rooms.get(id);
+  if (!r) return null;
+  const notifications = (
+    <Section title={words.notifications}>
+      <Notifications chat={chat} room={r} />
+    </Section>
+  );
+  const leaving = (
+    <Section title={words.leaveRoom}>
+      <Leave chat={chat} room={r} />
+    </Section>
+  );
+  if (r.direct) {
+    return (
+      <Dialog title={words.roomSettings}>
+        {notifications}
+        {leaving}
+      </Dialog>
+    );
+  }
+  const may = rights(chat, r);
+  return (
+    <Dialog title={words.roomSettings}>
+      {may.change && (
+        <Section title={calledOf(r)}>
+          <PictureField id={r.id} name={calledOf(r)} picture={r.avatar} change={async (p) => chat.store.rooms.setFacts(await api.setRoomPicture(r.id, p))} />
+          <Facts chat={chat} room={r} />
+        </Section>
+      )}
+      {chat.store.me.value?.role === "admin" && !r.private && <ForNewcomers chat={chat} room={r} />}
+      {notifications}
+      <Section title={words.members}>
+        <People chat={chat} room={r} />
+      </Section>
+      {leaving}
+      {may.own && (
+        <Section title={words.deleteRoom}>
+          <Delete chat={chat} room={r} />
+        </Section>
+      )}
+    </Dialog>
+  );
+}
+
+function Notifications({ chat, room: r }: { chat: Chat; room: Room }) {
+  const id = useId();
+  const { rooms } = chat.store;
+  return (
+    <>
+      {notifying.value === "off" && <p class="soft">{words.notifyOff}</p>}
+      <Choice label={words.notifyOf} name="level" values={levels} names={words.levels} chosen={rooms.levelOf(r)} choose={(level) => rooms.prefer(r.id, { level })} />
+      <div class="field check">
+        <input
+          id={id}
+          type="checkbox"
+          checked={rooms.preferences.value[r.id]?.muted ?? false}
+          aria-describedby={`${id}-hint`}
+          onChange={(e) => rooms.prefer(r.id, { muted: e.currentTarget.checked })}
+        />
+        <label for={id}>{words.mute}</label>
+        <span class="hint" id={`${id}-hint`}>
+          {words.muteHint}
+        </span>
+      </div>
+    </>
+  );
+}
+
+/** Administrators decide whether new accounts join a public room. */
+function ForNewcomers({ chat, room: r }: { chat: Chat; room: Room }) {
+  const id = useId();
+  const change = async (on: boolean): Promise<void> => {
+    await api.setDefaultRoom(r.id, on);
+    chat.store.rooms.setFacts({ ...(chat.store.rooms.peek(r.id) ?? r), default: on });
+  };
+  return (
+    <div class="field check">
+      <input id={id} type="checkbox" checked={r.default ?? false} onChange={(e) => void change(e.currentTarget.checked).catch((x: unknown) => chat.report(errorText(x)))} />
+      <label for={id}>{words.forNewcomers}</label>
+    </div>
+  );
+}
+
+function Facts({ chat, room: r }: { chat: Chat; room: Room }) {
+  const fields = [
+    { name: "title", label: words.roomName, value: calledOf(r), required: true },
+    { name: "topic", label: words.topic, value: r.topic },
+    ...(r.private && r.role !== "owner" ? [] : [{ name: "private", label: words.private, type: "checkbox" as const, hint: words.privateHint, value: String(r.private) }]),
+  ];
+  const change = async (now: RoomChange): Promise<void> => {
+    const { name, title = "", topic, private: hidden } = await api.changeRoom(r.id, now);
+    chat.store.rooms.setFacts({ ...(chat.store.rooms.peek(r.id) ?? r), name, title, topic, private: hidden });
+  };
+  const save = async (v: Values): Promise<void> => {
+    const now: RoomChange = { title: v["title"]!.trim(), topic: v["topic"]!.trim() };
+    if (v["private"]) now.private = v["private"] === "true";
+    if (!r.private || now.private !== false) return change(now);
+    const text = words.openText(await countMessages(r.id));
+    const agreed = (): void => void change(now).then(() => chat.report(words.saved), (e: unknown) => chat.report(errorText(e)));
+    openDialog(<Confirm title={words.openAsk(calledOf(r))} text={text} yes={words.makePublic} then={agreed} />);
+  };
+  return <Saved>{(done) => <Form fields={fields} submit={words.save} then={(v) => save(v).then(done)} focus={false} />}</Saved>;
+}
+
+/** How many messages a room has, as far as it takes few requests to count them. */
+async function countMessages(room: string): Promise<string> {
+  let count = 0;
+  let id = firstIdAt(0);
+  for (let pages = 0; pages < mostCounted; pages++) {
+    const { items, next } = await api.page(room, { kind: "after", id }, 200);
+    count += items.filter((m) => !m.deleted).length;
+    if (next === null) return count.toLocaleString(locale);
+    id = items.at(-1)?.id ?? next;
+  }
+  return `${count.toLocaleString(locale)}+`;
+}
+
+function People({ chat, room: r }: { chat: Chat; room: Room }) {
+  const { people } = chat.store;
+  const wanted = useSignal("");
+  const error = useSignal("");
+  useEffect(() => void chat.rooms.members.many(r.id), [r.id]);
+  const found = useComputed(() => {
+    const w = wanted.value.trim().toLowerCase().replace(/^@/, "");
+    const all = people.members.get(r.id) ?? [];
+    const named = all.filter((m) => m.username.includes(w) || m.display_name.toLowerCase().includes(w));
+    const weight = (m: Member): number => -roles.indexOf((m.room_role || "member") as (typeof roles)[number]);
+    return named.sort((a, b) => weight(a) - weight(b) || a.username.localeCompare(b.username));
+  });
+  const act = async (what: () => Promise<void>): Promise<void> => {
+    error.value = "";
+    try {
+      await what();
+    } catch (e) {
+      error.value = sentence(errorText(e));
+    }
+    await chat.rooms.loadMembers(r.id);
+  };
+  const shown = found.value.slice(0, mostShown);
+  return (
+    <>
+      <input type="search" class="find" aria-label={words.findMember} placeholder={words.findMember} onInput={(e) => (wanted.value = e.currentTarget.value)} />
+      <p class="form-error" role="alert">
+        {error.value}
+      </p>
+      <ul class="browse">
+        {shown.map((m) => (
+          <Person key={m.id} chat={chat} room={r} member={m} act={act} />
+        ))}
+      </ul>
+      {shown.length === 0 && <p class="soft">{words.noSuchMember}</p>}
+      {found.value.length > mostShown && <p class="soft">{words.more(found.value.length - mostShown)}</p>}
+    </>
+  );
+}
+
+interface PersonProps {
+  chat: Chat;
+  room: Room;
+  member: Member;
+  act: (what: () => Promise<void>) => Promise<void>;
+}
+
+function Person({ chat, room: r, member: m, act }: PersonProps) {
+  const may = rights(chat, r);
+  const name = shownName(m);
+  const own = m.id === chat.store.myId;
+  const lesser = m.room_role === "member";
+  const setRole = (role: RoomRole): Promise<void> => act(() => api.setRole(r.id, m.id, role));
+  return (
+    <li>
+      <Avatar id={m.id} name={name} picture={m.avatar} />
+      <div class="about">
+        <strong>
+          <bdi>{name}</bdi>
+        </strong>
+        <span>@{m.username}</span>
+      </div>
+      {may.own ? (
+        <select aria-label={words.roleOf(isolated(name))} value={m.room_role || "member"} onChange={(e) => void setRole(e.currentTarget.value as RoomRole)}>
+          {roles.map((role) => (
+            <option key={role} value={role}>
+              {words.roles[role]}
+            </option>
+          ))}
+        </select>
+      ) : (
+        <span>{words.role[m.room_role]}</span>
+      )}
+      {!own && (may.own || (may.change && lesser)) && (
+        <IconButton name="close" label={words.removeMember(isolated(name))} onClick={() => void act(() => api.removeMember(r.id, m.id))} />
+      )}
+    </li>
+  );
+}
+
+function Leave({ chat, room: r }: { chat: Chat; room: Room }) {
+  const text = r.direct ? words.leaveDirect : r.private ? words.leavePrivate : words.leavePublic;
+  const title = words.leaveAsk(isolated(chat.store.titleOf(r) || words.direct));
+  const leave = (): void => {
+    chat.rooms.leave(r.id).then(
+      () => goTo(home),
+      (e: unknown) => chat.report(errorText(e)),
+    );
+  };
+  return (
+    <>
+      <p class="soft">{text}</p>
+      <button type="button" onClick={() => openDialog(<Confirm title={title} text={text} yes={words.leave} then={leave} />)}>
+        {words.leave}
+      </button>
+    </>
+  );
+}
+
+function Delete({ chat, room: r }: { chat: Chat; room: Room }) {
+  const remove = async (v: Values): Promise<void> => {
+    if (v["confirm"]!.trim() !== calledOf(r)) throw new Error(words.wrongName);
+    await api.deleteRoom(r.id);
+    closeDialog();
+    if (!chat.store.rooms.peek(r.id)) return; // the notice was faster
+    chat.store.removeRoom(r.id);
+    chat.report(words.roomDeleted);
+  };
+  return (
+    <div class="dangerous">
+      <p class="soft">{words.deleteRoomText}</p>
+      <Form fields={[{ name: "confirm", label: words.typeName(calledOf(r)) }]} submit={words.deleteRoom} then={remove} focus={false} />
+    </div>
+  );
+}

@@ -1,0 +1,134 @@
+// Goes to a room or a person by a part of the name: a chunk of its own.
+
+import { useComputed, useSignal } from "@preact/signals";
+import { useEffect, useId, useRef } from "preact/hooks";
+import { words } from "../../i18n/lazy-words.ts";
+import type { Chat } from "../../state/chat.ts";
+import { errorText } from "../../state/error-text.ts";
+import { goTo, roomHref } from "../../state/route.ts";
+import { shownName } from "../../state/user-names.ts";
+import { shownUnread } from "../../store/rooms.ts";
+import { matching } from "../../text/completion.ts";
+import { closeDialog, Dialog } from "../../ui/dialog.tsx";
+import { isComposing } from "../../ui/keyboard.ts";
+import { optionId, Suggestions, type Choice } from "../../ui/suggestions.tsx";
+import { api } from "../../wire/api.ts";
+import type { Room, User } from "../../wire/types.ts";
+
+const most = 10;
+
+interface Place {
+  readonly id: string;
+  readonly username: string;
+  readonly display_name: string;
+  readonly room?: Room;
+}
+
+export function Switcher({ chat }: { chat: Chat }) {
+  const typed = useSignal("");
+  const chosen = useSignal(0);
+  const input = useRef<HTMLInputElement>(null);
+  const list = useId();
+  useEffect(() => input.current?.focus(), []);
+  const others = useSignal<readonly User[]>([]); // whom the server finds
+  const ask = async (text: string): Promise<void> => {
+    await new Promise((done) => setTimeout(done, 120));
+    if (typed.peek() !== text || !text.trim()) return;
+    const { items } = await api.findPeople(text.trim(), most);
+    if (typed.peek() === text) others.value = items;
+  };
+  const choices = useComputed(() => {
+    const name = typed.value.trim().toLowerCase().replace(/^[@#]/, "");
+    const found = name ? places(chat, name, others.value) : recent(chat);
+    return found.length > 0 || !name ? found.map((p) => choiceOf(chat, p)) : [unknown(name)];
+  });
+  const go = async (index: number): Promise<void> => {
+    const c = choices.peek()[index];
+    if (!c) return;
+    try {
+      const room = c.text.startsWith("@") ? (await chat.rooms.direct(c.text.slice(1))).id : c.text;
+      closeDialog();
+      goTo(roomHref(room));
+    } catch (e) {
+      chat.report(errorText(e));
+    }
+  };
+  const key = (e: KeyboardEvent): void => {
+    const step = { ArrowDown: 1, ArrowUp: -1 }[e.key];
+    const n = choices.peek().length;
+    if (isComposing(e) || (!step && e.key !== "Enter") || n === 0) return;
+    e.preventDefault();
+    if (step) chosen.value = (chosen.peek() + step + n) % n;
+    else void go(chosen.peek());
+  };
+  return (
+    <Dialog title={words.goToPlace}>
+      <input
+        ref={input}
+        type="search"
+        class="find"
+        aria-autocomplete="list"
+        aria-controls={list}
+        aria-activedescendant={choices.value.length > 0 ? optionId(list, chosen.value) : undefined}
+        aria-label={words.findPlace}
+        placeholder={words.findPlace}
+        onInput={(e) => {
+          typed.value = e.currentTarget.value;
+          ask(typed.value).catch(() => undefined); // offline: what is known here is found all the same
+          chosen.value = 0;
+        }}
+        onKeyDown={key}
+        data-testid="switcher"
+      />
+      <Suggestions id={list} completer={{ choices, chosen }} take={(i) => void go(i)} />
+    </Dialog>
+  );
+}
+
+function rooms({ store }: Chat): Place[] {
+  return store.rooms.joined.value.map((r) => {
+    const title = store.titleOf(r) || words.direct;
+    return { id: r.id, username: title, display_name: title, room: r };
+  });
+}
+
+/** Rooms and people of a name; those whom only the server knows come last. */
+function places(chat: Chat, name: string, others: readonly User[]): Place[] {
+  const known = matching([...rooms(chat), ...strangers(chat)], name, most);
+  const { store } = chat;
+  const met = new Set([store.myId, ...known.map((p) => p.id), ...withDirect(chat)]);
+  return [...known, ...others.filter((u) => !met.has(u.id))].slice(0, most);
+}
+
+/** The people with whom there is a direct room. */
+function withDirect({ store }: Chat): string[] {
+  const direct = store.rooms.joined.value.filter((r) => r.direct).map((r) => store.others(r.id));
+  return direct.filter((d) => d.length === 1).flat();
+}
+
+/** People who are known here, and with whom there is no direct room yet. */
+function strangers(chat: Chat): Place[] {
+  const { store } = chat;
+  const met = new Set([store.myId, ...withDirect(chat)]);
+  return store.people.users.keys.filter((id) => !met.has(id)).map((id) => store.people.users.peek(id)!);
+}
+
+/** The rooms that one is most likely to want: with something unread, and then those where something was said last. */
+function recent(chat: Chat): Place[] {
+  const { rooms: known } = chat.store;
+  const others = rooms(chat).filter((p) => p.id !== known.open.value);
+  const rank = ({ room: r }: Place): string => (known.countOf(r!) > 0 ? "1" : "0") + (r!.last?.id ?? "");
+  return others.sort((a, b) => (rank(a) < rank(b) ? 1 : -1)).slice(0, most);
+}
+
+function choiceOf({ store }: Chat, { id, username, display_name, room: r }: Place): Choice {
+  const user = r ? (r.direct ? (store.others(id)[0] ?? id) : "") : id;
+  const unread = r ? store.rooms.countOf(r) : 0;
+  const note = r ? (unread > 0 ? words.unread(shownUnread(unread), r.mentions > 0) : "") : `@${username}`;
+  return { key: id, sign: user ? "" : "#", user, label: shownName({ display_name, username }), note, text: r ? id : `@${username}` };
+}
+
+/** Somebody of this name may exist all the same. */
+function unknown(name: string): Choice {
+  return { key: "@", sign: "@", user: "", label: words.messagePerson(name), note: "", text: `@${name}` };
+}

@@ -1,0 +1,122 @@
+// Searches while somebody types. The last search wins: those before it are aborted, and their answers do not count.
+
+import { signal } from "@preact/signals";
+import { words } from "../../i18n/lazy-words.ts";
+import type { Chat } from "../../state/chat.ts";
+import { errorText, sentence } from "../../state/error-text.ts";
+import { api } from "../../wire/api.ts";
+import { ServerError } from "../../wire/errors.ts";
+import type { FoundMessage, SearchPage } from "../../wire/types.ts";
+
+/**
+ * Paused is a search that found nothing in many messages, and continues when somebody wants it to. Refused is a text that
+ * the server does not search for; what has failed may work when it is tried again.
+ */
+export type State = "idle" | "busy" | "more" | "paused" | "end" | "refused" | "failed";
+
+const pause = 150; // milliseconds before each request: searches count as writes to the server's rate limit
+const longest = 30_000; // a request that takes longer counts as lost
+const pageSize = 25;
+const mostAgain = 200; // the server's limit
+const mostEmpty = 10; // pages in a row; the server reads 2,000 messages for each
+
+export class SearchController {
+  readonly found = signal<readonly FoundMessage[]>([]);
+  readonly state = signal<State>("idle");
+  readonly answered = signal(""); // the text that the results are for
+  readonly incomplete = signal(false);
+  readonly refusal = signal("");
+  private text = "";
+  private next = ""; // the page after those that are here
+  private empty = 0;
+  private timer: ReturnType<typeof setTimeout> | undefined;
+  private request: AbortController | null = null;
+
+  constructor(private readonly chat: Chat) {}
+
+  /** Whether the results are those of an earlier text. */
+  get isStale(): boolean {
+    return this.answered.peek() !== this.text;
+  }
+
+  /** Searches for another text, unless it changes again at once. */
+  find(text: string): void {
+    if (text === this.text) return;
+    this.stop();
+    this.text = text;
+    this.next = "";
+    this.empty = 0;
+    if (text) return this.soon(pause);
+    this.found.value = [];
+    this.incomplete.value = false;
+    this.state.value = "idle";
+  }
+
+  /** Loads the next page, if there is one and none is on its way. */
+  more(): void {
+    if (this.state.peek() === "more") this.soon(pause);
+  }
+
+  /** Continues at once: what waits, was paused or has failed. */
+  hurry(): void {
+    if (!this.text) return;
+    this.stop();
+    this.empty = 0;
+    this.soon(0);
+  }
+
+  /** Looks for what has changed since: deleted messages go, and new ones come. */
+  again(): void {
+    this.next = "";
+    this.hurry();
+  }
+
+  stop(): void {
+    clearTimeout(this.timer);
+    this.request?.abort();
+    this.request = null;
+  }
+
+  private soon(ms: number): void {
+    this.state.value = "busy";
+    this.timer = setTimeout(() => void this.ask(), ms);
+  }
+
+  private async ask(): Promise<void> {
+    const request = (this.request = new AbortController());
+    const late = setTimeout(() => request.abort(), longest);
+    try {
+      const most = this.next ? pageSize : Math.min(Math.max(pageSize, this.isStale ? 0 : this.found.peek().length), mostAgain);
+      const page = await api.search(this.text, this.next, most, request.signal);
+      if (this.request === request) this.show(page);
+    } catch (e) {
+      if (this.request === request) this.fail(e);
+    } finally {
+      clearTimeout(late);
+    }
+  }
+
+  private show({ items, next, incomplete }: SearchPage): void {
+    const shown = items.filter((m) => !this.chat.store.hides(m));
+    this.empty = shown.length > 0 ? 0 : this.empty + 1;
+    this.answered.value = this.text;
+    this.found.value = this.next === "" ? shown : [...this.found.peek(), ...shown];
+    this.incomplete.value = incomplete;
+    this.next = next ?? "";
+    this.state.value = next === null ? "end" : this.empty < mostEmpty ? "more" : "paused";
+  }
+
+  private fail(e: unknown): void {
+    if (e instanceof ServerError && e.code === "rate_limited") return this.soon(e.retryAfterMs || 1000);
+    if (this.isStale) this.found.value = [];
+    this.refusal.value = refusalOf(e);
+    this.state.value = e instanceof ServerError && e.fields.length > 0 ? "refused" : "failed";
+  }
+}
+
+function refusalOf(e: unknown): string {
+  if (!(e instanceof ServerError)) return errorText(e);
+  const said = words.searchRefused[e.fields[0]?.code ?? e.code];
+  if (said || e.fields.length === 0) return said ?? errorText(e);
+  return /^\w+:/.test(e.message) ? `${e.message}.` : sentence(e.message); // a filter is written small
+}

@@ -1,0 +1,131 @@
+// What a search has found: a list that loads more when it is scrolled.
+
+import { useEffect, useLayoutEffect, useMemo, useRef } from "preact/hooks";
+import { words } from "../../i18n/lazy-words.ts";
+import { excerpt } from "../../markdown/excerpt.ts";
+import { summary } from "../../markdown/summary.ts";
+import type { Chat } from "../../state/chat.ts";
+import type { Store } from "../../store/store.ts";
+import { fullTime, pastTime } from "../../text/time.ts";
+import { Avatar } from "../../ui/avatar.tsx";
+import { Icon } from "../../ui/icon.tsx";
+import { touch } from "../../ui/keyboard.ts";
+import { optionId } from "../../ui/suggestions.tsx";
+import { api } from "../../wire/api.ts";
+import type { FoundMessage, Room } from "../../wire/types.ts";
+import type { SearchController } from "./search-controller.ts";
+
+/** The last search. People who come back from a result find it as they left it. */
+export interface Last {
+  user: string;
+  text: string;
+  finder: SearchController;
+  shown: string; // the result that was gone to, until something else is done
+  top: number; // how far the results were scrolled
+}
+
+interface ResultsProps {
+  chat: Chat;
+  kept: Last;
+  id: string;
+  chosen: number;
+  go: (m: FoundMessage) => void;
+}
+
+const loadAhead = 600; // pixels before the end
+
+export function Results({ chat, kept, id, chosen, go }: ResultsProps) {
+  const { finder } = kept;
+  const list = useRef<HTMLUListElement>(null);
+  const found = finder.found.value;
+  void finder.state.value;
+  const look = (): void => {
+    const l = list.current;
+    if (!l || l.scrollHeight - l.scrollTop - l.clientHeight < loadAhead) finder.more();
+  };
+  const scrolled = (): void => {
+    kept.top = list.current!.scrollTop;
+    look();
+  };
+  useEffect(look); // a page may be too short to be scrolled
+  useLayoutEffect(() => {
+    if (kept.shown) list.current?.scrollTo(0, kept.top);
+  }, []);
+  useLayoutEffect(() => list.current?.children[chosen]?.scrollIntoView({ block: "nearest" }), [chosen]);
+  if (found.length === 0) return null;
+  return (
+    <ul
+      key={finder.answered.value}
+      ref={list}
+      id={id}
+      class="results"
+      role="listbox"
+      aria-label={words.found}
+      onScroll={scrolled}
+      onTouchMove={putAway}
+      data-testid="results"
+    >
+      {found.map((m, i) => (
+        <Result key={m.id} chat={chat} message={m} id={optionId(id, i)} chosen={i === chosen} go={go} />
+      ))}
+    </ul>
+  );
+}
+
+interface ResultProps {
+  chat: Chat;
+  message: FoundMessage;
+  id: string;
+  chosen: boolean;
+  go: (m: FoundMessage) => void;
+}
+
+/** The keyboard on the screen covers half of the results. */
+function putAway(): void {
+  if (touch.matches) (document.activeElement as HTMLElement | null)?.blur();
+}
+
+function Result({ chat, message: m, id, chosen, go }: ResultProps) {
+  const { store } = chat;
+  const { users } = store.people;
+  useEffect(() => {
+    void chat.missing.user(m.user);
+    // A public room that was named by in:, and that one is not in.
+    if (!store.rooms.peek(m.room)) api.room(m.room).then((r) => store.setRoom(r), () => undefined);
+  }, [m.id]);
+  const pieces = useMemo(() => excerpt(m.body, m.marks), [m]);
+  const r = store.rooms.get(m.room);
+  return (
+    <li id={id} role="option" aria-selected={chosen} onClick={() => go(m)} data-testid="result">
+      <Avatar id={m.user} name={users.nameOf(m.user)} picture={users.get(m.user)?.avatar} />
+      <div>
+        <div class="meta">
+          <strong>
+            <bdi>{users.nameOf(m.user)}</bdi>
+          </strong>
+          {users.handleOf(m.user) && <span class="handle">{users.handleOf(m.user)}</span>}
+          <span class="place">
+            {r && <Icon name={r.direct ? "users" : r.private ? "lock" : "hash"} />}
+            <bdi>{r && placeOf(store, r, m)}</bdi>
+          </span>
+          <time dateTime={m.at} title={fullTime(m.at)}>
+            {pastTime(m.at)}
+          </time>
+        </div>
+        {m.body && <p dir="auto">{pieces.map((p) => (p.found ? <mark>{p.text}</mark> : p.text))}</p>}
+        {m.attachments && (
+          <p class="names">
+            <Icon name="file" />
+            <bdi>{summary({ body: "", attachments: m.attachments })}</bdi>
+          </p>
+        )}
+      </div>
+    </li>
+  );
+}
+
+/** A direct room is called like the other one, who need not be named twice. */
+function placeOf(store: Store, r: Room, m: FoundMessage): string {
+  const others = r.direct ? store.others(r.id) : [];
+  return others.length === 1 && others[0] === m.user ? words.direct : store.titleOf(r) || words.direct;
+}

@@ -1,0 +1,122 @@
+// What the filters of a search can be completed to: people, rooms, days and months.
+
+import { words } from "../../i18n/lazy-words.ts";
+import { locale } from "../../i18n/words.ts";
+import type { Chat } from "../../state/chat.ts";
+import { shownName } from "../../state/user-names.ts";
+import type { Store } from "../../store/store.ts";
+import { matching } from "../../text/completion.ts";
+import type { IconName } from "../../ui/icon.tsx";
+import type { Choice } from "../../ui/suggestions.tsx";
+import { api } from "../../wire/api.ts";
+import type { Room } from "../../wire/types.ts";
+import { filters, type Filter, type Part } from "./filters.ts";
+
+const most = 8;
+const icons: Record<Exclude<Filter, "has">, IconName> = { from: "users", in: "hash", during: "calendar", before: "calendar", after: "calendar" };
+
+/** The choices for a part of a search; for an empty search the room that is open, and all filters. */
+export function choicesFor(chat: Chat, text: string, part: Part | null): readonly Choice[] {
+  if (!part) return [];
+  const { filter, typed } = part;
+  if (!filter && text.trim() === "") return [...here(chat), ...filters.flatMap(filterChoices)];
+  if (!filter) return typed.length > 1 ? filters.filter((f) => f.startsWith(typed)).flatMap(filterChoices) : [];
+  const found = valuesOf(chat, filter, typed);
+  const isDone = found.length === 1 && found[0]!.text.trim() === `${filter}:${typed}`;
+  return isDone ? [] : found;
+}
+
+/** A choice without a face. */
+function plain(icon: IconName, label: string, note: string, text: string): Choice {
+  return { key: text, sign: "", icon, user: "", label, note, text };
+}
+
+function filterChoices(f: Filter): Choice[] {
+  const notes = words.searchFilters;
+  if (f !== "has") return [plain(icons[f], `${f}:`, notes[f], `${f}:`)];
+  return [plain("link", "has:link", notes.has, "has:link "), plain("file", "has:file", notes.file, "has:file ")];
+}
+
+function valuesOf(chat: Chat, filter: Filter, typed: string): Choice[] {
+  if (filter === "from") return people(chat.store, typed);
+  if (filter === "in") return rooms(chat.store, typed);
+  if (filter === "has") return filterChoices("has").filter((c) => c.text.startsWith(`has:${typed}`));
+  return periods(filter, typed);
+}
+
+function people(store: Store, typed: string): Choice[] {
+  const users = store.people.users.peekKeys().map((id) => store.people.users.peek(id)!);
+  const me = typed ? [] : users.filter((u) => u.id === store.myId); // one's own messages are looked for most
+  return [...new Set([...me, ...matching(users, typed, most)])].slice(0, most).map((u) => ({
+    key: u.id,
+    sign: "",
+    user: u.id,
+    label: shownName(u),
+    note: `@${u.username}`,
+    text: `from:${u.username} `,
+  }));
+}
+
+/** Asks the server whom a name may mean, or who is in the last room; tells whether there is somebody new. */
+export async function meet({ store, rooms }: Chat, name: string): Promise<boolean> {
+  const { users, members } = store.people;
+  const before = users.peekKeys().length;
+  if (name) {
+    for (const u of (await api.findPeople(name, most)).items) if (!users.peek(u.id)) users.set(u.id, u);
+  } else if (before < most) {
+    const last = store.rooms.joined.peek().filter((r) => !r.direct).sort((a, b) => ((a.last?.id ?? "") < (b.last?.id ?? "") ? 1 : -1))[0];
+    if (last && !members.has(last.id)) await rooms.loadMembers(last.id);
+  }
+  return users.peekKeys().length > before;
+}
+
+/** A room as a choice of in:, with what the switcher knows it by. */
+function place(store: Store, r: Room) {
+  const title = store.titleOf(r) || words.direct;
+  const user = r.direct ? (store.others(r.id)[0] ?? r.id) : "";
+  const text = `in:${r.name || (partnerIn(store, r) ?? r.id)} `;
+  const choice: Choice = { key: r.id, sign: "", user, label: title, note: "", text, ...(user ? {} : { icon: r.private ? "lock" : "hash" }) };
+  return { id: r.id, username: r.name || title, display_name: title, choice };
+}
+
+function rooms(store: Store, typed: string): Choice[] {
+  const places = store.rooms.joined.peek().map((r) => place(store, r));
+  // The room that is open comes first where all are offered.
+  const open = typed ? [] : places.filter((p) => p.id === store.rooms.open.peek());
+  return [...new Set([...open, ...matching(places, typed, most)])].slice(0, most).map((p) => p.choice);
+}
+
+function here({ store }: Chat): Choice[] {
+  const open = store.rooms.joined.peek().find((r) => r.id === store.rooms.open.peek());
+  if (!open) return [];
+  const { choice } = place(store, open);
+  return [{ ...choice, label: `in:${choice.label}`, note: words.searchHere }];
+}
+
+/** A direct room of two is named by the other one, as in in:@bob. */
+function partnerIn(store: Store, r: Room): string | undefined {
+  const [other, ...more] = r.direct ? store.others(r.id) : [];
+  const user = other && more.length === 0 ? store.people.users.peek(other) : undefined;
+  return user && `@${user.username}`;
+}
+
+/** A search as the server reads it, which knows direct rooms by their id only. */
+export function forServer({ store }: Chat, text: string): string {
+  return text.replace(/(?<!\S)in:(@\S+)/gi, (part, name: string) => {
+    const r = store.rooms.joined.peek().find((r) => partnerIn(store, r) === name.toLowerCase());
+    return r ? `in:${r.id}` : part;
+  });
+}
+
+function periods(filter: "during" | "before" | "after", typed: string): Choice[] {
+  const now = new Date();
+  const name = new Intl.DateTimeFormat(locale, { month: "long", year: "numeric" });
+  const months = Array.from({ length: 12 }, (_, ago) => {
+    const first = new Date(now.getFullYear(), now.getMonth() - ago, 1);
+    return { value: `${first.getFullYear()}-${String(first.getMonth() + 1).padStart(2, "0")}`, label: name.format(first) };
+  });
+  return [{ value: "today", label: words.today }, { value: "yesterday", label: words.yesterday }, ...months]
+    .filter(({ value, label }) => value.startsWith(typed) || label.toLowerCase().startsWith(typed))
+    .slice(0, most)
+    .map(({ value, label }) => plain("calendar", label, value === label.toLowerCase() ? "" : value, `${filter}:${value} `));
+}

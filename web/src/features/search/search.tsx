@@ -1,0 +1,183 @@
+// Finds messages by their words: a chunk of its own.
+
+import { useSignal, useSignalEffect } from "@preact/signals";
+import { useEffect, useId, useMemo, useRef } from "preact/hooks";
+import { words } from "../../i18n/lazy-words.ts";
+import type { Chat } from "../../state/chat.ts";
+import { goTo, roomHref } from "../../state/route.ts";
+import { closeDialog, Dialog } from "../../ui/dialog.tsx";
+import { Icon } from "../../ui/icon.tsx";
+import { isComposing, replaceText, touch } from "../../ui/keyboard.ts";
+import { optionId, Suggestions, type Choice } from "../../ui/suggestions.tsx";
+import type { FoundMessage } from "../../wire/types.ts";
+import { partAt, searchable, type Part } from "./filters.ts";
+import { SearchController } from "./search-controller.ts";
+import { Results, type Last } from "./search-results.tsx";
+import { choicesFor, forServer, meet } from "./search-suggestions.ts";
+
+let last: Last | null = null;
+
+const longest = 500; // characters that the server takes
+const patience = 120; // milliseconds before the server is asked for names
+
+export function Search({ chat }: { chat: Chat }) {
+  const { store } = chat;
+  const kept = useMemo(() => {
+    if (last?.user !== store.myId) last = { user: store.myId, text: "", finder: new SearchController(chat), shown: "", top: 0 };
+    return last;
+  }, [chat]);
+  const { finder } = kept;
+  const input = useRef<HTMLInputElement>(null);
+  const part = useRef<Part | null>(null);
+  const choices = useSignal<readonly Choice[]>([]);
+  const chosen = useSignal(-1); // among the choices, and the results after them
+  const blank = useSignal(true);
+  const [list, results] = [useId(), useId()];
+
+  const offer = (): void => {
+    const { value, selectionStart } = input.current!;
+    part.current = partAt(value, selectionStart ?? value.length);
+    choices.value = choicesFor(chat, value, part.current);
+    blank.value = value.trim() === "";
+    // A name is completed by Enter. A word or a year may be meant as it is, and then Enter goes to the first result.
+    const completes = part.current?.filter && !/^\d/.test(part.current.typed);
+    chosen.value = completes ? 0 : blank.value || touch.matches ? -1 : choices.value.length;
+  };
+  const read = (): void => {
+    kept.text = input.current!.value;
+    kept.shown = "";
+    offer();
+    finder.find(forServer(chat, searchable(kept.text)));
+    if (part.current?.filter === "from") void ask(part.current.typed);
+  };
+  /** Not all people are known here. */
+  const ask = async (name: string): Promise<void> => {
+    const isWanted = (): boolean => input.current !== null && part.current?.typed === name;
+    await new Promise((done) => setTimeout(done, patience));
+    if (!isWanted()) return;
+    if ((await meet(chat, name).catch(() => false)) && isWanted()) offer(); // offline: those who are known are offered
+  };
+  const clear = (): void => {
+    input.current!.value = "";
+    input.current!.focus();
+    read();
+  };
+  useEffect(() => {
+    const field = input.current!;
+    field.value = kept.text;
+    field.focus();
+    field.select();
+    offer();
+    finder.again();
+    return () => finder.stop();
+  }, []);
+  useSignalEffect(() => {
+    const at = finder.found.value.findIndex((m) => m.id === kept.shown);
+    if (at >= 0) chosen.value = choices.peek().length + at;
+  });
+  useSignalEffect(() => {
+    const isBack = store.connection.value === "online";
+    if (isBack && finder.state.peek() === "failed") finder.hurry();
+  });
+
+  const complete = (i: number): void => {
+    const { from, to } = part.current!;
+    replaceText(input.current!, { from, to, by: choices.peek()[i]!.text });
+  };
+  const go = (m: FoundMessage): void => {
+    kept.shown = m.id;
+    show(m);
+  };
+  const take = (i: number): void => {
+    const m = finder.found.peek()[i - choices.peek().length];
+    if (choices.peek()[i]) complete(i);
+    else if (i < 0) input.current!.blur(); // the keyboard on the screen covers the results
+    else if (m && !finder.isStale) go(m);
+    else finder.hurry();
+  };
+  const key = (e: KeyboardEvent): void => {
+    if (isComposing(e)) return;
+    const step = { ArrowDown: 1, ArrowUp: -1 }[e.key];
+    const end = choices.peek().length + finder.found.peek().length - 1;
+    const completes = e.key === "Tab" && !e.shiftKey && !blank.peek() && choices.peek().length > 0;
+    if (step) chosen.value = Math.max(0, Math.min(end, chosen.peek() + step));
+    else if (completes) complete(choices.peek()[chosen.peek()] ? chosen.peek() : 0);
+    else if (e.key === "Enter") take(chosen.peek());
+    else return;
+    e.preventDefault();
+  };
+
+  const offered = choices.value.length;
+  const found = finder.found.value;
+  const at = chosen.value;
+  const active = at < 0 || at >= offered + found.length ? undefined : at < offered ? optionId(list, at) : optionId(results, at - offered);
+  const lists = [offered > 0 && list, found.length > 0 && results].filter(Boolean).join(" ");
+  return (
+    <Dialog title={words.searchMessages}>
+      <div class="search">
+        <div class="search-field">
+          <Icon name="search" />
+          <input
+            ref={input}
+            type="text"
+            role="combobox"
+            dir={blank.value ? undefined : "auto"}
+            enterkeyhint="search"
+            maxLength={longest}
+            autocomplete="off"
+            aria-autocomplete="list"
+            aria-expanded={lists !== ""}
+            aria-controls={lists || undefined}
+            aria-activedescendant={active}
+            aria-label={words.searchMessages}
+            placeholder={words.searchMessages}
+            onInput={read}
+            onKeyDown={key}
+            data-testid="search"
+          />
+          {!blank.value && (
+            <button type="button" onClick={clear}>
+              {words.clear}
+            </button>
+          )}
+        </div>
+        <Suggestions id={list} completer={{ choices, chosen }} take={complete} />
+        {blank.value && <p class="hint">{words.searchHint}</p>}
+        <p role="status" class="soft" data-testid="search-status">
+          {statusOf(finder, offered > 0)}
+        </p>
+        <div role="status" class="hidden">
+          {found.length > 0 && finder.state.value !== "busy" && words.foundMessages(found.length)}
+        </div>
+        <Results chat={chat} kept={kept} id={results} chosen={at - offered} go={go} />
+        {(finder.state.value === "paused" || finder.state.value === "failed") && (
+          <button type="button" class="further" onClick={() => finder.hurry()}>
+            {finder.state.value === "paused" ? words.searchOlder : words.tryAgain}
+          </button>
+        )}
+      </div>
+    </Dialog>
+  );
+}
+
+/** A filter that is still being completed may be refused: that is no news. */
+function statusOf(finder: SearchController, completing: boolean): string {
+  const state = finder.state.value;
+  const none = finder.found.value.length === 0;
+  if (state === "failed" || (state === "refused" && !completing)) return finder.refusal.value;
+  if (state === "refused") return "";
+  if (none && (state === "busy" || state === "more")) return words.loading;
+  if (state === "idle") return "";
+  return [none && state === "end" && words.nothingFound, finder.incomplete.value && words.stillIndexing].filter(Boolean).join(" ");
+}
+
+function show(m: FoundMessage): void {
+  closeDialog();
+  const href = `${roomHref(m.room)}/${m.id}`;
+  if (location.hash === href) {
+    // It was shown before, and somebody has gone elsewhere in the room since.
+    history.replaceState(null, "", roomHref(m.room));
+    window.dispatchEvent(new HashChangeEvent("hashchange"));
+  }
+  goTo(href);
+}

@@ -1,0 +1,81 @@
+// The section of the settings that links the account to the identity provider, or unlinks it.
+
+import { useSignal } from "@preact/signals";
+import { useEffect, useRef } from "preact/hooks";
+import { words } from "../../i18n/lazy-words.ts";
+import { home, route } from "../../state/route.ts";
+import { Form, type Values } from "../../ui/form.tsx";
+import { Section } from "../../ui/section.tsx";
+import { request } from "../../wire/rest.ts";
+import { goToProvider, useProviderName } from "../auth/provider.tsx";
+
+interface Link {
+  linked: boolean;
+  password: boolean;
+}
+
+/** Returns the outcome with which the browser came back from the provider, and removes it from the address. */
+function takeOutcome(): string {
+  const r = route.peek();
+  if (r.kind !== "link") return "";
+  location.replace(home);
+  return r.outcome;
+}
+
+export function ProviderLink({ username, unlinked }: { username: string; unlinked: () => void }) {
+  const provider = useProviderName();
+  const link = useSignal<Link | null>(null);
+  const outcome = useSignal("");
+  const result = useRef<HTMLDivElement>(null);
+  useEffect(() => void (outcome.value = takeOutcome()), []);
+  useEffect(() => {
+    if (!provider) return;
+    request<Link>("GET", "/me/provider").then(
+      (l) => (link.value = l),
+      () => undefined, // offline: the list of sessions says so
+    );
+  }, [provider]);
+  const l = link.value;
+  useEffect(() => {
+    if (!outcome.value) return;
+    result.current?.focus({ preventScroll: true });
+    result.current?.scrollIntoView({ block: "center" });
+  }, [l, outcome.value]);
+  if (!provider || !l || !(l.linked || l.password)) return null;
+
+  const submit = async (v: Values): Promise<void> => {
+    const proof = { current_password: v["provider_password"]! };
+    outcome.value = "";
+    if (!l.linked) return goToProvider(await request<{ ticket: string }>("POST", "/me/provider/link", proof));
+    await request<void>("POST", "/me/provider/unlink", proof);
+    link.value = { ...l, linked: false };
+    outcome.value = "unlinked";
+    unlinked();
+  };
+  const problems: Record<string, string> = {
+    failed: words.providerFailed(provider),
+    taken: words.providerTaken(provider),
+    "not-admitted": words.providerNotAdmitted(provider),
+  };
+  const fields = [{ name: "provider_password", label: words.passwordHere, type: "password" as const, autocomplete: "current-password", required: true }];
+  const text = !l.password ? words.providerOnlyText : l.linked ? words.providerLinkedText : words.providerLinkText;
+  return (
+    <Section title={words.signInAt(provider)}>
+      <p class="soft">{text(provider)}</p>
+      {l.password && (
+        <>
+          <input hidden type="text" autocomplete="username" value={username} readOnly />
+          <Form key={l.linked} fields={fields} submit={(l.linked ? words.unlinkProvider : words.linkProvider)(provider)} then={submit} focus={false} />
+        </>
+      )}
+      <div class="link-outcome" data-testid="link-outcome" tabIndex={-1} ref={result}>
+        <p class="form-error" role="alert">
+          {problems[outcome.value]}
+        </p>
+        <p class="saved" role="status">
+          {outcome.value === "done" && l.linked ? words.providerLinked : outcome.value === "unlinked" ? words.providerUnlinked : ""}
+        </p>
+      </div>
+    </Section>
+  );
+}

@@ -1,0 +1,175 @@
+// The page: which of its faces is shown, by the address and by who is signed in.
+
+import { untracked, useSignal, useSignalEffect, type Signal } from "@preact/signals";
+import { useEffect } from "preact/hooks";
+import { words } from "../../i18n/words.ts";
+import unreadIcon from "../../icon-unread.svg";
+import quietIcon from "../../icon.svg";
+import type { Chat } from "../../state/chat.ts";
+import { ChatContext, useChat } from "../../state/context.ts";
+import { goTo, home, route } from "../../state/route.ts";
+import { isolated } from "../../text/isolate.ts";
+import { closeDialog, DialogHost } from "../../ui/dialog.tsx";
+import { lazy } from "../../ui/lazy.tsx";
+import { Toasts } from "../../ui/toast.tsx";
+import { switchRoom } from "../rooms/open-dialog.tsx";
+import { RoomPane } from "../rooms/room-pane.tsx";
+import { search } from "../search/open-dialog.tsx";
+import { settings } from "../settings/open-dialog.tsx";
+import { Sidebar } from "../sidebar/sidebar.tsx";
+import { opened, type Opened } from "../threads/open-thread.ts";
+import { NewVersion } from "./new-version.tsx";
+import { Starting, Unreachable } from "./starting.tsx";
+
+export function App({ chat }: { chat: Chat }) {
+  useTitle(chat);
+  useSignalEffect(() => {
+    void chat.phase.value;
+    closeDialog();
+  });
+  return (
+    <ChatContext.Provider value={chat}>
+      <Face chat={chat} />
+      <DialogHost />
+      <Toasts />
+    </ChatContext.Provider>
+  );
+}
+
+const account = () => import("../auth/sign-in.tsx");
+const SignIn = lazy(async () => (await account()).SignIn, Starting, Unreachable);
+const Register = lazy(async () => (await account()).Register, Starting, Unreachable);
+const NewPassword = lazy(async () => (await account()).NewPassword, Starting, Unreachable);
+const Thread = lazy<Opened>(async () => (await import("../threads/thread.tsx")).Thread);
+const Members = lazy(async () => (await import("../people/members.tsx")).Members, () => <aside class="members" />);
+
+function Face({ chat }: { chat: Chat }) {
+  const r = route.value;
+  if (r.kind === "password" && chat.phase.value !== "starting") return <NewPassword key={r.token} token={r.token} />;
+  switch (chat.phase.value) {
+    case "starting":
+      return <Starting />;
+    case "failed":
+      return <Unreachable />;
+    case "out":
+      return r.kind === "register" ? <Register key={r.invite} invite={r.invite} /> : <SignIn />;
+    case "in":
+      return <Shell key={chat.store.me.value?.id} />; // no typed text passes to the next user
+  }
+}
+
+const longStart = 3000;
+const mac = /^(Mac|iP)/.test(navigator.platform);
+const wide = matchMedia("(min-width: 1100px)");
+
+function Shell() {
+  const chat = useChat();
+  const { rooms } = chat.store;
+  const members = useSignal(wide.matches);
+  useEffect(() => {
+    const change = (): void => void (members.value = wide.matches);
+    wide.addEventListener("change", change);
+    return () => wide.removeEventListener("change", change);
+  }, []);
+  useSignalEffect(() => {
+    const r = route.value;
+    const room = r.kind === "room" ? r.room : "";
+    if (room !== rooms.open.peek()) untracked(() => chat.rooms.show(room));
+  });
+  useSignalEffect(() => {
+    // The room is gone: the address asks for the list, so that a link to the room leads there again.
+    if (rooms.open.value === "" && chat.store.me.peek() && route.peek().kind === "room") goTo(home);
+  });
+  useSignalEffect(() => {
+    if (route.value.kind === "link") settings(chat);
+  });
+  useEffect(() => {
+    const key = (e: KeyboardEvent): void => {
+      const opens = shortcutOf(e);
+      if (!opens) return;
+      e.preventDefault();
+      opens(chat);
+    };
+    window.addEventListener("keydown", key);
+    return () => window.removeEventListener("keydown", key);
+  }, [chat]);
+  const open = rooms.open.value;
+  const member = rooms.get(open)?.role;
+  const beside = member && opened.value?.room === open ? opened.value : null;
+  return (
+    <div class="shell" data-pane={open ? "room" : "list"}>
+      {open && (
+        <a class="skip" href="#room" onClick={skip}>
+          {words.skip}
+        </a>
+      )}
+      <div class="banners">
+        <Banner />
+        <NewVersion />
+      </div>
+      <Sidebar />
+      <RoomPane members={members} />
+      {beside ? <Thread key={beside.id} {...beside} /> : member && members.value && <Members key={open} id={open} close={() => (members.value = false)} />}
+    </div>
+  );
+}
+
+/** What a key opens. */
+function shortcutOf(e: KeyboardEvent): ((chat: Chat) => void) | undefined {
+  if (e.altKey) return undefined;
+  // On a Mac, Ctrl+K deletes to the end of a line, and Ctrl+F goes to the next letter.
+  const command = (mac ? e.metaKey : e.ctrlKey) && !e.shiftKey ? e.key.toLowerCase() : "";
+  if (command === "k") return switchRoom;
+  const slash = e.key === "/" && !e.ctrlKey && !e.metaKey && !(e.target as Element).matches("input, textarea, select");
+  // In a dialog, the search among them, Ctrl+F is the browser's own.
+  return (slash || command === "f") && !document.querySelector("dialog[open]") ? search : undefined;
+}
+
+/** The address says which room is open, so this link must not change it. */
+function skip(e: Event): void {
+  e.preventDefault();
+  document.querySelector<HTMLElement>(".log")?.focus();
+}
+
+function Banner() {
+  const chat = useChat();
+  const state = chat.store.connection.value;
+  const begun = useBegun(state === "online");
+  const quiet = state === "online" || (state === "connecting" && !begun.value);
+  const text = { online: "", connecting: words.reconnecting, waiting: words.lost, offline: words.stopped }[state];
+  return (
+    <div class={quiet ? "banner quiet" : "banner"} role="status" data-testid="banner" data-state={state}>
+      {!quiet && <span>{text}</span>}
+      {state === "waiting" && (
+        <button type="button" onClick={() => chat.hurry()}>
+          {words.tryNow}
+        </button>
+      )}
+    </div>
+  );
+}
+
+/** Whether the start is over: it is when the page is online for the first time, or has tried for long. */
+function useBegun(online: boolean): Signal<boolean> {
+  const begun = useSignal(false);
+  useEffect(() => {
+    if (online) begun.value = true;
+    const timer = setTimeout(() => (begun.value = true), longStart);
+    return () => clearTimeout(timer);
+  }, [online]);
+  return begun;
+}
+
+function useTitle(chat: Chat): void {
+  useSignalEffect(() => {
+    const { rooms } = chat.store;
+    const r = rooms.get(rooms.open.value);
+    const n = rooms.unread.value;
+    const count = n > 0 ? `(${n > 99 ? "99+" : n}) ` : "";
+    const where = r ? `${isolated(chat.store.titleOf(r) || words.direct)} · ` : "";
+    const icon = document.querySelector<HTMLLinkElement>("link[rel=icon]");
+    const href = n > 0 ? unreadIcon : quietIcon;
+    if (icon && icon.getAttribute("href") !== href) icon.setAttribute("href", href);
+    document.title = `${count}${where}${words.name}`;
+  });
+}

@@ -1,0 +1,170 @@
+import { useComputed } from "@preact/signals";
+import { useMemo } from "preact/hooks";
+import { words } from "../../i18n/words.ts";
+import { base } from "../../offline/base-path.ts";
+import { useChat } from "../../state/context.ts";
+import { errorText } from "../../state/error-text.ts";
+import { roomHref } from "../../state/route.ts";
+import { shownName } from "../../state/user-names.ts";
+import { calledOf, shownUnread } from "../../store/rooms.ts";
+import { byName } from "../../text/collate.ts";
+import { Avatar, Dot } from "../../ui/avatar.tsx";
+import { Confirm, openDialog } from "../../ui/dialog.tsx";
+import { Icon, IconButton, Logo } from "../../ui/icon.tsx";
+import { VirtualList } from "../../ui/virtual-list.tsx";
+import type { Room } from "../../wire/types.ts";
+import { messageSomeone } from "../people/open-dialog.tsx";
+import { browseRooms, makeRoom, switchRoom } from "../rooms/open-dialog.tsx";
+import { search } from "../search/open-dialog.tsx";
+import { settings } from "../settings/open-dialog.tsx";
+
+export function Sidebar() {
+  const chat = useChat();
+  return (
+    <nav class="sidebar" aria-label={words.roomsLandmark} data-testid="sidebar" onKeyDown={moveByArrows}>
+      <div class="brand">
+        <Logo />
+        <span>{words.name}</span>
+        <IconButton name="go" label={words.findPlace} onClick={() => switchRoom(chat)} />
+      </div>
+      <button type="button" class="search-door" aria-label={words.searchMessages} onClick={() => search(chat)}>
+        <Icon name="search" />
+        <span>{words.searchMessages}</span>
+        <kbd>/</kbd>
+      </button>
+      <div class="sections" data-scroller>
+        <NamedRooms />
+        <DirectRooms />
+      </div>
+      <Me />
+    </nav>
+  );
+}
+
+function NamedRooms() {
+  const chat = useChat();
+  const ids = useComputed(() => {
+    const named = chat.store.rooms.joined.value.filter((r) => !r.direct);
+    return named.sort((a, b) => byName(calledOf(a), calledOf(b))).map((r) => r.id).join();
+  });
+  return (
+    <section>
+      <div class="section-title">
+        <h2>{words.rooms}</h2>
+        <IconButton name="compass" label={words.browseRooms} onClick={() => browseRooms(chat)} />
+        <IconButton name="plus" label={words.makeRoom} onClick={() => makeRoom(chat)} />
+      </div>
+      <RoomList ids={ids.value} />
+      {ids.value === "" && (
+        <div class="none">
+          <p>{words.noRooms}</p>
+          <button type="button" onClick={() => browseRooms(chat)}>
+            {words.browseRooms}
+          </button>
+          <button type="button" onClick={() => makeRoom(chat)}>
+            {words.makeRoom}
+          </button>
+        </div>
+      )}
+    </section>
+  );
+}
+
+function DirectRooms() {
+  const chat = useChat();
+  const ids = useComputed(() => {
+    const direct = chat.store.rooms.joined.value.filter((r) => r.direct);
+    return direct.sort((a, b) => ((a.last?.id ?? "") < (b.last?.id ?? "") ? 1 : -1)).map((r) => r.id).join();
+  });
+  return (
+    <section>
+      <div class="section-title">
+        <h2>{words.directs}</h2>
+        <IconButton name="plus" label={words.messageSomeone} onClick={() => messageSomeone(chat)} />
+      </div>
+      <RoomList ids={ids.value} />
+      {ids.value === "" && <p class="none">{words.noDirects}</p>}
+    </section>
+  );
+}
+
+const link = (id: string) => <RoomLink id={id} />;
+
+function RoomList({ ids }: { ids: string }) {
+  const { store } = useChat();
+  const keys = useMemo(() => ids.split(",").filter(Boolean), [ids]);
+  return <VirtualList keys={keys} row={link} current={store.rooms.open.value} />;
+}
+
+function RoomLink({ id }: { id: string }) {
+  const { store } = useChat();
+  const r = store.rooms.get(id);
+  if (!r) return null;
+  const current = store.rooms.open.value === id;
+  const unread = store.rooms.countOf(r);
+  return (
+    <a href={roomHref(id)} class={unread > 0 ? "unread" : ""} aria-current={current ? "page" : undefined} data-testid="room-link">
+      <Sign room={r} />
+      <span class="title">
+        <bdi>{store.titleOf(r) || words.direct}</bdi>
+      </span>
+      {!current && store.drafts.rooms.get(id) && <Icon name="pencil" label={words.draft} />}
+      {store.rooms.preferences.value[id]?.muted && <Icon name="muted" label={words.muted} />}
+      {unread > 0 && <Badge room={r} unread={unread} />}
+    </a>
+  );
+}
+
+function Sign({ room: r }: { room: Room }) {
+  const { store } = useChat();
+  if (r.avatar) return <img class="icon" src={base + r.avatar} alt="" />;
+  if (!r.direct) return <Icon name={r.private ? "lock" : "hash"} />;
+  const other = store.others(r.id)[0];
+  const status = other ? store.people.presence.get(other) : undefined;
+  return <Dot status={status} label={status && words.status[status]} />;
+}
+
+function Badge({ room: r, unread }: { room: Room; unread: number }) {
+  const n = shownUnread(unread);
+  const named = r.mentions > 0;
+  return (
+    <span class={named ? "badge named" : "badge"} role="img" aria-label={words.unread(n, named)} data-testid="badge">
+      {named ? `@ ${n}` : n}
+    </span>
+  );
+}
+
+function Me() {
+  const chat = useChat();
+  const me = chat.store.me.value;
+  if (!me) return null;
+  const name = shownName(me);
+  const out = (): void => void chat.logout().catch((e: unknown) => chat.report(errorText(e)));
+  const ask = (): void => openDialog(<Confirm title={words.signOutAsk} text={words.signOutText} yes={words.signOut} then={out} />);
+  return (
+    <div class="me">
+      <Avatar id={me.id} name={name} picture={me.avatar} />
+      <div class="who">
+        <strong data-testid="my-name">
+          <bdi>{name}</bdi>
+        </strong>
+        <span class="handle">
+          <bdi>@{me.username}</bdi>
+        </span>
+      </div>
+      <IconButton name="sliders" label={words.settings} onClick={() => settings(chat)} />
+      <IconButton name="leave" label={words.signOut} onClick={ask} />
+    </div>
+  );
+}
+
+/** The arrows go from the rooms to the direct messages and back; within either, see VirtualListController. */
+function moveByArrows(e: KeyboardEvent): void {
+  const step = e.key === "ArrowDown" ? 1 : e.key === "ArrowUp" ? -1 : 0;
+  const nav = e.currentTarget as HTMLElement;
+  const links = [...nav.querySelectorAll<HTMLElement>("li a")];
+  const at = links.indexOf(document.activeElement as HTMLElement);
+  if (step === 0 || at < 0) return;
+  e.preventDefault();
+  links[at + step]?.focus();
+}

@@ -1,0 +1,203 @@
+// The message list of a room: a window of its rows, the place in it, and what the place means.
+
+import { untracked, useComputed, useSignal, useSignalEffect } from "@preact/signals";
+import { useEffect, useLayoutEffect, useMemo, useRef } from "preact/hooks";
+import { words } from "../../i18n/words.ts";
+import { summary } from "../../markdown/summary.ts";
+import type { Chat } from "../../state/chat.ts";
+import { useChat } from "../../state/context.ts";
+import type { Entry } from "../../store/entry.ts";
+import { calledOf } from "../../store/rooms.ts";
+import { isolated } from "../../text/isolate.ts";
+import { Icon } from "../../ui/icon.tsx";
+import { count } from "../../ui/render-counts.ts";
+import type { Message } from "../../wire/types.ts";
+import { activateRow } from "./activate-row.ts";
+import { settingOf } from "./grouping.ts";
+import { MessageListController } from "./message-list-controller.ts";
+import { MessageRow } from "./message-row.tsx";
+import { jumpToDate } from "./open-dialog.tsx";
+import { Reactors, ReactorsTip } from "./reaction-tooltip.tsx";
+import type { RowActions } from "./row-actions.ts";
+import { Selection } from "./selection.ts";
+
+interface MessageListProps {
+  id: string;
+  controller: MessageListController;
+  act: RowActions;
+}
+
+export function MessageList({ id, controller, act }: MessageListProps) {
+  const chat = useChat();
+  const { store } = chat;
+  const selection = useMemo(() => new Selection(), []);
+  const tip = useMemo(() => new ReactorsTip(), []);
+  const view = useRef<HTMLDivElement>(null);
+  const room = store.rooms.get(id);
+  useLayoutEffect(() => controller.attach(view.current!), [controller]);
+  useLoading(chat, id, controller);
+
+  const point = (e: Event): void => activateRow(e, selection, store, id);
+  const click = (e: MouseEvent): void => {
+    point(e);
+    const at = e.target as Element;
+    const user = at.closest<HTMLElement>("[data-user]")?.dataset["user"];
+    if (user) act.who(user);
+    if (at.closest(".day button")) jumpToDate(id, act.goTo);
+  };
+  const disarm = (e: MouseEvent): void => {
+    if (!(e.currentTarget as Element).querySelector(".tools")?.contains(document.activeElement)) selection.set("");
+  };
+  const busy = chat.pager.loading.get(id) !== undefined;
+  return (
+    <div class="log-pane">
+      <div
+        ref={view}
+        class="log"
+        role="log"
+        tabIndex={0}
+        aria-live="off"
+        aria-busy={busy}
+        aria-label={words.messagesIn(room ? isolated(store.titleOf(room)) : "")}
+        data-testid="log"
+        onKeyDown={(e) => (e.key === "Enter" ? point(e) : controller.key(e))}
+        onMouseOver={point}
+        onMouseMove={(e) => selection.moved(e)}
+        onFocusIn={(e) => {
+          point(e);
+          tip.point(e);
+        }}
+        onFocusOut={() => tip.hide()}
+        onClick={click}
+        onClickCapture={(e) => tip.click(e)}
+        onMouseLeave={disarm}
+        onPointerOver={(e) => tip.point(e)}
+        onPointerLeave={() => tip.hide()}
+        onPointerDown={(e) => tip.press(e)}
+        onPointerUp={() => tip.release()}
+        onPointerCancel={() => tip.release()}
+        onScroll={() => tip.hide()}
+      >
+        <Top id={id} />
+        <Rows id={id} controller={controller} act={act} selection={selection} />
+      </div>
+      <Reactors tip={tip} room={id} />
+      <FirstUnread id={id} controller={controller} />
+      <Jump id={id} controller={controller} />
+    </div>
+  );
+}
+
+/** Loads the newest page when it is wanted: at first, after a reset, and when somebody jumps to it. */
+function useLoading(chat: Chat, id: string, controller: MessageListController): void {
+  useSignalEffect(() => {
+    const t = chat.store.timeline(id);
+    const online = chat.store.connection.value === "online";
+    void chat.pager.resumed.value;
+    const idle = chat.pager.loading.get(id) === undefined;
+    if (online && idle && t.isLive && t.wantsNewest) untracked(() => void chat.pager.newest(id));
+    else if (online && idle && t.isStale) untracked(() => void chat.pager.again(id));
+    else if (online && idle) requestAnimationFrame(() => controller.loadMore());
+  });
+}
+
+function Top({ id }: { id: string }) {
+  const { store } = useChat();
+  const t = store.timeline(id);
+  const r = store.rooms.get(id);
+  if (!t.span.value || t.hasOlder) return <Skeleton />;
+  return (
+    <p class="log-top" data-testid="beginning">
+      {r?.direct ? words.beginningDirect : words.beginning(r ? calledOf(r) : "")}
+    </p>
+  );
+}
+
+function Skeleton() {
+  return (
+    <div class="log-top loading" data-testid="loading">
+      <span class="hidden">{words.loading}</span>
+      {[62, 38, 75].map((width) => (
+        <i key={width} class={`bone w${width}`} aria-hidden="true" />
+      ))}
+    </div>
+  );
+}
+
+interface RowsProps extends MessageListProps {
+  selection: Selection;
+}
+
+function Rows({ id, controller, act, selection }: RowsProps) {
+  count("lists");
+  const { store } = useChat();
+  const rows = store.timeline(id).rows.value;
+  const content = useRef<HTMLDivElement>(null);
+  controller.setRows(rows);
+  void controller.moves.value; // the window was moved
+  const readUpTo = controller.readUpTo.value;
+  const { start, end, before, after } = controller.placed;
+  useLayoutEffect(() => controller.drawn());
+  useLayoutEffect(() => controller.observe(content.current!), [controller]);
+  return (
+    <>
+      <div class="log-space" style={{ height: `${before}px` }} />
+      <div class="log-rows" ref={content}>
+        {rows.slice(start, end).map((entry, i) => (
+          <MessageRow key={entry.key} entry={entry} {...settingOf(entry, rows[start + i - 1], store.myId, readUpTo)} act={act} selection={selection} />
+        ))}
+      </div>
+      <div class="log-space" style={{ height: `${after}px` }} />
+    </>
+  );
+}
+
+function FirstUnread({ id, controller }: { id: string; controller: MessageListController }) {
+  const chat = useChat();
+  const placed = chat.store.timeline(id).span.value !== undefined;
+  if (!controller.unreadAbove.value || !placed) return null;
+  const go = (): void => void controller.toFirstUnread().then((found) => found || chat.report(words.goneMessage));
+  return (
+    <button type="button" class="jump first-unread" data-testid="first-unread" onClick={go}>
+      {words.toFirstUnread}
+      <Icon name="up" />
+    </button>
+  );
+}
+
+function Jump({ id, controller }: { id: string; controller: MessageListController }) {
+  const { store } = useChat();
+  const unread = useComputed(() => store.rooms.get(id)?.unread ?? 0);
+  if (controller.atEnd.value) return null;
+  return (
+    <button type="button" class="jump" data-testid="jump" onClick={() => controller.toNewest()}>
+      <span class={unread.value > 0 ? "" : "known"}>{unread.value > 0 ? words.newMessages(unread.value) : words.toNewest}</span>
+      <Icon name="down" />
+    </button>
+  );
+}
+
+/** Says what others post while the room is shown; older pages are no news. */
+export function Announcer({ id }: { id: string }) {
+  const { store } = useChat();
+  const said = useSignal("");
+  const last = useRef("");
+  const newest = useComputed<Entry | undefined>(() => store.timeline(id).rows.value.at(-1));
+  useEffect(() => void (last.current = ""), [id]);
+  useSignalEffect(() => {
+    const m = newest.value?.shown.peek().message;
+    if (!m?.id || !store.timeline(id).isLive) return;
+    const news = last.current !== "" && m.id > last.current && m.user !== store.myId && !store.hides(m);
+    last.current = m.id;
+    if (news) said.value = announce(store, m);
+  });
+  return (
+    <div class="hidden" role="status" aria-live="polite" data-testid="announcer">
+      {said.value}
+    </div>
+  );
+}
+
+function announce(store: Chat["store"], m: Message): string {
+  return words.said(isolated(store.people.users.titleOf(m.user)), summary(m));
+}

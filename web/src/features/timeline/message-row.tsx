@@ -1,0 +1,191 @@
+// One message of the list. It is drawn again when its own signal, or a name in it, changes. Its parts without a state
+// are called, not mounted: each component that a row has costs a start as much as its elements.
+
+import { useComputed } from "@preact/signals";
+import { useEffect } from "preact/hooks";
+import { words } from "../../i18n/words.ts";
+import { Body } from "../../markdown/body.tsx";
+import { summary } from "../../markdown/summary.ts";
+import { useChat } from "../../state/context.ts";
+import type { Entry, Shown } from "../../store/entry.ts";
+import type { Store } from "../../store/store.ts";
+import { clockTime, dayName, fullTime } from "../../text/time.ts";
+import { Avatar } from "../../ui/avatar.tsx";
+import { Icon } from "../../ui/icon.tsx";
+import { count } from "../../ui/render-counts.ts";
+import type { Message } from "../../wire/types.ts";
+import { Attachments } from "../files/attachments.tsx";
+import { PinLabel } from "../pins/controls.tsx";
+import { MessageToolbar } from "./message-toolbar.tsx";
+import type { RowActions } from "./row-actions.ts";
+import type { Selection } from "./selection.ts";
+
+export interface RowProps {
+  entry: Entry;
+  head: boolean; // not of the same author, a moment after the one before
+  day: boolean; // the first of a day
+  fresh: boolean; // the first unread when the room was opened
+  act: RowActions;
+  selection: Selection;
+}
+
+export function MessageRow({ entry, head, day, fresh, act, selection }: RowProps) {
+  count("rows");
+  const chat = useChat();
+  const { store } = chat;
+  const { message: m, state, replies } = entry.shown.value;
+  const name = store.people.nameOf(m.user);
+  const handle = store.people.users.handleOf(m.user);
+  const me = store.me.value?.id ?? "";
+  const named = m.user !== me && (m.everyone || m.mentions?.includes(me));
+  useEffect(() => () => selection.forget(entry.key), [entry.key]);
+  return (
+    <article
+      class={`row ${state}${named ? " named" : ""}`}
+      tabIndex={-1}
+      data-key={entry.key}
+      data-id={m.id}
+      data-state={state}
+      data-testid="message"
+      aria-label={head ? undefined : `${name} ${handle}`.trimEnd()}
+    >
+      {day && Day({ at: m.at })}
+      {fresh && (
+        <div class="fresh" data-testid="new-line">
+          <span>{words.newLine}</span>
+        </div>
+      )}
+      <div class={head ? "message head" : "message"}>
+        {head ? Avatar({ id: m.user, name, picture: store.people.users.get(m.user)?.avatar }) : Gutter({ at: m.at })}
+        <div class="column">
+          {head && (
+            <div class="meta">
+              <strong>
+                <button type="button" class="name" data-user={m.user}>
+                  <bdi>{name}</bdi>
+                </button>
+              </strong>
+              {handle && <span class="handle">{handle}</span>}
+              {Time({ at: m.at })}
+            </div>
+          )}
+          {PinLabel({ chat, id: m.id })}
+          {m.reply_to && <Quote room={m.room} id={m.reply_to} act={act} />}
+          {Content({ store, shown: entry.shown.value })}
+          {m.attachments && !store.hides(m) && Attachments({ chat, message: m })}
+          {m.reactions && m.reactions.length > 0 && Reactions({ message: m, act })}
+          {replies && (
+            <button type="button" class="replies" onClick={() => act.thread(m.id)} data-testid="replies">
+              {words.replies(replies.length)}
+              {store.rooms.isThreadUnread(m.room, m.id, replies) && <span class="badge named">{words.newLine}</span>}
+            </button>
+          )}
+          {state === "failed" && <Failure entry={entry} act={act} />}
+        </div>
+        {state === "sent" && !m.deleted && <MessageToolbar entry={entry} act={act} selection={selection} />}
+      </div>
+    </article>
+  );
+}
+
+function Day({ at }: { at: string }) {
+  const name = dayName(at);
+  return (
+    <div class="day">
+      <button type="button" title={words.jumpToDate}>
+        <time dateTime={at.slice(0, 10)}>{typeof name === "string" ? words[name] : name.date}</time>
+      </button>
+    </div>
+  );
+}
+
+/** The title, and what the gutter shows, are filled in by fillTimes. */
+function Time({ at }: { at: string }) {
+  return <time dateTime={at}>{clockTime(at)}</time>;
+}
+
+function Gutter({ at }: { at: string }) {
+  return (
+    <span class="gutter">
+      <time dateTime={at} />
+    </span>
+  );
+}
+
+function Content({ store, shown: { message: m, state } }: { store: Store; shown: Shown }) {
+  if (m.deleted) return <p class="gone">{words.deleted}</p>;
+  if (store.hides(m)) return <p class="gone">{words.blockedMessage}</p>;
+  const named = new Map((m.mentions ?? []).map((id) => [store.people.users.get(id)?.username ?? "", id]));
+  if (m.everyone) for (const n of ["room", "all", "everyone", "here"]) named.set(n, "");
+  return (
+    <div class="content">
+      {m.body && Body({ text: m.body, userOf: (n) => named.get(n) })}
+      {m.edited_at && (
+        <span class="edited" title={fullTime(m.edited_at)} data-testid="edited">
+          {words.edited}
+        </span>
+      )}
+      {state === "pending" && (
+        <span class="waiting" role="img" aria-label={words.waiting} title={words.waiting}>
+          <Icon name="clock" />
+        </span>
+      )}
+    </div>
+  );
+}
+
+function Quote({ room, id, act }: { room: string; id: string; act: RowActions }) {
+  const chat = useChat();
+  const quoted = useComputed(() => chat.store.quoted(room, id));
+  useEffect(() => chat.missing.quote(room, id), [room, id]);
+  const q = quoted.value;
+  const text = !q ? words.earlierMessage : chat.store.hides(q) ? words.blockedMessage : q.deleted ? words.deletedMessage : summary(q);
+  return (
+    <button type="button" class="quote" onClick={() => act.goTo(id)} data-testid="quote">
+      <Icon name="reply" />
+      <span class="hidden">{words.inReplyTo}</span>
+      {q && (
+        <strong>
+          <bdi>{chat.store.people.users.titleOf(q.user)}</bdi>
+        </strong>
+      )}
+      <bdi class="quoted">{text}</bdi>
+    </button>
+  );
+}
+
+function Reactions({ message: m, act }: { message: Message; act: RowActions }) {
+  return (
+    <div class="reactions">
+      {m.reactions?.map((r) => (
+        <button
+          key={r.emoji}
+          type="button"
+          class="chip"
+          aria-pressed={r.me}
+          aria-label={words.reaction(r.emoji, r.count, r.me)}
+          onClick={() => act.react(m, r.emoji)}
+          data-emoji={r.emoji}
+          data-testid="reaction"
+        >
+          {r.emoji}
+          <span>{r.count}</span>
+        </button>
+      ))}
+    </div>
+  );
+}
+
+function Failure({ entry, act }: { entry: Entry; act: RowActions }) {
+  return (
+    <div class="failure" role="alert">
+      <span>{words.notSent(entry.shown.value.error ?? words.someError)}</span>
+      <button type="button" onClick={() => act.retry(entry.key)}>
+        {words.tryAgain}
+      </button>
+      <button type="button" onClick={() => act.discard(entry.key)}>
+        {words.discard}
+      </button>
+    </div>
+  );
+}

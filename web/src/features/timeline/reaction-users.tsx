@@ -1,0 +1,57 @@
+// The names of those who reacted with an emoji, above its button: a chunk of its own.
+
+import { useSignal, useSignalEffect } from "@preact/signals";
+import { useLayoutEffect, useRef } from "preact/hooks";
+import { words } from "../../i18n/lazy-words.ts";
+import { useChat } from "../../state/context.ts";
+import { shownName } from "../../state/user-names.ts";
+import { api } from "../../wire/api.ts";
+import type { Reactors as Reacted } from "../../wire/types.ts";
+
+export interface ReactorsProps {
+  chip: HTMLElement;
+  room: string;
+}
+
+export function Reactors({ chip, room }: ReactorsProps) {
+  const { store } = useChat();
+  const shown = useSignal<Reacted | undefined>(undefined);
+  const box = useRef<HTMLDivElement>(null);
+  useSignalEffect(() => {
+    const m = store.timeline(room).entry(chip.closest<HTMLElement>(".row")?.dataset["key"] ?? "")?.shown.value.message;
+    if (!m) return;
+    api.reactors(room, m.id).then(
+      ({ items }) => (shown.value = items.find((r) => r.emoji === chip.dataset["emoji"])),
+      () => undefined, // offline: the number is all there is to see
+    );
+  });
+  useLayoutEffect(() => {
+    const b = box.current;
+    if (b) place(b, chip);
+  });
+  const r = shown.value;
+  if (!r) return null;
+  const more = r.count - r.users.length;
+  return (
+    <div class="reactors" ref={box} data-testid="reactors">
+      <span class="sign">{r.emoji}</span>
+      <ul>
+        {r.users.map((u) => (
+          <li key={u.id}>
+            <bdi>{shownName(u)}</bdi>
+          </li>
+        ))}
+        {more > 0 && <li>{words.andMore(more)}</li>}
+      </ul>
+    </div>
+  );
+}
+
+/** Above the button, and within the window. */
+function place(box: HTMLElement, chip: HTMLElement): void {
+  const at = chip.getBoundingClientRect();
+  const { width, height } = box.getBoundingClientRect();
+  const above = at.top - height - 6;
+  box.style.top = `${above > 0 ? above : at.bottom + 6}px`;
+  box.style.left = `${Math.max(8, Math.min(at.left, window.innerWidth - width - 8))}px`;
+}

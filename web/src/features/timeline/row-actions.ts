@@ -1,0 +1,17 @@
+import type { Message } from "../../wire/types.ts";
+
+/** What one can do from a row. */
+export interface RowActions {
+  react(m: Message, emoji: string): void;
+  reply(m: Message): void;
+  edit(m: Message): void;
+  remove(m: Message): void;
+  /** Shows the replies to a message at the side, and points at one of them. */
+  thread(id: string, reply?: string): void;
+  markUnread(m: Message): void;
+  goTo(id: string): void;
+  /** Shows who somebody is. */
+  who(user: string): void;
+  retry(nonce: string): void;
+  discard(nonce: string): void;
+}

@@ -1,0 +1,44 @@
+// The words of the page, in the language that the reader prefers.
+//
+// English is part of the page, and each other language a file of its own, loaded when the browser asks for it. It may
+// miss nothing: its type is Words. To add one, write it beside the others and name it in catalogues.
+
+import type { Words } from "./catalogue.ts";
+import { en } from "./en.ts";
+
+const catalogues: Readonly<Record<string, () => Promise<{ words: Words }>>> = {
+  ar: () => import("./ar.ts"),
+  de: () => import("./de.ts"),
+  es: () => import("./es.ts"),
+  fr: () => import("./fr.ts"),
+};
+
+/** English, until loadWords has found another language: to be read when something is drawn, not before. */
+export const words: typeof en = { ...en };
+
+/** The language as the browser names it, such as en-GB: it says how times and numbers are written. */
+export let locale: string | undefined;
+
+/** Takes the language that the browser prefers. What cannot be loaded is shown in English. */
+export async function loadWords(languages: readonly string[] = navigator.languages): Promise<void> {
+  const found = languageIn(languages, ["en", ...Object.keys(catalogues)]);
+  try {
+    const catalogue = await catalogues[found?.name ?? ""]?.();
+    if (catalogue) Object.assign(words, catalogue.words);
+    locale = found?.tag;
+  } catch (e) {
+    console.info("The page is shown in English:", e);
+  }
+}
+
+/** The first of some languages that is among those known, by lookup (RFC 4647, section 3.4). */
+export function languageIn(languages: readonly string[], known: readonly string[]): { name: string; tag: string } | undefined {
+  for (const tag of languages) {
+    const parts = tag.toLowerCase().split("-");
+    for (let n = parts.length; n > 0; n--) {
+      const name = parts.slice(0, n).join("-");
+      if (known.includes(name)) return { name, tag };
+    }
+  }
+  return undefined;
+}

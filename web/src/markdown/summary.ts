@@ -1,0 +1,7 @@
+import { contained } from "../text/isolate.ts";
+import type { Message } from "../wire/types.ts";
+import { plain } from "./markdown.ts";
+
+/** A message as one line of text: what it says, or else the names of its files. */
+export const summary = ({ body, attachments }: Pick<Message, "body" | "attachments">): string =>
+  plain(body) || (attachments ?? []).map((f) => contained(f.name)).join(", ");

@@ -1,0 +1,23 @@
+// What the page and its service worker call a build by.
+
+import { ownName } from "./base-path.ts";
+
+/** The hashes of the files that a page names: all others are named by these. */
+export function buildOf(files: string[]): string {
+  return files.map((f) => /-([0-9a-f]{12})\.\w+$/.exec(f)?.[1]).filter(Boolean).sort().join("-");
+}
+
+/** Held by each page of a build while it lives. */
+export const lockOf = (build: string): string => `klatch build ${build}`;
+export const cachePrefix = `${ownName("klatch-shell")}-`;
+
+/** What a page asks the worker for. If the message has a port, the worker replies there with its build when it is done. */
+export interface Asked {
+  kind: "build" | "serve next" | "take over" | "tidy";
+}
+
+/** What the worker asks a page for: somebody has clicked on a notification. */
+export interface Clicked {
+  kind: "open";
+  href: string;
+}

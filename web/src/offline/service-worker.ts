@@ -1,0 +1,136 @@
+// The service worker: keeps the files of one build, whole or not at all, and answers with them. The build gives it
+// their names, so that each build's worker is another file, which is how browsers notice.
+//
+// A page of an older build that is still open finds its files in that build's cache, which stays as long as a page
+// holds its lock. The API is none of its business.
+//
+// Reload does not depend on activation. After skipWaiting, Chromium activates a worker only once the old one is idle,
+// and asks the old one to stop only once: a slow download, or a request that restarts it, delays activation by
+// 30 seconds to 5 minutes. A navigation that coincides with activation can hang. So the new worker puts its page into
+// a cache that the old one serves from, and the new page asks it to take over after it has loaded.
+
+import { base } from "./base-path.ts";
+import { buildOf, cachePrefix, lockOf, type Asked, type Clicked } from "./build.ts";
+
+interface Extendable extends Event {
+  waitUntil(p: Promise<unknown>): void;
+}
+
+interface Fetched extends Extendable {
+  readonly request: Request;
+  respondWith(r: Promise<Response>): void;
+}
+
+interface Messaged extends Extendable {
+  readonly data: Asked;
+  readonly ports: readonly MessagePort[];
+}
+
+interface NotificationClicked extends Extendable {
+  readonly notification: Notification;
+}
+
+interface Client {
+  focus(): Promise<unknown>;
+  postMessage(m: Clicked): void;
+}
+
+interface Scope {
+  readonly clients: {
+    matchAll(which: { type: "window" }): Promise<readonly Client[]>;
+    openWindow(url: string): Promise<unknown>;
+  };
+  readonly registration: ServiceWorkerRegistration;
+  skipWaiting(): Promise<void>;
+  addEventListener(type: "install" | "activate", on: (e: Extendable) => void): void;
+  addEventListener(type: "fetch", on: (e: Fetched) => void): void;
+  addEventListener(type: "notificationclick", on: (e: NotificationClicked) => void): void;
+  addEventListener(type: "message", on: (e: Messaged) => void): void;
+}
+
+/** Put here by the build: all files, those that the page names, and the page's hash (SHA-256), which its name does not hold. */
+declare const __FILES__: string[];
+declare const __NAMED__: string[];
+declare const __PAGE_HASH__: string;
+
+const worker = self as unknown as Scope;
+const build = buildOf(__NAMED__);
+const cacheName = cachePrefix + build;
+/** Holds the page of the waiting worker, from Reload until activation. */
+const nextCache = `${cachePrefix}next`;
+
+worker.addEventListener("install", (e) => e.waitUntil(install()));
+worker.addEventListener("activate", (e) => e.waitUntil(caches.delete(nextCache).then(tidy)));
+worker.addEventListener("message", (e) => e.waitUntil(respond(e)));
+worker.addEventListener("fetch", (e) => {
+  const { request } = e;
+  const url = new URL(request.url);
+  if (request.method !== "GET" || url.origin !== location.origin || !url.pathname.startsWith(base)) return;
+  const name = url.pathname.slice(base.length);
+  if (request.mode === "navigate" && name === "") e.respondWith(page(request));
+  else if (/^[\w.-]+-[0-9a-f]{12}\.\w+$/.test(name)) e.respondWith(file(request));
+});
+
+worker.addEventListener("notificationclick", (e) => {
+  e.notification.close();
+  e.waitUntil(open(e.notification.data as string));
+});
+
+async function respond({ data, ports }: Messaged): Promise<void> {
+  if (data.kind === "serve next") await serveNext();
+  else if (data.kind === "take over") await worker.skipWaiting();
+  else if (data.kind === "tidy") await tidy();
+  ports[0]?.postMessage(build);
+}
+
+/** Makes this build the one that the next navigation loads, whichever worker serves it. */
+async function serveNext(): Promise<void> {
+  const own = await cachedPage(cacheName);
+  if (!own) throw new Error("the page is not in the cache");
+  await (await caches.open(nextCache)).put(base, own);
+}
+
+/** Shows a room in a page that is open, or in a new one. */
+async function open(href: string): Promise<void> {
+  const [page] = await worker.clients.matchAll({ type: "window" });
+  if (!page) return void (await worker.clients.openWindow(base + href));
+  page.postMessage({ kind: "open", href });
+  await page.focus();
+}
+
+/** Nodes may be of two builds while they are exchanged: a page of another one than ours is refused. */
+async function install(): Promise<void> {
+  const cache = await caches.open(cacheName);
+  const got = await fetch(new Request(base, { cache: "reload" })); // with credentials: a proxy may need them
+  const digest = new Uint8Array(await crypto.subtle.digest("SHA-256", await got.clone().arrayBuffer()));
+  const hash = Array.from(digest, (b) => b.toString(16).padStart(2, "0")).join("");
+  if (!got.ok || hash !== __PAGE_HASH__) throw new Error("the page is of another build");
+  const read = ["en", ...navigator.languages].map((l) => l.slice(0, 2));
+  const wanted = __FILES__.filter((f) => !/^\w\w-/.test(f) || read.includes(f.slice(0, 2))); // no languages that nobody reads here
+  await cache.addAll(wanted.map((f) => base + f));
+  await cache.put(base, got);
+}
+
+async function page(request: Request): Promise<Response> {
+  return (await cachedPage(nextCache)) ?? (await cachedPage(cacheName)) ?? fetch(request);
+}
+
+function cachedPage(cache: string): Promise<Response | undefined> {
+  return caches.match(base, { cacheName: cache, ignoreVary: true });
+}
+
+async function file(request: Request): Promise<Response> {
+  return (await caches.match(request.url, { ignoreVary: true })) ?? fetch(request);
+}
+
+/** Removes the caches of builds of which no page lives; one that is being installed is not old. */
+async function tidy(): Promise<void> {
+  const { installing, waiting } = worker.registration;
+  if (installing || waiting) return;
+  const { held = [] } = (await navigator.locks.query()) ?? {};
+  const alive = new Set(held.map((l) => l.name));
+  for (const name of await caches.keys()) {
+    const other = name.startsWith(cachePrefix) && name !== cacheName;
+    if (other && !alive.has(lockOf(name.slice(cachePrefix.length)))) await caches.delete(name);
+  }
+}

@@ -1,0 +1,18 @@
+import { words } from "../i18n/words.ts";
+import { OfflineError, ServerError } from "../wire/errors.ts";
+
+/** What an error says to people. */
+export function errorText(e: unknown): string {
+  if (e instanceof OfflineError) return words.unreachable;
+  if (e instanceof ServerError) {
+    const known: Readonly<Record<string, string>> = { ...words.refused, ...words.errors };
+    return known[e.code] ?? known[e.fields[0]?.code ?? ""] ?? e.message;
+  }
+  return e instanceof Error ? e.message : String(e);
+}
+
+/** The server's words for people start small and end without a stop. */
+export function sentence(s: string): string {
+  const t = s.charAt(0).toUpperCase() + s.slice(1);
+  return /[.!?…]$/.test(t) ? t : `${t}.`;
+}

@@ -1,7 +1,0 @@
-import type { Message } from "../wire/types.ts";
-import { contained } from "./isolate.ts";
-import { plain } from "./markdown.ts";
-
-/** A message as one line of text: what it says, or else the names of its files. */
-export const summary = ({ body, attachments }: Pick<Message, "body" | "attachments">): string =>
-  plain(body) || (attachments ?? []).map((f) => contained(f.name)).join(", ");

@@ -1,0 +1,55 @@
+import { expect, test } from "vitest";
+import { partAt } from "../../src/features/search/filters.ts";
+import { choicesFor, forServer } from "../../src/features/search/search-suggestions.ts";
+import type { Chat } from "../../src/state/chat.ts";
+import type { Member } from "../../src/wire/types.ts";
+import { me, room, storeWithRoom } from "../make.ts";
+
+const bob: Member = { id: "BOB", username: "bob", display_name: "Robert Kahn", role: "user", bot: false, room_role: "member" };
+
+function chat(): Chat {
+  const store = storeWithRoom();
+  store.setRoom(room({ id: "TEA", name: "tea-time" }));
+  store.setRoom(room({ id: "D", name: "", direct: true }));
+  store.people.users.set(bob.id, bob);
+  store.people.members.set("D", [{ ...me, room_role: "member" }, bob]);
+  return { store } as unknown as Chat;
+}
+
+const offered = (text: string): string[] => choicesFor(chat(), text, partAt(text, text.length)).map((c) => c.text);
+
+test.each([
+  ["", ["from:", "in:", "during:", "before:", "after:", "has:link ", "has:file "]],
+  ["beans ", []],
+  ["b", []],
+  ["be", ["before:"]],
+  ["from:rob", ["from:bob "]],
+  ["from:bob", []],
+  ["in:te", ["in:tea-time "]],
+  ["in:rob", ["in:@bob "]],
+  ["has:", ["has:link ", "has:file "]],
+  ["has:f", ["has:file "]],
+  ["during:yes", ["during:yesterday "]],
+])("%j can be completed to %j", (text, want) => {
+  expect(offered(text)).toEqual(want);
+});
+
+test("one's own messages and the open room come first", () => {
+  const { store } = chat();
+  store.people.users.set(me.id, me);
+  store.rooms.open.value = "TEA";
+  const first = (text: string): string => choicesFor({ store } as unknown as Chat, text, partAt(text, text.length))[0]!.text;
+  expect([first(""), first("in:"), first("from:")]).toEqual(["in:tea-time ", "in:tea-time ", `from:${me.username} `]);
+});
+
+test("months are offered as the server reads them, the last one first", () => {
+  expect(offered("before:").slice(0, 2)).toEqual(["before:today ", "before:yesterday "]);
+  const months = offered("before:2");
+  expect(months.length).toBeGreaterThan(5);
+  expect(months).toEqual([...months].sort().reverse());
+  expect(months.every((m) => /^before:\d{4}-\d\d $/.test(m))).toBe(true);
+});
+
+test("the server is told of a direct room by its id", () => {
+  expect(forServer(chat(), "beans in:@Bob in:tea-time in:@nobody")).toBe("beans in:D in:tea-time in:@nobody");
+});
