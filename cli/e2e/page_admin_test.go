@@ -93,6 +93,8 @@ func (s *pageScene) named(line string) string {
 	switch {
 	case strings.Contains(line, " invite "):
 		id = s.newest("klatch admin invite list --json")
+	case strings.Contains(line, " incoming-webhook "):
+		id = s.newest("klatch admin incoming-webhook list --json")
 	case strings.Contains(line, " token "):
 		id = s.newest("klatch admin token list reporter --json")
 	}

@@ -12,10 +12,15 @@ import (
 
 // cmdPage runs all blocks of pages of docs that are marked as sh, as one script and as a
 // reader would paste them, beside the files of the page's folder if it is an example's.
-// Only the ports are others, so that tests run beside a node.
+// Only the ports are others, so that tests run beside a node. An argument that ends in .sh is a file of
+// the transcript, which continues the script.
 func cmdPage(ts *testscript.TestScript, _ bool, args []string) {
 	script := "trap 'kill $(jobs -p) 2>/dev/null; wait' EXIT\n"
 	for _, page := range args {
+		if strings.HasSuffix(page, ".sh") {
+			script += ts.ReadFile(page)
+			continue
+		}
 		file := filepath.Join("..", "..", "docs", page)
 		text, err := os.ReadFile(file)
 		ts.Check(err)

@@ -70,7 +70,7 @@ func mountPoint(path, base string) string {
 	if base != "" && strings.HasPrefix(path, base+"/") {
 		return ""
 	}
-	for _, own := range []string{"/api/v1/", longPolls} {
+	for _, own := range []string{"/api/v1/", longPolls, "/hooks/"} {
 		if before, _, found := strings.Cut(path, own); found {
 			return before
 		}

@@ -220,7 +220,11 @@ func (w *costWorld) featureRows() (rows []costRow) {
 				return costCall{method: op.Method, path: fill.Replace(path), body: example(op), token: w.token["root"], status: op.Status()}
 			}}
 		}
-		rows = append(rows, row(op.ID, op.Path))
+		own := row(op.ID, op.Path)
+		if op.Creates {
+			own.always, own.why = costPerItem*costRepeats, "the feature's objects are counted, here one for each repeat"
+		}
+		rows = append(rows, own)
 		if op.Command != "" && !op.AdminOnly() {
 			rows = append(rows, row("admin"+strings.ToUpper(op.ID[:1])+op.ID[1:], op.AdminPath()))
 		}

@@ -163,7 +163,7 @@ func (t *requestInfo) attrs(r *http.Request) []slog.Attr {
 	}
 	attrs := []slog.Attr{
 		slog.String("request", t.id), slog.String("client", client), slog.String("proto", r.Proto),
-		slog.String("method", r.Method), slog.String("path", shownPath(r.URL.Path)),
+		slog.String("method", r.Method), slog.String("path", shownPath(withoutTokens(r.URL.Path))),
 	}
 	if !t.user.IsZero() {
 		attrs = append(attrs, slog.String("user", t.user.String()))

@@ -81,6 +81,7 @@ func (s *server) mount() {
 		s.operations.Handle(rt.method+" "+o.name, o)
 	}
 	s.mountProvider()
+	s.mountEndpoints()
 	s.mux.HandleFunc("/", s.serveOther)
 }
 

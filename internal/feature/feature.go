@@ -35,6 +35,7 @@ type Feature struct {
 	Summary    string
 	Operations []Operation
 	Notices    []Notice
+	Endpoints  []Endpoint
 }
 
 // Operation is one thing that a caller can ask for.
@@ -138,6 +139,9 @@ func (c *Call) FindRoom(field, ref string) (engine.Room, error) {
 	}
 	var room engine.AdminRoom
 	id, err := c.Engine.FindRoom(ref)
+	if name, typed := strings.CutPrefix(ref, "#"); typed && errors.Is(err, engine.ErrNotFound) {
+		id, err = c.Engine.FindRoom(name) // as people write it in a chat
+	}
 	if err == nil {
 		room, err = c.Engine.AdminRoom(c.Who, id)
 	}

@@ -4,11 +4,13 @@ package features
 import (
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/pins"
+	"github.com/klatch-chat/klatch/internal/webhook/incoming"
 )
 
 // All is the list, in the order of the reference pages.
 var All = []feature.Feature{
 	pins.Feature,
+	incoming.Feature,
 }
 
 // Operations returns the operations of all features.

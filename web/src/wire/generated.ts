@@ -350,6 +350,25 @@ export interface ClientUnpin {
 /** Stable, for programs. protocol_error comes before a close with 4002 */
 export type Code = "invalid_json" | "invalid_field" | "unauthorized" | "forbidden" | "not_found" | "conflict" | "too_large" | "rate_limited" | "not_caught_up" | "unavailable" | "internal" | "protocol_error";
 
+/** A new incoming webhook with its token, which is not shown again */
+export interface CreatedIncomingWebhook {
+  id: string;
+  room: string;
+  /** Empty for a direct room */
+  room_name: string;
+  bot: string;
+  bot_name: string;
+  /** Active, or why the webhook refuses posts. bot_disabled includes a ban */
+  state: "active" | "room_archived" | "bot_removed" | "bot_disabled";
+  created_at: string;
+  token: string;
+  /** `/hooks/` and the token. The server's address, with its base path, goes before it */
+  path: string;
+  /** The administrator who created it; absent for the operator */
+  by?: string;
+  label?: string;
+}
+
 /** Proof that the caller knows the account's password */
 export interface CurrentPassword {
   current_password: string;
@@ -407,6 +426,27 @@ export interface Health {
 export interface Heartbeat {
   interval_ms: number;
   timeout_ms: number;
+}
+
+/** A URL at which a tool posts to a room */
+export interface IncomingWebhook {
+  id: string;
+  room: string;
+  /** Empty for a direct room */
+  room_name: string;
+  bot: string;
+  bot_name: string;
+  /** Active, or why the webhook refuses posts. bot_disabled includes a ban */
+  state: "active" | "room_archived" | "bot_removed" | "bot_disabled";
+  created_at: string;
+  /** The administrator who created it; absent for the operator */
+  by?: string;
+  label?: string;
+}
+
+/** All incoming webhooks */
+export interface IncomingWebhookList {
+  items: IncomingWebhook[];
 }
 
 /** An invitation, without its token */
@@ -595,6 +635,15 @@ export interface NewBan {
   /** The end; absent if the ban is permanent */
   until?: string;
   user?: string;
+}
+
+/** An incoming webhook to create */
+export interface NewIncomingWebhook {
+  /** Where it posts: an id, a name, or `key:` and a key */
+  room: string;
+  /** The account that it posts as; by default `webhook`. A name that nobody has creates a bot */
+  bot?: string;
+  label?: string;
 }
 
 /** What an invitation is for */

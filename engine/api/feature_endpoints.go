@@ -1,0 +1,106 @@
+package api
+
+import (
+	"errors"
+	"io"
+	"net/http"
+
+	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/feature"
+	"github.com/klatch-chat/klatch/internal/features"
+)
+
+// mountEndpoints serves the endpoints of features, also with a slash at the end. They never redirect,
+// because most senders would then drop the body.
+func (s *server) mountEndpoints() {
+	for _, f := range features.All {
+		for _, e := range f.Endpoints {
+			name := e.Prefix + "{token}"
+			serve := func(w http.ResponseWriter, r *http.Request) {
+				infoOf(r).route = name
+				if r.Method != http.MethodPost {
+					s.refuseMethod(w, r, http.MethodPost)
+				} else if !s.refused(w, r) {
+					s.serveEndpoint(w, r, &e)
+				}
+			}
+			s.mux.HandleFunc(name, serve)
+			s.mux.HandleFunc(name+"/{$}", serve)
+		}
+	}
+}
+
+func (s *server) serveEndpoint(w http.ResponseWriter, r *http.Request, e *feature.Endpoint) {
+	var body []byte
+	object, err := s.admitToken(w.Header(), r, e)
+	if err == nil && r.ContentLength > e.MaxBody {
+		err = bodyTooLarge(e.MaxBody)
+	}
+	if err == nil {
+		r.Body = http.MaxBytesReader(w, r.Body, e.MaxBody)
+		body, err = readBody(&request{Request: r})
+	}
+	if err == nil {
+		err = e.Serve(r.Context(), s.engine, object, r.Header, body)
+	}
+	if err != nil {
+		s.fail(w, r, err)
+		return
+	}
+	w.Header().Set("Content-Type", "text/plain; charset=utf-8")
+	w.Header().Set("Cache-Control", "no-store")
+	_, _ = io.WriteString(w, "ok") // Grafana and Alertmanager compare the whole body
+}
+
+// admitToken returns the object of a request's token. The node catches up first, because another
+// node may just have created or revoked it.
+func (s *server) admitToken(h http.Header, r *http.Request, e *feature.Endpoint) (engine.ID, error) {
+	token := r.PathValue("token")
+	object, err := e.Find(s.engine, token)
+	if err == nil {
+		if err = s.throttle(object); err == nil {
+			s.engine.CatchUp(r.Context()) // without a majority, this node's state counts, as for every write
+		}
+		return object, err
+	}
+	if !errors.Is(err, engine.ErrNotFound) {
+		return object, err
+	}
+	if err := s.limits().strangers.take(h, engine.ClientNetwork(infoOf(r).client)); err != nil {
+		return object, err
+	}
+	select {
+	case s.strangers <- struct{}{}:
+		defer func() { <-s.strangers }()
+	default:
+		return object, engine.ErrNotCaughtUp
+	}
+	current := s.engine.CatchUp(r.Context())
+	if object, err = e.Find(s.engine, token); err == nil {
+		err = s.throttle(object)
+	} else if errors.Is(err, engine.ErrNotFound) && !current {
+		err = engine.ErrNotCaughtUp // a sender would not repeat its request after 404
+	}
+	return object, err
+}
+
+// throttle gives an object the rate of a user's writes. It refuses with 503, because Alertmanager
+// drops a notification after 429.
+func (s *server) throttle(object engine.ID) error {
+	if wait, ok := s.engine.Writes().Allow(object); !ok {
+		return &engine.Error{Code: engine.CodeUnavailable, Message: "too many requests with this token; wait before the next one", RetryAfter: wait}
+	}
+	return nil
+}
+
+// withoutTokens hides the tokens of endpoints in a path, also in one that no endpoint matches.
+func withoutTokens(path string) string {
+	for _, f := range features.All {
+		for _, e := range f.Endpoints {
+			if e.Token.MatchString(path) {
+				path = e.Token.ReplaceAllLiteralString(path, "(token)")
+			}
+		}
+	}
+	return path
+}

@@ -1,0 +1,95 @@
+package api
+
+import (
+	"log/slog"
+	"net/http"
+	"net/http/httptest"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/klatch-chat/klatch/engine"
+)
+
+// Incoming webhooks stand for all endpoints.
+
+func (c caller) webhook(room string) (made struct{ ID, Token, Path string }) {
+	c.t.Helper()
+	c.do("POST", "/admin/incoming-webhooks", map[string]any{"room": room}).want(201).into(&made)
+	return made
+}
+
+func (n *node) deliver(t *testing.T, method, path, body string) *response {
+	t.Helper()
+	return n.anonymous(t).unchecked(httptest.NewRequest(method, path, strings.NewReader(body)))
+}
+
+func TestEndpointPostsAndHidesItsToken(t *testing.T) {
+	var log strings.Builder
+	n := newNode(t, func(_ *engine.Config, c *Config) {
+		c.BasePath, c.AccessLog, c.Logger = "/chat", true, slog.New(slog.NewTextHandler(&log, nil))
+		c.Observe = func(o Observation) { log.WriteString("route=" + o.Route + "\n") }
+	})
+	admin, ann := n.admin(t), n.user(t, "ann")
+	ann.room("cave", true)
+	hook := admin.webhook("cave")
+	const hello = `{"text":"hi","channel":"general","username":"Tool\u202e"}`
+	for _, c := range []struct {
+		method, path, body string
+		status             int
+	}{
+		{"POST", hook.Path, hello, 200},
+		{"POST", "/chat" + hook.Path + "/", hello, 200},
+		{"POST", hook.Path, `{"text":"` + strings.Repeat("long ", 10_000) + `"}`, 200},
+		{"POST", hook.Path, `{"text":"` + strings.Repeat("x", 1<<20) + `"}`, 413},
+		{"POST", hook.Path, `{"ref":"main"}`, 422},
+		{"POST", hook.Path, `{"text":"\u200b"}`, 422},
+		{"POST", hook.Path, `hi`, 400},
+		{"GET", hook.Path, "", 405},
+		{"POST", "/hooks/" + hook.ID, hello, 404},
+		{"POST", hook.Path + "x", hello, 404},
+		{"POST", "/" + hook.Path, hello, 404},
+		{"POST", "/wrong" + hook.Path, hello, 404},
+		{"DELETE", basePath + "/admin/incoming-webhooks/" + hook.Token, "", 401},
+	} {
+		a := n.deliver(t, c.method, c.path, c.body).want(c.status)
+		if (string(a.body) == "ok") != (c.status == http.StatusOK) || strings.Contains(string(a.body), hook.Token) {
+			t.Errorf("%s %s: %s", c.method, c.path, a.body)
+		}
+	}
+	var page struct{ Items []engine.Message }
+	ann.do("GET", "/rooms/cave/messages", nil).want(200).into(&page)
+	if len(page.Items) != 3 || page.Items[0].Body != "hi" || !strings.HasSuffix(page.Items[2].Body, "(shortened from 49999 bytes)") {
+		t.Fatalf("the room has %.300v", page.Items)
+	}
+	if a := ann.do("GET", "/rooms/cave/messages/"+page.Items[0].ID.String(), nil); !strings.Contains(string(a.body), `"data":{"klatch":{"sender":"Tool"}}`) {
+		t.Errorf("the message: %s", a.body)
+	}
+	listed := admin.do("GET", "/admin/incoming-webhooks", nil).want(200)
+	admin.do("DELETE", "/admin/incoming-webhooks/"+hook.ID, nil).want(204)
+	admin.do("DELETE", "/admin/incoming-webhooks/"+hook.ID, nil).refused(404, engine.CodeNotFound)
+	n.deliver(t, "POST", hook.Path, hello).want(404)
+	if shown := log.String() + string(listed.body); strings.Contains(shown, hook.Token) || !strings.Contains(shown, "path=/hooks/(token)") || !strings.Contains(shown, "route=/hooks/{token}") {
+		t.Errorf("the log, the metrics and the list:\n%s", shown)
+	}
+}
+
+func TestEndpointRates(t *testing.T) {
+	rate := engine.Rate{PerSecond: 0.5, Burst: 3}
+	n := newNode(t, func(_ *engine.Config, c *Config) { c.StrangerRate = rate })
+	admin := n.admin(t)
+	busy, quiet := admin.webhook("general"), admin.webhook("general")
+	n.engine.Writes().SetRate(rate)
+	const hello = `{"text":"hi"}`
+	for range rate.Burst {
+		n.deliver(t, "POST", busy.Path, hello).want(200)
+		n.deliver(t, "POST", "/hooks/wrong", hello).want(404)
+	}
+	n.deliver(t, "POST", "/hooks/wrong-too", hello).want(429)
+	if a := n.deliver(t, "POST", busy.Path, hello).want(503); a.Header.Get("Retry-After") != "2" {
+		t.Errorf("Retry-After: %q", a.Header.Get("Retry-After"))
+	}
+	n.deliver(t, "POST", quiet.Path, hello).want(200) // with the same bot, from the same address
+	n.clock.add(2 * time.Second)
+	n.deliver(t, "POST", busy.Path, hello).want(200)
+}

@@ -1,0 +1,158 @@
+package incoming
+
+import (
+	"errors"
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/cockroachdb/pebble/v2/vfs"
+
+	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/feature"
+	"github.com/klatch-chat/klatch/storage"
+)
+
+// engine/api tests the endpoint, and cli/e2e the commands, clusters and real tools.
+
+func must(t *testing.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
+var operator = engine.TheOperator
+
+// openApp returns a call of the operator of a server in app mode, with the private room ops.
+func openApp(t *testing.T) (c *feature.Call, room engine.ID) {
+	store, err := storage.Open("data", storage.Options{FS: vfs.NewMem(), Memory: 8 << 20})
+	must(t, err)
+	e, err := engine.Open(engine.Config{Store: store, AppMode: true})
+	must(t, err)
+	t.Cleanup(func() { must(t, errors.Join(e.Close(), store.Close())) })
+	r, _, err := e.AdminCreateRoom(t.Context(), operator, engine.ID{}, engine.NewRoom{Name: "ops"})
+	must(t, err)
+	return &feature.Call{Engine: e, Who: operator}, r.ID
+}
+
+func TestWebhookFollowsItsRoomAndBot(t *testing.T) {
+	type change func(e *engine.Engine, w IncomingWebhook, on bool) error
+	for name, c := range map[string]struct {
+		change change
+		state  string // empty: it has ended
+		code   engine.Code
+	}{
+		"archived": {func(e *engine.Engine, w IncomingWebhook, on bool) error {
+			_, err := e.ArchiveRoom(t.Context(), operator, w.Room, on)
+			return err
+		}, roomArchived, engine.CodeConflict},
+		"removed": {func(e *engine.Engine, w IncomingWebhook, on bool) error {
+			_, err := e.AdminSetMember(t.Context(), operator, w.Room, w.Bot, map[bool]engine.Role{false: engine.RoleMember}[on])
+			return err
+		}, botRemoved, engine.CodeForbidden},
+		"disabled": {func(e *engine.Engine, w IncomingWebhook, on bool) error {
+			_, _, err := e.ChangeAccount(t.Context(), operator, w.Bot, engine.AccountChange{Disabled: &on})
+			return err
+		}, botDisabled, engine.CodeForbidden},
+		"banned": {func(e *engine.Engine, w IncomingWebhook, on bool) (err error) {
+			if on {
+				_, err = e.Ban(t.Context(), operator, engine.Ban{User: w.Bot})
+			} else {
+				_, err = e.Unban(t.Context(), operator, engine.Ban{User: w.Bot})
+			}
+			return err
+		}, botDisabled, engine.CodeForbidden},
+		"room deleted": {func(e *engine.Engine, w IncomingWebhook, _ bool) error {
+			_, err := e.AdminDeleteRoom(t.Context(), operator, w.Room)
+			return err
+		}, "", engine.CodeNotFound},
+		"bot deleted": {func(e *engine.Engine, w IncomingWebhook, _ bool) error {
+			_, err := e.DeleteAccount(t.Context(), operator, w.Bot)
+			return err
+		}, "", engine.CodeNotFound},
+	} {
+		t.Run(name, func(t *testing.T) {
+			call, _ := openApp(t)
+			e := call.Engine
+			w, err := add(t.Context(), call, NewIncomingWebhook{Room: "ops"})
+			must(t, err)
+			send := func() error { return post(t.Context(), e, w.ID, nil, []byte(`{"text":"hi"}`)) }
+			must(t, send())
+
+			must(t, c.change(e, w.IncomingWebhook, true))
+			before := e.Position()
+			if err := send(); err == nil || engine.AsError(err).Code != c.code || !e.Position().Equal(before) {
+				t.Errorf("posting: %v, want %s", err, c.code)
+			}
+			l, err := list(t.Context(), call, feature.None{})
+			must(t, err)
+			if c.state != "" {
+				if len(l.Items) != 1 || l.Items[0].State != c.state {
+					t.Errorf("the list: %+v", l)
+				}
+				must(t, c.change(e, w.IncomingWebhook, false))
+				must(t, send())
+				return
+			}
+			// Their names do not revive it, and the next webhook removes its record.
+			_, _, _ = e.AdminCreateRoom(t.Context(), operator, engine.ID{}, engine.NewRoom{Name: "ops"})
+			_, err = add(t.Context(), call, NewIncomingWebhook{Room: "ops"})
+			must(t, err)
+			if _, err := find(e, w.Token); len(l.Items) != 0 || !errors.Is(err, engine.ErrNotFound) {
+				t.Errorf("it remains: %+v, %v", l, err)
+			}
+		})
+	}
+}
+
+// In a cluster a record may arrive before the room that another node created.
+func TestWebhookOfUnknownRoomIsKept(t *testing.T) {
+	c, _ := openApp(t)
+	w, err := add(t.Context(), c, NewIncomingWebhook{Room: "ops"})
+	must(t, err)
+	early := idOf("early")
+	must(t, c.Update(t.Context(), func(u *engine.Update) error {
+		return records.Set(u, ofServer, early.String(), record{Room: idOf("room"), Bot: w.Bot})
+	}))
+	_, err = add(t.Context(), c, NewIncomingWebhook{Room: "ops"})
+	must(t, err)
+	if err := post(t.Context(), c.Engine, early, nil, []byte(`{"text":"hi"}`)); !errors.Is(err, engine.ErrNotCaughtUp) {
+		t.Errorf("posting: %v", err)
+	}
+}
+
+func TestRefusedWebhookChangesNothing(t *testing.T) {
+	c, room := openApp(t)
+	_, _, err := c.Engine.AddAccount(t.Context(), operator, engine.NewAccount{Username: "ada"})
+	must(t, err)
+	refused := func(in NewIncomingWebhook, want string) {
+		t.Helper()
+		before := c.Engine.Position()
+		if _, err := add(t.Context(), c, in); err == nil || !strings.Contains(err.Error(), want) || !c.Engine.Position().Equal(before) {
+			t.Errorf("%+v: %v, want %q and no event", in, err, want)
+		}
+	}
+	refused(NewIncomingWebhook{}, "room is missing")
+	refused(NewIncomingWebhook{Room: "nowhere"}, `no room "nowhere"`)
+	refused(NewIncomingWebhook{Room: "ops", Bot: "ada"}, "a person's account")
+	refused(NewIncomingWebhook{Room: "ops", Bot: "a@b"}, "cannot create the bot")
+	refused(NewIncomingWebhook{Room: "ops", Bot: room.String()}, "no account has this id")
+	refused(NewIncomingWebhook{Room: "ops", Label: "a\nb"}, "one line")
+
+	w, err := add(t.Context(), c, NewIncomingWebhook{Room: "ops"})
+	must(t, err)
+	for i := 1; i < limit; i += 111 {
+		must(t, c.Update(t.Context(), func(u *engine.Update) (err error) {
+			unlimited := engine.RecordType[record]{Name: records.Name}
+			for j := range 111 {
+				err = errors.Join(err, unlimited.Set(u, ofServer, idOf(fmt.Sprint(i+j)).String(), record{Room: room, Bot: w.Bot}))
+			}
+			return err
+		}))
+	}
+	refused(NewIncomingWebhook{Room: "ops", Bot: "another"}, "revoke one first")
+	_, err = c.Engine.ArchiveRoom(t.Context(), operator, room, true)
+	must(t, err)
+	refused(NewIncomingWebhook{Room: "ops"}, "archived")
+}

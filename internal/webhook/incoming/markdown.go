@@ -1,0 +1,140 @@
+package incoming
+
+import (
+	"iter"
+	"regexp"
+	"strings"
+)
+
+// This file writes Markdown as the page reads it. There a backslash mostly stays visible, and marks
+// within a word mean nothing, so text is escaped only where it would notify people or end a link.
+
+var everyone = regexp.MustCompile(`(?i)(^|[^a-z0-9])(@(?:room|all|everyone|here))`)
+
+// literal keeps a text without markup from notifying the whole room.
+func literal(text string) string { return everyone.ReplaceAllString(text, `$1\$2`) }
+
+func bold(text string) string {
+	if strings.Contains(text, "**") {
+		return text
+	}
+	return emphasised("**", text)
+}
+
+// emphasised puts marks around each line of a text, inside its spaces.
+func emphasised(mark, text string) string {
+	return strings.Join(each(strings.Split(text, "\n"), func(line string) string {
+		if words := strings.TrimSpace(line); words != "" {
+			return strings.Replace(line, words, mark+words+mark, 1)
+		}
+		return line
+	}), "\n")
+}
+
+func quoted(text string) string {
+	if isBlank(text) {
+		return ""
+	}
+	return "> " + strings.ReplaceAll(strings.Trim(text, "\n"), "\n", "\n> ")
+}
+
+var webAddress = regexp.MustCompile(`(?i)^(?:https?://|mailto:)\S`)
+
+func isWebAddress(text string) bool { return webAddress.MatchString(text) }
+
+var (
+	inAddress = strings.NewReplacer(" ", "%20", "\t", "%09", "\n", "%0A", `"`, "%22", "(", "%28", ")", "%29", "<", "%3C", ">", "%3E", "`", "%60", "|", "%7C")
+	// A label keeps brackets that are in pairs, as in [FIRING:1].
+	bracketPair = regexp.MustCompile(`\[[^\[\]\\]*\]|[\[\]]`)
+)
+
+// link returns a link, or only the label if the page would not follow the address.
+func link(label, address string) string {
+	if label == "" || !isWebAddress(address) {
+		return label
+	}
+	if label == address {
+		return "<" + inAddress.Replace(address) + ">"
+	}
+	label = bracketPair.ReplaceAllStringFunc(oneLine(label), func(s string) string {
+		if len(s) > 1 {
+			return s
+		}
+		return string("()"[strings.Index("[]", s)])
+	})
+	label = strings.TrimRight(strings.ReplaceAll(label, "](", "] ("), `\`)
+	return "[" + label + "](" + inAddress.Replace(strings.TrimSpace(address)) + ")"
+}
+
+var ticks = regexp.MustCompile("`+")
+
+// longerTicks returns more backticks than a text has in a row, and at least so many.
+func longerTicks(text string, least int) string {
+	for _, run := range ticks.FindAllString(text, -1) {
+		least = max(least, len(run)+1)
+	}
+	return strings.Repeat("`", least)
+}
+
+func code(text string) string {
+	if isBlank(text) {
+		return text
+	}
+	mark := longerTicks(text, 1)
+	if text = strings.ReplaceAll(text, "\n", " "); len(mark) > 1 {
+		text = " " + text + " "
+	}
+	return mark + text + mark
+}
+
+func fenced(text string) string {
+	if isBlank(text) {
+		return ""
+	}
+	mark := longerTicks(text, 3)
+	return mark + "\n" + strings.Trim(text, "\n") + "\n" + mark
+}
+
+// splitCode yields the prose of a text, each time with the code that follows it. Code ends at the
+// next run of as many backticks; with fewer than three, only within its line.
+func splitCode(text string) iter.Seq2[string, string] {
+	return func(yield func(prose, code string) bool) {
+		runs := ticks.FindAllStringIndex(text, -1)
+		closer, last := make([]int, len(runs)), map[int]int{}
+		for i, run := range runs {
+			size := run[1] - run[0]
+			if j, ok := last[size]; ok && (size >= 3 || !strings.Contains(text[runs[j][1]:run[0]], "\n")) {
+				closer[j] = i
+			}
+			last[size] = i
+		}
+		done := 0
+		for i := 0; i < len(runs); i++ {
+			if start := runs[i][0]; closer[i] > 0 {
+				i = closer[i]
+				if !yield(text[done:start], text[start:runs[i][1]]) {
+					return
+				}
+				done = runs[i][1]
+			}
+		}
+		yield(text[done:], "")
+	}
+}
+
+var fenceOpening = regexp.MustCompile("(?m)^ *(?:[-*] +|\\d+[.)] +)?(`{3,})")
+
+// closeFence closes a block of code that a text leaves open.
+func closeFence(text string) string {
+	if !strings.Contains(text, "```") {
+		return text
+	}
+	done := 0
+	for prose, code := range splitCode(text) {
+		if m := fenceOpening.FindStringSubmatchIndex(prose); m != nil && (m[0] > 0 || done == 0) {
+			return text + "\n" + strings.Repeat(" ", m[2]-m[0]) + prose[m[2]:m[3]]
+		}
+		done += len(prose) + len(code)
+	}
+	return text
+}

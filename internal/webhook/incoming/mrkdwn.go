@@ -1,0 +1,150 @@
+package incoming
+
+import (
+	"cmp"
+	"regexp"
+	"strings"
+	"unicode"
+	"unicode/utf8"
+)
+
+// dialect is a markup of text. Both have Slack's <URL|label>, <!here>, :emoji: and entities.
+type dialect bool
+
+const (
+	markdown dialect = false // Mattermost's
+	mrkdwn   dialect = true  // Slack's: *bold*, ~struck~, >quote, and entities in code too
+)
+
+var (
+	entities = strings.NewReplacer("&lt;", "<", "&gt;", ">", "&amp;", "&")
+	// construct matches what is converted outside code, and what must be left alone: a Markdown
+	// link's destination, and a bare URL.
+	construct = regexp.MustCompile(`\]\(<[^<>\n]*>|https?://[^\s<>*]+|<[^\s<>][^<>\n]*>|(?:&gt;)+|&(?:lt|amp);|:[a-z0-9_+-]+:|\B@channel\b`)
+)
+
+// convert returns a text as klatch's Markdown.
+func (d dialect) convert(text string) string {
+	w := writer{dialect: d}
+	for prose, code := range splitCode(strings.ReplaceAll(text, "\r\n", "\n")) {
+		done := 0
+		for _, at := range construct.FindAllStringIndex(prose, -1) {
+			w.prose(prose[done:at[0]])
+			w.construct(prose[at[0]:at[1]], prose[at[1]:])
+			done = at[1]
+		}
+		w.prose(prose[done:])
+		if d == mrkdwn {
+			code = entities.Replace(code)
+		}
+		w.add(code)
+	}
+	return strings.TrimRightFunc(strings.TrimLeft(w.String(), "\n"), unicode.IsSpace)
+}
+
+// writer collects converted text. It doubles the marks of mrkdwn once it has seen a pair of them.
+type writer struct {
+	dialect dialect
+	parts   []string
+	last    rune   // 0 at the start
+	open    [2]int // for * and ~: one more than the index of the part that opens in this line
+}
+
+func (w *writer) String() string { return strings.Join(w.parts, "") }
+
+func (w *writer) add(text string) {
+	if text != "" {
+		w.parts = append(w.parts, text)
+		w.last, _ = utf8.DecodeLastRuneInString(text)
+	}
+}
+
+func (w *writer) atLineStart() bool { return w.last == 0 || w.last == '\n' }
+
+func (w *writer) prose(text string) {
+	for w.dialect == mrkdwn {
+		i := strings.IndexAny(text, "*~>\n")
+		if i < 0 {
+			break
+		}
+		w.add(text[:i])
+		rest := strings.TrimLeft(text[i:], text[i:i+1])
+		run := text[i : len(text)-len(rest)]
+		switch text = rest; {
+		case run[0] == '\n':
+			w.open = [2]int{}
+		case run[0] == '>':
+			run = w.quote(run, rest)
+		case len(run) == 1:
+			run = w.mark(run, rest)
+		}
+		w.add(run)
+	}
+	w.add(text)
+}
+
+// quote gives the mark of a quote the space that Slack does not require.
+func (w *writer) quote(run, rest string) string {
+	switch {
+	case !w.atLineStart():
+		return run
+	case strings.HasPrefix(rest, " "):
+		return ">"
+	}
+	return "> "
+}
+
+// mark returns what a single * or ~ becomes. It opens before a word and closes after one.
+func (w *writer) mark(mark, rest string) string {
+	open := &w.open[strings.Index("*~", mark)]
+	next, _ := utf8.DecodeRuneInString(rest) // at the end, code or a construct may follow
+	switch {
+	case *open > 0 && !unicode.IsSpace(w.last) && !inWord(next):
+		w.parts[*open-1], *open = mark+mark, 0
+		return mark + mark
+	case !inWord(w.last) && !unicode.IsSpace(next) && next != '.' && next != '/': // not *.log or ~/bin
+		*open = len(w.parts) + 1
+	}
+	return mark
+}
+
+func inWord(r rune) bool { return unicode.IsLetter(r) || unicode.IsDigit(r) }
+
+func (w *writer) construct(text, rest string) {
+	switch next, _ := utf8.DecodeRuneInString(rest); {
+	case strings.HasPrefix(text, "&gt;") && w.dialect == mrkdwn:
+		w.add(w.quote(entities.Replace(text), rest))
+	case text == "@channel" && next != '-':
+		w.add(broadcasts["channel"])
+	case text[0] == '<':
+		w.add(angled(text))
+	case text[0] == ':' && !inWord(w.last):
+		w.add(emoji(text))
+	default:
+		w.add(entities.Replace(text))
+	}
+}
+
+var broadcasts = map[string]string{"channel": "@room", "group": "@room", "all": "@all", "everyone": "@everyone", "here": "@here"}
+
+// angled converts a link, a mention or a date. Anything else, such as <nil>, stays.
+func angled(text string) string {
+	target, label, _ := strings.Cut(text[1:len(text)-1], "|")
+	switch {
+	case isWebAddress(target):
+		target = entities.Replace(target)
+		return link(cmp.Or(plain(label), target), target)
+	case strings.HasPrefix(target, "!"): // also a group of users, and a date
+		return cmp.Or(broadcasts[target[1:]], plain(label), text)
+	case strings.HasPrefix(target, "@"), strings.HasPrefix(target, "#"):
+		return target[:1] + strings.TrimLeft(cmp.Or(label, target), "@#")
+	}
+	return entities.Replace(text)
+}
+
+// plain converts a text that has entities and emoji, but no markup.
+func plain(text string) string {
+	return literal(entities.Replace(shortcode.ReplaceAllStringFunc(strings.TrimSpace(text), emoji)))
+}
+
+var shortcode = regexp.MustCompile(`:[a-z0-9_+-]+:`)
