@@ -10,7 +10,7 @@ import (
 )
 
 const (
-	markerDelay    = 300 * time.Millisecond // as in web/src/chat/reading.ts
+	markerDelay    = 300 * time.Millisecond // as in web/client/src/sync/read-markers.ts
 	markerInterval = time.Second            // likewise
 	typingTime     = 2 * time.Second        // before a post; the page repeats its notice only after 3 s
 )

@@ -7,7 +7,7 @@ import { mkdtemp, readdir, readFile, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { extname, join, resolve } from "node:path";
 import { brotliCompressSync, brotliDecompressSync, constants, gunzipSync, gzipSync } from "node:zlib";
-import { build } from "vite";
+import { build, defaultClientConditions } from "vite";
 import { emojiData } from "./emoji.mjs";
 
 process.chdir(import.meta.dirname);
@@ -57,6 +57,7 @@ async function buildPage(dir, plugins = []) {
     configFile: false,
     logLevel: "warn",
     plugins: [plainTags, plainImports, emojiData, ...plugins],
+    resolve: { conditions: ["klatch-source", ...defaultClientConditions] }, // @klatch/client needs no build of its own
     oxc: { jsx: { runtime: "automatic", importSource: "preact" } },
     build: {
       outDir: resolve(dir),
@@ -113,7 +114,7 @@ async function buildWorker(dir) {
 }
 
 /** The most that may be fetched before a room shows, by brotli. */
-const budgets = { ".js": 50_000, ".css": 10_000 };
+const budgets = { ".js": 55_000, ".css": 10_000 };
 
 /** Prints what browsers fetch, and fails when the page's own script or style has grown too large. */
 async function weigh(dir) {

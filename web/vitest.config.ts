@@ -4,5 +4,7 @@ import { emojiData } from "./emoji.mjs";
 export default defineConfig({
   plugins: [emojiData],
   oxc: { jsx: { runtime: "automatic", importSource: "preact" } },
-  test: { include: ["test/**/*.test.{ts,tsx}"], environment: "node", setupFiles: ["test/location.ts"], testTimeout: 30_000 },
+  resolve: { conditions: ["klatch-source", "browser"] },
+  ssr: { resolve: { conditions: ["klatch-source", "node"] } },
+  test: { include: ["{,client/}test/**/*.test.{ts,tsx}"], environment: "node", setupFiles: ["test/location.ts"], testTimeout: 30_000 },
 });

@@ -4,7 +4,7 @@
 //
 //	Go types of routes  -> engine/api/components.json -> docs/openapi.json, api.md, api-schemas.md
 //	Go types of frames  -> docs/asyncapi.yaml, the tables of docs/websocket.md
-//	both documents      -> web/src/wire/generated.ts
+//	both documents      -> web/client/src/protocol/generated.ts
 //
 // # How a type is read
 //

@@ -41,7 +41,7 @@ func TestDocsAreGenerated(t *testing.T) {
 		}
 		out += ";\n"
 	}
-	CheckFile(t, "web/src/wire/generated.ts", out)
+	CheckFile(t, "web/client/src/protocol/generated.ts", out)
 }
 
 // messageType returns ServerMessageEdited for server.message_edited.

@@ -3,11 +3,9 @@ import { render } from "preact";
 import { followDrops } from "./features/files/attach.ts";
 import { App } from "./features/shell/app.tsx";
 import { loadWords, words } from "./i18n/words.ts";
-import { base } from "./offline/base-path.ts";
 import { lastUser } from "./offline/last-session.ts";
 import { Chat } from "./state/chat.ts";
 import { followPreferences, notifying } from "./state/preferences.ts";
-import { followRoomPreferences } from "./state/room-preferences.ts";
 import { followRoute, parseRoute, roomHref } from "./state/route.ts";
 import "./style/index.css";
 import { withNextFrame } from "./ui/next-frame.ts";
@@ -22,13 +20,11 @@ followPreferences();
 // Who was not here before will sign in, most likely: the form loads while the server is asked.
 if (!lastUser()) void import("./features/auth/sign-in.tsx").catch(() => undefined);
 
-const ws = `${location.protocol === "https:" ? "wss" : "ws"}://${location.host}${base}api/v1/ws`;
-const chat = new Chat(ws, toast);
-chat.said = (m) => {
+const chat = new Chat(toast, withNextFrame);
+chat.client.on("message", (m) => {
   if (notifying.peek() === "on") void import("./features/notifications/notifier.ts").then(({ notifyOf }) => notifyOf(chat, m), () => undefined); // offline
-};
-chat.pace = withNextFrame;
-followRoomPreferences(chat.store);
+});
+chat.roomPreferences.persist();
 
 // Who opens the page without saying where to comes back to the room that was left.
 const asked = parseRoute(location.hash);
@@ -40,11 +36,11 @@ void chat.restore(wanted, (room) => {
   return true;
 });
 
-// A page that comes back to the front, from the browser's cache or to a network looks at once whether it is connected.
-window.addEventListener("online", () => chat.hurry());
-window.addEventListener("pageshow", (e) => e.persisted && chat.hurry());
+// The client checks its connection at the same events.
+window.addEventListener("online", () => chat.retryLogout());
+window.addEventListener("pageshow", (e) => e.persisted && chat.retryLogout());
 document.addEventListener("visibilitychange", () => {
-  if (document.visibilityState === "visible") chat.hurry();
+  if (document.visibilityState === "visible") chat.retryLogout();
   else chat.pause();
 });
 window.addEventListener("pagehide", () => chat.pause());
@@ -74,7 +70,7 @@ async function settle(): Promise<void> {
   try {
     await chat.settle();
     const { ServiceWorkerClient } = await import("./offline/service-worker-client.ts");
-    await ServiceWorkerClient.start(chat.store.newVersion);
+    await ServiceWorkerClient.start(chat.newVersion);
   } catch (e) {
     console.info("The page is not kept for the next start:", e);
   }

@@ -1,5 +1,5 @@
+import type { Message } from "@klatch/client";
 import { contained } from "../text/isolate.ts";
-import type { Message } from "../wire/types.ts";
 import { plain } from "./markdown.ts";
 
 /** A message as one line of text: what it says, or else the names of its files. */

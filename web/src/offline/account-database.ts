@@ -1,14 +1,15 @@
 // What the browser keeps of one account between two starts. A database that is broken, full or refused is done
 // without: the page is as it would be on a first start, and says so once in the console.
 
+import type { OutboxStorage, StoredPost } from "@klatch/client";
 import { answer, deleteDatabase, done, openDatabase, writing } from "./indexeddb.ts";
-import { databaseOf, version, type KeptDraft, type KeptPage, type KeptPost, type Overview, type Start } from "./schema.ts";
+import { databaseOf, version, type KeptDraft, type KeptPage, type Overview, type Start } from "./schema.ts";
 
 const draftsWait = 300;
 const startWaits = 2000;
 const nothing: Start = { overview: null, page: null, posts: [], drafts: [] };
 
-export class AccountDatabase {
+export class AccountDatabase implements OutboxStorage {
   private readonly opened: Promise<IDBDatabase | null>;
   private readonly drafts = new Map<string, string>(); // that are to be written
   private timer: ReturnType<typeof setTimeout> | undefined;
@@ -59,7 +60,7 @@ export class AccountDatabase {
   async start(room: string): Promise<Start> {
     const read = await this.use(async (db): Promise<Start> => {
       const t = db.transaction(["overview", "pages", "posts", "drafts"]);
-      const posts = answer<KeptPost[]>(t.objectStore("posts").getAll());
+      const posts = answer<StoredPost[]>(t.objectStore("posts").getAll());
       const drafts = answer<KeptDraft[]>(t.objectStore("drafts").getAll());
       const overview = (await answer<Overview | undefined>(t.objectStore("overview").get("start"))) ?? null;
       const page = await answer<KeptPage | undefined>(t.objectStore("pages").get(room || overview?.open || "?"));
@@ -72,7 +73,7 @@ export class AccountDatabase {
     return (await this.use((db) => answer<KeptPage | undefined>(db.transaction("pages").objectStore("pages").get(room)))) ?? null;
   }
 
-  putPost(p: KeptPost): void {
+  putPost(p: StoredPost): void {
     void this.write("posts", (s) => void s.put(p));
   }
 

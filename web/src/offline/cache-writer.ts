@@ -4,7 +4,8 @@
 // the cursor says is known. One tab writes, as the Web Locks decide (where there are none: all do). Who finds that
 // somebody else has written since knows nothing of the pages there, and writes all anew.
 
-import type { Store } from "../store/store.ts";
+import type { ChatStore } from "@klatch/client/core";
+import type { ReadonlySignal } from "@preact/signals";
 import type { AccountDatabase } from "./account-database.ts";
 import { done, writing } from "./indexeddb.ts";
 import { databaseOf, most, type KeptPage, type Overview, type Weight } from "./schema.ts";
@@ -37,9 +38,10 @@ export class CacheWriter {
   constructor(
     private readonly user: string,
     private readonly database: AccountDatabase,
-    private readonly store: Store,
+    private readonly store: ChatStore,
     private readonly index: CacheIndex,
     private readonly cursor: () => string,
+    private readonly openRoom: ReadonlySignal<string>,
   ) {}
 
   /** Waits for its turn to be the tab that writes. */
@@ -111,19 +113,19 @@ export class CacheWriter {
       for (const room of store.timelineKeys()) index.dirty.add(room);
     }
     for (const room of index.dirty) this.writePage(pages, room);
-    const shown = index.pages.get(store.rooms.open.peek());
+    const shown = index.pages.get(this.openRoom.peek());
     if (shown) shown.used = Date.now();
     for (const room of tooMuch([...index.pages.values()])) {
       pages.delete(room);
       index.pages.delete(room);
     }
     index.turn = turn + 1;
-    const o = overview(store, cursor, turn + 1, [...index.pages.values()]);
+    const o = overview(store, this.openRoom.peek(), cursor, turn + 1, [...index.pages.values()]);
     t.objectStore("overview").put(o, "start");
     index.dirty.clear();
     index.replace = index.due = false;
-    store.kept.clear();
-    for (const room of index.pages.keys()) store.kept.add(room);
+    store.cachedRooms.clear();
+    for (const room of index.pages.keys()) store.cachedRooms.add(room);
     return o;
   }
 
@@ -140,8 +142,8 @@ export class CacheWriter {
 }
 
 /** The newest messages of a room, if it is known that none is missing. */
-export function pageOf(store: Store, room: string): KeptPage | null {
-  const newest = store.rooms.peek(room)?.role ? store.timeline(room).newestStretch() : null;
+export function pageOf(store: ChatStore, room: string): KeptPage | null {
+  const newest = store.rooms.peek(room)?.role ? store.timeline(room).newestSpan() : null;
   if (!newest) return null;
   let at = newest.messages.length;
   let bytes = 0;
@@ -171,11 +173,11 @@ export function tooMuch(pages: Weight[]): string[] {
   return newestFirst.filter((p, i) => (bytes += p.bytes) > most.bytes || i >= most.rooms).map((p) => p.room);
 }
 
-function overview(store: Store, cursor: string, turn: number, pages: Weight[]): Overview {
+function overview(store: ChatStore, open: string, cursor: string, turn: number, pages: Weight[]): Overview {
   const rooms = store.rooms.joined.peek();
   const direct = rooms.filter((r) => r.direct).map((r): Overview["direct"][number] => [r.id, store.people.members.peek(r.id) ?? []]);
   const users = store.people.users.peekKeys().slice(-most.users).map((id) => store.people.users.peek(id)!);
-  return { turn, cursor, open: store.rooms.open.peek(), rooms: [...rooms], users, direct, pages };
+  return { turn, cursor, open, rooms: [...rooms], users, direct, pages };
 }
 
 function whenIdle(f: () => void): void {

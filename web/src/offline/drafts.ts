@@ -1,15 +1,15 @@
 // What was begun to be written, by room.
 
-import { Keyed } from "../store/keyed.ts";
+import { SignalMap } from "@klatch/client/core";
 
 const most = 200; // rooms; beyond it the oldest draft goes
 
 export class Drafts {
   private readonly texts = new Map<string, string>();
   /** Rooms in which there is a draft. */
-  readonly rooms = new Keyed<true>();
+  readonly rooms = new SignalMap<true>();
   /** What another tab has written since this one did: who shows a draft may take it over. */
-  readonly told = new Keyed<string>();
+  readonly told = new SignalMap<string>();
   /** Is told of what is written here. */
   written: (room: string, text: string) => void = () => undefined;
 

@@ -1,6 +1,6 @@
 // Who is signed in, as far as the page knows: the cookie is not for its eyes. localStorage, because it answers at once.
 
-import type { User } from "../wire/types.ts";
+import type { User } from "@klatch/client";
 import { ownName } from "./base-path.ts";
 
 const key = ownName("klatch-user");

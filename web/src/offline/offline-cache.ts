@@ -3,11 +3,12 @@
 // A kept page counts as if this page had been asleep since: what has happened comes by the cursor. Pages of rooms
 // that are not shown are read when there is news of them, or when they are opened.
 
-import type { Posting } from "../chat/posting.ts";
-import type { Store, Watcher } from "../store/store.ts";
-import type { User } from "../wire/types.ts";
+import type { User } from "@klatch/client";
+import type { ChatStore, ClientCore, HistoryCache, Outbox } from "@klatch/client/core";
+import type { ReadonlySignal } from "@preact/signals";
 import { AccountDatabase } from "./account-database.ts";
 import type { CacheIndex, CacheWriter } from "./cache-writer.ts";
+import type { Drafts } from "./drafts.ts";
 import { rememberUser } from "./last-session.ts";
 import type { KeptPage, Overview, Start, Weight } from "./schema.ts";
 import { dropSnapshot, readSnapshot, type Snapshot } from "./snapshot.ts";
@@ -18,7 +19,7 @@ export interface Remembered {
   open: string;
 }
 
-export class OfflineCache implements Watcher, CacheIndex {
+export class OfflineCache implements HistoryCache, CacheIndex {
   readonly dirty = new Set<string>();
   pages = new Map<string, Weight>();
   turn = -1;
@@ -26,6 +27,8 @@ export class OfflineCache implements Watcher, CacheIndex {
   due = false;
   readonly reading = new Map<string, Promise<void>>();
   private readonly database: AccountDatabase;
+  private readonly store: ChatStore;
+  private readonly outbox: Outbox;
   private readonly tabs: Tabs;
   private writer: CacheWriter | null = null;
   private over = false;
@@ -33,18 +36,21 @@ export class OfflineCache implements Watcher, CacheIndex {
 
   constructor(
     private readonly user: User,
-    private readonly store: Store,
-    private readonly posting: Posting,
+    { store, outbox }: Pick<ClientCore, "store" | "outbox">,
+    private readonly drafts: Drafts,
+    private readonly openRoom: ReadonlySignal<string>,
     hear: (t: TabMessage) => void,
   ) {
     this.database = new AccountDatabase(user.id);
     this.tabs = new Tabs(user.id, hear);
-    store.watcher = this;
-    store.drafts.written = (room, text) => {
+    this.store = store;
+    this.outbox = outbox;
+    store.cache = this;
+    drafts.written = (room, text) => {
       this.database.putDraft(room, text);
       this.tabs.tell({ kind: "draft", room, text });
     };
-    posting.box = this.database;
+    outbox.storage = this.database;
     rememberUser(user);
   }
 
@@ -56,8 +62,8 @@ export class OfflineCache implements Watcher, CacheIndex {
   snapshot(room: string): string | null {
     const g = (this.shown = readSnapshot(this.user.id, room));
     if (!g) return null;
-    this.store.recall(g.rooms, g.users, g.direct);
-    this.store.timeline(g.page.room).addKept(g.page.from, g.page.messages);
+    this.store.restore(g.rooms, g.users, g.direct);
+    this.store.timeline(g.page.room).addCached(g.page.from, g.page.messages);
     return g.open;
   }
 
@@ -80,24 +86,24 @@ export class OfflineCache implements Watcher, CacheIndex {
 
   private takeUnsent({ drafts, posts }: Start): void {
     if (this.over) return;
-    for (const d of drafts) if (!this.store.drafts.get(d.room)) this.store.drafts.tell(d.room, d.text);
-    this.posting.restore(posts);
+    for (const d of drafts) if (!this.drafts.get(d.room)) this.drafts.tell(d.room, d.text);
+    this.outbox.restore(posts);
   }
 
   private take(o: Overview, page: KeptPage | null): void {
     this.turn = o.turn;
     this.replace = false;
-    this.store.recall(o.rooms, o.users, o.direct);
+    this.store.restore(o.rooms, o.users, o.direct);
     for (const p of o.pages) {
       this.pages.set(p.room, p);
-      this.store.kept.add(p.room);
+      this.store.cachedRooms.add(p.room);
     }
-    if (page) this.store.timeline(page.room).addKept(page.from, page.messages);
+    if (page) this.store.timeline(page.room).addCached(page.from, page.messages);
     this.dirty.clear();
     this.due = false;
   }
 
-  // As the watcher of the store.
+  // As the store's HistoryCache.
 
   changed(room?: string): void {
     if (room !== undefined) this.dirty.add(room);
@@ -105,13 +111,9 @@ export class OfflineCache implements Watcher, CacheIndex {
     this.writer?.soon();
   }
 
-  wanted(room: string): void {
-    void this.read(room);
-  }
-
   /** Brings a page that is kept and not here. */
-  read(room: string): Promise<void> | undefined {
-    if (!this.store.kept.has(room) || !this.pages.has(room)) return undefined;
+  load(room: string): Promise<void> | undefined {
+    if (!this.store.cachedRooms.has(room) || !this.pages.has(room)) return undefined;
     const running = this.reading.get(room);
     if (running) return running;
     this.dirty.add(room); // whatever comes of it, what is kept is older than what is known
@@ -119,7 +121,7 @@ export class OfflineCache implements Watcher, CacheIndex {
     const { epoch } = t;
     const reading = this.database.page(room).then((p) => {
       this.reading.delete(room);
-      if (p && !this.over && t.epoch === epoch && t.wantsNewest) t.addKept(p.from, p.messages);
+      if (p && !this.over && t.epoch === epoch && t.wantsNewest) t.addCached(p.from, p.messages);
       this.changed(room);
     });
     this.reading.set(room, reading);
@@ -136,7 +138,7 @@ export class OfflineCache implements Watcher, CacheIndex {
   async write(cursor: () => string): Promise<void> {
     const { CacheWriter } = await import("./cache-writer.ts");
     if (this.over || this.writer) return;
-    this.writer = new CacheWriter(this.user.id, this.database, this.store, this, cursor);
+    this.writer = new CacheWriter(this.user.id, this.database, this.store, this, cursor, this.openRoom);
     this.writer.start();
   }
 
@@ -151,8 +153,8 @@ export class OfflineCache implements Watcher, CacheIndex {
     this.over = true;
     this.writer?.stop();
     this.tabs.close();
-    this.store.watcher = this.posting.box = null;
-    this.store.drafts.written = () => undefined;
+    this.store.cache = this.outbox.storage = null;
+    this.drafts.written = () => undefined;
     rememberUser(null);
     dropSnapshot();
     await (kind === "out" ? this.database.erase() : this.database.eraseHistory());

@@ -1,8 +1,7 @@
 // What is kept, and how much of it. The whole of the content hangs together: the pages hold all that happened in
 // their rooms up to the cursor, and may hold more, for what is told twice is taken once.
 
-import type { Post } from "../store/outbox.ts";
-import type { Member, Message, Room, User } from "../wire/types.ts";
+import type { Member, Message, Room, StoredPost, User } from "@klatch/client";
 import { ownName } from "./base-path.ts";
 
 export const version = 1;
@@ -29,12 +28,6 @@ export interface Weight {
   used: number;
 }
 
-export interface KeptPost extends Post {
-  at: string;
-  seq: number; // the order in which they were written
-  failed?: string;
-}
-
 export interface KeptDraft {
   room: string;
   text: string;
@@ -54,7 +47,7 @@ export interface Overview {
 export interface Start {
   overview: Overview | null;
   page: KeptPage | null; // of the room to be shown
-  posts: KeptPost[];
+  posts: StoredPost[];
   drafts: KeptDraft[];
 }
 

@@ -1,24 +1,21 @@
-// The client without its face: the store, the connection and REST put together. Knows no DOM.
+// The page's state around the client of @klatch/client: who is signed in, what is open, and the offline cache.
 
+import { createClient, hasCode, OfflineError, ServerError, type Client, type Message, type Notice, type Registration, type Room, type RoomFacts, type User } from "@klatch/client";
+import { backoff, type ChatStore, type ClientCore } from "@klatch/client/core";
 import { batch, signal } from "@preact/signals";
-import { Missing } from "../chat/missing.ts";
-import { Pager } from "../chat/pager.ts";
-import { Posting } from "../chat/posting.ts";
-import { Reading } from "../chat/reading.ts";
-import { RoomDesk } from "../chat/roomdesk.ts";
-import { Pins } from "../features/pins/pins.ts";
 import { words } from "../i18n/words.ts";
-import { isRecent, lastBlocked, lastUser, oweLogout, owesLogout, rememberAnswer } from "../offline/last-session.ts";
+import { Drafts } from "../offline/drafts.ts";
+import { isRecent, lastBlocked, lastUser, oweLogout, owesLogout, rememberAnswer, rememberBlocked } from "../offline/last-session.ts";
 import { OfflineCache } from "../offline/offline-cache.ts";
 import type { SignOut, TabMessage } from "../offline/tabs.ts";
-import { calledOf } from "../store/rooms.ts";
-import { Store } from "../store/store.ts";
-import { api } from "../wire/api.ts";
-import { backoff } from "../wire/backoff.ts";
-import { Connection, type Listener, type State } from "../wire/connection.ts";
-import { hasCode, ServerError } from "../wire/errors.ts";
-import type { Message, Notice, Registration, Room, User } from "../wire/types.ts";
+import { isolated } from "../text/isolate.ts";
+import { api, serverUrl } from "./api.ts";
 import { errorText, sentence } from "./error-text.ts";
+import { RoomActions } from "./room-actions.ts";
+import { RoomPreferences } from "./room-preferences.ts";
+import { roomName } from "./room-text.ts";
+import { ScrollPositions } from "./scroll-positions.ts";
+import { UserNames } from "./user-names.ts";
 
 /** failed: whether anybody is signed in could not be found out. */
 export type Phase = "starting" | "failed" | "out" | "in";
@@ -26,38 +23,41 @@ export type Phase = "starting" | "failed" | "out" | "in";
 const renewals = 4;
 const renewEvery = 500;
 
-export class Chat implements Listener {
-  readonly store = new Store();
+export class Chat {
+  readonly client: Client;
+  readonly store: ChatStore;
+  readonly history: ClientCore["history"];
+  readonly lookup: ClientCore["lookup"];
+  readonly members: ClientCore["members"];
+  readonly rooms: RoomActions;
+  readonly names: UserNames;
+  readonly roomPreferences: RoomPreferences;
+  readonly drafts = new Drafts();
+  readonly scrollPositions = new ScrollPositions();
   readonly phase = signal<Phase>("starting");
-  readonly missing = new Missing(this.store);
-  readonly pins = new Pins((users) => users.forEach((u) => this.store.people.users.set(u.id, u)));
-  readonly pager: Pager;
-  readonly rooms: RoomDesk;
-  readonly posting: Posting;
-  readonly reading: Reading;
-  private readonly connection: Connection;
+  /** The ids of the users whom the user blocks. */
+  readonly blocked = signal<ReadonlySet<string>>(new Set());
+  /** Whether another build of the page waits for this one to end. */
+  readonly newVersion = signal(false);
   private cache: OfflineCache | null = null;
   private ending: Promise<boolean> | null = null;
   private starting: Promise<void> | null = null;
   private retry: ReturnType<typeof setTimeout> | undefined;
   private wanted = ""; // the room that a start is for
-  /** Is told of each message that comes. */
-  said: (m: Message) => void = () => undefined;
-  /** Runs what a notice changes: views decide when they draw it. */
-  pace: (change: () => void) => void = (change) => change();
 
   constructor(
-    wsURL: string,
     readonly report: (message: string) => void,
+    batchUpdates: (apply: () => void) => void = (apply) => apply(),
   ) {
-    this.connection = new Connection(wsURL, this);
-    this.pager = new Pager(this.store, this.missing, report);
-    this.rooms = new RoomDesk(this.store, this.pager, report);
-    this.posting = new Posting(this.store, this.connection);
-    this.reading = new Reading(this.store, this.connection);
-    this.pager.kept = (room) => this.cache?.read(room);
-    this.posting.gone = (nonce) => this.cache?.tell({ kind: "discarded", nonce });
-    this.reading.marked = (room, id) => this.cache?.tell({ kind: "read", room, id });
+    const { core } = (this.client = createClient({ url: serverUrl, autoConnect: false, batchUpdates }));
+    this.store = core.store;
+    this.history = core.history;
+    this.lookup = core.lookup;
+    this.members = core.members;
+    this.rooms = new RoomActions(core, report);
+    this.names = new UserNames(core.store.people.users);
+    this.roomPreferences = new RoomPreferences(core.store);
+    this.listen();
   }
 
   // The account.
@@ -90,7 +90,7 @@ export class Chat implements Listener {
     // Who comes by a link to a room is mostly signed in: what shows it is asked for at once and drawn once, and
     // the connection, which takes longer than all that, made after it.
     this.wanted = room;
-    const page = this.pager.ahead(room);
+    const page = this.history.prefetch(room);
     await this.ask(api.room(room).catch(() => null), page); // who may not see it hears of that once connected
   }
 
@@ -100,7 +100,7 @@ export class Chat implements Listener {
       this.enter(user, room);
     } catch (e) {
       if (this.phase.peek() === "in") return; // signed in during a retry
-      this.connection.stop();
+      this.client.core.connection.stop();
       this.phase.value = hasCode(e, "unauthorized") ? "out" : "failed";
     }
   }
@@ -163,20 +163,20 @@ export class Chat implements Listener {
   private async comeBack(user: User, room: string, reopen: (room: string) => boolean): Promise<void> {
     const recent = isRecent();
     if (!recent && !(await this.isStillIn(user))) return;
-    this.store.signedIn(user);
-    this.store.people.blocked.value = new Set(lastBlocked());
+    this.store.setMe(user);
+    this.blocked.value = new Set(lastBlocked());
     const cache = this.remember(user);
     const shown = recent ? cache.snapshot(room) : null;
     const show = (open: string): void =>
       batch(() => {
-        this.store.rooms.open.value = open && reopen(open) ? open : room;
+        this.rooms.open.value = open && reopen(open) ? open : room;
         this.phase.value = "in";
       });
     if (shown !== null) show(shown);
     const { cursor, open } = await cache.begin(room, recent);
     if (this.cache !== cache) return; // another tab has left
     if (shown === null) show(open);
-    this.connection.start(cursor);
+    void this.client.core.connect(cursor);
   }
 
   /** Asks the server before anything is shown that was kept. */
@@ -203,19 +203,19 @@ export class Chat implements Listener {
   private enter(user: User, room?: Room | null): void {
     if (this.phase.peek() === "in") return; // the socket was faster
     batch(() => {
-      this.store.signedIn(user);
+      this.store.setMe(user);
       void this.remember(user).begin("", false); // unsent text of an earlier session
-      if (room) this.store.setRoom(room);
-      this.pager.release();
-      if (this.wanted) this.store.rooms.open.value = this.wanted;
+      if (room) this.store.rooms.set(room);
+      this.history.showPrefetched();
+      if (this.wanted) this.rooms.open.value = this.wanted;
       this.wanted = "";
       this.phase.value = "in";
     });
-    setTimeout(() => this.connection.start()); // once it is drawn
+    setTimeout(() => void this.client.connect()); // once it is drawn
   }
 
   private remember(user: User): OfflineCache {
-    this.cache = new OfflineCache(user, this.store, this.posting, (t) => this.heard(t));
+    this.cache = new OfflineCache(user, this.client.core, this.drafts, this.rooms.open, (t) => this.heard(t));
     return this.cache;
   }
 
@@ -226,54 +226,128 @@ export class Chat implements Listener {
       case "expired":
         return this.leave(t.kind);
       case "draft":
-        return this.store.drafts.tell(t.room, t.text);
+        return this.drafts.tell(t.room, t.text);
       case "read":
         return this.store.rooms.markRead(t.room, t.id);
       case "discarded":
-        return this.posting.discarded(t.nonce);
+        return this.client.discard(t.nonce);
     }
   }
 
   /** The room shows, and there is time for what keeps it. */
   async settle(): Promise<void> {
-    await this.cache?.write(() => this.connection.position);
+    await this.cache?.write(() => this.client.core.connection.position);
   }
 
   /** The page may end at any moment. */
   pause(): void {
     if (this.store.connection.peek() === "online") rememberAnswer();
-    this.reading.pause();
     this.cache?.hurry();
   }
 
   private leave(kind: SignOut): void {
     void this.cache?.end(kind);
     this.cache = null;
-    this.connection.stop();
-    this.posting.clear();
-    this.pager.clear();
-    this.missing.forget();
-    this.store.signedOut();
-    this.phase.value = "out";
+    batch(() => {
+      this.client.close();
+      this.drafts.clear();
+      this.scrollPositions.clear();
+      this.blocked.value = new Set();
+      this.rooms.open.value = "";
+      this.phase.value = "out";
+    });
   }
 
-  // The connection.
+  /** Tries again now: to connect, and to end a session that the server still has. */
+  reconnect(): void {
+    this.retryLogout();
+    this.client.core.connection.wake();
+  }
 
-  hurry(): void {
+  retryLogout(): void {
     if (owesLogout() && this.phase.peek() === "out") void this.endSession();
-    this.connection.hurry();
   }
 
-  state(s: State): void {
-    this.store.connection.value = s;
-    if (s !== "online") return;
-    rememberAnswer();
-    this.pager.resume();
-    this.posting.resend();
-    this.showAgain();
+  // Rooms and people.
+
+  /** Returns the title of a room. Direct rooms are named after their other members. */
+  titleOf(r: RoomFacts): string {
+    if (!r.direct) return roomName(r);
+    const names = this.store.others(r.id).map((id) => this.names.titleOf(id));
+    return names.length > 1 ? names.map(isolated).join(", ") : (names[0] ?? "");
   }
 
-  ended(code: number, reason: string): void {
+  /** Reports whether a message is hidden because the user blocks its author. A direct room of two stays readable. */
+  hides({ room, user }: Pick<Message, "room" | "user">): boolean {
+    if (!this.blocked.value.has(user)) return false;
+    return !this.store.rooms.get(room)?.direct || this.store.others(room).length > 1;
+  }
+
+  async block(user: string, on: boolean): Promise<void> {
+    await api.block(user, on);
+    const others = [...this.blocked.peek()].filter((id) => id !== user);
+    this.setBlocked(on ? [...others, user] : others);
+  }
+
+  /** The newest message of a room is in view. */
+  markSeen(room: string): void {
+    const id = this.store.timeline(room).newest()?.id ?? "";
+    if (this.store.connection.peek() === "online" && this.client.markRead(room, id)) this.cache?.tell({ kind: "read", room, id });
+  }
+
+  /** Discards an unsent post, in all tabs. */
+  discard(nonce: string): void {
+    this.client.discard(nonce);
+    this.cache?.tell({ kind: "discarded", nonce });
+  }
+
+  private async loadBlocked(): Promise<void> {
+    const me = this.store.myId;
+    const { users } = await api.blocks();
+    if (this.store.myId === me) this.setBlocked(users.map((u) => u.id));
+  }
+
+  private setBlocked(users: string[]): void {
+    this.blocked.value = new Set(users);
+    rememberBlocked(users);
+  }
+
+  // The client's events.
+
+  private listen(): void {
+    const { client, store } = this;
+    client.on("ready", (n) => {
+      this.enter(n.user);
+      void this.loadBlocked().catch((e: unknown) => console.warn(errorText(e)));
+      for (const r of n.rooms) if (r.direct) void this.members.load(r.id);
+    });
+    client.on("room_created", (r) => void (r.direct && this.members.load(r.id)));
+    client.on("status", (status) => {
+      if (status !== "online") return;
+      rememberAnswer();
+      this.showAgain();
+    });
+    client.on("reset", () => this.showAgain());
+    client.on("message", (m) => {
+      if (m.reply_to && m.user === store.myId) this.roomPreferences.replied(m.room, m.reply_to, m.id);
+    });
+    client.on("room_removed", ({ id, room, cause }) => this.roomRemoved(id, room, cause));
+    client.on("user_changed", (user) => this.becomeAnother(user));
+    client.on("closed", ({ code, reason }) => this.ended(code, reason));
+    client.on("polling", () => this.report(words.noWebSockets));
+    // A refused handshake does not say why; a response to /me does.
+    client.on("connect_failed", () => {
+      api.me().catch((e: unknown) => {
+        if (hasCode(e, "unauthorized") && this.phase.peek() === "in") this.ended(4001, words.sessionEnded);
+      });
+    });
+    client.on("error", ({ operation, error }) => {
+      if (operation !== "history") console.warn(errorText(error));
+      else if (!(error instanceof OfflineError)) this.report(errorText(error));
+    });
+  }
+
+  private ended(code: number, reason: string): void {
     if (code === 4002) {
       this.report(words.notUnderstood(reason || String(code)));
       return;
@@ -287,7 +361,7 @@ export class Chat implements Listener {
       // A 503 says nothing about the cookie: the next connection checks it.
       const reconnect = await api.me().then((user) => user.id === this.store.myId, (e: unknown) => hasCode(e, "unavailable"));
       if (this.phase.peek() !== "in") return;
-      if (reconnect) return this.connection.start(this.connection.position);
+      if (reconnect) return void this.client.connect();
       await new Promise((later) => setTimeout(later, renewEvery));
     }
     if (this.phase.peek() !== "in") return;
@@ -295,72 +369,15 @@ export class Chat implements Listener {
     this.report(words.signedOut(reason));
   }
 
-  slowed(): void {
-    this.report(words.noWebSockets);
-  }
-
-  /** A closed handshake does not say why; an answer to /me does. */
-  refused(): void {
-    api.me().catch((e: unknown) => {
-      if (hasCode(e, "unauthorized") && this.phase.peek() === "in") this.ended(4001, words.sessionEnded);
-    });
-  }
-
-  notice(n: Notice): void {
-    this.pace(() => this.noticed(n));
-  }
-
-  private noticed(n: Notice): void {
-    if (n.type === "ready" && n.user.id !== this.store.myId) {
-      if (this.store.myId) return this.becomeAnother(n.user);
-      return batch(() => {
-        this.enter(n.user);
-        this.take(n);
-      });
-    }
-    this.take(n);
-  }
-
-  private take(n: Notice): void {
-    if (n.type === "reset" || (n.type === "ready" && !n.resumed)) this.cache?.reset();
-    const elsewhere = n.type === "read" && n.user === this.store.myId && n.id > (this.store.rooms.peek(n.room)?.last_read ?? "");
-    const open = this.store.rooms.open.peek();
-    const left = this.store.rooms.peek(n.type === "member_left" ? n.room : open);
-    const lost = n.type === "ready" ? this.reading.lost(n.rooms) : [];
-    this.store.apply(n);
-    this.pins.apply(n);
-    if (left?.role && !this.store.rooms.peek(left.id)) this.tellGone(left, n);
-    switch (n.type) {
-      case "ready":
-        if (!n.resumed) this.missing.forget();
-        void this.rooms.loadBlocked().catch((e: unknown) => console.warn(errorText(e)));
-        for (const r of n.rooms) if (r.direct) void this.rooms.loadMembers(r.id);
-        // Only the server can count what is unread after a marker that it had lost.
-        for (const [room, id] of lost) void api.markRead(room, id).then(() => this.rooms.loadRoom(room), () => undefined);
-        return;
-      case "reset":
-        this.missing.forget();
-        return this.showAgain();
-      case "room_created":
-        return void this.rooms.loadRoom(n.id);
-      case "member_joined":
-        if (n.user === this.store.myId && !this.store.rooms.peek(n.room)?.role) void this.rooms.loadRoom(n.room);
-        return;
-      case "read":
-        // Another window read a part of what is unread: how much is left, the server knows.
-        if (elsewhere && this.store.rooms.peek(n.room)?.unread) void this.rooms.loadRoom(n.room);
-        return;
-      case "message":
-        void this.missing.user(n.user);
-        this.said(n);
-    }
-  }
-
-  /** Says why a room is gone that somebody was in, unless they left it themselves. */
-  private tellGone(r: Room, n: Notice): void {
-    if (n.type === "room_deleted") this.report(words.roomDeleted);
-    else if (n.type === "ready") this.report(words.noSuchRoom);
-    else if (n.type === "member_left" && n.by && n.by !== this.store.myId) this.report(words.removed(calledOf(r)));
+  /** Closes a room that is gone, and says why unless the user left it. */
+  private roomRemoved(id: string, room: Room | undefined, cause: Notice | undefined): void {
+    const wasOpen = this.rooms.open.peek() === id;
+    this.scrollPositions.leave(id, null);
+    if (wasOpen) this.rooms.open.value = "";
+    if (!room?.role) return;
+    if (cause?.type === "member_left" && cause.by && cause.by !== this.store.myId) this.report(words.removed(roomName(room)));
+    else if (wasOpen && cause?.type === "room_deleted") this.report(words.roomDeleted);
+    else if (wasOpen && cause?.type === "ready") this.report(words.noSuchRoom);
   }
 
   /** Somebody else has signed in, in another tab: the cookie is theirs now. */
@@ -370,7 +387,7 @@ export class Chat implements Listener {
   }
 
   private showAgain(): void {
-    const open = this.store.rooms.open.peek();
+    const open = this.rooms.open.peek();
     if (open) this.rooms.show(open);
   }
 }

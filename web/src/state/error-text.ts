@@ -1,5 +1,5 @@
+import { OfflineError, ServerError } from "@klatch/client";
 import { words } from "../i18n/words.ts";
-import { OfflineError, ServerError } from "../wire/errors.ts";
 
 /** What an error says to people. */
 export function errorText(e: unknown): string {

@@ -1,27 +1,21 @@
-// The users that are known. Display names are anybody's to choose, so it is counted how many people seem to have one.
+// Anybody can choose any display name, so the page counts how many users have one that looks the same.
 
-import { Keyed } from "../store/keyed.ts";
+import type { User } from "@klatch/client";
+import { SignalMap } from "@klatch/client/core";
 import { giveHue } from "../text/initials.ts";
 import { contained, isolated } from "../text/isolate.ts";
 import { outline } from "../text/lookalike.ts";
-import type { User } from "../wire/types.ts";
 
-export class Users extends Keyed<User> {
-  private readonly namesakes = new Keyed<number>(); // by the outline of their name
+export class UserNames {
+  private readonly namesakes = new SignalMap<number>(); // by the outline of their name
 
-  override set(id: string, user: User): void {
-    giveHue(id);
-    const had = this.peek(id);
-    if (!had || shownName(had) !== shownName(user)) {
-      this.count(had, -1);
-      this.count(user, 1);
-    }
-    super.set(id, user);
-  }
-
-  override delete(id: string): void {
-    this.count(this.peek(id), -1);
-    super.delete(id);
+  constructor(private readonly users: SignalMap<User>) {
+    users.watch((now, before) => {
+      if (now) giveHue(now.id);
+      if (now && before && shownName(now) === shownName(before)) return;
+      this.count(before, -1);
+      this.count(now, 1);
+    });
   }
 
   private count(user: User | undefined, by: number): void {
@@ -31,24 +25,23 @@ export class Users extends Keyed<User> {
   }
 
   nameOf(id: string): string {
-    const user = this.get(id);
+    const user = this.users.get(id);
     return user ? shownName(user) : "…";
   }
 
-  /** What tells somebody from others whose names look like theirs; "" where there are none. */
+  /** Returns "@username" if another user's name looks the same, and else "". */
   handleOf(id: string): string {
-    const user = this.get(id);
+    const user = this.users.get(id);
     return user && this.namesakes.get(outline(shownName(user)))! > 1 ? `@${user.username}` : "";
   }
 
-  /** The name of somebody, with what tells them from others where that is needed. */
+  /** Returns the name, with the handle if that is needed. */
   titleOf(id: string): string {
     const handle = this.handleOf(id);
     return handle ? `${isolated(this.nameOf(id))} ${handle}` : this.nameOf(id);
   }
 }
 
-/** What somebody is called. */
 export function shownName(user: Pick<User, "display_name" | "username">): string {
   return contained(user.display_name) || user.username;
 }

@@ -1,6 +1,6 @@
+import type { Status } from "@klatch/client";
 import { base } from "../offline/base-path.ts";
 import { hueOf, initials } from "../text/initials.ts";
-import type { Status } from "../wire/types.ts";
 
 export interface AvatarProps {
   id: string;

@@ -1,8 +1,8 @@
+import { ServerError } from "@klatch/client";
 import { useSignal } from "@preact/signals";
 import { useEffect, useId, useRef } from "preact/hooks";
 import { words } from "../i18n/lazy-words.ts";
 import { errorText, sentence } from "../state/error-text.ts";
-import { ServerError } from "../wire/errors.ts";
 import { closeDialog, Dialog } from "./dialog.tsx";
 
 export interface Field {

@@ -1,11 +1,11 @@
 // @vitest-environment happy-dom
+import type { Notice } from "@klatch/client";
 import { render } from "preact";
 import { act } from "preact/test-utils";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
+import { me, ready } from "../../client/test/make.ts";
 import { words } from "../../src/i18n/words.ts";
 import type { Chat } from "../../src/state/chat.ts";
-import type { Notice } from "../../src/wire/types.ts";
-import { me, ready } from "../make.ts";
 import { draw } from "./draw.tsx";
 
 const reload = vi.hoisted(() => vi.fn(async () => undefined));
@@ -31,7 +31,7 @@ const version = (): HTMLElement => root.querySelector("[data-testid=new-version]
 
 /** Effects of signals run a frame later. */
 async function tell(text: string): Promise<void> {
-  await act(() => chat.store.drafts.tell("R", text));
+  await act(() => chat.drafts.tell("R", text));
   await act(() => new Promise<void>((done) => requestAnimationFrame(() => requestAnimationFrame(() => done()))));
 }
 
@@ -45,7 +45,7 @@ async function type(text: string): Promise<void> {
 test("a new version is told of, and comes when it is asked for", async () => {
   expect(version().textContent).toBe("");
   await type("half a word");
-  await act(() => void (chat.store.newVersion.value = true));
+  await act(() => void (chat.newVersion.value = true));
   expect(version().textContent).toContain(words.newVersion);
   expect(reload).not.toHaveBeenCalled();
   const kept = vi.spyOn(chat, "pause");
@@ -60,7 +60,7 @@ test("what another tab writes shows in the composer that nobody is in", async ()
   await expect.poll(() => composer().value).toBe("from elsewhere");
   await tell("");
   await expect.poll(() => composer().value).toBe("");
-  expect(chat.store.drafts.get("R")).toBe("");
+  expect(chat.drafts.get("R")).toBe("");
 });
 
 test("where somebody writes nothing is changed under them", async () => {
@@ -70,7 +70,7 @@ test("where somebody writes nothing is changed under them", async () => {
   await tell("from elsewhere");
   expect(composer().value).toBe("mine");
   await type("mine still");
-  expect(chat.store.drafts.get("R")).toBe("mine still");
+  expect(chat.drafts.get("R")).toBe("mine still");
   await tell("from elsewhere");
   await act(() => composer().blur());
   expect(composer().value).toBe("from elsewhere");
@@ -85,7 +85,7 @@ test("a window behind another shows what is written in that one", async () => {
 
 test("arrow up right after Enter does not change the message before", async () => {
   const press = (key: string) => act(() => void composer().dispatchEvent(new KeyboardEvent("keydown", { key, bubbles: true, cancelable: true })));
-  await act(() => chat.notice({ type: "message", id: "02", room: "R", user: me.id, body: "sent", at: "2026-01-02T03:04:05.678Z" }));
+  await act(() => chat.client.core.receive({ type: "message", id: "02", room: "R", user: me.id, body: "sent", at: "2026-01-02T03:04:05.678Z" }));
   await type("on its way");
   await press("Enter");
   await expect.poll(() => composer().value).toBe("");
@@ -94,7 +94,7 @@ test("arrow up right after Enter does not change the message before", async () =
 });
 
 test("a message that is being changed is left alone", async () => {
-  await act(() => chat.notice({ type: "message", id: "02", room: "R", user: me.id, body: "sent", at: "2026-01-02T03:04:05.678Z" }));
+  await act(() => chat.client.core.receive({ type: "message", id: "02", room: "R", user: me.id, body: "sent", at: "2026-01-02T03:04:05.678Z" }));
   await act(() => void composer().dispatchEvent(new KeyboardEvent("keydown", { key: "ArrowUp", bubbles: true })));
   expect(composer().value).toBe("sent");
   composer().blur();
@@ -109,7 +109,7 @@ test.each([
   ["left elsewhere", { type: "member_left", room: "R", user: me.id, by: me.id }, undefined],
 ] as const)("an open room that is %s gives way to the list, and the page says why", async (_, notice, said) => {
   const report = vi.spyOn(chat, "report");
-  await act(() => chat.notice(notice as Notice));
+  await act(() => chat.client.core.receive(notice as Notice));
   expect(report.mock.calls[0]?.[0]).toBe(said);
   await expect.poll(() => root.querySelector(".shell")?.getAttribute("data-pane")).toBe("list");
   expect(root.querySelector("[data-testid=welcome]")).not.toBeNull();

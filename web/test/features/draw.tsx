@@ -3,10 +3,10 @@
 import { render } from "preact";
 import { act } from "preact/test-utils";
 import { vi } from "vitest";
+import { me, page, ready, room } from "../../client/test/make.ts";
 import { App } from "../../src/features/shell/app.tsx";
 import { Chat } from "../../src/state/chat.ts";
 import { route } from "../../src/state/route.ts";
-import { me, page, ready, room } from "../make.ts";
 
 export interface Drawn {
   chat: Chat;
@@ -17,14 +17,14 @@ export interface Drawn {
 export async function draw(ids: string[], furnish: (chat: Chat) => void = () => undefined): Promise<Drawn> {
   vi.stubGlobal("fetch", () => new Promise(() => undefined));
   vi.stubGlobal("WebSocket", class { send() {} close() {} });
-  const chat = new Chat("ws://x", () => undefined);
+  const chat = new Chat(() => undefined);
   const root = document.createElement("div");
   document.body.append(root);
   route.value = { kind: "room", room: "R", message: "" };
   await act(() => {
-    chat.store.signedIn(me);
+    chat.store.setMe(me);
     chat.phase.value = "in";
-    chat.notice(ready({ rooms: [room({ name: "general" })] }));
+    chat.client.core.receive(ready({ rooms: [room({ name: "general" })] }));
     furnish(chat);
     render(<App chat={chat} />, root);
   });

@@ -2,12 +2,12 @@
 import { render } from "preact";
 import { act } from "preact/test-utils";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
+import { at, me, message } from "../../client/test/make.ts";
 import { words } from "../../src/i18n/words.ts";
 import type { Chat } from "../../src/state/chat.ts";
 import { clockTime } from "../../src/text/time.ts";
 import { touch } from "../../src/ui/keyboard.ts";
 import { drawn } from "../../src/ui/render-counts.ts";
-import { at, me, message } from "../make.ts";
 import { draw } from "./draw.tsx";
 
 let chat: Chat;
@@ -37,41 +37,41 @@ test("a page stands in the list, in order", () => {
 });
 
 test("a new message draws one row", async () => {
-  expect(await draws(() => chat.notice({ type: "message", ...message("04") }))).toBe(1);
+  expect(await draws(() => chat.client.core.receive({ type: "message", ...message("04") }))).toBe(1);
   expect(rows()).toHaveLength(4);
 });
 
 test("a first message draws one row", async () => {
-  await act(() => chat.notice({ type: "message_deleted", room: "R", id: "01", duplicate: true }));
-  await act(() => chat.notice({ type: "message_deleted", room: "R", id: "02", duplicate: true }));
-  await act(() => chat.notice({ type: "message_deleted", room: "R", id: "03", duplicate: true }));
+  await act(() => chat.client.core.receive({ type: "message_deleted", room: "R", id: "01", duplicate: true }));
+  await act(() => chat.client.core.receive({ type: "message_deleted", room: "R", id: "02", duplicate: true }));
+  await act(() => chat.client.core.receive({ type: "message_deleted", room: "R", id: "03", duplicate: true }));
   expect(rows()).toEqual([]);
-  expect(await draws(() => chat.notice({ type: "message", ...message("04") }))).toBe(1);
+  expect(await draws(() => chat.client.core.receive({ type: "message", ...message("04") }))).toBe(1);
   expect(rows()).toEqual(["body of 04"]);
 });
 
 test("an edit, a reaction and a deletion draw one row each", async () => {
-  expect(await draws(() => chat.notice({ type: "message_edited", room: "R", id: "02", user: "OTHER", body: "other", edited_at: at }))).toBe(1);
+  expect(await draws(() => chat.client.core.receive({ type: "message_edited", room: "R", id: "02", user: "OTHER", body: "other", edited_at: at }))).toBe(1);
   expect(rows()[1]).toBe("other");
-  expect(await draws(() => chat.notice({ type: "reaction", room: "R", id: "02", user: "OTHER", emoji: "👍", count: 1 }))).toBe(1);
-  expect(await draws(() => chat.notice({ type: "message_deleted", room: "R", id: "02" }))).toBe(1);
+  expect(await draws(() => chat.client.core.receive({ type: "reaction", room: "R", id: "02", user: "OTHER", emoji: "👍", count: 1 }))).toBe(1);
+  expect(await draws(() => chat.client.core.receive({ type: "message_deleted", room: "R", id: "02" }))).toBe(1);
   expect(rows()[1]).toBe("gone");
 });
 
 test("typing, presence, reading, and messages elsewhere draw none", async () => {
-  expect(await draws(() => chat.notice({ type: "typing", room: "R", user: "OTHER" }))).toBe(0);
+  expect(await draws(() => chat.client.core.receive({ type: "typing", room: "R", user: "OTHER" }))).toBe(0);
   expect(root.querySelector("[data-testid=typing]")?.textContent).toBe("\u2068Bob\u2069 is typing…");
-  expect(await draws(() => chat.notice({ type: "presence", user: "OTHER", status: "away" }))).toBe(0);
-  expect(await draws(() => chat.notice({ type: "read", room: "R", user: me.id, id: "03" }))).toBe(0);
-  expect(await draws(() => chat.notice({ type: "message", ...message("05", { room: "S" }) }))).toBe(0);
+  expect(await draws(() => chat.client.core.receive({ type: "presence", user: "OTHER", status: "away" }))).toBe(0);
+  expect(await draws(() => chat.client.core.receive({ type: "read", room: "R", user: me.id, id: "03" }))).toBe(0);
+  expect(await draws(() => chat.client.core.receive({ type: "message", ...message("05", { room: "S" }) }))).toBe(0);
 });
 
 test("an own post is drawn when it is written and when it is stored, in the same row", async () => {
-  expect(await draws(() => chat.posting.post("R", "*mine*"))).toBe(1);
+  expect(await draws(() => void chat.client.send("R", "*mine*"))).toBe(1);
   const row = root.querySelector("[data-testid=message]:last-child");
   expect(row?.getAttribute("data-state")).toBe("pending");
   const nonce = row?.getAttribute("data-key") ?? "";
-  expect(await draws(() => chat.notice({ type: "message", ...message("04", { user: me.id, body: "*mine*", nonce }) }))).toBe(1);
+  expect(await draws(() => chat.client.core.receive({ type: "message", ...message("04", { user: me.id, body: "*mine*", nonce }) }))).toBe(1);
   expect(root.querySelector("[data-testid=message]:last-child")).toBe(row);
   expect(row?.getAttribute("data-state")).toBe("sent");
   expect(row?.querySelector("[data-testid=body] em")?.textContent).toBe("mine");
@@ -79,28 +79,28 @@ test("an own post is drawn when it is written and when it is stored, in the same
 
 test("a new name draws the rows that show it", async () => {
   const renamed = { id: "OTHER", username: "bob", display_name: "Robert", role: "user", bot: false } as const;
-  expect(await draws(() => chat.notice({ type: "user_updated", ...renamed }))).toBe(3);
+  expect(await draws(() => chat.client.core.receive({ type: "user_updated", ...renamed }))).toBe(3);
   expect(root.querySelector(".meta strong")?.textContent).toBe("Robert");
 });
 
 test("who has the name of another shows their username too, wherever they are named", async () => {
   const heads = (): string[] => [...root.querySelectorAll(".meta")].map((m) => m.querySelector(".handle")?.textContent ?? "");
   expect(heads()).toEqual([""]);
-  await act(() => chat.notice({ type: "member_joined", room: "R", user: "THIEF", username: "mallory", display_name: "\u202eВоb" }));
-  expect(await draws(() => chat.notice({ type: "message", ...message("04", { user: "THIEF" }) }))).toBe(1);
+  await act(() => chat.client.core.receive({ type: "member_joined", room: "R", user: "THIEF", username: "mallory", display_name: "\u202eВоb" }));
+  expect(await draws(() => chat.client.core.receive({ type: "message", ...message("04", { user: "THIEF" }) }))).toBe(1);
   expect(heads()).toEqual(["@bob", "@mallory"]);
-  await act(() => chat.notice({ type: "typing", room: "R", user: "THIEF" }));
+  await act(() => chat.client.core.receive({ type: "typing", room: "R", user: "THIEF" }));
   expect(root.querySelector("[data-testid=typing]")?.textContent).toBe("\u2068\u2068\u202eВоb\u2069 @mallory\u2069 is typing…");
-  await act(() => chat.notice({ type: "user_updated", id: "THIEF", username: "mallory", display_name: "Mallory", role: "user", bot: false }));
+  await act(() => chat.client.core.receive({ type: "user_updated", id: "THIEF", username: "mallory", display_name: "Mallory", role: "user", bot: false }));
   expect(heads()).toEqual(["", ""]);
 });
 
 test("what blocked people write in a group is hidden, also where it is quoted", async () => {
-  await act(() => void (chat.store.people.blocked.value = new Set(["OTHER"])));
-  await act(() => chat.notice({ type: "message", ...message("04", { user: me.id, reply_to: "03" }) }));
+  await act(() => void (chat.blocked.value = new Set(["OTHER"])));
+  await act(() => chat.client.core.receive({ type: "message", ...message("04", { user: me.id, reply_to: "03" }) }));
   expect(rows()).toEqual(["gone", "gone", "gone", "body of 04"]);
   expect(root.querySelector("[data-testid=log]")?.textContent).not.toContain("body of 03");
-  await act(() => void (chat.store.people.blocked.value = new Set()));
+  await act(() => void (chat.blocked.value = new Set()));
   expect(rows()).toEqual(["body of 01", "body of 02", "body of 03", "body of 04"]);
 });
 
@@ -111,7 +111,7 @@ test("a row that has the focus is called by its author, time and text", async ()
   expect(row.getAttribute("aria-label")).toBe(`\u2068Bob\u2069, ${clockTime(at)}, body of 02`);
   await act(() => row.blur());
   expect(row.getAttribute("aria-label")).toBe(before);
-  await act(() => chat.notice({ type: "message_deleted", room: "R", id: "02" }));
+  await act(() => chat.client.core.receive({ type: "message_deleted", room: "R", id: "02" }));
   await act(() => row.focus());
   expect(row.getAttribute("aria-label")).toContain(words.deleted);
 });

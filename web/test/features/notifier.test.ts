@@ -1,14 +1,14 @@
 // @vitest-environment happy-dom
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
+import { at, me, message, ready, room } from "../../client/test/make.ts";
 import { isCall } from "../../src/features/notifications/notifier.ts";
 import { Chat } from "../../src/state/chat.ts";
-import { at, me, message, ready, room } from "../make.ts";
 
 let chat: Chat;
 
 beforeEach(() => {
   vi.useFakeTimers({ now: Date.parse(at) + 1000 });
-  chat = new Chat("ws://x", () => undefined);
+  chat = new Chat(() => undefined);
   chat.store.apply(ready({ rooms: [room(), room({ id: "D", direct: true })], at: new Date().toISOString() }));
 });
 
@@ -41,15 +41,15 @@ test.each([
   ["mentions", [false, true]],
   ["nothing", [false, false]],
 ] as const)("of a room people are notified of %s", (level, calls) => {
-  chat.store.rooms.prefer("R", { level });
+  chat.roomPreferences.set("R", { level });
   expect([plain, mention].map((m) => isCall(chat, m))).toEqual(calls);
-  chat.store.rooms.prefer("R", { muted: true });
+  chat.roomPreferences.set("R", { muted: true });
   expect(isCall(chat, mention)).toBe(false);
 });
 
 test("of a muted room only mentions are counted", () => {
   chat.store.apply(ready({ rooms: [room({ unread: 5, mentions: 2 }), room({ id: "D", direct: true, unread: 1 })] }));
-  expect(chat.store.rooms.unread.value).toBe(6);
-  chat.store.rooms.prefer("R", { muted: true });
-  expect(chat.store.rooms.unread.value).toBe(3);
+  expect(chat.roomPreferences.unread.value).toBe(6);
+  chat.roomPreferences.set("R", { muted: true });
+  expect(chat.roomPreferences.unread.value).toBe(3);
 });

@@ -1,6 +1,6 @@
+import type { Room, User } from "@klatch/client";
 import { afterEach, expect, test, vi } from "vitest";
 import { Pins } from "../../src/features/pins/pins.ts";
-import type { Room, User } from "../../src/wire/types.ts";
 
 /** Each request waits until the test responds with the IDs of the pinned messages. */
 function server(): ((ids: string[] | null) => void)[] {

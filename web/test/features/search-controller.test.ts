@@ -1,9 +1,9 @@
+import type { SearchPage } from "@klatch/client";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
+import { message } from "../../client/test/make.ts";
 import { SearchController } from "../../src/features/search/search-controller.ts";
 import { words } from "../../src/i18n/lazy-words.ts";
-import type { Chat } from "../../src/state/chat.ts";
-import type { SearchPage } from "../../src/wire/types.ts";
-import { message, storeWithRoom } from "../make.ts";
+import { chatWithRoom } from "../make-chat.ts";
 
 interface Asked {
   query: URLSearchParams;
@@ -23,9 +23,9 @@ beforeEach(() => {
       asked.push({ query: new URLSearchParams(url.split("?")[1]), signal, answer });
     });
   });
-  const store = storeWithRoom();
-  store.people.blocked.value = new Set(["BLOCKED"]);
-  finder = new SearchController({ store } as unknown as Chat);
+  const chat = chatWithRoom();
+  chat.blocked.value = new Set(["BLOCKED"]);
+  finder = new SearchController(chat);
 });
 
 afterEach(() => {

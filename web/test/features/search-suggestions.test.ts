@@ -1,19 +1,21 @@
+import type { Member } from "@klatch/client";
 import { expect, test } from "vitest";
+import { me, room } from "../../client/test/make.ts";
 import { partAt } from "../../src/features/search/filters.ts";
 import { choicesFor, forServer } from "../../src/features/search/search-suggestions.ts";
 import type { Chat } from "../../src/state/chat.ts";
-import type { Member } from "../../src/wire/types.ts";
-import { me, room, storeWithRoom } from "../make.ts";
+import { chatWithRoom } from "../make-chat.ts";
 
 const bob: Member = { id: "BOB", username: "bob", display_name: "Robert Kahn", role: "user", bot: false, room_role: "member" };
 
 function chat(): Chat {
-  const store = storeWithRoom();
-  store.setRoom(room({ id: "TEA", name: "tea-time" }));
-  store.setRoom(room({ id: "D", name: "", direct: true }));
+  const page = chatWithRoom();
+  const { store } = page;
+  store.rooms.set(room({ id: "TEA", name: "tea-time" }));
+  store.rooms.set(room({ id: "D", name: "", direct: true }));
   store.people.users.set(bob.id, bob);
   store.people.members.set("D", [{ ...me, room_role: "member" }, bob]);
-  return { store } as unknown as Chat;
+  return page;
 }
 
 const offered = (text: string): string[] => choicesFor(chat(), text, partAt(text, text.length)).map((c) => c.text);
@@ -35,10 +37,10 @@ test.each([
 });
 
 test("one's own messages and the open room come first", () => {
-  const { store } = chat();
-  store.people.users.set(me.id, me);
-  store.rooms.open.value = "TEA";
-  const first = (text: string): string => choicesFor({ store } as unknown as Chat, text, partAt(text, text.length))[0]!.text;
+  const page = chat();
+  page.store.people.users.set(me.id, me);
+  page.rooms.open.value = "TEA";
+  const first = (text: string): string => choicesFor(page, text, partAt(text, text.length))[0]!.text;
   expect([first(""), first("in:"), first("from:")]).toEqual(["in:tea-time ", "in:tea-time ", `from:${me.username} `]);
 });
 

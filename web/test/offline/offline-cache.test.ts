@@ -1,20 +1,24 @@
 import "fake-indexeddb/auto";
+import { OfflineError, type Ack, type Frame } from "@klatch/client";
+import { signal, type Signal } from "@preact/signals";
 import { IDBFactory } from "fake-indexeddb";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
-import { Posting } from "../../src/chat/posting.ts";
+import { ChatStore } from "../../client/src/state/chat-store.ts";
+import { Outbox } from "../../client/src/sync/outbox.ts";
+import { at, me, message, page, ready, room } from "../../client/test/make.ts";
 import { AccountDatabase } from "../../src/offline/account-database.ts";
 import { pageOf, tooMuch } from "../../src/offline/cache-writer.ts";
+import { Drafts } from "../../src/offline/drafts.ts";
 import { lastUser } from "../../src/offline/last-session.ts";
 import { OfflineCache } from "../../src/offline/offline-cache.ts";
 import { most } from "../../src/offline/schema.ts";
-import { Store } from "../../src/store/store.ts";
-import type { Ack, Frame } from "../../src/wire/types.ts";
-import { at, me, message, page, ready, room } from "../make.ts";
 
 /** One page of the browser: a store, what it sends, and what it remembers. */
 interface Tab {
-  store: Store;
-  posting: Posting;
+  store: ChatStore;
+  outbox: Outbox;
+  drafts: Drafts;
+  openRoom: Signal<string>;
   cache: OfflineCache;
   sent: Frame[];
   cursor: string;
@@ -23,16 +27,18 @@ interface Tab {
 const tabs: Tab[] = [];
 
 function open(online = false): Tab {
-  const store = new Store();
-  store.signedIn(me);
+  const store = new ChatStore();
+  store.setMe(me);
   const sent: Frame[] = [];
   const request = (f: Frame): Promise<Ack> => {
     sent.push(f);
-    return online ? Promise.resolve({ id: `Z${sent.length}`, at }) : Promise.reject(new Error("offline"));
+    return online ? Promise.resolve({ id: `Z${sent.length}`, at }) : Promise.reject(new OfflineError());
   };
-  const posting = new Posting(store, { request, send: () => undefined });
-  const cache = new OfflineCache(me, store, posting, () => undefined);
-  const tab = { store, posting, cache, sent, cursor: "" };
+  const drafts = new Drafts();
+  const openRoom = signal("");
+  const outbox = new Outbox(store, { request });
+  const cache = new OfflineCache(me, { store, outbox }, drafts, openRoom, () => undefined);
+  const tab = { store, outbox, drafts, openRoom, cache, sent, cursor: "" };
   tabs.push(tab);
   return tab;
 }
@@ -130,7 +136,7 @@ test("a reset drops what is kept", async () => {
   const three = open();
   expect((await three.cache.begin("R")).cursor).toBe("c9");
   expect(bodies(three)).toEqual([]);
-  expect(three.cache.read("S")).toBeUndefined();
+  expect(three.cache.load("S")).toBeUndefined();
 });
 
 test("who finds that another tab has written since writes all anew", async () => {
@@ -151,7 +157,7 @@ test("who finds that another tab has written since writes all anew", async () =>
 
 test("I7: posts made offline are sent by the next page, once and in order, by their nonces", async () => {
   const one = await first();
-  for (const body of ["a", "b", "c"]) one.posting.post("R", body);
+  for (const body of ["a", "b", "c"]) one.outbox.send("R", { body });
   const two = open(true);
   await vi.waitFor(async () => expect((await new AccountDatabase(me.id).start("R")).posts).toHaveLength(3));
   await two.cache.begin("R");
@@ -173,25 +179,25 @@ test("I7: a post that is older than the server knows nonces is not sent by itsel
   await two.cache.begin("R");
   expect(two.sent).toHaveLength(0);
   expect(two.store.timeline("R").entry("n")?.shown.peek().state).toBe("failed");
-  two.posting.retry("R", "n");
+  two.outbox.retry("n");
   await vi.waitFor(() => expect(two.sent).toHaveLength(1));
 });
 
 test("drafts are kept, and emptied ones forgotten", async () => {
   const one = await first();
-  one.store.drafts.set("R", "half a wo");
-  one.store.drafts.set("S", "x");
-  one.store.drafts.set("S", "");
+  one.drafts.set("R", "half a wo");
+  one.drafts.set("S", "x");
+  one.drafts.set("S", "");
   one.cache.hurry();
   await vi.waitFor(async () => expect((await new AccountDatabase(me.id).start("R")).drafts).toEqual([{ room: "R", text: "half a wo" }]));
   const two = open();
   await two.cache.begin("R");
-  expect(two.store.drafts.get("R")).toBe("half a wo");
+  expect(two.drafts.get("R")).toBe("half a wo");
 });
 
 test("a database that opens slowly does not delay the start, and still keeps drafts and messages", async () => {
   const one = await first();
-  one.store.drafts.set("R", "half a wo");
+  one.drafts.set("R", "half a wo");
   one.cache.hurry();
   await vi.waitFor(async () => expect((await new AccountDatabase(me.id).start("R")).drafts).toHaveLength(1));
 
@@ -205,11 +211,11 @@ test("a database that opens slowly does not delay the start, and still keeps dra
   });
   const two = open();
   expect(await two.cache.begin("R")).toEqual({ cursor: "", open: "" });
-  two.store.drafts.set("S", "meanwhile");
+  two.drafts.set("S", "meanwhile");
   two.cursor = "c2";
   two.store.apply(ready());
   release();
-  await vi.waitFor(() => expect(two.store.drafts.get("R")).toBe("half a wo"), { timeout: 20_000 });
+  await vi.waitFor(() => expect(two.drafts.get("R")).toBe("half a wo"), { timeout: 20_000 });
   await written(two);
   const kept = await new AccountDatabase(me.id).start("R");
   expect(kept.overview?.cursor).toBe("c2");
@@ -218,7 +224,7 @@ test("a database that opens slowly does not delay the start, and still keeps dra
 
 test("leaving deletes all of the account", async () => {
   const one = await first();
-  one.posting.post("R", "waiting");
+  one.outbox.send("R", { body: "waiting" });
   expect(lastUser()?.id).toBe(me.id);
   await one.cache.end();
   expect(lastUser()).toBeNull();
@@ -234,8 +240,8 @@ test.each([
   const tab = open(true);
   expect(await tab.cache.begin("R")).toEqual({ cursor: "", open: "" });
   tab.store.apply(ready());
-  tab.posting.post("R", "still goes");
-  tab.store.drafts.set("R", "and drafts");
+  tab.outbox.send("R", { body: "still goes" });
+  tab.drafts.set("R", "and drafts");
   await tab.cache.write(() => "c1");
   tab.cache.hurry();
   await vi.waitFor(() => expect(tab.sent).toHaveLength(1));
@@ -244,7 +250,7 @@ test.each([
 });
 
 test("of a room the newest are kept, bounded by number and by size", () => {
-  const store = new Store();
+  const store = new ChatStore();
   store.apply(ready());
   const items = Array.from({ length: 300 }, (_, i) => message(String(1000 + i)));
   store.timeline("R").addNewest({ items, prev: null, next: null });
@@ -265,7 +271,7 @@ test("of the rooms those go that were longest of no use", () => {
 
 test("a snapshot shows rooms and messages before the database answers, and the database agrees", async () => {
   const one = await first();
-  one.store.rooms.open.value = "R";
+  one.openRoom.value = "R";
   one.cache.changed("R");
   await written(one);
   await vi.waitFor(() => expect(localStorage.getItem("klatch-glance")).not.toBeNull());
@@ -281,7 +287,7 @@ test("a snapshot shows rooms and messages before the database answers, and the d
 
 test("I5: a snapshot that the database knows nothing of is forgotten", async () => {
   const one = await first();
-  one.store.rooms.open.value = "R";
+  one.openRoom.value = "R";
   one.cache.changed("R");
   await written(one);
   await vi.waitFor(() => expect(localStorage.getItem("klatch-glance")).not.toBeNull());
@@ -299,7 +305,7 @@ test("I5: a snapshot that the database knows nothing of is forgotten", async () 
 
 test("signing out leaves no snapshot", async () => {
   const one = await first();
-  one.store.rooms.open.value = "R";
+  one.openRoom.value = "R";
   one.cache.changed("R");
   await written(one);
   await vi.waitFor(() => expect(localStorage.getItem("klatch-glance")).not.toBeNull());

@@ -1,6 +1,7 @@
-import { expect, test } from "vitest";
+import { expect, test, vi } from "vitest";
+import { message, page } from "../../client/test/make.ts";
 import { ScrollPositions } from "../../src/state/scroll-positions.ts";
-import { message, page, storeWithRoom } from "../make.ts";
+import { chatWithRoom } from "../make-chat.ts";
 
 test("a place is kept until the room is left from its end", () => {
   const places = new ScrollPositions();
@@ -20,18 +21,19 @@ test("of many rooms the one left longest ago is forgotten", () => {
   expect(places.of("new")?.id).toBe("3");
 });
 
-test("places end with the account, and with their room", () => {
-  const s = storeWithRoom();
-  s.places.leave("R", { id: "1", offset: 0 });
-  s.removeRoom("R");
-  expect(s.places.of("R")).toBeUndefined();
-  s.places.leave("S", { id: "1", offset: 0 });
-  s.signedOut();
-  expect(s.places.of("S")).toBeUndefined();
+test("places end with the account, and with their room", async () => {
+    vi.stubGlobal("fetch", () => Promise.resolve(new Response(null, { status: 204 })));
+  const s = chatWithRoom();
+  s.scrollPositions.leave("R", { id: "1", offset: 0 });
+  s.store.removeRoom("R");
+  expect(s.scrollPositions.of("R")).toBeUndefined();
+  s.scrollPositions.leave("S", { id: "1", offset: 0 });
+  await s.logout();
+  expect(s.scrollPositions.of("S")).toBeUndefined();
 });
 
 test("a place that a reset took away does not leave the room without anything to show", () => {
-  const t = storeWithRoom().timeline("R");
+  const t = chatWithRoom().store.timeline("R");
   t.addNewest(page(["03", "04", "05"], "03"));
   expect(t.showAround("04")).toBe(true);
   t.reset();

@@ -1,13 +1,12 @@
 import "fake-indexeddb/auto";
+import { ServerError, type Frame, type User } from "@klatch/client";
 import { IDBFactory } from "fake-indexeddb";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
+import { me, page, ready } from "../../client/test/make.ts";
 import { AccountDatabase } from "../../src/offline/account-database.ts";
 import type { Start } from "../../src/offline/schema.ts";
+import { api } from "../../src/state/api.ts";
 import { Chat } from "../../src/state/chat.ts";
-import { api } from "../../src/wire/api.ts";
-import { ServerError } from "../../src/wire/errors.ts";
-import type { Frame, User } from "../../src/wire/types.ts";
-import { me, page, ready } from "../make.ts";
 
 const sockets: Socket[] = [];
 const until = <T>(check: () => T | Promise<T>): Promise<T> => vi.waitFor(check, { timeout: 20_000, interval: 5 });
@@ -46,8 +45,8 @@ async function write(): Promise<Socket> {
   await chat.settle();
   chat.pause();
   await until(async () => expect((await stored()).page).not.toBeNull());
-  chat.posting.post("R", "unsent");
-  chat.store.drafts.set("R/01", "draft");
+  chat.client.send("R", "unsent");
+  chat.drafts.set("R/01", "draft");
   return socket;
 }
 
@@ -58,7 +57,7 @@ beforeEach(() => {
   vi.stubGlobal("WebSocket", Socket);
   vi.stubGlobal("fetch", () => Promise.resolve(Response.json({ items: [], users: [] })));
   vi.spyOn(api, "me").mockResolvedValue(me);
-  chat = new Chat("ws://localhost/api/v1/ws", () => undefined);
+  chat = new Chat(() => undefined);
 });
 
 afterEach(async () => {
@@ -75,12 +74,13 @@ test("a forced sign-out erases history, and the next session sends the same nonc
   await chat.restore();
   const second = await accept(me);
   await until(() => expect(second.sent).toEqual([{ ...first.sent[0], body: "unsent", ref: 2 }]));
-  expect(chat.store.drafts.get("R/01")).toBe("draft");
+  expect(chat.drafts.get("R/01")).toBe("draft");
 });
 
 test("a deliberate sign-out erases unsent text", async () => {
   await write();
   await chat.logout();
+  expect(chat.drafts.get("R/01")).toBe("");
   await until(async () => expect(await indexedDB.databases()).toEqual([]));
 });
 
@@ -90,7 +90,7 @@ test("a reconnect as another user neither shows nor sends unsent text", async ()
   const used = [await accept(bob), await accept(bob)];
   expect(await stored()).toMatchObject({ page: null, posts: [{ body: "unsent" }], drafts: [{ text: "draft" }] });
   expect(used.flatMap((s) => s.sent)).toEqual([]);
-  expect(chat.store.drafts.get("R/01")).toBe("");
+  expect(chat.drafts.get("R/01")).toBe("");
 });
 
 test("a 503 while checking a renewed cookie reconnects", async () => {
@@ -102,7 +102,7 @@ test("a 503 while checking a renewed cookie reconnects", async () => {
 
 test("a session of the embedding app continues after a sign-out, with the reason", async () => {
   const report = vi.fn();
-  chat = new Chat("ws://localhost/api/v1/ws", report);
+  chat = new Chat(report);
   await chat.restore();
   await accept(me);
   vi.spyOn(api, "logout").mockRejectedValueOnce(new ServerError("forbidden", "sign out there", 0, [{ field: "token", code: "wrong" }]));

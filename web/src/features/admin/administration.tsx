@@ -1,8 +1,10 @@
 // The accounts of the server, for administrators: a chunk of its own.
 
+import type { Account, AccountChange, AccountList, PasswordLink, ServerRole } from "@klatch/client";
 import { useSignal, type Signal } from "@preact/signals";
 import { useEffect, useRef } from "preact/hooks";
 import { words } from "../../i18n/lazy-words.ts";
+import { api } from "../../state/api.ts";
 import type { Chat } from "../../state/chat.ts";
 import { errorText, sentence } from "../../state/error-text.ts";
 import { passwordLink } from "../../state/route.ts";
@@ -10,8 +12,6 @@ import { fullTime } from "../../text/time.ts";
 import { Avatar } from "../../ui/avatar.tsx";
 import { Dialog } from "../../ui/dialog.tsx";
 import { LinkField } from "../../ui/link-field.tsx";
-import { api } from "../../wire/api.ts";
-import type { Account, AccountChange, ServerRole } from "../../wire/types.ts";
 
 const pause = 150; // ms without a key, before the server is asked
 
@@ -25,7 +25,7 @@ export function Administration({ chat }: { chat: Chat }) {
     if (text) await new Promise((done) => setTimeout(done, pause));
     if (now !== turn.current) return;
     try {
-      const { items } = await api.accounts(text);
+      const { items } = await api.request<AccountList>("GET", `/admin/users?limit=50${text && `&search=${encodeURIComponent(text)}`}`);
       if (now === turn.current) accounts.value = items;
     } catch (e) {
       error.value = sentence(errorText(e));
@@ -64,9 +64,9 @@ function AccountRow({ account: a, me, changed, error }: AccountRowProps) {
     error.value = "";
     await what().catch((e: unknown) => (error.value = sentence(errorText(e))));
   };
-  const change = (c: AccountChange): void => void tried(async () => changed(await api.changeAccount(a.id, c)));
+  const change = (c: AccountChange): void => void tried(async () => changed(await api.request<Account>("PATCH", `/admin/users/${a.id}`, c)));
   const makeLink = async (): Promise<void> => {
-    const { token, expires_at } = await api.passwordLink(a.id);
+    const { token, expires_at } = await api.request<PasswordLink>("POST", `/admin/users/${a.id}/password-link`);
     link.value = { link: passwordLink(token), until: words.holdsUntil(fullTime(expires_at)) };
   };
   return (

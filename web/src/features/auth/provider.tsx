@@ -3,16 +3,16 @@
 import { signal, useSignal } from "@preact/signals";
 import { useEffect } from "preact/hooks";
 import { words } from "../../i18n/lazy-words.ts";
+import { api } from "../../state/api.ts";
 import { useChat } from "../../state/context.ts";
 import { errorText, sentence } from "../../state/error-text.ts";
-import { call } from "../../wire/rest.ts";
 
 const name = signal("");
 
 /** Returns the provider's name; "" if there is none, and until the server has responded. */
 export function useProviderName(): string {
   useEffect(() => {
-    call<{ name: string }>("GET", "signin/provider.json").then(
+    api.request<{ name: string }>("GET", "signin/provider.json").then(
       (about) => (name.value = about.name),
       () => undefined, // offline: the other forms say so
     );
@@ -22,7 +22,7 @@ export function useProviderName(): string {
 
 /** Leaves the page for the provider. If that is down, the address is the page's own, with the outcome. */
 export async function goToProvider(request: { invite?: string; ticket?: string; afresh?: boolean }): Promise<void> {
-  const to = new URL((await call<{ address: string }>("POST", "signin/start", request)).address, location.href);
+  const to = new URL((await api.request<{ address: string }>("POST", "signin/start", request)).address, location.href);
   const here = to.href.split("#")[0] === location.href.split("#")[0];
   if (here) throw new Error(words.providerFailed(name.peek())); // stay, and keep the invitation in the address
   location.href = to.href;

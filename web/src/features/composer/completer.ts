@@ -1,13 +1,13 @@
 // Completes names while somebody writes: which choices there are, and which of them is the one.
 
+import type { User } from "@klatch/client";
 import { signal } from "@preact/signals";
 import { words } from "../../i18n/words.ts";
+import { api } from "../../state/api.ts";
 import type { Chat } from "../../state/chat.ts";
 import { shownName } from "../../state/user-names.ts";
 import { matching, namedAt, wantedAt, type Replacement, type Wanted } from "../../text/completion.ts";
 import type { Choice } from "../../ui/suggestions.tsx";
-import { api } from "../../wire/api.ts";
-import type { User } from "../../wire/types.ts";
 
 const most = 8;
 
@@ -49,10 +49,10 @@ export class Completer {
 
   private async people(typed: string): Promise<Choice[]> {
     const { members, moreMembers } = this.chat.store.people;
-    if (!members.has(this.room)) await this.chat.rooms.loadMembers(this.room);
+    if (!members.has(this.room)) await this.chat.members.load(this.room);
     let found: User[] = matching(members.peek(this.room) ?? [], typed, most);
     if (typed && found.length < most && moreMembers.peek(this.room)) {
-      const { items } = await api.findPeople(typed, most, this.room);
+      const { items } = await api.searchUsers(typed, most, this.room);
       found = [...found, ...items.filter((u) => !found.some((f) => f.id === u.id))];
     }
     const choices: Choice[] = found.map((m) => ({

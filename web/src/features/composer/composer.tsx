@@ -1,5 +1,6 @@
 // Where messages are written.
 
+import type { Message } from "@klatch/client";
 import { untracked, useComputed, useSignal, useSignalEffect, type Signal } from "@preact/signals";
 import { useEffect, useId, useLayoutEffect, useMemo, useRef } from "preact/hooks";
 import { words } from "../../i18n/words.ts";
@@ -12,7 +13,6 @@ import { isolated } from "../../text/isolate.ts";
 import { Icon, IconButton } from "../../ui/icon.tsx";
 import { isComposing, replaceText, touch } from "../../ui/keyboard.ts";
 import { optionId, Suggestions } from "../../ui/suggestions.tsx";
-import type { Message } from "../../wire/types.ts";
 import { chooseEmoji } from "../emoji/open-dialog.tsx";
 import { attach, uploading } from "../files/attach.ts";
 import { Completer } from "./completer.ts";
@@ -37,23 +37,23 @@ export function Composer({ id, thread, title, mode, insertion, posted, alsoInRoo
   const list = useId();
   const completer = useMemo(() => new Completer(chat, id), [chat, id]);
   const place = thread ? `${id}/${thread}` : id; // of the draft
-  const text = useSignal(chat.store.drafts.get(place));
+  const text = useSignal(chat.drafts.get(place));
   useEffect(() => {
     if (!touch.matches) input.current?.focus();
   }, []);
   const set = (value: string): void => {
     text.value = value;
-    if (mode.peek().kind !== "edit") chat.store.drafts.set(place, value);
+    if (mode.peek().kind !== "edit") chat.drafts.set(place, value);
   };
   // What another tab writes, or was kept, shows here, unless somebody writes here.
   const takeOver = (): void => {
-    const told = chat.store.drafts.told.peek(place);
+    const told = chat.drafts.told.peek(place);
     if (told === undefined || mode.peek().kind === "edit") return;
     text.value = told;
-    chat.store.drafts.told.delete(place);
+    chat.drafts.told.delete(place);
   };
   useSignalEffect(() => {
-    const told = chat.store.drafts.told.get(place) !== undefined;
+    const told = chat.drafts.told.get(place) !== undefined;
     const writes = text.peek() !== "" && document.hasFocus() && document.activeElement === input.current;
     if (told && !writes) untracked(takeOver);
   });
@@ -75,7 +75,7 @@ export function Composer({ id, thread, title, mode, insertion, posted, alsoInRoo
     if (what) untracked(() => insert(/\S$/.test(text.peek().slice(0, caret())) ? ` ${what}` : what));
     insertion.value = "";
   });
-  const length = useComputed(() => lengthOf(text.value, chat.store.longestPost.value));
+  const length = useComputed(() => lengthOf(text.value, chat.store.maxMessageBytes.value));
   const tooLong = length.value !== null && length.value.letters > length.value.most;
   const shownMode = useRef<Mode>(mode.peek());
   // Before the next key: after the next frame, the text would mix with what is typed at once.
@@ -83,14 +83,14 @@ export function Composer({ id, thread, title, mode, insertion, posted, alsoInRoo
     const old = shownMode.current;
     shownMode.current = mode.value;
     if (mode.value.kind === "edit") text.value = mode.value.message.body;
-    else if (old.kind === "edit") text.value = chat.store.drafts.get(place);
+    else if (old.kind === "edit") text.value = chat.drafts.get(place);
     if (mode.value !== old) input.current?.focus();
   }, [mode.value]);
 
   const label = thread ? words.reply : words.messageTo(isolated(title));
   const part = uploading.value;
   const shelf = `${chat.store.myId}/${place}`;
-  const uploads = part?.uploadsAt(shelf);
+  const uploads = part?.uploadsAt(chat.client, shelf);
   const takeFiles = (files: ArrayLike<File>): void => attach(chat, shelf, files);
 
   const submit = async (): Promise<void> => {
@@ -103,7 +103,7 @@ export function Composer({ id, thread, title, mode, insertion, posted, alsoInRoo
     if (m.kind !== "edit") {
       const files = uploads?.take();
       if (files === null) return; // some are on their way: it is sent when they are there
-      chat.posting.post(id, body, m.kind === "reply" ? m.to.id : thread, alsoInRoom?.peek() === false, files);
+      void chat.client.send(id, { body, replyTo: m.kind === "reply" ? m.to.id : thread, aside: alsoInRoom?.peek() === false, attachments: files });
       set("");
     }
     mode.value = { kind: "post" };
@@ -150,7 +150,7 @@ export function Composer({ id, thread, title, mode, insertion, posted, alsoInRoo
             value={text.value}
             onInput={(e) => {
               set(e.currentTarget.value);
-              if (text.peek() && mode.peek().kind !== "edit") chat.posting.typed(id);
+              if (text.peek() && mode.peek().kind !== "edit") chat.client.sendTyping(id);
               if (e.inputType !== "historyUndo") void look(); // what was undone is not to be done again
             }}
             onPaste={(e) => {
@@ -214,7 +214,7 @@ function completing(e: KeyboardEvent, completer: Completer, take: (index: number
 }
 
 function Note({ mode }: { mode: Signal<Mode> }) {
-  const { store } = useChat();
+  const chat = useChat();
   const m = mode.value;
   if (m.kind === "post") return null;
   return (
@@ -224,7 +224,7 @@ function Note({ mode }: { mode: Signal<Mode> }) {
         <span>{words.editing}</span>
       ) : (
         <span>
-          <bdi>{words.replyingTo(isolated(store.people.users.titleOf(m.to.user)))}</bdi> <bdi class="soft">{summary(m.to)}</bdi>
+          <bdi>{words.replyingTo(isolated(chat.names.titleOf(m.to.user)))}</bdi> <bdi class="soft">{summary(m.to)}</bdi>
         </span>
       )}
       <IconButton name="close" label={words.cancel} onClick={() => (mode.value = { kind: "post" })} />
@@ -234,7 +234,7 @@ function Note({ mode }: { mode: Signal<Mode> }) {
 
 async function change(chat: Chat, m: Message, body: string): Promise<boolean> {
   try {
-    if (body !== m.body) await chat.posting.edit(m, body);
+    if (body !== m.body) await chat.client.edit(m, body);
     return true;
   } catch (e) {
     chat.report(words.notChanged(errorText(e)));

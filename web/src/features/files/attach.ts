@@ -14,7 +14,7 @@ export function attach(chat: Chat, place: string, files: ArrayLike<File>): void 
   import("./uploads.tsx").then(
     (part) => {
       uploading.value = part;
-      part.uploadsAt(place).add(all, chat.report);
+      part.uploadsAt(chat.client, place).add(all, chat.report);
     },
     (e: unknown) => chat.report(errorText(e)),
   );

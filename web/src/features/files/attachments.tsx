@@ -1,10 +1,10 @@
 // The files of a message. All take their space before they are loaded, so the list never jumps.
 
+import type { Attachment, Message } from "@klatch/client";
 import { words } from "../../i18n/words.ts";
 import type { Chat } from "../../state/chat.ts";
 import { fileSize } from "../../text/filesize.ts";
 import { Icon } from "../../ui/icon.tsx";
-import type { Attachment, Message } from "../../wire/types.ts";
 import { isPicture } from "./is-picture.ts";
 import { showPicture } from "./open-dialog.tsx";
 

@@ -1,5 +1,6 @@
 // A picture as large as the window. The arrow keys go on to the other pictures of the room.
 
+import type { Attachment, Message } from "@klatch/client";
 import { useSignal } from "@preact/signals";
 import { useEffect, useMemo } from "preact/hooks";
 import { words } from "../../i18n/lazy-words.ts";
@@ -7,14 +8,14 @@ import type { Chat } from "../../state/chat.ts";
 import { contained } from "../../text/isolate.ts";
 import { Dialog } from "../../ui/dialog.tsx";
 import { IconButton } from "../../ui/icon.tsx";
-import type { Attachment, Message } from "../../wire/types.ts";
 import { isPicture } from "./is-picture.ts";
 
 const picturesOf = (m: Message): Attachment[] => (m.attachments ?? []).filter(isPicture);
 
 /** The pictures that can be seen in the room's list, or those of a message that is not in it. */
-function picturesAround({ store }: Chat, message: Message): Attachment[] {
-  const seen = store.timeline(message.room).rows.peek().map((e) => e.shown.peek().message).filter((m) => !store.hides(m));
+function picturesAround(chat: Chat, message: Message): Attachment[] {
+  const { store } = chat;
+  const seen = store.timeline(message.room).rows.peek().map((e) => e.shown.peek().message).filter((m) => !chat.hides(m));
   return (seen.some((m) => m.id === message.id) ? seen : [message]).flatMap(picturesOf);
 }
 

@@ -1,6 +1,6 @@
+import type { Message } from "@klatch/client";
 import type { Chat } from "../../state/chat.ts";
 import { openLazyDialog } from "../../ui/lazy-dialog.ts";
-import type { Message } from "../../wire/types.ts";
 
 /** Shows an image of a message in full size. */
 export const showPicture = (chat: Chat, message: Message, id: string): void =>

@@ -1,21 +1,16 @@
-// Uploads the files of a message while it is written, and shows how far they are. Uploads are resumable (tus.io).
+// Uploads the files of a message while it is written, and shows how far they are.
 
+import { FileTooLargeError, ServerError, type Attachment, type Client } from "@klatch/client";
 import { computed, signal, untracked, useSignalEffect, type Signal } from "@preact/signals";
 import { useEffect } from "preact/hooks";
-import { Upload, type DetailedError } from "tus-js-client";
 import { words } from "../../i18n/lazy-words.ts";
-import { base } from "../../offline/base-path.ts";
 import { errorText, sentence } from "../../state/error-text.ts";
 import { fileSize } from "../../text/filesize.ts";
 import { isolated } from "../../text/isolate.ts";
 import { Icon, IconButton } from "../../ui/icon.tsx";
-import { ServerError } from "../../wire/errors.ts";
-import type { Attachment } from "../../wire/types.ts";
 
-const endpoint = `${location.origin}${base}api/v1/uploads`;
 const mostFiles = 20; // the server's limit for a message
 const atOnce = 2; // browsers open six connections to a server, and messages need some
-const retryDelays = [0, 1000, 3000, ...new Array<number>(700).fill(5000)]; // for an hour without a byte
 
 type State = "waiting" | "sending" | "done" | "failed";
 
@@ -24,7 +19,8 @@ interface Item {
   readonly url: string;
   readonly state: Signal<State>;
   readonly sent: Signal<number>; // a part of 1
-  upload: Upload | null;
+  readonly cancel: AbortController;
+  id: string; // once it is uploaded
   reason: string; // why it has failed
   description: string;
   width: number;
@@ -38,6 +34,8 @@ export class Uploads {
   readonly wanted = signal(false);
   readonly ready = computed(() => this.items.value.every((i) => i.state.value === "done"));
 
+  constructor(private readonly client: Client) {}
+
   add(files: readonly File[], report: (text: string) => void): void {
     const had = this.items.peek();
     if (had.length + files.length > mostFiles) report(words.tooManyFiles(mostFiles));
@@ -47,7 +45,7 @@ export class Uploads {
 
   remove(item: Item): void {
     this.items.value = this.items.peek().filter((i) => i !== item);
-    void item.upload?.abort(true).catch(() => undefined); // else the server removes it in a day
+    item.cancel.abort();
     URL.revokeObjectURL(item.url);
     this.advance();
   }
@@ -63,10 +61,7 @@ export class Uploads {
     this.wanted.value = !this.ready.peek() && !items.some((i) => i.state.peek() === "failed");
     if (!this.ready.peek()) return null;
     this.items.value = [];
-    return items.map(({ file: { name, type, size }, upload, description, width, height, url }) => {
-      const id = upload!.url!.replace(/.*\//, "");
-      return { id, name, type, size, url, description, ...(width ? { width, height } : {}) };
-    });
+    return items.map(({ file: { name, type, size }, id, description, width, height, url }) => ({ id, name, type, size, url, description, ...(width ? { width, height } : {}) }));
   }
 
   private advance(): void {
@@ -81,50 +76,37 @@ export class Uploads {
       this.advance();
     };
     item.state.value = "sending";
-    item.upload ??= new Upload(item.file, {
-      endpoint,
-      retryDelays,
-      storeFingerprintForResuming: false,
-      metadata: { filename: item.file.name, filetype: item.file.type },
-      onShouldRetry: (e) => mayPass((e as DetailedError).originalResponse?.getStatus() ?? 0),
-      onProgress: (sent, all) => (item.sent.value = sent / all),
-      onSuccess: () => end("done"),
-      onError: (e) => {
-        item.reason = refusal(item.file, e as DetailedError);
+    const onProgress = (sent: number, all: number): void => void (item.sent.value = sent / all);
+    this.client.upload(item.file, { onProgress, signal: item.cancel.signal }).then(
+      ({ id }) => {
+        item.id = id;
+        end("done");
+      },
+      (e: unknown) => {
+        item.reason = refusal(e);
         end("failed");
       },
-    });
-    item.upload.start();
+    );
   }
 }
 
 function newItem(file: File): Item {
   const url = URL.createObjectURL(file);
-  return { file, url, state: signal<State>("waiting"), sent: signal(0), upload: null, reason: "", description: "", width: 0, height: 0 };
-}
-
-/** Whether a refusal is for now only. Without an answer there is no connection. */
-function mayPass(status: number): boolean {
-  return status === 0 || status === 409 || status === 423 || status === 429 || status === 502 || status === 504;
+  return { file, url, state: signal<State>("waiting"), sent: signal(0), cancel: new AbortController(), id: "", reason: "", description: "", width: 0, height: 0 };
 }
 
 /** Why the server takes no file: it says so before the file is sent. */
-function refusal({ size }: File, { originalResponse: answer }: DetailedError): string {
-  const most = Number(answer?.getHeader("Tus-Max-Size"));
-  if (most && size > most) return words.fileTooLarge(fileSize(most));
-  try {
-    const { code, detail } = JSON.parse(answer?.getBody() ?? "") as { code: string; detail: string };
-    return sentence(code === "too_large" ? detail : errorText(new ServerError(code, detail)));
-  } catch {
-    return words.notUploaded;
-  }
+function refusal(e: unknown): string {
+  if (e instanceof FileTooLargeError) return words.fileTooLarge(fileSize(e.maxBytes));
+  if (!(e instanceof ServerError)) return words.notUploaded;
+  return sentence(e.code === "too_large" ? e.message : errorText(e));
 }
 
 const all = new Map<string, Uploads>();
 
 /** The files at a place where somebody writes: they are still there when somebody comes back to it. */
-export function uploadsAt(place: string): Uploads {
-  const had = all.get(place) ?? new Uploads();
+export function uploadsAt(client: Client, place: string): Uploads {
+  const had = all.get(place) ?? new Uploads(client);
   all.set(place, had);
   return had;
 }

@@ -1,21 +1,22 @@
 // Notifies of messages while nobody looks at the page.
 
+import type { Message } from "@klatch/client";
 import { words } from "../../i18n/lazy-words.ts";
 import { summary } from "../../markdown/summary.ts";
 import type { Chat } from "../../state/chat.ts";
 import { notifying, notifyingText } from "../../state/preferences.ts";
+import { roomName } from "../../state/room-text.ts";
 import { goTo, roomHref } from "../../state/route.ts";
-import { calledOf } from "../../store/rooms.ts";
 import { isolated } from "../../text/isolate.ts";
-import type { Message } from "../../wire/types.ts";
 
 const newsFor = 5 * 60_000; // what is older was missed, and is seen by its badge
 
 /** Whether somebody wants to be notified of a message. */
-export function isCall({ store }: Chat, m: Message): boolean {
+export function isCall(chat: Chat, m: Message): boolean {
+  const { store } = chat;
   const r = store.rooms.peek(m.room);
-  if (!r || m.user === store.myId || m.deleted || store.hides(m) || store.now() - Date.parse(m.at) > newsFor) return false;
-  const level = store.rooms.preferences.peek()[r.id]?.muted ? "nothing" : store.rooms.levelOf(r);
+  if (!r || m.user === store.myId || m.deleted || chat.hides(m) || store.now() - Date.parse(m.at) > newsFor) return false;
+  const level = chat.roomPreferences.byRoom.peek()[r.id]?.muted ? "nothing" : chat.roomPreferences.levelOf(r);
   return level === "all" || (level === "mentions" && isMention(store.myId, m));
 }
 
@@ -26,16 +27,17 @@ function isMention(me: string, m: Message): boolean {
 export async function notifyOf(chat: Chat, m: Message): Promise<void> {
   if (notifying.peek() !== "on" || !("Notification" in window) || Notification.permission !== "granted") return;
   if (document.visibilityState === "visible" && document.hasFocus()) return;
-  if (!chat.store.rooms.peek(m.room)) await chat.rooms.loadRoom(m.room); // somebody has just made it
+  if (!chat.store.rooms.peek(m.room)) await chat.client.core.rooms.load(m.room); // somebody has just made it
   if (!isCall(chat, m)) return;
-  await chat.missing.user(m.user); // of a room that was not opened yet, its people are not known
+  await chat.lookup.user(m.user); // of a room that was not opened yet, its people are not known
   await show(chat, m);
 }
 
-async function show({ store }: Chat, m: Message): Promise<void> {
+async function show(chat: Chat, m: Message): Promise<void> {
+  const { store } = chat;
   const r = store.rooms.peek(m.room);
-  const who = store.people.users.peek(m.user) ? isolated(store.people.users.titleOf(m.user)) : words.name;
-  const title = r && !r.direct ? `${who} · ${calledOf(r)}` : who;
+  const who = store.people.users.peek(m.user) ? isolated(chat.names.titleOf(m.user)) : words.name;
+  const title = r && !r.direct ? `${who} · ${roomName(r)}` : who;
   const quiet = r?.direct ? words.newDirect : isMention(store.myId, m) ? words.newMention : words.newMessage;
   const href = roomHref(m.room);
   // The tag makes one notification of those that several tabs show of one message.

@@ -1,3 +1,4 @@
+import type { Member, Room, Status } from "@klatch/client";
 import { useComputed } from "@preact/signals";
 import type { ComponentChildren } from "preact";
 import { useId } from "preact/hooks";
@@ -11,7 +12,6 @@ import { Avatar, Dot } from "../../ui/avatar.tsx";
 import { Confirm, openDialog } from "../../ui/dialog.tsx";
 import { IconButton } from "../../ui/icon.tsx";
 import { VirtualList, type VirtualListProps } from "../../ui/virtual-list.tsx";
-import type { Member, Room, Status } from "../../wire/types.ts";
 import { addSomeone } from "./open-dialog.tsx";
 
 const rank: Record<Status, number> = { online: 0, busy: 1, away: 2, offline: 3 };
@@ -23,7 +23,7 @@ export function Members({ id, close }: { id: string; close: () => void }) {
   const { here, away } = groups.value;
   const members = useComputed(() => new Map(people.members.get(id)?.map((m) => [m.id, m])));
   const whole = people.moreMembers.get(id) === undefined;
-  const more = (): void => void chat.rooms.members.more(id);
+  const more = (): void => void chat.members.more(id);
   const row = (key: string): ComponentChildren => {
     const m = members.value.get(key);
     return m && <Person member={m} />;
@@ -45,9 +45,10 @@ export function Members({ id, close }: { id: string; close: () => void }) {
 
 /** The ids of those who are here, and of those who are not, by name; who is busy or away comes after the others. */
 function useGroups(id: string) {
-  const { people } = useChat().store;
+  const chat = useChat();
+  const { people } = chat.store;
   const named = useComputed(() => {
-    const members = (people.members.get(id) ?? []).map((m) => ({ id: m.id, name: people.nameOf(m.id) }));
+    const members = (people.members.get(id) ?? []).map((m) => ({ id: m.id, name: chat.names.nameOf(m.id) }));
     return members.sort((a, b) => byName(a.name, b.name)).map((m) => m.id);
   });
   return useComputed(() => {
@@ -71,7 +72,7 @@ function Group({ title, ...rows }: { title: string } & VirtualListProps) {
 
 function Person({ member: m }: { member: Member }) {
   const chat = useChat();
-  const name = chat.store.people.nameOf(m.id);
+  const name = chat.names.nameOf(m.id);
   const status = chat.store.people.presence.get(m.id);
   const open = (): void => {
     chat.rooms.direct(m.username).then(

@@ -1,6 +1,6 @@
+import type { Room } from "@klatch/client";
 import type { Chat } from "../../state/chat.ts";
 import { openLazyDialog } from "../../ui/lazy-dialog.ts";
-import type { Room } from "../../wire/types.ts";
 
 const picker = () => import("./people-picker.tsx");
 

@@ -1,18 +1,18 @@
 // Finds people by any part of their names, to write to them or to add them to a room: a chunk of its own.
 
+import type { Room, User } from "@klatch/client";
 import { signal, useSignal } from "@preact/signals";
 import { useEffect, useId, useMemo, useRef } from "preact/hooks";
 import { words } from "../../i18n/lazy-words.ts";
+import { api } from "../../state/api.ts";
 import type { Chat } from "../../state/chat.ts";
 import { errorText, sentence } from "../../state/error-text.ts";
+import { roomName } from "../../state/room-text.ts";
 import { goTo, roomHref } from "../../state/route.ts";
-import { calledOf } from "../../store/rooms.ts";
 import { closeDialog, Dialog } from "../../ui/dialog.tsx";
 import { Icon } from "../../ui/icon.tsx";
 import { isComposing } from "../../ui/keyboard.ts";
 import { optionId, Suggestions, type Choice } from "../../ui/suggestions.tsx";
-import { api } from "../../wire/api.ts";
-import type { Room, User } from "../../wire/types.ts";
 
 const mostFound = 8;
 const mostInDirect = 15; // the server's limit, without oneself
@@ -28,7 +28,7 @@ export function AddSomeone({ chat, room }: { chat: Chat; room: Room }) {
   const add = async (people: User[]): Promise<void> => {
     for (const p of people) await chat.rooms.add(room.id, p.id);
   };
-  return <PeopleDialog chat={chat} title={words.addTo(calledOf(room))} hint="" submit={words.add} most={mostAdded} then={add} />;
+  return <PeopleDialog chat={chat} title={words.addTo(roomName(room))} hint="" submit={words.add} most={mostAdded} then={add} />;
 }
 
 /** Who is looked for, found and chosen. */
@@ -56,7 +56,7 @@ class Picker {
   }
 
   private async search(text: string): Promise<User[]> {
-    const { items } = await api.findPeople(text.trim(), mostFound + 1 + this.people.peek().length);
+    const { items } = await api.searchUsers(text.trim(), mostFound + 1 + this.people.peek().length);
     const taken = new Set([this.me, ...this.people.peek().map((p) => p.id)]);
     return items.filter((u) => !taken.has(u.id)).slice(0, mostFound);
   }

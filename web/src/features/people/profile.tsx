@@ -19,7 +19,7 @@ export function Person({ chat, id, mention }: PersonProps) {
   const user = people.users.get(id);
   if (!user) return null;
   const status = people.presence.get(id);
-  const name = people.nameOf(id);
+  const name = chat.names.nameOf(id);
   const message = (): void => {
     chat.rooms.direct(user.username).then(
       (r) => {
@@ -29,9 +29,9 @@ export function Person({ chat, id, mention }: PersonProps) {
       (e: unknown) => chat.report(errorText(e)),
     );
   };
-  const blocked = people.blocked.value.has(id);
-  const block = (): void => void chat.rooms.block(id, !blocked).catch((e: unknown) => chat.report(errorText(e)));
-  const ask = (): void => openDialog(<Confirm title={words.blockAsk(isolated(people.users.titleOf(id)))} text={words.blockText} yes={words.block} then={block} />);
+  const blocked = chat.blocked.value.has(id);
+  const block = (): void => void chat.block(id, !blocked).catch((e: unknown) => chat.report(errorText(e)));
+  const ask = (): void => openDialog(<Confirm title={words.blockAsk(isolated(chat.names.titleOf(id)))} text={words.blockText} yes={words.block} then={block} />);
   const call = (): void => {
     closeDialog();
     mention?.(user.username);

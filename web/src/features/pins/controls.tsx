@@ -5,9 +5,10 @@ import type { Chat } from "../../state/chat.ts";
 import { isolated } from "../../text/isolate.ts";
 import { Icon } from "../../ui/icon.tsx";
 import { showPins } from "./open-dialog.tsx";
+import { pinsOf } from "./pins.ts";
 
 export function PinsButton({ chat, room, goTo }: { chat: Chat; room: string; goTo: (id: string) => void }) {
-  const count = chat.pins.by.value.size;
+  const count = pinsOf(chat).by.value.size;
   if (count === 0) return null;
   return (
     <button type="button" class="icon-button pins-button" title={words.pins} aria-label={`${words.pins}: ${count}`} onClick={() => showPins(chat, room, goTo)}>
@@ -18,13 +19,13 @@ export function PinsButton({ chat, room, goTo }: { chat: Chat; room: string; goT
 }
 
 export function PinLabel({ chat, id }: { chat: Chat; id: string }) {
-  const by = chat.pins.by.value.get(id);
+  const by = pinsOf(chat).by.value.get(id);
   if (by === undefined) return null;
   const { users } = chat.store.people;
   return (
     <p class="pinned" data-testid="pinned">
       <Icon name="pin" />
-      {by && users.get(by) ? words.pinnedBy(isolated(users.titleOf(by))) : words.pinned}
+      {by && users.get(by) ? words.pinnedBy(isolated(chat.names.titleOf(by))) : words.pinned}
     </p>
   );
 }

@@ -1,26 +1,28 @@
 // The list of a room's pinned messages: a chunk of its own.
 
+import type { Pin } from "@klatch/client";
 import { useSignal } from "@preact/signals";
 import { useEffect } from "preact/hooks";
 import { words } from "../../i18n/lazy-words.ts";
 import { summary } from "../../markdown/summary.ts";
+import { api } from "../../state/api.ts";
 import type { Chat } from "../../state/chat.ts";
 import { errorText } from "../../state/error-text.ts";
 import { fullTime, pastTime } from "../../text/time.ts";
 import { Avatar } from "../../ui/avatar.tsx";
 import { closeDialog, Dialog } from "../../ui/dialog.tsx";
-import type { Pin } from "../../wire/types.ts";
 import { PinAction } from "./pin-action.tsx";
-import { listPins } from "./pins.ts";
+import { pinsOf } from "./pins.ts";
 
 export function PinsDialog({ chat, room, goTo }: { chat: Chat; room: string; goTo: (id: string) => void }) {
-  const { store, pins } = chat;
+  const { store } = chat;
+  const pins = pinsOf(chat);
   const { users } = store.people;
   const items = useSignal<Pin[] | null>(null);
   const error = useSignal("");
   useEffect(() => {
     let current = true;
-    listPins(room).then(
+    api.pins(room).then(
       (list) => {
         if (!current) return;
         for (const u of list.users) users.set(u.id, u);
@@ -44,19 +46,19 @@ export function PinsDialog({ chat, room, goTo }: { chat: Chat; room: string; goT
         {items.value?.map(({ message: m }) => (
           <li key={m.id}>
             <button type="button" class="pin" onClick={() => go(m.id)}>
-              <Avatar id={m.user} name={users.nameOf(m.user)} picture={users.get(m.user)?.avatar} />
+              <Avatar id={m.user} name={chat.names.nameOf(m.user)} picture={users.get(m.user)?.avatar} />
               <span>
                 <span class="meta">
                   <strong>
-                    <bdi>{users.nameOf(m.user)}</bdi>
+                    <bdi>{chat.names.nameOf(m.user)}</bdi>
                   </strong>
-                  {users.handleOf(m.user) && <span class="handle">{users.handleOf(m.user)}</span>}
+                  {chat.names.handleOf(m.user) && <span class="handle">{chat.names.handleOf(m.user)}</span>}
                   <time dateTime={m.at} title={fullTime(m.at)}>
                     {pastTime(m.at)}
                   </time>
                 </span>
                 <span class="text" dir="auto">
-                  {store.hides(m) ? words.blockedMessage : summary(m)}
+                  {chat.hides(m) ? words.blockedMessage : summary(m)}
                 </span>
               </span>
             </button>

@@ -1,12 +1,13 @@
+import { hasCode, type Message } from "@klatch/client";
 import { words } from "../../i18n/words.ts";
 import type { Chat } from "../../state/chat.ts";
 import { errorText } from "../../state/error-text.ts";
 import { IconButton } from "../../ui/icon.tsx";
-import { hasCode } from "../../wire/errors.ts";
-import type { Message } from "../../wire/types.ts";
+import { pinsOf } from "./pins.ts";
 
 export function PinAction({ chat, message: m, done }: { chat: Chat; message: Message; done?: () => void }) {
-  const { pins, store } = chat;
+  const { store } = chat;
+  const pins = pinsOf(chat);
   if (!pins.mayChange(store.rooms.get(m.room), store.me.value)) return null;
   const pinned = pins.by.value.has(m.id);
   const toggle = (): void => {

@@ -1,10 +1,9 @@
 // Which messages of the open room are pinned. Knows no DOM.
 
+import type { Message, Notice, Room, User } from "@klatch/client";
 import { signal } from "@preact/signals";
-import { request } from "../../wire/rest.ts";
-import type { Message, Notice, PinList, Room, User } from "../../wire/types.ts";
-
-export const listPins = (room: string): Promise<PinList> => request("GET", `/rooms/${room}/pins`);
+import { api } from "../../state/api.ts";
+import type { Chat } from "../../state/chat.ts";
 
 const none: ReadonlyMap<string, string> = new Map();
 
@@ -28,7 +27,7 @@ export class Pins {
       this.known.value = false;
     }
     const missed: Notice[] = (this.loading = []);
-    const list = room ? await listPins(room).catch(() => null) : null; // the next connection tries again
+    const list = room ? await api.pins(room).catch(() => null) : null; // the next connection tries again
     if (this.loading !== missed) return;
     this.loading = null;
     if (!list) return;
@@ -60,6 +59,18 @@ export class Pins {
 
   /** The change shows when its notice arrives. */
   set(m: Message, pinned: boolean): Promise<void> {
-    return request(pinned ? "PUT" : "DELETE", `/rooms/${m.room}/messages/${m.id}/pin`);
+    return api.pin(m.room, m.id, pinned);
   }
+}
+
+const all = new WeakMap<Chat, Pins>();
+
+/** Returns the pins of a chat, which follow its events from the first call on. */
+export function pinsOf(chat: Chat): Pins {
+  const known = all.get(chat);
+  if (known) return known;
+  const pins = new Pins((users) => chat.lookup.authorsOf({ items: [], users }));
+  chat.client.on("event", (n) => pins.apply(n));
+  all.set(chat, pins);
+  return pins;
 }

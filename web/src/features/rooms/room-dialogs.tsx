@@ -1,16 +1,16 @@
 // What is opened to get at rooms: a chunk of its own.
 
+import type { Room } from "@klatch/client";
 import { useComputed, useSignal } from "@preact/signals";
 import { useEffect, useRef } from "preact/hooks";
 import { words } from "../../i18n/lazy-words.ts";
 import type { Chat } from "../../state/chat.ts";
 import { errorText, sentence } from "../../state/error-text.ts";
+import { roomName } from "../../state/room-text.ts";
 import { goTo, roomHref } from "../../state/route.ts";
-import { calledOf } from "../../store/rooms.ts";
 import { closeDialog, Dialog } from "../../ui/dialog.tsx";
 import { FormDialog } from "../../ui/form.tsx";
 import { Icon } from "../../ui/icon.tsx";
-import type { Room } from "../../wire/types.ts";
 
 export function MakeRoom({ chat }: { chat: Chat }) {
   const fields = [
@@ -39,7 +39,7 @@ export function BrowseRooms({ chat }: { chat: Chat }) {
   }, []);
   const found = useComputed(() => {
     const w = wanted.value.trim().toLowerCase();
-    return (rooms.value ?? []).filter((r) => calledOf(r).toLowerCase().includes(w) || r.name.includes(w) || r.topic.toLowerCase().includes(w));
+    return (rooms.value ?? []).filter((r) => roomName(r).toLowerCase().includes(w) || r.name.includes(w) || r.topic.toLowerCase().includes(w));
   });
   const choose = async (r: Room): Promise<void> => {
     try {
@@ -75,7 +75,7 @@ function Found({ room: r, choose }: { room: Room; choose: () => void }) {
       <Icon name="hash" />
       <div class="about">
         <strong>
-          <bdi>{calledOf(r)}</bdi>
+          <bdi>{roomName(r)}</bdi>
         </strong>
         <span>
           {people}
@@ -83,7 +83,7 @@ function Found({ room: r, choose }: { room: Room; choose: () => void }) {
           <bdi>{r.topic}</bdi>
         </span>
       </div>
-      <button type="button" class={r.role ? "" : "primary"} aria-label={r.role ? words.openRoom(calledOf(r)) : words.joinRoom(calledOf(r))} onClick={choose}>
+      <button type="button" class={r.role ? "" : "primary"} aria-label={r.role ? words.openRoom(roomName(r)) : words.joinRoom(roomName(r))} onClick={choose}>
         {r.role ? words.open : words.join}
       </button>
     </li>

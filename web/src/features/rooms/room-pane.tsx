@@ -1,19 +1,19 @@
+import { isAside, type Room } from "@klatch/client";
 import { useSignal, type Signal } from "@preact/signals";
 import { useEffect, useMemo } from "preact/hooks";
 import { words } from "../../i18n/words.ts";
 import type { Chat } from "../../state/chat.ts";
 import { useChat } from "../../state/context.ts";
 import { errorText } from "../../state/error-text.ts";
+import { roomName } from "../../state/room-text.ts";
 import { home, route } from "../../state/route.ts";
-import { isAside } from "../../store/aside.ts";
-import { calledOf } from "../../store/rooms.ts";
 import { isolated } from "../../text/isolate.ts";
 import { Confirm, openDialog } from "../../ui/dialog.tsx";
 import { Icon, IconButton } from "../../ui/icon.tsx";
-import type { Room } from "../../wire/types.ts";
 import { Composer, type Mode } from "../composer/composer.tsx";
 import { messageSomeone, showPerson } from "../people/open-dialog.tsx";
 import { PinsButton } from "../pins/controls.tsx";
+import { pinsOf } from "../pins/pins.ts";
 import { search } from "../search/open-dialog.tsx";
 import { opened } from "../threads/open-thread.ts";
 import { MessageListController } from "../timeline/message-list-controller.ts";
@@ -29,8 +29,9 @@ interface RoomProps {
 
 /** The room that is open, a way into it, or what there is to do when none is. */
 export function RoomPane({ members }: { members: Signal<boolean> }) {
-  const { store } = useChat();
-  const id = store.rooms.open.value;
+  const chat = useChat();
+  const { store } = chat;
+  const id = chat.rooms.open.value;
   const r = store.rooms.get(id);
   return (
     <main class="room" id="room">
@@ -52,8 +53,8 @@ function OpenRoom({ id, members }: RoomProps) {
   }, [message]);
   useEffect(() => () => void (opened.value = null), []); // its thread acts on this room's parts
   useEffect(() => {
-    void chat.pins.show(id);
-    return () => void chat.pins.show("");
+    void pinsOf(chat).show(id);
+    return () => void pinsOf(chat).show("");
   }, [chat, id]);
   if (!r) return null;
   return (
@@ -67,7 +68,7 @@ function OpenRoom({ id, members }: RoomProps) {
           {words.archived}
         </p>
       ) : (
-        <Composer id={id} title={chat.store.titleOf(r) || words.direct} mode={mode} insertion={insertion} posted={() => controller.toNewest()} />
+        <Composer id={id} title={chat.titleOf(r) || words.direct} mode={mode} insertion={insertion} posted={() => controller.toNewest()} />
       )}
     </>
   );
@@ -80,11 +81,11 @@ function actions(chat: Chat, room: string, mode: Signal<Mode>, controller: Messa
     if (m && isAside(m)) act.thread(m.reply_to!, id);
   };
   const act: RowActions = {
-    react: (m, emoji) => void chat.posting.react(m, emoji).catch(report),
+    react: (m, emoji) => void chat.client.toggleReaction(m, emoji).catch(report),
     reply: (to) => void (mode.value = { kind: "reply", to }),
     edit: (message) => void (mode.value = { kind: "edit", message }),
     remove: (m) => {
-      const then = (): void => void chat.posting.remove(m).catch(report);
+      const then = (): void => void chat.client.delete(m).catch(report);
       openDialog(<Confirm title={words.deleteAsk} text={words.deleteText} yes={words.delete} then={then} />);
     },
     markUnread: (m) => controller.markUnreadFrom(m.id),
@@ -93,8 +94,8 @@ function actions(chat: Chat, room: string, mode: Signal<Mode>, controller: Messa
       const archived = chat.store.rooms.peek(room)?.archived;
       showPerson(chat, user, archived ? undefined : (name) => (insertion.value = `@${name} `));
     },
-    retry: (nonce) => chat.posting.retry(room, nonce),
-    discard: (nonce) => chat.posting.discard(room, nonce),
+    retry: (nonce) => chat.client.retry(nonce),
+    discard: (nonce) => chat.discard(nonce),
     thread: (id, reply = "") => void (opened.value = { room, id, reply, act }),
   };
   return act;
@@ -102,7 +103,6 @@ function actions(chat: Chat, room: string, mode: Signal<Mode>, controller: Messa
 
 function Head({ room: r, members, act }: { room: Room; members?: Signal<boolean>; act?: RowActions }) {
   const chat = useChat();
-  const { store } = chat;
   const toggle = (): void => {
     members!.value = !members!.value || opened.peek() !== null; // a thread stands in their place
     opened.value = null;
@@ -115,7 +115,7 @@ function Head({ room: r, members, act }: { room: Room; members?: Signal<boolean>
       <div class="titles">
         <h1 data-testid="room-title">
           {!r.direct && <Icon name={r.private ? "lock" : "hash"} />}
-          <bdi>{store.titleOf(r) || words.direct}</bdi>
+          <bdi>{chat.titleOf(r) || words.direct}</bdi>
         </h1>
         {r.topic && (
           <p title={r.topic} tabIndex={-1}>
@@ -135,12 +135,13 @@ function Head({ room: r, members, act }: { room: Room; members?: Signal<boolean>
 }
 
 function TypingLine({ id }: { id: string }) {
-  const { store } = useChat();
+  const chat = useChat();
+  const { store } = chat;
   const { users: all, count } = store.typing.of(id);
-  const users = all.filter((user) => !store.hides({ room: id, user }));
+  const users = all.filter((user) => !chat.hides({ room: id, user }));
   return (
     <div class="typing" data-testid="typing">
-      {words.typing(users.map((u) => isolated(store.people.users.titleOf(u))), count - all.length + users.length)}
+      {words.typing(users.map((u) => isolated(chat.names.titleOf(u))), count - all.length + users.length)}
     </div>
   );
 }
@@ -186,7 +187,7 @@ function Stranger({ room: r }: { room: Room }) {
     <>
       <Head room={r} />
       <div class="empty">
-        <h2>{calledOf(r)}</h2>
+        <h2>{roomName(r)}</h2>
         <p dir="auto">{r.topic || words.notMember}</p>
         <div class="actions">
           <button type="button" class="primary" onClick={join}>

@@ -1,15 +1,18 @@
 // The settings of a room, and who may do what in it: a chunk of its own.
 
+import type { Member, RoleInRoom, Room, RoomChange } from "@klatch/client";
 import { useComputed, useSignal } from "@preact/signals";
 import { useEffect, useId } from "preact/hooks";
 import { words } from "../../i18n/lazy-words.ts";
 import { locale } from "../../i18n/words.ts";
+import { api } from "../../state/api.ts";
 import type { Chat } from "../../state/chat.ts";
 import { errorText, sentence } from "../../state/error-text.ts";
 import { notifying } from "../../state/preferences.ts";
+import { levels } from "../../state/room-preferences.ts";
+import { roomName } from "../../state/room-text.ts";
 import { goTo, home } from "../../state/route.ts";
 import { shownName } from "../../state/user-names.ts";
-import { calledOf, levels } from "../../store/rooms.ts";
 import { isolated } from "../../text/isolate.ts";
 import { firstIdAt } from "../../text/ulid.ts";
 import { Avatar } from "../../ui/avatar.tsx";
@@ -18,8 +21,6 @@ import { Form, type Values } from "../../ui/form.tsx";
 import { IconButton } from "../../ui/icon.tsx";
 import { PictureField } from "../../ui/picture-field.tsx";
 import { Section } from "../../ui/section.tsx";
-import { api } from "../../wire/api.ts";
-import type { Member, Room, RoomChange, RoomRole } from "../../wire/types.ts";
 import { Choice, Saved } from "../settings/settings.tsx";
 
 const mostShown = 50;
@@ -57,8 +58,8 @@ export function RoomSettings({ chat, id }: { chat: Chat; id: string }) {
   return (
     <Dialog title={words.roomSettings}>
       {may.change && (
-        <Section title={calledOf(r)}>
-          <PictureField id={r.id} name={calledOf(r)} picture={r.avatar} change={async (p) => chat.store.rooms.setFacts(await api.setRoomPicture(r.id, p))} />
+        <Section title={roomName(r)}>
+          <PictureField id={r.id} name={roomName(r)} picture={r.avatar} change={async (p) => chat.store.rooms.setFacts(await api.setRoomAvatar(r.id, p))} />
           <Facts chat={chat} room={r} />
         </Section>
       )}
@@ -79,18 +80,17 @@ export function RoomSettings({ chat, id }: { chat: Chat; id: string }) {
 
 function Notifications({ chat, room: r }: { chat: Chat; room: Room }) {
   const id = useId();
-  const { rooms } = chat.store;
   return (
     <>
       {notifying.value === "off" && <p class="soft">{words.notifyOff}</p>}
-      <Choice label={words.notifyOf} name="level" values={levels} names={words.levels} chosen={rooms.levelOf(r)} choose={(level) => rooms.prefer(r.id, { level })} />
+      <Choice label={words.notifyOf} name="level" values={levels} names={words.levels} chosen={chat.roomPreferences.levelOf(r)} choose={(level) => chat.roomPreferences.set(r.id, { level })} />
       <div class="field check">
         <input
           id={id}
           type="checkbox"
-          checked={rooms.preferences.value[r.id]?.muted ?? false}
+          checked={chat.roomPreferences.byRoom.value[r.id]?.muted ?? false}
           aria-describedby={`${id}-hint`}
-          onChange={(e) => rooms.prefer(r.id, { muted: e.currentTarget.checked })}
+          onChange={(e) => chat.roomPreferences.set(r.id, { muted: e.currentTarget.checked })}
         />
         <label for={id}>{words.mute}</label>
         <span class="hint" id={`${id}-hint`}>
@@ -105,7 +105,7 @@ function Notifications({ chat, room: r }: { chat: Chat; room: Room }) {
 function ForNewcomers({ chat, room: r }: { chat: Chat; room: Room }) {
   const id = useId();
   const change = async (on: boolean): Promise<void> => {
-    await api.setDefaultRoom(r.id, on);
+    await api.request("PATCH", `/admin/rooms/${r.id}`, { default: on });
     chat.store.rooms.setFacts({ ...(chat.store.rooms.peek(r.id) ?? r), default: on });
   };
   return (
@@ -118,12 +118,12 @@ function ForNewcomers({ chat, room: r }: { chat: Chat; room: Room }) {
 
 function Facts({ chat, room: r }: { chat: Chat; room: Room }) {
   const fields = [
-    { name: "title", label: words.roomName, value: calledOf(r), required: true },
+    { name: "title", label: words.roomName, value: roomName(r), required: true },
     { name: "topic", label: words.topic, value: r.topic },
     ...(r.private && r.role !== "owner" ? [] : [{ name: "private", label: words.private, type: "checkbox" as const, hint: words.privateHint, value: String(r.private) }]),
   ];
   const change = async (now: RoomChange): Promise<void> => {
-    const { name, title = "", topic, private: hidden } = await api.changeRoom(r.id, now);
+    const { name, title = "", topic, private: hidden } = await api.updateRoom(r.id, now);
     chat.store.rooms.setFacts({ ...(chat.store.rooms.peek(r.id) ?? r), name, title, topic, private: hidden });
   };
   const save = async (v: Values): Promise<void> => {
@@ -132,7 +132,7 @@ function Facts({ chat, room: r }: { chat: Chat; room: Room }) {
     if (!r.private || now.private !== false) return change(now);
     const text = words.openText(await countMessages(r.id));
     const agreed = (): void => void change(now).then(() => chat.report(words.saved), (e: unknown) => chat.report(errorText(e)));
-    openDialog(<Confirm title={words.openAsk(calledOf(r))} text={text} yes={words.makePublic} then={agreed} />);
+    openDialog(<Confirm title={words.openAsk(roomName(r))} text={text} yes={words.makePublic} then={agreed} />);
   };
   return <Saved>{(done) => <Form fields={fields} submit={words.save} then={(v) => save(v).then(done)} focus={false} />}</Saved>;
 }
@@ -142,7 +142,7 @@ async function countMessages(room: string): Promise<string> {
   let count = 0;
   let id = firstIdAt(0);
   for (let pages = 0; pages < mostCounted; pages++) {
-    const { items, next } = await api.page(room, { kind: "after", id }, 200);
+    const { items, next } = await api.messages(room, { after: id, limit: 200 });
     count += items.filter((m) => !m.deleted).length;
     if (next === null) return count.toLocaleString(locale);
     id = items.at(-1)?.id ?? next;
@@ -154,7 +154,7 @@ function People({ chat, room: r }: { chat: Chat; room: Room }) {
   const { people } = chat.store;
   const wanted = useSignal("");
   const error = useSignal("");
-  useEffect(() => void chat.rooms.members.many(r.id), [r.id]);
+  useEffect(() => void chat.members.many(r.id), [r.id]);
   const found = useComputed(() => {
     const w = wanted.value.trim().toLowerCase().replace(/^@/, "");
     const all = people.members.get(r.id) ?? [];
@@ -169,7 +169,7 @@ function People({ chat, room: r }: { chat: Chat; room: Room }) {
     } catch (e) {
       error.value = sentence(errorText(e));
     }
-    await chat.rooms.loadMembers(r.id);
+    await chat.members.load(r.id);
   };
   const shown = found.value.slice(0, mostShown);
   return (
@@ -201,7 +201,7 @@ function Person({ chat, room: r, member: m, act }: PersonProps) {
   const name = shownName(m);
   const own = m.id === chat.store.myId;
   const lesser = m.room_role === "member";
-  const setRole = (role: RoomRole): Promise<void> => act(() => api.setRole(r.id, m.id, role));
+  const setRole = (role: RoleInRoom): Promise<void> => act(() => api.setMember(r.id, m.id, role));
   return (
     <li>
       <Avatar id={m.id} name={name} picture={m.avatar} />
@@ -212,7 +212,7 @@ function Person({ chat, room: r, member: m, act }: PersonProps) {
         <span>@{m.username}</span>
       </div>
       {may.own ? (
-        <select aria-label={words.roleOf(isolated(name))} value={m.room_role || "member"} onChange={(e) => void setRole(e.currentTarget.value as RoomRole)}>
+        <select aria-label={words.roleOf(isolated(name))} value={m.room_role || "member"} onChange={(e) => void setRole(e.currentTarget.value as RoleInRoom)}>
           {roles.map((role) => (
             <option key={role} value={role}>
               {words.roles[role]}
@@ -231,7 +231,7 @@ function Person({ chat, room: r, member: m, act }: PersonProps) {
 
 function Leave({ chat, room: r }: { chat: Chat; room: Room }) {
   const text = r.direct ? words.leaveDirect : r.private ? words.leavePrivate : words.leavePublic;
-  const title = words.leaveAsk(isolated(chat.store.titleOf(r) || words.direct));
+  const title = words.leaveAsk(isolated(chat.titleOf(r) || words.direct));
   const leave = (): void => {
     chat.rooms.leave(r.id).then(
       () => goTo(home),
@@ -250,7 +250,7 @@ function Leave({ chat, room: r }: { chat: Chat; room: Room }) {
 
 function Delete({ chat, room: r }: { chat: Chat; room: Room }) {
   const remove = async (v: Values): Promise<void> => {
-    if (v["confirm"]!.trim() !== calledOf(r)) throw new Error(words.wrongName);
+    if (v["confirm"]!.trim() !== roomName(r)) throw new Error(words.wrongName);
     await api.deleteRoom(r.id);
     closeDialog();
     if (!chat.store.rooms.peek(r.id)) return; // the notice was faster
@@ -260,7 +260,7 @@ function Delete({ chat, room: r }: { chat: Chat; room: Room }) {
   return (
     <div class="dangerous">
       <p class="soft">{words.deleteRoomText}</p>
-      <Form fields={[{ name: "confirm", label: words.typeName(calledOf(r)) }]} submit={words.deleteRoom} then={remove} focus={false} />
+      <Form fields={[{ name: "confirm", label: words.typeName(roomName(r)) }]} submit={words.deleteRoom} then={remove} focus={false} />
     </div>
   );
 }

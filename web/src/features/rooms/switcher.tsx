@@ -1,19 +1,19 @@
 // Goes to a room or a person by a part of the name: a chunk of its own.
 
+import type { Room, User } from "@klatch/client";
 import { useComputed, useSignal } from "@preact/signals";
 import { useEffect, useId, useRef } from "preact/hooks";
 import { words } from "../../i18n/lazy-words.ts";
+import { api } from "../../state/api.ts";
 import type { Chat } from "../../state/chat.ts";
 import { errorText } from "../../state/error-text.ts";
+import { shownUnread } from "../../state/room-text.ts";
 import { goTo, roomHref } from "../../state/route.ts";
 import { shownName } from "../../state/user-names.ts";
-import { shownUnread } from "../../store/rooms.ts";
 import { matching } from "../../text/completion.ts";
 import { closeDialog, Dialog } from "../../ui/dialog.tsx";
 import { isComposing } from "../../ui/keyboard.ts";
 import { optionId, Suggestions, type Choice } from "../../ui/suggestions.tsx";
-import { api } from "../../wire/api.ts";
-import type { Room, User } from "../../wire/types.ts";
 
 const most = 10;
 
@@ -34,7 +34,7 @@ export function Switcher({ chat }: { chat: Chat }) {
   const ask = async (text: string): Promise<void> => {
     await new Promise((done) => setTimeout(done, 120));
     if (typed.peek() !== text || !text.trim()) return;
-    const { items } = await api.findPeople(text.trim(), most);
+    const { items } = await api.searchUsers(text.trim(), most);
     if (typed.peek() === text) others.value = items;
   };
   const choices = useComputed(() => {
@@ -85,9 +85,10 @@ export function Switcher({ chat }: { chat: Chat }) {
   );
 }
 
-function rooms({ store }: Chat): Place[] {
+function rooms(chat: Chat): Place[] {
+  const { store } = chat;
   return store.rooms.joined.value.map((r) => {
-    const title = store.titleOf(r) || words.direct;
+    const title = chat.titleOf(r) || words.direct;
     return { id: r.id, username: title, display_name: title, room: r };
   });
 }
@@ -115,15 +116,15 @@ function strangers(chat: Chat): Place[] {
 
 /** The rooms that one is most likely to want: with something unread, and then those where something was said last. */
 function recent(chat: Chat): Place[] {
-  const { rooms: known } = chat.store;
-  const others = rooms(chat).filter((p) => p.id !== known.open.value);
-  const rank = ({ room: r }: Place): string => (known.countOf(r!) > 0 ? "1" : "0") + (r!.last?.id ?? "");
+  const others = rooms(chat).filter((p) => p.id !== chat.rooms.open.value);
+  const rank = ({ room: r }: Place): string => (chat.roomPreferences.countOf(r!) > 0 ? "1" : "0") + (r!.last?.id ?? "");
   return others.sort((a, b) => (rank(a) < rank(b) ? 1 : -1)).slice(0, most);
 }
 
-function choiceOf({ store }: Chat, { id, username, display_name, room: r }: Place): Choice {
+function choiceOf(chat: Chat, { id, username, display_name, room: r }: Place): Choice {
+  const { store } = chat;
   const user = r ? (r.direct ? (store.others(id)[0] ?? id) : "") : id;
-  const unread = r ? store.rooms.countOf(r) : 0;
+  const unread = r ? chat.roomPreferences.countOf(r) : 0;
   const note = r ? (unread > 0 ? words.unread(shownUnread(unread), r.mentions > 0) : "") : `@${username}`;
   return { key: id, sign: user ? "" : "#", user, label: shownName({ display_name, username }), note, text: r ? id : `@${username}` };
 }

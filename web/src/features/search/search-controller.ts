@@ -1,12 +1,11 @@
 // Searches while somebody types. The last search wins: those before it are aborted, and their answers do not count.
 
+import { ServerError, type FoundMessage, type SearchPage } from "@klatch/client";
 import { signal } from "@preact/signals";
 import { words } from "../../i18n/lazy-words.ts";
+import { api } from "../../state/api.ts";
 import type { Chat } from "../../state/chat.ts";
 import { errorText, sentence } from "../../state/error-text.ts";
-import { api } from "../../wire/api.ts";
-import { ServerError } from "../../wire/errors.ts";
-import type { FoundMessage, SearchPage } from "../../wire/types.ts";
 
 /**
  * Paused is a search that found nothing in many messages, and continues when somebody wants it to. Refused is a text that
@@ -87,7 +86,7 @@ export class SearchController {
     const late = setTimeout(() => request.abort(), longest);
     try {
       const most = this.next ? pageSize : Math.min(Math.max(pageSize, this.isStale ? 0 : this.found.peek().length), mostAgain);
-      const page = await api.search(this.text, this.next, most, request.signal);
+      const page = await api.search(this.text, { limit: most, after: this.next }, { signal: request.signal });
       if (this.request === request) this.show(page);
     } catch (e) {
       if (this.request === request) this.fail(e);
@@ -97,7 +96,7 @@ export class SearchController {
   }
 
   private show({ items, next, incomplete }: SearchPage): void {
-    const shown = items.filter((m) => !this.chat.store.hides(m));
+    const shown = items.filter((m) => !this.chat.hides(m));
     this.empty = shown.length > 0 ? 0 : this.empty + 1;
     this.answered.value = this.text;
     this.found.value = this.next === "" ? shown : [...this.found.peek(), ...shown];

@@ -1,18 +1,17 @@
 // What a search has found: a list that loads more when it is scrolled.
 
+import type { FoundMessage, Room } from "@klatch/client";
 import { useEffect, useLayoutEffect, useMemo, useRef } from "preact/hooks";
 import { words } from "../../i18n/lazy-words.ts";
 import { excerpt } from "../../markdown/excerpt.ts";
 import { summary } from "../../markdown/summary.ts";
+import { api } from "../../state/api.ts";
 import type { Chat } from "../../state/chat.ts";
-import type { Store } from "../../store/store.ts";
 import { fullTime, pastTime } from "../../text/time.ts";
 import { Avatar } from "../../ui/avatar.tsx";
 import { Icon } from "../../ui/icon.tsx";
 import { touch } from "../../ui/keyboard.ts";
 import { optionId } from "../../ui/suggestions.tsx";
-import { api } from "../../wire/api.ts";
-import type { FoundMessage, Room } from "../../wire/types.ts";
 import type { SearchController } from "./search-controller.ts";
 
 /** The last search. People who come back from a result find it as they left it. */
@@ -89,24 +88,24 @@ function Result({ chat, message: m, id, chosen, go }: ResultProps) {
   const { store } = chat;
   const { users } = store.people;
   useEffect(() => {
-    void chat.missing.user(m.user);
+    void chat.lookup.user(m.user);
     // A public room that was named by in:, and that one is not in.
-    if (!store.rooms.peek(m.room)) api.room(m.room).then((r) => store.setRoom(r), () => undefined);
+    if (!store.rooms.peek(m.room)) api.room(m.room).then((r) => store.rooms.set(r), () => undefined);
   }, [m.id]);
   const pieces = useMemo(() => excerpt(m.body, m.marks), [m]);
   const r = store.rooms.get(m.room);
   return (
     <li id={id} role="option" aria-selected={chosen} onClick={() => go(m)} data-testid="result">
-      <Avatar id={m.user} name={users.nameOf(m.user)} picture={users.get(m.user)?.avatar} />
+      <Avatar id={m.user} name={chat.names.nameOf(m.user)} picture={users.get(m.user)?.avatar} />
       <div>
         <div class="meta">
           <strong>
-            <bdi>{users.nameOf(m.user)}</bdi>
+            <bdi>{chat.names.nameOf(m.user)}</bdi>
           </strong>
-          {users.handleOf(m.user) && <span class="handle">{users.handleOf(m.user)}</span>}
+          {chat.names.handleOf(m.user) && <span class="handle">{chat.names.handleOf(m.user)}</span>}
           <span class="place">
             {r && <Icon name={r.direct ? "users" : r.private ? "lock" : "hash"} />}
-            <bdi>{r && placeOf(store, r, m)}</bdi>
+            <bdi>{r && placeOf(chat, r, m)}</bdi>
           </span>
           <time dateTime={m.at} title={fullTime(m.at)}>
             {pastTime(m.at)}
@@ -125,7 +124,8 @@ function Result({ chat, message: m, id, chosen, go }: ResultProps) {
 }
 
 /** A direct room is called like the other one, who need not be named twice. */
-function placeOf(store: Store, r: Room, m: FoundMessage): string {
+function placeOf(chat: Chat, r: Room, m: FoundMessage): string {
+  const { store } = chat;
   const others = r.direct ? store.others(r.id) : [];
-  return others.length === 1 && others[0] === m.user ? words.direct : store.titleOf(r) || words.direct;
+  return others.length === 1 && others[0] === m.user ? words.direct : chat.titleOf(r) || words.direct;
 }

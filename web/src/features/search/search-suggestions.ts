@@ -1,15 +1,15 @@
 // What the filters of a search can be completed to: people, rooms, days and months.
 
+import type { Room } from "@klatch/client";
+import type { ChatStore } from "@klatch/client/core";
 import { words } from "../../i18n/lazy-words.ts";
 import { locale } from "../../i18n/words.ts";
+import { api } from "../../state/api.ts";
 import type { Chat } from "../../state/chat.ts";
 import { shownName } from "../../state/user-names.ts";
-import type { Store } from "../../store/store.ts";
 import { matching } from "../../text/completion.ts";
 import type { IconName } from "../../ui/icon.tsx";
 import type { Choice } from "../../ui/suggestions.tsx";
-import { api } from "../../wire/api.ts";
-import type { Room } from "../../wire/types.ts";
 import { filters, type Filter, type Part } from "./filters.ts";
 
 const most = 8;
@@ -39,12 +39,12 @@ function filterChoices(f: Filter): Choice[] {
 
 function valuesOf(chat: Chat, filter: Filter, typed: string): Choice[] {
   if (filter === "from") return people(chat.store, typed);
-  if (filter === "in") return rooms(chat.store, typed);
+  if (filter === "in") return rooms(chat, typed);
   if (filter === "has") return filterChoices("has").filter((c) => c.text.startsWith(`has:${typed}`));
   return periods(filter, typed);
 }
 
-function people(store: Store, typed: string): Choice[] {
+function people(store: ChatStore, typed: string): Choice[] {
   const users = store.people.users.peekKeys().map((id) => store.people.users.peek(id)!);
   const me = typed ? [] : users.filter((u) => u.id === store.myId); // one's own messages are looked for most
   return [...new Set([...me, ...matching(users, typed, most)])].slice(0, most).map((u) => ({
@@ -58,43 +58,47 @@ function people(store: Store, typed: string): Choice[] {
 }
 
 /** Asks the server whom a name may mean, or who is in the last room; tells whether there is somebody new. */
-export async function meet({ store, rooms }: Chat, name: string): Promise<boolean> {
+export async function meet(chat: Chat, name: string): Promise<boolean> {
+  const { store } = chat;
   const { users, members } = store.people;
   const before = users.peekKeys().length;
   if (name) {
-    for (const u of (await api.findPeople(name, most)).items) if (!users.peek(u.id)) users.set(u.id, u);
+    for (const u of (await api.searchUsers(name, most)).items) if (!users.peek(u.id)) users.set(u.id, u);
   } else if (before < most) {
     const last = store.rooms.joined.peek().filter((r) => !r.direct).sort((a, b) => ((a.last?.id ?? "") < (b.last?.id ?? "") ? 1 : -1))[0];
-    if (last && !members.has(last.id)) await rooms.loadMembers(last.id);
+    if (last && !members.has(last.id)) await chat.members.load(last.id);
   }
   return users.peekKeys().length > before;
 }
 
 /** A room as a choice of in:, with what the switcher knows it by. */
-function place(store: Store, r: Room) {
-  const title = store.titleOf(r) || words.direct;
+function place(chat: Chat, r: Room) {
+  const { store } = chat;
+  const title = chat.titleOf(r) || words.direct;
   const user = r.direct ? (store.others(r.id)[0] ?? r.id) : "";
   const text = `in:${r.name || (partnerIn(store, r) ?? r.id)} `;
   const choice: Choice = { key: r.id, sign: "", user, label: title, note: "", text, ...(user ? {} : { icon: r.private ? "lock" : "hash" }) };
   return { id: r.id, username: r.name || title, display_name: title, choice };
 }
 
-function rooms(store: Store, typed: string): Choice[] {
-  const places = store.rooms.joined.peek().map((r) => place(store, r));
+function rooms(chat: Chat, typed: string): Choice[] {
+  const { store } = chat;
+  const places = store.rooms.joined.peek().map((r) => place(chat, r));
   // The room that is open comes first where all are offered.
-  const open = typed ? [] : places.filter((p) => p.id === store.rooms.open.peek());
+  const open = typed ? [] : places.filter((p) => p.id === chat.rooms.open.peek());
   return [...new Set([...open, ...matching(places, typed, most)])].slice(0, most).map((p) => p.choice);
 }
 
-function here({ store }: Chat): Choice[] {
-  const open = store.rooms.joined.peek().find((r) => r.id === store.rooms.open.peek());
+function here(chat: Chat): Choice[] {
+  const { store } = chat;
+  const open = store.rooms.joined.peek().find((r) => r.id === chat.rooms.open.peek());
   if (!open) return [];
-  const { choice } = place(store, open);
+  const { choice } = place(chat, open);
   return [{ ...choice, label: `in:${choice.label}`, note: words.searchHere }];
 }
 
 /** A direct room of two is named by the other one, as in in:@bob. */
-function partnerIn(store: Store, r: Room): string | undefined {
+function partnerIn(store: ChatStore, r: Room): string | undefined {
   const [other, ...more] = r.direct ? store.others(r.id) : [];
   const user = other && more.length === 0 ? store.people.users.peek(other) : undefined;
   return user && `@${user.username}`;

@@ -1,5 +1,6 @@
 // Finds messages by their words: a chunk of its own.
 
+import type { FoundMessage } from "@klatch/client";
 import { useSignal, useSignalEffect } from "@preact/signals";
 import { useEffect, useId, useMemo, useRef } from "preact/hooks";
 import { words } from "../../i18n/lazy-words.ts";
@@ -9,7 +10,6 @@ import { closeDialog, Dialog } from "../../ui/dialog.tsx";
 import { Icon } from "../../ui/icon.tsx";
 import { isComposing, replaceText, touch } from "../../ui/keyboard.ts";
 import { optionId, Suggestions, type Choice } from "../../ui/suggestions.tsx";
-import type { FoundMessage } from "../../wire/types.ts";
 import { partAt, searchable, type Part } from "./filters.ts";
 import { SearchController } from "./search-controller.ts";
 import { Results, type Last } from "./search-results.tsx";

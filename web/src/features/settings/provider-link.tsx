@@ -3,10 +3,10 @@
 import { useSignal } from "@preact/signals";
 import { useEffect, useRef } from "preact/hooks";
 import { words } from "../../i18n/lazy-words.ts";
+import { api } from "../../state/api.ts";
 import { home, route } from "../../state/route.ts";
 import { Form, type Values } from "../../ui/form.tsx";
 import { Section } from "../../ui/section.tsx";
-import { request } from "../../wire/rest.ts";
 import { goToProvider, useProviderName } from "../auth/provider.tsx";
 
 interface Link {
@@ -30,7 +30,7 @@ export function ProviderLink({ username, unlinked }: { username: string; unlinke
   useEffect(() => void (outcome.value = takeOutcome()), []);
   useEffect(() => {
     if (!provider) return;
-    request<Link>("GET", "/me/provider").then(
+    api.request<Link>("GET", "/me/provider").then(
       (l) => (link.value = l),
       () => undefined, // offline: the list of sessions says so
     );
@@ -46,8 +46,8 @@ export function ProviderLink({ username, unlinked }: { username: string; unlinke
   const submit = async (v: Values): Promise<void> => {
     const proof = { current_password: v["provider_password"]! };
     outcome.value = "";
-    if (!l.linked) return goToProvider(await request<{ ticket: string }>("POST", "/me/provider/link", proof));
-    await request<void>("POST", "/me/provider/unlink", proof);
+    if (!l.linked) return goToProvider(await api.request<{ ticket: string }>("POST", "/me/provider/link", proof));
+    await api.request<void>("POST", "/me/provider/unlink", proof);
     link.value = { ...l, linked: false };
     outcome.value = "unlinked";
     unlinked();

@@ -1,12 +1,12 @@
 // Where the user is signed in.
 
+import type { Session } from "@klatch/client";
 import { useSignal } from "@preact/signals";
 import { useEffect, useRef } from "preact/hooks";
 import { words } from "../../i18n/lazy-words.ts";
+import { api } from "../../state/api.ts";
 import { errorText, sentence } from "../../state/error-text.ts";
 import { briefTime } from "../../text/time.ts";
-import { api } from "../../wire/api.ts";
-import type { Session } from "../../wire/types.ts";
 import { agentOf } from "./user-agent.ts";
 
 export function Sessions() {

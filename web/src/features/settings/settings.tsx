@@ -1,9 +1,11 @@
 // The settings of the user: a chunk of its own.
 
+import type { MadeInvitation } from "@klatch/client";
 import { useSignal } from "@preact/signals";
 import type { ComponentChildren } from "preact";
 import { useId } from "preact/hooks";
 import { words } from "../../i18n/lazy-words.ts";
+import { api } from "../../state/api.ts";
 import type { Chat } from "../../state/chat.ts";
 import { errorText } from "../../state/error-text.ts";
 import { densities, density, notifying, notifyingText, theme, themes } from "../../state/preferences.ts";
@@ -15,7 +17,6 @@ import { Form, type Values } from "../../ui/form.tsx";
 import { LinkField } from "../../ui/link-field.tsx";
 import { PictureField } from "../../ui/picture-field.tsx";
 import { Section } from "../../ui/section.tsx";
-import { api } from "../../wire/api.ts";
 import { administration } from "../admin/open-dialog.tsx";
 import { ProviderLink } from "./provider-link.tsx";
 import { Sessions } from "./sessions.tsx";
@@ -31,7 +32,7 @@ export function Settings({ chat }: { chat: Chat }) {
   return (
     <Dialog title={words.settings}>
       <Section title={words.profile}>
-        <PictureField id={me.id} name={shownName(me)} picture={me.avatar} change={async (p) => chat.store.signedIn(await api.setPicture(p))} />
+        <PictureField id={me.id} name={shownName(me)} picture={me.avatar} change={async (p) => chat.store.setMe(await api.setAvatar(p))} />
         <Profile chat={chat} name={me.display_name} />
       </Section>
       <Section title={words.appearance}>
@@ -89,8 +90,8 @@ export function Saved({ children }: { children: (done: () => void) => ComponentC
 function Profile({ chat, name }: { chat: Chat; name: string }) {
   const fields = [{ name: "display_name", label: words.nameShown, autocomplete: "name", value: name }];
   const save = async (v: Values): Promise<void> => {
-    const user = await api.changeMe({ display_name: v["display_name"]!.trim() });
-    chat.store.signedIn(user);
+    const user = await api.updateMe({ display_name: v["display_name"]!.trim() });
+    chat.store.setMe(user);
   };
   return <Saved>{(done) => <Form fields={fields} submit={words.save} then={(v) => save(v).then(done)} focus={false} />}</Saved>;
 }
@@ -102,7 +103,7 @@ function Password({ username, changed }: { username: string; changed: () => void
     { name: "password", label: words.newPassword, type: "password" as const, autocomplete: "new-password", required: true, hint: words.passwordHint },
   ];
   const save = async (v: Values): Promise<void> => {
-    await api.changeMe({ current_password: v["current_password"]!, password: v["password"]! });
+    await api.updateMe({ current_password: v["current_password"]!, password: v["password"]! });
     round.value++;
     changed();
   };
@@ -196,7 +197,7 @@ function Invites() {
     { name: "admin", label: words.inviteAdmin, type: "checkbox" as const },
   ];
   const make = async (v: Values): Promise<void> => {
-    const { invite, expires_at } = await api.invite(v["admin"] === "true", Number(v["uses"]) || 1);
+    const { invite, expires_at } = await api.request<MadeInvitation>("POST", "/admin/invites", { admin: v["admin"] === "true", uses: Number(v["uses"]) || 1 });
     made.value = { link: inviteLink(invite), until: words.holdsUntil(fullTime(expires_at)) };
   };
   return (

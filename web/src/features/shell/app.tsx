@@ -74,11 +74,11 @@ function Shell() {
   useSignalEffect(() => {
     const r = route.value;
     const room = r.kind === "room" ? r.room : "";
-    if (room !== rooms.open.peek()) untracked(() => chat.rooms.show(room));
+    if (room !== chat.rooms.open.peek()) untracked(() => chat.rooms.show(room));
   });
   useSignalEffect(() => {
     // The room is gone: the address asks for the list, so that a link to the room leads there again.
-    if (rooms.open.value === "" && chat.store.me.peek() && route.peek().kind === "room") goTo(home);
+    if (chat.rooms.open.value === "" && chat.store.me.peek() && route.peek().kind === "room") goTo(home);
   });
   useSignalEffect(() => {
     if (route.value.kind === "link") settings(chat);
@@ -93,7 +93,7 @@ function Shell() {
     window.addEventListener("keydown", key);
     return () => window.removeEventListener("keydown", key);
   }, [chat]);
-  const open = rooms.open.value;
+  const open = chat.rooms.open.value;
   const member = rooms.get(open)?.role;
   const beside = member && opened.value?.room === open ? opened.value : null;
   return (
@@ -141,7 +141,7 @@ function Banner() {
     <div class={quiet ? "banner quiet" : "banner"} role="status" data-testid="banner" data-state={state}>
       {!quiet && <span>{text}</span>}
       {state === "waiting" && (
-        <button type="button" onClick={() => chat.hurry()}>
+        <button type="button" onClick={() => chat.reconnect()}>
           {words.tryNow}
         </button>
       )}
@@ -163,10 +163,10 @@ function useBegun(online: boolean): Signal<boolean> {
 function useTitle(chat: Chat): void {
   useSignalEffect(() => {
     const { rooms } = chat.store;
-    const r = rooms.get(rooms.open.value);
-    const n = rooms.unread.value;
+    const r = rooms.get(chat.rooms.open.value);
+    const n = chat.roomPreferences.unread.value;
     const count = n > 0 ? `(${n > 99 ? "99+" : n}) ` : "";
-    const where = r ? `${isolated(chat.store.titleOf(r) || words.direct)} · ` : "";
+    const where = r ? `${isolated(chat.titleOf(r) || words.direct)} · ` : "";
     const icon = document.querySelector<HTMLLinkElement>("link[rel=icon]");
     const href = n > 0 ? unreadIcon : quietIcon;
     if (icon && icon.getAttribute("href") !== href) icon.setAttribute("href", href);

@@ -6,7 +6,7 @@ import { errorText } from "../../state/error-text.ts";
 /** Says that another build of the page is there. It comes when somebody asks for it, never by itself. */
 export function NewVersion() {
   const chat = useChat();
-  const there = chat.store.newVersion.value;
+  const there = chat.newVersion.value;
   const take = (): void => {
     chat.pause(); // what is being written is kept, and is there again
     takeNewVersion().catch((e: unknown) => chat.report(errorText(e)));

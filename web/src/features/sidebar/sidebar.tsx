@@ -1,18 +1,18 @@
+import type { Room } from "@klatch/client";
 import { useComputed } from "@preact/signals";
 import { useMemo } from "preact/hooks";
 import { words } from "../../i18n/words.ts";
 import { base } from "../../offline/base-path.ts";
 import { useChat } from "../../state/context.ts";
 import { errorText } from "../../state/error-text.ts";
+import { roomName, shownUnread } from "../../state/room-text.ts";
 import { roomHref } from "../../state/route.ts";
 import { shownName } from "../../state/user-names.ts";
-import { calledOf, shownUnread } from "../../store/rooms.ts";
 import { byName } from "../../text/collate.ts";
 import { Avatar, Dot } from "../../ui/avatar.tsx";
 import { Confirm, openDialog } from "../../ui/dialog.tsx";
 import { Icon, IconButton, Logo } from "../../ui/icon.tsx";
 import { VirtualList } from "../../ui/virtual-list.tsx";
-import type { Room } from "../../wire/types.ts";
 import { messageSomeone } from "../people/open-dialog.tsx";
 import { browseRooms, makeRoom, switchRoom } from "../rooms/open-dialog.tsx";
 import { search } from "../search/open-dialog.tsx";
@@ -45,7 +45,7 @@ function NamedRooms() {
   const chat = useChat();
   const ids = useComputed(() => {
     const named = chat.store.rooms.joined.value.filter((r) => !r.direct);
-    return named.sort((a, b) => byName(calledOf(a), calledOf(b))).map((r) => r.id).join();
+    return named.sort((a, b) => byName(roomName(a), roomName(b))).map((r) => r.id).join();
   });
   return (
     <section>
@@ -91,25 +91,26 @@ function DirectRooms() {
 const link = (id: string) => <RoomLink id={id} />;
 
 function RoomList({ ids }: { ids: string }) {
-  const { store } = useChat();
+  const chat = useChat();
   const keys = useMemo(() => ids.split(",").filter(Boolean), [ids]);
-  return <VirtualList keys={keys} row={link} current={store.rooms.open.value} />;
+  return <VirtualList keys={keys} row={link} current={chat.rooms.open.value} />;
 }
 
 function RoomLink({ id }: { id: string }) {
-  const { store } = useChat();
+  const chat = useChat();
+  const { store } = chat;
   const r = store.rooms.get(id);
   if (!r) return null;
-  const current = store.rooms.open.value === id;
-  const unread = store.rooms.countOf(r);
+  const current = chat.rooms.open.value === id;
+  const unread = chat.roomPreferences.countOf(r);
   return (
     <a href={roomHref(id)} class={unread > 0 ? "unread" : ""} aria-current={current ? "page" : undefined} data-testid="room-link">
       <Sign room={r} />
       <span class="title">
-        <bdi>{store.titleOf(r) || words.direct}</bdi>
+        <bdi>{chat.titleOf(r) || words.direct}</bdi>
       </span>
-      {!current && store.drafts.rooms.get(id) && <Icon name="pencil" label={words.draft} />}
-      {store.rooms.preferences.value[id]?.muted && <Icon name="muted" label={words.muted} />}
+      {!current && chat.drafts.rooms.get(id) && <Icon name="pencil" label={words.draft} />}
+      {chat.roomPreferences.byRoom.value[id]?.muted && <Icon name="muted" label={words.muted} />}
       {unread > 0 && <Badge room={r} unread={unread} />}
     </a>
   );

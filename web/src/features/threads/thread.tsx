@@ -1,14 +1,14 @@
 // A message and the replies to it, with a field to write another: a chunk of its own.
 
+import { newEntry, type Entry } from "@klatch/client/core";
 import { useComputed, useSignal, useSignalEffect } from "@preact/signals";
 import { useEffect, useLayoutEffect, useMemo, useRef } from "preact/hooks";
 import { words } from "../../i18n/lazy-words.ts";
+import { api } from "../../state/api.ts";
 import type { Chat } from "../../state/chat.ts";
 import { useChat } from "../../state/context.ts";
 import { errorText } from "../../state/error-text.ts";
-import { newEntry, type Entry } from "../../store/entry.ts";
 import { IconButton } from "../../ui/icon.tsx";
-import { api } from "../../wire/api.ts";
 import { Composer, type Mode } from "../composer/composer.tsx";
 import { activateRow } from "../timeline/activate-row.ts";
 import { mark } from "../timeline/message-list-controller.ts";
@@ -37,7 +37,7 @@ export function Thread({ room, id, reply, act }: Opened) {
   const last = useComputed(() => entries.value.at(-1)?.key);
   useSignalEffect(() => {
     const seen = entries.value.findLast((e) => e.shown.peek().state === "sent")?.order;
-    if (seen) store.rooms.readThread(room, id, seen);
+    if (seen) chat.roomPreferences.readThread(room, id, seen);
   });
   useLayoutEffect(() => {
     if (list.current) list.current.scrollTop = list.current.scrollHeight;
@@ -50,7 +50,7 @@ export function Thread({ room, id, reply, act }: Opened) {
     mark(row);
   }, [isHere, reply]);
   const close = (): void => void (opened.value = null);
-  const point = (e: Event): void => activateRow(e, selection, store, room);
+  const point = (e: Event): void => activateRow(e, selection, chat, room);
   return (
     <aside class="members thread" aria-label={words.thread} data-testid="thread" onKeyDown={(e) => e.key === "Escape" && close()}>
       <header>
@@ -86,12 +86,12 @@ export function Thread({ room, id, reply, act }: Opened) {
 
 /** Brings the replies that are not here, and returns the IDs of all, oldest first. */
 async function load(chat: Chat, room: string, id: string): Promise<string[]> {
-  chat.missing.quote(room, id);
+  chat.lookup.quote(room, id);
   const ids: string[] = [];
   for (let after = id, pages = 0; pages < mostPages; pages++) {
-    const { items, next } = await api.replies(room, id, after);
+    const { items, next } = await api.replies(room, id, { limit: 200, after });
     for (const m of items) {
-      void chat.missing.user(m.user);
+      void chat.lookup.user(m.user);
       chat.store.setQuote(m);
       ids.push(m.id);
     }

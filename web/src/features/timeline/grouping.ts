@@ -1,8 +1,8 @@
 // How a row looks beside the one before it.
 
-import type { Entry } from "../../store/entry.ts";
+import type { Message } from "@klatch/client";
+import type { Entry } from "@klatch/client/core";
 import { dayKey } from "../../text/time.ts";
-import type { Message } from "../../wire/types.ts";
 
 const groupedFor = 5 * 60_000;
 

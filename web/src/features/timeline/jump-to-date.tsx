@@ -1,9 +1,9 @@
 // A way to a day of a room's past: a chunk of its own.
 
 import { words } from "../../i18n/lazy-words.ts";
+import { api } from "../../state/api.ts";
 import { firstIdAt } from "../../text/ulid.ts";
 import { FormDialog } from "../../ui/form.tsx";
-import { api } from "../../wire/api.ts";
 
 export function JumpToDate({ room, goTo }: { room: string; goTo: (id: string) => void }) {
   const today = localDate(new Date());
@@ -19,7 +19,7 @@ export function JumpToDate({ room, goTo }: { room: string; goTo: (id: string) =>
 /** The first message from a time on; before all others' end the last one there is. */
 async function firstOn(room: string, ms: number): Promise<string | undefined> {
   const from = firstIdAt(ms);
-  const { items } = await api.page(room, { kind: "around", id: from });
+  const { items } = await api.messages(room, { around: from });
   return (items.find((m) => m.id >= from) ?? items.at(-1))?.id;
 }
 

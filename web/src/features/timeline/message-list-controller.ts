@@ -1,8 +1,8 @@
 // Keeps a message list's window and place: what is drawn, what stays in view, what is loaded and what counts as read.
 
+import type { Entry } from "@klatch/client/core";
 import { signal, untracked } from "@preact/signals";
 import type { Chat } from "../../state/chat.ts";
-import type { Entry } from "../../store/entry.ts";
 import { RenderWindow, type Placed } from "./render-window.ts";
 import { Scroller } from "./scroller.ts";
 
@@ -37,7 +37,7 @@ export class MessageListController {
 
   /** Who was not at the end when the room was left is there again, as long as what stood there is here. */
   private comeBack(): void {
-    const place = this.chat.store.places.of(this.room);
+    const place = this.chat.scrollPositions.of(this.room);
     const { timeline } = this;
     if (!place || timeline.isStale || !timeline.showAround(place.id)) return;
     this.wanted = place.id;
@@ -48,7 +48,7 @@ export class MessageListController {
   private leave(): void {
     const at = this.scroller?.place;
     const id = at && this.timeline.entry(at.key)?.shown.peek().message.id;
-    this.chat.store.places.leave(this.room, at && id ? { id, offset: at.offset } : null);
+    this.chat.scrollPositions.leave(this.room, at && id ? { id, offset: at.offset } : null);
   }
 
   /** What nobody has seen here yet begins below a line. */
@@ -64,16 +64,15 @@ export class MessageListController {
     const ids = this.rows.map((e) => e.shown.peek().message.id);
     const readUpTo = ids.findLast((other) => other !== "" && other < id) ?? id.slice(0, -1);
     this.readUpTo.value = readUpTo;
-    this.chat.store.rooms.prefer(this.room, { readUpTo });
+    this.chat.roomPreferences.set(this.room, { readUpTo });
   }
 
   private takeMark(): void {
-    const { rooms } = this.chat.store;
-    const marked = rooms.preferences.peek()[this.room]?.readUpTo;
+    const marked = this.chat.roomPreferences.byRoom.peek()[this.room]?.readUpTo;
     if (!marked) return;
     this.readUpTo.value = marked;
     this.unreadAbove.value = true;
-    rooms.prefer(this.room, { readUpTo: "" });
+    this.chat.roomPreferences.set(this.room, { readUpTo: "" });
   }
 
   private get timeline() {
@@ -220,7 +219,7 @@ export class MessageListController {
     if (!scroller) return;
     this.atEnd.value = this.timeline.following = scroller.stuck;
     if (this.unreadAbove.peek() && this.isFirstUnreadReached()) this.unreadAbove.value = false;
-    if (scroller.stuck && isWatched()) this.chat.reading.seen(this.room);
+    if (scroller.stuck && isWatched()) this.chat.markSeen(this.room);
     this.loadMore();
   }
 
@@ -235,8 +234,8 @@ export class MessageListController {
     const { scroller, timeline } = this;
     if (!scroller || this.chat.store.connection.peek() !== "online" || timeline.isStale) return;
     const { start, end } = scroller.distances;
-    if (end < loadAhead && timeline.hasNewer) void this.chat.pager.newer(this.room);
-    else if (start < loadAhead && timeline.hasOlder) void this.chat.pager.older(this.room);
+    if (end < loadAhead && timeline.hasNewer) void this.chat.history.newer(this.room);
+    else if (start < loadAhead && timeline.hasOlder) void this.chat.history.older(this.room);
   }
 
   // Where the person wants to be.
@@ -255,14 +254,14 @@ export class MessageListController {
   async toFirstUnread(): Promise<boolean> {
     const upTo = this.readUpTo.peek();
     this.unreadAbove.value = false;
-    if (!(await this.chat.pager.around(this.room, upTo))) return false;
+    if (!(await this.chat.history.around(this.room, upTo))) return false;
     const first = this.timeline.rows.peek().find((e) => e.shown.peek().message.id > upTo);
     return this.goTo(first?.shown.peek().message.id || upTo);
   }
 
   /** Shows a message, wherever in the room it is; tells whether there is one. */
   async goTo(id: string): Promise<boolean> {
-    if (!(await this.chat.pager.around(this.room, id))) return false;
+    if (!(await this.chat.history.around(this.room, id))) return false;
     const entry = this.timeline.byId(id);
     if (!entry || !this.scroller) return false;
     if (entry.aside) return this.goTo(entry.shown.peek().message.reply_to!); // its thread is there
@@ -289,7 +288,7 @@ export class MessageListController {
       const moves = this.cover();
       if (moves) this.moves.value++;
       this.look();
-      calm = settled && !moves && !this.chat.pager.loading.has(this.room) ? calm + 1 : 0;
+      calm = settled && !moves && !this.chat.history.loading.has(this.room) ? calm + 1 : 0;
       if (!row && (row = scroller.element(key))) point(row);
     }
     this.arriving = false;

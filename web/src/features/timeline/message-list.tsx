@@ -1,17 +1,17 @@
 // The message list of a room: a window of its rows, the place in it, and what the place means.
 
-import { untracked, useComputed, useSignal, useSignalEffect } from "@preact/signals";
+import type { Message } from "@klatch/client";
+import type { Entry } from "@klatch/client/core";
+import { useComputed, useSignal, useSignalEffect } from "@preact/signals";
 import { useEffect, useLayoutEffect, useMemo, useRef } from "preact/hooks";
 import { words } from "../../i18n/words.ts";
 import { summary } from "../../markdown/summary.ts";
 import type { Chat } from "../../state/chat.ts";
 import { useChat } from "../../state/context.ts";
-import type { Entry } from "../../store/entry.ts";
-import { calledOf } from "../../store/rooms.ts";
+import { roomName } from "../../state/room-text.ts";
 import { isolated } from "../../text/isolate.ts";
 import { Icon } from "../../ui/icon.tsx";
 import { count } from "../../ui/render-counts.ts";
-import type { Message } from "../../wire/types.ts";
 import { activateRow } from "./activate-row.ts";
 import { settingOf } from "./grouping.ts";
 import { MessageListController } from "./message-list-controller.ts";
@@ -37,7 +37,7 @@ export function MessageList({ id, controller, act }: MessageListProps) {
   useLayoutEffect(() => controller.attach(view.current!), [controller]);
   useLoading(chat, id, controller);
 
-  const point = (e: Event): void => activateRow(e, selection, store, id);
+  const point = (e: Event): void => activateRow(e, selection, chat, id);
   const click = (e: MouseEvent): void => {
     point(e);
     const at = e.target as Element;
@@ -48,7 +48,7 @@ export function MessageList({ id, controller, act }: MessageListProps) {
   const disarm = (e: MouseEvent): void => {
     if (!(e.currentTarget as Element).querySelector(".tools")?.contains(document.activeElement)) selection.set("");
   };
-  const busy = chat.pager.loading.get(id) !== undefined;
+  const busy = chat.history.loading.get(id) !== undefined;
   return (
     <div class="log-pane">
       <div
@@ -58,7 +58,7 @@ export function MessageList({ id, controller, act }: MessageListProps) {
         tabIndex={0}
         aria-live="off"
         aria-busy={busy}
-        aria-label={words.messagesIn(room ? isolated(store.titleOf(room)) : "")}
+        aria-label={words.messagesIn(room ? isolated(chat.titleOf(room)) : "")}
         data-testid="log"
         onKeyDown={(e) => (e.key === "Enter" ? point(e) : controller.key(e))}
         onMouseOver={point}
@@ -91,13 +91,7 @@ export function MessageList({ id, controller, act }: MessageListProps) {
 /** Loads the newest page when it is wanted: at first, after a reset, and when somebody jumps to it. */
 function useLoading(chat: Chat, id: string, controller: MessageListController): void {
   useSignalEffect(() => {
-    const t = chat.store.timeline(id);
-    const online = chat.store.connection.value === "online";
-    void chat.pager.resumed.value;
-    const idle = chat.pager.loading.get(id) === undefined;
-    if (online && idle && t.isLive && t.wantsNewest) untracked(() => void chat.pager.newest(id));
-    else if (online && idle && t.isStale) untracked(() => void chat.pager.again(id));
-    else if (online && idle) requestAnimationFrame(() => controller.loadMore());
+    if (chat.history.maintain(id)) requestAnimationFrame(() => controller.loadMore());
   });
 }
 
@@ -108,7 +102,7 @@ function Top({ id }: { id: string }) {
   if (!t.span.value || t.hasOlder) return <Skeleton />;
   return (
     <p class="log-top" data-testid="beginning">
-      {r?.direct ? words.beginningDirect : words.beginning(r ? calledOf(r) : "")}
+      {r?.direct ? words.beginningDirect : words.beginning(r ? roomName(r) : "")}
     </p>
   );
 }
@@ -179,7 +173,8 @@ function Jump({ id, controller }: { id: string; controller: MessageListControlle
 
 /** Says what others post while the room is shown; older pages are no news. */
 export function Announcer({ id }: { id: string }) {
-  const { store } = useChat();
+  const chat = useChat();
+  const { store } = chat;
   const said = useSignal("");
   const last = useRef("");
   const newest = useComputed<Entry | undefined>(() => store.timeline(id).rows.value.at(-1));
@@ -187,9 +182,9 @@ export function Announcer({ id }: { id: string }) {
   useSignalEffect(() => {
     const m = newest.value?.shown.peek().message;
     if (!m?.id || !store.timeline(id).isLive) return;
-    const news = last.current !== "" && m.id > last.current && m.user !== store.myId && !store.hides(m);
+    const news = last.current !== "" && m.id > last.current && m.user !== store.myId && !chat.hides(m);
     last.current = m.id;
-    if (news) said.value = announce(store, m);
+    if (news) said.value = announce(chat, m);
   });
   return (
     <div class="hidden" role="status" aria-live="polite" data-testid="announcer">
@@ -198,6 +193,6 @@ export function Announcer({ id }: { id: string }) {
   );
 }
 
-function announce(store: Chat["store"], m: Message): string {
-  return words.said(isolated(store.people.users.titleOf(m.user)), summary(m));
+function announce(chat: Chat, m: Message): string {
+  return words.said(isolated(chat.names.titleOf(m.user)), summary(m));
 }

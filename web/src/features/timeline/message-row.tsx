@@ -1,19 +1,19 @@
 // One message of the list. It is drawn again when its own signal, or a name in it, changes. Its parts without a state
 // are called, not mounted: each component that a row has costs a start as much as its elements.
 
+import type { Message } from "@klatch/client";
+import type { Entry, Shown } from "@klatch/client/core";
 import { useComputed } from "@preact/signals";
 import { useEffect } from "preact/hooks";
 import { words } from "../../i18n/words.ts";
 import { Body } from "../../markdown/body.tsx";
 import { summary } from "../../markdown/summary.ts";
+import type { Chat } from "../../state/chat.ts";
 import { useChat } from "../../state/context.ts";
-import type { Entry, Shown } from "../../store/entry.ts";
-import type { Store } from "../../store/store.ts";
 import { clockTime, dayName, fullTime } from "../../text/time.ts";
 import { Avatar } from "../../ui/avatar.tsx";
 import { Icon } from "../../ui/icon.tsx";
 import { count } from "../../ui/render-counts.ts";
-import type { Message } from "../../wire/types.ts";
 import { Attachments } from "../files/attachments.tsx";
 import { PinLabel } from "../pins/controls.tsx";
 import { MessageToolbar } from "./message-toolbar.tsx";
@@ -34,8 +34,8 @@ export function MessageRow({ entry, head, day, fresh, act, selection }: RowProps
   const chat = useChat();
   const { store } = chat;
   const { message: m, state, replies } = entry.shown.value;
-  const name = store.people.nameOf(m.user);
-  const handle = store.people.users.handleOf(m.user);
+  const name = chat.names.nameOf(m.user);
+  const handle = chat.names.handleOf(m.user);
   const me = store.me.value?.id ?? "";
   const named = m.user !== me && (m.everyone || m.mentions?.includes(me));
   useEffect(() => () => selection.forget(entry.key), [entry.key]);
@@ -71,13 +71,13 @@ export function MessageRow({ entry, head, day, fresh, act, selection }: RowProps
           )}
           {PinLabel({ chat, id: m.id })}
           {m.reply_to && <Quote room={m.room} id={m.reply_to} act={act} />}
-          {Content({ store, shown: entry.shown.value })}
-          {m.attachments && !store.hides(m) && Attachments({ chat, message: m })}
+          {Content({ chat, shown: entry.shown.value })}
+          {m.attachments && !chat.hides(m) && Attachments({ chat, message: m })}
           {m.reactions && m.reactions.length > 0 && Reactions({ message: m, act })}
           {replies && (
             <button type="button" class="replies" onClick={() => act.thread(m.id)} data-testid="replies">
               {words.replies(replies.length)}
-              {store.rooms.isThreadUnread(m.room, m.id, replies) && <span class="badge named">{words.newLine}</span>}
+              {chat.roomPreferences.isThreadUnread(m.room, m.id, replies) && <span class="badge named">{words.newLine}</span>}
             </button>
           )}
           {state === "failed" && <Failure entry={entry} act={act} />}
@@ -112,10 +112,10 @@ function Gutter({ at }: { at: string }) {
   );
 }
 
-function Content({ store, shown: { message: m, state } }: { store: Store; shown: Shown }) {
+function Content({ chat, shown: { message: m, state } }: { chat: Chat; shown: Shown }) {
   if (m.deleted) return <p class="gone">{words.deleted}</p>;
-  if (store.hides(m)) return <p class="gone">{words.blockedMessage}</p>;
-  const named = new Map((m.mentions ?? []).map((id) => [store.people.users.get(id)?.username ?? "", id]));
+  if (chat.hides(m)) return <p class="gone">{words.blockedMessage}</p>;
+  const named = new Map((m.mentions ?? []).map((id) => [chat.store.people.users.get(id)?.username ?? "", id]));
   if (m.everyone) for (const n of ["room", "all", "everyone", "here"]) named.set(n, "");
   return (
     <div class="content">
@@ -137,16 +137,16 @@ function Content({ store, shown: { message: m, state } }: { store: Store; shown:
 function Quote({ room, id, act }: { room: string; id: string; act: RowActions }) {
   const chat = useChat();
   const quoted = useComputed(() => chat.store.quoted(room, id));
-  useEffect(() => chat.missing.quote(room, id), [room, id]);
+  useEffect(() => chat.lookup.quote(room, id), [room, id]);
   const q = quoted.value;
-  const text = !q ? words.earlierMessage : chat.store.hides(q) ? words.blockedMessage : q.deleted ? words.deletedMessage : summary(q);
+  const text = !q ? words.earlierMessage : chat.hides(q) ? words.blockedMessage : q.deleted ? words.deletedMessage : summary(q);
   return (
     <button type="button" class="quote" onClick={() => act.goTo(id)} data-testid="quote">
       <Icon name="reply" />
       <span class="hidden">{words.inReplyTo}</span>
       {q && (
         <strong>
-          <bdi>{chat.store.people.users.titleOf(q.user)}</bdi>
+          <bdi>{chat.names.titleOf(q.user)}</bdi>
         </strong>
       )}
       <bdi class="quoted">{text}</bdi>
@@ -177,9 +177,11 @@ function Reactions({ message: m, act }: { message: Message; act: RowActions }) {
 }
 
 function Failure({ entry, act }: { entry: Entry; act: RowActions }) {
+  const { error = words.someError, errorCode } = entry.shown.value;
+  const reason = errorCode === "outbox_full" ? words.tooMany : errorCode === "too_old" ? words.waitedLong : error;
   return (
     <div class="failure" role="alert">
-      <span>{words.notSent(entry.shown.value.error ?? words.someError)}</span>
+      <span>{words.notSent(reason)}</span>
       <button type="button" onClick={() => act.retry(entry.key)}>
         {words.tryAgain}
       </button>

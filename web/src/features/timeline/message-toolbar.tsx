@@ -1,11 +1,11 @@
 // What one can do with a message, on the row that is pointed at or has the focus.
 
+import type { Entry } from "@klatch/client/core";
 import { useSignal } from "@preact/signals";
 import { useEffect, useRef } from "preact/hooks";
 import { words } from "../../i18n/words.ts";
 import { useChat } from "../../state/context.ts";
 import { messageLink } from "../../state/route.ts";
-import type { Entry } from "../../store/entry.ts";
 import { copyText } from "../../ui/clipboard.ts";
 import { IconButton } from "../../ui/icon.tsx";
 import { touch } from "../../ui/keyboard.ts";

@@ -1,12 +1,12 @@
 // The names of those who reacted with an emoji, above its button: a chunk of its own.
 
+import type { ReactionUsers as Reacted } from "@klatch/client";
 import { useSignal, useSignalEffect } from "@preact/signals";
 import { useLayoutEffect, useRef } from "preact/hooks";
 import { words } from "../../i18n/lazy-words.ts";
+import { api } from "../../state/api.ts";
 import { useChat } from "../../state/context.ts";
 import { shownName } from "../../state/user-names.ts";
-import { api } from "../../wire/api.ts";
-import type { Reactors as Reacted } from "../../wire/types.ts";
 
 export interface ReactorsProps {
   chip: HTMLElement;
@@ -20,7 +20,7 @@ export function Reactors({ chip, room }: ReactorsProps) {
   useSignalEffect(() => {
     const m = store.timeline(room).entry(chip.closest<HTMLElement>(".row")?.dataset["key"] ?? "")?.shown.value.message;
     if (!m) return;
-    api.reactors(room, m.id).then(
+    api.reactions(room, m.id).then(
       ({ items }) => (shown.value = items.find((r) => r.emoji === chip.dataset["emoji"])),
       () => undefined, // offline: the number is all there is to see
     );

@@ -1,4 +1,4 @@
-import type { Message } from "../../wire/types.ts";
+import type { Message } from "@klatch/client";
 
 /** What one can do from a row. */
 export interface RowActions {

@@ -3,17 +3,18 @@
 
 import { words } from "../../i18n/words.ts";
 import { summary } from "../../markdown/summary.ts";
-import type { Store } from "../../store/store.ts";
+import type { Chat } from "../../state/chat.ts";
 import { isolated } from "../../text/isolate.ts";
 import { clockTime } from "../../text/time.ts";
 
 /** Names a row for as long as it has the focus. */
-export function labelRow(row: HTMLElement, store: Store, room: string): void {
+export function labelRow(row: HTMLElement, chat: Chat, room: string): void {
+  const { store } = chat;
   const m = store.timeline(room).entry(row.dataset["key"]!)?.shown.peek().message ?? store.quotes.peek(row.dataset["key"]!);
   if (!m) return;
-  const text = m.deleted ? words.deleted : store.hides(m) ? words.blockedMessage : summary(m);
+  const text = m.deleted ? words.deleted : chat.hides(m) ? words.blockedMessage : summary(m);
   const before = row.getAttribute("aria-label");
-  row.setAttribute("aria-label", `${isolated(store.people.users.titleOf(m.user))}, ${clockTime(m.at)}, ${text}`);
+  row.setAttribute("aria-label", `${isolated(chat.names.titleOf(m.user))}, ${clockTime(m.at)}, ${text}`);
   const restore = (): void => (before === null ? row.removeAttribute("aria-label") : row.setAttribute("aria-label", before));
   row.addEventListener("blur", restore, { once: true });
 }

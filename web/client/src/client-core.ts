@@ -1,0 +1,179 @@
+import { batch } from "@preact/signals-core";
+import { Emitter, type ClientEvents } from "./events.ts";
+import { ServerError } from "./protocol/errors.ts";
+import type { Notice, User } from "./protocol/types.ts";
+import { ChatStore } from "./state/chat-store.ts";
+import { Deferred } from "./sync/deferred.ts";
+import { FileUrls } from "./sync/file-urls.ts";
+import { HistoryLoader } from "./sync/history-loader.ts";
+import { Lookup } from "./sync/lookup.ts";
+import { MemberLoader } from "./sync/member-loader.ts";
+import { Outbox } from "./sync/outbox.ts";
+import { ReadMarkers } from "./sync/read-markers.ts";
+import { RoomLoader } from "./sync/room-loader.ts";
+import { bindApi, type Api, type ApiOptions } from "./transport/api.ts";
+import { Connection, type ConnectionStatus, type Markers } from "./transport/connection.ts";
+import { Http } from "./transport/http.ts";
+import { TokenCache } from "./transport/token.ts";
+
+export interface ClientOptions extends ApiOptions {
+  /** Whether to connect at once. Default: true. */
+  autoConnect?: boolean;
+  /** Whose read markers arrive as `read` events. Default: "direct", which is enough for "Seen" and much cheaper in large rooms. */
+  markers?: Markers;
+  /** Wraps the handling of each event of the server, for example to delay rendering. It must call `apply` before it returns. */
+  batchUpdates?: (apply: () => void) => void;
+}
+
+const maxRecent = 10_000;
+const lifecycleEvents = ["online", "pageshow", "pagehide", "visibilitychange"];
+
+/** The global object of a browser. In Node.js, it has none of these. */
+const scope = globalThis as Partial<EventTarget> & { document?: { visibilityState: string } };
+
+/** The parts of a client, wired together. Apps that render from signals or keep history offline use them directly. */
+export class ClientCore {
+  readonly events = new Emitter();
+  readonly store: ChatStore = new ChatStore({
+    stale: (room) => this.rooms.reload(room),
+    removed: (id, room, cause) => this.events.emit("room_removed", { id, room, cause }),
+  });
+  readonly http: Http;
+  readonly api: Api;
+  readonly connection: Connection;
+  readonly outbox: Outbox;
+  readonly markers: ReadMarkers;
+  readonly lookup: Lookup;
+  readonly history: HistoryLoader;
+  readonly rooms: RoomLoader;
+  readonly members: MemberLoader;
+  readonly files: FileUrls;
+  private readonly batchUpdates: (apply: () => void) => void;
+  private readonly recent = new Set<string>(); // ids of the messages that were emitted
+  private online: Deferred<void> | null = null;
+  private status: ConnectionStatus = "offline";
+
+  constructor({ url, token, markers, batchUpdates = (apply) => apply() }: ClientOptions) {
+    const { store, events } = this;
+    const report = (operation: ClientEvents["error"]["operation"]) => (error: unknown) => {
+      if (!events.emit("error", { operation, error })) console.warn(`klatch: ${operation}:`, error);
+    };
+    this.batchUpdates = batchUpdates;
+    this.http = new Http(url, token === undefined ? undefined : new TokenCache(token, () => store.now()));
+    const api = (this.api = bindApi(this.http));
+    this.connection = new Connection(
+      this.http,
+      {
+        notice: (n) => this.receive(n),
+        status: (s) => this.statusChanged(s),
+        ended: (code, reason) => this.ended(code, reason),
+        failed: (tokenError) => (tokenError === undefined ? events.emit("connect_failed", undefined) : report("token")(tokenError)),
+        polling: () => events.emit("polling", undefined),
+      },
+      markers,
+    );
+    this.outbox = new Outbox(store, this.connection);
+    this.markers = new ReadMarkers(store, api, this.connection);
+    this.lookup = new Lookup(store, api);
+    this.history = new HistoryLoader(store, api, this.lookup, report("history"));
+    this.rooms = new RoomLoader(store, api, report("room"));
+    this.members = new MemberLoader(store, api, report("members"));
+    this.files = new FileUrls(store, this.http, api, report("files"));
+  }
+
+  /** Like `Client.connect`. With the cursor of a cache, the server first sends the events after it. */
+  connect(cursor = this.connection.position): Promise<void> {
+    if (this.status === "online") return Promise.resolve();
+    const online = (this.online ??= new Deferred());
+    for (const type of lifecycleEvents) scope.addEventListener?.(type, this.lifecycle, true);
+    this.outbox.setClosed(null);
+    this.connection.start(cursor);
+    return online.promise;
+  }
+
+  /** See `Client.close`. */
+  close(): void {
+    for (const type of lifecycleEvents) scope.removeEventListener?.(type, this.lifecycle, true);
+    this.markers.close();
+    this.http.tokens?.invalidate();
+    this.reject(new ServerError("closed", "the client was closed"));
+    batch(() => {
+      this.connection.stop();
+      for (const part of [this.outbox, this.history, this.rooms, this.lookup, this.files, this.recent, this.store]) part.clear();
+    });
+  }
+
+  /** Handles an event of the server. The connection calls this. */
+  receive(n: Notice): void {
+    this.batchUpdates(() => {
+      const me = this.store.myId;
+      if (n.type === "ready" && me && n.user.id !== me) this.changeUser(n.user);
+      else batch(() => this.apply(n));
+    });
+  }
+
+  private apply(n: Notice): void {
+    const { store, events } = this;
+    const lost = n.type === "ready" ? this.markers.lost(n.rooms) : [];
+    store.apply(n);
+    // Only the server can count what is unread after a marker that it had lost.
+    for (const [room, id] of lost) void this.api.markRead(room, id).then(() => this.rooms.load(room), () => undefined);
+    if (n.type === "reset" || (n.type === "ready" && !n.resumed)) this.lookup.clear();
+    if (n.type === "room_created") void this.rooms.load(n.id);
+    if (n.type === "member_joined" && n.user === store.myId && !store.rooms.peek(n.room)?.role) void this.rooms.load(n.room);
+    if (n.type === "message") void this.lookup.user(n.user);
+    events.emit("event", n);
+    if (n.type !== "message" || this.isNew(n.id)) events.emit(n.type, n as never);
+  }
+
+  /** A resume repeats the events since the last checkpoint, and a bot must not reply twice. */
+  private isNew(id: string): boolean {
+    if (this.recent.has(id)) return false;
+    this.recent.add(id);
+    if (this.recent.size > maxRecent) this.recent.delete(this.recent.values().next().value!);
+    return true;
+  }
+
+  /** Nothing that one user wrote may be sent or shown as another's. */
+  private changeUser(user: User): void {
+    const before = this.store.myId;
+    this.events.emit("user_changed", user);
+    if (this.store.myId !== before) return; // a listener has closed the client
+    const { online } = this;
+    this.online = null;
+    this.outbox.storage = this.store.cache = null;
+    this.close();
+    this.online = online;
+    void this.connect();
+  }
+
+  private statusChanged(status: ConnectionStatus): void {
+    const changed = status !== this.status;
+    this.store.connection.value = this.status = status;
+    if (status === "online") {
+      this.history.resume();
+      this.outbox.resend();
+      this.files.schedule();
+      this.online?.resolve();
+      this.online = null;
+    }
+    if (changed) this.events.emit("status", status);
+  }
+
+  private ended(code: number, reason: string): void {
+    this.reject(new ServerError(code === 4002 ? "protocol_error" : "unauthorized", reason || `the server closed the connection with code ${code}`));
+    this.events.emit("closed", { code, reason });
+  }
+
+  private reject(error: Error): void {
+    this.online?.reject(error);
+    this.online = null;
+    this.outbox.setClosed(error);
+  }
+
+  /** A page that is hidden may end at any moment. One that returns may have lost its connection without a sign. */
+  private readonly lifecycle = (e: Event): void => {
+    if (e.type === "pagehide" || (e.type === "visibilitychange" && scope.document?.visibilityState !== "visible")) this.markers.flush();
+    else if (e.type !== "pageshow" || (e as Event & { persisted: boolean }).persisted) this.connection.wake();
+  };
+}

@@ -1,0 +1,9 @@
+// What apps need beside `client.core`, if they render from signals or keep history offline, as klatch's own page does.
+
+export type { ClientCore } from "./client-core.ts";
+export type { ChatStore, HistoryCache } from "./state/chat-store.ts";
+export { newEntry, type Entry, type Shown } from "./state/entry.ts";
+export { SignalMap } from "./state/signal-map.ts";
+export type { Timeline } from "./state/timeline.ts";
+export type { Outbox } from "./sync/outbox.ts";
+export { backoff } from "./transport/backoff.ts";

@@ -1,0 +1,20 @@
+// The entry point for apps. README.md is its reference.
+
+export type { ClientOptions } from "./client-core.ts";
+export { createClient, type Client } from "./client.ts";
+export type { ClientEvents, ServerEvents } from "./events.ts";
+export { FileTooLargeError, hasCode, OfflineError, ServerError } from "./protocol/errors.ts";
+export type * from "./protocol/types.ts";
+export { isAside } from "./state/aside.ts";
+export type { SendStatus } from "./state/entry.ts";
+export type { Typists } from "./state/typing.ts";
+export { unreadLimit } from "./state/unread.ts";
+export type { Store } from "./store.ts";
+export type { OutboxStorage, StoredPost } from "./sync/outbox.ts";
+export type { Draft } from "./sync/send-queue.ts";
+export type { TimelineMessage, TimelineSnapshot, TimelineStore } from "./timeline-store.ts";
+export { createApi, type Api, type ApiOptions, type ListQuery, type PageQuery } from "./transport/api.ts";
+export type { ConnectionStatus } from "./transport/connection.ts";
+export type { RequestOptions } from "./transport/http.ts";
+export type { Token } from "./transport/token.ts";
+export type { UploadOptions } from "./transport/upload.ts";

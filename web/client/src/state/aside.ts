@@ -1,0 +1,11 @@
+// Replies that appear only in their thread. They are ordinary messages with this data, and timelines leave them out.
+
+import type { Message } from "../protocol/types.ts";
+
+export const asideData = { klatch: { aside: true } };
+
+/** Reports whether a message is a reply that appears only in its thread. */
+export function isAside(m: Message): boolean {
+  const data = m.data as { klatch?: { aside?: unknown } | null } | null | undefined;
+  return Boolean(m.reply_to) && typeof data === "object" && data?.klatch?.aside === true;
+}

@@ -1,0 +1,239 @@
+import { batch, signal } from "@preact/signals-core";
+import type { Member, Message, Notice, Ready, Room, ServerMessage, ServerReaction, ServerTyping, User } from "../protocol/types.ts";
+import type { ConnectionStatus } from "../transport/connection.ts";
+import { deleted, edited, type Edit } from "./early-updates.ts";
+import { People } from "./people.ts";
+import { react } from "./reactions.ts";
+import { Rooms } from "./rooms.ts";
+import { SignalMap } from "./signal-map.ts";
+import { Timeline } from "./timeline.ts";
+import { Typing } from "./typing.ts";
+
+const maxQuotes = 500;
+
+/** Keeps history between starts. Set it as `ChatStore.cache`, and list its rooms in `cachedRooms`. */
+export interface HistoryCache {
+  /** Something has changed; with a room, in that room's messages. */
+  changed(room?: string): void;
+  /** Adds a room's cached messages to its timeline with `addCached`. Returns undefined if it has none. */
+  load(room: string): Promise<void> | undefined;
+  /** Events were missed, so everything cached is outdated. */
+  reset(): void;
+}
+
+export interface StoreListener {
+  /** Only the server can tell a room's unread counts. */
+  stale?(room: string): void;
+  /** A room was removed: by an event, or else by `removeRoom`. `room` is undefined if it was not loaded. */
+  removed?(id: string, room: Room | undefined, cause: Notice | undefined): void;
+}
+
+/** Everything that the client knows, as signals. Events and pages go in; it makes no requests. */
+export class ChatStore {
+  readonly me = signal<User | null>(null);
+  readonly connection = signal<ConnectionStatus>("offline");
+  readonly rooms = new Rooms(
+    () => this.myId,
+    (room) => this.listener.stale?.(room),
+  );
+  readonly people = new People();
+  readonly typing = new Typing();
+  /** Messages outside the loaded pages, such as those that replies refer to. */
+  readonly quotes = new SignalMap<Message>();
+  /** The server's limit for a message's body, in bytes of UTF-8. */
+  readonly maxMessageBytes = signal(16_384);
+  /** Counts how often timelines were discarded: read it to follow `timeline` to the new object. */
+  readonly discarded = signal(0);
+  cache: HistoryCache | null = null;
+  /** The rooms of which `cache` has messages, loaded or not. */
+  readonly cachedRooms = new Set<string>();
+  private clockSkew = 0;
+  private live = true; // false while a resume replays missed events
+  private readonly timelines = new Map<string, Timeline>();
+
+  constructor(private readonly listener: StoreListener = {}) {}
+
+  /** The user's id; "" until it is known. */
+  get myId(): string {
+    return this.me.peek()?.id ?? "";
+  }
+
+  /** Returns the server's time in milliseconds. The local clock may be minutes off. */
+  now(): number {
+    return Date.now() - this.clockSkew;
+  }
+
+  setMe(user: User): void {
+    if (JSON.stringify(this.me.peek()) !== JSON.stringify(user)) this.me.value = user;
+    this.people.users.set(user.id, user);
+  }
+
+  /** Forgets the user and all their data. */
+  clear(): void {
+    batch(() => {
+      this.me.value = null;
+      for (const part of [this.timelines, this.cachedRooms, this.rooms, this.people, this.typing, this.quotes]) part.clear();
+      this.discarded.value++;
+    });
+  }
+
+  /** Returns a room's timeline, which is created empty on first use. */
+  timeline(room: string): Timeline {
+    let t = this.timelines.get(room);
+    if (!t) {
+      t = new Timeline(() => this.myId, () => this.cache?.changed(room));
+      this.timelines.set(room, t);
+    }
+    return t;
+  }
+
+  /** Returns the rooms that have a timeline. */
+  timelineKeys(): string[] {
+    return [...this.timelines.keys()];
+  }
+
+  removeRoom(id: string, cause?: Notice): void {
+    batch(() => {
+      const room = this.rooms.peek(id);
+      for (const part of [this.timelines, this.cachedRooms, this.people.members, this.people.moreMembers, this.rooms]) part.delete(id);
+      this.discarded.value++;
+      this.cache?.changed(id);
+      this.listener.removed?.(id, room, cause);
+    });
+  }
+
+  setQuote(m: Message): void {
+    this.quotes.set(m.id, m);
+    const keys = this.quotes.peekKeys();
+    if (keys.length > maxQuotes) this.quotes.delete(keys[0]!);
+  }
+
+  /** Returns a message from its timeline or from `quotes`. */
+  quoted(room: string, id: string): Message | undefined {
+    return this.timelines.get(room)?.byId(id)?.shown.value.message ?? this.quotes.get(id);
+  }
+
+  /** Returns the ids of a room's loaded members, without the user. */
+  others(room: string): string[] {
+    const me = this.me.value?.id;
+    return (this.people.members.get(room) ?? []).filter((m) => m.id !== me).map((m) => m.id);
+  }
+
+  /** Takes cached data, which the server's replaces later. */
+  restore(rooms: Room[], users: User[], members: readonly (readonly [room: string, members: Member[]])[]): void {
+    batch(() => {
+      for (const u of users) this.people.users.set(u.id, u);
+      for (const [room, list] of members) this.people.members.set(room, list);
+      for (const r of rooms) this.rooms.set(r);
+    });
+  }
+
+  /** Applies an event of the server. A repeated event changes nothing. */
+  apply(n: Notice): void {
+    batch(() => this.applyNow(n));
+    this.cache?.changed();
+  }
+
+  /** Applies an edit: from an event, or from the response to the user's own. */
+  messageEdited(n: Partial<Edit> & Pick<Message, "room" | "id"> & { body: string; edited_at: string }): void {
+    const edit: Edit = { body: n.body, edited_at: n.edited_at, mentions: n.mentions ?? [], everyone: n.everyone ?? false };
+    this.timelineFor(n.room)?.edited(n.id, edit);
+    this.quotes.update(n.id, (m) => edited(m, edit));
+  }
+
+  /** Applies a deletion. A duplicate, which two nodes accepted, disappears without a trace. */
+  messageDeleted(room: string, id: string, duplicate = false): void {
+    const t = this.timelineFor(room);
+    if (duplicate) t?.removed(id);
+    else t?.deleted(id);
+    this.quotes.update(id, deleted);
+    this.rooms.messageDeleted(room, id);
+  }
+
+  /** Returns the timeline that an event belongs in: none if the room was neither opened nor cached. */
+  private timelineFor(room: string): Timeline | undefined {
+    const t = this.timelines.get(room);
+    if (t || !this.cachedRooms.has(room)) return t;
+    const created = this.timeline(room);
+    void this.cache?.load(room);
+    return created;
+  }
+
+  private applyNow(n: Notice): void {
+    switch (n.type) {
+      case "ready":
+        return this.ready(n);
+      case "checkpoint":
+        this.live ||= !n.catching_up;
+        return;
+      case "reset":
+        return this.reset();
+      case "message":
+        return this.message(n);
+      case "message_edited":
+        this.rooms.messageEdited(n, this.live);
+        return this.messageEdited(n);
+      case "message_deleted":
+        return this.messageDeleted(n.room, n.id, n.duplicate);
+      case "reaction":
+        return this.reaction(n);
+      case "room_updated":
+        return this.rooms.setFacts(n);
+      case "room_deleted":
+        return this.removeRoom(n.room, n);
+      case "member_joined":
+        this.people.joined(n);
+        if (n.user === this.myId && n.role) this.rooms.setRole(n.room, n.role);
+        return;
+      case "member_left":
+        return n.user === this.myId ? this.removeRoom(n.room, n) : this.people.left(n.room, n.user);
+      case "read":
+        return n.user === this.myId ? this.rooms.markRead(n.room, n.id) : undefined;
+      case "typing":
+        return this.someoneTypes(n);
+      case "user_updated":
+        this.people.updated(n);
+        if (n.id === this.myId) this.me.value = this.people.users.peek(n.id)!;
+        return;
+      case "presence":
+        if (n.user && n.status) this.people.presence.set(n.user, n.status);
+        if (n.room && n.online !== undefined) this.people.online.set(n.room, n.online);
+    }
+  }
+
+  private ready(n: Ready): void {
+    this.setMe(n.user);
+    this.people.connected(n.user.id);
+    this.live = !n.resumed;
+    if (n.max_message) this.maxMessageBytes.value = n.max_message;
+    if (n.at) this.clockSkew = Date.now() - Date.parse(n.at);
+    for (const id of this.rooms.replace(n.rooms, n.resumed)) this.removeRoom(id, n);
+    if (!n.resumed) this.reset();
+  }
+
+  private reset(): void {
+    this.live = true;
+    this.cache?.reset();
+    this.cachedRooms.clear();
+    for (const t of this.timelines.values()) t.reset();
+    this.quotes.clear();
+  }
+
+  private message({ type: _type, author, ...m }: ServerMessage): void {
+    if (author) this.people.users.set(author.id, author);
+    this.timelineFor(m.room)?.arrived(m);
+    this.typing.stopped(m.room, m.user);
+    this.rooms.messageArrived(m, this.live);
+  }
+
+  private reaction(n: ServerReaction): void {
+    const me = n.user === this.myId ? !n.remove : null;
+    this.timelineFor(n.room)?.reacted(n.id, n.emoji, n.count, me);
+    this.quotes.update(n.id, (m) => react(m, n.emoji, n.count, me));
+  }
+
+  private someoneTypes(n: ServerTyping): void {
+    if (n.user === undefined) this.typing.counted(n.room, n.count ?? 0);
+    else if (n.user !== this.myId) this.typing.started(n.room, n.user);
+  }
+}

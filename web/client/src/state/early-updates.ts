@@ -1,0 +1,80 @@
+// Edits, deletions and reactions that arrived before their message.
+
+import type { Message } from "../protocol/types.ts";
+import { react } from "./reactions.ts";
+
+export interface Edit {
+  body: string;
+  edited_at: string;
+  mentions: string[];
+  everyone: boolean;
+}
+
+interface Updates {
+  edit?: Edit;
+  reactions?: Map<string, { count: number; me: boolean | null }>;
+  end?: "deleted" | "removed";
+}
+
+const maxMessages = 500; // messages; beyond this, the oldest updates are dropped
+
+export class EarlyUpdates {
+  private readonly updates = new Map<string, Updates>();
+
+  edited(id: string, edit: Edit): void {
+    this.of(id).edit = edit;
+  }
+
+  reacted(id: string, emoji: string, count: number, me: boolean | null): void {
+    const t = this.of(id);
+    t.reactions ??= new Map();
+    t.reactions.set(emoji, { count, me: me ?? t.reactions.get(emoji)?.me ?? null });
+  }
+
+  deleted(id: string): void {
+    this.of(id).end ??= "deleted";
+  }
+
+  removed(id: string): void {
+    this.of(id).end = "removed";
+  }
+
+  clear(): void {
+    this.updates.clear();
+  }
+
+  get size(): number {
+    return this.updates.size;
+  }
+
+  /** Returns a message with its updates applied, or null if it was removed. */
+  take(m: Message): Message | null {
+    const t = this.updates.get(m.id);
+    if (!t) return m;
+    if (t.end === "removed") return null; // the mark stays, because the message may arrive again
+    this.updates.delete(m.id);
+    if (t.end === "deleted") return deleted(m);
+    let now = t.edit ? edited(m, t.edit) : m;
+    for (const [emoji, r] of t.reactions ?? []) now = react(now, emoji, r.count, r.me);
+    return now;
+  }
+
+  private of(id: string): Updates {
+    const t = this.updates.get(id) ?? {};
+    this.updates.delete(id); // moves it to the end
+    this.updates.set(id, t);
+    if (this.updates.size > maxMessages) this.updates.delete(this.updates.keys().next().value!);
+    return t;
+  }
+}
+
+/** Returns a message after an edit. A newer edit wins. */
+export function edited(m: Message, edit: Edit): Message {
+  if (m.deleted || (m.edited_at && m.edited_at > edit.edited_at)) return m;
+  return { ...m, ...edit };
+}
+
+export function deleted(m: Message): Message {
+  const { reactions: _reactions, attachments: _attachments, ...rest } = m;
+  return { ...rest, body: "", deleted: true };
+}

@@ -1,0 +1,86 @@
+// Users, the members of rooms, and presence.
+
+import { batch } from "@preact/signals-core";
+import type { Member, Notice, Status, User } from "../protocol/types.ts";
+import { SignalMap } from "./signal-map.ts";
+
+type Joined = Extract<Notice, { type: "member_joined" }>;
+
+export class People {
+  readonly users = new SignalMap<User>();
+  readonly members = new SignalMap<Member[]>(); // by room
+  readonly moreMembers = new SignalMap<string>(); // by room: the cursor of its next page of members, if there is one
+  readonly presence = new SignalMap<Status>();
+  readonly online = new SignalMap<number>(); // by room: how many members of a large room are online
+  private present = ""; // the user of this client
+
+  clear(): void {
+    this.present = "";
+    for (const k of [this.users, this.members, this.moreMembers, this.presence, this.online]) k.clear();
+  }
+
+  statusOf(user: string): Status {
+    return this.presence.get(user) ?? "offline";
+  }
+
+  /** Counts the client's own user as online, even if an older page of members says otherwise. */
+  connected(user: string): void {
+    this.present = user;
+    if (this.statusOf(user) === "offline") this.presence.set(user, "online");
+  }
+
+  setMembers(room: string, members: Member[], next: string | null = null): void {
+    batch(() => {
+      this.members.set(room, []);
+      this.addPage(room, members, next);
+    });
+  }
+
+  /** Adds a page. `next` is the cursor of the following one. */
+  addMembers(room: string, members: Member[], next: string | null): void {
+    batch(() => this.addPage(room, members, next));
+  }
+
+  private addPage(room: string, members: Member[], next: string | null): void {
+    const listed = new Set(members.map((m) => m.id));
+    const had = this.members.peek(room) ?? [];
+    this.members.set(room, [...had.filter((m) => !listed.has(m.id)), ...members]);
+    if (next) this.moreMembers.set(room, next);
+    else this.moreMembers.delete(room);
+    const inside = members.some((m) => m.status); // only members of a room see presence
+    for (const m of members) {
+      this.users.set(m.id, m);
+      if (m.id === this.present && m.status === "offline") continue;
+      if (m.status) this.presence.set(m.id, m.status);
+      else if (inside) this.presence.delete(m.id); // a partner in a direct room who has not replied yet
+    }
+  }
+
+  joined(n: Joined): void {
+    const known = this.users.peek(n.user);
+    const user: User = {
+      id: n.user,
+      username: n.username ?? known?.username ?? "",
+      display_name: n.display_name ?? "",
+      role: known?.role ?? "user",
+      bot: known?.bot ?? false,
+      ...(n.avatar ? { avatar: n.avatar } : {}),
+    };
+    if (user.username) this.users.set(user.id, user);
+    if (n.status) this.presence.set(n.user, n.status);
+    const member: Member = { ...user, room_role: n.role ?? "member" };
+    this.members.update(n.room, (had) => [...had.filter((m) => m.id !== n.user), member]);
+  }
+
+  left(room: string, user: string): void {
+    this.members.update(room, (had) => had.filter((m) => m.id !== user));
+  }
+
+  updated({ id, username, display_name, role, bot, avatar }: User): void {
+    const user: User = { id, username, display_name, role, bot, ...(avatar ? { avatar } : {}) };
+    this.users.set(id, user);
+    for (const room of this.members.peekKeys()) {
+      this.members.update(room, (had) => (had.some((m) => m.id === id) ? had.map((m) => (m.id === id ? { ...m, avatar: "", ...user } : m)) : had));
+    }
+  }
+}

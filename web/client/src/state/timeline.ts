@@ -1,0 +1,394 @@
+// The messages of one room: a sorted list, the spans of it that are complete, and the user's unsent posts.
+// One span is shown: the newest, or the one around a message that the user jumped to.
+
+import { batch, computed, signal } from "@preact/signals-core";
+import type { Message, Page } from "../protocol/types.ts";
+import { deleted, EarlyUpdates, edited, type Edit } from "./early-updates.ts";
+import { newEntry, type Entry, type SendStatus, type Shown } from "./entry.ts";
+import { keepOwn, react } from "./reactions.ts";
+import { SortedList } from "./sorted-list.ts";
+import { beginning, live, Spans, type Span } from "./spans.ts";
+
+/** The prefix that sorts unsent posts after all message ids. */
+const unsent = "~";
+
+const mostStrays = 500;
+const mostShown = 1500;
+const keptShown = 1000;
+
+export class Timeline {
+  private readonly list = new SortedList<Entry>((e) => e.key, (e) => e.order);
+  private readonly keys = new Map<string, string>(); // message id to key
+  private readonly spans = new Spans();
+  private readonly early = new EarlyUpdates();
+  private readonly replies = new Map<string, readonly string[]>(); // message id to those of its replies
+  private readonly strays = new Set<string>(); // ids that are in no span yet
+  private stale: Set<string> | null = null; // ids from before a reset, until a new page confirms them
+  private posts = 0;
+  private readonly version = signal(0); // of the list and the spans
+  private readonly place = signal(live);
+
+  /** Whether the user looks at the newest messages. If so, a full timeline drops its oldest, and else its newest. */
+  following = true;
+
+  /** Counts resets: a page that was requested before one must not be added after it. */
+  epoch = 0;
+
+  /** `changed` is called after every change. */
+  constructor(
+    private readonly me: () => string,
+    private readonly changed: () => void = () => undefined,
+  ) {}
+
+  private listChanged(): void {
+    this.version.value++;
+    this.changed();
+  }
+
+  private show(e: Entry, shown: Shown): void {
+    e.shown.value = shown;
+    this.changed();
+  }
+
+  /** The span that is shown; undefined until its page has arrived. */
+  readonly span = computed<Span | undefined>(() => {
+    void this.version.value;
+    return this.spans.at(this.place.value);
+  });
+
+  /** The rows that are shown. */
+  readonly rows = computed<readonly Entry[]>(() => {
+    void this.version.value;
+    const span = this.span.value;
+    const all = span ? this.list.between(span.from, span.to) : this.list.between(unsent, live);
+    return all.some((e) => e.aside) ? all.filter((e) => !e.aside) : all;
+  });
+
+  /** The user's unsent posts, also replies that appear only in a thread. */
+  get unsent(): readonly Entry[] {
+    void this.version.value;
+    return this.list.between(unsent, live);
+  }
+
+  /** Whether the newest span is the one to show. */
+  get isLive(): boolean {
+    return this.place.value === live || this.span.value?.to === live;
+  }
+
+  get hasOlder(): boolean {
+    const s = this.span.value;
+    return s !== undefined && s.from !== beginning;
+  }
+
+  get hasNewer(): boolean {
+    const s = this.span.value;
+    return s !== undefined && s.to !== live;
+  }
+
+  /** Whether the newest page has to be loaded, or loaded again. */
+  get wantsNewest(): boolean {
+    void this.version.value;
+    return this.stale !== null || !this.spans.at(live);
+  }
+
+  /** Whether the messages are from before a reset. */
+  get isStale(): boolean {
+    void this.version.value;
+    return this.stale !== null;
+  }
+
+  /** The message that was jumped to. */
+  get shownAround(): string {
+    return this.place.value;
+  }
+
+  entry(key: string): Entry | undefined {
+    return this.list.get(key);
+  }
+
+  byId(id: string): Entry | undefined {
+    void this.version.value;
+    return this.peekId(id);
+  }
+
+  private peekId(id: string): Entry | undefined {
+    const key = this.keys.get(id);
+    return key === undefined ? undefined : this.list.get(key);
+  }
+
+  message(id: string): Message | undefined {
+    return this.peekId(id)?.shown.peek().message;
+  }
+
+  /** Returns the newest stored message, if the newest span is loaded. */
+  newest(): Message | undefined {
+    if (!this.spans.at(live)) return undefined;
+    return this.list.all.findLast((e) => e.shown.peek().state === "sent")?.shown.peek().message;
+  }
+
+  // What is shown.
+
+  showNewest(): void {
+    this.place.value = live;
+  }
+
+  /** Shows the span around a message, and reports whether it is loaded. */
+  showAround(id: string): boolean {
+    if (!this.keys.has(id) || !this.spans.at(id)) return false;
+    this.place.value = id;
+    return true;
+  }
+
+  // Pages.
+
+  addNewest(p: Page): void {
+    this.addTrusted(p, { from: startOf(p), to: live });
+  }
+
+  /** Adds a newest page that was requested without a connection. It may lack events, so it is shown as stale. */
+  addPrefetched(p: Page): void {
+    if (this.spans.at(live)) return;
+    batch(() => {
+      this.addNewest(p);
+      this.stale = new Set(this.keys.keys());
+      this.listChanged();
+    });
+  }
+
+  addBefore(id: string, p: Page): void {
+    this.addSpan(p, { from: startOf(p), to: id });
+    this.trim("newer");
+  }
+
+  addAfter(id: string, p: Page): void {
+    this.addSpan(p, { from: id, to: p.next === null ? live : (p.items.at(-1)?.id ?? p.next) });
+    this.trim("older");
+  }
+
+  addAround(id: string, p: Page): void {
+    const to = p.next === null ? live : (p.items.at(-1)?.id ?? id);
+    this.addTrusted(p, { from: startOf(p), to });
+  }
+
+  /** Adds a page that continues no other. After a reset, it replaces the stale messages. */
+  private addTrusted(p: Page, span: Span): void {
+    batch(() => {
+      if (this.stale) this.dropStale(p);
+      this.addSpan(p, span);
+      this.stale = null;
+      if (!this.spans.at(this.place.peek())) this.place.value = live; // the shown span is gone
+      this.listChanged();
+    });
+  }
+
+  private addSpan(p: Page, span: Span): void {
+    batch(() => {
+      for (const m of p.items) this.addMessage(m, true);
+      this.spans.add(span);
+      for (const id of this.strays) if (this.spans.at(id)) this.strays.delete(id);
+      this.listChanged();
+    });
+  }
+
+  /** Adds the newest messages from a cache. Events since its cursor may have arrived already. */
+  addCached(from: string, messages: Message[]): void {
+    if (!this.stale) this.addSpan({ items: messages, prev: null, next: null }, { from, to: live });
+  }
+
+  /** Returns the newest span for a cache, or null if it is not loaded or stale. */
+  newestSpan(): { from: string; messages: Message[] } | null {
+    const span = this.stale ? undefined : this.spans.at(live);
+    if (!span) return null;
+    const sent = this.list.between(span.from, live).filter((e) => e.shown.peek().state === "sent");
+    return { from: span.from, messages: sent.map((e) => e.shown.peek().message) };
+  }
+
+  /** Marks the messages as stale, because events were missed. They stay visible until a new page arrives. */
+  reset(): void {
+    this.stale = new Set(this.keys.keys());
+    this.early.clear();
+    this.epoch++;
+    this.listChanged();
+  }
+
+  /** Drops all stored messages. Unsent posts stay. */
+  forget(): void {
+    batch(() => {
+      for (const id of [...this.keys.keys()]) this.drop(id);
+      this.spans.clear();
+      this.listChanged();
+    });
+  }
+
+  private dropStale(p: Page): void {
+    const stand = new Set(p.items.map((m) => m.id));
+    for (const id of this.stale ?? []) if (!stand.has(id)) this.drop(id);
+    this.spans.clear();
+  }
+
+  /** Bounds memory by dropping one end of the shown span. */
+  private trim(end: "older" | "newer"): void {
+    const rows = this.rows.peek().filter((e) => e.order < unsent);
+    if (rows.length <= mostShown) return;
+    const kept = end === "older" ? rows.slice(-keptShown) : rows.slice(0, keptShown);
+    const [first, last] = [kept[0]!.order, kept.at(-1)!.order];
+    const whole = this.span.peek()!;
+    const keep = end === "older" ? { from: first, to: whole.to } : { from: whole.from, to: last };
+    batch(() => {
+      this.spans.cut(keep);
+      if (this.place.peek() < keep.from || this.place.peek() > keep.to) this.place.value = first;
+      for (const id of [...this.keys.keys()]) if (id < keep.from || id > keep.to) this.drop(id);
+      this.listChanged();
+    });
+  }
+
+  // The user's posts.
+
+  addPost(message: Message & { nonce: string }): void {
+    const order = unsent + String(++this.posts).padStart(12, "0");
+    this.list.add(newEntry(message.nonce, order, { message, state: "pending" }));
+    this.listChanged();
+  }
+
+  setPost(nonce: string, state: Exclude<SendStatus, "sent">, error?: string, errorCode?: string): void {
+    const e = this.list.get(nonce);
+    if (!e || e.shown.peek().state === "sent") return;
+    const { message } = e.shown.peek();
+    e.shown.value = { message, state, ...(error === undefined ? {} : { error }), ...(errorCode ? { errorCode } : {}) };
+  }
+
+  removePost(nonce: string): void {
+    const e = this.list.get(nonce);
+    if (!e || e.shown.peek().state === "sent") return;
+    this.list.remove(nonce);
+    this.listChanged();
+  }
+
+  /** Takes the ack of a post. Its echo may have arrived first. */
+  confirm(nonce: string, id: string, at: string): void {
+    const e = this.list.get(nonce);
+    if (!e || e.shown.peek().state === "sent") return;
+    if (this.keys.has(id)) this.removePost(nonce);
+    else this.arrived({ ...e.shown.peek().message, user: this.me(), id, at });
+  }
+
+  // Events, in any order.
+
+  arrived(m: Message): void {
+    batch(() => {
+      if (this.addMessage(m, false)) this.listChanged();
+      this.boundStrays();
+      this.bound();
+    });
+  }
+
+  edited(id: string, edit: Edit): void {
+    if (!this.change(id, (m) => edited(m, edit))) this.early.edited(id, edit);
+  }
+
+  deleted(id: string): void {
+    if (!this.change(id, deleted)) this.early.deleted(id);
+  }
+
+  removed(id: string): void {
+    this.early.removed(id);
+    if (this.drop(id)) this.listChanged();
+  }
+
+  reacted(id: string, emoji: string, count: number, me: boolean | null): void {
+    if (!this.change(id, (m) => react(m, emoji, count, me))) this.early.reacted(id, emoji, count, me);
+  }
+
+  private change(id: string, change: (m: Message) => Message): boolean {
+    const e = this.peekId(id);
+    if (!e) return false;
+    const shown = e.shown.peek();
+    const message = change(shown.message);
+    if (message !== shown.message) this.show(e, { ...shown, message });
+    return true;
+  }
+
+  /** Reports whether the list has changed. `ownView`: the message is from a page, so `me` of its reactions is valid. */
+  private addMessage(received: Message, ownView: boolean): boolean {
+    const wasStale = this.stale?.delete(received.id) ?? false;
+    const m = this.early.take(received);
+    if (!m) return false;
+    const old = this.peekId(m.id);
+    if (old) {
+      const had = old.shown.peek().message;
+      const message = merge(had, m, ownView ? (wasStale ? "page" : "own") : "event");
+      if (!same(message, had)) this.show(old, this.sent(message));
+      return false;
+    }
+    const key = this.postOf(m) ?? m.id;
+    this.list.remove(key);
+    this.list.add(newEntry(key, m.id, this.sent(m)));
+    if (m.reply_to) this.setReplies(m.reply_to, [...(this.replies.get(m.reply_to) ?? []), m.id]);
+    this.keys.set(m.id, key);
+    if (!this.spans.at(m.id)) this.strays.add(m.id);
+    return true;
+  }
+
+  private sent(message: Message): Shown {
+    const replies = this.replies.get(message.id);
+    return { message, state: "sent", ...(replies ? { replies } : {}) };
+  }
+
+  private setReplies(to: string, replies: readonly string[]): void {
+    if (replies.length > 0) this.replies.set(to, replies);
+    else this.replies.delete(to);
+    const e = this.peekId(to);
+    if (e) e.shown.value = this.sent(e.shown.peek().message);
+  }
+
+  /** Returns the key of the unsent post that a message is the echo of. */
+  private postOf(m: Message): string | undefined {
+    if (m.user !== this.me() || !m.nonce) return undefined;
+    const e = this.list.get(m.nonce);
+    return e && e.shown.peek().state !== "sent" ? m.nonce : undefined;
+  }
+
+  /** Bounds a timeline that grows by live messages. */
+  private bound(): void {
+    if (this.list.all.length > mostShown && this.isLive && this.span.peek()) this.trim(this.following ? "older" : "newer");
+  }
+
+  private drop(id: string): boolean {
+    const key = this.keys.get(id);
+    if (key === undefined) return false;
+    const to = this.message(id)?.reply_to;
+    this.keys.delete(id);
+    this.strays.delete(id);
+    if (to) this.setReplies(to, (this.replies.get(to) ?? []).filter((r) => r !== id));
+    return this.list.remove(key);
+  }
+
+  /** Bounds the messages outside all spans. A page on its way could miss a dropped one, so the epoch changes. */
+  private boundStrays(): void {
+    if (this.strays.size <= mostStrays) return;
+    for (const id of [...this.strays].slice(0, mostStrays / 2)) this.drop(id);
+    this.epoch++;
+    this.listChanged();
+  }
+}
+
+function startOf(p: Page): string {
+  return p.prev === null ? beginning : (p.items[0]?.id ?? p.prev);
+}
+
+/**
+ * Merges two versions of a message. A deletion is permanent, and the later edit wins. Reactions come from a page if
+ * events may have been missed ("page"); otherwise a page only tells which of them are the user's ("own").
+ */
+function merge(had: Message, m: Message, source: "event" | "page" | "own"): Message {
+  if (had.deleted || m.deleted) return m.deleted ? m : had;
+  const edit = { body: had.body, edited_at: had.edited_at, mentions: had.mentions, everyone: had.everyone };
+  const now = (m.edited_at ?? "") >= (had.edited_at ?? "") ? m : ({ ...m, ...edit } as Message);
+  if (source === "event") return keepOwn(now, had);
+  if (source === "page" || !had.reactions) return now;
+  return { ...now, reactions: keepOwn(had, m).reactions ?? [] };
+}
+
+function same(a: Message, b: Message): boolean {
+  return JSON.stringify(a) === JSON.stringify(b);
+}

@@ -1,0 +1,54 @@
+import { isTemporary } from "../protocol/errors.ts";
+import type { Page } from "../protocol/types.ts";
+import type { ChatStore } from "../state/chat-store.ts";
+import type { Api } from "../transport/api.ts";
+
+const maxRemembered = 2000;
+
+/** Loads single users and messages that the store lacks, each once. */
+export class Lookup {
+  private readonly requests = new Map<string, Promise<void>>(); // by id
+
+  constructor(
+    private readonly store: ChatStore,
+    private readonly api: Api,
+  ) {}
+
+  /** Allows another request for everything that was not found. */
+  clear(): void {
+    this.requests.clear();
+  }
+
+  /** Resolves when the user is in the store, or cannot be loaded. */
+  async user(id: string): Promise<void> {
+    if (!id || this.store.people.users.has(id)) return;
+    await this.once(id, async () => this.store.people.users.set(id, await this.api.user(id)));
+  }
+
+  /** Takes the users that came with a page, and loads the other authors. */
+  authorsOf({ items, users = [] }: Pick<Page, "items" | "users">): void {
+    for (const u of users) this.store.people.users.set(u.id, u);
+    for (const m of items) void this.user(m.user);
+  }
+
+  /** Loads a message into `ChatStore.quotes`, unless the store has it. */
+  quote(room: string, id: string): void {
+    if (this.store.timeline(room).message(id) || this.store.quotes.has(id)) return;
+    void this.once(id, async () => {
+      const m = await this.api.message(room, id);
+      this.store.setQuote(m);
+      void this.user(m.user);
+    });
+  }
+
+  private once(id: string, load: () => Promise<void>): Promise<void> {
+    const earlier = this.requests.get(id);
+    if (earlier) return earlier;
+    if (this.requests.size >= maxRemembered) this.requests.clear();
+    const request = load().catch((e: unknown) => {
+      if (isTemporary(e)) this.requests.delete(id); // otherwise it is deleted or hidden, and stays unknown
+    });
+    this.requests.set(id, request);
+    return request;
+  }
+}

@@ -1,0 +1,179 @@
+import { ServerError } from "../protocol/errors.ts";
+import type { Ack, ClientPost, Message } from "../protocol/types.ts";
+import type { ChatStore } from "../state/chat-store.ts";
+import type { Connection } from "../transport/connection.ts";
+import { Deferred } from "./deferred.ts";
+import { fieldsOf, SendQueue, type Draft, type Post } from "./send-queue.ts";
+
+const nonceLifetime = 23 * 3_600_000; // the server remembers a nonce for a day
+const maxDataBytes = 16_384; // above the server's limit, and far below that of a frame
+
+/** An unsent post, as plain data. This shape is stable: posts that earlier versions stored can be restored. */
+export interface StoredPost extends Post {
+  /** When it was written, in RFC 3339. */
+  at: string;
+  /** Sorts posts in the order in which they were written. */
+  seq: number;
+  /** Why it was refused. It then waits for `retry`. */
+  failed?: string;
+  /** The code of that error. */
+  code?: string;
+}
+
+/** Keeps unsent posts between starts. Use one for each user. */
+export interface OutboxStorage {
+  /** Adds a post, or replaces the one with its nonce. */
+  putPost(post: StoredPost): void;
+  dropPost(nonce: string): void;
+}
+
+/** The user's unsent posts. Each appears in its timeline at once, and is sent exactly once, in order. */
+export class Outbox {
+  /** Receives every change. At the next start, pass its posts to `restore`. */
+  storage: OutboxStorage | null = null;
+  private readonly queue: SendQueue;
+  private readonly posts = new Map<string, StoredPost>(); // by nonce: waiting or failed
+  private readonly results = new Map<string, Deferred<Message>>(); // by nonce
+  private lastSeq = 0;
+  private closedBy: Error | null = null;
+
+  constructor(
+    private readonly store: ChatStore,
+    private readonly connection: Pick<Connection, "request">,
+  ) {
+    this.queue = new SendQueue((frame) => this.request(frame), {
+      sent: (p, ack) => this.sent(p, ack),
+      failed: (p, error) => this.failed(p, error),
+    });
+  }
+
+  /** See `Client.send`. */
+  send(room: string, { body, replyTo, aside = false, attachments, data }: Draft): Promise<Message> {
+    if (typeof body !== "string") throw new TypeError("the body of a message must be a string");
+    const p: Post = { room, body, nonce: newNonce() };
+    if (replyTo) Object.assign(p, { replyTo, aside });
+    if (attachments?.length) p.attachments = attachments;
+    if (data !== undefined) p.data = JSON.parse(JSON.stringify(data)); // throws now if it is not JSON, and is safe from later changes
+    const at = new Date(this.store.now()).toISOString();
+    this.store.timeline(room).addPost(this.pendingMessage(p, at));
+    return this.enqueue(p, at);
+  }
+
+  /** Sends a failed post again, after those that are waiting. */
+  retry(nonce: string): void {
+    const stored = this.posts.get(nonce);
+    if (stored?.failed === undefined) return;
+    const p = { ...stored };
+    delete p.failed;
+    delete p.code;
+    this.store.timeline(p.room).setPost(nonce, "pending");
+    void this.enqueue(p, new Date().toISOString());
+  }
+
+  /** Removes a failed or waiting post. One that is on its way may still be stored. */
+  discard(nonce: string): void {
+    const p = this.posts.get(nonce);
+    if (!p) return;
+    this.queue.discard(nonce);
+    this.forget(nonce);
+    this.store.timeline(p.room).removePost(nonce);
+    this.takeResult(nonce)?.reject(new ServerError("discarded", "the message was discarded"));
+  }
+
+  /**
+   * Takes the posts of an earlier start, and sends them. One that is older than 23 hours fails with the code "too_old",
+   * because the server could no longer recognize a repeat.
+   */
+  restore(posts: readonly StoredPost[]): void {
+    for (const stored of [...posts].sort((a, b) => a.seq - b.seq)) {
+      const p = { ...stored };
+      if (this.posts.has(p.nonce)) continue;
+      p.attachments &&= p.attachments.map((f) => ({ ...f, url: "" })); // an object URL ends with its page
+      this.lastSeq = Math.max(this.lastSeq, p.seq);
+      this.posts.set(p.nonce, p);
+      const timeline = this.store.timeline(p.room);
+      timeline.addPost(this.pendingMessage(p, p.at));
+      if (p.failed !== undefined) timeline.setPost(p.nonce, "failed", p.failed, p.code);
+      else if (Date.now() - Date.parse(p.at) > nonceLifetime) this.failed(p, new ServerError("too_old", "it has waited for a day, and may have been sent"));
+      else this.queue.add(p);
+    }
+  }
+
+  /** Sends what is waiting. The client calls this when it is online. */
+  resend(): void {
+    this.queue.resend();
+  }
+
+  /** With an error, rejects the promises of `send` until it is called with null. The posts stay. */
+  setClosed(error: Error | null): void {
+    this.closedBy = error;
+    if (error) for (const nonce of this.results.keys()) this.takeResult(nonce)!.reject(error);
+  }
+
+  /** Forgets all posts. The storage keeps them. */
+  clear(): void {
+    this.queue.clear();
+    this.posts.clear();
+  }
+
+  private enqueue(p: Post, at: string): Promise<Message> {
+    const result = new Deferred<Message>();
+    if (this.closedBy) result.reject(this.closedBy);
+    else this.results.set(p.nonce, result);
+    this.lastSeq = Math.max(this.lastSeq + 1, Date.now());
+    this.keep({ ...p, at, seq: this.lastSeq });
+    this.queue.add(p);
+    return result.promise;
+  }
+
+  /** The server closes a connection whose frame is too large, and the post would then be repeated without end. */
+  private request(frame: ClientPost): Promise<Ack> {
+    const max = this.store.maxMessageBytes.peek();
+    const known = this.store.connection.peek() === "online";
+    if (known && byteLength(frame.body) > max) return Promise.reject(new ServerError("too_large", `a message may have at most ${max} bytes`));
+    if (byteLength(JSON.stringify(frame.data ?? null)) > maxDataBytes) return Promise.reject(new ServerError("too_large", "the data of the message is too large"));
+    return this.connection.request(frame);
+  }
+
+  private pendingMessage(p: Post, at: string): Message & { nonce: string } {
+    return { id: "", user: this.store.myId, at, ...fieldsOf(p), ...(p.attachments ? { attachments: p.attachments } : {}) };
+  }
+
+  private keep(p: StoredPost): void {
+    this.posts.set(p.nonce, p);
+    this.storage?.putPost(p);
+  }
+
+  private forget(nonce: string): void {
+    if (this.posts.delete(nonce)) this.storage?.dropPost(nonce);
+  }
+
+  private takeResult(nonce: string): Deferred<Message> | undefined {
+    const result = this.results.get(nonce);
+    this.results.delete(nonce);
+    return result;
+  }
+
+  private failed(p: Post, error: ServerError): void {
+    const stored = this.posts.get(p.nonce);
+    if (stored) this.keep({ ...stored, failed: error.message, code: error.code });
+    this.store.timeline(p.room).setPost(p.nonce, "failed", error.message, error.code);
+    this.takeResult(p.nonce)?.reject(error);
+  }
+
+  private sent(p: Post, { id = "", at = "" }: Ack): void {
+    this.forget(p.nonce);
+    const timeline = this.store.timeline(p.room);
+    if (this.store.rooms.peek(p.room)) timeline.confirm(p.nonce, id, at);
+    else timeline.removePost(p.nonce); // the room is gone, or `room` is not its id
+    this.takeResult(p.nonce)?.resolve(timeline.message(id) ?? { ...this.pendingMessage(p, at), id });
+  }
+}
+
+export const byteLength = (text: string): number => new TextEncoder().encode(text).length;
+
+/** crypto.randomUUID exists only on https and localhost. */
+export function newNonce(): string {
+  const bytes = crypto.getRandomValues(new Uint8Array(16));
+  return Array.from(bytes, (b) => b.toString(16).padStart(2, "0")).join("");
+}

@@ -1,0 +1,72 @@
+import { computed, effect } from "@preact/signals-core";
+import type { ClientCore } from "./client-core.ts";
+import type { Message, User } from "./protocol/types.ts";
+import type { Entry, SendStatus, Shown } from "./state/entry.ts";
+import { createStore, shallowEqual, type Store } from "./store.ts";
+
+/** A message in a timeline. It is the same object until it changes, so `React.memo` works. */
+export interface TimelineMessage extends Message {
+  /** Identifies it in a list. The key of the user's own message is the same before and after it is sent; its `id` is "" until then. */
+  key: string;
+  status: SendStatus;
+  /** Why it failed. */
+  error: string | undefined;
+  /** Undefined until the author is loaded. */
+  author: User | undefined;
+}
+
+export interface TimelineSnapshot {
+  /** Oldest first, without gaps. The user's unsent messages come last. Deleted messages stay, with `deleted: true`. */
+  messages: readonly TimelineMessage[];
+  /** True until the first page has arrived, and during every later request. */
+  loading: boolean;
+  hasOlder: boolean;
+  /** True after `jumpTo`, or after loading so far back that the newest messages were dropped. */
+  hasNewer: boolean;
+  /** Why the last request failed. The first page is requested again without a call. */
+  error: Error | undefined;
+}
+
+/** A room's messages. The functions work unbound, and never reject: failures appear as `error`. */
+export interface TimelineStore extends Store<TimelineSnapshot> {
+  readonly loadOlder: () => Promise<void>;
+  readonly loadNewer: () => Promise<void>;
+  /** Shows the messages around one, and reports whether it exists. */
+  readonly jumpTo: (id: string) => Promise<boolean>;
+  readonly jumpToLatest: () => void;
+}
+
+export function createTimelineStore({ store, history }: ClientCore, room: string): TimelineStore {
+  const timeline = computed(() => {
+    void store.discarded.value;
+    return store.timeline(room);
+  });
+  const converted = new WeakMap<Shown, TimelineMessage>();
+  const convert = ({ key, shown: { value: shown } }: Entry): TimelineMessage => {
+    const user = shown.message.user || (store.me.value?.id ?? ""); // it may have been written before the first connection
+    const author = store.people.users.get(user);
+    let m = converted.get(shown);
+    if (!m || m.author !== author) converted.set(shown, (m = { ...shown.message, user, key, status: shown.state, error: shown.error, author }));
+    return m;
+  };
+  let messages: TimelineMessage[] = [];
+  const read = (): TimelineSnapshot => {
+    const t = timeline.value;
+    const now = t.rows.value.map(convert);
+    if (!shallowEqual(messages, now)) messages = now;
+    const error = history.errors.get(room);
+    return { messages, loading: history.loading.get(room) !== undefined || (!t.span.value && !error), hasOlder: t.hasOlder, hasNewer: t.hasNewer, error };
+  };
+  const activate = (): (() => void) =>
+    effect(() => {
+      void timeline.value;
+      history.maintain(room);
+    });
+  return {
+    ...createStore(read, activate),
+    loadOlder: () => history.older(room),
+    loadNewer: () => history.newer(room),
+    jumpTo: (id) => history.around(room, id),
+    jumpToLatest: () => store.timeline(room).showNewest(),
+  };
+}

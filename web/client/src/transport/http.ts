@@ -1,0 +1,81 @@
+import { OfflineError, ServerError } from "../protocol/errors.ts";
+import type { Problem } from "../protocol/types.ts";
+import type { TokenCache } from "./token.ts";
+
+export type Method = "GET" | "POST" | "PUT" | "PATCH" | "DELETE";
+
+export interface RequestOptions {
+  /** Aborts the request, and replaces the timeout of 30 seconds. */
+  signal?: AbortSignal;
+  /** Lets the request outlive the page. */
+  keepalive?: boolean;
+}
+
+const timeout = 30_000;
+const positionLifetime = 10_000; // other nodes have a write long before this
+
+/** Sends REST requests, with a bearer token or else with the session cookie. */
+export class Http {
+  /** The server's address, with a trailing slash. */
+  readonly url: string;
+  private position = { value: "", until: 0 };
+
+  constructor(
+    url: string,
+    readonly tokens?: TokenCache,
+  ) {
+    if (!/^https?:\/\/[^?#]+$/.test(url)) throw new TypeError(`url must be the server's address, such as "https://chat.example.org", not ${JSON.stringify(url)}`);
+    this.url = url.replace(/\/*$/, "/");
+  }
+
+  /** A path with a leading slash is below /api/v1; any other is relative to the server's address. */
+  async request<T>(method: Method, path: string, body?: unknown, options?: RequestOptions): Promise<T> {
+    const url = this.url + (path.startsWith("/") ? `api/v1${path}` : path);
+    let response = await this.send(method, url, body, options);
+    if (response.status === 401 && this.tokens?.renewable) response = await this.send(method, url, body, options);
+    if (!response.ok) throw problem(response.status, await response.text().catch(() => ""), response.headers.get("Retry-After"));
+    if (response.status === 204) return undefined as T;
+    try {
+      return (await response.json()) as T;
+    } catch (e) {
+      throw new OfflineError(e); // the body was cut off
+    }
+  }
+
+  private async send(method: Method, url: string, body: unknown, options?: RequestOptions): Promise<Response> {
+    const token = this.tokens && (await this.tokens.get());
+    const headers: Record<string, string> = { Accept: "application/json" };
+    const init: RequestInit = { method, headers, credentials: "same-origin", signal: AbortSignal.timeout(timeout), ...options };
+    if (token) headers["Authorization"] = `Bearer ${token}`;
+    // Any node then reads this client's own writes. Without a token, a cookie does the same.
+    if (token && Date.now() < this.position.until) headers["Klatch-After"] = this.position.value;
+    if (body instanceof Blob) {
+      init.body = body;
+    } else if (body !== undefined) {
+      init.body = JSON.stringify(body);
+      headers["Content-Type"] = "application/json";
+    }
+    let response: Response;
+    try {
+      response = await fetch(url, init);
+    } catch (e) {
+      throw new OfflineError(e);
+    }
+    const position = response.headers.get("Klatch-Position");
+    if (position) this.position = { value: position, until: Date.now() + positionLifetime };
+    if (response.status === 401) this.tokens?.invalidate(token);
+    return response;
+  }
+}
+
+/** Converts an error response, which is application/problem+json (RFC 9457) unless a proxy sent it. */
+export function problem(status: number, body: string, retryAfter?: string | null): ServerError {
+  let p: Partial<Problem> = {};
+  try {
+    p = (JSON.parse(body) as Problem | null) ?? {};
+  } catch {
+    // Only the status is known.
+  }
+  const code = p.code ?? (status === 429 ? "rate_limited" : "unavailable");
+  return new ServerError(code, p.detail || p.title || `The server returned status ${status}.`, Number(retryAfter) * 1000 || 0, p.errors ?? []);
+}

@@ -1,0 +1,68 @@
+/** A bearer token, or a function that returns a current one. */
+export type Token = string | (() => string | Promise<string>);
+
+const maxLead = 60_000; // a token is renewed at most this long before it expires
+const minInterval = 1000;
+const expiredInterval = 5000;
+const callTimeout = 30_000;
+
+/** Caches the app's token. Asks for a new one shortly before a JWT expires, and after the server refused one. */
+export class TokenCache {
+  /** When `get` will call the app again, by the local clock. */
+  renewAt = 0;
+  private token = "";
+  private call: { result: Promise<string>; at: number } | null = null;
+
+  /** `now` returns the server's time. */
+  constructor(
+    private readonly source: Token,
+    private readonly now: () => number = Date.now,
+  ) {}
+
+  /** Whether a refused token can be replaced. */
+  get renewable(): boolean {
+    return typeof this.source !== "string";
+  }
+
+  /** Returns a token. Concurrent callers share one call of the app's function. */
+  async get(): Promise<string> {
+    const { source } = this;
+    if (typeof source === "string") return source;
+    if (this.token && Date.now() < this.renewAt) return this.token;
+    if (!this.call || Date.now() - this.call.at > callTimeout) this.call = { result: this.renew(source), at: Date.now() };
+    const { call } = this;
+    try {
+      return await call.result;
+    } finally {
+      if (this.call === call) this.call = null;
+    }
+  }
+
+  /** Forgets a token that the server refused, unless it has been replaced since. Without an argument, forgets any. */
+  invalidate(token = this.token): void {
+    if (token === this.token) this.token = "";
+  }
+
+  private async renew(source: () => string | Promise<string>): Promise<string> {
+    try {
+      const token = await source();
+      if (!token || typeof token !== "string") throw new TypeError("the token function must return the token as a string");
+      this.token = token;
+    } catch (e) {
+      if (!this.token || expiryOf(this.token) <= this.now()) throw e; // otherwise the old token still works
+    }
+    const left = expiryOf(this.token) - this.now();
+    this.renewAt = Date.now() + (left > 0 ? Math.max(minInterval, left - Math.min(maxLead, left / 4)) : expiredInterval);
+    return this.token;
+  }
+}
+
+/** Returns the `exp` claim of a JWT in milliseconds, and Infinity for any other token. */
+function expiryOf(token: string): number {
+  try {
+    const { exp } = JSON.parse(atob(token.split(".")[1]!.replaceAll("-", "+").replaceAll("_", "/"))) as { exp?: unknown };
+    return typeof exp === "number" ? exp * 1000 : Infinity;
+  } catch {
+    return Infinity;
+  }
+}
