@@ -66,6 +66,9 @@ type Standing struct{ Disabled, Deleted bool }
 func (e *Engine) checkAccount(user ID) error { return e.checkAccountIn(e.store, user) }
 
 func (e *Engine) checkAccountIn(in accounts, user ID) error {
+	if user == systemUser {
+		return ErrUnauthorized
+	}
 	st, err := in.Standing(user)
 	if err != nil {
 		return err

@@ -200,6 +200,9 @@ func (b *batch) mayChange(who *Identity, user ID, c AccountChange) error {
 	if st, err := b.tx.Standing(user); err != nil || st.Deleted {
 		return firstError(err, errDeleted)
 	}
+	if user == systemUser && c != (AccountChange{Username: c.Username, DisplayName: c.DisplayName}) {
+		return errSystemUser
+	}
 	if c.Username != nil && *c.Username != u.Username {
 		if err := nameFree(b.tx, *c.Username); err != nil {
 			return err
@@ -242,6 +245,9 @@ func (e *Engine) DeleteAccount(ctx context.Context, who *Identity, user ID) (Rec
 	}
 	if _, err := e.store.User(user); err != nil {
 		return Receipt{}, err
+	}
+	if user == systemUser {
+		return Receipt{}, errSystemUser
 	}
 	receipt, err := e.manage(ctx, who, writeOverhead, func(b *batch) error {
 		if st, err := b.tx.Standing(user); err != nil || st.Deleted {

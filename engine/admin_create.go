@@ -159,7 +159,7 @@ func (e *Engine) completeRoom(b *batch, id, by, owner ID, n NewRoom) error {
 	if err != nil {
 		return err
 	}
-	var c RoomChange
+	c := RoomChange{Data: n.Data}
 	if n.Name != "" && n.Name != r.Name {
 		c.Name = &n.Name
 	}
@@ -197,12 +197,12 @@ func (e *Engine) nameAvailable(r Reader, user ID, name string, room ID) error {
 	return errRoomNameTaken
 }
 
-// AdminUpdateRoom changes the name, title or topic of any room except direct ones.
+// AdminUpdateRoom changes the name, title or topic of any room except direct ones, and the data of all.
 func (e *Engine) AdminUpdateRoom(ctx context.Context, who *Identity, room ID, c RoomChange) (Receipt, error) {
 	r, err := e.AdminRoom(who, room)
 	switch {
 	case err != nil:
-	case r.Direct:
+	case r.Direct && c != RoomChange{Data: c.Data}:
 		err = &Error{Code: CodeConflict, Message: "a direct room has no name, title or topic"}
 	case c.Private != nil:
 		err = errOpening

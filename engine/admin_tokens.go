@@ -20,6 +20,9 @@ func (e *Engine) SessionsOf(who *Identity, user ID) ([]SignIn, error) {
 	}
 	list, err := e.signIns(e.store, user)
 	slices.Reverse(list)
+	for i := 0; err == nil && i < len(list); i++ {
+		list[i].Rate, _, err = tokenRates.get(e.store, user, list[i].ID.String())
+	}
 	return list, err
 }
 
@@ -65,9 +68,32 @@ func (e *Engine) RevokeSessionsOf(ctx context.Context, who *Identity, user ID) (
 	})
 }
 
-// IssueToken makes a token for a bot. The list of sign-ins shows label in place of a
-// program's name. A lifetime of zero means a year. A bot can have SignInLimit tokens.
+// BotToken describes a token for a bot.
+type BotToken struct {
+	Label    string        // shown in the list of sign-ins, in place of a program's name
+	Lifetime time.Duration // zero: a year
+	// Rate gives the token a limit of its own on each node: this many requests and frames a second,
+	// and twice as many at once. With zero it shares the limits of its account.
+	Rate float64
+}
+
+// The bounds of BotToken.Rate.
+const (
+	minTokenRate = 0.01
+	maxTokenRate = 100_000
+)
+
+// tokenRates has the rates of tokens by their IDs, for lists. Requests read the rate from the token.
+var tokenRates = RecordType[float64]{Name: "token.rate"}
+
+// IssueToken is IssueBotToken without a rate.
 func (e *Engine) IssueToken(ctx context.Context, who *Identity, user ID, label string, lifetime time.Duration) (token string, s SignIn, r Receipt, err error) {
+	return e.IssueBotToken(ctx, who, user, BotToken{Label: label, Lifetime: lifetime})
+}
+
+// IssueBotToken makes a token for a bot. A bot can have SignInLimit tokens.
+func (e *Engine) IssueBotToken(ctx context.Context, who *Identity, user ID, t BotToken) (token string, s SignIn, r Receipt, err error) {
+	label, lifetime := t.Label, t.Lifetime
 	if err := e.managesUser(who, user); err != nil {
 		return "", s, r, err
 	}
@@ -78,6 +104,9 @@ func (e *Engine) IssueToken(ctx context.Context, who *Identity, user ID, label s
 	if err == nil && (lifetime < 0 || lifetime > maxBotTokenLifetime) {
 		err = invalidField("expires_in_s", "malformed", "a token can be valid for at most ten years")
 	}
+	if err == nil && t.Rate != 0 && !(t.Rate >= minTokenRate && t.Rate <= maxTokenRate) {
+		err = invalidField("rate", "malformed", fmt.Sprintf("rate must be %v to %d requests a second", minTokenRate, maxTokenRate))
+	}
 	if err != nil {
 		return "", s, r, err
 	}
@@ -87,15 +116,18 @@ func (e *Engine) IssueToken(ctx context.Context, who *Identity, user ID, label s
 			return err
 		}
 		session = e.session(user, b.id(b.stamp()))
-		session.Expires = e.now().Add(lifetime).UTC()
-		return b.signedIn(&session, label)
+		session.Expires, session.Rate = e.now().Add(lifetime).UTC(), t.Rate
+		if err := b.signedIn(&session, label); err != nil || t.Rate == 0 {
+			return err
+		}
+		return tokenRates.set(b, ofUser(user), session.ID.String(), t.Rate)
 	})
 	if err != nil {
 		return "", s, r, err
 	}
 	who = session.identity()
 	s = who.signIn()
-	s.Agent = cleanAgent(label)
+	s.Agent, s.Rate = cleanAgent(label), t.Rate
 	return e.issue(session), s, r, nil
 }
 
@@ -104,6 +136,8 @@ func (e *Engine) mayHaveToken(b *batch, user ID) error {
 	u, err := b.tx.User(user)
 	if err == nil && !u.Bot {
 		err = &Error{Code: CodeConflict, Message: "tokens are issued to bots only; people sign in"}
+	} else if user == systemUser {
+		err = errSystemUser
 	}
 	if err != nil {
 		return err

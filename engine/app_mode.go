@@ -54,7 +54,7 @@ func (e *Engine) allowInApp(who *Identity, a action, r Room, role Role) error {
 
 // mayKnow returns ErrNotFound if app mode hides a user from the caller.
 func (e *Engine) mayKnow(who *Identity, user ID) error {
-	if user == who.User || !e.restricted(who) {
+	if user == who.User || user == systemUser || !e.restricted(who) {
 		return nil
 	}
 	shared, err := e.sharesRoom(who.User, user, func(Room) (bool, error) { return true, nil })

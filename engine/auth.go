@@ -15,8 +15,9 @@ type Identity struct {
 
 	Operator bool // the request came through the node's control socket, without an account
 
-	grant     *grant // the token, if it is another backend's
-	postponed bool   // the node could not catch up, so it may not have applied the token's claims
+	rate      float64 // the token's own limit, in requests a second; zero: the account's applies
+	grant     *grant  // the token, if it is another backend's
+	postponed bool    // the node could not catch up, so it may not have applied the token's claims
 }
 
 // issuedBefore reports whether the token is older than an event. It is false for tokens of
@@ -75,7 +76,7 @@ func (e *Engine) authenticateLater(ctx context.Context, token string) (*Identity
 }
 
 func (c *claims) identity() *Identity {
-	return &Identity{User: c.User, Token: c.ID, Expires: c.Expires}
+	return &Identity{User: c.User, Token: c.ID, Expires: c.Expires, rate: c.Rate}
 }
 
 // holds returns nil while an identity is valid. Otherwise it returns the ban, or

@@ -17,6 +17,8 @@ type SignIn struct {
 	Expires Time   `json:"expires_at"`
 	Agent   string `json:"agent"`   // the User-Agent of the sign-in, at most 200 bytes; empty if there was none or it is not known
 	Current bool   `json:"current"` // it is the token of this request
+
+	Rate float64 `json:"rate,omitempty" schema:"minimum=0"` // for administrators: the own rate limit of a bot's token, in requests a second
 }
 
 // SignInLimit is the number of sign-ins that a user may have. One more ends the oldest.
@@ -81,6 +83,9 @@ func (b *batch) signedIn(session *claims, agent string) error {
 }
 
 func (b *batch) revoke(user, token ID, expires Time) error {
+	if err := tokenRates.remove(b, ofUser(user), token.String()); err != nil {
+		return err
+	}
 	return b.append(&Event{Kind: KindTokenRevoked, User: user, Payload: &TokenRevoked{Token: token, Expires: expires}})
 }
 

@@ -39,6 +39,7 @@ type claims struct {
 	Uses    int       `json:"uses,omitempty"`  // how many people may use an invite; 0: one
 	By      ID        `json:"by,omitzero"`     // the administrator who made a link for a new password; zero: the operator
 	File    string    `json:"file,omitempty"`  // the hash of the name of the file that it reads
+	Rate    float64   `json:"rate,omitempty"`  // see BotToken
 	Expires time.Time `json:"exp"`
 	At      uint64    `json:"at,omitzero"` // the issuer's own seq at that time: nodes that are behind wait for it
 

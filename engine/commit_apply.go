@@ -84,7 +84,7 @@ func (e *Engine) install(seed Seed) error {
 		return fmt.Errorf("install snapshot: %w", err)
 	}
 	e.stand(e.hub.current().floor)
-	err := errors.Join(e.observeLog(), e.bans.load(e.store), e.recent.load())
+	err := errors.Join(e.observeLog(), e.bans.load(e.store), e.recent.load(), e.streams.load())
 	e.people.forget()
 	e.hub.renew(e.store.Position())
 	if e.cfg.Attached != nil {

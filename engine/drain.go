@@ -65,6 +65,7 @@ func (h *hub) sessions(shut bool) []*Session {
 func (e *Engine) Close() error {
 	e.closeOnce.Do(func() {
 		e.Drain()
+		e.streams.close()
 		e.markers.close()
 		e.committer.close()
 		e.presence.close()

@@ -128,11 +128,13 @@ type Engine struct {
 	vouched    *verdicts[vouchEntry]
 	userRate   *Limiter[ID]
 	signalRate *Limiter[ID]
+	tokenRate  *Limiter[ID] // of tokens with a rate of their own
 	bans       *bans
 	hub        *hub
 	committer  *committer
 	presence   *presence
 	markers    *markers
+	streams    *streams
 	consumers  consumers
 	people     people
 	allowance  roomAllowance
@@ -172,6 +174,7 @@ func Open(cfg Config) (*Engine, error) {
 		vouched:    newVerdicts[vouchEntry](),
 		userRate:   NewLimiter[ID](cfg.UserRate, cfg.Now),
 		signalRate: NewLimiter[ID](signalRate(cfg.UserRate), cfg.Now),
+		tokenRate:  NewLimiter[ID](Rate{}, cfg.Now),
 		commits:    newCommitStats(),
 		replays:    make(chan struct{}, replaysAtOnce),
 		listing:    newListing(),
@@ -209,7 +212,7 @@ func Open(cfg Config) (*Engine, error) {
 	if err := e.bans.load(e.store); err != nil {
 		return nil, fmt.Errorf("read the bans: %w", err)
 	}
-	e.hub = newHub(e)
+	e.hub, e.streams = newHub(e), newStreams(e)
 	e.markers = newMarkers(e)
 	e.recent = newLogIndex(e.store, e.large, cfg.ResumeLimit)
 	if err := e.recent.load(); err != nil {
@@ -218,10 +221,16 @@ func Open(cfg Config) (*Engine, error) {
 	e.presence = newPresence(e)
 	e.committer = newCommitter(e.store, e.Writer(), e.clock, e.commits, cfg.Peers, e.publish)
 	e.committer.appMode = cfg.AppMode
-	if err := e.loadKey(); err != nil {
+	if err = e.loadKey(); err != nil {
+		err = fmt.Errorf("load the node's key: %w", err)
+	} else if err = e.streams.load(); err != nil {
+		err = fmt.Errorf("read the open streams: %w", err)
+	}
+	if err != nil {
+		e.streams.close()
 		e.committer.close()
 		e.presence.close()
-		return nil, fmt.Errorf("load the node's key: %w", err)
+		return nil, err
 	}
 	go e.markers.run()
 	if s, ok := e.store.(Searcher); ok {
@@ -297,8 +306,12 @@ func (e *Engine) publish(events []committed, pos Position) {
 		e.recent.add(ev)
 		e.notePeople(ev)
 		e.noteFiles(ev)
+		e.streams.noteEnd(ev)
 	}
 	e.hub.publish(events, pos)
+	for _, ev := range events {
+		e.streams.noteStart(ev)
+	}
 	e.consumers.wake()
 }
 

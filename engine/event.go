@@ -29,7 +29,8 @@ func (e *Event) ID() ID { return MakeID(e.Stamp, e.Origin) }
 
 // Kind says what happened, and so which payload the event has. Numbers never change: logs
 // contain them, and versions exchange them. A released payload gets no further fields: an older
-// node would ignore them, for good. What is new is a new kind, which it keeps for later.
+// node would ignore them, for good. What is new is a new kind, which it keeps for later. The
+// exceptions are Posted and Edited, whose views are their payloads as received.
 type Kind uint8
 
 // The kinds of events, each with the type of its payload.
@@ -215,14 +216,17 @@ type Posted struct {
 	Everyone bool         `cbor:"5,keyasint,omitempty"` // the message names the whole room
 	Files    []Attachment `cbor:"6,keyasint,omitempty"`
 	Data     string       `cbor:"7,keyasint,omitempty"` // the app's own, as JSON without spaces
+	Stream   bool         `cbor:"8,keyasint,omitempty"` // the body continues in memory until an edit: see stream.go
 }
 
-// Edited replaces the body of a message. The last writer wins.
+// Edited replaces the body of a message. Replaces says which of two edits wins.
 type Edited struct {
 	Message  ID     `cbor:"1,keyasint"`
 	Body     string `cbor:"2,keyasint"`
 	Mentions []ID   `cbor:"3,keyasint,omitempty"`
 	Everyone bool   `cbor:"4,keyasint,omitempty"`
+
+	End StreamState `cbor:"5,keyasint,omitempty"` // how the edit ends a stream; empty for other edits
 }
 
 // Deleted permanently hides the content of a message. User deleted it.

@@ -140,6 +140,11 @@ type notice struct {
 
 	Author     *engine.User `json:"author"`
 	CatchingUp bool         `json:"catching_up"`
+
+	Data   json.RawMessage `json:"data"`
+	Stream string          `json:"stream"`
+	Offset int             `json:"offset"`
+	Text   string          `json:"text"`
 }
 
 // client is the far end of a session: it keeps all frames that it was sent.

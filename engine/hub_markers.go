@@ -73,7 +73,7 @@ func (h *hub) moveMarkerLocked(from *Session, n ReadNotice, in *Room) (done, mov
 	case in == nil || m.count >= m.limit || (!own && m.count >= m.limit/2):
 		return false, false
 	default:
-		m.pending[n.User] = append(m.pending[n.User], pendingMarker{room: n.Room, direct: in.Direct, large: in.Members > PresenceLimit})
+		m.pending[n.User] = append(m.pending[n.User], pendingMarker{room: n.Room, direct: in.personal(), large: in.Members > PresenceLimit})
 		m.count++
 		p = m.findLocked(n.Room, n.User)
 	}

@@ -36,6 +36,7 @@ func (h *hub) enterLocked(s *Session) {
 		s.rooms[i] = r
 	}
 	s.start = nil
+	h.enteredLocked(s, s.rooms...)
 }
 
 func (h *hub) roomLocked(id ID) *room {
@@ -66,6 +67,7 @@ func (h *hub) joinLocked(s *Session, id ID) {
 		r := h.roomLocked(id)
 		r.add(s)
 		s.rooms = append(s.rooms, r)
+		h.enteredLocked(s, r)
 	}
 }
 

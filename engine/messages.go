@@ -24,18 +24,25 @@ type NewMessage struct {
 	// Attachments are uploads of the author; nil for none. It is a pointer because programs may
 	// compare messages.
 	Attachments *[]NewAttachment
+	// Stream starts a streamed message: Append continues Body, which may be empty, until Finish.
+	Stream bool
 }
 
 // Post stores a message. It returns when the message is durable and published, and its
 // write concern holds.
 func (e *Engine) Post(ctx context.Context, who *Identity, n NewMessage) (Message, Receipt, error) {
+	return awaitPost(ctx, func(done func(Message, Receipt, error)) { e.post(ctx, who, n, done) })
+}
+
+// awaitPost starts a post, and waits for its result.
+func awaitPost(ctx context.Context, start func(done func(Message, Receipt, error))) (Message, Receipt, error) {
 	type answer struct {
 		m       Message
 		receipt Receipt
 		err     error
 	}
 	done := make(chan answer, 1)
-	e.post(ctx, who, n, func(m Message, receipt Receipt, err error) { done <- answer{m, receipt, err} })
+	start(func(m Message, receipt Receipt, err error) { done <- answer{m, receipt, err} })
 	select {
 	case a := <-done:
 		return a.m, a.receipt, a.err
@@ -82,7 +89,7 @@ func (e *Engine) post(ctx context.Context, who *Identity, n NewMessage, done fun
 
 // submitPost gives the result of newPost to the committer.
 func (e *Engine) submitPost(p post, done func(Message, Receipt, error)) {
-	ev, known, repeats, sameBody := p.event, p.known, p.repeats, e.cfg.BeforePost == nil
+	ev, known, repeats, sameBody := p.event, p.known, p.repeats, e.cfg.BeforePost == nil || p.event.User == systemUser
 	var first *Message
 	err := e.submit(write{
 		size: writeOverhead + len(ev.Data),
@@ -100,6 +107,9 @@ func (e *Engine) submitPost(p post, done func(Message, Receipt, error)) {
 			}
 			if files := attached(ev); files != nil {
 				err = b.append(files)
+			}
+			if err == nil && ev.Payload.(*Posted).Stream {
+				err = openStreams.set(b, streamsOwner, ev.ID().String(), ev.Room)
 			}
 			if err == nil && !known {
 				err = b.append(&Event{Kind: KindRead, Room: ev.Room, User: ev.User, Payload: &Read{Message: ev.ID()}})
@@ -122,42 +132,62 @@ func (e *Engine) submitPost(p post, done func(Message, Receipt, error)) {
 	}
 }
 
-// newPost checks a post. It encodes the event here, so that the committer need not.
-func (e *Engine) newPost(who *Identity, n NewMessage) (post, error) {
-	data, err := compactData(n.Data)
-	withFiles := n.Attachments != nil && len(*n.Attachments) > 0
-	if err = firstError(e.checkBody(n.Body, withFiles), checkText("nonce", n.Nonce, 0, maxNonce), err); err != nil {
-		return post{}, err
+// newPost checks a post and its author's rights.
+func (e *Engine) newPost(who *Identity, n NewMessage) (p post, err error) {
+	data, err := e.checkPost(n)
+	if err != nil {
+		return p, err
 	}
 	r, _, err := e.enter(who, n.Room, actPost)
 	if err == nil {
 		err = e.acceptsPost(who.User, r)
 	}
-	if err != nil {
-		return post{}, err
+	if err == nil && n.Stream {
+		err = e.mayStream(who.User, n)
 	}
+	if err == nil {
+		p.event, err = e.postEvent(who, n, data)
+	}
+	if err == nil {
+		p.known, err = e.takesPart(r, who.User)
+	}
+	return p, err
+}
+
+func (n *NewMessage) hasFiles() bool { return n.Attachments != nil && len(*n.Attachments) > 0 }
+
+// checkPost checks the form of a post, and returns its data as it is stored.
+func (e *Engine) checkPost(n NewMessage) (data string, err error) {
+	data, err = compactData(n.Data)
+	body := e.checkBody(n.Body, n.hasFiles() || n.Stream)
+	if n.Stream && len(n.Body) <= e.cfg.MaxMessage && strings.TrimSpace(n.Body) == "" { // a first token may be a space
+		body = nil
+	}
+	return data, firstError(body, checkText("nonce", n.Nonce, 0, maxNonce), err)
+}
+
+// postEvent returns the event of a post. It encodes it here, so that the committer need not.
+func (e *Engine) postEvent(who *Identity, n NewMessage, data string) (ev *Event, err error) {
 	if !n.ReplyTo.IsZero() {
 		if _, err := e.store.Message(n.Room, n.ReplyTo, ID{}); err != nil {
 			if errors.Is(err, ErrNotFound) {
 				err = invalidField("reply_to", "unknown", "the room has no such message")
 			}
-			return post{}, err
+			return nil, err
 		}
 	}
-	p := &Posted{Body: n.Body, Nonce: n.Nonce, ReplyTo: n.ReplyTo, Data: data}
-	if withFiles {
+	p := &Posted{Body: n.Body, Nonce: n.Nonce, ReplyTo: n.ReplyTo, Data: data, Stream: n.Stream}
+	if n.hasFiles() {
 		if p.Files, err = e.attachments(who, n); err != nil {
-			return post{}, err
+			return nil, err
 		}
 	}
 	if p.Mentions, p.Everyone, err = e.mentions(n.Room, n.Body); err != nil {
-		return post{}, err
+		return nil, err
 	}
-	ev, known := &Event{Kind: KindPosted, Room: n.Room, User: who.User, Payload: p}, false
-	if ev.Data, err = e.store.EncodePayload(p); err == nil {
-		known, err = e.takesPart(r, who.User)
-	}
-	return post{event: ev, known: known}, err
+	ev = &Event{Kind: KindPosted, Room: n.Room, User: who.User, Payload: p}
+	ev.Data, err = e.store.EncodePayload(p)
+	return ev, err
 }
 
 var errNonceTaken = &Error{
@@ -186,7 +216,7 @@ func (b *batch) firstOf(ev *Event, sameBody bool) (*Message, error) {
 		if err != nil {
 			return nil, err
 		}
-		if sameBody && p.Body != n.Body || p.ReplyTo != n.ReplyTo || p.Data != n.Data || !slices.Equal(p.Files, n.Files) {
+		if sameBody && p.Body != n.Body || p.ReplyTo != n.ReplyTo || p.Data != n.Data || p.Stream != n.Stream || !slices.Equal(p.Files, n.Files) {
 			return nil, errNonceTaken
 		}
 	}
@@ -215,7 +245,9 @@ func (e *Engine) Message(who *Identity, room, id ID) (Message, error) {
 	if _, _, err := e.enter(who, room, actRead); err != nil {
 		return Message{}, err
 	}
-	return e.store.Message(room, id, who.User)
+	m, err := e.store.Message(room, id, who.User)
+	e.streams.fill(&m)
+	return m, err
 }
 
 // Reactors lists who has reacted to a message, emoji by emoji.
@@ -291,45 +323,6 @@ func (e *Engine) target(who *Identity, room, id ID, own, others action) (Message
 // nobody marks an action that only the author may do.
 const nobody action = -1
 
-// Edit replaces the body of the caller's own message.
-func (e *Engine) Edit(ctx context.Context, who *Identity, room, id ID, body string) (Message, Receipt, error) {
-	m, err := e.checkEdit(who, room, id, body)
-	if err == nil && e.cfg.BeforePost != nil {
-		m.Body = body
-		if body, err = e.runHook(ctx, m); err == nil {
-			_, err = e.checkEdit(who, room, id, body)
-		}
-	}
-	if err != nil {
-		return Message{}, Receipt{}, err
-	}
-	p := &Edited{Message: id, Body: body}
-	if p.Mentions, p.Everyone, err = e.mentions(room, body); err != nil {
-		return Message{}, Receipt{}, err
-	}
-	receipt, err := e.writeSized(ctx, writeOverhead+len(body), func(b *batch) error {
-		return b.append(&Event{Kind: KindEdited, Room: room, User: who.User, Payload: p})
-	})
-	if err != nil {
-		return Message{}, Receipt{}, err
-	}
-	m, err = e.store.Message(room, id, who.User)
-	return m, receipt, err
-}
-
-// checkEdit returns a message, if the caller may give it this body.
-func (e *Engine) checkEdit(who *Identity, room, id ID, body string) (Message, error) {
-	m, err := e.target(who, room, id, actEditOwn, nobody)
-	if err = firstError(e.checkBody(body, len(m.Files) > 0), err); err != nil {
-		return m, err
-	}
-	r, err := e.store.Room(room)
-	if err != nil {
-		return m, err
-	}
-	return m, e.acceptsPost(who.User, r)
-}
-
 // Delete permanently hides the content of a message.
 func (e *Engine) Delete(ctx context.Context, who *Identity, room, id ID) (Receipt, error) {
 	if _, err := e.target(who, room, id, actDeleteOwn, actDeleteOthers); err != nil {
@@ -391,7 +384,7 @@ func (e *Engine) History(who *Identity, room ID, r Range) (Page, error) {
 	if _, _, err := e.enter(who, room, actRead); err != nil {
 		return Page{}, err
 	}
-	return e.store.History(room, r, who.User)
+	return e.streams.fillPage(e.store.History(room, r, who.User))
 }
 
 // Replies returns a page of the replies to a message.
@@ -399,5 +392,5 @@ func (e *Engine) Replies(who *Identity, room, parent ID, r Range) (Page, error) 
 	if _, err := e.Message(who, room, parent); err != nil {
 		return Page{}, err
 	}
-	return e.store.Replies(room, parent, r, who.User)
+	return e.streams.fillPage(e.store.Replies(room, parent, r, who.User))
 }

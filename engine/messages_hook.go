@@ -59,7 +59,11 @@ func (e *Engine) hookPost(ctx context.Context, who *Identity, n NewMessage, p po
 
 func draftOf(ev *Event) Message {
 	p := ev.Payload.(*Posted)
-	return Message{Room: ev.Room, User: ev.User, Body: p.Body, ReplyTo: p.ReplyTo, Data: p.AppData(), Files: p.Files}
+	m := Message{Room: ev.Room, User: ev.User, Body: p.Body, ReplyTo: p.ReplyTo, Data: p.AppData(), Files: p.Files}
+	if p.Stream {
+		m.Stream = StreamOpen
+	}
+	return m
 }
 
 // nonceUsed reports whether the store has a message that the committer will return for a post.

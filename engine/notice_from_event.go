@@ -177,7 +177,7 @@ func (e *Engine) pastNotices(ev *Event) ([]delivery, error) {
 		if err != nil || m.Deleted {
 			return nil, err
 		}
-		return toRoom(&MessageEdited{"message_edited", m.Room, m.ID, m.User, m.Body, m.EditedAt, m.Mentions, m.Everyone}), nil
+		return toRoom(&MessageEdited{"message_edited", m.Room, m.ID, m.User, m.Body, m.EditedAt, m.Mentions, m.Everyone, m.Stream}), nil
 	case *Deleted:
 		if _, err := e.store.Message(ev.Room, p.Message, ID{}); err != nil {
 			return nil, err // hidden, or not stored yet: the notice of its post will say so
@@ -198,17 +198,32 @@ func (e *Engine) pastNotices(ev *Event) ([]delivery, error) {
 	case *RoomDeleted:
 		return toRoom(&RoomDeletedNotice{"room_deleted", ev.Room, ev.Room}), nil
 	case *RecordSet:
+		switch p.Type {
+		case RecordRoomData:
+			r, err := e.store.Room(ev.Room)
+			return toRoom(&RoomNotice{"room_updated", r}), err
+		case RecordMessageData:
+			m, err := e.store.Message(ev.Room, p.Message, ID{})
+			if err != nil || m.Deleted {
+				return nil, err
+			}
+			return toRoom(&MessageData{"message_data", m.Room, m.ID, AppData(m.Data)}), nil
+		}
 		return e.pastRecord(ev, p)
 	}
 	return nil, nil
 }
 
 func messageOf(ev *Event, p *Posted) Message {
-	return Message{
+	m := Message{
 		ID: ev.ID(), Room: ev.Room, User: ev.User, Body: p.Body, At: ev.Stamp.Time(), Nonce: p.Nonce,
 		ReplyTo: p.ReplyTo, Mentions: p.Mentions, Everyone: p.Everyone, Files: p.Attachments(ev.ID()),
-		Data: p.AppData(),
+		Data: p.AppData(), System: ev.User == systemUser,
 	}
+	if p.Stream {
+		m.Stream = StreamOpen
+	}
+	return m
 }
 
 // pastPost returns a message in its present state. While the session was away, the post may
@@ -261,7 +276,7 @@ func (e *Engine) pastRead(ev *Event) ([]delivery, error) {
 	if err != nil {
 		return nil, err
 	}
-	return []delivery{markerDelivery(ReadNotice{"read", ev.Room, ev.User, marker}, r.Direct, r.Members > PresenceLimit)}, nil
+	return []delivery{markerDelivery(ReadNotice{"read", ev.Room, ev.User, marker}, r.personal(), r.Members > PresenceLimit)}, nil
 }
 
 // pastMember returns the notice that a user joined, left or changed role. Above

@@ -47,7 +47,7 @@ type Located interface {
 // MarkerFilter is a Conn whose client may opt out of the read markers of other users.
 type MarkerFilter interface {
 	// DirectMarkersOnly reports whether the session receives only its own user's markers and
-	// those of direct rooms. Such a session gets no echo of its calls of Session.MarkRead.
+	// those of direct rooms and of private rooms of two. Such a session gets no echo of its calls of Session.MarkRead.
 	DirectMarkersOnly() bool
 }
 
@@ -135,6 +135,16 @@ type MessageEdited struct {
 	EditedAt Time   `json:"edited_at"`
 	Mentions []ID   `json:"mentions,omitempty"`
 	Everyone bool   `json:"everyone,omitempty"`
+
+	Stream StreamState `json:"stream,omitempty"` // finished or interrupted, if this is the end of a stream
+}
+
+// MessageData is the new data of a message.
+type MessageData struct {
+	Type string  `json:"type"` // message_data
+	Room ID      `json:"room"`
+	ID   ID      `json:"id"`
+	Data AppData `json:"data,omitzero"` // absent: it was removed
 }
 
 // MessageDeleted says that a message was deleted.

@@ -23,7 +23,7 @@ type Peers interface {
 	// Present sends the peers the new status of users on this node. Offline means that a
 	// user's last session here has ended.
 	Present(changes []Presence)
-	// Relay sends a *TypingNotice, *SignalNotice or *ReadNotice to the sessions of all peers.
+	// Relay sends a *TypingNotice, *SignalNotice, *ReadNotice or *StreamSync to all peers.
 	// It drops notices that exceed a bound in bytes a second.
 	Relay(notice any)
 	// Expects reports whether events of an origin may still arrive: the origin is a live

@@ -53,8 +53,7 @@ func (e *Engine) Presences() []Presence {
 	return all
 }
 
-// PeerNotice sends a notice that a peer relayed, a *TypingNotice, *SignalNotice or *ReadNotice,
-// to the sessions on this node.
+// PeerNotice passes a notice that a peer gave to Peers.Relay to the sessions on this node.
 func (e *Engine) PeerNotice(notice any) {
 	switch n := notice.(type) {
 	case *TypingNotice:
@@ -63,6 +62,8 @@ func (e *Engine) PeerNotice(notice any) {
 		e.hub.broadcast(n.Room, n, ID{})
 	case *ReadNotice:
 		e.markers.relayed(*n)
+	case *StreamSync:
+		e.streams.peerSync(n)
 	}
 }
 

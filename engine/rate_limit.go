@@ -58,13 +58,15 @@ type Grant struct {
 func (l *Limiter[K]) Rate() Rate { return *l.rate.Load() }
 
 // Take takes a token from key's bucket, if there is one.
-func (l *Limiter[K]) Take(key K) Grant {
-	r := l.Rate()
+func (l *Limiter[K]) Take(key K) Grant { return l.takeAt(key, l.Rate()) }
+
+// takeAt is Take for a key that always has the given rate.
+func (l *Limiter[K]) takeAt(key K, r Rate) Grant {
 	if r.PerSecond <= 0 {
 		return Grant{OK: true}
 	}
 	now := l.now()
-	b := l.bucket(key)
+	b := l.bucket(key, r)
 	g := Grant{OK: b.AllowN(now, 1)}
 	left := b.TokensAt(now)
 	if !g.OK {
@@ -90,7 +92,7 @@ func (l *Limiter[K]) Allow(key K) (wait time.Duration, ok bool) {
 	return g.Wait, g.OK
 }
 
-func (l *Limiter[K]) bucket(key K) *rate.Limiter {
+func (l *Limiter[K]) bucket(key K, r Rate) *rate.Limiter {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if b, ok := l.cur[key]; ok {
@@ -101,7 +103,6 @@ func (l *Limiter[K]) bucket(key K) *rate.Limiter {
 	}
 	b, ok := l.prev[key]
 	if !ok {
-		r := l.Rate()
 		b = rate.NewLimiter(rate.Limit(r.PerSecond), max(1, r.Burst))
 	}
 	l.cur[key] = b
@@ -119,6 +120,28 @@ func (e *Engine) Writes() *Limiter[ID] { return e.userRate }
 
 // Allow takes a token from the user's bucket. Its error says how long to wait.
 func (e *Engine) Allow(user ID) error { return e.userRate.take(user) }
+
+// OwnRate returns the limit of a bot's token that has its own. It replaces all limits of the account.
+func (i *Identity) OwnRate() (r Rate, ok bool) {
+	return Rate{PerSecond: i.rate, Burst: max(2, int(2*i.rate))}, i.rate > 0
+}
+
+// TakeOwn takes from the bucket of a token that has its own rate.
+func (e *Engine) TakeOwn(who *Identity) Grant {
+	r, _ := who.OwnRate()
+	return e.tokenRate.takeAt(who.Token, r)
+}
+
+// AllowCaller is Allow, but uses the bucket of the caller's token if that has its own.
+func (e *Engine) AllowCaller(who *Identity) error {
+	if who.rate == 0 {
+		return e.Allow(who.User)
+	}
+	if g := e.TakeOwn(who); !g.OK {
+		return RateError(g.Wait)
+	}
+	return nil
+}
 
 // signalsPerWrite is the ratio between the rates of signals and of everything else that a user
 // does. The default, 60 signals a second, follows a pointer at the rate of most screens.

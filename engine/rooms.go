@@ -1,6 +1,7 @@
 package engine
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -22,6 +23,8 @@ type NewRoom struct {
 	// Key is a backend's own identifier of the room. Only administrators may give one. If the key has
 	// a room, that room is returned.
 	Key string
+
+	Data AppData
 }
 
 // RoomChange lists what to change of a room. Nil fields stay as they are, except that a new title
@@ -32,6 +35,7 @@ type RoomChange struct {
 	Topic   *string
 	Private *bool
 	Title   *string
+	Data    AppData // empty: it stays; null removes it
 }
 
 // Room returns a room as the caller sees it.
@@ -50,14 +54,15 @@ func (e *Engine) view(r Room, role Role, user ID) (RoomView, error) {
 	if err != nil {
 		return v, err
 	}
+	if role != RoleNone {
+		var u Unread
+		u, err = e.markers.unread(r.ID, user)
+		v.Unread, v.Mentions, v.LastRead = u.Messages, u.Mentions, u.LastRead
+		last = cmp.Or(u.Through, last) // clients count the messages after it themselves
+	}
 	if !last.IsZero() {
 		v.Last = &Last{ID: last, At: last.Time()}
 	}
-	if role == RoleNone {
-		return v, nil
-	}
-	u, err := e.markers.unread(r.ID, user)
-	v.Unread, v.Mentions, v.LastRead = u.Messages, u.Mentions, u.LastRead
 	return v, err
 }
 
@@ -174,7 +179,7 @@ func (e *Engine) DirectRoom(ctx context.Context, who *Identity, users []ID) (Roo
 	return e.viewed(who, id, receipt, err)
 }
 
-// UpdateRoom changes a room's name, topic or privacy. Only owners may make a private room
+// UpdateRoom changes a room's name, topic, data or privacy. Only owners may make a private room
 // public: everybody can then read its whole past.
 func (e *Engine) UpdateRoom(ctx context.Context, who *Identity, room ID, c RoomChange) (RoomView, Receipt, error) {
 	r, _, err := e.enter(who, room, actRename)
@@ -209,6 +214,11 @@ func checkedChange(c RoomChange) (_ RoomChange, err error) {
 	}
 	if err == nil && c.Topic != nil {
 		err = checkText("topic", *c.Topic, 0, maxTopic)
+	}
+	if err == nil && c.Data != "" {
+		var data string
+		data, err = compactData(string(c.Data))
+		c.Data = AppData(cmp.Or(data, "null"))
 	}
 	return c, err
 }

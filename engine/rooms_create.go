@@ -22,7 +22,8 @@ func (e *Engine) CreateRoom(ctx context.Context, who *Identity, n NewRoom) (Room
 // createRoom creates a room for a caller who may do that. owner may be zero.
 func (e *Engine) createRoom(ctx context.Context, who *Identity, owner ID, n NewRoom) (id ID, receipt Receipt, err error) {
 	n.Name, n.Title, n.Private = NormalName(n.Name), strings.TrimSpace(n.Title), n.Private || e.cfg.AppMode
-	err = firstError(checkTitle(n.Title), checkText("topic", n.Topic, 0, maxTopic))
+	data, err := compactData(string(n.Data))
+	n.Data, err = AppData(data), firstError(checkTitle(n.Title), checkText("topic", n.Topic, 0, maxTopic), err)
 	if err == nil && n.Key != "" {
 		err = checkKey(n.Key)
 	}
@@ -79,7 +80,7 @@ func (e *Engine) createNamed(b *batch, by, owner ID, n NewRoom) (ID, error) {
 	return id, err
 }
 
-// appendRoom completes and appends the event that creates a room, and its title.
+// appendRoom completes and appends the event that creates a room, and its title and data.
 func (b *batch) appendRoom(ev *Event, owner ID, n NewRoom) error {
 	p := &RoomCreated{Name: n.Name, Topic: n.Topic, Private: n.Private}
 	if !owner.IsZero() {
@@ -89,6 +90,9 @@ func (b *batch) appendRoom(ev *Event, owner ID, n NewRoom) error {
 	err := b.append(ev)
 	if err == nil && n.Private {
 		err = b.namedPrivate(ev.Room, ev.User, n.Name)
+	}
+	if err == nil && n.Data != "" {
+		err = b.setData(ev.Room, ID{}, string(n.Data))
 	}
 	if err != nil || n.Title == "" || n.Title == n.Name {
 		return err

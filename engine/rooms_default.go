@@ -110,6 +110,9 @@ func (b *batch) takeFirst(room, owner ID, n NewRoom) error {
 	if err == nil {
 		err = derivedNames.remove(b, ofRoom(room), "")
 	}
+	if err == nil && n.Data != "" {
+		err = b.setData(room, ID{}, string(n.Data))
+	}
 	if err != nil || n.Title == "" {
 		return err
 	}

@@ -119,6 +119,9 @@ func (e *Engine) changeRoom(b *batch, user ID, r Room, c RoomChange) error {
 	if err == nil && c.Name != nil && r.Private {
 		err = b.namedPrivate(r.ID, user, name)
 	}
+	if err == nil && c.Data != "" && c.Data != cmp.Or(r.Data, "null") {
+		err = b.setData(r.ID, ID{}, string(c.Data))
+	}
 	if err != nil || c.Title == nil || *c.Title == r.Title {
 		return err
 	}

@@ -32,14 +32,20 @@ type Room struct {
 	Default  bool `json:"default,omitempty" schema:"const=true"`  // new accounts join it
 
 	Avatar string `json:"avatar,omitempty" schema:"Avatar"` // the URL of a small image, relative to the server's; it changes with the image
+
+	Data AppData `json:"data,omitzero"` // what an app has attached: any JSON value
 }
+
+// personal reports whether the room is direct, or a private one of two. Clients show what the others
+// have read there.
+func (r *Room) personal() bool { return r.Direct || r.Private && r.Members == 2 }
 
 // RoomView is a room as one user sees it.
 type RoomView struct {
 	Room
 	Role Role  `json:"role" schema:"RoomRole"` // empty for users who are not members
 	Last *Last `json:"last"`                   // the newest message; nil in an empty room
-	// Unread is the number of unread messages; 100 means that many or more. A reply with the data
+	// Unread is the number of unread messages up to last; 100 means that many or more. A reply with the data
 	// `{"klatch":{"aside":true}}`, which the browser client shows in its thread only, counts if it
 	// mentions the reader.
 	Unread   int `json:"unread" schema:"minimum=0,maximum=100"`
@@ -62,6 +68,7 @@ type Unread struct {
 	Messages int // at most UnreadLimit
 	Mentions int // at most UnreadLimit
 	LastRead ID
+	Through  ID // the room's newest message; the counts include no later one
 }
 
 // Member is a user in a room.
@@ -117,7 +124,12 @@ type Message struct {
 	Files     []Attachment    `json:"attachments,omitempty"`
 	Mentions  []ID            `json:"mentions,omitempty"`                     // the members that the body mentions
 	Everyone  bool            `json:"everyone,omitempty" schema:"const=true"` // the whole room is mentioned
-	Data      json.RawMessage `json:"data,omitempty"`                         // what an app has attached: any JSON value; removed when the message is deleted
+	Data      json.RawMessage `json:"data,omitempty,omitzero"`                // what an app has attached: any JSON value; removed when the message is deleted
+
+	System bool `json:"system,omitempty" schema:"const=true"` // an administrator or a backend posted it, as the built-in system account
+	// Stream is the state of a streamed message; absent after a later edit. While it is open, body is
+	// the text so far.
+	Stream StreamState `json:"stream,omitempty"`
 }
 
 // ReactionCount is how many users reacted with one emoji.

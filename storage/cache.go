@@ -118,6 +118,9 @@ func cached[T any](c *cache, answer, a, b engine.Subject, cost int64, load func(
 	v, err := load()
 	if err == nil || errors.Is(err, engine.ErrNotFound) {
 		e.value, e.err = v, err
+		if r, ok := e.value.(engine.Room); ok {
+			cost += int64(len(r.Topic) + len(r.Data))
+		}
 		c.entries.Set(answer[:], e, entryCost+cost)
 	}
 	return v, err

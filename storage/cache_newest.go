@@ -133,7 +133,10 @@ func (s *Store) after(room, id engine.ID, n int) ([]*message, error) {
 func keep(scan *reactorScan, m *message) (*cachedMessage, error) {
 	shown := m.show()
 	k := &cachedMessage{id: m.id, user: shown.User}
-	var err error
+	err := withData(scan.s, &shown)
+	if err != nil {
+		return nil, err
+	}
 	if k.json, err = encodeMessage(&shown); err != nil || len(shown.Reactions) == 0 {
 		return k, err
 	}

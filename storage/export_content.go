@@ -91,6 +91,9 @@ func (c *eventReader) within(event engine.ID) bool {
 	return !event.IsZero() && event.Stamp() <= c.stamps[event.Origin()]
 }
 
+// appDataKey is the key of Posted.Data in CBOR. Most posts lack this byte, and need no look-up.
+var appDataKey = []byte{7}
+
 // redact sets the redaction of a post or edit from the parts of its message.
 func (c *eventReader) redact(e *exportedEvent, r *messageReader) error {
 	e.redactions = 0
@@ -99,6 +102,16 @@ func (c *eventReader) redact(e *exportedEvent, r *messageReader) error {
 	}
 	if r.edit != (engine.ID{}) && r.edit != e.ID() {
 		e.redactions |= portable.Replaced
+	}
+	if e.posted && bytes.Contains(e.Data, appDataKey) {
+		get := func(k []byte) ([]byte, error) { return getOf(c.db, k) }
+		version, err := recordVersion(get, e.Room, &engine.RecordSet{Type: engine.RecordMessageData, Message: e.message})
+		if err != nil {
+			return err
+		}
+		if c.within(version) {
+			e.redactions |= portable.NewData
+		}
 	}
 	gone, err := c.roomDeleted(e.Room)
 	if gone {

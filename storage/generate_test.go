@@ -21,6 +21,8 @@ type world struct {
 	logs    map[engine.Origin][]*engine.Event
 	all     []*engine.Event
 
+	apps *rand.Rand // for streams and app data
+
 	users    []engine.ID
 	rooms    []engine.ID
 	messages []engine.MessageRef
@@ -34,11 +36,12 @@ var (
 	worldNonces = []string{"", "", "n1", "n2", "n3"}
 	worldAgents = []string{"", "curl/8", "a browser"}
 	worldNets   = []string{"203.0.113.0/24", "2001:db8::/32"}
+	worldEnds   = []engine.StreamState{"", "", engine.StreamFinished, engine.StreamInterrupted, engine.StreamInterrupted}
 	worldEmoji  = []string{"+1", "🎉", "é", "x"}
 )
 
 func newWorld(seed uint64, origins, events, pad int) *world {
-	w := &world{pad: pad, rng: rand.New(rand.NewPCG(seed, 1)), files: rand.New(rand.NewPCG(seed, 3)), avatars: rand.New(rand.NewPCG(seed, 4)), records: rand.New(rand.NewPCG(seed, 5)), logs: map[engine.Origin][]*engine.Event{}, owners: map[engine.ID]engine.ID{}}
+	w := &world{pad: pad, rng: rand.New(rand.NewPCG(seed, 1)), files: rand.New(rand.NewPCG(seed, 3)), avatars: rand.New(rand.NewPCG(seed, 4)), records: rand.New(rand.NewPCG(seed, 5)), apps: rand.New(rand.NewPCG(seed, 6)), logs: map[engine.Origin][]*engine.Event{}, owners: map[engine.ID]engine.ID{}}
 	for i := range origins {
 		w.origins = append(w.origins, engine.Origin(w.rng.Uint64()|1))
 		w.now = append(w.now, int64(engine.StampAt(engine.Time(1_700_000_000_000+int64(i)*w.rng.Int64N(5000)).Std())))
@@ -60,6 +63,11 @@ func newWorld(seed uint64, origins, events, pad int) *world {
 		i := w.records.IntN(origins)
 		w.now[i]++
 		w.add(w.record(w.origins[i], engine.Stamp(w.now[i])))
+	}
+	for range events / 20 {
+		i := w.apps.IntN(origins)
+		w.now[i]++
+		w.add(w.appData(w.origins[i], engine.Stamp(w.now[i])))
 	}
 	return w
 }
@@ -150,7 +158,7 @@ func (w *world) fill(e *engine.Event) {
 	case n < 65:
 		ref := pick(w, w.messages)
 		e.Kind, e.Room = engine.KindEdited, ref.Room
-		e.Payload = &engine.Edited{Message: ref.Message, Body: fmt.Sprint("edit ", e.Seq), Mentions: w.mentions(), Everyone: w.chance(20)}
+		e.Payload = &engine.Edited{Message: ref.Message, Body: fmt.Sprint("edit ", e.Seq), Mentions: w.mentions(), Everyone: w.chance(20), End: worldEnds[w.apps.IntN(len(worldEnds))]}
 	case n < 70:
 		ref := pick(w, w.messages)
 		e.Kind, e.Room, e.Payload = engine.KindDeleted, ref.Room, &engine.Deleted{Message: ref.Message}
@@ -282,6 +290,7 @@ func (w *world) fillPost(e *engine.Event) {
 		p.Files = []engine.Attachment{{ID: e.ID(), Name: "f", Size: 1, Type: "text/plain"}}
 		p.Data = `{"poll":["tea","<coffee>"]}`
 	}
+	p.Stream = w.apps.IntN(5) == 0
 	e.Payload = p
 	w.messages = append(w.messages, engine.MessageRef{Room: e.Room, Message: e.ID()})
 }

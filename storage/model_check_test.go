@@ -164,7 +164,8 @@ func (c *check) rooms(r engine.Reader) {
 		c.same("room exists", exists, want.createdOrEnded, err)
 		got, err := r.Room(id)
 		if c.found("room", want.made, err) {
-			c.same("room", got, engine.Room{ID: id, Name: names[id], Title: want.title, Default: want.open, Topic: want.topic, Private: want.private, Direct: want.dir, Archived: want.archived, Members: len(c.o.members(id)), Avatar: engine.AvatarURL("rooms", id, c.o.avatar(id).Hash)}, nil)
+			data, _ := c.o.appData(id, engine.ID{})
+			c.same("room", got, engine.Room{ID: id, Data: engine.AppData(data), Name: names[id], Title: want.title, Default: want.open, Topic: want.topic, Private: want.private, Direct: want.dir, Archived: want.archived, Members: len(c.o.members(id)), Avatar: engine.AvatarURL("rooms", id, c.o.avatar(id).Hash)}, nil)
 		}
 		for _, u := range c.w.users {
 			role, err := r.Role(id, u)

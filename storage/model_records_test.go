@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"regexp"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/klatch-chat/klatch/engine"
@@ -44,6 +45,34 @@ func (w *world) record(o engine.Origin, at engine.Stamp) *engine.Event {
 		p.Value = value
 	}
 	return e
+}
+
+// appData sets or removes the data of a room or a message.
+func (w *world) appData(o engine.Origin, at engine.Stamp) *engine.Event {
+	seq := uint64(len(w.logs[o]) + 1)
+	p := &engine.RecordSet{Type: engine.RecordRoomData, Value: fmt.Sprintf("%d%05d", o, seq)}
+	e := &engine.Event{Origin: o, Seq: seq, Stamp: at, Kind: engine.KindRecordSet, Room: w.rooms[w.apps.IntN(len(w.rooms))], Payload: p}
+	if len(w.messages) > 0 && w.apps.IntN(4) > 0 {
+		m := w.messages[w.apps.IntN(len(w.messages))]
+		e.Room, p.Type, p.Message = m.Room, engine.RecordMessageData, m.Message
+	}
+	if w.apps.IntN(4) == 0 {
+		p.Value = "null"
+	}
+	return e
+}
+
+// appData returns the data that records give a room or one of its messages; "" for none.
+func (o *oracle) appData(room, message engine.ID) (data string, set bool) {
+	for _, e := range o.events {
+		if p, ok := e.Payload.(*engine.RecordSet); ok && strings.HasSuffix(p.Type, ".data") && e.Room == room && p.Message == message {
+			data, set = strings.TrimPrefix(p.Value, "null"), true
+		}
+	}
+	if !set || o.released(room, message) {
+		return "", false
+	}
+	return data, true
 }
 
 // recordName identifies a record.
@@ -98,7 +127,7 @@ func (c *check) records(r engine.RecordReader) {
 			return cmp.Or(cmp.Compare(a.Type, b.Type), a.Message.Compare(b.Message), cmp.Compare(a.Key, b.Key))
 		})
 		var got []engine.RecordSet
-		for _, typ := range worldRecordTypes {
+		for _, typ := range slices.Sorted(slices.Values(append(worldRecordTypes, engine.RecordMessageData, engine.RecordRoomData))) {
 			list, err := r.Records(owner, typ)
 			c.same("error of records", err, error(nil), nil)
 			got = append(got, list...)
@@ -118,7 +147,7 @@ func TestExportOfRecords(t *testing.T) {
 		o, shown := newOracle(x.w.all), x.export(ExportOptions{Secrets: true})
 		last := o.records()
 		for _, e := range x.w.all {
-			if p, ok := e.Payload.(*engine.RecordSet); ok && p.Value != "" {
+			if p, ok := e.Payload.(*engine.RecordSet); ok && p.Value != "" && p.Value != "null" {
 				present := last[nameOfRecord(e)]
 				x.holds(string(shown), p.Value, present != nil && present.ID() == e.ID())
 			}

@@ -307,6 +307,14 @@ func (o *oracle) messages(room, reader engine.ID) (list []engine.Message) {
 			ID: e.ID(), Room: room, User: e.User, Body: p.Body, At: e.ID().Time(), Nonce: p.Nonce,
 			ReplyTo: p.ReplyTo, Files: p.Attachments(e.ID()), Data: p.AppData(), Mentions: p.Mentions, Everyone: p.Everyone,
 		}
+		if p.Stream {
+			m.Stream = engine.StreamOpen
+		}
+		if data, set := o.appData(room, m.ID); set {
+			if m.Data = nil; data != "" {
+				m.Data = []byte(data)
+			}
+		}
 		o.overlay(&m, reader)
 		list = append(list, m)
 	}
@@ -318,8 +326,10 @@ func (o *oracle) overlay(m *engine.Message, reader engine.ID) {
 	for _, e := range o.events {
 		switch p := e.Payload.(type) {
 		case *engine.Edited:
-			if e.Room == m.Room && p.Message == m.ID {
-				m.Body, m.Mentions, m.Everyone, m.EditedAt = p.Body, p.Mentions, p.Everyone, e.ID().Time()
+			// An interruption replaces only the post, or another interruption with no more text.
+			loses := p.End == engine.StreamInterrupted && m.EditedAt != 0 && (m.Stream != p.End || len(p.Body) < len(m.Body))
+			if e.Room == m.Room && p.Message == m.ID && !loses {
+				m.Body, m.Mentions, m.Everyone, m.EditedAt, m.Stream = p.Body, p.Mentions, p.Everyone, e.ID().Time(), p.End
 			}
 		case *engine.Deleted:
 			m.Deleted = m.Deleted || (e.Room == m.Room && p.Message == m.ID)
@@ -335,7 +345,7 @@ func (o *oracle) overlay(m *engine.Message, reader engine.ID) {
 		}
 	}
 	if m.Deleted {
-		m.Body, m.EditedAt, m.Files, m.Data, m.Mentions, m.Everyone = "", 0, nil, nil, nil, false
+		m.Body, m.EditedAt, m.Files, m.Data, m.Mentions, m.Everyone, m.Stream = "", 0, nil, nil, nil, false, ""
 		return
 	}
 	for emoji, users := range on {
@@ -353,7 +363,7 @@ func (o *oracle) unread(room, user engine.ID) (u engine.Unread) {
 		}
 	}
 	for _, m := range o.messages(room, engine.ID{}) {
-		if m.User == user || m.Deleted || m.ID.Compare(u.LastRead) <= 0 {
+		if u.Through = m.ID; m.User == user || m.Deleted || m.ID.Compare(u.LastRead) <= 0 {
 			continue
 		}
 		u.Messages++

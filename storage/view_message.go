@@ -71,11 +71,11 @@ func (m *message) putEdit(value []byte) (err error) {
 // visible reports whether views show the message at all.
 func (m *message) visible() bool { return m.posted != nil && !m.hidden }
 
-// show returns the message as everybody sees it.
+// show returns the message as everybody sees it, but with the data of its post: see withData.
 func (m *message) show() engine.Message {
 	out := engine.Message{
 		ID: m.id, Room: m.room, User: m.author, At: m.id.Time(),
-		Nonce: m.posted.Nonce, ReplyTo: m.posted.ReplyTo,
+		Nonce: m.posted.Nonce, ReplyTo: m.posted.ReplyTo, System: m.author == engine.SystemUser(),
 	}
 	if !m.deleted.IsZero() {
 		out.Deleted = true
@@ -85,7 +85,9 @@ func (m *message) show() engine.Message {
 	out.Files, out.Data = m.posted.Attachments(m.id), m.posted.AppData()
 	if m.edited != nil {
 		out.Body, out.Mentions, out.Everyone = m.edited.Body, m.edited.Mentions, m.edited.Everyone
-		out.EditedAt = m.editVersion.Time()
+		out.EditedAt, out.Stream = m.editVersion.Time(), m.edited.End
+	} else if m.posted.Stream {
+		out.Stream = engine.StreamOpen
 	}
 	for _, r := range m.reactions {
 		out.Reactions = append(out.Reactions, engine.ReactionCount{Emoji: r.emoji, Count: r.count})
@@ -96,6 +98,9 @@ func (m *message) show() engine.Message {
 // own returns the message as one reader sees it.
 func (m *message) showTo(g getter, reader engine.ID) (engine.Message, error) {
 	out := m.show()
+	if err := withData(g, &out); err != nil {
+		return out, err
+	}
 	return out, setMine(g, &out, reader)
 }
 
@@ -279,7 +284,7 @@ func (t *Tx) markEarly(room, id engine.ID) error {
 
 func (t *Tx) edit(e *engine.Event, p *engine.Edited) error {
 	return t.change(e.Room, p.Message, func(m *message) error {
-		if e.ID().Compare(m.editVersion) <= 0 {
+		if m.edited != nil && !p.Replaces(e.ID(), m.edited, m.editVersion) {
 			return nil
 		}
 		m.edited, m.editVersion = p, e.ID()

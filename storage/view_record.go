@@ -130,6 +130,9 @@ func (t *Tx) setRecord(e *engine.Event, p *engine.RecordSet) error {
 	if strings.ContainsAny(p.Type, beforeKey+beforeMessage+removedType) || strings.HasPrefix(p.Value, "\x00") {
 		return nil // no node writes this; it stays in the log only
 	}
+	if err := t.dataChanged(e, p); err != nil {
+		return err
+	}
 	owner, version := cmp.Or(e.Room, e.User), e.ID()
 	if deleted, err := ownerDeleted(t.get, e, p); err != nil || !deleted.IsZero() {
 		return err

@@ -65,6 +65,9 @@ func readRoom(g getter, id engine.ID) (engine.Room, error) {
 	if out.Name, err = shownName(g, spaceRoom, r.Name.Value, id); err != nil {
 		return out, err
 	}
+	if out.Data, err = readRoomData(g, id); err != nil {
+		return out, err
+	}
 	v, err := g.get(idKey(kindMembers, id))
 	if err != nil {
 		return out, err

@@ -60,20 +60,23 @@ func (s *Store) UnreadAfter(room, user, marker engine.ID) (u engine.Unread, err 
 	if marker.Compare(u.LastRead) > 0 {
 		u.LastRead = marker
 	}
-	if u.Messages, err = s.countMessages(room, user, u.LastRead); err != nil {
+	if u.Through, err = s.Last(room); err != nil || u.Through.Compare(u.LastRead) <= 0 {
 		return u, err
 	}
-	u.Mentions, err = s.countMentions(room, user, u.LastRead)
+	if u.Messages, err = s.countMessages(room, user, u.LastRead, u.Through); err != nil {
+		return u, err
+	}
+	u.Mentions, err = s.countMentions(room, user, u.LastRead, u.Through)
 	return u, err
 }
 
-func (s *Store) countMessages(room, user, marker engine.ID) (n int, err error) {
+func (s *Store) countMessages(room, user, marker, through engine.ID) (n int, err error) {
 	it, err := s.messages(room)
 	if err != nil {
 		return 0, err
 	}
 	ok := it.SeekPrefixGE(messageKey(room, marker, subLast+1))
-	for steps := 0; ok && err == nil && n < engine.UnreadLimit && steps < unreadSteps; steps++ {
+	for steps := 0; ok && err == nil && n < engine.UnreadLimit && steps < unreadSteps && messageID(it.Key()).Compare(through) <= 0; steps++ {
 		var counts bool
 		if counts, err = countable(it, user, func() bool { ok = it.Next(); return ok }); counts {
 			n++
@@ -118,7 +121,7 @@ func isAside(post []byte, user engine.ID) bool {
 
 // countMentions counts the messages after the marker that mention the user or the whole room. A
 // message that does both counts once.
-func (s *Store) countMentions(room, user, marker engine.ID) (int, error) {
+func (s *Store) countMentions(room, user, marker, through engine.ID) (int, error) {
 	named, err := s.mentions(room, user, user, marker)
 	if err != nil {
 		return 0, err
@@ -127,7 +130,7 @@ func (s *Store) countMentions(room, user, marker engine.ID) (int, error) {
 	if err != nil {
 		return 0, err
 	}
-	ids := append(named, all...)
+	ids := slices.DeleteFunc(append(named, all...), func(id engine.ID) bool { return id.Compare(through) > 0 })
 	slices.SortFunc(ids, engine.ID.Compare)
 	return min(len(slices.Compact(ids)), engine.UnreadLimit), nil
 }

@@ -16,8 +16,9 @@ func tokenCommand() *cli.Command {
 }
 
 type newToken struct {
-	Label   string `json:"label,omitempty"`
-	Expires int64  `json:"expires_in_s,omitempty"`
+	Label   string  `json:"label,omitempty"`
+	Expires int64   `json:"expires_in_s,omitempty"`
+	Rate    float64 `json:"rate,omitempty"`
 }
 
 func tokenAddCommand() *cli.Command {
@@ -28,6 +29,7 @@ func tokenAddCommand() *cli.Command {
 		Flags: []cli.Flag{
 			&cli.StringFlag{Name: "label", Usage: "`TEXT` for the list"},
 			&cli.StringFlag{Name: "expires", Usage: "how long it is valid: a `TIME` such as 12h or 90d; the default is a year"},
+			&cli.Float64Flag{Name: "rate", Usage: "a limit of its own: `N` requests a second, and twice as many at once", DefaultText: "the account's limits"},
 			quietFlag("token"),
 		},
 	}, func(e *adminCommand) error {
@@ -35,7 +37,7 @@ func tokenAddCommand() *cli.Command {
 		if err != nil {
 			return err
 		}
-		in := newToken{Label: e.String("label"), Expires: seconds(lifetime)}
+		in := newToken{Label: e.String("label"), Expires: seconds(lifetime), Rate: e.Float64("rate")}
 		answer, err := e.node.call(e.Context.Context, "POST", resource("user", e.Args().First()).part("tokens"), in)
 		if err != nil {
 			return err
@@ -54,7 +56,13 @@ func tokenAddCommand() *cli.Command {
 }
 
 var tokenColumns = append(signInColumns[:len(signInColumns)-1:len(signInColumns)-1],
-	terminal.Column[engine.SignIn]{Title: "LABEL", Cell: func(s *engine.SignIn) string { return s.Agent }})
+	terminal.Column[engine.SignIn]{Title: "LABEL", Cell: func(s *engine.SignIn) string { return s.Agent }},
+	terminal.Column[engine.SignIn]{Title: "RATE", Cell: func(s *engine.SignIn) string {
+		if s.Rate == 0 {
+			return ""
+		}
+		return fmt.Sprintf("%v/s", s.Rate)
+	}})
 
 func tokenListCommand() *cli.Command {
 	return newCommand(&cli.Command{

@@ -133,6 +133,10 @@ func (w *costWorld) adminOtherWrites() []costRow {
 		w.rootCall("adminDeleteMessage", http.StatusNoContent, "DELETE", func(i int) string {
 			return "/messages/" + w.bobs[len(w.bobs)/4+i].String()
 		}, nil),
+		w.rootCall("adminChangeMessage", http.StatusNoContent, "PATCH", func(i int) string {
+			return "/messages/" + w.bobs[len(w.bobs)/4+16+i].String()
+		}, func(i int) any { return costBody{"data": i} }),
+		w.rootCall("adminPostMessage", http.StatusCreated, "POST", costPath("/rooms/room-00003/messages"), func(int) any { return costBody{"body": "paid"} }),
 		purge,
 		w.rootCall("adminAddInvite", http.StatusCreated, "POST", costPath("/invites"), nil),
 		revoke, ban(800),

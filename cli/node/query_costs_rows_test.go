@@ -91,6 +91,9 @@ func (w *costWorld) roomRows() []costRow {
 		rows = append(rows, w.getAs("dave", "listRooms", fmt.Sprint("public, limit ", limit), fmt.Sprint("/rooms?filter=public&limit=", limit)))
 	}
 	rows = append(rows, w.joined("public, limit 50, of one who is in all", "/rooms?filter=public&limit=50", 50))
+	inbox := w.joined("a page of 50", "/inbox?limit=50", 50)
+	inbox.op, inbox.always, inbox.why = "getInbox", 4*costList, costWhyUnread+", and the newest message of every room"
+	rows = append(rows, inbox)
 	for _, by := range [][2]string{{"by id", w.rooms[0].String()}, {"by name", "room-00000"}} {
 		r := w.get("getRoom", by[0]+", 99+ unread", "/rooms/"+by[1])
 		r.first, r.why = costCounts, costWhyUnread
@@ -404,6 +407,13 @@ func (w *costWorld) messageWrites() []costRow {
 		c.kept = true
 		return c
 	}
+	stream := func(op, verb string, body any) costRow {
+		return costRow{op: op, ask: func(n *costNode, _ int) costCall {
+			var m engine.Message
+			n.decode(costCall{method: "POST", path: "/admin" + messages, token: w.token["root"], body: costBody{"body": "so", "stream": true}, status: http.StatusCreated}, &m)
+			return costCall{method: "POST", path: messages + "/" + m.ID.String() + verb, token: w.token["root"], body: body}
+		}}
+	}
 	picture := w.call("removeRoomAvatar", "", http.StatusOK, "DELETE", costPath("/rooms/room-00000/avatar"), nil)
 	picture.first, picture.why = costCounts, costWhyUnread
 	return []costRow{
@@ -419,5 +429,7 @@ func (w *costWorld) messageWrites() []costRow {
 		}),
 		picture,
 		put, undo, read, fresh,
+		stream("appendToMessage", "/append", costBody{"text": " far"}), stream("finishMessage", "/finish", nil),
+		w.call("editMessage", "data", http.StatusOK, "PATCH", mine(0), func(i int) any { return costBody{"data": i} }),
 	}
 }

@@ -100,7 +100,7 @@ func TestAbusedJSON(t *testing.T) {
 		{"a NUL within", "{\"body\":\"a\x00\"}", 400},
 		{"overlong UTF-8", "{\"body\":\"\xc0\xaf\"}", 400},
 		{"a surrogate in UTF-8", "{\"body\":\"\xed\xa0\x80\"}", 400},
-		{"half a surrogate pair", `{"body":"\ud800"}`, 400},
+		{"half a surrogate pair as the whole of a name", `{"\ud800":"a"}`, 422},
 		{"a line end in a string", "{\"body\":\"a\n\"}", 400},
 		{"two values", `{"body":"a"}{"body":"b"}`, 400},
 		{"a comment", `{"body":"a"/**/}`, 400},

@@ -69,6 +69,36 @@ func (s *server) showAdminMessage(r *request, id engine.ID) (reply, error) {
 	return reply{status: http.StatusOK, body: m}, err
 }
 
+// systemMessage is a message from the server or an app's backend.
+type systemMessage struct {
+	Body    string         `json:"body"`                                  // may be empty with stream
+	Nonce   string         `json:"nonce,omitempty" schema:"maxLength=64"` // makes a repeat harmless: unique in the room within a day
+	ReplyTo string         `json:"reply_to,omitempty" schema:"Id"`
+	Data    engine.AppData `json:"data,omitempty"`   // an app's own: any JSON value of at most 4 KiB
+	Stream  bool           `json:"stream,omitempty"` // any administrator may append to it, and finish it
+}
+
+func (s *server) postSystemMessage(r *request, room engine.ID) (reply, error) {
+	b, err := decode[systemMessage](r)
+	if err != nil {
+		return reply{}, err
+	}
+	n := engine.NewMessage{Room: room, Body: b.Body, Nonce: b.Nonce, Data: string(b.Data), Stream: b.Stream}
+	if n.ReplyTo, err = idField("reply_to", b.ReplyTo); err != nil {
+		return reply{}, err
+	}
+	m, receipt, err := s.engine.PostSystem(r.Context(), r.who, n)
+	return wrote(http.StatusCreated, m, receipt, err)
+}
+
+func (s *server) changeAdminMessage(r *request, id engine.ID) (reply, error) {
+	b, err := decode[messageChange](r)
+	if err != nil {
+		return reply{}, err
+	}
+	return done(s.engine.AdminChangeMessage(r.Context(), r.who, id, engine.MessageChange(b)))
+}
+
 func (s *server) deleteAdminMessage(r *request, id engine.ID) (reply, error) {
 	return done(s.engine.AdminDeleteMessage(r.Context(), r.who, id))
 }

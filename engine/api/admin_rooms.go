@@ -17,6 +17,8 @@ type newAdminRoom struct {
 	Private *bool      `json:"private,omitempty"` // by default true with a key; always true in app mode
 	Key     *jsonid.ID `json:"key,omitempty"`     // the backend's own identifier, of 1 to 255 characters. Repeating the request changes nothing
 	Owner   string     `json:"owner,omitempty" schema:"Ref"`
+
+	Data engine.AppData `json:"data,omitempty"` // an app's own: any JSON value of at most 4 KiB
 }
 
 // adminRoomChange is a change of a room. Absent fields stay as they are.
@@ -28,6 +30,8 @@ type adminRoomChange struct {
 	Name     *string `json:"name,omitempty" schema:"Name"`
 	Title    *string `json:"title,omitempty" schema:"maxLength=100"` // replaces a name that was derived from the old title; a new name alone removes the title
 	Topic    *string `json:"topic,omitempty" schema:"maxLength=1000"`
+
+	Data engine.AppData `json:"data,omitempty"` // an app's own: any JSON value of at most 4 KiB; null removes it
 }
 
 // anyRoom is room for administrators, who can mean any room, also one that they are not in.
@@ -55,7 +59,7 @@ func (s *server) addAdminRoom(r *request) (reply, error) {
 	if err != nil {
 		return reply{}, err
 	}
-	n := engine.NewRoom{Name: b.Name, Topic: b.Topic, Title: b.Title}
+	n := engine.NewRoom{Name: b.Name, Topic: b.Topic, Title: b.Title, Data: b.Data}
 	if b.Key != nil {
 		if n.Key, n.Private = string(*b.Key), true; n.Key == "" { // an unset variable must not create a room without a key
 			return reply{}, fieldError("key", "required", "key is empty")
@@ -87,10 +91,10 @@ func (s *server) changeAdminRoom(r *request, room engine.ID) (reply, error) {
 		return reply{}, err
 	}
 	if b == (adminRoomChange{}) {
-		return reply{}, fieldError("archived", "required", "nothing to change: set name, title, topic, archived or default")
+		return reply{}, fieldError("archived", "required", "nothing to change: set name, title, topic, data, archived or default")
 	}
 	var receipt engine.Receipt
-	if c := (engine.RoomChange{Name: b.Name, Title: b.Title, Topic: b.Topic}); c != (engine.RoomChange{}) {
+	if c := (engine.RoomChange{Name: b.Name, Title: b.Title, Topic: b.Topic, Data: b.Data}); c != (engine.RoomChange{}) {
 		receipt, err = s.engine.AdminUpdateRoom(r.Context(), r.who, room, c)
 	}
 	if err == nil && b.Archived != nil {

@@ -11,6 +11,9 @@ import (
 type newToken struct {
 	Label     string `json:"label,omitempty"`                           // shown as the session's agent
 	ExpiresIn int64  `json:"expires_in_s,omitempty" schema:"minimum=0"` // seconds from now, at most ten years; absent or 0: one year
+	// Rate gives the token a limit of its own, in place of the account's: this many requests and
+	// frames a second on each node, and twice as many at once.
+	Rate float64 `json:"rate,omitempty" schema:"minimum=0,maximum=100000"`
 }
 
 // issuedToken is a token, which no later call returns, and its session.
@@ -45,7 +48,7 @@ func (s *server) issueToken(r *request, user engine.ID) (reply, error) {
 	if err != nil {
 		return reply{}, err
 	}
-	token, session, receipt, err := s.engine.IssueToken(r.Context(), r.who, user, b.Label, lifetime)
+	token, session, receipt, err := s.engine.IssueBotToken(r.Context(), r.who, user, engine.BotToken{Label: b.Label, Lifetime: lifetime, Rate: b.Rate})
 	return wrote(http.StatusCreated, issuedToken{token, session}, receipt, err)
 }
 

@@ -50,10 +50,14 @@ type quota[K comparable] struct {
 func newQuota[K comparable](name string, l *engine.Limiter[K]) quota[K] {
 	q := quota[K]{limiter: l, name: strconv.Quote(name)}
 	if r := l.Rate(); r.PerSecond > 0 {
-		burst := max(1, r.Burst)
-		q.policy = []string{fmt.Sprintf("%s;q=%d;w=%d", q.name, burst, int64(math.Ceil(float64(burst)/r.PerSecond)))}
+		q.policy = policyOf(q.name, r)
 	}
 	return q
+}
+
+func policyOf(name string, r engine.Rate) []string {
+	burst := max(1, r.Burst)
+	return []string{fmt.Sprintf("%s;q=%d;w=%d", name, burst, int64(math.Ceil(float64(burst)/r.PerSecond)))}
 }
 
 // take takes a token, and adds what is left to the answer's header.
@@ -61,9 +65,24 @@ func (q *quota[K]) take(h http.Header, key K) error {
 	if q.policy == nil {
 		return nil
 	}
-	g := q.limiter.Take(key)
-	h["Ratelimit-Policy"] = q.policy
-	h["Ratelimit"] = []string{q.name + ";r=" + strconv.Itoa(g.Left) + ";t=" + strconv.FormatInt(seconds(g.Full), 10)}
+	return granted(h, q.name, q.policy, q.limiter.Take(key))
+}
+
+func hasOwnRate(who *engine.Identity) bool {
+	_, ok := who.OwnRate()
+	return ok
+}
+
+// takeOwn is take for a bot's token that has its own rate.
+func takeOwn(h http.Header, e *engine.Engine, who *engine.Identity) error {
+	const name = `"token"`
+	r, _ := who.OwnRate()
+	return granted(h, name, policyOf(name, r), e.TakeOwn(who))
+}
+
+func granted(h http.Header, name string, policy []string, g engine.Grant) error {
+	h["Ratelimit-Policy"] = policy
+	h["Ratelimit"] = []string{name + ";r=" + strconv.Itoa(g.Left) + ";t=" + strconv.FormatInt(seconds(g.Full), 10)}
 	if !g.OK {
 		return engine.RateError(g.Wait)
 	}

@@ -9,12 +9,23 @@ import (
 
 // newMessage is a message to post.
 type newMessage struct {
-	Body    string          `json:"body"`                                  // may be empty if there are attachments
+	Body    string          `json:"body"`                                  // may be empty if there are attachments, or with stream
 	Nonce   string          `json:"nonce,omitempty" schema:"maxLength=64"` // makes a repeat harmless: unique for the user and room within a day. With another text or reply it is a conflict
 	ReplyTo string          `json:"reply_to,omitempty" schema:"Id"`
 	Data    json.RawMessage `json:"data,omitempty"` // an app's own: any JSON value of at most 4 KiB, which klatch returns with the message
 
 	Attachments []newAttachment `json:"attachments,omitempty" schema:"maxItems=20"`
+
+	Stream bool `json:"stream,omitempty"` // append continues the body, until finish
+}
+
+// forRoom returns a message as the engine takes it.
+func (b *newMessage) forRoom(room engine.ID) (n engine.NewMessage, err error) {
+	n = engine.NewMessage{Room: room, Body: b.Body, Nonce: b.Nonce, Data: string(b.Data), Stream: b.Stream}
+	if n.ReplyTo, err = idField("reply_to", b.ReplyTo); err == nil {
+		n.Attachments, err = uploadsOf(b.Attachments)
+	}
+	return n, err
 }
 
 // newAttachment is an upload to show with a message.
@@ -39,9 +50,32 @@ func uploadsOf(list []newAttachment) (*[]engine.NewAttachment, error) {
 	return &files, nil
 }
 
-// messageChange is a message's new body.
+// messageChange is a message's new body or data. Absent fields stay as they are.
+//
+//schema:minProperties=1
 type messageChange struct {
-	Body string `json:"body"` // may be empty if the message has attachments
+	Body *string        `json:"body,omitempty"` // may be empty if the message has attachments
+	Data engine.AppData `json:"data,omitempty"` // any JSON value of at most 4 KiB; null removes it
+}
+
+// streamPart is more text for a message that was posted with stream.
+type streamPart struct {
+	Text string `json:"text"` // may be empty, to keep the stream open
+	// Offset is the length of the text before this part, in bytes of UTF-8, as the last append returned it.
+	// With it a request may be repeated, and sent to any node.
+	Offset *int `json:"offset,omitempty" schema:"minimum=0"`
+}
+
+// streamLength is how much text a stream has.
+type streamLength struct {
+	Offset int `json:"offset" schema:"minimum=0"` // in bytes of UTF-8; pass it with the next part
+}
+
+// streamEnd is the result of a stream.
+type streamEnd struct {
+	Body   *string        `json:"body,omitempty"`                      // the whole text; absent: the text so far
+	Offset *int           `json:"offset,omitempty" schema:"minimum=0"` // without body: the length of the text so far
+	Data   engine.AppData `json:"data,omitempty"`                      // replaces the message's data
 }
 
 // readMark is the newest message that has been read.
@@ -65,15 +99,11 @@ func (s *server) postMessage(r *request, room engine.ID) (reply, error) {
 	if err != nil {
 		return reply{}, err
 	}
-	replyTo, err := idField("reply_to", b.ReplyTo)
+	n, err := b.forRoom(room)
 	if err != nil {
 		return reply{}, err
 	}
-	files, err := uploadsOf(b.Attachments)
-	if err != nil {
-		return reply{}, err
-	}
-	m, receipt, err := s.engine.Post(r.Context(), r.who, engine.NewMessage{Room: room, Body: b.Body, Nonce: b.Nonce, ReplyTo: replyTo, Data: string(b.Data), Attachments: files})
+	m, receipt, err := s.engine.Post(r.Context(), r.who, n)
 	return wrote(http.StatusCreated, m, receipt, err)
 }
 
@@ -82,7 +112,25 @@ func (s *server) editMessage(r *request, room, id engine.ID) (reply, error) {
 	if err != nil {
 		return reply{}, err
 	}
-	m, receipt, err := s.engine.Edit(r.Context(), r.who, room, id, b.Body)
+	m, receipt, err := s.engine.ChangeMessage(r.Context(), r.who, room, id, engine.MessageChange(b))
+	return wrote(http.StatusOK, m, receipt, err)
+}
+
+func (s *server) appendToMessage(r *request, room, id engine.ID) (reply, error) {
+	b, err := decode[streamPart](r)
+	if err != nil {
+		return reply{}, err
+	}
+	length, err := s.engine.Append(r.Context(), r.who, room, id, b.Text, b.Offset)
+	return reply{status: http.StatusOK, body: streamLength{length}, receipt: engine.Receipt{Position: s.engine.Position()}}, err
+}
+
+func (s *server) finishMessage(r *request, room, id engine.ID) (reply, error) {
+	b, err := decodeOptional[streamEnd](r)
+	if err != nil {
+		return reply{}, err
+	}
+	m, receipt, err := s.engine.Finish(r.Context(), r.who, room, id, engine.MessageChange{Body: b.Body, Data: b.Data}, b.Offset)
 	return wrote(http.StatusOK, m, receipt, err)
 }
 

@@ -100,7 +100,7 @@ func (o *operation) show(w http.ResponseWriter, r *request) error {
 	}
 	var k *cacheEntry
 	how := bypass
-	if c := o.server.responses; uncached(r.Request) {
+	if c := o.server.responses; v.live || uncached(r.Request) {
 		k, how, err = c.pass(v)
 	} else {
 		k, how, err = c.get(o.name, v, r.who.User, o.ttl)
@@ -162,6 +162,11 @@ func (o *operation) limit(h http.Header, r *request, err error) error {
 	switch {
 	case !known:
 		limited = limits.strangers.take(h, engine.ClientNetwork(r.requestInfo.client))
+	case o.appends:
+		id, _ := engine.ParseID(r.PathValue("id")) // the route reports a bad one
+		limited = o.server.engine.AllowAppend(r.who, id)
+	case hasOwnRate(r.who):
+		limited = takeOwn(h, o.server.engine, r.who)
 	case o.unsafe() || o.costly:
 		limited = limits.writes.take(h, r.who.User)
 	default:

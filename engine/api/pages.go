@@ -43,7 +43,7 @@ func (s *server) viewReplies(r *request, room engine.Room) (view, error) {
 }
 
 func (s *server) pageView(room engine.Room, who *engine.Identity, k pageKey) view {
-	v := view{key: k.String(), shared: isPublic(room)}
+	v := view{key: k.String(), shared: isPublic(room), live: s.engine.Streaming(room.ID)}
 	v.read = func(plain bool) (reading, error) {
 		if k.newest() && !plain {
 			return s.readNewest(k, who.User)
@@ -151,7 +151,7 @@ func (s *server) viewMessage(r *request, room engine.Room) (view, error) {
 	if err != nil {
 		return view{}, engine.ErrNotFound
 	}
-	v := view{key: string(room.ID[:]) + string(id[:]), shared: isPublic(room)}
+	v := view{key: string(room.ID[:]) + string(id[:]), shared: isPublic(room), live: s.engine.Streaming(room.ID)}
 	v.read = func(plain bool) (rd reading, err error) {
 		rd.marks = s.markMessages(room.ID)[:1]
 		m, err := s.engine.Message(r.who, room.ID, id)

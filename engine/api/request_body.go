@@ -8,8 +8,10 @@ import (
 	"mime"
 	"net/http"
 	"strings"
+	"unicode/utf8"
 
 	"github.com/go-json-experiment/json"
+	"github.com/go-json-experiment/json/jsontext"
 
 	"github.com/klatch-chat/klatch/engine"
 )
@@ -65,9 +67,10 @@ func bodyTooLarge(limit int64) *engine.Error {
 }
 
 // unmarshal is strict: it accepts only UTF-8, no duplicate or unknown names, and nothing
-// after the object. If a value has the wrong type, the error names its field.
+// after the object. If a value has the wrong type, the error names its field. An escaped half of a
+// surrogate pair becomes U+FFFD: JavaScript writes one when it cuts a string within an emoji.
 func unmarshal(b []byte, into any) error {
-	err := json.Unmarshal(b, into, json.RejectUnknownMembers(true))
+	err := json.Unmarshal(b, into, json.RejectUnknownMembers(true), jsontext.AllowInvalidUTF8(utf8.Valid(b)))
 	if err == nil && string(bytes.TrimSpace(b)) == "null" { // it decodes into anything
 		return &engine.Error{Code: engine.CodeInvalidJSON, Message: "the body must be a JSON object"}
 	}

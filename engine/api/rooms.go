@@ -16,6 +16,8 @@ type newRoom struct {
 	Title   string `json:"title,omitempty" schema:"maxLength=100"` // what people call the room, in any script; the name is derived from it unless it is given
 	Topic   string `json:"topic,omitempty" schema:"maxLength=1000"`
 	Private bool   `json:"private,omitempty"`
+
+	Data engine.AppData `json:"data,omitempty"` // an app's own: any JSON value of at most 4 KiB
 }
 
 // roomChange is a change of a room. Absent fields stay as they are.
@@ -24,6 +26,8 @@ type roomChange struct {
 	Title   *string `json:"title,omitempty" schema:"maxLength=100"` // replaces a name that was derived from the old title; a new name alone removes the title
 	Topic   *string `json:"topic,omitempty" schema:"maxLength=1000"`
 	Private *bool   `json:"private,omitempty"`
+
+	Data engine.AppData `json:"data,omitempty"` // an app's own: any JSON value of at most 4 KiB; null removes it
 }
 
 // directRoom is the other users of a direct room.
@@ -148,12 +152,39 @@ func (s *server) markRoom(room, user engine.ID) []engine.Mark {
 		engine.About(engine.AboutContent, room, engine.ID{}), engine.About(engine.AboutMarker, room, user))
 }
 
+// inbox is a page of a user's rooms, latest activity first.
+type inbox struct {
+	Items []engine.InboxEntry `json:"items"`
+	Next  *string             `json:"next" schema:"Cursor"`
+	Users []engine.User       `json:"users,omitempty"` // who wrote the last messages, each once
+}
+
+func (s *server) showInbox(r *request) (reply, error) {
+	after, n, err := r.listRange()
+	if err != nil {
+		return reply{}, err
+	}
+	entries, next, err := s.engine.Inbox(r.Context(), r.who, after, n)
+	if err != nil {
+		return reply{}, err
+	}
+	var previews []engine.Message
+	for _, entry := range entries {
+		if entry.LastMessage != nil {
+			previews = append(previews, *entry.LastMessage)
+		}
+	}
+	page := newList(entries, next)
+	users, err := s.engine.UsersOf(engine.AuthorsOf(previews))
+	return reply{status: http.StatusOK, body: inbox{page.Items, page.Next, users}, links: listLink("", n, next)}, err
+}
+
 func (s *server) createRoom(r *request) (reply, error) {
 	b, err := decode[newRoom](r)
 	if err != nil {
 		return reply{}, err
 	}
-	v, receipt, err := s.engine.CreateRoom(r.Context(), r.who, engine.NewRoom{Name: b.Name, Topic: b.Topic, Private: b.Private, Title: b.Title})
+	v, receipt, err := s.engine.CreateRoom(r.Context(), r.who, engine.NewRoom{Name: b.Name, Topic: b.Topic, Private: b.Private, Title: b.Title, Data: b.Data})
 	return wrote(http.StatusCreated, v, receipt, err)
 }
 
@@ -197,7 +228,7 @@ func (s *server) updateRoom(r *request, room engine.ID) (reply, error) {
 	if err != nil {
 		return reply{}, err
 	}
-	v, receipt, err := s.engine.UpdateRoom(r.Context(), r.who, room, engine.RoomChange{Name: b.Name, Topic: b.Topic, Private: b.Private, Title: b.Title})
+	v, receipt, err := s.engine.UpdateRoom(r.Context(), r.who, room, engine.RoomChange{Name: b.Name, Topic: b.Topic, Private: b.Private, Title: b.Title, Data: b.Data})
 	return wrote(http.StatusOK, v, receipt, err)
 }
 

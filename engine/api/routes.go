@@ -29,6 +29,7 @@ type route struct {
 	anyone       bool          // needs no token
 	admin        bool          // for administrators and the operator
 	signs        bool          // unsafe, but only signs a token, so that its answer has no receipt
+	appends      bool          // adds to a stream: it stores nothing, and has the stream's rate limit
 	signable     bool          // a file that a signed URL may fetch
 	root         bool          // not under basePath
 	costly       bool          // a read that counts as a write, of which users have fewer
@@ -68,7 +69,7 @@ func (rt route) takesNames() bool {
 }
 
 // writes reports whether the operation stores something.
-func (rt route) writes() bool { return rt.unsafe() && !rt.signs }
+func (rt route) writes() bool { return rt.unsafe() && !rt.signs && !rt.appends }
 
 var (
 	listQuery    = []string{"limit", "after"}
@@ -127,6 +128,8 @@ var chatRoutes = []route{
 	{method: "GET", path: "/users/{user}", id: "getUser", summary: "An account",
 		status: 200, result: of[engine.User](), ttl: accountTTL, view: (*server).viewUser},
 
+	{method: "GET", path: "/inbox", id: "getInbox", summary: "Your rooms by latest activity, each with its last message and, in a room of two, what the partner has read",
+		query: listQuery, status: 200, result: of[inbox](), costly: true, serve: (*server).showInbox},
 	{method: "GET", path: "/rooms", id: "listRooms", summary: "The rooms that you are in, or all public rooms",
 		query: []string{"filter", "limit", "after"}, status: 200, result: of[roomList](), ttl: listTTL, view: (*server).viewRooms},
 	{method: "POST", path: "/rooms", id: "createRoom", summary: "Create a room and become its owner",
@@ -135,7 +138,7 @@ var chatRoutes = []route{
 		body: of[directRoom](), status: 200, result: of[engine.RoomView](), serve: (*server).openDirectRoom},
 	{method: "GET", path: "/rooms/{room}", id: "getRoom", summary: "A room",
 		status: 200, result: of[engine.RoomView](), ttl: listTTL, view: roomView((*server).viewRoom)},
-	{method: "PATCH", path: "/rooms/{room}", id: "updateRoom", summary: "Change a room's name, topic or privacy",
+	{method: "PATCH", path: "/rooms/{room}", id: "updateRoom", summary: "Change a room's name, topic, data or privacy",
 		body: of[roomChange](), status: 200, result: of[engine.RoomView](), also: codes(engine.CodeConflict), serve: room((*server).updateRoom)},
 	{method: "DELETE", path: "/rooms/{room}", id: "deleteRoom", summary: "Delete a room permanently",
 		status: 204, serve: room((*server).deleteRoom)},
@@ -157,8 +160,12 @@ var chatRoutes = []route{
 		body: of[newMessage](), status: 201, result: of[engine.Message](), also: codes(engine.CodeConflict), serve: room((*server).postMessage)},
 	{method: "GET", path: "/rooms/{room}/messages/{id}", id: "getMessage", summary: "A message",
 		status: 200, result: of[engine.Message](), ttl: pageTTL, view: roomView((*server).viewMessage)},
-	{method: "PATCH", path: "/rooms/{room}/messages/{id}", id: "editMessage", summary: "Replace the body of your message",
+	{method: "PATCH", path: "/rooms/{room}/messages/{id}", id: "editMessage", summary: "Replace the body or the data of your message",
 		body: of[messageChange](), status: 200, result: of[engine.Message](), also: codes(engine.CodeConflict), serve: message((*server).editMessage)},
+	{method: "POST", path: "/rooms/{room}/messages/{id}/append", id: "appendToMessage", summary: "Add text to your message that was posted with stream. It is not stored yet",
+		body: of[streamPart](), status: 200, result: of[streamLength](), also: codes(engine.CodeConflict), appends: true, serve: message((*server).appendToMessage)},
+	{method: "POST", path: "/rooms/{room}/messages/{id}/finish", id: "finishMessage", summary: "Store the result of a stream. Repeating it changes nothing",
+		body: of[streamEnd](), bodyOptional: true, status: 200, result: of[engine.Message](), also: codes(engine.CodeConflict), serve: message((*server).finishMessage)},
 	{method: "DELETE", path: "/rooms/{room}/messages/{id}", id: "deleteMessage", summary: "Delete a message permanently",
 		status: 204, serve: message((*server).deleteMessage)},
 	{method: "GET", path: "/rooms/{room}/messages/{id}/replies", id: "listReplies", summary: "A page of the replies to a message",

@@ -31,6 +31,7 @@ func TestWalk(t *testing.T) {
 	walkSessions(t, cat)
 	walkMessages(t, room, ann, bob)
 	walkFiles(room, ann, bob)
+	walkApps(t, admin, ann)
 	walkFeatures(room, ann, admin)
 	walkAdmin(t, admin, bob)
 	walkEnds(t, room, ann, bob)

@@ -8,7 +8,9 @@ const (
 	TypeReset          = "reset"           // Reset
 	TypeCheckpoint     = "checkpoint"      // Checkpoint
 	TypeMessage        = "message"         // Message
-	TypeMessageEdited  = "message_edited"  // Message: id, room, user, body, edited_at, mentions
+	TypeMessageEdited  = "message_edited"  // Message: id, room, user, body, edited_at, mentions, stream
+	TypeMessageData    = "message_data"    // Message: id, room, data
+	TypeDelta          = "delta"           // Delta
 	TypeMessageDeleted = "message_deleted" // Deleted
 	TypeReaction       = "reaction"        // Reaction
 	TypeRoomCreated    = "room_created"    // Room
@@ -69,6 +71,15 @@ type Reset struct {
 type Checkpoint struct {
 	Cursor     string `json:"cursor"`
 	CatchingUp bool   `json:"catching_up"`
+}
+
+// Delta is more text of a message that is being streamed. On each connection the first one of a
+// message has the offset 0, and the whole text so far.
+type Delta struct {
+	Room   string `json:"room"`
+	ID     string `json:"id"`
+	Offset int    `json:"offset"` // where Text begins, in bytes
+	Text   string `json:"text"`
 }
 
 // Deleted says that a message was deleted.

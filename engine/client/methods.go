@@ -97,6 +97,11 @@ func (c *Client) Edit(ctx context.Context, id, body string) (Receipt, error) {
 	return c.write(ctx, request{Type: "edit", ID: id, Body: body})
 }
 
+// SetData replaces the data of one of the user's own messages; nil removes it.
+func (c *Client) SetData(ctx context.Context, id string, data any) (Receipt, error) {
+	return c.write(ctx, request{Type: "edit", ID: id, Data: &data}) // a pointer, so that nil is sent
+}
+
 // Delete deletes a message.
 func (c *Client) Delete(ctx context.Context, id string) (Receipt, error) {
 	return c.write(ctx, request{Type: "delete", ID: id})

@@ -21,6 +21,10 @@ type request struct {
 	Emoji   string `json:"emoji,omitempty"`
 	Remove  bool   `json:"remove,omitempty"`
 
+	Stream bool   `json:"stream,omitempty"`
+	Text   string `json:"text,omitempty"`
+	Offset *int   `json:"offset,omitempty"`
+
 	Before string `json:"before,omitempty"`
 	After  string `json:"after,omitempty"`
 	Around string `json:"around,omitempty"`

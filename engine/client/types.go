@@ -29,6 +29,7 @@ type Room struct {
 	Title    string `json:"title"`   // what people call the room; empty: its name
 	Default  bool   `json:"default"` // new accounts join it
 	Avatar   string `json:"avatar"`  // like User.Avatar
+	Data     any    `json:"data"`    // what an app has attached, decoded
 }
 
 // Last names the newest message of a room.
@@ -55,6 +56,8 @@ type Message struct {
 	Data        any          `json:"data"`   // what an app has attached, decoded
 	Marks       [][2]int     `json:"marks"`  // in a search: the parts of Body that match, in UTF-16 code units
 	Author      *User        `json:"author"` // with an event: who wrote it, unless the name was sent before
+	System      bool         `json:"system"` // an administrator or a backend posted it
+	Stream      string       `json:"stream"` // of a streamed message: open, finished or interrupted
 }
 
 // Reacted is how many users reacted with one emoji, and whether this one did.

@@ -11,8 +11,47 @@ func (c *connection) edit(f *frame) (any, error) {
 	if err != nil {
 		return nil, err
 	}
+	change, err := c.messageChange(f)
+	if err != nil {
+		return nil, err
+	}
 	return c.write(f, func(ctx context.Context) (engine.Receipt, error) {
-		_, receipt, err := c.handler.engine.Edit(ctx, c.who, room, id, f.Body)
+		_, receipt, err := c.handler.engine.ChangeMessage(ctx, c.who, room, id, change)
+		return receipt, err
+	})
+}
+
+func (c *connection) messageChange(f *frame) (engine.MessageChange, error) {
+	data, err := c.appData(f)
+	if data == "" && len(f.Data) > 0 {
+		data = "null"
+	}
+	return engine.MessageChange{Body: f.Body, Data: engine.AppData(data)}, err
+}
+
+func (c *connection) append(f *frame) (any, error) {
+	id, err := required("id", f.ID)
+	if err != nil {
+		return nil, err
+	}
+	length, err := c.handler.engine.Append(context.Background(), c.who, engine.ID{}, id, f.Text, f.Offset)
+	if err != nil || f.Ref == nil {
+		return nil, err
+	}
+	return &appendAck{typeAck, *f.Ref, length}, nil
+}
+
+func (c *connection) finish(f *frame) (any, error) {
+	id, err := required("id", f.ID)
+	if err != nil {
+		return nil, err
+	}
+	change, err := c.messageChange(f)
+	if err != nil {
+		return nil, err
+	}
+	return c.write(f, func(ctx context.Context) (engine.Receipt, error) {
+		_, receipt, err := c.handler.engine.Finish(ctx, c.who, engine.ID{}, id, change, f.Offset)
 		return receipt, err
 	})
 }

@@ -28,7 +28,10 @@ func (c *connection) post(f *frame) (any, error) {
 	}
 	c.posts <- struct{}{}
 	ref := f.Ref
-	n := engine.NewMessage{Room: room, Body: f.Body, Nonce: f.Nonce, ReplyTo: replyTo, Data: data, Attachments: files}
+	n := engine.NewMessage{Room: room, Nonce: f.Nonce, ReplyTo: replyTo, Data: data, Attachments: files, Stream: f.Stream}
+	if f.Body != nil {
+		n.Body = *f.Body
+	}
 	c.handler.engine.PostAsync(c.who, n, func(m engine.Message, receipt engine.Receipt, err error) {
 		<-c.posts
 		if err != nil {

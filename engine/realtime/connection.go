@@ -65,11 +65,7 @@ func (c *connection) admitted() bool {
 
 // handle answers one frame.
 func (c *connection) handle(f *frame, err error) {
-	allow := c.handler.engine.Allow
-	if f.Type == typeSignal {
-		allow = c.handler.engine.AllowSignal
-	}
-	if wait := allow(c.who.User); wait != nil {
+	if wait := c.allow(f); wait != nil {
 		c.overRate(f.Ref, wait)
 		return
 	}
@@ -84,6 +80,19 @@ func (c *connection) handle(f *frame, err error) {
 	case answer != nil:
 		c.link.tell(f.Ref, answer)
 	}
+}
+
+// allow takes a token from the bucket that a frame counts against.
+func (c *connection) allow(f *frame) error {
+	e := c.handler.engine
+	switch _, own := c.who.OwnRate(); {
+	case f.Type == typeAppend:
+		id, _ := engine.ParseID(f.ID) // the command reports a bad one
+		return e.AllowAppend(c.who, id)
+	case f.Type == typeSignal && !own:
+		return e.AllowSignal(c.who.User)
+	}
+	return e.AllowCaller(c.who)
 }
 
 // overRate refuses a frame that exceeds the rate, and disconnects a client that continues

@@ -45,6 +45,7 @@ func (c conversation) run() {
 	c.changing(id)
 	c.pages(id)
 	c.fleeting(id)
+	c.streaming()
 	c.naming()
 	c.leaving()
 	c.rooms()
@@ -95,6 +96,20 @@ func (c conversation) changing(id string) {
 	gone := c.a.call(8, fields{"type": "post", "room": "lobby", "body": "oops"})
 	c.a.call(9, fields{"type": "delete", "id": gone["id"]})
 	want(c.t, c.b.next("message_deleted"), fields{"id": gone["id"], "room": c.lobby.String(), "user": c.ann.ID.String()})
+}
+
+func (c conversation) streaming() {
+	id := c.a.call(40, fields{"type": "post", "room": "lobby", "body": "", "stream": true})["id"]
+	want(c.t, c.a.call(41, fields{"type": "append", "id": id, "text": "süß"}), fields{"offset": int64(5)})
+	want(c.t, c.b.next("delta"), fields{"id": id, "room": c.lobby.String(), "offset": int64(0), "text": "süß"})
+	want(c.t, c.a.call(42, fields{"type": "append", "id": id, "text": "!", "offset": int64(6)}), fields{"code": "conflict"})
+	c.a.call(43, fields{"type": "edit", "id": id, "data": fields{"steps": []any{int64(1), 0.5}}})
+	want(c.t, c.b.next("message_data"), fields{"id": id, "data": fields{"steps": []any{int64(1), 0.5}}})
+	c.a.call(44, fields{"type": "finish", "id": id, "data": nil})
+	if removed := c.b.next("message_data"); removed["id"] != id || len(removed) != 3 {
+		c.t.Errorf("without data: %v", removed)
+	}
+	want(c.t, c.b.next("message_edited"), fields{"id": id, "body": "süß", "stream": "finished"})
 }
 
 func (c conversation) pages(id string) {

@@ -19,6 +19,8 @@ import (
 var frameFields = map[string]fields{
 	typePost:             {"room": "$room", "body": "hi"},
 	typeEdit:             {"id": "$message", "body": "new"},
+	typeAppend:           {"id": "$message", "text": "more"},
+	typeFinish:           {"id": "$message"},
 	typeDelete:           {"id": "$message"},
 	typeReact:            {"id": "$message", "emoji": "👍"},
 	"react to take back": {"id": "$message", "emoji": "👍", "remove": true},

@@ -104,12 +104,14 @@ type scene struct {
 	room      engine.ID
 	message   engine.ID       // the author's
 	own       engine.ID       // the caller's own, where there is one
+	streams   bool            // the messages are open streams
 	before    engine.Position // of the engine, when the call was made
 }
 
-func (h *house) scene(t *testing.T, kind, who string) *scene {
+func (h *house) scene(t *testing.T, p permission, kind, who string) *scene {
 	t.Helper()
 	s := &scene{house: h, t: t, kind: kind, who: who, caller: h.people[who], author: h.people["author"]}
+	s.streams = strings.HasSuffix(p.target, typeAppend) || strings.HasSuffix(p.target, typeFinish)
 	if who == "banned" || who == "revoked" {
 		s.caller = h.register(h.fresh(who))
 	}
@@ -186,7 +188,10 @@ func (s *scene) role(whose account, role engine.Role) {
 
 func (s *scene) say(who *engine.Identity) engine.ID {
 	s.t.Helper()
-	m, _, err := s.engine.Post(context.Background(), who, engine.NewMessage{Room: s.room, Body: secret})
+	m, _, err := s.engine.Post(context.Background(), who, engine.NewMessage{Room: s.room, Body: secret, Stream: s.streams})
+	if s.streams { // people may have only a few
+		s.t.Cleanup(func() { _, _ = s.engine.AdminDeleteMessage(context.Background(), engine.TheOperator, m.ID) })
+	}
 	noError(s.t, err)
 	return m.ID
 }

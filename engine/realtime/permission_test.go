@@ -32,11 +32,11 @@ func (h *house) checkCells(t *testing.T, p permission, who string) {
 		}
 		t.Run(who+" "+roomKinds[i], func(t *testing.T) {
 			if p.method != "" {
-				h.scene(t, roomKinds[i], who).checkREST(p, want)
+				h.scene(t, p, roomKinds[i], who).checkREST(p, want)
 				return
 			}
 			for _, over := range p.protocols(roomKinds[i]) {
-				t.Run(string(over), func(t *testing.T) { h.scene(t, roomKinds[i], who).checkFrame(p, over, want) })
+				t.Run(string(over), func(t *testing.T) { h.scene(t, p, roomKinds[i], who).checkFrame(p, over, want) })
 			}
 		})
 	}

@@ -72,6 +72,8 @@ const (
 	typeHello    = "hello"
 	typePost     = "post"
 	typeEdit     = "edit"
+	typeAppend   = "append"
+	typeFinish   = "finish"
 	typeDelete   = "delete"
 	typeReact    = "react"
 	typeJoin     = "join"
@@ -95,7 +97,7 @@ const (
 // The values of markers, which is in the query of a WebSocket's URL and in the auth of Socket.IO.
 const (
 	markersAll    = "all"    // the read markers of all members; the default
-	markersDirect = "direct" // only the user's own, and those of direct rooms
+	markersDirect = "direct" // only the user's own, and those of direct rooms and private rooms of two
 )
 
 // Bounds of the protocol.
@@ -123,9 +125,9 @@ type frame struct {
 	Token  string `json:"token"` // overrides the header and the cookie
 	Cursor string `json:"cursor" schema:"SessionCursor"`
 
-	Room string `json:"room" schema:"RoomOrName"`
-	ID   string `json:"id" schema:"Id"`
-	Body string `json:"body"` // at most 16 KiB by default, as UTF-8. May be empty if the message has attachments
+	Room string  `json:"room" schema:"RoomOrName"`
+	ID   string  `json:"id" schema:"Id"`
+	Body *string `json:"body,omitempty"` // at most 16 KiB by default, as UTF-8. May be empty if the message has attachments, or starts a stream
 	// Nonce makes a repeat harmless: within a day the same post with it is the first one. With
 	// another text or reply it is a conflict; in another room it is free.
 	Nonce       string   `json:"nonce" schema:"maxLength=64"`
@@ -133,6 +135,12 @@ type frame struct {
 	Attachments []upload `json:"attachments" schema:"maxItems=20"` // files that the user has uploaded by REST within a day
 	Emoji       string   `json:"emoji" schema:"Emoji"`
 	Remove      bool     `json:"remove"`
+
+	Stream bool   `json:"stream"` // append continues the body, until finish
+	Text   string `json:"text"`   // may be empty, to keep the stream open
+	// Offset is the length of the text before this part, in bytes of UTF-8, as the last append returned it.
+	// With it a frame may be repeated, and sent to any node.
+	Offset *int `json:"offset,omitempty" schema:"minimum=0"`
 
 	Before string `json:"before" schema:"Id"`
 	After  string `json:"after" schema:"Id"`
@@ -144,7 +152,7 @@ type frame struct {
 
 	Status engine.Status `json:"status" schema:"enum=online|away|busy"`
 	Name   string        `json:"name" schema:"SignalName"`
-	Data   rawData       `json:"data" schema:"SignalData"` // the app's own value. That of a post may have at most 4 KiB as JSON
+	Data   rawData       `json:"data" schema:"SignalData"` // the app's own value. That of a message may have at most 4 KiB as JSON, and null removes it
 }
 
 // upload is a file of the sender, to show with a message.
@@ -189,6 +197,13 @@ type postAck struct {
 	At         engine.Time       `json:"at"`
 	Position   string            `json:"position" schema:"Position"`
 	Durability engine.Durability `json:"durability"`
+}
+
+// appendAck is the response to append.
+type appendAck struct {
+	Type   string `json:"type"`
+	Ref    int64  `json:"ref" schema:"FrameRef"`
+	Offset int    `json:"offset" schema:"minimum=0"` // the length of the text so far, in bytes of UTF-8
 }
 
 // joinAck is the response to join.

@@ -172,7 +172,7 @@ func (c *connection) prove(ctx context.Context, token string) error {
 	if err != nil {
 		return err
 	}
-	if err := e.Allow(who.User); err != nil {
+	if err := e.AllowCaller(who); err != nil {
 		return err
 	}
 	if err := c.handler.users.enter(who.User); err != nil {

@@ -2,6 +2,7 @@ package realtime
 
 import (
 	"errors"
+	"io"
 	"reflect"
 	"strings"
 
@@ -20,7 +21,21 @@ func (cborWire) binary() bool { return true }
 var cborEncoding = must(cbor.EncOptions{
 	OmitEmpty:     cbor.OmitEmptyGoValue, // as in encoding/json
 	TextMarshaler: cbor.TextMarshalerTextString,
+
+	JSONMarshalerTranscoder: appDataToCBOR{},
 }.EncMode())
+
+// appDataToCBOR gives an app's data the same values in CBOR as in JSON.
+type appDataToCBOR struct{}
+
+func (appDataToCBOR) Transcode(dst io.Writer, src io.Reader) error {
+	text, err := io.ReadAll(src)
+	if err != nil {
+		return err
+	}
+	v, _ := jsonWire{}.value(text) // the engine has checked it
+	return cbor.NewEncoder(dst).Encode(v)
+}
 
 var cborDecoding = must(cbor.DecOptions{
 	DupMapKey:         cbor.DupMapKeyEnforcedAPF,
@@ -84,7 +99,6 @@ type attachment struct {
 type message struct {
 	engine.Message
 	Files []attachment `json:"attachments,omitempty"`
-	Data  any          `json:"data,omitempty"`
 }
 
 type messageNotice struct {
@@ -98,11 +112,11 @@ type cborHistoryAck struct {
 	Items []message `json:"items"`
 }
 
-// cborShape gives attachments the same keys as in JSON, and an app's data the same values.
+// cborShape gives attachments the same keys as in JSON.
 func cborShape(notice any) any {
 	switch n := notice.(type) {
 	case *engine.MessageNotice:
-		if len(n.Files) > 0 || len(n.Data) > 0 {
+		if len(n.Files) > 0 {
 			return &messageNotice{n.Type, cborMessage(n.Message), n.Author}
 		}
 	case *featureAck:
@@ -122,8 +136,7 @@ func cborMessage(m engine.Message) message {
 	for i, f := range m.Files {
 		files[i] = attachment{f.ID, f.Name, f.Size, f.Type, f.Width, f.Height, f.Description, f.URL, f.Preview}
 	}
-	data, _ := jsonWire{}.value(rawData(m.Data)) // the engine has checked it
-	return message{m, files, data}
+	return message{m, files}
 }
 
 func (cborWire) decode(data []byte, f *frame) error {

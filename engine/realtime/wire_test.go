@@ -104,7 +104,9 @@ func fill(v reflect.Value) {
 			v.Index(i).SetUint(uint64(i + 1))
 		}
 	case reflect.String:
-		v.SetString("text")
+		if v.SetString("text"); v.Type() == reflect.TypeFor[engine.AppData]() {
+			v.SetString(`{"text":[5]}`)
+		}
 	case reflect.Bool:
 		v.SetBool(true)
 	case reflect.Uint8:

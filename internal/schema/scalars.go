@@ -11,14 +11,16 @@ import (
 // customTypes has a tag for each type whose JSON does not follow from its kind, or that has
 // few values.
 var customTypes = map[reflect.Type]string{
-	reflect.TypeFor[engine.ID]():         "Id",
-	reflect.TypeFor[engine.Time]():       "Time",
-	reflect.TypeFor[engine.Role]():       "RoleInRoom",
-	reflect.TypeFor[engine.Code]():       "Code",
-	reflect.TypeFor[engine.Durability](): "Durability",
-	reflect.TypeFor[engine.Status]():     "type=string,enum=online|away|busy|offline",
-	reflect.TypeFor[jsonid.ID]():         "type=string|integer",
-	reflect.TypeFor[json.RawMessage]():   "",
+	reflect.TypeFor[engine.ID]():          "Id",
+	reflect.TypeFor[engine.Time]():        "Time",
+	reflect.TypeFor[engine.Role]():        "RoleInRoom",
+	reflect.TypeFor[engine.Code]():        "Code",
+	reflect.TypeFor[engine.Durability]():  "Durability",
+	reflect.TypeFor[engine.Status]():      "type=string,enum=online|away|busy|offline",
+	reflect.TypeFor[engine.StreamState](): "type=string,enum=open|finished|interrupted",
+	reflect.TypeFor[engine.AppData]():     "",
+	reflect.TypeFor[jsonid.ID]():          "type=string|integer",
+	reflect.TypeFor[json.RawMessage]():    "",
 }
 
 var stringType = Types{"string"}

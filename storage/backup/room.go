@@ -153,6 +153,9 @@ func (o *roomCopier) copy(e roomEvent) error {
 			if files := o.files[old.ID()]; err == nil && len(files) > 0 {
 				err = o.add(e.stamp, engine.KindAttached, old.User, &engine.Attached{Message: o.ids[old.ID()], Files: files})
 			}
+			if err == nil && m.Stream == engine.StreamOpen { // its writer does not know the copy
+				err = o.add(e.stamp, engine.KindEdited, old.User, engine.Interruption(o.ids[old.ID()], m.Body))
+			}
 			return err
 		case *engine.Edited:
 			p.Message, p.Mentions, p.Everyone = o.ids[p.Message], nil, false

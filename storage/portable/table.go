@@ -48,6 +48,7 @@ const (
 	Deleted                        // the message has been deleted
 	Closed                         // the message's room has been deleted
 	Secret                         // leave out what authenticates people; applies to every event
+	NewData                        // a later event has replaced the data of the post
 )
 
 const gone = Deleted | Closed
@@ -171,13 +172,15 @@ var table = []kind{
 			{10, "preview_size", formCount, 0, nil},
 			{11, "preview_type", formText, 0, nil},
 		}},
-		{7, "app_data", formText, gone, nil}, // data is the name of raw content
+		{7, "app_data", formText, NewData | gone, nil}, // data is the name of raw content
+		{8, "stream", formFlag, 0, nil},
 	}},
 	{engine.KindEdited, "message_edited", []field{
 		{1, "message", formID, 0, nil},
 		{2, "body", formText, Replaced | gone, nil},
 		{3, "mentions", formIDs, Replaced | Deleted, nil},
 		{4, "everyone", formFlag, Replaced | Deleted, nil},
+		{5, "end", formText, 0, nil},
 	}},
 	{engine.KindDeleted, "message_deleted", []field{
 		{1, "message", formID, 0, nil},

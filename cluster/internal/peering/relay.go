@@ -10,12 +10,18 @@ import (
 
 // Relay carries one notice that is not stored.
 type Relay struct {
-	Type string    `cbor:"1,keyasint"` // typing, signal or read; a node ignores those that it does not know
+	Type string    `cbor:"1,keyasint"` // typing, signal, read or stream; a node ignores those that it does not know
 	Room engine.ID `cbor:"2,keyasint"`
 	User engine.ID `cbor:"3,keyasint"`
 	Name string    `cbor:"4,keyasint,omitempty"`
 	Data any       `cbor:"5,keyasint,omitempty"`
-	ID   engine.ID `cbor:"6,keyasint,omitzero"` // of the message that has been read
+	ID   engine.ID `cbor:"6,keyasint,omitzero"` // of the message that has been read, or is being streamed
+
+	Offset   int    `cbor:"7,keyasint,omitempty"` // this and the rest are those of engine.StreamSync
+	Text     string `cbor:"8,keyasint,omitempty"`
+	Length   int    `cbor:"9,keyasint,omitempty"`
+	Appended bool   `cbor:"10,keyasint,omitempty"`
+	Want     bool   `cbor:"11,keyasint,omitempty"`
 }
 
 // RelayOf converts the argument of Peers.Relay.
@@ -27,6 +33,8 @@ func RelayOf(notice any) (Relay, bool) {
 		return Relay{Type: n.Type, Room: n.Room, User: n.User, Name: n.Name, Data: n.Data}, true
 	case *engine.ReadNotice:
 		return Relay{Type: n.Type, Room: n.Room, User: n.User, ID: n.ID}, true
+	case *engine.StreamSync:
+		return Relay{Type: "stream", ID: n.ID, Offset: n.Offset, Text: n.Text, Length: n.Length, Appended: n.Appended, Want: n.Want}, true
 	}
 	return Relay{}, false
 }
@@ -44,6 +52,8 @@ func Deliver(e *engine.Engine, b []byte) error {
 		e.PeerNotice(&engine.SignalNotice{Type: r.Type, Room: r.Room, User: r.User, Name: r.Name, Data: r.Data})
 	case "read":
 		e.PeerNotice(&engine.ReadNotice{Type: r.Type, Room: r.Room, User: r.User, ID: r.ID})
+	case "stream":
+		e.PeerNotice(&engine.StreamSync{ID: r.ID, Offset: r.Offset, Text: r.Text, Length: r.Length, Appended: r.Appended, Want: r.Want})
 	}
 	return nil
 }
@@ -53,21 +63,25 @@ const (
 	RelayBytes = 256 << 10
 	signalRate = 512 << 10 // bytes of typing and signals a second
 	markerRate = 2 << 20   // bytes of read markers a second
+	streamRate = 4 << 20   // bytes of streamed text a second
 )
 
-// RelayLimit bounds the notices that a node sends. Read markers are many, and have a limit of their own
-// so that they do not crowd out the rest.
-type RelayLimit struct{ signals, markers *rate.Limiter }
+// RelayLimit bounds the notices that a node sends. Read markers and the parts of streams are many, and
+// have limits of their own so that they do not crowd out the rest.
+type RelayLimit struct{ signals, markers, streams *rate.Limiter }
 
 // NewRelayLimit returns a limit that allows a full burst.
 func NewRelayLimit() RelayLimit {
-	return RelayLimit{rate.NewLimiter(signalRate, RelayBytes), rate.NewLimiter(markerRate, RelayBytes)}
+	return RelayLimit{rate.NewLimiter(signalRate, RelayBytes), rate.NewLimiter(markerRate, RelayBytes), rate.NewLimiter(streamRate, RelayBytes)}
 }
 
 // Allow reports whether a notice of a size in bytes may be sent now.
 func (l RelayLimit) Allow(r Relay, size int) bool {
-	if r.Type == "read" {
+	switch r.Type {
+	case "read":
 		return l.markers.AllowN(time.Now(), size)
+	case "stream":
+		return l.streams.AllowN(time.Now(), size)
 	}
 	return l.signals.AllowN(time.Now(), size)
 }

@@ -123,6 +123,8 @@ export interface AdminRoom {
   archived?: boolean;
   /** The URL of a small image, relative to the server's; it changes with the image */
   avatar?: string;
+  /** What an app has attached: any JSON value */
+  data?: unknown;
   /** New accounts join it */
   default?: boolean;
   /** The backend's own identifier */
@@ -135,6 +137,8 @@ export interface AdminRoom {
 export interface AdminRoomChange {
   /** Members can read and leave the room, but not write */
   archived?: boolean;
+  /** An app's own: any JSON value of at most 4 KiB; null removes it */
+  data?: unknown;
   /** New accounts join the room; it must be public */
   default?: boolean;
   name?: string;
@@ -147,6 +151,14 @@ export interface AdminRoomChange {
 export interface AdminRoomList {
   items: AdminRoom[];
   next: string | null;
+}
+
+/** The response to append */
+export interface AppendAck {
+  type: "ack";
+  ref: number;
+  /** The length of the text so far, in bytes of UTF-8 */
+  offset: number;
 }
 
 /** An uploaded file that a message shows. Its id is that of the upload */
@@ -201,6 +213,17 @@ export interface CacheStats {
   bytes: number;
 }
 
+/** Adds text to a message that was posted with stream. It is not stored yet */
+export interface ClientAppend {
+  type: "append";
+  id: string;
+  /** May be empty, to keep the stream open */
+  text: string;
+  /** The length of the text before this part, in bytes of UTF-8, as the last append returned it. With it a frame may be repeated, and sent to any node */
+  offset?: number;
+  ref?: number;
+}
+
 /** Deletes one of the user's messages or, for moderators, any */
 export interface ClientDelete {
   type: "delete";
@@ -208,12 +231,27 @@ export interface ClientDelete {
   ref?: number;
 }
 
-/** Replaces the body of one of the user's messages */
+/** Replaces the body or the data of one of the user's messages */
 export interface ClientEdit {
   type: "edit";
   id: string;
-  /** At most 16 KiB by default, as UTF-8. May be empty if the message has attachments */
-  body: string;
+  /** At most 16 KiB by default, as UTF-8. May be empty if the message has attachments, or starts a stream */
+  body?: string;
+  /** The app's own value. That of a message may have at most 4 KiB as JSON, and null removes it */
+  data?: unknown;
+  ref?: number;
+}
+
+/** Stores the result of a stream: body, or else the text so far */
+export interface ClientFinish {
+  type: "finish";
+  id: string;
+  /** At most 16 KiB by default, as UTF-8. May be empty if the message has attachments, or starts a stream */
+  body?: string;
+  /** The app's own value. That of a message may have at most 4 KiB as JSON, and null removes it */
+  data?: unknown;
+  /** The length of the text before this part, in bytes of UTF-8, as the last append returned it. With it a frame may be repeated, and sent to any node */
+  offset?: number;
   ref?: number;
 }
 
@@ -275,16 +313,18 @@ export interface ClientPins {
 export interface ClientPost {
   type: "post";
   room: string;
-  /** At most 16 KiB by default, as UTF-8. May be empty if the message has attachments */
+  /** At most 16 KiB by default, as UTF-8. May be empty if the message has attachments, or starts a stream */
   body: string;
   /** Files that the user has uploaded by REST within a day */
   attachments?: NewAttachment[];
-  /** The app's own value. That of a post may have at most 4 KiB as JSON */
+  /** The app's own value. That of a message may have at most 4 KiB as JSON, and null removes it */
   data?: unknown;
   /** Makes a repeat harmless: within a day the same post with it is the first one. With another text or reply it is a conflict; in another room it is free */
   nonce?: string;
   ref?: number;
   reply_to?: string;
+  /** Append continues the body, until finish */
+  stream?: boolean;
 }
 
 /** Sets the status that others see for the user of this session */
@@ -328,7 +368,7 @@ export interface ClientSignal {
   type: "signal";
   room: string;
   name: string;
-  /** The app's own value. That of a post may have at most 4 KiB as JSON */
+  /** The app's own value. That of a message may have at most 4 KiB as JSON, and null removes it */
   data?: unknown;
   ref?: number;
 }
@@ -412,6 +452,10 @@ export interface FoundMessage {
   nonce?: string;
   reactions?: Reaction[];
   reply_to?: string;
+  /** The state of a streamed message; absent after a later edit. While it is open, body is the text so far */
+  stream?: "open" | "finished" | "interrupted";
+  /** An administrator or a backend posted it, as the built-in system account */
+  system?: boolean;
 }
 
 /** The state of the node */
@@ -426,6 +470,55 @@ export interface Health {
 export interface Heartbeat {
   interval_ms: number;
   timeout_ms: number;
+}
+
+/** A page of a user's rooms, latest activity first */
+export interface Inbox {
+  items: InboxEntry[];
+  next: string | null;
+  /** Who wrote the last messages, each once */
+  users?: User[];
+}
+
+/** A room in a user's inbox */
+export interface InboxEntry {
+  id: string;
+  /** Like a username; empty for direct rooms */
+  name: string;
+  topic: string;
+  private: boolean;
+  direct: boolean;
+  members: number;
+  /** Empty for users who are not members */
+  role: RoomRole;
+  /** The newest message; null in an empty room */
+  last: Last | null;
+  /** The number of unread messages up to last; 100 means that many or more. A reply with the data `{"klatch":{"aside":true}}`, which the browser client shows in its thread only, counts if it mentions the reader */
+  unread: number;
+  /** 100 means that many or more */
+  mentions: number;
+  /** The id of the newest message read; empty if there is none */
+  last_read: string;
+  /** The time of last or, in an empty room, of its creation */
+  active_at: string;
+  /** Members can read and leave the room, but not write */
+  archived?: boolean;
+  /** The URL of a small image, relative to the server's; it changes with the image */
+  avatar?: string;
+  /** What an app has attached: any JSON value */
+  data?: unknown;
+  /** New accounts join it */
+  default?: boolean;
+  /** The newest message that is not deleted; absent if the last 1,000 have none */
+  last_message?: Message;
+  /** The other members of a direct room that has more than two */
+  others?: Member[];
+  /** The other member of a direct or private room that has two */
+  partner?: Member;
+  /** The newest message that the partner has read */
+  partner_read?: string;
+  /** What people call the room, in any script; absent: its name */
+  title?: string;
 }
 
 /** A URL at which a tool posts to a room */
@@ -567,12 +660,18 @@ export interface Message {
   nonce?: string;
   reactions?: Reaction[];
   reply_to?: string;
+  /** The state of a streamed message; absent after a later edit. While it is open, body is the text so far */
+  stream?: "open" | "finished" | "interrupted";
+  /** An administrator or a backend posted it, as the built-in system account */
+  system?: boolean;
 }
 
-/** A message's new body */
+/** A message's new body or data. Absent fields stay as they are */
 export interface MessageChange {
   /** May be empty if the message has attachments */
-  body: string;
+  body?: string;
+  /** Any JSON value of at most 4 KiB; null removes it */
+  data?: unknown;
 }
 
 /** A page of messages, room by room, and oldest first in each. It may be short or empty although there are more: a page reads a limited number of messages */
@@ -608,6 +707,8 @@ export interface NewAccount {
 
 /** A new room, with a name, a title or a key. It needs an owner unless it has a key or the server is in app mode */
 export interface NewAdminRoom {
+  /** An app's own: any JSON value of at most 4 KiB */
+  data?: unknown;
   /** The backend's own identifier, of 1 to 255 characters. Repeating the request changes nothing */
   key?: string | number;
   name?: string;
@@ -666,7 +767,7 @@ export interface NewInvite {
 
 /** A message to post */
 export interface NewMessage {
-  /** May be empty if there are attachments */
+  /** May be empty if there are attachments, or with stream */
   body: string;
   attachments?: NewAttachment[];
   /** An app's own: any JSON value of at most 4 KiB, which klatch returns with the message */
@@ -674,6 +775,8 @@ export interface NewMessage {
   /** Makes a repeat harmless: unique for the user and room within a day. With another text or reply it is a conflict */
   nonce?: string;
   reply_to?: string;
+  /** Append continues the body, until finish */
+  stream?: boolean;
 }
 
 /** A new password */
@@ -692,6 +795,8 @@ export interface NewPasswordLink {
 
 /** A new room, with a name, a title or both */
 export interface NewRoom {
+  /** An app's own: any JSON value of at most 4 KiB */
+  data?: unknown;
   name?: string;
   private?: boolean;
   /** What people call the room, in any script; the name is derived from it unless it is given */
@@ -705,6 +810,8 @@ export interface NewToken {
   expires_in_s?: number;
   /** Shown as the session's agent */
   label?: string;
+  /** Gives the token a limit of its own, in place of the account's: this many requests and frames a second on each node, and twice as many at once */
+  rate?: number;
 }
 
 /** A node at one moment, for people who monitor it. Totals count from the start of the process. Values that are not measured are absent */
@@ -907,7 +1014,7 @@ export interface Room {
   role: RoomRole;
   /** The newest message; null in an empty room */
   last: Last | null;
-  /** The number of unread messages; 100 means that many or more. A reply with the data `{"klatch":{"aside":true}}`, which the browser client shows in its thread only, counts if it mentions the reader */
+  /** The number of unread messages up to last; 100 means that many or more. A reply with the data `{"klatch":{"aside":true}}`, which the browser client shows in its thread only, counts if it mentions the reader */
   unread: number;
   /** 100 means that many or more */
   mentions: number;
@@ -917,6 +1024,8 @@ export interface Room {
   archived?: boolean;
   /** The URL of a small image, relative to the server's; it changes with the image */
   avatar?: string;
+  /** What an app has attached: any JSON value */
+  data?: unknown;
   /** New accounts join it */
   default?: boolean;
   /** What people call the room, in any script; absent: its name */
@@ -925,6 +1034,8 @@ export interface Room {
 
 /** A change of a room. Absent fields stay as they are */
 export interface RoomChange {
+  /** An app's own: any JSON value of at most 4 KiB; null removes it */
+  data?: unknown;
   name?: string;
   private?: boolean;
   /** Replaces a name that was derived from the old title; a new name alone removes the title */
@@ -951,7 +1062,7 @@ export interface SearchPage {
 }
 
 /** A frame succeeded. The other fields are its result, and depend on the type of that frame */
-export type ServerAck = AckPlain | AckWrite | AckPost | AckJoin | AckHistory | AckSearch | AckResult;
+export type ServerAck = AckPlain | AckWrite | AckPost | AppendAck | AckJoin | AckHistory | AckSearch | AckResult;
 
 /** A cursor for the client to store. The session has been sent everything before it. It arrives after catching up, with every heartbeat and, from stateless nodes, before most messages */
 export interface ServerCheckpoint {
@@ -959,6 +1070,16 @@ export interface ServerCheckpoint {
   cursor: string;
   /** More missed events follow before live ones */
   catching_up?: boolean;
+}
+
+/** More text of a message that is being streamed. The first one that a session receives of a message has offset 0 and the whole text so far; the others continue it without gaps */
+export interface ServerDelta {
+  type: "delta";
+  room: string;
+  id: string;
+  /** Where text begins, in bytes of UTF-8 */
+  offset: number;
+  text: string;
 }
 
 /** A frame failed, or the connection is about to be closed */
@@ -1019,6 +1140,19 @@ export interface ServerMessage {
   nonce?: string;
   reactions?: ReactionCount[];
   reply_to?: string;
+  /** The state of a streamed message; absent after a later edit. While it is open, body is the text so far */
+  stream?: "open" | "finished" | "interrupted";
+  /** An administrator or a backend posted it, as the built-in system account */
+  system?: boolean;
+}
+
+/** The new data of a message */
+export interface ServerMessageData {
+  type: "message_data";
+  room: string;
+  id: string;
+  /** Absent: it was removed */
+  data?: unknown;
 }
 
 /** A message was deleted */
@@ -1042,6 +1176,8 @@ export interface ServerMessageEdited {
   edited_at: string;
   everyone?: boolean;
   mentions?: string[];
+  /** Finished or interrupted, if this is the end of a stream */
+  stream?: "open" | "finished" | "interrupted";
 }
 
 /** A message was pinned or unpinned. Deleting a message unpins it without this notice */
@@ -1132,6 +1268,8 @@ export interface ServerRoomCreated {
   archived?: boolean;
   /** The URL of a small image, relative to the server's; it changes with the image */
   avatar?: string;
+  /** What an app has attached: any JSON value */
+  data?: unknown;
   /** New accounts join it */
   default?: boolean;
   /** What people call the room, in any script; absent: its name */
@@ -1145,7 +1283,7 @@ export interface ServerRoomDeleted {
   room: string;
 }
 
-/** A room has a new name, topic or privacy, or was archived or opened again. In rooms of more than 250 members also a new number of members, once a second */
+/** A room has a new name, topic, data or privacy, or was archived or opened again. In rooms of more than 250 members also a new number of members, once a second */
 export interface ServerRoomUpdated {
   type: "room_updated";
   id: string;
@@ -1159,6 +1297,8 @@ export interface ServerRoomUpdated {
   archived?: boolean;
   /** The URL of a small image, relative to the server's; it changes with the image */
   avatar?: string;
+  /** What an app has attached: any JSON value */
+  data?: unknown;
   /** New accounts join it */
   default?: boolean;
   /** What people call the room, in any script; absent: its name */
@@ -1206,6 +1346,8 @@ export interface Session {
   agent: string;
   /** It is the token of this request */
   current: boolean;
+  /** For administrators: the own rate limit of a bot's token, in requests a second */
+  rate?: number;
 }
 
 /** All sessions of a user. A sign-in beyond 100 ends the oldest */
@@ -1237,6 +1379,43 @@ export interface StoreStats {
   refusing: boolean;
   /** Events that the search index still lacks. Some hundred are normal: they wait for a search */
   search_behind: number;
+}
+
+/** The result of a stream */
+export interface StreamEnd {
+  /** The whole text; absent: the text so far */
+  body?: string;
+  /** Replaces the message's data */
+  data?: unknown;
+  /** Without body: the length of the text so far */
+  offset?: number;
+}
+
+/** How much text a stream has */
+export interface StreamLength {
+  /** In bytes of UTF-8; pass it with the next part */
+  offset: number;
+}
+
+/** More text for a message that was posted with stream */
+export interface StreamPart {
+  /** May be empty, to keep the stream open */
+  text: string;
+  /** The length of the text before this part, in bytes of UTF-8, as the last append returned it. With it a request may be repeated, and sent to any node */
+  offset?: number;
+}
+
+/** A message from the server or an app's backend */
+export interface SystemMessage {
+  /** May be empty with stream */
+  body: string;
+  /** An app's own: any JSON value of at most 4 KiB */
+  data?: unknown;
+  /** Makes a repeat harmless: unique in the room within a day */
+  nonce?: string;
+  reply_to?: string;
+  /** Any administrator may append to it, and finish it */
+  stream?: boolean;
 }
 
 /** Files to sign */
@@ -1288,8 +1467,10 @@ export interface UserList {
 
 /** Any frame that the client sends */
 export type ClientFrame =
+  | ClientAppend
   | ClientDelete
   | ClientEdit
+  | ClientFinish
   | ClientHello
   | ClientHistory
   | ClientJoin
@@ -1310,10 +1491,12 @@ export type ClientFrame =
 export type ServerFrame =
   | ServerAck
   | ServerCheckpoint
+  | ServerDelta
   | ServerError
   | ServerMemberJoined
   | ServerMemberLeft
   | ServerMessage
+  | ServerMessageData
   | ServerMessageDeleted
   | ServerMessageEdited
   | ServerPinChanged

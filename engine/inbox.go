@@ -1,0 +1,157 @@
+package engine
+
+import (
+	"context"
+	"encoding/base64"
+	"errors"
+	"slices"
+)
+
+// The inbox has no index: one would cost every post a write for each member. A page reads the newest
+// ID of each of the user's rooms, mostly from the cache, and everything else only for its own rooms.
+
+// previewDepth is how many deleted messages at the end of a room a preview skips.
+const previewDepth = 1000
+
+// InboxEntry is a room in a user's inbox.
+type InboxEntry struct {
+	RoomView
+	// LastMessage is the newest message that is not deleted; absent if the last 1,000 have none.
+	LastMessage *Message `json:"last_message,omitempty"`
+	// ActiveAt is the time of last or, in an empty room, of its creation.
+	ActiveAt Time `json:"active_at"`
+	// Others are the other members of a direct room that has more than two.
+	Others []Member `json:"others,omitempty"`
+	// Partner is the other member of a direct or private room that has two.
+	Partner *Member `json:"partner,omitempty"`
+	// PartnerRead is the newest message that the partner has read.
+	PartnerRead ID `json:"partner_read,omitzero"`
+}
+
+// inboxPlace is where a room stands in an inbox, and the cursor after it.
+type inboxPlace struct {
+	activity ID // the newest message, or the time of the room's creation
+	Membership
+}
+
+// compare sorts the latest activity first.
+func (p inboxPlace) compare(q inboxPlace) int {
+	if c := q.activity.Compare(p.activity); c != 0 {
+		return c
+	}
+	return q.Room.Compare(p.Room)
+}
+
+func (p inboxPlace) cursor() string {
+	return base64.RawURLEncoding.EncodeToString(slices.Concat(p.activity[:], p.Room[:]))
+}
+
+func parseInboxCursor(cursor string) (p inboxPlace, err error) {
+	b, err := base64.RawURLEncoding.DecodeString(cursor)
+	if err != nil || len(b) != 2*len(ID{}) {
+		return p, invalidField("after", "malformed", "after must be next of the previous page of the inbox")
+	}
+	p.activity, p.Room = ID(b), ID(b[len(ID{}):])
+	return p, nil
+}
+
+// Inbox lists the caller's rooms, latest activity first. after and next are cursors; "" is the start
+// and the end. A room that gets a message moves to the first page, so later pages omit it.
+func (e *Engine) Inbox(ctx context.Context, who *Identity, after string, limit int) (entries []InboxEntry, next string, err error) {
+	var from inboxPlace
+	if after != "" {
+		if from, err = parseInboxCursor(after); err != nil {
+			return nil, "", err
+		}
+	}
+	places, err := e.inboxPlaces(ctx, who.User)
+	if err != nil {
+		return nil, "", err
+	}
+	places = slices.DeleteFunc(places, func(p inboxPlace) bool { return after != "" && p.compare(from) <= 0 })
+	slices.SortFunc(places, inboxPlace.compare)
+	if limit = max(limit, 1); len(places) > limit {
+		places, next = places[:limit], places[limit-1].cursor()
+	}
+	for _, p := range places {
+		entry, err := e.inboxEntry(who, p)
+		if err == nil {
+			entries = append(entries, entry)
+		} else if !errors.Is(err, ErrNotFound) { // else deleted after the list was read
+			return nil, "", err
+		}
+	}
+	return entries, next, nil
+}
+
+// inboxPlaces returns the places of all rooms of a user.
+func (e *Engine) inboxPlaces(ctx context.Context, user ID) (places []inboxPlace, err error) {
+	for after := (ID{}); ; {
+		var rooms []Membership
+		waited := e.listing.run(ctx, !after.IsZero(), func() {
+			rooms, err = e.store.RoomsOf(user, after, roomsPage)
+			for i := 0; err == nil && i < len(rooms); i++ {
+				p := inboxPlace{Membership: rooms[i]}
+				p.activity, err = e.activityOf(p.Room)
+				places = append(places, p)
+			}
+		})
+		if err = firstError(waited, err); err != nil || len(rooms) < roomsPage {
+			return places, err
+		}
+		after = rooms[len(rooms)-1].Room
+	}
+}
+
+func (e *Engine) activityOf(room ID) (ID, error) {
+	if last, err := e.store.Last(room); err != nil || !last.IsZero() {
+		return last, err
+	}
+	made, err := e.store.RoomMade(room)
+	return MakeID(StampAt(made.Std()), 0), ignoreNotFound(err)
+}
+
+func (e *Engine) inboxEntry(who *Identity, p inboxPlace) (entry InboxEntry, err error) {
+	r, err := e.store.Room(p.Room)
+	if err == nil {
+		entry.RoomView, err = e.view(r, p.Role, who.User)
+	}
+	if entry.ActiveAt = p.activity.Time(); err == nil && entry.Last != nil {
+		entry.ActiveAt = entry.Last.At
+		entry.LastMessage, err = e.lastUndeleted(r.ID, who.User)
+	}
+	if err != nil || !r.personal() {
+		return entry, err
+	}
+	others, _, err := e.Members(who, r.ID, ID{}, maxDirect)
+	others = slices.DeleteFunc(others, func(m Member) bool { return m.ID == who.User })
+	if err != nil || len(others) != 1 {
+		entry.Others = others
+		return entry, err
+	}
+	entry.Partner = &others[0]
+	entry.PartnerRead, err = e.store.Marker(r.ID, entry.Partner.ID)
+	if pending := e.markers.of(r.ID, entry.Partner.ID); pending.Compare(entry.PartnerRead) > 0 {
+		entry.PartnerRead = pending
+	}
+	return entry, err
+}
+
+// lastUndeleted returns the newest message of a room that is not deleted, or nil.
+func (e *Engine) lastUndeleted(room, reader ID) (*Message, error) {
+	r := Range{Limit: 1}
+	for skipped := 0; skipped < previewDepth; r.Limit = min(4*r.Limit, MaxPage, previewDepth-skipped) {
+		page, err := e.store.History(room, r, reader)
+		for _, m := range slices.Backward(page.Items) {
+			if !m.Deleted {
+				e.streams.fill(&m)
+				return &m, nil
+			}
+		}
+		if err != nil || page.Prev == nil {
+			return nil, err
+		}
+		r.Before, skipped = *page.Prev, skipped+len(page.Items)
+	}
+	return nil, nil
+}

@@ -1,0 +1,121 @@
+package engine
+
+import (
+	"context"
+	"encoding/json"
+)
+
+// MessageChange lists what to change of a message.
+type MessageChange struct {
+	Body *string // nil: it stays
+	Data AppData // empty: it stays; null removes it
+}
+
+// Edit replaces the body of the caller's own message.
+func (e *Engine) Edit(ctx context.Context, who *Identity, room, id ID, body string) (Message, Receipt, error) {
+	return e.ChangeMessage(ctx, who, room, id, MessageChange{Body: &body})
+}
+
+// ChangeMessage replaces the body or the data of the caller's own message. New data alone does not
+// mark the message as edited. A new body ends the message's stream.
+func (e *Engine) ChangeMessage(ctx context.Context, who *Identity, room, id ID, c MessageChange) (Message, Receipt, error) {
+	if c.Body == nil && c.Data == "" {
+		c.Body = new("")
+	}
+	return e.change(ctx, who, c, "", func() (Message, error) { return e.editable(who, room, id) })
+}
+
+// editable returns a message if the caller wrote it, and may still post in its room.
+func (e *Engine) editable(who *Identity, room, id ID) (Message, error) {
+	m, err := e.target(who, room, id, actEditOwn, nobody)
+	if err != nil {
+		return m, err
+	}
+	r, err := e.store.Room(room)
+	if err != nil {
+		return m, err
+	}
+	return m, e.acceptsPost(who.User, r)
+}
+
+var errAsideFixed = invalidField("data", "malformed", "the data of a reply decides whether only its thread shows it, and that cannot change")
+
+// change stores a change of the message that load returns if the caller may change it. end is
+// StreamFinished if the change finishes a stream.
+func (e *Engine) change(ctx context.Context, who *Identity, c MessageChange, end StreamState, load func() (Message, error)) (Message, Receipt, error) {
+	old, err := load()
+	m, invalid := e.changed(old, c)
+	if err = firstError(invalid, err); err == nil && e.cfg.BeforePost != nil && old.User == who.User {
+		if m.Body, err = e.runHook(ctx, m); err == nil {
+			_, err = load()
+			err = firstError(e.checkBody(m.Body, len(m.Files) > 0 || m.Body == old.Body), err)
+		}
+	}
+	var edit *Edited
+	if err == nil && (m.Body != old.Body || end != "" || c.Data == "") {
+		edit = &Edited{Message: m.ID, Body: m.Body, End: end}
+		edit.Mentions, edit.Everyone, err = e.mentions(m.Room, m.Body)
+	}
+	if err != nil {
+		return Message{}, Receipt{}, err
+	}
+	receipt, err := e.writeSized(ctx, writeOverhead+len(m.Body)+len(m.Data), func(b *batch) (err error) {
+		if c.Data != "" {
+			err = b.setData(m.Room, m.ID, string(m.Data))
+		}
+		if err != nil || edit == nil {
+			return err
+		}
+		return b.edit(old, edit)
+	})
+	if err != nil {
+		return Message{}, Receipt{}, err
+	}
+	m, err = e.store.Message(m.Room, m.ID, who.User)
+	e.streams.fill(&m)
+	return m, receipt, err
+}
+
+// changed returns a message with a change applied, or why the change is invalid.
+func (e *Engine) changed(m Message, c MessageChange) (Message, error) {
+	if c.Body != nil {
+		m.Body = *c.Body
+		if err := e.checkBody(m.Body, len(m.Files) > 0); err != nil {
+			return m, err
+		}
+	}
+	if c.Data == "" {
+		return m, nil
+	}
+	data, err := compactData(string(c.Data))
+	if err == nil && !m.ReplyTo.IsZero() && (data == AsideData) != (string(m.Data) == AsideData) {
+		err = errAsideFixed // counts of unread messages follow the post
+	}
+	if m.Data = nil; data != "" {
+		m.Data = json.RawMessage(data)
+	}
+	return m, err
+}
+
+// edit appends an edit of a message, which ends its stream if it has one.
+func (b *batch) edit(m Message, p *Edited) error {
+	err := b.append(&Event{Kind: KindEdited, Room: m.Room, User: m.User, Payload: p})
+	if err != nil || m.Stream != StreamOpen {
+		return err
+	}
+	return openStreams.remove(b, streamsOwner, m.ID.String())
+}
+
+// Replaces reports whether an edit wins over another one of its message. The later one does, except
+// that an interruption is a node's guess: it loses to all that the author wrote, and to an
+// interruption with more text.
+func (p *Edited) Replaces(version ID, old *Edited, oldVersion ID) bool {
+	guess, oldGuess := p.End == StreamInterrupted, old.End == StreamInterrupted
+	switch {
+	case guess != oldGuess:
+		return oldGuess
+	case guess && len(p.Body) != len(old.Body):
+		return len(p.Body) > len(old.Body)
+	}
+	return version.Compare(oldVersion) > 0
+}

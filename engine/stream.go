@@ -1,0 +1,326 @@
+package engine
+
+import (
+	"slices"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"golang.org/x/time/rate"
+)
+
+// A streamed message is written in small parts, such as the tokens of a language model. The log gets
+// a post when it starts and one edit when it ends, which is all that older clients and nodes see. The
+// text in between is in the memory of every node.
+//
+// # Guarantees
+//
+//   - A session receives the deltas of a stream after its post, before its end, and without gaps. The
+//     first one has offset 0, also for a session that arrives later.
+//   - A writer that passes offsets may repeat an append, and send each to any node. A node that lacks
+//     text refuses the append; it never guesses.
+//   - An acknowledged finish is an edit like any other (I1), and no interruption replaces it.
+//   - Every stream ends. After streamTimeout without an append a node stores the text so far as an
+//     interruption, also if the writer's node is gone or all nodes have restarted.
+//
+// An append is not durable. If every node that has it crashes, the writer must send it again.
+//
+// # Data flow
+//
+// Append adds to the text and relays the new part to the peers (stream_peers.go). Relaying may drop
+// parts, so nodes compare lengths and ask for what they lack. A goroutine that runs while there are
+// streams sends what is new to the sessions, once a tick (hub_streams.go). A record names each open
+// stream, so that a node that starts knows which ones to watch.
+//
+// # Rejected alternatives
+//
+// Parts in the log: each costs a sync, and stays on every disk. One owner to which other nodes forward
+// appends: the peers have no requests and responses, and the text would die with the owner. An edit
+// for each part: readers and the store pay for the square of the length.
+
+// StreamState says how far a streamed message is.
+type StreamState string
+
+// The states of a streamed message. A later edit leaves it without one.
+const (
+	StreamOpen        StreamState = "open"
+	StreamFinished    StreamState = "finished"
+	StreamInterrupted StreamState = "interrupted"
+)
+
+const (
+	streamTick    = 50 * time.Millisecond // readers receive one delta of a stream in this time
+	streamTimeout = time.Minute           // without an append
+	streamGrace   = 5 * time.Second       // for which other nodes leave the interruption to the writer's
+
+	appendsPerSecond = 200 // of one stream
+	streamsPerPerson = 4
+	streamsPerBot    = 1000
+	maxStreams       = 10_000
+)
+
+// openStreams has the room of each open stream, under the ID of its message. The records belong to a
+// user without sessions, because every session that resumes would read those of the server.
+var (
+	openStreams  = RecordType[ID]{Name: "stream.open"}
+	streamsOwner = ofUser(DerivedID("system", "streams"))
+)
+
+// stream is an open stream.
+type stream struct {
+	id, room, author ID
+	appends          *rate.Limiter
+
+	// Guarded by streams.mu.
+	text      []byte        // only grows, so slices of it stay valid
+	posted    int           // bytes that the post contains
+	sent      int           // bytes that sessions have been sent; changes under hub.mu too
+	changed   chan struct{} // closed when the text grows or the stream ends; nil unless somebody waits
+	local     bool          // this node took the last append, or the post
+	active    time.Time     // of the last append on any node
+	announced time.Time     // when the peers were last sent the length
+	lacking   bool          // a peer may have more text
+	ending    bool          // an interruption is being stored
+}
+
+// streams holds the open streams of all nodes. Lock hub.mu first if you need both.
+type streams struct {
+	engine *Engine
+	count  atomic.Int64 // len(open), so that a node without streams takes no lock
+	ending chan struct{}
+	wg     sync.WaitGroup
+
+	mu       sync.Mutex
+	open     map[ID]*stream
+	byRoom   map[ID][]*stream
+	byAuthor map[ID]int
+	late     map[*Session][]*stream // of which a session has not been sent the beginning
+	running  bool
+	closed   bool
+}
+
+// interruptionsAtOnce bounds the goroutines that store interruptions.
+const interruptionsAtOnce = 32
+
+func newStreams(e *Engine) *streams {
+	return &streams{
+		engine: e, ending: make(chan struct{}, interruptionsAtOnce),
+		open: map[ID]*stream{}, byRoom: map[ID][]*stream{}, byAuthor: map[ID]int{}, late: map[*Session][]*stream{},
+	}
+}
+
+// load watches the streams that are open according to the store, and no others.
+func (s *streams) load() error {
+	list, err := openStreams.List(s.engine.store, streamsOwner)
+	if err != nil {
+		return err
+	}
+	listed := map[ID]bool{}
+	for _, r := range list {
+		id, err := ParseID(r.Key)
+		if err != nil {
+			continue // no node writes this
+		}
+		m, err := s.engine.store.Message(r.Value, id, ID{})
+		if ignoreNotFound(err) != nil {
+			return err
+		}
+		if m.Stream != StreamOpen { // only the record is left: the timeout removes it
+			m = Message{ID: id}
+		}
+		listed[id] = true
+		s.watch(m, false)
+	}
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for id, st := range s.open {
+		if !listed[id] {
+			s.removeLocked(st)
+		}
+	}
+	return nil
+}
+
+// noteEnd forgets the streams that an event ends. It precedes the event's notices.
+func (s *streams) noteEnd(c committed) {
+	if s.count.Load() == 0 {
+		return
+	}
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	switch p := c.Payload.(type) {
+	case *Edited:
+		s.removeLocked(s.open[p.Message])
+	case *Deleted:
+		s.removeLocked(s.open[p.Message])
+	case *RoomDeleted:
+		for _, st := range slices.Clone(s.byRoom[c.Room]) {
+			s.removeLocked(st)
+		}
+	}
+	for _, ref := range c.effects.Hidden {
+		s.removeLocked(s.open[ref.Message])
+	}
+}
+
+// noteStart watches the stream that an event starts. It follows the event's notices.
+func (s *streams) noteStart(c committed) {
+	if p, ok := c.Payload.(*Posted); !ok || !p.Stream {
+		return
+	}
+	if m, err := s.engine.store.Message(c.Room, c.ID(), ID{}); err == nil && m.Stream == StreamOpen {
+		s.watch(m, c.Origin == s.engine.Writer())
+	}
+}
+
+// watch adds a stream, unless it is known.
+func (s *streams) watch(m Message, local bool) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.open[m.ID] != nil || s.closed {
+		return
+	}
+	now := s.engine.now()
+	st := &stream{
+		id: m.ID, room: m.Room, author: m.User, appends: rate.NewLimiter(appendsPerSecond, 2*appendsPerSecond),
+		text: []byte(m.Body), posted: len(m.Body), local: local, active: now, announced: now,
+		lacking: !local && now.Sub(m.At.Std()) > announceEvery, // else an announcement is due soon
+	}
+	s.open[st.id], s.byRoom[st.room] = st, append(s.byRoom[st.room], st)
+	s.byAuthor[st.author]++
+	s.count.Add(1)
+	if !s.running {
+		s.running = true
+		s.wg.Go(s.run)
+	}
+}
+
+// removeLocked forgets a stream, which may be nil.
+func (s *streams) removeLocked(st *stream) {
+	if st == nil || s.open[st.id] != st {
+		return
+	}
+	delete(s.open, st.id)
+	if s.byRoom[st.room] = remove(s.byRoom[st.room], slices.Index(s.byRoom[st.room], st)); len(s.byRoom[st.room]) == 0 {
+		delete(s.byRoom, st.room)
+	}
+	if s.byAuthor[st.author]--; s.byAuthor[st.author] == 0 {
+		delete(s.byAuthor, st.author)
+	}
+	s.count.Add(-1)
+	st.wakeLocked()
+}
+
+func (st *stream) wakeLocked() {
+	if st.changed != nil {
+		close(st.changed)
+		st.changed = nil
+	}
+}
+
+// extendLocked adds the new part of a text that begins at an offset within the stream's. It returns
+// false if the two differ where they overlap.
+func (st *stream) extendLocked(offset int, text string) bool {
+	overlap := min(len(st.text)-offset, len(text))
+	if string(st.text[offset:offset+overlap]) != text[:overlap] {
+		return false
+	}
+	if overlap < len(text) {
+		st.text = append(st.text, text[overlap:]...)
+		st.wakeLocked()
+	}
+	return true
+}
+
+func (s *streams) find(id ID) *stream {
+	if s.count.Load() == 0 {
+		return nil
+	}
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.open[id]
+}
+
+// fill gives a message that is being streamed the text so far.
+func (s *streams) fill(m *Message) {
+	if m.Stream != StreamOpen {
+		return
+	}
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if st := s.open[m.ID]; st != nil {
+		m.Body = string(st.text)
+	}
+}
+
+func (s *streams) fillPage(p Page, err error) (Page, error) {
+	for i := range p.Items {
+		s.fill(&p.Items[i])
+	}
+	return p, err
+}
+
+// Streaming reports whether a room has an open stream. Its messages then change without a write, so
+// they must not be served from a cache.
+func (e *Engine) Streaming(room ID) bool {
+	s := e.streams
+	if s.count.Load() == 0 {
+		return false
+	}
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return len(s.byRoom[room]) > 0
+}
+
+// run does the periodic work until no stream is open.
+func (s *streams) run() {
+	tick := time.NewTicker(streamTick)
+	defer tick.Stop()
+	for range tick.C {
+		s.engine.hub.sendDeltas()
+		syncs, idle, more := s.due()
+		for _, n := range syncs {
+			s.engine.relay(n)
+		}
+		for _, st := range idle {
+			s.wg.Go(func() { s.interrupt(st) })
+		}
+		if !more {
+			return
+		}
+	}
+}
+
+// due returns what to send to the peers, and the streams to interrupt.
+func (s *streams) due() (syncs []*StreamSync, idle []*stream, more bool) {
+	e := s.engine
+	now, current := e.now(), e.cfg.Peers == nil || e.cfg.Peers.Ready()
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.running = len(s.open) > 0 && !s.closed; !s.running {
+		clear(s.late)
+		return nil, nil, false
+	}
+	for _, st := range s.open {
+		if n := st.syncLocked(now); n != nil {
+			syncs = append(syncs, n)
+		}
+		timeout := streamTimeout
+		if !st.local && e.cfg.Peers != nil {
+			timeout += streamGrace
+		}
+		if current && !st.ending && now.Sub(st.active) >= timeout && len(s.ending) < cap(s.ending) {
+			s.ending <- struct{}{} // only this goroutine sends, so there is room
+			st.ending, idle = true, append(idle, st)
+		}
+	}
+	return syncs, idle, true
+}
+
+// close stops the goroutines. The streams stay open in the store, for their writers to continue.
+func (s *streams) close() {
+	s.mu.Lock()
+	s.closed = true
+	s.mu.Unlock()
+	s.wg.Wait()
+}

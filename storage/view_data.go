@@ -1,0 +1,74 @@
+package storage
+
+import (
+	"encoding/json"
+	"errors"
+
+	"github.com/klatch-chat/klatch/engine"
+)
+
+// The data of a room, and the changed data of a message, are records (engine/app_data.go). Reading
+// them costs a look-up for each message, but only in rooms in which the data of any has changed.
+
+// aboutChangedData names the cache entry that says whether a room is one of those. Its tag is
+// AboutAmended.
+const aboutChangedData engine.SubjectKind = 'j'
+
+// dataChanged invalidates what a record of app data changes.
+func (t *Tx) dataChanged(e *engine.Event, p *engine.RecordSet) error {
+	switch {
+	case p.Type == engine.RecordRoomData:
+		t.invalidate(engine.About(engine.AboutRoom, e.Room, engine.ID{}))
+		t.invalidate(publicTag)
+	case p.Type == engine.RecordMessageData && !p.Message.IsZero():
+		return t.change(e.Room, p.Message, func(*message) error { return nil }) // notes if the post is still to come
+	}
+	return nil
+}
+
+func readRoomData(g getter, room engine.ID) (engine.AppData, error) {
+	r, err := readRecord(g, room, engine.RecordSet{Type: engine.RecordRoomData})
+	if errors.Is(err, engine.ErrNotFound) {
+		return "", nil
+	}
+	return engine.AppData(dataOf(r)), err
+}
+
+// dataOf returns the value of a record; nil for null, and for what is not JSON, which an import may
+// contain.
+func dataOf(r engine.RecordSet) json.RawMessage {
+	if data := []byte(r.Value); r.Value != "null" && json.Valid(data) {
+		return data
+	}
+	return nil
+}
+
+// hasChangedData reports whether the data of any message of a room has changed.
+func (s *Store) hasChangedData(room engine.ID) (bool, error) {
+	tag := engine.About(engine.AboutAmended, room, engine.ID{})
+	return cached(s.cache, engine.About(aboutChangedData, room, engine.ID{}), tag, tag, 0, func() (bool, error) {
+		it, err := s.within(textKey(kindRecord, engine.RecordMessageData, room), textKey(kindRecord, engine.RecordMessageData+removedType, room))
+		if err != nil {
+			return false, err
+		}
+		return it.First(), done(it, nil)
+	})
+}
+
+// withData gives a message its changed data, if it has any.
+func withData(g getter, m *engine.Message) error {
+	if s, ok := g.(*Store); ok {
+		if changed, err := s.hasChangedData(m.Room); err != nil || !changed {
+			return err
+		}
+	}
+	r, err := readRecord(g, m.Room, engine.RecordSet{Type: engine.RecordMessageData, Message: m.ID})
+	switch {
+	case errors.Is(err, engine.ErrNotFound):
+		return nil
+	case err != nil || m.Deleted:
+		return err
+	}
+	m.Data = dataOf(r)
+	return nil
+}
