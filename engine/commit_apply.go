@@ -87,6 +87,7 @@ func (e *Engine) install(seed Seed) error {
 	err := errors.Join(e.observeLog(), e.bans.load(e.store), e.recent.load(), e.streams.load())
 	e.people.forget()
 	e.hub.renew(e.store.Position())
+	e.watchers.wake(func(string) bool { return true })
 	if e.cfg.Attached != nil {
 		e.cfg.Attached(nil, 0)
 	}

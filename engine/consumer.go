@@ -26,16 +26,17 @@ import (
 //   - The handler succeeds at least once for each event since the consumer was first registered,
 //     for each origin in order of seq. Events repeat from the last checkpoint after a crash, and
 //     both sides of a partition have an owner if both accept writes.
-//   - A failure delays the later events of its origin, and nothing else.
+//   - A failure delays the later events of its origin, and nothing else. Consumer.Ordered trades that
+//     for an order between origins (consumer_order.go).
 //   - Imports and restores cause no calls (consumer_filter.go, consumer_position.go).
 //   - A checkpoint causes no checkpoint, so an idle cluster writes nothing.
 //
 // # Not guaranteed
 //
 // Takeover from a live node whose handler hangs: give it a timeout, and watch ConsumerStats.Lag.
-// Order between origins. Events between two first registrations on nodes that had not heard of each
-// other's: the later start may win. That an import stays silent if its node then joins a running
-// cluster which lacks the events: they are new there.
+// Events between two first registrations on nodes that had not heard of each other's: the later start
+// may win. That an import stays silent if its node then joins a running cluster which lacks the
+// events: they are new there.
 //
 // # Rejected alternatives
 //
@@ -52,9 +53,18 @@ type Consumer struct {
 	Name string
 	// Kinds selects the events to handle. Empty means all.
 	Kinds []Kind
+	// Rooms, if set, selects events by their room, which is zero for events of no room. It is asked
+	// before an event is read, and possibly before its room has arrived. It must be quick.
+	Rooms func(room ID) bool
+	// Ordered merges the events of all nodes in order of ID, so that an event follows those that its
+	// node had when it wrote it. A failure then delays all later events.
+	Ordered bool
+	// Paused keeps this node from running the consumer. It still registers it.
+	Paused bool
 	// Handle is called for one event at a time, which is durable and has its Payload. After an error
 	// or a panic it is called again with that event, with a backoff of up to a minute, until it
-	// returns nil. It may see an event twice; Event.ID is the same then.
+	// returns nil. An Error with RetryAfter makes it wait at least that long. It may see an event twice;
+	// Event.ID is the same then.
 	//
 	// The event is history: its message may have been edited or deleted since. Handle may call the
 	// engine, but must not stop its consumer, or drain or close the engine. It must return when ctx
@@ -84,6 +94,13 @@ type ConsumerStats struct {
 
 var consumerName = regexp.MustCompile(`^[A-Za-z0-9._:-]{1,64}$`)
 
+func checkConsumerName(name string) error {
+	if !consumerName.MatchString(name) {
+		return fmt.Errorf(`engine: %q is not a valid consumer name: use 1 to 64 letters, digits and characters of "._:-"`, name)
+	}
+	return nil
+}
+
 // Consume starts a consumer on this node. Call it on every node that may take the consumer over.
 //
 // The first registration of a name starts at the end of the log, before Consume returns. If the node
@@ -92,10 +109,11 @@ var consumerName = regexp.MustCompile(`^[A-Za-z0-9._:-]{1,64}$`)
 //
 // stop cancels the handler's context, waits for it and stores the position. Drain and Close do so too.
 func (e *Engine) Consume(c Consumer) (stop func(), err error) {
+	if err := checkConsumerName(c.Name); err != nil {
+		return nil, err
+	}
 	elector, ok := e.cfg.Peers.(Elector)
 	switch {
-	case !consumerName.MatchString(c.Name):
-		return nil, fmt.Errorf(`engine: %q is not a valid consumer name: use 1 to 64 letters, digits and characters of "._:-"`, c.Name)
 	case c.Handle == nil:
 		return nil, fmt.Errorf("engine: consumer %s needs a Handle function", c.Name)
 	case e.cfg.Peers != nil && !ok:

@@ -9,10 +9,15 @@ import (
 
 // This file decides which events reach a consumer's handler, and when.
 
+// wants reports whether Kinds and Rooms select an entry.
+func (c *Consumer) wants(entry LogEntry) bool {
+	return (len(c.Kinds) == 0 || slices.Contains(c.Kinds, entry.Kind)) && (c.Rooms == nil || c.Rooms(entry.Room))
+}
+
 // load returns the event of an entry, or nil if the consumer does not want it. No consumer sees
 // checkpoints, keys of secret records, or kinds that this version does not know.
 func (c *consumer) load(entry LogEntry) (*Event, error) {
-	if len(c.Kinds) > 0 && !slices.Contains(c.Kinds, entry.Kind) {
+	if !c.wants(entry) {
 		return nil, nil
 	}
 	ev, err := entry.Load()
@@ -90,7 +95,7 @@ func (c *consumer) awaitReferences(ev *Event) error {
 	return nil
 }
 
-// missingReference returns the ID of an event's room, user or message if the store never had it.
+// missingReference returns the ID of an event's room, user, message or parent if the store never had it.
 func missingReference(s Store, ev *Event) (ID, error) {
 	if !ev.Room.IsZero() {
 		if exists, err := s.RoomExists(ev.Room); err != nil || !exists {
@@ -104,13 +109,16 @@ func missingReference(s Store, ev *Event) (ID, error) {
 	}
 	var message ID
 	switch p := ev.Payload.(type) {
+	case *Posted:
+		message = p.ReplyTo
 	case *Edited:
 		message = p.Message
 	case *Deleted:
 		message = p.Message
 	case *Reacted:
 		message = p.Message
-	default:
+	}
+	if message.IsZero() {
 		return ID{}, nil
 	}
 	if _, err := s.RoomOf(message); err != nil {

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"maps"
+	"strings"
 	"time"
 )
 
@@ -23,10 +24,10 @@ func isCheckpoint(ev *Event) bool {
 	return ok && p.Type == consumerRecords.Name
 }
 
-func (c *consumer) key(o Origin) string { return c.Name + "/" + o.String() }
+func (c *Consumer) key(o Origin) string { return c.Name + "/" + o.String() }
 
 // stored returns the seq up to which the events of an origin are done, according to a store or batch.
-func (c *consumer) stored(r Reader, o Origin) (uint64, error) {
+func (c *Consumer) stored(r Reader, o Origin) (uint64, error) {
 	seq, _, err := consumerRecords.get(r, ID{}, c.key(o))
 	return seq, err
 }
@@ -89,7 +90,13 @@ func (c *consumer) checkpoint() {
 		}
 	}
 	c.saveAt = time.Time{}
-	if err := c.write(len(changed), func(b *batch) error { return c.advance(b, changed) }); err != nil {
+	err := c.write(len(changed), func(b *batch) error {
+		if _, found, err := consumerRecords.get(b.tx, ID{}, c.Name); !found { // see RemoveConsumer
+			return err
+		}
+		return c.advance(b, changed)
+	})
+	if err != nil {
 		c.warnNotStored(err)
 		c.scheduleCheckpoint()
 		return
@@ -144,6 +151,68 @@ func (c *consumer) storeStart() error {
 		}
 		return consumerRecords.set(b, ofServer, c.Name, 1)
 	})
+}
+
+// AddConsumer registers a new consumer at the end of the log, in the same write as the records that
+// describe it. So it misses no event, however late a node calls Consume. Call it before those are set.
+func (u *Update) AddConsumer(name string) error {
+	if err := checkConsumerName(name); err != nil {
+		return err
+	}
+	c := Consumer{Name: name}
+	for o, seq := range u.engine.store.Position().All() {
+		if err := consumerRecords.Set(u, ofServer, c.key(o), seq); err != nil {
+			return err
+		}
+	}
+	return consumerRecords.Set(u, ofServer, name, 1)
+}
+
+// RemoveConsumer removes the position of a consumer. Stop it on every node: one that keeps running it
+// registers it anew, at the end of the log.
+func (u *Update) RemoveConsumer(name string) error {
+	all, err := u.Records(ID{}, consumerRecords.Name)
+	for _, p := range all {
+		if p.Key == name || strings.HasPrefix(p.Key, name+"/") {
+			u.events = append(u.events, ofServer.event(&RecordSet{Type: p.Type, Key: p.Key}))
+		}
+	}
+	return err
+}
+
+// backlogScan is how many entries Backlog examines. It exceeds checkpointSkipped, so that a consumer
+// with nothing to do has no backlog.
+const backlogScan = 2 * checkpointSkipped
+
+// Backlog counts the events after a consumer's stored position that its Kinds and Rooms select. It
+// works on any node, and lags like the position. Beyond 20,000 events it counts all of any kind.
+func (e *Engine) Backlog(c Consumer) (n uint64, err error) {
+	budget := uint64(backlogScan)
+	for o, head := range e.Position().All() {
+		done, err := c.stored(e.store, o)
+		if err != nil {
+			return 0, err
+		}
+		if done >= head {
+			continue
+		}
+		if restored, err := isRestoredLog(e.store, o); err != nil {
+			return 0, err
+		} else if restored {
+			continue
+		}
+		through := min(head, done+budget)
+		budget, n = budget-(through-done), n+head-through
+		for entry, err := range e.store.Events(o, done, through) {
+			if err != nil {
+				return 0, err
+			}
+			if c.wants(entry) {
+				n++
+			}
+		}
+	}
+	return n, nil
 }
 
 // importedName is the local value with the position that the store had before its first engine opened

@@ -48,6 +48,7 @@ type consumer struct {
 	saveAt     time.Time        // when a checkpoint is due; zero: none is needed
 	skipped    uint64           // events passed without a call since the last checkpoint
 	missing    map[ID]time.Time // what events have waited for, and since when
+	order      merger           // if Ordered
 }
 
 // originProgress is how far a consumer is with the events of one origin.
@@ -55,8 +56,13 @@ type originProgress struct {
 	seq, saved uint64 // done, and stored
 	inspected  bool   // restored is set
 	restored   bool   // see isRestoredLog
-	backoff    time.Duration
-	retryAt    time.Time
+	retry
+}
+
+// retry is the state of an event that has failed.
+type retry struct {
+	backoff time.Duration
+	retryAt time.Time
 }
 
 func newConsumer(e *Engine, c Consumer, elector Elector) *consumer {
@@ -93,13 +99,21 @@ func (c *consumer) run() {
 	defer c.resign()
 	tick := time.NewTicker(consumerTick)
 	defer tick.Stop()
+	pass := c.pass
+	if c.Ordered {
+		pass = c.passInOrder
+	}
 	for {
-		for c.proceed() && c.pass() {
+		for c.proceed() && pass() {
+		}
+		grown := c.grown
+		if c.order.backoff > 0 && time.Now().Before(c.order.retryAt) {
+			grown = nil // new events can only wait, so commits need not wake this goroutine
 		}
 		select {
 		case <-c.ctx.Done():
 			return
-		case <-c.grown:
+		case <-grown:
 		case <-tick.C:
 			c.elect()
 		}
@@ -123,7 +137,7 @@ func (c *consumer) proceed() bool {
 func (c *consumer) elect() {
 	e, now := c.engine, time.Now()
 	c.nextVote = now.Add(consumerTick)
-	if e.Serving() != nil || e.writable() != nil || !c.register() {
+	if e.Serving() != nil || e.writable() != nil || !c.register() || c.Paused {
 		c.resign()
 		return
 	}
@@ -173,13 +187,19 @@ func (c *consumer) pass() (more bool) {
 		case errors.Is(err, errNotArrived):
 			p.retryAt = time.Now().Add(consumerTick / 2) // at the next tick
 		default:
-			p.backoff = min(max(2*p.backoff, consumerTick), consumerBackoff)
-			p.retryAt = time.Now().Add(p.backoff)
-			c.failures.Add(1)
-			c.engine.log.Warn("a consumer failed to handle an event, and will retry", "consumer", c.Name, "origin", o, "seq", p.seq+1, "retry_in", p.backoff, "err", err)
+			c.fail(&p.retry, o, err)
 		}
 	}
 	return more
+}
+
+// fail schedules another attempt for the next event of an origin.
+func (c *consumer) fail(r *retry, o Origin, err error) {
+	r.backoff = min(max(2*r.backoff, consumerTick), consumerBackoff)
+	wait := max(r.backoff, AsError(err).RetryAfter)
+	r.retryAt = time.Now().Add(wait)
+	c.failures.Add(1)
+	c.engine.log.Warn("a consumer failed to handle an event, and will retry", "consumer", c.Name, "origin", o, "seq", c.progress(o).seq+1, "retry_in", wait, "err", err)
 }
 
 func (c *consumer) progress(o Origin) *originProgress {
@@ -193,11 +213,16 @@ func (c *consumer) progress(o Origin) *originProgress {
 	return p
 }
 
-// follow handles the next batch of an origin. It reads the stored position first, which another
-// owner may have advanced.
-func (c *consumer) follow(o Origin, p *originProgress, head uint64) (err error) {
+// refresh moves an origin to its stored position, which another owner may have advanced, and past a
+// restored room.
+func (c *consumer) refresh(o Origin, p *originProgress, head uint64) (err error) {
 	if p.saved, err = c.stored(c.engine.store, o); err != nil {
 		return err
+	}
+	if p.saved == 0 { // either the origin is new, or RemoveConsumer has taken the position away
+		if _, c.registered, err = consumerRecords.get(c.engine.store, ID{}, c.Name); !c.registered {
+			return firstError(err, errNotArrived)
+		}
 	}
 	if c.moveTo(p, p.saved); p.seq >= head {
 		return nil
@@ -210,7 +235,14 @@ func (c *consumer) follow(o Origin, p *originProgress, head uint64) (err error) 
 	}
 	if p.restored {
 		c.moveTo(p, head)
-		return nil
+	}
+	return nil
+}
+
+// follow handles the next batch of an origin.
+func (c *consumer) follow(o Origin, p *originProgress, head uint64) error {
+	if err := c.refresh(o, p, head); err != nil || p.seq >= head {
+		return err
 	}
 	events, through, err := c.read(o, p.seq, min(head, p.seq+consumerBatch))
 	for _, ev := range events {

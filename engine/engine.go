@@ -149,6 +149,7 @@ type Engine struct {
 	writer atomic.Uint64 // an Origin: see Writer
 
 	recordNotices sync.Map // RecordNotice, by the name of its type
+	watchers      recordWatchers
 
 	commits                       *commitStats
 	conflicts, hidden             atomic.Uint64
@@ -307,6 +308,7 @@ func (e *Engine) publish(events []committed, pos Position) {
 		e.notePeople(ev)
 		e.noteFiles(ev)
 		e.streams.noteEnd(ev)
+		e.watchers.note(ev.Event)
 	}
 	e.hub.publish(events, pos)
 	for _, ev := range events {

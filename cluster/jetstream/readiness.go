@@ -162,6 +162,10 @@ func (n *Node) Expects(o engine.Origin) bool {
 // Volatile tells the engine that an event which sessions have seen can vanish with its node.
 func (n *Node) Volatile() bool { return true }
 
+// Causal tells the engine that an event arrives after all that its node had when it wrote it: those were
+// in the stream before.
+func (n *Node) Causal() bool { return true }
+
 // Confirms reports whether NATS and most other nodes have a time to which this machine's clock was set,
 // rather than the old one. known is false if none has either.
 func (n *Node) Confirms(set, old time.Time) (same, known bool) { return n.clocks.Confirms(set, old) }
