@@ -244,6 +244,13 @@ check-recovery:
 	@mkdir -p bin
 	go test ./cli/e2e -run TestI5RecoveryUnderFire -recovery.time 10m -recovery.report $(CURDIR)/bin/recovery.md -timeout 30m -v
 
+# A receiver misses 100,000 events and then gets all; the node's memory; the speed of posts
+# without a webhook, with a dead receiver and with a live one.
+WEBHOOK_ROUNDS ?= 5
+.PHONY: check-webhooks
+check-webhooks:
+	@$(GO) test ./cli/e2e -run 'TestWebhook(Backlog|Speed)' -webhooks.events 100000 -webhooks.rounds $(WEBHOOK_ROUNDS) -timeout 60m -v
+
 # Thousands of unmodified Socket.IO clients whose connections end while they change
 # from polling to WebSocket: each has to hear of it.
 .PHONY: check-ends

@@ -2,9 +2,11 @@ package klatch_test
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"net/http"
+	"net/http/httptest"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -58,6 +60,24 @@ func TestBeforePostCoversEveryProtocol(t *testing.T) {
 	if r := s.do("ann", "GET", messages, "", http.StatusOK, "socket by id-ann", "polled by id-bob"); strings.Contains(r.body, "spam") {
 		t.Errorf("stored %s", r.body)
 	}
+}
+
+// The before-post webhook runs after the program's hook, and has the last word.
+func TestBeforePostWithWebhook(t *testing.T) {
+	t.Parallel()
+	receiver := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		var p struct {
+			Data struct{ Message struct{ Body string } }
+		}
+		_ = json.NewDecoder(r.Body).Decode(&p)
+		fmt.Fprintf(w, `{"action":"replace","body":"%s, webhook"}`, p.Data.Message.Body)
+	}))
+	defer receiver.Close()
+	s := openSite(t, klatch.Config{
+		Settings:   map[string]string{"before-post-url": receiver.URL, "before-post-secret": strings.Repeat("A", 32), "before-post-timeout": "4s", "outbound-allow": "loopback"},
+		BeforePost: func(_ context.Context, m *klatch.Message) error { m.Body += ", program"; return nil },
+	})
+	s.do("ann", "POST", "/rooms/tea/messages", `{"body":"author"}`, http.StatusCreated, "author, program, webhook")
 }
 
 // A hook that hangs, fails or panics affects one request. Posts of one connection keep their order.

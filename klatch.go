@@ -63,7 +63,8 @@ type Config struct {
 	// the Body, or return Reject. Any other error, a panic, or more than five seconds fail the
 	// request with an internal error, and are logged.
 	//
-	// It runs concurrently for different connections, and delays only its own.
+	// It runs concurrently for different connections, and delays only its own. The webhook of the
+	// setting before-post-url runs after it, within the same five seconds, and sees the changed Body.
 	BeforePost func(context.Context, *Message) error
 }
 

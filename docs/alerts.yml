@@ -190,6 +190,29 @@ groups:
           summary: "{{ $value }} clients of {{ $labels.instance }} had to begin again"
           runbook_url: troubleshooting.md#clients-are-told-reset
 
+  - name: klatch-webhooks
+    rules:
+      - alert: KlatchWebhookFailing
+        expr: klatch_outgoing_webhooks_failing > 0
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} cannot deliver the events of {{ $value }} outgoing webhooks"
+          runbook_url: troubleshooting.md#a-webhook-fails
+      - alert: KlatchWebhookSkipped
+        expr: increase(klatch_outgoing_webhook_skipped_total[1h]) > 0
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "an outgoing webhook on {{ $labels.instance }} has given up events"
+          runbook_url: troubleshooting.md#a-webhook-fails
+      - alert: KlatchBeforePostFailing
+        expr: rate(klatch_before_post_checks_total{outcome="failed"}[2m]) > 0
+        for: 3m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} gets no valid response from the before-post webhook"
+          runbook_url: troubleshooting.md#a-webhook-fails
   - name: klatch-cluster
     rules:
       - alert: KlatchMemberDead

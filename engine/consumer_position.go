@@ -19,9 +19,11 @@ const (
 	checkpointTimeout = 10 * time.Second
 )
 
+// isCheckpoint reports whether an event stores a position, or a handler's own status: a record of a type
+// that begins with "consumer.". Neither consumers nor resuming sessions read these.
 func isCheckpoint(ev *Event) bool {
 	p, ok := ev.Payload.(*RecordSet)
-	return ok && p.Type == consumerRecords.Name
+	return ok && (p.Type == consumerRecords.Name || strings.HasPrefix(p.Type, "consumer."))
 }
 
 func (c *Consumer) key(o Origin) string { return c.Name + "/" + o.String() }

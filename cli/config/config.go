@@ -64,6 +64,9 @@ type Config struct {
 
 	SocketIORedis string // URL, which may contain a password; empty: none
 
+	OutboundAllow []netip.Prefix // networks that webhooks may reach besides public ones
+	BeforePost    BeforePost
+
 	LogFormat string
 	LogLevel  slog.Level
 
@@ -116,6 +119,9 @@ func (c *Config) finish() error {
 		return err
 	}
 	if err := c.OIDCRules.finish(c.OIDC.Issuer); err != nil {
+		return err
+	}
+	if err := c.BeforePost.finish(); err != nil {
 		return err
 	}
 	if err := c.finishNATS(); err != nil {

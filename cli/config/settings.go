@@ -199,6 +199,21 @@ var Settings = []setting{
 	{Name: "oidc-scopes", Shape: ListShape, Value: "SCOPE,...",
 		Usage: "scopes to request besides openid, profile and email; some providers send groups only for the scope groups",
 		Set:   setOIDCScopes},
+	{Name: "outbound-allow", Shape: ListShape, Value: "CIDR,...",
+		Usage: "addresses that webhooks may reach although they are not public: addresses, networks or loopback; set it on every node",
+		Set:   setOutboundAllow},
+	{Name: "before-post-url", Value: "URL",
+		Usage: "ask this webhook before a post or edit is stored; it may allow, reject or replace the text; set it on every node",
+		Set:   setBeforePostURL},
+	{Name: "before-post-secret", Shape: secretShape, Value: "SECRET",
+		Usage: "signs the requests to --before-post-url, in base64; better in the environment, because other users of the machine can see flags",
+		Set:   setBeforePostSecret},
+	{Name: "before-post-timeout", Value: "DURATION", Fallback: "2s",
+		Usage: "timeout of a request to --before-post-url, at most 4s",
+		Set:   setBeforePostTimeout},
+	{Name: "before-post-failure", Value: "POLICY", Fallback: "reject",
+		Usage: "what happens to a message if --before-post-url fails or times out: reject or allow",
+		Set:   setBeforePostFailure},
 	{Name: "access-log", Live: true, Shape: switchShape, Value: "SWITCH", Fallback: "off",
 		Usage: "on logs all HTTP requests, not only refused and failed ones",
 		Set:   func(c *Config, text string) error { return setSwitch(&c.AccessLog, text) }},
@@ -324,20 +339,24 @@ func setMaxMessage(c *Config, text string) error {
 	return err
 }
 
-func setTrustedProxies(c *Config, text string) error {
-	c.TrustedProxies = nil
+func setTrustedProxies(c *Config, text string) (err error) {
+	c.TrustedProxies, err = parseNetworks(text)
+	return err
+}
+
+func parseNetworks(text string) (networks []netip.Prefix, _ error) {
 	if text == "none" {
-		return nil
+		return nil, nil
 	}
 	for word := range strings.SplitSeq(text, ",") {
 		word = strings.TrimSpace(word)
 		prefixes, err := parseNetwork(word)
 		if err != nil {
-			return fmt.Errorf("%q is not a valid network: write 10.0.0.0/8, an address, loopback or none", word)
+			return nil, fmt.Errorf("%q is not a valid network: write 10.0.0.0/8, an address, loopback or none", word)
 		}
-		c.TrustedProxies = append(c.TrustedProxies, prefixes...)
+		networks = append(networks, prefixes...)
 	}
-	return nil
+	return networks, nil
 }
 
 func setPublicURL(c *Config, text string) error {

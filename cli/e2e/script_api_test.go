@@ -6,6 +6,7 @@ import (
 	"io"
 	"net/http"
 	"os"
+	"regexp"
 	"strings"
 
 	"github.com/rogpeppe/go-internal/testscript"
@@ -15,9 +16,21 @@ import (
 //
 //	signin NODE USER PASSWORD       signs in at a node and sets $USER_token
 //	ask NODE USER METHOD PATH BODY  sends a request as a user who has signed in; the answer is in answer, and its id in $id
+//	capture NAME PATTERN            sets $NAME to the first group of the pattern in the last output
 //	page FILE                       runs the commands of a page of docs, as they stand
 var scriptCommands = map[string]func(*testscript.TestScript, bool, []string){
-	"signin": cmdSignin, "ask": cmdAsk, "page": cmdPage,
+	"signin": cmdSignin, "ask": cmdAsk, "page": cmdPage, "capture": cmdCapture,
+}
+
+func cmdCapture(ts *testscript.TestScript, _ bool, args []string) {
+	if len(args) != 2 {
+		ts.Fatalf("usage: capture NAME PATTERN")
+	}
+	match := regexp.MustCompile("(?m)" + args[1]).FindStringSubmatch(ts.ReadFile("stdout"))
+	if len(match) < 2 {
+		ts.Fatalf("no match for %s", args[1])
+	}
+	ts.Setenv(args[0], match[1])
 }
 
 func cmdSignin(ts *testscript.TestScript, _ bool, args []string) {

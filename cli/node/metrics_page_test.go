@@ -101,6 +101,7 @@ func sampleRegistry(t *testing.T) *prometheus.Registry {
 		&collector[jetstream.StreamStats]{func() jetstream.StreamStats { return jetstream.StreamStats{} }, streamMetrics},
 		&collector[files.Stats]{func() files.Stats { return files.Stats{} }, fileMetrics},
 		&collector[limitStats]{func() limitStats { return limitStats{} }, limitMetrics},
+		&collector[webhookStats]{func() webhookStats { return webhookStats{} }, webhookMetrics},
 		&collector[listen.Stats]{func() listen.Stats { return listen.Stats{} }, queueMetrics},
 	)
 	return r

@@ -51,6 +51,7 @@ type node struct {
 	publicURL   string // empty: unknown
 	setup       string // the first administrator's invite; empty: there is an administrator
 	reload      *reloader
+	webhooks    webhooks
 
 	hangups <-chan os.Signal // each reloads the configuration; may be nil
 	manager *serviceManager  // nil: no service manager

@@ -41,6 +41,9 @@ func (n *node) open(ctx context.Context, c config.Config) (err error) {
 	if err := n.listen(&c); err != nil {
 		return err
 	}
+	if err := n.openOutbound(ctx, c); err != nil {
+		return err
+	}
 	certificates, err := openTLS(c, log)
 	if err != nil {
 		return err
@@ -63,6 +66,7 @@ func (n *node) open(ctx context.Context, c config.Config) (err error) {
 	if err != nil {
 		return err
 	}
+	n.startWebhooks(e)
 	admission := newAdmission(c)
 	var forward forwardFunc
 	if n.members != nil {
@@ -100,6 +104,7 @@ func (n *node) open(ctx context.Context, c config.Config) (err error) {
 	n.close = append(n.close, handler.Close)
 	metrics.MustRegister(&collector[api.Stats]{handler.Stats, responseMetrics}, &collector[files.Stats]{uploads.Stats, fileMetrics},
 		&collector[limitStats]{func() limitStats { return limitStats{e.Stats(), handler.Stats()} }, limitMetrics})
+	metrics.MustRegister(&collector[webhookStats]{n.webhooks.stats, webhookMetrics})
 	n.reload.api, n.reload.admission, n.reload.native = handler, admission, l.native
 	n.reload.engine, n.reload.certificate, n.reload.config = e, certificates.file, c
 	if n.handler = handler; !n.embedded() {
@@ -153,7 +158,7 @@ func (n *node) openEngine(c config.Config, store *storage.Store, uploads *files.
 	clock := newSteadyClock(config.Clock, time.Now, asleep, n.log)
 	config := engineConfig(c, store, clock.now, n.log)
 	config.External, _ = verifiers.set(c)
-	config.Uploads, config.BeforePost = uploads, n.host.BeforePost
+	config.Uploads, config.BeforePost = uploads, n.beforePost()
 	if c.Clustered() {
 		if n.members, err = openMembership(c, store, n.bucket, uploads, clock.now, n.publicAddress(), tunnelsFor(n.descriptors), n.log); err != nil {
 			return nil, err

@@ -5,12 +5,14 @@ import (
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/pins"
 	"github.com/klatch-chat/klatch/internal/webhook/incoming"
+	"github.com/klatch-chat/klatch/internal/webhook/outgoing"
 )
 
 // All is the list, in the order of the reference pages.
 var All = []feature.Feature{
 	pins.Feature,
 	incoming.Feature,
+	outgoing.Feature,
 }
 
 // Operations returns the operations of all features.

@@ -779,6 +779,21 @@ export interface NewMessage {
   stream?: boolean;
 }
 
+/** A webhook to create */
+export interface NewOutgoingWebhook {
+  url: string;
+  /** Includes direct rooms. Only the operator may set it */
+  direct?: boolean;
+  /** Types such as message.posted, or groups such as message. Default: all */
+  events?: string[];
+  /** Collects events without sending them */
+  paused?: boolean;
+  /** Includes private rooms. Only the operator may set it */
+  private?: boolean;
+  /** Ids, names or keys. Default: all rooms */
+  rooms?: string[];
+}
+
 /** A new password */
 export interface NewPassword {
   /** From a link that an administrator has made */
@@ -835,6 +850,87 @@ export interface NodeStats {
   cluster: PeerStats[];
   commit_seconds?: Quantiles;
   delivery_seconds?: Quantiles;
+}
+
+/** A URL that receives events */
+export interface OutgoingWebhook {
+  id: string;
+  /** Shown without its password and query */
+  url: string;
+  events: string[];
+  /** Says whether private rooms are included */
+  private: boolean;
+  /** Says whether direct rooms are included */
+  direct: boolean;
+  paused: boolean;
+  /** About how many events wait. It includes those of the last 5 seconds */
+  backlog: number;
+  status: OutgoingWebhookStatus;
+  /** Absent if the webhook sends all rooms */
+  rooms?: OutgoingWebhookRoom[];
+  /** Present only when it is new */
+  secret?: string;
+}
+
+/** Lists what to change. Absent fields stay as they are */
+export interface OutgoingWebhookChange {
+  /** Removes the list of rooms */
+  all_rooms?: boolean;
+  direct?: boolean;
+  events?: string[];
+  paused?: boolean;
+  private?: boolean;
+  rooms?: string[];
+  url?: string;
+}
+
+/** An event that could not be delivered */
+export interface OutgoingWebhookFailure {
+  /** The value of the header webhook-id */
+  event: string;
+  /** When the event first failed in this way */
+  at: string;
+  message: string;
+}
+
+/** All outgoing webhooks, oldest first */
+export interface OutgoingWebhookList {
+  items: OutgoingWebhook[];
+}
+
+/** A room that a webhook names */
+export interface OutgoingWebhookRoom {
+  id: string;
+  name: string;
+  /** Says why the room's events are not sent: it is deleted, or has become private */
+  excluded?: string;
+}
+
+/** Names the event that is given up */
+export interface OutgoingWebhookSkip {
+  /** Absent if none was failing */
+  event?: string;
+}
+
+/** Has the results of a webhook's requests, up to 5 seconds ago */
+export interface OutgoingWebhookStatus {
+  /** Counts the events that were given up */
+  skipped: number;
+  /** Set while the event of the last error holds up the others */
+  failing_since?: string;
+  /** Stays after a success */
+  last_error?: OutgoingWebhookFailure;
+  /** Lists the last ten of them, oldest first */
+  last_skipped?: OutgoingWebhookFailure[];
+  last_success_at?: string;
+}
+
+/** The result of a test event */
+export interface OutgoingWebhookTest {
+  delivered: boolean;
+  error?: string;
+  /** That of the receiver's response, if there was one */
+  status?: number;
 }
 
 /** How the caller can sign in */

@@ -1,0 +1,80 @@
+package node
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/klatch-chat/klatch/cli/config"
+	"github.com/klatch-chat/klatch/cli/version"
+	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/outbound"
+	"github.com/klatch-chat/klatch/internal/webhook/outgoing"
+)
+
+// webhooks is the part of a node that makes requests to addresses of users.
+type webhooks struct {
+	client     *outbound.Client
+	beforePost *outgoing.BeforePost // nil: none
+	sender     *outgoing.Sender
+}
+
+// openOutbound makes the client and the before-post webhook, which the engine needs when it opens.
+func (n *node) openOutbound(ctx context.Context, c config.Config) error {
+	client := outbound.New(outbound.Config{Allow: c.OutboundAllow, UserAgent: "klatch/" + version.Current().Version})
+	n.webhooks.client = client
+	n.close = append(n.close, func() error { client.Close(); return nil })
+	b := c.BeforePost
+	if b.URL == "" {
+		return nil
+	}
+	if err := client.Check(ctx, b.URL); err != nil {
+		return fmt.Errorf("--before-post-url: %w", err)
+	}
+	n.webhooks.beforePost = outgoing.NewBeforePost(outgoing.BeforePostConfig{
+		URL: b.URL, Secret: b.Secret, Timeout: b.Timeout, FailOpen: b.FailOpen, MaxMessage: c.MaxMessage,
+	}, client, n.log)
+	return nil
+}
+
+// beforePost returns the engine's hook; nil if there is neither a webhook nor a hook of the host.
+func (n *node) beforePost() outgoing.Hook {
+	if n.webhooks.beforePost == nil {
+		return n.host.BeforePost
+	}
+	return n.webhooks.beforePost.After(n.host.BeforePost)
+}
+
+func (n *node) startWebhooks(e *engine.Engine) {
+	n.webhooks.sender = outgoing.Start(e, n.webhooks.client, n.log)
+	n.close = append(n.close, n.webhooks.sender.Close)
+}
+
+type webhookStats struct {
+	events outgoing.Stats
+	checks outgoing.BeforePostStats
+}
+
+func (w *webhooks) stats() webhookStats {
+	s := webhookStats{events: w.sender.Stats()}
+	if w.beforePost != nil {
+		s.checks = w.beforePost.Stats()
+	}
+	return s
+}
+
+var webhookMetrics = []metric[webhookStats]{
+	counters("outgoing_webhook_requests", "Attempts to deliver an event to an outgoing webhook. The metrics of the consumer webhook:ID have each webhook alone.",
+		[]string{"outcome"}, func(s webhookStats, each series) {
+			each(float64(s.events.Delivered), "delivered")
+			each(float64(s.events.Failed), "failed")
+		}),
+	counter("outgoing_webhook_skipped", "Events that an outgoing webhook has given up.", func(s webhookStats) float64 { return float64(s.events.Skipped) }),
+	gauge("outgoing_webhooks_failing", "Outgoing webhooks that this node runs, and that a failed event holds up.", func(s webhookStats) float64 { return float64(s.events.Failing) }),
+	counters("before_post_checks", "Posts and edits that were sent to the before-post webhook.",
+		[]string{"outcome"}, func(s webhookStats, each series) {
+			each(float64(s.checks.Allowed), "allowed")
+			each(float64(s.checks.Replaced), "replaced")
+			each(float64(s.checks.Rejected), "rejected")
+			each(float64(s.checks.Failed), "failed")
+		}),
+}
