@@ -63,6 +63,7 @@ func (r *Result) crimes(b *strings.Builder) {
 	fmt.Fprintf(b, "%d posts sort before a message that their author had seen elsewhere and that their node could not know of.\n", v.Unordered)
 	fmt.Fprintf(b, "%d files were checked on every node, and %d searches against the write before them. ", v.files, v.searches)
 	fmt.Fprintf(b, "%d posts went to private rooms by claims. ", r.History.privatePosts)
+	fmt.Fprintf(b, "%d streamed replies were finished, and %d interrupted. ", r.History.streamed, r.History.interrupted)
 	fmt.Fprintf(b, "%d of %d backups exited 0 and were restored.\n", v.restored, len(r.History.backups))
 	if r.Config.NATS {
 		fmt.Fprintf(b, "%d writes were tried without quorum, and %d tokens on a node at the end. ", v.inOutage, v.tokens)

@@ -79,12 +79,16 @@ func (r *run) run(ctx context.Context) (*Answers, error) {
 		work.Go(func() { u.work(working, r.config.Pause) })
 	}
 	work.Go(func() { (&shop{r.fleet, r.rec}).work(working) })
+	bot := &replier{shop: shop{r.fleet, r.rec}}
+	work.Go(func() { bot.work(working) })
 	r.torment(ctx)
 	stop()
 	work.Wait()
 	if err := ctx.Err(); err != nil {
 		return nil, err
 	}
+	r.last(r.warden.converge(ctx, r.fleet))
+	r.last(bot.settle(ctx))
 	return r.finale(ctx), nil
 }
 

@@ -32,6 +32,7 @@ const (
 	badBackup Crime = "bad backup"
 	unhealthy Crime = "unhealthy"
 	leaked    Crime = "leaked"
+	badStream Crime = "bad stream"
 	noQuorum  Crime = "no quorum"
 )
 
@@ -61,6 +62,7 @@ var crimes = []struct {
 	{badBackup, "a backup that exits 0 and lacks a message or file, or that fails in a healthy cluster"},
 	{unhealthy, "a node that keeps its clients with a full disk, or does not serve or repair a file that a peer has; on NATS also one that does not refuse writes or serve reads without quorum, accepts none with one, or is ready too early"},
 	{leaked, "I12: a post for a private room that is in another room, or that a stranger reads"},
+	{badStream, "a streamed reply with another text than was written, or that stays open, or whose acknowledged end is lost"},
 	{noQuorum, "on NATS: a write that was acknowledged without a majority of the brokers, or not as majority"},
 }
 
