@@ -22,7 +22,8 @@ type InboxEntry struct {
 	ActiveAt Time `json:"active_at"`
 	// Others are the other members of a direct room that has more than two.
 	Others []Member `json:"others,omitempty"`
-	// Partner is the other member of a direct or private room that has two.
+	// Partner is the only other member of a direct or private room. In a private room of up to four
+	// members bots do not count, unless one is the only other member.
 	Partner *Member `json:"partner,omitempty"`
 	// PartnerRead is the newest message that the partner has read.
 	PartnerRead ID `json:"partner_read,omitzero"`
@@ -125,8 +126,14 @@ func (e *Engine) inboxEntry(who *Identity, p inboxPlace) (entry InboxEntry, err 
 	}
 	others, _, err := e.Members(who, r.ID, ID{}, maxDirect)
 	others = slices.DeleteFunc(others, func(m Member) bool { return m.ID == who.User })
-	if err != nil || len(others) != 1 {
+	switch {
+	case len(others) < 2:
+	case r.Direct:
 		entry.Others = others
+	default:
+		others = slices.DeleteFunc(others, func(m Member) bool { return m.Bot })
+	}
+	if err != nil || len(others) != 1 {
 		return entry, err
 	}
 	entry.Partner = &others[0]

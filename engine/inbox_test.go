@@ -37,6 +37,9 @@ func TestInboxModel(t *testing.T) {
 		rooms[i] = &room{id: n.room(fmt.Sprint("room", i), ann, bob)}
 		_, _, err := n.UpdateRoom(t.Context(), ann, rooms[i].id, engine.RoomChange{Private: new(true)})
 		n.ok(err)
+		if i%2 == 0 {
+			n.bot(fmt.Sprint("robot", i), rooms[i].id)
+		}
 		rooms[i].messages = []engine.Message{n.post(bob, rooms[i].id, "first")}
 	}
 	for step := range 300 {

@@ -36,9 +36,9 @@ type Room struct {
 	Data AppData `json:"data,omitzero"` // what an app has attached: any JSON value
 }
 
-// personal reports whether the room is direct, or a private one of two. Clients show what the others
-// have read there.
-func (r *Room) personal() bool { return r.Direct || r.Private && r.Members == 2 }
+// personal reports whether clients show what the others have read in the room: it is direct, or
+// private and small enough for two people and their bots.
+func (r *Room) personal() bool { return r.Direct || r.Private && r.Members <= 4 }
 
 // RoomView is a room as one user sees it.
 type RoomView struct {

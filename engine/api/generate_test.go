@@ -97,7 +97,7 @@ func (rt route) group() string {
 		return "Files"
 	case strings.Contains(rt.path, "/messages") || rt.path == "/search":
 		return "Messages"
-	case strings.HasPrefix(rt.path, "/rooms"):
+	case strings.HasPrefix(rt.path, "/rooms") || rt.path == "/inbox":
 		return "Rooms"
 	}
 	return "Accounts and users"

@@ -28,7 +28,8 @@ type Config struct {
 	Format Format // JSON
 	Cursor string // cursor of an earlier session, to resume it; "" starts a new one
 
-	// DirectMarkersOnly opts out of the read markers of other users, except in direct rooms.
+	// DirectMarkersOnly opts out of the read markers of other users, except in direct rooms and
+	// private rooms of up to four.
 	// Nodes of earlier versions ignore it.
 	DirectMarkersOnly bool
 

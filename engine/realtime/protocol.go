@@ -97,7 +97,7 @@ const (
 // The values of markers, which is in the query of a WebSocket's URL and in the auth of Socket.IO.
 const (
 	markersAll    = "all"    // the read markers of all members; the default
-	markersDirect = "direct" // only the user's own, and those of direct rooms and private rooms of two
+	markersDirect = "direct" // only the user's own, and those of direct rooms and private rooms of up to four
 )
 
 // Bounds of the protocol.

@@ -513,7 +513,7 @@ export interface InboxEntry {
   last_message?: Message;
   /** The other members of a direct room that has more than two */
   others?: Member[];
-  /** The other member of a direct or private room that has two */
+  /** The only other member of a direct or private room. In a private room of up to four members bots do not count, unless one is the only other member */
   partner?: Member;
   /** The newest message that the partner has read */
   partner_read?: string;
