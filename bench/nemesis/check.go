@@ -42,6 +42,9 @@ func Check(h *History, a *Answers) *Verdict {
 	if h.nats {
 		c.onNATS()
 	}
+	if h.webhook != nil {
+		c.webhook(h.webhook)
+	}
 	c.presence()
 	c.faults()
 	for crime, list := range map[Crime][]string{Ejected: h.Ejected, Divergent: h.Unhealed, Unanswered: h.Unanswered, unhealthy: h.unhealthy, leaked: h.leaks, badStream: h.badStreams} {

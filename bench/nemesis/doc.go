@@ -61,6 +61,11 @@
 // every file that it lists. A backup may exit non-zero during faults, but the last
 // one only if a file was lost.
 //
+// # Webhooks
+//
+// An outgoing webhook sends messages and reactions to this process (webhook.go). Every post that the
+// nodes show at the end must have arrived, in the order of check_webhook.go.
+//
 // # On NATS
 //
 // With Config.NATS the nodes are stateless. Three nats-server processes have sites of their

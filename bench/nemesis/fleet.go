@@ -21,7 +21,8 @@ type fleet struct {
 	spare   *node  // outside the cluster; runs only to serve a restored backup
 	secret  string // of the shop's JWTs
 
-	brokers *brokers // nil with gossip
+	brokers  *brokers // nil with gossip
+	webhooks bool     // the binary has them
 }
 
 // openFleet starts the nodes one after the other, each joining those before it.
@@ -34,7 +35,7 @@ func openFleet(ctx context.Context, c Config) (_ *fleet, err error) {
 	if err != nil {
 		return nil, err
 	}
-	f := &fleet{network: network, secret: rand.Text() + rand.Text()}
+	f := &fleet{network: network, secret: rand.Text() + rand.Text(), webhooks: hasWebhooks(c.Binary)}
 	defer func() {
 		if err != nil {
 			err = errors.Join(err, f.close())
@@ -57,6 +58,9 @@ func openFleet(ctx context.Context, c Config) (_ *fleet, err error) {
 		}
 		if c.NATS {
 			n.args, n.env = append(n.args, f.brokers.args[i]...), append(n.env, s3test.Env()...)
+		}
+		if f.webhooks {
+			n.env = append(n.env, "KLATCH_OUTBOUND_ALLOW=loopback")
 		}
 		f.nodes = append(f.nodes, n)
 	}

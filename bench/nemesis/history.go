@@ -26,6 +26,8 @@ type History struct {
 	badStreams            []string
 	streamed, interrupted int // replies, by how they ended
 
+	webhook *webhookHistory // nil: none
+
 	nats    bool
 	outages []outage
 	wipes   map[int][]time.Duration // when each node lost its directory

@@ -150,3 +150,11 @@ func (p *proxy) route(from, to int, addr string) (string, error) {
 }
 
 func (p *proxy) listen(int) (net.Listener, error) { return net.Listen("tcp", "127.0.0.1:0") }
+
+func (p *proxy) listenOnAll(int) ([]net.Listener, error) {
+	l, err := p.listen(0)
+	if err != nil {
+		return nil, err
+	}
+	return []net.Listener{l}, nil
+}

@@ -64,6 +64,9 @@ func (r *Result) crimes(b *strings.Builder) {
 	fmt.Fprintf(b, "%d files were checked on every node, and %d searches against the write before them. ", v.files, v.searches)
 	fmt.Fprintf(b, "%d posts went to private rooms by claims. ", r.History.privatePosts)
 	fmt.Fprintf(b, "%d streamed replies were finished, and %d interrupted. ", r.History.streamed, r.History.interrupted)
+	if h := r.History.webhook; h != nil {
+		fmt.Fprintf(b, "The webhook delivered %d events and repeated %d; %d posts were checked against one that their node had. ", len(h.deliveries), h.repeats, v.deliveriesOrdered)
+	}
 	fmt.Fprintf(b, "%d of %d backups exited 0 and were restored.\n", v.restored, len(r.History.backups))
 	if r.Config.NATS {
 		fmt.Fprintf(b, "%d writes were tried without quorum, and %d tokens on a node at the end. ", v.inOutage, v.tokens)

@@ -54,6 +54,7 @@ type run struct {
 	fleet    *fleet
 	rec      *recorder
 	warden   *warden
+	receiver *receiver // nil: the binary has no webhooks
 	users    []*user
 	sessions []*session // of every user, which the user writes through
 	seconds  []*session // of some users, who only listen with it
@@ -62,6 +63,14 @@ type run struct {
 func (r *run) run(ctx context.Context) (*Answers, error) {
 	r.people()
 	defer func() { r.sessions, r.seconds = r.leave(r.sessions), r.leave(r.seconds) }()
+	if r.fleet.webhooks {
+		r.receiver = &receiver{rec: r.rec}
+		err := r.receiver.open(ctx, r.fleet)
+		defer r.receiver.server.Close()
+		if err != nil {
+			return nil, fmt.Errorf("add a webhook: %w", err)
+		}
+	}
 	if err := r.warden.open(ctx, r.fleet, r.users); err != nil {
 		return nil, fmt.Errorf("open the rooms: %w", err)
 	}
@@ -201,6 +210,10 @@ func (r *run) finale(ctx context.Context) *Answers {
 	r.last(r.warden.converge(ctx, r.fleet))
 	if len(r.fleet.nodes) > 1 {
 		r.last(r.fleet.complete(ctx))
+	}
+	if r.receiver != nil {
+		r.last(r.receiver.finish(ctx, r.warden, r.fleet))
+		r.progress("webhook delivered")
 	}
 	r.last(r.warden.calm(ctx, r.fleet, slices.Concat(r.sessions, r.seconds)))
 	for _, u := range append(slices.Clone(r.users), r.warden.user) {

@@ -34,6 +34,9 @@ const (
 	leaked    Crime = "leaked"
 	badStream Crime = "bad stream"
 	noQuorum  Crime = "no quorum"
+
+	undelivered  Crime = "undelivered"
+	misdelivered Crime = "misdelivered"
 )
 
 // crimes is all of them, in the order of reports, with what they mean.
@@ -63,6 +66,8 @@ var crimes = []struct {
 	{unhealthy, "a node that keeps its clients with a full disk, or does not serve or repair a file that a peer has; on NATS also one that does not refuse writes or serve reads without quorum, accepts none with one, or is ready too early"},
 	{leaked, "I12: a post for a private room that is in another room, or that a stranger reads"},
 	{badStream, "a streamed reply with another text than was written, or that stays open, or whose acknowledged end is lost"},
+	{undelivered, "a message that never reached the receiver of the outgoing webhook"},
+	{misdelivered, "an event that reached that receiver out of order, or a deletion with its text"},
 	{noQuorum, "on NATS: a write that was acknowledged without a majority of the brokers, or not as majority"},
 }
 
@@ -85,6 +90,8 @@ type Verdict struct {
 	Unordered int
 
 	files, searches, restored int // how many files, searches and backups were checked
+
+	deliveriesOrdered int // posts whose delivery was compared with that of an earlier one
 
 	// On NATS: tokens that were tried, writes during outages, and lost messages that a reset followed.
 	tokens, inOutage, ghostsReset int

@@ -1,0 +1,122 @@
+package nemesis
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"math/rand/v2"
+	"net"
+	"net/http"
+	"os/exec"
+	"sync"
+	"time"
+)
+
+// delivery is the first request that the receiver accepted for an event.
+type delivery struct {
+	at           time.Duration
+	event, typ   string
+	message      string
+	author, body string
+	nonce        string
+}
+
+const (
+	hookPosted  = "message.posted"
+	hookDeleted = "message.deleted"
+)
+
+// receiver is the server of an outgoing webhook, which every node reaches at one address of its own
+// loopback interface. It refuses one request in 200.
+type receiver struct {
+	rec    *recorder
+	server *http.Server
+	id     string // of the webhook
+
+	mu         sync.Mutex
+	seen       map[string]bool
+	deliveries []delivery
+	repeats    int
+}
+
+// hasWebhooks reports whether a binary has outgoing webhooks; that of an older commit has not.
+func hasWebhooks(binary string) bool {
+	help, _ := exec.Command(binary, "serve", "--help").Output()
+	return bytes.Contains(help, []byte("--outbound-allow"))
+}
+
+// open starts the receiver, and adds a webhook for all public rooms.
+func (r *receiver) open(ctx context.Context, f *fleet) error {
+	r.server, r.seen = &http.Server{Handler: r}, map[string]bool{}
+	listeners, err := f.network.(sharedPort).listenOnAll(len(f.nodes))
+	for _, l := range listeners {
+		go func() { _ = r.server.Serve(l) }() // until the run closes the server
+	}
+	if err != nil {
+		return err
+	}
+	var added struct{ ID string }
+	out, err := f.nodes[0].command(ctx, "admin", "outgoing-webhook", "add", "--json", "--event", "message", "--event", "reaction", "http://"+listeners[0].Addr().String())
+	if err == nil {
+		err = json.Unmarshal(out, &added)
+	}
+	r.id = added.ID
+	return err
+}
+
+// sharedPort is what the receiver needs from a [Network].
+type sharedPort interface {
+	// listenOnAll opens one address for the first sites. No rule applies to it.
+	listenOnAll(sites int) ([]net.Listener, error)
+}
+
+func (r *receiver) ServeHTTP(w http.ResponseWriter, request *http.Request) {
+	var p struct {
+		Type string
+		Data struct {
+			Message struct{ ID, User, Nonce, Body string }
+		}
+	}
+	if json.NewDecoder(request.Body).Decode(&p) != nil || rand.IntN(200) == 0 {
+		w.WriteHeader(http.StatusServiceUnavailable)
+		return
+	}
+	event, m := request.Header.Get("webhook-id"), p.Data.Message
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if r.seen[event] {
+		r.repeats++
+		return
+	}
+	r.seen[event] = true
+	r.deliveries = append(r.deliveries, delivery{r.rec.now(), event, p.Type, m.ID, m.User, m.Body, m.Nonce})
+}
+
+// finish posts a mark on a node that has everything, and waits for its delivery: all other events
+// must have come before it. Then it removes the webhook, whose status would change the logs.
+func (r *receiver) finish(ctx context.Context, w *warden, f *fleet) error {
+	ctx, cancel := context.WithTimeout(ctx, transferTimeout)
+	defer cancel()
+	mark, err := w.mark(ctx, f.nodes[0], w.marks)
+	if err != nil {
+		return err
+	}
+	err = poll(ctx, pollEvery, func() error {
+		r.mu.Lock()
+		defer r.mu.Unlock()
+		if !r.seen[mark.Message] {
+			return fmt.Errorf("the webhook has not delivered the last mark, after %d events", len(r.deliveries))
+		}
+		return nil
+	})
+	r.mu.Lock()
+	r.rec.h.webhook = &webhookHistory{until: mark.Start, deliveries: r.deliveries, repeats: r.repeats}
+	r.mu.Unlock()
+	if err != nil {
+		return err
+	}
+	_, err = f.nodes[0].command(ctx, "admin", "outgoing-webhook", "remove", r.id)
+	return errors.Join(err, w.converge(ctx, f))
+}
