@@ -59,7 +59,8 @@ type Consumer struct {
 	// Ordered merges the events of all nodes in order of ID, so that an event follows those that its
 	// node had when it wrote it. A failure then delays all later events.
 	Ordered bool
-	// Paused keeps this node from running the consumer. It still registers it.
+	// Paused keeps this node from calling Handle. The consumer still has an owner, so a restored node
+	// that joins the cluster leaves its backlog alone.
 	Paused bool
 	// Handle is called for one event at a time, which is durable and has its Payload. After an error
 	// or a panic it is called again with that event, with a backoff of up to a minute, until it

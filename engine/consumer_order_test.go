@@ -185,7 +185,9 @@ func TestConsumerInRecords(t *testing.T) {
 		stop, err := n.Consume(c)
 		noError(t, err)
 		s.expect(time.Minute)
-		backlog(1)
+		if backlog(1); !n.Stats().Consumers[0].Owner {
+			t.Error("a paused consumer has no owner, so a restored node would skip its backlog")
+		}
 		stop()
 		c.Paused = false
 		stop, err = n.Consume(c)

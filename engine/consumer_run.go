@@ -104,10 +104,10 @@ func (c *consumer) run() {
 		pass = c.passInOrder
 	}
 	for {
-		for c.proceed() && pass() {
+		for c.proceed() && !c.Paused && pass() {
 		}
 		grown := c.grown
-		if c.order.backoff > 0 && time.Now().Before(c.order.retryAt) {
+		if c.Paused || c.order.backoff > 0 && time.Now().Before(c.order.retryAt) {
 			grown = nil // new events can only wait, so commits need not wake this goroutine
 		}
 		select {
@@ -137,7 +137,7 @@ func (c *consumer) proceed() bool {
 func (c *consumer) elect() {
 	e, now := c.engine, time.Now()
 	c.nextVote = now.Add(consumerTick)
-	if e.Serving() != nil || e.writable() != nil || !c.register() || c.Paused {
+	if e.Serving() != nil || e.writable() != nil || !c.register() {
 		c.resign()
 		return
 	}
