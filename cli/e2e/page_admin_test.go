@@ -95,6 +95,8 @@ func (s *pageScene) named(line string) string {
 		id = s.newest("klatch admin invite list --json")
 	case strings.Contains(line, " incoming-webhook "):
 		id = s.newest("klatch admin incoming-webhook list --json")
+	case strings.Contains(line, " outgoing-webhook "): // its URL in the page must be one that never resolves
+		id = s.newest("klatch admin outgoing-webhook list --json")
 	case strings.Contains(line, " token "):
 		id = s.newest("klatch admin token list reporter --json")
 	}

@@ -120,9 +120,9 @@ func TestWebhookBacklog(t *testing.T) {
 	n.stop()
 	without := heaps(startWebhookNode(t))
 	t.Logf("live heap in MiB after each quarter: without a webhook %.1f, with a dead receiver %.1f; while the backlog is sent %.1f", without, waiting, sending)
-	// Memtables come and go, and sending fills the caches: together at most --memory.
-	if most := slices.Max(slices.Concat(waiting, sending)); most > slices.Max(without)+16 {
-		t.Errorf("the backlog costs %.1f MiB", most-slices.Max(without))
+	// The bodies alone have 10 MB. Sending also fills the caches, which --memory bounds.
+	if base := slices.Max(without); slices.Max(waiting) > base+4 || slices.Max(sending) > base+8 {
+		t.Error("the backlog costs more than 4 MiB while it waits, or more than 8 MiB while it is sent")
 	}
 }
 
