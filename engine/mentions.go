@@ -73,6 +73,6 @@ func namesIn(body string) []string {
 		return nil
 	}
 	var p mentionParser
-	p.blocks(strings.Split(body, "\n"), 0)
+	p.blocks(strings.Split(strings.ReplaceAll(body, "\r\n", "\n"), "\n"), 0)
 	return p.names
 }

@@ -20,7 +20,8 @@ func (p *mentionParser) blocks(lines []string, depth int) {
 	}
 	unclosed := len(lines) + 1<<30 // so many backticks or more are not closed below
 	unquoted := 0                  // the first line that may begin a quote: those before it would be an empty one
-	for i := 0; i < len(lines); {
+	first := textFrom(lines, 0)
+	for i := first; i < len(lines); {
 		if depth < deepestBlock {
 			if i >= unquoted {
 				end, blank := quoteEnd(lines, i)
@@ -31,9 +32,9 @@ func (p *mentionParser) blocks(lines []string, depth int) {
 				}
 				unquoted = end
 			}
-			if end := p.list(lines, i, depth); end > i {
+			if _, ok := itemAt(lines[i]); ok {
 				flush()
-				i = end
+				i = p.list(lines, i, depth, &unclosed)
 				continue
 			}
 		}
@@ -45,7 +46,14 @@ func (p *mentionParser) blocks(lines []string, depth int) {
 			i = code.end
 			continue
 		}
-		if !isText(lines[i]) {
+		if title, ok := headingAt(lines, i); ok {
+			flush()
+			p.inline(title)
+		} else if columns := tableAt(lines, i); columns > 0 {
+			flush()
+			i = p.table(lines, i, columns)
+			continue
+		} else if !isText(lines[i]) || i > first && isDivider(lines[i]) {
 			flush()
 		} else {
 			paragraph = append(paragraph, lines[i])
@@ -53,6 +61,29 @@ func (p *mentionParser) blocks(lines []string, depth int) {
 		i++
 	}
 	flush()
+}
+
+// textFrom returns the first line from one on that is not blank, or the number of lines.
+func textFrom(lines []string, at int) int {
+	for at < len(lines) && !isText(lines[at]) {
+		at++
+	}
+	return at
+}
+
+func headingAt(lines []string, at int) (title string, ok bool) {
+	line := outdent(lines[at], 3)
+	rest := strings.TrimLeft(line, "#")
+	level := len(line) - len(rest)
+	title, ok = afterSpaces(rest)
+	return title, ok && level >= 1 && level <= 6 && (level > 1 || len(lines) > 1)
+}
+
+// afterSpaces returns the text after a mark, which must be spaces and then no other white space.
+func afterSpaces(rest string) (text string, ok bool) {
+	text = strings.TrimLeft(rest, " ")
+	r, _ := utf8.DecodeRuneInString(text)
+	return text, text != "" && !isSpace(r) && len(text) < len(rest)
 }
 
 // quoteEnd returns the line after the quote that begins at a line. Without any text in it, it is
@@ -69,25 +100,73 @@ func quoteEnd(lines []string, at int) (end int, blank bool) {
 	return end, blank
 }
 
-func (p *mentionParser) list(lines []string, at, depth int) int {
-	first, ok := itemAt(lines[at])
-	if !ok || isDivider(lines[at]) {
-		return at
-	}
-	end := at
-	for end < len(lines) {
-		item, ok := itemAt(lines[end])
-		if !ok || item.ordered != first.ordered {
+func (p *mentionParser) list(lines []string, at, depth int, unclosed *int) int {
+	for at < len(lines) {
+		item, ok := itemAt(lines[at])
+		if !ok {
 			break
 		}
-		inner := []string{lines[end][item.text:]}
-		indent := strings.Repeat(" ", item.indent+2)
-		for end++; end < len(lines) && strings.HasPrefix(lines[end], indent); end++ {
-			inner = append(inner, outdent(lines[end], item.text))
-		}
+		var inner []string
+		inner, at = item.lines(lines, at, unclosed)
 		p.blocks(inner, depth+1)
 	}
-	return end
+	return at
+}
+
+// lines returns the content of the item at a line, and where it ends. It has the indented lines,
+// also after blank ones, and code up to its closing fence.
+func (item listItem) lines(lines []string, at int, unclosed *int) (inner []string, end int) {
+	indent := strings.Repeat(" ", item.indent+2)
+	inside := func(line string) bool { return strings.HasPrefix(line, indent) || strings.HasPrefix(line, "\t") }
+	fence := withoutCheckbox(lines[at][item.text:])
+	inner = []string{fence}
+	for at++; ; at = end + 1 {
+		var closed bool
+		if end, closed = fenceEnd(fence, lines, at, unclosed); !closed {
+			if end = textFrom(lines, at); end == len(lines) || !inside(lines[end]) {
+				return inner, at
+			}
+		}
+		indented := !slices.ContainsFunc(lines[at:end+1], func(line string) bool { return !inside(line) && isText(line) })
+		for _, line := range lines[at : end+1] {
+			if rest, tab := strings.CutPrefix(line, "\t"); indented && tab {
+				line = rest
+			} else if indented {
+				line = outdent(line, item.text)
+			}
+			inner = append(inner, line)
+		}
+		if fence = inner[len(inner)-1]; closed {
+			fence = ""
+		}
+	}
+}
+
+func withoutCheckbox(text string) string {
+	for _, box := range []string{"[ ]", "[x]", "[X]"} {
+		if rest, ok := strings.CutPrefix(text, box); ok {
+			if task, ok := afterSpaces(rest); ok {
+				return task
+			}
+		}
+	}
+	return text
+}
+
+// fenceEnd returns the line from one on that closes the fence with which a text begins.
+func fenceEnd(text string, lines []string, from int, unclosed *int) (end int, closed bool) {
+	if !strings.HasPrefix(strings.TrimLeftFunc(text, isSpace), "```") {
+		return 0, false
+	}
+	open, ok := openFence(text)
+	if !ok || open.ticks >= *unclosed {
+		return 0, false
+	}
+	end, closing := closingFence(lines, from, open.ticks)
+	if closing.ticks == 0 {
+		*unclosed = open.ticks
+	}
+	return end, closing.ticks > 0
 }
 
 type listItem struct {
@@ -109,16 +188,15 @@ func itemAt(line string) (listItem, bool) {
 	case item.ordered && rest[mark] != '.' && rest[mark] != ')', !item.ordered && rest[mark] != '-' && rest[mark] != '*':
 		return item, false
 	}
-	text := strings.TrimLeft(rest[mark+1:], " ")
+	text, ok := afterSpaces(rest[mark+1:])
 	item.text = len(line) - len(text)
-	r, _ := utf8.DecodeRuneInString(text)
-	return item, text != "" && !isSpace(r) && len(text) < len(rest)-mark-1
+	return item, ok && !isDivider(line)
 }
 
 // isDivider reports whether a line is one such as "- - -".
 func isDivider(line string) bool {
-	marks := strings.ReplaceAll(line, " ", "")
-	return len(marks) >= 3 && strings.ContainsRune("-*_", rune(marks[0])) && strings.Trim(marks, marks[:1]) == ""
+	line = outdent(line, 3)
+	return line != "" && strings.ContainsRune("-*_", rune(line[0])) && strings.Trim(line, " "+line[:1]) == "" && strings.Count(line, line[:1]) >= 3
 }
 
 type codeBlock struct {

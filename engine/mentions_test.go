@@ -34,7 +34,7 @@ func TestNamesIn(t *testing.T) {
 
 // FuzzNamesIn looks for bodies that make the parser panic, or invent a name.
 func FuzzNamesIn(f *testing.F) {
-	for _, s := range []string{"`@a` ```\n@b", "> @a\n- [x](https://a.b/@c \"d\")", "\\@a <https://b/@c>", "1. ```x\n@y``` @z"} {
+	for _, s := range []string{"`@a` ```\n@b", "> @a\n- [x](https://a.b/@c \"d\")", "\\@a <https://b/@c>", "1. ```x\n@y``` @z", "## @a\n|`b|@c`|\n|-|\n- [x] ```\n\n@d"} {
 		f.Add(s)
 	}
 	f.Fuzz(func(t *testing.T, body string) {
@@ -49,7 +49,7 @@ func FuzzNamesIn(f *testing.F) {
 // BenchmarkNamesIn reads bodies made to be slow: a parser that is not linear
 // shows as a unit far slower than the others.
 func BenchmarkNamesIn(b *testing.B) {
-	for _, unit := range []string{"word ", "`", "```\n", "a ```x````\n", "a ```\n", "[", "[](", "](", "> ", ">\n", "- ", "\\*", "\\", "<https://", "https://a/(", "@", "@a.", "``a`", "[a](https://b \"", "- ```\n"} {
+	for _, unit := range []string{"word ", "`", "```\n", "a ```x````\n", "a ```\n", "[", "[](", "](", "> ", ">\n", "- ", "\\*", "\\", "<https://", "https://a/(", "@", "@a.", "``a`", "[a](https://b \"", "- ```\n", "|a|\n|-|\n", "|`", "- a\n\n", "# a\n"} {
 		b.Run(strings.ReplaceAll(unit, "\n", "¶"), func(b *testing.B) {
 			body := strings.Repeat(unit, 1<<14/len(unit)) + "@ada"
 			b.SetBytes(int64(len(body)))

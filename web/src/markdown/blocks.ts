@@ -1,16 +1,19 @@
-// Paragraphs, code, quotes and lists, line by line. markdown.ts has the rules.
+// Paragraphs, code, quotes, lists, headings, rules and tables, line by line. markdown.ts has the rules.
 
 import { parseInline } from "./inline.ts";
+import { alignments, cellsOf } from "./table.ts";
 import type { Block, Item } from "./tree.ts";
 
 const deepest = 4; // quotes and lists within each other; deeper ones are text
 const quote = /^ {0,3}>(?: |$)/;
 const bullet = /^( {0,3})([-*]|\d{1,9}[.)]) +(?=\S)/;
-const divider = /^ {0,3}([-*_])(?: *\1){2,} *$/; // CommonMark draws a line across the page; here it stays as typed
+const divider = /^ {0,3}([-*_])(?: *\1){2,} *$/;
+const heading = /^ {0,3}(#{1,6}) +(?=\S)/;
+const task = /^\[([ xX])\] +(?=\S)/;
 const language = /^\s*[\w+#.-]{1,30}\s*$/;
 
 export function parseBlocks(text: string): readonly Block[] {
-  return new Parser(text.split("\n"), 0, false).parse();
+  return new Parser(text.split(/\r?\n/), 0, false).parse();
 }
 
 interface Taken {
@@ -31,8 +34,9 @@ class Parser {
   ) {}
 
   parse(): readonly Block[] {
-    for (let i = 0; i < this.lines.length; ) {
-      const taken = (this.depth < deepest ? (this.quote(i) ?? this.list(i)) : null) ?? this.code(i);
+    const first = this.textFrom(0);
+    for (let i = first; i < this.lines.length; ) {
+      const taken = (this.depth < deepest ? (this.quote(i) ?? this.list(i)) : null) ?? this.code(i) ?? this.heading(i) ?? this.table(i) ?? (i > first && this.rule(i));
       if (taken) {
         this.flush();
         this.out.push(taken.block);
@@ -56,6 +60,32 @@ class Parser {
     return new Parser(lines, this.depth + 1, quoted).parse();
   }
 
+  /** The first line from one on that is not blank, or the number of lines. */
+  private textFrom(at: number): number {
+    while (this.lines[at]?.trim() === "") at++;
+    return at;
+  }
+
+  private heading(at: number): Taken | null {
+    const mark = heading.exec(this.lines[at]!);
+    const level = mark?.[1]!.length ?? 0;
+    if (!mark || (level === 1 && this.lines.length === 1)) return null; // "# of users"
+    return { block: { kind: "heading", level, children: parseInline(this.lines[at]!.slice(mark[0].length), this.quoted) }, end: at + 1 };
+  }
+
+  private rule(at: number): Taken | null {
+    return divider.test(this.lines[at]!) ? { block: { kind: "rule" }, end: at + 1 } : null;
+  }
+
+  private table(at: number): Taken | null {
+    const align = alignments(this.lines[at]!, this.lines[at + 1] ?? "");
+    if (!align) return null;
+    let end = at + 2;
+    while (this.lines[end]?.includes("|")) end++;
+    const rows = [this.lines[at]!, ...this.lines.slice(at + 2, end)].map((line) => cellsOf(line, align.length).map((c) => parseInline(c, this.quoted)));
+    return { block: { kind: "table", align, rows }, end };
+  }
+
   /** Code begins at three backticks that their own line does not close, and goes on to the next ones. */
   private code(at: number): Taken | null {
     const line = this.lines[at]!;
@@ -67,7 +97,7 @@ class Parser {
     if (!close) this.unclosed = open.ticks;
     if (!close && before.trim() !== "") return null;
     const end = close?.line ?? this.lines.length;
-    const text = this.lines.slice(at + 1, end);
+    const text = this.lines.slice(at + 1, end).map((l) => (before.trim() === "" && l.startsWith(before) ? l.slice(before.length) : l));
     const head = close ? this.lines[end]!.slice(0, close.index) : "";
     const named = before.trim() === "" && head.trim() === "" && language.test(first);
     if (!named && first.trim() !== "") text.unshift(first);
@@ -106,22 +136,46 @@ class Parser {
     return { block: { kind: "quote", children: this.inner(lines, true) }, end };
   }
 
-  /** A list goes on with items of its kind; an item with lines that are indented as its text is. */
+  /** A list goes on with items of its kind. */
   private list(at: number): Taken | null {
-    const first = bullet.exec(this.lines[at]!);
-    if (!first || divider.test(this.lines[at]!)) return null;
-    const ordered = isNumber(first[2]!);
     const items: Item[] = [];
+    let ordered: boolean | undefined;
     let end = at;
     while (end < this.lines.length) {
-      const mark = bullet.exec(this.lines[end]!);
-      if (!mark || isNumber(mark[2]!) !== ordered) break;
-      const lines = [this.lines[end]!.slice(mark[0].length)];
-      const indent = " ".repeat(mark[1]!.length + 2);
-      for (end++; end < this.lines.length && this.lines[end]!.startsWith(indent); end++) lines.push(unindent(this.lines[end]!, mark[0].length));
-      items.push({ mark: ordered ? mark[2]! : "", children: this.inner(lines) });
+      const line = this.lines[end]!;
+      const mark = bullet.exec(line);
+      if (!mark || divider.test(line) || isNumber(mark[2]!) !== (ordered ??= isNumber(mark[2]!))) break;
+      const box = task.exec(line.slice(mark[0].length));
+      const lines = [line.slice(mark[0].length + (box?.[0].length ?? 0))];
+      end = this.item(lines, end + 1, " ".repeat(mark[1]!.length + 2), mark[0].length);
+      items.push({ mark: ordered ? mark[2]! : "", ...(box && { done: box[1] !== " " }), children: this.inner(lines) });
     }
-    return { block: { kind: "list", ordered, items }, end };
+    return end > at ? { block: { kind: "list", ordered: ordered!, items }, end } : null;
+  }
+
+  /** Adds an item's further lines: indented ones, also after blank lines, and code up to its closing fence. Returns the end. */
+  private item(lines: string[], at: number, indent: string, width: number): number {
+    const inside = (line: string): boolean => line.startsWith(indent) || line.startsWith("\t");
+    let fence = lines[0]!;
+    for (;;) {
+      const close = this.fenceEnd(fence, at);
+      const end = close ?? this.textFrom(at);
+      if (close === undefined && !inside(this.lines[end] ?? "")) return at;
+      const more = this.lines.slice(at, end + 1);
+      const indented = more.every((l) => inside(l) || l.trim() === ""); // otherwise the spaces are the code's own
+      for (const l of more) lines.push(indented ? unindent(l, width) : l);
+      fence = close === undefined ? lines.at(-1)! : "";
+      at = end + 1;
+    }
+  }
+
+  /** The line from one on that closes the fence with which a text begins. */
+  private fenceEnd(text: string, from: number): number | undefined {
+    const open = text.trim().startsWith("```") && openFence(text);
+    if (!open || open.ticks >= this.unclosed) return undefined;
+    const close = this.closing(from, open.ticks);
+    if (!close) this.unclosed = open.ticks;
+    return close?.line;
   }
 }
 
@@ -157,6 +211,7 @@ function isNumber(mark: string): boolean {
 }
 
 function unindent(line: string, most: number): string {
+  if (line.startsWith("\t")) return line.slice(1);
   let n = 0;
   while (n < most && line[n] === " ") n++;
   return line.slice(n);

@@ -3,8 +3,8 @@
 import type { ComponentChildren } from "preact";
 import { Code } from "./code.tsx";
 import { Folded, isLong } from "./folded.tsx";
-import { markdown } from "./markdown.ts";
-import type { Block, Inline } from "./tree.ts";
+import { checkbox, markdown } from "./markdown.ts";
+import type { Block, Inline, Row } from "./tree.ts";
 
 /** Whom an @name calls: "" for everybody, undefined for nobody. */
 type UserOf = (name: string) => string | undefined;
@@ -19,6 +19,11 @@ export function Body({ text, userOf }: { text: string; userOf: UserOf }) {
   );
 }
 
+/** dir="auto" skips children with a dir, so the first paragraph has none, and decides on which side the marks are. */
+function nested(blocks: readonly Block[], userOf: UserOf): ComponentChildren {
+  return blocks.map((b, i) => (i === 0 && b.kind === "paragraph" ? <p>{inlines(b.children, userOf)}</p> : block(b, userOf)));
+}
+
 function block(b: Block, userOf: UserOf): ComponentChildren {
   switch (b.kind) {
     case "paragraph":
@@ -26,13 +31,40 @@ function block(b: Block, userOf: UserOf): ComponentChildren {
     case "code":
       return <Code language={b.language} text={b.text} />;
     case "quote":
-      return <blockquote dir="auto">{b.children.map((c) => block(c, userOf))}</blockquote>;
+      return <blockquote dir="auto">{nested(b.children, userOf)}</blockquote>;
+    case "heading": // no h1 to h6: a message is not a section of the page
+      return <p dir="auto" class="body-heading" data-level={b.level}>{inlines(b.children, userOf)}</p>;
+    case "rule":
+      return <hr />;
+    case "table":
+      return table(b.rows, b.align, userOf);
     case "list": {
-      const items = b.items.map((i) => <li style={i.mark && { listStyleType: `"${i.mark} "` }}>{i.children.map((c) => block(c, userOf))}</li>);
-      if (!b.ordered) return <ul>{items}</ul>;
-      return <ol style={{ paddingInlineStart: `${Math.max(...b.items.map((i) => i.mark.length)) + 1}ch` }}>{items}</ol>;
+      const marks = b.items.map((i) => (i.mark && `${i.mark} `) + checkbox(i));
+      const items = b.items.map((i, n) => <li style={marks[n] && { listStyleType: `"${marks[n]}"` }}>{nested(i.children, userOf)}</li>);
+      if (!b.ordered) return <ul dir="auto">{items}</ul>;
+      return <ol dir="auto" style={{ paddingInlineStart: `${Math.max(...marks.map((m) => m.length))}ch` }}>{items}</ol>;
     }
   }
+}
+
+/** A table scrolls within its message, so the keyboard has to reach it. */
+function table(rows: readonly Row[], align: readonly string[], userOf: UserOf): ComponentChildren {
+  const [header, ...others] = rows.map((row, n) => (
+    <tr>
+      {row.map((cell, i) => {
+        const Cell = n === 0 && cell.length > 0 ? "th" : "td";
+        return <Cell style={{ textAlign: align[i] }}><span>{inlines(cell, userOf)}</span></Cell>;
+      })}
+    </tr>
+  ));
+  return (
+    <div class="body-table" tabIndex={0} dir="auto">
+      <table style={{ "--columns": align.length }}>
+        <thead>{header}</thead>
+        <tbody>{others}</tbody>
+      </table>
+    </div>
+  );
 }
 
 function inlines(nodes: readonly Inline[], userOf: UserOf): ComponentChildren {

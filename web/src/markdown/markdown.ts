@@ -9,7 +9,10 @@
 //   - A backslash shows, and the mark after it too. Only a pair as in \*so\* hides its backslashes.
 //   - A quote needs a space after its >, an item shows the number that was typed, and + begins no list.
 //   - Three backticks make a block when another line closes them, wherever in the two lines they stand.
-//   - There are no headings, tables, images, HTML, entities, indented code or lines across the page: all that is text.
+//   - An item keeps its indented lines, and its block of code whether that is indented or not. "- [x] " begins a task.
+//   - A heading needs a space after its #, and with one # it needs a second line. A rule needs text above it.
+//   - Tables are GitHub's, but no cell is dropped, a row needs a |, and <br> in a cell is a line break. The 40th cell has the rest of its row.
+//   - There are no images, HTML, entities, underlined headings or indented code: all that is text.
 //   - Web addresses are links, and end before the punctuation of the sentence around them, in any script.
 //   - @name in a quote, in code or in an address calls nobody. The server decides by the same rules (engine/mentions_inline.go);
 //     engine/testdata/mentions.json is a table that both are tested by.
@@ -20,7 +23,7 @@
 import { contained } from "../text/isolate.ts";
 import { memo } from "../text/memo.ts";
 import { parseBlocks } from "./blocks.ts";
-import type { Block, Inline } from "./tree.ts";
+import type { Block, Inline, Item } from "./tree.ts";
 
 export const markdown: (body: string) => readonly Block[] = memo(parseBlocks, 500);
 
@@ -46,14 +49,24 @@ function flat(blocks: readonly Block[]): string {
 function flatBlock(b: Block): string {
   switch (b.kind) {
     case "paragraph":
+    case "heading":
       return flatInline(b.children);
     case "code":
       return b.text;
     case "quote":
       return flat(b.children);
     case "list":
-      return b.items.map((i) => flat(i.children)).join("\n");
+      return b.items.map((i) => checkbox(i) + flat(i.children)).join("\n");
+    case "rule":
+      return "";
+    case "table":
+      return b.rows.map((row) => row.map(flatInline).filter(Boolean).join(" · ")).join("; ");
   }
+}
+
+/** What stands before a task. The variation selector keeps it from becoming an emoji. */
+export function checkbox({ done }: Item): string {
+  return done === undefined ? "" : done ? "☑\ufe0e " : "☐ ";
 }
 
 function flatInline(nodes: readonly Inline[]): string {

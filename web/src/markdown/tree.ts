@@ -9,11 +9,17 @@ export type Inline =
 
 export interface Item {
   readonly mark: string; // such as "7." or "7)", as typed; "" for a bullet
+  readonly done?: boolean; // only a task has it
   readonly children: readonly Block[];
 }
 
+export type Row = readonly (readonly Inline[])[];
+
 export type Block =
   | { readonly kind: "paragraph"; readonly children: readonly Inline[] }
+  | { readonly kind: "heading"; readonly level: number; readonly children: readonly Inline[] }
+  | { readonly kind: "rule" }
+  | { readonly kind: "table"; readonly align: readonly string[]; readonly rows: readonly Row[] } // the first row is the header
   | { readonly kind: "code"; readonly language: string; readonly text: string }
   | { readonly kind: "quote"; readonly children: readonly Block[] }
   | { readonly kind: "list"; readonly ordered: boolean; readonly items: readonly Item[] };

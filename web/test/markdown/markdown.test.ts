@@ -18,7 +18,10 @@ const block = (b: Block): string => {
   if (b.kind === "paragraph") return inline(b.children);
   if (b.kind === "code") return `{pre ${b.language}:${b.text}}`;
   if (b.kind === "quote") return `{quote ${b.children.map(block).join("|")}}`;
-  return `{list ${b.items.map((i) => `<${i.mark || "-"} ${i.children.map(block).join("|")}>`).join("")}}`;
+  if (b.kind === "heading") return `{h${b.level} ${inline(b.children)}}`;
+  if (b.kind === "rule") return "{rule}";
+  if (b.kind === "table") return `{table ${b.align.join()} ${b.rows.map((r) => `<${r.map(inline).join("¦")}>`).join("")}}`;
+  return `{list ${b.items.map((i) => `<${i.mark || "-"}${i.done === undefined ? "" : ` ${i.done}`} ${i.children.map(block).join("|")}>`).join("")}}`;
 };
 
 const asTyped = [
@@ -183,6 +186,70 @@ test.each([
   [">\n>\n> a\n\n>\nb", "{quote a}|>\nb"],
   ["\\- a\n1\\. b\n\\> c", "- a\n1. b\n> c"],
 ])("blocks: %j", (body, want) => expect(show(body)).toBe(want));
+
+test.each([
+  ["# Title\ntext\n## *Two*\n###### Six", "{h1 Title}|text|{h2 {em Two}}|{h6 Six}"],
+  ["## Alone", "{h2 Alone}"],
+  ["# of users", "# of users"],
+  ["#general\n#1\n####### seven\n##\n\\## not one", "#general\n#1\n####### seven\n##\n## not one"],
+  ["- # of users\n> ## Quoted", "{list <- # of users>}|{quote {h2 Quoted}}"],
+  ["a\n---\nb\n\n* * *\n___", "a|{rule}|b|{rule}|{rule}"],
+  ["- a\n- - -\n- b", "{list <- a>}|{rule}|{list <- b>}"],
+  ["\n---\nwait --- what\n--", "---\nwait --- what\n--"],
+  ["- [ ] a\n- [x] b\n- [y] c\n- [x]\n1. [X] d", "{list <- false a><- true b><- [y] c><- [x]>}|{list <1. true d>}"],
+  ["- [x](https://a.example/)", "{list <- {https://a.example/: x}>}"],
+  ["1. a\n\n   ```sh\n   b\n\n     c\n   ```\n\n   d\n2. e\n\nf", "{list <1. a|{pre sh:b\n\n  c}|d><2. e>}|f"],
+  ["1. a\n    ```\n    b\n    ```", "{list <1. a|{pre :b}>}"],
+  ["- a\n  - b\n    ```py\nif c:\n    - d\n    ```\n- e", "{list <- a|{list <- b|{pre py:if c:\n    - d}>}><- e>}"],
+  ["- a\n\t- b\n\t```\n\tc\n\t```", "{list <- a|{list <- b>}|{pre :c}>}"],
+  ["- a\n  ```\n  b\n\n  c", "{list <- a|{pre :b\n\nc}>}"],
+  ["- open with ```\n- close with ```", "{list <- open with ```><- close with ```>}"],
+  ["text\n| a | b | c |\n|:--|:-:|--:|\n| **1** | | 3 |\nafter", "text|{table ,center,end <a¦b¦c><{strong 1}¦¦3>}|after"],
+  ["a | b\r\n- | -\r\n1 | 2\r\n\r\n---\r\n", "{table , <a¦b><1¦2>}|{rule}"],
+  ["|a|b|\n|-|-|\n|x \\| y|`p \\| q`|\n|`r | s`|t \\|", "{table , <a¦b><x | y¦{code p | q}><{code r | s}¦t |>}"],
+  ["|a|b|\n|-|-|\n|`|`|\n|1|\n|1|2|3|", "{table , <a¦b><`¦`><1><1¦2¦3>}"],
+  ["|a|\n|-|\n|b<br>c<br/>`<br>`|", "{table  <a><b\nc\n{code <br>}>}"],
+  ["- a\n\n  | b |\n  | - |", "{list <- a|{table  <b>}>}"],
+  [`|a|\n|-|\n${"|1".repeat(41)}|`, `{table  <a><${"1¦".repeat(39)}1|1>}`],
+  ["a | b\nc | d", "a | b\nc | d"],
+  ["this | that\n:-|", "this | that\n:-|"],
+  ["a | b\n---", "a | b|{rule}"],
+  ["```\n# a\n| b |\n| - |\n---\n```", "{pre :# a\n| b |\n| - |\n---}"],
+])("what bots write: %j", (body, want) => expect(show(body)).toBe(want));
+
+const answer = "## Plan\n\n1. Build:\n\n   ```sh\n   make\n\n   make test\n   ```\n2. Ship\n\n---\n\n| Step | Time |\n| :-- | --: |\n| build | 41 s |\n\n- [x] built\n- [ ] shipped";
+
+test("a preview has the words without their marks", () => {
+  expect(plain(answer)).toBe("Plan Build: make make test Ship Step · Time; build · 41 s ☑\ufe0e built ☐ shipped");
+});
+
+test("while a message arrives, only its last block changes, and a table stays one", () => {
+  const whole = parseBlocks(answer);
+  for (let end = 1; end < answer.length; end++) {
+    const blocks = parseBlocks(answer.slice(0, end));
+    const settled = blocks.length - (/\n(?:- ?|2\.? ?)$/.test(answer.slice(0, end)) ? 2 : 1); // half the mark of a next item is text
+    expect(blocks.slice(0, settled)).toEqual(whole.slice(0, settled));
+    if (end > answer.indexOf(":--") + 1) expect(blocks[3]?.kind).toBe("table");
+  }
+});
+
+test("random blocks keep their words", () => {
+  let seed = 11;
+  const random = (n: number): number => (seed = (seed * 48271) % 2147483647) % n;
+  const bits = ["|", " | ", "\\|", "\n|-|-|\n", "\n", "\n\n", "\n  ", "\n- ", "[x] ", "## ", "\n---\n", "`", "\n```\n", "<br>", "> ", "word"];
+  for (let i = 0; i < 3000; i++) {
+    const body = Array.from({ length: random(30) }, () => bits[random(bits.length)]).join("");
+    expect(show(body).split("word").length, body).toBe(body.split("word").length);
+  }
+});
+
+test.each(["|", "|a|\n|-|\n", "a|b\n-|-|-\n", "|`", "|<br", "\n", "  \n", "- ```\n", "- a\n\n", "  ```\n", "# a\n", "---\n", "- [x] "])("128 KiB of %j take linear time", (unit) => {
+  for (const start of ["- a\n", "|a|\n|-|\n"]) {
+    const begun = performance.now();
+    parseBlocks(start + unit.repeat(2 ** 17 / unit.length));
+    expect(performance.now() - begun).toBeLessThan(10_000); // far above linear time, also on a busy machine
+  }
+}, 30_000);
 
 test("depth is bounded, and what is deeper is text", () => {
   const depth = (b: Block): number => (b.kind === "quote" ? 1 + Math.max(0, ...b.children.map(depth)) : 0);
