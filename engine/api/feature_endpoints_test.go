@@ -1,6 +1,7 @@
 package api
 
 import (
+	"context"
 	"log/slog"
 	"net/http"
 	"net/http/httptest"
@@ -92,4 +93,40 @@ func TestEndpointRates(t *testing.T) {
 	n.deliver(t, "POST", quiet.Path, hello).want(200) // with the same bot, from the same address
 	n.clock.add(2 * time.Second)
 	n.deliver(t, "POST", busy.Path, hello).want(200)
+}
+
+// aheadPeers have events that this node gets only when it asks for them.
+type aheadPeers struct {
+	*settledPeers
+	arrive      func()
+	unreachable bool
+}
+
+func (p *aheadPeers) Latest(context.Context) (engine.Position, bool) {
+	if arrive := p.arrive; arrive != nil {
+		p.arrive = nil
+		arrive()
+	}
+	return engine.Position{}, !p.unreachable
+}
+
+func TestEndpointCatchesUp(t *testing.T) {
+	peers := &aheadPeers{settledPeers: newSettledPeers(engine.DurableOne)}
+	n := newNode(t, func(c *engine.Config, _ *Config) { c.Peers = peers })
+	admin := n.admin(t)
+	hook := admin.webhook("general")
+	records, server := engine.RecordType[any]{Name: "webhook.incoming"}, engine.RecordOwner{}
+	record, _, err := records.Get(n.engine.Store(), server, hook.ID)
+	must(t, err)
+	const hello = `{"text":"hi"}`
+
+	peers.arrive = func() { admin.do("DELETE", "/admin/incoming-webhooks/"+hook.ID, nil).want(204) }
+	n.deliver(t, "POST", hook.Path, hello).want(404)
+	peers.unreachable = true
+	n.deliver(t, "POST", hook.Path, hello).want(503) // another node may have it
+	peers.arrive = func() {
+		_, err := n.engine.Update(t.Context(), func(u *engine.Update) error { return records.Set(u, server, hook.ID, record) })
+		must(t, err)
+	}
+	n.deliver(t, "POST", hook.Path, hello).want(200)
 }
