@@ -12,6 +12,6 @@ export default tseslint.config(
   { linterOptions: { reportUnusedDisableDirectives: "error" } },
   eslint.configs.recommended,
   tseslint.configs.recommended,
-  { files: ["client/*/**/{chat-store,chat-store.test,early-updates}.ts"], rules: { "@typescript-eslint/no-unused-vars": ["error", { ignoreRestSiblings: true }] } },
+  { files: ["client/*/**/{chat-store,chat-store.test,early-updates,inbox-loader}.ts"], rules: { "@typescript-eslint/no-unused-vars": ["error", { ignoreRestSiblings: true }] } },
   { files: ["*.{js,mjs}"], languageOptions: { globals: { console: "readonly", process: "readonly", Buffer: "readonly", URL: "readonly" } } },
 );

@@ -21,7 +21,7 @@ followPreferences();
 if (!lastUser()) void import("./features/auth/sign-in.tsx").catch(() => undefined);
 
 const chat = new Chat(toast, withNextFrame);
-chat.client.on("message", (m) => {
+chat.client.on("message_complete", (m) => {
   if (notifying.peek() === "on") void import("./features/notifications/notifier.ts").then(({ notifyOf }) => notifyOf(chat, m), () => undefined); // offline
 });
 chat.roomPreferences.persist();

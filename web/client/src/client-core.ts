@@ -1,11 +1,12 @@
 import { batch } from "@preact/signals-core";
 import { Emitter, type ClientEvents } from "./events.ts";
 import { ServerError } from "./protocol/errors.ts";
-import type { Notice, User } from "./protocol/types.ts";
+import type { Message, Notice, User } from "./protocol/types.ts";
 import { ChatStore } from "./state/chat-store.ts";
+import { edited, editOf } from "./state/early-updates.ts";
 import { Deferred } from "./sync/deferred.ts";
-import { FileUrls } from "./sync/file-urls.ts";
 import { HistoryLoader } from "./sync/history-loader.ts";
+import { InboxLoader } from "./sync/inbox-loader.ts";
 import { Lookup } from "./sync/lookup.ts";
 import { MemberLoader } from "./sync/member-loader.ts";
 import { Outbox } from "./sync/outbox.ts";
@@ -19,7 +20,7 @@ import { TokenCache } from "./transport/token.ts";
 export interface ClientOptions extends ApiOptions {
   /** Whether to connect at once. Default: true. */
   autoConnect?: boolean;
-  /** Whose read markers arrive as `read` events. Default: "direct", which is enough for "Seen" and much cheaper in large rooms. */
+  /** Whose read markers arrive. Default: "direct", for direct rooms and private rooms of two, which is enough for "Seen" and much cheaper in large rooms. */
   markers?: Markers;
   /** Wraps the handling of each event of the server, for example to delay rendering. It must call `apply` before it returns. */
   batchUpdates?: (apply: () => void) => void;
@@ -30,6 +31,7 @@ const lifecycleEvents = ["online", "pageshow", "pagehide", "visibilitychange"];
 
 /** The global object of a browser. In Node.js, it has none of these. */
 const scope = globalThis as Partial<EventTarget> & { document?: { visibilityState: string } };
+const isHidden = (): boolean => scope.document?.visibilityState === "hidden";
 
 /** The parts of a client, wired together. Apps that render from signals or keep history offline use them directly. */
 export class ClientCore {
@@ -47,17 +49,17 @@ export class ClientCore {
   readonly history: HistoryLoader;
   readonly rooms: RoomLoader;
   readonly members: MemberLoader;
-  readonly files: FileUrls;
+  readonly inbox: InboxLoader;
   private readonly batchUpdates: (apply: () => void) => void;
   private readonly recent = new Set<string>(); // ids of the messages that were emitted
+  private readonly streaming = new Map<string, Message>(); // messages whose end is awaited, by id
+  private readonly unseen = new Map<string, string>(); // by room: markers that wait until the tab is shown
   private online: Deferred<void> | null = null;
   private status: ConnectionStatus = "offline";
 
   constructor({ url, token, markers, batchUpdates = (apply) => apply() }: ClientOptions) {
     const { store, events } = this;
-    const report = (operation: ClientEvents["error"]["operation"]) => (error: unknown) => {
-      if (!events.emit("error", { operation, error })) console.warn(`klatch: ${operation}:`, error);
-    };
+    const report = (operation: ClientEvents["error"]["operation"]) => (error: unknown) => this.report(operation, error);
     this.batchUpdates = batchUpdates;
     this.http = new Http(url, token === undefined ? undefined : new TokenCache(token, () => store.now()));
     const api = (this.api = bindApi(this.http));
@@ -78,7 +80,7 @@ export class ClientCore {
     this.history = new HistoryLoader(store, api, this.lookup, report("history"));
     this.rooms = new RoomLoader(store, api, report("room"));
     this.members = new MemberLoader(store, api, report("members"));
-    this.files = new FileUrls(store, this.http, api, report("files"));
+    this.inbox = new InboxLoader(store, api, report("inbox"));
   }
 
   /** Like `Client.connect`. With the cursor of a cache, the server first sends the events after it. */
@@ -99,8 +101,20 @@ export class ClientCore {
     this.reject(new ServerError("closed", "the client was closed"));
     batch(() => {
       this.connection.stop();
-      for (const part of [this.outbox, this.history, this.rooms, this.lookup, this.files, this.recent, this.store]) part.clear();
+      for (const part of [this.outbox, this.history, this.rooms, this.lookup, this.inbox, this.recent, this.streaming, this.unseen, this.store]) part.clear();
     });
+  }
+
+  /** See `Client.markRead`. */
+  markRead(room: string, id: string): boolean {
+    if (!isHidden()) return this.markers.mark(room, id);
+    if (id > (this.unseen.get(room) ?? "")) this.unseen.set(room, id);
+    return false;
+  }
+
+  /** Emits the event `error`. */
+  report(operation: ClientEvents["error"]["operation"], error: unknown): void {
+    if (!this.events.emit("error", { operation, error })) console.warn(`klatch: ${operation}:`, error);
   }
 
   /** Handles an event of the server. The connection calls this. */
@@ -116,6 +130,7 @@ export class ClientCore {
     const { store, events } = this;
     const lost = n.type === "ready" ? this.markers.lost(n.rooms) : [];
     store.apply(n);
+    this.inbox.apply(n);
     // Only the server can count what is unread after a marker that it had lost.
     for (const [room, id] of lost) void this.api.markRead(room, id).then(() => this.rooms.load(room), () => undefined);
     if (n.type === "reset" || (n.type === "ready" && !n.resumed)) this.lookup.clear();
@@ -123,7 +138,23 @@ export class ClientCore {
     if (n.type === "member_joined" && n.user === store.myId && !store.rooms.peek(n.room)?.role) void this.rooms.load(n.room);
     if (n.type === "message") void this.lookup.user(n.user);
     events.emit("event", n);
-    if (n.type !== "message" || this.isNew(n.id)) events.emit(n.type, n as never);
+    if (n.type === "message" && !this.isNew(n.id)) return;
+    events.emit(n.type, n as never);
+    this.emitComplete(n);
+  }
+
+  private emitComplete(n: Notice): void {
+    const { streaming, events } = this;
+    if (n.type === "message" && n.stream === "open") {
+      streaming.set(n.id, n);
+      if (streaming.size > maxRecent) streaming.delete(streaming.keys().next().value!);
+    } else if (n.type === "message" && !n.deleted) {
+      events.emit("message_complete", n);
+    } else if (n.type === "message_edited" || n.type === "message_deleted") {
+      const start = streaming.get(n.id);
+      streaming.delete(n.id);
+      if (start && n.type === "message_edited") events.emit("message_complete", edited(start, editOf(n)));
+    }
   }
 
   /** A resume repeats the events since the last checkpoint, and a bot must not reply twice. */
@@ -153,7 +184,6 @@ export class ClientCore {
     if (status === "online") {
       this.history.resume();
       this.outbox.resend();
-      this.files.schedule();
       this.online?.resolve();
       this.online = null;
     }
@@ -173,7 +203,10 @@ export class ClientCore {
 
   /** A page that is hidden may end at any moment. One that returns may have lost its connection without a sign. */
   private readonly lifecycle = (e: Event): void => {
-    if (e.type === "pagehide" || (e.type === "visibilitychange" && scope.document?.visibilityState !== "visible")) this.markers.flush();
-    else if (e.type !== "pageshow" || (e as Event & { persisted: boolean }).persisted) this.connection.wake();
+    if (e.type === "pagehide" || (e.type === "visibilitychange" && isHidden())) return this.markers.flush();
+    if (e.type !== "pageshow" || (e as Event & { persisted: boolean }).persisted) this.connection.wake();
+    if (isHidden()) return;
+    for (const [room, id] of this.unseen) this.markers.mark(room, id);
+    this.unseen.clear();
   };
 }

@@ -1,5 +1,6 @@
 // What apps need beside `client.core`, if they render from signals or keep history offline, as klatch's own page does.
 
+export { BaseClient } from "./base-client.ts";
 export type { ClientCore } from "./client-core.ts";
 export type { ChatStore, HistoryCache } from "./state/chat-store.ts";
 export { newEntry, type Entry, type Shown } from "./state/entry.ts";

@@ -1,4 +1,4 @@
-import type { Notice, Room, User } from "./protocol/types.ts";
+import type { Message, Notice, Room, User } from "./protocol/types.ts";
 import { isolate } from "./store.ts";
 import type { ConnectionStatus } from "./transport/connection.ts";
 
@@ -7,6 +7,8 @@ export type ServerEvents = { [N in Notice as N["type"]]: N };
 
 /** What `Client.on` accepts, and what the listener receives. */
 export interface ClientEvents extends ServerEvents {
+  /** A message with its whole text: an ordinary one at once, and a streamed one when it ends. */
+  message_complete: Message;
   /** Every event of the server, also a repeated one. */
   event: Notice;
   /** The connection has a new status. */

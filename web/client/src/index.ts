@@ -3,6 +3,7 @@
 export type { ClientOptions } from "./client-core.ts";
 export { createClient, type Client } from "./client.ts";
 export type { ClientEvents, ServerEvents } from "./events.ts";
+export type { Conversation, InboxSnapshot, InboxStore } from "./inbox-store.ts";
 export { FileTooLargeError, hasCode, OfflineError, ServerError } from "./protocol/errors.ts";
 export type * from "./protocol/types.ts";
 export { isAside } from "./state/aside.ts";
@@ -10,6 +11,7 @@ export type { SendStatus } from "./state/entry.ts";
 export type { Typists } from "./state/typing.ts";
 export { unreadLimit } from "./state/unread.ts";
 export type { Store } from "./store.ts";
+export type { StreamResult, StreamWriter } from "./stream-writer.ts";
 export type { OutboxStorage, StoredPost } from "./sync/outbox.ts";
 export type { Draft } from "./sync/send-queue.ts";
 export type { TimelineMessage, TimelineSnapshot, TimelineStore } from "./timeline-store.ts";

@@ -209,7 +209,6 @@ export const enLazy = {
 
   mention: "Mention",
   message: "Message",
-  bot: "Bot",
   blockAsk: (name: string) => `Block ${name}?`,
   blockText: "They cannot write to you directly or add you to rooms any more, and you do not see their messages.",
   block: "Block",

@@ -9,9 +9,10 @@ import type { Block, Inline, Row } from "./tree.ts";
 /** Whom an @name calls: "" for everybody, undefined for nobody. */
 type UserOf = (name: string) => string | undefined;
 
-export function Body({ text, userOf }: { text: string; userOf: UserOf }) {
+/** Without `fold`, a long text stays open: one that is streamed must not collapse while it is read. */
+export function Body({ text, userOf, fold = true }: { text: string; userOf: UserOf; fold?: boolean }) {
   const blocks = markdown(text).map((b) => block(b, userOf));
-  if (isLong(text)) return <Folded>{blocks}</Folded>;
+  if (fold && isLong(text)) return <Folded>{blocks}</Folded>;
   return (
     <div class="body" data-testid="body">
       {blocks}

@@ -1,7 +1,7 @@
 // The page's state around the client of @klatch/client: who is signed in, what is open, and the offline cache.
 
-import { createClient, hasCode, OfflineError, ServerError, type Client, type Message, type Notice, type Registration, type Room, type RoomFacts, type User } from "@klatch/client";
-import { backoff, type ChatStore, type ClientCore } from "@klatch/client/core";
+import { hasCode, OfflineError, ServerError, type Message, type Notice, type Registration, type Room, type RoomFacts, type User } from "@klatch/client";
+import { backoff, BaseClient, type ChatStore, type ClientCore } from "@klatch/client/core";
 import { batch, signal } from "@preact/signals";
 import { words } from "../i18n/words.ts";
 import { Drafts } from "../offline/drafts.ts";
@@ -24,7 +24,7 @@ const renewals = 4;
 const renewEvery = 500;
 
 export class Chat {
-  readonly client: Client;
+  readonly client: BaseClient;
   readonly store: ChatStore;
   readonly history: ClientCore["history"];
   readonly lookup: ClientCore["lookup"];
@@ -49,7 +49,7 @@ export class Chat {
     readonly report: (message: string) => void,
     batchUpdates: (apply: () => void) => void = (apply) => apply(),
   ) {
-    const { core } = (this.client = createClient({ url: serverUrl, autoConnect: false, batchUpdates }));
+    const { core } = (this.client = new BaseClient({ url: serverUrl, autoConnect: false, batchUpdates }));
     this.store = core.store;
     this.history = core.history;
     this.lookup = core.lookup;
@@ -319,7 +319,7 @@ export class Chat {
     client.on("ready", (n) => {
       this.enter(n.user);
       void this.loadBlocked().catch((e: unknown) => console.warn(errorText(e)));
-      for (const r of n.rooms) if (r.direct) void this.members.load(r.id);
+      client.core.inbox.load(n.rooms.filter((r) => r.direct).map((r) => r.id)); // their members, presence and markers
     });
     client.on("room_created", (r) => void (r.direct && this.members.load(r.id)));
     client.on("status", (status) => {

@@ -145,3 +145,15 @@ test("where one touches, a press shows what can be done, and a press or its use 
   expect(shown()).toEqual([]);
   vi.restoreAllMocks();
 });
+
+test("a stream grows in its row alone, and an interruption is marked in place of an edit", async () => {
+  const { core } = chat.client;
+  const marks = (): string[] => [...root.querySelectorAll("[data-id='04'] .content > span")].map((s) => s.getAttribute("data-testid")!);
+  await act(() => core.receive({ type: "message", ...message("04", { body: "", stream: "open" }) }));
+  expect(await draws(() => core.receive({ type: "delta", room: "R", id: "04", offset: 0, text: "half" }))).toBe(1);
+  expect([rows().at(-1), marks()]).toEqual(["half", ["streaming"]]);
+  await act(() => core.receive({ type: "message_edited", room: "R", id: "04", user: "OTHER", body: "half…", edited_at: at, stream: "interrupted" }));
+  expect(marks()).toEqual(["interrupted"]);
+  await act(() => core.receive({ type: "message_edited", room: "R", id: "04", user: "OTHER", body: "whole", edited_at: "2027-01-02T03:04:05.678Z" }));
+  expect(marks()).toEqual(["edited"]);
+});

@@ -1,11 +1,12 @@
 import { batch, signal } from "@preact/signals-core";
 import type { Member, Message, Notice, Ready, Room, ServerMessage, ServerReaction, ServerTyping, User } from "../protocol/types.ts";
 import type { ConnectionStatus } from "../transport/connection.ts";
-import { deleted, edited, type Edit } from "./early-updates.ts";
+import { deleted, edited, editOf, withData, type Edit } from "./early-updates.ts";
 import { People } from "./people.ts";
 import { react } from "./reactions.ts";
 import { Rooms } from "./rooms.ts";
 import { SignalMap } from "./signal-map.ts";
+import { Streams } from "./streams.ts";
 import { Timeline } from "./timeline.ts";
 import { Typing } from "./typing.ts";
 
@@ -38,6 +39,7 @@ export class ChatStore {
   );
   readonly people = new People();
   readonly typing = new Typing();
+  readonly streams = new Streams();
   /** Messages outside the loaded pages, such as those that replies refer to. */
   readonly quotes = new SignalMap<Message>();
   /** The server's limit for a message's body, in bytes of UTF-8. */
@@ -72,7 +74,7 @@ export class ChatStore {
   clear(): void {
     batch(() => {
       this.me.value = null;
-      for (const part of [this.timelines, this.cachedRooms, this.rooms, this.people, this.typing, this.quotes]) part.clear();
+      for (const part of [this.timelines, this.cachedRooms, this.rooms, this.people, this.typing, this.streams, this.quotes]) part.clear();
       this.discarded.value++;
     });
   }
@@ -81,7 +83,7 @@ export class ChatStore {
   timeline(room: string): Timeline {
     let t = this.timelines.get(room);
     if (!t) {
-      t = new Timeline(() => this.myId, () => this.cache?.changed(room));
+      t = new Timeline(() => this.myId, () => this.cache?.changed(room), (m) => this.streams.fill(m));
       this.timelines.set(room, t);
     }
     return t;
@@ -103,7 +105,7 @@ export class ChatStore {
   }
 
   setQuote(m: Message): void {
-    this.quotes.set(m.id, m);
+    this.quotes.set(m.id, this.streams.fill(m));
     const keys = this.quotes.peekKeys();
     if (keys.length > maxQuotes) this.quotes.delete(keys[0]!);
   }
@@ -135,10 +137,17 @@ export class ChatStore {
   }
 
   /** Applies an edit: from an event, or from the response to the user's own. */
-  messageEdited(n: Partial<Edit> & Pick<Message, "room" | "id"> & { body: string; edited_at: string }): void {
-    const edit: Edit = { body: n.body, edited_at: n.edited_at, mentions: n.mentions ?? [], everyone: n.everyone ?? false };
+  messageEdited(n: Pick<Message, "room" | "id" | keyof Edit>): void {
+    const edit = editOf(n);
+    this.streams.delete(n.id);
     this.timelineFor(n.room)?.edited(n.id, edit);
     this.quotes.update(n.id, (m) => edited(m, edit));
+  }
+
+  /** Applies new data of a message; undefined removes it. */
+  messageData(room: string, id: string, data: unknown): void {
+    this.timelineFor(room)?.dataChanged(id, data);
+    this.quotes.update(id, (m) => withData(m, data));
   }
 
   /** Applies a deletion. A duplicate, which two nodes accepted, disappears without a trace. */
@@ -146,6 +155,7 @@ export class ChatStore {
     const t = this.timelineFor(room);
     if (duplicate) t?.removed(id);
     else t?.deleted(id);
+    this.streams.delete(id);
     this.quotes.update(id, deleted);
     this.rooms.messageDeleted(room, id);
   }
@@ -173,6 +183,12 @@ export class ChatStore {
       case "message_edited":
         this.rooms.messageEdited(n, this.live);
         return this.messageEdited(n);
+      case "message_data":
+        return this.messageData(n.room, n.id, n.data);
+      case "delta":
+        this.streams.add(n);
+        this.timelines.get(n.room)?.grew(n.id);
+        return this.quotes.update(n.id, (m) => this.streams.fill(m));
       case "message_deleted":
         return this.messageDeleted(n.room, n.id, n.duplicate);
       case "reaction":
@@ -188,7 +204,7 @@ export class ChatStore {
       case "member_left":
         return n.user === this.myId ? this.removeRoom(n.room, n) : this.people.left(n.room, n.user);
       case "read":
-        return n.user === this.myId ? this.rooms.markRead(n.room, n.id) : undefined;
+        return n.user === this.myId ? this.rooms.markRead(n.room, n.id) : this.people.read(n.room, n.user, n.id);
       case "typing":
         return this.someoneTypes(n);
       case "user_updated":
@@ -205,6 +221,7 @@ export class ChatStore {
     this.setMe(n.user);
     this.people.connected(n.user.id);
     this.live = !n.resumed;
+    this.streams.clear(); // each connection receives open streams from their start
     if (n.max_message) this.maxMessageBytes.value = n.max_message;
     if (n.at) this.clockSkew = Date.now() - Date.parse(n.at);
     for (const id of this.rooms.replace(n.rooms, n.resumed)) this.removeRoom(id, n);

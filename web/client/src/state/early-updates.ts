@@ -8,10 +8,13 @@ export interface Edit {
   edited_at: string;
   mentions: string[];
   everyone: boolean;
+  /** Set if this edit ends a stream. */
+  stream?: Message["stream"];
 }
 
 interface Updates {
   edit?: Edit;
+  data?: { value: unknown };
   reactions?: Map<string, { count: number; me: boolean | null }>;
   end?: "deleted" | "removed";
 }
@@ -23,6 +26,10 @@ export class EarlyUpdates {
 
   edited(id: string, edit: Edit): void {
     this.of(id).edit = edit;
+  }
+
+  dataChanged(id: string, value: unknown): void {
+    this.of(id).data = { value };
   }
 
   reacted(id: string, emoji: string, count: number, me: boolean | null): void {
@@ -55,6 +62,7 @@ export class EarlyUpdates {
     this.updates.delete(m.id);
     if (t.end === "deleted") return deleted(m);
     let now = t.edit ? edited(m, t.edit) : m;
+    if (t.data) now = withData(now, t.data.value);
     for (const [emoji, r] of t.reactions ?? []) now = react(now, emoji, r.count, r.me);
     return now;
   }
@@ -71,10 +79,24 @@ export class EarlyUpdates {
 /** Returns a message after an edit. A newer edit wins. */
 export function edited(m: Message, edit: Edit): Message {
   if (m.deleted || (m.edited_at && m.edited_at > edit.edited_at)) return m;
-  return { ...m, ...edit };
+  const { stream: _before, ...rest } = m;
+  const { stream, ...content } = edit;
+  return { ...rest, ...content, ...(stream ? { stream } : {}) };
+}
+
+/** Returns the edit that an event or a message contains. */
+export function editOf({ body, edited_at = "", mentions = [], everyone = false, stream }: Pick<Message, keyof Edit>): Edit {
+  return { body, edited_at, mentions, everyone, stream };
+}
+
+/** Returns a message with other data; undefined removes it. */
+export function withData(m: Message, data: unknown): Message {
+  if (m.deleted || m.data === data) return m;
+  const { data: _before, ...rest } = m;
+  return data === undefined ? rest : { ...m, data };
 }
 
 export function deleted(m: Message): Message {
-  const { reactions: _reactions, attachments: _attachments, ...rest } = m;
+  const { reactions: _reactions, attachments: _attachments, stream: _stream, ...rest } = m;
   return { ...rest, body: "", deleted: true };
 }

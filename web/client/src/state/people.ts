@@ -12,11 +12,22 @@ export class People {
   readonly moreMembers = new SignalMap<string>(); // by room: the cursor of its next page of members, if there is one
   readonly presence = new SignalMap<Status>();
   readonly online = new SignalMap<number>(); // by room: how many members of a large room are online
+  private readonly markers = new SignalMap<string>(); // of other users, by room and user
   private present = ""; // the user of this client
 
   clear(): void {
     this.present = "";
-    for (const k of [this.users, this.members, this.moreMembers, this.presence, this.online]) k.clear();
+    for (const k of [this.users, this.members, this.moreMembers, this.presence, this.online, this.markers]) k.clear();
+  }
+
+  /** Returns the id of the newest message that another user is known to have read; "" if none. */
+  markerOf(room: string, user: string): string {
+    return this.markers.get(`${room} ${user}`) ?? "";
+  }
+
+  /** Moves another user's read marker, never backwards. */
+  read(room: string, user: string, id: string): void {
+    if (id > (this.markers.peek(`${room} ${user}`) ?? "")) this.markers.set(`${room} ${user}`, id);
   }
 
   statusOf(user: string): Status {

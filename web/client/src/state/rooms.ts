@@ -67,9 +67,9 @@ export class Rooms {
   }
 
   /** Takes the fields that are the same for every member. */
-  setFacts({ id, name, title = "", topic, private: hidden, direct, members, archived = false, default: open = false, avatar = "" }: RoomFacts): void {
+  setFacts({ id, name, title = "", topic, private: hidden, direct, members, archived = false, default: open = false, avatar = "", data }: RoomFacts): void {
     this.revise(id);
-    this.all.update(id, (r) => ({ ...r, name, title, topic, private: hidden, direct, members, archived, default: open, avatar }));
+    this.all.update(id, (r) => ({ ...r, name, title, topic, private: hidden, direct, members, archived, default: open, avatar, data }));
   }
 
   setRole(id: string, role: RoomRole): void {

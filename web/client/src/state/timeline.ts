@@ -3,11 +3,12 @@
 
 import { batch, computed, signal } from "@preact/signals-core";
 import type { Message, Page } from "../protocol/types.ts";
-import { deleted, EarlyUpdates, edited, type Edit } from "./early-updates.ts";
+import { deleted, EarlyUpdates, edited, editOf, withData, type Edit } from "./early-updates.ts";
 import { newEntry, type Entry, type SendStatus, type Shown } from "./entry.ts";
 import { keepOwn, react } from "./reactions.ts";
 import { SortedList } from "./sorted-list.ts";
 import { beginning, live, Spans, type Span } from "./spans.ts";
+import { newerText } from "./streams.ts";
 
 /** The prefix that sorts unsent posts after all message ids. */
 const unsent = "~";
@@ -34,10 +35,11 @@ export class Timeline {
   /** Counts resets: a page that was requested before one must not be added after it. */
   epoch = 0;
 
-  /** `changed` is called after every change. */
+  /** `changed` is called after every change. `fill` gives an open stream its text so far. */
   constructor(
     private readonly me: () => string,
     private readonly changed: () => void = () => undefined,
+    private readonly fill: (m: Message) => Message = (m) => m,
   ) {}
 
   private listChanged(): void {
@@ -286,6 +288,15 @@ export class Timeline {
     if (!this.change(id, (m) => edited(m, edit))) this.early.edited(id, edit);
   }
 
+  dataChanged(id: string, data: unknown): void {
+    if (!this.change(id, (m) => withData(m, data))) this.early.dataChanged(id, data);
+  }
+
+  /** An open stream has more text. */
+  grew(id: string): void {
+    this.change(id, this.fill);
+  }
+
   deleted(id: string): void {
     if (!this.change(id, deleted)) this.early.deleted(id);
   }
@@ -311,7 +322,7 @@ export class Timeline {
   /** Reports whether the list has changed. `ownView`: the message is from a page, so `me` of its reactions is valid. */
   private addMessage(received: Message, ownView: boolean): boolean {
     const wasStale = this.stale?.delete(received.id) ?? false;
-    const m = this.early.take(received);
+    const m = this.early.take(this.fill(received));
     if (!m) return false;
     const old = this.peekId(m.id);
     if (old) {
@@ -377,13 +388,14 @@ function startOf(p: Page): string {
 }
 
 /**
- * Merges two versions of a message. A deletion is permanent, and the later edit wins. Reactions come from a page if
- * events may have been missed ("page"); otherwise a page only tells which of them are the user's ("own").
+ * Merges two versions of a message. A deletion is permanent, and the later edit wins. Reactions and data come from a page
+ * if events may have been missed ("page"); otherwise a page only tells which reactions are the user's ("own").
  */
 function merge(had: Message, m: Message, source: "event" | "page" | "own"): Message {
   if (had.deleted || m.deleted) return m.deleted ? m : had;
-  const edit = { body: had.body, edited_at: had.edited_at, mentions: had.mentions, everyone: had.everyone };
-  const now = (m.edited_at ?? "") >= (had.edited_at ?? "") ? m : ({ ...m, ...edit } as Message);
+  let now = (m.edited_at ?? "") >= (had.edited_at ?? "") ? m : edited(m, editOf(had));
+  if (now.stream === "open") now = { ...now, body: newerText(had.body, now.body) };
+  if (source !== "page") now = withData(now, had.data);
   if (source === "event") return keepOwn(now, had);
   if (source === "page" || !had.reactions) return now;
   return { ...now, reactions: keepOwn(had, m).reactions ?? [] };

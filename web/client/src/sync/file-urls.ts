@@ -1,4 +1,4 @@
-import { batch } from "@preact/signals-core";
+import { batch, effect, untracked } from "@preact/signals-core";
 import { retryAfter } from "../protocol/errors.ts";
 import type { ChatStore } from "../state/chat-store.ts";
 import { SignalMap } from "../state/signal-map.ts";
@@ -24,7 +24,14 @@ export class FileUrls {
     private readonly http: Http,
     private readonly api: Api,
     private readonly report: (error: unknown) => void,
-  ) {}
+  ) {
+    let user = "";
+    effect(() => {
+      const now = store.me.value?.id ?? "";
+      if (now !== user) untracked(() => this.restart());
+      user = now;
+    });
+  }
 
   /** Returns the URL of a path, and subscribes the running effect to it. An absolute URL is returned as it is. */
   get(path: string): string | undefined {
@@ -43,7 +50,7 @@ export class FileUrls {
   }
 
   /** Sets the timer for the next path that is due. Nothing is signed without a user. */
-  schedule(): void {
+  private schedule(): void {
     clearTimeout(this.timer);
     if (this.signing || this.watched.size === 0 || !this.store.myId) return;
     let due = Infinity;
@@ -51,10 +58,11 @@ export class FileUrls {
     this.timer = setTimeout(() => void this.sign(), Math.max(0, Math.max(due, this.pausedUntil) - Date.now()));
   }
 
-  clear(): void {
-    clearTimeout(this.timer);
+  /** A URL grants one user's access, so it must not pass to the next. */
+  private restart(): void {
     this.signed.clear();
     this.renewAt.clear();
+    this.schedule();
   }
 
   private async sign(): Promise<void> {

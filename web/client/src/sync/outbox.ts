@@ -47,10 +47,11 @@ export class Outbox {
     });
   }
 
-  /** See `Client.send`. */
-  send(room: string, { body, replyTo, aside = false, attachments, data }: Draft): Promise<Message> {
+  /** See `Client.send`. The start of a stream is not stored, because its writer does not outlive the client. */
+  send(room: string, { body, replyTo, aside = false, attachments, data }: Draft, stream = false): Promise<Message> {
     if (typeof body !== "string") throw new TypeError("the body of a message must be a string");
     const p: Post = { room, body, nonce: newNonce() };
+    if (stream) p.stream = true;
     if (replyTo) Object.assign(p, { replyTo, aside });
     if (attachments?.length) p.attachments = attachments;
     if (data !== undefined) p.data = JSON.parse(JSON.stringify(data)); // throws now if it is not JSON, and is safe from later changes
@@ -136,12 +137,12 @@ export class Outbox {
   }
 
   private pendingMessage(p: Post, at: string): Message & { nonce: string } {
-    return { id: "", user: this.store.myId, at, ...fieldsOf(p), ...(p.attachments ? { attachments: p.attachments } : {}) };
+    return { id: "", user: this.store.myId, at, ...fieldsOf(p), ...(p.stream ? { stream: "open" } : {}), ...(p.attachments ? { attachments: p.attachments } : {}) };
   }
 
   private keep(p: StoredPost): void {
     this.posts.set(p.nonce, p);
-    this.storage?.putPost(p);
+    if (!p.stream) this.storage?.putPost(p);
   }
 
   private forget(nonce: string): void {

@@ -21,6 +21,8 @@ export interface Draft {
 export interface Post extends Draft {
   room: string;
   nonce: string;
+  /** It starts a stream. */
+  stream?: boolean;
 }
 
 export interface SendQueueListener {
@@ -75,7 +77,7 @@ export class SendQueue {
       const p = [...this.posts.values()].find((x) => x.room === room);
       if (!p) return;
       this.sending.set(room, p);
-      const frame: ClientPost = { type: "post", ...fieldsOf(p) };
+      const frame: ClientPost = { type: "post", ...fieldsOf(p), ...(p.stream ? { stream: true } : {}) };
       if (p.attachments) frame.attachments = p.attachments.map(({ id, description = "" }) => ({ id, description }));
       const result = await this.request(frame).catch((e: unknown) => e as Error);
       if (this.sending.get(room) !== p) return; // cleared meanwhile

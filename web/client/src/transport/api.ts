@@ -74,6 +74,8 @@ export function bindApi(http: Http) {
     /** Finds users by the prefixes of their names, among the members of a room if one is given. */
     searchUsers: (search: string, limit?: number, room?: string) => get<wire.UserList>(`/users?search=${escape(search)}${query({ limit, member_of: room }).replace("?", "&")}`),
 
+    /** The user's rooms, latest activity first. `Client.inbox` keeps them current. */
+    inbox: (page?: ListQuery) => get<wire.Inbox>("/inbox", page),
     publicRooms: (page?: ListQuery) => get<wire.RoomList>("/rooms", { filter: "public", ...page }),
     room: (room: string) => get<wire.Room>(roomPath(room)),
     createRoom: (room: wire.NewRoom) => request<wire.Room>("POST", "/rooms", room),
@@ -98,6 +100,10 @@ export function bindApi(http: Http) {
       request<wire.SearchPage>("GET", `/search${query({ q, utc_offset: -new Date().getTimezoneOffset(), ...page })}`, undefined, options),
     /** Posts once, without the retries of `Client.send`. */
     post: (room: string, message: wire.NewMessage) => request<wire.Message>("POST", `${roomPath(room)}/messages`, message),
+    /** Posts a system message, without being a member. Only administrators may. */
+    postSystem: (room: string, message: wire.SystemMessage) => request<wire.Message>("POST", `/admin${roomPath(room)}/messages`, message),
+    /** Stores the result of a stream. `Client.stream` does this for you. */
+    finishStream: (room: string, id: string, end: wire.StreamEnd) => request<wire.Message>("POST", `${messagePath(room, id)}/finish`, end),
     editMessage: (room: string, id: string, change: wire.MessageChange) => request<wire.Message>("PATCH", messagePath(room, id), change),
     deleteMessage: (room: string, id: string) => request<void>("DELETE", messagePath(room, id)),
     markRead: (room: string, id: string) => request<void>("PUT", `${roomPath(room)}/read`, { id }, { keepalive: true }),

@@ -1,6 +1,7 @@
 // Uploads the files of a message while it is written, and shows how far they are.
 
-import { FileTooLargeError, ServerError, type Attachment, type Client } from "@klatch/client";
+import { FileTooLargeError, ServerError, type Attachment } from "@klatch/client";
+import type { BaseClient } from "@klatch/client/core";
 import { computed, signal, untracked, useSignalEffect, type Signal } from "@preact/signals";
 import { useEffect } from "preact/hooks";
 import { words } from "../../i18n/lazy-words.ts";
@@ -34,7 +35,7 @@ export class Uploads {
   readonly wanted = signal(false);
   readonly ready = computed(() => this.items.value.every((i) => i.state.value === "done"));
 
-  constructor(private readonly client: Client) {}
+  constructor(private readonly client: BaseClient) {}
 
   add(files: readonly File[], report: (text: string) => void): void {
     const had = this.items.peek();
@@ -105,7 +106,7 @@ function refusal(e: unknown): string {
 const all = new Map<string, Uploads>();
 
 /** The files at a place where somebody writes: they are still there when somebody comes back to it. */
-export function uploadsAt(client: Client, place: string): Uploads {
+export function uploadsAt(client: BaseClient, place: string): Uploads {
   const had = all.get(place) ?? new Uploads(client);
   all.set(place, had);
   return had;

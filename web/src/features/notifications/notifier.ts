@@ -15,7 +15,7 @@ const newsFor = 5 * 60_000; // what is older was missed, and is seen by its badg
 export function isCall(chat: Chat, m: Message): boolean {
   const { store } = chat;
   const r = store.rooms.peek(m.room);
-  if (!r || m.user === store.myId || m.deleted || chat.hides(m) || store.now() - Date.parse(m.at) > newsFor) return false;
+  if (!r || m.user === store.myId || m.deleted || chat.hides(m) || store.now() - Date.parse((m.stream && m.edited_at) || m.at) > newsFor) return false;
   const level = chat.roomPreferences.byRoom.peek()[r.id]?.muted ? "nothing" : chat.roomPreferences.levelOf(r);
   return level === "all" || (level === "mentions" && isMention(store.myId, m));
 }

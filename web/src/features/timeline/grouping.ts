@@ -3,8 +3,10 @@
 import type { Message } from "@klatch/client";
 import type { Entry } from "@klatch/client/core";
 import { dayKey } from "../../text/time.ts";
+import { senderOf } from "./sender.ts";
 
 const groupedFor = 5 * 60_000;
+const anyBot = { bot: true }; // a heading too many does no harm
 
 export interface Setting {
   head: boolean;
@@ -20,5 +22,5 @@ export function settingOf(entry: Entry, before: Entry | undefined, me: string, r
   const unread = (x: Message | undefined): boolean => x !== undefined && x.id > readUpTo;
   const fresh = readUpTo !== "" && m.user !== me && unread(m) && !unread(b);
   const near = b !== undefined && Date.parse(m.at) - Date.parse(b.at) < groupedFor;
-  return { day, fresh, head: day || fresh || b?.user !== m.user || !near || m.reply_to !== undefined };
+  return { day, fresh, head: day || fresh || b?.user !== m.user || !near || m.reply_to !== undefined || senderOf(b, anyBot) !== senderOf(m, anyBot) };
 }

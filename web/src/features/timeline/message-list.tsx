@@ -1,7 +1,7 @@
 // The message list of a room: a window of its rows, the place in it, and what the place means.
 
-import type { Message } from "@klatch/client";
-import type { Entry } from "@klatch/client/core";
+import { isAside, type Message } from "@klatch/client";
+import type { ChatStore, Entry } from "@klatch/client/core";
 import { useComputed, useSignal, useSignalEffect } from "@preact/signals";
 import { useEffect, useLayoutEffect, useMemo, useRef } from "preact/hooks";
 import { words } from "../../i18n/words.ts";
@@ -130,6 +130,7 @@ function Rows({ id, controller, act, selection }: RowsProps) {
   controller.setRows(rows);
   void controller.moves.value; // the window was moved
   const readUpTo = controller.readUpTo.value;
+  const seen = useComputed(() => lastSeen(store, id)).value;
   const { start, end, before, after } = controller.placed;
   useLayoutEffect(() => controller.drawn());
   useLayoutEffect(() => controller.observe(content.current!), [controller]);
@@ -138,12 +139,23 @@ function Rows({ id, controller, act, selection }: RowsProps) {
       <div class="log-space" style={{ height: `${before}px` }} />
       <div class="log-rows" ref={content}>
         {rows.slice(start, end).map((entry, i) => (
-          <MessageRow key={entry.key} entry={entry} {...settingOf(entry, rows[start + i - 1], store.myId, readUpTo)} act={act} selection={selection} />
+          <MessageRow key={entry.key} entry={entry} {...settingOf(entry, rows[start + i - 1], store.myId, readUpTo)} seen={entry.key === seen} act={act} selection={selection} />
         ))}
       </div>
       <div class="log-space" style={{ height: `${after}px` }} />
     </>
   );
+}
+
+/** Returns the key of the user's last message that the partner of a direct room has read, unless they have replied since. */
+function lastSeen(store: ChatStore, room: string): string | undefined {
+  const [partner, ...more] = store.rooms.get(room)?.direct ? store.others(room) : [];
+  if (!partner || more.length > 0 || store.timeline(room).hasNewer) return undefined;
+  const read = store.people.markerOf(room, partner);
+  const last = store.timeline(room).rows.value.findLast(({ shown: { value: { message: m } } }) => {
+    return m.user === partner || (m.id !== "" && m.id <= read && m.user === store.myId && !m.deleted);
+  });
+  return last?.shown.peek().message.user === store.myId ? last.key : undefined;
 }
 
 function FirstUnread({ id, controller }: { id: string; controller: MessageListController }) {
@@ -184,8 +196,16 @@ export function Announcer({ id }: { id: string }) {
     if (!m?.id || !store.timeline(id).isLive) return;
     const news = last.current !== "" && m.id > last.current && m.user !== store.myId && !chat.hides(m);
     last.current = m.id;
-    if (news) said.value = announce(chat, m);
+    if (news && !m.stream) said.value = announce(chat, m);
   });
+  // A streamed message is read out once, when it ends.
+  useEffect(
+    () =>
+      chat.client.on("message_complete", (m) => {
+        if (m.stream && m.room === id && m.user !== store.myId && !isAside(m) && !chat.hides(m)) said.value = announce(chat, m);
+      }),
+    [id],
+  );
   return (
     <div class="hidden" role="status" aria-live="polite" data-testid="announcer">
       {said.value}
@@ -194,5 +214,5 @@ export function Announcer({ id }: { id: string }) {
 }
 
 function announce(chat: Chat, m: Message): string {
-  return words.said(isolated(chat.names.titleOf(m.user)), summary(m));
+  return words.said(m.system ? words.systemMessage : isolated(chat.names.titleOf(m.user)), summary(m));
 }

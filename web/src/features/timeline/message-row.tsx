@@ -19,34 +19,41 @@ import { PinLabel } from "../pins/controls.tsx";
 import { MessageToolbar } from "./message-toolbar.tsx";
 import type { RowActions } from "./row-actions.ts";
 import type { Selection } from "./selection.ts";
+import { senderOf } from "./sender.ts";
 
 export interface RowProps {
   entry: Entry;
   head: boolean; // not of the same author, a moment after the one before
   day: boolean; // the first of a day
   fresh: boolean; // the first unread when the room was opened
+  seen?: boolean; // the last message that the partner has read
   act: RowActions;
   selection: Selection;
 }
 
-export function MessageRow({ entry, head, day, fresh, act, selection }: RowProps) {
+export function MessageRow({ entry, head: first, day, fresh, seen, act, selection }: RowProps) {
   count("rows");
   const chat = useChat();
   const { store } = chat;
   const { message: m, state, replies } = entry.shown.value;
-  const name = chat.names.nameOf(m.user);
-  const handle = chat.names.handleOf(m.user);
+  const head = first && !m.system;
+  const author = store.people.users.get(m.user);
+  const name = m.system ? words.systemMessage : chat.names.nameOf(m.user);
+  const sender = head ? senderOf(m, author) : "";
+  const handle = sender ? `@${author!.username}` : m.system ? "" : chat.names.handleOf(m.user);
   const me = store.me.value?.id ?? "";
   const named = m.user !== me && (m.everyone || m.mentions?.includes(me));
   useEffect(() => () => selection.forget(entry.key), [entry.key]);
   return (
     <article
-      class={`row ${state}${named ? " named" : ""}`}
+      class={`row ${state}${named ? " named" : ""}${m.system ? " system" : ""}`}
       tabIndex={-1}
       data-key={entry.key}
       data-id={m.id}
       data-state={state}
+      data-stream={m.stream}
       data-testid="message"
+      aria-busy={m.stream === "open" || undefined}
       aria-label={head ? undefined : `${name} ${handle}`.trimEnd()}
     >
       {day && Day({ at: m.at })}
@@ -56,15 +63,20 @@ export function MessageRow({ entry, head, day, fresh, act, selection }: RowProps
         </div>
       )}
       <div class={head ? "message head" : "message"}>
-        {head ? Avatar({ id: m.user, name, picture: store.people.users.get(m.user)?.avatar }) : Gutter({ at: m.at })}
+        {head ? Avatar({ id: m.user, name: sender || name, picture: author?.avatar }) : Gutter({ at: m.at })}
         <div class="column">
           {head && (
             <div class="meta">
               <strong>
                 <button type="button" class="name" data-user={m.user}>
-                  <bdi>{name}</bdi>
+                  <bdi>{sender || name}</bdi>
                 </button>
               </strong>
+              {author?.bot && (
+                <span class="bot" data-testid="bot">
+                  {words.bot}
+                </span>
+              )}
               {handle && <span class="handle">{handle}</span>}
               {Time({ at: m.at })}
             </div>
@@ -79,6 +91,11 @@ export function MessageRow({ entry, head, day, fresh, act, selection }: RowProps
               {words.replies(replies.length)}
               {chat.roomPreferences.isThreadUnread(m.room, m.id, replies) && <span class="badge named">{words.newLine}</span>}
             </button>
+          )}
+          {seen && (
+            <p class="seen" data-testid="seen">
+              {words.seen}
+            </p>
           )}
           {state === "failed" && <Failure entry={entry} act={act} />}
         </div>
@@ -119,8 +136,14 @@ function Content({ chat, shown: { message: m, state } }: { chat: Chat; shown: Sh
   if (m.everyone) for (const n of ["room", "all", "everyone", "here"]) named.set(n, "");
   return (
     <div class="content">
-      {m.body && Body({ text: m.body, userOf: (n) => named.get(n) })}
-      {m.edited_at && (
+      {m.body && Body({ text: m.body, userOf: (n) => named.get(n), fold: !m.stream })}
+      {m.stream === "open" && <span class="cursor" role="img" aria-label={words.streaming} data-testid="streaming" />}
+      {m.stream === "interrupted" && (
+        <span class="interrupted" title={words.interruptedText} data-testid="interrupted">
+          {words.interrupted}
+        </span>
+      )}
+      {m.edited_at && !m.stream && (
         <span class="edited" title={fullTime(m.edited_at)} data-testid="edited">
           {words.edited}
         </span>

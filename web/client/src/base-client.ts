@@ -1,0 +1,107 @@
+import { ClientCore, type ClientOptions } from "./client-core.ts";
+import type { ClientEvents } from "./events.ts";
+import type { Attachment, Message, MessageChange } from "./protocol/types.ts";
+import type { Draft } from "./sync/send-queue.ts";
+import type { Api } from "./transport/api.ts";
+import type { UploadOptions } from "./transport/upload.ts";
+
+const typingInterval = 3000;
+
+type MessageRef = Pick<Message, "room" | "id">;
+
+/** A client's calls and events without its stores. Apps that render from the signals of `core` need only this. */
+export class BaseClient {
+  /** Typed REST calls. */
+  readonly api: Api;
+  /** The state as signals, the loaders, and the hooks for persistence. Their types are in "@klatch/client/core". */
+  readonly core: ClientCore;
+  private typed = { room: "", at: 0 };
+
+  constructor(options: ClientOptions) {
+    this.core = new ClientCore(options);
+    this.api = this.core.api;
+    if (options.autoConnect ?? true) void this.connect();
+  }
+
+  /**
+   * Connects if necessary, and resolves when the client is online. It keeps trying while the server cannot be reached,
+   * and rejects only if the server refuses the token or the client is closed.
+   */
+  connect(): Promise<void> {
+    return this.core.connect();
+  }
+
+  /** Disconnects, and forgets the user's data and unsent messages. Listeners and stores stay valid for a later `connect`. */
+  close(): void {
+    this.core.close();
+  }
+
+  /**
+   * Calls a listener for each event of a type, after the stores have applied it. Returns a function that removes it.
+   * Missed events follow a reconnect. Each `message` is emitted once, also the user's own; other events may repeat.
+   */
+  on<K extends keyof ClientEvents>(type: K, listener: (event: ClientEvents[K]) => void): () => void {
+    return this.core.events.on(type, listener);
+  }
+
+  /**
+   * Posts a message. It appears in the timeline at once, and is sent exactly once and in order, however long the client
+   * is offline or rate limited. The promise resolves when it is stored. If the server refuses it, the promise rejects
+   * and the message stays with the status "failed". You may ignore the promise.
+   */
+  send(room: string, message: string | Draft): Promise<Message> {
+    const { store, outbox } = this.core;
+    this.typed.at = 0;
+    return outbox.send(store.rooms.idOf(room), typeof message === "string" ? { body: message } : message);
+  }
+
+  /** Sends a failed message again, by its `key`. */
+  retry(key: string): void {
+    this.core.outbox.retry(key);
+  }
+
+  /** Removes a failed or pending message, by its `key`. */
+  discard(key: string): void {
+    this.core.outbox.discard(key);
+  }
+
+  /** Changes the body or the data of one of the user's messages. `data: null` removes the data. */
+  async edit({ room, id }: MessageRef, change: string | MessageChange): Promise<Message> {
+    const m = await this.api.editMessage(room, id, typeof change === "string" ? { body: change } : change);
+    if (m.edited_at) this.core.store.messageEdited(m);
+    if (typeof change !== "string" && change.data !== undefined) this.core.store.messageData(room, id, m.data);
+    return m;
+  }
+
+  /** Deletes one of the user's messages or, as a moderator, any. */
+  async delete({ room, id }: MessageRef): Promise<void> {
+    await this.api.deleteMessage(room, id);
+    this.core.store.messageDeleted(room, id);
+  }
+
+  /** Adds the user's reaction to a message, or removes it if it is there. */
+  toggleReaction(m: MessageRef & Pick<Message, "reactions">, emoji: string): Promise<void> {
+    const plain = (e: string): string => e.replaceAll("\ufe0f", ""); // the server ignores variation selectors
+    return this.api.react(m.room, m.id, emoji, !m.reactions?.some((r) => r.me && plain(r.emoji) === plain(emoji)));
+  }
+
+  /**
+   * Marks a room as read up to a message, by default its newest. It may be called as often as you like, also offline.
+   * In a hidden tab it takes effect when the tab is shown. Reports whether the marker moved.
+   */
+  markRead(room: string, id = this.core.store.rooms.peek(room)?.last?.id ?? ""): boolean {
+    return this.core.markRead(room, id);
+  }
+
+  /** Tells a room that the user is typing. Call it for every key: it sends at most one event in 3 seconds. */
+  sendTyping(room: string): void {
+    if (room === this.typed.room && Date.now() - this.typed.at < typingInterval) return;
+    this.typed = { room, at: Date.now() };
+    this.core.connection.send({ type: "typing", room });
+  }
+
+  /** Uploads a file for the `attachments` of `send`. It continues after a lost connection, for up to an hour. */
+  async upload(file: Blob, options: UploadOptions = {}): Promise<Attachment> {
+    return (await import("./transport/upload.ts")).upload(this.core.http, file, options);
+  }
+}

@@ -1,0 +1,93 @@
+import type { ClientCore } from "./client-core.ts";
+import type { Member, Message, Room, User } from "./protocol/types.ts";
+import { createStore, shallowEqual, type Store } from "./store.ts";
+import type { Preview } from "./sync/inbox-loader.ts";
+
+/** A room in the inbox. It is the same object until it changes. */
+export interface Conversation extends Room {
+  /** The time of the newest message or, in an empty room, of its creation. */
+  active_at: string;
+  /** The newest message that is not deleted. */
+  last_message: Message | undefined;
+  last_author: User | undefined;
+  /** The other member of a direct or private room of two. */
+  partner: User | undefined;
+  /** The id of the newest message that the partner has read; "" if none. They have seen `m` if `m.id <= partner_read`. */
+  partner_read: string;
+  /** Whether the last message is the user's, and the partner has read it. */
+  seen: boolean;
+  /** The other members of a direct room. */
+  others: readonly User[];
+}
+
+export interface InboxSnapshot {
+  /** Latest activity first. */
+  entries: readonly Conversation[];
+  /** True until the first page has arrived, and during `loadMore`. */
+  loading: boolean;
+  hasMore: boolean;
+  /** Why the last request failed. The client tries again without a call, except for `loadMore`. */
+  error: Error | undefined;
+}
+
+export interface InboxStore extends Store<InboxSnapshot> {
+  /** Loads 50 more rooms. It works unbound, and never rejects. */
+  readonly loadMore: () => Promise<void>;
+}
+
+const nobody: readonly Member[] = [];
+
+/** Joins rooms, previews, users and markers. Its results keep their identity while they are equal. */
+export class Conversations {
+  private readonly previous = new Map<string, Conversation>(); // by room
+
+  constructor(private readonly core: ClientCore) {}
+
+  get(id: string): Conversation | undefined {
+    const room = this.core.store.rooms.get(id);
+    const preview = this.core.inbox.previews.get(id);
+    if (!room || !preview) return void this.previous.delete(id);
+    const before = this.previous.get(id);
+    const now = this.join(room, preview);
+    if (before && shallowEqual(before.others, now.others)) now.others = before.others;
+    if (shallowEqual(before, now)) return before;
+    this.previous.set(id, now);
+    return now;
+  }
+
+  private join(room: Room, { message, partner, activeAt }: Preview): Conversation {
+    const { people, myId } = this.core.store;
+    const read = partner ? people.markerOf(room.id, partner) : "";
+    return {
+      ...room,
+      active_at: room.last?.at ?? activeAt,
+      last_message: message,
+      last_author: message && people.users.get(message.user),
+      partner: partner ? people.users.get(partner) : undefined,
+      partner_read: read,
+      seen: message?.user === myId && message.id <= read,
+      others: room.direct ? (people.members.get(room.id) ?? nobody).filter((m) => m.id !== myId) : nobody,
+    };
+  }
+}
+
+export function createInboxStore({ store, inbox }: ClientCore, conversations: Conversations): InboxStore {
+  let entries: Conversation[] = [];
+  const read = (): InboxSnapshot => {
+    const rooms = store.rooms.joined.value;
+    const now = rooms.flatMap((r) => conversations.get(r.id) ?? []).sort(byActivity);
+    if (!shallowEqual(entries, now)) entries = now;
+    const error = inbox.error.value;
+    const loaded = inbox.loaded.value;
+    return { entries, loading: inbox.loadingMore.value || (!loaded && !error), hasMore: loaded && inbox.next.value !== null && now.length < rooms.length, error };
+  };
+  return { ...createStore(read, () => inbox.watch()), loadMore: () => inbox.more() };
+}
+
+/** The server's order: by the newest message, where an empty room counts from its creation. */
+function byActivity(a: Conversation, b: Conversation): number {
+  const time = a.last && b.last ? 0 : Date.parse(b.active_at) - Date.parse(a.active_at);
+  return time || descending(a.last?.id ?? "", b.last?.id ?? "") || descending(a.id, b.id);
+}
+
+const descending = (a: string, b: string): number => (a === b ? 0 : a < b ? 1 : -1);

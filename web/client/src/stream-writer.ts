@@ -1,0 +1,179 @@
+// Writes a streamed message.
+//
+// The start is a post in the outbox. One append is on its way at a time, and carries everything that was written since
+// the last. Appends are not durable, so the writer keeps the whole text: it sends that again after a reconnect or the
+// error "ahead", and with the finish.
+
+import type { ClientCore } from "./client-core.ts";
+import { hasCode, isTemporary, retryAfter, ServerError } from "./protocol/errors.ts";
+import type { Message } from "./protocol/types.ts";
+import { Deferred } from "./sync/deferred.ts";
+import { byteLength } from "./sync/outbox.ts";
+import type { Draft } from "./sync/send-queue.ts";
+
+const batchFor = 50; // the server sends readers one delta in this time
+const keepAliveEvery = 20_000; // the server interrupts a stream after 60 s without an append
+const retryDelay = 500;
+
+export interface StreamResult {
+  /** Replaces the text so far. */
+  body?: string;
+  /** Replaces the message's data. */
+  data?: unknown;
+}
+
+const sleep = (ms: number): Promise<void> => new Promise((resolve) => setTimeout(resolve, ms));
+const fieldCode = (e: unknown): string | undefined => (hasCode(e, "conflict") ? (e as ServerError).fields[0]?.code : undefined);
+
+/** A message that readers see while it is written. End it with `finish`, `pipe` or `abort`. */
+export class StreamWriter {
+  /** Resolves with the open message when it is stored. */
+  readonly started: Promise<Message>;
+  private written: string;
+  private sent = 0; // how much of the text the server has, in UTF-16 code units
+  private connection = 0; // counts reconnects
+  private due = false; // an append must be sent, even without new text
+  private appending = true; // false after the server has ended the stream
+  private open = true; // the app may append
+  private result: StreamResult | null = null;
+  private running = false;
+  private error: unknown;
+  private keepAlive: ReturnType<typeof setTimeout> | undefined;
+  private readonly finished = new Deferred<Message>();
+  private readonly subscriptions: (() => void)[];
+
+  constructor(
+    private readonly core: ClientCore,
+    room: string,
+    { body = "", ...draft }: Partial<Draft>,
+  ) {
+    this.written = body;
+    this.sent = this.sendable;
+    this.started = core.outbox.send(room, { ...draft, body: body.slice(0, this.sent) }, true);
+    this.subscriptions = [
+      core.events.on("ready", () => {
+        this.connection++;
+        this.sent = 0;
+        this.due = true;
+        void this.run();
+      }),
+      core.events.on("status", (status) => status === "offline" && this.fail(new ServerError("closed", "the client was closed"))),
+    ];
+    void this.run();
+  }
+
+  /** The text so far. */
+  get text(): string {
+    return this.written;
+  }
+
+  /**
+   * Adds text, in parts of any size. It throws if the stream has failed, for example because the message was deleted.
+   * It throws "too_large" if the text would exceed the server's limit; the text before it can still be finished.
+   */
+  append(text: string): void {
+    if (this.error) throw this.error;
+    if (!this.open) throw new Error("the stream has ended");
+    if (typeof text !== "string") throw new TypeError("append takes a string: decode bytes with a TextDecoderStream");
+    const max = this.core.store.maxMessageBytes.peek();
+    const all = this.written + text;
+    if (all.length > max / 3 && byteLength(all) > max) throw new ServerError("too_large", `a message may have at most ${max} bytes: finish this one, and continue in another`);
+    this.written = all;
+    void this.run();
+  }
+
+  /**
+   * Stores the result, and returns the finished message. It waits through outages, and also replaces an
+   * interruption. Without any text, it deletes the message and rejects.
+   */
+  finish(result: StreamResult = {}): Promise<Message> {
+    this.open = false;
+    this.result ??= result;
+    void this.run();
+    return this.finished.promise;
+  }
+
+  /** Appends everything from a source, such as a model's tokens, and finishes. After an error it aborts, and rejects. */
+  async pipe(source: AsyncIterable<string> | Iterable<string>): Promise<Message> {
+    try {
+      for await (const text of source) this.append(text);
+    } catch (e) {
+      this.abort();
+      throw e;
+    }
+    return this.finish();
+  }
+
+  /** Gives up. After a minute the server marks the message as interrupted, unless you call `finish` after all. */
+  abort(): void {
+    this.open = false;
+    this.release();
+  }
+
+  /** The length of the text without a first half of a surrogate pair at its end. */
+  private get sendable(): number {
+    return this.written.length - (/[\ud800-\udbff]/.test(this.written.slice(-1)) ? 1 : 0);
+  }
+
+  private async run(): Promise<void> {
+    if (this.running) return;
+    this.running = true;
+    try {
+      const message = await this.started;
+      while (!this.error && (this.result || (this.appending && (this.due || this.sent < this.sendable)))) {
+        if (await this.step(message)) return; // `running` stays set, because nothing follows the finish
+      }
+      clearTimeout(this.keepAlive);
+      if (this.open && !this.error) this.keepAlive = setTimeout(() => ((this.due = true), void this.run()), keepAliveEvery);
+    } catch (e) {
+      this.fail(e);
+    }
+    this.running = false;
+  }
+
+  /** Makes one call, and reports whether the message is finished. */
+  private async step({ room, id }: Message): Promise<boolean> {
+    const { result } = this;
+    try {
+      if (result) {
+        this.finished.resolve(await this.core.api.finishStream(room, id, { ...result, body: result.body ?? this.written }));
+        this.release();
+        return true;
+      }
+      await this.sendText(id);
+      await sleep(batchFor);
+    } catch (e) {
+      if (!result && fieldCode(e) === "ahead") this.sent = 0;
+      else if (!result && fieldCode(e) === "ended") this.appending = false;
+      else if (isTemporary(e) && this.core.store.connection.peek() !== "offline") await sleep(retryAfter(e) || retryDelay);
+      else throw await this.removeIfEmpty(room, id, e);
+    }
+    return false;
+  }
+
+  /** The server refuses to finish without text, and the empty message would stay open. Returns the error. */
+  private async removeIfEmpty(room: string, id: string, e: unknown): Promise<unknown> {
+    const empty = this.result && !(this.result.body ?? this.written).trim() && hasCode(e, "invalid_field");
+    if (empty) await this.core.api.deleteMessage(room, id).catch(() => undefined);
+    return e;
+  }
+
+  private async sendText(id: string): Promise<void> {
+    const { sent, sendable, written, connection } = this;
+    await this.core.connection.request({ type: "append", id, text: written.slice(sent, sendable), offset: byteLength(written.slice(0, sent)) });
+    if (connection !== this.connection) return;
+    this.sent = sendable;
+    this.due = false;
+  }
+
+  private fail(e: unknown): void {
+    this.error ??= e;
+    this.finished.reject(e);
+    this.release();
+  }
+
+  private release(): void {
+    clearTimeout(this.keepAlive);
+    for (const unsubscribe of this.subscriptions) unsubscribe();
+  }
+}
