@@ -118,7 +118,7 @@ func (n *node) appendAt(who *engine.Identity, id engine.ID, had, text string) er
 // A hundred streams lose nothing, although their writers change nodes,
 // and a third of the relayed parts is lost.
 func TestHundredStreamsOnThreeNodes(t *testing.T) {
-	testenv.Long(t)
+	testenv.Long(t, "starts a cluster")
 	t.Parallel()
 	nodes, bot, room := openStreamers(t, 3, func(c *engine.Config) { c.Peers = &lossyPeers{Cluster: c.Peers.(*Cluster)} })
 	readers := []*streamReader{nodes[0].readStreams(bot), nodes[1].readStreams(bot), nodes[2].readStreams(bot)}
@@ -161,7 +161,7 @@ func TestHundredStreamsOnThreeNodes(t *testing.T) {
 
 // A stream outlives the node of its writer: a new node gets its text, and the others end it.
 func TestStreamOfADeadNode(t *testing.T) {
-	testenv.Long(t)
+	testenv.Long(t, "starts a cluster")
 	t.Parallel()
 	var ahead atomic.Int64
 	clock := func(c *engine.Config) {
