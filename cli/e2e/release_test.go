@@ -38,6 +38,7 @@ func TestRelease(t *testing.T) {
 		return list[0]
 	}
 	run(*releaseDir, "sha256sum", "--check", "--strict", "SHA256SUMS")
+	run("", "tar", "-tzf", find(*releaseDir, "klatch-client-*.tgz"), "package/dist/index.js", "package/dist/index.d.ts")
 
 	unpacked, installed := t.TempDir(), t.TempDir()
 	run(unpacked, "tar", "-xzf", find(*releaseDir, "klatch-*-"+runtime.GOOS+"-"+runtime.GOARCH+".tar.gz"))

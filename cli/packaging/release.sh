@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Builds a release of the present commit in bin/release: programs for Linux and macOS, packages,
-# checksums, and notes from the commits since the release before. `make release` runs it.
+# the TypeScript client, checksums, and notes from the commits since the release before. `make release` runs it.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 nfpm=github.com/goreleaser/nfpm/v2/cmd/nfpm@v2.48.0
@@ -62,6 +62,8 @@ for ARCH in amd64 arm64; do
 		go run "$nfpm" package --config cli/packaging/nfpm.yaml --packager "$kind" --target bin/release/ >/dev/null
 	done
 done
+
+(cd web/client && npm pack --silent --pack-destination ../../bin/release >/dev/null)
 
 # Commits that change only tests and pages are no news to those who run klatch.
 previous=$(git describe --abbrev=0 --match 'v[0-9]*' HEAD^ 2>/dev/null || echo "$first")
