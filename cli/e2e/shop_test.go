@@ -1,0 +1,244 @@
+package e2e_test
+
+import (
+	"flag"
+	"fmt"
+	"io"
+	"net/http"
+	"net/http/httptest"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"syscall"
+	"testing"
+
+	"github.com/chromedp/chromedp"
+
+	"github.com/klatch-chat/klatch/cli/nodetest"
+	"github.com/klatch-chat/klatch/web/browsertest"
+)
+
+var shopShots = flag.String("shop.shots", "", "a directory for screenshots of the example shop")
+
+const (
+	buyerName, sellerName = "Bea Buyer", "Sam Seller"
+	bike, guitar          = "Blue bike", "Acoustic guitar"
+	endOfAnswer           = "you get your money back."
+)
+
+// TestShopExample uses the packed client as an app does: in docs/examples/shop, and in the examples of docs/apps.md.
+func TestShopExample(t *testing.T) {
+	browsertest.Need(t)
+	t.Parallel()
+	dir := installShop(t)
+	// klatch accepts a token for 30 s after its end. The other parts run meanwhile.
+	afterExpiry := letTokenExpire(t, dir)
+	t.Run("types and lint", func(t *testing.T) { runShell(t, dir, "npm run check") })
+	t.Run("chat and kill -9", func(t *testing.T) {
+		n, url := startShop(t, dir)
+		bea, sam := newShopper(t, n, url, "bea"), newShopper(t, n, url, "sam")
+		shopChat(t, bea, sam)
+		shopCrash(t, n, bea, sam)
+	})
+	t.Run("apps.md", func(t *testing.T) { appsPage(t, dir) })
+	afterExpiry()
+}
+
+// shopChat uses each feature of the page.
+func shopChat(t *testing.T, bea, sam *shopper) {
+	bea.matchesServer(shopEntry{bike, sellerName, "Order 7 is paid: €220.", 1}, shopEntry{guitar, sellerName, "Order 6 is paid: €140.", 1})
+
+	// More than a page of messages moves a room to the top.
+	for i := range 52 {
+		if _, err := post(sam.api, "key:order-6", posting{Body: fmt.Sprint("Detail ", i)}); err != nil {
+			t.Fatal(err)
+		}
+	}
+	bea.matchesServer(shopEntry{guitar, sellerName, "Detail 51", 53})
+	bea.open(guitar)
+	bea.reload()
+	bea.Until("show one page", `document.querySelectorAll("article").length === 50`)
+	if view := bea.matchesServer(shopEntry{guitar, sellerName, "Detail 51", 0}); len(view.Messages) != 53 {
+		t.Errorf("%d messages after paging, want 53", len(view.Messages))
+	}
+
+	const question = "Could you send a photo before you pack it?"
+	bea.open(bike)
+	bea.send(question)
+	sam.matchesServer(shopEntry{bike, buyerName, question, 2})
+	if view := bea.matchesServer(shopEntry{bike, sellerName, question, 0}); view.Messages[1].Seen {
+		t.Error("Seen, before the seller has opened the room")
+	}
+	sam.open(bike)
+	bea.awaitLast(".mine", "Seen")
+	bea.reload()
+	bea.awaitLast(".mine", "Seen")
+
+	photo := filepath.Join(t.TempDir(), "bike.png")
+	if err := os.WriteFile(photo, nodetest.Picture(t, 500, 300), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	sam.Run(chromedp.SetUploadFiles(chromedp.CSS(`input[type=file]`), []string{photo}))
+	sam.awaitLast(".mine", "Seen")
+	sam.matchesServer(shopEntry{bike, buyerName, "Photo", 0})
+	if view := bea.matchesServer(shopEntry{bike, sellerName, "Photo", 0}); view.Messages[2].ImageWidth != 500 {
+		t.Errorf("the buyer's photo: %+v", view.Messages[2])
+	}
+
+	sam.Click("Mark as shipped")
+	bea.Until("show the room's new data", `document.querySelector("main header").textContent.includes("Order 7 · €220 · Shipped")`)
+	bea.awaitLast(".system", "The order has shipped.")
+	bea.screenshot("desktop", 1100, 720, "light")
+	bea.screenshot("phone", 390, 760, "dark")
+
+	sam.open("Help")
+	sam.send("When am I paid?")
+	sam.awaitLast("[data-stream=open]", "When am I paid?")
+	sam.awaitLast("[data-stream=open]", "Sellers ship") // it grows
+	sam.awaitLast("[data-stream=finished]", endOfAnswer)
+	sam.matchesServer()
+}
+
+// shopCrash kills the node during a stream, with one message on its way and one written during the outage.
+func shopCrash(t *testing.T, n *groupNode, bea, sam *shopper) {
+	sam.open(guitar)
+	bea.open("Help")
+	bea.send("Can I return it?")
+	bea.awaitLast("[data-stream=open]", "Can I return it?")
+	if err := n.cmd.Process.Signal(syscall.SIGSTOP); err != nil {
+		t.Fatal(err)
+	}
+	sam.send("Sent into the crash")
+	sam.awaitLast("[data-status=pending]", "Sent into the crash")
+	n.kill()
+	bea.awaitOnline(false)
+	sam.awaitOnline(false)
+	bea.awaitLast("[data-stream=open]", "Can I return it?")
+	sam.send("Written during the outage")
+	sam.awaitLast("[data-status=pending]", "Written during the outage")
+
+	n.start()
+	bea.awaitOnline(true)
+	sam.awaitOnline(true)
+	bea.awaitLast("[data-stream=finished]", endOfAnswer)
+	view := bea.matchesServer(shopEntry{guitar, sellerName, "Written during the outage", 2})
+	want := strings.Replace(sam.answer(), "When am I paid?", "Can I return it?", 1)
+	if got := view.bodies(); !slices.Equal(got, []string{"Can I return it?", want}) {
+		t.Errorf("after the crash, the room of the bot has %q, want the answer %q", got, want)
+	}
+	view = sam.matchesServer(shopEntry{guitar, buyerName, "Written during the outage", 0})
+	if got := view.bodies()[53:]; !slices.Equal(got, []string{"Sent into the crash", "Written during the outage"}) {
+		t.Errorf("after the crash, the seller's messages are %q", got)
+	}
+	bea.open(guitar)
+	sam.awaitLast(".mine", "Seen")
+	bea.matchesServer(shopEntry{guitar, sellerName, "Written during the outage", 0})
+	sam.open(bike) // "Seen" from before the crash
+	if view := sam.matchesServer(); !view.Messages[2].Seen {
+		t.Errorf("after the crash, the photo is not seen: %+v", view.Messages)
+	}
+}
+
+// answer returns the last message in the user's room with the bot.
+func (s *shopper) answer() string {
+	s.T.Helper()
+	all, err := bodies(s.api, "key:help-"+s.Name)
+	if err != nil {
+		s.T.Fatal(err)
+	}
+	return all[len(all)-1]
+}
+
+// letTokenExpire starts a shop whose tokens last 3 s, and cuts the buyer's page off from the backend. The returned
+// function waits until the server ends that session. The seller and the bot renew their tokens all the time.
+func letTokenExpire(t *testing.T, dir string) (check func()) {
+	n, url := startShop(t, dir, "TOKEN_SECONDS=3")
+	bea := newShopper(t, n, url, "bea")
+	bea.open(bike)
+	bea.matchesServer(shopEntry{bike, sellerName, "Order 7 is paid: €220.", 0})
+	bea.Eval(`{
+		const original = fetch;
+		window.backendDown = true;
+		window.fetch = (url, init) => backendDown && String(url).startsWith("/api/token") ? Promise.reject(new TypeError("unreachable")) : original(url, init);
+	}; 0`)
+	var newer string // than every token of the buyer's page
+	if status := nodetest.Call(t, "POST", url+"/api/token?user=bea", "", nil, &newer); status != http.StatusOK {
+		t.Fatalf("the backend returns %d for a token", status)
+	}
+	refused := func() bool {
+		return nodetest.Call(t, "GET", n.url()+"/api/v1/me", newer, nil, nil) == http.StatusUnauthorized
+	}
+	if refused() {
+		t.Fatal("klatch refuses a new token")
+	}
+	sam := newShopper(t, n, url, "sam")
+	sam.open(guitar)
+	sam.send("Before the expiry")
+
+	return func() {
+		bea.awaitOnline(false)
+		await(t, "the end of the buyer's token", refused)
+		sam.send("After the expiry")
+		sam.awaitLast("[data-status=sent]", "After the expiry")
+		bea.send("Written without a token")
+		bea.awaitLast("[data-status=pending]", "Written without a token")
+		bea.Eval(`backendDown = false`)
+		bea.awaitOnline(true)
+		bea.matchesServer(shopEntry{bike, sellerName, "Written without a token", 0}, shopEntry{guitar, sellerName, "After the expiry", 3})
+		sam.matchesServer(shopEntry{bike, buyerName, "Written without a token", 2}, shopEntry{guitar, buyerName, "After the expiry", 0})
+		sam.open(bike)
+		bea.awaitLast(".mine", "Seen")
+		if got := bea.matchesServer().bodies(); !slices.Equal(got, []string{"Order 7 is paid: €220.", "Written without a token"}) {
+			t.Errorf("after the expiry, the room has %q", got)
+		}
+	}
+}
+
+// appsPage builds the TypeScript of docs/apps.md into an app, with the packages of the shop. Each block
+// begins with the name of its file.
+func appsPage(t *testing.T, shop string) {
+	const page = "../../docs/apps.md"
+	dir := filepath.Join(shop, "apps")
+	if err := os.CopyFS(dir, os.DirFS("testdata/apps")); err != nil {
+		t.Fatal(err)
+	}
+	mux := http.NewServeMux()
+	app := httptest.NewServer(mux)
+	t.Cleanup(app.Close)
+	n, script, env := serveFromScript(t, strings.Join(codeBlocks(t, page, "sh"), ""), app.URL)
+	for _, block := range codeBlocks(t, page, "tsx?") {
+		name := strings.TrimSuffix(strings.Fields(block)[1], ",")
+		if err := os.WriteFile(filepath.Join(dir, "src", name), []byte(strings.ReplaceAll(block, "127.0.0.1:8080", n.addr)), 0o600); err != nil {
+			t.Fatal(err)
+		}
+	}
+	tokens := strings.Fields(runShell(t, dir, `PATH=../node_modules/.bin:$PATH
+		cp ../tsconfig.json .; tsc >&2; vite build >&2; tsx src/tokens.ts`, env...))
+	mux.Handle("/", http.FileServer(http.Dir(filepath.Join(dir, "dist"))))
+	mux.HandleFunc("/chat-token", func(w http.ResponseWriter, r *http.Request) {
+		token := tokens[0]
+		if strings.HasSuffix(r.Referer(), "?seller") {
+			token = tokens[1]
+		}
+		_, _ = io.WriteString(w, token)
+	})
+	shows := func(w *browsertest.Window, selector, text string) {
+		t.Helper()
+		w.Until("show "+text, `document.querySelector(%q).textContent.trim() === %q`, selector, text)
+	}
+
+	// The tokens alone create the accounts and the room.
+	bea, sam := browsertest.Open(t, "bea", app.URL), browsertest.Open(t, "sam", app.URL+"/?seller")
+	sam.Until("show the room", `document.querySelector("form")`)
+	bea.Fill("text", "Hello")
+	bea.Eval(`document.querySelector("form").requestSubmit()`)
+	shows(sam, "p.sent", "Bea Buyer: Hello")
+	shows(sam, "nav", ": Hello (1 unread)")
+	sam.ClickOn(`document.querySelector("nav button")`)
+	shows(sam, "nav", ": Hello (0 unread)")
+	shows(bea, "nav", ": Hello (0 unread) Seen")
+
+	runShell(t, dir, script, env...)
+	shows(sam, "nav", "Blue bike: The order has shipped. (3 unread)")
+}
