@@ -211,7 +211,8 @@ func (x *exported) mayDiffer(o *oracle, line string) bool {
 		id, _ := engine.ParseID(words[2])
 		switch words[3] {
 		case "0":
-			return x.left(o, room, id, id)
+			_, newData := o.appData(room, id)
+			return newData || x.left(o, room, id, id)
 		case "1":
 			return x.left(o, room, id, o.winningEdit(room, id))
 		}
@@ -233,11 +234,12 @@ func (x *exported) left(o *oracle, room, message, event engine.ID) bool {
 	return !winning.IsZero() && winning != event
 }
 
-// winningEdit is the last edit of a message, zero if there is none.
+// winningEdit is the edit that a message shows, zero if there is none.
 func (o *oracle) winningEdit(room, message engine.ID) (winner engine.ID) {
+	var shown *engine.Edited
 	for _, e := range o.events {
-		if p, ok := e.Payload.(*engine.Edited); ok && e.Room == room && p.Message == message && e.ID().Compare(winner) > 0 {
-			winner = e.ID()
+		if p, ok := e.Payload.(*engine.Edited); ok && e.Room == room && p.Message == message && (shown == nil || p.Replaces(e.ID(), shown, winner)) {
+			winner, shown = e.ID(), p
 		}
 	}
 	return winner

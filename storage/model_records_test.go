@@ -8,6 +8,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/cockroachdb/pebble/v2/vfs"
+
 	"github.com/klatch-chat/klatch/engine"
 )
 
@@ -158,4 +160,20 @@ func TestExportOfRecords(t *testing.T) {
 			x.t.Error("an export without secrets has an encrypted value")
 		}
 	})
+}
+
+// An export has the first data of a message only if nothing has replaced it.
+func TestExportOmitsReplacedData(t *testing.T) {
+	s := openMem(t, vfs.NewMem())
+	defer s.Close()
+	w, room := newWriter(t, s), engine.ID{1}
+	changed := w.event(engine.KindPosted, room, engine.ID{2}, &engine.Posted{Body: "a", Data: `"replaced"`})
+	w.append(changed, w.event(engine.KindPosted, room, engine.ID{2}, &engine.Posted{Body: "b", Data: `"kept"`}),
+		w.event(engine.KindRecordSet, room, engine.ID{}, &engine.RecordSet{Type: engine.RecordMessageData, Message: changed.ID(), Value: "null"}))
+	if shown := string(exportOf(t, s, ExportOptions{})); strings.Contains(shown, `\"replaced\"`) || !strings.Contains(shown, `\"kept\"`) {
+		t.Errorf("exported %s", shown)
+	}
+	if whole := string(exportOf(t, s, wholeExport)); !strings.Contains(whole, `\"replaced\"`) {
+		t.Errorf("a whole export is %s", whole)
+	}
 }
