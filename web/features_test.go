@@ -195,6 +195,13 @@ func TestNotifications(t *testing.T) {
 	say(bob, room, "ignored")
 	say(bob, room, "@ada and this one")
 	ada.Until("see mentions alone", `document.querySelector("[data-testid=badge]")?.textContent === "@ 4" && told.length === 3`)
+
+	var direct struct{ ID string }
+	bob.call("POST", "/rooms/direct", map[string]any{"users": []string{"ada"}}, &direct)
+	_, write := startStream(bob, direct.ID)
+	write("append", "half")
+	write("finish", "the whole text")
+	ada.Until("be told once, when a stream ends", `told.length === 4 && told[3].endsWith(": the whole text")`)
 	ada.Run(chromedp.Reload())
 	ada.Until("see it muted still", `document.querySelector("[data-testid=room-link] .icon-muted")`)
 }

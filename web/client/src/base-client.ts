@@ -1,3 +1,4 @@
+import { untracked } from "@preact/signals-core";
 import { ClientCore, type ClientOptions } from "./client-core.ts";
 import type { ClientEvents } from "./events.ts";
 import type { Attachment, Message, MessageChange } from "./protocol/types.ts";
@@ -50,9 +51,8 @@ export class BaseClient {
    * and the message stays with the status "failed". You may ignore the promise.
    */
   send(room: string, message: string | Draft): Promise<Message> {
-    const { store, outbox } = this.core;
     this.typed.at = 0;
-    return outbox.send(store.rooms.idOf(room), typeof message === "string" ? { body: message } : message);
+    return this.core.outbox.send(this.idOf(room), typeof message === "string" ? { body: message } : message);
   }
 
   /** Sends a failed message again, by its `key`. */
@@ -89,8 +89,10 @@ export class BaseClient {
    * Marks a room as read up to a message, by default its newest. It may be called as often as you like, also offline.
    * In a hidden tab it takes effect when the tab is shown. Reports whether the marker moved.
    */
-  markRead(room: string, id = this.core.store.rooms.peek(room)?.last?.id ?? ""): boolean {
-    return this.core.markRead(room, id);
+  markRead(room: string, id?: string): boolean {
+    const { rooms } = this.core.store;
+    const r = rooms.peek(this.idOf(room));
+    return r !== undefined && this.core.markRead(r.id, id ?? r.last?.id ?? "");
   }
 
   /** Tells a room that the user is typing. Call it for every key: it sends at most one event in 3 seconds. */
@@ -103,5 +105,9 @@ export class BaseClient {
   /** Uploads a file for the `attachments` of `send`. It continues after a lost connection, for up to an hour. */
   async upload(file: Blob, options: UploadOptions = {}): Promise<Attachment> {
     return (await import("./transport/upload.ts")).upload(this.core.http, file, options);
+  }
+
+  protected idOf(room: string): string {
+    return untracked(() => this.core.store.rooms.idOf(room));
   }
 }

@@ -144,17 +144,26 @@ export class ClientCore {
   }
 
   private emitComplete(n: Notice): void {
-    const { streaming, events } = this;
+    const { streaming, store } = this;
     if (n.type === "message" && n.stream === "open") {
       streaming.set(n.id, n);
       if (streaming.size > maxRecent) streaming.delete(streaming.keys().next().value!);
-    } else if (n.type === "message" && !n.deleted) {
-      events.emit("message_complete", n);
-    } else if (n.type === "message_edited" || n.type === "message_deleted") {
-      const start = streaming.get(n.id);
+    } else if (n.type === "message") {
+      this.complete(n);
+    } else if (n.type === "message_deleted") {
       streaming.delete(n.id);
-      if (start && n.type === "message_edited") events.emit("message_complete", edited(start, editOf(n)));
+    } else if (n.type === "message_edited" && (n.stream || streaming.has(n.id))) {
+      // The stream may have begun before this client connected.
+      const start = streaming.get(n.id) ?? store.quoted(n.room, n.id);
+      const me = store.myId;
+      streaming.delete(n.id);
+      if (start) this.complete(edited(start, editOf(n)));
+      else if (!this.recent.has(`${n.id} end`)) this.api.message(n.room, n.id).then((m) => me === store.myId && this.complete(m), (e: unknown) => this.report("message", e));
     }
+  }
+
+  private complete(m: Message): void {
+    if (!m.deleted && (!m.stream || this.isNew(`${m.id} end`))) this.events.emit("message_complete", m);
   }
 
   /** A resume repeats the events since the last checkpoint, and a bot must not reply twice. */

@@ -3,6 +3,7 @@ import { BaseClient } from "./base-client.ts";
 import type { ClientOptions } from "./client-core.ts";
 import { Conversations, createInboxStore, type Conversation, type InboxStore } from "./inbox-store.ts";
 import type { Attachment, Member, Room, Status, User } from "./protocol/types.ts";
+import { createRoomStore } from "./room-store.ts";
 import type { Typists } from "./state/typing.ts";
 import { createStore, type Store } from "./store.ts";
 import { StreamWriter } from "./stream-writer.ts";
@@ -17,6 +18,7 @@ export const createClient = (options: ClientOptions): Client => new Client(optio
 
 /**
  * One user's connection to klatch, and what it knows. It reconnects and resumes by itself.
+ * A room is its id, its name or "key:KEY".
  * Methods that return a store return the same one for the same argument, so they may be called while rendering.
  */
 export class Client extends BaseClient {
@@ -38,7 +40,7 @@ export class Client extends BaseClient {
    * It is ordered with the messages of `send`, and continues after a reconnect.
    */
   stream(room: string, start: Partial<Draft> = {}): StreamWriter {
-    return new StreamWriter(this.core, this.core.store.rooms.idOf(room), start);
+    return new StreamWriter(this.core, this.idOf(room), start);
   }
 
   /** Uploads a file for the `attachments` of `send`. In a browser, its `url` shows the local file until the message is sent. */
@@ -49,34 +51,34 @@ export class Client extends BaseClient {
 
   /** One room's entry of the inbox, even if it is beyond the loaded pages: for its partner and "Seen". */
   conversation(room: string): Store<Conversation | undefined> {
-    return this.cached(`conversation ${room}`, () => createStore(() => this.conversations.get(room), () => this.core.inbox.watch(room)));
+    return this.ofRoom("conversation", room, (id) => this.conversations.get(id), (id) => this.core.inbox.watch(id));
   }
 
-  /** One room of the user, by its id. */
-  room(id: string): Store<Room | undefined> {
-    return this.cached(`room ${id}`, () => createStore(() => this.core.store.rooms.get(id)));
+  /** One room of the user. */
+  room(room: string): Store<Room | undefined> {
+    return this.ofRoom("room", room, (id) => this.core.store.rooms.get(id));
   }
 
-  /** The messages of a room, by its id. */
+  /** The messages of a room. */
   timeline(room: string): TimelineStore {
     return this.cached(`timeline ${room}`, () => createTimelineStore(this.core, room));
   }
 
   /** The other users who are typing in a room. */
   typing(room: string): Store<Typists> {
-    return this.cached(`typing ${room}`, () => createStore(() => this.core.store.typing.of(room)));
+    return this.ofRoom("typing", room, (id) => this.core.store.typing.of(id));
   }
 
   /** The members of a room: all of up to 250, and else the first 200. */
   members(room: string): Store<readonly Member[]> {
     const { store, members } = this.core;
-    return this.cached(`members ${room}`, () => this.loaded(() => store.people.members.get(room) ?? [], () => members.load(room)));
+    return this.ofRoom("members", room, (id) => store.people.members.get(id) ?? [], (id) => this.whenOnline(() => members.load(id)));
   }
 
   /** A user, by their id. */
   user(id: string): Store<User | undefined> {
     const { store, lookup } = this.core;
-    return this.cached(`user ${id}`, () => this.loaded(() => store.people.users.get(id), () => lookup.user(id)));
+    return this.cached(`user ${id}`, () => createStore(() => store.people.users.get(id), () => this.whenOnline(() => lookup.user(id))));
   }
 
   /** A user's presence. It is known for partners in the inbox, for loaded members, and after it has changed. */
@@ -93,14 +95,17 @@ export class Client extends BaseClient {
     return this.cached(`file ${path}`, () => createStore(() => files.get(path), () => files.watch(path)));
   }
 
+  private ofRoom<T>(kind: string, room: string, read: (id: string) => T, activate?: (id: string) => () => void): Store<T> {
+    return this.cached(`${kind} ${room}`, () => createRoomStore(this.core, room, read, activate));
+  }
+
+  /** Loads something now, and again after each reconnect, until the returned function is called. */
+  private whenOnline(load: () => Promise<void>): () => void {
+    return effect(() => void (this.core.store.connection.value === "online" && untracked(load)));
+  }
+
   private cached<T>(key: string, create: () => T): T {
     if (!this.stores.has(key)) this.stores.set(key, create());
     return this.stores.get(key) as T;
-  }
-
-  /** Returns a store that loads its data at the first listener, and again after each reconnect. */
-  private loaded<T>(read: () => T, load: () => Promise<void>): Store<T> {
-    const { connection } = this.core.store;
-    return createStore(read, () => effect(() => void (connection.value === "online" && untracked(load))));
   }
 }

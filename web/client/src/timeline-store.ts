@@ -1,8 +1,9 @@
-import { computed, effect } from "@preact/signals-core";
+import { effect, untracked } from "@preact/signals-core";
 import type { ClientCore } from "./client-core.ts";
 import type { Message, User } from "./protocol/types.ts";
+import { createRoomStore } from "./room-store.ts";
 import type { Entry, SendStatus, Shown } from "./state/entry.ts";
-import { createStore, shallowEqual, type Store } from "./store.ts";
+import { shallowEqual, type Store } from "./store.ts";
 
 /** A message in a timeline. It is the same object until it changes, so `React.memo` works. */
 export interface TimelineMessage extends Message {
@@ -36,11 +37,9 @@ export interface TimelineStore extends Store<TimelineSnapshot> {
   readonly jumpToLatest: () => void;
 }
 
-export function createTimelineStore({ store, history }: ClientCore, room: string): TimelineStore {
-  const timeline = computed(() => {
-    void store.discarded.value;
-    return store.timeline(room);
-  });
+export function createTimelineStore(core: ClientCore, room: string): TimelineStore {
+  const { store, history } = core;
+  const id = (): string => untracked(() => store.rooms.idOf(room));
   const converted = new WeakMap<Shown, TimelineMessage>();
   const convert = ({ key, shown: { value: shown } }: Entry): TimelineMessage => {
     const user = shown.message.user || (store.me.value?.id ?? ""); // it may have been written before the first connection
@@ -50,23 +49,24 @@ export function createTimelineStore({ store, history }: ClientCore, room: string
     return m;
   };
   let messages: TimelineMessage[] = [];
-  const read = (): TimelineSnapshot => {
-    const t = timeline.value;
+  const read = (id: string): TimelineSnapshot => {
+    void store.discarded.value;
+    const t = store.timeline(id);
     const now = t.rows.value.map(convert);
     if (!shallowEqual(messages, now)) messages = now;
-    const error = history.errors.get(room);
-    return { messages, loading: history.loading.get(room) !== undefined || (!t.span.value && !error), hasOlder: t.hasOlder, hasNewer: t.hasNewer, error };
+    const error = history.errors.get(id);
+    return { messages, loading: history.loading.get(id) !== undefined || (!t.span.value && !error), hasOlder: t.hasOlder, hasNewer: t.hasNewer, error };
   };
-  const activate = (): (() => void) =>
+  const activate = (id: string): (() => void) =>
     effect(() => {
-      void timeline.value;
-      history.maintain(room);
+      void store.discarded.value;
+      history.maintain(id);
     });
   return {
-    ...createStore(read, activate),
-    loadOlder: () => history.older(room),
-    loadNewer: () => history.newer(room),
-    jumpTo: (id) => history.around(room, id),
-    jumpToLatest: () => store.timeline(room).showNewest(),
+    ...createRoomStore(core, room, read, activate),
+    loadOlder: () => history.older(id()),
+    loadNewer: () => history.newer(id()),
+    jumpTo: (message) => history.around(id(), message),
+    jumpToLatest: () => store.timeline(id()).showNewest(),
   };
 }

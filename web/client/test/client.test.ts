@@ -65,6 +65,21 @@ describe("stores", () => {
     expect(renders.at(-1)!.messages).toMatchObject([{ id: "01" }]);
   });
 
+  test("a room may be named by its key, although the server is unavailable at first", async () => {
+    const client = await connect();
+    client.on("error", () => undefined);
+    server.onRequest = () => problem(503, "unavailable");
+    const renders = render(client.timeline("key:order-7"));
+    await wait(0);
+    expect(renders.at(-1)).toMatchObject({ loading: false, error: { code: "unavailable" } });
+    server.onRequest = ({ path }) => (path === "/rooms/key%3Aorder-7" ? room() : page(["01"]));
+    await wait(3000);
+    server.emit({ type: "message", ...message("02") });
+    void client.send("key:order-7", "mine");
+    expect(renders.at(-1)).toMatchObject({ error: undefined, messages: [{ id: "01" }, { id: "02" }, { status: "pending" }] });
+    expect([client.markRead("key:order-7"), client.room("general").getSnapshot()?.last_read]).toEqual([true, "02"]);
+  });
+
   test("a room takes and loses its data", async () => {
     const client = await connect();
     server.emit({ type: "room_updated", ...room({ data: { price: 5 } }) });
@@ -164,6 +179,17 @@ test("a message that no frame can hold fails, and does not block the next", asyn
   expect(failed?.status).toBe("failed");
   client.discard(failed!.key);
   expect(client.timeline("R").getSnapshot().messages).toEqual([]);
+});
+
+test("posts keep their order when the room's name becomes known", async () => {
+  server = new FakeServer();
+  for (const body of ["1", "2", "3"]) void server.client.send("general", body);
+  await server.accept();
+  const last = server.client.send("R", "4");
+  server.onFrame = (f) => ({ type: "ack", id: f["body"], at });
+  server.socket.emit({ type: "ack", ref: 1, id: "1", at });
+  await last;
+  expect(server.socket.sent.slice(1).map((f) => f["body"])).toEqual(["1", "2", "3", "4"]);
 });
 
 describe("inbox", () => {
@@ -277,6 +303,10 @@ describe("reading a stream", () => {
     for (const type of ["message", "message_complete"] as const) client.on(type, (m) => heard.push(`${type} ${m.body}`));
     server.emit({ type: "message", ...open }, delta(0, "wh"), { type: "message", ...message("02") }, { type: "message", ...open }, end, end);
     expect(heard).toEqual(["message ", "message body of 02", "message_complete body of 02", "message_complete whole"]);
+    server.onRequest = () => message("03", { body: "begun earlier", stream: "finished" });
+    server.emit({ ...end, id: "03" }, { ...end, id: "03" });
+    await wait(0);
+    expect(heard.slice(4)).toEqual(["message_complete begun earlier"]);
   });
 });
 

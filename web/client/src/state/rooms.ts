@@ -9,6 +9,8 @@ export class Rooms {
   private readonly counters = new Map<string, UnreadCounter>(); // also of rooms that are still being loaded
   private readonly revisions = new Map<string, number>();
 
+  /** The ids of rooms, by "key:KEY", as far as they were looked up. */
+  readonly keys = new SignalMap<string>();
   /** The rooms of which the user is a member. */
   readonly joined = computed(() => this.all.keys.map((id) => this.all.get(id)!).filter((r) => r.role !== ""));
 
@@ -28,9 +30,10 @@ export class Rooms {
     return this.all.peek(id);
   }
 
-  /** Returns the id of the user's room with that name, and any other text as it is. */
+  /** Returns the id of the user's room with a name or a known key, and any other text as it is. */
   idOf(room: string): string {
-    const named = this.all.has(room) || !room ? [] : this.joined.peek().filter((r) => r.name === room);
+    if (!room || this.all.get(room)) return room;
+    const named = this.joined.value.filter((r) => r.name === room || r.id === this.keys.get(room));
     return named.length === 1 ? named[0]!.id : room;
   }
 
@@ -49,6 +52,7 @@ export class Rooms {
 
   clear(): void {
     this.all.clear();
+    this.keys.clear();
     this.counters.clear();
     this.revisions.clear();
   }

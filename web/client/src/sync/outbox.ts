@@ -1,3 +1,4 @@
+import { untracked } from "@preact/signals-core";
 import { ServerError } from "../protocol/errors.ts";
 import type { Ack, ClientPost, Message } from "../protocol/types.ts";
 import type { ChatStore } from "../state/chat-store.ts";
@@ -41,10 +42,11 @@ export class Outbox {
     private readonly store: ChatStore,
     private readonly connection: Pick<Connection, "request">,
   ) {
-    this.queue = new SendQueue((frame) => this.request(frame), {
-      sent: (p, ack) => this.sent(p, ack),
-      failed: (p, error) => this.failed(p, error),
-    });
+    this.queue = new SendQueue(
+      (frame) => this.request(frame),
+      { sent: (p, ack) => this.sent(p, ack), failed: (p, error) => this.failed(p, error) },
+      (room) => untracked(() => store.rooms.idOf(room)),
+    );
   }
 
   /** See `Client.send`. The start of a stream is not stored, because its writer does not outlive the client. */
@@ -167,7 +169,7 @@ export class Outbox {
     const timeline = this.store.timeline(p.room);
     if (this.store.rooms.peek(p.room)) timeline.confirm(p.nonce, id, at);
     else timeline.removePost(p.nonce); // the room is gone, or `room` is not its id
-    this.takeResult(p.nonce)?.resolve(timeline.message(id) ?? { ...this.pendingMessage(p, at), id });
+    this.takeResult(p.nonce)?.resolve(timeline.message(id) ?? { ...this.pendingMessage(p, at), id, room: this.store.rooms.idOf(p.room) });
   }
 }
 

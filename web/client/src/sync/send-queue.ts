@@ -41,12 +41,14 @@ export function fieldsOf({ room, body, nonce, replyTo, aside, data }: Post) {
 
 export class SendQueue {
   private readonly posts = new Map<string, Post>(); // by nonce
-  private readonly sending = new Map<string, Post>(); // by room
+  private readonly sending = new Set<Post>();
   private pause: ReturnType<typeof setTimeout> | undefined; // for all rooms, because rate limits are per user
 
+  /** `idOf` recognizes the posts of one room, which may name it differently. */
   constructor(
     private readonly request: (frame: ClientPost) => Promise<Ack>,
     private readonly listener: SendQueueListener,
+    private readonly idOf: (room: string) => string = (room) => room,
   ) {}
 
   add(p: Post): void {
@@ -73,15 +75,15 @@ export class SendQueue {
 
   /** Sends a room's posts until none is left or one has to wait. */
   private async advance(room: string): Promise<void> {
-    while (!this.sending.has(room) && this.pause === undefined) {
-      const p = [...this.posts.values()].find((x) => x.room === room);
+    const inRoom = (p: Post): boolean => p.room === room || this.idOf(p.room) === this.idOf(room);
+    while (![...this.sending].some(inRoom) && this.pause === undefined) {
+      const p = [...this.posts.values()].find(inRoom);
       if (!p) return;
-      this.sending.set(room, p);
+      this.sending.add(p);
       const frame: ClientPost = { type: "post", ...fieldsOf(p), ...(p.stream ? { stream: true } : {}) };
       if (p.attachments) frame.attachments = p.attachments.map(({ id, description = "" }) => ({ id, description }));
       const result = await this.request(frame).catch((e: unknown) => e as Error);
-      if (this.sending.get(room) !== p) return; // cleared meanwhile
-      this.sending.delete(room);
+      if (!this.sending.delete(p)) return; // cleared meanwhile
       if (!this.settle(p, result)) return;
     }
   }

@@ -1,0 +1,50 @@
+import { computed, effect, untracked } from "@preact/signals-core";
+import type { ClientCore } from "./client-core.ts";
+import { isTemporary, retryAfter } from "./protocol/errors.ts";
+import { createStore, type Store } from "./store.ts";
+
+const retryDelay = 3000;
+
+/** Reports whether a room is named by its key. Events and `ready` have only ids. */
+const isKey = (room: string): boolean => room.startsWith("key:");
+
+/** Like `createStore`, for a room that may be named by its id, name or key. Both functions receive its id once that is known. */
+export function createRoomStore<T>(core: ClientCore, room: string, read: (id: string) => T, activate?: (id: string) => () => void): Store<T> {
+  const id = computed(() => core.store.rooms.idOf(room));
+  return createStore(
+    () => read(id.value),
+    () => {
+      const stops = [watchKey(core, room), effect(() => (isKey(id.value) ? undefined : untracked(() => activate?.(id.peek()))))];
+      return () => stops.forEach((stop) => stop());
+    },
+  );
+}
+
+/** Looks up the id of a room's key until the returned function is called. It asks again when the user's rooms change. */
+function watchKey(core: ClientCore, key: string): () => void {
+  const { rooms, connection } = core.store;
+  const count = computed(() => rooms.joined.value.length);
+  const unknown = computed(() => isKey(rooms.idOf(key)));
+  return effect(() => {
+    if (!unknown.value || connection.value !== "online") return undefined;
+    void count.value;
+    let timer: ReturnType<typeof setTimeout> | undefined;
+    let current = true;
+    const load = async (): Promise<void> => {
+      try {
+        const { id } = await core.api.room(key);
+        if (current) rooms.keys.set(key, id);
+      } catch (e) {
+        if (!current) return;
+        if (isTemporary(e)) timer = setTimeout(load, Math.max(retryDelay, retryAfter(e)));
+        core.history.errors.set(key, e as Error);
+        core.report("room", e);
+      }
+    };
+    void untracked(load);
+    return () => {
+      current = false;
+      clearTimeout(timer);
+    };
+  });
+}
