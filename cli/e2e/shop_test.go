@@ -150,10 +150,10 @@ func (s *shopper) answer() string {
 	return all[len(all)-1]
 }
 
-// letTokenExpire starts a shop whose tokens last 3 s, and cuts the buyer's page off from the backend. The returned
+// letTokenExpire starts a shop whose tokens last 2 s, and cuts the buyer's page off from the backend. The returned
 // function waits until the server ends that session. The seller and the bot renew their tokens all the time.
 func letTokenExpire(t *testing.T, dir string) (check func()) {
-	n, url := startShop(t, dir, "TOKEN_SECONDS=3")
+	n, url := startShop(t, dir, "TOKEN_SECONDS=2")
 	bea := newShopper(t, n, url, "bea")
 	bea.open(bike)
 	bea.matchesServer(shopEntry{bike, sellerName, "Order 7 is paid: €220.", 0})
@@ -230,7 +230,7 @@ func appsPage(t *testing.T, shop string) {
 
 	// The tokens alone create the accounts and the room.
 	bea, sam := browsertest.Open(t, "bea", app.URL), browsertest.Open(t, "sam", app.URL+"/?seller")
-	sam.Until("show the room", `document.querySelector("form")`)
+	shows(sam, "nav", ":  (0 unread)")
 	bea.Fill("text", "Hello")
 	bea.Eval(`document.querySelector("form").requestSubmit()`)
 	shows(sam, "p.sent", "Bea Buyer: Hello")

@@ -17,7 +17,7 @@ async function* answer(question: string): AsyncIterable<string> {
 
 export function startAssistant(url: string, token: Token): Promise<void> {
   const bot = createClient({ url, token });
-  bot.on("message", (m) => {
+  bot.on("message_complete", (m) => {
     if (m.user === bot.me.getSnapshot()?.id) return;
     bot.markRead(m.room, m.id);
     bot.stream(m.room).pipe(answer(m.body)).catch(console.error);
