@@ -50,12 +50,12 @@ func (p *Posted) AppData() json.RawMessage {
 	return json.RawMessage(p.Data)
 }
 
-// AsideData is the data of a reply that clients show in its thread only, as the browser client
-// does. Such replies are not in the room's count of unread messages, unless they mention the user.
+// AsideData marks a reply that clients show in its thread only, as ThreadOnly does. Unlike those, such
+// a reply is read with its room, and is in the room's counts if it mentions the user.
 const AsideData = `{"klatch":{"aside":true}}`
 
 // Aside reports whether only its thread shows the message.
-func (p *Posted) Aside() bool { return !p.ReplyTo.IsZero() && p.Data == AsideData }
+func (p *Posted) Aside() bool { return !p.ReplyTo.IsZero() && (p.ThreadOnly || p.Data == AsideData) }
 
 // setData appends the record with new data for a room or, if message is not zero, for a message.
 func (b *batch) setData(room, message ID, compact string) error {

@@ -313,6 +313,7 @@ func (e *Engine) publish(events []committed, pos Position) {
 	e.hub.publish(events, pos)
 	for _, ev := range events {
 		e.streams.noteStart(ev)
+		e.noteReply(ev)
 	}
 	e.consumers.wake()
 }

@@ -217,6 +217,8 @@ type Posted struct {
 	Files    []Attachment `cbor:"6,keyasint,omitempty"`
 	Data     string       `cbor:"7,keyasint,omitempty"` // the app's own, as JSON without spaces
 	Stream   bool         `cbor:"8,keyasint,omitempty"` // the body continues in memory until an edit: see stream.go
+
+	ThreadOnly bool `cbor:"9,keyasint,omitempty"` // of a reply: see threads.go
 }
 
 // Edited replaces the body of a message. Replaces says which of two edits wins.

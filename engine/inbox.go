@@ -65,7 +65,12 @@ func (e *Engine) Inbox(ctx context.Context, who *Identity, after string, limit i
 			return nil, "", err
 		}
 	}
-	places, err := e.inboxPlaces(ctx, who.User)
+	var places []inboxPlace
+	err = e.eachRoomOf(ctx, who.User, func(m Membership) error {
+		activity, err := e.activityOf(m.Room)
+		places = append(places, inboxPlace{activity, m})
+		return err
+	})
 	if err != nil {
 		return nil, "", err
 	}
@@ -83,25 +88,6 @@ func (e *Engine) Inbox(ctx context.Context, who *Identity, after string, limit i
 		}
 	}
 	return entries, next, nil
-}
-
-// inboxPlaces returns the places of all rooms of a user.
-func (e *Engine) inboxPlaces(ctx context.Context, user ID) (places []inboxPlace, err error) {
-	for after := (ID{}); ; {
-		var rooms []Membership
-		waited := e.listing.run(ctx, !after.IsZero(), func() {
-			rooms, err = e.store.RoomsOf(user, after, roomsPage)
-			for i := 0; err == nil && i < len(rooms); i++ {
-				p := inboxPlace{Membership: rooms[i]}
-				p.activity, err = e.activityOf(p.Room)
-				places = append(places, p)
-			}
-		})
-		if err = firstError(waited, err); err != nil || len(rooms) < roomsPage {
-			return places, err
-		}
-		after = rooms[len(rooms)-1].Room
-	}
 }
 
 func (e *Engine) activityOf(room ID) (ID, error) {
@@ -137,10 +123,7 @@ func (e *Engine) inboxEntry(who *Identity, p inboxPlace) (entry InboxEntry, err 
 		return entry, err
 	}
 	entry.Partner = &others[0]
-	entry.PartnerRead, err = e.store.Marker(r.ID, entry.Partner.ID)
-	if pending := e.markers.of(r.ID, entry.Partner.ID); pending.Compare(entry.PartnerRead) > 0 {
-		entry.PartnerRead = pending
-	}
+	entry.PartnerRead, err = e.markers.marker(r.ID, entry.Partner.ID)
 	return entry, err
 }
 

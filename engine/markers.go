@@ -189,6 +189,16 @@ func (m *markers) unread(room, user ID) (Unread, error) {
 	return m.engine.store.Unread(room, user)
 }
 
+// marker returns a user's marker of a room, stored or not.
+func (m *markers) marker(room, user ID) (ID, error) {
+	pending := m.of(room, user) // first: it is stored before it is forgotten
+	stored, err := m.engine.store.Marker(room, user)
+	if pending.Compare(stored) > 0 {
+		return pending, err
+	}
+	return stored, err
+}
+
 // hurry makes a user's markers due.
 func (m *markers) hurry(user ID) {
 	m.mu.Lock()

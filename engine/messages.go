@@ -26,6 +26,8 @@ type NewMessage struct {
 	Attachments *[]NewAttachment
 	// Stream starts a streamed message: Append continues Body, which may be empty, until Finish.
 	Stream bool
+	// ThreadOnly keeps a reply out of the room's timeline and counts.
+	ThreadOnly bool
 }
 
 // Post stores a message. It returns when the message is durable and published, and its
@@ -159,6 +161,9 @@ func (n *NewMessage) hasFiles() bool { return n.Attachments != nil && len(*n.Att
 // checkPost checks the form of a post, and returns its data as it is stored.
 func (e *Engine) checkPost(n NewMessage) (data string, err error) {
 	data, err = compactData(n.Data)
+	if err == nil && n.ThreadOnly && n.ReplyTo.IsZero() {
+		err = invalidField("reply_to", "required", "thread_only needs reply_to: the root of the thread")
+	}
 	body := e.checkBody(n.Body, n.hasFiles() || n.Stream)
 	if n.Stream && len(n.Body) <= e.cfg.MaxMessage && strings.TrimSpace(n.Body) == "" { // a first token may be a space
 		body = nil
@@ -176,7 +181,7 @@ func (e *Engine) postEvent(who *Identity, n NewMessage, data string) (ev *Event,
 			return nil, err
 		}
 	}
-	p := &Posted{Body: n.Body, Nonce: n.Nonce, ReplyTo: n.ReplyTo, Data: data, Stream: n.Stream}
+	p := &Posted{Body: n.Body, Nonce: n.Nonce, ReplyTo: n.ReplyTo, Data: data, Stream: n.Stream, ThreadOnly: n.ThreadOnly}
 	if n.hasFiles() {
 		if p.Files, err = e.attachments(who, n); err != nil {
 			return nil, err
@@ -216,7 +221,7 @@ func (b *batch) firstOf(ev *Event, sameBody bool) (*Message, error) {
 		if err != nil {
 			return nil, err
 		}
-		if sameBody && p.Body != n.Body || p.ReplyTo != n.ReplyTo || p.Data != n.Data || p.Stream != n.Stream || !slices.Equal(p.Files, n.Files) {
+		if sameBody && p.Body != n.Body || p.ReplyTo != n.ReplyTo || p.Data != n.Data || p.Stream != n.Stream || p.ThreadOnly != n.ThreadOnly || !slices.Equal(p.Files, n.Files) {
 			return nil, errNonceTaken
 		}
 	}

@@ -19,6 +19,7 @@ func (e *Engine) entry(c committed) *entry {
 	case *Posted:
 		if !c.effects.Amended {
 			en.toRoom(&MessageNotice{Type: "message", Message: messageOf(c.Event, p)})
+			en.deliveries, err = e.withThread(en.deliveries, c.Room, p.ReplyTo)
 		} else { // an edit, a deletion, a reaction or the first post of its nonce was stored before it
 			en.deliveries, err = e.past(c.Event)
 			c.effects.Hidden, c.effects.Shown = nil, nil // already included
@@ -171,7 +172,11 @@ func (e *Engine) pastNotices(ev *Event) ([]delivery, error) {
 	toRoom := func(notice any) []delivery { return []delivery{{room: ev.Room, notice: notice}} }
 	switch p := ev.Payload.(type) {
 	case *Posted:
-		return e.pastPost(ev, p)
+		ds, err := e.pastPost(ev, p)
+		if err != nil {
+			return nil, err
+		}
+		return e.withThread(ds, ev.Room, p.ReplyTo)
 	case *Edited:
 		m, err := e.store.Message(ev.Room, p.Message, ID{})
 		if err != nil || m.Deleted {
@@ -179,10 +184,11 @@ func (e *Engine) pastNotices(ev *Event) ([]delivery, error) {
 		}
 		return toRoom(&MessageEdited{"message_edited", m.Room, m.ID, m.User, m.Body, m.EditedAt, m.Mentions, m.Everyone, m.Stream}), nil
 	case *Deleted:
-		if _, err := e.store.Message(ev.Room, p.Message, ID{}); err != nil {
+		m, err := e.store.Message(ev.Room, p.Message, ID{})
+		if err != nil {
 			return nil, err // hidden, or not stored yet: the notice of its post will say so
 		}
-		return toRoom(&MessageDeleted{Type: "message_deleted", Room: ev.Room, ID: p.Message, User: ev.User}), nil
+		return e.withThread(toRoom(&MessageDeleted{Type: "message_deleted", Room: ev.Room, ID: p.Message, User: ev.User}), ev.Room, m.ReplyTo)
 	case *Reacted:
 		return e.pastReaction(ev, p)
 	case *Read:
@@ -199,6 +205,8 @@ func (e *Engine) pastNotices(ev *Event) ([]delivery, error) {
 		return toRoom(&RoomDeletedNotice{"room_deleted", ev.Room, ev.Room}), nil
 	case *RecordSet:
 		switch p.Type {
+		case RecordThreadFollow, RecordThreadRead:
+			return e.pastThreadRecord(ev, p)
 		case RecordRoomData:
 			r, err := e.store.Room(ev.Room)
 			return toRoom(&RoomNotice{"room_updated", r}), err
@@ -218,7 +226,7 @@ func messageOf(ev *Event, p *Posted) Message {
 	m := Message{
 		ID: ev.ID(), Room: ev.Room, User: ev.User, Body: p.Body, At: ev.Stamp.Time(), Nonce: p.Nonce,
 		ReplyTo: p.ReplyTo, Mentions: p.Mentions, Everyone: p.Everyone, Files: p.Attachments(ev.ID()),
-		Data: p.AppData(), System: ev.User == systemUser,
+		Data: p.AppData(), ThreadOnly: p.ThreadOnly, System: ev.User == systemUser,
 	}
 	if p.Stream {
 		m.Stream = StreamOpen

@@ -28,6 +28,10 @@ const (
 	maxRecordValue = 4 << 10 // bytes of JSON
 )
 
+// RecordMaximum ends the name of a type of record in which the greater value wins, not the later one.
+// Values compare as JSON text, and such a record cannot be removed. It suits markers.
+const RecordMaximum = ".max"
+
 // RecordSet sets a record of Room or one of its messages or, if Room is zero, of User. If both are
 // zero, the record belongs to the server. Without Value and Sealed it removes the record.
 type RecordSet struct {

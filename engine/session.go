@@ -117,6 +117,23 @@ func (e *Engine) allRooms(ctx context.Context, user ID) (all []RoomView, err err
 	return all, err
 }
 
+// eachRoomOf calls f for every room of a user, until it returns an error.
+func (e *Engine) eachRoomOf(ctx context.Context, user ID, f func(Membership) error) (err error) {
+	for after := (ID{}); ; {
+		var rooms []Membership
+		waited := e.listing.run(ctx, !after.IsZero(), func() {
+			rooms, err = e.store.RoomsOf(user, after, roomsPage)
+			for i := 0; err == nil && i < len(rooms); i++ {
+				err = f(rooms[i])
+			}
+		})
+		if err = firstError(waited, err); err != nil || len(rooms) < roomsPage {
+			return err
+		}
+		after = rooms[len(rooms)-1].Room
+	}
+}
+
 // listing bounds how many sessions of users in many rooms work on their Ready side by side,
 // a page of rooms at a time: the other processors are free for everybody else.
 type listing chan struct{}

@@ -179,6 +179,8 @@ type Range struct {
 	After  ID
 	Around ID
 	Limit  int // 1 to 200
+
+	Collapsed bool // in a room's history: without the replies that only their thread shows
 }
 
 // Page is a page of messages, oldest first.

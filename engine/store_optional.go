@@ -20,6 +20,7 @@ func missingInterfaces(s Store) (names []string) {
 		{"RecordReader", implements[RecordReader](s)},
 		{"RoomFinder", implements[RoomFinder](s)},
 		{"Searcher", implements[Searcher](s)},
+		{"Threads", implements[Threads](s)},
 	} {
 		if !i.has {
 			names = append(names, i.name)

@@ -47,7 +47,7 @@ type RoomView struct {
 	Last *Last `json:"last"`                   // the newest message; nil in an empty room
 	// Unread is the number of unread messages up to last; 100 means that many or more. A reply with the data
 	// `{"klatch":{"aside":true}}`, which the browser client shows in its thread only, counts if it
-	// mentions the reader.
+	// mentions the reader. Replies with thread_only count in the activity instead.
 	Unread   int `json:"unread" schema:"minimum=0,maximum=100"`
 	Mentions int `json:"mentions" schema:"minimum=0,maximum=100"` // 100 means that many or more
 	LastRead ID  `json:"last_read" schema:"type=string"`          // the id of the newest message read; empty if there is none
@@ -125,6 +125,9 @@ type Message struct {
 	Mentions  []ID            `json:"mentions,omitempty"`                     // the members that the body mentions
 	Everyone  bool            `json:"everyone,omitempty" schema:"const=true"` // the whole room is mentioned
 	Data      json.RawMessage `json:"data,omitempty,omitzero"`                // what an app has attached: any JSON value; removed when the message is deleted
+
+	ThreadOnly bool    `json:"thread_only,omitempty" schema:"const=true"` // a reply that only its thread shows, not the room's timeline
+	Thread     *Thread `json:"thread,omitempty"`                          // absent without replies, and in results of a search
 
 	System bool `json:"system,omitempty" schema:"const=true"` // an administrator or a backend posted it, as the built-in system account
 	// Stream is the state of a streamed message; absent after a later edit. While it is open, body is

@@ -110,9 +110,14 @@ func (s *Store) extend(room engine.ID, base *newestPage, size int) (*newestPage,
 	}
 	p.messages = append(make([]*cachedMessage, 0, len(kept)+len(added)), kept...)
 	scan := reactorScan{s: s, room: room, left: reactorSteps}
-	for i := len(added) - 1; i >= 0 && err == nil; i-- {
+	shown := make([]*engine.Message, len(added))
+	for i, m := range added {
+		shown[len(added)-1-i] = new(m.show())
+	}
+	err = s.complete(shown...)
+	for i := 0; i < len(shown) && err == nil; i++ {
 		var m *cachedMessage
-		m, err = keep(&scan, added[i])
+		m, err = keep(&scan, *shown[i])
 		p.messages = append(p.messages, m)
 	}
 	return p, scan.close(err)
@@ -125,22 +130,18 @@ func (s *Store) after(room, id engine.ID, n int) ([]*message, error) {
 	if err != nil {
 		return nil, err
 	}
-	t := timeline{it, room}
+	t := timeline{it: it, room: room}
 	list, err := t.older(engine.ID{}, n)
 	return list, t.close(err)
 }
 
-func keep(scan *reactorScan, m *message) (*cachedMessage, error) {
-	shown := m.show()
-	k := &cachedMessage{id: m.id, user: shown.User}
-	err := withData(scan.s, &shown)
-	if err != nil {
-		return nil, err
-	}
+func keep(scan *reactorScan, shown engine.Message) (*cachedMessage, error) {
+	k := &cachedMessage{id: shown.ID, user: shown.User}
+	var err error
 	if k.json, err = encodeMessage(&shown); err != nil || len(shown.Reactions) == 0 {
 		return k, err
 	}
-	by, ok, err := scan.of(m.id)
+	by, ok, err := scan.of(shown.ID)
 	k.reacted = &reacted{message: shown, by: by, many: !ok}
 	return k, err
 }

@@ -284,7 +284,7 @@ func (w *world) fillPost(e *engine.Event) {
 	p := &engine.Posted{Body: fmt.Sprint("post ", e.Origin, e.Seq) + w.padding(), Nonce: pick(w, worldNonces), Mentions: w.mentions(), Everyone: w.chance(10)}
 	if len(w.messages) > 0 && w.chance(30) {
 		parent := pick(w, w.messages)
-		e.Room, p.ReplyTo = parent.Room, parent.Message
+		e.Room, p.ReplyTo, p.ThreadOnly = parent.Room, parent.Message, w.apps.IntN(3) > 0
 	}
 	if w.chance(10) {
 		p.Files = []engine.Attachment{{ID: e.ID(), Name: "f", Size: 1, Type: "text/plain"}}

@@ -44,6 +44,9 @@ func (c *check) eachMessage(r engine.Reader, room engine.ID) {
 		}
 		got, err := r.Message(room, ref.Message, reader)
 		m, ok := want[ref.Message]
+		if _, inBatch := r.(*Tx); inBatch {
+			m.Thread = nil
+		}
 		if c.found("message", ok, err) {
 			c.same("message", got, m, nil)
 		}
@@ -55,6 +58,12 @@ func (c *check) history(room engine.ID) {
 	reader := pick(c.w, c.w.users)
 	all := c.o.messages(room, reader)
 	c.pages("history", all, func(r engine.Range) (engine.Page, error) { return c.s.History(room, r, reader) })
+	collapsed := slices.DeleteFunc(slices.Clone(all), func(m engine.Message) bool { return m.ThreadOnly })
+	c.pages("collapsed history", collapsed, func(r engine.Range) (engine.Page, error) {
+		r.Collapsed = true
+		return c.s.History(room, r, reader)
+	})
+	c.threadUsers(room, all)
 	last, err := c.s.Last(room)
 	want := engine.ID{}
 	if n := len(all); n > 0 {
@@ -69,6 +78,24 @@ func (c *check) history(room engine.ID) {
 	}
 	for parent, replies := range threads {
 		c.pages("replies", replies, func(r engine.Range) (engine.Page, error) { return c.s.Replies(room, parent, r, reader) })
+	}
+}
+
+// threadUsers checks who is involved in each thread, and that the lists have them and the root's author.
+func (c *check) threadUsers(room engine.ID, all []engine.Message) {
+	for _, root := range all {
+		if root.Thread == nil {
+			continue
+		}
+		users, err := c.s.ThreadUsers(room, root.ID)
+		c.same("the root's author is listed", slices.Contains(users, root.User), true, err)
+		user := pick(c.w, c.w.users)
+		want := slices.ContainsFunc(liveReplies(all, root.ID), func(m engine.Message) bool { return m.User == user || slices.Contains(m.Mentions, user) })
+		got, err := c.s.Involved(user, room, root.ID)
+		if c.same("involved", got, want, err); want {
+			roots, err := c.s.ThreadsOf(user, room)
+			c.same("thread and user are listed", slices.Contains(roots, root.ID) && slices.Contains(users, user), true, err)
+		}
 	}
 }
 

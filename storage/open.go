@@ -66,6 +66,13 @@ func (s *Store) open(dir string, opts Options) (err error) {
 	if err := s.load(); err != nil || opts.access == toDerive {
 		return err
 	}
+	if err := s.loadThreadRooms(); err != nil && !isDamage(err) { // else the repair builds the index anew
+		return err
+	} else if err != nil && !s.readOnly {
+		if err := s.db.Delete(threadKey(threadComplete), pebble.Sync); err != nil {
+			return err
+		}
+	}
 	return s.repairViews(&s.heads)
 }
 
@@ -214,6 +221,7 @@ func (s *Store) create(random io.Reader) error {
 		b.Set(localKey(localFormat), appendCount(nil, formatVersion), nil),
 		b.Set(localKey(localOrigin), o[:], nil),
 		b.Set(localKey(localNonces), noncesCompared, nil),
+		b.Set(threadKey(threadComplete), nil, nil),
 		b.Commit(pebble.Sync),
 	); err != nil {
 		return err

@@ -305,7 +305,7 @@ func (o *oracle) messages(room, reader engine.ID) (list []engine.Message) {
 		}
 		m := engine.Message{
 			ID: e.ID(), Room: room, User: e.User, Body: p.Body, At: e.ID().Time(), Nonce: p.Nonce,
-			ReplyTo: p.ReplyTo, Files: p.Attachments(e.ID()), Data: p.AppData(), Mentions: p.Mentions, Everyone: p.Everyone,
+			ReplyTo: p.ReplyTo, ThreadOnly: p.ThreadOnly, Files: p.Attachments(e.ID()), Data: p.AppData(), Mentions: p.Mentions, Everyone: p.Everyone,
 		}
 		if p.Stream {
 			m.Stream = engine.StreamOpen
@@ -318,7 +318,34 @@ func (o *oracle) messages(room, reader engine.ID) (list []engine.Message) {
 		o.overlay(&m, reader)
 		list = append(list, m)
 	}
+	for i := range list {
+		list[i].Thread = threadOf(list, list[i].ID)
+	}
 	return list
+}
+
+// liveReplies returns the replies to a message that are not deleted, newest first.
+func liveReplies(all []engine.Message, root engine.ID) (list []engine.Message) {
+	for _, m := range slices.Backward(all) {
+		if m.ReplyTo == root && !m.Deleted {
+			list = append(list, m)
+		}
+	}
+	return list
+}
+
+func threadOf(all []engine.Message, root engine.ID) *engine.Thread {
+	replies := liveReplies(all, root)
+	if len(replies) == 0 {
+		return nil
+	}
+	t := &engine.Thread{Replies: len(replies), Last: engine.Last{ID: replies[0].ID, At: replies[0].At}}
+	for _, m := range replies[:min(len(replies), engine.RecentReplies)] {
+		if !slices.Contains(t.Participants, m.User) {
+			t.Participants = append(t.Participants, m.User)
+		}
+	}
+	return t
 }
 
 func (o *oracle) overlay(m *engine.Message, reader engine.ID) {
@@ -363,7 +390,7 @@ func (o *oracle) unread(room, user engine.ID) (u engine.Unread) {
 		}
 	}
 	for _, m := range o.messages(room, engine.ID{}) {
-		if u.Through = m.ID; m.User == user || m.Deleted || m.ID.Compare(u.LastRead) <= 0 {
+		if u.Through = m.ID; m.User == user || m.Deleted || m.ThreadOnly || m.ID.Compare(u.LastRead) <= 0 {
 			continue
 		}
 		u.Messages++

@@ -223,8 +223,8 @@ func (b *rebuild) local() (list []keyValue, err error) {
 	format, other := false, false
 	err = scanOf(b.s.db, []byte{kindLocal}, func(k key, v []byte) error {
 		switch {
-		case strings.HasPrefix(k.text, localSearch):
-			return nil // the node makes its search index again
+		case strings.HasPrefix(k.text, localSearch) || strings.HasPrefix(k.text, localThreads):
+			return nil // the node makes these indexes again
 		case k.text == localOrigin && len(v) == 8 && binary.BigEndian.Uint64(v) != 0:
 			b.s.origin = engine.Origin(binary.BigEndian.Uint64(v))
 		case k.text == localFormat:

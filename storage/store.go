@@ -35,8 +35,9 @@ type Store struct {
 	fallback atomic.Pointer[pebble.Snapshot] // what readers see after a commit has failed
 	appended atomic.Uint64
 
-	unrepaired atomic.Bool // the views are as another version has left them: see view_repair.go
-	restored   sync.Map    // a restoredLog for each engine.Origin
+	unrepaired  atomic.Bool // the views are as another version has left them: see view_repair.go
+	threadRooms threadRooms
+	restored    sync.Map // a restoredLog for each engine.Origin
 
 	// The last error of a flush or compaction, until one succeeds again.
 	background atomic.Pointer[error]

@@ -55,13 +55,20 @@ func (s *Store) hasChangedData(room engine.ID) (bool, error) {
 	})
 }
 
+// withChangedData is withData for messages of one room.
+func (s *Store) withChangedData(list ...*engine.Message) error {
+	if len(list) == 0 {
+		return nil
+	}
+	changed, err := s.hasChangedData(list[0].Room)
+	for i := 0; changed && err == nil && i < len(list); i++ {
+		err = withData(s, list[i])
+	}
+	return err
+}
+
 // withData gives a message its changed data, if it has any.
 func withData(g getter, m *engine.Message) error {
-	if s, ok := g.(*Store); ok {
-		if changed, err := s.hasChangedData(m.Room); err != nil || !changed {
-			return err
-		}
-	}
 	r, err := readRecord(g, m.Room, engine.RecordSet{Type: engine.RecordMessageData, Message: m.ID})
 	switch {
 	case errors.Is(err, engine.ErrNotFound):

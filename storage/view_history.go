@@ -27,7 +27,11 @@ func (s *Store) History(room engine.ID, r engine.Range, reader engine.ID) (engin
 	if err != nil {
 		return engine.Page{}, err
 	}
-	return s.page(&timeline{it, room}, r, reader)
+	t := &timeline{it: it, room: room}
+	if r.Collapsed {
+		t.asides = &asideSkipper{s: s, room: room, messages: it}
+	}
+	return s.page(t, r, reader)
 }
 
 // Replies implements engine.Pages.
@@ -56,6 +60,13 @@ func (s *Store) page(src source, r engine.Range, reader engine.ID) (engine.Page,
 			return engine.Page{}, err
 		}
 		p.Items = append(p.Items, out)
+	}
+	items := make([]*engine.Message, len(p.Items))
+	for i := range items {
+		items[i] = &p.Items[i]
+	}
+	if err := s.complete(items...); err != nil {
+		return engine.Page{}, err
 	}
 	first, last := r.After, r.Before // an empty page has the cursors of its place
 	switch n := len(list); {
@@ -149,6 +160,8 @@ func cut(list []*message, n int) ([]*message, bool) {
 type timeline struct {
 	it   *iterator
 	room engine.ID
+
+	asides *asideSkipper // nil: asides are listed too
 }
 
 func (t *timeline) older(before engine.ID, n int) (list []*message, err error) {
@@ -158,7 +171,7 @@ func (t *timeline) older(before engine.ID, n int) (list []*message, err error) {
 	} else {
 		ok = t.it.SeekLT(messageKey(t.room, before, subPost))
 	}
-	return t.take(ok, t.it.Prev, n)
+	return t.take(ok, true, n)
 }
 
 func (t *timeline) newer(from engine.ID, inclusive bool, n int) ([]*message, error) {
@@ -166,23 +179,31 @@ func (t *timeline) newer(from engine.ID, inclusive bool, n int) ([]*message, err
 	if !inclusive {
 		sub = subLast + 1
 	}
-	return t.take(t.it.SeekPrefixGE(messageKey(t.room, from, sub)), t.it.Next, n)
+	return t.take(t.it.SeekPrefixGE(messageKey(t.room, from, sub)), false, n)
 }
 
-func (t *timeline) take(ok bool, step func() bool, n int) (list []*message, err error) {
+func (t *timeline) take(ok, backwards bool, n int) (list []*message, err error) {
+	step := t.it.Next
+	if backwards {
+		step = t.it.Prev
+	}
 	for ok && len(list) < n {
 		m, err := readParts(t.it, t.room, messageID(t.it.Key()), func() bool { ok = step(); return ok })
 		if err != nil {
 			return nil, err
 		}
-		if m.visible() {
+		switch {
+		case !m.visible():
+		case t.asides != nil && m.posted.Aside():
+			ok = t.asides.skip(m.id, backwards)
+		default:
 			list = append(list, m)
 		}
 	}
 	return list, t.it.Error()
 }
 
-func (t *timeline) close(err error) error { return done(t.it, err) }
+func (t *timeline) close(err error) error { return done(t.it, t.asides.close(err)) }
 
 // thread is the replies to a message: an index of IDs, each of which is looked up.
 type thread struct {
@@ -237,7 +258,7 @@ func (s *Store) readLast(room engine.ID) (engine.ID, error) {
 	if err != nil {
 		return engine.ID{}, err
 	}
-	t := timeline{it, room}
+	t := timeline{it: it, room: room}
 	list, err := t.older(engine.ID{}, 1)
 	if err = t.close(err); err != nil || len(list) == 0 {
 		return engine.ID{}, err

@@ -71,11 +71,11 @@ func (m *message) putEdit(value []byte) (err error) {
 // visible reports whether views show the message at all.
 func (m *message) visible() bool { return m.posted != nil && !m.hidden }
 
-// show returns the message as everybody sees it, but with the data of its post: see withData.
+// show returns the message as everybody sees it, without what complete adds.
 func (m *message) show() engine.Message {
 	out := engine.Message{
 		ID: m.id, Room: m.room, User: m.author, At: m.id.Time(),
-		Nonce: m.posted.Nonce, ReplyTo: m.posted.ReplyTo, System: m.author == engine.SystemUser(),
+		Nonce: m.posted.Nonce, ReplyTo: m.posted.ReplyTo, ThreadOnly: m.posted.ThreadOnly, System: m.author == engine.SystemUser(),
 	}
 	if !m.deleted.IsZero() {
 		out.Deleted = true
@@ -98,9 +98,6 @@ func (m *message) show() engine.Message {
 // own returns the message as one reader sees it.
 func (m *message) showTo(g getter, reader engine.ID) (engine.Message, error) {
 	out := m.show()
-	if err := withData(g, &out); err != nil {
-		return out, err
-	}
 	return out, setMine(g, &out, reader)
 }
 
@@ -117,7 +114,16 @@ func readMessage(g getter, room, id, reader engine.ID) (engine.Message, error) {
 
 // Message implements engine.Reader.
 func (s *Store) Message(room, id, reader engine.ID) (engine.Message, error) {
-	return readMessage(s, room, id, reader)
+	m, err := readMessage(s, room, id, reader)
+	if err == nil {
+		err = s.complete(&m)
+	}
+	return m, err
+}
+
+// complete adds to messages of one room, oldest first, what is stored apart from them.
+func (s *Store) complete(list ...*engine.Message) error {
+	return errors.Join(s.withChangedData(list...), s.withThreads(list...))
 }
 
 func (s *Store) message(room, id engine.ID) (*message, error) {
@@ -211,7 +217,7 @@ func (t *Tx) post(e *engine.Event, p *engine.Posted) error {
 	if m.visible() {
 		t.setReply(m)
 	}
-	return nil
+	return t.indexPost(m)
 }
 
 // writePost writes the log pointer and the message itself.
@@ -250,7 +256,7 @@ func (t *Tx) change(room, id engine.ID, apply func(m *message) error) error {
 	if err != nil {
 		return err
 	}
-	before := m.targets()
+	before, involved := m.targets(), m.involved()
 	if err := apply(m); err != nil {
 		return err
 	}
@@ -259,7 +265,7 @@ func (t *Tx) change(room, id engine.ID, apply func(m *message) error) error {
 		return t.markEarly(room, id)
 	}
 	t.setTargets(m, before, m.targets())
-	return nil
+	return t.setThread(m, involved)
 }
 
 // posted reports whether a message's post has arrived.
@@ -310,7 +316,7 @@ func (t *Tx) setHidden(ref engine.MessageRef, hidden bool) error {
 	if err != nil {
 		return err
 	}
-	before := m.targets()
+	before, involved := m.targets(), m.involved()
 	if err := t.writeHidden(ref, hidden); err != nil {
 		return err
 	}
@@ -318,7 +324,10 @@ func (t *Tx) setHidden(ref engine.MessageRef, hidden bool) error {
 	t.invalidateMessages(ref.Room)
 	t.setTargets(m, before, m.targets())
 	t.setReply(m)
-	return nil
+	if !hidden {
+		return t.indexPost(m) // the repair has not seen it if it is a reply
+	}
+	return t.setThread(m, involved)
 }
 
 func (t *Tx) writeHidden(ref engine.MessageRef, hidden bool) error {
@@ -361,9 +370,13 @@ func (t *Tx) message(room, id engine.ID) (*message, error) {
 	return m, nil
 }
 
-// Message implements engine.Reader.
+// Message implements engine.Reader. The message has no Thread.
 func (t *Tx) Message(room, id, reader engine.ID) (engine.Message, error) {
-	return readMessage(t, room, id, reader)
+	m, err := readMessage(t, room, id, reader)
+	if err == nil {
+		err = withData(t, &m)
+	}
+	return m, err
 }
 
 // reactionCount is the number of users who react with an emoji.

@@ -130,14 +130,14 @@ func (t *Tx) setRecord(e *engine.Event, p *engine.RecordSet) error {
 	if strings.ContainsAny(p.Type, beforeKey+beforeMessage+removedType) || strings.HasPrefix(p.Value, "\x00") {
 		return nil // no node writes this; it stays in the log only
 	}
-	if err := t.dataChanged(e, p); err != nil {
+	if err := errors.Join(t.dataChanged(e, p), t.indexFollow(e, p)); err != nil {
 		return err
 	}
 	owner, version := cmp.Or(e.Room, e.User), e.ID()
 	if deleted, err := ownerDeleted(t.get, e, p); err != nil || !deleted.IsZero() {
 		return err
 	}
-	if old, err := recordVersion(t.get, owner, p); err != nil || version.Compare(old) <= 0 {
+	if wins, err := t.recordWins(owner, p, version); err != nil || !wins {
 		return err
 	}
 	value := append(version[:], p.Value...)
@@ -153,6 +153,25 @@ func (t *Tx) setRecord(e *engine.Event, p *engine.RecordSet) error {
 	t.invalidate(recordsTag(owner))
 	t.note(t.del(recordKey(owner, p, !removed)))
 	return t.set(k, value)
+}
+
+// recordWins reports whether an event replaces the stored value of its record.
+func (t *Tx) recordWins(owner engine.ID, p *engine.RecordSet, version engine.ID) (bool, error) {
+	if strings.HasSuffix(p.Type, engine.RecordMaximum) {
+		old, err := readRecord(t, owner, engine.RecordSet{Type: p.Type, Key: p.Key, Message: p.Message})
+		if ignoreNotFound(err) != nil || p.Value != old.Value {
+			return p.Value > old.Value, ignoreNotFound(err)
+		}
+	}
+	old, err := recordVersion(t.get, owner, p)
+	return version.Compare(old) > 0, err
+}
+
+func ignoreNotFound(err error) error {
+	if errors.Is(err, engine.ErrNotFound) {
+		return nil
+	}
+	return err
 }
 
 // deleteRecords deletes the records of a user, or of a room and its messages. With a message it

@@ -18,16 +18,17 @@ import (
 //   - leaves closed rooms among the default ones,
 //   - hides a message for a nonce of another room (view_nonce_rooms.go).
 //
-// Neither release keeps the history of rooms' names (view_name_history.go).
+// Neither release keeps the history of rooms' names (view_name_history.go), or the thread index
+// (thread_index.go).
 //
 // Each commit of this version stores the number of events in the log. If the number is missing or
 // differs when the store opens, another version has written, and these views are repaired. So are
-// those of a snapshot. The repair scans the log without reading any post, and is idempotent: after a
+// those of a snapshot. The repair scans the log, reads no posts but replies, and is idempotent: after a
 // crash it starts again. Every other start, also after a crash, costs two look-ups.
 //
 // A new view that depends on events of released kinds needs a step here, and another name for
 // localApplied.
-const localApplied = "applied.2"
+const localApplied = "applied.3"
 
 var appliedKey = string(localKey(localApplied))
 
@@ -68,20 +69,25 @@ func (s *Store) repairViews(h *heads) error {
 	if s.unrepaired.Store(needed); err != nil || s.readOnly {
 		return err
 	}
-	if needed {
+	indexed, err := threadIndexComplete(s)
+	if needed || !indexed || isDamage(err) {
 		r := &viewRepair{s: s, h: h, t: newTx(s, *h)}
 		err = r.run()
 		r.t.close()
 		s.cache.invalidateAll()
 		s.unrepaired.Store(err != nil)
 	}
-	if pebble.IsCorruptionError(err) || errors.Is(err, errRecord) || errors.Is(err, errKey) {
+	if isDamage(err) {
 		// The rest of the store can serve, and the next start tries again.
 		s.log.Error("damaged data on disk", "path", s.dir, "err", err)
 	} else if err != nil {
 		return err
 	}
 	return s.compareNonces(h)
+}
+
+func isDamage(err error) bool {
+	return pebble.IsCorruptionError(err) || errors.Is(err, errRecord) || errors.Is(err, errKey)
 }
 
 // viewRepair is one run of the repair.
@@ -94,6 +100,9 @@ type viewRepair struct {
 const repairBatch = 4096 // keys
 
 func (r *viewRepair) run() error {
+	if err := r.indexThreads(); err != nil {
+		return err
+	}
 	if err := r.replayRegisters(); err != nil {
 		return err
 	}
@@ -103,9 +112,13 @@ func (r *viewRepair) run() error {
 	if err := errors.Join(r.s.scan([]byte{kindFiles}, r.files), r.s.scan([]byte{kindDefault}, r.defaultRoom)); err != nil {
 		return err
 	}
+	r.t.note(r.t.set(threadKey(threadComplete), []byte{}))
 	r.t.note(r.t.del(localKey(localNonces)))
 	r.t.note(r.t.set(localKey(localApplied), appliedValue(r.h.events)))
-	return r.commit()
+	if err := r.commit(); err != nil || !r.s.threadRooms.any.Load() {
+		return err
+	}
+	return r.s.db.Flush() // large write-ahead logs would hide missing tables from compareTables
 }
 
 func (r *viewRepair) commit() error {
@@ -138,6 +151,8 @@ func (r *viewRepair) replayRegisters() error {
 			err = r.changed(r.t.derive(e))
 		case (e.Kind == engine.KindRoomCreated || e.Kind == engine.KindRoomUpdated) && r.s.DecodePayload(e) == nil:
 			err = r.changed(r.t.noteName(e))
+		case e.Kind == engine.KindRecordSet:
+			err = r.replayFollow(e)
 		}
 	}
 	return done(it, err)

@@ -66,86 +66,113 @@ func (s *Store) UnreadAfter(room, user, marker engine.ID) (u engine.Unread, err 
 	if u.Messages, err = s.countMessages(room, user, u.LastRead, u.Through); err != nil {
 		return u, err
 	}
-	u.Mentions, err = s.countMentions(room, user, u.LastRead, u.Through)
+	var asides int
+	u.Mentions, asides, err = s.countMentions(room, user, u.LastRead, u.Through)
+	u.Messages = min(u.Messages+asides, engine.UnreadLimit)
 	return u, err
 }
 
+// countMessages counts the messages of other users that the room's timeline shows.
 func (s *Store) countMessages(room, user, marker, through engine.ID) (n int, err error) {
 	it, err := s.messages(room)
 	if err != nil {
 		return 0, err
 	}
+	asides := &asideSkipper{s: s, room: room, messages: it}
 	ok := it.SeekPrefixGE(messageKey(room, marker, subLast+1))
 	for steps := 0; ok && err == nil && n < engine.UnreadLimit && steps < unreadSteps && messageID(it.Key()).Compare(through) <= 0; steps++ {
-		var counts bool
-		if counts, err = countable(it, user, func() bool { ok = it.Next(); return ok }); counts {
+		id := messageID(it.Key())
+		var counts, aside bool
+		if counts, aside, err = countable(it, user, func() bool { ok = it.Next(); return ok }); aside {
+			ok = asides.skip(id, false)
+		} else if counts {
 			n++
 		}
 	}
-	return n, done(it, err)
+	return n, done(it, asides.close(err))
 }
 
-// countable steps over the keys of one message, and reports whether it is visible, by another
-// user, and not a reply that only its thread shows.
-func countable(it *iterator, user engine.ID, step func() bool) (bool, error) {
-	posted, gone := false, false
+// countable steps over the keys of one message. It reports whether that is live and by another user,
+// and whether it is a visible aside.
+func countable(it *iterator, user engine.ID, step func() bool) (counts, aside bool, err error) {
 	id := messageID(it.Key())
 	for ok := true; ok && messageID(it.Key()) == id; ok = step() {
 		switch k := it.Key(); k[len(k)-2] {
 		case subPost:
 			v, err := it.ValueAndErr()
 			if err != nil {
-				return false, err
+				return false, false, err
 			}
 			_, author, data, err := parsePost(v)
 			if err != nil {
-				return false, err
+				return false, false, err
 			}
-			posted, gone = true, author == user || isAside(data, user)
-		case subDeleted, subHidden:
-			gone = true
+			counts, aside = author != user, asideOf(data) != nil
+		case subDeleted:
+			counts = false
+		case subHidden:
+			counts, aside = false, false
 		}
 	}
-	return posted && !gone, it.Error()
+	return counts, aside, it.Error()
 }
 
-// isAside reports whether a post is a reply that only its thread shows, and that does not mention
-// the user. Most posts have no data, and need no decoding for this.
-func isAside(post []byte, user engine.ID) bool {
-	if !bytes.Contains(post, []byte(engine.AsideData)) {
-		return false
+// threadOnlyField is ThreadOnly in the payload of a post: its key, and true.
+var threadOnlyField = []byte{9, 0xF5}
+
+// asideOf decodes a post if it is an aside, and otherwise returns nil. Most need no decoding for that.
+func asideOf(post []byte) *engine.Posted {
+	if !bytes.Contains(post, threadOnlyField) && !bytes.Contains(post, []byte(engine.AsideData)) {
+		return nil
 	}
-	var p engine.Posted
-	return decodeRecord(post, &p) == nil && p.Aside() && !p.Everyone && !slices.Contains(p.Mentions, user)
+	p := new(engine.Posted)
+	if decodeRecord(post, p) != nil || !p.Aside() {
+		return nil
+	}
+	return p
 }
 
-// countMentions counts the messages after the marker that mention the user or the whole room. A
-// message that does both counts once.
-func (s *Store) countMentions(room, user, marker, through engine.ID) (int, error) {
-	named, err := s.mentions(room, user, user, marker)
-	if err != nil {
-		return 0, err
-	}
-	all, err := s.mentions(room, engine.ID{}, user, marker)
-	if err != nil {
-		return 0, err
-	}
-	ids := slices.DeleteFunc(append(named, all...), func(id engine.ID) bool { return id.Compare(through) > 0 })
-	slices.SortFunc(ids, engine.ID.Compare)
-	return min(len(slices.Compact(ids)), engine.UnreadLimit), nil
-}
-
-// mentions returns at most UnreadLimit mentions of target that others than the reader have made.
-func (s *Store) mentions(room, target, reader, marker engine.ID) (ids []engine.ID, err error) {
-	steps := 0
-	err = s.listAfter(appendIDs(nil, kindMention, target, room), idKey(kindMention, target, room, marker),
-		func(k key, v []byte) (bool, error) {
+// countMentions counts the messages after the marker that mention the user or the whole room, and the
+// asides among them. A message that does both counts once, and one with ThreadOnly not at all.
+func (s *Store) countMentions(room, user, marker, through engine.ID) (all, asides int, err error) {
+	isAside := map[engine.ID]bool{}
+	for _, target := range []engine.ID{user, {}} {
+		steps, found := 0, 0
+		err = s.listAfter(appendIDs(nil, kindMention, target, room), idKey(kindMention, target, room, marker), func(k key, v []byte) (bool, error) {
+			id := k.ids[2]
 			author, err := parseID(v)
-			if author != reader {
-				ids = append(ids, k.ids[2])
+			if err != nil || id.Compare(through) > 0 {
+				return false, err
+			}
+			aside, err := s.asideAt(room, id)
+			if author != user && (aside == nil || !aside.ThreadOnly) {
+				isAside[id] = aside != nil
+				found++
 			}
 			steps++
-			return steps < unreadSteps && len(ids) < engine.UnreadLimit, err
+			return steps < unreadSteps && found < engine.UnreadLimit, err
 		})
-	return ids, err
+		if err != nil {
+			return 0, 0, err
+		}
+	}
+	for _, aside := range isAside {
+		if aside {
+			asides++
+		}
+	}
+	return min(len(isAside), engine.UnreadLimit), asides, nil
+}
+
+// asideAt is asideOf for a stored message.
+func (s *Store) asideAt(room, id engine.ID) (*engine.Posted, error) {
+	if !s.threadRooms.has(room, hasAsides) {
+		return nil, nil
+	}
+	v, err := s.get(messageKey(room, id, subPost))
+	if err != nil {
+		return nil, err
+	}
+	_, _, data, err := parsePost(v)
+	return asideOf(data), err
 }

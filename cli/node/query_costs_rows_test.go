@@ -93,7 +93,9 @@ func (w *costWorld) roomRows() []costRow {
 	rows = append(rows, w.joined("public, limit 50, of one who is in all", "/rooms?filter=public&limit=50", 50))
 	inbox := w.joined("a page of 50", "/inbox?limit=50", 50)
 	inbox.op, inbox.always, inbox.why = "getInbox", 4*costList, costWhyUnread+", and the newest message of every room"
-	rows = append(rows, inbox)
+	activity := w.get("getActivity", "a page of 50", "/activity?limit=50")
+	activity.always, activity.why = 4*costList, "the newest mentions in each room, and the user's threads"
+	rows = append(rows, inbox, activity, w.get("getThread", "", "/rooms/room-00000/messages/"+w.deep[0].String()+"/thread"))
 	for _, by := range [][2]string{{"by id", w.rooms[0].String()}, {"by name", "room-00000"}} {
 		r := w.get("getRoom", by[0]+", 99+ unread", "/rooms/"+by[1])
 		r.first, r.why = costCounts, costWhyUnread
@@ -151,7 +153,9 @@ func (w *costWorld) threads() []costRow {
 	middle := w.replies[len(w.replies)/2].String()
 	var rows []costRow
 	for _, limit := range []int{1, 50, 200} {
-		rows = append(rows, w.get("listReplies", fmt.Sprint("newest, limit ", limit), fmt.Sprint(path, limit)))
+		r := w.get("listReplies", fmt.Sprint("newest, limit ", limit), fmt.Sprint(path, limit))
+		r.always, r.why = engine.RecentReplies, "the root's summary"
+		rows = append(rows, r)
 	}
 	return append(rows,
 		w.get("listReplies", "before the 150th, limit 50", path+"50&before="+middle),
@@ -429,6 +433,13 @@ func (w *costWorld) messageWrites() []costRow {
 		}),
 		picture,
 		put, undo, read, fresh,
+		w.call("followThread", "", http.StatusNoContent, "PUT", func(i int) string { return mine(2)(i) + "/follow" }, nil),
+		w.call("unfollowThread", "", http.StatusNoContent, "DELETE", func(i int) string { return mine(3)(i) + "/follow" }, nil),
+		{op: "readThread", ask: func(n *costNode, i int) costCall {
+			var m engine.Message
+			n.decode(costCall{method: "POST", path: messages, token: w.token["ann"], body: costBody{"body": "so", "reply_to": w.deep[i]}, status: http.StatusCreated}, &m)
+			return costCall{method: "PUT", path: messages + "/" + m.ID.String() + "/read", token: w.token["bob"], status: http.StatusNoContent}
+		}},
 		stream("appendToMessage", "/append", costBody{"text": " far"}), stream("finishMessage", "/finish", nil),
 		w.call("editMessage", "data", http.StatusOK, "PATCH", mine(0), func(i int) any { return costBody{"data": i} }),
 	}

@@ -95,7 +95,7 @@ func (rt route) group() string {
 		return "The node"
 	case slices.ContainsFunc(fileRoutes, func(file route) bool { return file.id == rt.id }):
 		return "Files"
-	case strings.Contains(rt.path, "/messages") || rt.path == "/search":
+	case strings.Contains(rt.path, "/messages") || rt.path == "/search" || rt.path == "/activity":
 		return "Messages"
 	case strings.HasPrefix(rt.path, "/rooms") || rt.path == "/inbox":
 		return "Rooms"

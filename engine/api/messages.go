@@ -16,12 +16,13 @@ type newMessage struct {
 
 	Attachments []newAttachment `json:"attachments,omitempty" schema:"maxItems=20"`
 
-	Stream bool `json:"stream,omitempty"` // append continues the body, until finish
+	Stream     bool `json:"stream,omitempty"`      // append continues the body, until finish
+	ThreadOnly bool `json:"thread_only,omitempty"` // with reply_to: only the thread shows the reply
 }
 
 // forRoom returns a message as the engine takes it.
 func (b *newMessage) forRoom(room engine.ID) (n engine.NewMessage, err error) {
-	n = engine.NewMessage{Room: room, Body: b.Body, Nonce: b.Nonce, Data: string(b.Data), Stream: b.Stream}
+	n = engine.NewMessage{Room: room, Body: b.Body, Nonce: b.Nonce, Data: string(b.Data), Stream: b.Stream, ThreadOnly: b.ThreadOnly}
 	if n.ReplyTo, err = idField("reply_to", b.ReplyTo); err == nil {
 		n.Attachments, err = uploadsOf(b.Attachments)
 	}

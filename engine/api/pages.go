@@ -3,6 +3,8 @@ package api
 import (
 	"bytes"
 	"fmt"
+	"strconv"
+	"strings"
 
 	"github.com/klatch-chat/klatch/engine"
 )
@@ -14,7 +16,7 @@ type pageKey struct {
 }
 
 func (k *pageKey) String() string {
-	return string(k.room[:]) + string(k.parent[:]) + string(k.Before[:]) + string(k.After[:]) + string(k.Around[:]) + string(rune(k.Limit))
+	return string(k.room[:]) + string(k.parent[:]) + string(k.Before[:]) + string(k.After[:]) + string(k.Around[:]) + string(rune(k.Limit)) + strconv.FormatBool(k.Collapsed)
 }
 
 // newest reports whether this is the newest page of a room.
@@ -26,6 +28,12 @@ func (s *server) viewMessages(r *request, room engine.Room) (view, error) {
 	rg, err := r.messageRange()
 	if err != nil {
 		return view{}, err
+	}
+	q, _ := r.parameters() // messageRange has checked them
+	if q.Has("collapsed") {
+		if rg.Collapsed, err = strconv.ParseBool(q.Get("collapsed")); err != nil {
+			return view{}, fieldError("collapsed", "malformed", "collapsed must be true or false")
+		}
 	}
 	return s.pageView(room, r.who, pageKey{room: room.ID, Range: rg}), nil
 }
@@ -125,6 +133,9 @@ func (s *server) readPage(k pageKey, who *engine.Identity, shared bool) (rd read
 		return rd, err
 	}
 	rd.body, rd.links = messagePage{p, users}, neighbourLinks(k.Limit, p.Prev, p.Next)
+	if k.Collapsed {
+		rd.links = strings.ReplaceAll(rd.links, "<?", "<?collapsed=true&")
+	}
 	if shared {
 		err = s.exceptReactors(&rd, k.room, p.Items)
 	}

@@ -39,6 +39,7 @@ var parameters = withFeatureParameters(map[string]parameter{
 	"after_message":  {"after", "query", "Id", "In pages of messages: the oldest ones after this id; the id of all zeros starts at the first message"},
 	"q":              {"q", "query", "type=string,minLength=1,maxLength=500,required", `Words, which match whatever their case and accents, and also by prefix; "phrases" of whole words; -words that a message must not have; from:NAME, in:ROOM, has:link, has:file; before:, after: and during: with a day (2026-01-31), a month (2026-01, march), a year, today or yesterday`},
 	"utc_offset":     {"utc_offset", "query", "type=integer,minimum=-1440,maximum=1440,default=0", "Minutes by which your clock is ahead of UTC, for days in q"},
+	"collapsed":      {"collapsed", "query", "type=boolean", "Leave out the replies that only their thread shows"},
 	"around":         {"around", "query", "Id", "The messages around this id, with the message itself if it exists"},
 
 	"Klatch-After":  {"Klatch-After", "header", "type=string", "A Klatch-Position: respond from a state at least that new"},

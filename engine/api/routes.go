@@ -155,7 +155,7 @@ var chatRoutes = []route{
 		status: 204, also: codes(engine.CodeConflict), serve: room((*server).removeMember)},
 
 	{method: "GET", path: "/rooms/{room}/messages", id: "listMessages", summary: "A page of a room's messages; without before, after or around, the newest",
-		query: messageQuery, status: 200, result: of[messagePage](), ttl: pageTTL, view: roomView((*server).viewMessages)},
+		query: append([]string{"collapsed"}, messageQuery...), status: 200, result: of[messagePage](), ttl: pageTTL, view: roomView((*server).viewMessages)},
 	{method: "POST", path: "/rooms/{room}/messages", id: "postMessage", summary: "Post a message. Repeated with its nonce within a day, the response is the first message",
 		body: of[newMessage](), status: 201, result: of[engine.Message](), also: codes(engine.CodeConflict), serve: room((*server).postMessage)},
 	{method: "GET", path: "/rooms/{room}/messages/{id}", id: "getMessage", summary: "A message",
@@ -170,6 +170,14 @@ var chatRoutes = []route{
 		status: 204, serve: message((*server).deleteMessage)},
 	{method: "GET", path: "/rooms/{room}/messages/{id}/replies", id: "listReplies", summary: "A page of the replies to a message",
 		query: messageQuery, status: 200, result: of[messagePage](), ttl: pageTTL, view: roomView((*server).viewReplies)},
+	{method: "GET", path: "/rooms/{room}/messages/{id}/thread", id: "getThread", summary: "Whether you follow a message's thread, and what is unread in it",
+		status: 200, result: of[engine.ThreadState](), serve: message((*server).showThread)},
+	{method: "PUT", path: "/rooms/{room}/messages/{id}/follow", id: "followThread", summary: "Follow a message's thread",
+		status: 204, serve: message((*server).followThread)},
+	{method: "DELETE", path: "/rooms/{room}/messages/{id}/follow", id: "unfollowThread", summary: "Stop following a message's thread. Mentions in it still count",
+		status: 204, serve: message((*server).followThread)},
+	{method: "PUT", path: "/rooms/{room}/messages/{id}/read", id: "readThread", summary: "Move your marker of a thread forward to this reply",
+		status: 204, serve: message((*server).readThread)},
 	{method: "GET", path: "/rooms/{room}/messages/{id}/reactions", id: "listReactions", summary: "Who reacted to a message; all on one page",
 		status: 200, result: of[reactionList](), serve: message((*server).listReactions)},
 	{method: "PUT", path: "/rooms/{room}/messages/{id}/reactions/{emoji}", id: "addReaction", summary: "React to a message",
@@ -179,6 +187,8 @@ var chatRoutes = []route{
 	{method: "PUT", path: "/rooms/{room}/read", id: "markRead", summary: "Move your read marker forward to a message",
 		body: of[readMark](), status: 204, serve: room((*server).markRead)},
 
+	{method: "GET", path: "/activity", id: "getActivity", summary: "Messages that mention you, and the threads that you follow, newest first",
+		query: listQuery, status: 200, result: of[engine.Activity](), costly: true, serve: (*server).showActivity},
 	{method: "GET", path: "/search", id: "search", summary: "Find messages in your rooms, newest first; with in:, in any room that you may read",
 		query: searchQuery, status: 200, result: of[engine.SearchPage](), also: codes(engine.CodeUnavailable), costly: true, serve: (*server).search},
 

@@ -32,6 +32,7 @@ func TestWalk(t *testing.T) {
 	walkMessages(t, room, ann, bob)
 	walkFiles(room, ann, bob)
 	walkApps(t, admin, ann)
+	walkThreads(t, room, ann, bob)
 	walkFeatures(room, ann, admin)
 	walkAdmin(t, admin, bob)
 	walkEnds(t, room, ann, bob)

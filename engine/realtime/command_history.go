@@ -15,7 +15,13 @@ func (c *connection) history(f *frame) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	page, err := c.handler.engine.History(c.who, room, r)
+	root, err := optional("thread", f.Thread)
+	var page engine.Page
+	if r.Collapsed = f.Collapsed; err == nil && root.IsZero() {
+		page, err = c.handler.engine.History(c.who, room, r)
+	} else if err == nil {
+		page, err = c.handler.engine.Replies(c.who, room, root, r)
+	}
 	if err != nil {
 		return nil, err
 	}
@@ -46,11 +52,16 @@ func (f *frame) pageRange() (r engine.Range, err error) {
 	if set > 1 {
 		return r, invalid("before", "malformed", "give one of before, after and around")
 	}
-	if r.Limit = historyLimit; f.Limit != nil {
-		r.Limit = *f.Limit
+	r.Limit, err = f.pageLimit()
+	return r, err
+}
+
+func (f *frame) pageLimit() (int, error) {
+	switch {
+	case f.Limit == nil:
+		return historyLimit, nil
+	case *f.Limit < 1 || *f.Limit > engine.MaxPage:
+		return 0, invalid("limit", "malformed", fmt.Sprintf("limit must be 1 to %d", engine.MaxPage))
 	}
-	if r.Limit < 1 || r.Limit > engine.MaxPage {
-		return r, invalid("limit", "malformed", fmt.Sprintf("limit must be 1 to %d", engine.MaxPage))
-	}
-	return r, nil
+	return *f.Limit, nil
 }

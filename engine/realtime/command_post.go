@@ -28,7 +28,7 @@ func (c *connection) post(f *frame) (any, error) {
 	}
 	c.posts <- struct{}{}
 	ref := f.Ref
-	n := engine.NewMessage{Room: room, Nonce: f.Nonce, ReplyTo: replyTo, Data: data, Attachments: files, Stream: f.Stream}
+	n := engine.NewMessage{Room: room, Nonce: f.Nonce, ReplyTo: replyTo, Data: data, Attachments: files, Stream: f.Stream, ThreadOnly: f.ThreadOnly}
 	if f.Body != nil {
 		n.Body = *f.Body
 	}

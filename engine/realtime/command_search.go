@@ -2,7 +2,6 @@ package realtime
 
 import (
 	"context"
-	"fmt"
 	"time"
 
 	"github.com/klatch-chat/klatch/engine"
@@ -19,14 +18,11 @@ type searchAck struct {
 }
 
 func (c *connection) search(f *frame) (any, error) {
-	in := engine.SearchRequest{Text: f.Query, Limit: historyLimit, Zone: time.FixedZone("", f.UTCOffset*60)}
-	if f.Limit != nil {
-		in.Limit = *f.Limit
+	limit, err := f.pageLimit()
+	if err != nil {
+		return nil, err
 	}
-	if in.Limit < 1 || in.Limit > engine.MaxPage {
-		return nil, invalid("limit", "malformed", fmt.Sprintf("limit must be 1 to %d", engine.MaxPage))
-	}
-	var err error
+	in := engine.SearchRequest{Text: f.Query, Limit: limit, Zone: time.FixedZone("", f.UTCOffset*60)}
 	if in.Cursor, err = optional("after", f.After); err != nil {
 		return nil, err
 	}

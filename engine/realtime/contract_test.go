@@ -46,6 +46,7 @@ func (c conversation) run() {
 	c.pages(id)
 	c.fleeting(id)
 	c.streaming()
+	c.threading()
 	c.naming()
 	c.leaving()
 	c.rooms()
@@ -110,6 +111,25 @@ func (c conversation) streaming() {
 		c.t.Errorf("without data: %v", removed)
 	}
 	want(c.t, c.b.next("message_edited"), fields{"id": id, "body": "süß", "stream": "finished"})
+}
+
+func (c conversation) threading() {
+	root := c.a.call(50, fields{"type": "post", "room": "lobby", "body": "why?"})["id"]
+	reply := c.b.call(51, fields{"type": "post", "room": "lobby", "body": "because", "reply_to": root, "thread_only": true})["id"]
+	for c.a.next("activity_changed")["id"] != root { // past those of earlier replies
+	}
+	activity := c.a.call(52, fields{"type": "activity", "limit": int64(1)})
+	entry := activity["items"].([]any)[0].(fields)
+	want(c.t, entry, fields{"kind": "thread", "unread": true})
+	want(c.t, entry["root"].(fields)["thread"].(fields), fields{"replies": int64(1), "participants": []any{c.bob.ID.String()}})
+	want(c.t, activity["rooms"].([]any)[0].(fields), fields{"room": c.lobby.String(), "unread": int64(1)})
+	for _, page := range []struct{ option, value, newest any }{{"collapsed", true, root}, {"collapsed", false, reply}, {"thread", root, reply}} {
+		items := c.a.call(53, fields{"type": "history", "room": "lobby", "limit": int64(1), page.option.(string): page.value})["items"].([]any)
+		want(c.t, items[0].(fields), fields{"id": page.newest})
+	}
+	c.a.call(54, fields{"type": "read_thread", "id": reply})
+	c.a.call(55, fields{"type": "follow", "id": root, "remove": true})
+	want(c.t, c.a.call(56, fields{"type": "thread", "id": root}), fields{"following": false, "last_read": reply, "unread": int64(0)})
 }
 
 func (c conversation) pages(id string) {

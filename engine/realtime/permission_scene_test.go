@@ -120,6 +120,11 @@ func (h *house) scene(t *testing.T, p permission, kind, who string) *scene {
 	} else {
 		s.group(kind == "private")
 	}
+	if p.target == typeReadThread || strings.HasSuffix(p.target, "{id}/read") {
+		reply, _, err := s.engine.Post(testContext(t), s.author.who, engine.NewMessage{Room: s.room, Body: secret, ReplyTo: s.message})
+		noError(t, err)
+		s.message = reply.ID
+	}
 	return s
 }
 

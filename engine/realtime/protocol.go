@@ -69,22 +69,26 @@ const (
 
 // The types of frames from the client. clientFrames has their fields.
 const (
-	typeHello    = "hello"
-	typePost     = "post"
-	typeEdit     = "edit"
-	typeAppend   = "append"
-	typeFinish   = "finish"
-	typeDelete   = "delete"
-	typeReact    = "react"
-	typeJoin     = "join"
-	typeLeave    = "leave"
-	typeHistory  = "history"
-	typeSearch   = "search"
-	typeRead     = "read"
-	typeTyping   = "typing"
-	typePresence = "presence"
-	typeSignal   = "signal"
-	typePing     = "ping"
+	typeHello      = "hello"
+	typePost       = "post"
+	typeEdit       = "edit"
+	typeAppend     = "append"
+	typeFinish     = "finish"
+	typeDelete     = "delete"
+	typeReact      = "react"
+	typeJoin       = "join"
+	typeLeave      = "leave"
+	typeHistory    = "history"
+	typeSearch     = "search"
+	typeRead       = "read"
+	typeThread     = "thread"
+	typeFollow     = "follow"
+	typeReadThread = "read_thread"
+	typeActivity   = "activity"
+	typeTyping     = "typing"
+	typePresence   = "presence"
+	typeSignal     = "signal"
+	typePing       = "ping"
 )
 
 // The types of frames that answer. Those that tell are the engine's notices.
@@ -136,6 +140,10 @@ type frame struct {
 	Emoji       string   `json:"emoji" schema:"Emoji"`
 	Remove      bool     `json:"remove"`
 
+	ThreadOnly bool   `json:"thread_only"`        // with reply_to: only the thread shows the reply
+	Thread     string `json:"thread" schema:"Id"` // a message: the page has its replies
+	Collapsed  bool   `json:"collapsed"`          // leave out the replies that only their thread shows
+
 	Stream bool   `json:"stream"` // append continues the body, until finish
 	Text   string `json:"text"`   // may be empty, to keep the stream open
 	// Offset is the length of the text before this part, in bytes of UTF-8, as the last append returned it.
@@ -143,7 +151,7 @@ type frame struct {
 	Offset *int `json:"offset,omitempty" schema:"minimum=0"`
 
 	Before string `json:"before" schema:"Id"`
-	After  string `json:"after" schema:"Id"`
+	After  string `json:"after" schema:"minLength=1"` // an id, or next of the previous page
 	Around string `json:"around" schema:"Id"`
 	Limit  *int   `json:"limit,omitempty" schema:"minimum=1,maximum=200,default=50"`
 

@@ -112,6 +112,27 @@ type cborHistoryAck struct {
 	Items []message `json:"items"`
 }
 
+type cborSearchAck struct {
+	searchAck
+	Items []cborResult `json:"items"`
+}
+
+type cborResult struct {
+	engine.SearchResult
+	Files []attachment `json:"attachments,omitempty"`
+}
+
+type cborActivityAck struct {
+	activityAck
+	Items []cborActivityEntry `json:"items"`
+}
+
+type cborActivityEntry struct {
+	engine.ActivityEntry
+	Message message  `json:"message"`
+	Root    *message `json:"root,omitempty"`
+}
+
 // cborShape gives attachments the same keys as in JSON.
 func cborShape(notice any) any {
 	switch n := notice.(type) {
@@ -125,6 +146,20 @@ func cborShape(notice any) any {
 		ack := &cborHistoryAck{historyAck: *n, Items: make([]message, len(n.Items))}
 		for i, m := range n.Items {
 			ack.Items[i] = cborMessage(m)
+		}
+		return ack
+	case *searchAck:
+		ack := &cborSearchAck{searchAck: *n, Items: make([]cborResult, len(n.Items))}
+		for i, r := range n.Items {
+			ack.Items[i] = cborResult{r, cborMessage(r.Message).Files}
+		}
+		return ack
+	case *activityAck:
+		ack := &cborActivityAck{activityAck: *n, Items: make([]cborActivityEntry, len(n.Items))}
+		for i, entry := range n.Items {
+			if ack.Items[i] = (cborActivityEntry{ActivityEntry: entry, Message: cborMessage(entry.Message)}); entry.Root != nil {
+				ack.Items[i].Root = new(cborMessage(*entry.Root))
+			}
 		}
 		return ack
 	}

@@ -148,6 +148,7 @@ func (o *roomCopier) copy(e roomEvent) error {
 				return err
 			}
 			p.Nonce, p.Mentions, p.Everyone, p.ReplyTo = "", nil, false, o.ids[p.ReplyTo]
+			p.ThreadOnly = p.ThreadOnly && !p.ReplyTo.IsZero() // a deleted root is not copied
 			err = o.add(e.stamp, old.Kind, old.User, p)
 			o.ids[old.ID()] = engine.MakeID(o.stamp, o.Origin)
 			if files := o.files[old.ID()]; err == nil && len(files) > 0 {

@@ -107,6 +107,40 @@ export interface AckWrite {
   ref?: number;
 }
 
+/** A page of what is meant for a user, newest first, from the rooms that they are in */
+export interface Activity {
+  items: ActivityEntry[];
+  next: string | null;
+  /** Has the unread replies with thread_only, for each room that has any. The counts of a room do not include them: add the two for its badge. Every page has the whole list */
+  rooms: RoomActivity[];
+  /** Who wrote the messages, each once */
+  users?: User[];
+}
+
+/** The response to activity */
+export interface ActivityAck {
+  type: "ack";
+  items: ActivityEntry[];
+  next: string | null;
+  /** Has the unread replies with thread_only, for each room that has any. The counts of a room do not include them: add the two for its badge. Every page has the whole list */
+  rooms: RoomActivity[];
+  ref?: number;
+  /** Who wrote the messages, each once */
+  users?: User[];
+}
+
+/** A message that mentions the user, or the newest reply of a thread that they follow */
+export interface ActivityEntry {
+  kind: "mention" | "thread";
+  message: Message;
+  /** The mention is, or any reply of the thread */
+  unread: boolean;
+  /** Of a thread */
+  root?: Message;
+  /** Of a thread */
+  state?: ThreadState;
+}
+
 /** A room as administrators see it */
 export interface AdminRoom {
   id: string;
@@ -213,6 +247,15 @@ export interface CacheStats {
   bytes: number;
 }
 
+/** Requests the messages that mention the user, and the threads that they follow, newest first */
+export interface ClientActivity {
+  type: "activity";
+  /** An id, or next of the previous page */
+  after?: string;
+  limit?: number;
+  ref?: number;
+}
+
 /** Adds text to a message that was posted with stream. It is not stored yet */
 export interface ClientAppend {
   type: "append";
@@ -255,6 +298,14 @@ export interface ClientFinish {
   ref?: number;
 }
 
+/** Follows a message's thread, or stops following it */
+export interface ClientFollow {
+  type: "follow";
+  id: string;
+  ref?: number;
+  remove?: boolean;
+}
+
 /** Opens the session; the first frame, sent once */
 export interface ClientHello {
   type: "hello";
@@ -264,15 +315,20 @@ export interface ClientHello {
   token?: string;
 }
 
-/** Requests a page of a room: the newest, or that before, after or around a message */
+/** Requests a page of a room or thread: the newest, or that before, after or around a message */
 export interface ClientHistory {
   type: "history";
   room: string;
+  /** An id, or next of the previous page */
   after?: string;
   around?: string;
   before?: string;
+  /** Leave out the replies that only their thread shows */
+  collapsed?: boolean;
   limit?: number;
   ref?: number;
+  /** A message: the page has its replies */
+  thread?: string;
 }
 
 /** Makes the user a member of a public room */
@@ -325,6 +381,8 @@ export interface ClientPost {
   reply_to?: string;
   /** Append continues the body, until finish */
   stream?: boolean;
+  /** With reply_to: only the thread shows the reply */
+  thread_only?: boolean;
 }
 
 /** Sets the status that others see for the user of this session */
@@ -351,11 +409,19 @@ export interface ClientRead {
   ref?: number;
 }
 
+/** Moves the user's marker of a thread to one of its replies, never backwards */
+export interface ClientReadThread {
+  type: "read_thread";
+  id: string;
+  ref?: number;
+}
+
 /** Finds messages in the user's rooms, newest first; with in:, in any room that they may read */
 export interface ClientSearch {
   type: "search";
   /** Words, "phrases", -words and filters, as GET /search takes them */
   q: string;
+  /** An id, or next of the previous page */
   after?: string;
   limit?: number;
   ref?: number;
@@ -370,6 +436,13 @@ export interface ClientSignal {
   name: string;
   /** The app's own value. That of a message may have at most 4 KiB as JSON, and null removes it */
   data?: unknown;
+  ref?: number;
+}
+
+/** Asks whether the user follows a message's thread, and what is unread in it */
+export interface ClientThread {
+  type: "thread";
+  id: string;
   ref?: number;
 }
 
@@ -456,6 +529,10 @@ export interface FoundMessage {
   stream?: "open" | "finished" | "interrupted";
   /** An administrator or a backend posted it, as the built-in system account */
   system?: boolean;
+  /** Absent without replies, and in results of a search */
+  thread?: Thread;
+  /** A reply that only its thread shows, not the room's timeline */
+  thread_only?: boolean;
 }
 
 /** The state of the node */
@@ -493,7 +570,7 @@ export interface InboxEntry {
   role: RoomRole;
   /** The newest message; null in an empty room */
   last: Last | null;
-  /** The number of unread messages up to last; 100 means that many or more. A reply with the data `{"klatch":{"aside":true}}`, which the browser client shows in its thread only, counts if it mentions the reader */
+  /** The number of unread messages up to last; 100 means that many or more. A reply with the data `{"klatch":{"aside":true}}`, which the browser client shows in its thread only, counts if it mentions the reader. Replies with thread_only count in the activity instead */
   unread: number;
   /** 100 means that many or more */
   mentions: number;
@@ -664,6 +741,10 @@ export interface Message {
   stream?: "open" | "finished" | "interrupted";
   /** An administrator or a backend posted it, as the built-in system account */
   system?: boolean;
+  /** Absent without replies, and in results of a search */
+  thread?: Thread;
+  /** A reply that only its thread shows, not the room's timeline */
+  thread_only?: boolean;
 }
 
 /** A message's new body or data. Absent fields stay as they are */
@@ -777,6 +858,8 @@ export interface NewMessage {
   reply_to?: string;
   /** Append continues the body, until finish */
   stream?: boolean;
+  /** With reply_to: only the thread shows the reply */
+  thread_only?: boolean;
 }
 
 /** A webhook to create */
@@ -1110,7 +1193,7 @@ export interface Room {
   role: RoomRole;
   /** The newest message; null in an empty room */
   last: Last | null;
-  /** The number of unread messages up to last; 100 means that many or more. A reply with the data `{"klatch":{"aside":true}}`, which the browser client shows in its thread only, counts if it mentions the reader */
+  /** The number of unread messages up to last; 100 means that many or more. A reply with the data `{"klatch":{"aside":true}}`, which the browser client shows in its thread only, counts if it mentions the reader. Replies with thread_only count in the activity instead */
   unread: number;
   /** 100 means that many or more */
   mentions: number;
@@ -1126,6 +1209,13 @@ export interface Room {
   default?: boolean;
   /** What people call the room, in any script; absent: its name */
   title?: string;
+}
+
+/** Counts the unread replies of a room that only their threads show */
+export interface RoomActivity {
+  room: string;
+  unread: number;
+  mentions: number;
 }
 
 /** A change of a room. Absent fields stay as they are */
@@ -1158,7 +1248,14 @@ export interface SearchPage {
 }
 
 /** A frame succeeded. The other fields are its result, and depend on the type of that frame */
-export type ServerAck = AckPlain | AckWrite | AckPost | AppendAck | AckJoin | AckHistory | AckSearch | AckResult;
+export type ServerAck = AckPlain | AckWrite | AckPost | AppendAck | AckJoin | AckHistory | AckSearch | ThreadAck | ActivityAck | AckResult;
+
+/** A thread which the user may follow has a new reply: fetch the activity again. It is not replayed, so fetch it after ready too */
+export interface ServerActivityChanged {
+  type: "activity_changed";
+  room: string;
+  id: string;
+}
 
 /** A cursor for the client to store. The session has been sent everything before it. It arrives after catching up, with every heartbeat and, from stateless nodes, before most messages */
 export interface ServerCheckpoint {
@@ -1240,6 +1337,10 @@ export interface ServerMessage {
   stream?: "open" | "finished" | "interrupted";
   /** An administrator or a backend posted it, as the built-in system account */
   system?: boolean;
+  /** Absent without replies, and in results of a search */
+  thread?: Thread;
+  /** A reply that only its thread shows, not the room's timeline */
+  thread_only?: boolean;
 }
 
 /** The new data of a message */
@@ -1410,6 +1511,24 @@ export interface ServerSignal {
   data?: unknown;
 }
 
+/** The user has read, followed or unfollowed a thread, on any device */
+export interface ServerThreadChanged {
+  type: "thread_changed";
+  room: string;
+  id: string;
+  following?: boolean;
+  last_read?: string;
+}
+
+/** The new summary of a message's thread, after a reply was posted or deleted */
+export interface ServerThreadUpdated {
+  type: "thread_updated";
+  room: string;
+  id: string;
+  /** Absent: no reply is left */
+  thread?: Thread;
+}
+
 /** A user is typing; in rooms of more than 250 members, how many users are. Where 32 or more sessions are connected it may be delayed by up to 250 ms */
 export interface ServerTyping {
   type: "typing";
@@ -1514,6 +1633,38 @@ export interface SystemMessage {
   stream?: boolean;
 }
 
+/** Summarises the replies to a message, without deleted ones */
+export interface Thread {
+  replies: number;
+  last: Last;
+  /** Who wrote the last ten replies, the latest first */
+  participants: string[];
+}
+
+/** The response to thread */
+export interface ThreadAck {
+  type: "ack";
+  following: boolean;
+  /** The number of unread replies, or only of mentions if the user does not follow the thread; 100 means that many or more */
+  unread: number;
+  /** Those of them that mention the user */
+  mentions: number;
+  /** The user's marker of the thread */
+  last_read?: string;
+  ref?: number;
+}
+
+/** A thread as one user sees it */
+export interface ThreadState {
+  following: boolean;
+  /** The number of unread replies, or only of mentions if the user does not follow the thread; 100 means that many or more */
+  unread: number;
+  /** Those of them that mention the user */
+  mentions: number;
+  /** The user's marker of the thread */
+  last_read?: string;
+}
+
 /** Files to sign */
 export interface URLsToSign {
   /** The url or preview of attachments, and the avatar of users and rooms, as the API returned them */
@@ -1563,10 +1714,12 @@ export interface UserList {
 
 /** Any frame that the client sends */
 export type ClientFrame =
+  | ClientActivity
   | ClientAppend
   | ClientDelete
   | ClientEdit
   | ClientFinish
+  | ClientFollow
   | ClientHello
   | ClientHistory
   | ClientJoin
@@ -1578,14 +1731,17 @@ export type ClientFrame =
   | ClientPresence
   | ClientReact
   | ClientRead
+  | ClientReadThread
   | ClientSearch
   | ClientSignal
+  | ClientThread
   | ClientTyping
   | ClientUnpin;
 
 /** Any frame that the server sends */
 export type ServerFrame =
   | ServerAck
+  | ServerActivityChanged
   | ServerCheckpoint
   | ServerDelta
   | ServerError
@@ -1606,5 +1762,7 @@ export type ServerFrame =
   | ServerRoomDeleted
   | ServerRoomUpdated
   | ServerSignal
+  | ServerThreadChanged
+  | ServerThreadUpdated
   | ServerTyping
   | ServerUserUpdated;

@@ -1,0 +1,191 @@
+package engine
+
+import (
+	"bytes"
+	"context"
+	"encoding/base64"
+	"errors"
+	"slices"
+)
+
+// Activity is a page of what is meant for a user, newest first, from the rooms that they are in.
+type Activity struct {
+	Items []ActivityEntry `json:"items"`
+	Next  *string         `json:"next" schema:"Cursor"`
+	// Rooms has the unread replies with thread_only, for each room that has any. The counts of a room
+	// do not include them: add the two for its badge. Every page has the whole list.
+	Rooms []RoomActivity `json:"rooms"`
+	Users []User         `json:"users,omitempty"` // who wrote the messages, each once
+}
+
+// ActivityEntry is a message that mentions the user, or the newest reply of a thread that they follow.
+type ActivityEntry struct {
+	Kind    string       `json:"kind" schema:"enum=mention|thread"`
+	Message Message      `json:"message"`
+	Unread  bool         `json:"unread"`          // the mention is, or any reply of the thread
+	Root    *Message     `json:"root,omitempty"`  // of a thread
+	State   *ThreadState `json:"state,omitempty"` // of a thread
+}
+
+// Counts are numbers of unread messages; 100 means that many or more.
+type Counts struct {
+	Unread   int `json:"unread" schema:"minimum=0,maximum=100"`
+	Mentions int `json:"mentions" schema:"minimum=0,maximum=100"`
+}
+
+func (c Counts) add(d Counts) Counts {
+	return Counts{min(UnreadLimit, c.Unread+d.Unread), min(UnreadLimit, c.Mentions+d.Mentions)}
+}
+
+// plus counts one more message.
+func (c Counts) plus(mention bool) Counts {
+	if mention {
+		return c.add(Counts{1, 1})
+	}
+	return c.add(Counts{1, 0})
+}
+
+// RoomActivity counts the unread replies of a room that only their threads show.
+type RoomActivity struct {
+	Room ID `json:"room"`
+	Counts
+}
+
+// activityKey orders entries, and is their cursor: the message's ID, then 1 for a thread.
+type activityKey [len(ID{}) + 1]byte
+
+func keyOfActivity(message ID, thread bool) (k activityKey) {
+	if copy(k[:], message[:]); thread {
+		k[len(message)] = 1
+	}
+	return k
+}
+
+func (k activityKey) compare(l activityKey) int { return bytes.Compare(k[:], l[:]) }
+
+// activityItem is an entry whose messages have not been read yet.
+type activityItem struct {
+	key    activityKey
+	reader *threadReader
+	root   ID          // zero for a mention
+	state  ThreadState // of root
+}
+
+// activityList collects the newest items before a cursor.
+type activityList struct {
+	before activityKey
+	size   int
+	items  []activityItem // newest first
+}
+
+// offer reports whether older items could still get into the list.
+func (l *activityList) offer(item activityItem) bool {
+	i, found := slices.BinarySearchFunc(l.items, item.key, func(a activityItem, k activityKey) int { return k.compare(a.key) })
+	if !found && i < l.size && item.key.compare(l.before) < 0 {
+		l.items = slices.Insert(l.items[:min(len(l.items), l.size-1)], i, item)
+	}
+	return i < l.size
+}
+
+// Activity lists the caller's mentions and followed threads. after is "" or Next of the previous page.
+// It costs a few look-ups for each of their rooms, and for each thread in which they have taken part.
+func (e *Engine) Activity(ctx context.Context, who *Identity, after string, limit int) (a Activity, err error) {
+	list := activityList{before: activityKey{0xFF}, size: max(limit, 1) + 1}
+	if after != "" {
+		b, err := base64.RawURLEncoding.DecodeString(after)
+		if err != nil || len(b) != len(list.before) {
+			return a, invalidField("after", "malformed", "after must be next of the previous page of the activity")
+		}
+		list.before = activityKey(b)
+	}
+	a.Items, a.Rooms = []ActivityEntry{}, []RoomActivity{}
+	err = e.eachRoomOf(ctx, who.User, func(m Membership) error {
+		counts, err := e.collectActivity(who.User, m.Room, &list)
+		if counts.Unread > 0 {
+			a.Rooms = append(a.Rooms, RoomActivity{m.Room, counts})
+		}
+		return ignoreNotFound(err) // deleted after the list was read
+	})
+	if len(list.items) == list.size {
+		list.items = list.items[:list.size-1]
+		a.Next = new(base64.RawURLEncoding.EncodeToString(list.items[list.size-2].key[:]))
+	}
+	var shown []Message
+	for i := 0; err == nil && i < len(list.items); i++ {
+		var entry ActivityEntry
+		if entry, err = list.items[i].load(); errors.Is(err, ErrNotFound) {
+			err = nil // its root has not arrived yet
+			continue
+		}
+		if a.Items, shown = append(a.Items, entry), append(shown, entry.Message); entry.Root != nil {
+			shown = append(shown, *entry.Root)
+		}
+	}
+	if err == nil {
+		a.Users, err = e.UsersOf(AuthorsOf(shown))
+	}
+	return a, err
+}
+
+// collectActivity offers a room's items to a list, and returns the counts of RoomActivity.
+func (e *Engine) collectActivity(user, room ID, list *activityList) (counts Counts, err error) {
+	in, err := e.store.Room(room)
+	if err != nil {
+		return counts, err
+	}
+	r, err := e.newThreadReader(user, in)
+	if err != nil {
+		return counts, err
+	}
+	roots, err := r.candidates()
+	for i := 0; err == nil && i < len(roots); i++ {
+		var s threadScan
+		s, err = r.scan(roots[i])
+		if counts = counts.add(s.onlyHere); s.Following && !s.last.IsZero() {
+			list.offer(activityItem{keyOfActivity(s.last, true), &r, roots[i], s.ThreadState})
+		}
+	}
+	// A mention follows the thread entry of the same message, so the cursor's own message counts too.
+	before := MakeID(ID(list.before[:]).Stamp()+1, 0)
+	for _, target := range []ID{user, {}} {
+		err = firstError(err, r.index.Mentions(target, room, before, func(message, author ID) bool {
+			return author == user || list.offer(activityItem{key: keyOfActivity(message, false), reader: &r})
+		}))
+	}
+	return counts, err
+}
+
+// candidates lists the threads that the user may follow, or that may mention them.
+func (r *threadReader) candidates() ([]ID, error) {
+	if r.room.Direct {
+		return r.index.ThreadsIn(r.room.ID)
+	}
+	own, err1 := r.index.ThreadsOf(r.user, r.room.ID)
+	all, err2 := r.index.ThreadsOf(ID{}, r.room.ID)
+	all = append(all, own...)
+	slices.SortFunc(all, ID.Compare)
+	return slices.Compact(all), firstError(err1, err2)
+}
+
+func (item *activityItem) load() (entry ActivityEntry, err error) {
+	r := item.reader
+	load := func(id ID) (Message, error) {
+		m, err := r.engine.store.Message(r.room.ID, id, r.user)
+		r.engine.streams.fill(&m)
+		return m, err
+	}
+	m, err := load(ID(item.key[:]))
+	if err != nil {
+		return entry, err
+	}
+	if !item.root.IsZero() {
+		root, err := load(item.root)
+		return ActivityEntry{"thread", m, item.state.Unread > 0, &root, &item.state}, err
+	}
+	var thread threadScan
+	if !m.ReplyTo.IsZero() {
+		thread, err = r.scan(m.ReplyTo)
+	}
+	named := slices.Contains(m.Mentions, r.user) || r.isNamed(m.ID, []ID{{}})
+	return ActivityEntry{Kind: "mention", Message: m, Unread: named && r.isUnread(m.ID, m.ThreadOnly, thread.seen)}, err
+}

@@ -1,0 +1,61 @@
+package realtime
+
+import (
+	"context"
+
+	"github.com/klatch-chat/klatch/engine"
+)
+
+// threadAck is the response to thread.
+type threadAck struct {
+	Type string `json:"type"`
+	Ref  *int64 `json:"ref,omitempty" schema:"FrameRef"`
+	engine.ThreadState
+}
+
+// activityAck is the response to activity.
+type activityAck struct {
+	Type string `json:"type"`
+	Ref  *int64 `json:"ref,omitempty" schema:"FrameRef"`
+	engine.Activity
+}
+
+func (c *connection) thread(f *frame) (any, error) {
+	room, root, err := c.target(f)
+	if err != nil {
+		return nil, err
+	}
+	state, err := c.handler.engine.ThreadState(c.who, room, root)
+	return &threadAck{typeAck, f.Ref, state}, err
+}
+
+func (c *connection) follow(f *frame) (any, error) {
+	room, root, err := c.target(f)
+	if err != nil {
+		return nil, err
+	}
+	return c.write(f, func(ctx context.Context) (engine.Receipt, error) {
+		return c.handler.engine.FollowThread(ctx, c.who, room, root, !f.Remove)
+	})
+}
+
+func (c *connection) readThread(f *frame) (any, error) {
+	room, reply, err := c.target(f)
+	if err != nil {
+		return nil, err
+	}
+	return c.write(f, func(ctx context.Context) (engine.Receipt, error) {
+		return c.handler.engine.ReadThread(ctx, c.who, room, reply)
+	})
+}
+
+func (c *connection) activity(f *frame) (any, error) {
+	limit, err := f.pageLimit()
+	if err != nil {
+		return nil, err
+	}
+	ctx, cancel := context.WithTimeout(context.Background(), c.handler.config.WriteTimeout)
+	defer cancel()
+	a, err := c.handler.engine.Activity(ctx, c.who, f.After, limit)
+	return &activityAck{typeAck, f.Ref, a}, err
+}

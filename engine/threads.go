@@ -1,0 +1,229 @@
+package engine
+
+import (
+	"context"
+	"slices"
+	"strings"
+)
+
+// A thread is a message, its root, with the replies to it. The room's timeline shows a reply too,
+// unless it is an aside (Posted.Aside).
+//
+// # Following
+//
+// A user follows a thread if they say so. Until they say either, they follow it if it is in a direct
+// room, they wrote its root, or a reply that is not deleted is theirs or mentions them by name. That
+// is derived when it is read, so it covers the replies of earlier versions, and a reply stores nothing
+// for it.
+//
+// # What is unread
+//
+// A reply is unread if it is after the user's marker of the thread and after their own last reply. One
+// without ThreadOnly must also be after their marker of the room: that is where they see it, or where
+// earlier versions counted it. Replies with ThreadOnly are in no count of a RoomView, and reading the
+// room never clears them. In a thread that a user does not follow only mentions count.
+//
+// Rejected: an entry for each follower when a reply is posted, which makes a post cost as much as its
+// thread has people. The counts of threads in Ready, which every reconnect would pay for.
+
+// Threads is an optional interface of Store. Without it nobody has activity.
+type Threads interface {
+	// ThreadsIn lists the roots in a room that have or had replies.
+	ThreadsIn(room ID) ([]ID, error)
+	// ThreadsOf lists at least the roots that a user wrote, has followed or is Involved in.
+	ThreadsOf(user, room ID) ([]ID, error)
+	// ThreadUsers is the reverse of ThreadsOf.
+	ThreadUsers(room, root ID) ([]ID, error)
+	// Involved reports whether a live reply is the user's or mentions them. The zero user is @room.
+	Involved(user, room, root ID) (bool, error)
+	// LiveReplies yields the replies that are not deleted, newest first, until yield returns false.
+	LiveReplies(room, root ID, yield func(Reply) bool) error
+	// Mentions yields the messages before an ID that mention a user, or the room, in the same way.
+	Mentions(user, room, before ID, yield func(message, author ID) bool) error
+}
+
+// Reply is a reply without its content.
+type Reply struct {
+	ID, User   ID
+	ThreadOnly bool
+	Mentions   []ID // the zero ID is @room
+}
+
+// RecentReplies is how many replies Thread.Participants covers.
+const RecentReplies = 10
+
+// Thread summarises the replies to a message, without deleted ones.
+type Thread struct {
+	Replies      int  `json:"replies" schema:"minimum=1"`
+	Last         Last `json:"last"`
+	Participants []ID `json:"participants"` // who wrote the last ten replies, the latest first
+}
+
+// ThreadState is a thread as one user sees it.
+type ThreadState struct {
+	Following bool `json:"following"`
+	LastRead  ID   `json:"last_read,omitzero"` // the user's marker of the thread
+	// Unread is the number of unread replies, or only of mentions if the user does not follow the
+	// thread; 100 means that many or more.
+	Unread   int `json:"unread" schema:"minimum=0,maximum=100"`
+	Mentions int `json:"mentions" schema:"minimum=0,maximum=100"` // those of them that mention the user
+}
+
+// The types of a user's records about a thread. Their key is the room and the root.
+const (
+	RecordThreadFollow = "thread.follow"
+	RecordThreadRead   = "thread.read" + RecordMaximum
+)
+
+var (
+	threadFollows = RecordType[bool]{Name: RecordThreadFollow}
+	threadMarkers = RecordType[ID]{Name: RecordThreadRead}
+)
+
+func threadKey(room, root ID) string { return room.String() + "/" + root.String() }
+
+// ParseThreadKey returns the root that the key of a record names.
+func ParseThreadKey(key string) (root MessageRef, ok bool) {
+	first, second, _ := strings.Cut(key, "/")
+	room, err1 := ParseID(first)
+	id, err2 := ParseID(second)
+	return MessageRef{room, id}, err1 == nil && err2 == nil
+}
+
+// unreadReplySteps is how many of its newest replies the counts of a thread cover.
+const unreadReplySteps = 1000
+
+// threadReader reads the threads of one room for one of its members.
+type threadReader struct {
+	engine *Engine
+	index  Threads
+	user   ID
+	room   Room
+	marker ID   // of the room
+	joined Time // @room does not mean those who came later
+}
+
+func (e *Engine) newThreadReader(user ID, room Room) (r threadReader, err error) {
+	r = threadReader{engine: e, user: user, room: room}
+	var ok bool
+	if r.index, ok = e.store.(Threads); !ok {
+		return r, &Error{Code: CodeUnavailable, Message: "this store does not support threads"}
+	}
+	if r.marker, err = e.markers.marker(room.ID, user); err == nil {
+		r.joined, err = e.history.RoleChanged(room.ID, user)
+	}
+	return r, err
+}
+
+// threadScan is the result of reading the unread replies of a thread.
+type threadScan struct {
+	ThreadState
+	last     ID     // the newest live reply
+	seen     ID     // the user's marker or their own last reply
+	onlyHere Counts // of the unread replies with ThreadOnly
+}
+
+// follows reports whether the user follows a thread.
+func (r *threadReader) follows(root ID) (bool, error) {
+	if said, found, err := threadFollows.get(r.engine.store, r.user, threadKey(r.room.ID, root)); err != nil || found || r.room.Direct {
+		return said || !found, err
+	}
+	if involved, err := r.index.Involved(r.user, r.room.ID, root); err != nil || involved {
+		return involved, err
+	}
+	m, err := r.engine.store.Message(r.room.ID, root, ID{})
+	return err == nil && m.User == r.user, ignoreNotFound(err)
+}
+
+func (r *threadReader) scan(root ID) (s threadScan, err error) {
+	if s.Following, err = r.follows(root); err == nil {
+		s.LastRead, _, err = threadMarkers.get(r.engine.store, r.user, threadKey(r.room.ID, root))
+	}
+	if err != nil {
+		return s, err
+	}
+	s.seen = s.LastRead
+	steps := 0
+	err = r.index.LiveReplies(r.room.ID, root, func(reply Reply) bool {
+		if steps++; steps == 1 {
+			s.last = reply.ID
+		}
+		if reply.User == r.user && reply.ID.Compare(s.seen) > 0 {
+			s.seen = reply.ID
+		}
+		if named := r.isNamed(reply.ID, reply.Mentions); r.isUnread(reply.ID, reply.ThreadOnly, s.seen) && (named || s.Following) {
+			c := Counts{s.Unread, s.Mentions}.plus(named)
+			if s.Unread, s.Mentions = c.Unread, c.Mentions; reply.ThreadOnly {
+				s.onlyHere = s.onlyHere.plus(named)
+			}
+		}
+		return reply.ID.Compare(s.seen) > 0 && steps < unreadReplySteps
+	})
+	return s, err
+}
+
+// isNamed reports whether a message mentions the user. The zero ID among its mentions is @room.
+func (r *threadReader) isNamed(message ID, mentions []ID) bool {
+	return slices.Contains(mentions, r.user) || slices.Contains(mentions, ID{}) && message.Time() >= r.joined
+}
+
+// isUnread reports whether a message of another user is unread. seen is that of its thread.
+func (r *threadReader) isUnread(message ID, threadOnly bool, seen ID) bool {
+	return message.Compare(seen) > 0 && (threadOnly || message.Compare(r.marker) > 0)
+}
+
+// enterThread returns a room of which the caller is a member, if it has the root.
+func (e *Engine) enterThread(who *Identity, room, root ID) (Room, error) {
+	r, _, err := e.enter(who, room, actSignal)
+	if err == nil {
+		_, err = e.store.Message(room, root, ID{})
+	}
+	return r, err
+}
+
+// ThreadState returns a thread of one of the caller's rooms as they see it.
+func (e *Engine) ThreadState(who *Identity, room, root ID) (ThreadState, error) {
+	in, err := e.enterThread(who, room, root)
+	if err != nil {
+		return ThreadState{}, err
+	}
+	r, err := e.newThreadReader(who.User, in)
+	if err != nil {
+		return ThreadState{}, err
+	}
+	s, err := r.scan(root)
+	return s.ThreadState, err
+}
+
+// FollowThread decides whether the caller follows a thread, which need not have replies yet.
+func (e *Engine) FollowThread(ctx context.Context, who *Identity, room, root ID, follow bool) (Receipt, error) {
+	if _, err := e.enterThread(who, room, root); err != nil {
+		return Receipt{}, err
+	}
+	return e.write(ctx, func(b *batch) error {
+		if said, found, err := threadFollows.get(b.tx, who.User, threadKey(room, root)); err != nil || found && said == follow {
+			return err
+		}
+		return threadFollows.set(b, ofUser(who.User), threadKey(room, root), follow)
+	})
+}
+
+// ReadThread moves the caller's marker of a thread forward to one of its replies.
+func (e *Engine) ReadThread(ctx context.Context, who *Identity, room, reply ID) (Receipt, error) {
+	if _, _, err := e.enter(who, room, actSignal); err != nil {
+		return Receipt{}, err
+	}
+	m, err := e.store.Message(room, reply, ID{})
+	if err == nil && m.ReplyTo.IsZero() {
+		err = invalidField("id", "wrong", "the message is in no thread: name the newest reply that was read, not the root")
+	}
+	if err != nil {
+		return Receipt{}, err
+	}
+	return e.write(ctx, func(b *batch) error {
+		if marker, _, err := threadMarkers.get(b.tx, who.User, threadKey(room, m.ReplyTo)); err != nil || marker.Compare(reply) >= 0 {
+			return err
+		}
+		return threadMarkers.set(b, ofUser(who.User), threadKey(room, m.ReplyTo), reply)
+	})
+}

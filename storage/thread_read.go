@@ -1,0 +1,174 @@
+package storage
+
+import (
+	"errors"
+	"slices"
+
+	"github.com/klatch-chat/klatch/engine"
+)
+
+var _ engine.Threads = (*Store)(nil)
+
+// scanThreads calls fn for the keys of the thread index that have one more ID after a prefix.
+func (s *Store) scanThreads(prefix []byte, fn func(last engine.ID, value []byte)) error {
+	it, err := s.iter(prefix)
+	if err != nil {
+		return err
+	}
+	for ok := it.First(); ok; ok = it.Next() {
+		if len(it.Key()) != len(prefix)+idSize+1 {
+			return done(it, errKey)
+		}
+		fn(lastID(it.Key()), it.Value())
+	}
+	return done(it, nil)
+}
+
+func (s *Store) listThreads(room engine.ID, prefix []byte) (ids []engine.ID, err error) {
+	if s.threadRooms.has(room, hasReplies) {
+		err = s.scanThreads(prefix, func(id engine.ID, _ []byte) { ids = append(ids, id) })
+	}
+	return ids, err
+}
+
+// ThreadsIn implements engine.Threads.
+func (s *Store) ThreadsIn(room engine.ID) ([]engine.ID, error) {
+	return s.listThreads(room, threadPrefix(threadCount, room))
+}
+
+// ThreadsOf implements engine.Threads.
+func (s *Store) ThreadsOf(user, room engine.ID) ([]engine.ID, error) {
+	return s.listThreads(room, threadPrefix(threadOfUser, user, room))
+}
+
+// ThreadUsers implements engine.Threads.
+func (s *Store) ThreadUsers(room, root engine.ID) ([]engine.ID, error) {
+	return s.listThreads(room, threadPrefix(threadUser, room, root))
+}
+
+// Involved implements engine.Threads.
+func (s *Store) Involved(user, room, root engine.ID) (bool, error) {
+	v, err := s.get(threadKey(threadOfUser, user, room, root))
+	if err != nil {
+		return false, err
+	}
+	n, err := parseCount(v)
+	return n > 0, err
+}
+
+// LiveReplies implements engine.Threads.
+func (s *Store) LiveReplies(room, root engine.ID, yield func(engine.Reply) bool) error {
+	it, err := s.iter(threadPrefix(threadReply, room, root))
+	if err != nil {
+		return err
+	}
+	for ok := it.Last(); ok; ok = it.Prev() {
+		v := it.Value()
+		if len(v) <= idSize || len(v)%idSize != 1 {
+			return done(it, errRecord)
+		}
+		r := engine.Reply{ID: lastID(it.Key()), ThreadOnly: v[0] == 1, User: engine.ID(v[1:])}
+		for id := range slices.Chunk(v[1+idSize:], idSize) {
+			r.Mentions = append(r.Mentions, engine.ID(id))
+		}
+		if !yield(r) {
+			break
+		}
+	}
+	return done(it, nil)
+}
+
+// Mentions implements engine.Threads.
+func (s *Store) Mentions(target, room, before engine.ID, yield func(message, author engine.ID) bool) error {
+	it, err := s.iter(appendIDs(nil, kindMention, target, room))
+	if err != nil {
+		return err
+	}
+	for ok := it.SeekLT(idKey(kindMention, target, room, before)); ok; ok = it.Prev() {
+		author, err := parseID(it.Value())
+		if err != nil || !yield(lastID(it.Key()), author) {
+			return done(it, err)
+		}
+	}
+	return done(it, nil)
+}
+
+// withThreads gives messages of one room, oldest first, the summaries of their threads. It seeks from
+// one message or thread to the next, whichever is further.
+func (s *Store) withThreads(list ...*engine.Message) error {
+	if len(list) == 0 || !s.threadRooms.has(list[0].Room, hasReplies) {
+		return nil
+	}
+	room := list[0].Room
+	it, err := s.iter(threadPrefix(threadCount, room))
+	if err != nil {
+		return err
+	}
+	var root engine.ID
+	for _, m := range list {
+		if root.Compare(m.ID) < 0 {
+			if !it.SeekGE(threadKey(threadCount, room, m.ID)) {
+				break
+			}
+			root = lastID(it.Key())
+		}
+		if root == m.ID {
+			if err := s.summarise(m, it.Value()); err != nil {
+				return done(it, err)
+			}
+		}
+	}
+	return done(it, nil)
+}
+
+func (s *Store) summarise(m *engine.Message, count []byte) error {
+	n, err := parseCount(count)
+	if err != nil || n == 0 {
+		return err
+	}
+	read := 0
+	return s.LiveReplies(m.Room, m.ID, func(r engine.Reply) bool {
+		if m.Thread == nil {
+			m.Thread = &engine.Thread{Replies: n, Last: engine.Last{ID: r.ID, At: r.ID.Time()}}
+		}
+		if !slices.Contains(m.Thread.Participants, r.User) {
+			m.Thread.Participants = append(m.Thread.Participants, r.User)
+		}
+		read++
+		return read < engine.RecentReplies
+	})
+}
+
+// asideSkipper moves an iterator over a room's messages past the asides next to one.
+type asideSkipper struct {
+	s        *Store
+	room     engine.ID
+	messages *iterator
+	index    *iterator // opened for the first aside; being newer than messages does no harm
+	err      error
+}
+
+// skip moves to the nearest message of the timeline, and reports whether there is one. Backwards it
+// stops at the message's last part.
+func (a *asideSkipper) skip(aside engine.ID, backwards bool) bool {
+	if a.index == nil {
+		if a.index, a.err = a.s.iter(threadPrefix(threadNeighbour, a.room)); a.err != nil {
+			return false
+		}
+	}
+	at := threadKey(threadNeighbour, a.room, aside) // the index has it if it was hidden
+	if backwards {
+		return a.index.SeekLT(at) && a.messages.SeekLT(messageKey(a.room, lastID(a.index.Key()), subLast+1))
+	}
+	return a.index.SeekGE(append(at, noSuffix)) && a.messages.SeekPrefixGE(messageKey(a.room, lastID(a.index.Key()), subPost))
+}
+
+func (a *asideSkipper) close(err error) error {
+	if a != nil && a.index != nil {
+		err = done(a.index, err)
+	}
+	if a != nil && a.err != nil {
+		err = errors.Join(err, a.err)
+	}
+	return err
+}
