@@ -218,9 +218,9 @@ func (w *costWorld) featureRows() (rows []costRow) {
 			return json.RawMessage(strings.ReplaceAll(op.Example, "{room}", w.rooms[0].String()))
 		}
 		row := func(id, path string) costRow {
+			var made struct{ ID engine.ID }
 			return costRow{op: id, ask: func(n *costNode, i int) costCall {
-				var made struct{ ID engine.ID }
-				if creator, found := features.Creator(op); found {
+				if creator, found := features.Creator(op); found && (i == 0 || op.Method == http.MethodDelete) {
 					n.decode(costCall{method: creator.Method, path: creator.Path, body: example(creator), token: w.token["root"], status: http.StatusCreated}, &made)
 				}
 				fill := strings.NewReplacer("{room}", w.rooms[0].String(), "{id}", w.deep[i*costPattern].String(), "{"+op.Object()+"}", made.ID.String())
@@ -230,6 +230,9 @@ func (w *costWorld) featureRows() (rows []costRow) {
 		own := row(op.ID, op.Path)
 		if op.Creates {
 			own.always, own.why = costPerItem*costRepeats, "the feature's objects are counted, here one for each repeat"
+		}
+		if strings.HasPrefix(op.Path, "/admin/outgoing-webhooks/") {
+			own.always, own.why = costPerItem*(costRepeats+len(features.Operations())), "the backlog, here of the repeats, or the positions of all webhooks"
 		}
 		rows = append(rows, own)
 		if op.Command != "" && !op.AdminOnly() {
