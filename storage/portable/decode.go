@@ -156,6 +156,7 @@ func (d *eventParser) takeWithheld(m *member) error {
 	})
 }
 
+// takeExtra parses the fields that the exporting version did not know. This version may know them.
 func (d *eventParser) takeExtra(m *member) error {
 	if m.value.Kind() != '{' {
 		return m.not('{')
@@ -166,7 +167,7 @@ func (d *eventParser) takeExtra(m *member) error {
 	}
 	for i := range list {
 		key, err := strconv.ParseUint(list[i].name, 10, 64)
-		if err != nil || strconv.FormatUint(key, 10) != list[i].name || keyed(d.kind.fields, key) != nil {
+		if err != nil || strconv.FormatUint(key, 10) != list[i].name {
 			return fieldErrorf(m.name, "%q is not the number of a field that a later version has", list[i].name)
 		}
 		value, err := list[i].bytes()
@@ -193,6 +194,11 @@ func (d *eventParser) finish() (*engine.Event, error) {
 		return nil, fieldErrorf(nameData, "it is missing")
 	default:
 		d.event.Data = appendParts(nil, d.parts)
+	}
+	for i := 1; i < len(d.parts); i++ { // sorted by now
+		if key := d.parts[i].key; key == d.parts[i-1].key {
+			return nil, fieldErrorf(nameExtra, "%d is the number of a field that the line has by name", key)
+		}
 	}
 	return &d.event, nil
 }

@@ -270,7 +270,7 @@ var hostile = []struct{ name, old, new, want string }{
 	{"a time that is not the id's", `"seq":3,`, `"seq":3,"at":"2026-01-01T00:00:00.000Z",`, "line 4: read JSON: "},
 	{"base64", `"data":"Zn`, `"data":"?n`, "line 18: data: it is not base64"},
 	{"content beside content", `,"extra":`, `,"data":"","extra":`, "line 20: data: it cannot be combined with fields of its content"},
-	{"an extra field that is known", `"extra":{"300"`, `"extra":{"1"`, `line 20: extra: "1" is not the number of a field`},
+	{"an extra field that is named too", `"extra":{"300"`, `"extra":{"1"`, `line 20: extra: 1 is the number of a field that the line has by name`},
 	{"an extra field that is no CBOR", `"extra":{"300":"`, `"extra":{"300":"gg==","301":"`, "line 20: extra: 300: it is not one item of CBOR"},
 	{"a field left out that there is not", `"kind":"kind_201",`, `"kind":"kind_201","withheld":["body"],`, `line 19: withheld: there is no field "body" to withhold`},
 	{"a gap", `"seq":5,`, `"seq":6,`, "line 6: seq: it is 6, and 5 of origin 7f97c18515774584 comes next"},
@@ -418,4 +418,21 @@ func FuzzReader(f *testing.F) {
 			}
 		}
 	})
+}
+
+// An older version exports the fields that it does not know by number.
+func TestExtraFieldThatIsKnownNow(t *testing.T) {
+	named := `{"origin":"7f97c18515774584","seq":19,"id":"01M3251NBR0007Z5Y1GMAQEHC4","at":"2026-09-21T14:13:47.000Z","kind":"message_posted","body":"","stream":true}`
+	parse := func(line string) (*engine.Event, error) {
+		list, err := members([]byte(line))
+		if err != nil {
+			return nil, err
+		}
+		return parseEvent(list)
+	}
+	want, err1 := parse(named)
+	got, err2 := parse(strings.Replace(named, `"stream":true`, `"extra":{"8":"9Q=="}`, 1))
+	if err1 != nil || err2 != nil || !bytes.Equal(got.Data, want.Data) {
+		t.Errorf("%+v, %v; want %+v, %v", got, err2, want, err1)
+	}
 }
