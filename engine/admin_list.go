@@ -54,6 +54,7 @@ func (e *Engine) AdminMessages(who *Identity, f PurgeFilter, cursor string, limi
 		if err != nil {
 			return list, err
 		}
+		e.streams.fill(&m)
 		list.Items = append(list.Items, m)
 	}
 	list.Next = p.step().Next

@@ -11,7 +11,9 @@ func (e *Engine) AdminMessage(who *Identity, id ID) (Message, error) {
 	if !who.Operator {
 		return e.FindMessage(who, id)
 	}
-	return e.anyMessage(id)
+	m, err := e.anyMessage(id)
+	e.streams.fill(&m)
+	return m, err
 }
 
 func (e *Engine) anyMessage(id ID) (Message, error) {
@@ -38,6 +40,6 @@ func (e *Engine) AdminDeleteMessage(ctx context.Context, who *Identity, id ID) (
 		return Receipt{}, err
 	}
 	return e.manage(ctx, who, writeOverhead, func(b *batch) error {
-		return b.append(&Event{Kind: KindDeleted, Room: m.Room, User: who.User, Payload: &Deleted{Message: id}})
+		return b.appendEnd(m, &Event{Kind: KindDeleted, Room: m.Room, User: who.User, Payload: &Deleted{Message: id}})
 	})
 }

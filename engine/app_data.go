@@ -19,6 +19,8 @@ const (
 	RecordRoomData    = "room.data"
 )
 
+var messageData = RecordType[AppData]{Name: RecordMessageData}
+
 // Limits of app data. Larger things belong into a store of the app's own, with their address here.
 const (
 	maxData      = 4 << 10 // bytes, without spaces

@@ -2,9 +2,11 @@ package engine
 
 import "slices"
 
-// lateBytes is how much text of streams that it has missed a session is sent in one tick. All at once
-// could overflow its queue.
-const lateBytes = 64 << 10
+// These bound the text that a session is sent in one tick, because all at once could overflow its queue.
+const (
+	lateBytes = 64 << 10  // of streams whose beginning it has missed
+	liveBytes = 256 << 10 // new text of all streams of the node
+)
 
 // DeltaNotice is more text of a message that is being streamed. The first one that a session receives
 // of a message has offset 0 and the whole text so far; the others continue it without gaps.
@@ -30,12 +32,17 @@ func (h *hub) sendDeltas() {
 	for session := range s.late {
 		h.sendBeginningsLocked(session)
 	}
-	for _, st := range s.open {
+	size := 0
+	for _, st := range s.open { // in random order, so that none always waits
 		from := st.sent
 		if len(st.text) == max(from, st.posted) {
 			continue
 		}
+		if size >= liveBytes {
+			return
+		}
 		st.sent = len(st.text)
+		size += st.sent - from
 		if r := h.rooms[st.room]; r != nil {
 			d := st.deltaLocked(from, st.sent)
 			for _, session := range r.sessions {

@@ -66,6 +66,7 @@ type post struct {
 	event   *Event
 	known   bool // its author has taken part in the room before
 	repeats bool // it has skipped Config.BeforePost, so it must not be stored
+	streams int  // how many open ones its author may have, if it starts a stream
 }
 
 func (e *Engine) post(ctx context.Context, who *Identity, n NewMessage, done func(Message, Receipt, error)) {
@@ -92,6 +93,7 @@ func (e *Engine) post(ctx context.Context, who *Identity, n NewMessage, done fun
 // submitPost gives the result of newPost to the committer.
 func (e *Engine) submitPost(p post, done func(Message, Receipt, error)) {
 	ev, known, repeats, sameBody := p.event, p.known, p.repeats, e.cfg.BeforePost == nil || p.event.User == systemUser
+	streams := p.streams
 	var first *Message
 	err := e.submit(write{
 		size: writeOverhead + len(ev.Data),
@@ -104,7 +106,13 @@ func (e *Engine) submitPost(p post, done func(Message, Receipt, error)) {
 			if repeats { // the nonce has just expired: the next attempt runs the hook
 				return ErrUnavailable
 			}
-			if err = b.append(ev); err != nil {
+			if streams > 0 {
+				err = e.streams.admit(b, ev.User, streams)
+			}
+			if err == nil {
+				err = b.append(ev)
+			}
+			if err != nil {
 				return err
 			}
 			if files := attached(ev); files != nil {
@@ -145,7 +153,7 @@ func (e *Engine) newPost(who *Identity, n NewMessage) (p post, err error) {
 		err = e.acceptsPost(who.User, r)
 	}
 	if err == nil && n.Stream {
-		err = e.mayStream(who.User, n)
+		p.streams, err = e.streamLimit(who.User)
 	}
 	if err == nil {
 		p.event, err = e.postEvent(who, n, data)
@@ -330,11 +338,12 @@ const nobody action = -1
 
 // Delete permanently hides the content of a message.
 func (e *Engine) Delete(ctx context.Context, who *Identity, room, id ID) (Receipt, error) {
-	if _, err := e.target(who, room, id, actDeleteOwn, actDeleteOthers); err != nil {
+	m, err := e.target(who, room, id, actDeleteOwn, actDeleteOthers)
+	if err != nil {
 		return Receipt{}, err
 	}
 	return e.write(ctx, func(b *batch) error {
-		return b.append(&Event{Kind: KindDeleted, Room: room, User: who.User, Payload: &Deleted{Message: id}})
+		return b.appendEnd(m, &Event{Kind: KindDeleted, Room: room, User: who.User, Payload: &Deleted{Message: id}})
 	})
 }
 

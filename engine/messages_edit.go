@@ -46,13 +46,17 @@ func (e *Engine) change(ctx context.Context, who *Identity, c MessageChange, end
 	old, err := load()
 	m, invalid := e.changed(old, c)
 	if err = firstError(invalid, err); err == nil && e.cfg.BeforePost != nil && old.User == who.User {
-		if m.Body, err = e.runHook(ctx, m); err == nil {
+		var body string
+		if body, err = e.runHook(ctx, m); err == nil {
 			_, err = load()
-			err = firstError(e.checkBody(m.Body, len(m.Files) > 0 || m.Body == old.Body), err)
+		}
+		if err == nil && c.Body != nil { // a body that stays has passed the hook before
+			m.Body, err = body, e.checkBody(body, len(m.Files) > 0)
 		}
 	}
 	var edit *Edited
-	if err == nil && (m.Body != old.Body || end != "" || c.Data == "") {
+	// Clients send the present body along with new data, which is no edit.
+	if err == nil && c.Body != nil && (m.Body != old.Body || c.Data == "" || end != "" || old.Stream == StreamOpen) {
 		edit = &Edited{Message: m.ID, Body: m.Body, End: end}
 		edit.Mentions, edit.Everyone, err = e.mentions(m.Room, m.Body)
 	}
@@ -99,8 +103,12 @@ func (e *Engine) changed(m Message, c MessageChange) (Message, error) {
 
 // edit appends an edit of a message, which ends its stream if it has one.
 func (b *batch) edit(m Message, p *Edited) error {
-	err := b.append(&Event{Kind: KindEdited, Room: m.Room, User: m.User, Payload: p})
-	if err != nil || m.Stream != StreamOpen {
+	return b.appendEnd(m, &Event{Kind: KindEdited, Room: m.Room, User: m.User, Payload: p})
+}
+
+// appendEnd appends an edit or deletion of a message, and removes the record of its stream.
+func (b *batch) appendEnd(m Message, ev *Event) error {
+	if err := b.append(ev); err != nil || m.Stream != StreamOpen {
 		return err
 	}
 	return openStreams.remove(b, streamsOwner, m.ID.String())

@@ -34,13 +34,14 @@ func (e *Engine) PostSystem(ctx context.Context, who *Identity, n NewMessage) (M
 	if err == nil {
 		err = e.createSystemUser(ctx, who)
 	}
-	if err == nil && n.Stream {
-		err = e.mayStream(systemUser, n)
-	}
 	if err != nil {
 		return Message{}, Receipt{}, err
 	}
-	return awaitPost(ctx, func(done func(Message, Receipt, error)) { e.submitPost(post{event: ev, known: true}, done) })
+	p := post{event: ev, known: true}
+	if n.Stream {
+		p.streams = streamsPerBot
+	}
+	return awaitPost(ctx, func(done func(Message, Receipt, error)) { e.submitPost(p, done) })
 }
 
 // managesRoom checks that the caller is an administrator, and that a room accepts writes.

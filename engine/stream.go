@@ -51,6 +51,7 @@ const (
 const (
 	streamTick    = 50 * time.Millisecond // readers receive one delta of a stream in this time
 	streamTimeout = time.Minute           // without an append
+	personStream  = 10 * time.Minute      // the longest stream of a user who is no bot or administrator
 	streamGrace   = 5 * time.Second       // for which other nodes leave the interruption to the writer's
 
 	appendsPerSecond = 200 // of one stream
@@ -70,6 +71,7 @@ var (
 type stream struct {
 	id, room, author ID
 	appends          *rate.Limiter
+	until            time.Time // zero: it stays open as long as it is written
 
 	// Guarded by streams.mu.
 	text      []byte        // only grows, so slices of it stay valid
@@ -95,6 +97,7 @@ type streams struct {
 	byRoom   map[ID][]*stream
 	byAuthor map[ID]int
 	late     map[*Session][]*stream // of which a session has not been sent the beginning
+	stale    []ID                   // streams that have ended, and may have left their record
 	running  bool
 	closed   bool
 }
@@ -125,11 +128,9 @@ func (s *streams) load() error {
 		if ignoreNotFound(err) != nil {
 			return err
 		}
-		if m.Stream != StreamOpen { // only the record is left: the timeout removes it
-			m = Message{ID: id}
+		if listed[id] = m.Stream == StreamOpen; listed[id] {
+			s.watch(m, false)
 		}
-		listed[id] = true
-		s.watch(m, false)
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -138,7 +139,35 @@ func (s *streams) load() error {
 			s.removeLocked(st)
 		}
 	}
+	for id, open := range listed {
+		if !open {
+			s.markStaleLocked(id)
+		}
+	}
 	return nil
+}
+
+// markStaleLocked makes the next tick remove the record of a stream, if it is still there.
+func (s *streams) markStaleLocked(id ID) {
+	s.stale = append(s.stale, id)
+	s.startLocked()
+}
+
+func (s *streams) startLocked() {
+	if !s.running && !s.closed {
+		s.running = true
+		s.wg.Go(s.run)
+	}
+}
+
+// removeRecords removes the records of streams that have ended. After an error the next start does.
+func (s *streams) removeRecords(ids []ID) {
+	_ = s.engine.submit(write{size: len(ids) * writeOverhead, done: func(Receipt, error) {}, prepare: func(b *batch) (err error) {
+		for i := 0; err == nil && i < len(ids); i++ {
+			err = openStreams.remove(b, streamsOwner, ids[i].String())
+		}
+		return err
+	}})
 }
 
 // noteEnd forgets the streams that an event ends. It precedes the event's notices.
@@ -148,51 +177,74 @@ func (s *streams) noteEnd(c committed) {
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	var ended []*stream
 	switch p := c.Payload.(type) {
 	case *Edited:
-		s.removeLocked(s.open[p.Message])
-	case *Deleted:
-		s.removeLocked(s.open[p.Message])
-	case *RoomDeleted:
-		for _, st := range slices.Clone(s.byRoom[c.Room]) {
-			s.removeLocked(st)
+		if c.Origin == s.engine.Writer() { // its batch has removed the record
+			s.removeLocked(s.open[p.Message])
 		}
+		ended = append(ended, s.open[p.Message])
+	case *Deleted:
+		ended = append(ended, s.open[p.Message])
+	case *RoomDeleted:
+		ended = slices.Clone(s.byRoom[c.Room])
 	}
 	for _, ref := range c.effects.Hidden {
-		s.removeLocked(s.open[ref.Message])
+		ended = append(ended, s.open[ref.Message])
+	}
+	for _, st := range ended {
+		if st != nil && (c.Origin == s.engine.Writer() || st.local) { // a purge leaves the record, for example
+			s.markStaleLocked(st.id)
+		}
+		s.removeLocked(st)
 	}
 }
 
 // noteStart watches the stream that an event starts. It follows the event's notices.
 func (s *streams) noteStart(c committed) {
-	if p, ok := c.Payload.(*Posted); !ok || !p.Stream {
-		return
-	}
-	if m, err := s.engine.store.Message(c.Room, c.ID(), ID{}); err == nil && m.Stream == StreamOpen {
-		s.watch(m, c.Origin == s.engine.Writer())
+	e := s.engine
+	switch p := c.Payload.(type) {
+	case *Posted:
+		if !p.Stream {
+			return
+		}
+		m, err := e.store.Message(c.Room, c.ID(), ID{})
+		if err == nil && m.Stream == StreamOpen {
+			s.watch(m, c.Origin == e.Writer())
+		}
+		if err == nil && len(c.effects.Hidden) > 0 {
+			s.adoptLater(m)
+		}
+	case *Edited:
+		if p.End != StreamFinished {
+			return
+		}
+		if m, err := e.shownTwin(c.User, p.Message); err == nil {
+			s.adoptLater(m)
+		}
 	}
 }
 
 // watch adds a stream, unless it is known.
 func (s *streams) watch(m Message, local bool) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	if s.open[m.ID] != nil || s.closed {
-		return
-	}
 	now := s.engine.now()
 	st := &stream{
 		id: m.ID, room: m.Room, author: m.User, appends: rate.NewLimiter(appendsPerSecond, 2*appendsPerSecond),
 		text: []byte(m.Body), posted: len(m.Body), local: local, active: now, announced: now,
 		lacking: !local && now.Sub(m.At.Std()) > announceEvery, // else an announcement is due soon
 	}
+	if u, err := s.engine.store.User(m.User); err == nil && !u.Bot && !u.Admin() {
+		st.until = now.Add(personStream) // or people could show text that no log, search or webhook has
+	}
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.open[m.ID] != nil || s.closed {
+		return
+	}
 	s.open[st.id], s.byRoom[st.room] = st, append(s.byRoom[st.room], st)
 	s.byAuthor[st.author]++
 	s.count.Add(1)
-	if !s.running {
-		s.running = true
-		s.wg.Go(s.run)
-	}
+	s.startLocked()
 }
 
 // removeLocked forgets a stream, which may be nil.
@@ -209,6 +261,13 @@ func (s *streams) removeLocked(st *stream) {
 	}
 	s.count.Add(-1)
 	st.wakeLocked()
+}
+
+// touchLocked starts the timeout again, unless it would then end after until.
+func (st *stream) touchLocked(now time.Time) {
+	if st.until.IsZero() || now.Add(streamTimeout).Before(st.until) {
+		st.active = now
+	}
 }
 
 func (st *stream) wakeLocked() {
@@ -278,6 +337,9 @@ func (s *streams) run() {
 	defer tick.Stop()
 	for range tick.C {
 		s.engine.hub.sendDeltas()
+		if stale := s.takeStale(); len(stale) > 0 {
+			s.removeRecords(stale)
+		}
 		syncs, idle, more := s.due()
 		for _, n := range syncs {
 			s.engine.relay(n)
@@ -291,13 +353,24 @@ func (s *streams) run() {
 	}
 }
 
+// staleAtOnce is how many records one write removes.
+const staleAtOnce = 500
+
+func (s *streams) takeStale() (ids []ID) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	n := min(len(s.stale), staleAtOnce)
+	ids, s.stale = s.stale[:n], s.stale[n:]
+	return ids
+}
+
 // due returns what to send to the peers, and the streams to interrupt.
 func (s *streams) due() (syncs []*StreamSync, idle []*stream, more bool) {
 	e := s.engine
 	now, current := e.now(), e.cfg.Peers == nil || e.cfg.Peers.Ready()
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.running = len(s.open) > 0 && !s.closed; !s.running {
+	if s.running = len(s.open)+len(s.stale) > 0 && !s.closed; !s.running {
 		clear(s.late)
 		return nil, nil, false
 	}

@@ -53,7 +53,8 @@ func (s *streams) peerSync(n *StreamSync) {
 		return
 	}
 	if n.Appended {
-		st.local, st.active = false, s.engine.now()
+		st.local = false
+		st.touchLocked(s.engine.now())
 	}
 	fits := n.Offset+len(n.Text) <= s.engine.cfg.MaxMessage
 	if agrees := fits && (n.Offset > len(st.text) || st.extendLocked(n.Offset, n.Text)); agrees && n.Length > len(st.text) {

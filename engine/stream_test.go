@@ -239,6 +239,10 @@ func TestStreamsAfterARestart(t *testing.T) {
 		_, err2 := n.DeleteRoom(t.Context(), ann, doomed)
 		n.ok(errors.Join(err1, err2))
 		n.refusedAs(deleted.try("x", nil), engine.CodeNotFound, "")
+		pass(tick)
+		if open := n.openStreams(); open != 2 {
+			t.Errorf("%d records of two open streams", open)
+		}
 		n.shut()
 
 		n = openNodeOn(t, fs)
@@ -251,9 +255,109 @@ func TestStreamsAfterARestart(t *testing.T) {
 		pass(61 * time.Second)
 		kept.wantStored("a123", engine.StreamFinished)
 		left.wantStored("b…", engine.StreamInterrupted)
-		if open, err := n.store.Records(engine.DerivedID("system", "streams"), "stream.open"); err != nil || len(open) > 0 || n.Streaming(room) {
-			t.Errorf("still open: %v, %v", open, err)
+		if open := n.openStreams(); open > 0 || n.Streaming(room) {
+			t.Errorf("%d records are left", open)
 		}
+	})
+}
+
+func (n *node) openStreams() int {
+	open, err := n.store.Records(engine.DerivedID("system", "streams"), "stream.open")
+	n.ok(err)
+	return len(open)
+}
+
+// pull applies all events of another node.
+func (n *node) pull(from *node) {
+	n.t.Helper()
+	var events []*engine.Event
+	for origin, last := range from.store.Position().All() {
+		for entry, err := range from.store.Events(origin, 0, last) {
+			n.ok(err)
+			ev, err := entry.Load()
+			n.ok(err)
+			events = append(events, ev)
+		}
+	}
+	_, err := n.Apply(n.t.Context(), events)
+	n.ok(err)
+}
+
+// The writer repeats its start on a second node, and streams there. Whenever the first start arrives
+// and hides that message, the result is not lost.
+func TestStreamThatWasStartedTwice(t *testing.T) {
+	for _, arrives := range []string{"while it is open", "when it is finished", "already interrupted", "as the twin arrives there"} {
+		t.Run(arrives, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				a, b := openNode(t), openNode(t)
+				ann := a.user("ann")
+				room := a.room("lobby", ann)
+				b.pull(a)
+				start := func(n *node) writer {
+					pass(time.Second)
+					m, _, err := n.Post(t.Context(), ann, engine.NewMessage{Room: room, Stream: true, Nonce: "once"})
+					n.ok(err)
+					return writer{n, ann, m}
+				}
+				first, w := start(a), start(b)
+				w.add("one")
+				if arrives == "while it is open" {
+					b.pull(a)
+					b.refusedAs(w.try(" two", new(3)), engine.CodeConflict, "offset ahead")
+				}
+				b.ok(w.try("one two", new(0)))
+				_, _, err := b.Finish(t.Context(), ann, room, w.ID, engine.MessageChange{Data: "7"}, nil)
+				b.ok(err)
+				if arrives == "already interrupted" {
+					pass(2 * time.Minute)
+				}
+				if arrives == "as the twin arrives there" {
+					a, b = b, a
+				}
+				b.pull(a)
+				pass(tick)
+				a.pull(b)
+				pass(tick)
+				b.pull(a)
+				for _, n := range []*node{a, b} {
+					p, err := n.History(ann, room, engine.Range{})
+					if n.ok(err); len(p.Items) != 1 || p.Items[0].ID != first.ID || p.Items[0].Body != "one two" || string(p.Items[0].Data) != "7" || n.openStreams() > 0 {
+						t.Errorf("history %+v, and %d open streams", p.Items, n.openStreams())
+					}
+				}
+			})
+		})
+	}
+}
+
+func TestEndsOfAStream(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		n := openNode(t)
+		ann := n.user("ann")
+		room := n.room("lobby", ann)
+		edited, finished, endless, patient := n.stream(ann, room, ""), n.stream(ann, room, "done"), n.stream(ann, room, "x"), n.stream(n.bot("robot", room), room, "y")
+		edited.add("text")
+		if m, err := n.AdminMessage(engine.TheOperator, edited.ID); err != nil || m.Body != "text" {
+			t.Errorf("the operator sees %q: %v", m.Body, err)
+		}
+		_, _, err := n.ChangeMessage(t.Context(), ann, room, edited.ID, engine.MessageChange{Body: new("text"), Data: "1"})
+		n.ok(err)
+		edited.wantStored("text", "")
+
+		for range 2 {
+			_, _, err = n.Finish(t.Context(), ann, room, finished.ID, engine.MessageChange{Data: "[ 1 ]"}, nil)
+			n.ok(err)
+		}
+		_, _, err = n.Finish(t.Context(), ann, room, finished.ID, engine.MessageChange{Data: "2"}, nil)
+		n.refusedAs(err, engine.CodeConflict, "id ended")
+
+		for range 20 {
+			pass(30 * time.Second)
+			_ = endless.try("", nil)
+			patient.add("")
+		}
+		endless.wantStored("x…", engine.StreamInterrupted)
+		patient.wantStored("y", engine.StreamOpen)
 	})
 }
 
@@ -279,6 +383,9 @@ func TestStreamsAreModerated(t *testing.T) {
 		left.add("half")
 		_, err = good.finish(nil)
 		n.ok(err)
+		_, _, err = n.ChangeMessage(t.Context(), bot, room, left.ID, engine.MessageChange{Data: "1"})
+		n.ok(err)
+		left.wantStored("half", engine.StreamOpen) // the hook does not rewrite a body that stays
 		_, err = bad.finish(nil)
 		n.refusedAs(err, engine.CodeForbidden, "")
 		pass(61 * time.Second)
@@ -305,6 +412,12 @@ func TestLimitsOfStreams(t *testing.T) {
 		}
 		_, err = start(5)
 		n.refusedAs(err, engine.CodeConflict, "stream too_many")
+		for range 60 { // all in one batch, or in few
+			n.PostAsync(bob, engine.NewMessage{Room: room, Stream: true}, func(engine.Message, engine.Receipt, error) {})
+		}
+		if pass(tick); n.openStreams() != 8 {
+			t.Errorf("two people have %d open streams", n.openStreams())
+		}
 
 		n.ok(n.AllowAppend(bob, m.ID)) // from bob's own bucket, so that nobody can empty another's
 		n.refusedAs(n.AllowAppend(bob, m.ID), engine.CodeRateLimited, "")
@@ -328,7 +441,13 @@ func TestLatecomerToManyStreams(t *testing.T) {
 			writers[i] = n.stream(bot, room, "")
 			writers[i].add(text)
 		}
+		early := n.connect(ann, "")
 		pass(tick)
+		if early.mu.Lock(); early.bytes > 300<<10 {
+			t.Errorf("%d bytes of new text in one tick", early.bytes)
+		}
+		early.mu.Unlock()
+		pass(time.Second)
 		late := n.connect(ann, "")
 		for before := 0; len(text) < 15_030; text += "y" {
 			for _, w := range writers {

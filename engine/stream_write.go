@@ -1,6 +1,7 @@
 package engine
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"fmt"
@@ -26,26 +27,30 @@ var (
 	errOffsetMismatch = streamConflict("offset", "mismatch", "the stream has other text at this offset, which counts bytes of UTF-8: to replace the text, finish with a body")
 )
 
-// mayStream checks that a user may start a stream now.
-func (e *Engine) mayStream(user ID, n NewMessage) error {
-	if repeats, err := e.nonceUsed(user, n); err != nil || repeats {
-		return err
-	}
+// streamLimit returns how many open streams a user may have.
+func (e *Engine) streamLimit(user ID) (int, error) {
 	u, err := e.store.User(user)
-	if err != nil {
-		return err
+	switch {
+	case err != nil || u.Bot || u.Admin():
+		return streamsPerBot, err
+	case e.cfg.BeforePost != nil: // readers would see the deltas before the hook does
+		return 0, &Error{Code: CodeForbidden, Message: "this server checks messages before they are shown, so only bots and administrators may stream"}
 	}
-	limit := streamsPerPerson
-	if u.Bot || u.Admin() {
-		limit = streamsPerBot
-	} else if e.cfg.BeforePost != nil { // readers would see the deltas before the hook does
-		return &Error{Code: CodeForbidden, Message: "this server checks messages before they are shown, so only bots and administrators may stream"}
-	}
-	s := e.streams
+	return streamsPerPerson, nil
+}
+
+// admit checks in the committer that a user may start another stream.
+func (s *streams) admit(b *batch, user ID, limit int) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	open := s.byAuthor[user]
+	for _, ev := range b.events {
+		if p, ok := ev.Payload.(*Posted); ok && p.Stream && ev.User == user {
+			open++
+		}
+	}
 	switch {
-	case s.byAuthor[user] >= limit:
+	case open >= limit:
 		return streamConflict("stream", "too_many", fmt.Sprintf("you have %d open streams: finish one first", limit))
 	case len(s.open) >= maxStreams:
 		return &Error{Code: CodeUnavailable, Message: fmt.Sprintf("the server has %d open streams", maxStreams), RetryAfter: time.Second}
@@ -84,6 +89,9 @@ func (e *Engine) streamed(ctx context.Context, who *Identity, room, id ID) (Mess
 		e.CatchUp(ctx)
 		m, err = e.anyMessage(id)
 	}
+	if errors.Is(err, ErrNotFound) {
+		m, err = e.shownTwin(who.User, id)
+	}
 	if errors.Is(err, ErrNotFound) || err == nil && (m.Deleted || !room.IsZero() && m.Room != room) {
 		err = ErrNotFound
 	}
@@ -104,7 +112,7 @@ func (e *Engine) writableStream(ctx context.Context, who *Identity, room, id ID)
 		if err == nil && m.Stream == StreamOpen { // stored, but perhaps not published yet
 			_, err = e.await(ctx, write{size: writeOverhead, internal: true, prepare: func(*batch) error { return nil }})
 		}
-		if st = e.streams.find(id); err != nil || st == nil {
+		if st = e.streams.find(m.ID); err != nil || st == nil {
 			return nil, firstError(err, errStreamEnded)
 		}
 	}
@@ -196,7 +204,8 @@ func (s *streams) append(st *stream, text string, offset *int) (had int, all []b
 	case !st.extendLocked(*offset, text):
 		return 0, nil, errOffsetMismatch
 	}
-	st.local, st.active = true, s.engine.now()
+	st.local = true
+	st.touchLocked(s.engine.now())
 	return had, st.text, nil
 }
 
@@ -213,7 +222,7 @@ func (e *Engine) Finish(ctx context.Context, who *Identity, room, id ID, c Messa
 	m, err := e.streamed(ctx, who, room, id)
 	switch {
 	case err != nil:
-	case m.Stream == StreamFinished && (c.Body == nil || *c.Body == m.Body || e.cfg.BeforePost != nil):
+	case m.Stream == StreamFinished && e.isRepeat(m, c):
 		receipt, err := e.settled(ctx)
 		return m, receipt, err
 	case m.Stream != StreamOpen && (m.Stream != StreamInterrupted || c.Body == nil):
@@ -229,6 +238,13 @@ func (e *Engine) Finish(ctx context.Context, who *Identity, room, id ID, c Messa
 		return Message{}, Receipt{}, err
 	}
 	return e.change(ctx, who, c, StreamFinished, func() (Message, error) { return e.streamed(ctx, who, room, id) })
+}
+
+// isRepeat reports whether a change is the one that has finished a message. The hook may have changed
+// its body.
+func (e *Engine) isRepeat(m Message, c MessageChange) bool {
+	again, err := e.changed(m, c)
+	return err == nil && bytes.Equal(again.Data, m.Data) && (again.Body == m.Body || e.cfg.BeforePost != nil && !m.System)
 }
 
 // Interruption returns the edit that ends a stream without its writer.
@@ -251,6 +267,9 @@ func (e *Engine) storeInterruption(st *stream, text string) error {
 	ctx, cancel := context.WithTimeout(context.Background(), hookTimeout+WaitLimit)
 	defer cancel()
 	m, err := e.store.Message(st.room, st.id, ID{})
+	if err == nil {
+		err = e.adoptResult(ctx, m)
+	}
 	if ignoreNotFound(err) != nil {
 		return err
 	}

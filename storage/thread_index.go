@@ -243,7 +243,7 @@ func (t *Tx) indexFollow(e *engine.Event, p *engine.RecordSet) error {
 
 func threadIndexComplete(g getter) (bool, error) { return isPresent(g.get(threadKey(threadComplete))) }
 
-// indexThreads builds the thread index from the index of replies. replayRegisters adds the followers.
+// indexThreads builds the thread index from the index of replies. replayFollow adds the followers.
 func (r *viewRepair) indexThreads() error {
 	lower, upper := bounds(append([]byte{kindLocal}, localThreads...))
 	if err := errors.Join(r.t.batch.DeleteRange(lower, upper, nil), r.commit()); err != nil {

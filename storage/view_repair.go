@@ -19,7 +19,7 @@ import (
 //   - hides a message for a nonce of another room (view_nonce_rooms.go).
 //
 // Neither release keeps the history of rooms' names (view_name_history.go), or the thread index
-// (thread_index.go).
+// (thread_index.go). Both let the interruption of a stream replace earlier edits.
 //
 // Each commit of this version stores the number of events in the log. If the number is missing or
 // differs when the store opens, another version has written, and these views are repaired. So are
@@ -71,7 +71,7 @@ func (s *Store) repairViews(h *heads) error {
 	}
 	indexed, err := threadIndexComplete(s)
 	if needed || !indexed || isDamage(err) {
-		r := &viewRepair{s: s, h: h, t: newTx(s, *h)}
+		r := &viewRepair{s: s, h: h, t: newTx(s, *h), interrupted: map[engine.ID]bool{}}
 		err = r.run()
 		r.t.close()
 		s.cache.invalidateAll()
@@ -95,6 +95,8 @@ type viewRepair struct {
 	s *Store
 	h *heads
 	t *Tx
+
+	interrupted map[engine.ID]bool // messages
 }
 
 const repairBatch = 4096 // keys
@@ -103,8 +105,13 @@ func (r *viewRepair) run() error {
 	if err := r.indexThreads(); err != nil {
 		return err
 	}
-	if err := r.replayRegisters(); err != nil {
+	if err := r.eachEvent(r.replayRegister); err != nil {
 		return err
+	}
+	if len(r.interrupted) > 0 {
+		if err := r.eachEvent(r.replayEdit); err != nil {
+			return err
+		}
 	}
 	if err := r.commit(); err != nil {
 		return err
@@ -136,26 +143,47 @@ func (r *viewRepair) changed(err error) error {
 	return r.commit()
 }
 
-// replayRegisters derives the events again whose registers may have been dropped.
-func (r *viewRepair) replayRegisters() error {
+// eachEvent calls fn for all events but posts. Their payloads are not decoded.
+func (r *viewRepair) eachEvent(fn func(*engine.Event) error) error {
 	it, err := iterOf(r.s.db, []byte{kindLog})
 	if err != nil {
 		return err
 	}
 	for ok := it.First(); ok && err == nil; ok = it.Next() {
 		var e *engine.Event
-		_, e, err = parseEntry(it.Value())
-		switch {
-		case e == nil:
-		case (e.Kind == engine.KindAvatarSet || e.Kind == engine.KindRoomDetails) && r.s.DecodePayload(e) == nil:
-			err = r.changed(r.t.derive(e))
-		case (e.Kind == engine.KindRoomCreated || e.Kind == engine.KindRoomUpdated) && r.s.DecodePayload(e) == nil:
-			err = r.changed(r.t.noteName(e))
-		case e.Kind == engine.KindRecordSet:
-			err = r.replayFollow(e)
+		if _, e, err = parseEntry(it.Value()); e != nil {
+			err = fn(e)
 		}
 	}
 	return done(it, err)
+}
+
+// replayRegister derives an event again if its register may have been dropped.
+func (r *viewRepair) replayRegister(e *engine.Event) error {
+	switch {
+	case (e.Kind == engine.KindAvatarSet || e.Kind == engine.KindRoomDetails) && r.s.DecodePayload(e) == nil:
+		return r.changed(r.t.derive(e))
+	case (e.Kind == engine.KindRoomCreated || e.Kind == engine.KindRoomUpdated) && r.s.DecodePayload(e) == nil:
+		return r.changed(r.t.noteName(e))
+	case e.Kind == engine.KindRecordSet:
+		return r.replayFollow(e)
+	case e.Kind == engine.KindEdited && bytes.Contains(e.Data, []byte(engine.StreamInterrupted)) && r.s.DecodePayload(e) == nil:
+		if p, ok := e.Payload.(*engine.Edited); ok && p.End == engine.StreamInterrupted {
+			r.interrupted[p.Message] = true
+		}
+	}
+	return nil
+}
+
+// replayEdit derives an edit again if it competes with an interruption.
+func (r *viewRepair) replayEdit(e *engine.Event) error {
+	if e.Kind != engine.KindEdited || r.s.DecodePayload(e) != nil {
+		return nil
+	}
+	if p, ok := e.Payload.(*engine.Edited); !ok || !r.interrupted[p.Message] {
+		return nil
+	}
+	return r.changed(r.t.derive(e))
 }
 
 // files releases a record of files that nothing needs.

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
@@ -37,7 +38,7 @@ func applyAsRelease(t *testing.T, s *Store, e engine.Event, first bool) {
 	noError(t, err)
 	for k, v := range tx.overlay {
 		switch {
-		case k[0] == kindNameHistory:
+		case k[0] == kindNameHistory || strings.HasPrefix(k[1:], localThreads):
 			delete(tx.overlay, k)
 		case !first:
 		case slices.Contains([]byte{kindFiles, kindFileBytes, kindDefault}, k[0]):
@@ -97,6 +98,13 @@ func TestI3Downgrade(t *testing.T) {
 					t.Errorf("%s:\n%s", name, firstDifference(want, got))
 				}
 			}
+			for _, repaired := range []*Store{s, peer} { // the thread index is in no dump
+				c := &check{t: t, s: repaired, o: o, w: w, rng: w.rng}
+				for _, room := range o.roomIDs() {
+					c.history(room)
+				}
+				c.unread()
+			}
 			noError(t, errors.Join(s.Close(), peer.Close()))
 		})
 	}
@@ -139,4 +147,23 @@ func TestRepairAfterOlderRebuild(t *testing.T) {
 		t.Error(firstDifference(want, got))
 	}
 	noError(t, s.Close())
+}
+
+// An older version lets a later interruption replace the result of a stream. The repair restores it.
+func TestRepairOfAnInterruption(t *testing.T) {
+	disk := vfs.NewMem()
+	s := openMem(t, disk)
+	w, room, bot := newWriter(t, s), engine.ID{1}, engine.ID{2}
+	post := w.event(engine.KindPosted, room, bot, &engine.Posted{Stream: true})
+	w.append(post, w.event(engine.KindEdited, room, bot, &engine.Edited{Message: post.ID(), Body: "the answer", End: engine.StreamFinished}))
+	interruption := w.event(engine.KindEdited, room, bot, engine.Interruption(post.ID(), "the"))
+	interruption.Payload = &engine.Edited{Message: post.ID()} // as that version reads it
+	w.append(interruption)
+	noError(t, errors.Join(s.db.Delete(localKey(localApplied), nil), s.Close()))
+
+	s = openMem(t, disk)
+	defer s.Close()
+	if m, err := s.Message(room, post.ID(), engine.ID{}); err != nil || m.Body != "the answer" {
+		t.Errorf("%+v, %v", m, err)
+	}
 }

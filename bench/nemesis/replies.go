@@ -53,8 +53,11 @@ func (r *replier) work(ctx context.Context) {
 
 func (r *replier) reply(ctx context.Context, n int) {
 	var m struct{ ID string }
-	if _, err := r.send(ctx, n, http.MethodPost, "", map[string]any{"body": "", "nonce": fmt.Sprint(n), "stream": true}, &m); err != nil {
-		return
+	for attempt := 0; m.ID == ""; attempt++ {
+		if attempt == postAttempts {
+			return
+		}
+		_, _ = r.send(ctx, n, http.MethodPost, "", map[string]any{"body": "", "nonce": fmt.Sprint(n), "stream": true}, &m)
 	}
 	sent := "" // what a node has acknowledged; after an error the next append repeats everything
 	for i := 1; i <= replyParts; i++ {
