@@ -228,7 +228,7 @@ func (w *costWorld) featureRows() (rows []costRow) {
 			}}
 		}
 		own := row(op.ID, op.Path)
-		if op.Creates {
+		if op.Creates || op.Method == http.MethodPut {
 			own.always, own.why = costPerItem*costRepeats, "the feature's objects are counted, here one for each repeat"
 		}
 		if strings.HasPrefix(op.Path, "/admin/outgoing-webhooks/") {
@@ -236,7 +236,9 @@ func (w *costWorld) featureRows() (rows []costRow) {
 		}
 		rows = append(rows, own)
 		if op.Command != "" && !op.AdminOnly() {
-			rows = append(rows, row("admin"+strings.ToUpper(op.ID[:1])+op.ID[1:], op.AdminPath()))
+			admin := row("admin"+strings.ToUpper(op.ID[:1])+op.ID[1:], op.AdminPath())
+			admin.always, admin.why = own.always, own.why
+			rows = append(rows, admin)
 		}
 	}
 	return rows
