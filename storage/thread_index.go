@@ -246,8 +246,14 @@ func threadIndexComplete(g getter) (bool, error) { return isPresent(g.get(thread
 // indexThreads builds the thread index from the index of replies. replayFollow adds the followers.
 func (r *viewRepair) indexThreads() error {
 	lower, upper := bounds(append([]byte{kindLocal}, localThreads...))
-	if err := errors.Join(r.t.batch.DeleteRange(lower, upper, nil), r.commit()); err != nil {
+	it, err := r.s.within(lower, threadKey(threadComplete))
+	if err != nil {
 		return err
+	}
+	if used := it.First(); done(it, nil) != nil || used { // a deleted range slows reads until it is compacted
+		if err := errors.Join(r.t.batch.DeleteRange(lower, upper, nil), r.commit()); err != nil {
+			return err
+		}
 	}
 	return r.s.scan([]byte{kindReply}, func(k key, _ []byte) error {
 		m, err := r.s.message(k.ids[0], k.ids[2])
