@@ -1,4 +1,4 @@
-// Gives src/parts/emojilist.ts the emoji of emojibase-data as the module virtual:emoji: a line an emoji, with the names
+// Gives src/features/emoji/emoji-list.ts the emoji of emojibase-data as the module virtual:emoji: a line an emoji, with the names
 // that Slack and GitHub have for it; an empty line between groups.
 
 import { createRequire } from "node:module";

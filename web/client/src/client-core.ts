@@ -20,7 +20,7 @@ import { TokenCache } from "./transport/token.ts";
 export interface ClientOptions extends ApiOptions {
   /** Whether to connect at once. Default: true. */
   autoConnect?: boolean;
-  /** Whose read markers arrive. Default: "direct", for direct rooms and private rooms of two, which is enough for "Seen" and much cheaper in large rooms. */
+  /** Whose read markers arrive. Default: "direct", for direct rooms and private rooms of up to four, which is enough for "Seen" and much cheaper in large rooms. */
   markers?: Markers;
   /** Wraps the handling of each event of the server, for example to delay rendering. It must call `apply` before it returns. */
   batchUpdates?: (apply: () => void) => void;

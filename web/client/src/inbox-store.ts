@@ -10,7 +10,7 @@ export interface Conversation extends Room {
   /** The newest message that is not deleted. */
   last_message: Message | undefined;
   last_author: User | undefined;
-  /** The other member of a direct or private room of two. */
+  /** The other person in a direct or private room of two. Bots in a private room do not count. */
   partner: User | undefined;
   /** The id of the newest message that the partner has read; "" if none. They have seen `m` if `m.id <= partner_read`. */
   partner_read: string;

@@ -244,6 +244,18 @@ describe("inbox", () => {
     expect(inbox.getSnapshot().entries[0]).toMatchObject({ id: "R119", unread: 0, last_message: { id: "880" } });
   });
 
+  test("a new room appears, however late it is loaded", async () => {
+    const { inbox } = await open(2);
+    render(inbox);
+    await wait(0);
+    const respond = server.onRequest;
+    entries.unshift({ ...room({ id: "NEW" }), active_at: timeOf("5000") });
+    server.onRequest = (request) => (request.path === "/inbox" ? respond(request) : new Promise((resolve) => setTimeout(resolve, 2000, entries[0])));
+    server.emit({ type: "room_created", ...room({ id: "NEW" }) });
+    await wait(3000);
+    expect(inbox.getSnapshot().entries.map((e) => e.id)).toEqual(["NEW", "R0", "R1"]);
+  });
+
   test("a response does not undo the events that overtook it", async () => {
     const { inbox } = await open(2);
     const respond = server.onRequest;

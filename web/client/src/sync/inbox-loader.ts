@@ -4,7 +4,7 @@
 // outdated, and the loader reads the inbox from its top until it has passed all outdated rooms. Events that arrive
 // during a request are applied again after it, so that the response cannot undo them.
 
-import { batch, signal } from "@preact/signals-core";
+import { batch, computed, effect, signal } from "@preact/signals-core";
 import { retryAfter } from "../protocol/errors.ts";
 import type { Inbox, InboxEntry, Message, Notice } from "../protocol/types.ts";
 import type { ChatStore } from "../state/chat-store.ts";
@@ -47,7 +47,11 @@ export class InboxLoader {
     private readonly store: ChatStore,
     private readonly api: Api,
     private readonly report: (error: unknown) => void,
-  ) {}
+  ) {
+    // A new room is known only some time after its event.
+    const count = computed(() => store.rooms.joined.value.length);
+    effect(() => void (count.value > 0 && this.schedule(0)));
+  }
 
   /** Keeps a room's preview current until the returned function is called. Without a room: the first page, and all loaded ones. */
   watch(room = everything): () => void {
