@@ -36,17 +36,36 @@ func TestShopExample(t *testing.T) {
 	afterExpiry := letTokenExpire(t, dir)
 	t.Run("types and lint", func(t *testing.T) { runShell(t, dir, "npm run check") })
 	t.Run("chat and kill -9", func(t *testing.T) {
+		hold := holdAnswers(t, dir)
 		n, url := startShop(t, dir)
 		bea, sam := newShopper(t, n, url, "bea"), newShopper(t, n, url, "sam")
-		shopChat(t, bea, sam)
-		shopCrash(t, n, bea, sam)
+		shopChat(t, bea, sam, hold)
+		shopCrash(t, n, bea, sam, hold)
 	})
 	t.Run("apps.md", func(t *testing.T) { appsPage(t, dir) })
 	afterExpiry()
 }
 
+// holdAnswers changes the canned text in the copy of the shop, so that the test decides when an answer
+// ends: between hold and release its last word waits.
+func holdAnswers(t *testing.T, dir string) (hold func() (release func())) {
+	path, marker := filepath.Join(dir, "server", "assistant.ts"), filepath.Join(dir, "hold")
+	source, err := os.ReadFile(path)
+	mustSucceed(t, err)
+	before, after, found := strings.Cut(string(source), "yield word;")
+	if !found {
+		t.Fatalf("%s yields no word", path)
+	}
+	wait := fmt.Sprintf(`while (word === " back." && (await import("node:fs")).existsSync(%q)) await setTimeout(20);`, marker)
+	mustSucceed(t, os.WriteFile(path, []byte(before+wait+"yield word;"+after), 0o600))
+	return func() func() {
+		mustSucceed(t, os.WriteFile(marker, nil, 0o600))
+		return func() { mustSucceed(t, os.Remove(marker)) }
+	}
+}
+
 // shopChat uses each feature of the page.
-func shopChat(t *testing.T, bea, sam *shopper) {
+func shopChat(t *testing.T, bea, sam *shopper, hold func() func()) {
 	bea.matchesServer(shopEntry{bike, sellerName, "Order 7 is paid: €220.", 1}, shopEntry{guitar, sellerName, "Order 6 is paid: €140.", 1})
 
 	// More than a page of messages moves a room to the top.
@@ -93,17 +112,20 @@ func shopChat(t *testing.T, bea, sam *shopper) {
 	bea.screenshot("phone", 390, 760, "dark")
 
 	sam.open("Help")
+	release := hold()
 	sam.send("When am I paid?")
 	sam.awaitLast("[data-stream=open]", "When am I paid?")
 	sam.awaitLast("[data-stream=open]", "Sellers ship") // it grows
+	release()
 	sam.awaitLast("[data-stream=finished]", endOfAnswer)
 	sam.matchesServer()
 }
 
 // shopCrash kills the node during a stream, with one message on its way and one written during the outage.
-func shopCrash(t *testing.T, n *groupNode, bea, sam *shopper) {
+func shopCrash(t *testing.T, n *groupNode, bea, sam *shopper, hold func() func()) {
 	sam.open(guitar)
 	bea.open("Help")
+	release := hold()
 	bea.send("Can I return it?")
 	bea.awaitLast("[data-stream=open]", "Can I return it?")
 	if err := n.cmd.Process.Signal(syscall.SIGSTOP); err != nil {
@@ -121,6 +143,8 @@ func shopCrash(t *testing.T, n *groupNode, bea, sam *shopper) {
 	n.start()
 	bea.awaitOnline(true)
 	sam.awaitOnline(true)
+	bea.awaitLast("[data-stream=open]", "you get your money") // the bot has sent again what the node lost
+	release()
 	bea.awaitLast("[data-stream=finished]", endOfAnswer)
 	view := bea.matchesServer(shopEntry{guitar, sellerName, "Written during the outage", 2})
 	want := strings.Replace(sam.answer(), "When am I paid?", "Can I return it?", 1)
