@@ -82,6 +82,12 @@ describe("the packed client", { concurrency: true }, () => {
     const url = await until(ada.fileUrl((await ada.api.message(room, id)).attachments![0]!.url), Boolean);
     assert.equal(await (await fetch(url!)).text(), "tea at four");
     await assert.rejects(ada.upload(new Blob(["x"]), { signal: AbortSignal.abort() }), { name: "AbortError" });
+
+    await server.kill();
+    const ended = assert.rejects(ada.upload(new Blob(["x"])), { code: "closed" });
+    await until(ada.status, (status) => status === "waiting");
+    ada.close();
+    await ended; // and its retries must not keep this process alive
   });
 
   test("long-polling takes over behind a proxy without WebSockets", async (t) => {

@@ -32,7 +32,7 @@ export class BaseClient {
     return this.core.connect();
   }
 
-  /** Disconnects, and forgets the user's data and unsent messages. Listeners and stores stay valid for a later `connect`. */
+  /** Disconnects, and ends uploads, and forgets the user's data and unsent messages. Listeners and stores stay valid for a later `connect`. */
   close(): void {
     this.core.close();
   }
@@ -47,7 +47,7 @@ export class BaseClient {
 
   /**
    * Posts a message. It appears in the timeline at once, and is sent exactly once and in order, however long the client
-   * is offline or rate limited. The promise resolves when it is stored. If the server refuses it, the promise rejects
+   * is offline or rate limited. The promise resolves when it is stored. If the server refuses it or the token, the promise rejects
    * and the message stays with the status "failed". You may ignore the promise.
    */
   send(room: string, message: string | Draft): Promise<Message> {
@@ -104,7 +104,8 @@ export class BaseClient {
 
   /** Uploads a file for the `attachments` of `send`. It continues after a lost connection, for up to an hour. */
   async upload(file: Blob, options: UploadOptions = {}): Promise<Attachment> {
-    return (await import("./transport/upload.ts")).upload(this.core.http, file, options);
+    const { http, closed } = this.core;
+    return (await import("./transport/upload.ts")).upload(http, file, options, closed);
   }
 
   protected idOf(room: string): string {

@@ -3,7 +3,7 @@ import { Emitter, type ClientEvents } from "./events.ts";
 import { ServerError } from "./protocol/errors.ts";
 import type { Message, Notice, User } from "./protocol/types.ts";
 import { ChatStore } from "./state/chat-store.ts";
-import { edited, editOf } from "./state/early-updates.ts";
+import { edited, editOf, withData } from "./state/early-updates.ts";
 import { Deferred } from "./sync/deferred.ts";
 import { HistoryLoader } from "./sync/history-loader.ts";
 import { InboxLoader } from "./sync/inbox-loader.ts";
@@ -54,6 +54,7 @@ export class ClientCore {
   private readonly recent = new Set<string>(); // ids of the messages that were emitted
   private readonly streaming = new Map<string, Message>(); // messages whose end is awaited, by id
   private readonly unseen = new Map<string, string>(); // by room: markers that wait until the tab is shown
+  private closing = new AbortController();
   private online: Deferred<void> | null = null;
   private status: ConnectionStatus = "offline";
 
@@ -93,13 +94,21 @@ export class ClientCore {
     return online.promise;
   }
 
+  /** Aborts at the next `close`. */
+  get closed(): AbortSignal {
+    return this.closing.signal;
+  }
+
   /** See `Client.close`. */
   close(): void {
     for (const type of lifecycleEvents) scope.removeEventListener?.(type, this.lifecycle, true);
     this.markers.close();
-    this.http.tokens?.invalidate();
-    this.reject(new ServerError("closed", "the client was closed"));
+    this.http.tokens?.clear();
+    const error = new ServerError("closed", "the client was closed");
+    this.closing.abort(error);
+    this.closing = new AbortController();
     batch(() => {
+      this.reject(error);
       this.connection.stop();
       for (const part of [this.outbox, this.history, this.rooms, this.lookup, this.inbox, this.recent, this.streaming, this.unseen, this.store]) part.clear();
     });
@@ -134,13 +143,18 @@ export class ClientCore {
     // Only the server can count what is unread after a marker that it had lost.
     for (const [room, id] of lost) void this.api.markRead(room, id).then(() => this.rooms.load(room), () => undefined);
     if (n.type === "reset" || (n.type === "ready" && !n.resumed)) this.lookup.clear();
-    if (n.type === "room_created") void this.rooms.load(n.id);
-    if (n.type === "member_joined" && n.user === store.myId && !store.rooms.peek(n.room)?.role) void this.rooms.load(n.room);
+    if (n.type === "room_created") void this.joined(n.id);
+    if (n.type === "member_joined" && n.user === store.myId && !store.rooms.peek(n.room)?.role) void this.joined(n.room);
     if (n.type === "message") void this.lookup.user(n.user);
     events.emit("event", n);
     if (n.type === "message" && !this.isNew(n.id)) return;
     events.emit(n.type, n as never);
     this.emitComplete(n);
+  }
+
+  private async joined(room: string): Promise<void> {
+    await this.rooms.load(room);
+    this.history.resume(room);
   }
 
   private emitComplete(n: Notice): void {
@@ -152,18 +166,21 @@ export class ClientCore {
       this.complete(n);
     } else if (n.type === "message_deleted") {
       streaming.delete(n.id);
-    } else if (n.type === "message_edited" && (n.stream || streaming.has(n.id))) {
+    } else if (n.type === "message_data" && streaming.has(n.id)) {
+      streaming.set(n.id, withData(streaming.get(n.id)!, n.data));
+    } else if (n.type === "message_edited" && (n.stream || streaming.get(n.id)?.stream === "open")) {
       // The stream may have begun before this client connected.
       const start = streaming.get(n.id) ?? store.quoted(n.room, n.id);
       const me = store.myId;
       streaming.delete(n.id);
+      if (start && n.stream === "interrupted") streaming.set(n.id, edited(start, editOf(n))); // a late finish may follow
       if (start) this.complete(edited(start, editOf(n)));
-      else if (!this.recent.has(`${n.id} end`)) this.api.message(n.room, n.id).then((m) => me === store.myId && this.complete(m), (e: unknown) => this.report("message", e));
+      else if (!this.recent.has(`${n.id} ${n.stream}`)) this.api.message(n.room, n.id).then((m) => me === store.myId && this.complete(m), (e: unknown) => this.report("message", e));
     }
   }
 
   private complete(m: Message): void {
-    if (!m.deleted && (!m.stream || this.isNew(`${m.id} end`))) this.events.emit("message_complete", m);
+    if (!m.deleted && (!m.stream || this.isNew(`${m.id} ${m.stream}`))) this.events.emit("message_complete", m);
   }
 
   /** A resume repeats the events since the last checkpoint, and a bot must not reply twice. */
@@ -204,7 +221,7 @@ export class ClientCore {
     this.events.emit("closed", { code, reason });
   }
 
-  private reject(error: Error): void {
+  private reject(error: ServerError): void {
     this.online?.reject(error);
     this.online = null;
     this.outbox.setClosed(error);

@@ -2,16 +2,18 @@ import { effect, untracked } from "@preact/signals-core";
 import { BaseClient } from "./base-client.ts";
 import type { ClientOptions } from "./client-core.ts";
 import { Conversations, createInboxStore, type Conversation, type InboxStore } from "./inbox-store.ts";
-import type { Attachment, Member, Room, Status, User } from "./protocol/types.ts";
+import type { Attachment, Member, Message, Room, Status, User } from "./protocol/types.ts";
 import { createRoomStore } from "./room-store.ts";
 import type { Typists } from "./state/typing.ts";
-import { createStore, type Store } from "./store.ts";
+import { createStore, inUse, type Store } from "./store.ts";
 import { StreamWriter } from "./stream-writer.ts";
 import { FileUrls } from "./sync/file-urls.ts";
 import type { Draft } from "./sync/send-queue.ts";
 import { createTimelineStore, type TimelineStore } from "./timeline-store.ts";
 import type { ConnectionStatus } from "./transport/connection.ts";
 import type { UploadOptions } from "./transport/upload.ts";
+
+const maxStores = 5000; // beyond this, stores without a listener are dropped
 
 /** Creates a client, and connects it unless `autoConnect` is false. Use one for each user. */
 export const createClient = (options: ClientOptions): Client => new Client(options);
@@ -33,7 +35,8 @@ export class Client extends BaseClient {
   /** The user's rooms by latest activity, each with its last message, its partner and "Seen". */
   readonly inbox: InboxStore = createInboxStore(this.core, this.conversations);
   private readonly files = new FileUrls(this.core.store, this.core.http, this.api, (e) => this.core.report("files", e));
-  private readonly stores = new Map<string, unknown>();
+  private readonly stores = new Map<string, Store<unknown>>(); // least recently requested first
+  private readonly objectUrls = new Set<string>();
 
   /**
    * Starts a message that readers see while it is written: `client.stream(room).pipe(tokens)`.
@@ -46,7 +49,22 @@ export class Client extends BaseClient {
   /** Uploads a file for the `attachments` of `send`. In a browser, its `url` shows the local file until the message is sent. */
   override async upload(file: Blob, options?: UploadOptions): Promise<Attachment> {
     const attachment = await super.upload(file, options);
-    return "document" in globalThis ? { ...attachment, url: URL.createObjectURL(file) } : attachment;
+    if (!("document" in globalThis)) return attachment;
+    const url = URL.createObjectURL(file);
+    this.objectUrls.add(url);
+    return { ...attachment, url };
+  }
+
+  override send(room: string, message: string | Draft): Promise<Message> {
+    const sent = super.send(room, message);
+    const urls = (message as Draft).attachments?.map((a) => a.url) ?? [];
+    sent.then(() => this.revoke(urls), () => undefined); // a failed message still shows its files
+    return sent;
+  }
+
+  override close(): void {
+    super.close();
+    this.revoke([...this.objectUrls]);
   }
 
   /** One room's entry of the inbox, even if it is beyond the loaded pages: for its partner and "Seen". */
@@ -95,6 +113,10 @@ export class Client extends BaseClient {
     return this.cached(`file ${path}`, () => createStore(() => files.get(path), () => files.watch(path)));
   }
 
+  private revoke(urls: string[]): void {
+    for (const url of urls) if (this.objectUrls.delete(url)) URL.revokeObjectURL(url);
+  }
+
   private ofRoom<T>(kind: string, room: string, read: (id: string) => T, activate?: (id: string) => () => void): Store<T> {
     return this.cached(`${kind} ${room}`, () => createRoomStore(this.core, room, read, activate));
   }
@@ -104,8 +126,15 @@ export class Client extends BaseClient {
     return effect(() => void (this.core.store.connection.value === "online" && untracked(load)));
   }
 
-  private cached<T>(key: string, create: () => T): T {
-    if (!this.stores.has(key)) this.stores.set(key, create());
-    return this.stores.get(key) as T;
+  private cached<T extends Store<unknown>>(key: string, create: () => T): T {
+    const { stores } = this;
+    const store = (stores.get(key) as T | undefined) ?? create();
+    stores.delete(key);
+    for (const [oldest, { subscribe }] of stores) {
+      if (stores.size < maxStores) break;
+      if (!inUse.has(subscribe)) stores.delete(oldest);
+    }
+    stores.set(key, store);
+    return store;
   }
 }

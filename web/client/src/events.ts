@@ -7,7 +7,7 @@ export type ServerEvents = { [N in Notice as N["type"]]: N };
 
 /** What `Client.on` accepts, and what the listener receives. */
 export interface ClientEvents extends ServerEvents {
-  /** A message with its whole text: an ordinary one at once, and a streamed one when it ends. */
+  /** A message with its whole text: an ordinary one at once, and a streamed one when it is interrupted or finished. */
   message_complete: Message;
   /** Every event of the server, also a repeated one. */
   event: Notice;

@@ -8,6 +8,9 @@ export interface Store<T> {
   readonly subscribe: (listener: (value: T) => void) => () => void;
 }
 
+/** The `subscribe` functions of the stores that have listeners. */
+export const inUse = new WeakSet<object>();
+
 /** Makes a store of a function that reads signals. `activate` runs at the first listener, and its result after the last. */
 export function createStore<T>(read: () => T, activate?: () => () => void): Store<T> {
   let previous: T;
@@ -19,20 +22,23 @@ export function createStore<T>(read: () => T, activate?: () => () => void): Stor
   let deactivate: (() => void) | undefined;
   return {
     getSnapshot: () => value.peek(),
-    subscribe(listener) {
+    subscribe: function subscribe(listener) {
       let started = false;
       const stop = effect(() => {
         const now = value.value;
         if (started) untracked(() => isolate(() => listener(now)));
         started = true;
       });
+      inUse.add(subscribe);
       if (listeners++ === 0) deactivate = untracked(() => activate?.());
       let stopped = false;
       return () => {
         if (stopped) return;
         stopped = true;
         stop();
-        if (--listeners === 0) deactivate?.();
+        if (--listeners > 0) return;
+        inUse.delete(subscribe);
+        deactivate?.();
       };
     },
   };

@@ -33,7 +33,7 @@ export class StreamWriter {
   private sent = 0; // how much of the text the server has, in UTF-16 code units
   private connection = 0; // counts reconnects
   private due = false; // an append must be sent, even without new text
-  private appending = true; // false after the server has ended the stream
+  private appending = true; // false after the server has ended the stream, or a hook has changed its text
   private open = true; // the app may append
   private result: StreamResult | null = null;
   private running = false;
@@ -144,7 +144,7 @@ export class StreamWriter {
       await sleep(batchFor);
     } catch (e) {
       if (!result && fieldCode(e) === "ahead") this.sent = 0;
-      else if (!result && fieldCode(e) === "ended") this.appending = false;
+      else if (!result && (fieldCode(e) === "ended" || fieldCode(e) === "mismatch")) this.appending = false;
       else if (isTemporary(e) && this.core.store.connection.peek() !== "offline") await sleep(retryAfter(e) || retryDelay);
       else throw await this.removeIfEmpty(room, id, e);
     }

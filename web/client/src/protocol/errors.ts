@@ -22,10 +22,10 @@ export class FileTooLargeError extends ServerError {
   }
 }
 
-/** No response arrived. The server may or may not have received the call. */
+/** No response arrived, or the token function threw. The server may or may not have received the call. */
 export class OfflineError extends Error {
-  constructor(cause?: unknown) {
-    super("the klatch server cannot be reached: check the network, the URL and, from another origin, --cors-origins", { cause });
+  constructor(cause?: unknown, message = "the klatch server cannot be reached: check the network, the URL and, from another origin, --cors-origins") {
+    super(message, { cause });
     this.name = "OfflineError";
   }
 }

@@ -1,4 +1,4 @@
-// Replies that appear only in their thread. They are ordinary messages with this data, and timelines leave them out.
+// Replies that appear only in their thread. They are ordinary messages with this data or with `thread_only`, and timelines leave them out.
 
 import type { Message } from "../protocol/types.ts";
 
@@ -7,5 +7,5 @@ export const asideData = { klatch: { aside: true } };
 /** Reports whether a message is a reply that appears only in its thread. */
 export function isAside(m: Message): boolean {
   const data = m.data as { klatch?: { aside?: unknown } | null } | null | undefined;
-  return Boolean(m.reply_to) && typeof data === "object" && data?.klatch?.aside === true;
+  return Boolean(m.reply_to) && (m.thread_only === true || (typeof data === "object" && data?.klatch?.aside === true));
 }

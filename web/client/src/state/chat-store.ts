@@ -51,6 +51,8 @@ export class ChatStore {
   readonly cachedRooms = new Set<string>();
   private clockSkew = 0;
   private live = true; // false while a resume replays missed events
+  private cursor = "";
+  private readyCursor = ""; // of a `ready` that has moved the cursor, until the next event
   private readonly timelines = new Map<string, Timeline>();
 
   constructor(private readonly listener: StoreListener = {}) {}
@@ -170,11 +172,14 @@ export class ChatStore {
   }
 
   private applyNow(n: Notice): void {
+    const { readyCursor } = this;
+    this.readyCursor = n.type === "ready" && n.cursor !== this.cursor ? n.cursor : "";
+    if (n.type === "ready" || n.type === "checkpoint") this.cursor = n.cursor;
     switch (n.type) {
       case "ready":
         return this.ready(n);
       case "checkpoint":
-        this.live ||= !n.catching_up;
+        this.live ||= !n.catching_up && n.cursor !== readyCursor; // one that repeats `ready` precedes the replay
         return;
       case "reset":
         return this.reset();

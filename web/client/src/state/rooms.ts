@@ -47,7 +47,7 @@ export class Rooms {
   delete(id: string): void {
     this.all.delete(id);
     this.counters.delete(id);
-    this.revisions.delete(id);
+    this.revise(id);
   }
 
   clear(): void {

@@ -19,7 +19,8 @@ interface Tracked {
   unread?: boolean;
   mention?: boolean;
   editedAt?: string;
-  deleted?: true;
+  /** It is deleted, or a reply that only the counts of its thread include. */
+  excluded?: true;
 }
 
 type Mentioning = Pick<Message, "id" | "user" | "mentions" | "everyone" | "edited_at">;
@@ -68,10 +69,10 @@ export class UnreadCounter {
   message(m: Message, live: boolean): boolean {
     if (m.id > (this.lastArrived?.id ?? "") && m.id > this.baseline) this.lastArrived = { id: m.id, at: m.at };
     if (m.user === this.me() || m.id <= this.marker) return true;
-    if (m.id <= this.baseline) return !live && m.id <= this.snapshotEnd;
+    if (m.id <= this.baseline) return m.thread_only === true || (!live && m.id <= this.snapshotEnd);
     const t = this.track(m.id);
     t.unread ??= this.mentionsMe(m) || !isAside(m);
-    if (m.deleted) t.deleted = true;
+    if (m.deleted || m.thread_only) t.excluded = true;
     this.setMention(t, m);
     this.compact();
     return true;
@@ -89,7 +90,7 @@ export class UnreadCounter {
   deleted(id: string): boolean {
     if (id <= this.marker) return true;
     if (id <= this.baseline) return this.baseIsEmpty;
-    this.track(id).deleted = true;
+    this.track(id).excluded = true;
     this.compact();
     return true;
   }
@@ -128,7 +129,7 @@ export class UnreadCounter {
   private sum(messages: Iterable<Tracked>): Counts {
     let { unread, mentions } = this.base;
     for (const t of messages) {
-      if (t.deleted || t.unread === undefined) continue;
+      if (t.excluded || t.unread === undefined) continue;
       if (t.unread) unread++;
       if (t.mention) mentions++;
     }

@@ -1,5 +1,5 @@
 import { batch, signal, untracked } from "@preact/signals-core";
-import { retryAfter } from "../protocol/errors.ts";
+import { isTemporary, retryAfter } from "../protocol/errors.ts";
 import type { Page } from "../protocol/types.ts";
 import type { ChatStore } from "../state/chat-store.ts";
 import { SignalMap } from "../state/signal-map.ts";
@@ -22,7 +22,7 @@ export class HistoryLoader {
   /** Counts the pauses that have ended: read it to try again. */
   readonly resumed = signal(0);
   private prefetched: (() => void) | null = null;
-  private readonly pauses = new Map<string, ReturnType<typeof setTimeout>>(); // by room
+  private readonly pauses = new Map<string, ReturnType<typeof setTimeout> | undefined>(); // by room
   private readonly running = new Map<string, Promise<void>>(); // by room
 
   constructor(
@@ -138,7 +138,10 @@ export class HistoryLoader {
         if (t.epoch === epoch) add(t, page);
       });
     } catch (e) {
-      this.pauses.set(room, setTimeout(() => this.resume(room), Math.max(pause, retryAfter(e))));
+      if (me !== this.store.myId) return;
+      // A room that is gone waits until the user joins it, or for the next connection.
+      const gone = !isTemporary(e) && !this.store.rooms.peek(room);
+      this.pauses.set(room, gone ? undefined : setTimeout(() => this.resume(room), Math.max(pause, retryAfter(e))));
       this.errors.set(room, e as Error);
       this.report(e);
     } finally {

@@ -38,7 +38,7 @@ export class InboxLoader {
   readonly error = signal<Error | undefined>(undefined);
   private readonly outdated = new Set<string>(); // rooms
   private readonly required = new Set<string>(); // rooms that `load` waits for
-  private readonly watched = new Set<string>(); // rooms, or `everything`
+  private readonly watched = new Set<{ room: string }>(); // a room, or `everything`
   private during: Notice[] | null = null; // the events since the running request began
   private queue = Promise.resolve();
   private timer: ReturnType<typeof setTimeout> | undefined;
@@ -55,9 +55,10 @@ export class InboxLoader {
 
   /** Keeps a room's preview current until the returned function is called. Without a room: the first page, and all loaded ones. */
   watch(room = everything): () => void {
-    this.watched.add(room);
+    const watcher = { room };
+    this.watched.add(watcher);
     this.schedule(0);
-    return () => void this.watched.delete(room);
+    return () => void this.watched.delete(watcher);
   }
 
   /** Loads the previews of some rooms, unless they are current. Direct rooms then have their members and markers. */
@@ -141,9 +142,10 @@ export class InboxLoader {
 
   private async refresh(): Promise<void> {
     if (this.store.connection.peek() !== "online") return; // `ready` schedules it again
-    const all = this.watched.has(everything);
+    const watched = [...this.watched].map((w) => w.room);
+    const all = watched.includes(everything);
     const lacks = (room: string): unknown => this.store.rooms.peek(room)?.role && (this.outdated.has(room) || !this.previews.has(room));
-    const wanted = new Set([...this.required, ...this.watched, ...(all ? this.outdated : [])].filter(lacks));
+    const wanted = new Set([...this.required, ...watched, ...(all ? this.outdated : [])].filter(lacks));
     for (let after: string | null = ""; after !== null && (wanted.size > 0 || (all && !this.loaded.peek())); ) {
       const page: Inbox = await this.page(after, all ? Math.min(Math.max(pageSize, wanted.size), maxPageSize) : maxPageSize);
       for (const { id } of page.items) wanted.delete(id);

@@ -1,4 +1,4 @@
-import { untracked } from "@preact/signals-core";
+import { effect, untracked } from "@preact/signals-core";
 import { ServerError } from "../protocol/errors.ts";
 import type { Ack, ClientPost, Message } from "../protocol/types.ts";
 import type { ChatStore } from "../state/chat-store.ts";
@@ -7,6 +7,7 @@ import { Deferred } from "./deferred.ts";
 import { fieldsOf, SendQueue, type Draft, type Post } from "./send-queue.ts";
 
 const nonceLifetime = 23 * 3_600_000; // the server remembers a nonce for a day
+const maxFailed = 500;
 const maxDataBytes = 16_384; // above the server's limit, and far below that of a frame
 
 /** An unsent post, as plain data. This shape is stable: posts that earlier versions stored can be restored. */
@@ -36,7 +37,7 @@ export class Outbox {
   private readonly posts = new Map<string, StoredPost>(); // by nonce: waiting or failed
   private readonly results = new Map<string, Deferred<Message>>(); // by nonce
   private lastSeq = 0;
-  private closedBy: Error | null = null;
+  private closedBy: ServerError | null = null;
 
   constructor(
     private readonly store: ChatStore,
@@ -47,11 +48,21 @@ export class Outbox {
       { sent: (p, ack) => this.sent(p, ack), failed: (p, error) => this.failed(p, error) },
       (room) => untracked(() => store.rooms.idOf(room)),
     );
+    effect(() => {
+      void [store.rooms.joined.value, store.rooms.keys.keys];
+      untracked(() => this.moveToIds());
+    });
   }
 
   /** See `Client.send`. The start of a stream is not stored, because its writer does not outlive the client. */
   send(room: string, { body, replyTo, aside = false, attachments, data }: Draft, stream = false): Promise<Message> {
     if (typeof body !== "string") throw new TypeError("the body of a message must be a string");
+    if (this.closedBy && !this.store.myId) {
+      // The next `connect` may be another user's.
+      const refused = new Deferred<Message>();
+      refused.reject(this.closedBy);
+      return refused.promise;
+    }
     const p: Post = { room, body, nonce: newNonce() };
     if (stream) p.stream = true;
     if (replyTo) Object.assign(p, { replyTo, aside });
@@ -94,10 +105,9 @@ export class Outbox {
       p.attachments &&= p.attachments.map((f) => ({ ...f, url: "" })); // an object URL ends with its page
       this.lastSeq = Math.max(this.lastSeq, p.seq);
       this.posts.set(p.nonce, p);
-      const timeline = this.store.timeline(p.room);
-      timeline.addPost(this.pendingMessage(p, p.at));
-      if (p.failed !== undefined) timeline.setPost(p.nonce, "failed", p.failed, p.code);
-      else if (Date.now() - Date.parse(p.at) > nonceLifetime) this.failed(p, new ServerError("too_old", "it has waited for a day, and may have been sent"));
+      this.show(p);
+      if (p.failed !== undefined) continue;
+      if (Date.now() - Date.parse(p.at) > nonceLifetime) this.failed(p, new ServerError("too_old", "it has waited for a day, and may have been sent"));
       else this.queue.add(p);
     }
   }
@@ -107,26 +117,50 @@ export class Outbox {
     this.queue.resend();
   }
 
-  /** With an error, rejects the promises of `send` until it is called with null. The posts stay. */
-  setClosed(error: Error | null): void {
+  /** With an error, fails the waiting posts, and later ones until it is called with null. Posts in a storage wait for the next session. */
+  setClosed(error: ServerError | null): void {
     this.closedBy = error;
-    if (error) for (const nonce of this.results.keys()) this.takeResult(nonce)!.reject(error);
+    for (const p of this.posts.values()) if (p.failed === undefined) this.failIfClosed(p);
   }
 
-  /** Forgets all posts. The storage keeps them. */
+  /** Forgets all posts, and rejects their promises. The storage keeps them. */
   clear(): void {
     this.queue.clear();
     this.posts.clear();
+    for (const nonce of this.results.keys()) this.takeResult(nonce)!.reject(this.closedBy);
   }
 
   private enqueue(p: Post, at: string): Promise<Message> {
     const result = new Deferred<Message>();
-    if (this.closedBy) result.reject(this.closedBy);
-    else this.results.set(p.nonce, result);
+    this.results.set(p.nonce, result);
     this.lastSeq = Math.max(this.lastSeq + 1, Date.now());
     this.keep({ ...p, at, seq: this.lastSeq });
-    this.queue.add(p);
+    if (!this.failIfClosed(p)) this.queue.add(p);
     return result.promise;
+  }
+
+  private failIfClosed(p: Post): boolean {
+    if (!this.closedBy || (this.storage && !p.stream)) return false;
+    this.queue.discard(p.nonce);
+    this.failed(p, this.closedBy);
+    return true;
+  }
+
+  private show(p: StoredPost): void {
+    const timeline = this.store.timeline(p.room);
+    timeline.addPost(this.pendingMessage(p, p.at));
+    if (p.failed !== undefined) timeline.setPost(p.nonce, "failed", p.failed, p.code);
+  }
+
+  /** Moves posts that named their room by its name or key to its timeline, once its id is known. */
+  private moveToIds(): void {
+    for (const p of this.posts.values()) {
+      const room = this.store.rooms.idOf(p.room);
+      if (room === p.room) continue;
+      this.store.timeline(p.room).removePost(p.nonce);
+      this.keep({ ...p, room });
+      this.show({ ...p, room });
+    }
   }
 
   /** The server closes a connection whose frame is too large, and the post would then be repeated without end. */
@@ -159,17 +193,22 @@ export class Outbox {
 
   private failed(p: Post, error: ServerError): void {
     const stored = this.posts.get(p.nonce);
-    if (stored) this.keep({ ...stored, failed: error.message, code: error.code });
-    this.store.timeline(p.room).setPost(p.nonce, "failed", error.message, error.code);
+    if (!stored) return;
     this.takeResult(p.nonce)?.reject(error);
+    if (p.stream) return this.discard(p.nonce); // its writer has ended, so it cannot be retried
+    this.keep({ ...stored, failed: error.message, code: error.code });
+    this.store.timeline(stored.room).setPost(p.nonce, "failed", error.message, error.code);
+    const all = [...this.posts.values()].filter((other) => other.failed !== undefined);
+    if (all.length > maxFailed) this.discard(all[0]!.nonce);
   }
 
   private sent(p: Post, { id = "", at = "" }: Ack): void {
+    const room = this.posts.get(p.nonce)?.room ?? p.room;
+    const timeline = this.store.timeline(room);
     this.forget(p.nonce);
-    const timeline = this.store.timeline(p.room);
-    if (this.store.rooms.peek(p.room)) timeline.confirm(p.nonce, id, at);
+    if (this.store.rooms.peek(room)) timeline.confirm(p.nonce, id, at);
     else timeline.removePost(p.nonce); // the room is gone, or `room` is not its id
-    this.takeResult(p.nonce)?.resolve(timeline.message(id) ?? { ...this.pendingMessage(p, at), id, room: this.store.rooms.idOf(p.room) });
+    this.takeResult(p.nonce)?.resolve(timeline.message(id) ?? { ...this.pendingMessage(p, at), id, room });
   }
 }
 

@@ -42,6 +42,7 @@ export function fieldsOf({ room, body, nonce, replyTo, aside, data }: Post) {
 export class SendQueue {
   private readonly posts = new Map<string, Post>(); // by nonce
   private readonly sending = new Set<Post>();
+  private resends = 0;
   private pause: ReturnType<typeof setTimeout> | undefined; // for all rooms, because rate limits are per user
 
   /** `idOf` recognizes the posts of one room, which may name it differently. */
@@ -70,6 +71,7 @@ export class SendQueue {
 
   /** Sends everything that has no ack yet. */
   resend(): void {
+    this.resends++;
     for (const room of new Set([...this.posts.values()].map((p) => p.room))) void this.advance(room);
   }
 
@@ -82,9 +84,11 @@ export class SendQueue {
       this.sending.add(p);
       const frame: ClientPost = { type: "post", ...fieldsOf(p), ...(p.stream ? { stream: true } : {}) };
       if (p.attachments) frame.attachments = p.attachments.map(({ id, description = "" }) => ({ id, description }));
+      const { resends } = this;
       const result = await this.request(frame).catch((e: unknown) => e as Error);
       if (!this.sending.delete(p)) return; // cleared meanwhile
-      if (!this.settle(p, result)) return;
+      // A `resend` during the request has skipped this room.
+      if (!this.settle(p, result) && resends === this.resends) return;
     }
   }
 

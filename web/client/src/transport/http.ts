@@ -43,7 +43,7 @@ export class Http {
   }
 
   private async send(method: Method, url: string, body: unknown, options?: RequestOptions): Promise<Response> {
-    const token = this.tokens && (await this.tokens.get());
+    const token = this.tokens && (await this.tokens.get().catch((e: unknown) => Promise.reject(new OfflineError(e, `the token function failed: ${String(e)}`))));
     const headers: Record<string, string> = { Accept: "application/json" };
     const init: RequestInit = { method, headers, credentials: "same-origin", signal: AbortSignal.timeout(timeout), ...options };
     if (token) headers["Authorization"] = `Bearer ${token}`;

@@ -11,6 +11,7 @@ export class TokenCache {
   /** When `get` will call the app again, by the local clock. */
   renewAt = 0;
   private token = "";
+  private generation = 0; // counts calls of `clear`
   private call: { result: Promise<string>; at: number } | null = null;
 
   /** `now` returns the server's time. */
@@ -38,18 +39,27 @@ export class TokenCache {
     }
   }
 
-  /** Forgets a token that the server refused, unless it has been replaced since. Without an argument, forgets any. */
-  invalidate(token = this.token): void {
+  /** Forgets a token that the server refused, unless it has been replaced since. */
+  invalidate(token: string | undefined): void {
     if (token === this.token) this.token = "";
   }
 
+  /** Forgets the token, also one that is on its way: the next may be another user's. */
+  clear(): void {
+    this.generation++;
+    this.token = "";
+    this.call = null;
+  }
+
   private async renew(source: () => string | Promise<string>): Promise<string> {
+    const { generation } = this;
     try {
       const token = await source();
       if (!token || typeof token !== "string") throw new TypeError("the token function must return the token as a string");
+      if (generation !== this.generation) return token;
       this.token = token;
     } catch (e) {
-      if (!this.token || expiryOf(this.token) <= this.now()) throw e; // otherwise the old token still works
+      if (generation !== this.generation || !this.token || expiryOf(this.token) <= this.now()) throw e; // otherwise the old token still works
     }
     const left = expiryOf(this.token) - this.now();
     this.renewAt = Date.now() + (left > 0 ? Math.max(minInterval, left - Math.min(maxLead, left / 4)) : expiredInterval);

@@ -22,11 +22,13 @@ const retried = [0, 409, 423, 429, 502, 504]; // 0: no response
 /** The URLs of failed uploads. Another attempt with the same file continues there. */
 const unfinished = new WeakMap<Blob, string>();
 
-export async function upload(http: Http, file: Blob, options: UploadOptions): Promise<Attachment> {
+/** `closed` ends the upload without another request, because the next token may be another user's. */
+export async function upload(http: Http, file: Blob, options: UploadOptions, closed: AbortSignal): Promise<Attachment> {
   const { name = (file as File).name ?? "file", description = "", onProgress = null, signal } = options;
   const { tokens } = http;
   const source = (await uploadSource(file)) as Blob;
   signal?.throwIfAborted();
+  closed.throwIfAborted();
   let token = "";
   let refusals = 0; // of tokens, since the last accepted request
   let abort = (): void => undefined;
@@ -56,14 +58,14 @@ export async function upload(http: Http, file: Blob, options: UploadOptions): Pr
       },
     });
     abort = () => {
-      void transfer.abort(true).catch(() => undefined); // otherwise the server removes it after a day
-      reject(signal!.reason);
+      void transfer.abort(!closed.aborted).catch(() => undefined); // otherwise the server removes it after a day
+      reject(closed.reason ?? signal?.reason);
     };
     unfinished.delete(file);
     transfer.start();
   });
-  signal?.addEventListener("abort", abort);
-  const url = await done.finally(() => signal?.removeEventListener("abort", abort));
+  for (const s of [signal, closed]) s?.addEventListener("abort", abort);
+  const url = await done.finally(() => [signal, closed].forEach((s) => s?.removeEventListener("abort", abort)));
   return { id: url.replace(/.*\//, ""), name, type: file.type, size: file.size, url: "", description };
 }
 
