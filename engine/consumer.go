@@ -8,6 +8,7 @@ import (
 	"slices"
 	"sync"
 	"sync/atomic"
+	"time"
 )
 
 // A consumer follows the log and calls a handler for each event, on one node of the cluster.
@@ -71,6 +72,9 @@ type Consumer struct {
 	// engine, but must not stop its consumer, or drain or close the engine. It must return when ctx
 	// ends.
 	Handle func(ctx context.Context, e *Event) error
+	// OnFailure, if set, is called instead of logging a warning when Handle or a read of the log has
+	// failed. retryIn is the time until the next attempt. It must be quick.
+	OnFailure func(err error, retryIn time.Duration)
 }
 
 // Elector is an optional interface of Peers. It chooses the node that runs a consumer. The engine
@@ -193,6 +197,16 @@ func (s *consumers) close() {
 	for _, c := range all {
 		<-c.stopped
 	}
+}
+
+// passed returns the seq up to which a consumer on this node is done with an origin, or zero.
+func (s *consumers) passed(name string, o Origin) uint64 {
+	for _, c := range s.all() {
+		if c.Name == name {
+			return c.passed(o)
+		}
+	}
+	return 0
 }
 
 func (s *consumers) stats() (list []ConsumerStats) {

@@ -186,8 +186,9 @@ func (u *Update) RemoveConsumer(name string) error {
 // with nothing to do has no backlog.
 const backlogScan = 2 * checkpointSkipped
 
-// Backlog counts the events after a consumer's stored position that its Kinds and Rooms select. It
-// works on any node, and lags like the position. Beyond 20,000 events it counts all of any kind.
+// Backlog counts the events after a consumer's position that its Kinds and Rooms select. The owner
+// knows the present position; other nodes use the stored one, which lags by a few seconds. Beyond 20,000
+// events it counts all of any kind.
 func (e *Engine) Backlog(c Consumer) (n uint64, err error) {
 	budget := uint64(backlogScan)
 	for o, head := range e.Position().All() {
@@ -195,7 +196,7 @@ func (e *Engine) Backlog(c Consumer) (n uint64, err error) {
 		if err != nil {
 			return 0, err
 		}
-		if done >= head {
+		if done = max(done, e.consumers.passed(c.Name, o)); done >= head {
 			continue
 		}
 		if restored, err := isRestoredLog(e.store, o); err != nil {

@@ -199,6 +199,10 @@ func (c *consumer) fail(r *retry, o Origin, err error) {
 	wait := max(r.backoff, AsError(err).RetryAfter)
 	r.retryAt = time.Now().Add(wait)
 	c.failures.Add(1)
+	if c.OnFailure != nil {
+		c.OnFailure(err, wait)
+		return
+	}
 	c.engine.log.Warn("a consumer failed to handle an event, and will retry", "consumer", c.Name, "origin", o, "seq", c.progress(o).seq+1, "retry_in", wait, "err", err)
 }
 
@@ -321,18 +325,23 @@ func (c *consumer) call(ev *Event) (err error) {
 	return c.Handle(c.ctx, ev)
 }
 
+// passed returns the seq up to which this node is done with an origin. Any goroutine may call it.
+func (c *consumer) passed(o Origin) uint64 {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if p := c.origins[o]; p != nil {
+		return p.seq
+	}
+	return 0
+}
+
 // lag counts the events that the owner has not passed. Any goroutine may call it.
 func (c *consumer) lag() (n uint64) {
 	if !c.owner.Load() {
 		return 0
 	}
 	for o, head := range c.engine.Position().All() {
-		var seq uint64
-		c.mu.Lock()
-		if p := c.origins[o]; p != nil {
-			seq = p.seq
-		}
-		c.mu.Unlock()
+		seq := c.passed(o)
 		if seq == 0 {
 			seq, _ = c.stored(c.engine.store, o) // follow reports errors
 		}

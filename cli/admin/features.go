@@ -127,7 +127,22 @@ func (e *adminCommand) runFeature(name string, op *feature.Operation) error {
 	if op.Output == nil {
 		return e.printf("done")
 	}
-	return e.printOutput(op, response)
+	if err := e.printOutput(op, response); err != nil {
+		return err
+	}
+	return reportedFailure(op, response)
+}
+
+// reportedFailure returns the error of a response that is a feature.Outcome.
+func reportedFailure(op *feature.Operation, response []byte) error {
+	outcome, ok := reflect.New(op.Output).Interface().(feature.Outcome)
+	if !ok {
+		return nil
+	}
+	if err := json.Unmarshal(response, outcome); err != nil {
+		return fmt.Errorf("read the node's response: %w", err)
+	}
+	return outcome.Err()
 }
 
 // featureInput returns the request's body, from the flags and the arguments after that of the path.

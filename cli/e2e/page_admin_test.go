@@ -78,7 +78,11 @@ func (s *pageScene) run(line string) string {
 	cmd := exec.Command("bash", "-c", line)
 	cmd.Dir, cmd.Env = s.dir, append(os.Environ(), "PATH="+programPath(s.t, os.Getenv("PATH")))
 	out, err := cmd.CombinedOutput()
-	if err != nil {
+	want := 0
+	if strings.Contains(line, " outgoing-webhook test ") { // the page's URL never resolves
+		want = 1
+	}
+	if cmd.ProcessState.ExitCode() != want {
 		s.t.Errorf("%s\n%v\n%s", line, err, out)
 	}
 	return string(out)

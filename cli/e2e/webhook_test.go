@@ -207,8 +207,8 @@ func TestWebhookManual(t *testing.T) {
 	postOn(t, n, "héllo <b>")
 	await(t, "the receiver's output", func() bool { return output.String() == "ada in hall: héllo <b>\n" })
 	other := strings.Fields(add("--paused"))[1]
-	if result := n.mustKlatch("admin", "outgoing-webhook", "test", other); !strings.Contains(result, "401") {
-		t.Errorf("with another secret: %s", result)
+	if result, _, err := n.klatch("admin", "outgoing-webhook", "test", other); err == nil || !strings.Contains(result, "401") {
+		t.Errorf("with another secret: %s, %v", result, err)
 	}
 	metrics := fetch(t, "http://"+n.ops+"/metrics")
 	for _, outcome := range []string{"allowed", "rejected", "failed"} {

@@ -53,3 +53,9 @@ type Details interface {
 	// without a slash at the end.
 	Fields(server string) []string
 }
+
+// Outcome is an output that can report a failure. The command prints it as usual, and then fails.
+type Outcome interface {
+	// Err returns nil after a success.
+	Err() error
+}

@@ -83,6 +83,8 @@ type site struct {
 	ann    *engine.Identity
 	hall   engine.ID
 
+	appMode bool // for the next open
+
 	mu       sync.Mutex
 	respond  func(http.ResponseWriter, request) // nil: 200
 	requests []request
@@ -133,7 +135,7 @@ func openStore(t *testing.T, disk vfs.FS) *storage.Store {
 
 func (s *site) open(disk vfs.FS, hook ...func(*site) Hook) {
 	store := openStore(s.t, disk)
-	config := engine.Config{Store: store, Logger: s.logger()}
+	config := engine.Config{Store: store, Logger: s.logger(), AppMode: s.appMode}
 	for _, h := range hook {
 		config.BeforePost = h(s)
 	}

@@ -46,6 +46,7 @@ var Feature = feature.Feature{
 	}, {
 		ID: "testOutgoingWebhook", Summary: "Send a test event from this node, and report the result",
 		Method: "POST", Path: item + "/test", Command: "test",
+		Help:    "Exits with 1 if the event is not delivered. If it is, a failed event is retried at once.",
 		Handler: feature.Handle(test),
 	}, {
 		ID: "rotateOutgoingWebhookSecret", Summary: "Give an outgoing webhook a new secret",
@@ -92,6 +93,7 @@ type OutgoingWebhookChange struct {
 
 var (
 	errOperatorOnly = &engine.Error{Code: engine.CodeForbidden, Message: "administrators cannot read private and direct rooms, so only the operator can create or change a webhook for them: run klatch admin with --data on a node"}
+	errNoRooms      = feature.Invalid("private", "required", `in app mode rooms are private, so this webhook would send nothing: add --private, or "private" in the request (for the operator only)`)
 	errFull         = &engine.Error{Code: engine.CodeConflict, Message: fmt.Sprintf("there are %d outgoing webhooks already: remove one first", maxWebhooks)}
 )
 
@@ -203,6 +205,9 @@ func prepare(ctx context.Context, c *feature.Call, in OutgoingWebhookChange) (fu
 			if !slices.Contains(w.Rooms, r.ID) {
 				w.Rooms = append(w.Rooms, r.ID)
 			}
+		}
+		if c.Engine.AppMode() && len(w.Rooms) == 0 && !w.Private && !w.Direct {
+			return errNoRooms
 		}
 		return w.mayChange(c.Who)
 	}, nil
@@ -329,11 +334,26 @@ func test(ctx context.Context, c *feature.Call, _ feature.None) (OutgoingWebhook
 	client, release := clientOf(c.Engine)
 	defer release()
 	response, err := w.send(ctx, client, newID(), &payload{Type: "webhook.test", Timestamp: now()}, testTimeout)
-	result := OutgoingWebhookTest{Delivered: err == nil, Status: response.Status}
 	if err != nil {
-		result.Error = err.Error()
+		return OutgoingWebhookTest{Status: response.Status, Error: err.Error()}, nil
 	}
-	return result, nil
+	return OutgoingWebhookTest{Delivered: true, Status: response.Status}, endBackoff(ctx, c)
+}
+
+// endBackoff gives a failing webhook a new version, so that its owner, on any node, retries at once.
+// It leaves other webhooks alone, because a new version cancels the running request.
+func endBackoff(ctx context.Context, c *feature.Call) error {
+	return c.Update(ctx, func(u *engine.Update) error {
+		s, _, err := statuses.Get(u, server, c.Object.String())
+		if err != nil || s.FailingSince == 0 {
+			return err
+		}
+		w, err := find(u, c.Object)
+		if err != nil {
+			return err
+		}
+		return w.store(u)
+	})
 }
 
 func show(_ context.Context, c *feature.Call, _ feature.None) (OutgoingWebhook, error) {

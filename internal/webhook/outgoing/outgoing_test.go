@@ -254,6 +254,89 @@ func TestDeadReceiver(t *testing.T) {
 	})
 }
 
+func TestAppModeNeedsPrivate(t *testing.T) {
+	run(t, func(t *testing.T, s *site) {
+		old := s.add(NewOutgoingWebhook{Events: posts})
+		s.shut()
+		s.appMode = true
+		s.open(s.disk)
+		refused := func(_ OutgoingWebhook, err error) {
+			t.Helper()
+			if !errors.Is(err, errNoRooms) || !strings.Contains(err.Error(), `add --private, or "private" in the request`) {
+				t.Errorf("got %v", err)
+			}
+		}
+		refused(create(bg, s.call(engine.ID{}), NewOutgoingWebhook{URL: botURL}))
+		w := s.add(NewOutgoingWebhook{Events: posts, Private: true})
+		refused(change(bg, s.call(w.ID), OutgoingWebhookChange{Private: new(false)}))
+		s.add(NewOutgoingWebhook{Events: posts, Direct: true})
+		s.add(NewOutgoingWebhook{Events: posts, Rooms: []string{"hall"}}) // public from before
+		s.done(change(bg, s.call(old.ID), OutgoingWebhookChange{Paused: new(true)}))
+		s.post(s.room(engine.NewRoom{Key: "order-18"}), "one")
+		if r := s.expect(0, "message.posted one")[0]; !r.signedWith(w.Secret) {
+			t.Error("another webhook has sent the event")
+		}
+	})
+}
+
+func TestSuccessfulTestEndsBackoff(t *testing.T) {
+	run(t, func(t *testing.T, s *site) {
+		w := s.add(NewOutgoingWebhook{Events: posts})
+		sendTest := func(delivered bool) {
+			t.Helper()
+			if result, err := test(bg, s.call(w.ID), none); err != nil || result.Delivered != delivered || (result.Err() == nil) != delivered {
+				t.Fatalf("%+v, %v", result, err)
+			}
+		}
+		s.refuse("", http.StatusBadGateway)
+		s.post(s.hall, "one")
+		s.take(30 * time.Second)
+		sendTest(false)
+		s.expect(0, "webhook.test")
+		s.respondWith(nil)
+		sendTest(true)
+		s.expect(0, "webhook.test", "message.posted one")
+
+		s.expect(time.Minute)
+		before := s.Position()
+		if sendTest(true); !s.Position().Equal(before) {
+			t.Error("the test has changed a webhook that works")
+		}
+	})
+}
+
+func TestBacklogNeedsNoCheckpoint(t *testing.T) {
+	run(t, func(t *testing.T, s *site) {
+		w := s.add(NewOutgoingWebhook{Events: posts})
+		s.post(s.hall, "one")
+		s.post(s.hall, "two")
+		if s.expect(0, "message.posted one", "message.posted two"); s.show(w.ID).Backlog != 0 {
+			t.Errorf("after delivery: %+v", s.show(w.ID))
+		}
+		s.refuse("three", http.StatusBadGateway)
+		s.post(s.hall, "three")
+		if s.expect(0, "message.posted three"); s.show(w.ID).Backlog != 1 {
+			t.Errorf("after a failure: %+v", s.show(w.ID))
+		}
+	})
+}
+
+func TestFailureIsLogged(t *testing.T) {
+	run(t, func(t *testing.T, s *site) {
+		w := s.add(NewOutgoingWebhook{URL: botURL + "?key=hidden", Events: posts})
+		s.refuse("", http.StatusBadGateway)
+		s.post(s.hall, "one")
+		s.expect(0, "message.posted one")
+		want := fmt.Sprintf(`level=WARN msg="an outgoing webhook could not deliver an event, and will retry" webhook=%s `+
+			`err="the receiver returned 502 Bad Gateway" retry_in=200ms see="klatch admin outgoing-webhook show %[1]s"`, w.ID)
+		s.respondWith(func(http.ResponseWriter, request) { panic(http.ErrAbortHandler) })
+		s.take(time.Second)
+		if s.logged(want) != 1 || s.logged("could not deliver") < 2 || s.logged("a consumer failed")+s.logged("hidden")+s.logged(w.Secret) > 0 {
+			t.Errorf("the log is\n%s", &s.log)
+		}
+	})
+}
+
 func TestTimeoutAndRetryAfter(t *testing.T) {
 	run(t, func(t *testing.T, s *site) {
 		w := s.add(NewOutgoingWebhook{Events: posts})

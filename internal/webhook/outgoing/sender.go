@@ -122,12 +122,22 @@ func (w *worker) run(ctx context.Context) {
 		stop()
 		c := hook.consumer(w.engine.Store())
 		c.Handle = (&delivery{worker: w, hook: hook}).handle
+		c.OnFailure = w.logFailure
 		stopNew, err := w.engine.Consume(c)
 		if err == nil {
 			version, stop = hook.Version, stopNew
 		}
 		return err
 	})
+}
+
+func (w *worker) logFailure(err error, retryIn time.Duration) {
+	cause := err.Error()
+	if e, ok := err.(*engine.Error); ok {
+		cause = e.Message // its code says nothing about the receiver
+	}
+	w.log.Warn("an outgoing webhook could not deliver an event, and will retry", "webhook", w.id, "err", cause,
+		"retry_in", retryIn, "see", "klatch admin outgoing-webhook show "+w.id.String())
 }
 
 // cleanUp removes what this node has written for a webhook while that was being removed.

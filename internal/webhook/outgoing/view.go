@@ -2,6 +2,7 @@ package outgoing
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"net/url"
 	"strconv"
@@ -24,7 +25,7 @@ type OutgoingWebhook struct {
 	// Direct says whether direct rooms are included.
 	Direct bool `json:"direct"`
 	Paused bool `json:"paused"`
-	// Backlog is about how many events wait. It includes those of the last 5 seconds.
+	// Backlog is about how many events wait. Nodes other than the one that sends may also count those sent in the last 5 seconds.
 	Backlog int                   `json:"backlog" schema:"minimum=0"`
 	Status  OutgoingWebhookStatus `json:"status"`
 	// Secret is present only when it is new.
@@ -175,6 +176,14 @@ func (t *OutgoingWebhookTest) Fields(string) []string {
 		return []string{"delivered", "yes", "status", strconv.Itoa(t.Status)}
 	}
 	return []string{"delivered", "no", "error", t.Error}
+}
+
+// Err implements feature.Outcome.
+func (t *OutgoingWebhookTest) Err() error {
+	if t.Delivered {
+		return nil
+	}
+	return errors.New("the test event was not delivered")
 }
 
 // Fields implements feature.Details.

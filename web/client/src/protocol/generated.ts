@@ -946,7 +946,7 @@ export interface OutgoingWebhook {
   /** Says whether direct rooms are included */
   direct: boolean;
   paused: boolean;
-  /** About how many events wait. It includes those of the last 5 seconds */
+  /** About how many events wait. Nodes other than the one that sends may also count those sent in the last 5 seconds */
   backlog: number;
   status: OutgoingWebhookStatus;
   /** Absent if the webhook sends all rooms */
