@@ -53,11 +53,20 @@ type Message struct {
 	Attachments []Attachment `json:"attachments"`
 	Mentions    []string     `json:"mentions"`
 	Everyone    bool         `json:"everyone"`
-	Data        any          `json:"data"`   // what an app has attached, decoded
-	Marks       [][2]int     `json:"marks"`  // in a search: the parts of Body that match, in UTF-16 code units
-	Author      *User        `json:"author"` // with an event: who wrote it, unless the name was sent before
-	System      bool         `json:"system"` // an administrator or a backend posted it
-	Stream      string       `json:"stream"` // of a streamed message: open, finished or interrupted
+	Data        any          `json:"data"`        // what an app has attached, decoded
+	Marks       [][2]int     `json:"marks"`       // in a search: the parts of Body that match, in UTF-16 code units
+	Author      *User        `json:"author"`      // with an event: who wrote it, unless the name was sent before
+	System      bool         `json:"system"`      // an administrator or a backend posted it
+	Stream      string       `json:"stream"`      // of a streamed message: open, finished or interrupted
+	ThreadOnly  bool         `json:"thread_only"` // a reply that only its thread shows
+	Thread      *Thread      `json:"thread"`      // nil without replies
+}
+
+// Thread summarises the replies to a message.
+type Thread struct {
+	Replies      int      `json:"replies"`
+	Last         Last     `json:"last"`
+	Participants []string `json:"participants"` // who wrote the last ten replies, the latest first
 }
 
 // Reacted is how many users reacted with one emoji, and whether this one did.
