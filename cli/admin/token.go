@@ -3,6 +3,9 @@ package admin
 import (
 	"fmt"
 	"io"
+	"math"
+	"strconv"
+	"strings"
 
 	"github.com/urfave/cli/v2"
 
@@ -29,7 +32,7 @@ func tokenAddCommand() *cli.Command {
 		Flags: []cli.Flag{
 			&cli.StringFlag{Name: "label", Usage: "`TEXT` for the list"},
 			&cli.StringFlag{Name: "expires", Usage: "how long it is valid: a `TIME` such as 12h or 90d; the default is a year"},
-			&cli.Float64Flag{Name: "rate", Usage: "a limit of its own: `N` requests a second, and twice as many at once", DefaultText: "the account's limits"},
+			&cli.StringFlag{Name: "rate", Usage: "a limit of its own: `N` requests a second, and twice as many at once", DefaultText: "the account's limits"},
 			quietFlag("token"),
 		},
 	}, func(e *adminCommand) error {
@@ -37,7 +40,11 @@ func tokenAddCommand() *cli.Command {
 		if err != nil {
 			return err
 		}
-		in := newToken{Label: e.String("label"), Expires: seconds(lifetime), Rate: e.Float64("rate")}
+		rate, err := rateFlag(e.Context)
+		if err != nil {
+			return err
+		}
+		in := newToken{Label: e.String("label"), Expires: seconds(lifetime), Rate: rate}
 		answer, err := e.node.call(e.Context.Context, "POST", resource("user", e.Args().First()).part("tokens"), in)
 		if err != nil {
 			return err
@@ -55,14 +62,26 @@ func tokenAddCommand() *cli.Command {
 	})
 }
 
+// tokenColumns shows a rate beside the label: scripts rely on the number of columns.
 var tokenColumns = append(signInColumns[:len(signInColumns)-1:len(signInColumns)-1],
-	terminal.Column[engine.SignIn]{Title: "LABEL", Cell: func(s *engine.SignIn) string { return s.Agent }},
-	terminal.Column[engine.SignIn]{Title: "RATE", Cell: func(s *engine.SignIn) string {
+	terminal.Column[engine.SignIn]{Title: "LABEL", Cell: func(s *engine.SignIn) string {
 		if s.Rate == 0 {
-			return ""
+			return s.Agent
 		}
-		return fmt.Sprintf("%v/s", s.Rate)
+		return strings.TrimSpace(fmt.Sprintf("%s (%v/s)", s.Agent, s.Rate))
 	}})
+
+// rateFlag returns the requests a second of --rate, or 0 without the flag.
+func rateFlag(c *cli.Context) (float64, error) {
+	if !c.IsSet("rate") {
+		return 0, nil
+	}
+	rate, err := strconv.ParseFloat(strings.TrimSuffix(c.String("rate"), "/s"), 64)
+	if err != nil || !(rate > 0) || math.IsInf(rate, 0) {
+		return 0, terminal.UsageErrorf(c, "--rate: %q is not a number of requests a second above 0, such as 200 or 0.5/s", c.String("rate"))
+	}
+	return rate, nil
+}
 
 func tokenListCommand() *cli.Command {
 	return newCommand(&cli.Command{
