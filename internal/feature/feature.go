@@ -157,6 +157,10 @@ func Invalid(field, code, message string) error {
 	return &engine.Error{Code: engine.CodeInvalidField, Message: message, Fields: []engine.FieldError{{Field: field, Code: code}}}
 }
 
+// Unchecked marks the refusal of a message that moderation could not check, as opposed to one that it
+// has rejected.
+var Unchecked = engine.FieldError{Field: "body", Code: "unchecked"}
+
 // None is the input or output of an operation that has none.
 type None struct{}
 

@@ -1,6 +1,7 @@
 package incoming
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"strings"
@@ -25,10 +26,14 @@ func must(t *testing.T, err error) {
 var operator = engine.TheOperator
 
 // openApp returns a call of the operator of a server in app mode, with the private room ops.
-func openApp(t *testing.T) (c *feature.Call, room engine.ID) {
+func openApp(t *testing.T, options ...func(*engine.Config)) (c *feature.Call, room engine.ID) {
 	store, err := storage.Open("data", storage.Options{FS: vfs.NewMem(), Memory: 8 << 20})
 	must(t, err)
-	e, err := engine.Open(engine.Config{Store: store, AppMode: true})
+	config := engine.Config{Store: store, AppMode: true}
+	for _, set := range options {
+		set(&config)
+	}
+	e, err := engine.Open(config)
 	must(t, err)
 	t.Cleanup(func() { must(t, errors.Join(e.Close(), store.Close())) })
 	r, _, err := e.AdminCreateRoom(t.Context(), operator, engine.ID{}, engine.NewRoom{Name: "ops"})
@@ -119,6 +124,24 @@ func TestWebhookOfUnknownRoomIsKept(t *testing.T) {
 	must(t, err)
 	if err := post(t.Context(), c.Engine, early, nil, []byte(`{"text":"hi"}`)); !errors.Is(err, engine.ErrNotCaughtUp) {
 		t.Errorf("posting: %v", err)
+	}
+}
+
+func TestSenderRepeatsWhileModerationIsDown(t *testing.T) {
+	c, _ := openApp(t, func(c *engine.Config) {
+		c.BeforePost = func(_ context.Context, m engine.MessageDetails) (string, error) {
+			if m.Body == "spam" {
+				return "", engine.ErrForbidden
+			}
+			return "", &engine.Error{Code: engine.CodeForbidden, Fields: []engine.FieldError{feature.Unchecked}}
+		}
+	})
+	w, err := add(t.Context(), c, NewIncomingWebhook{Room: "ops"})
+	must(t, err)
+	for text, want := range map[string]engine.Code{"spam": engine.CodeForbidden, "alert": engine.CodeUnavailable} {
+		if err := post(t.Context(), c.Engine, w.ID, nil, []byte(`{"text":"`+text+`"}`)); err == nil || engine.AsError(err).Code != want {
+			t.Errorf("%s: %v, want %s", text, err, want)
+		}
 	}
 }
 

@@ -3,8 +3,11 @@ package incoming
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"net/http"
+	"slices"
 	"strings"
+	"time"
 	"unicode"
 
 	"github.com/klatch-chat/klatch/engine"
@@ -54,6 +57,10 @@ func post(ctx context.Context, e *engine.Engine, id engine.ID, header http.Heade
 		m.Data = string(data)
 	}
 	_, _, err = e.Post(ctx, &engine.Identity{User: r.Bot}, m)
+	if refusal := (*engine.Error)(nil); errors.As(err, &refusal) && slices.Contains(refusal.Fields, feature.Unchecked) {
+		// After 403 a sender would drop its alert.
+		return &engine.Error{Code: engine.CodeUnavailable, Message: refusal.Message, RetryAfter: 5 * time.Second}
+	}
 	return err
 }
 

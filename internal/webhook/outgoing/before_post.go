@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/outbound"
 )
 
@@ -81,7 +82,8 @@ const (
 )
 
 // errUnchecked is not CodeUnavailable: clients would repeat the post, and their later ones would wait.
-var errUnchecked = &engine.Error{Code: engine.CodeForbidden, Message: "the message could not be checked by moderation: try again later"}
+var errUnchecked = &engine.Error{Code: engine.CodeForbidden, Message: "the message could not be checked by moderation: try again later",
+	Fields: []engine.FieldError{feature.Unchecked}}
 
 func (b *BeforePost) check(ctx context.Context, d engine.MessageDetails) (string, error) {
 	answer, err := b.ask(ctx, d)
