@@ -388,10 +388,14 @@ func TestStreamsAreModerated(t *testing.T) {
 		left.wantStored("half", engine.StreamOpen) // the hook does not rewrite a body that stays
 		_, err = bad.finish(nil)
 		n.refusedAs(err, engine.CodeForbidden, "")
+		bad.wantStored("…", engine.StreamInterrupted) // at once
 		pass(61 * time.Second)
 		good.wantStored("FINE", engine.StreamFinished)
 		bad.wantStored("…", engine.StreamInterrupted)
 		left.wantStored("HALF…", engine.StreamInterrupted)
+		_, _, err = n.Finish(t.Context(), bot, room, bad.ID, engine.MessageChange{Body: new("oops")}, nil)
+		n.ok(err)
+		bad.wantStored("OOPS", engine.StreamFinished)
 	})
 }
 

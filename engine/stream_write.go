@@ -237,7 +237,23 @@ func (e *Engine) Finish(ctx context.Context, who *Identity, room, id ID, c Messa
 	if err != nil {
 		return Message{}, Receipt{}, err
 	}
-	return e.change(ctx, who, c, StreamFinished, func() (Message, error) { return e.streamed(ctx, who, room, id) })
+	result, receipt, err := e.change(ctx, who, c, StreamFinished, func() (Message, error) { return e.streamed(ctx, who, room, id) })
+	if errors.Is(err, ErrForbidden) && e.cfg.BeforePost != nil {
+		e.withdraw(m.ID)
+	}
+	return result, receipt, err
+}
+
+// withdraw interrupts a stream without its deltas, so that readers stop seeing text that the hook has
+// rejected. If that fails, the timeout does the same.
+func (e *Engine) withdraw(id ID) {
+	st := e.streams.find(id)
+	if st == nil {
+		return
+	}
+	if posted, err := e.store.Message(st.room, id, ID{}); err == nil {
+		_ = e.storeInterruption(st, posted.Body)
+	}
 }
 
 // isRepeat reports whether a change is the one that has finished a message. The hook may have changed
