@@ -253,6 +253,8 @@ func TestCreateBySubjectAndKey(t *testing.T) {
 			return account
 		}
 		first := add(engine.NewAccount{Subject: "auth0|7", Username: "ann", DisplayName: "Ann"})
+		_, _, refusal := a.AdminCreateRoom(t.Context(), engine.TheOperator, engine.ID{}, engine.NewRoom{Key: "key:Orders/7"})
+		a.refusedAs(refusal, engine.CodeInvalidField, "key malformed") // the claim key:Orders/7 would create another room
 		room := a.create(engine.NewRoom{Key: "Orders/7", Title: "Blue bike", Private: true})
 		before := a.Position()
 		if again := add(engine.NewAccount{Subject: "auth0|7", Username: "other"}); again != first || first.Subject != "auth0|7" {

@@ -53,7 +53,10 @@ var permissions = map[action]rule{
 	actModerate:     {RoleModerator, false, true, false, false},
 }
 
-var errArchived = &Error{Code: CodeConflict, Message: "the room is archived"}
+var (
+	errArchived  = &Error{Code: CodeConflict, Message: "the room is archived"}
+	errNotMember = &Error{Code: CodeForbidden, Message: "you are not a member of this room: join it first"}
+)
 
 // allow applies the table.
 func allow(a action, r Room, role Role, admin bool) error {
@@ -72,6 +75,9 @@ func allowRole(a action, r Room, role Role, admin bool) error {
 		}
 	} else if (p.stranger && role == RoleNone) || (p.admin && admin) {
 		return nil
+	}
+	if role == RoleNone && a == actPost {
+		return errNotMember
 	}
 	if role == RoleNone || role < p.role || (r.Direct && !p.direct) {
 		return ErrForbidden

@@ -3,6 +3,7 @@ package engine
 import (
 	"errors"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 )
@@ -61,6 +62,9 @@ func TestPermissions(t *testing.T) {
 		if err := allow(act, Room{Private: true, Archived: true}, RoleNone, true); !errors.Is(err, ErrNotFound) {
 			t.Errorf("I9: action %d in a stranger's archived room: %v", act, err)
 		}
+	}
+	if err := allow(actPost, public, RoleNone, false); !errors.Is(err, ErrForbidden) || !strings.Contains(err.Error(), "join") {
+		t.Errorf("a stranger's post is refused without the remedy: %v", err)
 	}
 	if len(permissions) != 16 {
 		t.Errorf("the table has %d actions, this test 16", len(permissions))

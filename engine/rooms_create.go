@@ -25,7 +25,9 @@ func (e *Engine) createRoom(ctx context.Context, who *Identity, owner ID, n NewR
 	data, err := compactData(string(n.Data))
 	n.Data, err = AppData(data), firstError(checkTitle(n.Title), checkText("topic", n.Topic, 0, maxTopic), err)
 	if err == nil && n.Key != "" {
-		err = checkKey(n.Key)
+		if err = checkKey(n.Key); strings.HasPrefix(n.Key, keyPrefix) {
+			err = invalidField("key", "malformed", `write the key without "key:", which only references to the room need`)
+		}
 	}
 	if err == nil && (n.Name != "" || n.Title == "" && n.Key == "") {
 		err = checkName("name", n.Name)

@@ -77,6 +77,9 @@ func unmarshal(b []byte, into any) error {
 	if err == nil {
 		return nil
 	}
+	if len(b) == 0 {
+		return &engine.Error{Code: engine.CodeInvalidJSON, Message: "the body is empty: send a JSON object with the fields of this route", Err: err}
+	}
 	wrong := (*json.SemanticError)(nil)
 	if !errors.As(err, &wrong) {
 		return &engine.Error{Code: engine.CodeInvalidJSON, Message: "the body is not valid JSON", Err: err}
