@@ -1,4 +1,4 @@
-import { batch } from "@preact/signals-core";
+import { batch, signal } from "@preact/signals-core";
 import { Emitter, type ClientEvents } from "./events.ts";
 import { ServerError } from "./protocol/errors.ts";
 import type { Message, Notice, User } from "./protocol/types.ts";
@@ -40,6 +40,8 @@ export class ClientCore {
     stale: (room) => this.rooms.reload(room),
     removed: (id, room, cause) => this.events.emit("room_removed", { id, room, cause }),
   });
+  /** Why the server has refused the client, until the next `connect`. */
+  readonly refusal = signal<ServerError | undefined>(undefined);
   readonly http: Http;
   readonly api: Api;
   readonly connection: Connection;
@@ -89,6 +91,7 @@ export class ClientCore {
     if (this.status === "online") return Promise.resolve();
     const online = (this.online ??= new Deferred());
     for (const type of lifecycleEvents) scope.addEventListener?.(type, this.lifecycle, true);
+    this.refusal.value = undefined;
     this.outbox.setClosed(null);
     this.connection.start(cursor);
     return online.promise;
@@ -217,8 +220,9 @@ export class ClientCore {
   }
 
   private ended(code: number, reason: string): void {
-    this.reject(new ServerError(code === 4002 ? "protocol_error" : "unauthorized", reason || `the server closed the connection with code ${code}`));
-    this.events.emit("closed", { code, reason });
+    const error = new ServerError(code === 4002 ? "protocol_error" : "unauthorized", `the server refused the client (${reason || code}): its log says why`);
+    this.reject((this.refusal.value = error));
+    if (!this.events.emit("closed", { code, reason })) console.warn(`klatch: ${error.message}`);
   }
 
   private reject(error: ServerError): void {

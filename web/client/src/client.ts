@@ -57,8 +57,8 @@ export class Client extends BaseClient {
 
   override send(room: string, message: string | Draft): Promise<Message> {
     const sent = super.send(room, message);
-    const urls = (message as Draft).attachments?.map((a) => a.url) ?? [];
-    sent.then(() => this.revoke(urls), () => undefined); // a failed message still shows its files
+    const urls = (message as Draft | undefined)?.attachments?.map((a) => a.url) ?? [];
+    if (urls.length > 0) sent.then(() => this.revoke(urls), () => undefined); // a failed message still shows its files
     return sent;
   }
 

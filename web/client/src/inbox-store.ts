@@ -26,7 +26,7 @@ export interface InboxSnapshot {
   /** True until the first page has arrived, and during `loadMore`. */
   loading: boolean;
   hasMore: boolean;
-  /** Why the last request failed. The client tries again without a call, except for `loadMore`. */
+  /** Why the last request failed, or the server refused the token. The client tries again without a call, except for `loadMore`. */
   error: Error | undefined;
 }
 
@@ -71,13 +71,13 @@ export class Conversations {
   }
 }
 
-export function createInboxStore({ store, inbox }: ClientCore, conversations: Conversations): InboxStore {
+export function createInboxStore({ store, inbox, refusal }: ClientCore, conversations: Conversations): InboxStore {
   let entries: Conversation[] = [];
   const read = (): InboxSnapshot => {
     const rooms = store.rooms.joined.value;
     const now = rooms.flatMap((r) => conversations.get(r.id) ?? []).sort(byActivity);
     if (!shallowEqual(entries, now)) entries = now;
-    const error = inbox.error.value;
+    const error = refusal.value ?? inbox.error.value;
     const loaded = inbox.loaded.value;
     return { entries, loading: inbox.loadingMore.value || (!loaded && !error), hasMore: loaded && inbox.next.value !== null && now.length < rooms.length, error };
   };

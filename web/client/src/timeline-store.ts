@@ -24,7 +24,7 @@ export interface TimelineSnapshot {
   hasOlder: boolean;
   /** True after `jumpTo`, or after loading so far back that the newest messages were dropped. */
   hasNewer: boolean;
-  /** Why the last request failed. The first page is requested again without a call. */
+  /** Why the last request failed, or the server refused the token. The first page is requested again without a call. */
   error: Error | undefined;
 }
 
@@ -54,7 +54,7 @@ export function createTimelineStore(core: ClientCore, room: string): TimelineSto
     const t = store.timeline(id);
     const now = t.rows.value.map(convert);
     if (!shallowEqual(messages, now)) messages = now;
-    const error = history.errors.get(id);
+    const error = core.refusal.value ?? history.errors.get(id);
     return { messages, loading: history.loading.get(id) !== undefined || (!t.span.value && !error), hasOlder: t.hasOlder, hasNewer: t.hasNewer, error };
   };
   const activate = (id: string): (() => void) =>

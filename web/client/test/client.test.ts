@@ -167,6 +167,7 @@ describe("tokens", () => {
   test("a URL without a scheme is refused, with an example", async () => {
     await connect();
     expect(() => createClient({ url: "chat.example.org" })).toThrow("https://chat.example.org");
+    expect(() => createClient({ url: "https://chat.example.org/api/v1/" })).toThrow("without /api/v1");
   });
 });
 

@@ -171,3 +171,21 @@ test("two stores of one conversation do not stop each other", async () => {
   await wait(1000);
   expect(client.conversation("R").getSnapshot()?.last_message?.id).toBe("01");
 });
+
+test("a refused token shows in the stores and the console", async () => {
+  const warn = vi.spyOn(console, "warn").mockImplementation(ignore);
+  server = new FakeServer();
+  await wait(0);
+  server.socket.onclose!({ code: 4001, reason: "not accepted" });
+  const refused = { loading: false, error: { code: "unauthorized" } };
+  expect([server.client.inbox.getSnapshot(), server.client.timeline("R").getSnapshot()]).toMatchObject([refused, refused]);
+  expect(warn.mock.calls).toEqual([["klatch: the server refused the client (not accepted): its log says why"]]);
+  warn.mockRestore();
+  void server.client.connect();
+  expect(server.client.inbox.getSnapshot()).toMatchObject({ loading: true, error: undefined });
+});
+
+test("a message without a body is rejected", async () => {
+  const client = await connect();
+  await expect(client.send("R", { text: "x" } as never)).rejects.toThrow("body");
+});

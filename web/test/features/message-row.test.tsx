@@ -150,7 +150,7 @@ test("a stream grows in its row alone, and an interruption is marked in place of
   const { core } = chat.client;
   const marks = (): string[] => [...root.querySelectorAll("[data-id='04'] .content > span")].map((s) => s.getAttribute("data-testid")!);
   await act(() => core.receive({ type: "message", ...message("04", { body: "", stream: "open" }) }));
-  expect(await draws(() => core.receive({ type: "delta", room: "R", id: "04", offset: 0, text: "half" }))).toBe(1);
+  expect(await draws(() => core.receive({ type: "delta", room: "R", id: "04", offset: 0, text: "half\n\n### " }))).toBe(1);
   expect([rows().at(-1), marks()]).toEqual(["half", ["streaming"]]);
   await act(() => core.receive({ type: "message_edited", room: "R", id: "04", user: "OTHER", body: "half…", edited_at: at, stream: "interrupted" }));
   expect(marks()).toEqual(["interrupted"]);

@@ -55,14 +55,20 @@ export class Outbox {
   }
 
   /** See `Client.send`. The start of a stream is not stored, because its writer does not outlive the client. */
-  send(room: string, { body, replyTo, aside = false, attachments, data }: Draft, stream = false): Promise<Message> {
-    if (typeof body !== "string") throw new TypeError("the body of a message must be a string");
-    if (this.closedBy && !this.store.myId) {
-      // The next `connect` may be another user's.
+  send(room: string, draft: Draft, stream = false): Promise<Message> {
+    try {
+      return this.add(room, draft, stream);
+    } catch (e) {
+      if (e !== this.closedBy) return Promise.reject(e); // a mistake of the app, which must not pass unnoticed
       const refused = new Deferred<Message>();
-      refused.reject(this.closedBy);
+      refused.reject(e);
       return refused.promise;
     }
+  }
+
+  private add(room: string, { body, replyTo, aside = false, attachments, data }: Draft, stream: boolean): Promise<Message> {
+    if (typeof body !== "string") throw new TypeError("a message is a string or { body: string }");
+    if (this.closedBy && !this.store.myId) throw this.closedBy; // the next `connect` may be another user's
     const p: Post = { room, body, nonce: newNonce() };
     if (stream) p.stream = true;
     if (replyTo) Object.assign(p, { replyTo, aside });

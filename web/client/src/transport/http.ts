@@ -24,7 +24,7 @@ export class Http {
     url: string,
     readonly tokens?: TokenCache,
   ) {
-    if (!/^https?:\/\/[^?#]+$/.test(url)) throw new TypeError(`url must be the server's address, such as "https://chat.example.org", not ${JSON.stringify(url)}`);
+    if (!/^https?:\/\/[^?#]+$/.test(url) || /\/api\/v1(\/ws)?\/*$/.test(url)) throw new TypeError(`url must be the server's address without /api/v1, such as "https://chat.example.org", not ${JSON.stringify(url)}`);
     this.url = url.replace(/\/*$/, "/");
   }
 

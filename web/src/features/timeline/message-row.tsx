@@ -134,9 +134,10 @@ function Content({ chat, shown: { message: m, state } }: { chat: Chat; shown: Sh
   if (chat.hides(m)) return <p class="gone">{words.blockedMessage}</p>;
   const named = new Map((m.mentions ?? []).map((id) => [chat.store.people.users.get(id)?.username ?? "", id]));
   if (m.everyone) for (const n of ["room", "all", "everyone", "here"]) named.set(n, "");
+  const text = m.stream === "open" ? m.body.replace(/(^|\n)#+ *$/, "") : m.body; // a heading without its text yet
   return (
     <div class="content">
-      {m.body && Body({ text: m.body, userOf: (n) => named.get(n), fold: !m.stream })}
+      {text && Body({ text, userOf: (n) => named.get(n), fold: !m.stream })}
       {m.stream === "open" && <span class="cursor" role="img" aria-label={words.streaming} data-testid="streaming" />}
       {m.stream === "interrupted" && (
         <span class="interrupted" title={words.interruptedText} data-testid="interrupted">
@@ -205,12 +206,14 @@ function Failure({ entry, act }: { entry: Entry; act: RowActions }) {
   return (
     <div class="failure" role="alert">
       <span>{words.notSent(reason)}</span>
-      <button type="button" onClick={() => act.retry(entry.key)}>
-        {words.tryAgain}
-      </button>
-      <button type="button" onClick={() => act.discard(entry.key)}>
-        {words.discard}
-      </button>
+      <div>
+        <button type="button" onClick={() => act.retry(entry.key)}>
+          {words.tryAgain}
+        </button>
+        <button type="button" onClick={() => act.discard(entry.key)}>
+          {words.discard}
+        </button>
+      </div>
     </div>
   );
 }
