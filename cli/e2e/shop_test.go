@@ -254,14 +254,14 @@ func appsPage(t *testing.T, shop string) {
 
 	// The tokens alone create the accounts and the room.
 	bea, sam := browsertest.Open(t, "bea", app.URL), browsertest.Open(t, "sam", app.URL+"/?seller")
-	shows(sam, "nav", ":  (0 unread)")
+	shows(sam, "nav", "order-7:  (0 unread)")
 	bea.Fill("text", "Hello")
 	bea.Eval(`document.querySelector("form").requestSubmit()`)
 	shows(sam, "p.sent", "Bea Buyer: Hello")
-	shows(sam, "nav", ": Hello (1 unread)")
+	shows(sam, "nav", "order-7: Hello (1 unread)")
 	sam.ClickOn(`document.querySelector("nav button")`)
-	shows(sam, "nav", ": Hello (0 unread)")
-	shows(bea, "nav", ": Hello (0 unread) Seen")
+	shows(sam, "nav", "order-7: Hello (0 unread)")
+	shows(bea, "nav", "order-7: Hello (0 unread) Seen")
 
 	runShell(t, dir, script, env...)
 	shows(sam, "nav", "Blue bike: The order has shipped. (3 unread)")
