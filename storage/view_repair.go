@@ -125,7 +125,7 @@ func (r *viewRepair) run() error {
 	if err := r.commit(); err != nil || !r.s.threadRooms.any.Load() {
 		return err
 	}
-	return r.s.db.Flush() // large write-ahead logs would hide missing tables from compareTables
+	return r.s.flush() // large write-ahead logs would hide missing tables from compareTables
 }
 
 func (r *viewRepair) commit() error {
