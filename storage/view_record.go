@@ -181,6 +181,9 @@ func (t *Tx) deleteRecords(owner, message engine.ID) error {
 		p, removed, err := parseRecordKey(k)
 		if err == nil && !p.OutlivesOwner() && (message.IsZero() || p.Message == message) {
 			t.invalidate(recordsTag(owner))
+			if p.Type == engine.RecordMessageData {
+				t.invalidateMessages(owner)
+			}
 			err = t.del(k)
 		}
 		return p, removed, err
