@@ -1,9 +1,9 @@
 import { untracked } from "@preact/signals-core";
-import { ClientCore, type ClientOptions } from "./client-core.ts";
+import { ClientCore, type CoreOptions } from "./client-core.ts";
 import type { ClientEvents } from "./events.ts";
 import type { Attachment, Message, MessageChange } from "./protocol/types.ts";
 import type { Draft } from "./sync/send-queue.ts";
-import type { Api } from "./transport/api.ts";
+import type { CoreApi } from "./transport/core-api.ts";
 import type { UploadOptions } from "./transport/upload.ts";
 
 const typingInterval = 3000;
@@ -12,13 +12,13 @@ type MessageRef = Pick<Message, "room" | "id">;
 
 /** A client's calls and events without its stores. Apps that render from the signals of `core` need only this. */
 export class BaseClient {
-  /** Typed REST calls. */
-  readonly api: Api;
+  /** The REST calls that the client itself makes. */
+  readonly api: CoreApi;
   /** The state as signals, the loaders, and the hooks for persistence. Their types are in "@klatch/client/core". */
   readonly core: ClientCore;
   private typed = { room: "", at: 0 };
 
-  constructor(options: ClientOptions) {
+  constructor(options: CoreOptions) {
     this.core = new ClientCore(options);
     this.api = this.core.api;
     if (options.autoConnect ?? true) void this.connect();

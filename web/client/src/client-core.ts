@@ -1,21 +1,22 @@
 import { batch, signal } from "@preact/signals-core";
 import { Emitter, type ClientEvents } from "./events.ts";
+import type { Part } from "./part.ts";
 import { ServerError } from "./protocol/errors.ts";
 import type { Message, Notice, User } from "./protocol/types.ts";
 import { ChatStore } from "./state/chat-store.ts";
 import { edited, editOf, withData } from "./state/early-updates.ts";
 import { Deferred } from "./sync/deferred.ts";
 import { HistoryLoader } from "./sync/history-loader.ts";
-import { InboxLoader } from "./sync/inbox-loader.ts";
 import { Lookup } from "./sync/lookup.ts";
 import { MemberLoader } from "./sync/member-loader.ts";
 import { Outbox } from "./sync/outbox.ts";
 import { ReadMarkers } from "./sync/read-markers.ts";
 import { RoomLoader } from "./sync/room-loader.ts";
-import { bindApi, type Api, type ApiOptions } from "./transport/api.ts";
+import type { ApiOptions } from "./transport/api.ts";
 import { Connection, type ConnectionStatus, type Markers } from "./transport/connection.ts";
+import { bindCoreApi, type CoreApi } from "./transport/core-api.ts";
 import { Http } from "./transport/http.ts";
-import { TokenCache } from "./transport/token.ts";
+import type { TokenCache } from "./transport/token.ts";
 
 export interface ClientOptions extends ApiOptions {
   /** Whether to connect at once. Default: true. */
@@ -24,6 +25,11 @@ export interface ClientOptions extends ApiOptions {
   markers?: Markers;
   /** Wraps the handling of each event of the server, for example to delay rendering. It must call `apply` before it returns. */
   batchUpdates?: (apply: () => void) => void;
+}
+
+/** The options of `BaseClient`. An app that uses the cookie then has no code for tokens. */
+export interface CoreOptions extends Omit<ClientOptions, "token"> {
+  tokens?: TokenCache | undefined;
 }
 
 const maxRecent = 10_000;
@@ -43,7 +49,7 @@ export class ClientCore {
   /** Why the server has refused the client, until the next `connect`. */
   readonly refusal = signal<ServerError | undefined>(undefined);
   readonly http: Http;
-  readonly api: Api;
+  readonly api: CoreApi;
   readonly connection: Connection;
   readonly outbox: Outbox;
   readonly markers: ReadMarkers;
@@ -51,7 +57,7 @@ export class ClientCore {
   readonly history: HistoryLoader;
   readonly rooms: RoomLoader;
   readonly members: MemberLoader;
-  readonly inbox: InboxLoader;
+  private readonly parts = new Map<object, Part>(); // by class
   private readonly batchUpdates: (apply: () => void) => void;
   private readonly recent = new Set<string>(); // ids of the messages that were emitted
   private readonly streaming = new Map<string, Message>(); // messages whose end is awaited, by id
@@ -60,12 +66,13 @@ export class ClientCore {
   private online: Deferred<void> | null = null;
   private status: ConnectionStatus = "offline";
 
-  constructor({ url, token, markers, batchUpdates = (apply) => apply() }: ClientOptions) {
+  constructor({ url, tokens, markers, batchUpdates = (apply) => apply() }: CoreOptions) {
     const { store, events } = this;
     const report = (operation: ClientEvents["error"]["operation"]) => (error: unknown) => this.report(operation, error);
     this.batchUpdates = batchUpdates;
-    this.http = new Http(url, token === undefined ? undefined : new TokenCache(token, () => store.now()));
-    const api = (this.api = bindApi(this.http));
+    if (tokens) tokens.now = () => store.now();
+    this.http = new Http(url, tokens);
+    const api = (this.api = bindCoreApi(this.http));
     this.connection = new Connection(
       this.http,
       {
@@ -83,7 +90,12 @@ export class ClientCore {
     this.history = new HistoryLoader(store, api, this.lookup, report("history"));
     this.rooms = new RoomLoader(store, api, report("room"));
     this.members = new MemberLoader(store, api, report("members"));
-    this.inbox = new InboxLoader(store, api, report("inbox"));
+  }
+
+  /** Returns this client's one instance of a class. It receives the events from the first call on. */
+  part<T extends Part>(Class: new (core: this) => T): T {
+    if (!this.parts.has(Class)) this.parts.set(Class, new Class(this));
+    return this.parts.get(Class) as T;
   }
 
   /** Like `Client.connect`. With the cursor of a cache, the server first sends the events after it. */
@@ -113,7 +125,7 @@ export class ClientCore {
     batch(() => {
       this.reject(error);
       this.connection.stop();
-      for (const part of [this.outbox, this.history, this.rooms, this.lookup, this.inbox, this.recent, this.streaming, this.unseen, this.store]) part.clear();
+      for (const part of [this.outbox, this.history, this.rooms, this.lookup, ...this.parts.values(), this.recent, this.streaming, this.unseen, this.store]) part.clear();
     });
   }
 
@@ -142,7 +154,7 @@ export class ClientCore {
     const { store, events } = this;
     const lost = n.type === "ready" ? this.markers.lost(n.rooms) : [];
     store.apply(n);
-    this.inbox.apply(n);
+    for (const part of this.parts.values()) part.apply(n);
     // Only the server can count what is unread after a marker that it had lost.
     for (const [room, id] of lost) void this.api.markRead(room, id).then(() => this.rooms.load(room), () => undefined);
     if (n.type === "reset" || (n.type === "ready" && !n.resumed)) this.lookup.clear();

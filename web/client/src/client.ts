@@ -8,15 +8,18 @@ import type { Typists } from "./state/typing.ts";
 import { createStore, inUse, type Store } from "./store.ts";
 import { StreamWriter } from "./stream-writer.ts";
 import { FileUrls } from "./sync/file-urls.ts";
+import { InboxLoader } from "./sync/inbox-loader.ts";
 import type { Draft } from "./sync/send-queue.ts";
 import { createTimelineStore, type TimelineStore } from "./timeline-store.ts";
+import { bindApi, type Api } from "./transport/api.ts";
 import type { ConnectionStatus } from "./transport/connection.ts";
+import { TokenCache } from "./transport/token.ts";
 import type { UploadOptions } from "./transport/upload.ts";
 
 const maxStores = 5000; // beyond this, stores without a listener are dropped
 
 /** Creates a client, and connects it unless `autoConnect` is false. Use one for each user. */
-export const createClient = (options: ClientOptions): Client => new Client(options);
+export const createClient = ({ token, ...options }: ClientOptions): Client => new Client({ ...options, tokens: token === undefined ? undefined : new TokenCache(token) });
 
 /**
  * One user's connection to klatch, and what it knows. It reconnects and resumes by itself.
@@ -24,6 +27,8 @@ export const createClient = (options: ClientOptions): Client => new Client(optio
  * Methods that return a store return the same one for the same argument, so they may be called while rendering.
  */
 export class Client extends BaseClient {
+  /** Typed REST calls. */
+  override readonly api: Api = bindApi(this.core.http);
   readonly status: Store<ConnectionStatus> = createStore(() => this.core.store.connection.value);
   /** The user; null until the first connection. */
   readonly me: Store<User | null> = createStore(() => this.core.store.me.value);
@@ -69,7 +74,7 @@ export class Client extends BaseClient {
 
   /** One room's entry of the inbox, even if it is beyond the loaded pages: for its partner and "Seen". */
   conversation(room: string): Store<Conversation | undefined> {
-    return this.ofRoom("conversation", room, (id) => this.conversations.get(id), (id) => this.core.inbox.watch(id));
+    return this.ofRoom("conversation", room, (id) => this.conversations.get(id), (id) => this.core.part(InboxLoader).watch(id));
   }
 
   /** One room of the user. */

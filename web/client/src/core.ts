@@ -1,10 +1,13 @@
 // What apps need beside `client.core`, if they render from signals or keep history offline, as klatch's own page does.
 
 export { BaseClient } from "./base-client.ts";
-export type { ClientCore } from "./client-core.ts";
+export type { ClientCore, CoreOptions } from "./client-core.ts";
+export type { Part } from "./part.ts";
 export type { ChatStore, HistoryCache } from "./state/chat-store.ts";
 export { newEntry, type Entry, type Shown } from "./state/entry.ts";
 export { SignalMap } from "./state/signal-map.ts";
 export type { Timeline } from "./state/timeline.ts";
+export { InboxLoader } from "./sync/inbox-loader.ts";
 export type { Outbox } from "./sync/outbox.ts";
 export { backoff } from "./transport/backoff.ts";
+export { TokenCache } from "./transport/token.ts";

@@ -1,7 +1,7 @@
 import type { ClientCore } from "./client-core.ts";
 import type { Member, Message, Room, User } from "./protocol/types.ts";
 import { createStore, shallowEqual, type Store } from "./store.ts";
-import type { Preview } from "./sync/inbox-loader.ts";
+import { InboxLoader, type Preview } from "./sync/inbox-loader.ts";
 
 /** A room in the inbox. It is the same object until it changes. */
 export interface Conversation extends Room {
@@ -45,7 +45,7 @@ export class Conversations {
 
   get(id: string): Conversation | undefined {
     const room = this.core.store.rooms.get(id);
-    const preview = this.core.inbox.previews.get(id);
+    const preview = this.core.part(InboxLoader).previews.get(id);
     if (!room || !preview) return void this.previous.delete(id);
     const before = this.previous.get(id);
     const now = this.join(room, preview);
@@ -71,7 +71,9 @@ export class Conversations {
   }
 }
 
-export function createInboxStore({ store, inbox, refusal }: ClientCore, conversations: Conversations): InboxStore {
+export function createInboxStore(core: ClientCore, conversations: Conversations): InboxStore {
+  const { store, refusal } = core;
+  const inbox = core.part(InboxLoader);
   let entries: Conversation[] = [];
   const read = (): InboxSnapshot => {
     const rooms = store.rooms.joined.value;

@@ -10,6 +10,7 @@ import type { Message } from "./protocol/types.ts";
 import { Deferred } from "./sync/deferred.ts";
 import { byteLength } from "./sync/outbox.ts";
 import type { Draft } from "./sync/send-queue.ts";
+import { bindApi } from "./transport/api.ts";
 
 const batchFor = 50; // the server sends readers one delta in this time
 const keepAliveEvery = 20_000; // the server interrupts a stream after 60 s without an append
@@ -136,7 +137,7 @@ export class StreamWriter {
     const { result } = this;
     try {
       if (result) {
-        this.finished.resolve(await this.core.api.finishStream(room, id, { ...result, body: result.body ?? this.written }));
+        this.finished.resolve(await bindApi(this.core.http).finishStream(room, id, { ...result, body: result.body ?? this.written }));
         this.release();
         return true;
       }

@@ -7,6 +7,21 @@ const plural = pluralIn("en");
 export const enLazy = {
   fillIn: "Please fill this in.",
 
+  actions: "Message actions",
+  react: "React",
+  edit: "Edit",
+  markUnread: "Mark as unread",
+  emoji: { "👍": "Thumbs up", "❤️": "Heart", "😂": "Laughing", "🎉": "Party", "😮": "Surprised", "👀": "Eyes" },
+  everyone: "Everyone here",
+  moreEmoji: "More emoji",
+  pin: "Pin",
+  unpin: "Unpin",
+  pinsFull: "This room has too many pinned messages. Unpin one first.",
+  copyLink: "Copy link",
+  linkCopied: "Link copied.",
+  notCopied: "Your browser does not allow copying. Select the text and copy it yourself.",
+  suggestions: "Suggestions",
+
   signIn: "Sign in",
   signInIntro: "Welcome back.",
   signInAt: (provider: string) => `Sign in with ${provider}`,

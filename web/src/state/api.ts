@@ -1,7 +1,5 @@
 import { createApi } from "@klatch/client";
 import { base } from "../offline/base-path.ts";
 
-export const serverUrl = location.origin + base;
-
-/** REST calls with the session cookie. */
-export const api = createApi({ url: serverUrl });
+/** All REST calls, with the session cookie. The first script uses the fewer calls of `chat.client.api`. */
+export const api = createApi({ url: location.origin + base });

@@ -4,12 +4,12 @@ import { hasCode, OfflineError, ServerError, type Message, type Notice, type Reg
 import { backoff, BaseClient, type ChatStore, type ClientCore } from "@klatch/client/core";
 import { batch, signal } from "@preact/signals";
 import { words } from "../i18n/words.ts";
+import { base } from "../offline/base-path.ts";
 import { Drafts } from "../offline/drafts.ts";
 import { isRecent, lastBlocked, lastUser, oweLogout, owesLogout, rememberAnswer, rememberBlocked } from "../offline/last-session.ts";
 import { OfflineCache } from "../offline/offline-cache.ts";
 import type { SignOut, TabMessage } from "../offline/tabs.ts";
 import { isolated } from "../text/isolate.ts";
-import { api, serverUrl } from "./api.ts";
 import { errorText, sentence } from "./error-text.ts";
 import { RoomActions } from "./room-actions.ts";
 import { RoomPreferences } from "./room-preferences.ts";
@@ -19,6 +19,8 @@ import { UserNames } from "./user-names.ts";
 
 /** failed: whether anybody is signed in could not be found out. */
 export type Phase = "starting" | "failed" | "out" | "in";
+
+const background = () => import("./background.ts");
 
 const renewals = 4;
 const renewEvery = 500;
@@ -49,7 +51,7 @@ export class Chat {
     readonly report: (message: string) => void,
     batchUpdates: (apply: () => void) => void = (apply) => apply(),
   ) {
-    const { core } = (this.client = new BaseClient({ url: serverUrl, autoConnect: false, batchUpdates }));
+    const { core } = (this.client = new BaseClient({ url: location.origin + base, autoConnect: false, batchUpdates }));
     this.store = core.store;
     this.history = core.history;
     this.lookup = core.lookup;
@@ -91,12 +93,12 @@ export class Chat {
     // the connection, which takes longer than all that, made after it.
     this.wanted = room;
     const page = this.history.prefetch(room);
-    await this.ask(api.room(room).catch(() => null), page); // who may not see it hears of that once connected
+    await this.ask(this.client.api.room(room).catch(() => null), page); // who may not see it hears of that once connected
   }
 
   private async ask(asked?: Promise<Room | null>, page?: Promise<void>): Promise<void> {
     try {
-      const [user, room] = await Promise.all([api.me(), asked, page]);
+      const [user, room] = await Promise.all([this.client.api.me(), asked, page]);
       this.enter(user, room);
     } catch (e) {
       if (this.phase.peek() === "in") return; // signed in during a retry
@@ -112,18 +114,18 @@ export class Chat {
 
   async login(username: string, password: string): Promise<void> {
     if (owesLogout()) await this.endSession();
-    this.enter((await api.login(username, password)).user);
+    this.enter((await this.client.api.login(username, password)).user);
   }
 
   async register(c: Registration): Promise<void> {
     if (owesLogout()) await this.endSession();
-    this.enter((await api.register(c)).user);
+    this.enter((await this.client.api.register(c)).user);
   }
 
   /** Sets a new password by an administrator's link, and signs in as its user. */
   async setPassword(token: string, password: string): Promise<void> {
     if (owesLogout()) await this.endSession();
-    const { user } = await api.setPassword(token, password);
+    const { user } = await this.client.api.setPassword(token, password);
     if (this.phase.peek() === "in") this.signOut("expired"); // it may be somebody else's link
     this.enter(user);
   }
@@ -143,7 +145,7 @@ export class Chat {
   /** Says whether the server knows. */
   private async endSessionNow(): Promise<boolean> {
     try {
-      await api.logout();
+      await this.client.api.logout();
     } catch (e) {
       if (e instanceof ServerError && e.fields[0]?.field === "token") {
         // The session belongs to the app that embeds klatch, so the user is still signed in.
@@ -182,7 +184,7 @@ export class Chat {
   /** Asks the server before anything is shown that was kept. */
   private async isStillIn(user: User): Promise<boolean> {
     try {
-      const current = await api.me();
+      const current = await this.client.api.me();
       if (this.phase.peek() === "in") return false; // signed in during a retry
       if (current.id === user.id) return true;
       this.remember(user);
@@ -284,7 +286,7 @@ export class Chat {
   }
 
   async block(user: string, on: boolean): Promise<void> {
-    await api.block(user, on);
+    await this.client.api.block(user, on);
     const others = [...this.blocked.peek()].filter((id) => id !== user);
     this.setBlocked(on ? [...others, user] : others);
   }
@@ -303,7 +305,7 @@ export class Chat {
 
   private async loadBlocked(): Promise<void> {
     const me = this.store.myId;
-    const { users } = await api.blocks();
+    const { users } = await this.client.api.blocks();
     if (this.store.myId === me) this.setBlocked(users.map((u) => u.id));
   }
 
@@ -319,10 +321,11 @@ export class Chat {
     client.on("ready", (n) => {
       this.enter(n.user);
       void this.loadBlocked().catch((e: unknown) => console.warn(errorText(e)));
-      client.core.inbox.load(n.rooms.filter((r) => r.direct).map((r) => r.id)); // their members, presence and markers
+      void background().then(({ connected }) => connected(client.core), console.warn);
     });
     client.on("room_created", (r) => void (r.direct && this.members.load(r.id)));
     client.on("status", (status) => {
+      if (status === "connecting") void background().catch(() => undefined); // `ready` tries again
       if (status !== "online") return;
       rememberAnswer();
       this.showAgain();
@@ -337,7 +340,7 @@ export class Chat {
     client.on("polling", () => this.report(words.noWebSockets));
     // A refused handshake does not say why; a response to /me does.
     client.on("connect_failed", () => {
-      api.me().catch((e: unknown) => {
+      this.client.api.me().catch((e: unknown) => {
         if (hasCode(e, "unauthorized") && this.phase.peek() === "in") this.ended(4001, words.sessionEnded);
       });
     });
@@ -359,7 +362,7 @@ export class Chat {
   private async renew(tries: number, reason: string): Promise<void> {
     for (; tries > 0; tries--) {
       // A 503 says nothing about the cookie: the next connection checks it.
-      const reconnect = await api.me().then((user) => user.id === this.store.myId, (e: unknown) => hasCode(e, "unavailable"));
+      const reconnect = await this.client.api.me().then((user) => user.id === this.store.myId, (e: unknown) => hasCode(e, "unavailable"));
       if (this.phase.peek() !== "in") return;
       if (reconnect) return void this.client.connect();
       await new Promise((later) => setTimeout(later, renewEvery));

@@ -1,8 +1,9 @@
 import type { ReadonlySignal } from "@preact/signals";
 import { useLayoutEffect, useRef } from "preact/hooks";
-import { words } from "../i18n/words.ts";
+import { words } from "../i18n/lazy-words.ts";
 import { Avatar } from "./avatar.tsx";
 import { Icon, type IconName } from "./icon.tsx";
+import { optionId } from "./option-id.ts";
 
 export interface Choice {
   readonly key: string;
@@ -13,8 +14,6 @@ export interface Choice {
   readonly note: string;
   readonly text: string; // what is put in its place
 }
-
-export const optionId = (list: string, index: number): string => `${list}-${index}`;
 
 interface Choices {
   readonly choices: ReadonlySignal<readonly Choice[]>;

@@ -29,5 +29,6 @@ export async function draw(ids: string[], furnish: (chat: Chat) => void = () => 
     render(<App chat={chat} />, root);
   });
   await act(() => chat.store.timeline("R").addNewest(page(ids)));
+  await act(() => vi.dynamicImportSettled()); // the toolbar
   return { chat, root };
 }

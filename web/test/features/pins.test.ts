@@ -1,6 +1,7 @@
 import type { Room, User } from "@klatch/client";
 import { afterEach, expect, test, vi } from "vitest";
 import { Pins } from "../../src/features/pins/pins.ts";
+import { api } from "../../src/state/api.ts";
 
 /** Each request waits until the test responds with the IDs of the pinned messages. */
 function server(): ((ids: string[] | null) => void)[] {
@@ -15,7 +16,7 @@ afterEach(() => vi.unstubAllGlobals());
 
 test("a list that was read before a change does not undo it", async () => {
   const waiting = server();
-  const pins = new Pins(() => undefined);
+  const pins = new Pins(() => undefined, api.pins);
   const shown = pins.show("tea");
   pins.apply({ type: "pin_changed", room: "tea", id: "a", pinned: false });
   pins.apply({ type: "pin_changed", room: "tea", id: "c", pinned: true });
@@ -27,7 +28,7 @@ test("a list that was read before a change does not undo it", async () => {
 
 test("the late list of another room is ignored", async () => {
   const waiting = server();
-  const pins = new Pins(() => undefined);
+  const pins = new Pins(() => undefined, api.pins);
   const first = pins.show("tea");
   const second = pins.show("coffee");
   waiting[1]!(["b"]);
@@ -39,7 +40,7 @@ test("the late list of another room is ignored", async () => {
 
 test("pinning is offered to those whom the server permits, and never by a server without pins", async () => {
   const waiting = server();
-  const pins = new Pins(() => undefined);
+  const pins = new Pins(() => undefined, api.pins);
   const may = (room: Partial<Room>, role = "user"): boolean => pins.mayChange({ role: "member", ...room } as Room, { role } as User);
   let shown = pins.show("tea");
   waiting[0]!(null);

@@ -5,7 +5,6 @@ import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { me, page, ready } from "../../client/test/make.ts";
 import { AccountDatabase } from "../../src/offline/account-database.ts";
 import type { Start } from "../../src/offline/schema.ts";
-import { api } from "../../src/state/api.ts";
 import { Chat } from "../../src/state/chat.ts";
 
 const sockets: Socket[] = [];
@@ -56,8 +55,8 @@ beforeEach(() => {
   vi.stubGlobal("navigator", {});
   vi.stubGlobal("WebSocket", Socket);
   vi.stubGlobal("fetch", () => Promise.resolve(Response.json({ items: [], users: [] })));
-  vi.spyOn(api, "me").mockResolvedValue(me);
   chat = new Chat(() => undefined);
+  vi.spyOn(chat.client.api, "me").mockResolvedValue(me);
 });
 
 afterEach(async () => {
@@ -95,7 +94,7 @@ test("a reconnect as another user neither shows nor sends unsent text", async ()
 
 test("a 503 while checking a renewed cookie reconnects", async () => {
   const socket = await write();
-  vi.mocked(api.me).mockRejectedValue(new ServerError("unavailable", ""));
+  vi.mocked(chat.client.api.me).mockRejectedValue(new ServerError("unavailable", ""));
   socket.onclose?.({ code: 4009, reason: "" });
   expect((await accept(me)).sent).toMatchObject([{ body: "unsent" }]);
 });
@@ -103,9 +102,10 @@ test("a 503 while checking a renewed cookie reconnects", async () => {
 test("a session of the embedding app continues after a sign-out, with the reason", async () => {
   const report = vi.fn();
   chat = new Chat(report);
+  vi.spyOn(chat.client.api, "me").mockResolvedValue(me);
   await chat.restore();
   await accept(me);
-  vi.spyOn(api, "logout").mockRejectedValueOnce(new ServerError("forbidden", "sign out there", 0, [{ field: "token", code: "wrong" }]));
+  vi.spyOn(chat.client.api, "logout").mockRejectedValueOnce(new ServerError("forbidden", "sign out there", 0, [{ field: "token", code: "wrong" }]));
   await chat.logout();
   await accept(me);
   expect(chat.phase.value).toBe("in");

@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
-import { matching, namedAt, wantedAt } from "../../src/text/completion.ts";
+import { namedAt, wantedAt } from "../../src/text/completion.ts";
+import { matching } from "../../src/text/matching.ts";
 import { firstIdAt } from "../../src/text/ulid.ts";
 
 const at = (text: string) => wantedAt(text, text.length);

@@ -4,7 +4,7 @@ import type { Page } from "../protocol/types.ts";
 import type { ChatStore } from "../state/chat-store.ts";
 import { SignalMap } from "../state/signal-map.ts";
 import type { Timeline } from "../state/timeline.ts";
-import type { Api, PageQuery } from "../transport/api.ts";
+import type { CoreApi, PageQuery } from "../transport/core-api.ts";
 import type { Lookup } from "./lookup.ts";
 
 const pause = 3000;
@@ -27,7 +27,7 @@ export class HistoryLoader {
 
   constructor(
     private readonly store: ChatStore,
-    private readonly api: Api,
+    private readonly api: CoreApi,
     private readonly lookup: Lookup,
     private readonly report: (error: unknown) => void,
   ) {}

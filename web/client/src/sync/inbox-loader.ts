@@ -5,12 +5,14 @@
 // during a request are applied again after it, so that the response cannot undo them.
 
 import { batch, computed, effect, signal } from "@preact/signals-core";
+import type { ClientCore } from "../client-core.ts";
+import type { Part } from "../part.ts";
 import { retryAfter } from "../protocol/errors.ts";
 import type { Inbox, InboxEntry, Message, Notice } from "../protocol/types.ts";
 import type { ChatStore } from "../state/chat-store.ts";
 import { edited, editOf, withData } from "../state/early-updates.ts";
 import { SignalMap } from "../state/signal-map.ts";
-import type { Api } from "../transport/api.ts";
+import { bindApi } from "../transport/api.ts";
 
 const pageSize = 50;
 const maxPageSize = 200;
@@ -26,7 +28,7 @@ export interface Preview {
   readonly activeAt: string;
 }
 
-export class InboxLoader {
+export class InboxLoader implements Part {
   /** By room. */
   readonly previews = new SignalMap<Preview>();
   /** Whether a page has arrived. */
@@ -36,6 +38,7 @@ export class InboxLoader {
   readonly next = signal<string | null>("");
   /** The error of the last request. */
   readonly error = signal<Error | undefined>(undefined);
+  private readonly store: ChatStore;
   private readonly outdated = new Set<string>(); // rooms
   private readonly required = new Set<string>(); // rooms that `load` waits for
   private readonly watched = new Set<{ room: string }>(); // a room, or `everything`
@@ -43,11 +46,9 @@ export class InboxLoader {
   private queue = Promise.resolve();
   private timer: ReturnType<typeof setTimeout> | undefined;
 
-  constructor(
-    private readonly store: ChatStore,
-    private readonly api: Api,
-    private readonly report: (error: unknown) => void,
-  ) {
+  constructor(private readonly core: ClientCore) {
+    const { store } = core;
+    this.store = store;
     // A new room is known only some time after its event.
     const count = computed(() => store.rooms.joined.value.length);
     effect(() => void (count.value > 0 && this.schedule(0)));
@@ -159,13 +160,13 @@ export class InboxLoader {
       if (!this.store.myId) return; // closed meanwhile
       this.error.value = e as Error;
       this.schedule(Math.max(retryDelay, retryAfter(e)));
-      this.report(e);
+      this.core.report("inbox", e);
     }));
   }
 
   private async page(after: string, limit: number): Promise<Inbox> {
     const during: Notice[] = (this.during = []);
-    const page = await this.api.inbox({ after, limit }).catch((e: unknown) => {
+    const page = await bindApi(this.core.http).inbox({ after, limit }).catch((e: unknown) => {
       this.during = null;
       throw e;
     });

@@ -1,7 +1,7 @@
 import { isTemporary } from "../protocol/errors.ts";
 import type { Page } from "../protocol/types.ts";
 import type { ChatStore } from "../state/chat-store.ts";
-import type { Api } from "../transport/api.ts";
+import type { CoreApi } from "../transport/core-api.ts";
 
 const maxRemembered = 2000;
 
@@ -11,7 +11,7 @@ export class Lookup {
 
   constructor(
     private readonly store: ChatStore,
-    private readonly api: Api,
+    private readonly api: CoreApi,
   ) {}
 
   /** Allows another request for everything that was not found. */

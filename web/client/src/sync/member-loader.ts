@@ -1,6 +1,6 @@
 import type { Member, MemberList } from "../protocol/types.ts";
 import type { ChatStore } from "../state/chat-store.ts";
-import type { Api } from "../transport/api.ts";
+import type { CoreApi } from "../transport/core-api.ts";
 
 const pageSize = 200;
 const maxAutomatic = 1000; // members that are loaded without a call of `more`
@@ -14,7 +14,7 @@ export class MemberLoader {
 
   constructor(
     private readonly store: ChatStore,
-    private readonly api: Api,
+    private readonly api: CoreApi,
     private readonly report: (error: unknown) => void,
   ) {}
 

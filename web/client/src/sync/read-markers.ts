@@ -1,6 +1,6 @@
 import type { Room } from "../protocol/types.ts";
 import type { ChatStore } from "../state/chat-store.ts";
-import type { Api } from "../transport/api.ts";
+import type { CoreApi } from "../transport/core-api.ts";
 import type { Connection } from "../transport/connection.ts";
 
 const delay = 300;
@@ -13,7 +13,7 @@ export class ReadMarkers {
 
   constructor(
     private readonly store: ChatStore,
-    private readonly api: Api,
+    private readonly api: CoreApi,
     private readonly connection: Pick<Connection, "send">,
   ) {}
 

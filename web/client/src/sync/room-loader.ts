@@ -1,7 +1,7 @@
 import { isTemporary, retryAfter } from "../protocol/errors.ts";
 import type { Room } from "../protocol/types.ts";
 import type { ChatStore } from "../state/chat-store.ts";
-import type { Api } from "../transport/api.ts";
+import type { CoreApi } from "../transport/core-api.ts";
 
 const coalesceFor = 300;
 const retryDelay = 3000;
@@ -13,7 +13,7 @@ export class RoomLoader {
 
   constructor(
     private readonly store: ChatStore,
-    private readonly api: Api,
+    private readonly api: CoreApi,
     private readonly report: (error: unknown) => void,
   ) {}
 

@@ -1,5 +1,6 @@
 import type * as wire from "../protocol/types.ts";
-import { Http, type Method, type RequestOptions } from "./http.ts";
+import { bindCoreApi, escape, messagePath, query, roomPath, type ListQuery } from "./core-api.ts";
+import { Http, type RequestOptions } from "./http.ts";
 import { TokenCache, type Token } from "./token.ts";
 
 export interface ApiOptions {
@@ -13,32 +14,6 @@ export interface ApiOptions {
   token?: Token | undefined;
 }
 
-/** Which messages to load. Without an id: the newest. */
-export interface PageQuery {
-  before?: string;
-  after?: string;
-  around?: string;
-  /** Default 50, at most 200. */
-  limit?: number;
-}
-
-/** Which part of a list to load. */
-export interface ListQuery {
-  /** The `next` of the previous page. */
-  after?: string;
-  limit?: number;
-}
-
-const escape = encodeURIComponent;
-const roomPath = (room: string): string => `/rooms/${escape(room)}`;
-const messagePath = (room: string, id: string): string => `${roomPath(room)}/messages/${escape(id)}`;
-
-/** Returns a query string without the empty parameters. */
-function query(parameters: object): string {
-  const set = Object.entries(parameters).filter(([, value]) => value !== undefined && value !== "");
-  return set.map(([name, value], i) => `${i ? "&" : "?"}${name}=${escape(String(value))}`).join("");
-}
-
 /** Returns the REST calls alone, without a connection or any state: for backends and scripts. */
 export const createApi = ({ url, token }: ApiOptions): Api => bindApi(new Http(url, token === undefined ? undefined : new TokenCache(token)));
 
@@ -49,35 +24,25 @@ export const createApi = ({ url, token }: ApiOptions): Api => bindApi(new Http(u
 export type Api = ReturnType<typeof bindApi>;
 
 export function bindApi(http: Http) {
-  const request = <T>(method: Method, path: string, body?: unknown, options?: RequestOptions): Promise<T> => http.request(method, path, body, options);
+  const core = bindCoreApi(http);
+  const { request } = core;
   const get = <T>(path: string, parameters: object = {}): Promise<T> => request("GET", path + query(parameters));
   return {
-    /** Calls any route: `request("GET", "/admin/users")`. A path without a leading slash is outside /api/v1. */
-    request,
+    ...core,
 
-    register: (account: wire.Registration) => request<wire.SignedIn>("POST", "/register", account),
-    login: (username: string, password: string) => request<wire.SignedIn>("POST", "/login", { username, password }),
-    logout: () => request<void>("POST", "/logout"),
-    /** Sets a password with the token of an administrator's link. */
-    setPassword: (token: string, password: string) => request<wire.SignedIn>("POST", "/password", { token, password }),
-    me: () => get<wire.User>("/me"),
     updateMe: (change: wire.ProfileChange) => request<wire.Me>("PATCH", "/me", change),
     /** null removes the avatar. */
     setAvatar: (image: Blob | null) => request<wire.User>(image ? "PUT" : "DELETE", "/me/avatar", image ?? undefined),
     sessions: () => get<wire.SessionList>("/me/sessions"),
     endSession: (id: string) => request<void>("DELETE", `/me/sessions/${escape(id)}`),
     endOtherSessions: () => request<void>("DELETE", "/me/sessions"),
-    blocks: () => get<wire.BlockList>("/me/blocks"),
-    block: (user: string, blocked = true) => request<void>(blocked ? "PUT" : "DELETE", `/me/blocks/${escape(user)}`),
 
-    user: (user: string) => get<wire.User>(`/users/${escape(user)}`),
     /** Finds users by the prefixes of their names, among the members of a room if one is given. */
     searchUsers: (search: string, limit?: number, room?: string) => get<wire.UserList>(`/users?search=${escape(search)}${query({ limit, member_of: room }).replace("?", "&")}`),
 
     /** The user's rooms, latest activity first. `Client.inbox` keeps them current. */
     inbox: (page?: ListQuery) => get<wire.Inbox>("/inbox", page),
     publicRooms: (page?: ListQuery) => get<wire.RoomList>("/rooms", { filter: "public", ...page }),
-    room: (room: string) => get<wire.Room>(roomPath(room)),
     createRoom: (room: wire.NewRoom) => request<wire.Room>("POST", "/rooms", room),
     updateRoom: (room: string, change: wire.RoomChange) => request<wire.Room>("PATCH", roomPath(room), change),
     /** null removes the avatar. */
@@ -85,16 +50,11 @@ export function bindApi(http: Http) {
     deleteRoom: (room: string) => request<void>("DELETE", roomPath(room)),
     /** Returns the direct room with these users, and creates it if necessary. */
     directRoom: (users: string[]) => request<wire.Room>("POST", "/rooms/direct", { users }),
-    join: (room: string) => request<wire.Room>("POST", `${roomPath(room)}/join`),
     leave: (room: string) => request<void>("POST", `${roomPath(room)}/leave`),
-    members: (room: string, page?: ListQuery) => get<wire.MemberList>(`${roomPath(room)}/members`, page),
     /** Adds a member, or changes their role. */
     setMember: (room: string, user: string, role: wire.RoleInRoom = "member") => request<void>("PUT", `${roomPath(room)}/members/${escape(user)}`, { role }),
     removeMember: (room: string, user: string) => request<void>("DELETE", `${roomPath(room)}/members/${escape(user)}`),
 
-    messages: (room: string, page?: PageQuery) => get<wire.MessagePage>(`${roomPath(room)}/messages`, { limit: 50, ...page }),
-    message: (room: string, id: string) => get<wire.Message>(messagePath(room, id)),
-    replies: (room: string, id: string, page?: ListQuery) => get<wire.MessagePage>(`${messagePath(room, id)}/replies`, page),
     /** Finds messages, newest first. Dates in the query are in the local time zone. */
     search: (q: string, page?: ListQuery, options?: RequestOptions) =>
       request<wire.SearchPage>("GET", `/search${query({ q, utc_offset: -new Date().getTimezoneOffset(), ...page })}`, undefined, options),
@@ -104,12 +64,7 @@ export function bindApi(http: Http) {
     postSystem: (room: string, message: wire.SystemMessage) => request<wire.Message>("POST", `/admin${roomPath(room)}/messages`, message),
     /** Stores the result of a stream. `Client.stream` does this for you. */
     finishStream: (room: string, id: string, end: wire.StreamEnd) => request<wire.Message>("POST", `${messagePath(room, id)}/finish`, end),
-    editMessage: (room: string, id: string, change: wire.MessageChange) => request<wire.Message>("PATCH", messagePath(room, id), change),
-    deleteMessage: (room: string, id: string) => request<void>("DELETE", messagePath(room, id)),
-    markRead: (room: string, id: string) => request<void>("PUT", `${roomPath(room)}/read`, { id }, { keepalive: true }),
     reactions: (room: string, id: string) => get<wire.ReactionList>(`${messagePath(room, id)}/reactions`),
-    react: (room: string, id: string, emoji: string, add = true) => request<void>(add ? "PUT" : "DELETE", `${messagePath(room, id)}/reactions/${escape(emoji)}`),
-    pins: (room: string) => get<wire.PinList>(`${roomPath(room)}/pins`),
     pin: (room: string, id: string, pinned = true) => request<void>(pinned ? "PUT" : "DELETE", `${messagePath(room, id)}/pin`),
     /** Signs up to 200 URLs of files. `Client.fileUrl` does this for you. */
     signUrls: (urls: string[]) => request<wire.SignedURLs>("POST", "/signed-urls", { urls }),

@@ -10,15 +10,13 @@ const callTimeout = 30_000;
 export class TokenCache {
   /** When `get` will call the app again, by the local clock. */
   renewAt = 0;
+  /** Returns the server's time. */
+  now: () => number = Date.now;
   private token = "";
   private generation = 0; // counts calls of `clear`
   private call: { result: Promise<string>; at: number } | null = null;
 
-  /** `now` returns the server's time. */
-  constructor(
-    private readonly source: Token,
-    private readonly now: () => number = Date.now,
-  ) {}
+  constructor(private readonly source: Token) {}
 
   /** Whether a refused token can be replaced. */
   get renewable(): boolean {

@@ -1,15 +1,13 @@
 // Completes names while somebody writes: which choices there are, and which of them is the one.
 
-import type { User } from "@klatch/client";
 import { signal } from "@preact/signals";
-import { words } from "../../i18n/words.ts";
-import { api } from "../../state/api.ts";
 import type { Chat } from "../../state/chat.ts";
-import { shownName } from "../../state/user-names.ts";
-import { matching, namedAt, wantedAt, type Replacement, type Wanted } from "../../text/completion.ts";
+import { namedAt, wantedAt, type Replacement, type Wanted } from "../../text/completion.ts";
+import { lazy } from "../../ui/lazy.tsx";
 import type { Choice } from "../../ui/suggestions.tsx";
 
-const most = 8;
+/** Its code loads once a composer is drawn. */
+export const Suggestions = lazy(async () => (await import("./choices.ts")).Suggestions);
 
 export class Completer {
   readonly choices = signal<readonly Choice[]>([]);
@@ -34,7 +32,8 @@ export class Completer {
     if (!wanted || wanted.from !== this.refused) this.refused = -1;
     if (!wanted || this.refused >= 0) return this.show(null, []);
     try {
-      const found = wanted.kind === "person" ? await this.people(wanted.typed) : await this.emoji(wanted.typed);
+      const { people, emoji } = await import("./choices.ts");
+      const found = await (wanted.kind === "person" ? people(this.chat, this.room, wanted.typed) : emoji(wanted.typed));
       if (turn === this.turn) this.show(wanted, found);
     } catch {
       if (turn === this.turn) this.show(null, []); // offline: one can write on without it
@@ -45,33 +44,6 @@ export class Completer {
     this.wanted = wanted;
     this.chosen.value = 0;
     if (choices.length > 0 || this.choices.peek().length > 0) this.choices.value = choices;
-  }
-
-  private async people(typed: string): Promise<Choice[]> {
-    const { members, moreMembers } = this.chat.store.people;
-    if (!members.has(this.room)) await this.chat.members.load(this.room);
-    let found: User[] = matching(members.peek(this.room) ?? [], typed, most);
-    if (typed && found.length < most && moreMembers.peek(this.room)) {
-      const { items } = await api.searchUsers(typed, most, this.room);
-      found = [...found, ...items.filter((u) => !found.some((f) => f.id === u.id))];
-    }
-    const choices: Choice[] = found.map((m) => ({
-      key: m.id,
-      sign: "",
-      user: m.id,
-      label: shownName(m),
-      note: `@${m.username}`,
-      text: `@${m.username} `,
-    }));
-    if (!this.chat.store.rooms.peek(this.room)?.direct && "room".startsWith(typed)) {
-      choices.push({ key: "@room", sign: "", icon: "users", user: "", label: words.everyone, note: "@room", text: "@room " });
-    }
-    return choices.slice(0, most);
-  }
-
-  private async emoji(typed: string): Promise<Choice[]> {
-    const { findEmoji } = await import("../emoji/emoji-list.ts");
-    return findEmoji(typed, most).map((e) => ({ key: e.char, sign: e.char, user: "", label: `:${e.name}:`, note: "", text: `${e.char} ` }));
   }
 
   /** Whether a choice is what is typed already. */

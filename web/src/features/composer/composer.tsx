@@ -12,10 +12,10 @@ import type { Replacement } from "../../text/completion.ts";
 import { isolated } from "../../text/isolate.ts";
 import { Icon, IconButton } from "../../ui/icon.tsx";
 import { isComposing, replaceText, touch } from "../../ui/keyboard.ts";
-import { optionId, Suggestions } from "../../ui/suggestions.tsx";
+import { optionId } from "../../ui/option-id.ts";
 import { chooseEmoji } from "../emoji/open-dialog.tsx";
 import { attach, uploading } from "../files/attach.ts";
-import { Completer } from "./completer.ts";
+import { Completer, Suggestions } from "./completer.ts";
 import { lengthOf } from "./length.ts";
 
 /** What the text is going to be. */

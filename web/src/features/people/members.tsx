@@ -5,6 +5,7 @@ import { useId } from "preact/hooks";
 import { words } from "../../i18n/lazy-words.ts";
 import { useChat } from "../../state/context.ts";
 import { errorText } from "../../state/error-text.ts";
+import { directRoom, leaveRoom } from "../../state/room-changes.ts";
 import { goTo, home, roomHref } from "../../state/route.ts";
 import { byName } from "../../text/collate.ts";
 import { isolated } from "../../text/isolate.ts";
@@ -75,7 +76,7 @@ function Person({ member: m }: { member: Member }) {
   const name = chat.names.nameOf(m.id);
   const status = chat.store.people.presence.get(m.id);
   const open = (): void => {
-    chat.rooms.direct(m.username).then(
+    directRoom(chat, m.username).then(
       (r) => goTo(roomHref(r.id)),
       (e: unknown) => chat.report(errorText(e)),
     );
@@ -125,7 +126,7 @@ function Foot({ id }: { id: string }) {
 function LeaveButton({ room: r }: { room: Room }) {
   const chat = useChat();
   const leave = (): void => {
-    chat.rooms.leave(r.id).then(
+    leaveRoom(chat, r.id).then(
       () => goTo(home),
       (e: unknown) => chat.report(errorText(e)),
     );

@@ -7,12 +7,14 @@ import { words } from "../../i18n/lazy-words.ts";
 import { api } from "../../state/api.ts";
 import type { Chat } from "../../state/chat.ts";
 import { errorText, sentence } from "../../state/error-text.ts";
+import { addMember, directRoom } from "../../state/room-changes.ts";
 import { roomName } from "../../state/room-text.ts";
 import { goTo, roomHref } from "../../state/route.ts";
 import { closeDialog, Dialog } from "../../ui/dialog.tsx";
 import { Icon } from "../../ui/icon.tsx";
 import { isComposing } from "../../ui/keyboard.ts";
-import { optionId, Suggestions, type Choice } from "../../ui/suggestions.tsx";
+import { optionId } from "../../ui/option-id.ts";
+import { Suggestions, type Choice } from "../../ui/suggestions.tsx";
 
 const mostFound = 8;
 const mostInDirect = 15; // the server's limit, without oneself
@@ -20,13 +22,13 @@ const mostAdded = 50;
 const pause = 120; // ms without a key, before the server is asked
 
 export function MessageSomeone({ chat }: { chat: Chat }) {
-  const open = async (people: User[]): Promise<void> => goTo(roomHref((await chat.rooms.direct(...people.map((p) => p.id))).id));
+  const open = async (people: User[]): Promise<void> => goTo(roomHref((await directRoom(chat, ...people.map((p) => p.id))).id));
   return <PeopleDialog chat={chat} title={words.messageSomeone} hint={words.severalPeople} submit={words.open} most={mostInDirect} then={open} />;
 }
 
 export function AddSomeone({ chat, room }: { chat: Chat; room: Room }) {
   const add = async (people: User[]): Promise<void> => {
-    for (const p of people) await chat.rooms.add(room.id, p.id);
+    for (const p of people) await addMember(chat, room.id, p.id);
   };
   return <PeopleDialog chat={chat} title={words.addTo(roomName(room))} hint="" submit={words.add} most={mostAdded} then={add} />;
 }

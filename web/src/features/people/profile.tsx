@@ -3,6 +3,7 @@
 import { words } from "../../i18n/lazy-words.ts";
 import type { Chat } from "../../state/chat.ts";
 import { errorText } from "../../state/error-text.ts";
+import { directRoom } from "../../state/room-changes.ts";
 import { goTo, roomHref } from "../../state/route.ts";
 import { isolated } from "../../text/isolate.ts";
 import { Avatar, Dot } from "../../ui/avatar.tsx";
@@ -21,7 +22,7 @@ export function Person({ chat, id, mention }: PersonProps) {
   const status = people.presence.get(id);
   const name = chat.names.nameOf(id);
   const message = (): void => {
-    chat.rooms.direct(user.username).then(
+    directRoom(chat, user.username).then(
       (r) => {
         closeDialog();
         goTo(roomHref(r.id));

@@ -1,8 +1,7 @@
 // Which messages of the open room are pinned. Knows no DOM.
 
-import type { Message, Notice, Room, User } from "@klatch/client";
+import type { Notice, PinList, Room, User } from "@klatch/client";
 import { signal } from "@preact/signals";
-import { api } from "../../state/api.ts";
 import type { Chat } from "../../state/chat.ts";
 
 const none: ReadonlyMap<string, string> = new Map();
@@ -17,7 +16,10 @@ export class Pins {
   private room = "";
   private loading: Notice[] | null = null; // the notices since the latest request began
 
-  constructor(private readonly learn: (users: User[]) => void) {}
+  constructor(
+    private readonly learn: (users: User[]) => void,
+    private readonly list: (room: string) => Promise<PinList>,
+  ) {}
 
   /** Loads the pins of a room, and forgets those of the room before. "" is no room. */
   async show(room: string): Promise<void> {
@@ -27,7 +29,7 @@ export class Pins {
       this.known.value = false;
     }
     const missed: Notice[] = (this.loading = []);
-    const list = room ? await api.pins(room).catch(() => null) : null; // the next connection tries again
+    const list = room ? await this.list(room).catch(() => null) : null; // the next connection tries again
     if (this.loading !== missed) return;
     this.loading = null;
     if (!list) return;
@@ -56,11 +58,6 @@ export class Pins {
     if (!room || room.archived || !this.known.value) return false;
     return room.direct || room.role === "owner" || room.role === "moderator" || (me?.role === "admin" && !room.private);
   }
-
-  /** The change shows when its notice arrives. */
-  set(m: Message, pinned: boolean): Promise<void> {
-    return api.pin(m.room, m.id, pinned);
-  }
 }
 
 const all = new WeakMap<Chat, Pins>();
@@ -69,7 +66,7 @@ const all = new WeakMap<Chat, Pins>();
 export function pinsOf(chat: Chat): Pins {
   const known = all.get(chat);
   if (known) return known;
-  const pins = new Pins((users) => chat.lookup.authorsOf({ items: [], users }));
+  const pins = new Pins((users) => chat.lookup.authorsOf({ items: [], users }), chat.client.api.pins);
   chat.client.on("event", (n) => pins.apply(n));
   all.set(chat, pins);
   return pins;

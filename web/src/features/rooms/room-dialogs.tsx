@@ -6,6 +6,7 @@ import { useEffect, useRef } from "preact/hooks";
 import { words } from "../../i18n/lazy-words.ts";
 import type { Chat } from "../../state/chat.ts";
 import { errorText, sentence } from "../../state/error-text.ts";
+import { createRoom, publicRooms } from "../../state/room-changes.ts";
 import { roomName } from "../../state/room-text.ts";
 import { goTo, roomHref } from "../../state/route.ts";
 import { closeDialog, Dialog } from "../../ui/dialog.tsx";
@@ -19,7 +20,7 @@ export function MakeRoom({ chat }: { chat: Chat }) {
     { name: "private", label: words.private, type: "checkbox" as const, hint: words.privateHint },
   ];
   const make = async (v: Record<string, string>): Promise<void> => {
-    const r = await chat.rooms.make(v["title"]!.trim(), v["topic"]!.trim(), v["private"] === "true");
+    const r = await createRoom(chat, v["title"]!.trim(), v["topic"]!.trim(), v["private"] === "true");
     goTo(roomHref(r.id));
   };
   return <FormDialog title={words.makeRoom} fields={fields} submit={words.makeTheRoom} then={make} />;
@@ -32,7 +33,7 @@ export function BrowseRooms({ chat }: { chat: Chat }) {
   const find = useRef<HTMLInputElement>(null);
   useEffect(() => {
     find.current?.focus();
-    chat.rooms.browse().then(
+    publicRooms().then(
       (found) => (rooms.value = found),
       (e: unknown) => (error.value = sentence(errorText(e))),
     );

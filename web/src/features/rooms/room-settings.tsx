@@ -9,6 +9,7 @@ import { api } from "../../state/api.ts";
 import type { Chat } from "../../state/chat.ts";
 import { errorText, sentence } from "../../state/error-text.ts";
 import { notifying } from "../../state/preferences.ts";
+import { leaveRoom } from "../../state/room-changes.ts";
 import { levels } from "../../state/room-preferences.ts";
 import { roomName } from "../../state/room-text.ts";
 import { goTo, home } from "../../state/route.ts";
@@ -233,7 +234,7 @@ function Leave({ chat, room: r }: { chat: Chat; room: Room }) {
   const text = r.direct ? words.leaveDirect : r.private ? words.leavePrivate : words.leavePublic;
   const title = words.leaveAsk(isolated(chat.titleOf(r) || words.direct));
   const leave = (): void => {
-    chat.rooms.leave(r.id).then(
+    leaveRoom(chat, r.id).then(
       () => goTo(home),
       (e: unknown) => chat.report(errorText(e)),
     );

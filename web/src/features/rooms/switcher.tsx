@@ -7,13 +7,15 @@ import { words } from "../../i18n/lazy-words.ts";
 import { api } from "../../state/api.ts";
 import type { Chat } from "../../state/chat.ts";
 import { errorText } from "../../state/error-text.ts";
+import { directRoom } from "../../state/room-changes.ts";
 import { shownUnread } from "../../state/room-text.ts";
 import { goTo, roomHref } from "../../state/route.ts";
 import { shownName } from "../../state/user-names.ts";
-import { matching } from "../../text/completion.ts";
+import { matching } from "../../text/matching.ts";
 import { closeDialog, Dialog } from "../../ui/dialog.tsx";
 import { isComposing } from "../../ui/keyboard.ts";
-import { optionId, Suggestions, type Choice } from "../../ui/suggestions.tsx";
+import { optionId } from "../../ui/option-id.ts";
+import { Suggestions, type Choice } from "../../ui/suggestions.tsx";
 
 const most = 10;
 
@@ -46,7 +48,7 @@ export function Switcher({ chat }: { chat: Chat }) {
     const c = choices.peek()[index];
     if (!c) return;
     try {
-      const room = c.text.startsWith("@") ? (await chat.rooms.direct(c.text.slice(1))).id : c.text;
+      const room = c.text.startsWith("@") ? (await directRoom(chat, c.text.slice(1))).id : c.text;
       closeDialog();
       goTo(roomHref(room));
     } catch (e) {

@@ -11,7 +11,7 @@ import { fullTime, pastTime } from "../../text/time.ts";
 import { Avatar } from "../../ui/avatar.tsx";
 import { Icon } from "../../ui/icon.tsx";
 import { touch } from "../../ui/keyboard.ts";
-import { optionId } from "../../ui/suggestions.tsx";
+import { optionId } from "../../ui/option-id.ts";
 import type { SearchController } from "./search-controller.ts";
 
 /** The last search. People who come back from a result find it as they left it. */

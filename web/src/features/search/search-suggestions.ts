@@ -7,7 +7,7 @@ import { locale } from "../../i18n/words.ts";
 import { api } from "../../state/api.ts";
 import type { Chat } from "../../state/chat.ts";
 import { shownName } from "../../state/user-names.ts";
-import { matching } from "../../text/completion.ts";
+import { matching } from "../../text/matching.ts";
 import type { IconName } from "../../ui/icon.tsx";
 import type { Choice } from "../../ui/suggestions.tsx";
 import { filters, type Filter, type Part } from "./filters.ts";

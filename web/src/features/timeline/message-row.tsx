@@ -16,7 +16,7 @@ import { Icon } from "../../ui/icon.tsx";
 import { count } from "../../ui/render-counts.ts";
 import { Attachments } from "../files/attachments.tsx";
 import { PinLabel } from "../pins/controls.tsx";
-import { MessageToolbar } from "./message-toolbar.tsx";
+import { MessageToolbar } from "./lazy-toolbar.tsx";
 import type { RowActions } from "./row-actions.ts";
 import type { Selection } from "./selection.ts";
 import { senderOf } from "./sender.ts";

@@ -3,7 +3,7 @@
 import type { Entry } from "@klatch/client/core";
 import { useSignal } from "@preact/signals";
 import { useEffect, useRef } from "preact/hooks";
-import { words } from "../../i18n/words.ts";
+import { words } from "../../i18n/lazy-words.ts";
 import { useChat } from "../../state/context.ts";
 import { messageLink } from "../../state/route.ts";
 import { copyText } from "../../ui/clipboard.ts";
@@ -14,17 +14,13 @@ import { PinAction } from "../pins/pin-action.tsx";
 import type { RowActions } from "./row-actions.ts";
 import type { Selection } from "./selection.ts";
 
-interface ToolsProps {
+export interface ToolsProps {
   entry: Entry;
   act: RowActions;
   selection: Selection;
 }
 
-export function MessageToolbar({ entry, act, selection }: ToolsProps) {
-  return selection.has(entry.key) ? <Toolbar entry={entry} act={act} selection={selection} /> : null;
-}
-
-function Toolbar({ entry, act, selection }: ToolsProps) {
+export function Toolbar({ entry, act, selection }: ToolsProps) {
   const chat = useChat();
   const { store } = chat;
   const choosing = useSignal(false);

@@ -1,0 +1,9 @@
+// The parts of the client that have nothing to do before the first connection. This chunk loads during the handshake.
+
+import { InboxLoader, type ClientCore } from "@klatch/client/core";
+
+/** Runs after each `ready`. */
+export function connected(core: ClientCore): void {
+  const direct = core.store.rooms.joined.peek().filter((r) => r.direct);
+  core.part(InboxLoader).load(direct.map((r) => r.id)); // their members, presence and markers
+}
