@@ -125,7 +125,10 @@ func (r *viewRepair) run() error {
 	if err := r.commit(); err != nil || !r.s.threadRooms.any.Load() {
 		return err
 	}
-	return r.s.flush() // large write-ahead logs would hide missing tables from compareTables
+	// Large write-ahead logs would hide missing tables from compareTables. Nothing waits for the flush:
+	// Pebble retries it for as long as tables cannot be written.
+	_, err := r.s.db.AsyncFlush()
+	return err
 }
 
 func (r *viewRepair) commit() error {
