@@ -72,6 +72,10 @@ type Consumer struct {
 	// engine, but must not stop its consumer, or drain or close the engine. It must return when ctx
 	// ends.
 	Handle func(ctx context.Context, e *Event) error
+	// Unfinished, if set, lets Handle leave work to other goroutines. It returns, for each origin that
+	// has such work, the lowest Event.Seq. The stored position stays before those events, so the next
+	// owner handles them again, and all that follow. It must be quick.
+	Unfinished func() map[Origin]uint64
 	// OnFailure, if set, is called instead of logging a warning when Handle or a read of the log has
 	// failed. retryIn is the time until the next attempt. It must be quick.
 	OnFailure func(err error, retryIn time.Duration)

@@ -85,13 +85,22 @@ func (c *consumer) scheduleCheckpoint() {
 }
 
 func (c *consumer) checkpoint() {
+	c.saveAt = time.Time{}
+	var unfinished map[Origin]uint64
+	if c.Unfinished != nil {
+		unfinished = c.Unfinished()
+	}
 	changed := map[Origin]uint64{}
 	for o, p := range c.origins {
-		if p.seq > p.saved {
-			changed[o] = p.seq
+		done := p.seq
+		if seq, found := unfinished[o]; found {
+			done = min(done, seq-1)
+			c.scheduleCheckpoint()
+		}
+		if done > p.saved {
+			changed[o] = done
 		}
 	}
-	c.saveAt = time.Time{}
 	err := c.write(len(changed), func(b *batch) error {
 		if _, found, err := consumerRecords.get(b.tx, ID{}, c.Name); !found { // see RemoveConsumer
 			return err
