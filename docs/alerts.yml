@@ -206,6 +206,16 @@ groups:
         annotations:
           summary: "an outgoing webhook on {{ $labels.instance }} has given up events"
           runbook_url: troubleshooting.md#a-webhook-fails
+      - alert: KlatchPushFailing
+        # Users choose endpoints, so a few failures are normal.
+        expr: >
+          increase(klatch_push_dropped_total[1h]) > 10
+          and increase(klatch_push_dropped_total[1h]) > ignoring(outcome) increase(klatch_push_requests_total{outcome="delivered"}[1h])
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} gives up most of its push notifications"
+          runbook_url: troubleshooting.md#notifications-do-not-arrive
       - alert: KlatchBeforePostFailing
         expr: rate(klatch_before_post_checks_total{outcome="failed"}[2m]) > 0
         for: 3m

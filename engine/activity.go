@@ -186,6 +186,5 @@ func (item *activityItem) load() (entry ActivityEntry, err error) {
 	if !m.ReplyTo.IsZero() {
 		thread, err = r.scan(m.ReplyTo)
 	}
-	named := slices.Contains(m.Mentions, r.user) || r.isNamed(m.ID, []ID{{}})
-	return ActivityEntry{Kind: "mention", Message: m, Unread: named && r.isUnread(m.ID, m.ThreadOnly, thread.seen)}, err
+	return ActivityEntry{Kind: "mention", Message: m, Unread: r.isMentioned(&m) && r.isUnread(m.ID, m.ThreadOnly, thread.seen)}, err
 }

@@ -67,6 +67,10 @@ type Config struct {
 	OutboundAllow []netip.Prefix // networks that webhooks may reach besides public ones
 	BeforePost    BeforePost
 
+	NotifyDelay time.Duration
+	PushAllow   []netip.Prefix // networks that push endpoints may have besides public ones
+	PushContact string         // a mailto: or https: URL; empty: derived from PublicURL
+
 	LogFormat string
 	LogLevel  slog.Level
 

@@ -21,6 +21,7 @@ import (
 	"github.com/klatch-chat/klatch/engine/api"
 	"github.com/klatch-chat/klatch/engine/realtime"
 	"github.com/klatch-chat/klatch/engine/socket"
+	"github.com/klatch-chat/klatch/internal/push"
 	"github.com/klatch-chat/klatch/storage"
 	"github.com/klatch-chat/klatch/storage/files"
 )
@@ -102,6 +103,7 @@ func sampleRegistry(t *testing.T) *prometheus.Registry {
 		&collector[files.Stats]{func() files.Stats { return files.Stats{} }, fileMetrics},
 		&collector[limitStats]{func() limitStats { return limitStats{} }, limitMetrics},
 		&collector[webhookStats]{func() webhookStats { return webhookStats{} }, webhookMetrics},
+		&collector[push.Stats]{func() push.Stats { return push.Stats{} }, pushMetrics},
 		&collector[listen.Stats]{func() listen.Stats { return listen.Stats{} }, queueMetrics},
 	)
 	return r

@@ -15,6 +15,7 @@ import (
 
 	"github.com/klatch-chat/klatch/cli/node/listen"
 	"github.com/klatch-chat/klatch/cli/systemd"
+	"github.com/klatch-chat/klatch/internal/push"
 	"github.com/klatch-chat/klatch/storage/files/bucket"
 )
 
@@ -52,6 +53,7 @@ type node struct {
 	setup       string // the first administrator's invite; empty: there is an administrator
 	reload      *reloader
 	webhooks    webhooks
+	push        *push.Sender
 
 	hangups <-chan os.Signal // each reloads the configuration; may be nil
 	manager *serviceManager  // nil: no service manager

@@ -15,6 +15,7 @@ import (
 	"github.com/klatch-chat/klatch/cluster/jetstream"
 	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/engine/api"
+	"github.com/klatch-chat/klatch/internal/push"
 	"github.com/klatch-chat/klatch/storage"
 	"github.com/klatch-chat/klatch/storage/files"
 	"github.com/klatch-chat/klatch/web"
@@ -66,7 +67,7 @@ func (n *node) open(ctx context.Context, c config.Config) (err error) {
 	if err != nil {
 		return err
 	}
-	n.startWebhooks(e)
+	n.startWebhooks(e, n.startNotifications(e, c))
 	admission := newAdmission(c)
 	var forward forwardFunc
 	if n.members != nil {
@@ -105,6 +106,7 @@ func (n *node) open(ctx context.Context, c config.Config) (err error) {
 	metrics.MustRegister(&collector[api.Stats]{handler.Stats, responseMetrics}, &collector[files.Stats]{uploads.Stats, fileMetrics},
 		&collector[limitStats]{func() limitStats { return limitStats{e.Stats(), handler.Stats()} }, limitMetrics})
 	metrics.MustRegister(&collector[webhookStats]{n.webhooks.stats, webhookMetrics})
+	metrics.MustRegister(&collector[push.Stats]{n.push.Stats, pushMetrics})
 	n.reload.api, n.reload.admission, n.reload.native = handler, admission, l.native
 	n.reload.engine, n.reload.certificate, n.reload.config = e, certificates.file, c
 	if n.handler = handler; !n.embedded() {

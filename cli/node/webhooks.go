@@ -7,6 +7,7 @@ import (
 	"github.com/klatch-chat/klatch/cli/config"
 	"github.com/klatch-chat/klatch/cli/version"
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/notify"
 	"github.com/klatch-chat/klatch/internal/outbound"
 	"github.com/klatch-chat/klatch/internal/webhook/outgoing"
 )
@@ -18,9 +19,11 @@ type webhooks struct {
 	sender     *outgoing.Sender
 }
 
+func userAgent() string { return "klatch/" + version.Current().Version }
+
 // openOutbound makes the client and the before-post webhook, which the engine needs when it opens.
 func (n *node) openOutbound(ctx context.Context, c config.Config) error {
-	client := outbound.New(outbound.Config{Allow: c.OutboundAllow, UserAgent: "klatch/" + version.Current().Version})
+	client := outbound.New(outbound.Config{Allow: c.OutboundAllow, UserAgent: userAgent()})
 	n.webhooks.client = client
 	n.close = append(n.close, func() error { client.Close(); return nil })
 	b := c.BeforePost
@@ -44,8 +47,8 @@ func (n *node) beforePost() outgoing.Hook {
 	return n.webhooks.beforePost.After(n.host.BeforePost)
 }
 
-func (n *node) startWebhooks(e *engine.Engine) {
-	n.webhooks.sender = outgoing.Start(e, n.webhooks.client, n.log)
+func (n *node) startWebhooks(e *engine.Engine, rule *notify.Rule) {
+	n.webhooks.sender = outgoing.Start(e, n.webhooks.client, rule, n.log)
 	n.close = append(n.close, n.webhooks.sender.Close)
 }
 

@@ -12,6 +12,7 @@ import (
 	"go.yaml.in/yaml/v3"
 
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/features"
 	"github.com/klatch-chat/klatch/internal/schema"
 )
@@ -122,7 +123,8 @@ func (d *asyncDocument) addFeatures() {
 		d.client = append(d.client, m)
 	}
 	for _, f := range features.All {
-		for _, n := range f.Notices {
+		// Several types of record may share a frame.
+		for _, n := range slices.CompactFunc(slices.Clone(f.Notices), func(a, b feature.Notice) bool { return a.Frame == b.Frame }) {
 			d.addServer(n.Frame, n.Summary, n.Type, "")
 		}
 	}

@@ -3,7 +3,9 @@ package features
 
 import (
 	"github.com/klatch-chat/klatch/internal/feature"
+	"github.com/klatch-chat/klatch/internal/notify"
 	"github.com/klatch-chat/klatch/internal/pins"
+	"github.com/klatch-chat/klatch/internal/push"
 	"github.com/klatch-chat/klatch/internal/webhook/incoming"
 	"github.com/klatch-chat/klatch/internal/webhook/outgoing"
 )
@@ -11,6 +13,8 @@ import (
 // All is the list, in the order of the reference pages.
 var All = []feature.Feature{
 	pins.Feature,
+	notify.Feature,
+	push.Feature,
 	incoming.Feature,
 	outgoing.Feature,
 }

@@ -1,6 +1,7 @@
 package outbound
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -57,7 +58,7 @@ func (c *Client) addresses(ctx context.Context, host string) (permitted []netip.
 	}
 	if permitted == nil {
 		ip := all[0].Unmap().WithZone("")
-		return nil, fmt.Errorf("%s is %w: to allow it, start every node with --outbound-allow %s, or with its network", ip, ErrBlocked, netip.PrefixFrom(ip, ip.BitLen()))
+		return nil, fmt.Errorf("%s is %w: to allow it, start every node with %s %s, or with its network", ip, ErrBlocked, cmp.Or(c.config.AllowFlag, "--outbound-allow"), netip.PrefixFrom(ip, ip.BitLen()))
 	}
 	return permitted, nil
 }

@@ -44,6 +44,7 @@ const (
 type Config struct {
 	// Allow lists the networks that may be reached although they are not public.
 	Allow     []netip.Prefix
+	AllowFlag string // the flag that errors name for Allow; empty: --outbound-allow
 	UserAgent string
 	// Resolve and Dial replace those of package net. Dial receives an IP address with a port.
 	Resolve func(ctx context.Context, network, host string) ([]netip.Addr, error)

@@ -21,8 +21,15 @@ type delivery struct {
 	*worker
 	hook webhook
 
-	rejected   engine.ID // the last event that the receiver has rejected
-	rejections int       // of that event
+	progress progress
+}
+
+// progress is how far earlier attempts have come with an event, which may need several requests.
+type progress struct {
+	event      engine.ID
+	sent       bool      // the event itself
+	notified   engine.ID // the last user that notification.due is done with
+	rejections int       // of the next request
 }
 
 func (d *delivery) handle(ctx context.Context, ev *engine.Event) error {
@@ -38,41 +45,60 @@ func (d *delivery) handle(ctx context.Context, ev *engine.Event) error {
 	if id == d.hook.Skip {
 		return d.skip(ctx, id, "an administrator has skipped the event")
 	}
-	p, err := d.hook.payloadOf(d.engine, ev)
-	if err == nil && p == nil {
-		d.report.passed(id)
-		return nil
+	if d.progress.event != id {
+		d.progress = progress{event: id}
 	}
-	var response outbound.Response
-	if err == nil {
-		response, err = d.hook.send(ctx, d.client, id, p, requestTimeout)
+	if err = d.sendEvent(ctx, ev); err == nil {
+		err = d.notify(ctx, ev)
 	}
 	switch {
 	case err == nil:
-		d.delivered.Add(1)
-		d.report.succeeded()
+		d.report.passed(id)
 		return nil
 	case ctx.Err() != nil:
 		return ctx.Err()
 	}
 	d.failed.Add(1)
-	d.report.failed(id, err)
-	if d.rejectedFinally(id, response.Status) {
-		return d.skip(ctx, id, err.Error())
+	d.report.failed(id, errors.New(causeOf(err)))
+	if d.progress.rejections >= maxRejections {
+		return d.skip(ctx, id, causeOf(err))
+	}
+	return err
+}
+
+func (d *delivery) sendEvent(ctx context.Context, ev *engine.Event) error {
+	if d.progress.sent {
+		return nil
+	}
+	p, err := d.hook.payloadOf(d.engine, ev)
+	if err == nil && p != nil {
+		err = d.deliver(ctx, ev.ID(), p)
+	}
+	d.progress.sent = err == nil
+	return err
+}
+
+// deliver makes one request, and counts the responses that blame its payload.
+func (d *delivery) deliver(ctx context.Context, id engine.ID, p *payload) error {
+	response, err := d.hook.send(ctx, d.client, id, p, requestTimeout)
+	if err == nil {
+		d.progress.rejections = 0
+		d.delivered.Add(1)
+		d.report.succeeded()
+		return nil
+	}
+	if response.Status == http.StatusRequestEntityTooLarge || response.Status == http.StatusUnprocessableEntity {
+		d.progress.rejections++
 	}
 	return &engine.Error{Code: engine.CodeUnavailable, Message: err.Error(), RetryAfter: response.RetryAfter}
 }
 
-// rejectedFinally counts the responses that blame the event itself.
-func (d *delivery) rejectedFinally(event engine.ID, status int) bool {
-	if status != http.StatusRequestEntityTooLarge && status != http.StatusUnprocessableEntity {
-		return false
+// causeOf leaves out the code of an engine.Error, which says nothing about the receiver.
+func causeOf(err error) string {
+	if e, ok := err.(*engine.Error); ok {
+		return e.Message
 	}
-	if d.rejected != event {
-		d.rejected, d.rejections = event, 0
-	}
-	d.rejections++
-	return d.rejections >= maxRejections
+	return err.Error()
 }
 
 // skip gives an event up, once the status says so.

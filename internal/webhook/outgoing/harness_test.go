@@ -23,6 +23,7 @@ import (
 
 	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
+	"github.com/klatch-chat/klatch/internal/notify"
 	"github.com/klatch-chat/klatch/internal/outbound"
 	"github.com/klatch-chat/klatch/internal/pipenet"
 	"github.com/klatch-chat/klatch/storage"
@@ -32,6 +33,8 @@ import (
 // fakes: every connection leads to the receiver, in memory.
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
+
+const notifyDelay = 5 * time.Second
 
 var bg = context.Background()
 
@@ -141,7 +144,8 @@ func (s *site) open(disk vfs.FS, hook ...func(*site) Hook) {
 	}
 	e, err := engine.Open(config)
 	check(s.t, err)
-	s.Engine, s.store, s.disk, s.sender = e, store, disk, Start(e, s.client, s.logger())
+	rule := notify.NewRule(e, notifyDelay)
+	s.Engine, s.store, s.disk, s.sender = e, store, disk, Start(e, s.client, rule, s.logger())
 	s.shut = func() { check(s.t, errors.Join(s.sender.Close(), e.Close(), store.Close())) }
 }
 

@@ -67,8 +67,8 @@ var Feature = feature.Feature{
 // NewOutgoingWebhook describes a webhook to create.
 type NewOutgoingWebhook struct {
 	URL string `json:"url" arg:"URL"`
-	// Events are types such as message.posted, or groups such as message. Default: all.
-	Events []string `json:"events,omitempty" flag:"event" usage:"a TYPE such as message.posted, or a group: message, reaction, member or room; may be repeated (default: all)"`
+	// Events are types such as message.posted, or groups such as message. Default: all but notification.due.
+	Events []string `json:"events,omitempty" flag:"event" usage:"a TYPE such as message.posted, or a group: message, reaction, member, room or notification; may be repeated (default: all but notification)"`
 	// Rooms are ids, names or keys. Default: all rooms.
 	Rooms []string `json:"rooms,omitempty" flag:"room" usage:"only this ROOM; may be repeated (default: all)"`
 	// Private includes private rooms. Only the operator may set it.
@@ -131,7 +131,7 @@ func modify(ctx context.Context, c *feature.Call, edit func(*engine.Update, *web
 func create(ctx context.Context, c *feature.Call, in NewOutgoingWebhook) (OutgoingWebhook, error) {
 	w := webhook{ID: newID(), Secret: newSecret()}
 	if in.Events == nil {
-		in.Events = typeNames()
+		in.Events = slices.DeleteFunc(typeNames(), func(name string) bool { return name == notificationDue }) // it delays the others
 	}
 	apply, err := prepare(ctx, c, OutgoingWebhookChange{URL: &in.URL, Events: in.Events, Rooms: in.Rooms, Private: &in.Private, Direct: &in.Direct, Paused: &in.Paused})
 	if err == nil {

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/notify"
 )
 
 const (
@@ -20,6 +21,7 @@ const (
 	roomCreated     = "room.created"
 	roomUpdated     = "room.updated"
 	roomDeleted     = "room.deleted"
+	notificationDue = "notification.due"
 )
 
 // eventTypes lists the types that a webhook can select, with the kinds of log events that cause them.
@@ -40,6 +42,7 @@ var eventTypes = []struct {
 	{roomCreated, []engine.Kind{engine.KindRoomCreated}},
 	{roomUpdated, []engine.Kind{engine.KindRoomUpdated, engine.KindRoomDetails, engine.KindRoomArchived}},
 	{roomDeleted, []engine.Kind{engine.KindRoomDeleted}},
+	{notificationDue, notify.Kinds},
 }
 
 // payload is the body of a request.
@@ -56,6 +59,8 @@ type payloadData struct {
 	User    *user       `json:"user,omitempty"`    // the member, or the user who acted
 	Emoji   string      `json:"emoji,omitempty"`
 	Role    engine.Role `json:"role,omitempty"`
+
+	Recipients []recipient `json:"recipients,omitempty"`
 }
 
 type room struct {

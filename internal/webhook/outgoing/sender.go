@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/notify"
 	"github.com/klatch-chat/klatch/internal/outbound"
 )
 
@@ -23,6 +24,7 @@ var senders sync.Map
 type Sender struct {
 	engine  *engine.Engine
 	client  *outbound.Client
+	rule    *notify.Rule
 	log     *slog.Logger
 	cancel  context.CancelFunc
 	running sync.WaitGroup
@@ -32,9 +34,9 @@ type Sender struct {
 }
 
 // Start starts a sender. Close it before the engine.
-func Start(e *engine.Engine, client *outbound.Client, log *slog.Logger) *Sender {
+func Start(e *engine.Engine, client *outbound.Client, rule *notify.Rule, log *slog.Logger) *Sender {
 	ctx, cancel := context.WithCancel(context.Background())
-	s := &Sender{engine: e, client: client, log: log, cancel: cancel}
+	s := &Sender{engine: e, client: client, rule: rule, log: log, cancel: cancel}
 	s.workers.Store(&map[engine.ID]*worker{})
 	senders.Store(e, s)
 	s.running.Go(func() { s.follow(ctx, func() error { return s.reconcile(ctx) }) })
@@ -132,11 +134,7 @@ func (w *worker) run(ctx context.Context) {
 }
 
 func (w *worker) logFailure(err error, retryIn time.Duration) {
-	cause := err.Error()
-	if e, ok := err.(*engine.Error); ok {
-		cause = e.Message // its code says nothing about the receiver
-	}
-	w.log.Warn("an outgoing webhook could not deliver an event, and will retry", "webhook", w.id, "err", cause,
+	w.log.Warn("an outgoing webhook could not deliver an event, and will retry", "webhook", w.id, "err", causeOf(err),
 		"retry_in", retryIn, "see", "klatch admin outgoing-webhook show "+w.id.String())
 }
 

@@ -82,7 +82,7 @@ export interface AckPost {
 /** The response to a frame that has a result, which the summary of that frame names */
 export interface AckResult {
   type: "ack";
-  result: PinList;
+  result: PinList | Preferences | NotificationSettings | RoomPreferences;
   durability?: Durability;
   position?: string;
   ref?: number;
@@ -247,6 +247,12 @@ export interface CacheStats {
   bytes: number;
 }
 
+/** Say that you are at a screen now, so that the messages so far notify no other device */
+export interface ClientActive {
+  type: "active";
+  ref?: number;
+}
+
 /** Requests the messages that mention the user, and the threads that they follow, newest first */
 export interface ClientActivity {
   type: "activity";
@@ -385,6 +391,12 @@ export interface ClientPost {
   thread_only?: boolean;
 }
 
+/** Get your notification settings, and your preferences for each room. The result in its ack is Preferences */
+export interface ClientPreferences {
+  type: "preferences";
+  ref?: number;
+}
+
 /** Sets the status that others see for the user of this session */
 export interface ClientPresence {
   type: "presence";
@@ -427,6 +439,21 @@ export interface ClientSearch {
   ref?: number;
   /** Minutes by which the clock is ahead of UTC, for days in q */
   utc_offset?: number;
+}
+
+/** Replace your notification settings. The result in its ack is NotificationSettings */
+export interface ClientSetNotificationSettings {
+  type: "set_notification_settings";
+  data: NotificationSettings;
+  ref?: number;
+}
+
+/** Mute a room, set its level or mark it as unread. The result in its ack is RoomPreferences */
+export interface ClientSetRoomPreferences {
+  type: "set_room_preferences";
+  room: string;
+  data: RoomPreferencesChange;
+  ref?: number;
 }
 
 /** Sends an application's own event to the sessions of a room. It is not stored */
@@ -867,7 +894,7 @@ export interface NewOutgoingWebhook {
   url: string;
   /** Includes direct rooms. Only the operator may set it */
   direct?: boolean;
-  /** Types such as message.posted, or groups such as message. Default: all */
+  /** Types such as message.posted, or groups such as message. Default: all but notification.due */
   events?: string[];
   /** Collects events without sending them */
   paused?: boolean;
@@ -933,6 +960,13 @@ export interface NodeStats {
   cluster: PeerStats[];
   commit_seconds?: Quantiles;
   delivery_seconds?: Quantiles;
+}
+
+/** A user's settings for all rooms */
+export interface NotificationSettings {
+  /** Applies to rooms without a level of their own; absent: mentions. Direct rooms have all, unless this is nothing */
+  level?: "all" | "mentions" | "nothing";
+  quiet_hours?: QuietHours;
 }
 
 /** A URL that receives events */
@@ -1056,6 +1090,13 @@ export interface PinList {
   users: User[];
 }
 
+/** All of a user's preferences */
+export interface Preferences {
+  notifications: NotificationSettings;
+  /** Those of the user's rooms that have any */
+  rooms: RoomPreferences[];
+}
+
 /** An error (RFC 9457). Its type is about:blank, so its title is that of the status */
 export interface Problem {
   type: string;
@@ -1121,10 +1162,49 @@ export interface Purged {
   next: string | null;
 }
 
+/** Names a subscription */
+export interface PushEndpoint {
+  endpoint: string;
+}
+
+/** The key with which a browser subscribes */
+export interface PushKey {
+  /** In base64url, for applicationServerKey */
+  public_key: string;
+}
+
+/** A browser's subscription, with what its notifications need */
+export interface PushSubscription {
+  endpoint: string;
+  keys: PushSubscriptionKeys;
+  /** What a notification opens, followed by #/room/ROOM/MESSAGE */
+  page_url: string;
+  /** Shown in place of each message's text */
+  hidden_text?: string;
+  /** The server's key with which the browser has subscribed; absent: the present one. After conflict the server does not have it: subscribe anew */
+  public_key?: string;
+}
+
+/** Has a browser's keys, in base64url */
+export interface PushSubscriptionKeys {
+  p256dh: string;
+  auth: string;
+}
+
 /** The median and the 99th percentile of a duration, in seconds */
 export interface Quantiles {
   p50: number;
   p99: number;
+}
+
+/** The time of each day in which nothing notifies. It may span midnight */
+export interface QuietHours {
+  /** Such as 22:00 */
+  from: string;
+  /** Such as 07:00, which is no longer quiet */
+  to: string;
+  /** Such as Europe/Berlin */
+  time_zone: string;
 }
 
 /** How many users reacted with one emoji */
@@ -1233,6 +1313,25 @@ export interface RoomChange {
 export interface RoomList {
   items: Room[];
   next: string | null;
+}
+
+/** A user's preferences for one room */
+export interface RoomPreferences {
+  room: string;
+  /** Absent: by the user's settings */
+  level?: "all" | "mentions" | "nothing";
+  /** Nothing notifies, and a badge counts only mentions */
+  muted?: boolean;
+  /** The user has marked what follows it as unread. Read markers only move forward */
+  read_up_to?: string;
+}
+
+/** Changes the fields that it has */
+export interface RoomPreferencesChange {
+  level?: "all" | "mentions" | "nothing" | "default";
+  muted?: boolean;
+  /** An id; empty: no longer marked as unread */
+  read_up_to?: string;
 }
 
 /** A user's role in a room; empty if they are not a member */
@@ -1377,6 +1476,12 @@ export interface ServerMessageEdited {
   stream?: "open" | "finished" | "interrupted";
 }
 
+/** The user has changed their notification settings, on any device */
+export interface ServerNotificationSettingsChanged {
+  type: "notification_settings_changed";
+  settings: NotificationSettings;
+}
+
 /** A message was pinned or unpinned. Deleting a message unpins it without this notice */
 export interface ServerPinChanged {
   type: "pin_changed";
@@ -1478,6 +1583,19 @@ export interface ServerRoomDeleted {
   type: "room_deleted";
   id: string;
   room: string;
+}
+
+/** The user has changed a preference for a room, on any device */
+export interface ServerRoomPreferencesChanged {
+  type: "room_preferences_changed";
+  field: "level" | "muted" | "read_up_to";
+  room: string;
+  /** Absent: by the user's settings */
+  level?: "all" | "mentions" | "nothing";
+  /** Nothing notifies, and a badge counts only mentions */
+  muted?: boolean;
+  /** The user has marked what follows it as unread. Read markers only move forward */
+  read_up_to?: string;
 }
 
 /** A room has a new name, topic, data or privacy, or was archived or opened again. In rooms of more than 250 members also a new number of members, once a second */
@@ -1714,6 +1832,7 @@ export interface UserList {
 
 /** Any frame that the client sends */
 export type ClientFrame =
+  | ClientActive
   | ClientActivity
   | ClientAppend
   | ClientDelete
@@ -1728,11 +1847,14 @@ export type ClientFrame =
   | ClientPing
   | ClientPins
   | ClientPost
+  | ClientPreferences
   | ClientPresence
   | ClientReact
   | ClientRead
   | ClientReadThread
   | ClientSearch
+  | ClientSetNotificationSettings
+  | ClientSetRoomPreferences
   | ClientSignal
   | ClientThread
   | ClientTyping
@@ -1751,6 +1873,7 @@ export type ServerFrame =
   | ServerMessageData
   | ServerMessageDeleted
   | ServerMessageEdited
+  | ServerNotificationSettingsChanged
   | ServerPinChanged
   | ServerPong
   | ServerPresence
@@ -1760,6 +1883,7 @@ export type ServerFrame =
   | ServerReset
   | ServerRoomCreated
   | ServerRoomDeleted
+  | ServerRoomPreferencesChanged
   | ServerRoomUpdated
   | ServerSignal
   | ServerThreadChanged

@@ -1,0 +1,42 @@
+package node
+
+import (
+	"cmp"
+	"net"
+	"net/url"
+	"strings"
+
+	"github.com/klatch-chat/klatch/cli/config"
+	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/notify"
+	"github.com/klatch-chat/klatch/internal/outbound"
+	"github.com/klatch-chat/klatch/internal/push"
+)
+
+// startNotifications starts Web Push, and returns the rule that it shares with webhooks.
+func (n *node) startNotifications(e *engine.Engine, c config.Config) *notify.Rule {
+	rule := notify.NewRule(e, c.NotifyDelay)
+	// Any user chooses an endpoint, so what administrators' webhooks may reach does not apply.
+	n.push = push.Start(e, rule, push.Config{Config: outbound.Config{Allow: c.PushAllow, UserAgent: userAgent()}, Contact: pushContact(c)}, n.log)
+	n.close = append(n.close, rule.Close, n.push.Close)
+	return rule
+}
+
+// pushContact falls back to the project's address, because Apple refuses a contact without a public name.
+func pushContact(c config.Config) string {
+	fallback := "https://github.com/klatch-chat/klatch"
+	if u, err := url.Parse(c.PublicURL); err == nil && u.Scheme == "https" && strings.Contains(u.Hostname(), ".") && net.ParseIP(u.Hostname()) == nil {
+		fallback = "https://" + u.Hostname()
+	}
+	return cmp.Or(c.PushContact, fallback)
+}
+
+var pushMetrics = []metric[push.Stats]{
+	counters("push_requests", "Attempts to hand a notification to a push service.", []string{"outcome"}, func(s push.Stats, each series) {
+		each(float64(s.Delivered), "delivered")
+		each(float64(s.Failed), "failed")
+	}),
+	counter("push_dropped", "Notifications that were given up, because their push service refused them or kept failing.", func(s push.Stats) float64 { return float64(s.Dropped) }),
+	counter("push_subscriptions_ended", "Subscriptions that were removed after a sign-out, or because their push service no longer knows them.", func(s push.Stats) float64 { return float64(s.Ended) }),
+	gauge("push_waiting", "Conversations on a device whose notification waits on this node, or was just sent.", func(s push.Stats) float64 { return float64(s.Waiting) }),
+}

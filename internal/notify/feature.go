@@ -1,0 +1,34 @@
+package notify
+
+import "github.com/klatch-chat/klatch/internal/feature"
+
+const roomNoticeSummary = "The user has changed a preference for a room, on any device"
+
+// Feature is the feature.
+var Feature = feature.Feature{
+	Name: "notify", Summary: "preferences for notifications",
+	Operations: []feature.Operation{{
+		ID: "getPreferences", Summary: "Get your notification settings, and your preferences for each room",
+		Method: "GET", Path: "/me/preferences", Frame: "preferences",
+		Handler: feature.Handle(preferences),
+	}, {
+		ID: "setNotificationSettings", Summary: "Replace your notification settings",
+		Method: "PUT", Path: "/me/preferences/notifications", Frame: "set_notification_settings",
+		Example: `{"level":"mentions","quiet_hours":{"from":"22:00","to":"07:00","time_zone":"Europe/Berlin"}}`,
+		Handler: feature.Handle(setSettings),
+	}, {
+		ID: "changeRoomPreferences", Summary: "Mute a room, set its level or mark it as unread",
+		Method: "PATCH", Path: "/rooms/{room}/preferences", Frame: "set_room_preferences",
+		Example: `{"level":"all"}`, Handler: feature.Handle(changeRoom),
+	}, {
+		ID: "reportActive", Summary: "Say that you are at a screen now, so that the messages so far notify no other device",
+		Method: "POST", Path: "/me/active", Frame: "active",
+		Handler: feature.Handle(reportActive),
+	}},
+	Notices: []feature.Notice{
+		feature.Notify(settingsNoticeType, "The user has changed their notification settings, on any device", settings, settingsNotice),
+		feature.Notify(roomNoticeType, roomNoticeSummary, levels, levelField.notice),
+		feature.Notify(roomNoticeType, roomNoticeSummary, mutes, mutedField.notice),
+		feature.Notify(roomNoticeType, roomNoticeSummary, unreads, unreadField.notice),
+	},
+}

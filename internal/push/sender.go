@@ -1,0 +1,149 @@
+package push
+
+import (
+	"context"
+	"log/slog"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"golang.org/x/time/rate"
+
+	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/notify"
+	"github.com/klatch-chat/klatch/internal/outbound"
+)
+
+const (
+	// lifetime is how long a notification is worth showing. Push services keep it that long.
+	lifetime = 24 * time.Hour
+	// bulkRate is how many notifications of messages to many are sent in a second. Each costs two
+	// operations on an elliptic curve, and posts need the processor more.
+	bulkRate = 500
+
+	startRetry = 5 * time.Second
+)
+
+// Config configures a Sender.
+type Config struct {
+	outbound.Config
+	// Contact tells push services who runs the server: a mailto: or https: URL.
+	Contact string
+}
+
+// senders has the Sender of each engine, for the operations: a feature.Call knows only the engine.
+var senders sync.Map
+
+// Sender sends notifications while its node owns the consumer. Until somebody asks for the server's key
+// it is one sleeping goroutine.
+type Sender struct {
+	engine   *engine.Engine
+	rule     *notify.Rule
+	config   Config
+	client   *outbound.Client
+	log      *slog.Logger
+	queue    queue
+	pace     *rate.Limiter
+	tokens   tokens
+	warnings *engine.Limiter[string]
+	cancel   context.CancelFunc
+	stopped  chan struct{}
+
+	delivered, failed, dropped, ended atomic.Uint64
+}
+
+// Start starts a sender. Close it before the engine.
+func Start(e *engine.Engine, rule *notify.Rule, config Config, log *slog.Logger) *Sender {
+	ctx, cancel := context.WithCancel(context.Background())
+	config.AllowFlag = "--push-allow"
+	s := &Sender{
+		engine: e, rule: rule, config: config, client: outbound.New(config.Config), log: log,
+		pace: rate.NewLimiter(bulkRate, 1), cancel: cancel, stopped: make(chan struct{}),
+		warnings: engine.NewLimiter[string](engine.Rate{PerSecond: 1. / 60, Burst: 1}, time.Now),
+	}
+	s.queue = queue{ctx: ctx, run: s.run, jobs: map[jobKey]*job{}, services: map[string]*service{}}
+	senders.Store(e, s)
+	go s.consume(ctx)
+	return s
+}
+
+// Close cancels the running requests. The next owner of the consumer sends what is left.
+func (s *Sender) Close() error {
+	senders.Delete(s.engine)
+	s.cancel()
+	<-s.stopped
+	s.queue.wait()
+	s.client.Close()
+	return nil
+}
+
+// consume runs the consumer from when the server has a key, until ctx ends.
+func (s *Sender) consume(ctx context.Context) {
+	defer close(s.stopped)
+	changed, stopWatch := keys.Watch(s.engine)
+	defer stopWatch()
+	for {
+		key, err := oldestKey(s.engine.Store())
+		if key != "" {
+			var stop func()
+			stop, err = s.engine.Consume(engine.Consumer{Name: consumerName, Kinds: notify.Kinds, Handle: s.handle, Unfinished: s.queue.unfinished})
+			if err == nil {
+				<-ctx.Done()
+				stop()
+				return
+			}
+		}
+		var again <-chan time.Time
+		if err != nil {
+			s.log.Warn("could not start Web Push, and will retry", "err", err)
+			again = time.After(startRetry)
+		}
+		select {
+		case <-changed:
+		case <-again:
+		case <-ctx.Done():
+			return
+		}
+	}
+}
+
+var errFull = &engine.Error{Code: engine.CodeUnavailable, Message: "too many notifications are waiting for their push services"}
+
+// handle makes the jobs of an event.
+func (s *Sender) handle(_ context.Context, ev *engine.Event) error {
+	news, users, err := s.rule.Candidates(ev)
+	if err != nil || len(users) == 0 || time.Since(news.At.Std()) > lifetime {
+		return err
+	}
+	if s.queue.size() >= maxJobs {
+		return errFull
+	}
+	m, tag := message{news, ev.Origin, ev.Seq, time.Now().Add(s.rule.Wait(news)), len(users) >= bulkSize}, news.Room
+	if news.ThreadOnly {
+		tag = news.Thread
+	}
+	records := s.engine.Store().(engine.RecordReader) // Consume has checked it
+	for _, user := range users {
+		devices, err := records.Records(user, subscriptions.Name)
+		if err != nil {
+			return err
+		}
+		for _, d := range devices {
+			s.queue.add(jobKey{user, d.Key, tag}, m)
+		}
+	}
+	return nil
+}
+
+// Stats describes Web Push on this node.
+type Stats struct {
+	Delivered, Failed uint64 // requests
+	Dropped           uint64 // notifications that were given up
+	Ended             uint64 // subscriptions that a push service or a sign-out has ended
+	Waiting           int    // jobs
+}
+
+// Stats returns the counters.
+func (s *Sender) Stats() Stats {
+	return Stats{s.delivered.Load(), s.failed.Load(), s.dropped.Load(), s.ended.Load(), s.queue.size()}
+}
