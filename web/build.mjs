@@ -9,6 +9,7 @@ import { extname, join, resolve } from "node:path";
 import { brotliCompressSync, brotliDecompressSync, constants, gunzipSync, gzipSync } from "node:zlib";
 import { build, defaultClientConditions } from "vite";
 import { emojiData } from "./emoji.mjs";
+import { installable } from "./manifest.mjs";
 
 process.chdir(import.meta.dirname);
 
@@ -26,7 +27,7 @@ const compressible = new Set([".css", ".html", ".js", ".json", ".svg", ".txt", "
 const worthPacking = 512; // less fits one packet as it is
 const worthKeeping = 0.95; // of the size as it is
 
-// Every file but the page has its content's hash in its name: the server lets browsers keep those for ever.
+// Every file but the page and its manifest has its content's hash in its name: the server lets browsers keep those for ever.
 const hashed = "[name]-[hash:12]";
 
 /** Tags as the server's preload links expect them: a stylesheet asked for in another mode would be fetched twice. */
@@ -56,7 +57,7 @@ async function buildPage(dir, plugins = []) {
     base: "./", // the page may be under any path
     configFile: false,
     logLevel: "warn",
-    plugins: [plainTags, plainImports, emojiData, ...plugins],
+    plugins: [plainTags, plainImports, emojiData, installable(), ...plugins],
     resolve: { conditions: ["klatch-source", ...defaultClientConditions] }, // @klatch/client needs no build of its own
     oxc: { jsx: { runtime: "automatic", importSource: "preact" } },
     build: {
@@ -89,7 +90,7 @@ async function buildPage(dir, plugins = []) {
 /** The service worker has no hash in its name, and knows the files of its build: it is made last. */
 async function buildWorker(dir) {
   const page = await readFile(join(dir, "index.html"));
-  const files = (await readdir(dir)).filter((name) => name !== "index.html").sort();
+  const files = (await readdir(dir)).filter((name) => name !== "index.html" && name !== "manifest.json").sort();
   const named = files.filter((name) => page.includes(`/${name}"`));
   await build({
     root: "src",

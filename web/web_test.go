@@ -16,6 +16,9 @@ import (
 	"github.com/klatch-chat/klatch/web/browsertest"
 )
 
+// manifest keeps its name in every build, for pages that are installed.
+const manifest = "manifest.json"
+
 // TestAssets holds the built files to what the server and its policy rely on.
 func TestAssets(t *testing.T) {
 	index, err := fs.ReadFile(web.Assets(), "index.html")
@@ -25,12 +28,12 @@ func TestAssets(t *testing.T) {
 	named := map[string]bool{"index.html": true}
 	for _, m := range regexp.MustCompile(`(?:src|href)="\./([^"]+)"`).FindAllSubmatch(index, -1) {
 		named[string(m[1])] = true
-		if !regexp.MustCompile(`^\w+-[0-9a-f]{12}\.\w+$`).Match(m[1]) {
+		if string(m[1]) != manifest && !regexp.MustCompile(`^\w+-[0-9a-f]{12}\.\w+$`).Match(m[1]) {
 			t.Errorf("%s: no hash in the name of what browsers keep for ever", m[1])
 		}
 	}
-	if len(named) != 4 {
-		t.Errorf("index.html names %v: want a script, a style and an icon", named)
+	if len(named) != 6 {
+		t.Errorf("index.html names %v: want a script, a style, a manifest and two icons", named)
 	}
 	nameParts(t, named)
 	named["sw.js"] = true // the page registers it by this name
@@ -65,7 +68,7 @@ var hashedName = regexp.MustCompile(`[\w-]+-[0-9a-f]{12}\.\w+`)
 func nameParts(t *testing.T, named map[string]bool) {
 	t.Helper()
 	for left := slices.Collect(maps.Keys(named)); len(left) > 0; left = left[1:] {
-		if path.Ext(left[0]) != ".js" {
+		if path.Ext(left[0]) != ".js" && left[0] != manifest {
 			continue
 		}
 		content, err := fs.ReadFile(web.Assets(), left[0])

@@ -4,6 +4,7 @@ import { followDrops } from "./features/files/attach.ts";
 import { App } from "./features/shell/app.tsx";
 import { loadWords, words } from "./i18n/words.ts";
 import { lastUser } from "./offline/last-session.ts";
+import { followInput } from "./state/attention.ts";
 import { Chat } from "./state/chat.ts";
 import { followPreferences, notifying } from "./state/preferences.ts";
 import { followRoute, parseRoute, roomHref } from "./state/route.ts";
@@ -47,6 +48,7 @@ window.addEventListener("pagehide", () => chat.pause());
 
 followRoute();
 followDrops();
+followInput();
 
 // Until it is known who is here, the document's own picture stands there.
 const untilKnown = effect(() => {

@@ -1,1 +1,0 @@
-import{n as e}from"./api-f0bc86c2c9a3.js";import{T as t}from"./app-7acb63ee6230.js";var n=e({url:location.origin+t});export{n as t};
