@@ -117,7 +117,8 @@ export class ClientCore {
   /** See `Client.close`. */
   close(): void {
     for (const type of lifecycleEvents) scope.removeEventListener?.(type, this.lifecycle, true);
-    this.markers.close();
+    this.markers.sendNow();
+    this.flushParts();
     this.http.tokens?.clear();
     const error = new ServerError("closed", "the client was closed");
     this.closing.abort(error);
@@ -243,9 +244,16 @@ export class ClientCore {
     this.outbox.setClosed(error);
   }
 
+  private flushParts(): void {
+    for (const part of this.parts.values()) part.flush?.();
+  }
+
   /** A page that is hidden may end at any moment. One that returns may have lost its connection without a sign. */
   private readonly lifecycle = (e: Event): void => {
-    if (e.type === "pagehide" || (e.type === "visibilitychange" && isHidden())) return this.markers.flush();
+    if (e.type === "pagehide" || (e.type === "visibilitychange" && isHidden())) {
+      this.markers.flush();
+      return this.flushParts();
+    }
     if (e.type !== "pageshow" || (e as Event & { persisted: boolean }).persisted) this.connection.wake();
     if (isHidden()) return;
     for (const [room, id] of this.unseen) this.markers.mark(room, id);

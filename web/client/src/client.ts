@@ -1,14 +1,15 @@
 import { effect, untracked } from "@preact/signals-core";
+import { createActivityStore, type ActivityStore } from "./activity-store.ts";
 import { BaseClient } from "./base-client.ts";
 import type { ClientOptions } from "./client-core.ts";
-import { Conversations, createInboxStore, type Conversation, type InboxStore } from "./inbox-store.ts";
-import type { Attachment, Member, Message, Room, Status, User } from "./protocol/types.ts";
+import { Conversations, createInboxStore, watchInbox, type Conversation, type InboxStore } from "./inbox-store.ts";
+import type { Attachment, Member, Message, Room, Status, ThreadState, User } from "./protocol/types.ts";
 import { createRoomStore } from "./room-store.ts";
 import type { Typists } from "./state/typing.ts";
 import { createStore, inUse, type Store } from "./store.ts";
 import { StreamWriter } from "./stream-writer.ts";
+import { ActivityLoader } from "./sync/activity-loader.ts";
 import { FileUrls } from "./sync/file-urls.ts";
-import { InboxLoader } from "./sync/inbox-loader.ts";
 import type { Draft } from "./sync/send-queue.ts";
 import { createTimelineStore, type TimelineStore } from "./timeline-store.ts";
 import { bindApi, type Api } from "./transport/api.ts";
@@ -32,13 +33,16 @@ export class Client extends BaseClient {
   readonly status: Store<ConnectionStatus> = createStore(() => this.core.store.connection.value);
   /** The user; null until the first connection. */
   readonly me: Store<User | null> = createStore(() => this.core.store.me.value);
-  /** All rooms of the user, with live `unread` and `mentions`. */
-  readonly rooms: Store<readonly Room[]> = createStore(() => this.core.store.rooms.joined.value);
+  private readonly threads = this.core.part(ActivityLoader);
+  /** All rooms of the user, with live `unread` and `mentions`. They include replies in followed threads. */
+  readonly rooms: Store<readonly Room[]> = createStore(() => this.core.store.rooms.joined.value, () => this.threads.watch());
   /** The sum of the rooms' `unread`. Each room counts up to 100. */
-  readonly unread: Store<number> = createStore(() => this.core.store.rooms.joined.value.reduce((sum, r) => sum + r.unread, 0));
+  readonly unread: Store<number> = createStore(() => this.core.store.rooms.joined.value.reduce((sum, r) => sum + r.unread, 0), () => this.threads.watch());
   private readonly conversations = new Conversations(this.core);
   /** The user's rooms by latest activity, each with its last message, its partner and "Seen". */
   readonly inbox: InboxStore = createInboxStore(this.core, this.conversations);
+  /** The messages that mention the user, and the threads that they follow. */
+  readonly activity: ActivityStore = createActivityStore(this.core);
   private readonly files = new FileUrls(this.core.store, this.core.http, this.api, (e) => this.core.report("files", e));
   private readonly stores = new Map<string, Store<unknown>>(); // least recently requested first
   private readonly objectUrls = new Set<string>();
@@ -74,12 +78,27 @@ export class Client extends BaseClient {
 
   /** One room's entry of the inbox, even if it is beyond the loaded pages: for its partner and "Seen". */
   conversation(room: string): Store<Conversation | undefined> {
-    return this.ofRoom("conversation", room, (id) => this.conversations.get(id), (id) => this.core.part(InboxLoader).watch(id));
+    return this.ofRoom("conversation", room, (id) => this.conversations.get(id), (id) => watchInbox(this.core, id));
   }
 
   /** One room of the user. */
   room(room: string): Store<Room | undefined> {
-    return this.ofRoom("room", room, (id) => this.core.store.rooms.get(id));
+    return this.ofRoom("room", room, (id) => this.core.store.rooms.get(id), () => this.threads.watch());
+  }
+
+  /** Whether the user follows the thread of a message, and what is unread in it. */
+  threadState(room: string, root: string): Store<ThreadState | undefined> {
+    return this.cached(`thread state ${root}`, () => createStore(() => this.threads.stateOf(root), () => this.threads.watchThread(room, root)));
+  }
+
+  /** Follows the thread of a message, or stops following it. Mentions in it count either way. */
+  follow({ room, id }: Pick<Message, "room" | "id">, on = true): Promise<void> {
+    return this.threads.follow(room, id, on);
+  }
+
+  /** Marks a thread as read up to one of its replies. It may be called as often as you like, also offline. */
+  markThreadRead({ room, id, reply_to: root }: Pick<Message, "room" | "id" | "reply_to">): void {
+    if (root) void this.threads.readThread(room, root, id);
   }
 
   /** The messages of a room. */

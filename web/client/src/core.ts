@@ -7,6 +7,7 @@ export type { ChatStore, HistoryCache } from "./state/chat-store.ts";
 export { newEntry, type Entry, type Shown } from "./state/entry.ts";
 export { SignalMap } from "./state/signal-map.ts";
 export type { Timeline } from "./state/timeline.ts";
+export { ActivityLoader } from "./sync/activity-loader.ts";
 export { InboxLoader } from "./sync/inbox-loader.ts";
 export type { Outbox } from "./sync/outbox.ts";
 export { backoff } from "./transport/backoff.ts";

@@ -1,6 +1,7 @@
 import type { ClientCore } from "./client-core.ts";
 import type { Member, Message, Room, User } from "./protocol/types.ts";
 import { createStore, shallowEqual, type Store } from "./store.ts";
+import { ActivityLoader } from "./sync/activity-loader.ts";
 import { InboxLoader, type Preview } from "./sync/inbox-loader.ts";
 
 /** A room in the inbox. It is the same object until it changes. */
@@ -71,6 +72,12 @@ export class Conversations {
   }
 }
 
+/** Keeps the previews and counts of the inbox, or of one room in it, current until the returned function is called. */
+export function watchInbox(core: ClientCore, room?: string): () => void {
+  const stops = [core.part(InboxLoader).watch(room), core.part(ActivityLoader).watch()];
+  return () => stops.forEach((stop) => stop());
+}
+
 export function createInboxStore(core: ClientCore, conversations: Conversations): InboxStore {
   const { store, refusal } = core;
   const inbox = core.part(InboxLoader);
@@ -83,7 +90,7 @@ export function createInboxStore(core: ClientCore, conversations: Conversations)
     const loaded = inbox.loaded.value;
     return { entries, loading: inbox.loadingMore.value || (!loaded && !error), hasMore: loaded && inbox.next.value !== null && now.length < rooms.length, error };
   };
-  return { ...createStore(read, () => inbox.watch()), loadMore: () => inbox.more() };
+  return { ...createStore(read, () => watchInbox(core)), loadMore: () => inbox.more() };
 }
 
 /** The server's order: by the newest message, where an empty room counts from its creation. */

@@ -1,13 +1,16 @@
 // The entry point for apps. README.md is its reference.
 
+export type { ActivitySnapshot, ActivityStore } from "./activity-store.ts";
 export type { ClientOptions } from "./client-core.ts";
 export { createClient, type Client } from "./client.ts";
 export type { ClientEvents, ServerEvents } from "./events.ts";
 export type { Conversation, InboxSnapshot, InboxStore } from "./inbox-store.ts";
 export { FileTooLargeError, hasCode, OfflineError, ServerError } from "./protocol/errors.ts";
 export type * from "./protocol/types.ts";
+export { activityKey } from "./state/activity.ts";
 export { isAside } from "./state/aside.ts";
 export type { SendStatus } from "./state/entry.ts";
+export { ownCounts } from "./state/rooms.ts";
 export type { Typists } from "./state/typing.ts";
 export { unreadLimit } from "./state/unread.ts";
 export type { Store } from "./store.ts";

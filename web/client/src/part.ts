@@ -4,6 +4,8 @@ import type { Notice } from "./protocol/types.ts";
 export interface Part {
   /** Takes each event of the server, after the store. */
   apply(n: Notice): void;
+  /** The page may end, or the client is about to close: send what waits. */
+  flush?(): void;
   /** The client was closed: forget the user's data. */
   clear(): void;
 }

@@ -1,6 +1,13 @@
 // The parts of the client that have nothing to do before the first connection. This chunk loads during the handshake.
 
-import { InboxLoader, type ClientCore } from "@klatch/client/core";
+import { ActivityLoader, InboxLoader, type ClientCore } from "@klatch/client/core";
+
+/** Returns the user's activity, which stays current from now on. */
+export function watchActivity(core: ClientCore): ActivityLoader {
+  const activity = core.part(ActivityLoader);
+  activity.watch();
+  return activity;
+}
 
 /** Runs after each `ready`. */
 export function connected(core: ClientCore): void {

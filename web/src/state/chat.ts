@@ -1,7 +1,7 @@
 // The page's state around the client of @klatch/client: who is signed in, what is open, and the offline cache.
 
 import { hasCode, OfflineError, ServerError, type Message, type Notice, type Registration, type Room, type RoomFacts, type User } from "@klatch/client";
-import { backoff, BaseClient, type ChatStore, type ClientCore } from "@klatch/client/core";
+import { backoff, BaseClient, type ActivityLoader, type ChatStore, type ClientCore } from "@klatch/client/core";
 import { batch, signal } from "@preact/signals";
 import { words } from "../i18n/words.ts";
 import { base } from "../offline/base-path.ts";
@@ -37,6 +37,8 @@ export class Chat {
   readonly drafts = new Drafts();
   readonly scrollPositions = new ScrollPositions();
   readonly phase = signal<Phase>("starting");
+  /** Mentions and threads. Its code arrives with the first connection. */
+  readonly activity = signal<ActivityLoader | null>(null);
   /** The ids of the users whom the user blocks. */
   readonly blocked = signal<ReadonlySet<string>>(new Set());
   /** Whether another build of the page waits for this one to end. */
@@ -321,7 +323,10 @@ export class Chat {
     client.on("ready", (n) => {
       this.enter(n.user);
       void this.loadBlocked().catch((e: unknown) => console.warn(errorText(e)));
-      void background().then(({ connected }) => connected(client.core), console.warn);
+      void background().then(({ connected, watchActivity }) => {
+        this.activity.value ??= watchActivity(client.core);
+        connected(client.core);
+      }, console.warn);
     });
     client.on("room_created", (r) => void (r.direct && this.members.load(r.id)));
     client.on("status", (status) => {

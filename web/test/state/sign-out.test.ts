@@ -20,7 +20,8 @@ class Socket {
     sockets.push(this);
   }
   send(data: string): void {
-    this.sent.push(JSON.parse(data) as Frame);
+    const frame = JSON.parse(data) as Frame;
+    if (frame.type !== "activity") this.sent.push(frame); // requested after each `ready`
   }
 }
 
@@ -72,7 +73,7 @@ test("a forced sign-out erases history, and the next session sends the same nonc
   expect(await stored()).toMatchObject({ overview: null, page: null });
   await chat.restore();
   const second = await accept(me);
-  await until(() => expect(second.sent).toEqual([{ ...first.sent[0], body: "unsent", ref: 2 }]));
+  await until(() => expect(second.sent).toEqual([{ ...first.sent[0], body: "unsent", ref: expect.any(Number) }]));
   expect(chat.drafts.get("R/01")).toBe("draft");
 });
 

@@ -9,6 +9,8 @@ export type RoomFacts = Omit<wire.ServerRoomUpdated, "type">;
 /** A user's presence. */
 export type Status = NonNullable<wire.Member["status"]>;
 export type Page = wire.MessagePage;
+/** Numbers of unread messages. */
+export type Counts = Pick<wire.Room, "unread" | "mentions">;
 export type Ready = wire.ServerReady;
 
 /** An event: a frame that the server sends without a request. */

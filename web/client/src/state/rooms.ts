@@ -1,12 +1,20 @@
 import { computed } from "@preact/signals-core";
-import type { Message, Room, RoomFacts, RoomRole, ServerMessageEdited } from "../protocol/types.ts";
+import type { Counts, Message, Room, RoomFacts, RoomRole, ServerMessageEdited } from "../protocol/types.ts";
+import { shallowEqual } from "../store.ts";
 import { SignalMap } from "./signal-map.ts";
-import { UnreadCounter } from "./unread.ts";
+import { UnreadCounter, unreadLimit } from "./unread.ts";
+
+/** A room whose counts include unread replies that only their threads show has both parts. A cache keeps them. */
+type CountedRoom = Room & { parts?: { own: Counts; threads: Counts } };
+
+/** Returns the counts of a room's timeline: without the replies that only their threads show. */
+export const ownCounts = (room: CountedRoom): Counts => room.parts?.own ?? room;
 
 /** The known rooms, with their unread counts. */
 export class Rooms {
-  private readonly all = new SignalMap<Room>();
+  private readonly all = new SignalMap<CountedRoom>();
   private readonly counters = new Map<string, UnreadCounter>(); // also of rooms that are still being loaded
+  private threads = new Map<string, Counts>(); // by room
   private readonly revisions = new Map<string, number>();
 
   /** The ids of rooms, by "key:KEY", as far as they were looked up. */
@@ -38,15 +46,23 @@ export class Rooms {
   }
 
   /** Takes a room from the server. Newer messages and a newer read marker remain counted. */
-  set(room: Room): void {
-    const counter = this.counter(room.id);
-    counter.snapshot(room);
-    this.all.set(room.id, { ...room, ...counter.fields });
+  set(room: CountedRoom): void {
+    if (room.parts) this.threads.set(room.id, room.parts.threads);
+    this.counter(room.id).snapshot({ ...room, ...room.parts?.own });
+    this.all.set(room.id, this.counted(room));
+  }
+
+  /** Takes the unread replies that only their threads show, of all rooms that have any. */
+  setThreadCounts(counts: Map<string, Counts>): void {
+    const rooms = [...this.threads.keys(), ...counts.keys()];
+    this.threads = counts;
+    for (const id of rooms) this.recount(id);
   }
 
   delete(id: string): void {
     this.all.delete(id);
     this.counters.delete(id);
+    this.threads.delete(id);
     this.revise(id);
   }
 
@@ -54,6 +70,7 @@ export class Rooms {
     this.all.clear();
     this.keys.clear();
     this.counters.clear();
+    this.threads.clear();
     this.revisions.clear();
   }
 
@@ -110,13 +127,26 @@ export class Rooms {
   }
 
   private count(id: string, change: (c: UnreadCounter) => boolean): void {
-    const counter = this.counter(id);
-    const known = change(counter);
-    const room = this.peek(id);
+    const known = change(this.counter(id));
+    this.recount(id);
+    if (!known && this.peek(id)) this.stale(id);
+  }
+
+  private recount(id: string): void {
+    const room = this.all.peek(id);
     if (!room) return;
-    const now = counter.fields;
-    const same = now.unread === room.unread && now.mentions === room.mentions && now.last_read === room.last_read && now.last === room.last;
-    if (!same) this.all.set(id, { ...room, ...now });
-    if (!known) this.stale(id);
+    const now = this.counted(room);
+    const fields = (r: CountedRoom): unknown[] => [r.unread, r.mentions, r.last_read, r.last, r.parts?.threads.unread, r.parts?.threads.mentions, ownCounts(r).unread];
+    if (!shallowEqual(fields(now), fields(room))) this.all.set(id, now);
+  }
+
+  private counted(room: CountedRoom): CountedRoom {
+    const { unread, mentions, ...fields } = this.counter(room.id).fields;
+    const threads = this.threads.get(room.id);
+    const own = { unread, mentions };
+    const now = { ...room, ...fields, ...own };
+    delete now.parts;
+    if (!threads?.unread) return now;
+    return { ...now, unread: Math.min(unread + threads.unread, unreadLimit), mentions: Math.min(mentions + threads.mentions, unreadLimit), parts: { own, threads } };
   }
 }

@@ -4,7 +4,7 @@
 // Events above the baseline are tracked by id, because they may repeat and, in a cluster, arrive out of order.
 // What an event at or below the baseline changes is unknown, so the room must be loaded again.
 
-import type { Last, Message, Room } from "../protocol/types.ts";
+import type { Counts, Last, Message, Room } from "../protocol/types.ts";
 import { isAside } from "./aside.ts";
 
 /** The server counts no further: 100 means that many or more. */
@@ -24,7 +24,6 @@ interface Tracked {
 }
 
 type Mentioning = Pick<Message, "id" | "user" | "mentions" | "everyone" | "edited_at">;
-type Counts = Pick<Room, "unread" | "mentions">;
 
 /** The methods for events return false if the counts are now unknown. `live` is false for events that a resume replays. */
 export class UnreadCounter {

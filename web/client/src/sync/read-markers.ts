@@ -43,8 +43,8 @@ export class ReadMarkers {
     this.waiting.clear();
   }
 
-  /** Sends the waiting markers on the connection, which is about to close. */
-  close(): void {
+  /** Sends the waiting markers on the connection at once. */
+  sendNow(): void {
     for (const room of this.waiting.keys()) this.send(room);
   }
 

@@ -1,5 +1,6 @@
 // Keeps a message list's window and place: what is drawn, what stays in view, what is loaded and what counts as read.
 
+import { ownCounts } from "@klatch/client";
 import type { Entry } from "@klatch/client/core";
 import { signal, untracked } from "@preact/signals";
 import type { Chat } from "../../state/chat.ts";
@@ -54,7 +55,7 @@ export class MessageListController {
   /** What nobody has seen here yet begins below a line. */
   private markUnread(): void {
     const r = this.chat.store.rooms.peek(this.room);
-    if (!r || r.unread === 0 || r.last_read <= this.readUpTo.peek()) return;
+    if (!r || ownCounts(r).unread === 0 || r.last_read <= this.readUpTo.peek()) return;
     this.readUpTo.value = r.last_read;
     this.unreadAbove.value = true;
   }

@@ -1,6 +1,6 @@
 // The message list of a room: a window of its rows, the place in it, and what the place means.
 
-import { isAside, type Message } from "@klatch/client";
+import { isAside, ownCounts, type Message } from "@klatch/client";
 import type { ChatStore, Entry } from "@klatch/client/core";
 import { useComputed, useSignal, useSignalEffect } from "@preact/signals";
 import { useEffect, useLayoutEffect, useMemo, useRef } from "preact/hooks";
@@ -173,7 +173,10 @@ function FirstUnread({ id, controller }: { id: string; controller: MessageListCo
 
 function Jump({ id, controller }: { id: string; controller: MessageListController }) {
   const { store } = useChat();
-  const unread = useComputed(() => store.rooms.get(id)?.unread ?? 0);
+  const unread = useComputed(() => {
+    const r = store.rooms.get(id);
+    return r ? ownCounts(r).unread : 0;
+  });
   if (controller.atEnd.value) return null;
   return (
     <button type="button" class="jump" data-testid="jump" onClick={() => controller.toNewest()}>

@@ -1,0 +1,140 @@
+// What the server last said about the user's activity, and how events and the user's own reading change it.
+
+import type { Activity, ActivityEntry, Counts, Message, Notice, ServerMessageEdited, ThreadState } from "../protocol/types.ts";
+import { edited, editOf, withData } from "./early-updates.ts";
+
+/** The newest entries, up to `next`, and the counts of all rooms. */
+export type ActivityList = Readonly<Pick<Activity, "items" | "next" | "rooms">>;
+
+export const noActivity: ActivityList = { items: [], next: null, rooms: [] };
+
+/** The user's markers on this device. The server may not have them yet. */
+export interface LocalMarkers {
+  /** Undefined if the user is not in the room. */
+  room(id: string): string | undefined;
+  thread(root: string): string;
+}
+
+export interface ActivityView {
+  entries: ActivityEntry[];
+  /** By root. */
+  threads: Map<string, ThreadState>;
+  /** By room: the unread replies that only their threads show. */
+  counts: Map<string, Counts>;
+}
+
+/** Identifies an entry. A thread keeps its key when it gets another reply. */
+export const activityKey = (e: ActivityEntry): string => `${e.kind} ${(e.root ?? e.message).id}`;
+
+const mentions = (m: Pick<Message, "user" | "mentions" | "everyone">, me: string): boolean => m.user !== me && Boolean(m.everyone || m.mentions?.includes(me));
+
+/** Returns a list as it looks with the local markers. A thread that is read only in part keeps the server's counts. */
+export function viewOf(list: ActivityList, markers: LocalMarkers): ActivityView {
+  const entries = list.items.flatMap((e) => {
+    const { room, id, reply_to: root, thread_only: threadOnly } = e.message;
+    const marker = markers.room(room);
+    if (marker === undefined) return [];
+    const read = (root && id <= markers.thread(root)) || (e.kind === "mention" && !threadOnly && id <= marker);
+    return e.unread && read ? asRead(e) : e;
+  });
+  const threads = new Map(entries.flatMap((e) => (e.root && e.state ? [[e.root.id, e.state]] : [])));
+  for (const { reply_to: root } of mentionsElsewhere(entries)) {
+    const n = (threads.get(root!)?.unread ?? 0) + 1;
+    threads.set(root!, { following: false, unread: n, mentions: n });
+  }
+  const [before, after] = [listedCounts(list.items), listedCounts(entries)];
+  const counts = new Map(list.rooms.map((r) => {
+    const left = (field: keyof Counts): number => Math.max(0, r[field] - (before.get(r.room)?.[field] ?? 0) + (after.get(r.room)?.[field] ?? 0));
+    return [r.room, { unread: left("unread"), mentions: left("mentions") }];
+  }));
+  return { entries, threads, counts };
+}
+
+const readEntries = new WeakMap<ActivityEntry, ActivityEntry>();
+
+/** Returns the same object for the same entry. */
+function asRead(e: ActivityEntry): ActivityEntry {
+  if (!readEntries.has(e)) readEntries.set(e, { ...e, unread: false, ...(e.state && { state: { ...e.state, unread: 0, mentions: 0, last_read: e.message.id } }) });
+  return readEntries.get(e)!;
+}
+
+/** Returns the unread replies that mention the user in threads without an entry of their own. */
+function mentionsElsewhere(entries: readonly ActivityEntry[]): Message[] {
+  const listed = new Set(entries.map((e) => e.root?.id));
+  return entries.filter((e) => e.unread && e.message.reply_to && !listed.has(e.message.reply_to)).map((e) => e.message);
+}
+
+/** Sums the unread replies that some entries account for, by room. */
+function listedCounts(entries: readonly ActivityEntry[]): Map<string, Counts> {
+  const sums = new Map<string, Counts>();
+  const add = (room: string, c: Counts): void => {
+    const { unread = 0, mentions = 0 } = sums.get(room) ?? {};
+    sums.set(room, { unread: unread + c.unread, mentions: mentions + c.mentions });
+  };
+  for (const e of entries) if (e.state) add(e.message.room, e.state);
+  for (const m of mentionsElsewhere(entries)) if (m.thread_only) add(m.room, { unread: 1, mentions: 1 });
+  return sums;
+}
+
+/** Reports whether a room's badge counts replies whose entries are on later pages. */
+export function lacksUnread({ items, rooms }: ActivityList): boolean {
+  const listed = listedCounts(items);
+  return rooms.some((r) => r.unread > (listed.get(r.room)?.unread ?? 0));
+}
+
+/** Returns the entries after an event, as far as the event says enough. It returns the same array if nothing changes. */
+export function itemsAfter(list: ActivityList, n: Notice, me: string): ActivityEntry[] {
+  const { items } = list;
+  if (n.type === "message" && !n.reply_to && !n.deleted && mentions(n, me) && covers(list, n.id) && !holds(list, n.id)) {
+    const message: Message & { type?: string; author?: unknown } = { ...n };
+    delete message.type;
+    delete message.author;
+    return [{ kind: "mention" as const, message, unread: true }, ...items].sort((a, b) => Number(a.message.id < b.message.id) - Number(a.message.id > b.message.id));
+  }
+  if ((n.type !== "message_edited" && n.type !== "message_data") || !holds(list, n.id)) return items;
+  const change = (m: Message): Message => (m.id !== n.id ? m : n.type === "message_data" ? withData(m, n.data) : edited(m, editOf(n)));
+  return items.map((e) => (e.message.id === n.id || e.root?.id === n.id ? { ...e, message: change(e.message), ...(e.root && { root: change(e.root) }) } : e));
+}
+
+/**
+ * Reports whether only the server can tell the list after an event. `previous` is the event before it.
+ * Every member of a room receives its events, so this must be false for those whom an event does not concern.
+ */
+export function isOutdatedBy(list: ActivityList, n: Notice, previous: Notice | undefined, me: string): boolean {
+  const threadOf = (root: string): ThreadState | undefined => list.items.find((e) => e.root?.id === root)?.state;
+  switch (n.type) {
+    case "ready":
+    case "reset":
+    case "room_created":
+    case "activity_changed":
+      return true;
+    case "room_deleted":
+      return list.items.some((e) => e.message.room === n.room);
+    case "member_joined":
+    case "member_left":
+      return n.user === me;
+    case "thread_changed":
+      return n.last_read === undefined || n.last_read > (threadOf(n.id)?.last_read ?? "");
+    case "message":
+      return n.reply_to !== undefined && (n.user === me || mentions(n, me));
+    case "message_edited":
+      return changesMention(list, n, me);
+    case "message_deleted":
+      return holds(list, n.id) || !covers(list, n.id);
+    case "thread_updated": // without the user's own last reply, earlier mentions are unread again
+      return threadOf(n.id) !== undefined || (previous?.type === "message_deleted" && list.items.some((e) => e.message.reply_to === n.id));
+    default:
+      return false;
+  }
+}
+
+function changesMention(list: ActivityList, n: ServerMessageEdited, me: string): boolean {
+  const before = list.items.find((e) => e.kind === "mention" && e.message.id === n.id)?.message;
+  if (!before) return n.user !== me && (mentions(n, me) || !covers(list, n.id));
+  return !mentions(n, me) || Boolean(before.mentions?.includes(me)) !== Boolean(n.mentions?.includes(me));
+}
+
+const holds = ({ items }: ActivityList, id: string): boolean => items.some((e) => e.message.id === id || e.root?.id === id);
+
+/** Reports whether the list would have a message if it mentioned the user. */
+const covers = ({ items, next }: ActivityList, id: string): boolean => next === null || id > (items.at(-1)?.message.id ?? "");

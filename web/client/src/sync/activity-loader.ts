@@ -1,0 +1,288 @@
+// Keeps the user's mentions, followed threads and unread replies current.
+//
+// The server derives all of them, so the client does not count: an event that concerns the user makes the list
+// outdated, and the loader requests it again, at most once a second. Only a mention outside a thread is added without a
+// request, because @room concerns everybody at once. Events that arrive during a request are applied again after it.
+//
+// The requests are frames. REST may reach another node, which may not have the event yet. And the user's markers go
+// first on the same connection, so a response never counts what they have read.
+
+import { batch, computed, effect, signal, type ReadonlySignal } from "@preact/signals-core";
+import type { ClientCore } from "../client-core.ts";
+import type { Part } from "../part.ts";
+import { isTemporary, OfflineError, retryAfter } from "../protocol/errors.ts";
+import type { ActivityAck, ActivityEntry, Notice, ThreadState } from "../protocol/types.ts";
+import { activityKey, isOutdatedBy, itemsAfter, lacksUnread, noActivity, viewOf, type ActivityList } from "../state/activity.ts";
+import { SignalMap } from "../state/signal-map.ts";
+import { shallowEqual } from "../store.ts";
+import { messagePath } from "../transport/core-api.ts";
+import { Deferred } from "./deferred.ts";
+
+const pageSize = 50;
+const maxAutomatic = 500; // entries that are loaded to find unread ones
+const coalesceFor = 100;
+const interval = 1000;
+const maxSpread = 5000; // of the requests after @room in a thread: a millisecond for each member
+const retryDelay = 3000;
+const markersAtOnce = 10; // half of the default rate limit
+
+interface Marker {
+  readonly reply: string;
+  readonly stored: Deferred<void>;
+}
+
+export class ActivityLoader implements Part {
+  /** Whether a response has arrived. */
+  readonly loaded = signal(false);
+  readonly loadingMore = signal(false);
+  /** The error of the last request. */
+  readonly error = signal<Error | undefined>(undefined);
+  /** Newest first. */
+  readonly entries: ReadonlySignal<readonly ActivityEntry[]>;
+  /** The number of loaded entries that are unread. A mention in an unread thread counts with its thread. */
+  readonly unread = computed(() => new Set(this.entries.value.filter((e) => e.unread).map((e) => e.message.reply_to ?? e.message.id)).size);
+  readonly hasMore = computed(() => this.list.value.next !== null);
+
+  private readonly list = signal(noActivity);
+  private readonly states = new SignalMap<ThreadState>(); // by root: what the entries say
+  private readonly watchedStates = new SignalMap<ThreadState>(); // by root: of watched threads without an entry
+  private readonly read = new SignalMap<string>(); // by root: the markers of this device
+  private readonly unsent = new Map<string, Marker>(); // by root
+  private readonly watchers = new Set<{ room: string; root: string }>(); // both "" for the list alone
+  private roomMarkers = new Map<string, string>(); // as of the request for the list
+  private size = pageSize; // how many entries are wanted
+  private outdated = true;
+  private previous: Notice | undefined;
+  private during: Notice[] | null = null; // the events since the running request began
+  private generation = 0; // counts calls of `clear`
+  private timer: ReturnType<typeof setTimeout> | undefined;
+  private queue = Promise.resolve();
+  private notBefore = 0; // of the next request, by performance.now
+
+  constructor(private readonly core: ClientCore) {
+    const { rooms } = core.store;
+    const markers = { room: (id: string) => (rooms.get(id)?.role ? rooms.get(id)!.last_read : undefined), thread: (root: string) => this.read.get(root) ?? "" };
+    const entries = (this.entries = signal<readonly ActivityEntry[]>([]));
+    effect(() => {
+      const view = viewOf(this.list.value, markers);
+      if (!shallowEqual(entries.peek(), view.entries)) entries.value = view.entries;
+      for (const root of this.states.peekKeys()) if (!view.threads.has(root)) this.states.delete(root);
+      for (const [root, state] of view.threads) if (!shallowEqual(this.states.peek(root), state)) this.states.set(root, state);
+      if (this.loaded.value) rooms.setThreadCounts(view.counts); // until then, those of a cache stay
+      if (this.loaded.value && view.entries.some((e) => this.mayBeReadInRoom(e))) this.invalidate();
+    });
+  }
+
+  /** Keeps the list and the rooms' counts current until the returned function is called. */
+  watch(): () => void {
+    return this.watchThread("", "");
+  }
+
+  /** Like `watch`, and also loads the state of a thread that has no entry. */
+  watchThread(room: string, root: string): () => void {
+    const watcher = { room, root };
+    this.watchers.add(watcher);
+    this.schedule(0);
+    return () => {
+      this.watchers.delete(watcher);
+      if (!this.isWatched(root)) this.watchedStates.delete(root);
+    };
+  }
+
+  /** Returns the state of a thread that has an entry, an unread mention or a watcher, and subscribes the running effect to it. */
+  stateOf(root: string): ThreadState | undefined {
+    const [listed, watched] = [this.states.get(root), this.watchedStates.get(root)];
+    return listed ?? watched;
+  }
+
+  /** Follows a thread, or stops following it. */
+  async follow(room: string, root: string, on = true): Promise<void> {
+    await this.core.api.request(on ? "PUT" : "DELETE", `${messagePath(room, root)}/follow`);
+    const list = this.list.peek();
+    batch(() => {
+      if (this.isWatched(root)) this.watchedStates.set(root, { unread: 0, mentions: 0, following: on });
+      if (!on) this.list.value = { ...list, items: list.items.filter((e) => e.root?.id !== root) };
+    });
+    this.invalidate();
+  }
+
+  /**
+   * Marks a thread as read up to a reply: at once here, and soon on the server. It may be called as often as you like,
+   * also offline. Resolves when the marker is stored or refused, or the client is closed.
+   */
+  readThread(room: string, root: string, reply: string): Promise<void> {
+    const stored = this.unsent.get(root)?.stored;
+    const marker = this.read.peek(root) ?? (this.states.peek(root) ?? this.watchedStates.peek(root))?.last_read ?? root;
+    if (reply <= marker || !this.core.store.rooms.peek(room)?.role) return stored?.promise ?? Promise.resolve();
+    this.unsent.set(root, { reply, stored: stored ?? new Deferred() });
+    this.read.set(root, reply);
+    this.schedule(coalesceFor);
+    return this.unsent.get(root)!.stored.promise;
+  }
+
+  /** Marks an entry as read. For a mention outside a thread that moves the room's marker. */
+  readEntry({ message: m }: ActivityEntry): void {
+    if (m.reply_to) void this.readThread(m.room, m.reply_to, m.id);
+    else this.core.markRead(m.room, m.id);
+  }
+
+  /** Loads the next page. It never rejects. */
+  async more(): Promise<void> {
+    if (this.loadingMore.peek() || !this.hasMore.peek()) return;
+    this.loadingMore.value = true;
+    this.size = this.list.peek().items.length + pageSize;
+    await this.enqueue();
+    this.loadingMore.value = false;
+  }
+
+  /** Lets later requests be as short as before `more`. */
+  shrink(): void {
+    this.size = pageSize;
+  }
+
+  flush(): void {
+    for (const { reply } of this.unsent.values()) this.core.connection.send({ type: "read_thread", id: reply });
+  }
+
+  clear(): void {
+    clearTimeout(this.timer);
+    this.generation++;
+    this.timer = this.error.value = undefined;
+    this.during = null;
+    this.outdated = true;
+    this.size = pageSize;
+    this.loaded.value = false;
+    this.list.value = noActivity;
+    for (const { stored } of this.unsent.values()) stored.resolve();
+    for (const part of [this.watchedStates, this.read, this.unsent]) part.clear();
+  }
+
+  apply(n: Notice): void {
+    const { myId, rooms } = this.core.store;
+    const { previous } = this;
+    const list = this.list.peek();
+    this.previous = n;
+    this.during?.push(n);
+    if (isOutdatedBy(list, n, previous, myId) || this.repairsMarker(n)) {
+      const spread = n.type === "message" && n.everyone && n.user !== myId ? Math.min(rooms.peek(n.room)?.members ?? 0, maxSpread) : 0;
+      this.invalidate(coalesceFor + Math.random() * spread);
+    }
+    const items = this.loaded.peek() ? itemsAfter(list, n, myId) : list.items;
+    if (items === list.items) return;
+    this.list.value = { ...list, items };
+    if (items.length > maxAutomatic + this.size) this.invalidate();
+  }
+
+  /** Reading a room also reads the replies that it shows, and only the server knows which those are. */
+  private mayBeReadInRoom({ kind, unread, message: m }: ActivityEntry): boolean {
+    const before = this.roomMarkers.get(m.room) ?? "";
+    return kind === "thread" && unread && m.id > before && this.core.store.rooms.peek(m.room)!.last_read > before;
+  }
+
+  /** Reports whether the server has only now received a marker that this device already had at the last request. */
+  private repairsMarker(n: Notice): boolean {
+    if (n.type !== "read" || n.user !== this.core.store.myId || n.id > (this.roomMarkers.get(n.room) ?? "")) return false;
+    return this.entries.peek().some((e) => e.kind === "thread" && e.unread && e.message.room === n.room);
+  }
+
+  private invalidate(delay = coalesceFor): void {
+    this.outdated = true;
+    this.schedule(delay);
+  }
+
+  private schedule(delay: number): void {
+    if (this.watchers.size + this.unsent.size === 0) return;
+    const run = (): void => {
+      const rest = this.notBefore - performance.now();
+      this.timer = rest > 0 ? setTimeout(run, rest) : undefined;
+      if (rest <= 0) void this.enqueue();
+    };
+    this.timer ??= setTimeout(run, delay);
+  }
+
+  private enqueue(): Promise<void> {
+    const { generation } = this;
+    const isCurrent = (): boolean => generation === this.generation;
+    return (this.queue = this.queue.then(() => (isCurrent() ? this.sync(isCurrent) : undefined)).catch((e: unknown) => {
+      if (!isCurrent()) return;
+      this.outdated = true;
+      this.error.value = e as Error;
+      this.notBefore = performance.now() + (e instanceof OfflineError ? 0 : Math.max(retryDelay, retryAfter(e)));
+      // A node of an earlier version refuses the frame. The next `ready` or event tries again.
+      if (isTemporary(e) && this.core.store.connection.peek() === "online") this.schedule(retryDelay);
+      if (!(e instanceof OfflineError)) this.core.report("activity", e);
+    }));
+  }
+
+  private async sync(isCurrent: () => boolean): Promise<void> {
+    if (this.core.store.connection.peek() !== "online") return; // `ready` schedules it again
+    await this.sendMarkers();
+    if (!isCurrent() || this.watchers.size === 0) return;
+    const { outdated } = this;
+    if (outdated || this.wantsMore(this.list.peek())) await this.loadList(isCurrent);
+    for (const watcher of [...this.watchers]) {
+      const { room, root } = watcher;
+      if (!root || this.states.peek(root)?.following || (!outdated && this.watchedStates.has(root))) continue;
+      // A thread that cannot be loaded, such as one of a room that the user has left, has no state.
+      const state = await this.core.api.request<ThreadState>("GET", `${messagePath(room, root)}/thread`).catch((e: unknown) => (isTemporary(e) ? Promise.reject(e) : null));
+      if (state && isCurrent() && this.watchers.has(watcher)) this.watchedStates.set(root, state);
+    }
+    if (isCurrent()) this.error.value = undefined;
+  }
+
+  private async sendMarkers(): Promise<void> {
+    for (const [root, marker] of [...this.unsent].slice(0, markersAtOnce)) {
+      if (!this.unsent.has(root)) return; // closed meanwhile
+      this.notBefore = performance.now() + interval;
+      // A marker that is refused names a reply that is gone, or a room that the user has left.
+      await this.core.connection.request({ type: "read_thread", id: marker.reply }).catch((e: unknown) => (isTemporary(e) ? Promise.reject(e) : null));
+      this.outdated = true;
+      if (this.unsent.get(root) !== marker) continue;
+      this.unsent.delete(root);
+      marker.stored.resolve();
+    }
+    if (this.unsent.size > 0) this.schedule(0);
+  }
+
+  private wantsMore(list: ActivityList): boolean {
+    return list.next !== null && (list.items.length < this.size || (list.items.length < maxAutomatic && lacksUnread(list)));
+  }
+
+  /** Loads the list from its start if it is outdated, and else continues it. */
+  private async loadList(isCurrent: () => boolean): Promise<void> {
+    const { store, markers, connection } = this.core;
+    const whole = this.outdated;
+    const during: Notice[] = (this.during = []);
+    let list = whole ? { ...noActivity, next: "" } : this.list.peek();
+    this.outdated = false;
+    this.notBefore = performance.now() + interval;
+    if (whole) this.roomMarkers = new Map(store.rooms.joined.peek().map((r) => [r.id, r.last_read]));
+    markers.sendNow();
+    try {
+      while (this.wantsMore(list)) {
+        const page = (await connection.request({ type: "activity", limit: pageSize, ...(list.next && { after: list.next }) })) as ActivityAck;
+        if (!isCurrent()) return;
+        this.core.lookup.authorsOf({ items: [], users: page.users ?? [] });
+        const keys = new Set(list.items.map(activityKey)); // a thread moves down when its last reply is deleted
+        list = { items: [...list.items, ...page.items.filter((e) => !keys.has(activityKey(e)))], next: page.next, rooms: page.rooms };
+      }
+    } finally {
+      this.during = null;
+    }
+    batch(() => {
+      this.list.value = { ...list, items: keepIdentity(this.list.peek().items, list.items) };
+      this.loaded.value = true;
+      for (const n of during) this.apply(n);
+    });
+  }
+
+  private isWatched(root: string): boolean {
+    return [...this.watchers].some((w) => w.root === root);
+  }
+}
+
+/** Replaces the entries that have not changed by the objects from before, so that views need not draw them again. */
+function keepIdentity(before: readonly ActivityEntry[], now: readonly ActivityEntry[]): ActivityEntry[] {
+  const known = new Map(before.map((e) => [JSON.stringify(e), e]));
+  return now.map((e) => known.get(JSON.stringify(e)) ?? e);
+}

@@ -1,0 +1,137 @@
+// When the activity is requested, and what shows meanwhile. e2e/activity.ts compares the results with a real server's.
+
+import { afterEach, beforeEach, expect, test, vi } from "vitest";
+import { ownCounts, type Activity, type ActivityEntry, type Notice } from "../src/index.ts";
+import { ChatStore } from "../src/state/chat-store.ts";
+import { FakeServer, wait } from "./fake-server.ts";
+import { at, message, ready, room } from "./make.ts";
+
+let server: FakeServer;
+let activity: Activity;
+
+const reply = (id: string) => message(id, { reply_to: "01", thread_only: true });
+const thread = (last: string, unread: number): ActivityEntry => ({ kind: "thread", message: reply(last), root: message("01"), unread: unread > 0, state: { following: true, unread, mentions: 0 } });
+const mention = (id: string): ActivityEntry => ({ kind: "mention", message: message(id, { mentions: ["ME"] }), unread: true });
+const withReplies = (last: string, unread: number): Activity => ({ items: [thread(last, unread)], next: null, rooms: unread ? [{ room: "R", unread, mentions: 0 }] : [] });
+const sent = (type: string) => server.sockets.flatMap((s) => s.sent).filter((f) => f.type === type);
+const badge = () => server.client.rooms.getSnapshot()[0]!.unread;
+
+async function connect(first: Activity): Promise<void> {
+  activity = first;
+  server = new FakeServer();
+  server.onFrame = (f) => (f.type === "activity" ? { type: "ack", ...activity } : f.type === "read_thread" ? { type: "ack" } : undefined);
+  server.client.rooms.subscribe(() => undefined);
+  await server.accept();
+  await wait(2000);
+}
+
+beforeEach(() => void vi.useFakeTimers());
+afterEach(() => {
+  server.client.close();
+  vi.useRealTimers();
+  vi.unstubAllGlobals();
+});
+
+test("a thread with 20 replies a second costs one request a second", async () => {
+  await connect(withReplies("02", 1));
+  for (let n = 2; n <= 101; n++) {
+    activity = withReplies(`1${n}`, Math.min(n, 99));
+    server.emit({ type: "activity_changed", room: "R", id: "01" });
+    await wait(50);
+  }
+  await wait(2000);
+  expect(badge()).toBe(99);
+  expect(sent("activity").length).toBeLessThanOrEqual(7);
+});
+
+test("events that concern others, and @room, cause no request", async () => {
+  await connect(withReplies("02", 1));
+  const events: Notice[] = [
+    { type: "message", ...message("03", { reply_to: "00", thread_only: true }) },
+    { type: "thread_updated", room: "R", id: "00" },
+    { type: "message_edited", room: "R", id: "03", user: "OTHER", body: "new", edited_at: at },
+    { type: "message_deleted", room: "R", id: "03" },
+    { type: "message", ...message("04", { everyone: true }) },
+  ];
+  server.emit(...events, ...events);
+  await wait(10_000);
+  expect(sent("activity")).toHaveLength(1);
+  expect(server.client.activity.getSnapshot()).toMatchObject({ unread: 2, entries: [{ kind: "mention", message: { id: "04" } }, { kind: "thread" }] });
+});
+
+test("a client that watches no counts requests nothing", async () => {
+  server = new FakeServer();
+  await server.accept();
+  server.emit({ type: "activity_changed", room: "R", id: "01" });
+  await wait(5000);
+  expect(sent("activity")).toEqual([]);
+});
+
+test("a response does not bring back a mention that was deleted during the request", async () => {
+  await connect({ items: [], next: null, rooms: [] });
+  const { onFrame } = server;
+  server.onFrame = () => undefined;
+  server.emit({ type: "activity_changed", room: "R", id: "01" });
+  await wait(200);
+  server.emit({ type: "message_deleted", room: "R", id: "05" });
+  server.onFrame = onFrame;
+  server.socket.emit({ type: "ack", ref: sent("activity")[1]!.ref, items: [mention("05")], next: null, rooms: [] });
+  await wait(2000);
+  expect(server.client.activity.getSnapshot().entries).toEqual([]);
+});
+
+test("a thread that is read offline is read at once, and its marker precedes the next request", async () => {
+  await connect(withReplies("03", 2));
+  await server.disconnect();
+  server.client.markThreadRead(reply("02"));
+  server.client.markThreadRead(reply("03"));
+  expect([badge(), server.client.activity.getSnapshot().unread]).toEqual([0, 0]);
+  await wait(2000);
+  activity = withReplies("03", 0);
+  await server.accept();
+  await wait(2000);
+  expect(server.socket.sent.slice(1)).toMatchObject([{ type: "read_thread", id: "03" }, { type: "activity" }]);
+});
+
+test("a rate limit delays a marker, and does not lose it", async () => {
+  await connect(withReplies("03", 2));
+  const { onFrame } = server;
+  server.client.on("error", () => undefined);
+  server.onFrame = () => ({ type: "error", code: "rate_limited", message: "", retry_after_ms: 8000 });
+  server.client.markThreadRead(reply("03"));
+  await wait(7000);
+  expect(sent("read_thread")).toHaveLength(1);
+  server.onFrame = onFrame;
+  await wait(2000);
+  expect(sent("read_thread")).toHaveLength(2);
+  expect(server.client.activity.getSnapshot().error).toBeUndefined();
+});
+
+test("an unread thread beyond the first page is loaded", async () => {
+  await connect({ items: [], next: null, rooms: [] });
+  const first = { ...withReplies("02", 1), items: Array.from({ length: 50 }, (_, i) => mention(`${199 - i}`)), next: "more" };
+  server.onFrame = (f) => ({ type: "ack", ...(f["after"] ? withReplies("02", 1) : first) });
+  server.emit({ type: "reset" } as Notice);
+  await wait(2000);
+  expect(server.client.threadState("R", "01").getSnapshot()).toMatchObject({ unread: 1 });
+});
+
+test("a cached room keeps its badge, and its replies are not counted twice", async () => {
+  await connect(withReplies("03", 2));
+  server.emit({ type: "message", ...message("04") });
+  const store = new ChatStore();
+  store.restore(structuredClone([...server.client.rooms.getSnapshot()]), [], []);
+  expect([store.rooms.peek("R")!.unread, ownCounts(store.rooms.peek("R")!).unread]).toEqual([3, 1]);
+  store.apply(ready({ rooms: [room({ unread: 1, last: { id: "04", at } })] }));
+  expect(store.rooms.peek("R")!.unread).toBe(3);
+  store.rooms.setThreadCounts(new Map());
+  expect(store.rooms.peek("R")!.unread).toBe(1);
+});
+
+test("close sends the waiting marker, and forgets the user's activity", async () => {
+  await connect(withReplies("03", 2));
+  server.client.markThreadRead(reply("02"));
+  server.client.close();
+  expect(sent("read_thread")).toMatchObject([{ id: "02" }]);
+  expect(server.client.activity.getSnapshot().entries).toEqual([]);
+});

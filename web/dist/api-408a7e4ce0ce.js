@@ -1,1 +1,0 @@
-import{n as e}from"./api-a47388d22fca.js";import{T as t}from"./app-582d1a48da4d.js";var n=e({url:location.origin+t});export{n as t};
