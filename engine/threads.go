@@ -28,6 +28,8 @@ import (
 
 // Threads is an optional interface of Store. Without it nobody has activity.
 type Threads interface {
+	// NewestCollapsed is Pages.Newest for Range.Collapsed.
+	NewestCollapsed(room ID, limit int, reader ID) (NewestPage, error)
 	// ThreadsIn lists the roots in a room that have or had replies.
 	ThreadsIn(room ID) ([]ID, error)
 	// ThreadsOf lists at least the roots that a user wrote, has followed or is Involved in.

@@ -41,8 +41,17 @@ type reacted struct {
 
 // Newest implements engine.Pages. Bytes that are meant for one reader only are never Shared.
 func (s *Store) Newest(room engine.ID, limit int, reader engine.ID) (engine.NewestPage, error) {
+	return s.newest(room, false, limit, reader)
+}
+
+// NewestCollapsed implements engine.Threads.
+func (s *Store) NewestCollapsed(room engine.ID, limit int, reader engine.ID) (engine.NewestPage, error) {
+	return s.newest(room, true, limit, reader)
+}
+
+func (s *Store) newest(room engine.ID, collapsed bool, limit int, reader engine.ID) (engine.NewestPage, error) {
 	n := pageLimit(limit)
-	p, err := s.newestPage(room, n)
+	p, err := s.newestPage(room, collapsed, n)
 	if err != nil {
 		return engine.NewestPage{}, err
 	}
@@ -50,7 +59,7 @@ func (s *Store) Newest(room engine.ID, limit int, reader engine.ID) (engine.Newe
 }
 
 // newestPage returns a page of at least n messages, or of all if the room has fewer.
-func (s *Store) newestPage(room engine.ID, n int) (*newestPage, error) {
+func (s *Store) newestPage(room engine.ID, collapsed bool, n int) (*newestPage, error) {
 	size := defaultPage
 	if n > size {
 		size = maxPage
@@ -58,24 +67,28 @@ func (s *Store) newestPage(room engine.ID, n int) (*newestPage, error) {
 	amended := engine.About(engine.AboutAmended, room, engine.ID{})
 	content := engine.About(engine.AboutContent, room, engine.ID{})
 	marks := [2]engine.Mark{s.cache.mark(&amended), s.cache.mark(&content)}
-	if old, kept := s.cache.page(&amended); kept != nil {
+	key := amended
+	if collapsed {
+		key = engine.About(engine.AboutAmended, room, room)
+	}
+	if old, kept := s.cache.page(&key); kept != nil {
 		size = max(size, kept.size) // the largest size that has been requested
 		if old[0] == marks[0] && (kept.size == size || !kept.more) {
 			if old == marks {
 				s.cache.pageHits.Add(1)
 				return kept, nil
 			}
-			p, err := s.extend(room, kept, size)
+			p, err := s.extend(room, collapsed, kept, size)
 			if err != nil || s.cache.validSince(marks[0]) {
 				s.cache.pageExtensions.Add(1)
-				return s.cachePage(&amended, marks, p, err)
+				return s.cachePage(&key, marks, p, err)
 			}
 			marks = [2]engine.Mark{s.cache.mark(&amended), s.cache.mark(&content)}
 		}
 	}
 	s.cache.pageMisses.Add(1)
-	p, err := s.extend(room, &newestPage{}, size)
-	return s.cachePage(&amended, marks, p, err)
+	p, err := s.extend(room, collapsed, &newestPage{}, size)
+	return s.cachePage(&key, marks, p, err)
 }
 
 func (s *Store) cachePage(about *engine.Subject, marks [2]engine.Mark, p *newestPage, err error) (*newestPage, error) {
@@ -96,8 +109,8 @@ func (c *cache) page(about *engine.Subject) (marks [2]engine.Mark, p *newestPage
 
 // extend returns a page with the messages of base and the later ones of the room. For an empty
 // base it is a whole page.
-func (s *Store) extend(room engine.ID, base *newestPage, size int) (*newestPage, error) {
-	added, err := s.after(room, base.last(), size+1)
+func (s *Store) extend(room engine.ID, collapsed bool, base *newestPage, size int) (*newestPage, error) {
+	added, err := s.after(room, base.last(), collapsed, size+1)
 	if err != nil {
 		return nil, err
 	}
@@ -124,13 +137,16 @@ func (s *Store) extend(room engine.ID, base *newestPage, size int) (*newestPage,
 }
 
 // after reads at most n messages that are newer than id, newest first.
-func (s *Store) after(room, id engine.ID, n int) ([]*message, error) {
+func (s *Store) after(room, id engine.ID, collapsed bool, n int) ([]*message, error) {
 	_, upper := bounds(appendIDs(nil, kindMessage, room))
 	it, err := s.within(messageKey(room, id, subLast+1), upper)
 	if err != nil {
 		return nil, err
 	}
 	t := timeline{it: it, room: room}
+	if collapsed {
+		t.asides = &asideSkipper{s: s, room: room, messages: it}
+	}
 	list, err := t.older(engine.ID{}, n)
 	return list, t.close(err)
 }

@@ -3,6 +3,7 @@ package storage
 import (
 	"bytes"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"math/rand/v2"
 	"slices"
@@ -52,6 +53,19 @@ func checkNewest(t testing.TB, s *Store, room engine.ID, users []engine.ID, limi
 			pages, wants = append(pages, got), append(wants, want)
 		}
 		checkShared(t, pages, wants, readers)
+		checkCollapsed(t, s, room, limit, readers[len(readers)-1])
+	}
+}
+
+func checkCollapsed(t testing.TB, s *Store, room engine.ID, limit int, reader engine.ID) {
+	t.Helper()
+	page, err1 := s.History(room, engine.Range{Limit: limit, Collapsed: true}, reader)
+	got, err2 := s.NewestCollapsed(room, limit, reader)
+	var want bytes.Buffer
+	encoder := json.NewEncoder(&want)
+	encoder.SetEscapeHTML(false)
+	if err := errors.Join(err1, err2, encoder.Encode(page)); err != nil || !bytes.Equal(got.JSON, want.Bytes()) {
+		t.Fatalf("I8: the newest %d of %s for %s, collapsed: %v\n%s\nHistory says\n%s", limit, room, reader, err, got.JSON, &want)
 	}
 }
 

@@ -21,7 +21,15 @@ func (k *pageKey) String() string {
 
 // newest reports whether this is the newest page of a room.
 func (k *pageKey) newest() bool {
-	return k.parent.IsZero() && k.Range == engine.Range{Limit: k.Limit}
+	return k.parent.IsZero() && k.Range == engine.Range{Limit: k.Limit, Collapsed: k.Collapsed}
+}
+
+func (k *pageKey) links(prev, next *engine.ID) string {
+	links := neighbourLinks(k.Limit, prev, next)
+	if k.Collapsed {
+		return strings.ReplaceAll(links, "<?", "<?collapsed=true&")
+	}
+	return links
 }
 
 func (s *server) viewMessages(r *request, room engine.Room) (view, error) {
@@ -71,7 +79,11 @@ func isPublic(room engine.Room) bool { return !room.Private && !room.Direct }
 
 func (s *server) readNewest(k pageKey, user engine.ID) (reading, error) {
 	marks := s.markMessages(k.room)
-	p, err := s.engine.Store().Newest(k.room, k.Limit, user)
+	newest := s.engine.Store().Newest
+	if threads, ok := s.engine.Store().(engine.Threads); ok && k.Collapsed {
+		newest = threads.NewestCollapsed
+	}
+	p, err := newest(k.room, k.Limit, user)
 	if err != nil {
 		return reading{}, err
 	}
@@ -81,7 +93,7 @@ func (s *server) readNewest(k pageKey, user engine.ID) (reading, error) {
 	}
 	return reading{
 		raw: p.JSON, marks: marks, single: !p.Shared, except: p.Except,
-		links: neighbourLinks(k.Limit, p.Prev, nil),
+		links: k.links(p.Prev, nil),
 	}, err
 }
 
@@ -132,10 +144,7 @@ func (s *server) readPage(k pageKey, who *engine.Identity, shared bool) (rd read
 	if rd.marks, users, err = s.authors(rd.marks, engine.AuthorsOf(p.Items)); err != nil {
 		return rd, err
 	}
-	rd.body, rd.links = messagePage{p, users}, neighbourLinks(k.Limit, p.Prev, p.Next)
-	if k.Collapsed {
-		rd.links = strings.ReplaceAll(rd.links, "<?", "<?collapsed=true&")
-	}
+	rd.body, rd.links = messagePage{p, users}, k.links(p.Prev, p.Next)
 	if shared {
 		err = s.exceptReactors(&rd, k.room, p.Items)
 	}
