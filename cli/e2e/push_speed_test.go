@@ -1,0 +1,97 @@
+package e2e_test
+
+import (
+	"flag"
+	"fmt"
+	"net/http"
+	"slices"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/klatch-chat/klatch/engine/client"
+	"github.com/klatch-chat/klatch/internal/testenv/pushservice"
+)
+
+var (
+	pushRounds      = flag.Int("push.rounds", 0, "how often TestPushSpeed measures each case; 0: not at all")
+	pushSubscribers = flag.Int("push.subscribers", 10_000, "the members of its room")
+)
+
+// postLatencies posts 1,000 messages a second in other rooms until done says so, and returns how long
+// each acknowledgement took from when its post was due, in order.
+func postLatencies(t *testing.T, writers []*client.Client, done func() bool) (all []time.Duration) {
+	var mu sync.Mutex
+	var posts sync.WaitGroup
+	begun := time.Now()
+	for i := 0; !done(); i++ {
+		due, writer := begun.Add(time.Duration(i)*time.Millisecond), i%len(writers)
+		time.Sleep(time.Until(due)) // the load's schedule
+		posts.Go(func() {
+			if _, err := writers[writer].Post(t.Context(), client.Post{Room: fmt.Sprint("room", writer), Body: "another post"}); err != nil {
+				t.Error(err)
+			}
+			mu.Lock()
+			defer mu.Unlock()
+			all = append(all, time.Since(due))
+		})
+	}
+	posts.Wait()
+	slices.Sort(all)
+	return all
+}
+
+// @room to many subscribers at most doubles the p99 of other posts. The push service is on the same
+// cores, so it only counts requests.
+func TestPushSpeed(t *testing.T) {
+	if *pushRounds == 0 {
+		t.Skip("make check-push runs this")
+	}
+	n := &groupNode{t: t, binary: buildKlatch(t), data: t.TempDir(), addr: freeAddress(t), ops: freeAddress(t)}
+	n.args = append([]string{"--rate-limit", "off"}, pushFlags...)
+	n.environ = []string{"KLATCH_AUTH_JWT_SECRET=" + groupSecret}
+	t.Cleanup(n.end)
+	n.start()
+	postOn(t, n, "this creates the room")
+	service := pushservice.Start(t)
+	var sent atomic.Int64
+	var setUp sync.WaitGroup
+	for first := range webhookWriters {
+		setUp.Go(func() {
+			for i := first; i < *pushSubscribers; i += webhookWriters {
+				d, _ := subscribeDevice(t, service, rest(t, n.url(), fmt.Sprint("member", i), "hall"))
+				d.RespondWith(func(w http.ResponseWriter, _ *http.Request) {
+					sent.Add(1)
+					w.WriteHeader(http.StatusCreated)
+				})
+			}
+		})
+	}
+	setUp.Wait()
+	var writers []*client.Client
+	for i := range webhookWriters {
+		c, err := client.Dial(t.Context(), client.Config{URL: n.url(), Token: groupToken(t, fmt.Sprint("user", i), fmt.Sprint("room", i)), OnEvent: func(client.Event) {}})
+		mustSucceed(t, err)
+		defer c.Close()
+		writers = append(writers, c)
+	}
+	var quiet, busy, took []time.Duration
+	for round := range *pushRounds {
+		begun := time.Now()
+		postOn(t, n, "@room")
+		all := postLatencies(t, writers, func() bool {
+			return sent.Load() >= int64((round+1)**pushSubscribers) || time.Since(begun) > crashTimeout
+		})
+		busy, took = append(busy, all[len(all)*99/100]), append(took, time.Since(begun))
+		begun = time.Now()
+		all = postLatencies(t, writers, func() bool { return time.Since(begun) >= took[round] })
+		quiet = append(quiet, all[len(all)*99/100])
+	}
+	median := func(of []time.Duration) time.Duration { return slices.Sorted(slices.Values(of))[len(of)/2] }
+	ratio := float64(median(busy)) / float64(median(quiet))
+	t.Logf("%d notifications in %s; p99 of other posts %s, and %s without: %.2f times\nwith %v\nwithout %v", *pushSubscribers, median(took), median(busy), median(quiet), ratio, busy, quiet)
+	if ratio > 2 || sent.Load() != int64(*pushRounds**pushSubscribers) {
+		t.Errorf("the p99 is more than doubled, or not each subscriber was notified once in each round: %d in all", sent.Load())
+	}
+}

@@ -1,0 +1,133 @@
+package push
+
+import (
+	"net/http"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/feature"
+)
+
+func TestEndOfSubscription(t *testing.T) {
+	run(t, func(t *testing.T, s *site) {
+		leaving, staying := s.signIn("bob"), s.signIn("bob")
+		signedOut, kept, removed, gone, app := s.subscribe(leaving), s.subscribe(staying), s.subscribe(staying), s.subscribe(staying), s.subscribe(s.bob)
+		attempts := gone.fail(http.StatusGone, "")
+		s.post(s.hall, "@bob one")
+		s.done(s.Logout(bg, leaving))
+		s.done(unsubscribe(bg, s.as(staying), PushEndpoint{removed.Endpoint}))
+		s.done(unsubscribe(bg, s.as(s.ann), PushEndpoint{kept.Endpoint})) // not hers
+		kept.expect(settled, "@bob one")
+		if n := s.subscriptionsOf(s.bob); n != 2 {
+			t.Errorf("%d subscriptions are left", n)
+		}
+		s.done(s.ChangeAccount(bg, engine.TheOperator, s.bob.User, engine.AccountChange{Password: new("another long password")}))
+		s.post(s.hall, "@bob two")
+		app.expect(settled, "@bob one", "@bob two")
+		for _, d := range []*device{signedOut, kept, removed} {
+			d.expect(0)
+		}
+		if len(attempts()) != 1 {
+			t.Errorf("%d attempts after 410", len(attempts()))
+		}
+	})
+}
+
+func TestExpiry(t *testing.T) {
+	run(t, func(t *testing.T, s *site) {
+		who := s.signIn("bob")
+		who.Expires = time.Now().Add(time.Minute)
+		d := s.subscribe(who)
+		wait(2 * time.Minute)
+		s.post(s.hall, "@bob")
+		if d.expect(settled); s.subscriptionsOf(s.bob) != 0 {
+			t.Error("the subscription outlives its sign-in")
+		}
+	})
+}
+
+func TestSubscribing(t *testing.T) {
+	run(t, func(t *testing.T, s *site) {
+		d := s.subscribe(s.bob)
+		before := s.Position()
+		if s.done(subscribe(bg, s.as(s.bob), d.sub)); !s.Position().Equal(before) {
+			t.Error("repeating a subscription writes")
+		}
+		for field, changes := range map[string][]func(*PushSubscription){
+			"endpoint": {
+				func(in *PushSubscription) { in.Endpoint = "" },
+				func(in *PushSubscription) { in.Endpoint = "http://push.test/device" },
+				func(in *PushSubscription) { in.Endpoint = "https://user:secret@push.test/device" },
+				func(in *PushSubscription) { in.Endpoint = "https://10.2.0.1/device" },
+				func(in *PushSubscription) { in.Endpoint = "https://[::ffff:10.2.0.1]/device" },
+			},
+			"keys": {
+				func(in *PushSubscription) { in.Keys.Auth = "short" },
+				func(in *PushSubscription) { in.Keys.P256dh = "B" + strings.Repeat("A", 86) },
+			},
+			"page_url": {
+				func(in *PushSubscription) { in.PageURL = "javascript:alert(1)" },
+				func(in *PushSubscription) { in.PageURL = pageURL + "#/room" },
+				func(in *PushSubscription) { in.PageURL = pageURL + strings.Repeat("ü", 100) },
+			},
+			"hidden_text": {func(in *PushSubscription) { in.HiddenText = strings.Repeat("a", maxHiddenText+1) }},
+		} {
+			for _, change := range changes {
+				in := d.sub
+				change(&in)
+				if _, err := subscribe(bg, s.as(s.bob), in); err == nil || len(engine.AsError(err).Fields) != 1 || engine.AsError(err).Fields[0].Field != field {
+					t.Errorf("%+v: %v", in, err)
+				}
+			}
+		}
+		in := d.sub
+		in.PublicKey = d.Keys.P256dh
+		if _, err := subscribe(bg, s.as(s.bob), in); err != errUnknownKey {
+			t.Errorf("with another server's key: %v", err)
+		}
+		for range maxDevices {
+			d = s.subscribe(s.bob)
+		}
+		s.post(s.hall, "@bob")
+		if d.expect(settled, "@bob"); s.subscriptionsOf(s.bob) != maxDevices {
+			t.Errorf("%d subscriptions", s.subscriptionsOf(s.bob))
+		}
+	})
+}
+
+// The fake resolver gives every name a private address that is not allowed.
+func TestNameOfPrivateAddress(t *testing.T) {
+	run(t, func(t *testing.T, s *site) {
+		in := s.subscribe(s.ann).sub
+		in.Endpoint = "https://inside.test/device"
+		s.done(subscribe(bg, s.as(s.bob), in))
+		s.post(s.hall, "@bob")
+		wait(settled)
+		if stats := s.sender.Stats(); len(s.dialed) != 0 || stats.Failed != 1 || stats.Dropped != 1 || !s.logged("--push-allow 10.2.0.1/32") {
+			t.Errorf("dialed %q; %+v\n%s", s.dialed, stats, &s.log)
+		}
+	})
+}
+
+// Two nodes without contact have each made a key. Both keep working, and the older one is offered.
+func TestTwoKeys(t *testing.T) {
+	run(t, func(t *testing.T, s *site) {
+		first := s.subscribe(s.bob)
+		older, _, err := keys.Get(s.Store(), server, first.sub.PublicKey)
+		s.done(err)
+		s.done(s.Update(bg, func(u *engine.Update) error { return keys.Remove(u, server, first.sub.PublicKey) }))
+		wait(time.Second)
+		second := s.subscribe(s.bob)
+		s.done(s.Update(bg, func(u *engine.Update) error { return keys.Set(u, server, first.sub.PublicKey, older) }))
+		s.post(s.hall, "@bob")
+		first.expect(settled, "@bob")
+		second.expect(0, "@bob")
+		key, err := publicKey(bg, s.as(s.ann), feature.None{})
+		if offered := slices.Index([]string{first.sub.PublicKey, second.sub.PublicKey}, key.PublicKey); err != nil || offered != 0 || second.sub.PublicKey == key.PublicKey {
+			t.Errorf("key %d is offered: %v", offered, err)
+		}
+	})
+}
