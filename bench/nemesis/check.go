@@ -47,7 +47,7 @@ func Check(h *History, a *Answers) *Verdict {
 	}
 	c.presence()
 	c.faults()
-	for crime, list := range map[Crime][]string{Ejected: h.Ejected, Divergent: h.Unhealed, Unanswered: h.Unanswered, unhealthy: h.unhealthy, leaked: h.leaks, badStream: h.badStreams} {
+	for crime, list := range map[Crime][]string{Ejected: h.Ejected, Divergent: h.Unhealed, Unanswered: h.Unanswered, unhealthy: h.unhealthy, leaked: h.leaks, badStream: h.badStreams, unnotified: h.unnotified} {
 		for _, why := range list {
 			c.v.charge(crime, "%s", why)
 		}

@@ -61,10 +61,11 @@
 // every file that it lists. A backup may exit non-zero during faults, but the last
 // one only if a file was lost.
 //
-// # Webhooks
+// # Webhooks and notifications
 //
 // An outgoing webhook sends messages and reactions to this process (webhook.go). Every post that the
-// nodes show at the end must have arrived, in the order of check_webhook.go.
+// nodes show at the end must have arrived, in the order of check_webhook.go. So must the Web Push
+// notification of every mention of an absent user (push.go).
 //
 // # On NATS
 //

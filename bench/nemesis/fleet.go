@@ -23,6 +23,7 @@ type fleet struct {
 
 	brokers  *brokers // nil with gossip
 	webhooks bool     // the binary has them
+	push     bool     // likewise
 }
 
 // openFleet starts the nodes one after the other, each joining those before it.
@@ -35,7 +36,7 @@ func openFleet(ctx context.Context, c Config) (_ *fleet, err error) {
 	if err != nil {
 		return nil, err
 	}
-	f := &fleet{network: network, secret: rand.Text() + rand.Text(), webhooks: hasWebhooks(c.Binary)}
+	f := &fleet{network: network, secret: rand.Text() + rand.Text(), webhooks: hasFlag(c.Binary, "--outbound-allow"), push: hasFlag(c.Binary, "--push-allow")}
 	defer func() {
 		if err != nil {
 			err = errors.Join(err, f.close())
@@ -61,6 +62,9 @@ func openFleet(ctx context.Context, c Config) (_ *fleet, err error) {
 		}
 		if f.webhooks {
 			n.env = append(n.env, "KLATCH_OUTBOUND_ALLOW=loopback")
+		}
+		if f.push {
+			n.env = append(n.env, "KLATCH_PUSH_ALLOW=loopback", "KLATCH_NOTIFY_DELAY=1s")
 		}
 		f.nodes = append(f.nodes, n)
 	}

@@ -28,6 +28,9 @@ type History struct {
 
 	webhook *webhookHistory // nil: none
 
+	unnotified               []string
+	mentions, repeatedPushes int
+
 	nats    bool
 	outages []outage
 	wipes   map[int][]time.Duration // when each node lost its directory

@@ -64,6 +64,7 @@ func (r *Result) crimes(b *strings.Builder) {
 	fmt.Fprintf(b, "%d files were checked on every node, and %d searches against the write before them. ", v.files, v.searches)
 	fmt.Fprintf(b, "%d posts went to private rooms by claims. ", r.History.privatePosts)
 	fmt.Fprintf(b, "%d streamed replies were finished, and %d interrupted. ", r.History.streamed, r.History.interrupted)
+	fmt.Fprintf(b, "%d mentions had to notify, and %d notifications were repeated. ", r.History.mentions, r.History.repeatedPushes)
 	if h := r.History.webhook; h != nil {
 		fmt.Fprintf(b, "The webhook delivered %d events and repeated %d; %d posts were checked against one that their node had. ", len(h.deliveries), h.repeats, v.deliveriesOrdered)
 	}

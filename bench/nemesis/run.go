@@ -71,6 +71,12 @@ func (r *run) run(ctx context.Context) (*Answers, error) {
 			return nil, fmt.Errorf("add a webhook: %w", err)
 		}
 	}
+	caller := &mentioner{shop: shop{r.fleet, r.rec}}
+	if r.fleet.push {
+		if err := caller.subscribe(ctx, r.receiver); err != nil {
+			return nil, fmt.Errorf("subscribe to notifications: %w", err)
+		}
+	}
 	if err := r.warden.open(ctx, r.fleet, r.users); err != nil {
 		return nil, fmt.Errorf("open the rooms: %w", err)
 	}
@@ -90,6 +96,9 @@ func (r *run) run(ctx context.Context) (*Answers, error) {
 	work.Go(func() { (&shop{r.fleet, r.rec}).work(working) })
 	bot := &replier{shop: shop{r.fleet, r.rec}}
 	work.Go(func() { bot.work(working) })
+	if r.fleet.push {
+		work.Go(func() { caller.work(working) })
+	}
 	r.torment(ctx)
 	stop()
 	work.Wait()
@@ -98,6 +107,9 @@ func (r *run) run(ctx context.Context) (*Answers, error) {
 	}
 	r.last(r.warden.converge(ctx, r.fleet))
 	r.last(bot.settle(ctx))
+	if r.fleet.push {
+		r.last(caller.settle(ctx))
+	}
 	return r.finale(ctx), nil
 }
 

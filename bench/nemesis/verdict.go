@@ -37,6 +37,7 @@ const (
 
 	undelivered  Crime = "undelivered"
 	misdelivered Crime = "misdelivered"
+	unnotified   Crime = "unnotified"
 )
 
 // crimes is all of them, in the order of reports, with what they mean.
@@ -68,6 +69,7 @@ var crimes = []struct {
 	{badStream, "a streamed reply with another text than was written, or that stays open, or whose acknowledged end is lost"},
 	{undelivered, "a message that never reached the receiver of the outgoing webhook"},
 	{misdelivered, "an event that reached that receiver out of order, or a deletion with its text"},
+	{unnotified, "a mention whose notification never reached the push service, or one that is not valid"},
 	{noQuorum, "on NATS: a write that was acknowledged without a majority of the brokers, or not as majority"},
 }
 

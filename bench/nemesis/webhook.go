@@ -12,6 +12,8 @@ import (
 	"os/exec"
 	"sync"
 	"time"
+
+	"github.com/klatch-chat/klatch/internal/testenv/pushservice"
 )
 
 // delivery is the first request that the receiver accepted for an event.
@@ -29,11 +31,12 @@ const (
 )
 
 // receiver is the server of an outgoing webhook, which every node reaches at one address of its own
-// loopback interface. It refuses one request in 200.
+// loopback interface. It is the push service too, and refuses one request in 200.
 type receiver struct {
 	rec    *recorder
 	server *http.Server
 	id     string // of the webhook
+	push   *pushservice.Service
 
 	mu         sync.Mutex
 	seen       map[string]bool
@@ -41,16 +44,19 @@ type receiver struct {
 	repeats    int
 }
 
-// hasWebhooks reports whether a binary has outgoing webhooks; that of an older commit has not.
-func hasWebhooks(binary string) bool {
+// hasFlag reports whether a binary serves with a flag; that of an older commit may not.
+func hasFlag(binary, flag string) bool {
 	help, _ := exec.Command(binary, "serve", "--help").Output()
-	return bytes.Contains(help, []byte("--outbound-allow"))
+	return bytes.Contains(help, []byte(flag))
 }
 
 // open starts the receiver, and adds a webhook for all public rooms.
 func (r *receiver) open(ctx context.Context, f *fleet) error {
 	r.server, r.seen = &http.Server{Handler: r}, map[string]bool{}
 	listeners, err := f.network.(sharedPort).listenOnAll(len(f.nodes))
+	if len(listeners) > 0 {
+		r.push = pushservice.New("http://"+listeners[0].Addr().String(), r.rec.unnotified)
+	}
 	for _, l := range listeners {
 		go func() { _ = r.server.Serve(l) }() // until the run closes the server
 	}
@@ -73,13 +79,21 @@ type sharedPort interface {
 }
 
 func (r *receiver) ServeHTTP(w http.ResponseWriter, request *http.Request) {
+	if rand.IntN(200) == 0 {
+		w.WriteHeader(http.StatusServiceUnavailable)
+		return
+	}
+	if request.URL.Path != "/" {
+		r.push.ServeHTTP(w, request)
+		return
+	}
 	var p struct {
 		Type string
 		Data struct {
 			Message struct{ ID, User, Nonce, Body string }
 		}
 	}
-	if json.NewDecoder(request.Body).Decode(&p) != nil || rand.IntN(200) == 0 {
+	if json.NewDecoder(request.Body).Decode(&p) != nil {
 		w.WriteHeader(http.StatusServiceUnavailable)
 		return
 	}

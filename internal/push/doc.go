@@ -24,7 +24,8 @@
 // # Not guaranteed
 //
 // Delivery through a service that fails for more than 15 minutes: the position would wait as long, and a
-// crash would repeat all notifications since. The backlog in a backup or export.
+// crash would repeat all notifications since. The backlog in a backup or export. A message
+// that reaches the owner long before the subscription or membership that a third node has stored.
 //
 // # Rejected alternatives
 //

@@ -62,7 +62,7 @@ func run(t *testing.T, test func(*testing.T, *site)) {
 	synctest.Test(t, func(t *testing.T) {
 		s, listener := &site{t: t, services: map[string]*pushservice.Service{}}, pipenet.Listen()
 		for _, host := range []string{"10.1.0.1", "10.1.0.2"} {
-			s.services[host] = pushservice.New(t, "http://"+host)
+			s.services[host] = pushservice.New("http://"+host, func(err error) { t.Error(err) })
 		}
 		server := &http.Server{Handler: http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) { s.services[r.Host].ServeHTTP(w, r) })}
 		go server.Serve(listener)

@@ -32,24 +32,24 @@ import (
 
 var base64URL = base64.RawURLEncoding
 
-// Service is an http.Handler. A request that breaks a rule fails the test.
+// Service is an http.Handler.
 type Service struct {
-	t      testing.TB
+	report func(error)
 	origin string
 
 	mu      sync.Mutex
 	devices map[string]*Device // by path
 }
 
-// New returns a service that the caller serves at an origin.
-func New(t testing.TB, origin string) *Service {
-	return &Service{t: t, origin: origin, devices: map[string]*Device{}}
+// New returns a service that the caller serves at an origin. It reports each request that breaks a rule.
+func New(origin string, report func(error)) *Service {
+	return &Service{report: report, origin: origin, devices: map[string]*Device{}}
 }
 
-// Start serves a service on loopback until the test ends.
+// Start serves a service on loopback until the test ends. A request that breaks a rule fails the test.
 func Start(t testing.TB) *Service {
 	server := httptest.NewUnstartedServer(nil)
-	s := New(t, "http://"+server.Listener.Addr().String())
+	s := New("http://"+server.Listener.Addr().String(), func(err error) { t.Error(err) })
 	server.Config.Handler = s
 	server.Start()
 	t.Cleanup(server.Close)
@@ -87,7 +87,7 @@ type Push struct {
 func (s *Service) Subscribe(serverKey string) *Device {
 	private, err := ecdh.P256().GenerateKey(rand.Reader)
 	if err != nil {
-		s.t.Fatal(err)
+		panic(err) // crypto/rand does not fail
 	}
 	path := "/" + rand.Text()
 	d := &Device{Endpoint: s.origin + path, serverKey: serverKey, private: private, auth: []byte(rand.Text()[:16])}
@@ -134,7 +134,7 @@ func (s *Service) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	p := Push{Header: r.Header}
 	p.Payload, err = d.decrypt(body)
 	if err = errors.Join(err, checkHeaders(r), d.verify(r.Header.Get("Authorization"), s.origin), json.Unmarshal(p.Payload, &p)); err != nil {
-		s.t.Errorf("the push service refuses a request: %v", err)
+		s.report(fmt.Errorf("the push service refuses a request: %w", err))
 		w.WriteHeader(http.StatusBadRequest)
 		return
 	}
