@@ -27,11 +27,12 @@ type NodeAnswers struct {
 	Members map[string]string
 	Marks   map[string]string
 
-	avatars map[string]string // digests that users and rooms name, by path
-	files   map[string]string // digests of the files and avatars that the node returned, by path
-	pins    map[string]bool   // ids of pinned messages
-	found   map[string]bool   // ids that a search for commonWord returned
-	tokens  map[*Op]int       // the status that the token of each sign-in gets
+	avatars map[string]string        // digests that users and rooms name, by path
+	files   map[string]string        // digests of the files and avatars that the node returned, by path
+	pins    map[string]bool          // ids of pinned messages
+	threads map[register]threadState // by root and client
+	found   map[string]bool          // ids that a search for commonWord returned
+	tokens  map[*Op]int              // the status that the token of each sign-in gets
 }
 
 // Message is a message as a node shows it.
@@ -45,6 +46,8 @@ type Message struct {
 	Raw       uint64 // hash of its bytes
 
 	hasFile bool
+	root    string // that it replies to
+	thread  threadSummary
 }
 
 // value is the register that a message's body is.

@@ -16,6 +16,7 @@ func Check(h *History, a *Answers) *Verdict {
 	for i := range a.Nodes {
 		c.order(&a.Nodes[i])
 		c.doubled(&a.Nodes[i])
+		c.summaries(&a.Nodes[i])
 		c.differing(&a.Nodes[0], &a.Nodes[i])
 		c.indexed(fmt.Sprintf("node %d", a.Nodes[i].Node), &a.Nodes[i])
 	}

@@ -66,9 +66,9 @@ func (c *checker) quorum(o *Op) {
 // have already may be acknowledged without them.
 func (c *checker) changes(o *Op) bool {
 	switch o.Kind {
-	case Mark:
+	case Mark, readThread:
 		return false
-	case React, pin, Join, Leave:
+	case React, pin, follow, Join, Leave:
 		return o.Value == on && !slices.ContainsFunc(c.writes[registerOf(o)], func(w *Op) bool { return w.Seq < o.Seq })
 	}
 	return true

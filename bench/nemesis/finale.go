@@ -200,6 +200,8 @@ func readMessage(raw json.RawMessage) (Message, error) {
 	var m struct {
 		ID, User, Nonce, Body string
 		Deleted               bool
+		ReplyTo               string `json:"reply_to"`
+		Thread                threadSummary
 		Attachments           []struct{}
 		Reactions             []struct {
 			Emoji string
@@ -209,7 +211,7 @@ func readMessage(raw json.RawMessage) (Message, error) {
 	if err := json.Unmarshal(raw, &m); err != nil {
 		return Message{}, err
 	}
-	out := Message{ID: m.ID, User: m.User, Nonce: m.Nonce, Body: m.Body, Deleted: m.Deleted, Raw: hash(string(raw)), hasFile: len(m.Attachments) > 0}
+	out := Message{ID: m.ID, User: m.User, Nonce: m.Nonce, Body: m.Body, Deleted: m.Deleted, Raw: hash(string(raw)), hasFile: len(m.Attachments) > 0, root: m.ReplyTo, thread: m.Thread}
 	for _, r := range m.Reactions {
 		if out.Reactions == nil {
 			out.Reactions = map[string]int{}

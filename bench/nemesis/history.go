@@ -109,6 +109,9 @@ type Op struct {
 	file   string // digest of the file that is uploaded, posted or expected
 	upload *Op    // that a post attaches
 	token  string // of a sign-in
+
+	root       string // that a post replies to
+	threadOnly bool
 }
 
 // Values of registers that are no text of their own.

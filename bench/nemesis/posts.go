@@ -28,6 +28,9 @@ func (o *Op) attachments() *[]client.File {
 
 func postRequest(o *Op) request {
 	body := map[string]any{"body": o.Value, "nonce": o.Nonce}
+	if o.root != "" {
+		body["reply_to"], body["thread_only"] = o.root, o.threadOnly
+	}
 	if o.upload != nil {
 		body["attachments"] = o.attachments()
 	}

@@ -251,6 +251,9 @@ func (r *run) finale(ctx context.Context) *Answers {
 		if err == nil {
 			err = r.tryTokens(ctx, n, answers)
 		}
+		if err == nil {
+			err = r.readThreads(ctx, n, answers)
+		}
 		if err != nil {
 			r.rec.h.Unanswered = append(r.rec.h.Unanswered, err.Error())
 		} else {

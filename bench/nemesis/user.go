@@ -37,6 +37,7 @@ type user struct {
 	posted   map[string]*Op
 	marked   map[string]*Op // the last acknowledged read marker, by room
 	pins     []*Op          // posts that the user has tried to pin
+	replied  *Op            // the last acknowledged reply
 	signIns  []*Op          // acknowledged ones whose token the user has not tried to revoke
 	tokens   int            // that may be valid
 	unposted *Op            // an upload
@@ -143,8 +144,12 @@ func (u *user) act(ctx context.Context) {
 	case d < 6:
 		u.setAvatar(ctx, "")
 		u.downloadAvatar(ctx)
-	case d < 42:
+	case d < 34:
 		u.say(ctx, u.newPost(u.room()))
+	case d < 42:
+		u.reply(ctx)
+	case d < 45:
+		u.followOrRead(ctx)
 	case d < 57:
 		u.post(ctx, u.newPost(u.room()))
 	case d < 60:

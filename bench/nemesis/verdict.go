@@ -33,6 +33,7 @@ const (
 	unhealthy Crime = "unhealthy"
 	leaked    Crime = "leaked"
 	badStream Crime = "bad stream"
+	badThread Crime = "bad thread"
 	noQuorum  Crime = "no quorum"
 
 	undelivered  Crime = "undelivered"
@@ -67,6 +68,7 @@ var crimes = []struct {
 	{unhealthy, "a node that keeps its clients with a full disk, or does not serve or repair a file that a peer has; on NATS also one that does not refuse writes or serve reads without quorum, accepts none with one, or is ready too early"},
 	{leaked, "I12: a post for a private room that is in another room, or that a stranger reads"},
 	{badStream, "a streamed reply with another text than was written, or that stays open, or whose acknowledged end is lost"},
+	{badThread, "a reply count, last reply or list of participants that is not that of the replies"},
 	{undelivered, "a message that never reached the receiver of the outgoing webhook"},
 	{misdelivered, "an event that reached that receiver out of order, or a deletion with its text"},
 	{unnotified, "a mention whose notification never reached the push service, or one that is not valid"},
