@@ -252,11 +252,11 @@ WEBHOOK_ROUNDS ?= 5
 check-webhooks:
 	@$(GO) test ./cli/e2e -run 'TestWebhook(Backlog|Speed)' -webhooks.events 100000 -webhooks.rounds $(WEBHOOK_ROUNDS) -timeout 60m -v
 
-# The latency of posts while @room notifies 10,000 subscribers, and without.
+# The latency of posts while @room notifies 10,000 subscribers, and what Web Push costs other posts.
 PUSH_ROUNDS ?= 5
 .PHONY: check-push
 check-push:
-	@$(GO) test ./cli/e2e -run TestPushSpeed -push.rounds $(PUSH_ROUNDS) -timeout 60m -v
+	@$(GO) test ./cli/e2e -run 'TestPush.*Speed' -push.rounds $(PUSH_ROUNDS) -timeout 60m -v
 
 # Thousands of unmodified Socket.IO clients whose connections end while they change
 # from polling to WebSocket: each has to hear of it.

@@ -1,6 +1,7 @@
 package e2e_test
 
 import (
+	"cmp"
 	"flag"
 	"fmt"
 	"net/http"
@@ -41,6 +42,29 @@ func postLatencies(t *testing.T, writers []*client.Client, done func() bool) (al
 	slices.Sort(all)
 	return all
 }
+
+// Once somebody has subscribed, the consumer reads every post. That costs at most a tenth of their speed.
+func TestPushConsumerSpeed(t *testing.T) {
+	if *pushRounds == 0 {
+		t.Skip("make check-push runs this")
+	}
+	var rates [2][]float64
+	for run := range 2 * *pushRounds {
+		n, subscribed := startWebhookNode(t), (run+run/2)%2
+		if subscribed == 1 {
+			pushKey(t, rest(t, n.url(), "ada", "hall"))
+		}
+		rates[subscribed] = append(rates[subscribed], postMany(t, n, 0, *webhookPosts))
+		n.stop()
+	}
+	without, with := median(rates[0]), median(rates[1])
+	t.Logf("%.0f posts/s with Web Push and %.0f without: %.0f %%\nwith %.0f\nwithout %.0f", with, without, 100*with/without, rates[1], rates[0])
+	if with < .9*without {
+		t.Error("the consumer costs more than 10 % of the speed")
+	}
+}
+
+func median[T cmp.Ordered](of []T) T { return slices.Sorted(slices.Values(of))[len(of)/2] }
 
 // @room to many subscribers at most doubles the p99 of other posts. The push service is on the same
 // cores, so it only counts requests.
@@ -88,7 +112,6 @@ func TestPushSpeed(t *testing.T) {
 		all = postLatencies(t, writers, func() bool { return time.Since(begun) >= took[round] })
 		quiet = append(quiet, all[len(all)*99/100])
 	}
-	median := func(of []time.Duration) time.Duration { return slices.Sorted(slices.Values(of))[len(of)/2] }
 	ratio := float64(median(busy)) / float64(median(quiet))
 	t.Logf("%d notifications in %s; p99 of other posts %s, and %s without: %.2f times\nwith %v\nwithout %v", *pushSubscribers, median(took), median(busy), median(quiet), ratio, busy, quiet)
 	if ratio > 2 || sent.Load() != int64(*pushRounds**pushSubscribers) {

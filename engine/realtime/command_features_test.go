@@ -37,6 +37,38 @@ func TestFeatureFrames(t *testing.T) {
 	})
 }
 
+// Preferences reach the user's other devices, and nobody else.
+func TestPreferenceNotices(t *testing.T) {
+	everywhere(t, func(t *testing.T, f client.Format) {
+		n := newNode(t)
+		ann, bob := n.register("ann"), n.register("bob")
+		room := n.room("tea", ann, bob).String()
+		laptop, phone, other := n.raw(f), n.raw(f), n.raw(f)
+		laptop.hello(ann, "")
+		phone.hello(ann, "")
+		other.hello(bob, "")
+
+		laptop.call(1, fields{"type": "set_room_preferences", "room": "tea", "data": fields{"read_up_to": room}})
+		want(t, phone.next("room_preferences_changed"), fields{"room": room, "field": "read_up_to", "read_up_to": room})
+		laptop.call(2, fields{"type": "set_room_preferences", "room": "tea", "data": fields{"read_up_to": ""}})
+		if cleared := phone.next("room_preferences_changed"); cleared["room"] != room || cleared["read_up_to"] != nil {
+			t.Errorf("after clearing: %v", cleared)
+		}
+		settings := fields{"level": "all", "quiet_hours": fields{"from": "22:00", "to": "07:00", "time_zone": "UTC"}}
+		laptop.call(3, fields{"type": "set_notification_settings", "data": settings})
+		want(t, phone.next("notification_settings_changed"), fields{"settings": settings})
+		want(t, dig(phone.call(1, fields{"type": "preferences"}), "result"), fields{"notifications": settings})
+
+		bobs := n.raw(f)
+		bobs.hello(bob, "")
+		bobs.call(1, fields{"type": "set_room_preferences", "room": "tea", "data": fields{"muted": true}})
+		bobs.call(2, fields{"type": "set_notification_settings", "data": fields{"level": "nothing"}})
+		want(t, other.next("room_preferences_changed"), fields{"field": "muted", "muted": true}) // the first that he gets
+		want(t, other.next("notification_settings_changed"), fields{"settings": fields{"level": "nothing"}})
+		checkFrames(t, laptop, phone, other)
+	})
+}
+
 func TestFeatureInput(t *testing.T) {
 	type greeting struct {
 		Name string `json:"name"`

@@ -53,7 +53,7 @@ func (s *Sender) run(ctx context.Context, j *job, due []message, bulk bool) (don
 	if !retry {
 		s.dropped.Add(1)
 		j.failingSince, j.backoff = time.Time{}, 0
-		return true, min(response.RetryAfter, retryFor)
+		return true, min(max(response.RetryAfter, pauseFactor*s.rule.Delay()), retryFor)
 	}
 	return false, pause
 }
