@@ -32,7 +32,7 @@ func releasedPage(t *testing.T, commit string) map[string][]byte {
 	return files
 }
 
-// TestReleasedStorage lets each released page store a draft and unsent posts, and then loads this page.
+// TestReleasedStorage lets each released page store a thread, a draft and unsent posts, and then loads this page.
 func TestReleasedStorage(t *testing.T) {
 	t.Parallel()
 	for _, commit := range []string{"cbf9f0a", "91a9be7"} {
@@ -41,7 +41,7 @@ func TestReleasedStorage(t *testing.T) {
 			n.setupLink(t) // unused, but the next start prints another
 			ada := n.register(t, "ada", "Ada Lovelace")
 			room := openCafe(ada)
-			say(ada, room, "cached")
+			root := say(ada, room, "cached")
 			f := startFront(t, n)
 			f.serve(releasedPage(t, commit))
 			w := openWindow(t, "ada", f.server.URL)
@@ -50,11 +50,20 @@ func TestReleasedStorage(t *testing.T) {
 				body: JSON.stringify({ username: "ada", password: "` + password + `" }) }).then(() => null)`)
 			w.goTo(room)
 			w.Run(chromedp.Reload())
-			w.settled("cached")
+			w.Sees("cached")
+			ada.call("POST", "/rooms/"+room+"/messages", map[string]string{"body": "a reply", "reply_to": root}, nil) // its summary is not in the cache
+			w.settled("a reply")
 
 			f.unavailable.Store(true)
 			n.kill(t)
 			w.Until("be offline", `!(`+connected+`)`)
+			want, count := []string{"cached", "a reply"}, "1 reply"
+			if commit != "cbf9f0a" { // which has no threads
+				w.ClickOn(`document.querySelector("[data-testid=replies]")`)
+				w.Run(chromedp.SendKeys(chromedp.CSS(threadComposer), "unsent aside"), browsertest.Enter)
+				w.Click("Close the thread")
+				want, count = append(want, "unsent aside"), "2 replies"
+			}
 			w.Say("unsent one")
 			w.Say("unsent two")
 			w.Type("a draft")
@@ -76,7 +85,8 @@ func TestReleasedStorage(t *testing.T) {
 			w.Eval(`window.dispatchEvent(new Event("online"))`)
 			w.Until("send the outbox", "%s === 1", browsertest.Count("unsent two", "sent"))
 			w.Until("show the draft", roomComposer+`.value === "a draft"`)
-			if got, want := bodiesOf(ada.history(room)), []string{"cached", "unsent one", "unsent two"}; !slices.Equal(got, want) {
+			w.Until("count the replies, and keep the aside out of the room", `%s === %q && !%s`, replyCount, count, rowIn("document", "unsent aside"))
+			if got, want := bodiesOf(ada.history(room)), append(want, "unsent one", "unsent two"); !slices.Equal(got, want) {
 				t.Errorf("the room has %q, want %q", got, want)
 			}
 		})

@@ -1,2 +1,2 @@
 // Node has no address of a page.
-globalThis.location = new URL("http://localhost/") as unknown as Location;
+if (!("document" in globalThis)) globalThis.location = new URL("http://localhost/") as unknown as Location;

@@ -101,9 +101,14 @@ export class Client extends BaseClient {
     if (root) void this.threads.readThread(room, root, id);
   }
 
-  /** The messages of a room. */
+  /** The messages of a room, without the replies that only their thread shows. A message with replies has `thread`. */
   timeline(room: string): TimelineStore {
     return this.cached(`timeline ${room}`, () => createTimelineStore(this.core, room));
+  }
+
+  /** A message and its replies. The root is the first message once `hasOlder` is false. */
+  thread(room: string, root: string): TimelineStore {
+    return this.cached(`thread ${root} ${room}`, () => createTimelineStore(this.core, room, root));
   }
 
   /** The other users who are typing in a room. */

@@ -3,6 +3,7 @@ import type { ClientCore } from "./client-core.ts";
 import type { Message, User } from "./protocol/types.ts";
 import { createRoomStore } from "./room-store.ts";
 import type { Entry, SendStatus, Shown } from "./state/entry.ts";
+import { timelineKey } from "./state/timeline-key.ts";
 import { shallowEqual, type Store } from "./store.ts";
 
 /** A message in a timeline. It is the same object until it changes, so `React.memo` works. */
@@ -28,7 +29,7 @@ export interface TimelineSnapshot {
   error: Error | undefined;
 }
 
-/** A room's messages. The functions work unbound, and never reject: failures appear as `error`. */
+/** The messages of a room or thread. The functions work unbound, and never reject: failures appear as `error`. */
 export interface TimelineStore extends Store<TimelineSnapshot> {
   readonly loadOlder: () => Promise<void>;
   readonly loadNewer: () => Promise<void>;
@@ -37,9 +38,9 @@ export interface TimelineStore extends Store<TimelineSnapshot> {
   readonly jumpToLatest: () => void;
 }
 
-export function createTimelineStore(core: ClientCore, room: string): TimelineStore {
+export function createTimelineStore(core: ClientCore, room: string, root?: string): TimelineStore {
   const { store, history } = core;
-  const id = (): string => untracked(() => store.rooms.idOf(room));
+  const id = (): string => timelineKey(untracked(() => store.rooms.idOf(room)), root);
   const converted = new WeakMap<Shown, TimelineMessage>();
   const convert = ({ key, shown: { value: shown } }: Entry): TimelineMessage => {
     const user = shown.message.user || (store.me.value?.id ?? ""); // it may have been written before the first connection
@@ -49,18 +50,22 @@ export function createTimelineStore(core: ClientCore, room: string): TimelineSto
     return m;
   };
   let messages: TimelineMessage[] = [];
-  const read = (id: string): TimelineSnapshot => {
+  const read = (roomId: string): TimelineSnapshot => {
+    const id = timelineKey(roomId, root);
     void store.discarded.value;
     const t = store.timeline(id);
     const now = t.rows.value.map(convert);
     if (!shallowEqual(messages, now)) messages = now;
-    const error = core.refusal.value ?? history.errors.get(id);
+    const error = core.refusal.value ?? history.errors.get(id) ?? (t.span.value ? undefined : history.errors.get(roomId));
     return { messages, loading: history.loading.get(id) !== undefined || (!t.span.value && !error), hasOlder: t.hasOlder, hasNewer: t.hasNewer, error };
   };
-  const activate = (id: string): (() => void) =>
+  const activate = (roomId: string): (() => void) =>
     effect(() => {
       void store.discarded.value;
-      history.maintain(id);
+      const t = store.timeline(timelineKey(roomId, root));
+      t.watched = true;
+      history.maintain(timelineKey(roomId, root));
+      return () => void (t.watched = false);
     });
   return {
     ...createRoomStore(core, room, read, activate),

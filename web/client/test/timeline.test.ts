@@ -224,7 +224,7 @@ test("who comes back to the newest after a flood gets it by a page", () => {
   expect(t.hasOlder).toBe(true);
 });
 
-test("a reply that stays aside counts as one and stands in no list", () => {
+test("a room does not show a reply that an earlier client marked for its thread", () => {
   const t = make();
   t.addNewest(page(["01", "02"]));
   t.addPost({ ...message("", { user: me.id, reply_to: "01", data: asideData }), nonce: "N" });
@@ -232,6 +232,6 @@ test("a reply that stays aside counts as one and stands in no list", () => {
   expect(t.unsent.map((e) => e.key)).toEqual(["N"]);
   t.confirm("N", "03", at);
   expect(keys(t)).toEqual(["01", "02"]);
-  expect([t.unsent.length, t.byId("01")?.shown.value.replies]).toEqual([0, ["03"]]);
+  expect([t.unsent.length, t.message("03")?.reply_to]).toEqual([0, "01"]);
   expect(t.newest()?.id).toBe("03"); // so that what was seen has been read
 });

@@ -106,6 +106,11 @@ export const enLazy = {
 
   thread: "Thread",
   alsoInRoom: "Also send to the room",
+  replyInThread: "Reply in thread",
+  followThread: "Follow",
+  unfollowThread: "Unfollow",
+  lastReply: (when: string) => `Last reply ${when}`,
+  participants: (names: string) => `Participants: ${names}`,
   closeThread: "Close the thread",
   andMore: (n: number) => `and ${n} more`,
 

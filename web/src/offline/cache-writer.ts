@@ -152,9 +152,9 @@ export function pageOf(store: ChatStore, room: string): KeptPage | null {
     if (bytes > most.roomBytes) break;
     at--;
   }
-  if (at === 0) return { room, ...newest };
+  if (at === 0) return { room, ...newest, threads: true };
   const messages = newest.messages.slice(at);
-  return messages.length > 0 ? { room, from: messages[0]!.id, messages } : null;
+  return messages.length > 0 ? { room, from: messages[0]!.id, messages, threads: true } : null;
 }
 
 /** About what a message takes. */

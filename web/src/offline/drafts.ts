@@ -1,11 +1,18 @@
-// What was begun to be written, by room.
+// What was begun to be written, by room, or for a thread by "ROOM/ROOT". The message that a draft replies to, and an edit
+// in progress, are stored and shared in the same way under keys of their own, which earlier releases ignore.
 
 import { SignalMap } from "@klatch/client/core";
+import { batch } from "@preact/signals";
 
 const most = 200; // rooms; beyond it the oldest draft goes
 
+export interface Edit {
+  id: string; // of the message
+  text: string;
+}
+
 export class Drafts {
-  private readonly texts = new Map<string, string>();
+  private readonly texts = new SignalMap<string>();
   /** Rooms in which there is a draft. */
   readonly rooms = new SignalMap<true>();
   /** What another tab has written since this one did: who shows a draft may take it over. */
@@ -14,7 +21,30 @@ export class Drafts {
   written: (room: string, text: string) => void = () => undefined;
 
   get(room: string): string {
-    return this.texts.get(room) ?? "";
+    return this.texts.peek(room) ?? "";
+  }
+
+  /** Returns the id of the message that a draft replies to, or "". The running effect follows it. */
+  replyTo(place: string): string {
+    return this.watch(`${place}#reply`);
+  }
+
+  setReplyTo(place: string, id: string): void {
+    this.set(`${place}#reply`, id);
+  }
+
+  /** Returns the edit in progress, which hides the draft. The running effect follows it. */
+  edit(place: string): Edit | null {
+    const stored = this.watch(`${place}#edit`);
+    return stored ? (JSON.parse(stored) as Edit) : null;
+  }
+
+  setEdit(place: string, edit: Edit | null): void {
+    this.set(`${place}#edit`, edit ? JSON.stringify(edit) : "");
+  }
+
+  private watch(key: string): string {
+    return this.texts.get(key) ?? "";
   }
 
   set(room: string, text: string): void {
@@ -31,12 +61,14 @@ export class Drafts {
   }
 
   private put(room: string, text: string): void {
-    this.texts.delete(room);
-    if (text) this.texts.set(room, text);
+    batch(() => {
+      this.texts.delete(room); // moves it to the end
+      if (text) this.texts.set(room, text);
+    });
     if (text.trim()) this.rooms.set(room, true);
     else this.rooms.delete(room);
-    if (this.texts.size <= most) return;
-    const oldest = this.texts.keys().next().value!;
+    const oldest = this.texts.peekKeys().at(-most - 1);
+    if (!oldest) return;
     this.texts.delete(oldest);
     this.rooms.delete(oldest);
     this.told.delete(oldest);

@@ -63,7 +63,7 @@ export class OfflineCache implements HistoryCache, CacheIndex {
     const g = (this.shown = readSnapshot(this.user.id, room));
     if (!g) return null;
     this.store.restore(g.rooms, g.users, g.direct);
-    this.store.timeline(g.page.room).addCached(g.page.from, g.page.messages);
+    this.add(g.page);
     return g.open;
   }
 
@@ -98,9 +98,16 @@ export class OfflineCache implements HistoryCache, CacheIndex {
       this.pages.set(p.room, p);
       this.store.cachedRooms.add(p.room);
     }
-    if (page) this.store.timeline(page.room).addCached(page.from, page.messages);
+    if (page) this.add(page);
     this.dirty.clear();
     this.due = false;
+  }
+
+  /** A page of an earlier release is shown until the server's replaces it. */
+  private add(p: KeptPage): void {
+    const t = this.store.timeline(p.room);
+    t.addCached(p.from, p.messages);
+    if (!p.threads) t.reset();
   }
 
   // As the store's HistoryCache.
@@ -121,7 +128,7 @@ export class OfflineCache implements HistoryCache, CacheIndex {
     const { epoch } = t;
     const reading = this.database.page(room).then((p) => {
       this.reading.delete(room);
-      if (p && !this.over && t.epoch === epoch && t.wantsNewest) t.addCached(p.from, p.messages);
+      if (p && !this.over && t.epoch === epoch && t.wantsNewest) this.add(p);
       this.changed(room);
     });
     this.reading.set(room, reading);

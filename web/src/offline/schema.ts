@@ -19,6 +19,7 @@ export interface KeptPage {
   room: string;
   from: string; // where the stretch begins: an id, or the beginning
   messages: Message[];
+  threads?: true; // absent in the pages of earlier releases, whose messages lack the summaries of their threads
 }
 
 /** What a page weighs, and when it was last of use (milliseconds). */

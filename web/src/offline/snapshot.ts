@@ -32,7 +32,7 @@ function snapshot(user: string, o: Overview, page: KeptPage): Snapshot {
   const from = messages.length < page.messages.length ? messages[0]!.id : page.from;
   const seen = new Set([user, ...messages.flatMap((m) => [m.user, ...(m.mentions ?? [])])]);
   const users = o.users.filter((u) => seen.has(u.id));
-  return { user, turn: o.turn, open: o.open, rooms: o.rooms, users, direct: o.direct, page: { room: page.room, from, messages } };
+  return { user, turn: o.turn, open: o.open, rooms: o.rooms, users, direct: o.direct, page: { ...page, from, messages } };
 }
 
 /** The snapshot of a user at a room, or with "" at the one shown last. */

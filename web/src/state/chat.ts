@@ -295,7 +295,7 @@ export class Chat {
 
   /** The newest message of a room is in view. */
   markSeen(room: string): void {
-    const id = this.store.timeline(room).newest()?.id ?? "";
+    const id = this.store.endOf(room);
     if (this.store.connection.peek() === "online" && this.client.markRead(room, id)) this.cache?.tell({ kind: "read", room, id });
   }
 
@@ -319,7 +319,7 @@ export class Chat {
   // The client's events.
 
   private listen(): void {
-    const { client, store } = this;
+    const { client } = this;
     client.on("ready", (n) => {
       this.enter(n.user);
       void this.loadBlocked().catch((e: unknown) => console.warn(errorText(e)));
@@ -336,9 +336,6 @@ export class Chat {
       this.showAgain();
     });
     client.on("reset", () => this.showAgain());
-    client.on("message", (m) => {
-      if (m.reply_to && m.user === store.myId) this.roomPreferences.replied(m.room, m.reply_to, m.id);
-    });
     client.on("room_removed", ({ id, room, cause }) => this.roomRemoved(id, room, cause));
     client.on("user_changed", (user) => this.becomeAnother(user));
     client.on("closed", ({ code, reason }) => this.ended(code, reason));

@@ -1,13 +1,17 @@
 // Where the address leads. Invites come as #invite=TOKEN, the link that serve prints, or as #/register?invite=TOKEN.
+//
+// A room is #/room/ROOM, a message #/room/ROOM/ID, and an open thread #/room/ROOM/thread/ROOT, with /REPLY to point at one.
+// A thread's history entry always lies on one of its room, so that Back closes the thread and not the room.
 
 import { signal } from "@preact/signals";
+import { entry, followLayers, setEntry } from "./layers.ts";
 
 export type Route =
   | { kind: "home" }
   | { kind: "register"; invite: string }
   | { kind: "password"; token: string }
   | { kind: "link"; outcome: string }
-  | { kind: "room"; room: string; message: string };
+  | { kind: "room"; room: string; message: string; thread?: string };
 
 export const route = signal<Route>({ kind: "home" });
 
@@ -17,8 +21,8 @@ export function parseRoute(hash: string): Route {
   const token = /[#?&]password=([^&]+)/.exec(hash)?.[1];
   if (token) return { kind: "password", token: decoded(token) };
   if (hash.startsWith("#/link/")) return { kind: "link", outcome: hash.slice(7) }; // back from the identity provider
-  const [, room = "", message = ""] = /^#\/room\/([^/]+)(?:\/([^/]+))?$/.exec(hash) ?? [];
-  return room ? { kind: "room", room: decoded(room), message: decoded(message) } : { kind: "home" };
+  const [, room = "", thread = "", message = ""] = /^#\/room\/([^/]+)(?:\/thread\/(\w+))?(?:\/([^/]+))?$/.exec(hash) ?? [];
+  return room ? { kind: "room", room: decoded(room), message: decoded(message), thread } : { kind: "home" };
 }
 
 function decoded(s: string): string {
@@ -33,9 +37,11 @@ export const home = "#/";
 export const registering = "#/register";
 export const roomHref = (room: string): string => `#/room/${encodeURIComponent(room)}`;
 
+/** Leads to a message; for a reply, in its thread. */
+export const messageHref = ({ room, id }: { room: string; id: string }): string => `${roomHref(room)}/${encodeURIComponent(id)}`;
+
 /** A link to a message, to be given to others. */
-export const messageLink = ({ room, id }: { room: string; id: string }): string =>
-  location.origin + location.pathname + roomHref(room) + `/${encodeURIComponent(id)}`;
+export const messageLink = (m: { room: string; id: string }): string => location.origin + location.pathname + messageHref(m);
 
 /** A link by which somebody may register. */
 export const inviteLink = (token: string): string => `${location.origin}${location.pathname}#invite=${encodeURIComponent(token)}`;
@@ -43,13 +49,41 @@ export const inviteLink = (token: string): string => `${location.origin}${locati
 /** A link by which somebody sets a new password. */
 export const passwordLink = (token: string): string => `${location.origin}${location.pathname}#password=${encodeURIComponent(token)}`;
 
+/** Navigates. The same address again is a new route too, so a link to a message works each time. */
 export function goTo(href: string): void {
-  location.hash = href;
+  setEntry(href, {}, href === location.hash || Boolean(entry().layers));
+  read();
+}
+
+/** Opens a thread above its room, or in the place of the open thread. */
+export function openThread(room: string, root: string, reply = ""): void {
+  const { thread, layers = 0 } = entry();
+  // A link to the reply gives way to its room. Otherwise Back would follow it again.
+  if (reply && !thread) setEntry(roomHref(room), entry(), true);
+  setEntry(`${roomHref(room)}/thread/${root}${reply && `/${reply}`}`, { thread: (thread ?? 1) + (thread ? layers : 0) }, Boolean(thread || layers));
+  read();
+}
+
+export function closeThread(): void {
+  const { thread, layers = 0 } = entry();
+  if (!thread) return;
+  setEntry(location.hash, {}, true); // a second call must not go back further
+  history.go(-thread - layers);
+}
+
+function read(): void {
+  const r = parseRoute(location.hash);
+  if (r.kind === "room" && r.thread && !entry().thread) {
+    const href = location.hash; // of a link
+    setEntry(roomHref(r.room), {}, true);
+    setEntry(href, { thread: 1 });
+  }
+  route.value = r;
 }
 
 /** Follows the address from now on. */
 export function followRoute(): void {
-  const read = (): void => void (route.value = parseRoute(location.hash));
   window.addEventListener("hashchange", read);
+  followLayers();
   read();
 }

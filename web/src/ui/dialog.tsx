@@ -4,6 +4,7 @@ import { signal } from "@preact/signals";
 import type { ComponentChildren, VNode } from "preact";
 import { useEffect, useId, useLayoutEffect, useRef } from "preact/hooks";
 import { words } from "../i18n/words.ts";
+import { addLayer } from "../state/layers.ts";
 import { IconButton } from "./icon.tsx";
 
 const shown = signal<VNode | null>(null);
@@ -34,6 +35,7 @@ export function DialogHost() {
 export function Dialog({ title, children }: { title: string; children: ComponentChildren }) {
   const ref = useRef<HTMLDialogElement>(null);
   const id = useId();
+  useLayoutEffect(() => addLayer(closeDialog), []);
   useLayoutEffect(() => {
     const d = ref.current!;
     element = d;

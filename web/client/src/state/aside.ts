@@ -1,4 +1,4 @@
-// Replies that appear only in their thread. They are ordinary messages with this data or with `thread_only`, and timelines leave them out.
+// Replies that appear only in their thread. They have `thread_only` or, if an earlier client posted them, this data.
 
 import type { Message } from "../protocol/types.ts";
 

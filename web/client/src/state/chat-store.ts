@@ -1,4 +1,4 @@
-import { batch, signal } from "@preact/signals-core";
+import { batch, signal, untracked } from "@preact/signals-core";
 import type { Member, Message, Notice, Ready, Room, ServerMessage, ServerReaction, ServerTyping, User } from "../protocol/types.ts";
 import type { ConnectionStatus } from "../transport/connection.ts";
 import { deleted, edited, editOf, withData, type Edit } from "./early-updates.ts";
@@ -7,10 +7,12 @@ import { react } from "./reactions.ts";
 import { Rooms } from "./rooms.ts";
 import { SignalMap } from "./signal-map.ts";
 import { Streams } from "./streams.ts";
+import { parseTimelineKey } from "./timeline-key.ts";
 import { Timeline } from "./timeline.ts";
 import { Typing } from "./typing.ts";
 
 const maxQuotes = 500;
+const maxThreads = 20; // beyond this, the oldest one that is not watched is dropped
 
 /** Keeps history between starts. Set it as `ChatStore.cache`, and list its rooms in `cachedRooms`. */
 export interface HistoryCache {
@@ -53,7 +55,8 @@ export class ChatStore {
   private live = true; // false while a resume replays missed events
   private cursor = "";
   private readyCursor = ""; // of a `ready` that has moved the cursor, until the next event
-  private readonly timelines = new Map<string, Timeline>();
+  private readonly timelines = new Map<string, Timeline>(); // by room
+  private readonly threads = new Map<string, Timeline>(); // by `timelineKey`
 
   constructor(private readonly listener: StoreListener = {}) {}
 
@@ -76,19 +79,52 @@ export class ChatStore {
   clear(): void {
     batch(() => {
       this.me.value = null;
-      for (const part of [this.timelines, this.cachedRooms, this.rooms, this.people, this.typing, this.streams, this.quotes]) part.clear();
+      for (const part of [this.timelines, this.threads, this.cachedRooms, this.rooms, this.people, this.typing, this.streams, this.quotes]) part.clear();
       this.discarded.value++;
     });
   }
 
-  /** Returns a room's timeline, which is created empty on first use. */
-  timeline(room: string): Timeline {
+  /** Returns the timeline of a room, or by `timelineKey` that of a thread. It is created on first use. */
+  timeline(key: string): Timeline {
+    const [room, root] = parseTimelineKey(key);
+    if (root) return this.threads.get(key) ?? untracked(() => this.addThread(key, room, root));
     let t = this.timelines.get(room);
     if (!t) {
       t = new Timeline(() => this.myId, () => this.cache?.changed(room), (m) => this.streams.fill(m));
       this.timelines.set(room, t);
     }
     return t;
+  }
+
+  private addThread(key: string, room: string, root: string): Timeline {
+    for (const [other, old] of this.threads) {
+      if (this.threads.size < maxThreads || old.watched) continue;
+      this.threads.delete(other);
+      old.forget();
+    }
+    const t = new Timeline(() => this.myId, undefined, (m) => this.streams.fill(m), root);
+    void this.cache?.load(room); // from now on the room has a timeline, and `update` would not load it
+    for (const e of this.timeline(room).unsent) {
+      const { message, state, error, errorCode } = e.shown.value;
+      t.addPost({ ...message, nonce: e.key });
+      if (state === "failed") t.setPost(e.key, state, error, errorCode);
+    }
+    this.threads.set(key, t);
+    return t;
+  }
+
+  /** Calls a function with a room's timeline, which is created on first use, and with those of its threads. */
+  eachTimeline(room: string, call: (t: Timeline) => void): void {
+    call(this.timeline(room));
+    for (const [key, t] of this.threads) if (parseTimelineKey(key)[0] === room) call(t);
+  }
+
+  /** Returns the id up to which a room is read when the end of its timeline is in view. Replies that its pages omit may follow that end. */
+  endOf(room: string): string {
+    const t = this.timeline(room);
+    const newest = t.newest()?.id ?? "";
+    const last = (this.live && !t.wantsNewest && this.rooms.peek(room)?.last?.id) || "";
+    return last > newest ? last : newest;
   }
 
   /** Returns the rooms that have a timeline. */
@@ -100,6 +136,7 @@ export class ChatStore {
     batch(() => {
       const room = this.rooms.peek(id);
       for (const part of [this.timelines, this.cachedRooms, this.people.members, this.people.moreMembers, this.rooms]) part.delete(id);
+      for (const key of this.threads.keys()) if (parseTimelineKey(key)[0] === id) this.threads.delete(key);
       this.discarded.value++;
       this.cache?.changed(id);
       this.listener.removed?.(id, room, cause);
@@ -112,9 +149,11 @@ export class ChatStore {
     if (keys.length > maxQuotes) this.quotes.delete(keys[0]!);
   }
 
-  /** Returns a message from its timeline or from `quotes`. */
+  /** Returns a message from a timeline or from `quotes`. */
   quoted(room: string, id: string): Message | undefined {
-    return this.timelines.get(room)?.byId(id)?.shown.value.message ?? this.quotes.get(id);
+    let m: Message | undefined;
+    if (this.timelines.has(room)) this.eachTimeline(room, (t) => (m ??= t.byId(id)?.shown.value.message));
+    return m ?? this.quotes.get(id);
   }
 
   /** Returns the ids of a room's loaded members, without the user. */
@@ -142,33 +181,32 @@ export class ChatStore {
   messageEdited(n: Pick<Message, "room" | "id" | keyof Edit>): void {
     const edit = editOf(n);
     this.streams.delete(n.id);
-    this.timelineFor(n.room)?.edited(n.id, edit);
+    this.update(n.room, (t) => t.edited(n.id, edit));
     this.quotes.update(n.id, (m) => edited(m, edit));
   }
 
   /** Applies new data of a message; undefined removes it. */
   messageData(room: string, id: string, data: unknown): void {
-    this.timelineFor(room)?.dataChanged(id, data);
+    this.update(room, (t) => t.dataChanged(id, data));
     this.quotes.update(id, (m) => withData(m, data));
   }
 
   /** Applies a deletion. A duplicate, which two nodes accepted, disappears without a trace. */
   messageDeleted(room: string, id: string, duplicate = false): void {
-    const t = this.timelineFor(room);
-    if (duplicate) t?.removed(id);
-    else t?.deleted(id);
+    this.update(room, (t) => (duplicate ? t.removed(id) : t.deleted(id)));
     this.streams.delete(id);
     this.quotes.update(id, deleted);
     this.rooms.messageDeleted(room, id);
   }
 
-  /** Returns the timeline that an event belongs in: none if the room was neither opened nor cached. */
-  private timelineFor(room: string): Timeline | undefined {
-    const t = this.timelines.get(room);
-    if (t || !this.cachedRooms.has(room)) return t;
-    const created = this.timeline(room);
-    void this.cache?.load(room);
-    return created;
+  /** Applies an event to a room's timelines. It has none if it was neither opened nor cached. */
+  private update(room: string, apply: (t: Timeline) => void): void {
+    if (!this.timelines.has(room)) {
+      if (!this.cachedRooms.has(room)) return;
+      this.timeline(room);
+      void this.cache?.load(room);
+    }
+    this.eachTimeline(room, apply);
   }
 
   private applyNow(n: Notice): void {
@@ -192,10 +230,12 @@ export class ChatStore {
         return this.messageData(n.room, n.id, n.data);
       case "delta":
         this.streams.add(n);
-        this.timelines.get(n.room)?.grew(n.id);
+        if (this.timelines.has(n.room)) this.eachTimeline(n.room, (t) => t.grew(n.id));
         return this.quotes.update(n.id, (m) => this.streams.fill(m));
       case "message_deleted":
         return this.messageDeleted(n.room, n.id, n.duplicate);
+      case "thread_updated":
+        return this.update(n.room, (t) => t.threadUpdated(n.id, n.thread));
       case "reaction":
         return this.reaction(n);
       case "room_updated":
@@ -237,20 +277,20 @@ export class ChatStore {
     this.live = true;
     this.cache?.reset();
     this.cachedRooms.clear();
-    for (const t of this.timelines.values()) t.reset();
+    for (const t of [...this.timelines.values(), ...this.threads.values()]) t.reset();
     this.quotes.clear();
   }
 
   private message({ type: _type, author, ...m }: ServerMessage): void {
     if (author) this.people.users.set(author.id, author);
-    this.timelineFor(m.room)?.arrived(m);
+    this.update(m.room, (t) => t.arrived(m));
     this.typing.stopped(m.room, m.user);
     this.rooms.messageArrived(m, this.live);
   }
 
   private reaction(n: ServerReaction): void {
     const me = n.user === this.myId ? !n.remove : null;
-    this.timelineFor(n.room)?.reacted(n.id, n.emoji, n.count, me);
+    this.update(n.room, (t) => t.reacted(n.id, n.emoji, n.count, me));
     this.quotes.update(n.id, (m) => react(m, n.emoji, n.count, me));
   }
 

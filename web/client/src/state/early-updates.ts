@@ -1,6 +1,6 @@
 // Edits, deletions and reactions that arrived before their message.
 
-import type { Message } from "../protocol/types.ts";
+import type { Message, Thread } from "../protocol/types.ts";
 import { react } from "./reactions.ts";
 
 export interface Edit {
@@ -15,6 +15,7 @@ export interface Edit {
 interface Updates {
   edit?: Edit;
   data?: { value: unknown };
+  thread?: { value: Thread | undefined };
   reactions?: Map<string, { count: number; me: boolean | null }>;
   end?: "deleted" | "removed";
 }
@@ -30,6 +31,10 @@ export class EarlyUpdates {
 
   dataChanged(id: string, value: unknown): void {
     this.of(id).data = { value };
+  }
+
+  threadUpdated(id: string, value: Thread | undefined): void {
+    this.of(id).thread = { value };
   }
 
   reacted(id: string, emoji: string, count: number, me: boolean | null): void {
@@ -60,6 +65,7 @@ export class EarlyUpdates {
     if (!t) return m;
     if (t.end === "removed") return null; // the mark stays, because the message may arrive again
     this.updates.delete(m.id);
+    if (t.thread) m = withThread(m, t.thread.value);
     if (t.end === "deleted") return deleted(m);
     let now = t.edit ? edited(m, t.edit) : m;
     if (t.data) now = withData(now, t.data.value);
@@ -94,6 +100,12 @@ export function withData(m: Message, data: unknown): Message {
   if (m.deleted || m.data === data) return m;
   const { data: _before, ...rest } = m;
   return data === undefined ? rest : { ...m, data };
+}
+
+/** Returns a message with another summary of its thread; undefined removes it. A deleted message keeps its thread. */
+export function withThread(m: Message, thread: Thread | undefined): Message {
+  const { thread: before, ...rest } = m;
+  return before === thread ? m : thread ? { ...m, thread } : rest;
 }
 
 export function deleted(m: Message): Message {

@@ -10,7 +10,6 @@ export interface Shown {
   readonly state: SendStatus;
   readonly error?: string;
   readonly errorCode?: string;
-  readonly replies?: readonly string[]; // the ids of the loaded ones
 }
 
 /** A message in a timeline. It has a signal of its own, so that a change renders only its row. */

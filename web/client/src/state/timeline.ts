@@ -1,9 +1,12 @@
-// The messages of one room: a sorted list, the spans of it that are complete, and the user's unsent posts.
+// The messages of one room or thread: a sorted list, the spans of it that are complete, and the user's unsent posts.
 // One span is shown: the newest, or the one around a message that the user jumped to.
+//
+// A thread's timeline has its root and its replies. A room's pages omit the replies that only their thread shows. Its
+// timeline holds those that arrive as events without showing them, so that a thread has something to show offline.
 
 import { batch, computed, signal } from "@preact/signals-core";
-import type { Message, Page } from "../protocol/types.ts";
-import { deleted, EarlyUpdates, edited, editOf, withData, type Edit } from "./early-updates.ts";
+import type { Message, Page, Thread } from "../protocol/types.ts";
+import { deleted, EarlyUpdates, edited, editOf, withData, withThread, type Edit } from "./early-updates.ts";
 import { newEntry, type Entry, type SendStatus, type Shown } from "./entry.ts";
 import { keepOwn, react } from "./reactions.ts";
 import { SortedList } from "./sorted-list.ts";
@@ -22,7 +25,6 @@ export class Timeline {
   private readonly keys = new Map<string, string>(); // message id to key
   private readonly spans = new Spans();
   private readonly early = new EarlyUpdates();
-  private readonly replies = new Map<string, readonly string[]>(); // message id to those of its replies
   private readonly strays = new Set<string>(); // ids that are in no span yet
   private stale: Set<string> | null = null; // ids from before a reset, until a new page confirms them
   private posts = 0;
@@ -35,11 +37,15 @@ export class Timeline {
   /** Counts resets: a page that was requested before one must not be added after it. */
   epoch = 0;
 
-  /** `changed` is called after every change. `fill` gives an open stream its text so far. */
+  /** Whether a store of an app shows it. A thread is then kept. */
+  watched = false;
+
+  /** `changed` is called after every change. `fill` gives an open stream its text so far. `root` is "" for a room. */
   constructor(
     private readonly me: () => string,
     private readonly changed: () => void = () => undefined,
     private readonly fill: (m: Message) => Message = (m) => m,
+    readonly root = "",
   ) {}
 
   private listChanged(): void {
@@ -63,7 +69,7 @@ export class Timeline {
     void this.version.value;
     const span = this.span.value;
     const all = span ? this.list.between(span.from, span.to) : this.list.between(unsent, live);
-    return all.some((e) => e.aside) ? all.filter((e) => !e.aside) : all;
+    return !this.root && all.some((e) => e.aside) ? all.filter((e) => !e.aside) : all;
   });
 
   /** The user's unsent posts, also replies that appear only in a thread. */
@@ -122,6 +128,11 @@ export class Timeline {
     return this.peekId(id)?.shown.peek().message;
   }
 
+  /** Returns the loaded replies to a message. */
+  repliesTo(id: string): Message[] {
+    return this.list.all.map((e) => e.shown.peek().message).filter((m) => m.id && m.reply_to === id);
+  }
+
   /** Returns the newest stored message, if the newest span is loaded. */
   newest(): Message | undefined {
     if (!this.spans.at(live)) return undefined;
@@ -134,9 +145,9 @@ export class Timeline {
     this.place.value = live;
   }
 
-  /** Shows the span around a message, and reports whether it is loaded. */
-  showAround(id: string): boolean {
-    if (!this.keys.has(id) || !this.spans.at(id)) return false;
+  /** Shows the span around a message, and reports whether it is loaded. Unless `exact`, no message need have the id. */
+  showAround(id: string, exact = true): boolean {
+    if ((exact && !this.keys.has(id)) || !this.spans.at(id)) return false;
     this.place.value = id;
     return true;
   }
@@ -247,6 +258,7 @@ export class Timeline {
   // The user's posts.
 
   addPost(message: Message & { nonce: string }): void {
+    if (!this.accepts(message)) return;
     const order = unsent + String(++this.posts).padStart(12, "0");
     this.list.add(newEntry(message.nonce, order, { message, state: "pending" }));
     this.listChanged();
@@ -277,6 +289,7 @@ export class Timeline {
   // Events, in any order.
 
   arrived(m: Message): void {
+    if (!this.accepts(m)) return;
     batch(() => {
       if (this.addMessage(m, false)) this.listChanged();
       this.boundStrays();
@@ -290,6 +303,10 @@ export class Timeline {
 
   dataChanged(id: string, data: unknown): void {
     if (!this.change(id, (m) => withData(m, data))) this.early.dataChanged(id, data);
+  }
+
+  threadUpdated(id: string, thread: Thread | undefined): void {
+    if (!this.change(id, (m) => withThread(m, thread))) this.early.threadUpdated(id, thread);
   }
 
   /** An open stream has more text. */
@@ -310,6 +327,10 @@ export class Timeline {
     if (!this.change(id, (m) => react(m, emoji, count, me))) this.early.reacted(id, emoji, count, me);
   }
 
+  private accepts(m: Message): boolean {
+    return !this.root || m.reply_to === this.root || m.id === this.root;
+  }
+
   private change(id: string, change: (m: Message) => Message): boolean {
     const e = this.peekId(id);
     if (!e) return false;
@@ -328,28 +349,15 @@ export class Timeline {
     if (old) {
       const had = old.shown.peek().message;
       const message = merge(had, m, ownView ? (wasStale ? "page" : "own") : "event");
-      if (!same(message, had)) this.show(old, this.sent(message));
+      if (!same(message, had)) this.show(old, { message, state: "sent" });
       return false;
     }
     const key = this.postOf(m) ?? m.id;
     this.list.remove(key);
-    this.list.add(newEntry(key, m.id, this.sent(m)));
-    if (m.reply_to) this.setReplies(m.reply_to, [...(this.replies.get(m.reply_to) ?? []), m.id]);
+    this.list.add(newEntry(key, m.id, { message: m, state: "sent" }));
     this.keys.set(m.id, key);
     if (!this.spans.at(m.id)) this.strays.add(m.id);
     return true;
-  }
-
-  private sent(message: Message): Shown {
-    const replies = this.replies.get(message.id);
-    return { message, state: "sent", ...(replies ? { replies } : {}) };
-  }
-
-  private setReplies(to: string, replies: readonly string[]): void {
-    if (replies.length > 0) this.replies.set(to, replies);
-    else this.replies.delete(to);
-    const e = this.peekId(to);
-    if (e) e.shown.value = this.sent(e.shown.peek().message);
   }
 
   /** Returns the key of the unsent post that a message is the echo of. */
@@ -361,16 +369,16 @@ export class Timeline {
 
   /** Bounds a timeline that grows by live messages. */
   private bound(): void {
-    if (this.list.all.length > mostShown && this.isLive && this.span.peek()) this.trim(this.following ? "older" : "newer");
+    if (this.list.all.length <= mostShown) return;
+    if (!this.root) for (const e of this.list.all.filter((e) => e.aside)) this.drop(e.order);
+    if (this.isLive && this.span.peek()) this.trim(this.following ? "older" : "newer");
   }
 
   private drop(id: string): boolean {
     const key = this.keys.get(id);
     if (key === undefined) return false;
-    const to = this.message(id)?.reply_to;
     this.keys.delete(id);
     this.strays.delete(id);
-    if (to) this.setReplies(to, (this.replies.get(to) ?? []).filter((r) => r !== id));
     return this.list.remove(key);
   }
 
@@ -388,14 +396,14 @@ function startOf(p: Page): string {
 }
 
 /**
- * Merges two versions of a message. A deletion is permanent, and the later edit wins. Reactions and data come from a page
- * if events may have been missed ("page"); otherwise a page only tells which reactions are the user's ("own").
+ * Merges two versions of a message. A deletion is permanent, and the later edit wins. Reactions, data and the thread come
+ * from a page if events may have been missed ("page"); otherwise a page only tells which reactions are the user's ("own").
  */
 function merge(had: Message, m: Message, source: "event" | "page" | "own"): Message {
-  if (had.deleted || m.deleted) return m.deleted ? m : had;
+  if (had.deleted || m.deleted) return withThread(m.deleted ? m : had, (source === "page" ? m : had).thread);
   let now = (m.edited_at ?? "") >= (had.edited_at ?? "") ? m : edited(m, editOf(had));
   if (now.stream === "open") now = { ...now, body: newerText(had.body, now.body) };
-  if (source !== "page") now = withData(now, had.data);
+  if (source !== "page") now = withThread(withData(now, had.data), had.thread);
   if (source === "event") return keepOwn(now, had);
   if (source === "page" || !had.reactions) return now;
   return { ...now, reactions: keepOwn(had, m).reactions ?? [] };

@@ -3,6 +3,7 @@ import { isTemporary, retryAfter } from "../protocol/errors.ts";
 import type { Page } from "../protocol/types.ts";
 import type { ChatStore } from "../state/chat-store.ts";
 import { SignalMap } from "../state/signal-map.ts";
+import { parseTimelineKey } from "../state/timeline-key.ts";
 import type { Timeline } from "../state/timeline.ts";
 import type { CoreApi, PageQuery } from "../transport/core-api.ts";
 import type { Lookup } from "./lookup.ts";
@@ -13,17 +14,17 @@ export type Loading = "newest" | "older" | "newer" | "around";
 
 type AddPage = (t: Timeline, p: Page) => void;
 
-/** Loads pages of messages into timelines: one request at a time for each room, with a pause after a failure. */
+/** Loads pages of messages into timelines: one request at a time for each, with a pause after a failure. A key is a room or a `timelineKey`. */
 export class HistoryLoader {
-  /** The running request of each room. */
+  /** The running request of each timeline. */
   readonly loading = new SignalMap<Loading>();
-  /** The error of each room's last request. */
+  /** The error of each timeline's last request. */
   readonly errors = new SignalMap<Error>();
   /** Counts the pauses that have ended: read it to try again. */
   readonly resumed = signal(0);
   private prefetched: (() => void) | null = null;
-  private readonly pauses = new Map<string, ReturnType<typeof setTimeout> | undefined>(); // by room
-  private readonly running = new Map<string, Promise<void>>(); // by room
+  private readonly pauses = new Map<string, ReturnType<typeof setTimeout> | undefined>(); // by key
+  private readonly running = new Map<string, Promise<void>>(); // by key
 
   constructor(
     private readonly store: ChatStore,
@@ -42,27 +43,27 @@ export class HistoryLoader {
    * Loads what a shown timeline lacks: at first, after a reset, and after a failure. Call it in an effect, which then
    * runs again when necessary. Returns true if nothing is missing or loading.
    */
-  maintain(room: string): boolean {
-    const t = this.store.timeline(room);
+  maintain(key: string): boolean {
+    const t = this.store.timeline(key);
     void this.resumed.value;
-    if (this.store.connection.value !== "online" || this.loading.get(room)) return false;
-    if (t.isLive && t.wantsNewest) untracked(() => void this.newest(room));
-    else if (t.isStale) untracked(() => void this.loadAround(room, t.shownAround));
+    if (this.store.connection.value !== "online" || this.loading.get(key)) return false;
+    if (t.isLive && t.wantsNewest) untracked(() => void this.newest(key));
+    else if (t.isStale) untracked(() => void this.loadAround(key, t.shownAround));
     else return true;
     return false;
   }
 
   /** Loads the newest messages from the cache or the server, unless the timeline has them. */
-  async newest(room: string): Promise<void> {
-    if (!this.store.timeline(room).wantsNewest) return;
-    await this.store.cache?.load(room);
-    if (!this.store.timeline(room).wantsNewest) return;
-    await this.load(room, "newest", {}, (t, p) => t.addNewest(p));
+  async newest(key: string): Promise<void> {
+    if (!this.store.timeline(key).wantsNewest) return;
+    await this.store.cache?.load(key);
+    if (!this.store.timeline(key).wantsNewest) return;
+    await this.load(key, "newest", {}, (t, p) => t.addNewest(p));
   }
 
   /** Requests the newest page before the user is known. If it arrives first, it waits for `showPrefetched`. */
   prefetch(room: string): Promise<void> {
-    return this.api.messages(room).then(
+    return this.fetch(room, {}).then(
       (p) => {
         this.prefetched = () => {
           this.lookup.authorsOf(p);
@@ -79,74 +80,87 @@ export class HistoryLoader {
     this.prefetched = null;
   }
 
-  async older(room: string): Promise<void> {
-    const t = this.store.timeline(room);
+  async older(key: string): Promise<void> {
+    const t = this.store.timeline(key);
     const before = t.span.peek()?.from;
-    if (t.hasOlder && before !== undefined) await this.load(room, "older", { before }, (now, p) => now.addBefore(before, p));
+    if (t.hasOlder && before !== undefined) await this.load(key, "older", { before }, (now, p) => now.addBefore(before, p));
   }
 
-  async newer(room: string): Promise<void> {
-    const t = this.store.timeline(room);
+  async newer(key: string): Promise<void> {
+    const t = this.store.timeline(key);
     const after = t.span.peek()?.to;
-    if (t.hasNewer && after !== undefined) await this.load(room, "newer", { after }, (now, p) => now.addAfter(after, p));
+    if (t.hasNewer && after !== undefined) await this.load(key, "newer", { after }, (now, p) => now.addAfter(after, p));
   }
 
-  /** Shows the messages around one, and reports whether it exists. Waits for a running request, and survives a reset. */
-  async around(room: string, id: string): Promise<boolean> {
-    const t = this.store.timeline(room);
-    for (let tries = 0; tries < 3 && !t.showAround(id); tries++) {
-      while (this.running.has(room)) await this.running.get(room);
+  /**
+   * Shows the messages around one, and reports whether it exists. Waits for a running request, and survives a reset.
+   * Unless `exact`, no message need have the id.
+   */
+  async around(key: string, id: string, exact = true): Promise<boolean> {
+    const t = this.store.timeline(key);
+    for (let tries = 0; tries < 3 && !t.showAround(id, exact); tries++) {
+      while (this.running.has(key)) await this.running.get(key);
       const { epoch } = t;
-      if (!t.showAround(id)) await this.loadAround(room, id);
+      if (!t.showAround(id, exact)) await this.loadAround(key, id);
       if (epoch === t.epoch) break;
     }
-    return t.showAround(id);
+    return t.showAround(id, exact);
   }
 
-  /** Ends the pause of a room, or of all rooms. */
-  resume(room?: string): void {
-    for (const id of room === undefined ? this.pauses.keys() : [room]) {
+  /** Ends the pause of a thread, of a room with its threads, or of all. */
+  resume(key?: string): void {
+    for (const id of this.pauses.keys()) {
+      if (key && key !== id && key !== parseTimelineKey(id)[0]) continue;
       clearTimeout(this.pauses.get(id));
       this.pauses.delete(id);
     }
     this.resumed.value = this.resumed.peek() + 1;
   }
 
-  private loadAround(room: string, around: string): Promise<void> {
-    return this.load(room, "around", { around }, (t, p) => t.addAround(around, p));
+  /** A thread begins with its root. */
+  private async fetch(key: string, query: PageQuery): Promise<Page> {
+    const [room, root] = parseTimelineKey(key);
+    if (!root) return this.api.messages(room, { ...query, collapsed: true });
+    const [page, first] = await Promise.all([this.api.replies(room, root, query), this.api.message(room, root)]);
+    return page.prev === null ? { ...page, items: [first, ...page.items] } : page;
   }
 
-  private async load(room: string, kind: Loading, query: PageQuery, add: AddPage): Promise<void> {
-    if (this.loading.has(room) || this.pauses.has(room)) return;
-    const run = this.loadNow(room, kind, query, add);
-    this.running.set(room, run);
+  private loadAround(key: string, around: string): Promise<void> {
+    return this.load(key, "around", { around }, (t, p) => t.addAround(around, p));
+  }
+
+  private async load(key: string, kind: Loading, query: PageQuery, add: AddPage): Promise<void> {
+    if (this.loading.has(key) || this.pauses.has(key)) return;
+    const run = this.loadNow(key, kind, query, add);
+    this.running.set(key, run);
     await run;
-    if (this.running.get(room) === run) this.running.delete(room);
+    if (this.running.get(key) === run) this.running.delete(key);
   }
 
-  private async loadNow(room: string, kind: Loading, query: PageQuery, add: AddPage): Promise<void> {
-    this.loading.set(room, kind);
+  private async loadNow(key: string, kind: Loading, query: PageQuery, add: AddPage): Promise<void> {
+    this.loading.set(key, kind);
     const me = this.store.myId;
-    const t = this.store.timeline(room);
+    const t = this.store.timeline(key);
     const { epoch } = t;
+    const [room] = parseTimelineKey(key);
     try {
-      const page = await this.api.messages(room, query);
+      const page = await this.fetch(key, query);
       if (me !== this.store.myId) return;
       batch(() => {
         this.lookup.authorsOf(page);
-        this.errors.delete(room);
+        this.errors.delete(key);
         if (t.epoch === epoch) add(t, page);
       });
     } catch (e) {
       if (me !== this.store.myId) return;
-      // A room that is gone waits until the user joins it, or for the next connection.
-      const gone = !isTemporary(e) && !this.store.rooms.peek(room);
-      this.pauses.set(room, gone ? undefined : setTimeout(() => this.resume(room), Math.max(pause, retryAfter(e))));
-      this.errors.set(room, e as Error);
+      // A room or thread that is gone waits until the user joins the room, or for the next connection.
+      const gone = !isTemporary(e) && (key !== room || !this.store.rooms.peek(room));
+      this.pauses.set(key, gone ? undefined : setTimeout(() => this.resume(key), Math.max(pause, retryAfter(e))));
+      this.errors.set(key, e as Error);
       this.report(e);
     } finally {
-      this.loading.delete(room);
+      this.loading.delete(key);
     }
-    if (t.epoch !== epoch && this.store.rooms.peek(room)) await this.newest(room);
+    if (t.epoch !== epoch && this.store.rooms.peek(room)) await this.newest(key);
   }
 }

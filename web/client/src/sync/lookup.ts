@@ -1,3 +1,4 @@
+import { untracked } from "@preact/signals-core";
 import { isTemporary } from "../protocol/errors.ts";
 import type { Page } from "../protocol/types.ts";
 import type { ChatStore } from "../state/chat-store.ts";
@@ -33,7 +34,7 @@ export class Lookup {
 
   /** Loads a message into `ChatStore.quotes`, unless the store has it. */
   quote(room: string, id: string): void {
-    if (this.store.timeline(room).message(id) || this.store.quotes.has(id)) return;
+    if (untracked(() => this.store.quoted(room, id))) return;
     void this.once(id, async () => {
       const m = await this.api.message(room, id);
       this.store.setQuote(m);

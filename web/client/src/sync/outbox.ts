@@ -66,16 +66,16 @@ export class Outbox {
     }
   }
 
-  private add(room: string, { body, replyTo, aside = false, attachments, data }: Draft, stream: boolean): Promise<Message> {
+  private add(room: string, { body, replyTo, threadOnly, attachments, data }: Draft, stream: boolean): Promise<Message> {
     if (typeof body !== "string") throw new TypeError("a message is a string or { body: string }");
     if (this.closedBy && !this.store.myId) throw this.closedBy; // the next `connect` may be another user's
     const p: Post = { room, body, nonce: newNonce() };
     if (stream) p.stream = true;
-    if (replyTo) Object.assign(p, { replyTo, aside });
+    if (replyTo) Object.assign(p, { replyTo }, threadOnly && { threadOnly });
     if (attachments?.length) p.attachments = attachments;
     if (data !== undefined) p.data = JSON.parse(JSON.stringify(data)); // throws now if it is not JSON, and is safe from later changes
     const at = new Date(this.store.now()).toISOString();
-    this.store.timeline(room).addPost(this.pendingMessage(p, at));
+    this.show({ ...p, at });
     return this.enqueue(p, at);
   }
 
@@ -86,7 +86,7 @@ export class Outbox {
     const p = { ...stored };
     delete p.failed;
     delete p.code;
-    this.store.timeline(p.room).setPost(nonce, "pending");
+    this.store.eachTimeline(p.room, (t) => t.setPost(nonce, "pending"));
     void this.enqueue(p, new Date().toISOString());
   }
 
@@ -96,7 +96,7 @@ export class Outbox {
     if (!p) return;
     this.queue.discard(nonce);
     this.forget(nonce);
-    this.store.timeline(p.room).removePost(nonce);
+    this.store.eachTimeline(p.room, (t) => t.removePost(nonce));
     this.takeResult(nonce)?.reject(new ServerError("discarded", "the message was discarded"));
   }
 
@@ -152,10 +152,11 @@ export class Outbox {
     return true;
   }
 
-  private show(p: StoredPost): void {
-    const timeline = this.store.timeline(p.room);
-    timeline.addPost(this.pendingMessage(p, p.at));
-    if (p.failed !== undefined) timeline.setPost(p.nonce, "failed", p.failed, p.code);
+  private show(p: Omit<StoredPost, "seq">): void {
+    this.store.eachTimeline(p.room, (t) => {
+      t.addPost(this.pendingMessage(p, p.at));
+      if (p.failed !== undefined) t.setPost(p.nonce, "failed", p.failed, p.code);
+    });
   }
 
   /** Moves posts that named their room by its name or key to its timeline, once its id is known. */
@@ -163,7 +164,7 @@ export class Outbox {
     for (const p of this.posts.values()) {
       const room = this.store.rooms.idOf(p.room);
       if (room === p.room) continue;
-      this.store.timeline(p.room).removePost(p.nonce);
+      this.store.eachTimeline(p.room, (t) => t.removePost(p.nonce));
       this.keep({ ...p, room });
       this.show({ ...p, room });
     }
@@ -203,7 +204,7 @@ export class Outbox {
     this.takeResult(p.nonce)?.reject(error);
     if (p.stream) return this.discard(p.nonce); // its writer has ended, so it cannot be retried
     this.keep({ ...stored, failed: error.message, code: error.code });
-    this.store.timeline(stored.room).setPost(p.nonce, "failed", error.message, error.code);
+    this.store.eachTimeline(stored.room, (t) => t.setPost(p.nonce, "failed", error.message, error.code));
     const all = [...this.posts.values()].filter((other) => other.failed !== undefined);
     if (all.length > maxFailed) this.discard(all[0]!.nonce);
   }
@@ -212,8 +213,8 @@ export class Outbox {
     const room = this.posts.get(p.nonce)?.room ?? p.room;
     const timeline = this.store.timeline(room);
     this.forget(p.nonce);
-    if (this.store.rooms.peek(room)) timeline.confirm(p.nonce, id, at);
-    else timeline.removePost(p.nonce); // the room is gone, or `room` is not its id
+    const known = this.store.rooms.peek(room); // otherwise the room is gone, or `room` is not its id
+    this.store.eachTimeline(room, (t) => (known ? t.confirm(p.nonce, id, at) : t.removePost(p.nonce)));
     this.takeResult(p.nonce)?.resolve(timeline.message(id) ?? { ...this.pendingMessage(p, at), id, room });
   }
 }

@@ -10,8 +10,8 @@ export interface Draft {
   body: string;
   /** The id of the message that this one replies to. */
   replyTo?: string | undefined;
-  /** With `replyTo`: the reply appears only in its thread. It cannot have `data`. */
-  aside?: boolean;
+  /** With `replyTo`: the reply appears only in its thread. */
+  threadOnly?: boolean;
   /** The results of `Client.upload`. */
   attachments?: Attachment[] | undefined;
   /** Any JSON for your app. */
@@ -23,6 +23,8 @@ export interface Post extends Draft {
   nonce: string;
   /** It starts a stream. */
   stream?: boolean;
+  /** `threadOnly` as earlier versions stored it. They may have sent the post already, and the server refuses a repeat that differs. */
+  aside?: boolean;
 }
 
 export interface SendQueueListener {
@@ -34,9 +36,9 @@ export const maxWaiting = 500;
 const defaultPause = 1000;
 
 /** Returns the fields that a post's frame and its pending message share. */
-export function fieldsOf({ room, body, nonce, replyTo, aside, data }: Post) {
+export function fieldsOf({ room, body, nonce, replyTo, threadOnly, aside, data }: Post) {
   if (replyTo && aside) data = asideData;
-  return { room, body, nonce, ...(replyTo ? { reply_to: replyTo } : {}), ...(data === undefined ? {} : { data }) };
+  return { room, body, nonce, ...(replyTo ? { reply_to: replyTo } : {}), ...(threadOnly ? { thread_only: true } : {}), ...(data === undefined ? {} : { data }) };
 }
 
 export class SendQueue {

@@ -49,9 +49,10 @@ export function bindCoreApi(http: Http) {
     room: (room: string) => get<wire.Room>(roomPath(room)),
     join: (room: string) => request<wire.Room>("POST", `${roomPath(room)}/join`),
     members: (room: string, page?: ListQuery) => get<wire.MemberList>(`${roomPath(room)}/members`, page),
-    messages: (room: string, page?: PageQuery) => get<wire.MessagePage>(`${roomPath(room)}/messages`, { limit: 50, ...page }),
+    /** With `collapsed`, without the replies that only their thread shows. */
+    messages: (room: string, page?: PageQuery & { collapsed?: boolean }) => get<wire.MessagePage>(`${roomPath(room)}/messages`, { limit: 50, ...page }),
     message: (room: string, id: string) => get<wire.Message>(messagePath(room, id)),
-    replies: (room: string, id: string, page?: ListQuery) => get<wire.MessagePage>(`${messagePath(room, id)}/replies`, page),
+    replies: (room: string, id: string, page?: PageQuery) => get<wire.MessagePage>(`${messagePath(room, id)}/replies`, page),
     editMessage: (room: string, id: string, change: wire.MessageChange) => request<wire.Message>("PATCH", messagePath(room, id), change),
     deleteMessage: (room: string, id: string) => request<void>("DELETE", messagePath(room, id)),
     markRead: (room: string, id: string) => request<void>("PUT", `${roomPath(room)}/read`, { id }, { keepalive: true }),

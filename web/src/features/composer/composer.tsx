@@ -1,8 +1,10 @@
 // Where messages are written.
 
 import type { Message } from "@klatch/client";
+import { timelineKey } from "@klatch/client/core";
 import { untracked, useComputed, useSignal, useSignalEffect, type Signal } from "@preact/signals";
-import { useEffect, useId, useLayoutEffect, useMemo, useRef } from "preact/hooks";
+import type { RefObject } from "preact";
+import { useEffect, useId, useMemo, useRef } from "preact/hooks";
 import { words } from "../../i18n/words.ts";
 import { summary } from "../../markdown/summary.ts";
 import type { Chat } from "../../state/chat.ts";
@@ -15,46 +17,47 @@ import { isComposing, replaceText, touch } from "../../ui/keyboard.ts";
 import { optionId } from "../../ui/option-id.ts";
 import { chooseEmoji } from "../emoji/open-dialog.tsx";
 import { attach, uploading } from "../files/attach.ts";
+import { quoting } from "../timeline/quote.ts";
 import { Completer, Suggestions } from "./completer.ts";
 import { lengthOf } from "./length.ts";
 
-/** What the text is going to be. */
-export type Mode = { kind: "post" } | { kind: "reply"; to: Message } | { kind: "edit"; message: Message };
-
-interface ComposerProps {
-  id: string;
-  thread?: string; // the message that all is a reply to
-  title: string;
-  mode: Signal<Mode>;
+export interface ComposerProps {
+  room: string;
+  root?: string; // of the thread that it writes in
+  label: string;
+  input: RefObject<HTMLTextAreaElement | null>;
   insertion: Signal<string>; // what another part of the page puts into the text
   posted: () => void;
-  alsoInRoom?: Signal<boolean>; // whether a reply is to stand in the room too
+  alsoInRoom?: Signal<boolean> | undefined; // whether a reply is to stand in the room too
 }
 
-export function Composer({ id, thread, title, mode, insertion, posted, alsoInRoom }: ComposerProps) {
+/** Returns the key of a composer's draft. */
+export const placeOf = (room: string, root?: string): string => (root ? `${room}/${root}` : room);
+
+export function Composer({ room, root, label, input, insertion, posted, alsoInRoom }: ComposerProps) {
   const chat = useChat();
-  const input = useRef<HTMLTextAreaElement>(null);
+  const { drafts, store } = chat;
   const list = useId();
-  const completer = useMemo(() => new Completer(chat, id), [chat, id]);
-  const place = thread ? `${id}/${thread}` : id; // of the draft
-  const text = useSignal(chat.drafts.get(place));
+  const completer = useMemo(() => new Completer(chat, room), [chat, room]);
+  const place = placeOf(room, root);
+  const draft = useSignal(drafts.get(place));
+  const edit = useComputed(() => drafts.edit(place));
+  const text = useComputed(() => edit.value?.text ?? draft.value);
   useEffect(() => {
     if (!touch.matches) input.current?.focus();
   }, []);
-  const set = (value: string): void => {
-    text.value = value;
-    if (mode.peek().kind !== "edit") chat.drafts.set(place, value);
-  };
+  const setDraft = (value: string): void => drafts.set(place, (draft.value = value));
+  const set = (value: string): void => (edit.peek() ? drafts.setEdit(place, { ...edit.peek()!, text: value }) : setDraft(value));
   // What another tab writes, or was kept, shows here, unless somebody writes here.
   const takeOver = (): void => {
-    const told = chat.drafts.told.peek(place);
-    if (told === undefined || mode.peek().kind === "edit") return;
-    text.value = told;
-    chat.drafts.told.delete(place);
+    const told = drafts.told.peek(place);
+    if (told === undefined) return;
+    draft.value = told;
+    drafts.told.delete(place);
   };
   useSignalEffect(() => {
-    const told = chat.drafts.told.get(place) !== undefined;
-    const writes = text.peek() !== "" && document.hasFocus() && document.activeElement === input.current;
+    const told = drafts.told.get(place) !== undefined;
+    const writes = !edit.peek() && draft.peek() !== "" && document.hasFocus() && document.activeElement === input.current;
     if (told && !writes) untracked(takeOver);
   });
   const put = (r: Replacement | null): void => {
@@ -75,53 +78,59 @@ export function Composer({ id, thread, title, mode, insertion, posted, alsoInRoo
     if (what) untracked(() => insert(/\S$/.test(text.peek().slice(0, caret())) ? ` ${what}` : what));
     insertion.value = "";
   });
-  const length = useComputed(() => lengthOf(text.value, chat.store.maxMessageBytes.value));
+  const length = useComputed(() => lengthOf(text.value, store.maxMessageBytes.value));
   const tooLong = length.value !== null && length.value.letters > length.value.most;
-  const shownMode = useRef<Mode>(mode.peek());
-  // Before the next key: after the next frame, the text would mix with what is typed at once.
-  useLayoutEffect(() => {
-    const old = shownMode.current;
-    shownMode.current = mode.value;
-    if (mode.value.kind === "edit") text.value = mode.value.message.body;
-    else if (old.kind === "edit") text.value = chat.drafts.get(place);
-    if (mode.value !== old) input.current?.focus();
-  }, [mode.value]);
 
-  const label = thread ? words.reply : words.messageTo(isolated(title));
   const part = uploading.value;
-  const shelf = `${chat.store.myId}/${place}`;
+  const shelf = `${store.myId}/${place}`;
   const uploads = part?.uploadsAt(chat.client, shelf);
   const takeFiles = (files: ArrayLike<File>): void => attach(chat, shelf, files);
 
+  /** Posts the draft. When it has waited for its files, this composer may be gone. */
+  const send = (): void => {
+    const body = draft.peek().trim();
+    if (!body && !uploads?.items.peek().length) return;
+    const attachments = uploads?.take();
+    if (attachments === null) return; // some are on their way
+    const to = drafts.replyTo(place) || undefined;
+    // A reply to a reply would start a thread of its own, so in a thread it names the root and quotes the other.
+    const where = root ? { replyTo: root, threadOnly: !alsoInRoom?.peek(), data: to && to !== root ? quoting(to) : undefined } : { replyTo: to };
+    void chat.client.send(room, { body, attachments, ...where });
+    setDraft("");
+    drafts.setReplyTo(place, "");
+    posted();
+  };
   const submit = async (): Promise<void> => {
-    const body = text.peek().trim();
-    const m = mode.peek();
-    if (!body && !(m.kind === "edit" ? m.message.attachments : uploads?.items.peek())?.length) return;
     if (tooLong) return chat.report(words.tooLong); // the text stays, to be made shorter
     completer.close();
-    if (m.kind === "edit" && !(await change(chat, m.message, body))) return; // the text stays, to try again
-    if (m.kind !== "edit") {
-      const files = uploads?.take();
-      if (files === null) return; // some are on their way: it is sent when they are there
-      void chat.client.send(id, { body, replyTo: m.kind === "reply" ? m.to.id : thread, aside: alsoInRoom?.peek() === false, attachments: files });
-      set("");
+    const e = edit.peek();
+    if (!e) return send();
+    const body = e.text.trim();
+    const m = store.quoted(room, e.id);
+    if (!body && !m?.attachments?.length) return;
+    try {
+      if (body !== m?.body) await chat.client.edit({ room, id: e.id }, body);
+      if (edit.peek()?.id === e.id) drafts.setEdit(place, null);
+    } catch (error) {
+      chat.report(words.notChanged(errorText(error))); // the text stays, to try again
     }
-    mode.value = { kind: "post" };
-    if (m.kind !== "edit") posted();
   };
+  const cancel = (): void => {
+    if (edit.peek()) drafts.setEdit(place, null);
+    else drafts.setReplyTo(place, "");
+    input.current?.focus();
+  };
+  /** A key that is used here is prevented, so that Escape closes nothing else. */
   const key = (e: KeyboardEvent): void => {
     if (isComposing(e)) return;
     if (completer.isOpen && completing(e, completer, take)) return e.preventDefault();
-    if (e.key === "Enter" && !e.shiftKey && !touch.matches) {
-      e.preventDefault();
-      void submit();
-    } else if (e.key === "Escape" && mode.peek().kind !== "post") {
-      mode.value = { kind: "post" };
-    } else if (e.key === "ArrowUp" && !thread && !text.peek() && mode.peek().kind === "post") {
-      const own = lastOwn(chat, id);
-      if (own) mode.value = { kind: "edit", message: own };
-      if (own) e.preventDefault();
-    }
+    const plain = !edit.peek() && !drafts.replyTo(place);
+    const own = e.key === "ArrowUp" && plain && !text.peek() && lastOwn(chat, timelineKey(room, root));
+    if (e.key === "Enter" && !e.shiftKey && !touch.matches) void submit();
+    else if (e.key === "Escape" && !plain) cancel();
+    else if (own) drafts.setEdit(place, { id: own.id, text: own.body });
+    else return;
+    e.preventDefault();
   };
   return (
     <form
@@ -131,9 +140,9 @@ export function Composer({ id, thread, title, mode, insertion, posted, alsoInRoo
         void submit();
       }}
     >
-      <Note mode={mode} />
+      <Note room={room} place={place} cancel={cancel} />
       <Suggestions id={list} completer={completer} take={take} />
-      {part && uploads && <part.UploadList uploads={uploads} submit={() => void submit()} />}
+      {part && uploads && <part.UploadList uploads={uploads} send={send} />}
       <div class="composer-line">
         <FileButton icon="clip" label={words.attach} take={takeFiles} />
         <div class="writing" data-text={`${text.value} `}>
@@ -150,7 +159,7 @@ export function Composer({ id, thread, title, mode, insertion, posted, alsoInRoo
             value={text.value}
             onInput={(e) => {
               set(e.currentTarget.value);
-              if (text.peek() && mode.peek().kind !== "edit") chat.client.sendTyping(id);
+              if (text.peek() && !edit.peek()) chat.client.sendTyping(room);
               if (e.inputType !== "historyUndo") void look(); // what was undone is not to be done again
             }}
             onPaste={(e) => {
@@ -213,38 +222,32 @@ function completing(e: KeyboardEvent, completer: Completer, take: (index: number
   return true;
 }
 
-function Note({ mode }: { mode: Signal<Mode> }) {
+/** Says which message is edited or replied to. */
+function Note({ room, place, cancel }: { room: string; place: string; cancel: () => void }) {
   const chat = useChat();
-  const m = mode.value;
-  if (m.kind === "post") return null;
+  const edit = chat.drafts.edit(place);
+  const id = edit?.id ?? chat.drafts.replyTo(place);
+  const m = id && chat.store.quoted(room, id);
+  useEffect(() => void (id && chat.lookup.quote(room, id)), [id, !m]);
+  if (!id) return null;
   return (
     <div class="composer-note" data-testid="composer-note">
-      <Icon name={m.kind === "reply" ? "reply" : "pencil"} />
-      {m.kind === "edit" ? (
-        <span>{words.editing}</span>
+      <Icon name={edit ? "pencil" : "reply"} />
+      {edit || !m ? (
+        <span>{edit ? words.editing : `${words.inReplyTo} ${words.earlierMessage}`}</span>
       ) : (
         <span>
-          <bdi>{words.replyingTo(isolated(chat.names.titleOf(m.to.user)))}</bdi> <bdi class="soft">{summary(m.to)}</bdi>
+          <bdi>{words.replyingTo(isolated(chat.names.titleOf(m.user)))}</bdi> <bdi class="soft">{summary(m)}</bdi>
         </span>
       )}
-      <IconButton name="close" label={words.cancel} onClick={() => (mode.value = { kind: "post" })} />
+      <IconButton name="close" label={words.cancel} onClick={cancel} />
     </div>
   );
 }
 
-async function change(chat: Chat, m: Message, body: string): Promise<boolean> {
-  try {
-    if (body !== m.body) await chat.client.edit(m, body);
-    return true;
-  } catch (e) {
-    chat.report(words.notChanged(errorText(e)));
-    return false;
-  }
-}
-
 /** The last message of one's own, once it is sent. */
-function lastOwn(chat: Chat, room: string): Message | undefined {
-  const rows = chat.store.timeline(room).rows.peek();
+function lastOwn(chat: Chat, timeline: string): Message | undefined {
+  const rows = chat.store.timeline(timeline).rows.peek();
   const own = rows.findLast((e) => {
     const { message: m } = e.shown.peek();
     return m.user === chat.store.myId && !m.deleted;

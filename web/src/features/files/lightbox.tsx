@@ -1,6 +1,7 @@
 // A picture as large as the window. The arrow keys go on to the other pictures of the room.
 
-import type { Attachment, Message } from "@klatch/client";
+import { isAside, type Attachment, type Message } from "@klatch/client";
+import { timelineKey } from "@klatch/client/core";
 import { useSignal } from "@preact/signals";
 import { useEffect, useMemo } from "preact/hooks";
 import { words } from "../../i18n/lazy-words.ts";
@@ -12,10 +13,10 @@ import { isPicture } from "./is-picture.ts";
 
 const picturesOf = (m: Message): Attachment[] => (m.attachments ?? []).filter(isPicture);
 
-/** The pictures that can be seen in the room's list, or those of a message that is not in it. */
+/** The pictures that can be seen in the message's room or thread, or those of a message that is not in it. */
 function picturesAround(chat: Chat, message: Message): Attachment[] {
   const { store } = chat;
-  const seen = store.timeline(message.room).rows.peek().map((e) => e.shown.peek().message).filter((m) => !chat.hides(m));
+  const seen = store.timeline(timelineKey(message.room, isAside(message) ? message.reply_to : "")).rows.peek().map((e) => e.shown.peek().message).filter((m) => !chat.hides(m));
   return (seen.some((m) => m.id === message.id) ? seen : [message]).flatMap(picturesOf);
 }
 

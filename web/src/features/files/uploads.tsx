@@ -2,13 +2,14 @@
 
 import { FileTooLargeError, ServerError, type Attachment } from "@klatch/client";
 import type { BaseClient } from "@klatch/client/core";
-import { computed, signal, untracked, useSignalEffect, type Signal } from "@preact/signals";
-import { useEffect } from "preact/hooks";
+import { computed, signal, type Signal } from "@preact/signals";
+import { useLayoutEffect } from "preact/hooks";
 import { words } from "../../i18n/lazy-words.ts";
 import { errorText, sentence } from "../../state/error-text.ts";
 import { fileSize } from "../../text/filesize.ts";
 import { isolated } from "../../text/isolate.ts";
 import { Icon, IconButton } from "../../ui/icon.tsx";
+import { toast } from "../../ui/toast.tsx";
 
 const mostFiles = 20; // the server's limit for a message
 const atOnce = 2; // browsers open six connections to a server, and messages need some
@@ -34,6 +35,11 @@ export class Uploads {
   /** Whether the message is to be sent as soon as all files are there. */
   readonly wanted = signal(false);
   readonly ready = computed(() => this.items.value.every((i) => i.state.value === "done"));
+
+  /** Posts the message. It is that of the latest composer, and works after the user has left the room. */
+  post: () => void = () => undefined;
+  /** Whether a composer shows the files, and so their failures. */
+  shown = false;
 
   constructor(private readonly client: BaseClient) {}
 
@@ -69,6 +75,9 @@ export class Uploads {
     const busy = this.items.peek().filter((i) => i.state.peek() === "sending").length;
     const next = this.items.peek().filter((i) => i.state.peek() === "waiting");
     for (const item of next.slice(0, atOnce - busy)) this.send(item);
+    if (!this.wanted.peek() || !this.ready.peek()) return;
+    this.wanted.value = false;
+    this.post();
   }
 
   private send(item: Item): void {
@@ -76,6 +85,7 @@ export class Uploads {
       item.state.value = state;
       this.advance();
     };
+    const { closed } = this.client.core;
     item.state.value = "sending";
     const onProgress = (sent: number, all: number): void => void (item.sent.value = sent / all);
     this.client.upload(item.file, { onProgress, signal: item.cancel.signal }).then(
@@ -85,6 +95,8 @@ export class Uploads {
       },
       (e: unknown) => {
         item.reason = refusal(e);
+        if (closed.aborted) this.wanted.value = false; // signed out: the next user must not send it
+        if (this.wanted.peek() && !this.shown && !item.cancel.signal.aborted) toast(words.notSent(item.reason));
         end("failed");
       },
     );
@@ -112,11 +124,12 @@ export function uploadsAt(client: BaseClient, place: string): Uploads {
   return had;
 }
 
-export function UploadList({ uploads, submit }: { uploads: Uploads; submit: () => void }) {
-  useSignalEffect(() => {
-    if (uploads.wanted.value && uploads.ready.value) untracked(submit);
+export function UploadList({ uploads, send }: { uploads: Uploads; send: () => void }) {
+  useLayoutEffect(() => {
+    uploads.post = send;
+    uploads.shown = true;
+    return () => void (uploads.shown = false);
   });
-  useEffect(() => () => void (uploads.wanted.value = false), [uploads]);
   const items = uploads.items.value;
   return (
     <>

@@ -1,10 +1,11 @@
 import type { Member, Room, Status } from "@klatch/client";
 import { useComputed } from "@preact/signals";
 import type { ComponentChildren } from "preact";
-import { useId } from "preact/hooks";
+import { useId, useLayoutEffect, useRef } from "preact/hooks";
 import { words } from "../../i18n/lazy-words.ts";
 import { useChat } from "../../state/context.ts";
 import { errorText } from "../../state/error-text.ts";
+import { addLayer } from "../../state/layers.ts";
 import { directRoom, leaveRoom } from "../../state/room-changes.ts";
 import { goTo, home, roomHref } from "../../state/route.ts";
 import { byName } from "../../text/collate.ts";
@@ -24,13 +25,16 @@ export function Members({ id, close }: { id: string; close: () => void }) {
   const { here, away } = groups.value;
   const members = useComputed(() => new Map(people.members.get(id)?.map((m) => [m.id, m])));
   const whole = people.moreMembers.get(id) === undefined;
+  const panel = useRef<HTMLElement>(null);
+  // In a narrow window it covers the room.
+  useLayoutEffect(() => (getComputedStyle(panel.current!).position === "absolute" ? addLayer(close) : undefined), []);
   const more = (): void => void chat.members.more(id);
   const row = (key: string): ComponentChildren => {
     const m = members.value.get(key);
     return m && <Person member={m} />;
   };
   return (
-    <aside class="members" id="members" aria-label={words.members} data-testid="members" onKeyDown={(e) => e.key === "Escape" && close()}>
+    <aside ref={panel} class="members" id="members" aria-label={words.members} data-testid="members" onKeyDown={(e) => e.key === "Escape" && close()}>
       <header>
         <h2>{members.value.size > 0 ? words.membersHere(people.online.get(id) ?? here.length) : words.members}</h2>
         <IconButton name="close" label={words.closeMembers} onClick={close} />

@@ -1,25 +1,21 @@
-import { isAside, type Room } from "@klatch/client";
-import { useSignal, type Signal } from "@preact/signals";
-import { useEffect, useMemo } from "preact/hooks";
+import { ownCounts, type Room } from "@klatch/client";
+import type { Signal } from "@preact/signals";
+import { useEffect, useMemo, useRef } from "preact/hooks";
 import { words } from "../../i18n/words.ts";
 import type { Chat } from "../../state/chat.ts";
 import { useChat } from "../../state/context.ts";
 import { errorText } from "../../state/error-text.ts";
 import { roomName } from "../../state/room-text.ts";
-import { home, route } from "../../state/route.ts";
+import { closeThread, home, route } from "../../state/route.ts";
 import { isolated } from "../../text/isolate.ts";
-import { Confirm, openDialog } from "../../ui/dialog.tsx";
 import { Icon, IconButton } from "../../ui/icon.tsx";
-import { Composer, type Mode } from "../composer/composer.tsx";
-import { messageSomeone, showPerson } from "../people/open-dialog.tsx";
+import { messageSomeone } from "../people/open-dialog.tsx";
 import { PinsButton } from "../pins/controls.tsx";
 import { pinsOf } from "../pins/pins.ts";
 import { search } from "../search/open-dialog.tsx";
-import { opened } from "../threads/open-thread.ts";
-import { MessageListController } from "../timeline/message-list-controller.ts";
-import { Announcer, MessageList } from "../timeline/message-list.tsx";
+import { Conversation, showMessage } from "../timeline/conversation.tsx";
+import { MessageListController, type Marker } from "../timeline/message-list-controller.ts";
 import { jumpToDate } from "../timeline/open-dialog.tsx";
-import type { RowActions } from "../timeline/row-actions.ts";
 import { browseRooms, makeRoom, roomSettings } from "./open-dialog.tsx";
 
 interface RoomProps {
@@ -42,70 +38,49 @@ export function RoomPane({ members }: { members: Signal<boolean> }) {
 
 function OpenRoom({ id, members }: RoomProps) {
   const chat = useChat();
-  const mode = useSignal<Mode>({ kind: "post" });
-  const controller = useMemo(() => new MessageListController(chat, id), [chat, id]);
-  const insertion = useSignal("");
-  const act = useMemo(() => actions(chat, id, mode, controller, insertion), [chat, id, controller]);
+  const controller = useMemo(() => new MessageListController(chat, id, markerOf(chat, id)), [chat, id]);
+  const goTo = useMemo(() => (message: string) => void showMessage(chat, controller, message), [controller]);
   const r = chat.store.rooms.get(id);
-  const message = route.value.kind === "room" && route.value.room === id ? route.value.message : "";
+  const at = route.value;
+  const last = useRef({ message: "", thread: false });
   useEffect(() => {
-    if (message) act.goTo(message);
-  }, [message]);
-  useEffect(() => () => void (opened.value = null), []); // its thread acts on this room's parts
+    if (at.kind !== "room" || at.room !== id) return;
+    // Closing a thread returns to the address before it. If that was a link to a message, the reader stays where they are.
+    const closed = last.current.thread && !at.thread;
+    if (at.message && !at.thread && !(closed && at.message === last.current.message)) void showMessage(chat, controller, at.message, true);
+    if (closed) controller.drawn(); // it may have been hidden
+    last.current = { message: !at.thread ? at.message : at.message ? "" : last.current.message, thread: Boolean(at.thread) };
+  }, [at]);
   useEffect(() => {
     void pinsOf(chat).show(id);
     return () => void pinsOf(chat).show("");
   }, [chat, id]);
   if (!r) return null;
+  const title = isolated(chat.titleOf(r) || words.direct);
   return (
     <>
-      <Head room={r} members={members} act={act} />
-      <MessageList id={id} controller={controller} act={act} />
-      <Announcer id={id} />
-      <TypingLine id={id} />
-      {r.archived ? (
-        <p class="archived" role="status">
-          {words.archived}
-        </p>
-      ) : (
-        <Composer id={id} title={chat.titleOf(r) || words.direct} mode={mode} insertion={insertion} posted={() => controller.toNewest()} />
-      )}
+      <Head room={r} members={members} goTo={goTo} />
+      <Conversation controller={controller} label={words.messagesIn(title)} prompt={words.messageTo(title)} goTo={goTo}>
+        <TypingLine id={id} />
+      </Conversation>
     </>
   );
 }
 
-function actions(chat: Chat, room: string, mode: Signal<Mode>, controller: MessageListController, insertion: Signal<string>): RowActions {
-  const report = (e: unknown): void => chat.report(errorText(e));
-  const showThread = (id: string): void => {
-    const m = chat.store.timeline(room).message(id);
-    if (m && isAside(m)) act.thread(m.reply_to!, id);
+function markerOf(chat: Chat, room: string): Marker {
+  const get = () => {
+    const r = chat.store.rooms.get(room);
+    return r && { ...r, ...ownCounts(r) };
   };
-  const act: RowActions = {
-    react: (m, emoji) => void chat.client.toggleReaction(m, emoji).catch(report),
-    reply: (to) => void (mode.value = { kind: "reply", to }),
-    edit: (message) => void (mode.value = { kind: "edit", message }),
-    remove: (m) => {
-      const then = (): void => void chat.client.delete(m).catch(report);
-      openDialog(<Confirm title={words.deleteAsk} text={words.deleteText} yes={words.delete} then={then} />);
-    },
-    markUnread: (m) => controller.markUnreadFrom(m.id),
-    goTo: (id) => void controller.goTo(id).then((found) => (found ? showThread(id) : chat.report(words.goneMessage)), report),
-    who: (user) => {
-      const archived = chat.store.rooms.peek(room)?.archived;
-      showPerson(chat, user, archived ? undefined : (name) => (insertion.value = `@${name} `));
-    },
-    retry: (nonce) => chat.client.retry(nonce),
-    discard: (nonce) => chat.discard(nonce),
-    thread: (id, reply = "") => void (opened.value = { room, id, reply, act }),
-  };
-  return act;
+  return { get, seen: () => chat.markSeen(room) };
 }
 
-function Head({ room: r, members, act }: { room: Room; members?: Signal<boolean>; act?: RowActions }) {
+function Head({ room: r, members, goTo }: { room: Room; members?: Signal<boolean>; goTo?: (id: string) => void }) {
   const chat = useChat();
+  const thread = route.value.kind === "room" && Boolean(route.value.thread);
   const toggle = (): void => {
-    members!.value = !members!.value || opened.peek() !== null; // a thread stands in their place
-    opened.value = null;
+    members!.value = !members!.value || thread; // a thread stands in their place
+    closeThread();
   };
   return (
     <header class="room-head">
@@ -123,12 +98,12 @@ function Head({ room: r, members, act }: { room: Room; members?: Signal<boolean>
           </p>
         )}
       </div>
-      {act && <PinsButton chat={chat} room={r.id} goTo={act.goTo} />}
-      {act && <IconButton name="search" label={words.searchMessages} onClick={() => search(chat)} />}
-      {act && <IconButton name="calendar" label={words.jumpToDate} onClick={() => jumpToDate(r.id, act.goTo)} />}
-      {act && <IconButton name="sliders" label={words.roomSettings} onClick={() => roomSettings(chat, r.id)} />}
+      {goTo && <PinsButton chat={chat} room={r.id} goTo={goTo} />}
+      {goTo && <IconButton name="search" label={words.searchMessages} onClick={() => search(chat)} />}
+      {goTo && <IconButton name="calendar" label={words.jumpToDate} onClick={() => jumpToDate(r.id, goTo)} />}
+      {goTo && <IconButton name="sliders" label={words.roomSettings} onClick={() => roomSettings(chat, r.id)} />}
       {members && (
-        <IconButton name="users" label={words.members} expanded={members.value && !opened.value} controls="members" onClick={toggle} />
+        <IconButton name="users" label={words.members} expanded={members.value && !thread} controls="members" onClick={toggle} />
       )}
     </header>
   );

@@ -5,7 +5,7 @@ import { useSignal, useSignalEffect } from "@preact/signals";
 import { useEffect, useId, useMemo, useRef } from "preact/hooks";
 import { words } from "../../i18n/lazy-words.ts";
 import type { Chat } from "../../state/chat.ts";
-import { goTo, roomHref } from "../../state/route.ts";
+import { goTo, messageHref } from "../../state/route.ts";
 import { closeDialog, Dialog } from "../../ui/dialog.tsx";
 import { Icon } from "../../ui/icon.tsx";
 import { isComposing, replaceText, touch } from "../../ui/keyboard.ts";
@@ -174,11 +174,5 @@ function statusOf(finder: SearchController, completing: boolean): string {
 
 function show(m: FoundMessage): void {
   closeDialog();
-  const href = `${roomHref(m.room)}/${m.id}`;
-  if (location.hash === href) {
-    // It was shown before, and somebody has gone elsewhere in the room since.
-    history.replaceState(null, "", roomHref(m.room));
-    window.dispatchEvent(new HashChangeEvent("hashchange"));
-  }
-  goTo(href);
+  goTo(messageHref(m));
 }

@@ -17,7 +17,7 @@ import { RoomPane } from "../rooms/room-pane.tsx";
 import { search } from "../search/open-dialog.tsx";
 import { settings } from "../settings/open-dialog.tsx";
 import { Sidebar } from "../sidebar/sidebar.tsx";
-import { opened, type Opened } from "../threads/open-thread.ts";
+import type { ThreadProps } from "../threads/thread.tsx";
 import { NewVersion } from "./new-version.tsx";
 import { Starting, Unreachable } from "./starting.tsx";
 
@@ -40,7 +40,7 @@ const account = () => import("../auth/sign-in.tsx");
 const SignIn = lazy(async () => (await account()).SignIn, Starting, Unreachable);
 const Register = lazy(async () => (await account()).Register, Starting, Unreachable);
 const NewPassword = lazy(async () => (await account()).NewPassword, Starting, Unreachable);
-const Thread = lazy<Opened>(async () => (await import("../threads/thread.tsx")).Thread);
+const Thread = lazy<ThreadProps>(async () => (await import("../threads/thread.tsx")).Thread);
 const Members = lazy(async () => (await import("../people/members.tsx")).Members, () => <aside class="members" />);
 
 function Face({ chat }: { chat: Chat }) {
@@ -95,7 +95,8 @@ function Shell() {
   }, [chat]);
   const open = chat.rooms.open.value;
   const member = rooms.get(open)?.role;
-  const beside = member && opened.value?.room === open ? opened.value : null;
+  const at = route.value;
+  const thread = member && at.kind === "room" && at.room === open && at.thread;
   return (
     <div class="shell" data-pane={open ? "room" : "list"}>
       {open && (
@@ -109,7 +110,7 @@ function Shell() {
       </div>
       <Sidebar />
       <RoomPane members={members} />
-      {beside ? <Thread key={beside.id} {...beside} /> : member && members.value && <Members key={open} id={open} close={() => (members.value = false)} />}
+      {thread ? <Thread key={thread} room={open} root={thread} /> : member && members.value && <Members key={open} id={open} close={() => (members.value = false)} />}
     </div>
   );
 }

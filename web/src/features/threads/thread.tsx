@@ -1,119 +1,108 @@
-// A message and the replies to it, with a field to write another: a chunk of its own.
+// The open thread, beside its room or, on a phone, above it.
 
-import { newEntry, type Entry } from "@klatch/client/core";
-import { useComputed, useSignal, useSignalEffect } from "@preact/signals";
+import { ActivityLoader } from "@klatch/client/core";
+import { useSignal } from "@preact/signals";
 import { useEffect, useLayoutEffect, useMemo, useRef } from "preact/hooks";
 import { words } from "../../i18n/lazy-words.ts";
-import { api } from "../../state/api.ts";
 import type { Chat } from "../../state/chat.ts";
 import { useChat } from "../../state/context.ts";
 import { errorText } from "../../state/error-text.ts";
+import { closeThread, goTo, messageHref, route, type Route } from "../../state/route.ts";
 import { IconButton } from "../../ui/icon.tsx";
-import { Composer, type Mode } from "../composer/composer.tsx";
-import { activateRow } from "../timeline/activate-row.ts";
-import { mark } from "../timeline/message-list-controller.ts";
-import { MessageRow } from "../timeline/message-row.tsx";
-import { Selection } from "../timeline/selection.ts";
-import { opened, type Opened } from "./open-thread.ts";
+import { isComposing, touch } from "../../ui/keyboard.ts";
+import { Conversation } from "../timeline/conversation.tsx";
+import { MessageListController } from "../timeline/message-list-controller.ts";
 
-const mostPages = 5;
+export interface ThreadProps {
+  room: string;
+  root: string;
+}
 
-export function Thread({ room, id, reply, act }: Opened) {
+export function Thread({ room, root }: ThreadProps) {
   const chat = useChat();
-  const { store } = chat;
-  const selection = useMemo(() => new Selection(), []);
-  const list = useRef<HTMLDivElement>(null);
-  const mode = useSignal<Mode>({ kind: "post" });
-  const insertion = useSignal("");
+  const panel = useRef<HTMLElement>(null);
   const alsoInRoom = useSignal(false);
-  const loaded = useSignal<readonly string[]>([]);
+  const reached = useRef<Route | null>(null); // the last route whose reply was looked for
+  const controller = useMemo(() => controllerOf(chat, room, root, () => !replyOf(route.peek(), root) || reached.current === route.peek()), []);
+  const online = chat.store.connection.value === "online";
   useEffect(() => {
-    load(chat, room, id).then(
-      (ids) => (loaded.value = ids),
-      (e: unknown) => chat.report(errorText(e)),
-    );
-  }, [room, id]);
-  const entries = useComputed(() => [id, ...repliesOf(chat, room, id, loaded.value)].flatMap((m) => entryOf(chat, room, m) ?? []).concat(unsentOf(chat, room, id)));
-  const last = useComputed(() => entries.value.at(-1)?.key);
-  useSignalEffect(() => {
-    const seen = entries.value.findLast((e) => e.shown.peek().state === "sent")?.order;
-    if (seen) chat.roomPreferences.readThread(room, id, seen);
-  });
+    if (!online) showLoaded(chat, controller);
+  }, [online]);
+  const at = route.value;
+  useEffect(() => {
+    if (!replyOf(at, root)) return;
+    void controller.goTo(replyOf(at, root)).then((found) => {
+      reached.current = at;
+      if (!found && controller.isShown) chat.report(words.goneMessage);
+    });
+  }, [at]);
   useLayoutEffect(() => {
-    if (list.current) list.current.scrollTop = list.current.scrollHeight;
-  }, [last.value]);
-  const isHere = reply !== "" && entries.value.some((e) => e.order === reply);
-  useLayoutEffect(() => {
-    const row = isHere && list.current?.querySelector(`[data-id="${CSS.escape(reply)}"]`);
-    if (!row) return;
-    row.scrollIntoView({ block: "center" });
-    mark(row);
-  }, [isHere, reply]);
-  const close = (): void => void (opened.value = null);
-  const point = (e: Event): void => activateRow(e, selection, chat, room);
+    const opener = document.activeElement as HTMLElement | null;
+    if (touch.matches) panel.current!.focus(); // elsewhere the composer takes the focus
+    return () => void requestAnimationFrame(() => document.activeElement === document.body && opener?.focus({ preventScroll: true }));
+  }, []);
+  const show = (id: string): void => void controller.goTo(id).then((found) => found || !controller.isShown || goTo(messageHref({ room, id })));
+  const key = (e: KeyboardEvent): void => {
+    if (e.key === "Escape" && !e.defaultPrevented && !isComposing(e)) closeThread();
+  };
+  const r = chat.store.rooms.get(room);
   return (
-    <aside class="members thread" aria-label={words.thread} data-testid="thread" onKeyDown={(e) => e.key === "Escape" && close()}>
+    <aside ref={panel} class="members thread" tabIndex={-1} aria-label={words.thread} data-testid="thread" onKeyDown={key}>
       <header>
-        <h2>{words.thread}</h2>
-        <IconButton name="close" label={words.closeThread} onClick={close} />
+        <h2>
+          {words.thread} <bdi>{r && chat.titleOf(r)}</bdi>
+        </h2>
+        <Follow room={room} root={root} />
+        <IconButton name="close" label={words.closeThread} onClick={closeThread} />
       </header>
-      <div
-        class="thread-rows"
-        ref={list}
-        tabIndex={0}
-        onMouseOver={point}
-        onMouseMove={(e) => selection.moved(e)}
-        onFocusIn={point}
-        onClick={point}
-        onKeyDown={(e) => e.key === "Enter" && point(e)}
-      >
-        {entries.value.map((e) => (
-          <MessageRow key={e.key} entry={e} head day={false} fresh={false} act={act} selection={selection} />
-        ))}
-      </div>
-      {!store.rooms.get(room)?.archived && (
-        <>
-          <Composer id={room} thread={id} title={words.thread} mode={mode} insertion={insertion} alsoInRoom={alsoInRoom} posted={() => (alsoInRoom.value = false)} />
+      <Conversation controller={controller} label={words.thread} prompt={words.reply} goTo={show} alsoInRoom={alsoInRoom}>
+        {!r?.archived && (
           <label class="also">
             <input type="checkbox" name="also" checked={alsoInRoom.value} onChange={(e) => (alsoInRoom.value = e.currentTarget.checked)} />
             {words.alsoInRoom}
           </label>
-        </>
-      )}
+        )}
+      </Conversation>
     </aside>
   );
 }
 
-/** Brings the replies that are not here, and returns the IDs of all, oldest first. */
-async function load(chat: Chat, room: string, id: string): Promise<string[]> {
-  chat.lookup.quote(room, id);
-  const ids: string[] = [];
-  for (let after = id, pages = 0; pages < mostPages; pages++) {
-    const { items, next } = await api.replies(room, id, { limit: 200, after });
-    for (const m of items) {
-      void chat.lookup.user(m.user);
-      chat.store.setQuote(m);
-      ids.push(m.id);
-    }
-    if (next === null) break;
-    after = ids.at(-1) ?? next;
-  }
-  return ids;
+/** Returns the reply of a thread that a route points at, or "". */
+const replyOf = (r: Route, root: string): string => (r.kind === "room" && r.thread === root ? r.message : "");
+
+/** A thread is read up to the last reply in view, once `isPlaced` reports that the list is where the route wants it. */
+function controllerOf(chat: Chat, room: string, root: string, isPlaced: () => boolean): MessageListController {
+  const activity = chat.client.core.part(ActivityLoader);
+  const get = () => {
+    const state = activity.stateOf(root);
+    return state && { unread: state.unread, last_read: state.last_read ?? root };
+  };
+  const seen = (): void => {
+    const timeline = chat.store.timeline(controller.id);
+    const reply = controller.lastInView()?.getAttribute("data-id"); // "" if it is not sent yet
+    if (reply && isPlaced() && !timeline.isStale) void activity.readThread(room, root, reply);
+  };
+  const controller = new MessageListController(chat, room, { get, seen }, root);
+  return controller;
 }
 
-function repliesOf({ store }: Chat, room: string, id: string, loaded: readonly string[]): string[] {
-  const live = store.timeline(room).byId(id)?.shown.value.replies ?? [];
-  return [...new Set([...loaded, ...live])].sort();
+/** Without a connection, a thread shows the part of it that its room has loaded or cached. */
+function showLoaded({ store }: Chat, { id, room, root }: MessageListController): void {
+  const timeline = store.timeline(room);
+  const first = timeline.message(root);
+  if (first) store.timeline(id).addPrefetched({ items: [first, ...timeline.repliesTo(root)], prev: null, next: null });
 }
 
-/** A message as the room's list has it, or else as it was loaded for this thread. */
-function entryOf({ store }: Chat, room: string, id: string): Entry | undefined {
-  const entry = store.timeline(room).byId(id);
-  const message = entry ? undefined : store.quotes.get(id);
-  return entry ?? (message && newEntry(id, id, { message, state: "sent" }));
-}
-
-/** Own replies that are on their way. */
-function unsentOf({ store }: Chat, room: string, id: string): Entry[] {
-  return store.timeline(room).unsent.filter((e) => e.shown.value.message.reply_to === id);
+function Follow({ room, root }: ThreadProps) {
+  const chat = useChat();
+  const activity = chat.client.core.part(ActivityLoader);
+  useEffect(() => activity.watchThread(room, root), []);
+  const state = activity.stateOf(root);
+  if (!state) return null;
+  const toggle = (): void => void activity.follow(room, root, !state.following).catch((e: unknown) => chat.report(errorText(e)));
+  return (
+    <button type="button" class="follow" data-testid="follow" onClick={toggle}>
+      {state.following ? words.unfollowThread : words.followThread}
+    </button>
+  );
 }

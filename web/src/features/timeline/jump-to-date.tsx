@@ -19,7 +19,7 @@ export function JumpToDate({ room, goTo }: { room: string; goTo: (id: string) =>
 /** The first message from a time on; before all others' end the last one there is. */
 async function firstOn(room: string, ms: number): Promise<string | undefined> {
   const from = firstIdAt(ms);
-  const { items } = await api.messages(room, { around: from });
+  const { items } = await api.messages(room, { around: from, collapsed: true });
   return (items.find((m) => m.id >= from) ?? items.at(-1))?.id;
 }
 

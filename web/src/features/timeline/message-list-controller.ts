@@ -1,8 +1,9 @@
 // Keeps a message list's window and place: what is drawn, what stays in view, what is loaded and what counts as read.
 
-import { ownCounts } from "@klatch/client";
-import type { Entry } from "@klatch/client/core";
+import type { Room } from "@klatch/client";
+import { timelineKey, type Entry } from "@klatch/client/core";
 import { signal, untracked } from "@preact/signals";
+import { isWatched, onWatched } from "../../state/attention.ts";
 import type { Chat } from "../../state/chat.ts";
 import { RenderWindow, type Placed } from "./render-window.ts";
 import { Scroller } from "./scroller.ts";
@@ -10,7 +11,17 @@ import { Scroller } from "./scroller.ts";
 const loadAhead = 1200; // pixels
 const hands = ["wheel", "touchstart", "pointerdown", "keydown"]; // what people scroll with
 
+/** The user's read marker in a room or thread. */
+export interface Marker {
+  /** Returns where it is, and subscribes the running effect to that; undefined if it is not known. */
+  get(): Pick<Room, "unread" | "last_read"> | undefined;
+  /** The user sees the end of the timeline; in a thread, any part of it. */
+  seen(): void;
+}
+
 export class MessageListController {
+  /** The key of its timeline. */
+  readonly id: string;
   readonly atEnd = signal(true);
   /** Counts the window's moves. */
   readonly moves = signal(0);
@@ -31,14 +42,17 @@ export class MessageListController {
   constructor(
     private readonly chat: Chat,
     readonly room: string,
+    readonly marker: Marker,
+    readonly root = "",
   ) {
+    this.id = timelineKey(room, root);
     this.markUnread();
     untracked(() => this.comeBack());
   }
 
   /** Who was not at the end when the room was left is there again, as long as what stood there is here. */
   private comeBack(): void {
-    const place = this.chat.scrollPositions.of(this.room);
+    const place = this.chat.scrollPositions.of(this.id);
     const { timeline } = this;
     if (!place || timeline.isStale || !timeline.showAround(place.id)) return;
     this.wanted = place.id;
@@ -49,13 +63,13 @@ export class MessageListController {
   private leave(): void {
     const at = this.scroller?.place;
     const id = at && this.timeline.entry(at.key)?.shown.peek().message.id;
-    this.chat.scrollPositions.leave(this.room, at && id ? { id, offset: at.offset } : null);
+    this.chat.scrollPositions.leave(this.id, at && id ? { id, offset: at.offset } : null);
   }
 
   /** What nobody has seen here yet begins below a line. */
   private markUnread(): void {
-    const r = this.chat.store.rooms.peek(this.room);
-    if (!r || ownCounts(r).unread === 0 || r.last_read <= this.readUpTo.peek()) return;
+    const r = untracked(() => this.marker.get());
+    if (!r || r.unread === 0 || r.last_read <= this.readUpTo.peek()) return;
     this.readUpTo.value = r.last_read;
     this.unreadAbove.value = true;
   }
@@ -77,14 +91,18 @@ export class MessageListController {
   }
 
   private get timeline() {
-    return this.chat.store.timeline(this.room);
+    return this.chat.store.timeline(this.id);
   }
 
   // The document.
 
+  get isShown(): boolean {
+    return this.view !== null;
+  }
+
   attach(view: HTMLElement): () => void {
     this.view = view;
-    this.takeMark();
+    if (!this.root) this.takeMark();
     const scrolled = (): void => this.scrolled();
     const looked = (): void => {
       if (isWatched()) this.markUnread();
@@ -93,13 +111,11 @@ export class MessageListController {
     const taken = (): void => void (this.arriving = false);
     view.addEventListener("scroll", scrolled, { passive: true });
     for (const kind of hands) view.addEventListener(kind, taken, { passive: true });
-    window.addEventListener("focus", looked);
-    document.addEventListener("visibilitychange", looked);
+    const unwatch = onWatched(looked);
     return () => {
       view.removeEventListener("scroll", scrolled);
       for (const kind of hands) view.removeEventListener(kind, taken);
-      window.removeEventListener("focus", looked);
-      document.removeEventListener("visibilitychange", looked);
+      unwatch();
       this.leave();
       this.view = this.scroller = null;
       this.timeline.following = true; // nobody looks
@@ -220,7 +236,8 @@ export class MessageListController {
     if (!scroller) return;
     this.atEnd.value = this.timeline.following = scroller.stuck;
     if (this.unreadAbove.peek() && this.isFirstUnreadReached()) this.unreadAbove.value = false;
-    if (scroller.stuck && isWatched()) this.chat.markSeen(this.room);
+    const reads = this.root ? !this.arriving : scroller.stuck;
+    if (reads && isWatched() && getComputedStyle(this.view!).visibility !== "hidden") this.marker.seen(); // on a phone, a thread hides its room
     this.loadMore();
   }
 
@@ -235,8 +252,8 @@ export class MessageListController {
     const { scroller, timeline } = this;
     if (!scroller || this.chat.store.connection.peek() !== "online" || timeline.isStale) return;
     const { start, end } = scroller.distances;
-    if (end < loadAhead && timeline.hasNewer) void this.chat.history.newer(this.room);
-    else if (start < loadAhead && timeline.hasOlder) void this.chat.history.older(this.room);
+    if (end < loadAhead && timeline.hasNewer) void this.chat.history.newer(this.id);
+    else if (start < loadAhead && timeline.hasOlder) void this.chat.history.older(this.id);
   }
 
   // Where the person wants to be.
@@ -255,17 +272,16 @@ export class MessageListController {
   async toFirstUnread(): Promise<boolean> {
     const upTo = this.readUpTo.peek();
     this.unreadAbove.value = false;
-    if (!(await this.chat.history.around(this.room, upTo))) return false;
+    if (!(await this.chat.history.around(this.id, upTo, false))) return false;
     const first = this.timeline.rows.peek().find((e) => e.shown.peek().message.id > upTo);
     return this.goTo(first?.shown.peek().message.id || upTo);
   }
 
-  /** Shows a message, wherever in the room it is; tells whether there is one. */
+  /** Shows a message, wherever in the timeline it is; tells whether there is one. */
   async goTo(id: string): Promise<boolean> {
-    if (!(await this.chat.history.around(this.room, id))) return false;
+    if (!(await this.chat.history.around(this.id, id))) return false;
     const entry = this.timeline.byId(id);
-    if (!entry || !this.scroller) return false;
-    if (entry.aside) return this.goTo(entry.shown.peek().message.reply_to!); // its thread is there
+    if (!entry || !this.scroller || (entry.aside && !this.root)) return false;
     this.wanted = id;
     this.arriving = true;
     this.scroller.aim(entry.key);
@@ -289,10 +305,11 @@ export class MessageListController {
       const moves = this.cover();
       if (moves) this.moves.value++;
       this.look();
-      calm = settled && !moves && !this.chat.history.loading.has(this.room) ? calm + 1 : 0;
+      calm = settled && !moves && !this.chat.history.loading.has(this.id) ? calm + 1 : 0;
       if (!row && (row = scroller.element(key))) point(row);
     }
     this.arriving = false;
+    this.drawn(); // the message may be at the end
   }
 
   /** The arrows go from row to row. */
@@ -308,7 +325,7 @@ export class MessageListController {
     next.scrollIntoView({ block: "nearest" });
   }
 
-  private lastInView(): Element | undefined {
+  lastInView(): Element | undefined {
     const edge = this.view!.getBoundingClientRect().bottom;
     return [...this.content!.children].findLast((r) => r.getBoundingClientRect().top < edge - 8);
   }
@@ -324,11 +341,7 @@ function point(row: HTMLElement): void {
 }
 
 /** Shows for a moment that a message is the one that somebody went to. */
-export function mark(row: Element): void {
+function mark(row: Element): void {
   row.classList.add("found");
   setTimeout(() => row.classList.remove("found"), 2000);
-}
-
-function isWatched(): boolean {
-  return document.visibilityState === "visible" && document.hasFocus();
 }

@@ -1,7 +1,7 @@
-// The message list of a room: a window of its rows, the place in it, and what the place means.
+// The message list of a room or thread: a window of its rows, the place in it, and what the place means.
 
-import { isAside, ownCounts, type Message } from "@klatch/client";
-import type { ChatStore, Entry } from "@klatch/client/core";
+import { isAside, type Message } from "@klatch/client";
+import { timelineKey, type ChatStore, type Entry } from "@klatch/client/core";
 import { useComputed, useSignal, useSignalEffect } from "@preact/signals";
 import { useEffect, useLayoutEffect, useMemo, useRef } from "preact/hooks";
 import { words } from "../../i18n/words.ts";
@@ -22,18 +22,16 @@ import type { RowActions } from "./row-actions.ts";
 import { Selection } from "./selection.ts";
 
 interface MessageListProps {
-  id: string;
   controller: MessageListController;
   act: RowActions;
 }
 
-export function MessageList({ id, controller, act }: MessageListProps) {
+export function MessageList({ controller, act, label }: MessageListProps & { label: string }) {
+  const { id, root } = controller;
   const chat = useChat();
-  const { store } = chat;
   const selection = useMemo(() => new Selection(), []);
   const tip = useMemo(() => new ReactorsTip(), []);
   const view = useRef<HTMLDivElement>(null);
-  const room = store.rooms.get(id);
   useLayoutEffect(() => controller.attach(view.current!), [controller]);
   useLoading(chat, id, controller);
 
@@ -43,7 +41,7 @@ export function MessageList({ id, controller, act }: MessageListProps) {
     const at = e.target as Element;
     const user = at.closest<HTMLElement>("[data-user]")?.dataset["user"];
     if (user) act.who(user);
-    if (at.closest(".day button")) jumpToDate(id, act.goTo);
+    if (at.closest(".day button")) jumpToDate(controller.room, act.goTo);
   };
   const disarm = (e: MouseEvent): void => {
     if (!(e.currentTarget as Element).querySelector(".tools")?.contains(document.activeElement)) selection.set("");
@@ -58,8 +56,8 @@ export function MessageList({ id, controller, act }: MessageListProps) {
         tabIndex={0}
         aria-live="off"
         aria-busy={busy}
-        aria-label={words.messagesIn(room ? isolated(chat.titleOf(room)) : "")}
-        data-testid="log"
+        aria-label={label}
+        data-testid={root ? "thread-log" : "log"}
         onKeyDown={(e) => (e.key === "Enter" ? point(e) : controller.key(e))}
         onMouseOver={point}
         onMouseMove={(e) => selection.moved(e)}
@@ -79,11 +77,11 @@ export function MessageList({ id, controller, act }: MessageListProps) {
         onScroll={() => tip.hide()}
       >
         <Top id={id} />
-        <Rows id={id} controller={controller} act={act} selection={selection} />
+        <Rows controller={controller} act={act} selection={selection} />
       </div>
-      <Reactors tip={tip} room={id} />
+      <Reactors tip={tip} timeline={id} />
       <FirstUnread id={id} controller={controller} />
-      <Jump id={id} controller={controller} />
+      <Jump controller={controller} />
     </div>
   );
 }
@@ -100,6 +98,7 @@ function Top({ id }: { id: string }) {
   const t = store.timeline(id);
   const r = store.rooms.get(id);
   if (!t.span.value || t.hasOlder) return <Skeleton />;
+  if (t.root) return <div />;
   return (
     <p class="log-top" data-testid="beginning">
       {r?.direct ? words.beginningDirect : words.beginning(r ? roomName(r) : "")}
@@ -122,8 +121,9 @@ interface RowsProps extends MessageListProps {
   selection: Selection;
 }
 
-function Rows({ id, controller, act, selection }: RowsProps) {
+function Rows({ controller, act, selection }: RowsProps) {
   count("lists");
+  const { id } = controller;
   const { store } = useChat();
   const rows = store.timeline(id).rows.value;
   const content = useRef<HTMLDivElement>(null);
@@ -171,12 +171,8 @@ function FirstUnread({ id, controller }: { id: string; controller: MessageListCo
   );
 }
 
-function Jump({ id, controller }: { id: string; controller: MessageListController }) {
-  const { store } = useChat();
-  const unread = useComputed(() => {
-    const r = store.rooms.get(id);
-    return r ? ownCounts(r).unread : 0;
-  });
+function Jump({ controller }: { controller: MessageListController }) {
+  const unread = useComputed(() => controller.marker.get()?.unread ?? 0);
   if (controller.atEnd.value) return null;
   return (
     <button type="button" class="jump" data-testid="jump" onClick={() => controller.toNewest()}>
@@ -186,7 +182,7 @@ function Jump({ id, controller }: { id: string; controller: MessageListControlle
   );
 }
 
-/** Says what others post while the room is shown; older pages are no news. */
+/** Says what others post while a timeline is shown; older pages are no news. */
 export function Announcer({ id }: { id: string }) {
   const chat = useChat();
   const { store } = chat;
@@ -205,7 +201,7 @@ export function Announcer({ id }: { id: string }) {
   useEffect(
     () =>
       chat.client.on("message_complete", (m) => {
-        if (m.stream && m.room === id && m.user !== store.myId && !isAside(m) && !chat.hides(m)) said.value = announce(chat, m);
+        if (m.stream && timelineKey(m.room, isAside(m) ? m.reply_to : "") === id && m.user !== store.myId && !chat.hides(m)) said.value = announce(chat, m);
       }),
     [id],
   );

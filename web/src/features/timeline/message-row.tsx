@@ -13,13 +13,18 @@ import { useChat } from "../../state/context.ts";
 import { clockTime, dayName, fullTime } from "../../text/time.ts";
 import { Avatar } from "../../ui/avatar.tsx";
 import { Icon } from "../../ui/icon.tsx";
+import { lazy } from "../../ui/lazy.tsx";
 import { count } from "../../ui/render-counts.ts";
 import { Attachments } from "../files/attachments.tsx";
 import { PinLabel } from "../pins/controls.tsx";
+import type { SummaryProps } from "../threads/summary.tsx";
 import { MessageToolbar } from "./lazy-toolbar.tsx";
+import { quoteOf } from "./quote.ts";
 import type { RowActions } from "./row-actions.ts";
 import type { Selection } from "./selection.ts";
 import { senderOf } from "./sender.ts";
+
+const Summary = lazy<SummaryProps>(async () => (await import("../threads/summary.tsx")).Summary);
 
 export interface RowProps {
   entry: Entry;
@@ -35,7 +40,8 @@ export function MessageRow({ entry, head: first, day, fresh, seen, act, selectio
   count("rows");
   const chat = useChat();
   const { store } = chat;
-  const { message: m, state, replies } = entry.shown.value;
+  const { message: m, state } = entry.shown.value;
+  const quote = quoteOf(m);
   const head = first && !m.system;
   const author = store.people.users.get(m.user);
   const name = m.system ? words.systemMessage : chat.names.nameOf(m.user);
@@ -46,7 +52,7 @@ export function MessageRow({ entry, head: first, day, fresh, seen, act, selectio
   useEffect(() => () => selection.forget(entry.key), [entry.key]);
   return (
     <article
-      class={`row ${state}${named ? " named" : ""}${m.system ? " system" : ""}`}
+      class={`row ${state}${named ? " named" : ""}${m.system ? " system" : ""}${act.root && m.id === act.root ? " root" : ""}`}
       tabIndex={-1}
       data-key={entry.key}
       data-id={m.id}
@@ -82,14 +88,14 @@ export function MessageRow({ entry, head: first, day, fresh, seen, act, selectio
             </div>
           )}
           {PinLabel({ chat, id: m.id })}
-          {m.reply_to && <Quote room={m.room} id={m.reply_to} act={act} />}
+          {quote && quote !== act.root && <Quote room={m.room} id={quote} act={act} />}
           {Content({ chat, shown: entry.shown.value })}
           {m.attachments && !chat.hides(m) && Attachments({ chat, message: m })}
           {m.reactions && m.reactions.length > 0 && Reactions({ message: m, act })}
-          {replies && (
+          {m.thread && m.id !== act.root && (
             <button type="button" class="replies" onClick={() => act.thread(m.id)} data-testid="replies">
-              {words.replies(replies.length)}
-              {chat.roomPreferences.isThreadUnread(m.room, m.id, replies) && <span class="badge named">{words.newLine}</span>}
+              <span data-testid="reply-count">{words.replies(m.thread.replies)}</span>
+              <Summary root={m.id} thread={m.thread} />
             </button>
           )}
           {seen && (

@@ -76,8 +76,9 @@ export function Toolbar({ entry, act, selection }: ToolsProps) {
         <>
           <IconButton name="smile" label={words.react} onClick={() => (choosing.value = true)} />
           <IconButton name="reply" label={words.reply} onClick={then(() => act.reply(m))} />
+          {!act.root && <IconButton name="thread" label={words.replyInThread} onClick={() => fromRow(() => act.thread(m.thread ? m.id : (m.reply_to ?? m.id)))} />}
           <IconButton name="link" label={words.copyLink} onClick={then(() => void copy())} />
-          <IconButton name="unread" label={words.markUnread} onClick={then(() => act.markUnread(m))} />
+          {!act.root && <IconButton name="unread" label={words.markUnread} onClick={then(() => act.markUnread(m))} />}
           <PinAction chat={chat} message={m} done={done} />
           {own && <IconButton name="pencil" label={words.edit} onClick={then(() => act.edit(m))} />}
           {(own || controller) && <IconButton name="trash" label={words.delete} onClick={() => fromRow(() => act.remove(m))} />}

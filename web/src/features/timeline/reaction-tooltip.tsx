@@ -58,7 +58,7 @@ function chipOf(e: Event): HTMLElement | null {
 
 const Names = lazy<ReactorsProps>(async () => (await import("./reaction-users.tsx")).Reactors);
 
-export function Reactors({ tip, room }: { tip: ReactorsTip; room: string }) {
+export function Reactors({ tip, timeline }: { tip: ReactorsTip; timeline: string }) {
   const chip = tip.chip.value;
-  return <div role="status">{chip && <Names key={chip.dataset["emoji"]} chip={chip} room={room} />}</div>;
+  return <div role="status">{chip && <Names key={chip.dataset["emoji"]} chip={chip} timeline={timeline} />}</div>;
 }

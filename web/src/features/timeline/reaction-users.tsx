@@ -10,17 +10,17 @@ import { shownName } from "../../state/user-names.ts";
 
 export interface ReactorsProps {
   chip: HTMLElement;
-  room: string;
+  timeline: string; // its key
 }
 
-export function Reactors({ chip, room }: ReactorsProps) {
+export function Reactors({ chip, timeline }: ReactorsProps) {
   const { store } = useChat();
   const shown = useSignal<Reacted | undefined>(undefined);
   const box = useRef<HTMLDivElement>(null);
   useSignalEffect(() => {
-    const m = store.timeline(room).entry(chip.closest<HTMLElement>(".row")?.dataset["key"] ?? "")?.shown.value.message;
+    const m = store.timeline(timeline).entry(chip.closest<HTMLElement>(".row")?.dataset["key"] ?? "")?.shown.value.message;
     if (!m) return;
-    api.reactions(room, m.id).then(
+    api.reactions(m.room, m.id).then(
       ({ items }) => (shown.value = items.find((r) => r.emoji === chip.dataset["emoji"])),
       () => undefined, // offline: the number is all there is to see
     );

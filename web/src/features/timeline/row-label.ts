@@ -8,9 +8,8 @@ import { isolated } from "../../text/isolate.ts";
 import { clockTime } from "../../text/time.ts";
 
 /** Names a row for as long as it has the focus. */
-export function labelRow(row: HTMLElement, chat: Chat, room: string): void {
-  const { store } = chat;
-  const m = store.timeline(room).entry(row.dataset["key"]!)?.shown.peek().message ?? store.quotes.peek(row.dataset["key"]!);
+export function labelRow(row: HTMLElement, chat: Chat, timeline: string): void {
+  const m = chat.store.timeline(timeline).entry(row.dataset["key"]!)?.shown.peek().message;
   if (!m) return;
   const text = m.deleted ? words.deleted : chat.hides(m) ? words.blockedMessage : summary(m);
   const before = row.getAttribute("aria-label");

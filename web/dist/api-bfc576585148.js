@@ -1,1 +1,0 @@
-import{n as e}from"./api-2375fc0f459a.js";import{T as t}from"./app-3c3f7fc9d592.js";var n=e({url:location.origin+t});export{n as t};

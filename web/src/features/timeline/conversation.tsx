@@ -1,0 +1,92 @@
+// A timeline with its composer. A room and a thread are each one of these.
+
+import { hasCode } from "@klatch/client";
+import { useSignal, type Signal } from "@preact/signals";
+import type { ComponentChildren } from "preact";
+import { useMemo, useRef } from "preact/hooks";
+import { words } from "../../i18n/words.ts";
+import type { Chat } from "../../state/chat.ts";
+import { useChat } from "../../state/context.ts";
+import { errorText } from "../../state/error-text.ts";
+import { openThread } from "../../state/route.ts";
+import { Confirm, openDialog } from "../../ui/dialog.tsx";
+import { Composer, placeOf } from "../composer/composer.tsx";
+import { showPerson } from "../people/open-dialog.tsx";
+import type { MessageListController } from "./message-list-controller.ts";
+import { Announcer, MessageList } from "./message-list.tsx";
+import type { RowActions } from "./row-actions.ts";
+
+interface ConversationProps {
+  controller: MessageListController;
+  label: string; // of the list
+  prompt: string; // of the composer
+  goTo: (id: string) => void;
+  alsoInRoom?: Signal<boolean>;
+  children?: ComponentChildren; // between the list and the composer
+}
+
+export function Conversation({ controller, label, prompt, goTo, alsoInRoom, children }: ConversationProps) {
+  const chat = useChat();
+  const { room, root } = controller;
+  const input = useRef<HTMLTextAreaElement>(null);
+  const insertion = useSignal("");
+  const act = useMemo((): RowActions => {
+    const report = (e: unknown): void => chat.report(errorText(e));
+    const place = placeOf(room, root);
+    return {
+      root,
+      goTo,
+      react: (m, emoji) => void chat.client.toggleReaction(m, emoji).catch(report),
+      reply: (m) => {
+        chat.drafts.setEdit(place, null);
+        chat.drafts.setReplyTo(place, m.id);
+        input.current?.focus();
+      },
+      edit: (m) => {
+        chat.drafts.setEdit(place, { id: m.id, text: m.body });
+        input.current?.focus();
+      },
+      remove: (m) => {
+        const then = (): void => void chat.client.delete(m).catch(report);
+        openDialog(<Confirm title={words.deleteAsk} text={words.deleteText} yes={words.delete} then={then} />);
+      },
+      markUnread: (m) => controller.markUnreadFrom(m.id),
+      who: (user) => showPerson(chat, user, input.current ? (name) => (insertion.value = `@${name} `) : undefined),
+      retry: (nonce) => chat.client.retry(nonce),
+      discard: (nonce) => chat.discard(nonce),
+      thread: (id) => openThread(room, id),
+    };
+  }, [controller]);
+  const posted = (): void => {
+    if (alsoInRoom) alsoInRoom.value = false;
+    controller.toNewest();
+  };
+  return (
+    <>
+      <MessageList controller={controller} act={act} label={label} />
+      <Announcer id={controller.id} />
+      {children}
+      {chat.store.rooms.get(room)?.archived ? (
+        <p class="archived" role="status">
+          {words.archived}
+        </p>
+      ) : (
+        <Composer room={room} root={root} label={prompt} input={input} insertion={insertion} posted={posted} alsoInRoom={alsoInRoom} />
+      )}
+    </>
+  );
+}
+
+/** Shows a message of a room. A reply opens in its thread if only that shows it, or if a link led to it. */
+export async function showMessage(chat: Chat, controller: MessageListController, id: string, linked = false): Promise<void> {
+  const { room } = controller;
+  try {
+    const found = await controller.goTo(id);
+    const root = (chat.store.quoted(room, id) ?? (await chat.client.api.message(room, id))).reply_to;
+    if (!root) return found || !controller.isShown ? undefined : chat.report(words.goneMessage);
+    if (!found) await controller.goTo(root);
+    if ((linked || !found) && controller.isShown) openThread(room, root, id);
+  } catch (e) {
+    chat.report(hasCode(e, "not_found") || hasCode(e, "invalid") ? words.goneMessage : errorText(e));
+  }
+}
