@@ -174,7 +174,7 @@ func TestNotifications(t *testing.T) {
 	say(bob, room, "@ada nobody is told of this")
 	ada.Sees("@ada nobody is told of this")
 	ada.Click("Settings")
-	ada.tick("Notify me of mentions and direct messages")
+	ada.tick("Notify me on this device")
 	ada.Until("have been asked once", `asked === 1`)
 	ada.Until("have it on", `!document.getElementById([...document.querySelectorAll("dialog label")].find((l) => l.textContent === "Show what the message says").htmlFor).disabled`)
 	say(bob, room, "no name, no noise")
@@ -186,6 +186,7 @@ func TestNotifications(t *testing.T) {
 	ada.Click("Close")
 
 	ada.Click("Room settings")
+	ada.Until("have the default", `document.querySelector("dialog [name=level]:checked").value === "default"`)
 	ada.tick("All messages")
 	say(bob, room, "not to anybody")
 	ada.Until("be told of all", `told.length === 3 && told[2] === "\u2068Bob Kahn\u2069 · coffee: not to anybody"`)
@@ -223,14 +224,14 @@ func TestNotificationsOfPhones(t *testing.T) {
 		document.hasFocus = () => false;
 	})`)
 	ada.Click("Settings")
-	ada.tick("Notify me of mentions and direct messages")
+	ada.tick("Notify me on this device")
 	ada.Click("Close")
 	var direct struct{ ID string }
 	eve.call("POST", "/rooms/direct", map[string][]string{"users": {"ada"}}, &direct)
 	ada.Until("have the room", `document.querySelector('[data-testid=room-link][href$=%q]')`, direct.ID)
 	say(eve, direct.ID, "hello")
 	ada.Until("be told who it is", `told[0]?.[0] === "\u2068Eve Online\u2069" && told[0][1].body === "New direct message"`)
-	ada.Eval(`navigator.serviceWorker.dispatchEvent(new MessageEvent("message", { data: { kind: "open", href: told[0][1].data } }))`)
+	ada.Eval(`navigator.serviceWorker.dispatchEvent(new MessageEvent("message", { data: { kind: "open", href: told[0][1].data.href } }))`)
 	ada.Sees("hello")
 }
 

@@ -33,6 +33,8 @@ const Patience = 60 * time.Second
 var shared browser
 
 type browser struct {
+	options []chromedp.ExecAllocatorOption // beside those of every browser
+
 	mu  sync.Mutex
 	ctx context.Context // nil until it has been started
 	end func()
@@ -61,7 +63,7 @@ func (b *browser) start(path string) error {
 		chromedp.IgnoreCertErrors, // of the proxies that tests start on loopback
 		chromedp.Flag("lang", "en-GB"),
 	)
-	alloc, endAlloc := chromedp.NewExecAllocator(context.Background(), options...)
+	alloc, endAlloc := chromedp.NewExecAllocator(context.Background(), append(options, b.options...)...)
 	ctx, endBrowser := chromedp.NewContext(alloc)
 	end := func() { endBrowser(); endAlloc() }
 	if err := chromedp.Do(ctx); err != nil {

@@ -61,6 +61,7 @@ func open(t testing.TB, parent context.Context, name, url string, options ...chr
 		// Each page is in front, whatever others do at the same time.
 		Command(emulation.SetFocusEmulationEnabled, emulation.SetFocusEmulationEnabledParams{Enabled: true}),
 		OnNewDocument(tellViolations),
+		OnNewDocument(noPushService),
 		chromedp.Navigate(url),
 	)
 	return w

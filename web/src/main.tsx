@@ -1,9 +1,11 @@
 import { effect } from "@preact/signals";
 import { render } from "preact";
 import { followDrops } from "./features/files/attach.ts";
+import type { Notifier } from "./features/notifications/notifier.ts";
 import { App } from "./features/shell/app.tsx";
 import { loadWords, words } from "./i18n/words.ts";
 import { lastUser } from "./offline/last-session.ts";
+import { remembered } from "./offline/local-storage.ts";
 import { followInput } from "./state/attention.ts";
 import { Chat } from "./state/chat.ts";
 import { followPreferences, notifying } from "./state/preferences.ts";
@@ -22,9 +24,21 @@ followPreferences();
 if (!lastUser()) void import("./features/auth/sign-in.tsx").catch(() => undefined);
 
 const chat = new Chat(toast, withNextFrame);
-chat.client.on("message_complete", (m) => {
-  if (notifying.peek() === "on") void import("./features/notifications/notifier.ts").then(({ notifyOf }) => notifyOf(chat, m), () => undefined); // offline
-});
+
+let notifier: Notifier | undefined;
+/** Runs something once the notifier has loaded. Offline it may not, and the next call tries again. */
+function withNotifier(use?: (n: Notifier) => void): void {
+  import("./features/notifications/notifier.ts").then(
+    ({ Notifier }) => {
+      notifier ??= new Notifier(chat);
+      use?.(notifier);
+    },
+    () => undefined,
+  );
+}
+chat.client.on("message_complete", (m) => withNotifier((n) => n.arrived(m)));
+// These do not wait for the room: a subscription, which may be of a session that has ended, and preferences of earlier releases.
+if (notifying.peek() === "on" || remembered(`rooms.${lastUser()?.id}`)) withNotifier();
 chat.roomPreferences.persist();
 
 // Who opens the page without saying where to comes back to the room that was left.
@@ -69,6 +83,7 @@ effect(() => {
 });
 
 async function settle(): Promise<void> {
+  withNotifier();
   try {
     await chat.settle();
     const { ServiceWorkerClient } = await import("./offline/service-worker-client.ts");

@@ -102,6 +102,11 @@ export class BaseClient {
     this.core.connection.send({ type: "typing", room });
   }
 
+  /** Says that a person is using this device now. The server then pushes no notification of earlier messages. */
+  sendActive(): void {
+    this.core.connection.send({ type: "active" });
+  }
+
   /** Uploads a file for the `attachments` of `send`. It continues after a lost connection, for up to an hour. */
   async upload(file: Blob, options: UploadOptions = {}): Promise<Attachment> {
     const { http, closed } = this.core;

@@ -4,6 +4,7 @@ import { BaseClient } from "./base-client.ts";
 import type { ClientOptions } from "./client-core.ts";
 import { Conversations, createInboxStore, watchInbox, type Conversation, type InboxStore } from "./inbox-store.ts";
 import type { Attachment, Member, Message, Room, Status, ThreadState, User } from "./protocol/types.ts";
+import { createPreferencesStore, type PreferencesStore } from "./preferences-store.ts";
 import { createRoomStore } from "./room-store.ts";
 import type { Typists } from "./state/typing.ts";
 import { createStore, inUse, type Store } from "./store.ts";
@@ -43,6 +44,8 @@ export class Client extends BaseClient {
   readonly inbox: InboxStore = createInboxStore(this.core, this.conversations);
   /** The messages that mention the user, and the threads that they follow. */
   readonly activity: ActivityStore = createActivityStore(this.core);
+  /** The account's notification levels, quiet hours, muted rooms and unread marks. */
+  readonly preferences: PreferencesStore = createPreferencesStore(this.core);
   private readonly files = new FileUrls(this.core.store, this.core.http, this.api, (e) => this.core.report("files", e));
   private readonly stores = new Map<string, Store<unknown>>(); // least recently requested first
   private readonly objectUrls = new Set<string>();

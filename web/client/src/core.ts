@@ -11,5 +11,6 @@ export type { Timeline } from "./state/timeline.ts";
 export { ActivityLoader } from "./sync/activity-loader.ts";
 export { InboxLoader } from "./sync/inbox-loader.ts";
 export type { Outbox } from "./sync/outbox.ts";
+export { Preferences, type PreferenceValues, type RoomPreference } from "./sync/preferences.ts";
 export { backoff } from "./transport/backoff.ts";
 export { TokenCache } from "./transport/token.ts";

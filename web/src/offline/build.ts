@@ -21,3 +21,15 @@ export interface Clicked {
   kind: "open";
   href: string;
 }
+
+/** The `data` of a notification. */
+export interface NotificationData {
+  room: string;
+  message: string;
+  /** The root, if the message is a reply. */
+  thread?: string | undefined;
+  /** Only its thread shows it, so reading the room does not read it. */
+  threadOnly: boolean;
+  /** The link to the message: a fragment. */
+  href: string;
+}

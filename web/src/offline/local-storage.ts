@@ -13,9 +13,11 @@ export function remembered(key: string): string | null {
   }
 }
 
-export function remember(key: string, value: string): void {
+/** Stores a value. null removes it. */
+export function remember(key: string, value: string | null): void {
   try {
-    localStorage.setItem(storedAs(key), value);
+    if (value === null) localStorage.removeItem(storedAs(key));
+    else localStorage.setItem(storedAs(key), value);
   } catch {
     // It is forgotten with the page.
   }

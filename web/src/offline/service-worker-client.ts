@@ -1,6 +1,7 @@
 // The page's side of the service worker (service-worker.ts): registers it, tells when another build waits, and lets it in.
 
 import type { Signal } from "@preact/signals";
+import { goTo } from "../state/route.ts";
 import { base } from "./base-path.ts";
 import { buildOf, lockOf, type Asked, type Clicked } from "./build.ts";
 
@@ -19,7 +20,7 @@ export const ServiceWorkerClient = {
     registration = await navigator.serviceWorker.register(`${base}sw.js`, { updateViaCache: "none" });
     watch(registration, build, newVersion);
     navigator.serviceWorker.addEventListener("message", ({ data }: MessageEvent<Clicked>) => {
-      if (data.kind === "open") location.hash = data.href;
+      if (data.kind === "open") goTo(data.href);
     });
     setInterval(() => void look(), lookEvery);
     registration.active?.postMessage({ kind: "tidy" } satisfies Asked);

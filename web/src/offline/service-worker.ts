@@ -10,7 +10,8 @@
 // a cache that the old one serves from, and the new page asks it to take over after it has loaded.
 
 import { base } from "./base-path.ts";
-import { buildOf, cachePrefix, lockOf, type Asked, type Clicked } from "./build.ts";
+import { buildOf, cachePrefix, lockOf, type Asked } from "./build.ts";
+import { handleNotifications } from "./service-worker-notifications.ts";
 
 interface Extendable extends Event {
   waitUntil(p: Promise<unknown>): void;
@@ -26,25 +27,11 @@ interface Messaged extends Extendable {
   readonly ports: readonly MessagePort[];
 }
 
-interface NotificationClicked extends Extendable {
-  readonly notification: Notification;
-}
-
-interface Client {
-  focus(): Promise<unknown>;
-  postMessage(m: Clicked): void;
-}
-
 interface Scope {
-  readonly clients: {
-    matchAll(which: { type: "window" }): Promise<readonly Client[]>;
-    openWindow(url: string): Promise<unknown>;
-  };
   readonly registration: ServiceWorkerRegistration;
   skipWaiting(): Promise<void>;
   addEventListener(type: "install" | "activate", on: (e: Extendable) => void): void;
   addEventListener(type: "fetch", on: (e: Fetched) => void): void;
-  addEventListener(type: "notificationclick", on: (e: NotificationClicked) => void): void;
   addEventListener(type: "message", on: (e: Messaged) => void): void;
 }
 
@@ -71,10 +58,7 @@ worker.addEventListener("fetch", (e) => {
   else if (/^[\w.-]+-[0-9a-f]{12}\.\w+$/.test(name)) e.respondWith(file(request));
 });
 
-worker.addEventListener("notificationclick", (e) => {
-  e.notification.close();
-  e.waitUntil(open(e.notification.data as string));
-});
+handleNotifications(__FILES__.find((name) => name.startsWith("icon192-")) ?? "");
 
 async function respond({ data, ports }: Messaged): Promise<void> {
   if (data.kind === "serve next") await serveNext();
@@ -88,14 +72,6 @@ async function serveNext(): Promise<void> {
   const own = await cachedPage(cacheName);
   if (!own) throw new Error("the page is not in the cache");
   await (await caches.open(nextCache)).put(base, own);
-}
-
-/** Shows a room in a page that is open, or in a new one. */
-async function open(href: string): Promise<void> {
-  const [page] = await worker.clients.matchAll({ type: "window" });
-  if (!page) return void (await worker.clients.openWindow(base + href));
-  page.postMessage({ kind: "open", href });
-  await page.focus();
 }
 
 /** Nodes may be of two builds while they are exchanged: a page of another one than ours is refused. */

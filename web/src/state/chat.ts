@@ -60,7 +60,7 @@ export class Chat {
     this.members = core.members;
     this.rooms = new RoomActions(core, report);
     this.names = new UserNames(core.store.people.users);
-    this.roomPreferences = new RoomPreferences(core.store);
+    this.roomPreferences = new RoomPreferences(core);
     this.listen();
   }
 
@@ -252,6 +252,7 @@ export class Chat {
   private leave(kind: SignOut): void {
     void this.cache?.end(kind);
     this.cache = null;
+    this.roomPreferences.forget(kind);
     batch(() => {
       this.client.close();
       this.drafts.clear();

@@ -40,5 +40,7 @@ export function followPreferences(): void {
   window.addEventListener("storage", (e) => {
     if (e.key === storedAs("theme")) theme.value = themes.find((t) => t === e.newValue) ?? "system";
     if (e.key === storedAs("density")) density.value = densities.find((d) => d === e.newValue) ?? "roomy";
+    if (e.key === storedAs("notify") && e.newValue) notifying.value = e.newValue as Switch;
+    if (e.key === storedAs("notify-text") && e.newValue) notifyingText.value = e.newValue as Switch;
   });
 }

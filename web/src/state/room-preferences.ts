@@ -1,31 +1,23 @@
-// The user's settings for each room. They are kept in this browser, because the server has no place for them.
+// The account's preferences for each room, and their copy in localStorage for a start without the server.
 
 import type { Room } from "@klatch/client";
-import type { ChatStore } from "@klatch/client/core";
-import { computed, effect, signal } from "@preact/signals";
-import { remember, remembered } from "../offline/local-storage.ts";
+import { Preferences, type ClientCore, type PreferenceValues, type RoomPreference } from "@klatch/client/core";
+import { computed, effect, type ReadonlySignal } from "@preact/signals";
+import { remember, remembered, storedAs } from "../offline/local-storage.ts";
+import type { SignOut } from "../offline/tabs.ts";
 
-/** Which messages of a room cause a notification. */
 export const levels = ["all", "mentions", "nothing"] as const;
-export type Level = (typeof levels)[number];
-
-export interface RoomPreference {
-  readonly level?: Level;
-  readonly muted?: boolean;
-  /** The user has marked everything after this message as unread. The server's marker only moves forward. */
-  readonly readUpTo?: string;
-  /** The last seen reply of each thread that the user has opened. */
-  readonly threads?: Readonly<Record<string, string>>;
-}
-
-const maxThreads = 50; // of a room
 
 export class RoomPreferences {
-  readonly byRoom = signal<Readonly<Record<string, RoomPreference>>>({});
+  readonly account: Preferences;
+  readonly byRoom: ReadonlySignal<Readonly<Record<string, RoomPreference>>>;
   /** The sum of `countOf` over all rooms. */
-  readonly unread = computed(() => this.store.rooms.joined.value.reduce((n, r) => n + this.countOf(r), 0));
+  readonly unread = computed(() => this.core.store.rooms.joined.value.reduce((n, r) => n + this.countOf(r), 0));
 
-  constructor(private readonly store: ChatStore) {}
+  constructor(private readonly core: ClientCore) {
+    this.account = core.part(Preferences);
+    this.byRoom = this.account.rooms;
+  }
 
   /** Returns the number on a room's badge. A muted room counts only mentions. */
   countOf(r: Room): number {
@@ -33,45 +25,35 @@ export class RoomPreferences {
     return Math.max(muted ? r.mentions : r.unread, readUpTo ? 1 : 0);
   }
 
-  levelOf(r: Room): Level {
-    return this.byRoom.value[r.id]?.level ?? (r.direct ? "all" : "mentions");
-  }
-
   set(room: string, p: RoomPreference): void {
-    this.byRoom.value = { ...this.byRoom.peek(), [room]: { ...this.byRoom.peek()[room], ...p } };
+    // A shortened id stands for "before this message". The server needs a whole one: the first of that millisecond.
+    this.account.setRoom(room, p.readUpTo?.length === 25 ? { ...p, readUpTo: p.readUpTo.slice(0, 10).padEnd(26, "0") } : p);
   }
 
-  readThread(room: string, id: string, upTo: string): void {
-    const had = this.byRoom.peek()[room]?.threads ?? {};
-    if ((had[id] ?? "") >= upTo) return;
-    const others = Object.entries(had).filter(([other]) => other !== id);
-    this.set(room, { threads: Object.fromEntries([...others.slice(1 - maxThreads), [id, upTo]]) });
-  }
-
-  /** Counts the user's own reply as read, even if it arrives after they closed the thread. */
-  replied(room: string, id: string, reply: string): void {
-    if (this.byRoom.peek()[room]?.threads?.[id]) this.readThread(room, id, reply);
-  }
-
-  /** Reports whether a thread that was opened before has later replies. */
-  isThreadUnread(room: string, id: string, replies: readonly string[]): boolean {
-    const seen = this.byRoom.value[room]?.threads?.[id];
-    return seen !== undefined && replies.some((r) => r > seen);
-  }
-
-  /** Loads the preferences of each user who signs in, and stores changes. Other tabs follow. */
+  /** Loads the copy of each user who signs in, and keeps it current. Tabs share the changes that are not sent yet. */
   persist(): void {
-    const { byRoom } = this;
-    const { me } = this.store;
-    const key = (): string => `rooms.${me.value?.id ?? ""}`;
-    const load = (): void => void (byRoom.value = JSON.parse(remembered(key()) ?? "{}") as typeof byRoom.value);
-    effect(load);
+    const { account } = this;
+    const load = (layer: "stored" | "pending"): void => void (account[layer].value = JSON.parse(remembered(this.key(layer)) ?? "{}") as PreferenceValues);
+    const user = computed(() => this.core.store.me.value?.id);
     effect(() => {
-      const text = JSON.stringify(byRoom.value);
-      if (me.peek() && text !== (remembered(key()) ?? "{}")) remember(key(), text);
+      if (!user.value) return;
+      load("stored");
+      load("pending");
     });
-    window.addEventListener("storage", (e) => {
-      if (e.key?.endsWith(key())) load();
-    });
+    account.save = (layer, values) => {
+      const text = JSON.stringify(values);
+      remember(this.key(layer), text === "{}" ? null : text);
+    };
+    window.addEventListener("storage", (e) => e.key === storedAs(this.key("pending")) && load("pending"));
+  }
+
+  /** Erases the copy. Like unsent text, unsent changes outlast a session that ends by itself. */
+  forget(kind: SignOut): void {
+    remember(this.key("stored"), null);
+    if (kind === "out") remember(this.key("pending"), null);
+  }
+
+  private key(layer: string): string {
+    return `preferences.${layer}.${this.core.store.myId}`;
   }
 }

@@ -1,7 +1,9 @@
 // @vitest-environment happy-dom
+import type { Message } from "@klatch/client";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { at, me, message, ready, room } from "../../client/test/make.ts";
-import { isCall } from "../../src/features/notifications/notifier.ts";
+import { isQuiet, notifies } from "../../src/features/notifications/rule.ts";
+import { throttle } from "../../src/features/notifications/throttle.ts";
 import { Chat } from "../../src/state/chat.ts";
 
 let chat: Chat;
@@ -17,22 +19,23 @@ afterEach(() => vi.useRealTimers());
 const plain = message("1");
 const mention = message("1", { mentions: [me.id] });
 const direct = message("1", { room: "D" });
+const isCall = (m: Message): Promise<boolean> => notifies(chat, m, (root) => Promise.resolve(root === "followed"));
 
-test("mentions and direct messages of others call, and only while they are new", () => {
-  expect(isCall(chat, plain)).toBe(false);
-  expect(isCall(chat, mention)).toBe(true);
-  expect(isCall(chat, message("1", { everyone: true }))).toBe(true);
-  expect(isCall(chat, direct)).toBe(true);
-  expect(isCall(chat, message("1", { room: "D", user: me.id }))).toBe(false);
+test("mentions and direct messages of others call, and only while they are new", async () => {
+  expect(await isCall(plain)).toBe(false);
+  expect(await isCall(mention)).toBe(true);
+  expect(await isCall(message("1", { everyone: true }))).toBe(true);
+  expect(await isCall(direct)).toBe(true);
+  expect(await isCall(message("1", { room: "D", user: me.id }))).toBe(false);
   vi.advanceTimersByTime(3_600_000);
-  expect(isCall(chat, direct)).toBe(false);
+  expect(await isCall(direct)).toBe(false);
 });
 
-test("what is new is decided by the server's clock", () => {
+test("what is new is decided by the server's clock", async () => {
   for (const minutes of [-30, 30]) {
     vi.setSystemTime(Date.parse(at) + minutes * 60_000);
     chat.store.apply(ready({ rooms: [room({ id: "D", direct: true })], at }));
-    expect(isCall(chat, direct)).toBe(true);
+    expect(await isCall(direct)).toBe(true);
   }
 });
 
@@ -40,11 +43,11 @@ test.each([
   ["all", [true, true]],
   ["mentions", [false, true]],
   ["nothing", [false, false]],
-] as const)("of a room people are notified of %s", (level, calls) => {
+] as const)("of a room people are notified of %s", async (level, calls) => {
   chat.roomPreferences.set("R", { level });
-  expect([plain, mention].map((m) => isCall(chat, m))).toEqual(calls);
+  expect(await Promise.all([plain, mention].map(isCall))).toEqual(calls);
   chat.roomPreferences.set("R", { muted: true });
-  expect(isCall(chat, mention)).toBe(false);
+  expect(await isCall(mention)).toBe(false);
 });
 
 test("of a muted room only mentions are counted", () => {
@@ -52,4 +55,45 @@ test("of a muted room only mentions are counted", () => {
   expect(chat.roomPreferences.unread.value).toBe(6);
   chat.roomPreferences.set("R", { muted: true });
   expect(chat.roomPreferences.unread.value).toBe(3);
+});
+
+test("a reply notifies in a followed thread, and with the level all also if the room shows it", async () => {
+  const replies = [message("1", { reply_to: "followed", thread_only: true }), message("1", { reply_to: "other" }), message("1", { reply_to: "other", thread_only: true })];
+  expect(await Promise.all(replies.map(isCall))).toEqual([true, false, false]);
+  chat.roomPreferences.set("R", { level: "all" });
+  expect(await Promise.all(replies.map(isCall))).toEqual([true, true, false]);
+});
+
+test("the account's level applies to rooms without their own, and its quiet hours to all", async () => {
+  const { account } = chat.roomPreferences;
+  const calls = () => Promise.all([plain, mention, direct].map(isCall));
+  account.setSettings({ level: "all" });
+  expect(await calls()).toEqual([true, true, true]);
+  account.setSettings({ level: "nothing" });
+  expect(await calls()).toEqual([false, false, false]);
+  account.setRoom("D", { level: "all" });
+  expect(await calls()).toEqual([false, false, true]);
+  account.setSettings({ quiet_hours: { from: "03:00", to: "03:05", time_zone: "UTC" } });
+  expect(await calls()).toEqual([false, false, false]);
+});
+
+test.each([
+  ["2026-01-01T20:59Z", false],
+  ["2026-01-01T21:00Z", true],
+  ["2026-01-01T23:00Z", true],
+  ["2026-01-01T05:59Z", true],
+  ["2026-01-01T06:00Z", false],
+  ["2026-07-01T05:00Z", false],
+  ["2026-07-01T20:00Z", true],
+])("%s is within a night in Berlin: %s", (time, quiet) => {
+  expect(isQuiet({ from: "22:00", to: "07:00", time_zone: "Europe/Berlin" }, Date.parse(time))).toBe(quiet);
+});
+
+test("a burst causes a run at once and one after its last call", () => {
+  const action = vi.fn();
+  const call = throttle(2000, action);
+  for (let i = 0; i < 3; i++) call();
+  expect(action).toHaveBeenCalledTimes(1);
+  vi.advanceTimersByTime(10_000);
+  expect(action).toHaveBeenCalledTimes(2);
 });

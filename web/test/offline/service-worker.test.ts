@@ -4,11 +4,14 @@ type Listener = (e: object) => void;
 
 const listeners = new Map<string, Listener>();
 const clients = { matchAll: vi.fn(), openWindow: vi.fn() };
+const registration = { getNotifications: vi.fn(), showNotification: vi.fn(), pushManager: { subscribe: vi.fn() } };
 
 beforeEach(async () => {
   vi.resetModules();
+  vi.resetAllMocks();
   vi.stubGlobal("__NAMED__", []);
-  vi.stubGlobal("self", { clients, addEventListener: (type: string, on: Listener) => listeners.set(type, on) });
+  vi.stubGlobal("__FILES__", ["icon192-0.png"]);
+  vi.stubGlobal("self", { clients, registration, addEventListener: (type: string, on: Listener) => listeners.set(type, on) });
   await import("../../src/offline/service-worker.ts");
 });
 
@@ -23,8 +26,8 @@ async function click(): Promise<() => void> {
 }
 
 test("a click on a notification opens the room in the page that is there", async () => {
-  const page = { focus: vi.fn(), postMessage: vi.fn() };
-  clients.matchAll.mockResolvedValue([page]);
+  const page = { url: "http://localhost/#/", focus: vi.fn(), postMessage: vi.fn() };
+  clients.matchAll.mockResolvedValue([{ url: "http://localhost/another-app/" }, page]);
   expect(await click()).toHaveBeenCalled();
   expect(page.postMessage).toHaveBeenCalledWith({ kind: "open", href: "#/room/R" });
   expect(page.focus).toHaveBeenCalled();
@@ -44,4 +47,45 @@ test("under a path, too", async () => {
   clients.matchAll.mockResolvedValue([]);
   await click();
   expect(clients.openWindow).toHaveBeenCalledWith("/chat/#/room/R");
+});
+
+async function fire(type: string, event: object = {}): Promise<void> {
+  let done: Promise<unknown> | undefined;
+  listeners.get(type)!({ ...event, waitUntil: (p: Promise<unknown>) => (done = p) });
+  await done;
+}
+
+const push = (text: string): Promise<void> => fire("push", { data: { json: () => JSON.parse(text) as unknown } });
+const payload = (message: string): string => JSON.stringify({ notification: { title: "Bob", body: "hi", tag: "R", navigate: `http://x/#/room/R/${message}`, data: { room: "R", message } } });
+
+test("a repeated push does not alert again, and without a page the badge counts notifications", async () => {
+  const setAppBadge = vi.fn();
+  vi.stubGlobal("navigator", { setAppBadge });
+  clients.matchAll.mockResolvedValue([]);
+  registration.getNotifications.mockResolvedValue([{ data: { message: "1" } }]);
+  await push(payload("1"));
+  await push(payload("2"));
+  expect(registration.showNotification.mock.calls).toMatchObject([
+    ["Bob", { renotify: false }],
+    ["Bob", { renotify: true, body: "hi", icon: "/icon192-0.png", data: { href: "#/room/R/2", threadOnly: false } }],
+  ]);
+  expect(setAppBadge).toHaveBeenLastCalledWith(1);
+});
+
+test.each(["", "null", "{}", "not JSON"])("the push %j still shows something", async (text) => {
+  vi.stubGlobal("navigator", {});
+  clients.matchAll.mockResolvedValue([]);
+  await push(text);
+  expect(registration.showNotification).toHaveBeenCalledOnce();
+});
+
+test("a subscription that the browser replaces is registered, unless the user has turned notifications off", async () => {
+  const device = { public_key: "KEY", page_url: "http://localhost/", hidden_text: "New message" };
+  const fetch = vi.fn();
+  vi.stubGlobal("fetch", fetch);
+  vi.stubGlobal("caches", { match: vi.fn().mockResolvedValueOnce(Response.json(device)) });
+  registration.pushManager.subscribe.mockResolvedValue({ toJSON: () => ({ endpoint: "E", expirationTime: null, keys: {} }) });
+  await fire("pushsubscriptionchange");
+  await fire("pushsubscriptionchange");
+  expect(fetch.mock.calls).toMatchObject([["/api/v1/me/push", { method: "PUT", body: JSON.stringify({ endpoint: "E", keys: {}, ...device }) }]]);
 });

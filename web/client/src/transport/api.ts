@@ -36,6 +36,11 @@ export function bindApi(http: Http) {
     sessions: () => get<wire.SessionList>("/me/sessions"),
     endSession: (id: string) => request<void>("DELETE", `/me/sessions/${escape(id)}`),
     endOtherSessions: () => request<void>("DELETE", "/me/sessions"),
+    /** Returns the `applicationServerKey` for Web Push. */
+    pushKey: () => request<wire.PushKey>("POST", "/push/key"),
+    /** Rejects with `conflict` if the server does not have the subscription's key. */
+    subscribePush: (subscription: wire.PushSubscription) => request<void>("PUT", "/me/push", subscription),
+    unsubscribePush: (endpoint: string) => request<void>("POST", "/me/push/remove", { endpoint }),
 
     /** Finds users by the prefixes of their names, among the members of a room if one is given. */
     searchUsers: (search: string, limit?: number, room?: string) => get<wire.UserList>(`/users?search=${escape(search)}${query({ limit, member_of: room }).replace("?", "&")}`),

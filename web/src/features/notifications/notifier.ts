@@ -1,57 +1,125 @@
-// Notifies of messages while nobody looks at the page.
+// Connects notifications to the page. It loads after the first room shows.
+//
+// A browser has one source of notifications: the server while it has a push subscription, and else its open pages.
+// The server waits a few seconds before it pushes, and drops the notification if the user has read the message or
+// has been active since. So a page that is being used says `active` when a message arrives that would notify.
 
 import type { Message } from "@klatch/client";
+import { ActivityLoader } from "@klatch/client/core";
+import { effect, untracked } from "@preact/signals";
 import { words } from "../../i18n/lazy-words.ts";
 import { summary } from "../../markdown/summary.ts";
+import type { NotificationData } from "../../offline/build.ts";
+import { isWatched, onWatched } from "../../state/attention.ts";
 import type { Chat } from "../../state/chat.ts";
 import { notifying, notifyingText } from "../../state/preferences.ts";
 import { roomName } from "../../state/room-text.ts";
-import { goTo, roomHref } from "../../state/route.ts";
+import { messageHref } from "../../state/route.ts";
 import { isolated } from "../../text/isolate.ts";
+import { adopt, preview } from "./adoption.ts";
+import { offer } from "./offer-slot.ts";
+import { showOffer } from "./offer.tsx";
+import { isMention, notifies } from "./rule.ts";
+import { closeWhere, show } from "./shown.ts";
+import { isEnabled, isPushed, updateSubscription } from "./subscription.ts";
+import { follows, isReplyRead } from "./threads.ts";
+import { throttle } from "./throttle.ts";
 
-const newsFor = 5 * 60_000; // what is older was missed, and is seen by its badge
+const activeInterval = 2000;
+const closeInterval = 500;
+const retryDelay = 60_000;
 
-/** Whether somebody wants to be notified of a message. */
-export function isCall(chat: Chat, m: Message): boolean {
-  const { store } = chat;
-  const r = store.rooms.peek(m.room);
-  if (!r || m.user === store.myId || m.deleted || chat.hides(m) || store.now() - Date.parse((m.stream && m.edited_at) || m.at) > newsFor) return false;
-  const level = chat.roomPreferences.byRoom.peek()[r.id]?.muted ? "nothing" : chat.roomPreferences.levelOf(r);
-  return level === "all" || (level === "mentions" && isMention(store.myId, m));
-}
+const failed = (what: string) => (e: unknown) => console.info(`${what} failed:`, e);
 
-function isMention(me: string, m: Message): boolean {
-  return Boolean(m.everyone || m.mentions?.includes(me));
-}
+export class Notifier {
+  private readonly activity: ActivityLoader;
+  /** A delayed call checks again: it would also silence what has arrived since the user left. */
+  private readonly sayActive = throttle(activeInterval, () => isWatched() && this.chat.client.sendActive());
+  private retry: ReturnType<typeof setTimeout> | undefined;
 
-export async function notifyOf(chat: Chat, m: Message): Promise<void> {
-  if (notifying.peek() !== "on" || !("Notification" in window) || Notification.permission !== "granted") return;
-  if (document.visibilityState === "visible" && document.hasFocus()) return;
-  if (!chat.store.rooms.peek(m.room)) await chat.client.core.rooms.load(m.room); // somebody has just made it
-  if (!isCall(chat, m)) return;
-  await chat.lookup.user(m.user); // of a room that was not opened yet, its people are not known
-  await show(chat, m);
-}
+  constructor(private readonly chat: Chat) {
+    this.activity = chat.client.core.part(ActivityLoader);
+    this.followSubscription();
+    this.followReading();
+    effect(() => void (chat.store.me.value && preview(chat)));
+    effect(() => {
+      if (chat.roomPreferences.account.loaded.value && chat.store.connection.value === "online") void untracked(() => adopt(chat));
+    });
+    effect(() => void navigator.setAppBadge?.(chat.roomPreferences.unread.value).catch(() => undefined)); // 0 clears it
+    effect(() => {
+      if (chat.phase.value !== "in" || notifying.value === "on") offer.value = null;
+      else if (chat.store.rooms.joined.value.some((r) => r.mentions > 0 || (r.direct && r.unread > 0))) showOffer();
+    });
+  }
 
-async function show(chat: Chat, m: Message): Promise<void> {
-  const { store } = chat;
-  const r = store.rooms.peek(m.room);
-  const who = store.people.users.peek(m.user) ? isolated(chat.names.titleOf(m.user)) : words.name;
-  const title = r && !r.direct ? `${who} · ${roomName(r)}` : who;
-  const quiet = r?.direct ? words.newDirect : isMention(store.myId, m) ? words.newMention : words.newMessage;
-  const href = roomHref(m.room);
-  // The tag makes one notification of those that several tabs show of one message.
-  const options = { body: notifyingText.peek() === "on" ? summary(m) : quiet, tag: m.id, data: href };
-  try {
-    const n = new Notification(title, options);
-    n.onclick = () => {
-      window.focus();
-      goTo(href);
-      n.close();
+  /** Handles a message that has its whole text. */
+  arrived(m: Message): void {
+    this.notify(m).catch(failed("A notification"));
+  }
+
+  private async notify(m: Message): Promise<void> {
+    const { chat } = this;
+    const { store } = chat;
+    const data = { room: m.room, message: m.id, thread: m.reply_to, threadOnly: m.thread_only === true, href: messageHref(m) };
+    const isLocal = (): boolean => isEnabled() && !isPushed();
+    if (!isWatched() && !isLocal()) return;
+    if (!store.rooms.peek(m.room)) await chat.client.core.rooms.load(m.room); // somebody has just made it
+    if (!(await notifies(chat, m, (root) => follows(this.activity, root)))) return;
+    if (isWatched()) {
+      showOffer(); // in the open room, the message is never unread
+      return this.sayActive();
+    }
+    await chat.lookup.user(m.user); // of a room that was not opened yet, its people are not known
+    const r = store.rooms.peek(m.room);
+    if (!r || !isLocal() || this.isDone(data)) return;
+    const who = store.people.users.peek(m.user) ? isolated(chat.names.titleOf(m.user)) : words.name;
+    const hidden = r.direct ? words.newDirect : isMention(store.myId, m) ? words.newMention : words.newMessage;
+    await show(r.direct ? who : `${who} · ${roomName(r)}`, {
+      body: notifyingText.peek() === "on" ? summary(m) : hidden,
+      tag: m.id, // several tabs show one notification
+      data,
+    });
+  }
+
+  /** A new connection may belong to a new sign-in, which has no subscription yet. */
+  private followSubscription(): void {
+    const { chat } = this;
+    const update = (): void => {
+      clearTimeout(this.retry);
+      updateSubscription(chat).catch((e: unknown) => {
+        failed("The push subscription")(e);
+        this.retry = setTimeout(update, retryDelay);
+      });
     };
-  } catch {
-    // On phones only service workers may notify (offline/service-worker.ts).
-    const worker = await navigator.serviceWorker?.getRegistration();
-    await worker?.showNotification(title, options).catch((e: unknown) => console.info("Nobody was notified:", e));
+    effect(() => {
+      void [notifying.value, notifyingText.value];
+      if (chat.phase.value === "in" || chat.phase.value === "out") untracked(update);
+    });
+    chat.client.on("ready", update);
+    let enabled = isEnabled();
+    onWatched(() => {
+      if (enabled !== (enabled = isEnabled())) update(); // the user was in the browser's settings
+    });
+  }
+
+  /** Reports whether a notification's message is read, on any device, or no longer the user's to read. */
+  private isDone({ room, message, thread, threadOnly }: NotificationData): boolean {
+    const { phase, store } = this.chat;
+    const r = store.rooms.peek(room);
+    if (phase.peek() === "out") return true;
+    if (!r?.role) return store.connection.peek() === "online";
+    return (!threadOnly && r.last_read >= message) || (thread !== undefined && isReplyRead(this.activity, thread, message));
+  }
+
+  /** Closes notifications that are done, or whose message is deleted. */
+  private followReading(): void {
+    const { chat } = this;
+    const close = throttle(closeInterval, () => void closeWhere((data) => this.isDone(data)).catch(failed("Closing notifications")));
+    effect(() => {
+      void [chat.phase.value, chat.store.connection.value, chat.store.rooms.joined.value, this.activity.entries.value];
+      close();
+    });
+    onWatched(close);
+    chat.client.on("message_deleted", ({ id }) => void (isEnabled() && closeWhere(({ message }) => message === id).catch(failed("Closing notifications"))));
   }
 }

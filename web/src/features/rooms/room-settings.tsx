@@ -16,13 +16,14 @@ import { goTo, home } from "../../state/route.ts";
 import { shownName } from "../../state/user-names.ts";
 import { isolated } from "../../text/isolate.ts";
 import { firstIdAt } from "../../text/ulid.ts";
+import { Choice } from "../../ui/choice.tsx";
 import { Avatar } from "../../ui/avatar.tsx";
 import { closeDialog, Confirm, Dialog, openDialog } from "../../ui/dialog.tsx";
 import { Form, type Values } from "../../ui/form.tsx";
 import { IconButton } from "../../ui/icon.tsx";
 import { PictureField } from "../../ui/picture-field.tsx";
 import { Section } from "../../ui/section.tsx";
-import { Choice, Saved } from "../settings/settings.tsx";
+import { Saved } from "../settings/settings.tsx";
 
 const mostShown = 50;
 const mostCounted = 10; // pages
@@ -81,10 +82,12 @@ export function RoomSettings({ chat, id }: { chat: Chat; id: string }) {
 
 function Notifications({ chat, room: r }: { chat: Chat; room: Room }) {
   const id = useId();
+  const level = chat.roomPreferences.byRoom.value[r.id]?.level ?? "default";
   return (
     <>
       {notifying.value === "off" && <p class="soft">{words.notifyOff}</p>}
-      <Choice label={words.notifyOf} name="level" values={levels} names={words.levels} chosen={chat.roomPreferences.levelOf(r)} choose={(level) => chat.roomPreferences.set(r.id, { level })} />
+      <Choice label={words.notifyOf} name="level" values={["default", ...levels]} names={words.levels} chosen={level} choose={(level) => chat.roomPreferences.set(r.id, { level })} />
+      {level === "default" && <p class="hint">{words.defaultLevel(words.levels[chat.roomPreferences.account.levelOf(r)])}</p>}
       <div class="field check">
         <input
           id={id}

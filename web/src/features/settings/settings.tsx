@@ -3,21 +3,22 @@
 import type { MadeInvitation } from "@klatch/client";
 import { useSignal } from "@preact/signals";
 import type { ComponentChildren } from "preact";
-import { useId } from "preact/hooks";
 import { words } from "../../i18n/lazy-words.ts";
 import { api } from "../../state/api.ts";
 import type { Chat } from "../../state/chat.ts";
 import { errorText } from "../../state/error-text.ts";
-import { densities, density, notifying, notifyingText, theme, themes } from "../../state/preferences.ts";
+import { densities, density, theme, themes } from "../../state/preferences.ts";
 import { inviteLink } from "../../state/route.ts";
 import { shownName } from "../../state/user-names.ts";
 import { fullTime } from "../../text/time.ts";
+import { Choice } from "../../ui/choice.tsx";
 import { closeDialog, Dialog } from "../../ui/dialog.tsx";
 import { Form, type Values } from "../../ui/form.tsx";
 import { LinkField } from "../../ui/link-field.tsx";
 import { PictureField } from "../../ui/picture-field.tsx";
 import { Section } from "../../ui/section.tsx";
 import { administration } from "../admin/open-dialog.tsx";
+import { NotificationSettings } from "../notifications/settings.tsx";
 import { ProviderLink } from "./provider-link.tsx";
 import { Sessions } from "./sessions.tsx";
 
@@ -43,7 +44,7 @@ export function Settings({ chat }: { chat: Chat }) {
         <p class="formatting">{words.formattingText}</p>
       </Section>
       <Section title={words.notifications}>
-        <Notifications />
+        <NotificationSettings chat={chat} />
       </Section>
       <Section title={words.password}>
         <Password username={me.username} changed={() => passwords.value++} />
@@ -117,76 +118,6 @@ function Password({ username, changed }: { username: string; changed: () => void
         </>
       )}
     </Saved>
-  );
-}
-
-interface ChoiceProps<T extends string> {
-  label: string;
-  name: string;
-  values: readonly T[];
-  names: Record<T, string>;
-  chosen: T;
-  choose: (value: T) => void;
-}
-
-export function Choice<T extends string>({ label, name, values, names, chosen, choose }: ChoiceProps<T>) {
-  return (
-    <fieldset class="segments">
-      <legend>{label}</legend>
-      <div>
-        {values.map((v) => (
-          <label key={v}>
-            <input type="radio" name={name} value={v} checked={chosen === v} onChange={() => choose(v)} />
-            <span>{names[v]}</span>
-          </label>
-        ))}
-      </div>
-    </fieldset>
-  );
-}
-
-function Notifications() {
-  const id = useId();
-  const can = "Notification" in window;
-  const blocked = useSignal(can && Notification.permission === "denied");
-  const on = can && notifying.value === "on" && !blocked.value;
-  const change = async (want: boolean): Promise<void> => {
-    const allowed = want && (await Notification.requestPermission()) === "granted";
-    blocked.value = Notification.permission === "denied";
-    notifying.value = allowed ? "on" : "off";
-  };
-  const hint = !can ? words.notifyMissing : blocked.value ? words.notifyBlocked : words.notifyHint;
-  return (
-    <>
-      <div class="field check">
-        <input
-          id={id}
-          type="checkbox"
-          checked={on}
-          disabled={!can || blocked.value}
-          aria-describedby={`${id}-hint`}
-          onChange={(e) => {
-            const want = e.currentTarget.checked;
-            e.currentTarget.checked = on; // until it is allowed
-            void change(want);
-          }}
-        />
-        <label for={id}>{words.notify}</label>
-        <span class="hint" id={`${id}-hint`}>
-          {hint}
-        </span>
-      </div>
-      <div class="field check">
-        <input
-          id={`${id}-text`}
-          type="checkbox"
-          checked={notifyingText.value === "on"}
-          disabled={!on}
-          onChange={(e) => (notifyingText.value = e.currentTarget.checked ? "on" : "off")}
-        />
-        <label for={`${id}-text`}>{words.notifyText}</label>
-      </div>
-    </>
   );
 }
 

@@ -12,6 +12,7 @@ import { isolated } from "../../text/isolate.ts";
 import { closeDialog, DialogHost } from "../../ui/dialog.tsx";
 import { lazy } from "../../ui/lazy.tsx";
 import { Toasts } from "../../ui/toast.tsx";
+import { Offer } from "../notifications/offer-slot.ts";
 import { switchRoom } from "../rooms/open-dialog.tsx";
 import { RoomPane } from "../rooms/room-pane.tsx";
 import { search } from "../search/open-dialog.tsx";
@@ -107,6 +108,7 @@ function Shell() {
       <div class="banners">
         <Banner />
         <NewVersion />
+        <Offer />
       </div>
       <Sidebar />
       <RoomPane members={members} />

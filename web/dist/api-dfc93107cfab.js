@@ -1,1 +1,0 @@
-import{n as e}from"./api-3366e61a19ff.js";import{w as t}from"./app-3b2c75b7a0b8.js";var n=e({url:location.origin+t});export{n as t};

@@ -1,0 +1,38 @@
+// Who is notified of what. The server decides the same for pushed notifications (docs/notifications.md).
+
+import { isAside, type Message, type NotificationSettings } from "@klatch/client";
+import type { Chat } from "../../state/chat.ts";
+
+const newsFor = 5 * 60_000; // what is older was missed, and is seen by its badge
+
+export function isMention(me: string, m: Message): boolean {
+  return Boolean(m.everyone || m.mentions?.includes(me));
+}
+
+/** Reports whether a message notifies the user. `follows` is only asked if the thread of a reply decides. */
+export async function notifies(chat: Chat, m: Message, follows: (root: string) => Promise<boolean>): Promise<boolean> {
+  const { store, roomPreferences } = chat;
+  const r = store.rooms.peek(m.room);
+  if (!r || m.user === store.myId || m.deleted || chat.hides(m) || store.now() - Date.parse((m.stream && m.edited_at) || m.at) > newsFor) return false;
+  const level = roomPreferences.account.levelOf(r);
+  if (level === "nothing" || roomPreferences.byRoom.peek()[r.id]?.muted || isQuiet(roomPreferences.account.settings.peek().quiet_hours, store.now())) return false;
+  if (isMention(store.myId, m) || (level === "all" && !isAside(m))) return true;
+  return m.reply_to ? follows(m.reply_to) : false;
+}
+
+/** Reports whether a time is within the quiet hours. They include `from`, exclude `to`, and may span midnight. */
+export function isQuiet(hours: NotificationSettings["quiet_hours"], now: number): boolean {
+  if (!hours) return false;
+  const { from, to } = hours;
+  const time = clock(hours.time_zone).format(now);
+  return from <= to ? from <= time && time < to : from <= time || time < to;
+}
+
+function clock(timeZone: string): Intl.DateTimeFormat {
+  const options = { hour: "2-digit", minute: "2-digit", hourCycle: "h23" } as const;
+  try {
+    return new Intl.DateTimeFormat("en-GB", { ...options, timeZone });
+  } catch {
+    return new Intl.DateTimeFormat("en-GB", options); // the zone is newer than this browser
+  }
+}

@@ -1,0 +1,36 @@
+// The notifications that this browser shows: the page's own, and those of the service worker.
+
+import type { NotificationData } from "../../offline/build.ts";
+import { goTo } from "../../state/route.ts";
+
+const maxOwn = 100;
+
+/** Those that this page has constructed, oldest first. The service worker does not list them. */
+const own = new Set<Notification>();
+
+export async function show(title: string, options: NotificationOptions & { data: NotificationData }): Promise<void> {
+  try {
+    const n = new Notification(title, options);
+    n.onclick = () => {
+      window.focus();
+      goTo(options.data.href);
+      n.close();
+    };
+    own.add(n);
+    if (own.size > maxOwn) own.delete(own.values().next().value!);
+  } catch {
+    // On phones only service workers may notify.
+    await (await navigator.serviceWorker?.getRegistration())?.showNotification(title, options);
+  }
+}
+
+/** Closes the notifications for which `isDone` is true, and those that name no message. */
+export async function closeWhere(isDone: (data: NotificationData) => boolean): Promise<void> {
+  const worker = await navigator.serviceWorker?.getRegistration();
+  for (const n of [...own, ...((await worker?.getNotifications?.()) ?? [])]) {
+    const data = n.data as NotificationData | null | undefined;
+    if (data?.message && !isDone(data)) continue;
+    own.delete(n);
+    n.close();
+  }
+}
