@@ -60,35 +60,27 @@ func (c *caller) hasPreferences(pieces ...string) {
 // TestReplyNotifies asks a question and opens another room. A reply in its thread notifies, in a
 // room and in a direct room, and the notification leads to the reply.
 func TestReplyNotifies(t *testing.T) {
-	t.Parallel()
-	ada, _, a, bob, room := cafe(t)
-	var direct, other struct{ ID string }
-	bob.call("POST", "/rooms/direct", map[string]any{"users": []string{"ada"}}, &direct)
-	a.call("POST", "/rooms", map[string]string{"name": "tea"}, &other)
-	ada.Eval(fakeNotifications)
-	ada.Click("Settings")
-	ada.tick("Notify me on this device")
-	ada.Until("have it on", `localStorage["klatch.notify"] === "on"`)
-	ada.tick("Show what the message says")
-	ada.Click("Close")
-	reply := func(room, root, body string) {
-		bob.call("POST", "/rooms/"+room+"/messages", map[string]any{"body": body, "reply_to": root, "thread_only": true}, nil)
-	}
-	foreign := say(bob, room, "somebody else's question")
-	for _, width := range []int64{1280, 375} {
-		ada.Size(width, 800, "light")
+	desktopAndPhone(t, func(t *testing.T, ada *window, a, bob *caller, room string) {
+		var direct, other struct{ ID string }
+		bob.call("POST", "/rooms/direct", map[string]any{"users": []string{"ada"}}, &direct)
+		a.call("POST", "/rooms", map[string]string{"name": "tea"}, &other)
+		ada.Eval(fakeNotifications)
+		foreign := say(bob, room, "somebody else's question")
+		say(bob, direct.ID, "hello")
+		ada.Click("Turn on notifications")
+		ada.Until("have them on", "!"+offer)
 		for i, where := range []string{room, direct.ID} {
-			question, answer := say(a, where, "a question"), fmt.Sprintf("answer %d at %d", i, width)
+			question, answer := say(a, where, "a question"), fmt.Sprint("answer ", i)
 			ada.goTo(other.ID)
 			ada.Until("be elsewhere", `document.querySelector("[data-testid=room-title]")?.textContent === "tea"`)
 			ada.Eval(`document.hasFocus = () => false`)
-			reply(room, foreign, "not for ada")
-			reply(where, question, answer)
+			bob.reply(room, foreign, "not for ada")
+			bob.reply(where, question, answer)
 			ada.Until("be notified of the answer alone", `shown.map((n) => n.body).join() === %q`, answer)
 			ada.Eval(`delete document.hasFocus; shown[0].onclick()`)
-			ada.Sees(answer)
+			ada.Until("see it in its thread", "%s", onScreen(rowIn(threadLog, answer)))
 		}
-	}
+	})
 }
 
 // TestIdlePage leaves a room open. Its messages stay unread and notify until the user is back.
@@ -135,7 +127,7 @@ func TestOffer(t *testing.T) {
 	say(bob, room, "@ada to you")
 	ada.Until("get the offer", offer)
 	ada.accessible("offer")
-	ada.Size(375, 700, "dark")
+	ada.Size(375, 667, "dark")
 	ada.Until("fit the phone", `document.documentElement.scrollWidth <= 375`)
 	ada.shootIfAsked("offer")
 
@@ -186,7 +178,7 @@ func TestPreferences(t *testing.T) {
 	ada.tick("Quiet hours")
 	ada.Until("change the start", `(e => e && (e.value = "21:30", e.dispatchEvent(new Event("change", { bubbles: true }))))(document.querySelector("[name=quiet-from]"))`)
 	ada.accessible("notification settings")
-	ada.Eval(`document.querySelector("[name=quiet-from]").scrollIntoView({ block: "end" })`)
+	ada.Eval(`document.querySelector("[name=quiet-from]").scrollIntoView({ block: "center" })`)
 	ada.shootIfAsked("notification-settings")
 	ada.Click("Close")
 	phone.Click("Settings")

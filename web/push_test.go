@@ -71,9 +71,8 @@ func TestPush(t *testing.T) {
 	ada.signIn("ada")
 	ada.installable(base + "/")
 
-	// The offer subscribes. A subscription with another server's key is replaced.
+	// The offer subscribes.
 	ada.nextDevice()
-	ada.Eval(fmt.Sprintf(`localStorage.subscription = JSON.stringify({ key: %q, ...JSON.parse(localStorage.device) })`, ada.service.Subscribe("").Keys.P256dh))
 	question := say(a, room, "Which grinder?")
 	say(bob, room, "@ada are you there?")
 	ada.Until("get the offer", offer)
@@ -84,7 +83,7 @@ func TestPush(t *testing.T) {
 
 	// A page that was left open gets the push, and shows nothing beside it.
 	ada.leaveIdle()
-	bob.call("POST", "/rooms/"+room+"/messages", map[string]any{"body": "The **hand** grinder", "reply_to": question, "thread_only": true}, nil)
+	bob.reply(room, question, "The **hand** grinder")
 	ada.deliver("The hand grinder")
 	ada.shows("Bob Kahn · #coffee: The hand grinder")
 	if own := ada.number("own"); own != 0 {
@@ -92,7 +91,7 @@ func TestPush(t *testing.T) {
 	}
 	ada.comeBack()
 	ada.clickNotification()
-	ada.Sees("The hand grinder")
+	ada.Until("see the reply in its thread", "%s", onScreen(rowIn(threadLog, "The hand grinder")))
 	ada.shows()
 
 	// A closed page hears it too, and reading on another device closes the notification.
@@ -104,8 +103,11 @@ func TestPush(t *testing.T) {
 	second := say(bob, direct.ID, "second")
 	ada.deliver("second")
 	ada.shows("Bob Kahn: second")
+	// At this start the subscription has a key that the server does not know, and is replaced.
+	ada.Eval(fmt.Sprintf(`localStorage.subscription = JSON.stringify({ ...JSON.parse(localStorage.subscription), key: %q })`, ada.service.Subscribe("").Keys.P256dh))
+	ada.nextDevice()
 	ada.Run(chromedp.Navigate(base + "/#/"))
-	ada.Until("be online", online)
+	ada.subscribed()
 	ada.shows("Bob Kahn: second")
 	a.call("PUT", "/rooms/"+direct.ID+"/read", map[string]string{"id": second}, nil)
 	ada.shows()
@@ -126,6 +128,15 @@ func TestPush(t *testing.T) {
 	if len(old.Received()) != had {
 		t.Error("the server still pushes to the subscription that was removed")
 	}
+
+	// Another user signs in without a sign-out. The first one's subscription must not stay.
+	ada.nextDevice()
+	ada.Eval(fmt.Sprintf(`fetch("api/v1/login", { method: "POST", headers: { "Content-Type": "application/json" }, body: JSON.stringify({ username: "bob", password: %q }) })`, password))
+	ada.Run(chromedp.Reload())
+	ada.subscribed()
+	say(a, direct.ID, "for bob")
+	ada.deliver("for bob")
+	ada.shows("Ada Lovelace: for bob")
 
 	ada.Click("Sign out")
 	ada.Click("Sign out") // yes

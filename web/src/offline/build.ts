@@ -28,8 +28,8 @@ export interface NotificationData {
   message: string;
   /** The root, if the message is a reply. */
   thread?: string | undefined;
-  /** Only its thread shows it, so reading the room does not read it. */
-  threadOnly: boolean;
+  /** Only its thread shows it, so reading the room does not read it. A push says that by its tag, which is then not the room. */
+  threadOnly?: boolean;
   /** The link to the message: a fragment. */
   href: string;
 }

@@ -38,7 +38,7 @@ interface Payload {
   navigate: string;
   tag: string;
   timestamp: number;
-  data: Omit<NotificationData, "href" | "threadOnly">;
+  data: Omit<NotificationData, "href">;
 }
 
 const worker = self as unknown as Scope;
@@ -62,7 +62,7 @@ async function show(e: Pushed, icon: string): Promise<void> {
     // The tag is the conversation. A new message in it alerts again, but not one that the server repeats after a crash.
     const [shown] = await registration.getNotifications({ tag });
     const renotify = (shown?.data as NotificationData | undefined)?.message !== data.message;
-    const options = { body, icon, tag, timestamp, renotify, data: { ...data, threadOnly: tag !== data.room, href: new URL(navigate).hash } };
+    const options = { body, icon, tag, timestamp, renotify, data: { ...data, href: new URL(navigate).hash } };
     await registration.showNotification(title, options);
   } catch {
     await registration.showNotification("klatch", { icon, tag: "klatch" });

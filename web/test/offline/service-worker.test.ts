@@ -67,7 +67,7 @@ test("a repeated push does not alert again, and without a page the badge counts 
   await push(payload("2"));
   expect(registration.showNotification.mock.calls).toMatchObject([
     ["Bob", { renotify: false }],
-    ["Bob", { renotify: true, body: "hi", icon: "/icon192-0.png", data: { href: "#/room/R/2", threadOnly: false } }],
+    ["Bob", { renotify: true, body: "hi", icon: "/icon192-0.png", data: { href: "#/room/R/2" } }],
   ]);
   expect(setAppBadge).toHaveBeenLastCalledWith(1);
 });

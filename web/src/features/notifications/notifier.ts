@@ -27,7 +27,8 @@ import { throttle } from "./throttle.ts";
 
 const activeInterval = 2000;
 const closeInterval = 500;
-const retryDelay = 60_000;
+const firstRetry = 10_000;
+const longestRetry = 3_600_000; // some browsers have no push service at all
 
 const failed = (what: string) => (e: unknown) => console.info(`${what} failed:`, e);
 
@@ -84,12 +85,17 @@ export class Notifier {
   /** A new connection may belong to a new sign-in, which has no subscription yet. */
   private followSubscription(): void {
     const { chat } = this;
+    let delay = firstRetry;
     const update = (): void => {
-      clearTimeout(this.retry);
-      updateSubscription(chat).catch((e: unknown) => {
-        failed("The push subscription")(e);
-        this.retry = setTimeout(update, retryDelay);
-      });
+      updateSubscription(chat).then(
+        () => (delay = firstRetry),
+        (e: unknown) => {
+          failed("The push subscription")(e);
+          clearTimeout(this.retry);
+          this.retry = setTimeout(update, delay);
+          delay = Math.min(2 * delay, longestRetry);
+        },
+      );
     };
     effect(() => {
       void [notifying.value, notifyingText.value];
@@ -114,12 +120,14 @@ export class Notifier {
   /** Closes notifications that are done, or whose message is deleted. */
   private followReading(): void {
     const { chat } = this;
-    const close = throttle(closeInterval, () => void closeWhere((data) => this.isDone(data)).catch(failed("Closing notifications")));
+    const closeIf = (isDone: (data: NotificationData) => boolean): void => void closeWhere(isDone).catch(failed("Closing notifications"));
+    const close = throttle(closeInterval, () => closeIf((data) => this.isDone(data)));
     effect(() => {
       void [chat.phase.value, chat.store.connection.value, chat.store.rooms.joined.value, this.activity.entries.value];
       close();
     });
     onWatched(close);
-    chat.client.on("message_deleted", ({ id }) => void (isEnabled() && closeWhere(({ message }) => message === id).catch(failed("Closing notifications"))));
+    chat.client.on("message_deleted", ({ id }) => isEnabled() && closeIf(({ message }) => message === id));
+    chat.client.on("user_changed", () => closeIf(() => true));
   }
 }

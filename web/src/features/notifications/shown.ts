@@ -29,7 +29,7 @@ export async function closeWhere(isDone: (data: NotificationData) => boolean): P
   const worker = await navigator.serviceWorker?.getRegistration();
   for (const n of [...own, ...((await worker?.getNotifications?.()) ?? [])]) {
     const data = n.data as NotificationData | null | undefined;
-    if (data?.message && !isDone(data)) continue;
+    if (data?.message && !isDone({ threadOnly: n.tag !== data.room, ...data })) continue;
     own.delete(n);
     n.close();
   }

@@ -11,6 +11,8 @@ import { notifying, notifyingText } from "../../state/preferences.ts";
 
 /** The key in localStorage of the endpoint that the server has accepted. */
 const endpointKey = "push";
+/** The key of the user for whom the browser has subscribed. */
+const ownerKey = "push-user";
 
 export const isEnabled = (): boolean => notifying.peek() === "on" && "Notification" in window && Notification.permission === "granted";
 
@@ -23,20 +25,22 @@ export async function updateSubscription(chat: Chat): Promise<void> {
   const wanted = (): boolean => chat.phase.peek() === "in" && isEnabled();
   // `ready` waits for the first installation, and must not hold the lock.
   const worker = await (wanted() ? navigator.serviceWorker.ready : navigator.serviceWorker.getRegistration());
-  await navigator.locks.request(ownName("klatch push"), () => (worker && wanted() ? subscribe(worker.pushManager) : unsubscribe(worker?.pushManager, chat.phase.peek() === "in")));
+  await navigator.locks.request(ownName("klatch push"), () => (worker && wanted() ? subscribe(worker.pushManager, chat.store.myId) : unsubscribe(worker?.pushManager, chat.phase.peek() === "in")));
 }
 
-async function subscribe(manager: PushManager): Promise<void> {
+async function subscribe(manager: PushManager, user: string): Promise<void> {
   const existing = await manager.getSubscription();
-  if (existing) {
+  // Another user's sign-in may outlive its cookie, and the server would send their messages here.
+  if (existing && remembered(ownerKey) === user) {
     try {
       return await register(existing);
     } catch (e) {
-      if (!hasCode(e, "conflict")) throw e;
-      await existing.unsubscribe(); // the server has another key now
+      if (!hasCode(e, "conflict")) throw e; // the server has another key now
     }
   }
+  await existing?.unsubscribe();
   remember(endpointKey, null);
+  remember(ownerKey, user);
   const { public_key } = await api.pushKey();
   await register(await manager.subscribe({ userVisibleOnly: true, applicationServerKey: public_key }));
 }
@@ -65,6 +69,7 @@ async function unsubscribe(manager: PushManager | undefined, signedIn: boolean):
   if (!signedIn) remember(endpointKey, null);
   await saveRenewal(null);
   await (await manager?.getSubscription())?.unsubscribe();
+  remember(ownerKey, null);
   if (endpoint && signedIn) await api.unsubscribePush(endpoint);
   remember(endpointKey, null);
 }

@@ -1,1 +1,0 @@
-import{n as e}from"./api-d1eade134765.js";import{w as t}from"./app-8f6842427044.js";var n=e({url:location.origin+t});export{n as t};
