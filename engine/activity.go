@@ -112,6 +112,10 @@ func (e *Engine) Activity(ctx context.Context, who *Identity, after string, limi
 	}
 	var shown []Message
 	for i := 0; err == nil && i < len(list.items); i++ {
+		if contentBytes(shown) >= activityPageBytes {
+			a.Next = new(base64.RawURLEncoding.EncodeToString(list.items[i-1].key[:]))
+			break
+		}
 		var entry ActivityEntry
 		if entry, err = list.items[i].load(); errors.Is(err, ErrNotFound) {
 			err = nil // its root has not arrived yet
@@ -125,6 +129,17 @@ func (e *Engine) Activity(ctx context.Context, who *Identity, after string, limi
 		a.Users, err = e.UsersOf(AuthorsOf(shown))
 	}
 	return a, err
+}
+
+// activityPageBytes is the content after which a page ends early. Other users decide what is in a page, and
+// clients request it at every connect: a frame above the bound of their queue would end each connection.
+const activityPageBytes = 64 << 10
+
+func contentBytes(messages []Message) (n int) {
+	for i := range messages {
+		n += len(messages[i].Body) + len(messages[i].Data)
+	}
+	return n
 }
 
 // collectActivity offers a room's items to a list, and returns the counts of RoomActivity.

@@ -2,6 +2,7 @@ package engine_test
 
 import (
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/klatch-chat/klatch/engine"
@@ -64,4 +65,28 @@ func TestActivityFollowsMembership(t *testing.T) {
 	_, err = n.Leave(t.Context(), bob, room)
 	n.ok(err)
 	want(bob, 0, 0)
+}
+
+// Long mentions shorten a page of the activity, so that it fits a connection's queue. The pages have each once.
+func TestActivityPageIsBoundedInBytes(t *testing.T) {
+	n := openNode(t)
+	ann, bob := n.user("ann"), n.user("bob")
+	room := n.room("lobby", ann, bob)
+	var want, got []engine.ID
+	for range 12 {
+		want = append(want, n.post(ann, room, "@bob "+strings.Repeat("x", 16_000)).ID)
+	}
+	for after := new(""); after != nil; {
+		a, err := n.Activity(t.Context(), bob, *after, 50)
+		if n.ok(err); len(a.Items) > 5 {
+			t.Fatalf("a page has %d entries of 16 KB", len(a.Items))
+		}
+		for _, e := range a.Items {
+			got = append(got, e.Message.ID)
+		}
+		after = a.Next
+	}
+	if slices.Reverse(got); !slices.Equal(got, want) {
+		t.Errorf("the pages have %v, want %v", got, want)
+	}
 }
