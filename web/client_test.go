@@ -50,8 +50,13 @@ func TestPackedClient(t *testing.T) {
 
 	check(t, os.CopyFS(app, os.DirFS("client/e2e")))
 	check(t, os.WriteFile(filepath.Join(app, "package.json"), []byte(`{"type":"module"}`), 0o600))
-	runIn(t, app, tsc, "--strict", "--module", "nodenext", "--target", "es2023", "--lib", "es2023", "--types", "node", "packed.ts")
-	runIn(t, app, "env", "KLATCH_BINARY="+testenv.Klatch(t), "node", "packed.js")
+	runIn(t, app, tsc, "--strict", "--module", "nodenext", "--target", "es2023", "--lib", "es2023", "--types", "node", "packed.ts", "activity.ts")
+	for _, name := range []string{"packed", "activity"} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			runIn(t, app, "env", "KLATCH_BINARY="+testenv.Klatch(t), "node", name+".js")
+		})
+	}
 }
 
 // runIn runs a program, and fails the test with its output if it fails or does not exit.

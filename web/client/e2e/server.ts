@@ -1,7 +1,7 @@
 // A real klatch process on loopback. client_test.go passes its binary as KLATCH_BINARY.
 
 import { createClient, type Client, type Store, type Token } from "@klatch/client";
-import { spawn, type ChildProcess } from "node:child_process";
+import { execFileSync, spawn, type ChildProcess } from "node:child_process";
 import { createHmac } from "node:crypto";
 import { once } from "node:events";
 import { mkdtempSync, rmSync } from "node:fs";
@@ -61,6 +61,13 @@ export class Server {
   async kill(): Promise<void> {
     if (this.process?.kill("SIGKILL")) await once(this.process, "exit");
     this.process = undefined;
+  }
+
+  /** Creates an administrator, and returns their token. */
+  adminToken(): string {
+    const admin = (...args: string[]): string => execFileSync(process.env["KLATCH_BINARY"]!, ["admin", ...args, "--data", this.data], { encoding: "utf8" });
+    admin("user", "add", "backend", "--bot", "--role", "admin");
+    return admin("token", "add", "--quiet", "backend").trim();
   }
 
   /** Returns a connected client and the id of its room. */

@@ -1,7 +1,8 @@
 // What the server last said about the user's activity, and how events and the user's own reading change it.
 
-import type { Activity, ActivityEntry, Counts, Message, Notice, ServerMessageEdited, ThreadState } from "../protocol/types.ts";
+import type { Activity, ActivityEntry, Counts, Message, Notice, Room, ServerMessageEdited, ThreadState } from "../protocol/types.ts";
 import { edited, editOf, withData } from "./early-updates.ts";
+import { ownCounts } from "./rooms.ts";
 
 /** The newest entries, up to `next`, and the counts of all rooms. */
 export type ActivityList = Readonly<Pick<Activity, "items" | "next" | "rooms">>;
@@ -76,10 +77,12 @@ function listedCounts(entries: readonly ActivityEntry[]): Map<string, Counts> {
   return sums;
 }
 
-/** Reports whether a room's badge counts replies whose entries are on later pages. */
-export function lacksUnread({ items, rooms }: ActivityList): boolean {
-  const listed = listedCounts(items);
-  return rooms.some((r) => r.unread > (listed.get(r.room)?.unread ?? 0));
+/** Reports whether a room's badge counts replies or mentions whose entries are on later pages. */
+export function lacksUnread(list: ActivityList, joined: readonly Room[]): boolean {
+  const listed = listedCounts(list.items);
+  const mentionsIn = (r: Room): number => list.items.filter(({ kind, message: m }) => kind === "mention" && m.room === r.id && !m.thread_only && m.id > r.last_read).length;
+  const lacksMention = (r: Room): boolean => r.mentions > 0 && !covers(list, r.last_read) && ownCounts(r).mentions > mentionsIn(r);
+  return list.rooms.some((r) => r.unread > (listed.get(r.room)?.unread ?? 0)) || joined.some(lacksMention);
 }
 
 /** Returns the entries after an event, as far as the event says enough. It returns the same array if nothing changes. */

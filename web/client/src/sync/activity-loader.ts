@@ -19,7 +19,8 @@ import { messagePath } from "../transport/core-api.ts";
 import { Deferred } from "./deferred.ts";
 
 const pageSize = 50;
-const maxAutomatic = 500; // entries that are loaded to find unread ones
+const maxAutomatic = 200; // entries that are loaded to find unread ones
+const extraPages = 4; // of one attempt: pages of long messages are short, and each counts towards the rate limit
 const coalesceFor = 100;
 const interval = 1000;
 const maxSpread = 5000; // of the requests after @room in a thread: a millisecond for each member
@@ -245,7 +246,7 @@ export class ActivityLoader implements Part {
   }
 
   private wantsMore(list: ActivityList): boolean {
-    return list.next !== null && (list.items.length < this.size || (list.items.length < maxAutomatic && lacksUnread(list)));
+    return list.next !== null && (list.items.length < this.size || (list.items.length < maxAutomatic && lacksUnread(list, this.core.store.rooms.joined.peek())));
   }
 
   /** Loads the list from its start if it is outdated, and else continues it. */
@@ -255,11 +256,11 @@ export class ActivityLoader implements Part {
     const during: Notice[] = (this.during = []);
     let list = whole ? { ...noActivity, next: "" } : this.list.peek();
     this.outdated = false;
-    this.notBefore = performance.now() + interval;
     if (whole) this.roomMarkers = new Map(store.rooms.joined.peek().map((r) => [r.id, r.last_read]));
     markers.sendNow();
     try {
-      while (this.wantsMore(list)) {
+      for (let pages = 0; this.wantsMore(list) && pages < this.size / pageSize + extraPages; pages++) {
+        this.notBefore = performance.now() + interval * Math.min(pages + 1, extraPages);
         const page = (await connection.request({ type: "activity", limit: pageSize, ...(list.next && { after: list.next }) })) as ActivityAck;
         if (!isCurrent()) return;
         this.core.lookup.authorsOf({ items: [], users: page.users ?? [] });
