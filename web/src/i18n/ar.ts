@@ -18,6 +18,15 @@ export const words: Words = {
   fillIn: "يُرجى ملء هذا الحقل.",
   skip: "الانتقال إلى الرسائل",
 
+  activity: "النشاط",
+  markAllRead: "تعليم الكل كمقروء",
+  noActivity: "لا شيء لك بعد",
+  noActivityText: "تظهر هنا الرسائل التي تشير إليك والردود في السلاسل التي تتابعها.",
+  mentionInRoom: "إشارة",
+  mentionInThread: "إشارة في سلسلة ردود",
+  inThread: (root) => `في السلسلة: ${root}`,
+  unreadThreads: (n) => plural(n, { one: "ردود جديدة في سلسلة واحدة", two: "ردود جديدة في سلسلتين", few: "ردود جديدة في # سلاسل", other: "ردود جديدة في # سلسلة" }),
+
   signIn: "تسجيل الدخول",
   signInIntro: "مرحبًا بعودتك.",
   signInAt: (provider) => `تسجيل الدخول عبر ${provider}`,

@@ -18,6 +18,15 @@ export const words: Words = {
   fillIn: "Bitte ausfüllen.",
   skip: "Zu den Nachrichten springen",
 
+  activity: "Aktivität",
+  markAllRead: "Alles als gelesen markieren",
+  noActivity: "Noch nichts für dich",
+  noActivityText: "Hier erscheinen Nachrichten, die dich erwähnen, und Antworten in Threads, denen du folgst.",
+  mentionInRoom: "Erwähnung",
+  mentionInThread: "Erwähnung in einem Thread",
+  inThread: (root) => `Im Thread: ${root}`,
+  unreadThreads: (n) => plural(n, { one: "Neue Antworten in einem Thread", other: "Neue Antworten in # Threads" }),
+
   signIn: "Anmelden",
   signInIntro: "Willkommen zurück.",
   signInAt: (provider) => `Anmelden mit ${provider}`,

@@ -22,6 +22,14 @@ export const enLazy = {
   notCopied: "Your browser does not allow copying. Select the text and copy it yourself.",
   suggestions: "Suggestions",
 
+  markAllRead: "Mark all as read",
+  noActivity: "Nothing for you yet",
+  noActivityText: "Messages that mention you, and replies in threads that you follow, appear here.",
+  mentionInRoom: "Mention",
+  mentionInThread: "Mention in a thread",
+  inThread: (root: string) => `In the thread: ${root}`,
+  unreadThreads: (n: number) => plural(n, { one: "New replies in a thread", other: "New replies in # threads" }),
+
   signIn: "Sign in",
   signInIntro: "Welcome back.",
   signInAt: (provider: string) => `Sign in with ${provider}`,

@@ -18,6 +18,15 @@ export const words: Words = {
   fillIn: "Rellena este campo.",
   skip: "Ir a los mensajes",
 
+  activity: "Actividad",
+  markAllRead: "Marcar todo como leído",
+  noActivity: "Aún no hay nada para ti",
+  noActivityText: "Aquí aparecen los mensajes que te mencionan y las respuestas en los hilos que sigues.",
+  mentionInRoom: "Mención",
+  mentionInThread: "Mención en un hilo",
+  inThread: (root) => `En el hilo: ${root}`,
+  unreadThreads: (n) => plural(n, { one: "Respuestas nuevas en un hilo", other: "Respuestas nuevas en # hilos" }),
+
   signIn: "Iniciar sesión",
   signInIntro: "Nos alegra verte de nuevo.",
   signInAt: (provider) => `Iniciar sesión con ${provider}`,

@@ -18,6 +18,15 @@ export const words: Words = {
   fillIn: "Veuillez remplir ce champ.",
   skip: "Aller aux messages",
 
+  activity: "Activité",
+  markAllRead: "Tout marquer comme lu",
+  noActivity: "Rien pour vous pour l’instant",
+  noActivityText: "Les messages qui vous mentionnent et les réponses dans les fils que vous suivez apparaissent ici.",
+  mentionInRoom: "Mention",
+  mentionInThread: "Mention dans un fil",
+  inThread: (root) => `Dans le fil : ${root}`,
+  unreadThreads: (n) => plural(n, { one: "Nouvelles réponses dans un fil", other: "Nouvelles réponses dans # fils" }),
+
   signIn: "Se connecter",
   signInIntro: "Heureux de vous revoir.",
   signInAt: (provider) => `Se connecter avec ${provider}`,

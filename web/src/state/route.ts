@@ -8,6 +8,7 @@ import { entry, followLayers, setEntry } from "./layers.ts";
 
 export type Route =
   | { kind: "home" }
+  | { kind: "activity" }
   | { kind: "register"; invite: string }
   | { kind: "password"; token: string }
   | { kind: "link"; outcome: string }
@@ -21,6 +22,7 @@ export function parseRoute(hash: string): Route {
   const token = /[#?&]password=([^&]+)/.exec(hash)?.[1];
   if (token) return { kind: "password", token: decoded(token) };
   if (hash.startsWith("#/link/")) return { kind: "link", outcome: hash.slice(7) }; // back from the identity provider
+  if (hash === activityHref) return { kind: "activity" };
   const [, room = "", thread = "", message = ""] = /^#\/room\/([^/]+)(?:\/thread\/(\w+))?(?:\/([^/]+))?$/.exec(hash) ?? [];
   return room ? { kind: "room", room: decoded(room), message: decoded(message), thread } : { kind: "home" };
 }
@@ -34,6 +36,7 @@ function decoded(s: string): string {
 }
 
 export const home = "#/";
+export const activityHref = "#/activity";
 export const registering = "#/register";
 export const roomHref = (room: string): string => `#/room/${encodeURIComponent(room)}`;
 

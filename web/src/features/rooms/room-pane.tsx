@@ -9,6 +9,7 @@ import { roomName } from "../../state/room-text.ts";
 import { closeThread, home, route } from "../../state/route.ts";
 import { isolated } from "../../text/isolate.ts";
 import { Icon, IconButton } from "../../ui/icon.tsx";
+import { UnreadThreads } from "../activity/controls.tsx";
 import { messageSomeone } from "../people/open-dialog.tsx";
 import { PinsButton } from "../pins/controls.tsx";
 import { pinsOf } from "../pins/pins.ts";
@@ -60,6 +61,7 @@ function OpenRoom({ id, members }: RoomProps) {
   return (
     <>
       <Head room={r} members={members} goTo={goTo} />
+      <UnreadThreads room={r} />
       <Conversation controller={controller} label={words.messagesIn(title)} prompt={words.messageTo(title)} goTo={goTo}>
         <TypingLine id={id} />
       </Conversation>

@@ -13,6 +13,7 @@ import { closeDialog, DialogHost } from "../../ui/dialog.tsx";
 import { lazy } from "../../ui/lazy.tsx";
 import { Toasts } from "../../ui/toast.tsx";
 import { Offer } from "../notifications/offer-slot.ts";
+import { ActivityPane } from "../activity/controls.tsx";
 import { switchRoom } from "../rooms/open-dialog.tsx";
 import { RoomPane } from "../rooms/room-pane.tsx";
 import { search } from "../search/open-dialog.tsx";
@@ -97,9 +98,10 @@ function Shell() {
   const open = chat.rooms.open.value;
   const member = rooms.get(open)?.role;
   const at = route.value;
+  const activity = at.kind === "activity";
   const thread = member && at.kind === "room" && at.room === open && at.thread;
   return (
-    <div class="shell" data-pane={open ? "room" : "list"}>
+    <div class="shell" data-pane={open || activity ? "room" : "list"}>
       {open && (
         <a class="skip" href="#room" onClick={skip}>
           {words.skip}
@@ -111,7 +113,7 @@ function Shell() {
         <Offer />
       </div>
       <Sidebar />
-      <RoomPane members={members} />
+      {activity ? <ActivityPane /> : <RoomPane members={members} />}
       {thread ? <Thread key={thread} room={open} root={thread} /> : member && members.value && <Members key={open} id={open} close={() => (members.value = false)} />}
     </div>
   );

@@ -13,6 +13,7 @@ import { Avatar, Dot } from "../../ui/avatar.tsx";
 import { Confirm, openDialog } from "../../ui/dialog.tsx";
 import { Icon, IconButton, Logo } from "../../ui/icon.tsx";
 import { VirtualList } from "../../ui/virtual-list.tsx";
+import { ActivityLink } from "../activity/controls.tsx";
 import { messageSomeone } from "../people/open-dialog.tsx";
 import { browseRooms, makeRoom, switchRoom } from "../rooms/open-dialog.tsx";
 import { search } from "../search/open-dialog.tsx";
@@ -32,6 +33,9 @@ export function Sidebar() {
         <span>{words.searchMessages}</span>
         <kbd>/</kbd>
       </button>
+      <ul class="activity-door">
+        <ActivityLink />
+      </ul>
       <div class="sections" data-scroller>
         <NamedRooms />
         <DirectRooms />

@@ -1,0 +1,165 @@
+package web_test
+
+import (
+	"fmt"
+	"testing"
+
+	"github.com/chromedp/chromedp"
+
+	"github.com/klatch-chat/klatch/web/browsertest"
+)
+
+// hasBadges waits for the badge of a room and for that of the activity. "" is no badge.
+func (w *window) hasBadges(room, ofRoom, ofActivity string) {
+	w.T.Helper()
+	w.Until(fmt.Sprintf("have the badges %q and %q", ofRoom, ofActivity), `((link) => link && (link.querySelector(".badge")?.textContent ?? "") === %q)(document.querySelector('[data-testid=room-link][href$="%s"]')) &&
+		(document.querySelector("[data-testid=activity-badge]")?.textContent ?? "") === %q`, ofRoom, room, ofActivity)
+}
+
+// listsActivity waits for the texts of the activity, newest first. An unread one begins with "*".
+func (w *window) listsActivity(texts string) {
+	w.T.Helper()
+	w.Until("list "+texts, `[...document.querySelectorAll("[data-testid=activity-entry]")].filter((e) => e.checkVisibility())
+		.map((e) => (e.querySelector(".badge") ? "*" : "") + e.querySelector("[data-testid=activity-text]").textContent).join() === %q`, texts)
+}
+
+// visible is a script: the first element of a test ID that is shown.
+func visible(testID string) string {
+	return fmt.Sprintf(`[...document.querySelectorAll("[data-testid=%s]")].find((e) => e.checkVisibility())`, testID)
+}
+
+func (w *window) openActivity() {
+	w.T.Helper()
+	w.goTo("") // a phone shows the sidebar only there
+	w.ClickOn(visible("activity-link"))
+}
+
+// seesInThread waits until a reply is within the window, in the open thread.
+func (w *window) seesInThread(body string) {
+	w.T.Helper()
+	w.Until("see "+body+" in its thread", "%s", onScreen(rowIn(threadLog, body)))
+}
+
+// A user asks a question and opens another room. Replies in its thread count on the badges, also in a
+// direct room and after a reload, until they are read on any device.
+func TestThreadReplyBadge(t *testing.T) {
+	desktopAndPhone(t, func(t *testing.T, ada *window, a, bob *caller, room string) {
+		var direct struct{ ID string }
+		a.call("POST", "/rooms/direct", map[string]any{"users": []string{"bob"}}, &direct)
+		question, private := say(a, room, "lunch?"), say(bob, direct.ID, "a secret")
+		others := say(bob, room, "somebody else's topic")
+		ada.Sees("somebody else's topic")
+		ada.goTo(direct.ID)
+		ada.Sees("a secret")
+		ada.hasBadges(room, "", "")
+		bob.reply(room, others, "not for ada")
+		bob.reply(room, question, "at noon")
+		bob.reply(room, question, "or at one")
+		ada.hasBadges(room, "2", "1")
+		ada.openActivity()
+		secret := bob.reply(direct.ID, private, "tell nobody")
+		ada.hasBadges(direct.ID, "1", "2")
+		ada.Run(chromedp.Reload())
+		ada.listsActivity("*tell nobody,*or at one")
+		ada.hasBadges(room, "2", "2")
+		ada.Until("count them in the title", `document.title.startsWith("(3) ")`)
+
+		a.call("PUT", "/rooms/"+direct.ID+"/messages/"+secret+"/read", nil, nil) // on another device
+		ada.hasBadges(direct.ID, "", "1")
+		ada.ClickOn(`document.querySelector("[data-testid=activity-entry].unread")`)
+		ada.seesInThread("or at one")
+		ada.hasBadges(room, "", "")
+		ada.Until("have told the server", `fetch("/api/v1/activity").then((r) => r.json()).then((a) => a.rooms.length === 0)`)
+	})
+}
+
+// A mention in a thread 70 messages back stays unread when its room is read, and the room leads to it.
+func TestMentionInOldThread(t *testing.T) {
+	desktopAndPhone(t, func(t *testing.T, ada *window, a, bob *caller, room string) {
+		ada.goTo("")
+		root := say(bob, room, "which beans?")
+		for i := range 70 {
+			say(bob, room, fmt.Sprint("cup ", i+1))
+		}
+		bob.reply(room, root, "@ada knows")
+		ada.hasBadges(room, "@ 72", "1")
+		ada.ClickOn(visible("room-link"))
+		ada.Sees("cup 70")
+		ada.hasBadges(room, "@ 1", "1")
+		ada.openActivity()
+		ada.listsActivity("*@ada knows")
+		ada.goTo(room)
+		ada.ClickOn(visible("unread-threads"))
+		ada.seesInThread("@ada knows")
+		ada.hasBadges(room, "", "")
+		ada.openActivity()
+		ada.listsActivity("@ada knows")
+	})
+}
+
+// Edits that add or remove a mention, and purges, correct the badges without a reload.
+func TestChangedMentions(t *testing.T) {
+	desktopAndPhone(t, func(t *testing.T, ada *window, a, bob *caller, room string) {
+		edit := func(id, body string) {
+			t.Helper()
+			bob.call("PATCH", "/rooms/"+room+"/messages/"+id, map[string]string{"body": body}, nil)
+		}
+		ada.openActivity()
+		root := say(bob, room, "somebody")
+		reply := bob.reply(room, root, "anybody")
+		ada.hasBadges(room, "1", "")
+		ada.Run(chromedp.Reload()) // the counts are now the server's
+		ada.Until("have no activity", `document.querySelector("[data-testid=activity] .empty h2")`)
+		edit(root, "@ada first")
+		ada.hasBadges(room, "@ 1", "1")
+		edit(reply, "@ada second")
+		ada.hasBadges(room, "@ 2", "1")
+		ada.listsActivity("*@ada second,*@ada first")
+		edit(root, "nobody")
+		edit(reply, "nobody")
+		ada.hasBadges(room, "1", "")
+		ada.listsActivity("")
+
+		say(bob, room, "@room spam")
+		bob.reply(room, root, "@ada spam")
+		ada.hasBadges(room, "@ 4", "2") // the mention makes her follow the thread
+		a.call("POST", "/admin/purge", map[string]string{"user": "bob"}, nil)
+		ada.hasBadges(room, "", "")
+		ada.listsActivity("")
+	})
+}
+
+// The list loads more when it is scrolled, works by keyboard, and is as it was left after Back.
+func TestActivityList(t *testing.T) {
+	t.Parallel()
+	ada, _, a, bob, room := cafe(t)
+	ada.openActivity()
+	ada.Until("explain the empty list", `document.querySelector("[data-testid=activity] .empty h2")`)
+	ada.accessible("no activity")
+	var ids []string
+	for i := range 60 {
+		ids = append(ids, say(bob, room, fmt.Sprint("@ada number ", i+1)))
+	}
+	bob.reply(room, say(a, room, "Who has tried the new grinder, and is it as loud as they say?"), "I have. It is louder than a truck, but the coffee is worth it.")
+	ada.Run(chromedp.Reload())
+	ada.hasBadges(room, "@ 61", "61") // more than a page
+	a.call("PUT", "/rooms/"+room+"/read", map[string]string{"id": ids[19]}, nil)
+	ada.Run(chromedp.Reload())
+	entries := `document.querySelectorAll("[data-testid=activity-entry]")`
+	ada.Until("have a page", entries+`.length === 50`)
+	ada.accessible("activity")
+	if *shotsDir != "" {
+		ada.shoot("activity")
+	}
+	ada.Focus(entries + `[0]`)
+	ada.Run(browsertest.Press("End", 35))
+	ada.Until("have all", entries+`.length === 61`)
+	ada.Focus(entries + `[41]`)
+	ada.Run(browsertest.Press("ArrowUp", 38), browsertest.Enter)
+	ada.Sees("@ada number 21")
+	ada.Eval(`history.back()`)
+	ada.Until("be where she was, and have read it", `document.activeElement === `+entries+`[40] && !document.activeElement.querySelector(".badge")`)
+	ada.Click("Mark all as read")
+	ada.hasBadges(room, "", "")
+	ada.Until("have told the server", `fetch("/api/v1/activity").then((r) => r.json()).then((a) => !a.items.some((e) => e.unread))`)
+}

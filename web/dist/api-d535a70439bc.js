@@ -1,1 +1,0 @@
-import{n as e}from"./api-e48cf9d8d7a0.js";import{w as t}from"./app-6813dd327600.js";var n=e({url:location.origin+t});export{n as t};

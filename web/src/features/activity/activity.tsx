@@ -1,0 +1,184 @@
+// Lists the messages that mention the user, and the threads that they follow.
+
+import { activityKey, type ActivityEntry, type Message } from "@klatch/client";
+import type { ActivityLoader } from "@klatch/client/core";
+import { useEffect, useLayoutEffect, useRef } from "preact/hooks";
+import { words } from "../../i18n/lazy-words.ts";
+import { summary } from "../../markdown/summary.ts";
+import type { Chat } from "../../state/chat.ts";
+import { useChat } from "../../state/context.ts";
+import { errorText } from "../../state/error-text.ts";
+import { shownUnread } from "../../state/room-text.ts";
+import { home, messageHref, route } from "../../state/route.ts";
+import { isolated } from "../../text/isolate.ts";
+import { fullTime, pastTime } from "../../text/time.ts";
+import { Avatar } from "../../ui/avatar.tsx";
+import { Icon } from "../../ui/icon.tsx";
+
+const loadAhead = 600; // pixels before the end
+const keepPages = 60_000; // after the view is left
+
+/** Users who come back from a message find the list as they left it. */
+const last = { key: "", top: 0, timer: undefined as ReturnType<typeof setTimeout> | undefined };
+
+export function Activity() {
+  const activity = useChat().activity.value;
+  const title = useRef<HTMLHeadingElement>(null);
+  const readAll = (): void => {
+    for (const e of activity!.entries.peek()) if (e.unread) activity!.readEntry(e);
+    title.current?.focus(); // the button disappears
+  };
+  useLayoutEffect(() => void (document.activeElement?.closest(".activity") ?? title.current?.focus()), []);
+  return (
+    <main class="room activity" data-testid="activity">
+      <header class="room-head">
+        <a class="icon-button back" href={home} aria-label={words.back} title={words.back}>
+          <Icon name="back" />
+        </a>
+        <div class="titles">
+          <h1 ref={title} tabIndex={-1}>
+            {words.activity}
+          </h1>
+        </div>
+        {activity && activity.unread.value > 0 && (
+          <button type="button" onClick={readAll}>
+            {words.markAllRead}
+          </button>
+        )}
+      </header>
+      {activity?.loaded.value && activity.entries.value.length > 0 ? <List activity={activity} /> : <Empty activity={activity} />}
+    </main>
+  );
+}
+
+function Empty({ activity }: { activity: ActivityLoader | null }) {
+  const offline = useChat().store.connection.value === "waiting";
+  const error = activity?.error.value;
+  return (
+    <div class="empty" role="status">
+      {activity?.loaded.value ? (
+        <>
+          <h2>{words.noActivity}</h2>
+          <p>{words.noActivityText}</p>
+        </>
+      ) : (
+        <p>{offline ? words.unreachable : error ? errorText(error) : words.loading}</p>
+      )}
+    </div>
+  );
+}
+
+function List({ activity }: { activity: ActivityLoader }) {
+  const chat = useChat();
+  const view = useRef<HTMLDivElement>(null);
+  const error = activity.error.value;
+  const look = (): void => {
+    const v = view.current!;
+    if (!activity.error.peek() && v.scrollHeight - v.scrollTop - v.clientHeight < loadAhead) void activity.more();
+  };
+  useEffect(look, [activity.entries.value, error]); // a page may be too short to scroll
+  useLayoutEffect(() => {
+    clearTimeout(last.timer);
+    const opened = view.current!.querySelector<HTMLElement>(`[data-key="${last.key}"]`);
+    if (opened) view.current!.scrollTop = last.top;
+    opened?.focus();
+    last.key = "";
+    return () => void (last.timer = setTimeout(() => activity.shrink(), keepPages));
+  }, []);
+  const open = (e: ActivityEntry): void => {
+    Object.assign(last, { key: activityKey(e), top: view.current!.scrollTop });
+    // A room is read only at its end, which an old mention is far from. A thread opens at its last reply, and reads itself.
+    if (e.kind === "mention" && e.unread) activity.readEntry(e);
+  };
+  return (
+    <div ref={view} class="entries" onScroll={look} onKeyDown={moveByKeys}>
+      <ul>
+        {withoutRepeats(activity.entries.value).map((e) => (
+          <Entry key={activityKey(e)} chat={chat} entry={e} open={open} />
+        ))}
+      </ul>
+      <p class="hint" role="status">
+        {error ? errorText(error) : activity.loadingMore.value && words.loading}
+      </p>
+    </div>
+  );
+}
+
+/** Leaves out a mention that is also the last reply of a listed thread. */
+function withoutRepeats(entries: readonly ActivityEntry[]): ActivityEntry[] {
+  const lastReplies = new Set(entries.filter((e) => e.kind === "thread").map((e) => e.message.id));
+  return entries.filter((e) => e.kind === "thread" || !lastReplies.has(e.message.id));
+}
+
+function Entry({ chat, entry: e, open }: { chat: Chat; entry: ActivityEntry; open: (e: ActivityEntry) => void }) {
+  const { store, names } = chat;
+  const { message: m, root, state } = e;
+  const room = store.rooms.get(m.room);
+  const named = e.kind === "mention" || (m.user !== store.myId && (m.everyone || m.mentions?.includes(store.myId)));
+  const count = shownUnread(state?.unread ?? 1);
+  return (
+    <li>
+      <a href={messageHref(m)} class={e.unread ? "unread" : ""} onClick={() => open(e)} data-key={activityKey(e)} data-testid="activity-entry">
+        <Avatar id={m.user} name={names.nameOf(m.user)} picture={store.people.users.get(m.user)?.avatar} />
+        <div>
+          <div class="meta">
+            <strong>
+              <bdi>{m.system ? words.systemMessage : names.nameOf(m.user)}</bdi>
+            </strong>
+            {names.handleOf(m.user) && <span class="handle">{names.handleOf(m.user)}</span>}
+            <span class="place">
+              <Icon name={room?.direct ? "users" : room?.private ? "lock" : "hash"} />
+              <bdi>{(room && chat.titleOf(room)) || words.direct}</bdi>
+            </span>
+            <time dateTime={m.at} title={fullTime(m.at)}>
+              {pastTime(m.at)}
+            </time>
+          </div>
+          <p class="reason">
+            <Icon name={named ? "at" : "reply"} />
+            {root ? words.inThread(isolated(textOf(chat, root))) : m.reply_to ? words.mentionInThread : words.mentionInRoom}
+          </p>
+          <p class="text" dir="auto" data-testid="activity-text">
+            {textOf(chat, m)}
+          </p>
+        </div>
+        {e.unread && (
+          <span class="badge named" role="img" aria-label={words.unread(count, e.kind === "mention" || state!.mentions > 0)}>
+            {count}
+          </span>
+        )}
+      </a>
+    </li>
+  );
+}
+
+const longestText = 300; // characters; more is clipped anyway, and a screen reader would read it all
+
+function textOf(chat: Chat, m: Message): string {
+  if (m.deleted) return words.deletedMessage;
+  return chat.hides(m) ? words.blockedMessage : [...summary(m)].slice(0, longestText).join("");
+}
+
+function moveByKeys(e: KeyboardEvent): void {
+  const links = [...(e.currentTarget as HTMLElement).querySelectorAll("a")];
+  const at = links.indexOf(e.target as HTMLAnchorElement);
+  const to = { ArrowDown: at + 1, ArrowUp: at - 1, Home: 0, End: links.length - 1 }[e.key];
+  if (to === undefined || at < 0 || e.altKey) return;
+  e.preventDefault();
+  links[to]?.focus();
+}
+
+/** Leads to the room's thread with the newest unread reply, unless that thread is open. */
+export function UnreadThreads({ room }: { room: string }) {
+  const { activity } = useChat();
+  const open = route.value.kind === "room" ? route.value.thread : "";
+  const replies = (activity.value?.entries.value ?? []).filter((e) => e.unread && e.message.room === room && e.message.reply_to && e.message.reply_to !== open);
+  const threads = new Set(replies.map((e) => e.message.reply_to)).size;
+  if (threads === 0) return null;
+  return (
+    <a class="unread-threads" href={messageHref(replies[0]!.message)} data-testid="unread-threads">
+      <Icon name="reply" />
+      {words.unreadThreads(threads)}
+    </a>
+  );
+}

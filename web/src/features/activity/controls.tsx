@@ -1,0 +1,48 @@
+// The ways into the activity that the first screen has. The rest is a chunk of its own.
+
+import { ownCounts, type Room } from "@klatch/client";
+import { words } from "../../i18n/words.ts";
+import { useChat } from "../../state/context.ts";
+import { shownUnread } from "../../state/room-text.ts";
+import { activityHref, home, route } from "../../state/route.ts";
+import { Icon } from "../../ui/icon.tsx";
+import { lazy } from "../../ui/lazy.tsx";
+
+const chunk = () => import("./activity.tsx");
+
+/** On a phone the sidebar is hidden, so a pane that cannot be loaded still needs a way back. */
+export const ActivityPane = lazy(async () => (await chunk()).Activity, () => <main class="room" aria-busy="true" />, Unavailable);
+const Bar = lazy<{ room: string }>(async () => (await chunk()).UnreadThreads);
+
+function Unavailable() {
+  return (
+    <main class="room">
+      <a class="empty" href={home}>
+        {words.unreachable}
+      </a>
+    </main>
+  );
+}
+
+export function ActivityLink() {
+  const unread = useChat().activity.value?.unread.value ?? 0;
+  const n = shownUnread(unread);
+  return (
+    <li>
+      <a href={activityHref} class={unread > 0 ? "unread" : ""} aria-current={route.value.kind === "activity" ? "page" : undefined} data-testid="activity-link">
+        <Icon name="at" />
+        <span class="title">{words.activity}</span>
+        {unread > 0 && (
+          <span class="badge named" role="img" aria-label={words.unread(n, false)} data-testid="activity-badge">
+            {n}
+          </span>
+        )}
+      </a>
+    </li>
+  );
+}
+
+/** Shows where the part of a room's badge is that its timeline does not have. */
+export function UnreadThreads({ room: r }: { room: Room }) {
+  return r.unread > ownCounts(r).unread ? <Bar room={r.id} /> : null;
+}
