@@ -185,6 +185,11 @@ func TestThreadComposer(t *testing.T) {
 		ada.Type("room draft")
 		ada.use(rowIn("document", "lunch?"), "Reply in thread")
 		ada.Until("see the root", onScreen(rowIn(threadLog, "lunch?")))
+		if path.Base(t.Name()) == "phone" {
+			ada.ClickOn(rowIn(threadLog, "lunch?"))
+			ada.Until("have its toolbar above the list", `%s.querySelector(".tools").getBoundingClientRect().bottom <= %[1]s.getBoundingClientRect().top + 1`, threadLog)
+			ada.Click("Close")
+		}
 		state := "/rooms/" + room + "/messages/" + root + "/thread"
 		for _, step := range [][2]string{{"Follow", "Unfollow"}, {"Unfollow", "Follow"}, {"Follow", "Unfollow"}} {
 			ada.Click(step[0])
@@ -268,4 +273,31 @@ func TestThreadKeepsReader(t *testing.T) {
 		ada.Run(escape)
 		ada.Until("close the thread", `!`+openThread+` && `+onScreen(roomComposer))
 	})
+}
+
+// TestThreadOffline reads a thread and replies in it without a server, across reloads.
+func TestThreadOffline(t *testing.T) {
+	t.Parallel()
+	ada, n, a, bob, room := cafe(t)
+	ada.goTo(room + "/thread/" + room) // no message has this id
+	ada.Until("leave a thread that does not exist", `location.hash === "#/room/%s" && !%s`, room, openThread)
+	root := say(a, room, "lunch?")
+	bob.reply(room, root, "at noon")
+	say(bob, room, "last")
+	ada.settled("last")
+
+	n.kill(t)
+	ada.Run(chromedp.Reload())
+	ada.ClickOn(`document.querySelector("[data-testid=replies]")`)
+	ada.Until("see the cached reply", rowIn(threadLog, "at noon"))
+	ada.Run(chromedp.SendKeys(chromedp.CSS(threadComposer), "fine"), browsertest.Enter)
+	waits := browsertest.Count("fine", "pending") + ` === 1 && ` + threadLog + `.querySelector("[data-state=pending]") && ` + rowIn(threadLog, "at noon")
+	ada.Until("see the reply wait, in the thread alone", waits)
+	ada.Run(chromedp.Reload())
+	ada.Until("see it wait after a reload", waits)
+
+	n.start(t)
+	ada.Eval(`window.dispatchEvent(new Event("online"))`)
+	ada.Until("send it", rowIn(threadLog, "fine")+` && `+replyCount+` === "2 replies"`)
+	ada.untilGet("/rooms/"+room+"/messages/"+root+"/replies", `s.items.length === 2 && s.items[1].thread_only && !s.items[1].data`)
 }

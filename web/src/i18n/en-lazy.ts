@@ -112,6 +112,11 @@ export const enLazy = {
   leaveDirect: "Messages stay, and you can come back by writing to the same people.",
   role: { "": "", member: "", moderator: "moderator", owner: "owner" },
 
+  welcome: "Welcome to klatch",
+  welcomeText: "Choose a room from the list, or start a new conversation.",
+  notMember: "You are not a member of this room yet.",
+  joinTheRoom: "Join room",
+
   thread: "Thread",
   alsoInRoom: "Also send to the room",
   replyInThread: "Reply in thread",

@@ -45,16 +45,12 @@ export const en = {
   findPlace: "Find a room or person",
   searchMessages: "Search messages",
   draft: "draft",
-  joinTheRoom: "Join room",
   archived: "This room is archived. You can read it, but not post.",
-  notMember: "You are not a member of this room yet.",
   noSuchRoom: "This room does not exist, or it is private. Ask one of its members to add you.",
   direct: "Direct message",
   unread: (n: string, named: boolean) => (named ? `${n} unread, you are mentioned` : `${n} unread`),
   back: "Back to all rooms",
 
-  welcome: "Welcome to klatch",
-  welcomeText: "Choose a room from the list, or start a new conversation.",
 
   members: "Members",
   status: { online: "online", away: "away", busy: "busy", offline: "offline" },

@@ -112,6 +112,6 @@ test.each([
   await act(() => chat.client.core.receive(notice as Notice));
   expect(report.mock.calls[0]?.[0]).toBe(said);
   await expect.poll(() => root.querySelector(".shell")?.getAttribute("data-pane")).toBe("list");
-  expect(root.querySelector("[data-testid=welcome]")).not.toBeNull();
+  await expect.poll(() => root.querySelector("[data-testid=welcome]"), { timeout: 20_000 }).not.toBeNull();
   await expect.poll(() => location.hash).toBe("#/");
 });

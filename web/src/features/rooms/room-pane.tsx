@@ -4,20 +4,22 @@ import { useEffect, useMemo, useRef } from "preact/hooks";
 import { words } from "../../i18n/words.ts";
 import type { Chat } from "../../state/chat.ts";
 import { useChat } from "../../state/context.ts";
-import { errorText } from "../../state/error-text.ts";
-import { roomName } from "../../state/room-text.ts";
 import { closeThread, home, route } from "../../state/route.ts";
 import { isolated } from "../../text/isolate.ts";
 import { Icon, IconButton } from "../../ui/icon.tsx";
+import { lazy } from "../../ui/lazy.tsx";
 import { UnreadThreads } from "../activity/controls.tsx";
-import { messageSomeone } from "../people/open-dialog.tsx";
 import { PinsButton } from "../pins/controls.tsx";
 import { pinsOf } from "../pins/pins.ts";
 import { search } from "../search/open-dialog.tsx";
 import { Conversation, showMessage } from "../timeline/conversation.tsx";
 import { MessageListController, type Marker } from "../timeline/message-list-controller.ts";
 import { jumpToDate } from "../timeline/open-dialog.tsx";
-import { browseRooms, makeRoom, roomSettings } from "./open-dialog.tsx";
+import { roomSettings } from "./open-dialog.tsx";
+
+const emptyPane = () => import("./empty-pane.tsx");
+const Welcome = lazy(async () => (await emptyPane()).Welcome);
+const Join = lazy<{ room: Room }>(async () => (await emptyPane()).Join);
 
 interface RoomProps {
   id: string;
@@ -32,7 +34,10 @@ export function RoomPane({ members }: { members: Signal<boolean> }) {
   const r = store.rooms.get(id);
   return (
     <main class="room" id="room">
-      {!r ? !id && <Welcome /> : r.role ? <OpenRoom key={id} id={id} members={members} /> : <Stranger key={id} room={r} />}
+      {!id && <Welcome />}
+      {r?.role && <OpenRoom key={id} id={id} members={members} />}
+      {r && !r.role && <Head room={r} />}
+      {r && !r.role && <Join room={r} />}
     </main>
   );
 }
@@ -120,58 +125,5 @@ function TypingLine({ id }: { id: string }) {
     <div class="typing" data-testid="typing">
       {words.typing(users.map((u) => isolated(chat.names.titleOf(u))), count - all.length + users.length)}
     </div>
-  );
-}
-
-function Welcome() {
-  const chat = useChat();
-  return (
-    <div class="empty" data-testid="welcome">
-      <Cups />
-      <h1>{words.welcome}</h1>
-      <p>{words.welcomeText}</p>
-      <div class="actions">
-        <button type="button" class="primary" onClick={() => makeRoom(chat)}>
-          {words.makeRoom}
-        </button>
-        <button type="button" onClick={() => browseRooms(chat)}>
-          {words.browseRooms}
-        </button>
-        <button type="button" onClick={() => messageSomeone(chat)}>
-          {words.messageSomeone}
-        </button>
-      </div>
-    </div>
-  );
-}
-
-/** Two cups on a table: a talk over coffee. */
-function Cups() {
-  return (
-    <svg class="cups" viewBox="0 0 96 56" aria-hidden="true">
-      <path class="steam" d="M24 4c-4 5 4 7 0 12M34 2c-4 5 4 7 0 12M64 8c-4 5 4 7 0 12M74 6c-4 5 4 7 0 12" />
-      <path class="cup" d="M12 22h34v12a13 13 0 0 1-13 13h-8a13 13 0 0 1-13-13z" />
-      <path class="cup other" d="M52 26h34v10a12 12 0 0 1-12 12H64a12 12 0 0 1-12-12z" />
-      <path class="line" d="M12 26h-3a6 6 0 0 0 0 12h4M86 30h3a5.500 5.500 0 0 1 0 11h-4M4 53h88" />
-    </svg>
-  );
-}
-
-function Stranger({ room: r }: { room: Room }) {
-  const chat = useChat();
-  const join = (): void => void chat.rooms.join(r.id).catch((e: unknown) => chat.report(errorText(e)));
-  return (
-    <>
-      <Head room={r} />
-      <div class="empty">
-        <h2>{roomName(r)}</h2>
-        <p dir="auto">{r.topic || words.notMember}</p>
-        <div class="actions">
-          <button type="button" class="primary" onClick={join}>
-            {words.joinTheRoom}
-          </button>
-        </div>
-      </div>
-    </>
   );
 }

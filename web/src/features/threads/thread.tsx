@@ -1,7 +1,8 @@
 // The open thread, beside its room or, on a phone, above it.
 
+import { hasCode } from "@klatch/client";
 import { ActivityLoader } from "@klatch/client/core";
-import { useSignal } from "@preact/signals";
+import { useComputed, useSignal } from "@preact/signals";
 import { useEffect, useLayoutEffect, useMemo, useRef } from "preact/hooks";
 import { words } from "../../i18n/lazy-words.ts";
 import type { Chat } from "../../state/chat.ts";
@@ -25,9 +26,14 @@ export function Thread({ room, root }: ThreadProps) {
   const reached = useRef<Route | null>(null); // the last route whose reply was looked for
   const controller = useMemo(() => controllerOf(chat, room, root, () => !replyOf(route.peek(), root) || reached.current === route.peek()), []);
   const online = chat.store.connection.value === "online";
+  const hasRoot = useComputed(() => chat.store.timeline(room).byId(root) !== undefined).value;
   useEffect(() => {
-    if (!online) showLoaded(chat, controller);
-  }, [online]);
+    if (!online && hasRoot) showLoaded(chat, controller);
+  }, [online, hasRoot]);
+  const gone = hasCode(chat.history.errors.get(controller.id), "not_found"); // the client has reported it
+  useEffect(() => {
+    if (gone) closeThread();
+  }, [gone]);
   const at = route.value;
   useEffect(() => {
     if (!replyOf(at, root)) return;

@@ -87,6 +87,6 @@ export async function showMessage(chat: Chat, controller: MessageListController,
     if (!found) await controller.goTo(root);
     if ((linked || !found) && controller.isShown) openThread(room, root, id);
   } catch (e) {
-    chat.report(hasCode(e, "not_found") || hasCode(e, "invalid") ? words.goneMessage : errorText(e));
+    chat.report(hasCode(e, "not_found") ? words.goneMessage : errorText(e));
   }
 }

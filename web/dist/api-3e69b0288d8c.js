@@ -1,1 +1,0 @@
-import{n as e}from"./api-66df6d83aa9d.js";import{w as t}from"./app-ee806541f682.js";var n=e({url:location.origin+t});export{n as t};

@@ -1,0 +1,59 @@
+// What the pane shows without a room, or for one that the user has not joined: a chunk of its own.
+
+import type { Room } from "@klatch/client";
+import { words } from "../../i18n/lazy-words.ts";
+import { useChat } from "../../state/context.ts";
+import { errorText } from "../../state/error-text.ts";
+import { roomName } from "../../state/room-text.ts";
+import { messageSomeone } from "../people/open-dialog.tsx";
+import { browseRooms, makeRoom } from "./open-dialog.tsx";
+
+export function Welcome() {
+  const chat = useChat();
+  return (
+    <div class="empty" data-testid="welcome">
+      <Cups />
+      <h1>{words.welcome}</h1>
+      <p>{words.welcomeText}</p>
+      <div class="actions">
+        <button type="button" class="primary" onClick={() => makeRoom(chat)}>
+          {words.makeRoom}
+        </button>
+        <button type="button" onClick={() => browseRooms(chat)}>
+          {words.browseRooms}
+        </button>
+        <button type="button" onClick={() => messageSomeone(chat)}>
+          {words.messageSomeone}
+        </button>
+      </div>
+    </div>
+  );
+}
+
+/** Two cups on a table: a talk over coffee. */
+function Cups() {
+  return (
+    <svg class="cups" viewBox="0 0 96 56" aria-hidden="true">
+      <path class="steam" d="M24 4c-4 5 4 7 0 12M34 2c-4 5 4 7 0 12M64 8c-4 5 4 7 0 12M74 6c-4 5 4 7 0 12" />
+      <path class="cup" d="M12 22h34v12a13 13 0 0 1-13 13h-8a13 13 0 0 1-13-13z" />
+      <path class="cup other" d="M52 26h34v10a12 12 0 0 1-12 12H64a12 12 0 0 1-12-12z" />
+      <path class="line" d="M12 26h-3a6 6 0 0 0 0 12h4M86 30h3a5.500 5.500 0 0 1 0 11h-4M4 53h88" />
+    </svg>
+  );
+}
+
+export function Join({ room: r }: { room: Room }) {
+  const chat = useChat();
+  const join = (): void => void chat.rooms.join(r.id).catch((e: unknown) => chat.report(errorText(e)));
+  return (
+    <div class="empty">
+      <h2>{roomName(r)}</h2>
+      <p dir="auto">{r.topic || words.notMember}</p>
+      <div class="actions">
+        <button type="button" class="primary" onClick={join}>
+          {words.joinTheRoom}
+        </button>
+      </div>
+    </div>
+  );
+}

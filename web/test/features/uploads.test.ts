@@ -1,0 +1,48 @@
+// @vitest-environment happy-dom
+import { ServerError, type Attachment } from "@klatch/client";
+import { BaseClient } from "@klatch/client/core";
+import { expect, test, vi } from "vitest";
+import { Uploads } from "../../src/features/files/uploads.tsx";
+
+const toast = vi.hoisted(() => vi.fn());
+vi.mock("../../src/ui/toast.tsx", () => ({ toast }));
+
+/** A message that waits for its file, with no composer that shows it. */
+function waiting() {
+  toast.mockClear();
+  const client = new BaseClient({ url: "http://x", autoConnect: false });
+  const requests: { resolve: (a: Attachment) => void; reject: (e: Error) => void }[] = [];
+  client.upload = () => new Promise((resolve, reject) => requests.push({ resolve, reject }));
+  const uploads = new Uploads(client);
+  const post = (uploads.post = vi.fn());
+  uploads.add([new File(["soup"], "menu.txt")], () => undefined);
+  expect(uploads.take()).toBeNull();
+  const item = uploads.items.peek()[0]!;
+  const fail = async (): Promise<void> => {
+    requests[0]!.reject(new ServerError("too_large", "the disk is full"));
+    await expect.poll(() => item.state.peek()).toBe("failed");
+  };
+  const retry = async (): Promise<void> => {
+    uploads.retry(item);
+    requests[1]!.resolve({ id: "F" } as Attachment);
+    await expect.poll(() => item.state.peek()).toBe("done");
+  };
+  return { client, post, fail, retry };
+}
+
+test("an upload that fails in another room is reported, and its message is sent after a retry", async () => {
+  const { post, fail, retry } = waiting();
+  await fail();
+  expect(toast.mock.calls).toEqual([[expect.stringContaining("The disk is full")]]);
+  expect(post).not.toHaveBeenCalled();
+  await retry();
+  expect(post).toHaveBeenCalledTimes(1);
+});
+
+test("a waiting message is not sent by itself after a sign-out", async () => {
+  const { client, post, fail, retry } = waiting();
+  client.close();
+  await fail();
+  await retry();
+  expect([post.mock.calls, toast.mock.calls]).toEqual([[], []]);
+});
