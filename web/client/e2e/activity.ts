@@ -7,8 +7,9 @@ import { describe, test } from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
 import { jwt, Server, until } from "./server.js";
 
-const rounds = 8;
-const stepsInRound = 25;
+// One request repairs all steps of a round. STEPS=1 takes minutes, and also finds an event that should have caused one.
+const stepsInRound = Number(process.env["STEPS"] ?? 25);
+const rounds = Math.ceil(200 / stepsInRound);
 
 interface Post {
   readonly message: Message;
@@ -183,8 +184,8 @@ describe("badges and activity equal a scan", { concurrency: 4 }, () => {
       for (let round = 0; round < rounds; round++) {
         // The second device misses a round: it resumes by its cursor, or starts afresh.
         const { connection } = devices[1]!.core;
-        const away = round % 3 === 2;
-        const cursor = round === 2 ? connection.position : "";
+        const away = round % Math.ceil(rounds / 3) === 2;
+        const cursor = round < rounds / 2 ? connection.position : "";
         if (away) connection.stop();
         for (let i = 0; i < stepsInRound; i++) {
           await step(away ? first : pick(devices));

@@ -59,6 +59,29 @@ test("events that concern others, and @room, cause no request", async () => {
   expect(server.client.activity.getSnapshot()).toMatchObject({ unread: 2, entries: [{ kind: "mention", message: { id: "04" } }, { kind: "thread" }] });
 });
 
+const edit = (id: string, mentions: string[]): Notice => ({ type: "message_edited", room: "R", id, user: "OTHER", body: "new", edited_at: at, mentions });
+
+// The list has a mention 07 and the thread of 01 with its last reply 05. Older entries are not loaded.
+test.each<[string, Notice]>([
+  ["an edit that adds a mention", edit("08", ["ME"])],
+  ["an edit that removes a mention", edit("07", [])],
+  ["an edit beyond the loaded entries", edit("02", [])],
+  ["a deleted mention", { type: "message_deleted", room: "R", id: "07" }],
+  ["a deletion beyond the loaded entries", { type: "message_deleted", room: "R", id: "02" }],
+  ["a new summary of a followed thread", { type: "thread_updated", room: "R", id: "01" }],
+  ["@room in another thread", { type: "message", ...message("08", { reply_to: "06", everyone: true }) }],
+  ["the user's own reply", { type: "message", ...message("08", { reply_to: "06", user: "ME" }) }],
+  ["reading the thread on another device", { type: "thread_changed", room: "R", id: "01", last_read: "05" }],
+  ["unfollowing on another device", { type: "thread_changed", room: "R", id: "01", following: false }],
+  ["reading the room on another device", { type: "read", room: "R", user: "ME", id: "07" }],
+])("%s causes a request", async (_, event) => {
+  const filler = Array.from({ length: 48 }, (_, i) => mention(`${199 - i}`));
+  await connect({ ...withReplies("05", 1), items: [...filler, mention("07"), thread("05", 1)], next: "more" });
+  server.emit(event);
+  await wait(5000);
+  expect(sent("activity")).toHaveLength(2);
+});
+
 test("a client that watches no counts requests nothing", async () => {
   server = new FakeServer();
   await server.accept();
