@@ -37,6 +37,6 @@ var pushMetrics = []metric[push.Stats]{
 		each(float64(s.Failed), "failed")
 	}),
 	counter("push_dropped", "Notifications that were given up, because their push service refused them or kept failing.", func(s push.Stats) float64 { return float64(s.Dropped) }),
-	counter("push_subscriptions_ended", "Subscriptions that were removed after a sign-out, or because their push service no longer knows them.", func(s push.Stats) float64 { return float64(s.Ended) }),
+	counter("push_subscriptions_ended", "Subscriptions that have ended after a sign-out, or because their push service no longer knows them.", func(s push.Stats) float64 { return float64(s.Ended) }),
 	gauge("push_waiting", "Conversations on a device whose notification waits on this node, or was just sent.", func(s push.Stats) float64 { return float64(s.Waiting) }),
 }

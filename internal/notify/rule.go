@@ -69,54 +69,88 @@ func (r *Rule) Wait(n News) time.Duration {
 	return min(r.delay, time.Until(n.At.Std().Add(r.delay)))
 }
 
-// Candidates returns the news of an event and, in order of ID, at least the users whom it notifies.
-func (r *Rule) Candidates(ev *engine.Event) (n News, users []engine.ID, err error) {
+// Audience has at least the users whom news notifies.
+type Audience struct {
+	Users []engine.ID // in order
+
+	named, inThread []engine.ID
+	everyone        bool
+}
+
+// Rank says how likely news is to notify a user, without reading anything about them.
+type Rank int
+
+// The ranks, least likely first.
+const (
+	member Rank = iota
+	inThread
+	withEveryone
+	Named
+)
+
+// Rank returns the rank of one of the users.
+func (a *Audience) Rank(user engine.ID) Rank {
+	_, found := slices.BinarySearchFunc(a.inThread, user, engine.ID.Compare)
+	switch {
+	case slices.Contains(a.named, user):
+		return Named
+	case a.everyone:
+		return withEveryone
+	case found:
+		return inThread
+	}
+	return member
+}
+
+// Candidates returns the news of an event, and its audience.
+func (r *Rule) Candidates(ev *engine.Event) (n News, a Audience, err error) {
 	n = News{Room: ev.Room, Message: ev.ID(), At: ev.Stamp.Time()}
 	var m engine.Message
 	switch p := ev.Payload.(type) {
 	case *engine.Posted:
 		if p.Stream {
-			return n, nil, nil
+			return n, Audience{}, nil
 		}
 		m = engine.Message{User: ev.User, ReplyTo: p.ReplyTo, ThreadOnly: p.ThreadOnly, Mentions: p.Mentions, Everyone: p.Everyone}
 	case *engine.Edited:
 		if n.Message = p.Message; p.End == "" {
-			return n, nil, nil
+			return n, Audience{}, nil
 		}
 		m, err = r.engine.Store().Message(n.Room, n.Message, engine.ID{})
 	default:
-		return n, nil, nil
+		return n, Audience{}, nil
 	}
 	if n.Thread, n.ThreadOnly = m.ReplyTo, m.ThreadOnly; err == nil {
-		users, err = r.candidates(n.Room, &m)
+		a, err = r.audience(n.Room, &m)
 	}
 	if errors.Is(err, engine.ErrNotFound) {
-		return n, nil, nil // deleted since
+		return n, Audience{}, nil // deleted since
 	}
-	slices.SortFunc(users, engine.ID.Compare)
-	return n, slices.DeleteFunc(slices.Compact(users), func(id engine.ID) bool { return id == m.User }), err
+	slices.SortFunc(a.Users, engine.ID.Compare)
+	a.Users = slices.DeleteFunc(slices.Compact(a.Users), func(id engine.ID) bool { return id == m.User || id.IsZero() })
+	return n, a, err
 }
 
-func (r *Rule) candidates(id engine.ID, m *engine.Message) ([]engine.ID, error) {
+func (r *Rule) audience(id engine.ID, m *engine.Message) (a Audience, err error) {
 	store := r.engine.Store()
 	room, err1 := store.Room(id)
 	ofRoom, err2 := r.listeners.of(id)
 	ofServer, err3 := r.listeners.of(engine.ID{})
-	if err := errors.Join(err1, err2, err3); err != nil {
-		return nil, err
+	if threads, ok := store.(engine.Threads); ok && !m.ReplyTo.IsZero() {
+		a.inThread, err = threads.ThreadUsers(id, m.ReplyTo)
 	}
-	if m.ThreadOnly {
+	if err = errors.Join(err, err1, err2, err3); err != nil {
+		return a, err
+	}
+	if a.named, a.everyone = m.Mentions, m.Everyone; m.ThreadOnly {
 		ofRoom, ofServer = nil, nil
 	}
 	if m.Everyone || room.Direct || len(ofRoom)+len(ofServer) > room.Members {
-		return members(store, id)
+		a.Users, err = members(store, id)
+	} else {
+		a.Users = slices.Concat(m.Mentions, ofRoom, ofServer, a.inThread)
 	}
-	var inThread []engine.ID
-	var err error
-	if threads, ok := store.(engine.Threads); ok && !m.ReplyTo.IsZero() {
-		inThread, err = threads.ThreadUsers(id, m.ReplyTo)
-	}
-	return slices.DeleteFunc(slices.Concat(m.Mentions, ofRoom, ofServer, inThread), engine.ID.IsZero), err
+	return a, err
 }
 
 func members(store engine.Store, room engine.ID) (users []engine.ID, err error) {

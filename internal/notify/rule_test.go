@@ -86,11 +86,11 @@ func (s *site) lastEvent() (last *engine.Event) {
 // notified returns the reason of each user, as a sender would find it.
 func (s *site) notified(ev *engine.Event) []Reason {
 	reasons := make([]Reason, len(s.users))
-	news, candidates, err := s.rule.Candidates(ev)
+	news, audience, err := s.rule.Candidates(ev)
 	s.done(err)
 	subject, err := s.rule.Load(news)
 	s.done(err)
-	for _, user := range candidates {
+	for _, user := range audience.Users {
 		reasons[slices.Index(s.users, user)], err = s.rule.Decide(subject, user)
 		s.done(err)
 	}

@@ -19,7 +19,6 @@ import (
 
 const (
 	requestTimeout = 10 * time.Second
-	retryFor       = 15 * time.Minute
 	maxBackoff     = 2 * time.Minute
 	// pauseFactor times the rule's delay is how long a conversation is silent after a notification.
 	pauseFactor = 4
@@ -34,28 +33,23 @@ func (s *Sender) run(ctx context.Context, j *job, due []message, bulk bool) (don
 	case ctx.Err() != nil && err != nil:
 		return false, 0
 	case err == nil:
-		if j.failingSince, j.backoff = (time.Time{}), 0; response.Status == 0 {
+		if j.backoff = 0; response.Status == 0 {
 			return true, 0
 		}
 		s.delivered.Add(1)
 		return true, pauseFactor * s.rule.Delay()
 	}
 	s.failed.Add(1)
-	if j.failingSince.IsZero() {
-		j.failingSince = time.Now()
-	}
-	j.backoff = min(max(2*j.backoff, time.Second), maxBackoff)
-	pause = max(j.backoff, response.RetryAfter)
-	retry := isTemporary(response.Status, err) && time.Since(j.failingSince)+pause < retryFor
+	retry := isTemporary(response.Status, err)
 	if _, ok := s.warnings.Allow(strconv.Itoa(response.Status)); ok {
 		s.log.Warn("a push service did not take a notification", "user", j.user, "err", err, "retry", retry)
 	}
 	if !retry {
-		s.dropped.Add(1)
-		j.failingSince, j.backoff = time.Time{}, 0
-		return true, min(max(response.RetryAfter, pauseFactor*s.rule.Delay()), retryFor)
+		s.refused.Add(1)
+		return true, pauseFactor * s.rule.Delay()
 	}
-	return false, pause
+	j.backoff = min(max(2*j.backoff, time.Second), maxBackoff)
+	return false, min(max(j.backoff, response.RetryAfter), retryFor)
 }
 
 // isTemporary reports whether another attempt may succeed. The status is zero without a response.
@@ -74,19 +68,22 @@ func (s *Sender) send(ctx context.Context, j *job, due []message, bulk bool) (no
 	if err != nil || subject == nil {
 		return none, err
 	}
-	sub, found, err := subscriptions.Get(s.engine.Store(), ofUser(j.user), j.device)
+	sub, found, err := subscriptions.Get(s.engine.Store(), ofUser(j.user), j.key)
 	if err != nil || !found {
 		return none, err
 	}
 	if sub.ended(s.engine, j.user) {
-		s.end(ctx, j, sub)
+		s.end(ctx, j, sub, false)
+		return none, nil
+	}
+	if sub.Gone {
 		return none, nil
 	}
 	endpoint, err := url.Parse(sub.Endpoint)
 	if err != nil {
 		return none, errors.New("the stored endpoint is not a URL") // the error would quote it
 	}
-	request, err := s.request(&sub, endpoint, j.tag, subject, reason)
+	request, err := s.request(&sub, endpoint, subject, reason)
 	if err != nil {
 		return none, err
 	}
@@ -95,7 +92,7 @@ func (s *Sender) send(ctx context.Context, j *job, due []message, bulk bool) (no
 	case err != nil:
 		return none, fmt.Errorf("%s: %w", endpoint.Host, err)
 	case response.Status == http.StatusNotFound || response.Status == http.StatusGone:
-		s.end(ctx, j, sub)
+		s.end(ctx, j, sub, true)
 		return none, nil
 	case response.Status/100 != 2:
 		return response, fmt.Errorf("%s returned %d %s", endpoint.Host, response.Status, http.StatusText(response.Status))
@@ -126,12 +123,12 @@ func (s *Sender) choose(user engine.ID, due []message) (best *notify.Subject, wh
 	return best, why, nil
 }
 
-func (s *Sender) request(sub *subscription, endpoint *url.URL, tag engine.ID, subject *notify.Subject, reason notify.Reason) (r outbound.Request, err error) {
+func (s *Sender) request(sub *subscription, endpoint *url.URL, subject *notify.Subject, reason notify.Reason) (r outbound.Request, err error) {
 	author, err := s.engine.Store().User(subject.Content.User)
 	if err != nil && !errors.Is(err, engine.ErrNotFound) {
 		return r, err
 	}
-	text, err1 := newPayload(sub, tag, subject, author).encode()
+	text, err1 := newPayload(sub, subject, author).encode()
 	device, err2 := webpush.DecodeSubscriptionKeys(sub.Keys.Auth, sub.Keys.P256dh)
 	authorization, err3 := s.tokens.authorization(s.engine.Store(), sub.PublicKey, endpoint, s.config.Contact)
 	if err := errors.Join(err1, err2, err3); err != nil {
@@ -152,15 +149,20 @@ func (s *Sender) request(sub *subscription, endpoint *url.URL, tag engine.ID, su
 	return r, err
 }
 
-// end removes a subscription, unless its device has renewed it. After an error the next message tries again.
-func (s *Sender) end(ctx context.Context, j *job, sub subscription) {
+// end removes a subscription or marks it as gone, unless its device has renewed it. After an error the
+// next message tries again.
+func (s *Sender) end(ctx context.Context, j *job, sub subscription, gone bool) {
 	_, err := s.engine.Update(ctx, func(u *engine.Update) error {
-		if now, _, err := subscriptions.Get(u, ofUser(j.user), j.device); err != nil || now != sub {
+		now, _, err := subscriptions.Get(u, ofUser(j.user), j.key)
+		if err != nil || now != sub {
 			return err
 		}
-		return subscriptions.Remove(u, ofUser(j.user), j.device)
+		if now.Gone = true; gone {
+			return subscriptions.Set(u, ofUser(j.user), j.key, now)
+		}
+		return subscriptions.Remove(u, ofUser(j.user), j.key)
 	})
-	if err == nil {
+	if err == nil && !sub.Gone {
 		s.ended.Add(1)
 	}
 }

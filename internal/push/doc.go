@@ -19,7 +19,10 @@
 //   - Every push shows a notification. None says "read elsewhere": Safari would end the subscription.
 //   - A device has one job for each conversation, which sends its newest message and then pauses. So a
 //     burst of messages is two notifications.
-//   - A slow push service delays only its own devices, and @room delays no other message.
+//   - A slow push service delays only its own devices, and a device has one request at a time. Messages
+//     to many are paced, and delay neither a mention by name nor a message to few.
+//   - The consumer never waits for the queue. A device with too many conversations gets one
+//     notification for all further ones.
 //
 // # Not guaranteed
 //

@@ -10,7 +10,6 @@ import (
 	"net/http"
 	"net/netip"
 	"slices"
-	"strings"
 	"sync"
 	"testing"
 	"testing/synctest"
@@ -93,10 +92,16 @@ func (s *site) Write(line []byte) (int, error) {
 	return s.log.Write(line)
 }
 
-func (s *site) logged(text string) bool {
+func (s *site) logs() string {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return strings.Contains(s.log.String(), text)
+	return s.log.String()
+}
+
+func (s *site) dials() []string {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return slices.Clone(s.dialed)
 }
 
 func (s *site) open(disk *vfs.MemFS) {
@@ -185,21 +190,21 @@ func (s *site) as(who *engine.Identity) *feature.Call {
 	return &feature.Call{Engine: s.Engine, Who: who}
 }
 
-// device is a subscribed browser.
-type device struct {
+// browser has a subscription.
+type browser struct {
 	*pushservice.Device
 	t     *testing.T
 	sub   PushSubscription
 	taken int
 }
 
-func (s *site) subscribe(who *engine.Identity) *device { return s.subscribeAt("10.1.0.1", who) }
+func (s *site) subscribe(who *engine.Identity) *browser { return s.subscribeAt("10.1.0.1", who) }
 
-func (s *site) subscribeAt(host string, who *engine.Identity) *device {
+func (s *site) subscribeAt(host string, who *engine.Identity) *browser {
 	s.t.Helper()
 	key, err := publicKey(bg, s.as(who), feature.None{})
 	s.done(err)
-	d := &device{Device: s.services[host].Subscribe(key.PublicKey), t: s.t}
+	d := &browser{Device: s.services[host].Subscribe(key.PublicKey), t: s.t}
 	d.sub = PushSubscription{Endpoint: d.Endpoint, Keys: PushSubscriptionKeys(d.Keys), PublicKey: key.PublicKey, PageURL: pageURL}
 	s.done(subscribe(bg, s.as(who), d.sub))
 	return d
@@ -208,7 +213,7 @@ func (s *site) subscribeAt(host string, who *engine.Identity) *device {
 func (s *site) subscriptionsOf(who *engine.Identity) int {
 	list, err := subscriptions.List(s.Store(), ofUser(who.User))
 	s.done(err)
-	return len(list)
+	return len(slices.DeleteFunc(list, func(r engine.Record[subscription]) bool { return r.Value.Gone }))
 }
 
 func wait(d time.Duration) {
@@ -217,7 +222,7 @@ func wait(d time.Duration) {
 }
 
 // expect checks the bodies that have arrived since the last call, after some time.
-func (d *device) expect(after time.Duration, want ...string) []pushservice.Push {
+func (d *browser) expect(after time.Duration, want ...string) []pushservice.Push {
 	d.t.Helper()
 	wait(after)
 	got := d.Received()[d.taken:]
@@ -233,7 +238,7 @@ func (d *device) expect(after time.Duration, want ...string) []pushservice.Push 
 }
 
 // fail makes the push service return a status for this device, and records when it was asked.
-func (d *device) fail(status int, retryAfter string) (attempts func() []time.Time) {
+func (d *browser) fail(status int, retryAfter string) (attempts func() []time.Time) {
 	var mu sync.Mutex
 	var times []time.Time
 	d.RespondWith(func(w http.ResponseWriter, _ *http.Request) {

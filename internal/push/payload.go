@@ -34,7 +34,15 @@ type payload struct {
 	} `json:"notification"`
 }
 
-func newPayload(sub *subscription, tag engine.ID, s *notify.Subject, author engine.User) *payload {
+// tagOf returns the conversation of news: its room or, if only its thread shows it, the root.
+func tagOf(n notify.News) engine.ID {
+	if n.ThreadOnly {
+		return n.Thread
+	}
+	return n.Room
+}
+
+func newPayload(sub *subscription, s *notify.Subject, author engine.User) *payload {
 	p := &payload{WebPush: 8030}
 	n := &p.Notification
 	n.Title = shorten(cmp.Or(author.DisplayName, author.Username, "klatch"), maxName)
@@ -43,7 +51,7 @@ func newPayload(sub *subscription, tag engine.ID, s *notify.Subject, author engi
 	}
 	n.Body = cmp.Or(sub.HiddenText, summary(&s.Content))
 	n.Navigate = sub.PageURL + "#/room/" + s.Room.String() + "/" + s.Message.String()
-	n.Tag, n.Timestamp = tag.String(), int64(s.At)
+	n.Tag, n.Timestamp = tagOf(s.News).String(), int64(s.At)
 	n.Data.Room, n.Data.Message, n.Data.Thread = s.Room, s.Message, s.Thread
 	return p
 }

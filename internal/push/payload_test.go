@@ -33,7 +33,7 @@ func checkPayload(t *testing.T, text string) {
 	id := engine.ID{1}
 	sub := &subscription{PushSubscription: PushSubscription{PageURL: strings.Repeat(`"`, maxPageURL)}}
 	subject := &notify.Subject{News: notify.News{Room: id, Message: id, Thread: id}, InRoom: engine.Room{Title: text}, Content: engine.Message{Body: text}}
-	encoded, err := newPayload(sub, id, subject, engine.User{DisplayName: text}).encode()
+	encoded, err := newPayload(sub, subject, engine.User{DisplayName: text}).encode()
 	var p payload
 	if err != nil || len(encoded) > maxPayload || json.Unmarshal(encoded, &p) != nil || p.Notification.Title == "" {
 		t.Fatalf("%q: %d bytes, %v", text, len(encoded), err)

@@ -20,6 +20,7 @@ const (
 	// bulkRate is how many notifications of messages to many are sent in a second. Each costs two
 	// operations on an elliptic curve, and posts need the processor more.
 	bulkRate = 500
+	bulkSize = 100 // candidates from which a message counts as one to many
 
 	startRetry = 5 * time.Second
 )
@@ -49,7 +50,7 @@ type Sender struct {
 	cancel   context.CancelFunc
 	stopped  chan struct{}
 
-	delivered, failed, dropped, ended atomic.Uint64
+	delivered, failed, refused, ended atomic.Uint64
 }
 
 // Start starts a sender. Close it before the engine.
@@ -61,7 +62,7 @@ func Start(e *engine.Engine, rule *notify.Rule, config Config, log *slog.Logger)
 		pace: rate.NewLimiter(bulkRate, 1), cancel: cancel, stopped: make(chan struct{}),
 		warnings: engine.NewLimiter[string](engine.Rate{PerSecond: 1. / 60, Burst: 1}, time.Now),
 	}
-	s.queue = queue{ctx: ctx, run: s.run, jobs: map[jobKey]*job{}, services: map[string]*service{}}
+	s.queue = queue{ctx: ctx, run: s.run, devices: map[deviceID]*device{}, services: map[string]*service{}}
 	senders.Store(e, s)
 	go s.consume(ctx)
 	return s
@@ -107,29 +108,23 @@ func (s *Sender) consume(ctx context.Context) {
 	}
 }
 
-var errFull = &engine.Error{Code: engine.CodeUnavailable, Message: "too many notifications are waiting for their push services"}
-
 // handle makes the jobs of an event.
 func (s *Sender) handle(_ context.Context, ev *engine.Event) error {
-	news, users, err := s.rule.Candidates(ev)
-	if err != nil || len(users) == 0 || time.Since(news.At.Std()) > lifetime {
+	news, audience, err := s.rule.Candidates(ev)
+	if err != nil || len(audience.Users) == 0 || time.Since(news.At.Std()) > lifetime {
 		return err
 	}
-	if s.queue.size() >= maxJobs {
-		return errFull
-	}
-	m, tag := message{news, ev.Origin, ev.Seq, time.Now().Add(s.rule.Wait(news)), len(users) >= bulkSize}, news.Room
-	if news.ThreadOnly {
-		tag = news.Thread
-	}
+	m := message{News: news, origin: ev.Origin, seq: ev.Seq, due: time.Now().Add(max(0, s.rule.Wait(news)))}
 	records := s.engine.Store().(engine.RecordReader) // Consume has checked it
-	for _, user := range users {
+	for _, user := range audience.Users {
 		devices, err := records.Records(user, subscriptions.Name)
 		if err != nil {
 			return err
 		}
+		m.rank = audience.Rank(user)
+		m.bulk = len(audience.Users) >= bulkSize && m.rank != notify.Named
 		for _, d := range devices {
-			s.queue.add(jobKey{user, d.Key, tag}, m)
+			s.queue.add(deviceID{user, d.Key}, m)
 		}
 	}
 	return nil
@@ -145,5 +140,5 @@ type Stats struct {
 
 // Stats returns the counters.
 func (s *Sender) Stats() Stats {
-	return Stats{s.delivered.Load(), s.failed.Load(), s.dropped.Load(), s.ended.Load(), s.queue.size()}
+	return Stats{s.delivered.Load(), s.failed.Load(), s.refused.Load() + s.queue.expired.Load(), s.ended.Load(), s.queue.size()}
 }

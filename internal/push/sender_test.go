@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"net/http"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -28,6 +29,7 @@ func TestNotification(t *testing.T) {
 			t.Errorf("%s", first.Payload)
 		}
 
+		s.crash()
 		root := s.postAs(s.bob, engine.NewMessage{Room: s.hall, Body: "a question"})
 		s.postAs(s.ann, engine.NewMessage{Room: s.hall, Body: "an answer", ReplyTo: root, ThreadOnly: true})
 		reply := phone.expect(settled, "an answer")[0]
@@ -37,7 +39,7 @@ func TestNotification(t *testing.T) {
 		if reply.Header.Get("Authorization") != first.Header.Get("Authorization") {
 			t.Error("the token was renewed within an hour")
 		}
-		wait(2 * tokenLifetime)
+		wait(4 * tokenPeriod)
 		s.post(s.direct(s.bob), "with a new token")
 		if title := phone.expect(settled, "with a new token")[0].Notification.Title; title != "ann" {
 			t.Errorf("in a direct room the title is %q", title)
@@ -102,6 +104,61 @@ func TestBurst(t *testing.T) {
 	})
 }
 
+// Bob is a candidate for every message, because he once had the level all. None of them displaces a mention.
+func TestMentionInBusyRoom(t *testing.T) {
+	run(t, func(_ *testing.T, s *site) {
+		d := s.subscribe(s.bob)
+		s.call(s.bob, "changeRoomPreferences", s.hall, `{"level":"all"}`)
+		s.call(s.bob, "changeRoomPreferences", s.hall, `{"level":"default"}`)
+		s.post(s.hall, "@bob first")
+		d.expect(delay, "@bob first")
+		s.post(s.hall, "chatter")
+		s.post(s.hall, "@bob second")
+		for range 2 * maxJobMessages {
+			s.post(s.hall, "chatter")
+		}
+		d.expect(settled, "@bob second")
+	})
+}
+
+func TestLateMessageInOutage(t *testing.T) {
+	run(t, func(_ *testing.T, s *site) {
+		d := s.subscribe(s.bob)
+		d.fail(http.StatusServiceUnavailable, "")
+		s.post(s.hall, "@bob first")
+		wait(retryFor - time.Minute)
+		s.post(s.hall, "@bob second")
+		wait(retryFor / 2)
+		d.RespondWith(nil)
+		d.expect(time.Hour, "@bob second")
+	})
+}
+
+// A device that hangs has one request at a time, and a bounded number of jobs for a bounded time.
+func TestHangingDevice(t *testing.T) {
+	run(t, func(t *testing.T, s *site) {
+		carl := s.user("carl")
+		hanging, healthy := s.subscribe(s.bob), s.subscribe(carl)
+		hanging.RespondWith(func(_ http.ResponseWriter, r *http.Request) { <-r.Context().Done() })
+		for range maxDeviceJobs + 10 {
+			s.postAs(s.ann, engine.NewMessage{Room: s.hall, Body: "@bob", ReplyTo: s.post(s.hall, "root"), ThreadOnly: true})
+		}
+		wait(time.Second)
+		s.post(s.direct(carl), "direct")
+		healthy.expect(delay, "direct")
+		if waiting := s.sender.Stats().Waiting; waiting != maxDeviceJobs+2 || len(s.dials()) != 2 {
+			t.Errorf("%d jobs, %d connections", waiting, len(s.dials()))
+		}
+		wait(retryFor + 2*maxBackoff)
+		q := &s.sender.queue
+		q.mu.Lock()
+		defer q.mu.Unlock()
+		if q.jobs+len(q.devices)+len(q.services) != 0 {
+			t.Errorf("%d jobs, %d devices and %d services are left", q.jobs, len(q.devices), len(q.services))
+		}
+	})
+}
+
 // The position waits for a notification, however much has been sent after it. Then it moves on.
 func TestRestart(t *testing.T) {
 	for name, restart := range map[string]func(*site){"crash": (*site).crash, "stop": func(s *site) { s.shut(); s.open(s.disk) }} {
@@ -142,14 +199,14 @@ func TestFailingService(t *testing.T) {
 		if stats := s.sender.Stats(); len(refusals()) != 1 || stats.Dropped != 2 || stats.Waiting != 0 || s.subscriptionsOf(s.bob) != 3 {
 			t.Errorf("%d attempts after 403; %+v", len(refusals()), stats)
 		}
-		if !s.logged("10.1.0.1 returned 403 Forbidden") || s.logged(refusing.Endpoint) {
-			t.Errorf("the log must name the service, and not the device:\n%s", &s.log)
+		if !strings.Contains(s.logs(), "10.1.0.1 returned 403 Forbidden") || strings.Contains(s.logs(), refusing.Endpoint) {
+			t.Errorf("the log must name the service, and not the device:\n%s", s.logs())
 		}
 	})
 }
 
 // crowd adds members with a device each to the hall.
-func (s *site) crowd(size int) (devices []*device) {
+func (s *site) crowd(size int) (devices []*browser) {
 	for i := range size {
 		who := s.user(fmt.Sprint("member", i))
 		s.done(s.Join(bg, who, s.hall))
@@ -158,7 +215,16 @@ func (s *site) crowd(size int) (devices []*device) {
 	return devices
 }
 
-// Neither a service that hangs nor @room delays a direct message.
+func (s *site) isLastInLine(d *browser) bool {
+	endpoint, err := parseEndpoint(d.Endpoint)
+	s.done(err)
+	s.sender.queue.mu.Lock()
+	defer s.sender.queue.mu.Unlock()
+	line := s.sender.queue.services[serviceOf(deviceKey(endpoint))].lines[1]
+	return line[len(line)-1].key == deviceKey(endpoint)
+}
+
+// Neither a service that hangs nor @room delays a direct message, or a mention by name.
 func TestOthersDoNotWait(t *testing.T) {
 	run(t, func(t *testing.T, s *site) {
 		crowd := s.crowd(2 * bulkSize)
@@ -172,14 +238,18 @@ func TestOthersDoNotWait(t *testing.T) {
 		s.post(s.direct(carl), "direct")
 		other.expect(delay, "@room")
 		same.expect(0, "direct")
-		if len(s.dialed) > maxBulk+2 {
-			t.Errorf("%d connections", len(s.dialed))
+		if len(s.dials()) > maxBulk+2 {
+			t.Errorf("%d connections", len(s.dials()))
 		}
+		last := slices.IndexFunc(crowd, s.isLastInLine)
+		crowd[last].RespondWith(nil)
+		s.post(s.hall, fmt.Sprint("@member", last))
+		crowd[last].expect(delay, fmt.Sprint("@member", last))
 		for _, d := range crowd {
 			d.RespondWith(nil)
 		}
 		wait(settled)
-		if slices.ContainsFunc(crowd, func(d *device) bool { return len(d.Received()) != 1 }) {
+		if slices.ContainsFunc(crowd, func(d *browser) bool { return len(d.Received()) != 1 }) {
 			t.Error("not everybody has one notification")
 		}
 	})

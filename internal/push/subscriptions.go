@@ -52,7 +52,7 @@ type PushSubscription struct {
 	Endpoint string               `json:"endpoint"`
 	Keys     PushSubscriptionKeys `json:"keys"`
 	// PublicKey is the server's key with which the browser has subscribed; absent: the present one.
-	// After conflict the server does not have it: subscribe anew.
+	// After conflict the server lacks it, or the push service has ended the subscription: subscribe anew.
 	PublicKey string `json:"public_key,omitempty"`
 	// PageURL is what a notification opens, followed by #/room/ROOM/MESSAGE.
 	PageURL    string `json:"page_url" schema:"maxLength=500"`
@@ -77,6 +77,9 @@ type subscription struct {
 	PushSubscription
 	SignIn  engine.ID   `json:"sign_in,omitzero"` // zero for a token of another backend
 	Expires engine.Time `json:"expires"`
+	// Gone says that the push service no longer knows it. The browser may not have noticed, and must
+	// be told to subscribe anew.
+	Gone bool `json:"gone,omitempty"`
 }
 
 func ofUser(id engine.ID) engine.RecordOwner { return engine.RecordOwner{User: id} }
@@ -140,6 +143,8 @@ func (in *PushSubscription) check() error {
 
 var errUnknownKey = &engine.Error{Code: engine.CodeConflict, Message: "the server does not have this public_key: unsubscribe in the browser, and subscribe with the key from /push/key"}
 
+var errGone = &engine.Error{Code: engine.CodeConflict, Message: "the push service has ended this subscription: unsubscribe in the browser, and subscribe again"}
+
 // resolveKey returns the key that a subscription names, if the server has it.
 func resolveKey(ctx context.Context, c *feature.Call, named string) (string, error) {
 	if named == "" {
@@ -174,11 +179,14 @@ func subscribe(ctx context.Context, c *feature.Call, in PushSubscription) (none 
 	if c.Who.Token.IsZero() {
 		expires = time.Now().Add(appLifetime).Truncate(24 * time.Hour)
 	}
-	next, key, owner := subscription{in, c.Who.Token, engine.Time(expires.UnixMilli())}, deviceKey(endpoint), ofUser(c.Who.User)
+	next, key, owner := subscription{PushSubscription: in, SignIn: c.Who.Token, Expires: engine.Time(expires.UnixMilli())}, deviceKey(endpoint), ofUser(c.Who.User)
 	return none, c.Update(ctx, func(u *engine.Update) error {
 		old, found, err := subscriptions.Get(u, owner, key)
 		if err != nil || old == next {
 			return err
+		}
+		if old.Gone {
+			return errGone
 		}
 		if !found {
 			if err := makeRoom(u, owner); err != nil {
@@ -189,9 +197,15 @@ func subscribe(ctx context.Context, c *feature.Call, in PushSubscription) (none 
 	})
 }
 
-// makeRoom removes the subscriptions that would expire first, until another one fits.
+// makeRoom removes subscriptions until another one fits: those that are gone, then those that would
+// expire first.
 func makeRoom(u *engine.Update, owner engine.RecordOwner) error {
 	list, err := subscriptions.List(u, owner)
+	for i := range list {
+		if list[i].Value.Gone {
+			list[i].Value.Expires = 0
+		}
+	}
 	slices.SortFunc(list, func(a, b engine.Record[subscription]) int { return cmp.Compare(a.Value.Expires, b.Value.Expires) })
 	for ; err == nil && len(list) >= maxDevices; list = list[1:] {
 		err = subscriptions.Remove(u, owner, list[0].Key)

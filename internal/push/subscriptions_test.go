@@ -24,10 +24,13 @@ func TestEndOfSubscription(t *testing.T) {
 		if n := s.subscriptionsOf(s.bob); n != 2 {
 			t.Errorf("%d subscriptions are left", n)
 		}
+		if _, err := subscribe(bg, s.as(staying), gone.sub); err != errGone {
+			t.Errorf("renewing after 410: %v", err)
+		}
 		s.done(s.ChangeAccount(bg, engine.TheOperator, s.bob.User, engine.AccountChange{Password: new("another long password")}))
 		s.post(s.hall, "@bob two")
 		app.expect(settled, "@bob one", "@bob two")
-		for _, d := range []*device{signedOut, kept, removed} {
+		for _, d := range []*browser{signedOut, kept, removed} {
 			d.expect(0)
 		}
 		if len(attempts()) != 1 {
@@ -106,8 +109,8 @@ func TestNameOfPrivateAddress(t *testing.T) {
 		s.done(subscribe(bg, s.as(s.bob), in))
 		s.post(s.hall, "@bob")
 		wait(settled)
-		if stats := s.sender.Stats(); len(s.dialed) != 0 || stats.Failed != 1 || stats.Dropped != 1 || !s.logged("--push-allow 10.2.0.1/32") {
-			t.Errorf("dialed %q; %+v\n%s", s.dialed, stats, &s.log)
+		if stats := s.sender.Stats(); len(s.dials()) != 0 || stats.Failed != 1 || stats.Dropped != 1 || !strings.Contains(s.logs(), "--push-allow 10.2.0.1/32") {
+			t.Errorf("dialed %q; %+v\n%s", s.dials(), stats, s.logs())
 		}
 	})
 }

@@ -1,7 +1,12 @@
 package push
 
 import (
+	"crypto"
+	"crypto/ecdsa"
+	"crypto/sha256"
+	"encoding/asn1"
 	"errors"
+	"math/big"
 	"net/url"
 	"strings"
 	"sync"
@@ -12,34 +17,34 @@ import (
 	"github.com/klatch-chat/klatch/engine"
 )
 
+// Apple refuses senders that renew their token more than once an hour, and the library signs one for each
+// request. Here a token depends only on the key, the service and the period: every node makes the same
+// one, also after a restart.
 const (
-	tokenLifetime = 12 * time.Hour // RFC 8292 allows 24
-	tokenRenewal  = 6 * time.Hour  // Apple refuses senders that renew more than once an hour
-	maxTokens     = 1000
+	tokenPeriod = 6 * time.Hour // a token lasts for two; RFC 8292 allows 24 hours
+	maxTokens   = 1000
 )
 
-// tokens keeps a VAPID token for each key and push service. The library would sign one for each request.
+// tokens caches the values of the header Authorization.
 type tokens struct {
 	mu  sync.Mutex
-	all map[[2]string]token
+	all map[tokenID]string
 }
 
-type token struct {
-	header string
-	signed time.Time
+type tokenID struct {
+	publicKey, audience string
+	expires             int64
 }
 
-// authorization returns the value of the header Authorization.
 func (t *tokens) authorization(store engine.Store, publicKey string, endpoint *url.URL, contact string) (string, error) {
+	id := tokenID{publicKey, endpoint.Scheme + "://" + strings.ToLower(endpoint.Host), time.Now().Truncate(tokenPeriod).Add(2 * tokenPeriod).Unix()}
+	if endpoint.Scheme == "https" {
+		id.audience = strings.TrimSuffix(id.audience, ":443")
+	}
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	audience := endpoint.Scheme + "://" + strings.ToLower(endpoint.Host)
-	if endpoint.Scheme == "https" {
-		audience = strings.TrimSuffix(audience, ":443")
-	}
-	name, now := [2]string{publicKey, audience}, time.Now().Round(0) // by the wall clock, as the service checks it
-	if had, found := t.all[name]; found && now.Sub(had.signed).Abs() < tokenRenewal {
-		return had.header, nil
+	if header, found := t.all[id]; found {
+		return header, nil
 	}
 	key, found, err := keys.Get(store, server, publicKey)
 	if err == nil && !found {
@@ -48,14 +53,27 @@ func (t *tokens) authorization(store engine.Store, publicKey string, endpoint *u
 	if err != nil {
 		return "", err
 	}
-	claims := jwt.MapClaims{"aud": audience, "exp": now.Add(tokenLifetime).Unix(), "sub": contact}
-	signed, err := jwt.NewWithClaims(jwt.SigningMethodES256, claims).SignedString(key.Pair.PrivateKey())
+	token, err := sign(key.Pair.PrivateKey(), jwt.MapClaims{"aud": id.audience, "exp": id.expires, "sub": contact})
 	if err != nil {
 		return "", err
 	}
 	if t.all == nil || len(t.all) >= maxTokens {
-		t.all = map[[2]string]token{}
+		t.all = map[tokenID]string{}
 	}
-	t.all[name] = token{"vapid t=" + signed + ", k=" + publicKey, now}
-	return t.all[name].header, nil
+	t.all[id] = "vapid t=" + token + ", k=" + publicKey
+	return t.all[id], nil
+}
+
+// sign returns a JWT with a deterministic signature (RFC 6979), which package jwt cannot make.
+func sign(key *ecdsa.PrivateKey, claims jwt.Claims) (string, error) {
+	token := jwt.NewWithClaims(jwt.SigningMethodES256, claims)
+	text, err1 := token.SigningString()
+	digest := sha256.Sum256([]byte(text))
+	encoded, err2 := key.Sign(nil, digest[:], crypto.SHA256)
+	var parts struct{ R, S *big.Int }
+	_, err3 := asn1.Unmarshal(encoded, &parts)
+	if err := errors.Join(err1, err2, err3); err != nil {
+		return "", err
+	}
+	return text + "." + token.EncodeSegment(append(parts.R.FillBytes(make([]byte, 32)), parts.S.FillBytes(make([]byte, 32))...)), nil
 }

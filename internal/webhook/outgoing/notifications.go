@@ -22,8 +22,8 @@ func (d *delivery) notify(ctx context.Context, ev *engine.Event) error {
 	if !slices.Contains(d.hook.Events, notificationDue) {
 		return nil
 	}
-	news, users, err := d.rule.Candidates(ev)
-	if err != nil || len(users) == 0 {
+	news, audience, err := d.rule.Candidates(ev)
+	if err != nil || len(audience.Users) == 0 {
 		return err
 	}
 	select {
@@ -31,7 +31,7 @@ func (d *delivery) notify(ctx context.Context, ev *engine.Event) error {
 	case <-ctx.Done():
 		return ctx.Err()
 	}
-	users = slices.DeleteFunc(users, func(id engine.ID) bool { return id.Compare(d.progress.notified) <= 0 })
+	users := slices.DeleteFunc(audience.Users, func(id engine.ID) bool { return id.Compare(d.progress.notified) <= 0 })
 	for len(users) > 0 {
 		p, examined, err := d.notification(news, users)
 		if err != nil || p == nil {

@@ -1181,7 +1181,7 @@ export interface PushSubscription {
   page_url: string;
   /** Shown in place of each message's text */
   hidden_text?: string;
-  /** The server's key with which the browser has subscribed; absent: the present one. After conflict the server does not have it: subscribe anew */
+  /** The server's key with which the browser has subscribed; absent: the present one. After conflict the server lacks it, or the push service has ended the subscription: subscribe anew */
   public_key?: string;
 }
 
