@@ -206,7 +206,7 @@ var Settings = []setting{
 		Usage: "your e-mail address or https URL, for push services that have a complaint; without it they get the host of --public-url",
 		Set:   setPushContact},
 	{Name: "push-allow", Shape: ListShape, Value: "CIDR,...",
-		Usage: "addresses that push services may have although they are not public; every user can make the server post to them",
+		Usage: "addresses that push services may have although they are not public: addresses, networks or loopback; every user can make the server post to them",
 		Set:   setPushAllow},
 	{Name: "outbound-allow", Shape: ListShape, Value: "CIDR,...",
 		Usage: "addresses that webhooks may reach although they are not public: addresses, networks or loopback; set it on every node",

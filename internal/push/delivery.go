@@ -72,7 +72,11 @@ func (s *Sender) send(ctx context.Context, j *job, due []message, bulk bool) (no
 	if err != nil || !found {
 		return none, err
 	}
-	if sub.ended(s.engine, j.user) {
+	holder, _, err := holders.Get(s.engine.Store(), server, j.key)
+	if err != nil {
+		return none, err
+	}
+	if holder != j.user || sub.ended(s.engine, j.user) {
 		s.end(ctx, j, sub, false)
 		return none, nil
 	}
@@ -160,7 +164,7 @@ func (s *Sender) end(ctx context.Context, j *job, sub subscription, gone bool) {
 		if now.Gone = true; gone {
 			return subscriptions.Set(u, ofUser(j.user), j.key, now)
 		}
-		return subscriptions.Remove(u, ofUser(j.user), j.key)
+		return remove(u, j.user, j.key)
 	})
 	if err == nil && !sub.Gone {
 		s.ended.Add(1)

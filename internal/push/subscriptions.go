@@ -82,6 +82,19 @@ type subscription struct {
 	Gone bool `json:"gone,omitempty"`
 }
 
+// holders has the user who has last subscribed each device. Only they are notified there: the previous
+// user of a shared browser may never have signed out.
+var holders = engine.RecordType[engine.ID]{Name: "push.holder"}
+
+// remove removes a user's subscription.
+func remove(u *engine.Update, user engine.ID, key string) error {
+	holder, _, err := holders.Get(u, server, key)
+	if err == nil && holder == user {
+		err = holders.Remove(u, server, key)
+	}
+	return cmp.Or(err, subscriptions.Remove(u, ofUser(user), key))
+}
+
 func ofUser(id engine.ID) engine.RecordOwner { return engine.RecordOwner{User: id} }
 
 // deviceKey returns the key of a subscription's record. It tells the push service without decrypting the
@@ -181,8 +194,9 @@ func subscribe(ctx context.Context, c *feature.Call, in PushSubscription) (none 
 	}
 	next, key, owner := subscription{PushSubscription: in, SignIn: c.Who.Token, Expires: engine.Time(expires.UnixMilli())}, deviceKey(endpoint), ofUser(c.Who.User)
 	return none, c.Update(ctx, func(u *engine.Update) error {
-		old, found, err := subscriptions.Get(u, owner, key)
-		if err != nil || old == next {
+		old, found, err1 := subscriptions.Get(u, owner, key)
+		holder, _, err2 := holders.Get(u, server, key)
+		if err := errors.Join(err1, err2); err != nil || old == next && holder == owner.User {
 			return err
 		}
 		if old.Gone {
@@ -193,7 +207,7 @@ func subscribe(ctx context.Context, c *feature.Call, in PushSubscription) (none 
 				return err
 			}
 		}
-		return subscriptions.Set(u, owner, key, next)
+		return cmp.Or(holders.Set(u, server, key, owner.User), subscriptions.Set(u, owner, key, next))
 	})
 }
 
@@ -208,7 +222,7 @@ func makeRoom(u *engine.Update, owner engine.RecordOwner) error {
 	}
 	slices.SortFunc(list, func(a, b engine.Record[subscription]) int { return cmp.Compare(a.Value.Expires, b.Value.Expires) })
 	for ; err == nil && len(list) >= maxDevices; list = list[1:] {
-		err = subscriptions.Remove(u, owner, list[0].Key)
+		err = remove(u, owner.User, list[0].Key)
 	}
 	return err
 }
@@ -219,7 +233,7 @@ func unsubscribe(ctx context.Context, c *feature.Call, in PushEndpoint) (none fe
 		return none, err
 	}
 	c.Engine.CatchUp(ctx) // only a record that this node has can be removed
-	return none, c.Update(ctx, func(u *engine.Update) error { return subscriptions.Remove(u, ofUser(c.Who.User), deviceKey(endpoint)) })
+	return none, c.Update(ctx, func(u *engine.Update) error { return remove(u, c.Who.User, deviceKey(endpoint)) })
 }
 
 // ended reports whether the sign-in that made a subscription is over.

@@ -39,6 +39,25 @@ func TestEndOfSubscription(t *testing.T) {
 	})
 }
 
+func TestSharedBrowser(t *testing.T) {
+	run(t, func(_ *testing.T, s *site) {
+		carl, d := s.user("carl"), s.subscribe(s.bob)
+		write := func(want ...string) {
+			s.post(s.direct(s.bob), "for bob")
+			s.post(s.direct(carl), "for carl")
+			d.expect(settled, want...)
+		}
+		s.done(subscribe(bg, s.as(carl), d.sub))
+		s.done(subscribe(bg, s.as(s.bob), d.sub))
+		write("for bob")
+		s.done(subscribe(bg, s.as(carl), d.sub))
+		write("for carl")
+		s.done(subscribe(bg, s.as(s.bob), d.sub))
+		s.done(unsubscribe(bg, s.as(s.bob), PushEndpoint{d.Endpoint}))
+		write()
+	})
+}
+
 func TestExpiry(t *testing.T) {
 	run(t, func(t *testing.T, s *site) {
 		who := s.signIn("bob")
