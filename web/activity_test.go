@@ -2,6 +2,7 @@ package web_test
 
 import (
 	"fmt"
+	"path"
 	"testing"
 
 	"github.com/chromedp/chromedp"
@@ -70,6 +71,40 @@ func TestThreadReplyBadge(t *testing.T) {
 		ada.seesInThread("or at one")
 		ada.hasBadges(room, "", "")
 		ada.Until("have told the server", `fetch("/api/v1/activity").then((r) => r.json()).then((a) => a.rooms.length === 0)`)
+		ada.Eval(`history.back()`)
+		ada.listsActivity("tell nobody,or at one")
+
+		// A long thread opens at its first unread reply, and is read only as far as it is shown.
+		var replies []string
+		for i := range 30 {
+			replies = append(replies, bob.reply(room, question, fmt.Sprint("reply ", i)))
+		}
+		ada.hasBadges(room, "30", "1")
+		ada.ClickOn(`document.querySelector("[data-testid=activity-entry].unread")`)
+		ada.seesInThread("reply 0")
+		ada.untilGet("/rooms/"+room+"/messages/"+question+"/thread", fmt.Sprintf("s.last_read >= %q && s.unread > 10", replies[0]))
+		ada.Click("Close the thread")
+		if path.Base(t.Name()) == "desktop" {
+			ada.Until("stay in the room", `!%s && location.hash === "#/room/%s"`, openThread, room)
+			ada.Eval(`history.back()`)
+			ada.listsActivity("*reply 29,tell nobody")
+			return
+		}
+		ada.listsActivity("*reply 29,tell nobody")
+
+		// A thread covers its room, so neither Activity nor the link of a push reads the room.
+		say(bob, room, "@ada unseen")
+		ada.listsActivity("*@ada unseen,*reply 29,tell nobody")
+		ada.ClickOn(`document.querySelectorAll("[data-testid=activity-entry]")[1]`)
+		ada.Until("see the thread", onScreen(threadField))
+		ada.Eval(`history.back()`)
+		ada.listsActivity("*@ada unseen,*reply 29,tell nobody")
+		ada.goTo(room + "/" + replies[29])
+		ada.seesInThread("reply 29")
+		ada.untilGet("/rooms/"+room+"/messages/"+question+"/thread", "s.unread === 0")
+		ada.hasBadges(room, "@ 1", "1")
+		ada.Eval(`history.back()`)
+		ada.hasBadges(room, "", "")
 	})
 }
 

@@ -242,6 +242,8 @@ func TestThreadKeepsReader(t *testing.T) {
 			bob.reply(room, root, fmt.Sprint("reply ", i))
 		}
 		ada.ClickOn(`document.querySelector("[data-testid=replies]")`)
+		ada.Until("see the first unread reply", onScreen(rowIn(threadLog, "reply 0")))
+		ada.ClickOn(openThread + `.querySelector("[data-testid=jump]")`)
 		ada.Until("see the last reply", onScreen(rowIn(threadLog, "reply 29")))
 		bob.reply(room, root, "at the end")
 		ada.Until("follow it from the end", onScreen(rowIn(threadLog, "at the end"))+` && !`+threadUnread)

@@ -10,7 +10,12 @@ interface Entry {
   layers?: number;
   /** How many entries the thread of its address is above its room. */
   thread?: number;
+  /** The thread was opened from outside its room, and lies on that view instead. */
+  outside?: boolean;
 }
+
+/** Matches where a thread or the member list stands beside the room. Elsewhere they cover it. */
+export const wideScreen = (): MediaQueryList => matchMedia("(min-width: 1100px)");
 
 const open: (() => void)[] = []; // closes each layer; the top one is last
 let last = { href: "", layers: 0 };

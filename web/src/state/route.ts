@@ -1,10 +1,11 @@
 // Where the address leads. Invites come as #invite=TOKEN, the link that serve prints, or as #/register?invite=TOKEN.
 //
 // A room is #/room/ROOM, a message #/room/ROOM/ID, and an open thread #/room/ROOM/thread/ROOT, with /REPLY to point at one.
-// A thread's history entry always lies on one of its room, so that Back closes the thread and not the room.
+// A thread's history entry lies on one of its room, so that Back closes the thread and not the room. One that is opened
+// in Activity lies on that.
 
 import { signal } from "@preact/signals";
-import { entry, followLayers, setEntry } from "./layers.ts";
+import { entry, followLayers, setEntry, wideScreen } from "./layers.ts";
 
 export type Route =
   | { kind: "home" }
@@ -43,6 +44,9 @@ export const roomHref = (room: string): string => `#/room/${encodeURIComponent(r
 /** Leads to a message; for a reply, in its thread. */
 export const messageHref = ({ room, id }: { room: string; id: string }): string => `${roomHref(room)}/${encodeURIComponent(id)}`;
 
+/** Leads to a reply in its thread. Without one, it leads to the first unread reply, or else the last. */
+export const threadHref = (room: string, root: string, reply = ""): string => `${roomHref(room)}/thread/${root}${reply && `/${reply}`}`;
+
 /** A link to a message, to be given to others. */
 export const messageLink = (m: { room: string; id: string }): string => location.origin + location.pathname + messageHref(m);
 
@@ -58,18 +62,22 @@ export function goTo(href: string): void {
   read();
 }
 
-/** Opens a thread above its room, or in the place of the open thread. */
+/** Opens a thread above the current view, or in the place of the open thread. */
 export function openThread(room: string, root: string, reply = ""): void {
-  const { thread, layers = 0 } = entry();
+  const { thread, layers = 0, outside = route.peek().kind !== "room" } = entry();
   // A link to the reply gives way to its room. Otherwise Back would follow it again.
-  if (reply && !thread) setEntry(roomHref(room), entry(), true);
-  setEntry(`${roomHref(room)}/thread/${root}${reply && `/${reply}`}`, { thread: (thread ?? 1) + (thread ? layers : 0) }, Boolean(thread || layers));
+  if (reply && !thread && !outside) setEntry(roomHref(room), entry(), true);
+  setEntry(threadHref(room, root, reply), { thread: (thread ?? 1) + (thread ? layers : 0), outside }, Boolean(thread || layers));
   read();
 }
 
 export function closeThread(): void {
-  const { thread, layers = 0 } = entry();
+  const { thread, layers = 0, outside } = entry();
   if (!thread) return;
+  if (outside && wideScreen().matches) {
+    setEntry(location.hash.split("/thread/")[0]!, {}, true); // the room beside it stays
+    return read();
+  }
   setEntry(location.hash, {}, true); // a second call must not go back further
   history.go(-thread - layers);
 }

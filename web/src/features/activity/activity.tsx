@@ -9,7 +9,7 @@ import type { Chat } from "../../state/chat.ts";
 import { useChat } from "../../state/context.ts";
 import { errorText } from "../../state/error-text.ts";
 import { shownUnread } from "../../state/room-text.ts";
-import { home, messageHref, route } from "../../state/route.ts";
+import { home, messageHref, openThread, route, threadHref } from "../../state/route.ts";
 import { isolated } from "../../text/isolate.ts";
 import { fullTime, pastTime } from "../../text/time.ts";
 import { Avatar } from "../../ui/avatar.tsx";
@@ -85,10 +85,14 @@ function List({ activity }: { activity: ActivityLoader }) {
     last.key = "";
     return () => void (last.timer = setTimeout(() => activity.shrink(), keepPages));
   }, []);
-  const open = (e: ActivityEntry): void => {
+  const open = (e: ActivityEntry, click: MouseEvent): void => {
     Object.assign(last, { key: activityKey(e), top: view.current!.scrollTop });
-    // A room is read only at its end, which an old mention is far from. A thread opens at its last reply, and reads itself.
+    // A room is read only at its end, which an old mention is far from. A thread reads itself.
     if (e.kind === "mention" && e.unread) activity.readEntry(e);
+    const { room, reply_to: root } = e.message;
+    if (!root || !opensHere(click)) return;
+    click.preventDefault(); // the link would put the room between this view and the thread
+    openThread(room, root, replyOf(e));
   };
   return (
     <div ref={view} class="entries" onScroll={look} onKeyDown={moveByKeys}>
@@ -104,13 +108,18 @@ function List({ activity }: { activity: ActivityLoader }) {
   );
 }
 
+const opensHere = (click: MouseEvent): boolean => !(click.ctrlKey || click.metaKey || click.shiftKey || click.altKey);
+
+/** Returns the reply at which an entry opens its thread, or "" for the first unread one. */
+const replyOf = (e: ActivityEntry): string => (e.kind === "mention" ? e.message.id : "");
+
 /** Leaves out a mention that is also the last reply of a listed thread. */
 function withoutRepeats(entries: readonly ActivityEntry[]): ActivityEntry[] {
   const lastReplies = new Set(entries.filter((e) => e.kind === "thread").map((e) => e.message.id));
   return entries.filter((e) => e.kind === "thread" || !lastReplies.has(e.message.id));
 }
 
-function Entry({ chat, entry: e, open }: { chat: Chat; entry: ActivityEntry; open: (e: ActivityEntry) => void }) {
+function Entry({ chat, entry: e, open }: { chat: Chat; entry: ActivityEntry; open: (e: ActivityEntry, click: MouseEvent) => void }) {
   const { store, names } = chat;
   const { message: m, root, state } = e;
   const room = store.rooms.get(m.room);
@@ -118,7 +127,7 @@ function Entry({ chat, entry: e, open }: { chat: Chat; entry: ActivityEntry; ope
   const count = shownUnread(state?.unread ?? 1);
   return (
     <li>
-      <a href={messageHref(m)} class={e.unread ? "unread" : ""} onClick={() => open(e)} data-key={activityKey(e)} data-testid="activity-entry">
+      <a href={m.reply_to ? threadHref(m.room, m.reply_to, replyOf(e)) : messageHref(m)} class={e.unread ? "unread" : ""} onClick={(click) => open(e, click)} data-key={activityKey(e)} data-testid="activity-entry">
         <Avatar id={m.user} name={names.nameOf(m.user)} picture={store.people.users.get(m.user)?.avatar} />
         <div>
           <div class="meta">
@@ -175,8 +184,14 @@ export function UnreadThreads({ room }: { room: string }) {
   const replies = (activity.value?.entries.value ?? []).filter((e) => e.unread && e.message.room === room && e.message.reply_to && e.message.reply_to !== open);
   const threads = new Set(replies.map((e) => e.message.reply_to)).size;
   if (threads === 0) return null;
+  const root = replies[0]!.message.reply_to!;
+  const show = (click: MouseEvent): void => {
+    if (!opensHere(click)) return;
+    click.preventDefault();
+    openThread(room, root);
+  };
   return (
-    <a class="unread-threads" href={messageHref(replies[0]!.message)} data-testid="unread-threads">
+    <a class="unread-threads" href={threadHref(room, root)} onClick={show} data-testid="unread-threads">
       <Icon name="reply" />
       {words.unreadThreads(threads)}
     </a>

@@ -4,7 +4,8 @@ import { useEffect, useMemo, useRef } from "preact/hooks";
 import { words } from "../../i18n/words.ts";
 import type { Chat } from "../../state/chat.ts";
 import { useChat } from "../../state/context.ts";
-import { closeThread, home, route } from "../../state/route.ts";
+import { entry, wideScreen } from "../../state/layers.ts";
+import { closeThread, home, route, type Route } from "../../state/route.ts";
 import { isolated } from "../../text/isolate.ts";
 import { Icon, IconButton } from "../../ui/icon.tsx";
 import { lazy } from "../../ui/lazy.tsx";
@@ -44,7 +45,8 @@ export function RoomPane({ members }: { members: Signal<boolean> }) {
 
 function OpenRoom({ id, members }: RoomProps) {
   const chat = useChat();
-  const controller = useMemo(() => new MessageListController(chat, id, markerOf(chat, id)), [chat, id]);
+  const reached = useRef<RoomRoute | null>(null); // the last route whose message was looked for
+  const controller = useMemo(() => new MessageListController(chat, id, markerOf(chat, id, reached)), [chat, id]);
   const goTo = useMemo(() => (message: string) => void showMessage(chat, controller, message), [controller]);
   const r = chat.store.rooms.get(id);
   const at = route.value;
@@ -53,8 +55,13 @@ function OpenRoom({ id, members }: RoomProps) {
     if (at.kind !== "room" || at.room !== id) return;
     // Closing a thread returns to the address before it. If that was a link to a message, the reader stays where they are.
     const closed = last.current.thread && !at.thread;
-    if (at.message && !at.thread && !(closed && at.message === last.current.message)) void showMessage(chat, controller, at.message, true);
-    if (closed) controller.drawn(); // it may have been hidden
+    const done = (): void => {
+      if (at === route.peek()) reached.current = at;
+      controller.drawn();
+    };
+    if (at.message && !at.thread && !(closed && at.message === last.current.message)) void showMessage(chat, controller, at.message, true).then(done);
+    else if (at.thread && entry().outside && !reached.current) void controller.goTo(at.thread, false).then(done);
+    else done();
     last.current = { message: !at.thread ? at.message : at.message ? "" : last.current.message, thread: Boolean(at.thread) };
   }, [at]);
   useEffect(() => {
@@ -74,12 +81,16 @@ function OpenRoom({ id, members }: RoomProps) {
   );
 }
 
-function markerOf(chat: Chat, room: string): Marker {
+type RoomRoute = Extract<Route, { kind: "room" }>;
+
+function markerOf(chat: Chat, room: string, reached: { current: RoomRoute | null }): Marker {
   const get = () => {
     const r = chat.store.rooms.get(room);
     return r && { ...r, ...ownCounts(r) };
   };
-  return { get, seen: () => chat.markSeen(room) };
+  // The route decides, not the document: a link to a reply opens its thread only after some requests.
+  const isPresented = (): boolean => reached.current === route.peek() && (!reached.current.thread || wideScreen().matches);
+  return { get, isPresented, seen: () => chat.markSeen(room) };
 }
 
 function Head({ room: r, members, goTo }: { room: Room; members?: Signal<boolean>; goTo?: (id: string) => void }) {

@@ -7,6 +7,7 @@ import unreadIcon from "../../icon-unread.svg";
 import quietIcon from "../../icon.svg";
 import type { Chat } from "../../state/chat.ts";
 import { ChatContext, useChat } from "../../state/context.ts";
+import { wideScreen } from "../../state/layers.ts";
 import { goTo, home, route } from "../../state/route.ts";
 import { isolated } from "../../text/isolate.ts";
 import { closeDialog, DialogHost } from "../../ui/dialog.tsx";
@@ -62,7 +63,7 @@ function Face({ chat }: { chat: Chat }) {
 
 const longStart = 3000;
 const mac = /^(Mac|iP)/.test(navigator.platform);
-const wide = matchMedia("(min-width: 1100px)");
+const wide = wideScreen();
 
 function Shell() {
   const chat = useChat();

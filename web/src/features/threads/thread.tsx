@@ -24,7 +24,7 @@ export function Thread({ room, root }: ThreadProps) {
   const panel = useRef<HTMLElement>(null);
   const alsoInRoom = useSignal(false);
   const reached = useRef<Route | null>(null); // the last route whose reply was looked for
-  const controller = useMemo(() => controllerOf(chat, room, root, () => !replyOf(route.peek(), root) || reached.current === route.peek()), []);
+  const controller = useMemo(() => controllerOf(chat, room, root, () => reached.current === route.peek()), []);
   const online = chat.store.connection.value === "online";
   const hasRoot = useComputed(() => chat.store.timeline(room).byId(root) !== undefined).value;
   useEffect(() => {
@@ -35,13 +35,17 @@ export function Thread({ room, root }: ThreadProps) {
     if (gone) closeThread();
   }, [gone]);
   const at = route.value;
+  const reply = replyOf(at, root);
+  // Without a reply to show, the place depends on the user's marker, which may have to be loaded.
+  const waits = !reply && !reached.current && !controller.marker.get() && chat.store.connection.value !== "waiting";
   useEffect(() => {
-    if (!replyOf(at, root)) return;
-    void controller.goTo(replyOf(at, root)).then((found) => {
-      reached.current = at;
-      if (!found && controller.isShown) chat.report(words.goneMessage);
+    if (waits) return;
+    void (reply ? controller.goTo(reply) : reached.current ? Promise.resolve(true) : showUnread(chat, controller)).then((found) => {
+      if (at === route.peek()) reached.current = at;
+      if (reply && !found && controller.isShown) chat.report(words.goneMessage);
+      controller.drawn();
     });
-  }, [at]);
+  }, [at, waits]);
   useLayoutEffect(() => {
     const opener = document.activeElement as HTMLElement | null;
     if (touch.matches) panel.current!.focus(); // elsewhere the composer takes the focus
@@ -76,8 +80,20 @@ export function Thread({ room, root }: ThreadProps) {
 /** Returns the reply of a thread that a route points at, or "". */
 const replyOf = (r: Route, root: string): string => (r.kind === "room" && r.thread === root ? r.message : "");
 
-/** A thread is read up to the last reply in view, once `isPlaced` reports that the list is where the route wants it. */
-function controllerOf(chat: Chat, room: string, root: string, isPlaced: () => boolean): MessageListController {
+/** Shows the first unread reply, and leaves the focus where it is. In a thread that the user does not follow, only mentions are unread. */
+async function showUnread(chat: Chat, controller: MessageListController): Promise<boolean> {
+  const { root } = controller;
+  const activity = chat.client.core.part(ActivityLoader);
+  const state = activity.stateOf(root);
+  if (!state?.unread) return false;
+  const mention = !state.following && activity.entries.peek().findLast((e) => e.unread && e.message.reply_to === root);
+  if (mention) return controller.goTo(mention.message.id, false);
+  controller.readUpTo.value = state.last_read ?? root;
+  return controller.toFirstUnread(false);
+}
+
+/** A thread is read up to the last reply in view. */
+function controllerOf(chat: Chat, room: string, root: string, isPresented: () => boolean): MessageListController {
   const activity = chat.client.core.part(ActivityLoader);
   const get = () => {
     const state = activity.stateOf(root);
@@ -86,9 +102,9 @@ function controllerOf(chat: Chat, room: string, root: string, isPlaced: () => bo
   const seen = (): void => {
     const timeline = chat.store.timeline(controller.id);
     const reply = controller.lastInView()?.getAttribute("data-id"); // "" if it is not sent yet
-    if (reply && isPlaced() && !timeline.isStale) void activity.readThread(room, root, reply);
+    if (reply && !timeline.isStale) void activity.readThread(room, root, reply);
   };
-  const controller = new MessageListController(chat, room, { get, seen }, root);
+  const controller = new MessageListController(chat, room, { get, isPresented, seen }, root);
   return controller;
 }
 

@@ -15,6 +15,8 @@ const hands = ["wheel", "touchstart", "pointerdown", "keydown"]; // what people 
 export interface Marker {
   /** Returns where it is, and subscribes the running effect to that; undefined if it is not known. */
   get(): Pick<Room, "unread" | "last_read"> | undefined;
+  /** Reports whether the list is where the address leads, and nothing covers it. Until then nothing counts as read. */
+  isPresented(): boolean;
   /** The user sees the end of the timeline; in a thread, any part of it. */
   seen(): void;
 }
@@ -38,6 +40,7 @@ export class MessageListController {
   private wanted = ""; // the id of a message that is to be shown
   private arriving = false; // at the wanted message: until it stays in its place, no scrolling is the person's
   private widening = false;
+  private presented = false; // whether it has been since it was opened
 
   constructor(
     private readonly chat: Chat,
@@ -102,7 +105,6 @@ export class MessageListController {
 
   attach(view: HTMLElement): () => void {
     this.view = view;
-    if (!this.root) this.takeMark();
     const scrolled = (): void => this.scrolled();
     const looked = (): void => {
       if (isWatched()) this.markUnread();
@@ -236,8 +238,11 @@ export class MessageListController {
     if (!scroller) return;
     this.atEnd.value = this.timeline.following = scroller.stuck;
     if (this.unreadAbove.peek() && this.isFirstUnreadReached()) this.unreadAbove.value = false;
-    const reads = this.root ? !this.arriving : scroller.stuck;
-    if (reads && isWatched() && getComputedStyle(this.view!).visibility !== "hidden") this.marker.seen(); // on a phone, a thread hides its room
+    if (this.marker.isPresented()) {
+      if (!this.presented && !this.root) this.takeMark();
+      this.presented = true;
+      if ((this.root ? !this.arriving : scroller.stuck) && isWatched()) this.marker.seen();
+    }
     this.loadMore();
   }
 
@@ -260,6 +265,7 @@ export class MessageListController {
 
   toNewest(): void {
     this.wanted = "";
+    this.arriving = false;
     this.timeline.showNewest();
     this.atEnd.value = true;
     if (!this.scroller) return;
@@ -269,16 +275,16 @@ export class MessageListController {
   }
 
   /** Shows the first message that was unread when the room was opened; tells whether there is one. */
-  async toFirstUnread(): Promise<boolean> {
+  async toFirstUnread(focus = true): Promise<boolean> {
     const upTo = this.readUpTo.peek();
     this.unreadAbove.value = false;
     if (!(await this.chat.history.around(this.id, upTo, false))) return false;
     const first = this.timeline.rows.peek().find((e) => e.shown.peek().message.id > upTo);
-    return this.goTo(first?.shown.peek().message.id || upTo);
+    return this.goTo(first?.shown.peek().message.id || upTo, focus);
   }
 
   /** Shows a message, wherever in the timeline it is; tells whether there is one. */
-  async goTo(id: string): Promise<boolean> {
+  async goTo(id: string, focus = true): Promise<boolean> {
     if (!(await this.chat.history.around(this.id, id))) return false;
     const entry = this.timeline.byId(id);
     if (!entry || !this.scroller || (entry.aside && !this.root)) return false;
@@ -286,7 +292,7 @@ export class MessageListController {
     this.arriving = true;
     this.scroller.aim(entry.key);
     if (this.cover()) this.moves.value++;
-    void this.arrive(id, entry.key);
+    void this.arrive(id, entry.key, focus);
     return true;
   }
 
@@ -295,7 +301,7 @@ export class MessageListController {
    * and measured heights around it move it, even push it against an end of the list that is not the room's. Whoever
    * scrolls meanwhile goes where they want.
    */
-  private async arrive(id: string, key: string): Promise<void> {
+  private async arrive(id: string, key: string, focus: boolean): Promise<void> {
     let row: HTMLElement | null = null;
     for (let frames = 120, calm = 0; frames > 0 && calm < 3; frames--) {
       await nextFrame();
@@ -306,7 +312,7 @@ export class MessageListController {
       if (moves) this.moves.value++;
       this.look();
       calm = settled && !moves && !this.chat.history.loading.has(this.id) ? calm + 1 : 0;
-      if (!row && (row = scroller.element(key))) point(row);
+      if (focus && !row && (row = scroller.element(key))) point(row);
     }
     this.arriving = false;
     this.drawn(); // the message may be at the end

@@ -1,1 +1,0 @@
-import{n as e}from"./api-ae10746173b2.js";import{w as t}from"./app-1548f3a2324f.js";var n=e({url:location.origin+t});export{n as t};
