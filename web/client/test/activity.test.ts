@@ -65,9 +65,8 @@ const edit = (id: string, mentions: string[]): Notice => ({ type: "message_edite
 test.each<[string, Notice]>([
   ["an edit that adds a mention", edit("08", ["ME"])],
   ["an edit that removes a mention", edit("07", [])],
-  ["an edit beyond the loaded entries", edit("02", [])],
   ["a deleted mention", { type: "message_deleted", room: "R", id: "07" }],
-  ["a deletion beyond the loaded entries", { type: "message_deleted", room: "R", id: "02" }],
+  ["the user's own deletion beyond the loaded entries", { type: "message_deleted", room: "R", id: "02", user: "ME" }],
   ["a new summary of a followed thread", { type: "thread_updated", room: "R", id: "01" }],
   ["@room in another thread", { type: "message", ...message("08", { reply_to: "06", everyone: true }) }],
   ["the user's own reply", { type: "message", ...message("08", { reply_to: "06", user: "ME" }) }],
@@ -80,6 +79,24 @@ test.each<[string, Notice]>([
   server.emit(event);
   await wait(5000);
   expect(sent("activity")).toHaveLength(2);
+});
+
+test.each<[string, Partial<Activity>, number, number]>([
+  ["no unread replies", { rooms: [] }, 0, 0],
+  ["unread replies that are all listed", {}, 0, 0],
+  ["older unread replies in another room", { rooms: [{ room: "Q", unread: 3, mentions: 0 }] }, 0, 0],
+  ["older unread replies", { rooms: [{ room: "R", unread: 3, mentions: 0 }] }, 0, 1],
+  ["an older mention in a listed thread", {}, 1, 1],
+])("an edit and a deletion beyond the loaded entries, with %s", async (_, counts, mentions, requests) => {
+  const filler = Array.from({ length: 199 }, (_, i) => mention(`${999 - i}`));
+  const entry = { ...thread("05", 2), state: { following: true, unread: 2, mentions } };
+  await connect({ ...withReplies("05", 2), items: [...filler, entry], next: "more", ...counts });
+  for (const event of [edit("02", []), { type: "message_deleted", room: "R", id: "02" } as const]) {
+    const before = sent("activity").length;
+    server.emit(event);
+    await wait(10_000);
+    expect(sent("activity").length - before).toBe(requests);
+  }
 });
 
 test("a client that watches no counts requests nothing", async () => {

@@ -114,3 +114,15 @@ test("nothing of one user reaches the next", async () => {
   expect(snapshot()).toEqual({ loaded: true, settings: {}, rooms: {} });
   expect(writes()).toEqual([]);
 });
+
+test("the preferences of a room return with the user, and other members cause no request", async () => {
+  server.client.on("error", () => undefined); // the room itself is not served
+  await server.accept();
+  server.onRequest = (r) => (r.path === "/me/preferences" ? account([{ room: "Q", muted: true }]) : problem(404, "not_found"));
+  server.emit({ type: "member_joined", room: "R", user: "OTHER", role: "member" } as Notice);
+  await wait(1000);
+  expect(snapshot().rooms).toEqual({});
+  server.emit({ type: "member_joined", room: "Q", user: me.id, role: "member" } as Notice);
+  await wait(1000);
+  expect(snapshot().rooms).toEqual({ Q: { muted: true } });
+});

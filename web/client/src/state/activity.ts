@@ -123,7 +123,7 @@ export function isOutdatedBy(list: ActivityList, n: Notice, previous: Notice | u
     case "message_edited":
       return changesMention(list, n, me);
     case "message_deleted":
-      return holds(list, n.id) || !covers(list, n.id);
+      return holds(list, n.id) || (!covers(list, n.id) && (n.user === me || hasUnlisted(list, n.room))); // an own reply marks its thread as read
     case "thread_updated": // without the user's own last reply, earlier mentions are unread again
       return threadOf(n.id) !== undefined || (previous?.type === "message_deleted" && list.items.some((e) => e.message.reply_to === n.id));
     default:
@@ -133,8 +133,17 @@ export function isOutdatedBy(list: ActivityList, n: Notice, previous: Notice | u
 
 function changesMention(list: ActivityList, n: ServerMessageEdited, me: string): boolean {
   const before = list.items.find((e) => e.kind === "mention" && e.message.id === n.id)?.message;
-  if (!before) return n.user !== me && (mentions(n, me) || !covers(list, n.id));
+  if (!before) return n.user !== me && (mentions(n, me) || (!covers(list, n.id) && hasUnlisted(list, n.room)));
   return !mentions(n, me) || Boolean(before.mentions?.includes(me)) !== Boolean(n.mentions?.includes(me));
+}
+
+/** Reports whether a room's unread replies include some that the entries do not explain. Only then can an older message change its counts. */
+function hasUnlisted(list: ActivityList, room: string): boolean {
+  const entries = list.items.filter((e) => e.message.room === room);
+  const unread = list.rooms.find((r) => r.room === room)?.unread ?? 0;
+  const mentionsIn = (root: Message): number => entries.filter((e) => e.kind === "mention" && e.unread && e.message.reply_to === root.id).length;
+  // A thread's count includes replies that its room shows too, so a greater sum may hide unlisted ones.
+  return (unread > 0 && unread !== listedCounts(entries).get(room)?.unread) || entries.some((e) => e.root && e.state && e.state.mentions > mentionsIn(e.root));
 }
 
 const holds = ({ items }: ActivityList, id: string): boolean => items.some((e) => e.message.id === id || e.root?.id === id);

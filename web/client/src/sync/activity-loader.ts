@@ -23,7 +23,7 @@ const maxAutomatic = 200; // entries that are loaded to find unread ones
 const extraPages = 4; // of one attempt: pages of long messages are short, and each counts towards the rate limit
 const coalesceFor = 100;
 const interval = 1000;
-const maxSpread = 5000; // of the requests after @room in a thread: a millisecond for each member
+const maxSpread = 5000; // of the requests after @room in a thread, an edit or a deletion: a millisecond for each member
 const retryDelay = 3000;
 const markersAtOnce = 10; // half of the default rate limit
 
@@ -165,7 +165,8 @@ export class ActivityLoader implements Part {
     this.previous = n;
     this.during?.push(n);
     if (isOutdatedBy(list, n, previous, myId) || this.repairsMarker(n)) {
-      const spread = n.type === "message" && n.everyone && n.user !== myId ? Math.min(rooms.peek(n.room)?.members ?? 0, maxSpread) : 0;
+      const mayConcernAll = (n.type === "message" && n.everyone) || n.type === "message_edited" || n.type === "message_deleted";
+      const spread = mayConcernAll && n.user !== myId ? Math.min(rooms.peek(n.room)?.members ?? 0, maxSpread) : 0;
       this.invalidate(coalesceFor + Math.random() * spread);
     }
     const items = this.loaded.peek() ? itemsAfter(list, n, myId) : list.items;

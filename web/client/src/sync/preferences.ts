@@ -88,7 +88,9 @@ export class Preferences implements Part {
   apply(n: Notice): void {
     if (n.type === "notification_settings_changed") this.report(flattenSettings(n.settings));
     if (n.type === "room_preferences_changed") this.report(flatten(n.room, n.field === "read_up_to" ? { readUpTo: n.read_up_to } : { [n.field]: n[n.field] }));
-    if (n.type !== "reset" && (n.type !== "ready" || n.resumed)) return;
+    // The server omits the rooms that the user has left, and applies their preferences again on return.
+    const joined = n.type === "member_joined" && n.user === this.core.store.myId;
+    if (!joined && n.type !== "reset" && (n.type !== "ready" || n.resumed)) return;
     this.stale = true;
     void this.sync();
   }
