@@ -26,6 +26,7 @@ const (
 )
 
 // accessible holds a state of the page against WCAG 2.2 A and AA, in both themes.
+// The window keeps its size and its theme.
 func (w *window) accessible(state string) {
 	w.T.Helper()
 	if !browsertest.Value[bool](w.Window, `"axe" in window`) {
@@ -35,13 +36,15 @@ func (w *window) accessible(state string) {
 		}
 		w.Eval(string(script) + ";null")
 	}
+	before := browsertest.Value[string](w.Window, `matchMedia("(prefers-color-scheme: dark)").matches ? "dark" : "light"`)
 	w.obeys(state, "light", everything)
 	w.obeys(state, "dark", colours)
+	w.Scheme(before)
 }
 
 func (w *window) obeys(state, scheme, rules string) {
 	w.T.Helper()
-	w.Size(1280, 800, scheme)
+	w.Scheme(scheme)
 	for _, v := range w.violations(rules) {
 		if v.Impact != "serious" && v.Impact != "critical" {
 			continue

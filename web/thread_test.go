@@ -34,7 +34,10 @@ func desktopAndPhone(t *testing.T, test func(t *testing.T, ada *window, a, bob *
 				ada.Until("have a touch screen and see the room", `matchMedia("(pointer: coarse)").matches && !document.querySelector("[data-testid=members]")`)
 			}
 			test(t, ada, a, bob, room)
-			ada.Until("have kept the size, which accessible changes", `(innerWidth === 375) === %t`, device == "phone")
+			if device == "phone" {
+				ada.accessible("the test's end")
+			}
+			ada.Until("have kept the size", `(innerWidth === 375) === %t`, device == "phone")
 		})
 	}
 }

@@ -196,8 +196,15 @@ func (w *Window) Size(width, height int64, scheme string) {
 	if width < 700 {
 		how = append(how, chromedp.EmulateScale(2), chromedp.EmulateMobile)
 	}
+	w.Run(chromedp.EmulateViewport(width, height, how...))
+	w.Scheme(scheme)
+}
+
+// Scheme sets the colour scheme, "light" or "dark", and turns animations off.
+func (w *Window) Scheme(scheme string) {
+	w.T.Helper()
 	colours := emulation.SetEmulatedMediaParams{Features: []*emulation.MediaFeature{{Name: "prefers-color-scheme", Value: scheme}, {Name: "prefers-reduced-motion", Value: "reduce"}}}
-	w.Run(chromedp.EmulateViewport(width, height, how...), Command(emulation.SetEmulatedMedia, colours))
+	w.Run(Command(emulation.SetEmulatedMedia, colours))
 	w.Settle()
 }
 
