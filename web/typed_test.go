@@ -69,6 +69,37 @@ func TestTypedTextSurvives(t *testing.T) {
 	})
 }
 
+// TestEditIsNotDiscarded starts a reply and other edits during an edit.
+func TestEditIsNotDiscarded(t *testing.T) {
+	desktopAndPhone(t, func(t *testing.T, ada *window, a, _ *caller, room string) {
+		say(a, room, "first")
+		say(a, room, "second")
+		has := func(text, noted string) {
+			t.Helper()
+			ada.Until("have "+text, `!document.querySelector("dialog[open]") && %s.value === %q && document.querySelector("[data-testid=composer-note]").textContent.includes(%q)`, roomComposer, text, noted)
+		}
+		asked := func(choice string) {
+			t.Helper()
+			ada.Until("be asked", `document.querySelector("dialog[open] h2").textContent === "Discard your edit?"`)
+			ada.ClickOn(`[...document.querySelectorAll("dialog .choices button")].find((b) => b.textContent === "` + choice + `")`)
+		}
+		ada.use(rowIn("document", "second"), "Edit")
+		has("second", "Editing")
+		ada.use(rowIn("document", "first"), "Edit") // nothing was typed
+		has("first", "Editing")
+		ada.Type(" of all")
+		ada.use(rowIn("document", "first"), "Edit")
+		has("first of all", "Editing")
+		ada.use(rowIn("document", "second"), "Edit")
+		asked("Cancel")
+		has("first of all", "Editing")
+		ada.use(rowIn("document", "second"), "Reply")
+		asked("Discard")
+		has("", "second")
+		ada.Until("write the reply", `document.activeElement === `+roomComposer)
+	})
+}
+
 // TestBackClosesLayers goes back from an image in a thread in a room, one layer at a time.
 func TestBackClosesLayers(t *testing.T) {
 	desktopAndPhone(t, func(t *testing.T, ada *window, _, _ *caller, _ string) {

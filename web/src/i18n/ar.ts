@@ -209,6 +209,8 @@ export const words: Words = {
   send: "إرسال",
   replyingTo: (who) => `رد على ${who}`,
   editing: "أنت تعدّل رسالتك",
+  discardEditAsk: "تجاهل تعديلك؟",
+  discardEditText: "لم تُحفظ تغييراتك على الرسالة بعد.",
   notChanged: (why) => `لم تتغيّر الرسالة: ${why}`,
   tooLong: "هذه الرسالة طويلة جدًا. اختصرها أو أرسلها على أجزاء.",
   lengthOf: (letters, most) => `${letters.toLocaleString("ar")} / ${most.toLocaleString("ar")}`,

@@ -203,6 +203,8 @@ export const words: Words = {
   send: "Senden",
   replyingTo: (who) => `Antwort an ${who}`,
   editing: "Du bearbeitest deine Nachricht",
+  discardEditAsk: "Deine Bearbeitung verwerfen?",
+  discardEditText: "Deine Änderungen an der Nachricht sind noch nicht gespeichert.",
   notChanged: (why) => `Die Nachricht wurde nicht geändert: ${why}`,
   tooLong: "Diese Nachricht ist zu lang. Kürze sie, oder sende sie in Teilen.",
   lengthOf: (letters, most) => `${letters.toLocaleString("de")} / ${most.toLocaleString("de")}`,

@@ -92,6 +92,8 @@ export const en = {
   send: "Send",
   replyingTo: (who: string) => `Replying to ${who}`,
   editing: "Editing your message",
+  discardEditAsk: "Discard your edit?",
+  discardEditText: "Your changes to the message are not saved yet.",
   notChanged: (why: string) => `The message was not changed: ${why}`,
   tooLong: "This message is too long. Shorten it, or send it in parts.",
   lengthOf: (letters: number, most: number) => `${letters.toLocaleString()} / ${most.toLocaleString()}`,

@@ -203,6 +203,8 @@ export const words: Words = {
   send: "Enviar",
   replyingTo: (who) => `Respuesta a ${who}`,
   editing: "Estás editando tu mensaje",
+  discardEditAsk: "¿Descartar tu edición?",
+  discardEditText: "Tus cambios en el mensaje aún no se han guardado.",
   notChanged: (why) => `El mensaje no se ha cambiado: ${why}`,
   tooLong: "Este mensaje es demasiado largo. Acórtalo o envíalo por partes.",
   lengthOf: (letters, most) => `${letters.toLocaleString("es")} / ${most.toLocaleString("es")}`,

@@ -203,6 +203,8 @@ export const words: Words = {
   send: "Envoyer",
   replyingTo: (who) => `Réponse à ${who}`,
   editing: "Vous modifiez votre message",
+  discardEditAsk: "Abandonner votre modification ?",
+  discardEditText: "Vos changements dans le message ne sont pas encore enregistrés.",
   notChanged: (why) => `Le message n’a pas été modifié : ${why}`,
   tooLong: "Ce message est trop long. Raccourcissez-le, ou envoyez-le en plusieurs parties.",
   lengthOf: (letters, most) => `${letters.toLocaleString("fr")} / ${most.toLocaleString("fr")}`,

@@ -1,7 +1,8 @@
 // @vitest-environment happy-dom
-import type { Message } from "@klatch/client";
+import { ServerError, type Message } from "@klatch/client";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { at, me, message, ready, room } from "../../client/test/make.ts";
+import { Notifier } from "../../src/features/notifications/notifier.ts";
 import { isQuiet, notifies } from "../../src/features/notifications/rule.ts";
 import { throttle } from "../../src/features/notifications/throttle.ts";
 import { Chat } from "../../src/state/chat.ts";
@@ -14,7 +15,10 @@ beforeEach(() => {
   chat.store.apply(ready({ rooms: [room(), room({ id: "D", direct: true })], at: new Date().toISOString() }));
 });
 
-afterEach(() => vi.useRealTimers());
+afterEach(() => {
+  vi.useRealTimers();
+  vi.unstubAllGlobals();
+});
 
 const plain = message("1");
 const mention = message("1", { mentions: [me.id] });
@@ -96,4 +100,16 @@ test("a burst causes a run at once and one after its last call", () => {
   expect(action).toHaveBeenCalledTimes(1);
   vi.advanceTimersByTime(10_000);
   expect(action).toHaveBeenCalledTimes(2);
+});
+
+test("at a start, the notifications of messages that were deleted meanwhile close", async () => {
+  const closed = new Set<string>();
+  const shown = ["kept", "deleted", "purged"].map((id) => ({ tag: "R", data: { room: "R", message: id }, close: () => closed.add(id) }));
+  vi.stubGlobal("navigator", { serviceWorker: { getRegistration: async () => ({ getNotifications: async () => shown }) } });
+  vi.stubGlobal("fetch", () => new Promise(() => undefined));
+  chat.client.api.message = async (_, id) => (id === "purged" ? Promise.reject(new ServerError("not_found", "")) : message(id, { deleted: id === "deleted" }));
+  chat.store.connection.value = "online";
+  new Notifier(chat);
+  await vi.advanceTimersByTimeAsync(1000);
+  expect([...closed]).toEqual(["deleted", "purged"]);
 });

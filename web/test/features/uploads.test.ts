@@ -16,7 +16,8 @@ function waiting() {
   const uploads = new Uploads(client);
   const post = (uploads.post = vi.fn());
   uploads.add([new File(["soup"], "menu.txt")], () => undefined);
-  expect(uploads.take()).toBeNull();
+  uploads.submit({ text: "the menu", to: "", inRoom: false });
+  expect(post).not.toHaveBeenCalled();
   const item = uploads.items.peek()[0]!;
   const fail = async (): Promise<void> => {
     requests[0]!.reject(new ServerError("too_large", "the disk is full"));
@@ -27,7 +28,7 @@ function waiting() {
     requests[1]!.resolve({ id: "F" } as Attachment);
     await expect.poll(() => item.state.peek()).toBe("done");
   };
-  return { client, post, fail, retry };
+  return { client, uploads, item, post, fail, retry };
 }
 
 test("an upload that fails in another room is reported, and its message is sent after a retry", async () => {
@@ -45,4 +46,12 @@ test("a waiting message is not sent by itself after a sign-out", async () => {
   await fail();
   await retry();
   expect([post.mock.calls, toast.mock.calls]).toEqual([[], []]);
+});
+
+test("removing a file that has failed posts nothing", async () => {
+  const { uploads, item, post, fail } = waiting();
+  await fail();
+  uploads.remove(item);
+  expect(post).not.toHaveBeenCalled();
+  expect(uploads.waiting.peek()).toBeNull();
 });

@@ -1,6 +1,6 @@
 // Where messages are written.
 
-import type { Message } from "@klatch/client";
+import type { Attachment, Message } from "@klatch/client";
 import { timelineKey } from "@klatch/client/core";
 import { untracked, useComputed, useSignal, useSignalEffect, type Signal } from "@preact/signals";
 import type { RefObject } from "preact";
@@ -17,6 +17,7 @@ import { isComposing, replaceText, touch } from "../../ui/keyboard.ts";
 import { optionId } from "../../ui/option-id.ts";
 import { chooseEmoji } from "../emoji/open-dialog.tsx";
 import { attach, uploading } from "../files/attach.ts";
+import type { Submitted } from "../files/uploads.tsx";
 import { quoting } from "../timeline/quote.ts";
 import { Completer, Suggestions } from "./completer.ts";
 import { lengthOf } from "./length.ts";
@@ -86,19 +87,22 @@ export function Composer({ room, root, label, input, insertion, posted, alsoInRo
   const uploads = part?.uploadsAt(chat.client, shelf);
   const takeFiles = (files: ArrayLike<File>): void => attach(chat, shelf, files);
 
-  /** Posts the draft. When it has waited for its files, this composer may be gone. */
-  const send = (): void => {
-    const body = draft.peek().trim();
-    if (!body && !uploads?.items.peek().length) return;
-    const attachments = uploads?.take();
-    if (attachments === null) return; // some are on their way
-    const to = drafts.replyTo(place) || undefined;
+  /** When a message has waited for its files, this composer may be gone, and the draft may be a newer one. */
+  const post = ({ text, to, inRoom }: Submitted, attachments?: Attachment[]): void => {
     // A reply to a reply would start a thread of its own, so in a thread it names the root and quotes the other.
-    const where = root ? { replyTo: root, threadOnly: !alsoInRoom?.peek(), data: to && to !== root ? quoting(to) : undefined } : { replyTo: to };
-    void chat.client.send(room, { body, attachments, ...where });
-    setDraft("");
-    drafts.setReplyTo(place, "");
+    const where = root ? { replyTo: root, threadOnly: !inRoom, data: to && to !== root ? quoting(to) : undefined } : { replyTo: to || undefined };
+    void chat.client.send(room, { body: text.trim(), attachments, ...where });
+    if (drafts.get(place) === text) {
+      drafts.set(place, "");
+      if (drafts.replyTo(place) === to) drafts.setReplyTo(place, "");
+    }
+    draft.value = drafts.get(place);
     posted();
+  };
+  const send = (): void => {
+    const message = { text: draft.peek(), to: drafts.replyTo(place), inRoom: alsoInRoom?.peek() === true };
+    if (uploads?.items.peek().length) uploads.submit(message);
+    else if (message.text.trim()) post(message);
   };
   const submit = async (): Promise<void> => {
     if (tooLong) return chat.report(words.tooLong); // the text stays, to be made shorter
@@ -142,7 +146,7 @@ export function Composer({ room, root, label, input, insertion, posted, alsoInRo
     >
       <Note room={room} place={place} cancel={cancel} />
       <Suggestions id={list} completer={completer} take={take} />
-      {part && uploads && <part.UploadList uploads={uploads} send={send} />}
+      {part && uploads && <part.UploadList uploads={uploads} post={post} text={draft.value} alsoInRoom={alsoInRoom} />}
       <div class="composer-line">
         <FileButton icon="clip" label={words.attach} take={takeFiles} />
         <div class="writing" data-text={`${text.value} `}>

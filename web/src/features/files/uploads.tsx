@@ -29,15 +29,26 @@ interface Item {
   height: number;
 }
 
+/** A draft as it was when the user pressed Send. */
+export interface Submitted {
+  readonly text: string;
+  /** The id of the message that it replies to, or "". */
+  readonly to: string;
+  /** Whether a reply in a thread also goes to the room. */
+  readonly inRoom: boolean;
+}
+
+type Post = (message: Submitted, attachments?: Attachment[]) => void;
+
 /** The files of one message that is being written. */
 export class Uploads {
   readonly items = signal<readonly Item[]>([]);
-  /** Whether the message is to be sent as soon as all files are there. */
-  readonly wanted = signal(false);
+  /** The message that is sent as soon as all files are there. */
+  readonly waiting = signal<Submitted | null>(null);
   readonly ready = computed(() => this.items.value.every((i) => i.state.value === "done"));
 
   /** Posts the message. It is that of the latest composer, and works after the user has left the room. */
-  post: () => void = () => undefined;
+  post: Post = () => undefined;
   /** Whether a composer shows the files, and so their failures. */
   shown = false;
 
@@ -51,6 +62,7 @@ export class Uploads {
   }
 
   remove(item: Item): void {
+    if (item.state.peek() === "failed") this.waiting.value = null; // the user has not asked to send it without the file
     this.items.value = this.items.peek().filter((i) => i !== item);
     item.cancel.abort();
     URL.revokeObjectURL(item.url);
@@ -62,22 +74,26 @@ export class Uploads {
     this.advance();
   }
 
-  /** The files for a message that is sent now; null if some are not there yet. Their addresses last as long as the page. */
-  take(): Attachment[] | null {
-    const items = this.items.peek();
-    this.wanted.value = !this.ready.peek() && !items.some((i) => i.state.peek() === "failed");
-    if (!this.ready.peek()) return null;
-    this.items.value = [];
-    return items.map(({ file: { name, type, size }, id, description, width, height, url }) => ({ id, name, type, size, url, description, ...(width ? { width, height } : {}) }));
+  /** Posts a message as soon as its files are there, unless one has failed already. It replaces a waiting one. */
+  submit(message: Submitted): void {
+    this.waiting.value = this.hasFailed() ? null : message;
+    this.advance();
+  }
+
+  hasFailed(): boolean {
+    return this.items.peek().some((i) => i.state.peek() === "failed");
   }
 
   private advance(): void {
     const busy = this.items.peek().filter((i) => i.state.peek() === "sending").length;
     const next = this.items.peek().filter((i) => i.state.peek() === "waiting");
     for (const item of next.slice(0, atOnce - busy)) this.send(item);
-    if (!this.wanted.peek() || !this.ready.peek()) return;
-    this.wanted.value = false;
-    this.post();
+    const message = this.waiting.peek();
+    if (!message || !this.ready.peek()) return;
+    const attachments = this.items.peek().map(attachmentOf);
+    this.waiting.value = null;
+    this.items.value = [];
+    if (attachments.length > 0 || message.text.trim()) this.post(message, attachments);
   }
 
   private send(item: Item): void {
@@ -95,8 +111,8 @@ export class Uploads {
       },
       (e: unknown) => {
         item.reason = refusal(e);
-        if (closed.aborted) this.wanted.value = false; // signed out: the next user must not send it
-        if (this.wanted.peek() && !this.shown && !item.cancel.signal.aborted) toast(words.notSent(item.reason));
+        if (closed.aborted) this.waiting.value = null; // signed out: the next user must not send it
+        if (this.waiting.peek() && !this.shown && !item.cancel.signal.aborted) toast(words.notSent(item.reason));
         end("failed");
       },
     );
@@ -106,6 +122,11 @@ export class Uploads {
 function newItem(file: File): Item {
   const url = URL.createObjectURL(file);
   return { file, url, state: signal<State>("waiting"), sent: signal(0), cancel: new AbortController(), id: "", reason: "", description: "", width: 0, height: 0 };
+}
+
+/** The address of an attachment lasts as long as the page. */
+function attachmentOf({ file: { name, type, size }, id, description, width, height, url }: Item): Attachment {
+  return { id, name, type, size, url, description, ...(width ? { width, height } : {}) };
 }
 
 /** Why the server takes no file: it says so before the file is sent. */
@@ -124,9 +145,23 @@ export function uploadsAt(client: BaseClient, place: string): Uploads {
   return had;
 }
 
-export function UploadList({ uploads, send }: { uploads: Uploads; send: () => void }) {
+interface UploadListProps {
+  uploads: Uploads;
+  post: Post;
+  text: string; // of the draft
+  alsoInRoom: Signal<boolean> | undefined;
+}
+
+export function UploadList({ uploads, post, text, alsoInRoom }: UploadListProps) {
   useLayoutEffect(() => {
-    uploads.post = send;
+    if (alsoInRoom && uploads.waiting.peek()?.inRoom) alsoInRoom.value = true; // the thread was opened again
+  }, [uploads]);
+  useLayoutEffect(() => {
+    // The user writes on after a failure, so "Try again" must not post the earlier text.
+    if (uploads.hasFailed() && uploads.waiting.peek()?.text !== text) uploads.waiting.value = null;
+  }, [text]);
+  useLayoutEffect(() => {
+    uploads.post = post;
     uploads.shown = true;
     return () => void (uploads.shown = false);
   });
@@ -141,7 +176,7 @@ export function UploadList({ uploads, send }: { uploads: Uploads; send: () => vo
         </ul>
       )}
       <p class="hint" role="status">
-        {uploads.wanted.value && words.sentLater}
+        {uploads.waiting.value && words.sentLater}
       </p>
     </>
   );

@@ -4,7 +4,7 @@
 // The server waits a few seconds before it pushes, and drops the notification if the user has read the message or
 // has been active since. So a page that is being used says `active` when a message arrives that would notify.
 
-import type { Message } from "@klatch/client";
+import { hasCode, type Message } from "@klatch/client";
 import { ActivityLoader } from "@klatch/client/core";
 import { effect, untracked } from "@preact/signals";
 import { words } from "../../i18n/lazy-words.ts";
@@ -13,14 +13,13 @@ import type { NotificationData } from "../../offline/build.ts";
 import { isWatched, onWatched } from "../../state/attention.ts";
 import type { Chat } from "../../state/chat.ts";
 import { notifying, notifyingText } from "../../state/preferences.ts";
-import { roomName } from "../../state/room-text.ts";
 import { messageHref } from "../../state/route.ts";
 import { isolated } from "../../text/isolate.ts";
 import { adopt, preview } from "./adoption.ts";
 import { offer } from "./offer-slot.ts";
 import { showOffer } from "./offer.tsx";
 import { isMention, notifies } from "./rule.ts";
-import { closeWhere, show } from "./shown.ts";
+import { closeWhere, show, shownMessages } from "./shown.ts";
 import { isEnabled, isPushed, updateSubscription } from "./subscription.ts";
 import { follows, isReplyRead } from "./threads.ts";
 import { throttle } from "./throttle.ts";
@@ -75,7 +74,8 @@ export class Notifier {
     if (!r || !isLocal() || this.isDone(data)) return;
     const who = store.people.users.peek(m.user) ? isolated(chat.names.titleOf(m.user)) : words.name;
     const hidden = r.direct ? words.newDirect : isMention(store.myId, m) ? words.newMention : words.newMessage;
-    await show(r.direct ? who : `${who} · ${roomName(r)}`, {
+    // The title is that of a push: see internal/push/payload.go.
+    await show(r.direct ? who : `${who} · ${r.title || `#${r.name}`}`, {
       body: notifyingText.peek() === "on" ? summary(m) : hidden,
       tag: m.id, // several tabs show one notification
       data,
@@ -129,5 +129,29 @@ export class Notifier {
     onWatched(close);
     chat.client.on("message_deleted", ({ id }) => isEnabled() && closeIf(({ message }) => message === id));
     chat.client.on("user_changed", () => closeIf(() => true));
+
+    // Deletions are missed before this part loads, and when a connection cannot resume.
+    let missed = true;
+    const check = (): void => {
+      if (!missed) return;
+      missed = false;
+      this.closeDeleted().catch((e: unknown) => {
+        missed = true;
+        failed("Closing notifications")(e);
+      });
+    };
+    if (chat.store.connection.peek() === "online") check();
+    chat.client.on("ready", ({ resumed }) => {
+      missed ||= !resumed;
+      check();
+    });
+  }
+
+  /** Looks up the message of each notification, and closes those that are gone. */
+  private async closeDeleted(): Promise<void> {
+    for (const { room, message: id } of await shownMessages()) {
+      const m = await this.chat.client.api.message(room, id).catch((e: unknown) => (hasCode(e, "not_found") ? null : Promise.reject(e)));
+      if (!m || m.deleted) await closeWhere(({ message }) => message === id); // a newer push may have replaced it meanwhile
+    }
   }
 }

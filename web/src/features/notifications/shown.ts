@@ -24,10 +24,19 @@ export async function show(title: string, options: NotificationOptions & { data:
   }
 }
 
+async function all(): Promise<Notification[]> {
+  const worker = await navigator.serviceWorker?.getRegistration();
+  return [...own, ...((await worker?.getNotifications?.()) ?? [])];
+}
+
+/** Returns the data of the notifications that name a message. */
+export async function shownMessages(): Promise<NotificationData[]> {
+  return (await all()).map((n) => n.data as NotificationData).filter((data) => data?.message);
+}
+
 /** Closes the notifications for which `isDone` is true, and those that name no message. */
 export async function closeWhere(isDone: (data: NotificationData) => boolean): Promise<void> {
-  const worker = await navigator.serviceWorker?.getRegistration();
-  for (const n of [...own, ...((await worker?.getNotifications?.()) ?? [])]) {
+  for (const n of await all()) {
     const data = n.data as NotificationData | null | undefined;
     if (data?.message && !isDone({ threadOnly: n.tag !== data.room, ...data })) continue;
     own.delete(n);

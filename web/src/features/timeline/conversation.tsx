@@ -33,19 +33,23 @@ export function Conversation({ controller, label, prompt, goTo, alsoInRoom, chil
   const act = useMemo((): RowActions => {
     const report = (e: unknown): void => chat.report(errorText(e));
     const place = placeOf(room, root);
+    /** Ends the edit in progress, and asks first if that loses typed text. */
+    const afterEdit = (next: () => void): void => {
+      const edit = chat.drafts.edit(place);
+      const then = (): void => {
+        chat.drafts.setEdit(place, null);
+        next();
+        input.current?.focus();
+      };
+      if (!edit || edit.text === chat.store.quoted(room, edit.id)?.body) then();
+      else openDialog(<Confirm title={words.discardEditAsk} text={words.discardEditText} yes={words.discard} then={then} />);
+    };
     return {
       root,
       goTo,
       react: (m, emoji) => void chat.client.toggleReaction(m, emoji).catch(report),
-      reply: (m) => {
-        chat.drafts.setEdit(place, null);
-        chat.drafts.setReplyTo(place, m.id);
-        input.current?.focus();
-      },
-      edit: (m) => {
-        chat.drafts.setEdit(place, { id: m.id, text: m.body });
-        input.current?.focus();
-      },
+      reply: (m) => afterEdit(() => chat.drafts.setReplyTo(place, m.id)),
+      edit: (m) => (chat.drafts.edit(place)?.id === m.id ? input.current?.focus() : afterEdit(() => chat.drafts.setEdit(place, { id: m.id, text: m.body }))),
       remove: (m) => {
         const then = (): void => void chat.client.delete(m).catch(report);
         openDialog(<Confirm title={words.deleteAsk} text={words.deleteText} yes={words.delete} then={then} />);

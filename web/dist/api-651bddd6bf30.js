@@ -1,1 +1,0 @@
-import{n as e}from"./api-c34c9fff9d76.js";import{w as t}from"./app-88cb960d5a46.js";var n=e({url:location.origin+t});export{n as t};
