@@ -44,7 +44,7 @@ const SignIn = lazy(async () => (await account()).SignIn, Starting, Unreachable)
 const Register = lazy(async () => (await account()).Register, Starting, Unreachable);
 const NewPassword = lazy(async () => (await account()).NewPassword, Starting, Unreachable);
 const Thread = lazy<ThreadProps>(async () => (await import("../threads/thread.tsx")).Thread);
-const Members = lazy(async () => (await import("../people/members.tsx")).Members, () => <aside class="members" />);
+const Members = lazy(async () => (await import("../people/members.tsx")).Members, () => <aside class="members" id="members" />);
 
 function Face({ chat }: { chat: Chat }) {
   const r = route.value;

@@ -1,1 +1,0 @@
-import{n as e}from"./api-1f94f7cea1ce.js";import{w as t}from"./app-f01c3199e0ca.js";var n=e({url:location.origin+t});export{n as t};
