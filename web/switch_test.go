@@ -56,9 +56,9 @@ func TestMarkUnread(t *testing.T) {
 	below := `document.querySelector("[data-testid=message]:has([data-testid=new-line]) [data-testid=body]")?.textContent === "to be answered"`
 	ada.Until("see the line above it", below)
 	ada.goTo("")
-	ada.Until("be reminded", `document.querySelector("[data-testid=badge]")?.textContent === "1"`)
+	ada.Until("be reminded of both", `document.querySelector("[data-testid=badge]")?.textContent === "2"`)
 	ada.Run(chromedp.Reload())
-	ada.Until("still be reminded", `document.querySelector("[data-testid=badge]")?.textContent === "1"`)
+	ada.Until("still be reminded, of both if they are cached", `["1", "2"].includes(document.querySelector("[data-testid=badge]")?.textContent)`)
 	ada.goTo(room)
 	ada.Until("be where it was", below+` && !document.querySelector("[data-testid=badge]")`)
 }

@@ -1,6 +1,6 @@
 // The account's preferences for each room, and their copy in localStorage for a start without the server.
 
-import type { Room } from "@klatch/client";
+import { ownCounts, type Room } from "@klatch/client";
 import { Preferences, type ClientCore, type PreferenceValues, type RoomPreference } from "@klatch/client/core";
 import { computed, effect, type ReadonlySignal } from "@preact/signals";
 import { remember, remembered, storedAs } from "../offline/local-storage.ts";
@@ -22,7 +22,16 @@ export class RoomPreferences {
   /** Returns the number on a room's badge. A muted room counts only mentions. */
   countOf(r: Room): number {
     const { muted, readUpTo } = this.byRoom.value[r.id] ?? {};
-    return Math.max(muted ? r.mentions : r.unread, readUpTo ? 1 : 0);
+    return Math.max(muted ? r.mentions : r.unread, readUpTo ? this.markedIn(r, readUpTo) + (muted ? 0 : r.unread - ownCounts(r).unread) : 0);
+  }
+
+  /** Counts the loaded messages of others after a mark. It is at least 1, because they may not be loaded. */
+  private markedIn(r: Room, readUpTo: string): number {
+    const { store } = this.core;
+    void store.discarded.value;
+    if (!store.timelineKeys().includes(r.id)) return 1; // creating one here would keep events from loading its cached page
+    const marked = store.timeline(r.id).rows.value.filter(({ shown: { value: { message: m } } }) => m.id > readUpTo && m.user !== store.myId && !m.deleted);
+    return marked.length || 1;
   }
 
   set(room: string, p: RoomPreference): void {
