@@ -95,13 +95,15 @@ export class Client extends BaseClient {
   }
 
   /** Follows the thread of a message, or stops following it. Mentions in it count either way. */
-  follow({ room, id }: Pick<Message, "room" | "id">, on = true): Promise<void> {
-    return this.threads.follow(room, id, on);
+  follow(root: Pick<Message, "room" | "id">, on = true): Promise<void> {
+    requireMessage("follow", root);
+    return this.threads.follow(root.room, root.id, on);
   }
 
   /** Marks a thread as read up to one of its replies. It may be called as often as you like, also offline. */
-  markThreadRead({ room, id, reply_to: root }: Pick<Message, "room" | "id" | "reply_to">): void {
-    if (root) void this.threads.readThread(room, root, id);
+  markThreadRead(reply: Pick<Message, "room" | "id" | "reply_to">): void {
+    requireMessage("markThreadRead", reply);
+    if (reply.reply_to) void this.threads.readThread(reply.room, reply.reply_to, reply.id);
   }
 
   /** The messages of a room, without the replies that only their thread shows. A message with replies has `thread`. */
@@ -169,4 +171,9 @@ export class Client extends BaseClient {
     stores.set(key, store);
     return store;
   }
+}
+
+/** Plain JavaScript can pass an id, as `thread` takes one. */
+function requireMessage(call: string, m: Partial<Message> | null | undefined): void {
+  if (typeof m?.room !== "string" || typeof m.id !== "string") throw new TypeError(`${call} takes a message with its room and id, not an id alone`);
 }

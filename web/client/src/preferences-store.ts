@@ -13,17 +13,29 @@ export interface PreferencesSnapshot {
   readonly loaded: boolean;
 }
 
+/** Some fields. null, "default", false or "" removes one. */
+type Change<T> = { readonly [K in keyof T]?: T[K] | null | "default" | false | "" };
+
 /** A change shows at once, and is sent when the client is online. If the server refuses it, it is undone and the client emits `error`. */
 export interface PreferencesStore extends Store<PreferencesSnapshot> {
-  readonly setRoom: (room: string, change: RoomPreference) => void;
-  readonly setSettings: (change: SettingsChange) => void;
+  readonly setRoom: (room: string, change: Change<RoomPreference>) => void;
+  readonly setSettings: (change: Change<NotificationSettings>) => void;
+}
+
+/** The server takes one value for removing each field. Apps may use any of them. */
+const removals: Readonly<Record<string, unknown>> = { level: "default", muted: false, readUpTo: "" };
+
+/** Leaves out the fields that are undefined, and replaces each value that removes its field. */
+function normalized<T extends object>(change: T, removal: (field: string) => unknown): T {
+  const fields = Object.entries(change).filter(([, value]) => value !== undefined);
+  return Object.fromEntries(fields.map(([field, value]) => [field, value && value !== "default" ? value : removal(field)])) as T;
 }
 
 export function createPreferencesStore(core: ClientCore): PreferencesStore {
   const part = (): Preferences => untracked(() => core.part(Preferences)); // a client that never asks loads nothing
   return {
     ...createStore(() => ({ settings: part().settings.value, rooms: part().rooms.value, loaded: part().loaded.value })),
-    setRoom: (room, change) => part().setRoom(untracked(() => core.store.rooms.idOf(room)), change),
-    setSettings: (change) => part().setSettings(change),
+    setRoom: (room, change) => part().setRoom(untracked(() => core.store.rooms.idOf(room)), normalized(change, (field) => removals[field]) as RoomPreference),
+    setSettings: (change) => part().setSettings(normalized(change, () => null) as SettingsChange),
   };
 }

@@ -175,3 +175,8 @@ test("close sends the waiting marker, and forgets the user's activity", async ()
   expect(sent("read_thread")).toMatchObject([{ id: "02" }]);
   expect(server.client.activity.getSnapshot().entries).toEqual([]);
 });
+
+test("calls that take a message refuse an id", () => {
+  expect(() => server.client.follow("01" as never)).toThrow(new TypeError("follow takes a message with its room and id, not an id alone"));
+  expect(() => server.client.markThreadRead("02" as never)).toThrow(TypeError);
+});

@@ -126,3 +126,13 @@ test("the preferences of a room return with the user, and other members cause no
   await wait(1000);
   expect(snapshot().rooms).toEqual({ Q: { muted: true } });
 });
+
+test.each([null, "default", false, ""] as const)("%j removes any field", async (none) => {
+  server.onRequest = () => account([{ room: "R", level: "all", muted: true, read_up_to: "05" }], { level: "all", quiet_hours: night });
+  await server.accept();
+  server.client.preferences.setRoom("R", { level: none, muted: none, readUpTo: none });
+  server.client.preferences.setSettings({ level: none, quiet_hours: none });
+  await wait(0);
+  expect(writes().map(([, body]) => body)).toEqual([{ level: "default" }, { muted: false }, { read_up_to: "" }, { quiet_hours: night }, {}]);
+  expect(snapshot()).toEqual({ loaded: true, settings: {}, rooms: {} });
+});
