@@ -191,7 +191,15 @@ func TestThreadComposer(t *testing.T) {
 		if path.Base(t.Name()) == "phone" {
 			ada.ClickOn(rowIn(threadLog, "lunch?"))
 			ada.Until("have its toolbar above the list", `%s.querySelector(".tools").getBoundingClientRect().bottom <= %[1]s.getBoundingClientRect().top + 1`, threadLog)
-			ada.Click("Close")
+			ada.Eval(threadLog + `.dispatchEvent(new MouseEvent("mouseleave"))`) // a mouse rests elsewhere
+			ada.Settle()
+			ada.ClickOn(threadLog + `.querySelector(".tools [aria-label=Close]")`)
+		} else {
+			ada.Focus(rowIn("document", "lunch?"))
+			ada.Focus(rowIn(threadLog, "lunch?"))
+			ada.Until("have one toolbar", `document.querySelectorAll(".tools").length === 1 && %s.querySelector(".tools")`, threadLog)
+			ada.Focus(threadField)
+			ada.Until("have none", `!document.querySelector(".tools")`)
 		}
 		state := "/rooms/" + room + "/messages/" + root + "/thread"
 		for _, step := range [][2]string{{"Follow", "Unfollow"}, {"Unfollow", "Follow"}, {"Follow", "Unfollow"}} {
@@ -213,6 +221,7 @@ func TestThreadComposer(t *testing.T) {
 		ada.Until("see the reply with its quote", rowIn(threadLog, "fine")+`.querySelector("[data-testid=quote]").textContent.includes("at noon")`)
 		ada.use(rowIn(threadLog, "fine"), "Edit")
 		inThread("Editing")
+		ada.Until("not offer to send an edit to the room", `!document.querySelector("input[name=also]")`)
 		ada.shot("edit")
 		ada.write(" by me")
 		ada.Until("see the edit", rowIn(threadLog, "fine by me")+` && `+threadField+`.value === "" && `+replyCount+` === "2 replies"`)

@@ -303,7 +303,7 @@ export const words: Words = {
   quietFrom: "Von",
   quietTo: "Bis",
   quietEqual: "Wähle zwei verschiedene Zeiten.",
-  notifyOff: "Benachrichtigungen sind aus. Schalte sie in deinen Einstellungen ein.",
+  notifyOff: "Benachrichtigungen sind auf diesem Gerät aus. Schalte sie in deinen Einstellungen ein.",
   mute: "Stummschalten",
   muteHint: "Keine Benachrichtigungen, und die Liste zeigt nur Erwähnungen.",
   muted: "stummgeschaltet",

@@ -206,7 +206,7 @@ export const enLazy = {
   quietFrom: "From",
   quietTo: "Until",
   quietEqual: "Choose two different times.",
-  notifyOff: "Notifications are off. Turn them on in your settings.",
+  notifyOff: "Notifications are off on this device. Turn them on in your settings.",
   mute: "Mute",
   muteHint: "No notifications, and the list shows mentions only.",
   signedIn: "Signed in",

@@ -303,7 +303,7 @@ export const words: Words = {
   quietFrom: "Desde",
   quietTo: "Hasta",
   quietEqual: "Elige dos horas distintas.",
-  notifyOff: "Las notificaciones están desactivadas. Actívalas en tus ajustes.",
+  notifyOff: "Las notificaciones están desactivadas en este dispositivo. Actívalas en tus ajustes.",
   mute: "Silenciar",
   muteHint: "Sin notificaciones, y la lista solo muestra menciones.",
   muted: "silenciada",

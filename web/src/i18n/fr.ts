@@ -303,7 +303,7 @@ export const words: Words = {
   quietFrom: "De",
   quietTo: "À",
   quietEqual: "Choisissez deux heures différentes.",
-  notifyOff: "Les notifications sont désactivées. Activez-les dans vos paramètres.",
+  notifyOff: "Les notifications sont désactivées sur cet appareil. Activez-les dans vos paramètres.",
   mute: "Mettre en sourdine",
   muteHint: "Aucune notification, et la liste ne montre que les mentions.",
   muted: "en sourdine",

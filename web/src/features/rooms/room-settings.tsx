@@ -59,6 +59,7 @@ export function RoomSettings({ chat, id }: { chat: Chat; id: string }) {
   const may = rights(chat, r);
   return (
     <Dialog title={words.roomSettings}>
+      {notifications}
       {may.change && (
         <Section title={roomName(r)}>
           <PictureField id={r.id} name={roomName(r)} picture={r.avatar} change={async (p) => chat.store.rooms.setFacts(await api.setRoomAvatar(r.id, p))} />
@@ -66,7 +67,6 @@ export function RoomSettings({ chat, id }: { chat: Chat; id: string }) {
         </Section>
       )}
       {chat.store.me.value?.role === "admin" && !r.private && <ForNewcomers chat={chat} room={r} />}
-      {notifications}
       <Section title={words.members}>
         <People chat={chat} room={r} />
       </Section>

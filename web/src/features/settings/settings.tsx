@@ -36,15 +36,15 @@ export function Settings({ chat }: { chat: Chat }) {
         <PictureField id={me.id} name={shownName(me)} picture={me.avatar} change={async (p) => chat.store.setMe(await api.setAvatar(p))} />
         <Profile chat={chat} name={me.display_name} />
       </Section>
+      <Section title={words.notifications}>
+        <NotificationSettings chat={chat} />
+      </Section>
       <Section title={words.appearance}>
         <Choice label={words.theme} name="theme" values={themes} names={words.themes} chosen={theme.value} choose={(v) => (theme.value = v)} />
         <Choice label={words.density} name="density" values={densities} names={words.densities} chosen={density.value} choose={(v) => (density.value = v)} />
       </Section>
       <Section title={words.formatting}>
         <p class="formatting">{words.formattingText}</p>
-      </Section>
-      <Section title={words.notifications}>
-        <NotificationSettings chat={chat} />
       </Section>
       <Section title={words.password}>
         <Password username={me.username} changed={() => passwords.value++} />

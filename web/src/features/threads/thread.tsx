@@ -11,6 +11,7 @@ import { errorText } from "../../state/error-text.ts";
 import { closeThread, goTo, messageHref, route, type Route } from "../../state/route.ts";
 import { IconButton } from "../../ui/icon.tsx";
 import { isComposing, touch } from "../../ui/keyboard.ts";
+import { placeOf } from "../composer/composer.tsx";
 import { Conversation } from "../timeline/conversation.tsx";
 import { MessageListController } from "../timeline/message-list-controller.ts";
 
@@ -30,6 +31,7 @@ export function Thread({ room, root }: ThreadProps) {
   useEffect(() => {
     if (!online && hasRoot) showLoaded(chat, controller);
   }, [online, hasRoot]);
+  const editing = useComputed(() => chat.drafts.edit(placeOf(room, root)) !== null).value;
   const gone = hasCode(chat.history.errors.get(controller.id), "not_found"); // the client has reported it
   useEffect(() => {
     if (gone) closeThread();
@@ -66,7 +68,7 @@ export function Thread({ room, root }: ThreadProps) {
         <IconButton name="close" label={words.closeThread} onClick={closeThread} />
       </header>
       <Conversation controller={controller} label={words.thread} prompt={words.reply} goTo={show} alsoInRoom={alsoInRoom}>
-        {!r?.archived && (
+        {!r?.archived && !editing && (
           <label class="also">
             <input type="checkbox" name="also" checked={alsoInRoom.value} onChange={(e) => (alsoInRoom.value = e.currentTarget.checked)} />
             {words.alsoInRoom}

@@ -11,6 +11,7 @@ import { useChat } from "../../state/context.ts";
 import { roomName } from "../../state/room-text.ts";
 import { isolated } from "../../text/isolate.ts";
 import { Icon } from "../../ui/icon.tsx";
+import { touch } from "../../ui/keyboard.ts";
 import { count } from "../../ui/render-counts.ts";
 import { activateRow } from "./activate-row.ts";
 import { settingOf } from "./grouping.ts";
@@ -44,7 +45,12 @@ export function MessageList({ controller, act, label }: MessageListProps & { lab
     if (at.closest(".day button")) jumpToDate(controller.room, act.goTo);
   };
   const disarm = (e: MouseEvent): void => {
+    if (touch.matches) return; // after a tap, the browser reports a mouse that rests elsewhere as leaving
     if (!(e.currentTarget as Element).querySelector(".tools")?.contains(document.activeElement)) selection.set("");
+  };
+  const blur = ({ relatedTarget: next }: FocusEvent): void => {
+    tip.hide();
+    if (next && !touch.matches && !view.current?.contains(next as Node) && !view.current?.matches(":hover")) selection.set("");
   };
   const busy = chat.history.loading.get(id) !== undefined;
   return (
@@ -65,7 +71,7 @@ export function MessageList({ controller, act, label }: MessageListProps & { lab
           point(e);
           tip.point(e);
         }}
-        onFocusOut={() => tip.hide()}
+        onFocusOut={blur}
         onClick={click}
         onClickCapture={(e) => tip.click(e)}
         onMouseLeave={disarm}

@@ -2,6 +2,8 @@
 
 import { signal, type Signal } from "@preact/signals";
 
+let active: Selection | undefined; // a room and its thread have one toolbar between them
+
 export class Selection {
   private readonly flags = new Map<string, Signal<boolean>>();
   private current = "";
@@ -37,10 +39,16 @@ export class Selection {
 
   set(key: string): void {
     if (key === this.current) return;
+    if (key) activate(this);
     const old = this.flags.get(this.current);
     this.current = key;
     if (old) old.value = false;
     const now = this.flags.get(key);
     if (now) now.value = true;
   }
+}
+
+function activate(selection: Selection): void {
+  if (active !== selection) active?.set("");
+  active = selection;
 }
