@@ -148,7 +148,7 @@ func TestChangedMentions(t *testing.T) {
 		edit(root, "@ada first")
 		ada.hasBadges(room, "@ 1", "1")
 		edit(reply, "@ada second")
-		ada.hasBadges(room, "@ 2", "1")
+		ada.hasBadges(room, "@ 2", "2")
 		ada.listsActivity("*@ada second,*@ada first")
 		edit(root, "nobody")
 		edit(reply, "nobody")

@@ -6,7 +6,7 @@ import { ActivityLoader } from "./sync/activity-loader.ts";
 export interface ActivitySnapshot {
   /** Messages that mention the user, and the last reply of each thread that they follow. Newest first. */
   entries: readonly ActivityEntry[];
-  /** How many loaded entries are unread. Mentions in one thread count once, with their thread. */
+  /** How many loaded entries are unread. A mention that is also its thread's last reply counts once. */
   unread: number;
   /** True until the first page has arrived, and during `loadMore`. */
   loading: boolean;

@@ -40,8 +40,8 @@ export class ActivityLoader implements Part {
   readonly error = signal<Error | undefined>(undefined);
   /** Newest first. */
   readonly entries: ReadonlySignal<readonly ActivityEntry[]>;
-  /** The number of loaded entries that are unread. A mention in an unread thread counts with its thread. */
-  readonly unread = computed(() => new Set(this.entries.value.filter((e) => e.unread).map((e) => e.message.reply_to ?? e.message.id)).size);
+  /** The number of loaded entries that are unread. A mention that is also its thread's last reply counts once. */
+  readonly unread = computed(() => new Set(this.entries.value.filter((e) => e.unread).map((e) => e.message.id)).size);
   readonly hasMore = computed(() => this.list.value.next !== null);
 
   private readonly list = signal(noActivity);
