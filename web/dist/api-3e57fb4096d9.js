@@ -1,1 +1,0 @@
-import{n as e}from"./api-2c597d42f0f3.js";import{w as t}from"./app-79bc2606e20a.js";var n=e({url:location.origin+t});export{n as t};
