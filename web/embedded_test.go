@@ -53,7 +53,7 @@ func TestEmbedded(t *testing.T) {
 	w := browsertest.Open(t, "ann", server.URL+"/login")
 	const shows = `document.body.innerText.includes(%q)`
 	w.Until("be online", connected)
-	w.ClickOn(`document.querySelector("nav a[href*='#']")`)
+	w.ClickOn(`document.querySelector("nav a[href*='#/room/']")`)
 	w.Say("spam")
 	w.Until("show the reason", shows, "no advertising here")
 	w.Say("hello")

@@ -56,7 +56,7 @@ func TestBotMarkdown(t *testing.T) {
 	t.Parallel()
 	testenv.Tool(t, axe)
 	ada, _, _, bob, room := cafe(t)
-	const outline = `document.querySelectorAll("h1, h2, h3, h4, h5, h6, [role=heading]").length`
+	const outline = `document.querySelectorAll("main :is(h1, h2, h3, h4, h5, h6, [role=heading])").length` // not those of the members, which load later
 	ada.Say("hello")
 	ada.Sees("hello")
 	headings := browsertest.Value[int](ada.Window, outline)

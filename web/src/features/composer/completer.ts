@@ -31,6 +31,7 @@ export class Completer {
     const wanted = wantedAt(text, caret);
     if (!wanted || wanted.from !== this.refused) this.refused = -1;
     if (!wanted || this.refused >= 0) return this.show(null, []);
+    if (wanted.from === this.wanted?.from) this.wanted = wanted; // Enter may come before the new choices
     try {
       const { people, emoji } = await import("./choices.ts");
       const found = await (wanted.kind === "person" ? people(this.chat, this.room, wanted.typed) : emoji(wanted.typed));

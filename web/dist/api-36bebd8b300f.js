@@ -1,1 +1,0 @@
-import{n as e}from"./api-7050f6f1543d.js";import{w as t}from"./app-6adc5f33c889.js";var n=e({url:location.origin+t});export{n as t};
