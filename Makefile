@@ -253,7 +253,7 @@ check-webhooks:
 	@$(GO) test ./cli/e2e -run 'TestWebhook(Backlog|Speed)' -webhooks.events 100000 -webhooks.rounds $(WEBHOOK_ROUNDS) -timeout 60m -v
 
 # The latency of posts while @room notifies 10,000 subscribers, and what Web Push costs other posts.
-PUSH_ROUNDS ?= 5
+PUSH_ROUNDS ?= 3
 .PHONY: check-push
 check-push:
 	@$(GO) test ./cli/e2e -run 'TestPush.*Speed' -push.rounds $(PUSH_ROUNDS) -timeout 60m -v

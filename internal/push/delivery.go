@@ -28,7 +28,13 @@ const (
 
 // run implements queue.run.
 func (s *Sender) run(ctx context.Context, j *job, due []message, bulk bool) (done bool, pause time.Duration) {
-	response, err := s.send(ctx, j, due, bulk)
+	if bulk && s.pace.Wait(ctx) != nil {
+		return false, 0
+	}
+	response, err := s.send(ctx, j, due)
+	if bulk && (response.Status != 0 || err != nil) {
+		s.pace.ReserveN(time.Now(), requestCost-1) // the next jobs wait for it
+	}
 	switch {
 	case ctx.Err() != nil && err != nil:
 		return false, 0
@@ -58,13 +64,8 @@ func isTemporary(status int, err error) bool {
 }
 
 // send makes one attempt. Without an error and a status, there was nothing to send.
-func (s *Sender) send(ctx context.Context, j *job, due []message, bulk bool) (none outbound.Response, err error) {
+func (s *Sender) send(ctx context.Context, j *job, due []message) (none outbound.Response, err error) {
 	subject, reason, err := s.choose(j.user, due)
-	if err == nil && subject != nil && bulk { // only what will be sent waits for its turn
-		if err = s.pace.Wait(ctx); err == nil {
-			subject, reason, err = s.choose(j.user, due)
-		}
-	}
 	if err != nil || subject == nil {
 		return none, err
 	}

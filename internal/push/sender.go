@@ -17,9 +17,11 @@ import (
 const (
 	// lifetime is how long a notification is worth showing. Push services keep it that long.
 	lifetime = 24 * time.Hour
-	// bulkRate is how many notifications of messages to many are sent in a second. Each costs two
-	// operations on an elliptic curve, and posts need the processor more.
-	bulkRate = 500
+	// bulkRate is how many notifications of messages to many are sent in a second. Posts need the processor
+	// more: on two cores, twice this rate more than doubles their p99 (make check-push).
+	bulkRate = 250
+	// requestCost is what a job with a request costs, in jobs that turn out to have nothing to send.
+	requestCost = 4
 	bulkSize = 100 // candidates from which a message counts as one to many
 
 	startRetry = 5 * time.Second
@@ -59,7 +61,7 @@ func Start(e *engine.Engine, rule *notify.Rule, config Config, log *slog.Logger)
 	config.AllowFlag = "--push-allow"
 	s := &Sender{
 		engine: e, rule: rule, config: config, client: outbound.New(config.Config), log: log,
-		pace: rate.NewLimiter(bulkRate, 1), cancel: cancel, stopped: make(chan struct{}),
+		pace: rate.NewLimiter(bulkRate*requestCost, requestCost), cancel: cancel, stopped: make(chan struct{}),
 		warnings: engine.NewLimiter[string](engine.Rate{PerSecond: 1. / 60, Burst: 1}, time.Now),
 	}
 	s.queue = queue{ctx: ctx, run: s.run, devices: map[deviceID]*device{}, services: map[string]*service{}}
@@ -116,7 +118,10 @@ func (s *Sender) handle(_ context.Context, ev *engine.Event) error {
 	}
 	m := message{News: news, origin: ev.Origin, seq: ev.Seq, due: time.Now().Add(max(0, s.rule.Wait(news)))}
 	records := s.engine.Store().(engine.RecordReader) // Consume has checked it
-	for _, user := range audience.Users {
+	for i, user := range audience.Users {
+		if i%bulkSize == bulkSize-1 {
+			time.Sleep(time.Millisecond) // leave the processor to posts
+		}
 		devices, err := records.Records(user, subscriptions.Name)
 		if err != nil {
 			return err
