@@ -22,7 +22,7 @@ const (
 	bulkRate = 250
 	// requestCost is what a job with a request costs, in jobs that turn out to have nothing to send.
 	requestCost = 4
-	bulkSize = 100 // candidates from which a message counts as one to many
+	bulkSize    = 100 // candidates from which a message counts as one to many
 
 	startRetry = 5 * time.Second
 )
