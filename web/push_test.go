@@ -214,10 +214,13 @@ func (p *pushed) deliver(body string) {
 	}
 }
 
+// listed is a script: the service worker's notifications. See src/offline/notification-lock.ts.
+const listed = `navigator.serviceWorker.ready.then((r) => navigator.locks.request("klatch notifications", () => r.getNotifications()))`
+
 // shows waits until the browser has exactly these notifications.
 func (p *pushed) shows(want ...string) {
 	p.T.Helper()
-	const list = `navigator.serviceWorker.ready.then((r) => r.getNotifications()).then((all) => all.map((n) => n.title + ": " + n.body))`
+	const list = listed + `.then((all) => all.map((n) => n.title + ": " + n.body))`
 	eventually(p.T, fmt.Sprintf("show the notifications %q", want), func() (any, bool) {
 		got := browsertest.Value[[]string](p.Window, list)
 		return got, slices.Equal(got, want)

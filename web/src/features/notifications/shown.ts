@@ -1,6 +1,7 @@
 // The notifications that this browser shows: the page's own, and those of the service worker.
 
 import type { NotificationData } from "../../offline/build.ts";
+import { inTurn } from "../../offline/notification-lock.ts";
 import { goTo } from "../../state/route.ts";
 
 const maxOwn = 100;
@@ -20,13 +21,13 @@ export async function show(title: string, options: NotificationOptions & { data:
     if (own.size > maxOwn) own.delete(own.values().next().value!);
   } catch {
     // On phones only service workers may notify.
-    await (await navigator.serviceWorker?.getRegistration())?.showNotification(title, options);
+    await inTurn(async () => (await navigator.serviceWorker?.getRegistration())?.showNotification(title, options));
   }
 }
 
 async function all(): Promise<Notification[]> {
   const worker = await navigator.serviceWorker?.getRegistration();
-  return [...own, ...((await worker?.getNotifications?.()) ?? [])];
+  return [...own, ...(await inTurn(async () => (await worker?.getNotifications?.()) ?? []))];
 }
 
 /** Returns the data of the notifications that name a message. */

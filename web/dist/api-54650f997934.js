@@ -1,1 +1,0 @@
-import{n as e}from"./api-39544c8d15d3.js";import{w as t}from"./app-6562bdb09050.js";var n=e({url:location.origin+t});export{n as t};
