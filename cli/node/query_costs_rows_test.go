@@ -208,7 +208,8 @@ func (w *costWorld) writes() []costRow {
 	return slices.Concat(w.accountWrites(), w.roomWrites(), w.memberWrites(), w.messageWrites(), w.featureRows(), w.adminWrites())
 }
 
-// featureRows are the operations of features, as an administrator calls them.
+// featureRows are the operations of features, as an administrator calls them. Ann calls those that are
+// only about a user's own data.
 func (w *costWorld) featureRows() (rows []costRow) {
 	for _, op := range features.Operations() {
 		example := func(op feature.Operation) any {
@@ -217,6 +218,10 @@ func (w *costWorld) featureRows() (rows []costRow) {
 			}
 			return json.RawMessage(strings.ReplaceAll(op.Example, "{room}", w.rooms[0].String()))
 		}
+		caller := "root"
+		if op.Command == "" && !op.AdminOnly() {
+			caller = "ann"
+		}
 		row := func(id, path string) costRow {
 			var made struct{ ID engine.ID }
 			return costRow{op: id, ask: func(n *costNode, i int) costCall {
@@ -224,7 +229,7 @@ func (w *costWorld) featureRows() (rows []costRow) {
 					n.decode(costCall{method: creator.Method, path: creator.Path, body: example(creator), token: w.token["root"], status: http.StatusCreated}, &made)
 				}
 				fill := strings.NewReplacer("{room}", w.rooms[0].String(), "{id}", w.deep[i*costPattern].String(), "{"+op.Object()+"}", made.ID.String())
-				return costCall{method: op.Method, path: fill.Replace(path), body: example(op), token: w.token["root"], status: op.Status()}
+				return costCall{method: op.Method, path: fill.Replace(path), body: example(op), token: w.token[caller], status: op.Status()}
 			}}
 		}
 		own := row(op.ID, op.Path)
