@@ -83,7 +83,7 @@ func TestThreadReplyBadge(t *testing.T) {
 		ada.ClickOn(`document.querySelector("[data-testid=activity-entry].unread")`)
 		ada.seesInThread("reply 0")
 		ada.untilGet("/rooms/"+room+"/messages/"+question+"/thread", fmt.Sprintf("s.last_read >= %q && s.unread > 10", replies[0]))
-		ada.Click("Close the thread")
+		ada.Click("Close thread")
 		if path.Base(t.Name()) == "desktop" {
 			ada.Until("stay in the room", `!%s && location.hash === "#/room/%s"`, openThread, room)
 			ada.Eval(`history.back()`)

@@ -25,7 +25,7 @@ func TestAvatars(t *testing.T) {
 	ada.Until("can choose a picture", `document.querySelector("dialog [data-testid=picture]")`)
 	ada.Run(choose)
 	ada.Until("see it at the message", face+`?.naturalWidth === 256`)
-	ada.Click("Remove the picture")
+	ada.Click("Remove photo")
 	ada.Until("see the initials again", `!`+face)
 	ada.Run(escape)
 	ada.Until("be back", `!document.querySelector("dialog")`)

@@ -10,13 +10,13 @@ func (w *window) shootFeatures() {
 	w.Run(escape)
 	w.Eval(`(() => { const c = document.querySelector("[data-testid=composer]"); c.value = ""; c.dispatchEvent(new Event("input", { bubbles: true })); })()`)
 	for _, dialog := range []struct{ label, state string }{
-		{"Choose an emoji", "emoji"}, {"Search messages", "search"}, {"Settings", "settings"}, {"Room settings", "room-settings"}, {"Jump to a date", "date"},
+		{"Choose an emoji", "emoji"}, {"Search messages", "search"}, {"Settings", "settings"}, {"Room settings", "room-settings"}, {"Jump to date", "date"},
 	} {
 		w.Click(dialog.label)
 		w.Until("see it", `document.querySelector("dialog[open]")`)
 		w.shoot(dialog.state)
 		if dialog.state == "settings" {
-			w.Click("Create an invite")
+			w.Click("Create invitation")
 			w.Until("have a link", `document.querySelector("[data-testid=invite-link]")`)
 			w.Eval(`document.querySelector("dialog").scrollTop = 1e6`)
 			w.shoot("settings-end")

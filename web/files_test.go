@@ -157,7 +157,7 @@ func TestUploadResumes(t *testing.T) {
 	ada.choose(path)
 	ada.Until("have a part of it there", `document.querySelector("[data-testid=uploads] progress")?.value > 0.05`)
 	ada.Say("with a file")
-	ada.Until("wait with the message", `document.querySelector(".composer [role=status]")?.textContent.startsWith("Your message is sent")`)
+	ada.Until("wait with the message", `document.querySelector(".composer [role=status]")?.textContent.startsWith("Your message will be sent")`)
 	n.kill(t)
 	ada.sendAt(-1)
 	n.start(t)

@@ -43,7 +43,7 @@ func TestOldCopy(t *testing.T) {
 	ada.Sees("for my eyes")
 	ada.Eval(`localStorage.setItem("klatch-answered", Date.now() - 25 * 3600_000)`)
 	ada.Run(chromedp.Reload())
-	ada.Until("be asked to try again", `document.body.textContent.includes("cannot be reached") && !document.body.textContent.includes("for my eyes")`)
+	ada.Until("be asked to try again", `document.body.textContent.includes("Can’t reach the server") && !document.body.textContent.includes("for my eyes")`)
 	ada.Click("Try again")
 	n.start(t)
 	ada.Sees("for my eyes")

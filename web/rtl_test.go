@@ -110,7 +110,7 @@ func TestLanguages(t *testing.T) {
 			w.Fill("username", "ada")
 			w.Fill("password", "short")
 			w.Click("Konto erstellen")
-			w.Until("be told in German", `document.querySelector("[data-testid=error-password]")?.textContent === "Das ist zu kurz."`)
+			w.Until("be told in German", `document.querySelector("[data-testid=error-password]")?.textContent === "Die Eingabe ist zu kurz."`)
 		}
 		if want := c.prefers[:2]; c.prefers != "fi" && !slices.Equal(loaded, []string{want}) || c.prefers == "fi" && len(loaded) > 0 {
 			t.Errorf("a reader of %s loaded %q", c.prefers, loaded)

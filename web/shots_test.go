@@ -78,7 +78,7 @@ func TestShots(t *testing.T) {
 		ada.Size(390, 844, scheme)
 		ada.picture("members-390-" + scheme)
 	}
-	ada.Click("Close the member list")
+	ada.Click("Close member list")
 	ada.goTo(rooms["empty"])
 	ada.Until("see nothing", `document.querySelector("[data-testid=beginning]") && !document.querySelector("[data-testid=message]")`)
 	ada.shoot("empty")

@@ -104,7 +104,7 @@ func TestThread(t *testing.T) {
 	ada.Run(chromedp.Click(chromedp.CSS("[data-testid=thread] input[name=also]")), chromedp.SendKeys(chromedp.CSS("[data-testid=thread] [data-testid=composer]"), "who else?"), browsertest.Enter)
 	ada.Until("have asked everybody", bodies+` === "lunch?,at noon,fine,who else?" && `+roomBodies+` === "lunch?,at noon,who else?"`)
 	ada.Until("ask nobody else by the next reply", `!document.querySelector("[data-testid=thread] input[name=also]").checked`)
-	ada.Click("Close the thread")
+	ada.Click("Close thread")
 	ada.Until("see no news of it", replyCount+` === "3 replies" && !`+threadUnread+` && document.querySelector("[data-testid=members]")`)
 
 	bob.reply(room, lunch, "or at one")

@@ -59,7 +59,7 @@ func TestTypedTextSurvives(t *testing.T) {
 		ada.choose(path)
 		ada.Until("upload", `document.querySelector("[data-testid=uploads] progress")`)
 		ada.Click("Send")
-		ada.Until("wait with the message", `document.querySelector(".composer [role=status]").textContent.startsWith("Your message is sent")`)
+		ada.Until("wait with the message", `document.querySelector(".composer [role=status]").textContent.startsWith("Your message will be sent")`)
 		leave()
 		ada.sendAt(-1)
 		ada.untilGet("/rooms/"+room+"/messages", `((m) => m.body === "the menu" && m.reply_to === "`+question+`" && m.attachments[0].name === "menu.bin")(s.items.at(-1))`)
@@ -80,7 +80,7 @@ func TestEditIsNotDiscarded(t *testing.T) {
 		}
 		asked := func(choice string) {
 			t.Helper()
-			ada.Until("be asked", `document.querySelector("dialog[open] h2").textContent === "Discard your edit?"`)
+			ada.Until("be asked", `document.querySelector("dialog[open] h2").textContent === "Discard changes?"`)
 			ada.ClickOn(`[...document.querySelectorAll("dialog .choices button")].find((b) => b.textContent === "` + choice + `")`)
 		}
 		ada.use(rowIn("document", "second"), "Edit")
@@ -143,7 +143,7 @@ func TestBackClosesLayers(t *testing.T) {
 		enlarge()
 		ada.Click("Close")
 		sees("room,thread")
-		ada.Click("Close the thread")
+		ada.Click("Close thread")
 		sees("room")
 		ada.Click("Room settings")
 		sees("room,dialog")

@@ -37,7 +37,7 @@ func TestForcedSignOut(t *testing.T) {
 	const replies = `document.querySelector("[data-testid=replies]")`
 	one.ClickOn(replies)
 	one.Run(chromedp.SendKeys(chromedp.CSS(threadComposer), "thread draft"))
-	one.Click("Close the thread")
+	one.Click("Close thread")
 	one.settled("at noon")
 
 	n.kill(t)
@@ -99,7 +99,7 @@ func TestUnavailable(t *testing.T) {
 	ada.Eval(`localStorage.clear()`)
 	f.unavailable.Store(true)
 	ada.Run(chromedp.Reload())
-	ada.Until("report the outage", `document.body.textContent.includes("cannot be reached")`)
+	ada.Until("report the outage", `document.body.textContent.includes("Can’t reach the server")`)
 	f.unavailable.Store(false)
 	ada.Sees("during")
 }

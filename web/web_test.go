@@ -92,7 +92,7 @@ func TestTwoPeople(t *testing.T) {
 	t.Parallel()
 	n := startNode(t)
 	ada, bob := openWindow(t, "ada", n.setupLink(t)), openWindow(t, "bob", n.url())
-	ada.Until("be invited", `document.querySelector("[data-testid=intro]")?.textContent.startsWith("You have been invited")`)
+	ada.Until("be invited", `document.querySelector("[data-testid=intro]")?.textContent.startsWith("You’ve been invited")`)
 	ada.Register("ada", "Ada Lovelace", password)
 	ada.Eval(`fetch("/api/v1/me").then((r) => r.json()).then((u) => { if (u.role !== "admin") throw new Error("the role is " + u.role) })`)
 	bob.Until("see the sign-in page", `document.querySelector("main h1")?.textContent === "Sign in"`)
@@ -192,12 +192,12 @@ func away(ada, bob *window) {
 // direct is a room that opens at the other's by itself.
 func direct(ada, bob *window) {
 	ada.T.Helper()
-	bob.Click("Message someone")
+	bob.Click("New message")
 	bob.Fill("users", "nobody-of-this-name")
 	bob.Click("Open")
 	bob.Until("be told that there is no such user", `document.querySelector("dialog [data-testid=form-error]:not(:empty), dialog [data-testid^=error-]:not(:empty)")`)
 	bob.Click("Close")
-	bob.Click("Message someone")
+	bob.Click("New message")
 	bob.Fill("users", "ada")
 	bob.Click("Open")
 	bob.Until("see whom he talks to", `document.querySelector("[data-testid=room-title]")?.textContent === "Ada Lovelace"`)
@@ -290,7 +290,7 @@ func looks(ada, bob *window) {
 		ada.Until("fit the phone", `document.documentElement.scrollWidth <= 390 && %s`, atBottom)
 	}
 	ada.Click("Members")
-	ada.Click("Close the member list")
+	ada.Click("Close member list")
 	ada.Eval(`location.hash = "#/"`)
 	ada.Until("see the list of rooms", `document.querySelector("[data-testid=sidebar]").checkVisibility() && !document.querySelector("main").checkVisibility()`)
 	ada.Size(1280, 800, "light")

@@ -64,7 +64,7 @@ func testProviderPage(t *testing.T, dir string) {
 	bob := browsertest.Open(t, "bob", page)
 	bob.Click("Sign in with Example")
 	prove(bob, "private")
-	providerShows(bob, "not-admitted", "provider-error", "is not admitted to this chat")
+	providerShows(bob, "not-admitted", "provider-error", "doesn’t have access to this chat")
 	bob.Click("Use another Example account")
 	prove(bob, "bob")
 	signedIn(bob, "bob")
@@ -80,7 +80,7 @@ func testProviderPage(t *testing.T, dir string) {
 	prove(guest, "guest")
 	signedIn(guest, "guest")
 	guest.Click("Settings")
-	guest.Until("be told that unlinking needs a password", `document.querySelector("dialog[open]")?.textContent.includes("To unlink it you need a password")`)
+	guest.Until("be told that unlinking needs a password", `document.querySelector("dialog[open]")?.textContent.includes("To unlink it, first ask an administrator for a link to set a password")`)
 
 	ada := browsertest.Open(t, "ada", page)
 	ada.Until("see the form", `document.querySelector("input[name=password]")`)
@@ -90,16 +90,16 @@ func testProviderPage(t *testing.T, dir string) {
 	ada.Click("Settings")
 	withPassword(ada, "Link Example")
 	prove(ada, "bob")
-	providerShows(ada, "taken", "link-outcome", "already signs in to another account")
+	providerShows(ada, "taken", "link-outcome", "already linked to another user")
 	withPassword(ada, "Link Example")
 	prove(ada, "ada-1") // the provider asks again, although it has a session
-	providerShows(ada, "linked", "link-outcome", "Linked.")
+	providerShows(ada, "linked", "link-outcome", "Account linked.")
 
 	phone := browsertest.Open(t, "phone", page)
 	phone.Click("Sign in with Example")
 	prove(phone, "ada-1")
 	signedIn(phone, "ada")
 	withPassword(ada, "Unlink Example")
-	providerShows(ada, "unlinked", "link-outcome", "Unlinked.")
+	providerShows(ada, "unlinked", "link-outcome", "Account unlinked.")
 	phone.Until("be signed out", `document.querySelector("input[name=password]")`)
 }

@@ -17,13 +17,13 @@ test.each([
   ["Mozilla/5.0 (Macintosh; Intel Mac OS X 10_15_7) AppleWebKit/605.1.15 (KHTML, like Gecko) Version/18.5 Safari/605.1.15", "Safari on macOS"],
   ["Mozilla/5.0 (iPhone; CPU iPhone OS 18_5 like Mac OS X) AppleWebKit/605.1.15 (KHTML, like Gecko) Version/18.5 Mobile/15E148 Safari/604.1", "Safari on iPhone"],
   ["Mozilla/5.0 (iPhone; CPU iPhone OS 18_5 like Mac OS X) AppleWebKit/605.1.15 (KHTML, like Gecko) CriOS/140.0 Mobile/15E148 Safari/604.1", "Chrome on iPhone"],
-  ["Mozilla/5.0 (X11; Linux x86_64) Unheard/1.0", "A browser on Linux"],
-  ["Mozilla/5.0", "An unknown program"],
+  ["Mozilla/5.0 (X11; Linux x86_64) Unheard/1.0", "Browser on Linux"],
+  ["Mozilla/5.0", "Unknown device"],
   ["curl/8.5.0", "curl"],
   ["Go-http-client/1.1", "Go-http-client"],
   ["okhttp/5.0 (Android 16)", "okhttp on Android"],
-  ["", "An unknown program"],
-  ["<script>alert(1)</script>", "An unknown program"],
+  ["", "Unknown device"],
+  ["<script>alert(1)</script>", "Unknown device"],
 ])("%j is %j", (userAgent, want) => {
   expect(said(userAgent)).toBe(want);
 });

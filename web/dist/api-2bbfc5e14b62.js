@@ -1,1 +1,0 @@
-import{n as e}from"./api-59aaa6d424de.js";import{w as t}from"./app-766caef4275c.js";var n=e({url:location.origin+t});export{n as t};
