@@ -7,9 +7,12 @@ import { mkdtemp, readdir, readFile, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { extname, join, resolve } from "node:path";
 import { brotliCompressSync, brotliDecompressSync, constants, gunzipSync, gzipSync } from "node:zlib";
+import { minify } from "terser";
+import terser from "terser/package.json" with { type: "json" };
 import { build, defaultClientConditions } from "vite";
 import { emojiData } from "./emoji.mjs";
 import { installable } from "./manifest.mjs";
+import { shortPrivateNames } from "./shorten.mjs";
 
 process.chdir(import.meta.dirname);
 
@@ -43,6 +46,17 @@ const plainImports = {
   load: (id) => (id === "\0vite/preload-helper.js" ? "export const __vitePreload = (load) => load();" : null),
 };
 
+/** Terser makes the first script about 1 % smaller than Vite's minifier alone. It is too slow to run on every chunk. */
+const smallFirstScript = {
+  name: "small-first-script",
+  augmentChunkHash: () => terser.version, // the hash is of the code before this step
+  async generateBundle(_, bundle) {
+    for (const chunk of Object.values(bundle)) {
+      if (chunk.name === "app" && chunk.code) chunk.code = (await minify(chunk.code, { module: true, compress: { passes: 2 } })).code;
+    }
+  },
+};
+
 /** Puts another catalogue in the place of the English one. */
 const withWords = (file) => ({
   name: "with-words",
@@ -57,7 +71,7 @@ async function buildPage(dir, plugins = []) {
     base: "./", // the page may be under any path
     configFile: false,
     logLevel: "warn",
-    plugins: [plainTags, plainImports, emojiData, installable(), ...plugins],
+    plugins: [plainTags, plainImports, shortPrivateNames, smallFirstScript, emojiData, installable(), ...plugins],
     resolve: { conditions: ["klatch-source", ...defaultClientConditions] }, // @klatch/client needs no build of its own
     oxc: { jsx: { runtime: "automatic", importSource: "preact" } },
     build: {
@@ -71,6 +85,7 @@ async function buildPage(dir, plugins = []) {
       reportCompressedSize: false,
       rolldownOptions: {
         input: { app: resolve("src/index.html") },
+        checks: { pluginTimings: false },
         // What main.tsx needs is one file. Left to itself, the bundler may split it, and the second part loads after the first.
         preserveEntrySignatures: false,
         output: {

@@ -1,4 +1,5 @@
-const paths = {
+/** The icons of the first script. lazy-icon.tsx adds the others. */
+export const paths = {
   hash: "M5 9h14M5 15h14M10 4 8 20M16 4l-2 16",
   at: "M12 8.5a3.5 3.5 0 1 1 0 7 3.5 3.5 0 0 1 0-7zM15.5 8.5V13a2.5 2.5 0 0 0 5 0v-1a8.5 8.5 0 1 0-4 7.2",
   lock: "M6 11h12v9H6zM9 11V8a3 3 0 0 1 6 0v3",
@@ -11,9 +12,7 @@ const paths = {
   send: "M4 12 20 4l-4 16-4-7zM12 13l8-9",
   smile: "M12 3.5a8.5 8.5 0 1 1 0 17 8.5 8.5 0 0 1 0-17zM8.5 14.5c1.8 2.3 5.2 2.3 7 0M9 9.5v.5M15 9.5v.5",
   reply: "M10 6 4 12l6 6M4 12h9c4 0 6.5 2 7 6",
-  thread: "M4 5h16v11H10l-4 4v-4H4zM8 9h8M8 12h5",
   pencil: "M4 20l1-4L16.5 4.5l3 3L8 19zM14 7l3 3",
-  trash: "M5 7h14M10 7V4.5h4V7M7 7l1 13h8l1-13M10.5 11v5.5M13.5 11v5.5",
   close: "M6 6l12 12M18 6 6 18",
   leave: "M14 4h5v16h-5M4 12h10M8 8l-4 4 4 4",
   down: "M12 5v14M6 13l6 6 6-6",
@@ -22,12 +21,10 @@ const paths = {
   link: "M10 14a4 4 0 0 0 5.7 0l3-3a4 4 0 0 0-5.7-5.7l-1 1M14 10a4 4 0 0 0-5.7 0l-3 3a4 4 0 0 0 5.7 5.7l1-1",
   calendar: "M5 6h14v13H5zM5 10h14M9 4v4M15 4v4",
   sliders: "M4 7h9M19 7h1M4 17h2M12 17h8M16 4.5a2.5 2.5 0 1 1 0 5 2.5 2.5 0 0 1 0-5zM9 14.5a2.5 2.5 0 1 1 0 5 2.5 2.5 0 0 1 0-5z",
-  unread: "M4 7h9M4 7v11h16v-7M4 8l8 6 3-2M18.5 4a2.5 2.5 0 1 1 0 5 2.5 2.5 0 0 1 0-5z",
   file: "M7 3.5h7l4 4v13H7zM14 3.5v4h4",
   clip: "M8 12.5 14 6.5a2.8 2.8 0 0 1 4 4L10.5 18a4.5 4.5 0 0 1-6.4-6.4L11 5",
   camera: "M4 8h4l1.5-2.5h5L16 8h4v11H4zM12 10a3.3 3.3 0 1 1 0 6.6 3.3 3.3 0 0 1 0-6.6z",
   pin: "M8.5 4h7M10 4v6l-3.5 4.5h11L14 10V4M12 14.5V20",
-  unpin: "M8.5 4h7M14 4v6l3.5 4.5M10 10l-3.5 4.5h8M12 14.5V20M4 4l16 16",
   muted: "M7 17V11a5 5 0 0 1 8-4M17 12v5H6M10 20h4M4 4l16 16",
 } as const;
 
@@ -42,8 +39,8 @@ export function Icon({ name, label }: { name: IconName; label?: string }) {
   );
 }
 
-interface IconButtonProps {
-  name: IconName;
+export interface IconButtonProps<Name = IconName> {
+  name: Name;
   label: string;
   onClick: () => void;
   expanded?: boolean;

@@ -3,7 +3,7 @@ import { words } from "../../i18n/lazy-words.ts";
 import { api } from "../../state/api.ts";
 import type { Chat } from "../../state/chat.ts";
 import { errorText } from "../../state/error-text.ts";
-import { IconButton } from "../../ui/icon.tsx";
+import { IconButton } from "../../ui/lazy-icon.tsx";
 import { pinsOf } from "./pins.ts";
 
 export function PinAction({ chat, message: m, done }: { chat: Chat; message: Message; done?: () => void }) {

@@ -7,7 +7,7 @@ import { words } from "../../i18n/lazy-words.ts";
 import { useChat } from "../../state/context.ts";
 import { messageLink } from "../../state/route.ts";
 import { copyText } from "../../ui/clipboard.ts";
-import { IconButton } from "../../ui/icon.tsx";
+import { IconButton } from "../../ui/lazy-icon.tsx";
 import { touch } from "../../ui/keyboard.ts";
 import { chooseEmoji } from "../emoji/open-dialog.tsx";
 import { PinAction } from "../pins/pin-action.tsx";

@@ -1,1 +1,0 @@
-import{n as e}from"./api-f271a036116b.js";import{w as t}from"./app-fdd2ca6616c6.js";var n=e({url:location.origin+t});export{n as t};

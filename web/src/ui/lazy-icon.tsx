@@ -1,0 +1,18 @@
+// All icons, for the parts that load on demand.
+
+import type { FunctionComponent } from "preact";
+import { Icon as FirstIcon, IconButton as FirstIconButton, paths, type IconButtonProps } from "./icon.tsx";
+
+const more = {
+  thread: "M4 5h16v11H10l-4 4v-4H4zM8 9h8M8 12h5",
+  trash: "M5 7h14M10 7V4.5h4V7M7 7l1 13h8l1-13M10.5 11v5.5M13.5 11v5.5",
+  unread: "M4 7h9M4 7v11h16v-7M4 8l8 6 3-2M18.5 4a2.5 2.5 0 1 1 0 5 2.5 2.5 0 0 1 0-5z",
+  unpin: "M8.5 4h7M14 4v6l3.5 4.5M10 10l-3.5 4.5h8M12 14.5V20M4 4l16 16",
+} as const;
+
+Object.assign(paths, more);
+
+export type IconName = keyof typeof paths | keyof typeof more;
+
+export const Icon = FirstIcon as FunctionComponent<{ name: IconName; label?: string }>;
+export const IconButton = FirstIconButton as FunctionComponent<IconButtonProps<IconName>>;
