@@ -13,7 +13,7 @@ import (
 // hasBadges waits for the badge of a room and for that of the activity. "" is no badge.
 func (w *window) hasBadges(room, ofRoom, ofActivity string) {
 	w.T.Helper()
-	w.Until(fmt.Sprintf("have the badges %q and %q", ofRoom, ofActivity), `((link) => link && (link.querySelector(".badge")?.textContent ?? "") === %q)(document.querySelector('[data-testid=room-link][href$="%s"]')) &&
+	w.Until(fmt.Sprintf("have the badges %q and %q", ofRoom, ofActivity), `((link) => link && [...link.querySelectorAll(".badge")].map((b) => b.textContent).join(" of ") === %q)(document.querySelector('[data-testid=room-link][href$="%s"]')) &&
 		(document.querySelector("[data-testid=activity-badge]")?.textContent ?? "") === %q`, ofRoom, room, ofActivity)
 }
 
@@ -117,7 +117,7 @@ func TestMentionInOldThread(t *testing.T) {
 			say(bob, room, fmt.Sprint("cup ", i+1))
 		}
 		bob.reply(room, root, "@ada knows")
-		ada.hasBadges(room, "@ 72", "1")
+		ada.hasBadges(room, "@ 1 of 72", "1")
 		ada.ClickOn(visible("room-link"))
 		ada.Sees("cup 70")
 		ada.hasBadges(room, "@ 1", "1")
@@ -157,7 +157,7 @@ func TestChangedMentions(t *testing.T) {
 
 		say(bob, room, "@room spam")
 		bob.reply(room, root, "@ada spam")
-		ada.hasBadges(room, "@ 4", "2") // the mention makes her follow the thread
+		ada.hasBadges(room, "@ 2 of 4", "2") // the mention makes her follow the thread
 		a.call("POST", "/admin/purge", map[string]string{"user": "bob"}, nil)
 		ada.hasBadges(room, "", "")
 		ada.listsActivity("")
@@ -177,7 +177,7 @@ func TestActivityList(t *testing.T) {
 	}
 	bob.reply(room, say(a, room, "Who has tried the new grinder, and is it as loud as they say?"), "I have. It is louder than a truck, but the coffee is worth it.")
 	ada.Run(chromedp.Reload())
-	ada.hasBadges(room, "@ 61", "61") // more than a page
+	ada.hasBadges(room, "@ 60 of 61", "61") // more than a page
 	a.call("PUT", "/rooms/"+room+"/read", map[string]string{"id": ids[19]}, nil)
 	ada.Run(chromedp.Reload())
 	entries := `document.querySelectorAll("[data-testid=activity-entry]")`

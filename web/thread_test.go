@@ -68,12 +68,12 @@ func onScreen(element string) string {
 	return `((e) => (({ x, y, width, height }) => e.contains(document.elementFromPoint(x + width / 2, y + height / 2)))(e.getBoundingClientRect()))(` + element + `)`
 }
 
-// use presses a button in the toolbar of a row, which a touch screen shows after a tap.
+// use presses a button in the toolbar of a row, or in the sheet that a touch screen shows after a tap.
 func (w *window) use(row, button string) {
 	w.T.Helper()
 	w.Focus(row)
 	w.ClickOn(row)
-	w.ClickOn(fmt.Sprintf(`%s.querySelector(".tools [aria-label='%s']")`, row, button))
+	w.ClickOn(fmt.Sprintf(`%s.querySelector(".tools [aria-label='%s']") ?? [...document.querySelectorAll(".sheet button")].find((b) => (b.ariaLabel ?? b.textContent) === %[2]q)`, row, button))
 }
 
 // write types where the focus is, and presses that composer's button.
@@ -190,10 +190,10 @@ func TestThreadComposer(t *testing.T) {
 		ada.Until("see the root", onScreen(rowIn(threadLog, "lunch?")))
 		if path.Base(t.Name()) == "phone" {
 			ada.ClickOn(rowIn(threadLog, "lunch?"))
-			ada.Until("have its toolbar above the list", `%s.querySelector(".tools").getBoundingClientRect().bottom <= %[1]s.getBoundingClientRect().top + 1`, threadLog)
+			ada.Until("have its sheet", sheet)
 			ada.Eval(threadLog + `.dispatchEvent(new MouseEvent("mouseleave"))`) // a mouse rests elsewhere
 			ada.Settle()
-			ada.ClickOn(threadLog + `.querySelector(".tools [aria-label=Close]")`)
+			ada.ClickOn(`document.querySelector("dialog [aria-label=Close]")`)
 		} else {
 			ada.Focus(rowIn("document", "lunch?"))
 			ada.Focus(rowIn(threadLog, "lunch?"))

@@ -174,7 +174,7 @@ func change(ada, bob *window) {
 	bob.Sees("this one goes")
 	ada.act("this one goes", "Delete")
 	ada.Click("Delete")
-	bob.Until("see it gone", `document.querySelector("[data-testid=message]:last-child .gone")`)
+	bob.Until("see it gone", `!document.querySelector("[data-testid=log]").textContent.includes("this one goes") && !document.querySelector(".gone")`)
 }
 
 // away counts what comes while another place is shown.

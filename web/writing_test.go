@@ -116,7 +116,7 @@ func TestWho(t *testing.T) {
 	ada.Until("talk to bob", `document.querySelector("[data-testid=room-title]").textContent === "Bob Kahn"`)
 }
 
-// TestFocusStays keeps the focus on a message that was reacted to or deleted.
+// TestFocusStays keeps the focus on a message that was reacted to, and moves it to the neighbour of a deleted one.
 func TestFocusStays(t *testing.T) {
 	t.Parallel()
 	ada, _, a, _, room := cafe(t)
@@ -130,7 +130,7 @@ func TestFocusStays(t *testing.T) {
 	ada.Until("have reacted", `document.querySelector("[data-testid=reaction]")?.textContent === "🌮1" && `+onLast)
 	ada.Click("Delete")
 	ada.Click("Delete") // yes
-	ada.Until("have deleted it", `document.querySelector("[data-testid=message]:last-child .gone") && `+onLast)
+	ada.Until("have deleted it", `document.querySelectorAll("[data-testid=message]").length === 1 && `+onLast)
 }
 
 // TestReactors shows who reacted: to the pointer, to the keyboard and to a finger.

@@ -235,3 +235,44 @@ test("a room does not show a reply that an earlier client marked for its thread"
   expect([t.unsent.length, t.message("03")?.reply_to]).toEqual([0, "01"]);
   expect(t.newest()?.id).toBe("03"); // so that what was seen has been read
 });
+
+const hiding = (root = ""): Timeline => new Timeline(() => me.id, undefined, undefined, root, true);
+const thread = { replies: 1, last: { id: "09", at }, participants: ["OTHER"] };
+
+test("a deleted message has a row only while it has replies, or is the root of the timeline", () => {
+  const t = hiding();
+  t.addNewest({ ...page([]), items: [message("01", { deleted: true }), message("02", { thread }), message("03")] });
+  t.deleted("02");
+  t.deleted("03");
+  expect(keys(t)).toEqual(["02"]);
+  t.threadUpdated("02", undefined);
+  t.addNewest(page(["03"])); // a late page
+  expect(keys(t)).toEqual([]);
+  expect(t.newest()?.id).toBe("03");
+  const replies = hiding("01");
+  replies.addNewest({ ...page([]), items: [message("01", { deleted: true }), message("02", { reply_to: "01", deleted: true })] });
+  expect(keys(replies)).toEqual(["01"]);
+});
+
+test("thousands of deleted messages take bounded memory, and push no row out of the list or the cache", () => {
+  const t = hiding();
+  const id = (i: number): string => String(i).padStart(5, "0");
+  t.addNewest(page([id(0)]));
+  for (let i = 1; i <= 5000; i++) t.arrived(message(id(i), { deleted: true }));
+  expect(keys(t)).toEqual([id(0)]);
+  expect(t.byId(id(1))).toBeUndefined();
+  expect(t.newestSpan()?.messages.map((m) => m.id)).toEqual([id(0), id(5000)]);
+});
+
+test("a polled page updates what it covers, and leaves a gap if it does not reach back", () => {
+  const t = make();
+  t.addNewest(page(["01", "02"]));
+  t.addPolled({ items: [message("02", { thread }), message("03")], prev: "02", next: null });
+  expect(keys(t)).toEqual(["01", "02", "03"]);
+  expect(shown(t, "02")?.thread).toEqual(thread);
+  t.following = false;
+  t.addPolled(page(["08", "09"], "08"));
+  expect([keys(t), t.hasNewer]).toEqual([["01", "02", "03"], true]);
+  t.addAfter("03", page(["05", "08", "09"], "05"));
+  expect(keys(t)).toEqual(["01", "02", "03", "05", "08", "09"]);
+});

@@ -114,8 +114,12 @@ export const enLazy = {
 
   welcome: "Welcome to klatch",
   welcomeText: "Choose a room or start a new conversation.",
-  notMember: "You haven’t joined this room yet.",
   joinTheRoom: "Join room",
+  previewing: (room: string) => `You’re previewing ${room}`,
+  previewRoom: (room: string) => `Preview ${room}`,
+  notJoined: "Not joined",
+  copyMessage: "Copy text",
+  messageCopied: "Text copied.",
 
   thread: "Thread",
   alsoInRoom: "Also send to room",

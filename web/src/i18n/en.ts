@@ -43,6 +43,8 @@ export const en = {
   makeRoom: "Create a room",
   messageSomeone: "New message",
   findPlace: "Find a room or person",
+  switchRoom: "Switch room",
+  mentionCount: (n: string) => `Mentions: ${n}`,
   searchMessages: "Search messages",
   draft: "draft",
   archived: "This room is archived and read-only.",

@@ -55,6 +55,7 @@ export class Chat {
   ) {
     const { core } = (this.client = new BaseClient({ url: location.origin + base, autoConnect: false, batchUpdates }));
     this.store = core.store;
+    this.store.hideDeleted = true;
     this.history = core.history;
     this.lookup = core.lookup;
     this.members = core.members;

@@ -1,6 +1,6 @@
 import { hasCode, type Room } from "@klatch/client";
 import type { ClientCore } from "@klatch/client/core";
-import { signal } from "@preact/signals";
+import { computed, effect, signal, untracked } from "@preact/signals";
 import { words } from "../i18n/words.ts";
 import { errorText } from "./error-text.ts";
 
@@ -12,7 +12,25 @@ export class RoomActions {
   constructor(
     private readonly core: ClientCore,
     private readonly report: (message: string) => void,
-  ) {}
+  ) {
+    const { store } = core;
+    const previewed = computed(() => (store.rooms.get(this.open.value)?.role === "" ? this.open.value : ""));
+    effect(() => {
+      const room = previewed.value;
+      return () => untracked(() => this.endPreview(room));
+    });
+  }
+
+  /** Without events, the messages and counts of a room that was only read are outdated. */
+  private endPreview(room: string): void {
+    const { store, rooms } = this.core;
+    const r = store.rooms.peek(room);
+    if (r?.role) {
+      store.eachTimeline(room, (t) => t.reset());
+      rooms.reload(room);
+      this.refresh(room);
+    } else if (r) store.removeRoom(room);
+  }
 
   show(room: string): void {
     const { rooms, connection } = this.core.store;
@@ -33,7 +51,8 @@ export class RoomActions {
   /** Loads the room of a link. A public one can be shown to users who are not members. */
   private async preview(room: string): Promise<void> {
     try {
-      this.entered(await this.core.rooms.fetch(room));
+      const r = await this.core.rooms.fetch(room);
+      if (this.open.peek() === room) this.entered(r);
     } catch (e) {
       this.report(hasCode(e, "not_found") ? words.noSuchRoom : errorText(e));
       if (this.open.peek() === room) this.open.value = "";

@@ -9,10 +9,14 @@ import { IconButton } from "./icon.tsx";
 
 const shown = signal<VNode | null>(null);
 let opener: Element | null = null;
+let around: HTMLElement | null | undefined; // gets the focus if the opener has gone, as the row of a deleted message has
 let element: HTMLDialogElement | null = null;
 
 export function openDialog(dialog: VNode): void {
-  opener = document.activeElement;
+  if (!shown.peek()) {
+    opener = document.activeElement;
+    around = opener?.closest<HTMLElement>(".log");
+  }
   shown.value = dialog;
 }
 
@@ -24,8 +28,8 @@ export function closeDialog(): void {
     // Closing gives the focus back itself, but Chromium does so while the field is inert: it then takes no text.
     opener.blur();
     opener.focus();
-  }
-  opener = null;
+  } else around?.focus();
+  opener = around = null;
 }
 
 export function DialogHost() {

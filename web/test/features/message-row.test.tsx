@@ -50,12 +50,12 @@ test("a first message draws one row", async () => {
   expect(rows()).toEqual(["body of 04"]);
 });
 
-test("an edit, a reaction and a deletion draw one row each", async () => {
+test("an edit and a reaction draw one row each, and a deletion none", async () => {
   expect(await draws(() => chat.client.core.receive({ type: "message_edited", room: "R", id: "02", user: "OTHER", body: "other", edited_at: at }))).toBe(1);
   expect(rows()[1]).toBe("other");
   expect(await draws(() => chat.client.core.receive({ type: "reaction", room: "R", id: "02", user: "OTHER", emoji: "👍", count: 1 }))).toBe(1);
-  expect(await draws(() => chat.client.core.receive({ type: "message_deleted", room: "R", id: "02" }))).toBe(1);
-  expect(rows()[1]).toBe("gone");
+  expect(await draws(() => chat.client.core.receive({ type: "message_deleted", room: "R", id: "02" }))).toBe(0);
+  expect(rows()).toEqual(["body of 01", "body of 03"]);
 });
 
 test("typing, presence, reading, and messages elsewhere draw none", async () => {
@@ -111,6 +111,7 @@ test("a row that has the focus is called by its author, time and text", async ()
   expect(row.getAttribute("aria-label")).toBe(`\u2068Bob\u2069, ${clockTime(at)}, body of 02`);
   await act(() => row.blur());
   expect(row.getAttribute("aria-label")).toBe(before);
+  await act(() => chat.client.core.receive({ type: "thread_updated", room: "R", id: "02", thread: { replies: 1, last: { id: "03", at }, participants: ["OTHER"] } }));
   await act(() => chat.client.core.receive({ type: "message_deleted", room: "R", id: "02" }));
   await act(() => row.focus());
   expect(row.getAttribute("aria-label")).toContain(words.deleted);
@@ -130,19 +131,18 @@ test("a row that comes below a resting mouse takes the tools from no other", asy
   expect(tools()).toBe("02");
 });
 
-test("where one touches, a press shows what can be done, and a press or its use ends that", async () => {
+test("where one touches, a press opens the sheet of that message, and an action closes it", async () => {
   vi.spyOn(touch, "matches", "get").mockReturnValue(true);
   const bodies = root.querySelectorAll<HTMLElement>("[data-testid=body]");
-  const shown = (): string[] => [...root.querySelectorAll(".row:has(.tools)")].map((r) => r.getAttribute("data-id")!);
+  const shown = (): string | undefined => root.querySelector(".sheet > p")?.textContent;
   await act(() => root.querySelector<HTMLElement>(".row")!.focus());
-  expect(shown()).toEqual([]);
-  await act(() => bodies[0]!.click());
-  expect(shown()).toEqual(["01"]);
-  await act(() => bodies[0]!.click());
-  expect(shown()).toEqual([]);
-  await act(() => bodies[1]!.click());
-  await act(() => root.querySelector<HTMLElement>(`.tools [aria-label="${words.reply}"]`)!.click());
-  expect(shown()).toEqual([]);
+  expect(shown()).toBeUndefined();
+  for (const i of [0, 0, 1]) {
+    await act(() => bodies[i]!.click());
+    expect(shown()).toBe(`body of 0${i + 1}`);
+    await act(() => root.querySelector<HTMLElement>(".sheet > button")!.click());
+    expect(shown()).toBeUndefined();
+  }
   vi.restoreAllMocks();
 });
 

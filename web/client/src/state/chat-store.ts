@@ -48,6 +48,8 @@ export class ChatStore {
   readonly maxMessageBytes = signal(16_384);
   /** Counts how often timelines were discarded: read it to follow `timeline` to the new object. */
   readonly discarded = signal(0);
+  /** Whether timelines leave out the rows of deleted messages that have no replies. Set it before the first is created. */
+  hideDeleted = false;
   cache: HistoryCache | null = null;
   /** The rooms of which `cache` has messages, loaded or not. */
   readonly cachedRooms = new Set<string>();
@@ -90,7 +92,7 @@ export class ChatStore {
     if (root) return this.threads.get(key) ?? untracked(() => this.addThread(key, room, root));
     let t = this.timelines.get(room);
     if (!t) {
-      t = new Timeline(() => this.myId, () => this.cache?.changed(room), (m) => this.streams.fill(m));
+      t = new Timeline(() => this.myId, () => this.cache?.changed(room), (m) => this.streams.fill(m), "", this.hideDeleted);
       this.timelines.set(room, t);
     }
     return t;
@@ -102,7 +104,7 @@ export class ChatStore {
       this.threads.delete(other);
       old.forget();
     }
-    const t = new Timeline(() => this.myId, undefined, (m) => this.streams.fill(m), root);
+    const t = new Timeline(() => this.myId, undefined, (m) => this.streams.fill(m), root, this.hideDeleted);
     void this.cache?.load(room); // from now on the room has a timeline, and `update` would not load it
     for (const e of this.timeline(room).unsent) {
       const { message, state, error, errorCode } = e.shown.value;

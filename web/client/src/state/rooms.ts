@@ -74,12 +74,12 @@ export class Rooms {
     this.revisions.clear();
   }
 
-  /** Takes the rooms of `ready`, and returns the ids of known rooms that are not among them. */
+  /** Takes the rooms of `ready`, and returns the ids of joined rooms that are not among them. */
   replace(rooms: Room[], resumed: boolean): string[] {
     const listed = new Set(rooms.map((r) => r.id));
     if (!resumed) for (const counter of this.counters.values()) counter.reset();
     for (const r of rooms) this.set(r);
-    return this.all.peekKeys().filter((id) => !listed.has(id));
+    return this.all.peekKeys().filter((id) => !listed.has(id) && this.peek(id)!.role);
   }
 
   /** Counts the events that a response could undo. If it changes during a request for the room, ask again. */

@@ -3,6 +3,9 @@
 //
 // A thread's timeline has its root and its replies. A room's pages omit the replies that only their thread shows. Its
 // timeline holds those that arrive as events without showing them, so that a thread has something to show offline.
+//
+// With `hideDeleted`, a deleted message without replies has no row. It stays in the list while there is room, so that a
+// late page cannot bring its text back.
 
 import { batch, computed, signal } from "@preact/signals-core";
 import type { Message, Page, Thread } from "../protocol/types.ts";
@@ -46,7 +49,13 @@ export class Timeline {
     private readonly changed: () => void = () => undefined,
     private readonly fill: (m: Message) => Message = (m) => m,
     readonly root = "",
+    private readonly hideDeleted = false,
   ) {}
+
+  /** Reports whether a message has no row because it is deleted. */
+  hides(m: Message): boolean {
+    return this.hideDeleted && m.deleted === true && !m.thread && m.id !== this.root;
+  }
 
   private listChanged(): void {
     this.version.value++;
@@ -54,8 +63,12 @@ export class Timeline {
   }
 
   private show(e: Entry, shown: Shown): void {
-    e.shown.value = shown;
-    this.changed();
+    const wasHidden = this.hides(e.shown.peek().message);
+    batch(() => {
+      e.shown.value = shown;
+      if (wasHidden === this.hides(shown.message)) this.changed();
+      else this.listChanged();
+    });
   }
 
   /** The span that is shown; undefined until its page has arrived. */
@@ -69,7 +82,7 @@ export class Timeline {
     void this.version.value;
     const span = this.span.value;
     const all = span ? this.list.between(span.from, span.to) : this.list.between(unsent, live);
-    return !this.root && all.some((e) => e.aside) ? all.filter((e) => !e.aside) : all;
+    return all.filter((e) => (this.root || !e.aside) && !this.hides(e.shown.peek().message));
   });
 
   /** The user's unsent posts, also replies that appear only in a thread. */
@@ -168,6 +181,19 @@ export class Timeline {
     });
   }
 
+  /** Adds the newest page of a room that sends no events, because the user is not a member. It may leave a gap. */
+  addPolled(p: Page): void {
+    const last = this.newest()?.id ?? beginning;
+    batch(() => {
+      if (startOf(p) > last) {
+        this.spans.cut({ from: beginning, to: last });
+        if (!this.following && this.place.peek() === live) this.place.value = last;
+      }
+      this.addSpan(p, { from: startOf(p), to: live }, true);
+      this.bound();
+    });
+  }
+
   addBefore(id: string, p: Page): void {
     this.addSpan(p, { from: startOf(p), to: id });
     this.trim("newer");
@@ -194,9 +220,9 @@ export class Timeline {
     });
   }
 
-  private addSpan(p: Page, span: Span): void {
+  private addSpan(p: Page, span: Span, polled = false): void {
     batch(() => {
-      for (const m of p.items) this.addMessage(m, true);
+      for (const m of p.items) this.addMessage(m, true, polled);
       this.spans.add(span);
       for (const id of this.strays) if (this.spans.at(id)) this.strays.delete(id);
       this.listChanged();
@@ -208,12 +234,12 @@ export class Timeline {
     if (!this.stale) this.addSpan({ items: messages, prev: null, next: null }, { from, to: live });
   }
 
-  /** Returns the newest span for a cache, or null if it is not loaded or stale. */
+  /** Returns the newest span for a cache, or null if it is not loaded or stale. Of hidden messages it has only the last. */
   newestSpan(): { from: string; messages: Message[] } | null {
     const span = this.stale ? undefined : this.spans.at(live);
     if (!span) return null;
     const sent = this.list.between(span.from, live).filter((e) => e.shown.peek().state === "sent");
-    return { from: span.from, messages: sent.map((e) => e.shown.peek().message) };
+    return { from: span.from, messages: sent.map((e) => e.shown.peek().message).filter((m, i) => !this.hides(m) || i === sent.length - 1) };
   }
 
   /** Marks the messages as stale, because events were missed. They stay visible until a new page arrives. */
@@ -239,8 +265,12 @@ export class Timeline {
     this.spans.clear();
   }
 
-  /** Bounds memory by dropping one end of the shown span. */
+  /** Bounds memory by dropping hidden messages, and then one end of the shown span. */
   private trim(end: "older" | "newer"): void {
+    if (this.list.all.length > mostShown) {
+      const newest = this.newest(); // the read marker moves to it
+      for (const m of this.list.all.map((e) => e.shown.peek().message)) if (m !== newest && this.hides(m)) this.drop(m.id);
+    }
     const rows = this.rows.peek().filter((e) => e.order < unsent);
     if (rows.length <= mostShown) return;
     const kept = end === "older" ? rows.slice(-keptShown) : rows.slice(0, keptShown);
@@ -341,8 +371,8 @@ export class Timeline {
   }
 
   /** Reports whether the list has changed. `ownView`: the message is from a page, so `me` of its reactions is valid. */
-  private addMessage(received: Message, ownView: boolean): boolean {
-    const wasStale = this.stale?.delete(received.id) ?? false;
+  private addMessage(received: Message, ownView: boolean, polled = false): boolean {
+    const wasStale = this.stale?.delete(received.id) || polled;
     const m = this.early.take(this.fill(received));
     if (!m) return false;
     const old = this.peekId(m.id);

@@ -9,6 +9,7 @@ import type { CoreApi, PageQuery } from "../transport/core-api.ts";
 import type { Lookup } from "./lookup.ts";
 
 const pause = 3000;
+const largestPage = 200;
 
 export type Loading = "newest" | "older" | "newer" | "around";
 
@@ -24,6 +25,7 @@ export class HistoryLoader {
   readonly resumed = signal(0);
   private prefetched: (() => void) | null = null;
   private readonly pauses = new Map<string, ReturnType<typeof setTimeout> | undefined>(); // by key
+  private readonly sparse = new Set<string>(); // keys whose last page was mostly hidden: the next one is larger
   private readonly running = new Map<string, Promise<void>>(); // by key
 
   constructor(
@@ -36,6 +38,7 @@ export class HistoryLoader {
   clear(): void {
     this.loading.clear();
     this.errors.clear();
+    this.sparse.clear();
     this.resume();
   }
 
@@ -117,8 +120,8 @@ export class HistoryLoader {
     this.resumed.value = this.resumed.peek() + 1;
   }
 
-  /** A thread begins with its root. */
-  private async fetch(key: string, query: PageQuery): Promise<Page> {
+  /** Requests a page, and adds it nowhere. A thread begins with its root. */
+  async fetch(key: string, query: PageQuery): Promise<Page> {
     const [room, root] = parseTimelineKey(key);
     if (!root) return this.api.messages(room, { ...query, collapsed: true });
     const [page, first] = await Promise.all([this.api.replies(room, root, query), this.api.message(room, root)]);
@@ -130,7 +133,8 @@ export class HistoryLoader {
   }
 
   private async load(key: string, kind: Loading, query: PageQuery, add: AddPage): Promise<void> {
-    if (this.loading.has(key) || this.pauses.has(key)) return;
+    if (this.pauses.has(key)) return;
+    if (this.loading.has(key)) return this.running.get(key);
     const run = this.loadNow(key, kind, query, add);
     this.running.set(key, run);
     await run;
@@ -144,8 +148,9 @@ export class HistoryLoader {
     const { epoch } = t;
     const [room] = parseTimelineKey(key);
     try {
-      const page = await this.fetch(key, query);
+      const page = await this.fetch(key, this.sparse.delete(key) ? { ...query, limit: largestPage } : query);
       if (me !== this.store.myId) return;
+      if (page.items.filter((m) => t.hides(m)).length > page.items.length / 2) this.sparse.add(key);
       batch(() => {
         this.lookup.authorsOf(page);
         this.errors.delete(key);

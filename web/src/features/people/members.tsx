@@ -1,4 +1,4 @@
-import type { Member, Room, Status } from "@klatch/client";
+import type { Member, Status } from "@klatch/client";
 import { useComputed } from "@preact/signals";
 import type { ComponentChildren } from "preact";
 import { useId, useLayoutEffect, useRef } from "preact/hooks";
@@ -6,12 +6,11 @@ import { words } from "../../i18n/lazy-words.ts";
 import { useChat } from "../../state/context.ts";
 import { errorText } from "../../state/error-text.ts";
 import { addLayer } from "../../state/layers.ts";
-import { directRoom, leaveRoom } from "../../state/room-changes.ts";
-import { goTo, home, roomHref } from "../../state/route.ts";
+import { directRoom } from "../../state/room-changes.ts";
+import { goTo, roomHref } from "../../state/route.ts";
 import { byName } from "../../text/collate.ts";
 import { isolated } from "../../text/isolate.ts";
 import { Avatar, Dot } from "../../ui/avatar.tsx";
-import { Confirm, openDialog } from "../../ui/dialog.tsx";
 import { IconButton } from "../../ui/icon.tsx";
 import { VirtualList, type VirtualListProps } from "../../ui/virtual-list.tsx";
 import { addSomeone } from "./open-dialog.tsx";
@@ -114,32 +113,12 @@ function Person({ member: m }: { member: Member }) {
 function Foot({ id }: { id: string }) {
   const chat = useChat();
   const r = chat.store.rooms.get(id);
-  if (!r || r.direct) return null;
+  if (!r || r.direct || r.role === "member") return null;
   return (
     <div class="members-foot">
-      {r.role !== "member" && (
-        <button type="button" onClick={() => addSomeone(chat, r)}>
-          {words.addSomeone}
-        </button>
-      )}
-      <LeaveButton room={r} />
+      <button type="button" onClick={() => addSomeone(chat, r)}>
+        {words.addSomeone}
+      </button>
     </div>
-  );
-}
-
-function LeaveButton({ room: r }: { room: Room }) {
-  const chat = useChat();
-  const leave = (): void => {
-    leaveRoom(chat, r.id).then(
-      () => goTo(home),
-      (e: unknown) => chat.report(errorText(e)),
-    );
-  };
-  const text = r.private ? words.leavePrivate : words.leavePublic;
-  const ask = (): void => openDialog(<Confirm title={words.leaveAsk(r.name)} text={text} yes={words.leave} then={leave} />);
-  return (
-    <button type="button" onClick={ask}>
-      {words.leaveRoom}
-    </button>
   );
 }

@@ -1,6 +1,6 @@
 // The list of a room's pinned messages: a chunk of its own.
 
-import type { Pin } from "@klatch/client";
+import type { Message, Pin } from "@klatch/client";
 import { useSignal } from "@preact/signals";
 import { useEffect } from "preact/hooks";
 import { words } from "../../i18n/lazy-words.ts";
@@ -11,7 +11,8 @@ import { errorText } from "../../state/error-text.ts";
 import { fullTime, pastTime } from "../../text/time.ts";
 import { Avatar } from "../../ui/avatar.tsx";
 import { closeDialog, Dialog } from "../../ui/dialog.tsx";
-import { PinAction } from "./pin-action.tsx";
+import { IconButton } from "../../ui/lazy-icon.tsx";
+import { pinAction } from "./pin-action.ts";
 import { pinsOf } from "./pins.ts";
 
 export function PinsDialog({ chat, room, goTo }: { chat: Chat; room: string; goTo: (id: string) => void }) {
@@ -37,8 +38,6 @@ export function PinsDialog({ chat, room, goTo }: { chat: Chat; room: string; goT
     closeDialog();
     requestAnimationFrame(() => goTo(id)); // once the dialog has given the focus back
   };
-  /** The button goes with its row, and must not take the focus with it. */
-  const keepFocus = (): void => document.querySelector<HTMLElement>("dialog header button")?.focus();
   return (
     <Dialog title={words.pins}>
       <p role="status">{error.value || (items.value?.length === 0 && words.noPins)}</p>
@@ -62,10 +61,20 @@ export function PinsDialog({ chat, room, goTo }: { chat: Chat; room: string; goT
                 </span>
               </span>
             </button>
-            <PinAction chat={chat} message={m} done={keepFocus} />
+            <Unpin chat={chat} message={m} />
           </li>
         ))}
       </ul>
     </Dialog>
   );
+}
+
+function Unpin({ chat, message }: { chat: Chat; message: Message }) {
+  const action = pinAction(chat, message);
+  if (!action) return null;
+  const click = (): void => {
+    action.run();
+    document.querySelector<HTMLElement>("dialog header button")?.focus(); // the button goes with its row
+  };
+  return <IconButton name={action.icon} label={action.label} onClick={click} />;
 }

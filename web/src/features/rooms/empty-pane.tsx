@@ -1,10 +1,7 @@
-// What the pane shows without a room, or for one that the user has not joined: a chunk of its own.
+// What the pane shows without a room: a chunk of its own.
 
-import type { Room } from "@klatch/client";
 import { words } from "../../i18n/lazy-words.ts";
 import { useChat } from "../../state/context.ts";
-import { errorText } from "../../state/error-text.ts";
-import { roomName } from "../../state/room-text.ts";
 import { messageSomeone } from "../people/open-dialog.tsx";
 import { browseRooms, makeRoom } from "./open-dialog.tsx";
 
@@ -39,21 +36,5 @@ function Cups() {
       <path class="cup other" d="M52 26h34v10a12 12 0 0 1-12 12H64a12 12 0 0 1-12-12z" />
       <path class="line" d="M12 26h-3a6 6 0 0 0 0 12h4M86 30h3a5.500 5.500 0 0 1 0 11h-4M4 53h88" />
     </svg>
-  );
-}
-
-export function Join({ room: r }: { room: Room }) {
-  const chat = useChat();
-  const join = (): void => void chat.rooms.join(r.id).catch((e: unknown) => chat.report(errorText(e)));
-  return (
-    <div class="empty">
-      <h2>{roomName(r)}</h2>
-      <p dir="auto">{r.topic || words.notMember}</p>
-      <div class="actions">
-        <button type="button" class="primary" onClick={join}>
-          {words.joinTheRoom}
-        </button>
-      </div>
-    </div>
   );
 }

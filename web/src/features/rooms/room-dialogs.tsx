@@ -71,12 +71,20 @@ export function BrowseRooms({ chat }: { chat: Chat }) {
 
 function Found({ room: r, choose }: { room: Room; choose: () => void }) {
   const people = words.people(r.members);
+  const label = r.role ? undefined : words.previewRoom(roomName(r));
+  const preview = (e: Event): void => {
+    e.preventDefault();
+    goTo(roomHref(r.id));
+    closeDialog();
+  };
   return (
     <li>
       <Icon name="hash" />
       <div class="about">
         <strong>
-          <bdi>{roomName(r)}</bdi>
+          <a href={roomHref(r.id)} title={label} aria-label={label} onClick={preview}>
+            <bdi>{roomName(r)}</bdi>
+          </a>
         </strong>
         <span>
           {people}

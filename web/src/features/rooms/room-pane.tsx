@@ -18,16 +18,14 @@ import { MessageListController, type Marker } from "../timeline/message-list-con
 import { jumpToDate } from "../timeline/open-dialog.tsx";
 import { roomSettings } from "./open-dialog.tsx";
 
-const emptyPane = () => import("./empty-pane.tsx");
-const Welcome = lazy(async () => (await emptyPane()).Welcome);
-const Join = lazy<{ room: Room }>(async () => (await emptyPane()).Join);
+const Welcome = lazy(async () => (await import("./empty-pane.tsx")).Welcome);
 
 interface RoomProps {
   id: string;
   members: Signal<boolean>;
 }
 
-/** The room that is open, a way into it, or what there is to do when none is. */
+/** The room that is open, or what there is to do when none is. */
 export function RoomPane({ members }: { members: Signal<boolean> }) {
   const chat = useChat();
   const { store } = chat;
@@ -36,9 +34,7 @@ export function RoomPane({ members }: { members: Signal<boolean> }) {
   return (
     <main class="room" id="room">
       {!id && <Welcome />}
-      {r?.role && <OpenRoom key={id} id={id} members={members} />}
-      {r && !r.role && <Head room={r} />}
-      {r && !r.role && <Join room={r} />}
+      {r && <OpenRoom key={id} id={id} members={members} />}
     </main>
   );
 }
@@ -73,7 +69,7 @@ function OpenRoom({ id, members }: RoomProps) {
   return (
     <>
       <Head room={r} members={members} goTo={goTo} />
-      <UnreadThreads room={r} />
+      {r.role && <UnreadThreads room={r} />}
       <Conversation controller={controller} label={words.messagesIn(title)} prompt={words.messageTo(title)} goTo={goTo}>
         <TypingLine id={id} />
       </Conversation>
@@ -86,18 +82,18 @@ type RoomRoute = Extract<Route, { kind: "room" }>;
 function markerOf(chat: Chat, room: string, reached: { current: RoomRoute | null }): Marker {
   const get = () => {
     const r = chat.store.rooms.get(room);
-    return r && { ...r, ...ownCounts(r) };
+    return r?.role ? { ...r, ...ownCounts(r) } : undefined;
   };
   // The route decides, not the document: a link to a reply opens its thread only after some requests.
   const isPresented = (): boolean => reached.current === route.peek() && (!reached.current.thread || wideScreen().matches);
   return { get, isPresented, seen: () => chat.markSeen(room) };
 }
 
-function Head({ room: r, members, goTo }: { room: Room; members?: Signal<boolean>; goTo?: (id: string) => void }) {
+function Head({ room: r, members, goTo }: { room: Room; members: Signal<boolean>; goTo: (id: string) => void }) {
   const chat = useChat();
   const thread = route.value.kind === "room" && Boolean(route.value.thread);
   const toggle = (): void => {
-    members!.value = !members!.value || thread; // a thread stands in their place
+    members.value = !members.value || thread; // a thread stands in their place
     closeThread();
   };
   return (
@@ -116,11 +112,11 @@ function Head({ room: r, members, goTo }: { room: Room; members?: Signal<boolean
           </p>
         )}
       </div>
-      {goTo && <PinsButton chat={chat} room={r.id} goTo={goTo} />}
-      {goTo && <IconButton name="search" label={words.searchMessages} onClick={() => search(chat)} />}
-      {goTo && <IconButton name="calendar" label={words.jumpToDate} onClick={() => jumpToDate(r.id, goTo)} />}
-      {goTo && <IconButton name="sliders" label={words.roomSettings} onClick={() => roomSettings(chat, r.id)} />}
-      {members && (
+      <PinsButton chat={chat} room={r.id} goTo={goTo} />
+      <IconButton name="search" label={words.searchMessages} onClick={() => search(chat)} />
+      <IconButton name="calendar" label={words.jumpToDate} onClick={() => jumpToDate(r.id, goTo)} />
+      {r.role && <IconButton name="sliders" label={words.roomSettings} onClick={() => roomSettings(chat, r.id)} />}
+      {r.role && (
         <IconButton name="users" label={words.members} expanded={members.value && !thread} controls="members" onClick={toggle} />
       )}
     </header>

@@ -7,8 +7,8 @@ import { words } from "../../i18n/lazy-words.ts";
 import { api } from "../../state/api.ts";
 import type { Chat } from "../../state/chat.ts";
 import { errorText } from "../../state/error-text.ts";
-import { directRoom } from "../../state/room-changes.ts";
-import { shownUnread } from "../../state/room-text.ts";
+import { directRoom, publicRooms } from "../../state/room-changes.ts";
+import { roomName, shownUnread } from "../../state/room-text.ts";
 import { goTo, roomHref } from "../../state/route.ts";
 import { shownName } from "../../state/user-names.ts";
 import { matching } from "../../text/matching.ts";
@@ -33,6 +33,11 @@ export function Switcher({ chat }: { chat: Chat }) {
   const list = useId();
   useEffect(() => input.current?.focus(), []);
   const others = useSignal<readonly User[]>([]); // whom the server finds
+  const open = useSignal<readonly Room[]>([]); // public rooms
+  const searching = typed.value !== "";
+  useEffect(() => {
+    if (searching && open.peek().length === 0) publicRooms().then((found) => (open.value = found), () => undefined); // offline: joined rooms are found
+  }, [searching]);
   const ask = async (text: string): Promise<void> => {
     await new Promise((done) => setTimeout(done, 120));
     if (typed.peek() !== text || !text.trim()) return;
@@ -41,7 +46,7 @@ export function Switcher({ chat }: { chat: Chat }) {
   };
   const choices = useComputed(() => {
     const name = typed.value.trim().toLowerCase().replace(/^[@#]/, "");
-    const found = name ? places(chat, name, others.value) : recent(chat);
+    const found = name ? places(chat, name, others.value, open.value) : recent(chat);
     return found.length > 0 || !name ? found.map((p) => choiceOf(chat, p)) : [unknown(name)];
   });
   const go = async (index: number): Promise<void> => {
@@ -95,12 +100,13 @@ function rooms(chat: Chat): Place[] {
   });
 }
 
-/** Rooms and people of a name; those whom only the server knows come last. */
-function places(chat: Chat, name: string, others: readonly User[]): Place[] {
+/** Rooms and people of a name; rooms that the user has not joined, and people whom only the server knows, come last. */
+function places(chat: Chat, name: string, others: readonly User[], open: readonly Room[]): Place[] {
   const known = matching([...rooms(chat), ...strangers(chat)], name, most);
   const { store } = chat;
   const met = new Set([store.myId, ...known.map((p) => p.id), ...withDirect(chat)]);
-  return [...known, ...others.filter((u) => !met.has(u.id))].slice(0, most);
+  const unjoined = open.filter((r) => !r.role && !met.has(r.id)).map((r) => ({ id: r.id, username: r.name, display_name: roomName(r), room: r }));
+  return [...known, ...matching(unjoined, name, most), ...others.filter((u) => !met.has(u.id))].slice(0, most);
 }
 
 /** The people with whom there is a direct room. */
@@ -127,7 +133,7 @@ function choiceOf(chat: Chat, { id, username, display_name, room: r }: Place): C
   const { store } = chat;
   const user = r ? (r.direct ? (store.others(id)[0] ?? id) : "") : id;
   const unread = r ? chat.roomPreferences.countOf(r) : 0;
-  const note = r ? (unread > 0 ? words.unread(shownUnread(unread), r.mentions > 0) : "") : `@${username}`;
+  const note = !r ? `@${username}` : !r.role ? words.notJoined : unread > 0 ? words.unread(shownUnread(unread), r.mentions > 0) : "";
   return { key: id, sign: user ? "" : "#", user, label: shownName({ display_name, username }), note, text: r ? id : `@${username}` };
 }
 

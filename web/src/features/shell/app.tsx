@@ -100,7 +100,7 @@ function Shell() {
   const member = rooms.get(open)?.role;
   const at = route.value;
   const activity = at.kind === "activity";
-  const thread = member && at.kind === "room" && at.room === open && at.thread;
+  const thread = rooms.get(open) && at.kind === "room" && at.room === open && at.thread;
   return (
     <div class="shell" data-pane={open || activity ? "room" : "list"}>
       {open && (

@@ -26,7 +26,6 @@ export function Sidebar() {
       <div class="brand">
         <Logo />
         <span>{words.name}</span>
-        <IconButton name="go" label={words.findPlace} onClick={() => switchRoom(chat)} />
       </div>
       <button type="button" class="search-door" aria-label={words.searchMessages} onClick={() => search(chat)}>
         <Icon name="search" />
@@ -34,6 +33,12 @@ export function Sidebar() {
         <kbd>/</kbd>
       </button>
       <ul class="activity-door">
+        <li>
+          <button type="button" title={words.findPlace} onClick={() => switchRoom(chat)}>
+            <Icon name="swap" />
+            <span class="title">{words.switchRoom}</span>
+          </button>
+        </li>
         <ActivityLink />
       </ul>
       <div class="sections" data-scroller>
@@ -129,13 +134,21 @@ function Sign({ room: r }: { room: Room }) {
   return <Dot status={status} label={status && words.status[status]} />;
 }
 
-function Badge({ room: r, unread }: { room: Room; unread: number }) {
-  const n = shownUnread(unread);
-  const named = r.mentions > 0;
+/** Mentions have a badge of their own. The other one counts all unread messages, if there are more. */
+function Badge({ room: { mentions }, unread }: { room: Room; unread: number }) {
   return (
-    <span class={named ? "badge named" : "badge"} role="img" aria-label={words.unread(n, named)} data-testid="badge">
-      {named ? `@ ${n}` : n}
-    </span>
+    <>
+      {mentions > 0 && (
+        <span class="badge named" role="img" aria-label={words.mentionCount(shownUnread(mentions))} data-testid="badge">
+          @ {shownUnread(mentions)}
+        </span>
+      )}
+      {unread > mentions && (
+        <span class="badge" role="img" aria-label={words.unread(shownUnread(unread), false)} data-testid="badge">
+          {shownUnread(unread)}
+        </span>
+      )}
+    </>
   );
 }
 
@@ -157,7 +170,7 @@ function Me() {
           <bdi>@{me.username}</bdi>
         </span>
       </div>
-      <IconButton name="sliders" label={words.settings} onClick={() => settings(chat)} />
+      <IconButton name="gear" label={words.settings} onClick={() => settings(chat)} />
       <IconButton name="leave" label={words.signOut} onClick={ask} />
     </div>
   );

@@ -36,10 +36,11 @@ export function Thread({ room, root }: ThreadProps) {
   useEffect(() => {
     if (gone) closeThread();
   }, [gone]);
+  const r = chat.store.rooms.get(room);
   const at = route.value;
   const reply = replyOf(at, root);
   // Without a reply to show, the place depends on the user's marker, which may have to be loaded.
-  const waits = !reply && !reached.current && !controller.marker.get() && chat.store.connection.value !== "waiting";
+  const waits = Boolean(r?.role) && !reply && !reached.current && !controller.marker.get() && chat.store.connection.value !== "waiting";
   useEffect(() => {
     if (waits) return;
     void (reply ? controller.goTo(reply) : reached.current ? Promise.resolve(true) : showUnread(chat, controller)).then((found) => {
@@ -57,18 +58,17 @@ export function Thread({ room, root }: ThreadProps) {
   const key = (e: KeyboardEvent): void => {
     if (e.key === "Escape" && !e.defaultPrevented && !isComposing(e)) closeThread();
   };
-  const r = chat.store.rooms.get(room);
   return (
     <aside ref={panel} class="members thread" tabIndex={-1} aria-label={words.thread} data-testid="thread" onKeyDown={key}>
       <header>
         <h2>
           {words.thread} <bdi>{r && chat.titleOf(r)}</bdi>
         </h2>
-        <Follow room={room} root={root} />
+        {r?.role && <Follow room={room} root={root} />}
         <IconButton name="close" label={words.closeThread} onClick={closeThread} />
       </header>
       <Conversation controller={controller} label={words.thread} prompt={words.reply} goTo={show} alsoInRoom={alsoInRoom}>
-        {!r?.archived && !editing && (
+        {r?.role && !r.archived && !editing && (
           <label class="also">
             <input type="checkbox" name="also" checked={alsoInRoom.value} onChange={(e) => (alsoInRoom.value = e.currentTarget.checked)} />
             {words.alsoInRoom}
@@ -104,7 +104,7 @@ function controllerOf(chat: Chat, room: string, root: string, isPresented: () =>
   const seen = (): void => {
     const timeline = chat.store.timeline(controller.id);
     const reply = controller.lastInView()?.getAttribute("data-id"); // "" if it is not sent yet
-    if (reply && !timeline.isStale) void activity.readThread(room, root, reply);
+    if (reply && !timeline.isStale && chat.store.rooms.peek(room)?.role) void activity.readThread(room, root, reply);
   };
   const controller = new MessageListController(chat, room, { get, isPresented, seen }, root);
   return controller;

@@ -1,5 +1,5 @@
 // Shows what one can do with a message, and its times: on the row that is pointed at or has the focus; where people
-// touch the screen, on the one that they press, until they press it again.
+// touch the screen, on the one that they press.
 
 import type { Chat } from "../../state/chat.ts";
 import { touch } from "../../ui/keyboard.ts";
@@ -17,5 +17,5 @@ export function activateRow(e: Event, selection: Selection, chat: Chat, timeline
   if (e.type === "focusin" && at === row) labelRow(row, chat, timeline);
   const key = row.dataset["key"]!;
   if (!touch.matches) selection.set(key);
-  else if ((e.type === "click" || e.type === "keydown") && !at.closest(works)) selection.toggle(key);
+  else if ((e.type === "click" || e.type === "keydown") && !at.closest(works)) selection.set(key);
 }

@@ -10,11 +10,15 @@ import { useChat } from "../../state/context.ts";
 import { errorText } from "../../state/error-text.ts";
 import { openThread } from "../../state/route.ts";
 import { Confirm, openDialog } from "../../ui/dialog.tsx";
+import { lazy } from "../../ui/lazy.tsx";
 import { Composer, placeOf } from "../composer/composer.tsx";
 import { showPerson } from "../people/open-dialog.tsx";
+import type { JoinBarProps } from "../rooms/join-bar.tsx";
 import type { MessageListController } from "./message-list-controller.ts";
 import { Announcer, MessageList } from "./message-list.tsx";
 import type { RowActions } from "./row-actions.ts";
+
+const JoinBar = lazy<JoinBarProps>(async () => (await import("../rooms/join-bar.tsx")).JoinBar, () => <div class="join-bar" />);
 
 interface ConversationProps {
   controller: MessageListController;
@@ -65,12 +69,15 @@ export function Conversation({ controller, label, prompt, goTo, alsoInRoom, chil
     if (alsoInRoom) alsoInRoom.value = false;
     controller.toNewest();
   };
+  const r = chat.store.rooms.get(room);
   return (
     <>
       <MessageList controller={controller} act={act} label={label} />
       <Announcer id={controller.id} />
       {children}
-      {chat.store.rooms.get(room)?.archived ? (
+      {r?.role === "" ? (
+        <JoinBar room={r} root={root} />
+      ) : r?.archived ? (
         <p class="archived" role="status">
           {words.archived}
         </p>
@@ -86,8 +93,8 @@ export async function showMessage(chat: Chat, controller: MessageListController,
   const { room } = controller;
   try {
     const found = await controller.goTo(id);
-    const root = (chat.store.quoted(room, id) ?? (await chat.client.api.message(room, id))).reply_to;
-    if (!root) return found || !controller.isShown ? undefined : chat.report(words.goneMessage);
+    const { reply_to: root, deleted } = chat.store.quoted(room, id) ?? (await chat.client.api.message(room, id));
+    if (!root || deleted) return found || !controller.isShown ? undefined : chat.report(words.goneMessage);
     if (!found) await controller.goTo(root);
     if ((linked || !found) && controller.isShown) openThread(room, root, id);
   } catch (e) {

@@ -19,8 +19,18 @@ export function JumpToDate({ room, goTo }: { room: string; goTo: (id: string) =>
 /** The first message from a time on; before all others' end the last one there is. */
 async function firstOn(room: string, ms: number): Promise<string | undefined> {
   const from = firstIdAt(ms);
-  const { items } = await api.messages(room, { around: from, collapsed: true });
-  return (items.find((m) => m.id >= from) ?? items.at(-1))?.id;
+  return (await firstShown(room, "after", from)) ?? (await firstShown(room, "before", from));
+}
+
+/** Returns the nearest message in one direction that has a row. Whole pages may be of deleted ones. */
+async function firstShown(room: string, direction: "before" | "after", from: string | null): Promise<string | undefined> {
+  for (let limit = 20; from !== null; limit = 200) {
+    const { items, prev, next } = await api.messages(room, { [direction]: from, limit, collapsed: true });
+    const shown = items.filter((m) => !m.deleted || m.thread);
+    if (shown.length > 0) return shown.at(direction === "after" ? 0 : -1)!.id;
+    from = direction === "after" ? next : prev;
+  }
+  return undefined;
 }
 
 /** As date inputs want it, here. */

@@ -39,6 +39,7 @@ export class MessageListController {
   private left: { key: string; offset: number } | null = null; // where somebody was when they left
   private wanted = ""; // the id of a message that is to be shown
   private arriving = false; // at the wanted message: until it stays in its place, no scrolling is the person's
+  private heir: string | null = null; // the key of the row that gets the focus of a deleted one; "" for the list
   private widening = false;
   private presented = false; // whether it has been since it was opened
 
@@ -58,9 +59,17 @@ export class MessageListController {
     const place = this.chat.scrollPositions.of(this.id);
     const { timeline } = this;
     if (!place || timeline.isStale || !timeline.showAround(place.id)) return;
-    this.wanted = place.id;
-    this.left = { key: timeline.byId(place.id)!.key, offset: place.offset };
+    const entry = this.nearest(place.id);
+    if (!entry) return;
+    this.wanted = entry.order;
+    this.left = { key: entry.key, offset: place.offset };
     this.atEnd.value = false;
+  }
+
+  /** Returns the row of a message; for a deleted one the next row, or else the last. */
+  private nearest(id: string): Entry | undefined {
+    const rows = this.timeline.rows.peek();
+    return rows.find((e) => e.order >= id) ?? rows.at(-1);
   }
 
   private leave(): void {
@@ -136,10 +145,23 @@ export class MessageListController {
   /** Takes the rows that are to be drawn now. */
   setRows(rows: readonly Entry[]): void {
     if (rows === this.rows) return;
+    this.passOn();
     this.rows = rows;
     this.windowed.setKeys(rows.map((e) => e.key));
     // Until these are drawn, pixels are those of the rows before: what is in view stays, more comes once it is placed.
     if (this.windowed.isEmpty || this.wanted || !this.scroller || this.scroller.stuck) this.cover();
+  }
+
+  /** Passes the place and the focus from rows that were deleted to their neighbours, while the document still has both. */
+  private passOn(): void {
+    const heirOf = (key: string | undefined): string | null => {
+      const m = this.rows.find((e) => e.key === key)?.shown.peek().message;
+      return m && this.timeline.hides(m) ? (this.nearest(m.id)?.key ?? "") : null;
+    };
+    const anchor = heirOf(this.scroller?.place?.key);
+    if (anchor) this.scroller!.holdRow(anchor);
+    const focused = document.activeElement?.closest<HTMLElement>(".row");
+    if (focused?.parentElement === this.content) this.heir = heirOf(focused.dataset["key"]);
   }
 
   get placed(): Placed {
@@ -150,6 +172,8 @@ export class MessageListController {
   drawn(): void {
     const scroller = this.ready();
     if (!scroller) return;
+    if (this.heir !== null) (scroller.element(this.heir) ?? this.view)?.focus({ preventScroll: true });
+    this.heir = null;
     const measured = this.measure();
     if (measured) this.windowed.remeasure();
     const settled = scroller.settle();
@@ -248,6 +272,10 @@ export class MessageListController {
 
   private isFirstUnreadReached(): boolean {
     const upTo = this.readUpTo.peek();
+    const { timeline } = this;
+    if ((timeline.span.peek()?.from ?? "") > upTo) return false;
+    // All unread messages may have been deleted.
+    if (this.scroller!.stuck && (timeline.newest()?.id ?? "") > upTo && !timeline.rows.peek().some((e) => e.order > upTo)) return true;
     const rows = [...this.content!.children] as HTMLElement[];
     const first = rows.find((r) => (r.dataset["id"] ?? "") > upTo);
     return first !== undefined && first.getBoundingClientRect().top >= this.view!.getBoundingClientRect().top - 1;
@@ -279,21 +307,28 @@ export class MessageListController {
     const upTo = this.readUpTo.peek();
     this.unreadAbove.value = false;
     if (!(await this.chat.history.around(this.id, upTo, false))) return false;
-    const first = this.timeline.rows.peek().find((e) => e.shown.peek().message.id > upTo);
-    return this.goTo(first?.shown.peek().message.id || upTo, focus);
+    const { timeline } = this;
+    const first = (): string | undefined => timeline.rows.peek().find((e) => e.shown.peek().message.id > upTo)?.order;
+    // Whole pages of deleted messages may come first.
+    for (let end; !first() && timeline.hasNewer && end !== timeline.span.peek()?.to; ) {
+      end = timeline.span.peek()?.to;
+      await this.chat.history.newer(this.id);
+    }
+    return this.goTo(first() ?? upTo, focus);
   }
 
-  /** Shows a message, wherever in the timeline it is; tells whether there is one. */
+  /** Shows a message, wherever in the timeline it is; tells whether there is one. For a deleted one, it shows where it was. */
   async goTo(id: string, focus = true): Promise<boolean> {
     if (!(await this.chat.history.around(this.id, id))) return false;
-    const entry = this.timeline.byId(id);
-    if (!entry || !this.scroller || (entry.aside && !this.root)) return false;
-    this.wanted = id;
+    const entry = this.nearest(id);
+    if (!entry || !this.scroller || (this.timeline.byId(id)?.aside && !this.root)) return false;
+    const found = entry.order === id;
+    this.wanted = entry.order;
     this.arriving = true;
     this.scroller.aim(entry.key);
     if (this.cover()) this.moves.value++;
-    void this.arrive(id, entry.key, focus);
-    return true;
+    void this.arrive(entry.order, entry.key, focus && found);
+    return found;
   }
 
   /**

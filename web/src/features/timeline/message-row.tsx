@@ -170,8 +170,9 @@ function Quote({ room, id, act }: { room: string; id: string; act: RowActions })
   useEffect(() => chat.lookup.quote(room, id), [room, id]);
   const q = quoted.value;
   const text = !q ? words.earlierMessage : chat.hides(q) ? words.blockedMessage : q.deleted ? words.deletedMessage : summary(q);
+  const go = (): void => (q?.deleted && !q.thread ? chat.report(words.deleted) : act.goTo(id));
   return (
-    <button type="button" class="quote" onClick={() => act.goTo(id)} data-testid="quote">
+    <button type="button" class="quote" onClick={go} data-testid="quote">
       <Icon name="reply" />
       <span class="hidden">{words.inReplyTo}</span>
       {q && (

@@ -1,16 +1,16 @@
-// What one can do with a message, on the row that is pointed at or has the focus.
+// Shows the actions of the selected message: in a toolbar beside it, or on a touch screen in a sheet at the bottom.
 
 import type { Entry } from "@klatch/client/core";
 import { useSignal } from "@preact/signals";
-import { useEffect, useRef } from "preact/hooks";
+import { useEffect, useLayoutEffect, useRef } from "preact/hooks";
 import { words } from "../../i18n/lazy-words.ts";
+import { summary } from "../../markdown/summary.ts";
 import { useChat } from "../../state/context.ts";
-import { messageLink } from "../../state/route.ts";
-import { copyText } from "../../ui/clipboard.ts";
-import { IconButton } from "../../ui/lazy-icon.tsx";
+import { closeDialog, Dialog, openDialog } from "../../ui/dialog.tsx";
 import { touch } from "../../ui/keyboard.ts";
+import { Icon, IconButton } from "../../ui/lazy-icon.tsx";
 import { chooseEmoji } from "../emoji/open-dialog.tsx";
-import { PinAction } from "../pins/pin-action.tsx";
+import { actionsOn } from "./message-actions.ts";
 import type { RowActions } from "./row-actions.ts";
 import type { Selection } from "./selection.ts";
 
@@ -20,70 +20,96 @@ export interface ToolsProps {
   selection: Selection;
 }
 
-export function Toolbar({ entry, act, selection }: ToolsProps) {
+export function Tools(props: ToolsProps) {
+  return touch.matches ? <OpenSheet {...props} /> : <Toolbar {...props} />;
+}
+
+function Toolbar({ entry, act }: ToolsProps) {
   const chat = useChat();
-  const { store } = chat;
   const choosing = useSignal(false);
   const ref = useRef<HTMLDivElement>(null);
   const m = entry.shown.value.message;
-  const own = m.user === store.me.value?.id;
-  const room = store.rooms.get(m.room);
-  const controller = (room?.role === "owner" || room?.role === "moderator") && !room.direct;
   useEffect(() => {
     if (choosing.value) ref.current?.querySelector("button")?.focus();
   }, [choosing.value]);
-  /** Where people touch the screen, the toolbar is in the place of the room's name: it goes when it has been used. */
-  const done = (): void => {
-    if (touch.matches) selection.set("");
-  };
-  const then = (what: () => void) => (): void => {
-    what();
-    done();
-  };
-  const choose = (emoji: string): void => {
-    choosing.value = false;
-    act.react(m, emoji);
-    ref.current?.closest<HTMLElement>(".row")?.focus();
-    done();
-  };
-  /** Opens a dialog after which the focus is on the row: what is here may have gone by then. */
-  const fromRow = (open: () => void): void => {
+  /** Moves the focus to the row first: the button may be gone afterwards. */
+  const fromRow = (run?: () => void): void => {
     ref.current?.closest<HTMLElement>(".row")?.focus();
     choosing.value = false;
-    open();
-    done();
+    run?.();
   };
-  const copy = async (): Promise<void> => chat.report((await copyText(messageLink(m))) ? words.linkCopied : words.notCopied);
   const leave = (e: KeyboardEvent): void => {
     if (e.key !== "Escape" || !choosing.value) return;
     e.stopPropagation();
-    choosing.value = false;
-    ref.current?.closest<HTMLElement>(".row")?.focus();
+    fromRow();
   };
   return (
     <div ref={ref} class="tools" role="toolbar" aria-label={words.actions} onKeyDown={leave}>
-      {touch.matches && <IconButton name="close" label={words.close} onClick={done} />}
       {choosing.value ? (
-        <>
-          {Object.entries(words.emoji).map(([emoji, label]) => (
-            <button key={emoji} type="button" class="icon-button" title={label} aria-label={label} onClick={() => choose(emoji)}>
-              {emoji}
-            </button>
-          ))}
-          <IconButton name="plus" label={words.moreEmoji} onClick={() => fromRow(() => chooseEmoji((emoji) => act.react(m, emoji)))} />
-        </>
+        <QuickReactions react={(emoji) => act.react(m, emoji)} after={fromRow} />
       ) : (
         <>
-          <IconButton name="smile" label={words.react} onClick={() => (choosing.value = true)} />
-          <IconButton name="reply" label={words.reply} onClick={then(() => act.reply(m))} />
-          {!act.root && <IconButton name="thread" label={words.replyInThread} onClick={() => fromRow(() => act.thread(m.thread ? m.id : (m.reply_to ?? m.id)))} />}
-          <IconButton name="link" label={words.copyLink} onClick={then(() => void copy())} />
-          {!act.root && <IconButton name="unread" label={words.markUnread} onClick={then(() => act.markUnread(m))} />}
-          <PinAction chat={chat} message={m} done={done} />
-          {own && <IconButton name="pencil" label={words.edit} onClick={then(() => act.edit(m))} />}
-          {(own || controller) && <IconButton name="trash" label={words.delete} onClick={() => fromRow(() => act.remove(m))} />}
+          {chat.store.rooms.get(m.room)?.role && <IconButton name="smile" label={words.react} onClick={() => (choosing.value = true)} />}
+          {actionsOn(chat, m, act).map(({ icon, label, run, opens }) => (
+            <IconButton key={icon === "unpin" ? "pin" : icon} name={icon} label={label} onClick={opens ? () => fromRow(run) : run} />
+          ))}
         </>
       )}
     </div>
+  );
+}
+
+/** `after` closes what shows the buttons, and then runs its argument. */
+function QuickReactions({ react, after }: { react: (emoji: string) => void; after: (run: () => void) => void }) {
+  return (
+    <>
+      {Object.entries(words.emoji).map(([emoji, label]) => (
+        <button key={emoji} type="button" class="icon-button" title={label} aria-label={label} onClick={() => after(() => react(emoji))}>
+          {emoji}
+        </button>
+      ))}
+      <IconButton name="plus" label={words.moreEmoji} onClick={() => after(() => chooseEmoji(react))} />
+    </>
+  );
+}
+
+/** The sheet is a dialog outside the row, to which the focus returns. */
+function OpenSheet(props: ToolsProps) {
+  const ref = useRef<HTMLSpanElement>(null);
+  useLayoutEffect(() => {
+    ref.current!.closest<HTMLElement>(".row")?.focus({ preventScroll: true });
+    openDialog(<Sheet {...props} />);
+    props.selection.set("");
+  }, []);
+  return <span ref={ref} hidden />;
+}
+
+function Sheet({ entry, act }: ToolsProps) {
+  const chat = useChat();
+  const m = entry.shown.value.message;
+  useEffect(() => {
+    if (m.deleted) closeDialog();
+  }, [m.deleted]);
+  const after = (run: () => void): void => {
+    closeDialog();
+    run();
+  };
+  return (
+    <Dialog title={m.system ? words.systemMessage : chat.names.nameOf(m.user)}>
+      <div class="sheet" role="group" aria-label={words.actions} data-testid="sheet">
+        <p dir="auto">{chat.hides(m) ? words.blockedMessage : summary(m)}</p>
+        {chat.store.rooms.get(m.room)?.role && (
+          <div class="quick">
+            <QuickReactions react={(emoji) => act.react(m, emoji)} after={after} />
+          </div>
+        )}
+        {actionsOn(chat, m, act).map(({ icon, label, run }) => (
+          <button key={icon} type="button" onClick={() => after(run)}>
+            <Icon name={icon} />
+            {label}
+          </button>
+        ))}
+      </div>
+    </Dialog>
   );
 }

@@ -51,7 +51,7 @@ export class Scroller {
     this.stuck = this.endsHere() && (this.distances.end < nearEnd || (this.stuck && !this.isMoved));
     const edge = this.view.getBoundingClientRect().top;
     const row = this.firstInView(edge);
-    const anchor = row ? { key: row.dataset["key"]!, offset: inner(row).getBoundingClientRect().top - edge } : this.thought();
+    const anchor = row ? { key: row.dataset["key"]!, offset: this.offsetOf(row) } : this.thought();
     if (!isAbout(anchor, this.anchor)) this.anchor = anchor;
     this.leave();
   }
@@ -109,6 +109,16 @@ export class Scroller {
     this.anchor = place;
   }
 
+  /** Wants a row where it is; one that is not drawn, at the top. */
+  holdRow(key: string): void {
+    const row = this.element(key);
+    this.hold({ key, offset: row ? this.offsetOf(row) : 0 });
+  }
+
+  private offsetOf(row: HTMLElement): number {
+    return inner(row).getBoundingClientRect().top - this.view.getBoundingClientRect().top;
+  }
+
   /**
    * What is looked at stays where it is, and who is at the end stays there. Tells whether that could be: not while
    * what is looked at is not drawn.
@@ -123,8 +133,7 @@ export class Scroller {
     if (!this.anchor) return true;
     const row = this.element(this.anchor.key);
     if (!row) return false;
-    const now = inner(row).getBoundingClientRect().top - this.view.getBoundingClientRect().top;
-    const off = now - this.anchor.offset;
+    const off = this.offsetOf(row) - this.anchor.offset;
     const before = this.view.scrollTop;
     if (Math.abs(off) >= 0.5) this.view.scrollTop += off;
     this.isShort = Math.abs(before + off - this.view.scrollTop) >= 1;

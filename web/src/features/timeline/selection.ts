@@ -33,10 +33,6 @@ export class Selection {
     this.flags.delete(key);
   }
 
-  toggle(key: string): void {
-    this.set(key === this.current ? "" : key);
-  }
-
   set(key: string): void {
     if (key === this.current) return;
     if (key) activate(this);

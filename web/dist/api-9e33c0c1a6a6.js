@@ -1,1 +1,0 @@
-import{n as e}from"./api-8ecb76234150.js";import{w as t}from"./app-551cbfb7498c.js";var n=e({url:location.origin+t});export{n as t};

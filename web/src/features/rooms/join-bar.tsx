@@ -1,0 +1,42 @@
+// What stands in the composer's place in a public room that the user has not joined.
+
+import type { Room } from "@klatch/client";
+import { useSignal } from "@preact/signals";
+import { useEffect } from "preact/hooks";
+import { words } from "../../i18n/lazy-words.ts";
+import { useChat } from "../../state/context.ts";
+import { errorText } from "../../state/error-text.ts";
+import { roomName } from "../../state/room-text.ts";
+import { isolated } from "../../text/isolate.ts";
+import { followPreview } from "./preview.ts";
+
+export interface JoinBarProps {
+  room: Room;
+  root: string;
+}
+
+export function JoinBar({ room: r, root }: JoinBarProps) {
+  const chat = useChat();
+  const busy = useSignal(false);
+  useEffect(() => followPreview(chat, r.id, root), [r.id, root]);
+  const join = (): void => {
+    busy.value = true;
+    chat.rooms.join(r.id).catch((e: unknown) => {
+      busy.value = false;
+      chat.report(errorText(e));
+    });
+  };
+  return (
+    <div class="join-bar" data-testid="join-bar">
+      <p>
+        <strong>{words.previewing(isolated(roomName(r)))}</strong>
+        <span>{r.archived ? words.archived : words.people(r.members)}</span>
+      </p>
+      {!r.archived && (
+        <button type="button" class="primary" disabled={busy.value} onClick={join}>
+          {words.joinTheRoom}
+        </button>
+      )}
+    </div>
+  );
+}
