@@ -33,6 +33,8 @@ type Invitation struct {
 
 	Uses  int `json:"uses,omitempty" schema:"minimum=2"`  // how many people may use it; absent: one
 	Taken int `json:"taken,omitempty" schema:"minimum=1"` // how many of several people have used it; absent: none
+
+	Code string `json:"-"` // a short form of the token; only in the result of Invite
 }
 
 // NewInvite describes an invite to make.
@@ -67,13 +69,18 @@ func (e *Engine) Invite(ctx context.Context, who *Identity, n NewInvite) (token 
 	if n.Uses > 1 {
 		c.Uses = n.Uses
 	}
+	code := newInviteCode()
 	r, err = e.manage(ctx, who, writeOverhead, func(b *batch) error {
 		c.ID = b.id(b.stamp())
 		expires := Time(c.Expires.UnixMilli())
+		ev := &Event{Kind: KindInvited, Payload: &Invited{Invite: c.ID, Expires: expires, Admin: n.Admin, Note: n.Note, By: who.User}}
 		if n.Uses > 1 {
-			return b.append(&Event{Kind: KindGroupInvited, Payload: &GroupInvited{Invite: c.ID, Expires: expires, Uses: n.Uses, Note: n.Note, By: who.User}})
+			ev = &Event{Kind: KindGroupInvited, Payload: &GroupInvited{Invite: c.ID, Expires: expires, Uses: n.Uses, Note: n.Note, By: who.User}}
 		}
-		return b.append(&Event{Kind: KindInvited, Payload: &Invited{Invite: c.ID, Expires: expires, Admin: n.Admin, Note: n.Note, By: who.User}})
+		if err := b.append(ev); err != nil {
+			return err
+		}
+		return inviteCodes.set(b, ofServer, inviteCodeKey(code), c.ID)
 	})
 	if err == nil {
 		i, err = e.store.Invitation(c.ID)
@@ -81,6 +88,7 @@ func (e *Engine) Invite(ctx context.Context, who *Identity, n NewInvite) (token 
 	if err != nil {
 		return "", i, r, err
 	}
+	i.Code = code
 	return e.signToken(c), i, r, nil
 }
 

@@ -39,6 +39,7 @@ func (e *Engine) AdminDeleteMessage(ctx context.Context, who *Identity, id ID) (
 	if err != nil {
 		return Receipt{}, err
 	}
+	ctx = auditing(ctx, who, AuditEntry{Action: "delete_message", User: m.User, Object: id.String()})
 	return e.manage(ctx, who, writeOverhead, func(b *batch) error {
 		return b.appendEnd(m, &Event{Kind: KindDeleted, Room: m.Room, User: who.User, Payload: &Deleted{Message: id}})
 	})

@@ -182,6 +182,9 @@ func (e *Engine) claimPending(r Reader, user ID, g *grant, c roomClaim) (pending
 		_, inBatch := r.(Tx)
 		return errors.Is(err, ErrNotFound) && !inBatch, t, ignoreNotFound(err)
 	}
+	if _, banned, err := roomBans.get(r, t.id, user.String()); err != nil || banned {
+		return false, t, err
+	}
 	if t.keyed && c.name != "" {
 		if t.since, err = e.keyTookName(r, c.name, t); err != nil {
 			return false, t, err

@@ -45,7 +45,7 @@ func (e *Engine) Register(ctx context.Context, r Registering) (User, string, Rec
 		}
 		err := b.append(&Event{Stamp: s, Kind: KindUserCreated, User: id, Payload: p})
 		if err == nil && invite.Uses > 1 {
-			err = b.append(&Event{Kind: KindInviteTaken, User: id, Payload: &InviteTaken{Invite: invite.ID}})
+			err = b.takeInvite(id, invite.ID)
 		}
 		if err == nil && invite.Setup {
 			err = b.welcomeFirst(id)
@@ -74,7 +74,7 @@ func (e *Engine) admission(ctx context.Context, invite string) (c claims, err er
 		}
 		return claims{}, &Error{Code: CodeForbidden, Message: "registration here needs an invite"}
 	}
-	c, err = e.openTokenOf(ctx, invite, useInvite)
+	c, err = e.openInvite(ctx, invite)
 	if errors.Is(err, ErrNotCaughtUp) {
 		return claims{}, err
 	}

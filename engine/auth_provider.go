@@ -65,7 +65,7 @@ func (e *Engine) SignInProvided(ctx context.Context, p ProvidedUser, agent strin
 	}
 	s := providedSignIn{e: e, ProvidedUser: p, agent: agent}
 	if p.Invite != "" {
-		s.invite, err = e.openTokenOf(ctx, p.Invite, useInvite)
+		s.invite, err = e.openInvite(ctx, p.Invite)
 		if errors.Is(err, ErrNotCaughtUp) {
 			return "", Receipt{}, err
 		}
@@ -191,7 +191,7 @@ func (s *providedSignIn) admitAgain(b *batch) error {
 // acceptInvite counts an invitation for several people, and gives the account what it promises.
 func (s *providedSignIn) acceptInvite(b *batch) (err error) {
 	if s.invite.Uses > 1 {
-		err = b.append(&Event{Kind: KindInviteTaken, User: s.user, Payload: &InviteTaken{Invite: s.invite.ID}})
+		err = b.takeInvite(s.user, s.invite.ID)
 	}
 	if err == nil && s.Refusal != "" {
 		err = providerGuest.set(b, ofUser(s.user), "", true)

@@ -64,9 +64,10 @@ func (e *Engine) PostAsync(who *Identity, n NewMessage, done func(Message, Recei
 // post is a checked post, ready for the committer.
 type post struct {
 	event   *Event
-	known   bool // its author has taken part in the room before
-	repeats bool // it has skipped Config.BeforePost, so it must not be stored
-	streams int  // how many open ones its author may have, if it starts a stream
+	known   bool          // its author has taken part in the room before
+	repeats bool          // it has skipped Config.BeforePost, so it must not be stored
+	streams int           // how many open ones its author may have, if it starts a stream
+	slow    time.Duration // how long its author must wait between posts
 }
 
 func (e *Engine) post(ctx context.Context, who *Identity, n NewMessage, done func(Message, Receipt, error)) {
@@ -93,7 +94,7 @@ func (e *Engine) post(ctx context.Context, who *Identity, n NewMessage, done fun
 // submitPost gives the result of newPost to the committer.
 func (e *Engine) submitPost(p post, done func(Message, Receipt, error)) {
 	ev, known, repeats, sameBody := p.event, p.known, p.repeats, e.cfg.BeforePost == nil || p.event.User == systemUser
-	streams := p.streams
+	streams, slow := p.streams, p.slow
 	var first *Message
 	err := e.submit(write{
 		size: writeOverhead + len(ev.Data),
@@ -106,7 +107,10 @@ func (e *Engine) submitPost(p post, done func(Message, Receipt, error)) {
 			if repeats { // the nonce has just expired: the next attempt runs the hook
 				return ErrUnavailable
 			}
-			if streams > 0 {
+			if slow > 0 {
+				err = e.admitSlow(b, ev, slow)
+			}
+			if err == nil && streams > 0 {
 				err = e.streams.admit(b, ev.User, streams)
 			}
 			if err == nil {
@@ -120,6 +124,9 @@ func (e *Engine) submitPost(p post, done func(Message, Receipt, error)) {
 			}
 			if err == nil && ev.Payload.(*Posted).Stream {
 				err = openStreams.set(b, streamsOwner, ev.ID().String(), ev.Room)
+			}
+			if err == nil && slow > 0 {
+				err = slowPosts.set(b, ofUser(ev.User), ev.Room.String(), Time(e.now().UnixMilli()))
 			}
 			if err == nil && !known {
 				err = b.append(&Event{Kind: KindRead, Room: ev.Room, User: ev.User, Payload: &Read{Message: ev.ID()}})
@@ -148,9 +155,12 @@ func (e *Engine) newPost(who *Identity, n NewMessage) (p post, err error) {
 	if err != nil {
 		return p, err
 	}
-	r, _, err := e.enter(who, n.Room, actPost)
+	r, role, err := e.enter(who, n.Room, actPost)
 	if err == nil {
 		err = e.acceptsPost(who.User, r)
+	}
+	if err == nil {
+		p.slow, err = e.slowModeOf(who.User, r, role)
 	}
 	if err == nil && n.Stream {
 		p.streams, err = e.streamLimit(who.User)
@@ -195,7 +205,7 @@ func (e *Engine) postEvent(who *Identity, n NewMessage, data string) (ev *Event,
 			return nil, err
 		}
 	}
-	if p.Mentions, p.Everyone, err = e.mentions(n.Room, n.Body); err != nil {
+	if p.Mentions, p.Everyone, err = e.mentionsBy(who.User, n.Room, n.Body); err != nil {
 		return nil, err
 	}
 	ev = &Event{Kind: KindPosted, Room: n.Room, User: who.User, Payload: p}
@@ -342,6 +352,9 @@ func (e *Engine) Delete(ctx context.Context, who *Identity, room, id ID) (Receip
 	if err != nil {
 		return Receipt{}, err
 	}
+	if m.User != who.User {
+		ctx = auditing(ctx, who, AuditEntry{Action: "delete_message", User: m.User, Object: id.String()})
+	}
 	return e.write(ctx, func(b *batch) error {
 		return b.appendEnd(m, &Event{Kind: KindDeleted, Room: room, User: who.User, Payload: &Deleted{Message: id}})
 	})
@@ -364,9 +377,12 @@ func (e *Engine) React(ctx context.Context, who *Identity, room, id ID, emoji st
 		if i >= 0 {
 			emoji = m.Reactions[i].Emoji
 		}
+		if i < 0 && !remove {
+			if err := checkNewReaction(b.tx, emoji); err != nil {
+				return err
+			}
+		}
 		switch {
-		case i < 0 && !remove && !isEmoji(emoji):
-			return invalidField("emoji", "malformed", "emoji must be one emoji")
 		case i < 0 && !remove && len(m.Reactions) >= maxEmojis:
 			return &Error{Code: CodeConflict, Message: "the message has too many different reactions"}
 		case (i >= 0 && m.Reactions[i].Me) != remove:

@@ -207,7 +207,11 @@ func (e *Engine) pastNotices(ev *Event) ([]delivery, error) {
 		switch p.Type {
 		case RecordThreadFollow, RecordThreadRead:
 			return e.pastThreadRecord(ev, p)
-		case RecordRoomData:
+		case RecordSetting:
+			return []delivery{{user: allUsers, notice: &ServerNotice{"community_changed"}}}, nil
+		case RecordEmoji:
+			return []delivery{{user: allUsers, notice: &ServerNotice{"emoji_changed"}}}, nil
+		case RecordRoomData, RecordRoomRules:
 			r, err := e.store.Room(ev.Room)
 			return toRoom(&RoomNotice{"room_updated", r}), err
 		case RecordMessageData:

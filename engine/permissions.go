@@ -108,7 +108,10 @@ func (e *Engine) enter(who *Identity, room ID, a action) (Room, Role, error) {
 		}
 		admin = u.Admin()
 	}
-	return r, role, allow(a, r, role, admin)
+	if err = allow(a, r, role, admin); err == nil {
+		err = e.allowByRules(who.User, a, r, role)
+	}
+	return r, role, err
 }
 
 // Readable returns a room that the caller may read, or why they may not. Callers check it
@@ -121,11 +124,15 @@ func (e *Engine) Readable(who *Identity, room ID) (Room, error) {
 // Right is what a feature requires of its caller in a room.
 type Right int
 
-// The rights. Only RightRead holds in an archived room.
+// The rights. Only RightRead, RightDelete and RightRemove hold in an archived room.
 const (
 	RightRead     = Right(actRead)
-	RightPost     = Right(actPost)     // members, unless their partner in a direct room blocks them
-	RightModerate = Right(actModerate) // moderators, owners and, in public rooms, administrators
+	RightPost     = Right(actPost)         // members, unless their partner in a direct room blocks them
+	RightModerate = Right(actModerate)     // moderators, owners and, in public rooms, administrators
+	RightDelete   = Right(actDeleteOthers) // the same people, to delete messages of others
+	RightChange   = Right(actRename)       // the same people, but in app mode only administrators
+	RightRemove   = Right(actRemove)       // to remove a member without a role: as RightChange
+	RightPromote  = Right(actPromote)      // to give or take a role: as RightChange, but not moderators
 )
 
 // Authorize returns a room if the caller has a right in it, or why they do not. The operator has
@@ -133,13 +140,13 @@ const (
 func (e *Engine) Authorize(who *Identity, room ID, right Right) (Room, error) {
 	if who.Operator {
 		r, err := e.store.Room(room)
-		if err == nil && r.Archived && right != RightRead {
+		if err == nil && r.Archived && !permissions[action(right)].archived {
 			err = errArchived
 		}
 		return r, err
 	}
 	r, _, err := e.enter(who, room, action(right))
-	if err == nil && right == RightPost {
+	if err == nil && (right == RightPost || right == Right(actEditOwn)) {
 		err = e.acceptsPost(who.User, r)
 	}
 	return r, err

@@ -182,7 +182,10 @@ func (e *Engine) DirectRoom(ctx context.Context, who *Identity, users []ID) (Roo
 // UpdateRoom changes a room's name, topic, data or privacy. Only owners may make a private room
 // public: everybody can then read its whole past.
 func (e *Engine) UpdateRoom(ctx context.Context, who *Identity, room ID, c RoomChange) (RoomView, Receipt, error) {
-	r, _, err := e.enter(who, room, actRename)
+	r, role, err := e.enter(who, room, actRename)
+	if role < RoleModerator { // an administrator
+		ctx = auditing(ctx, who, AuditEntry{Action: "change_room"})
+	}
 	if err == nil && r.Private && c.Private != nil && !*c.Private {
 		if _, _, err = e.enter(who, room, actOpen); errors.Is(err, ErrForbidden) {
 			err = errOpening
@@ -230,7 +233,7 @@ func (e *Engine) DeleteRoom(ctx context.Context, who *Identity, room ID) (Receip
 	if _, _, err := e.enter(who, room, actDeleteRoom); err != nil {
 		return Receipt{}, err
 	}
-	return e.write(ctx, func(b *batch) error {
+	return e.write(auditing(ctx, who, AuditEntry{Action: "delete_room"}), func(b *batch) error {
 		return b.append(&Event{Kind: KindRoomDeleted, Room: room, User: who.User, Payload: &RoomDeleted{By: who.User}})
 	})
 }
@@ -248,7 +251,12 @@ func (e *Engine) Join(ctx context.Context, who *Identity, room ID) (RoomView, Re
 	if err := e.mayJoin(who.User, false); err != nil {
 		return RoomView{}, Receipt{}, err
 	}
-	receipt, err := e.write(ctx, func(b *batch) error { return b.join(room, who.User, RoleMember, who.User) })
+	receipt, err := e.write(ctx, func(b *batch) error {
+		if err := refuseBanned(b.tx, room, who.User, errRoomBan); err != nil {
+			return err
+		}
+		return b.join(room, who.User, RoleMember, who.User)
+	})
 	return e.viewed(who, room, receipt, err)
 }
 
@@ -293,7 +301,14 @@ func (e *Engine) Leave(ctx context.Context, who *Identity, room ID) (Receipt, er
 }
 
 func (e *Engine) setRole(ctx context.Context, who *Identity, room, user ID, role Role) (Receipt, error) {
-	return e.write(ctx, func(b *batch) error { return b.setRole(room, user, role, who.User) })
+	return e.write(ctx, func(b *batch) error {
+		if role != RoleNone {
+			if err := refuseBanned(b.tx, room, user, errRoomBanned); err != nil {
+				return err
+			}
+		}
+		return b.setRole(room, user, role, who.User)
+	})
 }
 
 func (b *batch) setRole(room, user ID, role Role, by ID) error {
@@ -310,7 +325,7 @@ func (b *batch) setRole(room, user ID, role Role, by ID) error {
 // SetMember adds a user to a room or changes their role. Only owners can assign roles above
 // member.
 func (e *Engine) SetMember(ctx context.Context, who *Identity, room, user ID, role Role) (Receipt, error) {
-	if role == RoleNone {
+	if role == RoleNone || role > RoleOwner {
 		return Receipt{}, invalidField("role", "required", "role must be owner, moderator or member")
 	}
 	if err := firstError(e.mayKnow(who, user), e.exists(user)); err != nil {
@@ -323,6 +338,7 @@ func (e *Engine) SetMember(ctx context.Context, who *Identity, room, user ID, ro
 	a := actInvite
 	if role > RoleMember || had > RoleMember {
 		a = actPromote
+		ctx = auditing(ctx, who, AuditEntry{Action: "set_member", User: user, Details: map[string]string{"role": role.String()}})
 	}
 	if _, _, err = e.enter(who, room, a); err == nil && had == RoleNone {
 		if err = e.accepts(user, who.User, room); err == nil {
@@ -364,6 +380,9 @@ func (e *Engine) RemoveMember(ctx context.Context, who *Identity, room, user ID)
 	}
 	if had == RoleNone {
 		return Receipt{}, ErrNotFound
+	}
+	if user != who.User {
+		ctx = auditing(ctx, who, AuditEntry{Action: "remove_member", User: user})
 	}
 	return e.setRole(ctx, who, room, user, RoleNone)
 }

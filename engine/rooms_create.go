@@ -7,8 +7,8 @@ import (
 
 // CreateRoom creates a room; the caller becomes its owner.
 func (e *Engine) CreateRoom(ctx context.Context, who *Identity, n NewRoom) (RoomView, Receipt, error) {
-	if e.restricted(who) {
-		return RoomView{}, Receipt{}, errBackendOnly
+	if err := e.mayCreateRoom(who); err != nil {
+		return RoomView{}, Receipt{}, err
 	}
 	if n.Key != "" {
 		if err := e.administers(who); err != nil {

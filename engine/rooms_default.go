@@ -3,11 +3,12 @@ package engine
 import (
 	"context"
 	"errors"
+	"slices"
 )
 
 // New accounts join the default rooms, so that newcomers do not find an empty page. Bots do not:
 // people decide where a program listens. Accounts that exist when a room becomes a default one
-// stay where they are.
+// stay where they are, unless an administrator adds them all (AddEveryone).
 
 // Defaults is an optional interface of Store.
 type Defaults interface {
@@ -159,3 +160,70 @@ func (e *Engine) SetDefaultRoom(ctx context.Context, who *Identity, room ID, on 
 }
 
 var errDefaultRooms = &Error{Code: CodeConflict, Message: "the limit of 20 default rooms is reached"}
+
+// addStep is how many accounts one step of AddEveryone looks at, and addCommit how many of them one
+// commit adds: each sends a frame to every session of the room.
+const addStep, addCommit = 1000, 50
+
+// AddStep is the result of one step of adding all accounts to a room.
+type AddStep struct {
+	Added int     `json:"added" schema:"minimum=0"`
+	Next  *string `json:"next" schema:"minLength=1"` // pass it as cursor to continue; nil at the end
+}
+
+// AddEveryone adds existing accounts to a public room, in bounded steps. after is the ID in Next of the
+// step before, or zero to begin. It skips bots, accounts that cannot sign in, and people who block the
+// room, are banned from it or are in too many rooms.
+func (e *Engine) AddEveryone(ctx context.Context, who *Identity, room, after ID) (step AddStep, receipt Receipt, err error) {
+	r, err := e.AdminRoom(who, room)
+	if err == nil && e.cfg.AppMode {
+		err = errNoDefaults
+	}
+	if err == nil && (r.Private || r.Direct || r.Archived) {
+		err = &Error{Code: CodeConflict, Message: "everybody can be added only to a public room, and not while it is archived"}
+	}
+	if err != nil {
+		return step, receipt, err
+	}
+	ids, err := e.store.Users(after, addStep+1)
+	ids, next := pageOfIDs(ids, addStep)
+	if !next.IsZero() {
+		step.Next = new(next.String())
+	}
+	ids = slices.DeleteFunc(ids, func(user ID) bool {
+		skip := e.mayAdd(room, user)
+		if skip != nil && !denied(skip) && !errors.Is(skip, ErrUnauthorized) {
+			err = skip
+		}
+		return skip != nil
+	})
+	if err == nil && len(ids) == 0 {
+		receipt, err = e.settled(ctx)
+	}
+	for some := range slices.Chunk(ids, addCommit) {
+		if err != nil {
+			break
+		}
+		receipt, err = e.manage(ctx, who, len(some)*writeOverhead, func(b *batch) (err error) {
+			for i := 0; i < len(some) && err == nil; i++ {
+				err = b.join(room, some[i], RoleMember, who.User)
+			}
+			return err
+		})
+	}
+	step.Added = len(ids)
+	return step, receipt, err
+}
+
+// mayAdd returns why AddEveryone skips a user.
+func (e *Engine) mayAdd(room, user ID) error {
+	role, err1 := e.store.Role(room, user)
+	u, err2 := e.store.User(user)
+	if err := firstError(err1, err2); err != nil || role != RoleNone || u.Bot {
+		return firstError(err, ErrForbidden)
+	}
+	if err := firstError(e.checkAccount(user), e.accepts(user, room), refuseBanned(e.store, room, user, errRoomBanned)); err != nil {
+		return err
+	}
+	return e.mayJoin(user, false)
+}

@@ -297,7 +297,7 @@ func (e *Engine) storeInterruption(st *stream, text string) error {
 	}
 	text = strings.ToValidUTF8(text[:min(len(text), max(0, e.cfg.MaxMessage-len(interruptedMark)))], "")
 	edit := Interruption(st.id, text)
-	if edit.Mentions, edit.Everyone, err = e.mentions(st.room, text); ignoreNotFound(err) != nil {
+	if edit.Mentions, edit.Everyone, err = e.mentionsBy(m.User, st.room, text); ignoreNotFound(err) != nil {
 		return err
 	}
 	_, err = e.writeSized(ctx, writeOverhead+len(text), func(b *batch) error {

@@ -14,10 +14,10 @@ import (
 // AboutAmended.
 const aboutChangedData engine.SubjectKind = 'j'
 
-// dataChanged invalidates what a record of app data changes.
+// dataChanged invalidates what a record of app data or of a room's rules changes.
 func (t *Tx) dataChanged(e *engine.Event, p *engine.RecordSet) error {
 	switch {
-	case p.Type == engine.RecordRoomData:
+	case p.Type == engine.RecordRoomData || p.Type == engine.RecordRoomRules:
 		t.invalidate(engine.About(engine.AboutRoom, e.Room, engine.ID{}))
 		t.invalidate(publicTag)
 	case p.Type == engine.RecordMessageData && !p.Message.IsZero():
@@ -32,6 +32,16 @@ func readRoomData(g getter, room engine.ID) (engine.AppData, error) {
 		return "", nil
 	}
 	return engine.AppData(dataOf(r)), err
+}
+
+// readRoomRules adds a room's rules to it. It ignores a value of another form, which an import may contain.
+func readRoomRules(g getter, room *engine.Room) error {
+	r, err := readRecord(g, room.ID, engine.RecordSet{Type: engine.RecordRoomRules})
+	var rules engine.RoomRules
+	if err == nil && json.Unmarshal([]byte(r.Value), &rules) == nil {
+		room.Announcement, room.SlowMode, room.HasBans = rules.Announcement, max(0, rules.SlowMode), rules.HasBans
+	}
+	return ignoreNotFound(err)
 }
 
 // dataOf returns the value of a record; nil for null, and for what is not JSON, which an import may

@@ -26,6 +26,7 @@ import (
 var (
 	_ engine.RecordReader = (*Store)(nil)
 	_ engine.RecordReader = (*Tx)(nil)
+	_ engine.RecordPager  = (*Store)(nil)
 )
 
 const (
@@ -249,6 +250,25 @@ func (s *Store) Records(owner engine.ID, typ string) ([]engine.RecordSet, error)
 // Records implements engine.RecordReader.
 func (t *Tx) Records(owner engine.ID, typ string) ([]engine.RecordSet, error) {
 	return t.s.records(owner, typ, typ+removedType, t)
+}
+
+// RecordsAfter implements engine.RecordPager.
+func (s *Store) RecordsAfter(owner engine.ID, typ, key string, limit int) (list []engine.RecordSet, err error) {
+	it, err := s.within(textKey(kindRecord, typ+beforeKey+key+"\x00", owner), textKey(kindRecord, typ+beforeMessage, owner))
+	if err != nil {
+		return nil, err
+	}
+	for ok := it.First(); ok && len(list) < limit; ok = it.Next() {
+		p, _, err := parseRecordKey(it.Key())
+		if err == nil {
+			p, err = withValue(p, it.Value())
+		}
+		if err != nil {
+			return nil, done(it, err)
+		}
+		list = append(list, p)
+	}
+	return list, done(it, nil)
 }
 
 // RecordsOf returns the records of a user, or of a room and its messages, in order of type, message

@@ -68,6 +68,9 @@ func readRoom(g getter, id engine.ID) (engine.Room, error) {
 	if out.Data, err = readRoomData(g, id); err != nil {
 		return out, err
 	}
+	if err := readRoomRules(g, &out); err != nil {
+		return out, err
+	}
 	v, err := g.get(idKey(kindMembers, id))
 	if err != nil {
 		return out, err

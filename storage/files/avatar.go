@@ -15,10 +15,49 @@ import (
 // avatarSide is the longest side of an avatar: enough for the largest on a page, on any screen.
 const avatarSide = 256 // pixels
 
+const (
+	logoSide, emojiSide = 512, 128  // pixels
+	maxAnimation        = 256 << 10 // bytes of an animated emoji
+)
+
+var errAnimation = &engine.Error{Code: engine.CodeTooLarge, Message: "an animated emoji may have 256 KiB and 512 by 512 pixels: send a smaller one, or a still image"}
+
 var errNoAvatar = &engine.Error{Code: engine.CodeInvalidField, Message: "send an image that the server can scale down: JPEG, PNG, GIF or WebP"}
 
 // Avatar stores a small copy of a picture. If nothing names it, it is removed after a day.
 func (s *Store) Avatar(ctx context.Context, from io.Reader) (stored engine.StoredFile, err error) {
+	return s.convert(from, func(f io.ReaderAt, size int64) ([]byte, error) {
+		small, err := picture.Scale(ctx, f, size, avatarSide)
+		return small.Data, err
+	})
+}
+
+// Logo is Avatar for a square PNG of logoSide pixels, which is what an installed app needs.
+func (s *Store) Logo(ctx context.Context, from io.Reader) (engine.StoredFile, error) {
+	return s.convert(from, func(f io.ReaderAt, size int64) ([]byte, error) { return picture.Square(ctx, f, size, logoSide) })
+}
+
+// Emoji is Avatar for a custom emoji. An animation cannot be scaled, so only its metadata is removed.
+func (s *Store) Emoji(ctx context.Context, from io.Reader) (engine.StoredFile, error) {
+	return s.convert(from, func(f io.ReaderAt, size int64) ([]byte, error) {
+		info, err := picture.Inspect(f, size)
+		if err != nil || !info.Animated {
+			small, err := picture.Scale(ctx, f, size, emojiSide)
+			return small.Data, err
+		}
+		if size > maxAnimation || max(info.Width, info.Height) > logoSide {
+			return nil, errAnimation
+		}
+		clean, err := picture.Clean(f, size)
+		if err != nil {
+			return nil, err
+		}
+		return io.ReadAll(clean)
+	})
+}
+
+// convert stores what change makes of an image.
+func (s *Store) convert(from io.Reader, change func(f io.ReaderAt, size int64) ([]byte, error)) (stored engine.StoredFile, err error) {
 	path := s.part(engine.MakeID(s.clock.Next(), s.options.Origin))
 	defer os.Remove(path) //nolint:errcheck // a later start removes what is left
 	_, size, err := replace(path, io.LimitReader(from, s.options.MaxUpload+1))
@@ -33,12 +72,15 @@ func (s *Store) Avatar(ctx context.Context, from io.Reader) (stored engine.Store
 		return stored, diskError(err)
 	}
 	defer func() { err = errors.Join(err, f.Close()) }()
-	small, err := picture.Scale(ctx, f, size, avatarSide)
+	data, err := change(f, size)
+	if errors.Is(err, errAnimation) {
+		return stored, err
+	}
 	if err != nil {
 		refused := *errNoAvatar
 		refused.Err = err
 		return stored, &refused
 	}
-	stored = engine.StoredFile{Hash: sha256.Sum256(small.Data), Size: int64(len(small.Data))}
-	return stored, s.Receive(stored.Hash, stored.Size, bytes.NewReader(small.Data))
+	stored = engine.StoredFile{Hash: sha256.Sum256(data), Size: int64(len(data))}
+	return stored, s.Receive(stored.Hash, stored.Size, bytes.NewReader(data))
 }

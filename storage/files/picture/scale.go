@@ -69,6 +69,26 @@ func Scale(ctx context.Context, r io.ReaderAt, size int64, longest int) (Scaled,
 	return encode(m.orientation.turn(small), in.profile(format))
 }
 
+// Square is Scale for a square PNG with a given side. The image fills it as far as it can, and the rest is
+// transparent.
+func Square(ctx context.Context, r io.ReaderAt, size int64, side int) ([]byte, error) {
+	small, err := Scale(ctx, r, size, side)
+	if err != nil {
+		return nil, err
+	}
+	src, _, err := image.Decode(bytes.NewReader(small.Data))
+	if err != nil {
+		return nil, fmt.Errorf("decode a scaled image: %w", err)
+	}
+	longest := max(small.Width, small.Height)
+	w, h := max(1, small.Width*side/longest), max(1, small.Height*side/longest)
+	dst := image.NewRGBA(image.Rect(0, 0, side, side))
+	draw.CatmullRom.Scale(dst, image.Rect(0, 0, w, h).Add(image.Pt((side-w)/2, (side-h)/2)), src, src.Bounds(), draw.Src, nil)
+	var b bytes.Buffer
+	err = png.Encode(&b, dst)
+	return b.Bytes(), err
+}
+
 // shrink decodes and scales the picture as it is stored.
 func (s *source) shrink(ctx context.Context, longest int) (small *image.RGBA, format string, err error) {
 	config, format, err := image.DecodeConfig(s.reader())

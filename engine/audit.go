@@ -1,0 +1,154 @@
+package engine
+
+import (
+	"context"
+	"encoding/hex"
+	"errors"
+	"sync/atomic"
+)
+
+// The audit log lists what administrators and moderators have done. An entry is a record of the
+// server, written in the commit of its action: there is never one without the other, and a request
+// that changes nothing leaves none. It has no text of messages and no names of people.
+//
+// The protocols attach an entry to the context of each administrative request, so a new route is
+// covered without further code. The engine attaches one where a call is moderation only in some
+// cases, such as deleting another user's message.
+//
+// Deriving the list from the log was rejected: records name no actor, and nothing indexes events by
+// kind.
+
+// AuditEntry is an administrative action.
+type AuditEntry struct {
+	ID ID   `json:"id,omitzero" schema:"required"`
+	At Time `json:"at,omitzero" schema:"required"`
+	// Action is the operationId of the route under /admin without that word, in snake case, such as
+	// add_ban. Moderators' actions have the same names.
+	Action   string `json:"action"`
+	By       ID     `json:"by,omitzero"`   // absent: the operator
+	User     ID     `json:"user,omitzero"` // whom it concerns
+	Room     ID     `json:"room,omitzero"`
+	RoomName string `json:"room_name,omitempty"` // at that time
+	Object   string `json:"object,omitempty"`    // what else the path names: a message, an invitation, a webhook or an emoji
+	// Details has the fields of the request. The value is empty where it is not kept, as for a password.
+	Details map[string]string `json:"details,omitempty"`
+}
+
+var auditLog = RecordType[AuditEntry]{Name: "server.audit"}
+
+// RecordPager is an optional interface of Store. Without it the audit log appears empty.
+type RecordPager interface {
+	// RecordsAfter lists at most limit records of an owner whose keys follow a given one, in order of key.
+	RecordsAfter(owner ID, typ, key string, limit int) ([]RecordSet, error)
+}
+
+// auditKey returns the key of an entry. Newer entries have lower keys, so that they are listed first.
+func auditKey(id ID) string {
+	for i := range id {
+		id[i] = ^id[i]
+	}
+	return hex.EncodeToString(id[:])
+}
+
+type pendingAudit struct {
+	entry   *AuditEntry
+	written atomic.Bool
+}
+
+type pendingAuditKey struct{}
+
+func auditOf(ctx context.Context) *pendingAudit {
+	a, _ := ctx.Value(pendingAuditKey{}).(*pendingAudit)
+	return a
+}
+
+// WithAudit returns a context in which the first write that changes something also stores an entry of
+// the audit log. The caller may complete the entry until it starts that write. The engine sets ID, At
+// and RoomName, and takes a missing User or Room from the write.
+func WithAudit(ctx context.Context, entry *AuditEntry) context.Context {
+	return context.WithValue(ctx, pendingAuditKey{}, &pendingAudit{entry: entry})
+}
+
+// auditing is WithAudit for the engine's own calls. If ctx has an entry, it completes that one.
+func auditing(ctx context.Context, who *Identity, entry AuditEntry) context.Context {
+	if a := auditOf(ctx); a != nil {
+		a.entry.User = entry.User
+		return ctx
+	}
+	entry.By = who.User
+	return WithAudit(ctx, &entry)
+}
+
+// Audit stores the entry of a context at once, for an action that writes nothing else.
+func (e *Engine) Audit(ctx context.Context) (Receipt, error) {
+	a := auditOf(ctx)
+	if a == nil {
+		return Receipt{}, errors.New("engine: the context has no entry of the audit log")
+	}
+	entry := *a.entry
+	return e.await(ctx, write{size: writeOverhead, prepare: func(b *batch) error { return b.audit(entry) }})
+}
+
+// around returns a write that also stores the entry.
+func (a *pendingAudit) around(prepare func(*batch) error) func(*batch) error {
+	entry := *a.entry // the write may outlast the request
+	return func(b *batch) error {
+		before := len(b.events)
+		if err := prepare(b); err != nil || len(b.events) == before || a.written.Swap(true) {
+			return err
+		}
+		first, last := b.events[before], b.events[len(b.events)-1]
+		if entry.Room.IsZero() && first.Room == last.Room {
+			entry.Room = first.Room
+		}
+		if entry.User.IsZero() && first.User != entry.By && first.Kind != KindAvatarSet {
+			entry.User = first.User
+		}
+		return b.audit(entry)
+	}
+}
+
+func (b *batch) audit(entry AuditEntry) error {
+	if !entry.Room.IsZero() {
+		r, err := b.tx.Room(entry.Room)
+		if err != nil {
+			r, _ = b.k.store.Room(entry.Room) // this batch has deleted it
+		}
+		entry.RoomName = r.Name
+	}
+	key := auditKey(b.id(b.stamp()))
+	if _, err := auditLog.encode(ofServer, key, entry); err != nil { // too large
+		entry.Details, entry.Object = nil, ""
+	}
+	return auditLog.set(b, ofServer, key, entry)
+}
+
+// AuditLog lists entries of the audit log, newest first, after the one with a given ID. next is the ID to
+// continue after; zero at the end.
+func (e *Engine) AuditLog(who *Identity, after ID, limit int) (entries []AuditEntry, next ID, err error) {
+	pager, ok := e.store.(RecordPager)
+	if err := e.administers(who); err != nil || !ok {
+		return nil, ID{}, err
+	}
+	key := ""
+	if !after.IsZero() {
+		key = auditKey(after)
+	}
+	records, err := pager.RecordsAfter(ID{}, auditLog.Name, key, limit+1)
+	for i := range records {
+		if len(entries) == limit {
+			return entries, entries[limit-1].ID, nil
+		}
+		entry, _, err := auditLog.decode(nil, &RecordSet{Value: records[i].Value})
+		raw, err2 := hex.DecodeString(records[i].Key)
+		if err != nil || err2 != nil || len(raw) != len(entry.ID) {
+			continue // an import may contain anything
+		}
+		for i, b := range raw {
+			entry.ID[i] = ^b
+		}
+		entry.At = entry.ID.Time()
+		entries = append(entries, entry)
+	}
+	return entries, ID{}, err
+}

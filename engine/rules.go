@@ -1,0 +1,159 @@
+package engine
+
+import (
+	"errors"
+	"fmt"
+	"time"
+)
+
+// Rules narrow the table of permissions: announcement rooms, slow mode, bans from a room, and who
+// may mention a whole room or create one (community.go). They are records. Package moderation writes
+// those of rooms; the engine enforces them, so that they hold for every protocol and for programs
+// that embed it.
+//
+// The store reads a room's rules into Room, so a post to a room without rules reads nothing more.
+//
+// Slow mode stores the time of a member's last post as a record, in the post's commit. So the wait
+// holds on other nodes, after a restart, and when the message is deleted. Two nodes that have not yet
+// exchanged that record may each accept a post. A table in memory would give a member one post for
+// each node, and a scan of the history would cost more in a busy room.
+
+// The types of the records of a room's rules.
+const (
+	RecordRoomRules = "room.rules" // a RoomRules, with the empty key
+	RecordRoomBan   = "room.ban"   // any object, with the ID of the banned user as key
+)
+
+// RoomRules is the value of a RecordRoomRules.
+type RoomRules struct {
+	Announcement bool `json:"announcement,omitempty"`
+	SlowMode     int  `json:"slow_mode_s,omitempty"`
+	HasBans      bool `json:"has_bans,omitempty"`
+}
+
+var (
+	roomBans  = RecordType[struct{}]{Name: RecordRoomBan}
+	slowPosts = RecordType[Time]{Name: "user.slow-post"} // by room
+)
+
+var (
+	errAnnouncement = &Error{Code: CodeForbidden, Message: "this is an announcement room: only its moderators may post"}
+	errRoomBan      = &Error{Code: CodeForbidden, Message: "you are banned from this room"}
+	errRoomBanned   = &Error{Code: CodeConflict, Message: "the user is banned from this room: lift the ban first"}
+	errRoomCreation = &Error{Code: CodeForbidden, Message: "only administrators may create rooms on this server"}
+)
+
+// allowByRules applies a room's rules to an action that the table permits.
+func (e *Engine) allowByRules(user ID, a action, r Room, role Role) error {
+	writes := a == actPost || a == actEditOwn
+	// A banned user is a member if they joined on a node that did not have the ban yet.
+	if a == actJoin || r.HasBans && (writes || a == actReact) {
+		if err := refuseBanned(e.store, r.ID, user, errRoomBan); err != nil {
+			return err
+		}
+	}
+	if !writes || !r.Announcement || role >= RoleModerator {
+		return nil
+	}
+	u, err := e.store.User(user)
+	if err == nil && !u.Admin() {
+		err = errAnnouncement
+	}
+	return err
+}
+
+// refuseBanned returns refusal if a user is banned from a room.
+func refuseBanned(from Reader, room, user ID, refusal error) error {
+	_, banned, err := roomBans.get(from, room, user.String())
+	if banned {
+		return refusal
+	}
+	return err
+}
+
+// trusted reports whether slow mode and the limit on mentions of a whole room spare a user. Only
+// administrators create bots.
+func (e *Engine) trusted(user ID, role Role) (bool, error) {
+	if role >= RoleModerator || user == systemUser {
+		return true, nil
+	}
+	u, err := e.store.User(user)
+	return u.Admin() || u.Bot, err
+}
+
+// slowModeOf returns how long a user must wait between posts to a room.
+func (e *Engine) slowModeOf(user ID, r Room, role Role) (time.Duration, error) {
+	if r.SlowMode == 0 {
+		return 0, nil
+	}
+	if trusted, err := e.trusted(user, role); err != nil || trusted {
+		return 0, err
+	}
+	return time.Duration(r.SlowMode) * time.Second, nil
+}
+
+// slowWait returns how much of an interval is left since a user's last post to a room.
+func (e *Engine) slowWait(from Reader, room, user ID, interval time.Duration) (time.Duration, error) {
+	last, found, err := slowPosts.get(from, user, room.String())
+	if err != nil || !found {
+		return 0, err
+	}
+	return min(interval, max(0, last.Std().Add(interval).Sub(e.now()))), nil
+}
+
+// admitSlow refuses a post that comes too early. The code is not CodeRateLimited: clients would repeat
+// the post by themselves, and their posts to other rooms would wait behind it for hours.
+func (e *Engine) admitSlow(b *batch, post *Event, interval time.Duration) error {
+	wait, err := e.slowWait(b.tx, post.Room, post.User, interval)
+	if err != nil || wait == 0 {
+		return err
+	}
+	return &Error{
+		Code: CodeConflict, RetryAfter: wait, Fields: []FieldError{{"room", "slow_mode"}},
+		Message: fmt.Sprintf("this room is in slow mode: you can post again in %s", (wait + time.Second - 1).Truncate(time.Second)),
+	}
+}
+
+// mentionsBy is mentions for an author. If they may not mention the whole room, the message is stored
+// without that mention: a refusal would lose the posts of programs that know no such rule.
+func (e *Engine) mentionsBy(author, room ID, body string) (users []ID, everyone bool, err error) {
+	if users, everyone, err = e.mentions(room, body); err == nil && everyone {
+		everyone, err = e.mayMentionEveryone(author, room)
+	}
+	return users, everyone, err
+}
+
+func (e *Engine) mayMentionEveryone(user, room ID) (bool, error) {
+	if who, err := e.setting(settingMentionEveryone); err != nil || who == "" {
+		return err == nil, err
+	}
+	r, err1 := e.store.Room(room)
+	role, err2 := e.store.Role(room, user)
+	if err := firstError(err1, err2); err != nil || r.Direct {
+		return err == nil, err
+	}
+	return e.trusted(user, role)
+}
+
+// mayCreateRoom checks that the caller may create a room that is not direct.
+func (e *Engine) mayCreateRoom(who *Identity) error {
+	if e.restricted(who) {
+		return errBackendOnly
+	}
+	only, err := e.setting(settingCreateRooms)
+	if err == nil && only != "" {
+		if err = e.administers(who); errors.Is(err, ErrForbidden) {
+			err = errRoomCreation
+		}
+	}
+	return err
+}
+
+// RemoveMember ends a user's membership of a room, if they have one, together with the update's records.
+func (u *Update) RemoveMember(room, user, by ID) error {
+	role, err := u.Role(room, user)
+	if err == nil && role != RoleNone {
+		u.events = append(u.events, &Event{Kind: KindMemberSet, Room: room, User: user, Payload: &MemberSet{By: by}})
+	}
+	return err
+}
