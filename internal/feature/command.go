@@ -20,6 +20,7 @@ type Parameter struct {
 	Arg         string // or
 	Flag, Usage string
 	Kind        reflect.Kind
+	Optional    bool // the field is a pointer, so zero is a value
 }
 
 // Parameters returns the arguments and flags that the input declares, in order.
@@ -29,8 +30,8 @@ func (h *Handler) Parameters() (list []Parameter) {
 	}
 	for _, f := range reflect.VisibleFields(h.Input) {
 		name, _, _ := strings.Cut(f.Tag.Get("json"), ",")
-		p := Parameter{name, f.Tag.Get("arg"), f.Tag.Get("flag"), f.Tag.Get("usage"), f.Type.Kind()}
-		if p.Kind == reflect.Pointer {
+		p := Parameter{name, f.Tag.Get("arg"), f.Tag.Get("flag"), f.Tag.Get("usage"), f.Type.Kind(), f.Type.Kind() == reflect.Pointer}
+		if p.Optional {
 			p.Kind = f.Type.Elem().Kind()
 		}
 		if p.Arg != "" || p.Flag != "" {

@@ -66,6 +66,8 @@ type Operation struct {
 	Example string
 	// Errors lists the codes that the operation adds to those of every route.
 	Errors []engine.Code
+	// Audited puts the operation into the audit log also when it is not called below /admin.
+	Audited bool
 	Handler
 }
 
@@ -121,6 +123,7 @@ type Call struct {
 	Room    engine.ID        // the caller's rights in it are not checked yet
 	Message engine.ID        // may not exist
 	Object  engine.ID        // may not exist
+	Admin   bool             // the route is below /admin, so the caller is an administrator or the operator
 
 	Receipt engine.Receipt // of Update; the protocol passes it to the client
 }
@@ -129,6 +132,22 @@ type Call struct {
 func (c *Call) Update(ctx context.Context, change func(*engine.Update) error) (err error) {
 	c.Receipt, err = c.Engine.Update(ctx, change)
 	return err
+}
+
+// Serve runs an operation.
+func (o *Operation) Serve(ctx context.Context, c *Call, decode func(input any) error) (any, error) {
+	if !o.Audited || c.Admin { // engine/api audits all routes below /admin
+		return o.Run(ctx, c, decode)
+	}
+	entry := &engine.AuditEntry{Action: AuditAction(o.ID), By: c.Who.User, Room: c.Room}
+	if !c.Message.IsZero() {
+		entry.Object = c.Message.String()
+	}
+	return o.Run(engine.WithAudit(ctx, entry), c, func(input any) error {
+		err := decode(input)
+		AuditInput(c.Engine, entry, input)
+		return err
+	})
 }
 
 // FindRoom returns the room that a field of an administrator's input names: any room, by its id,

@@ -3,6 +3,7 @@ package features
 
 import (
 	"github.com/klatch-chat/klatch/internal/feature"
+	"github.com/klatch-chat/klatch/internal/moderation"
 	"github.com/klatch-chat/klatch/internal/notify"
 	"github.com/klatch-chat/klatch/internal/pins"
 	"github.com/klatch-chat/klatch/internal/push"
@@ -13,6 +14,7 @@ import (
 // All is the list, in the order of the reference pages.
 var All = []feature.Feature{
 	pins.Feature,
+	moderation.Feature,
 	notify.Feature,
 	push.Feature,
 	incoming.Feature,

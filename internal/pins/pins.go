@@ -80,8 +80,8 @@ func notice(r engine.Record[record], found bool) *PinChanged {
 	return &PinChanged{Type: noticeType, Room: r.Owner.Room, ID: r.Owner.Message, Pinned: found, By: r.Value.By}
 }
 
-// authorize checks that the caller may change the pins of the room.
-func authorize(c *feature.Call) error {
+// Authorize checks that the caller may change the pins of the room.
+func Authorize(c *feature.Call) error {
 	room, err := c.Engine.Authorize(c.Who, c.Room, engine.RightRead)
 	if err != nil {
 		return err
@@ -97,7 +97,7 @@ func authorize(c *feature.Call) error {
 var errFull = &engine.Error{Code: engine.CodeConflict, Message: fmt.Sprintf("a room may have %d pinned messages: unpin one first", Limit)}
 
 func pin(ctx context.Context, c *feature.Call, none feature.None) (feature.None, error) {
-	if err := authorize(c); err != nil {
+	if err := Authorize(c); err != nil {
 		return none, err
 	}
 	message := engine.RecordOwner{Room: c.Room, Message: c.Message}
@@ -114,7 +114,7 @@ func pin(ctx context.Context, c *feature.Call, none feature.None) (feature.None,
 }
 
 func unpin(ctx context.Context, c *feature.Call, none feature.None) (feature.None, error) {
-	if err := authorize(c); err != nil {
+	if err := Authorize(c); err != nil {
 		return none, err
 	}
 	return none, c.Update(ctx, func(u *engine.Update) error {

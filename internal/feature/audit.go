@@ -1,0 +1,53 @@
+package feature
+
+import (
+	"encoding/json"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/klatch-chat/klatch/engine"
+)
+
+var wordStart = regexp.MustCompile(`([a-z])([A-Z])`)
+
+// AuditAction returns the name of an operation in the audit log: adminAddBan is add_ban.
+func AuditAction(operationID string) string {
+	return strings.ToLower(wordStart.ReplaceAllString(strings.TrimPrefix(operationID, "admin"), "${1}_${2}"))
+}
+
+// auditedTexts are the fields whose text the audit log keeps. Others may be secrets or names of people.
+var auditedTexts = []string{
+	"after", "before", "create_rooms", "label", "mention_everyone", "name", "network", "note", "reason", "role", "title", "until",
+}
+
+// AuditInput adds the input of a request to its entry of the audit log.
+func AuditInput(e *engine.Engine, entry *engine.AuditEntry, input any) {
+	var fields map[string]json.RawMessage
+	if text, err := json.Marshal(input); err != nil || json.Unmarshal(text, &fields) != nil {
+		return
+	}
+	entry.Details = map[string]string{}
+	for name, raw := range fields {
+		var text string
+		isText := json.Unmarshal(raw, &text) == nil // also null
+		switch {
+		case string(raw) == "null" || name == "cursor":
+		case name == "user":
+			if u, err := e.FindUser(text); err == nil {
+				entry.User = u.ID
+			}
+		case isText && slices.Contains(auditedTexts, name):
+			entry.Details[name] = Clip(text, 200)
+		case !isText && raw[0] != '{' && raw[0] != '[':
+			entry.Details[name] = string(raw)
+		default:
+			entry.Details[name] = ""
+		}
+	}
+}
+
+// Clip returns at most the first limit bytes of a text, without half a character.
+func Clip(text string, limit int) string {
+	return strings.ToValidUTF8(text[:min(len(text), limit)], "")
+}

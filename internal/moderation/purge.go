@@ -1,0 +1,216 @@
+package moderation
+
+import (
+	"context"
+	"errors"
+	"log/slog"
+	"strconv"
+	"time"
+
+	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/feature"
+)
+
+// Deleting a banned user's messages is a job, stored as a record of the server. The request works on it
+// for a few seconds, which is enough for a spammer. Then every node runs it once, and once more before
+// it removes the record a day later. So the job ends although the browser is closed or a node dies, and
+// it covers what another node accepted before it had the ban. Deleting a message twice is harmless.
+//
+// A job belongs to one ban, and ends when that is lifted or replaced.
+//
+// One elected node was rejected: it cannot know when it has all that the others accepted, whereas each
+// node has its own posts once it has the ban.
+
+const (
+	requestTime = 3 * time.Second // that a request works on its job
+	jobLifetime = 24 * time.Hour
+	retryTime   = time.Minute
+)
+
+// startDelay keeps the nodes from working beside the request. Tests shorten it.
+var startDelay = requestTime + time.Second
+
+var purgeJobs = engine.RecordType[purgeJob]{Name: "server.purge"}
+
+type purgeJob struct {
+	User engine.ID   `json:"user"`
+	Room engine.ID   `json:"room,omitzero"` // zero: all rooms
+	Ban  engine.Time `json:"ban"`           // when its ban was created
+}
+
+func (j purgeJob) key() string { return j.User.String() + "/" + j.Room.String() }
+
+func (j purgeJob) store(u *engine.Update, ban engine.Time) error {
+	j.Ban = ban
+	return purgeJobs.Set(u, engine.RecordOwner{}, j.key(), j)
+}
+
+// holds reports whether the job's ban is still there.
+func (j purgeJob) holds(store engine.Store) (bool, error) {
+	if !j.Room.IsZero() {
+		ban, found, err := roomBans.Get(store, engine.RecordOwner{Room: j.Room}, j.User.String())
+		return found && ban.At == j.Ban, err
+	}
+	ban, err := store.BanOf(engine.Ban{User: j.User})
+	if errors.Is(err, engine.ErrNotFound) {
+		return false, nil
+	}
+	return ban.CreatedAt == j.Ban, err
+}
+
+// run deletes the messages in steps, for as long as proceed returns true. It passes proceed the time
+// that the last step took, and the result of that step.
+func (j purgeJob) run(ctx context.Context, e *engine.Engine, proceed func(time.Duration, engine.PurgeStep, engine.Receipt) bool) error {
+	account, err := e.Store().Account(j.User)
+	if err != nil {
+		return err
+	}
+	// No index lists a user's messages, but none is older than the account. The margin is for an account
+	// that two nodes created, with different clocks.
+	filter := engine.PurgeFilter{User: j.User, Room: j.Room, After: max(0, account.CreatedAt-engine.Time(jobLifetime.Milliseconds()))}
+	for cursor := ""; ; {
+		if holds, err := j.holds(e.Store()); err != nil || !holds {
+			return err
+		}
+		began := time.Now()
+		step, receipt, err := e.Purge(ctx, engine.TheOperator, filter, cursor, false)
+		if err != nil || !proceed(time.Since(began), step, receipt) || step.Next == nil {
+			return err
+		}
+		cursor = *step.Next
+	}
+}
+
+// PurgeResult is what a ban has removed so far.
+type PurgeResult struct {
+	Deleted  int  `json:"deleted" schema:"minimum=0"` // messages
+	Finished bool `json:"finished"`                   // otherwise the server deletes the rest in the background
+	// InviteRevoked reports that the user's invitation could still be used, and is now revoked.
+	InviteRevoked bool `json:"invite_revoked"`
+}
+
+// Fields implements feature.Details.
+func (r *PurgeResult) Fields(string) []string {
+	return []string{"deleted", strconv.Itoa(r.Deleted), "finished", strconv.FormatBool(r.Finished), "invitation revoked", strconv.FormatBool(r.InviteRevoked)}
+}
+
+// purgeNow does the request's share of a job. After an error the Purger does the rest.
+func purgeNow(ctx context.Context, c *feature.Call, key string) (r PurgeResult) {
+	job, _, err := purgeJobs.Get(c.Engine.Store(), engine.RecordOwner{}, key)
+	if err != nil {
+		return r
+	}
+	deadline := time.Now().Add(requestTime)
+	_ = job.run(ctx, c.Engine, func(_ time.Duration, step engine.PurgeStep, receipt engine.Receipt) bool {
+		r.Deleted, r.Finished, c.Receipt = r.Deleted+step.Deleted, step.Next == nil, receipt
+		return time.Now().Before(deadline)
+	})
+	return r
+}
+
+// BanAndPurge is a permanent ban of a user whose messages are to be deleted.
+type BanAndPurge struct {
+	User   string `json:"user" schema:"Ref" arg:"USER"`
+	Reason string `json:"reason,omitempty" schema:"maxLength=200" flag:"reason" usage:"TEXT that the user sees when they try to sign in"`
+	// RevokeInvite also revokes the invitation for several people with which the user registered.
+	RevokeInvite bool `json:"revoke_invite,omitempty" flag:"revoke-invite" usage:"also revoke the invitation with which they registered"`
+}
+
+func banAndPurge(ctx context.Context, c *feature.Call, in BanAndPurge) (r PurgeResult, err error) {
+	user, err := findUser(c, in.User)
+	if err != nil {
+		return r, err
+	}
+	if _, err := c.Engine.Ban(ctx, c.Who, engine.Ban{User: user.ID, Reason: in.Reason}); err != nil {
+		return r, err
+	}
+	ban, err := c.Engine.Store().BanOf(engine.Ban{User: user.ID})
+	if err != nil {
+		return r, err
+	}
+	job := purgeJob{User: user.ID}
+	if err := c.Update(ctx, func(u *engine.Update) error { return job.store(u, ban.CreatedAt) }); err != nil {
+		return r, err
+	}
+	revoked := false
+	if in.RevokeInvite {
+		if revoked, _, err = c.Engine.RevokeInviteOf(ctx, c.Who, user.ID); err != nil {
+			return r, err
+		}
+	}
+	r = purgeNow(ctx, c, job.key())
+	r.InviteRevoked = revoked
+	return r, nil
+}
+
+// StartPurger runs the jobs on this node until stop is called. Call it on every node.
+func StartPurger(e *engine.Engine, log *slog.Logger) (stop func() error) {
+	ctx, cancel := context.WithCancel(context.Background())
+	changed, unwatch := purgeJobs.Watch(e)
+	stopped := make(chan struct{})
+	go func() {
+		defer close(stopped)
+		for done := map[purgeJob]bool{}; sleep(ctx, startDelay); {
+			wait, err := runJobs(ctx, e, done)
+			if err != nil && ctx.Err() == nil {
+				log.Warn("could not delete the messages of a banned user; trying again", "err", err)
+				wait = retryTime
+			}
+			select {
+			case <-changed:
+			case <-time.After(wait):
+			case <-ctx.Done():
+			}
+		}
+	}()
+	return func() error {
+		cancel()
+		<-stopped
+		unwatch()
+		return nil
+	}
+}
+
+// runJobs runs the jobs that are not done or have expired, and returns when the next one expires.
+func runJobs(ctx context.Context, e *engine.Engine, done map[purgeJob]bool) (wait time.Duration, err error) {
+	jobs, err := purgeJobs.List(e.Store(), engine.RecordOwner{})
+	wait = jobLifetime
+	for _, r := range jobs {
+		job := r.Value
+		left := time.Until(job.Ban.Std().Add(jobLifetime))
+		if left > 0 {
+			if wait = min(wait, left); done[job] {
+				continue
+			}
+		}
+		// The pause leaves a CPU half free.
+		failed := job.run(ctx, e, func(took time.Duration, _ engine.PurgeStep, _ engine.Receipt) bool { return sleep(ctx, took) })
+		if done[job] = failed == nil; left <= 0 && (failed == nil || errors.Is(failed, engine.ErrNotFound)) && ctx.Err() == nil {
+			delete(done, job)
+			failed = removeJob(ctx, e, job)
+		}
+		if !errors.Is(failed, engine.ErrNotFound) { // otherwise its room is deleted, or has not arrived
+			err = errors.Join(err, failed)
+		}
+	}
+	return wait, err
+}
+
+func removeJob(ctx context.Context, e *engine.Engine, job purgeJob) error {
+	_, err := e.Update(ctx, func(u *engine.Update) error {
+		if stored, _, err := purgeJobs.Get(u, engine.RecordOwner{}, job.key()); err != nil || stored != job {
+			return err // a new ban has replaced it
+		}
+		return purgeJobs.Remove(u, engine.RecordOwner{}, job.key())
+	})
+	return err
+}
+
+// sleep waits, and reports whether ctx is still alive.
+func sleep(ctx context.Context, d time.Duration) bool {
+	select {
+	case <-time.After(d):
+	case <-ctx.Done():
+	}
+	return ctx.Err() == nil
+}

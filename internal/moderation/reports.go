@@ -1,0 +1,259 @@
+package moderation
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/feature"
+)
+
+// A report is two records. The one of the message has all its text, and is deleted with the message or
+// the room. The one of the server has only IDs, and lists the reports of all rooms; the next report
+// removes those that point at nothing.
+//
+// There is no notice of a report: a record can notify its room or all users, and both include the
+// author of the message.
+
+const (
+	maxReports       = 500 // open ones; all are listed at once
+	maxReportsOfUser = 20
+	maxQuote         = 300 // bytes of the message in a report
+)
+
+var (
+	reports     = engine.RecordType[reportRecord]{Name: "message.report"} // by reporter
+	reportIndex = engine.RecordType[reportRef]{Name: "server.report"}
+)
+
+type reportRecord struct {
+	Reason string      `json:"reason,omitempty"`
+	At     engine.Time `json:"at"`
+	Body   string      `json:"body,omitempty"`
+	Edited engine.Time `json:"edited,omitzero"` // of the message, to notice a later edit
+}
+
+type reportRef struct {
+	Room    engine.ID `json:"room"`
+	Message engine.ID `json:"message"`
+	By      engine.ID `json:"by"`
+}
+
+func (r reportRef) key() string { return r.Message.String() + "/" + r.By.String() }
+
+func (r reportRef) owner() engine.RecordOwner {
+	return engine.RecordOwner{Room: r.Room, Message: r.Message}
+}
+
+// load returns a report, and whether it is open. Those of banned and deleted accounts are not, so one
+// ban clears a flood of false reports.
+func (r reportRef) load(store engine.Store) (record reportRecord, open bool, err error) {
+	if record, open, err = reports.Get(store, r.owner(), r.By.String()); err != nil || !open {
+		return record, false, err
+	}
+	ban, err := store.BanOf(engine.Ban{User: r.By})
+	if err == nil && ban.CreatedAt >= record.At || err != nil && !errors.Is(err, engine.ErrNotFound) {
+		return record, false, err
+	}
+	standing, err := store.Standing(r.By)
+	if errors.Is(err, engine.ErrNotFound) { // the account is still on its way from another node
+		return record, true, nil
+	}
+	return record, !standing.Deleted, err
+}
+
+func (r reportRef) remove(u *engine.Update) error {
+	return errors.Join(reportIndex.Remove(u, engine.RecordOwner{}, r.key()), reports.Remove(u, r.owner(), r.By.String()))
+}
+
+// NewReport is why a user reports a message. Reporting it again replaces the reason.
+type NewReport struct {
+	Reason string `json:"reason,omitempty" schema:"maxLength=300"`
+}
+
+func report(ctx context.Context, c *feature.Call, in NewReport) (none feature.None, err error) {
+	m, err := c.Engine.Message(c.Who, c.Room, c.Message)
+	if err != nil {
+		return none, err
+	}
+	reason, err := cleanReason(in.Reason)
+	if err != nil {
+		return none, err
+	}
+	ref := reportRef{c.Room, c.Message, c.Who.User}
+	closed, err := makeRoomFor(c.Engine.Store(), ref)
+	if err != nil {
+		return none, err
+	}
+	return none, c.Update(ctx, func(u *engine.Update) error {
+		for _, r := range closed {
+			if err := r.remove(u); err != nil {
+				return err
+			}
+		}
+		if err := reports.Set(u, ref.owner(), ref.By.String(), reportRecord{reason, u.Now(), feature.Clip(m.Body, maxQuote), m.EditedAt}); err != nil {
+			return err
+		}
+		return reportIndex.Set(u, engine.RecordOwner{}, ref.key(), ref)
+	})
+}
+
+// makeRoomFor checks the limits for a new report, and returns the closed ones to remove. It is too slow
+// for the committer, so concurrent reports may exceed a limit by a few.
+func makeRoomFor(store engine.Store, added reportRef) (closed []reportRef, err error) {
+	index, err := reportIndex.List(store, engine.RecordOwner{})
+	all, own := 0, 0
+	for _, r := range index {
+		_, open, err := r.Value.load(store)
+		switch {
+		case err != nil:
+			return nil, err
+		case r.Value == added:
+		case !open:
+			closed = append(closed, r.Value)
+		case r.Value.By == added.By:
+			own++
+			fallthrough
+		default:
+			all++
+		}
+	}
+	if own >= maxReportsOfUser {
+		err = &engine.Error{Code: engine.CodeConflict, Message: fmt.Sprintf("you have %d open reports: wait until a moderator has looked at them", own)}
+	} else if all >= maxReports {
+		err = &engine.Error{Code: engine.CodeConflict, Message: fmt.Sprintf("the server has %d open reports: write to an administrator instead", all)}
+	}
+	return closed, err
+}
+
+func dismiss(ctx context.Context, c *feature.Call, none feature.None) (feature.None, error) {
+	index, err := reportIndex.List(c.Engine.Store(), engine.RecordOwner{})
+	if err != nil {
+		return none, err
+	}
+	index = slices.DeleteFunc(index, func(r engine.Record[reportRef]) bool { return r.Value.Room != c.Room || r.Value.Message != c.Message })
+	// A private room exists for administrators only through its reports.
+	if len(index) == 0 || c.Engine.Administers(c.Who) != nil {
+		if _, err := c.Engine.Authorize(c.Who, c.Room, engine.RightDelete); err != nil {
+			return none, err
+		}
+	}
+	return none, c.Update(ctx, func(u *engine.Update) (err error) {
+		for _, r := range index {
+			err = errors.Join(err, r.Value.remove(u))
+		}
+		return err
+	})
+}
+
+// Report is one user's report of a message.
+type Report struct {
+	By     engine.ID   `json:"by"`
+	Reason string      `json:"reason,omitempty"`
+	At     engine.Time `json:"at"`
+	Body   string      `json:"body,omitempty"` // the first 300 bytes of the message at that time, if it has been edited since
+}
+
+// ReportedRoom is the room of a reported message.
+type ReportedRoom struct {
+	ID      engine.ID `json:"id"`
+	Name    string    `json:"name"` // empty for direct rooms
+	Title   string    `json:"title,omitempty"`
+	Private bool      `json:"private"`
+	Direct  bool      `json:"direct"`
+}
+
+// ReportedMessage is a message with its open reports, newest first.
+type ReportedMessage struct {
+	Message engine.Message `json:"message"`
+	Room    ReportedRoom   `json:"room"`
+	Reports []Report       `json:"reports"`
+}
+
+// ReportList is all messages with open reports that the caller may handle: administrators all, and
+// moderators those of their rooms.
+type ReportList struct {
+	Items []ReportedMessage `json:"items"`
+	Users []engine.User     `json:"users"` // the authors and the reporters
+}
+
+func listReports(_ context.Context, c *feature.Call, _ feature.None) (ReportList, error) {
+	l, store := ReportList{Items: []ReportedMessage{}}, c.Engine.Store()
+	index, err := reportIndex.List(store, engine.RecordOwner{}) // in order of message
+	if err != nil {
+		return l, err
+	}
+	admin := c.Engine.Administers(c.Who) == nil
+	var users []engine.ID
+	for _, r := range index {
+		item, err := reported(c, r.Value, admin)
+		if denied(err) {
+			continue
+		} else if err != nil {
+			return l, err
+		}
+		users = append(users, item.Message.User, r.Value.By)
+		if last := len(l.Items) - 1; last >= 0 && l.Items[last].Message.ID == item.Message.ID {
+			l.Items[last].Reports = append(l.Items[last].Reports, item.Reports...)
+		} else {
+			l.Items = append(l.Items, item)
+		}
+	}
+	for _, item := range l.Items {
+		slices.SortStableFunc(item.Reports, func(a, b Report) int { return cmp.Compare(b.At, a.At) })
+	}
+	slices.SortStableFunc(l.Items, func(a, b ReportedMessage) int { return cmp.Compare(b.Reports[0].At, a.Reports[0].At) })
+	slices.SortFunc(users, engine.ID.Compare)
+	l.Users, err = c.Engine.KnownUsers(engine.TheOperator, slices.Compact(users))
+	return l, err
+}
+
+// reported returns one report with its message, if it is open and the caller may handle it.
+func reported(c *feature.Call, ref reportRef, admin bool) (item ReportedMessage, err error) {
+	store := c.Engine.Store()
+	var room engine.Room
+	if admin {
+		room, err = store.Room(ref.Room)
+	} else {
+		room, err = c.Engine.Authorize(c.Who, ref.Room, engine.RightDelete)
+	}
+	if err != nil {
+		return item, err
+	}
+	record, open, err := ref.load(store)
+	if err != nil || !open {
+		return item, cmp.Or(err, error(engine.ErrNotFound))
+	}
+	if item.Message, err = store.Message(ref.Room, ref.Message, engine.ID{}); err != nil {
+		return item, err
+	}
+	if item.Message.User == c.Who.User && !admin { // a moderator does not learn who has reported them
+		return item, engine.ErrForbidden
+	}
+	if item.Message.EditedAt == record.Edited {
+		record.Body = ""
+	}
+	item.Message.Thread = nil // its summary shows other messages
+	item.Room = ReportedRoom{room.ID, room.Name, room.Title, room.Private, room.Direct}
+	item.Reports = []Report{{ref.By, record.Reason, record.At, record.Body}}
+	return item, nil
+}
+
+// Rows implements feature.Table.
+func (l *ReportList) Rows() [][]string {
+	names := map[engine.ID]string{}
+	for _, u := range l.Users {
+		names[u.ID] = u.Username
+	}
+	rows := [][]string{{"MESSAGE", "REPORTED", "BY", "REASON", "ROOM", "AUTHOR", "BODY"}}
+	for _, item := range l.Items {
+		m := item.Message
+		for _, r := range item.Reports {
+			rows = append(rows, []string{m.ID.String(), timeText(r.At), names[r.By], r.Reason, item.Room.Name, names[m.User], cmp.Or(r.Body, m.Body)})
+		}
+	}
+	return rows
+}

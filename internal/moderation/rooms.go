@@ -1,0 +1,190 @@
+package moderation
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strconv"
+	"time"
+
+	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/feature"
+)
+
+const (
+	maxSlowMode = 6 * 60 * 60 // seconds
+	maxRoomBans = 1000        // all are listed at once
+)
+
+var (
+	roomRules = engine.RecordType[engine.RoomRules]{Name: engine.RecordRoomRules}
+	roomBans  = engine.RecordType[banRecord]{Name: engine.RecordRoomBan, Limit: maxRoomBans}
+)
+
+type banRecord struct {
+	Reason string      `json:"reason,omitempty"`
+	By     engine.ID   `json:"by,omitzero"`
+	At     engine.Time `json:"at"`
+}
+
+// RulesChange lists the rules of a room to change.
+type RulesChange struct {
+	// Announcement lets only moderators and administrators post and edit. All members can react.
+	Announcement *bool `json:"announcement,omitempty" flag:"announcement" usage:"only moderators and administrators post"`
+	// SlowMode is how many seconds a member must wait between posts; 0: none. Moderators, administrators and bots do not wait.
+	SlowMode *int `json:"slow_mode_s,omitempty" schema:"minimum=0,maximum=21600" flag:"slow-mode" usage:"the TIME that a member must wait between posts, at most 6h; 0: none"`
+}
+
+// Rules is the rules of a room.
+type Rules struct {
+	Announcement bool `json:"announcement"`
+	SlowMode     int  `json:"slow_mode_s" schema:"minimum=0"`
+}
+
+// Fields implements feature.Details.
+func (r *Rules) Fields(string) []string {
+	return []string{"announcement", strconv.FormatBool(r.Announcement), "slow mode", (time.Duration(r.SlowMode) * time.Second).String()}
+}
+
+func setRules(ctx context.Context, c *feature.Call, in RulesChange) (Rules, error) {
+	if err := authorize(c, engine.RightChange); err != nil {
+		return Rules{}, err
+	}
+	if in.SlowMode != nil && (*in.SlowMode < 0 || *in.SlowMode > maxSlowMode) {
+		return Rules{}, feature.Invalid("slow_mode_s", "malformed", fmt.Sprintf("slow mode can be 0 to %d seconds, which is 6 hours", maxSlowMode))
+	}
+	err := c.Update(ctx, func(u *engine.Update) error {
+		return changeRules(u, c.Room, func(r *engine.RoomRules) {
+			r.Announcement, r.SlowMode = *cmp.Or(in.Announcement, &r.Announcement), *cmp.Or(in.SlowMode, &r.SlowMode)
+		})
+	})
+	if err != nil {
+		return Rules{}, err
+	}
+	room, err := c.Engine.Store().Room(c.Room)
+	return Rules{room.Announcement, room.SlowMode}, err
+}
+
+func changeRules(u *engine.Update, room engine.ID, change func(*engine.RoomRules)) error {
+	old, _, err := roomRules.Get(u, engine.RecordOwner{Room: room}, "")
+	rules := old
+	if change(&rules); err != nil || rules == old {
+		return err
+	}
+	return roomRules.Set(u, engine.RecordOwner{Room: room}, "", rules)
+}
+
+// NewRoomBan is a ban from a room. A second ban of a user replaces the first.
+type NewRoomBan struct {
+	User   string `json:"user" schema:"Ref" arg:"USER"`
+	Reason string `json:"reason,omitempty" schema:"maxLength=300" flag:"reason" usage:"TEXT for the room's moderators"`
+	// DeleteMessages also deletes all the user's messages in the room, a large number of them in the background.
+	DeleteMessages bool `json:"delete_messages,omitempty" flag:"delete-messages" usage:"also delete all their messages in the room"`
+}
+
+func ban(ctx context.Context, c *feature.Call, in NewRoomBan) (none feature.None, err error) {
+	if err := authorize(c, engine.RightRemove); err != nil {
+		return none, err
+	}
+	reason, err := cleanReason(in.Reason)
+	if err != nil {
+		return none, err
+	}
+	user, err := findUser(c, in.User)
+	if err != nil {
+		return none, err
+	}
+	role, err := c.Engine.Store().Role(c.Room, user.ID)
+	if user.ID == c.Who.User {
+		err = &engine.Error{Code: engine.CodeConflict, Message: "you cannot ban yourself: leave the room instead"}
+	} else if err == nil && (role > engine.RoleMember || user.Admin()) {
+		err = authorize(c, engine.RightPromote)
+	}
+	if err != nil {
+		return none, err
+	}
+	job := purgeJob{User: user.ID, Room: c.Room}
+	err = c.Update(ctx, func(u *engine.Update) error {
+		at := u.Now()
+		err := roomBans.Set(u, engine.RecordOwner{Room: c.Room}, user.ID.String(), banRecord{reason, c.Who.User, at})
+		if err == nil {
+			err = changeRules(u, c.Room, func(r *engine.RoomRules) { r.HasBans = true })
+		}
+		if err == nil && in.DeleteMessages {
+			err = job.store(u, at)
+		}
+		if err != nil {
+			return err
+		}
+		return u.RemoveMember(c.Room, user.ID, c.Who.User)
+	})
+	if errors.Is(err, engine.ErrRecordLimit) {
+		err = &engine.Error{Code: engine.CodeConflict, Message: fmt.Sprintf("a room may have %d bans: lift one first, or make the room private", maxRoomBans)}
+	}
+	if err == nil && in.DeleteMessages {
+		purgeNow(ctx, c, job.key())
+	}
+	return none, err
+}
+
+// RoomUnban names the user whose ban to lift. They do not become a member again.
+type RoomUnban struct {
+	User string `json:"user" schema:"Ref" arg:"USER"`
+}
+
+func unban(ctx context.Context, c *feature.Call, in RoomUnban) (none feature.None, err error) {
+	if err := authorize(c, engine.RightRemove); err != nil {
+		return none, err
+	}
+	user, err := findUser(c, in.User)
+	if err != nil {
+		return none, err
+	}
+	return none, c.Update(ctx, func(u *engine.Update) error {
+		return roomBans.Remove(u, engine.RecordOwner{Room: c.Room}, user.ID.String())
+	})
+}
+
+// RoomBan keeps a user out of a room. They can still read a public one.
+type RoomBan struct {
+	User   engine.User `json:"user"`
+	Reason string      `json:"reason,omitempty"`
+	By     engine.ID   `json:"by,omitzero"` // absent for the operator
+	At     engine.Time `json:"at"`
+}
+
+// RoomBanList is all bans from a room, newest first.
+type RoomBanList struct {
+	Items []RoomBan `json:"items"`
+}
+
+func listBans(_ context.Context, c *feature.Call, _ feature.None) (RoomBanList, error) {
+	l, store := RoomBanList{Items: []RoomBan{}}, c.Engine.Store()
+	if err := authorize(c, engine.RightRemove); err != nil {
+		return l, err
+	}
+	records, err := roomBans.List(store, engine.RecordOwner{Room: c.Room})
+	for _, r := range records {
+		id, _ := engine.ParseID(r.Key)
+		if u, err := store.User(id); err == nil {
+			l.Items = append(l.Items, RoomBan{u, r.Value.Reason, r.Value.By, r.Value.At})
+		} else if !errors.Is(err, engine.ErrNotFound) {
+			return l, err
+		}
+	}
+	slices.SortStableFunc(l.Items, func(a, b RoomBan) int { return cmp.Compare(b.At, a.At) })
+	return l, err
+}
+
+// Rows implements feature.Table.
+func (l *RoomBanList) Rows() [][]string {
+	rows := [][]string{{"USER", "SINCE", "REASON"}}
+	for _, b := range l.Items {
+		rows = append(rows, []string{b.User.Username, timeText(b.At), b.Reason})
+	}
+	return rows
+}
+
+func timeText(t engine.Time) string { return t.Std().UTC().Format(time.RFC3339) }
