@@ -118,7 +118,9 @@ channels:
       client.active: {$ref: '#/components/messages/client.active'}
       client.activity: {$ref: '#/components/messages/client.activity'}
       client.append: {$ref: '#/components/messages/client.append'}
+      client.ban_from_room: {$ref: '#/components/messages/client.ban_from_room'}
       client.delete: {$ref: '#/components/messages/client.delete'}
+      client.dismiss_report: {$ref: '#/components/messages/client.dismiss_report'}
       client.edit: {$ref: '#/components/messages/client.edit'}
       client.finish: {$ref: '#/components/messages/client.finish'}
       client.follow: {$ref: '#/components/messages/client.follow'}
@@ -135,17 +137,26 @@ channels:
       client.react: {$ref: '#/components/messages/client.react'}
       client.read: {$ref: '#/components/messages/client.read'}
       client.read_thread: {$ref: '#/components/messages/client.read_thread'}
+      client.report: {$ref: '#/components/messages/client.report'}
+      client.reports: {$ref: '#/components/messages/client.reports'}
+      client.rights: {$ref: '#/components/messages/client.rights'}
+      client.room_bans: {$ref: '#/components/messages/client.room_bans'}
+      client.room_rights: {$ref: '#/components/messages/client.room_rights'}
       client.search: {$ref: '#/components/messages/client.search'}
       client.set_notification_settings: {$ref: '#/components/messages/client.set_notification_settings'}
       client.set_room_preferences: {$ref: '#/components/messages/client.set_room_preferences'}
+      client.set_room_rules: {$ref: '#/components/messages/client.set_room_rules'}
       client.signal: {$ref: '#/components/messages/client.signal'}
       client.thread: {$ref: '#/components/messages/client.thread'}
       client.typing: {$ref: '#/components/messages/client.typing'}
+      client.unban_from_room: {$ref: '#/components/messages/client.unban_from_room'}
       client.unpin: {$ref: '#/components/messages/client.unpin'}
       server.ack: {$ref: '#/components/messages/server.ack'}
       server.activity_changed: {$ref: '#/components/messages/server.activity_changed'}
       server.checkpoint: {$ref: '#/components/messages/server.checkpoint'}
+      server.community_changed: {$ref: '#/components/messages/server.community_changed'}
       server.delta: {$ref: '#/components/messages/server.delta'}
+      server.emoji_changed: {$ref: '#/components/messages/server.emoji_changed'}
       server.error: {$ref: '#/components/messages/server.error'}
       server.member_joined: {$ref: '#/components/messages/server.member_joined'}
       server.member_left: {$ref: '#/components/messages/server.member_left'}
@@ -205,6 +216,17 @@ operations:
         - {$ref: '#/channels/session/messages/server.ack'}
         - {$ref: '#/channels/session/messages/server.error'}
     summary: Adds text to a message that was posted with stream. It is not stored yet
+  ban_from_room:
+    action: receive
+    channel: {$ref: '#/channels/session'}
+    messages:
+      - {$ref: '#/channels/session/messages/client.ban_from_room'}
+    reply:
+      channel: {$ref: '#/channels/session'}
+      messages:
+        - {$ref: '#/channels/session/messages/server.ack'}
+        - {$ref: '#/channels/session/messages/server.error'}
+    summary: Remove a user from a room, and keep them out
   delete:
     action: receive
     channel: {$ref: '#/channels/session'}
@@ -216,6 +238,17 @@ operations:
         - {$ref: '#/channels/session/messages/server.ack'}
         - {$ref: '#/channels/session/messages/server.error'}
     summary: Deletes one of the user's messages or, for moderators, any
+  dismiss_report:
+    action: receive
+    channel: {$ref: '#/channels/session'}
+    messages:
+      - {$ref: '#/channels/session/messages/client.dismiss_report'}
+    reply:
+      channel: {$ref: '#/channels/session'}
+      messages:
+        - {$ref: '#/channels/session/messages/server.ack'}
+        - {$ref: '#/channels/session/messages/server.error'}
+    summary: Close the reports of a message, and keep the message
   edit:
     action: receive
     channel: {$ref: '#/channels/session'}
@@ -393,6 +426,61 @@ operations:
         - {$ref: '#/channels/session/messages/server.ack'}
         - {$ref: '#/channels/session/messages/server.error'}
     summary: Moves the user's marker of a thread to one of its replies, never backwards
+  report:
+    action: receive
+    channel: {$ref: '#/channels/session'}
+    messages:
+      - {$ref: '#/channels/session/messages/client.report'}
+    reply:
+      channel: {$ref: '#/channels/session'}
+      messages:
+        - {$ref: '#/channels/session/messages/server.ack'}
+        - {$ref: '#/channels/session/messages/server.error'}
+    summary: Report a message. Administrators can then read it, also in a private or direct room
+  reports:
+    action: receive
+    channel: {$ref: '#/channels/session'}
+    messages:
+      - {$ref: '#/channels/session/messages/client.reports'}
+    reply:
+      channel: {$ref: '#/channels/session'}
+      messages:
+        - {$ref: '#/channels/session/messages/server.ack'}
+        - {$ref: '#/channels/session/messages/server.error'}
+    summary: List the open reports that you may handle, newest first. The result in its ack is ReportList
+  rights:
+    action: receive
+    channel: {$ref: '#/channels/session'}
+    messages:
+      - {$ref: '#/channels/session/messages/client.rights'}
+    reply:
+      channel: {$ref: '#/channels/session'}
+      messages:
+        - {$ref: '#/channels/session/messages/server.ack'}
+        - {$ref: '#/channels/session/messages/server.error'}
+    summary: What you may do outside of rooms. The result in its ack is Rights
+  room_bans:
+    action: receive
+    channel: {$ref: '#/channels/session'}
+    messages:
+      - {$ref: '#/channels/session/messages/client.room_bans'}
+    reply:
+      channel: {$ref: '#/channels/session'}
+      messages:
+        - {$ref: '#/channels/session/messages/server.ack'}
+        - {$ref: '#/channels/session/messages/server.error'}
+    summary: List the users who are banned from a room. The result in its ack is RoomBanList
+  room_rights:
+    action: receive
+    channel: {$ref: '#/channels/session'}
+    messages:
+      - {$ref: '#/channels/session/messages/client.room_rights'}
+    reply:
+      channel: {$ref: '#/channels/session'}
+      messages:
+        - {$ref: '#/channels/session/messages/server.ack'}
+        - {$ref: '#/channels/session/messages/server.error'}
+    summary: What you may do in a room now. The result in its ack is Rights
   search:
     action: receive
     channel: {$ref: '#/channels/session'}
@@ -426,6 +514,17 @@ operations:
         - {$ref: '#/channels/session/messages/server.ack'}
         - {$ref: '#/channels/session/messages/server.error'}
     summary: Mute a room, set its level or mark it as unread. The result in its ack is RoomPreferences
+  set_room_rules:
+    action: receive
+    channel: {$ref: '#/channels/session'}
+    messages:
+      - {$ref: '#/channels/session/messages/client.set_room_rules'}
+    reply:
+      channel: {$ref: '#/channels/session'}
+      messages:
+        - {$ref: '#/channels/session/messages/server.ack'}
+        - {$ref: '#/channels/session/messages/server.error'}
+    summary: Change a room's slow mode, or make it an announcement room. The result in its ack is Rules
   signal:
     action: receive
     channel: {$ref: '#/channels/session'}
@@ -460,6 +559,8 @@ operations:
       - {$ref: '#/channels/session/messages/server.read'}
       - {$ref: '#/channels/session/messages/server.typing'}
       - {$ref: '#/channels/session/messages/server.user_updated'}
+      - {$ref: '#/channels/session/messages/server.community_changed'}
+      - {$ref: '#/channels/session/messages/server.emoji_changed'}
       - {$ref: '#/channels/session/messages/server.presence'}
       - {$ref: '#/channels/session/messages/server.signal'}
       - {$ref: '#/channels/session/messages/server.checkpoint'}
@@ -490,6 +591,17 @@ operations:
         - {$ref: '#/channels/session/messages/server.ack'}
         - {$ref: '#/channels/session/messages/server.error'}
     summary: Tells a room that the user is typing. Send it again every few seconds
+  unban_from_room:
+    action: receive
+    channel: {$ref: '#/channels/session'}
+    messages:
+      - {$ref: '#/channels/session/messages/client.unban_from_room'}
+    reply:
+      channel: {$ref: '#/channels/session'}
+      messages:
+        - {$ref: '#/channels/session/messages/server.ack'}
+        - {$ref: '#/channels/session/messages/server.error'}
+    summary: Lift a user's ban from a room
   unpin:
     action: receive
     channel: {$ref: '#/channels/session'}
@@ -536,6 +648,17 @@ components:
           ref: {$ref: '#/components/schemas/Ref'}
           text: {type: string, description: 'May be empty, to keep the stream open'}
           type: {const: append}
+    client.ban_from_room:
+      name: ban_from_room
+      summary: Remove a user from a room, and keep them out
+      payload:
+        type: object
+        required: [type, room, data]
+        properties:
+          data: {$ref: '#/components/schemas/NewRoomBan'}
+          ref: {$ref: '#/components/schemas/Ref'}
+          room: {$ref: '#/components/schemas/RoomOrName'}
+          type: {const: ban_from_room}
     client.delete:
       name: delete
       summary: Deletes one of the user's messages or, for moderators, any
@@ -546,6 +669,16 @@ components:
           id: {$ref: '#/components/schemas/Id'}
           ref: {$ref: '#/components/schemas/Ref'}
           type: {const: delete}
+    client.dismiss_report:
+      name: dismiss_report
+      summary: Close the reports of a message, and keep the message
+      payload:
+        type: object
+        required: [type, id]
+        properties:
+          id: {$ref: '#/components/schemas/Id'}
+          ref: {$ref: '#/components/schemas/Ref'}
+          type: {const: dismiss_report}
     client.edit:
       name: edit
       summary: Replaces the body or the data of one of the user's messages
@@ -727,6 +860,55 @@ components:
           id: {$ref: '#/components/schemas/Id'}
           ref: {$ref: '#/components/schemas/Ref'}
           type: {const: read_thread}
+    client.report:
+      name: report
+      summary: Report a message. Administrators can then read it, also in a private or direct room
+      payload:
+        type: object
+        required: [type, id, data]
+        properties:
+          data: {$ref: '#/components/schemas/NewReport'}
+          id: {$ref: '#/components/schemas/Id'}
+          ref: {$ref: '#/components/schemas/Ref'}
+          type: {const: report}
+    client.reports:
+      name: reports
+      summary: List the open reports that you may handle, newest first. The result in its ack is ReportList
+      payload:
+        type: object
+        required: [type]
+        properties:
+          ref: {$ref: '#/components/schemas/Ref'}
+          type: {const: reports}
+    client.rights:
+      name: rights
+      summary: What you may do outside of rooms. The result in its ack is Rights
+      payload:
+        type: object
+        required: [type]
+        properties:
+          ref: {$ref: '#/components/schemas/Ref'}
+          type: {const: rights}
+    client.room_bans:
+      name: room_bans
+      summary: List the users who are banned from a room. The result in its ack is RoomBanList
+      payload:
+        type: object
+        required: [type, room]
+        properties:
+          ref: {$ref: '#/components/schemas/Ref'}
+          room: {$ref: '#/components/schemas/RoomOrName'}
+          type: {const: room_bans}
+    client.room_rights:
+      name: room_rights
+      summary: What you may do in a room now. The result in its ack is Rights
+      payload:
+        type: object
+        required: [type, room]
+        properties:
+          ref: {$ref: '#/components/schemas/Ref'}
+          room: {$ref: '#/components/schemas/RoomOrName'}
+          type: {const: room_rights}
     client.search:
       name: search
       summary: Finds messages in the user's rooms, newest first; with in:, in any room that they may read
@@ -761,6 +943,17 @@ components:
           ref: {$ref: '#/components/schemas/Ref'}
           room: {$ref: '#/components/schemas/RoomOrName'}
           type: {const: set_room_preferences}
+    client.set_room_rules:
+      name: set_room_rules
+      summary: Change a room's slow mode, or make it an announcement room. The result in its ack is Rules
+      payload:
+        type: object
+        required: [type, room, data]
+        properties:
+          data: {$ref: '#/components/schemas/RulesChange'}
+          ref: {$ref: '#/components/schemas/Ref'}
+          room: {$ref: '#/components/schemas/RoomOrName'}
+          type: {const: set_room_rules}
     client.signal:
       name: signal
       summary: Sends an application's own event to the sessions of a room. It is not stored
@@ -793,6 +986,17 @@ components:
           ref: {$ref: '#/components/schemas/Ref'}
           room: {$ref: '#/components/schemas/RoomOrName'}
           type: {const: typing}
+    client.unban_from_room:
+      name: unban_from_room
+      summary: Lift a user's ban from a room
+      payload:
+        type: object
+        required: [type, room, data]
+        properties:
+          data: {$ref: '#/components/schemas/RoomUnban'}
+          ref: {$ref: '#/components/schemas/Ref'}
+          room: {$ref: '#/components/schemas/RoomOrName'}
+          type: {const: unban_from_room}
     client.unpin:
       name: unpin
       summary: Unpin a message
@@ -838,6 +1042,14 @@ components:
           catching_up: {type: boolean, description: More missed events follow before live ones}
           cursor: {$ref: '#/components/schemas/Cursor'}
           type: {const: checkpoint}
+    server.community_changed:
+      name: community_changed
+      summary: 'The community has a new name, logo or rule: read it and your rights again'
+      payload:
+        type: object
+        required: [type]
+        properties:
+          type: {const: community_changed}
     server.delta:
       name: delta
       summary: More text of a message that is being streamed. The first one that a session receives of a message has offset 0 and the whole text so far; the others continue it without gaps
@@ -850,6 +1062,14 @@ components:
           room: {$ref: '#/components/schemas/Id'}
           text: {type: string}
           type: {const: delta}
+    server.emoji_changed:
+      name: emoji_changed
+      summary: 'A custom emoji was added, replaced or removed: read the list again'
+      payload:
+        type: object
+        required: [type]
+        properties:
+          type: {const: emoji_changed}
     server.error:
       name: error
       summary: A frame failed, or the connection is about to be closed
@@ -1055,6 +1275,7 @@ components:
         type: object
         required: [type, id, name, topic, private, direct, members]
         properties:
+          announcement: {type: boolean, description: Only moderators and administrators post, const: true}
           archived: {type: boolean, description: 'Members can read and leave the room, but not write', const: true}
           avatar: {$ref: '#/components/schemas/Avatar', description: 'The URL of a small image, relative to the server''s; it changes with the image'}
           data: {description: 'What an app has attached: any JSON value'}
@@ -1064,6 +1285,7 @@ components:
           members: {type: integer, minimum: 0}
           name: {type: string, description: Like a username; empty for direct rooms}
           private: {type: boolean}
+          slow_mode_s: {type: integer, description: How many seconds a member must wait between posts, minimum: 1, maximum: 21600}
           title: {type: string, description: 'What people call the room, in any script; absent: its name', minLength: 1, maxLength: 100}
           topic: {type: string}
           type: {const: room_created}
@@ -1092,11 +1314,12 @@ components:
           type: {const: room_preferences_changed}
     server.room_updated:
       name: room_updated
-      summary: A room has a new name, topic, data or privacy, or was archived or opened again. In rooms of more than 250 members also a new number of members, once a second
+      summary: A room has a new name, topic, data, privacy or rules, or was archived or opened again. In rooms of more than 250 members also a new number of members, once a second
       payload:
         type: object
         required: [type, id, name, topic, private, direct, members]
         properties:
+          announcement: {type: boolean, description: Only moderators and administrators post, const: true}
           archived: {type: boolean, description: 'Members can read and leave the room, but not write', const: true}
           avatar: {$ref: '#/components/schemas/Avatar', description: 'The URL of a small image, relative to the server''s; it changes with the image'}
           data: {description: 'What an app has attached: any JSON value'}
@@ -1106,6 +1329,7 @@ components:
           members: {type: integer, minimum: 0}
           name: {type: string, description: Like a username; empty for direct rooms}
           private: {type: boolean}
+          slow_mode_s: {type: integer, description: How many seconds a member must wait between posts, minimum: 1, maximum: 21600}
           title: {type: string, description: 'What people call the room, in any script; absent: its name', minLength: 1, maxLength: 100}
           topic: {type: string}
           type: {const: room_updated}
@@ -1218,7 +1442,7 @@ components:
         durability: {$ref: '#/components/schemas/Durability'}
         position: {$ref: '#/components/schemas/Position'}
         ref: {$ref: '#/components/schemas/Ref'}
-        result: {anyOf: [{$ref: '#/components/schemas/PinList'}, {$ref: '#/components/schemas/Preferences'}, {$ref: '#/components/schemas/NotificationSettings'}, {$ref: '#/components/schemas/RoomPreferences'}]}
+        result: {anyOf: [{$ref: '#/components/schemas/PinList'}, {$ref: '#/components/schemas/Rights'}, {$ref: '#/components/schemas/Rules'}, {$ref: '#/components/schemas/RoomBanList'}, {$ref: '#/components/schemas/ReportList'}, {$ref: '#/components/schemas/Preferences'}, {$ref: '#/components/schemas/NotificationSettings'}, {$ref: '#/components/schemas/RoomPreferences'}]}
         type: {const: ack}
     AckSearch:
       type: object
@@ -1299,7 +1523,7 @@ components:
       enum: [local, one, majority]
     Emoji:
       type: string
-      description: One emoji
+      description: One emoji, or the name of a custom one between colons
       minLength: 1
       maxLength: 64
     FieldError:
@@ -1345,6 +1569,9 @@ components:
       description: A ULID; ids of messages sort by time
       examples: [01JD4ZV8E50008XKQ2M7T3W9RC]
       pattern: ^[0-7][0-9A-HJKMNP-TV-Z]{25}$
+    IdOrName:
+      type: string
+      description: An id or a name; also `key:` and a room's key, or `sub:` and the subject of a user's tokens. An ambiguous name is a conflict
     Last:
       type: object
       description: The id and time of a room's newest message
@@ -1387,6 +1614,21 @@ components:
       properties:
         description: {type: string, description: 'Alternative text, for those who do not see the file', maxLength: 1000}
         id: {$ref: '#/components/schemas/Id'}
+    NewReport:
+      type: object
+      description: Why a user reports a message. Reporting it again replaces the reason
+      properties:
+        reason: {type: string, maxLength: 300}
+      additionalProperties: false
+    NewRoomBan:
+      type: object
+      description: A ban from a room. A second ban of a user replaces the first
+      required: [user]
+      properties:
+        delete_messages: {type: boolean, description: 'Also deletes all the user''s messages in the room, a large number of them in the background'}
+        reason: {type: string, maxLength: 300}
+        user: {$ref: '#/components/schemas/IdOrName'}
+      additionalProperties: false
     NotificationSettings:
       type: object
       description: A user's settings for all rooms
@@ -1439,6 +1681,51 @@ components:
     Ref:
       type: integer
       description: The client's number of a frame, 64 bits, signed
+    Report:
+      type: object
+      description: One user's report of a message
+      required: [by, at]
+      properties:
+        at: {$ref: '#/components/schemas/Time'}
+        body: {type: string, description: 'The first 300 bytes of the message at that time, if it has been edited since'}
+        by: {$ref: '#/components/schemas/Id'}
+        reason: {type: string}
+    ReportList:
+      type: object
+      description: 'All messages with open reports that the caller may handle: administrators all, and moderators those of their rooms'
+      required: [items, users]
+      properties:
+        items: {type: array, items: {$ref: '#/components/schemas/ReportedMessage'}}
+        users: {type: array, description: The authors and the reporters, items: {$ref: '#/components/schemas/User'}}
+    ReportedMessage:
+      type: object
+      description: A message with its open reports, newest first
+      required: [message, room, reports]
+      properties:
+        message: {$ref: '#/components/schemas/Message'}
+        reports: {type: array, items: {$ref: '#/components/schemas/Report'}}
+        room: {$ref: '#/components/schemas/ReportedRoom'}
+    ReportedRoom:
+      type: object
+      description: The room of a reported message
+      required: [id, name, private, direct]
+      properties:
+        direct: {type: boolean}
+        id: {$ref: '#/components/schemas/Id'}
+        name: {type: string, description: Empty for direct rooms}
+        private: {type: boolean}
+        title: {type: string}
+    Right:
+      type: string
+      description: Something that a user may do; see docs/permissions.md. Later versions may add some
+      enum: [read, join, leave, post, react, edit_own, delete_own, delete_others, change_room, make_public, add_members, set_roles, remove_members, delete_room, pin, ban_members, set_rules, mention_everyone, skip_slow_mode, report, create_room, administer]
+    Rights:
+      type: object
+      description: What the server would let the caller do
+      required: [rights]
+      properties:
+        post_in_ms: {type: integer, description: How long slow mode makes the caller's next post wait, minimum: 1}
+        rights: {type: array, items: {$ref: '#/components/schemas/Right'}}
     RoleInRoom:
       type: string
       description: What a member may do in a room
@@ -1448,6 +1735,7 @@ components:
       description: A room as one user sees it
       required: [id, name, topic, private, direct, members, role, last, unread, mentions, last_read]
       properties:
+        announcement: {type: boolean, description: Only moderators and administrators post, const: true}
         archived: {type: boolean, description: 'Members can read and leave the room, but not write', const: true}
         avatar: {$ref: '#/components/schemas/Avatar', description: 'The URL of a small image, relative to the server''s; it changes with the image'}
         data: {description: 'What an app has attached: any JSON value'}
@@ -1461,6 +1749,7 @@ components:
         name: {type: string, description: Like a username; empty for direct rooms}
         private: {type: boolean}
         role: {$ref: '#/components/schemas/RoomRole', description: Empty for users who are not members}
+        slow_mode_s: {type: integer, description: How many seconds a member must wait between posts, minimum: 1, maximum: 21600}
         title: {type: string, description: 'What people call the room, in any script; absent: its name', minLength: 1, maxLength: 100}
         topic: {type: string}
         unread: {type: integer, description: 'The number of unread messages up to last; 100 means that many or more. A reply with the data `{"klatch":{"aside":true}}`, which the browser client shows in its thread only, counts if it mentions the reader. Replies with thread_only count in the activity instead', minimum: 0, maximum: 100}
@@ -1472,6 +1761,21 @@ components:
         mentions: {type: integer, minimum: 0, maximum: 100}
         room: {$ref: '#/components/schemas/Id'}
         unread: {type: integer, minimum: 0, maximum: 100}
+    RoomBan:
+      type: object
+      description: Keeps a user out of a room. They can still read a public one
+      required: [user, at]
+      properties:
+        at: {$ref: '#/components/schemas/Time'}
+        by: {$ref: '#/components/schemas/Id', description: Absent for the operator}
+        reason: {type: string}
+        user: {$ref: '#/components/schemas/User'}
+    RoomBanList:
+      type: object
+      description: All bans from a room, newest first
+      required: [items]
+      properties:
+        items: {type: array, items: {$ref: '#/components/schemas/RoomBan'}}
     RoomOrName:
       type: string
       description: The id or the name of a room
@@ -1498,6 +1802,27 @@ components:
       type: string
       description: A user's role in a room; empty if they are not a member
       enum: [owner, moderator, member, ""]
+    RoomUnban:
+      type: object
+      description: Names the user whose ban to lift. They do not become a member again
+      required: [user]
+      properties:
+        user: {$ref: '#/components/schemas/IdOrName'}
+      additionalProperties: false
+    Rules:
+      type: object
+      description: The rules of a room
+      required: [announcement, slow_mode_s]
+      properties:
+        announcement: {type: boolean}
+        slow_mode_s: {type: integer, minimum: 0}
+    RulesChange:
+      type: object
+      description: Lists the rules of a room to change
+      properties:
+        announcement: {type: boolean, description: Lets only moderators and administrators post and edit. All members can react}
+        slow_mode_s: {type: integer, description: 'How many seconds a member must wait between posts; 0: none. Moderators, administrators and bots do not wait', minimum: 0, maximum: 21600}
+      additionalProperties: false
     ServerRole:
       type: string
       description: What a user may do on the server

@@ -28,9 +28,9 @@ func Command() *cli.Command {
 			"   klatch admin export chat.jsonl --data /var/lib/klatch\n" +
 			"   klatch admin import chat.jsonl --data ./new",
 		Subcommands: slices.Concat(
-			[]*cli.Command{userCommand(), roomCommand(), messageCommand(), inviteCommand(), tokenCommand(), banCommand(), providerCommand()},
+			[]*cli.Command{userCommand(), roomCommand(), messageCommand(), inviteCommand(), tokenCommand(), banCommand(), providerCommand(), communityCommand(), emojiCommand()},
 			featureCommands(),
-			[]*cli.Command{statsCommand(), checkCommand(), compactCommand(), backupCommand(), restoreCommand(), exportCommand(), importCommand()},
+			[]*cli.Command{auditCommand(), statsCommand(), checkCommand(), compactCommand(), backupCommand(), restoreCommand(), exportCommand(), importCommand()},
 		),
 		Action: terminal.NoSuchSubcommand,
 	})

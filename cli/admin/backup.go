@@ -85,6 +85,9 @@ func backUp(ctx context.Context, c *cli.Context, where string) (backup.Summary, 
 		if err != nil && ctx.Err() != nil {
 			return sum, ctx.Err()
 		}
+		if err == nil && sum.Missing == 0 {
+			_ = o.Post("/backup/done", nil, &struct{}{}) // the backup is good even if the node accepts no writes
+		}
 		return sum, unfinished(stream, data, err)
 	}, func() (backup.Summary, error) { return backUpStopped(ctx, c, where, tell) })
 }

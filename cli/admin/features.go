@@ -160,6 +160,8 @@ func (e *adminCommand) featureInput(op *feature.Operation, args []string) (any, 
 		case !e.IsSet(p.Flag):
 		case p.Kind == reflect.Slice:
 			input[p.Field] = e.StringSlice(p.Flag)
+		case isDuration(p) && p.Optional && slices.Contains([]string{"0", "0s", "off"}, e.String(p.Flag)):
+			input[p.Field] = 0
 		case isDuration(p):
 			d, err := spanFlag(e.Context, p.Flag)
 			if err != nil {

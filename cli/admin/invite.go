@@ -1,6 +1,7 @@
 package admin
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 	"strings"
@@ -94,8 +95,10 @@ func inviteAddCommand() *cli.Command {
 		}
 		return printResult(e, answer, func(w io.Writer, made *struct {
 			Invite     string      `json:"invite"`
+			Code       string      `json:"code"`
 			Invitation adminInvite `json:"invitation"`
 		}) error {
+			made.Invite = cmp.Or(made.Code, made.Invite) // an older node has no codes
 			if e.Bool("quiet") {
 				_, err := fmt.Fprintln(w, made.Invite)
 				return err

@@ -1,9 +1,13 @@
 package admin
 
 import (
+	"encoding/json"
 	"io"
 
 	"github.com/urfave/cli/v2"
+
+	"github.com/klatch-chat/klatch/cli/terminal"
+	"github.com/klatch-chat/klatch/engine"
 )
 
 func roomRoleCommand() *cli.Command {
@@ -24,20 +28,48 @@ func roomRoleCommand() *cli.Command {
 func roomDefaultCommand() *cli.Command {
 	return newCommand(&cli.Command{
 		Name: "default", Usage: "decide whether new accounts join a public room", ArgsUsage: "ROOM yes|no",
-		Description: "Existing accounts stay where they are. New bots join no room.\n\nExample:\n   klatch admin room default lobby yes",
+		Description: "Existing accounts stay where they are, unless --add-existing says otherwise. Bots join no room.\n\nExample:\n   klatch admin room default lobby yes --add-existing",
+		Flags:       []cli.Flag{&cli.BoolFlag{Name: "add-existing", Usage: "with yes: also add all existing accounts"}},
 	}, func(e *adminCommand) error {
 		yes := e.Args().Get(1) == "yes"
+		if !yes && e.Bool("add-existing") {
+			return terminal.UsageErrorf(e.Context, "--add-existing needs yes")
+		}
 		answer, err := e.node.call(e.Context.Context, "PATCH", resource("room", e.Args().First()), map[string]bool{"default": yes})
 		if err != nil {
 			return err
 		}
+		added := 0
+		if e.Bool("add-existing") {
+			if added, err = addEveryone(e, resource("room", e.Args().First())); err != nil {
+				return err
+			}
+		}
 		return printResult(e, answer, func(w io.Writer, r *adminRoom) error {
+			if e.Bool("add-existing") {
+				return e.printf("new accounts join %s; existing accounts added: %d", r.title(), added)
+			}
 			if !yes {
 				return e.printf("new accounts do not join %s", r.title())
 			}
 			return e.printf("new accounts join %s", r.title())
 		})
 	})
+}
+
+// addEveryone adds all accounts to a room, and returns how many were not in it.
+func addEveryone(e *adminCommand, room target) (added int, err error) {
+	for in := map[string]string{}; ; {
+		response, err := e.node.call(e.Context.Context, "POST", room.part("members/all"), in)
+		var step engine.AddStep
+		if err == nil {
+			err = json.Unmarshal(response, &step)
+		}
+		if added += step.Added; err != nil || step.Next == nil {
+			return added, err
+		}
+		in["cursor"] = *step.Next
+	}
 }
 
 func roomDeleteCommand() *cli.Command {

@@ -81,6 +81,7 @@ func statsText(s *seenStats, r statsRates) string {
 		"delivery p50, p99", quantilesText(s.DeliveryTime),
 		"store", byteSize(s.Store.DiskBytes)+", "+s.writes(),
 		"free on its disk", s.free(),
+		"last backup", s.lastBackup(),
 		"compactions", fmt.Sprint(s.Store.Compactions),
 		"search index", s.index(),
 	)
@@ -197,4 +198,11 @@ func byteSize(n uint64) string {
 		v, i = v/1024, i+1
 	}
 	return fmt.Sprintf("%.1f %ciB", v, units[i])
+}
+
+func (s *seenStats) lastBackup() string {
+	if s.LastBackup == nil {
+		return "none recorded"
+	}
+	return timeText(s.LastBackup.At)
 }

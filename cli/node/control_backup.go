@@ -24,6 +24,17 @@ func (h *controlHandler) backupSource() backup.Source {
 	return source
 }
 
+// backupDone records a backup, for the statistics. Only the client knows that it has stored all of it.
+func (h *controlHandler) backupDone(w http.ResponseWriter, r *http.Request) {
+	ctx, cancel := context.WithTimeout(r.Context(), 2*time.Second)
+	defer cancel()
+	if _, err := h.engine.NoteBackup(ctx); err != nil {
+		refuse(w, http.StatusServiceUnavailable, err)
+		return
+	}
+	reply(w, struct{}{})
+}
+
 // backupHandler serves backups of the running node, one at a time.
 type backupHandler struct {
 	source func() backup.Source

@@ -43,6 +43,7 @@ func (h *controlHandler) handler() http.Handler {
 	mux.HandleFunc("GET /health", h.health)
 	mux.HandleFunc("GET /export", h.withData(h.export))
 	mux.HandleFunc("POST /backup", h.withData(h.backups.ServeHTTP))
+	mux.HandleFunc("POST /backup/done", h.backupDone)
 	mux.HandleFunc("GET /cluster/members", h.inCluster(h.list))
 	mux.HandleFunc("GET /cluster/conflicts", h.conflicts)
 	mux.HandleFunc("POST /cluster/leave", h.inCluster(h.leave))

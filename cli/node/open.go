@@ -15,6 +15,7 @@ import (
 	"github.com/klatch-chat/klatch/cluster/jetstream"
 	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/engine/api"
+	"github.com/klatch-chat/klatch/internal/moderation"
 	"github.com/klatch-chat/klatch/internal/push"
 	"github.com/klatch-chat/klatch/storage"
 	"github.com/klatch-chat/klatch/storage/files"
@@ -68,6 +69,7 @@ func (n *node) open(ctx context.Context, c config.Config) (err error) {
 		return err
 	}
 	n.startWebhooks(e, n.startNotifications(e, c))
+	n.close = append(n.close, moderation.StartPurger(e, n.log))
 	admission := newAdmission(c)
 	var forward forwardFunc
 	if n.members != nil {

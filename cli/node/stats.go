@@ -1,6 +1,8 @@
 package node
 
 import (
+	"slices"
+	"sync"
 	"time"
 
 	"github.com/klatch-chat/klatch/cli/config"
@@ -19,12 +21,54 @@ type nodeStats struct {
 	admission *admission
 	members   *membership // nil: no cluster
 	answers   func() api.Stats
+
+	mu      sync.Mutex
+	samples []latencySample // of recent requests, oldest first
+}
+
+// latencySample is the state of the histograms at one request.
+type latencySample struct {
+	at                 time.Time
+	commits, delivered engine.Distribution
+}
+
+// Recent quantiles cover recentWindow or more, but never more than recentLimit.
+const recentWindow, recentLimit = 10 * time.Second, time.Minute
+
+// recent returns what was measured since an earlier request. So nothing runs while nobody asks.
+func (f *nodeStats) recent(now latencySample) (commits, delivered *api.Quantiles) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	age := func(i int) time.Duration { return now.at.Sub(f.samples[i].at) }
+	for len(f.samples) > 0 && age(0) > recentLimit || len(f.samples) > 1 && age(1) >= recentWindow {
+		f.samples = f.samples[1:]
+	}
+	if len(f.samples) > 0 {
+		commits, delivered = quantilesOf(since(f.samples[0].commits, now.commits)), quantilesOf(since(f.samples[0].delivered, now.delivered))
+	}
+	if n := len(f.samples); n == 0 || age(n-1) >= time.Second {
+		f.samples = append(f.samples, now)
+	}
+	return commits, delivered
+}
+
+// since returns the values that a histogram has counted between two readings.
+func since(before, now engine.Distribution) engine.Distribution {
+	d := engine.Distribution{Bounds: now.Bounds, Counts: slices.Clone(now.Counts)}
+	for i := range min(len(before.Counts), len(d.Counts)) {
+		d.Counts[i] -= min(d.Counts[i], before.Counts[i]) // concurrent requests may arrive out of order
+		d.Count += d.Counts[i]
+	}
+	return d
 }
 
 func (f *nodeStats) read() api.NodeStats {
 	indexed, all := f.store.Indexed()
 	e, m, a := f.engine.Stats(), f.store.Metrics(), f.answers()
+	commits, delivered := f.recent(latencySample{time.Now(), e.Commits, e.DeliveryTime})
+	backup, _ := f.engine.LastBackup() // a failing disk must not hide the other figures
 	return api.NodeStats{
+		RecentCommitTime: commits, RecentDeliveryTime: delivered, LastBackup: backup,
 		Node: f.store.Origin().String(), Version: version.Current().Version,
 		Uptime: int64(config.Clock().Sub(f.started) / time.Second), Position: f.engine.Position().String(),
 		Connections: f.admission.count(), Sessions: e.Sessions, RoomsLive: e.Rooms,

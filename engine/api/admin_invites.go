@@ -35,7 +35,7 @@ func (s *server) addInvitation(r *request) (reply, error) {
 		return reply{}, err
 	}
 	token, i, receipt, err := s.engine.Invite(r.Context(), r.who, engine.NewInvite{Admin: b.Admin, Note: b.Note, Lifetime: lifetime, Uses: b.Uses})
-	return wrote(http.StatusCreated, madeInvitation{invite{token, i.ExpiresAt}, i}, receipt, err)
+	return wrote(http.StatusCreated, madeInvitation{invite{token, i.ExpiresAt, i.Code}, i}, receipt, err)
 }
 
 func (s *server) revokeInvitation(r *request) (reply, error) {

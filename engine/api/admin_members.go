@@ -2,6 +2,7 @@ package api
 
 import (
 	"errors"
+	"net/http"
 
 	"github.com/klatch-chat/klatch/engine"
 )
@@ -40,4 +41,18 @@ func (s *server) giveRole(r *request, room engine.ID, role engine.Role) (reply, 
 		return reply{}, err
 	}
 	return done(s.engine.AdminSetMember(r.Context(), r.who, room, user, role))
+}
+
+// addEveryone is one step of adding all accounts to a room.
+type addEveryone struct {
+	Cursor engine.ID `json:"cursor,omitzero"` // next of the previous response
+}
+
+func (s *server) addEveryone(r *request, room engine.ID) (reply, error) {
+	b, err := decodeOptional[addEveryone](r)
+	if err != nil {
+		return reply{}, err
+	}
+	step, receipt, err := s.engine.AddEveryone(r.Context(), r.who, room, b.Cursor)
+	return wrote(http.StatusOK, step, receipt, err)
 }

@@ -61,6 +61,9 @@ var coreAdminRoutes = []route{
 		query: listQuery, status: 200, result: of[memberList](), admin: true, serve: anyRoom((*server).listAdminMembers)},
 	{method: "PUT", path: "/admin/rooms/{room}/members/{user}", id: "adminSetMember", summary: "Add a user to a room, or change the role",
 		body: of[roleChange](), status: 204, also: codes(engine.CodeConflict), admin: true, serve: anyRoom((*server).setAdminMember)},
+	{method: "POST", path: "/admin/rooms/{room}/members/all", id: "adminAddEveryone",
+		summary: "Add existing accounts to a public room, in steps: repeat with next as cursor until it is null",
+		body:    of[addEveryone](), bodyOptional: true, status: 200, result: of[engine.AddStep](), also: codes(engine.CodeConflict), admin: true, serve: anyRoom((*server).addEveryone)},
 	{method: "DELETE", path: "/admin/rooms/{room}/members/{user}", id: "adminRemoveMember", summary: "Remove a user from a room",
 		status: 204, also: codes(engine.CodeConflict), admin: true, serve: anyRoom((*server).removeAdminMember)},
 
@@ -96,6 +99,23 @@ var coreAdminRoutes = []route{
 	{method: "DELETE", path: "/admin/bans", id: "adminRemoveBan", summary: "Lift the ban of a user or a network",
 		query: []string{"banned_user", "banned_network"}, status: 204, also: codes(engine.CodeNotFound), admin: true, serve: (*server).removeBan},
 
+	{method: "GET", path: "/admin/community", id: "adminGetCommunity", summary: "The community's name, logo and rules",
+		status: 200, result: of[engine.CommunitySettings](), admin: true, serve: (*server).showCommunitySettings},
+	{method: "PATCH", path: "/admin/community", id: "adminChangeCommunity", summary: "Change the community's name or rules",
+		body: of[engine.CommunityChange](), status: 200, result: of[engine.CommunitySettings](), admin: true, serve: (*server).changeCommunity},
+	{method: "PUT", path: "/admin/community/logo", id: "adminSetLogo", summary: "Set the community's logo: JPEG, PNG, GIF or WebP, which the server fits into a square",
+		body: of[uploadBytes](), media: "image/*", status: 200, result: of[engine.CommunitySettings](), also: codes(engine.CodeTooLarge), admin: true, transfer: (*server).setLogo},
+	{method: "DELETE", path: "/admin/community/logo", id: "adminRemoveLogo", summary: "Remove the community's logo",
+		status: 200, result: of[engine.CommunitySettings](), admin: true, serve: (*server).removeLogo},
+	{method: "GET", path: "/admin/emoji", id: "adminListEmoji", summary: "The custom emoji; all on one page",
+		status: 200, result: of[emojiList](), admin: true, serve: (*server).listEmoji},
+	{method: "PUT", path: "/admin/emoji/{emoji_name}", id: "adminSetEmoji", summary: "Add or replace a custom emoji: JPEG, PNG, GIF or WebP. An animation may have 256 KiB",
+		body: of[uploadBytes](), media: "image/*", status: 204, also: codes(engine.CodeTooLarge, engine.CodeConflict), admin: true, transfer: (*server).setEmoji},
+	{method: "DELETE", path: "/admin/emoji/{emoji_name}", id: "adminRemoveEmoji", summary: "Remove a custom emoji. Messages and reactions then show its name",
+		status: 204, admin: true, serve: (*server).removeEmoji},
+
+	{method: "GET", path: "/admin/audit", id: "adminListAudit", summary: "The actions of administrators and moderators, newest first",
+		query: listQuery, status: 200, result: of[auditPage](), admin: true, serve: (*server).listAudit},
 	{method: "GET", path: "/admin/stats", id: "adminStats", summary: "This node's statistics",
 		status: 200, result: of[NodeStats](), also: codes(engine.CodeNotFound), admin: true, serve: (*server).showStats},
 }

@@ -21,6 +21,11 @@ type NodeStats struct {
 
 	CommitTime   *Quantiles `json:"commit_seconds,omitempty"`
 	DeliveryTime *Quantiles `json:"delivery_seconds,omitempty"`
+	// The same since an earlier request for statistics, 10 seconds ago or more. Absent without one in the last minute.
+	RecentCommitTime   *Quantiles `json:"recent_commit_seconds,omitempty"`
+	RecentDeliveryTime *Quantiles `json:"recent_delivery_seconds,omitempty"`
+
+	LastBackup *engine.LastBackup `json:"last_backup,omitempty"` // of any node that was running at the time
 
 	Cache   []CacheStats `json:"cache"`
 	Store   StoreStats   `json:"store"`

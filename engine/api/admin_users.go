@@ -155,5 +155,8 @@ func (s *server) linkPassword(r *request, user engine.ID) (reply, error) {
 		return reply{}, err
 	}
 	token, expires, err := s.engine.PasswordLink(r.who, user, lifetime)
+	if err == nil {
+		_, err = s.engine.Audit(r.Context())
+	}
 	return reply{status: http.StatusCreated, body: passwordLink{token, expires}, receipt: engine.Receipt{Position: s.engine.Position()}}, err
 }

@@ -26,7 +26,7 @@ func featureRoute(op feature.Operation, admin bool) route {
 	}
 	rt.body, rt.result = op.Input, op.Output
 	run := func(s *server, r *request, room, message engine.ID) (reply, error) {
-		call := &feature.Call{Engine: s.engine, Who: r.who, Room: room, Message: message}
+		call := &feature.Call{Engine: s.engine, Who: r.who, Room: room, Message: message, Admin: admin}
 		if name := op.Object(); name != "" {
 			var err error
 			if call.Object, err = engine.ParseID(r.PathValue(name)); err != nil {
@@ -36,18 +36,18 @@ func featureRoute(op feature.Operation, admin bool) route {
 		if op.AdminOnly() && !r.route.takesNames() {
 			s.engine.CatchUp(r.Context()) // the caller's previous request may have gone to another node
 		}
-		output, err := op.Run(r.Context(), call, r.decodeInto)
+		output, err := op.Serve(r.Context(), call, r.decodeInto)
 		return wrote(rt.status, output, call.Receipt, err)
 	}
 	inRoom := func(s *server, r *request, room engine.ID) (reply, error) { return run(s, r, room, engine.ID{}) }
 	switch {
 	case op.TakesMessage() && admin:
 		rt.serve = messageAlone(func(s *server, r *request, id engine.ID) (reply, error) {
-			m, err := s.engine.AdminMessage(r.who, id)
+			room, err := s.engine.Store().RoomOf(id) // the operation checks the caller's rights in it
 			if err != nil {
 				return reply{}, err
 			}
-			return run(s, r, m.Room, id)
+			return run(s, r, room, id)
 		})
 	case op.TakesMessage():
 		rt.serve = message(run)

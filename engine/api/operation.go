@@ -15,6 +15,7 @@ type request struct {
 	route       *route
 	who         *engine.Identity // nil where anyone may call
 	signed      bool             // by a signed URL
+	audit       func(input any)  // adds the request's body to its entry of the audit log; nil: it has none
 }
 
 // operation is a route on a server.
@@ -58,17 +59,20 @@ func (o *operation) answer(w http.ResponseWriter, r *request) error {
 	if o.view != nil {
 		return o.show(w, r)
 	}
+	if o.admin && o.takesNames() {
+		// A backend's previous request may have gone to another node. If too few nodes answer, it
+		// gets this node's state, like every other request.
+		o.server.engine.CatchUp(r.Context())
+	}
+	if o.audited() {
+		o.server.startAudit(r)
+	}
 	if o.transfer != nil {
 		a, err := o.transfer(o.server, w, r)
 		if err == nil && a.status != 0 {
 			o.server.send(w, r, a)
 		}
 		return err
-	}
-	if o.admin && o.takesNames() {
-		// A backend's previous request may have gone to another node. If too few nodes answer, it
-		// gets this node's state, like every other request.
-		o.server.engine.CatchUp(r.Context())
 	}
 	a, err := o.serve(o.server, r)
 	if err != nil {

@@ -11,16 +11,17 @@ type parameter struct {
 // parameters are the parameters of all routes. A route's query lists keys. A key differs from the
 // name where two parameters share a name, and ends with Path for a value of the path.
 var parameters = withFeatureParameters(map[string]parameter{
-	"roomPath":    {"room", "path", "Ref", "A room's id or name, or `key:` and its key"},
-	"userPath":    {"user", "path", "Ref", "A user's id or name, or `sub:` and the subject of their tokens"},
-	"sessionPath": {"session", "path", "Id", "A session's id"},
-	"blockedPath": {"blocked", "path", "Ref", "A user's id or name, or a room's id"},
-	"invitePath":  {"invite", "path", "Id", "An invitation's id"},
-	"uploadPath":  {"upload", "path", "Id", "An upload's id"},
-	"placePath":   {"place", "path", "type=integer,minimum=0", "Which of the message's files; the first is 0"},
-	"namePath":    {"name", "path", "type=string,minLength=1", "The file's name. It is for people, and can be any"},
-	"idPath":      {"id", "path", "Id", "A message's id"},
-	"emojiPath":   {"emoji", "path", "type=string,minLength=1", "One emoji, percent-encoded"},
+	"roomPath":       {"room", "path", "Ref", "A room's id or name, or `key:` and its key"},
+	"userPath":       {"user", "path", "Ref", "A user's id or name, or `sub:` and the subject of their tokens"},
+	"sessionPath":    {"session", "path", "Id", "A session's id"},
+	"blockedPath":    {"blocked", "path", "Ref", "A user's id or name, or a room's id"},
+	"invitePath":     {"invite", "path", "Id", "An invitation's id"},
+	"uploadPath":     {"upload", "path", "Id", "An upload's id"},
+	"placePath":      {"place", "path", "type=integer,minimum=0", "Which of the message's files; the first is 0"},
+	"namePath":       {"name", "path", "type=string,minLength=1", "The file's name. It is for people, and can be any"},
+	"emoji_namePath": {"emoji_name", "path", "EmojiName", "A custom emoji's name"},
+	"idPath":         {"id", "path", "Id", "A message's id"},
+	"emojiPath":      {"emoji", "path", "type=string,minLength=1", "One emoji, or the name of a custom one between colons; percent-encoded"},
 
 	"from":           {"from", "query", "type=string,minLength=1,maxLength=255,required", "The old issuer"},
 	"message_user":   {"user", "query", "Ref", "The id or name of the author"},

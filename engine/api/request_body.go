@@ -34,7 +34,10 @@ func (r *request) decodeInto(body any) error {
 	if err != nil {
 		return err
 	}
-	return unmarshal(b, body)
+	if err = unmarshal(b, body); err == nil && r.audit != nil {
+		r.audit(body)
+	}
+	return err
 }
 
 // decodeOptional is decode, but accepts an empty body as the empty object.

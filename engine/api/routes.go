@@ -80,7 +80,7 @@ var (
 func (rt route) positioned() bool { return !rt.anyone || rt.unsafe() }
 
 // routes lists every operation of the API.
-var routes = slices.Concat(chatRoutes, featureRoutes(false), fileRoutes, adminRoutes)
+var routes = slices.Concat(chatRoutes, featureRoutes(false), fileRoutes, communityRoutes, adminRoutes)
 
 // chatRoutes are the routes for users. The field also lists the codes that do not follow
 // from the other fields of the route (see route.codes).
@@ -97,6 +97,8 @@ var chatRoutes = []route{
 		status: 204, serve: (*server).logout},
 	{method: "POST", path: "/invites", id: "createInvite", summary: "Create an invite for one person; for administrators",
 		body: of[newInvite](), bodyOptional: true, status: 201, result: of[invite](), serve: (*server).createInvite},
+	{method: "POST", path: "/invites/check", id: "checkInvite", summary: "Check an invitation before registering with it",
+		body: of[inviteToCheck](), status: 200, result: of[validInvite](), anyone: true, signs: true, serve: (*server).checkInvite},
 
 	{method: "GET", path: "/me", id: "getMe", summary: "Your account",
 		status: 200, result: of[engine.User](), ttl: accountTTL, view: (*server).viewMe},

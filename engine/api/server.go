@@ -180,6 +180,9 @@ func (s *server) serveOther(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	if a, ok := s.assets[r.URL.Path]; ok {
+		if r.URL.Path == manifestPath {
+			a = s.manifest(a)
+		}
 		s.serveAsset(w, r, a)
 		return
 	}

@@ -33,7 +33,8 @@ func TestWalk(t *testing.T) {
 	walkFiles(room, ann, bob)
 	walkApps(t, admin, ann)
 	walkThreads(t, room, ann, bob)
-	walkFeatures(room, ann, admin)
+	walkFeatures(room, n.user(t, "mallory").user.String(), ann, admin)
+	walkCommunity(t, n, admin, ann)
 	walkAdmin(t, admin, bob)
 	walkEnds(t, room, ann, bob)
 	for _, path := range []string{"/healthz", "/readyz", basePath + "/openapi.json"} {
@@ -48,8 +49,8 @@ func TestWalk(t *testing.T) {
 
 // walkFeatures calls the routes of features, as the room's owner and as an
 // administrator. After each it reads their lists again, so that these are not always empty.
-func walkFeatures(room string, owner, admin caller) {
-	fill := strings.NewReplacer("{room}", room, "{id}", owner.post(room, "for features").ID.String())
+func walkFeatures(room, victim string, owner, admin caller) {
+	fill := strings.NewReplacer("{room}", room, "{user}", victim, "{id}", owner.post(room, "for features").ID.String())
 	list := append(featureRoutes(false), featureRoutes(true)...)
 	for _, rt := range list {
 		who := owner
@@ -59,7 +60,7 @@ func walkFeatures(room string, owner, admin caller) {
 		var body any
 		path := fill.Replace(rt.path)
 		for _, op := range features.Operations() {
-			if op.ID == rt.id && op.Input != nil {
+			if (op.ID == rt.id || rt.admin && op.AdminPath() == rt.path && op.Method == rt.method) && op.Input != nil {
 				body = fill.Replace(op.Example)
 			}
 			if creator, found := features.Creator(op); found && op.ID == rt.id {
@@ -316,4 +317,24 @@ func walkFiles(room string, ann, bob caller) {
 	ann.tus("HEAD", path, nil).want(200)
 	ann.tus("PATCH", path, strings.NewReader("x"), "Content-Type", tusBody, "Upload-Offset", "0").want(204)
 	ann.tus("DELETE", path, nil).want(204)
+}
+
+func walkCommunity(t *testing.T, n *node, admin, ann caller) {
+	var inv invite
+	admin.do("POST", "/invites", nil).want(201).into(&inv)
+	n.anonymous(t).do("POST", "/invites/check", map[string]any{"invite": inv.Code}).want(200)
+	admin.do("PATCH", "/admin/community", map[string]any{"name": "Chess club", "contact": "Ask Ann"}).want(200)
+	admin.put("/admin/community/logo", drawing(t, 10, color.Black)).want(200)
+	admin.put("/admin/emoji/party", drawing(t, 10, color.White)).want(204)
+	for _, path := range []string{"/community", "/community/logo"} {
+		n.anonymous(t).do("GET", path, nil).want(200)
+	}
+	for _, path := range []string{"/emoji", "/emoji/party/image", "/admin/emoji", "/admin/community", "/admin/audit"} {
+		admin.do("GET", path, nil).want(200)
+	}
+	admin.do("DELETE", "/admin/emoji/party", nil).want(204)
+	admin.do("DELETE", "/admin/community/logo", nil).want(200)
+	ann.do("POST", "/rooms", map[string]any{"name": "everybody"}).want(201)
+	admin.do("POST", "/admin/rooms/everybody/members/all", nil).want(200)
+	ann.do("DELETE", "/rooms/everybody", nil).want(204)
 }

@@ -67,6 +67,9 @@ func (r REST) CreateRoom(ctx context.Context, n NewRoom) (room Room, err error) 
 	return room, err
 }
 
+// Raw is a body that Do and Write send as it is, such as an image.
+type Raw []byte
+
 // Do sends a request to a path below /api/v1, and decodes the answer into out. If the
 // server refuses the request, the error is an *Error, and a *StatusError if the answer is not from
 // klatch.
@@ -126,8 +129,8 @@ func (r REST) request(ctx context.Context, method, path string, in any) (*http.R
 }
 
 func (r REST) requestTo(ctx context.Context, method, path string, in any) (*http.Request, error) {
-	var body []byte
-	if in != nil {
+	body, isRaw := in.(Raw)
+	if in != nil && !isRaw {
 		var err error
 		if body, err = json.Marshal(in); err != nil {
 			return nil, err
@@ -141,7 +144,9 @@ func (r REST) requestTo(ctx context.Context, method, path string, in any) (*http
 	if err != nil {
 		return nil, err
 	}
-	if in != nil {
+	if isRaw {
+		req.Header.Set("Content-Type", http.DetectContentType(body))
+	} else if in != nil {
 		req.Header.Set("Content-Type", "application/json")
 	}
 	if r.Agent != "" {

@@ -56,7 +56,7 @@ func (c *connection) runFeature(op *feature.Operation, f *frame) (_ any, err err
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), c.handler.config.WriteTimeout)
 	defer cancel()
-	output, err := op.Run(ctx, call, func(input any) error { return c.decodeData(f, input) })
+	output, err := op.Serve(ctx, call, func(input any) error { return c.decodeData(f, input) })
 	if err != nil {
 		return nil, err
 	}

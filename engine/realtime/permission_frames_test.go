@@ -17,26 +17,27 @@ import (
 
 // frameFields are what frames say beside their type.
 var frameFields = map[string]fields{
-	typePost:             {"room": "$room", "body": "hi"},
-	typeEdit:             {"id": "$message", "body": "new"},
-	typeAppend:           {"id": "$message", "text": "more"},
-	typeFinish:           {"id": "$message"},
-	typeThread:           {"id": "$message"},
-	typeFollow:           {"id": "$message"},
-	typeReadThread:       {"id": "$message"},
-	typeActivity:         {},
-	typeDelete:           {"id": "$message"},
-	typeReact:            {"id": "$message", "emoji": "👍"},
-	"react to take back": {"id": "$message", "emoji": "👍", "remove": true},
-	typeJoin:             {"room": "$room"},
-	typeLeave:            {"room": "$room"},
-	typeHistory:          {"room": "$room"},
-	typeSearch:           {"q": "$search"},
-	typeRead:             {"room": "$room", "id": "$message"},
-	typeTyping:           {"room": "$room"},
-	typePresence:         {"status": "busy"},
-	typeSignal:           {"room": "$room", "name": "ring"},
-	typePing:             {},
+	typePost:                       {"room": "$room", "body": "hi"},
+	typeEdit:                       {"id": "$message", "body": "new"},
+	typeAppend:                     {"id": "$message", "text": "more"},
+	typeFinish:                     {"id": "$message"},
+	typeThread:                     {"id": "$message"},
+	typeFollow:                     {"id": "$message"},
+	typeReadThread:                 {"id": "$message"},
+	typeActivity:                   {},
+	typeDelete:                     {"id": "$message"},
+	typeReact:                      {"id": "$message", "emoji": "👍"},
+	"react to take back":           {"id": "$message", "emoji": "👍", "remove": true},
+	typeJoin:                       {"room": "$room"},
+	typeLeave:                      {"room": "$room"},
+	typeHistory:                    {"room": "$room"},
+	typeSearch:                     {"q": "$search"},
+	typeRead:                       {"room": "$room", "id": "$message"},
+	typeTyping:                     {"room": "$room"},
+	typePresence:                   {"status": "busy"},
+	typeSignal:                     {"room": "$room", "name": "ring"},
+	"ban_from_room of a moderator": {"room": "$room", "data": fields{"user": "mod"}},
+	typePing:                       {},
 }
 
 // frame is what a row's call sends.
@@ -48,7 +49,7 @@ func (s *scene) frame(p permission) fields {
 	for _, op := range features.Operations() {
 		if op.Frame == p.target && given == nil {
 			var data any
-			noError(s.t, json.Unmarshal([]byte(cmp.Or(op.Example, "null")), &data))
+			noError(s.t, json.Unmarshal([]byte(cmp.Or(strings.ReplaceAll(op.Example, "{user}", s.author.Username), "null")), &data))
 			given = fields{"room": "$room", "id": "$message", "data": data}
 		}
 	}

@@ -50,6 +50,13 @@ var restBodies = map[string]string{
 	"POST /api/v1/me/provider/unlink":                                `{"current_password":"correct horse"}`,
 	"PUT /api/v1/admin/users/{user}/provider":                        `{"issuer":"https://id.example","subject":"$fresh"}`,
 	"POST /api/v1/admin/provider/moves":                              `{"from":"https://old.example","to":"https://id.example"}`,
+	"POST /api/v1/admin/bans/purge":                                  `{"user":"$target"}`,
+	"POST /api/v1/admin/bans/purge of an administrator":              `{"user":"administrator"}`,
+	"POST /api/v1/rooms/{room}/bans of a moderator":                  `{"user":"mod"}`,
+	"POST /api/v1/invites/check":                                     `{"invite":"$invite"}`,
+	"PATCH /api/v1/admin/community":                                  `{"name":"$fresh"}`,
+	"PUT /api/v1/admin/community/logo":                               smallPicture,
+	"PUT /api/v1/admin/emoji/{emoji_name}":                           smallPicture,
 	"POST /api/v1/admin/purge":                                       `{"user":"$target"}`,
 	"POST /api/v1/admin/bans":                                        `{"user":"$target"}`,
 	"POST /api/v1/admin/bans of an administrator":                    `{"user":"administrator"}`,
@@ -64,7 +71,7 @@ func (p permission) body() string {
 		return b
 	}
 	for _, op := range features.Operations() {
-		if p.name() == op.Method+" /api/v1"+op.Path {
+		if p.name() == op.Method+" /api/v1"+op.Path || p.name() == op.Method+" /api/v1"+op.AdminPath() {
 			return op.Example
 		}
 	}
@@ -89,6 +96,7 @@ func (s *scene) fill(p permission) (path, body string) {
 		"{room}", s.room.String(), "{user}", user, "{id}", message.String(), "{emoji}", "%F0%9F%91%8D",
 		"{session}", s.session(p, user), "{invite}", s.invitation(p),
 		"{upload}", s.author.ID.String(), "{place}", "0", "{name}", "plan", "{blocked}", "outsider", "$message", s.message.String(), "$fresh", s.fresh("fresh"), "$caller", s.caller.Username, "$target", s.victim(p), "$link", s.link(p),
+		"{emoji_name}", "party", "$invite", s.inviteCode(p),
 	)
 	path = replace.Replace(s.withObject(p))
 	if p.name() == "GET /api/v1/users" {
@@ -196,6 +204,15 @@ func (s *scene) invitation(p permission) string {
 	_, i, _, err := s.engine.MakeInvite(testContext(s.t), engine.TheOperator, false, "", time.Hour)
 	noError(s.t, err)
 	return i.ID.String()
+}
+
+func (s *scene) inviteCode(p permission) string {
+	if !strings.Contains(p.body(), "$invite") {
+		return ""
+	}
+	_, i, _, err := s.engine.Invite(testContext(s.t), engine.TheOperator, engine.NewInvite{})
+	noError(s.t, err)
+	return i.Code
 }
 
 // token is what the caller shows; one that the call ends is made for it.

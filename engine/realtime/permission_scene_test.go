@@ -4,6 +4,8 @@ import (
 	"bytes"
 	"context"
 	"fmt"
+	"net/http"
+	"net/http/httptest"
 	"strings"
 	"testing"
 	"time"
@@ -233,5 +235,48 @@ func (s *scene) prepare(p permission) {
 	if strings.HasSuffix(p.variant, archivedRoom) {
 		_, err := s.engine.ArchiveRoom(testContext(s.t), engine.TheOperator, s.room, true)
 		noError(s.t, err)
+	}
+	if strings.Contains(p.target, "{emoji_name}") {
+		s.operate("PUT", "/admin/emoji/party", smallPicture)
+	}
+	if p.name() == "GET /api/v1/community/logo" {
+		s.operate("PUT", "/admin/community/logo", smallPicture)
+	}
+	room := "/admin/rooms/" + s.room.String()
+	switch {
+	case p.variant == "where only administrators may":
+		s.operate("PATCH", "/admin/community", `{"create_rooms":"admins"}`)
+		s.t.Cleanup(func() { s.operate("PATCH", "/admin/community", `{"create_rooms":"everyone"}`) })
+	case p.variant == "that was reported":
+		s.request(s.rest, s.author.token, "POST", "/rooms/"+s.room.String()+"/messages/"+s.message.String()+"/report", `{}`)
+		s.t.Cleanup(func() { s.operate("DELETE", "/admin/messages/"+s.message.String()+"/report", "") })
+	case s.kind == "direct": // it has no rules
+	case strings.HasSuffix(p.variant, "in an announcement room"):
+		s.operate("PATCH", room+"/rules", `{"announcement":true}`)
+	case p.variant == "again in slow mode":
+		s.operate("PATCH", room+"/rules", `{"slow_mode_s":3600}`)
+		if s.caller.who != nil {
+			_, _, _ = s.engine.Post(context.Background(), s.caller.who, engine.NewMessage{Room: s.room, Body: "first"}) // not everybody may
+		}
+	case p.variant == "after a ban from the room" && s.caller.who != nil:
+		s.operate("POST", room+"/bans", `{"user":"`+s.caller.Username+`"}`)
+	case p.variant == "who is banned from the room":
+		s.operate("POST", room+"/bans", `{"user":"outsider"}`)
+	}
+}
+
+// operate makes a request as the operator, which must succeed.
+func (s *scene) operate(method, path, body string) {
+	s.t.Helper()
+	s.request(s.rest.Operator(), "", method, path, body)
+}
+
+func (s *scene) request(door http.Handler, token, method, path, body string) {
+	s.t.Helper()
+	r, w := httptest.NewRequest(method, "/api/v1"+path, strings.NewReader(body)), httptest.NewRecorder()
+	r.Header.Set("Content-Type", "application/json")
+	r.Header.Set("Authorization", "Bearer "+token)
+	if door.ServeHTTP(w, r); w.Code >= 300 {
+		s.t.Fatalf("%s %s: %d %s", method, path, w.Code, w.Body)
 	}
 }

@@ -16,6 +16,7 @@ var customTypes = map[reflect.Type]string{
 	reflect.TypeFor[engine.Role]():        "RoleInRoom",
 	reflect.TypeFor[engine.Code]():        "Code",
 	reflect.TypeFor[engine.Durability]():  "Durability",
+	reflect.TypeFor[engine.RightName]():   "Right",
 	reflect.TypeFor[engine.Status]():      "type=string,enum=online|away|busy|offline",
 	reflect.TypeFor[engine.StreamState](): "type=string,enum=open|finished|interrupted",
 	reflect.TypeFor[engine.AppData]():     "",
@@ -40,9 +41,13 @@ var scalars = map[string]Schema{
 	"RoomOrName": {Type: stringType, Description: "The id or the name of a room", MinLength: 1, MaxLength: 70},
 	"Avatar": {Type: stringType,
 		Description: "The URL of a small image, relative to the server's. It changes with the image; absent if there is none"},
-	"Emoji": {Type: stringType, Description: "One emoji", MinLength: 1, MaxLength: 64},
+	"Emoji":     {Type: stringType, Description: "One emoji, or the name of a custom one between colons", MinLength: 1, MaxLength: 64},
+	"EmojiName": {Type: stringType, Description: "The name of a custom emoji", Pattern: `^[a-z0-9_+-]{2,30}$`},
 
 	"ServerRole": {Type: stringType, Description: "What a user may do on the server", Enum: []string{"admin", "user"}},
+	"Right": {Type: stringType, Description: "Something that a user may do; see docs/permissions.md. Later versions may add some", Enum: []string{
+		"read", "join", "leave", "post", "react", "edit_own", "delete_own", "delete_others", "change_room", "make_public", "add_members", "set_roles",
+		"remove_members", "delete_room", "pin", "ban_members", "set_rules", "mention_everyone", "skip_slow_mode", "report", "create_room", "administer"}},
 	"RoleInRoom": {Type: stringType, Description: "What a member may do in a room", Enum: []string{"owner", "moderator", "member"}},
 	"RoomRole": {Type: stringType, Description: "A user's role in a room; empty if they are not a member",
 		Enum: []string{"owner", "moderator", "member", ""}},

@@ -82,7 +82,7 @@ export interface AckPost {
 /** The response to a frame that has a result, which the summary of that frame names */
 export interface AckResult {
   type: "ack";
-  result: PinList | Preferences | NotificationSettings | RoomPreferences;
+  result: PinList | Rights | Rules | RoomBanList | ReportList | Preferences | NotificationSettings | RoomPreferences;
   durability?: Durability;
   position?: string;
   ref?: number;
@@ -141,6 +141,19 @@ export interface ActivityEntry {
   state?: ThreadState;
 }
 
+/** One step of adding all accounts to a room */
+export interface AddEveryone {
+  /** Next of the previous response */
+  cursor?: string;
+}
+
+/** The result of one step of adding all accounts to a room */
+export interface AddStep {
+  added: number;
+  /** Pass it as cursor to continue; null at the end */
+  next: string | null;
+}
+
 /** A room as administrators see it */
 export interface AdminRoom {
   id: string;
@@ -153,6 +166,8 @@ export interface AdminRoom {
   created_at: string;
   /** The newest message; null in an empty room */
   last: Last | null;
+  /** Only moderators and administrators post */
+  announcement?: boolean;
   /** Members can read and leave the room, but not write */
   archived?: boolean;
   /** The URL of a small image, relative to the server's; it changes with the image */
@@ -163,6 +178,8 @@ export interface AdminRoom {
   default?: boolean;
   /** The backend's own identifier */
   key?: string;
+  /** How many seconds a member must wait between posts */
+  slow_mode_s?: number;
   /** What people call the room, in any script; absent: its name */
   title?: string;
 }
@@ -214,6 +231,33 @@ export interface Attachment {
   width?: number;
 }
 
+/** An administrative action */
+export interface AuditEntry {
+  id: string;
+  at: string;
+  /** The operationId of the route under /admin without that word, in snake case, such as add_ban. Moderators' actions have the same names */
+  action: string;
+  /** Absent: the operator */
+  by?: string;
+  /** Has the fields of the request. The value is empty where it is not kept, as for a password */
+  details?: Record<string, unknown>;
+  /** What else the path names: a message, an invitation, a webhook or an emoji */
+  object?: string;
+  room?: string;
+  /** At that time */
+  room_name?: string;
+  /** Whom it concerns */
+  user?: string;
+}
+
+/** A page of the audit log */
+export interface AuditPage {
+  items: AuditEntry[];
+  /** Those whom the entries name */
+  users: User[];
+  next: string | null;
+}
+
 /** A banned user or network */
 export interface Ban {
   reason: string;
@@ -225,6 +269,14 @@ export interface Ban {
   /** The end; absent if the ban is permanent */
   until?: string;
   user?: string;
+}
+
+/** A permanent ban of a user whose messages are to be deleted */
+export interface BanAndPurge {
+  user: string;
+  reason?: string;
+  /** Also revokes the invitation for several people with which the user registered */
+  revoke_invite?: boolean;
 }
 
 /** All bans, on one page */
@@ -273,9 +325,24 @@ export interface ClientAppend {
   ref?: number;
 }
 
+/** Remove a user from a room, and keep them out */
+export interface ClientBanFromRoom {
+  type: "ban_from_room";
+  room: string;
+  data: NewRoomBan;
+  ref?: number;
+}
+
 /** Deletes one of the user's messages or, for moderators, any */
 export interface ClientDelete {
   type: "delete";
+  id: string;
+  ref?: number;
+}
+
+/** Close the reports of a message, and keep the message */
+export interface ClientDismissReport {
+  type: "dismiss_report";
   id: string;
   ref?: number;
 }
@@ -428,6 +495,40 @@ export interface ClientReadThread {
   ref?: number;
 }
 
+/** Report a message. Administrators can then read it, also in a private or direct room */
+export interface ClientReport {
+  type: "report";
+  id: string;
+  data: NewReport;
+  ref?: number;
+}
+
+/** List the open reports that you may handle, newest first. The result in its ack is ReportList */
+export interface ClientReports {
+  type: "reports";
+  ref?: number;
+}
+
+/** What you may do outside of rooms. The result in its ack is Rights */
+export interface ClientRights {
+  type: "rights";
+  ref?: number;
+}
+
+/** List the users who are banned from a room. The result in its ack is RoomBanList */
+export interface ClientRoomBans {
+  type: "room_bans";
+  room: string;
+  ref?: number;
+}
+
+/** What you may do in a room now. The result in its ack is Rights */
+export interface ClientRoomRights {
+  type: "room_rights";
+  room: string;
+  ref?: number;
+}
+
 /** Finds messages in the user's rooms, newest first; with in:, in any room that they may read */
 export interface ClientSearch {
   type: "search";
@@ -456,6 +557,14 @@ export interface ClientSetRoomPreferences {
   ref?: number;
 }
 
+/** Change a room's slow mode, or make it an announcement room. The result in its ack is Rules */
+export interface ClientSetRoomRules {
+  type: "set_room_rules";
+  room: string;
+  data: RulesChange;
+  ref?: number;
+}
+
 /** Sends an application's own event to the sessions of a room. It is not stored */
 export interface ClientSignal {
   type: "signal";
@@ -480,6 +589,14 @@ export interface ClientTyping {
   ref?: number;
 }
 
+/** Lift a user's ban from a room */
+export interface ClientUnbanFromRoom {
+  type: "unban_from_room";
+  room: string;
+  data: RoomUnban;
+  ref?: number;
+}
+
 /** Unpin a message */
 export interface ClientUnpin {
   type: "unpin";
@@ -489,6 +606,40 @@ export interface ClientUnpin {
 
 /** Stable, for programs. protocol_error comes before a close with 4002 */
 export type Code = "invalid_json" | "invalid_field" | "unauthorized" | "forbidden" | "not_found" | "conflict" | "too_large" | "rate_limited" | "not_caught_up" | "unavailable" | "internal" | "protocol_error";
+
+/** Lists the settings to change. An empty name or contact removes it */
+export interface CommunityChange {
+  contact?: string;
+  create_rooms?: "everyone" | "admins";
+  mention_everyone?: "everyone" | "moderators";
+  name?: string;
+}
+
+/** What everybody may know about the community, also before signing in */
+export interface CommunityProfile {
+  /** Says who may create an account: everybody, people with an invitation, or nobody */
+  registration: "open" | "invite" | "closed";
+  /** Plain text on how to reach an administrator */
+  contact?: string;
+  /** The URL of a square PNG, relative to the server's; it changes with the image */
+  logo?: string;
+  name?: string;
+}
+
+/** The community as administrators see it */
+export interface CommunitySettings {
+  /** Says who may create an account: everybody, people with an invitation, or nobody */
+  registration: "open" | "invite" | "closed";
+  /** Who may create rooms that are not direct */
+  create_rooms: "everyone" | "admins";
+  /** Says whose @room notifies a room that is not direct. Administrators and bots count as moderators */
+  mention_everyone: "everyone" | "moderators";
+  /** Plain text on how to reach an administrator */
+  contact?: string;
+  /** The URL of a square PNG, relative to the server's; it changes with the image */
+  logo?: string;
+  name?: string;
+}
 
 /** A new incoming webhook with its token, which is not shown again */
 export interface CreatedIncomingWebhook {
@@ -514,6 +665,13 @@ export interface CurrentPassword {
   current_password: string;
 }
 
+/** An image that bodies and reactions write as its name between colons */
+export interface CustomEmoji {
+  name: string;
+  /** Relative to the server's; it changes with the image */
+  url: string;
+}
+
 /** The other users of a direct room */
 export interface DirectRoom {
   users: string[];
@@ -521,6 +679,12 @@ export interface DirectRoom {
 
 /** Where a write is stored, synced, when it is acknowledged. local is this node; one is also a peer; majority is more than half of all members */
 export type Durability = "local" | "one" | "majority";
+
+/** All custom emoji, in order of name */
+export interface EmojiList {
+  items: CustomEmoji[];
+  next: null;
+}
 
 /** What is wrong with a field or parameter of a request */
 export interface FieldError {
@@ -605,6 +769,8 @@ export interface InboxEntry {
   last_read: string;
   /** The time of last or, in an empty room, of its creation */
   active_at: string;
+  /** Only moderators and administrators post */
+  announcement?: boolean;
   /** Members can read and leave the room, but not write */
   archived?: boolean;
   /** The URL of a small image, relative to the server's; it changes with the image */
@@ -621,6 +787,8 @@ export interface InboxEntry {
   partner?: Member;
   /** The newest message that the partner has read */
   partner_read?: string;
+  /** How many seconds a member must wait between posts */
+  slow_mode_s?: number;
   /** What people call the room, in any script; absent: its name */
   title?: string;
 }
@@ -675,6 +843,14 @@ export interface InvitationList {
 export interface Invite {
   invite: string;
   expires_at: string;
+  /** A short form of the token, for links */
+  code?: string;
+}
+
+/** An invitation with which somebody is about to register */
+export interface InviteToCheck {
+  /** Its code or token */
+  invite: string;
 }
 
 /** A token, which no later call returns, and its session */
@@ -687,6 +863,12 @@ export interface IssuedToken {
 export interface Last {
   id: string;
   at: string;
+}
+
+/** The newest backup that any node has reported */
+export interface LastBackup {
+  at: string;
+  node: string;
 }
 
 /** Valid for ten minutes, and only with the session that asked for it. The page sends it to /signin/start */
@@ -705,6 +887,8 @@ export interface MadeInvitation {
   invite: string;
   expires_at: string;
   invitation: Invitation;
+  /** A short form of the token, for links */
+  code?: string;
 }
 
 /** Your account, with a new token after a change of the password */
@@ -918,6 +1102,11 @@ export interface NewPasswordLink {
   expires_in_s?: number;
 }
 
+/** Why a user reports a message. Reporting it again replaces the reason */
+export interface NewReport {
+  reason?: string;
+}
+
 /** A new room, with a name, a title or both */
 export interface NewRoom {
   /** An app's own: any JSON value of at most 4 KiB */
@@ -927,6 +1116,14 @@ export interface NewRoom {
   /** What people call the room, in any script; the name is derived from it unless it is given */
   title?: string;
   topic?: string;
+}
+
+/** A ban from a room. A second ban of a user replaces the first */
+export interface NewRoomBan {
+  user: string;
+  /** Also deletes all the user's messages in the room, a large number of them in the background */
+  delete_messages?: boolean;
+  reason?: string;
 }
 
 /** What a bot's token is for */
@@ -960,6 +1157,11 @@ export interface NodeStats {
   cluster: PeerStats[];
   commit_seconds?: Quantiles;
   delivery_seconds?: Quantiles;
+  /** Of any node that was running at the time */
+  last_backup?: LastBackup;
+  /** The same since an earlier request for statistics, 10 seconds ago or more. Absent without one in the last minute */
+  recent_commit_seconds?: Quantiles;
+  recent_delivery_seconds?: Quantiles;
 }
 
 /** A user's settings for all rooms */
@@ -1153,6 +1355,16 @@ export interface Purge {
   user?: string;
 }
 
+/** What a ban has removed so far */
+export interface PurgeResult {
+  /** Messages */
+  deleted: number;
+  /** Otherwise the server deletes the rest in the background */
+  finished: boolean;
+  /** The user's invitation could still be used, and is now revoked */
+  invite_revoked: boolean;
+}
+
 /** The result of one step of a purge */
 export interface Purged {
   scanned: number;
@@ -1252,6 +1464,49 @@ export interface Registration {
   invite?: string;
 }
 
+/** One user's report of a message */
+export interface Report {
+  by: string;
+  at: string;
+  /** The first 300 bytes of the message at that time, if it has been edited since */
+  body?: string;
+  reason?: string;
+}
+
+/** All messages with open reports that the caller may handle: administrators all, and moderators those of their rooms */
+export interface ReportList {
+  items: ReportedMessage[];
+  /** The authors and the reporters */
+  users: User[];
+}
+
+/** A message with its open reports, newest first */
+export interface ReportedMessage {
+  message: Message;
+  room: ReportedRoom;
+  reports: Report[];
+}
+
+/** The room of a reported message */
+export interface ReportedRoom {
+  id: string;
+  /** Empty for direct rooms */
+  name: string;
+  private: boolean;
+  direct: boolean;
+  title?: string;
+}
+
+/** Something that a user may do; see docs/permissions.md. Later versions may add some */
+export type Right = "read" | "join" | "leave" | "post" | "react" | "edit_own" | "delete_own" | "delete_others" | "change_room" | "make_public" | "add_members" | "set_roles" | "remove_members" | "delete_room" | "pin" | "ban_members" | "set_rules" | "mention_everyone" | "skip_slow_mode" | "report" | "create_room" | "administer";
+
+/** What the server would let the caller do */
+export interface Rights {
+  rights: Right[];
+  /** How long slow mode makes the caller's next post wait */
+  post_in_ms?: number;
+}
+
 /** A role to give */
 export interface RoleChange {
   role: RoleInRoom;
@@ -1279,6 +1534,8 @@ export interface Room {
   mentions: number;
   /** The id of the newest message read; empty if there is none */
   last_read: string;
+  /** Only moderators and administrators post */
+  announcement?: boolean;
   /** Members can read and leave the room, but not write */
   archived?: boolean;
   /** The URL of a small image, relative to the server's; it changes with the image */
@@ -1287,6 +1544,8 @@ export interface Room {
   data?: unknown;
   /** New accounts join it */
   default?: boolean;
+  /** How many seconds a member must wait between posts */
+  slow_mode_s?: number;
   /** What people call the room, in any script; absent: its name */
   title?: string;
 }
@@ -1296,6 +1555,20 @@ export interface RoomActivity {
   room: string;
   unread: number;
   mentions: number;
+}
+
+/** Keeps a user out of a room. They can still read a public one */
+export interface RoomBan {
+  user: User;
+  at: string;
+  /** Absent for the operator */
+  by?: string;
+  reason?: string;
+}
+
+/** All bans from a room, newest first */
+export interface RoomBanList {
+  items: RoomBan[];
 }
 
 /** A change of a room. Absent fields stay as they are */
@@ -1337,6 +1610,25 @@ export interface RoomPreferencesChange {
 /** A user's role in a room; empty if they are not a member */
 export type RoomRole = "owner" | "moderator" | "member" | "";
 
+/** Names the user whose ban to lift. They do not become a member again */
+export interface RoomUnban {
+  user: string;
+}
+
+/** The rules of a room */
+export interface Rules {
+  announcement: boolean;
+  slow_mode_s: number;
+}
+
+/** Lists the rules of a room to change */
+export interface RulesChange {
+  /** Lets only moderators and administrators post and edit. All members can react */
+  announcement?: boolean;
+  /** How many seconds a member must wait between posts; 0: none. Moderators, administrators and bots do not wait */
+  slow_mode_s?: number;
+}
+
 /** A page of results, newest first. It may be short or empty although there are more: a search reads a limited number of messages */
 export interface SearchPage {
   items: FoundMessage[];
@@ -1364,6 +1656,11 @@ export interface ServerCheckpoint {
   catching_up?: boolean;
 }
 
+/** The community has a new name, logo or rule: read it and your rights again */
+export interface ServerCommunityChanged {
+  type: "community_changed";
+}
+
 /** More text of a message that is being streamed. The first one that a session receives of a message has offset 0 and the whole text so far; the others continue it without gaps */
 export interface ServerDelta {
   type: "delta";
@@ -1372,6 +1669,11 @@ export interface ServerDelta {
   /** Where text begins, in bytes of UTF-8 */
   offset: number;
   text: string;
+}
+
+/** A custom emoji was added, replaced or removed: read the list again */
+export interface ServerEmojiChanged {
+  type: "emoji_changed";
 }
 
 /** A frame failed, or the connection is about to be closed */
@@ -1566,6 +1868,8 @@ export interface ServerRoomCreated {
   private: boolean;
   direct: boolean;
   members: number;
+  /** Only moderators and administrators post */
+  announcement?: boolean;
   /** Members can read and leave the room, but not write */
   archived?: boolean;
   /** The URL of a small image, relative to the server's; it changes with the image */
@@ -1574,6 +1878,8 @@ export interface ServerRoomCreated {
   data?: unknown;
   /** New accounts join it */
   default?: boolean;
+  /** How many seconds a member must wait between posts */
+  slow_mode_s?: number;
   /** What people call the room, in any script; absent: its name */
   title?: string;
 }
@@ -1598,7 +1904,7 @@ export interface ServerRoomPreferencesChanged {
   read_up_to?: string;
 }
 
-/** A room has a new name, topic, data or privacy, or was archived or opened again. In rooms of more than 250 members also a new number of members, once a second */
+/** A room has a new name, topic, data, privacy or rules, or was archived or opened again. In rooms of more than 250 members also a new number of members, once a second */
 export interface ServerRoomUpdated {
   type: "room_updated";
   id: string;
@@ -1608,6 +1914,8 @@ export interface ServerRoomUpdated {
   private: boolean;
   direct: boolean;
   members: number;
+  /** Only moderators and administrators post */
+  announcement?: boolean;
   /** Members can read and leave the room, but not write */
   archived?: boolean;
   /** The URL of a small image, relative to the server's; it changes with the image */
@@ -1616,6 +1924,8 @@ export interface ServerRoomUpdated {
   data?: unknown;
   /** New accounts join it */
   default?: boolean;
+  /** How many seconds a member must wait between posts */
+  slow_mode_s?: number;
   /** What people call the room, in any script; absent: its name */
   title?: string;
 }
@@ -1830,12 +2140,20 @@ export interface UserList {
   next: null;
 }
 
+/** An invitation that can be used now */
+export interface ValidInvite {
+  /** It is for the first administrator */
+  setup: boolean;
+}
+
 /** Any frame that the client sends */
 export type ClientFrame =
   | ClientActive
   | ClientActivity
   | ClientAppend
+  | ClientBanFromRoom
   | ClientDelete
+  | ClientDismissReport
   | ClientEdit
   | ClientFinish
   | ClientFollow
@@ -1852,12 +2170,19 @@ export type ClientFrame =
   | ClientReact
   | ClientRead
   | ClientReadThread
+  | ClientReport
+  | ClientReports
+  | ClientRights
+  | ClientRoomBans
+  | ClientRoomRights
   | ClientSearch
   | ClientSetNotificationSettings
   | ClientSetRoomPreferences
+  | ClientSetRoomRules
   | ClientSignal
   | ClientThread
   | ClientTyping
+  | ClientUnbanFromRoom
   | ClientUnpin;
 
 /** Any frame that the server sends */
@@ -1865,7 +2190,9 @@ export type ServerFrame =
   | ServerAck
   | ServerActivityChanged
   | ServerCheckpoint
+  | ServerCommunityChanged
   | ServerDelta
+  | ServerEmojiChanged
   | ServerError
   | ServerMemberJoined
   | ServerMemberLeft

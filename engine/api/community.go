@@ -1,0 +1,134 @@
+package api
+
+import (
+	"context"
+	"encoding/json"
+	"io"
+	"net/http"
+
+	"github.com/klatch-chat/klatch/engine"
+)
+
+// ImageFiles is an optional interface of Files. Without it there is no logo and no custom emoji.
+type ImageFiles interface {
+	// Logo stores an image as a PNG of 512 by 512 pixels.
+	Logo(ctx context.Context, from io.Reader) (engine.StoredFile, error)
+	// Emoji stores a small copy of an image.
+	Emoji(ctx context.Context, from io.Reader) (engine.StoredFile, error)
+}
+
+// emojiList is all custom emoji, in order of name.
+type emojiList wholeList[engine.CustomEmoji]
+
+// communityRoutes show users what administrators have set.
+var communityRoutes = []route{
+	{method: "GET", path: "/community", id: "getCommunity", summary: "The community's name and logo, and who may register",
+		status: 200, result: of[engine.CommunityProfile](), anyone: true, cacheable: "no-cache", serve: (*server).showCommunity},
+	{method: "GET", path: "/community/logo", id: "getLogo", summary: "The community's logo",
+		media: "*/*", status: 200, also: codes(engine.CodeNotFound, engine.CodeUnavailable), anyone: true, transfer: (*server).getLogo},
+	{method: "GET", path: "/emoji", id: "listEmoji", summary: "The custom emoji; all on one page",
+		status: 200, result: of[emojiList](), serve: (*server).listEmoji},
+	{method: "GET", path: "/emoji/{emoji_name}/image", id: "getEmojiImage", summary: "The image of a custom emoji",
+		media: "*/*", status: 200, also: codes(engine.CodeUnavailable), signable: true, transfer: (*server).getEmojiImage},
+}
+
+func (s *server) showCommunity(*request) (reply, error) {
+	c, err := s.engine.Community()
+	return reply{status: http.StatusOK, body: c.CommunityProfile}, err
+}
+
+func (s *server) showCommunitySettings(*request) (reply, error) {
+	return s.communityAfter(engine.Receipt{}, nil)
+}
+
+// communityAfter responds with the settings after a write.
+func (s *server) communityAfter(receipt engine.Receipt, err error) (reply, error) {
+	if err != nil {
+		return reply{}, err
+	}
+	c, err := s.engine.Community()
+	return wrote(http.StatusOK, c, receipt, err)
+}
+
+func (s *server) changeCommunity(r *request) (reply, error) {
+	b, err := decode[engine.CommunityChange](r)
+	if err != nil {
+		return reply{}, err
+	}
+	return s.communityAfter(s.engine.ChangeCommunity(r.Context(), r.who, b))
+}
+
+// setImage stores a request's body with store, and passes it to write.
+func (s *server) setImage(w http.ResponseWriter, r *request, store func(ImageFiles, context.Context, io.Reader) (engine.StoredFile, error),
+	write func(engine.StoredFile) (reply, error)) (reply, error) {
+	files, ok := s.Files.(ImageFiles)
+	if !ok {
+		return reply{}, errNoUploads
+	}
+	image, err := store(files, r.Context(), r.Body)
+	if err != nil {
+		return reply{}, err
+	}
+	a, err := write(image)
+	if err == nil {
+		err = s.setHeaders(w, r, a)
+	}
+	return a, err
+}
+
+func (s *server) setLogo(w http.ResponseWriter, r *request) (reply, error) {
+	return s.setImage(w, r, ImageFiles.Logo, func(image engine.StoredFile) (reply, error) {
+		return s.communityAfter(s.engine.SetLogo(r.Context(), r.who, image))
+	})
+}
+
+func (s *server) removeLogo(r *request) (reply, error) {
+	return s.communityAfter(s.engine.SetLogo(r.Context(), r.who, engine.StoredFile{}))
+}
+
+func (s *server) getLogo(w http.ResponseWriter, r *request) (reply, error) {
+	image, err := s.engine.Logo()
+	return reply{}, s.serveAvatar(w, r, image, err)
+}
+
+func (s *server) listEmoji(*request) (reply, error) {
+	items, err := s.engine.CustomEmoji()
+	return reply{status: http.StatusOK, body: emojiList(newList(items, ""))}, err
+}
+
+func (s *server) setEmoji(w http.ResponseWriter, r *request) (reply, error) {
+	return s.setImage(w, r, ImageFiles.Emoji, func(image engine.StoredFile) (reply, error) {
+		return done(s.engine.SetEmoji(r.Context(), r.who, r.PathValue("emoji_name"), image))
+	})
+}
+
+func (s *server) removeEmoji(r *request) (reply, error) {
+	return done(s.engine.SetEmoji(r.Context(), r.who, r.PathValue("emoji_name"), engine.StoredFile{}))
+}
+
+func (s *server) getEmojiImage(w http.ResponseWriter, r *request) (reply, error) {
+	image, err := s.engine.EmojiImage(r.PathValue("emoji_name"))
+	return reply{}, s.serveAvatar(w, r, image, err)
+}
+
+const manifestPath = "/manifest.json"
+
+// manifest returns the web app manifest with the community's name and logo, as far as it has them.
+func (s *server) manifest(built *asset) *asset {
+	c, err := s.engine.Community()
+	var fields map[string]any
+	if err != nil || c.Name == "" && c.Logo == "" || json.Unmarshal(built.plain().content, &fields) != nil || fields == nil {
+		return built
+	}
+	if c.Name != "" {
+		fields["name"] = c.Name
+	}
+	if c.Logo != "" {
+		fields["icons"] = []map[string]string{{"src": c.Logo, "sizes": "512x512", "type": "image/png"}}
+	}
+	content, err := json.Marshal(fields) // sorts the keys, so that every node has the same ETag
+	if err != nil {
+		return built
+	}
+	return &asset{kind: built.kind, forms: []encoded{newEncoded(identity, content)}}
+}
