@@ -51,6 +51,32 @@ func (s *Store) EachName(fn func(id engine.ID, username, displayName string)) er
 	})
 }
 
+// ScanAccounts implements engine.Scanner.
+func (s *Store) ScanAccounts(after engine.ID, fn func(engine.Account) bool) error {
+	return s.listAfter([]byte{kindUser}, idKey(kindUser, after), func(k key, v []byte) (bool, error) {
+		r := new(userRecord)
+		if err := decodeRecord(v, r); err != nil || !r.exists() {
+			return true, err
+		}
+		u := engine.User{ID: k.ids[0], Role: "user", Bot: r.Bot.Value}
+		if r.admin() {
+			u.Role = "admin"
+		}
+		return fn(engine.Account{User: u, Disabled: r.Disabled.get(), Deleted: r.deleted()}), nil
+	})
+}
+
+// ScanRooms implements engine.Scanner.
+func (s *Store) ScanRooms(after engine.ID, fn func(engine.Room) bool) error {
+	return s.listAfter([]byte{kindRoom}, idKey(kindRoom, after), func(k key, v []byte) (bool, error) {
+		r := new(roomRecord)
+		if err := decodeRecord(v, r); err != nil || !r.exists() {
+			return true, err
+		}
+		return fn(engine.Room{ID: k.ids[0], Name: r.Name.Value, Title: r.Title.get(), Direct: r.Direct.Value}), nil
+	})
+}
+
 // Rooms implements engine.Registry.
 func (s *Store) Rooms(after engine.ID, limit int) ([]engine.ID, error) {
 	return s.existing(kindRoom, after, limit, func(v []byte) (bool, error) {

@@ -25,6 +25,24 @@ func listFlags() []cli.Flag {
 	}
 }
 
+// filterFlags are listFlags for a list that the node can filter.
+func filterFlags(kinds string) []cli.Flag {
+	return append(listFlags(),
+		&cli.StringFlag{Name: "search", Usage: "list only those whose names have words that begin with `TEXT`"},
+		&cli.StringFlag{Name: "kind", Usage: "list only those of a `KIND`: " + kinds})
+}
+
+// filtered adds the values of filterFlags to a list.
+func filtered(e *adminCommand, list target) target {
+	list.search = url.Values{}
+	for _, name := range []string{"search", "kind"} {
+		if value := e.String(name); value != "" {
+			list.search.Set(name, value)
+		}
+	}
+	return list
+}
+
 // page is one page of a list.
 type page struct {
 	Items []json.RawMessage `json:"items"`

@@ -81,8 +81,8 @@ func roomListCommand() *cli.Command {
 	return newCommand(&cli.Command{
 		Name: "list", Usage: "list all rooms",
 		Description: "Example:\n   klatch admin room list",
-		Flags:       listFlags(),
-	}, func(e *adminCommand) error { return writeList(e, collection("rooms"), roomColumns) })
+		Flags:       filterFlags("named or direct"),
+	}, func(e *adminCommand) error { return writeList(e, filtered(e, collection("rooms")), roomColumns) })
 }
 
 func roomShowCommand() *cli.Command {

@@ -61,8 +61,8 @@ func userListCommand() *cli.Command {
 	return newCommand(&cli.Command{
 		Name: "list", Usage: "list all accounts, including bots",
 		Description: "Example:\n   klatch admin user list --limit 20",
-		Flags:       listFlags(),
-	}, func(e *adminCommand) error { return writeList(e, collection("users"), accountColumns) })
+		Flags:       filterFlags("admin, bot or disabled"),
+	}, func(e *adminCommand) error { return writeList(e, filtered(e, collection("users")), accountColumns) })
 }
 
 func userShowCommand() *cli.Command {

@@ -49,9 +49,7 @@ func anyRoom(do func(*server, *request, engine.ID) (reply, error)) func(*server,
 }
 
 func (s *server) listAllRooms(r *request) (reply, error) {
-	return idPage(r, func(after engine.ID, n int) ([]engine.AdminRoom, engine.ID, error) {
-		return s.engine.AllRooms(r.who, after, n)
-	})
+	return filteredPage(r, s.engine.FilterRooms)
 }
 
 func (s *server) addAdminRoom(r *request) (reply, error) {

@@ -8,7 +8,7 @@ var adminRoutes = append(coreAdminRoutes, featureRoutes(true)...)
 
 var coreAdminRoutes = []route{
 	{method: "GET", path: "/admin/users", id: "adminListUsers", summary: "All accounts, in order of id",
-		query: []string{"limit", "after", "search"}, status: 200, result: of[accountList](), admin: true, serve: (*server).listAccounts},
+		query: []string{"limit", "after", "search", "account_kind"}, status: 200, result: of[accountList](), admin: true, serve: (*server).listAccounts},
 	{method: "POST", path: "/admin/users", id: "adminAddUser", summary: "Create an account. Without a password it has no sign-in by password. If its sub has an account, the response is that account",
 		body: of[newAccount](), status: 201, result: of[engine.Account](), also: codes(engine.CodeConflict), admin: true, serve: (*server).addAccount},
 	{method: "GET", path: "/admin/users/{user}", id: "adminGetUser", summary: "An account, as administrators see it",
@@ -48,7 +48,7 @@ var coreAdminRoutes = []route{
 		query: []string{"from"}, status: 204, also: codes(engine.CodeNotFound), admin: true, serve: (*server).removeMove},
 
 	{method: "GET", path: "/admin/rooms", id: "adminListRooms", summary: "All rooms, direct ones too, in order of id",
-		query: listQuery, status: 200, result: of[adminRoomList](), admin: true, serve: (*server).listAllRooms},
+		query: []string{"limit", "after", "room_search", "room_kind"}, status: 200, result: of[adminRoomList](), admin: true, serve: (*server).listAllRooms},
 	{method: "POST", path: "/admin/rooms", id: "adminAddRoom", summary: "Create a room. If its key has a room, the response is that room",
 		body: of[newAdminRoom](), status: 201, result: of[engine.AdminRoom](), also: codes(engine.CodeConflict), admin: true, serve: (*server).addAdminRoom},
 	{method: "GET", path: "/admin/rooms/{room}", id: "adminGetRoom", summary: "A room, as administrators see it",

@@ -2,6 +2,8 @@ package api
 
 import (
 	"net/http"
+	"net/url"
+	"strings"
 
 	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/jsonid"
@@ -71,20 +73,32 @@ func idPage[T any](r *request, read func(after engine.ID, n int) ([]T, engine.ID
 
 func (s *server) listAccounts(r *request) (reply, error) {
 	q, err := r.parameters()
-	if err == nil && q.Has("search") {
+	if err != nil {
+		return reply{}, err
+	}
+	if q.Has("search") && q.Get("kind") == "" {
 		var items []engine.Account
-		n, lerr := limit(q)
-		if err = lerr; err == nil {
+		n, err := limit(q)
+		if err == nil {
 			items, err = s.engine.AccountsNamed(r.who, q.Get("search"), n)
 		}
 		return reply{status: http.StatusOK, body: newList(items, "")}, err
 	}
+	return filteredPage(r, s.engine.FilterAccounts)
+}
+
+// filteredPage is idPage for a list with the parameters search and kind.
+func filteredPage[T any](r *request, read func(*engine.Identity, engine.ListFilter, engine.ID, int) ([]T, engine.ID, error)) (reply, error) {
+	q, err := r.parameters()
 	if err != nil {
 		return reply{}, err
 	}
-	return idPage(r, func(after engine.ID, n int) ([]engine.Account, engine.ID, error) {
-		return s.engine.Accounts(r.who, after, n)
-	})
+	f := engine.ListFilter{Search: q.Get("search"), Kind: q.Get("kind")}
+	page, err := idPage(r, func(after engine.ID, n int) ([]T, engine.ID, error) { return read(r.who, f, after, n) })
+	if filter := (url.Values{"search": q["search"], "kind": q["kind"]}).Encode(); filter != "" {
+		page.links = strings.Replace(page.links, "?", "?"+filter+"&", 1)
+	}
+	return page, err
 }
 
 func (s *server) showAccount(r *request, user engine.ID) (reply, error) {
