@@ -8,8 +8,8 @@ import (
 )
 
 // mentions returns the members that a body names with @name, and whether it
-// names all with @room, @all, @everyone or @here. A body that names more than
-// the limits allow is refused, because nobody would know who of them was called.
+// names all with @room, @all, @everyone, @here or @channel. A body that names more
+// than the limits allow is refused, because nobody would know who of them was called.
 func (e *Engine) mentions(room ID, body string) (users []ID, everyone bool, err error) {
 	seen := map[string]bool{}
 	for _, name := range namesIn(body) {
@@ -27,6 +27,7 @@ func (e *Engine) mentions(room ID, body string) (users []ID, everyone bool, err 
 		if err != nil {
 			return nil, false, err
 		}
+		everyone = everyone || id.IsZero() && name == channelName
 		if id.IsZero() || slices.Contains(users, id) {
 			continue
 		}
@@ -40,6 +41,10 @@ func (e *Engine) mentions(room ID, body string) (users []ID, everyone bool, err 
 
 // everyoneNames are not for users: a mention of them names the whole room.
 var everyoneNames = []string{"room", "all", "everyone", "here"}
+
+// channelName mentions the whole room too, but released versions allow it as a
+// username: in a room with such a member, it mentions only that member.
+const channelName = "channel"
 
 func isEveryone(name string) bool { return slices.Contains(everyoneNames, name) }
 

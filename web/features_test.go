@@ -49,7 +49,7 @@ func TestCompletion(t *testing.T) {
 	ada.Type("b :tada:")
 	ada.Until("have the emoji", composed+` === "hi @bob ☕ @bob 🎉"`)
 	ada.Run(browsertest.Enter)
-	ada.Sees("hi @bob ☕ @bob 🎉")
+	ada.Sees("hi @Bob Kahn ☕ @Bob Kahn 🎉")
 	ada.Until("have named bob", `document.querySelectorAll("[data-testid=body] .mention").length === 2`)
 }
 
@@ -172,7 +172,7 @@ func TestNotifications(t *testing.T) {
 		close() {}
 	}; document.hasFocus = () => false`)
 	say(bob, room, "@ada nobody is told of this")
-	ada.Sees("@ada nobody is told of this")
+	ada.Sees("@Ada Lovelace nobody is told of this")
 	ada.Click("Settings")
 	ada.tick("Notify me on this device")
 	ada.Until("have been asked once", `asked === 1`)

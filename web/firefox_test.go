@@ -35,12 +35,12 @@ func TestFirefox(t *testing.T) {
 	var room struct{ ID string }
 	bob.call("POST", "/rooms/coffee/join", nil, &room)
 	say(bob, room.ID, "hello @ada")
-	ada.Until("hear bob", last+` && document.querySelector(".mention")`, "hello @ada")
+	ada.Until("hear bob", last+` && document.querySelector(".mention")`, "hello @Ada Lovelace")
 	ada.Keys(browsertest.FirefoxUp)
 	ada.Until("edit the last message", composed+` === "first line\nsecond 🎉"`)
 	ada.Keys("!" + browsertest.FirefoxEnter)
 	ada.Until("have changed it", `document.querySelector("[data-testid=edited]") && %s === ""`, composed)
 
 	ada.Reload()
-	ada.Until("be back in the room", inRoom+` && `+last, "hello @ada")
+	ada.Until("be back in the room", inRoom+` && `+last, "hello @Ada Lovelace")
 }

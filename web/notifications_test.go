@@ -98,7 +98,7 @@ func TestIdlePage(t *testing.T) {
 	ada.Until("have read it", `!%s && !document.querySelector("[data-testid=badge]")`, offer)
 	ada.leaveIdle()
 	id := say(bob, room, "@ada still there?")
-	ada.Sees("@ada still there?")
+	ada.Sees("@Ada Lovelace still there?")
 	ada.Until("be notified", `shown[0]?.body === "@ada still there?" && badge === 1`)
 	ada.Settle()
 	ada.Until("have it unread", `document.querySelector("[data-testid=badge]")?.textContent === "@ 1" && active === 1`)

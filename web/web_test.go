@@ -146,7 +146,7 @@ func talk(ada, bob *window) {
 	ada.Until("see a link", `document.querySelector('[data-testid=body] a[href="https://grinder.example/review?id=7"][rel~="noopener"]')`)
 	ada.Until("see text, not markup", `document.querySelector("[data-testid=message]:last-child [data-testid=body]").textContent.includes("<b>loud</b>")`)
 	ada.Say("@bob thank you")
-	bob.Until("be mentioned", `document.querySelector("[data-testid=message] .mention")?.textContent === "@bob"`)
+	bob.Until("be mentioned", `document.querySelector("[data-testid=message] .mention")?.textContent === "@Bob Kahn"`)
 }
 
 // change shows edits, reactions, replies and deletions in the other window.

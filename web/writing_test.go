@@ -59,7 +59,7 @@ func TestTyping(t *testing.T) {
 		ada.Type(text)
 		ada.Settle() // time for a list to appear
 		ada.Run(browsertest.Enter)
-		ada.Until("have sent "+text, last, strings.Trim(text, "`"))
+		ada.Until("have sent "+text, last, strings.Replace(strings.Trim(text, "`"), "@bob", "@Bob Kahn", 1))
 	}
 
 	ada.Type(":+1:")
@@ -102,7 +102,7 @@ func TestWho(t *testing.T) {
 	t.Parallel()
 	ada, _, _, bob, room := cafe(t)
 	say(bob, room, "a message of bob's, to @ada")
-	ada.Sees("a message of bob's, to @ada")
+	ada.Sees("a message of bob's, to @Ada Lovelace")
 	ada.Run(chromedp.Click(chromedp.CSS("[data-testid=message] .avatar")))
 	ada.Until("see who it is", `document.querySelector("dialog [data-testid=person]")?.textContent.includes("@bob")`)
 	ada.accessible("person")

@@ -21,6 +21,13 @@ var NewLine = press(input.DispatchKeyEventParams{Key: "Enter", Code: "Enter", Wi
 // the command is given with them.
 var Undo = press(input.DispatchKeyEventParams{Key: "z", Code: "KeyZ", WindowsVirtualKeyCode: 90, Modifiers: ctrl, Commands: []string{"undo"}})
 
+// Copy, Paste and PastePlain press Ctrl+C, Ctrl+V and Ctrl+Shift+V. All windows share one clipboard.
+var (
+	Copy       = press(input.DispatchKeyEventParams{Key: "c", Code: "KeyC", WindowsVirtualKeyCode: 67, Modifiers: ctrl, Commands: []string{"copy"}})
+	Paste      = press(input.DispatchKeyEventParams{Key: "v", Code: "KeyV", WindowsVirtualKeyCode: 86, Modifiers: ctrl, Commands: []string{"paste"}})
+	PastePlain = press(input.DispatchKeyEventParams{Key: "V", Code: "KeyV", WindowsVirtualKeyCode: 86, Modifiers: ctrl | shift, Commands: []string{"pasteAndMatchStyle"}})
+)
+
 // Ctrl presses a letter together with Ctrl.
 func Ctrl(letter rune) chromedp.Action[chromedp.Void] {
 	upper := unicode.ToUpper(letter)

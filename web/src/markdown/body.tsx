@@ -6,12 +6,16 @@ import { Folded, isLong } from "./folded.tsx";
 import { checkbox, markdown } from "./markdown.ts";
 import type { Block, Inline, Row } from "./tree.ts";
 
-/** Whom an @name calls: "" for everybody, undefined for nobody. */
-type UserOf = (name: string) => string | undefined;
+/** Shows the names in a body, which mean something only in its message and to its reader. */
+export interface Names {
+  /** Returns nothing if the name mentions nobody. */
+  mention(name: string, text: string): ComponentChildren;
+  text(text: string, inLink: boolean): ComponentChildren;
+}
 
 /** Without `fold`, a long text stays open: one that is streamed must not collapse while it is read. */
-export function Body({ text, userOf, fold = true }: { text: string; userOf: UserOf; fold?: boolean }) {
-  const blocks = markdown(text).map((b) => block(b, userOf));
+export function Body({ text, names, fold = true }: { text: string; names: Names; fold?: boolean }) {
+  const blocks = markdown(text).map((b) => block(b, names));
   if (fold && isLong(text)) return <Folded>{blocks}</Folded>;
   return (
     <div class="body" data-testid="body">
@@ -21,27 +25,27 @@ export function Body({ text, userOf, fold = true }: { text: string; userOf: User
 }
 
 /** dir="auto" skips children with a dir, so the first paragraph has none, and decides on which side the marks are. */
-function nested(blocks: readonly Block[], userOf: UserOf): ComponentChildren {
-  return blocks.map((b, i) => (i === 0 && b.kind === "paragraph" ? <p>{inlines(b.children, userOf)}</p> : block(b, userOf)));
+function nested(blocks: readonly Block[], names: Names): ComponentChildren {
+  return blocks.map((b, i) => (i === 0 && b.kind === "paragraph" ? <p>{inlines(b.children, names)}</p> : block(b, names)));
 }
 
-function block(b: Block, userOf: UserOf): ComponentChildren {
+function block(b: Block, names: Names): ComponentChildren {
   switch (b.kind) {
     case "paragraph":
-      return <p dir="auto">{inlines(b.children, userOf)}</p>;
+      return <p dir="auto">{inlines(b.children, names)}</p>;
     case "code":
       return <Code language={b.language} text={b.text} />;
     case "quote":
-      return <blockquote dir="auto">{nested(b.children, userOf)}</blockquote>;
+      return <blockquote dir="auto">{nested(b.children, names)}</blockquote>;
     case "heading": // no h1 to h6: a message is not a section of the page
-      return <p dir="auto" class="body-heading" data-level={b.level}>{inlines(b.children, userOf)}</p>;
+      return <p dir="auto" class="body-heading" data-level={b.level}>{inlines(b.children, names)}</p>;
     case "rule":
       return <hr />;
     case "table":
-      return table(b.rows, b.align, userOf);
+      return table(b.rows, b.align, names);
     case "list": {
       const marks = b.items.map((i) => (i.mark && `${i.mark} `) + checkbox(i));
-      const items = b.items.map((i, n) => <li style={marks[n] && { listStyleType: `"${marks[n]}"` }}>{nested(i.children, userOf)}</li>);
+      const items = b.items.map((i, n) => <li style={marks[n] && { listStyleType: `"${marks[n]}"` }}>{nested(i.children, names)}</li>);
       if (!b.ordered) return <ul dir="auto">{items}</ul>;
       return <ol dir="auto" style={{ paddingInlineStart: `${Math.max(...marks.map((m) => m.length))}ch` }}>{items}</ol>;
     }
@@ -49,12 +53,12 @@ function block(b: Block, userOf: UserOf): ComponentChildren {
 }
 
 /** A table scrolls within its message, so the keyboard has to reach it. */
-function table(rows: readonly Row[], align: readonly string[], userOf: UserOf): ComponentChildren {
+function table(rows: readonly Row[], align: readonly string[], names: Names): ComponentChildren {
   const [header, ...others] = rows.map((row, n) => (
     <tr>
       {row.map((cell, i) => {
         const Cell = n === 0 && cell.length > 0 ? "th" : "td";
-        return <Cell style={{ textAlign: align[i] }}><span>{inlines(cell, userOf)}</span></Cell>;
+        return <Cell style={{ textAlign: align[i] }}><span>{inlines(cell, names)}</span></Cell>;
       })}
     </tr>
   ));
@@ -68,31 +72,29 @@ function table(rows: readonly Row[], align: readonly string[], userOf: UserOf): 
   );
 }
 
-function inlines(nodes: readonly Inline[], userOf: UserOf): ComponentChildren {
-  return nodes.map((n) => inline(n, userOf));
+function inlines(nodes: readonly Inline[], names: Names, inLink = false): ComponentChildren {
+  return nodes.map((n) => inline(n, names, inLink));
 }
 
-function inline(n: Inline, userOf: UserOf): ComponentChildren {
+function inline(n: Inline, names: Names, inLink: boolean): ComponentChildren {
   switch (n.kind) {
     case "text":
-      return n.text;
+      return names.text(n.text, inLink);
     case "code":
       return <code dir="ltr">{n.text}</code>;
-    case "mention": {
-      const user = userOf(n.name);
-      return user === undefined ? n.text : <bdi class="mention" data-user={user || undefined}>{n.text}</bdi>;
-    }
+    case "mention":
+      return names.mention(n.name, n.text) ?? n.text;
     case "link":
       return (
         <a href={n.href} title={n.title ? `${n.title}\n${n.href}` : n.href} target="_blank" rel="noopener noreferrer nofollow">
-          {inlines(n.children, userOf)}
+          {inlines(n.children, names, true)}
         </a>
       );
     case "strong":
-      return <strong>{inlines(n.children, userOf)}</strong>;
+      return <strong>{inlines(n.children, names, inLink)}</strong>;
     case "em":
-      return <em>{inlines(n.children, userOf)}</em>;
+      return <em>{inlines(n.children, names, inLink)}</em>;
     case "strike":
-      return <s>{inlines(n.children, userOf)}</s>;
+      return <s>{inlines(n.children, names, inLink)}</s>;
   }
 }

@@ -247,7 +247,7 @@ function marksOf(char: string, length: number): Mark[] {
   return length === 1 ? ["em"] : length === 2 ? ["strong"] : ["strong", "em"];
 }
 
-const spacedLetter = /(?![\p{sc=Han}\p{sc=Hiragana}\p{sc=Katakana}\p{sc=Hangul}\p{sc=Thai}\p{sc=Lao}\p{sc=Khmer}\p{sc=Myanmar}ー々])[\p{L}\p{N}\p{M}]/u;
+export const spacedLetter = /(?![\p{sc=Han}\p{sc=Hiragana}\p{sc=Katakana}\p{sc=Hangul}\p{sc=Thai}\p{sc=Lao}\p{sc=Khmer}\p{sc=Myanmar}ー々])[\p{L}\p{N}\p{M}]/u;
 
 /** Marks begin before a word and end after one. Within a word they are its own: 5*3*2, f*ck, snake_case. */
 function flanks(text: string, from: number, end: number): { opens: boolean; closes: boolean } {

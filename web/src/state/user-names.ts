@@ -2,17 +2,18 @@
 
 import type { User } from "@klatch/client";
 import { SignalMap } from "@klatch/client/core";
+import { everyoneNames } from "../text/everyone.ts";
 import { giveHue } from "../text/initials.ts";
 import { contained, isolated } from "../text/isolate.ts";
 import { outline } from "../text/lookalike.ts";
 
 export class UserNames {
-  private readonly namesakes = new SignalMap<number>(); // by the outline of their name
+  private readonly namesakes = new SignalMap<number>(); // by the outline of their name, and by @ and that of their username
 
   constructor(private readonly users: SignalMap<User>) {
     users.watch((now, before) => {
       if (now) giveHue(now.id);
-      if (now && before && shownName(now) === shownName(before)) return;
+      if (now && before && shownName(now) === shownName(before) && now.username === before.username) return;
       this.count(before, -1);
       this.count(now, 1);
     });
@@ -20,8 +21,7 @@ export class UserNames {
 
   private count(user: User | undefined, by: number): void {
     if (!user) return;
-    const key = outline(shownName(user));
-    this.namesakes.set(key, (this.namesakes.peek(key) ?? 0) + by);
+    for (const key of [outline(shownName(user)), `@${outline(user.username)}`]) this.namesakes.set(key, (this.namesakes.peek(key) ?? 0) + by);
   }
 
   nameOf(id: string): string {
@@ -33,6 +33,15 @@ export class UserNames {
   handleOf(id: string): string {
     const user = this.users.get(id);
     return user && this.namesakes.get(outline(shownName(user)))! > 1 ? `@${user.username}` : "";
+  }
+
+  /** Returns what a mention shows: the display name, unless that could pass for another user or for the whole room. */
+  mentionOf(user: User): string {
+    const name = shownName(user);
+    const look = outline(name);
+    const usernames = (this.namesakes.get(`@${look}`) ?? 0) - Number(look === outline(user.username));
+    const doubtful = usernames > 0 || this.handleOf(user.id) || /[@＠﹫]/.test(name) || everyoneNames.some((n) => n !== user.username && outline(n) === look);
+    return `@${doubtful ? user.username : name}`;
   }
 
   /** Returns the name, with the handle if that is needed. */

@@ -1,12 +1,15 @@
-// What is being completed where somebody writes: a person's @name, or the :name: of an emoji.
+// What is being completed where somebody writes: a person's @name, a #room, or the :name: of an emoji.
 
 export interface Wanted {
-  readonly kind: "person" | "emoji";
-  readonly from: number; // where the @ or : stands
-  readonly typed: string; // what came after it
+  readonly kind: "person" | "room" | "emoji";
+  readonly from: number; // where the @, # or : stands
+  readonly typed: string; // what came after it, in lower case
 }
 
-const person = /(?:^|[^\w.~@-])@([\w.-]{0,64})$/;
+// A display name has up to four words here, in any script.
+const person = /(?<![\w.~@-])@((?:[\p{L}\p{M}\p{N}_.'’\u200c-]+(?: [\p{L}\p{M}\p{N}_.'’\u200c-]+){0,3})?)$/u;
+// "#1" is a number.
+const room = /(?<![^\s([*_~"'“„«])#(?!\d+$)([\p{L}\p{M}\p{N}_.-]*)$/u;
 // Names of emoji are small: a :-D, :D or :XD is sent as it is.
 const emoji = /(?:^|[^\w:]):((?:[a-z\d+]|-1)[a-z\d_+-]{1,40})$/;
 
@@ -14,7 +17,7 @@ const emoji = /(?:^|[^\w:]):((?:[a-z\d+]|-1)[a-z\d_+-]{1,40})$/;
 export function wantedAt(text: string, caret: number): Wanted | null {
   const before = text.slice(Math.max(0, caret - 80), caret);
   if (isVerbatim(text, caret)) return null;
-  for (const [kind, pattern] of [["person", person], ["emoji", emoji]] as const) {
+  for (const [kind, pattern] of [["person", person], ["room", room], ["emoji", emoji]] as const) {
     const typed = pattern.exec(before)?.[1];
     if (typed !== undefined) return { kind, from: caret - typed.length - 1, typed: typed.toLowerCase() };
   }
@@ -27,10 +30,19 @@ export function namedAt(text: string, caret: number): { name: string; from: numb
   return found && !isVerbatim(text, caret) ? { name: found[1]!.toLowerCase(), from: caret - found[1]!.length - 2 } : null;
 }
 
+/** Whether one writes code, also code that is not closed yet. */
+export function isCode(text: string, caret: number): boolean {
+  let open = 0; // the length of the backticks that began the code
+  for (const [run] of text.slice(0, caret).matchAll(/`+/g)) {
+    if (open === 0) open = run.length;
+    else if (run.length === open || (open >= 3 && run.length > open)) open = 0;
+  }
+  return open > 0;
+}
+
 /** Whether one writes code or an address, in which nothing is completed. */
-function isVerbatim(text: string, caret: number): boolean {
-  const before = text.slice(0, caret);
-  return (before.split("`").length - 1) % 2 === 1 || /:\/\/\S*$/.test(before.slice(-2048));
+export function isVerbatim(text: string, caret: number): boolean {
+  return isCode(text, caret) || /:\/\/\S*$/.test(text.slice(Math.max(0, caret - 2048), caret));
 }
 
 /** What takes the place of a part of a text. */
@@ -38,4 +50,6 @@ export interface Replacement {
   readonly from: number;
   readonly to: number;
   readonly by: string;
+  /** The selection afterwards, in the new text. Without it, the caret follows `by`. */
+  readonly select?: readonly [number, number];
 }

@@ -1,15 +1,20 @@
-interface Named {
+export interface Named {
   readonly username: string;
   readonly display_name: string;
 }
 
-/** Those whose username, or a word of whose name, begins with what is typed; the closest first. */
+/** Returns a text without case and accents. */
+export const folded = (text: string): string => text.normalize("NFKD").replace(/[\u0300-\u036f\u064b-\u0655]/g, "").toLowerCase().replaceAll("’", "'");
+
+/** Those whose username, or whose name from one of its words on, begins with what is typed; the closest first. */
 export function matching<T extends Named>(people: readonly T[], typed: string, most: number): T[] {
+  const wanted = folded(typed);
   const rank = (p: T): number => {
-    if (p.username.toLowerCase().startsWith(typed)) return 0;
-    const words = p.display_name.toLowerCase().split(/\s+/);
-    if (words.some((w) => w.startsWith(typed))) return 1;
-    return p.username.toLowerCase().includes(typed) ? 2 : 3;
+    const username = folded(p.username);
+    if (username.startsWith(wanted)) return 0;
+    const name = ` ${folded(p.display_name).replace(/\s+/g, " ")}`;
+    if (name.includes(` ${wanted}`)) return 1;
+    return username.includes(wanted) ? 2 : 3;
   };
   return people
     .map((p) => ({ p, rank: rank(p) }))

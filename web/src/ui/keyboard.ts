@@ -5,6 +5,9 @@ import type { Replacement } from "../text/completion.ts";
 /** Whether people write with a keyboard on the screen, whose Enter key is the only way to a new line. */
 export const touch = matchMedia("(pointer: coarse)");
 
+/** Whether shortcuts use Cmd instead of Ctrl. */
+export const mac = /^(Mac|iP)/.test(navigator.platform);
+
 /**
  * Whether a key belongs to an input method, such as the Enter that ends a word in Japanese. Safari ends the composition
  * before it tells of that key, which then has no sign of it but this old code (UI Events, section 9.3.1).
@@ -18,7 +21,7 @@ export function replaceText(input: HTMLInputElement | HTMLTextAreaElement, { fro
   input.focus();
   input.setSelectionRange(from, to);
   // Nothing else that a page can call is undone by Ctrl+Z; where it is missing, the text is changed all the same.
-  if (document.execCommand("insertText", false, by)) return;
+  if (document.execCommand(by ? "insertText" : "delete", false, by)) return;
   input.setRangeText(by, from, to, "end");
   input.dispatchEvent(new InputEvent("input", { bubbles: true, inputType: "insertReplacementText" }));
 }

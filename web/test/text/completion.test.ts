@@ -13,9 +13,17 @@ test("a name is wanted after @, an emoji after : and two letters", () => {
   expect(wantedAt("@bob and more", 3)).toEqual({ kind: "person", from: 0, typed: "bo" });
 });
 
+test("a display name may have several words in any script, and a room begins with #", () => {
+  expect(at("hi @Bob St")).toEqual({ kind: "person", from: 3, typed: "bob st" });
+  expect(at("@bob and @Оль")).toEqual({ kind: "person", from: 9, typed: "оль" });
+  expect(at("@bob see #Gen")).toEqual({ kind: "room", from: 9, typed: "gen" });
+  expect(at("@bob :ta")?.kind).toBe("emoji");
+});
+
 test.each([
   ...["", "bob@example", "a@", "@bob ", "12:30", "http://", ":c", "std::vec", "x @ y"],
   ...["great :-D", ":D", ":DD", ":XD", ":oP", ":-P", ":-/", ":'(", ":)", "Lehrer:innen", "10:30:45", "voici : oui"], // faces and colons
+  ...["#1", "# ", "##", "C#", "example.org/#a", "`#a"], // not rooms
   ...["`@Over", "`:ta", "```\n@Over", "https://example.org/@bo", "https://example.org/:ta"], // code and addresses
 ])("nothing is wanted after %j", (text) => {
   expect(at(text)).toBeNull();

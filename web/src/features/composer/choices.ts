@@ -1,26 +1,21 @@
-// Finds the people and emoji that a name may be completed to.
+// Finds the people, rooms and emoji that a name may be completed to.
 
-import type { User } from "@klatch/client";
 import { words } from "../../i18n/lazy-words.ts";
-import { api } from "../../state/api.ts";
 import type { Chat } from "../../state/chat.ts";
+import { roomDirectory } from "../../state/room-directory.ts";
+import { roomName } from "../../state/room-text.ts";
 import { shownName } from "../../state/user-names.ts";
 import { matching } from "../../text/matching.ts";
 import type { Choice } from "../../ui/suggestions.tsx";
-
-export { Suggestions } from "../../ui/suggestions.tsx";
+import type { MemberFinder } from "./mentions.ts";
 
 const most = 8;
 
-export async function people(chat: Chat, room: string, typed: string): Promise<Choice[]> {
-  const { members, moreMembers } = chat.store.people;
-  if (!members.has(room)) await chat.members.load(room);
-  let found: User[] = matching(members.peek(room) ?? [], typed, most);
-  if (typed && found.length < most && moreMembers.peek(room)) {
-    const { items } = await api.searchUsers(typed, most, room);
-    found = [...found, ...items.filter((u) => !found.some((f) => f.id === u.id))];
-  }
-  const choices: Choice[] = found.map((m) => ({
+export async function people(chat: Chat, room: string, typed: string, finder: MemberFinder): Promise<Choice[]> {
+  const { members } = await finder.find(typed);
+  const [first, second] = typed.split(" ");
+  if (second?.length === 1 && members.some((m) => m.username === first)) return []; // "@bob k" is a whole message
+  const choices: Choice[] = matching(members, typed, most).map((m) => ({
     key: m.id,
     sign: "",
     user: m.id,
@@ -28,10 +23,28 @@ export async function people(chat: Chat, room: string, typed: string): Promise<C
     note: `@${m.username}`,
     text: `@${m.username} `,
   }));
-  if (!chat.store.rooms.peek(room)?.direct && "room".startsWith(typed)) {
-    choices.push({ key: "@room", sign: "", icon: "users", user: "", label: words.everyone, note: "@room", text: "@room " });
+  const everyone = ["room", "channel", "everyone"].find((name) => name.startsWith(typed) && !members.some((m) => m.username === name));
+  if (everyone && !chat.store.rooms.peek(room)?.direct) {
+    const choice: Choice = { key: "@room", sign: "", icon: "users", user: "", label: words.everyone, note: `@${everyone}`, text: `@${everyone} ` };
+    choices.splice(everyone === typed ? 0 : most, 0, choice);
   }
   return choices.slice(0, most);
+}
+
+export async function rooms(chat: Chat, typed: string): Promise<Choice[]> {
+  const visible = (await roomDirectory(chat).visible()).filter((r) => !/^\d+$|[._~-]$/.test(r.name)); // those would not be links
+  const named = visible.map((r) => ({ room: r, username: r.name, display_name: roomName(r).replace(/[-_.]/g, " ") }));
+  // Not from the middle of a word: Enter after "#fff" sends the colour.
+  const begins = (r: (typeof named)[number]): boolean => r.username.startsWith(typed) || matching([{ ...r, username: "" }], typed, 1).length > 0;
+  return matching(named.filter(begins), typed, most).map(({ room: r }) => ({
+    key: r.id,
+    sign: r.private ? "" : "#",
+    ...(r.private ? { icon: "lock" as const } : {}),
+    user: "",
+    label: roomName(r),
+    note: roomName(r) === r.name ? "" : `#${r.name}`,
+    text: `#${r.name} `,
+  }));
 }
 
 export async function emoji(typed: string): Promise<Choice[]> {

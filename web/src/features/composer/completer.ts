@@ -3,11 +3,9 @@
 import { signal } from "@preact/signals";
 import type { Chat } from "../../state/chat.ts";
 import { namedAt, wantedAt, type Replacement, type Wanted } from "../../text/completion.ts";
-import { lazy } from "../../ui/lazy.tsx";
 import type { Choice } from "../../ui/suggestions.tsx";
-
-/** Its code loads once a composer is drawn. */
-export const Suggestions = lazy(async () => (await import("./choices.ts")).Suggestions);
+import { emoji, people, rooms } from "./choices.ts";
+import type { MemberFinder } from "./mentions.ts";
 
 export class Completer {
   readonly choices = signal<readonly Choice[]>([]);
@@ -19,6 +17,7 @@ export class Completer {
   constructor(
     private readonly chat: Chat,
     private readonly room: string,
+    private readonly members: MemberFinder,
   ) {}
 
   get isOpen(): boolean {
@@ -32,13 +31,18 @@ export class Completer {
     if (!wanted || wanted.from !== this.refused) this.refused = -1;
     if (!wanted || this.refused >= 0) return this.show(null, []);
     if (wanted.from === this.wanted?.from) this.wanted = wanted; // Enter may come before the new choices
+    else if (this.isOpen) this.show(null, []); // they are for another name
     try {
-      const { people, emoji } = await import("./choices.ts");
-      const found = await (wanted.kind === "person" ? people(this.chat, this.room, wanted.typed) : emoji(wanted.typed));
+      const found = await this.find(wanted);
       if (turn === this.turn) this.show(wanted, found);
     } catch {
       if (turn === this.turn) this.show(null, []); // offline: one can write on without it
     }
+  }
+
+  private find({ kind, typed }: Wanted): Promise<Choice[]> {
+    if (kind === "person") return people(this.chat, this.room, typed, this.members);
+    return kind === "room" ? rooms(this.chat, typed) : emoji(typed);
   }
 
   private show(wanted: Wanted | null, choices: readonly Choice[]): void {
@@ -49,7 +53,8 @@ export class Completer {
 
   /** Whether a choice is what is typed already. */
   isTyped(index: number): boolean {
-    return this.choices.peek()[index]?.text.trim() === `@${this.wanted?.typed}`;
+    const choice = this.choices.peek()[index];
+    return this.wanted?.kind !== "emoji" && choice?.text.trim().slice(1) === this.wanted?.typed;
   }
 
   /** What a choice puts into the text. */

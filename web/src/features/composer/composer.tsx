@@ -2,7 +2,7 @@
 
 import type { Attachment, Message } from "@klatch/client";
 import { timelineKey } from "@klatch/client/core";
-import { untracked, useComputed, useSignal, useSignalEffect, type Signal } from "@preact/signals";
+import { signal, untracked, useComputed, useSignal, useSignalEffect, type Signal } from "@preact/signals";
 import type { RefObject } from "preact";
 import { useEffect, useId, useMemo, useRef } from "preact/hooks";
 import { words } from "../../i18n/words.ts";
@@ -10,7 +10,6 @@ import { summary } from "../../markdown/summary.ts";
 import type { Chat } from "../../state/chat.ts";
 import { useChat } from "../../state/context.ts";
 import { errorText } from "../../state/error-text.ts";
-import type { Replacement } from "../../text/completion.ts";
 import { isolated } from "../../text/isolate.ts";
 import { Icon, IconButton } from "../../ui/icon.tsx";
 import { isComposing, replaceText, touch } from "../../ui/keyboard.ts";
@@ -19,7 +18,6 @@ import { chooseEmoji } from "../emoji/open-dialog.tsx";
 import { attach, uploading } from "../files/attach.ts";
 import type { Submitted } from "../files/uploads.tsx";
 import { quoting } from "../timeline/quote.ts";
-import { Completer, Suggestions } from "./completer.ts";
 import { lengthOf } from "./length.ts";
 
 export interface ComposerProps {
@@ -35,11 +33,21 @@ export interface ComposerProps {
 /** Returns the key of a composer's draft. */
 export const placeOf = (room: string, root?: string): string => (root ? `${room}/${root}` : room);
 
+const assistance = signal<typeof import("./assistant.ts") | null>(null);
+
 export function Composer({ room, root, label, input, insertion, posted, alsoInRoom }: ComposerProps) {
   const chat = useChat();
   const { drafts, store } = chat;
   const list = useId();
-  const completer = useMemo(() => new Completer(chat, room), [chat, room]);
+  const help = assistance.value;
+  const assistant = useMemo(() => help && new help.Assistant(chat, room, input), [help, room]);
+  const completer = assistant?.completer;
+  const resolving = useRef(false);
+  const typedEarly = useRef(false); // before the assistant was there
+  useEffect(() => {
+    if (!assistant) import("./assistant.ts").then((loaded) => (assistance.value = loaded), console.warn);
+    else if (document.activeElement === input.current && typedEarly.current) void assistant.typed();
+  }, [assistant]);
   const place = placeOf(room, root);
   const draft = useSignal(drafts.get(place));
   const edit = useComputed(() => drafts.edit(place));
@@ -61,19 +69,8 @@ export function Composer({ room, root, label, input, insertion, posted, alsoInRo
     const writes = !edit.peek() && draft.peek() !== "" && document.hasFocus() && document.activeElement === input.current;
     if (told && !writes) untracked(takeOver);
   });
-  const put = (r: Replacement | null): void => {
-    if (r && input.current) replaceText(input.current, r);
-  };
   const caret = (): number => input.current?.selectionStart ?? 0;
-  const take = (index: number): void => put(completer.take(index, text.peek(), caret()));
-  const look = async (): Promise<void> => {
-    const typed = text.peek();
-    const named = await completer.named(typed, caret()).catch(() => null);
-    if (text.peek() !== typed) return;
-    if (named) put(named);
-    else await completer.look(typed, caret());
-  };
-  const insert = (what: string): void => put({ from: caret(), to: input.current?.selectionEnd ?? 0, by: what });
+  const insert = (by: string): void => void (input.current && replaceText(input.current, { from: caret(), to: input.current.selectionEnd, by }));
   useSignalEffect(() => {
     const what = insertion.value;
     if (what) untracked(() => insert(/\S$/.test(text.peek().slice(0, caret())) ? ` ${what}` : what));
@@ -88,10 +85,10 @@ export function Composer({ room, root, label, input, insertion, posted, alsoInRo
   const takeFiles = (files: ArrayLike<File>): void => attach(chat, shelf, files);
 
   /** When a message has waited for its files, this composer may be gone, and the draft may be a newer one. */
-  const post = ({ text, to, inRoom }: Submitted, attachments?: Attachment[]): void => {
+  const post = ({ text, body = text, to, inRoom }: Submitted, attachments?: Attachment[]): void => {
     // A reply to a reply would start a thread of its own, so in a thread it names the root and quotes the other.
     const where = root ? { replyTo: root, threadOnly: !inRoom, data: to && to !== root ? quoting(to) : undefined } : { replyTo: to || undefined };
-    void chat.client.send(room, { body: text.trim(), attachments, ...where });
+    void chat.client.send(room, { body: body.trim(), attachments, ...where });
     if (drafts.get(place) === text) {
       drafts.set(place, "");
       if (drafts.replyTo(place) === to) drafts.setReplyTo(place, "");
@@ -99,21 +96,37 @@ export function Composer({ room, root, label, input, insertion, posted, alsoInRo
     draft.value = drafts.get(place);
     posted();
   };
-  const send = (): void => {
-    const message = { text: draft.peek(), to: drafts.replyTo(place), inRoom: alsoInRoom?.peek() === true };
-    if (uploads?.items.peek().length) uploads.submit(message);
-    else if (message.text.trim()) post(message);
+  /** Puts usernames in the place of display names. Only a large room has to wait for the server. */
+  const resolve = async (typed: string, before?: string): Promise<string> => {
+    resolving.current = true;
+    const resolved = await assistant!.members.resolve(typed, before);
+    resolving.current = false;
+    return resolved;
+  };
+  const send = async (): Promise<void> => {
+    const text = draft.peek();
+    const message = { text, to: drafts.replyTo(place), inRoom: alsoInRoom?.peek() === true };
+    const body = assistant && text.includes("@") ? await resolve(text) : text;
+    if (shelf !== `${store.myId}/${place}`) return; // signed out meanwhile
+    if (uploads?.items.peek().length) return uploads.submit({ ...message, body });
+    if (!text.trim()) return;
+    const now = draft.peek();
+    const next = now.startsWith(text) ? now.slice(text.length) : ""; // typed meanwhile
+    if (next) drafts.set(place, text);
+    post({ ...message, body });
+    if (next) setDraft(next);
   };
   const submit = async (): Promise<void> => {
     if (tooLong) return chat.report(words.tooLong); // the text stays, to be made shorter
-    completer.close();
+    if (resolving.current) return;
+    completer?.close();
     const e = edit.peek();
     if (!e) return send();
     const body = e.text.trim();
     const m = store.quoted(room, e.id);
     if (!body && !m?.attachments?.length) return;
     try {
-      if (body !== m?.body) await chat.client.edit({ room, id: e.id }, body);
+      if (body !== m?.body) await chat.client.edit({ room, id: e.id }, assistant ? await resolve(body, m?.body) : body);
       if (edit.peek()?.id === e.id) drafts.setEdit(place, null);
     } catch (error) {
       chat.report(words.notChanged(errorText(error))); // the text stays, to try again
@@ -127,7 +140,7 @@ export function Composer({ room, root, label, input, insertion, posted, alsoInRo
   /** A key that is used here is prevented, so that Escape closes nothing else. */
   const key = (e: KeyboardEvent): void => {
     if (isComposing(e)) return;
-    if (completer.isOpen && completing(e, completer, take)) return e.preventDefault();
+    if (assistant?.key(e)) return e.preventDefault();
     const plain = !edit.peek() && !drafts.replyTo(place);
     const own = e.key === "ArrowUp" && plain && !text.peek() && lastOwn(chat, timelineKey(room, root));
     if (e.key === "Enter" && !e.shiftKey && !touch.matches) void submit();
@@ -145,7 +158,7 @@ export function Composer({ room, root, label, input, insertion, posted, alsoInRo
       }}
     >
       <Note room={room} place={place} cancel={cancel} />
-      <Suggestions id={list} completer={completer} take={take} />
+      {help && assistant && <help.Suggestions id={list} completer={assistant.completer} take={assistant.take} />}
       {part && uploads && <part.UploadList uploads={uploads} post={post} text={draft.value} alsoInRoom={alsoInRoom} />}
       <div class="composer-line">
         <FileButton icon="clip" label={words.attach} take={takeFiles} />
@@ -158,25 +171,26 @@ export function Composer({ room, root, label, input, insertion, posted, alsoInRo
             aria-label={label}
             data-testid="composer"
             aria-autocomplete="list"
-            aria-controls={completer.choices.value.length > 0 ? list : undefined}
-            aria-activedescendant={completer.choices.value.length > 0 ? optionId(list, completer.chosen.value) : undefined}
+            aria-controls={completer?.choices.value.length ? list : undefined}
+            aria-activedescendant={completer?.choices.value.length ? optionId(list, completer.chosen.value) : undefined}
             value={text.value}
             onInput={(e) => {
               set(e.currentTarget.value);
               if (text.peek() && !edit.peek()) chat.client.sendTyping(room);
-              if (e.inputType !== "historyUndo") void look(); // what was undone is not to be done again
+              typedEarly.current = !assistant;
+              if (e.inputType !== "historyUndo") void assistant?.typed(); // what was undone is not to be done again
             }}
             onPaste={(e) => {
               const { files = [], types = [] } = e.clipboardData ?? {};
-              if (files.length === 0 || (types.includes("text/plain") && types.includes("text/html"))) return; // a table has a picture of itself
+              if (files.length === 0 || (types.includes("text/plain") && types.includes("text/html"))) return assistant?.paste(e); // a table has a picture of itself
               e.preventDefault();
               takeFiles(files);
             }}
             onBlur={() => {
-              completer.close();
+              completer?.close();
               takeOver();
             }}
-            onClick={() => void completer.look(text.peek(), caret())}
+            onClick={() => void assistant?.look()}
             onKeyDown={key}
           />
         </div>
@@ -213,17 +227,6 @@ function FileButton({ icon, label, take }: { icon: "clip" | "camera"; label: str
       />
     </>
   );
-}
-
-/** What keys do while there are choices; tells whether they did. */
-function completing(e: KeyboardEvent, completer: Completer, take: (index: number) => void): boolean {
-  if (e.key === "ArrowDown") completer.move(1);
-  else if (e.key === "ArrowUp") completer.move(-1);
-  else if (e.key === "Enter" && completer.isTyped(completer.chosen.peek())) return false;
-  else if ((e.key === "Enter" || e.key === "Tab") && !e.shiftKey) take(completer.chosen.peek());
-  else if (e.key === "Escape") completer.dismiss();
-  else return false;
-  return true;
 }
 
 /** Says which message is edited or replied to. */

@@ -32,6 +32,8 @@ interface Item {
 /** A draft as it was when the user pressed Send. */
 export interface Submitted {
   readonly text: string;
+  /** The text with usernames in the place of display names. */
+  readonly body?: string;
   /** The id of the message that it replies to, or "". */
   readonly to: string;
   /** Whether a reply in a thread also goes to the room. */

@@ -21,6 +21,7 @@ import { administration } from "../admin/open-dialog.tsx";
 import { NotificationSettings } from "../notifications/settings.tsx";
 import { ProviderLink } from "./provider-link.tsx";
 import { Sessions } from "./sessions.tsx";
+import { Shortcuts } from "./shortcuts.tsx";
 
 export function Settings({ chat }: { chat: Chat }) {
   const me = chat.store.me.value;
@@ -46,6 +47,7 @@ export function Settings({ chat }: { chat: Chat }) {
       <Section title={words.formatting}>
         <p class="formatting">{words.formattingText}</p>
       </Section>
+      <Shortcuts />
       <Section title={words.password}>
         <Password username={me.username} changed={() => passwords.value++} />
       </Section>

@@ -11,6 +11,7 @@ import { wideScreen } from "../../state/layers.ts";
 import { goTo, home, route } from "../../state/route.ts";
 import { isolated } from "../../text/isolate.ts";
 import { closeDialog, DialogHost } from "../../ui/dialog.tsx";
+import { mac } from "../../ui/keyboard.ts";
 import { lazy } from "../../ui/lazy.tsx";
 import { Toasts } from "../../ui/toast.tsx";
 import { Offer } from "../notifications/offer-slot.ts";
@@ -62,7 +63,6 @@ function Face({ chat }: { chat: Chat }) {
 }
 
 const longStart = 3000;
-const mac = /^(Mac|iP)/.test(navigator.platform);
 const wide = wideScreen();
 
 function Shell() {

@@ -17,6 +17,7 @@ import { lazy } from "../../ui/lazy.tsx";
 import { count } from "../../ui/render-counts.ts";
 import { Attachments } from "../files/attachments.tsx";
 import { PinLabel } from "../pins/controls.tsx";
+import { namesIn } from "../references/names.tsx";
 import type { SummaryProps } from "../threads/summary.tsx";
 import { MessageToolbar } from "./lazy-toolbar.tsx";
 import { quoteOf } from "./quote.ts";
@@ -138,12 +139,10 @@ function Gutter({ at }: { at: string }) {
 function Content({ chat, shown: { message: m, state } }: { chat: Chat; shown: Shown }) {
   if (m.deleted) return <p class="gone">{words.deleted}</p>;
   if (chat.hides(m)) return <p class="gone">{words.blockedMessage}</p>;
-  const named = new Map((m.mentions ?? []).map((id) => [chat.store.people.users.get(id)?.username ?? "", id]));
-  if (m.everyone) for (const n of ["room", "all", "everyone", "here"]) named.set(n, "");
   const text = m.stream === "open" ? m.body.replace(/(^|\n)#+ *$/, "") : m.body; // a heading without its text yet
   return (
     <div class="content">
-      {text && Body({ text, userOf: (n) => named.get(n), fold: !m.stream })}
+      {text && Body({ text, names: namesIn(chat, m), fold: !m.stream })}
       {m.stream === "open" && <span class="cursor" role="img" aria-label={words.streaming} data-testid="streaming" />}
       {m.stream === "interrupted" && (
         <span class="interrupted" title={words.interruptedText} data-testid="interrupted">

@@ -1,0 +1,114 @@
+package web_test
+
+import (
+	"fmt"
+	"testing"
+
+	"github.com/klatch-chat/klatch/web/browsertest"
+)
+
+const lastBody = `document.querySelector("[data-testid=message]:last-child[data-state=sent] [data-testid=body]")`
+
+// has waits for a text in the composer.
+func (w *window) has(text string) {
+	w.T.Helper()
+	w.Until("have "+text, composed+` === %q`, text)
+}
+
+func (w *window) selects(from, to int) {
+	w.T.Helper()
+	w.Eval(fmt.Sprintf(`((e) => (e.focus(), e.setSelectionRange(%d, %d)))(document.querySelector("[data-testid=composer]"))`, from, to))
+}
+
+// TestNames mentions people and rooms, at both sizes.
+func TestNames(t *testing.T) {
+	t.Parallel()
+	ada, n, a, bob, room := cafe(t)
+	n.register(t, "bstone", "Bob Stone").call("POST", "/rooms/"+room+"/join", nil, nil)
+	var tea struct{ ID string }
+	bob.call("POST", "/rooms", map[string]any{"name": "tea"}, &tea)
+	bob.call("POST", "/rooms", map[string]any{"name": "team", "private": true}, nil)
+	stored := func(want string) {
+		t.Helper()
+		if all := a.history(room); all[len(all)-1].Body != want {
+			t.Errorf("the server has %q, not %q", all[len(all)-1].Body, want)
+		}
+	}
+	marked := `[...` + lastBody + `.querySelectorAll(".mention, a")].map((e) => e.textContent).join() === %q`
+	for _, width := range []int64{1280, 375} {
+		ada.Size(width, 800, "light")
+		ada.Type("@Bob St")
+		ada.Until("be offered one Bob", options+`.map((e) => e.textContent).join().endsWith("Bob Stone@bstone") && `+options+`.length === 1`)
+		ada.Run(tab)
+		ada.Type("see #te")
+		ada.Until("be offered the public room", options+`.map((e) => e.textContent).join() === "#tea"`)
+		ada.Run(browsertest.Enter)
+		ada.has("@bstone see #tea ")
+		ada.Say("not #team or #1, @Bob Kahn @channel")
+		ada.Sees("@Bob Stone see #tea not #team or #1, @Bob Kahn @channel")
+		ada.Until("see the names", marked, "@Bob Stone,#tea,@Bob Kahn,@channel")
+		ada.accessible("names")
+		stored("@bstone see #tea not #team or #1, @bob @channel")
+
+		ada.Run(up)
+		ada.has("@bstone see #tea not #team or #1, @bob @channel")
+		ada.selects(0, 7)
+		ada.Say("@Ada Lovelace:")
+		ada.Until("see the edit", marked, "@Ada Lovelace,#tea,@Bob Kahn,@channel")
+		stored("@ada: see #tea not #team or #1, @bob @channel")
+		ada.has("")
+	}
+	ada.Click("#tea")
+	ada.Until("be in the linked room", `location.hash === "#/room/%s" && document.querySelector("[data-testid=room-title]").textContent.includes("tea")`, tea.ID)
+}
+
+// TestPasteAndEmphasis uses the browser's own clipboard and undo.
+func TestPasteAndEmphasis(t *testing.T) {
+	t.Parallel()
+	ada, _, _, bob, room := cafe(t)
+	const linked = "read [the Q&A](https://example.org/?a=1&b=2) in #coffee"
+	say(bob, room, linked)
+	ada.Until("see both links", lastBody+`.querySelectorAll("a").length === 2`)
+	ada.Eval(`document.activeElement.blur(); getSelection().selectAllChildren(` + lastBody + `.firstChild)`)
+	ada.Run(browsertest.Copy)
+	ada.Type("@")
+	ada.Until("have the composer's code", options+`.length > 0`)
+	ada.selects(0, 1)
+	ada.Type("so ")
+	ada.Run(browsertest.Paste)
+	ada.has("so " + linked)
+	ada.Run(browsertest.Undo)
+	ada.has("so ")
+	ada.Run(browsertest.PastePlain)
+	ada.has("so read the Q&A in #coffee")
+
+	ada.selects(0, 100)
+	ada.Type("https://example.org/")
+	ada.selects(0, 100)
+	ada.Run(browsertest.Copy)
+	ada.Type("our site")
+	ada.selects(4, 8)
+	ada.Run(browsertest.Paste)
+	ada.has("our [site](https://example.org/)")
+	ada.Run(browsertest.Undo)
+	ada.has("our site")
+
+	ada.selects(0, 3)
+	ada.Run(browsertest.Ctrl('b'), browsertest.Ctrl('i'))
+	ada.has("***our*** site")
+	ada.Run(browsertest.Ctrl('b'))
+	ada.has("*our* site")
+	ada.Run(browsertest.Undo)
+	ada.has("***our*** site")
+	ada.selects(100, 100)
+	ada.Type(" is ")
+	ada.Run(browsertest.Ctrl('b'))
+	ada.has("***our*** site is ****")
+	ada.Run(browsertest.Ctrl('b'))
+	ada.has("***our*** site is ")
+	ada.Run(browsertest.Ctrl('b'))
+	ada.Type("up")
+	ada.Run(browsertest.Ctrl('b'))
+	ada.Say(" now")
+	ada.Until("see the emphasis", lastBody+`.innerHTML.includes("<strong><em>our</em></strong> site is <strong>up</strong> now")`)
+}

@@ -1,1 +1,0 @@
-import{n as e}from"./api-8baea8338f95.js";import{w as t}from"./app-c5cf7fa40562.js";var n=e({url:location.origin+t});export{n as t};

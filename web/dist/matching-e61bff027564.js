@@ -1,1 +1,0 @@
-function e(e,t,n){let r=e=>e.username.toLowerCase().startsWith(t)?0:e.display_name.toLowerCase().split(/\s+/).some(e=>e.startsWith(t))?1:e.username.toLowerCase().includes(t)?2:3;return e.map(e=>({p:e,rank:r(e)})).filter(e=>e.rank<3).sort((e,t)=>e.rank-t.rank||e.p.username.localeCompare(t.p.username)).slice(0,n).map(e=>e.p)}export{e as t};

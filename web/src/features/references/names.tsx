@@ -1,0 +1,26 @@
+import type { Message } from "@klatch/client";
+import type { Names } from "../../markdown/body.tsx";
+import type { Chat } from "../../state/chat.ts";
+import { everyoneNames } from "../../text/everyone.ts";
+import { withReferences } from "./lazy-references.ts";
+
+const mostLookups = 20; // users that one message loads
+
+/** Returns how a message shows its names. Only those that the server has notified are mentions. */
+export function namesIn(chat: Chat, m: Message): Names {
+  const ids = m.mentions ?? [];
+  for (const id of ids.slice(0, mostLookups)) void chat.lookup.user(id);
+  const users = ids.map((id) => chat.store.people.users.get(id));
+  return {
+    mention(name, text) {
+      const user = users.find((u) => u?.username === name);
+      if (!user && !(m.everyone && everyoneNames.includes(name))) return undefined;
+      return (
+        <bdi class="mention" data-user={user?.id} title={user && `@${name}`}>
+          {user ? chat.names.mentionOf(user) : text}
+        </bdi>
+      );
+    },
+    text: (text, inLink) => withReferences(text, inLink ? undefined : m),
+  };
+}
