@@ -29,9 +29,7 @@ func desktopAndPhone(t *testing.T, test func(t *testing.T, ada *window, a, bob *
 			t.Parallel()
 			ada, _, a, bob, room := cafe(t)
 			if device == "phone" {
-				ada.Size(375, 667, "dark")
-				ada.Run(browsertest.Command(emulation.SetTouchEmulationEnabled, emulation.SetTouchEmulationEnabledParams{Enabled: true}))
-				ada.Until("have a touch screen and see the room", `matchMedia("(pointer: coarse)").matches && !document.querySelector("[data-testid=members]")`)
+				ada.phone()
 			}
 			test(t, ada, a, bob, room)
 			if device == "phone" {
@@ -40,6 +38,14 @@ func desktopAndPhone(t *testing.T, test func(t *testing.T, ada *window, a, bob *
 			ada.Until("have kept the size", `(innerWidth === 375) === %t`, device == "phone")
 		})
 	}
+}
+
+// phone makes the window that of a phone, with a touch screen.
+func (w *window) phone() {
+	w.T.Helper()
+	w.Size(375, 667, "dark")
+	w.Run(browsertest.Command(emulation.SetTouchEmulationEnabled, emulation.SetTouchEmulationEnabledParams{Enabled: true}))
+	w.Until("have a touch screen and see the room", `matchMedia("(pointer: coarse)").matches && !document.querySelector("[data-testid=members]")`)
 }
 
 // shot takes a screenshot if -shots is set.

@@ -48,6 +48,8 @@ export const en = {
   searchMessages: "Search messages",
   draft: "draft",
   archived: "This room is archived and read-only.",
+  announcementOnly: "Only moderators can post in this room.",
+  cannotPost: "You can’t send messages here.",
   noSuchRoom: "This room is private or doesn’t exist. Ask a member to add you.",
   direct: "Direct message",
   unread: (n: string, named: boolean) => (named ? `${n} unread, mentions you` : `${n} unread`),

@@ -2,6 +2,8 @@
 
 import { ActivityLoader, InboxLoader, type ClientCore } from "@klatch/client/core";
 
+export { followRights } from "./rights-loader.ts";
+
 /** Returns the user's activity, which stays current from now on. */
 export function watchActivity(core: ClientCore): ActivityLoader {
   const activity = core.part(ActivityLoader);

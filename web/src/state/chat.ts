@@ -11,6 +11,7 @@ import { OfflineCache } from "../offline/offline-cache.ts";
 import type { SignOut, TabMessage } from "../offline/tabs.ts";
 import { isolated } from "../text/isolate.ts";
 import { errorText, sentence } from "./error-text.ts";
+import { forgetRights, restoreRights } from "./rights.ts";
 import { RoomActions } from "./room-actions.ts";
 import { RoomPreferences } from "./room-preferences.ts";
 import { roomName } from "./room-text.ts";
@@ -56,6 +57,7 @@ export class Chat {
     const { core } = (this.client = new BaseClient({ url: location.origin + base, autoConnect: false, batchUpdates }));
     this.store = core.store;
     this.store.hideDeleted = true;
+    restoreRights(this.store);
     this.history = core.history;
     this.lookup = core.lookup;
     this.members = core.members;
@@ -258,6 +260,7 @@ export class Chat {
       this.client.close();
       this.drafts.clear();
       this.scrollPositions.clear();
+      forgetRights();
       this.blocked.value = new Set();
       this.rooms.open.value = "";
       this.phase.value = "out";
@@ -325,7 +328,8 @@ export class Chat {
     client.on("ready", (n) => {
       this.enter(n.user);
       void this.loadBlocked().catch((e: unknown) => console.warn(errorText(e)));
-      void background().then(({ connected, watchActivity }) => {
+      void background().then(({ connected, followRights, watchActivity }) => {
+        if (!this.activity.peek()) followRights(client.core, this.rooms.open, this.blocked);
         this.activity.value ??= watchActivity(client.core);
         connected(client.core);
       }, console.warn);

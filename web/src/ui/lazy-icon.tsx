@@ -5,6 +5,8 @@ import { Icon as FirstIcon, IconButton as FirstIconButton, paths, type IconButto
 
 const more = {
   copy: "M9 9h11v11H9zM15 9V4H4v11h5",
+  megaphone: "M4 10v4h4l10 5V5L8 10zM8 14l1.5 6M21 10.5v3",
+  ban: "M12 4a8 8 0 1 1 0 16 8 8 0 0 1 0-16zM6.5 6.5l11 11",
   flag: "M6 21V4M6 5h12l-3 4 3 4H6",
   thread: "M4 5h16v11H10l-4 4v-4H4zM8 9h8M8 12h5",
   trash: "M5 7h14M10 7V4.5h4V7M7 7l1 13h8l1-13M10.5 11v5.5M13.5 11v5.5",

@@ -1,4 +1,3 @@
-import type { Room, User } from "@klatch/client";
 import { afterEach, expect, test, vi } from "vitest";
 import { Pins } from "../../src/features/pins/pins.ts";
 import { api } from "../../src/state/api.ts";
@@ -38,17 +37,15 @@ test("the late list of another room is ignored", async () => {
   expect([...pins.by.value.keys()]).toEqual(["b"]);
 });
 
-test("pinning is offered to those whom the server permits, and never by a server without pins", async () => {
+test("pins stay unknown on a server without them", async () => {
   const waiting = server();
   const pins = new Pins(() => undefined, api.pins);
-  const may = (room: Partial<Room>, role = "user"): boolean => pins.mayChange({ role: "member", ...room } as Room, { role } as User);
   let shown = pins.show("tea");
   waiting[0]!(null);
   await shown;
-  expect(may({ role: "owner" })).toBe(false);
+  expect(pins.known.value).toBe(false);
   shown = pins.show("tea");
   waiting[1]!([]);
   await shown;
-  expect([may({ role: "owner" }), may({ role: "moderator" }), may({ direct: true }), may({}, "admin")]).toEqual([true, true, true, true]);
-  expect([may({}), may({ private: true }, "admin"), may({ role: "owner", archived: true })]).toEqual([false, false, false]);
+  expect(pins.known.value).toBe(true);
 });

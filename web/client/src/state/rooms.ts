@@ -88,9 +88,9 @@ export class Rooms {
   }
 
   /** Takes the fields that are the same for every member. */
-  setFacts({ id, name, title = "", topic, private: hidden, direct, members, archived = false, default: open = false, avatar = "", data }: RoomFacts): void {
+  setFacts({ id, name, title = "", topic, private: hidden, direct, members, archived = false, default: open = false, avatar = "", announcement = false, slow_mode_s = 0, data }: RoomFacts): void {
     this.revise(id);
-    this.all.update(id, (r) => ({ ...r, name, title, topic, private: hidden, direct, members, archived, default: open, avatar, data }));
+    this.all.update(id, (r) => ({ ...r, name, title, topic, private: hidden, direct, members, archived, default: open, avatar, announcement, slow_mode_s, data }));
   }
 
   setRole(id: string, role: RoomRole): void {

@@ -6,6 +6,7 @@ import { words } from "../../i18n/lazy-words.ts";
 import { useChat } from "../../state/context.ts";
 import { errorText } from "../../state/error-text.ts";
 import { addLayer } from "../../state/layers.ts";
+import { can } from "../../state/rights.ts";
 import { directRoom } from "../../state/room-changes.ts";
 import { goTo, roomHref } from "../../state/route.ts";
 import { byName } from "../../text/collate.ts";
@@ -113,7 +114,7 @@ function Person({ member: m }: { member: Member }) {
 function Foot({ id }: { id: string }) {
   const chat = useChat();
   const r = chat.store.rooms.get(id);
-  if (!r || r.direct || r.role === "member") return null;
+  if (!r || !can(id, "add_members")) return null;
   return (
     <div class="members-foot">
       <button type="button" onClick={() => addSomeone(chat, r)}>

@@ -3,11 +3,14 @@
 import { words } from "../../i18n/lazy-words.ts";
 import type { Chat } from "../../state/chat.ts";
 import { errorText } from "../../state/error-text.ts";
+import { mayOnServer } from "../../state/rights.ts";
 import { directRoom } from "../../state/room-changes.ts";
 import { goTo, roomHref } from "../../state/route.ts";
 import { isolated } from "../../text/isolate.ts";
 import { Avatar, Dot } from "../../ui/avatar.tsx";
 import { closeDialog, Confirm, Dialog, openDialog } from "../../ui/dialog.tsx";
+import { mayRemove } from "../moderation/may-remove.ts";
+import { banAndDelete, banFromRoom } from "../moderation/open-dialog.tsx";
 
 interface PersonProps {
   chat: Chat;
@@ -37,6 +40,9 @@ export function Person({ chat, id, mention }: PersonProps) {
     closeDialog();
     mention?.(user.username);
   };
+  const room = chat.store.rooms.get(chat.rooms.open.value);
+  const bansFromRoom = room && mayRemove(chat, room.id, id, "ban_members");
+  const bansFromServer = mayOnServer("administer") && id !== chat.store.myId;
   return (
     <Dialog title={name}>
       <div class="person" data-testid="person">
@@ -61,6 +67,20 @@ export function Person({ chat, id, mention }: PersonProps) {
           <button type="button" class="primary" onClick={message}>
             {words.message}
           </button>
+        </div>
+      )}
+      {(bansFromRoom || bansFromServer) && (
+        <div class="moderate">
+          {bansFromRoom && (
+            <button type="button" onClick={() => banFromRoom(room, user)}>
+              {words.banFromRoom}
+            </button>
+          )}
+          {bansFromServer && (
+            <button type="button" onClick={() => banAndDelete(user)}>
+              {words.banAndDelete}
+            </button>
+          )}
         </div>
       )}
     </Dialog>

@@ -3,13 +3,13 @@ import { words } from "../../i18n/lazy-words.ts";
 import { api } from "../../state/api.ts";
 import type { Chat } from "../../state/chat.ts";
 import { errorText } from "../../state/error-text.ts";
+import { can } from "../../state/rights.ts";
 import { pinsOf } from "./pins.ts";
 
 /** Returns the action that pins or unpins a message, or false if the user may not. */
 export function pinAction(chat: Chat, m: Message): { icon: "pin" | "unpin"; label: string; run: () => void } | false {
-  const { store } = chat;
   const pins = pinsOf(chat);
-  if (!pins.mayChange(store.rooms.get(m.room), store.me.value)) return false;
+  if (!pins.known.value || !can(m.room, "pin")) return false;
   const pinned = pins.by.value.has(m.id);
   const toggle = (): void => {
     // The change shows when its notice arrives.

@@ -1,6 +1,6 @@
 // Which messages of the open room are pinned. Knows no DOM.
 
-import type { Notice, PinList, Room, User } from "@klatch/client";
+import type { Notice, PinList, User } from "@klatch/client";
 import { signal } from "@preact/signals";
 import type { Chat } from "../../state/chat.ts";
 
@@ -51,12 +51,6 @@ export class Pins {
     } else if (by.delete(n.id)) {
       this.by.value = by;
     }
-  }
-
-  /** Whether the server would let a user pin and unpin in a room. */
-  mayChange(room: Room | undefined, me: User | null): boolean {
-    if (!room || room.archived || !this.known.value) return false;
-    return room.direct || room.role === "owner" || room.role === "moderator" || (me?.role === "admin" && !room.private);
   }
 }
 

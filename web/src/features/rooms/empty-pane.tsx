@@ -2,6 +2,7 @@
 
 import { words } from "../../i18n/lazy-words.ts";
 import { useChat } from "../../state/context.ts";
+import { mayOnServer } from "../../state/rights.ts";
 import { messageSomeone } from "../people/open-dialog.tsx";
 import { browseRooms, makeRoom } from "./open-dialog.tsx";
 
@@ -13,9 +14,11 @@ export function Welcome() {
       <h1>{words.welcome}</h1>
       <p>{words.welcomeText}</p>
       <div class="actions">
-        <button type="button" class="primary" onClick={() => makeRoom(chat)}>
-          {words.makeRoom}
-        </button>
+        {mayOnServer("create_room") && (
+          <button type="button" class="primary" onClick={() => makeRoom(chat)}>
+            {words.makeRoom}
+          </button>
+        )}
         <button type="button" onClick={() => browseRooms(chat)}>
           {words.browseRooms}
         </button>

@@ -6,6 +6,7 @@ import { useEffect } from "preact/hooks";
 import { words } from "../../i18n/lazy-words.ts";
 import { useChat } from "../../state/context.ts";
 import { errorText } from "../../state/error-text.ts";
+import { can } from "../../state/rights.ts";
 import { roomName } from "../../state/room-text.ts";
 import { isolated } from "../../text/isolate.ts";
 import { followPreview } from "./preview.ts";
@@ -19,6 +20,7 @@ export function JoinBar({ room: r, root }: JoinBarProps) {
   const chat = useChat();
   const busy = useSignal(false);
   useEffect(() => followPreview(chat, r.id, root), [r.id, root]);
+  const joins = can(r.id, "join");
   const join = (): void => {
     busy.value = true;
     chat.rooms.join(r.id).catch((e: unknown) => {
@@ -30,9 +32,9 @@ export function JoinBar({ room: r, root }: JoinBarProps) {
     <div class="join-bar" data-testid="join-bar">
       <p>
         <strong>{words.previewing(isolated(roomName(r)))}</strong>
-        <span>{r.archived ? words.archived : words.people(r.members)}</span>
+        <span>{r.archived ? words.archived : joins ? words.people(r.members) : words.cannotJoin}</span>
       </p>
-      {!r.archived && (
+      {joins && (
         <button type="button" class="primary" disabled={busy.value} onClick={join}>
           {words.joinTheRoom}
         </button>

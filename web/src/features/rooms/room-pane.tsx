@@ -5,6 +5,7 @@ import { words } from "../../i18n/words.ts";
 import type { Chat } from "../../state/chat.ts";
 import { useChat } from "../../state/context.ts";
 import { entry, wideScreen } from "../../state/layers.ts";
+import { can } from "../../state/rights.ts";
 import { closeThread, home, route, type Route } from "../../state/route.ts";
 import { isolated } from "../../text/isolate.ts";
 import { Icon, IconButton } from "../../ui/icon.tsx";
@@ -19,6 +20,7 @@ import { jumpToDate } from "../timeline/open-dialog.tsx";
 import { roomSettings } from "./open-dialog.tsx";
 
 const Welcome = lazy(async () => (await import("./empty-pane.tsx")).Welcome);
+const RulesNote = lazy<{ room: Room }>(async () => (await import("../moderation/rules-note.tsx")).RulesNote);
 
 interface RoomProps {
   id: string;
@@ -71,7 +73,10 @@ function OpenRoom({ id, members }: RoomProps) {
       <Head room={r} members={members} goTo={goTo} />
       {r.role && <UnreadThreads room={r} />}
       <Conversation controller={controller} label={words.messagesIn(title)} prompt={words.messageTo(title)} goTo={goTo}>
-        <TypingLine id={id} />
+        <div class="below-log">
+          <TypingLine id={id} />
+          {(r.slow_mode_s || r.announcement) && <RulesNote room={r} />}
+        </div>
       </Conversation>
     </>
   );
@@ -115,7 +120,7 @@ function Head({ room: r, members, goTo }: { room: Room; members: Signal<boolean>
       <PinsButton chat={chat} room={r.id} goTo={goTo} />
       <IconButton name="search" label={words.searchMessages} onClick={() => search(chat)} />
       <IconButton name="calendar" label={words.jumpToDate} onClick={() => jumpToDate(r.id, goTo)} />
-      {r.role && <IconButton name="sliders" label={words.roomSettings} onClick={() => roomSettings(chat, r.id)} />}
+      {(r.role || can(r.id, "delete_room")) && <IconButton name="sliders" label={words.roomSettings} onClick={() => roomSettings(chat, r.id)} />}
       {r.role && (
         <IconButton name="users" label={words.members} expanded={members.value && !thread} controls="members" onClick={toggle} />
       )}

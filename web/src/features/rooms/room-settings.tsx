@@ -9,6 +9,7 @@ import { api } from "../../state/api.ts";
 import type { Chat } from "../../state/chat.ts";
 import { errorText, sentence } from "../../state/error-text.ts";
 import { notifying } from "../../state/preferences.ts";
+import { can, mayOnServer } from "../../state/rights.ts";
 import { leaveRoom } from "../../state/room-changes.ts";
 import { levels } from "../../state/room-preferences.ts";
 import { roomName } from "../../state/room-text.ts";
@@ -20,58 +21,49 @@ import { Choice } from "../../ui/choice.tsx";
 import { Avatar } from "../../ui/avatar.tsx";
 import { closeDialog, Confirm, Dialog, openDialog } from "../../ui/dialog.tsx";
 import { Form, type Values } from "../../ui/form.tsx";
-import { IconButton } from "../../ui/icon.tsx";
+import { IconButton } from "../../ui/lazy-icon.tsx";
 import { PictureField } from "../../ui/picture-field.tsx";
 import { Section } from "../../ui/section.tsx";
+import { mayRemove } from "../moderation/may-remove.ts";
+import { banFromRoom } from "../moderation/open-dialog.tsx";
+import { RoomBans, RoomRules } from "../moderation/room-moderation.tsx";
 import { Saved } from "../settings/settings.tsx";
+import { AddEveryone } from "./add-everyone.tsx";
 
 const mostShown = 50;
 const mostCounted = 10; // pages
 const roles = ["member", "moderator", "owner"] as const;
 
-/** What the server would let this user do; it decides, this only leaves out what it would refuse. */
-function rights(chat: Chat, r: Room): { change: boolean; own: boolean } {
-  const admin = chat.store.me.value?.role === "admin" && !r.private;
-  return { change: admin || r.role === "owner" || r.role === "moderator", own: admin || r.role === "owner" };
-}
-
 export function RoomSettings({ chat, id }: { chat: Chat; id: string }) {
   const r = chat.store.rooms.get(id);
   if (!r) return null;
-  const notifications = (
-    <Section title={words.notifications}>
-      <Notifications chat={chat} room={r} />
-    </Section>
-  );
-  const leaving = (
-    <Section title={words.leaveRoom}>
-      <Leave chat={chat} room={r} />
-    </Section>
-  );
-  if (r.direct) {
-    return (
-      <Dialog title={words.roomSettings}>
-        {notifications}
-        {leaving}
-      </Dialog>
-    );
-  }
-  const may = rights(chat, r);
   return (
     <Dialog title={words.roomSettings}>
-      {notifications}
-      {may.change && (
+      {r.role && (
+        <Section title={words.notifications}>
+          <Notifications chat={chat} room={r} />
+        </Section>
+      )}
+      {can(id, "change_room") && (
         <Section title={roomName(r)}>
           <PictureField id={r.id} name={roomName(r)} picture={r.avatar} change={async (p) => chat.store.rooms.setFacts(await api.setRoomAvatar(r.id, p))} />
           <Facts chat={chat} room={r} />
         </Section>
       )}
-      {chat.store.me.value?.role === "admin" && !r.private && <ForNewcomers chat={chat} room={r} />}
-      <Section title={words.members}>
-        <People chat={chat} room={r} />
-      </Section>
-      {leaving}
-      {may.own && (
+      {can(id, "set_rules") && <RoomRules chat={chat} room={r} />}
+      {!r.direct && (
+        <Section title={words.members}>
+          {mayOnServer("administer") && !r.private && !r.archived && <ForNewcomers chat={chat} room={r} />}
+          <People chat={chat} room={r} />
+        </Section>
+      )}
+      {can(id, "ban_members") && <RoomBans room={id} />}
+      {can(id, "leave") && (
+        <Section title={words.leaveRoom}>
+          <Leave chat={chat} room={r} />
+        </Section>
+      )}
+      {can(id, "delete_room") && (
         <Section title={words.deleteRoom}>
           <Delete chat={chat} room={r} />
         </Section>
@@ -113,10 +105,13 @@ function ForNewcomers({ chat, room: r }: { chat: Chat; room: Room }) {
     chat.store.rooms.setFacts({ ...(chat.store.rooms.peek(r.id) ?? r), default: on });
   };
   return (
-    <div class="field check">
-      <input id={id} type="checkbox" checked={r.default ?? false} onChange={(e) => void change(e.currentTarget.checked).catch((x: unknown) => chat.report(errorText(x)))} />
-      <label for={id}>{words.forNewcomers}</label>
-    </div>
+    <>
+      <div class="field check">
+        <input id={id} type="checkbox" checked={r.default ?? false} onChange={(e) => void change(e.currentTarget.checked).catch((x: unknown) => chat.report(errorText(x)))} />
+        <label for={id}>{words.forNewcomers}</label>
+      </div>
+      {r.default && <AddEveryone room={r.id} done={() => void chat.members.load(r.id)} />}
+    </>
   );
 }
 
@@ -124,7 +119,7 @@ function Facts({ chat, room: r }: { chat: Chat; room: Room }) {
   const fields = [
     { name: "title", label: words.roomName, value: roomName(r), required: true },
     { name: "topic", label: words.topic, value: r.topic },
-    ...(r.private && r.role !== "owner" ? [] : [{ name: "private", label: words.private, type: "checkbox" as const, hint: words.privateHint, value: String(r.private) }]),
+    ...(r.private && !can(r.id, "make_public") ? [] : [{ name: "private", label: words.private, type: "checkbox" as const, hint: words.privateHint, value: String(r.private) }]),
   ];
   const change = async (now: RoomChange): Promise<void> => {
     const { name, title = "", topic, private: hidden } = await api.updateRoom(r.id, now);
@@ -158,7 +153,7 @@ function People({ chat, room: r }: { chat: Chat; room: Room }) {
   const { people } = chat.store;
   const wanted = useSignal("");
   const error = useSignal("");
-  useEffect(() => void chat.members.many(r.id), [r.id]);
+  useEffect(() => void (r.role ? chat.members.many(r.id) : chat.members.load(r.id).then(() => chat.members.many(r.id))), [r.id]);
   const found = useComputed(() => {
     const w = wanted.value.trim().toLowerCase().replace(/^@/, "");
     const all = people.members.get(r.id) ?? [];
@@ -201,10 +196,7 @@ interface PersonProps {
 }
 
 function Person({ chat, room: r, member: m, act }: PersonProps) {
-  const may = rights(chat, r);
   const name = shownName(m);
-  const own = m.id === chat.store.myId;
-  const lesser = m.room_role === "member";
   const setRole = (role: RoleInRoom): Promise<void> => act(() => api.setMember(r.id, m.id, role));
   return (
     <li>
@@ -215,7 +207,7 @@ function Person({ chat, room: r, member: m, act }: PersonProps) {
         </strong>
         <span>@{m.username}</span>
       </div>
-      {may.own ? (
+      {can(r.id, "set_roles") ? (
         <select aria-label={words.roleOf(isolated(name))} value={m.room_role || "member"} onChange={(e) => void setRole(e.currentTarget.value as RoleInRoom)}>
           {roles.map((role) => (
             <option key={role} value={role}>
@@ -226,7 +218,8 @@ function Person({ chat, room: r, member: m, act }: PersonProps) {
       ) : (
         <span>{words.role[m.room_role]}</span>
       )}
-      {!own && (may.own || (may.change && lesser)) && (
+      {mayRemove(chat, r.id, m.id, "ban_members") && <IconButton name="ban" label={words.banMember(isolated(name))} onClick={() => banFromRoom(r, m)} />}
+      {mayRemove(chat, r.id, m.id, "remove_members") && (
         <IconButton name="close" label={words.removeMember(isolated(name))} onClick={() => void act(() => api.removeMember(r.id, m.id))} />
       )}
     </li>

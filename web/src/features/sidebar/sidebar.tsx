@@ -5,6 +5,7 @@ import { words } from "../../i18n/words.ts";
 import { base } from "../../offline/base-path.ts";
 import { useChat } from "../../state/context.ts";
 import { errorText } from "../../state/error-text.ts";
+import { mayOnServer } from "../../state/rights.ts";
 import { roomName, shownUnread } from "../../state/room-text.ts";
 import { roomHref } from "../../state/route.ts";
 import { shownName } from "../../state/user-names.ts";
@@ -61,7 +62,7 @@ function NamedRooms() {
       <div class="section-title">
         <h2>{words.rooms}</h2>
         <IconButton name="compass" label={words.browseRooms} onClick={() => browseRooms(chat)} />
-        <IconButton name="plus" label={words.makeRoom} onClick={() => makeRoom(chat)} />
+        {mayOnServer("create_room") && <IconButton name="plus" label={words.makeRoom} onClick={() => makeRoom(chat)} />}
       </div>
       <RoomList ids={ids.value} />
       {ids.value === "" && (
@@ -70,9 +71,11 @@ function NamedRooms() {
           <button type="button" onClick={() => browseRooms(chat)}>
             {words.browseRooms}
           </button>
-          <button type="button" onClick={() => makeRoom(chat)}>
-            {words.makeRoom}
-          </button>
+          {mayOnServer("create_room") && (
+            <button type="button" onClick={() => makeRoom(chat)}>
+              {words.makeRoom}
+            </button>
+          )}
         </div>
       )}
     </section>

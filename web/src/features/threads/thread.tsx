@@ -8,6 +8,7 @@ import { words } from "../../i18n/lazy-words.ts";
 import type { Chat } from "../../state/chat.ts";
 import { useChat } from "../../state/context.ts";
 import { errorText } from "../../state/error-text.ts";
+import { can } from "../../state/rights.ts";
 import { closeThread, goTo, messageHref, route, type Route } from "../../state/route.ts";
 import { IconButton } from "../../ui/icon.tsx";
 import { isComposing, touch } from "../../ui/keyboard.ts";
@@ -68,7 +69,7 @@ export function Thread({ room, root }: ThreadProps) {
         <IconButton name="close" label={words.closeThread} onClick={closeThread} />
       </header>
       <Conversation controller={controller} label={words.thread} prompt={words.reply} goTo={show} alsoInRoom={alsoInRoom}>
-        {r?.role && !r.archived && !editing && (
+        {can(room, "post") && !editing && (
           <label class="also">
             <input type="checkbox" name="also" checked={alsoInRoom.value} onChange={(e) => (alsoInRoom.value = e.currentTarget.checked)} />
             {words.alsoInRoom}

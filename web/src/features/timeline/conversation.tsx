@@ -8,6 +8,7 @@ import { words } from "../../i18n/words.ts";
 import type { Chat } from "../../state/chat.ts";
 import { useChat } from "../../state/context.ts";
 import { errorText } from "../../state/error-text.ts";
+import { can, knownRights } from "../../state/rights.ts";
 import { openThread } from "../../state/route.ts";
 import { Confirm, openDialog } from "../../ui/dialog.tsx";
 import { lazy } from "../../ui/lazy.tsx";
@@ -51,7 +52,7 @@ export function Conversation({ controller, label, prompt, goTo, alsoInRoom, chil
     return {
       root,
       goTo,
-      react: (m, emoji) => void chat.client.toggleReaction(m, emoji).catch(report),
+      react: (m, emoji) => void (can(room, "react") && chat.client.toggleReaction(m, emoji).catch(report)),
       reply: (m) => afterEdit(() => chat.drafts.setReplyTo(place, m.id)),
       edit: (m) => (chat.drafts.edit(place)?.id === m.id ? input.current?.focus() : afterEdit(() => chat.drafts.setEdit(place, { id: m.id, text: m.body }))),
       remove: (m) => {
@@ -59,7 +60,7 @@ export function Conversation({ controller, label, prompt, goTo, alsoInRoom, chil
         openDialog(<Confirm title={words.deleteAsk} text={words.deleteText} yes={words.delete} then={then} />);
       },
       markUnread: (m) => controller.markUnreadFrom(m.id),
-      who: (user) => showPerson(chat, user, input.current ? (name) => (insertion.value = `@${name} `) : undefined),
+      who: (user) => showPerson(chat, user, input.current?.isConnected ? (name) => (insertion.value = `@${name} `) : undefined),
       retry: (nonce) => chat.client.retry(nonce),
       discard: (nonce) => chat.discard(nonce),
       thread: (id) => openThread(room, id),
@@ -77,9 +78,9 @@ export function Conversation({ controller, label, prompt, goTo, alsoInRoom, chil
       {children}
       {r?.role === "" ? (
         <JoinBar room={r} root={root} />
-      ) : r?.archived ? (
-        <p class="archived" role="status">
-          {words.archived}
+      ) : !can(room, "post") ? (
+        <p class="archived" role="status" data-testid="read-only">
+          {r?.archived ? words.archived : knownRights.value[room] && (r?.announcement ? words.announcementOnly : words.cannotPost)}
         </p>
       ) : (
         <Composer room={room} root={root} label={prompt} input={input} insertion={insertion} posted={posted} alsoInRoom={alsoInRoom} />

@@ -10,6 +10,7 @@ import { Body } from "../../markdown/body.tsx";
 import { summary } from "../../markdown/summary.ts";
 import type { Chat } from "../../state/chat.ts";
 import { useChat } from "../../state/context.ts";
+import { can } from "../../state/rights.ts";
 import { clockTime, dayName, fullTime } from "../../text/time.ts";
 import { Avatar } from "../../ui/avatar.tsx";
 import { Icon } from "../../ui/icon.tsx";
@@ -193,6 +194,7 @@ function Reactions({ message: m, act }: { message: Message; act: RowActions }) {
           type="button"
           class="chip"
           aria-pressed={r.me}
+          aria-disabled={!can(m.room, "react") || undefined}
           aria-label={words.reaction(r.emoji, r.count, r.me)}
           onClick={() => act.react(m, r.emoji)}
           data-emoji={r.emoji}

@@ -6,6 +6,7 @@ import { useEffect, useLayoutEffect, useRef } from "preact/hooks";
 import { words } from "../../i18n/lazy-words.ts";
 import { summary } from "../../markdown/summary.ts";
 import { useChat } from "../../state/context.ts";
+import { can } from "../../state/rights.ts";
 import { closeDialog, Dialog, openDialog } from "../../ui/dialog.tsx";
 import { touch } from "../../ui/keyboard.ts";
 import { Icon, IconButton } from "../../ui/lazy-icon.tsx";
@@ -49,7 +50,7 @@ function Toolbar({ entry, act }: ToolsProps) {
         <QuickReactions react={(emoji) => act.react(m, emoji)} after={fromRow} />
       ) : (
         <>
-          {chat.store.rooms.get(m.room)?.role && <IconButton name="smile" label={words.react} onClick={() => (choosing.value = true)} />}
+          {can(m.room, "react") && <IconButton name="smile" label={words.react} onClick={() => (choosing.value = true)} />}
           {actionsOn(chat, m, act).map(({ icon, label, run, opens }) => (
             <IconButton key={icon === "unpin" ? "pin" : icon} name={icon} label={label} onClick={opens ? () => fromRow(run) : run} />
           ))}
@@ -98,7 +99,7 @@ function Sheet({ entry, act }: ToolsProps) {
     <Dialog title={m.system ? words.systemMessage : chat.names.nameOf(m.user)}>
       <div class="sheet" role="group" aria-label={words.actions} data-testid="sheet">
         <p dir="auto">{chat.hides(m) ? words.blockedMessage : summary(m)}</p>
-        {chat.store.rooms.get(m.room)?.role && (
+        {can(m.room, "react") && (
           <div class="quick">
             <QuickReactions react={(emoji) => act.react(m, emoji)} after={after} />
           </div>

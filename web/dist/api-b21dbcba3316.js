@@ -1,1 +1,0 @@
-import{n as e}from"./api-b33c62f272c2.js";import{E as t}from"./app-de70b4ed5d2c.js";var n=e({url:location.origin+t});export{n as t};

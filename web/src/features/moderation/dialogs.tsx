@@ -1,0 +1,81 @@
+// The dialogs that report a message and ban a user.
+
+import type { Message, PurgeResult, Room, User } from "@klatch/client";
+import { words } from "../../i18n/lazy-words.ts";
+import { api } from "../../state/api.ts";
+import { useChat } from "../../state/context.ts";
+import { roomName } from "../../state/room-text.ts";
+import { shownName } from "../../state/user-names.ts";
+import { isolated } from "../../text/isolate.ts";
+import { closeDialog, Dialog } from "../../ui/dialog.tsx";
+import { Form, type Field, type Values } from "../../ui/form.tsx";
+import { toast } from "../../ui/toast.tsx";
+
+export type Target = Pick<User, "id" | "username" | "display_name">;
+
+/** Has the username too: a spammer may have copied another's display name. */
+const nameOf = (user: Target): string => (shownName(user) === user.username ? isolated(`@${user.username}`) : `${isolated(shownName(user))} (${isolated(`@${user.username}`)})`);
+
+const reasonOf = (v: Values): string | undefined => v["reason"]!.trim() || undefined;
+
+interface AskProps {
+  title: string;
+  text: string;
+  fields: Field[];
+  submit: string;
+  /** Returns what to tell the user. */
+  then: (v: Values) => Promise<string>;
+}
+
+function Ask({ title, text, fields, submit, then }: AskProps) {
+  const send = async (v: Values): Promise<void> => {
+    toast(await then(v));
+    closeDialog();
+  };
+  return (
+    <Dialog title={title}>
+      <p>{text}</p>
+      <div class="dangerous">
+        <Form fields={fields} submit={submit} then={send} focus={false} />
+      </div>
+    </Dialog>
+  );
+}
+
+export function ReportMessage({ message: m }: { message: Message }) {
+  const r = useChat().store.rooms.get(m.room);
+  const send = async (v: Values): Promise<string> => {
+    await api.request("POST", `/rooms/${m.room}/messages/${m.id}/report`, { reason: reasonOf(v) });
+    return words.reportSent;
+  };
+  const text = r?.direct ? words.reportDirectText : r?.private ? words.reportPrivateText : words.reportText;
+  return <Ask title={words.reportMessage} text={text} fields={[{ name: "reason", label: words.optionalReason }]} submit={words.sendReport} then={send} />;
+}
+
+export function BanAndDelete({ user, done }: { user: Target; done: (() => void) | undefined }) {
+  const fields: Field[] = [
+    { name: "reason", label: words.optionalReason, hint: words.banReasonShown },
+    { name: "revoke_invite", label: words.revokeTheirInvite, hint: words.revokeTheirInviteHint, type: "checkbox" },
+  ];
+  const ban = async (v: Values): Promise<string> => {
+    const result = await api.request<PurgeResult>("POST", "/admin/bans/purge", { user: user.id, reason: reasonOf(v), revoke_invite: v["revoke_invite"] === "true" });
+    done?.();
+    const said = [words.userBanned(nameOf(user)), result.finished ? words.messagesPurged(result.deleted) : words.stillPurging];
+    return [...said, ...(result.invite_revoked ? [words.theirInviteRevoked] : [])].join(" ");
+  };
+  return <Ask title={words.banUserAsk(nameOf(user))} text={words.banAndDeleteText} fields={fields} submit={words.banAndDelete} then={ban} />;
+}
+
+export function BanFromRoom({ room, user }: { room: Room; user: Target }) {
+  const chat = useChat();
+  const fields: Field[] = [
+    { name: "reason", label: words.optionalReason },
+    { name: "delete_messages", label: words.deleteTheirMessages, type: "checkbox" },
+  ];
+  const ban = async (v: Values): Promise<string> => {
+    await api.request("POST", `/rooms/${room.id}/bans`, { user: user.id, reason: reasonOf(v), delete_messages: v["delete_messages"] === "true" });
+    void chat.members.load(room.id); // a large room has no event for it
+    return words.userBanned(nameOf(user));
+  };
+  return <Ask title={words.banUserAsk(nameOf(user))} text={words.banFromRoomText(isolated(roomName(room)))} fields={fields} submit={words.banFromRoom} then={ban} />;
+}

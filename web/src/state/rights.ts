@@ -1,0 +1,44 @@
+// What the server lets the user do. The page derives no permission from a role: it asks here.
+//
+// rights-loader.ts requests the rights of the open room, and keeps a copy in localStorage for the next start, which may
+// be offline. Until a room's rights are known, the page offers only what any member can do.
+
+import type { Right } from "@klatch/client";
+import type { ChatStore } from "@klatch/client/core";
+import { signal } from "@preact/signals";
+import { remember, remembered } from "../offline/local-storage.ts";
+
+export interface KnownRights {
+  rights: Right[];
+  /** When slow mode permits the next post, by `Date.now`. */
+  postAt?: number;
+}
+
+/** By room; "" has the rights outside of rooms. */
+export const knownRights = signal<Readonly<Record<string, KnownRights>>>({});
+
+let store: ChatStore | undefined;
+
+/** Starts with the stored copy. The rooms of `of` decide what is assumed until the server responds. */
+export function restoreRights(of: ChatStore): void {
+  store = of;
+  knownRights.value = JSON.parse(remembered("rights") ?? "{}") as Record<string, KnownRights>;
+}
+
+export function forgetRights(): void {
+  knownRights.value = {};
+  remember("rights", null);
+}
+
+export function can(room: string, right: Right): boolean {
+  const known = knownRights.value[room];
+  if (known) return known.rights.includes(right);
+  const r = store?.rooms.get(room);
+  if (!r || r.archived) return false;
+  return r.role ? ["react", "leave"].includes(right) || (!r.announcement && ["post", "edit_own", "delete_own"].includes(right)) : right === "join";
+}
+
+export const mayOnServer = (right: "create_room" | "administer"): boolean => can("", right);
+
+/** Returns the time, by `Date.now`, until which slow mode made the user wait when the rights were loaded. */
+export const postAt = (room: string): number => knownRights.value[room]?.postAt ?? 0;
