@@ -12,16 +12,16 @@ import type { Named } from "../text/matching.ts";
 import { parseBlocks } from "./blocks.ts";
 import type { Inline } from "./tree.ts";
 
-/** Returns the position of each @ that is followed by a name, and not in code, a quote or an address. */
+/** Returns the position of each @ that can begin a mention: not in code, a quote or an address. */
 export function mentionStarts(text: string): number[] {
   // A number after each @ lets the parser itself say which of them count.
-  const numbered = text.replace(/@(?=[^\s@])/g, (_, at: number) => `@${at}x`);
+  const numbered = text.replace(/@/g, (_, at: number) => `@${at}.`);
   const starts: number[] = [];
   JSON.stringify(parseBlocks(numbered), (_, node: Inline | undefined) => {
     if (node?.kind === "mention") starts.push(parseInt(node.name, 10));
     return node;
   });
-  return starts;
+  return starts.filter((at) => /[^\s@]/.test(text[at + 1] ?? ""));
 }
 
 /**

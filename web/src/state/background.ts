@@ -1,6 +1,7 @@
 // The parts of the client that have nothing to do before the first connection. This chunk loads during the handshake.
 
 import { ActivityLoader, InboxLoader, type ClientCore } from "@klatch/client/core";
+import { followCustomEmoji } from "./custom-emoji.ts";
 
 export { followRights } from "./rights-loader.ts";
 
@@ -15,4 +16,5 @@ export function watchActivity(core: ClientCore): ActivityLoader {
 export function connected(core: ClientCore): void {
   const direct = core.store.rooms.joined.peek().filter((r) => r.direct);
   core.part(InboxLoader).load(direct.map((r) => r.id)); // their members, presence and markers
+  followCustomEmoji(core);
 }

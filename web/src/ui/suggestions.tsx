@@ -2,6 +2,7 @@ import type { ReadonlySignal } from "@preact/signals";
 import { useLayoutEffect, useRef } from "preact/hooks";
 import { words } from "../i18n/lazy-words.ts";
 import { Avatar } from "./avatar.tsx";
+import { Emoji } from "./emoji.tsx";
 import { Icon, type IconName } from "./icon.tsx";
 import { optionId } from "./option-id.ts";
 
@@ -40,7 +41,7 @@ export function Suggestions({ id, completer, take }: { id: string; completer: Ch
             take(i);
           }}
         >
-          {c.sign || c.icon ? <span class="sign">{c.icon ? <Icon name={c.icon} /> : c.sign}</span> : <Avatar id={c.user || c.key} name={c.label} />}
+          {c.sign || c.icon ? <span class="sign">{c.icon ? <Icon name={c.icon} /> : <Emoji text={c.sign} />}</span> : <Avatar id={c.user || c.key} name={c.label} />}
           <bdi>{c.label}</bdi>
           {c.note && <bdi class="handle">{c.note}</bdi>}
         </li>

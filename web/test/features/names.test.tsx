@@ -4,10 +4,11 @@ import { render } from "preact";
 import { act } from "preact/test-utils";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { message, room } from "../../client/test/make.ts";
-import { people, rooms } from "../../src/features/composer/choices.ts";
+import { emoji, people, rooms } from "../../src/features/composer/choices.ts";
 import { MemberFinder } from "../../src/features/composer/mentions.ts";
 import { api } from "../../src/state/api.ts";
 import type { Chat } from "../../src/state/chat.ts";
+import { customEmoji } from "../../src/state/custom-emoji.ts";
 import { draw } from "./draw.tsx";
 
 let chat: Chat;
@@ -73,6 +74,16 @@ test("a room that is created later is a link, and hashtags cause a bounded numbe
   expect(texts(await post("#new"), ".room-link")).toEqual(["#new"]);
   await post(Array.from({ length: 200 }, (_, i) => `#tag${i}`).join(" "));
   expect(api.room).toHaveBeenCalledTimes(60);
+});
+
+test("custom emoji show in text and reactions until they are removed", async () => {
+  customEmoji.value = new Map([["party", "/party.png"], ["tada", "/tada.png"]]);
+  const body = await post(":party: :unknown: `:party:` [:party:](https://example.org)", { reactions: [{ emoji: ":party:", count: 1, me: false }] });
+  expect([...root.querySelectorAll(".custom-emoji")].map((e) => e.getAttribute("src"))).toEqual(["/party.png", "/party.png", "/party.png"]);
+  expect(body.textContent).toBe(" :unknown: :party: ");
+  expect((await emoji("tada")).map((c) => c.text).slice(0, 2)).toEqual([":tada: ", "🎉 "]);
+  await act(() => void (customEmoji.value = new Map()));
+  expect([body.textContent, ...texts(root, "[data-testid=reaction]")]).toEqual([":party: :unknown: :party: :party:", ":party:1"]);
 });
 
 const offered = async (typed: string): Promise<string[]> => (await people(chat, "R", typed, new MemberFinder(chat, "R"))).map((c) => c.text.trim());

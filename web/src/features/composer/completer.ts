@@ -73,7 +73,7 @@ export class Completer {
     if (!found) return null;
     const { emojiNamed } = await import("../emoji/emoji-list.ts");
     const emoji = emojiNamed(found.name);
-    return emoji ? { from: found.from, to: caret, by: emoji.char } : null;
+    return emoji && emoji.char !== text.slice(found.from, caret) ? { from: found.from, to: caret, by: emoji.char } : null;
   }
 
   move(step: number): void {

@@ -2,9 +2,10 @@
 
 import data from "virtual:emoji";
 import { words } from "../../i18n/lazy-words.ts";
+import { customEmoji } from "../../state/custom-emoji.ts";
 
 export interface Emoji {
-  readonly char: string;
+  readonly char: string; // ":name:" for a custom one
   readonly name: string; // the first of its names that says something
   readonly names: readonly string[];
 }
@@ -23,12 +24,15 @@ function read(line: string): Emoji {
 
 export const allEmoji: readonly Emoji[] = emojiGroups.flatMap((g) => g.emoji);
 
+/** The server's own emoji. They come first, also where a standard one has the same name. */
+export const serverEmoji = (): Emoji[] => [...customEmoji.value.keys()].map((name) => ({ char: `:${name}:`, name, names: [name] }));
+
 export function emojiNamed(name: string): Emoji | undefined {
-  return allEmoji.find((e) => e.names.includes(name));
+  return [...serverEmoji(), ...allEmoji].find((e) => e.names.includes(name));
 }
 
 export function emojiOf(char: string): Emoji | undefined {
-  return allEmoji.find((e) => e.char === char);
+  return [...serverEmoji(), ...allEmoji].find((e) => e.char === char);
 }
 
 /** Those with a name that holds what is typed: first where it is the name, where the name begins with it, where a word of it does. */
@@ -38,7 +42,7 @@ export function findEmoji(typed: string, most: number): Emoji[] {
     if (name.startsWith(wanted)) return name === wanted ? 0 : 1;
     return /[_-]/.test(name[name.indexOf(wanted) - 1] ?? "") ? 2 : name.includes(wanted) ? 3 : 4;
   };
-  return allEmoji
+  return [...serverEmoji(), ...allEmoji]
     .map((e) => ({ e, rank: Math.min(...e.names.map(rankOf)) }))
     .filter((x) => x.rank < 4)
     .sort((a, b) => a.rank - b.rank)

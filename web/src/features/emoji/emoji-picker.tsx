@@ -1,12 +1,13 @@
 // The emoji picker: a chunk of its own.
 
 import { useComputed, useSignal } from "@preact/signals";
-import { useEffect, useMemo, useRef } from "preact/hooks";
+import { useEffect, useRef } from "preact/hooks";
 import { words } from "../../i18n/lazy-words.ts";
 import { remember, remembered } from "../../offline/local-storage.ts";
 import { closeDialog, Dialog } from "../../ui/dialog.tsx";
+import { Emoji as EmojiSign } from "../../ui/emoji.tsx";
 import { isComposing } from "../../ui/keyboard.ts";
-import { emojiGroups, emojiOf, findEmoji, type Emoji, type EmojiGroup } from "./emoji-list.ts";
+import { emojiGroups, emojiOf, findEmoji, serverEmoji, type Emoji, type EmojiGroup } from "./emoji-list.ts";
 
 const columns = 8;
 const mostFound = 64;
@@ -28,9 +29,11 @@ export function EmojiPicker({ choose }: { choose: (emoji: string) => void }) {
   const input = useRef<HTMLInputElement>(null);
   const body = useRef<HTMLDivElement>(null);
   useEffect(() => input.current?.focus(), []);
-  const usual = useMemo<readonly EmojiGroup[]>(() => [{ label: words.recentEmoji, emoji: recent() }, ...emojiGroups].filter((g) => g.emoji.length > 0), []);
+  const usual = useComputed<readonly EmojiGroup[]>(() =>
+    [{ label: words.recentEmoji, emoji: recent() }, { label: words.customEmoji, emoji: serverEmoji() }, ...emojiGroups].filter((g) => g.emoji.length > 0),
+  );
   const groups = useComputed<readonly EmojiGroup[]>(() =>
-    typed.value.trim() ? [{ label: words.found, emoji: findEmoji(typed.value, mostFound) }] : usual,
+    typed.value.trim() ? [{ label: words.found, emoji: findEmoji(typed.value, mostFound) }] : usual.value,
   );
   const take = (e: Emoji): void => {
     use(e);
@@ -86,7 +89,7 @@ function Group({ group: g, take }: { group: EmojiGroup; take: (e: Emoji) => void
                 aria-label={e.name.replaceAll(/[_-]/g, " ")}
                 onClick={() => take(e)}
               >
-                {e.char}
+                {e.char.startsWith(":") ? <EmojiSign text={e.char} /> : e.char}
               </button>
             ))}
           </div>

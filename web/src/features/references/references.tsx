@@ -10,12 +10,13 @@ import { roomDirectory } from "../../state/room-directory.ts";
 import { roomName } from "../../state/room-text.ts";
 import { roomHref } from "../../state/route.ts";
 import { contained } from "../../text/isolate.ts";
+import { Emoji } from "../../ui/emoji.tsx";
 
 /** Rooms become links only with the message that names them. */
 export function withReferences(text: string, message?: Message): ComponentChildren {
   return splitReferences(text).map((part, i) => {
     if (typeof part === "string") return part;
-    if (part.kind === "emoji") return part.text;
+    if (part.kind === "emoji") return <Emoji key={i} text={part.text} />;
     return message ? <RoomLink key={`${i} ${part.name}`} name={part.name} text={part.text} message={message} /> : part.text;
   });
 }

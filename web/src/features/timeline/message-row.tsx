@@ -18,6 +18,7 @@ import { lazy } from "../../ui/lazy.tsx";
 import { count } from "../../ui/render-counts.ts";
 import { Attachments } from "../files/attachments.tsx";
 import { PinLabel } from "../pins/controls.tsx";
+import { withReferences } from "../references/lazy-references.ts";
 import { namesIn } from "../references/names.tsx";
 import type { SummaryProps } from "../threads/summary.tsx";
 import { MessageToolbar } from "./lazy-toolbar.tsx";
@@ -200,7 +201,7 @@ function Reactions({ message: m, act }: { message: Message; act: RowActions }) {
           data-emoji={r.emoji}
           data-testid="reaction"
         >
-          {r.emoji}
+          {withReferences(r.emoji)}
           <span>{r.count}</span>
         </button>
       ))}

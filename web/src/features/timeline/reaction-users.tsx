@@ -7,6 +7,7 @@ import { words } from "../../i18n/lazy-words.ts";
 import { api } from "../../state/api.ts";
 import { useChat } from "../../state/context.ts";
 import { shownName } from "../../state/user-names.ts";
+import { Emoji } from "../../ui/emoji.tsx";
 
 export interface ReactorsProps {
   chip: HTMLElement;
@@ -34,7 +35,9 @@ export function Reactors({ chip, timeline }: ReactorsProps) {
   const more = r.count - r.users.length;
   return (
     <div class="reactors" ref={box} data-testid="reactors">
-      <span class="sign">{r.emoji}</span>
+      <span class="sign">
+        <Emoji text={r.emoji} />
+      </span>
       <ul>
         {r.users.map((u) => (
           <li key={u.id}>

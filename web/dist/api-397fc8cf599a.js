@@ -1,1 +1,0 @@
-import{n as e}from"./api-f5da91a139ea.js";import{J as t}from"./app-f1b4f7d7440a.js";var n=e({url:location.origin+t});export{n as t};
