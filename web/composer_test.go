@@ -1,8 +1,12 @@
 package web_test
 
 import (
+	"encoding/base64"
 	"fmt"
+	"path"
 	"testing"
+
+	"github.com/chromedp/chromedp"
 
 	"github.com/klatch-chat/klatch/web/browsertest"
 )
@@ -42,12 +46,12 @@ func TestNames(t *testing.T) {
 		ada.Run(tab)
 		ada.Type("see #te")
 		ada.Until("be offered the public room", options+`.map((e) => e.textContent).join() === "#tea"`)
+		ada.variants(fmt.Sprint("rooms-", width))
 		ada.Run(browsertest.Enter)
 		ada.has("@bstone see #tea ")
 		ada.Say("not #team or #1, @Bob Kahn @channel")
 		ada.Sees("@Bob Stone see #tea not #team or #1, @Bob Kahn @channel")
 		ada.Until("see the names", marked, "@Bob Stone,#tea,@Bob Kahn,@channel")
-		ada.accessible("names")
 		stored("@bstone see #tea not #team or #1, @bob @channel")
 
 		ada.Run(up)
@@ -111,4 +115,75 @@ func TestPasteAndEmphasis(t *testing.T) {
 	ada.Run(browsertest.Ctrl('b'))
 	ada.Say(" now")
 	ada.Until("see the emphasis", lastBody+`.innerHTML.includes("<strong><em>our</em></strong> site is <strong>up</strong> now")`)
+
+	ada.Click("Settings")
+	ada.Until("find the shortcuts", `((e) => (e.scrollIntoView({ block: "center" }), e.textContent.includes("BoldCtrl+B")))(document.querySelector(".shortcuts"))`)
+	ada.variants("shortcuts")
+}
+
+// TestEmojiAndRules writes with a custom emoji as a member who has to wait and
+// may not mention everyone, at both sizes.
+func TestEmojiAndRules(t *testing.T) {
+	desktopAndPhone(t, func(t *testing.T, ada *window, a, bob *caller, _ string) {
+		ada.Eval(fmt.Sprintf(`fetch("api/v1/admin/emoji/blob", { method: "PUT", headers: { "Content-Type": "image/png" }, body: Uint8Array.from(atob(%q), (c) => c.charCodeAt(0)) })`,
+			base64.StdEncoding.EncodeToString(picture(t, 200, 200))))
+		var tea struct{ ID string }
+		bob.call("POST", "/rooms", map[string]string{"name": "tea"}, &tea)
+		a.call("POST", "/rooms/tea/join", nil, nil)
+		a.call("PATCH", "/admin/community", map[string]string{"mention_everyone": "moderators"}, nil)
+		a.call("PATCH", "/admin/users/bob", map[string]string{"role": "admin"}, nil)
+		bob.call("PATCH", "/admin/users/ada", map[string]string{"role": "user"}, nil)
+		bob.call("PATCH", "/rooms/tea/rules", map[string]int{"slow_mode_s": 3600}, nil)
+		say(bob, tea.ID, "@ada @channel see #coffee :blob: :unknown:")
+		ada.goTo(tea.ID)
+		images := `[...document.querySelectorAll(%q)].filter((e) => e.naturalWidth > 0).length === %d`
+		ada.Until("see the emoji", images, ".body .custom-emoji", 1)
+		ada.Sees("@Ada Lovelace @channel see #coffee  :unknown:")
+		if row := lastBody + `.closest(".row")`; path.Base(t.Name()) == "phone" {
+			ada.ClickOn(row)
+		} else {
+			ada.use(row, "React")
+		}
+		ada.Click("More emoji")
+		ada.Until("find it in the picker", images, "dialog .custom-emoji", 1)
+		ada.variants("picker")
+		ada.Click("blob")
+		ada.Until("have reacted with it", images, "[data-testid=reaction] .custom-emoji", 1)
+
+		ada.Type("@room :blo")
+		ada.Until("be offered it", images, "[data-testid=completion] li:first-child .custom-emoji", 1)
+		ada.Until("be told about @room", `document.querySelector("[data-testid=everyone-hint]")`)
+		ada.variants("completer")
+		ada.Run(tab)
+		ada.has("@room :blob: ")
+		ada.Click("Send")
+		ada.Until("have sent it without a mention", lastBody+`.textContent === "@room " && !`+lastBody+`.querySelector(".mention")`)
+
+		ada.Type("and @here too")
+		ada.Run(chromedp.Reload())
+		ada.Until("have to wait", `/ (1:00:00|5\d:\d\d)\.$/.test(document.querySelector("[data-testid=slow-mode]").textContent) && document.querySelector(".send").disabled`)
+		ada.has("and @here too")
+		ada.variants("slow-mode")
+		ada.accessible("slow mode")
+
+		bob.call("DELETE", "/admin/emoji/blob", nil, nil)
+		ada.Sees("@room :blob:")
+		bob.call("PATCH", "/rooms/tea/rules", map[string]int{"slow_mode_s": 0}, nil)
+		ada.Until("be free to send", `!document.querySelector(".send").disabled`)
+		ada.Click("Send")
+		ada.Sees("and @here too")
+	})
+}
+
+// variants takes screenshots in light, dark and right to left, if -shots is set.
+func (w *window) variants(screen string) {
+	w.T.Helper()
+	if *shotsDir == "" {
+		return
+	}
+	for _, v := range [][3]string{{"dark", "dark", "ltr"}, {"rtl", "light", "rtl"}, {"light", "light", "ltr"}} {
+		w.Eval(fmt.Sprintf(`document.dir = %q`, v[2]))
+		w.Scheme(v[1])
+		w.picture("writing-" + screen + "-" + path.Base(w.T.Name()) + "-" + v[0])
+	}
 }

@@ -331,7 +331,6 @@ export const words: Words = {
   keyNames: { ctrl: "Ctrl", shift: "Shift" },
   customEmoji: "مخصّصة",
   cannotMentionEveryone: "يمكن للمشرفين فقط إشعار الجميع في هذه الغرفة.",
-  slowModeOn: (interval) => `الوضع البطيء مفعّل: رسالة واحدة كل ${interval}.`,
   slowModeWait: (time) => `الوضع البطيء: يمكنك الإرسال مجددًا بعد ${time}.`,
   notifications: "الإشعارات",
   notify: "إشعاري على هذا الجهاز",

@@ -325,7 +325,6 @@ export const words: Words = {
   keyNames: { ctrl: "Strg", shift: "Umschalt" },
   customEmoji: "Eigene Emojis",
   cannotMentionEveryone: "Nur Moderatoren können alle in diesem Raum benachrichtigen.",
-  slowModeOn: (interval) => `Langsamer Modus: eine Nachricht alle ${interval}.`,
   slowModeWait: (time) => `Langsamer Modus: Du kannst in ${time} wieder senden.`,
   notifications: "Benachrichtigungen",
   notify: "Auf diesem Gerät benachrichtigen",

@@ -224,7 +224,6 @@ export const enLazy = {
   keyNames: { ctrl: "Ctrl", shift: "Shift" },
   customEmoji: "Custom",
   cannotMentionEveryone: "Only moderators can notify everyone in this room.",
-  slowModeOn: (interval: string) => `Slow mode is on: one message every ${interval}.`,
   slowModeWait: (time: string) => `Slow mode: you can send again in ${time}.`,
   notifications: "Notifications",
   notify: "Notify me on this device",

@@ -325,7 +325,6 @@ export const words: Words = {
   keyNames: { ctrl: "Ctrl", shift: "Mayús" },
   customEmoji: "Personalizados",
   cannotMentionEveryone: "Solo los moderadores pueden notificar a todos en esta sala.",
-  slowModeOn: (interval) => `Modo lento activado: un mensaje cada ${interval}.`,
   slowModeWait: (time) => `Modo lento: podrás volver a enviar en ${time}.`,
   notifications: "Notificaciones",
   notify: "Avisarme en este dispositivo",

@@ -325,7 +325,6 @@ export const words: Words = {
   keyNames: { ctrl: "Ctrl", shift: "Maj" },
   customEmoji: "Personnalisés",
   cannotMentionEveryone: "Seuls les modérateurs peuvent notifier tout le salon.",
-  slowModeOn: (interval) => `Mode lent activé\u00a0: ${interval} entre deux messages.`,
   slowModeWait: (time) => `Mode lent\u00a0: prochain envoi dans ${time}.`,
   notifications: "Notifications",
   notify: "M’avertir sur cet appareil",

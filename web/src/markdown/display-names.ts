@@ -12,16 +12,21 @@ import type { Named } from "../text/matching.ts";
 import { parseBlocks } from "./blocks.ts";
 import type { Inline } from "./tree.ts";
 
+/** Returns the names that a text mentions, in lower case. */
+export function mentionedNames(text: string): string[] {
+  const names: string[] = [];
+  JSON.stringify(parseBlocks(text), (_, node: Inline | undefined) => {
+    if (node?.kind === "mention") names.push(node.name);
+    return node;
+  });
+  return names;
+}
+
 /** Returns the position of each @ that can begin a mention: not in code, a quote or an address. */
 export function mentionStarts(text: string): number[] {
   // A number after each @ lets the parser itself say which of them count.
   const numbered = text.replace(/@/g, (_, at: number) => `@${at}.`);
-  const starts: number[] = [];
-  JSON.stringify(parseBlocks(numbered), (_, node: Inline | undefined) => {
-    if (node?.kind === "mention") starts.push(parseInt(node.name, 10));
-    return node;
-  });
-  return starts.filter((at) => /[^\s@]/.test(text[at + 1] ?? ""));
+  return mentionedNames(numbered).map((name) => parseInt(name, 10)).filter((at) => /[^\s@]/.test(text[at + 1] ?? ""));
 }
 
 /**

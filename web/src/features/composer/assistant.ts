@@ -1,6 +1,8 @@
-// What a composer does besides plain typing: completion, mentions, pasted links and emphasis. This chunk loads once a
-// composer is drawn.
+// What a composer does besides plain typing: completion, mentions, pasted links, emphasis and the room's rules. This
+// chunk loads once a composer is drawn.
 
+import { computed, signal } from "@preact/signals";
+import { words } from "../../i18n/lazy-words.ts";
 import { toggleEmphasis, type Emphasis } from "../../markdown/emphasis.ts";
 import { pasteLinks } from "../../markdown/pasted-links.ts";
 import type { Chat } from "../../state/chat.ts";
@@ -8,8 +10,10 @@ import type { Replacement } from "../../text/completion.ts";
 import { mac, replaceText } from "../../ui/keyboard.ts";
 import { Completer } from "./completer.ts";
 import { MemberFinder } from "./mentions.ts";
+import { countdown, slowModeOf } from "./slow-mode.ts";
 
 export { Suggestions } from "../../ui/suggestions.tsx";
+export { Hints } from "./hints.tsx";
 
 const shortcuts: Readonly<Record<string, Emphasis>> = { b: "bold", i: "italic" };
 
@@ -17,10 +21,16 @@ export class Assistant {
   readonly members: MemberFinder;
   readonly completer: Completer;
   private pastesPlain = false;
+  private readonly ticks = signal(0);
+  /** The seconds until slow mode permits a post. `tick` brings it up to date. */
+  readonly wait = computed(() => {
+    void this.ticks.value;
+    return Math.max(0, Math.ceil((slowModeOf(this.chat).until(this.room) - Date.now()) / 1000));
+  });
 
   constructor(
-    chat: Chat,
-    room: string,
+    private readonly chat: Chat,
+    private readonly room: string,
     private readonly input: { readonly current: HTMLTextAreaElement | null },
   ) {
     this.members = new MemberFinder(chat, room);
@@ -33,6 +43,20 @@ export class Assistant {
 
   private get caret(): number {
     return this.input.current?.selectionStart ?? 0;
+  }
+
+  readonly tick = (): void => void this.ticks.value++;
+
+  /** Reports whether slow mode holds a post back, and then tells the user. */
+  holdsBack(): boolean {
+    this.tick();
+    const wait = this.wait.peek();
+    if (wait > 0) this.chat.report(words.slowModeWait(countdown(wait)));
+    return wait > 0;
+  }
+
+  sent(post: Promise<{ at: string }>): void {
+    void slowModeOf(this.chat).follow(this.room, post);
   }
 
   /** Runs after the text has changed. */

@@ -2,6 +2,7 @@
 
 import { words } from "../../i18n/lazy-words.ts";
 import type { Chat } from "../../state/chat.ts";
+import { knownRights } from "../../state/rights.ts";
 import { roomDirectory } from "../../state/room-directory.ts";
 import { roomName } from "../../state/room-text.ts";
 import { shownName } from "../../state/user-names.ts";
@@ -10,6 +11,9 @@ import type { Choice } from "../../ui/suggestions.tsx";
 import type { MemberFinder } from "./mentions.ts";
 
 const most = 8;
+
+/** Until the rights are known, the page assumes the default. */
+export const mayMentionEveryone = (room: string): boolean => knownRights.value[room]?.rights.includes("mention_everyone") ?? true;
 
 export async function people(chat: Chat, room: string, typed: string, finder: MemberFinder): Promise<Choice[]> {
   const { members } = await finder.find(typed);
@@ -24,7 +28,7 @@ export async function people(chat: Chat, room: string, typed: string, finder: Me
     text: `@${m.username} `,
   }));
   const everyone = ["room", "channel", "everyone"].find((name) => name.startsWith(typed) && !members.some((m) => m.username === name));
-  if (everyone && !chat.store.rooms.peek(room)?.direct) {
+  if (everyone && mayMentionEveryone(room) && !chat.store.rooms.peek(room)?.direct) {
     const choice: Choice = { key: "@room", sign: "", icon: "users", user: "", label: words.everyone, note: `@${everyone}`, text: `@${everyone} ` };
     choices.splice(everyone === typed ? 0 : most, 0, choice);
   }

@@ -79,6 +79,8 @@ export function Composer({ room, root, label, input, insertion, posted, alsoInRo
   const length = useComputed(() => lengthOf(text.value, store.maxMessageBytes.value));
   const tooLong = length.value !== null && length.value.letters > length.value.most;
 
+  const wait = edit.value ? 0 : (assistant?.wait.value ?? 0);
+
   const part = uploading.value;
   const shelf = `${store.myId}/${place}`;
   const uploads = part?.uploadsAt(chat.client, shelf);
@@ -88,7 +90,8 @@ export function Composer({ room, root, label, input, insertion, posted, alsoInRo
   const post = ({ text, body = text, to, inRoom }: Submitted, attachments?: Attachment[]): void => {
     // A reply to a reply would start a thread of its own, so in a thread it names the root and quotes the other.
     const where = root ? { replyTo: root, threadOnly: !inRoom, data: to && to !== root ? quoting(to) : undefined } : { replyTo: to || undefined };
-    void chat.client.send(room, { body: body.trim(), attachments, ...where });
+    const sent = chat.client.send(room, { body: body.trim(), attachments, ...where });
+    assistant?.sent(sent);
     if (drafts.get(place) === text) {
       drafts.set(place, "");
       if (drafts.replyTo(place) === to) drafts.setReplyTo(place, "");
@@ -105,6 +108,7 @@ export function Composer({ room, root, label, input, insertion, posted, alsoInRo
   };
   const send = async (): Promise<void> => {
     const text = draft.peek();
+    if (assistant?.holdsBack()) return;
     const message = { text, to: drafts.replyTo(place), inRoom: alsoInRoom?.peek() === true };
     const body = assistant && text.includes("@") ? await resolve(text) : text;
     if (shelf !== `${store.myId}/${place}`) return; // signed out meanwhile
@@ -157,6 +161,7 @@ export function Composer({ room, root, label, input, insertion, posted, alsoInRo
         void submit();
       }}
     >
+      {help && assistant && <help.Hints room={room} text={text.value} wait={wait} tick={assistant.tick} />}
       <Note room={room} place={place} cancel={cancel} />
       {help && assistant && <help.Suggestions id={list} completer={assistant.completer} take={assistant.take} />}
       {part && uploads && <part.UploadList uploads={uploads} post={post} text={draft.value} alsoInRoom={alsoInRoom} />}
@@ -200,7 +205,7 @@ export function Composer({ room, root, label, input, insertion, posted, alsoInRo
           </span>
         )}
         {touch.matches ? <FileButton icon="camera" label={words.takePicture} take={takeFiles} /> : <IconButton name="smile" label={words.chooseEmoji} onClick={() => chooseEmoji(insert)} />}
-        <button type="submit" class="send" title={words.send} aria-label={words.send} disabled={text.value.trim() === "" && !uploads?.items.value.length}>
+        <button type="submit" class="send" title={words.send} aria-label={words.send} disabled={wait > 0 || (text.value.trim() === "" && !uploads?.items.value.length)}>
           <Icon name="send" />
         </button>
       </div>

@@ -1,1 +1,0 @@
-import{n as e}from"./api-342b3ca86366.js";import{J as t}from"./app-664ccdc5bfda.js";var n=e({url:location.origin+t});export{n as t};

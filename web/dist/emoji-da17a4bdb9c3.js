@@ -1,1 +1,0 @@
-import{t as e}from"./custom-emoji-77ab777a4879.js";import{ht as t,yn as n}from"./app-664ccdc5bfda.js";function r({text:r}){let i=/^:.+:$/.test(r)&&e.value.get(r.slice(1,-1));return i?t(`img`,{class:`custom-emoji`,src:i,alt:r,title:r,loading:`lazy`,draggable:!1}):t(n,{children:r})}export{r as t};

@@ -1,1 +1,0 @@
-import{Q as e,Rt as t,ht as n}from"./app-664ccdc5bfda.js";var r=()=>t(()=>import(`./dialogs-38061e775dec.js`),[],import.meta.url),i=t=>e(r,({ReportMessage:e})=>n(e,{message:t})),a=(t,i)=>e(r,({BanAndDelete:e})=>n(e,{user:t,done:i})),o=(t,i)=>e(r,({BanFromRoom:e})=>n(e,{room:t,user:i}));export{o as n,i as r,a as t};

@@ -1,0 +1,53 @@
+// Says above a composer what the room's rules mean for the message in it.
+
+import { useEffect } from "preact/hooks";
+import { words } from "../../i18n/lazy-words.ts";
+import { mentionedNames } from "../../markdown/display-names.ts";
+import type { Chat } from "../../state/chat.ts";
+import { useChat } from "../../state/context.ts";
+import { everyoneNames } from "../../text/everyone.ts";
+import { Icon } from "../../ui/icon.tsx";
+import { mayMentionEveryone } from "./choices.ts";
+import { countdown } from "./slow-mode.ts";
+
+interface HintsProps {
+  room: string;
+  text: string;
+  /** The seconds that slow mode still takes. */
+  wait: number;
+  tick: () => void;
+}
+
+export function Hints({ room, text, wait, tick }: HintsProps) {
+  const chat = useChat();
+  useEffect(() => {
+    if (wait <= 0) return;
+    tick(); // an edit may have hidden the countdown
+    const timer = setInterval(tick, 250);
+    return () => clearInterval(timer);
+  }, [wait > 0]);
+  return (
+    <>
+      {wait > 0 && (
+        <p class="composer-hint" role="timer" data-testid="slow-mode">
+          <Icon name="clock" />
+          {words.slowModeWait(countdown(wait))}
+        </p>
+      )}
+      <div aria-live="polite">
+        {!mayMentionEveryone(room) && mentionsEveryone(chat, room, text) && (
+          <p class="composer-hint" data-testid="everyone-hint">
+            <Icon name="users" />
+            {words.cannotMentionEveryone}
+          </p>
+        )}
+      </div>
+    </>
+  );
+}
+
+function mentionsEveryone(chat: Chat, room: string, text: string): boolean {
+  if (!text.includes("@")) return false;
+  const channel = chat.store.people.members.get(room)?.some((m) => m.username === "channel");
+  return mentionedNames(text).some((name) => everyoneNames.includes(name) && !(channel && name === "channel"));
+}
