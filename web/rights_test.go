@@ -59,7 +59,7 @@ func (s stage) permitted(ada *caller, member bool) []string {
 		{"own Delete", "DELETE", own, nil},
 		{"Save", "PATCH", at, object{"topic": "new"}},
 		{"Slow mode", "PATCH", at + "/rules", object{"slow_mode_s": 5}},
-		{"Role of Carol", "PUT", at + "/members/carol", object{"role": "moderator"}},
+		{"Role for Carol", "PUT", at + "/members/carol", object{"role": "moderator"}},
 		{"", "PUT", at + "/members/carol", object{"role": "member"}},
 		{"Remove Carol", "DELETE", at + "/members/carol", nil},
 		{"Ban from room", "POST", at + "/bans", object{"user": "carol"}},
@@ -132,7 +132,7 @@ func TestOfferedActions(t *testing.T) {
 		}
 		ada.Click("Room settings")
 		ada.Until("see the members", dialog+`.textContent.includes("@carol")`)
-		ada.offers(dialog, permitted, "", "Save", "Slow mode", "Role of Carol", "Remove Carol", "Delete room")
+		ada.offers(dialog, permitted, "", "Save", "Slow mode", "Role for Carol", "Remove Carol", "Delete room")
 		dismiss()
 	}
 	ada.goTo("")

@@ -149,7 +149,6 @@ export const words: Words = {
   stillPurging: "جارٍ حذف رسائله.",
   theirInviteRevoked: "تم إلغاء الدعوة.",
   banFromRoom: "حظر من الغرفة",
-  banMember: (name) => `حظر ${name}`,
   banFromRoomText: (room) => `ستتم إزالته من ${room} ولن يتمكن من العودة حتى ترفع الحظر من إعدادات الغرفة.`,
   deleteTheirMessages: "حذف رسائله في هذه الغرفة",
   bannedFromRoom: "المحظورون من هذه الغرفة",

@@ -146,7 +146,6 @@ export const words: Words = {
   stillPurging: "Die Nachrichten werden gelöscht.",
   theirInviteRevoked: "Die Einladung wurde widerrufen.",
   banFromRoom: "Für den Raum sperren",
-  banMember: (name) => `${name} sperren`,
   banFromRoomText: (room) => `Die Person wird aus ${room} entfernt und kann erst wieder beitreten, wenn du die Sperre in den Raumeinstellungen aufhebst.`,
   deleteTheirMessages: "Nachrichten der Person in diesem Raum löschen",
   bannedFromRoom: "Für diesen Raum gesperrt",

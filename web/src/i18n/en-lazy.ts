@@ -139,7 +139,6 @@ export const enLazy = {
   stillPurging: "Their messages are being deleted.",
   theirInviteRevoked: "The invitation was revoked.",
   banFromRoom: "Ban from room",
-  banMember: (name: string) => `Ban ${name}`,
   banFromRoomText: (room: string) => `They’ll be removed from ${room} and can’t rejoin until you lift the ban in the room’s settings.`,
   deleteTheirMessages: "Delete their messages in this room",
   bannedFromRoom: "Banned from this room",

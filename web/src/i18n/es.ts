@@ -146,7 +146,6 @@ export const words: Words = {
   stillPurging: "Se están eliminando sus mensajes.",
   theirInviteRevoked: "Se ha revocado la invitación.",
   banFromRoom: "Vetar en la sala",
-  banMember: (name) => `Vetar a ${name}`,
   banFromRoomText: (room) => `Saldrá de ${room} y no podrá volver hasta que levantes el veto en los ajustes de la sala.`,
   deleteTheirMessages: "Eliminar sus mensajes de esta sala",
   bannedFromRoom: "Vetados en esta sala",

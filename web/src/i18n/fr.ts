@@ -146,7 +146,6 @@ export const words: Words = {
   stillPurging: "Ses messages sont en cours de suppression.",
   theirInviteRevoked: "L’invitation a été révoquée.",
   banFromRoom: "Bannir du salon",
-  banMember: (name) => `Bannir ${name}`,
   banFromRoomText: (room) => `Cette personne sera retirée de ${room} et ne pourra pas revenir tant que vous n’aurez pas levé le bannissement dans les paramètres du salon.`,
   deleteTheirMessages: "Supprimer ses messages dans ce salon",
   bannedFromRoom: "Bannis de ce salon",

@@ -23,11 +23,12 @@ interface AskProps {
   text: string;
   fields: Field[];
   submit: string;
+  harmless?: boolean;
   /** Returns what to tell the user. */
   then: (v: Values) => Promise<string>;
 }
 
-function Ask({ title, text, fields, submit, then }: AskProps) {
+function Ask({ title, text, fields, submit, harmless, then }: AskProps) {
   const send = async (v: Values): Promise<void> => {
     toast(await then(v));
     closeDialog();
@@ -35,7 +36,7 @@ function Ask({ title, text, fields, submit, then }: AskProps) {
   return (
     <Dialog title={title}>
       <p>{text}</p>
-      <div class="dangerous">
+      <div class={harmless ? undefined : "dangerous"}>
         <Form fields={fields} submit={submit} then={send} focus={false} />
       </div>
     </Dialog>
@@ -49,7 +50,7 @@ export function ReportMessage({ message: m }: { message: Message }) {
     return words.reportSent;
   };
   const text = r?.direct ? words.reportDirectText : r?.private ? words.reportPrivateText : words.reportText;
-  return <Ask title={words.reportMessage} text={text} fields={[{ name: "reason", label: words.optionalReason }]} submit={words.sendReport} then={send} />;
+  return <Ask title={words.reportMessage} text={text} fields={[{ name: "reason", label: words.optionalReason }]} submit={words.sendReport} harmless then={send} />;
 }
 
 export function BanAndDelete({ user, done }: { user: Target; done: (() => void) | undefined }) {

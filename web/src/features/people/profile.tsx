@@ -48,7 +48,9 @@ export function Person({ chat, id, mention }: PersonProps) {
       <div class="person" data-testid="person">
         <Avatar id={id} name={name} picture={user.avatar} />
         <div class="who">
-          <bdi>@{user.username}</bdi>
+          <span>
+            <bdi>@{user.username}</bdi>
+          </span>
           <span class="soft">
             <Dot status={status} /> {[status && words.status[status], user.bot && words.bot].filter(Boolean).join(" · ")}
           </span>

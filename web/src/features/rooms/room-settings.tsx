@@ -21,12 +21,12 @@ import { Choice } from "../../ui/choice.tsx";
 import { Avatar } from "../../ui/avatar.tsx";
 import { closeDialog, Confirm, Dialog, openDialog } from "../../ui/dialog.tsx";
 import { Form, type Values } from "../../ui/form.tsx";
-import { IconButton } from "../../ui/lazy-icon.tsx";
+import { IconButton } from "../../ui/icon.tsx";
 import { PictureField } from "../../ui/picture-field.tsx";
 import { Section } from "../../ui/section.tsx";
 import { mayRemove } from "../moderation/may-remove.ts";
-import { banFromRoom } from "../moderation/open-dialog.tsx";
 import { RoomBans, RoomRules } from "../moderation/room-moderation.tsx";
+import { showPerson } from "../people/open-dialog.tsx";
 import { Saved } from "../settings/settings.tsx";
 import { AddEveryone } from "./add-everyone.tsx";
 
@@ -203,7 +203,9 @@ function Person({ chat, room: r, member: m, act }: PersonProps) {
       <Avatar id={m.id} name={name} picture={m.avatar} />
       <div class="about">
         <strong>
-          <bdi>{name}</bdi>
+          <button type="button" class="name" onClick={() => showPerson(chat, m.id)}>
+            <bdi>{name}</bdi>
+          </button>
         </strong>
         <span>@{m.username}</span>
       </div>
@@ -218,7 +220,6 @@ function Person({ chat, room: r, member: m, act }: PersonProps) {
       ) : (
         <span>{words.role[m.room_role]}</span>
       )}
-      {mayRemove(chat, r.id, m.id, "ban_members") && <IconButton name="ban" label={words.banMember(isolated(name))} onClick={() => banFromRoom(r, m)} />}
       {mayRemove(chat, r.id, m.id, "remove_members") && (
         <IconButton name="close" label={words.removeMember(isolated(name))} onClick={() => void act(() => api.removeMember(r.id, m.id))} />
       )}
