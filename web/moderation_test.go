@@ -80,8 +80,8 @@ func TestRoomRules(t *testing.T) {
 
 	a.call("PATCH", "/admin/users/bob", map[string]string{"role": "admin"}, nil)
 	bob.call("PUT", at+"/members/bob", map[string]string{"role": "owner"}, nil)
-	bob.call("PUT", at+"/members/ada", map[string]string{"role": "member"}, nil)
 	bob.call("PATCH", "/admin/users/ada", map[string]string{"role": "user"}, nil)
+	bob.call("PUT", at+"/members/ada", map[string]string{"role": "member"}, nil)
 	ada.phone()
 	ada.Until("be told who posts", `document.querySelector("[data-testid=read-only]").textContent.includes("Only moderators") && !`+composer)
 	ada.review("announcement")

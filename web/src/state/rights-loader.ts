@@ -52,7 +52,10 @@ export function followRights({ store, api, events }: ClientCore, open: ReadonlyS
     const r = store.rooms.get(open.value);
     return account.value && r ? [account.value, r.id, r.role, r.private, r.archived, r.announcement, r.slow_mode_s].join() : "";
   });
-  effect(() => (account.value ? untracked(() => load("")) : undefined));
+  effect(() => {
+    void open.value; // also with each room: the event of a new role may not reach its user
+    return account.value ? untracked(() => load("")) : undefined;
+  });
   effect(() => {
     void blocked.value;
     return room.value ? untracked(() => load(open.value)) : undefined;

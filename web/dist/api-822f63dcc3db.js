@@ -1,1 +1,0 @@
-import{n as e}from"./api-e90652eb9e3d.js";import{Y as t}from"./app-3d3381cfa6e6.js";var n=e({url:location.origin+t});export{n as t};

@@ -1,1 +1,0 @@
-import{t as e}from"./custom-emoji-c30f3e98fba0.js";import{bn as t,gt as n}from"./app-3d3381cfa6e6.js";function r({text:r}){let i=/^:.+:$/.test(r)&&e.value.get(r.slice(1,-1));return i?n(`img`,{class:`custom-emoji`,src:i,alt:r,title:r,loading:`lazy`,draggable:!1}):n(t,{children:r})}export{r as t};

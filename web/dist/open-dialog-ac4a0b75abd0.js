@@ -1,1 +1,0 @@
-import{$ as e,gt as t,zt as n}from"./app-3d3381cfa6e6.js";var r=()=>n(()=>import(`./dialogs-1408fce2a3ca.js`),[],import.meta.url),i=n=>e(r,({ReportMessage:e})=>t(e,{message:n})),a=(n,i)=>e(r,({BanAndDelete:e})=>t(e,{user:n,done:i})),o=(n,i)=>e(r,({BanFromRoom:e})=>t(e,{room:n,user:i}));export{o as n,i as r,a as t};
