@@ -152,6 +152,7 @@ func talkAbout(people map[string]*caller, room string) {
 	for _, line := range []string{"Who is on dishes?", "- cups\n- spoons\n- the jug nobody owns", "Not me: I was on dishes last week."} {
 		say(grace, room, line)
 	}
+	say(bob, room, "I am out until three.")
 	gone := say(bob, room, "this will go")
 	bob.call("DELETE", "/rooms/"+room+"/messages/"+gone, nil, nil)
 	edited := say(ada, room, "I can do it todya")
