@@ -29,6 +29,7 @@ type NodeAnswers struct {
 
 	avatars map[string]string        // digests that users and rooms name, by path
 	files   map[string]string        // digests of the files and avatars that the node returned, by path
+	bans    map[string]bool          // by room and username
 	pins    map[string]bool          // ids of pinned messages
 	threads map[register]threadState // by root and client
 	found   map[string]bool          // ids that a search for commonWord returned

@@ -17,6 +17,8 @@ func registerOf(o *Op) register {
 		return register{React, o.Message, o.Emoji, o.Client}
 	case pin:
 		return register{kind: pin, subject: o.Message}
+	case roomBan:
+		return register{kind: roomBan, subject: o.Room + "/" + o.Message}
 	case follow, readThread:
 		return register{o.Kind, o.Message, "", o.Client}
 	case Mark, markAsync:
@@ -84,6 +86,8 @@ func (c *checker) registers() {
 			c.mark(r, writes)
 		case pin:
 			c.pin(r, writes)
+		case roomBan:
+			c.roomBan(r, writes)
 		case follow, readThread:
 			c.threadState(r, writes)
 		case avatar:

@@ -5,7 +5,7 @@
 // # What it is
 //
 // A run starts nodes on a network of its own making, has users post, reply, edit,
-// delete, react, pin, follow threads, join, leave, mark, read, search, upload, download and set avatars
+// delete, react, pin, ban, follow threads, join, leave, mark, read, search, upload, download and set avatars
 // on nodes chosen at random, and does
 // one round of faults after the other to the nodes. Then it heals everything, waits
 // for the nodes to agree, asks each for all that it shows, and hands what the

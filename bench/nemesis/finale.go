@@ -3,6 +3,7 @@ package nemesis
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"net/http"
 	"net/url"
@@ -70,7 +71,7 @@ func (w *warden) online(ctx context.Context, n *node, room string) (ids []string
 func (w *warden) answers(ctx context.Context, n *node) (*NodeAnswers, error) {
 	a := &NodeAnswers{
 		Node: n.index, Rooms: map[string][]Message{}, Documents: map[string]string{},
-		Members: map[string]string{}, Marks: map[string]string{}, avatars: map[string]string{}, pins: map[string]bool{},
+		Members: map[string]string{}, Marks: map[string]string{}, avatars: map[string]string{}, pins: map[string]bool{}, bans: map[string]bool{},
 	}
 	collect := func(path, token, who string, each func(json.RawMessage) error) error {
 		return listAll(ctx, n, path, token, func(page int, body []byte, items []json.RawMessage) error {
@@ -90,7 +91,7 @@ func (w *warden) answers(ctx context.Context, n *node) (*NodeAnswers, error) {
 		if err := collect("/rooms/"+room+"/members", w.token, w.name, a.member(room)); err != nil {
 			return nil, err
 		}
-		if err := w.readPins(ctx, n, room, a); err != nil {
+		if err := errors.Join(w.readPins(ctx, n, room, a), w.readBans(ctx, n, room, a)); err != nil {
 			return nil, err
 		}
 		if err := w.history(ctx, n, room, a); err != nil {

@@ -154,6 +154,8 @@ func (u *user) act(ctx context.Context) {
 		u.post(ctx, u.newPost(u.room()))
 	case d < 60:
 		u.pin(ctx)
+	case d < 62:
+		u.banOrUnban(ctx)
 	case d < 70:
 		u.edit(ctx)
 	case d < 74:

@@ -92,6 +92,11 @@ func (w *warden) open(ctx context.Context, f *fleet, users []*user) error {
 			return err
 		}
 	}
+	for _, u := range users {
+		if err := (&user{name: u.outcast()}).register(ctx, first); err != nil {
+			return err
+		}
+	}
 	var rooms []string
 	for _, name := range []string{"hall", "yard", "attic", "porch", "cellar", "marks"} {
 		var room struct{ ID string }
@@ -111,7 +116,7 @@ func (w *warden) open(ctx context.Context, f *fleet, users []*user) error {
 			if _, err := first.must(ctx, request{method: http.MethodPost, path: "/rooms/" + room + "/join", token: u.token}, nil); err != nil {
 				return err
 			}
-			promote := roomRequest(http.MethodPut, room, "/members/"+u.id, map[string]string{"role": "moderator"}) // to pin
+			promote := roomRequest(http.MethodPut, room, "/members/"+u.id, map[string]string{"role": "moderator"}) // to pin and ban
 			promote.token = w.token
 			if _, err := first.must(ctx, promote, nil); err != nil {
 				return err

@@ -19,8 +19,8 @@ func communityCommand() *cli.Command {
 		}, func(e *adminCommand) error { return e.community("GET", collection("community"), nil) }),
 		communitySetCommand(),
 		newCommand(&cli.Command{
-			Name: "logo", Usage: "set the logo from an image; none removes it", ArgsUsage: "FILE|none",
-			Description: "Example:\n   klatch admin community logo logo.png",
+			Name: "logo", Usage: "set the logo from an image", ArgsUsage: "FILE",
+			Description: "The word none in place of FILE removes the logo.\n\nExample:\n   klatch admin community logo logo.png",
 		}, func(e *adminCommand) error {
 			if e.Args().First() == "none" {
 				return e.community("DELETE", collection("community/logo"), nil)

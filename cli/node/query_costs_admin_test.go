@@ -129,6 +129,11 @@ func (w *costWorld) adminOtherWrites() []costRow {
 		return costBody{"room": w.rooms[0].String(), "user": "carol", "dry_run": true}
 	})
 	purge.always, purge.why = costPurge, "a step reads messages, and tells where to go on"
+	everyone := costRow{op: "adminAddEveryone", always: 1000 * costPerItem, why: "a step looks at 1,000 accounts", ask: func(n *costNode, _ int) costCall {
+		var made struct{ ID engine.ID }
+		n.decode(costCall{method: "POST", path: "/admin/rooms", body: costBody{"title": "Everybody"}, token: w.token["root"], status: http.StatusCreated}, &made)
+		return costCall{method: "POST", path: "/admin/rooms/" + made.ID.String() + "/members/all", token: w.token["root"]}
+	}}
 	return []costRow{
 		w.rootCall("adminDeleteMessage", http.StatusNoContent, "DELETE", func(i int) string {
 			return "/messages/" + w.bobs[len(w.bobs)/4+i].String()
@@ -138,6 +143,19 @@ func (w *costWorld) adminOtherWrites() []costRow {
 		}, func(i int) any { return costBody{"data": i} }),
 		w.rootCall("adminPostMessage", http.StatusCreated, "POST", costPath("/rooms/room-00003/messages"), func(int) any { return costBody{"body": "paid"} }),
 		purge,
+		w.rootCall("adminChangeCommunity", http.StatusOK, "PATCH", costPath("/community"), func(i int) any { return costBody{"name": fmt.Sprint(i)} }),
+		w.rootCall("adminGetCommunity", http.StatusOK, "GET", costPath("/community"), nil),
+		w.rootCall("adminRemoveLogo", http.StatusOK, "DELETE", costPath("/community/logo"), nil),
+		w.rootCall("adminListEmoji", http.StatusOK, "GET", costPath("/emoji"), nil),
+		w.rootCall("adminRemoveEmoji", http.StatusNotFound, "DELETE", costPath("/emoji/party"), nil),
+		w.rootCall("adminListAudit", http.StatusOK, "GET", costPath("/audit?limit=1"), nil),
+		w.get("getCommunity", "", "/community"), w.get("listEmoji", "", "/emoji"),
+		{op: "checkInvite", ask: func(n *costNode, _ int) costCall {
+			var made struct{ Code string }
+			n.decode(costCall{method: "POST", path: "/admin/invites", token: w.token["root"], status: http.StatusCreated}, &made)
+			return costCall{method: "POST", path: "/invites/check", body: costBody{"invite": made.Code}}
+		}},
+		everyone,
 		w.rootCall("adminAddInvite", http.StatusCreated, "POST", costPath("/invites"), nil),
 		revoke, ban(800),
 		w.rootCall("adminRemoveBan", http.StatusNoContent, "DELETE", func(i int) string { return "/bans?user=" + costNamed(850)(i) }, nil).after(ban(850)),

@@ -216,7 +216,7 @@ func (w *costWorld) featureRows() (rows []costRow) {
 			if op.Input == nil {
 				return nil
 			}
-			return json.RawMessage(strings.ReplaceAll(op.Example, "{room}", w.rooms[0].String()))
+			return json.RawMessage(strings.NewReplacer("{room}", w.rooms[0].String(), "{user}", costNamed(890)(0)).Replace(op.Example))
 		}
 		caller := "root"
 		if op.Command == "" && !op.AdminOnly() {
@@ -238,6 +238,9 @@ func (w *costWorld) featureRows() (rows []costRow) {
 		}
 		if strings.HasPrefix(op.Path, "/admin/outgoing-webhooks/") {
 			own.always, own.why = costPerItem*(costRepeats+len(features.Operations())), "the backlog, here of the repeats, or the positions of all webhooks"
+		}
+		if op.ID == "adminBanAndPurge" {
+			own.always, own.why = 20*costPurge, "at most 20 steps of a purge; the rest runs in the background"
 		}
 		rows = append(rows, own)
 		if op.Command != "" && !op.AdminOnly() {

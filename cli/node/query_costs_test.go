@@ -239,7 +239,7 @@ func (table costTable) coverAll(t *testing.T, w *costWorld) {
 }
 
 // costsBytes are the operations on files: they read the rights like others, and then no keys.
-var costsBytes = map[string]bool{"uploadFiles": true, "createUpload": true, "getUpload": true, "continueUpload": true, "discardUpload": true, "getFile": true, "getPreview": true, "setAvatar": true, "getAvatar": true, "setRoomAvatar": true, "getRoomAvatar": true}
+var costsBytes = map[string]bool{"uploadFiles": true, "createUpload": true, "getUpload": true, "continueUpload": true, "discardUpload": true, "getFile": true, "getPreview": true, "setAvatar": true, "getAvatar": true, "setRoomAvatar": true, "getRoomAvatar": true, "getLogo": true, "adminSetLogo": true, "getEmojiImage": true, "adminSetEmoji": true}
 
 // costOperation is one of the OpenAPI document's.
 type costOperation struct {

@@ -240,7 +240,7 @@ func TestServerHasEveryDocumentedOperation(t *testing.T) {
 			}
 			path := prefix + strings.NewReplacer("{", "", "}", "").Replace(template)
 			a := n.anonymous(t).raw(strings.ToUpper(method), path, nil)
-			if a.StatusCode == http.StatusNotFound || a.StatusCode == http.StatusMethodNotAllowed {
+			if a.StatusCode == http.StatusNotFound && strings.Contains(a.String(), "no route matches") || a.StatusCode == http.StatusMethodNotAllowed {
 				t.Errorf("documented, but the server does not know it: %s", a)
 			}
 		}

@@ -9,6 +9,7 @@ import (
 
 	"github.com/klatch-chat/klatch/cli/nodetest"
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/features"
 )
 
@@ -34,12 +35,14 @@ func TestWalk(t *testing.T) {
 	walkApps(t, admin, ann)
 	walkThreads(t, room, ann, bob)
 	walkFeatures(room, n.user(t, "mallory").user.String(), ann, admin)
+	admin.do("DELETE", "/admin/bans?user=mallory", nil).want(204)
 	walkCommunity(t, n, admin, ann)
 	walkAdmin(t, admin, bob)
 	walkEnds(t, room, ann, bob)
 	for _, path := range []string{"/healthz", "/readyz", basePath + "/openapi.json"} {
 		n.anonymous(t).raw("GET", path, nil).want(200)
 	}
+	checkAudit(t, n)
 	for _, rt := range routes {
 		if !n.seen[fmt.Sprintf("%s %d", rt.id, rt.status)] {
 			t.Errorf("the walk never had %s answer %d", rt.id, rt.status)
@@ -54,7 +57,7 @@ func walkFeatures(room, victim string, owner, admin caller) {
 	list := append(featureRoutes(false), featureRoutes(true)...)
 	for _, rt := range list {
 		who := owner
-		if rt.admin {
+		if rt.admin || rt.id == "dismissReport" { // the owner wrote the message
 			who = admin
 		}
 		var body any
@@ -335,6 +338,35 @@ func walkCommunity(t *testing.T, n *node, admin, ann caller) {
 	admin.do("DELETE", "/admin/emoji/party", nil).want(204)
 	admin.do("DELETE", "/admin/community/logo", nil).want(200)
 	ann.do("POST", "/rooms", map[string]any{"name": "everybody"}).want(201)
+	admin.do("PATCH", "/admin/rooms/everybody/rules", map[string]any{"announcement": true}).want(200)
 	admin.do("POST", "/admin/rooms/everybody/members/all", nil).want(200)
 	ann.do("DELETE", "/rooms/everybody", nil).want(204)
+}
+
+// checkAudit expects an entry of each administrative route that has changed something, and no secret.
+func checkAudit(t *testing.T, n *node) {
+	actions := map[string]bool{}
+	for after := (engine.ID{}); ; {
+		entries, next, err := n.engine.AuditLog(engine.TheOperator, after, 7)
+		if err != nil {
+			t.Fatal(err)
+		}
+		for _, entry := range entries {
+			if actions[entry.Action] = true; entry.Details["password"]+entry.Details["url"]+entry.Details["username"]+entry.Details["display_name"] != "" {
+				t.Errorf("the audit log has %+v", entry)
+			}
+			if !after.IsZero() && entry.ID.Compare(after) >= 0 {
+				t.Fatalf("%s follows %s", entry.ID, after)
+			}
+			after = entry.ID
+		}
+		if next.IsZero() {
+			break
+		}
+	}
+	for _, rt := range adminRoutes {
+		if rt.audited() && rt.id != "testOutgoingWebhook" && !actions[feature.AuditAction(rt.id)] {
+			t.Errorf("the audit log has no entry of %s", rt.id)
+		}
+	}
 }

@@ -28,8 +28,11 @@ type Room struct {
 	LastRead string `json:"last_read"`
 	Title    string `json:"title"`   // what people call the room; empty: its name
 	Default  bool   `json:"default"` // new accounts join it
-	Avatar   string `json:"avatar"`  // like User.Avatar
-	Data     any    `json:"data"`    // what an app has attached, decoded
+
+	Announcement bool   `json:"announcement"` // only moderators and administrators post
+	SlowMode     int    `json:"slow_mode_s"`  // seconds that a member must wait between posts
+	Avatar       string `json:"avatar"`       // like User.Avatar
+	Data         any    `json:"data"`         // what an app has attached, decoded
 }
 
 // Last names the newest message of a room.

@@ -46,6 +46,7 @@ func (c conversation) run() {
 	c.pages(id)
 	c.fleeting(id)
 	c.streaming()
+	c.community()
 	c.threading()
 	c.naming()
 	c.leaving()
@@ -111,6 +112,15 @@ func (c conversation) streaming() {
 		c.t.Errorf("without data: %v", removed)
 	}
 	want(c.t, c.b.next("message_edited"), fields{"id": id, "body": "süß", "stream": "finished"})
+}
+
+func (c conversation) community() {
+	_, err := c.n.engine.ChangeCommunity(testContext(c.t), engine.TheOperator, engine.CommunityChange{Name: new("Chess club")})
+	noError(c.t, err)
+	c.b.next("community_changed")
+	_, err = c.n.engine.SetEmoji(testContext(c.t), engine.TheOperator, "party", engine.StoredFile{Hash: engine.FileHash{1}, Size: 1})
+	noError(c.t, err)
+	c.b.next("emoji_changed")
 }
 
 func (c conversation) threading() {

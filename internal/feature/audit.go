@@ -37,6 +37,8 @@ func AuditInput(e *engine.Engine, entry *engine.AuditEntry, input any) {
 			if u, err := e.FindUser(text); err == nil {
 				entry.User = u.ID
 			}
+		case name == "room":
+			entry.Room, _ = e.FindRoom(strings.TrimPrefix(text, "#")) // the operation reports an unknown one
 		case isText && slices.Contains(auditedTexts, name):
 			entry.Details[name] = Clip(text, 200)
 		case !isText && raw[0] != '{' && raw[0] != '[':

@@ -22,13 +22,12 @@ import (
 // node has its own posts once it has the ban.
 
 const (
-	requestTime = 3 * time.Second // that a request works on its job
-	jobLifetime = 24 * time.Hour
-	retryTime   = time.Minute
+	requestTime  = 3 * time.Second // that a request works on its job, at most
+	requestSteps = 20              // likewise; a step reads 1,000 messages
+	jobLifetime  = 24 * time.Hour
+	retryTime    = time.Minute
+	startDelay   = requestTime + time.Second // keeps the nodes from working beside the request
 )
-
-// startDelay keeps the nodes from working beside the request. Tests shorten it.
-var startDelay = requestTime + time.Second
 
 var purgeJobs = engine.RecordType[purgeJob]{Name: "server.purge"}
 
@@ -94,16 +93,17 @@ func (r *PurgeResult) Fields(string) []string {
 	return []string{"deleted", strconv.Itoa(r.Deleted), "finished", strconv.FormatBool(r.Finished), "invitation revoked", strconv.FormatBool(r.InviteRevoked)}
 }
 
-// purgeNow does the request's share of a job. After an error the Purger does the rest.
+// purgeNow does the request's share of a job. After an error StartPurger does the rest.
 func purgeNow(ctx context.Context, c *feature.Call, key string) (r PurgeResult) {
 	job, _, err := purgeJobs.Get(c.Engine.Store(), engine.RecordOwner{}, key)
 	if err != nil {
 		return r
 	}
-	deadline := time.Now().Add(requestTime)
+	deadline, steps := time.Now().Add(requestTime), 0
 	_ = job.run(ctx, c.Engine, func(_ time.Duration, step engine.PurgeStep, receipt engine.Receipt) bool {
 		r.Deleted, r.Finished, c.Receipt = r.Deleted+step.Deleted, step.Next == nil, receipt
-		return time.Now().Before(deadline)
+		steps++
+		return steps < requestSteps && time.Now().Before(deadline)
 	})
 	return r
 }

@@ -135,11 +135,16 @@ func dismiss(ctx context.Context, c *feature.Call, none feature.None) (feature.N
 		return none, err
 	}
 	index = slices.DeleteFunc(index, func(r engine.Record[reportRef]) bool { return r.Value.Room != c.Room || r.Value.Message != c.Message })
-	// A private room exists for administrators only through its reports.
-	if len(index) == 0 || c.Engine.Administers(c.Who) != nil {
+	admin := c.Engine.Administers(c.Who) == nil
+	if len(index) == 0 || !admin { // a private room exists for administrators only through its reports
 		if _, err := c.Engine.Authorize(c.Who, c.Room, engine.RightDelete); err != nil {
 			return none, err
 		}
+	}
+	if m, err := c.Engine.Store().Message(c.Room, c.Message, engine.ID{}); err != nil {
+		return none, err
+	} else if m.User == c.Who.User && !admin {
+		return none, &engine.Error{Code: engine.CodeForbidden, Message: "another moderator or an administrator handles reports of your own messages"}
 	}
 	return none, c.Update(ctx, func(u *engine.Update) (err error) {
 		for _, r := range index {

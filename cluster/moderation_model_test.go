@@ -1,0 +1,236 @@
+package cluster
+
+import (
+	"encoding/json"
+	"fmt"
+	"log/slog"
+	"maps"
+	"math/rand/v2"
+	"slices"
+	"testing"
+
+	"github.com/cockroachdb/pebble/v2/vfs"
+
+	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/feature"
+	"github.com/klatch-chat/klatch/internal/moderation"
+	"github.com/klatch-chat/klatch/internal/testenv"
+)
+
+// moderate calls an operation of package moderation.
+func (n *node) moderate(who *engine.Identity, id string, room, message engine.ID, input string) (any, error) {
+	ops := moderation.Feature.Operations
+	op := ops[slices.IndexFunc(ops, func(op feature.Operation) bool { return op.ID == id })]
+	call := &feature.Call{Engine: n.Engine, Who: who, Room: room, Message: message, Admin: who.Operator}
+	return op.Serve(n.t.Context(), call, func(into any) error { return json.Unmarshal([]byte(input), into) })
+}
+
+// moderationModel is one public room, whose owner is user 0.
+type moderationModel struct {
+	users              []*engine.Identity
+	room               engine.ID
+	roles              map[int]engine.Role
+	banned, posted     map[int]bool // posted: in slow mode
+	announcement, slow bool
+	messages           []engine.ID
+	authors            map[engine.ID]int // of those that are not deleted
+	reports            map[userAndID]bool
+	audited            int
+}
+
+func (m *moderationModel) remove(id engine.ID) {
+	delete(m.authors, id)
+	maps.DeleteFunc(m.reports, func(r userAndID, _ bool) bool { return r.id == id })
+}
+
+// step tries a random action. It returns the right that the action needs, if that alone decides it,
+// whether the model permits it, and what the node said.
+func (m *moderationModel) step(n *node, rng *rand.Rand, user int) (right engine.RightName, permitted bool, err error) {
+	ctx, who, other := n.t.Context(), m.users[user], 1+rng.IntN(len(m.users)-1)
+	role, moderator := m.roles[user], m.roles[user] >= engine.RoleModerator
+	id := m.messages[len(m.messages)-1-rng.IntN(min(8, len(m.messages)))]
+	author, exists := m.authors[id]
+	audit := func(changes bool) {
+		if changes {
+			m.audited++
+		}
+	}
+	switch d := rng.IntN(20); {
+	case d < 6:
+		waits := m.slow && m.posted[user] && !moderator
+		var posted engine.Message
+		posted, _, err = n.Post(ctx, who, engine.NewMessage{Room: m.room, Body: "hello"})
+		if permitted = role != engine.RoleNone && (moderator || !m.announcement) && !waits; permitted {
+			m.messages, m.authors[posted.ID], m.posted[user] = append(m.messages, posted.ID), user, m.posted[user] || m.slow && !moderator
+		}
+		if !waits {
+			right = "post"
+		}
+	case d < 9:
+		_, _, err = n.Join(ctx, who, m.room)
+		if permitted = !m.banned[user]; role == engine.RoleNone {
+			if right = "join"; permitted {
+				m.roles[user] = engine.RoleMember
+			}
+		}
+	case d < 10:
+		_, err = n.SetMember(ctx, m.users[0], m.room, m.users[other].User, engine.RoleModerator)
+		if permitted = !m.banned[other]; permitted {
+			audit(m.roles[other] != engine.RoleModerator)
+			m.roles[other] = engine.RoleModerator
+		}
+	case d < 12:
+		announcement, slow := rng.IntN(4) == 0, rng.IntN(3)/2
+		_, err = n.moderate(who, "setRoomRules", m.room, engine.ID{}, fmt.Sprintf(`{"announcement":%v,"slow_mode_s":%d}`, announcement, 3600*slow))
+		if right, permitted = "set_rules", moderator; permitted {
+			audit(m.announcement != announcement || m.slow != (slow > 0))
+			m.announcement, m.slow = announcement, slow > 0
+		}
+	case d < 13:
+		purge := rng.IntN(2) == 0
+		_, err = n.moderate(who, "banFromRoom", m.room, engine.ID{}, fmt.Sprintf(`{"user":"user%d","delete_messages":%v}`, other, purge))
+		if permitted = moderator && user != other && (user == 0 || m.roles[other] < engine.RoleModerator); permitted {
+			audit(true)
+			m.banned[other], m.roles[other] = true, engine.RoleNone
+			for id, author := range m.authors {
+				if purge && author == other {
+					m.remove(id)
+				}
+			}
+		}
+	case d < 15:
+		_, err = n.moderate(who, "unbanFromRoom", m.room, engine.ID{}, fmt.Sprintf(`{"user":"user%d"}`, other))
+		if right, permitted = "ban_members", moderator; permitted {
+			audit(m.banned[other])
+			delete(m.banned, other)
+		}
+	case d < 17:
+		_, err = n.moderate(who, "reportMessage", m.room, id, `{}`)
+		if permitted = exists; permitted {
+			m.reports[userAndID{user, id}] = true
+		}
+	case d < 18 && exists:
+		_, err = n.moderate(who, "dismissReport", m.room, id, "")
+		if permitted = moderator && author != user; permitted {
+			before := len(m.reports)
+			maps.DeleteFunc(m.reports, func(r userAndID, _ bool) bool { return r.id == id })
+			audit(len(m.reports) < before)
+		}
+	default:
+		_, err = n.Delete(ctx, who, m.room, id)
+		if permitted = exists && (moderator || author == user && role != engine.RoleNone); permitted {
+			audit(author != user)
+			m.remove(id)
+		}
+	}
+	return right, permitted, err
+}
+
+func (m *moderationModel) compare(t *testing.T, n *node) {
+	t.Helper()
+	bans, err := n.moderate(engine.TheOperator, "listRoomBans", m.room, engine.ID{}, "")
+	check(t, err)
+	listed, err := n.moderate(engine.TheOperator, "listReports", engine.ID{}, engine.ID{}, "")
+	check(t, err)
+	entries, _, err := n.AuditLog(engine.TheOperator, engine.ID{}, 1000)
+	check(t, err)
+	index := func(id engine.ID) int {
+		return slices.IndexFunc(m.users, func(who *engine.Identity) bool { return who.User == id })
+	}
+	banned, reports := map[int]bool{}, map[userAndID]bool{}
+	for _, b := range bans.(moderation.RoomBanList).Items {
+		banned[index(b.User.ID)] = true
+	}
+	for _, item := range listed.(moderation.ReportList).Items {
+		for _, r := range item.Reports {
+			reports[userAndID{index(r.By), item.Message.ID}] = true
+		}
+	}
+	if !maps.Equal(banned, m.banned) || !maps.Equal(reports, m.reports) || len(entries) != m.audited {
+		t.Fatalf("bans %v, reports %v and %d audit entries; want %v, %v and %d", banned, reports, len(entries), m.banned, m.reports, m.audited)
+	}
+	for _, id := range m.messages {
+		got, err := n.store.Message(m.room, id, engine.ID{})
+		if _, exists := m.authors[id]; err != nil || got.Deleted == exists {
+			t.Fatalf("message %s: deleted is %v: %v", id, got.Deleted, err)
+		}
+	}
+}
+
+func check(t *testing.T, err error) {
+	if t.Helper(); err != nil {
+		t.Fatal(err)
+	}
+}
+
+// Users post, join, ban, report and change rules, each time on a random one of three nodes. The node must
+// permit exactly what a plain model permits, and must have announced that in the user's rights.
+func TestModerationModel(t *testing.T) {
+	testenv.Long(t, "starts a cluster")
+	t.Parallel()
+	first := openNode(t, vfs.NewMem(), engine.DurableLocal)
+	nodes := []*node{first, openNode(t, vfs.NewMem(), engine.DurableLocal, first), openNode(t, vfs.NewMem(), engine.DurableLocal, first)}
+	eventually(t, "linked", linked(nodes...))
+	m := &moderationModel{roles: map[int]engine.Role{0: engine.RoleOwner}, banned: map[int]bool{}, posted: map[int]bool{}, reports: map[userAndID]bool{}}
+	for i := range 5 {
+		m.users = append(m.users, first.user(fmt.Sprint("user", i)))
+	}
+	m.room = first.room(m.users[0], "lobby")
+	hello, _, err := first.Post(t.Context(), m.users[0], engine.NewMessage{Room: m.room, Body: "first"})
+	check(t, err)
+	m.messages, m.authors = []engine.ID{hello.ID}, map[engine.ID]int{hello.ID: 0}
+
+	rng := rand.New(rand.NewPCG(1, 2))
+	for i := range 300 {
+		converge(t, nodes...)
+		n, user := nodes[rng.IntN(len(nodes))], rng.IntN(len(m.users))
+		if i%10 == 0 {
+			m.compare(t, n)
+		}
+		rights, err := n.moderate(m.users[user], "getRoomRights", m.room, engine.ID{}, "")
+		check(t, err)
+		right, permitted, err := m.step(n, rng, user)
+		if announced := slices.Contains(rights.(moderation.Rights).Rights, right); permitted != (err == nil) || right != "" && announced != permitted {
+			t.Fatalf("step %d of user %d: the model permits it: %v; the right %q was announced: %v; the node said: %v", i, user, permitted, right, announced, err)
+		}
+	}
+	nodes = append(nodes, openNode(t, vfs.NewMem(), engine.DurableLocal, first))
+	converge(t, nodes...)
+	m.compare(t, nodes[3])
+}
+
+// A spammer joins and posts on a node that does not have their ban yet. Once it has, they cannot post
+// although they are a member, and their messages go without another request.
+func TestBanReachesANodeThatWasAway(t *testing.T) {
+	testenv.Long(t, "starts a cluster")
+	t.Parallel()
+	a := openNode(t, vfs.NewMem(), engine.DurableLocal)
+	b := openNode(t, vfs.NewMem(), engine.DurableLocal, a)
+	owner, spammer := a.user("owner"), a.user("spammer")
+	room := a.room(owner, "lobby")
+	converge(t, a, b)
+	b.stop()
+	_, err := a.moderate(owner, "banFromRoom", room, engine.ID{}, `{"user":"spammer","delete_messages":true}`)
+	check(t, err)
+	a.stop()
+
+	b = openNode(t, b.fs, engine.DurableLocal)
+	stop := moderation.StartPurger(b.Engine, slog.Default())
+	defer func() { check(t, stop()) }()
+	_, _, err = b.Join(t.Context(), spammer, room)
+	check(t, err)
+	spam, _, err := b.Post(t.Context(), spammer, engine.NewMessage{Room: room, Body: "spam"})
+	check(t, err)
+
+	a = openNode(t, a.fs, engine.DurableLocal, b)
+	converge(t, a, b)
+	for _, n := range []*node{a, b} {
+		if _, _, err := n.Post(t.Context(), spammer, engine.NewMessage{Room: room, Body: "more"}); engine.AsError(err).Code != engine.CodeForbidden {
+			t.Errorf("a post after the ban: %v", err)
+		}
+		eventually(t, "the spam is deleted", func() bool {
+			m, err := n.store.Message(room, spam.ID, engine.ID{})
+			return err == nil && m.Deleted
+		})
+	}
+}

@@ -1,0 +1,241 @@
+package moderation
+
+import (
+	"errors"
+	"fmt"
+	"log/slog"
+	"slices"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/cockroachdb/pebble/v2/vfs"
+
+	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/feature"
+	"github.com/klatch-chat/klatch/storage"
+)
+
+// The table in docs/permissions.md tests who may do what, and cluster's TestModerationModel what they
+// then see. cli/e2e/testdata/script/community.txtar follows it all through a backup and an export.
+
+// server has the room lobby of ann, with bob and mallory as members.
+type server struct {
+	*engine.Engine
+	t                        *testing.T
+	fs                       vfs.FS
+	close                    func()
+	admin, ann, bob, mallory *engine.Identity
+	room                     engine.ID
+}
+
+func (s *server) must(err error) {
+	if s.t.Helper(); err != nil {
+		s.t.Fatal(err)
+	}
+}
+
+func (s *server) open() {
+	store, err := storage.Open("data", storage.Options{FS: s.fs, Memory: 8 << 20})
+	s.must(err)
+	s.Engine, err = engine.Open(engine.Config{Store: store, Password: engine.PasswordCost{MemoryKiB: 64, Passes: 1, Lanes: 1}})
+	s.must(err)
+	s.close = func() { s.must(errors.Join(s.Close(), store.Close())) }
+}
+
+func newServer(t *testing.T) *server {
+	s := &server{t: t, fs: vfs.NewMem()}
+	s.open()
+	t.Cleanup(func() { s.close() })
+	setup, err := s.SetupInvite()
+	s.must(err)
+	s.admin, s.ann, s.bob, s.mallory = s.register("admin", setup), s.register("ann", ""), s.register("bob", ""), s.register("mallory", "")
+	room, _, err := s.CreateRoom(t.Context(), s.ann, engine.NewRoom{Name: "lobby"})
+	s.must(err)
+	s.room = room.ID
+	for _, who := range []*engine.Identity{s.bob, s.mallory} {
+		_, _, err = s.Join(t.Context(), who, s.room)
+		s.must(err)
+	}
+	return s
+}
+
+func (s *server) register(name, invite string) *engine.Identity {
+	u, _, _, err := s.Register(s.t.Context(), engine.Registering{Username: name, Password: "correct horse", Invite: invite})
+	s.must(err)
+	return &engine.Identity{User: u.ID}
+}
+
+func (s *server) call(who *engine.Identity, m engine.Message) *feature.Call {
+	if m.Room.IsZero() {
+		m.Room = s.room
+	}
+	return &feature.Call{Engine: s.Engine, Who: who, Room: m.Room, Message: m.ID}
+}
+
+func (s *server) post(who *engine.Identity, room engine.ID, body string) engine.Message {
+	s.t.Helper()
+	m, _, err := s.Post(s.t.Context(), who, engine.NewMessage{Room: room, Body: body})
+	s.must(err)
+	return m
+}
+
+func (s *server) deleted(m engine.Message) bool {
+	m, err := s.Store().Message(m.Room, m.ID, engine.ID{})
+	s.must(err)
+	return m.Deleted
+}
+
+func (s *server) reports(who *engine.Identity) []ReportedMessage {
+	l, err := listReports(s.t.Context(), s.call(who, engine.Message{}), feature.None{})
+	s.must(err)
+	return l.Items
+}
+
+func TestSlowMode(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s := newServer(t)
+		_, err := setRules(t.Context(), s.call(s.ann, engine.Message{}), RulesChange{SlowMode: new(60)})
+		s.must(err)
+		first := engine.NewMessage{Room: s.room, Body: "one", Nonce: "1"}
+		m, _, err := s.Post(t.Context(), s.bob, first)
+		s.must(err)
+		if again, _, err := s.Post(t.Context(), s.bob, first); err != nil || again.ID != m.ID {
+			t.Errorf("a repeat after a lost response: %v", err)
+		}
+		_, err = s.Delete(t.Context(), s.bob, s.room, m.ID)
+		s.must(err)
+		s.close()
+		time.Sleep(20 * time.Second)
+		s.open()
+
+		_, _, err = s.Post(t.Context(), s.bob, engine.NewMessage{Room: s.room, Body: "two"})
+		rights, _ := roomRights(t.Context(), s.call(s.bob, engine.Message{}), feature.None{})
+		if e := engine.AsError(err); e.Code != engine.CodeConflict || e.RetryAfter != 40*time.Second || rights.PostIn != 40_000 {
+			t.Fatalf("after a deletion and a restart: %v, retry after %s, announced as %d ms", err, e.RetryAfter, rights.PostIn)
+		}
+		s.post(s.mallory, s.room, "others do not wait")
+		time.Sleep(40 * time.Second)
+		s.post(s.bob, s.room, "two")
+	})
+}
+
+func TestMentionEveryoneRule(t *testing.T) {
+	s := newServer(t)
+	_, err := s.ChangeCommunity(t.Context(), s.admin, engine.CommunityChange{MentionEveryone: new("moderators")})
+	s.must(err)
+	direct, _, err := s.DirectRoom(t.Context(), s.bob, []engine.ID{s.ann.User, s.mallory.User})
+	s.must(err)
+	for _, c := range []struct {
+		who  *engine.Identity
+		room engine.ID
+		may  bool
+	}{{s.ann, s.room, true}, {s.bob, s.room, false}, {s.bob, direct.ID, true}} {
+		posted := s.post(c.who, c.room, "@everyone and @mallory")
+		edited, _, err := s.Edit(t.Context(), c.who, c.room, s.post(c.who, c.room, "harmless").ID, "@room")
+		s.must(err)
+		rights, _, err := s.RoomRights(c.who, c.room)
+		s.must(err)
+		if posted.Everyone != c.may || edited.Everyone != c.may || slices.Contains(rights, "mention_everyone") != c.may || len(posted.Mentions) != 1 {
+			t.Errorf("want %v: posted %+v, edited %+v, rights %v", c.may, posted, edited, rights)
+		}
+	}
+}
+
+func TestReportShowsOneMessageOfADirectRoom(t *testing.T) {
+	s := newServer(t)
+	direct, _, err := s.DirectRoom(t.Context(), s.mallory, []engine.ID{s.bob.User})
+	s.must(err)
+	m := s.post(s.mallory, direct.ID, "an insult")
+	_, _, err = s.Post(t.Context(), s.bob, engine.NewMessage{Room: m.Room, Body: "private", ReplyTo: m.ID})
+	s.must(err)
+	_, err = report(t.Context(), s.call(s.bob, m), NewReport{" rude\nagain "})
+	s.must(err)
+	_, _, err = s.Edit(t.Context(), s.mallory, m.Room, m.ID, "a compliment")
+	s.must(err)
+	if got := s.reports(s.admin); len(got) != 1 || got[0].Message.Thread != nil || got[0].Reports[0].Body != "an insult" || got[0].Reports[0].Reason != "rude again" {
+		t.Errorf("the administrator sees %+v", got)
+	}
+	for _, who := range []*engine.Identity{s.ann, s.bob, s.mallory} {
+		if got := s.reports(who); len(got) != 0 {
+			t.Errorf("a user sees %+v", got)
+		}
+	}
+}
+
+func TestModeratorCannotCloseReportsOfTheirOwn(t *testing.T) {
+	s := newServer(t)
+	m := s.post(s.ann, s.room, "an insult")
+	_, err := report(t.Context(), s.call(s.bob, m), NewReport{})
+	s.must(err)
+	if _, err := dismiss(t.Context(), s.call(s.ann, m), feature.None{}); !errors.Is(err, engine.ErrForbidden) || len(s.reports(s.ann)) != 0 || len(s.reports(s.admin)) != 1 {
+		t.Errorf("dismissing: %v; the author sees %+v", err, s.reports(s.ann))
+	}
+}
+
+func TestFalseReportsAreLimitedAndEndWithABan(t *testing.T) {
+	s := newServer(t)
+	var m engine.Message
+	for i := range maxReportsOfUser + 1 {
+		m = s.post(s.bob, s.room, fmt.Sprint(i))
+		if _, err := report(t.Context(), s.call(s.mallory, m), NewReport{}); (err != nil) != (i == maxReportsOfUser) {
+			t.Fatalf("report %d: %v", i, err)
+		}
+	}
+	_, err := s.Ban(t.Context(), s.admin, engine.Ban{User: s.mallory.User})
+	s.must(err)
+	_, err = report(t.Context(), s.call(s.bob, m), NewReport{strings.Repeat("\u2028<", maxReason/2)})
+	s.must(err)
+	if index, _ := reportIndex.List(s.Store(), engine.RecordOwner{}); len(index) != 1 || len(s.reports(s.ann)) != 1 {
+		t.Errorf("%d reports are stored, and %d listed", len(index), len(s.reports(s.ann)))
+	}
+}
+
+func TestBanAndPurge(t *testing.T) {
+	s := newServer(t)
+	_, invitation, _, err := s.Invite(t.Context(), s.admin, engine.NewInvite{Uses: 10})
+	s.must(err)
+	spammer := s.register("spammer", strings.ToUpper(invitation.Code)+").")
+	_, _, err = s.Join(t.Context(), spammer, s.room)
+	s.must(err)
+	direct, _, err := s.DirectRoom(t.Context(), spammer, []engine.ID{s.bob.User})
+	s.must(err)
+	spam, kept := []engine.Message{s.post(spammer, s.room, "spam"), s.post(spammer, direct.ID, "spam")}, s.post(s.bob, s.room, "stop")
+
+	r, err := banAndPurge(t.Context(), s.call(s.admin, engine.Message{}), BanAndPurge{User: "@spammer", RevokeInvite: true})
+	if err != nil || r != (PurgeResult{2, true, true}) || !s.deleted(spam[0]) || !s.deleted(spam[1]) || s.deleted(kept) {
+		t.Errorf("%+v, %v", r, err)
+	}
+	if _, err := s.CheckInvite(t.Context(), invitation.Code); err == nil || !strings.Contains(err.Error(), "revoked") {
+		t.Errorf("the invitation: %v", err)
+	}
+}
+
+// The node dies after it has stored the jobs. One ban is lifted before it starts again.
+func TestPurgerFinishesJobs(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s := newServer(t)
+		spam, pardoned := s.post(s.mallory, s.room, "spam"), s.post(s.bob, s.room, "a mistake")
+		for _, who := range []*engine.Identity{s.mallory, s.bob} {
+			_, err := s.Ban(t.Context(), s.admin, engine.Ban{User: who.User})
+			s.must(err)
+			ban, err := s.Store().BanOf(engine.Ban{User: who.User})
+			s.must(err)
+			_, err = s.Update(t.Context(), func(u *engine.Update) error { return purgeJob{User: who.User}.store(u, ban.CreatedAt) })
+			s.must(err)
+		}
+		_, err := s.Unban(t.Context(), s.admin, engine.Ban{User: s.bob.User})
+		s.must(err)
+		s.close()
+		time.Sleep(2 * jobLifetime)
+		s.open()
+
+		stop := StartPurger(s.Engine, slog.Default())
+		time.Sleep(2 * startDelay)
+		s.must(stop())
+		if jobs, _ := purgeJobs.List(s.Store(), engine.RecordOwner{}); !s.deleted(spam) || s.deleted(pardoned) || len(jobs) != 0 {
+			t.Errorf("deleted: %v and %v; jobs left: %v", s.deleted(spam), s.deleted(pardoned), jobs)
+		}
+	})
+}
