@@ -79,7 +79,7 @@ func (e *Engine) admission(ctx context.Context, invite string) (c claims, err er
 		return claims{}, err
 	}
 	if err != nil {
-		return claims{}, &Error{Code: CodeForbidden, Message: "the invite is not valid or has expired", Err: err}
+		return claims{}, &Error{Code: CodeForbidden, Message: "the invite is not valid or has expired", Fields: []FieldError{{"invite", "expired"}}, Err: err}
 	}
 	if e.Registration() == RegistrationClosed && !c.Setup {
 		return claims{}, &Error{Code: CodeForbidden, Message: "registration is closed"}
@@ -102,7 +102,7 @@ func (e *Engine) checkInviter(in accounts, c claims) error {
 		err = e.administersIn(in, &Identity{User: made.By})
 	}
 	if errors.Is(err, ErrForbidden) {
-		err = &Error{Code: CodeForbidden, Message: "the person who made the invite may no longer invite others"}
+		err = &Error{Code: CodeForbidden, Message: "the person who made the invite may no longer invite others", Fields: []FieldError{{"invite", "revoked"}}}
 	}
 	return err
 }
@@ -118,14 +118,14 @@ func checkInvite(s Secrets, c claims) error {
 		spent, err = s.HasAdmin()
 	}
 	if err == nil && spent {
-		err = &Error{Code: CodeForbidden, Message: "the invite has been used"}
+		err = &Error{Code: CodeForbidden, Message: "the invite has been used", Fields: []FieldError{{"invite", "used"}}}
 	}
 	if err != nil {
 		return err
 	}
 	revoked, err := s.TokenRevoked(c.ID)
 	if err == nil && revoked {
-		err = &Error{Code: CodeForbidden, Message: "the invite has been revoked"}
+		err = &Error{Code: CodeForbidden, Message: "the invite has been revoked", Fields: []FieldError{{"invite", "revoked"}}}
 	}
 	return err
 }

@@ -45,8 +45,8 @@
 //   - While a snapshot is installed, readers may briefly see it without the node's own last
 //     events. The position moves after that.
 //   - The values in a snapshot are not validated: members of a cluster trust each other.
-//   - A count of unread messages looks at 400 messages at most, and returns what it has counted
-//     so far.
+//   - A count of unread messages looks at the first 400 messages and, if some of them are deleted,
+//     at the last 100. It returns what it has counted in those.
 //   - Suffixes of names have 25 bits. If two later claims of one name get the same suffix, a
 //     look-up finds the earlier one.
 //   - Damage to the last record of a write-ahead log that was not closed looks like a write that a

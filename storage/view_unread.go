@@ -7,8 +7,9 @@ import (
 	"github.com/klatch-chat/klatch/engine"
 )
 
-// unreadSteps is the number of messages that a count looks at. The user's own messages do not
-// count, so the scan could be long. Past this limit the answer is the count so far.
+// unreadSteps is the number of messages that a count looks at. The user's own messages and deleted
+// ones do not count, so the scan could be long. Past this limit it stops or, after deleted ones, adds the
+// newest page.
 const unreadSteps = 4 * engine.UnreadLimit
 
 func (t *Tx) read(e *engine.Event, p *engine.Read) error {
@@ -80,16 +81,43 @@ func (s *Store) countMessages(room, user, marker, through engine.ID) (n int, err
 	}
 	asides := &asideSkipper{s: s, room: room, messages: it}
 	ok := it.SeekPrefixGE(messageKey(room, marker, subLast+1))
-	for steps := 0; ok && err == nil && n < engine.UnreadLimit && steps < unreadSteps && messageID(it.Key()).Compare(through) <= 0; steps++ {
+	deletions := false
+	step := func() bool {
+		k := it.Key()
+		deletions = deletions || k[len(k)-2] == subDeleted
+		ok = it.Next()
+		return ok
+	}
+	for steps := 0; ok && err == nil && n < engine.UnreadLimit && messageID(it.Key()).Compare(through) <= 0; steps++ {
 		id := messageID(it.Key())
+		if steps == unreadSteps {
+			var newest int
+			if deletions {
+				newest, err = s.countNewest(room, user, id, through)
+			}
+			n = min(n+newest, engine.UnreadLimit)
+			break
+		}
 		var counts, aside bool
-		if counts, aside, err = countable(it, user, func() bool { ok = it.Next(); return ok }); aside {
+		if counts, aside, err = countable(it, user, step); aside {
 			ok = asides.skip(id, false)
 		} else if counts {
 			n++
 		}
 	}
 	return n, done(it, asides.close(err))
+}
+
+// countNewest is countMessages for the newest page, from a message on. Without it, a purge of many unread
+// messages would hide those that follow.
+func (s *Store) countNewest(room, user, from, through engine.ID) (n int, err error) {
+	page, err := s.History(room, engine.Range{Limit: engine.UnreadLimit, Collapsed: true}, engine.ID{})
+	for _, m := range page.Items {
+		if !m.Deleted && m.User != user && m.ID.Compare(from) >= 0 && m.ID.Compare(through) <= 0 {
+			n++
+		}
+	}
+	return n, ignoreNotFound(err)
 }
 
 // countable steps over the keys of one message. It reports whether that is live and by another user,

@@ -63,6 +63,9 @@ func featureCommand(name string, op feature.Operation) (c *cli.Command, example 
 			c.Flags = append(c.Flags, featureFlag(p))
 		}
 	}
+	if op.Confirm != nil {
+		c.Flags = append(c.Flags, destroyFlags()...)
+	}
 	if op.Secret != "" {
 		c.Flags = append(c.Flags, quietFlag(op.Secret))
 	}
@@ -119,6 +122,11 @@ func (e *adminCommand) runFeature(name string, op *feature.Operation) error {
 	input, err := e.featureInput(op, args)
 	if err != nil {
 		return err
+	}
+	if fields, _ := input.(map[string]any); op.Confirm != nil && (op.Confirm(fields) != "" || e.Bool("dry-run")) {
+		if yes, err := e.confirm("%s", cmp.Or(op.Confirm(fields), strings.ToLower(op.Summary[:1])+op.Summary[1:])); err != nil || !yes {
+			return err
+		}
 	}
 	response, err := e.node.call(e.Context.Context, op.Method, t, input)
 	if err != nil {

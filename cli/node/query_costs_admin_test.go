@@ -129,9 +129,11 @@ func (w *costWorld) adminOtherWrites() []costRow {
 		return costBody{"room": w.rooms[0].String(), "user": "carol", "dry_run": true}
 	})
 	purge.always, purge.why = costPurge, "a step reads messages, and tells where to go on"
+	rooms := 0
 	everyone := costRow{op: "adminAddEveryone", always: 1000 * costPerItem, why: "a step looks at 1,000 accounts", ask: func(n *costNode, _ int) costCall {
 		var made struct{ ID engine.ID }
-		n.decode(costCall{method: "POST", path: "/admin/rooms", body: costBody{"title": "Everybody"}, token: w.token["root"], status: http.StatusCreated}, &made)
+		rooms++
+		n.decode(costCall{method: "POST", path: "/admin/rooms", body: costBody{"name": fmt.Sprint("everybody-", rooms), "owner": "root"}, token: w.token["root"], status: http.StatusCreated}, &made)
 		return costCall{method: "POST", path: "/admin/rooms/" + made.ID.String() + "/members/all", token: w.token["root"]}
 	}}
 	return []costRow{

@@ -59,6 +59,9 @@ type Operation struct {
 	// Help is the command's description, and Samples are arguments and flags for its examples.
 	Help    string
 	Samples []string
+	// Confirm, if set, returns what the command would do to an input that cannot be undone, or "". The
+	// command then asks first.
+	Confirm func(input map[string]any) string
 	// Secret names the field of Details that only this output has. The command's --quiet prints it alone.
 	Secret string
 	// Example is a valid input as JSON, if there is an input. The tests of all routes and frames send

@@ -27,9 +27,10 @@ var Feature = feature.Feature{
 	Operations: []feature.Operation{{
 		ID: "adminBanAndPurge", Summary: "Ban a user from the server and delete all their messages",
 		Method: "POST", Path: "/admin/bans/purge", Command: "ban-and-delete",
-		Help:    "This cannot be undone, and does not ask. What is left after a few seconds, the server deletes in the background.",
+		Help:    "What is left after a few seconds, the server deletes in the background.",
 		Samples: []string{"mallory --reason spam --revoke-invite"}, Example: `{"user":"{user}"}`,
-		Errors: conflict, Handler: feature.Handle(banAndPurge),
+		Confirm: func(in map[string]any) string { return fmt.Sprintf("ban %s and delete all their messages", in["user"]) },
+		Errors:  conflict, Handler: feature.Handle(banAndPurge),
 	}, {
 		ID: "getRights", Summary: "What you may do outside of rooms",
 		Method: "GET", Path: "/me/rights", Frame: "rights", Handler: feature.Handle(serverRights),
@@ -49,6 +50,12 @@ var Feature = feature.Feature{
 		ID: "banFromRoom", Summary: "Remove a user from a room, and keep them out",
 		Method: "POST", Path: "/rooms/{room}/bans", Frame: "ban_from_room", Command: "room-ban",
 		Samples: []string{"general mallory --reason spam --delete-messages"}, Example: `{"user":"{user}"}`,
+		Confirm: func(in map[string]any) string {
+			if in["delete_messages"] != true {
+				return ""
+			}
+			return fmt.Sprintf("ban %s from the room and delete all their messages in it", in["user"])
+		},
 		Errors: conflict, Audited: true, Handler: feature.Handle(ban),
 	}, {
 		ID: "unbanFromRoom", Summary: "Lift a user's ban from a room",

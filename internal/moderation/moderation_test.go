@@ -212,6 +212,19 @@ func TestBanAndPurge(t *testing.T) {
 	}
 }
 
+func TestMessageAfterAPurgeIsUnread(t *testing.T) {
+	s := newServer(t)
+	for range 450 {
+		s.post(s.mallory, s.room, "@everyone")
+	}
+	s.post(s.ann, s.room, "sorry, @everyone")
+	_, err := ban(t.Context(), s.call(s.ann, engine.Message{}), NewRoomBan{User: "mallory", DeleteMessages: true})
+	s.must(err)
+	if v, err := s.Room(s.bob, s.room); err != nil || v.Unread != 1 || v.Mentions != 1 {
+		t.Errorf("%d unread and %d mentions: %v", v.Unread, v.Mentions, err)
+	}
+}
+
 // The node dies after it has stored the jobs. One ban is lifted before it starts again.
 func TestPurgerFinishesJobs(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {

@@ -52,6 +52,9 @@ func (s *Store) Emoji(ctx context.Context, from io.Reader) (engine.StoredFile, e
 		if err != nil {
 			return nil, err
 		}
+		if clean == nil {
+			clean = io.NewSectionReader(f, 0, size)
+		}
 		return io.ReadAll(clean)
 	})
 }
