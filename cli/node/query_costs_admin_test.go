@@ -130,7 +130,7 @@ func (w *costWorld) adminOtherWrites() []costRow {
 	})
 	purge.always, purge.why = costPurge, "a step reads messages, and tells where to go on"
 	rooms := 0
-	everyone := costRow{op: "adminAddEveryone", always: 1000 * costPerItem, why: "a step looks at 1,000 accounts", ask: func(n *costNode, _ int) costCall {
+	everyone := costRow{op: "adminAddEveryone", always: 3 * 1000, why: "a step looks at 1,000 accounts, and counts their rooms", ask: func(n *costNode, _ int) costCall {
 		var made struct{ ID engine.ID }
 		rooms++
 		n.decode(costCall{method: "POST", path: "/admin/rooms", body: costBody{"name": fmt.Sprint("everybody-", rooms), "owner": "root"}, token: w.token["root"], status: http.StatusCreated}, &made)

@@ -239,6 +239,9 @@ func (w *costWorld) featureRows() (rows []costRow) {
 		if strings.HasPrefix(op.Path, "/admin/outgoing-webhooks/") {
 			own.always, own.why = costPerItem*(costRepeats+len(features.Operations())), "the backlog, here of the repeats, or the positions of all webhooks"
 		}
+		if strings.Contains(op.Path, "/report") {
+			own.always, own.why = costPerItem*costRepeats, "the open reports are listed, here one for each repeat"
+		}
 		if op.ID == "adminBanAndPurge" {
 			own.always, own.why = 20*costPurge, "at most 20 steps of a purge; the rest runs in the background"
 		}
