@@ -329,7 +329,7 @@ export const words: Words = {
   shortcutNames: { bold: "غامق", italic: "مائل", newLine: "سطر جديد", editLast: "تعديل رسالتك الأخيرة", pastePlain: "لصق كنص عادي" },
   keyNames: { ctrl: "Ctrl", shift: "Shift" },
   customEmoji: "مخصّصة",
-  cannotMentionEveryone: "يمكن للمشرفين فقط إشعار الجميع في هذه الغرفة.",
+  cannotMentionEveryone: "يمكن للمشرفين فقط إشعار الجميع.",
   slowModeWait: (time) => `الوضع البطيء: يمكنك الإرسال مجددًا بعد ${time}.`,
   notifications: "الإشعارات",
   notify: "إشعاري على هذا الجهاز",

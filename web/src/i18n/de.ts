@@ -323,7 +323,7 @@ export const words: Words = {
   shortcutNames: { bold: "Fett", italic: "Kursiv", newLine: "Neue Zeile", editLast: "Letzte eigene Nachricht bearbeiten", pastePlain: "Als reinen Text einfügen" },
   keyNames: { ctrl: "Strg", shift: "Umschalt" },
   customEmoji: "Eigene Emojis",
-  cannotMentionEveryone: "Nur Moderatoren können alle in diesem Raum benachrichtigen.",
+  cannotMentionEveryone: "Nur Moderatoren können alle benachrichtigen.",
   slowModeWait: (time) => `Langsamer Modus: Du kannst in ${time} wieder senden.`,
   notifications: "Benachrichtigungen",
   notify: "Auf diesem Gerät benachrichtigen",

@@ -222,7 +222,7 @@ export const enLazy = {
   shortcutNames: { bold: "Bold", italic: "Italic", newLine: "New line", editLast: "Edit your last message", pastePlain: "Paste as plain text" },
   keyNames: { ctrl: "Ctrl", shift: "Shift" },
   customEmoji: "Custom",
-  cannotMentionEveryone: "Only moderators can notify everyone in this room.",
+  cannotMentionEveryone: "Only moderators can notify everyone.",
   slowModeWait: (time: string) => `Slow mode: you can send again in ${time}.`,
   notifications: "Notifications",
   notify: "Notify me on this device",

@@ -323,7 +323,7 @@ export const words: Words = {
   shortcutNames: { bold: "Negrita", italic: "Cursiva", newLine: "Nueva línea", editLast: "Editar tu último mensaje", pastePlain: "Pegar como texto sin formato" },
   keyNames: { ctrl: "Ctrl", shift: "Mayús" },
   customEmoji: "Personalizados",
-  cannotMentionEveryone: "Solo los moderadores pueden notificar a todos en esta sala.",
+  cannotMentionEveryone: "Solo los moderadores pueden notificar a todos.",
   slowModeWait: (time) => `Modo lento: podrás volver a enviar en ${time}.`,
   notifications: "Notificaciones",
   notify: "Avisarme en este dispositivo",

@@ -42,8 +42,8 @@ export async function rooms(chat: Chat, typed: string): Promise<Choice[]> {
   const begins = (r: (typeof named)[number]): boolean => r.username.startsWith(typed) || matching([{ ...r, username: "" }], typed, 1).length > 0;
   return matching(named.filter(begins), typed, most).map(({ room: r }) => ({
     key: r.id,
-    sign: r.private ? "" : "#",
-    ...(r.private ? { icon: "lock" as const } : {}),
+    sign: "",
+    icon: r.private ? "lock" : "hash",
     user: "",
     label: roomName(r),
     note: roomName(r) === r.name ? "" : `#${r.name}`,

@@ -45,7 +45,11 @@ export function Settings({ chat }: { chat: Chat }) {
         <Choice label={words.density} name="density" values={densities} names={words.densities} chosen={density.value} choose={(v) => (density.value = v)} />
       </Section>
       <Section title={words.formatting}>
-        <p class="formatting">{words.formattingText}</p>
+        <p class="formatting">
+          {words.formattingText.split(/ {3}|\n/).map((example) => (
+            <bdi key={example}>{example}</bdi>
+          ))}
+        </p>
       </Section>
       <Shortcuts />
       <Section title={words.password}>

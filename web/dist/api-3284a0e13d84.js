@@ -1,1 +1,0 @@
-import{n as e}from"./api-8f271e4ca495.js";import{X as t}from"./app-21170347a3d6.js";var n=e({url:location.origin+t});export{n as t};

@@ -1,1 +1,0 @@
-import{t as e}from"./custom-emoji-4c4dcd4ec45a.js";import{_t as t,xn as n}from"./app-21170347a3d6.js";function r({text:r}){let i=/^:.+:$/.test(r)&&e.value.get(r.slice(1,-1));return i?t(`img`,{class:`custom-emoji`,src:i,alt:r,title:r,loading:`lazy`,draggable:!1}):t(n,{children:r})}export{r as t};
