@@ -196,6 +196,11 @@ check-history:
 check-stale:
 	@go test ./cli/node -run TestI8NeverStale -stale.answers 500000 -timeout 60m -v
 
+# How long the lists of the administration area take in a browser, with 100,000 accounts.
+.PHONY: check-lists
+check-lists:
+	@go test ./web -run TestAdminLists -admin.accounts 100000 -timeout 30m -v
+
 # What each route costs in a store of a million messages, by Pebble's own counters.
 check-queries:
 	@go test ./cli/node -run TestQueryCosts -queries.rooms 1000 -queries.messages 1000000 -timeout 60m -v

@@ -16,8 +16,6 @@ func (w *window) shootFeatures() {
 		w.Until("see it", `document.querySelector("dialog[open]")`)
 		w.shoot(dialog.state)
 		if dialog.state == "settings" {
-			w.Click("Create invitation")
-			w.Until("have a link", `document.querySelector("[data-testid=invite-link]")`)
 			w.Eval(`document.querySelector("dialog").scrollTop = 1e6`)
 			w.shoot("settings-end")
 		}

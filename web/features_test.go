@@ -246,8 +246,10 @@ func (w *window) tick(label string) {
 func TestInvite(t *testing.T) {
 	t.Parallel()
 	ada, n, _, _, _ := cafe(t)
-	ada.Click("Settings")
-	ada.Click("Create invitation")
+	ada.Click("Administration")
+	ada.Click("People")
+	ada.Click("Invite people")
+	ada.Click("Create link")
 	ada.Until("have a link", `document.querySelector("[data-testid=invite-link]")?.value.includes("#invite=")`)
 	link := browsertest.Value[string](ada.Window, `document.querySelector("[data-testid=invite-link]").value`)
 	if !strings.HasPrefix(link, n.url()) {

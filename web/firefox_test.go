@@ -17,7 +17,7 @@ func TestFirefox(t *testing.T) {
 	ada.Fill("display_name", "Ada Lovelace")
 	ada.Fill("password", password)
 	ada.Keys(browsertest.FirefoxEnter)
-	ada.Until("be signed in", `document.querySelector("[data-testid=my-name]")?.textContent === "Ada Lovelace"`)
+	ada.Until("skip the setup, and be signed in", `document.querySelector("[data-testid=skip]")?.click() || document.querySelector("[data-testid=my-name]")?.textContent === "Ada Lovelace"`)
 	ada.Click("Create a room")
 	ada.Until("be asked for a name", `document.activeElement?.name === "title"`)
 	ada.Keys("coffee" + browsertest.FirefoxEnter)

@@ -1,10 +1,6 @@
 package web_test
 
-import (
-	"testing"
-
-	"github.com/klatch-chat/klatch/web/browsertest"
-)
+import "testing"
 
 // TestNewcomer goes the way of somebody who is invited, on a phone: a link for several people, an
 // account, the room that newcomers join, and a message to somebody of whom they know the first name.
@@ -15,13 +11,14 @@ func TestNewcomer(t *testing.T) {
 	grace.Until("be invited", `document.querySelector("[data-testid=intro]")`)
 	grace.Register("ghopper", "Grace Hopper", password)
 	grace.Until("have a first room", roomLink("General"))
-	grace.Click("Settings")
-	grace.Until("be able to invite", `document.querySelector("dialog input[name=uses]")`)
-	grace.Fill("uses", "2")
-	grace.Click("Create invitation")
-	grace.Until("have a link", `document.querySelector("[data-testid=invite-link]")`)
-	link := browsertest.Value[string](grace.Window, `document.querySelector("[data-testid=invite-link]").value`)
+	grace.Click("Administration")
+	grace.Click("Invitations")
+	grace.Click("Invite people")
+	grace.pickOption("uses", "5")
+	grace.Click("Create link")
+	link := grace.secret()
 	grace.Click("Close")
+	grace.Click("Back to chat")
 
 	ada := openWindow(t, "ada", n.url())
 	ada.Size(390, 844, "light")

@@ -92,7 +92,7 @@ func TestTwoPeople(t *testing.T) {
 	t.Parallel()
 	n := startNode(t)
 	ada, bob := openWindow(t, "ada", n.setupLink(t)), openWindow(t, "bob", n.url())
-	ada.Until("be invited", `document.querySelector("[data-testid=intro]")?.textContent.startsWith("You’ve been invited")`)
+	ada.Until("be invited", `document.querySelector("[data-testid=intro]")?.textContent.includes("first account")`)
 	ada.Register("ada", "Ada Lovelace", password)
 	ada.Eval(`fetch("/api/v1/me").then((r) => r.json()).then((u) => { if (u.role !== "admin") throw new Error("the role is " + u.role) })`)
 	bob.Until("see the sign-in page", `document.querySelector("main h1")?.textContent === "Sign in"`)

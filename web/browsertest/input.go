@@ -116,14 +116,20 @@ func (w *Window) Say(body string) {
 	w.Run(append(insert(composer, body), Enter)...)
 }
 
-// Register fills in the form that makes an account.
-func (w *Window) Register(username, display, password string) {
+// SubmitRegistration fills in the form that makes an account.
+func (w *Window) SubmitRegistration(username, display, password string) {
 	w.T.Helper()
 	w.Fill("username", username)
 	w.Fill("display_name", display)
 	w.Fill("password", password)
 	w.Click("Create account")
-	w.Until("be signed in", `document.querySelector("[data-testid=my-name]")?.textContent === %q`, display)
+}
+
+// Register makes an account and waits for the chat. It skips the steps of the first administrator's setup.
+func (w *Window) Register(username, display, password string) {
+	w.T.Helper()
+	w.SubmitRegistration(username, display, password)
+	w.Until("be signed in", `document.querySelector("[data-testid=setup] [data-testid=skip]")?.click() || document.querySelector("[data-testid=my-name]")?.textContent === %q`, display)
 }
 
 // Count is a script: how many messages have exactly this text and this state.

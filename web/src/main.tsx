@@ -2,7 +2,7 @@ import { effect } from "@preact/signals";
 import { render } from "preact";
 import { followDrops } from "./features/files/attach.ts";
 import type { Notifier } from "./features/notifications/notifier.ts";
-import { App } from "./features/shell/app.tsx";
+import { App, followTitle } from "./features/shell/app.tsx";
 import { loadWords, words } from "./i18n/words.ts";
 import { lastUser } from "./offline/last-session.ts";
 import { remembered } from "./offline/local-storage.ts";
@@ -60,6 +60,7 @@ document.addEventListener("visibilitychange", () => {
 });
 window.addEventListener("pagehide", () => chat.pause());
 
+followTitle(chat);
 followRoute();
 followDrops();
 followInput();

@@ -2,6 +2,7 @@
 
 import { ActivityLoader, InboxLoader, type ClientCore } from "@klatch/client/core";
 import { followCustomEmoji } from "./custom-emoji.ts";
+import { refreshCommunity } from "./community-loader.ts";
 
 export { followRights } from "./rights-loader.ts";
 
@@ -14,6 +15,7 @@ export function watchActivity(core: ClientCore): ActivityLoader {
 
 /** Runs after each `ready`. */
 export function connected(core: ClientCore): void {
+  refreshCommunity();
   const direct = core.store.rooms.joined.peek().filter((r) => r.direct);
   core.part(InboxLoader).load(direct.map((r) => r.id)); // their members, presence and markers
   followCustomEmoji(core);

@@ -334,6 +334,7 @@ export class Chat {
         connected(client.core);
       }, console.warn);
     });
+    client.on("community_changed", () => void import("./community-loader.ts").then((m) => m.refreshCommunity(), console.warn));
     client.on("room_created", (r) => void (r.direct && this.members.load(r.id)));
     client.on("status", (status) => {
       if (status === "connecting") void background().catch(() => undefined); // `ready` tries again

@@ -10,6 +10,7 @@ import { entry, followLayers, setEntry, wideScreen } from "./layers.ts";
 export type Route =
   | { kind: "home" }
   | { kind: "activity" }
+  | { kind: "admin"; section: string }
   | { kind: "register"; invite: string }
   | { kind: "password"; token: string }
   | { kind: "link"; outcome: string }
@@ -23,6 +24,7 @@ export function parseRoute(hash: string): Route {
   const token = /[#?&]password=([^&]+)/.exec(hash)?.[1];
   if (token) return { kind: "password", token: decoded(token) };
   if (hash.startsWith("#/link/")) return { kind: "link", outcome: hash.slice(7) }; // back from the identity provider
+  if (hash.startsWith("#/admin")) return { kind: "admin", section: hash.slice(8) };
   if (hash === activityHref) return { kind: "activity" };
   const [, room = "", thread = "", message = ""] = /^#\/room\/([^/]+)(?:\/thread\/(\w+))?(?:\/([^/]+))?$/.exec(hash) ?? [];
   return room ? { kind: "room", room: decoded(room), message: decoded(message), thread } : { kind: "home" };

@@ -14,6 +14,10 @@ export interface Field {
   value?: string; // at first; of a checkbox "true" or "false"
   autocomplete?: string;
   required?: boolean;
+  /** Makes the field a select. */
+  options?: readonly (readonly [value: string, label: string])[];
+  /** Values that a text field offers. */
+  suggestions?: readonly string[];
 }
 
 export type Values = Record<string, string>;
@@ -36,7 +40,7 @@ export function Form({ fields, submit, then, focus = true }: FormProps) {
   const busy = useSignal(false);
   const wrong = useSignal<Wrong | null>(null);
   const inputOf = (name: string | undefined): HTMLInputElement | null =>
-    form.current?.querySelector(`input[name="${name}"]`) ?? null;
+    form.current?.querySelector(`:is(input, select)[name="${name}"]`) ?? null;
   useEffect(() => {
     if (focus) inputOf(fields[0]?.name)?.focus();
   }, []);
@@ -92,23 +96,34 @@ function FieldView({ field: f, error }: { field: Field; error: string }) {
   const id = useId();
   const check = f.type === "checkbox";
   const label = <label for={id}>{f.label}</label>;
+  const shared = { id, name: f.name, "aria-invalid": error ? true : undefined, "aria-describedby": `${id}-error ${id}-hint` };
+  const control = f.options ? (
+    <select {...shared}>
+      {f.options.map(([value, text]) => (
+        <option key={value} value={value} {...{ defaultSelected: value === f.value }}>
+          {text}
+        </option>
+      ))}
+    </select>
+  ) : (
+    <input
+      {...shared}
+      {...({ type: f.type ?? "text" } as { type: "text" })}
+      {...(check ? { defaultChecked: f.value === "true" } : { defaultValue: f.value ?? "" })}
+      max={f.max}
+      required={f.required ?? false}
+      autocomplete={f.autocomplete ?? "off"}
+      autocapitalize="none"
+      spellcheck={false}
+      dir={check ? undefined : "auto"}
+      list={f.suggestions && `${id}-list`}
+    />
+  );
   return (
     <div class={check ? "field check" : "field"}>
       {check ? null : label}
-      <input
-        id={id}
-        name={f.name}
-        {...({ type: f.type ?? "text" } as { type: "text" })}
-        {...(check ? { defaultChecked: f.value === "true" } : { defaultValue: f.value ?? "" })}
-        max={f.max}
-        required={f.required ?? false}
-        autocomplete={f.autocomplete ?? "off"}
-        autocapitalize="none"
-        spellcheck={false}
-        dir={check ? undefined : "auto"}
-        aria-invalid={error ? true : undefined}
-        aria-describedby={`${id}-error ${id}-hint`}
-      />
+      {control}
+      {f.suggestions && <datalist id={`${id}-list`}>{f.suggestions.map((s) => <option key={s} value={s} />)}</datalist>}
       {check ? label : null}
       <span class="hint" id={`${id}-hint`}>
         {f.hint}

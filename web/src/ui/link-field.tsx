@@ -3,12 +3,12 @@ import { useId } from "preact/hooks";
 import { words } from "../i18n/lazy-words.ts";
 import { copyText } from "./clipboard.ts";
 
-/** A link that is shown once, to be given to others. */
+/** A link or a secret that is shown once, to be given to others. */
 export function LinkField({ label, link, until }: { label: string; link: string; until: string }) {
   const id = useId();
   const said = useSignal("");
   const copy = async (): Promise<void> => {
-    said.value = (await copyText(link)) ? words.linkCopied : words.notCopied;
+    said.value = (await copyText(link)) ? words.copied : words.notCopied;
   };
   return (
     <div class="field invite">

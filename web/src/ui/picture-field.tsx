@@ -6,10 +6,11 @@ import { Avatar, type AvatarProps } from "./avatar.tsx";
 
 interface Props extends AvatarProps {
   change: (picture: Blob | null) => Promise<void>; // null: none
+  labels?: [choose: string, remove: string];
 }
 
 /** The picture of a person or room, and what changes it. The server scales it down. */
-export function PictureField({ change, ...avatar }: Props) {
+export function PictureField({ change, labels = [words.choosePicture, words.removePicture], ...avatar }: Props) {
   const input = useRef<HTMLInputElement>(null);
   const error = useSignal("");
   const busy = useSignal(false);
@@ -34,11 +35,11 @@ export function PictureField({ change, ...avatar }: Props) {
         <Avatar {...avatar} />
         <input ref={input} type="file" accept="image/jpeg,image/png,image/gif,image/webp" hidden onChange={chosen} data-testid="picture" />
         <button type="button" disabled={busy.value} onClick={() => input.current?.click()}>
-          {words.choosePicture}
+          {labels[0]}
         </button>
         {avatar.picture && (
           <button type="button" disabled={busy.value} onClick={() => void set(null)}>
-            {words.removePicture}
+            {labels[1]}
           </button>
         )}
       </div>

@@ -1,4 +1,5 @@
 import { afterEach, expect, test, vi } from "vitest";
+import { en as adminEnglish } from "../../src/i18n/admin/en.ts";
 import type { Words } from "../../src/i18n/catalogue.ts";
 import { enLazy } from "../../src/i18n/en-lazy.ts";
 import { en } from "../../src/i18n/en.ts";
@@ -42,6 +43,13 @@ test.each(others)("%s misses nothing, and leaves nothing in English", async (lan
   expect(words.lang).toBe(language);
   expect(faults({ ...en, ...enLazy }, words, "")).toEqual([]);
   expect(Object.keys(words.refused).sort()).toEqual(refused);
+});
+
+test.each(others)("%s has all words of the administration area", async (language) => {
+  await wordsOf(language);
+  const { loadAdminWords, words } = await import("../../src/i18n/admin/words.ts");
+  await loadAdminWords();
+  expect(faults(adminEnglish, words, "")).toEqual([]);
 });
 
 /** What is missing, of another kind, or the same in both languages though it has several words. */

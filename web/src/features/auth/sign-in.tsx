@@ -1,11 +1,18 @@
 // The pages of those who are not signed in.
 
+import { hasCode, type ServerError } from "@klatch/client";
+import { useSignal } from "@preact/signals";
+import { useEffect } from "preact/hooks";
 import { words } from "../../i18n/lazy-words.ts";
+import { api } from "../../state/api.ts";
+import { refreshCommunity } from "../../state/community-loader.ts";
+import { community } from "../../state/community.ts";
 import { useChat } from "../../state/context.ts";
 import { goTo, home, registering } from "../../state/route.ts";
+import { Brand } from "../../ui/brand.tsx";
 import { Form, type Field } from "../../ui/form.tsx";
-import { Logo } from "../../ui/icon.tsx";
-import { ProviderButton, providerProblem } from "./provider.tsx";
+import { Starting } from "../shell/starting.tsx";
+import { ProviderButton, providerProblem, useProviderName } from "./provider.tsx";
 
 const username = (): Field => ({ name: "username", label: words.username, autocomplete: "username", required: true });
 
@@ -16,15 +23,55 @@ export function SignIn() {
     { name: "password", label: words.password, type: "password", autocomplete: "current-password", required: true },
   ];
   const focus = !providerProblem(); // a phone's keyboard would cover the message
+  const { registration } = community.value;
+  const provider = useProviderName(); // it may admit people without an invitation
+  const other = registration === "open" ? <Other question={words.newHere} href={registering} link={words.makeAccount} /> : registration && !provider && <>{words.howToJoin[registration]} <Contact /></>;
   return (
-    <Account title={words.signIn} intro={words.signInIntro} question={words.newHere} href={registering} link={words.makeAccount}>
+    <Account title={words.signIn} intro={words.signInIntro} other={other}>
       <Form fields={fields} submit={words.signIn} then={(v) => chat.login(v["username"]!.trim(), v["password"]!)} focus={focus} />
+      <details>
+        <summary>{words.forgotPassword}</summary>
+        <p data-testid="forgot">
+          {words.forgotPasswordText} <Contact />
+        </p>
+      </details>
     </Account>
   );
 }
 
+/** Returns the server's verdict on an invitation; undefined until it has responded. */
+function useInvitation(invite: string): { setup?: boolean; refused?: ServerError } | undefined {
+  const verdict = useSignal<ReturnType<typeof useInvitation>>(invite ? undefined : {});
+  useEffect(() => {
+    if (!invite) return;
+    api.request<{ setup: boolean }>("POST", "/invites/check", { invite }).then(
+      (checked) => (verdict.value = checked),
+      // After any other failure the form shows, and registering checks again.
+      (e: unknown) => (verdict.value = hasCode(e, "forbidden") ? { refused: e as ServerError } : {}),
+    );
+  }, []);
+  return verdict.value;
+}
+
 export function Register({ invite }: { invite: string }) {
   const chat = useChat();
+  const verdict = useInvitation(invite);
+  const provider = useProviderName();
+  if (!verdict) return <Starting />;
+  const { registration = "open" } = community.value;
+  const other = <Other question={words.haveOne} href={home} link={words.signIn} />;
+  const closed = registration === "closed" && !verdict.setup;
+  const ended = (words.invitationEnded as Record<string, string>)[verdict.refused?.fields[0]?.code ?? ""];
+  // A closed server still accepts invitations through its provider.
+  if (closed && invite && provider && !ended) return <Account title={words.makeAccount} intro="" other={other} invite={invite} children={null} />;
+  const refused = ended ?? (closed ? words.howToJoin.closed : verdict.refused ? words.inviteRefused : registration === "invite" && !invite && words.howToJoin.invite);
+  if (refused) {
+    return (
+      <Account title={invite ? words.invalidInvitation : words.makeAccount} intro={refused} other={other} provider={!invite}>
+        <Contact />
+      </Account>
+    );
+  }
   const fields: Field[] = [
     { ...username(), hint: words.usernameHint },
     { name: "display_name", label: words.displayName, autocomplete: "name" },
@@ -38,10 +85,10 @@ export function Register({ invite }: { invite: string }) {
       ...(name ? { display_name: name } : {}),
       ...(invite ? { invite } : {}),
     });
-    goTo(home);
+    goTo(verdict.setup ? "#/admin/setup" : home);
   };
   return (
-    <Account title={words.makeAccount} intro={invite ? words.invited : ""} question={words.haveOne} href={home} link={words.signIn} invite={invite}>
+    <Account title={words.makeAccount} intro={verdict.setup ? words.firstAccount : invite && words.invited} other={other} invite={invite}>
       <Form fields={fields} submit={words.makeMyAccount} then={register} />
     </Account>
   );
@@ -56,29 +103,42 @@ export function NewPassword({ token }: { token: string }) {
   };
   const fields = [{ name: "password", label: words.newPassword, type: "password" as const, autocomplete: "new-password", required: true, hint: words.passwordHint }];
   return (
-    <Account title={words.choosePassword} intro={words.choosePasswordText} question={words.knowPassword} href={home} link={words.signIn}>
+    <Account title={words.choosePassword} intro={words.choosePasswordText} other={<Other question={words.knowPassword} href={home} link={words.signIn} />}>
       <Form fields={fields} submit={words.save} then={set} />
     </Account>
   );
 }
 
+function Other({ question, href, link }: { question: string; href: string; link: string }) {
+  return (
+    <>
+      {question} <a href={href}>{link}</a>
+    </>
+  );
+}
+
+/** How to reach an administrator, if the community says. */
+function Contact() {
+  const { contact } = community.value;
+  return contact ? <bdi class="contact">{contact}</bdi> : null;
+}
+
 interface AccountProps {
   title: string;
   intro: string;
-  question: string;
-  href: string;
-  link: string;
+  other: preact.ComponentChildren;
+  provider?: boolean;
   invite?: string;
   children: preact.ComponentChildren;
 }
 
-function Account({ title, intro, question, href, link, invite = "", children }: AccountProps) {
+function Account({ title, intro, other, provider = true, invite = "", children }: AccountProps) {
+  useEffect(refreshCommunity, []);
   return (
     <main class="account">
       <div class="card">
         <div class="brand">
-          <Logo />
-          <span>{words.name}</span>
+          <Brand />
         </div>
         <h1>{title}</h1>
         {intro && (
@@ -87,9 +147,9 @@ function Account({ title, intro, question, href, link, invite = "", children }: 
           </p>
         )}
         {children}
-        <ProviderButton invite={invite} />
-        <p class="other">
-          {question} <a href={href}>{link}</a>
+        {provider && <ProviderButton invite={invite} />}
+        <p class="other" data-testid="other">
+          {other}
         </p>
       </div>
     </main>

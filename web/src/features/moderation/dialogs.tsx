@@ -67,7 +67,7 @@ export function BanAndDelete({ user, done }: { user: Target; done: (() => void) 
   return <Ask title={words.banUserAsk(nameOf(user))} text={words.banAndDeleteText} fields={fields} submit={words.banAndDelete} then={ban} />;
 }
 
-export function BanFromRoom({ room, user }: { room: Room; user: Target }) {
+export function BanFromRoom({ room, user, done }: { room: Room; user: Target; done: (() => void) | undefined }) {
   const chat = useChat();
   const fields: Field[] = [
     { name: "reason", label: words.optionalReason },
@@ -76,6 +76,7 @@ export function BanFromRoom({ room, user }: { room: Room; user: Target }) {
   const ban = async (v: Values): Promise<string> => {
     await api.request("POST", `/rooms/${room.id}/bans`, { user: user.id, reason: reasonOf(v), delete_messages: v["delete_messages"] === "true" });
     void chat.members.load(room.id); // a large room has no event for it
+    done?.();
     return words.userBanned(nameOf(user));
   };
   return <Ask title={words.banUserAsk(nameOf(user))} text={words.banFromRoomText(isolated(roomName(room)))} fields={fields} submit={words.banFromRoom} then={ban} />;

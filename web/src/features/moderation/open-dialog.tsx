@@ -9,4 +9,4 @@ export const reportMessage = (m: Message): void => openLazyDialog(dialogs, ({ Re
 /** Asks whether to ban a user from the server and delete their messages. `done` is called after the ban. */
 export const banAndDelete = (user: Target, done?: () => void): void => openLazyDialog(dialogs, ({ BanAndDelete }) => <BanAndDelete user={user} done={done} />);
 
-export const banFromRoom = (room: Room, user: Target): void => openLazyDialog(dialogs, ({ BanFromRoom }) => <BanFromRoom room={room} user={user} />);
+export const banFromRoom = (room: Room, user: Target, done?: () => void): void => openLazyDialog(dialogs, ({ BanFromRoom }) => <BanFromRoom room={room} user={user} done={done} />);

@@ -4,6 +4,16 @@ import { words } from "../../i18n/lazy-words.ts";
 import { api } from "../../state/api.ts";
 import { errorText, sentence } from "../../state/error-text.ts";
 
+/** Adds all accounts to a public room in steps, and returns how many were not members yet. */
+export async function addEveryone(room: string, progress?: (added: number) => void): Promise<number> {
+  for (let cursor: string | null | undefined, added = 0; ; progress?.(added)) {
+    const step: AddStep = await api.request("POST", `/admin/rooms/${room}/members/all`, { cursor });
+    added += step.added;
+    cursor = step.next;
+    if (cursor === null) return added;
+  }
+}
+
 /** Offers to add all existing accounts to a public room, and shows the progress. Only administrators can. */
 export function AddEveryone({ room, done }: { room: string; done?: () => void }) {
   const busy = useSignal(false);
@@ -12,12 +22,7 @@ export function AddEveryone({ room, done }: { room: string; done?: () => void })
     if (busy.peek()) return;
     busy.value = true;
     try {
-      for (let cursor: string | null | undefined, added = 0; cursor !== null; ) {
-        const step: AddStep = await api.request("POST", `/admin/rooms/${room}/members/all`, { cursor });
-        added += step.added;
-        cursor = step.next;
-        status.value = cursor === null ? words.membersAdded(added) : words.addingMembers(added);
-      }
+      status.value = words.membersAdded(await addEveryone(room, (added) => (status.value = words.addingMembers(added))));
       done?.();
     } catch (e) {
       status.value = sentence(errorText(e));

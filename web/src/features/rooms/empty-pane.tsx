@@ -1,8 +1,10 @@
 // What the pane shows without a room: a chunk of its own.
 
 import { words } from "../../i18n/lazy-words.ts";
+import { communityName } from "../../state/community.ts";
 import { useChat } from "../../state/context.ts";
 import { mayOnServer } from "../../state/rights.ts";
+import { isolated } from "../../text/isolate.ts";
 import { messageSomeone } from "../people/open-dialog.tsx";
 import { browseRooms, makeRoom } from "./open-dialog.tsx";
 
@@ -11,7 +13,7 @@ export function Welcome() {
   return (
     <div class="empty" data-testid="welcome">
       <Cups />
-      <h1>{words.welcome}</h1>
+      <h1>{words.welcome(isolated(communityName()))}</h1>
       <p>{words.welcomeText}</p>
       <div class="actions">
         {mayOnServer("create_room") && (

@@ -1,6 +1,5 @@
 // The settings of the user: a chunk of its own.
 
-import type { MadeInvitation } from "@klatch/client";
 import { useSignal } from "@preact/signals";
 import type { ComponentChildren } from "preact";
 import { words } from "../../i18n/lazy-words.ts";
@@ -8,16 +7,12 @@ import { api } from "../../state/api.ts";
 import type { Chat } from "../../state/chat.ts";
 import { errorText } from "../../state/error-text.ts";
 import { densities, density, theme, themes } from "../../state/preferences.ts";
-import { inviteLink } from "../../state/route.ts";
 import { shownName } from "../../state/user-names.ts";
-import { fullTime } from "../../text/time.ts";
 import { Choice } from "../../ui/choice.tsx";
 import { closeDialog, Dialog } from "../../ui/dialog.tsx";
 import { Form, type Values } from "../../ui/form.tsx";
-import { LinkField } from "../../ui/link-field.tsx";
 import { PictureField } from "../../ui/picture-field.tsx";
 import { Section } from "../../ui/section.tsx";
-import { administration } from "../admin/open-dialog.tsx";
 import { NotificationSettings } from "../notifications/settings.tsx";
 import { ProviderLink } from "./provider-link.tsx";
 import { Sessions } from "./sessions.tsx";
@@ -59,18 +54,6 @@ export function Settings({ chat }: { chat: Chat }) {
       <Section title={words.signedIn}>
         <Sessions key={passwords.value} />
       </Section>
-      {me.role === "admin" && (
-        <>
-          <Section title={words.invites}>
-            <Invites />
-          </Section>
-          <Section title={words.accounts}>
-            <button type="button" onClick={() => administration(chat)}>
-              {words.manageAccounts}
-            </button>
-          </Section>
-        </>
-      )}
       <div class="section choices">
         <button type="button" onClick={out}>
           {words.signOut}
@@ -124,24 +107,5 @@ function Password({ username, changed }: { username: string; changed: () => void
         </>
       )}
     </Saved>
-  );
-}
-
-function Invites() {
-  const made = useSignal<{ link: string; until: string } | null>(null);
-  const fields = [
-    { name: "uses", label: words.inviteUses, value: "1" },
-    { name: "admin", label: words.inviteAdmin, type: "checkbox" as const },
-  ];
-  const make = async (v: Values): Promise<void> => {
-    const { invite, expires_at } = await api.request<MadeInvitation>("POST", "/admin/invites", { admin: v["admin"] === "true", uses: Number(v["uses"]) || 1 });
-    made.value = { link: inviteLink(invite), until: words.holdsUntil(fullTime(expires_at)) };
-  };
-  return (
-    <>
-      <p class="soft">{words.inviteText}</p>
-      <Form fields={fields} submit={words.makeInvite} then={make} focus={false} />
-      {made.value && <LinkField key={made.value.link} label={words.inviteLink} {...made.value} />}
-    </>
   );
 }

@@ -1,11 +1,12 @@
 // The page: which of its faces is shown, by the address and by who is signed in.
 
-import { untracked, useSignal, useSignalEffect, type Signal } from "@preact/signals";
+import { effect, untracked, useSignal, useSignalEffect, type Signal } from "@preact/signals";
 import { useEffect } from "preact/hooks";
 import { words } from "../../i18n/words.ts";
 import unreadIcon from "../../icon-unread.svg";
 import quietIcon from "../../icon.svg";
 import type { Chat } from "../../state/chat.ts";
+import { community, communityName } from "../../state/community.ts";
 import { ChatContext, useChat } from "../../state/context.ts";
 import { wideScreen } from "../../state/layers.ts";
 import { goTo, home, route } from "../../state/route.ts";
@@ -26,7 +27,6 @@ import { NewVersion } from "./new-version.tsx";
 import { Starting, Unreachable } from "./starting.tsx";
 
 export function App({ chat }: { chat: Chat }) {
-  useTitle(chat);
   useSignalEffect(() => {
     void chat.phase.value;
     closeDialog();
@@ -44,6 +44,7 @@ const account = () => import("../auth/sign-in.tsx");
 const SignIn = lazy(async () => (await account()).SignIn, Starting, Unreachable);
 const Register = lazy(async () => (await account()).Register, Starting, Unreachable);
 const NewPassword = lazy(async () => (await account()).NewPassword, Starting, Unreachable);
+const Admin = lazy(async () => (await import("../admin/admin.tsx")).load(), Starting, Unreachable);
 const Thread = lazy<ThreadProps>(async () => (await import("../threads/thread.tsx")).Thread);
 const Members = lazy(async () => (await import("../people/members.tsx")).Members, () => <aside class="members" id="members" />);
 
@@ -58,6 +59,7 @@ function Face({ chat }: { chat: Chat }) {
     case "out":
       return r.kind === "register" ? <Register key={r.invite} invite={r.invite} /> : <SignIn />;
     case "in":
+      if (r.kind === "admin") return <Admin key={chat.store.me.value?.id} section={r.section} />;
       return <Shell key={chat.store.me.value?.id} />; // no typed text passes to the next user
   }
 }
@@ -166,16 +168,17 @@ function useBegun(online: boolean): Signal<boolean> {
   return begun;
 }
 
-function useTitle(chat: Chat): void {
-  useSignalEffect(() => {
+/** Keeps the title and the icon of the tab current. */
+export function followTitle(chat: Chat): void {
+  effect(() => {
     const { rooms } = chat.store;
     const r = rooms.get(chat.rooms.open.value);
     const n = chat.roomPreferences.unread.value;
     const count = n > 0 ? `(${n > 99 ? "99+" : n}) ` : "";
     const where = r ? `${isolated(chat.titleOf(r) || words.direct)} · ` : "";
     const icon = document.querySelector<HTMLLinkElement>("link[rel=icon]");
-    const href = n > 0 ? unreadIcon : quietIcon;
+    const href = (community.value.icons ?? [quietIcon, unreadIcon])[n > 0 ? 1 : 0];
     if (icon && icon.getAttribute("href") !== href) icon.setAttribute("href", href);
-    document.title = `${count}${where}${words.name}`;
+    document.title = `${count}${where}${communityName()}`;
   });
 }

@@ -2,13 +2,13 @@
 
 import { words } from "../../i18n/words.ts";
 import { useChat } from "../../state/context.ts";
-import { Logo } from "../../ui/icon.tsx";
+import { Brand, CommunityLogo } from "../../ui/brand.tsx";
 
 export function Starting() {
   return (
     <main class="account" aria-busy="true">
       <div class="starting">
-        <Logo />
+        <CommunityLogo />
         <p class="hidden">{words.starting}</p>
       </div>
     </main>
@@ -21,11 +21,10 @@ export function Unreachable() {
     <main class="account">
       <div class="card" role="alert">
         <div class="brand">
-          <Logo />
-          <span>{words.name}</span>
+          <Brand />
         </div>
         <p class="intro">{words.unreachable}</p>
-        <button type="button" class="primary" onClick={() => void chat.restore()}>
+        <button type="button" class="primary" onClick={() => (chat.phase.peek() === "in" ? location.reload() : void chat.restore())}>
           {words.tryAgain}
         </button>
       </div>

@@ -11,8 +11,10 @@ import { roomHref } from "../../state/route.ts";
 import { shownName } from "../../state/user-names.ts";
 import { byName } from "../../text/collate.ts";
 import { Avatar, Dot } from "../../ui/avatar.tsx";
+import { Brand } from "../../ui/brand.tsx";
 import { Confirm, openDialog } from "../../ui/dialog.tsx";
-import { Icon, IconButton, Logo } from "../../ui/icon.tsx";
+import { Icon, IconButton } from "../../ui/icon.tsx";
+import { lazy } from "../../ui/lazy.tsx";
 import { VirtualList } from "../../ui/virtual-list.tsx";
 import { ActivityLink } from "../activity/controls.tsx";
 import { messageSomeone } from "../people/open-dialog.tsx";
@@ -20,13 +22,14 @@ import { browseRooms, makeRoom, switchRoom } from "../rooms/open-dialog.tsx";
 import { search } from "../search/open-dialog.tsx";
 import { settings } from "../settings/open-dialog.tsx";
 
+const AdminLink = lazy(async () => (await import("../admin/link.tsx")).AdminLink);
+
 export function Sidebar() {
   const chat = useChat();
   return (
     <nav class="sidebar" aria-label={words.roomsLandmark} data-testid="sidebar" onKeyDown={moveByArrows}>
       <div class="brand">
-        <Logo />
-        <span>{words.name}</span>
+        <Brand />
       </div>
       <button type="button" class="search-door" aria-label={words.searchMessages} onClick={() => search(chat)}>
         <Icon name="search" />
@@ -46,6 +49,7 @@ export function Sidebar() {
         <NamedRooms />
         <DirectRooms />
       </div>
+      {chat.activity.value && <AdminLink /> /* once connected, not to delay the first messages */}
       <Me />
     </nav>
   );

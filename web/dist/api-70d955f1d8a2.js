@@ -1,1 +1,0 @@
-import{n as e}from"./api-d067f2179c66.js";import{X as t}from"./app-7727fb781889.js";var n=e({url:location.origin+t});export{n as t};

@@ -1,1 +1,0 @@
-import{t as e}from"./custom-emoji-28961de3eb41.js";import{_t as t,xn as n}from"./app-7727fb781889.js";function r({text:r}){let i=/^:.+:$/.test(r)&&e.value.get(r.slice(1,-1));return i?t(`img`,{class:`custom-emoji`,src:i,alt:r,title:r,loading:`lazy`,draggable:!1}):t(n,{children:r})}export{r as t};

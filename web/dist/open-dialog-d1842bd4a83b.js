@@ -1,1 +1,0 @@
-import{Bt as e,_t as t,et as n}from"./app-7727fb781889.js";var r=()=>e(()=>import(`./dialogs-a952d5c1366e.js`),[],import.meta.url),i=e=>n(r,({ReportMessage:n})=>t(n,{message:e})),a=(e,i)=>n(r,({BanAndDelete:n})=>t(n,{user:e,done:i})),o=(e,i)=>n(r,({BanFromRoom:n})=>t(n,{room:e,user:i}));export{o as n,i as r,a as t};

@@ -1,0 +1,76 @@
+// What the sections share to change things: one form, one confirmation, and one dialog for secrets.
+
+import { signal } from "@preact/signals";
+import type { ComponentChildren } from "preact";
+import { words } from "../../i18n/admin/words.ts";
+import { api } from "../../state/api.ts";
+import { errorText } from "../../state/error-text.ts";
+import { closeDialog, Confirm, Dialog, openDialog } from "../../ui/dialog.tsx";
+import { Form, type Field, type Values } from "../../ui/form.tsx";
+import { LinkField } from "../../ui/link-field.tsx";
+import { toast } from "../../ui/toast.tsx";
+
+/** Counts the changes made in this page. Lists load again after each. */
+export const revision = signal(0);
+
+/** Reads from the API. Empty parameters are left out. */
+export function get<T>(path: string, parameters: Record<string, string> = {}): Promise<T> {
+  const query = new URLSearchParams(Object.entries(parameters).filter(([, value]) => value)).toString();
+  return api.request("GET", query ? `${path}?${query}` : path);
+}
+
+/** Writes to the API. Lists also reload after a failure, which often means that they are out of date. */
+export function change<T = void>(method: "POST" | "PUT" | "PATCH" | "DELETE", path: string, body?: unknown): Promise<T> {
+  return api.request<T>(method, path, body).finally(() => revision.value++);
+}
+
+export interface Action {
+  label: string;
+  run: () => unknown;
+  danger?: boolean;
+}
+
+/** Runs an action, and reports its failure. */
+export function attempt(run: () => unknown): void {
+  (async () => run())().catch((e: unknown) => toast(errorText(e)));
+}
+
+let dialogs = 0;
+
+/** Opens a dialog in the place of the open one. The focus later returns to what opened the first. */
+export function show(title: string, children: ComponentChildren): void {
+  closeDialog();
+  openDialog(
+    <Dialog key={++dialogs} title={title}>
+      {children}
+    </Dialog>,
+  );
+}
+
+interface Question {
+  title: string;
+  text?: string;
+  fields: readonly Field[];
+  submit: string;
+  then: (values: Values) => Promise<unknown>;
+}
+
+/** Asks for values. The dialog closes when `then` succeeds, unless that has opened the next one. */
+export function ask({ title, text, fields, submit, then }: Question): void {
+  const done = async (values: Values): Promise<void> => {
+    const before = dialogs;
+    await then(values);
+    if (dialogs === before) closeDialog();
+  };
+  show(title, [text && <p>{text}</p>, <Form fields={fields} submit={submit} then={done} />]);
+}
+
+/** Returns an action that asks before it runs. */
+export function confirmed(label: string, title: string, text: string, run: () => unknown): Action {
+  return { label, danger: true, run: () => openDialog(<Confirm title={title} text={text} yes={label} then={() => attempt(run)} />) };
+}
+
+/** Shows a secret that the server does not return again. */
+export function reveal(title: string, label: string, secret: string, hint: string): void {
+  show(title, [<p>{words.shownOnce}</p>, <LinkField label={label} link={secret} until={hint} />]);
+}

@@ -1,0 +1,94 @@
+// The administration area: a chunk of its own, with its own words and styles.
+
+import type { FunctionComponent } from "preact";
+import { useEffect, useRef } from "preact/hooks";
+import { loadAdminWords, words } from "../../i18n/admin/words.ts";
+import { words as common } from "../../i18n/lazy-words.ts";
+import { useChat } from "../../state/context.ts";
+import { knownRights, mayOnServer } from "../../state/rights.ts";
+import { Brand } from "../../ui/brand.tsx";
+import { closeDialog } from "../../ui/dialog.tsx";
+import { Icon } from "../../ui/icon.tsx";
+import { Setup } from "../setup/setup.tsx";
+import { Starting } from "../shell/starting.tsx";
+import { revision } from "./actions.tsx";
+import styles from "./admin.css?url";
+import { Audit } from "./audit.tsx";
+import { Bans } from "./bans.tsx";
+import { Bots } from "./bots.tsx";
+import { Emoji } from "./emoji.tsx";
+import { Glyph } from "./glyph.tsx";
+import { Invitations } from "./invitations.tsx";
+import { adminHref, cameFrom, ReportsBadge } from "./link.tsx";
+import { useOpenReports } from "./open-reports.ts";
+import { Overview } from "./overview.tsx";
+import { People } from "./people.tsx";
+import { Reports } from "./reports.tsx";
+import { Rooms } from "./rooms.tsx";
+import { Settings } from "./settings.tsx";
+import { Webhooks } from "./webhooks.tsx";
+
+type Section = keyof typeof words.sections;
+
+const sections: Record<Section, FunctionComponent<{ open: string }>> = {
+  overview: Overview,
+  reports: Reports,
+  people: People,
+  rooms: Rooms,
+  invitations: Invitations,
+  bans: Bans,
+  bots: Bots,
+  webhooks: Webhooks,
+  emoji: Emoji,
+  audit: Audit,
+  settings: Settings,
+};
+
+/** Returns the area's component once its words and styles have loaded. */
+export async function load(): Promise<FunctionComponent<{ section: string }>> {
+  const styled = new Promise((onload, onerror) => document.head.append(Object.assign(document.createElement("link"), { rel: "stylesheet", href: styles, onload, onerror })));
+  await Promise.all([styled, loadAdminWords()]);
+  return ({ section }) => (section === "setup" ? <Setup /> : knownRights.value[""] ? <Admin asked={section} /> : <Starting />);
+}
+
+function Admin({ asked }: { asked: string }) {
+  const reports = useOpenReports(useChat(), revision.value);
+  const names: Section[] = mayOnServer("administer") ? (Object.keys(sections) as Section[]) : ["reports"];
+  const current = names.find((name) => name === asked) ?? names[0]!;
+  const Current = sections[current];
+  const root = useRef<HTMLDivElement>(null);
+  useEffect(() => {
+    root.current?.querySelector("[aria-current]")?.scrollIntoView({ block: "nearest", inline: "center" });
+    root.current?.querySelector("h1")?.focus();
+    return closeDialog;
+  }, [current]);
+  return (
+    <div class="admin" ref={root}>
+      <nav aria-label={common.administration}>
+        <div class="brand">
+          <Brand />
+        </div>
+        <a href={cameFrom} class="leave">
+          <Icon name="back" />
+          {words.backToChat}
+        </a>
+        <ul>
+          {names.map((name) => (
+            <li key={name}>
+              <a href={adminHref(name)} aria-current={name === current ? "page" : undefined}>
+                <Glyph name={name} />
+                <span>{words.sections[name]}</span>
+                {name === "reports" && <ReportsBadge count={reports.count} />}
+              </a>
+            </li>
+          ))}
+        </ul>
+      </nav>
+      <main key={current} tabIndex={0}>
+        <div>
+          <Current open={reports.ids} />
+        </div>
+      </main>
+    </div>
+  );
+}

@@ -1,0 +1,41 @@
+// The sidebar's way into the administration area: a small chunk of its own.
+
+import { words } from "../../i18n/lazy-words.ts";
+import { useChat } from "../../state/context.ts";
+import { mayOnServer } from "../../state/rights.ts";
+import { shownUnread } from "../../state/room-text.ts";
+import { home } from "../../state/route.ts";
+import { Glyph } from "./glyph.tsx";
+import { useOpenReports } from "./open-reports.ts";
+
+export const adminHref = (section: string): string => `#/admin/${section}`;
+
+/** Where the user was before the administration area. */
+export let cameFrom = home;
+
+/** Leads to the reports while some are open. Moderators see it only then. */
+export function AdminLink() {
+  const { count } = useOpenReports(useChat());
+  const admin = mayOnServer("administer");
+  if (!admin && count === 0) return null;
+  return (
+    <ul class="admin-door">
+      <li>
+        <a href={adminHref(count > 0 ? "reports" : "overview")} class={count > 0 ? "unread" : ""} data-testid="admin-link" onClick={() => (cameFrom = location.hash || home)}>
+          <Glyph name={admin ? "shield" : "reports"} />
+          <span class="title">{admin ? words.administration : words.reportsLink}</span>
+          <ReportsBadge count={count} />
+        </a>
+      </li>
+    </ul>
+  );
+}
+
+export function ReportsBadge({ count }: { count: number }) {
+  if (count === 0) return null;
+  return (
+    <span class="badge named" role="img" aria-label={words.openReports(count)} data-testid="reports-badge">
+      {shownUnread(count)}
+    </span>
+  );
+}

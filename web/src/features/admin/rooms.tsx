@@ -1,0 +1,73 @@
+import type { AdminRoom, AdminRoomChange, AdminRoomList } from "@klatch/client";
+import { words } from "../../i18n/admin/words.ts";
+import { words as common } from "../../i18n/lazy-words.ts";
+import { useChat } from "../../state/context.ts";
+import { roomName } from "../../state/room-text.ts";
+import { goTo, roomHref } from "../../state/route.ts";
+import { pastTime } from "../../text/time.ts";
+import { toast } from "../../ui/toast.tsx";
+import { addEveryone } from "../rooms/add-everyone.tsx";
+import { makeRoom } from "../rooms/open-dialog.tsx";
+import { ask, change, confirmed, get, revision } from "./actions.tsx";
+import { duration, durations } from "./format.ts";
+import { Tile } from "./glyph.tsx";
+import { Heading, List, type Row } from "./list.tsx";
+
+const load = (search: string, after: string) => get<AdminRoomList>("/admin/rooms", { kind: "named", search, after });
+
+export function Rooms() {
+  const chat = useChat();
+  return (
+    <>
+      <Heading title={words.sections.rooms} add={{ label: common.makeRoom, run: () => makeRoom(chat) }} />
+      <List load={load} row={row} search={words.searchRooms} empty={words.noRooms} />
+    </>
+  );
+}
+
+const update = (r: AdminRoom, c: AdminRoomChange) => change("PATCH", `/admin/rooms/${r.id}`, c);
+
+function row(r: AdminRoom): Row {
+  const title = roomName(r);
+  return {
+    key: r.id,
+    sign: <Tile name={r.private ? "private" : "rooms"} />,
+    title,
+    tags: [r.private && [common.private], r.default && [words.default, "good"], r.announcement && [words.announcements], r.slow_mode_s && [`${words.slowMode}: ${duration(r.slow_mode_s)}`], r.archived && [words.archived]],
+    details: [common.people(r.members), r.last ? words.lastMessage(pastTime(r.last.at)) : "", r.topic],
+    menu: [
+      !r.private && { label: common.open, run: () => goTo(roomHref(r.id)) },
+      !r.archived && { label: words.rules, run: () => askRules(r) },
+      r.default ? { label: words.removeDefault, run: () => update(r, { default: false }) } : !r.private && !r.archived && { label: words.makeDefault, run: () => askDefault(r) },
+      r.archived ? { label: words.unarchive, run: () => update(r, { archived: false }) } : confirmed(words.archive, words.archiveAsk(title), words.archiveText, () => update(r, { archived: true })),
+      confirmed(common.delete, words.deleteAsk(title), common.deleteRoomText, () => change("DELETE", `/admin/rooms/${r.id}`)),
+    ],
+  };
+}
+
+function askRules(r: AdminRoom): void {
+  const now = r.slow_mode_s ?? 0;
+  const waits = [...new Set([5, 30, 60, 300, 3600, 21_600, now])].filter(Boolean).sort((a, b) => a - b);
+  ask({
+    title: `${words.rules} · ${roomName(r)}`,
+    fields: [
+      { name: "announcement", label: words.announcements, hint: words.announcementsHint, type: "checkbox", value: String(Boolean(r.announcement)) },
+      { name: "slow_mode_s", label: words.slowMode, hint: words.slowModeHint, value: String(now), options: [["0", words.off], ...durations(...waits)] },
+    ],
+    submit: common.save,
+    then: (v) => change("PATCH", `/admin/rooms/${r.id}/rules`, { announcement: v["announcement"] === "true", slow_mode_s: Number(v["slow_mode_s"]) }),
+  });
+}
+
+function askDefault(r: AdminRoom): void {
+  ask({
+    title: roomName(r),
+    text: words.defaultText,
+    fields: [{ name: "existing", label: words.addExisting, type: "checkbox", value: "true" }],
+    submit: words.makeDefault,
+    then: async (v) => {
+      await update(r, { default: true });
+      if (v["existing"] === "true") toast(common.membersAdded(await addEveryone(r.id).finally(() => revision.value++)));
+    },
+  });
+}

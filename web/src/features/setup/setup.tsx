@@ -1,0 +1,59 @@
+// What the first administrator sees after registering: the community's name and logo, then an invitation.
+
+import { useSignal } from "@preact/signals";
+import { useEffect, useRef } from "preact/hooks";
+import { words } from "../../i18n/admin/words.ts";
+import { community } from "../../state/community.ts";
+import { home } from "../../state/route.ts";
+import { Brand } from "../../ui/brand.tsx";
+import { Form } from "../../ui/form.tsx";
+import { LinkField } from "../../ui/link-field.tsx";
+import { createInvitation } from "../admin/invitations.tsx";
+import { LogoField, nameField, saveCommunity } from "../admin/settings.tsx";
+
+const firstUses = 25;
+
+export function Setup() {
+  const named = useSignal(false);
+  return (
+    <main class="account" data-testid="setup">
+      <div class="card setup">
+        <div class="brand">
+          <Brand />
+        </div>
+        {named.value ? <Invite /> : <Name next={() => (named.value = true)} />}
+      </div>
+    </main>
+  );
+}
+
+function Name({ next }: { next: () => void }) {
+  return (
+    <>
+      <h1>{words.setupTitle}</h1>
+      <p class="intro">{words.setupText}</p>
+      <LogoField />
+      <Form fields={[nameField(community.peek().name)]} submit={words.continue} then={(v) => saveCommunity(v).then(next)} />
+      <button type="button" class="plain" data-testid="skip" onClick={next}>
+        {words.skipStep}
+      </button>
+    </>
+  );
+}
+
+function Invite() {
+  const made = useSignal<{ link: string; until: string } | null>(null);
+  const heading = useRef<HTMLHeadingElement>(null);
+  useEffect(() => heading.current?.focus(), [made.value]);
+  const create = async (): Promise<void> => void (made.value = await createInvitation({ uses: firstUses }));
+  return (
+    <>
+      <h1 ref={heading} tabIndex={-1}>{words.invite}</h1>
+      <p class="intro">{made.value ? words.shownOnce : words.setupInviteText(firstUses)}</p>
+      {made.value ? <LinkField label={words.invitationLink} {...made.value} /> : <Form fields={[]} submit={words.createLink} then={create} />}
+      <button type="button" class={made.value ? "primary" : "plain"} data-testid="skip" onClick={() => location.replace(home)}>
+        {made.value ? words.finish : words.skipStep}
+      </button>
+    </>
+  );
+}

@@ -1,0 +1,55 @@
+import type { CommunityProfile } from "@klatch/client";
+import { base } from "../offline/base-path.ts";
+import { remember } from "../offline/local-storage.ts";
+import { api } from "./api.ts";
+import { community, type KnownCommunity } from "./community.ts";
+
+const iconSize = 96;
+let turn = 0;
+
+/** Loads the community, and remembers it for the next start. */
+export async function loadCommunity(): Promise<void> {
+  const mine = ++turn;
+  const known = community.peek();
+  const now: KnownCommunity = await api.request<CommunityProfile>("GET", "/community");
+  if (now.logo) now.icons = (now.logo === known.logo && known.icons) || (await iconsOf(now.logo).catch(() => undefined));
+  if (mine !== turn) return;
+  community.value = now;
+  remember("community", JSON.stringify(now));
+  setTouchIcon(now.logo);
+}
+
+/** Loads the community in the background. Offline, the known one stays. */
+export const refreshCommunity = (): void => void loadCommunity().catch(() => undefined);
+
+/** Draws the logo with round corners, and again with the dot of unread messages. */
+async function iconsOf(logo: string): Promise<[string, string]> {
+  const image = await createImageBitmap(await (await fetch(base + logo)).blob());
+  const canvas = Object.assign(document.createElement("canvas"), { width: iconSize, height: iconSize });
+  const pen = canvas.getContext("2d")!;
+  const scale = iconSize / Math.max(image.width, image.height);
+  const [width, height] = [image.width * scale, image.height * scale];
+  pen.save();
+  pen.roundRect(0, 0, iconSize, iconSize, iconSize * 0.22);
+  pen.clip();
+  pen.imageSmoothingQuality = "high";
+  pen.drawImage(image, (iconSize - width) / 2, (iconSize - height) / 2, width, height);
+  pen.restore();
+  const quiet = canvas.toDataURL();
+  pen.beginPath();
+  pen.arc(iconSize * 0.76, iconSize * 0.24, iconSize * 0.2, 0, 2 * Math.PI);
+  Object.assign(pen, { fillStyle: "#d92d20", strokeStyle: "#fff", lineWidth: iconSize * 0.06 });
+  pen.fill();
+  pen.stroke();
+  return [quiet, canvas.toDataURL()];
+}
+
+let ownTouchIcon: string | undefined;
+
+/** iOS takes the icon of an installed page from this link, not from the manifest. */
+function setTouchIcon(logo: string | undefined): void {
+  const link = document.querySelector<HTMLLinkElement>("link[rel=apple-touch-icon]");
+  if (!link) return;
+  ownTouchIcon ??= link.href;
+  link.href = logo ? base + logo : ownTouchIcon;
+}

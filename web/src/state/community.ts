@@ -1,0 +1,18 @@
+// The community's name and logo. A start shows them as they were last time; community-loader.ts keeps them current.
+
+import type { CommunityProfile } from "@klatch/client";
+import { signal } from "@preact/signals";
+import { words } from "../i18n/words.ts";
+import { remembered } from "../offline/local-storage.ts";
+
+/** `icons` are the tab's, without and with unread messages, as data URLs: they need no network. */
+export type KnownCommunity = Partial<CommunityProfile> & { icons?: [quiet: string, unread: string] | undefined };
+
+export const community = signal<KnownCommunity>({});
+try {
+  community.value = (JSON.parse(remembered("community")!) as KnownCommunity | null) ?? {};
+} catch {
+  // The server sends it again.
+}
+
+export const communityName = (): string => community.value.name || words.name;
