@@ -45,7 +45,7 @@ func TestNames(t *testing.T) {
 		ada.Until("be offered one Bob", options+`.map((e) => e.textContent).join().endsWith("Bob Stone@bstone") && `+options+`.length === 1`)
 		ada.Run(tab)
 		ada.Type("see #te")
-		ada.Until("be offered the public room", options+`.map((e) => e.textContent).join() === "#tea"`)
+		ada.Until("be offered the public room", options+`.map((e) => e.textContent).join() === "tea"`)
 		ada.variants(fmt.Sprint("rooms-", width))
 		ada.Run(browsertest.Enter)
 		ada.has("@bstone see #tea ")
