@@ -3,7 +3,9 @@ package web_test
 import (
 	"flag"
 	"fmt"
+	"os"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/klatch-chat/klatch/engine"
@@ -53,25 +55,38 @@ func TestAdminLists(t *testing.T) {
 	}
 	const rounds, aim = 5, 1000.0
 	took := make([][]float64, len(steps))
+	cpu := make([]float64, len(steps))
 	for range rounds {
 		for i, s := range steps {
+			before := n.cpuMillis()
 			took[i] = append(took[i], browsertest.Value[float64](ada.Window, fmt.Sprintf(`new Promise((resolve) => {
 				const start = performance.now();
 				const look = () => (%s) && !document.querySelector("[aria-busy=true]") ? resolve(performance.now() - start) : requestAnimationFrame(look);
 				%s;
 				requestAnimationFrame(look);
 			})`, s.done, s.do)))
+			cpu[i] += (n.cpuMillis() - before) / rounds
 		}
 	}
 	for i, s := range steps {
 		first := took[i][0]
 		slices.Sort(took[i])
 		median := took[i][rounds/2]
-		t.Logf("%-36s first %5.0f ms, median %5.0f ms", s.what, first, median)
+		t.Logf("%-36s first %5.0f ms, median %5.0f ms, mean CPU of the node %4.0f ms", s.what, first, median, cpu[i])
 		if median > aim {
 			t.Errorf("%s takes over %.0f ms", s.what, aim)
 		}
 	}
+}
+
+// cpuMillis returns the CPU time that the node has used, which a busy machine hardly changes. It is 0 outside Linux.
+func (n *node) cpuMillis() float64 {
+	stat, _ := os.ReadFile(fmt.Sprintf("/proc/%d/stat", n.cmd.Process.Pid))
+	var user, system float64 // in ticks of 10 ms
+	if fields := strings.Fields(string(stat)); len(fields) > 14 {
+		_, _ = fmt.Sscan(fields[13]+" "+fields[14], &user, &system)
+	}
+	return (user + system) * 10
 }
 
 // populate adds accounts, bans and rooms to the store of a node that is not running.

@@ -387,7 +387,7 @@ func TestCommunity(t *testing.T) {
 	a.call("POST", "/admin/invites", map[string]int{"uses": 1}, &once)
 	newCaller(t, n.url()).call("POST", "/register", map[string]string{"username": "bob", "password": password, "invite": once.Code}, nil)
 	guest.Eval(`location.hash = "#invite=` + once.Code + `"`)
-	guest.Until("be told before the form", `document.querySelector("[data-testid=intro]").textContent.includes("for a new one") && !document.querySelector("form")`)
+	guest.Until("be told before the form", `document.querySelector("[data-testid=intro]").textContent.includes("already been used") && !document.querySelector("form")`)
 	guest.inspect("invitation-used")
 	if *shotsDir != "" {
 		w := guest.inArabic(n.url())

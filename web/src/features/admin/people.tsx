@@ -45,13 +45,13 @@ export function People() {
 
 /** The part of a row that people and bots have in common. */
 export function accountRow(a: Account): Required<Pick<Row, "key" | "sign" | "title" | "tags" | "details">> {
-  const title = shownName(a);
+  const title = a.deleted ? words.deleted : shownName(a);
   return {
     key: a.id,
     sign: <Avatar id={a.id} name={title} picture={a.avatar} />,
     title,
-    tags: [a.role === "admin" && [words.administrator], a.deleted ? [words.deleted] : a.disabled && [words.disabled, "bad"]],
-    details: [`@${a.username}`, words.created(pastTime(a.created_at)), a.last_sign_in_at && words.lastSignIn(pastTime(a.last_sign_in_at))],
+    tags: [a.role === "admin" && [words.administrator], a.disabled && !a.deleted && [words.disabled, "bad"]],
+    details: [!a.deleted && `@${a.username}`, words.created(pastTime(a.created_at)), a.last_sign_in_at && words.lastSignIn(pastTime(a.last_sign_in_at))],
   };
 }
 

@@ -66,7 +66,7 @@ function outgoingRow(w: OutgoingWebhook): Row {
     title: w.url,
     tags: [w.paused ? [words.paused] : failing_since ? [words.failing, "bad"] : [words.active, "good"]],
     details: [last_success_at ? words.lastDelivery(pastTime(last_success_at)) : words.noDelivery, w.backlog && words.waiting(number(w.backlog)), skipped && words.skipped(number(skipped)), w.rooms?.map((r) => `#${r.name}`).join(" ")],
-    body: failing_since && <p class="form-error" dir="auto">{last_error?.message}</p>,
+    body: failing_since && <p class="form-error"><bdi>{last_error?.message}</bdi></p>,
     buttons: [{ label: words.test, run: () => test(path) }],
     menu: [
       { label: w.paused ? words.resume : words.pause, run: () => change("PATCH", path, { paused: !w.paused }) },

@@ -3,7 +3,7 @@
 import type { AdminWords } from "./en.ts";
 
 export const words: AdminWords = {
-  sections: { overview: "نظرة عامة", reports: "البلاغات", people: "الأشخاص", rooms: "الغرف", invitations: "الدعوات", bans: "الحظر", bots: "البوتات والرموز", webhooks: "خطافات الويب", emoji: "الرموز التعبيرية", audit: "سجل التدقيق", settings: "الإعدادات" },
+  sections: { overview: "نظرة عامة", reports: "البلاغات", people: "الأشخاص", rooms: "الغرف", invitations: "الدعوات", bans: "الحظر", bots: "الروبوتات والرموز", webhooks: "خطافات الويب", emoji: "الرموز التعبيرية", audit: "سجل التدقيق", settings: "الإعدادات" },
   backToChat: "العودة إلى الدردشة",
   manage: (name) => `إدارة ${name}`,
   showMore: "عرض المزيد",
@@ -137,14 +137,14 @@ export const words: AdminWords = {
   unbanAsk: (name) => `رفع الحظر عن ${name}؟`,
   unbanText: "سيصبح تسجيل الدخول ممكنًا من جديد.",
 
-  botsText: "البوت حساب لبرنامج، يستخدم الواجهة البرمجية برمز وصول.",
-  noBots: "لا توجد بوتات بعد. أنشئ بوتًا للحصول على رمز لبرنامجك.",
-  newBot: "إنشاء بوت",
+  botsText: "الروبوت حساب لبرنامج، يستخدم الواجهة البرمجية برمز وصول.",
+  noBots: "لا توجد روبوتات بعد. أنشئ روبوتًا للحصول على رمز لبرنامجك.",
+  newBot: "إنشاء روبوت",
   token: "رمز الوصول",
   tokens: "رموز الوصول",
   newToken: "إنشاء رمز",
   tokenFor: (name) => `رمز ${name}`,
-  noTokens: "ليس لهذا البوت رموز. اختر «إنشاء رمز» من قائمته.",
+  noTokens: "ليس لهذا الروبوت رموز. اختر «إنشاء رمز» من قائمته.",
 
   incoming: "الواردة",
   outgoing: "الصادرة",
@@ -154,10 +154,10 @@ export const words: AdminWords = {
   noOutgoing: "أضف خطافًا صادرًا لإرسال الأحداث إلى خدمة أخرى.",
   room: "الغرفة",
   postAs: "النشر باسم",
-  postAsHint: "اسم مستخدم لبوت. الاسم الجديد ينشئ بوتًا.",
+  postAsHint: "اسم مستخدم لروبوت. الاسم الجديد ينشئ روبوتًا.",
   url: "عنوان URL",
   incomingHint: "يعمل مع الخدمات التي تدعم خطافات Slack.",
-  webhookStates: { room_archived: "الغرفة مؤرشفة", bot_removed: "أُزيل البوت من الغرفة", bot_disabled: "البوت معطّل" },
+  webhookStates: { room_archived: "الغرفة مؤرشفة", bot_removed: "أُزيل الروبوت من الغرفة", bot_disabled: "الروبوت معطّل" },
   removeWebhookText: "يتوقف الخطاف عن العمل فورًا. لا يمكن التراجع عن ذلك.",
   outgoingText: "تُرسل أحداث جميع الغرف العامة إلى هذا العنوان.",
   events: { message: "الرسائل", reaction: "التفاعلات", member: "الانضمام والمغادرة", room: "تغييرات الغرف" },
