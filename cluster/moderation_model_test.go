@@ -90,7 +90,7 @@ func (m *moderationModel) step(n *node, rng *rand.Rand, user int) (right engine.
 		purge := rng.IntN(2) == 0
 		_, err = n.moderate(who, "banFromRoom", m.room, engine.ID{}, fmt.Sprintf(`{"user":"user%d","delete_messages":%v}`, other, purge))
 		if permitted = moderator && user != other && (user == 0 || m.roles[other] < engine.RoleModerator); permitted {
-			audit(true)
+			audit(purge || !m.banned[other])
 			m.banned[other], m.roles[other] = true, engine.RoleNone
 			for id, author := range m.authors {
 				if purge && author == other {
@@ -199,8 +199,8 @@ func TestModerationModel(t *testing.T) {
 	m.compare(t, nodes[3])
 }
 
-// A spammer joins and posts on a node that does not have their ban yet. Once it has, they cannot post
-// although they are a member, and their messages go without another request.
+// A spammer joins and posts on a node that does not have their ban yet. Once it has, their membership and
+// their messages go without another request. Rules that the two nodes set meanwhile both hold.
 func TestBanReachesANodeThatWasAway(t *testing.T) {
 	testenv.Long(t, "starts a cluster")
 	t.Parallel()
@@ -212,6 +212,8 @@ func TestBanReachesANodeThatWasAway(t *testing.T) {
 	b.stop()
 	_, err := a.moderate(owner, "banFromRoom", room, engine.ID{}, `{"user":"spammer","delete_messages":true}`)
 	check(t, err)
+	_, err = a.moderate(owner, "setRoomRules", room, engine.ID{}, `{"announcement":true}`)
+	check(t, err)
 	a.stop()
 
 	b = openNode(t, b.fs, engine.DurableLocal)
@@ -221,6 +223,10 @@ func TestBanReachesANodeThatWasAway(t *testing.T) {
 	check(t, err)
 	spam, _, err := b.Post(t.Context(), spammer, engine.NewMessage{Room: room, Body: "spam"})
 	check(t, err)
+	_, err = b.SetMember(t.Context(), owner, room, spammer.User, engine.RoleModerator)
+	check(t, err)
+	_, err = b.moderate(owner, "setRoomRules", room, engine.ID{}, `{"slow_mode_s":5}`)
+	check(t, err)
 
 	a = openNode(t, a.fs, engine.DurableLocal, b)
 	converge(t, a, b)
@@ -228,9 +234,13 @@ func TestBanReachesANodeThatWasAway(t *testing.T) {
 		if _, _, err := n.Post(t.Context(), spammer, engine.NewMessage{Room: room, Body: "more"}); engine.AsError(err).Code != engine.CodeForbidden {
 			t.Errorf("a post after the ban: %v", err)
 		}
-		eventually(t, "the spam is deleted", func() bool {
+		if r, err := n.store.Room(room); err != nil || !r.Announcement || r.SlowMode != 5 {
+			t.Errorf("the rules: %+v, %v", r, err)
+		}
+		eventually(t, "the spammer and the spam are gone", func() bool {
+			role, _ := n.store.Role(room, spammer.User)
 			m, err := n.store.Message(room, spam.ID, engine.ID{})
-			return err == nil && m.Deleted
+			return err == nil && m.Deleted && role == engine.RoleNone
 		})
 	}
 }

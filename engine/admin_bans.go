@@ -148,6 +148,9 @@ func (b *batch) banned(subject Ban) (bool, error) {
 func (b *batch) setBan(who *Identity, ban Ban, lifted bool) error {
 	if lifted {
 		ban.Reason, ban.Until = "", 0
+		if err := purgeJobs.remove(b, ofServer, ban.User.String()); err != nil {
+			return err
+		}
 	}
 	ev := &Event{Kind: KindUserBanned, User: ban.User, Payload: &UserBanned{Reason: ban.Reason, Until: ban.Until, Lifted: lifted, By: who.User}}
 	if ban.Network != "" {

@@ -9,7 +9,7 @@ import (
 
 // The audit log lists what administrators and moderators have done. An entry is a record of the
 // server, written in the commit of its action: there is never one without the other, and a request
-// that changes nothing leaves none. It has no text of messages and no names of people.
+// that changes nothing leaves none. It has no text of messages, and names people by their IDs.
 //
 // The protocols attach an entry to the context of each administrative request, so a new route is
 // covered without further code. The engine attaches one where a call is moderation only in some
@@ -64,7 +64,7 @@ func auditOf(ctx context.Context) *pendingAudit {
 
 // WithAudit returns a context in which the first write that changes something also stores an entry of
 // the audit log. The caller may complete the entry until it starts that write. The engine sets ID, At
-// and RoomName, and takes a missing User or Room from the write.
+// and RoomName, and takes a missing Room, and a new account, from the write.
 func WithAudit(ctx context.Context, entry *AuditEntry) context.Context {
 	return context.WithValue(ctx, pendingAuditKey{}, &pendingAudit{entry: entry})
 }
@@ -101,7 +101,7 @@ func (a *pendingAudit) around(prepare func(*batch) error) func(*batch) error {
 		if entry.Room.IsZero() && first.Room == last.Room {
 			entry.Room = first.Room
 		}
-		if entry.User.IsZero() && first.User != entry.By && first.Kind != KindAvatarSet {
+		if entry.User.IsZero() && first.Kind == KindUserCreated {
 			entry.User = first.User
 		}
 		return b.audit(entry)

@@ -304,6 +304,7 @@ func (e *Engine) publish(events []committed, pos Position) {
 	for _, ev := range events {
 		e.noteConflicts(ev)
 		e.noteBan(ev)
+		e.evictBanned(ev)
 		e.recent.add(ev)
 		e.notePeople(ev)
 		e.noteFiles(ev)

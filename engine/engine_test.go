@@ -265,6 +265,10 @@ func TestPresenceAndTyping(t *testing.T) {
 		t.Fatal(err)
 	}
 	a.await("new name", is("user_updated", bob.User))
+	if _, _, err := n.ChangeAccount(bg, engine.TheOperator, bob.User, engine.AccountChange{Admin: new(true)}); err != nil {
+		t.Fatal(err)
+	}
+	b.await("new role", func(v notice) bool { return v.Type == "user_updated" && v.Role == "admin" })
 	b.session.Close()
 	a.await("offline", status("offline"))
 }

@@ -48,7 +48,7 @@ func (e *Engine) entry(c committed) *entry {
 		if p.Password != nil {
 			en.revoke = &revocation{user: c.User, before: c.ID()}
 		}
-		if p.DisplayName != nil || p.Username != nil {
+		if p.DisplayName != nil || p.Username != nil || p.Admin != nil {
 			e.presence.renamed(c.User)
 		}
 	case *AvatarSet:
@@ -211,7 +211,10 @@ func (e *Engine) pastNotices(ev *Event) ([]delivery, error) {
 			return []delivery{{user: allUsers, notice: &ServerNotice{"community_changed"}}}, nil
 		case RecordEmoji:
 			return []delivery{{user: allUsers, notice: &ServerNotice{"emoji_changed"}}}, nil
-		case RecordRoomData, RecordRoomRules:
+		case RecordRoomData, RecordRoomRule:
+			if p.Type == RecordRoomRule && p.Key == RuleAny {
+				return nil, nil
+			}
 			r, err := e.store.Room(ev.Room)
 			return toRoom(&RoomNotice{"room_updated", r}), err
 		case RecordMessageData:

@@ -193,7 +193,7 @@ type MemberNotice struct {
 	By          ID     `json:"by,omitzero"`      // who removed the user; their own id if they left
 }
 
-// UserNotice says that a user has a new name or avatar. It goes to rooms of up to 250 members; the
+// UserNotice says that a user has a new name, avatar or role. It goes to rooms of up to 250 members; the
 // members of larger ones see the change when they look the user up.
 type UserNotice struct {
 	Type string `json:"type"` // user_updated

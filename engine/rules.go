@@ -18,20 +18,27 @@ import (
 // exchanged that record may each accept a post. A table in memory would give a member one post for
 // each node, and a scan of the history would cost more in a busy room.
 
-// The types of the records of a room's rules.
+// The types of the records of moderation.
 const (
-	RecordRoomRules = "room.rules" // a RoomRules, with the empty key
-	RecordRoomBan   = "room.ban"   // any object, with the ID of the banned user as key
+	// RecordRoomRule holds a number for each rule of a room. Each has its own key, so that two nodes can
+	// change different ones at once.
+	RecordRoomRule = "room.rule"
+	// RecordRoomBan holds any object, with the ID of the banned user as key.
+	RecordRoomBan = "room.ban"
+	// RecordPurge holds the jobs that delete banned users' messages. Lifting a user's ban removes the one
+	// whose key is their ID.
+	RecordPurge = "server.purge"
 )
 
-// RoomRules is the value of a RecordRoomRules.
-type RoomRules struct {
-	Announcement bool `json:"announcement,omitempty"`
-	SlowMode     int  `json:"slow_mode_s,omitempty"`
-	HasBans      bool `json:"has_bans,omitempty"`
-}
+// The keys of RecordRoomRule.
+const (
+	RuleAny          = ""             // set with the first rule or ban, and never removed
+	RuleAnnouncement = "announcement" // 1: on
+	RuleSlowMode     = "slow_mode"    // seconds
+)
 
 var (
+	purgeJobs = RecordType[struct{}]{Name: RecordPurge}
 	roomBans  = RecordType[struct{}]{Name: RecordRoomBan}
 	slowPosts = RecordType[Time]{Name: "user.slow-post"} // by room
 )
@@ -46,20 +53,57 @@ var (
 // allowByRules applies a room's rules to an action that the table permits.
 func (e *Engine) allowByRules(user ID, a action, r Room, role Role) error {
 	writes := a == actPost || a == actEditOwn
-	// A banned user is a member if they joined on a node that did not have the ban yet.
-	if a == actJoin || r.HasBans && (writes || a == actReact) {
+	// A banned user is a member until evictBanned has run, if they joined on a node that lacked the ban.
+	if r.Moderated && (a == actJoin || role != RoleNone && a != actLeave && (a != actRead || r.Private)) {
 		if err := refuseBanned(e.store, r.ID, user, errRoomBan); err != nil {
 			return err
 		}
 	}
-	if !writes || !r.Announcement || role >= RoleModerator {
+	if !writes || !r.Announcement {
 		return nil
 	}
-	u, err := e.store.User(user)
-	if err == nil && !u.Admin() {
+	trusted, err := e.trusted(user, role)
+	if err == nil && !trusted {
 		err = errAnnouncement
 	}
 	return err
+}
+
+// evictBanned ends a membership that has met a ban from its room, when one of the two arrives from another
+// node. Every node that notices does so, which is harmless.
+func (e *Engine) evictBanned(c committed) {
+	user := c.User
+	switch p := c.Payload.(type) {
+	case *MemberSet:
+		if p.Role == RoleNone {
+			return
+		}
+	case *RecordSet:
+		if p.Type != RecordRoomBan {
+			return
+		}
+		user, _ = ParseID(p.Key)
+	default:
+		return
+	}
+	room := c.Room
+	both := func(from Reader) bool {
+		if r, err := from.Room(room); err != nil || !r.Moderated {
+			return false
+		}
+		role, _ := from.Role(room, user)
+		return role != RoleNone && errors.Is(refuseBanned(from, room, user, errRoomBan), errRoomBan)
+	}
+	if c.Origin == e.store.Origin() || !both(e.store) {
+		return
+	}
+	// If this fails, allowByRules still refuses all that the user asks for.
+	_ = e.submit(write{size: writeOverhead, internal: true, done: func(Receipt, error) {}, prepare: func(b *batch) error {
+		if !both(b.tx) {
+			return nil
+		}
+		return b.setRole(room, user, RoleNone, ID{})
+	}})
 }
 
 // refuseBanned returns refusal if a user is banned from a room.
@@ -71,8 +115,8 @@ func refuseBanned(from Reader, room, user ID, refusal error) error {
 	return err
 }
 
-// trusted reports whether slow mode and the limit on mentions of a whole room spare a user. Only
-// administrators create bots.
+// trusted reports whether a user is exempt from the rules on posts. Bots are, because only
+// administrators create them.
 func (e *Engine) trusted(user ID, role Role) (bool, error) {
 	if role >= RoleModerator || user == systemUser {
 		return true, nil

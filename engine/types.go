@@ -31,9 +31,9 @@ type Room struct {
 	Archived bool `json:"archived,omitempty" schema:"const=true"` // members can read and leave the room, but not write
 	Default  bool `json:"default,omitempty" schema:"const=true"`  // new accounts join it
 
-	Announcement bool `json:"announcement,omitempty" schema:"const=true"`             // only moderators and administrators post
+	Announcement bool `json:"announcement,omitempty" schema:"const=true"`             // only moderators, administrators and bots post
 	SlowMode     int  `json:"slow_mode_s,omitempty" schema:"minimum=1,maximum=21600"` // how many seconds a member must wait between posts
-	HasBans      bool `json:"-"`                                                      // somebody has been banned from it
+	Moderated    bool `json:"-"`                                                      // it has or had a rule or a ban
 
 	Avatar string `json:"avatar,omitempty" schema:"Avatar"` // the URL of a small image, relative to the server's; it changes with the image
 

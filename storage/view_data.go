@@ -3,6 +3,7 @@ package storage
 import (
 	"encoding/json"
 	"errors"
+	"strconv"
 
 	"github.com/klatch-chat/klatch/engine"
 )
@@ -17,7 +18,7 @@ const aboutChangedData engine.SubjectKind = 'j'
 // dataChanged invalidates what a record of app data or of a room's rules changes.
 func (t *Tx) dataChanged(e *engine.Event, p *engine.RecordSet) error {
 	switch {
-	case p.Type == engine.RecordRoomData || p.Type == engine.RecordRoomRules:
+	case p.Type == engine.RecordRoomData || p.Type == engine.RecordRoomRule:
 		t.invalidate(engine.About(engine.AboutRoom, e.Room, engine.ID{}))
 		t.invalidate(publicTag)
 	case p.Type == engine.RecordMessageData && !p.Message.IsZero():
@@ -34,14 +35,19 @@ func readRoomData(g getter, room engine.ID) (engine.AppData, error) {
 	return engine.AppData(dataOf(r)), err
 }
 
-// readRoomRules adds a room's rules to it. It ignores a value of another form, which an import may contain.
-func readRoomRules(g getter, room *engine.Room) error {
-	r, err := readRecord(g, room.ID, engine.RecordSet{Type: engine.RecordRoomRules})
-	var rules engine.RoomRules
-	if err == nil && json.Unmarshal([]byte(r.Value), &rules) == nil {
-		room.Announcement, room.SlowMode, room.HasBans = rules.Announcement, max(0, rules.SlowMode), rules.HasBans
+// readRoomRules adds a room's rules to it. A value that is not a number, which an import may contain,
+// counts as none.
+func readRoomRules(g getter, room *engine.Room) (err error) {
+	rule := func(key string) int {
+		r, failed := readRecord(g, room.ID, engine.RecordSet{Type: engine.RecordRoomRule, Key: key})
+		err = errors.Join(err, ignoreNotFound(failed))
+		n, _ := strconv.Atoi(r.Value)
+		return max(0, n)
 	}
-	return ignoreNotFound(err)
+	if room.Moderated = rule(engine.RuleAny) > 0; room.Moderated {
+		room.Announcement, room.SlowMode = rule(engine.RuleAnnouncement) > 0, rule(engine.RuleSlowMode)
+	}
+	return err
 }
 
 // dataOf returns the value of a record; nil for null, and for what is not JSON, which an import may

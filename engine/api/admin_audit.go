@@ -32,7 +32,7 @@ func (s *server) startAudit(r *request) {
 		entry.Object = cmp.Or(entry.Object, r.PathValue(name))
 	}
 	// The route reports a name that is not found.
-	if ref := r.PathValue("user"); ref != "" {
+	if ref := cmp.Or(r.PathValue("user"), r.URL.Query().Get("user")); ref != "" {
 		entry.User, _ = s.engine.UserID(ref)
 	}
 	if ref := r.PathValue("room"); ref != "" {

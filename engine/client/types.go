@@ -29,7 +29,7 @@ type Room struct {
 	Title    string `json:"title"`   // what people call the room; empty: its name
 	Default  bool   `json:"default"` // new accounts join it
 
-	Announcement bool   `json:"announcement"` // only moderators and administrators post
+	Announcement bool   `json:"announcement"` // only moderators, administrators and bots post
 	SlowMode     int    `json:"slow_mode_s"`  // seconds that a member must wait between posts
 	Avatar       string `json:"avatar"`       // like User.Avatar
 	Data         any    `json:"data"`         // what an app has attached, decoded

@@ -164,6 +164,31 @@ func TestReportShowsOneMessageOfADirectRoom(t *testing.T) {
 	}
 }
 
+func TestReportOfAnOpenStreamHasItsText(t *testing.T) {
+	s := newServer(t)
+	m, _, err := s.Post(t.Context(), s.mallory, engine.NewMessage{Room: s.room, Stream: true})
+	s.must(err)
+	_, err = s.Append(t.Context(), s.mallory, s.room, m.ID, "an insult", nil)
+	s.must(err)
+	_, err = report(t.Context(), s.call(s.bob, m), NewReport{})
+	s.must(err)
+	if got := s.reports(s.ann); got[0].Message.Body != "an insult" {
+		t.Errorf("%+v", got)
+	}
+}
+
+func TestJobsOfAModeratorAreLimited(t *testing.T) {
+	s := newServer(t)
+	for i := range maxJobsOfUser + 1 {
+		room, _, err := s.CreateRoom(t.Context(), s.mallory, engine.NewRoom{Name: fmt.Sprint("room", i)})
+		s.must(err)
+		_, err = ban(t.Context(), s.call(s.mallory, engine.Message{Room: room.ID}), NewRoomBan{User: "bob", DeleteMessages: true})
+		if (err != nil) != (i == maxJobsOfUser) {
+			t.Fatalf("ban %d: %v", i, err)
+		}
+	}
+}
+
 func TestModeratorCannotCloseReportsOfTheirOwn(t *testing.T) {
 	s := newServer(t)
 	m := s.post(s.ann, s.room, "an insult")
@@ -225,7 +250,7 @@ func TestMessageAfterAPurgeIsUnread(t *testing.T) {
 	}
 }
 
-// The node dies after it has stored the jobs. One ban is lifted before it starts again.
+// The node dies after it has stored the jobs. Before that one ban is lifted, and both users are banned again.
 func TestPurgerFinishesJobs(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := newServer(t)
@@ -240,6 +265,11 @@ func TestPurgerFinishesJobs(t *testing.T) {
 		}
 		_, err := s.Unban(t.Context(), s.admin, engine.Ban{User: s.bob.User})
 		s.must(err)
+		time.Sleep(time.Second)
+		for _, who := range []*engine.Identity{s.mallory, s.bob} {
+			_, err = s.Ban(t.Context(), s.admin, engine.Ban{User: who.User, Reason: "again"})
+			s.must(err)
+		}
 		s.close()
 		time.Sleep(2 * jobLifetime)
 		s.open()

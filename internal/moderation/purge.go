@@ -3,7 +3,9 @@ package moderation
 import (
 	"context"
 	"errors"
+	"fmt"
 	"log/slog"
+	"slices"
 	"strconv"
 	"time"
 
@@ -16,28 +18,50 @@ import (
 // it removes the record a day later. So the job ends although the browser is closed or a node dies, and
 // it covers what another node accepted before it had the ban. Deleting a message twice is harmless.
 //
-// A job belongs to one ban, and ends when that is lifted or replaced.
+// A job ends when its ban is lifted or expires.
 //
 // One elected node was rejected: it cannot know when it has all that the others accepted, whereas each
 // node has its own posts once it has the ban.
 
 const (
-	requestTime  = 3 * time.Second // that a request works on its job, at most
-	requestSteps = 20              // likewise; a step reads 1,000 messages
-	jobLifetime  = 24 * time.Hour
-	retryTime    = time.Minute
-	startDelay   = requestTime + time.Second // keeps the nodes from working beside the request
+	requestTime   = 3 * time.Second // that a request works on its job, at most
+	requestSteps  = 20              // likewise; a step reads 1,000 messages
+	jobLifetime   = 24 * time.Hour
+	maxJobsOfUser = 100
+	retryTime     = time.Minute
+	startDelay    = requestTime + time.Second // keeps the nodes from working beside the request
 )
 
-var purgeJobs = engine.RecordType[purgeJob]{Name: "server.purge"}
+var purgeJobs = engine.RecordType[purgeJob]{Name: engine.RecordPurge}
 
 type purgeJob struct {
 	User engine.ID   `json:"user"`
 	Room engine.ID   `json:"room,omitzero"` // zero: all rooms
+	By   engine.ID   `json:"by,omitzero"`   // of a room's job
 	Ban  engine.Time `json:"ban"`           // when its ban was created
 }
 
-func (j purgeJob) key() string { return j.User.String() + "/" + j.Room.String() }
+// key returns the key of the job's record. Jobs run in order of key, so those of rooms come last: any user
+// can create a room and ban others from it.
+func (j purgeJob) key() string {
+	if j.Room.IsZero() {
+		return j.User.String()
+	}
+	return "room/" + j.Room.String() + "/" + j.User.String()
+}
+
+// admit refuses a moderator's job if they have too many.
+func (j purgeJob) admit(c *feature.Call) error {
+	if c.Engine.Administers(c.Who) == nil {
+		return nil
+	}
+	jobs, err := purgeJobs.List(c.Engine.Store(), engine.RecordOwner{})
+	jobs = slices.DeleteFunc(jobs, func(r engine.Record[purgeJob]) bool { return r.Value.By != j.By })
+	if len(jobs) >= maxJobsOfUser {
+		err = &engine.Error{Code: engine.CodeConflict, Message: fmt.Sprintf("you have deleted the messages of %d users within a day: ask an administrator, or ban without deleting", len(jobs))}
+	}
+	return err
+}
 
 func (j purgeJob) store(u *engine.Update, ban engine.Time) error {
 	j.Ban = ban
@@ -48,13 +72,13 @@ func (j purgeJob) store(u *engine.Update, ban engine.Time) error {
 func (j purgeJob) holds(store engine.Store) (bool, error) {
 	if !j.Room.IsZero() {
 		ban, found, err := roomBans.Get(store, engine.RecordOwner{Room: j.Room}, j.User.String())
-		return found && ban.At == j.Ban, err
+		return found && ban.At >= j.Ban, err
 	}
 	ban, err := store.BanOf(engine.Ban{User: j.User})
 	if errors.Is(err, engine.ErrNotFound) {
 		return false, nil
 	}
-	return ban.CreatedAt == j.Ban, err
+	return ban.CreatedAt >= j.Ban && (ban.Until == 0 || time.Now().Before(ban.Until.Std())), err
 }
 
 // run deletes the messages in steps, for as long as proceed returns true. It passes proceed the time

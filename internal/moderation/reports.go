@@ -33,7 +33,6 @@ type reportRecord struct {
 	Reason string      `json:"reason,omitempty"`
 	At     engine.Time `json:"at"`
 	Body   string      `json:"body,omitempty"`
-	Edited engine.Time `json:"edited,omitzero"` // of the message, to notice a later edit
 }
 
 type reportRef struct {
@@ -94,7 +93,7 @@ func report(ctx context.Context, c *feature.Call, in NewReport) (none feature.No
 				return err
 			}
 		}
-		if err := reports.Set(u, ref.owner(), ref.By.String(), reportRecord{reason, u.Now(), feature.Clip(m.Body, maxQuote), m.EditedAt}); err != nil {
+		if err := reports.Set(u, ref.owner(), ref.By.String(), reportRecord{reason, u.Now(), feature.Clip(m.Body, maxQuote)}); err != nil {
 			return err
 		}
 		return reportIndex.Set(u, engine.RecordOwner{}, ref.key(), ref)
@@ -159,7 +158,7 @@ type Report struct {
 	By     engine.ID   `json:"by"`
 	Reason string      `json:"reason,omitempty"`
 	At     engine.Time `json:"at"`
-	Body   string      `json:"body,omitempty"` // the first 300 bytes of the message at that time, if it has been edited since
+	Body   string      `json:"body,omitempty"` // the first 300 bytes of the message at that time, if they have changed since
 }
 
 // ReportedRoom is the room of a reported message.
@@ -232,13 +231,13 @@ func reported(c *feature.Call, ref reportRef, admin bool) (item ReportedMessage,
 	if err != nil || !open {
 		return item, cmp.Or(err, error(engine.ErrNotFound))
 	}
-	if item.Message, err = store.Message(ref.Room, ref.Message, engine.ID{}); err != nil {
+	if item.Message, err = c.Engine.AdminMessage(engine.TheOperator, ref.Message); err != nil {
 		return item, err
 	}
 	if item.Message.User == c.Who.User && !admin { // a moderator does not learn who has reported them
 		return item, engine.ErrForbidden
 	}
-	if item.Message.EditedAt == record.Edited {
+	if feature.Clip(item.Message.Body, maxQuote) == record.Body {
 		record.Body = ""
 	}
 	item.Message.Thread = nil // its summary shows other messages

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"strconv"
 	"time"
@@ -19,7 +20,7 @@ const (
 )
 
 var (
-	roomRules = engine.RecordType[engine.RoomRules]{Name: engine.RecordRoomRules}
+	roomRules = engine.RecordType[int]{Name: engine.RecordRoomRule}
 	roomBans  = engine.RecordType[banRecord]{Name: engine.RecordRoomBan, Limit: maxRoomBans}
 )
 
@@ -31,8 +32,8 @@ type banRecord struct {
 
 // RulesChange lists the rules of a room to change.
 type RulesChange struct {
-	// Announcement lets only moderators and administrators post and edit. All members can react.
-	Announcement *bool `json:"announcement,omitempty" flag:"announcement" usage:"only moderators and administrators post"`
+	// Announcement lets only moderators, administrators and bots post and edit. All members can react.
+	Announcement *bool `json:"announcement,omitempty" flag:"announcement" usage:"only moderators, administrators and bots post"`
 	// SlowMode is how many seconds a member must wait between posts; 0: none. Moderators, administrators and bots do not wait.
 	SlowMode *int `json:"slow_mode_s,omitempty" schema:"minimum=0,maximum=21600" flag:"slow-mode" usage:"the TIME that a member must wait between posts, at most 6h; 0: none"`
 }
@@ -55,10 +56,21 @@ func setRules(ctx context.Context, c *feature.Call, in RulesChange) (Rules, erro
 	if in.SlowMode != nil && (*in.SlowMode < 0 || *in.SlowMode > maxSlowMode) {
 		return Rules{}, feature.Invalid("slow_mode_s", "malformed", fmt.Sprintf("slow mode can be 0 to %d seconds, which is 6 hours", maxSlowMode))
 	}
-	err := c.Update(ctx, func(u *engine.Update) error {
-		return changeRules(u, c.Room, func(r *engine.RoomRules) {
-			r.Announcement, r.SlowMode = *cmp.Or(in.Announcement, &r.Announcement), *cmp.Or(in.SlowMode, &r.SlowMode)
-		})
+	rules := map[string]int{}
+	if in.SlowMode != nil {
+		rules[engine.RuleSlowMode] = *in.SlowMode
+	}
+	if in.Announcement != nil {
+		rules[engine.RuleAnnouncement] = map[bool]int{true: 1}[*in.Announcement]
+	}
+	if rules[engine.RuleSlowMode]+rules[engine.RuleAnnouncement] > 0 {
+		rules[engine.RuleAny] = 1
+	}
+	err := c.Update(ctx, func(u *engine.Update) (err error) {
+		for _, key := range slices.Sorted(maps.Keys(rules)) { // RuleAny is first
+			err = errors.Join(err, setRule(u, c.Room, key, rules[key]))
+		}
+		return err
 	})
 	if err != nil {
 		return Rules{}, err
@@ -67,16 +79,14 @@ func setRules(ctx context.Context, c *feature.Call, in RulesChange) (Rules, erro
 	return Rules{room.Announcement, room.SlowMode}, err
 }
 
-func changeRules(u *engine.Update, room engine.ID, change func(*engine.RoomRules)) error {
-	old, _, err := roomRules.Get(u, engine.RecordOwner{Room: room}, "")
-	rules := old
-	if change(&rules); err != nil || rules == old {
+func setRule(u *engine.Update, room engine.ID, key string, value int) error {
+	if old, _, err := roomRules.Get(u, engine.RecordOwner{Room: room}, key); err != nil || old == value {
 		return err
 	}
-	return roomRules.Set(u, engine.RecordOwner{Room: room}, "", rules)
+	return roomRules.Set(u, engine.RecordOwner{Room: room}, key, value)
 }
 
-// NewRoomBan is a ban from a room. A second ban of a user replaces the first.
+// NewRoomBan is a ban from a room. A second ban of a user replaces its reason.
 type NewRoomBan struct {
 	User   string `json:"user" schema:"Ref" arg:"USER"`
 	Reason string `json:"reason,omitempty" schema:"maxLength=300" flag:"reason" usage:"TEXT for the room's moderators"`
@@ -105,12 +115,20 @@ func ban(ctx context.Context, c *feature.Call, in NewRoomBan) (none feature.None
 	if err != nil {
 		return none, err
 	}
-	job := purgeJob{User: user.ID, Room: c.Room}
+	job, room := purgeJob{User: user.ID, Room: c.Room, By: c.Who.User}, engine.RecordOwner{Room: c.Room}
+	if in.DeleteMessages {
+		if err := job.admit(c); err != nil {
+			return none, err
+		}
+	}
 	err = c.Update(ctx, func(u *engine.Update) error {
 		at := u.Now()
-		err := roomBans.Set(u, engine.RecordOwner{Room: c.Room}, user.ID.String(), banRecord{reason, c.Who.User, at})
+		old, banned, err := roomBans.Get(u, room, user.ID.String())
 		if err == nil {
-			err = changeRules(u, c.Room, func(r *engine.RoomRules) { r.HasBans = true })
+			err = setRule(u, c.Room, engine.RuleAny, 1)
+		}
+		if err == nil && (!banned || old.Reason != reason || in.DeleteMessages) {
+			err = roomBans.Set(u, room, user.ID.String(), banRecord{reason, c.Who.User, at})
 		}
 		if err == nil && in.DeleteMessages {
 			err = job.store(u, at)
@@ -143,7 +161,8 @@ func unban(ctx context.Context, c *feature.Call, in RoomUnban) (none feature.Non
 		return none, err
 	}
 	return none, c.Update(ctx, func(u *engine.Update) error {
-		return roomBans.Remove(u, engine.RecordOwner{Room: c.Room}, user.ID.String())
+		job := purgeJob{User: user.ID, Room: c.Room}
+		return errors.Join(roomBans.Remove(u, engine.RecordOwner{Room: c.Room}, user.ID.String()), purgeJobs.Remove(u, engine.RecordOwner{}, job.key()))
 	})
 }
 
