@@ -1275,7 +1275,7 @@ components:
         type: object
         required: [type, id, name, topic, private, direct, members]
         properties:
-          announcement: {type: boolean, description: Only moderators and administrators post, const: true}
+          announcement: {type: boolean, description: 'Only moderators, administrators and bots post', const: true}
           archived: {type: boolean, description: 'Members can read and leave the room, but not write', const: true}
           avatar: {$ref: '#/components/schemas/Avatar', description: 'The URL of a small image, relative to the server''s; it changes with the image'}
           data: {description: 'What an app has attached: any JSON value'}
@@ -1319,7 +1319,7 @@ components:
         type: object
         required: [type, id, name, topic, private, direct, members]
         properties:
-          announcement: {type: boolean, description: Only moderators and administrators post, const: true}
+          announcement: {type: boolean, description: 'Only moderators, administrators and bots post', const: true}
           archived: {type: boolean, description: 'Members can read and leave the room, but not write', const: true}
           avatar: {$ref: '#/components/schemas/Avatar', description: 'The URL of a small image, relative to the server''s; it changes with the image'}
           data: {description: 'What an app has attached: any JSON value'}
@@ -1381,7 +1381,7 @@ components:
           user: {$ref: '#/components/schemas/Id'}
     server.user_updated:
       name: user_updated
-      summary: A user has a new name or avatar. It goes to rooms of up to 250 members; the members of larger ones see the change when they look the user up
+      summary: A user has a new name, avatar or role. It goes to rooms of up to 250 members; the members of larger ones see the change when they look the user up
       payload:
         type: object
         required: [type, id, username, display_name, role, bot]
@@ -1622,7 +1622,7 @@ components:
       additionalProperties: false
     NewRoomBan:
       type: object
-      description: A ban from a room. A second ban of a user replaces the first
+      description: A ban from a room. A second ban of a user replaces its reason
       required: [user]
       properties:
         delete_messages: {type: boolean, description: 'Also deletes all the user''s messages in the room, a large number of them in the background'}
@@ -1687,7 +1687,7 @@ components:
       required: [by, at]
       properties:
         at: {$ref: '#/components/schemas/Time'}
-        body: {type: string, description: 'The first 300 bytes of the message at that time, if it has been edited since'}
+        body: {type: string, description: 'The first 300 bytes of the message at that time, if they have changed since'}
         by: {$ref: '#/components/schemas/Id'}
         reason: {type: string}
     ReportList:
@@ -1735,7 +1735,7 @@ components:
       description: A room as one user sees it
       required: [id, name, topic, private, direct, members, role, last, unread, mentions, last_read]
       properties:
-        announcement: {type: boolean, description: Only moderators and administrators post, const: true}
+        announcement: {type: boolean, description: 'Only moderators, administrators and bots post', const: true}
         archived: {type: boolean, description: 'Members can read and leave the room, but not write', const: true}
         avatar: {$ref: '#/components/schemas/Avatar', description: 'The URL of a small image, relative to the server''s; it changes with the image'}
         data: {description: 'What an app has attached: any JSON value'}
@@ -1820,7 +1820,7 @@ components:
       type: object
       description: Lists the rules of a room to change
       properties:
-        announcement: {type: boolean, description: Lets only moderators and administrators post and edit. All members can react}
+        announcement: {type: boolean, description: 'Lets only moderators, administrators and bots post and edit. All members can react'}
         slow_mode_s: {type: integer, description: 'How many seconds a member must wait between posts; 0: none. Moderators, administrators and bots do not wait', minimum: 0, maximum: 21600}
       additionalProperties: false
     ServerRole:

@@ -135,6 +135,7 @@ type notice struct {
 	Remove    bool      `json:"remove"`
 	Online    *int      `json:"online"`
 	Name      string    `json:"name"`
+	Role      string    `json:"role"`
 	Members   int       `json:"members"`
 	By        engine.ID `json:"by"`
 

@@ -46,6 +46,19 @@ func nameFor(title string) string {
 }
 
 // checkTitle checks a room's title; "" is none.
+// RoomTitled finds a room by a title from which its name was derived, for callers who manage all rooms.
+func (e *Engine) RoomTitled(title string) (ID, error) {
+	id, err := e.FindRoom(nameFor(title))
+	if err != nil {
+		return id, err
+	}
+	r, err := e.store.Room(id)
+	if err == nil && !strings.EqualFold(r.Title, title) {
+		err = ErrNotFound
+	}
+	return id, err
+}
+
 func checkTitle(s string) error {
 	if s != "" && !visible(s) {
 		return invalidField("title", "malformed", "title must contain a visible character")

@@ -98,12 +98,12 @@ func inviteAddCommand() *cli.Command {
 			Code       string      `json:"code"`
 			Invitation adminInvite `json:"invitation"`
 		}) error {
-			made.Invite = cmp.Or(made.Code, made.Invite) // an older node has no codes
 			if e.Bool("quiet") {
 				_, err := fmt.Fprintln(w, made.Invite)
 				return err
 			}
-			return terminal.WriteFields(w, "invite", made.Invite, "link", e.inviteLink(made.Invite), "id", made.Invitation.ID.String(), "for", roleFor(made.Invitation.Admin), "expires", timeText(made.Invitation.ExpiresAt))
+			link := e.inviteLink(cmp.Or(made.Code, made.Invite)) // an older node has no codes
+			return terminal.WriteFields(w, "invite", made.Invite, "link", link, "id", made.Invitation.ID.String(), "for", roleFor(made.Invitation.Admin), "expires", timeText(made.Invitation.ExpiresAt))
 		})
 	})
 }

@@ -57,6 +57,11 @@ func (s *pageScene) setUp() {
 	if err := os.WriteFile(filepath.Join(s.dir, "password.txt"), []byte("correct horse\n"), 0o600); err != nil {
 		s.t.Fatal(err)
 	}
+	for _, name := range []string{"logo.png", "party.png"} {
+		if err := os.WriteFile(filepath.Join(s.dir, name), nodetest.Picture(s.t, 40, 30), 0o600); err != nil {
+			s.t.Fatal(err)
+		}
+	}
 	for _, user := range []string{"ada --role admin", "mallory", "spammer"} {
 		s.run("klatch admin user add " + user + " --password-stdin <password.txt")
 	}

@@ -2,6 +2,7 @@ package api
 
 import (
 	"net/http"
+	"net/netip"
 	"slices"
 
 	"github.com/klatch-chat/klatch/engine"
@@ -29,6 +30,10 @@ func (s *server) addBan(r *request) (reply, error) {
 	if err != nil {
 		return reply{}, unknownIn("user", err)
 	}
+	if _, inPage := credentials(r.Request); inPage && coversClient(r, ban.Network) {
+		return reply{}, &engine.Error{Code: engine.CodeConflict, Fields: []engine.FieldError{{Field: "network", Code: "own"}},
+			Message: "this would ban your own address, and you could not lift the ban here: ban the account instead, or use klatch admin ban add"}
+	}
 	ban.Reason = b.Reason
 	if ban.Until, err = givenTime("until", b.Until); err != nil {
 		return reply{}, err
@@ -39,6 +44,13 @@ func (s *server) addBan(r *request) (reply, error) {
 	}
 	made, err := s.banAsMade(r.who, ban)
 	return wrote(http.StatusCreated, made, receipt, err)
+}
+
+// coversClient reports whether a ban of a network would refuse the sender of a request.
+func coversClient(r *request, network string) bool {
+	p, err := netip.ParsePrefix(network)
+	client := r.requestInfo.client.Unmap().WithZone("")
+	return err == nil && p.Contains(client) && (p.IsSingleIP() || !client.IsLoopback())
 }
 
 func (s *server) removeBan(r *request) (reply, error) {

@@ -8,6 +8,8 @@ import (
 	"image/color/palette"
 	"image/gif"
 	"image/png"
+	"net/http"
+	"net/http/httptest"
 	"strings"
 	"testing"
 
@@ -93,4 +95,25 @@ func TestAddEveryoneSkipsThoseWhoMustStayOut(t *testing.T) {
 	if step.Added != 1 || step.Next != nil || room.Members != 2 {
 		t.Errorf("%+v, and %d members", step, room.Members)
 	}
+}
+
+func TestPageCannotBanItsOwnAddress(t *testing.T) {
+	n := newNode(t, nil)
+	admin := n.admin(t)
+	for network, status := range map[string]int{"192.0.2.1": 409, "192.0.0.0/16": 409, "198.51.100.0/24": 201} {
+		r, w := httptest.NewRequest("POST", "/api/v1/admin/bans", strings.NewReader(`{"network":"`+network+`"}`)), httptest.NewRecorder()
+		r.Header.Set("Content-Type", "application/json")
+		r.Header.Set("Origin", "http://"+r.Host)
+		r.AddCookie(&http.Cookie{Name: "klatch_session", Value: admin.token})
+		if n.handler.ServeHTTP(w, r); w.Code != status {
+			t.Errorf("%s: %d %s", network, w.Code, w.Body)
+		}
+	}
+}
+
+func TestWebhookFindsARoomByItsTitle(t *testing.T) {
+	admin := newNode(t, nil).admin(t)
+	admin.do("POST", "/rooms", map[string]any{"title": "Ankündigungen"}).want(201)
+	admin.do("POST", "/admin/incoming-webhooks", map[string]any{"room": "#ankündigungen"}).want(201)
+	admin.do("POST", "/admin/incoming-webhooks", map[string]any{"room": "Änkundigungen"}).refused(422, engine.CodeInvalidField)
 }

@@ -154,7 +154,7 @@ func (o *Operation) Serve(ctx context.Context, c *Call, decode func(input any) e
 }
 
 // FindRoom returns the room that a field of an administrator's input names: any room, by its id,
-// name or key.
+// name, key or title.
 func (c *Call) FindRoom(field, ref string) (engine.Room, error) {
 	if ref == "" {
 		return engine.Room{}, Invalid(field, "required", field+" is missing: a room's id or name")
@@ -163,6 +163,9 @@ func (c *Call) FindRoom(field, ref string) (engine.Room, error) {
 	id, err := c.Engine.FindRoom(ref)
 	if name, typed := strings.CutPrefix(ref, "#"); typed && errors.Is(err, engine.ErrNotFound) {
 		id, err = c.Engine.FindRoom(name) // as people write it in a chat
+	}
+	if errors.Is(err, engine.ErrNotFound) {
+		id, err = c.Engine.RoomTitled(strings.TrimPrefix(ref, "#"))
 	}
 	if err == nil {
 		room, err = c.Engine.AdminRoom(c.Who, id)

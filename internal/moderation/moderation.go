@@ -28,7 +28,7 @@ var Feature = feature.Feature{
 		ID: "adminBanAndPurge", Summary: "Ban a user from the server and delete all their messages",
 		Method: "POST", Path: "/admin/bans/purge", Command: "ban-and-delete",
 		Help:    "What is left after a few seconds, the server deletes in the background.",
-		Samples: []string{"mallory --reason spam --revoke-invite"}, Example: `{"user":"{user}"}`,
+		Samples: []string{"mallory --reason spam --revoke-invite --yes"}, Example: `{"user":"{user}"}`,
 		Confirm: func(in map[string]any) string { return fmt.Sprintf("ban %s and delete all their messages", in["user"]) },
 		Errors:  conflict, Handler: feature.Handle(banAndPurge),
 	}, {
@@ -49,7 +49,7 @@ var Feature = feature.Feature{
 	}, {
 		ID: "banFromRoom", Summary: "Remove a user from a room, and keep them out",
 		Method: "POST", Path: "/rooms/{room}/bans", Frame: "ban_from_room", Command: "room-ban",
-		Samples: []string{"general mallory --reason spam --delete-messages"}, Example: `{"user":"{user}"}`,
+		Samples: []string{"general mallory --reason spam", "general mallory --delete-messages --yes"}, Example: `{"user":"{user}"}`,
 		Confirm: func(in map[string]any) string {
 			if in["delete_messages"] != true {
 				return ""

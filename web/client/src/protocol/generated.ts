@@ -166,7 +166,7 @@ export interface AdminRoom {
   created_at: string;
   /** The newest message; null in an empty room */
   last: Last | null;
-  /** Only moderators and administrators post */
+  /** Only moderators, administrators and bots post */
   announcement?: boolean;
   /** Members can read and leave the room, but not write */
   archived?: boolean;
@@ -769,7 +769,7 @@ export interface InboxEntry {
   last_read: string;
   /** The time of last or, in an empty room, of its creation */
   active_at: string;
-  /** Only moderators and administrators post */
+  /** Only moderators, administrators and bots post */
   announcement?: boolean;
   /** Members can read and leave the room, but not write */
   archived?: boolean;
@@ -1118,7 +1118,7 @@ export interface NewRoom {
   topic?: string;
 }
 
-/** A ban from a room. A second ban of a user replaces the first */
+/** A ban from a room. A second ban of a user replaces its reason */
 export interface NewRoomBan {
   user: string;
   /** Also deletes all the user's messages in the room, a large number of them in the background */
@@ -1468,7 +1468,7 @@ export interface Registration {
 export interface Report {
   by: string;
   at: string;
-  /** The first 300 bytes of the message at that time, if it has been edited since */
+  /** The first 300 bytes of the message at that time, if they have changed since */
   body?: string;
   reason?: string;
 }
@@ -1534,7 +1534,7 @@ export interface Room {
   mentions: number;
   /** The id of the newest message read; empty if there is none */
   last_read: string;
-  /** Only moderators and administrators post */
+  /** Only moderators, administrators and bots post */
   announcement?: boolean;
   /** Members can read and leave the room, but not write */
   archived?: boolean;
@@ -1623,7 +1623,7 @@ export interface Rules {
 
 /** Lists the rules of a room to change */
 export interface RulesChange {
-  /** Lets only moderators and administrators post and edit. All members can react */
+  /** Lets only moderators, administrators and bots post and edit. All members can react */
   announcement?: boolean;
   /** How many seconds a member must wait between posts; 0: none. Moderators, administrators and bots do not wait */
   slow_mode_s?: number;
@@ -1868,7 +1868,7 @@ export interface ServerRoomCreated {
   private: boolean;
   direct: boolean;
   members: number;
-  /** Only moderators and administrators post */
+  /** Only moderators, administrators and bots post */
   announcement?: boolean;
   /** Members can read and leave the room, but not write */
   archived?: boolean;
@@ -1914,7 +1914,7 @@ export interface ServerRoomUpdated {
   private: boolean;
   direct: boolean;
   members: number;
-  /** Only moderators and administrators post */
+  /** Only moderators, administrators and bots post */
   announcement?: boolean;
   /** Members can read and leave the room, but not write */
   archived?: boolean;
@@ -1965,7 +1965,7 @@ export interface ServerTyping {
   user?: string;
 }
 
-/** A user has a new name or avatar. It goes to rooms of up to 250 members; the members of larger ones see the change when they look the user up */
+/** A user has a new name, avatar or role. It goes to rooms of up to 250 members; the members of larger ones see the change when they look the user up */
 export interface ServerUserUpdated {
   type: "user_updated";
   id: string;
