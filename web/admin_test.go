@@ -59,8 +59,15 @@ func (w *window) secret() string {
 // uploadImage gives the page's file field an image.
 func (w *window) uploadImage(name string) {
 	w.T.Helper()
+	w.upload(name, picture(w.T.(*testing.T), 300, 300))
+}
+
+const notAnImage = "Choose a JPEG, PNG, GIF or WebP image."
+
+func (w *window) upload(name string, content []byte) {
+	w.T.Helper()
 	path := filepath.Join(w.T.TempDir(), name)
-	if err := os.WriteFile(path, picture(w.T.(*testing.T), 300, 300), 0o600); err != nil {
+	if err := os.WriteFile(path, content, 0o600); err != nil {
 		w.T.Fatal(err)
 	}
 	w.Run(chromedp.SetUploadFiles(chromedp.CSS(`main input[type=file]`), []string{path}))
@@ -108,23 +115,28 @@ func TestAdministration(t *testing.T) {
 	a, bob, eve := n.login(t, "ada", password), n.register(t, "bob", "Bob Kahn"), n.register(t, "eve", "Eve")
 	room := openCafe(a, eve)
 	ada.Click("Administration")
+	ada.Eval(`window.post = setInterval(() => fetch("/api/v1/rooms/general/messages", { method: "POST", headers: { "Content-Type": "application/json" }, body: '{"body":"ping"}' }), 300)`)
 	ada.Until("see live rates", `document.querySelectorAll("[data-testid=plot] polyline")[1].points.length > 0`)
-	ada.Until("see the latency of its own posts", `(window.post ??= setInterval(() => fetch("/api/v1/rooms/general/messages", { method: "POST", headers: { "Content-Type": "application/json" }, body: '{"body":"ping"}' }), 300)) &&
-		document.querySelectorAll("[data-testid=plot] .figure")[3].textContent.endsWith("ms")`)
+	ada.Until("see the latency of its own posts", `document.querySelectorAll("[data-testid=plot] .figure")[3].textContent.endsWith("ms")`)
 	ada.Until("see its own connection", `Number(document.querySelector("[data-testid=plot] .figure").textContent) >= 1`)
-	ada.inspect("overview")
 	ada.Eval(`clearInterval(window.post)`)
+	ada.inspect("overview")
 
-	administerSettings(ada, bob)
-	administerRooms(ada, bob, room)
-	administerReports(ada, n, a, bob, eve, room)
+	administerSettings(ada, a, bob)
+	administerRooms(ada, a, bob, room)
+	bobsPage := administerReports(ada, n, a, bob, eve, room)
+	administerRoles(ada, bobsPage, a, bob, room)
 	administerPeople(ada, bob)
 	administerBans(ada)
 	administerBots(ada, n)
 	administerWebhooks(ada, a, room)
 
 	ada.section("Invitations")
-	ada.inspect("empty")
+	ada.rowSays("From Bob", "Inactive")
+	ada.rowSays("From Bob", "Deleted account")
+	ada.Click("Revoke: From Bob")
+	ada.agree()
+	ada.rowSays("From Bob", "Revoked")
 	ada.Click("Invite people")
 	ada.Fill("note", "Book club")
 	ada.inspect("invite")
@@ -136,6 +148,9 @@ func TestAdministration(t *testing.T) {
 	ada.inspect("invitations")
 
 	ada.section("Emoji")
+	ada.inspect("empty")
+	ada.upload("notes.txt", []byte("no image"))
+	ada.toasted(notAnImage)
 	ada.uploadImage("Latte Art.png")
 	ada.Click("Add")
 	ada.Until("see the emoji", listRow(":latte_art:")+`.querySelector("img").naturalWidth > 0`)
@@ -144,14 +159,20 @@ func TestAdministration(t *testing.T) {
 	ada.section("Audit log")
 	ada.rowSays("Ban added", "Ada Lovelace")
 	ada.Until("have words for every action", `![...document.querySelectorAll("[data-testid=row] strong")].some((e) => e.textContent.includes("_"))`)
+	ada.rowSays("Posting rules changed", "Announcement room: NoSlow mode: Off")
+	ada.rowSays("Incoming webhook added", "#Coffee Corner")
+	ada.Until("show no id", `!%s.querySelector(".tag")`, listRow("Invitation revoked"))
 	ada.inspect("audit")
 	if *shotsDir != "" {
 		shootInArabic(ada, n)
 	}
 }
 
-func administerSettings(ada *window, bob *caller) {
+func administerSettings(ada *window, a, bob *caller) {
 	ada.section("Settings")
+	ada.upload("broken.png", []byte("no image"))
+	ada.Until("be told what to choose", `document.querySelector(".logo-field [role=alert]").textContent === %q && document.querySelector("[name=contact]")`, notAnImage)
+	a.call("PATCH", "/admin/community", map[string]string{"contact": "set elsewhere"}, nil)
 	ada.uploadImage("logo.png")
 	ada.Fill("name", "Bean Club")
 	ada.pickOption("create_rooms", "admins")
@@ -160,10 +181,20 @@ func administerSettings(ada *window, bob *caller) {
 	if bob.try("POST", "/rooms", map[string]string{"name": "mine"}, nil) == nil {
 		ada.T.Error("a member created a room although only administrators may")
 	}
+	// A second save does not repeat the first.
+	a.call("PATCH", "/admin/community", map[string]string{"create_rooms": "everyone"}, nil)
+	ada.pickOption("mention_everyone", "moderators")
+	ada.Fill("name", "!")
+	ada.Click("Save")
+	ada.Until("see the new name", `document.title.includes("!")`)
+	var saved map[string]any
+	if a.call("GET", "/admin/community", nil, &saved); saved["contact"] != "set elsewhere" || saved["create_rooms"] != "everyone" {
+		ada.T.Errorf("the form undid changes from elsewhere: %v", saved)
+	}
 	ada.inspect("settings")
 }
 
-func administerRooms(ada *window, bob *caller, room string) {
+func administerRooms(ada *window, a, bob *caller, room string) {
 	ada.section("Rooms")
 	ada.manage("coffee", "Make default")
 	ada.Until("be offered to add members", `document.querySelector("[name=existing]").checked`)
@@ -176,6 +207,11 @@ func administerRooms(ada *window, bob *caller, room string) {
 	ada.inspect("rules")
 	ada.Click("Save")
 	ada.rowSays("General", "Announcement roomSlow mode: 30 seconds")
+	ada.manage("coffee", "Posting rules")
+	a.call("PATCH", "/admin/rooms/"+room+"/rules", map[string]bool{"announcement": true}, nil)
+	ada.pickOption("slow_mode_s", "30")
+	ada.Click("Save")
+	ada.rowSays("coffee", "Announcement roomSlow mode: 30 seconds")
 	ada.inspect("rooms")
 	ada.Fill("search", "gen")
 	ada.Until("find one room", `document.querySelectorAll("[data-testid=row]").length === 1`)
@@ -186,10 +222,11 @@ func administerRooms(ada *window, bob *caller, room string) {
 	ada.inspect("confirm")
 	ada.agree()
 	ada.Until("keep the focus in the empty list", `document.activeElement.textContent.startsWith("No matches")`)
+	a.call("PATCH", "/admin/rooms/"+room+"/rules", map[string]any{"announcement": false, "slow_mode_s": 0}, nil)
 }
 
-// administerReports has a moderator, who is no administrator, dismiss one of two reports.
-func administerReports(ada *window, n *node, a, bob, eve *caller, room string) {
+// administerReports has a moderator, who is no administrator, dismiss one of two reports. It returns his window.
+func administerReports(ada *window, n *node, a, bob, eve *caller, room string) *window {
 	for _, body := range []string{"Cheap beans at beans.example", "Tea is better"} {
 		report := "/rooms/" + room + "/messages/" + say(eve, room, body) + "/report"
 		bob.call("POST", report, map[string]string{"reason": "Off topic"}, nil)
@@ -209,6 +246,27 @@ func administerReports(ada *window, n *node, a, bob, eve *caller, room string) {
 	ada.section("Reports")
 	ada.rowSays("Eve", "Bob Kahn\u2069: Off topic")
 	ada.inspect("reports")
+	return w
+}
+
+// administerRoles makes Bob an administrator, and takes the role away while he has the area open.
+func administerRoles(ada, bobsPage *window, a, bob *caller, room string) {
+	a.call("PATCH", "/admin/users/bob", map[string]string{"role": "admin"}, nil)
+	bob.call("POST", "/admin/invites", map[string]string{"note": "From Bob"}, nil)
+	bobsPage.Run(chromedp.Reload())
+	bobsPage.section("Invitations")
+	bobsPage.rowSays("From Bob", "Active")
+	a.call("PUT", "/rooms/"+room+"/members/bob", map[string]string{"role": "member"}, nil)
+	ada.section("People")
+	ada.manage("Bob Kahn", "Change role")
+	ada.Until("be warned", `document.querySelector("dialog").textContent.includes("invitations they created stop working")`)
+	ada.pickOption("role", "user")
+	ada.Click("Save")
+	bobsPage.toasted("no longer an administrator")
+	bobsPage.Until("be back in the chat", `!location.hash.startsWith("#/admin") && !document.querySelector(".admin, [data-testid=admin-link]")`)
+	ada.section("Invitations")
+	ada.rowSays("From Bob", "Inactive")
+	ada.rowSays("From Bob", "Bob Kahn")
 }
 
 func administerPeople(ada *window, bob *caller) {
@@ -232,6 +290,7 @@ func administerPeople(ada *window, bob *caller) {
 	ada.Until("see one device", `document.querySelectorAll("dialog [data-testid=row]").length === 1`)
 	ada.Click("Close")
 	ada.manage("Bob Kahn", "Disable")
+	ada.Until("be warned", `document.querySelector("dialog").textContent.includes("invitations they created stop working")`)
 	ada.agree()
 	ada.rowSays("Bob Kahn", "Disabled")
 	if bob.try("GET", "/me", nil, nil) == nil {
@@ -294,12 +353,14 @@ func administerWebhooks(ada *window, a *caller, room string) {
 	status.Store(http.StatusNoContent)
 	receiver := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(int(status.Load())) }))
 	ada.T.Cleanup(receiver.Close)
+	a.call("PATCH", "/admin/rooms/"+room, map[string]string{"title": "Coffee Corner"}, nil)
 	ada.section("Webhooks")
 	ada.Click("Add incoming webhook")
 	ada.Fill("room", "#coffee")
 	ada.Click("Create")
 	ada.secret()
 	ada.Click("Close")
+	ada.rowSays("webhook", "#Coffee Corner")
 	ada.Click("Add outgoing webhook")
 	ada.Fill("url", receiver.URL+"/events")
 	ada.inspect("outgoing")
@@ -314,6 +375,34 @@ func administerWebhooks(ada *window, a *caller, room string) {
 	ada.toasted("Test failed")
 	ada.rowSays(receiver.URL+"/events", "Failing")
 	ada.inspect("webhooks")
+
+	// The page has no checkbox for a single type of event, and an edit keeps it.
+	var hook struct{ ID string }
+	a.call("POST", "/admin/outgoing-webhooks", map[string]any{"url": receiver.URL + "/other", "events": []string{"message.posted", "member"}, "paused": true}, &hook)
+	ada.section("Bans")
+	ada.section("Webhooks")
+	ada.manage(receiver.URL+"/other", "Edit")
+	ada.Fill("rooms", "Coffee Corner")
+	ada.tick("People joining and leaving")
+	ada.inspect("outgoing-edit")
+	ada.Click("Save")
+	ada.rowSays(receiver.URL+"/other", "#Coffee Corner")
+	ada.manage(receiver.URL+"/other", "Edit")
+	ada.Eval(`document.querySelector("[name=rooms]").value = ""; document.querySelector("[name=url]").value += "/new"`)
+	ada.Click("Save")
+	ada.Until("send all rooms to the new URL", `!%s.textContent.includes("#")`, listRow(receiver.URL+"/other/new"))
+	var hooks struct {
+		Items []struct {
+			ID     string
+			Events []string
+		}
+	}
+	a.call("GET", "/admin/outgoing-webhooks", nil, &hooks)
+	for _, h := range hooks.Items {
+		if h.ID == hook.ID && fmt.Sprint(h.Events) != "[message.posted]" {
+			ada.T.Errorf("the edited webhook has the events %v", h.Events)
+		}
+	}
 }
 
 // inArabic opens the page in another tab, in Arabic.
@@ -358,6 +447,8 @@ func TestCommunity(t *testing.T) {
 	ada.Fill("name", "Bean Club")
 	ada.inspect("setup")
 	ada.Click("Continue")
+	ada.Until("be at the second step", `!document.querySelector("[name=name]")`)
+	ada.Run(chromedp.Reload())
 	ada.Click("Create link")
 	link := ada.secret()
 	if !regexp.MustCompile(`/#invite=\w{16}$`).MatchString(link) {

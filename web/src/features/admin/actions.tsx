@@ -1,14 +1,17 @@
 // What the sections share to change things: one form, one confirmation, and one dialog for secrets.
 
+import { hasCode, ServerError } from "@klatch/client";
 import { signal } from "@preact/signals";
 import type { ComponentChildren } from "preact";
 import { words } from "../../i18n/admin/words.ts";
+import { words as common } from "../../i18n/lazy-words.ts";
 import { api } from "../../state/api.ts";
 import { errorText } from "../../state/error-text.ts";
 import { closeDialog, Confirm, Dialog, openDialog } from "../../ui/dialog.tsx";
 import { Form, type Field, type Values } from "../../ui/form.tsx";
 import { LinkField } from "../../ui/link-field.tsx";
 import { toast } from "../../ui/toast.tsx";
+import { recheckRights } from "./access.ts";
 
 /** Counts the changes made in this page. Lists load again after each. */
 export const revision = signal(0);
@@ -16,12 +19,27 @@ export const revision = signal(0);
 /** Reads from the API. Empty parameters are left out. */
 export function get<T>(path: string, parameters: Record<string, string> = {}): Promise<T> {
   const query = new URLSearchParams(Object.entries(parameters).filter(([, value]) => value)).toString();
-  return api.request("GET", query ? `${path}?${query}` : path);
+  return api.request<T>("GET", query ? `${path}?${query}` : path).catch(refused);
+}
+
+/** A refusal may be the first sign that the user has lost their role. */
+function refused(e: unknown): never {
+  if (hasCode(e, "forbidden")) void recheckRights();
+  throw e;
 }
 
 /** Writes to the API. Lists also reload after a failure, which often means that they are out of date. */
 export function change<T = void>(method: "POST" | "PUT" | "PATCH" | "DELETE", path: string, body?: unknown): Promise<T> {
-  return api.request<T>(method, path, body).finally(() => revision.value++);
+  return api.request<T>(method, path, body).catch(refused).finally(() => revision.value++);
+}
+
+/** Uploads a logo or an emoji. */
+export async function putImage(path: string, image: Blob): Promise<void> {
+  try {
+    await change("PUT", path, image);
+  } catch (e) {
+    throw e instanceof ServerError && e.code === "invalid_field" && e.fields.every((f) => f.field !== "name") ? new Error(words.notAnImage) : e;
+  }
 }
 
 export interface Action {
@@ -63,6 +81,20 @@ export function ask({ title, text, fields, submit, then }: Question): void {
     if (dialogs === before) closeDialog();
   };
   show(title, [text && <p>{text}</p>, <Form fields={fields} submit={submit} then={done} />]);
+}
+
+/** Returns the values that the user has changed. Sending the others would undo what was saved elsewhere in the meantime. */
+export const changedValues = (before: Values, now: Values): Values => Object.fromEntries(Object.entries(now).filter(([name, value]) => value !== before[name]));
+
+export const valuesOf = (fields: readonly Field[]): Values => Object.fromEntries(fields.map((f) => [f.name, f.value ?? ""]));
+
+/** Asks for changes to something that exists. `then` gets only the changed values, and is not called if there are none. */
+export function edit({ then, ...question }: Omit<Question, "submit">): void {
+  const save = async (values: Values): Promise<void> => {
+    const changed = changedValues(valuesOf(question.fields), values);
+    if (Object.keys(changed).length > 0) await then(changed);
+  };
+  ask({ ...question, submit: common.save, then: save });
 }
 
 /** Returns an action that asks before it runs. */

@@ -11,6 +11,7 @@ import { closeDialog } from "../../ui/dialog.tsx";
 import { Icon } from "../../ui/icon.tsx";
 import { Setup } from "../setup/setup.tsx";
 import { Starting } from "../shell/starting.tsx";
+import { useAccess } from "./access.ts";
 import { revision } from "./actions.tsx";
 import styles from "./admin.css?url";
 import { Audit } from "./audit.tsx";
@@ -48,7 +49,13 @@ const sections: Record<Section, FunctionComponent<{ open: string }>> = {
 export async function load(): Promise<FunctionComponent<{ section: string }>> {
   const styled = new Promise((onload, onerror) => document.head.append(Object.assign(document.createElement("link"), { rel: "stylesheet", href: styles, onload, onerror })));
   await Promise.all([styled, loadAdminWords()]);
-  return ({ section }) => (section === "setup" ? <Setup /> : knownRights.value[""] ? <Admin asked={section} /> : <Starting />);
+  return Area;
+}
+
+function Area({ section }: { section: string }) {
+  const allowed = useAccess(useChat());
+  if (section.startsWith("setup")) return <Setup />;
+  return allowed && knownRights.value[""] ? <Admin asked={section} /> : <Starting />;
 }
 
 function Admin({ asked }: { asked: string }) {

@@ -58,13 +58,14 @@ export function liftBan(of: Record<string, string>, name: string): Action {
   return { ...confirmed(words.unban, words.unbanAsk(name), words.unbanText, () => change("DELETE", `/admin/bans?${new URLSearchParams(of)}`)), danger: false };
 }
 
-export const banUser = (u: User): void => askBan(words.banAsk(shownName(u)), [], { user: u.id });
+export const banUser = (u: User): void => askBan(words.banAsk(shownName(u)), [], { user: u.id }, u.role === "admin" ? words.invitationsEnd : "");
 
 const banNetwork = (): void => askBan(words.banNetwork, [{ name: "network", label: words.network, hint: words.networkHint, required: true }], {});
 
-function askBan(title: string, fields: Field[], known: object): void {
+function askBan(title: string, fields: Field[], known: object, text = ""): void {
   ask({
     title,
+    text,
     fields: [
       ...fields,
       { name: "reason", label: words.reason, hint: words.reasonHint },

@@ -1,14 +1,37 @@
-import type { Invitation, InvitationList, MadeInvitation, NewInvitation } from "@klatch/client";
+import { hasCode, type Account, type BanList, type Invitation, type InvitationList, type MadeInvitation, type NewInvitation } from "@klatch/client";
 import { words } from "../../i18n/admin/words.ts";
 import { community } from "../../state/community.ts";
 import { inviteLink } from "../../state/route.ts";
+import { shownName } from "../../state/user-names.ts";
+import { isolated } from "../../text/isolate.ts";
 import { briefTime, pastTime } from "../../text/time.ts";
 import { ask, change, confirmed, get, reveal, type Action } from "./actions.tsx";
 import { day, durations, number } from "./format.ts";
 import { Tile } from "./glyph.tsx";
 import { Heading, List, pageOf, type Row } from "./list.tsx";
 
-const load = async (_: string, after: string) => pageOf((await get<InvitationList>("/admin/invites")).items, after);
+/** The server refuses an invitation while its creator cannot act as an administrator: it is then `inactive`. */
+type Listed = Invitation & { creator: string; inactive: boolean };
+
+async function load(_: string, after: string) {
+  const { items, next } = pageOf((await get<InvitationList>("/admin/invites")).items, after);
+  const ids = [...new Set(items.flatMap((i) => i.by ?? []))];
+  const [creators, bans] = await Promise.all([Promise.all(ids.map(account)), ids.length > 0 ? get<BanList>("/admin/bans") : null]);
+  const listed = items.map((i): Listed => {
+    if (!i.by) return { ...i, creator: words.commandLine, inactive: false };
+    const a = creators[ids.indexOf(i.by)];
+    if (!a || a.deleted) return { ...i, creator: words.deleted, inactive: true };
+    return { ...i, creator: shownName(a), inactive: a.role !== "admin" || a.disabled || bans!.items.some((b) => b.user === a.id) };
+  });
+  return { items: listed, next };
+}
+
+function account(id: string): Promise<Account | null> {
+  return get<Account>(`/admin/users/${id}`).catch((e: unknown) => {
+    if (hasCode(e, "not_found")) return null;
+    throw e;
+  });
+}
 
 export function Invitations() {
   return (
@@ -19,15 +42,17 @@ export function Invitations() {
   );
 }
 
-function row(i: Invitation): Row {
+function row(i: Listed): Row {
   const ended = i.revoked ? words.revoked : i.used ? words.used : Date.parse(i.expires_at) < Date.now() && words.expired;
   const title = i.note || words.invitation;
   return {
     key: i.id,
     sign: <Tile name="invitations" />,
     title,
-    tags: [ended ? [ended] : [words.active, "good"], i.admin && [words.administrator]],
-    details: [words.usedOf(number(i.taken ?? Number(i.used)), number(i.uses ?? 1)), words.created(pastTime(i.created_at)), !ended && words.expires(pastTime(i.expires_at))],
+    tags: [ended ? [ended] : i.inactive ? [words.inactive, "bad"] : [words.active, "good"], i.admin && [words.administrator]],
+    details: [words.usedOf(number(i.taken ?? Number(i.used)), number(i.uses ?? 1)), i.by ? words.createdBy(isolated(i.creator)) : i.creator, words.created(pastTime(i.created_at)), !ended && words.expires(pastTime(i.expires_at))],
+    body: !ended && i.inactive && <p class="soft">{words.inactiveText}</p>,
+    // An inactive one can be revoked, because it would work again with its creator's role.
     buttons: [!ended && confirmed(words.revoke, words.revokeAsk(title), words.revokeInvitationText, () => change("DELETE", `/admin/invites/${i.id}`))],
   };
 }

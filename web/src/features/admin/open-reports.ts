@@ -20,10 +20,12 @@ export async function loadReports(chat: Chat): Promise<ReportList> {
   return list;
 }
 
+export const moderates = (chat: Chat): boolean => chat.store.rooms.joined.value.some((r) => !r.direct && r.role !== "member");
+
 /** Returns the number of open reports, and a text that changes with them. They load again at once when `watch` changes. */
 export function useOpenReports(chat: Chat, watch?: unknown): { count: number; ids: string } {
   // The server decides which reports a user sees. Roles only spare plain members the requests.
-  const polls = mayOnServer("administer") || chat.store.rooms.joined.value.some((r) => !r.direct && r.role !== "member");
+  const polls = mayOnServer("administer") || moderates(chat);
   useEffect(() => (polls ? poll(interval, () => loadReports(chat).then(ignore, ignore)) : undefined), [polls, watch]);
   return polls && open.value.user === chat.store.myId ? open.value : { count: 0, ids: "" };
 }

@@ -11,7 +11,7 @@ import { briefTime, pastTime } from "../../text/time.ts";
 import { Avatar } from "../../ui/avatar.tsx";
 import { banAndDelete } from "../moderation/open-dialog.tsx";
 import { agentOf } from "../settings/user-agent.ts";
-import { ask, change, confirmed, get, reveal, revision, show, type Action } from "./actions.tsx";
+import { change, confirmed, edit, get, reveal, revision, show, type Action } from "./actions.tsx";
 import { banUser, liftBan } from "./bans.tsx";
 import { Tile } from "./glyph.tsx";
 import { invite } from "./invitations.tsx";
@@ -75,10 +75,10 @@ function personRow(chat: Chat, a: Account, banned: boolean): Row {
 const update = (a: Account, c: AccountChange) => change("PATCH", `/admin/users/${a.id}`, c);
 
 function askRole(a: Account): void {
-  ask({
+  edit({
     title: shownName(a),
+    text: a.role === "admin" ? words.demoteText : "",
     fields: [{ name: "role", label: words.role, value: a.role, options: [["user", words.member], ["admin", words.administrator]], hint: words.roleHint }],
-    submit: common.save,
     then: (v) => update(a, { role: v["role"] as Account["role"] }),
   });
 }
@@ -88,13 +88,15 @@ async function resetPassword(a: Account): Promise<void> {
   reveal(words.passwordLinkFor(shownName(a)), words.link, passwordLink(token), words.expires(briefTime(expires_at)));
 }
 
+const withInvitations = (a: Account, text: string): string => (a.role === "admin" ? `${text} ${words.invitationsEnd}` : text);
+
 export function switchAccount(a: Account): Action {
   if (a.disabled) return { label: words.enable, run: () => update(a, { disabled: false }) };
-  return confirmed(words.disable, words.disableAsk(shownName(a)), words.disableText, () => update(a, { disabled: true }));
+  return confirmed(words.disable, words.disableAsk(shownName(a)), withInvitations(a, words.disableText), () => update(a, { disabled: true }));
 }
 
 export const deleteAccount = (a: Account): Action =>
-  confirmed(words.deleteAccount, words.deleteAsk(shownName(a)), words.deleteAccountText, () => change("DELETE", `/admin/users/${a.id}`));
+  confirmed(words.deleteAccount, words.deleteAsk(shownName(a)), withInvitations(a, words.deleteAccountText), () => change("DELETE", `/admin/users/${a.id}`));
 
 /** Lists a person's devices, or a bot's tokens. */
 export function sessions(a: Account): Action {

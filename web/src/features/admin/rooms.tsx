@@ -8,7 +8,7 @@ import { pastTime } from "../../text/time.ts";
 import { toast } from "../../ui/toast.tsx";
 import { addEveryone } from "../rooms/add-everyone.tsx";
 import { makeRoom } from "../rooms/open-dialog.tsx";
-import { ask, change, confirmed, get, revision } from "./actions.tsx";
+import { ask, change, confirmed, edit, get, revision } from "./actions.tsx";
 import { duration, durations } from "./format.ts";
 import { Tile } from "./glyph.tsx";
 import { Heading, List, type Row } from "./list.tsx";
@@ -48,14 +48,14 @@ function row(r: AdminRoom): Row {
 function askRules(r: AdminRoom): void {
   const now = r.slow_mode_s ?? 0;
   const waits = [...new Set([5, 30, 60, 300, 3600, 21_600, now])].filter(Boolean).sort((a, b) => a - b);
-  ask({
+  edit({
     title: `${words.rules} · ${roomName(r)}`,
     fields: [
       { name: "announcement", label: words.announcements, hint: words.announcementsHint, type: "checkbox", value: String(Boolean(r.announcement)) },
       { name: "slow_mode_s", label: words.slowMode, hint: words.slowModeHint, value: String(now), options: [["0", words.off], ...durations(...waits)] },
     ],
-    submit: common.save,
-    then: (v) => change("PATCH", `/admin/rooms/${r.id}/rules`, { announcement: v["announcement"] === "true", slow_mode_s: Number(v["slow_mode_s"]) }),
+    then: ({ announcement, slow_mode_s }) =>
+      change("PATCH", `/admin/rooms/${r.id}/rules`, { announcement: announcement && announcement === "true", slow_mode_s: slow_mode_s && Number(slow_mode_s) }),
   });
 }
 

@@ -1,6 +1,6 @@
 import type { CommunitySettings } from "@klatch/client";
 import { useSignal } from "@preact/signals";
-import { useEffect } from "preact/hooks";
+import { useEffect, useRef } from "preact/hooks";
 import { words } from "../../i18n/admin/words.ts";
 import { words as common } from "../../i18n/lazy-words.ts";
 import { loadCommunity } from "../../state/community-loader.ts";
@@ -8,19 +8,22 @@ import { community, communityName } from "../../state/community.ts";
 import { Form, type Field, type Values } from "../../ui/form.tsx";
 import { PictureField } from "../../ui/picture-field.tsx";
 import { toast } from "../../ui/toast.tsx";
-import { attempt, change, get } from "./actions.tsx";
+import { attempt, change, changedValues, get, putImage, valuesOf } from "./actions.tsx";
 import { Heading } from "./list.tsx";
 
 export const nameField = (value = ""): Field => ({ name: "name", label: words.communityName, value });
 
-export async function saveCommunity(values: Values): Promise<void> {
-  await change("PATCH", "/admin/community", { ...values, name: values["name"]!.trim() });
+/** Saves the settings that differ from those that the form had before. */
+export async function saveCommunity(before: Values, now: Values): Promise<void> {
+  const changed = changedValues(before, now);
+  if (Object.keys(changed).length > 0) await change("PATCH", "/admin/community", { ...changed, name: changed["name"]?.trim() });
   await loadCommunity();
 }
 
 export function LogoField() {
   const set = async (image: Blob | null): Promise<void> => {
-    await change(image ? "PUT" : "DELETE", "/admin/community/logo", image ?? undefined);
+    const path = "/admin/community/logo";
+    await (image ? putImage(path, image) : change("DELETE", path));
     await loadCommunity();
   };
   return (
@@ -34,12 +37,18 @@ export function LogoField() {
 export function Settings() {
   const loaded = useSignal<CommunitySettings | null>(null);
   useEffect(() => attempt(async () => (loaded.value = await get("/admin/community"))), []);
+  const saved = useRef<Values | null>(null);
+  const save = async (values: Values): Promise<void> => {
+    await saveCommunity(saved.current ?? valuesOf(fieldsOf(loaded.value!)), values);
+    saved.current = values;
+    toast(common.saved);
+  };
   return (
     <>
       <Heading title={words.sections.settings} />
       <div class="panel admin-settings">
         <LogoField />
-        {loaded.value && <Form fields={fieldsOf(loaded.value)} submit={common.save} then={(v) => saveCommunity(v).then(() => toast(common.saved))} focus={false} />}
+        {loaded.value && <Form fields={fieldsOf(loaded.value)} submit={common.save} then={save} focus={false} />}
       </div>
     </>
   );

@@ -5,11 +5,13 @@ import { base } from "../../offline/base-path.ts";
 import type { Chat } from "../../state/chat.ts";
 import { useChat } from "../../state/context.ts";
 import { pastTime } from "../../text/time.ts";
+import type { Field, Values } from "../../ui/form.tsx";
 import { toast } from "../../ui/toast.tsx";
-import { ask, change, confirmed, get, reveal } from "./actions.tsx";
+import { ask, change, confirmed, edit, get, reveal } from "./actions.tsx";
 import { number } from "./format.ts";
 import { Tile } from "./glyph.tsx";
 import { Heading, List, type Row } from "./list.tsx";
+import { roomChoices, roomLabel, typedRoom } from "./room-names.ts";
 
 const incoming = "/admin/incoming-webhooks";
 const outgoing = "/admin/outgoing-webhooks";
@@ -21,43 +23,43 @@ export function Webhooks() {
     <>
       <Heading title={words.sections.webhooks} />
       <Heading level="h2" title={words.incoming} add={{ label: words.newIncoming, run: () => askIncoming(chat) }} />
-      <List load={() => get<IncomingWebhookList>(incoming)} row={incomingRow} empty={words.noIncoming} />
-      <Heading level="h2" title={words.outgoing} add={{ label: words.newOutgoing, run: askOutgoing }} />
-      <List load={() => get<OutgoingWebhookList>(outgoing)} row={outgoingRow} empty={words.noOutgoing} />
+      <List load={() => get<IncomingWebhookList>(incoming)} row={(w) => incomingRow(chat, w)} empty={words.noIncoming} />
+      <Heading level="h2" title={words.outgoing} add={{ label: words.newOutgoing, run: () => askOutgoing(chat) }} />
+      <List load={() => get<OutgoingWebhookList>(outgoing)} row={(w) => outgoingRow(chat, w)} empty={words.noOutgoing} />
     </>
   );
 }
 
-function incomingRow(w: IncomingWebhook): Row {
+function incomingRow(chat: Chat, w: IncomingWebhook): Row {
   const title = w.label || w.bot_name;
   return {
     key: w.id,
     sign: <Tile name="webhooks" />,
     title,
     tags: [w.state === "active" ? [words.active, "good"] : [words.webhookStates[w.state], "bad"]],
-    details: [w.room_name && `#${w.room_name}`, `@${w.bot_name}`, words.created(pastTime(w.created_at))],
+    details: [roomLabel(chat, w.room, w.room_name), `@${w.bot_name}`, words.created(pastTime(w.created_at))],
     buttons: [confirmed(words.revoke, words.revokeAsk(title), words.removeWebhookText, () => change("DELETE", `${incoming}/${w.id}`))],
   };
 }
 
 function askIncoming(chat: Chat): void {
-  const rooms = chat.store.rooms.joined.peek().flatMap((r) => r.name || []);
+  const rooms = roomChoices(chat);
   ask({
     title: words.newIncoming,
     fields: [
-      { name: "room", label: words.room, suggestions: rooms, required: true },
+      { name: "room", label: words.room, suggestions: [...rooms.keys()], required: true },
       { name: "bot", label: words.postAs, hint: words.postAsHint, value: "webhook", required: true },
       { name: "label", label: words.note },
     ],
     submit: words.create,
     then: async (v) => {
-      const { path } = await change<CreatedIncomingWebhook>("POST", incoming, { ...v, room: v["room"]!.trim().replace(/^#/, "") });
+      const { path } = await change<CreatedIncomingWebhook>("POST", incoming, { ...v, room: typedRoom(rooms, v["room"]!) });
       reveal(words.newIncoming, words.url, location.origin + base + path.slice(1), words.incomingHint);
     },
   });
 }
 
-function outgoingRow(w: OutgoingWebhook): Row {
+function outgoingRow(chat: Chat, w: OutgoingWebhook): Row {
   const path = `${outgoing}/${w.id}`;
   const { failing_since, last_error, last_success_at, skipped } = w.status;
   return {
@@ -65,10 +67,11 @@ function outgoingRow(w: OutgoingWebhook): Row {
     sign: <Tile name="webhooks" />,
     title: w.url,
     tags: [w.paused ? [words.paused] : failing_since ? [words.failing, "bad"] : [words.active, "good"]],
-    details: [last_success_at ? words.lastDelivery(pastTime(last_success_at)) : words.noDelivery, w.backlog && words.waiting(number(w.backlog)), skipped && words.skipped(number(skipped)), w.rooms?.map((r) => `#${r.name}`).join(" ")],
+    details: [last_success_at ? words.lastDelivery(pastTime(last_success_at)) : words.noDelivery, w.backlog && words.waiting(number(w.backlog)), skipped && words.skipped(number(skipped)), ...(w.rooms ?? []).map((r) => roomLabel(chat, r.id, r.name))],
     body: failing_since && <p class="form-error"><bdi>{last_error?.message}</bdi></p>,
     buttons: [{ label: words.test, run: () => test(path) }],
     menu: [
+      { label: common.edit, run: () => editOutgoing(chat, w) },
       { label: w.paused ? words.resume : words.pause, run: () => change("PATCH", path, { paused: !w.paused }) },
       failing_since && confirmed(words.skip, w.url, words.skipText, () => change("POST", `${path}/skip`)),
       confirmed(words.newSecret, w.url, words.newSecretText, async () => showSecret(await change("POST", `${path}/secret`))),
@@ -84,16 +87,50 @@ async function test(path: string): Promise<void> {
 
 const showSecret = (w: OutgoingWebhook): void => reveal(w.url, words.secret, w.secret!, words.secretHint);
 
-function askOutgoing(): void {
+const groupOf = (event: string): string => event.split(".")[0]!;
+
+/** The fields of an outgoing webhook: of a new one, or with the values of `w`. */
+function outgoingFields(choices: Map<string, string>, w?: OutgoingWebhook): Field[] {
+  const rooms = w?.rooms?.map((r) => [...choices].find(([, id]) => id === r.id)?.[0] ?? (r.name || r.id));
+  return [
+    { name: "url", label: words.url, value: w?.url ?? "", hint: w ? words.urlHint : "", required: true },
+    { name: "rooms", label: words.sections.rooms, value: rooms?.join(", ") ?? "", hint: words.roomsHint, suggestions: [...choices.keys()] },
+    ...groups.map((name) => ({ name, label: words.events[name], type: "checkbox" as const, value: String(!w || w.events.some((e) => groupOf(e) === name)) })),
+  ];
+}
+
+/** Applies checkboxes to a list of events. Types of the groups that `v` does not have stay as they are. */
+function chosenEvents(v: Values, before: string[] = []): string[] {
+  const events = [...before.filter((e) => !(groupOf(e) in v)), ...groups.filter((name) => v[name] === "true")];
+  if (events.length === 0) throw new Error(words.noEvents); // the server would take that as all
+  return events;
+}
+
+function chosenRooms(choices: Map<string, string>, text = ""): string[] | undefined {
+  const rooms = text.split(/[,،]/).map((t) => typedRoom(choices, t)).filter(Boolean);
+  return rooms.length > 0 ? rooms : undefined;
+}
+
+function askOutgoing(chat: Chat): void {
+  const choices = roomChoices(chat);
   ask({
     title: words.newOutgoing,
-    text: words.outgoingText,
-    fields: [{ name: "url", label: words.url, required: true }, ...groups.map((name) => ({ name, label: words.events[name], type: "checkbox" as const, value: "true" }))],
+    fields: outgoingFields(choices),
     submit: words.create,
+    then: async (v) => showSecret(await change("POST", outgoing, { url: v["url"]!.trim(), events: chosenEvents(v), rooms: chosenRooms(choices, v["rooms"]) })),
+  });
+}
+
+function editOutgoing(chat: Chat, w: OutgoingWebhook): void {
+  const choices = roomChoices(chat);
+  edit({
+    title: words.editOutgoing,
+    fields: outgoingFields(choices, w),
     then: async (v) => {
-      const events = groups.filter((name) => v[name] === "true");
-      if (events.length === 0) throw new Error(words.noEvents); // the server would take that as all
-      showSecret(await change("POST", outgoing, { url: v["url"]!.trim(), events }));
+      const rooms = chosenRooms(choices, v["rooms"]);
+      // The request replaces the list of events, so it starts from the current one.
+      const now = groups.some((name) => name in v) ? ((await get<OutgoingWebhookList>(outgoing)).items.find(({ id }) => id === w.id) ?? w) : undefined;
+      await change("PATCH", `${outgoing}/${w.id}`, { url: v["url"]?.trim(), events: now && chosenEvents(v, now.events), rooms, all_rooms: "rooms" in v && !rooms ? true : undefined });
     },
   });
 }

@@ -12,28 +12,34 @@ import { createInvitation } from "../admin/invitations.tsx";
 import { LogoField, nameField, saveCommunity } from "../admin/settings.tsx";
 
 const firstUses = 25;
+const secondStep = "#/admin/setup/invite";
 
 export function Setup() {
-  const named = useSignal(false);
+  const named = useSignal(location.hash === secondStep);
+  const next = (): void => {
+    history.replaceState(history.state, "", secondStep); // for a reload
+    named.value = true;
+  };
   return (
     <main class="account" data-testid="setup">
       <div class="card setup">
         <div class="brand">
           <Brand />
         </div>
-        {named.value ? <Invite /> : <Name next={() => (named.value = true)} />}
+        {named.value ? <Invite /> : <Name next={next} />}
       </div>
     </main>
   );
 }
 
 function Name({ next }: { next: () => void }) {
+  const name = useRef(community.peek().name ?? "").current;
   return (
     <>
       <h1>{words.setupTitle}</h1>
       <p class="intro">{words.setupText}</p>
       <LogoField />
-      <Form fields={[nameField(community.peek().name)]} submit={words.continue} then={(v) => saveCommunity(v).then(next)} />
+      <Form fields={[nameField(name)]} submit={words.continue} then={(v) => saveCommunity({ name }, v).then(next)} />
       <button type="button" class="plain" data-testid="skip" onClick={next}>
         {words.skipStep}
       </button>

@@ -1,0 +1,40 @@
+// Leads users out of the administration area when it has nothing for them.
+
+import type { Rights } from "@klatch/client";
+import { useEffect, useRef } from "preact/hooks";
+import { words } from "../../i18n/admin/words.ts";
+import { api } from "../../state/api.ts";
+import type { Chat } from "../../state/chat.ts";
+import { knownRights, mayOnServer } from "../../state/rights.ts";
+import { home } from "../../state/route.ts";
+import { toast } from "../../ui/toast.tsx";
+import { moderates } from "./open-reports.ts";
+
+/** Loads the rights outside of rooms again, and reports whether the server responded. */
+export async function recheckRights(): Promise<boolean> {
+  const now = await api.request<Rights>("GET", "/me/rights").catch(() => null);
+  if (now) knownRights.value = { ...knownRights.peek(), "": { rights: now.rights } };
+  return now !== null;
+}
+
+/** Returns whether the user may see a part of the area. Others are told why, and return to the chat. */
+export function useAccess(chat: Chat): boolean {
+  const admin = mayOnServer("administer");
+  const allowed = admin || moderates(chat);
+  const online = chat.store.connection.value === "online";
+  const wasAdmin = useRef(false);
+  useEffect(() => {
+    wasAdmin.current ||= admin;
+    if (admin || !online || (allowed && !wasAdmin.current)) return;
+    let current = true;
+    // The known rights may be a stored copy from before a promotion.
+    void recheckRights().then((checked) => {
+      if (!current || !checked || mayOnServer("administer")) return;
+      toast(wasAdmin.current ? words.demoted : words.adminsOnly);
+      wasAdmin.current = false;
+      if (!allowed) location.replace(home);
+    });
+    return () => void (current = false);
+  }, [admin, allowed, online]);
+  return allowed;
+}

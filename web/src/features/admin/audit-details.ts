@@ -1,0 +1,73 @@
+// Puts the details of an audit entry, which are the fields of a request, into the reader's language.
+
+import type { AuditEntry } from "@klatch/client";
+import { words } from "../../i18n/admin/words.ts";
+import { words as common } from "../../i18n/lazy-words.ts";
+import { isolated } from "../../text/isolate.ts";
+import { briefTime } from "../../text/time.ts";
+import { duration, number } from "./format.ts";
+
+type Entry = Pick<AuditEntry, "action" | "details" | "object">;
+type Texts = Readonly<Record<string, string>>;
+
+/** Ids and cursors, which mean nothing to the reader. */
+const hidden = ["cursor", "key", "sub", "subject", "nonce"];
+const freeTexts = ["label", "name", "network", "note", "reason", "title"];
+
+/** Returns an entry's emoji or network. Other objects are ids, which the page shows nowhere. */
+export function objectOf({ action, object = "" }: Entry): string {
+  if (object && action.endsWith("_emoji")) return `:${object}:`;
+  return action === "remove_ban" ? object : "";
+}
+
+const labels = (): Texts => ({
+  ...words.fields,
+  admin: words.administrator,
+  announcement: words.announcements,
+  archived: words.archived,
+  bot: common.bot,
+  contact: words.contact,
+  create_rooms: words.whoCreatesRooms,
+  default: words.default,
+  disabled: words.disabled,
+  display_name: common.displayName,
+  expires_in_s: words.expiresAfter,
+  mention_everyone: words.whoMentionsEveryone,
+  name: words.name,
+  network: words.network,
+  note: words.fields.label,
+  password: common.password,
+  paused: words.paused,
+  private: common.private,
+  role: words.role,
+  rooms: words.sections.rooms,
+  slow_mode_s: words.slowMode,
+  topic: common.topic,
+  url: words.url,
+  username: common.username,
+  uses: words.uses,
+  direct: words.directMessage,
+});
+
+/** Returns a text for each field. The log has no value for some, and says only that they changed. */
+export function detailsOf({ action, details = {} }: Entry): string[] {
+  const changes = action.startsWith("change_") || action === "set_room_rules";
+  const known = labels();
+  return Object.entries(details).flatMap(([field, raw]) => {
+    const label = known[field] ?? field.replaceAll("_", " "); // a newer node may know more fields
+    const value = String(raw);
+    if (hidden.includes(field)) return [];
+    if (value === "") return changes ? label : [];
+    if (freeTexts.includes(field)) return `${label}: ${isolated(value)}`;
+    if (!changes && (value === "false" || value === "0")) return []; // the default
+    return !changes && value === "true" ? label : `${label}: ${valueOf(field, value)}`;
+  });
+}
+
+function valueOf(field: string, value: string): string {
+  if (field.endsWith("_s")) return value === "0" ? words.off : duration(Number(value));
+  if (/^\d{4}-\d\d-\d\dT/.test(value)) return briefTime(value);
+  if (/^[\d.]+$/.test(value)) return number(Number(value));
+  const names: Texts = { ...common.roles, true: words.yes, false: words.no, user: words.member, admin: words.administrator, everyone: words.everyone, admins: words.administrators, moderators: words.moderators };
+  return names[value] ?? value;
+}
