@@ -1724,6 +1724,7 @@ components:
       description: What the server would let the caller do
       required: [rights]
       properties:
+        banned: {type: boolean, description: Set if the caller is banned from the room}
         post_in_ms: {type: integer, description: How long slow mode makes the caller's next post wait, minimum: 1}
         rights: {type: array, items: {$ref: '#/components/schemas/Right'}}
     RoleInRoom:

@@ -94,11 +94,11 @@ func TestThreadReplyBadge(t *testing.T) {
 
 		// A thread covers its room, so neither Activity nor the link of a push reads the room.
 		say(bob, room, "@ada unseen")
-		ada.listsActivity("*@ada unseen,*reply 29,tell nobody")
+		ada.listsActivity("*\u2068@Ada Lovelace\u2069 unseen,*reply 29,tell nobody")
 		ada.ClickOn(`document.querySelectorAll("[data-testid=activity-entry]")[1]`)
 		ada.Until("see the thread", onScreen(threadField))
 		ada.Eval(`history.back()`)
-		ada.listsActivity("*@ada unseen,*reply 29,tell nobody")
+		ada.listsActivity("*\u2068@Ada Lovelace\u2069 unseen,*reply 29,tell nobody")
 		ada.goTo(room + "/" + replies[29])
 		ada.seesInThread("reply 29")
 		ada.untilGet("/rooms/"+room+"/messages/"+question+"/thread", "s.unread === 0")
@@ -122,13 +122,13 @@ func TestMentionInOldThread(t *testing.T) {
 		ada.Sees("cup 70")
 		ada.hasBadges(room, "@ 1", "1")
 		ada.openActivity()
-		ada.listsActivity("*@ada knows")
+		ada.listsActivity("*\u2068@Ada Lovelace\u2069 knows")
 		ada.goTo(room)
 		ada.ClickOn(visible("unread-threads"))
 		ada.seesInThread("@Ada Lovelace knows")
 		ada.hasBadges(room, "", "")
 		ada.openActivity()
-		ada.listsActivity("@ada knows")
+		ada.listsActivity("\u2068@Ada Lovelace\u2069 knows")
 	})
 }
 
@@ -149,7 +149,7 @@ func TestChangedMentions(t *testing.T) {
 		ada.hasBadges(room, "@ 1", "1")
 		edit(reply, "@ada second")
 		ada.hasBadges(room, "@ 2", "2")
-		ada.listsActivity("*@ada second,*@ada first")
+		ada.listsActivity("*\u2068@Ada Lovelace\u2069 second,*\u2068@Ada Lovelace\u2069 first")
 		edit(root, "nobody")
 		edit(reply, "nobody")
 		ada.hasBadges(room, "1", "")

@@ -182,7 +182,7 @@ func TestNotifications(t *testing.T) {
 	ada.Until("be told without the text", `told.join() === "\u2068Bob Kahn\u2069 · #coffee: You were mentioned"`)
 	ada.tick("Show message previews")
 	say(bob, room, "@ada **loud**")
-	ada.Until("be told with it", `told.length === 2 && told[1] === "\u2068Bob Kahn\u2069 · #coffee: @ada loud"`)
+	ada.Until("be told with it", `told.length === 2 && told[1] === "\u2068Bob Kahn\u2069 · #coffee: \u2068@Ada Lovelace\u2069 loud"`)
 	ada.Click("Close")
 
 	ada.Click("Room settings")

@@ -1,7 +1,9 @@
 package web_test
 
 import (
+	"strings"
 	"testing"
+	"time"
 
 	"github.com/chromedp/chromedp"
 )
@@ -43,19 +45,78 @@ func TestModeration(t *testing.T) {
 		ada.review("settings")
 		ada.Click("Close")
 
-		say(bob, room, "Cheaper beans")
-		say(bob, room, "Free beans")
+		// The spammer joins with an invitation.
+		var invite struct{ Code string }
+		a.call("POST", "/admin/invites", map[string]any{"uses": 10}, &invite)
+		join := func(name string) error {
+			return newCaller(t, a.base).try("POST", "/register", map[string]string{"username": name, "password": password, "invite": invite.Code}, nil)
+		}
+		if err := join("mallory"); err != nil {
+			t.Fatal(err)
+		}
+		mallory := login(t, a.base, "mallory", password)
+		mallory.call("POST", at+"/join", nil, nil)
+		say(mallory, room, "Cheaper beans")
+		say(mallory, room, "Free beans")
 		ada.ClickOn(rowIn(roomLog, "Cheaper beans") + `.querySelector(".name")`)
 		ada.Click("Ban and delete messages")
 		ada.Until("be asked", `document.querySelector("dialog [name=revoke_invite]")`)
+		ada.Until("be warned", `!document.querySelector("[name=revoke_invite]").checked && document.querySelector("dialog").textContent.includes("join again with a new account")`)
 		ada.review("ban")
+		ada.tick("Revoke the invitation they used")
 		ada.Click("Ban and delete messages")
 		ada.toasted("2 messages deleted")
 		ada.lists(roomLog, "Welcome!")
-		if bob.try("GET", "/me", nil, nil) == nil {
-			t.Error("bob is still signed in")
+		if mallory.try("GET", "/me", nil, nil) == nil {
+			t.Error("mallory is still signed in")
+		}
+		if err := join("mallory2"); err == nil || !strings.Contains(err.Error(), "revoked") {
+			t.Errorf("joining with the spammer's invitation: %v, want it revoked", err)
 		}
 	})
+}
+
+// TestBanned is what a banned and a disabled user see, and that their browser still serves others.
+func TestBanned(t *testing.T) {
+	t.Parallel()
+	w, n, a, bob, _ := cafe(t)
+	a.call("PATCH", "/admin/users/bob", map[string]string{"role": "admin"}, nil)
+	bob.call("PATCH", "/admin/users/ada", map[string]string{"role": "user"}, nil)
+	bob.call("PATCH", "/admin/community", map[string]string{"contact": "help@example.org"}, nil)
+	until := time.Now().Add(48 * time.Hour).UTC().Format(time.RFC3339)
+	reason := "Rule 3: " + strings.Repeat("no spam, ", 15) + "please" // longer than a close frame
+	bob.call("POST", "/admin/bans", map[string]string{"user": "ada", "reason": reason, "until": until}, nil)
+	told := func(when string) {
+		t.Helper()
+		w.Until("be told of the ban "+when, `["Your account is banned", %q, "help@example.org", new Date(%q).toLocaleString("en-US", { dateStyle: "full", timeStyle: "short" })]
+			.every((s) => document.querySelector("[data-testid=ban]")?.textContent.includes(s)) && document.querySelector("[name=password]")`, reason, until)
+	}
+	told("at once")
+	w.Run(chromedp.Reload())
+	told("after a reload")
+	w.review("banned")
+	signIn := func(name string) {
+		t.Helper()
+		w.Fill("username", name)
+		w.Fill("password", password)
+		w.Click("Sign in")
+	}
+	signIn("ada")
+	told("when signing in")
+
+	var invite struct{ Code string }
+	bob.call("POST", "/admin/invites", map[string]any{}, &invite)
+	w = w.openTab("invited", n.url()+"/#invite="+invite.Code)
+	w.Until("see the password rule", `document.querySelector("form").textContent.includes("At least 8 characters")`)
+	w.SubmitRegistration("grace hopper", "", password)
+	w.Until("be told what is wrong", `document.querySelector("[data-testid=error-username]").textContent.includes("isn’t allowed")`)
+	w.Eval(`document.querySelector("form").reset()`)
+	w.SubmitRegistration("grace", "", password)
+	w.Until("be in", `document.querySelector("[data-testid=banner]").dataset.state === "online"`)
+
+	bob.call("PATCH", "/admin/users/grace", map[string]bool{"disabled": true}, nil)
+	w.toasted("You have been signed out.")
+	w.Until("see no ban", `document.querySelector("main h1").textContent === "Sign in" && !document.querySelector("[data-testid=ban]")`)
 }
 
 // TestRoomRules sets the rules of a room, and then lives under them as a member, also offline.
@@ -90,8 +151,8 @@ func TestRoomRules(t *testing.T) {
 	ada.review("slow-mode")
 
 	bob.call("POST", at+"/bans", map[string]string{"user": "ada"}, nil)
-	ada.toasted("You were removed")
+	ada.toasted("You were banned from coffee")
 	ada.Until("have left the room", `location.hash === "#/"`)
 	ada.goTo(room)
-	ada.Until("read it without a way in", joinBar+`.textContent.includes("can’t join") && !`+joinBar+`.querySelector("button")`)
+	ada.Until("read it without a way in", joinBar+`.textContent.includes("You’re banned from this room") && !`+joinBar+`.querySelector("button")`)
 }

@@ -99,7 +99,7 @@ func TestIdlePage(t *testing.T) {
 	ada.leaveIdle()
 	id := say(bob, room, "@ada still there?")
 	ada.Sees("@Ada Lovelace still there?")
-	ada.Until("be notified", `shown[0]?.body === "@ada still there?" && badge === 1`)
+	ada.Until("be notified", `shown[0]?.body === "\u2068@Ada Lovelace\u2069 still there?" && badge === 1`)
 	ada.Settle()
 	ada.Until("have it unread", `document.querySelector("[data-testid=badge]")?.textContent === "@ 1" && active === 1`)
 	ada.comeBack()

@@ -81,6 +81,8 @@ type Rights struct {
 	Rights []engine.RightName `json:"rights"`
 	// PostIn is how long slow mode makes the caller's next post wait.
 	PostIn int64 `json:"post_in_ms,omitempty" schema:"minimum=1"`
+	// Banned is set if the caller is banned from the room.
+	Banned bool `json:"banned,omitempty"`
 }
 
 func serverRights(_ context.Context, c *feature.Call, _ feature.None) (Rights, error) {
@@ -106,7 +108,8 @@ func roomRights(_ context.Context, c *feature.Call, _ feature.None) (Rights, err
 			return Rights{}, r.err
 		}
 	}
-	return Rights{rights, wait.Milliseconds()}, nil
+	_, banned, err := roomBans.Get(c.Engine.Store(), engine.RecordOwner{Room: c.Room}, c.Who.User.String())
+	return Rights{rights, wait.Milliseconds(), banned}, err
 }
 
 // denied reports whether a check of rights has said no, as opposed to having failed.

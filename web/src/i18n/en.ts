@@ -20,8 +20,7 @@ export const en = {
   signOutAsk: "Sign out?",
   signOutText: "You can sign in again at any time.",
   signedOutHere: "You’re signed out in this browser. Your session will end once the server is reachable.",
-  sessionEnded: "your session has ended",
-  signedOut: (reason: string) => (reason ? `You have been signed out: ${reason}.` : "You have been signed out."),
+  signedOut: "You have been signed out.",
   notUnderstood: (why: string) => `Something went wrong (${why}). Please reload the page.`,
 
   reconnecting: "Reconnecting…",
@@ -125,6 +124,7 @@ export const en = {
   roomSettings: "Room settings",
   roomDeleted: "Room deleted.",
   removed: (room: string) => `You were removed from ${room}.`,
+  bannedFrom: (room: string) => `You were banned from ${room}.`,
 
   tooMany: "too many unsent messages",
   waitedLong: "it timed out after a day, but may have been delivered",

@@ -1,6 +1,6 @@
 // The page's state around the client of @klatch/client: who is signed in, what is open, and the offline cache.
 
-import { hasCode, OfflineError, ServerError, type Message, type Notice, type Registration, type Room, type RoomFacts, type User } from "@klatch/client";
+import { hasCode, OfflineError, ServerError, type Message, type Notice, type Registration, type Rights, type Room, type RoomFacts, type User } from "@klatch/client";
 import { backoff, BaseClient, type ActivityLoader, type ChatStore, type ClientCore } from "@klatch/client/core";
 import { batch, signal } from "@preact/signals";
 import { words } from "../i18n/words.ts";
@@ -23,6 +23,11 @@ export type Phase = "starting" | "failed" | "out" | "in";
 
 const background = () => import("./background.ts");
 
+/** Reports whether a response to /me says that the session is of no use: it has ended, or there is a ban. */
+const isRefused = (e: unknown): e is ServerError => hasCode(e, "unauthorized") || hasCode(e, "forbidden");
+
+export const mostLookups = 20; // users that one message loads
+
 const renewals = 4;
 const renewEvery = 500;
 
@@ -44,6 +49,8 @@ export class Chat {
   readonly blocked = signal<ReadonlySet<string>>(new Set());
   /** Whether another build of the page waits for this one to end. */
   readonly newVersion = signal(false);
+  /** The server's text for why the last session was refused. The sign-in page explains it if it is a ban. */
+  readonly refusal = signal("");
   private cache: OfflineCache | null = null;
   private ending: Promise<boolean> | null = null;
   private starting: Promise<void> | null = null;
@@ -108,7 +115,8 @@ export class Chat {
     } catch (e) {
       if (this.phase.peek() === "in") return; // signed in during a retry
       this.client.core.connection.stop();
-      this.phase.value = hasCode(e, "unauthorized") ? "out" : "failed";
+      if (isRefused(e)) this.refusal.value = e.message;
+      this.phase.value = isRefused(e) ? "out" : "failed";
     }
   }
 
@@ -119,12 +127,12 @@ export class Chat {
 
   async login(username: string, password: string): Promise<void> {
     if (owesLogout()) await this.endSession();
-    this.enter((await this.client.api.login(username, password)).user);
+    this.enterAnew((await this.client.api.login(username, password)).user);
   }
 
   async register(c: Registration): Promise<void> {
     if (owesLogout()) await this.endSession();
-    this.enter((await this.client.api.register(c)).user);
+    this.enterAnew((await this.client.api.register(c)).user);
   }
 
   /** Sets a new password by an administrator's link, and signs in as its user. */
@@ -132,6 +140,12 @@ export class Chat {
     if (owesLogout()) await this.endSession();
     const { user } = await this.client.api.setPassword(token, password);
     if (this.phase.peek() === "in") this.signOut("expired"); // it may be somebody else's link
+    this.enterAnew(user);
+  }
+
+  /** The new cookie replaces the old one, so a sign-out that the server refused, as for a ban, must not be repeated. */
+  private enterAnew(user: User): void {
+    oweLogout(false);
     this.enter(user);
   }
 
@@ -197,7 +211,8 @@ export class Chat {
       return false;
     } catch (e) {
       if (this.phase.peek() === "in") return false;
-      if (hasCode(e, "unauthorized")) {
+      if (isRefused(e)) {
+        this.refusal.value = e.message;
         this.remember(user);
         this.signOut("expired");
       } else {
@@ -216,6 +231,7 @@ export class Chat {
       this.history.showPrefetched();
       if (this.wanted) this.rooms.open.value = this.wanted;
       this.wanted = "";
+      this.refusal.value = "";
       this.phase.value = "in";
     });
     setTimeout(() => void this.client.connect()); // once it is drawn
@@ -286,6 +302,23 @@ export class Chat {
     return names.length > 1 ? names.map(isolated).join(", ") : (names[0] ?? "");
   }
 
+  /** Returns "@username" of the other member of a direct room of two, and else "". Display names can be copied. */
+  handleOf(r: RoomFacts): string {
+    const others = r.direct ? this.store.others(r.id) : [];
+    const user = others.length === 1 && this.store.people.users.get(others[0]!);
+    return user ? `@${user.username}` : "";
+  }
+
+  /** Returns plain text of a message with its mentions as the message shows them. */
+  withNames(text: string, { mentions = [] }: Pick<Message, "mentions">): string {
+    for (const id of mentions.slice(0, mostLookups)) void this.lookup.user(id);
+    const users = mentions.map((id) => this.store.people.users.get(id));
+    return text.replace(/(?<![a-z\d/])@([\w.~-]*[a-z\d])/gi, (typed, name: string) => {
+      const user = users.find((u) => u?.username === name.toLowerCase());
+      return user ? isolated(this.names.mentionOf(user)) : typed;
+    });
+  }
+
   /** Reports whether a message is hidden because the user blocks its author. A direct room of two stays readable. */
   hides({ room, user }: Pick<Message, "room" | "user">): boolean {
     if (!this.blocked.value.has(user)) return false;
@@ -350,7 +383,7 @@ export class Chat {
     // A refused handshake does not say why; a response to /me does.
     client.on("connect_failed", () => {
       this.client.api.me().catch((e: unknown) => {
-        if (hasCode(e, "unauthorized") && this.phase.peek() === "in") this.ended(4001, words.sessionEnded);
+        if (isRefused(e) && this.phase.peek() === "in") this.ended(4001, e.message);
       });
     });
     client.on("error", ({ operation, error }) => {
@@ -377,8 +410,9 @@ export class Chat {
       await new Promise((later) => setTimeout(later, renewEvery));
     }
     if (this.phase.peek() !== "in") return;
+    this.refusal.value = reason;
     this.signOut("expired");
-    this.report(words.signedOut(reason));
+    this.report(words.signedOut);
   }
 
   /** Closes a room that is gone, and says why unless the user left it. */
@@ -387,9 +421,15 @@ export class Chat {
     this.scrollPositions.leave(id, null);
     if (wasOpen) this.rooms.open.value = "";
     if (!room?.role) return;
-    if (cause?.type === "member_left" && cause.by && cause.by !== this.store.myId) this.report(words.removed(roomName(room)));
+    if (cause?.type === "member_left" && cause.by && cause.by !== this.store.myId) void this.reportRemoval(room);
     else if (wasOpen && cause?.type === "room_deleted") this.report(words.roomDeleted);
     else if (wasOpen && cause?.type === "ready") this.report(words.noSuchRoom);
+  }
+
+  /** The event does not tell a ban from a removal. The rights do, unless the room is private. */
+  private async reportRemoval(room: Room): Promise<void> {
+    const rights = room.private ? null : await this.client.api.request<Rights>("GET", `/rooms/${room.id}/rights`).catch(() => null);
+    this.report((rights?.banned ? words.bannedFrom : words.removed)(roomName(room)));
   }
 
   /** Somebody else has signed in, in another tab: the cookie is theirs now. */

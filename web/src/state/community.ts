@@ -15,4 +15,7 @@ try {
   // The server sends it again.
 }
 
-export const communityName = (): string => community.value.name || words.name;
+/** On a first visit it is not known yet whether the community has its own name and logo. */
+export const communityKnown = (): boolean => Boolean(community.value.registration);
+
+export const communityName = (): string => community.value.name || (communityKnown() ? words.name : "");

@@ -30,9 +30,9 @@ export function followRights({ store, api, events }: ClientCore, open: ReadonlyS
     let current = true;
     const ask = async (): Promise<void> => {
       try {
-        const { rights, post_in_ms } = await api.request<Rights>("GET", room ? `/rooms/${room}/rights` : "/me/rights");
+        const { rights, post_in_ms, banned } = await api.request<Rights>("GET", room ? `/rooms/${room}/rights` : "/me/rights");
         if (!current) return;
-        set(room, post_in_ms ? { rights, postAt: Date.now() + post_in_ms } : { rights });
+        set(room, { rights, ...(post_in_ms && { postAt: Date.now() + post_in_ms }), ...(banned && { banned }) });
         const r = store.rooms.peek(room);
         if (r && !r.archived && (r.direct ? !rights.includes("post") : !r.role && !rights.includes("join"))) timer = setTimeout(() => void ask(), recheckDelay);
       } catch (e) {

@@ -12,6 +12,7 @@ export interface KnownRights {
   rights: Right[];
   /** When slow mode permits the next post, by `Date.now`. */
   postAt?: number;
+  banned?: true;
 }
 
 /** By room; "" has the rights outside of rooms. */

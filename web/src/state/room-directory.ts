@@ -1,4 +1,4 @@
-// Finds rooms by name for #room links. It knows only what the server shows to the user: their own rooms and public ones.
+// Finds rooms by name or title for #room links. It knows only what the server shows to the user: their own rooms and public ones.
 // The server responds alike for a private room and for none, so a link reveals nothing.
 
 import { ServerError, type Room } from "@klatch/client";
@@ -11,6 +11,12 @@ const listLifetime = 15_000;
 const listTimeout = 1000;
 const period = 60_000;
 const mostLookups = 60; // in a period: most words after a # are not rooms
+
+/** Returns the room with a title, which is in lower case, unless several have it. */
+function titled(rooms: readonly Room[], title: string): Room | undefined {
+  const [room, namesake] = rooms.filter((r) => !r.direct && r.title?.normalize().toLowerCase() === title);
+  return namesake ? undefined : room;
+}
 
 class RoomDirectory {
   private readonly found = new SignalMap<Room>(); // public rooms, by name
@@ -25,10 +31,11 @@ class RoomDirectory {
     readonly user: string,
   ) {}
 
-  /** Returns the room with a name as far as it is known, and subscribes to it. */
+  /** Returns the room with a name, or else with that title, as far as it is known, and subscribes to it. */
   get(name: string): Room | undefined {
-    const [own, namesake] = this.chat.store.rooms.joined.value.filter((r) => r.name === name);
-    return namesake ? undefined : (own ?? this.found.get(name));
+    const joined = this.chat.store.rooms.joined.value;
+    const [own, namesake] = joined.filter((r) => r.name === name);
+    return namesake ? undefined : (own ?? this.found.get(name) ?? titled(joined, name));
   }
 
   /** Asks the server for a name in a message. A newer message asks again, because the room may be new too. */
@@ -40,22 +47,29 @@ class RoomDirectory {
     }
     const earlier = this.asked.get(name);
     if ((earlier !== undefined && (earlier >= message || this.found.has(name))) || this.lookups >= mostLookups) return;
-    if (this.chat.store.rooms.joined.peek().some((r) => r.name === name)) return;
+    const joined = this.chat.store.rooms.joined.peek();
+    const isTitle = /\P{ASCII}/u.test(name);
+    if (isTitle ? titled(joined, name) : joined.some((r) => r.name === name)) return;
     this.lookups++;
     this.asked.set(name, message);
-    api.room(name).then(
-      (room) => (room.private || room.name !== name ? this.found.delete(name) : this.found.set(name, room)),
+    const finding = isTitle ? this.listed().then((rooms) => titled(rooms, name)) : api.room(name).then((room) => (room.name === name ? room : undefined));
+    finding.then(
+      (room) => (!room || room.private ? this.found.delete(name) : this.found.set(name, room)),
       (e: unknown) => (e instanceof ServerError ? this.found.delete(name) : this.asked.delete(name)),
     );
   }
 
-  /** Returns the user's rooms, and up to 1,000 public ones if the server lists them in time. */
-  async visible(): Promise<Room[]> {
+  private listed(): Promise<Room[]> {
     if (Date.now() > this.listExpires) {
       this.listExpires = Date.now() + listLifetime;
       this.list = publicRooms().catch(() => []);
     }
-    const listed = await Promise.race([this.list, new Promise<Room[]>((done) => setTimeout(done, listTimeout, []))]);
+    return this.list;
+  }
+
+  /** Returns the user's rooms, and up to 1,000 public ones if the server lists them in time. */
+  async visible(): Promise<Room[]> {
+    const listed = await Promise.race([this.listed(), new Promise<Room[]>((done) => setTimeout(done, listTimeout, []))]);
     const own = this.chat.store.rooms.joined.peek().filter((r) => !r.direct);
     const taken = new Set(own.map((r) => r.name));
     return [...own, ...listed.filter((r) => !taken.has(r.name))];

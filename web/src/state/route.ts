@@ -20,15 +20,18 @@ export const route = signal<Route>({ kind: "home" });
 
 export function parseRoute(hash: string): Route {
   const invite = /[#?&]invite=([^&]+)/.exec(hash)?.[1] ?? "";
-  if (invite || hash.startsWith("#/register")) return { kind: "register", invite: decoded(invite) };
+  if (invite || hash.startsWith("#/register")) return { kind: "register", invite: tokenOf(invite) };
   const token = /[#?&]password=([^&]+)/.exec(hash)?.[1];
-  if (token) return { kind: "password", token: decoded(token) };
+  if (token) return { kind: "password", token: tokenOf(token) };
   if (hash.startsWith("#/link/")) return { kind: "link", outcome: hash.slice(7) }; // back from the identity provider
   if (hash.startsWith("#/admin")) return { kind: "admin", section: hash.slice(8) };
   if (hash === activityHref) return { kind: "activity" };
   const [, room = "", thread = "", message = ""] = /^#\/room\/([^/]+)(?:\/thread\/(\w+))?(?:\/([^/]+))?$/.exec(hash) ?? [];
   return room ? { kind: "room", room: decoded(room), message: decoded(message), thread } : { kind: "home" };
 }
+
+/** A link that was copied from a sentence may end in its punctuation. */
+const tokenOf = (s: string): string => decoded(s).replace(/(?<=[\w-])[^\w-]+$/, "");
 
 function decoded(s: string): string {
   try {

@@ -109,8 +109,9 @@ test.each([
   ["left elsewhere", { type: "member_left", room: "R", user: me.id, by: me.id }, undefined],
 ] as const)("an open room that is %s gives way to the list, and the page says why", async (_, notice, said) => {
   const report = vi.spyOn(chat, "report");
+  vi.spyOn(chat.client.api, "request").mockResolvedValue({ rights: ["join"] });
   await act(() => chat.client.core.receive(notice as Notice));
-  expect(report.mock.calls[0]?.[0]).toBe(said);
+  await expect.poll(() => report.mock.calls[0]?.[0]).toBe(said);
   await expect.poll(() => root.querySelector(".shell")?.getAttribute("data-pane")).toBe("list");
   await expect.poll(() => root.querySelector("[data-testid=welcome]"), { timeout: 20_000 }).not.toBeNull();
   await expect.poll(() => location.hash).toBe("#/");

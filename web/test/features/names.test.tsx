@@ -48,6 +48,10 @@ test("a mention shows the display name, and only if the server has notified it",
   expect(texts(await post("@channel @Room", { everyone: true }), ".mention")).toEqual(["@channel", "@Room"]);
 });
 
+test("a line of a message names people as the message does", () => {
+  expect(chat.withNames("@Bob, @bstone, me@bob and @bobby", { mentions: ["BOB"] })).toBe("\u2068@Bob Kahn\u2069, @bstone, me@bob and @bobby");
+});
+
 test("a member named channel is a person", async () => {
   chat.store.people.addMembers("R", [member("channel", "Chan Nel")], null);
   expect(texts(await post("@channel @all", { mentions: ["CHANNEL"], everyone: true }), ".mention")).toEqual(["@Chan Nel", "@all"]);
@@ -66,6 +70,14 @@ test("rooms that the reader may see are links", async () => {
   expect([...body.querySelectorAll(".room-link")].map((a) => `${a.textContent} ${a.getAttribute("href")}`)).toEqual(["#general #/room/R", "#Tea Time #/room/T"]);
   expect(body.textContent).toContain("#secret #fff #1 #tea #tea https://example.org/#tea");
   expect(vi.mocked(api.room).mock.calls.flat()).toEqual(["tea", "secret", "fff"]);
+});
+
+test("a title of one word is a link, unless two rooms have it", async () => {
+  const open = (id: string, title: string) => room({ id, name: `room-${id}`, title, role: "" });
+  vi.spyOn(api, "publicRooms").mockResolvedValue({ items: [open("1", "Чай"), open("2", "Café"), open("3", "café")], next: null });
+  for (const [id, title] of [["A", "Ankündigungen"], ["L", "Lounge"]] as const) chat.store.rooms.set(room({ id, name: `own-${id}`, title }));
+  const body = await post("#ankündigungen. #Lounge #Чай #Café #Küche");
+  expect([...body.querySelectorAll(".room-link")].map((a) => `${a.textContent} ${a.getAttribute("href")}`)).toEqual(["#Ankündigungen #/room/A", "#Lounge #/room/L", "#Чай #/room/1"]);
 });
 
 test("a room that is created later is a link, and hashtags cause a bounded number of requests", async () => {

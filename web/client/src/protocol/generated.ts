@@ -1503,6 +1503,8 @@ export type Right = "read" | "join" | "leave" | "post" | "react" | "edit_own" | 
 /** What the server would let the caller do */
 export interface Rights {
   rights: Right[];
+  /** Set if the caller is banned from the room */
+  banned?: boolean;
   /** How long slow mode makes the caller's next post wait */
   post_in_ms?: number;
 }

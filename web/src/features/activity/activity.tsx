@@ -134,7 +134,7 @@ function Entry({ chat, entry: e, open }: { chat: Chat; entry: ActivityEntry; ope
             <strong>
               <bdi>{m.system ? words.systemMessage : names.nameOf(m.user)}</bdi>
             </strong>
-            {names.handleOf(m.user) && <span class="handle">{names.handleOf(m.user)}</span>}
+            {names.handleOf(m.user) && <bdi class="handle">{names.handleOf(m.user)}</bdi>}
             <span class="place">
               <Icon name={room?.direct ? "users" : room?.private ? "lock" : "hash"} />
               <bdi>{(room && chat.titleOf(room)) || words.direct}</bdi>
@@ -165,7 +165,7 @@ const longestText = 300; // characters; more is clipped anyway, and a screen rea
 
 function textOf(chat: Chat, m: Message): string {
   if (m.deleted) return words.deletedMessage;
-  return chat.hides(m) ? words.blockedMessage : [...summary(m)].slice(0, longestText).join("");
+  return chat.hides(m) ? words.blockedMessage : [...chat.withNames(summary(m), m)].slice(0, longestText).join("");
 }
 
 function moveByKeys(e: KeyboardEvent): void {

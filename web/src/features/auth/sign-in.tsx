@@ -1,20 +1,37 @@
 // The pages of those who are not signed in.
 
-import { hasCode, type ServerError } from "@klatch/client";
+import { hasCode, ServerError } from "@klatch/client";
 import { useSignal } from "@preact/signals";
 import { useEffect } from "preact/hooks";
 import { words } from "../../i18n/lazy-words.ts";
 import { api } from "../../state/api.ts";
 import { refreshCommunity } from "../../state/community-loader.ts";
+import type { Chat } from "../../state/chat.ts";
 import { community } from "../../state/community.ts";
 import { useChat } from "../../state/context.ts";
 import { goTo, home, registering } from "../../state/route.ts";
+import { isolated } from "../../text/isolate.ts";
+import { fullTime } from "../../text/time.ts";
 import { Brand } from "../../ui/brand.tsx";
 import { Form, type Field } from "../../ui/form.tsx";
 import { Starting } from "../shell/starting.tsx";
+import { parseBan } from "./ban.ts";
 import { ProviderButton, providerProblem, useProviderName } from "./provider.tsx";
 
 const username = (): Field => ({ name: "username", label: words.username, autocomplete: "username", required: true });
+
+/** Waits for an attempt to sign in, and reports whether it worked. A ban shows as a notice; other errors are the form's. */
+async function admitted(chat: Chat, attempt: Promise<void>): Promise<boolean> {
+  chat.refusal.value = "";
+  try {
+    await attempt;
+    return true;
+  } catch (e) {
+    if (!(e instanceof ServerError && parseBan(e.message))) throw e;
+    chat.refusal.value = e.message;
+    return false;
+  }
+}
 
 export function SignIn() {
   const chat = useChat();
@@ -22,13 +39,13 @@ export function SignIn() {
     username(),
     { name: "password", label: words.password, type: "password", autocomplete: "current-password", required: true },
   ];
-  const focus = !providerProblem(); // a phone's keyboard would cover the message
+  const focus = !providerProblem() && !parseBan(chat.refusal.peek()); // a phone's keyboard would cover the message
   const { registration } = community.value;
   const provider = useProviderName(); // it may admit people without an invitation
   const other = registration === "open" ? <Other question={words.newHere} href={registering} link={words.makeAccount} /> : registration && !provider && <>{words.howToJoin[registration]} <Contact /></>;
   return (
-    <Account title={words.signIn} intro={words.signInIntro} other={other}>
-      <Form fields={fields} submit={words.signIn} then={(v) => chat.login(v["username"]!.trim(), v["password"]!)} focus={focus} />
+    <Account title={words.signIn} intro={parseBan(chat.refusal.value) ? "" : words.signInIntro} other={other}>
+      <Form fields={fields} submit={words.signIn} then={async (v) => void (await admitted(chat, chat.login(v["username"]!.trim(), v["password"]!)))} focus={focus} />
       <details>
         <summary>{words.forgotPassword}</summary>
         <p data-testid="forgot">
@@ -75,17 +92,17 @@ export function Register({ invite }: { invite: string }) {
   const fields: Field[] = [
     { ...username(), hint: words.usernameHint },
     { name: "display_name", label: words.displayName, autocomplete: "name" },
-    { name: "password", label: words.password, type: "password", autocomplete: "new-password", required: true },
+    { name: "password", label: words.password, type: "password", autocomplete: "new-password", required: true, hint: words.passwordRule },
   ];
   const register = async (v: Record<string, string>): Promise<void> => {
     const name = v["display_name"]!.trim();
-    await chat.register({
-      username: v["username"]!.trim(),
-      password: v["password"]!,
-      ...(name ? { display_name: name } : {}),
-      ...(invite ? { invite } : {}),
+    const username = v["username"]!.trim();
+    const attempt = chat.register({ username, password: v["password"]!, ...(name ? { display_name: name } : {}), ...(invite ? { invite } : {}) }).catch((e: unknown) => {
+      // The server would repeat the hint.
+      if (e instanceof ServerError && e.fields[0]?.field === "username" && /[^\w.-]/.test(username)) e.message = words.badUsername;
+      throw e;
     });
-    goTo(verdict.setup ? "#/admin/setup" : home);
+    if (await admitted(chat, attempt)) goTo(verdict.setup ? "#/admin/setup" : home);
   };
   return (
     <Account title={words.makeAccount} intro={verdict.setup ? words.firstAccount : invite && words.invited} other={other} invite={invite}>
@@ -98,8 +115,7 @@ export function Register({ invite }: { invite: string }) {
 export function NewPassword({ token }: { token: string }) {
   const chat = useChat();
   const set = async (v: Record<string, string>): Promise<void> => {
-    await chat.setPassword(token, v["password"]!);
-    goTo(home);
+    if (await admitted(chat, chat.setPassword(token, v["password"]!))) goTo(home);
   };
   const fields = [{ name: "password", label: words.newPassword, type: "password" as const, autocomplete: "new-password", required: true, hint: words.passwordHint }];
   return (
@@ -123,6 +139,27 @@ function Contact() {
   return contact ? <bdi class="contact">{contact}</bdi> : null;
 }
 
+function BanNotice() {
+  const { refusal, client } = useChat();
+  useEffect(() => {
+    // A close frame cuts a long reason short.
+    const known = refusal.peek();
+    if (parseBan(known)) client.api.me().catch((e: unknown) => hasCode(e, "forbidden") && refusal.peek() === known && (refusal.value = (e as ServerError).message));
+  }, []);
+  const ban = parseBan(refusal.value);
+  if (!ban) return null;
+  return (
+    <div class="ban" role="alert" data-testid="ban">
+      <strong>{words.youAreBanned[ban.subject]}</strong>
+      {ban.reason && <p>{words.banReason(isolated(ban.reason))}</p>}
+      {ban.until && <p>{words.banEnds(fullTime(ban.until))}</p>}
+      <p>
+        {words.banQuestions} <Contact />
+      </p>
+    </div>
+  );
+}
+
 interface AccountProps {
   title: string;
   intro: string;
@@ -141,6 +178,7 @@ function Account({ title, intro, other, provider = true, invite = "", children }
           <Brand />
         </div>
         <h1>{title}</h1>
+        <BanNotice />
         {intro && (
           <p class="intro" data-testid="intro">
             {intro}

@@ -249,7 +249,7 @@ function Note({ room, place, cancel }: { room: string; place: string; cancel: ()
         <span>{edit ? words.editing : `${words.inReplyTo} ${words.earlierMessage}`}</span>
       ) : (
         <span>
-          <bdi>{words.replyingTo(isolated(chat.names.titleOf(m.user)))}</bdi> <bdi class="soft">{summary(m)}</bdi>
+          <bdi>{words.replyingTo(isolated(chat.names.titleOf(m.user)))}</bdi> <bdi class="soft">{chat.withNames(summary(m), m)}</bdi>
         </span>
       )}
       <IconButton name="close" label={words.cancel} onClick={cancel} />

@@ -76,7 +76,7 @@ export class Notifier {
     const hidden = r.direct ? words.newDirect : isMention(store.myId, m) ? words.newMention : words.newMessage;
     // The title is that of a push: see internal/push/payload.go.
     await show(r.direct ? who : `${who} · ${r.title || `#${r.name}`}`, {
-      body: notifyingText.peek() === "on" ? summary(m) : hidden,
+      body: notifyingText.peek() === "on" ? chat.withNames(summary(m), m) : hidden,
       tag: m.id, // several tabs show one notification
       data,
     });

@@ -51,13 +51,13 @@ export function PinsDialog({ chat, room, goTo }: { chat: Chat; room: string; goT
                   <strong>
                     <bdi>{chat.names.nameOf(m.user)}</bdi>
                   </strong>
-                  {chat.names.handleOf(m.user) && <span class="handle">{chat.names.handleOf(m.user)}</span>}
+                  {chat.names.handleOf(m.user) && <bdi class="handle">{chat.names.handleOf(m.user)}</bdi>}
                   <time dateTime={m.at} title={fullTime(m.at)}>
                     {pastTime(m.at)}
                   </time>
                 </span>
                 <span class="text" dir="auto">
-                  {chat.hides(m) ? words.blockedMessage : summary(m)}
+                  {chat.hides(m) ? words.blockedMessage : chat.withNames(summary(m), m)}
                 </span>
               </span>
             </button>

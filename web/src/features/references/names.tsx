@@ -1,10 +1,8 @@
 import type { Message } from "@klatch/client";
 import type { Names } from "../../markdown/body.tsx";
-import type { Chat } from "../../state/chat.ts";
+import { mostLookups, type Chat } from "../../state/chat.ts";
 import { everyoneNames } from "../../text/everyone.ts";
 import { withReferences } from "./lazy-references.ts";
-
-const mostLookups = 20; // users that one message loads
 
 /** Returns how a message shows its names. Only those that the server has notified are mentions. */
 export function namesIn(chat: Chat, m: Message): Names {

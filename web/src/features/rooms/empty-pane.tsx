@@ -13,7 +13,7 @@ export function Welcome() {
   return (
     <div class="empty" data-testid="welcome">
       <Cups />
-      <h1>{words.welcome(isolated(communityName()))}</h1>
+      <h1>{words.welcome(isolated(communityName() || "…"))}</h1>
       <p>{words.welcomeText}</p>
       <div class="actions">
         {mayOnServer("create_room") && (

@@ -6,7 +6,7 @@ import { useEffect } from "preact/hooks";
 import { words } from "../../i18n/lazy-words.ts";
 import { useChat } from "../../state/context.ts";
 import { errorText } from "../../state/error-text.ts";
-import { can } from "../../state/rights.ts";
+import { can, knownRights } from "../../state/rights.ts";
 import { roomName } from "../../state/room-text.ts";
 import { isolated } from "../../text/isolate.ts";
 import { followPreview } from "./preview.ts";
@@ -32,7 +32,7 @@ export function JoinBar({ room: r, root }: JoinBarProps) {
     <div class="join-bar" data-testid="join-bar">
       <p>
         <strong>{words.previewing(isolated(roomName(r)))}</strong>
-        <span>{r.archived ? words.archived : joins ? words.people(r.members) : words.cannotJoin}</span>
+        <span>{r.archived ? words.archived : joins ? words.people(r.members) : knownRights.value[r.id]?.banned ? words.bannedHere : words.cannotJoin}</span>
       </p>
       {joins && (
         <button type="button" class="primary" disabled={busy.value} onClick={join}>

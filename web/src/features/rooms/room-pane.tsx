@@ -97,6 +97,7 @@ function markerOf(chat: Chat, room: string, reached: { current: RoomRoute | null
 function Head({ room: r, members, goTo }: { room: Room; members: Signal<boolean>; goTo: (id: string) => void }) {
   const chat = useChat();
   const thread = route.value.kind === "room" && Boolean(route.value.thread);
+  const subtitle = chat.handleOf(r) || r.topic;
   const toggle = (): void => {
     members.value = !members.value || thread; // a thread stands in their place
     closeThread();
@@ -111,9 +112,9 @@ function Head({ room: r, members, goTo }: { room: Room; members: Signal<boolean>
           {!r.direct && <Icon name={r.private ? "lock" : "hash"} />}
           <bdi>{chat.titleOf(r) || words.direct}</bdi>
         </h1>
-        {r.topic && (
-          <p title={r.topic} tabIndex={-1}>
-            <bdi>{r.topic}</bdi>
+        {subtitle && (
+          <p title={subtitle} tabIndex={-1} data-testid="room-subtitle">
+            <bdi>{subtitle}</bdi>
           </p>
         )}
       </div>

@@ -207,7 +207,9 @@ function Person({ chat, room: r, member: m, act }: PersonProps) {
             <bdi>{name}</bdi>
           </button>
         </strong>
-        <span>@{m.username}</span>
+        <span>
+          <bdi>@{m.username}</bdi>
+        </span>
       </div>
       {can(r.id, "set_roles") ? (
         <select aria-label={words.roleOf(isolated(name))} value={m.room_role || "member"} onChange={(e) => void setRole(e.currentTarget.value as RoleInRoom)}>

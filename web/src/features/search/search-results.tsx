@@ -102,7 +102,7 @@ function Result({ chat, message: m, id, chosen, go }: ResultProps) {
           <strong>
             <bdi>{chat.names.nameOf(m.user)}</bdi>
           </strong>
-          {chat.names.handleOf(m.user) && <span class="handle">{chat.names.handleOf(m.user)}</span>}
+          {chat.names.handleOf(m.user) && <bdi class="handle">{chat.names.handleOf(m.user)}</bdi>}
           <span class="place">
             {r && <Icon name={r.direct ? "users" : r.private ? "lock" : "hash"} />}
             <bdi>{r && placeOf(chat, r, m)}</bdi>
@@ -111,7 +111,7 @@ function Result({ chat, message: m, id, chosen, go }: ResultProps) {
             {pastTime(m.at)}
           </time>
         </div>
-        {m.body && <p dir="auto">{pieces.map((p) => (p.found ? <mark>{p.text}</mark> : p.text))}</p>}
+        {m.body && <p dir="auto">{pieces.map((p) => (p.found ? <mark>{p.text}</mark> : chat.withNames(p.text, m)))}</p>}
         {m.attachments && (
           <p class="names">
             <Icon name="file" />

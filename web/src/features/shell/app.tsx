@@ -175,10 +175,10 @@ export function followTitle(chat: Chat): void {
     const r = rooms.get(chat.rooms.open.value);
     const n = chat.roomPreferences.unread.value;
     const count = n > 0 ? `(${n > 99 ? "99+" : n}) ` : "";
-    const where = r ? `${isolated(chat.titleOf(r) || words.direct)} · ` : "";
+    const where = [r && isolated(chat.titleOf(r) || words.direct), communityName()].filter(Boolean).join(" · ");
     const icon = document.querySelector<HTMLLinkElement>("link[rel=icon]");
     const href = (community.value.icons ?? [quietIcon, unreadIcon])[n > 0 ? 1 : 0];
     if (icon && icon.getAttribute("href") !== href) icon.setAttribute("href", href);
-    document.title = `${count}${where}${communityName()}`;
+    document.title = count + (where || location.host);
   });
 }

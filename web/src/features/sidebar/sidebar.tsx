@@ -120,7 +120,7 @@ function RoomLink({ id }: { id: string }) {
   const current = chat.rooms.open.value === id;
   const unread = chat.roomPreferences.countOf(r);
   return (
-    <a href={roomHref(id)} class={unread > 0 ? "unread" : ""} aria-current={current ? "page" : undefined} data-testid="room-link">
+    <a href={roomHref(id)} title={chat.handleOf(r) || undefined} class={unread > 0 ? "unread" : ""} aria-current={current ? "page" : undefined} data-testid="room-link">
       <Sign room={r} />
       <span class="title">
         <bdi>{chat.titleOf(r) || words.direct}</bdi>

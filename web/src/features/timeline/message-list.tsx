@@ -219,5 +219,5 @@ export function Announcer({ id }: { id: string }) {
 }
 
 function announce(chat: Chat, m: Message): string {
-  return words.said(m.system ? words.systemMessage : isolated(chat.names.titleOf(m.user)), summary(m));
+  return words.said(m.system ? words.systemMessage : isolated(chat.names.titleOf(m.user)), chat.withNames(summary(m), m));
 }

@@ -86,7 +86,7 @@ export function MessageRow({ entry, head: first, day, fresh, seen, act, selectio
                   {words.bot}
                 </span>
               )}
-              {handle && <span class="handle">{handle}</span>}
+              {handle && <bdi class="handle">{handle}</bdi>}
               {Time({ at: m.at })}
             </div>
           )}
@@ -170,7 +170,7 @@ function Quote({ room, id, act }: { room: string; id: string; act: RowActions })
   const quoted = useComputed(() => chat.store.quoted(room, id));
   useEffect(() => chat.lookup.quote(room, id), [room, id]);
   const q = quoted.value;
-  const text = !q ? words.earlierMessage : chat.hides(q) ? words.blockedMessage : q.deleted ? words.deletedMessage : summary(q);
+  const text = !q ? words.earlierMessage : chat.hides(q) ? words.blockedMessage : q.deleted ? words.deletedMessage : chat.withNames(summary(q), q);
   const go = (): void => (q?.deleted && !q.thread ? chat.report(words.deleted) : act.goTo(id));
   return (
     <button type="button" class="quote" onClick={go} data-testid="quote">

@@ -98,7 +98,7 @@ function Sheet({ entry, act }: ToolsProps) {
   return (
     <Dialog title={m.system ? words.systemMessage : chat.names.nameOf(m.user)}>
       <div class="sheet" role="group" aria-label={words.actions} data-testid="sheet">
-        <p dir="auto">{chat.hides(m) ? words.blockedMessage : summary(m)}</p>
+        <p dir="auto">{chat.hides(m) ? words.blockedMessage : chat.withNames(summary(m), m)}</p>
         {can(m.room, "react") && (
           <div class="quick">
             <QuickReactions react={(emoji) => act.react(m, emoji)} after={after} />

@@ -11,7 +11,7 @@ import { clockTime } from "../../text/time.ts";
 export function labelRow(row: HTMLElement, chat: Chat, timeline: string): void {
   const m = chat.store.timeline(timeline).entry(row.dataset["key"]!)?.shown.peek().message;
   if (!m) return;
-  const text = m.deleted ? words.deleted : chat.hides(m) ? words.blockedMessage : summary(m);
+  const text = m.deleted ? words.deleted : chat.hides(m) ? words.blockedMessage : chat.withNames(summary(m), m);
   const before = row.getAttribute("aria-label");
   row.setAttribute("aria-label", `${isolated(chat.names.titleOf(m.user))}, ${clockTime(m.at)}, ${text}`);
   const restore = (): void => (before === null ? row.removeAttribute("aria-label") : row.setAttribute("aria-label", before));
