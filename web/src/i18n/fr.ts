@@ -52,7 +52,7 @@ export const words: Words = {
   badUsername: "Ce nom d’utilisateur contient un caractère non autorisé.",
   passwordRule: "Au moins 8 caractères.",
   youAreBanned: { account: "Votre compte est banni.", address: "Votre réseau est banni." },
-  banReason: (reason) => `Motif : ${reason}`,
+  banReason: (reason) => `Motif\u00a0: ${reason}`,
   banEnds: (time) => `Le bannissement prend fin le ${time}.`,
   banQuestions: "Pour toute question, contactez un administrateur.",
   displayName: "Nom d’affichage (facultatif)",
