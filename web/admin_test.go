@@ -87,7 +87,9 @@ func (w *window) inspect(screen string) {
 	w.bothSizes(screen, "light")
 	if *shotsDir != "" {
 		w.bothSizes(screen, "dark")
-		w.Scheme("light")
+		w.Eval(`document.dir = "rtl"`)
+		w.bothSizes(screen, "rtl")
+		w.Eval(`document.dir = "ltr"`)
 	}
 }
 
@@ -307,11 +309,17 @@ func administerPeople(ada *window, bob *caller) {
 	ada.manage("Bob Kahn", "Delete account")
 	ada.agree()
 	ada.Until("see nobody", `!document.querySelector("[data-testid=row]")`)
+	ada.pickOption("kind", "")
+	ada.Until("name the deleted account plainly", `%s && !document.querySelector("main").textContent.includes("deleted-")`, listRow("Deleted account"))
 }
 
 func administerBans(ada *window) {
 	ada.section("Bans")
 	ada.Click("Ban a network")
+	ada.Fill("network", "127.0.0.1")
+	ada.Click("Ban")
+	ada.Until("be kept from a ban of herself", `document.querySelector("dialog").textContent.includes("would lock you out")`)
+	ada.Eval(`document.querySelector("[name=network]").value = ""`)
 	ada.Fill("network", "203.0.113.")
 	ada.Click("Ban")
 	ada.Until("be told at the field", `document.querySelector("[data-testid=error-network]").textContent`)
@@ -388,6 +396,7 @@ func administerWebhooks(ada *window, a *caller, room string) {
 	ada.Click("Save")
 	ada.rowSays(receiver.URL+"/other", "#Coffee Corner")
 	ada.manage(receiver.URL+"/other", "Edit")
+	ada.Until("see its room", `document.querySelector("[name=rooms]").value === "Coffee Corner"`)
 	ada.Eval(`document.querySelector("[name=rooms]").value = ""; document.querySelector("[name=url]").value += "/new"`)
 	ada.Click("Save")
 	ada.Until("send all rooms to the new URL", `!%s.textContent.includes("#")`, listRow(receiver.URL+"/other/new"))

@@ -1,4 +1,4 @@
-import type { AccountList, Ban, BanList, User, UserList } from "@klatch/client";
+import { ServerError, type AccountList, type Ban, type BanList, type User, type UserList } from "@klatch/client";
 import { useMemo } from "preact/hooks";
 import { words } from "../../i18n/admin/words.ts";
 import { shownName } from "../../state/user-names.ts";
@@ -73,6 +73,10 @@ function askBan(title: string, fields: Field[], known: object, text = ""): void 
     ],
     submit: words.ban,
     then: ({ seconds, network, reason }) =>
-      change("POST", "/admin/bans", { ...known, network: network?.trim(), reason, until: seconds ? new Date(Date.now() + Number(seconds) * 1000) : undefined }),
+      change("POST", "/admin/bans", { ...known, network: network?.trim(), reason, until: seconds ? new Date(Date.now() + Number(seconds) * 1000) : undefined }).catch(explain),
   });
+}
+
+function explain(e: unknown): never {
+  throw e instanceof ServerError && e.fields.some((f) => f.code === "own") ? new Error(words.ownNetwork) : e;
 }

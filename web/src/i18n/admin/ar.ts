@@ -136,6 +136,7 @@ export const words: AdminWords = {
   banNetwork: "حظر شبكة",
   network: "عنوان IP أو نطاق",
   networkHint: "مثل 203.0.113.7 أو 203.0.113.0/24.",
+  ownNetwork: "يشمل هذا عنوانك، وسيمنعك الحظر من الدخول.",
   reason: "السبب (اختياري)",
   reasonHint: "يظهر لمن يشمله الحظر.",
   duration: "المدة",

@@ -136,6 +136,7 @@ export const words: AdminWords = {
   banNetwork: "Netzwerk sperren",
   network: "IP-Adresse oder Bereich",
   networkHint: "Zum Beispiel 203.0.113.7 oder 203.0.113.0/24.",
+  ownNetwork: "Deine eigene Adresse gehört dazu. Die Sperre würde dich aussperren.",
   reason: "Grund (optional)",
   reasonHint: "Wird den Betroffenen angezeigt.",
   duration: "Dauer",

@@ -134,6 +134,7 @@ export const en = {
   banNetwork: "Ban a network",
   network: "IP address or range",
   networkHint: "For example, 203.0.113.7 or 203.0.113.0/24.",
+  ownNetwork: "This includes your own address, so the ban would lock you out.",
   reason: "Reason (optional)",
   reasonHint: "Shown to anyone affected by the ban.",
   duration: "Duration",

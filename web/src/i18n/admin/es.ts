@@ -136,6 +136,7 @@ export const words: AdminWords = {
   banNetwork: "Vetar una red",
   network: "Dirección IP o rango",
   networkHint: "Por ejemplo, 203.0.113.7 o 203.0.113.0/24.",
+  ownNetwork: "Incluye tu propia dirección, así que perderías el acceso.",
   reason: "Motivo (opcional)",
   reasonHint: "Se muestra a quienes afecte el veto.",
   duration: "Duración",

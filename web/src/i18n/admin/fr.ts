@@ -136,6 +136,7 @@ export const words: AdminWords = {
   banNetwork: "Bannir un réseau",
   network: "Adresse IP ou plage",
   networkHint: "Par exemple 203.0.113.7 ou 203.0.113.0/24.",
+  ownNetwork: "Votre propre adresse en fait partie : vous perdriez l’accès.",
   reason: "Motif (facultatif)",
   reasonHint: "Affiché aux personnes concernées.",
   duration: "Durée",
