@@ -117,6 +117,8 @@ type NewUpload struct {
 	Name string
 	Type string // as the client says
 	Size int64  // bytes; at most, if it is not known
+
+	Metadata string // the client's own text about the upload, which Upload returns
 }
 
 // Upload is a file on its way.
@@ -125,6 +127,7 @@ type Upload struct {
 	Length   int64 // bytes to send. The file can become smaller: it loses where a picture was taken
 	Received int64
 	Expires  Time
+	Metadata string
 }
 
 // NewAttachment is an upload of the author to post with a message.

@@ -19,7 +19,8 @@ var (
 	corsMethods = []string{"GET, HEAD, POST, PUT, PATCH, DELETE"}
 	corsExposed = []string{strings.Join([]string{
 		positionKey, durabilityKey, "ETag", "Link", "RateLimit", "RateLimit-Policy", "Retry-After", "X-Cache", "X-Request-Id", "Location",
-		"Tus-Resumable", "Upload-Offset", "Upload-Length", "Upload-Expires", "Accept-Ranges", "Content-Range", "Content-Disposition",
+		"Tus-Resumable", "Tus-Version", "Tus-Extension", "Tus-Max-Size", "Upload-Metadata",
+		"Upload-Offset", "Upload-Length", "Upload-Expires", "Accept-Ranges", "Content-Range", "Content-Disposition",
 	}, ", ")}
 	corsMaxAge = []string{"600"}
 )

@@ -16,13 +16,39 @@ import (
 //	POST /uploads                  Upload-Length, Upload-Metadata -> 201, Location
 //	PATCH /uploads/ID              Upload-Offset, bytes -> 204, the new Upload-Offset
 //	HEAD /uploads/ID               -> Upload-Offset, after a lost connection
+//	OPTIONS /uploads               -> Tus-Version, Tus-Extension, Tus-Max-Size
 //
 // tus/tusd has a handler for this. It is more code to fit it to our users, limits and errors than
 // the protocol itself takes, and its module requires the clients of three clouds.
 const (
 	tusVersion = "1.0.0"
 	tusBody    = "application/offset+octet-stream"
+
+	maxTusMetadata = 4 << 10 // bytes of Upload-Metadata, which is stored with the upload
 )
+
+// prepareTus responds to OPTIONS, and applies X-HTTP-Method-Override for clients that cannot send PATCH or
+// DELETE. Only a POST can become another method: a link must not change anything.
+func (s *server) prepareTus(w http.ResponseWriter, r *http.Request) (responded bool) {
+	const uploads = basePath + "/uploads"
+	if r.URL.Path != uploads && !strings.HasPrefix(r.URL.Path, uploads+"/") || s.Files == nil {
+		return false
+	}
+	if method := r.Header.Get("X-Http-Method-Override"); method != "" && r.Method == http.MethodPost {
+		r.Method = strings.ToUpper(method)
+	}
+	if r.Method != http.MethodOptions {
+		return false
+	}
+	infoOf(r).route = uploads
+	h := w.Header()
+	h.Set("Tus-Resumable", tusVersion)
+	h.Set("Tus-Version", tusVersion)
+	h.Set("Tus-Extension", "creation,creation-with-upload,expiration,termination")
+	h.Set("Tus-Max-Size", strconv.FormatInt(s.Files.MaxUpload(), 10))
+	w.WriteHeader(http.StatusNoContent)
+	return true
+}
 
 // tus wraps the calls of the protocol.
 func tus(do func(*server, http.ResponseWriter, *request) (engine.Upload, int, error)) func(*server, http.ResponseWriter, *request) (reply, error) {
@@ -57,8 +83,12 @@ func (s *server) createUpload(w http.ResponseWriter, r *request) (engine.Upload,
 	if err != nil || size < 0 {
 		return engine.Upload{}, 0, fieldError("Upload-Length", "required", "Upload-Length must be the file's size in bytes")
 	}
-	about := tusMetadata(r.Header.Get("Upload-Metadata"))
-	u, err := s.Files.Create(r.who.User, engine.NewUpload{Name: about["filename"], Type: about["filetype"], Size: size})
+	metadata := r.Header.Get("Upload-Metadata")
+	about := tusMetadata(metadata)
+	if len(metadata) > maxTusMetadata { // released versions accept any size
+		metadata = ""
+	}
+	u, err := s.Files.Create(r.who.User, engine.NewUpload{Name: about["filename"], Type: about["filetype"], Size: size, Metadata: metadata})
 	if err != nil {
 		return u, 0, err
 	}
@@ -122,6 +152,9 @@ func (s *server) uploadState(w http.ResponseWriter, r *request) (engine.Upload, 
 	u, err := s.Files.Upload(r.who.User, id)
 	if err == nil {
 		w.Header().Set("Upload-Length", strconv.FormatInt(u.Length, 10))
+	}
+	if u.Metadata != "" {
+		w.Header().Set("Upload-Metadata", u.Metadata)
 	}
 	return u, http.StatusOK, err
 }

@@ -6,6 +6,7 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"net/url"
+	"strings"
 	"sync"
 	"testing"
 	"time"
@@ -141,4 +142,38 @@ func TestUploadReturns(t *testing.T) {
 	ann.tus("PATCH", path, bytes.NewReader([]byte("456789")), "Content-Type", tusBody, "Upload-Offset", "4").want(204)
 	sender.Close()
 	<-ended
+}
+
+// A client that can send only POST discovers the server, uploads, asks for the offset and cancels.
+func TestTusWithoutOtherMethods(t *testing.T) {
+	n := newFileNode(t)
+	ann := n.user(t, "ann")
+	send := func(method, path, override, body string) *httptest.ResponseRecorder {
+		r, w := httptest.NewRequest(method, path, strings.NewReader(body)), httptest.NewRecorder()
+		if method != "OPTIONS" {
+			r.Header.Set("Authorization", "Bearer "+ann.token)
+		}
+		r.Header.Set("X-HTTP-Method-Override", override)
+		r.Header.Set("Content-Type", tusBody)
+		r.Header.Set("Upload-Offset", "0")
+		n.handler.ServeHTTP(w, r)
+		return w
+	}
+	if w := send("OPTIONS", basePath+"/uploads", "", ""); w.Code != 204 || w.Header().Get("Tus-Version") != "1.0.0" || !strings.Contains(w.Header().Get("Tus-Extension"), "creation") {
+		t.Errorf("OPTIONS: %d %v", w.Code, w.Header())
+	}
+	path := ann.begin("4")
+	if w := send("POST", path, "PATCH", "ab"); w.Code != 204 {
+		t.Errorf("PATCH: %d %s", w.Code, w.Body)
+	}
+	if w := send("GET", path, "DELETE", ""); w.Code != 405 {
+		t.Errorf("a GET became a DELETE: %d", w.Code)
+	}
+	if h := send("POST", path, "HEAD", "").Header(); h.Get("Upload-Offset") != "2" || h.Get("Upload-Metadata") != "filename YS50eHQ=,filetype dGV4dC9wbGFpbg==" {
+		t.Errorf("HEAD: %v", h)
+	}
+	if w := send("POST", path, "DELETE", ""); w.Code != 204 {
+		t.Errorf("DELETE: %d %s", w.Code, w.Body)
+	}
+	ann.tus("HEAD", path, nil).want(404)
 }

@@ -152,7 +152,7 @@ func (s *server) realtimeHandler(path string) http.Handler {
 // here it is not found.
 func (s *server) dispatch(w http.ResponseWriter, r *http.Request) {
 	secure(w.Header(), security)
-	if s.allowOrigin(w, r) || s.sentToPublicURL(w, r) {
+	if s.allowOrigin(w, r) || s.sentToPublicURL(w, r) || s.prepareTus(w, r) {
 		return
 	}
 	if isUnclean(r) {

@@ -98,7 +98,7 @@ func (s *Store) findShared(user, id engine.ID) (engine.Upload, error) {
 	if err != nil || json.Unmarshal(b, &r) != nil || r.User != user || r.Expires <= engine.Time(s.options.Now().UnixMilli()) {
 		return engine.Upload{}, engine.ErrNotFound
 	}
-	return engine.Upload{Attachment: r.File.attachment(), Length: r.Length, Received: r.Length, Expires: r.Expires}, nil
+	return engine.Upload{Attachment: r.File.attachment(), Length: r.Length, Received: r.Length, Expires: r.Expires, Metadata: r.Metadata}, nil
 }
 
 // discardShared ends a complete upload of any node.

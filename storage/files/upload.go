@@ -26,10 +26,11 @@ const (
 
 // record is an upload on disk.
 type record struct {
-	User    engine.ID   `json:"user"`
-	Expires engine.Time `json:"expires"`
-	Length  int64       `json:"length"`
-	File    fileRecord  `json:"file"`
+	User     engine.ID   `json:"user"`
+	Expires  engine.Time `json:"expires"`
+	Length   int64       `json:"length"`
+	File     fileRecord  `json:"file"`
+	Metadata string      `json:"metadata,omitempty"`
 }
 
 // fileRecord is engine.Attachment with the fields that clients do not see.
@@ -55,6 +56,7 @@ type upload struct {
 	user     engine.ID
 	expires  engine.Time
 	length   int64 // of what is sent; the file can become smaller
+	metadata string
 	received atomic.Int64
 
 	source  atomic.Pointer[interrupter] // of the one who came last
@@ -83,12 +85,12 @@ func (u *upload) take(from io.Reader) (done func()) {
 func (u *upload) complete() bool { return !u.file.Load().Hash.IsZero() }
 
 func (u *upload) state() engine.Upload {
-	return engine.Upload{Attachment: *u.file.Load(), Length: u.length, Received: u.received.Load(), Expires: u.expires}
+	return engine.Upload{Attachment: *u.file.Load(), Length: u.length, Received: u.received.Load(), Expires: u.expires, Metadata: u.metadata}
 }
 
 func (u *upload) record() record {
 	file := *u.file.Load()
-	r := record{User: u.user, Expires: u.expires, Length: u.length, File: fileRecord{Attachment: file, PreviewSize: file.PreviewSize, PreviewType: file.PreviewType}}
+	r := record{User: u.user, Expires: u.expires, Length: u.length, Metadata: u.metadata, File: fileRecord{Attachment: file, PreviewSize: file.PreviewSize, PreviewType: file.PreviewType}}
 	if !file.Hash.IsZero() {
 		r.File.Hash = file.Hash[:]
 	}
@@ -143,7 +145,7 @@ func (s *Store) Save(user engine.ID, n engine.NewUpload, from io.Reader) (engine
 
 func (s *Store) newUpload(user engine.ID, n engine.NewUpload) *upload {
 	u := &upload{
-		id: engine.MakeID(s.clock.Next(), s.options.Origin), user: user, length: n.Size, sum: sha256.New(),
+		id: engine.MakeID(s.clock.Next(), s.options.Origin), user: user, length: n.Size, metadata: n.Metadata, sum: sha256.New(),
 		expires: engine.Time(s.options.Now().Add(uploadLife).UnixMilli()),
 	}
 	u.file.Store(&engine.Attachment{ID: u.id, Name: cleanName(n.Name), Type: n.Type, Size: n.Size})
@@ -298,7 +300,7 @@ func (s *Store) load(name string) bool {
 		return false
 	}
 	file := r.File.attachment()
-	u := &upload{id: id, user: r.User, expires: r.Expires, length: r.Length}
+	u := &upload{id: id, user: r.User, expires: r.Expires, length: r.Length, metadata: r.Metadata}
 	u.file.Store(&file)
 	u.received.Store(r.Length)
 	if !u.complete() {
