@@ -7,6 +7,7 @@ import { words } from "../i18n/words.ts";
 import { base } from "../offline/base-path.ts";
 import { Drafts } from "../offline/drafts.ts";
 import { isRecent, lastBlocked, lastUser, oweLogout, owesLogout, rememberAnswer, rememberBlocked } from "../offline/last-session.ts";
+import { remember } from "../offline/local-storage.ts";
 import { OfflineCache } from "../offline/offline-cache.ts";
 import type { SignOut, TabMessage } from "../offline/tabs.ts";
 import { isolated } from "../text/isolate.ts";
@@ -277,6 +278,7 @@ export class Chat {
       this.drafts.clear();
       this.scrollPositions.clear();
       forgetRights();
+      remember("community", null);
       this.blocked.value = new Set();
       this.rooms.open.value = "";
       this.phase.value = "out";

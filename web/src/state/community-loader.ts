@@ -7,15 +7,15 @@ import { community, type KnownCommunity } from "./community.ts";
 const iconSize = 96;
 let turn = 0;
 
-/** Loads the community, and remembers it for the next start. */
-export async function loadCommunity(): Promise<void> {
+/** Loads the community, and remembers it for the next start. A signed-out page keeps nothing, and passes false. */
+export async function loadCommunity(keep = true): Promise<void> {
   const mine = ++turn;
   const known = community.peek();
   const now: KnownCommunity = await api.request<CommunityProfile>("GET", "/community");
   if (now.logo) now.icons = (now.logo === known.logo && known.icons) || (await iconsOf(now.logo).catch(() => undefined));
   if (mine !== turn) return;
   community.value = now;
-  remember("community", JSON.stringify(now));
+  remember("community", keep ? JSON.stringify(now) : null);
   setTouchIcon(now.logo);
 }
 

@@ -5,7 +5,7 @@ import { useSignal } from "@preact/signals";
 import { useEffect } from "preact/hooks";
 import { words } from "../../i18n/lazy-words.ts";
 import { api } from "../../state/api.ts";
-import { refreshCommunity } from "../../state/community-loader.ts";
+import { loadCommunity } from "../../state/community-loader.ts";
 import type { Chat } from "../../state/chat.ts";
 import { community } from "../../state/community.ts";
 import { useChat } from "../../state/context.ts";
@@ -170,7 +170,8 @@ interface AccountProps {
 }
 
 function Account({ title, intro, other, provider = true, invite = "", children }: AccountProps) {
-  useEffect(refreshCommunity, []);
+  const { phase } = useChat();
+  useEffect(() => void loadCommunity(phase.peek() === "in").catch(() => undefined), []);
   return (
     <main class="account">
       <div class="card">
