@@ -106,7 +106,7 @@ func TestFiles(t *testing.T) {
 
 	ada.choose(overview, empty, large)
 	failed := `document.querySelector("[data-testid=uploads] li[data-state=failed]")`
-	ada.Until("hear why one is refused", failed+`.textContent.includes("at most 1 MB")`)
+	ada.Until("hear why one is refused", failed+`.textContent.includes("The limit is 1 MB")`)
 	ada.Click("Remove large.bin")
 	ada.Until("have uploaded the others", uploaded, 2)
 	ada.drop(photo, song)

@@ -35,7 +35,7 @@ func TestMakePublic(t *testing.T) {
 	for _, answer := range []string{"Cancel", "Make public"} {
 		ada.ClickOn(`document.querySelector("dialog input[name=private]")`)
 		ada.Click("Save")
-		ada.Until("be asked", `/ever written.*Messages: 3\./.test(document.querySelector("dialog").textContent)`)
+		ada.Until("be asked", `/entire history.*Messages: 3\./.test(document.querySelector("dialog").textContent)`)
 		bob.call("GET", "/rooms/"+room.ID, nil, &room)
 		if !room.Private {
 			t.Fatal("the room is public before the question is answered")

@@ -141,7 +141,7 @@ func TestRightToLeft(t *testing.T) {
 	ada.Fill("display_name", "Ada Lovelace")
 	ada.Fill("password", password)
 	ada.press("form > .primary")
-	ada.Until("be signed in", `document.querySelector("[data-testid=my-name]")`)
+	ada.Until("be signed in", `document.querySelector("[data-testid=setup] [data-testid=skip]")?.click() || document.querySelector("[data-testid=my-name]")`)
 	ada.Until("see no foreign word", `[...document.querySelectorAll("button, h1, h2")].filter((e) => e.checkVisibility()).every((e) => (e.ariaLabel ?? e.textContent).startsWith("⟦"))`)
 	ada.sound("welcome")
 
