@@ -111,7 +111,12 @@ func TestOfferedActions(t *testing.T) {
 		}
 		name := fmt.Sprint("room", i)
 		permitted := s.build(name+"-twin", a, bob, carol).permitted(a, s.role != "")
-		ada.goTo(s.build(name, a, bob, carol).room)
+		room := s.build(name, a, bob, carol).room
+		if s.role == "" { // the page closes an open room when it learns that ada has left it
+			a.call("POST", "/rooms", map[string]string{"name": "after-" + name}, nil)
+			ada.Until("have caught up", roomLink("after-"+name))
+		}
+		ada.goTo(room)
 		other, own := rowIn(roomLog, "other in "+name), rowIn(roomLog, "own in "+name)
 		ada.Focus(other)
 		ada.ClickOn(other)

@@ -1,7 +1,7 @@
 // The administration area: a chunk of its own, with its own words and styles.
 
 import type { FunctionComponent } from "preact";
-import { useEffect, useRef } from "preact/hooks";
+import { useLayoutEffect, useRef } from "preact/hooks";
 import { loadAdminWords, words } from "../../i18n/admin/words.ts";
 import { words as common } from "../../i18n/lazy-words.ts";
 import { useChat } from "../../state/context.ts";
@@ -64,7 +64,8 @@ function Admin({ asked }: { asked: string }) {
   const current = names.find((name) => name === asked) ?? names[0]!;
   const Current = sections[current];
   const root = useRef<HTMLDivElement>(null);
-  useEffect(() => {
+  // Not after the paint: by then the new section may have opened a dialog, which this would close.
+  useLayoutEffect(() => {
     root.current?.querySelector("[aria-current]")?.scrollIntoView({ block: "nearest", inline: "center" });
     root.current?.querySelector("h1")?.focus();
     return closeDialog;
