@@ -89,3 +89,13 @@ test("after a failure there is a pause", async () => {
   expect(asked).toHaveLength(1);
   expect(known(store)).toBe(200);
 });
+
+test("a response does not undo a new name that arrived before it", async () => {
+  const { store, pages } = opened(1);
+  vi.stubGlobal("fetch", async () => {
+    store.people.updated({ ...member(0), display_name: "New" });
+    return Response.json({ items: [member(0)], next: null });
+  });
+  await pages.load("R");
+  expect([store.people.members.peek("R")?.[0]?.display_name, store.people.users.peek(member(0).id)?.display_name]).toEqual(["New", "New"]);
+});

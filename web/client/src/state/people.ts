@@ -13,11 +13,12 @@ export class People {
   readonly presence = new SignalMap<Status>();
   readonly online = new SignalMap<number>(); // by room: how many members of a large room are online
   private readonly markers = new SignalMap<string>(); // of other users, by room and user
+  private readonly announced = new Map<string, User>(); // the last `user_updated` of each user
   private present = ""; // the user of this client
 
   clear(): void {
     this.present = "";
-    for (const k of [this.users, this.members, this.moreMembers, this.presence, this.online, this.markers]) k.clear();
+    for (const k of [this.users, this.members, this.moreMembers, this.presence, this.online, this.markers, this.announced]) k.clear();
   }
 
   /** Returns the id of the newest message that another user is known to have read; "" if none. */
@@ -87,8 +88,21 @@ export class People {
     this.members.update(room, (had) => had.filter((m) => m.id !== user));
   }
 
+  /** Runs a request that stores users, and then restores changes that were announced meanwhile: its response may be older. */
+  async keepUpdates(load: () => Promise<void>): Promise<void> {
+    const before = new Map(this.announced);
+    await load();
+    for (const [id, user] of this.announced) if (before.get(id) !== user) this.apply(user);
+  }
+
   updated({ id, username, display_name, role, bot, avatar }: User): void {
     const user: User = { id, username, display_name, role, bot, ...(avatar ? { avatar } : {}) };
+    this.announced.set(id, user);
+    this.apply(user);
+  }
+
+  private apply(user: User): void {
+    const { id } = user;
     this.users.set(id, user);
     for (const room of this.members.peekKeys()) {
       this.members.update(room, (had) => (had.some((m) => m.id === id) ? had.map((m) => (m.id === id ? { ...m, avatar: "", ...user } : m)) : had));

@@ -135,7 +135,7 @@ export class HistoryLoader {
   private async load(key: string, kind: Loading, query: PageQuery, add: AddPage): Promise<void> {
     if (this.pauses.has(key)) return;
     if (this.loading.has(key)) return this.running.get(key);
-    const run = this.loadNow(key, kind, query, add);
+    const run = this.store.people.keepUpdates(() => this.loadNow(key, kind, query, add));
     this.running.set(key, run);
     await run;
     if (this.running.get(key) === run) this.running.delete(key);

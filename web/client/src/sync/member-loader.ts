@@ -43,7 +43,7 @@ export class MemberLoader {
 
   private enqueue(room: string, load: () => Promise<void>): Promise<void> {
     const before = this.running.get(room) ?? Promise.resolve();
-    const turn = before.then(load).catch((e: unknown) => {
+    const turn = before.then(() => this.store.people.keepUpdates(load)).catch((e: unknown) => {
       this.pauses.set(room, Date.now() + pause);
       this.report(e);
     });

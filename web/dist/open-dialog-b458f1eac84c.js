@@ -1,1 +1,0 @@
-import{Q as e,Ut as t,mt as n}from"./app-7a4d40d34ecc.js";var r=()=>t(()=>import(`./dialogs-75cec8e95128.js`),[],import.meta.url),i=t=>e(r,({ReportMessage:e})=>n(e,{message:t})),a=(t,i)=>e(r,({BanAndDelete:e})=>n(e,{user:t,done:i})),o=(t,i,a)=>e(r,({BanFromRoom:e})=>n(e,{room:t,user:i,done:a}));export{o as n,i as r,a as t};
