@@ -227,7 +227,7 @@ func administerRooms(ada *window, a, bob *caller, room string) {
 	a.call("PATCH", "/admin/rooms/"+room+"/rules", map[string]any{"announcement": false, "slow_mode_s": 0}, nil)
 }
 
-// administerReports has a moderator, who is no administrator, dismiss one of two reports. It returns his window.
+// administerReports has a moderator, who is not an administrator, dismiss one of two reports. It returns their window.
 func administerReports(ada *window, n *node, a, bob, eve *caller, room string) *window {
 	for _, body := range []string{"Cheap beans at beans.example", "Tea is better"} {
 		report := "/rooms/" + room + "/messages/" + say(eve, room, body) + "/report"
@@ -251,7 +251,7 @@ func administerReports(ada *window, n *node, a, bob, eve *caller, room string) *
 	return w
 }
 
-// administerRoles makes Bob an administrator, and takes the role away while he has the area open.
+// administerRoles makes Bob an administrator, and takes the role away while the area is open.
 func administerRoles(ada, bobsPage *window, a, bob *caller, room string) {
 	a.call("PATCH", "/admin/users/bob", map[string]string{"role": "admin"}, nil)
 	bob.call("POST", "/admin/invites", map[string]string{"note": "From Bob"}, nil)

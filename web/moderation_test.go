@@ -30,7 +30,7 @@ func TestModeration(t *testing.T) {
 		ada.Click("Ban from room")
 		ada.lists(roomLog, "Welcome!")
 		if bob.try("POST", at+"/join", nil, nil) == nil {
-			t.Error("bob joined a room from which he is banned")
+			t.Error("bob joined a room despite a ban")
 		}
 		ada.Until("be done", `!document.querySelector("dialog")`)
 		ada.Click("Room settings")
