@@ -86,6 +86,18 @@ func (p *lossyPeers) Relay(notice any) {
 	}
 }
 
+// forgetfulPeers drops the first request for the text of a stream.
+type forgetfulPeers struct {
+	*Cluster
+	asked atomic.Bool
+}
+
+func (p *forgetfulPeers) Relay(notice any) {
+	if n, ok := notice.(*engine.StreamSync); !ok || !n.Want || p.asked.Swap(true) {
+		p.Cluster.Relay(notice)
+	}
+}
+
 // openStreamers returns linked nodes, and a room with a bot.
 func openStreamers(t *testing.T, count int, change ...func(*engine.Config)) (nodes []*node, bot *engine.Identity, room engine.ID) {
 	for range count {
@@ -159,7 +171,8 @@ func TestHundredStreamsOnThreeNodes(t *testing.T) {
 	converge(t, nodes...)
 }
 
-// A stream outlives the node of its writer: a new node gets its text, and the others end it.
+// A stream outlives the node of its writer: a new node gets its text, also if its first request is
+// lost, and the others end it.
 func TestStreamOfADeadNode(t *testing.T) {
 	testenv.Long(t, "starts a cluster")
 	t.Parallel()
@@ -182,7 +195,8 @@ func TestStreamOfADeadNode(t *testing.T) {
 	}
 	nodes[0].stop()
 
-	newcomer := openNodeWith(t, vfs.NewMem(), func(c *Config) { c.Concern, c.Join = engine.DurableLocal, []string{nodes[1].cluster.Addr()} }, clock)
+	newcomer := openNodeWith(t, vfs.NewMem(), func(c *Config) { c.Concern, c.Join = engine.DurableLocal, []string{nodes[1].cluster.Addr()} },
+		clock, func(c *engine.Config) { c.Peers = &forgetfulPeers{Cluster: c.Peers.(*Cluster)} })
 	converge(t, nodes[1], newcomer)
 	late := newcomer.readStreams(bot)
 	late.awaitText(m.ID, text)

@@ -80,7 +80,7 @@ type stream struct {
 	changed   chan struct{} // closed when the text grows or the stream ends; nil unless somebody waits
 	local     bool          // this node took the last append, or the post
 	active    time.Time     // of the last append on any node
-	announced time.Time     // when the peers were last sent the length
+	announced time.Time     // when the length was last sent to the peers, or came from the writer's node
 	lacking   bool          // a peer may have more text
 	ending    bool          // an interruption is being stored
 }

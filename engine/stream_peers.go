@@ -7,6 +7,7 @@ import (
 
 const (
 	announceEvery = time.Second
+	askEvery      = 3 * announceEvery // while the writer's node is silent
 	syncBytes     = 32 << 10 // of text in one StreamSync; the receiver asks for the rest
 )
 
@@ -34,8 +35,10 @@ func (e *Engine) relayText(st *stream, text []byte, from int, appended bool) {
 }
 
 // syncLocked returns what the peers are due to be sent, or nil. The writer's node announces its
-// length, so that a peer notices a lost part although no other follows.
+// length, so that a peer notices a lost part although no other follows. If that node is gone, the
+// others ask each other for the text.
 func (st *stream) syncLocked(now time.Time) *StreamSync {
+	st.lacking = st.lacking || !st.local && now.Sub(st.announced) >= askEvery
 	if !st.lacking && (!st.local || now.Sub(st.announced) < announceEvery) {
 		return nil
 	}
@@ -55,6 +58,9 @@ func (s *streams) peerSync(n *StreamSync) {
 	if n.Appended {
 		st.local = false
 		st.touchLocked(s.engine.now())
+	}
+	if !st.local && !n.Want {
+		st.announced = s.engine.now()
 	}
 	fits := n.Offset+len(n.Text) <= s.engine.cfg.MaxMessage
 	if agrees := fits && (n.Offset > len(st.text) || st.extendLocked(n.Offset, n.Text)); agrees && n.Length > len(st.text) {
