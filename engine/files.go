@@ -37,6 +37,10 @@ type Attachment struct {
 	PreviewSize int64    `json:"-" cbor:"10,keyasint,omitempty"`
 	PreviewType string   `json:"-" cbor:"11,keyasint,omitempty"`
 
+	// MetadataKept is set on an upload that may still say where it was recorded. Only its sender is
+	// told: messages do not have it.
+	MetadataKept bool `json:"-" cbor:"-"`
+
 	// URL is where the file is, relative to the server's address. Anyone who may read the message
 	// may read it.
 	//
@@ -166,7 +170,7 @@ func (e *Engine) attachments(who *Identity, post NewMessage) ([]Attachment, erro
 		if err != nil {
 			return nil, err
 		}
-		file.Description = n.Description
+		file.Description, file.MetadataKept = n.Description, false
 		files = append(files, file)
 	}
 	return files, nil

@@ -19,7 +19,7 @@ var (
 	corsMethods = []string{"GET, HEAD, POST, PUT, PATCH, DELETE"}
 	corsExposed = []string{strings.Join([]string{
 		positionKey, durabilityKey, "ETag", "Link", "RateLimit", "RateLimit-Policy", "Retry-After", "X-Cache", "X-Request-Id", "Location",
-		"Tus-Resumable", "Tus-Version", "Tus-Extension", "Tus-Max-Size", "Upload-Metadata",
+		"Tus-Resumable", "Tus-Version", "Tus-Extension", "Tus-Max-Size", "Upload-Metadata", metadataKeptKey,
 		"Upload-Offset", "Upload-Length", "Upload-Expires", "Accept-Ranges", "Content-Range", "Content-Disposition",
 	}, ", ")}
 	corsMaxAge = []string{"600"}

@@ -18,7 +18,7 @@ var fileRoutes = []route{
 		status: 201, also: codes(engine.CodeTooLarge), transfer: tus((*server).createUpload)},
 	{method: "HEAD", path: "/uploads/{upload}", id: "getUpload", summary: "The progress of an upload, in Upload-Offset",
 		status: 200, transfer: tus((*server).uploadState)},
-	{method: "PATCH", path: "/uploads/{upload}", id: "continueUpload", summary: "Send the bytes of an upload from Upload-Offset on",
+	{method: "PATCH", path: "/uploads/{upload}", id: "continueUpload", summary: "Send the bytes of an upload from Upload-Offset on. After the last, Klatch-Metadata-Kept: true says that the file may still have location data",
 		body: of[uploadBytes](), media: tusBody, status: 204, also: codes(engine.CodeConflict, engine.CodeTooLarge), transfer: tus((*server).continueUpload)},
 	{method: "DELETE", path: "/uploads/{upload}", id: "discardUpload", summary: "Cancel an upload that has not been posted",
 		status: 204, transfer: tus((*server).discardUpload)},

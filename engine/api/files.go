@@ -47,6 +47,10 @@ type uploadedFile struct {
 	Size   int64     `json:"size" schema:"minimum=0"`
 	Width  int       `json:"width,omitempty" schema:"minimum=1"`
 	Height int       `json:"height,omitempty" schema:"minimum=1"`
+
+	// MetadataKept is true for an image, video or audio file that may still say where it was recorded,
+	// because it is damaged or its format is not cleaned. Tell the sender before they post it.
+	MetadataKept bool `json:"metadata_kept,omitempty"`
 }
 
 // uploadedFiles are files that can be attached to messages.
@@ -103,7 +107,7 @@ func (s *server) uploadFiles(w http.ResponseWriter, r *request) (reply, error) {
 		if err != nil {
 			return reply{}, err
 		}
-		done.Files = append(done.Files, uploadedFile{file.ID, file.Name, file.Type, file.Size, file.Width, file.Height})
+		done.Files = append(done.Files, uploadedFile{file.ID, file.Name, file.Type, file.Size, file.Width, file.Height, file.MetadataKept})
 	}
 	if len(done.Files) == 0 {
 		return reply{}, fieldError("file", "required", "the form has no file")
@@ -115,7 +119,7 @@ func (s *server) uploadFiles(w http.ResponseWriter, r *request) (reply, error) {
 // HTML among them, are only downloaded.
 var inPlace = map[string]bool{
 	"image/png": true, "image/apng": true, "image/jpeg": true, "image/gif": true, "image/webp": true, "image/avif": true, "image/heic": true, "image/bmp": true,
-	"audio/mpeg": true, "audio/mp4": true, "audio/x-m4a": true, "audio/aac": true, "audio/ogg": true, "audio/wav": true, "audio/wave": true, "audio/x-wav": true, "audio/flac": true, "audio/webm": true,
+	"audio/mpeg": true, "audio/mp4": true, "audio/x-m4a": true, "audio/aac": true, "audio/ogg": true, "audio/wav": true, "audio/wave": true, "audio/x-wav": true, "audio/flac": true, "audio/webm": true, "audio/matroska": true,
 	"video/mp4": true, "video/webm": true, "video/ogg": true, "video/quicktime": true, "video/x-m4v": true, "application/ogg": true,
 }
 

@@ -24,6 +24,9 @@ const (
 	tusVersion = "1.0.0"
 	tusBody    = "application/offset+octet-stream"
 
+	// metadataKeptKey is the header for uploadedFile.MetadataKept, in responses about a complete upload.
+	metadataKeptKey = "Klatch-Metadata-Kept"
+
 	maxTusMetadata = 4 << 10 // bytes of Upload-Metadata, which is stored with the upload
 )
 
@@ -73,6 +76,9 @@ func tus(do func(*server, http.ResponseWriter, *request) (engine.Upload, int, er
 		if !u.ID.IsZero() {
 			h.Set("Upload-Offset", strconv.FormatInt(u.Received, 10))
 			h.Set("Upload-Expires", u.Expires.Std().UTC().Format(http.TimeFormat))
+		}
+		if u.MetadataKept {
+			h.Set(metadataKeptKey, "true")
 		}
 		return reply{status: status}, nil
 	}

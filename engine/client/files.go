@@ -12,6 +12,9 @@ import (
 type File struct {
 	ID          string `json:"id"`
 	Description string `json:"description,omitempty"` // for those who do not see the file
+
+	// MetadataKept is set by Upload if the server could not remove the location data that the file may have.
+	MetadataKept bool `json:"-"`
 }
 
 // Upload stores a file, which can be posted within a day.
@@ -35,11 +38,16 @@ func (r REST) Upload(ctx context.Context, name string, content io.Reader) (File,
 	}
 	req.Body, req.ContentLength, req.GetBody = body, -1, nil
 	req.Header.Set("Content-Type", parts.FormDataContentType())
-	var answer struct{ Files []File }
+	var answer struct {
+		Files []struct {
+			ID           string `json:"id"`
+			MetadataKept bool   `json:"metadata_kept"`
+		}
+	}
 	if _, err := r.send(req, &answer); err != nil || len(answer.Files) == 0 {
 		return File{}, err
 	}
-	return answer.Files[0], nil
+	return File{ID: answer.Files[0].ID, MetadataKept: answer.Files[0].MetadataKept}, nil
 }
 
 // SignedURLs are URLs of files that need no token.

@@ -44,6 +44,7 @@ func (s *Store) inspect(u *upload, file *engine.Attachment) (path string, err er
 	u.sum.Sum(file.Hash[:0])
 	clean, err := picture.Clean(f, file.Size)
 	if err != nil { // a damaged picture stays as it is
+		file.MetadataKept = true
 		s.options.Logger.Debug("could not remove the metadata of a file", "upload", u.id, "type", file.Type, "err", err)
 	}
 	if err == nil && clean != nil {

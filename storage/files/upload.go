@@ -40,6 +40,8 @@ type fileRecord struct {
 	PreviewHash []byte `json:"preview_hash,omitempty"`
 	PreviewSize int64  `json:"preview_size,omitempty"`
 	PreviewType string `json:"preview_type,omitempty"`
+
+	MetadataKept bool `json:"metadata_kept,omitempty"`
 }
 
 func (r fileRecord) attachment() engine.Attachment {
@@ -47,6 +49,7 @@ func (r fileRecord) attachment() engine.Attachment {
 	copy(file.Hash[:], r.Hash)
 	copy(file.PreviewHash[:], r.PreviewHash)
 	file.PreviewSize, file.PreviewType = r.PreviewSize, r.PreviewType
+	file.MetadataKept = r.MetadataKept
 	return file
 }
 
@@ -91,6 +94,7 @@ func (u *upload) state() engine.Upload {
 func (u *upload) record() record {
 	file := *u.file.Load()
 	r := record{User: u.user, Expires: u.expires, Length: u.length, Metadata: u.metadata, File: fileRecord{Attachment: file, PreviewSize: file.PreviewSize, PreviewType: file.PreviewType}}
+	r.File.MetadataKept = file.MetadataKept
 	if !file.Hash.IsZero() {
 		r.File.Hash = file.Hash[:]
 	}

@@ -2115,6 +2115,8 @@ export interface UploadedFile {
   type: string;
   size: number;
   height?: number;
+  /** True for an image, video or audio file that may still say where it was recorded, because it is damaged or its format is not cleaned. Tell the sender before they post it */
+  metadata_kept?: boolean;
   width?: number;
 }
 
