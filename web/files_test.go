@@ -135,7 +135,7 @@ func TestFiles(t *testing.T) {
 		t.Fatal(err)
 	}
 	ada.Eval(fmt.Sprintf(`%s.querySelector("audio").src += "?again"`, last)) // not from the cache
-	ada.Until("read that the sound is gone", `%s.querySelector("audio").parentElement.dataset.gone?.includes("song.wav")`, last)
+	ada.Until("read that the sound is gone", `%s.querySelector("audio").closest(".file").textContent.includes("Couldn’t load song.wav")`, last)
 }
 
 // sendAt bounds how many bytes a second the page can send; -1 is no bound.

@@ -1,10 +1,10 @@
 import { untracked } from "@preact/signals-core";
 import { ClientCore, type CoreOptions } from "./client-core.ts";
 import type { ClientEvents } from "./events.ts";
-import type { Attachment, Message, MessageChange } from "./protocol/types.ts";
+import type { Message, MessageChange } from "./protocol/types.ts";
 import type { Draft } from "./sync/send-queue.ts";
 import type { CoreApi } from "./transport/core-api.ts";
-import type { UploadOptions } from "./transport/upload.ts";
+import type { UploadedAttachment, UploadOptions } from "./transport/upload.ts";
 
 const typingInterval = 3000;
 
@@ -108,7 +108,7 @@ export class BaseClient {
   }
 
   /** Uploads a file for the `attachments` of `send`. It continues after a lost connection, for up to an hour. */
-  async upload(file: Blob, options: UploadOptions = {}): Promise<Attachment> {
+  async upload(file: Blob, options: UploadOptions = {}): Promise<UploadedAttachment> {
     const { http, closed } = this.core;
     return (await import("./transport/upload.ts")).upload(http, file, options, closed);
   }

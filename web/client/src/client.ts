@@ -3,7 +3,7 @@ import { createActivityStore, type ActivityStore } from "./activity-store.ts";
 import { BaseClient } from "./base-client.ts";
 import type { ClientOptions } from "./client-core.ts";
 import { Conversations, createInboxStore, watchInbox, type Conversation, type InboxStore } from "./inbox-store.ts";
-import type { Attachment, Member, Message, Room, Status, ThreadState, User } from "./protocol/types.ts";
+import type { Member, Message, Room, Status, ThreadState, User } from "./protocol/types.ts";
 import { createPreferencesStore, type PreferencesStore } from "./preferences-store.ts";
 import { createRoomStore } from "./room-store.ts";
 import type { Typists } from "./state/typing.ts";
@@ -16,7 +16,7 @@ import { createTimelineStore, type TimelineStore } from "./timeline-store.ts";
 import { bindApi, type Api } from "./transport/api.ts";
 import type { ConnectionStatus } from "./transport/connection.ts";
 import { TokenCache } from "./transport/token.ts";
-import type { UploadOptions } from "./transport/upload.ts";
+import type { UploadedAttachment, UploadOptions } from "./transport/upload.ts";
 
 const maxStores = 5000; // beyond this, stores without a listener are dropped
 
@@ -59,7 +59,7 @@ export class Client extends BaseClient {
   }
 
   /** Uploads a file for the `attachments` of `send`. In a browser, its `url` shows the local file until the message is sent. */
-  override async upload(file: Blob, options?: UploadOptions): Promise<Attachment> {
+  override async upload(file: Blob, options?: UploadOptions): Promise<UploadedAttachment> {
     const attachment = await super.upload(file, options);
     if (!("document" in globalThis)) return attachment;
     const url = URL.createObjectURL(file);

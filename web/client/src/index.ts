@@ -25,4 +25,4 @@ export type { ConnectionStatus } from "./transport/connection.ts";
 export type { ListQuery, PageQuery } from "./transport/core-api.ts";
 export type { RequestOptions } from "./transport/http.ts";
 export type { Token } from "./transport/token.ts";
-export type { UploadOptions } from "./transport/upload.ts";
+export type { UploadedAttachment, UploadOptions } from "./transport/upload.ts";

@@ -284,6 +284,7 @@ export const words: Words = {
   attach: "Dateien anhängen",
   takePicture: "Foto aufnehmen",
   noPicture: (name) => `${name} konnte nicht geladen werden.`,
+  cannotPlay: "Dieser Browser kann die Datei nicht abspielen.",
   chooseEmoji: "Emoji auswählen",
   moreEmoji: "Weitere Emoji",
   files: "Dateien",
@@ -297,6 +298,15 @@ export const words: Words = {
   sentLater: "Deine Nachricht wird nach dem Hochladen gesendet.",
   earlierPicture: "Vorheriges Bild",
   laterPicture: "Nächstes Bild",
+  zoomIn: "Vergrößern",
+  zoomOut: "Verkleinern",
+  zoomHelp: "Bild. Zoome mit + und -, verschiebe es mit den Pfeiltasten.",
+  mayHaveLocation: (names, n) =>
+    n === 1
+      ? `${names} enthält möglicherweise noch den Aufnahmeort. Wer die Datei herunterlädt, könnte ihn sehen.`
+      : `${names} enthalten möglicherweise noch den Aufnahmeort. Wer die Dateien herunterlädt, könnte ihn sehen.`,
+  removeLocated: (n) => (n === 1 ? "Datei entfernen" : "Dateien entfernen"),
+  sendAnyway: "Trotzdem senden",
   download: "Herunterladen",
 
   findEmoji: "Emoji suchen (englisch)",
@@ -437,6 +447,7 @@ export const words: Words = {
     unauthorized: "Der Benutzername oder das Passwort ist falsch.",
   },
   errors: {
+    proxy_too_large: "Ein Proxy vor dem Server hat den Upload abgelehnt. Bitte die Administration, sein Größenlimit zu erhöhen.",
     not_found: "Das wurde gelöscht, oder du hast keinen Zugriff. Bitte einen Inhaber des Raums, dich hinzuzufügen.",
     not_caught_up: "Der Server synchronisiert noch. Versuche es gleich noch einmal.",
     unavailable: "Der Server kann das gerade nicht speichern. Versuche es gleich noch einmal.",

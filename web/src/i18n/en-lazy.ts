@@ -201,6 +201,15 @@ export const enLazy = {
   sentLater: "Your message will be sent when the upload finishes.",
   earlierPicture: "Previous image",
   laterPicture: "Next image",
+  zoomIn: "Zoom in",
+  zoomOut: "Zoom out",
+  zoomHelp: "Image. Press + or - to zoom, and the arrow keys to move.",
+  mayHaveLocation: (names: string, n: number) =>
+    n === 1
+      ? `${names} may still contain the location where it was taken. Anyone who can download it could see that location.`
+      : `${names} may still contain the locations where they were taken. Anyone who can download them could see those locations.`,
+  removeLocated: (n: number): string => (n === 1 ? "Remove file" : "Remove files"),
+  sendAnyway: "Send anyway",
   download: "Download",
 
   findEmoji: "Search emoji",

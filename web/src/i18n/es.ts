@@ -284,6 +284,7 @@ export const words: Words = {
   attach: "Adjuntar archivos",
   takePicture: "Hacer una foto",
   noPicture: (name) => `No se ha podido cargar ${name}.`,
+  cannotPlay: "Este navegador no puede reproducir el archivo.",
   chooseEmoji: "Elegir un emoji",
   moreEmoji: "Más emojis",
   files: "Archivos",
@@ -297,6 +298,15 @@ export const words: Words = {
   sentLater: "Tu mensaje se enviará cuando termine la subida.",
   earlierPicture: "Imagen anterior",
   laterPicture: "Imagen siguiente",
+  zoomIn: "Acercar",
+  zoomOut: "Alejar",
+  zoomHelp: "Imagen. Usa + y - para el zoom, y las flechas para moverla.",
+  mayHaveLocation: (names, n) =>
+    n === 1
+      ? `Puede que ${names} aún contenga la ubicación donde se grabó. Quien lo descargue podría verla.`
+      : `Puede que ${names} aún contengan la ubicación donde se grabaron. Quien los descargue podría verla.`,
+  removeLocated: (n) => (n === 1 ? "Quitar el archivo" : "Quitar los archivos"),
+  sendAnyway: "Enviar de todos modos",
   download: "Descargar",
 
   findEmoji: "Buscar un emoji (en inglés)",
@@ -437,6 +447,7 @@ export const words: Words = {
     unauthorized: "El nombre de usuario o la contraseña no son correctos.",
   },
   errors: {
+    proxy_too_large: "Un proxy delante del servidor ha rechazado la subida. Pide a la administración que aumente su límite de tamaño.",
     not_found: "Ya no existe o no tienes acceso. Pide a un propietario de la sala que te añada.",
     not_caught_up: "El servidor aún se está sincronizando. Inténtalo de nuevo en un momento.",
     unavailable: "El servidor no puede guardar esto ahora. Inténtalo de nuevo en un momento.",

@@ -284,6 +284,7 @@ export const words: Words = {
   attach: "Joindre des fichiers",
   takePicture: "Prendre une photo",
   noPicture: (name) => `Impossible de charger ${name}.`,
+  cannotPlay: "Ce navigateur ne peut pas lire ce fichier.",
   chooseEmoji: "Choisir un emoji",
   moreEmoji: "Plus d’emojis",
   files: "Fichiers",
@@ -297,6 +298,15 @@ export const words: Words = {
   sentLater: "Votre message sera envoyé à la fin du transfert.",
   earlierPicture: "Image précédente",
   laterPicture: "Image suivante",
+  zoomIn: "Zoom avant",
+  zoomOut: "Zoom arrière",
+  zoomHelp: "Image. Zoomez avec + et -, déplacez-la avec les flèches.",
+  mayHaveLocation: (names, n) =>
+    n === 1
+      ? `${names} contient peut-être encore le lieu de l’enregistrement. Toute personne qui télécharge ce fichier pourrait le voir.`
+      : `${names} contiennent peut-être encore le lieu de l’enregistrement. Toute personne qui télécharge ces fichiers pourrait le voir.`,
+  removeLocated: (n) => (n === 1 ? "Retirer le fichier" : "Retirer les fichiers"),
+  sendAnyway: "Envoyer quand même",
   download: "Télécharger",
 
   findEmoji: "Rechercher un emoji (en anglais)",
@@ -437,6 +447,7 @@ export const words: Words = {
     unauthorized: "Le nom d’utilisateur ou le mot de passe est incorrect.",
   },
   errors: {
+    proxy_too_large: "Un proxy devant le serveur a refusé l’envoi. Demandez à l’administration d’augmenter sa limite de taille.",
     not_found: "Cela n’existe plus, ou vous n’y avez pas accès. Demandez à un propriétaire du salon de vous ajouter.",
     not_caught_up: "Le serveur est en cours de synchronisation. Réessayez dans un instant.",
     unavailable: "Le serveur ne peut pas enregistrer cela pour le moment. Réessayez dans un instant.",

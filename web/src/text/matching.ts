@@ -6,15 +6,18 @@ export interface Named {
 /** Returns a text without case and accents. */
 export const folded = (text: string): string => text.normalize("NFKD").replace(/[\u0300-\u036f\u064b-\u0655]/g, "").toLowerCase().replaceAll("’", "'");
 
-/** Those whose username, or whose name from one of its words on, begins with what is typed; the closest first. */
-export function matching<T extends Named>(people: readonly T[], typed: string, most: number): T[] {
+/**
+ * Those whose username or name has what is typed, the closest first. Like the server's search, it matches `inside` a word of a
+ * name from three letters on.
+ */
+export function matching<T extends Named>(people: readonly T[], typed: string, most: number, inside = typed.length > 2): T[] {
   const wanted = folded(typed);
   const rank = (p: T): number => {
     const username = folded(p.username);
     if (username.startsWith(wanted)) return 0;
     const name = ` ${folded(p.display_name).replace(/\s+/g, " ")}`;
     if (name.includes(` ${wanted}`)) return 1;
-    return username.includes(wanted) ? 2 : 3;
+    return username.includes(wanted) || (inside && name.includes(wanted)) ? 2 : 3;
   };
   return people
     .map((p) => ({ p, rank: rank(p) }))

@@ -1,5 +1,5 @@
 // @vitest-environment happy-dom
-import { ServerError, type Attachment } from "@klatch/client";
+import { ServerError, type Attachment, type UploadedAttachment } from "@klatch/client";
 import { BaseClient } from "@klatch/client/core";
 import { expect, test, vi } from "vitest";
 import { Uploads } from "../../src/features/files/uploads.tsx";
@@ -28,7 +28,7 @@ function waiting() {
     requests[1]!.resolve({ id: "F" } as Attachment);
     await expect.poll(() => item.state.peek()).toBe("done");
   };
-  return { client, uploads, item, post, fail, retry };
+  return { client, uploads, item, post, fail, retry, requests };
 }
 
 test("an upload that fails in another room is reported, and its message is sent after a retry", async () => {
@@ -54,4 +54,17 @@ test("removing a file that has failed posts nothing", async () => {
   uploads.remove(item);
   expect(post).not.toHaveBeenCalled();
   expect(uploads.waiting.peek()).toBeNull();
+});
+
+test("a waiting message is held back, with a notice, when its file may have a location", async () => {
+  const { uploads, item, post, requests } = waiting();
+  requests[0]!.resolve({ id: "F", metadata_kept: true } as UploadedAttachment);
+  await expect.poll(() => item.state.peek()).toBe("done");
+  expect(toast.mock.calls).toEqual([[expect.stringContaining("may still contain the location")]]);
+  const message = { text: "the menu", to: "", inRoom: false };
+  uploads.submit(message);
+  expect(post).not.toHaveBeenCalled();
+  item.located.value = false;
+  uploads.submit(message);
+  expect(post).toHaveBeenCalledTimes(1);
 });

@@ -55,3 +55,9 @@ test("the first id of a millisecond is the ULID of it", () => {
   expect(firstIdAt(0)).toBe("0".repeat(26));
   expect(firstIdAt(1000) < firstIdAt(1001)).toBe(true);
 });
+
+test("three letters match inside a name, after those that begin with them", () => {
+  const people = [{ username: "ada", display_name: "Ada Lovelace" }, { username: "zoe", display_name: "Zoe Lacey" }];
+  expect(matching(people, "lace", 9).map((p) => p.username)).toEqual(["zoe", "ada"]);
+  expect(matching(people, "ce", 9)).toEqual([]);
+});

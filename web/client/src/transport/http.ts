@@ -76,6 +76,6 @@ export function problem(status: number, body: string, retryAfter?: string | null
   } catch {
     // Only the status is known.
   }
-  const code = p.code ?? (status === 429 ? "rate_limited" : "unavailable");
+  const code = p.code ?? (status === 429 ? "rate_limited" : status === 413 ? "proxy_too_large" : "unavailable");
   return new ServerError(code, p.detail || p.title || `The server returned status ${status}.`, Number(retryAfter) * 1000 || 0, p.errors ?? []);
 }

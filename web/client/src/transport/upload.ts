@@ -2,7 +2,7 @@
 
 import { uploadSource } from "#platform";
 import { Upload, type DetailedError } from "tus-js-client";
-import { FileTooLargeError, OfflineError } from "../protocol/errors.ts";
+import { FileTooLargeError, hasCode, OfflineError } from "../protocol/errors.ts";
 import type { Attachment } from "../protocol/types.ts";
 import { problem, type Http } from "./http.ts";
 
@@ -16,14 +16,26 @@ export interface UploadOptions {
   signal?: AbortSignal;
 }
 
+/** What `upload` returns. */
+export interface UploadedAttachment extends Attachment {
+  /** True if the server could not remove the location data that the file may have. Tell the user before you send it. */
+  metadata_kept?: boolean;
+}
+
 const retryDelays = [0, 1000, 3000, ...new Array<number>(700).fill(5000)]; // an hour without progress
 const retried = [0, 409, 423, 429, 502, 504]; // 0: no response
 
 /** The URLs of failed uploads. Another attempt with the same file continues there. */
 const unfinished = new WeakMap<Blob, string>();
 
+/** The sizes to try when a proxy limits request bodies. The first is nginx's default limit. */
+const chunkSizes = [1 << 20, 256 << 10, 64 << 10, 16 << 10];
+
+/** The chunk size that each client has found. Until then, a file is one request. */
+const chunkSizeOf = new WeakMap<Http, number>();
+
 /** `closed` ends the upload without another request, because the next token may be another user's. */
-export async function upload(http: Http, file: Blob, options: UploadOptions, closed: AbortSignal): Promise<Attachment> {
+export async function upload(http: Http, file: Blob, options: UploadOptions, closed: AbortSignal): Promise<UploadedAttachment> {
   const { name = (file as File).name ?? "file", description = "", onProgress = null, signal } = options;
   const { tokens } = http;
   const source = (await uploadSource(file)) as Blob;
@@ -31,15 +43,32 @@ export async function upload(http: Http, file: Blob, options: UploadOptions, clo
   closed.throwIfAborted();
   let token = "";
   let refusals = 0; // of tokens, since the last accepted request
+  let droppedAt = -1; // the offset of the last chunk that got no response
+  let metadataKept = false;
   let abort = (): void => undefined;
   const done = new Promise<string>((resolve, reject) => {
+    /** Makes the chunks smaller if a proxy may have refused this one for its size, and reports whether it did. */
+    const shrink = (e: DetailedError): boolean => {
+      if (e.originalRequest.getMethod() !== "PATCH") return false;
+      const offset = Number(e.originalRequest.getHeader("Upload-Offset"));
+      // A proxy may close the connection before the client has read its 413, and from another origin that response is hidden.
+      // Two losses without progress are no outage, because the server has responded to a HEAD between them.
+      const refused = e.originalResponse ? hasCode(convert(e, file.size), "proxy_too_large") : droppedAt === offset;
+      droppedAt = e.originalResponse || refused ? -1 : offset;
+      const smaller = refused && chunkSizes.find((size) => size < Math.min(transfer.options.chunkSize!, file.size - offset));
+      if (smaller) transfer.options.chunkSize = Math.min(smaller, chunkSizeOf.get(http) ?? Infinity);
+      return Boolean(smaller);
+    };
     const transfer: Upload = new Upload(source, {
+      chunkSize: chunkSizeOf.get(http) ?? Infinity,
       endpoint: `${http.url}api/v1/uploads`,
       uploadUrl: unfinished.get(file) ?? null,
       retryDelays,
       storeFingerprintForResuming: false,
       metadata: { filename: name, filetype: file.type },
       onProgress,
+      // Only a size that has worked is kept: a file that cannot be read fails at every size.
+      onChunkComplete: () => void chunkSizeOf.set(http, Math.min(transfer.options.chunkSize!, chunkSizeOf.get(http) ?? Infinity)),
       onBeforeRequest: async (request) => {
         if (tokens) request.setHeader("Authorization", `Bearer ${(token = await tokens.get())}`);
       },
@@ -49,9 +78,12 @@ export async function upload(http: Http, file: Blob, options: UploadOptions, clo
       },
       onShouldRetry: (e) => {
         const status = e.originalResponse?.getStatus() ?? 0;
-        return retried.includes(status) || (status === 401 && tokens?.renewable === true && refusals++ === 0);
+        return shrink(e) || retried.includes(status) || (status === 401 && tokens?.renewable === true && refusals++ === 0);
       },
-      onSuccess: () => resolve(transfer.url!),
+      onSuccess: ({ lastResponse }) => {
+        metadataKept = lastResponse.getHeader("Klatch-Metadata-Kept") === "true";
+        resolve(transfer.url!);
+      },
       onError: (e) => {
         if (transfer.url) unfinished.set(file, transfer.url);
         reject(convert(e as DetailedError, file.size));
@@ -66,7 +98,7 @@ export async function upload(http: Http, file: Blob, options: UploadOptions, clo
   });
   for (const s of [signal, closed]) s?.addEventListener("abort", abort);
   const url = await done.finally(() => [signal, closed].forEach((s) => s?.removeEventListener("abort", abort)));
-  return { id: url.replace(/.*\//, ""), name, type: file.type, size: file.size, url: "", description };
+  return { id: url.replace(/.*\//, ""), name, type: file.type, size: file.size, url: "", description, ...(metadataKept ? { metadata_kept: true } : {}) };
 }
 
 function convert(e: DetailedError, size: number): Error {

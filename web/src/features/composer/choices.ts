@@ -39,7 +39,7 @@ export async function rooms(chat: Chat, typed: string): Promise<Choice[]> {
   const visible = (await roomDirectory(chat).visible()).filter((r) => !/^\d+$|[._~-]$/.test(r.name)); // those would not be links
   const named = visible.map((r) => ({ room: r, username: r.name, display_name: roomName(r).replace(/[-_.]/g, " ") }));
   // Not from the middle of a word: Enter after "#fff" sends the colour.
-  const begins = (r: (typeof named)[number]): boolean => r.username.startsWith(typed) || matching([{ ...r, username: "" }], typed, 1).length > 0;
+  const begins = (r: (typeof named)[number]): boolean => r.username.startsWith(typed) || matching([{ ...r, username: "" }], typed, 1, false).length > 0;
   return matching(named.filter(begins), typed, most).map(({ room: r }) => ({
     key: r.id,
     sign: "",

@@ -1,60 +1,70 @@
-// The files of a message. All take their space before they are loaded, so the list never jumps.
+// The files of a message. All take their space before they are loaded, and keep it if they cannot be shown, so the list never jumps.
 
 import type { Attachment, Message } from "@klatch/client";
+import { useMemo, useState } from "preact/hooks";
 import { words } from "../../i18n/words.ts";
 import type { Chat } from "../../state/chat.ts";
 import { fileSize } from "../../text/filesize.ts";
 import { Icon } from "../../ui/icon.tsx";
-import { isPicture } from "./is-picture.ts";
+import { boxOf, correct, displayOf, imagesOf } from "./display.ts";
 import { showPicture } from "./open-dialog.tsx";
-
-const widest = 400; // pixels
-const highest = 320;
 
 export function Attachments({ chat, message }: { chat: Chat; message: Message }) {
   return (
     <div class="attachments">
-      {message.attachments?.map((f) => {
-        if (isPicture(f)) return Picture(f, () => showPicture(chat, message, f.id));
-        const [kind] = f.type.split("/");
-        if (f.url && kind === "video") {
-          return (
-            <div key={f.id} class="film">
-              <video src={f.url} controls preload="metadata" aria-label={f.description || f.name} onError={(e) => sayGone(e.currentTarget, f)} />
-            </div>
-          );
-        }
-        return (
-          <div key={f.id} class="file">
-            <Icon name="file" />
-            <a {...(f.url ? { href: f.url } : {})} download={f.name}>
-              <bdi>{f.name}</bdi>
-            </a>
-            <span class="soft">{`${kindOf(f)} · ${fileSize(f.size)}`}</span>
-            {f.url && kind === "audio" && <audio src={f.url} controls preload="none" aria-label={f.description || f.name} onError={(e) => sayGone(e.currentTarget, f)} />}
-          </div>
-        );
-      })}
+      {message.attachments?.map((f) => (
+        <File key={f.id} file={f} open={() => showPicture(chat, message, f.id)} />
+      ))}
     </div>
   );
 }
 
-/** Browsers show an empty player for a film or sound that they cannot load. */
-function sayGone(player: HTMLElement, { name }: Attachment): void {
-  if (player.parentElement) player.parentElement.dataset.gone = words.noPicture(name);
-}
-
-function Picture({ id, url, preview, name, description, width = 400, height = 300 }: Attachment, open: () => void) {
-  const fit = Math.min(width, widest, (highest * width) / height);
-  const click = (e: MouseEvent): void => {
-    if (e.ctrlKey || e.metaKey || e.shiftKey) return; // in another tab
-    e.preventDefault();
-    open();
+function File({ file: f, open }: { file: Attachment; open: () => void }) {
+  const display = displayOf(f);
+  const reserved = useMemo(() => display, [f.url]);
+  const [failed, setFailed] = useState("");
+  const { width, height, cropped } = boxOf(f);
+  const box = reserved === "image" ? { width: `${width}px`, aspectRatio: `${width} / ${height}` } : {};
+  // The preview of a long image is too narrow to be read.
+  const src = display === "image" ? imagesOf(f).at(cropped ? -1 : 0)! : f.url;
+  const label = f.description || f.name;
+  const gone = failed && failed === src ? words.noPicture(f.name) : "";
+  const onError = (e: Event): void => {
+    const element = e.currentTarget as HTMLImageElement | HTMLMediaElement;
+    import("./load-failure.ts").then(({ recover }) => recover(element, src)).catch(() => false).then((ok) => setFailed(ok ? "" : src), () => undefined);
   };
+  if (display === "image") {
+    const click = (e: MouseEvent): void => {
+      if (e.ctrlKey || e.metaKey || e.shiftKey) return; // in another tab
+      e.preventDefault();
+      open();
+    };
+    return (
+      <a class={cropped ? "picture cropped" : "picture"} href={f.url} style={box} onClick={click} data-testid="picture">
+        <img key={src} src={src} alt={gone || label} loading="lazy" decoding="async" onError={onError} />
+        {cropped && <Icon name="search" />}
+      </a>
+    );
+  }
+  /** Without an image it is a voice memo, or, from a camera, a video in a codec that this browser lacks. */
+  const loaded = (e: Event): void => {
+    if (!(e.currentTarget as HTMLVideoElement).videoWidth) correct(src, f.type === "video/quicktime" ? "file" : "audio");
+  };
+  const player = { src, controls: true, "aria-label": label, onError };
   return (
-    <a key={id} class="picture" href={url} style={{ width: `${fit}px`, aspectRatio: `${width} / ${height}` }} onClick={click} data-testid="picture">
-      <img src={preview ?? url} alt={description || name} loading="lazy" decoding="async" onError={(e) => (e.currentTarget.alt = words.noPicture(name))} />
-    </a>
+    <div class={`file for-${reserved}`} style={box} data-testid="file">
+      <Icon name="file" />
+      <a {...(f.url ? { href: f.url } : {})} download={f.name}>
+        <bdi>{f.name}</bdi>
+        <Icon name="download" />
+      </a>
+      <span class="soft">{gone || `${kindOf(f)} · ${fileSize(f.size)}`}</span>
+      {(reserved === "video" || reserved === "audio") && (
+        <div class="player">
+          {display === "video" ? <video {...player} preload="metadata" onLoadedMetadata={loaded} /> : display === "audio" ? <audio {...player} preload="none" /> : words.cannotPlay}
+        </div>
+      )}
+    </div>
   );
 }
 

@@ -2,14 +2,16 @@
 
 import { FileTooLargeError, ServerError, type Attachment } from "@klatch/client";
 import type { BaseClient } from "@klatch/client/core";
-import { computed, signal, type Signal } from "@preact/signals";
-import { useLayoutEffect } from "preact/hooks";
+import { computed, signal, useSignal, type Signal } from "@preact/signals";
+import { useLayoutEffect, useRef } from "preact/hooks";
 import { words } from "../../i18n/lazy-words.ts";
+import { locale } from "../../i18n/words.ts";
 import { errorText, sentence } from "../../state/error-text.ts";
 import { fileSize } from "../../text/filesize.ts";
 import { isolated } from "../../text/isolate.ts";
 import { Icon, IconButton } from "../../ui/icon.tsx";
 import { toast } from "../../ui/toast.tsx";
+import { isWebImage } from "./display.ts";
 
 const mostFiles = 20; // the server's limit for a message
 const atOnce = 2; // browsers open six connections to a server, and messages need some
@@ -21,6 +23,8 @@ interface Item {
   readonly url: string;
   readonly state: Signal<State>;
   readonly sent: Signal<number>; // a part of 1
+  /** Whether the file may say where it was taken, and the user has not agreed to send it. */
+  readonly located: Signal<boolean>;
   readonly cancel: AbortController;
   id: string; // once it is uploaded
   reason: string; // why it has failed
@@ -48,6 +52,10 @@ export class Uploads {
   /** The message that is sent as soon as all files are there. */
   readonly waiting = signal<Submitted | null>(null);
   readonly ready = computed(() => this.items.value.every((i) => i.state.value === "done"));
+  /** The files that hold the message back until the user removes them or agrees to send them. */
+  readonly located = computed(() => this.items.value.filter((i) => i.located.value));
+  /** Called when the user tries to send such files. The composer that shows them sets it. */
+  remind = (): void => undefined;
 
   /** Posts the message. It is that of the latest composer, and works after the user has left the room. */
   post: Post = () => undefined;
@@ -76,9 +84,11 @@ export class Uploads {
     this.advance();
   }
 
-  /** Posts a message as soon as its files are there, unless one has failed already. It replaces a waiting one. */
+  /** Posts a message as soon as its files are there, unless one has failed or needs consent. It replaces a waiting one. */
   submit(message: Submitted): void {
-    this.waiting.value = this.hasFailed() ? null : message;
+    const held = this.located.peek().length > 0;
+    if (held) this.remind();
+    this.waiting.value = held || this.hasFailed() ? null : message;
     this.advance();
   }
 
@@ -107,8 +117,13 @@ export class Uploads {
     item.state.value = "sending";
     const onProgress = (sent: number, all: number): void => void (item.sent.value = sent / all);
     this.client.upload(item.file, { onProgress, signal: item.cancel.signal }).then(
-      ({ id }) => {
+      ({ id, metadata_kept }) => {
         item.id = id;
+        if (metadata_kept && !item.cancel.signal.aborted) {
+          item.located.value = true;
+          if (this.waiting.peek() && !this.shown) toast(words.notSent(locationWarning([item])));
+          this.waiting.value = null; // the user pressed Send before the warning; the text is still the draft
+        }
         end("done");
       },
       (e: unknown) => {
@@ -123,7 +138,7 @@ export class Uploads {
 
 function newItem(file: File): Item {
   const url = URL.createObjectURL(file);
-  return { file, url, state: signal<State>("waiting"), sent: signal(0), cancel: new AbortController(), id: "", reason: "", description: "", width: 0, height: 0 };
+  return { file, url, state: signal<State>("waiting"), sent: signal(0), located: signal(false), cancel: new AbortController(), id: "", reason: "", description: "", width: 0, height: 0 };
 }
 
 /** The address of an attachment lasts as long as the page. */
@@ -136,6 +151,10 @@ function refusal(e: unknown): string {
   if (e instanceof FileTooLargeError) return words.fileTooLarge(fileSize(e.maxBytes));
   if (!(e instanceof ServerError)) return words.notUploaded;
   return sentence(e.code === "too_large" ? e.message : errorText(e));
+}
+
+function locationWarning(items: readonly Item[]): string {
+  return words.mayHaveLocation(new Intl.ListFormat(locale).format(items.map((i) => isolated(i.file.name))), items.length);
 }
 
 const all = new Map<string, Uploads>();
@@ -177,6 +196,7 @@ export function UploadList({ uploads, post, text, alsoInRoom }: UploadListProps)
           ))}
         </ul>
       )}
+      {uploads.located.value.length > 0 && <LocationWarning uploads={uploads} />}
       <p class="hint" role="status">
         {uploads.waiting.value && words.sentLater}
       </p>
@@ -184,16 +204,45 @@ export function UploadList({ uploads, post, text, alsoInRoom }: UploadListProps)
   );
 }
 
+/** Only its own button sends the files: Enter may be pressed twice, or just as the warning appears. */
+function LocationWarning({ uploads }: { uploads: Uploads }) {
+  const ref = useRef<HTMLDivElement>(null);
+  const items = uploads.located.value;
+  useLayoutEffect(() => void (uploads.remind = () => ref.current?.focus()), [uploads]);
+  const decide = (send: boolean): void => {
+    const form = ref.current!.closest("form")!;
+    form.querySelector("textarea")?.focus();
+    for (const i of items) {
+      if (send) i.located.value = false;
+      else uploads.remove(i);
+    }
+    if (send) form.requestSubmit();
+  };
+  return (
+    <div ref={ref} class="located" tabIndex={-1} role="group" aria-label={locationWarning(items)} data-testid="located">
+      <p role="alert">{locationWarning(items)}</p>
+      <button type="button" onClick={() => decide(false)}>
+        {words.removeLocated(items.length)}
+      </button>
+      <button type="button" onClick={() => decide(true)}>
+        {words.sendAnyway}
+      </button>
+    </div>
+  );
+}
+
 function UploadItem({ item: i, uploads }: { item: Item; uploads: Uploads }) {
   const { name, type, size } = i.file;
   const state = i.state.value;
   const isSeen = /^(image|video|audio)\//.test(type);
+  const undecodable = useSignal(false);
   return (
-    <li data-state={state}>
-      {type.startsWith("image/") ? (
+    <li data-state={state} data-located={i.located.value || undefined}>
+      {isWebImage(type) && !undecodable.value ? (
         <img
           src={i.url}
           alt=""
+          onError={() => (undecodable.value = true)}
           onLoad={(e) => {
             i.width = e.currentTarget.naturalWidth;
             i.height = e.currentTarget.naturalHeight;

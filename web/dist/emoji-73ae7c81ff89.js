@@ -1,1 +1,0 @@
-import{t as e}from"./custom-emoji-a736220552a5.js";import{mt as t,wn as n}from"./app-bc6b87c577f8.js";function r({text:r}){let i=/^:.+:$/.test(r)&&e.value.get(r.slice(1,-1));return i?t(`img`,{class:`custom-emoji`,src:i,alt:r,title:r,loading:`lazy`,draggable:!1}):t(n,{children:r})}export{r as t};

@@ -1,1 +1,0 @@
-import{Q as e,Ut as t,mt as n}from"./app-bc6b87c577f8.js";var r=()=>t(()=>import(`./dialogs-9acd62ce816f.js`),[],import.meta.url),i=t=>e(r,({ReportMessage:e})=>n(e,{message:t})),a=(t,i)=>e(r,({BanAndDelete:e})=>n(e,{user:t,done:i})),o=(t,i,a)=>e(r,({BanFromRoom:e})=>n(e,{room:t,user:i,done:a}));export{o as n,i as r,a as t};
