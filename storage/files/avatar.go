@@ -22,6 +22,8 @@ const (
 
 var errAnimation = &engine.Error{Code: engine.CodeTooLarge, Message: "an animated emoji may have 256 KiB and 512 by 512 pixels: send a smaller one, or a still image"}
 
+var errDamagedAnimation = &engine.Error{Code: engine.CodeInvalidField, Message: "the animation is damaged, so its metadata cannot be removed: export it again"}
+
 var errNoAvatar = &engine.Error{Code: engine.CodeInvalidField, Message: "send an image that the server can scale down: JPEG, PNG, GIF or WebP"}
 
 // Avatar stores a small copy of a picture. If nothing names it, it is removed after a day.
@@ -48,14 +50,16 @@ func (s *Store) Emoji(ctx context.Context, from io.Reader) (engine.StoredFile, e
 		if size > maxAnimation || max(info.Width, info.Height) > logoSide {
 			return nil, errAnimation
 		}
-		clean, err := picture.Clean(f, size)
-		if err != nil {
+		clean, err := picture.Strip(f, size)
+		switch {
+		case err != nil:
 			return nil, err
+		case clean.Kept:
+			return nil, errDamagedAnimation
+		case clean.Content == nil:
+			clean.Content = io.NewSectionReader(f, 0, size)
 		}
-		if clean == nil {
-			clean = io.NewSectionReader(f, 0, size)
-		}
-		return io.ReadAll(clean)
+		return io.ReadAll(clean.Content)
 	})
 }
 
@@ -76,7 +80,7 @@ func (s *Store) convert(from io.Reader, change func(f io.ReaderAt, size int64) (
 	}
 	defer func() { err = errors.Join(err, f.Close()) }()
 	data, err := change(f, size)
-	if errors.Is(err, errAnimation) {
+	if err == errAnimation || err == errDamagedAnimation {
 		return stored, err
 	}
 	if err != nil {

@@ -25,8 +25,8 @@ const (
 	cleanSuffix = ".clean"
 )
 
-// inspect finds out what a complete upload is, and removes from a picture or film where it was
-// taken. It sets the type, the measures, the size and the hash, and returns the path of the content
+// inspect finds out what a complete upload is, and removes the metadata of an image, video or audio
+// file. It sets the type, the measures, the size and the hash, and returns the path of the content
 // to store. What was received stays as it is: if this node fails before the end, the upload continues
 // from there.
 func (s *Store) inspect(u *upload, file *engine.Attachment) (path string, err error) {
@@ -40,26 +40,30 @@ func (s *Store) inspect(u *upload, file *engine.Attachment) (path string, err er
 	if err != nil {
 		return path, err
 	}
-	file.Type, file.Width, file.Height = typeOf(info.Type, file.Type), info.Width, info.Height
+	declared := file.Type
+	file.Type, file.Width, file.Height = typeOf(info.Type, declared), info.Width, info.Height
 	u.sum.Sum(file.Hash[:0])
-	clean, err := picture.Clean(f, file.Size)
-	if err != nil { // a damaged picture stays as it is
-		file.MetadataKept = true
-		s.options.Logger.Debug("could not remove the metadata of a file", "upload", u.id, "type", file.Type, "err", err)
+	clean, err := picture.Strip(f, file.Size)
+	if err != nil {
+		return path, err
 	}
-	if err == nil && clean != nil {
+	file.MetadataKept = clean.Kept || info.Type == unknownType && picture.ClaimsMedia(file.Name, declared)
+	if clean.Content != nil {
 		path += cleanSuffix
-		if file.Hash, file.Size, err = replace(path, clean); err != nil {
+		if file.Hash, file.Size, err = replace(path, clean.Content); err != nil {
 			return path, err
 		}
 	}
-	if info.CanScale() && file.Size > previewWorth {
+	if info.CanScale() && (file.Size > previewWorth || needsPreview(file)) {
 		if err := s.preview(path, file); err != nil {
 			s.options.Logger.Debug("could not scale an image", "upload", u.id, "type", file.Type, "err", err)
 		}
 	}
 	return path, nil
 }
+
+// needsPreview reports whether most browsers can show an image only through its preview.
+func needsPreview(file *engine.Attachment) bool { return file.Type == "image/tiff" }
 
 // typeOf returns a file's type: as its content says, or as the client says where that is silent.
 // A picture is one only by its content.
@@ -100,7 +104,7 @@ func (s *Store) preview(path string, file *engine.Attachment) (err error) {
 	ctx, cancel := context.WithTimeout(context.Background(), previewTime)
 	defer cancel()
 	small, err := picture.Scale(ctx, f, file.Size, previewSize)
-	if err != nil || int64(len(small.Data)) >= file.Size {
+	if err != nil || int64(len(small.Data)) >= file.Size && !needsPreview(file) {
 		return err
 	}
 	part := path + ".preview"

@@ -1,78 +1,59 @@
 package picture
 
 import (
-	"bytes"
+	"cmp"
+	"errors"
 	"fmt"
 	"io"
+
+	"github.com/bep/imagemeta"
 )
 
-// Clean returns a file without its metadata, or nil if there is none to remove. The result
-// reads from r. An error says that the file is damaged, or comes from r; it stays a file then.
+// errLayout is returned by a cleaner that cannot change a file safely.
+var errLayout = errors.New("the file is damaged, or has an unknown layout")
+
+// Stripped is a file without the metadata that could be removed.
+type Stripped struct {
+	Content io.Reader // reads from the original; nil if nothing changes
+	Kept    bool      // it is an image, video or audio file that may still have location data
+}
+
+// Strip removes the metadata of a file. Errors come from r alone.
+func Strip(r io.ReaderAt, size int64) (Stripped, error) {
+	in := &source{r: r, size: size}
+	out, _ := in.strip() // Kept reports a damaged file
+	if in.err != nil {
+		return Stripped{}, fmt.Errorf("read a file to remove its metadata: %w", in.err)
+	}
+	return out, nil
+}
+
+// Clean returns the content that [Strip] leaves, or nil if there is nothing to remove. An error
+// says that the file is damaged, or comes from r. Unlike Strip, it does not report formats and
+// parts of a file that are not cleaned.
 func Clean(r io.ReaderAt, size int64) (io.Reader, error) {
 	in := &source{r: r, size: size}
-	name, k, err := in.detect()
+	out, err := in.strip()
+	if err = cmp.Or(in.err, err); err != nil {
+		return nil, fmt.Errorf("remove the metadata of a file: %w", err)
+	}
+	return out.Content, nil
+}
+
+func (s *source) strip() (out Stripped, err error) {
+	name, k, err := s.detect()
 	if err != nil || k.clean == nil {
-		return nil, err
+		return Stripped{Kept: mayHaveLocation(name)}, err
 	}
-	turned := upright
-	if k.format != 0 {
-		m, err := in.measure(k.format)
-		if err != nil {
-			return nil, fmt.Errorf("measure an image: %w", err)
-		}
-		turned = m.orientation
-	}
-	out := &cut{in: in}
-	if err := k.clean(out, turned); err != nil {
-		return nil, fmt.Errorf("remove the metadata of %s: %w", name, err)
-	}
-	return out.result(), nil
-}
-
-// cut is a file made of spans of another, with other bytes between them.
-type cut struct {
-	in       *source
-	parts    []io.Reader
-	from, to int64 // the span that is still growing
-	changed  bool
-}
-
-// keep appends a span of the source.
-func (c *cut) keep(from, to int64) {
-	if from != c.to {
-		c.flush()
-		c.from = from
-		c.changed = true
-	}
-	c.to = to
-}
-
-// put appends b in place of a span of the source, and keeps the span if it is the same.
-func (c *cut) put(b []byte, from, to int64) {
-	if int64(len(b)) == to-from {
-		old := make([]byte, len(b))
-		if c.in.full(old, from) == nil && bytes.Equal(old, b) {
-			c.keep(from, to)
-			return
+	if k.format == imagemeta.PNG || k.format == imagemeta.WebP {
+		if _, err := s.measure(k.format); err != nil { // the chunks after a damaged header may be anything
+			return Stripped{Kept: true}, err
 		}
 	}
-	c.flush()
-	c.parts = append(c.parts, bytes.NewReader(b))
-	c.from, c.to = to, to
-	c.changed = true
-}
-
-func (c *cut) flush() {
-	if c.to > c.from {
-		c.parts = append(c.parts, io.NewSectionReader(c.in.r, c.from, c.to-c.from))
+	e := &editor{in: s}
+	if err = k.clean(e); err == nil {
+		out.Content, err = e.result()
 	}
-	c.from = c.to
-}
-
-func (c *cut) result() io.Reader {
-	if !c.changed && c.to == c.in.size {
-		return nil
-	}
-	c.flush()
-	return io.MultiReader(c.parts...)
+	out.Kept = e.kept || err != nil
+	return out, err
 }

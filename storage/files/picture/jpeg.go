@@ -17,6 +17,9 @@ const (
 	markerSOS   = 0xDA
 	markerSOF0  = 0xC0
 	markerSOF2  = 0xC2 // progressive
+	markerDHT   = 0xC4 // these three stand between the kinds of SOF
+	markerJPG   = 0xC8
+	markerDAC   = 0xCC
 	markerAPP0  = 0xE0
 	markerAPP1  = 0xE1
 	markerAPP2  = 0xE2
@@ -40,23 +43,65 @@ var (
 	}
 )
 
-// cleanJPEG drops comments and all application segments but the needed ones, and whatever
-// follows the picture: films, depth and other pictures, which have metadata of their own.
-func cleanJPEG(c *cut, turned orientation) error {
-	return eachSegment(c.in, func(s segment) error {
-		if s.marker != markerCOM && (s.marker < markerAPP0 || s.marker > markerAPP15) {
-			c.keep(s.from, s.end)
-			return nil
+// cleanJPEG drops comments, stray bytes, all application segments but the needed ones, and whatever
+// follows the image: videos, depth maps and other images (MPF), which have metadata of their own.
+func cleanJPEG(e *editor) error {
+	var end int64
+	var exif, scanned, complete bool
+	err := eachSegment(e.in, func(s segment) error {
+		e.drop(span{end, s.from})
+		end = s.end
+		switch m := s.marker; {
+		case m == markerSOI && s.from > 0, m == markerEOI && !scanned: // of a thumbnail, after a wrong length
+			return errLayout
+		case m == markerEOI:
+			complete = true
+		case m == markerSOS:
+			scanned = true
+		case m == markerAPP1 && !exif && s.begins(e.in, exifHeader):
+			exif = true
+			if o := exifOrientation(e.in, span{s.body, s.end}); o != upright {
+				e.replace(span{s.from, s.end}, exifSegment(o))
+			} else {
+				e.drop(span{s.from, s.end})
+			}
+		case m == markerCOM, m >= markerAPP0 && m <= markerAPP15:
+			if needed := neededSegments[m]; needed == nil || !s.begins(e.in, needed) {
+				e.drop(span{s.from, s.end})
+			}
+		case m > markerTEM && m < markerSOF0, m > markerAPP15: // reserved
+			e.kept = true
 		}
-		if needed := neededSegments[s.marker]; needed != nil && s.begins(c.in, needed) {
-			c.keep(s.from, s.end)
-		}
-		if turned != upright && s.marker == markerAPP1 && s.begins(c.in, exifHeader) {
-			c.put(exifSegment(turned), s.from, s.end)
-			turned = upright
-		}
-		return c.in.err
+		return nil
 	})
+	if !scanned {
+		return errLayout
+	}
+	// Without the last marker, the coded pixels cannot be told from what follows them.
+	e.kept = e.kept || !complete
+	e.drop(span{end, e.in.size})
+	return err
+}
+
+// measureJPEG reads the frame header, as package jpeg refuses valid files that browsers show.
+func (s *source) measureJPEG() (measures, error) {
+	m := measures{orientation: upright}
+	exif := false
+	_ = eachSegment(s, func(seg segment) error {
+		switch n := seg.marker; {
+		case n == markerSOS:
+			return io.EOF
+		case n == markerAPP1 && !exif && seg.begins(s, exifHeader):
+			exif, m.orientation = true, exifOrientation(s, span{seg.body, seg.end})
+		case n&0xF0 == markerSOF0 && n != markerDHT && n != markerJPG && n != markerDAC && seg.end-seg.body >= 6:
+			m.height, m.width = int(s.bigEndian(seg.body+1, 2)), int(s.bigEndian(seg.body+3, 2))
+		}
+		return nil
+	})
+	if m.width == 0 || m.height == 0 {
+		return m, errNoPicture
+	}
+	return m, nil
 }
 
 func exifSegment(o orientation) []byte {
@@ -105,8 +150,7 @@ type segment struct {
 }
 
 func (s segment) begins(in *source, what []byte) bool {
-	got := make([]byte, len(what))
-	return s.end-s.body >= int64(len(what)) && in.full(got, s.body) == nil && bytes.Equal(got, what)
+	return in.has(span{s.body, s.end}, string(what))
 }
 
 // eachSegment calls visit for each segment of the first picture in a file. One that ends
@@ -138,18 +182,16 @@ func (r *segmentReader) next() (segment, error) {
 		r.inScan = false
 		return r.scan()
 	}
-	s := segment{from: r.pos}
-	for s.marker == 0 || s.marker == 0xFF { // which may come several times before a marker
+	// Like libjpeg, skip anything up to a marker: stray bytes, and the fill bytes 0xFF (T.81, B.1.1.2).
+	var s segment
+	for previous := byte(0); previous != 0xFF || s.marker == 0 || s.marker == 0xFF; r.pos++ {
 		b, err := r.in.ReadByte()
 		if err != nil {
 			return s, err
 		}
-		if b == 0 || s.marker == 0 && b != 0xFF {
-			return s, errNoPicture
-		}
-		r.pos++
-		s.marker = b
+		previous, s.marker = s.marker, b
 	}
+	s.from = r.pos - 2
 	s.body, s.end = r.pos, r.pos
 	if s.marker == markerTEM || s.marker >= markerRST0 && s.marker <= markerEOI {
 		return s, nil
@@ -176,7 +218,7 @@ func (r *segmentReader) scan() (segment, error) {
 	s := segment{marker: scanData, from: r.pos, body: r.pos}
 	for {
 		b, err := r.in.Peek(2)
-		if len(b) == 2 && b[0] == 0xFF && b[1] != 0 && (b[1] < markerRST0 || b[1] > markerRST7) {
+		if len(b) == 2 && b[0] == 0xFF && b[1] != 0 && b[1] != 0xFF && (b[1] < markerRST0 || b[1] > markerRST7) {
 			s.end = r.pos
 			return s, nil
 		}

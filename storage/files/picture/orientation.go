@@ -13,6 +13,19 @@ type orientation uint16
 
 const upright orientation = 1
 
+// exifOrientation reads EXIF data, which may begin with the header that it has in JPEG.
+func exifOrientation(in *source, exif span) orientation {
+	if in.has(exif, string(exifHeader)) {
+		exif.from += int64(len(exifHeader))
+	}
+	if t, d, err := openTIFF(in, exif); err == nil {
+		if o := t.value(d.field(tagOrientation), 0); o >= 1 && o <= 8 {
+			return orientation(o)
+		}
+	}
+	return upright
+}
+
 // swaps reports whether width and height change places.
 func (o orientation) swaps() bool { return o >= 5 }
 

@@ -3,7 +3,6 @@ package picture
 import (
 	"encoding/binary"
 	"hash/crc32"
-	"io"
 )
 
 const (
@@ -20,28 +19,39 @@ var neededChunks = map[string]bool{
 	"sPLT": true, "acTL": true, "fcTL": true, "fdAT": true,
 }
 
-// cleanPNG keeps the needed chunks up to the picture's end.
-func cleanPNG(c *cut, turned orientation) error {
-	c.keep(0, pngSignature)
-	return eachPNGChunk(c.in, func(name string, chunk span) {
-		critical := name[0]&0x20 == 0
-		if critical || neededChunks[name] {
-			c.keep(chunk.from, chunk.end)
-		}
-		if name == "eXIf" && turned != upright {
-			c.put(pngChunk(name, turned.tiff()), chunk.from, chunk.end)
+// cleanPNG keeps the needed chunks up to the image's end.
+func cleanPNG(e *editor) error {
+	end, exif, complete := int64(pngSignature), false, false
+	err := eachPNGChunk(e.in, func(name string, chunk span) {
+		end = chunk.end
+		switch critical := name[0]&0x20 == 0; {
+		case name == "IEND":
+			complete = true
+		case name == "IHDR", name == "PLTE", name == "IDAT", neededChunks[name]:
+		case critical:
+			e.kept = true
+		case name == "eXIf" && !exif:
+			exif = true
+			if o := exifOrientation(e.in, span{chunk.from + 8, chunk.end - 4}); o != upright {
+				e.replace(chunk, pngChunk(name, o.tiff()))
+				break
+			}
+			fallthrough
+		default:
+			e.drop(chunk)
 		}
 	})
+	e.kept = e.kept || !complete // a wrong length may have hidden a chunk
+	e.drop(span{end, e.in.size})
+	return err
 }
 
 // eachPNGChunk calls visit for each chunk of a picture: length, name, data and checksum.
 func eachPNGChunk(in *source, visit func(name string, chunk span)) error {
-	for pos, head := int64(pngSignature), make([]byte, 8); pos < in.size; {
-		if err := in.full(head, pos); err != nil {
-			if err == io.ErrUnexpectedEOF {
-				return nil // cut off: browsers show what is there
-			}
-			return err
+	for pos := int64(pngSignature); pos < in.size; {
+		head := in.peek(pos, 8)
+		if head == nil {
+			return in.err // cut off: browsers show what is there
 		}
 		end := min(in.size, pos+12+int64(binary.BigEndian.Uint32(head)))
 		name := string(head[4:])

@@ -44,6 +44,11 @@ func (s *source) profile(format string) []byte {
 				take(chunk.from+8, chunk.end)
 			}
 		})
+	case "tiff":
+		if _, d, err := openTIFF(s, span{0, s.size}); err == nil {
+			value := d.field(tagProfile).value
+			take(value.from, value.end)
+		}
 	case "png":
 		_ = eachPNGChunk(s, func(name string, chunk span) {
 			if name == "iCCP" {

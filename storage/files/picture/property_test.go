@@ -44,9 +44,14 @@ func check(t *testing.T, file []byte) {
 
 // TestDamagedFiles changes, cuts and repeats bytes of ordinary files.
 func TestDamagedFiles(t *testing.T) {
-	for _, file := range samples(t) {
+	stored := len(storedSamples(t))
+	for i, file := range samples(t) {
+		rounds := 300
+		if i >= stored { // these are more, and small
+			rounds = 50
+		}
 		random := rand.New(rand.NewPCG(25, uint64(len(file))))
-		for range 300 {
+		for range rounds {
 			damaged := bytes.Clone(file)
 			for range 1 + random.IntN(4) {
 				at := random.IntN(len(damaged))
@@ -80,7 +85,16 @@ func FuzzPicture(f *testing.F) {
 	f.Fuzz(func(t *testing.T, file []byte) { check(t, file) })
 }
 
-func samples(t testing.TB) (all [][]byte) {
+func samples(t testing.TB) [][]byte {
+	t.Helper()
+	all := storedSamples(t)
+	for _, s := range builtSamples(t) {
+		all = append(all, []byte(s.file))
+	}
+	return all
+}
+
+func storedSamples(t testing.TB) (all [][]byte) {
 	t.Helper()
 	names, err := fs.Glob(os.DirFS("testdata"), "*.*[^h]") // without make.sh
 	if err != nil || len(names) < 10 {

@@ -12,6 +12,7 @@ import (
 	"io"
 	"runtime/debug"
 
+	"github.com/bep/imagemeta"
 	"golang.org/x/image/draw"
 	"golang.org/x/sync/semaphore"
 )
@@ -62,7 +63,7 @@ func Scale(ctx context.Context, r io.ReaderAt, size int64, longest int) (Scaled,
 	if err != nil {
 		return Scaled{}, fmt.Errorf("measure an image: %w", err)
 	}
-	small, format, err := in.shrink(ctx, longest)
+	small, format, err := in.shrink(ctx, k, longest)
 	if err != nil {
 		return Scaled{}, err
 	}
@@ -89,19 +90,48 @@ func Square(ctx context.Context, r io.ReaderAt, size int64, side int) ([]byte, e
 	return b.Bytes(), err
 }
 
-// shrink decodes and scales the picture as it is stored.
-func (s *source) shrink(ctx context.Context, longest int) (small *image.RGBA, format string, err error) {
+// decoder decodes one image.
+type decoder struct {
+	format string
+	memory int64 // that it and the first step of shrink take
+	decode func() (image.Image, error)
+}
+
+func (s *source) decoder(ctx context.Context, k kind) (decoder, error) {
+	if k.format == imagemeta.TIFF {
+		return s.tiffDecoder(ctx)
+	}
 	config, format, err := image.DecodeConfig(s.reader())
 	if err != nil {
-		return nil, "", errors.Join(errNoPicture, err)
+		return decoder{}, errors.Join(errNoPicture, err)
 	}
 	pixels := int64(config.Width) * int64(config.Height)
-	need := pixels * bytesPerPixel(config.ColorModel)
-	if format == "jpeg" {
-		need = jpegMemory(s, pixels)
+	if pixels > decoderMemory {
+		return decoder{}, ErrTooLarge
 	}
-	budget := decoderBudget()
-	if pixels > budget || need > budget {
+	d := decoder{format, pixels * bytesPerPixel(config.ColorModel), func() (image.Image, error) {
+		m, _, err := image.Decode(s.reader())
+		return m, err
+	}}
+	switch format {
+	case "jpeg":
+		d.memory = jpegMemory(s, pixels)
+	case "webp":
+		if frame, ok := s.firstFrameDecoder(image.Rect(0, 0, config.Width, config.Height)); ok {
+			return frame, nil
+		}
+	}
+	return d, nil
+}
+
+// shrink decodes and scales the picture as it is stored.
+func (s *source) shrink(ctx context.Context, k kind, longest int) (small *image.RGBA, format string, err error) {
+	d, err := s.decoder(ctx, k)
+	if err != nil {
+		return nil, "", err
+	}
+	need, budget := d.memory, decoderBudget()
+	if need > budget {
 		return nil, "", ErrTooLarge
 	}
 	need = max(need*decoderMemory/budget, leastMemory) // the same share of the semaphore as of the budget
@@ -109,11 +139,11 @@ func (s *source) shrink(ctx context.Context, longest int) (small *image.RGBA, fo
 		return nil, "", fmt.Errorf("wait for memory to scale an image: %w", err)
 	}
 	defer decoders.Release(need)
-	full, _, err := image.Decode(s.reader())
+	full, err := d.decode()
 	if err != nil {
 		return nil, "", fmt.Errorf("decode an image: %w", err)
 	}
-	return shrink(full, longest), format, nil
+	return shrink(full, longest), d.format, nil
 }
 
 // shrink halves a picture until one more step is enough. So each pixel counts, whereas the
