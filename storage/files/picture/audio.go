@@ -29,7 +29,9 @@ func cleanMPEGAudio(e *editor) error {
 		pos++
 	}
 	const frameSync = 0xFFE0
-	e.kept = in.bigEndian(pos, 2)&frameSync != frameSync // any format may follow an ID3 tag
+	if in.bigEndian(pos, 2)&frameSync != frameSync { // any format may follow an ID3 tag, or contain MP3
+		return errLayout
+	}
 	dropEndTags(e, pos)
 	return nil
 }

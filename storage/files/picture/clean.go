@@ -12,6 +12,9 @@ import (
 // errLayout is returned by a cleaner that cannot change a file safely.
 var errLayout = errors.New("the file is damaged, or has an unknown layout")
 
+// cleaners limits how many files are parsed at once, as the index of a small file can fill an editor.
+var cleaners = make(chan struct{}, 4)
+
 // Stripped is a file without the metadata that could be removed.
 type Stripped struct {
 	Content io.Reader // reads from the original; nil if nothing changes
@@ -50,6 +53,8 @@ func (s *source) strip() (out Stripped, err error) {
 			return Stripped{Kept: true}, err
 		}
 	}
+	cleaners <- struct{}{}
+	defer func() { <-cleaners }()
 	e := &editor{in: s}
 	if err = k.clean(e); err == nil {
 		out.Content, err = e.result()

@@ -85,6 +85,14 @@ func TestStripIsBounded(t *testing.T) {
 	}
 }
 
+// TestPhotoInMakerNotes: a raw file whose directory describes only a thumbnail keeps its photo.
+func TestPhotoInMakerNotes(t *testing.T) {
+	photo := strings.Repeat("x", 2*maxTIFFMetadata)
+	if clean, kept := stripped(t, tiffOf(40091, "")+photo); !kept || !strings.HasSuffix(clean, photo) || strings.Contains(clean, secret) {
+		t.Errorf("kept is %v for %.300q", kept, clean)
+	}
+}
+
 func TestScaleTIFF(t *testing.T) {
 	file := tiffOf(40091, "")
 	if small := scale(t, []byte(file), 32); small.Width != 1 || small.Height != 5 {

@@ -107,7 +107,7 @@ func (s *source) detect() (name string, k kind, err error) {
 var plainTypes = []string{
 	"image/bmp", "image/x-icon", "image/x-icns", "image/x-xpixmap", "image/vnd.radiance", "image/vnd.dxf", "image/vnd.dwg",
 	"image/x-gimp-pat", "image/x-gimp-gbr", "image/x-portable-bitmap", "image/x-portable-graymap", "image/x-portable-pixmap",
-	"image/x-portable-arbitrarymap", "audio/midi", "audio/amr", "audio/basic", "audio/x-unknown",
+	"image/x-portable-arbitrarymap", "image/x-tga", "image/x-pcx", "image/qoi", "audio/midi", "audio/amr", "audio/basic", "audio/x-unknown",
 }
 
 // mayHaveLocation reports whether files of a type may say where they were recorded.
@@ -119,8 +119,8 @@ func mayHaveLocation(mediaType string) bool {
 	return mediaType == "application/vnd.rn-realmedia-vbr" || mediaType == "application/fits"
 }
 
-var mediaExtensions = strings.Fields(`.jpg .jpeg .png .gif .webp .heic .heif .avif .jxl .tif .tiff .dng .raw .x3f .mrw .iiq
-	.mp4 .m4v .mov .mkv .webm .avi .ts .mts .m2ts .m2t .mxf .dv .r3d .wtv .mp3 .m4a .aac .wav .w64 .wv .ogg .opus .dsf`)
+var mediaExtensions = strings.Fields(`.jpg .jpeg .png .gif .webp .heic .heif .avif .jxl .tif .tiff .dng .raw .x3f .mrw .iiq .dpx .j2c .flif .miff
+	.mp4 .m4v .mov .mkv .webm .avi .ts .mts .m2ts .m2t .mxf .dv .r3d .wtv .mp3 .m4a .aac .wav .w64 .wv .ogg .opus .ape .dsf`)
 
 // ClaimsMedia reports whether the name or the declared type of a file is that of an image, video or
 // audio format that may have location data. It is for files whose content Inspect does not recognize.

@@ -31,14 +31,14 @@ func cleanGIF(e *editor) error {
 			}
 		}
 	}
-	pos := gifHeader + palette(10)
-	for pos < in.size {
+	pos, images := gifHeader+palette(10), 0
+	for done := false; !done && pos < in.size; {
 		from := pos
 		switch in.bigEndian(pos, 1) {
 		case 0: // some encoders end a block twice
 			pos++
 		case gifImage:
-			pos = skipData(pos + 10 + palette(pos+9) + 1)
+			pos, images = skipData(pos+10+palette(pos+9)+1), images+1
 		case gifExtension:
 			label, body := in.bigEndian(pos+1, 1), span{pos + 2, in.size}
 			needed := label == gifControl || label == gifPlainText || label == gifApplication &&
@@ -48,12 +48,14 @@ func cleanGIF(e *editor) error {
 			}
 		case gifTrailer:
 			e.drop(span{pos + 1, in.size})
-			return nil
+			done = true
 		default:
-			e.kept = true
-			return nil
+			e.kept, done = true, true
 		}
 	}
-	e.kept = pos > in.size // truncated, or a wrong length has hidden a block
+	if images == 0 {
+		return errLayout
+	}
+	e.kept = e.kept || pos > in.size // truncated, or a wrong length has hidden a block
 	return nil
 }

@@ -40,7 +40,7 @@
 // # Libraries
 //
 // Frames and the sizes of AVIF and HEIC come from bep/imagemeta. Hugo's authors maintain it; it
-// is fuzzed, and tested against exiftool. It does not write files, and stops at stray bytes in a
+// is fuzzed, and tested against exiftool. It does not write files, and misreads fill bytes in a
 // JPEG, so this package removes the metadata and reads the orientation itself.
 //
 // # Rejected alternatives

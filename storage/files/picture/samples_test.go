@@ -121,6 +121,7 @@ func builtSamples(t testing.TB) []sample {
 		{name: "TIFF", file: tiffOf(40091, secret), want: Info{Type: "image/tiff", Width: 1, Height: 5}},
 		{name: "GeoTIFF", file: tiffOf(34735, ""), want: Info{Type: "image/tiff", Width: 1, Height: 5}, kept: true},
 		{name: "DNG", file: tiffOf(tagDNGVersion, ""), want: Info{Type: "image/tiff"}, kept: true},
+		{name: "GIF without an image", file: "GIF89a\x01\x00\x01\x00\x00\x00\x00;" + secret, want: Info{Type: "image/gif", Width: 1, Height: 1}, kept: true, stays: true},
 		{name: "BigTIFF", file: "II+\x00\x08\x00\x00\x00" + secret, want: Info{Type: "image/tiff"}, kept: true, stays: true},
 		{name: "motion photo", file: heic + boxOf("mpvd", boxOf("udta", secret)) + boxOf("sefd", secret), want: photo},
 		{name: "motion photo in mdat", file: heic[:mdat] + zero(4) + heic[mdat+4:] + secret, want: photo},

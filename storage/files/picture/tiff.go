@@ -35,7 +35,8 @@ const (
 	tiffHeader = 8 // bytes
 	tiffEntry  = 12
 
-	maxTIFFEntries = 1 << 18 // in a file: more than 10,000 pages
+	maxTIFFEntries  = 1 << 18 // in a file: more than 10,000 pages
+	maxTIFFMetadata = 1 << 20 // bytes that are removed even if the pixels have fewer
 )
 
 var (
@@ -130,7 +131,8 @@ func (t *tiffReader) value(f tiffField, index int64) int64 {
 // isRaw reports whether a first directory is that of a camera's raw file, in which it describes a thumbnail.
 func (t *tiffReader) isRaw(d tiffDirectory) bool {
 	const colorFilterArray = 32803
-	return d.field(tagDNGVersion).tag != 0 || t.in.has(span{tiffHeader, t.end}, "CR\x02") ||
+	maker := span{tiffHeader, t.end} // Canon and Phase One mark their files there
+	return d.field(tagDNGVersion).tag != 0 || t.in.has(maker, "CR\x02") || t.in.has(maker, "IIIICwaR") || t.in.has(maker, "MMMMRaw") ||
 		d.field(tagSubIFDs).tag != 0 && t.value(d.field(tagSubfileType), 0) == 1 ||
 		t.value(d.field(tagPhotometric), 0) == colorFilterArray
 }
@@ -162,10 +164,21 @@ func cleanTIFF(e *editor) error {
 		}
 		pages = append(pages, d)
 	}
-	e.kept = t.isRaw(first) || slices.ContainsFunc(pages, func(d tiffDirectory) bool { return !t.isOrdinary(d) })
-	ordinary := !e.kept
 	e.need(span{0, tiffHeader})
 	t.left = maxNeeded
+	ordinary := !t.isRaw(first)
+	for _, d := range pages {
+		strips := t.needPixels(e, d.field(tagStripOffsets), d.field(tagStripSizes))
+		tiles := t.needPixels(e, d.field(tagTileOffsets), d.field(tagTileSizes))
+		ordinary = ordinary && (strips || tiles) && t.isOrdinary(d)
+	}
+	// Some raw files list only a thumbnail, and have the photo in their maker notes.
+	var pixels int64
+	for _, s := range e.needed {
+		pixels += s.size()
+	}
+	ordinary = ordinary && e.in.size-pixels <= max(pixels, maxTIFFMetadata)
+	e.kept = e.kept || !ordinary
 	for _, d := range pages {
 		entries, count := []byte{0, 0}, 0
 		for _, f := range d.fields {
@@ -184,10 +197,6 @@ func cleanTIFF(e *editor) error {
 			slices.Reverse(entries[:2])
 		}
 		e.blank(d.span, append(entries, e.in.peek(d.end-4, 4)...)...)
-		strips := t.needPixels(e, d.field(tagStripOffsets), d.field(tagStripSizes))
-		if tiles := t.needPixels(e, d.field(tagTileOffsets), d.field(tagTileSizes)); ordinary && !strips && !tiles {
-			return errLayout
-		}
 	}
 	if ordinary {
 		e.blankUnused([]span{whole})
