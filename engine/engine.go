@@ -33,6 +33,9 @@ type Config struct {
 	Rand   io.Reader
 	// Uploads are the files that messages may show; nil: none.
 	Uploads Uploads
+	// AdmitFiles may refuse a post because of its files, such as for a quota. It may block. Nil: none
+	// is refused.
+	AdmitFiles func(user ID, files []Attachment) error
 	// Attached is called with the files of each new message, of all nodes, once it is on stable
 	// storage, and without files when the node has taken a snapshot, which may name any. It must
 	// not block; nil: nobody copies files.

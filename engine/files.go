@@ -122,6 +122,8 @@ type NewUpload struct {
 	Type string // as the client says
 	Size int64  // bytes; at most, if it is not known
 
+	MinSize int64 // if Size is only an upper bound: the bytes for which there must be room before any is read
+
 	Metadata string // the client's own text about the upload, which Upload returns
 }
 
@@ -173,7 +175,22 @@ func (e *Engine) attachments(who *Identity, post NewMessage) ([]Attachment, erro
 		file.Description, file.MetadataKept = n.Description, false
 		files = append(files, file)
 	}
-	return files, nil
+	return files, e.admitFiles(who.User, post, files)
+}
+
+// admitFiles applies Config.AdmitFiles. A repeated post is never refused: its files count already.
+func (e *Engine) admitFiles(user ID, post NewMessage, files []Attachment) error {
+	if e.cfg.AdmitFiles == nil || len(files) == 0 {
+		return nil
+	}
+	refusal := e.cfg.AdmitFiles(user, files)
+	if refusal == nil {
+		return nil
+	}
+	if first, _, err := e.repeatedFiles(user, post); err != nil || len(first) > 0 { // read again: it may have been committed meanwhile
+		return err
+	}
+	return refusal
 }
 
 // repeatedFiles returns the files of the message that a post repeats, if there is one, and whether it

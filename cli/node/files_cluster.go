@@ -31,6 +31,11 @@ func syncFiles(c config.Config, store *storage.Store, own *files.Store, members 
 	return &syncedFiles{own, sync}
 }
 
+func (f *syncedFiles) attached(files []engine.StoredFile, from engine.Origin) {
+	f.Posted(files)
+	f.sync.Attached(files, from)
+}
+
 func (f *syncedFiles) Open(ctx context.Context, h engine.FileHash) (io.ReadSeekCloser, error) {
 	return f.sync.Open(ctx, h)
 }

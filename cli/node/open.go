@@ -163,6 +163,8 @@ func (n *node) openEngine(c config.Config, store *storage.Store, uploads *files.
 	config := engineConfig(c, store, clock.now, n.log)
 	config.External, _ = verifiers.set(c)
 	config.Uploads, config.BeforePost = uploads, n.beforePost()
+	config.AdmitFiles = uploads.AdmitPost
+	config.Attached = func(files []engine.StoredFile, _ engine.Origin) { uploads.Posted(files) }
 	if c.Clustered() {
 		if n.members, err = openMembership(c, store, n.bucket, uploads, clock.now, n.publicAddress(), tunnelsFor(n.descriptors), n.log); err != nil {
 			return nil, err
@@ -175,7 +177,7 @@ func (n *node) openEngine(c config.Config, store *storage.Store, uploads *files.
 		n.files = syncFiles(c, store, uploads, n.members, n.log)
 		n.close = append(n.close, n.files.sync.Close)
 		n.control.open, n.control.receive = n.files.Open, n.files.restore
-		config.Attached, config.Uploads = n.files.sync.Attached, n.files.sync
+		config.Attached, config.Uploads = n.files.attached, n.files.sync
 	}
 	if e, err = engine.Open(config); err != nil {
 		if n.members != nil {

@@ -111,7 +111,7 @@ func (s *Sync) keep(ctx context.Context, r copyRequest) error {
 		}
 	}
 	if u := r.Upload; u != nil {
-		if err := s.cfg.Replicas.Adopt(u.User, engine.Upload{Attachment: u.File, Length: u.Length, Expires: u.Expires}); err != nil {
+		if err := s.cfg.Replicas.Adopt(u.User, engine.Upload{Attachment: u.File, Length: u.Length, Expires: u.Expires, Metadata: u.Metadata}); err != nil {
 			return err
 		}
 	}

@@ -22,14 +22,15 @@ const lookupTimeout = 5 * time.Second
 
 // sharedUpload is a complete upload in a copyRequest.
 type sharedUpload struct {
-	User    engine.ID         `cbor:"1,keyasint"`
-	File    engine.Attachment `cbor:"2,keyasint"`
-	Length  int64             `cbor:"3,keyasint"`
-	Expires engine.Time       `cbor:"4,keyasint"`
+	User     engine.ID         `cbor:"1,keyasint"`
+	File     engine.Attachment `cbor:"2,keyasint"`
+	Length   int64             `cbor:"3,keyasint"`
+	Expires  engine.Time       `cbor:"4,keyasint"`
+	Metadata string            `cbor:"5,keyasint,omitempty"`
 }
 
 func (s *Sync) uploadRequest(user engine.ID, u engine.Upload) copyRequest {
-	r := copyRequest{From: s.cfg.Node, Upload: &sharedUpload{user, u.Attachment, u.Length, u.Expires}}
+	r := copyRequest{From: s.cfg.Node, Upload: &sharedUpload{user, u.Attachment, u.Length, u.Expires, u.Metadata}}
 	if !s.cfg.Shared {
 		r.Files = u.Contents()
 	}

@@ -45,6 +45,9 @@ func (s *server) pictureOf(r *request) (engine.StoredFile, error) {
 	if s.Files == nil {
 		return engine.StoredFile{}, errNoUploads
 	}
+	if files, ok := s.Files.(userAvatars); ok {
+		return files.AvatarBy(r.Context(), r.who.User, r.Body)
+	}
 	return s.Files.Avatar(r.Context(), r.Body)
 }
 

@@ -19,7 +19,7 @@ import (
 // they say why a file is refused.
 type Files interface {
 	MaxUpload() int64 // bytes of a file
-	// Save stores a whole file. It refuses one of n.Size bytes before it reads anything.
+	// Save stores a whole file. It refuses one of n.MinSize bytes before it reads anything.
 	Save(user engine.ID, n engine.NewUpload, from io.Reader) (engine.Attachment, error)
 
 	// Create begins an upload, Append adds bytes from an offset on, and Upload says how far it has
@@ -35,6 +35,11 @@ type Files interface {
 	// Open opens a content. If it is an *os.File, the kernel sends it. The error matches
 	// engine.ErrNotFound if it is not to be had.
 	Open(ctx context.Context, content engine.FileHash) (io.ReadSeekCloser, error)
+}
+
+// userAvatars are Files that limit how many avatars one user stores.
+type userAvatars interface {
+	AvatarBy(ctx context.Context, user engine.ID, from io.Reader) (engine.StoredFile, error)
 }
 
 var errNoUploads = &engine.Error{Code: engine.CodeForbidden, Message: "this server does not accept uploads"}
@@ -71,7 +76,7 @@ type bufferedBody struct {
 }
 
 // uploadFiles stores the files of a form, such as curl -F sends.
-func (s *server) uploadFiles(w http.ResponseWriter, r *request) (reply, error) {
+func (s *server) uploadFiles(w http.ResponseWriter, r *request) (_ reply, err error) {
 	if s.Files == nil {
 		return reply{}, errNoUploads
 	}
@@ -84,11 +89,19 @@ func (s *server) uploadFiles(w http.ResponseWriter, r *request) (reply, error) {
 	if r.ContentLength > limit+formOverhead {
 		return reply{}, &engine.Error{Code: engine.CodeTooLarge, Message: fmt.Sprintf("files may have at most %d MiB, and so may a request: send several one by one", limit>>20)}
 	}
-	most := limit
+	most, least := limit, r.ContentLength-formOverhead
 	if r.ContentLength >= 0 {
 		most = min(limit, r.ContentLength)
 	}
 	done := uploadedFiles{Files: []uploadedFile{}}
+	defer func() {
+		if err == nil {
+			return
+		}
+		for _, file := range done.Files { // the client never learns their IDs
+			_ = s.Files.Discard(r.who.User, file.ID) // otherwise it expires
+		}
+	}()
 	for {
 		part, err := form.NextPart()
 		if errors.Is(err, io.EOF) {
@@ -103,10 +116,11 @@ func (s *server) uploadFiles(w http.ResponseWriter, r *request) (reply, error) {
 		if len(done.Files) == maxFormFiles {
 			return reply{}, &engine.Error{Code: engine.CodeTooLarge, Message: fmt.Sprintf("a request may have at most %d files", maxFormFiles)}
 		}
-		file, err := s.Files.Save(r.who.User, engine.NewUpload{Name: part.FileName(), Type: part.Header.Get("Content-Type"), Size: most}, part)
+		file, err := s.Files.Save(r.who.User, engine.NewUpload{Name: part.FileName(), Type: part.Header.Get("Content-Type"), Size: most, MinSize: max(least, 0)}, part)
 		if err != nil {
 			return reply{}, err
 		}
+		least = 0 // the first file was checked for all
 		done.Files = append(done.Files, uploadedFile{file.ID, file.Name, file.Type, file.Size, file.Width, file.Height, file.MetadataKept})
 	}
 	if len(done.Files) == 0 {

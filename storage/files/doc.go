@@ -5,6 +5,7 @@
 //	uploads/ID.json      what is known about an upload
 //	unused/HASH          empty; its time says since when no message names the content
 //	owned/HASH           empty; this node stored the content in the bucket, or saw a message name it
+//	ledger/USER/...      empty; what a user has stored within a day
 //	filling              empty; the node is new or began without content, and has not copied a cluster's
 //
 // # Guarantees
@@ -22,8 +23,29 @@
 // start sweeps. In a bucket, the store removes only content that it owns, and only objects written
 // before the content became unused.
 //
-// Uploads are refused before they are sent if the file is too large, if the user or the server has
-// used up the quota, or if the disk is so full that messages may soon need the room.
+// An upload is refused if the file is too large, if it exceeds a quota, or if the disk is so full that
+// messages may soon need the room: before it is sent if its size is known, and otherwise at that byte.
+//
+// # Quotas
+//
+// A quota limits the files in messages, so a deletion makes room at once. All nodes derive that figure
+// from the log, and AdmitPost enforces it when a message is posted. Only posts that race, or a network
+// partition, can exceed it.
+//
+// An upload that could not be posted is refused early. For that, a complete upload holds its share of
+// the quotas until it is posted or discarded, but for ten minutes at most. Holds are a courtesy: they
+// are in the memory of the node that took the upload, and losing one only moves a refusal to the post.
+// Incomplete uploads hold nothing, so abandoned ones block nobody.
+//
+// Deleted and unposted content stays for a day, so two more limits bound the storage. They count bytes
+// as they arrive, never declared sizes:
+//
+//   - A user may store four times their quota within a day, avatars included. The ledger records that
+//     on the disk, on each node that adopts the upload, or in Options.State.
+//   - Content and incomplete uploads together may take twice the server's quota. A node sees what others
+//     have added to a bucket at its hourly count.
+//
+// When either is reached, incomplete uploads that have paused for ten minutes are removed, oldest first.
 //
 // # Rejected alternatives
 //
@@ -31,4 +53,8 @@
 // would remove files at once, and uploads that were never posted have no event. One file that lists
 // unused and owned content: it needs a format and a rewrite for each change, whereas losing an empty
 // marker file only makes content stay longer.
+//
+// Removing deleted content early to make room: a running backup, or a message on a node that is cut
+// off, may still need it. Reserving an upload's declared size: a request without a body could take the
+// whole quota. Uploads as events, for exact holds on all nodes: the log would keep every abandoned one.
 package files

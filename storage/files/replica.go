@@ -2,6 +2,7 @@ package files
 
 import (
 	"context"
+	"errors"
 	"io/fs"
 	"os"
 	"path/filepath"
@@ -33,7 +34,7 @@ func (s *Store) Keep(ctx context.Context, h engine.FileHash) error {
 // Adopt records a complete upload of another node, so that its user can post it here while that node
 // is away.
 func (s *Store) Adopt(user engine.ID, from engine.Upload) error {
-	u := &upload{id: from.ID, user: user, expires: from.Expires, length: from.Length}
+	u := &upload{id: from.ID, user: user, expires: from.Expires, length: from.Length, metadata: from.Metadata}
 	u.file.Store(&from.Attachment)
 	u.received.Store(from.Length)
 	s.mu.Lock()
@@ -45,7 +46,7 @@ func (s *Store) Adopt(user engine.ID, from engine.Upload) error {
 	if known {
 		return nil
 	}
-	return s.save(u)
+	return errors.Join(s.charge(user, from.Hash, storedSize(from.Attachment)), s.save(u))
 }
 
 // Completed returns the complete uploads of each user.

@@ -22,8 +22,8 @@ import (
 // Options configure a store. Zero quotas are none.
 type Options struct {
 	MaxUpload int64 // bytes of one file; 32 MiB
-	UserQuota int64 // bytes of one user's files
-	Quota     int64 // bytes of all files
+	UserQuota int64 // bytes of the files in one user's messages
+	Quota     int64 // bytes of the files in all messages
 	Origin    engine.Origin
 
 	// Shared keeps the content for all nodes; nil: it is on this node's disk.
@@ -66,8 +66,14 @@ type Store struct {
 	measured      chan struct{} // closed when the content has been counted for the first time
 	removing      sync.RWMutex  // excludes Keep while a sweep removes a content
 
-	mu      sync.Mutex
-	uploads map[engine.ID]*upload
+	ledger    ledger
+	postedSum postedSum
+
+	mu       sync.Mutex
+	uploads  map[engine.ID]*upload
+	holds    map[engine.FileHash][]*upload // complete uploads that wait to be posted
+	accounts map[engine.ID]*account
+	partial  int64 // bytes of all incomplete uploads
 
 	ctx     context.Context // ends with Close
 	cancel  context.CancelFunc
@@ -92,12 +98,14 @@ func Open(dir string, o Options) (*Store, error) {
 		options:  o, dir: dir, backend: disk, disk: disk, parts: filepath.Join(dir, "uploads"),
 		unused: markers(filepath.Join(dir, "unused")), owned: markers(filepath.Join(dir, "owned")),
 		clock: engine.NewClock(o.Now), uploads: map[engine.ID]*upload{},
+		ledger: diskLedger{dir, o.Now}, holds: map[engine.FileHash][]*upload{}, accounts: map[engine.ID]*account{},
 	}
 	if o.Shared != nil {
 		s.backend = &shared{o.Shared, disk}
 	}
 	s.ctx, s.cancel = context.WithCancel(context.Background())
 	if o.State != nil {
+		s.ledger = o.State
 		s.unused, s.owned = &objectMarkers{ctx: s.ctx, objects: o.State, dir: "unused/"}, &objectMarkers{ctx: s.ctx, objects: o.State, dir: "owned/"}
 	}
 	for _, d := range []string{filepath.Join(dir, contentDir), s.parts} {

@@ -70,8 +70,9 @@ func (s *Store) Sweep() error {
 	s.sweeping.Lock()
 	defer s.sweeping.Unlock()
 	s.expireUploads()
+	s.forgetAccounts()
 	if s.options.Named == nil {
-		return nil
+		return s.expireLedger()
 	}
 	var unsettled error
 	if s.options.Settled != nil {
@@ -97,7 +98,7 @@ func (s *Store) Sweep() error {
 	if err != nil {
 		return err
 	}
-	return errors.Join(unmarked, s.markUnused(named, owned, unused), s.removeUnused(named, unused, unsettled), s.expireRecords())
+	return errors.Join(unmarked, s.markUnused(named, owned, unused), s.removeUnused(named, unused, unsettled), s.expireRecords(), s.expireLedger())
 }
 
 // hashSet holds a prefix of each hash: a file that stays by chance does no harm.

@@ -62,6 +62,10 @@ type upload struct {
 	metadata string
 	received atomic.Int64
 
+	// Guarded by Store.mu.
+	partial int64     // bytes on the disk while it is incomplete
+	active  time.Time // when it last grew
+
 	source  atomic.Pointer[interrupter] // of the one who came last
 	writing sync.Mutex                  // held by the one who writes; guards what follows
 	sum     hash.Hash                   // of the first received bytes; nil: they must be read again
@@ -109,8 +113,7 @@ func (s *Store) part(id engine.ID) string { return filepath.Join(s.parts, id.Str
 // Create begins an upload of n.Size bytes, or refuses it.
 func (s *Store) Create(user engine.ID, n engine.NewUpload) (engine.Upload, error) {
 	if err := s.admit(user, n.Size); err != nil {
-		s.refused.Add(1)
-		return engine.Upload{}, err
+		return engine.Upload{}, s.countRefusal(err)
 	}
 	u := s.newUpload(user, n)
 	if n.Size == 0 {
@@ -125,14 +128,15 @@ func (s *Store) Create(user engine.ID, n engine.NewUpload) (engine.Upload, error
 
 // Save stores a whole file of at most n.Size bytes.
 func (s *Store) Save(user engine.ID, n engine.NewUpload, from io.Reader) (engine.Attachment, error) {
-	if err := s.admit(user, n.Size); err != nil {
-		s.refused.Add(1)
-		return engine.Attachment{}, err
+	most, err := s.allow(user, min(max(n.MinSize, 0), n.Size), n.Size)
+	if err != nil {
+		return engine.Attachment{}, s.countRefusal(err)
 	}
+	most.limit(n.Size, errTooLong)
 	u := s.newUpload(user, n)
 	u.writing.Lock()
 	defer u.writing.Unlock()
-	err := s.receive(u, from, n.Size)
+	err = s.receive(u, from, most)
 	if err == nil {
 		file := *u.file.Load()
 		u.length = u.received.Load()
@@ -206,13 +210,22 @@ func (s *Store) Append(user, id engine.ID, offset int64, from io.Reader) (engine
 		return engine.Upload{}, err
 	}
 	defer u.take(from)()
+	if _, err = s.find(user, id); err == nil && u.complete() && s.options.State != nil {
+		_, err = s.findShared(user, id)
+	}
+	if err != nil { // it was removed meanwhile, or discarded on another node
+		return engine.Upload{}, err
+	}
 	if offset != u.received.Load() {
 		return u.state(), &engine.Error{Code: engine.CodeConflict, Message: fmt.Sprintf("the upload continues at byte %d", u.received.Load())}
 	}
 	if u.complete() {
 		return u.state(), nil
 	}
-	if err = s.receive(u, from, u.length-offset); err == nil && u.received.Load() == u.length {
+	if err := s.readVolume(user, time.Minute); err != nil {
+		return u.state(), err
+	}
+	if err = s.receive(u, from, allowance{u.length - offset, errTooLong}); err == nil && u.received.Load() == u.length {
 		err = s.finish(u)
 	}
 	return u.state(), err
@@ -223,12 +236,16 @@ func (s *Store) finish(u *upload) error {
 	file := *u.file.Load()
 	path, err := s.inspect(u, &file)
 	if err == nil {
+		err = s.charge(u.user, file.Hash, storedSize(file))
+	}
+	if err == nil {
 		err = s.place(path, file.Hash, file.Size)
 	}
 	if err != nil {
 		return diskError(err)
 	}
 	u.file.Store(&file)
+	s.hold(u)
 	if s.options.State != nil {
 		if err := s.shareRecord(u); err != nil {
 			s.forget(u) // its content has left the disk, so it cannot be finished again
@@ -248,7 +265,9 @@ func (s *Store) finish(u *upload) error {
 func (s *Store) Discard(user, id engine.ID) error {
 	u, err := s.find(user, id)
 	if err == nil {
+		done := u.take(nil)
 		s.forget(u)
+		done()
 	}
 	if s.options.State != nil && (err != nil || u.complete()) {
 		return s.discardShared(user, id)
@@ -259,6 +278,7 @@ func (s *Store) Discard(user, id engine.ID) error {
 func (s *Store) forget(u *upload) {
 	s.mu.Lock()
 	delete(s.uploads, u.id)
+	s.setPartialLocked(u, 0)
 	s.mu.Unlock()
 	_ = os.Remove(s.part(u.id) + recordSuffix) // a later start removes what is left
 	_ = os.Remove(s.part(u.id))
@@ -311,6 +331,8 @@ func (s *Store) load(name string) bool {
 		u.received.Store(0)
 		if info, err := os.Stat(s.part(id)); err == nil {
 			u.received.Store(min(info.Size(), r.Length))
+			u.active = info.ModTime()
+			s.setPartialLocked(u, u.received.Load())
 		}
 	}
 	s.clock.Observe(id.Stamp())
