@@ -2,6 +2,7 @@
 // clusters with more files than each node's disk should hold.
 //
 //	PREFIX/HASH/TIME   a content: its SHA-256 in hexadecimal, and when it was placed
+//	PREFIX/latest/HASH a pointer: TIME and the size of the content's newest object
 //
 // # Guarantees
 //
@@ -10,8 +11,13 @@
 // ones. So a node that removes an old object never hits the one that another node places at that
 // moment, for which the protocol has no other way that all servers know.
 //
-// Credentials come from the usual environment variables or file. Nothing is asked but the server of
-// the URL: neither a cloud's metadata service nor a lookup of the region.
+// Reading needs no listing, which costs ten times as much as a GET: it follows the pointer. Pointers are
+// only hints. If one is missing or wrong, after a race or because an earlier version placed the content,
+// the reader lists the objects and repairs it. Removal never trusts them. A fixed name for the content
+// itself would save a request, but a late removal could then hit a new copy.
+//
+// Credentials come from the usual environment variables, a credentials file or a web identity token, and
+// are renewed while the node runs. No cloud's metadata service is asked, and the region is not looked up.
 //
 // # The library
 //
@@ -43,10 +49,12 @@ import (
 
 // Bucket implements files.Backend.
 type Bucket struct {
-	client minio.Core
-	url    string
-	name   string
-	prefix string // empty, or with a slash at its end
+	client   minio.Core
+	keys     *keyring
+	pointers pointers
+	url      string
+	name     string
+	prefix   string // empty, or with a slash at its end
 }
 
 var _ files.Backend = (*Bucket)(nil)
@@ -58,11 +66,11 @@ func New(text string) (*Bucket, error) {
 	if err != nil {
 		return nil, err
 	}
-	client, err := connect(u)
+	client, keys, err := connect(u)
 	if err != nil {
 		return nil, err
 	}
-	return &Bucket{client: minio.Core{Client: client}, url: text, name: name, prefix: prefix}, nil
+	return &Bucket{client: minio.Core{Client: client}, keys: keys, url: text, name: name, prefix: prefix}, nil
 }
 
 // Parse returns an error if a URL does not name a bucket.
@@ -126,15 +134,6 @@ func (b *Bucket) Stat(ctx context.Context, h engine.FileHash) (files.Info, error
 	return files.Info{Size: o.Size, Placed: o.LastModified}, err
 }
 
-// Open implements files.Backend. The content is read while ctx lasts.
-func (b *Bucket) Open(ctx context.Context, h engine.FileHash) (io.ReadSeekCloser, error) {
-	o, err := b.newest(ctx, h)
-	if err != nil {
-		return nil, err
-	}
-	return &reader{b: b, ctx: ctx, hash: h, key: o.Key, size: o.Size}, nil
-}
-
 // Place implements files.Backend.
 func (b *Bucket) Place(ctx context.Context, h engine.FileHash, path string) (err error) {
 	f, err := os.Open(path)
@@ -146,10 +145,12 @@ func (b *Bucket) Place(ctx context.Context, h engine.FileHash, path string) (err
 	if err != nil {
 		return err
 	}
-	key := fmt.Sprintf("%s%016x%08x", b.folder(h), time.Now().UnixNano(), rand.Uint32())
+	name := fmt.Sprintf("%016x%08x", time.Now().UnixNano(), rand.Uint32())
+	key := b.folder(h) + name
 	if err := b.put(ctx, key, f, info.Size(), h); err != nil {
 		return err
 	}
+	b.writePointer(ctx, h, pointer{name, info.Size()})
 	if list, err := b.objects(ctx, h); err == nil { // otherwise both stay until the content goes
 		_, _ = b.remove(ctx, list, func(o minio.ObjectInfo) bool { return o.Key < key })
 	}
@@ -181,6 +182,10 @@ func (b *Bucket) Remove(ctx context.Context, h engine.FileHash, before time.Time
 	list, err := b.objects(ctx, h)
 	if err != nil || len(list) == 0 || !list[len(list)-1].LastModified.Before(before) {
 		return false, err
+	}
+	// The pointer goes first, so that a crash cannot leave it behind.
+	if err := b.client.Client.RemoveObject(ctx, b.name, b.pointerKey(h), minio.RemoveObjectOptions{}); err != nil {
+		return false, b.explain(err)
 	}
 	n, err := b.remove(ctx, list, func(o minio.ObjectInfo) bool { return o.LastModified.Before(before) })
 	return n == len(list), err

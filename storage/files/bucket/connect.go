@@ -34,31 +34,22 @@ const (
 
 // connect makes a client for a server. Amazon has the bucket in the name of the host, and all others
 // in the path.
-func connect(u *url.URL) (*minio.Client, error) {
+func connect(u *url.URL) (*minio.Client, *keyring, error) {
 	transport, err := minio.DefaultTransport(u.Scheme == "https")
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
 	transport.ResponseHeaderTimeout = headerTimeout
 	if err := trust(transport, os.Getenv("AWS_CA_BUNDLE")); err != nil {
-		return nil, err
-	}
-	keys := keys()
-	if got, err := keys.GetWithContext(nil); err != nil || got.AccessKeyID == "" {
-		return nil, errors.New("no credentials for the bucket: set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or AWS_SHARED_CREDENTIALS_FILE")
+		return nil, nil, err
 	}
 	region := cmp.Or(os.Getenv("AWS_REGION"), os.Getenv("AWS_DEFAULT_REGION"), s3utils.GetRegionFromURL(*u), "us-east-1") // without one the client asks for it
-	return minio.New(u.Host, &minio.Options{Creds: keys, Secure: u.Scheme == "https", Transport: transport, Region: region, MaxRetries: tries})
-}
-
-// keys returns the credentials of the environment. Without the name of a file the library would look
-// for one in the home directory, which can refer to a cloud.
-func keys() *credentials.Credentials {
-	from := []credentials.Provider{&credentials.EnvAWS{}}
-	if file := os.Getenv("AWS_SHARED_CREDENTIALS_FILE"); file != "" {
-		from = append(from, &credentials.FileAWSCredentials{Filename: file})
+	keys, err := newKeyring(u, region, transport)
+	if err != nil {
+		return nil, nil, err
 	}
-	return credentials.NewChainCredentials(from)
+	client, err := minio.New(u.Host, &minio.Options{Creds: credentials.New(keys), Secure: u.Scheme == "https", Transport: transport, Region: region, MaxRetries: tries})
+	return client, keys, err
 }
 
 // trust adds the certificates of a file to those of the system.
@@ -111,6 +102,9 @@ func (b *Bucket) explain(err error) error {
 	if err == nil || errors.Is(err, context.Canceled) {
 		return err
 	}
+	if failed, ok := errors.AsType[credentialsError](err); ok {
+		return failed
+	}
 	said := minio.ToErrorResponse(err)
 	remedy := ""
 	var unknown x509.UnknownAuthorityError
@@ -121,10 +115,11 @@ func (b *Bucket) explain(err error) error {
 	case said.Code == "NoSuchBucket":
 		remedy = "create the bucket " + b.name + ", or correct --files-bucket"
 	case said.Code == "InvalidAccessKeyId" || said.Code == "SignatureDoesNotMatch" || said.Code == "InvalidToken" || said.Code == "ExpiredToken":
-		remedy = "the server does not accept the credentials: correct AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY"
+		remedy = "the server does not accept the credentials: " + b.keys.reject()
 	case said.Code == "RequestTimeTooSkewed":
 		remedy = "set the clock of this machine"
 	case said.Code == "AccessDenied" || said.StatusCode == http.StatusForbidden:
+		b.keys.reject() // the response to a HEAD has no code that would tell
 		remedy = "allow these credentials to list, read, write and delete objects in the bucket " + b.name
 	case said.Code == "AuthorizationHeaderMalformed" || said.Code == "PermanentRedirect" || said.StatusCode == http.StatusMovedPermanently:
 		remedy = "set AWS_REGION to the region of the bucket " + b.name

@@ -17,10 +17,12 @@ import (
 type reader struct {
 	b        *Bucket
 	ctx      context.Context
+	cancel   context.CancelCauseFunc
 	hash     engine.FileHash
 	key      string
 	size, at int64
-	body     io.ReadCloser // from at on; nil: to be requested
+	body     io.ReadCloser // nil: to be requested
+	bodyAt   int64         // where body continues
 }
 
 // Read implements io.Reader.
@@ -31,6 +33,9 @@ func (r *reader) Read(p []byte) (n int, err error) {
 	if len(p) == 0 {
 		return 0, nil
 	}
+	if r.bodyAt != r.at {
+		r.hangUp()
+	}
 	for try := 0; ; try++ {
 		if r.body == nil {
 			err = r.request()
@@ -38,11 +43,12 @@ func (r *reader) Read(p []byte) (n int, err error) {
 		if err == nil {
 			n, err = r.body.Read(p)
 			r.at += int64(n)
+			r.bodyAt = r.at
 		}
 		if n > 0 || err == nil { // an error will come again
 			return n, nil
 		}
-		_ = r.Close()
+		r.hangUp()
 		if try == 1 || r.ctx.Err() != nil {
 			if errors.Is(err, io.EOF) {
 				err = io.ErrUnexpectedEOF
@@ -84,19 +90,21 @@ func (r *reader) Seek(offset int64, whence int) (int64, error) {
 	if offset < 0 {
 		return r.at, fmt.Errorf("seek to %d", offset)
 	}
-	if offset != r.at {
-		_ = r.Close()
-		r.at = offset
-	}
+	r.at = offset
 	return offset, nil
 }
 
 // Close implements io.Closer.
 func (r *reader) Close() error {
-	if r.body == nil {
-		return nil
+	r.hangUp()
+	r.cancel(nil)
+	return nil
+}
+
+// hangUp ends the response that is being read.
+func (r *reader) hangUp() {
+	if r.body != nil {
+		_ = r.body.Close() // it was only read
+		r.body = nil
 	}
-	err := r.body.Close()
-	r.body = nil
-	return err
 }

@@ -66,6 +66,28 @@ func TestStatelessSweep(t *testing.T) {
 	}
 }
 
+// TestStatelessVolume: a new node for every upload does not lift a user's daily volume.
+func TestStatelessVolume(t *testing.T) {
+	b := open(t, emptyBucket(t))
+	upload := func(later time.Duration, content string) error {
+		s, err := files.Open(t.TempDir(), files.Options{
+			Shared: b, State: b.Folder("streams/chat"), UserQuota: 5, Now: func() time.Time { return time.Now().Add(later) },
+			Used: func(engine.ID) (int64, error) { return 0, nil },
+		})
+		noError(t, err)
+		file, err := s.Save(engine.ID{1}, engine.NewUpload{Size: 5}, strings.NewReader(content))
+		if err == nil {
+			err = s.Discard(engine.ID{1}, file.ID)
+		}
+		return errors.Join(err, s.Close())
+	}
+	for _, content := range []string{"first", "first", "other", "third", "again"} { // a repeated content counts once
+		noError(t, upload(0, content))
+	}
+	wantError(t, upload(0, "fifth"), "within a day", false)
+	noError(t, upload(25*time.Hour, "fifth"))
+}
+
 // refusing is a bucket that takes no content.
 type refusing struct{ files.Backend }
 
