@@ -14,13 +14,16 @@ import (
 )
 
 // newFileNode is a server that takes files of at most 1 MiB.
-func newFileNode(t *testing.T) *node {
+func newFileNode(t *testing.T, changes ...func(*Config)) *node {
 	t.Helper()
 	return newNode(t, func(ec *engine.Config, ac *Config) {
 		store, err := files.Open(t.TempDir(), files.Options{MaxUpload: 1 << 20, Origin: 7, Now: ec.Now})
 		must(t, err)
 		t.Cleanup(func() { must(t, store.Close()) })
 		ec.Uploads, ac.Files = store, store
+		for _, change := range changes {
+			change(ac)
+		}
 	})
 }
 

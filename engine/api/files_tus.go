@@ -3,6 +3,7 @@ package api
 import (
 	"encoding/base64"
 	"errors"
+	"mime"
 	"net/http"
 	"strconv"
 	"strings"
@@ -27,30 +28,64 @@ const (
 	// metadataKeptKey is the header for uploadedFile.MetadataKept, in responses about a complete upload.
 	metadataKeptKey = "Klatch-Metadata-Kept"
 
-	maxTusMetadata = 4 << 10 // bytes of Upload-Metadata, which is stored with the upload
+	// maxTusMetadata is the most bytes of Upload-Metadata that are kept. HEAD returns them, and nginx
+	// turns a response with more than 4 KiB of headers into a 502.
+	maxTusMetadata = 2 << 10
 )
 
-// prepareTus responds to OPTIONS, and applies X-HTTP-Method-Override for clients that cannot send PATCH or
-// DELETE. Only a POST can become another method: a link must not change anything.
-func (s *server) prepareTus(w http.ResponseWriter, r *http.Request) (responded bool) {
+var errDeferLength = &engine.Error{Code: engine.CodeInvalidJSON, Message: "Upload-Defer-Length must be 1"}
+
+// prepareTus responds to OPTIONS, and then returns nil. Otherwise it returns the writer for the response.
+// It applies X-HTTP-Method-Override, but never to make a safe request unsafe: a link must not change anything.
+func (s *server) prepareTus(w http.ResponseWriter, r *http.Request) http.ResponseWriter {
 	const uploads = basePath + "/uploads"
 	if r.URL.Path != uploads && !strings.HasPrefix(r.URL.Path, uploads+"/") || s.Files == nil {
-		return false
+		return w
 	}
-	if method := r.Header.Get("X-Http-Method-Override"); method != "" && r.Method == http.MethodPost {
-		r.Method = strings.ToUpper(method)
+	h := w.Header()
+	h.Set("Tus-Resumable", tusVersion) // also for refusals before the route
+	if method := strings.ToUpper(r.Header.Get("X-Http-Method-Override")); method != "" && (!isSafe(r.Method) || isSafe(method)) {
+		if method == http.MethodHead && r.Method != method {
+			w = bodiless{w}
+		}
+		r.Method = method
 	}
 	if r.Method != http.MethodOptions {
-		return false
+		return w
 	}
 	infoOf(r).route = uploads
-	h := w.Header()
-	h.Set("Tus-Resumable", tusVersion)
 	h.Set("Tus-Version", tusVersion)
 	h.Set("Tus-Extension", "creation,creation-with-upload,expiration,termination")
 	h.Set("Tus-Max-Size", strconv.FormatInt(s.Files.MaxUpload(), 10))
 	w.WriteHeader(http.StatusNoContent)
-	return true
+	return nil
+}
+
+func isSafe(method string) bool {
+	return method == http.MethodGet || method == http.MethodHead || method == http.MethodOptions
+}
+
+// bodiless sends the response to a HEAD that came as another method. Its client would wait for the
+// body that Content-Length announces.
+type bodiless struct{ http.ResponseWriter }
+
+func (w bodiless) Unwrap() http.ResponseWriter { return w.ResponseWriter }
+func (bodiless) Write(b []byte) (int, error)   { return len(b), nil }
+
+func (w bodiless) WriteHeader(status int) {
+	w.Header().Set("Content-Length", "0")
+	w.ResponseWriter.WriteHeader(status)
+}
+
+// tusNumber parses a non-negative integer. One that is too large becomes the largest.
+func tusNumber(text string) (n int64, ok bool) {
+	u, err := strconv.ParseUint(text, 10, 63)
+	return int64(u), err == nil || errors.Is(err, strconv.ErrRange)
+}
+
+func hasTusBody(r *request) bool {
+	kind, _, _ := mime.ParseMediaType(r.Header.Get("Content-Type"))
+	return kind == tusBody
 }
 
 // tus wraps the calls of the protocol.
@@ -70,12 +105,14 @@ func tus(do func(*server, http.ResponseWriter, *request) (engine.Upload, int, er
 		if errors.Is(err, engine.ErrNotFound) && s.forwardUpload(w, r) {
 			return reply{}, nil
 		}
+		if !u.ID.IsZero() {
+			h.Set("Upload-Expires", u.Expires.Std().UTC().Format(http.TimeFormat))
+		}
 		if err != nil {
 			return reply{}, err
 		}
 		if !u.ID.IsZero() {
 			h.Set("Upload-Offset", strconv.FormatInt(u.Received, 10))
-			h.Set("Upload-Expires", u.Expires.Std().UTC().Format(http.TimeFormat))
 		}
 		if u.MetadataKept {
 			h.Set(metadataKeptKey, "true")
@@ -85,11 +122,14 @@ func tus(do func(*server, http.ResponseWriter, *request) (engine.Upload, int, er
 }
 
 func (s *server) createUpload(w http.ResponseWriter, r *request) (engine.Upload, int, error) {
-	size, err := strconv.ParseInt(r.Header.Get("Upload-Length"), 10, 64)
-	if err != nil || size < 0 {
+	if deferred := r.Header.Get("Upload-Defer-Length"); deferred != "" && deferred != "1" {
+		return engine.Upload{}, 0, errDeferLength
+	}
+	size, ok := tusNumber(r.Header.Get("Upload-Length"))
+	if !ok {
 		return engine.Upload{}, 0, fieldError("Upload-Length", "required", "Upload-Length must be the file's size in bytes")
 	}
-	metadata := r.Header.Get("Upload-Metadata")
+	metadata := strings.Join(r.Header.Values("Upload-Metadata"), ",")
 	about := tusMetadata(metadata)
 	if len(metadata) > maxTusMetadata { // released versions accept any size
 		metadata = ""
@@ -98,12 +138,16 @@ func (s *server) createUpload(w http.ResponseWriter, r *request) (engine.Upload,
 	if err != nil {
 		return u, 0, err
 	}
-	w.Header().Set("Location", "uploads/"+u.ID.String()) // relative, because a proxy may have removed a part of the path
-	if r.Header.Get("Content-Type") == tusBody && r.ContentLength != 0 {
-		if now, err := s.Files.Append(r.who.User, u.ID, 0, r.Body); err == nil { // otherwise the client continues where this ended
-			u = now
+	if hasTusBody(r) && r.ContentLength != 0 {
+		now, err := s.Files.Append(r.who.User, u.ID, 0, r.Body)
+		// After a lost connection the client continues at the offset. It must not take a full offset for success.
+		if err != nil && (now.ID.IsZero() || now.Received == size || engine.AsError(err).Code == engine.CodeTooLarge) {
+			_ = s.Files.Discard(r.who.User, u.ID) // otherwise it expires
+			return engine.Upload{}, 0, err
 		}
+		u = now
 	}
+	w.Header().Set("Location", "uploads/"+u.ID.String()) // relative, because a proxy may have removed a part of the path
 	return u, http.StatusCreated, nil
 }
 
@@ -139,11 +183,11 @@ func (s *server) continueUpload(_ http.ResponseWriter, r *request) (engine.Uploa
 	if err != nil {
 		return engine.Upload{}, 0, err
 	}
-	if r.Header.Get("Content-Type") != tusBody {
+	if !hasTusBody(r) {
 		return engine.Upload{}, 0, errUploadType
 	}
-	offset, err := strconv.ParseInt(r.Header.Get("Upload-Offset"), 10, 64)
-	if err != nil {
+	offset, ok := tusNumber(r.Header.Get("Upload-Offset"))
+	if !ok {
 		return engine.Upload{}, 0, fieldError("Upload-Offset", "required", "Upload-Offset must be the offset in bytes at which the upload continues")
 	}
 	u, err := s.Files.Append(r.who.User, id, offset, r.Body)

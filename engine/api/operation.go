@@ -171,7 +171,7 @@ func (o *operation) limit(h http.Header, r *request, err error) error {
 		limited = o.server.engine.AllowAppend(r.who, id)
 	case hasOwnRate(r.who):
 		limited = takeOwn(h, o.server.engine, r.who)
-	case o.unsafe() || o.costly:
+	case o.unsafe() && !o.chunk || o.costly:
 		limited = limits.writes.take(h, r.who.User)
 	default:
 		limited = limits.reads.take(h, r.who.User)

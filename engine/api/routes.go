@@ -33,6 +33,7 @@ type route struct {
 	signable     bool          // a file that a signed URL may fetch
 	root         bool          // not under basePath
 	costly       bool          // a read that counts as a write, of which users have fewer
+	chunk        bool          // part of a file: a write that counts as a read, because a file can have hundreds
 	ttl          time.Duration // how long the cache stores the view
 	cacheable    string        // Cache-Control, if not the usual one
 	view         viewOf        // the view of a GET, or

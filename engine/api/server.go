@@ -152,7 +152,10 @@ func (s *server) realtimeHandler(path string) http.Handler {
 // here it is not found.
 func (s *server) dispatch(w http.ResponseWriter, r *http.Request) {
 	secure(w.Header(), security)
-	if s.allowOrigin(w, r) || s.sentToPublicURL(w, r) || s.prepareTus(w, r) {
+	if s.allowOrigin(w, r) || s.sentToPublicURL(w, r) {
+		return
+	}
+	if w = s.prepareTus(w, r); w == nil {
 		return
 	}
 	if isUnclean(r) {
