@@ -23,7 +23,7 @@ type Config struct {
 	Registration engine.Registration
 	AppMode      bool
 	MaxMessage   int
-	// Bytes of one file, of one user's files, and of all files of the node. Zero is no quota.
+	// Bytes of one file, of the files in one user's messages, and of those in all messages. Zero is no quota.
 	MaxUpload, UserQuota, FilesQuota int64
 	FilesBucket                      string // URL; empty: files are in the data directory
 	UserRate                         engine.Rate
