@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { randomBytes } from "node:crypto";
 import { statSync } from "node:fs";
 import https from "node:https";
-import { test } from "node:test";
+import { after, test } from "node:test";
 import { setTimeout } from "node:timers/promises";
 import { Upload } from "tus-js-client";
 
@@ -12,6 +12,8 @@ const { LIMITED, DOCUMENTED, TOKEN } = process.env;
 const headers = { Authorization: `Bearer ${TOKEN}` };
 const file = randomBytes(3 << 20);
 const head = (url) => fetch(url, { method: "HEAD", headers });
+
+after(() => https.globalAgent.destroy()); // the client leaves the connection of a refused request open
 
 // send does not retry, so that every refusal shows.
 function send(server, options, content = file) {
