@@ -6,13 +6,15 @@ import (
 	"strings"
 	"sync"
 	"unicode"
+	"unicode/utf8"
 
 	"github.com/klatch-chat/klatch/internal/fold"
 )
 
 // People are found by the beginning of any word of their names: "love" finds Ada Lövelace. Letter
 // case and accents do not matter. In scripts that write words without spaces, every character can
-// begin one.
+// begin one. Three letters or more are also found within a word, as "lace" is. These people come last,
+// and take a scan of all names in memory.
 //
 // The index is in memory, because an index on disk would miss accounts that an earlier version
 // made on the same data. The first search builds it by one scan over all accounts. Later ones add
@@ -22,6 +24,7 @@ const (
 	maxSearch     = 100  // characters of a search
 	maxCandidates = 2000 // accounts of which one search looks at all words
 	maxUnindexed  = 50_000
+	minInfix      = 3 // characters that are found within a word
 )
 
 // Names is an optional interface of Store. Without it nobody can be searched for.
@@ -202,8 +205,7 @@ func (p *people) mergeLocked(added []nameWord) {
 	p.words = append(p.words, old...)
 }
 
-// find returns the users whose names have words that begin with all of the given ones. The rarest
-// word is looked up in the index.
+// find returns the users whose names have all of some words. The rarest word is looked up in the index.
 func (p *people) find(s Store, words []string, limit int) (ids []ID, err error) {
 	p.index.Lock()
 	defer p.index.Unlock()
@@ -224,7 +226,18 @@ func (p *people) find(s Store, words []string, limit int) (ids []ID, err error) 
 		}
 		seen[w.user] = true
 		if ids = append(ids, u.id); len(ids) == limit {
-			break
+			return ids, nil
+		}
+	}
+	longest := slices.MaxFunc(words, func(a, b string) int { return utf8.RuneCountInString(a) - utf8.RuneCountInString(b) })
+	if utf8.RuneCountInString(longest) < minInfix {
+		return ids, nil
+	}
+	for slot, u := range p.users {
+		if strings.Contains(u.text, longest) && !u.id.IsZero() && !seen[uint32(slot)] && hasWords(u.text, words) {
+			if ids = append(ids, u.id); len(ids) == limit {
+				break
+			}
 		}
 	}
 	return ids, nil
@@ -244,8 +257,11 @@ func (p *people) rangeLocked(text string) []nameWord {
 
 func hasWords(text string, words []string) bool {
 	for _, w := range words {
-		found := false
-		starts(text, func(at int) { found = found || strings.HasPrefix(text[at:], w) })
+		found := strings.Contains(text, w)
+		if found && utf8.RuneCountInString(w) < minInfix {
+			found = false
+			starts(text, func(at int) { found = found || strings.HasPrefix(text[at:], w) })
+		}
 		if !found {
 			return false
 		}
@@ -275,8 +291,8 @@ func (e *Engine) MembersNamed(who *Identity, room ID, text string, limit int) ([
 	return e.usersOf(members, true)
 }
 
-// FindPeople returns users who can be written to, and whose names have words that begin with those
-// of the text. The user who has the text as username is the first.
+// FindPeople returns users who can be written to, and whose names have the words of the text, or
+// words that begin with them. The user who has the text as username is the first.
 func (e *Engine) FindPeople(text string, limit int) ([]User, error) {
 	ids, err := e.idsNamed(text, limit)
 	if err != nil {

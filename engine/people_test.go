@@ -43,7 +43,7 @@ func TestPeopleAreFoundByPartsOfTheirNames(t *testing.T) {
 	}
 	look(map[string][]string{
 		"ada": {"ada", "byron"}, "LOVE": {"ada"}, "löv ad": {"ada"}, "@hop": {"grace.hopper"}, "grace.hopper": {"grace.hopper"},
-		"太郎": {"taro"}, "ada hopper": nil, "": nil, "dalove": nil, "root": {"root"},
+		"太郎": {"taro"}, "ada hopper": nil, "": nil, "dalove": nil, "root": {"root"}, "lace": {"ada"}, "ada LACE": {"ada"}, "ce": nil,
 	})
 	ada, err := n.FindUser("ada")
 	if err != nil {

@@ -28,7 +28,7 @@ func listFlags() []cli.Flag {
 // filterFlags are listFlags for a list that the node can filter.
 func filterFlags(kinds string) []cli.Flag {
 	return append(listFlags(),
-		&cli.StringFlag{Name: "search", Usage: "list only those whose names have words that begin with `TEXT`"},
+		&cli.StringFlag{Name: "search", Usage: "list only those whose names contain `TEXT`; one or two letters must begin a word"},
 		&cli.StringFlag{Name: "kind", Usage: "list only those of a `KIND`: " + kinds})
 }
 

@@ -126,7 +126,7 @@ var chatRoutes = []route{
 		status:  204, also: codes(engine.CodeConflict), serve: (*server).block},
 	{method: "DELETE", path: "/me/blocks/{blocked}", id: "unblock", summary: "Unblock a user or room",
 		status: 204, serve: (*server).unblock},
-	{method: "GET", path: "/users", id: "findUsers", summary: "Find users by prefixes of the words in their names, or look them up by their ids; all on one page",
+	{method: "GET", path: "/users", id: "findUsers", summary: "Find users by their names, or look them up by their ids; all on one page",
 		query: []string{"search", "member_of", "ids", "limit"}, status: 200, result: of[userList](), serve: (*server).findUsers},
 	{method: "GET", path: "/users/{user}", id: "getUser", summary: "An account",
 		status: 200, result: of[engine.User](), ttl: accountTTL, view: (*server).viewUser},
