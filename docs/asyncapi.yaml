@@ -917,11 +917,13 @@ components:
         required: [type, q]
         properties:
           after: {type: string, description: 'An id, or next of the previous page', minLength: 1}
+          language: {type: string, description: 'A tag such as de: other forms of its words are found, besides English ones'}
           limit: {type: integer, default: 50, minimum: 1, maximum: 200}
-          q: {type: string, description: 'Words, "phrases", -words and filters, as GET /search takes them', minLength: 1, maxLength: 500}
+          q: {type: string, description: 'Words, "phrases", -words and filters, as GET /search takes them', minLength: 1, maxLength: 2000}
           ref: {$ref: '#/components/schemas/Ref'}
+          time_zone: {type: string, description: 'Where the days in q begin, such as Europe/Berlin'}
           type: {const: search}
-          utc_offset: {type: integer, description: 'Minutes by which the clock is ahead of UTC, for days in q', default: 0, minimum: -1440, maximum: 1440}
+          utc_offset: {type: integer, description: Minutes by which the clock is ahead of UTC; counts if time_zone is missing or unknown, default: 0, minimum: -1440, maximum: 1440}
     client.set_notification_settings:
       name: set_notification_settings
       summary: Replace your notification settings. The result in its ack is NotificationSettings
@@ -1449,8 +1451,10 @@ components:
       description: The response to search, newest message first. A page may be short or empty although there are more
       required: [type, items, next, incomplete]
       properties:
+        excluded: {type: array, description: 'The words of q that leave messages out, such as -rf', items: {type: string}}
         incomplete: {type: boolean, description: The node is still indexing its messages}
         items: {type: array, items: {$ref: '#/components/schemas/FoundMessage'}}
+        literal: {type: string, description: 'With excluded: the search that takes them as text'}
         next: {description: Pass as after; null at the end, anyOf: [{$ref: '#/components/schemas/Id'}, {type: "null"}]}
         ref: {$ref: '#/components/schemas/Ref'}
         type: {const: ack}
@@ -1547,6 +1551,7 @@ components:
         everyone: {type: boolean, description: The whole room is mentioned, const: true}
         id: {$ref: '#/components/schemas/Id'}
         marks: {type: array, description: 'The parts of the body that match: start and end, in UTF-16 code units as in JavaScript', items: {type: array, items: {type: integer, minimum: 0}, minItems: 2, maxItems: 2}}
+        matched_attachments: {type: array, description: The indexes of the attachments whose name or description matches, items: {type: integer, minimum: 0}}
         mentions: {type: array, description: The members that the body mentions, items: {$ref: '#/components/schemas/Id'}}
         nonce: {type: string}
         reactions: {type: array, items: {$ref: '#/components/schemas/ReactionCount'}}

@@ -144,16 +144,14 @@ func (e *Engine) DirectRoom(ctx context.Context, who *Identity, users []ID) (Roo
 	if err := e.mayContact(who, all); err != nil {
 		return RoomView{}, Receipt{}, err
 	}
-	key := make([]byte, 0, len(all)*16)
 	members := make([]MemberRole, len(all))
 	for i, u := range all {
 		if err := e.exists(u); err != nil {
 			return RoomView{}, Receipt{}, err
 		}
-		key = append(key, u[:]...)
 		members[i] = MemberRole{u, RoleMember}
 	}
-	id := DerivedID("direct", string(key))
+	id := directRoomID(all)
 	exists, err := e.store.RoomExists(id)
 	for i := 0; err == nil && !exists && i < len(all); i++ {
 		if err = e.accepts(all[i], who.User); err == nil {
@@ -177,6 +175,15 @@ func (e *Engine) DirectRoom(ctx context.Context, who *Identity, users []ID) (Roo
 		return b.append(&Event{Kind: KindRoomCreated, Room: id, User: who.User, Payload: &RoomCreated{Private: true, Direct: true, Members: members}})
 	})
 	return e.viewed(who, id, receipt, err)
+}
+
+// directRoomID returns the ID of the direct room of some users, who are in order.
+func directRoomID(users []ID) ID {
+	key := make([]byte, 0, len(users)*len(ID{}))
+	for _, u := range users {
+		key = append(key, u[:]...)
+	}
+	return DerivedID("direct", string(key))
 }
 
 // UpdateRoom changes a room's name, topic, data or privacy. Only owners may make a private room

@@ -1,9 +1,6 @@
 package engine
 
-import (
-	"context"
-	"slices"
-)
+import "context"
 
 // Searcher is an optional interface of Store: a Store without it finds no messages.
 type Searcher interface {
@@ -24,6 +21,11 @@ type SearchQuery struct {
 	Link, File    bool
 	After, Before ID // between these, without them; zero: no limit
 	Limit         int
+
+	FromAny, NotFrom []ID // the author is one of these or From; is none of these
+	NoLink, NoFile   bool
+	All              bool   // without Words, an author, Link or File it finds all messages, not none
+	Language         string // see SearchRequest
 }
 
 // SearchWords are words that follow each other in a message, whatever their case and accents.
@@ -31,6 +33,7 @@ type SearchWords struct {
 	Text  string
 	Exact bool // the last word is whole too, not the beginning of one
 	Not   bool // the message must not have them
+	Or    bool // these will do in place of the ones before
 }
 
 // SearchResult is a message that a search has found.
@@ -38,6 +41,8 @@ type SearchResult struct {
 	Message
 	// Marks are the parts of the body that match: start and end, in UTF-16 code units as in JavaScript.
 	Marks [][2]int `json:"marks" schema:"minimum=0"`
+	// MatchedFiles are the indexes of the attachments whose name or description matches.
+	MatchedFiles []int `json:"matched_attachments,omitempty" schema:"minimum=0"`
 }
 
 // SearchPage is a page of results, newest first. It may be short or empty although there are more:
@@ -47,6 +52,9 @@ type SearchPage struct {
 	Next  *ID            `json:"next"` // the cursor of the next page, to pass as after; nil at the end
 	// Incomplete reports that the node is still indexing its messages, and may have more.
 	Incomplete bool `json:"incomplete"`
+
+	Excluded []string `json:"excluded,omitempty"` // the words of the search that leave messages out, such as -rf
+	Literal  string   `json:"literal,omitempty"`  // with excluded: the search that takes them as text
 }
 
 var errNoSearch = &Error{Code: CodeUnavailable, Message: "this node does not index messages"}
@@ -58,16 +66,17 @@ func (e *Engine) Search(ctx context.Context, who *Identity, r SearchRequest) (Se
 	if !ok {
 		return SearchPage{}, errNoSearch
 	}
-	q, err := e.searchQuery(who, &r)
-	if err == nil && len(q.Rooms) == 0 {
-		q.Rooms, err = e.searchedRooms(who)
-	}
+	parts, err := parseSearch(r.Text)
 	if err != nil {
 		return SearchPage{}, err
 	}
-	slices.SortFunc(q.Rooms, ID.Compare)
-	q.Rooms = slices.Compact(q.Rooms)
-	return s.Search(ctx, q, who.User)
+	q, err := e.searchQuery(who, &r, parts)
+	if err != nil {
+		return SearchPage{}, err
+	}
+	page, err := s.Search(ctx, q, who.User)
+	page.Excluded, page.Literal = literalSearch(parts)
+	return page, err
 }
 
 // AdminSearch is Search for those who may manage the server.

@@ -7,151 +7,212 @@ import (
 	"strings"
 	"time"
 	"unicode"
+
+	"github.com/klatch-chat/klatch/internal/fold"
 )
 
 // SearchRequest is a search as people write it.
 type SearchRequest struct {
-	// Text is words, which messages have in any order, "phrases", and -words that they do not
-	// have; and these filters: from:NAME, in:ROOM, before:DAY, after:DAY, during:DAY, has:link,
-	// has:file. A DAY is 2026-01-31, 2026-01, 2026, a month's name, today or yesterday.
-	Text   string
-	Cursor ID             // SearchPage.Next; zero: from the newest message
-	Limit  int            // 1 to MaxPage
-	Zone   *time.Location // in which days begin; nil: UTC
+	// Text is words, which messages have in any order, "phrases", -words that they do not have,
+	// alternatives with OR, and filters such as from:NAME, in:ROOM, during:DAY and has:file.
+	// docs/search.md has the rules.
+	Text     string
+	Cursor   ID             // SearchPage.Next; zero: from the newest message
+	Limit    int            // 1 to MaxPage
+	TimeZone string         // in which days begin, such as Europe/Berlin
+	Zone     *time.Location // the same, if TimeZone is empty or unknown; nil: UTC
+	Language string         // a tag such as de: other forms of its words are found, besides English ones
 }
 
 const (
-	maxSearchText  = 500 // characters
-	maxSearchWords = 20
+	maxSearchText    = 2000 // characters
+	maxSearchWords   = 200
+	maxSearchFilters = 20
+	maxSameName      = 200 // users among whom from: looks for a display name
 )
-
-// searchPart is a word, phrase or filter.
-type searchPart struct {
-	not    bool
-	key    string // of a filter
-	text   string
-	quoted bool
-}
-
-var searchFilters = []string{"from", "in", "before", "after", "during", "has"}
-
-// splitSearch divides a search into its parts. Whatever is no filter is text: an address, or an
-// error: with its cause. A phrase may lack its second quotation mark, while it is being typed.
-func splitSearch(s string) (parts []searchPart) {
-	for {
-		s = strings.TrimLeftFunc(s, unicode.IsSpace)
-		if s == "" {
-			return parts
-		}
-		p := searchPart{}
-		if len(s) > 1 && s[0] == '-' {
-			p.not, s = true, s[1:]
-		}
-		if key, rest, ok := strings.Cut(s, ":"); ok && slices.Contains(searchFilters, strings.ToLower(key)) {
-			p.key, s = strings.ToLower(key), rest
-		}
-		if rest, ok := cutQuote(s); ok {
-			p.text, s = splitAt(rest, isQuote)
-			p.quoted = s != ""
-			s = strings.TrimLeftFunc(s, isQuote)
-		} else {
-			p.text, s = splitAt(s, unicode.IsSpace)
-		}
-		parts = append(parts, p)
-	}
-}
-
-// isQuote reports whether a character is a quotation mark. Phones write curly ones.
-func isQuote(r rune) bool { return r == '"' || r == '“' || r == '”' || r == '„' }
-
-func cutQuote(s string) (rest string, ok bool) {
-	for i, r := range s {
-		if i > 0 {
-			return s[i:], ok
-		}
-		ok = isQuote(r)
-	}
-	return "", ok
-}
-
-func splitAt(s string, end func(rune) bool) (before, rest string) {
-	if i := strings.IndexFunc(s, end); i >= 0 {
-		return s[:i], s[i:]
-	}
-	return s, ""
-}
 
 func searchError(code, format string, args ...any) *Error {
 	return invalidField("q", code, fmt.Sprintf(format, args...))
 }
 
-// searchQuery looks up what a search names, and checks the caller's right to it.
-func (e *Engine) searchQuery(who *Identity, r *SearchRequest) (*SearchQuery, error) {
-	if err := checkText("q", r.Text, 0, maxSearchText); err != nil {
+// parseSearch returns the parts of a search, without those in which nothing can be seen.
+func parseSearch(text string) ([]searchPart, error) {
+	if err := checkText("q", strings.NewReplacer("\n", " ", "\r", " ", "\t", " ").Replace(text), 0, maxSearchText); err != nil {
 		return nil, err
 	}
-	q := &SearchQuery{Before: r.Cursor, Limit: r.Limit}
-	parts := splitSearch(r.Text)
-	if len(parts) > maxSearchWords {
-		return nil, searchError("too_long", "a search has at most %d words and filters", maxSearchWords)
+	parts := slices.DeleteFunc(splitSearch(text), func(p searchPart) bool {
+		return p.key == "" && !strings.ContainsFunc(fold.String(p.text), func(r rune) bool { return !unicode.In(r, unicode.White_Space, unicode.M, unicode.Cf) })
+	})
+	filters, narrowed := 0, false
+	for i, p := range parts {
+		if p.key != "" {
+			filters++
+		}
+		narrowed = narrowed || !p.not && (p.key == "" || p.key == "from" || p.key == "has")
+		if p.or && i > 0 && (p.not || parts[i-1].not || p.key != parts[i-1].key || p.key != "" && p.key != "from" && p.key != "in") {
+			return nil, searchError("malformed", "OR goes between two words or phrases, two from: or two in:; to find the word, write it in quotes")
+		}
 	}
-	some := false
+	switch {
+	case len(parts) == 0:
+		return nil, searchError("required", "write a word to search for, or a filter such as from: or has:")
+	case filters > maxSearchFilters || len(parts)-filters > maxSearchWords:
+		return nil, searchError("too_long", "a search has at most %d words and %d filters; a phrase in quotes counts as one word", maxSearchWords, maxSearchFilters)
+	}
+	for i, p := range parts {
+		if !narrowed && p.not && p.key == "" { // nobody looks for all messages without -rf
+			parts[i] = p.asText()
+		}
+	}
+	return parts, nil
+}
+
+// searchPlan makes a query of the parts of a search.
+type searchPlan struct {
+	e   *Engine
+	who *Identity
+	q   SearchQuery
+
+	zone    *time.Location
+	public  bool // in:*
+	leftOut []ID // rooms
+}
+
+// searchQuery looks up what a search names, and checks the caller's right to it.
+func (e *Engine) searchQuery(who *Identity, r *SearchRequest, parts []searchPart) (_ *SearchQuery, err error) {
+	s := &searchPlan{e: e, who: who, q: SearchQuery{Before: r.Cursor, Limit: r.Limit, Language: r.Language}}
+	if s.zone, err = r.zone(); err != nil {
+		return nil, err
+	}
 	for _, p := range parts {
-		if p.key == "" {
-			q.Words = append(q.Words, SearchWords{Text: p.text, Exact: p.quoted, Not: p.not})
-			some = some || !p.not
-			continue
-		}
-		if p.not {
-			return nil, searchError("malformed", "only words can be left out with -, not %s:", p.key)
-		}
-		if err := e.searchFilter(who, r, q, p); err != nil {
+		if err := s.add(p); err != nil {
 			return nil, err
 		}
 	}
-	if !some && q.From.IsZero() && !q.Link && !q.File {
-		return nil, searchError("required", "write a word to search for, or from: or has:")
+	s.q.All = len(s.q.Words) == 0
+	if len(s.q.FromAny) == 1 {
+		s.q.From, s.q.FromAny = s.q.FromAny[0], nil
 	}
-	return q, nil
+	return &s.q, s.setRooms()
 }
 
-func (e *Engine) searchFilter(who *Identity, r *SearchRequest, q *SearchQuery, p searchPart) (err error) {
+func (s *searchPlan) add(p searchPart) error {
 	switch p.key {
+	case "":
+		s.q.Words = append(s.q.Words, SearchWords{Text: p.text, Exact: p.quoted, Not: p.not, Or: p.or})
+		return nil
 	case "has":
-		switch NormalName(p.text) {
-		case "link":
-			q.Link = true
-		case "file":
-			q.File = true
-		default:
-			return searchError("unknown", "has: finds link or file")
-		}
+		return s.addContent(p)
 	case "from":
-		if !q.From.IsZero() {
-			return searchError("malformed", "a message has one author: write from: once")
+		id, err := s.user(p.text)
+		if p.not {
+			s.q.NotFrom = append(s.q.NotFrom, id)
+		} else {
+			s.q.FromAny = append(s.q.FromAny, id)
 		}
-		q.From, err = e.searchedUser(who, strings.TrimPrefix(p.text, "@"))
-		if errors.Is(err, ErrNotFound) {
-			return searchError("unknown", "there is no user %s", p.text)
-		}
+		return err
 	case "in":
-		var id ID
-		if id, err = e.searchedRoom(who, strings.TrimPrefix(p.text, "#")); errors.Is(err, ErrNotFound) {
-			return searchError("unknown", "there is no room %s, or you may not see it", p.text)
-		}
-		q.Rooms = append(q.Rooms, id)
+		return s.addRoom(p)
+	}
+	if p.not {
+		return searchError("malformed", "days cannot be left out with -%s:; use before: or after:", p.key)
+	}
+	return searchPeriod(&s.q, p, s.e.now(), s.zone)
+}
+
+func (s *searchPlan) addContent(p searchPart) error {
+	switch NormalName(p.text) {
+	case "link", "links":
+		s.q.Link, s.q.NoLink = s.q.Link || !p.not, s.q.NoLink || p.not
+	case "file", "files", "attachment":
+		s.q.File, s.q.NoFile = s.q.File || !p.not, s.q.NoFile || p.not
 	default:
-		return searchPeriod(q, p, e.now(), r.Zone)
+		return searchError("unknown", "has: finds link or file")
+	}
+	return nil
+}
+
+// user finds a user whom the caller may know: by ID, username or display name.
+func (s *searchPlan) user(text string) (ID, error) {
+	ref := strings.TrimPrefix(strings.TrimSpace(text), "@")
+	if NormalName(ref) == "me" && !s.who.Operator {
+		return s.who.User, nil
+	}
+	u, err := s.e.shownUser(s.who, ref)
+	if !errors.Is(err, ErrNotFound) {
+		return u.ID, err
+	}
+	users, err := s.namesakes(ref)
+	switch {
+	case err != nil:
+		return ID{}, err
+	case len(users) == 0:
+		return ID{}, searchError("unknown", "there is no user %s", text)
+	case len(users) > 1:
+		return ID{}, searchError("ambiguous", "several people are called %s: write a username, such as @%s or @%s", ref, users[0].Username, users[1].Username)
+	}
+	return users[0].ID, nil
+}
+
+// namesakes returns the users who have a display name, of those whom the caller may know.
+func (s *searchPlan) namesakes(name string) (users []User, err error) {
+	if checkText("q", name, 1, maxSearch) != nil {
+		return nil, nil
+	}
+	if s.e.restricted(s.who) {
+		users, err = s.e.FindPeopleOf(s.who, name, maxSameName)
+	} else {
+		var ids []ID
+		if ids, err = s.e.idsNamed(name, maxSameName); err == nil {
+			users, err = s.e.UsersOf(ids)
+		}
+	}
+	words := wordsOf(name)
+	return slices.DeleteFunc(users, func(u User) bool { return !slices.Equal(wordsOf(u.DisplayName), words) }), err
+}
+
+func (s *searchPlan) addRoom(p searchPart) error {
+	if p.text == "*" && !p.not {
+		s.public = true
+		return nil
+	}
+	id, err := s.room(strings.TrimSpace(p.text))
+	if errors.Is(err, ErrNotFound) {
+		return searchError("unknown", "there is no room %s, or you may not see it", p.text)
+	}
+	if p.not {
+		s.leftOut = append(s.leftOut, id)
+	} else {
+		s.q.Rooms = append(s.q.Rooms, id)
 	}
 	return err
 }
 
-func (e *Engine) searchedUser(who *Identity, ref string) (ID, error) {
-	if NormalName(ref) == "me" && !who.Operator {
-		return who.User, nil
+// room finds a room that the caller may read: by ID, name or title, or by the other member of a
+// direct room.
+func (s *searchPlan) room(text string) (ID, error) {
+	if strings.HasPrefix(text, "@") && !s.who.Operator {
+		user, err := s.user(text)
+		if err != nil {
+			return ID{}, err
+		}
+		pair := []ID{s.who.User, user}
+		slices.SortFunc(pair, ID.Compare)
+		id, err := s.e.searchedRoom(s.who, directRoomID(pair).String())
+		if errors.Is(err, ErrNotFound) {
+			return id, searchError("unknown", "you have no direct messages with %s; from:%s finds what they wrote elsewhere", text, text)
+		}
+		return id, err
 	}
-	u, err := e.shownUser(who, ref)
-	return u.ID, err
+	text = strings.TrimPrefix(text, "#")
+	id, err := s.e.searchedRoom(s.who, text)
+	if errors.Is(err, ErrNotFound) {
+		if id, err = s.e.RoomTitled(text); err != nil { // its errors may tell of private rooms
+			return ID{}, ErrNotFound
+		}
+		return s.e.searchedRoom(s.who, id.String())
+	}
+	return id, err
 }
 
 func (e *Engine) searchedRoom(who *Identity, ref string) (ID, error) {
@@ -169,61 +230,41 @@ func (e *Engine) searchedRoom(who *Identity, ref string) (ID, error) {
 	return id, err
 }
 
-// searchPeriod narrows a query to a period, or to what is before or after it.
-func searchPeriod(q *SearchQuery, p searchPart, now time.Time, zone *time.Location) error {
-	if zone == nil {
-		zone = time.UTC
-	}
-	from, to, ok := period(NormalName(p.text), now.In(zone))
-	if !ok {
-		return searchError("malformed", "%s: needs a day such as 2026-01-31, a month, a year, today or yesterday", p.key)
-	}
-	if p.key != "after" { // before its end, or its beginning
-		end := to
-		if p.key == "before" {
-			end = from
+// setRooms completes the rooms of the query, and sorts them.
+func (s *searchPlan) setRooms() error {
+	rooms := s.q.Rooms
+	if len(rooms) == 0 {
+		var err error
+		if rooms, err = s.e.searchedRooms(s.who); err != nil {
+			return err
 		}
-		if id := MakeID(max(1, StampAt(end)), 0); q.Before.IsZero() || id.Compare(q.Before) < 0 {
-			q.Before = id
+		if s.public && !s.who.Operator && !s.e.restricted(s.who) {
+			if rooms, err = s.e.withPublicRooms(s.who, rooms); err != nil {
+				return err
+			}
 		}
 	}
-	if p.key != "before" {
-		start := from
-		if p.key == "after" {
-			start = to
-		}
-		if id := MakeID(max(1, StampAt(start))-1, ^Origin(0)); id.Compare(q.After) > 0 {
-			q.After = id
-		}
-	}
+	slices.SortFunc(rooms, ID.Compare)
+	s.q.Rooms = slices.DeleteFunc(slices.Compact(rooms), func(id ID) bool { return slices.Contains(s.leftOut, id) })
 	return nil
 }
 
-// period returns the first moment of a period, and the first one after it.
-func period(text string, now time.Time) (from, to time.Time, ok bool) {
-	today := time.Date(now.Year(), now.Month(), now.Day(), 0, 0, 0, 0, now.Location())
-	switch text {
-	case "today":
-		return today, today.AddDate(0, 0, 1), true
-	case "yesterday":
-		return today.AddDate(0, 0, -1), today, true
-	}
-	for _, unit := range []struct {
-		layout              string
-		years, months, days int
-	}{{"2006-1-2", 0, 0, 1}, {"2006-1", 0, 1, 0}, {"2006", 1, 0, 0}} {
-		if t, err := time.ParseInLocation(unit.layout, text, now.Location()); err == nil {
-			return t, t.AddDate(unit.years, unit.months, unit.days), true
+// withPublicRooms appends the public rooms that the caller may read.
+func (e *Engine) withPublicRooms(who *Identity, ids []ID) ([]ID, error) {
+	for after := ""; ; {
+		rooms, next, err := e.store.PublicRooms(after, MaxPage)
+		if err != nil {
+			return nil, err
 		}
-	}
-	for m := time.January; m <= time.December && len(text) >= 3; m++ {
-		if strings.HasPrefix(strings.ToLower(m.String()), text) {
-			from = time.Date(now.Year(), m, 1, 0, 0, 0, 0, now.Location())
-			if from.After(now) { // the last one
-				from = from.AddDate(-1, 0, 0)
+		for _, r := range rooms {
+			if _, err := e.Readable(who, r.ID); err == nil {
+				ids = append(ids, r.ID)
+			} else if !errors.Is(err, ErrNotFound) && !errors.Is(err, ErrForbidden) {
+				return nil, err
 			}
-			return from, from.AddDate(0, 1, 0), true
+		}
+		if after = next; next == "" {
+			return ids, nil
 		}
 	}
-	return from, to, false
 }

@@ -78,7 +78,8 @@ func TestSearch(t *testing.T) {
 	n.refusesSearch(ben, "secret in:nowhere", "unknown")
 	n.refusesSearch(ben, "secret in:"+private.ID.String(), "unknown")
 	n.refusesSearch(ben, "secret from:nobody", "unknown")
-	n.refusesSearch(ben, "in:hall", "required")
+	n.refusesSearch(ben, "secret -in:vault", "unknown")
+	n.refusesSearch(ben, `"" `, "required")
 	n.refusesSearch(ben, "x before:soon", "malformed")
 
 	// Edits and deletions count at once.

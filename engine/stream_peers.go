@@ -8,7 +8,7 @@ import (
 const (
 	announceEvery = time.Second
 	askEvery      = 3 * announceEvery // while the writer's node is silent
-	syncBytes     = 32 << 10 // of text in one StreamSync; the receiver asks for the rest
+	syncBytes     = 32 << 10          // of text in one StreamSync; the receiver asks for the rest
 )
 
 // StreamSync is what nodes relay to each other about an open stream. Any of them may be lost or

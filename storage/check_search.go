@@ -69,8 +69,8 @@ func (c *checkRun) loggedDocuments(at engine.Position, docs *fingerprint) error 
 			}
 			if head.Kind == engine.KindPosted {
 				docs.addDocument(head.Room, head.Stamp)
-			} else if d := editDocument(e); d != nil {
-				docs.addDocument(d.Room, d.Stamp)
+			} else if edit := editOf(e); edit != nil {
+				docs.addDocument(e.Room, edit.Message.Stamp())
 			}
 		}
 		if err := done(log, c.ctx.Err()); err != nil {

@@ -145,11 +145,11 @@ func (f *finder) match(m *engine.Message) error {
 	if m.ID.Compare(f.q.After) <= 0 || !f.q.Before.IsZero() && m.ID.Compare(f.q.Before) >= 0 {
 		return nil
 	}
-	marks, ok := f.query.Match(m)
+	marks, files, ok := f.query.MatchFiles(m)
 	if !ok {
 		return nil
 	}
 	shown, err := f.s.showFound(m, f.reader)
-	f.page.Items = append(f.page.Items, engine.SearchResult{Message: shown, Marks: marks})
+	f.page.Items = append(f.page.Items, engine.SearchResult{Message: shown, Marks: marks, MatchedFiles: files})
 	return err
 }

@@ -1,10 +1,13 @@
 package storage
 
 import (
+	"cmp"
 	"context"
 	"flag"
 	"fmt"
+	"math/bits"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -44,6 +47,7 @@ func TestSearchCosts(t *testing.T) {
 		rooms[i] = searchedRoom(i)
 	}
 	phrase := phraseOf(last)
+	defer timeCombinations(t, s, texts, rooms, phrase)
 	for _, q := range []struct {
 		name  string
 		words []engine.SearchWords
@@ -56,7 +60,7 @@ func TestSearchCosts(t *testing.T) {
 		{"one letter", []engine.SearchWords{{Text: "t"}}},
 	} {
 		for _, in := range [][]engine.ID{rooms[:1], rooms} {
-			timeSearch(t, s, q.name, engine.SearchQuery{Words: q.words, Rooms: in, Limit: 50})
+			t.Log(measureSearch(t, s, q.name, engine.SearchQuery{Words: q.words, Rooms: in, Limit: 50}))
 		}
 	}
 	foreign := texts.Word(0)                                                    // room 2 has another alphabet, and no word has a q
@@ -86,6 +90,58 @@ func compareForeignWords(t *testing.T, s *Store, room engine.ID, foreignWord, no
 		foreignWord, times[0][len(times[0])/2], nobodysWord, times[1][len(times[1])/2])
 }
 
+// timeCombinations times each kind of word with each filter, in one room and in all, and reports the slowest.
+func timeCombinations(t *testing.T, s *Store, texts *corpus.Corpus, rooms []engine.ID, phrase string) {
+	t.Helper()
+	type words = []engine.SearchWords
+	russian, arabic := strings.Fields(texts.Text(2)), strings.Fields(texts.Text(5))
+	kinds := map[string]words{
+		"no word": nil, "a rare word": {{Text: texts.Word(20_000)}}, "every message's word": {{Text: corpus.Everywhere}},
+		"a frequent word": {{Text: texts.Word(0)}}, "two words": {{Text: texts.Word(30)}, {Text: texts.Word(300)}},
+		"a phrase": {{Text: phrase, Exact: true}}, "one letter": {{Text: "t"}}, "C++": {{Text: "C++"}}, "=>": {{Text: "=>"}},
+		"OR": {{Text: texts.Word(3000)}, {Text: texts.Word(20_000), Or: true}}, "a file's name": {{Text: "budget"}},
+		"an exclusion": {{Text: texts.Word(0)}, {Text: corpus.Everywhere, Not: true}},
+		"Russian":      {{Text: russian[1]}}, "Arabic": {{Text: arabic[1]}},
+	}
+	newest, err := s.Search(t.Context(), &engine.SearchQuery{All: true, Rooms: rooms, Limit: 1}, engine.ID{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	oldest, err := s.History(rooms[0], engine.Range{After: engine.ID{15: 1}, Limit: 1}, engine.ID{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	first, length := oldest.Items[0].ID.Stamp(), newest.Items[0].ID.Stamp()-oldest.Items[0].ID.Stamp()
+	filters := map[string]engine.SearchQuery{
+		"no filter": {}, "has:file": {File: true}, "has:link": {Link: true}, "-has:link": {NoLink: true},
+		"from:frequent": {From: searchedUser(0)}, "from:rare": {From: searchedUser(11)}, "-from:frequent": {NotFrom: []engine.ID{searchedUser(0)}},
+		"from: has:link": {From: searchedUser(3), Link: true},
+		"during:":        {After: engine.MakeID(first+length/2, 0), Before: engine.MakeID(first+length/2+length/100, 0)},
+		"before:":        {Before: engine.MakeID(first+length/3, 0)},
+	}
+	var all []searchTimes
+	short := 0
+	for kind, w := range kinds {
+		for filter, q := range filters {
+			for _, in := range [][]engine.ID{rooms[:1], rooms} {
+				q.Words, q.Rooms, q.Limit, q.All = w, in, 50, true
+				times := measureSearch(t, s, kind+", "+filter, q)
+				if all = append(all, times); times.more && times.results < q.Limit {
+					short++
+					t.Logf("a short page: %v", times)
+				}
+			}
+		}
+	}
+	slices.SortFunc(all, func(a, b searchTimes) int { return cmp.Compare(b.p99, a.p99) })
+	t.Logf("of %d combinations %d have a short page; the middle one has a p99 of %v, and the slowest are:", len(all), short, all[len(all)/2].p99)
+	for _, times := range all[:10] {
+		t.Log(times)
+	}
+}
+
+func searchedUser(i int) engine.ID { return engine.ID{2, byte(i)} }
+
 func searchedRoom(i int) engine.ID { return engine.ID{1, byte(i >> 8), byte(i)} }
 
 // fillSearched posts the messages, and returns how many bytes of text they have.
@@ -99,11 +155,22 @@ func fillSearched(t *testing.T, s *Store, texts *corpus.Corpus) (bytes int, last
 		for range 1000 {
 			room := n * 7919 % searchedRooms
 			p.body, p.room = texts.Text(room), searchedRoom(room)
+			p.body += []string{"", ".", "?", ", ok", "!"}[n%5]
+			if n%53 == 0 {
+				p.body += " https://example.org/" + texts.Word(n%5000)
+			} else if n%997 == 0 {
+				p.body += " C++ =>"
+			}
 			bytes += len(p.body)
 			if len(p.body) < 200 && p.body[len(p.body)-1] < 0x80 {
 				last = p.body
 			}
-			if _, _, err := tx.Append(p.next()); err != nil {
+			e := p.next()
+			e.User = searchedUser(bits.TrailingZeros(uint(n/7 + 1))) // the first writes half of all
+			if n%100_003 == 0 {
+				e.Payload.(*engine.Posted).Files = []engine.Attachment{{ID: engine.ID{1}, Name: "budget.pdf", Hash: engine.FileHash{1}}}
+			}
+			if _, _, err := tx.Append(e); err != nil {
 				t.Fatal(err)
 			}
 			n++
@@ -130,7 +197,18 @@ func compacted(t *testing.T, s *Store) int64 {
 	return c.After
 }
 
-func timeSearch(t *testing.T, s *Store, name string, q engine.SearchQuery) {
+type searchTimes struct {
+	name           string
+	median, p99    time.Duration
+	rooms, results int
+	more           bool
+}
+
+func (s searchTimes) String() string {
+	return fmt.Sprintf("%-36s in %3d rooms: median %8v, p99 %8v, %d results, more: %v", s.name, s.rooms, s.median, s.p99, s.results, s.more)
+}
+
+func measureSearch(t *testing.T, s *Store, name string, q engine.SearchQuery) searchTimes {
 	t.Helper()
 	var times []time.Duration
 	var page engine.SearchPage
@@ -143,8 +221,10 @@ func timeSearch(t *testing.T, s *Store, name string, q engine.SearchQuery) {
 		times = append(times, time.Since(begun))
 	}
 	slices.Sort(times)
-	t.Logf("%-24s in %3d rooms: median %8v, p99 %8v, %d results, more: %v", name, len(q.Rooms),
-		times[len(times)/2].Round(time.Microsecond), times[len(times)*99/100].Round(time.Microsecond), len(page.Items), page.Next != nil)
+	return searchTimes{
+		name: name, median: times[len(times)/2].Round(time.Microsecond), p99: times[len(times)*99/100].Round(time.Microsecond),
+		rooms: len(q.Rooms), results: len(page.Items), more: page.Next != nil,
+	}
 }
 
 // BenchmarkPostIndexed is BenchmarkAppend's batch with and without an index.

@@ -19,7 +19,7 @@ var searchPrefix = append([]byte{kindLocal}, localSearch+"/"...)
 
 // searchVersion is the version of the index: its format, and how texts are divided into words. An
 // index of another version is deleted and made again.
-const searchVersion = 4
+const searchVersion = 5
 
 // searchShare is the part of Options.Memory that a tail may take. There are two, and writing one takes
 // as much again.
@@ -249,8 +249,8 @@ func (x *indexer) read(origin engine.Origin, after, through uint64) (last uint64
 			break
 		}
 		last++
-		if e, p := x.posts.take(origin, last); p != nil {
-			x.current.Add(&search.Document{Room: e.Room, Stamp: e.Stamp, Author: e.User, Body: p.Body, Files: len(p.Files) > 0})
+		if e, p := x.posts.take(origin, last); p != nil && len(p.Files) == 0 {
+			x.current.Add(&search.Document{Room: e.Room, Stamp: e.Stamp, Author: e.User, Body: p.Body})
 		} else if d := documentOf(origin, v, posts); d != nil {
 			x.current.Add(d)
 		}
@@ -259,38 +259,6 @@ func (x *indexer) read(origin engine.Origin, after, through uint64) (last uint64
 		err = errLogGap
 	}
 	return last, err
-}
-
-// documentOf returns what to index of a log entry, if anything. What cannot be read is a finding of
-// Check, and no reason to find nothing else.
-func documentOf(origin engine.Origin, entry []byte, posts *prober) *search.Document {
-	head, e, err := parseEntry(entry)
-	if err != nil {
-		return nil
-	}
-	if head.Kind != engine.KindPosted {
-		return editDocument(e)
-	}
-	v, err := posts.get(messageKey(head.Room, engine.MakeID(head.Stamp, origin), subPost))
-	if err != nil || v == nil {
-		return nil
-	}
-	p := &engine.Posted{}
-	_, author, data, err := parsePost(v)
-	if err != nil || decodeRecord(data, p) != nil {
-		return nil
-	}
-	return &search.Document{Room: head.Room, Stamp: head.Stamp, Author: author, Body: p.Body, Files: len(p.Files) > 0}
-}
-
-// editDocument returns what to index of an edit, and nil for other events. The post has the files, and
-// is indexed by itself.
-func editDocument(e *engine.Event) *search.Document {
-	p := &engine.Edited{}
-	if e == nil || e.Kind != engine.KindEdited || decodeRecord(e.Data, p) != nil {
-		return nil
-	}
-	return &search.Document{Room: e.Room, Stamp: p.Message.Stamp(), Author: e.User, Body: p.Body}
 }
 
 // progressLog logs the indexing of a store that has many messages without an index.

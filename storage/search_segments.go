@@ -148,6 +148,10 @@ func (x *indexer) ingest(name string, write func(*sstable.Writer) (*search.Segme
 	if err := errors.Join(err, w.Close()); err != nil {
 		return err
 	}
+	// A document may have the text of an edit that was visible before its sync: see documentOf.
+	if err := s.db.LogData(nil, pebble.Sync); err != nil {
+		return err
+	}
 	x.tables.Lock()
 	defer x.tables.Unlock()
 	if err := s.db.Ingest(context.Background(), []string{path}); err != nil {

@@ -61,6 +61,7 @@ func (w *searchWorld) reopen() {
 var searchWords = []string{
 	"deploy", "deployment", "the", "The", "café", "cafe", "Über", "東京", "京都", "都に", "getUserName", "example.org",
 	"a", "ab", "привет", "приветствие", "🎉", "https://example.org/x", "red", "green", "blue",
+	"C++", "=>", "#red", "deploys", "Wi-Fi", "wifi", "ueber", "www.example.org", "الكتاب", "كتاب",
 }
 
 func (w *searchWorld) body() (s string) {
@@ -72,12 +73,20 @@ func (w *searchWorld) body() (s string) {
 
 func pickOf[T any](rng *rand.Rand, list []T) T { return list[rng.IntN(len(list))] }
 
+func (w *searchWorld) posted() *engine.Posted {
+	p := &engine.Posted{Body: w.body()}
+	if w.rng.IntN(5) == 0 {
+		p.Files = []engine.Attachment{{ID: engine.ID{1}, Name: pickOf(w.rng, searchWords) + ".pdf", Description: w.body(), Hash: engine.FileHash{1}}}
+	}
+	return p
+}
+
 // batch commits some events of one origin.
 func (w *searchWorld) batch(n int) {
 	o := pickOf(w.rng, w.origins)
 	var events []*engine.Event
 	for range n {
-		e := o.event(engine.KindPosted, pickOf(w.rng, w.rooms), pickOf(w.rng, w.users), &engine.Posted{Body: w.body()})
+		e := o.event(engine.KindPosted, pickOf(w.rng, w.rooms), pickOf(w.rng, w.users), w.posted())
 		if len(w.posts) > 0 && w.rng.IntN(4) == 0 {
 			p := pickOf(w.rng, w.posts)
 			o.seq, o.stamp = o.seq-1, o.stamp-1<<16
@@ -102,12 +111,20 @@ func (w *searchWorld) query() *engine.SearchQuery {
 		if w.rng.IntN(4) == 0 {
 			s.Text += " " + pickOf(w.rng, searchWords)
 		}
+		s.Or = w.rng.IntN(4) == 0
 		q.Words = append(q.Words, s)
 	}
 	if w.rng.IntN(4) == 0 {
 		q.From = pickOf(w.rng, w.users)
 	}
-	q.Link = w.rng.IntN(8) == 0
+	if w.rng.IntN(8) == 0 {
+		q.FromAny = w.users[:2]
+	}
+	if w.rng.IntN(4) == 0 {
+		q.NotFrom = []engine.ID{pickOf(w.rng, w.users)}
+	}
+	q.Link, q.NoLink, q.File, q.NoFile = w.rng.IntN(8) == 0, w.rng.IntN(8) == 0, w.rng.IntN(8) == 0, w.rng.IntN(8) == 0
+	q.All = w.rng.IntN(2) == 0
 	for _, id := range w.rooms {
 		if w.rng.IntN(3) > 0 {
 			q.Rooms = append(q.Rooms, id)
@@ -329,12 +346,63 @@ func TestSearchIsBounded(t *testing.T) {
 		for some := range slices.Chunk(events, 100) {
 			o.append(some...)
 		}
-		q := engine.SearchQuery{Rooms: w.rooms, Limit: 50, Words: []engine.SearchWords{{Text: "hay"}, {Text: "stack", Not: true}}}
+		q := engine.SearchQuery{Rooms: w.rooms, Limit: 50, Words: []engine.SearchWords{{Text: "hay"}, {Text: "hay stack", Not: true}}}
 		if got := w.search(q); len(got) != 10 || !slices.Equal(got, w.scan(&q)) {
 			t.Errorf("%s: all pages have %d results, want 10", name, len(got))
 		}
 		if p, err := w.s.Search(t.Context(), &q, engine.ID{}); err != nil || p.Next == nil || len(p.Items) > 5 {
 			t.Errorf("%s: the first page has %d results and the cursor %v: %v", name, len(p.Items), p.Next, err)
+		}
+	}
+}
+
+// TestSearchStartsFromFilters: few results among many messages with the word take one page.
+func TestSearchStartsFromFilters(t *testing.T) {
+	sequential(t)
+	w := newSearchWorld(t, 1)
+	defer func() { _ = w.s.Close() }()
+	var events []*engine.Event
+	const messages = 3 * searchReads
+	for i := range messages {
+		p, user := &engine.Posted{Body: "data noise c. net www.example.org"}, w.users[0]
+		if i%(messages/10) == 0 {
+			p.Body, user = "data C++ .NET", w.users[1]
+			p.Files = []engine.Attachment{{ID: engine.ID{1}, Name: "a.pdf", Hash: engine.FileHash{1}}}
+		}
+		events = append(events, w.origins[0].event(engine.KindPosted, w.rooms[i%2], user, p))
+	}
+	for some := range slices.Chunk(events, 100) {
+		w.origins[0].append(some...)
+	}
+	for _, q := range []engine.SearchQuery{
+		{File: true}, {NoLink: true}, {NotFrom: w.users[:1]}, {FromAny: w.users[1:3]},
+		{Words: []engine.SearchWords{{Text: "noise", Not: true}}},
+		{Words: []engine.SearchWords{{Text: "C++"}}}, {Words: []engine.SearchWords{{Text: ".net"}}},
+	} {
+		q.Rooms, q.Limit, q.Words = w.rooms, 50, append(q.Words, engine.SearchWords{Text: "data"})
+		w.search(q)
+		if p, err := w.s.Search(t.Context(), &q, engine.ID{}); err != nil || p.Next != nil || len(p.Items) != 10 {
+			t.Errorf("%+v: the first page has %d results and the cursor %v: %v", q, len(p.Items), p.Next, err)
+		}
+	}
+}
+
+// TestSearchEditAndFile: a search combines the words of an edit with the file of its post, whichever of
+// the two reaches the index first.
+func TestSearchEditAndFile(t *testing.T) {
+	for _, order := range [][2]int{{0, 1}, {1, 0}} {
+		w := newSearchWorld(t, 1)
+		defer func() { _ = w.s.Close() }()
+		post := w.origins[0].event(engine.KindPosted, w.rooms[0], w.users[0], &engine.Posted{
+			Body: "draft", Files: []engine.Attachment{{ID: engine.ID{1}, Name: "budget.pdf", Hash: engine.FileHash{1}}},
+		})
+		events := []*engine.Event{post, w.origins[1].event(engine.KindEdited, post.Room, post.User, &engine.Edited{Message: post.ID(), Body: "final"})}
+		q := engine.SearchQuery{Rooms: w.rooms, Limit: 5, File: true, Words: []engine.SearchWords{{Text: "final"}, {Text: "budget"}, {Text: "draft", Not: true}}}
+		for step, i := range order {
+			w.origins[i].append(events[i])
+			if got := w.search(q); len(got) != step {
+				t.Errorf("order %v: %d results after %d events", order, len(got), step+1)
+			}
 		}
 	}
 }

@@ -11,7 +11,7 @@ import (
 	"github.com/klatch-chat/klatch/engine"
 )
 
-var searchQuery = []string{"q", "limit", "after", "utc_offset"}
+var searchQuery = []string{"q", "limit", "after", "time_zone", "utc_offset", "language"}
 
 type searcher func(context.Context, *engine.Identity, engine.SearchRequest) (engine.SearchPage, error)
 
@@ -24,7 +24,7 @@ func find(r *request, search searcher) (reply, error) {
 	if err != nil {
 		return reply{}, err
 	}
-	in := engine.SearchRequest{Text: q.Get("q")}
+	in := engine.SearchRequest{Text: q.Get("q"), TimeZone: q.Get("time_zone"), Language: q.Get("language")}
 	if in.Limit, err = limit(q); err != nil {
 		return reply{}, err
 	}
@@ -37,16 +37,17 @@ func find(r *request, search searcher) (reply, error) {
 	page, err := search(r.Context(), r.who, in)
 	a := reply{status: http.StatusOK, body: page}
 	if page.Next != nil {
-		a.links = listLink(url.Values{"q": {in.Text}, "utc_offset": q["utc_offset"]}.Encode()+"&", in.Limit, page.Next.String())
+		same := url.Values{"q": {in.Text}, "time_zone": q["time_zone"], "utc_offset": q["utc_offset"], "language": q["language"]}
+		a.links = listLink(same.Encode()+"&", in.Limit, page.Next.String())
 	}
 	return a, err
 }
 
-// zone parses the offset of the caller's clock from UTC.
+// zone parses the offset of the caller's clock from UTC. Without one it returns nil.
 func zone(q url.Values) (*time.Location, error) {
 	const day = 24 * 60
 	if !q.Has("utc_offset") {
-		return time.UTC, nil
+		return nil, nil
 	}
 	minutes, err := strconv.Atoi(q.Get("utc_offset"))
 	if err != nil || minutes < -day || minutes > day {

@@ -220,7 +220,18 @@ func walkSearch(t *testing.T, ann caller, room string, id engine.ID) {
 	if want := "<?q=h&utc_offset=-60&limit=1&after=" + id.String() + `>; rel="next"`; link != want {
 		t.Errorf("the next page is %s, want %s", link, want)
 	}
-	for _, search := range []string{"/search", "/search?q=in:" + room, "/search?q=x+in:nowhere", "/search?q=x&utc_offset=1441", "/search?q=x&after=x", "/search?q=x&limit=0"} {
+	// It is noon of 1 March in UTC. A zone counts before an offset, unless it is unknown.
+	for query, found := range map[string]bool{
+		"on:1.3.2026": true, "on:2.3.2026": false, "on:2.3.2026&time_zone=Pacific/Auckland&utc_offset=0": true,
+		"during:today&time_zone=Pacific/Auckland": true, "on:2.3.2026&time_zone=Mars/Gale&utc_offset=780": true,
+	} {
+		var page engine.SearchPage
+		ann.do("GET", "/search?language=de&q=in:"+room+"+"+query, nil).want(200).into(&page)
+		if len(page.Items) > 0 != found {
+			t.Errorf("%s finds %d messages", query, len(page.Items))
+		}
+	}
+	for _, search := range []string{"/search", "/search?q=on:3/4/2026", "/search?q=x+in:nowhere", "/search?q=x&time_zone=Mars/Gale", "/search?q=x&utc_offset=1441", "/search?q=x&after=x", "/search?q=x&limit=0"} {
 		ann.do("GET", search, nil).refused(422, engine.CodeInvalidField)
 	}
 }

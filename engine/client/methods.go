@@ -3,6 +3,7 @@ package client
 import (
 	"context"
 	"crypto/rand"
+	"strings"
 	"time"
 )
 
@@ -144,20 +145,24 @@ type Search struct {
 	After string         // Found.Next of the page before
 	Limit int            // 1 to 200; 0 is the server's default, 50
 	Zone  *time.Location // in which days begin; nil: UTC
+
+	Language string // a tag such as de: other forms of its words are found, besides English ones
 }
 
 // Search finds messages in the user's rooms or, with in:, in any room that they may read.
 func (c *Client) Search(ctx context.Context, s Search) (Found, error) {
-	r := request{Type: "search", Query: s.Query, After: s.After, Limit: s.Limit}
+	r := request{Type: "search", Query: s.Query, After: s.After, Limit: s.Limit, Language: s.Language}
 	if s.Zone != nil {
 		_, seconds := time.Now().In(s.Zone).Zone()
-		r.UTCOffset = seconds / 60
+		if r.UTCOffset = seconds / 60; strings.Contains(s.Zone.String(), "/") { // Local and fixed zones have no such name
+			r.TimeZone = s.Zone.String()
+		}
 	}
 	a, err := c.call(ctx, r, false)
 	if err != nil {
 		return Found{}, err
 	}
-	return Found{a.Items, a.Next, a.Incomplete}, nil
+	return Found{a.Items, a.Next, a.Incomplete, a.Excluded, a.Literal}, nil
 }
 
 // Read moves the user's read marker.

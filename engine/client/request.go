@@ -31,6 +31,8 @@ type request struct {
 	Limit  int    `json:"limit,omitempty"`
 
 	Query     string `json:"q,omitempty"`
+	TimeZone  string `json:"time_zone,omitempty"`
+	Language  string `json:"language,omitempty"`
 	UTCOffset int    `json:"utc_offset,omitempty"`
 
 	Status string `json:"status,omitempty"`
@@ -52,6 +54,8 @@ type reply struct {
 	Prev       string     `json:"prev"`
 	Next       string     `json:"next"`
 	Incomplete bool       `json:"incomplete"`
+	Excluded   []string   `json:"excluded"`
+	Literal    string     `json:"literal"`
 
 	Code         string       `json:"code"`
 	Message      string       `json:"message"`

@@ -56,13 +56,16 @@ type Message struct {
 	Attachments []Attachment `json:"attachments"`
 	Mentions    []string     `json:"mentions"`
 	Everyone    bool         `json:"everyone"`
-	Data        any          `json:"data"`        // what an app has attached, decoded
-	Marks       [][2]int     `json:"marks"`       // in a search: the parts of Body that match, in UTF-16 code units
-	Author      *User        `json:"author"`      // with an event: who wrote it, unless the name was sent before
-	System      bool         `json:"system"`      // an administrator or a backend posted it
-	Stream      string       `json:"stream"`      // of a streamed message: open, finished or interrupted
-	ThreadOnly  bool         `json:"thread_only"` // a reply that only its thread shows
-	Thread      *Thread      `json:"thread"`      // nil without replies
+	Data        any          `json:"data"`  // what an app has attached, decoded
+	Marks       [][2]int     `json:"marks"` // in a search: the parts of Body that match, in UTF-16 code units
+
+	MatchedAttachments []int `json:"matched_attachments"` // in a search: the indexes of those whose name or description matches
+
+	Author     *User   `json:"author"`      // with an event: who wrote it, unless the name was sent before
+	System     bool    `json:"system"`      // an administrator or a backend posted it
+	Stream     string  `json:"stream"`      // of a streamed message: open, finished or interrupted
+	ThreadOnly bool    `json:"thread_only"` // a reply that only its thread shows
+	Thread     *Thread `json:"thread"`      // nil without replies
 }
 
 // Thread summarises the replies to a message.
@@ -98,6 +101,9 @@ type Found struct {
 	Items      []Message
 	Next       string // pass it as Search.After; empty at the end
 	Incomplete bool   // the server is still indexing its messages, and may have more
+
+	Excluded []string // the words of the query that leave messages out, such as -rf
+	Literal  string   // with Excluded: the query that takes them as text
 }
 
 // Page is a page of messages, oldest first. Prev and Next are empty at the ends.

@@ -15,6 +15,9 @@ type searchAck struct {
 	Items      []engine.SearchResult `json:"items"`
 	Next       *engine.ID            `json:"next"`       // pass as after; null at the end
 	Incomplete bool                  `json:"incomplete"` // the node is still indexing its messages
+
+	Excluded []string `json:"excluded,omitempty"` // the words of q that leave messages out, such as -rf
+	Literal  string   `json:"literal,omitempty"`  // with excluded: the search that takes them as text
 }
 
 func (c *connection) search(f *frame) (any, error) {
@@ -22,7 +25,10 @@ func (c *connection) search(f *frame) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	in := engine.SearchRequest{Text: f.Query, Limit: limit, Zone: time.FixedZone("", f.UTCOffset*60)}
+	in := engine.SearchRequest{Text: f.Query, Limit: limit, TimeZone: f.TimeZone, Language: f.Language}
+	if f.UTCOffset != 0 {
+		in.Zone = time.FixedZone("", f.UTCOffset*60)
+	}
 	if in.Cursor, err = optional("after", f.After); err != nil {
 		return nil, err
 	}
@@ -32,5 +38,5 @@ func (c *connection) search(f *frame) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &searchAck{typeAck, f.Ref, page.Items, page.Next, page.Incomplete}, nil
+	return &searchAck{typeAck, f.Ref, page.Items, page.Next, page.Incomplete, page.Excluded, page.Literal}, nil
 }

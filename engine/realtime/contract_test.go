@@ -163,6 +163,9 @@ func (c conversation) pages(id string) {
 	}
 	want(c.t, page["items"].([]any)[0].(fields), fields{"id": id, "body": "better", "marks": []any{[]any{int64(0), int64(6)}}})
 	want(c.t, page, fields{"next": nil, "incomplete": false})
+	page = c.b.call(32, fields{"type": "search", "q": "«better» OR best -rf -from:bob after:25.12.2000", "time_zone": "Europe/Berlin", "language": "de"})
+	want(c.t, page["items"].([]any)[0].(fields), fields{"id": id})
+	want(c.t, page, fields{"excluded": []any{"-rf"}, "literal": `«better» OR best "-rf" -from:bob after:25.12.2000`})
 	c.n.room("silent", c.ann)
 	page = c.b.call(14, fields{"type": "history", "room": "silent"})
 	want(c.t, page, fields{"items": []any{}, "prev": nil, "next": nil})

@@ -155,8 +155,10 @@ type frame struct {
 	Around string `json:"around" schema:"Id"`
 	Limit  *int   `json:"limit,omitempty" schema:"minimum=1,maximum=200,default=50"`
 
-	Query     string `json:"q" schema:"minLength=1,maxLength=500"`                     // words, "phrases", -words and filters, as GET /search takes them
-	UTCOffset int    `json:"utc_offset" schema:"minimum=-1440,maximum=1440,default=0"` // minutes by which the clock is ahead of UTC, for days in q
+	Query     string `json:"q" schema:"minLength=1,maxLength=2000"`                    // words, "phrases", -words and filters, as GET /search takes them
+	TimeZone  string `json:"time_zone"`                                                // where the days in q begin, such as Europe/Berlin
+	UTCOffset int    `json:"utc_offset" schema:"minimum=-1440,maximum=1440,default=0"` // minutes by which the clock is ahead of UTC; counts if time_zone is missing or unknown
+	Language  string `json:"language"`                                                 // a tag such as de: other forms of its words are found, besides English ones
 
 	Status engine.Status `json:"status" schema:"enum=online|away|busy"`
 	Name   string        `json:"name" schema:"SignalName"`

@@ -41,6 +41,18 @@ func Append(dst []byte, r rune) []byte {
 	return utf8.AppendRune(dst, r)
 }
 
+// Digit returns the value of a decimal digit of any script.
+func Digit(r rune) (value int, ok bool) {
+	if !unicode.IsDigit(r) {
+		return 0, false
+	}
+	zero := r
+	for unicode.IsDigit(zero - 1) { // Unicode has digits in runs of ten, from zero
+		zero--
+	}
+	return int(r-zero) % 10, true
+}
+
 // isVariation reports whether a character only says how the one before it is drawn.
 func isVariation(r rune) bool { return 0xFE00 <= r && r <= 0xFE0F }
 

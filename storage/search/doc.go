@@ -1,4 +1,4 @@
-// Package search finds messages by their words. It divides texts into words, has the format of the
+// Package search finds messages by their words, and by the names of their files. It divides texts into words, has the format of the
 // index, and merges what the index finds in several rooms. Package storage keeps the index up to
 // date, and reads the messages.
 //
@@ -8,8 +8,8 @@
 // So an edited message is found by its new words and a deleted one not at all, as soon as the edit
 // or deletion is committed, and a wrong or old entry of the index cannot show anything.
 //
-// Whatever Query.Match accepts, the index finds: a message's terms satisfy the patterns of each
-// query that it matches. Tests compare searches with a scan of all messages.
+// Whatever Query.Match accepts, the index finds: a message's terms satisfy the conditions of each
+// query that it matches. The index applies an exclusion only where a term proves it. Tests compare searches with a scan of all messages.
 //
 // A search reads the messages of the rooms that it is given, and scans their postings. Its results,
 // the ends of its pages and the steps that it takes are the same whether or not another room has the
@@ -41,12 +41,14 @@
 //
 // segment.go has the format, and postings.go that of terms and documents. Documents are numbered
 // by room, so the rooms of a search are a few ranges, and it skips what lies between. An edit is
-// another document with the stamp of its message.
+// another document with the stamp of its message. text.go divides a text, query.go and inflect.go
+// say what a search means, and plan.go what it asks of the index.
 //
 // # Limits
 //
 //   - The first 256 KiB of a message are searched.
 //   - An index grows with each edit; a rebuild makes it anew.
+//   - Only one language in Latin letters is inflected besides English: the one who searches names it.
 //   - Accents of Cyrillic letters do not count either: й and и are the same.
 //
 // # Rejected alternatives
@@ -55,6 +57,9 @@
 //     55,000 documents exhausts it. Its indexes are several times as large as the text (issues 1186
 //     and 1251; Mattermost reports 10 GB for 321 MB, in its issue 16051). And a second store needs a
 //     backup, a check, and an answer to what a crash leaves between the two.
+//   - Stems in the index. It would have to guess the language of each message, keep the words too for
+//     phrases and beginnings, and run a stemmer for each word that is posted.
+//   - All stemmers for each word of a query: German takes "corner" for a form of "corn".
 //   - Keys for terms in the committer's batches: a post would write some 15 keys, not two.
 //   - An index for each room. Nothing of a search would depend on other rooms, but one in 200 rooms
 //     looks up each word 200 times, which takes ten times as long.

@@ -18,6 +18,21 @@ func (s docSet) reset(count int) docSet {
 
 func (s docSet) add(doc int) { s[doc/64] |= 1 << (doc % 64) }
 
+func (s docSet) addRange(start, end int) {
+	for start < end {
+		n := min(end-start, 64-start%64)
+		s[start/64] |= ^uint64(0) >> (64 - n) << (start % 64)
+		start += n
+	}
+}
+
+// subtract keeps what is not in the other set.
+func (s docSet) subtract(other docSet) {
+	for i := range s {
+		s[i] &^= other[i]
+	}
+}
+
 // intersect keeps what is in the other set too.
 func (s docSet) intersect(other docSet) {
 	for i := range s {

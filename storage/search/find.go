@@ -44,13 +44,13 @@ type buffers struct {
 	ranges []docRange // of each room
 	joined []docRange // the same, with neighbours joined
 	single []docRange // of one document each
-	docs   docSet     // that satisfy the patterns so far
+	docs   docSet     // that satisfy the conditions so far
 	other  docSet
 }
 
 var bufferPool = sync.Pool{New: func() any { return new(buffers) }}
 
-// hit is a document that satisfies all patterns.
+// hit is a document that satisfies all conditions.
 type hit struct {
 	stamp engine.Stamp
 	room  int // its place in the list of those searched
@@ -69,7 +69,7 @@ const (
 	roomCost    = 32  // in each segment
 	bucketCost  = 256 // whether or not it exists
 	rangeCost   = 32  // in each bucket
-	docCost     = 16  // that satisfies all patterns
+	docCost     = 16  // that satisfies all conditions
 )
 
 // run is candidates in ascending order.
@@ -130,7 +130,7 @@ func (c *Candidates) Next() (id engine.ID, stamp engine.Stamp, ok bool, err erro
 	newest := c.Newest()
 	for _, t := range c.tails {
 		if t.next() >= newest {
-			if found := t.look(c.query.patterns, c.stamps); len(found) > 0 {
+			if found := t.look(c.query.conditions, c.stamps); len(found) > 0 {
 				slices.SortFunc(found, hit.compare)
 				heap.Push(&c.runs, found)
 			}
@@ -153,7 +153,7 @@ func (c *Candidates) Next() (id engine.ID, stamp engine.Stamp, ok bool, err erro
 	return c.rooms[top.room], top.stamp, true, nil
 }
 
-// open adds the documents of a segment that satisfy all patterns. What it does depends on the given
+// open adds the documents of a segment that satisfy all conditions. What it does depends on the given
 // rooms alone: whether others have a word takes it no further.
 func (c *Candidates) open(s *Segment) (err error) {
 	c.buffers = bufferPool.Get().(*buffers)
@@ -193,7 +193,7 @@ func (c *Candidates) open(s *Segment) (err error) {
 // fewDocs is how many documents can be scanned in the time that seeking one takes.
 const fewDocs = 128
 
-// satisfy puts the documents of the rooms that satisfy all patterns into c.docs, and reports whether
+// satisfy puts the documents of the rooms that satisfy all conditions into c.docs, and reports whether
 // there are any.
 func (c *Candidates) satisfy(s *Segment) (bool, error) {
 	c.joined = c.joined[:0]
@@ -206,20 +206,23 @@ func (c *Candidates) satisfy(s *Segment) (bool, error) {
 			c.joined = append(c.joined, r)
 		}
 	}
-	for i := range c.query.patterns {
-		p, in := &c.query.patterns[i], c.joined
-		if i > 0 && p.bucket() == p.last().bucket() && c.docs.len() < own/fewDocs {
-			c.single = c.single[:0]
-			for doc := c.docs.next(0); doc < s.count; doc = c.docs.next(doc + 1) {
-				c.single = append(c.single, docRange{start: doc, end: doc + 1})
-			}
-			in = c.single
+	c.docs = c.docs.reset(s.count)
+	for _, r := range c.joined {
+		c.docs.addRange(r.start, r.end)
+	}
+	for i := range c.query.conditions {
+		wanted, few := &c.query.conditions[i], c.docs.len() < own/fewDocs
+		c.single = c.single[:0]
+		for doc := c.docs.next(0); few && doc < s.count; doc = c.docs.next(doc + 1) {
+			c.single = append(c.single, docRange{start: doc, end: doc + 1})
 		}
-		c.docs, c.other = c.other.reset(s.count), c.docs
-		if err := c.postings(s, p, in); err != nil {
+		c.other = c.other.reset(s.count)
+		if err := c.collect(s, wanted.patterns, few); err != nil {
 			return false, err
 		}
-		if i > 0 {
+		if wanted.not {
+			c.docs.subtract(c.other)
+		} else {
 			c.docs.intersect(c.other)
 		}
 		if c.docs.next(0) >= s.count {
@@ -229,16 +232,36 @@ func (c *Candidates) satisfy(s *Segment) (bool, error) {
 	return true, nil
 }
 
-// postings adds the documents of the ranges that satisfy a pattern to c.docs.
-func (c *Candidates) postings(s *Segment, p *pattern, in []docRange) error {
-	r, first, last := &c.reader, p.bucket(), p.last().bucket()
+// collect adds the documents that satisfy one of some patterns to c.other. Patterns of the same buckets
+// share a scan. If few documents are left, it seeks each of them.
+func (c *Candidates) collect(s *Segment, patterns []pattern, few bool) error {
+	for len(patterns) > 0 {
+		first, last, n := patterns[0].bucket(), patterns[0].last().bucket(), 1
+		for n < len(patterns) && patterns[n].last().bucket() <= last {
+			n++
+		}
+		in := c.joined
+		if few && first == last {
+			in = c.single
+		}
+		if err := c.postings(s, patterns[:n], first, last, in); err != nil {
+			return err
+		}
+		patterns = patterns[n:]
+	}
+	return nil
+}
+
+// postings adds the documents of the ranges that satisfy one of some patterns in some buckets to c.other.
+func (c *Candidates) postings(s *Segment, patterns []pattern, first, last int, in []docRange) error {
+	r := &c.reader
 	c.Cost += (last - first + 1) * (bucketCost + rangeCost*len(in))
 	for n := r.seekBucket(s, first); n <= last; n = r.nextBucket() {
 		b, err := r.bucket()
 		if err != nil {
 			return err
 		}
-		scanned, err := b.find(p, in, c.docs)
+		scanned, err := b.find(patterns, in, c.other)
 		if c.Cost += scanned; err != nil || n == last {
 			return err
 		}

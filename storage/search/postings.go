@@ -216,20 +216,48 @@ func (b *bucket) scan(i, end int, first, n uint32) int {
 	return i
 }
 
-// find adds the documents of the ranges that satisfy a pattern to a set. It returns how many postings
-// the ranges have. It must not return early if no term satisfies the pattern: the time would reveal
-// whether another room has the word.
-func (b *bucket) find(p *pattern, in []docRange, found docSet) (scanned int, err error) {
+// termRange is n terms of a bucket, by their numbers.
+type termRange struct{ first, n uint32 }
+
+func (r termRange) has(number uint32) bool { return number-r.first < r.n }
+
+// termsOf returns the terms that satisfy a pattern.
+func (b *bucket) termsOf(p *pattern) termRange {
 	last := p.last()
-	first := uint32(sort.Search(b.terms, func(i int) bool { return b.term(i).compare(p.term) >= 0 }))
-	n := uint32(sort.Search(b.terms, func(i int) bool { return b.term(i).compare(last) > 0 })) - first
+	first := sort.Search(b.terms, func(i int) bool { return b.term(i).compare(p.term) >= 0 })
+	end := sort.Search(b.terms, func(i int) bool { return b.term(i).compare(last) > 0 })
+	return termRange{uint32(first), uint32(end - first)}
+}
+
+// satisfies reports whether a posting satisfies one of some patterns, whose terms are given.
+func (b *bucket) satisfies(i int, patterns []pattern, terms []termRange) bool {
+	number := b.number(i)
+	for k, r := range terms {
+		if r.has(number) && patterns[k].allows(b.followers[i]) {
+			return true
+		}
+	}
+	return false
+}
+
+// find adds the documents of the ranges that satisfy one of some patterns to a set. It returns how many
+// postings the ranges have. It must not return early if no term satisfies a pattern: the time would
+// reveal whether another room has the word.
+func (b *bucket) find(patterns []pattern, in []docRange, found docSet) (scanned int, err error) {
+	terms := make([]termRange, 0, 16)
+	first, after := uint32(b.terms), uint32(0)
+	for i := range patterns {
+		r := b.termsOf(&patterns[i])
+		terms, first, after = append(terms, r), min(first, r.first), max(after, r.first+r.n)
+	}
+	n := after - first
 	var end cursor
 	for _, r := range in {
 		c := b.seek(end, r.start)
 		end = b.seek(c, r.end)
 		scanned += end.next - c.next
 		for i := b.scan(c.next, end.next, first, n); i < end.next; i = b.scan(i+1, end.next, first, n) {
-			if !p.allows(b.followers[i]) {
+			if !b.satisfies(i, patterns, terms) {
 				continue
 			}
 			if c = b.through(c, i); c.doc < r.start || c.doc >= r.end {

@@ -19,7 +19,7 @@ func FuzzBucket(f *testing.F) {
 		}
 		const docs = 5000
 		p, set := exactly(b.term(0)), docSet(nil).reset(docs)
-		_, err = b.find(&p, []docRange{{start: 100, end: 900}, {start: 2000, end: docs}}, set)
+		_, err = b.find([]pattern{p}, []docRange{{start: 100, end: 900}, {start: 2000, end: docs}}, set)
 		if set.next(0) < 100 || set.next(900) < 2000 {
 			t.Errorf("%x: a document of another room", v)
 		}
@@ -76,7 +76,7 @@ func TestBucket(t *testing.T) {
 					want.add(doc)
 				}
 			}
-			if scanned := must(b.find(&p, rooms, got)); scanned != own || !slices.Equal(got, want) {
+			if scanned := must(b.find([]pattern{p}, rooms, got)); scanned != own || !slices.Equal(got, want) {
 				t.Fatalf("%d terms, %x in %v: %d documents in %d postings, want %d in %d", size, p, rooms, got.len(), scanned, want.len(), own)
 			}
 		}

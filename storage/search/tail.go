@@ -2,6 +2,7 @@ package search
 
 import (
 	"slices"
+	"strings"
 	"sync"
 
 	"github.com/klatch-chat/klatch/engine"
@@ -14,6 +15,7 @@ type Document struct {
 	Author engine.ID
 	Body   string
 	Files  bool
+	Names  string // the names and descriptions of the files, each ended by a zero byte
 }
 
 // Tail holds the terms of the newest messages in memory, until they are written to a table. One
@@ -29,7 +31,7 @@ type Tail struct {
 
 	// Owned by the goroutine that adds.
 	text  Text
-	terms []term
+	terms termList
 }
 
 // entry is a document. Those of a room are a list, for the writer.
@@ -61,14 +63,19 @@ func (t *Tail) Size() int { return len(t.high)*(termSize+1) + len(t.entries)*40 
 
 // Add adds a document.
 func (t *Tail) Add(d *Document) {
+	t.terms.reset()
 	t.text.Set(d.Body)
-	t.terms = t.text.terms(t.terms[:0])
-	t.terms = append(t.terms, authorTerm(d.Author))
+	t.terms.addText(&t.text)
+	for name := range strings.SplitSeq(d.Names, "\x00") {
+		t.text.Set(name)
+		t.terms.addText(&t.text)
+	}
+	t.terms.add(authorTerm(d.Author), noFollower)
 	if hasLink(d.Body) {
-		t.terms = append(t.terms, linkTerm)
+		t.terms.add(linkTerm, noFollower)
 	}
 	if d.Files {
-		t.terms = append(t.terms, fileTerm)
+		t.terms.add(fileTerm, noFollower)
 	}
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -81,14 +88,11 @@ func (t *Tail) Add(d *Document) {
 	}
 	t.newest[d.Room] = int32(len(t.entries))
 	var m marks
-	for _, v := range t.terms {
+	for _, v := range t.terms.terms {
 		t.high, t.low = append(t.high, v.high), append(t.low, v.low)
 		m.add(v)
 	}
-	t.next = t.text.followers(t.next, t.terms)
-	for len(t.next) < len(t.high) {
-		t.next = append(t.next, noFollower)
-	}
+	t.next = append(t.next, t.terms.followers...)
 	if len(t.entries)%tailPart == 0 {
 		t.newestOf = append(t.newestOf, 0)
 	}
@@ -130,8 +134,9 @@ func (t *Tail) search(rooms []engine.ID, q *Query) *tailSearch {
 			s.rooms[t.entries[e].room] = i
 		}
 	}
-	for i := range q.patterns {
-		s.marks.require(&q.patterns[i])
+	for i := range q.conditions {
+		m := q.conditions[i].marks()
+		s.marks = marks{s.marks.starts | m.starts, s.marks.terms | m.terms}
 	}
 	return s
 }
@@ -144,9 +149,9 @@ func (s *tailSearch) next() engine.Stamp {
 	return s.newest[(s.end-1)/tailPart]
 }
 
-// look returns the documents of the next part that satisfy all patterns. It looks at the words of
+// look returns the documents of the next part that satisfy all conditions. It looks at the words of
 // the rooms that are searched alone.
-func (s *tailSearch) look(patterns []pattern, stamps stampRange) (found run) {
+func (s *tailSearch) look(conditions []condition, stamps stampRange) (found run) {
 	t := s.tail
 	t.mu.RLock()
 	defer t.mu.RUnlock()
@@ -154,7 +159,7 @@ func (s *tailSearch) look(patterns []pattern, stamps stampRange) (found run) {
 	part := t.entries[begin:s.end]
 	for i := range part {
 		e := &part[i]
-		if r := s.rooms[e.room]; r >= 0 && e.marks.have(&s.marks) && stamps.has(e.stamp) && t.satisfies(int32(begin+i), patterns) {
+		if r := s.rooms[e.room]; r >= 0 && e.marks.have(&s.marks) && stamps.has(e.stamp) && t.satisfies(int32(begin+i), conditions) {
 			found = append(found, hit{e.stamp, r})
 		}
 	}
@@ -162,18 +167,10 @@ func (s *tailSearch) look(patterns []pattern, stamps stampRange) (found run) {
 	return found
 }
 
-func (t *Tail) satisfies(i int32, patterns []pattern) bool {
+func (t *Tail) satisfies(i int32, conditions []condition) bool {
 	from, to := t.termsOf(i)
-	high, low, next := t.high[from:to], t.low[from:to], t.next[from:to]
-	for k := range patterns {
-		p, found := &patterns[k], false
-		for j := range high {
-			if p.matches(high[j], low[j]) && p.allows(next[j]) {
-				found = true
-				break
-			}
-		}
-		if !found {
+	for k := range conditions {
+		if c := &conditions[k]; c.has(t.high[from:to], t.low[from:to], t.next[from:to]) == c.not {
 			return false
 		}
 	}

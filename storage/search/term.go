@@ -60,6 +60,9 @@ func makeTerm(text []byte) (t term, n int) {
 	return term{binary.BigEndian.Uint64(b[:8]), binary.BigEndian.Uint32(b[8:])}, n
 }
 
+// sharesByte reports whether makeTerm encodes a character like another one.
+func sharesByte(r rune) bool { return r < wideFrom && r&0x7F <= 1 }
+
 // marks are a small filter: a document that lacks a mark of a term does not have the term.
 type marks struct{ starts, terms uint64 }
 
@@ -74,7 +77,7 @@ func mark(v uint64) uint64 { return 1 << (v * mixer >> 58) }
 // A follower is one byte that stands for the word after a term. It finds phrases without reading all
 // messages that have their words.
 const (
-	anyFollower = iota // of a pattern: it does not matter; of a term: the next word has parts
+	anyFollower = iota // of a pattern: it does not matter; of a term: the next word has other forms
 	noFollower
 	firstFollower
 )
@@ -103,16 +106,22 @@ func (m *marks) have(of *marks) bool {
 	return m.starts&of.starts == of.starts && m.terms&of.terms == of.terms
 }
 
-// Terms that no text has say who wrote a message and what is in it.
+// Terms that no word has say who wrote a message and what is in it.
 const (
 	markAuthor = 1
 	markHas    = 2
+	markSymbol = 3
 )
 
 // authorTerm mixes the bits of an id, because ids begin with a time and would all share one bucket.
 func authorTerm(user engine.ID) term {
 	stamp, origin := binary.BigEndian.Uint64(user[:8]), binary.BigEndian.Uint64(user[8:])
-	return term{high: markAuthor<<56 | (stamp+origin*mixer)*mixer>>8}
+	return term{high: markAuthor<<56 | (stamp+origin*mixer)*mixer>>8, low: uint32((origin + stamp*mixer) * mixer >> 32)}
+}
+
+// symbolTerm gives each symbol of ASCII a bucket of its own.
+func symbolTerm(r rune) term {
+	return term{high: markSymbol<<56 | uint64(r>>4&0xF)<<48 | uint64(r&0xF)<<40 | uint64(r)}
 }
 
 var (

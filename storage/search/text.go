@@ -1,233 +1,313 @@
 package search
 
 import (
-	"sync"
+	"slices"
 	"unicode"
 	"unicode/utf8"
 
-	"github.com/clipperhouse/uax29/v2/words"
 	"golang.org/x/text/unicode/norm"
-
-	"github.com/klatch-chat/klatch/internal/fold"
 )
 
 // maxText is how many bytes of a message are searched.
 const maxText = 256 << 10
 
-// Text is the words of a text. It can be used for one text after another, by one goroutine.
+// Text is the words and symbols of a text. It can be used for one text after another, by one
+// goroutine.
 //
-// Words are the segments of UAX #29, divided at every character that is neither a letter nor a
-// digit: example.org and foo_bar have two each. Han, kana, Hangul, emoji and the scripts of South
-// East Asia are written without spaces, so each of their characters is a word. The parts of
-// getUserName are getusername, username and name, so that each is found by its beginning.
+// A word is a run of letters and digits: example.org and foo_bar have two each. Han, kana, Hangul,
+// emoji and the scripts of South East Asia are written without spaces, so each of their characters is
+// a word. Some words have other forms, by which they are found too:
+//
+//	getUserName  username, name
+//	INV4711      4711
+//	Müller       mueller
+//	Wi-Fi        wifi
 type Text struct {
-	folded []byte
-	words  []word
+	folded  []byte // the whole text as it is compared, with one space for any white space
+	words   []word
+	symbols []symbol
+	forms   []form // in order of their first word
+	spelled []byte // the texts of the forms
+
+	// Of the last word, while it may continue.
+	last    class  // of its last character; classSpace: it has ended
+	capital cut    // before its last character, if that is a capital after a capital
+	cuts    []cut  // between its parts
+	added   []cut  // where another spelling has one more letter
+	normal  []byte // a buffer
 }
 
 type word struct {
-	from, to   int // its folded text in Text.folded
-	start, end int // its place in the original text
-	at         int // its number; the parts of a word have the number of the whole
+	from, to   int // in Text.folded
+	start, end int // in the original text
 	char       bool
 	joined     bool // a character that directly follows the one before it
+	hasForms   bool
 }
 
-// ascii says which bytes words consist of. Whether others do is for UAX #29 to decide.
-var ascii = func() (t [utf8.RuneSelf]bool) {
-	for c := range t {
-		t[c] = '0' <= c && c <= '9' || isUpper(byte(c)) || isLower(byte(c))
-	}
-	return t
-}()
+type symbol struct {
+	r          rune
+	to         int // its end in Text.folded
+	start, end int // in the original text
+}
 
-func isUpper(c byte) bool { return 'A' <= c && c <= 'Z' }
-func isLower(c byte) bool { return 'a' <= c && c <= 'z' }
+// form is another way to write a word, the end of a word, or several words.
+type form struct {
+	from, to    int // in Text.spelled
+	first, last int // of Text.words
+	edge        int // where it begins in Text.folded
+	start       int // and in the original text
+}
+
+// cut is a place within a word.
+type cut struct {
+	at, start int  // in Text.folded, and in the original text
+	digit     bool // only a digit on one side makes it one
+	letter    byte // that another spelling adds
+}
+
+// Words past these bounds are data, such as hashes: their parts would only fill the index.
+const (
+	maxParted    = 48 // bytes of a word that has parts
+	maxDigitCuts = 4
+	maxCompound  = 4 // words
+)
 
 // Set replaces the text.
 func (t *Text) Set(s string) {
 	if cap(t.folded) > 2*maxText {
 		*t = Text{}
 	}
-	t.folded, t.words = t.folded[:0], t.words[:0]
+	t.folded, t.words, t.symbols = t.folded[:0], t.words[:0], t.symbols[:0]
+	t.forms, t.spelled = t.forms[:0], t.spelled[:0]
 	s = s[:min(len(s), maxText)]
-	for i := 0; i < len(s); i++ {
-		start, plain := i, true
-		for ; i < len(s) && (s[i] >= utf8.RuneSelf || ascii[s[i]]); i++ {
-			plain = plain && s[i] < utf8.RuneSelf
-		}
-		switch {
-		case start == i:
-		case plain:
-			t.addPlain(s, start, i)
-		case t.addLetters(s, start, i):
-		default:
-			for it := words.FromString(s[start:i]); it.Next(); {
-				t.addSegment(s, start+it.Start(), start+it.End())
-			}
+	for i := 0; i < len(s); {
+		end := i + norm.NFKC.QuickSpanString(s[i:])
+		t.addNormal(s[:end], i)
+		if i = end; i < len(s) {
+			i += max(1, norm.NFKC.NextBoundaryInString(s[i:], true))
+			t.addOther(s[:i], end)
 		}
 	}
+	t.endWord()
+	t.addCompounds()
 }
 
-// next returns the number of the next word.
-func (t *Text) next() int {
-	if len(t.words) == 0 {
-		return 0
-	}
-	return t.words[len(t.words)-1].at + 1
-}
-
-// maxParts is the length of the longest word that is searched for parts. Longer ones are data.
-const maxParts = 48
-
-// addPlain adds a word of ASCII letters and digits, and its parts.
-func (t *Text) addPlain(s string, start, end int) {
-	from, at := len(t.folded), t.next()
-	for i := start; i < end; i++ {
-		c := s[i]
-		if isUpper(c) {
-			c += 'a' - 'A'
-		}
-		t.folded = append(t.folded, c)
-	}
-	t.words = append(t.words, word{from: from, to: len(t.folded), start: start, end: end, at: at})
-	if end-start > maxParts {
-		return
-	}
-	for i := start + 1; i < end; i++ {
-		if isUpper(s[i]) && (!isUpper(s[i-1]) || i+1 < end && isLower(s[i+1])) {
-			t.words = append(t.words, word{from: from + i - start, to: len(t.folded), start: i, end: end, at: at})
-		}
-	}
-}
-
-// letter is a character that only ever continues a word, as it is compared.
-type letter struct {
-	size   uint8 // 0: no such character
-	folded [4]byte
-}
-
-// letters has those that take two bytes: of Latin, Greek, Cyrillic, Hebrew and Arabic.
-var letters = sync.OnceValue(func() *[0x800]letter {
-	t := new([0x800]letter)
-	for r := rune(utf8.RuneSelf); int(r) < len(t); r++ {
-		around := words.FromString("a" + string(r) + "a")
-		around.Next()
-		f := fold.Append(nil, r)
-		if unicode.IsLetter(r) && norm.NFKC.IsNormalString(string(r)) && around.End() == 4 && len(f) <= len(t[r].folded) {
-			t[r].size = uint8(copy(t[r].folded[:], f))
-		}
-	}
-	return t
-})
-
-// addLetters adds a word of letters and ASCII digits, and reports whether the text is one. That
-// spares most texts the general rules.
-func (t *Text) addLetters(s string, start, end int) bool {
-	from, known := len(t.folded), letters()
-	for i := start; i < end; i++ {
-		c := s[i]
-		switch {
-		case isUpper(c):
-			t.folded = append(t.folded, c+'a'-'A')
-		case c < utf8.RuneSelf:
-			t.folded = append(t.folded, c)
-		default:
-			r, size := utf8.DecodeRuneInString(s[i:end])
-			if int(r) >= len(known) || known[r].size == 0 {
-				t.folded = t.folded[:from]
-				return false
-			}
-			t.folded = append(t.folded, known[r].folded[:known[r].size]...)
-			i += size - 1
-		}
-	}
-	t.words = append(t.words, word{from: from, to: len(t.folded), start: start, end: end, at: t.next()})
-	return true
-}
-
-// addSegment adds the words of a segment that has other characters too.
-func (t *Text) addSegment(s string, start, end int) {
-	v, first := s[start:end], len(t.words)
-	exact := norm.NFKC.IsNormalString(v)
-	if !exact {
-		v = norm.NFKC.String(v)
-	}
-	open, single := false, false
-	for i, r := range v {
-		if unicode.IsMark(r) || unicode.Is(unicode.Cf, r) {
-			if open {
-				t.folded = fold.Append(t.folded, r)
-			}
+// addNormal adds the end of a text, which is in NFKC.
+func (t *Text) addNormal(s string, i int) {
+	known := letters()
+	for i < len(s) {
+		r, size := utf8.DecodeRuneInString(s[i:])
+		t.add(known, r, i, i+size)
+		if i += size; t.last != classLower {
 			continue
 		}
-		char := fold.Unspaced(r)
-		part := unicode.IsLetter(r) || unicode.IsNumber(r) || char && unicode.Is(unicode.So, r)
-		if open && (!part || char || single) {
-			t.closeWord(start + i)
-			open = false
+		start := i
+		for i < len(s) && s[i]-'a' < 26 { // most of a text, as a rule
+			i++
 		}
-		if part && !open {
-			t.words = append(t.words, word{from: len(t.folded), start: start + i, at: t.next(), char: char})
-			open, single = true, char
-		}
-		if part {
-			t.folded = fold.Append(t.folded, r)
-		}
-	}
-	if open {
-		t.closeWord(end)
-	}
-	for i := first; i < len(t.words); i++ {
-		w := &t.words[i]
-		if !exact { // the places in v are not those in s
-			w.start, w.end = start, end
-		}
-		w.joined = w.char && i > 0 && t.words[i-1].char && t.words[i-1].end >= w.start
+		t.folded = append(t.folded, s[start:i]...)
+		t.words[len(t.words)-1].end = i
 	}
 }
 
-// closeWord ends the last word. Some characters leave nothing when they are folded.
-func (t *Text) closeWord(end int) {
-	w := &t.words[len(t.words)-1]
-	if w.to, w.end = len(t.folded), end; w.from == w.to {
-		t.words = t.words[:len(t.words)-1]
+// addOther adds the end of a text: a character, with its marks, that NFKC may replace.
+func (t *Text) addOther(s string, start int) {
+	first, _ := utf8.DecodeRuneInString(s[start:])
+	if first == '´' { // typed for an apostrophe; NFKC makes it a space
+		t.add(letters(), first, start, len(s))
+		return
+	}
+	apart := unicode.In(first, unicode.So, unicode.No) // ™ and ² are no part of the word before them
+	if apart {
+		t.endWord()
+	}
+	t.normal = norm.NFKC.AppendString(t.normal[:0], s[start:])
+	for _, r := range string(t.normal) {
+		t.add(letters(), r, start, len(s))
+	}
+	if apart {
+		t.endWord()
 	}
 }
+
+// add adds a character, which has a place in the original text.
+func (t *Text) add(known *[wideFrom]letter, r rune, start, end int) {
+	var l letter
+	switch {
+	case r < wideFrom:
+		l = known[r]
+	case 0x4E00 <= r && r <= 0x9FFF: // Han
+		l = letter{class: classChar}
+		l.size = uint8(utf8.EncodeRune(l.folded[:], r))
+	case r == '\u200B' && t.last != classChar: // a space without width
+	default:
+		l = makeLetter(r)
+	}
+	switch l.class {
+	case classSpace:
+		t.endWord()
+		if n := len(t.folded); n > 0 && t.folded[n-1] != ' ' {
+			t.folded = append(t.folded, ' ')
+		}
+		return
+	case classSymbol:
+		t.endWord()
+		t.folded = append(t.folded, l.folded[:l.size]...)
+		r, _ = utf8.DecodeRune(l.folded[:])
+		t.symbols = append(t.symbols, symbol{r, len(t.folded), start, end})
+		return
+	case classMark:
+		if t.last == classSpace {
+			return
+		}
+	default:
+		t.begin(l.class, start)
+	}
+	t.folded = append(t.folded, l.folded[:l.size]...)
+	t.words[len(t.words)-1].end = end
+	if c := respelling(r); c != 0 {
+		t.added = append(t.added, cut{at: len(t.folded), letter: c})
+	}
+}
+
+// begin makes room for a letter or digit: in a new word, in a new part of the last word, or in that part.
+func (t *Text) begin(c class, start int) {
+	if c == classChar || t.last == classChar {
+		t.endWord()
+	}
+	here, capital := cut{at: len(t.folded), start: start}, t.capital
+	t.capital.at = 0
+	switch {
+	case t.last == classSpace:
+		w := word{from: here.at, start: start, char: c == classChar}
+		if n := len(t.words); w.char && n > 0 {
+			w.joined = t.words[n-1].char && t.words[n-1].to == w.from
+		}
+		t.words = append(t.words, w)
+	case c == classUpper && t.last == classUpper:
+		t.capital = here
+	case c == classLower && capital.at > 0: // the S of HTTPServer
+		t.cuts = append(t.cuts, capital)
+	case c == classUpper:
+		t.cuts = append(t.cuts, here)
+	case (c == classDigit) != (t.last == classDigit):
+		here.digit = true
+		t.cuts = append(t.cuts, here)
+	}
+	t.last = c
+}
+
+// endWord ends the last word, unless it has ended, and adds its forms.
+func (t *Text) endWord() {
+	if t.last == classSpace {
+		return
+	}
+	t.last = classSpace
+	w := &t.words[len(t.words)-1]
+	if isDevanagari(t.folded[w.from:]) {
+		if plain := plainHindi(slices.Clone(t.folded[w.from:])); len(plain) > 0 {
+			t.folded, t.cuts, t.added = append(t.folded[:w.from], plain...), t.cuts[:0], t.added[:0]
+		}
+	}
+	w.to = len(t.folded)
+	if len(t.cuts) > 0 && w.to-w.from <= maxParted {
+		t.addParts(w)
+	}
+	if len(t.added) > 0 {
+		from, at := len(t.spelled), w.from
+		for _, c := range t.added {
+			t.spelled, at = append(append(t.spelled, t.folded[at:c.at]...), c.letter), c.at
+		}
+		t.spelled = append(t.spelled, t.folded[at:]...)
+		t.addForm(from, len(t.words)-1, len(t.words)-1, cut{at: w.from, start: w.start})
+	}
+	t.cuts, t.added = t.cuts[:0], t.added[:0]
+}
+
+// addParts adds the last word from each of its parts on, so that each is found by its beginning.
+func (t *Text) addParts(w *word) {
+	digits := 0
+	for _, c := range t.cuts {
+		if c.digit {
+			digits++
+		}
+	}
+	for _, c := range t.cuts {
+		if !c.digit || digits <= maxDigitCuts {
+			from := len(t.spelled)
+			t.spelled = append(t.spelled, t.folded[c.at:w.to]...)
+			t.addForm(from, len(t.words)-1, len(t.words)-1, c)
+		}
+	}
+}
+
+// addForm adds a form whose text is the end of t.spelled.
+func (t *Text) addForm(from, first, last int, at cut) {
+	t.words[first].hasForms = true
+	t.forms = append(t.forms, form{from: from, to: len(t.spelled), first: first, last: last, edge: at.at, start: at.start})
+}
+
+// addCompounds adds words that hyphens or apostrophes join as one word, from each of them on.
+func (t *Text) addCompounds() {
+	if len(t.symbols) == 0 {
+		return
+	}
+	before := len(t.forms)
+	for first := 0; first < len(t.words); {
+		last := first
+		for t.compounded(last) {
+			last++
+		}
+		for i := first; i < last && last-first < maxCompound; i++ {
+			from := len(t.spelled)
+			for k := i; k <= last; k++ {
+				t.spelled = append(t.spelled, t.textOf(k)...)
+			}
+			t.addForm(from, i, last, cut{at: t.words[i].from, start: t.words[i].start})
+		}
+		first = last + 1
+	}
+	if before > 0 && len(t.forms) > before {
+		slices.SortStableFunc(t.forms, func(a, b form) int { return a.first - b.first })
+	}
+}
+
+// compounded reports whether a word makes one with the next. The numbers of a date do not.
+func (t *Text) compounded(i int) bool {
+	if i+1 == len(t.words) {
+		return false
+	}
+	a, b := &t.words[i], &t.words[i+1]
+	return isJoiner(t.folded[a.to:b.from]) && !a.char && !b.char && (t.folded[a.to-1] > '9' || t.folded[b.from] > '9')
+}
+
+func isJoiner(gap []byte) bool { return len(gap) == 1 && (gap[0] == '-' || gap[0] == '\'') }
 
 // textOf returns the folded text of a word.
-func (t *Text) textOf(w *word) []byte { return t.folded[w.from:w.to] }
+func (t *Text) textOf(i int) []byte { return t.folded[t.words[i].from:t.words[i].to] }
 
-// followers appends the follower of each word. The terms are those of the text. Characters of
-// scripts without spaces need none, because their terms are pairs.
-func (t *Text) followers(dst []byte, terms []term) []byte {
-	next := 0
-	for i := range t.words {
-		for next < len(t.words) && t.words[next].at <= t.words[i].at {
-			next++
-		}
-		switch {
-		case next == len(t.words) || t.words[i].char || t.words[next].char:
-			dst = append(dst, noFollower)
-		case next+1 < len(t.words) && t.words[next+1].at == t.words[next].at:
-			dst = append(dst, anyFollower)
-		default:
-			dst = append(dst, terms[next].follower())
-		}
+// gap returns what is before a word, or after the last one.
+func (t *Text) gap(i int) []byte {
+	from, to := 0, len(t.folded)
+	if i > 0 {
+		from = t.words[i-1].to
 	}
-	return dst
+	if i < len(t.words) {
+		to = t.words[i].from
+	}
+	return t.folded[from:to]
 }
 
-// terms appends what the index has of the text: each word, and for each character of a script
-// without spaces the pair that it makes with the next one.
-func (t *Text) terms(dst []term) []term {
-	for i := range t.words {
-		to := t.words[i].to
-		if i+1 < len(t.words) && t.words[i+1].joined {
-			to = t.words[i+1].to
-		}
-		v, _ := makeTerm(t.folded[t.words[i].from:to])
-		dst = append(dst, v)
+// formsOf returns the forms that begin with a word, or within it.
+func (t *Text) formsOf(i int) []form {
+	if !t.words[i].hasForms {
+		return nil
 	}
-	return dst
+	from, _ := slices.BinarySearchFunc(t.forms, i, func(f form, i int) int { return f.first - i })
+	to := from
+	for to < len(t.forms) && t.forms[to].first == i {
+		to++
+	}
+	return t.forms[from:to]
 }

@@ -1,13 +1,14 @@
 package search
 
 import (
+	"hash/crc32"
 	"math/rand/v2"
 	"slices"
 	"strings"
 	"testing"
 	"unicode/utf16"
 
-	"github.com/clipperhouse/uax29/v2/words"
+	"golang.org/x/text/unicode/norm"
 
 	"github.com/klatch-chat/klatch/engine"
 )
@@ -29,6 +30,7 @@ func find(body string, clauses ...string) (marked []string, ok bool) {
 func parse(clauses []string) (list []engine.SearchWords) {
 	for _, c := range clauses {
 		w := engine.SearchWords{}
+		c, w.Or = strings.CutPrefix(c, "OR ")
 		c, w.Not = strings.CutPrefix(c, "-")
 		c, w.Exact = strings.CutPrefix(c, `"`)
 		w.Text = strings.TrimSuffix(c, `"`)
@@ -79,10 +81,91 @@ func TestMatch(t *testing.T) {
 		{"l’uomo è qui", "uomo|e", "uomo|è"},
 		{"red green", "red|-green", ""},
 		{"red blue", "red|-green", "red"},
+		{"a red dog", "red|cat|OR dog", "red|dog"},
+		{"a red cow", "red|cat|OR dog", ""},
 		{"😀 after emoji", "after", "after"},
-		{"v2.7.0 is out", "2.7", ""},
+		{"v2.7.0 is out", "2.7", "2.7"},
 		{"v2.7.0 is out", "v2.7", "v2.7"},
 		{"nothing", "!?", ""},
+
+		// Symbols that are typed must match, but not the punctuation of a sentence.
+		{"I like C++, not C", "C++", "C++"},
+		{"C is cool + cheap", "C++", ""},
+		{"C# and C++", "c#", "C#"},
+		{"Ｃ＃ in wide letters", "C#", "Ｃ＃"},
+		{"on ASP.NET now", ".NET", ".NET"},
+		{"the net. Net profit", ".NET", ""},
+		{"a bug, see #bug", "#bug", "#bug"},
+		{"bob, and @bob", "@bob", "@bob"},
+		{"a+b", "a+b", "a+b"},
+		{"a b", "a+b", ""},
+		{"f = () => 1", "=>", "=>"},
+		{"a = > b", "=>", ""},
+		{"x => y", `"x => y"`, "x => y"},
+		{"x y", `"x => y"`, ""},
+		{"it is 5€ now", "€", "€"},
+		{"it is $5 now", "€", ""},
+		{"a → b", "→", "→"},
+		{"thanks :)", ":)", ":)"},
+		{"why?", "?", "?"},
+		{"why not", "why?|?", "why"},
+		{"hello world", `"(hello, world!)"`, "hello world"},
+		{"你好 世界", "你好，世界", "你好 世界"},
+		{"run **deploy** now", "deploy", "deploy"},
+		{"call foo(1)", "foo()", "foo("},
+
+		// Parts of words, in any company.
+		{"v1.2.3", "1.2.3", "1.2.3"},
+		{"1-2-3", "1.2.3", ""},
+		{"pay INV4711 now", "4711", "4711"},
+		{"see “getUserName”", "UserName", "UserName"},
+		{"größeDerDatei", "datei", "Datei"},
+		{"klatch™ rocks", `"klatch"`, "klatch"},
+		{"3f9a2c7b1d0e", "7b1", ""},
+
+		// Other spellings.
+		{"I don't know", "dont", "don't"},
+		{"I don’t know", `"dont know"`, "don’t know"},
+		{"I don´t know", "don't", "don´t"},
+		{"I dont know", "don't", "dont"},
+		{"the Wi-Fi is down", "wifi", "Wi-Fi"},
+		{"the wifi is down", "Wi-Fi", "wifi"},
+		{"COVID-19", "covid19", "COVID-19"},
+		{"2026-12-25", "20261225", ""},
+		{"Herr Müller", "mueller", "Müller"},
+		{"Herr Mu\u0308ller", "mueller", "Mu\u0308ller"},
+		{"Herr Mueller", "Müller", "Mueller"},
+		{"Århus", "aarhus", "Århus"},
+		{"trust me", "true", ""},
+		{"👍🏽", "👍", "👍🏽"},
+		{"👍", "👍🏽", "👍"},
+
+		// Other forms.
+		{"the server", "servers", "server"},
+		{"the server", `"servers"`, ""},
+		{"a library", "libraries", "library"},
+		{"the libraries", "library", "libraries"},
+		{"it stopped", "stops", "stopped"},
+		{"we deployed", "deploying", "deployed"},
+		{"I hope so", "hoping", "hope"},
+		{"a new one", "news", ""},
+		{"a category", "cats", ""},
+		{"новая книга", "книги", "книга"},
+		{"الكتاب هنا", "كتاب", "الكتاب"},
+		{"والكتاب هنا", "كتاب", "والكتاب"},
+		{"كتاب هنا", "الكتاب", "كتاب"},
+		{"הספר כאן", "ספר", "הספר"},
+		{"ספר כאן", "הספר", "ספר"},
+		{"מלכים", "מלך", "מלכים"},
+		{"مدرسة", "مدرسه", "مدرسة"},
+		{"كتاب", "کتاب", "كتاب"},
+		{"على", "علی", "على"},
+		{"١٢٣", "123", "١٢٣"},
+		{"123", "۱۲۳", "123"},
+		{"१२३", "123", "१२३"},
+		{"\u095Bरूर", "जरूर", "\u095Bरूर"},
+		{"जरूर", "ज\u093Cरूर", "जरूर"},
+		{"हिन्दी", "हिंदी", "हिन्दी"},
 	} {
 		marked, ok := find(c.body, strings.Split(c.query, "|")...)
 		if got := strings.Join(marked, "|"); got != c.marked || ok != (c.marked != "") {
@@ -93,7 +176,7 @@ func TestMatch(t *testing.T) {
 
 // alphabet has what texts are made of: letters with and without accents, scripts without spaces,
 // marks, signs, capitals in the middle.
-var alphabet = []rune("aabcdeABCé\u0301ßøбвё京都東がか\u3099서울ไทยा.,_-' /'’🎉👩\u200d💻123ａ")
+var alphabet = []rune("aabcdeABCé\u0301ßøбвё京都東がか\u3099서울ไทยा.,_-' /'’🎉👩\u200d💻123ａ  ü+#€™الהन्ज़١\u200b")
 
 func randomText(rng *rand.Rand, n int) string {
 	r := make([]rune, 1+rng.IntN(n))
@@ -110,7 +193,13 @@ func checkTerms(t *testing.T, body, query string, exact bool) (matched bool) {
 		return false
 	}
 	marks, ok := q.Match(&engine.Message{Body: body})
+	tail := NewTail()
+	tail.Add(&Document{Body: body})
 	if !ok {
+		without := Compile(&engine.SearchQuery{All: true, Words: []engine.SearchWords{{Text: query, Exact: exact, Not: true}}})
+		if !tail.satisfies(0, without.conditions) {
+			t.Fatalf("%q does not match %q (exact: %v), but the index would leave it out", query, body, exact)
+		}
 		return false
 	}
 	size := len(utf16.Encode([]rune(body)))
@@ -119,10 +208,8 @@ func checkTerms(t *testing.T, body, query string, exact bool) (matched bool) {
 			t.Fatalf("%q in %q: marks %v", query, body, marks)
 		}
 	}
-	tail := NewTail()
-	tail.Add(&Document{Body: body})
-	if !tail.satisfies(0, q.patterns) {
-		t.Fatalf("%q matches %q (exact: %v), but the index would not find it: %x in %x", query, body, exact, q.patterns, tail.terms)
+	if !tail.satisfies(0, q.conditions) {
+		t.Fatalf("%q matches %q (exact: %v), but the index would not find it: %v in %x", query, body, exact, q.conditions, tail.terms.terms)
 	}
 	return true
 }
@@ -160,42 +247,96 @@ func BenchmarkTerms(b *testing.B) {
 	} {
 		b.Run(name, func(b *testing.B) {
 			var t Text
-			var terms []term
+			var terms termList
 			for b.Loop() {
 				t.Set(body)
-				terms = t.terms(terms[:0])
+				terms.reset()
+				terms.addText(&t)
 			}
 		})
 	}
 }
 
-// TestLettersAreWords: the short way through ordinary words gives what the general rules give.
-func TestLettersAreWords(t *testing.T) {
-	rng := rand.New(rand.NewPCG(3, 3))
-	short := 0
-	for range 20_000 {
-		var b strings.Builder
-		for range 1 + rng.IntN(8) {
-			if rng.IntN(4) == 0 {
-				b.WriteByte("aZ09"[rng.IntN(4)])
-			} else {
-				b.WriteRune(rune(0x80 + rng.IntN(0x800-0x80)))
-			}
-		}
-		s := b.String()
-		var quick, general Text
-		if !quick.addLetters(s, 0, len(s)) {
-			continue
-		}
-		short++
-		for it := words.FromString(s); it.Next(); {
-			general.addSegment(s, it.Start(), it.End())
-		}
-		if !slices.Equal(quick.words, general.words) || string(quick.folded) != string(general.folded) {
-			t.Fatalf("%q: %v %q, and by the rules %v %q", s, quick.words, quick.folded, general.words, general.folded)
+func TestLanguages(t *testing.T) {
+	for _, c := range []struct {
+		language, query, body string
+		found                 bool
+	}{
+		{"de-AT", "Häuser", "das Haus", true},
+		{"de", "Rechnungen", "die Rechnung", true},
+		{"de", "servers", "a server", true},
+		{"", "Häuser", "das Haus", false},
+		{"", "corner", "corn", false},
+		{"fr", "chevaux", "un cheval", true},
+		{"es", "canciones", "la canción", true},
+		{"it", "libri", "il libro", true},
+		{"nl", "boeken", "het boek", true},
+		{"pt_BR", "livros", "o livro", true},
+		{"tlh", "servers", "a server", true},
+	} {
+		q := Compile(&engine.SearchQuery{Language: c.language, Words: parse([]string{c.query})})
+		if _, found := q.Match(&engine.Message{Body: c.body}); found != c.found {
+			t.Errorf("%s: %q finds %q: %v", c.language, c.query, c.body, found)
 		}
 	}
-	if short < 1000 {
-		t.Errorf("only %d of the texts went the short way", short)
+}
+
+func TestMatchFiles(t *testing.T) {
+	m := &engine.Message{Body: "for the board", Files: []engine.Attachment{
+		{Name: "notes.txt"}, {Name: "budget-2026.pdf"}, {Name: "IMG_0042.jpg", Description: "a red car"},
+	}}
+	for query, want := range map[string][]int{
+		"budget": {1}, "budget-2026.pdf": {1}, ".pdf": {1}, "board|budget|notes": {0, 1}, `"red car"`: {2}, "0042": {2},
+		"board": {}, "board|-budget": nil, `"jpg a"`: nil, "budget|absent": nil,
+	} {
+		_, files, ok := Compile(&engine.SearchQuery{Words: parse(strings.Split(query, "|"))}).MatchFiles(m)
+		if ok != (want != nil) || !slices.Equal(files, want) {
+			t.Errorf("%s: %v, %v; want %v", query, files, ok, want)
+		}
+	}
+}
+
+func TestHasLink(t *testing.T) {
+	for text, want := range map[string]bool{
+		"https://example.org": true, "see HTTP://example.org": true, "www.example.org": true, "(WWW.пример.рф)": true,
+		"见www.example.org": true, "mailto:ada@example.org": true, "[a](www.example.org)": true, "<https://example.org>": true,
+		"awww.so nice": false, "www.": false, "www. example": false, "https://": false, "http: the protocol": false,
+		"example.org": false, "ftp://example.org": false, "": false,
+	} {
+		if hasLink(text) != want {
+			t.Errorf("%q has a link: %v", text, !want)
+		}
+	}
+}
+
+// TestLettersOfLibraries fails when a new version of a library compares Arabic or Hindi letters in another
+// way. Then stored indexes are wrong: raise searchVersion in package storage, and note the new sum here.
+func TestLettersOfLibraries(t *testing.T) {
+	var all []rune
+	for r := rune(0); r < 0x100; r++ {
+		all = append(all, 0x600+r, ' ', 'न', 0x900+r%0x80, 'क', ' ')
+	}
+	var text Text
+	text.Set(string(all))
+	if sum := crc32.ChecksumIEEE(text.folded); sum != 0xfa89a0a0 {
+		t.Errorf("the sum is %#x", sum)
+	}
+}
+
+// TestNormalForms: a text has the same words, however its characters are composed.
+func TestNormalForms(t *testing.T) {
+	rng := rand.New(rand.NewPCG(3, 3))
+	var composed, decomposed Text
+	for range 20_000 {
+		r := make([]rune, 1+rng.IntN(8))
+		for i := range r {
+			r[i] = 'A' + rng.Int32N([]rune{60, 0x600, 0xE00, 0x2000 - 'A'}[rng.IntN(4)])
+		}
+		s := norm.NFKC.String(string(r))
+		composed.Set(s)
+		decomposed.Set(norm.NFD.String(s))
+		if string(composed.folded) != string(decomposed.folded) || len(composed.words) != len(decomposed.words) {
+			t.Fatalf("%+q: %+q, and decomposed %+q", s, composed.folded, decomposed.folded)
+		}
 	}
 }

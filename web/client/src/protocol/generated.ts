@@ -96,6 +96,10 @@ export interface AckSearch {
   next: string | null;
   /** The node is still indexing its messages */
   incomplete: boolean;
+  /** The words of q that leave messages out, such as -rf */
+  excluded?: string[];
+  /** With excluded: the search that takes them as text */
+  literal?: string;
   ref?: number;
 }
 
@@ -536,9 +540,13 @@ export interface ClientSearch {
   q: string;
   /** An id, or next of the previous page */
   after?: string;
+  /** A tag such as de: other forms of its words are found, besides English ones */
+  language?: string;
   limit?: number;
   ref?: number;
-  /** Minutes by which the clock is ahead of UTC, for days in q */
+  /** Where the days in q begin, such as Europe/Berlin */
+  time_zone?: string;
+  /** Minutes by which the clock is ahead of UTC; counts if time_zone is missing or unknown */
   utc_offset?: number;
 }
 
@@ -711,6 +719,8 @@ export interface FoundMessage {
   edited_at?: string;
   /** The whole room is mentioned */
   everyone?: boolean;
+  /** The indexes of the attachments whose name or description matches */
+  matched_attachments?: number[];
   /** The members that the body mentions */
   mentions?: string[];
   nonce?: string;
@@ -1638,6 +1648,10 @@ export interface SearchPage {
   next: string | null;
   /** The node is still indexing its messages, and may have more */
   incomplete: boolean;
+  /** The words of the search that leave messages out, such as -rf */
+  excluded?: string[];
+  /** With excluded: the search that takes them as text */
+  literal?: string;
 }
 
 /** A frame succeeded. The other fields are its result, and depend on the type of that frame */

@@ -1,0 +1,63 @@
+package storage
+
+import (
+	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/storage/search"
+)
+
+// A search may combine a word of an edit with a file of the post. So one document must have both: that
+// of whichever event this node gets later.
+
+// documentOf returns what to index of a log entry, if anything. What cannot be read is a finding of
+// Check, and no reason to find nothing else.
+func documentOf(origin engine.Origin, entry []byte, parts *prober) *search.Document {
+	head, e, err := parseEntry(entry)
+	if err != nil {
+		return nil
+	}
+	if head.Kind != engine.KindPosted {
+		edit := editOf(e)
+		if edit == nil {
+			return nil
+		}
+		m := &message{room: e.Room, id: edit.Message, edited: edit}
+		if !m.probe(parts, subPost) {
+			m.author, m.posted = e.User, &engine.Posted{}
+		}
+		return m.document()
+	}
+	m := &message{room: head.Room, id: engine.MakeID(head.Stamp, origin)}
+	if !m.probe(parts, subPost) {
+		return nil
+	}
+	if len(m.posted.Files) > 0 && !m.probe(parts, subEdit) {
+		m.edited = nil
+	}
+	return m.document()
+}
+
+// editOf returns the payload of an edit, and nil for other events.
+func editOf(e *engine.Event) *engine.Edited {
+	p := &engine.Edited{}
+	if e == nil || e.Kind != engine.KindEdited || decodeRecord(e.Data, p) != nil {
+		return nil
+	}
+	return p
+}
+
+// probe reads one part of a message, and reports whether there is one.
+func (m *message) probe(parts *prober, sub byte) bool {
+	v, err := parts.get(messageKey(m.room, m.id, sub))
+	return err == nil && v != nil && m.put(sub, v) == nil
+}
+
+func (m *message) document() *search.Document {
+	d := &search.Document{Room: m.room, Stamp: m.id.Stamp(), Author: m.author, Body: m.posted.Body, Files: len(m.posted.Files) > 0}
+	if m.edited != nil {
+		d.Body = m.edited.Body
+	}
+	for _, f := range m.posted.Files {
+		d.Names += f.Name + "\x00" + f.Description + "\x00"
+	}
+	return d
+}
