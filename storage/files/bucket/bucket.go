@@ -51,7 +51,7 @@ import (
 type Bucket struct {
 	client   minio.Core
 	keys     *keyring
-	pointers pointers
+	pointers *pointers
 	url      string
 	name     string
 	prefix   string // empty, or with a slash at its end
@@ -70,7 +70,7 @@ func New(text string) (*Bucket, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &Bucket{client: minio.Core{Client: client}, keys: keys, url: text, name: name, prefix: prefix}, nil
+	return &Bucket{client: minio.Core{Client: client}, keys: keys, pointers: new(pointers), url: text, name: name, prefix: prefix}, nil
 }
 
 // Parse returns an error if a URL does not name a bucket.
