@@ -6,6 +6,7 @@ test.each([
   ["fr", { filter: "", typed: "fr" }],
   ["beans from:", { filter: "from", typed: "" }],
   ["beans FROM:@Ad", { filter: "from", typed: "ad" }],
+  ["beans -from:bo", { filter: "from", typed: "bo", from: 7 }],
   ["in:#cof", { filter: "in", typed: "cof" }],
   ["https://a", { filter: "", typed: "https://a" }],
   ["beans ", { filter: "", typed: "" }],
@@ -19,13 +20,20 @@ test("a part that the caret is in is replaced whole", () => {
 
 test("nothing is completed in a phrase", () => {
   expect(partAt('"away from:', 11)).toBeNull();
+  expect(partAt("«away from:", 11)).toBeNull();
   expect(partAt('"away" from:', 12)).not.toBeNull();
 });
 
 test.each([
   ["beans from:", "beans"],
-  ["from: beans", "beans"],
-  ["in:# beans", "beans"],
+  ["beans -in:#", "beans"],
+  ["error in: main", "error in: main"],
+  ["=>", "=>"],
+  ["€", "€"],
+  ["C#", "C#"],
+  ['"sent from:', '"sent from:'],
+  ['"red car "', '"red car "'],
+  ["beans «", "beans"],
   ["from:ada  beans ", "from:ada beans"],
   ["error: 5", "error: 5"],
   ["has:", ""],

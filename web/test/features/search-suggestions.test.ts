@@ -2,7 +2,7 @@ import type { Member } from "@klatch/client";
 import { expect, test } from "vitest";
 import { me, room } from "../../client/test/make.ts";
 import { partAt } from "../../src/features/search/filters.ts";
-import { choicesFor, forServer } from "../../src/features/search/search-suggestions.ts";
+import { choicesFor } from "../../src/features/search/search-suggestions.ts";
 import type { Chat } from "../../src/state/chat.ts";
 import { chatWithRoom } from "../make-chat.ts";
 
@@ -21,7 +21,7 @@ function chat(): Chat {
 const offered = (text: string): string[] => choicesFor(chat(), text, partAt(text, text.length)).map((c) => c.text);
 
 test.each([
-  ["", ["from:", "in:", "during:", "before:", "after:", "has:link ", "has:file "]],
+  ["", ["in:* ", "from:", "in:", "during:", "before:", "after:", "has:link ", "has:file "]],
   ["beans ", []],
   ["b", []],
   ["be", ["before:"]],
@@ -29,6 +29,10 @@ test.each([
   ["from:bob", []],
   ["in:te", ["in:tea-time "]],
   ["in:rob", ["in:@bob "]],
+  ["in:*", []],
+  ["-in:te", ["in:tea-time "]],
+  ["on:tod", ["on:today "]],
+  ["from:ber", ["from:bob "]],
   ["has:", ["has:link ", "has:file "]],
   ["has:f", ["has:file "]],
   ["during:yes", ["during:yesterday "]],
@@ -50,8 +54,4 @@ test("months are offered as the server reads them, the last one first", () => {
   expect(months.length).toBeGreaterThan(5);
   expect(months).toEqual([...months].sort().reverse());
   expect(months.every((m) => /^before:\d{4}-\d\d $/.test(m))).toBe(true);
-});
-
-test("the server is told of a direct room by its id", () => {
-  expect(forServer(chat(), "beans in:@Bob in:tea-time in:@nobody")).toBe("beans in:D in:tea-time in:@nobody");
 });

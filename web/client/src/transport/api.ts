@@ -60,9 +60,11 @@ export function bindApi(http: Http) {
     setMember: (room: string, user: string, role: wire.RoleInRoom = "member") => request<void>("PUT", `${roomPath(room)}/members/${escape(user)}`, { role }),
     removeMember: (room: string, user: string) => request<void>("DELETE", `${roomPath(room)}/members/${escape(user)}`),
 
-    /** Finds messages, newest first. Dates in the query are in the local time zone. */
-    search: (q: string, page?: ListQuery, options?: RequestOptions) =>
-      request<wire.SearchPage>("GET", `/search${query({ q, utc_offset: -new Date().getTimezoneOffset(), ...page })}`, undefined, options),
+    /** Finds messages, newest first. Dates in the query are in the local time zone. A `language`, such as "de", adds its word forms to the English ones. */
+    search: (q: string, page?: ListQuery & { language?: string }, options?: RequestOptions) => {
+      const zone = { time_zone: new Intl.DateTimeFormat().resolvedOptions().timeZone, utc_offset: -new Date().getTimezoneOffset() }; // the offset counts if the server lacks the zone
+      return request<wire.SearchPage>("GET", `/search${query({ q, ...zone, ...page })}`, undefined, options);
+    },
     /** Posts once, without the retries of `Client.send`. */
     post: (room: string, message: wire.NewMessage) => request<wire.Message>("POST", `${roomPath(room)}/messages`, message),
     /** Posts a system message, without being a member. Only administrators may. */

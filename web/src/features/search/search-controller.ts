@@ -6,6 +6,7 @@ import { words } from "../../i18n/lazy-words.ts";
 import { api } from "../../state/api.ts";
 import type { Chat } from "../../state/chat.ts";
 import { errorText, sentence } from "../../state/error-text.ts";
+import { isolated } from "../../text/isolate.ts";
 
 /**
  * Paused is a search that found nothing in many messages, and continues when somebody wants it to. Refused is a text that
@@ -24,6 +25,8 @@ export class SearchController {
   readonly state = signal<State>("idle");
   readonly answered = signal(""); // the text that the results are for
   readonly incomplete = signal(false);
+  /** The words that those results leave out, and the search that has them as text. */
+  readonly exclusion = signal<{ parts: readonly string[]; literal: string } | null>(null);
   readonly refusal = signal("");
   private text = "";
   private next = ""; // the page after those that are here
@@ -48,6 +51,7 @@ export class SearchController {
     if (text) return this.soon(pause);
     this.found.value = [];
     this.incomplete.value = false;
+    this.exclusion.value = null;
     this.state.value = "idle";
   }
 
@@ -86,7 +90,7 @@ export class SearchController {
     const late = setTimeout(() => request.abort(), longest);
     try {
       const most = this.next ? pageSize : Math.min(Math.max(pageSize, this.isStale ? 0 : this.found.peek().length), mostAgain);
-      const page = await api.search(this.text, { limit: most, after: this.next }, { signal: request.signal });
+      const page = await api.search(this.text, { limit: most, after: this.next, language: language() }, { signal: request.signal });
       if (this.request === request) this.show(page);
     } catch (e) {
       if (this.request === request) this.fail(e);
@@ -95,27 +99,36 @@ export class SearchController {
     }
   }
 
-  private show({ items, next, incomplete }: SearchPage): void {
+  private show({ items, next, incomplete, excluded, literal }: SearchPage): void {
     const shown = items.filter((m) => !this.chat.hides(m));
     this.empty = shown.length > 0 ? 0 : this.empty + 1;
     this.answered.value = this.text;
     this.found.value = this.next === "" ? shown : [...this.found.peek(), ...shown];
     this.incomplete.value = incomplete;
+    this.exclusion.value = excluded && literal ? { parts: excluded, literal } : null;
     this.next = next ?? "";
     this.state.value = next === null ? "end" : this.empty < mostEmpty ? "more" : "paused";
   }
 
   private fail(e: unknown): void {
     if (e instanceof ServerError && e.code === "rate_limited") return this.soon(e.retryAfterMs || 1000);
-    if (this.isStale) this.found.value = [];
+    if (this.isStale) {
+      this.found.value = [];
+      this.exclusion.value = null;
+    }
     this.refusal.value = refusalOf(e);
     this.state.value = e instanceof ServerError && e.fields.length > 0 ? "refused" : "failed";
   }
 }
 
+/** The server always finds English word forms. A page in English may stand in for a language that it does not have. */
+const language = (): string => (words.lang === "en" ? (globalThis.navigator?.language ?? "en") : words.lang);
+
+/** The server's explanation names the cause, but is in English: other languages put a sentence of their own before it. */
 function refusalOf(e: unknown): string {
   if (!(e instanceof ServerError)) return errorText(e);
   const said = words.searchRefused[e.fields[0]?.code ?? e.code];
-  if (said || e.fields.length === 0) return said ?? errorText(e);
-  return /^\w+:/.test(e.message) ? `${e.message}.` : sentence(e.message); // a filter is written small
+  if (e.fields.length === 0) return said ?? errorText(e);
+  const cause = /^\w+:/.test(e.message) ? `${e.message}.` : sentence(e.message); // a filter is written small
+  return said ? `${said} ${isolated(cause)}` : cause;
 }

@@ -4,9 +4,9 @@ import type { FoundMessage, Room } from "@klatch/client";
 import { useEffect, useLayoutEffect, useMemo, useRef } from "preact/hooks";
 import { words } from "../../i18n/lazy-words.ts";
 import { excerpt } from "../../markdown/excerpt.ts";
-import { summary } from "../../markdown/summary.ts";
 import { api } from "../../state/api.ts";
 import type { Chat } from "../../state/chat.ts";
+import { contained } from "../../text/isolate.ts";
 import { fullTime, pastTime } from "../../text/time.ts";
 import { Avatar } from "../../ui/avatar.tsx";
 import { Icon } from "../../ui/icon.tsx";
@@ -84,13 +84,17 @@ function putAway(): void {
   if (touch.matches) (document.activeElement as HTMLElement | null)?.blur();
 }
 
+/** The public rooms that the user has not joined, while their names are on their way. */
+const requested = new Set<string>();
+
 function Result({ chat, message: m, id, chosen, go }: ResultProps) {
   const { store } = chat;
   const { users } = store.people;
   useEffect(() => {
     void chat.lookup.user(m.user);
-    // A public room that was named by in:, and that one is not in.
-    if (!store.rooms.peek(m.room)) api.room(m.room).then((r) => store.rooms.set(r), () => undefined);
+    if (store.rooms.peek(m.room) || requested.has(m.room)) return;
+    requested.add(m.room);
+    void api.room(m.room).then((r) => store.rooms.set(r), () => undefined).then(() => requested.delete(m.room));
   }, [m.id]);
   const pieces = useMemo(() => excerpt(m.body, m.marks), [m]);
   const r = store.rooms.get(m.room);
@@ -112,14 +116,23 @@ function Result({ chat, message: m, id, chosen, go }: ResultProps) {
           </time>
         </div>
         {m.body && <p dir="auto">{pieces.map((p) => (p.found ? <mark>{p.text}</mark> : chat.withNames(p.text, m)))}</p>}
-        {m.attachments && (
-          <p class="names">
-            <Icon name="file" />
-            <bdi>{summary({ body: "", attachments: m.attachments })}</bdi>
-          </p>
-        )}
+        {m.attachments && <FileNames message={m} />}
       </div>
     </li>
+  );
+}
+
+/** The files that match come first, each with its description, because that may be what matches. */
+function FileNames({ message: { attachments = [], matched_attachments: matched = [] } }: { message: FoundMessage }) {
+  const names = [
+    ...attachments.filter((_, i) => matched.includes(i)).map((f) => <mark>{contained(f.description ? `${f.name} (${f.description})` : f.name)}</mark>),
+    ...attachments.filter((_, i) => !matched.includes(i)).map((f) => contained(f.name)),
+  ];
+  return (
+    <p class="names">
+      <Icon name="file" />
+      {names.map((name, i) => [i > 0 && ", ", <bdi>{name}</bdi>])}
+    </p>
   );
 }
 

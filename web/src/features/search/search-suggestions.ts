@@ -13,13 +13,13 @@ import type { Choice } from "../../ui/suggestions.tsx";
 import { filters, type Filter, type Part } from "./filters.ts";
 
 const most = 8;
-const icons: Record<Exclude<Filter, "has">, IconName> = { from: "users", in: "hash", during: "calendar", before: "calendar", after: "calendar" };
+const icons: Record<Exclude<Filter, "has">, IconName> = { from: "users", in: "hash", during: "calendar", on: "calendar", before: "calendar", after: "calendar" };
 
-/** The choices for a part of a search; for an empty search the room that is open, and all filters. */
+/** The choices for a part of a search; for an empty search the room that is open, and the filters. */
 export function choicesFor(chat: Chat, text: string, part: Part | null): readonly Choice[] {
   if (!part) return [];
   const { filter, typed } = part;
-  if (!filter && text.trim() === "") return [...here(chat), ...filters.flatMap(filterChoices)];
+  if (!filter && text.trim() === "") return [...here(chat), everywhere(), ...filters.filter((f) => f !== "on").flatMap(filterChoices)]; // on: is another name of during:
   if (!filter) return typed.length > 1 ? filters.filter((f) => f.startsWith(typed)).flatMap(filterChoices) : [];
   const found = valuesOf(chat, filter, typed);
   const isDone = found.length === 1 && found[0]!.text.trim() === `${filter}:${typed}`;
@@ -31,15 +31,17 @@ function plain(icon: IconName, label: string, note: string, text: string): Choic
   return { key: text, sign: "", icon, user: "", label, note, text };
 }
 
+const everywhere = (): Choice => plain("compass", "in:*", words.searchFilters.everywhere, "in:* ");
+
 function filterChoices(f: Filter): Choice[] {
   const notes = words.searchFilters;
-  if (f !== "has") return [plain(icons[f], `${f}:`, notes[f], `${f}:`)];
+  if (f !== "has") return [plain(icons[f], `${f}:`, notes[f === "on" ? "during" : f], `${f}:`)];
   return [plain("link", "has:link", notes.has, "has:link "), plain("file", "has:file", notes.file, "has:file ")];
 }
 
 function valuesOf(chat: Chat, filter: Filter, typed: string): Choice[] {
   if (filter === "from") return people(chat.store, typed);
-  if (filter === "in") return rooms(chat, typed);
+  if (filter === "in") return [...rooms(chat, typed), ..."*".startsWith(typed) ? [everywhere()] : []];
   if (filter === "has") return filterChoices("has").filter((c) => c.text.startsWith(`has:${typed}`));
   return periods(filter, typed);
 }
@@ -104,15 +106,7 @@ function partnerIn(store: ChatStore, r: Room): string | undefined {
   return user && `@${user.username}`;
 }
 
-/** A search as the server reads it, which knows direct rooms by their id only. */
-export function forServer({ store }: Chat, text: string): string {
-  return text.replace(/(?<!\S)in:(@\S+)/gi, (part, name: string) => {
-    const r = store.rooms.joined.peek().find((r) => partnerIn(store, r) === name.toLowerCase());
-    return r ? `in:${r.id}` : part;
-  });
-}
-
-function periods(filter: "during" | "before" | "after", typed: string): Choice[] {
+function periods(filter: Filter, typed: string): Choice[] {
   const now = new Date();
   const name = new Intl.DateTimeFormat(locale, { month: "long", year: "numeric" });
   const months = Array.from({ length: 12 }, (_, ago) => {

@@ -6,19 +6,20 @@ import { useEffect, useId, useMemo, useRef } from "preact/hooks";
 import { words } from "../../i18n/lazy-words.ts";
 import type { Chat } from "../../state/chat.ts";
 import { goTo, messageHref } from "../../state/route.ts";
+import { isolated } from "../../text/isolate.ts";
 import { closeDialog, Dialog } from "../../ui/dialog.tsx";
 import { Icon } from "../../ui/icon.tsx";
 import { isComposing, replaceText, touch } from "../../ui/keyboard.ts";
 import { optionId } from "../../ui/option-id.ts";
 import { Suggestions, type Choice } from "../../ui/suggestions.tsx";
-import { partAt, searchable, type Part } from "./filters.ts";
+import { namesRooms, partAt, searchable, type Part } from "./filters.ts";
 import { SearchController } from "./search-controller.ts";
 import { Results, type Last } from "./search-results.tsx";
-import { choicesFor, forServer, meet } from "./search-suggestions.ts";
+import { choicesFor, meet } from "./search-suggestions.ts";
 
 let last: Last | null = null;
 
-const longest = 500; // characters that the server takes
+const longest = 2000; // characters that the server takes
 const patience = 120; // milliseconds before the server is asked for names
 
 export function Search({ chat }: { chat: Chat }) {
@@ -48,7 +49,7 @@ export function Search({ chat }: { chat: Chat }) {
     kept.text = input.current!.value;
     kept.shown = "";
     offer();
-    finder.find(forServer(chat, searchable(kept.text)));
+    finder.find(searchable(kept.text));
     if (part.current?.filter === "from") void ask(part.current.typed);
   };
   /** Not all people are known here. */
@@ -58,8 +59,8 @@ export function Search({ chat }: { chat: Chat }) {
     if (!isWanted()) return;
     if ((await meet(chat, name).catch(() => false)) && isWanted()) offer(); // offline: those who are known are offered
   };
-  const clear = (): void => {
-    input.current!.value = "";
+  const write = (text: string): void => {
+    input.current!.value = text;
     input.current!.focus();
     read();
   };
@@ -112,6 +113,9 @@ export function Search({ chat }: { chat: Chat }) {
   const found = finder.found.value;
   const at = chosen.value;
   const active = at < 0 || at >= offered + found.length ? undefined : at < offered ? optionId(list, at) : optionId(results, at - offered);
+  const exclusion = finder.exclusion.value;
+  const answered = finder.answered.value;
+  const widens = !blank.value && answered !== "" && !namesRooms(answered) && !["idle", "refused", "failed"].includes(finder.state.value);
   const lists = [offered > 0 && list, found.length > 0 && results].filter(Boolean).join(" ");
   return (
     <Dialog title={words.searchMessages}>
@@ -137,15 +141,33 @@ export function Search({ chat }: { chat: Chat }) {
             data-testid="search"
           />
           {!blank.value && (
-            <button type="button" onClick={clear}>
+            <button type="button" onClick={() => write("")}>
               {words.clear}
             </button>
           )}
         </div>
         <Suggestions id={list} completer={{ choices, chosen }} take={complete} />
         {blank.value && <p class="hint">{words.searchHint}</p>}
+        <div role="status">
+          {exclusion && (
+            <p class="search-note" data-testid="search-excluded">
+              <span>{words.searchExcludes(exclusion.parts.map((p) => isolated(p.slice(1))).join(", "))}</span>
+              <button type="button" onClick={() => write(exclusion.literal)}>
+                {words.searchLiteral(isolated(exclusion.parts.join(" ")))}
+              </button>
+            </p>
+          )}
+        </div>
+        {widens && (
+          <p class="search-note">
+            <span>{words.searchedOwnRooms}</span>
+            <button type="button" onClick={() => write(`in:* ${kept.text}`)}>
+              {words.searchEverywhere}
+            </button>
+          </p>
+        )}
         <p role="status" class="soft" data-testid="search-status">
-          {statusOf(finder, offered > 0)}
+          {statusOf(finder, offered > 0 && Boolean(part.current?.filter))}
         </p>
         <div role="status" class="hidden">
           {found.length > 0 && finder.state.value !== "busy" && words.foundMessages(found.length)}
