@@ -15,6 +15,7 @@ import (
 
 	"github.com/chromedp/cdproto/emulation"
 	"github.com/chromedp/cdproto/input"
+	"golang.org/x/image/tiff"
 
 	"github.com/klatch-chat/klatch/internal/testenv"
 	"github.com/klatch-chat/klatch/web/browsertest"
@@ -133,6 +134,57 @@ func TestUnshowableFiles(t *testing.T) {
 	ada.Until("see a player with a download", `%s.querySelector("video").videoWidth > 0 && %s.querySelector("audio")`, fileCard("film.mp4"), fileCard("song.wav"))
 	ada.accessible("players")
 	ada.shots("cards")
+}
+
+// TestPreviewOnly: the preview stands in for a format that browsers lack, and the download is the original.
+func TestPreviewOnly(t *testing.T) {
+	t.Parallel()
+	ada, _, _, _, _ := cafe(t)
+	p, err := png.Decode(bytes.NewReader(picture(t, 800, 600)))
+	var scan bytes.Buffer
+	if err == nil {
+		err = tiff.Encode(&scan, p, nil)
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	ada.sendFiles("a scan", tempFile(t, "scan.tif", scan.Bytes()))
+	const isPreview = `((i) => i.naturalWidth === 800 && i.src.includes("preview"))(document.querySelector("[data-testid=%s] img"))`
+	ada.Until("see its preview", isPreview, "picture")
+	ada.ClickOn(`document.querySelector("[data-testid=picture]")`)
+	ada.Until("see it large", isPreview, "lightbox")
+	if got := browsertest.Value[string](ada.Window, `fetch(document.querySelector("[data-testid=lightbox] a[download='scan.tif']").href).then((r) => r.headers.get("Content-Type"))`); got != "image/tiff" {
+		t.Errorf("the download is %s", got)
+	}
+}
+
+// TestVoiceMemos: a recording is an audio player, also in a thread, and also with the type that earlier releases stored.
+func TestVoiceMemos(t *testing.T) {
+	t.Parallel()
+	ada, _, _, bob, room := cafe(t)
+	ada.goTo(room + "/thread/" + say(bob, room, "how does it sound?"))
+	ada.Until("have the thread", `document.querySelector(".thread [data-testid=composer]")`)
+	ada.Eval(`new Promise((done) => {
+		const audio = new AudioContext(), tone = audio.createOscillator();
+		const recorder = new MediaRecorder(tone.connect(audio.createMediaStreamDestination()).stream), parts = [];
+		recorder.ondataavailable = ({ data }) => parts.push(data) && new Blob(parts).size > 2000 && recorder.state === "recording" && recorder.stop();
+		recorder.onstop = () => done((window.memo = parts, true));
+		tone.start();
+		recorder.start(100);
+	})`)
+	for _, name := range []string{"new.webm", "old.webm"} {
+		ada.Eval(fmt.Sprintf(`{
+			const clipboardData = new DataTransfer();
+			clipboardData.items.add(new File(memo, %q, { type: "video/webm" }));
+			document.querySelector(".thread [data-testid=composer]").dispatchEvent(new ClipboardEvent("paste", { clipboardData, bubbles: true, cancelable: true }));
+		}`, name))
+		ada.Until("have uploaded it", uploaded, 1)
+		ada.ClickOn(`document.querySelector(".thread .send")`)
+		ada.Until("see an audio player for "+name, `((c) => c.closest(".thread") && c.querySelector("audio") && !c.querySelector("video"))(%s)`, fileCard(name))
+		ada.Eval(`{ const { parse } = JSON; JSON.parse = (text) => parse(text.replaceAll("audio/webm", "video/webm")) }`)
+	}
+	ada.Until("have told them apart by type, then by content", `%s.matches(".for-audio") && %s.matches(".for-video")`, fileCard("new.webm"), fileCard("old.webm"))
+	ada.shots("memos")
 }
 
 // TestLongImages: a long screenshot and a panorama are cropped in the timeline, and the lightbox zooms and pans them.

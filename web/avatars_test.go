@@ -27,6 +27,8 @@ func TestAvatars(t *testing.T) {
 	ada.Until("see it at the message", face+`?.naturalWidth === 256`)
 	ada.Click("Remove photo")
 	ada.Until("see the initials again", `!`+face)
+	ada.Run(chromedp.SetUploadFiles(chromedp.CSS(`dialog [data-testid=picture][accept*="image/webp"]`), []string{tempFile(t, "ada.webp", mediaSample(t, "animated.webp"))}))
+	ada.Until("see an animated WebP too", face+`?.naturalWidth > 0`)
 	ada.Run(escape)
 	ada.Until("be back", `!document.querySelector("dialog")`)
 

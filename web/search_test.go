@@ -117,9 +117,11 @@ func TestSearchAsTyped(t *testing.T) {
 func TestPeopleByPartOfName(t *testing.T) {
 	t.Parallel()
 	ada, n, _, _, room := cafe(t)
-	n.register(t, "will", "William Lovelace").call("POST", "/rooms/"+room+"/join", nil, nil)
+	will := n.register(t, "will", "William Lovelace")
+	will.call("POST", "/rooms/"+room+"/join", nil, nil)
+	say(will, room, "hello")
+	ada.Sees("hello")
 	offered := options + `.some((o) => o.textContent.includes("William Lovelace"))`
-	ada.Until("know the new member", `document.body.innerText.includes("William Lovelace") || innerWidth < 1100`)
 	ada.Type("@lace")
 	ada.Until("be offered a mention", offered)
 	ada.Run(escape)
