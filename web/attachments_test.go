@@ -15,6 +15,7 @@ import (
 
 	"github.com/chromedp/cdproto/emulation"
 	"github.com/chromedp/cdproto/input"
+	"github.com/chromedp/chromedp"
 	"golang.org/x/image/tiff"
 
 	"github.com/klatch-chat/klatch/internal/testenv"
@@ -343,4 +344,8 @@ func TestUploadBehindNginx(t *testing.T) {
 			t.Errorf("the largest request for %s had %d bytes, want %d", name, got, want)
 		}
 	}
+
+	ada.Click("Settings")
+	ada.Run(chromedp.SetUploadFiles(chromedp.CSS(`dialog [data-testid=picture]`), []string{tempFile(t, "ada.png", make([]byte, 1<<20+1))}))
+	ada.Until("read that the proxy refuses the avatar", `document.querySelector("dialog").textContent.includes("proxy refused the upload")`)
 }

@@ -132,7 +132,7 @@ func TestPeopleByPartOfName(t *testing.T) {
 	ada.Run(escape)
 	ada.Until("be back", `!document.querySelector("dialog")`)
 
-	ada.Click("New direct message")
+	ada.Click("New message")
 	ada.Run(chromedp.SendKeys(chromedp.CSS("dialog input"), "lace"))
 	ada.Until("be offered a partner", offered)
 	ada.Run(escape)

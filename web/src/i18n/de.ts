@@ -298,6 +298,9 @@ export const words: Words = {
   describeFile: (name) => `Beschreibung von ${name}`,
   removeFile: (name) => `${name} entfernen`,
   uploading: (name) => `${name} wird hochgeladen`,
+  uploadErrors: {
+    proxy_too_large: "Ein Proxy vor dem Server hat den Upload abgelehnt. Bitte die Administration, sein Größenlimit zu erhöhen.",
+  },
   notUploaded: "Hochladen fehlgeschlagen. Prüfe, ob die Datei noch vorhanden ist, und versuche es erneut.",
   fileTooLarge: (most) => `Die Datei ist zu groß. Das Limit liegt bei ${most}.`,
   tooManyFiles: (most) => `Du kannst bis zu ${most} Dateien anhängen. Sende die übrigen in einer weiteren Nachricht.`,
@@ -453,7 +456,6 @@ export const words: Words = {
     unauthorized: "Der Benutzername oder das Passwort ist falsch.",
   },
   errors: {
-    proxy_too_large: "Ein Proxy vor dem Server hat den Upload abgelehnt. Bitte die Administration, sein Größenlimit zu erhöhen.",
     not_found: "Das wurde gelöscht, oder du hast keinen Zugriff. Bitte einen Inhaber des Raums, dich hinzuzufügen.",
     not_caught_up: "Der Server synchronisiert noch. Versuche es gleich noch einmal.",
     unavailable: "Der Server kann das gerade nicht speichern. Versuche es gleich noch einmal.",

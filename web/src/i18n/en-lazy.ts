@@ -200,6 +200,9 @@ export const enLazy = {
   describeFile: (name: string) => `Description of ${name}`,
   removeFile: (name: string) => `Remove ${name}`,
   uploading: (name: string) => `Uploading ${name}`,
+  uploadErrors: {
+    proxy_too_large: "The server’s proxy refused the upload. Ask an administrator to raise its limit.",
+  },
   notUploaded: "Upload failed. Check that the file still exists and try again.",
   fileTooLarge: (most: string) => `This file is too large. The limit is ${most}.`,
   tooManyFiles: (most: number) => `You can attach up to ${most} files. Send the rest in another message.`,

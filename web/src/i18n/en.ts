@@ -137,7 +137,6 @@ export const en = {
 
   /** What to do about a failure, where the server's own words do not say it. */
   errors: {
-    proxy_too_large: "The server’s proxy refused the upload. Ask an administrator to raise its limit.",
     not_found: "This was deleted, or you don’t have access. Ask a room owner to add you.",
     not_caught_up: "The server is still syncing. Try again in a moment.",
     unavailable: "The server can’t save this right now. Try again in a moment.",

@@ -298,6 +298,9 @@ export const words: Words = {
   describeFile: (name) => `Descripción de ${name}`,
   removeFile: (name) => `Quitar ${name}`,
   uploading: (name) => `Subiendo ${name}`,
+  uploadErrors: {
+    proxy_too_large: "Un proxy delante del servidor ha rechazado la subida. Pide a la administración que aumente su límite de tamaño.",
+  },
   notUploaded: "No se pudo subir el archivo. Comprueba que aún existe y vuelve a intentarlo.",
   fileTooLarge: (most) => `El archivo es demasiado grande. El límite es de ${most}.`,
   tooManyFiles: (most) => `Puedes adjuntar hasta ${most} archivos. Envía el resto en otro mensaje.`,
@@ -453,7 +456,6 @@ export const words: Words = {
     unauthorized: "El nombre de usuario o la contraseña no son correctos.",
   },
   errors: {
-    proxy_too_large: "Un proxy delante del servidor ha rechazado la subida. Pide a la administración que aumente su límite de tamaño.",
     not_found: "Ya no existe o no tienes acceso. Pide a un propietario de la sala que te añada.",
     not_caught_up: "El servidor aún se está sincronizando. Inténtalo de nuevo en un momento.",
     unavailable: "El servidor no puede guardar esto ahora. Inténtalo de nuevo en un momento.",

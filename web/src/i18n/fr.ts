@@ -298,6 +298,9 @@ export const words: Words = {
   describeFile: (name) => `Description de ${name}`,
   removeFile: (name) => `Retirer ${name}`,
   uploading: (name) => `Envoi de ${name}`,
+  uploadErrors: {
+    proxy_too_large: "Un proxy devant le serveur a refusé l’envoi. Demandez à l’administration d’augmenter sa limite de taille.",
+  },
   notUploaded: "Le fichier n’a pas pu être envoyé. Vérifiez qu’il existe encore, puis réessayez.",
   fileTooLarge: (most) => `Fichier trop volumineux. La limite est de ${most}.`,
   tooManyFiles: (most) => `Vous pouvez joindre jusqu’à ${most} fichiers. Envoyez les autres dans un nouveau message.`,
@@ -453,7 +456,6 @@ export const words: Words = {
     unauthorized: "Le nom d’utilisateur ou le mot de passe est incorrect.",
   },
   errors: {
-    proxy_too_large: "Un proxy devant le serveur a refusé l’envoi. Demandez à l’administration d’augmenter sa limite de taille.",
     not_found: "Cela n’existe plus, ou vous n’y avez pas accès. Demandez à un propriétaire du salon de vous ajouter.",
     not_caught_up: "Le serveur est en cours de synchronisation. Réessayez dans un instant.",
     unavailable: "Le serveur ne peut pas enregistrer cela pour le moment. Réessayez dans un instant.",

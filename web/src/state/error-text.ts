@@ -1,11 +1,12 @@
 import { OfflineError, ServerError } from "@klatch/client";
+import type { Words } from "../i18n/catalogue.ts";
 import { words } from "../i18n/words.ts";
 
 /** What an error says to people. */
 export function errorText(e: unknown): string {
   if (e instanceof OfflineError) return words.unreachable;
   if (e instanceof ServerError) {
-    const known: Readonly<Record<string, string>> = { ...words.refused, ...words.errors };
+    const known: Readonly<Record<string, string>> = { ...words.refused, ...words.errors, ...(words as Partial<Words>).uploadErrors }; // those load with whatever uploads
     return known[e.code] ?? known[e.fields[0]?.code ?? ""] ?? e.message;
   }
   return e instanceof Error ? e.message : String(e);
