@@ -273,8 +273,13 @@ func TestLocationWarning(t *testing.T) {
 	ada.Click("Send anyway")
 	ada.Until("have sent it", fileCard("holiday.jpg"))
 
+	ada.Eval(`{
+		const send = fetch;
+		window.fetch = (url, init) => send(url, init).then((r) => ((window.discarded ||= init?.method === "DELETE" && r.ok && r.url.includes("/uploads/")), r));
+	}`)
 	ada.choose(path)
 	ada.Click("Remove file")
+	ada.Until("have freed its quota", `window.discarded`)
 	ada.Until("have removed it", `!%s && !document.querySelector("[data-testid=uploads]") && document.activeElement.dataset.testid === "composer"`, locationWarning)
 }
 

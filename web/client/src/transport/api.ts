@@ -73,6 +73,8 @@ export function bindApi(http: Http) {
     finishStream: (room: string, id: string, end: wire.StreamEnd) => request<wire.Message>("POST", `${messagePath(room, id)}/finish`, end),
     reactions: (room: string, id: string) => get<wire.ReactionList>(`${messagePath(room, id)}/reactions`),
     pin: (room: string, id: string, pinned = true) => request<void>(pinned ? "PUT" : "DELETE", `${messagePath(room, id)}/pin`),
+    /** Removes a finished upload that will not be posted, which frees its quota at once. */
+    discardUpload: (id: string) => request<void>("DELETE", `/uploads/${escape(id)}`),
     /** Signs up to 200 URLs of files. `Client.fileUrl` does this for you. */
     signUrls: (urls: string[]) => request<wire.SignedURLs>("POST", "/signed-urls", { urls }),
   };

@@ -6,6 +6,7 @@ import { computed, signal, useSignal, type Signal } from "@preact/signals";
 import { useLayoutEffect, useRef } from "preact/hooks";
 import { words } from "../../i18n/lazy-words.ts";
 import { locale } from "../../i18n/words.ts";
+import { api } from "../../state/api.ts";
 import { errorText, sentence } from "../../state/error-text.ts";
 import { fileSize } from "../../text/filesize.ts";
 import { isolated } from "../../text/isolate.ts";
@@ -75,6 +76,7 @@ export class Uploads {
     if (item.state.peek() === "failed") this.waiting.value = null; // the user has not asked to send it without the file
     this.items.value = this.items.peek().filter((i) => i !== item);
     item.cancel.abort();
+    if (item.id) api.discardUpload(item.id).catch(() => undefined); // otherwise it expires
     URL.revokeObjectURL(item.url);
     this.advance();
   }

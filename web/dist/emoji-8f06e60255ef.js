@@ -1,1 +1,0 @@
-import{t as e}from"./custom-emoji-52c139e90fee.js";import{On as t,vt as n}from"./app-d93289d3f05a.js";function r({text:r}){let i=/^:.+:$/.test(r)&&e.value.get(r.slice(1,-1));return i?n(`img`,{class:`custom-emoji`,src:i,alt:r,title:r,loading:`lazy`,draggable:!1}):n(t,{children:r})}export{r as t};
