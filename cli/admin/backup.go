@@ -27,12 +27,15 @@ func backupCommand() *cli.Command {
 		Name: "backup", Usage: "back up a node, running or stopped", ArgsUsage: "DIR",
 		Description: "Writes a snapshot of the store, and the configuration, to DIR, which must be missing or empty. With - in place of DIR it writes a tar stream to standard output. " +
 			"A running node continues to serve. If the exit code is 0, the backup is complete and on disk. If attachments cannot be read, the command keeps the backup without them, lists them, and exits with 1.\n\n" +
+			"With --keep it then verifies the new backup, and removes the node's older backups from the directory that contains DIR. Damaged and incomplete backups do not count, and other files are not touched.\n\n" +
 			"A backup contains secrets: password hashes, the cluster key and the secret for another backend's tokens. Only its owner can read the files; keep these permissions.\n\n" +
 			"Examples:\n   klatch admin backup /var/backups/klatch/monday --data /var/lib/klatch\n" +
+			"   klatch admin backup /var/backups/klatch/$(date +%F) --keep 14 --data /var/lib/klatch\n" +
 			"   klatch admin backup - --data /var/lib/klatch | zstd >monday.tar.zst\n" +
 			"   klatch admin backup verify /var/backups/klatch/monday",
 		Flags: []cli.Flag{
 			&cli.StringFlag{Name: "config", Usage: "`FILE` with the settings of a stopped node, to add to the backup; a running node adds its own", EnvVars: []string{config.EnvName("config")}},
+			&cli.IntFlag{Name: "keep", Usage: "keep the newest `N` complete backups of this node beside DIR, including the new one, and remove older ones", DefaultText: "all"},
 			skipDamagedFlag(),
 		},
 	}, runBackup)
@@ -49,6 +52,9 @@ func runBackup(ctx context.Context, c *cli.Context) error {
 	case terminal.Of(c.App.Writer) != nil:
 		return terminal.UsageErrorf(c, "a backup cannot be written to a terminal: redirect it to a file, or name a directory")
 	}
+	if err := checkKeep(c, where); err != nil {
+		return err
+	}
 	if err := onlyStopped(ctx, c); err != nil {
 		return err
 	}
@@ -61,6 +67,8 @@ func runBackup(ctx context.Context, c *cli.Context) error {
 	case where == standardStream:
 		_, err = fmt.Fprintf(c.App.ErrWriter, "klatch: backed up %d events of node %s; the manifest's SHA-256 is %s\n", sum.Events, sum.Node, sum.SHA256)
 		return errors.Join(err, incomplete(c, sum, backupRemedy))
+	case c.IsSet("keep") && sum.Missing == 0:
+		return prune(ctx, c, where, sum)
 	}
 	return errors.Join(writeSummary(c, where, sum), incomplete(c, sum, backupRemedy))
 }

@@ -38,8 +38,8 @@ func TestScheduledBackups(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			dir := filepath.Join(t.TempDir(), "backups")
 			for day := 1; day <= 20; day++ {
-				if err := os.MkdirAll(filepath.Join(dir, fmt.Sprintf(c.old, day)), 0o700); err != nil {
-					t.Fatal(err)
+				if _, stderr, code := run(t, "admin", "backup", filepath.Join(dir, fmt.Sprintf(c.old, day)), "--data", data); code != 0 {
+					t.Fatal(stderr)
 				}
 			}
 			line := strings.NewReplacer("/usr/local/bin/klatch", binary, "/var/lib/klatch", data, "/var/backups/klatch", dir).Replace(c.line)
@@ -49,8 +49,8 @@ func TestScheduledBackups(t *testing.T) {
 				t.Fatalf("%s\n%v: %s", line, err, out)
 			}
 			made, err := filepath.Glob(filepath.Join(dir, "*", "manifest.json"))
-			if err != nil || len(made) != 1 {
-				t.Errorf("%d backups were made, %v", len(made), err)
+			if err != nil || len(made) != 14 {
+				t.Errorf("%d backups are complete, %v", len(made), err)
 			}
 			if left, err := os.ReadDir(dir); err != nil || len(left) != 14 || left[0].Name() != fmt.Sprintf(c.old, 8) {
 				t.Errorf("%v are left, %v", left, err)

@@ -200,6 +200,10 @@ func TestNATSAdministration(t *testing.T) {
 
 	n = s.start("")
 	ann.URL = n.url()
+	n.mustKlatch("admin", "backup", saved+"-next", "--keep", "1")
+	if left, err := filepath.Glob(saved + "*"); err != nil || len(left) != 1 || left[0] == saved {
+		t.Errorf("backup --keep 1 on a node with a new id left %q, %v", left, err)
+	}
 	checkTea(t, ann)
 	n.mustKlatch("admin", "check")
 

@@ -164,7 +164,7 @@ func (d *directory) read(path string, size int64) (content []byte, err error) {
 }
 
 func limitOf(name string) int64 {
-	if name == manifestName {
+	if name == manifestName || name == removingName {
 		return maxManifest
 	}
 	return maxFile
