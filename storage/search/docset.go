@@ -16,7 +16,7 @@ func (s docSet) reset(count int) docSet {
 	return s
 }
 
-func (s docSet) add(doc int) { s[doc/64] |= 1 << (doc % 64) }
+func (s docSet) add(doc int) { s[doc>>6] |= 1 << (doc & 63) }
 
 func (s docSet) addRange(start, end int) {
 	for start < end {

@@ -229,44 +229,84 @@ func (b *bucket) termsOf(p *pattern) termRange {
 	return termRange{uint32(first), uint32(end - first)}
 }
 
-// satisfies reports whether a posting satisfies one of some patterns, whose terms are given.
-func (b *bucket) satisfies(i int, patterns []pattern, terms []termRange) bool {
-	number := b.number(i)
-	for k, r := range terms {
-		if r.has(number) && patterns[k].allows(b.followers[i]) {
+// selection is the postings of a bucket that satisfy one of some patterns.
+type selection struct {
+	patterns []pattern
+	terms    []termRange // of each pattern
+	hull     termRange   // from the first of these to the last
+	sure     termRange   // that satisfy a pattern whatever follows them
+}
+
+func (b *bucket) selection(patterns []pattern, buf []termRange) selection {
+	s := selection{patterns: patterns, terms: buf}
+	first, after := uint32(b.terms), uint32(0)
+	for i := range patterns {
+		r := b.termsOf(&patterns[i])
+		s.terms, first, after = append(s.terms, r), min(first, r.first), max(after, r.first+r.n)
+		if patterns[i].next == anyFollower && r.n > s.sure.n {
+			s.sure = r
+		}
+	}
+	s.hull = termRange{first, after - first}
+	return s
+}
+
+func (s *selection) has(number uint32, follower byte) bool {
+	for k, r := range s.terms {
+		if r.has(number) && s.patterns[k].allows(follower) {
 			return true
 		}
 	}
 	return false
 }
 
+// denseGap is the distance of two hits below which decoding all postings is quicker than leaping.
+const denseGap = 4
+
 // find adds the documents of the ranges that satisfy one of some patterns to a set. It returns how many
 // postings the ranges have. It must not return early if no term satisfies a pattern: the time would
 // reveal whether another room has the word.
 func (b *bucket) find(patterns []pattern, in []docRange, found docSet) (scanned int, err error) {
-	terms := make([]termRange, 0, 16)
-	first, after := uint32(b.terms), uint32(0)
-	for i := range patterns {
-		r := b.termsOf(&patterns[i])
-		terms, first, after = append(terms, r), min(first, r.first), max(after, r.first+r.n)
-	}
-	n := after - first
+	s := b.selection(patterns, make([]termRange, 0, 16))
 	var end cursor
 	for _, r := range in {
 		c := b.seek(end, r.start)
 		end = b.seek(c, r.end)
 		scanned += end.next - c.next
-		for i := b.scan(c.next, end.next, first, n); i < end.next; i = b.scan(i+1, end.next, first, n) {
-			if !b.satisfies(i, patterns, terms) {
+		for i := b.scan(c.next, end.next, s.hull.first, s.hull.n); i < end.next; i = b.scan(i+1, end.next, s.hull.first, s.hull.n) {
+			if !s.has(b.number(i), b.followers[i]) {
 				continue
 			}
+			dense := i-c.next < denseGap
 			if c = b.through(c, i); c.doc < r.start || c.doc >= r.end {
 				return scanned, ErrFormat
 			}
-			found.add(c.doc)
+			if found.add(c.doc); dense {
+				c = b.sweep(c, min(c.next+postingChunk/2, end.next), r.end, &s, found)
+				i = c.next - 1
+			}
 		}
 	}
 	return scanned, nil
+}
+
+// sweep decodes one posting after another up to end, and adds the documents of those that are selected.
+// It stops early before a distance of several bytes, and before a document from endDoc on.
+func (b *bucket) sweep(c cursor, end, endDoc int, s *selection, found docSet) cursor {
+	distances := b.distances[min(c.offset, len(b.distances)):]
+	distances = distances[:min(len(distances), end-c.next)]
+	i, doc := c.next, c.doc
+	for _, d := range distances {
+		if d >= 0x80 || doc+int(d) >= endDoc {
+			break
+		}
+		doc += int(d)
+		if n := b.number(i); s.sure.has(n) || s.hull.has(n) && s.has(n, b.followers[i]) {
+			found.add(doc)
+		}
+		i++
+	}
+	return cursor{i, doc, c.offset + i - c.next}
 }
 
 // list appends all postings, and checks them. The segment has so many documents.

@@ -82,3 +82,17 @@ func TestBucket(t *testing.T) {
 		}
 	}
 }
+
+// BenchmarkFrequentWord finds a word that every document has.
+func BenchmarkFrequentWord(b *testing.B) {
+	const docs = 100_000
+	list := make([]posting, docs)
+	for i := range list {
+		list[i] = makePosting(uint32(i), 0, noFollower)
+	}
+	word, _ := makeTerm([]byte("the"))
+	bucket, set := must(parseBucket(appendBucket(nil, []term{word}, list))), docSet{}.reset(docs)
+	for b.Loop() {
+		must(bucket.find([]pattern{exactly(word)}, []docRange{{end: docs}}, set))
+	}
+}
