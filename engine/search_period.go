@@ -3,8 +3,6 @@ package engine
 import (
 	"strings"
 	"time"
-	"unicode"
-	"unicode/utf8"
 
 	"github.com/klatch-chat/klatch/internal/fold"
 )
@@ -72,10 +70,17 @@ func dayStart(day time.Time, zone *time.Location) time.Time {
 	return t
 }
 
+// looksLikePeriod reports whether a text is meant as a period, even if it is ambiguous.
 func looksLikePeriod(text string) bool {
-	text = NormalName(text)
-	r, _ := utf8.DecodeRuneInString(text)
-	return unicode.IsDigit(r) || text == "today" || text == "yesterday" || monthNamed(text) > 0
+	text = fold.String(text)
+	if text == "today" || text == "yesterday" || monthNamed(text) > 0 {
+		return true
+	}
+	ymd, err := dateNumbers("", text)
+	if err != nil {
+		return AsError(err).Fields[0].Code == "ambiguous"
+	}
+	return 1970 <= ymd[0] && ymd[0] < 2100
 }
 
 // monthNamed returns the month whose English name begins with three letters or more; else 0.

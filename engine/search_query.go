@@ -48,7 +48,7 @@ func parseSearch(text string) ([]searchPart, error) {
 		if p.key != "" {
 			filters++
 		}
-		narrowed = narrowed || !p.not && (p.key == "" || p.key == "from" || p.key == "has")
+		narrowed = narrowed || p.key == "" && (!p.not || p.quoted) || p.key != "" && p.text != "*"
 		if p.or && i > 0 && (p.not || parts[i-1].not || p.key != parts[i-1].key || p.key != "" && p.key != "from" && p.key != "in") {
 			return nil, searchError("malformed", "OR goes between two words or phrases, two from: or two in:; to find the word, write it in quotes")
 		}
@@ -89,7 +89,7 @@ func (e *Engine) searchQuery(who *Identity, r *SearchRequest, parts []searchPart
 			return nil, err
 		}
 	}
-	s.q.All = len(s.q.Words) == 0
+	s.q.All = !slices.ContainsFunc(s.q.Words, func(w SearchWords) bool { return !w.Not })
 	if len(s.q.FromAny) == 1 {
 		s.q.From, s.q.FromAny = s.q.FromAny[0], nil
 	}
@@ -207,12 +207,32 @@ func (s *searchPlan) room(text string) (ID, error) {
 	text = strings.TrimPrefix(text, "#")
 	id, err := s.e.searchedRoom(s.who, text)
 	if errors.Is(err, ErrNotFound) {
-		if id, err = s.e.RoomTitled(text); err != nil { // its errors may tell of private rooms
-			return ID{}, ErrNotFound
-		}
-		return s.e.searchedRoom(s.who, id.String())
+		return s.roomTitled(text)
 	}
 	return id, err
+}
+
+// roomTitled finds a title among the caller's rooms, or else among the public ones.
+func (s *searchPlan) roomTitled(title string) (ID, error) {
+	for _, list := range []func(*Identity) ([]ID, error){s.e.searchedRooms, s.e.readablePublicRooms} {
+		ids, err := list(s.who)
+		if err != nil {
+			return ID{}, err
+		}
+		rooms, err := each(ids, s.e.store.Room)
+		if err != nil {
+			return ID{}, err
+		}
+		wanted := plain(title)
+		rooms = slices.DeleteFunc(rooms, func(r Room) bool { return r.Title == "" || plain(r.Title) != wanted })
+		if len(rooms) > 1 {
+			return ID{}, searchError("ambiguous", "several rooms are called %s: write a name, such as #%s or #%s", title, rooms[0].Name, rooms[1].Name)
+		}
+		if len(rooms) == 1 {
+			return rooms[0].ID, nil
+		}
+	}
+	return ID{}, ErrNotFound
 }
 
 func (e *Engine) searchedRoom(who *Identity, ref string) (ID, error) {
@@ -233,24 +253,30 @@ func (e *Engine) searchedRoom(who *Identity, ref string) (ID, error) {
 // setRooms completes the rooms of the query, and sorts them.
 func (s *searchPlan) setRooms() error {
 	rooms := s.q.Rooms
-	if len(rooms) == 0 {
-		var err error
-		if rooms, err = s.e.searchedRooms(s.who); err != nil {
+	if len(rooms) == 0 || s.public {
+		own, err := s.e.searchedRooms(s.who)
+		if err != nil {
 			return err
 		}
-		if s.public && !s.who.Operator && !s.e.restricted(s.who) {
-			if rooms, err = s.e.withPublicRooms(s.who, rooms); err != nil {
-				return err
-			}
+		rooms = append(rooms, own...)
+	}
+	if s.public {
+		public, err := s.e.readablePublicRooms(s.who)
+		if err != nil {
+			return err
 		}
+		rooms = append(rooms, public...)
 	}
 	slices.SortFunc(rooms, ID.Compare)
 	s.q.Rooms = slices.DeleteFunc(slices.Compact(rooms), func(id ID) bool { return slices.Contains(s.leftOut, id) })
 	return nil
 }
 
-// withPublicRooms appends the public rooms that the caller may read.
-func (e *Engine) withPublicRooms(who *Identity, ids []ID) ([]ID, error) {
+// readablePublicRooms lists the public rooms that a user may browse and read. The operator needs none.
+func (e *Engine) readablePublicRooms(who *Identity) (ids []ID, err error) {
+	if who.Operator || e.restricted(who) {
+		return nil, nil
+	}
 	for after := ""; ; {
 		rooms, next, err := e.store.PublicRooms(after, MaxPage)
 		if err != nil {

@@ -58,6 +58,7 @@ func (p searchPart) hasStray(kind, rest string) bool {
 	if strings.TrimSpace(p.text) == "" || strings.ContainsAny(p.text, kind) {
 		return true
 	}
+	rest = strings.TrimLeft(rest, ",;")
 	next, _ := utf8.DecodeRuneInString(rest)
 	afterSpace := kind == quotes[0] && strings.TrimRightFunc(p.text, unicode.IsSpace) != p.text // « French » has spaces
 	return p.quoted && rest != "" && (afterSpace || !unicode.IsSpace(next))
@@ -93,7 +94,7 @@ func isExcluded(s string) bool {
 	return unicode.IsLetter(r) || unicode.Is(unicode.So, r) && r != utf8.RuneError
 }
 
-// isFilter reports whether key:value is a filter. "in: main" and on:click are not.
+// isFilter reports whether key:value is a filter. "in: main", on:click and on:8080 are not.
 func isFilter(key, value string) bool {
 	if key == "on" {
 		value, _ = cutQuote(value)

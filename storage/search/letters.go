@@ -10,6 +10,7 @@ import (
 	"github.com/blevesearch/bleve/v2/analysis/lang/ar"
 	"github.com/blevesearch/bleve/v2/analysis/lang/fa"
 	"github.com/blevesearch/bleve/v2/analysis/lang/hi"
+	"golang.org/x/text/unicode/norm"
 
 	"github.com/klatch-chat/klatch/internal/fold"
 )
@@ -35,13 +36,20 @@ type letter struct {
 	class  class
 	size   uint8
 	folded [6]byte
+
+	// Only in the table of letters, and not for ASCII.
+	stable bool // NFKC neither replaces it nor joins it to the character before it
+	small  bool // of classLower, and without another spelling
 }
 
 // letters has the characters of most alphabets, so that they cost one lookup.
 var letters = sync.OnceValue(func() *[wideFrom]letter {
 	t := new([wideFrom]letter)
-	for r := range t {
-		t[r] = makeLetter(rune(r))
+	for r := range rune(wideFrom) {
+		l, s := makeLetter(r), string(r)
+		l.stable = r >= utf8.RuneSelf && norm.NFKC.PropertiesString(s).BoundaryBefore() && norm.NFKC.IsNormalString(s)
+		l.small = l.class == classLower && respelling(r) == 0
+		t[r] = l
 	}
 	return t
 })
@@ -53,8 +61,8 @@ func makeLetter(r rune) (l letter) {
 	if unicode.Is(unicode.Arabic, r) {
 		folded = filter(filter([]byte(string(folded)), ar.NewArabicNormalizeFilter()), fa.NewPersianNormalizeFilter())
 	}
-	if isSkinTone(r) {
-		return letter{class: classMark}
+	if unicode.Is(unicode.Devanagari, r) {
+		folded = filter([]byte(string(folded)), hi.NewHindiNormalizeFilter())
 	}
 	l.class, l.size = classOf(r), uint8(copy(l.folded[:], folded))
 	if l.size == 0 && l.class != classSpace { // such as the tatweel, which only makes a word wider
@@ -98,6 +106,8 @@ func plainRune(r rune) rune {
 		return '-'
 	case 'ך', 'ם', 'ן', 'ף', 'ץ': // a final letter precedes its usual form
 		return r + 1
+	case '\u0901', '\u0902': // the dot of हिंदी, which is also written हिन्दी
+		return 'न'
 	case 'ۀ', 'ە':
 		return 'ه'
 	}
@@ -111,14 +121,6 @@ func plainRune(r rune) rune {
 func filter(word []byte, f analysis.TokenFilter) []byte {
 	return f.Filter(analysis.TokenStream{{Term: word}})[0].Term
 }
-
-// isDevanagari reports whether a word begins in the script of Hindi.
-func isDevanagari(word []byte) bool {
-	return len(word) >= 3 && word[0] == 0xE0 && (word[1] == 0xA4 || word[1] == 0xA5)
-}
-
-// plainHindi returns one spelling for the several that a word has. It depends on neighbouring letters.
-func plainHindi(word []byte) []byte { return filter(word, hi.NewHindiNormalizeFilter()) }
 
 // respelling returns the letter that people add where they cannot type one: ü is ue. Else it returns 0.
 func respelling(r rune) byte {
@@ -134,9 +136,9 @@ func respelling(r rune) byte {
 // opens and closes report whether a symbol is punctuation before or after the words of a sentence.
 // A search does not insist on these.
 func opens(r rune) bool {
-	return strings.ContainsRune("¿¡•", r) || unicode.In(r, unicode.Ps, unicode.Quotation_Mark) || r != '-' && unicode.Is(unicode.Pd, r)
+	return strings.ContainsRune("¿¡•`", r) || unicode.In(r, unicode.Ps, unicode.Quotation_Mark) || r != '-' && unicode.Is(unicode.Pd, r)
 }
 
 func closes(r rune) bool {
-	return unicode.In(r, unicode.Terminal_Punctuation, unicode.Pe, unicode.Quotation_Mark) || r != '-' && unicode.Is(unicode.Pd, r)
+	return r == '`' || unicode.In(r, unicode.Terminal_Punctuation, unicode.Pe, unicode.Quotation_Mark) || r != '-' && unicode.Is(unicode.Pd, r)
 }

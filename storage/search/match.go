@@ -65,32 +65,33 @@ func (q *Query) look(text string, last bool) bool {
 	for i := range q.clauses {
 		c, before := &q.clauses[i], len(q.spans)
 		for k := range c.phrases {
-			q.Cost += max(1, len(c.phrases[k].words)) * len(q.text.words)
+			q.Cost += max(1, len(c.phrases[k].words)) * (len(q.text.words) + len(q.text.forms) + len(q.text.symbols))
 			q.spans = c.phrases[k].find(&q.text, q.spans)
 		}
 		q.found[i] = q.found[i] || len(q.spans) > before
 		if c.not && q.found[i] || !c.not && last && !q.found[i] {
 			return false
 		}
-		if len(q.spans) > len(q.text.folded) { // many clauses may match the same words
-			q.spans = join(q.spans)
-		}
 	}
 	return true
 }
 
-// find appends every place of the phrase.
+// maxSpans is how many places are marked in a text. After that a phrase adds only its first.
+const maxSpans = 1000
+
+// find appends the places of the phrase.
 func (p *phrase) find(t *Text, spans []span) []span {
+	most := max(maxSpans, len(spans)+1)
 	if len(p.words) == 0 {
-		return p.findSymbols(t, spans)
+		return p.findSymbols(t, spans, most)
 	}
 	e := &p.words[0]
-	for i := range t.words {
+	for i := 0; i < len(t.words) && len(spans) < most; i++ {
 		if w := &t.words[i]; e.equals(t.folded[w.from:w.to]) {
 			spans = p.follow(t, &form{first: i, last: i, edge: w.from, start: w.start}, spans)
 		}
 	}
-	for i := range t.forms {
+	for i := 0; i < len(t.forms) && len(spans) < most; i++ {
 		if f := &t.forms[i]; e.equals(t.spelled[f.from:f.to]) {
 			spans = p.follow(t, f, spans)
 		}
@@ -98,15 +99,16 @@ func (p *phrase) find(t *Text, spans []span) []span {
 	return spans
 }
 
-func (p *phrase) findSymbols(t *Text, spans []span) []span {
-	for at := 0; ; {
+func (p *phrase) findSymbols(t *Text, spans []span, most int) []span {
+	for at := 0; len(spans) < most; {
 		i := bytes.Index(t.folded[at:], p.symbols)
 		if i < 0 {
-			return spans
+			break
 		}
 		at += i + len(p.symbols)
 		spans = append(spans, span{t.symbolAt(at - len(p.symbols)).start, t.symbolAt(at - 1).end})
 	}
+	return spans
 }
 
 // symbolAt returns the symbol that has a byte of t.folded.

@@ -105,6 +105,12 @@ func (q *Query) compile(s engine.SearchWords, loose bool, language string) []phr
 		p.setGap(i, bytes.Clone(t.gap(i)))
 	}
 	first, last := &p.words[0], &p.words[n-1]
+	if !s.Exact && string(last.trail) == "*" { // as other search engines need it: deploy*, +deploy
+		last.trail = nil
+	}
+	if !s.Exact && string(first.lead) == "+" && first.text[0] > '9' {
+		first.lead = nil
+	}
 	last.start = !s.Exact && len(last.trail) == 0
 	if !loose || len(first.lead) > 0 || len(last.trail) > 0 {
 		return []phrase{p}

@@ -82,7 +82,7 @@ func (t *Text) Set(s string) {
 	t.forms, t.spelled = t.forms[:0], t.spelled[:0]
 	s = s[:min(len(s), maxText)]
 	for i := 0; i < len(s); {
-		end := i + norm.NFKC.QuickSpanString(s[i:])
+		end := i + normalSpan(s[i:])
 		t.addNormal(s[:end], i)
 		if i = end; i < len(s) {
 			i += max(1, norm.NFKC.NextBoundaryInString(s[i:], true))
@@ -93,22 +93,70 @@ func (t *Text) Set(s string) {
 	t.addCompounds()
 }
 
+// normalSpan returns how many bytes at the beginning of a text NFKC leaves as they are.
+func normalSpan(s string) int {
+	known, last := letters(), 0
+	for i := 0; i < len(s); i++ {
+		switch l := shortLetter(known, s, i); {
+		case s[i] < utf8.RuneSelf:
+			last = i
+		case l != nil:
+			last, i = i, i+1
+		default: // it may combine with the character before it
+			return last + norm.NFKC.QuickSpanString(s[last:])
+		}
+	}
+	return len(s)
+}
+
+// shortLetter returns the character at a place if it has two bytes, and NFKC leaves it alone.
+func shortLetter(known *[wideFrom]letter, s string, i int) *letter {
+	if s[i]&0xE0 == 0xC0 && i+1 < len(s) && s[i+1]&0xC0 == 0x80 {
+		if l := &known[int(s[i]&0x1F)<<6|int(s[i+1]&0x3F)]; l.stable {
+			return l
+		}
+	}
+	return nil
+}
+
 // addNormal adds the end of a text, which is in NFKC.
 func (t *Text) addNormal(s string, i int) {
 	known := letters()
 	for i < len(s) {
 		r, size := utf8.DecodeRuneInString(s[i:])
 		t.add(known, r, i, i+size)
-		if i += size; t.last != classLower {
-			continue
+		if i += size; t.last == classLower {
+			i = t.addSmallLetters(known, s, i)
 		}
-		start := i
-		for i < len(s) && s[i]-'a' < 26 { // most of a text, as a rule
-			i++
-		}
-		t.folded = append(t.folded, s[start:i]...)
-		t.words[len(t.words)-1].end = i
 	}
+}
+
+// addSmallLetters continues the last word, and adds more, while they have nothing but small letters and
+// one space between them. That is most of a text, as a rule. It returns where it stopped.
+func (t *Text) addSmallLetters(known *[wideFrom]letter, s string, i int) int {
+	folded, w := t.folded, &t.words[len(t.words)-1]
+	simple := len(t.cuts) == 0 && len(t.added) == 0
+	for i < len(s) {
+		if c := s[i]; c-'a' < 26 {
+			folded, i = append(folded, c), i+1
+		} else if l := shortLetter(known, s, i); l != nil && l.small {
+			folded, i = append(folded, l.folded[:]...)[:len(folded)+int(l.size)], i+2
+		} else if c == ' ' && simple && i+1 < len(s) && isSmall(known, s, i+1) {
+			w.to, w.end = len(folded), i
+			folded, i = append(folded, ' '), i+1
+			t.words = append(t.words, word{from: len(folded), start: i})
+			w = &t.words[len(t.words)-1]
+		} else {
+			break
+		}
+	}
+	t.folded, w.end = folded, i
+	return i
+}
+
+func isSmall(known *[wideFrom]letter, s string, i int) bool {
+	l := shortLetter(known, s, i)
+	return s[i]-'a' < 26 || l != nil && l.small
 }
 
 // addOther adds the end of a text: a character, with its marks, that NFKC may replace.
@@ -118,11 +166,12 @@ func (t *Text) addOther(s string, start int) {
 		t.add(letters(), first, start, len(s))
 		return
 	}
-	apart := unicode.In(first, unicode.So, unicode.No) // ™ and ² are no part of the word before them
+	t.normal = norm.NFKC.AppendString(t.normal[:0], s[start:])
+	replaced, _ := utf8.DecodeRune(t.normal)
+	apart := replaced != first && unicode.In(first, unicode.So, unicode.No) // ™ and ² are no part of the word before them
 	if apart {
 		t.endWord()
 	}
-	t.normal = norm.NFKC.AppendString(t.normal[:0], s[start:])
 	for _, r := range string(t.normal) {
 		t.add(letters(), r, start, len(s))
 	}
@@ -140,6 +189,8 @@ func (t *Text) add(known *[wideFrom]letter, r rune, start, end int) {
 	case 0x4E00 <= r && r <= 0x9FFF: // Han
 		l = letter{class: classChar}
 		l.size = uint8(utf8.EncodeRune(l.folded[:], r))
+	case isSkinTone(r) && t.last == classChar:
+		l.class = classMark
 	case r == '\u200B' && t.last != classChar: // a space without width
 	default:
 		l = makeLetter(r)
@@ -205,11 +256,6 @@ func (t *Text) endWord() {
 	}
 	t.last = classSpace
 	w := &t.words[len(t.words)-1]
-	if isDevanagari(t.folded[w.from:]) {
-		if plain := plainHindi(slices.Clone(t.folded[w.from:])); len(plain) > 0 {
-			t.folded, t.cuts, t.added = append(t.folded[:w.from], plain...), t.cuts[:0], t.added[:0]
-		}
-	}
 	w.to = len(t.folded)
 	if len(t.cuts) > 0 && w.to-w.from <= maxParted {
 		t.addParts(w)

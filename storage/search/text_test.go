@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 	"unicode/utf16"
+	"unicode/utf8"
 
 	"golang.org/x/text/unicode/norm"
 
@@ -112,6 +113,10 @@ func TestMatch(t *testing.T) {
 		{"hello world", `"(hello, world!)"`, "hello world"},
 		{"你好 世界", "你好，世界", "你好 世界"},
 		{"run **deploy** now", "deploy", "deploy"},
+		{"the deployment", "deploy*", "deployment"},
+		{"the deployment", "+deploy", "deployment"},
+		{"the deployment", "`deployment`", "deployment"},
+		{"1 vote", "+1", ""},
 		{"call foo(1)", "foo()", "foo("},
 
 		// Parts of words, in any company.
@@ -166,6 +171,7 @@ func TestMatch(t *testing.T) {
 		{"\u095Bरूर", "जरूर", "\u095Bरूर"},
 		{"जरूर", "ज\u093Cरूर", "जरूर"},
 		{"हिन्दी", "हिंदी", "हिन्दी"},
+		{"धन्यवाद", "धन", "धन्यवाद"},
 	} {
 		marked, ok := find(c.body, strings.Split(c.query, "|")...)
 		if got := strings.Join(marked, "|"); got != c.marked || ok != (c.marked != "") {
@@ -296,6 +302,17 @@ func TestMatchFiles(t *testing.T) {
 	}
 }
 
+// TestCostOfSymbols: matches in a text without words count, so that a search ends its page, and they are
+// not all marked.
+func TestCostOfSymbols(t *testing.T) {
+	const clauses, symbols = 200, 8000
+	q := Compile(&engine.SearchQuery{Words: parse(slices.Repeat([]string{"="}, clauses))})
+	marks, ok := q.Match(&engine.Message{Body: strings.Repeat("= ", symbols)})
+	if !ok || len(marks) != maxSpans || len(q.spans) > maxSpans+clauses || q.Cost < clauses*symbols {
+		t.Errorf("found: %v, with %d marks of %d spans, at a cost of %d", ok, len(marks), len(q.spans), q.Cost)
+	}
+}
+
 func TestHasLink(t *testing.T) {
 	for text, want := range map[string]bool{
 		"https://example.org": true, "see HTTP://example.org": true, "www.example.org": true, "(WWW.пример.рф)": true,
@@ -318,8 +335,28 @@ func TestLettersOfLibraries(t *testing.T) {
 	}
 	var text Text
 	text.Set(string(all))
-	if sum := crc32.ChecksumIEEE(text.folded); sum != 0xfa89a0a0 {
+	if sum := crc32.ChecksumIEEE(text.folded); sum != 0x4bfb2636 {
 		t.Errorf("the sum is %#x", sum)
+	}
+}
+
+// TestShortWay: the short way through ordinary words gives what adding each character gives.
+func TestShortWay(t *testing.T) {
+	rng := rand.New(rand.NewPCG(4, 4))
+	var quick Text
+	for range 20_000 {
+		s := norm.NFKC.String(randomText(rng, 30) + " ab вё " + string(0x80+rng.Int32N(0x780)) + randomText(rng, 5))
+		quick.Set(s)
+		var slow Text
+		for i, r := range s {
+			slow.add(letters(), r, i, i+utf8.RuneLen(r))
+		}
+		slow.endWord()
+		slow.addCompounds()
+		if string(quick.folded) != string(slow.folded) || len(quick.forms) != len(slow.forms) ||
+			norm.NFKC.QuickSpanString(s) == len(s) && !slices.Equal(quick.words, slow.words) {
+			t.Fatalf("%+q: %+q %v, and one by one %+q %v", s, quick.folded, quick.words, slow.folded, slow.words)
+		}
 	}
 }
 
