@@ -46,8 +46,13 @@ var mediaFiles = []mediaFile{
 	{name: "video.mp4", kind: "video/mp4", ffmpeg: withVideo + "-movflags faststart"},
 	{name: "fragments.mp4", kind: "video/mp4", ffmpeg: withVideo + "-movflags frag_keyframe+empty_moov"},
 	{name: "video.mov", kind: "video/quicktime", ffmpeg: withVideo + "-c:a pcm_s16le -timecode 01:00:00:00 -movflags use_metadata_tags"},
-	{name: "video.mkv", kind: "video/matroska", ffmpeg: withVideo},
+	{name: "video.mkv", kind: "video/matroska", ffmpeg: withVideo + "-metadata:s:v title=Munich"},
 	{name: "video.webm", kind: "video/webm", ffmpeg: withVideo + "-c:v libvpx"},
+	{name: "mpeg4.mp4", kind: "video/mp4", ffmpeg: withVideo + "-c:v mpeg4"},
+	{name: "jpeg.mp4", kind: "video/mp4", ffmpeg: oneFrame + "-c:v mjpeg", warned: true},
+	{name: "png.mp4", kind: "video/mp4", ffmpeg: oneFrame + "-c:v png", warned: true},
+	{name: "png.mov", kind: "video/quicktime", ffmpeg: oneFrame + "-c:v png", warned: true},
+	{name: "png.mkv", kind: "video/matroska", ffmpeg: oneFrame + "-c:v png", warned: true},
 	{name: "video.ogv", kind: "video/ogg", ffmpeg: withVideo},
 	{name: "video.avi", kind: "video/x-msvideo", ffmpeg: withVideo, warned: true},
 	{name: "video.ts", kind: "application/octet-stream", ffmpeg: withVideo + "-c:a aac", warned: true},
@@ -58,6 +63,7 @@ var mediaFiles = []mediaFile{
 	{name: "memo.ogg", kind: "audio/ogg", ffmpeg: onlyAudio + "-c:a libvorbis"},
 	{name: "memo.opus", kind: "audio/ogg", ffmpeg: onlyAudio},
 	{name: "memo.mp3", kind: "audio/mpeg", ffmpeg: onlyAudio},
+	{name: "joined.mp3", kind: "audio/mpeg", warned: true},
 	{name: "memo.flac", kind: "audio/flac", ffmpeg: onlyAudio},
 	{name: "memo.wav", kind: "audio/wav", ffmpeg: onlyAudio + "-write_bext 1"},
 	{name: "memo.aiff", kind: "audio/aiff", ffmpeg: onlyAudio + "-write_id3v2 1"},
@@ -181,6 +187,7 @@ func (m mediaTools) makeFiles() (dir string) {
 	photo, video := m.read(dir, "photo.jpg"), m.read(dir, "video.mp4")
 	second := 4 + binary.BigEndian.Uint16(photo[4:])
 	m.write(dir, "padded.jpg", photo[:second], []byte{0, 0}, photo[second:])
+	m.write(dir, "joined.mp3", m.read(dir, "memo.mp3"), m.read(dir, "memo.mp3"))
 	m.write(dir, "motion.jpg", photo, video)
 	m.write(dir, "motion.heic", m.read("../../storage/files/picture/testdata", "phone.heic"),
 		binary.BigEndian.AppendUint32(nil, uint32(8+len(video))), []byte("mpvd"), video)

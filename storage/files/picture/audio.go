@@ -1,6 +1,9 @@
 package picture
 
-import "slices"
+import (
+	"bytes"
+	"slices"
+)
 
 const (
 	id3Header = 10 // bytes, also of the optional footer
@@ -49,7 +52,7 @@ func dropEndTags(e *editor, start int64) {
 		case endsWith(id3v1Size, "TAG"):
 			size = id3v1Size
 		default:
-			e.kept = e.kept || endsWith(id3Header, "3DI") || endsWith(9, "LYRICS")
+			e.kept = e.kept || endsWith(id3Header, "3DI") || endsWith(9, "LYRICS") || hasInnerTags(in, span{start, end})
 			e.drop(span{end, in.size})
 			return
 		}
@@ -58,6 +61,33 @@ func dropEndTags(e *editor, start int64) {
 			return
 		}
 		end -= size
+	}
+}
+
+// innerTags are the signatures of metadata, long enough not to occur in compressed audio by chance.
+var innerTags = []string{
+	"ID3\x02\x00", "ID3\x03\x00", "ID3\x04\x00", "APETAGEX", "LYRICSBEGIN",
+	"fLaC\x00\x00\x00\x22", "Exif\x00\x00", "xmpmeta",
+}
+
+// hasInnerTags reports whether there is metadata between the frames, as in files that were concatenated.
+func hasInnerTags(in *source, frames span) bool {
+	return in.anyBlock(frames, id3v1Size, func(b []byte) bool {
+		return containsAny(b, innerTags...) || containsID3v1(b)
+	})
+}
+
+// containsID3v1 looks for "TAG" followed by title, artist, album, year and comment, which are text.
+func containsID3v1(b []byte) bool {
+	const textSize = 122
+	for {
+		var found bool
+		if _, b, found = bytes.Cut(b, []byte("TAG")); !found || len(b) < textSize {
+			return false
+		}
+		if !slices.ContainsFunc(b[:textSize], func(c byte) bool { return c > 0 && c < ' ' }) {
+			return true
+		}
 	}
 }
 

@@ -9,10 +9,11 @@ import (
 
 // track is what the box trak says about its samples.
 type track struct {
-	handler, codec string
-	offsets        box  // of the chunks: stco or co64
-	chunks, sizes  box  // stsc and stsz
-	encrypted      bool // saio refers to more data between the chunks
+	handler       string
+	ordinary      bool // all its codecs are ordinary ones for video
+	offsets       box  // of the chunks: stco or co64
+	chunks, sizes box  // stsc and stsz
+	encrypted     bool // saio refers to more data between the chunks
 }
 
 func readTrack(in *source, trak box) (t track, err error) {
@@ -25,7 +26,7 @@ func readTrack(in *source, trak box) (t track, err error) {
 			case "mdia/hdlr":
 				t.handler = string(in.peek(b.body+8, 4))
 			case "stbl/stsd":
-				t.codec = string(in.peek(b.body+12, 4))
+				t.ordinary = ordinaryVideo(in, b)
 			case "stbl/stco", "stbl/co64":
 				t.offsets = b
 			case "stbl/stsc":
@@ -40,6 +41,48 @@ func readTrack(in *source, trak box) (t track, err error) {
 	}
 	err = eachBox(in, trak.content(), visit("trak"))
 	return t, err
+}
+
+// videoCodecs are the ordinary ones. The frames of others, such as Motion JPEG, PNG and TIFF, may be image
+// files with their own metadata.
+var videoCodecs = []string{
+	"avc1", "avc3", "hvc1", "hev1", "vvc1", "vvi1", "dva1", "dvav", "dvh1", "dvhe", "av01", "vp08", "vp09", "s263", "h263",
+	"apco", "apcs", "apcn", "apch", "ap4h", "ap4x", // ProRes
+}
+
+// ordinaryVideo reports whether the box stsd lists only ordinary video codecs.
+func ordinaryVideo(in *source, stsd box) (ordinary bool) {
+	err := eachBox(in, span{stsd.body + 8, stsd.end}, func(entry box) error { // after version, flags and count
+		if ordinary = slices.Contains(videoCodecs, entry.name) || entry.name == "mp4v" && isMPEGVideo(in, entry); !ordinary {
+			return io.EOF
+		}
+		return nil
+	})
+	return ordinary && err == nil
+}
+
+// isMPEGVideo reports whether a sample entry mp4v describes MPEG-1, MPEG-2 or MPEG-4 video. JPEG and PNG
+// have the same entry, with another object type (ISO/IEC 14496-1, 7.2.6).
+func isMPEGVideo(in *source, entry box) (is bool) {
+	const visualFields = 78 // bytes before the entry's boxes
+	// A descriptor begins with a tag and a size of up to four bytes.
+	content := func(pos int64) int64 {
+		n := int64(1)
+		for n < 4 && in.bigEndian(pos+n, 1)&0x80 != 0 {
+			n++
+		}
+		return pos + n + 1
+	}
+	_ = eachBox(in, span{entry.body + visualFields, entry.end}, func(b box) error {
+		if b.name != "esds" {
+			return nil
+		}
+		flags := content(b.body+4) + 2 // after the stream's ID; the top three announce rare fields
+		object := in.bigEndian(content(flags+1), 1)
+		is = in.bigEndian(flags, 1)>>5 == 0 && (object == 0x20 || object >= 0x60 && object <= 0x65 || object == 0x6A)
+		return io.EOF
+	})
+	return is
 }
 
 // table reads the numbers of a box, and remembers whether it was too short.
@@ -136,9 +179,10 @@ func (c *boxCleaner) track(trak box) error {
 	}
 	wanted := true
 	switch t.handler {
-	case "vide", "soun", "pict", "auxv", "tmcd":
+	case "vide", "pict", "auxv":
+		c.hasMedia, c.kept = true, c.kept || !t.ordinary
+	case "soun", "tmcd":
 		c.hasMedia = true
-		c.kept = c.kept || slices.Contains([]string{"jpeg", "mjpa", "mjpb"}, t.codec) // each frame can have EXIF
 	case "text", "sbtl", "subt", "clcp", "subp": // drones and dashcams write their location as subtitles
 		c.kept = true
 	case "meta", "camm", "data", "hint":

@@ -85,6 +85,16 @@ func TestStripIsBounded(t *testing.T) {
 	}
 }
 
+// TestTagAcrossBlocks: a tag is found wherever the blocks that are searched begin.
+func TestTagAcrossBlocks(t *testing.T) {
+	const frame = "\xFF\xFB\x10\x00"
+	for _, before := range []int{0, 1, 2, 100, id3v1Size} {
+		if _, kept := stripped(t, frame+zero(64<<10-len(frame)-before)+"TAG"+secret+zero(119)+frame); !kept {
+			t.Errorf("missed a tag %d bytes before a block", before)
+		}
+	}
+}
+
 // TestPhotoInMakerNotes: a raw file whose directory describes only a thumbnail keeps its photo.
 func TestPhotoInMakerNotes(t *testing.T) {
 	photo := strings.Repeat("x", 2*maxTIFFMetadata)

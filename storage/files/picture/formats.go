@@ -3,7 +3,6 @@ package picture
 import (
 	"bytes"
 	"fmt"
-	"io"
 	"path"
 	"slices"
 	"strings"
@@ -131,16 +130,13 @@ func ClaimsMedia(name, declaredType string) bool {
 // checkSVG changes nothing. It looks for embedded photos, which have their own metadata, and for the
 // names of location properties in XMP, Dublin Core and the W3C's geo vocabulary.
 func checkSVG(e *editor) error {
-	const block, overlap = 64 << 10, 16
-	b := make([]byte, block+overlap)
-	for pos := int64(0); pos < e.in.size && !e.kept; pos += block {
-		n, err := io.ReadFull(e.in.section(span{pos, e.in.size}), b)
-		if n == 0 {
-			return err
-		}
-		for _, sign := range []string{";base64,", "xmpmeta", ":GPS", ":coverage", "geo:"} {
-			e.kept = e.kept || bytes.Contains(b[:n], []byte(sign))
-		}
-	}
+	const longest = 16
+	e.kept = e.in.anyBlock(span{0, e.in.size}, longest, func(b []byte) bool {
+		return containsAny(b, ";base64,", "xmpmeta", ":GPS", ":coverage", "geo:")
+	})
 	return nil
+}
+
+func containsAny(b []byte, signs ...string) bool {
+	return slices.ContainsFunc(signs, func(sign string) bool { return bytes.Contains(b, []byte(sign)) })
 }

@@ -23,6 +23,7 @@ const (
 	idTitle       = 0x7BA9
 	idTrackEntry  = 0xAE
 	idTrackType   = 0x83
+	idTrackName   = 0x536E
 	idCodec       = 0x86
 	idVoid        = 0xEC
 	idCRC         = 0xBF
@@ -33,6 +34,9 @@ const (
 
 // clusterChildren follow a cluster of unknown size, which recorders in browsers write.
 var clusterChildren = []int64{0xE7, 0xA3, 0xA0, 0xA7, 0xAB, 0xAF, 0x5854}
+
+// matroskaCodecs are the prefixes of the IDs of ordinary video codecs: see videoCodecs.
+var matroskaCodecs = []string{"V_VP8", "V_VP9", "V_AV1", "V_MPEG", "V_THEORA", "V_PRORES", "V_FFV1"}
 
 type element struct {
 	id int64
@@ -74,7 +78,7 @@ func eachChild(in *source, parent element, visit func(element)) bool {
 	return true
 }
 
-// cleanMatroska voids the tags and the title. It walks through segments and through clusters of unknown
+// cleanMatroska voids the tags and the titles. It walks through segments and through clusters of unknown
 // size as if their children followed them.
 func cleanMatroska(e *editor) error {
 	in := e.in
@@ -113,9 +117,12 @@ func cleanMatroska(e *editor) error {
 		case idTracks:
 			_, _, other := readTracks(in, el)
 			e.kept = e.kept || other
-		case idAttachments: // any files, such as photos
+			editChildren(e, el, func(entry element) bool {
+				return entry.id == idTrackEntry && voidChildren(e, entry, func(child element) bool { return child.id == idTrackName })
+			})
+		case idAttachments, idChapters: // any files, such as photos, and any text
 			e.kept = true
-		case idEBML, idCues, idCluster, idChapters, idCRC:
+		case idEBML, idCues, idCluster, idCRC:
 		default:
 			if !slices.Contains(clusterChildren, el.id) {
 				e.kept = true
@@ -135,15 +142,28 @@ func void(e *editor, el element) {
 	e.blank(el.span, binary.BigEndian.AppendUint64([]byte{idVoid}, 1<<56|uint64(el.size()-9))...)
 }
 
-// voidChildren voids some children of an element, and then its checksum, which is optional.
-func voidChildren(e *editor, parent element, unwanted func(element) bool) {
+// voidChildren voids some children of an element, and reports whether there were any.
+func voidChildren(e *editor, parent element, unwanted func(element) bool) bool {
+	return editChildren(e, parent, func(child element) bool {
+		if child.id == idVoid {
+			return false
+		}
+		found := unwanted(child)
+		if found {
+			void(e, child)
+		}
+		return found
+	})
+}
+
+// editChildren calls change for each child of an element. If that changes any, it voids the element's
+// checksum, which is optional.
+func editChildren(e *editor, parent element, change func(element) bool) (changed bool) {
 	var checksum element
-	changed := false
 	complete := eachChild(e.in, parent, func(child element) {
 		if child.id == idCRC {
 			checksum = child
-		} else if child.id != idVoid && unwanted(child) {
-			void(e, child)
+		} else if change(child) {
 			changed = true
 		}
 	})
@@ -151,24 +171,28 @@ func voidChildren(e *editor, parent element, unwanted func(element) bool) {
 		void(e, checksum)
 	}
 	e.kept = e.kept || !complete
+	return changed
 }
 
 // readTracks reports the kinds of tracks. Other tracks may hold locations: subtitles, as drones write
-// them, data, and video whose frames are JPEG files.
+// them, data, and video whose frames may be image files.
 func readTracks(in *source, tracks element) (audio, video, other bool) {
 	complete := eachChild(in, tracks, func(entry element) {
 		if entry.id != idTrackEntry {
 			return
 		}
 		var kind int64
+		ordinary := false
 		eachChild(in, entry, func(c element) {
 			if c.id == idTrackType {
 				kind = in.bigEndian(c.body, int(min(c.end-c.body, 8)))
 			}
-			other = other || c.id == idCodec && in.has(span{c.body, c.end}, "V_MJPEG")
+			if c.id == idCodec {
+				ordinary = slices.ContainsFunc(matroskaCodecs, func(prefix string) bool { return in.has(span{c.body, c.end}, prefix) })
+			}
 		})
 		audio, video = audio || kind == trackAudio, video || kind == trackVideo
-		other = other || kind != trackAudio && kind != trackVideo
+		other = other || kind != trackAudio && (kind != trackVideo || !ordinary)
 	})
 	return audio, video, other || !complete
 }

@@ -49,12 +49,23 @@ func boxOf(name string, content ...string) string {
 // trackOf has one chunk, with one sample.
 func trackOf(handler string, offset, size int) string {
 	return boxOf("trak", boxOf("udta", secret), boxOf("mdia", boxOf("hdlr", zero(8), handler, zero(13)), boxOf("minf", boxOf("stbl",
-		boxOf("stsc", be32(0, 1, 1, 1, 1)), boxOf("stsz", be32(0, 0, 1, size)), boxOf("stco", be32(0, 1, offset))))))
+		boxOf("stsd", be32(0, 1), boxOf("avc1")), boxOf("stsc", be32(0, 1, 1, 1, 1)), boxOf("stsz", be32(0, 0, 1, size)), boxOf("stco", be32(0, 1, offset))))))
 }
 
 // movieOf has MEDIA at offset 24 and SECRET at 29.
 func movieOf(brand string, moov ...string) string {
 	return boxOf("ftyp", brand, zero(4)) + boxOf("mdat", media, secret) + boxOf("moov", moov...)
+}
+
+// videoOf is a movie whose track has these sample entries.
+func videoOf(entries ...string) string {
+	return movieOf("isom", boxOf("trak", boxOf("mdia", boxOf("hdlr", zero(8), "vide", zero(13)), boxOf("minf", boxOf("stbl",
+		boxOf("stsd", be32(0, len(entries)), strings.Join(entries, "")),
+		boxOf("stsc", be32(0, 1, 1, 1, 1)), boxOf("stsz", be32(0, 0, 1, 5)), boxOf("stco", be32(0, 1, 24)))))))
+}
+
+func mp4vOf(objectType string) string {
+	return boxOf("mp4v", zero(78), boxOf("esds", zero(4), "\x03\x80\x80\x80\x06\x00\x01\x00\x04\x01", objectType))
 }
 
 func elementOf(id int, content ...string) string {
@@ -67,7 +78,8 @@ func recordingOf(docType string, trackType byte, rest ...string) string {
 	return elementOf(idEBML, elementOf(0x4282, docType)) + be32(idSegment) + "\xFF" +
 		elementOf(idSeekHead, elementOf(0x4DBB, elementOf(idSeekID, be32(idTags)))) +
 		elementOf(idInfo, elementOf(idCRC, "1234"), elementOf(idTitle, secret)) + elementOf(idVoid, secret) +
-		elementOf(idTracks, elementOf(idTrackEntry, elementOf(idTrackType, string(trackType)))) +
+		elementOf(idTracks, elementOf(idTrackEntry, elementOf(idTrackType, string(trackType)),
+			elementOf(idTrackName, secret), elementOf(idCodec, "V_VP9"))) +
 		be32(idCluster) + "\xFF" + elementOf(0xA3, media) + strings.Join(rest, "")
 }
 
@@ -108,6 +120,7 @@ func builtSamples(t testing.TB) []sample {
 		xmp += string([]byte{byte(i)})
 	}
 	frames := strings.Repeat("\xFF\xFB\x10\x00"+media+zero(95), 4)
+	flac := "fLaC" + be32(34) + zero(34) + "\x84\x00\x00\x06" + secret + "\xFF\xF8" + media
 	mdat := bytes.LastIndex([]byte(heic), []byte("mdat")) - 4
 	return []sample{
 		{name: "JPEG with stray bytes", file: jpg[:20] + "\x00\x00" + exif + secret + jpg[20:], want: turned},
@@ -131,6 +144,9 @@ func builtSamples(t testing.TB) []sample {
 		{name: "MP4 with subtitles", file: movieOf("isom", video, trackOf("sbtl", 29, 6)), want: mp4, kept: true, stays: true},
 		{name: "MP4 with samples in a free box", file: strings.Replace(movieOf("isom", video), "mdat", "free", 1), want: mp4, kept: true, stays: true},
 		{name: "MP4 without an index", file: movieOf("isom"), want: mp4, kept: true, stays: true},
+		{name: "MPEG-4 video", file: videoOf(mp4vOf("\x20")), want: mp4},
+		{name: "JPEG frames as mp4v", file: videoOf(mp4vOf("\x6C")), want: mp4, kept: true},
+		{name: "PNG frames in the second sample entry", file: videoOf(boxOf("avc1"), boxOf("png "), boxOf("avc1")), want: mp4, kept: true},
 		{name: "fragmented MP4", file: fragmented(trackOf("soun", 0, 0)), want: Info{Type: "audio/mp4"}},
 		{name: "fragmented MP4 with a GPS track", file: fragmented(trackOf("vide", 0, 0) + trackOf("meta", 0, 0)), want: mp4, kept: true},
 		{name: "M4A", file: movieOf("M4A ", sound, boxOf("udta", secret)), want: Info{Type: "audio/x-m4a"}},
@@ -140,11 +156,21 @@ func builtSamples(t testing.TB) []sample {
 		{name: "Matroska", file: recordingOf("matroska", trackVideo, elementOf(idTags, secret), tags), want: Info{Type: "video/matroska"}},
 		{name: "Matroska with an attachment", file: recordingOf("matroska", trackVideo, elementOf(idAttachments, secret)),
 			want: Info{Type: "video/matroska"}, kept: true, stays: true},
+		{name: "Matroska with chapters", file: recordingOf("matroska", trackVideo, elementOf(idChapters, secret)),
+			want: Info{Type: "video/matroska"}, kept: true, stays: true},
+		{name: "Matroska with an unusual codec", file: strings.Replace(recordingOf("matroska", trackVideo), "V_VP9", "V_MS/", 1),
+			want: Info{Type: "video/matroska"}, kept: true},
 		{name: "Opus with long comments", want: Info{Type: "audio/ogg"}, file: pageOf(oggFirstPage, "OpusHead"+zero(11), false) +
 			pageOf(0, "OpusTags"+secret+zero(241), true) + pageOf(1, secret, false) + pageOf(0, media, false)},
 		{name: "MP3", want: Info{Type: "audio/mpeg"}, file: "ID3\x04\x00\x00" + be32(16) + "TXXX" + be32(6) + zero(2) + secret + frames +
 			secret + "APETAGEX" + le32(2000) + le32(38) + zero(16) + "TAG" + secret + zero(119)},
-		{name: "FLAC", file: "fLaC" + be32(34) + zero(34) + "\x84\x00\x00\x06" + secret + "\xFF\xF8" + media, want: Info{Type: "audio/flac"}},
+		{name: "MP3 with an inner ID3v2 tag", want: Info{Type: "audio/mpeg"}, kept: true, stays: true,
+			file: frames + "ID3\x03\x00\x80" + be32(6) + secret + frames},
+		{name: "MP3 with an inner ID3v1 tag", want: Info{Type: "audio/mpeg"}, kept: true, stays: true,
+			file: frames + "TAG" + secret + zero(119) + frames},
+		{name: "MP3 with TAG by chance", want: Info{Type: "audio/mpeg"}, file: frames + "TAG\x01" + frames},
+		{name: "two FLAC files", file: flac + flac, want: Info{Type: "audio/flac"}, kept: true, stays: true},
+		{name: "FLAC", file: flac, want: Info{Type: "audio/flac"}},
 		{name: "WAV", file: "RIFF" + le32(32) + "WAVEdata" + le32(5) + media + "\x00guan" + le32(6) + secret, want: Info{Type: "audio/wav"}},
 		{name: "AIFF", file: "FORM" + be32(32) + "AIFFANNO" + be32(6) + secret + "SSND" + be32(5) + media + "\x00", want: Info{Type: "audio/aiff"}},
 		{name: "AVI", file: "RIFF" + le32(20) + "AVI LIST" + secret, want: Info{Type: "video/x-msvideo"}, kept: true, stays: true},

@@ -67,6 +67,18 @@ func (s *source) has(in span, prefix string) bool {
 	return in.size() >= int64(len(prefix)) && string(s.peek(in.from, len(prefix))) == prefix
 }
 
+// anyBlock reports whether a block of a span matches, or cannot be read. The blocks overlap, so that each
+// run of up to overlap bytes is within one.
+func (s *source) anyBlock(in span, overlap int64, match func([]byte) bool) bool {
+	const block = 64 << 10
+	for pos := in.from; pos < in.end; pos += block {
+		if b := s.peek(pos, int(min(block+overlap, in.end-pos))); b == nil || match(b) {
+			return true
+		}
+	}
+	return false
+}
+
 // bigEndian returns a number of up to 8 bytes, or 0 if it cannot be read. Sums of a few results
 // do not overflow.
 func (s *source) bigEndian(off int64, size int) int64 {
