@@ -122,7 +122,7 @@ var Settings = []setting{
 		Usage: "storage quota for the files in one user's messages; 0 is no limit",
 		Set:   func(c *Config, text string) (err error) { c.UserQuota, err = parseSize(text); return err }},
 	{Name: "files-quota", Shape: sizeShape, Value: "SIZE", Fallback: "0",
-		Usage: "storage quota for the files in all messages; with deleted files, which stay for a day, storage can reach twice that; 0 is no limit except the disk, part of which stays free",
+		Usage: "storage quota for the files in all messages; with deleted files, which stay for a day, storage can reach twice that, so set half of what files may take; 0 is no limit except the disk, part of which stays free",
 		Set:   func(c *Config, text string) (err error) { c.FilesQuota, err = parseSize(text); return err }},
 	{Name: "files-bucket", Value: "URL",
 		Usage: "keep files in this bucket of an S3 server, https://SERVER/BUCKET[/PREFIX], the same on all nodes, and not on each node's disk; credentials come from AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, AWS_SHARED_CREDENTIALS_FILE or AWS_WEB_IDENTITY_TOKEN_FILE",

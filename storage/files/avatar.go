@@ -89,5 +89,8 @@ func (s *Store) convert(from io.Reader, change func(f io.ReaderAt, size int64) (
 		return stored, &refused
 	}
 	stored = engine.StoredFile{Hash: sha256.Sum256(data), Size: int64(len(data))}
+	if err := s.reserve(engine.ID{}, nil, stored.Size); err != nil {
+		return engine.StoredFile{}, err
+	}
 	return stored, s.Receive(stored.Hash, stored.Size, bytes.NewReader(data))
 }

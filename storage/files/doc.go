@@ -40,12 +40,15 @@
 // Deleted and unposted content stays for a day, so two more limits bound the storage. They count bytes
 // as they arrive, never declared sizes:
 //
-//   - A user may store four times their quota within a day, avatars included. The ledger records that
-//     on the disk, on each node that adopts the upload, or in Options.State.
-//   - Content and incomplete uploads together may take twice the server's quota. A node sees what others
-//     have added to a bucket at its hourly count.
+//   - A user may store four times their quota within a day, avatars included. With a server quota, at
+//     most that or twice their own, whichever is more. The ledger records this volume on the disk, on
+//     each node that adopts the upload, or in Options.State.
+//   - Content and incomplete uploads together may take twice the server's quota. An upload must leave an
+//     eighth of its user's volume free, so the user who fills the storage is refused before others are.
+//     A node sees what others have added to a bucket at its hourly count.
 //
-// When either is reached, incomplete uploads that have paused for ten minutes are removed, oldest first.
+// When either is reached, paused uploads are removed, oldest first, but only if that makes enough room.
+// They must have paused for ten minutes, or belong to another user who takes more than the server's quota.
 //
 // # Rejected alternatives
 //
@@ -57,4 +60,5 @@
 // Removing deleted content early to make room: a running backup, or a message on a node that is cut
 // off, may still need it. Reserving an upload's declared size: a request without a body could take the
 // whole quota. Uploads as events, for exact holds on all nodes: the log would keep every abandoned one.
+// A fixed share of the storage for each user: replacing a file of the quota's size needs nearly all of it.
 package files

@@ -20,7 +20,7 @@ import (
 //	ledger/USER/HASH-SIZE
 //
 // It outlasts discarded uploads and deleted messages, as their content does. It is kept only if there
-// is a user quota.
+// is a quota.
 const ledgerDir = "ledger/"
 
 // ledger is the part of Objects that the ledger needs.
@@ -32,7 +32,7 @@ type ledger interface {
 
 // charge adds a content to the volume of a user.
 func (s *Store) charge(user engine.ID, h engine.FileHash, size int64) error {
-	if s.options.UserQuota == 0 {
+	if !s.hasQuota() {
 		return nil
 	}
 	ctx, cancel := context.WithTimeout(s.ctx, recordTimeout)
@@ -48,7 +48,7 @@ func (s *Store) charge(user engine.ID, h engine.FileHash, size int64) error {
 
 // readVolume updates the account of a user from the ledger, unless it is younger than maxAge.
 func (s *Store) readVolume(user engine.ID, maxAge time.Duration) error {
-	if s.options.UserQuota == 0 || user.IsZero() {
+	if !s.hasQuota() || user.IsZero() {
 		return nil
 	}
 	now := s.options.Now()
@@ -95,7 +95,7 @@ func (s *Store) expireLedger() error {
 // AvatarBy is Avatar for a known user. The avatar is not part of their quota, but of their daily volume.
 func (s *Store) AvatarBy(ctx context.Context, user engine.ID, from io.Reader) (stored engine.StoredFile, err error) {
 	if err = s.readVolume(user, 0); err == nil {
-		err = s.countRefusal(s.reserve(user, nil, 1))
+		err = s.countRefusal(s.fits(user, nil, 1))
 	}
 	if err == nil {
 		stored, err = s.Avatar(ctx, from)

@@ -15,6 +15,7 @@ const (
 	holdTime     = 10 * time.Minute // a complete upload counts for this long; an incomplete one may pause for this long
 	volumeFactor = 4                // a user's uploads of a day, in user quotas
 	storedFactor = 2                // all stored bytes, in server quotas
+	shareFactor  = 8                // a user's uploads of a day, in multiples of the storage that they leave to others
 )
 
 // With more than smallStore files in messages, their sum is reused for sumLife.
@@ -29,6 +30,8 @@ type account struct {
 	volume  int64     // bytes of the last day's complete uploads
 	read    time.Time // when volume was read from the ledger
 }
+
+func (a *account) total() int64 { return a.volume + a.partial }
 
 // allowance is how much a user may add under the quotas.
 type allowance struct {
@@ -57,6 +60,8 @@ func (s *Store) errUserQuota(used int64) error {
 func (s *Store) errQuota() error {
 	return tooLarge("the server's storage quota for files, %s, is used up: delete messages with files, or ask an administrator to raise it", sizeText(s.options.Quota))
 }
+
+func (s *Store) hasQuota() bool { return s.options.UserQuota > 0 || s.options.Quota > 0 }
 
 // admit refuses a file before it is sent. The zero user stands for an image that belongs to nobody's quota.
 func (s *Store) admit(user engine.ID, size int64) error {
@@ -92,7 +97,7 @@ func (s *Store) allow(user engine.ID, least, most int64) (allowance, error) {
 	if err := s.readVolume(user, 0); err != nil {
 		return a, err
 	}
-	return a, s.reserve(user, nil, least)
+	return a, s.fits(user, nil, least)
 }
 
 // mayExceedQuota reports whether the server's quota needs a closer look. A node does not see at once
@@ -206,7 +211,7 @@ func (s *Store) hold(u *upload) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.setPartialLocked(u, 0)
-	if s.options.UserQuota > 0 || s.options.Quota > 0 {
+	if s.hasQuota() {
 		h := u.file.Load().Hash
 		u.active, s.holds[h] = s.options.Now(), append(s.holds[h], u)
 	}
@@ -224,59 +229,6 @@ func (s *Store) setPartialLocked(u *upload, bytes int64) {
 	s.accountLocked(u.user).partial += bytes - u.partial
 	s.partial += bytes - u.partial
 	u.partial = bytes
-}
-
-// reserve returns an error if more bytes would exceed the limits of what is stored. Otherwise it adds
-// them to the upload, if there is one. It removes stalled uploads that are in the way.
-func (s *Store) reserve(user engine.ID, u *upload, more int64) error {
-	if err := s.hasRoom(more); err != nil {
-		return err
-	}
-	for {
-		stalled, err := s.tryReserve(user, u, more)
-		if stalled == nil {
-			return err
-		}
-		s.forget(stalled)
-		stalled.writing.Unlock()
-	}
-}
-
-// tryReserve returns with its error an upload whose removal would help, locked for writing.
-func (s *Store) tryReserve(user engine.ID, u *upload, more int64) (stalled *upload, err error) {
-	o, now := &s.options, s.options.Now()
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	if u != nil && s.uploads[u.id] != u {
-		return nil, engine.ErrNotFound
-	}
-	// Dividing cannot overflow, whatever the quota is.
-	a, onlyOwn := s.accountLocked(user), false
-	switch {
-	case o.UserQuota > 0 && !user.IsZero() && (a.volume+a.partial+more-1)/volumeFactor >= o.UserQuota:
-		onlyOwn = true
-		err = tooLarge("you may upload %s within a day, %d times your storage quota, and deleted files count: try again later", sizeText(volumeFactor*o.UserQuota), volumeFactor)
-	case o.Quota > 0 && (s.bytes.Load()+s.partial+more-1)/storedFactor >= o.Quota:
-		err = tooLarge("the server's storage for files is full until it removes deleted files, about a day after their deletion: try again later")
-	default:
-		if u != nil {
-			s.setPartialLocked(u, u.partial+more)
-			u.active = now
-		}
-		return nil, nil
-	}
-	for _, other := range s.uploads {
-		if other.partial == 0 || now.Sub(other.active) < holdTime || onlyOwn && other.user != user {
-			continue
-		}
-		if (stalled == nil || other.active.Before(stalled.active)) && other.writing.TryLock() {
-			if stalled != nil {
-				stalled.writing.Unlock()
-			}
-			stalled = other
-		}
-	}
-	return stalled, err
 }
 
 // countRefusal counts an error of a limit, and returns it.

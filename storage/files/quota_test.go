@@ -2,10 +2,12 @@ package files
 
 import (
 	"bytes"
+	"cmp"
 	"errors"
 	"fmt"
 	"image"
 	"image/png"
+	"io"
 	"io/fs"
 	"os"
 	"path/filepath"
@@ -15,6 +17,8 @@ import (
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"github.com/klatch-chat/klatch/engine"
 )
@@ -59,7 +63,8 @@ func (c *chat) restart() {
 
 // unique returns a content that no other upload has.
 func (c *chat) unique(size int) *strings.Reader {
-	return strings.NewReader(fmt.Sprintf("%*d", size, c.counter.Add(1)))
+	number := fmt.Sprint(c.counter.Add(1))
+	return strings.NewReader((strings.Repeat(" ", size) + number)[len(number):])
 }
 
 // upload sends a file without saying its size.
@@ -174,6 +179,136 @@ func TestStalledUploadsAreRemoved(t *testing.T) {
 			}
 		}
 	})
+}
+
+// Whatever one user does until they are refused, another can upload.
+func TestOneUserBlocksNobody(t *testing.T) {
+	const quota = 1 << 20
+	for name, round := range map[string]func(c *chat, size int) error{
+		"discard": func(c *chat, size int) error {
+			file, err := c.upload(ann, size)
+			if err == nil {
+				err = c.Discard(ann, file.ID)
+			}
+			return err
+		},
+		"post and delete": func(c *chat, size int) error {
+			file, err := c.upload(ann, size)
+			if err == nil {
+				err = c.post(ann, file)
+			}
+			c.posts.Delete(file)
+			return err
+		},
+		"abandon": func(c *chat, size int) error {
+			_, err := c.abandon(ann, size, size-1)
+			return err
+		},
+	} {
+		// With a user quota of half the server's, the other user loses nothing.
+		for userQuota, left := range map[int64]int{0: quota / 6, quota / 2: quota / 2} {
+			t.Run(fmt.Sprint(name, "/", userQuota), func(t *testing.T) {
+				synctest.Test(t, func(t *testing.T) {
+					c := newChat(t, userQuota, quota)
+					for size := int(cmp.Or(userQuota, quota)); size > 1; size /= 4 {
+						var err error
+						for i := 0; i < 10 && err == nil; i++ {
+							err = round(c, size)
+						}
+						wantRefusal(t, err, "try again later")
+					}
+					noError(t, c.post(bob, c.mustUpload(bob, 10)))
+					pass(20 * time.Hour)
+					c.restart()
+					noError(t, c.post(bob, c.mustUpload(bob, left-10)))
+					if n := c.onDisk(); n > storedFactor*quota {
+						t.Errorf("%d bytes are on the disk", n)
+					}
+				})
+			})
+		}
+	}
+}
+
+// A request that sends nothing cannot keep a user's excess from being removed.
+func TestOpenRequestsBlockNobody(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := newChat(t, 0, 1000)
+		first, err := c.abandon(ann, 1000, 999)
+		noError(t, err)
+		second, err := c.abandon(ann, 1000, 999)
+		noError(t, err)
+		_, err = c.upload(ann, 10)
+		wantRefusal(t, err, "ten minutes")
+		silent, end := io.Pipe()
+		for _, u := range []engine.Upload{first, second} {
+			go func() { _, _ = c.Append(ann, u.ID, 999, silent) }()
+			synctest.Wait()
+		}
+		_, err = c.upload(bob, 800)
+		noError(t, end.Close())
+		synctest.Wait()
+		noError(t, err)
+	})
+}
+
+// Neither a refused upload nor a declared size removes a paused upload.
+func TestRefusalRemovesNothing(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := newChat(t, 0, 1000)
+		paused, err := c.abandon(bob, 200, 100)
+		noError(t, err)
+		begun, err := c.abandon(ann, 700, 1)
+		noError(t, err)
+		for range 2 {
+			noError(t, c.Discard(ann, c.mustUpload(ann, 800).ID))
+		}
+		pass(holdTime)
+		_, err = c.Create(ann, engine.NewUpload{Size: 700})
+		wantRefusal(t, err, "about a day")
+		_, err = c.upload(ann, 700)
+		wantRefusal(t, err, "about a day")
+		_, err = c.Append(ann, begun.ID, 1, c.unique(150)) // the chunk alone would fit in place of the paused upload
+		wantRefusal(t, err, "about a day")
+		_, err = c.Create(ann, engine.NewUpload{Size: 150})
+		noError(t, err)
+		_, err = c.Upload(bob, paused.ID)
+		noError(t, err)
+
+		c.mustUpload(ann, 150)
+		if _, err := c.Upload(bob, paused.ID); !errors.Is(err, engine.ErrNotFound) {
+			t.Errorf("the paused upload did not give way: %v", err)
+		}
+	})
+}
+
+func TestUniqueHasItsSize(t *testing.T) {
+	for _, size := range []int{0, 1, 1 << 20} {
+		if got := new(chat).unique(size).Len(); got != size {
+			t.Errorf("%d bytes, want %d", got, size)
+		}
+	}
+}
+
+// tightDisk has room for a number of bytes beyond the reserve.
+type tightDisk struct {
+	vfs.FS
+	room func() int64
+}
+
+func (d tightDisk) GetDiskUsage(string) (vfs.DiskUsage, error) {
+	return vfs.DiskUsage{AvailBytes: uint64(leastReserve + d.room())}, nil
+}
+
+// On a disk that was sized for the quota alone, deleted files do not take the room of messages.
+func TestDiskOfTheQuotasSize(t *testing.T) {
+	c := newChat(t, 0, 1000)
+	c.o.Disk = tightDisk{room: func() int64 { return 1000 - c.onDisk() }}
+	c.restart()
+	noError(t, c.Discard(ann, c.mustUpload(ann, 700).ID))
+	if _, err := c.upload(ann, 700); !errors.Is(err, engine.ErrUnavailable) || c.onDisk() != 700 {
+		t.Errorf("got %v, with %d bytes on the disk", err, c.onDisk())
+	}
 }
 
 // No way to upload and delete again fills the disk, and the next day there is room.

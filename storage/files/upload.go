@@ -225,6 +225,11 @@ func (s *Store) Append(user, id engine.ID, offset int64, from io.Reader) (engine
 	if err := s.readVolume(user, time.Minute); err != nil {
 		return u.state(), err
 	}
+	if offset < u.length { // an upload that cannot finish must neither displace others nor keep its own from removal
+		if err := s.fits(user, u, u.length-offset); err != nil {
+			return u.state(), s.countRefusal(err)
+		}
+	}
 	if err = s.receive(u, from, allowance{u.length - offset, errTooLong}); err == nil && u.received.Load() == u.length {
 		err = s.finish(u)
 	}
