@@ -73,7 +73,7 @@ func dayStart(day time.Time, zone *time.Location) time.Time {
 // looksLikePeriod reports whether a text is meant as a period, even if it is ambiguous.
 func looksLikePeriod(text string) bool {
 	text = fold.String(text)
-	if text == "today" || text == "yesterday" || monthNamed(text) > 0 {
+	if text == "today" || text == "yesterday" || monthNamed(text) > 0 || weekdayNamed(text) >= 0 {
 		return true
 	}
 	ymd, err := dateNumbers("", text)
@@ -93,6 +93,16 @@ func monthNamed(text string) int {
 	return 0
 }
 
+// weekdayNamed returns the day of the week that has an English name; else -1.
+func weekdayNamed(text string) time.Weekday {
+	for d := time.Sunday; d <= time.Saturday; d++ {
+		if strings.EqualFold(d.String(), text) {
+			return d
+		}
+	}
+	return -1
+}
+
 // period returns the first date of a filter's period, and the first one after it.
 func period(p searchPart, now time.Time) (first, after time.Time, err error) {
 	text, today := fold.String(strings.TrimSpace(p.text)), date(now.Year(), int(now.Month()), now.Day())
@@ -101,6 +111,9 @@ func period(p searchPart, now time.Time) (first, after time.Time, err error) {
 		return today, today.AddDate(0, 0, 1), nil
 	case text == "yesterday":
 		return today.AddDate(0, 0, -1), today, nil
+	case weekdayNamed(text) >= 0: // the last one
+		first = today.AddDate(0, 0, -int(7+today.Weekday()-weekdayNamed(text))%7)
+		return first, first.AddDate(0, 0, 1), nil
 	case month > 0:
 		if first = date(now.Year(), month, 1); first.After(today) { // the last one
 			first = first.AddDate(-1, 0, 0)
@@ -141,7 +154,7 @@ func dateNumbers(key, text string) ([]int, error) {
 	case digits[0] == 4:
 		return n, nil
 	case digits[len(n)-1] != 4:
-		return nil, searchError("ambiguous", "%s:%s does not say which number is the year: write all four digits, as in 2026-01-31", key, text)
+		return nil, searchError("ambiguous", "%s:%s needs a year with four digits, as in 2026-01-31", key, text)
 	case len(n) == 2:
 		return []int{n[1], n[0]}, nil
 	case n[1] > 12 && !strings.Contains(text, "."):

@@ -74,6 +74,10 @@ func cutSearchPart(s string) (p searchPart, rest string) {
 	if key, value, _ := strings.Cut(word, ":"); isFilter(strings.ToLower(key), value) {
 		p.key, rest = strings.ToLower(key), rest[len(key)+1:]
 	}
+	sigil := "" // of in:@"Bob Stone"
+	if p.key != "" && (rest[0] == '@' || rest[0] == '#') {
+		sigil, rest = rest[:1], rest[1:]
+	}
 	if inner, kind := cutQuote(rest); kind != "" {
 		p.text, rest = splitAt(inner, func(r rune) bool { return strings.ContainsRune(kind, r) })
 		_, n := utf8.DecodeRuneInString(rest)
@@ -81,7 +85,7 @@ func cutSearchPart(s string) (p searchPart, rest string) {
 	} else {
 		p.text, rest = splitAt(rest, unicode.IsSpace)
 	}
-	p.raw = s[:len(s)-len(rest)]
+	p.raw, p.text = s[:len(s)-len(rest)], sigil+p.text
 	return p, rest
 }
 
@@ -103,12 +107,12 @@ func isFilter(key, value string) bool {
 	return value != "" && slices.Contains(searchFilters, key)
 }
 
-// joinAlternatives marks the part after each OR, and drops that. At either end, OR is a word.
+// joinAlternatives marks the part after each OR, and drops OR and AND. At either end they are words.
 func joinAlternatives(parts []searchPart) (joined []searchPart) {
 	for i := 0; i < len(parts); i++ {
-		if parts[i].raw == "OR" && i > 0 && i+1 < len(parts) {
+		if word := parts[i].raw; (word == "OR" || word == "AND") && i > 0 && i+1 < len(parts) {
 			i++
-			parts[i].or = true
+			parts[i].or = word == "OR"
 		}
 		joined = append(joined, parts[i])
 	}

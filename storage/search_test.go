@@ -61,7 +61,7 @@ func (w *searchWorld) reopen() {
 var searchWords = []string{
 	"deploy", "deployment", "the", "The", "café", "cafe", "Über", "東京", "京都", "都に", "getUserName", "example.org",
 	"a", "ab", "привет", "приветствие", "🎉", "https://example.org/x", "red", "green", "blue",
-	"C++", "=>", "#red", "deploys", "Wi-Fi", "wifi", "ueber", "www.example.org", "الكتاب", "كتاب",
+	"C++", "=>", "[red](www.x.org)", "user_name", "#red", "deploys", "Wi-Fi", "wifi", "ueber", "www.example.org", "الكتاب", "كتاب",
 }
 
 func (w *searchWorld) body() (s string) {

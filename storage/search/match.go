@@ -122,11 +122,16 @@ func (p *phrase) follow(t *Text, f *form, spans []span) []span {
 	if !p.words[0].fits(t, f) {
 		return spans
 	}
-	last, ok := f.last, true
+	last := f.last
 	for k := 1; k < len(p.words); k++ {
-		if last, ok = p.words[k].matchAt(t, last+1); !ok {
+		next, ok := p.words[k].matchAt(t, last+1)
+		if hidden := int(t.words[last].hidden); !ok && hidden > 0 {
+			next, ok = p.words[k].matchAt(t, last+1+hidden)
+		}
+		if !ok {
 			return spans
 		}
+		last = next
 	}
 	if !containsAll(t.gap(last+1), p.after) {
 		return spans

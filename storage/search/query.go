@@ -111,6 +111,9 @@ func (q *Query) compile(s engine.SearchWords, loose bool, language string) []phr
 	if !s.Exact && string(first.lead) == "+" && first.text[0] > '9' {
 		first.lead = nil
 	}
+	if !s.Exact && string(first.lead) == "*." { // *.pdf
+		first.lead = first.lead[1:]
+	}
 	last.start = !s.Exact && len(last.trail) == 0
 	if !loose || len(first.lead) > 0 || len(last.trail) > 0 {
 		return []phrase{p}

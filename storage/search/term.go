@@ -77,7 +77,7 @@ func mark(v uint64) uint64 { return 1 << (v * mixer >> 58) }
 // A follower is one byte that stands for the word after a term. It finds phrases without reading all
 // messages that have their words.
 const (
-	anyFollower = iota // of a pattern: it does not matter; of a term: the next word has other forms
+	anyFollower = iota // of a pattern: it does not matter; of a term: it may be one of several
 	noFollower
 	firstFollower
 )

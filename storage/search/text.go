@@ -1,6 +1,8 @@
 package search
 
 import (
+	"bytes"
+	"math"
 	"slices"
 	"unicode"
 	"unicode/utf8"
@@ -22,6 +24,7 @@ const maxText = 256 << 10
 //	INV4711      4711
 //	Müller       mueller
 //	Wi-Fi        wifi
+//	user_name    username
 type Text struct {
 	folded  []byte // the whole text as it is compared, with one space for any white space
 	words   []word
@@ -43,6 +46,7 @@ type word struct {
 	char       bool
 	joined     bool // a character that directly follows the one before it
 	hasForms   bool
+	hidden     uint16 // words after it that readers do not see: the address of a [link](address)
 }
 
 type symbol struct {
@@ -91,6 +95,7 @@ func (t *Text) Set(s string) {
 	}
 	t.endWord()
 	t.addCompounds()
+	t.hideAddresses()
 }
 
 // normalSpan returns how many bytes at the beginning of a text NFKC leaves as they are.
@@ -294,7 +299,7 @@ func (t *Text) addForm(from, first, last int, at cut) {
 	t.forms = append(t.forms, form{from: from, to: len(t.spelled), first: first, last: last, edge: at.at, start: at.start})
 }
 
-// addCompounds adds words that hyphens or apostrophes join as one word, from each of them on.
+// addCompounds adds words that hyphens, apostrophes or underscores join as one word, from each of them on.
 func (t *Text) addCompounds() {
 	if len(t.symbols) == 0 {
 		return
@@ -325,10 +330,31 @@ func (t *Text) compounded(i int) bool {
 		return false
 	}
 	a, b := &t.words[i], &t.words[i+1]
-	return isJoiner(t.folded[a.to:b.from]) && !a.char && !b.char && (t.folded[a.to-1] > '9' || t.folded[b.from] > '9')
+	gap := t.folded[a.to:b.from]
+	return (isJoiner(gap) || string(gap) == "_") && !a.char && !b.char && (t.folded[a.to-1] > '9' || t.folded[b.from] > '9')
 }
 
 func isJoiner(gap []byte) bool { return len(gap) == 1 && (gap[0] == '-' || gap[0] == '\'') }
+
+// hideAddresses notes the addresses of links in Markdown, so that a phrase can pass over them.
+func (t *Text) hideAddresses() {
+	if !bytes.Contains(t.folded, []byte("](")) {
+		return
+	}
+	label := -1 // its last word
+	for i := range t.words {
+		gap := t.gap(i + 1)
+		if label >= 0 && bytes.ContainsAny(gap, ") ") {
+			if bytes.Contains(gap, []byte(")")) {
+				t.words[label].hidden = uint16(min(i-label, math.MaxUint16))
+			}
+			label = -1
+		}
+		if bytes.HasSuffix(gap, []byte("](")) {
+			label = i
+		}
+	}
+}
 
 // textOf returns the folded text of a word.
 func (t *Text) textOf(i int) []byte { return t.folded[t.words[i].from:t.words[i].to] }

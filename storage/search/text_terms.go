@@ -34,7 +34,7 @@ func (l *termList) addText(t *Text) {
 		switch {
 		case i+1 == len(t.words) || t.words[i].char || t.words[i+1].char:
 			return noFollower
-		case t.words[i+1].hasForms:
+		case t.words[i+1].hasForms || t.words[i].hidden > 0:
 			return anyFollower
 		}
 		return l.terms[base+i+1].follower()

@@ -116,6 +116,11 @@ func TestMatch(t *testing.T) {
 		{"the deployment", "deploy*", "deployment"},
 		{"the deployment", "+deploy", "deployment"},
 		{"the deployment", "`deployment`", "deployment"},
+		{"budget.pdf", "*.pdf", ".pdf"},
+		{"see [our docs](https://example.org/a) now", `"our docs now"`, "our docs](https://example.org/a) now"},
+		{"see [our docs](https://example.org/a) now", `"docs example"`, ""},
+		{"get_user_name()", "UserName", "user_name"},
+		{"getUserName()", "get_user_name", "getUserName"},
 		{"1 vote", "+1", ""},
 		{"call foo(1)", "foo()", "foo("},
 
@@ -241,6 +246,7 @@ func TestTermsFindWhatMatches(t *testing.T) {
 
 func FuzzTermsFindWhatMatches(f *testing.F) {
 	f.Add("see example.org/a_page", "org/a", false)
+	f.Add("see [our docs](https://example.org/a) now", "docs now", true)
 	f.Add("東京都に住む", "京都", true)
 	f.Fuzz(func(t *testing.T, body, query string, exact bool) { checkTerms(t, body, query, exact) })
 }
@@ -353,6 +359,7 @@ func TestShortWay(t *testing.T) {
 		}
 		slow.endWord()
 		slow.addCompounds()
+		slow.hideAddresses()
 		if string(quick.folded) != string(slow.folded) || len(quick.forms) != len(slow.forms) ||
 			norm.NFKC.QuickSpanString(s) == len(s) && !slices.Equal(quick.words, slow.words) {
 			t.Fatalf("%+q: %+q %v, and one by one %+q %v", s, quick.folded, quick.words, slow.folded, slow.words)
