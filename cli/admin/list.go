@@ -47,6 +47,11 @@ func filtered(e *adminCommand, list target) target {
 type page struct {
 	Items []json.RawMessage `json:"items"`
 	Next  *string           `json:"next"`
+
+	// Of a search.
+	Incomplete bool     `json:"incomplete"`
+	Excluded   []string `json:"excluded"`
+	Literal    string   `json:"literal"`
 }
 
 var errNoProgress = errors.New("the node keeps returning the same page")
@@ -58,6 +63,9 @@ func (n *adminNode) pages(ctx context.Context, list target, after string, limit 
 		p, err := n.page(ctx, list, after, limit-seen)
 		if err != nil {
 			return "", err
+		}
+		if list.onPage != nil {
+			list.onPage(&p)
 		}
 		for _, item := range p.Items {
 			if err := each(item); err != nil {

@@ -1,10 +1,15 @@
 package admin
 
 import (
+	"fmt"
+	"io"
 	"net/url"
+	"slices"
+	"strings"
 
 	"github.com/urfave/cli/v2"
 
+	"github.com/klatch-chat/klatch/cli/terminal"
 	"github.com/klatch-chat/klatch/engine"
 )
 
@@ -27,6 +32,36 @@ func messageSearchCommand() *cli.Command {
 				list.search.Set(parameter, e.String(flag))
 			}
 		}
-		return writeList(e, list, messageColumns(e, func(m *engine.SearchResult) *engine.Message { return &m.Message }))
+		var last page
+		list.onPage = func(p *page) { last = *p }
+		if err := writeList(e, list, messageColumns(e, withMatchedFiles)); err != nil {
+			return err
+		}
+		return writeSearchNotes(e.App.ErrWriter, &last)
 	})
+}
+
+// withMatchedFiles returns a message whose body begins with the names of the files that a search found.
+func withMatchedFiles(r *engine.SearchResult) *engine.Message {
+	m := r.Message
+	for i, f := range slices.Backward(m.Files) {
+		if slices.Contains(r.MatchedFiles, i) {
+			m.Body = strings.TrimSpace("[" + f.Name + "] " + m.Body)
+		}
+	}
+	return &m
+}
+
+// writeSearchNotes says why a search may have found less than its user expects.
+func writeSearchNotes(w io.Writer, p *page) error {
+	notes := ""
+	if len(p.Excluded) > 0 {
+		notes = fmt.Sprintf("klatch: %s left messages out; to find it as text, search for: %s\n",
+			terminal.Printable(strings.Join(p.Excluded, " ")), terminal.Printable(p.Literal))
+	}
+	if p.Incomplete {
+		notes += "klatch: the node is still indexing its messages, and may have more\n"
+	}
+	_, err := io.WriteString(w, notes)
+	return err
 }

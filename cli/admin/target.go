@@ -14,6 +14,8 @@ type target struct {
 	named  []namedItem
 	single bool       // the API returns this list on one page
 	search url.Values // parameters of a list, besides those of its pages
+
+	onPage func(*page) // sees each page of a list; may be nil
 }
 
 // namedItem is a user, a room or the like that the command line names.
