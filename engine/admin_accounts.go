@@ -240,6 +240,25 @@ const leavesAtOnce = 200
 // memberships end. Its messages stay: Purge deletes them. If a deletion is interrupted,
 // repeat it.
 func (e *Engine) DeleteAccount(ctx context.Context, who *Identity, user ID) (Receipt, error) {
+	return e.deleteAccount(ctx, who, user, false)
+}
+
+// DeleteAccountAndMessages is DeleteAccount, and also stores a job with which the nodes of klatch
+// delete the account's messages in the background. The account may already be deleted.
+func (e *Engine) DeleteAccountAndMessages(ctx context.Context, who *Identity, user ID) (Receipt, error) {
+	return e.deleteAccount(ctx, who, user, true)
+}
+
+// deletion is what remains to be done after an account is deleted. Package moderation does it.
+type deletion struct {
+	User     ID   `json:"user"`
+	Messages bool `json:"messages,omitempty"` // otherwise only its memberships
+	At       Time `json:"at"`
+}
+
+var deletions = RecordType[deletion]{Name: RecordDeletion}
+
+func (e *Engine) deleteAccount(ctx context.Context, who *Identity, user ID, messages bool) (Receipt, error) {
 	if err := e.administers(who); err != nil {
 		return Receipt{}, err
 	}
@@ -249,14 +268,25 @@ func (e *Engine) DeleteAccount(ctx context.Context, who *Identity, user ID) (Rec
 	if user == systemUser {
 		return Receipt{}, errSystemUser
 	}
+	rooms, err := e.store.RoomsOf(user, ID{}, 1)
+	if err != nil {
+		return Receipt{}, err
+	}
 	receipt, err := e.manage(ctx, who, writeOverhead, func(b *batch) error {
-		if st, err := b.tx.Standing(user); err != nil || st.Deleted {
+		st, err := b.tx.Standing(user)
+		if err == nil && !st.Deleted {
+			if err = b.leavesAdmin(who, user); err == nil {
+				err = b.append(&Event{Kind: KindAccountSet, User: user, Payload: &AccountSet{Deleted: true, By: who.User}})
+			}
+		}
+		if err != nil || !messages && (st.Deleted || len(rooms) == 0) {
 			return err
 		}
-		if err := b.leavesAdmin(who, user); err != nil {
-			return err
+		key := user.String()
+		if messages {
+			key += "/messages" // so that another node's job without them cannot replace it
 		}
-		return b.append(&Event{Kind: KindAccountSet, User: user, Payload: &AccountSet{Deleted: true, By: who.User}})
+		return deletions.set(b, ofServer, key, deletion{user, messages, Time(e.now().UnixMilli())})
 	})
 	for more := true; err == nil && more; {
 		receipt, more, err = e.leaveSome(ctx, who, user, receipt)

@@ -28,6 +28,8 @@ const (
 	// RecordPurge holds the jobs that delete banned users' messages. Lifting a user's ban removes the one
 	// whose key is their ID.
 	RecordPurge = "server.purge"
+	// RecordDeletion holds the jobs that finish the deletion of accounts.
+	RecordDeletion = "server.deletion"
 )
 
 // The keys of RecordRoomRule.

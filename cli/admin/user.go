@@ -12,7 +12,7 @@ import (
 func userCommand() *cli.Command {
 	return group("user", "accounts: create, show, change, delete", "user show ada",
 		userAddCommand(), userListCommand(), userShowCommand(), userRenameCommand(), userPasswordCommand(), userLinkCommand(), userRoleCommand(),
-		userDisableCommand(), userEnableCommand(), userSessionsCommand(), userRevokeCommand(), userDeleteCommand())
+		userDisableCommand(), userEnableCommand(), userSessionsCommand(), userRevokeCommand(), userExportCommand(), userDeleteCommand())
 }
 
 // adminAccount is a user with what administrators see.

@@ -1,6 +1,10 @@
 package admin
 
-import "github.com/urfave/cli/v2"
+import (
+	"net/url"
+
+	"github.com/urfave/cli/v2"
+)
 
 func userDeleteCommand() *cli.Command {
 	return newCommand(&cli.Command{
@@ -32,12 +36,14 @@ func deleteUser(e *adminCommand) error {
 	case !yes:
 		return nil
 	}
+	account := resource("user", a.ID.String())
 	if e.Bool("content") {
 		if err := e.emptyUser(&a, content); err != nil {
 			return err
 		}
+		account = account.query(url.Values{"delete_messages": {"true"}}) // for those that this node does not have yet
 	}
-	return e.change("DELETE", resource("user", a.ID.String()), nil, "%s is deleted", a.Username)
+	return e.change("DELETE", account, nil, "%s is deleted", a.Username)
 }
 
 func (e *adminCommand) countContent(content purgeRequest) error {
@@ -49,7 +55,7 @@ func (e *adminCommand) countContent(content purgeRequest) error {
 }
 
 func (e *adminCommand) emptyUser(a *adminAccount, content purgeRequest) error {
-	if !a.Disabled {
+	if !a.Disabled && !a.Deleted {
 		disabled := true
 		if _, err := e.node.call(e.Context.Context, "PATCH", resource("user", a.ID.String()), accountChange{Disabled: &disabled}); err != nil {
 			return err

@@ -232,7 +232,7 @@ func (table costTable) coverAll(t *testing.T, w *costWorld) {
 		}
 	}
 	for op, where := range ops {
-		if !where.seen && !costsBytes[op] {
+		if !where.seen && !costsBytes[op] && !costsStore[op] {
 			t.Errorf("%s (%s %s) has no row: say what it costs", op, where.method, where.path)
 		}
 	}
@@ -240,6 +240,9 @@ func (table costTable) coverAll(t *testing.T, w *costWorld) {
 
 // costsBytes are the operations on files: they read the rights like others, and then no keys.
 var costsBytes = map[string]bool{"uploadFiles": true, "createUpload": true, "getUpload": true, "continueUpload": true, "discardUpload": true, "getFile": true, "getPreview": true, "setAvatar": true, "getAvatar": true, "setRoomAvatar": true, "getRoomAvatar": true, "getLogo": true, "adminSetLogo": true, "getEmojiImage": true, "adminSetEmoji": true}
+
+// costsStore are the operations that read every message once, by design. They have limits of their own.
+var costsStore = map[string]bool{"exportMe": true, "adminExportUser": true}
 
 // costOperation is one of the OpenAPI document's.
 type costOperation struct {

@@ -16,8 +16,10 @@ var coreAdminRoutes = []route{
 	{method: "PATCH", path: "/admin/users/{user}", id: "adminChangeUser",
 		summary: "Change an account. A new password ends all its sign-ins; disabling it ends all its tokens permanently",
 		body:    of[accountChange](), status: 200, result: of[engine.Account](), also: codes(engine.CodeConflict), admin: true, serve: account((*server).changeAccount)},
-	{method: "DELETE", path: "/admin/users/{user}", id: "adminDeleteUser", summary: "Delete an account permanently. Its messages stay: see /admin/purge",
-		status: 204, also: codes(engine.CodeConflict), admin: true, serve: account((*server).deleteAccount)},
+	{method: "DELETE", path: "/admin/users/{user}", id: "adminDeleteUser", summary: "Delete an account permanently. Its messages stay, unless delete_messages is true",
+		query: []string{"delete_messages"}, status: 204, also: codes(engine.CodeConflict), admin: true, serve: account((*server).deleteAccount)},
+	{method: "GET", path: "/admin/users/{user}/export", id: "adminExportUser", summary: "A user's data as a zip archive. Only the operator gets their settings, and rooms that the caller may not read",
+		media: archiveType, status: 200, also: codes(engine.CodeConflict, engine.CodeUnavailable), admin: true, transfer: (*server).exportAccount},
 
 	{method: "POST", path: "/admin/users/{user}/password-link", id: "adminLinkPassword",
 		summary: "Create a token with which the user sets a new password, once", body: of[newPasswordLink](), bodyOptional: true,

@@ -3,6 +3,7 @@ package api
 import (
 	"net/http"
 	"net/url"
+	"strconv"
 	"strings"
 
 	"github.com/klatch-chat/klatch/engine"
@@ -144,6 +145,20 @@ func (s *server) changeAccount(r *request, user engine.ID) (reply, error) {
 }
 
 func (s *server) deleteAccount(r *request, user engine.ID) (reply, error) {
+	q, err := r.parameters()
+	if err != nil {
+		return reply{}, err
+	}
+	if q.Has("delete_messages") {
+		messages, err := strconv.ParseBool(q.Get("delete_messages"))
+		if err != nil {
+			return reply{}, fieldError("delete_messages", "malformed", "delete_messages must be true or false")
+		}
+		if messages {
+			r.audit(map[string]bool{"delete_messages": true})
+			return done(s.engine.DeleteAccountAndMessages(r.Context(), r.who, user))
+		}
+	}
 	return done(s.engine.DeleteAccount(r.Context(), r.who, user))
 }
 

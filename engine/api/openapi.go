@@ -75,7 +75,7 @@ const overview = "The REST API of the chat. Times are RFC 3339 in UTC with milli
 	"Send bodies with Content-Type: application/json, except files. Errors are application/problem+json (RFC 9457) with a stable code. " +
 	"Every response to a write has the header Klatch-Position. A request with that value as Klatch-After is served from a state at least that new, by any node; browsers do the same by a cookie. " +
 	"Klatch-Durability names where the write was stored when it was acknowledged. " +
-	"Every GET has a strong ETag: a request with it as If-None-Match gets 304 while nothing has changed. " +
+	"Every GET except an export has a strong ETag: a request with it as If-None-Match gets 304 while nothing has changed. " +
 	"X-Cache says whether the response came from the node's cache, which is never stale; Cache-Control: no-cache in a request bypasses it. " +
 	"Lists and pages link to their neighbours in Link (RFC 8288), relative to the request. " +
 	"RateLimit-Policy and RateLimit (draft-ietf-httpapi-ratelimit-headers) give the limit and what is left of it. " +
@@ -133,6 +133,9 @@ func content(kind string, schema object) object { return object{kind: object{"sc
 
 var pathValue = regexp.MustCompile(`\{(\w+)\}`)
 
+// tagged reports whether the response has an ETag. An archive is made anew for each request.
+func (rt route) tagged() bool { return !rt.unsafe() && rt.media != archiveType }
+
 func (rt route) parameters() (ps []any) {
 	for _, m := range pathValue.FindAllStringSubmatch(rt.path, -1) {
 		ps = append(ps, ref("parameters", m[1]+"Path")) // generators make types of these names, and of the schemas'
@@ -143,7 +146,7 @@ func (rt route) parameters() (ps []any) {
 	if rt.positioned() {
 		ps = append(ps, ref("parameters", "Klatch-After"))
 	}
-	if !rt.unsafe() {
+	if rt.tagged() {
 		ps = append(ps, ref("parameters", "If-None-Match"))
 	}
 	return ps
@@ -158,7 +161,7 @@ func (rt route) responses() object {
 		unsupported := strconv.Itoa(http.StatusUnsupportedMediaType)
 		all[unsupported] = ref("responses", unsupported)
 	}
-	if !rt.unsafe() {
+	if rt.tagged() {
 		all[strconv.Itoa(http.StatusNotModified)] = object{
 			"description": "Not Modified: the ETag in If-None-Match is still current",
 			"headers":     rt.headers(),
@@ -185,7 +188,7 @@ func (rt route) success() object {
 func (rt route) headers() object {
 	names := []string{}
 	switch {
-	case rt.method == http.MethodHead:
+	case rt.method == http.MethodHead, rt.media == archiveType:
 	case !rt.unsafe():
 		names = append(names, "ETag")
 	case rt.transfer == nil:

@@ -48,6 +48,8 @@ var parameters = withFeatureParameters(map[string]parameter{
 	"collapsed":      {"collapsed", "query", "type=boolean", "Leave out the replies that only their thread shows"},
 	"around":         {"around", "query", "Id", "The messages around this id, with the message itself if it exists"},
 
+	"delete_messages": {"delete_messages", "query", "type=boolean", "Also delete all the account's messages, in the background"},
+
 	"Klatch-After":  {"Klatch-After", "header", "type=string", "A Klatch-Position: respond from a state at least that new"},
 	"If-None-Match": {"If-None-Match", "header", "type=string", "ETags of responses that the client has stored"},
 })

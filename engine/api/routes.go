@@ -119,6 +119,8 @@ var chatRoutes = []route{
 		body:    of[currentPassword](), status: 201, result: of[linkTicket](), also: codes(engine.CodeConflict), signs: true, serve: (*server).beginLink},
 	{method: "POST", path: "/me/provider/unlink", id: "unlinkProvider", summary: "Unlink your account from the identity provider. Your other sessions from it end",
 		body: of[currentPassword](), status: 204, also: codes(engine.CodeConflict), serve: (*server).unlinkMe},
+	{method: "GET", path: "/me/export", id: "exportMe", summary: "Your data as a zip archive with HTML, JSON and your files. One at a time, and about one an hour",
+		media: archiveType, status: 200, also: codes(engine.CodeConflict, engine.CodeUnavailable), transfer: (*server).exportMe},
 	{method: "GET", path: "/me/blocks", id: "listBlocks", summary: "The users and rooms that you block; all on one page",
 		status: 200, result: of[blockList](), serve: (*server).listBlocks},
 	{method: "PUT", path: "/me/blocks/{blocked}", id: "block",

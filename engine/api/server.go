@@ -21,6 +21,7 @@ type server struct {
 	mux        *http.ServeMux
 	operations *http.ServeMux // only operations, to look up the methods of a path
 	responses  *responses
+	exports    *exports
 	assets     assets
 	openAPI    *cacheEntry
 	signIns    signInCounts
@@ -52,6 +53,7 @@ func New(c Config) (Handler, error) {
 	s := &server{
 		Config: c, engine: c.Engine, mux: http.NewServeMux(), operations: http.NewServeMux(),
 		requests:  newRequestIDs(),
+		exports:   newExports(&c),
 		strangers: make(chan struct{}, maxAnonymousWaits),
 	}
 	s.tuned.Store(newTuned(&c, nil))

@@ -1,6 +1,7 @@
 package api
 
 import (
+	archivezip "archive/zip"
 	"bytes"
 	"encoding/json"
 	"fmt"
@@ -206,6 +207,10 @@ func (d *document) bodyConforms(a *response, res object) error {
 	}
 	if media == nil {
 		return fmt.Errorf("content type %q is not documented", a.Header.Get("Content-Type"))
+	}
+	if content[archiveType] != nil {
+		_, err := archivezip.NewReader(bytes.NewReader(a.body), int64(len(a.body)))
+		return err
 	}
 	return d.validate(media["schema"].(object), a.body)
 }

@@ -290,6 +290,7 @@ func walkMessages(t *testing.T, room string, ann, bob caller) {
 }
 
 func walkEnds(t *testing.T, room string, ann, bob caller) {
+	bob.do("GET", "/me/export", nil).want(200)
 	var blocks blockList
 	bob.do("PUT", "/me/blocks/ann", nil).want(204)
 	bob.do("PUT", "/me/blocks/"+room, nil).want(204)

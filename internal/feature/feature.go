@@ -36,6 +36,9 @@ type Feature struct {
 	Operations []Operation
 	Notices    []Notice
 	Endpoints  []Endpoint
+	// PersonalData, if set, returns what the feature stores about a user, for the JSON of their export.
+	// It has no secrets.
+	PersonalData func(ctx context.Context, e *engine.Engine, user engine.ID) (any, error)
 }
 
 // Operation is one thing that a caller can ask for.

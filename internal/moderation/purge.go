@@ -171,18 +171,25 @@ func banAndPurge(ctx context.Context, c *feature.Call, in BanAndPurge) (r PurgeR
 func StartPurger(e *engine.Engine, log *slog.Logger) (stop func() error) {
 	ctx, cancel := context.WithCancel(context.Background())
 	changed, unwatch := purgeJobs.Watch(e)
+	deleted, unwatchDeletions := deletions.Watch(e)
 	stopped := make(chan struct{})
 	go func() {
 		defer close(stopped)
-		for done := map[purgeJob]bool{}; sleep(ctx, startDelay); {
+		for done, finished := map[purgeJob]bool{}, map[deletion]bool{}; sleep(ctx, startDelay); {
 			wait, err := runJobs(ctx, e, done)
 			if err != nil && ctx.Err() == nil {
 				log.Warn("could not delete the messages of a banned user; trying again", "err", err)
 				wait = retryTime
 			}
+			next, err := runDeletions(ctx, e, finished)
+			if err != nil && ctx.Err() == nil {
+				log.Warn("could not finish the deletion of an account; trying again", "err", err)
+				next = retryTime
+			}
 			select {
 			case <-changed:
-			case <-time.After(wait):
+			case <-deleted:
+			case <-time.After(min(wait, next)):
 			case <-ctx.Done():
 			}
 		}
@@ -191,6 +198,7 @@ func StartPurger(e *engine.Engine, log *slog.Logger) (stop func() error) {
 		cancel()
 		<-stopped
 		unwatch()
+		unwatchDeletions()
 		return nil
 	}
 }

@@ -6,7 +6,7 @@ const roomNoticeSummary = "The user has changed a preference for a room, on any 
 
 // Feature is the feature.
 var Feature = feature.Feature{
-	Name: "notify", Summary: "preferences for notifications",
+	Name: "notify", Summary: "preferences for notifications", PersonalData: personalData,
 	Operations: []feature.Operation{{
 		ID: "getPreferences", Summary: "Get your notification settings, and your preferences for each room",
 		Method: "GET", Path: "/me/preferences", Frame: "preferences",

@@ -120,6 +120,10 @@ func preferences(_ context.Context, c *feature.Call, _ feature.None) (p Preferen
 	return p, nil
 }
 
+func personalData(ctx context.Context, e *engine.Engine, user engine.ID) (any, error) {
+	return preferences(ctx, &feature.Call{Engine: e, Who: &engine.Identity{User: user}}, feature.None{})
+}
+
 var errNoMember = &engine.Error{Code: engine.CodeForbidden, Message: "only members have preferences for a room: join it first"}
 
 func changeRoom(ctx context.Context, c *feature.Call, in RoomPreferencesChange) (RoomPreferences, error) {

@@ -31,7 +31,7 @@ const (
 
 // Feature is the feature.
 var Feature = feature.Feature{
-	Name: "push", Summary: "Web Push",
+	Name: "push", Summary: "Web Push", PersonalData: personalData,
 	Operations: []feature.Operation{{
 		ID: "getPushKey", Summary: "Get the server's key for Web Push. The first request creates it",
 		Method: "POST", Path: "/push/key", Handler: feature.Handle(publicKey),
