@@ -30,7 +30,7 @@ func backupCommand() *cli.Command {
 			"With --keep it then verifies the new backup, and removes the node's older backups from the directory that contains DIR. Damaged and incomplete backups do not count, and other files are not touched.\n\n" +
 			"A backup contains secrets: password hashes, the cluster key and the secret for another backend's tokens. Only its owner can read the files; keep these permissions.\n\n" +
 			"Examples:\n   klatch admin backup /var/backups/klatch/monday --data /var/lib/klatch\n" +
-			"   klatch admin backup /var/backups/klatch/$(date +%F) --keep 14 --data /var/lib/klatch\n" +
+			"   klatch admin backup /var/backups/klatch/2026-12-22 --keep 14 --data /var/lib/klatch\n" +
 			"   klatch admin backup - --data /var/lib/klatch | zstd >monday.tar.zst\n" +
 			"   klatch admin backup verify /var/backups/klatch/monday",
 		Flags: []cli.Flag{
