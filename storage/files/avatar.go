@@ -5,8 +5,11 @@ import (
 	"context"
 	"crypto/sha256"
 	"errors"
+	"fmt"
 	"io"
 	"os"
+
+	"github.com/gabriel-vasile/mimetype"
 
 	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/storage/files/picture"
@@ -23,8 +26,6 @@ const (
 var errAnimation = &engine.Error{Code: engine.CodeTooLarge, Message: "an animated emoji may have 256 KiB and 512 by 512 pixels: send a smaller one, or a still image"}
 
 var errDamagedAnimation = &engine.Error{Code: engine.CodeInvalidField, Message: "the animation is damaged, so its metadata cannot be removed: export it again"}
-
-var errNoAvatar = &engine.Error{Code: engine.CodeInvalidField, Message: "send an image that the server can scale down: JPEG, PNG, GIF or WebP"}
 
 // Avatar stores a small copy of a picture. If nothing names it, it is removed after a day.
 func (s *Store) Avatar(ctx context.Context, from io.Reader) (stored engine.StoredFile, err error) {
@@ -84,13 +85,35 @@ func (s *Store) convert(from io.Reader, change func(f io.ReaderAt, size int64) (
 		return stored, err
 	}
 	if err != nil {
-		refused := *errNoAvatar
-		refused.Err = err
-		return stored, &refused
+		return stored, notScaled(io.NewSectionReader(f, 0, size), err)
 	}
 	stored = engine.StoredFile{Hash: sha256.Sum256(data), Size: int64(len(data))}
 	if err := s.reserve(engine.ID{}, nil, stored.Size); err != nil {
 		return engine.StoredFile{}, err
 	}
 	return stored, s.Receive(stored.Hash, stored.Size, bytes.NewReader(data))
+}
+
+// avatarFormats has the names of the accepted formats, by media type.
+var avatarFormats = map[string]string{"image/jpeg": "JPEG", "image/png": "PNG", "image/apng": "PNG", "image/gif": "GIF", "image/webp": "WebP"}
+
+// notScaled tells the sender why an image could not be scaled, and what to do.
+func notScaled(content io.Reader, cause error) error {
+	refused := &engine.Error{Code: engine.CodeInvalidField, Message: "send an image that the server can scale down: JPEG, PNG, GIF or WebP", Err: cause}
+	found, err := mimetype.DetectReader(content)
+	switch format := avatarFormats[found.String()]; {
+	case err != nil:
+		return diskError(err)
+	case errors.Is(cause, context.Canceled) || errors.Is(cause, context.DeadlineExceeded):
+		refused.Code, refused.Message = engine.CodeUnavailable, "the server is busy with other images: try again"
+	case errors.Is(cause, picture.ErrTooLarge):
+		refused.Message = "the image has too many pixels for the server to scale it down: send a smaller one"
+	case format != "":
+		other := "PNG"
+		if format == other {
+			other = "JPEG"
+		}
+		refused.Message = fmt.Sprintf("the server cannot decode this %s image, which is damaged or uses a rare variant of the format: save it again in an image editor, or as %s", format, other)
+	}
+	return refused
 }
