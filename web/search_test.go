@@ -24,6 +24,7 @@ func TestSearch(t *testing.T) {
 	say(a, tea.ID, "No grinders here")
 	ada.goTo(tea.ID)
 	ada.Sees("No grinders here")
+	a.awaitIndex()
 
 	field := chromedp.CSS("[data-testid=search]")
 	const results = `[...document.querySelectorAll("[data-testid=result]")]`
@@ -51,6 +52,16 @@ func TestSearch(t *testing.T) {
 	ada.Until("be told why not", `document.querySelector("[data-testid=search-status]").textContent.includes("no room nowhere")`)
 }
 
+// awaitIndex waits until search knows all messages. The page does not repeat a search whose result was incomplete.
+func (c *caller) awaitIndex() {
+	c.t.Helper()
+	eventually(c.t, "a complete search index", func() (any, bool) {
+		var page struct{ Incomplete bool }
+		err := c.try("GET", "/search?q=anything", nil, &page)
+		return err, err == nil && !page.Incomplete
+	})
+}
+
 // find replaces the text of the open search, as a paste does, and waits for exactly these results.
 func (w *window) find(query, want string) {
 	w.T.Helper()
@@ -75,6 +86,7 @@ func TestSearchAsTyped(t *testing.T) {
 	bob.call("POST", "/rooms", map[string]string{"name": "garden"}, &garden)
 	say(bob, garden.ID, "the tulips are out")
 	ada.sendFiles("figures", tempFile(t, "notes.txt", []byte("a")), tempFile(t, "budget-2026.txt", []byte("b")))
+	bob.awaitIndex()
 
 	ada.Click("Search messages")
 	ada.Until("be offered filters", options+`.length > 0`)
@@ -101,6 +113,7 @@ func TestSearchAsTyped(t *testing.T) {
 	ada.Until("read both meanings", `["2026-03-04", "2026-04-03"].every((day) => %s.includes(day))`, status)
 
 	ada.Run(browsertest.Command(emulation.SetTimezoneOverride, emulation.SetTimezoneOverrideParams{TimezoneID: "Europe/Berlin"}))
+	ada.Eval(`performance.clearResourceTimings()`) // the buffer is bounded
 	ada.find("enough after:"+time.Now().AddDate(0, 0, -3).Format(time.DateOnly), "rm is enough")
 	ada.Until("have sent the zone", `performance.getEntriesByType("resource").some((e) => new URL(e.name).searchParams.get("time_zone") === "Europe/Berlin")`)
 
@@ -126,7 +139,9 @@ func TestPeopleByPartOfName(t *testing.T) {
 	ada.Until("be offered a mention", offered)
 	ada.Run(escape)
 
+	offered = `[...document.querySelectorAll("dialog [role=option]")].some((o) => o.textContent.includes("William Lovelace"))`
 	ada.Click("Search messages")
+	ada.Until("be offered filters", `document.querySelector("dialog [role=option]")`) // until then, the field may still select its text
 	ada.Run(chromedp.SendKeys(chromedp.CSS("[data-testid=search]"), "from:lace"))
 	ada.Until("be offered an author", offered)
 	ada.Run(escape)
@@ -136,6 +151,7 @@ func TestPeopleByPartOfName(t *testing.T) {
 	ada.Run(chromedp.SendKeys(chromedp.CSS("dialog input"), "lace"))
 	ada.Until("be offered a partner", offered)
 	ada.Run(escape)
+	ada.Until("be back", `!document.querySelector("dialog")`)
 
 	ada.Eval(`location.hash = "#/admin/people"`)
 	ada.Until("see everybody", `document.querySelector("input[name=search]") && document.body.innerText.includes("Bob Kahn")`)
