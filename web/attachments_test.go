@@ -173,6 +173,10 @@ func TestVoiceMemos(t *testing.T) {
 		tone.start();
 		recorder.start(100);
 	})`)
+	ada.Eval(`{ // old.webm has the type of earlier releases
+		const { parse } = JSON;
+		JSON.parse = (text) => parse(text, (_, v) => (v?.name === "old.webm" && v.type ? { ...v, type: "video/webm" } : v));
+	}`)
 	for _, name := range []string{"new.webm", "old.webm"} {
 		ada.Eval(fmt.Sprintf(`{
 			const clipboardData = new DataTransfer();
@@ -182,7 +186,6 @@ func TestVoiceMemos(t *testing.T) {
 		ada.Until("have uploaded it", uploaded, 1)
 		ada.ClickOn(`document.querySelector(".thread .send")`)
 		ada.Until("see an audio player for "+name, `((c) => c.closest(".thread") && c.querySelector("audio") && !c.querySelector("video"))(%s)`, fileCard(name))
-		ada.Eval(`{ const { parse } = JSON; JSON.parse = (text) => parse(text.replaceAll("audio/webm", "video/webm")) }`)
 	}
 	ada.Until("have told them apart by type, then by content", `%s.matches(".for-audio") && %s.matches(".for-video")`, fileCard("new.webm"), fileCard("old.webm"))
 	ada.shots("memos")
@@ -224,6 +227,7 @@ func TestLongImages(t *testing.T) {
 	ada.Until("pan by dragging", `%s === 1080 && stage.scrollTop === %f`, width, top+100)
 
 	ada.Run(browsertest.Command(emulation.SetTouchEmulationEnabled, emulation.SetTouchEmulationEnabledParams{Enabled: true}))
+	ada.Settle()
 	touch := func(kind input.DispatchTouchEventType, xs ...float64) {
 		points := []*input.TouchPoint{}
 		for _, x := range xs {
@@ -245,6 +249,24 @@ func TestLongImages(t *testing.T) {
 	ada.Until("pan it", `stage.scrollLeft === 80`)
 	ada.Run(browsertest.Press("ArrowLeft", 37), browsertest.Press("ArrowLeft", 37))
 	ada.Until("leave it at its edge", `stage.firstElementChild.naturalWidth === 1080`)
+}
+
+// TestLightboxBar: on a phone, the controls are one row in every language.
+func TestLightboxBar(t *testing.T) {
+	t.Parallel()
+	ada, _, _, _, _ := cafe(t)
+	ada.sendFiles("two", tempFile(t, "one.png", stripes(t, 800, 600)), tempFile(t, "two.png", stripes(t, 600, 800)))
+	ada.Size(375, 700, "light")
+	for _, language := range []string{"de", "fr", "es", "ar", "en"} {
+		ada.Run(browsertest.OnNewDocument(fmt.Sprintf(`Object.defineProperty(navigator, "languages", { value: [%q], configurable: true })`, language)), chromedp.Reload())
+		ada.Until("read it in "+language, `document.documentElement.lang.startsWith(%q)`, language)
+		ada.ClickOn(`document.querySelector("[data-testid=picture][href*='api/v1']")`)
+		ada.Until("see six controls in one row in "+language, `((all) => all.length === 6 && all.every((r) => r.left >= 0 && r.right <= 375 && r.width >= 24 && r.top < all[0].bottom && r.bottom > all[0].top))(
+			[...document.querySelectorAll("[data-testid=lightbox] .choices > *")].map((e) => e.getBoundingClientRect()))`)
+		if *shotsDir != "" {
+			ada.picture("lightbox-bar-" + language)
+		}
+	}
 }
 
 // TestLocationWarning: a file whose metadata was kept is not posted before its sender agrees, even if they pressed Enter during the upload.

@@ -7,8 +7,14 @@ const plural = pluralIn("en");
 export const enLazy = {
   fillIn: "This field is required.",
 
+  noWebSockets: "WebSockets are blocked by your network or a proxy, so messages may be delayed.",
+  roomDeleted: "Room deleted.",
+  removed: (room: string) => `You were removed from ${room}.`,
+  bannedFrom: (room: string) => `You were banned from ${room}.`,
+
   actions: "Message actions",
   react: "React",
+  reply: "Reply",
   edit: "Edit",
   markUnread: "Mark as unread",
   emoji: { "👍": "Thumbs up", "❤️": "Heart", "😂": "Laughing", "🎉": "Party", "😮": "Surprised", "👀": "Eyes" },

@@ -27,7 +27,6 @@ export const en = {
   lost: "Connection lost. Reconnecting…",
   tryNow: "Retry now",
   stopped: "Disconnected. Reload the page to continue.",
-  noWebSockets: "WebSockets are blocked by your network or a proxy, so messages may be delayed.",
 
   newVersion: "A new version is available.",
   reload: "Reload",
@@ -86,7 +85,6 @@ export const en = {
   goneMessage: "This message was deleted, or you don’t have access to it.",
   reaction: (emoji: string, n: number, own: boolean) => `${emoji}, ${n}${own ? ", including you" : ""}`,
   replies: (n: number) => plural(n, { one: "# reply", other: "# replies" }),
-  reply: "Reply",
   delete: "Delete",
   deleteAsk: "Delete this message?",
   deleteText: "It will be deleted for everyone. This can’t be undone.",
@@ -123,9 +121,6 @@ export const en = {
   muted: "muted",
 
   roomSettings: "Room settings",
-  roomDeleted: "Room deleted.",
-  removed: (room: string) => `You were removed from ${room}.`,
-  bannedFrom: (room: string) => `You were banned from ${room}.`,
 
   tooMany: "too many unsent messages",
   waitedLong: "it timed out after a day, but may have been delivered",

@@ -15,7 +15,9 @@ import typescript from "highlight.js/lib/languages/typescript";
 import xml from "highlight.js/lib/languages/xml";
 import yaml from "highlight.js/lib/languages/yaml";
 import { createLowlight } from "lowlight";
+import { h, type ComponentChildren } from "preact";
 import { memo } from "../text/memo.ts";
+import { split, type Line } from "./lines.ts";
 
 export type Token = string | { readonly kind: string; readonly children: readonly Token[] };
 
@@ -40,4 +42,25 @@ function token(n: Node): Token[] {
   if (n.type !== "element") return [];
   const classes = n.properties["className"];
   return [{ kind: Array.isArray(classes) ? classes.join(" ") : "", children: (n.children as Node[]).flatMap(token) }];
+}
+
+/** The lines of a text in colours, each with what it is indented by. */
+export function linesOf(tokens: readonly Token[]): Line<Token>[] {
+  const lines = [{ indent: "", tokens: [] as Token[] }];
+  for (const t of tokens) {
+    const parts = typeof t === "string" ? split(t) : linesOf(t.children).map((l) => ({ indent: l.indent, tokens: [{ kind: t.kind, children: l.tokens }] }));
+    lines.at(-1)!.tokens.push(...parts[0]!.tokens);
+    lines.push(...parts.slice(1));
+  }
+  return lines;
+}
+
+/** The lines of a code as elements, if its language is known. */
+export function highlightedLines(language: string, text: string): Line<ComponentChildren>[] | undefined {
+  const found = highlight(language, text);
+  return found ? linesOf(found).map((l) => ({ indent: l.indent, tokens: l.tokens.map(element) })) : undefined;
+}
+
+function element(t: Token): ComponentChildren {
+  return typeof t === "string" ? t : h("span", { class: t.kind }, t.children.map(element));
 }

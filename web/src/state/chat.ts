@@ -1,6 +1,6 @@
 // The page's state around the client of @klatch/client: who is signed in, what is open, and the offline cache.
 
-import { hasCode, OfflineError, ServerError, type Message, type Notice, type Registration, type Rights, type Room, type RoomFacts, type User } from "@klatch/client";
+import { hasCode, OfflineError, ServerError, type Message, type Notice, type Room, type RoomFacts, type User } from "@klatch/client";
 import { backoff, BaseClient, type ActivityLoader, type ChatStore, type ClientCore } from "@klatch/client/core";
 import { batch, signal } from "@preact/signals";
 import { words } from "../i18n/words.ts";
@@ -126,26 +126,8 @@ export class Chat {
     return !owesLogout() || (await this.endSession());
   }
 
-  async login(username: string, password: string): Promise<void> {
-    if (owesLogout()) await this.endSession();
-    this.enterAnew((await this.client.api.login(username, password)).user);
-  }
-
-  async register(c: Registration): Promise<void> {
-    if (owesLogout()) await this.endSession();
-    this.enterAnew((await this.client.api.register(c)).user);
-  }
-
-  /** Sets a new password by an administrator's link, and signs in as its user. */
-  async setPassword(token: string, password: string): Promise<void> {
-    if (owesLogout()) await this.endSession();
-    const { user } = await this.client.api.setPassword(token, password);
-    if (this.phase.peek() === "in") this.signOut("expired"); // it may be somebody else's link
-    this.enterAnew(user);
-  }
-
   /** The new cookie replaces the old one, so a sign-out that the server refused, as for a ban, must not be repeated. */
-  private enterAnew(user: User): void {
+  enterAnew(user: User): void {
     oweLogout(false);
     this.enter(user);
   }
@@ -177,7 +159,7 @@ export class Chat {
     return true;
   }
 
-  private signOut(kind: SignOut): void {
+  signOut(kind: SignOut): void {
     this.cache?.tell({ kind });
     this.leave(kind);
   }
@@ -327,12 +309,6 @@ export class Chat {
     return !this.store.rooms.get(room)?.direct || this.store.others(room).length > 1;
   }
 
-  async block(user: string, on: boolean): Promise<void> {
-    await this.client.api.block(user, on);
-    const others = [...this.blocked.peek()].filter((id) => id !== user);
-    this.setBlocked(on ? [...others, user] : others);
-  }
-
   /** The newest message of a room is in view. */
   markSeen(room: string): void {
     const id = this.store.endOf(room);
@@ -351,7 +327,7 @@ export class Chat {
     if (this.store.myId === me) this.setBlocked(users.map((u) => u.id));
   }
 
-  private setBlocked(users: string[]): void {
+  setBlocked(users: string[]): void {
     this.blocked.value = new Set(users);
     rememberBlocked(users);
   }
@@ -381,7 +357,7 @@ export class Chat {
     client.on("room_removed", ({ id, room, cause }) => this.roomRemoved(id, room, cause));
     client.on("user_changed", (user) => this.becomeAnother(user));
     client.on("closed", ({ code, reason }) => this.ended(code, reason));
-    client.on("polling", () => this.report(words.noWebSockets));
+    client.on("polling", () => void background().then((m) => m.pollingNotice()).then(this.report, console.warn));
     // A refused handshake does not say why; a response to /me does.
     client.on("connect_failed", () => {
       this.client.api.me().catch((e: unknown) => {
@@ -422,16 +398,7 @@ export class Chat {
     const wasOpen = this.rooms.open.peek() === id;
     this.scrollPositions.leave(id, null);
     if (wasOpen) this.rooms.open.value = "";
-    if (!room?.role) return;
-    if (cause?.type === "member_left" && cause.by && cause.by !== this.store.myId) void this.reportRemoval(room);
-    else if (wasOpen && cause?.type === "room_deleted") this.report(words.roomDeleted);
-    else if (wasOpen && cause?.type === "ready") this.report(words.noSuchRoom);
-  }
-
-  /** The event does not tell a ban from a removal. The rights do, unless the room is private. */
-  private async reportRemoval(room: Room): Promise<void> {
-    const rights = room.private ? null : await this.client.api.request<Rights>("GET", `/rooms/${room.id}/rights`).catch(() => null);
-    this.report((rights?.banned ? words.bannedFrom : words.removed)(roomName(room)));
+    if (room?.role) void background().then((m) => m.reportRemoval(this.client.core, room, cause, wasOpen, this.report), console.warn);
   }
 
   /** Somebody else has signed in, in another tab: the cookie is theirs now. */

@@ -4,7 +4,7 @@ import { render } from "preact";
 import { act } from "preact/test-utils";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { me, ready } from "../../client/test/make.ts";
-import { words } from "../../src/i18n/words.ts";
+import { words } from "../../src/i18n/lazy-words.ts";
 import type { Chat } from "../../src/state/chat.ts";
 import { draw } from "./draw.tsx";
 
@@ -111,6 +111,7 @@ test.each([
   const report = vi.spyOn(chat, "report");
   vi.spyOn(chat.client.api, "request").mockResolvedValue({ rights: ["join"] });
   await act(() => chat.client.core.receive(notice as Notice));
+  await vi.dynamicImportSettled(); // the reason comes from a lazy chunk
   await expect.poll(() => report.mock.calls[0]?.[0]).toBe(said);
   await expect.poll(() => root.querySelector(".shell")?.getAttribute("data-pane")).toBe("list");
   await expect.poll(() => root.querySelector("[data-testid=welcome]"), { timeout: 20_000 }).not.toBeNull();

@@ -1,6 +1,5 @@
 import { expect, test } from "vitest";
-import { linesOf } from "../../src/markdown/code.tsx";
-import { highlight, type Token } from "../../src/markdown/highlight.ts";
+import { highlight, linesOf, type Token } from "../../src/markdown/highlight.ts";
 
 const text = (tokens: readonly Token[]): string => tokens.map((t) => (typeof t === "string" ? t : text(t.children))).join("");
 const kinds = (tokens: readonly Token[]): string[] => tokens.flatMap((t) => (typeof t === "string" ? [] : [t.kind, ...kinds(t.children)]));

@@ -17,6 +17,7 @@ import { Form, type Field } from "../../ui/form.tsx";
 import { Starting } from "../shell/starting.tsx";
 import { parseBan } from "./ban.ts";
 import { ProviderButton, providerProblem, useProviderName } from "./provider.tsx";
+import * as session from "./session.ts";
 
 const username = (): Field => ({ name: "username", label: words.username, autocomplete: "username", required: true });
 
@@ -45,7 +46,7 @@ export function SignIn() {
   const other = registration === "open" ? <Other question={words.newHere} href={registering} link={words.makeAccount} /> : registration && !provider && <>{words.howToJoin[registration]} <Contact /></>;
   return (
     <Account title={words.signIn} intro={parseBan(chat.refusal.value) ? "" : words.signInIntro} other={other}>
-      <Form fields={fields} submit={words.signIn} then={async (v) => void (await admitted(chat, chat.login(v["username"]!.trim(), v["password"]!)))} focus={focus} />
+      <Form fields={fields} submit={words.signIn} then={async (v) => void (await admitted(chat, session.login(chat, v["username"]!.trim(), v["password"]!)))} focus={focus} />
       <details>
         <summary>{words.forgotPassword}</summary>
         <p data-testid="forgot">
@@ -97,7 +98,7 @@ export function Register({ invite }: { invite: string }) {
   const register = async (v: Record<string, string>): Promise<void> => {
     const name = v["display_name"]!.trim();
     const username = v["username"]!.trim();
-    const attempt = chat.register({ username, password: v["password"]!, ...(name ? { display_name: name } : {}), ...(invite ? { invite } : {}) }).catch((e: unknown) => {
+    const attempt = session.register(chat, { username, password: v["password"]!, ...(name ? { display_name: name } : {}), ...(invite ? { invite } : {}) }).catch((e: unknown) => {
       // The server would repeat the hint.
       if (e instanceof ServerError && e.fields[0]?.field === "username" && /[^\w.-]/.test(username)) e.message = words.badUsername;
       throw e;
@@ -115,7 +116,7 @@ export function Register({ invite }: { invite: string }) {
 export function NewPassword({ token }: { token: string }) {
   const chat = useChat();
   const set = async (v: Record<string, string>): Promise<void> => {
-    if (await admitted(chat, chat.setPassword(token, v["password"]!))) goTo(home);
+    if (await admitted(chat, session.setPassword(chat, token, v["password"]!))) goTo(home);
   };
   const fields = [{ name: "password", label: words.newPassword, type: "password" as const, autocomplete: "new-password", required: true, hint: words.passwordHint }];
   return (

@@ -9,7 +9,7 @@ import { locale } from "../../i18n/words.ts";
 import type { Chat } from "../../state/chat.ts";
 import { contained } from "../../text/isolate.ts";
 import { Dialog } from "../../ui/dialog.tsx";
-import { IconButton } from "../../ui/lazy-icon.tsx";
+import { Icon, IconButton } from "../../ui/lazy-icon.tsx";
 import { boxOf, displayOf, imagesOf } from "./display.ts";
 import { recover } from "./load-failure.ts";
 import { Zoom } from "./zoom.ts";
@@ -88,10 +88,10 @@ export function Lightbox({ chat, message, id }: { chat: Chat; message: Message; 
           <IconButton name="minus" label={words.zoomOut} onClick={() => zoom.by(1 / zoomStep)} />
           <Scale zoom={zoom} />
           <IconButton name="plus" label={words.zoomIn} onClick={() => zoom.by(zoomStep)} />
-          <a href={f.url} download={f.name}>
-            {words.download}
+          <a class="icon-button" href={f.url} download={f.name} title={words.download} aria-label={words.download}>
+            <Icon name="download" />
           </a>
-          {all.length > 1 && <IconButton name="go" label={words.laterPicture} onClick={() => go(1)} />}
+          {all.length > 1 && <IconButton name="forward" label={words.laterPicture} onClick={() => go(1)} />}
         </div>
       </div>
     </Dialog>

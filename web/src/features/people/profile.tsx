@@ -34,7 +34,7 @@ export function Person({ chat, id, mention }: PersonProps) {
     );
   };
   const blocked = chat.blocked.value.has(id);
-  const block = (): void => void chat.block(id, !blocked).catch((e: unknown) => chat.report(errorText(e)));
+  const block = (): void => void setBlock(chat, id, !blocked).catch((e: unknown) => chat.report(errorText(e)));
   const ask = (): void => openDialog(<Confirm title={words.blockAsk(isolated(chat.names.titleOf(id)))} text={words.blockText} yes={words.block} then={block} />);
   const call = (): void => {
     closeDialog();
@@ -87,4 +87,10 @@ export function Person({ chat, id, mention }: PersonProps) {
       )}
     </Dialog>
   );
+}
+
+async function setBlock(chat: Chat, user: string, on: boolean): Promise<void> {
+  await chat.client.api.block(user, on);
+  const others = [...chat.blocked.peek()].filter((id) => id !== user);
+  chat.setBlocked(on ? [...others, user] : others);
 }

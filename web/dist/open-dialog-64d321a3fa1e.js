@@ -1,1 +1,0 @@
-import{nt as e,qt as t,vt as n}from"./app-47dfa4866f57.js";var r=()=>t(()=>import(`./dialogs-e382c671d199.js`),[],import.meta.url),i=t=>e(r,({ReportMessage:e})=>n(e,{message:t})),a=(t,i)=>e(r,({BanAndDelete:e})=>n(e,{user:t,done:i})),o=(t,i,a)=>e(r,({BanFromRoom:e})=>n(e,{room:t,user:i,done:a}));export{o as n,i as r,a as t};
