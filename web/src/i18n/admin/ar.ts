@@ -217,6 +217,7 @@ export const words: AdminWords = {
     remove_provider_move: "إلغاء نقل المزوّد",
     add_room: "إنشاء غرفة",
     change_room: "تعديل غرفة",
+    export_user: "تصدير البيانات",
     delete_room: "حذف غرفة",
     set_member: "إضافة عضو أو تغيير دوره",
     add_everyone: "إضافة الجميع إلى غرفة",

@@ -217,6 +217,7 @@ export const words: AdminWords = {
     remove_provider_move: "Umzug des Anmeldedienstes entfernt",
     add_room: "Raum erstellt",
     change_room: "Raum geändert",
+    export_user: "Daten exportiert",
     delete_room: "Raum gelöscht",
     set_member: "Mitglied hinzugefügt oder Rolle geändert",
     add_everyone: "Alle zum Raum hinzugefügt",

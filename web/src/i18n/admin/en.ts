@@ -215,6 +215,7 @@ export const en = {
     remove_provider_move: "Provider move removed",
     add_room: "Room created",
     change_room: "Room changed",
+    export_user: "Data exported",
     delete_room: "Room deleted",
     set_member: "Member added or role changed",
     add_everyone: "Everyone added to room",

@@ -217,6 +217,7 @@ export const words: AdminWords = {
     remove_provider_move: "Traslado de proveedor eliminado",
     add_room: "Sala creada",
     change_room: "Sala modificada",
+    export_user: "Datos exportados",
     delete_room: "Sala eliminada",
     set_member: "Miembro añadido o rol cambiado",
     add_everyone: "Todos añadidos a la sala",

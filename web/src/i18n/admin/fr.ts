@@ -217,6 +217,7 @@ export const words: AdminWords = {
     remove_provider_move: "Migration du fournisseur supprimée",
     add_room: "Salon créé",
     change_room: "Salon modifié",
+    export_user: "Données exportées",
     delete_room: "Salon supprimé",
     set_member: "Membre ajouté ou rôle modifié",
     add_everyone: "Tout le monde ajouté au salon",
