@@ -155,6 +155,9 @@ func fillSearched(t *testing.T, s *Store, texts *corpus.Corpus) (bytes int, last
 		for range 1000 {
 			room := n * 7919 % searchedRooms
 			p.body, p.room = texts.Text(room), searchedRoom(room)
+			if len(p.body) < 200 && p.body[len(p.body)-1] < 0x80 {
+				last = p.body
+			}
 			p.body += []string{"", ".", "?", ", ok", "!"}[n%5]
 			if n%53 == 0 {
 				p.body += " https://example.org/" + texts.Word(n%5000)
@@ -162,9 +165,6 @@ func fillSearched(t *testing.T, s *Store, texts *corpus.Corpus) (bytes int, last
 				p.body += " C++ =>"
 			}
 			bytes += len(p.body)
-			if len(p.body) < 200 && p.body[len(p.body)-1] < 0x80 {
-				last = p.body
-			}
 			e := p.next()
 			e.User = searchedUser(bits.TrailingZeros(uint(n/7 + 1))) // the first writes half of all
 			if n%100_003 == 0 {

@@ -18,6 +18,14 @@ func (s docSet) reset(count int) docSet {
 
 func (s docSet) add(doc int) { s[doc>>6] |= 1 << (doc & 63) }
 
+// addBits adds the documents of a mask, whose lowest bit stands for first.
+func (s docSet) addBits(first int, mask uint64) {
+	s[first/64] |= mask << (first & 63)
+	if rest := mask >> 1 >> (63 - first&63); rest != 0 {
+		s[first/64+1] |= rest
+	}
+}
+
 func (s docSet) addRange(start, end int) {
 	for start < end {
 		n := min(end-start, 64-start%64)

@@ -282,7 +282,7 @@ func (b *bucket) find(patterns []pattern, in []docRange, found docSet) (scanned 
 				return scanned, ErrFormat
 			}
 			if found.add(c.doc); dense {
-				c = b.sweep(c, min(c.next+postingChunk/2, end.next), r.end, &s, found)
+				c = b.sweep(c, end.next, r.end, &s, found)
 				i = c.next - 1
 			}
 		}
@@ -290,23 +290,44 @@ func (b *bucket) find(patterns []pattern, in []docRange, found docSet) (scanned 
 	return scanned, nil
 }
 
-// sweep decodes one posting after another up to end, and adds the documents of those that are selected.
-// It stops early before a distance of several bytes, and before a document from endDoc on.
+// sweep adds the documents of the selected postings before end, eight postings at a time and without a
+// branch for each. It stops where documents lie far apart or reach endDoc, where no posting is selected,
+// and where one must be looked at by itself.
 func (b *bucket) sweep(c cursor, end, endDoc int, s *selection, found docSet) cursor {
-	distances := b.distances[min(c.offset, len(b.distances)):]
-	distances = distances[:min(len(distances), end-c.next)]
-	i, doc := c.next, c.doc
-	for _, d := range distances {
-		if d >= 0x80 || doc+int(d) >= endDoc {
+	for c.next+8 <= end && c.offset+8 <= len(b.distances) {
+		v := binary.LittleEndian.Uint64(b.distances[c.offset:])
+		sums := v * 0x0101010101010101 // each byte: how far its document is from c.doc
+		if v&0xE0E0E0E0E0E0E0E0 != 0 || sums>>56 >= 64 || c.doc+int(sums>>56) >= endDoc {
 			break
 		}
-		doc += int(d)
-		if n := b.number(i); s.sure.has(n) || s.hull.has(n) && s.has(n, b.followers[i]) {
-			found.add(doc)
+		docs := b.spread(c.next, s.sure, sums)
+		if docs == 0 || s.hull != s.sure && b.spread(c.next, s.hull, sums) != docs {
+			break
 		}
-		i++
+		found.addBits(c.doc, docs)
+		c = cursor{c.next + 8, c.doc + int(sums>>56), c.offset + 8}
 	}
-	return cursor{i, doc, c.offset + i - c.next}
+	return c
+}
+
+// spread returns a bit for each of eight postings that has one of some terms. The bytes of places say
+// which bit.
+func (b *bucket) spread(i int, terms termRange, places uint64) (set uint64) {
+	bit := func(number uint32, place uint64) uint64 {
+		return (uint64(number-terms.first) - uint64(terms.n)) >> 63 << (place & 63)
+	}
+	switch numberSize(b.terms) {
+	case 1:
+		for _, n := range (*[8]byte)(b.numbers[i:]) {
+			set, places = set|bit(uint32(n), places), places>>8
+		}
+	case 2:
+		v := (*[16]byte)(b.numbers[2*i:])
+		for k := 0; k < len(v)-1; k += 2 {
+			set, places = set|bit(uint32(v[k])<<8|uint32(v[k+1]), places), places>>8
+		}
+	}
+	return set
 }
 
 // list appends all postings, and checks them. The segment has so many documents.

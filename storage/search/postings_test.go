@@ -66,33 +66,36 @@ func TestBucket(t *testing.T) {
 			beginningWith(term{high: some &^ 0xFF}, 7), beginningWith(terms[0], 1),
 		} {
 			p.next = byte(rng.IntN(2) * firstFollower)
+			patterns := []pattern{p, exactly(terms[rng.IntN(size)])}[:1+rng.IntN(2)]
 			got, want, own := docSet(nil).reset(docs), docSet(nil).reset(docs), 0
 			for _, v := range list {
 				doc := int(v.doc())
 				if !slices.ContainsFunc(rooms, func(r docRange) bool { return r.start <= doc && doc < r.end }) {
 					continue
 				}
-				if own++; p.matches(terms[v.term()].high, 0) && p.allows(v.follower()) {
+				if own++; slices.ContainsFunc(patterns, func(p pattern) bool { return p.matches(terms[v.term()].high, 0) && p.allows(v.follower()) }) {
 					want.add(doc)
 				}
 			}
-			if scanned := must(b.find([]pattern{p}, rooms, got)); scanned != own || !slices.Equal(got, want) {
-				t.Fatalf("%d terms, %x in %v: %d documents in %d postings, want %d in %d", size, p, rooms, got.len(), scanned, want.len(), own)
+			if scanned := must(b.find(patterns, rooms, got)); scanned != own || !slices.Equal(got, want) {
+				t.Fatalf("%d terms, %x in %v: %d documents in %d postings, want %d in %d", size, patterns, rooms, got.len(), scanned, want.len(), own)
 			}
 		}
 	}
 }
 
-// BenchmarkFrequentWord finds a word that every document has.
+// BenchmarkFrequentWord finds a word that four in five postings of its bucket have.
 func BenchmarkFrequentWord(b *testing.B) {
 	const docs = 100_000
-	list := make([]posting, docs)
+	rng := rand.New(rand.NewPCG(6, 6))
+	terms, list := randomBucket(rng, 300, docs, docs)
 	for i := range list {
-		list[i] = makePosting(uint32(i), 0, noFollower)
+		if rng.IntN(5) > 0 {
+			list[i] = list[i].withTerm(7)
+		}
 	}
-	word, _ := makeTerm([]byte("the"))
-	bucket, set := must(parseBucket(appendBucket(nil, []term{word}, list))), docSet{}.reset(docs)
+	bucket, set := must(parseBucket(appendBucket(nil, terms, list))), docSet{}.reset(docs)
 	for b.Loop() {
-		must(bucket.find([]pattern{exactly(word)}, []docRange{{end: docs}}, set))
+		must(bucket.find([]pattern{exactly(terms[7])}, []docRange{{end: docs}}, set))
 	}
 }
