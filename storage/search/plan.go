@@ -134,8 +134,7 @@ func (p *phrase) wordCondition(i int) (c condition, ok bool) {
 	if start {
 		first = beginningWith(t, n)
 	} else if next != nil && !w.char && !next.char && !next.start {
-		follower, _ := makeTerm(next.text)
-		first.next, c.rank = follower.follower(), c.rank+rankPhrase
+		first.next, c.rank = wordFollower(next.text), c.rank+rankPhrase
 	}
 	c.patterns = []pattern{first}
 	for form := range w.also {

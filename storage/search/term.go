@@ -3,6 +3,7 @@ package search
 import (
 	"cmp"
 	"encoding/binary"
+	"math/bits"
 	"unicode/utf8"
 
 	"github.com/klatch-chat/klatch/engine"
@@ -82,9 +83,17 @@ const (
 	firstFollower
 )
 
-// follower returns the byte that stands for the term.
-func (a term) follower() byte {
-	return firstFollower + byte((a.high^a.high>>32^uint64(a.low))*mixer>>32%(256-firstFollower))
+// wordFollower returns the byte that stands for a word. It passes over the letters that respelling adds,
+// so muller and mueller have the same.
+func wordFollower(text []byte) byte {
+	var sum uint64
+	for _, c := range text {
+		next := bits.RotateLeft64(sum, 7) + uint64(c)
+		if c|4 != 'e' { // nor a
+			sum = next
+		}
+	}
+	return firstFollower + byte((sum^sum>>32)*mixer>>32%(256-firstFollower))
 }
 
 func (m *marks) add(v term) {

@@ -46,6 +46,7 @@ type word struct {
 	char       bool
 	joined     bool // a character that directly follows the one before it
 	hasForms   bool
+	varies     bool   // one of its forms has another follower
 	hidden     uint16 // words after it that readers do not see: the address of a [link](address)
 }
 
@@ -295,7 +296,8 @@ func (t *Text) addParts(w *word) {
 
 // addForm adds a form whose text is the end of t.spelled.
 func (t *Text) addForm(from, first, last int, at cut) {
-	t.words[first].hasForms = true
+	w := &t.words[first]
+	w.hasForms, w.varies = true, w.varies || last > first || at.at > w.from
 	t.forms = append(t.forms, form{from: from, to: len(t.spelled), first: first, last: last, edge: at.at, start: at.start})
 }
 

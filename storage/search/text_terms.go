@@ -21,26 +21,22 @@ func (l *termList) add(t term, follower byte) {
 // addText adds each word and form of a text, and each of its different symbols. For a character of a
 // script without spaces it adds the pair that it makes with the next one, so these need no followers.
 func (l *termList) addText(t *Text) {
-	base := len(l.terms)
+	after := func(i int) byte {
+		switch {
+		case i+1 == len(t.words) || t.words[i].char || t.words[i+1].char:
+			return noFollower
+		case t.words[i+1].varies || t.words[i].hidden > 0:
+			return anyFollower
+		}
+		return wordFollower(t.textOf(i + 1))
+	}
 	for i := range t.words {
 		to := t.words[i].to
 		if i+1 < len(t.words) && t.words[i+1].joined {
 			to = t.words[i+1].to
 		}
 		v, _ := makeTerm(t.folded[t.words[i].from:to])
-		l.add(v, noFollower)
-	}
-	after := func(i int) byte {
-		switch {
-		case i+1 == len(t.words) || t.words[i].char || t.words[i+1].char:
-			return noFollower
-		case t.words[i+1].hasForms || t.words[i].hidden > 0:
-			return anyFollower
-		}
-		return l.terms[base+i+1].follower()
-	}
-	for i := range t.words {
-		l.followers[base+i] = after(i)
+		l.add(v, after(i))
 	}
 	for _, f := range t.forms {
 		v, _ := makeTerm(t.spelled[f.from:f.to])

@@ -144,6 +144,7 @@ func TestMatch(t *testing.T) {
 		{"2026-12-25", "20261225", ""},
 		{"Herr Müller", "mueller", "Müller"},
 		{"Herr Mu\u0308ller", "mueller", "Mu\u0308ller"},
+		{"der Herr Müller ist da", `"herr mueller ist"`, "Herr Müller ist"},
 		{"Herr Mueller", "Müller", "Mueller"},
 		{"Århus", "aarhus", "Århus"},
 		{"trust me", "true", ""},
@@ -181,6 +182,9 @@ func TestMatch(t *testing.T) {
 		marked, ok := find(c.body, strings.Split(c.query, "|")...)
 		if got := strings.Join(marked, "|"); got != c.marked || ok != (c.marked != "") {
 			t.Errorf("%q in %q: %q, %v; want %q", c.query, c.body, got, ok, c.marked)
+		}
+		for _, w := range parse(strings.Split(c.query, "|")) {
+			checkTerms(t, c.body, w.Text, w.Exact)
 		}
 	}
 }
