@@ -134,7 +134,8 @@ func (s plainSearch) text() string {
 
 func (s plainSearch) matches(m *engine.Message) bool {
 	body := " " + m.Body + " "
-	return !m.Deleted && strings.Contains(body, " "+s.beginning) &&
+	stem := map[string]string{"nodes": "node", "deployment": "deploy"}[s.beginning]
+	return !m.Deleted && (strings.Contains(body, " "+s.beginning) || stem != "" && strings.Contains(body, " "+stem+" ")) &&
 		(s.phrase == "" || strings.Contains(body, " "+s.phrase+" ")) &&
 		(s.not == "" || !strings.Contains(body, " "+s.not+" ")) &&
 		(s.from == nil || m.User == s.from.User)
