@@ -24,7 +24,9 @@ func backUpTo(t *testing.T, n *node, disk vfs.FS, dir string) {
 	t.Helper()
 	n.user("user-" + filepath.Base(dir))
 	src := source(n)
-	src.Now = func() time.Time { return time.Unix(1_800_000_000-int64(n.store.Position().Behind(engine.Position{})), 0) }
+	src.Now = func() time.Time {
+		return time.Unix(1_800_000_000-int64(n.store.Position().Behind(engine.Position{})), 0)
+	}
 	d, err := NewDirectory(disk, dir)
 	if err == nil {
 		_, err = Make(t.Context(), src, d, nil)
