@@ -81,7 +81,9 @@ func TestPush(t *testing.T) {
 	ada.subscribed()
 	ada.Until("lose the offer", "!"+offer)
 
-	// A page that was left open gets the push, and shows nothing beside it.
+	// A page that was left open gets the push, and shows nothing beside it. The push does not wait for a page
+	// that keeps the lock, as one does while Chromium creates its database of notifications on a busy disk.
+	ada.Eval(`new Promise((held) => navigator.locks.request("klatch notifications", () => new Promise(() => held())).catch(() => {}))`)
 	ada.leaveIdle()
 	bob.reply(room, question, "The **hand** grinder")
 	ada.deliver("The hand grinder")
@@ -215,7 +217,9 @@ func (p *pushed) deliver(body string) {
 }
 
 // listed is a script: the service worker's notifications. See src/offline/notification-lock.ts.
-const listed = `navigator.serviceWorker.ready.then((r) => navigator.locks.request("klatch notifications", () => r.getNotifications()))`
+const listed = `navigator.serviceWorker.ready.then((r) => new Promise((resolve) => {
+	navigator.locks.request("klatch notifications", () => { const all = r.getNotifications(); resolve(all); return all }).catch(() => {}) // the worker may take the lock
+}))`
 
 // shows waits until the browser has exactly these notifications.
 func (p *pushed) shows(want ...string) {

@@ -2,7 +2,7 @@
 
 import { base } from "./base-path.ts";
 import type { Clicked, NotificationData } from "./build.ts";
-import { inTurn } from "./notification-lock.ts";
+import { showInTurn } from "./notification-lock.ts";
 import { renew } from "./push-renewal.ts";
 
 interface Extendable {
@@ -46,7 +46,7 @@ const worker = self as unknown as Scope;
 
 /** Handles notifications from now on. `icon` is the name of a file of the build. */
 export function handleNotifications(icon: string): void {
-  worker.addEventListener("push", (e) => e.notification || e.waitUntil(inTurn(() => show(e, base + icon))));
+  worker.addEventListener("push", (e) => e.notification || e.waitUntil(showInTurn(() => show(e, base + icon))));
   worker.addEventListener("pushsubscriptionchange", (e) => e.waitUntil(renew(worker.registration.pushManager)));
   worker.addEventListener("notificationclick", (e) => {
     const data = e.notification.data as NotificationData | string | null; // pages of earlier releases give the link alone

@@ -1,7 +1,7 @@
 // The notifications that this browser shows: the page's own, and those of the service worker.
 
 import type { NotificationData } from "../../offline/build.ts";
-import { inTurn } from "../../offline/notification-lock.ts";
+import { listInTurn, showInTurn } from "../../offline/notification-lock.ts";
 import { goTo } from "../../state/route.ts";
 
 const maxOwn = 100;
@@ -21,13 +21,13 @@ export async function show(title: string, options: NotificationOptions & { data:
     if (own.size > maxOwn) own.delete(own.values().next().value!);
   } catch {
     // On phones only service workers may notify.
-    await inTurn(async () => (await navigator.serviceWorker?.getRegistration())?.showNotification(title, options));
+    await showInTurn(async () => (await navigator.serviceWorker?.getRegistration())?.showNotification(title, options));
   }
 }
 
 async function all(): Promise<Notification[]> {
   const worker = await navigator.serviceWorker?.getRegistration();
-  return [...own, ...(await inTurn(async () => (await worker?.getNotifications?.()) ?? []))];
+  return [...own, ...(await listInTurn(async () => (await worker?.getNotifications?.()) ?? []))];
 }
 
 /** Returns the data of the notifications that name a message. */
