@@ -172,6 +172,7 @@ channels:
       server.read: {$ref: '#/components/messages/server.read'}
       server.ready: {$ref: '#/components/messages/server.ready'}
       server.reset: {$ref: '#/components/messages/server.reset'}
+      server.retention_changed: {$ref: '#/components/messages/server.retention_changed'}
       server.room_created: {$ref: '#/components/messages/server.room_created'}
       server.room_deleted: {$ref: '#/components/messages/server.room_deleted'}
       server.room_preferences_changed: {$ref: '#/components/messages/server.room_preferences_changed'}
@@ -568,6 +569,7 @@ operations:
       - {$ref: '#/channels/session/messages/server.pin_changed'}
       - {$ref: '#/channels/session/messages/server.notification_settings_changed'}
       - {$ref: '#/channels/session/messages/server.room_preferences_changed'}
+      - {$ref: '#/channels/session/messages/server.retention_changed'}
     summary: The frames that the server sends without a request
   thread:
     action: receive
@@ -1270,6 +1272,15 @@ components:
         properties:
           reason: {type: string}
           type: {const: reset}
+    server.retention_changed:
+      name: retention_changed
+      summary: The retention of a room or of the server has changed
+      payload:
+        type: object
+        required: [type]
+        properties:
+          room: {$ref: '#/components/schemas/Id', description: 'Absent: that of the server, and so of any room'}
+          type: {const: retention_changed}
     server.room_created:
       name: room_created
       summary: A room was created with the user in it

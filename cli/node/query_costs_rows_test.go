@@ -219,7 +219,7 @@ func (w *costWorld) featureRows() (rows []costRow) {
 			return json.RawMessage(strings.NewReplacer("{room}", w.rooms[0].String(), "{user}", costNamed(890)(0)).Replace(op.Example))
 		}
 		caller := "root"
-		if op.Command == "" && !op.AdminOnly() {
+		if op.Command == "" && !op.AdminOnly() && !op.Audited {
 			caller = "ann"
 		}
 		row := func(id, path string) costRow {

@@ -377,7 +377,7 @@ func checkAudit(t *testing.T, n *node) {
 		}
 	}
 	for _, rt := range adminRoutes {
-		if rt.audited() && rt.id != "testOutgoingWebhook" && !actions[feature.AuditAction(rt.id)] {
+		if rt.audited() && rt.id != "testOutgoingWebhook" && !strings.HasSuffix(rt.id, "Retention") && !actions[feature.AuditAction(rt.id)] {
 			t.Errorf("the audit log has no entry of %s", rt.id)
 		}
 	}

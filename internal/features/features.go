@@ -2,6 +2,7 @@
 package features
 
 import (
+	"github.com/klatch-chat/klatch/internal/erasure"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/moderation"
 	"github.com/klatch-chat/klatch/internal/notify"
@@ -19,6 +20,7 @@ var All = []feature.Feature{
 	push.Feature,
 	incoming.Feature,
 	outgoing.Feature,
+	erasure.Feature,
 }
 
 // Operations returns the operations of all features.

@@ -694,6 +694,34 @@ export interface EmojiList {
   next: null;
 }
 
+/** The last order, and how far the nodes are with it */
+export interface Erasure {
+  nodes: ErasureNode[];
+  /** Erasure leaves these alone */
+  held_rooms: HeldRoom[];
+  /** The earliest time of the next order, which follows only if something has changed. It is absent if this node orders none by itself */
+  next_at?: string;
+  /** Absent before the first order */
+  ordered_at?: string;
+}
+
+/** A member of the cluster, or the single node */
+export interface ErasureNode {
+  id: string;
+  /** Its address */
+  name: string;
+  /** Waiting until the node starts, and also before the first order. A node that is away or unsupported erases when it is back or upgraded. One that has failed tries again */
+  state: "done" | "erasing" | "waiting" | "away" | "unsupported" | "failed";
+  /** Of the phase */
+  done?: number;
+  error?: string;
+  /** Its last erasure, which may be that of an earlier order */
+  finished_at?: string;
+  /** Log, search, waiting (for a backup or export), tables, files or stream */
+  phase?: string;
+  total?: number;
+}
+
 /** What is wrong with a field or parameter of a request */
 export interface FieldError {
   field: string;
@@ -748,6 +776,23 @@ export interface Health {
 export interface Heartbeat {
   interval_ms: number;
   timeout_ms: number;
+}
+
+/** A room on hold */
+export interface HeldRoom {
+  room: string;
+  /** Empty for a direct or deleted room */
+  name: string;
+  hold: Hold;
+  deleted?: boolean;
+}
+
+/** Keeps everything in a room from expiring and from being erased. Members do not see it */
+export interface Hold {
+  at: string;
+  /** Absent: the operator */
+  by?: string;
+  reason?: string;
 }
 
 /** A page of a user's rooms, latest activity first */
@@ -1038,6 +1083,12 @@ export interface NewBan {
   /** The end; absent if the ban is permanent */
   until?: string;
   user?: string;
+}
+
+/** Puts a room on hold. A second one replaces the reason */
+export interface NewHold {
+  /** For other administrators */
+  reason?: string;
 }
 
 /** An incoming webhook to create */
@@ -1507,6 +1558,62 @@ export interface ReportedRoom {
   title?: string;
 }
 
+/** How long the server keeps messages */
+export interface Retention {
+  /** 0: for ever */
+  keep_s: number;
+  /** The store has format 2 */
+  enabled: boolean;
+  /** Lists the members that prevent the change to format 2: they are away or unsupported */
+  blocked_by: ErasureNode[];
+  /** How much later messages expire, at most, because no node was running or a clock has jumped. Confirming a retention again ends its delay */
+  delay_s: number;
+  /** In order of id */
+  rooms: RetentionRoom[];
+  /** Says why this node would expire nothing at present */
+  paused?: string;
+}
+
+/** Sets how long the server keeps messages */
+export interface RetentionChange {
+  /** 0: for ever */
+  keep_s: number;
+  confirm?: boolean;
+}
+
+/** Changes the store to format 2 without setting a retention */
+export interface RetentionEnabling {
+  confirm?: boolean;
+}
+
+/** What a change removes, or would remove */
+export interface RetentionResult {
+  /** False for a preview. Nothing has changed then: repeat the request with confirm */
+  applied: boolean;
+  /** That are too old now */
+  messages: number;
+  file_bytes: number;
+  /** That have such messages */
+  rooms: number;
+  /** True for a change to store format 2, which older versions cannot open */
+  upgrades_store: boolean;
+  /** Messages before this time go; absent unless the change shortens */
+  before?: string;
+  /** Counts further rooms whose old messages go when their hold is lifted. Only for administrators */
+  held_rooms?: number;
+}
+
+/** A room that has its own retention, or is on hold */
+export interface RetentionRoom {
+  room: string;
+  /** Empty for a direct or deleted room */
+  name: string;
+  /** Null: as the server; 0: for ever */
+  keep_s: number | null;
+  deleted?: boolean;
+  hold?: Hold;
+}
+
 /** Something that a user may do; see docs/permissions.md. Later versions may add some */
 export type Right = "read" | "join" | "leave" | "post" | "react" | "edit_own" | "delete_own" | "delete_others" | "change_room" | "make_public" | "add_members" | "set_roles" | "remove_members" | "delete_room" | "pin" | "ban_members" | "set_rules" | "mention_everyone" | "skip_slow_mode" | "report" | "create_room" | "administer";
 
@@ -1617,6 +1724,28 @@ export interface RoomPreferencesChange {
   muted?: boolean;
   /** An id; empty: no longer marked as unread */
   read_up_to?: string;
+}
+
+/** How long a room keeps messages. In all its times 0 means for ever */
+export interface RoomRetention {
+  /** In force */
+  keep_s: number;
+  /** Null: as the server */
+  own_s: number | null;
+  server_s: number;
+  /** The most that the room's owners may choose: the server's time, or the one that an administrator has set for the room */
+  max_s: number;
+  /** False until an administrator has first used retention. Owners cannot set one before */
+  enabled: boolean;
+  /** Only for administrators */
+  hold?: Hold;
+}
+
+/** Sets how long a room keeps messages */
+export interface RoomRetentionChange {
+  /** Null to follow the server, and 0 to keep them for ever. Owners can choose from one hour up to max_s, and their null removes only their own choice */
+  keep_s: number | null;
+  confirm?: boolean;
 }
 
 /** A user's role in a room; empty if they are not a member */
@@ -1869,6 +1998,13 @@ export interface ServerReady {
 export interface ServerReset {
   type: "reset";
   reason: string;
+}
+
+/** The retention of a room or of the server has changed */
+export interface ServerRetentionChanged {
+  type: "retention_changed";
+  /** Absent: that of the server, and so of any room */
+  room?: string;
 }
 
 /** What a user may do on the server */
@@ -2226,6 +2362,7 @@ export type ServerFrame =
   | ServerRead
   | ServerReady
   | ServerReset
+  | ServerRetentionChanged
   | ServerRoomCreated
   | ServerRoomDeleted
   | ServerRoomPreferencesChanged
