@@ -98,10 +98,21 @@ func (l *link) events(body []byte) error {
 		}
 	}
 	l.stats.eventsReceived.Add(uint64(len(evs)))
+	from := 0
+	for i, e := range evs {
+		if e.Kind == engine.KindExpired || i == len(evs)-1 { // each Expired removes many messages
+			l.submit(evs[from : i+1])
+			from = i + 1
+		}
+	}
+	return nil
+}
+
+func (l *link) submit(evs []*engine.Event) {
 	select {
 	case l.apply <- struct{}{}:
 	case <-l.done:
-		return nil
+		return
 	}
 	for {
 		err := l.cluster.engine.ApplyAsync(evs, func(_ engine.Position, err error) {
@@ -109,14 +120,14 @@ func (l *link) events(body []byte) error {
 			l.cluster.applied(l, evs, err)
 		})
 		if err == nil {
-			return nil
+			return
 		}
 		// The committer's queue is full. Waiting is safe: each peer has a bounded number of frames here.
 		select {
 		case <-time.After(20 * time.Millisecond):
 		case <-l.done:
 			<-l.apply
-			return nil
+			return
 		}
 	}
 }

@@ -164,6 +164,7 @@ channels:
       server.message_data: {$ref: '#/components/messages/server.message_data'}
       server.message_deleted: {$ref: '#/components/messages/server.message_deleted'}
       server.message_edited: {$ref: '#/components/messages/server.message_edited'}
+      server.messages_expired: {$ref: '#/components/messages/server.messages_expired'}
       server.notification_settings_changed: {$ref: '#/components/messages/server.notification_settings_changed'}
       server.pin_changed: {$ref: '#/components/messages/server.pin_changed'}
       server.pong: {$ref: '#/components/messages/server.pong'}
@@ -555,6 +556,7 @@ operations:
       - {$ref: '#/channels/session/messages/server.room_created'}
       - {$ref: '#/channels/session/messages/server.room_updated'}
       - {$ref: '#/channels/session/messages/server.room_deleted'}
+      - {$ref: '#/channels/session/messages/server.messages_expired'}
       - {$ref: '#/channels/session/messages/server.member_joined'}
       - {$ref: '#/channels/session/messages/server.member_left'}
       - {$ref: '#/channels/session/messages/server.read'}
@@ -1179,6 +1181,16 @@ components:
           stream: {type: string, description: 'Finished or interrupted, if this is the end of a stream', enum: [open, finished, interrupted]}
           type: {const: message_edited}
           user: {$ref: '#/components/schemas/Id'}
+    server.messages_expired:
+      name: messages_expired
+      summary: The room's messages whose ids are less than before have expired. Drop them, with their reactions and pins
+      payload:
+        type: object
+        required: [type, room, before]
+        properties:
+          before: {$ref: '#/components/schemas/Id'}
+          room: {$ref: '#/components/schemas/Id'}
+          type: {const: messages_expired}
     server.notification_settings_changed:
       name: notification_settings_changed
       summary: The user has changed their notification settings, on any device

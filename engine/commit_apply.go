@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 )
 
 // MaxEventData is the largest content of an event in bytes: a body of 16 MiB, the most that
@@ -11,10 +12,23 @@ import (
 // into a frame between two nodes.
 const MaxEventData = 17 << 20
 
-// Apply stores events of other nodes in one write, with the stamps of their origins. Events
+// Apply stores events of other nodes, with the stamps of their origins. Events
 // that the node already has change nothing. An event that is ahead of its origin's position
 // is ErrGap; the events before it are stored.
 func (e *Engine) Apply(ctx context.Context, events []*Event) (Position, error) {
+	for { // each Expired removes many messages, so it ends a write
+		n := slices.IndexFunc(events, func(ev *Event) bool { return ev.Kind == KindExpired }) + 1
+		if n == 0 || n == len(events) {
+			return e.applyOnce(ctx, events)
+		}
+		if p, err := e.applyOnce(ctx, events[:n]); err != nil {
+			return p, err
+		}
+		events = events[n:]
+	}
+}
+
+func (e *Engine) applyOnce(ctx context.Context, events []*Event) (Position, error) {
 	w, err := e.applying(events)
 	if err != nil {
 		return Position{}, err

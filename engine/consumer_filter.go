@@ -15,13 +15,13 @@ func (c *Consumer) wants(entry LogEntry) bool {
 }
 
 // load returns the event of an entry, or nil if the consumer does not want it. No consumer sees
-// checkpoints, keys of secret records, or kinds that this version does not know.
+// checkpoints, keys of secret records, dropped events, or kinds that this version does not know.
 func (c *consumer) load(entry LogEntry) (*Event, error) {
 	if !c.wants(entry) {
 		return nil, nil
 	}
 	ev, err := entry.Load()
-	if err != nil || ev.Payload == nil || isCheckpoint(ev) || isRecordKey(ev) {
+	if err != nil || ev.Payload == nil || ev.Kind == KindSkipped || isCheckpoint(ev) || isRecordKey(ev) {
 		return nil, err
 	}
 	return ev, nil
@@ -121,7 +121,7 @@ func missingReference(s Store, ev *Event) (ID, error) {
 	if message.IsZero() {
 		return ID{}, nil
 	}
-	if _, err := s.RoomOf(message); err != nil {
+	if _, err := s.RoomOf(message); err != nil && !hasExpired(s, ev.Room, message) {
 		return message, ignoreNotFound(err)
 	}
 	return ID{}, nil

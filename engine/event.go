@@ -61,7 +61,12 @@ const (
 	KindAttached     Kind = 25 // Attached; User is the author
 	KindAvatarSet    Kind = 26 // AvatarSet, of Room or, if that is zero, of User
 	KindRecordSet    Kind = 27 // RecordSet
+	KindExpired      Kind = 28 // Expired; only in store format 2
 )
+
+// KindSkipped is the kind of an event that stands in the log for events that no view depends on any
+// more. Its payload is Skipped, and its stamp is only a lower bound. Store format 1 has none.
+const KindSkipped Kind = 254
 
 // KindLost is the kind of an event that stands in the log for one that a disk has lost. It has no
 // payload.
@@ -267,6 +272,20 @@ type AvatarSet struct {
 	By   ID       `cbor:"3,keyasint,omitzero"`
 }
 
+// Expired removes the messages of Room whose IDs are less than Before, and everything about them. The
+// greatest Before wins. Without a room it only switches to store format 2.
+type Expired struct {
+	Before ID `cbor:"1,keyasint,omitzero"`
+	// More says that the step ended at its limit. Such events stay in the log, so that a node that
+	// was away also removes messages in small steps.
+	More bool `cbor:"2,keyasint,omitempty"`
+}
+
+// Skipped stands for the event with its sequence number, and for some directly before it.
+type Skipped struct {
+	Earlier uint64 `cbor:"1,keyasint,omitempty"` // how many. Log.Events yields them one by one, with 0
+}
+
 // NewPayload returns a pointer to the empty payload of a kind; nil for an unknown kind.
 func NewPayload(k Kind) any {
 	switch k {
@@ -322,6 +341,10 @@ func NewPayload(k Kind) any {
 		return new(AvatarSet)
 	case KindRecordSet:
 		return new(RecordSet)
+	case KindExpired:
+		return new(Expired)
+	case KindSkipped:
+		return new(Skipped)
 	}
 	return nil
 }

@@ -234,17 +234,29 @@ func (b *batch) firstOf(ev *Event, sameBody bool) (*Message, error) {
 	if now.Std().Sub(last.Message.Time().Std()) >= nonceWindow {
 		return nil, nil
 	}
+	m, err := b.tx.Message(last.Room, last.Message, ev.User)
+	if err != nil {
+		return nil, err
+	}
 	if tx, ok := b.tx.(PostReader); ok {
 		p, err := tx.Posted(last.Room, last.Message)
 		if err != nil {
 			return nil, err
 		}
-		if sameBody && p.Body != n.Body || p.ReplyTo != n.ReplyTo || p.Data != n.Data || p.Stream != n.Stream || p.ThreadOnly != n.ThreadOnly || !slices.Equal(p.Files, n.Files) {
+		if !repeats(n, p, &m, sameBody) {
 			return nil, errNonceTaken
 		}
 	}
-	m, err := b.tx.Message(last.Room, last.Message, ev.User)
-	return &m, err
+	return &m, nil
+}
+
+// repeats reports whether a new post equals the first one, which is now the message m. What erasure
+// may have blanked in the first one equals anything.
+func repeats(n, first *Posted, m *Message, sameBody bool) bool {
+	body := !sameBody || first.Body == n.Body || first.Body == "" && (m.Deleted || m.EditedAt != 0)
+	data := first.Data == n.Data || first.Data == "" && (m.Deleted || len(m.Data) > 0)
+	files := slices.Equal(first.Files, n.Files) || m.Deleted && (len(first.Files) == 0 || first.Files[0].Hash.IsZero() && first.Files[0].Name == "")
+	return body && data && files && first.ReplyTo == n.ReplyTo && first.Stream == n.Stream && first.ThreadOnly == n.ThreadOnly
 }
 
 // inRoom returns the messages of one room. It reuses refs.
@@ -419,7 +431,10 @@ func (e *Engine) History(who *Identity, room ID, r Range) (Page, error) {
 
 // Replies returns a page of the replies to a message.
 func (e *Engine) Replies(who *Identity, room, parent ID, r Range) (Page, error) {
-	if _, err := e.Message(who, room, parent); err != nil {
+	if _, _, err := e.enter(who, room, actRead); err != nil {
+		return Page{}, err
+	}
+	if _, err := e.store.Message(room, parent, ID{}); err != nil && !hasExpired(e.store, room, parent) {
 		return Page{}, err
 	}
 	return e.streams.fillPage(e.store.Replies(room, parent, r, who.User))

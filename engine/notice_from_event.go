@@ -136,6 +136,9 @@ func (e *Engine) addEffects(en *entry, f Effects) error {
 	}
 	for _, ref := range f.Shown {
 		m, err := e.store.Message(ref.Room, ref.Message, ID{})
+		if errors.Is(err, ErrNotFound) {
+			continue // it has expired in the same batch
+		}
 		if err != nil {
 			return err
 		}
@@ -201,6 +204,11 @@ func (e *Engine) pastNotices(ev *Event) ([]delivery, error) {
 	case *RoomUpdated, *RoomArchived, *RoomDetails, *AvatarSet:
 		r, err := e.store.Room(ev.Room)
 		return toRoom(&RoomNotice{"room_updated", r}), err
+	case *Expired:
+		if p.More || ev.Room.IsZero() {
+			return nil, nil
+		}
+		return toRoom(&MessagesExpired{"messages_expired", ev.Room, p.Before}), nil
 	case *RoomDeleted:
 		return toRoom(&RoomDeletedNotice{"room_deleted", ev.Room, ev.Room}), nil
 	case *RecordSet:

@@ -173,6 +173,13 @@ type RoomNotice struct {
 	Room
 }
 
+// MessagesExpired says that the messages of a room whose IDs are less than Before are gone.
+type MessagesExpired struct {
+	Type   string `json:"type"` // messages_expired
+	Room   ID     `json:"room"`
+	Before ID     `json:"before"`
+}
+
 // RoomDeletedNotice says that a room was deleted, with its messages.
 type RoomDeletedNotice struct {
 	Type string `json:"type"` // room_deleted

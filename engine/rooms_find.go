@@ -65,7 +65,7 @@ func (e *Engine) namesakes(r Reader, name string) (n namesakes, err error) {
 		}
 		switch {
 		case !state.Private:
-		case state.Name == name && state.Deleted != 0:
+		case (state.Name == name || state.Name == ErasedName(name)) && state.Deleted != 0:
 			n.former = append(n.former, formerRoom{id, state.Deleted})
 		default:
 			n.former = append(n.former, formerRoom{id, state.Named})

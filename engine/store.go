@@ -244,7 +244,8 @@ type Log interface {
 	// Position returns what has been committed. It moves before Commit returns.
 	Position() Position
 	// Events yields the events of one origin with after < seq <= through, in order. Each entry
-	// is valid until the next one. If an event is missing the sequence ends with an error.
+	// is valid until the next one. If an event is missing the sequence ends with an error. Events
+	// that have been dropped are of KindSkipped, and a post may have become one when it is loaded.
 	Events(origin Origin, after, through uint64) func(yield func(LogEntry, error) bool)
 }
 

@@ -63,6 +63,7 @@ var kindNames = map[byte]string{
 	kindInvitation:     "invitation",
 	kindBlock:          "block",
 	kindDefault:        "default_room",
+	kindExpiry:         "expiry",
 	kindInviteUses:     "invite_uses",
 	kindFiles:          "message_files",
 	kindNameHistory:    "name_history",

@@ -117,8 +117,11 @@ func (l *logCheck) add(raw, value []byte) error {
 	default:
 		now.stamp = head.Stamp
 	}
-	if k.seq != last.seq+1 {
-		l.c.gaps.add(logGap{k.origin, last.seq + 1, k.seq - 1, last.stamp, head.Stamp})
+	switch first := firstOfEntry(&k, e); {
+	case first > last.seq+1:
+		l.c.gaps.add(logGap{k.origin, last.seq + 1, first - 1, last.stamp, head.Stamp})
+	case first <= last.seq && last.seq > 0:
+		l.c.found.add(CodeLogMalformed, k.String(), true, "it skips events that are in the log")
 	}
 	l.last[k.origin] = now
 	if err != nil {

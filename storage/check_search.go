@@ -16,12 +16,29 @@ func (c *checkRun) checkSearch() error {
 		return nil
 	}
 	var docs entrySets
+	expired := map[engine.ID]engine.Stamp{}
+	err := scanOf(c.at, []byte{kindExpiry}, func(k key, v []byte) error {
+		before, err := parseID(v)
+		expired[k.ids[0]] = before.Stamp()
+		return err
+	})
+	if err != nil {
+		return c.unreadable([]byte{kindExpiry}, nil, err)
+	}
+	// The index keeps expired messages until the next erasure.
+	into := func(f *fingerprint) func(engine.ID, engine.Stamp) {
+		return func(room engine.ID, stamp engine.Stamp) {
+			if stamp > expired[room] {
+				f.addDocument(room, stamp)
+			}
+		}
+	}
 	segments, at, err := loadSegments(c.at)
 	if err == nil {
-		err = c.indexedDocuments(segments, &docs.actual)
+		err = c.indexedDocuments(segments, into(&docs.actual))
 	}
 	if err == nil {
-		err = c.loggedDocuments(at, &docs.expected)
+		err = c.loggedDocuments(at, into(&docs.expected))
 	}
 	switch {
 	case errors.Is(err, errNoIndex):
@@ -39,20 +56,20 @@ func (f *fingerprint) addDocument(room engine.ID, stamp engine.Stamp) {
 	f.add(binary.BigEndian.AppendUint64(append(make([]byte, 0, idSize+8), room[:]...), uint64(stamp)))
 }
 
-func (c *checkRun) indexedDocuments(segments []*search.Segment, docs *fingerprint) error {
+func (c *checkRun) indexedDocuments(segments []*search.Segment, add func(engine.ID, engine.Stamp)) error {
 	it, err := iterOf(c.at, searchPrefix)
 	if err != nil {
 		return err
 	}
 	for _, s := range segments {
-		if err := errors.Join(c.ctx.Err(), s.Check(searchPrefix, it, docs.addDocument)); err != nil {
+		if err := errors.Join(c.ctx.Err(), s.Check(searchPrefix, it, add)); err != nil {
 			return done(it, err)
 		}
 	}
 	return done(it, nil)
 }
 
-func (c *checkRun) loggedDocuments(at engine.Position, docs *fingerprint) error {
+func (c *checkRun) loggedDocuments(at engine.Position, add func(engine.ID, engine.Stamp)) error {
 	for origin, last := range at.All() {
 		log, err := span{logKey(origin, 1), logKey(origin, last+1)}.iter(c.at)
 		if err != nil {
@@ -68,9 +85,9 @@ func (c *checkRun) loggedDocuments(at engine.Position, docs *fingerprint) error 
 				return done(log, err)
 			}
 			if head.Kind == engine.KindPosted {
-				docs.addDocument(head.Room, head.Stamp)
+				add(head.Room, head.Stamp)
 			} else if edit := editOf(e); edit != nil {
-				docs.addDocument(e.Room, edit.Message.Stamp())
+				add(e.Room, edit.Message.Stamp())
 			}
 		}
 		if err := done(log, c.ctx.Err()); err != nil {

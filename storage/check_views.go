@@ -58,7 +58,7 @@ func (c *checkRun) checkLocal() error {
 		switch name := string(raw[1 : len(raw)-1]); {
 		case name == localFormat:
 			n, err := parseCount(v)
-			format = err == nil && n == formatVersion
+			format = err == nil && knownFormat(n)
 		case name == localOrigin:
 			origin = len(v) == 8 && binary.BigEndian.Uint64(v) != 0
 		}

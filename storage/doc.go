@@ -12,7 +12,8 @@
 //
 // Views do not depend on the order in which events arrived. Every key outside the node's own
 // range is a function of the set of events in the log, so two nodes of one version at one
-// position hold the same bytes (I3). Dump shows them.
+// position hold the same bytes (I3), if neither has erased or both have erased all of the log. Dump
+// shows them.
 //
 // A cached answer is never older than the last commit that has returned (I8). Callers that
 // cache answers elsewhere can check them with Mark and Fresh (cache_tags.go).
@@ -34,12 +35,28 @@
 // (check.go). Rebuild derives everything from the log again in one atomic step, and reports
 // which events the log has lost (rebuild.go).
 //
+// # Erasure
+//
+// When Erase returns, no file of the store has what was deleted or replaced up to its order: texts,
+// attachments' names, records, and the names and password hashes of deleted accounts. Rooms on hold are
+// left alone. Erasure changes nothing that a view shows, and at every moment, also after a crash, the
+// views follow from the log as it then is.
+//
+// It scans the log, and blanks each obsolete text in the entry and in the view that holds it
+// (erase.go, erase_events.go). Then it reads the search segments concerned again (search_erase.go), and
+// has Pebble rewrite its files (erase_disk.go). Peers compare positions and not contents, so each node
+// erases for itself. One that catches up may get a blank post shortly before the edit that replaced it.
+//
+// In format 2 messages also expire (view_expiry.go), and events that no view depends on leave the log
+// (log_skip.go).
+//
 // # Limits
 //
 //   - Readers may see a batch between Pebble's write and its sync. The feed publishes after
 //     Commit, so it does not.
-//   - Bodies of deleted messages, and bodies before an edit, stay in the log: deleting does not
-//     erase.
+//   - Erasure leaves IDs, times, nonces, reactions, the keys of removed records, events of unknown
+//     kinds, and the length of a stream that was interrupted. It removes files, and does not
+//     overwrite the disk's blocks.
 //   - An update of an account or room that arrives before its creation is stored, and takes
 //     effect with the creation.
 //   - While a snapshot is installed, readers may briefly see it without the node's own last
@@ -93,6 +110,14 @@
 //
 // For rebuilding: keeping events behind a gap breaks I2, and filling the gap with placeholders
 // gives nodes different events under one name.
+//
+// For erasing:
+//   - A key for each message, and erasing by losing it: every page would decrypt, and the keys
+//     would need the same erasure.
+//   - An index of obsolete events: every edit and read marker would pay for it, and stores of older
+//     versions would need the scan anyway.
+//   - Cutting off the beginning of a log: accounts, memberships and keys are there.
+//   - Never using a write-ahead log again: each sync of a new file also writes its size.
 //
 // For storing and reading:
 //   - An index of views apart from the log, in SQL: two syncs a batch, or one that covers both

@@ -113,6 +113,13 @@ func (c *eventReader) redact(e *exportedEvent, r *messageReader) error {
 			e.redactions |= portable.NewData
 		}
 	}
+	if !e.posted {
+		if expired, err := c.expired(e.Room, e.message); err != nil {
+			return err
+		} else if expired {
+			e.redactions |= portable.Deleted
+		}
+	}
 	gone, err := c.roomDeleted(e.Room)
 	if gone {
 		e.redactions |= portable.Closed
@@ -135,16 +142,26 @@ func (c *eventReader) redactRecords(events []exportedEvent) error {
 		p := e.Payload.(*engine.RecordSet)
 		deleted, err1 := ownerDeleted(get, &e, p)
 		version, err2 := recordVersion(get, cmp.Or(e.Room, e.User), p)
-		switch err := errors.Join(err1, err2); {
+		expired, err3 := c.expired(e.Room, p.Message)
+		switch err := errors.Join(err1, err2, err3); {
 		case err != nil:
 			return fmt.Errorf("event %s/%d: %w", e.Origin, e.Seq, err)
-		case c.within(deleted):
+		case c.within(deleted) || expired:
 			events[i].redactions = portable.Deleted
 		case c.within(version) && version != e.ID():
 			events[i].redactions = portable.Replaced
 		}
 	}
 	return nil
+}
+
+// expired reports whether a message has expired. Events about it stay in the log until the next erasure.
+func (c *eventReader) expired(room, message engine.ID) (bool, error) {
+	if message.IsZero() {
+		return false, nil
+	}
+	before, err := parseExpiry(getOf(c.db, idKey(kindExpiry, room)))
+	return message.Compare(before) < 0, err
 }
 
 func (c *eventReader) roomDeleted(room engine.ID) (bool, error) {

@@ -103,12 +103,14 @@ func lastStamps(r pebble.Reader, p engine.Position) (map[engine.Origin]engine.St
 	for o, seq := range p.All() {
 		k := key{kind: kindLog, origin: o, seq: seq}
 		v, err := probe.get(k.build())
-		if err == nil && v == nil {
-			err = errLogGap
-		}
 		var head engine.LogEntry
-		if err == nil {
+		if err == nil && v != nil {
 			head, _, err = readEntry(&k, v)
+		} else if err == nil {
+			var run *engine.Event
+			if run, err = skipOver(r, o, seq); err == nil {
+				head = placeholder(run, seq)
+			}
 		}
 		if err != nil {
 			return nil, done(probe, fmt.Errorf("log entry %s/%d: %w", o, seq, err))

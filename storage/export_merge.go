@@ -96,7 +96,7 @@ func contentOf(events []exportedEvent) (n int) {
 func (l *originLog) fill(it *pebble.Iterator, entries, size int) error {
 	n := min(uint64(entries), l.last-l.next+1)
 	l.read = make([]exportedEvent, 0, n)
-	for ok := it.SeekGE(logKey(l.origin, l.next)); ok && n > 0 && size >= 0; ok, n = it.Next(), n-1 {
+	for ok := it.SeekGE(logKey(l.origin, l.next)); ok && n > 0 && size >= 0 && l.next <= l.last; ok, n = it.Next(), n-1 {
 		v, err := it.ValueAndErr()
 		if err != nil {
 			return err
@@ -106,7 +106,7 @@ func (l *originLog) fill(it *pebble.Iterator, entries, size int) error {
 			return fmt.Errorf("log entry %s/%d: %w", l.origin, l.next, err)
 		}
 		l.read = append(l.read, e)
-		l.next++
+		l.next = e.Seq + 1
 		size -= len(e.Data)
 	}
 	if len(l.read) == 0 {
@@ -123,6 +123,12 @@ func (l *originLog) entry(k, v []byte) (t exportedEvent, err error) {
 	at, err := parseKey(k)
 	if err != nil {
 		return t, err
+	}
+	if run := parseSkip(&at, v); run != nil && at.origin == l.origin && firstSeq(run) <= l.next {
+		last := min(run.Seq, l.last)
+		l.stamp = placeholder(run, last).Stamp
+		t.Event = *skip(l.origin, l.next, last, l.stamp)
+		return t, nil
 	}
 	if at.origin != l.origin || at.seq != l.next {
 		return t, errLogGap

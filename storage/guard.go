@@ -41,6 +41,9 @@ type guard struct {
 	release chan struct{} // closed by Close
 	once    sync.Once
 	syncs   syncMeter
+
+	reuse   sync.Mutex // held while an old write-ahead log is renamed or emptied
+	noReuse atomic.Bool
 }
 
 var errFenced = errors.New("the store failed earlier and accepts no more writes")
@@ -156,7 +159,17 @@ func (g *guard) OpenReadWrite(name string, c vfs.DiskWriteCategory, opts ...vfs.
 }
 
 func (g *guard) ReuseForWrite(oldname, newname string, c vfs.DiskWriteCategory) (vfs.File, error) {
-	return g.create(newname, func() (vfs.File, error) { return g.FS.ReuseForWrite(oldname, newname, c) })
+	g.reuse.Lock()
+	defer g.reuse.Unlock()
+	return g.create(newname, func() (vfs.File, error) {
+		if !g.noReuse.Load() {
+			return g.FS.ReuseForWrite(oldname, newname, c)
+		}
+		if err := g.FS.Remove(oldname); err != nil && !errors.Is(err, fs.ErrNotExist) {
+			return nil, err
+		}
+		return g.FS.Create(newname, c)
+	})
 }
 
 func (g *guard) OpenDir(name string) (vfs.File, error) {

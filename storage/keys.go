@@ -45,6 +45,7 @@ import (
 //	b | user                       size of the files that the user's messages name, in bytes
 //	c | user | target              block register: see view_block.go
 //	d | room                       empty: a room that new accounts join
+//	e | room                       the room's messages with smaller IDs have expired: see view_expiry.go
 //	f | room | message             the content that the message names: see view_file.go
 //	h | hash of a name | room      register of who gave the room that name: version, user
 //	i | invite                     number of accounts that an invite for several people has made
@@ -82,6 +83,7 @@ const (
 	kindFileBytes      = 'b'
 	kindBlock          = 'c'
 	kindDefault        = 'd'
+	kindExpiry         = 'e'
 	kindFiles          = 'f'
 	kindNameHistory    = 'h'
 	kindInviteUses     = 'i'
@@ -237,7 +239,7 @@ func idsOf(kind byte) (n int, text bool) {
 		return 2, false
 	case kindNonce, kindRecord:
 		return 1, true
-	case kindUserBan, kindInvitation, kindInvite, kindInviteUses, kindLatest, kindRoom, kindDefault, kindMembers, kindToken, kindUser, kindFileBytes:
+	case kindUserBan, kindInvitation, kindInvite, kindInviteUses, kindLatest, kindRoom, kindDefault, kindExpiry, kindMembers, kindToken, kindUser, kindFileBytes:
 		return 1, false
 	case kindAdmins, kindDisabledAdmins:
 		return 0, false

@@ -47,7 +47,7 @@ func TestEveryEventKind(t *testing.T) {
 	storage.Sequential(t)
 	unproven := map[engine.Kind]map[string]bool{}
 	for n := range 256 {
-		if kind := engine.Kind(n); engine.NewPayload(kind) != nil {
+		if kind := engine.Kind(n); engine.NewPayload(kind) != nil && kind != engine.KindSkipped { // only the store writes that: TestErasureModel
 			unproven[kind] = map[string]bool{notInModel: true, notInViews: true, notInCheck: true, notInRoom: true}
 		}
 	}

@@ -85,7 +85,18 @@ func (s *Store) events(origin engine.Origin, after, through uint64, yield func(e
 	ok := it.SeekGE(logKey(origin, want))
 	for ; ok && want <= through && err == nil; ok = it.Next() {
 		var k key
-		if k, err = parseKey(it.Key()); err != nil || k.seq != want {
+		if k, err = parseKey(it.Key()); err != nil {
+			break
+		}
+		if run := parseSkip(&k, it.Value()); run != nil && firstSeq(run) <= want {
+			for ; want <= min(k.seq, through); want++ {
+				if !yield(placeholder(run, want), nil) {
+					return done(it, nil)
+				}
+			}
+			continue
+		}
+		if k.seq != want {
 			break
 		}
 		var e engine.LogEntry
@@ -145,6 +156,11 @@ func (s *Store) loadPosted(origin engine.Origin, head *engine.LogEntry) (*engine
 	if err != nil {
 		return nil, err
 	}
+	if v == nil && s.Format() > formatVersion { // it may have expired since its entry was read
+		if _, err := skipOver(s.view(), origin, head.Seq); err == nil {
+			return skip(origin, head.Seq, head.Seq, head.Stamp), nil
+		}
+	}
 	seq, author, data, err := parsePost(v)
 	if err == nil && seq != head.Seq {
 		err = errRecord
@@ -158,6 +174,11 @@ func (s *Store) loadPosted(origin engine.Origin, head *engine.LogEntry) (*engine
 // logHead reads the head of one log entry.
 func (s *Store) logHead(origin engine.Origin, seq uint64) (engine.LogEntry, error) {
 	v, err := orNotFound(s.get(logKey(origin, seq)))
+	if errors.Is(err, engine.ErrNotFound) {
+		if run, err := skipOver(s.view(), origin, seq); err == nil {
+			return placeholder(run, seq), nil
+		}
+	}
 	if err != nil {
 		return engine.LogEntry{}, err
 	}

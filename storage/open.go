@@ -12,10 +12,28 @@ import (
 	"github.com/klatch-chat/klatch/engine"
 )
 
-// formatVersion is the version of everything in keys.go, and of how views are derived from events
-// of known kinds. Open migrates stores of an older version; there is none yet. Snapshots of
-// another version are refused.
-const formatVersion = 1
+// The format is the version of everything in keys.go, and of how views are derived from events of
+// known kinds. Stores begin with format 1, which all releases read. The first Expired or Skipped event
+// makes it format 2, in which messages expire and the log drops events. Nothing is rewritten for that.
+const (
+	formatVersion = 1
+	NewestFormat  = 2
+)
+
+// Format returns the format that the store has now.
+func (s *Store) Format() int { return int(s.format.Load()) }
+
+func knownFormat(n int) bool { return n >= formatVersion && n <= NewestFormat }
+
+// readFormat returns the stored format. A scratch store has none.
+func readFormat(r pebble.Reader) (int, error) {
+	v, err := getOf(r, localKey(localFormat))
+	if err != nil {
+		return 0, err
+	}
+	n, err := parseCount(v)
+	return max(n, formatVersion), err
+}
 
 // pebbleFormat is fixed, so that a new Pebble does not change old stores by itself.
 const pebbleFormat = pebble.FormatTableFormatV6
@@ -24,7 +42,7 @@ const pebbleFormat = pebble.FormatTableFormatV6
 // *OpenError.
 func Open(dir string, opts Options) (*Store, error) {
 	opts = opts.withDefaults()
-	s := &Store{log: opts.Logger, dir: dir, hidden: opts.unknown}
+	s := &Store{log: opts.Logger, dir: dir, hidden: opts.unknown, scratch: opts.access == toDerive, turn: make(chan struct{}, 1)}
 	s.guard = newGuard(opts.FS, func(err error) {
 		if errors.Is(err, errRemoved) {
 			s.log.Error("the data directory was removed or replaced while the node was running: no more writes. Stop the node, put the directory back or restore a backup, and start it again", "dir", dir)
@@ -151,6 +169,7 @@ func (s *Store) pebbleOptions(opts Options) *pebble.Options {
 		CompactionConcurrencyRange:  func() (int, int) { return 1, 2 },
 		MaxOpenFiles:                1000,
 		WALBytesPerSync:             1 << 20,
+		MaxManifestFileSize:         maxManifest,
 		EventListener: &pebble.EventListener{
 			BackgroundError: s.backgroundError,
 			DataCorruption: func(i pebble.DataCorruptionInfo) {
@@ -158,7 +177,7 @@ func (s *Store) pebbleOptions(opts Options) *pebble.Options {
 				s.log.Error("damaged data on disk", "path", i.Path, "err", i.Details)
 			},
 			FlushEnd:      func(i pebble.FlushInfo) { s.backgroundDone(i.Err) },
-			CompactionEnd: func(i pebble.CompactionInfo) { s.backgroundDone(i.Err) },
+			CompactionEnd: func(i pebble.CompactionInfo) { s.noteNames(&i); s.backgroundDone(i.Err) },
 		},
 	}
 	// A suffix is no version here: a page needs the values of all messages, next to their keys.
@@ -193,8 +212,8 @@ func (s *Store) identify(random io.Reader) error {
 	switch {
 	case err != nil:
 		return fmt.Errorf("%w: the format version is unreadable", ErrDamaged)
-	case v > formatVersion:
-		return fmt.Errorf("%w: format %d, this binary supports %d", ErrNewer, v, formatVersion)
+	case v > NewestFormat:
+		return fmt.Errorf("%w: format %d, this binary supports %d", ErrNewer, v, NewestFormat)
 	}
 	o, err := s.get(localKey(localOrigin))
 	if err != nil {
@@ -262,6 +281,12 @@ func (s *Store) readHeads() (h heads, err error) {
 	}
 	if err := s.checkEnds(h.position); err != nil {
 		return h, fmt.Errorf("%w: %w", ErrDamaged, err)
+	}
+	if h.format, err = readFormat(s.view()); err != nil {
+		return h, err
+	}
+	if h.expired, err = s.lastExpired(); err != nil {
+		return h, err
 	}
 	err = s.scan([]byte{kindEarly}, func(_ key, _ []byte) error { h.early++; return nil })
 	return h, err

@@ -179,7 +179,7 @@ func (b *rebuild) derive(o engine.Origin) error {
 				return nil
 			}
 		}
-		last = e.Stamp
+		last, seq = e.Stamp, e.Seq // a Skipped event may stand for several
 		if err := b.scratch.do(e, (*Tx).take); err != nil {
 			return err
 		}
@@ -225,11 +225,13 @@ func (b *rebuild) local() (list []keyValue, err error) {
 		switch {
 		case strings.HasPrefix(k.text, localSearch) || strings.HasPrefix(k.text, localThreads):
 			return nil // the node makes these indexes again
+		case k.text == localErased:
+			return nil // old tables may have brought text back
 		case k.text == localOrigin && len(v) == 8 && binary.BigEndian.Uint64(v) != 0:
 			b.s.origin = engine.Origin(binary.BigEndian.Uint64(v))
 		case k.text == localFormat:
 			n, err := parseCount(v)
-			format = err == nil && n == formatVersion
+			format = err == nil && knownFormat(n)
 			other = !format
 		}
 		list = append(list, keyValue{k.build(), append([]byte(nil), v...)})
@@ -240,7 +242,7 @@ func (b *rebuild) local() (list []keyValue, err error) {
 	}
 	if err != nil && b.mark && !other {
 		b.report.Lost = append(b.report.Lost, Loss{Code: CodeLocal, What: "the node's own values: it gets a new id, and everybody signs in again"})
-		list = []keyValue{{localKey(localFormat), appendCount(nil, formatVersion)}, {localKey(localOrigin), nil}}
+		list = []keyValue{{localKey(localFormat), appendCount(nil, b.scratch.heads.format)}, {localKey(localOrigin), nil}}
 		return list, b.renew(list)
 	}
 	if err != nil {

@@ -158,7 +158,9 @@ func (v *logRecovery) event(o engine.Origin, seq uint64) (e *engine.Event, code 
 	value, err := v.get(k.build())
 	code = CodeLogGap
 	if err == nil && value == nil {
-		err = errLogGap
+		if e, err = skipOver(v.s.view(), o, seq); err == nil {
+			return skip(o, seq, e.Seq, e.Stamp), "", nil
+		}
 	}
 	var head engine.LogEntry
 	if err == nil {

@@ -94,6 +94,11 @@ func (c *scratch) open() (err error) {
 
 // do calls what with an event and the present batch.
 func (c *scratch) do(e *engine.Event, what func(t *Tx, e *engine.Event)) error {
+	if e.Kind == engine.KindExpired { // it looks at every key of its batch
+		if err := c.flush(); err != nil {
+			return err
+		}
+	}
 	if c.tx == nil {
 		c.tx = newTx(c.s, c.heads)
 	}

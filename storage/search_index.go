@@ -44,6 +44,7 @@ type indexer struct {
 	wake  chan struct{}
 	seen  atomic.Uint64 // Store.appended, when the indexer last looked
 	posts *recentPosts
+	renew chan chan error // asks for the tail to be read again: see search_erase.go
 
 	tables   sync.RWMutex // locked while a table is added, and the segments change with it
 	segments []*search.Segment
@@ -62,7 +63,7 @@ type indexer struct {
 // Index implements engine.Searcher.
 func (s *Store) Index() {
 	x := &indexer{
-		s: s, limit: s.searchMemory, wake: make(chan struct{}, 1),
+		s: s, limit: s.searchMemory, wake: make(chan struct{}, 1), renew: make(chan chan error, 1),
 		current: search.NewTail(), moved: make(chan struct{}), posts: newRecentPosts(s.searchMemory),
 	}
 	if s.readOnly || !s.indexer.CompareAndSwap(nil, x) {
@@ -177,6 +178,7 @@ func (x *indexer) run(ctx context.Context) {
 			loaded = err == nil
 		}
 		if loaded {
+			x.renewTail(ctx)
 			more, err = x.step(ctx)
 		}
 		report.step(err)
@@ -212,7 +214,7 @@ func (x *indexer) step(ctx context.Context) (more bool, err error) {
 		if after >= seq {
 			continue
 		}
-		last, err := x.read(origin, after, min(seq, after+indexStep))
+		last, err := x.read(x.current, x.limit, origin, after, min(seq, after+indexStep))
 		if last > after { // also after an error, or these events would be indexed twice
 			x.reached(x.position.With(origin, last))
 		}
@@ -233,7 +235,7 @@ func (x *indexer) step(ctx context.Context) (more bool, err error) {
 // read indexes events of one origin, until the tail is full, and returns the last one. It reads the
 // log and not the batches of the committer, so that an old store, a new snapshot and the present
 // are one case. It does not count as a query.
-func (x *indexer) read(origin engine.Origin, after, through uint64) (last uint64, err error) {
+func (x *indexer) read(tail *search.Tail, limit int, origin engine.Origin, after, through uint64) (last uint64, err error) {
 	log, err := iterOf(x.s.view(), appendOrigin(nil, kindLog, origin))
 	if err != nil {
 		return after, err
@@ -243,16 +245,22 @@ func (x *indexer) read(origin engine.Origin, after, through uint64) (last uint64
 		return after, done(log, err)
 	}
 	last = after
-	for ok := log.SeekGE(logKey(origin, after+1)); ok && last < through && x.current.Size() < x.limit; ok = log.Next() {
+	for ok := log.SeekGE(logKey(origin, after+1)); ok && last < through && tail.Size() < limit; ok = log.Next() {
 		var v []byte
 		if v, err = log.ValueAndErr(); err != nil {
 			break
 		}
-		last++
+		var k key
+		if k, err = parseKey(log.Key()); err != nil {
+			break
+		}
+		if last = min(k.seq, through); last < k.seq || isSkip(v) {
+			continue
+		}
 		if e, p := x.posts.take(origin, last); p != nil && len(p.Files) == 0 {
-			x.current.Add(&search.Document{Room: e.Room, Stamp: e.Stamp, Author: e.User, Body: p.Body})
+			tail.Add(&search.Document{Room: e.Room, Stamp: e.Stamp, Author: e.User, Body: p.Body})
 		} else if d := documentOf(origin, v, posts); d != nil {
-			x.current.Add(d)
+			tail.Add(d)
 		}
 	}
 	if err = done(posts, done(log, err)); err == nil && last == after {

@@ -32,6 +32,12 @@ func (r *recentPosts) add(posts map[engine.ID]*engine.Event) {
 	}
 }
 
+func (r *recentPosts) clear() {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	clear(r.ring)
+}
+
 // take returns a post, or nil, and forgets it.
 func (r *recentPosts) take(o engine.Origin, seq uint64) (*engine.Event, *engine.Posted) {
 	r.mu.Lock()

@@ -62,7 +62,11 @@ func (s *Store) flushed() error {
 }
 
 func (s *Store) preamble(r pebble.Reader) (p preamble, err error) {
-	p.format, p.kinds = formatVersion, s.kinds()
+	format, err := readFormat(r)
+	if err != nil {
+		return p, err
+	}
+	p.format, p.kinds = uint64(max(format, s.Format())), s.kinds()
 	p.position, err = readPosition(r)
 	return p, err
 }

@@ -23,7 +23,7 @@ func (i *Inspection) Files() (list []NeededFile) {
 	for _, at := range slices.SortedFunc(maps.Keys(i.files.uses), comparePair) {
 		use, owner := i.files.uses[at], i.files.owners[at.a]
 		for _, f := range use.files {
-			if owner.deleted || f.Hash.IsZero() {
+			if owner.deleted || f.Hash.IsZero() || at.a != at.b && at.b.Compare(owner.expired) < 0 {
 				continue
 			}
 			n := NeededFile{f, nameOfContent(use.shown, f.Hash), at.a, owner.room, at.b}
@@ -50,7 +50,7 @@ func nameOfContent(shown []engine.Attachment, h engine.FileHash) string {
 
 // fileCollector finds the contents that a snapshot needs. It reads the log, not the view of files,
 // which an older version may have left incomplete. It relies on the order of keys: the log, messages,
-// rooms, users. A malformed value is skipped: a check reports it, and it must not prevent a backup.
+// rooms, users, expiries. A malformed value is skipped: a check reports it, and it must not prevent a backup.
 type fileCollector struct {
 	uses     map[idPair]fileUse // by room and message, or the owner of an avatar twice
 	owners   map[engine.ID]fileOwner
@@ -66,6 +66,7 @@ type fileUse struct {
 type fileOwner struct {
 	room, user string // one of them has its name
 	deleted    bool
+	expired    engine.ID // messages before it
 }
 
 func newFileCollector() *fileCollector {
@@ -87,6 +88,11 @@ func (c *fileCollector) add(k, v []byte) error {
 		var r roomRecord
 		if _, ok := c.owners[engine.ID(k[1:])]; ok && decodeRecord(v, &r) == nil {
 			c.owners[engine.ID(k[1:])] = fileOwner{room: r.Name.Value, deleted: !r.Deleted.IsZero()}
+		}
+	case kindExpiry:
+		if owner, ok := c.owners[engine.ID(k[1:])]; ok {
+			owner.expired, _ = parseID(v)
+			c.owners[engine.ID(k[1:])] = owner
 		}
 	case kindUser:
 		var u userRecord

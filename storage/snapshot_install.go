@@ -23,7 +23,7 @@ import (
 // After a crash that follows step 2, Open does step 3. Readers may briefly see the state between
 // 2 and 3; the position moves in 4. If 3 fails, readers fall back to the state before 2, as they
 // do when a commit fails.
-func (s *Store) install(pos engine.Position, paths []string) error {
+func (s *Store) install(p *preamble, paths []string) error {
 	if err := s.writable(); err != nil {
 		return err
 	}
@@ -31,17 +31,36 @@ func (s *Store) install(pos engine.Position, paths []string) error {
 		return errors.New("install a snapshot: a batch is open")
 	}
 	defer s.busy.Store(false)
-	own, err := s.carried(pos)
+	s.turn <- struct{}{}
+	defer func() { <-s.turn }()
+	own, err := s.carried(p.position)
 	if err != nil {
 		return err
 	}
 	if err := s.noteCarried(own); err != nil {
 		return err
 	}
-	if err := s.db.Delete(localKey(localApplied), pebble.Sync); err != nil {
+	if err := s.beforeInstall(int(p.format)); err != nil {
 		return err
 	}
 	return s.replace(paths)
+}
+
+// beforeInstall updates the node's own values. The sender may have erased less than this node, or more.
+func (s *Store) beforeInstall(format int) error {
+	s.installed.Add(1)
+	t := newTx(s, s.heads)
+	defer t.close()
+	t.format = max(t.format, format)
+	for o, last := range s.Position().All() {
+		for seq := uint64(0); seq <= last; seq += staleBlock {
+			t.markStale(o, seq)
+		}
+	}
+	if err := errors.Join(t.del(localKey(localApplied)), t.del(localKey(localErased)), t.seal()); err != nil {
+		return err
+	}
+	return s.db.Apply(t.batch, pebble.Sync)
 }
 
 func (s *Store) replace(paths []string) error {

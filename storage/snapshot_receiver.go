@@ -84,7 +84,7 @@ func (d *snapshotReceiver) Install() error {
 	case !d.complete():
 		return errors.New("install a snapshot: it is not complete")
 	}
-	if err := d.s.install(d.preamble.position, d.tables.paths); err != nil {
+	if err := d.s.install(&d.preamble, d.tables.paths); err != nil {
 		return err
 	}
 	d.Discard()

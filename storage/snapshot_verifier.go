@@ -54,8 +54,8 @@ func (i *chunkVerifier) begin(body []byte) (err error) {
 	if i.preamble, err = parsePreamble(body); err != nil {
 		return err
 	}
-	if i.preamble.format != formatVersion {
-		return fmt.Errorf("%w: format %d, this binary supports %d", errOther, i.preamble.format, formatVersion)
+	if i.preamble.format < formatVersion || i.preamble.format > NewestFormat {
+		return fmt.Errorf("%w: format %d, this binary supports %d", errOther, i.preamble.format, NewestFormat)
 	}
 	for k := range 256 {
 		if k := engine.Kind(k); i.preamble.kinds.has(k) && !i.known.has(k) {
@@ -137,7 +137,7 @@ func (l *logVerifier) add(k *key, v []byte) error {
 	case kindLog:
 		head, e, err := parseEntry(v)
 		last := l.heads[k.origin]
-		if err != nil || k.seq != last.seq+1 || head.Stamp <= last.stamp || (e != nil && (e.Origin != k.origin || e.Seq != k.seq)) {
+		if err != nil || firstOfEntry(k, e) != last.seq+1 || head.Stamp <= last.stamp || (e != nil && (e.Origin != k.origin || e.Seq != k.seq)) {
 			return fmt.Errorf("%w: log entry %s/%d", errChunk, k.origin, k.seq)
 		}
 		l.heads[k.origin] = mark{k.seq, head.Stamp}

@@ -25,6 +25,7 @@ type Store struct {
 	origin   engine.Origin
 	dir      string
 	readOnly bool
+	scratch  bool                   // a temporary store, which has none of a node's own values
 	lostLog  string                 // what a check or rebuild cannot read of the write-ahead logs
 	tables   sstable.WriterOptions  // for the tables of a received snapshot
 	reader   sstable.ReaderOptions  // for the tables that Check reads without Pebble
@@ -34,6 +35,7 @@ type Store struct {
 	position atomic.Pointer[engine.Position]
 	fallback atomic.Pointer[pebble.Snapshot] // what readers see after a commit has failed
 	appended atomic.Uint64
+	format   atomic.Int64
 
 	unrepaired  atomic.Bool // the views are as another version has left them: see view_repair.go
 	threadRooms threadRooms
@@ -54,6 +56,13 @@ type Store struct {
 	stall   stall
 	dropped uint64      // events appended when old versions were dropped last
 	busy    atomic.Bool // a Tx is open, or a snapshot is being installed
+
+	// An erasure writes between two batches of the committer. Whoever has sent to turn owns the fields
+	// above.
+	turn      chan struct{}
+	installed atomic.Uint64 // snapshots
+	erasing   sync.Mutex
+	namesLeft atomic.Bool // the manifest may have names of users or rooms: see erase_disk.go
 
 	close    sync.Once
 	closeErr error
@@ -79,6 +88,8 @@ type heads struct {
 	ends     *roomEnds
 	early    int    // keys of kind E
 	events   uint64 // in the log
+	format   int
+	expired  engine.Stamp // no later message of any room has expired
 }
 
 // advance updates the heads after a batch.
@@ -91,7 +102,7 @@ func (h *heads) advance(t *Tx) {
 	for room, id := range t.ends {
 		h.ends.set(room, id)
 	}
-	h.early = t.early
+	h.early, h.format, h.expired = t.early, t.format, t.expired
 	h.events += t.count
 }
 
@@ -122,6 +133,7 @@ func (s *Store) backgroundDone(err error) {
 // that readers who see the position find no older answers there.
 func (s *Store) adopt(h heads) {
 	s.heads = h
+	s.format.Store(int64(h.format))
 	s.position.Store(&h.position)
 	s.indexer.Load().committed()
 }
@@ -134,6 +146,7 @@ func (s *Store) Begin() (engine.Tx, error) {
 	if !s.busy.CompareAndSwap(false, true) {
 		return nil, errors.New("a batch is already open")
 	}
+	s.turn <- struct{}{}
 	return newTx(s, s.heads), nil
 }
 
@@ -170,6 +183,8 @@ func (s *Store) Position() engine.Position { return *s.position.Load() }
 // Stand makes the position relative to the floor of another one, so that each commit changes only
 // what is not as it was there. Only the committer may call it, between two transactions.
 func (s *Store) Stand(on engine.Position) {
+	s.turn <- struct{}{}
+	defer func() { <-s.turn }()
 	h := s.heads
 	h.position = h.position.On(on)
 	s.adopt(h)

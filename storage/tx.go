@@ -31,6 +31,8 @@ type Tx struct {
 	olderShards []uint32                             // those of them that AboutAmended tags are in
 	early       int
 	count       uint64
+	format      int
+	expired     engine.Stamp
 	effects     engine.Effects // of the event being appended
 	err         error          // a disk error in the middle of an event: the batch cannot be committed
 	done        bool
@@ -63,6 +65,8 @@ func newTx(s *Store, base heads) *Tx {
 		signIns:     map[engine.ID]map[engine.ID]struct{}{},
 		invalidated: map[uint32]struct{}{},
 		early:       base.early,
+		format:      base.format,
+		expired:     base.expired,
 	}
 }
 
@@ -77,6 +81,9 @@ func (t *Tx) Append(e *engine.Event) (bool, engine.Effects, error) {
 	}
 	if err := t.admit(e, last); err != nil {
 		return false, engine.Effects{}, err
+	}
+	if e.Kind == engine.KindSkipped {
+		e = skipAfter(e.Origin, last, e.Seq)
 	}
 	t.take(e)
 	if t.err != nil {
@@ -93,7 +100,7 @@ func (t *Tx) take(e *engine.Event) {
 	}
 	t.marks[e.Origin] = mark{e.Seq, e.Stamp}
 	t.newest = max(t.newest, e.Stamp)
-	t.count++
+	t.count += 1 + e.Seq - firstSeq(e)
 }
 
 func (t *Tx) mark(o engine.Origin) mark {
@@ -105,10 +112,10 @@ func (t *Tx) mark(o engine.Origin) mark {
 
 // admit refuses events that would break the log. Nothing has been written at that point.
 func (t *Tx) admit(e *engine.Event, last mark) error {
-	if e.Seq > last.seq+1 {
+	if firstSeq(e) > last.seq+1 {
 		return engine.ErrGap
 	}
-	if e.Origin == 0 || e.Stamp <= last.stamp {
+	if e.Origin == 0 || e.Stamp <= last.stamp && e.Kind != engine.KindSkipped {
 		return &engine.Error{
 			Code:    engine.CodeInvalidField,
 			Message: fmt.Sprintf("event %s/%d is not later than the one before it", e.Origin, e.Seq),
@@ -124,16 +131,25 @@ func (t *Tx) admit(e *engine.Event, last mark) error {
 // apply writes the log entry and derives the views.
 func (t *Tx) apply(e *engine.Event) error {
 	if p, ok := e.Payload.(*engine.Posted); ok {
-		return t.post(e, p)
+		if !t.hasExpired(e.Room, e.ID()) {
+			return t.post(e, p)
+		}
+		t.effects.Amended = true
+		e = skip(e.Origin, e.Seq, e.Seq, e.Stamp)
 	}
+	if err := t.writeEntry(e); err != nil {
+		return err
+	}
+	return t.views(e)
+}
+
+// writeEntry writes the log entry of any event but a post.
+func (t *Tx) writeEntry(e *engine.Event) error {
 	value, err := e.AppendBinary([]byte{entryInline})
 	if err != nil {
 		return err
 	}
-	if err := t.batch.Set(logKey(e.Origin, e.Seq), value, nil); err != nil {
-		return err
-	}
-	return t.views(e)
+	return t.batch.Set(logKey(e.Origin, e.Seq), value, nil)
 }
 
 // views derives the views of an inline event, or notes that its kind is unknown.
@@ -145,7 +161,15 @@ func (t *Tx) views(e *engine.Event) error {
 }
 
 func (t *Tx) derive(e *engine.Event) error {
+	if t.hasExpired(e.Room, subjectOf(e)) {
+		return nil
+	}
 	switch p := e.Payload.(type) {
+	case *engine.Expired:
+		t.format = NewestFormat
+		return t.expire(e.Room, p.Before)
+	case *engine.Skipped:
+		t.format = NewestFormat
 	case *engine.NodeKey:
 		return t.nodeKey(e, p)
 	case *engine.UserCreated:
@@ -227,6 +251,9 @@ func (t *Tx) Commit() error {
 // seal adds the overlay and the new positions to the batch. A key that many events have changed is
 // written once.
 func (t *Tx) seal() error {
+	if t.format > t.base.format && !t.s.scratch {
+		t.overlay[string(localKey(localFormat))] = appendCount(nil, t.format)
+	}
 	for key, value := range t.overlay {
 		var op *pebble.DeferredBatchOp
 		if value == nil {
@@ -296,6 +323,7 @@ func (t *Tx) Discard() {
 	}
 	t.done = true
 	t.close()
+	<-t.s.turn
 	t.s.busy.Store(false)
 }
 

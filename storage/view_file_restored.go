@@ -85,6 +85,11 @@ func (s *Store) unattached(o engine.Origin) (room engine.ID, posts []fileRecord,
 		if err == nil && !skip {
 			skip, err = isDeleted(s, l.room, p.version)
 		}
+		if err == nil && !skip {
+			var before engine.ID
+			before, err = s.ExpiredBefore(l.room)
+			skip = p.version.Compare(before) < 0
+		}
 		if err != nil {
 			return room, nil, err
 		}

@@ -18,7 +18,10 @@ const (
 )
 
 // nameID stands for a name in keys, so that no name is a prefix of another.
-func nameID(name string) engine.ID { return engine.DerivedID("name", name) }
+func nameID(name string) engine.ID {
+	id, _ := engine.ParseID(engine.ErasedName(name)[1:])
+	return id
+}
 
 // noteName records that an event gives its room a name, if it does.
 func (t *Tx) noteName(e *engine.Event) error {
@@ -36,6 +39,7 @@ func (t *Tx) noteName(e *engine.Event) error {
 		return nil
 	}
 	t.invalidate(nameTag(spaceRoom, name))
+	t.invalidatedAll = t.invalidatedAll || name == engine.ErasedName(name) // its tag is unknown
 	return t.setVersioned(idKey(kindNameHistory, nameID(name), e.Room), e.ID(), by[:])
 }
 
@@ -62,7 +66,7 @@ func (s *Store) RoomsEverNamed(name string) ([]engine.ID, error) {
 		err = s.listAfter(prefix, start, func(k key, _ []byte) (bool, error) {
 			r, err := readRoomRecord(s, k.ids[1])
 			// A change of a room invalidates only the tag of its present name.
-			if r.Deleted.IsZero() || r.Private.Value || r.Name.Value != name {
+			if r.Deleted.IsZero() || r.Private.Value || nameID(r.Name.Value) != id {
 				rooms = append(rooms, k.ids[1])
 			}
 			return len(rooms) <= engine.MaxNameHistory, err

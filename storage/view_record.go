@@ -176,11 +176,20 @@ func ignoreNotFound(err error) error {
 }
 
 // deleteRecords deletes the records of a user, or of a room and its messages. With a message it
-// deletes only the records of that one, and seeks from type to type past all others.
+// deletes only the records of that one.
 func (t *Tx) deleteRecords(owner, message engine.ID) error {
+	return t.deleteRecordsWithin(owner, message, message)
+}
+
+// deleteRecordsWithin is deleteRecords for the messages from first to last. It seeks from type to type
+// past all others.
+func (t *Tx) deleteRecordsWithin(owner, first, last engine.ID) error {
+	within := func(message engine.ID) bool {
+		return first.IsZero() || message.Compare(first) >= 0 && message.Compare(last) <= 0
+	}
 	visit := func(k []byte) (engine.RecordSet, bool, error) {
 		p, removed, err := parseRecordKey(k)
-		if err == nil && !p.OutlivesOwner() && (message.IsZero() || p.Message == message) {
+		if err == nil && !p.OutlivesOwner() && within(p.Message) {
 			t.invalidate(recordsTag(owner))
 			if p.Type == engine.RecordMessageData {
 				t.invalidateMessages(owner)
@@ -190,7 +199,7 @@ func (t *Tx) deleteRecords(owner, message engine.ID) error {
 		return p, removed, err
 	}
 	for _, k := range t.records[owner] {
-		if !message.IsZero() && !strings.Contains(k, string(message[:])) {
+		if !first.IsZero() && first == last && !strings.Contains(k, string(first[:])) {
 			continue
 		}
 		if _, _, err := visit([]byte(k)); err != nil {
@@ -206,10 +215,10 @@ func (t *Tx) deleteRecords(owner, message engine.ID) error {
 		switch {
 		case err != nil:
 			return done(it, err)
-		case message.IsZero() || p.Message == message:
+		case within(p.Message):
 			ok = it.Next()
-		case p.Message.Compare(message) < 0:
-			ok = it.SeekGE(recordKey(owner, &engine.RecordSet{Type: p.Type, Message: message}, removed))
+		case p.Message.Compare(first) < 0:
+			ok = it.SeekGE(recordKey(owner, &engine.RecordSet{Type: p.Type, Message: first}, removed))
 		default: // no type has this byte, so the next key is of a later type
 			ok = it.SeekGE(recordKey(owner, &engine.RecordSet{Type: p.Type + removedType}, removed))
 		}

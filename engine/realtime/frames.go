@@ -63,6 +63,8 @@ var serverFrames = []serverFrame{
 	{name: "room_updated", payload: engine.RoomNotice{},
 		summary: "A room has a new name, topic, data, privacy or rules, or was archived or opened again. In rooms of more than 250 members also a new number of members, once a second"},
 	{name: "room_deleted", payload: engine.RoomDeletedNotice{}},
+	{name: "messages_expired", payload: engine.MessagesExpired{},
+		summary: "The room's messages whose ids are less than before have expired. Drop them, with their reactions and pins"},
 	{name: "member_joined", payload: engine.MemberNotice{}, fields: "room user username? display_name? avatar? role? status?",
 		summary: "A user joined a room, or has a new role there. In rooms of more than 250 members only the user's own sessions receive it; the others receive room_updated"},
 	{name: "member_left", payload: engine.MemberNotice{}, fields: "room user by?",

@@ -16,7 +16,7 @@ func TestWireShapes(t *testing.T) {
 		&engine.Ready{}, &engine.Checkpoint{}, &engine.Reset{}, &engine.MessageNotice{}, &engine.MessageEdited{},
 		&engine.MessageDeleted{}, &engine.ReactionNotice{}, &engine.RoomNotice{}, &engine.RoomDeletedNotice{},
 		&engine.MemberNotice{}, &engine.UserNotice{}, &engine.ReadNotice{}, &engine.TypingNotice{}, &engine.PresenceNotice{},
-		&engine.SignalNotice{}, &plainAck{}, &ackFrame{}, &postAck{}, &joinAck{}, &historyAck{}, &errorFrame{}, &pongFrame{},
+		&engine.MessagesExpired{}, &engine.SignalNotice{}, &plainAck{}, &ackFrame{}, &postAck{}, &joinAck{}, &historyAck{}, &errorFrame{}, &pongFrame{},
 	} {
 		name := reflect.TypeOf(notice).Elem().Name()
 		sameShape(t, name+", empty", notice)

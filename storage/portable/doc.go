@@ -16,6 +16,9 @@
 // of its kind, as table.go names them. "at" repeats the time in the ID. A field is present if and only
 // if the event sets it, so that a reader can restore the event to the byte.
 //
+// A store of format 2 drops events that no view depends on. A line of kind "skipped" stands for the
+// event with its seq and for as many before it as "earlier" says. Its ID has no meaning.
+//
 // Additions of later versions are kept too. A field that this version has no name for is in "extra",
 // by its number. The content of a kind that it does not know, such as "kind_200", is in "data". Both
 // are base64 of their CBOR (RFC 8949).

@@ -146,15 +146,27 @@ func (r *Reader) follow(e *engine.Event) error {
 	switch have := r.seqs[e.Origin]; {
 	case through == 0:
 		return fieldErrorf(nameOrigin, "the header's position has no origin %s", e.Origin)
-	case e.Seq != have+1:
-		return fieldErrorf(nameSeq, "it is %d, and %d of origin %s comes next", e.Seq, have+1, e.Origin)
+	case e.Seq <= have || e.Seq-earlier(e) != have+1:
+		return fieldErrorf(nameSeq, "it is %d, and %d of origin %s comes next", e.Seq-earlier(e), have+1, e.Origin)
 	case e.Seq > through:
 		return fieldErrorf(nameSeq, "the header's position ends with %d of origin %s", through, e.Origin)
+	case e.Kind == engine.KindSkipped: // its ID may fall between two parts of a continued export
+		r.seqs[e.Origin] = e.Seq
+		return nil
 	case e.ID().Compare(r.last) <= 0:
 		return fieldErrorf(nameID, "it is not later than that of the line before")
 	}
 	r.seqs[e.Origin], r.last = e.Seq, e.ID()
 	return nil
+}
+
+// earlier returns how many events before it a skipped event also stands for.
+func earlier(e *engine.Event) uint64 {
+	r := items{b: e.Data}
+	if e.Kind != engine.KindSkipped || r.count(majorMap) == 0 || r.want(majorUint) != 1 {
+		return 0
+	}
+	return r.want(majorUint)
 }
 
 // finish reads the trailer, which must be the last line.

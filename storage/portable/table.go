@@ -206,6 +206,13 @@ var table = []kind{
 		{4, "message", formID, 0, nil},
 		{5, "sealed", formBytes, Replaced | gone | Secret, nil},
 	}},
+	{engine.KindExpired, "messages_expired", []field{
+		{1, "before", formID, 0, nil},
+		{2, "more", formFlag, 0, nil},
+	}},
+	{engine.KindSkipped, "skipped", []field{
+		{1, "earlier", formCount, 0, nil},
+	}},
 	{engine.KindAttached, "files_attached", []field{
 		{1, "message", formID, 0, nil},
 		{2, "files", formItems, 0, []field{

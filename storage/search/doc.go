@@ -47,7 +47,7 @@
 // # Limits
 //
 //   - The first 256 KiB of a message are searched.
-//   - An index grows with each edit; a rebuild makes it anew.
+//   - An index keeps the words of deleted, expired and replaced text until the store's next erasure.
 //   - Only one language in Latin letters is inflected besides English: the one who searches names it.
 //   - Accents of Cyrillic letters do not count either: й and и are the same.
 //

@@ -83,14 +83,27 @@ func (w *writer) end() error {
 // Write writes the tail as the segment that follows another one, or as the first. Nobody may add to
 // the tail any more.
 func (t *Tail) Write(prefix []byte, after *Segment, position string, out Sink) (*Segment, error) {
-	rooms, entries := t.byRoom()
-	w := writer{
-		Segment: &Segment{Position: position, count: len(entries), size: t.Size()}, prefix: prefix, out: out,
-		stamp: func(doc int) engine.Stamp { return t.entries[entries[doc]].stamp },
-	}
+	s := &Segment{Position: position}
 	if after != nil {
-		w.number = after.number + 1
+		s.number = after.number + 1
 	}
+	return t.write(prefix, s, out)
+}
+
+// Replace writes the tail in the place of a segment. If the tail is empty, it only deletes the
+// segment, and returns nil.
+func (t *Tail) Replace(prefix []byte, old *Segment, out Sink) (*Segment, error) {
+	err := out.DeleteRange(append(old.appendKey(nil, prefix, sectionInfo), 0), append(old.appendKey(nil, prefix, sectionEnd), 0))
+	if err != nil || len(t.entries) == 0 {
+		return nil, err
+	}
+	return t.write(prefix, &Segment{Position: old.Position, number: old.number, level: old.level}, out)
+}
+
+func (t *Tail) write(prefix []byte, s *Segment, out Sink) (*Segment, error) {
+	rooms, entries := t.byRoom()
+	s.count, s.size = len(entries), t.Size()
+	w := writer{Segment: s, prefix: prefix, out: out, stamp: func(doc int) engine.Stamp { return t.entries[entries[doc]].stamp }}
 	if err := w.begin(rooms); err != nil {
 		return nil, err
 	}

@@ -1923,6 +1923,13 @@ export interface ServerMessageEdited {
   stream?: "open" | "finished" | "interrupted";
 }
 
+/** The room's messages whose ids are less than before have expired. Drop them, with their reactions and pins */
+export interface ServerMessagesExpired {
+  type: "messages_expired";
+  room: string;
+  before: string;
+}
+
 /** The user has changed their notification settings, on any device */
 export interface ServerNotificationSettingsChanged {
   type: "notification_settings_changed";
@@ -2354,6 +2361,7 @@ export type ServerFrame =
   | ServerMessageData
   | ServerMessageDeleted
   | ServerMessageEdited
+  | ServerMessagesExpired
   | ServerNotificationSettingsChanged
   | ServerPinChanged
   | ServerPong

@@ -1,0 +1,105 @@
+package engine
+
+import (
+	"context"
+	"errors"
+	"strings"
+)
+
+// Messages expire by an event, never by a node's clock: see Expired. When to write one is for the
+// caller to decide.
+
+const (
+	// RecordHold is the type of the server's records that put a room on hold. The key is the room's
+	// ID. Nothing of such a room expires or is erased.
+	RecordHold = "room.hold"
+	// RecordErasure begins the types of the records that order an erasure or report on one.
+	RecordErasure = "erasure."
+)
+
+// expiryStep is how many messages one event removes at most. All posts wait for that.
+const expiryStep = 64
+
+// ExpiryStep is the next step in which old messages of a room expire.
+type ExpiryStep struct {
+	Expired
+	Messages int
+	// Repeats are hidden messages that the step would reveal, because it removes the one that they repeat.
+	Repeats []ID
+}
+
+// expiringStore is implemented by package storage.
+type expiringStore interface {
+	Format() int
+	ExpiredBefore(room ID) (ID, error)
+	NextExpiry(room, before ID, limit int) (ExpiryStep, error)
+}
+
+var (
+	errNoExpiry = &Error{Code: CodeConflict, Message: "messages cannot expire in store format 1: switch to format 2 first"}
+	errOnHold   = &Error{Code: CodeConflict, Message: "the room is on hold: release it first"}
+)
+
+// EnableExpiry switches the stores of all nodes to format 2, which older versions cannot open. The
+// caller must make sure that every member of the cluster supports it.
+func (e *Engine) EnableExpiry(ctx context.Context) (Receipt, error) {
+	s, ok := e.store.(expiringStore)
+	if !ok {
+		return Receipt{}, errors.New("the store does not support expiry")
+	}
+	if s.Format() > 1 {
+		return e.settled(ctx)
+	}
+	return e.write(ctx, func(b *batch) error { return b.append(&Event{Kind: KindExpired, Payload: &Expired{}}) })
+}
+
+// Expire removes the oldest messages of a room that were posted before a time, on every node. If more
+// is true, others are left for the next call. It works on deleted rooms too.
+func (e *Engine) Expire(ctx context.Context, room ID, before Time) (removed int, more bool, err error) {
+	s, ok := e.store.(expiringStore)
+	if !ok || s.Format() < 2 {
+		return 0, false, errNoExpiry
+	}
+	step, err := s.NextExpiry(room, MakeID(min(StampAt(before.Std()), e.clock.Next()), 0), expiryStep)
+	if err != nil || step.Messages == 0 {
+		return 0, false, err
+	}
+	_, err = e.write(ctx, func(b *batch) error {
+		if records, ok := b.tx.(RecordReader); ok {
+			if _, err := records.Record(ID{}, ID{}, RecordHold, room.String()); !errors.Is(err, ErrNotFound) {
+				return firstError(err, errOnHold)
+			}
+		}
+		for _, id := range step.Repeats {
+			if err := b.append(&Event{Kind: KindDeleted, Room: room, Payload: &Deleted{Message: id}}); err != nil {
+				return err
+			}
+		}
+		return b.append(&Event{Kind: KindExpired, Room: room, Payload: &step.Expired})
+	})
+	if err != nil {
+		return 0, false, err
+	}
+	return step.Messages, step.More, nil
+}
+
+// hasExpired reports whether a message is known to have expired.
+func hasExpired(from Store, room, message ID) bool {
+	s, ok := from.(expiringStore)
+	if !ok {
+		return false
+	}
+	before, err := s.ExpiredBefore(room)
+	return err == nil && message.Compare(before) < 0
+}
+
+// ErasedName returns what erasure leaves of a deleted room's name: "~" and a hash. It still keeps the
+// name from leading to another room unnoticed. No name that users choose has a "~".
+func ErasedName(name string) string {
+	if hash, ok := strings.CutPrefix(name, "~"); ok {
+		if id, err := ParseID(hash); err == nil {
+			return "~" + id.String()
+		}
+	}
+	return "~" + DerivedID("name", name).String()
+}

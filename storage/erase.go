@@ -1,0 +1,282 @@
+package storage
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"time"
+
+	"github.com/cockroachdb/pebble/v2"
+
+	"github.com/klatch-chat/klatch/engine"
+)
+
+// Erased is the result of an erasure.
+type Erased struct {
+	Blanked uint64 `json:"blanked"` // events that have lost content
+	Dropped uint64 `json:"dropped"` // events that have left the log
+}
+
+// localErased holds the last order that was carried out, then the position at which that began.
+const localErased = "erased"
+
+// Erase removes what no view shows any more from the disk, for the events up to an order, which is an
+// ID: see "Erasure" in the package comment. The store serves meanwhile, and Erase leaves it most of the
+// time. If tell is not nil, it is called from time to time with the progress.
+func (s *Store) Erase(ctx context.Context, order engine.ID, tell func(CheckProgress)) (Erased, error) {
+	ctx, end, err := s.work.begin(ctx)
+	if err != nil {
+		return Erased{}, err
+	}
+	defer end()
+	s.erasing.Lock()
+	defer s.erasing.Unlock()
+	x := &eraser{s: s, ctx: ctx, order: order, progress: progress{tell: tell}}
+	for err = errInstalled; errors.Is(err, errInstalled); {
+		err = x.run()
+	}
+	return x.Erased, err
+}
+
+// HasErased reports whether Erase has finished for an order or a later one, and no event that the order
+// covers has arrived since.
+func (s *Store) HasErased(order engine.ID) (bool, error) {
+	v, err := s.get(localKey(localErased))
+	if err != nil || len(v) < idSize || engine.ID(v).Compare(order) < 0 {
+		return false, err
+	}
+	at, err := engine.ParsePosition(string(v[idSize:]))
+	if err != nil {
+		return false, nil //nolint:nilerr // the next erasure writes it again
+	}
+	for o, last := range s.Position().All() {
+		if seq := at.Seq(o); seq < last {
+			if next, err := s.logHead(o, seq+1); err != nil || next.Stamp <= order.Stamp() {
+				return false, err
+			}
+		}
+	}
+	return true, nil
+}
+
+var errInstalled = errors.New("a snapshot has replaced the data")
+
+// eraser is one erasure.
+type eraser struct {
+	Erased
+	s         *Store
+	ctx       context.Context
+	order     engine.ID
+	progress  progress
+	installed uint64 // Store.installed at the start
+
+	seen    uint64    // Store.appended at the last pause
+	written time.Time // when that last changed
+}
+
+func (x *eraser) run() error {
+	s := x.s
+	var at engine.Position
+	x.installed = s.installed.Load()
+	if err := x.write(func(*Tx) (err error) { at, err = readPosition(s.db); return err }); err != nil {
+		return err
+	}
+	x.progress.total = at.Behind(engine.Position{})
+	passed := uint64(0)
+	for o, last := range at.All() {
+		if err := x.eraseLog(o, last, passed); err != nil {
+			return err
+		}
+		if err := x.joinSkips(o, last); err != nil {
+			return err
+		}
+		passed += last
+	}
+	if err := x.eraseIndex(); err != nil {
+		return err
+	}
+	if err := x.eraseDisk(); err != nil {
+		return err
+	}
+	err := x.write(func(t *Tx) error { return t.set(localKey(localErased), append(x.order[:], at.String()...)) })
+	if err != nil {
+		return err
+	}
+	return s.flushed()
+}
+
+// write commits a batch between two of the committer. It does not wait for the disk: a crash only
+// undoes work that the next erasure repeats.
+func (x *eraser) write(fill func(*Tx) error) error {
+	s := x.s
+	select {
+	case s.turn <- struct{}{}:
+	case <-x.ctx.Done():
+		return x.ctx.Err()
+	}
+	defer func() { <-s.turn }()
+	if err := s.writable(); err != nil {
+		return err
+	}
+	if s.installed.Load() != x.installed {
+		return errInstalled
+	}
+	t := newTx(s, s.heads)
+	defer t.close()
+	if err := errors.Join(fill(t), t.err, t.seal()); err != nil {
+		return err
+	}
+	if err := s.awaitCapacity(t.batch.Len()); err != nil {
+		return err
+	}
+	defer s.invalidate(t)
+	return errors.Join(s.db.Apply(t.batch, pebble.NoSync), s.guard.failure())
+}
+
+// pause leaves the processor to others, if anybody has written in the last second.
+func (x *eraser) pause(worked time.Time) error {
+	if n := x.s.appended.Load(); n != x.seen {
+		x.seen, x.written = n, time.Now()
+	}
+	if time.Since(x.written) < time.Second {
+		wait(x.ctx, 2*time.Since(worked))
+	}
+	return x.ctx.Err()
+}
+
+// Limits of one step. A batch holds up the committer.
+const (
+	eraseScan  = 256 // log entries that are read
+	eraseBatch = 16  // of those that are rewritten at once
+	eraseBytes = 256 << 10
+)
+
+// loggedEvent is a log entry. The event is nil for a post.
+type loggedEvent struct {
+	head  engine.LogEntry
+	event *engine.Event
+}
+
+// scanLog calls fn for the entries of an origin up to last, some at a time, until fn returns false.
+func (x *eraser) scanLog(o engine.Origin, last uint64, fn func([]loggedEvent) (bool, error)) error {
+	var list []loggedEvent
+	for next := uint64(1); next <= last; {
+		begun := time.Now()
+		it, err := span{logKey(o, next), logKey(o, last+1)}.iter(x.s.view())
+		if err != nil {
+			return err
+		}
+		list = list[:0]
+		for ok, size := it.First(), 0; ok && err == nil && len(list) < eraseScan && size < eraseBytes; ok = it.Next() {
+			var l loggedEvent
+			l, err = parseLogged(it.Key(), it.Value())
+			list, size = append(list, l), size+len(it.Value())
+		}
+		if err = done(it, err); err != nil || len(list) == 0 {
+			return err
+		}
+		next = list[len(list)-1].head.Seq + 1
+		if more, err := fn(list); err != nil || !more {
+			return err
+		}
+		if err := x.pause(begun); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func parseLogged(raw, entry []byte) (l loggedEvent, err error) {
+	k, err := parseKey(raw)
+	if err != nil {
+		return l, err
+	}
+	if len(entry) != pointerSize {
+		entry = slices.Clone(entry)
+	}
+	l.head, l.event, err = readEntry(&k, entry)
+	l.head.Seq = k.seq
+	return l, err
+}
+
+// eraseLog blanks and drops the events of one origin. It tries each on a batch that it discards, so
+// that only those with something to erase hold up the committer.
+func (x *eraser) eraseLog(o engine.Origin, last, passed uint64) error {
+	return x.scanLog(o, last, func(list []loggedEvent) (more bool, err error) {
+		x.progress.at("log", passed+list[0].head.Seq-1)
+		n := len(list)
+		list = slices.DeleteFunc(list, func(l loggedEvent) bool { return l.head.Stamp > x.order.Stamp() })
+		more = len(list) == n
+		trial := newErasure(newTx(x.s, heads{format: x.s.Format(), expired: lastPossibleID.Stamp()}), x.order)
+		list = slices.DeleteFunc(list, func(l loggedEvent) bool {
+			if l.event != nil && x.s.DecodePayload(l.event) != nil {
+				return true
+			}
+			before := trial.Erased
+			trial.note(trial.entry(o, l))
+			return trial.Erased == before
+		})
+		if trial.close(); trial.err != nil {
+			return false, trial.err
+		}
+		for part := range slices.Chunk(list, eraseBatch) {
+			if err := x.eraseEntries(o, part); err != nil {
+				return false, err
+			}
+		}
+		return more, nil
+	})
+}
+
+func (x *eraser) eraseEntries(o engine.Origin, list []loggedEvent) error {
+	var r *erasure
+	err := x.write(func(t *Tx) error {
+		r = newErasure(t, x.order)
+		for _, l := range list {
+			t.note(r.entry(o, l))
+		}
+		return nil
+	})
+	if err == nil {
+		x.Blanked, x.Dropped = x.Blanked+r.Blanked, x.Dropped+r.Dropped
+	}
+	return err
+}
+
+// joinSkips makes one entry of each run of Skipped events. Only an erasure changes these entries.
+func (x *eraser) joinSkips(o engine.Origin, last uint64) error {
+	if x.s.Format() == formatVersion {
+		return nil
+	}
+	var before mark // the last event that is no Skipped
+	var open uint64 // the entry of the run that follows it; 0: none yet
+	return x.scanLog(o, last, func(list []loggedEvent) (bool, error) {
+		runs := map[uint64]*engine.Event{} // nil: the entry goes
+		for _, l := range list {
+			if l.head.Kind != engine.KindSkipped {
+				before, open = mark{l.head.Seq, l.head.Stamp}, 0
+				continue
+			}
+			if open != 0 {
+				runs[open] = nil
+			}
+			open = l.head.Seq
+			if run := skipAfter(o, before, open); run.Stamp != l.head.Stamp || firstSeq(run) != firstSeq(l.event) {
+				runs[open] = run
+			}
+		}
+		if len(runs) == 0 {
+			return true, nil
+		}
+		return true, x.write(func(t *Tx) error {
+			for seq, run := range runs {
+				if run == nil {
+					t.note(t.del(logKey(o, seq)))
+				} else {
+					t.note(t.writeEntry(run))
+				}
+			}
+			return nil
+		})
+	})
+}

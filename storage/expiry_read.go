@@ -1,0 +1,120 @@
+package storage
+
+import (
+	"context"
+	"errors"
+	"slices"
+
+	"github.com/klatch-chat/klatch/engine"
+)
+
+// eachOldest calls fn for the posts of a room that are older than an ID, oldest first, until fn
+// returns false. It starts behind those that have expired: their keys may not be compacted yet.
+func (s *Store) eachOldest(room, before engine.ID, fn func(id engine.ID, post []byte) (bool, error)) error {
+	from, err := s.ExpiredBefore(room)
+	if err != nil || before.Compare(from) <= 0 {
+		return err
+	}
+	it, err := s.within(messageKey(room, from, subPost), messageKey(room, before, subPost))
+	if err != nil {
+		return err
+	}
+	for more := it.First(); more && err == nil; more = more && it.Next() {
+		if k := it.Key(); k[len(k)-2] == subPost {
+			more, err = fn(messageID(k), it.Value())
+		}
+	}
+	return done(it, err)
+}
+
+var lastPossibleID = previousID(engine.ID{})
+
+// NextExpiry returns the step that removes at most limit messages of a room that are older than an ID.
+func (s *Store) NextExpiry(room, before engine.ID, limit int) (step engine.ExpiryStep, err error) {
+	step.Before = before
+	var repeats []engine.MessageRef
+	err = s.eachOldest(room, before, func(id engine.ID, post []byte) (bool, error) {
+		if step.Messages == limit {
+			step.Before, step.More = id, true
+			return false, nil
+		}
+		step.Messages++
+		var m message
+		if err := m.putPost(post); err != nil || m.posted.Nonce == "" {
+			return true, err
+		}
+		_, hidden, err := s.Nonce(m.author, m.posted.Nonce)
+		for _, ref := range hidden {
+			if ref.Room == room && ref.Message.Time()-id.Time() < nonceWindow {
+				repeats = append(repeats, ref)
+			}
+		}
+		return true, err
+	})
+	for _, ref := range repeats {
+		if ref.Message.Compare(step.Before) >= 0 && !slices.Contains(step.Repeats, ref.Message) {
+			step.Repeats = append(step.Repeats, ref.Message)
+		}
+	}
+	return step, err
+}
+
+// CountBefore counts the messages of a room that were posted before a time, and the bytes of their files.
+func (s *Store) CountBefore(ctx context.Context, room engine.ID, before engine.Time) (messages, fileBytes int64, err error) {
+	end := engine.MakeID(engine.StampAt(before.Std()), 0)
+	err = s.eachOldest(room, end, func(engine.ID, []byte) (bool, error) {
+		messages++
+		return true, ctx.Err()
+	})
+	if err != nil {
+		return 0, 0, err
+	}
+	err = s.listAfter(appendIDs(nil, kindFiles, room), idKey(kindFiles, room, engine.ID{}), func(k key, v []byte) (bool, error) {
+		r, err := parseFiles(v)
+		old := k.ids[1].Compare(end) < 0
+		if old && k.ids[1] != room {
+			fileBytes += int64(r.bytes())
+		}
+		return old, err
+	})
+	return messages, fileBytes, err
+}
+
+// OldestMessages calls fn for each room that has messages, deleted rooms too, in order of ID.
+func (s *Store) OldestMessages(fn func(room, oldest engine.ID, roomDeleted bool) error) error {
+	return s.scan([]byte{kindRoom}, func(k key, v []byte) error {
+		var r roomRecord
+		if err := decodeRecord(v, &r); err != nil {
+			return err
+		}
+		var oldest engine.ID
+		err := s.eachOldest(k.ids[0], lastPossibleID, func(id engine.ID, _ []byte) (bool, error) { oldest = id; return false, nil })
+		if err != nil || oldest.IsZero() {
+			return err
+		}
+		return fn(k.ids[0], oldest, !r.Deleted.IsZero())
+	})
+}
+
+// HeldFiles calls fn for the content of all messages in rooms that are on hold, deleted ones too. Some
+// of it may have been removed before the hold began.
+func (s *Store) HeldFiles(fn func(engine.StoredFile) error) error {
+	holds, err := s.Records(engine.ID{}, engine.RecordHold)
+	for _, hold := range holds {
+		room, bad := engine.ParseID(hold.Key)
+		if bad != nil || err != nil {
+			continue
+		}
+		err = s.eachOldest(room, lastPossibleID, func(_ engine.ID, post []byte) (_ bool, err error) {
+			var m message
+			if err = m.putPost(post); err != nil {
+				return false, err
+			}
+			for _, f := range storedFiles(m.posted) {
+				err = errors.Join(err, fn(f))
+			}
+			return true, err
+		})
+	}
+	return err
+}

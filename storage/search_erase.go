@@ -1,0 +1,181 @@
+package storage
+
+import (
+	"bytes"
+	"context"
+	"encoding/binary"
+	"math"
+	"slices"
+	"time"
+
+	"github.com/cockroachdb/pebble/v2/sstable"
+
+	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/storage/search"
+)
+
+// A batch that takes text out of the log marks the block of events that had it. An erasure reads the
+// segments of marked blocks from the log again, one at a time, and replaces them. Searches stay
+// complete meanwhile, and after a crash the marks are still there.
+
+const (
+	localStale = localSearch + ".stale/" // followed by the origin and the block's first event
+	staleBlock = 1024                    // events
+)
+
+// markStale marks the block of an event. The value tells this mark from an earlier one.
+func (t *Tx) markStale(o engine.Origin, seq uint64) {
+	if t.s.scratch {
+		return
+	}
+	name := binary.BigEndian.AppendUint64(binary.BigEndian.AppendUint64([]byte(localStale), uint64(o)), seq-seq%staleBlock)
+	t.note(t.set(localKey(string(name)), appliedValue(t.base.events+t.count)))
+}
+
+// staleMarks has the first events of the marked blocks of each origin, in order.
+type staleMarks map[engine.Origin][]uint64
+
+// within reports whether a marked block has events that to covers and from does not.
+func (m staleMarks) within(from, to engine.Position) bool {
+	for o, last := range to.All() {
+		next := from.Seq(o) + 1
+		i, _ := slices.BinarySearch(m[o], next-next%staleBlock)
+		if next <= last && i < len(m[o]) && m[o][i] <= last {
+			return true
+		}
+	}
+	return false
+}
+
+func (x *eraser) eraseIndex() error {
+	marks, stored := staleMarks{}, []keyValue(nil)
+	err := x.s.scan(append([]byte{kindLocal}, localStale...), func(k key, v []byte) error {
+		name := []byte(k.text[len(localStale):])
+		if len(name) != 16 {
+			return errKey
+		}
+		o := engine.Origin(binary.BigEndian.Uint64(name))
+		marks[o], stored = append(marks[o], binary.BigEndian.Uint64(name[8:])), append(stored, keyValue{k.build(), slices.Clone(v)})
+		return nil
+	})
+	if err != nil || len(stored) == 0 {
+		return err
+	}
+	x.s.Index()
+	if err := x.replaceSegments(x.s.indexer.Load(), marks); err != nil {
+		return err
+	}
+	for part := range slices.Chunk(stored, eraseScan) {
+		err := x.write(func(t *Tx) error {
+			for _, mark := range part {
+				v, err := t.get(mark.key)
+				if t.note(err); bytes.Equal(v, mark.value) { // else more has expired meanwhile
+					t.note(t.del(mark.key))
+				}
+			}
+			return nil
+		})
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (x *eraser) replaceSegments(index *indexer, marks staleMarks) error {
+	renewed := make(chan error, 1)
+	select {
+	case index.renew <- renewed:
+		index.rouse()
+	case <-x.ctx.Done():
+		return x.ctx.Err()
+	}
+	select {
+	case err := <-renewed:
+		if err != nil {
+			return err
+		}
+	case <-x.ctx.Done():
+		return x.ctx.Err()
+	}
+	index.merging.Lock()
+	defer index.merging.Unlock()
+	index.tables.RLock()
+	segments := index.segments
+	index.tables.RUnlock()
+	x.progress.total = uint64(len(segments))
+	var from engine.Position
+	for i, old := range segments {
+		x.progress.at("search", uint64(i))
+		to, err := engine.ParsePosition(old.Position)
+		if err == nil && marks.within(from, to) {
+			err = x.replaceSegment(index, old, from, to)
+		}
+		if from = to; err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (x *eraser) replaceSegment(index *indexer, old *search.Segment, from, to engine.Position) error {
+	tail, err := index.reread(from, to, x.pause)
+	if err != nil {
+		return err
+	}
+	return index.ingest("search-erased.sst", func(w *sstable.Writer) (*search.Segment, error) {
+		return tail.Replace(searchPrefix, old, w)
+	}, func(s *search.Segment) {
+		list := slices.Clone(index.segments)
+		list[slices.Index(list, old)] = s
+		index.segments = slices.DeleteFunc(list, func(s *search.Segment) bool { return s == nil })
+	})
+}
+
+// reread indexes the events between two positions.
+func (x *indexer) reread(from, to engine.Position, pause func(worked time.Time) error) (tail *search.Tail, err error) {
+	tail = search.NewTail()
+	for o, last := range to.All() {
+		for seq := from.Seq(o); seq < last && err == nil; {
+			begun := time.Now()
+			if head, err := skipOver(x.s.view(), o, seq+1); err == nil {
+				seq = head.Seq
+				continue
+			}
+			if seq, err = x.read(tail, math.MaxInt, o, seq, min(last, seq+eraseScan)); err == nil {
+				err = pause(begun)
+			}
+		}
+	}
+	return tail, err
+}
+
+// renewTail reads the part of the index that is in memory again, if an erasure asks for that.
+func (x *indexer) renewTail(ctx context.Context) {
+	select {
+	case answer := <-x.renew:
+		answer <- x.readTailAgain(ctx)
+	default:
+	}
+}
+
+func (x *indexer) readTailAgain(ctx context.Context) (err error) {
+	if x.written != nil {
+		err, x.written = <-x.written, nil
+	}
+	var from engine.Position
+	if last := x.lastSegment(); last != nil && err == nil {
+		from, err = engine.ParsePosition(last.Position)
+	}
+	if err != nil {
+		return err
+	}
+	x.posts.clear()
+	tail, err := x.reread(from, x.position, func(time.Time) error { return ctx.Err() })
+	if err == nil {
+		x.mu.Lock()
+		x.current = tail
+		x.mu.Unlock()
+	}
+	return err
+}
