@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"log/slog"
 	"os"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -190,25 +191,27 @@ func (n *node) post(who *engine.Identity, room engine.ID, body string) engine.Re
 }
 
 // converge waits until all nodes are at one position, and compares their stores to the byte (I3).
+// Workers may write meanwhile, so dumps count only if no node has moved while they were taken.
 func converge(t testing.TB, nodes ...*node) {
 	t.Helper()
+	dumps := make([]bytes.Buffer, len(nodes))
 	eventually(t, "all at one position", func() bool {
-		for _, n := range nodes[1:] {
-			if !n.store.Position().Equal(nodes[0].store.Position()) {
-				return false
-			}
+		at := nodes[0].store.Position()
+		if slices.ContainsFunc(nodes, func(n *node) bool { return !n.store.Position().Equal(at) }) {
+			return false
 		}
-		return true
+		for i, n := range nodes {
+			dumps[i].Reset()
+			must(t, n.store.Dump(&dumps[i]))
+		}
+		// A dump sees a batch before the position does. A write waits for the batch before it.
+		return !slices.ContainsFunc(nodes, func(n *node) bool {
+			p, err := n.Apply(t.Context(), nil)
+			return err != nil || !p.Equal(at)
+		})
 	})
-	var first string
-	for i, n := range nodes {
-		var b bytes.Buffer
-		if err := n.store.Dump(&b); err != nil {
-			t.Fatal(err)
-		}
-		if i == 0 {
-			first = b.String()
-		} else if b.String() != first {
+	for i := range dumps {
+		if !bytes.Equal(dumps[i].Bytes(), dumps[0].Bytes()) {
 			t.Fatalf("I3: node %d differs from the first at the same position", i)
 		}
 	}
