@@ -258,8 +258,19 @@ func (c *Cluster) hello(to engine.Origin) []byte {
 		Oldest: protocolOldest, Newest: protocolVersion, Origin: c.origin,
 		Position: c.store.Position().String(), Version: c.cfg.Version, Roster: records, Boot: c.boot, To: to,
 		Clock: now.UnixMicro(), Latest: c.engine.Newest(), Ahead: c.machineAhead(now),
-		Phase: phase, Adopted: adopted, Join: join,
+		Phase: phase, Adopted: adopted, Join: join, Formats: c.formats(),
 	})
+}
+
+func (c *Cluster) formats() peering.Formats {
+	return peering.FormatsOf(c.cfg.Format, c.cfg.NewestFormat)
+}
+
+// Erase drops the events that links read from memory, so that peers receive them as the store has them
+// after its erasure.
+func (c *Cluster) Erase(context.Context, engine.ID) error {
+	c.tail.clear()
+	return nil
 }
 
 // link registers a link after the peer's hello.

@@ -72,6 +72,11 @@ type Config struct {
 	// cheap, and must neither block nor call the cluster. nil: the node has no files.
 	Files func() (missing int64, ready bool)
 
+	// Format returns the present format of Store, and NewestFormat is the newest that this program
+	// supports; default: 1. Format must be cheap. Nodes work together only if each supports the other's.
+	Format       func() int
+	NewestFormat int
+
 	// For tests.
 	startTimeout   time.Duration            // startTimeout
 	snapshotAfter  uint64                   // defaultSnapshotAfter

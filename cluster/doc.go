@@ -22,6 +22,8 @@
 //   - Users of a dead node are not shown as present. After a partition heals, all nodes agree
 //     within seconds.
 //   - Installations with no history in common do not merge, even with the same key.
+//   - A node has no link to a version that does not support its store's format, and sends it no event
+//     of that format.
 //   - A node refuses clients with a retryable error until it has joined, and while it cannot
 //     apply events and a peer can serve them (readiness.go).
 //

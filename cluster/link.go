@@ -13,6 +13,7 @@ import (
 
 	"github.com/lxzan/gws"
 
+	"github.com/klatch-chat/klatch/cluster/internal/peering"
 	"github.com/klatch-chat/klatch/engine"
 )
 
@@ -49,6 +50,7 @@ type link struct {
 	peer          engine.Origin
 	boot          boot   // of the peer
 	version       string // of the peer's program
+	formats       peering.Formats
 	since         time.Time
 	helloPosition engine.Position // the position in the peer's hello
 	info          *peerInfo

@@ -113,6 +113,14 @@ func (l *link) ended() bool {
 
 // writeFrame sends one frame. If that fails it ends the link.
 func (l *link) writeFrame(f []byte) bool {
+	// The store may have changed its format since hello. The frame has been read from it, so the peer
+	// never receives an event of a format that it does not support. A status is due every second.
+	if kind := frameKind(f[0]); kind == frameEvents || kind == frameChunk || kind == framePosition {
+		if err := l.cluster.formats().Check(l.formats); err != nil {
+			l.fail(err)
+			return false
+		}
+	}
 	err := l.net.SetWriteDeadline(time.Now().Add(writeTimeout))
 	if err == nil {
 		err = l.ws.WriteMessage(gws.OpcodeBinary, f)

@@ -86,6 +86,8 @@ type hello struct {
 	Phase   phase           `cbor:"12,keyasint,omitempty"`
 	Adopted []engine.Origin `cbor:"13,keyasint,omitempty"` // its lineage, with Position and Roster
 	Join    []string        `cbor:"14,keyasint,omitempty"` // its --join, in phaseSearching
+
+	Formats peering.Formats `cbor:"15,keyasint,omitzero"`
 }
 
 type want struct {

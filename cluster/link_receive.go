@@ -65,6 +65,11 @@ func (l *link) greet(body []byte) error {
 	if h.Origin == l.cluster.origin {
 		return errSelf
 	}
+	if err := l.cluster.formats().Check(h.Formats); err != nil {
+		l.cluster.reportLink(h.Origin, l.net.RemoteAddr().String(), err)
+		return err
+	}
+	l.formats = h.Formats
 	if h.Clock != 0 {
 		l.cluster.clocks.Note(h.Origin, h.Clock, h.Ahead)
 		if err := l.cluster.checkTime(time.UnixMicro(h.Clock), h.Latest); err != nil {

@@ -33,6 +33,7 @@ type meta struct {
 	Public  string `cbor:"2,keyasint"`
 
 	NamesTunnels bool `cbor:"3,keyasint,omitempty"` // see tunnelName
+	Format       int  `cbor:"4,keyasint,omitempty"` // the newest store format that it supports; 0 means 1
 }
 
 // boot identifies one run of a node: it is the time of its start in milliseconds. A node's
@@ -88,7 +89,7 @@ var (
 
 // NodeMeta implements memberlist.Delegate.
 func (g *delegate) NodeMeta(limit int) []byte {
-	b := encodeFrame(0, meta{g.cfg.Version, g.cfg.Public, true})[1:]
+	b := encodeFrame(0, meta{g.cfg.Version, g.cfg.Public, true, g.cfg.NewestFormat})[1:]
 	if len(b) > limit {
 		return nil
 	}
@@ -280,7 +281,7 @@ func (c *Cluster) accept() {
 func (c *Cluster) serve(conn net.Conn) {
 	l := newLink(c, conn, 0)
 	err := l.run()
-	if l.peer == 0 && !l.probed && !errors.Is(err, errClock) || errors.Is(err, errDuplicateID) {
+	if l.peer == 0 && !l.probed && !errors.Is(err, errClock) && !errors.Is(err, peering.ErrFormat) || errors.Is(err, errDuplicateID) {
 		c.reportLink(0, conn.RemoteAddr().String(), err)
 	}
 }
@@ -292,7 +293,7 @@ func (c *Cluster) reportLink(o engine.Origin, address string, err error) {
 		return
 	}
 	level := slog.LevelInfo
-	for _, e := range []error{errSelf, errDuplicateID, errVersions, errClock, ErrWrongKey} {
+	for _, e := range []error{errSelf, errDuplicateID, errVersions, peering.ErrFormat, errClock, ErrWrongKey} {
 		if errors.Is(err, e) {
 			level = slog.LevelError
 		}

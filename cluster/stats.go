@@ -42,6 +42,14 @@ type Member struct {
 	// FilesMissing is how many files the member lacks. It is nil if that is unknown: without a
 	// link, with an older version, or before the member has counted.
 	FilesMissing *int64 `json:"files_missing"`
+
+	// Format is the newest store format that the member supports; 0 if that is unknown, because it does not run.
+	Format int `json:"format,omitempty"`
+}
+
+// Reachable reports whether this node exchanges events with the member now, or is the member.
+func (m Member) Reachable() bool {
+	return m.State == StateSelf || m.State == StateAlive || m.State == StateLeaving
 }
 
 // Stats holds the counters of a cluster node since New, and its present state.
@@ -92,7 +100,7 @@ func (c *Cluster) Members() []Member {
 	defer c.mu.Unlock()
 	self := Member{
 		Node: c.origin.String(), State: StateSelf, Address: c.Addr(), Public: peering.PublicAddr(c.cfg.Public, c.Addr()), Version: c.cfg.Version,
-		Ready: ready, FilesMissing: missing, Connections: sessions, Since: c.begun,
+		Ready: ready, FilesMissing: missing, Connections: sessions, Since: c.begun, Format: c.formats().Supported(),
 	}
 	if c.draining {
 		self.State = StateLeaving
@@ -124,12 +132,12 @@ func (c *Cluster) memberLocked(s memberRecord, mine engine.Position, suspects ma
 	}
 	if g := c.members[s.Origin]; g != nil {
 		m.State, m.Address, m.Version, m.Since = StateJoining, g.address, g.meta.Version, g.since
-		m.Public = peering.PublicAddr(g.meta.Public, g.address)
+		m.Public, m.Format = peering.PublicAddr(g.meta.Public, g.address), max(g.meta.Format, 1)
 	}
 	m.Problem = c.problems[s.Origin]
 	if l := c.links[s.Origin]; l != nil {
 		p := l.peerStatus.Load()
-		m.State, m.Version, m.Since = StateAlive, l.version, l.since
+		m.State, m.Version, m.Since, m.Format = StateAlive, l.version, l.since, l.formats.Supported()
 		m.Ready, m.Connections, m.FilesMissing = p.Ready, p.Connections, p.FilesMissing
 		m.Behind, m.Ahead = mine.Behind(p.position), p.position.Behind(mine)
 		if p.Draining {

@@ -42,9 +42,11 @@ type peer struct {
 	fault    string        // why its port does not answer
 	checkAt  time.Duration // memberState.listened when its port is to be checked
 	checking bool          // a goroutine dials it
+
+	incompatible error // one of the two does not support the other's store format
 }
 
-func (p *peer) live() bool { return !p.silent && !p.Left }
+func (p *peer) live() bool { return !p.silent && !p.Left && p.incompatible == nil }
 
 type memberState struct {
 	peers    map[engine.Origin]*peer
@@ -117,6 +119,10 @@ func (n *Node) hear(s status) error {
 	position, unknownFloor := n.engine.ParseCursor(s.Position)
 	behind := n.cfg.Now().Sub(time.UnixMicro(s.Sent))
 	n.clocks.Note(s.Node, s.Sent, s.Ahead)
+	incompatible := n.formats().Check(s.Formats)
+	if incompatible != nil && n.firstInAMinute("format "+s.Node.String()) {
+		n.log.Error("ignoring a node of the stream", "node", s.Node, "version", s.Version, "err", incompatible)
+	}
 	var anew, reply bool
 	n.update(func() {
 		p := n.peers[s.Node]
@@ -134,12 +140,13 @@ func (n *Node) hear(s status) error {
 			p.position = position
 		}
 		s.Users = nil
-		p.status, p.heard, p.behind, p.silent = s, n.listened, behind, false
+		p.status, p.heard, p.behind, p.silent, p.incompatible = s, n.listened, behind, false, incompatible
 	})
-	if anew || s.Left {
+	gone := s.Left || incompatible != nil
+	if anew || gone {
 		n.engine.PeerGone(s.Node)
 	}
-	if !s.Left {
+	if !gone {
 		n.engine.PeerPresent(s.Node, users)
 	}
 	if reply {
@@ -147,6 +154,8 @@ func (n *Node) hear(s status) error {
 	}
 	return nil
 }
+
+func (n *Node) formats() peering.Formats { return peering.FormatsOf(n.cfg.Format, n.cfg.NewestFormat) }
 
 // hearSelf handles a status with this node's ID. It returns the nodes whose ports are to be checked.
 func (n *Node) hearSelf(s status) (check map[engine.Origin]*peer) {
@@ -289,7 +298,7 @@ func (n *Node) Reaches(node engine.Origin) bool { return n.address(node) != "" }
 func (n *Node) address(node engine.Origin) string {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	if p := n.peers[node]; p != nil && !p.Left {
+	if p := n.peers[node]; p != nil && !p.Left && p.incompatible == nil {
 		return p.Address
 	}
 	return ""

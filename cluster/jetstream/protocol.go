@@ -3,6 +3,7 @@ package jetstream
 import (
 	"time"
 
+	"github.com/klatch-chat/klatch/cluster/internal/peering"
 	"github.com/klatch-chat/klatch/engine"
 )
 
@@ -93,4 +94,6 @@ type status struct {
 	All     bool            `cbor:"19,keyasint,omitempty"` // from this status on, it reports all its users again
 	Resend  []engine.Origin `cbor:"20,keyasint,omitempty"` // nodes that should do so
 	Problem string          `cbor:"21,keyasint,omitempty"` // why it is not ready
+
+	Formats peering.Formats `cbor:"22,keyasint,omitzero"`
 }

@@ -24,6 +24,7 @@ func (n *Node) Members() []cluster.Member {
 	self := cluster.Member{
 		Node: n.Node(), State: cluster.StateSelf, Address: n.Addr(), Public: peering.PublicAddr(n.cfg.Public, n.Addr()), Version: n.cfg.Version,
 		Ready: n.readinessLocked() == nil, Connections: sessions, Since: n.begun, Problem: n.problemLocked(), FilesMissing: none,
+		Format: n.formats().Supported(),
 	}
 	if n.draining {
 		self.State = cluster.StateLeaving
@@ -33,13 +34,15 @@ func (n *Node) Members() []cluster.Member {
 		m := cluster.Member{
 			Node: node.String(), State: cluster.StateAlive, Address: p.Address, Public: peering.PublicAddr(p.Public, p.Address), Version: p.Version,
 			Ready: p.Ready, Connections: p.Connections, Since: p.since, Problem: cmp.Or(p.Problem, p.fault), FilesMissing: none,
-			Behind: have.Behind(p.position), Ahead: p.position.Behind(have),
+			Behind: have.Behind(p.position), Ahead: p.position.Behind(have), Format: p.Formats.Supported(),
 		}
 		switch {
 		case p.Left:
 			continue
 		case p.silent:
 			m.State = cluster.StateSuspect
+		case p.incompatible != nil:
+			m.State, m.Problem = cluster.StateJoining, p.incompatible.Error()
 		case p.Draining:
 			m.State = cluster.StateLeaving
 		}
