@@ -40,6 +40,9 @@ type Config struct {
 	// storage, and without files when the node has taken a snapshot, which may name any. It must
 	// not block; nil: nobody copies files.
 	Attached func(files []StoredFile, from Origin)
+	// PostedUploads is called like Attached with the uploads of each new message. Of a message that
+	// has been erased only their IDs are known.
+	PostedUploads func([]Attachment)
 	// BeforePost returns the body to store for a post, whose ID is zero, or an edit; nil: the
 	// author's. An Error with CodeForbidden rejects it, and the author sees its Message. Any other
 	// error is internal. It runs concurrently, outside the committer, for at most five seconds.

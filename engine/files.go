@@ -256,6 +256,9 @@ func (e *Engine) FileOf(who *Identity, message ID, place int) (Attachment, error
 
 // noteFiles reports the files that an event names, so that this node gets them.
 func (e *Engine) noteFiles(c committed) {
+	if p, ok := c.Payload.(*Posted); ok && len(p.Files) > 0 && e.cfg.PostedUploads != nil {
+		e.cfg.PostedUploads(p.Files)
+	}
 	if e.cfg.Attached == nil {
 		return
 	}

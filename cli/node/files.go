@@ -11,6 +11,7 @@ import (
 
 	"github.com/klatch-chat/klatch/cli/config"
 	"github.com/klatch-chat/klatch/cluster"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/storage"
 	"github.com/klatch-chat/klatch/storage/files"
 	"github.com/klatch-chat/klatch/storage/files/bucket"
@@ -20,6 +21,13 @@ func (n *node) openFiles(ctx context.Context, c config.Config, store *storage.St
 	o := files.Options{
 		MaxUpload: c.MaxUpload, UserQuota: c.UserQuota, Quota: c.FilesQuota, Origin: store.Origin(), Used: store.FileBytes, Named: store.NamedFiles,
 		Now: config.Clock, Disk: config.Disk, Logger: n.log, Ready: func() bool { return true },
+		Deleted: func(user engine.ID) (bool, error) {
+			standing, err := store.Standing(user)
+			if errors.Is(err, engine.ErrNotFound) { // its event is on its way
+				err = nil
+			}
+			return standing.Deleted, err
+		},
 	}
 	if c.Clustered() {
 		o.Ready, o.Settled = n.caughtUp, n.connected
@@ -32,9 +40,11 @@ func (n *node) openFiles(ctx context.Context, c config.Config, store *storage.St
 		}
 		run := b.NewRun(dir, self)
 		o.Shared, o.Settled = b, func(ctx context.Context) error {
-			return cmp.Or(run.Unique(ctx, time.Now().Add(-absence)), n.settled(ctx, b, self))
+			return cmp.Or(run.Unique(ctx, time.Now().Add(-absence)), n.awaitPeers(ctx, store), n.settled(ctx, b, self))
 		}
+		o.Claims = b.Folder("shared")
 		if n.bucket = b; c.Stateless() {
+			o.Claims, o.Flush = streamFolder(b, c), n.flushStream
 			o.State, o.Settled = streamFolder(b, c), func(ctx context.Context) error { return n.streamSettled(ctx, b, streamUser(c)) }
 		}
 	}
@@ -130,6 +140,25 @@ func (n *node) settled(ctx context.Context, b *bucket.Bucket, self string) error
 		}
 	}
 	return nil
+}
+
+// awaitPeers waits until the store has the events that every linked peer has now.
+func (n *node) awaitPeers(ctx context.Context, store *storage.Store) error {
+	m := n.joined.Load()
+	if m == nil || !m.hasJoined() {
+		return nil
+	}
+	ctx, cancel := context.WithTimeout(ctx, bucketTimeout)
+	defer cancel()
+	latest, _ := m.gossip.Latest(ctx)
+	poll := time.NewTicker(10 * time.Millisecond)
+	defer poll.Stop()
+	for ; ctx.Err() == nil; <-poll.C {
+		if store.Position().Covers(latest) {
+			return nil
+		}
+	}
+	return errors.New("other nodes may have messages that this one lacks")
 }
 
 // caughtUp reports whether the node knows the messages of its cluster.

@@ -79,7 +79,7 @@ func (f *syncedFiles) Discard(user, id engine.ID) error {
 
 // restore stores a content from a backup under the write concern.
 func (f *syncedFiles) restore(h engine.FileHash, size int64, from io.Reader) error {
-	err := f.Receive(h, size, from)
+	err := f.ReceiveAhead(h, size, from)
 	if err == nil {
 		_, err = f.sync.Secure([]engine.StoredFile{{Hash: h, Size: size}})
 	}

@@ -92,6 +92,17 @@ func (n *node) streamSettled(ctx context.Context, b *bucket.Bucket, self string)
 	return errors.New("this node may not have all messages of the stream")
 }
 
+// flushStream returns when the stream has this node's events.
+func (n *node) flushStream(ctx context.Context) error {
+	m := n.joined.Load()
+	if m == nil {
+		return errors.New("this node has not connected to NATS yet")
+	}
+	ctx, cancel := context.WithTimeout(ctx, bucketTimeout)
+	defer cancel()
+	return m.Flush(ctx)
+}
+
 var streamMetrics = []metric[jetstream.StreamStats]{
 	gauge("nats_writable", "1 while this node accepts writes: JetStream has a quorum, and nothing is missing.",
 		func(s jetstream.StreamStats) float64 { return boolean(s.Writable) }),

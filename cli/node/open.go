@@ -150,7 +150,7 @@ func (n *node) openEngine(c config.Config, store *storage.Store, uploads *files.
 	verifiers := newTokenVerifiers(n.log)
 	n.close = append(n.close, verifiers.close)
 	n.reload = &reloader{log: n.log, verifiers: verifiers}
-	n.control = &controlHandler{config: c, store: store, files: uploads.Backend(), open: uploads.Open, receive: uploads.Receive, invite: n.inviteURL, public: n.publicAddress(), opened: make(chan struct{})}
+	n.control = &controlHandler{config: c, store: store, files: uploads.Backend(), open: uploads.Open, receive: uploads.ReceiveAhead, invite: n.inviteURL, public: n.publicAddress(), opened: make(chan struct{})}
 	n.control.backups = newBackupHandler(n.control.backupSource)
 	n.close = append(n.close, n.control.backups.close)
 	control, err := openControl(c.Data)
@@ -163,7 +163,7 @@ func (n *node) openEngine(c config.Config, store *storage.Store, uploads *files.
 	config := engineConfig(c, store, clock.now, n.log)
 	config.External, _ = verifiers.set(c)
 	config.Uploads, config.BeforePost = uploads, n.beforePost()
-	config.AdmitFiles = uploads.AdmitPost
+	config.AdmitFiles, config.PostedUploads = uploads.AdmitPost, uploads.PostedUploads
 	config.Attached = func(files []engine.StoredFile, _ engine.Origin) { uploads.Posted(files) }
 	if c.Clustered() {
 		if n.members, err = openMembership(c, store, n.bucket, uploads, clock.now, n.publicAddress(), tunnelsFor(n.descriptors), n.log); err != nil {

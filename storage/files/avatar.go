@@ -91,7 +91,7 @@ func (s *Store) convert(from io.Reader, change func(f io.ReaderAt, size int64) (
 	if err := s.reserve(engine.ID{}, nil, stored.Size); err != nil {
 		return engine.StoredFile{}, err
 	}
-	return stored, s.Receive(stored.Hash, stored.Size, bytes.NewReader(data))
+	return stored, s.ReceiveAhead(stored.Hash, stored.Size, bytes.NewReader(data))
 }
 
 // avatarFormats has the names of the accepted formats, by media type.

@@ -6,6 +6,7 @@
 //	unused/HASH          empty; its time says since when no message names the content
 //	owned/HASH           empty; this node stored the content in the bucket, or saw a message name it
 //	ledger/USER/...      empty; what a user has stored within a day
+//	claims/HASH...       empty; the content waits for its event
 //	filling              empty; the node is new or began without content, and has not copied a cluster's
 //
 // # Guarantees
@@ -22,6 +23,11 @@
 // Content is removed when no message has named it for a day. That time survives restarts, and every
 // start sweeps. In a bucket, the store removes only content that it owns, and only objects written
 // before the content became unused.
+//
+// Erase does not wait for that day. It keeps what is claimed: an upload that has not been posted, and
+// any content that was stored for an event that this node has not seen (claims.go). With a bucket the
+// claims are there too, so no node removes what another has just stored. A claim that misses its
+// release, as in a crash, leaves its content to the sweep. Neither removes the content of Options.Held.
 //
 // An upload is refused if the file is too large, if it exceeds a quota, or if the disk is so full that
 // messages may soon need the room: before it is sent if its size is known, and otherwise at that byte.
@@ -56,6 +62,9 @@
 // would remove files at once, and uploads that were never posted have no event. One file that lists
 // unused and owned content: it needs a format and a rewrite for each change, whereas losing an empty
 // marker file only makes content stay longer.
+//
+// A minimum age for Erase, in place of claims: an upload may wait for hours, and a message may be
+// deleted after seconds.
 //
 // Removing deleted content early to make room: a running backup, or a message on a node that is cut
 // off, may still need it. Reserving an upload's declared size: a request without a body could take the

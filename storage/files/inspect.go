@@ -55,7 +55,7 @@ func (s *Store) inspect(u *upload, file *engine.Attachment) (path string, err er
 		}
 	}
 	if info.CanScale() && (file.Size > previewWorth || needsPreview(file)) {
-		if err := s.preview(path, file); err != nil {
+		if err := s.preview(u, path, file); err != nil {
 			s.options.Logger.Debug("could not scale an image", "upload", u.id, "type", file.Type, "err", err)
 		}
 	}
@@ -95,7 +95,7 @@ func replace(path string, from io.Reader) (h engine.FileHash, size int64, err er
 }
 
 // preview stores a smaller picture.
-func (s *Store) preview(path string, file *engine.Attachment) (err error) {
+func (s *Store) preview(u *upload, path string, file *engine.Attachment) (err error) {
 	f, err := os.Open(path)
 	if err != nil {
 		return err
@@ -109,6 +109,9 @@ func (s *Store) preview(path string, file *engine.Attachment) (err error) {
 	}
 	part := path + ".preview"
 	h, size, err := replace(part, bytes.NewReader(small.Data))
+	if err == nil {
+		err = s.claim(claim{h, u.id, u.user})
+	}
 	if err == nil {
 		err = s.place(part, h, size)
 	}

@@ -174,9 +174,12 @@ func (s *Store) posted() (hashSet, int64, error) {
 	return named, bytes, err
 }
 
-// Posted ends the hold of uploads whose content a new message names. It does not block, and is for
+// Posted ends the holds and claims on content that a new message names. It does not block, and is for
 // engine.Config.Attached.
 func (s *Store) Posted(files []engine.StoredFile) {
+	for _, f := range files {
+		s.book.named(claim{hash: f.Hash}, s.options.Now())
+	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	for _, f := range files {

@@ -20,7 +20,11 @@ import (
 func (s *Store) Keep(ctx context.Context, h engine.FileHash) error {
 	s.removing.RLock()
 	err := s.unused.remove(h)
+	s.book.spare(h)
 	s.removing.RUnlock()
+	if err == nil && !s.hasUploadOf(h) { // an upload has its own claim
+		err = s.claimCopy(claim{hash: h})
+	}
 	if err != nil {
 		return diskError(err)
 	}
@@ -31,12 +35,31 @@ func (s *Store) Keep(ctx context.Context, h engine.FileHash) error {
 	return f.Close()
 }
 
+func (s *Store) hasUploadOf(h engine.FileHash) bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for _, u := range s.uploads {
+		if file := u.file.Load(); file.Hash == h || file.PreviewHash == h {
+			return true
+		}
+	}
+	return false
+}
+
 // Adopt records a complete upload of another node, so that its user can post it here while that node
 // is away.
 func (s *Store) Adopt(user engine.ID, from engine.Upload) error {
 	u := &upload{id: from.ID, user: user, expires: from.Expires, length: from.Length, metadata: from.Metadata}
 	u.file.Store(&from.Attachment)
 	u.received.Store(from.Length)
+	if _, err := s.find(user, u.id); err != nil && s.options.Claims == nil {
+		if err := s.claimCopy(claimsOf(user, from.Attachment)...); err != nil {
+			return diskError(err)
+		}
+		for _, f := range from.Contents() {
+			s.book.release(claim{hash: f.Hash}) // of Keep
+		}
+	}
 	s.mu.Lock()
 	known := s.uploads[u.id] != nil
 	if !known {

@@ -103,7 +103,8 @@ func (s *Store) findShared(user, id engine.ID) (engine.Upload, error) {
 
 // discardShared ends a complete upload of any node.
 func (s *Store) discardShared(user, id engine.ID) error {
-	if _, err := s.findShared(user, id); err != nil {
+	u, err := s.findShared(user, id)
+	if err != nil {
 		return err
 	}
 	ctx, cancel := context.WithTimeout(s.ctx, recordTimeout)
@@ -111,6 +112,7 @@ func (s *Store) discardShared(user, id engine.ID) error {
 	if err := s.options.State.Remove(ctx, recordsDir+id.String()); err != nil {
 		return unreachable(err)
 	}
+	s.book.end(claimsOf(user, u.Attachment)...)
 	return nil
 }
 

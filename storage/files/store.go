@@ -31,6 +31,11 @@ type Options struct {
 	// State keeps, for stateless nodes, the markers and the records of complete uploads; nil: they
 	// are on this node's disk. It needs Shared, to which files then move only with Move.
 	State Objects
+	// Claims keeps the claims on the content in Shared, for all nodes; nil: they are on this node's disk.
+	// With Shared and without Claims, Erase is safe only on a single node.
+	Claims Objects
+	// Flush returns when Settled on other nodes would find all events of this one. Nil: it does anyway.
+	Flush func(context.Context) error
 	// Settled returns an error if others may have messages that this node lacks. A sweep then removes
 	// no content. Nil: there are no others.
 	Settled func(context.Context) error
@@ -42,6 +47,10 @@ type Options struct {
 	Used func(user engine.ID) (int64, error)
 	// Named calls fn for all content that messages name.
 	Named func(fn func(engine.StoredFile) error) error
+	// Held calls fn for content that must stay although no message may name it. It may be missing.
+	Held func(fn func(engine.StoredFile) error) error
+	// Deleted reports whether an account has been deleted.
+	Deleted func(user engine.ID) (bool, error)
 
 	Now    func() time.Time // time.Now
 	Disk   vfs.FS           // reports the free space; vfs.Default
@@ -64,7 +73,10 @@ type Store struct {
 	unused, owned markerSet
 	sweeping      sync.Mutex    // one sweep at a time
 	measured      chan struct{} // closed when the content has been counted for the first time
-	removing      sync.RWMutex  // excludes Keep while a sweep removes a content
+	removing      sync.RWMutex  // excludes Keep and new claims while a content is removed
+
+	claims ledger
+	book   claimBook
 
 	ledger    ledger
 	postedSum postedSum
@@ -100,6 +112,10 @@ func Open(dir string, o Options) (*Store, error) {
 		clock: engine.NewClock(o.Now), uploads: map[engine.ID]*upload{},
 		ledger: diskLedger{dir, o.Now}, holds: map[engine.FileHash][]*upload{}, accounts: map[engine.ID]*account{},
 	}
+	s.book = claimBook{wake: make(chan struct{}, 1), own: map[claim][]claim{}, due: map[claim]bool{}, seen: map[claim]time.Time{}}
+	if s.claims = s.ledger; o.Claims != nil {
+		s.claims = o.Claims
+	}
 	if o.Shared != nil {
 		s.backend = &shared{o.Shared, disk}
 	}
@@ -113,10 +129,11 @@ func Open(dir string, o Options) (*Store, error) {
 			return nil, fmt.Errorf("make a directory for files: %w", err)
 		}
 	}
-	if err := s.loadUploads(); err != nil {
+	if err := errors.Join(s.loadUploads(), s.loadClaims()); err != nil {
 		return nil, fmt.Errorf("read the uploads: %w", err)
 	}
 	s.stopped.Go(s.run)
+	s.stopped.Go(s.removeReleased)
 	if all, ok := s.backend.(*shared); ok && o.State == nil {
 		s.stopped.Go(func() { s.moveAll(all) })
 	}

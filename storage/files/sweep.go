@@ -88,7 +88,7 @@ func (s *Store) Sweep() error {
 	}
 	named := hashSet{}
 	var unmarked error // a disk that is too full for markers needs the removals all the more
-	err = s.options.Named(func(f engine.StoredFile) error {
+	err = s.eachNeeded(func(f engine.StoredFile) error {
 		named.add(f.Hash)
 		if s.options.Shared != nil {
 			unmarked = cmp.Or(unmarked, owned.add(f.Hash, s.options.Now()))
@@ -98,7 +98,17 @@ func (s *Store) Sweep() error {
 	if err != nil {
 		return err
 	}
-	return errors.Join(unmarked, s.markUnused(named, owned, unused), s.removeUnused(named, unused, unsettled), s.expireRecords(), s.expireLedger())
+	_, err = s.listClaims(s.ctx, named)
+	return errors.Join(unmarked, s.markUnused(named, owned, unused), s.removeUnused(named, unused, unsettled), s.expireRecords(), s.expireLedger(), err, s.removeDue(s.ctx))
+}
+
+// eachNeeded calls fn for the content that messages name, and then for that of rooms on hold. In this
+// order it misses no message that is deleted meanwhile.
+func (s *Store) eachNeeded(fn func(engine.StoredFile) error) error {
+	if err := s.options.Named(fn); err != nil || s.options.Held == nil {
+		return err
+	}
+	return s.options.Held(fn)
 }
 
 // hashSet holds a prefix of each hash: a file that stays by chance does no harm.
@@ -106,6 +116,12 @@ type hashSet map[[8]byte]bool
 
 func (s hashSet) add(h engine.FileHash)      { s[[8]byte(h[:])] = true }
 func (s hashSet) has(h engine.FileHash) bool { return s[[8]byte(h[:])] }
+
+func (s hashSet) addAll(file engine.Attachment) {
+	for _, f := range file.Contents() {
+		s.add(f.Hash)
+	}
+}
 
 func (s *Store) expireUploads() {
 	now := engine.Time(s.options.Now().UnixMilli())

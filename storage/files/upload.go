@@ -31,6 +31,7 @@ type record struct {
 	Length   int64       `json:"length"`
 	File     fileRecord  `json:"file"`
 	Metadata string      `json:"metadata,omitempty"`
+	Claimed  bool        `json:"claimed,omitempty"` // it has a claim until it is posted
 }
 
 // fileRecord is engine.Attachment with the fields that clients do not see.
@@ -55,12 +56,13 @@ func (r fileRecord) attachment() engine.Attachment {
 
 // upload is a file on its way, or one that is complete.
 type upload struct {
-	id       engine.ID
-	user     engine.ID
-	expires  engine.Time
-	length   int64 // of what is sent; the file can become smaller
-	metadata string
-	received atomic.Int64
+	id        engine.ID
+	user      engine.ID
+	expires   engine.Time
+	length    int64 // of what is sent; the file can become smaller
+	metadata  string
+	unclaimed bool // a version without claims has completed it, so nobody knows whether it was posted
+	received  atomic.Int64
 
 	// Guarded by Store.mu.
 	partial int64     // bytes on the disk while it is incomplete
@@ -98,7 +100,7 @@ func (u *upload) state() engine.Upload {
 func (u *upload) record() record {
 	file := *u.file.Load()
 	r := record{User: u.user, Expires: u.expires, Length: u.length, Metadata: u.metadata, File: fileRecord{Attachment: file, PreviewSize: file.PreviewSize, PreviewType: file.PreviewType}}
-	r.File.MetadataKept = file.MetadataKept
+	r.File.MetadataKept, r.Claimed = file.MetadataKept, !u.unclaimed
 	if !file.Hash.IsZero() {
 		r.File.Hash = file.Hash[:]
 	}
@@ -193,13 +195,16 @@ func (s *Store) Upload(user, id engine.ID) (engine.Upload, error) {
 func (s *Store) Uploaded(user, id engine.ID) (engine.Attachment, error) {
 	if s.options.State != nil {
 		u, err := s.findShared(user, id)
-		return u.Attachment, err
+		if err != nil {
+			return engine.Attachment{}, err
+		}
+		return s.posting(user, u.Attachment)
 	}
 	u, err := s.find(user, id)
 	if err != nil || !u.complete() {
 		return engine.Attachment{}, engine.ErrNotFound
 	}
-	return *u.file.Load(), nil
+	return s.posting(user, *u.file.Load())
 }
 
 // Append adds the next bytes of an upload, which begin at offset. What arrives before an error
@@ -244,6 +249,9 @@ func (s *Store) finish(u *upload) error {
 		err = s.charge(u.user, file.Hash, storedSize(file))
 	}
 	if err == nil {
+		err = s.claim(claim{file.Hash, u.id, u.user})
+	}
+	if err == nil {
 		err = s.place(path, file.Hash, file.Size)
 	}
 	if err != nil {
@@ -272,6 +280,9 @@ func (s *Store) Discard(user, id engine.ID) error {
 	if err == nil {
 		done := u.take(nil)
 		s.forget(u)
+		if u.complete() {
+			s.book.end(claimsOf(user, *u.file.Load())...)
+		}
 		done()
 	}
 	if s.options.State != nil && (err != nil || u.complete()) {
@@ -285,6 +296,7 @@ func (s *Store) forget(u *upload) {
 	delete(s.uploads, u.id)
 	s.setPartialLocked(u, 0)
 	s.mu.Unlock()
+	s.book.release(claim{upload: u.id})
 	_ = os.Remove(s.part(u.id) + recordSuffix) // a later start removes what is left
 	_ = os.Remove(s.part(u.id))
 }
@@ -329,7 +341,7 @@ func (s *Store) load(name string) bool {
 		return false
 	}
 	file := r.File.attachment()
-	u := &upload{id: id, user: r.User, expires: r.Expires, length: r.Length, metadata: r.Metadata}
+	u := &upload{id: id, user: r.User, expires: r.Expires, length: r.Length, metadata: r.Metadata, unclaimed: !r.Claimed && !file.Hash.IsZero()}
 	u.file.Store(&file)
 	u.received.Store(r.Length)
 	if !u.complete() {
