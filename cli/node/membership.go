@@ -16,6 +16,7 @@ import (
 	"github.com/klatch-chat/klatch/cluster/filesync"
 	"github.com/klatch-chat/klatch/cluster/jetstream"
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/storage"
 	"github.com/klatch-chat/klatch/storage/files"
 	"github.com/klatch-chat/klatch/storage/files/bucket"
 )
@@ -35,6 +36,7 @@ type peerSet interface {
 	Start(context.Context, *engine.Engine) error
 	Drain()
 	Flush(context.Context) error
+	Erase(ctx context.Context, order engine.ID) error
 	Forget(node string) error
 	Leave(context.Context) error
 	Close() error
@@ -65,15 +67,16 @@ type membership struct {
 }
 
 // openMembership needs the bucket and the files only for NATS.
-func openMembership(c config.Config, store engine.Store, b *bucket.Bucket, uploads *files.Store, now func() time.Time, public string, tunnels int, log *slog.Logger) (m *membership, err error) {
+func openMembership(c config.Config, store *storage.Store, b *bucket.Bucket, uploads *files.Store, now func() time.Time, public string, tunnels int, log *slog.Logger) (m *membership, err error) {
 	m = &membership{log: log, joined: make(chan struct{}), resigned: make(chan struct{}), gone: make(chan struct{})}
 	common := cluster.Config{
 		Store: store, Logger: log, Now: now, Machine: config.Clock,
 		Bind: c.ClusterAddr, Advertise: c.ClusterAdvertise, Join: c.Join, Key: c.ClusterKey,
 		Concern: c.WriteConcern, Version: version.Current().Version, Public: public, Tunnels: tunnels, Files: m.fileStatus,
+		Format: store.Format, NewestFormat: storage.NewestFormat,
 	}
 	if c.Stateless() {
-		m.stream, err = openStream(c, common, b, uploads)
+		m.stream, err = openStream(c, common, store, b, uploads)
 		m.peerSet = m.stream
 	} else {
 		m.gossip, err = cluster.New(common)

@@ -23,7 +23,7 @@ func streamFolder(b *bucket.Bucket, c config.Config) *bucket.Folder {
 }
 
 // openStream returns the peers of a stateless node.
-func openStream(c config.Config, common cluster.Config, b *bucket.Bucket, uploads *files.Store) (*jetstream.Node, error) {
+func openStream(c config.Config, common cluster.Config, store *storage.Store, b *bucket.Bucket, uploads *files.Store) (*jetstream.Node, error) {
 	options, err := natsOptions(c.NATS)
 	if err != nil {
 		return nil, err
@@ -32,6 +32,7 @@ func openStream(c config.Config, common cluster.Config, b *bucket.Bucket, upload
 		Config: common, URLs: c.NATS.URLs, Options: options, Stream: c.NATS.Stream, MaxMessage: c.MaxMessage,
 		Objects: streamFolder(b, c), Streams: b.Folder("stream-names"),
 		Verifier: func() jetstream.Verifier { return storage.NewInspection() },
+		Erased:   store.HasErased,
 		// A refused node keeps its files, and the messages of an admitted one reach no other before them.
 		Admitted: func(ctx context.Context) error {
 			if err := noteBucket(filepath.Join(c.Data, files.Dir), c.FilesBucket, common.Logger); err != nil {

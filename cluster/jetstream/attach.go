@@ -78,7 +78,7 @@ func (n *Node) attach(ctx context.Context) (end uint64, err error) {
 	}
 	n.update(func() {
 		if !same {
-			n.read, n.current = mark{}, false
+			n.read, n.current, n.erasure.Last = mark{}, false, 0
 		}
 		n.end = end
 		n.noteBase(base)

@@ -11,6 +11,7 @@ import (
 	natsjs "github.com/nats-io/nats.go/jetstream"
 
 	"github.com/klatch-chat/klatch/cluster"
+	"github.com/klatch-chat/klatch/engine"
 )
 
 // Config configures a node.
@@ -32,6 +33,8 @@ type Config struct {
 	Admitted func(context.Context) error
 	// Verifier returns a Verifier for one snapshot.
 	Verifier func() Verifier
+	// Erased reports whether the store holds nothing that an order of erasure removes. It must be cheap.
+	Erased func(order engine.ID) (bool, error)
 	// MaxMessage is the largest body of a message in bytes. It must fit into a NATS message.
 	MaxMessage int
 

@@ -14,6 +14,9 @@
 //     origin of its own.
 //   - A store that has no history in common with the stream is refused.
 //   - The stream is trimmed only below the older of two snapshots that have just been read back.
+//   - When [Node.Erase] returns, no message and no snapshot holds what the store has erased. A node that
+//     has not erased postpones its snapshots. If writes depend on one, or if an old event reaches the
+//     stream later, the first node that has erased does the work again.
 //
 // # Not guaranteed
 //
@@ -22,6 +25,7 @@
 //     stream does. If that node is destroyed first, the write was not acknowledged, and a client that
 //     has seen it gets a reset when it resumes.
 //   - Typing, presence and signals: they use core NATS, and may be dropped.
+//   - That erased messages have left the disks of the NATS servers when Erase returns: see paddingBytes.
 //   - Protection against anyone who may publish or subscribe to the subjects.
 //
 // # Data flow
@@ -54,5 +58,6 @@
 // anyway. A lease for the snapshot writer: it needs a second stream, and only saves work. Republishing lost
 // events: a snapshot repairs any loss, also that of the whole stream, and a reader that has passed a hole
 // cannot know what was in it. The library's ordered consumer: it reconnects silently, where a node must
-// check that the stream is still the same one.
+// check that the stream is still the same one. Erasing single messages with JetStream's secure delete: it
+// takes a request for each, leaves their copies in the Raft log, and a hole looks like damage.
 package jetstream

@@ -1,9 +1,11 @@
 package jetstream
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -211,6 +213,7 @@ type progress struct {
 	have   engine.Position // of the store, afterwards
 	stored engine.Position
 	events []*engine.Event
+	oldest []oldestEvent // of each message with events
 }
 
 // apply applies messages in one write, up to the first one that does not fit.
@@ -234,6 +237,7 @@ func (r *reader) apply(ctx context.Context, messages []delivery) (stopped error)
 		}
 	}
 	r.update(func() {
+		r.noteEvents(p.oldest)
 		if p.read != r.read {
 			r.missing, r.detached = nil, nil
 		}
@@ -269,6 +273,10 @@ func (r *reader) check(p *progress, d delivery, skip bool) error {
 
 func (r *reader) checkEvents(p *progress, d delivery, skip bool) error {
 	events, err := peering.ParseEvents(d.data)
+	if len(events) > 0 {
+		oldest := slices.MinFunc(events, func(a, b *engine.Event) int { return cmp.Compare(a.Stamp, b.Stamp) })
+		p.oldest = append(p.oldest, oldestEvent{d.Seq, oldest.Stamp})
+	}
 	for _, e := range events {
 		switch have := p.have.Seq(e.Origin); {
 		case e.Seq > have+1 && skip:

@@ -36,13 +36,16 @@ func (n *Node) keep(ctx context.Context) {
 	k := &keeper{Node: n}
 	every(ctx, n.wakeKeeper, func() {
 		err := k.work(ctx)
+		if err == nil {
+			err = k.erase(ctx)
+		}
 		if err == nil || ctx.Err() != nil {
 			return
 		}
 		if n.firstInAMinute("keep") {
 			n.log.Error("could not write a snapshot, or trim the stream", "err", err)
 		}
-		n.update(func() { n.failures, n.failedAt = n.failures+1, time.Now() })
+		n.update(func() { n.failures, n.failedAt, n.failure, n.erasing = n.failures+1, time.Now(), err, false })
 		pause(ctx, tick)
 	})
 }
@@ -62,7 +65,7 @@ func (k *keeper) work(ctx context.Context) error {
 	}
 	s = k.state()
 	mine := k.leads() || s.unreadable != ""
-	if s.base == (mark{}) && s.lossCovered() && !(mine && (k.snapshotDue(s) || k.trimDue(s))) {
+	if s.base == (mark{}) && s.lossCovered() && !(mine && (k.snapshotDue(s) && !k.postponed(s) || k.trimDue(s))) {
 		return nil
 	}
 	// Another node may have written one. The listing is newer than the stream's state in s.
@@ -71,12 +74,12 @@ func (k *keeper) work(ctx context.Context) error {
 		return err
 	}
 	now := k.state()
-	s.snapshots, s.base, s.read = snapshots, now.base, now.read
+	s.snapshots, s.base, s.read, s.erasure = snapshots, now.base, now.read, now.erasure
 	switch {
 	case !now.current || s.read.Seq < s.base.Seq: // the follower is about to pass it
 	case s.intact() && !s.lossCovered() && !s.full:
 		k.noteDamage(fmt.Errorf("its message %d was removed before a snapshot had it", s.lastLost()))
-	case k.snapshotDue(s):
+	case k.snapshotDue(s) && !k.postponed(s):
 		return k.snapshot(ctx, s)
 	case k.trimDue(s):
 		return k.trim(ctx, "")
@@ -86,12 +89,22 @@ func (k *keeper) work(ctx context.Context) error {
 
 func (k *keeper) snapshot(ctx context.Context, s logState) error {
 	start := time.Now()
-	m, err := k.writeSnapshot(ctx, s.read, !s.intact() || s.full)
+	writing := func(is bool) {
+		k.update(func() { k.writing = is })
+		k.wakeStatus.send()
+	}
+	writing(true)
+	defer writing(false)
+	at, erased, err := k.cleanPlace(ctx, s)
+	if err != nil {
+		return err
+	}
+	m, err := k.writeSnapshot(ctx, at, erased, !s.intact() || s.full)
 	if err != nil {
 		return errors.Join(err, k.removeSnapshot(ctx, m.ID))
 	}
 	k.log.Info("snapshot written", "snapshot", m.ID, "events", m.Position.Behind(engine.Position{}), "took", time.Since(start).Round(time.Millisecond))
-	k.update(func() { k.unreadable = "" })
+	k.update(func() { k.unreadable, k.finished, k.written = "", erasure{}, k.written+1 })
 	k.wakeKeeper.send()
 	return k.trim(ctx, m.ID)
 }

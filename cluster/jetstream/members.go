@@ -139,6 +139,15 @@ func (n *Node) hear(s status) error {
 		if unknownFloor == nil {
 			p.position = position
 		}
+		if n.admitted && s.Position != "" { // both belong to the stream
+			n.noteOrder(s.Order)
+		}
+		if s.Written != p.Written { // its store may not have been erased
+			n.finished, n.news = erasure{}, n.news+1
+		}
+		if p.Writing && !s.Writing || p.Erasing && !s.Erasing {
+			n.wakeKeeper.send()
+		}
 		s.Users = nil
 		p.status, p.heard, p.behind, p.silent, p.incompatible = s, n.listened, behind, false, incompatible
 	})

@@ -103,8 +103,11 @@ type logState struct {
 	unreadable   string     // ID of a snapshot that is of no use, until there is a new one
 	failures     uint64     // of this node to write a snapshot
 	failedAt     time.Time  // of the last one
+	failure      error
 	missingSince time.Time
 	recovering   bool // the operator has accepted the loss of missing events
+
+	eraseState
 
 	// Problems; nil: none.
 	offline     error // the connection

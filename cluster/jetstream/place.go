@@ -17,6 +17,7 @@ const (
 type place struct {
 	Stream string `json:"stream"`
 	checkpoint
+	Erasure erasure `json:"erasure,omitzero"`
 }
 
 // Used reports whether a node that does not run has been on NATS. local reads the node's own values.
@@ -36,7 +37,7 @@ func (n *Node) loadPlace() error {
 		err = json.Unmarshal(b, &p)
 	}
 	if err == nil && p.Stream == n.cfg.Stream && n.store.Position().Covers(p.Position) {
-		n.read, n.stored, n.savedAt = p.Mark, p.Position, p.Mark
+		n.read, n.stored, n.savedAt, n.erasure = p.Mark, p.Position, p.Mark, p.Erasure
 	}
 	return err
 }
@@ -47,7 +48,7 @@ func (n *Node) savePlace() {
 	if !s.current || s.damage != s.reported || s.read == s.savedAt {
 		return
 	}
-	b, err := json.Marshal(place{n.cfg.Stream, checkpoint{s.read, n.store.Position().Within(s.stored)}})
+	b, err := json.Marshal(place{n.cfg.Stream, checkpoint{s.read, n.store.Position().Within(s.stored)}, s.erasure})
 	if err == nil && n.store.SetLocal(placeName, b) == nil { // the store reports a full disk
 		n.update(func() { n.savedAt = s.read })
 	}

@@ -13,6 +13,7 @@ import (
 //	log.base            the text of a position: events that the stream may lack
 //	log.floor           the text of a position: a floor for cursors
 //	log.barrier         nothing: whatever was acknowledged before has a lower number
+//	log.padding         random bytes (erase.go)
 //
 // The others are core NATS, with CBOR:
 //
@@ -27,6 +28,7 @@ const (
 	subjectBase    = "log.base"
 	subjectFloor   = "log.floor"
 	subjectBarrier = "log.barrier"
+	subjectPadding = "log.padding"
 	subjectStatus  = "status"
 	subjectNotice  = "notice."
 	subjectFetch   = "fetch."
@@ -96,4 +98,10 @@ type status struct {
 	Problem string          `cbor:"21,keyasint,omitempty"` // why it is not ready
 
 	Formats peering.Formats `cbor:"22,keyasint,omitzero"`
+
+	Order   engine.ID `cbor:"23,keyasint,omitzero"`  // the latest erasure that it knows
+	Erasing bool      `cbor:"24,keyasint,omitempty"` // it is ready to write the snapshots for that
+	Writing bool      `cbor:"25,keyasint,omitempty"` // it is writing a snapshot
+	Written uint64    `cbor:"27,keyasint,omitempty"` // counts the snapshots that it has written
+	Read    uint64    `cbor:"26,keyasint,omitempty"` // the last message that it has applied
 }

@@ -40,6 +40,10 @@ type manifest struct {
 	Version string    `json:"version"` // of the program
 	Parts   []string  `json:"parts"`   // the SHA-256 of each
 	Floors  []string  `json:"floors"`
+	// Erased is set if the store was erased, and padding lies between Erased.Last and Mark.
+	Erased erasure `json:"erased,omitzero"`
+	// Order is the latest erasure that the writer knew, whether or not it had erased.
+	Order engine.ID `json:"order,omitzero"`
 }
 
 func (m manifest) part(i int) string { return fmt.Sprintf("%s%s/%06d", partsDir, m.ID, i) }
@@ -78,6 +82,9 @@ func (n *Node) listSnapshots(ctx context.Context) (all []manifest, err error) {
 	})
 	n.update(func() {
 		n.snapshots = all
+		for _, m := range all {
+			n.noteOrder(m.Order)
+		}
 		n.noteBase(n.base)
 	})
 	return all, nil
@@ -113,7 +120,7 @@ func parseManifest(id string, b []byte) (m manifest, err error) {
 
 // writeSnapshot writes a snapshot of the store, which has everything up to a mark. Unless it is urgent,
 // it rests as long as it works, and so leaves the CPUs to posts.
-func (n *Node) writeSnapshot(ctx context.Context, at mark, urgent bool) (m manifest, err error) {
+func (n *Node) writeSnapshot(ctx context.Context, at mark, erased erasure, urgent bool) (m manifest, err error) {
 	snapshot, err := n.store.Snapshot()
 	if err != nil {
 		return m, err
@@ -121,6 +128,9 @@ func (n *Node) writeSnapshot(ctx context.Context, at mark, urgent bool) (m manif
 	defer func() { err = errors.Join(err, snapshot.Close()) }()
 	now := n.cfg.Now().UTC()
 	m = manifest{ID: now.Format("20060102T150405Z-") + rand.Text()[:8], checkpoint: checkpoint{at, snapshot.Position()}, Created: now, Version: n.cfg.Version}
+	if m.Order = n.state().erasure.Order; n.hasErased(erased.Order) { // again: an event may have come before the snapshot
+		m.Erased = erased
+	}
 	for _, floor := range n.engine.Floors() {
 		m.Floors = append(m.Floors, floor.String())
 	}

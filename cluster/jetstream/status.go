@@ -68,6 +68,7 @@ func (n *Node) nextStatus(beat uint64) status {
 	}
 	s.Ready, s.Leads, s.Draining, s.Left = n.readinessLocked() == nil, n.mayLeadLocked(), n.draining, n.left
 	s.Consumers, s.Problem = n.offers, n.problemLocked()
+	s.Order, s.Erasing, s.Writing, s.Written, s.Read = n.erasure.Order, n.erasing, n.writing, n.written, n.read.Seq
 	return s
 }
 
