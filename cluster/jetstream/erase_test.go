@@ -171,7 +171,7 @@ func TestErasedTextStaysOut(t *testing.T) {
 	if slow.post(c, 1); !s.inBucket() {
 		t.Fatal("the repair has not written the text, so this test proves nothing")
 	}
-	a = s.ready(a.fs)
+	s.ready(a.fs)
 	eventually(t, "the snapshot is replaced", clean)
 
 	data, _, err := slow.peers.readEvents(engine.Position{}, slow.store.Position(), batchBytes)
