@@ -278,6 +278,9 @@ func (e *Engine) deleteAccount(ctx context.Context, who *Identity, user ID, mess
 			if err = b.leavesAdmin(who, user); err == nil {
 				err = b.append(&Event{Kind: KindAccountSet, User: user, Payload: &AccountSet{Deleted: true, By: who.User}})
 			}
+			if err == nil {
+				err = b.eraseLink(user)
+			}
 		}
 		if err != nil || !messages && (st.Deleted || len(rooms) == 0) {
 			return err

@@ -4,12 +4,14 @@ import (
 	"context"
 	"encoding/hex"
 	"errors"
+	"maps"
 	"sync/atomic"
 )
 
 // The audit log lists what administrators and moderators have done. An entry is a record of the
 // server, written in the commit of its action: there is never one without the other, and a request
-// that changes nothing leaves none. It has no text of messages, and names people by their IDs.
+// that changes nothing leaves none. It has no text of messages, and names people and rooms by
+// their IDs. What was typed about a room or a user is a record of theirs, and is deleted with them.
 //
 // The protocols attach an entry to the context of each administrative request, so a new route is
 // covered without further code. The engine attaches one where a call is moderation only in some
@@ -28,13 +30,27 @@ type AuditEntry struct {
 	By       ID     `json:"by,omitzero"`   // absent: the operator
 	User     ID     `json:"user,omitzero"` // whom it concerns
 	Room     ID     `json:"room,omitzero"`
-	RoomName string `json:"room_name,omitempty"` // at that time
+	RoomName string `json:"room_name,omitempty"` // its present name; absent if it is deleted
 	Object   string `json:"object,omitempty"`    // what else the path names: a message, an invitation, a webhook or an emoji
 	// Details has the fields of the request. The value is empty where it is not kept, as for a password.
 	Details map[string]string `json:"details,omitempty"`
 }
 
-var auditLog = RecordType[AuditEntry]{Name: "server.audit"}
+var (
+	auditLog   = RecordType[AuditEntry]{Name: "server.audit"}
+	auditTexts = RecordType[string]{Name: "audit.text"} // by the entry's key and the field
+)
+
+// ownedDetails are the fields of Details that may describe the entry's room or user.
+var ownedDetails = []string{"name", "reason", "title"}
+
+// ownerOf returns whose record has the text of one of the ownedDetails.
+func (a *AuditEntry) ownerOf(field string) RecordOwner {
+	if field == "reason" && !a.User.IsZero() {
+		return ofUser(a.User)
+	}
+	return ofRoom(a.Room)
+}
 
 // RecordPager is an optional interface of Store. Without it the audit log appears empty.
 type RecordPager interface {
@@ -63,8 +79,8 @@ func auditOf(ctx context.Context) *pendingAudit {
 }
 
 // WithAudit returns a context in which the first write that changes something also stores an entry of
-// the audit log. The caller may complete the entry until it starts that write. The engine sets ID, At
-// and RoomName, and takes a missing Room, and a new account, from the write.
+// the audit log. The caller may complete the entry until it starts that write. The engine sets ID and
+// At, and takes a missing Room, and a new account, from the write.
 func WithAudit(ctx context.Context, entry *AuditEntry) context.Context {
 	return context.WithValue(ctx, pendingAuditKey{}, &pendingAudit{entry: entry})
 }
@@ -109,14 +125,16 @@ func (a *pendingAudit) around(prepare func(*batch) error) func(*batch) error {
 }
 
 func (b *batch) audit(entry AuditEntry) error {
-	if !entry.Room.IsZero() {
-		r, err := b.tx.Room(entry.Room)
-		if err != nil {
-			r, _ = b.k.store.Room(entry.Room) // this batch has deleted it
-		}
-		entry.RoomName = r.Name
-	}
 	key := auditKey(b.id(b.stamp()))
+	entry.Details = maps.Clone(entry.Details)
+	for _, field := range ownedDetails {
+		if text, owner := entry.Details[field], entry.ownerOf(field); text != "" && owner != ofServer {
+			if err := auditTexts.set(b, owner, key+field, text); err != nil {
+				return err
+			}
+			entry.Details[field] = ""
+		}
+	}
 	if _, err := auditLog.encode(ofServer, key, entry); err != nil { // too large
 		entry.Details, entry.Object = nil, ""
 	}
@@ -148,7 +166,25 @@ func (e *Engine) AuditLog(who *Identity, after ID, limit int) (entries []AuditEn
 			entry.ID[i] = ^b
 		}
 		entry.At = entry.ID.Time()
+		if err := e.addAuditTexts(&entry, records[i].Key); err != nil {
+			return nil, ID{}, err
+		}
 		entries = append(entries, entry)
 	}
 	return entries, ID{}, err
+}
+
+// addAuditTexts completes an entry from its room and its user, unless they are deleted.
+func (e *Engine) addAuditTexts(entry *AuditEntry, key string) (err error) {
+	for _, field := range ownedDetails {
+		if text, ok := entry.Details[field]; ok && text == "" && err == nil {
+			entry.Details[field], _, err = auditTexts.Get(e.store, entry.ownerOf(field), key+field)
+		}
+	}
+	if err != nil || entry.Room.IsZero() {
+		return err
+	}
+	room, err := e.store.Room(entry.Room)
+	entry.RoomName = room.Name
+	return ignoreNotFound(err)
 }

@@ -16,6 +16,8 @@ import (
 //   - providerIndex finds every other account. Its entries are never removed: a stale one leads to an
 //     account whose record disagrees.
 //
+// A deleted account keeps its person out with a hash of the subject, which may be an e-mail address.
+//
 // Nodes without contact may link one identity to two accounts. The later entry of the index wins.
 var (
 	providerLink  = RecordType[ProviderLink]{Name: "provider.link"} // of a user
@@ -34,6 +36,23 @@ func checkIdentity(issuer, subject string) error {
 }
 
 func firstAccountOf(issuer, subject string) ID { return DerivedID("user of "+issuer, subject) }
+
+// erased returns what remains of a link when its account is deleted.
+func (l ProviderLink) erased() ProviderLink {
+	return ProviderLink{l.Issuer, "~" + firstAccountOf(l.Issuer, l.Subject).String()}
+}
+
+// is reports whether a stored link is that of an identity.
+func (l ProviderLink) is(identity ProviderLink) bool { return l == identity || l == identity.erased() }
+
+// eraseLink is called in the write that deletes an account.
+func (b *batch) eraseLink(user ID) error {
+	link, _, err := providerLink.get(b.tx, user, "")
+	if err != nil || link.Subject == "" {
+		return err
+	}
+	return providerLink.set(b, ofUser(user), "", link.erased())
+}
 
 // accountOf returns the account that an identity opens, also by a former issuer. If there is none, user
 // is the ID to create it with. A deleted account counts only if there is no other: it keeps its person out.
@@ -70,7 +89,7 @@ func linkedAccount(in Reader, identity ProviderLink) (user ID, exists bool, err 
 		return user, false, err
 	}
 	if found {
-		if link, _, err := providerLink.get(in, user, ""); err != nil || link == identity {
+		if link, _, err := providerLink.get(in, user, ""); err != nil || link.is(identity) {
 			return user, true, err
 		}
 	}
@@ -80,7 +99,7 @@ func linkedAccount(in Reader, identity ProviderLink) (user ID, exists bool, err 
 		} else if err != nil {
 			return user, false, err
 		}
-		if link, found, err := providerLink.get(in, user, ""); err != nil || !found || link == identity {
+		if link, found, err := providerLink.get(in, user, ""); err != nil || !found || link.is(identity) {
 			return user, true, err
 		}
 	}

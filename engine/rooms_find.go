@@ -157,7 +157,7 @@ func (e *Engine) inheriting(n namesakes, room ID, rivals []ID) (ID, error) {
 var adminNames = RecordType[naming]{Name: "room.admin_name"}
 
 type naming struct {
-	Name string `json:"name"`
+	Name string `json:"name"` // as ErasedName, because the record outlives its room
 	By   ID     `json:"by"`
 }
 
@@ -166,7 +166,7 @@ func (b *batch) namedPrivate(room, by ID, name string) error {
 	if u, err := b.tx.User(by); err != nil || !u.Admin() {
 		return ignoreNotFound(err) // the operator has no account
 	}
-	return adminNames.set(b, ofRoom(room), "", naming{name, by})
+	return adminNames.set(b, ofRoom(room), "", naming{ErasedName(name), by})
 }
 
 // namer returns who gave a room its name, and whether they are or were then an administrator.
@@ -179,7 +179,7 @@ func (e *Engine) namer(room ID, name string) (user ID, admin bool, err error) {
 		return user, u.Admin(), err
 	}
 	named, _, err := adminNames.get(e.store, room, "")
-	return user, named == naming{name, user}, err
+	return user, named == naming{ErasedName(name), user}, err
 }
 
 var (

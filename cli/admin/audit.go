@@ -32,7 +32,7 @@ func auditCommand() *cli.Command {
 			{Title: "BY", Cell: func(a *engine.AuditEntry) string { return cmp.Or(name(a.By), "operator") }},
 			{Title: "ACTION", Cell: func(a *engine.AuditEntry) string { return a.Action }},
 			{Title: "USER", Cell: func(a *engine.AuditEntry) string { return name(a.User) }},
-			{Title: "ROOM", Cell: func(a *engine.AuditEntry) string { return a.RoomName }},
+			{Title: "ROOM", Cell: func(a *engine.AuditEntry) string { return cmp.Or(a.RoomName, idText(a.Room)) }},
 			{Title: "DETAILS", Cell: auditDetails},
 		})
 	})
@@ -44,4 +44,12 @@ func auditDetails(a *engine.AuditEntry) string {
 		parts = append(parts, strings.TrimSuffix(field+"="+a.Details[field], "="))
 	}
 	return strings.TrimSpace(strings.Join(parts, " "))
+}
+
+// idText returns an ID, or "" for the zero ID.
+func idText(id engine.ID) string {
+	if id.IsZero() {
+		return ""
+	}
+	return id.String()
 }
