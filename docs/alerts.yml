@@ -53,6 +53,13 @@ groups:
         annotations:
           summary: "the disk of {{ $labels.instance }} failed: it accepts no writes until it is restarted"
           runbook_url: troubleshooting.md#the-disk-failed
+      - alert: KlatchErasureLate
+        expr: klatch_erasure_pending_seconds > 86400
+        for: 0m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} has not erased deleted content for {{ $value | humanizeDuration }}"
+          runbook_url: troubleshooting.md#erasure-is-late
       - alert: KlatchRefusesWrites
         expr: klatch_storage_refusing_writes == 1
         for: 1m

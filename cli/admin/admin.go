@@ -30,7 +30,7 @@ func Command() *cli.Command {
 		Subcommands: slices.Concat(
 			[]*cli.Command{userCommand(), roomCommand(), messageCommand(), inviteCommand(), tokenCommand(), banCommand(), providerCommand(), communityCommand(), emojiCommand()},
 			featureCommands(),
-			[]*cli.Command{auditCommand(), statsCommand(), checkCommand(), compactCommand(), backupCommand(), restoreCommand(), exportCommand(), importCommand()},
+			[]*cli.Command{retentionCommand(), auditCommand(), statsCommand(), checkCommand(), eraseCommand(), compactCommand(), backupCommand(), restoreCommand(), exportCommand(), importCommand()},
 		),
 		Action: terminal.NoSuchSubcommand,
 	})

@@ -12,7 +12,7 @@ import (
 
 func roomCommand() *cli.Command {
 	return group("room", "rooms, private and direct ones too", "room list",
-		roomAddCommand(), roomListCommand(), roomShowCommand(), roomMembersCommand(), roomRoleCommand(), roomArchiveCommand(), roomUnarchiveCommand(), roomDefaultCommand(), roomDeleteCommand())
+		roomAddCommand(), roomListCommand(), roomShowCommand(), roomMembersCommand(), roomRoleCommand(), roomArchiveCommand(), roomUnarchiveCommand(), roomDefaultCommand(), roomHoldCommand(), roomReleaseCommand(), roomDeleteCommand())
 }
 
 // adminRoom is a room with what administrators see.

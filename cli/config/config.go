@@ -67,6 +67,8 @@ type Config struct {
 	OutboundAllow []netip.Prefix // networks that webhooks may reach besides public ones
 	BeforePost    BeforePost
 
+	EraseEvery time.Duration // zero: only on command
+
 	NotifyDelay time.Duration
 	PushAllow   []netip.Prefix // networks that push endpoints may have besides public ones
 	PushContact string         // a mailto: or https: URL; empty: derived from PublicURL

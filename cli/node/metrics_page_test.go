@@ -21,6 +21,7 @@ import (
 	"github.com/klatch-chat/klatch/engine/api"
 	"github.com/klatch-chat/klatch/engine/realtime"
 	"github.com/klatch-chat/klatch/engine/socket"
+	"github.com/klatch-chat/klatch/internal/erasure"
 	"github.com/klatch-chat/klatch/internal/push"
 	"github.com/klatch-chat/klatch/storage"
 	"github.com/klatch-chat/klatch/storage/files"
@@ -104,6 +105,7 @@ func sampleRegistry(t *testing.T) *prometheus.Registry {
 		&collector[limitStats]{func() limitStats { return limitStats{} }, limitMetrics},
 		&collector[webhookStats]{func() webhookStats { return webhookStats{} }, webhookMetrics},
 		&collector[push.Stats]{func() push.Stats { return push.Stats{} }, pushMetrics},
+		&collector[erasure.Stats]{func() erasure.Stats { return erasure.Stats{} }, erasureMetrics},
 		&collector[listen.Stats]{func() listen.Stats { return listen.Stats{} }, queueMetrics},
 	)
 	return r

@@ -15,6 +15,7 @@ import (
 
 	"github.com/klatch-chat/klatch/cli/node/listen"
 	"github.com/klatch-chat/klatch/cli/systemd"
+	"github.com/klatch-chat/klatch/internal/erasure"
 	"github.com/klatch-chat/klatch/internal/push"
 	"github.com/klatch-chat/klatch/storage/files/bucket"
 )
@@ -54,6 +55,7 @@ type node struct {
 	reload      *reloader
 	webhooks    webhooks
 	push        *push.Sender
+	erasure     *erasure.Service
 
 	hangups <-chan os.Signal // each reloads the configuration; may be nil
 	manager *serviceManager  // nil: no service manager

@@ -15,6 +15,7 @@ import (
 	"github.com/klatch-chat/klatch/cluster/jetstream"
 	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/engine/api"
+	"github.com/klatch-chat/klatch/internal/erasure"
 	"github.com/klatch-chat/klatch/internal/moderation"
 	"github.com/klatch-chat/klatch/internal/push"
 	"github.com/klatch-chat/klatch/storage"
@@ -108,7 +109,7 @@ func (n *node) open(ctx context.Context, c config.Config) (err error) {
 	metrics.MustRegister(&collector[api.Stats]{handler.Stats, responseMetrics}, &collector[files.Stats]{uploads.Stats, fileMetrics},
 		&collector[limitStats]{func() limitStats { return limitStats{e.Stats(), handler.Stats()} }, limitMetrics})
 	metrics.MustRegister(&collector[webhookStats]{n.webhooks.stats, webhookMetrics})
-	metrics.MustRegister(&collector[push.Stats]{n.push.Stats, pushMetrics})
+	metrics.MustRegister(&collector[push.Stats]{n.push.Stats, pushMetrics}, &collector[erasure.Stats]{n.erasure.Stats, erasureMetrics})
 	n.reload.api, n.reload.admission, n.reload.native = handler, admission, l.native
 	n.reload.engine, n.reload.certificate, n.reload.config = e, certificates.file, c
 	if n.handler = handler; !n.embedded() {
@@ -189,6 +190,7 @@ func (n *node) openEngine(c config.Config, store *storage.Store, uploads *files.
 	if n.members != nil {
 		n.close = append(n.close, n.members.end)
 	}
+	n.startErasure(c, e, store, uploads, clock.now)
 	if n.control.engine, n.control.members = e, n.members; control != nil {
 		control.start(n.control.handler(), n.log)
 	}

@@ -9,6 +9,7 @@ import (
 
 	"github.com/klatch-chat/klatch/cli/nodetest"
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/erasure"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/features"
 )
@@ -35,6 +36,7 @@ func TestWalk(t *testing.T) {
 	walkApps(t, admin, ann)
 	walkThreads(t, room, ann, bob)
 	walkFeatures(room, n.user(t, "mallory").user.String(), ann, admin)
+	walkRetention(t, n, room, admin)
 	admin.do("DELETE", "/admin/bans?user=mallory", nil).want(204)
 	walkCommunity(t, n, admin, ann)
 	walkAdmin(t, admin, bob)
@@ -79,6 +81,23 @@ func walkFeatures(room, victim string, owner, admin caller) {
 			}
 		}
 	}
+}
+
+// walkRetention makes the changes that the examples of these routes leave out.
+func walkRetention(t *testing.T, n *node, room string, admin caller) {
+	defer erasure.Start(n.engine, erasure.Config{}).Close()
+	admin.do("POST", "/admin/retention/enable", map[string]any{"confirm": true}).want(200)
+	for i, path := range []string{"/admin/retention", "/admin/rooms/" + room + "/retention"} {
+		for _, confirm := range []bool{false, true} {
+			var result erasure.RetentionResult
+			admin.do("PUT", path, map[string]any{"keep_s": 1e9 - i, "confirm": confirm}).want(200).into(&result)
+			if result.Applied != confirm {
+				t.Errorf("%s with confirm %v: %+v", path, confirm, result)
+			}
+		}
+	}
+	admin.do("GET", "/admin/retention", nil).want(200)
+	admin.do("PUT", "/admin/retention", map[string]any{"keep_s": 0}).want(200)
 }
 
 func walkAccounts(t *testing.T, n *node, admin, ann caller) {
@@ -377,7 +396,7 @@ func checkAudit(t *testing.T, n *node) {
 		}
 	}
 	for _, rt := range adminRoutes {
-		if rt.audited() && rt.id != "testOutgoingWebhook" && !strings.HasSuffix(rt.id, "Retention") && !actions[feature.AuditAction(rt.id)] {
+		if rt.audited() && rt.id != "testOutgoingWebhook" && !actions[feature.AuditAction(rt.id)] {
 			t.Errorf("the audit log has no entry of %s", rt.id)
 		}
 	}

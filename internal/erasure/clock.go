@@ -21,7 +21,7 @@ const (
 	visibleJump = time.Minute
 )
 
-var timelines = engine.RecordType[timeline]{Name: recordErasure + "clock"}
+var timelines = engine.RecordType[timeline]{Name: engine.RecordErasure + "clock"}
 
 type timeline struct {
 	Wall engine.Time `json:"wall"`

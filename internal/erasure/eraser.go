@@ -37,7 +37,7 @@ func (s *Service) runEraser(ctx context.Context) {
 			wait, retry = min(retry, eraserPoll), min(2*retry, lastRetry)
 		default:
 			wait, retry = retry, min(2*retry, lastRetry)
-			s.Logger.Warn("could not erase deleted content; trying again", "in", wait, "err", err)
+			s.log.Warn("could not erase deleted content; trying again", "in", wait, "err", err)
 		}
 		sleep(ctx, wait, ordered)
 	}
@@ -61,7 +61,7 @@ func (s *Service) erase(ctx context.Context) error {
 	if err == nil {
 		done := progress{Order: last.ID, State: StateDone, Finished: s.now()}
 		if err = s.save(done); err == nil {
-			s.Logger.Info("erased deleted content", "ordered", last.At.Std())
+			s.log.Info("erased deleted content", "ordered", last.At.Std())
 			return nil
 		}
 	}

@@ -44,7 +44,7 @@ func (s *Service) runExpirer(ctx context.Context) {
 			wait = min(wait, expirerPoll)
 		} else if err != nil && ctx.Err() == nil {
 			wait = min(wait, expirerRetry)
-			s.Logger.Warn("could not remove expired messages; trying again", "in", wait, "err", err)
+			s.log.Warn("could not remove expired messages; trying again", "in", wait, "err", err)
 		}
 	}
 }
@@ -102,7 +102,7 @@ func (s *Service) expireRoom(ctx context.Context, room engine.ID) error {
 		if err != nil || before == 0 {
 			return err
 		}
-		removed, more, err := expireStep(ctx, s.engine, room, before)
+		removed, more, err := s.engine.Expire(ctx, room, before)
 		if s.expired.Add(uint64(removed)); err != nil && engine.AsError(err).Code == engine.CodeConflict {
 			return nil // a hold has just arrived
 		}

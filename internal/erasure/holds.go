@@ -15,7 +15,7 @@ import (
 const maxReason = 200 // characters
 
 // holds belong to the server, by the room's ID, because they must outlive their room.
-var holds = engine.RecordType[Hold]{Name: recordHold}
+var holds = engine.RecordType[Hold]{Name: engine.RecordHold}
 
 // Hold keeps everything in a room from expiring and from being erased. Members do not see it.
 type Hold struct {

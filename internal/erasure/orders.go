@@ -3,6 +3,7 @@ package erasure
 import (
 	"context"
 	"errors"
+	"math"
 	"slices"
 	"strings"
 	"time"
@@ -10,7 +11,7 @@ import (
 	"github.com/klatch-chat/klatch/engine"
 )
 
-var orders = engine.RecordType[order]{Name: recordErasure + "order"}
+var orders = engine.RecordType[order]{Name: engine.RecordErasure + "order"}
 
 // order makes every node erase what the events up to its ID have deleted or replaced.
 type order struct {
@@ -61,7 +62,7 @@ func (s *Service) runScheduler(ctx context.Context) {
 	var idle engine.Position // at which nothing had changed since the last order
 	for sleep(ctx, poll) {
 		if err := s.schedule(ctx, &idle); err != nil && ctx.Err() == nil && !errors.Is(err, engine.ErrUnavailable) {
-			s.Logger.Warn("could not order an erasure; trying again", "err", err)
+			s.log.Warn("could not order an erasure; trying again", "err", err)
 		}
 	}
 }
@@ -135,7 +136,21 @@ func (s *Service) inspect(origin engine.Origin, seq uint64) (stamp engine.Stamp,
 			return 0, false, err
 		}
 		record, ok := event.Payload.(*engine.RecordSet)
-		stamp, own = entry.Stamp, ok && strings.HasPrefix(record.Type, recordErasure)
+		stamp, own = entry.Stamp, ok && strings.HasPrefix(record.Type, engine.RecordErasure)
 	}
 	return stamp, own, nil
+}
+
+// OfflineOrder returns an order for all events of a store that no engine has open.
+func OfflineOrder(log engine.Log) (engine.ID, error) {
+	var newest engine.Stamp
+	for origin, last := range log.Position().All() {
+		for entry, err := range log.Events(origin, last-1, last) {
+			if err != nil {
+				return engine.ID{}, err
+			}
+			newest = max(newest, entry.Stamp)
+		}
+	}
+	return engine.MakeID(newest, math.MaxUint64), nil
 }

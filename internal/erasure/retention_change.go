@@ -15,6 +15,7 @@ import (
 type RetentionChange struct {
 	Keep    *int64 `json:"keep_s,omitempty" schema:"required,minimum=0,maximum=3153600000"` // 0: for ever
 	Confirm bool   `json:"confirm,omitempty"`
+	DryRun  bool   `json:"dry_run,omitempty"` // change nothing, also if no confirmation is needed
 }
 
 // RoomRetentionChange sets how long a room keeps messages.
@@ -23,11 +24,13 @@ type RoomRetentionChange struct {
 	// up to max_s, and their null removes only their own choice.
 	Keep    *int64 `json:"keep_s" schema:"minimum=0,maximum=3153600000"`
 	Confirm bool   `json:"confirm,omitempty"`
+	DryRun  bool   `json:"dry_run,omitempty"` // change nothing, also if no confirmation is needed
 }
 
 // RetentionEnabling changes the store to format 2 without setting a retention.
 type RetentionEnabling struct {
 	Confirm bool `json:"confirm,omitempty"`
+	DryRun  bool `json:"dry_run,omitempty"` // change nothing, also with confirm
 }
 
 // RetentionResult is what a change removes, or would remove.
@@ -54,15 +57,15 @@ func checkKeep(keep *int64) error {
 // change is a request to replace the setting of the server or, if the call names one, of a room.
 type change struct {
 	*feature.Call
-	keep           *int64
-	admin, confirm bool
+	keep                *int64
+	admin, confirm, dry bool
 }
 
 func setRetention(ctx context.Context, c *feature.Call, in RetentionChange) (RetentionResult, error) {
 	if in.Keep == nil {
 		return RetentionResult{}, feature.Invalid("keep_s", "required", "keep_s is missing: seconds, or 0 to keep messages for ever")
 	}
-	return change{c, in.Keep, true, in.Confirm}.run(ctx)
+	return change{c, in.Keep, true, in.Confirm, in.DryRun}.run(ctx)
 }
 
 func setRoomRetention(ctx context.Context, c *feature.Call, in RoomRetentionChange) (RetentionResult, error) {
@@ -70,7 +73,7 @@ func setRoomRetention(ctx context.Context, c *feature.Call, in RoomRetentionChan
 	if err != nil {
 		return RetentionResult{}, err
 	}
-	return change{c, in.Keep, admin, in.Confirm}.run(ctx)
+	return change{c, in.Keep, admin, in.Confirm, in.DryRun}.run(ctx)
 }
 
 // plan is a change, worked out for one state of the store.
@@ -143,13 +146,17 @@ func (c change) run(ctx context.Context) (r RetentionResult, err error) {
 			return r, err
 		}
 	}
-	if p.shortens || r.UpgradesStore {
-		if err := c.count(ctx, s, p, &r); err != nil || !c.confirm {
-			return r, cmp.Or(err, unchanged(ctx, c.Call))
+	asks := p.shortens || r.UpgradesStore
+	if asks {
+		if err := c.count(ctx, s, p, &r); err != nil {
+			return r, err
 		}
 	}
+	if c.dry || asks && !c.confirm {
+		return r, unchanged(ctx, c.Call)
+	}
 	if r.UpgradesStore {
-		if _, err := enableExpiry(ctx, c.Engine); err != nil {
+		if _, err := c.Engine.EnableExpiry(ctx); err != nil {
 			return r, err
 		}
 	}
@@ -223,18 +230,18 @@ func (c change) count(ctx context.Context, s *Service, p plan, r *RetentionResul
 func enableRetention(ctx context.Context, c *feature.Call, in RetentionEnabling) (r RetentionResult, err error) {
 	s := serviceOf(c.Engine)
 	if s.enabled() {
-		return RetentionResult{Applied: true}, unchanged(ctx, c)
+		return RetentionResult{Applied: !in.DryRun}, unchanged(ctx, c)
 	}
 	if err := s.checkMembers(); err != nil {
 		return r, err
 	}
-	if r.UpgradesStore = true; !in.Confirm {
+	if r.UpgradesStore = true; !in.Confirm || in.DryRun {
 		return r, unchanged(ctx, c)
 	}
 	if s.store == nil {
 		return r, errNoService
 	}
-	c.Receipt, err = enableExpiry(ctx, c.Engine)
+	c.Receipt, err = c.Engine.EnableExpiry(ctx)
 	r.Applied = err == nil
 	return r, err
 }
@@ -260,7 +267,7 @@ func (s *Service) checkMembers() error {
 	var reasons []string
 	for _, m := range s.blockers() {
 		if m.State == StateAway {
-			reasons = append(reasons, fmt.Sprintf("%s (%s) is not reachable: start it, or remove it with klatch cluster forget %[1]s", m.ID, m.Name))
+			reasons = append(reasons, fmt.Sprintf("%s (%s) is not reachable: start it, or remove it with klatch cluster leave --node %[1]s", m.ID, m.Name))
 		} else {
 			reasons = append(reasons, fmt.Sprintf("%s (%s) runs an older version: upgrade it", m.ID, m.Name))
 		}

@@ -1,6 +1,7 @@
 package erasure
 
 import (
+	"cmp"
 	"context"
 	"log/slog"
 	"slices"
@@ -53,6 +54,7 @@ type Service struct {
 	// Fixed after Start.
 	Config
 	engine  *engine.Engine
+	log     *slog.Logger
 	store   store // nil: the service does not run
 	self    string
 	clock   *observer
@@ -83,10 +85,7 @@ func newService(e *engine.Engine, c Config) *Service {
 	if c.Now == nil {
 		c.Now = time.Now
 	}
-	if c.Logger == nil {
-		c.Logger = slog.New(slog.DiscardHandler)
-	}
-	s := &Service{Config: c, engine: e, self: e.Store().Origin().String(), changed: make(chan struct{}, 1)}
+	s := &Service{Config: c, engine: e, log: cmp.Or(c.Logger, slog.New(slog.DiscardHandler)), self: e.Store().Origin().String(), changed: make(chan struct{}, 1)}
 	s.clock = newObserver(s.now)
 	return s
 }

@@ -19,7 +19,7 @@ const (
 )
 
 // reports has the progress of each node, by its ID.
-var reports = engine.RecordType[progress]{Name: recordErasure + "node"}
+var reports = engine.RecordType[progress]{Name: engine.RecordErasure + "node"}
 
 type progress struct {
 	Order    engine.ID   `json:"order"`
@@ -106,7 +106,8 @@ func (s *Service) status() (e Erasure, err error) {
 			p = s.current() // the record lags, and cannot be written while the disk is full
 		}
 		n := ErasureNode{ID: m.ID, Name: m.Name, State: cmp.Or(absence(m), StateWaiting), FinishedAt: p.Finished}
-		if !last.ID.IsZero() && p.Order.Compare(last.ID) >= 0 && (n.State == StateWaiting || p.State == StateDone && n.State == StateAway) {
+		current := !last.ID.IsZero() && p.Order.Compare(last.ID) >= 0
+		if n.State == StateWaiting && (current || p.State == StateErasing) || n.State == StateAway && current && p.State == StateDone {
 			n.State, n.Phase, n.Done, n.Total, n.Error = p.State, p.Phase, p.Done, p.Total, p.Error
 		}
 		e.Nodes = append(e.Nodes, n)

@@ -248,7 +248,7 @@ export interface AuditEntry {
   /** What else the path names: a message, an invitation, a webhook or an emoji */
   object?: string;
   room?: string;
-  /** At that time */
+  /** Its present name; absent if it is deleted */
   room_name?: string;
   /** Whom it concerns */
   user?: string;
@@ -1579,11 +1579,15 @@ export interface RetentionChange {
   /** 0: for ever */
   keep_s: number;
   confirm?: boolean;
+  /** Change nothing, also if no confirmation is needed */
+  dry_run?: boolean;
 }
 
 /** Changes the store to format 2 without setting a retention */
 export interface RetentionEnabling {
   confirm?: boolean;
+  /** Change nothing, also with confirm */
+  dry_run?: boolean;
 }
 
 /** What a change removes, or would remove */
@@ -1746,6 +1750,8 @@ export interface RoomRetentionChange {
   /** Null to follow the server, and 0 to keep them for ever. Owners can choose from one hour up to max_s, and their null removes only their own choice */
   keep_s: number | null;
   confirm?: boolean;
+  /** Change nothing, also if no confirmation is needed */
+  dry_run?: boolean;
 }
 
 /** A user's role in a room; empty if they are not a member */

@@ -1,0 +1,198 @@
+package admin
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/urfave/cli/v2"
+
+	"github.com/klatch-chat/klatch/cli/control"
+	"github.com/klatch-chat/klatch/cli/terminal"
+	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/erasure"
+	"github.com/klatch-chat/klatch/storage"
+)
+
+const (
+	erasePoll = 250 * time.Millisecond
+	// eraseTimeout is how long the command waits for a node that does not start.
+	eraseTimeout = 30 * time.Second
+)
+
+func eraseCommand() *cli.Command {
+	return newCommand(&cli.Command{
+		Name: "erase", Usage: "remove deleted and replaced content from the disks of all nodes now",
+		Description: "Nodes do this by themselves every --erase-every. They continue to serve, and they continue to erase if the command is interrupted. " +
+			"The exit code is 1 if a node has not finished: it is away, runs an older version, or has failed. It erases as soon as it can.\n" +
+			"Rooms on hold are left alone. Backups and exports keep what they have.\n" +
+			"In the directory of a stopped node the command erases only that store, with the holds that it knows.\n\n" +
+			"Examples:\n   klatch admin erase --data /var/lib/klatch\n   klatch admin erase --status",
+		Flags: []cli.Flag{&cli.BoolFlag{Name: "status", Usage: "only show how far each node is with the last order"}},
+	}, erase)
+}
+
+func erase(e *adminCommand) error {
+	ctx, stop := interruptible(e.Context)
+	defer stop()
+	if e.Bool("status") {
+		response, err := e.node.call(ctx, "GET", collection("erasure"), nil)
+		if err != nil {
+			return err
+		}
+		return printResult(e, response, writeErasure)
+	}
+	if e.node.local == nil {
+		return eraseByNode(ctx, e)
+	}
+	_, err := nodeOrDirectory(ctx, e.String("data"),
+		func(*control.Client) (any, error) { return nil, eraseByNode(ctx, e) },
+		func() (any, error) { return nil, interrupted(eraseStopped(ctx, e)) })
+	return err
+}
+
+func eraseByNode(ctx context.Context, e *adminCommand) error {
+	response, state, err := followErasure(ctx, e)
+	if errors.Is(err, context.Canceled) {
+		return errors.New("interrupted: the nodes continue, and klatch admin erase --status shows how far they are")
+	}
+	if err == nil {
+		err = printResult(e, response, writeErasure)
+	}
+	unfinished := slices.DeleteFunc(slices.Clone(state.Nodes), func(n erasure.ErasureNode) bool { return n.State == erasure.StateDone })
+	if err == nil && len(unfinished) > 0 {
+		err = fmt.Errorf("%d of %d nodes may still have deleted content: they erase as soon as they can, and klatch admin erase --status shows when", len(unfinished), len(state.Nodes))
+	}
+	return err
+}
+
+// followErasure orders an erasure, and returns its state when no node works on it any more.
+func followErasure(ctx context.Context, e *adminCommand) (response []byte, state erasure.Erasure, err error) {
+	progress := newProgress(e.App.ErrWriter)
+	defer progress.End()
+	for method, active := "POST", time.Now(); ; method = "GET" {
+		state = erasure.Erasure{}
+		if response, err = e.node.call(ctx, method, collection("erasure"), nil); err != nil {
+			return nil, state, err
+		}
+		if err := json.Unmarshal(response, &state); err != nil {
+			return nil, state, fmt.Errorf("read the node's response: %w", err)
+		}
+		var busy []string
+		done := 0
+		for _, n := range state.Nodes {
+			switch n.State {
+			case erasure.StateDone:
+				done++
+			case erasure.StateErasing:
+				active = time.Now()
+				busy = append(busy, n.Name+" "+phaseText(n))
+			case erasure.StateWaiting:
+				busy = append(busy, n.Name+" waits")
+			}
+		}
+		if len(busy) == 0 && len(state.Nodes) > 0 || time.Since(active) > eraseTimeout {
+			return response, state, nil
+		}
+		progress.Show(terminal.Reached{What: "erase, " + terminal.Printable(strings.Join(busy, ", ")), Done: uint64(done), Total: uint64(len(state.Nodes)), Unit: "nodes"})
+		select {
+		case <-time.After(erasePoll):
+		case <-ctx.Done():
+			return nil, state, ctx.Err()
+		}
+	}
+}
+
+func phaseText(n erasure.ErasureNode) string {
+	switch {
+	case n.Phase == "":
+		return "starts"
+	case n.Phase == "waiting":
+		return "waits for a backup or export"
+	case n.Total == 0:
+		return n.Phase
+	}
+	return fmt.Sprintf("%s %d %%", n.Phase, 100*min(n.Done, n.Total)/n.Total)
+}
+
+func writeErasure(w io.Writer, state *erasure.Erasure) error {
+	next := "only by klatch admin erase"
+	if state.NextAt != 0 {
+		next = timeText(state.NextAt) + ", if anything has changed"
+	}
+	if err := terminal.WriteFields(w, "ordered", timeText(state.OrderedAt), "next order", next); err != nil {
+		return err
+	}
+	table := terminal.NewTabwriter(w)
+	fmt.Fprintln(table, "\nNODE\tNAME\tSTATE\tLAST FINISHED\tDETAILS")
+	for _, n := range state.Nodes {
+		details := n.Error
+		switch n.State {
+		case erasure.StateErasing:
+			details = phaseText(n)
+		case erasure.StateAway:
+			details = "erases when it is back; if it is gone for good, wipe its disk and run klatch cluster leave --node " + n.ID
+		case erasure.StateUnsupported:
+			details = "runs an older version, and erases after its upgrade"
+		}
+		fmt.Fprintf(table, "%s\t%s\t%s\t%s\t%s\n", terminal.Printable(n.ID), terminal.Printable(n.Name), terminal.Printable(n.State), timeText(n.FinishedAt), terminal.OrDash(terminal.Printable(details)))
+	}
+	if err := table.Flush(); err != nil {
+		return err
+	}
+	return writeHeld(w, state.HeldRooms)
+}
+
+func writeHeld(w io.Writer, rooms []erasure.HeldRoom) (err error) {
+	for _, r := range rooms {
+		_, err = fmt.Fprintf(w, "%s is on hold, and is not erased\n", terminal.Printable(roomText(r.Room, r.Name, r.Deleted)))
+	}
+	return err
+}
+
+func roomText(id engine.ID, name string, deleted bool) string {
+	if deleted {
+		return id.String() + " (deleted)"
+	} else if name == "" {
+		return id.String()
+	}
+	return name
+}
+
+// erasedStore is the result for a stopped node.
+type erasedStore struct {
+	storage.Erased
+	HeldRooms []erasure.HeldRoom `json:"held_rooms"`
+}
+
+func eraseStopped(ctx context.Context, e *adminCommand) error {
+	store, err := openStopped(e.String("data"))
+	if err != nil {
+		return err
+	}
+	progress := newProgress(e.App.ErrWriter)
+	var result erasedStore
+	order, err := erasure.OfflineOrder(store)
+	if err == nil {
+		result.Erased, err = store.Erase(ctx, order, func(at storage.CheckProgress) {
+			progress.Show(terminal.Reached{What: "erase, " + phaseText(erasure.ErasureNode{Phase: at.Phase, Done: at.Done, Total: at.Total}), Total: 1, Unit: "nodes"})
+		})
+	}
+	if progress.End(); err == nil {
+		result.HeldRooms, err = erasure.HeldRooms(store)
+	}
+	if err := errors.Join(err, store.Close()); err != nil {
+		return err
+	}
+	if e.Bool("json") {
+		return terminal.WriteJSON(e.App.Writer, result)
+	}
+	fmt.Fprintf(e.App.Writer, "the store is erased: %d events have lost content, %d have left the log\n", result.Blanked, result.Dropped)
+	fmt.Fprintln(e.App.Writer, "attachments and other nodes are not: run the command again while the node runs")
+	return writeHeld(e.App.Writer, result.HeldRooms)
+}

@@ -1,0 +1,209 @@
+package admin
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/urfave/cli/v2"
+
+	"github.com/klatch-chat/klatch/cli/terminal"
+	"github.com/klatch-chat/klatch/internal/erasure"
+)
+
+const formatWarning = "change the store of every node to format 2, which older versions of klatch cannot open (only a backup from before leads back)"
+
+func retentionCommand() *cli.Command {
+	room := func() cli.Flag { return &cli.StringFlag{Name: "room", Usage: "for this `ROOM` instead of the server"} }
+	return group("retention", "how long messages are kept", "retention set 90d",
+		newCommand(&cli.Command{
+			Name: "show", Usage: "show the retention of the server, and the rooms that differ or are on hold",
+			Description: "Examples:\n   klatch admin retention show\n   klatch admin retention show --room lobby",
+			Flags:       []cli.Flag{room()},
+		}, showRetention),
+		newCommand(&cli.Command{
+			Name: "set", Usage: "set how long messages are kept", ArgsUsage: "TIME",
+			Description: "TIME is a duration such as 12h, 90d or 52w, or forever. With --room it may also be default, which follows the server. Older messages are removed permanently, with their files, reactions and pins.\n" +
+				"Before a shorter time applies, the command shows what would go and asks. The first use changes the store to format 2: see klatch admin retention enable.\n\n" +
+				"Examples:\n   klatch admin retention set 90d --dry-run\n   klatch admin retention set forever --room announcements\n   klatch admin retention set default --room lobby --yes",
+			Flags: append(destroyFlags(), room()),
+		}, setRetention),
+		newCommand(&cli.Command{
+			Name: "enable", Usage: "change to store format 2, in which the log can shrink",
+			Description: "Retention needs this format. Even without one, erasure then frees the space of old read markers and of deleted rooms. " +
+				"Every member of the cluster must be running and upgraded. Older versions of klatch cannot open the data afterwards: make a backup first.\n\n" +
+				"Example:\n   klatch admin retention enable",
+			Flags: destroyFlags(),
+		}, func(e *adminCommand) error {
+			return e.changeRetention("POST", collection("retention/enable"), map[string]any{}, "", "the store has format 2")
+		}))
+}
+
+// retentionOf returns the path of the retention that --room selects, and whose it is.
+func retentionOf(e *adminCommand) (t target, owner string, err error) {
+	if !e.IsSet("room") {
+		return collection("retention"), "the server", nil
+	}
+	if owner = e.String("room"); owner == "" {
+		return t, "", terminal.UsageErrorf(e.Context, "--room is empty: omit it, or give a name")
+	}
+	return resource("room", owner).part("retention"), owner, nil
+}
+
+func showRetention(e *adminCommand) error {
+	t, _, err := retentionOf(e)
+	if err != nil {
+		return err
+	}
+	response, err := e.node.call(e.Context.Context, "GET", t, nil)
+	if err != nil {
+		return err
+	}
+	if !e.IsSet("room") {
+		return printResult(e, response, writeRetention)
+	}
+	return printResult(e, response, func(w io.Writer, r *erasure.RoomRetention) error {
+		return terminal.WriteFields(w, "keeps messages", erasure.KeepText(r.Keep), "own setting", ownText(r.Own), "server", erasure.KeepText(r.Server), "hold", holdText(r.Hold))
+	})
+}
+
+func ownText(keep *int64) string {
+	if keep == nil {
+		return "as the server"
+	}
+	return erasure.KeepText(*keep)
+}
+
+func holdText(h *erasure.Hold) string {
+	if h == nil {
+		return "-"
+	}
+	return strings.TrimSuffix("since "+timeText(h.At)+": "+h.Reason, ": ")
+}
+
+func writeRetention(w io.Writer, r *erasure.Retention) error {
+	fields := []string{"keeps messages", erasure.KeepText(r.Keep), "store format", map[bool]string{false: "1", true: "2"}[r.Enabled]}
+	for _, m := range r.BlockedBy {
+		fields = append(fields, "format 2 waits for", fmt.Sprintf("%s (%s), which is %s", m.ID, m.Name, m.State))
+	}
+	if r.Paused != "" {
+		fields = append(fields, "paused", r.Paused)
+	}
+	if r.Delay > 0 {
+		fields = append(fields, "delayed by", fmt.Sprintf("%s in which no node ran, or by which a clock jumped; set the retention again to end the delay", time.Duration(r.Delay)*time.Second))
+	}
+	if err := terminal.WriteFields(w, fields...); err != nil || len(r.Rooms) == 0 {
+		return err
+	}
+	table := terminal.NewTabwriter(w)
+	fmt.Fprintln(table, "\nROOM\tKEEPS MESSAGES\tHOLD")
+	for _, room := range r.Rooms {
+		fmt.Fprintf(table, "%s\t%s\t%s\n", terminal.Printable(roomText(room.Room, room.Name, room.Deleted)), ownText(room.Keep), terminal.Printable(holdText(room.Hold)))
+	}
+	return table.Flush()
+}
+
+func setRetention(e *adminCommand) error {
+	t, owner, err := retentionOf(e)
+	if err != nil {
+		return err
+	}
+	var keep *int64
+	switch text := strings.ToLower(e.Args().First()); {
+	case slices.Contains([]string{"forever", "for ever", "off", "0"}, text):
+		keep = new(int64)
+	case text == "default" && !e.IsSet("room"):
+		return terminal.UsageErrorf(e.Context, "default needs --room; to keep all messages, write forever")
+	case text != "default":
+		d, err := parseSpan(e.Args().First())
+		if err != nil || d < time.Second {
+			return terminal.UsageErrorf(e.Context, "%q is not a valid retention: write 12h, 90d, 52w or forever", e.Args().First())
+		}
+		keep = new(seconds(d))
+	}
+	how := "for " + strings.TrimPrefix(ownText(keep), "for ")
+	if keep == nil {
+		how = "as long as the server"
+	}
+	return e.changeRetention("PUT", t, map[string]any{"keep_s": keep}, fmt.Sprintf("make %s keep messages %s", owner, how), fmt.Sprintf("%s keeps messages %s", owner, how))
+}
+
+// changeRetention sends a change, and asks first if the node responds with a preview.
+func (e *adminCommand) changeRetention(method string, t target, in map[string]any, what, done string) error {
+	in["dry_run"] = e.Bool("dry-run")
+	for {
+		response, err := e.node.call(e.Context.Context, method, t, in)
+		if err != nil {
+			return err
+		}
+		var r erasure.RetentionResult
+		if err := json.Unmarshal(response, &r); err != nil {
+			return fmt.Errorf("read the node's response: %w", err)
+		}
+		if r.Applied {
+			return printResult(e, response, func(io.Writer, *erasure.RetentionResult) error {
+				return e.printf("%s", strings.Join(append([]string{done}, removal(&r, "removing")...), "; "))
+			})
+		}
+		if in["confirm"] == true {
+			return errors.New("the node did not apply the change after the confirmation: try again")
+		}
+		parts := removal(&r, "remove")
+		if what != "" {
+			parts = slices.Insert(parts, 0, what)
+		}
+		if r.UpgradesStore {
+			parts = append(parts, formatWarning)
+		} else if what == "" {
+			parts = []string{"change nothing: " + done}
+		}
+		if yes, err := e.confirm("%s", strings.Join(parts, ", and ")); err != nil {
+			return err
+		} else if !yes {
+			return printResult(e, response, func(io.Writer, *erasure.RetentionResult) error { return nil })
+		}
+		in["confirm"] = true
+	}
+}
+
+// removal describes the messages that a change removes, if it shortens anything.
+func removal(r *erasure.RetentionResult, verb string) []string {
+	if r.Before == 0 {
+		return nil
+	}
+	text := fmt.Sprintf("%s all from before %s (messages: %d, rooms: %d, files: %s", verb, timeText(r.Before), r.Messages, r.Rooms, byteText(r.FileBytes))
+	if r.HeldRooms > 0 {
+		text += fmt.Sprintf("; rooms that follow when their hold is lifted: %d", r.HeldRooms)
+	}
+	return []string{text + ")"}
+}
+
+func roomHoldCommand() *cli.Command {
+	return newCommand(&cli.Command{
+		Name: "hold", Usage: "keep everything in a room from expiring and from being erased", ArgsUsage: "ROOM",
+		Description: "Members do not see the hold, and can still delete and edit: the old text then stays on the disks. Name a deleted room by its id. klatch admin retention show lists the holds.\n\n" +
+			"Example:\n   klatch admin room hold lobby --reason \"case 17\"",
+		Flags: []cli.Flag{&cli.StringFlag{Name: "reason", Usage: "`TEXT` for other administrators"}},
+	}, func(e *adminCommand) error {
+		room := e.Args().First()
+		return e.change("PUT", resource("room", room).part("hold"), erasure.NewHold{Reason: e.String("reason")}, "%s is on hold", room)
+	})
+}
+
+func roomReleaseCommand() *cli.Command {
+	return newCommand(&cli.Command{
+		Name: "release", Usage: "lift a room's hold", ArgsUsage: "ROOM",
+		Description: "Messages that are older than its retention expire at once, and the next erasure removes what was deleted in it.\n\nExample:\n   klatch admin room release lobby --yes",
+		Flags:       destroyFlags(),
+	}, func(e *adminCommand) error {
+		room := e.Args().First()
+		if yes, err := e.confirm("lift the hold of %s, so that its old and deleted messages are removed", room); err != nil || !yes {
+			return err
+		}
+		return e.change("DELETE", resource("room", room).part("hold"), nil, "%s is not on hold", room)
+	})
+}

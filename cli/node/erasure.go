@@ -1,0 +1,46 @@
+package node
+
+import (
+	"context"
+	"time"
+
+	"github.com/klatch-chat/klatch/cli/config"
+	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/erasure"
+	"github.com/klatch-chat/klatch/storage"
+	"github.com/klatch-chat/klatch/storage/files"
+)
+
+// startErasure starts erasure and retention. Until the node has joined its cluster they only wait.
+func (n *node) startErasure(c config.Config, e *engine.Engine, store *storage.Store, uploads *files.Store, now func() time.Time) {
+	type progress = func(phase string, done, total uint64)
+	settings := erasure.Config{Every: c.EraseEvery, Now: now, Logger: n.log}
+	settings.Steps = []erasure.Step{func(ctx context.Context, order engine.ID, tell progress) error {
+		if done, err := store.HasErased(order); done || err != nil {
+			return err
+		}
+		_, err := store.Erase(ctx, order, func(at storage.CheckProgress) { tell(at.Phase, at.Done, at.Total) })
+		return err
+	}}
+	if n.members != nil {
+		settings.Members = n.members.erasureMembers
+	}
+	n.erasure = erasure.Start(e, settings)
+	n.close = append(n.close, n.erasure.Close)
+}
+
+func (m *membership) erasureMembers() (list []erasure.Member) {
+	if !m.hasJoined() {
+		return nil
+	}
+	for _, o := range m.Members() {
+		list = append(list, erasure.Member{ID: o.Node, Name: o.Address, Reachable: o.State == "self" || o.State == "alive", Ready: o.Ready, Format: map[bool]int{true: 2}[o.State == "self"]})
+	}
+	return list
+}
+
+var erasureMetrics = []metric[erasure.Stats]{
+	gauge("erasure_age_seconds", "Time since this node last finished an erasure; 0 if it never has. It also grows while nothing changes.", func(s erasure.Stats) float64 { return s.Age.Seconds() }),
+	gauge("erasure_pending_seconds", "How long this node has had an erasure to finish, or one to order; 0 if it has none.", func(s erasure.Stats) float64 { return s.Pending.Seconds() }),
+	counter("expired_messages", "Messages that this node has removed for the whole cluster, by retention or with a deleted room.", func(s erasure.Stats) float64 { return float64(s.Expired) }),
+}
