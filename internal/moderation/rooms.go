@@ -22,12 +22,13 @@ const (
 var (
 	roomRules = engine.RecordType[int]{Name: engine.RecordRoomRule}
 	roomBans  = engine.RecordType[banRecord]{Name: engine.RecordRoomBan, Limit: maxRoomBans}
+	// banReasons belong to the banned user, by room, so that they are erased with the account.
+	banReasons = engine.RecordType[string]{Name: "user.ban_reason"}
 )
 
 type banRecord struct {
-	Reason string      `json:"reason,omitempty"`
-	By     engine.ID   `json:"by,omitzero"`
-	At     engine.Time `json:"at"`
+	By engine.ID   `json:"by,omitzero"`
+	At engine.Time `json:"at"`
 }
 
 // RulesChange lists the rules of a room to change.
@@ -123,12 +124,14 @@ func ban(ctx context.Context, c *feature.Call, in NewRoomBan) (none feature.None
 	}
 	err = c.Update(ctx, func(u *engine.Update) error {
 		at := u.Now()
-		old, banned, err := roomBans.Get(u, room, user.ID.String())
+		_, banned, err1 := roomBans.Get(u, room, user.ID.String())
+		changed, err2 := setReason(u, c.Room, user.ID, reason)
+		err := cmp.Or(err1, err2)
 		if err == nil {
 			err = setRule(u, c.Room, engine.RuleAny, 1)
 		}
-		if err == nil && (!banned || old.Reason != reason || in.DeleteMessages) {
-			err = roomBans.Set(u, room, user.ID.String(), banRecord{reason, c.Who.User, at})
+		if err == nil && (!banned || changed || in.DeleteMessages) {
+			err = roomBans.Set(u, room, user.ID.String(), banRecord{c.Who.User, at})
 		}
 		if err == nil && in.DeleteMessages {
 			err = job.store(u, at)
@@ -147,6 +150,22 @@ func ban(ctx context.Context, c *feature.Call, in NewRoomBan) (none feature.None
 	return none, err
 }
 
+// setReason stores the reason of a ban, or removes it if it is empty.
+func setReason(u *engine.Update, room, user engine.ID, reason string) (changed bool, err error) {
+	owner := engine.RecordOwner{User: user}
+	old, _, err := banReasons.Get(u, owner, room.String())
+	switch {
+	case err != nil || old == reason:
+		return false, err
+	case reason == "":
+		return true, banReasons.Remove(u, owner, room.String())
+	}
+	if err = banReasons.Set(u, owner, room.String(), reason); errors.Is(err, engine.ErrNotFound) {
+		return false, nil // the account is deleted
+	}
+	return true, err
+}
+
 // RoomUnban names the user whose ban to lift. They do not become a member again.
 type RoomUnban struct {
 	User string `json:"user" schema:"Ref" arg:"USER"`
@@ -162,7 +181,8 @@ func unban(ctx context.Context, c *feature.Call, in RoomUnban) (none feature.Non
 	}
 	return none, c.Update(ctx, func(u *engine.Update) error {
 		job := purgeJob{User: user.ID, Room: c.Room}
-		return errors.Join(roomBans.Remove(u, engine.RecordOwner{Room: c.Room}, user.ID.String()), purgeJobs.Remove(u, engine.RecordOwner{}, job.key()))
+		_, err := setReason(u, c.Room, user.ID, "")
+		return errors.Join(err, roomBans.Remove(u, engine.RecordOwner{Room: c.Room}, user.ID.String()), purgeJobs.Remove(u, engine.RecordOwner{}, job.key()))
 	})
 }
 
@@ -187,8 +207,12 @@ func listBans(_ context.Context, c *feature.Call, _ feature.None) (RoomBanList, 
 	records, err := roomBans.List(store, engine.RecordOwner{Room: c.Room})
 	for _, r := range records {
 		id, _ := engine.ParseID(r.Key)
+		reason, _, err := banReasons.Get(store, engine.RecordOwner{User: id}, c.Room.String())
+		if err != nil {
+			return l, err
+		}
 		if u, err := store.User(id); err == nil {
-			l.Items = append(l.Items, RoomBan{u, r.Value.Reason, r.Value.By, r.Value.At})
+			l.Items = append(l.Items, RoomBan{u, reason, r.Value.By, r.Value.At})
 		} else if !errors.Is(err, engine.ErrNotFound) {
 			return l, err
 		}
