@@ -21,9 +21,16 @@ func (n *node) startErasure(c config.Config, e *engine.Engine, store *storage.St
 		}
 		_, err := store.Erase(ctx, order, func(at storage.CheckProgress) { tell(at.Phase, at.Done, at.Total) })
 		return err
+	}, func(ctx context.Context, _ engine.ID, tell progress) error {
+		tell("files", 0, 0)
+		return uploads.Erase(ctx)
 	}}
 	if n.members != nil {
 		settings.Members = n.members.erasureMembers
+		settings.Steps = append(settings.Steps, func(ctx context.Context, order engine.ID, tell progress) error {
+			tell("stream", 0, 0)
+			return n.members.Erase(ctx, order)
+		})
 	}
 	n.erasure = erasure.Start(e, settings)
 	n.close = append(n.close, n.erasure.Close)
@@ -34,7 +41,7 @@ func (m *membership) erasureMembers() (list []erasure.Member) {
 		return nil
 	}
 	for _, o := range m.Members() {
-		list = append(list, erasure.Member{ID: o.Node, Name: o.Address, Reachable: o.State == "self" || o.State == "alive", Ready: o.Ready, Format: map[bool]int{true: 2}[o.State == "self"]})
+		list = append(list, erasure.Member{ID: o.Node, Name: o.Address, Reachable: o.Reachable(), Ready: o.Ready, Format: o.Format})
 	}
 	return list
 }
