@@ -142,7 +142,7 @@ func (c *eventReader) redactRecords(events []exportedEvent) error {
 		p := e.Payload.(*engine.RecordSet)
 		deleted, err1 := ownerDeleted(get, &e, p)
 		version, err2 := recordVersion(get, cmp.Or(e.Room, e.User), p)
-		expired, err3 := c.expired(e.Room, p.Message)
+		expired, err3 := c.expired(e.Room, subjectOf(&e))
 		switch err := errors.Join(err1, err2, err3); {
 		case err != nil:
 			return fmt.Errorf("event %s/%d: %w", e.Origin, e.Seq, err)

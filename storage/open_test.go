@@ -85,7 +85,7 @@ func TestOpenOtherProcess(t *testing.T) {
 func TestOpenNewer(t *testing.T) {
 	mem := vfs.NewMem()
 	s := openMem(t, mem)
-	if err := s.db.Set(localKey(localFormat), appendCount(nil, formatVersion+1), pebble.Sync); err != nil {
+	if err := s.db.Set(localKey(localFormat), appendCount(nil, NewestFormat+1), pebble.Sync); err != nil {
 		t.Fatal(err)
 	}
 	s.Close()

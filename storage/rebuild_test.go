@@ -294,7 +294,7 @@ func TestRebuildCancelled(t *testing.T) {
 // TestRebuildFormat: a store of another format is not this version's to rebuild.
 func TestRebuildFormat(t *testing.T) {
 	p := newPatient(t, vfs.NewMem(), "data")
-	if err := p.s.db.Set(localKey(localFormat), binary.AppendUvarint(nil, formatVersion+1), pebble.Sync); err != nil {
+	if err := p.s.db.Set(localKey(localFormat), binary.AppendUvarint(nil, NewestFormat+1), pebble.Sync); err != nil {
 		t.Fatal(err)
 	}
 	p.close()

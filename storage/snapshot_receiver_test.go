@@ -146,7 +146,7 @@ func TestSeedForged(t *testing.T) {
 	newer := good
 	newer.kinds.add(250)
 	format := good
-	format.format++
+	format.format = NewestFormat + 1
 	elsewhere := good
 	elsewhere.position = elsewhere.position.With(6, 1)
 	for name, c := range map[string]struct {

@@ -51,7 +51,9 @@ func subjectOf(e *engine.Event) engine.ID {
 	case *engine.Attached:
 		return p.Message
 	case *engine.RecordSet:
-		return p.Message
+		if !p.OutlivesOwner() {
+			return p.Message
+		}
 	}
 	return engine.ID{}
 }

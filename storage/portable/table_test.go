@@ -52,7 +52,7 @@ func compareForm(t *testing.T, where string, of reflect.Type, f *field) {
 	}
 	want := map[reflect.Type]form{
 		reflect.TypeFor[string](): formText, reflect.TypeFor[bool](): formFlag, reflect.TypeFor[engine.ID](): formID,
-		reflect.TypeFor[[]byte](): formBytes, reflect.TypeFor[engine.FileHash](): formHash, reflect.TypeFor[int64](): formCount, reflect.TypeFor[int](): formCount, reflect.TypeFor[engine.Time](): formTime,
+		reflect.TypeFor[[]byte](): formBytes, reflect.TypeFor[engine.FileHash](): formHash, reflect.TypeFor[int64](): formCount, reflect.TypeFor[int](): formCount, reflect.TypeFor[uint64](): formCount, reflect.TypeFor[engine.Time](): formTime,
 		reflect.TypeFor[engine.Role](): formRole, reflect.TypeFor[engine.StreamState](): formText, reflect.TypeFor[[]engine.ID](): formIDs,
 	}
 	form, ok := want[of]
