@@ -185,7 +185,7 @@ func (r *threadReader) candidates() ([]ID, error) {
 func (item *activityItem) load() (entry ActivityEntry, err error) {
 	r := item.reader
 	load := func(id ID) (Message, error) {
-		m, err := r.engine.store.Message(r.room.ID, id, r.user)
+		m, err := r.engine.threadRoot(r.room.ID, id, r.user)
 		r.engine.streams.fill(&m)
 		return m, err
 	}

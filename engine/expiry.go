@@ -93,6 +93,20 @@ func hasExpired(from Store, room, message ID) bool {
 	return err == nil && message.Compare(before) < 0
 }
 
+// threadRoot returns the first message of a thread. One that has expired counts as deleted while it
+// has replies.
+func (e *Engine) threadRoot(room, id, reader ID) (Message, error) {
+	m, err := e.store.Message(room, id, reader)
+	if !errors.Is(err, ErrNotFound) || !hasExpired(e.store, room, id) {
+		return m, err
+	}
+	replies, failed := e.store.Replies(room, id, Range{Limit: 1}, ID{})
+	if failed != nil || len(replies.Items) == 0 {
+		return m, firstError(failed, err)
+	}
+	return Message{ID: id, Room: room, At: id.Time(), Deleted: true}, nil
+}
+
 // ErasedName returns what erasure leaves of a deleted room's name: "~" and a hash. It still keeps the
 // name from leading to another room unnoticed. No name that users choose has a "~".
 func ErasedName(name string) string {

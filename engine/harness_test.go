@@ -138,6 +138,7 @@ type notice struct {
 	Role      string    `json:"role"`
 	Members   int       `json:"members"`
 	By        engine.ID `json:"by"`
+	Before    engine.ID `json:"before"`
 
 	Author     *engine.User `json:"author"`
 	CatchingUp bool         `json:"catching_up"`

@@ -192,7 +192,7 @@ func (e *Engine) checkPost(n NewMessage) (data string, err error) {
 // postEvent returns the event of a post. It encodes it here, so that the committer need not.
 func (e *Engine) postEvent(who *Identity, n NewMessage, data string) (ev *Event, err error) {
 	if !n.ReplyTo.IsZero() {
-		if _, err := e.store.Message(n.Room, n.ReplyTo, ID{}); err != nil {
+		if _, err := e.threadRoot(n.Room, n.ReplyTo, ID{}); err != nil {
 			if errors.Is(err, ErrNotFound) {
 				err = invalidField("reply_to", "unknown", "the room has no such message")
 			}
@@ -434,7 +434,7 @@ func (e *Engine) Replies(who *Identity, room, parent ID, r Range) (Page, error) 
 	if _, _, err := e.enter(who, room, actRead); err != nil {
 		return Page{}, err
 	}
-	if _, err := e.store.Message(room, parent, ID{}); err != nil && !hasExpired(e.store, room, parent) {
+	if _, err := e.threadRoot(room, parent, ID{}); err != nil {
 		return Page{}, err
 	}
 	return e.streams.fillPage(e.store.Replies(room, parent, r, who.User))

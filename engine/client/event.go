@@ -24,6 +24,8 @@ const (
 	TypePresence       = "presence"        // Presence
 	TypeSignal         = "signal"          // Signal
 	TypeError          = "error"           // Refusal: of no call of this client
+
+	TypeMessagesExpired = "messages_expired" // Expired
 )
 
 // Event is a notice of the server. It is valid until OnEvent returns.
@@ -88,6 +90,12 @@ type Deleted struct {
 	ID        string `json:"id"`
 	User      string `json:"user"`
 	Duplicate bool   `json:"duplicate"` // hidden because another node has an earlier post with its nonce
+}
+
+// Expired says that the messages of a room whose IDs are less than Before are gone.
+type Expired struct {
+	Room   string `json:"room"`
+	Before string `json:"before"`
 }
 
 // Reaction is a user's reaction, and the emoji's new count.
