@@ -424,7 +424,7 @@ func (w *window) inArabic(url string) *window {
 
 func shootInArabic(ada *window, n *node) {
 	w := ada.inArabic(n.url() + "/#/admin/settings")
-	for _, section := range strings.Fields("reports people rooms invitations bans bots webhooks emoji audit settings overview") {
+	for _, section := range strings.Fields("reports people rooms invitations bans bots webhooks emoji retention audit settings overview") {
 		w.Eval(`location.hash = "#/admin/` + section + `"`)
 		w.Until("see "+section, `document.querySelector("[aria-current]").hash === location.hash && document.querySelector("[data-testid=row], form, .plot polygon")`)
 		w.bothSizes(section, "rtl")

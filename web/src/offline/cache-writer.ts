@@ -9,7 +9,8 @@ import type { ReadonlySignal } from "@preact/signals";
 import type { AccountDatabase } from "./account-database.ts";
 import { done, writing } from "./indexeddb.ts";
 import { databaseOf, most, type KeptPage, type Overview, type Weight } from "./schema.ts";
-import { dropSnapshot, putSnapshot } from "./snapshot.ts";
+import { putSnapshot } from "./snapshot-writer.ts";
+import { dropSnapshot } from "./snapshot.ts";
 
 const everyMs = 2000;
 const idleWithin = 5000;

@@ -43,6 +43,11 @@ export class Drafts {
     this.set(`${place}#edit`, edit ? JSON.stringify(edit) : "");
   }
 
+  /** Returns the places that have an edit in progress. */
+  edited(): string[] {
+    return this.texts.peekKeys().flatMap((key) => (key.endsWith("#edit") ? key.slice(0, -5) : []));
+  }
+
   private watch(key: string): string {
     return this.texts.get(key) ?? "";
   }

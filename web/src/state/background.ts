@@ -6,6 +6,7 @@ import { followCustomEmoji } from "./custom-emoji.ts";
 import { refreshCommunity } from "./community-loader.ts";
 import { roomName } from "./room-text.ts";
 
+export { followDeadEdits } from "./dead-edits.ts";
 export { followRights } from "./rights-loader.ts";
 
 /** Returns the user's activity, which stays current from now on. */

@@ -339,8 +339,11 @@ export class Chat {
     client.on("ready", (n) => {
       this.enter(n.user);
       void this.loadBlocked().catch((e: unknown) => console.warn(errorText(e)));
-      void background().then(({ connected, followRights, watchActivity }) => {
-        if (!this.activity.peek()) followRights(client.core, this.rooms.open, this.blocked);
+      void background().then(({ connected, followDeadEdits, followRights, watchActivity }) => {
+        if (!this.activity.peek()) {
+          followRights(client.core, this.rooms.open, this.blocked);
+          followDeadEdits(client.core, this.drafts);
+        }
         this.activity.value ??= watchActivity(client.core);
         connected(client.core);
       }, console.warn);

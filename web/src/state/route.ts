@@ -52,15 +52,6 @@ export const messageHref = ({ room, id }: { room: string; id: string }): string 
 /** Leads to a reply in its thread. Without one, it leads to the first unread reply, or else the last. */
 export const threadHref = (room: string, root: string, reply = ""): string => `${roomHref(room)}/thread/${root}${reply && `/${reply}`}`;
 
-/** A link to a message, to be given to others. */
-export const messageLink = (m: { room: string; id: string }): string => location.origin + location.pathname + messageHref(m);
-
-/** A link by which somebody may register. */
-export const inviteLink = (token: string): string => `${location.origin}${location.pathname}#invite=${encodeURIComponent(token)}`;
-
-/** A link by which somebody sets a new password. */
-export const passwordLink = (token: string): string => `${location.origin}${location.pathname}#password=${encodeURIComponent(token)}`;
-
 /** Navigates. The same address again is a new route too, so a link to a message works each time. */
 export function goTo(href: string): void {
   setEntry(href, {}, href === location.hash || Boolean(entry().layers));

@@ -4,17 +4,14 @@ import { locale } from "../i18n/words.ts";
 import { memo } from "./memo.ts";
 
 /** A format is made when it is first of use: each costs milliseconds, which a start has not. */
-function format(options: Intl.DateTimeFormatOptions): () => Intl.DateTimeFormat {
+export function format(options: Intl.DateTimeFormatOptions): () => Intl.DateTimeFormat {
   let made: Intl.DateTimeFormat | undefined;
   return () => (made ??= new Intl.DateTimeFormat(locale, options));
 }
 
 const clock = format({ hour: "numeric", minute: "2-digit" });
 const full = format({ dateStyle: "full", timeStyle: "short" });
-const brief = format({ dateStyle: "medium", timeStyle: "short" });
 const day = format({ weekday: "long", day: "numeric", month: "long" });
-const dayAndHour = format({ day: "numeric", month: "short", hour: "numeric", minute: "2-digit" });
-const shortDay = format({ dateStyle: "medium" });
 const dayOfYear = format({ day: "numeric", month: "long", year: "numeric" });
 
 export const clockTime = memo((at) => clock().format(new Date(at)), 2000);
@@ -26,16 +23,6 @@ export const shortTime = memo((at) => {
 }, 2000);
 
 export const fullTime = memo((at) => full().format(new Date(at)), 2000);
-
-/** The date and the time on one line. */
-export const briefTime = memo((at) => brief().format(new Date(at)), 200);
-
-/** As little as says when something was: the hour today, and no year in this one. */
-export function pastTime(at: string, now = new Date()): string {
-  const date = new Date(at);
-  if (date.toDateString() === now.toDateString()) return clockTime(at);
-  return (date.getFullYear() === now.getFullYear() ? dayAndHour : shortDay)().format(date);
-}
 
 /** Equal for times of one day, here. */
 export const dayKey = memo((at) => new Date(at).toDateString(), 2000);

@@ -1,7 +1,7 @@
 // What the server last said about the user's activity, and how events and the user's own reading change it.
 
-import type { Activity, ActivityEntry, Counts, Message, Notice, Room, ServerMessageEdited, ThreadState } from "../protocol/types.ts";
-import { edited, editOf, withData } from "./early-updates.ts";
+import type { Activity, ActivityEntry, Counts, Message, Notice, Room, ServerMessageEdited, ServerMessagesExpired, ThreadState } from "../protocol/types.ts";
+import { deleted, edited, editOf, withData } from "./early-updates.ts";
 import { ownCounts } from "./rooms.ts";
 
 /** The newest entries, up to `next`, and the counts of all rooms. */
@@ -94,6 +94,9 @@ export function itemsAfter(list: ActivityList, n: Notice, me: string): ActivityE
     delete message.author;
     return [{ kind: "mention" as const, message, unread: true }, ...items].sort((a, b) => Number(a.message.id < b.message.id) - Number(a.message.id > b.message.id));
   }
+  if (n.type === "messages_expired" && holdsExpired(list, n)) {
+    return items.filter((e) => !isExpired(e.message, n)).map((e) => (e.root && isExpired(e.root, n) ? { ...e, root: deleted(e.root) } : e));
+  }
   if ((n.type !== "message_edited" && n.type !== "message_data") || !holds(list, n.id)) return items;
   const change = (m: Message): Message => (m.id !== n.id ? m : n.type === "message_data" ? withData(m, n.data) : edited(m, editOf(n)));
   return items.map((e) => (e.message.id === n.id || e.root?.id === n.id ? { ...e, message: change(e.message), ...(e.root && { root: change(e.root) }) } : e));
@@ -124,6 +127,8 @@ export function isOutdatedBy(list: ActivityList, n: Notice, previous: Notice | u
       return changesMention(list, n, me);
     case "message_deleted":
       return holds(list, n.id) || (!covers(list, n.id) && (n.user === me || hasUnlisted(list, n.room))); // an own reply marks its thread as read
+    case "messages_expired":
+      return holdsExpired(list, n) || (list.next !== null && hasUnlisted(list, n.room));
     case "thread_updated": // without the user's own last reply, earlier mentions are unread again
       return threadOf(n.id) !== undefined || (previous?.type === "message_deleted" && list.items.some((e) => e.message.reply_to === n.id));
     default:
@@ -147,6 +152,10 @@ function hasUnlisted(list: ActivityList, room: string): boolean {
 }
 
 const holds = ({ items }: ActivityList, id: string): boolean => items.some((e) => e.message.id === id || e.root?.id === id);
+
+const isExpired = (m: Message, n: ServerMessagesExpired): boolean => m.room === n.room && m.id < n.before;
+
+const holdsExpired = ({ items }: ActivityList, n: ServerMessagesExpired): boolean => items.some((e) => isExpired(e.message, n) || (e.root && !e.root.deleted && isExpired(e.root, n)));
 
 /** Reports whether the list would have a message if it mentioned the user. */
 const covers = ({ items, next }: ActivityList, id: string): boolean => next === null || id > (items.at(-1)?.message.id ?? "");

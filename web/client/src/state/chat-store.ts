@@ -209,6 +209,7 @@ export class ChatStore {
       void this.cache?.load(room);
     }
     this.eachTimeline(room, apply);
+    this.cache?.changed(room); // the cache may have the message although the timeline lacks it
   }
 
   private applyNow(n: Notice): void {
@@ -236,6 +237,10 @@ export class ChatStore {
         return this.quotes.update(n.id, (m) => this.streams.fill(m));
       case "message_deleted":
         return this.messageDeleted(n.room, n.id, n.duplicate);
+      case "messages_expired":
+        this.update(n.room, (t) => t.expired(n.before));
+        for (const id of this.quotes.peekKeys()) if (id < n.before && this.quotes.peek(id)!.room === n.room) this.quotes.delete(id);
+        return this.rooms.messagesExpired(n.room, n.before);
       case "thread_updated":
         return this.update(n.room, (t) => t.threadUpdated(n.id, n.thread));
       case "reaction":

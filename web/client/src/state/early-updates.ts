@@ -109,6 +109,6 @@ export function withThread(m: Message, thread: Thread | undefined): Message {
 }
 
 export function deleted(m: Message): Message {
-  const { reactions: _reactions, attachments: _attachments, stream: _stream, ...rest } = m;
+  const { reactions: _reactions, attachments: _attachments, stream: _stream, data: _data, ...rest } = m;
   return { ...rest, body: "", deleted: true };
 }

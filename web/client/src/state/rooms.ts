@@ -111,6 +111,11 @@ export class Rooms {
     this.count(room, (c) => c.deleted(id));
   }
 
+  messagesExpired(room: string, before: string): void {
+    this.revise(room);
+    this.count(room, (c) => c.expired(before));
+  }
+
   /** Moves the user's read marker in this store only. */
   markRead(room: string, id: string): void {
     this.count(room, (c) => c.read(id));

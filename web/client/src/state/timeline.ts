@@ -30,6 +30,7 @@ export class Timeline {
   private readonly early = new EarlyUpdates();
   private readonly strays = new Set<string>(); // ids that are in no span yet
   private stale: Set<string> | null = null; // ids from before a reset, until a new page confirms them
+  private expiredBefore = beginning; // a late page must not bring older messages back
   private posts = 0;
   private readonly version = signal(0); // of the list and the spans
   private readonly place = signal(live);
@@ -185,6 +186,7 @@ export class Timeline {
   addPolled(p: Page): void {
     const last = this.newest()?.id ?? beginning;
     batch(() => {
+      if (p.prev === null) for (const id of this.keys.keys()) if (id < (p.items[0]?.id ?? live)) this.drop(id); // they have expired
       if (startOf(p) > last) {
         this.spans.cut({ from: beginning, to: last });
         if (!this.following && this.place.peek() === live) this.place.value = last;
@@ -353,6 +355,18 @@ export class Timeline {
     if (this.drop(id)) this.listChanged();
   }
 
+  /** The messages with a smaller id are gone. */
+  expired(before: string): void {
+    if (before > this.expiredBefore) this.expiredBefore = before;
+    batch(() => {
+      for (const id of this.keys.keys()) if (id < before) this.drop(id);
+      if (this.spans.at(before)) this.spans.add({ from: beginning, to: before });
+      else this.spans.cut({ from: before, to: live });
+      if (!this.spans.at(this.place.peek())) this.place.value = live;
+      this.listChanged();
+    });
+  }
+
   reacted(id: string, emoji: string, count: number, me: boolean | null): void {
     if (!this.change(id, (m) => react(m, emoji, count, me))) this.early.reacted(id, emoji, count, me);
   }
@@ -374,7 +388,7 @@ export class Timeline {
   private addMessage(received: Message, ownView: boolean, polled = false): boolean {
     const wasStale = this.stale?.delete(received.id) || polled;
     const m = this.early.take(this.fill(received));
-    if (!m) return false;
+    if (!m || m.id < this.expiredBefore) return false;
     const old = this.peekId(m.id);
     if (old) {
       const had = old.shown.peek().message;

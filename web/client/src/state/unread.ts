@@ -94,6 +94,15 @@ export class UnreadCounter {
     return true;
   }
 
+  /** The messages with a smaller id are gone. */
+  expired(before: string): boolean {
+    for (const id of this.tracked.keys()) if (id < before) this.tracked.delete(id);
+    if (this.last && this.last.id < before) this.last = null;
+    if (this.lastArrived && this.lastArrived.id < before) this.lastArrived = null;
+    if (this.baseline < before) this.base = { unread: 0, mentions: 0 };
+    return this.marker >= before || this.baseIsEmpty;
+  }
+
   /** Moves the user's read marker, never backwards. */
   read(id: string): boolean {
     if (id <= this.marker) return true;

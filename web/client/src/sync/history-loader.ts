@@ -1,5 +1,5 @@
 import { batch, signal, untracked } from "@preact/signals-core";
-import { isTemporary, retryAfter } from "../protocol/errors.ts";
+import { hasCode, isTemporary, retryAfter } from "../protocol/errors.ts";
 import type { Page } from "../protocol/types.ts";
 import type { ChatStore } from "../state/chat-store.ts";
 import { SignalMap } from "../state/signal-map.ts";
@@ -120,12 +120,14 @@ export class HistoryLoader {
     this.resumed.value = this.resumed.peek() + 1;
   }
 
-  /** Requests a page, and adds it nowhere. A thread begins with its root. */
+  /** Requests a page, and adds it nowhere. A thread begins with its root, unless that has expired before its replies. */
   async fetch(key: string, query: PageQuery): Promise<Page> {
     const [room, root] = parseTimelineKey(key);
     if (!root) return this.api.messages(room, { ...query, collapsed: true });
-    const [page, first] = await Promise.all([this.api.replies(room, root, query), this.api.message(room, root)]);
-    return page.prev === null ? { ...page, items: [first, ...page.items] } : page;
+    const replies = this.api.replies(room, root, query);
+    const outlived = (e: unknown) => replies.then((p) => (hasCode(e, "not_found") && (p.items[0] ?? p.prev ?? p.next) ? null : Promise.reject(e)));
+    const [page, first] = await Promise.all([replies, this.api.message(room, root).catch(outlived)]);
+    return first && page.prev === null ? { ...page, items: [first, ...page.items] } : page;
   }
 
   private loadAround(key: string, around: string): Promise<void> {

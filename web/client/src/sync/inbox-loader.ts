@@ -122,6 +122,7 @@ export class InboxLoader implements Part {
       const { type: _type, author: _author, ...message } = n;
       return n.deleted || n.id <= (m?.id ?? "") ? m : this.store.streams.fill(message);
     }
+    if (n.type === "messages_expired") return m && m.id < n.before ? undefined : m;
     if (!m || !("id" in n) || n.id !== m.id) return m;
     if (n.type === "message_edited") return edited(m, editOf(n));
     if (n.type === "message_data") return withData(m, n.data);

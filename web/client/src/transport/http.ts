@@ -47,6 +47,9 @@ export class Http {
     const headers: Record<string, string> = { Accept: "application/json" };
     const init: RequestInit = { method, headers, credentials: "same-origin", signal: AbortSignal.timeout(timeout), ...options };
     if (token) headers["Authorization"] = `Bearer ${token}`;
+    // A browser would keep responses on its disk, with messages that are later deleted. Without our header it would send
+    // no-cache, which bypasses the node's cache. Across origins the header needs a preflight, so apps with tokens are left alone.
+    if (!token && !url.endsWith("/emoji")) [init.cache, headers["Cache-Control"]] = ["no-store", "max-age=0"];
     // Any node then reads this client's own writes. Without a token, a cookie does the same.
     if (token && Date.now() < this.position.until) headers["Klatch-After"] = this.position.value;
     if (body instanceof Blob) {

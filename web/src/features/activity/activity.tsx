@@ -11,7 +11,8 @@ import { errorText } from "../../state/error-text.ts";
 import { shownUnread } from "../../state/room-text.ts";
 import { home, messageHref, openThread, route, threadHref } from "../../state/route.ts";
 import { isolated } from "../../text/isolate.ts";
-import { fullTime, pastTime } from "../../text/time.ts";
+import { pastTime } from "../../text/brief-time.ts";
+import { fullTime } from "../../text/time.ts";
 import { Avatar } from "../../ui/avatar.tsx";
 import { Icon } from "../../ui/icon.tsx";
 

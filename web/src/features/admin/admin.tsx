@@ -25,6 +25,7 @@ import { useOpenReports } from "./open-reports.ts";
 import { Overview } from "./overview.tsx";
 import { People } from "./people.tsx";
 import { Reports } from "./reports.tsx";
+import { Retention } from "./retention.tsx";
 import { Rooms } from "./rooms.tsx";
 import { Settings } from "./settings.tsx";
 import { Webhooks } from "./webhooks.tsx";
@@ -41,6 +42,7 @@ const sections: Record<Section, FunctionComponent<{ open: string }>> = {
   bots: Bots,
   webhooks: Webhooks,
   emoji: Emoji,
+  retention: Retention,
   audit: Audit,
   settings: Settings,
 };

@@ -4,7 +4,8 @@ import type { AuditEntry } from "@klatch/client";
 import { words } from "../../i18n/admin/words.ts";
 import { words as common } from "../../i18n/lazy-words.ts";
 import { isolated } from "../../text/isolate.ts";
-import { briefTime } from "../../text/time.ts";
+import { briefTime } from "../../text/brief-time.ts";
+import { keepText } from "../retention/form.tsx";
 import { duration, number } from "./format.ts";
 
 type Entry = Pick<AuditEntry, "action" | "details" | "object">;
@@ -32,6 +33,7 @@ const labels = (): Texts => ({
   disabled: words.disabled,
   display_name: common.displayName,
   expires_in_s: words.expiresAfter,
+  keep_s: common.keepMessages,
   mention_everyone: words.whoMentionsEveryone,
   name: words.name,
   network: words.network,
@@ -51,7 +53,7 @@ const labels = (): Texts => ({
 
 /** Returns a text for each field. The log has no value for some, and says only that they changed. */
 export function detailsOf({ action, details = {} }: Entry): string[] {
-  const changes = action.startsWith("change_") || action === "set_room_rules";
+  const changes = action.startsWith("change_") || action === "set_room_rules" || action.endsWith("_retention");
   const known = labels();
   return Object.entries(details).flatMap(([field, raw]) => {
     const label = known[field] ?? field.replaceAll("_", " "); // a newer node may know more fields
@@ -65,6 +67,7 @@ export function detailsOf({ action, details = {} }: Entry): string[] {
 }
 
 function valueOf(field: string, value: string): string {
+  if (field === "keep_s") return /^\d+$/.test(value) ? keepText(Number(value)) : words.default;
   if (field.endsWith("_s")) return value === "0" ? words.off : duration(Number(value));
   if (/^\d{4}-\d\d-\d\dT/.test(value)) return briefTime(value);
   if (/^[\d.]+$/.test(value)) return number(Number(value));

@@ -3,7 +3,7 @@ import { words } from "../../i18n/admin/words.ts";
 import type { Chat } from "../../state/chat.ts";
 import { useChat } from "../../state/context.ts";
 import { shownName } from "../../state/user-names.ts";
-import { briefTime } from "../../text/time.ts";
+import { briefTime } from "../../text/brief-time.ts";
 import { Avatar } from "../../ui/avatar.tsx";
 import { get } from "./actions.tsx";
 import { detailsOf, objectOf } from "./audit-details.ts";

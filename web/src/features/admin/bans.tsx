@@ -2,7 +2,7 @@ import { ServerError, type AccountList, type Ban, type BanList, type User, type 
 import { useMemo } from "preact/hooks";
 import { words } from "../../i18n/admin/words.ts";
 import { shownName } from "../../state/user-names.ts";
-import { pastTime } from "../../text/time.ts";
+import { pastTime } from "../../text/brief-time.ts";
 import { Avatar } from "../../ui/avatar.tsx";
 import type { Field } from "../../ui/form.tsx";
 import { ask, change, confirmed, get, type Action } from "./actions.tsx";

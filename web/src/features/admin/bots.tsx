@@ -2,7 +2,7 @@ import type { Account, IssuedToken } from "@klatch/client";
 import { words } from "../../i18n/admin/words.ts";
 import { words as common } from "../../i18n/lazy-words.ts";
 import { shownName } from "../../state/user-names.ts";
-import { briefTime } from "../../text/time.ts";
+import { briefTime } from "../../text/brief-time.ts";
 import { ask, change, reveal } from "./actions.tsx";
 import { day, durations } from "./format.ts";
 import { Heading, List, type Row } from "./list.tsx";

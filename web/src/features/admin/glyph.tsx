@@ -13,6 +13,7 @@ const paths = {
   bots: "M5 9h14v10H5zM12 9V5M9.5 13v1.5M14.5 13v1.5M2.5 13v2M21.5 13v2",
   webhooks: "M13 3 5 13.5h6L10 21l9-11h-6z",
   emoji: `${ring}M8.5 14.5c1.8 2.3 5.2 2.3 7 0M9 9.5v.5M15 9.5v.5`,
+  retention: `${ring}M12 7.5V12l3 2`,
   audit: "M6 3.5h12v17H6zM9 8h6M9 12h6M9 16h3",
   settings: "M4 7h9M19 7h1M4 17h2M12 17h8M16 4.5a2.5 2.5 0 1 1 0 5 2.5 2.5 0 0 1 0-5zM9 14.5a2.5 2.5 0 1 1 0 5 2.5 2.5 0 0 1 0-5z",
   node: "M4 5h16v6H4zM4 13h16v6H4zM7.5 8h.5M7.5 16h.5",

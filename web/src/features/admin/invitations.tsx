@@ -1,10 +1,10 @@
 import { hasCode, type Account, type BanList, type Invitation, type InvitationList, type MadeInvitation, type NewInvitation } from "@klatch/client";
 import { words } from "../../i18n/admin/words.ts";
 import { community } from "../../state/community.ts";
-import { inviteLink } from "../../state/route.ts";
+import { inviteLink } from "../../state/links.ts";
 import { shownName } from "../../state/user-names.ts";
 import { isolated } from "../../text/isolate.ts";
-import { briefTime, pastTime } from "../../text/time.ts";
+import { briefTime, pastTime } from "../../text/brief-time.ts";
 import { ask, change, confirmed, get, reveal, type Action } from "./actions.tsx";
 import { day, durations, number } from "./format.ts";
 import { Tile } from "./glyph.tsx";

@@ -128,7 +128,7 @@ export function List<T>({ load, row, empty, search, children, watch }: ListProps
   );
 }
 
-function RowView({ sign, title, tags, details, body, buttons, menu }: Row) {
+export function RowView({ sign, title, tags, details, body, buttons, menu }: Row) {
   const hidden = present(menu);
   return (
     <li class="admin-row" data-testid="row">

@@ -5,7 +5,7 @@ import { words } from "../../i18n/admin/words.ts";
 import { words as common } from "../../i18n/lazy-words.ts";
 import { errorText, sentence } from "../../state/error-text.ts";
 import { fileSize } from "../../text/filesize.ts";
-import { pastTime } from "../../text/time.ts";
+import { pastTime } from "../../text/brief-time.ts";
 import { get } from "./actions.tsx";
 import { duration, milliseconds, number } from "./format.ts";
 import { Heading } from "./list.tsx";

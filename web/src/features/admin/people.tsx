@@ -1,17 +1,20 @@
 import type { Account, AccountChange, AccountList, BanList, PasswordLink, SessionList } from "@klatch/client";
 import { useSignal } from "@preact/signals";
-import { useEffect } from "preact/hooks";
+import { useEffect, useId } from "preact/hooks";
 import { words } from "../../i18n/admin/words.ts";
 import { words as common } from "../../i18n/lazy-words.ts";
 import type { Chat } from "../../state/chat.ts";
 import { useChat } from "../../state/context.ts";
-import { passwordLink } from "../../state/route.ts";
+import { passwordLink } from "../../state/links.ts";
 import { shownName } from "../../state/user-names.ts";
-import { briefTime, pastTime } from "../../text/time.ts";
+import { briefTime, pastTime } from "../../text/brief-time.ts";
 import { Avatar } from "../../ui/avatar.tsx";
+import { closeDialog } from "../../ui/dialog.tsx";
+import { toast } from "../../ui/toast.tsx";
 import { banAndDelete } from "../moderation/open-dialog.tsx";
+import { downloadExport } from "../settings/export.tsx";
 import { agentOf } from "../settings/user-agent.ts";
-import { change, confirmed, edit, get, reveal, revision, show, type Action } from "./actions.tsx";
+import { attempt, change, confirmed, edit, get, reveal, revision, show, type Action } from "./actions.tsx";
 import { banUser, liftBan } from "./bans.tsx";
 import { Tile } from "./glyph.tsx";
 import { invite } from "./invitations.tsx";
@@ -64,6 +67,7 @@ function personRow(chat: Chat, a: Account, banned: boolean): Row {
     { label: words.changeRole, run: () => askRole(a) },
     !a.bot && !a.disabled && { label: words.passwordLink, run: () => resetPassword(a) },
     sessions(a),
+    { label: words.downloadData, run: () => download(a) },
     other && switchAccount(a),
     other && (banned ? liftBan({ user: a.id }, row.title) : { label: words.ban, danger: true, run: () => banUser(a) }),
     other && { label: common.banAndDelete, danger: true, run: () => banAndDelete(a, () => revision.value++) },
@@ -95,8 +99,35 @@ export function switchAccount(a: Account): Action {
   return confirmed(words.disable, words.disableAsk(shownName(a)), withInvitations(a, words.disableText), () => update(a, { disabled: true }));
 }
 
-export const deleteAccount = (a: Account): Action =>
-  confirmed(words.deleteAccount, words.deleteAsk(shownName(a)), withInvitations(a, words.deleteAccountText), () => change("DELETE", `/admin/users/${a.id}`));
+async function download(a: Account): Promise<void> {
+  toast(common.exportPreparing);
+  await downloadExport(`/admin/users/${a.id}/export`, a.username);
+}
+
+export const deleteAccount = (a: Account): Action => ({ label: words.deleteAccount, danger: true, run: () => show(words.deleteAsk(shownName(a)), <DeleteAccount account={a} />) });
+
+function DeleteAccount({ account: a }: { account: Account }) {
+  const id = useId();
+  const messages = useSignal(false);
+  const agree = (): void => {
+    closeDialog();
+    attempt(() => change("DELETE", `/admin/users/${a.id}${messages.peek() ? "?delete_messages=true" : ""}`));
+  };
+  return (
+    <>
+      <p>{withInvitations(a, words.deleteAccountText)}</p>
+      <div class="field check">
+        <input id={id} type="checkbox" name="delete_messages" aria-describedby={`${id}-hint`} onChange={(e) => (messages.value = e.currentTarget.checked)} />
+        <label for={id}>{words.deleteMessagesToo}</label>
+        <span class="hint" id={`${id}-hint`}>{words.deleteMessagesHint}</span>
+      </div>
+      <div class="choices">
+        <button type="button" onClick={closeDialog}>{common.cancel}</button>
+        <button type="button" class="danger" onClick={agree}>{words.deleteAccount}</button>
+      </div>
+    </>
+  );
+}
 
 /** Lists a person's devices, or a bot's tokens. */
 export function sessions(a: Account): Action {

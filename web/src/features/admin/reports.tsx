@@ -8,7 +8,7 @@ import { roomName } from "../../state/room-text.ts";
 import { messageHref } from "../../state/route.ts";
 import { shownName } from "../../state/user-names.ts";
 import { isolated } from "../../text/isolate.ts";
-import { pastTime } from "../../text/time.ts";
+import { pastTime } from "../../text/brief-time.ts";
 import { Avatar } from "../../ui/avatar.tsx";
 import { banAndDelete, banFromRoom } from "../moderation/open-dialog.tsx";
 import { change, confirmed, get, revision } from "./actions.tsx";

@@ -4,7 +4,7 @@ import { words as common } from "../../i18n/lazy-words.ts";
 import { useChat } from "../../state/context.ts";
 import { roomName } from "../../state/room-text.ts";
 import { goTo, roomHref } from "../../state/route.ts";
-import { pastTime } from "../../text/time.ts";
+import { pastTime } from "../../text/brief-time.ts";
 import { toast } from "../../ui/toast.tsx";
 import { addEveryone } from "../rooms/add-everyone.tsx";
 import { makeRoom } from "../rooms/open-dialog.tsx";
@@ -12,6 +12,7 @@ import { ask, change, confirmed, edit, get, revision } from "./actions.tsx";
 import { duration, durations } from "./format.ts";
 import { Tile } from "./glyph.tsx";
 import { Heading, List, type Row } from "./list.tsx";
+import { holdRoom, roomRetention } from "./retention.tsx";
 
 const load = (search: string, after: string) => get<AdminRoomList>("/admin/rooms", { kind: "named", search, after });
 
@@ -38,6 +39,8 @@ function row(r: AdminRoom): Row {
     menu: [
       !r.private && { label: common.open, run: () => goTo(roomHref(r.id)) },
       !r.archived && { label: words.rules, run: () => askRules(r) },
+      roomRetention(r.id, title),
+      holdRoom(r.id, title),
       r.default ? { label: words.removeDefault, run: () => update(r, { default: false }) } : !r.private && !r.archived && { label: words.makeDefault, run: () => askDefault(r) },
       r.archived ? { label: words.unarchive, run: () => update(r, { archived: false }) } : confirmed(words.archive, words.archiveAsk(title), words.archiveText, () => update(r, { archived: true })),
       confirmed(common.delete, words.deleteAsk(title), common.deleteRoomText, () => change("DELETE", `/admin/rooms/${r.id}`)),

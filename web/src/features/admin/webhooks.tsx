@@ -4,7 +4,7 @@ import { words as common } from "../../i18n/lazy-words.ts";
 import { base } from "../../offline/base-path.ts";
 import type { Chat } from "../../state/chat.ts";
 import { useChat } from "../../state/context.ts";
-import { pastTime } from "../../text/time.ts";
+import { pastTime } from "../../text/brief-time.ts";
 import type { Field, Values } from "../../ui/form.tsx";
 import { toast } from "../../ui/toast.tsx";
 import { ask, change, confirmed, edit, get, reveal } from "./actions.tsx";

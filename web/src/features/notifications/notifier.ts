@@ -128,6 +128,7 @@ export class Notifier {
     });
     onWatched(close);
     chat.client.on("message_deleted", ({ id }) => isEnabled() && closeIf(({ message }) => message === id));
+    chat.client.on("messages_expired", (n) => isEnabled() && closeIf(({ room, message }) => room === n.room && message < n.before));
     chat.client.on("user_changed", () => closeIf(() => true));
 
     // Deletions are missed before this part loads, and when a connection cannot resume.

@@ -41,10 +41,13 @@ export class Pins {
 
   apply(n: Notice): void {
     if (n.type === "reset" || (n.type === "ready" && !(n.resumed && this.known.peek()))) return void this.show(this.room);
-    if ((n.type !== "pin_changed" && n.type !== "message_deleted" && n.type !== "message_edited") || n.room !== this.room) return;
+    if ((n.type !== "pin_changed" && n.type !== "message_deleted" && n.type !== "message_edited" && n.type !== "messages_expired") || n.room !== this.room) return;
     this.loading?.push(n);
     const by = new Map(this.by.peek());
-    if (n.type === "message_edited") {
+    if (n.type === "messages_expired") {
+      for (const id of by.keys()) if (id < n.before) by.delete(id);
+      if (by.size < this.by.peek().size) this.by.value = by;
+    } else if (n.type === "message_edited") {
       if (by.has(n.id)) this.edits.value++;
     } else if (n.type === "pin_changed" && n.pinned) {
       this.by.value = by.set(n.id, n.by ?? "");

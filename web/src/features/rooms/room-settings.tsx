@@ -27,6 +27,7 @@ import { Section } from "../../ui/section.tsx";
 import { mayRemove } from "../moderation/may-remove.ts";
 import { RoomBans, RoomRules } from "../moderation/room-moderation.tsx";
 import { showPerson } from "../people/open-dialog.tsx";
+import { RoomRetention } from "../retention/room-retention.tsx";
 import { Saved } from "../settings/settings.tsx";
 import { AddEveryone } from "./add-everyone.tsx";
 
@@ -51,6 +52,7 @@ export function RoomSettings({ chat, id }: { chat: Chat; id: string }) {
         </Section>
       )}
       {can(id, "set_rules") && <RoomRules chat={chat} room={r} />}
+      <RoomRetention chat={chat} room={id} />
       {!r.direct && (
         <Section title={words.members}>
           {mayOnServer("administer") && !r.private && !r.archived && <ForNewcomers chat={chat} room={r} />}

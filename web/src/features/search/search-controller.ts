@@ -1,6 +1,6 @@
 // Searches while somebody types. The last search wins: those before it are aborted, and their answers do not count.
 
-import { ServerError, type FoundMessage, type SearchPage } from "@klatch/client";
+import { ServerError, type FoundMessage, type Notice, type SearchPage } from "@klatch/client";
 import { signal } from "@preact/signals";
 import { words } from "../../i18n/lazy-words.ts";
 import { api } from "../../state/api.ts";
@@ -20,6 +20,8 @@ const pageSize = 25;
 const mostAgain = 200; // the server's limit
 const mostEmpty = 10; // pages in a row; the server reads 2,000 messages for each
 
+export const missesEvents = (n: Notice): boolean => n.type === "reset" || (n.type === "ready" && !n.resumed);
+
 export class SearchController {
   readonly found = signal<readonly FoundMessage[]>([]);
   readonly state = signal<State>("idle");
@@ -34,7 +36,18 @@ export class SearchController {
   private timer: ReturnType<typeof setTimeout> | undefined;
   private request: AbortController | null = null;
 
-  constructor(private readonly chat: Chat) {}
+  constructor(private readonly chat: Chat) {
+    chat.client.on("event", (n) => this.apply(n));
+  }
+
+  /** Results are kept while the dialog is closed, but never a message that is gone. */
+  private apply(n: Notice): void {
+    const found = this.found.peek();
+    if (missesEvents(n)) this.found.value = []; // the dialog searches again
+    if (n.type !== "messages_expired" && n.type !== "message_deleted") return;
+    const left = found.filter((m) => m.room !== n.room || (n.type === "message_deleted" ? m.id !== n.id : m.id >= n.before));
+    if (left.length < found.length) this.found.value = left;
+  }
 
   /** Whether the results are those of an earlier text. */
   get isStale(): boolean {

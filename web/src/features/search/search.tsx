@@ -13,7 +13,7 @@ import { isComposing, replaceText, touch } from "../../ui/keyboard.ts";
 import { optionId } from "../../ui/option-id.ts";
 import { Suggestions, type Choice } from "../../ui/suggestions.tsx";
 import { namesRooms, partAt, searchable, type Part } from "./filters.ts";
-import { SearchController } from "./search-controller.ts";
+import { missesEvents, SearchController } from "./search-controller.ts";
 import { Results, type Last } from "./search-results.tsx";
 import { choicesFor, meet } from "./search-suggestions.ts";
 
@@ -73,6 +73,7 @@ export function Search({ chat }: { chat: Chat }) {
     finder.again();
     return () => finder.stop();
   }, []);
+  useEffect(() => chat.client.on("event", (n) => missesEvents(n) && finder.again()), []);
   useSignalEffect(() => {
     const at = finder.found.value.findIndex((m) => m.id === kept.shown);
     if (at >= 0) chosen.value = choices.peek().length + at;

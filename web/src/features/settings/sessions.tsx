@@ -6,7 +6,7 @@ import { useEffect, useRef } from "preact/hooks";
 import { words } from "../../i18n/lazy-words.ts";
 import { api } from "../../state/api.ts";
 import { errorText, sentence } from "../../state/error-text.ts";
-import { briefTime } from "../../text/time.ts";
+import { briefTime } from "../../text/brief-time.ts";
 import { agentOf } from "./user-agent.ts";
 
 export function Sessions() {

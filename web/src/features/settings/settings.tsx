@@ -14,6 +14,7 @@ import { Form, type Values } from "../../ui/form.tsx";
 import { PictureField } from "../../ui/picture-field.tsx";
 import { Section } from "../../ui/section.tsx";
 import { NotificationSettings } from "../notifications/settings.tsx";
+import { OwnData } from "./export.tsx";
 import { ProviderLink } from "./provider-link.tsx";
 import { Sessions } from "./sessions.tsx";
 import { Shortcuts } from "./shortcuts.tsx";
@@ -54,6 +55,7 @@ export function Settings({ chat }: { chat: Chat }) {
       <Section title={words.signedIn}>
         <Sessions key={passwords.value} />
       </Section>
+      <OwnData username={me.username} report={chat.report} />
       <div class="section choices">
         <button type="button" onClick={out}>
           {words.signOut}

@@ -5,7 +5,8 @@ import { useEffect } from "preact/hooks";
 import { words } from "../../i18n/lazy-words.ts";
 import { useChat } from "../../state/context.ts";
 import { isolated } from "../../text/isolate.ts";
-import { fullTime, pastTime } from "../../text/time.ts";
+import { pastTime } from "../../text/brief-time.ts";
+import { fullTime } from "../../text/time.ts";
 import { Avatar } from "../../ui/avatar.tsx";
 
 const maxParticipants = 3;

@@ -37,6 +37,10 @@ export function Thread({ room, root }: ThreadProps) {
   useEffect(() => {
     if (gone) closeThread();
   }, [gone]);
+  const rootExpired = useComputed(() => {
+    const t = chat.store.timeline(controller.id);
+    return t.span.value !== undefined && !t.hasOlder && !t.byId(root);
+  }).value;
   const r = chat.store.rooms.get(room);
   const at = route.value;
   const reply = replyOf(at, root);
@@ -68,6 +72,11 @@ export function Thread({ room, root }: ThreadProps) {
         {r?.role && <Follow room={room} root={root} />}
         <IconButton name="close" label={words.closeThread} onClick={closeThread} />
       </header>
+      {rootExpired && (
+        <p class="root-expired" role="status" data-testid="root-expired">
+          {words.rootExpired}
+        </p>
+      )}
       <Conversation controller={controller} label={words.thread} prompt={words.reply} goTo={show} alsoInRoom={alsoInRoom}>
         {can(room, "post") && !editing && (
           <label class="also">

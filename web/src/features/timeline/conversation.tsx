@@ -99,6 +99,8 @@ export async function showMessage(chat: Chat, controller: MessageListController,
     if (!found) await controller.goTo(root);
     if ((linked || !found) && controller.isShown) openThread(room, root, id);
   } catch (e) {
-    chat.report(hasCode(e, "not_found") ? words.goneMessage : errorText(e));
+    if (!hasCode(e, "not_found")) chat.report(errorText(e));
+    else if (chat.store.timeline(room).repliesTo(id).length === 0) chat.report(words.goneMessage);
+    else if (controller.isShown) openThread(room, id); // it has expired before its replies
   }
 }

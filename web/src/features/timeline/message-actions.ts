@@ -4,7 +4,7 @@ import type { Message } from "@klatch/client";
 import { words } from "../../i18n/lazy-words.ts";
 import type { Chat } from "../../state/chat.ts";
 import { can } from "../../state/rights.ts";
-import { messageLink } from "../../state/route.ts";
+import { messageLink } from "../../state/links.ts";
 import { copyText } from "../../ui/clipboard.ts";
 import { touch } from "../../ui/keyboard.ts";
 import type { IconName } from "../../ui/lazy-icon.tsx";

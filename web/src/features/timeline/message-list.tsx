@@ -12,6 +12,7 @@ import { roomName } from "../../state/room-text.ts";
 import { isolated } from "../../text/isolate.ts";
 import { Icon } from "../../ui/icon.tsx";
 import { touch } from "../../ui/keyboard.ts";
+import { lazy } from "../../ui/lazy.tsx";
 import { count } from "../../ui/render-counts.ts";
 import { activateRow } from "./activate-row.ts";
 import { settingOf } from "./grouping.ts";
@@ -21,6 +22,8 @@ import { jumpToDate } from "./open-dialog.tsx";
 import { Reactors, ReactorsTip } from "./reaction-tooltip.tsx";
 import type { RowActions } from "./row-actions.ts";
 import { Selection } from "./selection.ts";
+
+const RetentionNote = lazy<{ room: string }>(async () => (await import("../retention/note.tsx")).RetentionNote);
 
 interface MessageListProps {
   controller: MessageListController;
@@ -108,6 +111,7 @@ function Top({ id }: { id: string }) {
   return (
     <p class="log-top" data-testid="beginning">
       {r?.direct ? words.beginningDirect : words.beginning(r ? roomName(r) : "")}
+      <RetentionNote room={id} />
     </p>
   );
 }

@@ -1,1 +1,0 @@
-import{Jt as e,rt as t,yt as n}from"./app-a1f8b5ea1623.js";var r=()=>e(()=>import(`./dialogs-4e8fee94e420.js`),[],import.meta.url),i=e=>t(r,({ReportMessage:t})=>n(t,{message:e})),a=(e,i)=>t(r,({BanAndDelete:t})=>n(t,{user:e,done:i})),o=(e,i,a)=>t(r,({BanFromRoom:t})=>n(t,{room:e,user:i,done:a}));export{o as n,i as r,a as t};

@@ -1,0 +1,18 @@
+// Times in lists and dialogs. The first script does not need them.
+
+import { memo } from "./memo.ts";
+import { clockTime, format } from "./time.ts";
+
+const brief = format({ dateStyle: "medium", timeStyle: "short" });
+const dayAndHour = format({ day: "numeric", month: "short", hour: "numeric", minute: "2-digit" });
+const shortDay = format({ dateStyle: "medium" });
+
+/** The date and the time on one line. */
+export const briefTime = memo((at) => brief().format(new Date(at)), 200);
+
+/** As little as says when something was: the hour today, and no year in this one. */
+export function pastTime(at: string, now = new Date()): string {
+  const date = new Date(at);
+  if (date.toDateString() === now.toDateString()) return clockTime(at);
+  return (date.getFullYear() === now.getFullYear() ? dayAndHour : shortDay)().format(date);
+}
