@@ -177,6 +177,7 @@ check-model:
 	@go test ./cluster -run TestSearchThreeNodes -cluster.searches 300 -timeout 60m
 	@go test ./cluster -run TestActivityModel -cluster.activities 200 -timeout 60m
 	@go test ./cluster -run TestPrivateStaysPrivate -cluster.shops 100 -timeout 60m
+	@go test ./cluster -run TestErasureModel -cluster.erasures 100 -timeout 60m
 
 # kill -9 during posts and uploads; then power loss and disk errors in the store.
 check-crash:
