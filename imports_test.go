@@ -94,7 +94,7 @@ var star = []room{
 		reason: "bench drives any server through public protocols: seeing our insides would make it unfair"},
 	{dir: "bench/compare", may: []string{"bench", "engine/client", "internal/testenv", "internal/testenv/s3test"},
 		reason: "the comparison sees servers through public protocols, and starts those that they depend on"},
-	{dir: "bench/nemesis", may: []string{"engine/client", "internal/testenv", "internal/testenv/s3test"},
+	{dir: "bench/nemesis", may: []string{"engine/client", "internal/testenv", "internal/testenv/residue", "internal/testenv/s3test"},
 		reason: "the fault suite sees nodes through public protocols, and starts the servers that they depend on"},
 	{dir: "web",
 		reason: "web is the built page: it knows the server by its address only"},

@@ -46,6 +46,7 @@ func Check(h *History, a *Answers) *Verdict {
 	if h.webhook != nil {
 		c.webhook(h.webhook)
 	}
+	c.erasure(&h.erasure)
 	c.presence()
 	c.faults()
 	for crime, list := range map[Crime][]string{Ejected: h.Ejected, Divergent: h.Unhealed, Unanswered: h.Unanswered, unhealthy: h.unhealthy, leaked: h.leaks, badStream: h.badStreams, unnotified: h.unnotified} {

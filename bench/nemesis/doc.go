@@ -17,7 +17,7 @@
 //	warden -> nodes          marks that show convergence  /             -> Check -> Verdict -> Report
 //	finale <- nodes          everything that each shows      Answers   /
 //
-// Only the wire is seen: nothing of the server is imported.
+// Only the wire and the disks are seen: nothing of the server is imported.
 //
 // # Networks
 //
@@ -66,6 +66,13 @@
 // An outgoing webhook sends messages and reactions to this process (webhook.go). Every post that the
 // nodes show at the end must have arrived, in the order of check_webhook.go. So must the Web Push
 // notification of every mention of an absent user (push.go).
+//
+// # Erasure and retention
+//
+// An administrator orders erasures throughout, switches to store format 2 after a third of the time,
+// and sets retentions and holds (erasure.go). In the end no node's files may have the text of its deleted
+// and expired messages, nothing may have gone despite a hold or too early, and klatch admin check must
+// pass. All other checks run after that last erasure.
 //
 // # On NATS
 //

@@ -24,6 +24,7 @@ type fleet struct {
 	brokers  *brokers // nil with gossip
 	webhooks bool     // the binary has them
 	push     bool     // likewise
+	erasure  bool     // likewise
 }
 
 // openFleet starts the nodes one after the other, each joining those before it.
@@ -37,6 +38,7 @@ func openFleet(ctx context.Context, c Config) (_ *fleet, err error) {
 		return nil, err
 	}
 	f := &fleet{network: network, secret: rand.Text() + rand.Text(), webhooks: hasFlag(c.Binary, "--outbound-allow"), push: hasFlag(c.Binary, "--push-allow")}
+	f.erasure = hasFlag(c.Binary, "--erase-every")
 	defer func() {
 		if err != nil {
 			err = errors.Join(err, f.close())

@@ -27,6 +27,7 @@ type History struct {
 	streamed, interrupted int // replies, by how they ended
 
 	webhook *webhookHistory // nil: none
+	erasure erasureHistory
 
 	unnotified               []string
 	mentions, repeatedPushes int

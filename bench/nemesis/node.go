@@ -249,7 +249,7 @@ func (n *node) command(ctx context.Context, args ...string) ([]byte, error) {
 	stop := context.AfterFunc(ctx, func() { _ = cmd.Process.Kill() })
 	defer stop()
 	if err := cmd.Wait(); err != nil {
-		return nil, fmt.Errorf("klatch %s: %w: %s", strings.Join(args, " "), err, problems.Bytes())
+		return out.Bytes(), fmt.Errorf("klatch %s: %w: %s", strings.Join(args, " "), err, problems.Bytes())
 	}
 	return out.Bytes(), nil
 }

@@ -65,6 +65,9 @@ func (r *Result) crimes(b *strings.Builder) {
 	fmt.Fprintf(b, "%d posts went to private rooms by claims. ", r.History.privatePosts)
 	fmt.Fprintf(b, "%d streamed replies were finished, and %d interrupted. ", r.History.streamed, r.History.interrupted)
 	fmt.Fprintf(b, "%d mentions had to notify, and %d notifications were repeated. ", r.History.mentions, r.History.repeatedPushes)
+	if h := r.History.erasure; h.orders > 0 {
+		fmt.Fprintf(b, "%d erasures were ordered, and kill -9 interrupted %d on purpose; they had to remove %d deleted and up to %d expired messages. ", h.orders, h.interrupted, h.deleted, h.expired)
+	}
 	if h := r.History.webhook; h != nil {
 		fmt.Fprintf(b, "The webhook delivered %d events and repeated %d; %d posts were checked against one that their node had. ", len(h.deliveries), h.repeats, v.deliveriesOrdered)
 	}

@@ -50,14 +50,15 @@ func Run(ctx context.Context, c Config) (_ *Result, err error) {
 
 // run is one run.
 type run struct {
-	config   Config
-	fleet    *fleet
-	rec      *recorder
-	warden   *warden
-	receiver *receiver // nil: the binary has no webhooks
-	users    []*user
-	sessions []*session // of every user, which the user writes through
-	seconds  []*session // of some users, who only listen with it
+	config    Config
+	fleet     *fleet
+	rec       *recorder
+	warden    *warden
+	receiver  *receiver  // nil: the binary has no webhooks
+	archivist *archivist // nil: it cannot erase
+	users     []*user
+	sessions  []*session // of every user, which the user writes through
+	seconds   []*session // of some users, who only listen with it
 }
 
 func (r *run) run(ctx context.Context) (*Answers, error) {
@@ -75,6 +76,12 @@ func (r *run) run(ctx context.Context) (*Answers, error) {
 	if r.fleet.push {
 		if err := caller.subscribe(ctx, r.receiver); err != nil {
 			return nil, fmt.Errorf("subscribe to notifications: %w", err)
+		}
+	}
+	if r.fleet.erasure {
+		r.archivist = &archivist{user: user{name: "archivist", fleet: r.fleet, rec: r.rec}}
+		if err := r.archivist.open(ctx); err != nil {
+			return nil, fmt.Errorf("open the rooms with retention: %w", err)
 		}
 	}
 	if err := r.warden.open(ctx, r.fleet, r.users); err != nil {
@@ -99,6 +106,9 @@ func (r *run) run(ctx context.Context) (*Answers, error) {
 	if r.fleet.push {
 		work.Go(func() { caller.work(working) })
 	}
+	if r.archivist != nil {
+		work.Go(func() { r.archivist.work(working, r.config.Time/3) })
+	}
 	r.torment(ctx)
 	stop()
 	work.Wait()
@@ -109,6 +119,10 @@ func (r *run) run(ctx context.Context) (*Answers, error) {
 	r.last(bot.settle(ctx))
 	if r.fleet.push {
 		r.last(caller.settle(ctx))
+	}
+	if r.archivist != nil {
+		r.last(r.archivist.settle(ctx, r.warden))
+		r.progress("erased")
 	}
 	return r.finale(ctx), nil
 }
@@ -170,7 +184,7 @@ const failuresTaken = 3
 // torment does one round of faults after the other.
 func (r *run) torment(ctx context.Context) {
 	s := newSchedule(r.config)
-	strikes := &strikes{fleet: r.fleet, warden: r.warden, sessions: slices.Concat(r.sessions, r.seconds)}
+	strikes := &strikes{fleet: r.fleet, warden: r.warden, sessions: slices.Concat(r.sessions, r.seconds), archivist: r.archivist}
 	failed := 0
 	for done := 0; r.rec.now() < r.config.Time || done < r.config.Faults; {
 		round := s.next()

@@ -110,7 +110,7 @@ func (s *schedule) draw() Trouble {
 func (s *schedule) fault(t Trouble, victim int) Fault {
 	f := Fault{Trouble: t, Victim: victim, For: s.between(time.Second, min(s.longest, 6*time.Second))}
 	switch t {
-	case Kill, Wipe, Drain, Rolling, Replace:
+	case Kill, killErasing, Wipe, Drain, Rolling, Replace:
 		f.For = s.between(0, min(s.longest, 3*time.Second)) // that it is away
 	case lateJoin:
 		f.For = joinDelay

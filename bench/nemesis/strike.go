@@ -14,9 +14,10 @@ import (
 
 // strikes carries out faults on a fleet.
 type strikes struct {
-	fleet    *fleet
-	warden   *warden
-	sessions []*session
+	fleet     *fleet
+	warden    *warden
+	sessions  []*session
+	archivist *archivist // nil: the binary cannot erase
 }
 
 // strike does one fault from its beginning to its healing. An error is a node
@@ -32,6 +33,11 @@ func (s *strikes) strike(ctx context.Context, f Fault) error {
 	switch f.Trouble {
 	case Kill:
 		return s.away(ctx, n, f.For, n.kill)
+	case killErasing:
+		if s.archivist == nil {
+			return s.away(ctx, n, f.For, n.kill)
+		}
+		return s.away(ctx, n, f.For, func() error { return s.archivist.killErasing(ctx, n) })
 	case Wipe:
 		return s.loseDisk(ctx, n, f.For, func() error { s.warden.lastWrite(ctx, n); return n.kill() })
 	case replaceAll:

@@ -39,6 +39,9 @@ const (
 	undelivered  Crime = "undelivered"
 	misdelivered Crime = "misdelivered"
 	unnotified   Crime = "unnotified"
+
+	badErasure   Crime = "bad erasure"
+	damagedStore Crime = "damaged store"
 )
 
 // crimes is all of them, in the order of reports, with what they mean.
@@ -72,6 +75,8 @@ var crimes = []struct {
 	{undelivered, "a message that never reached the receiver of the outgoing webhook"},
 	{misdelivered, "an event that reached that receiver out of order, or a deletion with its text"},
 	{unnotified, "a mention whose notification never reached the push service, or one that is not valid"},
+	{badErasure, "deleted or expired text on a disk after the last erasure; a message that went despite a hold, or before its time"},
+	{damagedStore, "a finding of klatch admin check in a store"},
 	{noQuorum, "on NATS: a write that was acknowledged without a majority of the brokers, or not as majority"},
 }
 
