@@ -174,6 +174,7 @@ check-bucket:
 
 check-model:
 	@go test ./storage -run TestModel -storage.histories 12000 -timeout 60m
+	@go test ./storage -run TestErasureModel -storage.histories 10000 -timeout 60m
 	@go test ./cluster -run TestSearchThreeNodes -cluster.searches 300 -timeout 60m
 	@go test ./cluster -run TestActivityModel -cluster.activities 200 -timeout 60m
 	@go test ./cluster -run TestPrivateStaysPrivate -cluster.shops 100 -timeout 60m

@@ -17,15 +17,13 @@ const (
 	RecordErasure = "erasure."
 )
 
-// expiryStep is how many messages one event removes at most. All posts wait for that.
+// expiryStep is how many messages one event removes, as a rule. All posts wait for that.
 const expiryStep = 64
 
 // ExpiryStep is the next step in which old messages of a room expire.
 type ExpiryStep struct {
 	Expired
 	Messages int
-	// Repeats are hidden messages that the step would reveal, because it removes the one that they repeat.
-	Repeats []ID
 }
 
 // expiringStore is implemented by package storage.
@@ -68,11 +66,6 @@ func (e *Engine) Expire(ctx context.Context, room ID, before Time) (removed int,
 		if records, ok := b.tx.(RecordReader); ok {
 			if _, err := records.Record(ID{}, ID{}, RecordHold, room.String()); !errors.Is(err, ErrNotFound) {
 				return firstError(err, errOnHold)
-			}
-		}
-		for _, id := range step.Repeats {
-			if err := b.append(&Event{Kind: KindDeleted, Room: room, Payload: &Deleted{Message: id}}); err != nil {
-				return err
 			}
 		}
 		return b.append(&Event{Kind: KindExpired, Room: room, Payload: &step.Expired})

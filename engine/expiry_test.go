@@ -162,9 +162,11 @@ func TestExpiryRevealsNoRepeat(t *testing.T) {
 	n.ok(err)
 	_, err = n.Apply(t.Context(), []*engine.Event{repeat})
 	n.ok(err)
-	n.expire(room, cut)
-	if m, err := n.Message(ann, room, repeat.ID()); err != nil || !m.Deleted {
-		t.Errorf("the repeat: %+v, %v", m, err)
+	if removed := n.expire(room, cut); removed != 0 {
+		t.Errorf("%d messages have expired before the repeat is old enough", removed)
+	}
+	if removed := n.expire(room, clock.pass(time.Second)); removed != 2 {
+		t.Errorf("%d messages have expired, want both", removed)
 	}
 }
 

@@ -78,6 +78,9 @@ func (x *eraser) run() error {
 	s := x.s
 	var at engine.Position
 	x.installed = s.installed.Load()
+	if s.unrepaired.Load() {
+		return errors.New("the store is damaged, so its views cannot tell what is obsolete: run klatch admin check")
+	}
 	if err := x.write(func(*Tx) (err error) { at, err = readPosition(s.db); return err }); err != nil {
 		return err
 	}

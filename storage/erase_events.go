@@ -220,7 +220,7 @@ func (x *erasure) blankPost(room, id engine.ID, repeats bool) (o obsolete, err e
 		}
 		changes = append(changes, fieldChange{6, uploads})
 	}
-	if o.all || o.data {
+	if (o.all || o.data) && o.posted.Data != engine.AsideData { // that one says where a reply shows
 		changes = append(changes, removed(7))
 	}
 	if err := x.rewritePost(o.message, changes); err != nil || !repeats || o.posted.Nonce == "" {
@@ -250,6 +250,11 @@ func (x *erasure) rewritePost(m *message, changes []fieldChange) error {
 	}
 	x.Blanked++
 	x.markStale(m.id.Origin(), seq)
+	if m.edited != nil && len(m.posted.Files) > 0 { // the edit's document has the names of the files
+		edit, err := x.s.entryOf(m.editVersion)
+		x.note(ignoreNotFound(err)) // a trial may see a batch that is not committed yet
+		x.markStale(m.editVersion.Origin(), edit.Seq)
+	}
 	return x.set(k, slices.Concat(v[:postHeader], data))
 }
 

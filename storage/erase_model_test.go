@@ -34,7 +34,7 @@ func (w *world) expiredBefore() map[engine.ID]engine.ID {
 }
 
 // settleRepeats keeps hidden repeats from showing again after they have been blanked. A nonce is used on
-// one day only, and as in the engine a repeat is deleted if its first post expires. It returns the
+// one day only, and a repeat is deleted if its first post expires, which NextExpiry avoids. It returns the
 // first post of each other repeat.
 func (w *world) settleRepeats() map[engine.ID]engine.ID {
 	repeats := map[engine.ID]engine.ID{}
@@ -103,7 +103,7 @@ func (w *world) remaining(repeats map[engine.ID]engine.ID) (events []*engine.Eve
 // snapshot. They erase, crash and are rebuilt in between, and pass the check at all times. In the end they
 // have the same bytes, and answer as if nothing had been erased.
 func TestErasureModel(t *testing.T) {
-	for i := range max(*histories/5, 4) {
+	for i := range max(*histories/10, 2) {
 		if seed := *firstSeed + uint64(i); !t.Run(fmt.Sprint(seed), func(t *testing.T) { eraseHistory(t, seed) }) {
 			return
 		}

@@ -231,6 +231,58 @@ func TestErasureReplacesSegments(t *testing.T) {
 	}
 }
 
+// The documents of edits have the names of the post's files.
+func TestErasureRemovesFileNamesOfEdits(t *testing.T) {
+	c := newScribe(t, vfs.NewMem())
+	c.add(engine.KindRoomCreated, lobby, ann, &engine.RoomCreated{Name: "lobby"})
+	id := c.post(lobby, &engine.Posted{Body: "see", Files: []engine.Attachment{{Name: "ZQFILE.pdf"}}})
+	for _, body := range []string{"loses", ""} {
+		for range staleBlock/300 + 1 {
+			c.chatter()
+		}
+		c.add(engine.KindEdited, lobby, ann, &engine.Edited{Message: id, Body: body})
+	}
+	c.chatter()
+	if c.erase(); len(c.onDisk("zqfile")) == 0 {
+		t.Fatal("the index lacks the name")
+	}
+	c.add(engine.KindDeleted, lobby, ann, &engine.Deleted{Message: id})
+	c.erase()
+	c.wantGone("zqfile")
+}
+
+func TestErasureKeepsAsidesInTheirThread(t *testing.T) {
+	c := newScribe(t, vfs.NewMem())
+	c.add(engine.KindRoomCreated, lobby, ann, &engine.RoomCreated{Name: "lobby"})
+	aside := c.post(lobby, &engine.Posted{Body: "so", ReplyTo: c.post(lobby, &engine.Posted{Body: "why?"}), Data: engine.AsideData})
+	c.add(engine.KindDeleted, lobby, ann, &engine.Deleted{Message: aside})
+	c.erase()
+	if p, err := c.s.Posted(lobby, aside); err != nil || !p.Aside() || p.Body != "" {
+		t.Errorf("%+v, %v", p, err)
+	}
+}
+
+// What expires while an erasure replaces segments is left to the next one.
+func TestExpiryDuringErasure(t *testing.T) {
+	c := newScribe(t, vfs.NewMem())
+	c.add(engine.KindRoomCreated, lobby, ann, &engine.RoomCreated{Name: "lobby"})
+	old := c.post(lobby, &engine.Posted{Body: "ZQOLD"})
+	deleted := c.post(lobby, &engine.Posted{Body: "oops"})
+	for range 3 {
+		c.chatter()
+	}
+	c.add(engine.KindDeleted, lobby, ann, &engine.Deleted{Message: deleted})
+	c.commit()
+	_, err := c.s.Erase(t.Context(), lastPossibleID, func(p CheckProgress) {
+		if p.Phase == "search" && p.Done == 1 {
+			c.expire(lobby, old.Stamp()+1)
+		}
+	})
+	noError(t, err)
+	c.erase()
+	c.wantGone("zqold")
+}
+
 func TestHoldSuspendsErasure(t *testing.T) {
 	c := newScribe(t, vfs.NewMem())
 	_, remove := c.secrets()

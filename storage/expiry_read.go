@@ -29,32 +29,33 @@ func (s *Store) eachOldest(room, before engine.ID, fn func(id engine.ID, post []
 
 var lastPossibleID = previousID(engine.ID{})
 
-// NextExpiry returns the step that removes at most limit messages of a room that are older than an ID.
+// NextExpiry returns the step that removes about limit messages of a room that are older than an ID. It
+// never parts a post from its hidden repeats, which would show them: it takes more, or stops earlier.
 func (s *Store) NextExpiry(room, before engine.ID, limit int) (step engine.ExpiryStep, err error) {
-	step.Before = before
-	var repeats []engine.MessageRef
+	var repeat engine.ID // the last one of the messages so far
+	count := 0
 	err = s.eachOldest(room, before, func(id engine.ID, post []byte) (bool, error) {
-		if step.Messages == limit {
-			step.Before, step.More = id, true
-			return false, nil
+		if repeat.Compare(id) < 0 {
+			if step.Before, step.Messages, step.More = id, count, count >= limit; step.More {
+				return false, nil
+			}
 		}
-		step.Messages++
+		count++
 		var m message
 		if err := m.putPost(post); err != nil || m.posted.Nonce == "" {
 			return true, err
 		}
-		_, hidden, err := s.Nonce(m.author, m.posted.Nonce)
+		visible, hidden, err := s.Nonce(m.author, m.posted.Nonce)
 		for _, ref := range hidden {
-			if ref.Room == room && ref.Message.Time()-id.Time() < nonceWindow {
-				repeats = append(repeats, ref)
+			if ref.Room == room && ref.Message.Time()-id.Time() < nonceWindow && repeat.Compare(ref.Message) < 0 &&
+				slices.Contains(visible, engine.MessageRef{Room: room, Message: id}) {
+				repeat = ref.Message
 			}
 		}
 		return true, err
 	})
-	for _, ref := range repeats {
-		if ref.Message.Compare(step.Before) >= 0 && !slices.Contains(step.Repeats, ref.Message) {
-			step.Repeats = append(step.Repeats, ref.Message)
-		}
+	if !step.More && repeat.Compare(before) < 0 {
+		step.Before, step.Messages = before, count
 	}
 	return step, err
 }

@@ -209,13 +209,19 @@ func (s *Store) checkEnds(said engine.Position) error {
 	return done(it, err)
 }
 
-// RoomOf implements engine.Pages. It needs no index, because the ID contains the origin and the
-// stamp, and the stamps of an origin rise with its sequence numbers.
+// RoomOf implements engine.Pages.
 func (s *Store) RoomOf(id engine.ID) (engine.ID, error) {
-	last := s.Position().Seq(id.Origin())
-	var head engine.LogEntry
-	var err error
-	i := sort.Search(int(last), func(i int) bool {
+	head, err := s.entryOf(id)
+	if err == nil && head.Kind != engine.KindPosted {
+		return engine.ID{}, engine.ErrNotFound
+	}
+	return head.Room, err
+}
+
+// entryOf finds the head of an event's log entry. It needs no index, because the ID contains the origin
+// and the stamp, and the stamps of an origin rise with its sequence numbers.
+func (s *Store) entryOf(id engine.ID) (head engine.LogEntry, err error) {
+	sort.Search(int(s.Position().Seq(id.Origin())), func(i int) bool {
 		if err != nil {
 			return true
 		}
@@ -226,13 +232,10 @@ func (s *Store) RoomOf(id engine.ID) (engine.ID, error) {
 		}
 		return h.Stamp >= id.Stamp()
 	})
-	if err != nil {
-		return engine.ID{}, err
+	if err == nil && head.Seq == 0 {
+		err = engine.ErrNotFound
 	}
-	if i == int(last) || head.Kind != engine.KindPosted {
-		return engine.ID{}, engine.ErrNotFound
-	}
-	return head.Room, nil
+	return head, err
 }
 
 // readPosition reads the position: the last sequence number of each origin.

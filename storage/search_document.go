@@ -1,6 +1,8 @@
 package storage
 
 import (
+	"strings"
+
 	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/storage/search"
 )
@@ -23,6 +25,12 @@ func documentOf(origin engine.Origin, entry []byte, parts *prober) *search.Docum
 		m := &message{room: e.Room, id: edit.Message, edited: edit}
 		if !m.probe(parts, subPost) {
 			m.author, m.posted = e.User, &engine.Posted{}
+		}
+		if len(m.posted.Files) > 0 && strings.TrimSpace(edit.Body) == "" {
+			// An edit that has lost and is erased gets no file names: no later erasure would look at it.
+			if now := (message{room: m.room, id: m.id}); !now.probe(parts, subEdit) || now.editVersion != e.ID() {
+				m.posted.Files = nil
+			}
 		}
 		return m.document()
 	}

@@ -5,6 +5,7 @@ import (
 	"context"
 	"encoding/binary"
 	"math"
+	"math/rand/v2"
 	"slices"
 	"time"
 
@@ -29,7 +30,7 @@ func (t *Tx) markStale(o engine.Origin, seq uint64) {
 		return
 	}
 	name := binary.BigEndian.AppendUint64(binary.BigEndian.AppendUint64([]byte(localStale), uint64(o)), seq-seq%staleBlock)
-	t.note(t.set(localKey(string(name)), appliedValue(t.base.events+t.count)))
+	t.note(t.set(localKey(string(name)), binary.BigEndian.AppendUint64(nil, rand.Uint64())))
 }
 
 // staleMarks has the first events of the marked blocks of each origin, in order.
