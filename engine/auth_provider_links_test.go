@@ -137,6 +137,23 @@ func TestReleasedSignInsEnd(t *testing.T) {
 	}
 }
 
+func TestDeletedAccountKeepsOnlyAHashOfItsSubject(t *testing.T) {
+	n := openNode(t)
+	linked := n.user("ada").User
+	r, err := n.LinkAccount(bg, engine.TheOperator, linked, engine.ProviderLink{Issuer: issuer, Subject: "linked"})
+	ok(t, r, err)
+	for subject, user := range map[string]engine.ID{"linked": linked, "made": n.provided(person("made")).User} {
+		for range 2 { // a repeat must not hash the hash
+			r, err = n.DeleteAccount(bg, engine.TheOperator, user)
+			ok(t, r, err)
+		}
+		if link, err := n.ProviderLinkOf(engine.TheOperator, user); err != nil || link.Issuer != issuer || link.Subject == subject {
+			t.Errorf("the link of %s is %+v, %v", subject, link, err)
+		}
+		n.notAdmitted(person(subject), "deleted")
+	}
+}
+
 func TestMoveProvider(t *testing.T) {
 	n := openNode(t)
 	ada := n.user("ada")

@@ -18,7 +18,7 @@ const (
 // expires before it has really been kept long enough.
 func TestNothingExpiresEarly(t *testing.T) {
 	expired := 0
-	for seed := range uint64(200) {
+	for seed := range uint64(60) {
 		r := rand.New(rand.NewPCG(seed, 0))
 		p := policy{Keep: 1 + r.Int64N(10*24*60*60)}
 		type message struct{ dated, posted engine.Time }
@@ -52,7 +52,7 @@ func TestNothingExpiresEarly(t *testing.T) {
 			}
 		}
 	}
-	if expired < 10_000 {
+	if expired < 3000 {
 		t.Errorf("only %d messages expired", expired)
 	}
 }

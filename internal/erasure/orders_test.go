@@ -79,25 +79,25 @@ func TestErasureContinuesAfterAFailure(t *testing.T) {
 				t.Fatalf("%+v, and for other nodes %+v, %v", got, stored, err)
 			}
 		}
-		n.sleep(time.Hour)
+		n.sleep(period)
 		n.wantPasses(0, "without a schedule")
 		n.locked(func() { n.failure = errors.New("the bucket refuses") })
 		n.order()
-		n.sleep(time.Hour)
+		n.sleep(period)
 		want(StateFailed, "the bucket refuses")
 		n.locked(func() { n.failure = &engine.Error{Code: engine.CodeUnavailable, Message: "no NATS"} })
 		n.restart(0) // the store has finished, but the next step has not
 		n.sleep(time.Minute)
-		if want(StateWaiting, n.failure.Error()); n.service.Stats().Pending < time.Hour {
+		if want(StateWaiting, n.failure.Error()); n.service.Stats().Pending < period {
 			t.Errorf("a restart has reset the alert: %+v", n.service.Stats())
 		}
 		n.locked(func() { n.failure = nil })
 		n.sleep(time.Minute)
 		want(StateDone, "")
 		n.restart(0)
-		n.sleep(time.Hour)
+		n.sleep(period)
 		want(StateDone, "")
-		if n.wantPasses(1, "at the end"); n.service.Stats().Pending != 0 || n.service.Stats().Age < time.Hour {
+		if n.wantPasses(1, "at the end"); n.service.Stats().Pending != 0 || n.service.Stats().Age < period {
 			t.Errorf("%+v", n.service.Stats())
 		}
 	})

@@ -59,7 +59,7 @@ func TestPreviewThenExpiry(t *testing.T) {
 			t.Fatalf("a longer retention needs no confirmation: %+v, %v", r, err)
 		}
 		before = n.Position()
-		if n.sleep(2 * maxTick); !n.Position().Equal(before) {
+		if n.sleep(period); !n.Position().Equal(before) {
 			t.Errorf("without retention the node wrote %d events", n.Position().Behind(before))
 		}
 	})
@@ -73,7 +73,7 @@ func TestWrongClockExpiresNothingEarly(t *testing.T) {
 		"behind and corrected": func(n *node) { n.restart(-duration(year)); n.sleep(period / 10); n.restart(duration(year)) },
 		"ahead and confirmed":  func(n *node) { n.jump(duration(year)); n.mustKeep(n.admin, ofServer, period) },
 		"many restarts": func(n *node) {
-			for range 30 {
+			for range maxGaps + 2 {
 				n.sleep(2 * time.Second)
 				n.restart(time.Minute)
 			}
@@ -237,7 +237,7 @@ func TestRestoredRetentionCountsFromNow(t *testing.T) {
 		if n.want(n.room, 1, "early"); len(n.retention().Rooms) != 1 {
 			t.Errorf("%+v", n.retention())
 		}
-		n.sleep(maxTick)
+		n.sleep(period)
 		n.want(n.room, 0, "later")
 	})
 }
