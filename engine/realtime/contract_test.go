@@ -210,6 +210,13 @@ func (c conversation) rooms() {
 		c.t.Fatal(err)
 	}
 	want(c.t, c.a.next("room_updated"), fields{"id": v.ID.String(), "topic": topic, "name": "plans"})
+	old, _, err := c.n.engine.Post(ctx, c.ann.who, engine.NewMessage{Room: v.ID, Body: "old"})
+	noError(c.t, err)
+	_, err = c.n.engine.EnableExpiry(ctx)
+	noError(c.t, err)
+	_, _, err = c.n.engine.Expire(ctx, v.ID, old.At+1)
+	noError(c.t, err)
+	want(c.t, c.a.next("messages_expired"), fields{"room": v.ID.String()})
 	if _, err := c.n.engine.DeleteRoom(ctx, c.ann.who, v.ID); err != nil {
 		c.t.Fatal(err)
 	}
