@@ -40,6 +40,10 @@ func (s *Service) runExpirer(ctx context.Context) {
 		if err == nil {
 			err = s.expire(ctx)
 		}
+		if err == nil {
+			keep, err = shortest(s.store) // the index may have gained a restored room
+			wait = tickOf(keep)
+		}
 		if errors.Is(err, engine.ErrUnavailable) {
 			wait = min(wait, expirerPoll)
 		} else if err != nil && ctx.Err() == nil {
