@@ -135,6 +135,9 @@ func TestThreadOutlivesItsRoot(t *testing.T) {
 	if page, err := n.Replies(ann, room, root.ID, engine.Range{Limit: 10}); err != nil || len(page.Items) != 2 {
 		t.Errorf("replies: %+v, %v", page, err)
 	}
+	if s, err := n.ThreadState(bob, room, root.ID); err != nil || !s.Following {
+		t.Errorf("state: %+v, %v", s, err)
+	}
 	if a, err := n.Activity(t.Context(), bob, "", 10); err != nil || len(a.Items) != 1 || !a.Items[0].Root.Deleted {
 		t.Errorf("activity: %+v, %v", a, err)
 	}

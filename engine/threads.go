@@ -178,7 +178,7 @@ func (r *threadReader) isUnread(message ID, threadOnly bool, seen ID) bool {
 func (e *Engine) enterThread(who *Identity, room, root ID) (Room, error) {
 	r, _, err := e.enter(who, room, actSignal)
 	if err == nil {
-		_, err = e.store.Message(room, root, ID{})
+		_, err = e.threadRoot(room, root, ID{})
 	}
 	return r, err
 }
