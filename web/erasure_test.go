@@ -25,6 +25,7 @@ const stored = `(async () => {
 		if (await caches.match(url, { ignoreVary: true })) throw new Error("the service worker has " + url);
 		all.push(await fetch(url, { cache: "only-if-cached", mode: "same-origin", headers: { Accept: "application/json" } }).then((r) => r.text(), () => ""));
 	}
+	await new Promise((later) => setTimeout(later, 200)); // the page writes when it is idle
 	return all.join();
 })()`
 
@@ -71,6 +72,9 @@ func TestDeletedTextLeavesBrowser(t *testing.T) {
 		URL.createObjectURL = ((create) => (blob) => (blob.text().then((text) => (window.archive = text)), create(blob)))(URL.createObjectURL);
 	}`), chromedp.Navigate(n.url()+"/#/room/"+room))
 	ada.stores("markernew")
+	a.call("POST", "/rooms", map[string]string{"name": "juice"}, &other)
+	ada.Until("hear of the room", `[...document.querySelectorAll("[data-testid=room-link] .title")].some((e) => e.textContent === "juice")`)
+	ada.goTo(other.ID)
 	eventually(t, "use the node's cache", func() (any, bool) {
 		got := browsertest.Value[[]string](ada.Window, `[...sources].map(String)`)
 		return got, slices.Contains(got, "HIT") || slices.Contains(got, "MISS")
