@@ -32,6 +32,7 @@ const loopbackPushManager = `{
 	};
 	PushManager.prototype.getSubscription = async () => current();
 	PushManager.prototype.subscribe = async ({ applicationServerKey: key }) => {
+		if (!(await navigator.serviceWorker.getRegistration())?.active) console.error("subscribed without an active service worker");
 		if (current()) throw new DOMException("already subscribed", "InvalidStateError");
 		localStorage.subscription = JSON.stringify({ key, ...JSON.parse(localStorage.device) });
 		return current();

@@ -25,7 +25,13 @@ export async function updateSubscription(chat: Chat): Promise<void> {
   const wanted = (): boolean => chat.phase.peek() === "in" && isEnabled();
   // `ready` waits for the first installation, and must not hold the lock.
   const worker = await (wanted() ? navigator.serviceWorker.ready : navigator.serviceWorker.getRegistration());
-  await navigator.locks.request(ownName("klatch push"), () => (worker && wanted() ? subscribe(worker.pushManager, chat.store.myId) : unsubscribe(worker?.pushManager, chat.phase.peek() === "in")));
+  const done = await navigator.locks.request(ownName("klatch push"), async () => {
+    if (!wanted()) await unsubscribe(worker?.pushManager, chat.phase.peek() === "in");
+    else if (worker?.active) await subscribe(worker.pushManager, chat.store.myId);
+    else return false; // it became wanted meanwhile, and a worker that is still being installed receives no push
+    return true;
+  });
+  if (!done) await updateSubscription(chat);
 }
 
 async function subscribe(manager: PushManager, user: string): Promise<void> {

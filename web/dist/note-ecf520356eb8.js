@@ -1,1 +1,0 @@
-import{words as e}from"./lazy-words-160f8c17f6a9.js";import{jt as t,yt as n}from"./app-55dbd2073f3e.js";import{n as r}from"./period-df290ff7badf.js";import{t as i}from"./use-retention-fefa9d82ee21.js";function a({room:a}){let o=i(t(),a)?.keep_s;return o?n(`span`,{"data-retention":!0,children:e.keptFor(r(o))}):null}export{a as RetentionNote};
