@@ -56,7 +56,7 @@ func (s *Service) erase(ctx context.Context) error {
 	}
 	p := progress{Order: last.ID, State: StateErasing, Finished: old.Finished, Since: cmp.Or(old.Since, s.now())}
 	if err == nil {
-		err = s.runSteps(ctx, p)
+		err = s.runSteps(ctx, p, last.Explicit)
 	}
 	if err == nil {
 		done := progress{Order: last.ID, State: StateDone, Finished: s.now()}
@@ -74,12 +74,17 @@ func (s *Service) erase(ctx context.Context) error {
 	return err
 }
 
-func (s *Service) runSteps(ctx context.Context, p progress) error {
-	// A node that finds no other member serves what it has. It erases only if it was asked itself.
-	if s.engine.Serving() != nil || s.engine.Alone() && p.Order.Origin() != s.store.Origin() {
+func (s *Service) runSteps(ctx context.Context, p progress, explicit bool) error {
+	if s.engine.Serving() != nil {
 		return errNotReady
 	}
-	s.engine.CatchUp(ctx) // another node may have a hold that is older than the order
+	// Another node may have a hold that is older than the order. A node that is cut off cannot find
+	// out, and erases only if an administrator has given the order on this very node.
+	if !s.engine.CatchUp(ctx) || s.engine.Alone() {
+		if !explicit || p.Order.Origin() != s.store.Origin() || s.obstacle() == "" {
+			return errNotReady
+		}
+	}
 	if err := s.save(p); err != nil {
 		return err
 	}

@@ -24,6 +24,7 @@ type node struct {
 	store      *storage.Store
 	service    *Service
 	every      time.Duration
+	cluster    engine.Peers // from the next start on; nil: none
 	admin, ann *engine.Identity
 	room       engine.ID
 
@@ -70,7 +71,7 @@ func (n *node) start() {
 	var err error
 	n.store, err = storage.Open("data", storage.Options{FS: n.fs, Memory: 8 << 20, Now: n.now})
 	n.must(err)
-	n.Engine, err = engine.Open(engine.Config{Store: n.store, Now: n.now, Password: engine.PasswordCost{MemoryKiB: 64, Passes: 1, Lanes: 1}})
+	n.Engine, err = engine.Open(engine.Config{Store: n.store, Peers: n.cluster, Now: n.now, Password: engine.PasswordCost{MemoryKiB: 64, Passes: 1, Lanes: 1}})
 	n.must(err)
 	store := n.store
 	n.service = Start(n.Engine, Config{Every: n.every, Now: n.now,

@@ -20,6 +20,8 @@ type order struct {
 	ID engine.ID `json:"id,omitzero"`
 	// At is the writer's wall time. That of the ID never goes back, so one wrong clock would keep it ahead.
 	At engine.Time `json:"at"`
+	// Explicit is set if an administrator has given the order, not the schedule.
+	Explicit bool `json:"explicit,omitempty"`
 }
 
 // clockSkew is how far an order may be dated ahead before it counts as written with a wrong clock.
@@ -34,7 +36,7 @@ func (s *Service) dueAt(last order) engine.Time {
 }
 
 // writeOrder orders an erasure, and removes the reports of nodes that have left.
-func (s *Service) writeOrder(u *engine.Update, members []Member) error {
+func (s *Service) writeOrder(u *engine.Update, members []Member, explicit bool) error {
 	u.Now() // takes a stamp above those of all known events
 	id := engine.MakeID(s.engine.Newest(), s.engine.Store().Origin())
 	all, err := reports.List(u, server)
@@ -46,7 +48,7 @@ func (s *Service) writeOrder(u *engine.Update, members []Member) error {
 	if err != nil {
 		return err
 	}
-	return orders.Set(u, server, "", order{id, s.now()})
+	return orders.Set(u, server, "", order{id, s.now(), explicit})
 }
 
 const (
@@ -101,7 +103,7 @@ func (s *Service) schedule(ctx context.Context, idle *engine.Position) error {
 		if !found {
 			return orders.Set(u, server, "", order{At: s.clock.startWall})
 		}
-		return s.writeOrder(u, members)
+		return s.writeOrder(u, members, false)
 	})
 	return err
 }

@@ -1,8 +1,10 @@
 package erasure
 
 import (
+	"context"
 	"errors"
 	"slices"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -141,5 +143,62 @@ func TestStatusOfMembers(t *testing.T) {
 		if left, err := reports.List(n.store, server); err != nil || len(left) != 3 {
 			t.Errorf("the reports after an order: %+v, %v", left, err)
 		}
+	})
+}
+
+// stubPeers answer Latest as the test says.
+type stubPeers struct{ ahead, silent atomic.Bool }
+
+func (*stubPeers) Published([]*engine.Event)  {}
+func (*stubPeers) Accepting() error           { return nil }
+func (*stubPeers) Present([]engine.Presence)  {}
+func (*stubPeers) Relay(any)                  {}
+func (*stubPeers) Expects(engine.Origin) bool { return true }
+func (*stubPeers) Ready() bool                { return true }
+
+func (*stubPeers) Await(_ uint64, done func(engine.Durability, error)) {
+	done(engine.DurableLocal, nil)
+}
+
+func (s *stubPeers) Latest(context.Context) (p engine.Position, enough bool) {
+	if s.ahead.Load() {
+		p = p.With(7, 1)
+	}
+	return p, !s.silent.Load()
+}
+
+// The events that a node lacks may include a hold.
+func TestErasureWaitsUntilCaughtUp(t *testing.T) {
+	simulate(t, 0, func(t *testing.T, n *node) {
+		peers := &stubPeers{}
+		n.cluster = peers
+		n.restart(0)
+		want := func(state string, passes int, when string) {
+			t.Helper()
+			n.sleep(time.Minute)
+			if n.wantPasses(passes, when); n.service.current().State != state {
+				t.Fatalf("%s: %+v", when, n.service.current())
+			}
+		}
+		peers.ahead.Store(true)
+		n.order()
+		want(StateWaiting, 0, "behind a peer")
+		peers.ahead.Store(false)
+		want(StateDone, 1, "after catching up")
+
+		peers.silent.Store(true)
+		n.setPeers(awayPeer, Member{ID: "z2"})
+		for _, o := range []struct {
+			origin   engine.Origin
+			explicit bool
+		}{{7, true}, {n.store.Origin(), false}} {
+			_, err := n.Update(t.Context(), func(u *engine.Update) error {
+				return orders.Set(u, server, "", order{engine.MakeID(n.Newest()+1, o.origin), n.service.now(), o.explicit})
+			})
+			n.must(err)
+			want(StateWaiting, 1, "cut off, with an order that nobody gave here")
+		}
+		n.order()
+		want(StateDone, 2, "cut off, with an administrator's order")
 	})
 }

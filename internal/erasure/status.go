@@ -75,7 +75,7 @@ func getErasure(_ context.Context, c *feature.Call, _ feature.None) (Erasure, er
 func orderErasure(ctx context.Context, c *feature.Call, _ feature.None) (Erasure, error) {
 	s := serviceOf(c.Engine)
 	members := s.members()
-	if err := c.Update(ctx, func(u *engine.Update) error { return s.writeOrder(u, members) }); err != nil {
+	if err := c.Update(ctx, func(u *engine.Update) error { return s.writeOrder(u, members, true) }); err != nil {
 		return Erasure{}, err
 	}
 	return s.status()
