@@ -18,6 +18,7 @@ import (
 	"github.com/klatch-chat/klatch/cli/control"
 	"github.com/klatch-chat/klatch/cli/terminal"
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/erasure"
 	"github.com/klatch-chat/klatch/storage"
 	"github.com/klatch-chat/klatch/storage/backup"
 )
@@ -69,7 +70,28 @@ func restoreRoom(ctx context.Context, c *cli.Context) (err error) {
 			result.add(missingFileOf(f))
 		}
 	}
+	r.warnOfRetention(c, &result)
 	return errors.Join(result.print(c), result.report(c, "the room is incomplete", "Neither this backup nor the node has them: run the command again with a backup that does"))
+}
+
+// warnOfRetention says if messages of the copy are older than the retention in force.
+func (r *roomRestore) warnOfRetention(c *cli.Context, result *roomResult) {
+	var in erasure.RoomRetention
+	// An older version has neither the route nor a retention.
+	if r.oldest == 0 || r.node.Get("/api/v1/admin/rooms/"+result.Room+"/retention", &in) != nil || !in.Enabled || in.Keep == 0 {
+		return
+	}
+	before := engine.Time(config.Clock().UnixMilli() - 1000*in.Keep)
+	if r.oldest >= before {
+		return
+	}
+	result.ExpiresBefore = before
+	whose, remedy := "the server's", "To keep them, run klatch admin retention set forever, restore the room again with --as, "+
+		"put that copy on hold or give it a retention of its own, and then set the server's retention back"
+	if in.Own != nil {
+		whose, remedy = "the room's own", "To read them, restore the whole backup into another directory, and run klatch admin export there"
+	}
+	fmt.Fprintf(c.App.ErrWriter, "klatch: the restored messages from before %s expire at once, by %s retention. %s\n", timeText(before), whose, remedy)
 }
 
 // scratchDir creates a directory for an unpacked backup. A container may have no directory for
@@ -91,6 +113,8 @@ type roomResult struct {
 	control.RoomMade
 	Files    int  `json:"files,omitempty"` // contents that the node has received
 	Repaired bool `json:"repaired,omitempty"`
+	// ExpiresBefore is set if retention removes restored messages at once.
+	ExpiresBefore engine.Time `json:"expires_before,omitempty"`
 	missingFiles
 }
 

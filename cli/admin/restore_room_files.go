@@ -30,6 +30,7 @@ type roomRestore struct {
 	wanted map[engine.FileHash]bool
 	avatar engine.StoredFile
 	sent   int
+	oldest engine.Time // of the copied messages; zero: there is none
 }
 
 // unpackFiles finds the room's contents, and unpacks them to dir unless a stream has brought them.
@@ -64,7 +65,14 @@ func (r *roomRestore) run(ctx context.Context) (result roomResult, err error) {
 			return result, err
 		}
 	}
-	made, err := r.node.MakeRoom(ctx, r.copy.Name, func(give func(*engine.Event) error) error { return r.copy.Events(ctx, r.store, give) })
+	made, err := r.node.MakeRoom(ctx, r.copy.Name, func(give func(*engine.Event) error) error {
+		return r.copy.Events(ctx, r.store, func(e *engine.Event) error {
+			if e.Kind == engine.KindPosted && r.oldest == 0 {
+				r.oldest = e.Stamp.Time()
+			}
+			return give(e)
+		})
+	})
 	return roomResult{RoomMade: made, Files: r.sent}, err
 }
 

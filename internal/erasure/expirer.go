@@ -121,13 +121,13 @@ func (s *Service) cutoffOf(room engine.ID) (engine.Time, error) {
 	if hold, err := holdOf(s.store, room); err != nil || hold != nil {
 		return 0, err
 	}
-	if _, err := s.store.Room(room); errors.Is(err, engine.ErrNotFound) {
+	if r, err := s.store.Room(room); errors.Is(err, engine.ErrNotFound) {
 		if deleted, err := s.store.RoomExists(room); err != nil || !deleted {
 			return 0, err // its creation has not arrived
 		}
 		return s.engine.Newest().Time() + 1, nil
-	} else if err != nil {
-		return 0, err
+	} else if err != nil || !r.Direct && r.Name == "" {
+		return 0, err // a room that is being restored gets its name after its messages and its retention
 	}
 	now, err1 := s.clock.read(s.store, s.engine.Newest()+1)
 	ofServer, err2 := serverPolicy(s.store)

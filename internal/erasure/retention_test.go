@@ -241,3 +241,26 @@ func TestRestoredRetentionCountsFromNow(t *testing.T) {
 		n.want(n.room, 0, "later")
 	})
 }
+
+func TestRoomDoesNotExpireWhileItIsRestored(t *testing.T) {
+	simulate(t, 0, func(t *testing.T, n *node) {
+		old := n.Newest()
+		n.sleep(2 * time.Hour)
+		n.mustKeep(n.admin, engine.ID{}, time.Hour)
+		room, seq := engine.MakeID(old, 7), uint64(0)
+		apply := func(kind engine.Kind, user engine.ID, payload any) {
+			data, err := n.store.EncodePayload(payload)
+			n.must(err)
+			_, err = n.Apply(t.Context(), []*engine.Event{{Origin: 7, Seq: seq + 1, Stamp: old + engine.Stamp(seq), Kind: kind, Room: room, User: user, Data: data}})
+			n.must(err)
+			seq++
+		}
+		apply(engine.KindRoomCreated, engine.ID{}, &engine.RoomCreated{Private: true})
+		apply(engine.KindPosted, n.ann.User, &engine.Posted{Body: "old"})
+		n.sleep(10 * time.Minute)
+		n.want(room, 1, "before the copy has a name")
+		apply(engine.KindRoomUpdated, engine.ID{}, &engine.RoomUpdated{Name: new("copy")})
+		n.sleep(10 * time.Minute)
+		n.want(room, 0, "when it is complete")
+	})
+}

@@ -206,6 +206,16 @@ func (o *roomCopier) open(r *engine.Room) error {
 	if err := o.copyRemovals(now); err != nil { // before a claim can find the copy
 		return err
 	}
+	records, err := o.s.RecordsOf(o.Room)
+	if err != nil {
+		return err
+	}
+	// Messages can expire once the copy has a name, so its retention must be there by then. The key
+	// comes later, because a claim finds the copy by it.
+	isKey := func(r engine.RecordSet) bool { return r.Type == engine.RecordRoomKey }
+	if err := o.copyRecords(now, slices.DeleteFunc(slices.Clone(records), isKey), false); err != nil {
+		return err
+	}
 	if err := o.add(now, engine.KindRoomUpdated, engine.ID{}, &engine.RoomUpdated{Name: &o.Name, Private: &r.Private}); err != nil {
 		return err
 	}
@@ -224,7 +234,8 @@ func (o *roomCopier) open(r *engine.Room) error {
 			return err
 		}
 	}
-	if err := o.copyRecords(now, o.Name == r.Name); err != nil {
+	keys := slices.DeleteFunc(records, func(r engine.RecordSet) bool { return !isKey(r) })
+	if err := o.copyRecords(now, keys, o.Name == r.Name); err != nil {
 		return err
 	}
 	if r.Archived {
@@ -246,13 +257,9 @@ func (o *roomCopier) open(r *engine.Room) error {
 	}
 }
 
-// copyRecords gives the copy the records of its original and of its messages. A copy that takes the
+// copyRecords gives the copy records of its original and of its messages. A copy that takes the
 // original's name also inherits its key.
-func (o *roomCopier) copyRecords(now engine.Stamp, replaces bool) error {
-	records, err := o.s.RecordsOf(o.Room)
-	if err != nil {
-		return err
-	}
+func (o *roomCopier) copyRecords(now engine.Stamp, records []engine.RecordSet, replaces bool) error {
 	for _, r := range records {
 		if r.Type == engine.RecordRoomSuccessor {
 			continue
