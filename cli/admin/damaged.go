@@ -27,6 +27,7 @@ type stoppedStore interface {
 	Snapshot() (engine.Snapshot, error)
 	Export(ctx context.Context, w io.Writer, o storage.ExportOptions) (portable.Trailer, error)
 	NamedFiles(fn func(engine.StoredFile) error) error
+	HeldFiles(fn func(engine.StoredFile) error) error
 	Close() error
 }
 

@@ -52,6 +52,9 @@ func export(ctx context.Context, c *cli.Context) error {
 		return advise(c, err)
 	}
 	defer source.close()
+	if c.String("files") != "" || resume != "" || file != "" && file != standardStream {
+		defer source.keepFiles(ctx)()
+	}
 	progress := newProgress(c.App.ErrWriter)
 	defer progress.End()
 	var done exportResult

@@ -66,31 +66,37 @@ func (n fileNames) add(sum, name string) {
 type fileSource interface {
 	// needed lists all content that messages name now, by its SHA-256 in hexadecimal.
 	needed() ([]string, error)
+	// held lists the content of rooms on hold, also of deleted messages. Not all of it may exist.
+	held() ([]string, error)
+	// keepFiles makes the node's erasure of files wait until release is called.
+	keepFiles(ctx context.Context) (release func())
 	// open opens a content. The error matches engine.ErrNotFound if it is missing.
 	open(ctx context.Context, h engine.FileHash) (io.ReadCloser, error)
 }
 
 // exportFiles writes the files that an export names to a directory, which has some of them already if
-// the export was interrupted. Files of messages that have been deleted since are left out.
+// the export was interrupted. Files of messages that have been deleted since are left out, except
+// those of rooms on hold that still exist.
 func exportFiles(ctx context.Context, from fileSource, names fileNames, dir string, r *exportResult) error {
-	needed, err := from.needed()
+	now, err := setOf(from.needed())
 	if err != nil {
 		return err
 	}
-	now := map[string]bool{}
-	for _, sum := range needed {
-		now[sum] = true
+	held, err := setOf(from.held())
+	if err != nil {
+		return err
 	}
+	var missing []string
 	lastSaved := time.Now()
 	for _, sum := range slices.Sorted(maps.Keys(names)) {
-		if !now[sum] {
+		if !now[sum] && !held[sum] {
 			continue
 		}
 		switch err := exportFile(ctx, from, sum, names[sum], dir); {
 		case errors.Is(err, engine.ErrNotFound), errors.Is(err, files.ErrOther):
-			r.add(missingFile{Name: names[sum], SHA256: sum})
-		case errors.Is(err, errUnreadable) && ctx.Err() == nil && time.Since(lastSaved) < maxOutage:
-			r.add(missingFile{Name: names[sum], SHA256: sum})
+			missing = append(missing, sum)
+		case errors.Is(err, errUnreadable) && now[sum] && ctx.Err() == nil && time.Since(lastSaved) < maxOutage:
+			missing = append(missing, sum)
 			r.Causes = []string{err.Error()}
 		case err != nil:
 			return fmt.Errorf("attachments: %w", err)
@@ -98,10 +104,28 @@ func exportFiles(ctx context.Context, from fileSource, names fileNames, dir stri
 			r.Files, r.Directory, lastSaved = r.Files+1, dir, time.Now()
 		}
 	}
+	if len(missing) > 0 { // another node may have erased a file whose message has been deleted meanwhile
+		if now, err = setOf(from.needed()); err != nil {
+			return err
+		}
+	}
+	for _, sum := range missing {
+		if now[sum] {
+			r.add(missingFile{Name: names[sum], SHA256: sum})
+		}
+	}
 	if r.Count > 0 { // the directory tells an import to expect files, even if none could be read
 		return config.Disk.MkdirAll(dir, 0o700)
 	}
 	return nil
+}
+
+func setOf(list []string, err error) (map[string]bool, error) {
+	set := map[string]bool{}
+	for _, item := range list {
+		set[item] = true
+	}
+	return set, err
 }
 
 func exportFile(ctx context.Context, from fileSource, sum, name, dir string) error {
@@ -137,8 +161,14 @@ func (s sourceReader) Read(p []byte) (int, error) {
 	return n, err
 }
 
-func (s *directorySource) needed() (list []string, err error) {
-	err = s.store.NamedFiles(func(f engine.StoredFile) error {
+func (s *directorySource) needed() ([]string, error) { return hashesOf(s.store.NamedFiles) }
+
+func (s *directorySource) held() ([]string, error) { return hashesOf(s.store.HeldFiles) }
+
+func (s *directorySource) keepFiles(context.Context) func() { return func() {} }
+
+func hashesOf(each func(func(engine.StoredFile) error) error) (list []string, err error) {
+	err = each(func(f engine.StoredFile) error {
 		list = append(list, hex.EncodeToString(f.Hash[:]))
 		return nil
 	})
@@ -149,10 +179,23 @@ func (s *directorySource) open(ctx context.Context, h engine.FileHash) (io.ReadC
 	return s.files.Open(ctx, h)
 }
 
-func (s *nodeSource) needed() ([]string, error) {
+func (s *nodeSource) needed() ([]string, error) { return s.hashes("/files") }
+
+// An older version has no holds, and returns what needed does.
+func (s *nodeSource) held() ([]string, error) { return s.hashes("/files?held") }
+
+func (s *nodeSource) hashes(path string) ([]string, error) {
 	var list control.List[string]
-	err := s.Get("/files", &list)
+	err := s.Get(path, &list)
 	return list.Items, err
+}
+
+func (s *nodeSource) keepFiles(ctx context.Context) func() {
+	resp, err := s.Open(ctx, http.MethodPost, "/files/keep", nil)
+	if err != nil { // an older version does not erase, and the export reports a node that has gone
+		return func() {}
+	}
+	return func() { _ = resp.Body.Close() }
 }
 
 func (s *nodeSource) open(ctx context.Context, h engine.FileHash) (io.ReadCloser, error) {

@@ -1,6 +1,7 @@
 package node
 
 import (
+	"context"
 	"encoding/hex"
 	"errors"
 	"io"
@@ -17,10 +18,13 @@ func (h *controlHandler) checkFiles(w http.ResponseWriter, r *http.Request) {
 	}
 }
 
-// listFiles names all content that messages need.
-func (h *controlHandler) listFiles(w http.ResponseWriter, _ *http.Request) {
-	list := control.List[string]{Items: []string{}}
-	err := h.store.NamedFiles(func(f engine.StoredFile) error {
+// listFiles names all content that messages need, or that of rooms on hold.
+func (h *controlHandler) listFiles(w http.ResponseWriter, r *http.Request) {
+	list, each := control.List[string]{Items: []string{}}, h.store.NamedFiles
+	if r.URL.Query().Has("held") {
+		each = h.store.HeldFiles
+	}
+	err := each(func(f engine.StoredFile) error {
 		list.Items = append(list.Items, hex.EncodeToString(f.Hash[:]))
 		return nil
 	})
@@ -30,6 +34,25 @@ func (h *controlHandler) listFiles(w http.ResponseWriter, _ *http.Request) {
 	}
 	reply(w, list)
 }
+
+// keepFiles makes the erasure of files wait until the client closes the response. An export reads its
+// files with a request each.
+func (h *controlHandler) keepFiles(w http.ResponseWriter, r *http.Request) {
+	_, _ = io.Copy(io.Discard, r.Body) // only then does net/http notice a client that has gone
+	h.exports.Add(1)
+	defer h.exports.Add(-1)
+	ctx, cancel := context.WithCancel(r.Context())
+	defer cancel()
+	if server, ok := ctx.Value(http.ServerContextKey).(*http.Server); ok {
+		server.RegisterOnShutdown(cancel)
+	}
+	if http.NewResponseController(w).Flush() == nil {
+		<-ctx.Done()
+	}
+}
+
+// copiesFiles reports whether a backup or an export with files is running.
+func (h *controlHandler) copiesFiles() bool { return len(h.backups.turn) > 0 || h.exports.Load() > 0 }
 
 // getFile sends a content, or 204 if no node has it.
 func (h *controlHandler) getFile(w http.ResponseWriter, r *http.Request) {

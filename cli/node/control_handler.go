@@ -32,6 +32,7 @@ type controlHandler struct {
 	api     atomic.Pointer[http.Handler] // nil until the API is open
 	opened  chan struct{}                // closed then
 	backups *backupHandler
+	exports atomic.Int32 // running ones that copy files
 }
 
 // maxConflicts is the most names in one response.
@@ -55,6 +56,7 @@ func (h *controlHandler) handler() http.Handler {
 	mux.HandleFunc("GET /files", h.listFiles)
 	mux.HandleFunc("GET /files/{sha256}", h.getFile)
 	mux.HandleFunc("PUT /files/{sha256}", h.putFile)
+	mux.HandleFunc("POST /files/keep", h.keepFiles)
 	mux.HandleFunc("POST /files/check", h.checkFiles)
 	mux.HandleFunc("POST /store/room", h.restoreRoom)
 	return mux

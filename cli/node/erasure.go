@@ -11,6 +11,8 @@ import (
 	"github.com/klatch-chat/klatch/storage/files"
 )
 
+var errFilesInUse = &engine.Error{Code: engine.CodeUnavailable, Message: "a backup or export is copying this node's files"}
+
 // startErasure starts erasure and retention. Until the node has joined its cluster they only wait.
 func (n *node) startErasure(c config.Config, e *engine.Engine, store *storage.Store, uploads *files.Store, now func() time.Time) {
 	type progress = func(phase string, done, total uint64)
@@ -22,6 +24,9 @@ func (n *node) startErasure(c config.Config, e *engine.Engine, store *storage.St
 		_, err := store.Erase(ctx, order, func(at storage.CheckProgress) { tell(at.Phase, at.Done, at.Total) })
 		return err
 	}, func(ctx context.Context, _ engine.ID, tell progress) error {
+		if n.control.copiesFiles() {
+			return errFilesInUse
+		}
 		tell("files", 0, 0)
 		return uploads.Erase(ctx)
 	}}

@@ -24,7 +24,7 @@ var _ engine.ReplicatedUploads = (*filesync.Sync)(nil)
 
 func syncFiles(c config.Config, store *storage.Store, own *files.Store, members *membership, log *slog.Logger) *syncedFiles {
 	sync := filesync.New(filesync.Config{
-		Store: own, Shared: c.FilesBucket != "", Peers: members.gossip, Named: store.NamedFiles, Logger: log,
+		Store: own, Shared: c.FilesBucket != "", Peers: members.gossip, Named: store.NamedFiles, Held: store.HeldFiles, Logger: log,
 		Node: store.Origin(), Replicas: own, Members: members.gossip,
 	})
 	members.files.Store(sync)

@@ -1,6 +1,7 @@
 package filesync
 
 import (
+	"cmp"
 	"errors"
 	"maps"
 	"slices"
@@ -167,14 +168,43 @@ func (c *copier) copyMissing() bool {
 	if lost > 0 {
 		c.log.Warn("some attachments are on no live node", "files", lost, "absent", c.absent)
 	}
-	if failed != nil {
+	held := c.copyHeld()
+	if c.ctx.Err() != nil {
+		return false
+	}
+	if failed = cmp.Or(failed, held); failed != nil {
 		c.log.Warn("could not copy all missing files", "err", failed)
 	}
 	if c.filling.Load() && lost >= len(c.lacking) && !c.mustScan() && (lost == 0 || !c.cutOff()) {
 		c.noteFilling(c.cfg.Replicas.EndFilling())
 		c.filling.Store(false)
 	}
-	return len(c.lacking) == 0
+	return len(c.lacking) == 0 && held == nil
+}
+
+// copyHeld fetches the files of deleted messages in rooms on hold, and returns the last error. A file
+// that no peer has is no error: it may have been removed before the hold began.
+func (c *copier) copyHeld() (failed error) {
+	if c.cfg.Held == nil {
+		return nil
+	}
+	list := map[engine.StoredFile]bool{}
+	failed = c.cfg.Held(func(f engine.StoredFile) error {
+		if _, tried := c.lacking[f.Hash]; !tried && !c.has(f) {
+			list[f] = true
+		}
+		return c.ctx.Err()
+	})
+	for f := range list {
+		if c.ctx.Err() != nil {
+			break
+		}
+		if err := c.copy(wanted{StoredFile: f}); err != nil && !errors.Is(err, engine.ErrNotFound) {
+			failed = err
+		}
+		_ = c.copyFresh() // what fails stays in lacking
+	}
+	return failed
 }
 
 // cutOff reports whether files that no live peer has may be on a node that this one has lost contact

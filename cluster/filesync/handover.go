@@ -56,16 +56,20 @@ func (s *Sync) HandOver(ctx context.Context, progress func(done, total int), lea
 	return leave()
 }
 
-// refuseIfNamed returns an error if messages name any of the files that could not be handed over.
+// refuseIfNamed returns an error if messages or holds need any of the files that could not be handed over.
 func (s *Sync) refuseIfNamed(failed map[engine.FileHash]error) error {
 	named, cause := 0, errors.New("no other node is live")
-	err := s.cfg.Named(func(f engine.StoredFile) error {
+	count := func(f engine.StoredFile) error {
 		if err, ok := failed[f.Hash]; ok {
 			delete(failed, f.Hash)
 			named, cause = named+1, cmp.Or(err, cause)
 		}
 		return nil
-	})
+	}
+	err := s.cfg.Named(count)
+	if err == nil && s.cfg.Held != nil {
+		err = s.cfg.Held(count)
+	}
 	if err != nil || named == 0 {
 		return err
 	}

@@ -77,7 +77,10 @@ type Config struct {
 	Shared bool // by all nodes: there is nothing to copy
 	Peers  Peers
 	// Named calls fn for all files that messages name.
-	Named  func(fn func(engine.StoredFile) error) error
+	Named func(fn func(engine.StoredFile) error) error
+	// Held calls fn for the files of rooms on hold. They are copied if a peer has them, and never
+	// count as missing. It may be nil.
+	Held   func(fn func(engine.StoredFile) error) error
 	Logger *slog.Logger
 
 	// Without these three, files only follow their messages, and write concerns do not cover them.

@@ -299,3 +299,22 @@ func TestReaderLeaves(t *testing.T) {
 	}
 	h.until("the file has come", func() bool { return h.nodes[1].Has(hash) })
 }
+
+func TestHeldFilesAreCopiedIfTheyExist(t *testing.T) {
+	content := []byte("evidence")
+	kept, swept := engine.StoredFile{Hash: sha256.Sum256(content), Size: int64(len(content))}, engine.StoredFile{Hash: engine.FileHash{1}, Size: 1}
+	h := newHouse(t, 2, func(c *Config) {
+		c.Held = func(fn func(engine.StoredFile) error) error { return errors.Join(fn(swept), fn(kept)) }
+	})
+	if err := h.nodes[0].Receive(kept.Hash, kept.Size, bytes.NewReader(content)); err != nil {
+		t.Fatal(err)
+	}
+	other := h.nodes[1]
+	h.until("the copy", func() bool { return other.Has(kept.Hash) })
+	if missing, ready := other.Status(); missing != 0 || !ready {
+		t.Errorf("%d files are missing, ready: %v", missing, ready)
+	}
+	if other.refuseIfNamed(map[engine.FileHash]error{kept.Hash: nil}) == nil {
+		t.Error("a node may leave with the only copy")
+	}
+}

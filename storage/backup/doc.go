@@ -18,6 +18,8 @@
 // nor a peer can supply does not end the backup: the messages and the other files are worth keeping.
 // Make, Copy, Verify and Restore list it in Summary.Lacks. They compute that from the content, so it
 // holds for backups of earlier versions too. Restore leaves out a file of which only parts were saved.
+// Files of deleted messages in rooms on hold are saved if they exist. Neither they nor the files of
+// messages that are deleted during the backup (Manifest.Deleted) count as lacking.
 //
 // A restored node is a new node with an origin of its own. So no sequence number of the old node is
 // used again (I2), whatever the old node wrote after the backup. A cluster treats it as a new

@@ -37,8 +37,14 @@ func splitPartName(name string) (h engine.FileHash, n int) {
 	return h, n
 }
 
+// fileLister is an optional interface of Store. Package storage describes the methods.
+type fileLister interface {
+	NamedFiles(fn func(engine.StoredFile) error) error
+	HeldFiles(fn func(engine.StoredFile) error) error
+}
+
 // files writes each content that the snapshot needs, once, except those that the target has. It
-// returns the uses of those that it cannot read.
+// returns the uses of those that it cannot read. Then it adds what exists of rooms on hold.
 func (m *making) files(src Source) (lacks []storage.NeededFile, err error) {
 	c := &fileCopier{making: m, keep: src.KeepIncomplete, have: map[string]File{}}
 	for _, f := range src.Have {
@@ -61,7 +67,34 @@ func (m *making) files(src Source) (lacks []storage.NeededFile, err error) {
 			lacks = append(lacks, f)
 		}
 	}
-	return lacks, nil
+	store, ok := src.Store.(fileLister)
+	if !ok {
+		return lacks, nil
+	}
+	if err := c.saveHeld(store, saved); err != nil || len(lacks) == 0 || src.Store.Position().Equal(m.manifest.Position) {
+		return lacks, err
+	}
+	return m.withoutDeleted(store, lacks)
+}
+
+// saveHeld copies the contents of rooms on hold that have not been tried. Those of deleted messages
+// may have been removed before the hold began, so none counts as missing.
+func (c *fileCopier) saveHeld(store fileLister, tried map[engine.FileHash]bool) error {
+	var held []engine.StoredFile
+	// A malformed message must not prevent a backup: a check reports it.
+	_ = store.HeldFiles(func(f engine.StoredFile) error { held = append(held, f); return c.ctx.Err() })
+	missing, causes := c.manifest.Missing, c.manifest.Causes
+	for _, f := range held {
+		if _, ok := tried[f.Hash]; ok {
+			continue
+		}
+		tried[f.Hash] = true
+		if _, err := c.save(f); err != nil {
+			return err
+		}
+	}
+	c.manifest.Missing, c.manifest.Causes = missing, causes
+	return c.ctx.Err()
 }
 
 // fileCopier copies contents into a backup.

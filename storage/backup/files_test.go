@@ -2,6 +2,8 @@ package backup
 
 import (
 	"bytes"
+	"context"
+	"io"
 	"math/rand/v2"
 	"os"
 	"path/filepath"
@@ -19,6 +21,20 @@ import (
 // filled is a store whose messages name a file of several parts, an empty one, and one that the
 // node has lost.
 func filled(t *testing.T) (src Source, want map[engine.FileHash][]byte) {
+	t.Helper()
+	src, want, _ = filledChat(t)
+	return src, want
+}
+
+// filledRoom is the room of filled, with the messages of the large, the empty and the lost file.
+type filledRoom struct {
+	engine   *engine.Engine
+	who      *engine.Identity
+	id       engine.ID
+	messages []engine.ID
+}
+
+func filledChat(t *testing.T) (src Source, want map[engine.FileHash][]byte, r filledRoom) {
 	t.Helper()
 	dir := t.TempDir()
 	store, err := storage.Open(dir, storage.Options{Memory: 8 << 20, Reserve: -1})
@@ -41,15 +57,16 @@ func filled(t *testing.T) (src Source, want map[engine.FileHash][]byte) {
 	for _, content := range [][]byte{large, {}, []byte("lost")} {
 		file, err := uploads.Save(ann.ID, engine.NewUpload{Name: "f", Size: int64(len(content))}, bytes.NewReader(content))
 		noError(t, err)
-		_, _, err = e.Post(t.Context(), who, engine.NewMessage{Room: room.ID, Attachments: &[]engine.NewAttachment{{Upload: file.ID}}})
+		m, _, err := e.Post(t.Context(), who, engine.NewMessage{Room: room.ID, Attachments: &[]engine.NewAttachment{{Upload: file.ID}}})
 		noError(t, err)
+		r = filledRoom{e, who, room.ID, append(r.messages, m.ID)}
 		want[file.Hash] = content
 		if string(content) == "lost" {
 			delete(want, file.Hash)
 			noError(t, os.Remove(filepath.Join(dir, files.Dir, files.Path(file.Hash))))
 		}
 	}
-	return Source{Store: store, Version: "v1", Now: time.Now, Files: files.Directory(filepath.Join(dir, files.Dir))}, want
+	return Source{Store: store, Version: "v1", Now: time.Now, Files: files.Directory(filepath.Join(dir, files.Dir))}, want, r
 }
 
 func noError(t testing.TB, err error) {
@@ -94,5 +111,54 @@ func TestFilesAreRestored(t *testing.T) {
 	noError(t, err)
 	if _, err := Verify(t.Context(), damaged, nil); err == nil || !strings.Contains(err.Error(), "has changed") {
 		t.Errorf("a changed file: %v", err)
+	}
+}
+
+func (r filledRoom) delete(t *testing.T, messages ...engine.ID) {
+	for _, id := range messages {
+		_, err := r.engine.Delete(t.Context(), r.who, r.id, id)
+		noError(t, err)
+	}
+}
+
+func TestFileDeletedDuringBackupIsNotMissing(t *testing.T) {
+	src, _, room := filledChat(t)
+	for _, step := range []struct{ message, missing int }{{0, 1}, {2, 0}} {
+		src.Fetch = func(context.Context, engine.FileHash) (io.ReadSeekCloser, error) {
+			room.delete(t, room.messages[step.message])
+			return nil, engine.ErrNotFound
+		}
+		var stream bytes.Buffer
+		made, err := Make(t.Context(), src, NewTar(&stream), nil)
+		noError(t, err)
+		read, err := verifyTar(stream.Bytes())
+		noError(t, err)
+		for _, sum := range []Summary{made, read} {
+			if sum.Missing != step.missing || len(sum.Lacks()) != step.missing || len(sum.Causes) != step.missing {
+				t.Errorf("%+v: %d are missing: %v, %v", step, sum.Missing, sum.Lacks(), sum.Causes)
+			}
+		}
+	}
+}
+
+func TestHeldFilesAreRestored(t *testing.T) {
+	src, want, room := filledChat(t)
+	_, err := room.engine.Update(t.Context(), func(u *engine.Update) error {
+		return engine.RecordType[bool]{Name: engine.RecordHold}.Set(u, engine.RecordOwner{}, room.id.String(), true)
+	})
+	noError(t, err)
+	room.delete(t, room.messages...)
+	var stream bytes.Buffer
+	made, err := Make(t.Context(), src, NewTar(&stream), nil)
+	noError(t, err)
+	dir := t.TempDir()
+	read, _, err := restoreTar(stream.Bytes(), vfs.Default, dir)
+	if err != nil || made.Missing+read.Missing+len(made.Causes) > 0 {
+		t.Errorf("%d and %d are missing: %v, %v", made.Missing, read.Missing, made.Causes, err)
+	}
+	for h, content := range want {
+		if got, err := os.ReadFile(filepath.Join(dir, files.Dir, files.Path(h))); err != nil || !bytes.Equal(got, content) {
+			t.Errorf("a file of %d bytes came back with %d, %v", len(content), len(got), err)
+		}
 	}
 }

@@ -26,6 +26,9 @@ type Manifest struct {
 	Files    []File          `json:"files"`             // in order of name
 	Missing  int             `json:"missing,omitempty"` // files of messages that the node did not have, or that were damaged
 	Causes   []string        `json:"causes,omitempty"`  // the first reasons why files are missing
+	// Deleted has the SHA-256 of files that could not be read, and whose messages were deleted or
+	// expired during the backup. They do not count as missing.
+	Deleted []string `json:"deleted,omitempty"`
 }
 
 // File is one file of a backup.
