@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/cockroachdb/pebble/v2"
@@ -68,7 +69,8 @@ type eraser struct {
 	ctx       context.Context
 	order     engine.ID
 	progress  progress
-	installed uint64 // Store.installed at the start
+	installed uint64                    // Store.installed at the start
+	reports   map[reportKey]loggedEvent // the newest event so far of each record of engine.RecordErasure
 
 	seen    uint64    // Store.appended at the last pause
 	written time.Time // when that last changed
@@ -77,7 +79,7 @@ type eraser struct {
 func (x *eraser) run() error {
 	s := x.s
 	var at engine.Position
-	x.installed = s.installed.Load()
+	x.installed, x.reports = s.installed.Load(), map[reportKey]loggedEvent{}
 	if s.unrepaired.Load() {
 		return errors.New("the store is damaged, so its views cannot tell what is obsolete: run klatch admin check")
 	}
@@ -90,10 +92,12 @@ func (x *eraser) run() error {
 		if err := x.eraseLog(o, last, passed); err != nil {
 			return err
 		}
+		passed += last
+	}
+	for o, last := range at.All() { // only now: one origin's report can replace another's
 		if err := x.joinSkips(o, last); err != nil {
 			return err
 		}
-		passed += last
 	}
 	if err := x.eraseIndex(); err != nil {
 		return err
@@ -210,19 +214,23 @@ func (x *eraser) eraseLog(o engine.Origin, last, passed uint64) error {
 		n := len(list)
 		list = slices.DeleteFunc(list, func(l loggedEvent) bool { return l.head.Stamp > x.order.Stamp() })
 		more = len(list) == n
-		trial := newErasure(newTx(x.s, heads{format: x.s.Format(), expired: lastPossibleID.Stamp()}), x.order)
-		list = slices.DeleteFunc(list, func(l loggedEvent) bool {
+		trial := newErasure(newTx(x.s, heads{format: x.s.Format(), expired: lastPossibleID.Stamp()}))
+		due := list[:0]
+		for _, l := range list {
 			if l.event != nil && x.s.DecodePayload(l.event) != nil {
-				return true
+				continue
 			}
 			before := trial.Erased
-			trial.note(trial.entry(o, l))
-			return trial.Erased == before
-		})
+			if l, ok := x.replacedReport(l); ok {
+				if trial.note(trial.entry(o, l)); trial.Erased != before {
+					due = append(due, l)
+				}
+			}
+		}
 		if trial.close(); trial.err != nil {
 			return false, trial.err
 		}
-		for part := range slices.Chunk(list, eraseBatch) {
+		for part := range slices.Chunk(due, eraseBatch) {
 			if err := x.eraseEntries(o, part); err != nil {
 				return false, err
 			}
@@ -231,10 +239,31 @@ func (x *eraser) eraseLog(o engine.Origin, last, passed uint64) error {
 	})
 }
 
+type reportKey struct{ recordType, key string }
+
+// replacedReport returns the event to erase in place of one that the scan has met; mostly that is itself.
+// Nodes report while others erase, and all must end with the same bytes. So of those records the last
+// event up to the order stays, whether or not a later one has arrived.
+func (x *eraser) replacedReport(l loggedEvent) (_ loggedEvent, ok bool) {
+	if l.event == nil {
+		return l, true
+	}
+	p, ok := l.event.Payload.(*engine.RecordSet)
+	if !ok || !strings.HasPrefix(p.Type, engine.RecordErasure) || !l.event.Room.IsZero() || !l.event.User.IsZero() {
+		return l, true
+	}
+	k := reportKey{p.Type, p.Key}
+	newest, ok := x.reports[k]
+	if !ok || newest.event.ID().Compare(l.event.ID()) < 0 {
+		x.reports[k], l = l, newest
+	}
+	return l, ok
+}
+
 func (x *eraser) eraseEntries(o engine.Origin, list []loggedEvent) error {
 	var r *erasure
 	err := x.write(func(t *Tx) error {
-		r = newErasure(t, x.order)
+		r = newErasure(t)
 		for _, l := range list {
 			t.note(r.entry(o, l))
 		}

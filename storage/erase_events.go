@@ -20,14 +20,13 @@ import (
 type erasure struct {
 	*Tx
 	Erased
-	order engine.ID
 	rooms map[engine.ID]roomStatus
 }
 
 type roomStatus struct{ deleted, held bool }
 
-func newErasure(t *Tx, order engine.ID) *erasure {
-	return &erasure{Tx: t, order: order, rooms: map[engine.ID]roomStatus{}}
+func newErasure(t *Tx) *erasure {
+	return &erasure{Tx: t, rooms: map[engine.ID]roomStatus{}}
 }
 
 func (x *erasure) status(room engine.ID) roomStatus {
@@ -323,8 +322,6 @@ func (x *erasure) record(e *engine.Event, p *engine.RecordSet) error {
 	case !deleted.IsZero():
 	case version == e.ID():
 		return nil
-	case strings.HasPrefix(p.Type, engine.RecordErasure) && version.Stamp() > x.order.Stamp():
-		return nil // nodes report while others erase, and all must end with the same bytes
 	default:
 		changes = changes[1:] // the key says which record the event loses to
 	}

@@ -405,3 +405,35 @@ func TestCheckFindsAGapBeforeSkippedEvents(t *testing.T) {
 		}
 	}
 }
+
+// TestEraseWhileNodesReport: one node erases before another's report of that erasure arrives, and one
+// after. Both must drop the same earlier reports.
+func TestEraseWhileNodesReport(t *testing.T) {
+	for _, format2 := range []bool{false, true} {
+		var dumps [2]bytes.Buffer
+		for late := range dumps {
+			c := newScribe(t, vfs.NewMem())
+			report := func(value string) engine.ID {
+				defer c.commit()
+				return c.add(engine.KindRecordSet, engine.ID{}, engine.ID{}, &engine.RecordSet{Type: engine.RecordErasure + "node", Key: "a", Value: value})
+			}
+			if format2 {
+				c.add(engine.KindExpired, engine.ID{}, engine.ID{}, &engine.Expired{})
+			}
+			report(`"zqfirst"`)
+			order := report(`"zqsecond"`)
+			if late == 1 {
+				report(`"third"`)
+			}
+			_, err := c.s.Erase(t.Context(), order, nil)
+			if noError(t, err); late == 0 {
+				report(`"third"`)
+			}
+			c.wantGone("zqfirst")
+			noError(t, c.s.Dump(&dumps[late]))
+		}
+		if !bytes.Equal(dumps[0].Bytes(), dumps[1].Bytes()) {
+			t.Errorf("I3: the stores differ:\n%s\n%s", &dumps[0], &dumps[1])
+		}
+	}
+}
