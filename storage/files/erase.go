@@ -7,6 +7,7 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/klatch-chat/klatch/engine"
@@ -87,8 +88,16 @@ func (s *Store) kept(ctx context.Context, settled func(context.Context) error) (
 		keep.add(c.hash)
 		uploads[c.upload] = true
 	}
+	posted := s.recentlyPosted(ctx)
 	for _, u := range s.allUploads() {
-		if u.unclaimed {
+		if !u.unclaimed {
+			continue
+		}
+		ids, err := posted()
+		if err != nil {
+			return nil, nil, err
+		}
+		if !ids[u.id] {
 			keep.addAll(*u.file.Load())
 		}
 	}
@@ -98,6 +107,18 @@ func (s *Store) kept(ctx context.Context, settled func(context.Context) error) (
 		}
 	}
 	return keep, uploads, s.eachNeeded(func(f engine.StoredFile) error { keep.add(f.Hash); return ctx.Err() })
+}
+
+// recentlyPosted returns a function that finds the posted uploads among those that have not expired.
+// Only uploads from versions without claims need it, so it reads the log on its first call.
+func (s *Store) recentlyPosted(ctx context.Context) func() (map[engine.ID]bool, error) {
+	return sync.OnceValues(func() (map[engine.ID]bool, error) {
+		if s.options.PostedSince == nil {
+			return nil, nil
+		}
+		const skew = time.Hour // between the nodes of the upload and of the post
+		return s.options.PostedSince(ctx, engine.Time(s.options.Now().Add(-uploadLife-skew).UnixMilli()))
+	})
 }
 
 func notNow(cause error) error {
@@ -186,7 +207,7 @@ func (s *Store) removeFound(ctx context.Context, found []unusedContent, keep has
 }
 
 // eraseRecords removes the shared records of posted uploads whose content goes. It adds to keep the
-// content of uploads from versions that wrote no claims.
+// content of unposted uploads from versions that wrote no claims.
 func (s *Store) eraseRecords(ctx context.Context, keep hashSet, claimed map[engine.ID]bool) error {
 	if s.options.State == nil {
 		return nil
@@ -203,8 +224,10 @@ func (s *Store) eraseRecords(ctx context.Context, keep hashSet, claimed map[engi
 	for _, c := range claims {
 		claimed[c.upload] = true
 	}
+	posted := s.recentlyPosted(ctx)
 	for name := range names {
-		if id, _ := engine.ParseID(name); claimed[id] {
+		id, _ := engine.ParseID(name)
+		if claimed[id] {
 			continue
 		}
 		var r record
@@ -214,8 +237,12 @@ func (s *Store) eraseRecords(ctx context.Context, keep hashSet, claimed map[engi
 			continue
 		case err != nil:
 		case json.Unmarshal(b, &r) == nil && !r.Claimed && r.Expires > engine.Time(s.options.Now().UnixMilli()):
-			keep.addAll(r.File.attachment())
-		case !keep.has(r.File.attachment().Hash):
+			var ids map[engine.ID]bool
+			if ids, err = posted(); !ids[id] {
+				keep.addAll(r.File.attachment())
+			}
+		}
+		if err == nil && !keep.has(r.File.attachment().Hash) {
 			err = s.options.State.Remove(ctx, recordsDir+name)
 		}
 		if err != nil {

@@ -277,3 +277,29 @@ func FuzzParseClaim(f *testing.F) {
 		}
 	})
 }
+
+// TestEraseUploadOfOlderVersion: its record does not say whether it was posted, but the log does.
+func TestEraseUploadOfOlderVersion(t *testing.T) {
+	dir := t.TempDir()
+	s := open(t, dir, Options{})
+	posted, waiting := save(t, s, ann, "posted and deleted"), save(t, s, ann, "not posted")
+	noError(t, s.Close())
+	noError(t, os.RemoveAll(filepath.Join(dir, claimsDir)))
+	for _, u := range s.uploads {
+		u.unclaimed = true
+		noError(t, s.save(u))
+	}
+	s = open(t, dir, Options{Named: new(uses).named, PostedSince: func(_ context.Context, since engine.Time) (map[engine.ID]bool, error) {
+		return map[engine.ID]bool{posted.ID: since <= posted.ID.Time()}, nil
+	}})
+	noError(t, s.Erase(t.Context()))
+	if _, err := s.Uploaded(ann, posted.ID); !errors.Is(err, engine.ErrNotFound) || s.Has(posted.Hash) {
+		t.Errorf("the content is there: %v; posting it again: %v", s.Has(posted.Hash), err)
+	}
+	if _, err := os.Stat(s.part(posted.ID) + recordSuffix); !errors.Is(err, fs.ErrNotExist) {
+		t.Errorf("the record is left: %v", err)
+	}
+	if _, err := s.Uploaded(ann, waiting.ID); err != nil || !s.Has(waiting.Hash) {
+		t.Errorf("the upload that was not posted is gone: %v", err)
+	}
+}

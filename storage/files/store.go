@@ -49,6 +49,9 @@ type Options struct {
 	Named func(fn func(engine.StoredFile) error) error
 	// Held calls fn for content that must stay although no message may name it. It may be missing.
 	Held func(fn func(engine.StoredFile) error) error
+	// PostedSince returns the uploads that messages, deleted ones too, have named since a time. Without
+	// it, Erase keeps the uploads of versions that wrote no claims until they expire.
+	PostedSince func(context.Context, engine.Time) (map[engine.ID]bool, error)
 	// Deleted reports whether an account has been deleted.
 	Deleted func(user engine.ID) (bool, error)
 

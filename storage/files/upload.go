@@ -61,7 +61,7 @@ type upload struct {
 	expires   engine.Time
 	length    int64 // of what is sent; the file can become smaller
 	metadata  string
-	unclaimed bool // a version without claims has completed it, so nobody knows whether it was posted
+	unclaimed bool // a version without claims has completed it, so only the log knows whether it was posted
 	received  atomic.Int64
 
 	// Guarded by Store.mu.
