@@ -1,6 +1,7 @@
 package admin
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -33,7 +34,7 @@ func eraseCommand() *cli.Command {
 			"Rooms on hold are left alone. Backups and exports keep what they have.\n" +
 			"In the directory of a stopped node the command erases only that store, with the holds that it knows.\n\n" +
 			"Examples:\n   klatch admin erase --data /var/lib/klatch\n   klatch admin erase --status",
-		Flags: []cli.Flag{&cli.BoolFlag{Name: "status", Usage: "only show how far each node is with the last order"}},
+		Flags: []cli.Flag{&cli.BoolFlag{Name: "status", Usage: "only show how far each node is with the last order; the exit code is 1 until all are done"}},
 	}, erase)
 }
 
@@ -45,7 +46,20 @@ func erase(e *adminCommand) error {
 		if err != nil {
 			return err
 		}
-		return printResult(e, response, writeErasure)
+		var state erasure.Erasure
+		if err := json.Unmarshal(response, &state); err != nil {
+			return fmt.Errorf("read the node's response: %w", err)
+		}
+		if err := printResult(e, response, writeErasure); err != nil {
+			return err
+		}
+		switch {
+		case state.OrderedAt != 0:
+			return checkErased(state)
+		case state.NextAt == 0:
+			return e.printf("no erasure has been ordered yet, and only klatch admin erase orders one")
+		}
+		return e.printf("no erasure has been ordered yet: the first is due at %s", timeText(state.NextAt))
 	}
 	if e.node.local == nil {
 		return eraseByNode(ctx, e)
@@ -64,11 +78,16 @@ func eraseByNode(ctx context.Context, e *adminCommand) error {
 	if err == nil {
 		err = printResult(e, response, writeErasure)
 	}
-	unfinished := slices.DeleteFunc(slices.Clone(state.Nodes), func(n erasure.ErasureNode) bool { return n.State == erasure.StateDone })
-	if err == nil && len(unfinished) > 0 {
-		err = fmt.Errorf("%d of %d nodes may still have deleted content: they erase as soon as they can, and klatch admin erase --status shows when", len(unfinished), len(state.Nodes))
+	return cmp.Or(err, checkErased(state))
+}
+
+// checkErased returns an error unless every node is done.
+func checkErased(state erasure.Erasure) error {
+	left := slices.DeleteFunc(slices.Clone(state.Nodes), func(n erasure.ErasureNode) bool { return n.State == erasure.StateDone })
+	if len(left) > 0 {
+		return fmt.Errorf("%d of %d nodes may still have deleted content: they erase as soon as they can, and klatch admin erase --status shows when", len(left), len(state.Nodes))
 	}
-	return err
+	return nil
 }
 
 // followErasure orders an erasure, and returns its state when no node works on it any more.

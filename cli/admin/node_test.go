@@ -10,6 +10,8 @@ import (
 	"net/url"
 	"strings"
 	"testing"
+
+	"github.com/klatch-chat/klatch/internal/erasure"
 )
 
 // impostor is something that answers in the place of a node. What a real node
@@ -152,6 +154,28 @@ func TestPagesKeepToTheLimit(t *testing.T) {
 		})
 		if err != nil || seen != want.seen || next != want.next {
 			t.Errorf("limit %d: %d seen, next %q: %v", limit, seen, next, err)
+		}
+	}
+}
+
+func TestOlderNode(t *testing.T) {
+	n := impostor(t, func(w http.ResponseWriter, _ *http.Request) {
+		w.Header().Set("Content-Type", "application/problem+json")
+		w.WriteHeader(http.StatusNotFound)
+		fmt.Fprint(w, `{"status":404,"code":"not_found","detail":"there is nothing at this path"}`)
+	})
+	for _, path := range []target{collection("erasure"), resource("room", "lobby").part("hold")} {
+		if _, err := n.call(t.Context(), "PUT", path, nil); err == nil || !strings.Contains(err.Error(), "runs an older version") {
+			t.Errorf("%s: %v", path.path, err)
+		}
+	}
+}
+
+func TestErasureIsUnfinished(t *testing.T) {
+	for _, state := range []string{erasure.StateDone, erasure.StateAway, erasure.StateUnsupported, erasure.StateErasing} {
+		err := checkErased(erasure.Erasure{Nodes: []erasure.ErasureNode{{State: erasure.StateDone}, {State: state}}})
+		if (err == nil) != (state == erasure.StateDone) {
+			t.Errorf("with a node that is %s: %v", state, err)
 		}
 	}
 }

@@ -38,6 +38,7 @@ func purgeMessages(e *adminCommand) error {
 	if err != nil {
 		return err
 	}
+	e.warnOfHolds(in.Room)
 	yes, err := e.confirm("delete all messages %s", in)
 	if err != nil || !yes && !in.DryRun {
 		return err

@@ -7,9 +7,11 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
+	"maps"
 	"math"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"github.com/urfave/cli/v2"
@@ -57,7 +59,7 @@ func restoreRoom(ctx context.Context, c *cli.Context) (err error) {
 		return err
 	}
 	copied := backup.RoomCopy{Room: room, Name: engine.NormalName(cmp.Or(c.String("as"), name)), Origin: engine.Origin(binary.BigEndian.Uint64(origin[:])), Now: config.Clock}
-	r := &roomRestore{node: &nodeSource{o}, store: s, copy: copied, data: data, wanted: map[engine.FileHash]bool{}}
+	r := &roomRestore{node: &nodeSource{o}, store: s, copy: copied, data: data, wanted: map[engine.FileHash]bool{}, authors: map[engine.ID]int{}}
 	if err := r.unpackFiles(ctx, c, from, filepath.Join(dir, "room")); err != nil {
 		return err
 	}
@@ -71,6 +73,7 @@ func restoreRoom(ctx context.Context, c *cli.Context) (err error) {
 		}
 	}
 	r.warnOfRetention(c, &result)
+	r.warnOfDeletedAuthors(c, &result)
 	return errors.Join(result.print(c), result.report(c, "the room is incomplete", "Neither this backup nor the node has them: run the command again with a backup that does"))
 }
 
@@ -94,6 +97,27 @@ func (r *roomRestore) warnOfRetention(c *cli.Context, result *roomResult) {
 	fmt.Fprintf(c.App.ErrWriter, "klatch: the restored messages from before %s expire at once, by %s retention. %s\n", timeText(before), whose, remedy)
 }
 
+// warnOfDeletedAuthors says how many messages of the copy are by accounts that are deleted now. They
+// may have been deleted with the account.
+func (r *roomRestore) warnOfDeletedAuthors(c *cli.Context, result *roomResult) {
+	var commands string
+	for _, id := range slices.SortedFunc(maps.Keys(r.authors), engine.ID.Compare) {
+		if id.IsZero() {
+			continue
+		}
+		var a adminAccount
+		if err := r.node.Get("/api/v1/admin/users/"+id.String(), &a); err != nil {
+			fmt.Fprintf(c.App.ErrWriter, "klatch: cannot tell whether the author %s is deleted: %s\n", id, terminal.Printable(err.Error()))
+		} else if a.Deleted {
+			result.ByDeleted += r.authors[id]
+			commands += fmt.Sprintf("   klatch admin message purge --room %s --user %s\n", result.Name, id)
+		}
+	}
+	if result.ByDeleted > 0 {
+		fmt.Fprintf(c.App.ErrWriter, "klatch: restored messages by accounts that are now deleted: %d. To delete them again, run:\n%s", result.ByDeleted, commands)
+	}
+}
+
 // scratchDir creates a directory for an unpacked backup. A container may have no directory for
 // temporary files. In the data directory, the node's next start removes what has this prefix.
 func scratchDir(data string) (string, error) {
@@ -115,6 +139,8 @@ type roomResult struct {
 	Repaired bool `json:"repaired,omitempty"`
 	// ExpiresBefore is set if retention removes restored messages at once.
 	ExpiresBefore engine.Time `json:"expires_before,omitempty"`
+	// ByDeleted counts the restored messages of accounts that are deleted now.
+	ByDeleted int `json:"messages_of_deleted_accounts,omitempty"`
 	missingFiles
 }
 

@@ -1,6 +1,7 @@
 package admin
 
 import (
+	"cmp"
 	"context"
 	"crypto/sha256"
 	"encoding/hex"
@@ -31,6 +32,8 @@ type roomRestore struct {
 	avatar engine.StoredFile
 	sent   int
 	oldest engine.Time // of the copied messages; zero: there is none
+
+	authors map[engine.ID]int // how many messages each has in the copy
 }
 
 // unpackFiles finds the room's contents, and unpacks them to dir unless a stream has brought them.
@@ -67,8 +70,9 @@ func (r *roomRestore) run(ctx context.Context) (result roomResult, err error) {
 	}
 	made, err := r.node.MakeRoom(ctx, r.copy.Name, func(give func(*engine.Event) error) error {
 		return r.copy.Events(ctx, r.store, func(e *engine.Event) error {
-			if e.Kind == engine.KindPosted && r.oldest == 0 {
-				r.oldest = e.Stamp.Time()
+			if e.Kind == engine.KindPosted {
+				r.oldest = cmp.Or(r.oldest, e.Stamp.Time())
+				r.authors[e.User]++
 			}
 			return give(e)
 		})

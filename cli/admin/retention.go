@@ -5,7 +5,9 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -27,7 +29,7 @@ func retentionCommand() *cli.Command {
 		}, showRetention),
 		newCommand(&cli.Command{
 			Name: "set", Usage: "set how long messages are kept", ArgsUsage: "TIME",
-			Description: "TIME is a duration such as 12h, 90d or 52w, or forever. With --room it may also be default, which follows the server. Older messages are removed permanently, with their files, reactions and pins.\n" +
+			Description: "TIME is forever, or a number with the unit s, min, h, d, w or y (365 days), such as 90d. With --room it may also be default, which follows the server. Older messages are removed permanently, with their files, reactions and pins.\n" +
 				"Before a shorter time applies, the command shows what would go and asks. The first use changes the store to format 2: see klatch admin retention enable.\n\n" +
 				"Examples:\n   klatch admin retention set 90d --dry-run\n   klatch admin retention set forever --room announcements\n   klatch admin retention set default --room lobby --yes",
 			Flags: append(destroyFlags(), room()),
@@ -107,6 +109,11 @@ func writeRetention(w io.Writer, r *erasure.Retention) error {
 	return table.Flush()
 }
 
+var (
+	bareM = regexp.MustCompile(`^[0-9.]+ *m$`)
+	years = regexp.MustCompile(`^([0-9]{1,3}) *(?:y|years?)$`)
+)
+
 func setRetention(e *adminCommand) error {
 	t, owner, err := retentionOf(e)
 	if err != nil {
@@ -118,10 +125,17 @@ func setRetention(e *adminCommand) error {
 		keep = new(int64)
 	case text == "default" && !e.IsSet("room"):
 		return terminal.UsageErrorf(e.Context, "default needs --room; to keep all messages, write forever")
+	case bareM.MatchString(text):
+		return terminal.UsageErrorf(e.Context, "%q could mean minutes or months: write days or seconds, such as 90d or 180s", e.Args().First())
 	case text != "default":
-		d, err := parseSpan(e.Args().First())
+		span := e.Args().First()
+		if m := years.FindStringSubmatch(text); m != nil {
+			n, _ := strconv.Atoi(m[1]) // it has up to three digits
+			span = fmt.Sprintf("%dd", 365*n)
+		}
+		d, err := parseSpan(span)
 		if err != nil || d < time.Second {
-			return terminal.UsageErrorf(e.Context, "%q is not a valid retention: write 12h, 90d, 52w or forever", e.Args().First())
+			return terminal.UsageErrorf(e.Context, "%q is not a valid retention: write 12h, 90d, 52w, 1y or forever", e.Args().First())
 		}
 		keep = new(seconds(d))
 	}
@@ -146,7 +160,11 @@ func (e *adminCommand) changeRetention(method string, t target, in map[string]an
 		}
 		if r.Applied {
 			return printResult(e, response, func(io.Writer, *erasure.RetentionResult) error {
-				return e.printf("%s", strings.Join(append([]string{done}, removal(&r, "removing")...), "; "))
+				parts := append([]string{done}, removal(&r, "removing")...)
+				if r.UpgradesStore && what != "" {
+					parts = append(parts, "the store has switched to format 2, which older versions of klatch cannot open")
+				}
+				return e.printf("%s", strings.Join(parts, "; "))
 			})
 		}
 		if in["confirm"] == true {
@@ -182,6 +200,31 @@ func removal(r *erasure.RetentionResult, verb string) []string {
 	return []string{text + ")"}
 }
 
+// holdOf returns the hold of a room. It is only for notices, so it is nil also if the node does not
+// answer, as an older version does not.
+func (e *adminCommand) holdOf(room string) *erasure.Hold {
+	r, _ := fetch[erasure.RoomRetention](e, resource("room", room).part("retention"))
+	return r.Hold
+}
+
+// warnOfHolds says that deleting in a room, or in any if room is empty, leaves content on the disks.
+func (e *adminCommand) warnOfHolds(room string) {
+	var held []string
+	if room == "" {
+		all, _ := fetch[erasure.Retention](e, collection("retention")) // an older version has no holds
+		for _, r := range all.Rooms {
+			if r.Hold != nil {
+				held = append(held, roomText(r.Room, r.Name, r.Deleted))
+			}
+		}
+	} else if e.holdOf(room) != nil {
+		held = []string{room}
+	}
+	for _, name := range held {
+		fmt.Fprintf(e.App.ErrWriter, "klatch: %s is on hold: what is deleted in it stays on the disks until klatch admin room release\n", terminal.Printable(name))
+	}
+}
+
 func roomHoldCommand() *cli.Command {
 	return newCommand(&cli.Command{
 		Name: "hold", Usage: "keep everything in a room from expiring and from being erased", ArgsUsage: "ROOM",
@@ -204,6 +247,6 @@ func roomReleaseCommand() *cli.Command {
 		if yes, err := e.confirm("lift the hold of %s, so that its old and deleted messages are removed", room); err != nil || !yes {
 			return err
 		}
-		return e.change("DELETE", resource("room", room).part("hold"), nil, "%s is not on hold", room)
+		return e.change("DELETE", resource("room", room).part("hold"), nil, "%s is released from its hold", room)
 	})
 }

@@ -8,6 +8,7 @@ import (
 
 	"github.com/klatch-chat/klatch/cli/terminal"
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/erasure"
 )
 
 func roomCommand() *cli.Command {
@@ -68,11 +69,14 @@ var memberColumns = []terminal.Column[engine.Member]{
 	{Title: "DISPLAY NAME", Cell: func(m *engine.Member) string { return m.DisplayName }},
 }
 
-func writeRoom(w io.Writer, r *adminRoom) error {
+func writeRoom(w io.Writer, r *adminRoom, hold *erasure.Hold) error {
 	fields := []string{"id", r.ID.String(), "name", r.Name, "title", r.Title, "kind", r.kind(), "topic", r.Topic,
 		"members", fmt.Sprint(r.Members), "created", timeText(r.CreatedAt), "last message", r.lastAt()}
 	if r.Key != "" {
 		fields = append(fields, "key", r.Key)
+	}
+	if hold != nil {
+		fields = append(fields, "hold", holdText(hold)+" (deleted content stays on the disks)")
 	}
 	return terminal.WriteFields(w, fields...)
 }
@@ -94,7 +98,7 @@ func roomShowCommand() *cli.Command {
 		if err != nil {
 			return err
 		}
-		return printResult(e, answer, writeRoom)
+		return printResult(e, answer, func(w io.Writer, r *adminRoom) error { return writeRoom(w, r, e.holdOf(r.ID.String())) })
 	})
 }
 

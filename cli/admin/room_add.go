@@ -1,6 +1,7 @@
 package admin
 
 import (
+	"io"
 	"strings"
 
 	"github.com/urfave/cli/v2"
@@ -45,7 +46,7 @@ func addRoom(e *adminCommand) error {
 	if err != nil {
 		return err
 	}
-	return printResult(e, answer, writeRoom)
+	return printResult(e, answer, func(w io.Writer, r *adminRoom) error { return writeRoom(w, r, nil) })
 }
 
 // notInNames reports characters that only a title can have.

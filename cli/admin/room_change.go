@@ -82,6 +82,7 @@ func roomDeleteCommand() *cli.Command {
 		if err != nil {
 			return err
 		}
+		e.warnOfHolds(r.title())
 		yes, err := e.confirm("delete the room %s (%s, %s, %d members) with all its messages", r.title(), r.ID, r.kind(), r.Members)
 		if err != nil || !yes {
 			return err

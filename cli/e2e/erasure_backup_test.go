@@ -28,7 +28,10 @@ func TestErasureWithBackupsAndExports(t *testing.T) {
 	}
 	awaitStatus := func(text string) {
 		t.Helper()
-		await(t, "the status "+text, func() bool { return strings.Contains(n.mustKlatch("admin", "erase", "--status"), text) })
+		await(t, "the status "+text, func() bool {
+			out, _, _ := n.klatch("admin", "erase", "--status") // it exits with 1 until the node is done
+			return strings.Contains(out, text)
+		})
 	}
 	node, dir := control.NewClient(n.data, 0), t.TempDir()
 
