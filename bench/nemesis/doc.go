@@ -72,7 +72,7 @@
 // An administrator orders erasures throughout, switches to store format 2 after a third of the time,
 // and sets retentions and holds (erasure.go). In the end no node's files may have the text of its deleted
 // and expired messages, nothing may have gone despite a hold or too early, and klatch admin check must
-// pass. All other checks run after that last erasure.
+// pass. The nodes give their last answers after that erasure.
 //
 // # On NATS
 //

@@ -213,9 +213,8 @@ func (a *archivist) eraseAll(ctx context.Context, w *warden) error {
 	})
 }
 
-// settle ends what faults have left unfinished, lifts the holds, and looks at the disks after a last
-// erasure. Afterwards no retention writes to the logs.
-func (a *archivist) settle(ctx context.Context, w *warden) error {
+// settle ends what faults have left unfinished, and lifts the holds. Afterwards no retention writes to the logs.
+func (a *archivist) settle(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, transferTimeout)
 	defer cancel()
 	first := a.fleet.nodes[0]
@@ -232,8 +231,15 @@ func (a *archivist) settle(ctx context.Context, w *warden) error {
 	for _, n := range a.fleet.nodes {
 		err = errors.Join(err, a.checkStaying(ctx, n))
 	}
-	err = errors.Join(err, a.setHold(ctx, first, a.court, false), a.awaitExpiry(ctx, a.court), a.retain(ctx, first, false))
-	if err = errors.Join(err, a.eraseAll(ctx, w)); err != nil {
+	return errors.Join(err, a.setHold(ctx, first, a.court, false), a.awaitExpiry(ctx, a.court), a.retain(ctx, first, false))
+}
+
+// inspect looks at the disks after a last erasure. Nodes have the same log only if no event after its
+// order replaces an earlier one (I3), so all read markers must be stored by now.
+func (a *archivist) inspect(ctx context.Context, w *warden) error {
+	ctx, cancel := context.WithTimeout(ctx, transferTimeout)
+	defer cancel()
+	if err := a.eraseAll(ctx, w); err != nil {
 		return err
 	}
 	return a.fleet.each(func(n *node) error {

@@ -121,8 +121,8 @@ func (r *run) run(ctx context.Context) (*Answers, error) {
 		r.last(caller.settle(ctx))
 	}
 	if r.archivist != nil {
-		r.last(r.archivist.settle(ctx, r.warden))
-		r.progress("erased")
+		r.last(r.archivist.settle(ctx))
+		r.progress("messages expired")
 	}
 	return r.finale(ctx), nil
 }
@@ -252,6 +252,10 @@ func (r *run) finale(ctx context.Context) *Answers {
 	r.seconds = r.leave(r.seconds)
 	a.Gone = r.presence(ctx)
 	a.markers = append(a.markers, r.storedMarkers(ctx)...)
+	if r.archivist != nil {
+		r.last(r.archivist.inspect(ctx, r.warden))
+		r.progress("erased")
+	}
 	if r.config.NATS {
 		var err error
 		a.logged, err = r.exportsAgree(ctx)
