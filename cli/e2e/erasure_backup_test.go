@@ -80,7 +80,9 @@ func TestErasureWithBackupsAndExports(t *testing.T) {
 		t.Errorf("a warning for recent messages: %s", said)
 	}
 	admin.do("PUT", "/admin/retention", `{"keep_s":1,"confirm":true}`)
-	await(t, "the first copy expiring", func() bool { return !strings.Contains(n.mustKlatch("admin", "message", "list", "--room", "kept", "--json"), `"old"`) })
+	await(t, "the first copy expiring", func() bool {
+		return !strings.Contains(n.mustKlatch("admin", "message", "list", "--room", "kept", "--json"), `"old"`)
+	})
 	if said := restore("expired"); !strings.Contains(said, "expires_before") {
 		t.Errorf("no warning: %s", said)
 	}
