@@ -18,7 +18,7 @@ const (
 )
 
 // expiryStep is how many messages one event removes, as a rule. All posts wait for that.
-const expiryStep = 64
+const expiryStep = 32
 
 // ExpiryStep is the next step in which old messages of a room expire.
 type ExpiryStep struct {

@@ -99,25 +99,30 @@ func previousID(id engine.ID) engine.ID {
 	return id
 }
 
-// keysWithin lists the keys of a range in order, with the changes of the batch.
-func (t *Tx) keysWithin(lower, upper []byte) [][]byte {
+// entriesWithin lists the keys and values of a range in no order, with the changes of the batch.
+func (t *Tx) entriesWithin(lower, upper []byte) (list []keyValue) {
 	it, err := t.s.within(lower, upper)
 	if t.note(err); err != nil {
 		return nil
 	}
-	var keys [][]byte
 	for ok := it.First(); ok; ok = it.Next() {
 		if _, changed := t.overlay[string(it.Key())]; !changed {
-			keys = append(keys, slices.Clone(it.Key()))
+			list = append(list, keyValue{slices.Clone(it.Key()), append([]byte{}, it.Value()...)})
 		}
 	}
 	t.note(done(it, nil))
 	for k, v := range t.overlay {
 		if k[0] == lower[0] && v != nil && compare([]byte(k), lower) >= 0 && compare([]byte(k), upper) < 0 {
-			keys = append(keys, []byte(k))
+			list = append(list, keyValue{[]byte(k), v})
 		}
 	}
-	slices.SortFunc(keys, compare)
+	return list
+}
+
+func (t *Tx) keysWithin(lower, upper []byte) (keys [][]byte) {
+	for _, e := range t.entriesWithin(lower, upper) {
+		keys = append(keys, e.key)
+	}
 	return keys
 }
 
@@ -130,32 +135,30 @@ func (x *expiry) keysOf(prefix []byte) [][]byte {
 func (x *expiry) has(id engine.ID) bool { return id.Compare(x.from) >= 0 && id.Compare(x.to) < 0 }
 
 func (x *expiry) messages() error {
-	keys := x.keysWithin(messageKey(x.room, x.from, subPost), messageKey(x.room, x.to, subPost))
+	parts := x.entriesWithin(messageKey(x.room, x.from, subPost), messageKey(x.room, x.to, subPost))
 	for id, e := range x.posts {
 		if e.Room == x.room && x.has(id) {
-			keys = append(keys, messageKey(x.room, id, subPost))
+			parts = append(parts, keyValue{messageKey(x.room, id, subPost), appendPost(nil, e)})
 		}
 	}
-	for _, k := range keys {
-		if k[len(k)-2] == subPost {
-			if err := x.post(messageID(k)); err != nil {
-				return err
-			}
+	slices.SortFunc(parts, func(a, b keyValue) int { return compare(a.key, b.key) })
+	for len(parts) > 0 {
+		m, first := &message{room: x.room, id: messageID(parts[0].key)}, parts[0].value
+		for ; len(parts) > 0 && messageID(parts[0].key) == m.id; parts = parts[1:] {
+			k := parts[0].key
+			x.note(errors.Join(m.put(k[len(k)-2], parts[0].value), x.del(k)))
+		}
+		if x.err == nil && m.posted != nil {
+			x.note(x.post(m, first))
 		}
 	}
-	for _, k := range keys {
-		x.note(x.del(k))
-	}
-	return nil
+	return x.err
 }
 
 // post removes what has been derived from a post, and its log entry.
-func (x *expiry) post(id engine.ID) error {
-	m, err := x.message(x.room, id)
-	if err != nil {
-		return err
-	}
-	seq, err := x.seqOf(m)
+func (x *expiry) post(m *message, stored []byte) error {
+	id := m.id
+	seq, _, _, err := parsePost(stored)
 	if err != nil {
 		return err
 	}
@@ -169,18 +172,6 @@ func (x *expiry) post(id engine.ID) error {
 		x.roots[m.posted.ReplyTo] = true
 	}
 	return errors.Join(x.setThread(m, involved), x.releaseNonce(m), x.writeEntry(skip(id.Origin(), seq, seq, id.Stamp())))
-}
-
-func (x *expiry) seqOf(m *message) (uint64, error) {
-	if e := x.posts[m.id]; e != nil {
-		return e.Seq, nil
-	}
-	v, err := x.get(messageKey(m.room, m.id, subPost))
-	if err != nil {
-		return 0, err
-	}
-	seq, _, _, err := parsePost(v)
-	return seq, err
 }
 
 // releaseNonce removes all expiring claims of a message's nonce. That may show a repeat.
