@@ -32,15 +32,26 @@ func hangUp(r *http.Request) {
 	<-r.Context().Done()
 }
 
+// withoutHolds answers the question for rooms on hold, and leaves the other requests to a handler.
+func withoutHolds(others http.HandlerFunc) http.HandlerFunc {
+	return func(w http.ResponseWriter, r *http.Request) {
+		if strings.HasSuffix(r.URL.Path, "/retention") {
+			fmt.Fprint(w, "{}")
+			return
+		}
+		others(w, r)
+	}
+}
+
 func TestPurgeInterrupted(t *testing.T) {
 	steps := 0
-	code, _, stderr := runAgainst(t, func(w http.ResponseWriter, r *http.Request) {
+	code, _, stderr := runAgainst(t, withoutHolds(func(w http.ResponseWriter, r *http.Request) {
 		if steps++; steps == 3 {
 			hangUp(r)
 			return
 		}
 		fmt.Fprintf(w, `{"scanned":10,"deleted":4,"next":"c%d"}`, steps)
-	}, "message", "purge", "--user", "mallory", "--yes")
+	}), "message", "purge", "--user", "mallory", "--yes")
 	if code != 1 || stderr != "klatch: interrupted after 8 messages: run the same command again to continue\n" {
 		t.Errorf("code %d: %s", code, stderr)
 	}
@@ -49,10 +60,10 @@ func TestPurgeInterrupted(t *testing.T) {
 // A node that gives a cursor twice must not keep a script for ever.
 func TestPurgeEnds(t *testing.T) {
 	steps := 0
-	code, _, stderr := runAgainst(t, func(w http.ResponseWriter, _ *http.Request) {
+	code, _, stderr := runAgainst(t, withoutHolds(func(w http.ResponseWriter, _ *http.Request) {
 		steps++
 		fmt.Fprint(w, `{"scanned":10,"deleted":0,"next":"same"}`)
-	}, "message", "purge", "--user", "mallory", "--yes")
+	}), "message", "purge", "--user", "mallory", "--yes")
 	if code != 1 || steps != 2 || !strings.Contains(stderr, "keeps returning the same page") {
 		t.Errorf("code %d after %d steps: %s", code, steps, stderr)
 	}
