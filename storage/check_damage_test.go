@@ -54,6 +54,7 @@ var mendable = []damage{
 	{"the uses of an invite are lost", "invite_uses_missing", func(p *patient) { p.drop(kindInviteUses, nil) }},
 	{"a record is lost", "record_missing", func(p *patient) { p.drop(kindRecord, nil) }},
 	{"a former name is lost", "name_history_missing", func(p *patient) { p.drop(kindNameHistory, nil) }},
+	{"messages count as expired", "expiry_extra", func(p *patient) { p.set(idKey(kindExpiry, p.w.rooms[0]), p.w.messages[0].Message[:]) }},
 	{"a block is lost", "block_missing", func(p *patient) { p.drop(kindBlock, nil) }},
 	{"a nonce is lost", "nonce_missing", func(p *patient) { p.drop(kindNonce, nil) }},
 	{"a nonce has a claim too many", "nonce_extra", func(p *patient) {
