@@ -4,6 +4,8 @@ import (
 	"encoding/binary"
 	"fmt"
 	"strings"
+
+	"github.com/klatch-chat/klatch/engine"
 )
 
 // fromPosts are the kinds that other passes check. All others, including kinds that are added
@@ -36,7 +38,11 @@ func (c *checkRun) checkKind(kind byte) error {
 	}
 	f := c.found
 	b := keyComparison{
-		only:    func(k, _ []byte) { f.view(k, isMissing, "the log requires it") },
+		only: func(k, _ []byte) {
+			if kind != kindRecord || !c.isExpiredThreadMarker(k) {
+				f.view(k, isMissing, "the log requires it")
+			}
+		},
 		other:   func(k, _ []byte) { f.view(k, isExtra, "no event requires it") },
 		differs: func(k, v, expected []byte) { f.view(k, isWrong, describe(k, v, expected)) },
 	}
@@ -49,6 +55,18 @@ func (c *checkRun) checkKind(kind byte) error {
 		err = cerr
 	}
 	return err
+}
+
+// isExpiredThreadMarker reports whether a record is one that an erasure may have removed before the
+// last of its events.
+func (c *checkRun) isExpiredThreadMarker(raw []byte) bool {
+	p, _, err := parseRecordKey(raw)
+	thread, ok := engine.ParseThreadKey(p.Key)
+	if err != nil || !ok || p.Type != engine.RecordThreadRead {
+		return false
+	}
+	before, err := parseExpiry(getOf(c.at, idKey(kindExpiry, thread.Room)))
+	return err == nil && thread.Message.Compare(before) < 0
 }
 
 // checkLocal checks those of the node's own values that the store itself needs.

@@ -14,7 +14,7 @@ import (
 
 // This file decides what is erased of each event. One rule keeps the views derivable from the log at
 // every moment: erasing an event never changes which event wins, and a view that holds the event's
-// content loses it in the same batch.
+// content loses it in the same batch. marksExpiredReply is the one exception.
 
 // erasure is a batch that erases events.
 type erasure struct {
@@ -320,6 +320,11 @@ func (x *erasure) record(e *engine.Event, p *engine.RecordSet) error {
 	changes := contentFields[e.Kind]
 	switch {
 	case !deleted.IsZero():
+	case e.Seq > 1 && x.marksExpiredReply(p):
+		if version == e.ID() {
+			x.invalidate(recordsTag(e.User))
+			x.note(x.del(recordKey(cmp.Or(e.Room, e.User), p, false)))
+		}
 	case version == e.ID():
 		return nil
 	default:
@@ -330,6 +335,18 @@ func (x *erasure) record(e *engine.Event, p *engine.RecordSet) error {
 		return err
 	}
 	return x.drop(e, changes...)
+}
+
+// marksExpiredReply reports whether a record says that a thread was read up to a reply that has expired.
+// That is the same as no record. The greatest value wins, so the events that lost to it go too, but
+// maybe in a later batch: the check leaves these records out.
+func (x *erasure) marksExpiredReply(p *engine.RecordSet) bool {
+	thread, ok := engine.ParseThreadKey(p.Key)
+	if p.Type != engine.RecordThreadRead || !ok {
+		return false
+	}
+	reply, err := engine.ParseID(strings.Trim(p.Value, `"`))
+	return err == nil && x.hasExpired(thread.Room, reply) && x.hasExpired(thread.Room, thread.Message)
 }
 
 // textField is a text in a payload, and the register that holds it if its event is the last writer.

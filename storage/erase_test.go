@@ -348,6 +348,35 @@ func (c *scribe) expire(room engine.ID, before engine.Stamp) (removed int) {
 	return removed
 }
 
+func (c *scribe) readThread(root, reply engine.ID) *engine.RecordSet {
+	p := &engine.RecordSet{Type: engine.RecordThreadRead, Key: lobby.String() + "/" + root.String(), Value: `"` + reply.String() + `"`}
+	c.add(engine.KindRecordSet, engine.ID{}, ann, p)
+	return p
+}
+
+func TestThreadMarkerGoesWithItsReply(t *testing.T) {
+	c := newScribe(t, vfs.NewMem())
+	c.add(engine.KindRoomCreated, lobby, ann, &engine.RoomCreated{Name: "lobby"})
+	root := c.post(lobby, &engine.Posted{Body: "why?"})
+	first, second := c.post(lobby, &engine.Posted{ReplyTo: root}), c.post(lobby, &engine.Posted{ReplyTo: root})
+	marker := c.readThread(root, second)
+	c.expire(lobby, second.Stamp())
+	c.erase()
+	if _, err := c.s.Record(ann, engine.ID{}, marker.Type, marker.Key); err != nil {
+		t.Errorf("while its reply is there: %v", err)
+	}
+	c.expire(lobby, c.stamp)
+	order := engine.MakeID(c.stamp, 7)
+	c.readThread(root, first) // it loses, and the order does not cover it
+	c.commit()
+	_, err := c.s.Erase(t.Context(), order, nil)
+	noError(t, err)
+	_, err = c.s.Record(ann, engine.ID{}, marker.Type, marker.Key)
+	if r := runCheck(t, c.s); !errors.Is(err, engine.ErrNotFound) || !r.OK() {
+		t.Errorf("afterwards: %v, %+v", err, r.Findings)
+	}
+}
+
 // Nothing is left of a period's messages, threads, reactions and read markers, in views or log.
 func TestExpiryGivesKeysBack(t *testing.T) {
 	c := newScribe(t, vfs.NewMem())
@@ -362,7 +391,8 @@ func TestExpiryGivesKeysBack(t *testing.T) {
 		for i := range 15 {
 			root := c.post(lobby, &engine.Posted{Body: word, Nonce: fmt.Sprint(period, i), Mentions: []engine.ID{gone}})
 			c.add(engine.KindAttached, lobby, ann, &engine.Attached{Message: root, Files: []engine.StoredFile{{Hash: engine.FileHash{1}, Size: 5}}})
-			c.add(engine.KindPosted, lobby, gone, &engine.Posted{Body: word, ReplyTo: root, ThreadOnly: i%2 == 0})
+			reply := c.add(engine.KindPosted, lobby, gone, &engine.Posted{Body: word, ReplyTo: root, ThreadOnly: i%2 == 0})
+			c.readThread(root, reply)
 			c.add(engine.KindEdited, lobby, ann, &engine.Edited{Message: root, Body: word})
 			c.add(engine.KindReacted, lobby, gone, &engine.Reacted{Message: root, Emoji: "x"})
 			c.add(engine.KindRecordSet, lobby, engine.ID{}, &engine.RecordSet{Type: "pin", Message: root, Value: word})
