@@ -1,0 +1,148 @@
+// Package record defines the people, rooms and messages that the reader of every export format
+// produces. They know nothing of the server that they are going to.
+package record
+
+import (
+	"fmt"
+	"strings"
+	"time"
+)
+
+// Sink receives the records of an export, in any order. An error ends the reading.
+//
+// A reader passes every person, room and message of the export either to its method or to Skip, once.
+// So a report can account for all of them.
+type Sink interface {
+	Person(Person) error
+	Room(Room) error
+	Message(Message) error
+	// Skip reports a record that is not imported. The reason is a constant phrase, such as "has no time":
+	// reports group by it. detail may add what is particular, and never contains a message's text.
+	Skip(at Place, kind Kind, reason, detail string) error
+}
+
+// Kind is a kind of record.
+type Kind string
+
+// The kinds. Other is a record without a counterpart here, or one too damaged to tell.
+const (
+	KindPerson   Kind = "person"
+	KindRoom     Kind = "room"
+	KindMessage  Kind = "message"
+	KindReaction Kind = "reaction"
+	KindPin      Kind = "pin"
+	KindFile     Kind = "file"
+	KindOther    Kind = "other"
+)
+
+// Place is where a record begins in an export.
+type Place struct {
+	File string
+	Line int // from 1; 0 means the whole file
+}
+
+func (p Place) String() string {
+	if p.Line == 0 {
+		return p.File
+	}
+	return fmt.Sprintf("%s:%d", p.File, p.Line)
+}
+
+// Person is a person or a bot.
+type Person struct {
+	Place Place
+	// Key is how the export's rooms and messages name the person. For a key without a Person the
+	// importer creates an account that nobody can claim.
+	Key string
+	// Identity is the same in later exports of this chat, and differs from that of anybody in another
+	// chat. A username alone is not enough.
+	Identity string
+
+	Username, Name, Email string // as in the export; each may be empty
+	Bot, Disabled         bool
+}
+
+// Access says who could read a room.
+type Access int
+
+// The zero value is the most restrictive for a room with a name.
+const (
+	Private Access = iota
+	Public
+	Direct // a conversation of one or more people, which has no name
+)
+
+// Room is a channel or a conversation.
+type Room struct {
+	Place Place
+	// Key is the same in later exports. Rooms with one key are merged.
+	Key string
+
+	Name, Title, Topic string // as in the export, of any length and script; Title may be empty
+	Access             Access
+	Archived           bool
+	Members            []string // keys of people
+	Moderators         []string // those of the members who created or administered it
+}
+
+// Ref identifies a message in its room, also in later exports, and after an edit.
+type Ref struct {
+	Time time.Time
+	Key  string // tells apart messages of one room with the same time
+}
+
+// Message is a post or a reply.
+type Message struct {
+	Place Place
+	Ref
+	Room, Author string // keys
+	// Text is klatch's Markdown, of any length, with Mention for people. It may be empty if there are files.
+	Text      string
+	Parent    Ref  // the first message of its thread; zero if it is no reply
+	Broadcast bool // a reply that the room showed too
+	Pinned    bool
+	Reactions []Reaction
+	Files     []File
+}
+
+// Reaction is one person's reaction.
+type Reaction struct {
+	Person string // a key
+	Emoji  string // the emoji itself, or ":name:" if it is not a standard one
+}
+
+// File is an attachment. With neither Path nor URL it is lost.
+type File struct {
+	Name, Type string // Type is a media type, or empty
+	Path       string // of an existing file in the export
+	URL        string // where it can be downloaded; it may contain a token
+	Lost       string // why, as a constant phrase such as "was deleted"
+}
+
+// A mention is a key between two noncharacters, which Unicode reserves for a program's internal use.
+const mentionStart, mentionEnd = "\uFDD0", "\uFDD1"
+
+var markRemover = strings.NewReplacer(mentionStart, "", mentionEnd, "")
+
+// Mention returns what stands in a text for "@" and the username that a person will have.
+func Mention(key string) string { return mentionStart + key + mentionEnd }
+
+// Plain removes anything that could be taken for a Mention. Readers apply it to the export's text.
+func Plain(text string) string { return markRemover.Replace(text) }
+
+// ReplaceMentions replaces each Mention in a text with what a function returns for its key.
+func ReplaceMentions(text string, with func(key string) string) string {
+	if !strings.Contains(text, mentionStart) {
+		return text
+	}
+	var b strings.Builder
+	for {
+		before, rest, _ := strings.Cut(text, mentionStart)
+		key, after, found := strings.Cut(rest, mentionEnd)
+		if b.WriteString(before); !found {
+			return b.String() + Plain(rest)
+		}
+		b.WriteString(with(key))
+		text = after
+	}
+}
