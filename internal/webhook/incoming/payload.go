@@ -10,7 +10,6 @@ import (
 	"mime"
 	"mime/multipart"
 	"net/url"
-	"strconv"
 
 	"github.com/klatch-chat/klatch/engine"
 )
@@ -19,47 +18,8 @@ import (
 // alert should be shortened rather than lost.
 const maxPayload = 1 << 20
 
-// object is a JSON object of a payload. Tools disagree about the types of fields, so a field of an
-// unexpected type counts as absent.
-type object map[string]any
-
-// text returns a string, number or boolean as text.
-func (o object) text(name string) string {
-	switch v := o[name].(type) {
-	case string:
-		return v
-	case json.Number:
-		return v.String()
-	case bool:
-		return strconv.FormatBool(v)
-	}
-	return ""
-}
-
-func (o object) number(name string) int {
-	n, _ := strconv.ParseFloat(o.text(name), 64)
-	if !(n > 0 && n < 1<<31) {
-		return 0
-	}
-	return int(n)
-}
-
-func (o object) object(name string) object {
-	v, _ := o[name].(map[string]any)
-	return v
-}
-
-func (o object) list(name string) []object { return objects(o[name]) }
-
-// objects returns the elements of an array, with nil for those that are not objects.
-func objects(array any) []object {
-	elements, _ := array.([]any)
-	list := make([]object, len(elements))
-	for i, v := range elements {
-		list[i], _ = v.(map[string]any)
-	}
-	return list
-}
+// object is a JSON object.
+type object = map[string]any
 
 // readPayload finds the JSON object in a request: the body, or the field payload of a form. The
 // content type is often wrong or missing, so only that of a multipart form counts.

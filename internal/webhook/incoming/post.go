@@ -12,6 +12,7 @@ import (
 
 	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
+	"github.com/klatch-chat/klatch/internal/markup"
 )
 
 func find(e *engine.Engine, token string) (engine.ID, error) {
@@ -45,11 +46,12 @@ func post(ctx context.Context, e *engine.Engine, id engine.ID, header http.Heade
 	if err != nil {
 		return err
 	}
-	m := engine.NewMessage{Room: r.Room, Body: shorten(convert(payload, header.Get("User-Agent")), e.MaxMessage())}
+	text, username := markup.Webhook(payload, header.Get("User-Agent"))
+	m := engine.NewMessage{Room: r.Room, Body: markup.Shorten(text, e.MaxMessage())}
 	if m.Body == "" {
 		return errNoText
 	}
-	if sender := senderName(payload.text("username")); sender != "" {
+	if sender := senderName(username); sender != "" {
 		data, err := json.Marshal(object{"klatch": object{"sender": sender}})
 		if err != nil {
 			return err
@@ -69,12 +71,12 @@ const maxSender = 40 // characters
 // senderName returns a tool's name for itself as one short line. It has no invisible characters,
 // which could reorder or hide the bot's badge beside it.
 func senderName(username string) string {
-	name := []rune(oneLine(strings.Map(func(r rune) rune {
+	name := []rune(strings.Join(strings.Fields(strings.Map(func(r rune) rune {
 		if !unicode.IsSpace(r) && unicode.In(r, unicode.Cc, unicode.Cf, unicode.Other_Default_Ignorable_Code_Point) {
 			return -1
 		}
 		return r
-	}, username)))
+	}, username)), " "))
 	if len(name) > maxSender {
 		name = append(name[:maxSender-1], '…')
 	}

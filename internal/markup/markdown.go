@@ -1,4 +1,4 @@
-package incoming
+package markup
 
 import (
 	"iter"
@@ -12,7 +12,12 @@ import (
 var everyone = regexp.MustCompile(`(?i)(^|[^a-z0-9])(@(?:room|all|everyone|here))`)
 
 // literal keeps a text without markup from notifying the whole room.
-func literal(text string) string { return everyone.ReplaceAllString(text, `$1\$2`) }
+func literal(text string) string {
+	if !strings.Contains(text, "@") {
+		return text
+	}
+	return everyone.ReplaceAllString(text, `$1\$2`)
+}
 
 func bold(text string) string {
 	if strings.Contains(text, "**") {

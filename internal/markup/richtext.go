@@ -1,4 +1,4 @@
-package incoming
+package markup
 
 import (
 	"cmp"
@@ -13,20 +13,20 @@ import (
 const deepestList = 3
 
 // richText converts a rich_text block: sections, lists, code and quotes, each with spans of text.
-func richText(block object) string {
+func (c converter) richText(block object) string {
 	var out strings.Builder
 	var inList bool
 	for _, e := range block.list("elements") {
 		var text string
 		switch e.text("type") {
 		case "rich_text_list":
-			text = richList(e)
+			text = c.richList(e)
 		case "rich_text_preformatted":
 			text = fenced(strings.Join(each(e.list("elements"), func(s object) string { return cmp.Or(s.text("text"), s.text("url")) }), ""))
 		case "rich_text_quote":
-			text = quoted(spans(e))
+			text = quoted(c.spans(e))
 		default:
-			text = spans(e)
+			text = c.spans(e)
 		}
 		if isBlank(text) {
 			continue
@@ -40,7 +40,7 @@ func richText(block object) string {
 	return strings.TrimSuffix(out.String(), "\n")
 }
 
-func richList(list object) string {
+func (c converter) richList(list object) string {
 	indent := strings.Repeat("   ", min(list.number("indent"), deepestList))
 	var lines []string
 	for i, item := range list.list("elements") {
@@ -48,7 +48,7 @@ func richList(list object) string {
 		if list.text("style") == "ordered" {
 			mark = strconv.Itoa(list.number("offset")+i+1) + ". "
 		}
-		if text := strings.TrimSpace(spans(item)); text != "" {
+		if text := strings.TrimSpace(c.spans(item)); text != "" {
 			lines = append(lines, indent+mark+strings.ReplaceAll(text, "\n", "\n   "+indent))
 		}
 	}
@@ -60,9 +60,9 @@ var marks = []struct{ style, mark string }{{"strike", "~~"}, {"italic", "_"}, {"
 
 // spans converts the spans of a section. Neighbours of one style share their marks, because
 // **a****b** would stay text.
-func spans(section object) string {
+func (c converter) spans(section object) string {
 	list := section.list("elements")
-	texts := each(list, span)
+	texts := each(list, c.span)
 	for i := 1; i < len(list); i++ {
 		for _, m := range slices.Backward(marks) {
 			before, ends := strings.CutSuffix(texts[i-1], m.mark)
@@ -75,7 +75,7 @@ func spans(section object) string {
 	return strings.Join(texts, "")
 }
 
-func span(s object) string {
+func (c converter) span(s object) string {
 	style, text := s.object("style"), s.text("text")
 	switch s.text("type") {
 	case "link":
@@ -84,10 +84,12 @@ func span(s object) string {
 		text = cmp.Or(codePoints(s.text("unicode")), emoji(":"+s.text("name")+":"))
 	case "broadcast":
 		text = broadcasts[s.text("range")]
-	case "user", "usergroup":
-		text = "@" + cmp.Or(s.text("user_id"), s.text("usergroup_id"))
+	case "user":
+		text = c.reference("@", s.text("user_id"), "")
+	case "usergroup":
+		text = "@" + s.text("usergroup_id")
 	case "channel":
-		text = "#" + s.text("channel_id")
+		text = c.reference("#", s.text("channel_id"), "")
 	case "date":
 		text = cmp.Or(literal(s.text("fallback")), time.Unix(int64(s.number("timestamp")), 0).UTC().Format(timeLayout))
 	case "color":
@@ -112,7 +114,7 @@ func codePoints(hex string) string {
 	var runes []rune
 	for part := range strings.SplitSeq(hex, "-") {
 		r, err := strconv.ParseInt(part, 16, 32)
-		if err != nil || r > unicode.MaxRune {
+		if err != nil || r > unicode.MaxRune || unicode.Is(unicode.Noncharacter_Code_Point, rune(r)) {
 			return ""
 		}
 		runes = append(runes, rune(r))

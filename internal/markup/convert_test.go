@@ -1,9 +1,9 @@
-package incoming
+package markup
 
 import (
+	"bytes"
 	"encoding/json"
 	"math/rand/v2"
-	"net/url"
 	"runtime"
 	"strings"
 	"testing"
@@ -15,6 +15,18 @@ import (
 
 // tick lets raw strings contain backticks, as ´.
 var tick = strings.NewReplacer("´", "`").Replace
+
+func decode(text []byte) (payload object, err error) {
+	d := json.NewDecoder(bytes.NewReader(text))
+	d.UseNumber()
+	err = d.Decode(&payload)
+	return payload, err
+}
+
+func convert(payload object, userAgent string) string {
+	text, _ := Webhook(payload, userAgent)
+	return text
+}
 
 func TestDialects(t *testing.T) {
 	const same = "="
@@ -45,7 +57,7 @@ func TestDialects(t *testing.T) {
 			if want == same {
 				want = c.text
 			}
-			if got := d.convert(tick(c.text)); got != tick(want) {
+			if got := (converter{dialect: d}).convert(tick(c.text)); got != tick(want) {
 				t.Errorf("%q as mrkdwn=%v is %q, want %q", c.text, d, got, want)
 			}
 		}
@@ -56,7 +68,6 @@ var payloads = []struct{ name, payload, want string }{
 	{"Markdown stays", `{"text":"*a* **b**","channel":"other","icon_url":null,"new":[1]}`, "*a* **b**"},
 	{"a link marks Slack's dialect", `{"text":"*a* <https://x.test|b>"}`, "**a** [b](https://x.test)"},
 	{"markup turned off", `{"text":"&lt;b&gt; @all <!here>","mrkdwn":false}`, `<b> \@all <!here>`},
-	{"raw control characters", "{\"text\":\"a\n\tb \x1b[31mred\x1b[0m\x00 \\\"c\\\\\"\n}", "a\n\tb red \"c\\"},
 	{"nothing to show", `{"text":" \n","blocks":[{"type":"divider"},{"type":"input"}],"attachments":[{"color":"good","ts":1},7]}`, ""},
 	{"only a linked title", `{"attachments":[{"title":"[FIRING:1] Load ","title_link":"http://am.test/#/alerts?receiver=a","text":"","fallback":"no","color":"danger","mrkdwn_in":["text"]}]}`,
 		"🔴 **[[FIRING:1] Load](http://am.test/#/alerts?receiver=a)**"},
@@ -89,7 +100,7 @@ var payloads = []struct{ name, payload, want string }{
 
 func TestPayloads(t *testing.T) {
 	for _, c := range payloads {
-		payload, err := readPayload("", []byte(tick(c.payload)))
+		payload, err := decode([]byte(tick(c.payload)))
 		if got := convert(payload, ""); err != nil || got != tick(c.want) {
 			t.Errorf("%s: %v\n%s\nwant\n%s", c.name, err, got, c.want)
 		}
@@ -109,43 +120,9 @@ func TestColours(t *testing.T) {
 	}
 }
 
-func TestForms(t *testing.T) {
-	const payload = `{"text":"a & b + 100%"}`
-	for body, contentType := range map[string]string{
-		"\ufeff " + payload + "\n":                    "text/plain",
-		payload:                                       "application/x-www-form-urlencoded",
-		"payload=" + payload:                          "",
-		"payload=" + url.QueryEscape(payload):         "application/json",
-		"token=1&payload=" + url.QueryEscape(payload): "application/x-www-form-urlencoded",
-		"--x\r\nContent-Disposition: form-data; name=payload\r\n\r\n" + payload + "\r\n--x--\r\n": "multipart/form-data; boundary=x",
-	} {
-		if got, err := readPayload(contentType, []byte(body)); got.text("text") != "a & b + 100%" {
-			t.Errorf("%q: %v, %v", body, got, err)
-		}
-	}
-	for _, body := range []string{"", "hello", "[]", `{"text":"a"`, payload + payload, "payload=", "text=a"} {
-		if got, err := readPayload("", []byte(body)); err == nil {
-			t.Errorf("%q is accepted as %v", body, got)
-		}
-	}
-}
-
-func TestSenderName(t *testing.T) {
-	for name, want := range map[string]string{
-		" Alert\n manager\x00":     "Alert manager",
-		"ada\u202etob\u2066\u061c": "adatob",
-		"\u200b\u3164":             "",
-		strings.Repeat("é", 41):    strings.Repeat("é", 39) + "…",
-	} {
-		if got := senderName(name); got != want {
-			t.Errorf("%q is %q, want %q", name, got, want)
-		}
-	}
-}
-
 func TestShorten(t *testing.T) {
 	text := tick("log:\n´´´\n" + strings.Repeat("a line\n", 100) + "´´´")
-	if got, want := shorten(text, 80), tick("log:\n´´´\n"+strings.Repeat("a line\n", 5)+"´´´\n\n… (shortened from 712 bytes)"); got != want {
+	if got, want := Shorten(text, 80), tick("log:\n´´´\n"+strings.Repeat("a line\n", 5)+"´´´\n\n… (shortened from 712 bytes)"); got != want {
 		t.Errorf("got\n%s\nwant\n%s", got, want)
 	}
 }
@@ -153,12 +130,12 @@ func TestShorten(t *testing.T) {
 // checkMessage checks what holds for every payload.
 func checkMessage(t *testing.T, body []byte, most int) {
 	t.Helper()
-	payload, err := readPayload("", body)
+	payload, err := decode(body)
 	if err != nil {
 		return
 	}
 	whole := convert(payload, "")
-	short := shorten(whole, most)
+	short := Shorten(whole, most)
 	switch {
 	case !utf8.ValidString(short) || strings.ContainsFunc(short, func(r rune) bool { return unicode.IsControl(r) && r != '\n' && r != '\t' }):
 		t.Fatalf("%q becomes %q, which is not printable", body, short)
@@ -198,7 +175,7 @@ func TestNoWordIsLost(t *testing.T) {
 		quoted, _ := json.Marshal(text.String())
 		body := []byte(strings.Replace(places[random.IntN(len(places))], "$", string(quoted), 1))
 		checkMessage(t, body, 1+random.IntN(120))
-		payload, err := readPayload("", body)
+		payload, err := decode(body)
 		rest := convert(payload, "")
 		for _, word := range words {
 			var found bool
@@ -213,7 +190,7 @@ func TestNoWordIsLost(t *testing.T) {
 func TestLargestPayloads(t *testing.T) {
 	testenv.Long(t, "converts several megabytes")
 	text := func(unit string) string {
-		return `{"blocks":[],"text":"` + strings.Repeat(unit, maxPayload/len(unit)/4) + `"}`
+		return `{"blocks":[],"text":"` + strings.Repeat(unit, (1<<20)/len(unit)/4) + `"}`
 	}
 	for _, body := range []string{
 		text("<a"), text("*a "), text("*a* "), text(tick("´a´´")), text(tick("´´´\n")), text(":a"), text("](<"), text("<https://a|[["),

@@ -1,4 +1,4 @@
-package incoming
+package markup
 
 import (
 	"cmp"
@@ -16,16 +16,28 @@ const (
 	mrkdwn   dialect = true  // Slack's: *bold*, ~struck~, >quote, and entities in code too
 )
 
+// converter converts the parts of one message.
+type converter struct {
+	dialect dialect
+	names   Names // nil unless the message is from an export of Slack
+}
+
+func (c converter) in(d dialect) converter { return converter{d, c.names} }
+
 var (
 	entities = strings.NewReplacer("&lt;", "<", "&gt;", ">", "&amp;", "&")
 	// construct matches what is converted outside code, and what must be left alone: a Markdown
 	// link's destination, and a bare URL.
-	construct = regexp.MustCompile(`\]\(<[^<>\n]*>|https?://[^\s<>*]+|<[^\s<>][^<>\n]*>|(?:&gt;)+|&(?:lt|amp);|:[a-z0-9_+-]+:|\B@channel\b`)
+	construct = regexp.MustCompile(`\]\(<[^<>\n]*>|https?://[^\s<>*]+|<[^\s<>][^<>\n]*>|(?:&gt;)+|&(?:lt|amp);|\B@channel\b|` + shortcodePattern)
+	bracketed = regexp.MustCompile(`<[^\s<>][^<>\n]*>`)
 )
 
 // convert returns a text as klatch's Markdown.
-func (d dialect) convert(text string) string {
-	w := writer{dialect: d}
+func (c converter) convert(text string) string {
+	if !strings.ContainsAny(text, "<>&:@*~\r") { // most texts, and regular expressions are slow
+		return trimmed(text)
+	}
+	w := writer{converter: c}
 	for prose, code := range splitCode(strings.ReplaceAll(text, "\r\n", "\n")) {
 		done := 0
 		for _, at := range construct.FindAllStringIndex(prose, -1) {
@@ -34,20 +46,27 @@ func (d dialect) convert(text string) string {
 			done = at[1]
 		}
 		w.prose(prose[done:])
-		if d == mrkdwn {
+		if c.names != nil && code != "" { // Slack also brackets the links and mentions in code
+			code = bracketed.ReplaceAllStringFunc(code, c.typed)
+		}
+		if c.dialect == mrkdwn {
 			code = entities.Replace(code)
 		}
 		w.add(code)
 	}
-	return strings.TrimRightFunc(strings.TrimLeft(w.String(), "\n"), unicode.IsSpace)
+	return trimmed(w.String())
+}
+
+func trimmed(text string) string {
+	return strings.TrimRightFunc(strings.TrimLeft(text, "\n"), unicode.IsSpace)
 }
 
 // writer collects converted text. It doubles the marks of mrkdwn once it has seen a pair of them.
 type writer struct {
-	dialect dialect
-	parts   []string
-	last    rune   // 0 at the start
-	open    [2]int // for * and ~: one more than the index of the part that opens in this line
+	converter
+	parts []string
+	last  rune   // 0 at the start
+	open  [2]int // for * and ~: one more than the index of the part that opens in this line
 }
 
 func (w *writer) String() string { return strings.Join(w.parts, "") }
@@ -117,9 +136,9 @@ func (w *writer) construct(text, rest string) {
 	case text == "@channel" && next != '-':
 		w.add(broadcasts["channel"])
 	case text[0] == '<':
-		w.add(angled(text))
-	case text[0] == ':' && !inWord(w.last):
-		w.add(emoji(text))
+		w.add(w.angled(text))
+	case text[0] == ':' && !isAlphanumeric(w.last):
+		w.add(emojiBetween(w.last, text, next))
 	default:
 		w.add(entities.Replace(text))
 	}
@@ -128,7 +147,7 @@ func (w *writer) construct(text, rest string) {
 var broadcasts = map[string]string{"channel": "@room", "group": "@room", "all": "@all", "everyone": "@everyone", "here": "@here"}
 
 // angled converts a link, a mention or a date. Anything else, such as <nil>, stays.
-func angled(text string) string {
+func (c converter) angled(text string) string {
 	target, label, _ := strings.Cut(text[1:len(text)-1], "|")
 	switch {
 	case isWebAddress(target):
@@ -137,14 +156,36 @@ func angled(text string) string {
 	case strings.HasPrefix(target, "!"): // also a group of users, and a date
 		return cmp.Or(broadcasts[target[1:]], plain(label), text)
 	case strings.HasPrefix(target, "@"), strings.HasPrefix(target, "#"):
-		return target[:1] + strings.TrimLeft(cmp.Or(label, target), "@#")
+		return c.reference(target[:1], target[1:], label)
+	case c.names != nil && strings.HasPrefix(target, "tel:"):
+		return entities.Replace(c.typed(text))
 	}
 	return entities.Replace(text)
 }
 
-// plain converts a text that has entities and emoji, but no markup.
-func plain(text string) string {
-	return literal(entities.Replace(shortcode.ReplaceAllStringFunc(strings.TrimSpace(text), emoji)))
+// typed returns what a person typed for a link or a mention.
+func (c converter) typed(text string) string {
+	target, label, _ := strings.Cut(text[1:len(text)-1], "|")
+	switch {
+	case isWebAddress(target), strings.HasPrefix(target, "tel:"):
+		return cmp.Or(label, target)
+	case strings.HasPrefix(target, "@"), strings.HasPrefix(target, "#"):
+		return c.reference(target[:1], target[1:], label)
+	}
+	return text
 }
 
-var shortcode = regexp.MustCompile(`:[a-z0-9_+-]+:`)
+// reference converts the id of a person (@) or a channel (#).
+func (c converter) reference(sign, id, label string) string {
+	if c.names != nil {
+		if name, ok := c.names(sign, id, label); ok {
+			return name
+		}
+	}
+	return sign + strings.TrimLeft(cmp.Or(label, id), "@#")
+}
+
+// plain converts a text that has entities and emoji, but no markup.
+func plain(text string) string {
+	return literal(entities.Replace(withEmoji(strings.TrimSpace(text))))
+}

@@ -1,4 +1,4 @@
-package incoming
+package markup
 
 import (
 	"cmp"
@@ -13,27 +13,6 @@ import (
 
 const timeLayout = "2006-01-02 15:04 UTC"
 
-// convert returns a payload as the Markdown that the page shows; "" if it has nothing to show.
-func convert(payload object, userAgent string) string {
-	d := dialectOf(payload, userAgent)
-	text := blocks(payload.list("blocks"))
-	if text == "" { // beside blocks, text only summarises them for notifications
-		if payload["mrkdwn"] == false {
-			text = plain(payload.text("text"))
-		} else {
-			text = d.convert(payload.text("text"))
-		}
-	}
-	parts := []string{text}
-	for _, a := range payload.list("attachments") {
-		parts = append(parts, d.attachment(a))
-	}
-	return strings.Trim(unprintable.ReplaceAllString(paragraphs(parts...), ""), "\n")
-}
-
-// unprintable matches the colours of a terminal, and control characters other than tab and newline.
-var unprintable = regexp.MustCompile(`\x1b\[[0-9;]*[A-Za-z]|[^\P{Cc}\t\n]`)
-
 // dialectOf guesses what a payload's *asterisks* mean. A wrong guess only exchanges bold and italic.
 func dialectOf(payload object, userAgent string) dialect {
 	forSlack := func(a object) bool { return a["mrkdwn_in"] != nil || a["blocks"] != nil }
@@ -46,27 +25,27 @@ func dialectOf(payload object, userAgent string) dialect {
 
 var slackLink = regexp.MustCompile(`<https?://[^\s<>|]+\|[^<>]+>`)
 
-func (d dialect) attachment(a object) string {
+func (c converter) attachment(a object) string {
 	var fields, buttons []string
 	for _, f := range a.list("fields") {
-		fields = append(fields, field(oneLine(plain(f.text("title"))), d.convert(f.text("value"))))
+		fields = append(fields, field(oneLine(plain(f.text("title"))), c.convert(f.text("value"))))
 	}
 	for _, b := range a.list("actions") {
 		buttons = append(buttons, button(b.text("text"), b.text("url")))
 	}
 	content := paragraphs(
-		join("\n", link(plain(a.text("author_name")), a.text("author_link")), attachmentTitle(a), d.convert(a.text("text"))),
-		join("\n", fields...), blocks(a.list("blocks")), button("Image", a.text("image_url")),
+		join("\n", link(plain(a.text("author_name")), a.text("author_link")), attachmentTitle(a), c.convert(a.text("text"))),
+		join("\n", fields...), c.blocks(a.list("blocks")), button("Image", a.text("image_url")),
 	)
-	pretext := d.convert(a.text("pretext"))
+	pretext := c.convert(a.text("pretext"))
 	if content == "" && pretext == "" {
-		content = d.convert(a.text("fallback"))
+		content = c.convert(a.text("fallback"))
 	}
 	var at string
 	if ts := a.number("ts"); ts > 0 && content != "" {
 		at = time.Unix(int64(ts), 0).UTC().Format(timeLayout)
 	}
-	return paragraphs(pretext, content, join("\n", join(" · ", buttons...), join(" · ", d.convert(a.text("footer")), at)))
+	return paragraphs(pretext, content, join("\n", join(" · ", buttons...), join(" · ", c.convert(a.text("footer")), at)))
 }
 
 func attachmentTitle(a object) string {
@@ -109,12 +88,12 @@ func field(title, value string) string {
 }
 
 // blocks converts Block Kit. It leaves out inputs and buttons without a URL, which need an app.
-func blocks(list []object) string {
+func (c converter) blocks(list []object) string {
 	var parts []string
 	for _, b := range list {
 		switch b.text("type") {
 		case "header":
-			if title := oneLine(element(b.object("text"))); title != "" {
+			if title := oneLine(c.element(b.object("text"))); title != "" {
 				parts = append(parts, "### "+title)
 			}
 		case "divider":
@@ -122,29 +101,29 @@ func blocks(list []object) string {
 				parts = append(parts, "---")
 			}
 		case "context", "actions":
-			parts = append(parts, join(" · ", each(b.list("elements"), element)...))
+			parts = append(parts, join(" · ", each(b.list("elements"), c.element)...))
 		case "image":
 			parts = append(parts, button(cmp.Or(b.object("title").text("text"), b.text("alt_text"), "Image"), b.text("image_url")))
 		case "video":
 			parts = append(parts, button(cmp.Or(b.object("title").text("text"), "Video"), cmp.Or(b.text("title_url"), b.text("video_url"))))
 		case "markdown":
-			parts = append(parts, markdown.convert(b.text("text")))
+			parts = append(parts, c.in(markdown).convert(b.text("text")))
 		case "rich_text":
-			parts = append(parts, richText(b))
+			parts = append(parts, c.richText(b))
 		case "table":
-			parts = append(parts, table(b))
+			parts = append(parts, c.table(b))
 		default: // a section, or a newer block with text
-			parts = append(parts, element(b.object("text")), join("\n", each(b.list("fields"), element)...), element(b.object("accessory")))
+			parts = append(parts, c.element(b.object("text")), join("\n", each(b.list("fields"), c.element)...), c.element(b.object("accessory")))
 		}
 	}
 	return paragraphs(parts...)
 }
 
 // element converts a text object or a button. An image within a block is an icon, and is left out.
-func element(e object) string {
+func (c converter) element(e object) string {
 	switch e.text("type") {
 	case "mrkdwn":
-		return mrkdwn.convert(e.text("text"))
+		return c.in(mrkdwn).convert(e.text("text"))
 	case "button":
 		return button(e.object("text").text("text"), e.text("url"))
 	}
@@ -159,13 +138,13 @@ func button(label, address string) string {
 }
 
 // table converts a table block. Its first row is the header, so that one is as wide as any.
-func table(b object) string {
+func (c converter) table(b object) string {
 	rows, _ := b["rows"].([]any)
 	var lines []string
 	width, first := 0, 0
 	for _, row := range rows {
 		cells := each(objects(row), func(cell object) string {
-			return strings.ReplaceAll(oneLine(cmp.Or(richText(cell), literal(cell.text("text")))), "|", `\|`)
+			return strings.ReplaceAll(oneLine(cmp.Or(c.richText(cell), literal(cell.text("text")))), "|", `\|`)
 		})
 		if len(cells) > 0 {
 			lines, width, first = append(lines, "| "+strings.Join(cells, " | ")+" |"), max(width, len(cells)), cmp.Or(first, len(cells))
@@ -184,8 +163,8 @@ func table(b object) string {
 
 var alignments = map[string]string{"center": ":-:", "right": "--:"}
 
-// shorten cuts a text to a number of bytes, at the end of a line or word if one is near, and says so.
-func shorten(text string, most int) string {
+// Shorten cuts a text to a number of bytes, at the end of a line or word if one is near, and says so.
+func Shorten(text string, most int) string {
 	if len(text) <= most {
 		return text
 	}

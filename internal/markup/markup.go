@@ -1,0 +1,51 @@
+// Package markup converts the messages of Slack and Mattermost to the Markdown that klatch's page
+// shows: their text, blocks, attachments and emoji shortcodes.
+//
+// Results have no control characters other than tab and newline, and the work is linear in the input.
+// Blocks and attachments are decoded JSON, in which a field of an unexpected type counts as absent.
+package markup
+
+import (
+	"regexp"
+	"strings"
+	"unicode"
+)
+
+// Webhook converts the payload of an incoming webhook. The text is "" if it has nothing to show.
+// username is the sender's name for itself, unchecked.
+func Webhook(payload map[string]any, userAgent string) (text, username string) {
+	p := object(payload)
+	c := converter{dialect: dialectOf(p, userAgent)}
+	return c.message(p.text("text"), p["mrkdwn"] != false, p.list("blocks"), p.list("attachments")), p.text("username")
+}
+
+// Names returns the text for a reference to a person (sign "@") or a channel (sign "#"). label is
+// the name that the message has for it, if any. Without a result, the label or the id is shown.
+type Names func(sign, id, label string) (text string, ok bool)
+
+// Slack converts a message as Slack stores it.
+func Slack(text string, blocks, attachments []any, names Names) string {
+	return converter{mrkdwn, names}.message(text, true, objects(blocks), objects(attachments))
+}
+
+func (c converter) message(source string, hasMarkup bool, blocks, attachments []object) string {
+	text := c.blocks(blocks)
+	switch {
+	case text != "": // beside blocks, the source only summarises them for notifications
+	case hasMarkup:
+		text = c.convert(source)
+	default:
+		text = plain(source)
+	}
+	return printable(paragraphs(append([]string{text}, each(attachments, c.attachment)...)...))
+}
+
+// unprintable matches the colours of a terminal, and control characters other than tab and newline.
+var unprintable = regexp.MustCompile(`\x1b\[[0-9;]*[A-Za-z]|[^\P{Cc}\t\n]`)
+
+func printable(text string) string {
+	if strings.ContainsFunc(text, func(r rune) bool { return unicode.IsControl(r) && r != '\n' && r != '\t' }) {
+		text = unprintable.ReplaceAllString(text, "")
+	}
+	return strings.Trim(text, "\n")
+}
