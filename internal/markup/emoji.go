@@ -3,7 +3,6 @@ package markup
 import (
 	"cmp"
 	_ "embed"
-	"regexp"
 	"strings"
 	"sync"
 	"unicode/utf8"
@@ -61,7 +60,7 @@ func Emoji(name string) (emoji string, ok bool) {
 
 const shortcodePattern = `:[a-z0-9_+-]+:(?::skin-tone-[2-6](?:-[2-6])?:)?`
 
-var shortcode = regexp.MustCompile(shortcodePattern)
+var shortcode = newPattern(":", shortcodePattern)
 
 // emoji converts a shortcode such as :fire:. One that it does not know stays as it is.
 func emoji(shortcode string) string {
@@ -77,7 +76,7 @@ func emojiBetween(before rune, shortcode string, after rune) string {
 	return emoji(shortcode)
 }
 
-func withEmoji(text string) string { return replace(shortcode, text, emojiBetween) }
+func withEmoji(text string) string { return shortcode.replace(text, emojiBetween) }
 
 // isAlphanumeric accepts only ASCII: other scripts have no space before a shortcode or a mention.
 func isAlphanumeric(r rune) bool { return r < utf8.RuneSelf && inWord(r) }

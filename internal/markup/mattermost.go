@@ -1,16 +1,14 @@
 package markup
 
 import (
-	"regexp"
 	"strings"
-	"unicode/utf8"
 )
 
 // maxUsername is the most bytes of a username in Mattermost.
 const maxUsername = 64
 
 // inPost matches mentions and shortcodes, and the addresses within which they mean nothing.
-var inPost = regexp.MustCompile(`https?://[^\s<>]+|\]\([^\s()]*|@[A-Za-z0-9][A-Za-z0-9._-]*|` + shortcodePattern)
+var inPost = newPattern("h]@:", `https?://[^\s<>]+|\]\([^\s()]*|@[A-Za-z0-9][A-Za-z0-9._-]*|`+shortcodePattern)
 
 // Mattermost converts a post and its props.attachments. Outside code, shortcodes become emoji, and
 // @username becomes what mention returns for the name in lower case. The rest stays as it was typed.
@@ -24,7 +22,7 @@ func Mattermost(text string, attachments []any, mention func(username string) (s
 	var out strings.Builder
 	closed := closeFence(text) // code that is left open runs to the end
 	for prose, code := range splitCode(closed) {
-		out.WriteString(replace(inPost, prose, func(before rune, match string, after rune) string {
+		out.WriteString(inPost.replace(prose, func(before rune, match string, after rune) string {
 			switch {
 			case isAlphanumeric(before) || before == '\\':
 			case match[0] == ':':
@@ -48,18 +46,4 @@ func mentioned(text string, mention func(string) (string, bool)) string {
 		}
 	}
 	return text
-}
-
-// replace replaces each match with a function of it and of the characters beside it.
-func replace(pattern *regexp.Regexp, text string, with func(before rune, match string, after rune) string) string {
-	var out strings.Builder
-	done := 0
-	for _, at := range pattern.FindAllStringIndex(text, -1) {
-		before, _ := utf8.DecodeLastRuneInString(text[:at[0]])
-		after, _ := utf8.DecodeRuneInString(text[at[1]:])
-		out.WriteString(text[done:at[0]])
-		out.WriteString(with(before, text[at[0]:at[1]], after))
-		done = at[1]
-	}
-	return out.String() + text[done:]
 }

@@ -28,7 +28,7 @@ var (
 	entities = strings.NewReplacer("&lt;", "<", "&gt;", ">", "&amp;", "&")
 	// construct matches what is converted outside code, and what must be left alone: a Markdown
 	// link's destination, and a bare URL.
-	construct = regexp.MustCompile(`\]\(<[^<>\n]*>|https?://[^\s<>*]+|<[^\s<>][^<>\n]*>|(?:&gt;)+|&(?:lt|amp);|\B@channel\b|` + shortcodePattern)
+	construct = newPattern("]h<&@:", `\]\(<[^<>\n]*>|https?://[^\s<>*]+|<[^\s<>][^<>\n]*>|(?:&gt;)+|&(?:lt|amp);|@channel\b|`+shortcodePattern)
 	bracketed = regexp.MustCompile(`<[^\s<>][^<>\n]*>`)
 )
 
@@ -40,10 +40,14 @@ func (c converter) convert(text string) string {
 	w := writer{converter: c}
 	for prose, code := range splitCode(strings.ReplaceAll(text, "\r\n", "\n")) {
 		done := 0
-		for _, at := range construct.FindAllStringIndex(prose, -1) {
-			w.prose(prose[done:at[0]])
-			w.construct(prose[at[0]:at[1]], prose[at[1]:])
-			done = at[1]
+		for start, end := range construct.matches(prose) {
+			w.prose(prose[done:start])
+			if before, _ := utf8.DecodeLastRuneInString(prose[:start]); prose[start] == '@' && (isAlphanumeric(before) || before == '_') {
+				w.add(prose[start:end]) // in an e-mail address
+			} else {
+				w.construct(prose[start:end], prose[end:])
+			}
+			done = end
 		}
 		w.prose(prose[done:])
 		if c.names != nil && code != "" { // Slack also brackets the links and mentions in code
