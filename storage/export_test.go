@@ -316,7 +316,7 @@ func TestI2ExportResumes(t *testing.T) {
 		o := ExportOptions{Everything: x.w.chance(50), Secrets: x.w.chance(50)}
 		whole := x.export(o)
 		header := bytes.IndexByte(whole, '\n') + 1
-		cut := whole[:header+x.w.rng.IntN(len(whole)-header)]
+		cut := whole[:header+x.w.rng.IntN(len(whole)-header-1)] // more than the last newline is missing
 		s := openMem(x.t, vfs.NewMem())
 		defer s.Close()
 		if _, err := s.Import(x.t.Context(), bytes.NewReader(cut), nil); !errors.Is(err, portable.ErrCut) {

@@ -1,7 +1,6 @@
 package admin
 
 import (
-	"bytes"
 	"context"
 	"errors"
 	"fmt"
@@ -127,9 +126,9 @@ type importFile struct {
 
 // ours returns an error if a file is something else than an export of klatch.
 func (f *importFile) ours() error {
-	first := make([]byte, 64)
+	first := make([]byte, 64<<10)
 	n, _ := f.file.ReadAt(first, 0) // the import itself reports errors
-	if n == 0 || bytes.Contains(first[:n], []byte(`"klatch_export"`)) || !isRegular(f.file) {
+	if n == 0 || portable.IsExport(first[:n]) || !isRegular(f.file) {
 		return nil
 	}
 	return errors.New("this is not a klatch export. Exports of other chat servers must be converted first: docs/export.md describes the format, and what becomes of their files")

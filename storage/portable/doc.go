@@ -35,7 +35,17 @@
 // not JSON, a duplicate or unknown name, a wrong type, an event out of order, a gap, and a wrong count
 // or checksum. It needs memory for one line, and for a number for each origin.
 //
+// # Reformatted files
+//
+// JSON tools and editors change the order of members, spaces and escapes. They add a byte order mark, CRLF
+// or blank lines at the end, or drop the last newline. Reader and Relay accept all of these: the checksum
+// may be that of the bytes, or that of the same values as a Writer encodes them (checksum.go). A changed
+// value matches neither.
+//
 // # Rejected alternatives
+//
+// A checksum of canonical JSON (RFC 8785) in the trailer: existing files do not have it, and released
+// versions would refuse it.
 //
 // Content as plain CBOR in base64: that codec has ten lines, but nobody else could read the file.
 // encoding/json on the payload structs: it drops fields that the structs do not have, and cannot tell an

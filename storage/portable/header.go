@@ -1,7 +1,8 @@
 package portable
 
 import (
-	"encoding/hex"
+	"bytes"
+	"errors"
 	"fmt"
 
 	"github.com/go-json-experiment/json"
@@ -61,6 +62,46 @@ func (h *Header) check() error {
 	return nil
 }
 
+// bom is the byte order mark that editors on Windows put before UTF-8.
+var bom = []byte("\uFEFF")
+
+// IsExport reports whether a file is meant to be an export, given its first 64 KiB.
+func IsExport(start []byte) bool {
+	r := reader(bytes.TrimPrefix(start, bom))
+	for err := r.open('{'); err == nil; err = r.dec.SkipValue() {
+		name, err := r.value()
+		if err != nil {
+			return false
+		}
+		if string(unquoted(name)) == "klatch_export" {
+			return true
+		}
+	}
+	return false
+}
+
+// parse parses and checks the first line.
+func (h *Header) parse(line []byte) error {
+	line = bytes.TrimPrefix(line, bom)
+	if string(bytes.TrimSpace(line)) == "{" {
+		return atLine(1, errors.New("each object must be on one line: convert the file with jq -c"))
+	}
+	err := parseWhole(line, h)
+	if err == nil {
+		err = h.check()
+	}
+	return atLine(1, err)
+}
+
+// blank reports whether a line has only white space.
+func blank(line []byte) bool { return len(bytes.TrimLeft(line, " \t\r\n")) == 0 }
+
+// wholeTrailer reports whether the last line of a file is a trailer, with or without its newline.
+func wholeTrailer(line []byte) bool {
+	list, err := members(line)
+	return err == nil && isTrailer(list)
+}
+
 // Trailer is the last line.
 type Trailer struct {
 	Events uint64 `json:"events"`
@@ -68,11 +109,11 @@ type Trailer struct {
 }
 
 // check compares a trailer with the events and the checksum before it.
-func (t *Trailer) check(events uint64, sum []byte) error {
+func (t *Trailer) check(events uint64, sum *checksum) error {
 	switch {
 	case t.Events != events:
 		return &fieldError{"events", fmt.Sprintf("it counts %d, but the file has %d", t.Events, events)}
-	case t.SHA256 != hex.EncodeToString(sum):
+	case !sum.matches(t.SHA256):
 		return &fieldError{"sha256", "the lines before it are not those that were written: the file has been changed or damaged"}
 	}
 	return nil

@@ -310,7 +310,7 @@ func TestEnds(t *testing.T) {
 		"more":             {file + "{}\n", "line 24: it comes after the trailer"},
 		"half a line more": {file + "{", "line 24: it comes after the trailer"},
 		"no trailer":       {file[:trailer], "line 23: the file ends before its trailer: it is truncated"},
-		"half a trailer":   {file[:len(file)-1], "line 23: the file ends before its trailer: it is truncated"},
+		"half a trailer":   {file[:len(file)-2], "line 23: the file ends before its trailer: it is truncated"},
 		"half an event":    {file[:trailer-1], "line 22: the file ends before its trailer: it is truncated"},
 		"half a header":    {file[:5], "line 1: the file ends before its trailer: it is truncated"},
 		"nothing":          {"", "line 1: the file ends before its trailer: it is truncated"},

@@ -2,10 +2,8 @@ package portable
 
 import (
 	"bufio"
-	"crypto/sha256"
 	"errors"
 	"fmt"
-	"hash"
 	"io"
 
 	"github.com/klatch-chat/klatch/engine"
@@ -15,7 +13,7 @@ import (
 type Reader struct {
 	lines  *lines
 	header Header
-	sum    hash.Hash
+	sum    *checksum
 	size   int64 // bytes up to the end of the last good line
 	events uint64
 	last   engine.ID                // of the last event
@@ -26,13 +24,10 @@ type Reader struct {
 
 // NewReader returns a Reader that has read the header.
 func NewReader(r io.Reader) (*Reader, error) {
-	out := &Reader{lines: newLines(r), sum: sha256.New(), seqs: map[engine.Origin]uint64{}}
+	out := &Reader{lines: newLines(r), sum: newChecksum(), seqs: map[engine.Origin]uint64{}}
 	line, err := out.lines.next()
 	if err == nil {
-		if err = parseWhole(line, &out.header); err == nil {
-			err = out.header.check()
-		}
-		err = atLine(1, err)
+		err = out.header.parse(line)
 	}
 	if errors.Is(err, io.EOF) {
 		err = &LineError{1, ErrCut}
@@ -43,7 +38,8 @@ func NewReader(r io.Reader) (*Reader, error) {
 	for o, seq := range out.header.After.All() {
 		out.seqs[o] = seq
 	}
-	out.took(line)
+	out.sum.header(line, out.header)
+	out.size = int64(len(line))
 	return out, nil
 }
 
@@ -94,15 +90,19 @@ func (r *Reader) Next() (*engine.Event, error) {
 
 func (r *Reader) next() (*engine.Event, error) {
 	line, err := r.lines.next()
+	number := r.lines.number
 	if errors.Is(err, io.EOF) {
-		err = &LineError{r.lines.number, ErrCut}
+		err = &LineError{number, ErrCut}
 	}
-	if err != nil {
+	if err != nil && !wholeTrailer(line) {
 		return nil, err
 	}
 	list, err := members(line)
 	if err != nil {
-		return nil, atLine(r.lines.number, err)
+		if blank(line) && r.lines.skipBlank() == io.EOF {
+			err = ErrCut
+		}
+		return nil, atLine(number, err)
 	}
 	if isTrailer(list) {
 		if err = r.finish(line); err == io.EOF {
@@ -122,13 +122,9 @@ func (r *Reader) next() (*engine.Event, error) {
 		return nil, atLine(r.lines.number, err)
 	}
 	r.events++
-	r.took(line)
-	return e, nil
-}
-
-func (r *Reader) took(line []byte) {
-	r.sum.Write(line)
+	r.sum.event(line)
 	r.size += int64(len(line))
+	return e, nil
 }
 
 func isTrailer(list []member) bool {
@@ -169,13 +165,13 @@ func earlier(e *engine.Event) uint64 {
 	return r.want(majorUint)
 }
 
-// finish reads the trailer, which must be the last line.
+// finish reads the trailer, which only blank lines may follow.
 func (r *Reader) finish(line []byte) error {
 	var t Trailer
 	if err := parseWhole(line, &t); err != nil {
 		return err
 	}
-	if err := t.check(r.events, r.sum.Sum(nil)); err != nil {
+	if err := t.check(r.events, r.sum); err != nil {
 		return err
 	}
 	for o, seq := range r.header.Position.All() {
@@ -183,12 +179,12 @@ func (r *Reader) finish(line []byte) error {
 			return fieldErrorf("events", "origin %s ends with %d, not with the position's %d", o, have, seq)
 		}
 	}
-	_, err := r.lines.next()
+	err := r.lines.skipBlank()
 	switch {
 	case errors.Is(err, io.EOF):
 		r.tail = t
 		return io.EOF
-	case err == nil || errors.Is(err, ErrCut):
+	case err == nil:
 		return &LineError{r.lines.number, errors.New("it comes after the trailer")}
 	}
 	return err
@@ -196,7 +192,7 @@ func (r *Reader) finish(line []byte) error {
 
 // Continue returns a Writer that continues after the events that have been read.
 func (r *Reader) Continue(w io.Writer) *Writer {
-	out := &Writer{w: w, sum: r.sum, events: r.events}
+	out := &Writer{w: w, sum: r.sum.sums[asRead], events: r.events}
 	out.all, out.spared = r.header.redactions()
 	return out
 }
@@ -214,8 +210,21 @@ type lines struct {
 
 func newLines(r io.Reader) *lines { return &lines{r: bufio.NewReaderSize(r, writeSize)} }
 
+// skipBlank reads through the next line that is not blank. It returns io.EOF if there is none.
+func (l *lines) skipBlank() error {
+	for {
+		line, err := l.next()
+		if !blank(line) {
+			return nil
+		}
+		if err != nil && !errors.Is(err, ErrCut) {
+			return err
+		}
+	}
+}
+
 // next returns a line, which is valid until the next call. At the end of the file it returns io.EOF,
-// or ErrCut if the last line has no newline.
+// or the last line and ErrCut if that has no newline.
 func (l *lines) next() ([]byte, error) {
 	l.number++
 	line, err := l.r.ReadSlice('\n')
@@ -232,7 +241,7 @@ func (l *lines) next() ([]byte, error) {
 	}
 	switch {
 	case errors.Is(err, io.EOF) && len(l.long) > 0:
-		return nil, &LineError{l.number, ErrCut}
+		return l.long, &LineError{l.number, ErrCut}
 	case errors.Is(err, io.EOF):
 		return nil, io.EOF
 	case err != nil:

@@ -2,26 +2,26 @@ package portable
 
 import (
 	"bytes"
-	"crypto/sha256"
+	"errors"
 	"fmt"
-	"hash"
 )
 
-// Relay receives a file as a stream, and reports at the end whether it was complete. It only parses
-// the header, the line ends and the trailer. It belongs to one goroutine.
+// Relay receives a file as a stream, and reports at the end whether it was complete. It does not
+// check the events themselves. It belongs to one goroutine.
 type Relay struct {
-	// Event, if set, is called with the line of each event, including its newline.
+	// Event, if set, is called with the line of each event as a Writer encodes it, including its newline.
 	Event func(line []byte) error
 
 	header  Header
-	sum     hash.Hash
+	sum     *checksum
 	lines   uint64
 	pending []byte // the last complete line, and the bytes after it
 	whole   int    // the length of that line
+	gap     bool   // blank lines have followed it
 }
 
 // NewRelay returns a Relay at the beginning of a file.
-func NewRelay() *Relay { return &Relay{sum: sha256.New()} }
+func NewRelay() *Relay { return &Relay{sum: newChecksum()} }
 
 // Header returns the header of the file, once it has been received.
 func (r *Relay) Header() Header { return r.header }
@@ -51,8 +51,15 @@ func (r *Relay) Write(b []byte) (int, error) {
 // line completes the pending line. The complete line before it is therefore not the trailer.
 func (r *Relay) line(end []byte) error {
 	if r.whole > 0 {
+		if blank(r.pending[r.whole:]) && blank(end) {
+			r.pending, r.gap = r.pending[:r.whole], true
+			return nil
+		}
 		if err := r.pass(r.pending[:r.whole]); err != nil {
 			return err
+		}
+		if r.gap {
+			return &LineError{r.lines + 1, errors.New("it is blank, and more lines follow: remove it")}
 		}
 		r.pending = r.pending[:copy(r.pending, r.pending[r.whole:])]
 	}
@@ -62,15 +69,14 @@ func (r *Relay) line(end []byte) error {
 }
 
 func (r *Relay) pass(line []byte) error {
-	r.sum.Write(line)
 	if r.lines++; r.lines == 1 {
-		err := parseWhole(line, &r.header)
-		if err == nil {
-			err = r.header.check()
+		if err := r.header.parse(line); err != nil {
+			return err
 		}
-		return atLine(1, err)
+		r.sum.header(line, r.header)
+		return nil
 	}
-	if r.Event == nil {
+	if line = r.sum.event(line); r.Event == nil {
 		return nil
 	}
 	return r.Event(line)
@@ -78,6 +84,11 @@ func (r *Relay) pass(line []byte) error {
 
 // Close returns the trailer, or an error if the file is not complete.
 func (r *Relay) Close() (t Trailer, err error) {
+	if rest := r.pending[r.whole:]; r.whole > 0 && (blank(rest) || wholeTrailer(rest)) {
+		if err := r.line(nil); err != nil {
+			return t, err
+		}
+	}
 	if r.lines == 0 && r.whole > 0 { // the only line can only be the header
 		if err := r.pass(r.pending[:r.whole]); err != nil {
 			return t, err
@@ -91,7 +102,7 @@ func (r *Relay) Close() (t Trailer, err error) {
 		return t, ErrCut
 	}
 	if err = parseWhole(r.pending, &t); err == nil {
-		err = t.check(r.Events(), r.sum.Sum(nil))
+		err = t.check(r.Events(), r.sum)
 	}
 	return t, atLine(r.lines+1, err)
 }
