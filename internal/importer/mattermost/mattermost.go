@@ -24,6 +24,9 @@ import (
 	"path"
 	"strings"
 
+	jsonv2 "github.com/go-json-experiment/json"
+	"github.com/go-json-experiment/json/jsontext"
+
 	"github.com/klatch-chat/klatch/internal/importer/record"
 )
 
@@ -75,6 +78,7 @@ type reader struct {
 	rooms    map[string]*room   // by key
 	teams    map[string]string  // display names by name
 	ordinals *ordinals
+	line     line
 }
 
 // Read passes every record of the export in the file name to sink.
@@ -140,22 +144,31 @@ func (r *reader) eachLine(ctx context.Context, do func(at record.Place, text []b
 
 // line is a line of any type. The member that the type names has its content.
 type line struct {
-	Type    string
-	Version int
+	Type    string `json:"type"`
+	Version int    `json:"version"`
 	Team    struct {
-		Name        string
+		Name        string `json:"name"`
 		DisplayName string `json:"display_name"`
-	}
-	Channel       channel
+	} `json:"team"`
+	Channel       channel       `json:"channel"`
 	DirectChannel directChannel `json:"direct_channel"`
-	User, Bot     user
-	Post          post
-	DirectPost    post `json:"direct_post"`
+	User          user          `json:"user"`
+	Bot           user          `json:"bot"`
+	Post          post          `json:"post"`
+	DirectPost    post          `json:"direct_post"`
 }
 
+var allowDuplicates = jsontext.AllowDuplicateNames(true) // the check takes time
+
 // decode parses a line. A member of the wrong type stays empty, and wrongType names the first.
-func decode(text []byte) (l *line, wrongType string, err error) {
-	l = new(line)
+// The result is valid until the next call.
+func (r *reader) decode(text []byte) (l *line, wrongType string, err error) {
+	l = &r.line
+	if *l = (line{}); jsonv2.Unmarshal(text, l, allowDuplicates) == nil {
+		return l, "", nil
+	}
+	// encoding/json is slower, but continues after a wrong type and repairs invalid UTF-8.
+	*l = line{}
 	err = json.Unmarshal(text, l)
 	if mismatch, ok := errors.AsType[*json.UnmarshalTypeError](err); ok {
 		return l, mismatch.Field, nil
@@ -168,7 +181,7 @@ func (r *reader) survey(at record.Place, text []byte) error {
 	if text == nil {
 		return r.sink.Skip(at, record.KindOther, "is too long", fmt.Sprintf("the limit of a line is %d MiB", r.maxLine>>20))
 	}
-	l, wrongType, err := decode(text)
+	l, wrongType, err := r.decode(text)
 	if err != nil {
 		detail := "" // the error itself may quote a message
 		if syntax, ok := errors.AsType[*json.SyntaxError](err); ok {
@@ -210,7 +223,12 @@ func (r *reader) survey(at record.Place, text []byte) error {
 }
 
 // clean removes NUL characters, which Mattermost on MySQL stores, and false mentions.
-func clean(text string) string { return record.Plain(strings.ReplaceAll(text, "\x00", "")) }
+func clean(text string) string {
+	if text = strings.ReplaceAll(text, "\x00", ""); strings.IndexByte(text, 0xEF) < 0 { // begins the marks
+		return text
+	}
+	return record.Plain(text)
+}
 
 // keyOf normalises a name. Mattermost ignores the letter case of names.
 func keyOf(name string) string { return strings.ToLower(strings.TrimSpace(clean(name))) }

@@ -12,16 +12,21 @@ import (
 
 // user is the content of a user line or a bot line.
 type user struct {
-	Username, Email, Nickname string
-	FirstName                 string `json:"first_name"`
-	LastName                  string `json:"last_name"`
-	DisplayName               string `json:"display_name"` // of a bot
-	Owner                     string // of a bot
-	DeleteAt                  int64  `json:"delete_at"`
-	Teams                     []struct {
-		Name     string
-		Channels []struct{ Name, Roles string }
-	}
+	Username    string `json:"username"`
+	Email       string `json:"email"`
+	Nickname    string `json:"nickname"`
+	FirstName   string `json:"first_name"`
+	LastName    string `json:"last_name"`
+	DisplayName string `json:"display_name"` // of a bot
+	Owner       string `json:"owner"`        // of a bot
+	DeleteAt    int64  `json:"delete_at"`
+	Teams       []struct {
+		Name     string `json:"name"`
+		Channels []struct {
+			Name  string `json:"name"`
+			Roles string `json:"roles"`
+		} `json:"channels"`
+	} `json:"teams"`
 }
 
 type person struct {

@@ -10,6 +10,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/go-json-experiment/json/jsontext"
 	"golang.org/x/text/unicode/norm"
 
 	"github.com/klatch-chat/klatch/internal/importer/record"
@@ -18,18 +19,23 @@ import (
 
 // post is a post, a direct post or a reply.
 type post struct {
-	Team, Channel       string
-	ChannelMembers      []string `json:"channel_members"`
-	User, Type, Message string
-	CreateAt            int64 `json:"create_at"` // in milliseconds
-	IsPinned            bool  `json:"is_pinned"`
-	Props               json.RawMessage
-	Reactions           []struct {
-		User      string
+	Team           string         `json:"team"`
+	Channel        string         `json:"channel"`
+	User           string         `json:"user"`
+	Type           string         `json:"type"`
+	Message        string         `json:"message"`
+	ChannelMembers []string       `json:"channel_members"`
+	CreateAt       int64          `json:"create_at"` // in milliseconds
+	IsPinned       bool           `json:"is_pinned"`
+	Props          jsontext.Value `json:"props"`
+	Replies        []post         `json:"replies"`
+	Reactions      []struct {
+		User      string `json:"user"`
 		EmojiName string `json:"emoji_name"`
-	}
-	Attachments []struct{ Path string }
-	Replies     []post
+	} `json:"reactions"`
+	Attachments []struct {
+		Path string `json:"path"`
+	} `json:"attachments"`
 }
 
 // thread returns the post of a line and its room. If the room is nil, noRoom is the reason.
@@ -77,7 +83,7 @@ func (r *reader) surveyThread(at record.Place, l *line) {
 
 // sendPosts is the second pass. Replies are passed on even if their post is skipped.
 func (r *reader) sendPosts(at record.Place, text []byte) error {
-	l, _, err := decode(text)
+	l, _, err := r.decode(text)
 	if err != nil || l.Type != "post" && l.Type != "direct_post" {
 		return nil // the first pass has dealt with it
 	}
@@ -141,7 +147,7 @@ func (r *reader) sendMessage(m record.Message, p *post) error {
 }
 
 // cards returns the message attachments that integrations put into a post's props.
-func cards(props json.RawMessage) []any {
+func cards(props []byte) []any {
 	if !bytes.Contains(props, []byte(`"attachments"`)) {
 		return nil
 	}

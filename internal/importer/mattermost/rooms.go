@@ -12,15 +12,21 @@ import (
 )
 
 type channel struct {
-	Team, Name, Type, Header, Purpose string
-	DisplayName                       string `json:"display_name"`
-	DeletedAt                         int64  `json:"deleted_at"`
+	Team        string `json:"team"`
+	Name        string `json:"name"`
+	Type        string `json:"type"`
+	Header      string `json:"header"`
+	Purpose     string `json:"purpose"`
+	DisplayName string `json:"display_name"`
+	DeletedAt   int64  `json:"deleted_at"`
 }
 
 type directChannel struct {
-	Members      []string // older versions
-	Participants []struct{ Username string }
-	Header       string
+	Header       string   `json:"header"`
+	Members      []string `json:"members"` // older versions
+	Participants []struct {
+		Username string `json:"username"`
+	} `json:"participants"`
 }
 
 // room collects what the lines of an export say about one key.
