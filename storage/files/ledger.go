@@ -2,7 +2,6 @@ package files
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"io"
 	"io/fs"
@@ -10,6 +9,7 @@ import (
 	"path/filepath"
 	"strconv"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/klatch-chat/klatch/engine"
@@ -113,19 +113,18 @@ func (s *Store) AvatarBy(ctx context.Context, user engine.ID, from io.Reader) (s
 type diskLedger struct {
 	dir string
 	now func() time.Time
+
+	pruning *sync.RWMutex // keeps Remove from taking away the directory that Put is writing to
 }
 
-func (l diskLedger) Put(_ context.Context, name string, content []byte) (err error) {
+func (l diskLedger) Put(_ context.Context, name string, content []byte) error {
 	path := filepath.Join(l.dir, name)
-	for range 2 { // a sweep may remove the directory in between
-		if err = os.MkdirAll(filepath.Dir(path), 0o700); err == nil {
-			err = os.WriteFile(path, content, 0o600)
-		}
-		if !errors.Is(err, fs.ErrNotExist) {
-			break
-		}
+	l.pruning.RLock()
+	defer l.pruning.RUnlock()
+	if err := os.MkdirAll(filepath.Dir(path), 0o700); err != nil {
+		return err
 	}
-	if err != nil {
+	if err := os.WriteFile(path, content, 0o600); err != nil {
 		return err
 	}
 	return ignoreMissing(os.Chtimes(path, l.now(), l.now()))
@@ -148,6 +147,8 @@ func (l diskLedger) List(_ context.Context, prefix string) (map[string]time.Time
 func (l diskLedger) Remove(_ context.Context, name string) error {
 	path := filepath.Join(l.dir, name)
 	err := ignoreMissing(os.Remove(path))
+	l.pruning.Lock()
+	defer l.pruning.Unlock()
 	_ = os.Remove(filepath.Dir(path)) // fails unless that was the user's last entry
 	return err
 }

@@ -113,7 +113,7 @@ func Open(dir string, o Options) (*Store, error) {
 		options:  o, dir: dir, backend: disk, disk: disk, parts: filepath.Join(dir, "uploads"),
 		unused: markers(filepath.Join(dir, "unused")), owned: markers(filepath.Join(dir, "owned")),
 		clock: engine.NewClock(o.Now), uploads: map[engine.ID]*upload{},
-		ledger: diskLedger{dir, o.Now}, holds: map[engine.FileHash][]*upload{}, accounts: map[engine.ID]*account{},
+		ledger: diskLedger{dir, o.Now, new(sync.RWMutex)}, holds: map[engine.FileHash][]*upload{}, accounts: map[engine.ID]*account{},
 	}
 	s.book = claimBook{wake: make(chan struct{}, 1), own: map[claim][]claim{}, due: map[claim]bool{}, seen: map[claim]time.Time{}}
 	if s.claims = s.ledger; o.Claims != nil {
