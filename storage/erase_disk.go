@@ -135,7 +135,7 @@ func (x *eraser) compact() error {
 	cuts = append(cuts, endOfKeys)
 	ctx, cancel := context.WithCancel(x.ctx)
 	defer cancel()
-	go func() { // Pebble would try for ever on a disk that has failed
+	go func() { // Pebble would try forever on a disk that has failed
 		select {
 		case <-x.s.guard.failed:
 			cancel()
