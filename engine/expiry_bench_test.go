@@ -19,7 +19,10 @@ import (
 	"github.com/klatch-chat/klatch/storage"
 )
 
-var erasedMessages = flag.Int("engine.erased", 1_000_000, "how many messages BenchmarkErasure removes")
+var (
+	erasedMessages = flag.Int("engine.erased", 1_000_000, "how many messages BenchmarkErasure removes")
+	dailyMessages  = flag.Int("engine.daily", 400, "how many messages BenchmarkRetention posts a day")
+)
 
 // community is a node on a real disk, with people who talk in some rooms.
 type community struct {
@@ -102,7 +105,7 @@ func BenchmarkRetention(b *testing.B) {
 	ctx := b.Context()
 	var before, after []float64
 	for day := range 11 * days {
-		c.talk(400, func(rng *rand.Rand, who *engine.Identity, m engine.Message) (err error) {
+		c.talk(*dailyMessages, func(rng *rand.Rand, who *engine.Identity, m engine.Message) (err error) {
 			reader := c.users[rng.IntN(len(c.users))]
 			switch rng.IntN(20) {
 			case 0, 1:
