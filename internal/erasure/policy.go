@@ -25,7 +25,7 @@ var (
 
 // policy says how long messages are kept.
 type policy struct {
-	Keep int64 `json:"keep_s"` // zero: for ever
+	Keep int64 `json:"keep_s"` // zero: forever
 	// Confirmed is when somebody agreed to the date of the preview. Earlier gaps do not apply.
 	Confirmed engine.Stamp `json:"confirmed,omitempty"`
 }

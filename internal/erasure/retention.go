@@ -14,7 +14,7 @@ import (
 
 // Retention is how long the server keeps messages.
 type Retention struct {
-	Keep    int64 `json:"keep_s" schema:"minimum=0"` // 0: for ever
+	Keep    int64 `json:"keep_s" schema:"minimum=0"` // 0: forever
 	Enabled bool  `json:"enabled"`                   // the store has format 2
 	// BlockedBy lists the members that prevent the change to format 2: they are away or unsupported.
 	BlockedBy []ErasureNode `json:"blocked_by"`
@@ -31,7 +31,7 @@ type RetentionRoom struct {
 	Room    engine.ID `json:"room"`
 	Name    string    `json:"name"` // empty for a direct or deleted room
 	Deleted bool      `json:"deleted,omitempty"`
-	Keep    *int64    `json:"keep_s" schema:"minimum=0"` // null: as the server; 0: for ever
+	Keep    *int64    `json:"keep_s" schema:"minimum=0"` // null: as the server; 0: forever
 	Hold    *Hold     `json:"hold,omitempty"`
 }
 
@@ -78,7 +78,7 @@ func getRetention(_ context.Context, c *feature.Call, _ feature.None) (Retention
 	return r, nil
 }
 
-// RoomRetention is how long a room keeps messages. In all its times 0 means for ever.
+// RoomRetention is how long a room keeps messages. In all its times 0 means forever.
 type RoomRetention struct {
 	Keep   int64  `json:"keep_s" schema:"minimum=0"` // in force
 	Own    *int64 `json:"own_s" schema:"minimum=0"`  // null: as the server

@@ -13,14 +13,14 @@ import (
 
 // RetentionChange sets how long the server keeps messages.
 type RetentionChange struct {
-	Keep    *int64 `json:"keep_s,omitempty" schema:"required,minimum=0,maximum=3153600000"` // 0: for ever
+	Keep    *int64 `json:"keep_s,omitempty" schema:"required,minimum=0,maximum=3153600000"` // 0: forever
 	Confirm bool   `json:"confirm,omitempty"`
 	DryRun  bool   `json:"dry_run,omitempty"` // change nothing, also if no confirmation is needed
 }
 
 // RoomRetentionChange sets how long a room keeps messages.
 type RoomRetentionChange struct {
-	// Keep is null to follow the server, and 0 to keep them for ever. Owners can choose from one hour
+	// Keep is null to follow the server, and 0 to keep them forever. Owners can choose from one hour
 	// up to max_s, and their null removes only their own choice.
 	Keep    *int64 `json:"keep_s" schema:"minimum=0,maximum=3153600000"`
 	Confirm bool   `json:"confirm,omitempty"`
@@ -49,7 +49,7 @@ type RetentionResult struct {
 
 func checkKeep(keep *int64) error {
 	if keep != nil && (*keep < 0 || *keep > maxKeep) {
-		return feature.Invalid("keep_s", "malformed", "a retention can be up to 100 years, or 0 to keep messages for ever")
+		return feature.Invalid("keep_s", "malformed", "a retention can be up to 100 years, or 0 to keep messages forever")
 	}
 	return nil
 }
@@ -63,7 +63,7 @@ type change struct {
 
 func setRetention(ctx context.Context, c *feature.Call, in RetentionChange) (RetentionResult, error) {
 	if in.Keep == nil {
-		return RetentionResult{}, feature.Invalid("keep_s", "required", "keep_s is missing: seconds, or 0 to keep messages for ever")
+		return RetentionResult{}, feature.Invalid("keep_s", "required", "keep_s is missing: seconds, or 0 to keep messages forever")
 	}
 	return change{c, in.Keep, true, in.Confirm, in.DryRun}.run(ctx)
 }
@@ -284,7 +284,7 @@ func (s *Service) checkMembers() error {
 // KeepText returns a retention in its largest whole unit, such as "90 days".
 func KeepText(seconds int64) string {
 	if seconds == 0 {
-		return "for ever"
+		return "forever"
 	}
 	n, unit := seconds, "second"
 	for _, u := range []struct {
