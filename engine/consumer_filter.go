@@ -29,8 +29,11 @@ func (c *consumer) load(entry LogEntry) (*Event, error) {
 
 // isRestoredLog reports whether an origin is not a node, but a room that was restored from a backup
 // or the repair of such a room (see package storage/backup). Released versions write both, so the
-// first event has to tell.
+// first event has to tell. An import counts too.
 func isRestoredLog(s Store, o Origin) (bool, error) {
+	if o.Imported() {
+		return true, nil
+	}
 	for entry, err := range s.Events(o, 0, 1) {
 		var first *Event
 		if err == nil {

@@ -127,7 +127,7 @@ func (h *hub) catchUpLocked(s *Session, en *entry, named map[ID]bool) {
 		h.leaveLocked(s, en.room)
 	}
 	if en.broken && h.inLocked(s, en.room) {
-		s.conn.Close(CloseLeaving, "the node could not read an event; resume")
+		s.conn.Close(CloseLeaving, "some events of a room were not sent; resume")
 	}
 	if r := en.revoke; r != nil && r.user == user && r.all == "" { // what ended all may itself have ended: Connect looks
 		h.revokeLocked(r)

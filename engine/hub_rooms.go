@@ -92,7 +92,7 @@ func (h *hub) dropLocked(r *room, s *Session) {
 func (h *hub) endLocked(r *room, broken bool) {
 	for _, s := range slices.Clone(r.sessions) {
 		if broken {
-			s.conn.Close(CloseLeaving, "the node could not read an event; resume")
+			s.conn.Close(CloseLeaving, "some events of a room were not sent; resume")
 		} else {
 			h.leaveLocked(s, r.id)
 		}

@@ -35,7 +35,7 @@ type entry struct {
 	deliveries []delivery
 	revoke     *revocation
 	banned     netip.Prefix // sessions from there end, if the ban holds
-	broken     bool         // the store failed: sessions of the room must resume instead
+	broken     bool         // the store failed, or an import has ended: sessions of the room must resume instead
 	number     uint64       // in the order of publishing; set by remember
 }
 

@@ -14,6 +14,10 @@ const entryOverhead = 200 // bytes that an entry of the ring counts besides its 
 // an event of another node may have lost to an earlier one.
 func (e *Engine) entry(c committed) *entry {
 	en := &entry{origin: c.Origin, seq: c.Seq, proof: e.proofOf(c.Event), size: len(c.Data) + entryOverhead, room: c.Room}
+	if isBackfill(c.Event) {
+		en.broken = endsImport(c.Event)
+		return en
+	}
 	var err error
 	switch p := c.Payload.(type) {
 	case *Posted:

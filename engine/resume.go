@@ -81,6 +81,8 @@ func (e *Engine) resumePoint(ctx context.Context, cursor string) (from Position,
 		reason = "the node's data is older than the cursor"
 	case e.Position().Behind(from) > e.cfg.ResumeLimit || !e.recent.reaches(from):
 		reason = "the cursor is too old to resume from"
+	case e.lacksImport(from):
+		reason = "history has been imported since the cursor"
 	default:
 		at := from.Within(e.Position())
 		if o := from.proof.origin; at.Seq(o) == from.Seq(o) {
@@ -223,6 +225,12 @@ func (e *Engine) replayEvent(s *Session, r *resumption, at indexedEvent) (told [
 
 // toldOf returns what a session in its rooms is told of an event that it has missed.
 func (e *Engine) toldOf(s *Session, r *resumption, ev *Event) (told []any, err error) {
+	if endsImport(ev) {
+		return nil, errFellBehind
+	}
+	if isBackfill(ev) {
+		return nil, nil
+	}
 	deliveries, err := e.past(ev)
 	if err != nil {
 		return nil, err

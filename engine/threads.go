@@ -171,7 +171,7 @@ func (r *threadReader) isNamed(message ID, mentions []ID) bool {
 
 // isUnread reports whether a message of another user is unread. seen is that of its thread.
 func (r *threadReader) isUnread(message ID, threadOnly bool, seen ID) bool {
-	return message.Compare(seen) > 0 && (threadOnly || message.Compare(r.marker) > 0)
+	return message.Compare(seen) > 0 && (threadOnly || message.Compare(r.marker) > 0) && !message.Origin().Imported()
 }
 
 // enterThread returns a room of which the caller is a member, if it has the root.

@@ -57,7 +57,7 @@ func (e *Engine) pastThreadRecord(ev *Event, p *RecordSet) (_ []delivery, err er
 // noteReply tells the users who may follow a thread that it has a new reply.
 func (e *Engine) noteReply(c committed) {
 	p, ok := c.Payload.(*Posted)
-	if !ok || p.ReplyTo.IsZero() {
+	if !ok || p.ReplyTo.IsZero() || isBackfill(c.Event) {
 		return
 	}
 	index, ok := e.store.(Threads)

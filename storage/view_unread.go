@@ -7,9 +7,9 @@ import (
 	"github.com/klatch-chat/klatch/engine"
 )
 
-// unreadSteps is the number of messages that a count looks at. The user's own messages and deleted
-// ones do not count, so the scan could be long. Past this limit it stops or, after deleted ones, adds the
-// newest page.
+// unreadSteps is the number of messages that a count looks at. The user's own messages, deleted and
+// imported ones do not count, so the scan could be long. Past this limit it stops or, after deleted or
+// imported ones, adds the newest page.
 const unreadSteps = 4 * engine.UnreadLimit
 
 func (t *Tx) read(e *engine.Event, p *engine.Read) error {
@@ -84,7 +84,7 @@ func (s *Store) countMessages(room, user, marker, through engine.ID) (n int, err
 	deletions := false
 	step := func() bool {
 		k := it.Key()
-		deletions = deletions || k[len(k)-2] == subDeleted
+		deletions = deletions || k[len(k)-2] == subDeleted || messageID(k).Origin().Imported()
 		ok = it.Next()
 		return ok
 	}
@@ -113,7 +113,7 @@ func (s *Store) countMessages(room, user, marker, through engine.ID) (n int, err
 func (s *Store) countNewest(room, user, from, through engine.ID) (n int, err error) {
 	page, err := s.History(room, engine.Range{Limit: engine.UnreadLimit, Collapsed: true}, engine.ID{})
 	for _, m := range page.Items {
-		if !m.Deleted && m.User != user && m.ID.Compare(from) >= 0 && m.ID.Compare(through) <= 0 {
+		if !m.Deleted && m.User != user && !m.ID.Origin().Imported() && m.ID.Compare(from) >= 0 && m.ID.Compare(through) <= 0 {
 			n++
 		}
 	}
@@ -135,7 +135,7 @@ func countable(it *iterator, user engine.ID, step func() bool) (counts, aside bo
 			if err != nil {
 				return false, false, err
 			}
-			counts, aside = author != user, asideOf(data) != nil
+			counts, aside = author != user && !id.Origin().Imported(), asideOf(data) != nil
 		case subDeleted:
 			counts = false
 		case subHidden:
@@ -168,6 +168,9 @@ func (s *Store) countMentions(room, user, marker, through engine.ID) (all, aside
 		steps, found := 0, 0
 		err = s.listAfter(appendIDs(nil, kindMention, target, room), idKey(kindMention, target, room, marker), func(k key, v []byte) (bool, error) {
 			id := k.ids[2]
+			if id.Origin().Imported() {
+				return true, nil
+			}
 			author, err := parseID(v)
 			if err != nil || id.Compare(through) > 0 {
 				return false, err

@@ -88,9 +88,12 @@ func (j purgeJob) run(ctx context.Context, e *engine.Engine, proceed func(time.D
 	if err != nil {
 		return err
 	}
-	// No index lists a user's messages, but none is older than the account. The margin is for an account
-	// that two nodes created, with different clocks.
+	// No index lists a user's messages, but only imported ones are older than the account. The margin is for
+	// an account that two nodes created, with different clocks.
 	filter := engine.PurgeFilter{User: j.User, Room: j.Room, After: max(0, account.CreatedAt-engine.Time(jobLifetime.Milliseconds()))}
+	if e.HasImports() {
+		filter.After = 0
+	}
 	for cursor := ""; ; {
 		if holds, err := j.holds(e.Store()); err != nil || !holds {
 			return err
