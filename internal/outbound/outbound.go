@@ -5,9 +5,9 @@
 //   - A connection goes to a public address, or to a network in Config.Allow. The client resolves a
 //     name once for each connection, checks the results and dials those, so a name that changes its
 //     address (DNS rebinding) gains nothing (guard.go).
-//   - Redirects are not followed, and HTTP_PROXY and HTTPS_PROXY are ignored: a proxy would resolve
+//   - Post follows no redirect, and Get checks each. HTTP_PROXY and HTTPS_PROXY are ignored: a proxy would resolve
 //     the name itself, unchecked.
-//   - A request has a timeout, and its response a size limit.
+//   - A request has a timeout, and the response of a Post a size limit.
 //   - Errors contain neither the path nor the password of a URL, which may be secret.
 //
 // Callers repeat failed requests themselves; Response.RetryAfter says when the server wants that.
