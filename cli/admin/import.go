@@ -1,6 +1,7 @@
 package admin
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"fmt"
@@ -19,15 +20,17 @@ import (
 
 func importCommand() *cli.Command {
 	return storeCommand(&cli.Command{
-		Name: "import", Usage: "create a store from an export", ArgsUsage: "[FILE]",
-		Description: "Reads an export from FILE, or with - from standard input, into --data. The directory must be new, or have an interrupted import of the same export, which then continues. No node may run there. A node that starts there later is a new node.\n" +
+		Name: "import", Usage: "import an export of Slack, Mattermost or klatch", ArgsUsage: "[FILE]",
+		Description: "A Slack export (zip or folder) or a Mattermost bulk export goes into the node that runs in --data. Begin with --dry-run, which reports what would be imported and writes a table of people. Running the command again adds only what is missing: after an interruption, or from a later export.\n\n" +
+			"An export of klatch is read from FILE, or with - from standard input, into --data. The directory must be new, or have an interrupted import of the same export, which then continues. No node may run there. A node that starts there later is a new node.\n" +
 			"FILE is checked to its end before anything is stored. If it is incomplete or was changed, the error names the line. After an interrupted import the node does not start until the import is complete, or --as-is has accepted the part.\n\n" +
-			"Examples:\n   klatch admin import --data ./new chat.jsonl\n   zstd -dc chat.jsonl.zst | klatch admin import --data ./new -",
-		Flags: []cli.Flag{
-			&cli.StringFlag{Name: "files", Usage: "`DIR` with the attachments (default: beside FILE, with .files in place of .jsonl)"},
+			"Examples:\n   klatch admin import --dry-run slack.zip\n   klatch admin import --people people.csv --download-files slack.zip\n" +
+			"   klatch admin import --data ./new chat.jsonl\n   zstd -dc chat.jsonl.zst | klatch admin import --data ./new -",
+		Flags: append([]cli.Flag{
+			&cli.StringFlag{Name: "files", Usage: "`DIR` with the attachments of a klatch export (default: beside FILE, with .files in place of .jsonl)"},
 			&cli.BoolFlag{Name: "dry-run", Usage: "read and check the export, and store nothing"},
-			&cli.BoolFlag{Name: "as-is", Usage: "without a FILE: end an interrupted import with what it has stored"},
-		},
+			&cli.BoolFlag{Name: "as-is", Usage: "without a FILE: end an interrupted import of a klatch export with what it has stored"},
+		}, chatFlags()...),
 	}, importStore)
 }
 
@@ -75,8 +78,16 @@ func importStore(ctx context.Context, c *cli.Context) (err error) {
 		}
 		defer f.Close()
 		in = &importFile{name: name, stream: f, file: f}
-		if err := in.ours(); err != nil {
-			return fmt.Errorf("import %s: %w", name, err)
+		if in.foreign() {
+			if err := importChat(ctx, c, name); err != nil {
+				return fmt.Errorf("import %s: %w", name, err)
+			}
+			return nil
+		}
+	}
+	for _, f := range chatFlags() {
+		if flag := f.Names()[0]; c.IsSet(flag) {
+			return terminal.UsageErrorf(c, "--%s is for exports of Slack and Mattermost, which must be a file or folder", flag)
 		}
 	}
 	var done importResult
@@ -124,14 +135,15 @@ type importFile struct {
 	file   *os.File // nil: it can only be read once
 }
 
-// ours returns an error if a file is something else than an export of klatch.
-func (f *importFile) ours() error {
-	first := make([]byte, 64<<10)
-	n, _ := f.file.ReadAt(first, 0) // the import itself reports errors
-	if n == 0 || portable.IsExport(first[:n]) || !isRegular(f.file) {
-		return nil
+// foreign reports whether a file or directory is something else than an export of klatch.
+func (f *importFile) foreign() bool {
+	if info, err := f.file.Stat(); err != nil || !info.Mode().IsRegular() {
+		return err == nil && info.IsDir()
 	}
-	return errors.New("this is not a klatch export. Exports of other chat servers must be converted first: docs/export.md describes the format, and what becomes of their files")
+	first := make([]byte, 64<<10)
+	n, _ := f.file.ReadAt(first, 0)                // the import itself reports errors
+	zipped := bytes.HasPrefix(first, []byte("PK")) // a zip may hold any text uncompressed
+	return n > 0 && (zipped || !portable.IsExport(first[:n]))
 }
 
 // check reads the whole export, as an import does.

@@ -352,11 +352,12 @@ func setMaxMessage(c *Config, text string) error {
 }
 
 func setTrustedProxies(c *Config, text string) (err error) {
-	c.TrustedProxies, err = parseNetworks(text)
+	c.TrustedProxies, err = ParseNetworks(text)
 	return err
 }
 
-func parseNetworks(text string) (networks []netip.Prefix, _ error) {
+// ParseNetworks parses a list of networks, as flags take them.
+func ParseNetworks(text string) (networks []netip.Prefix, _ error) {
 	if text == "none" {
 		return nil, nil
 	}

@@ -16,7 +16,7 @@ func setNotifyDelay(c *Config, text string) (err error) {
 }
 
 func setPushAllow(c *Config, text string) (err error) {
-	c.PushAllow, err = parseNetworks(text)
+	c.PushAllow, err = ParseNetworks(text)
 	return err
 }
 

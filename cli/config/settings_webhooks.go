@@ -26,7 +26,7 @@ func (b *BeforePost) finish() error {
 }
 
 func setOutboundAllow(c *Config, text string) (err error) {
-	c.OutboundAllow, err = parseNetworks(text)
+	c.OutboundAllow, err = ParseNetworks(text)
 	return err
 }
 

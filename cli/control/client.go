@@ -10,6 +10,7 @@ import (
 	"io/fs"
 	"net"
 	"net/http"
+	"net/url"
 	"os"
 	"sync"
 	"syscall"
@@ -190,6 +191,15 @@ func (o *Client) Unreached(err error) error {
 		return fmt.Errorf("no node runs in %s: start one, or name another directory with --data", o.Data)
 	}
 	return fmt.Errorf("connect to the node in %s: %w", o.Data, err)
+}
+
+// Import sends one step of an import from another chat. The caller must close the response.
+func (o *Client) Import(ctx context.Context, step string, query url.Values, body io.Reader) (io.ReadCloser, error) {
+	resp, err := o.send(ctx, http.MethodPost, "/import/"+step+"?"+query.Encode(), "application/octet-stream", body)
+	if err != nil {
+		return nil, err
+	}
+	return resp.Body, nil
 }
 
 // Backup requests a backup of the running node. The body is a tar stream.

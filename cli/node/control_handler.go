@@ -7,6 +7,7 @@ import (
 	"io"
 	"net/http"
 	"sync/atomic"
+	"time"
 
 	"github.com/klatch-chat/klatch/cli/config"
 	"github.com/klatch-chat/klatch/cli/control"
@@ -24,6 +25,9 @@ type controlHandler struct {
 	files   files.Backend
 	open    func(context.Context, engine.FileHash) (io.ReadSeekCloser, error) // a file, from any node
 	receive func(engine.FileHash, int64, io.Reader) error                     // stores a file durably
+	uploads *files.Store
+	secure  func([]engine.StoredFile) (engine.Durability, error) // copies files to peers; nil: none needs them
+	now     func() time.Time
 	engine  *engine.Engine
 	members *membership // nil: no cluster
 	invite  func(token string) string
@@ -59,6 +63,7 @@ func (h *controlHandler) handler() http.Handler {
 	mux.HandleFunc("POST /files/keep", h.keepFiles)
 	mux.HandleFunc("POST /files/check", h.checkFiles)
 	mux.HandleFunc("POST /store/room", h.restoreRoom)
+	mux.HandleFunc("POST /import/{step}", h.importHandler())
 	return mux
 }
 

@@ -161,6 +161,7 @@ func (n *node) openEngine(c config.Config, store *storage.Store, uploads *files.
 		n.close = append(n.close, control.stop)
 	}
 	clock := newSteadyClock(config.Clock, time.Now, asleep, n.log)
+	n.control.uploads, n.control.now = uploads, clock.now
 	config := engineConfig(c, store, clock.now, n.log)
 	config.External, _ = verifiers.set(c)
 	config.Uploads, config.BeforePost = uploads, n.beforePost()
@@ -177,7 +178,7 @@ func (n *node) openEngine(c config.Config, store *storage.Store, uploads *files.
 	if c.Clustered() && !c.Stateless() {
 		n.files = syncFiles(c, store, uploads, n.members, n.log)
 		n.close = append(n.close, n.files.sync.Close)
-		n.control.open, n.control.receive = n.files.Open, n.files.restore
+		n.control.open, n.control.receive, n.control.secure = n.files.Open, n.files.restore, n.files.sync.Secure
 		config.Attached, config.Uploads = n.files.attached, n.files.sync
 	}
 	if e, err = engine.Open(config); err != nil {

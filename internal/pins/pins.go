@@ -8,6 +8,7 @@ package pins
 import (
 	"cmp"
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"slices"
@@ -155,6 +156,22 @@ func list(_ context.Context, c *feature.Call, _ feature.None) (PinList, error) {
 		}
 	}
 	return l, nil
+}
+
+// In returns the pinned messages of a room.
+func In(from engine.Reader, room engine.ID) (map[engine.ID]bool, error) {
+	list, err := records.List(from, engine.RecordOwner{Room: room})
+	pinned := map[engine.ID]bool{}
+	for _, p := range list {
+		pinned[p.Owner.Message] = true
+	}
+	return pinned, err
+}
+
+// Imported returns the payload that pins an imported message, as of its own time.
+func Imported(message engine.ID) (*engine.RecordSet, error) {
+	value, err := json.Marshal(record{At: message.Time()})
+	return &engine.RecordSet{Type: records.Name, Message: message, Value: string(value)}, err
 }
 
 // Rows implements feature.Table.

@@ -1,0 +1,243 @@
+package admin
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"time"
+
+	"github.com/urfave/cli/v2"
+
+	"github.com/klatch-chat/klatch/cli/config"
+	"github.com/klatch-chat/klatch/cli/control"
+	"github.com/klatch-chat/klatch/cli/terminal"
+	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/erasure"
+	"github.com/klatch-chat/klatch/internal/importer"
+	"github.com/klatch-chat/klatch/internal/importer/archive"
+	"github.com/klatch-chat/klatch/internal/importer/mattermost"
+	"github.com/klatch-chat/klatch/internal/importer/record"
+	"github.com/klatch-chat/klatch/internal/importer/slack"
+	"github.com/klatch-chat/klatch/internal/outbound"
+)
+
+// chatFlags are the flags of import that apply only to exports of other chats.
+func chatFlags() []cli.Flag {
+	return []cli.Flag{
+		&cli.StringFlag{Name: "people", Usage: "CSV `FILE` that maps people to existing accounts; --dry-run creates it (default: " + defaultPeople + ")"},
+		&cli.StringFlag{Name: "links", Usage: "CSV `FILE` to write, with a link for each new account's owner (default: " + defaultLinks + ")"},
+		&cli.BoolFlag{Name: "download-files", Usage: "download the files that the export only links to"},
+		&cli.StringFlag{Name: "outbound-allow", Usage: "networks, as `CIDR,...`, that downloads may reach besides public ones"},
+		&cli.BoolFlag{Name: "verbose", Usage: "list every skipped or changed record, not only the first few"},
+	}
+}
+
+// chatExport is an export of another chat.
+type chatExport struct {
+	*archive.Archive
+	format string
+	read   func(context.Context, record.Sink) error
+}
+
+func openChatExport(name string) (*chatExport, error) {
+	a, err := archive.Open(name)
+	if err != nil {
+		return nil, err
+	}
+	if file, ok := mattermost.Detect(a, a.File); ok {
+		return &chatExport{a, "Mattermost", func(ctx context.Context, s record.Sink) error { return mattermost.Read(ctx, a, file, s) }}, nil
+	}
+	if a.File == "" && slack.Detect(a) {
+		return &chatExport{a, "Slack", func(ctx context.Context, s record.Sink) error { return slack.Read(ctx, a, s) }}, nil
+	}
+	return nil, errors.Join(errors.New("this is not a klatch export, a Slack export (a zip or folder with channels.json) or a Mattermost bulk export "+
+		"(a .jsonl file that begins with its version, or a zip or folder with one). docs/export.md describes a format to convert others to"), a.Close())
+}
+
+// importChat brings the export of another chat into a running node.
+func importChat(ctx context.Context, c *cli.Context, name string) (err error) {
+	source, err := openChatExport(name)
+	if err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, source.Close()) }()
+	if c.IsSet("files") {
+		return terminal.UsageErrorf(c, "--files is for exports of klatch: the files of a %s export belong in its zip or folder", source.format)
+	}
+	node := control.NewClient(c.String("data"), 0)
+	if runs, err := node.Runs(ctx); err != nil {
+		return err
+	} else if !runs {
+		return fmt.Errorf("no node runs in %s: a %s export is imported into a running node, so start it first", node.Data, source.format)
+	}
+	table, err := readPeople(c)
+	if err != nil {
+		return err
+	}
+	to := importer.Target{Node: node.Import, DryRun: c.Bool("dry-run")}
+	if to.Download, err = downloader(c); err != nil {
+		return err
+	}
+	if to.Retention, err = retentionByRoom(node); err != nil {
+		return err
+	}
+	progress := newProgress(c.App.ErrWriter)
+	defer progress.End()
+	x, err := importer.NewExport(chatOptions(c, source, progress))
+	if err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, x.Close()) }()
+	if err := source.readInto(ctx, x); err != nil {
+		return err
+	}
+	if to.Accounts, err = table.accounts(x.People()); err != nil {
+		return err
+	}
+	accounts, err := x.Run(ctx, to)
+	if progress.End(); err != nil {
+		if len(x.Report.Rooms) > 0 && !to.DryRun {
+			err = fmt.Errorf("%w. Run the same command again to continue", err)
+		}
+		return err
+	}
+	result := chatResult{Format: source.format, DryRun: to.DryRun, Report: &x.Report}
+	if to.DryRun {
+		result.People, err = table.write(x, accounts)
+	} else {
+		result.Links, result.Unclaimed, err = writeLinks(ctx, c, x.People(), accounts)
+	}
+	return errors.Join(result.print(c, table), err)
+}
+
+func chatOptions(c *cli.Context, source *chatExport, p *progress) importer.Options {
+	o := importer.Options{Format: source.format, Files: source, Dir: c.String("data"), Progress: func(what string, done, total uint64) {
+		p.Show(terminal.Reached{What: what, Done: done, Total: total, Unit: "messages"})
+	}}
+	if c.Bool("verbose") {
+		o.Problem = func(p *importer.Problem, where string) {
+			fmt.Fprintf(c.App.ErrWriter, "%s: %s: %s\n", terminal.Printable(where), problemTitle(p), p.Reason)
+		}
+	}
+	return o
+}
+
+func (e *chatExport) readInto(ctx context.Context, sink record.Sink) error {
+	for _, name := range e.Ignored {
+		if err := sink.Skip(record.Place{File: name}, record.KindOther, "is a link, or a path outside the archive", ""); err != nil {
+			return err
+		}
+	}
+	return e.read(ctx, sink)
+}
+
+func downloader(c *cli.Context) (importer.Downloader, error) {
+	allow, err := config.ParseNetworks(cmp.Or(c.String("outbound-allow"), "none"))
+	if err != nil {
+		return nil, terminal.UsageErrorf(c, "--outbound-allow: %v", err)
+	}
+	if !c.Bool("download-files") {
+		return nil, nil
+	}
+	return importer.NewDownloader(outbound.New(outbound.Config{Allow: allow, UserAgent: agent()}), os.Getenv(config.EnvName("slack-token"))), nil
+}
+
+// retentionByRoom returns how long the node's rooms keep messages, also those that do not exist yet.
+func retentionByRoom(node *control.Client) (func(engine.ID) time.Duration, error) {
+	var r erasure.Retention
+	if err := node.Get("/api/v1/admin/retention", &r); err != nil {
+		return nil, fmt.Errorf("read the node's retention: %w", err)
+	}
+	own := map[engine.ID]*int64{}
+	for _, room := range r.Rooms {
+		if own[room.Room] = room.Keep; room.Hold != nil {
+			own[room.Room] = new(int64)
+		}
+	}
+	return func(room engine.ID) time.Duration { return time.Duration(*cmp.Or(own[room], &r.Keep)) * time.Second }, nil
+}
+
+// chatResult is the result in JSON.
+type chatResult struct {
+	Format string `json:"format"`
+	DryRun bool   `json:"dry_run,omitempty"`
+	*importer.Report
+	People    string `json:"people_file,omitempty"` // if it has been written
+	Links     string `json:"links_file,omitempty"`
+	Unclaimed int    `json:"unclaimed,omitempty"`
+}
+
+func problemTitle(p *importer.Problem) string {
+	if p.Skipped {
+		return "skipped " + string(p.Kind)
+	}
+	return "changed " + string(p.Kind)
+}
+
+func (r chatResult) print(c *cli.Context, table *peopleTable) error {
+	if r.Expiring > 0 {
+		fmt.Fprintf(c.App.ErrWriter, "klatch: %d of the messages are older than the retention, and expire at once. To keep them, first run: klatch admin retention set forever\n", r.Expiring)
+	}
+	if c.Bool("json") {
+		return terminal.WriteJSON(c.App.Writer, r)
+	}
+	w, title, column := c.App.Writer, "Imported the %s export.\n\n", "IMPORTED"
+	if r.DryRun {
+		title, column = "Dry run of the %s export: nothing is stored.\n\n", "TO IMPORT"
+	}
+	fmt.Fprintf(w, title, r.Format)
+	t := terminal.NewTabwriter(w)
+	fmt.Fprintf(t, "RECORD\tFOUND\t%s\tALREADY THERE\tSKIPPED\n", column)
+	for _, kind := range []record.Kind{record.KindPerson, record.KindRoom, record.KindMessage, record.KindReaction, record.KindPin, record.KindFile, record.KindOther} {
+		if n := r.Counts[kind]; n != nil {
+			fmt.Fprintf(t, "%s\t%d\t%d\t%d\t%d\n", kind, n.Imported+n.Present+n.Skipped, n.Imported, n.Present, n.Skipped)
+		}
+	}
+	if err := t.Flush(); err != nil {
+		return err
+	}
+	r.printRooms(w)
+	r.printProblems(w)
+	switch {
+	case r.People != "":
+		fmt.Fprintf(w, "\nWrote %s. For people who have an account here, enter its username in the column \"account\". Then import with --people %[1]s\n", r.People)
+	case r.DryRun && table.exists:
+		fmt.Fprintf(w, "\nRead %s, and left it unchanged. Import with --people %[1]s\n", table.path)
+	case r.Links != "":
+		fmt.Fprintf(w, "\nWrote %s with %d links, valid for 30 days. Each opens one account: send it to its owner alone, then delete the file.\n", r.Links, r.Unclaimed)
+	}
+	return nil
+}
+
+// printRooms lists the rooms that do not simply arrive under their name.
+func (r chatResult) printRooms(w io.Writer) {
+	gap := "\n"
+	for _, room := range r.Rooms {
+		what := "becomes"
+		if !room.New {
+			what = "goes into the existing room"
+		}
+		if room.Name != "" && room.Refusal == "" && (room.Merged || room.Name != room.From) {
+			fmt.Fprintf(w, "%s%s %s %s\n", gap, terminal.Printable(room.From), what, room.Name)
+			gap = ""
+		}
+	}
+}
+
+func (r chatResult) printProblems(w io.Writer) {
+	for _, p := range r.Problems {
+		fmt.Fprintf(w, "\n%s (%d): %s\n", problemTitle(p), p.Count, p.Reason)
+		for _, where := range p.Examples {
+			fmt.Fprintf(w, "  %s\n", terminal.Printable(where))
+		}
+		if more := p.Count - len(p.Examples); more > 0 {
+			fmt.Fprintf(w, "  and %d more: --verbose lists them\n", more)
+		}
+		if p.Reason == importer.NotDownloaded {
+			fmt.Fprintln(w, "  To get them, import with --download-files.")
+		}
+	}
+}

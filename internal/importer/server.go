@@ -1,0 +1,200 @@
+package importer
+
+import (
+	"bytes"
+	"context"
+	"encoding/gob"
+	"errors"
+	"fmt"
+	"io"
+	"net/url"
+	"slices"
+	"strconv"
+	"sync"
+	"time"
+
+	"github.com/klatch-chat/klatch/engine"
+)
+
+// Store is implemented by package storage.
+type Store interface {
+	engine.Store
+	engine.RoomFinder
+	// MessagesAt lists the messages that a room has from one millisecond.
+	MessagesAt(room engine.ID, at engine.Time) ([]engine.Message, error)
+	// ExpiredBefore returns the ID below which a room's messages have expired.
+	ExpiredBefore(room engine.ID) (engine.ID, error)
+	// RoleChanged returns zero for a user who was never in a room.
+	RoleChanged(room, user engine.ID) (engine.Time, error)
+}
+
+// Server is the node's end of an import. It trusts its client, who is the operator.
+type Server struct {
+	Engine     *engine.Engine
+	Store      Store
+	Now        func() time.Time
+	MaxMessage int
+	MaxUpload  int64
+	// Apply stores events, and may be called again with the same ones.
+	Apply func(context.Context, []*engine.Event) error
+	// Save stores a file as durably as one that a user posts.
+	Save func(engine.NewUpload, io.Reader) (engine.Attachment, error)
+	// Flush waits until another node has what this one has, if there is one.
+	Flush func(context.Context) error
+
+	mu  sync.Mutex // held during a step, so that it sees all that the one before has written
+	run *run       // nil: none
+}
+
+// run is the import that began last.
+type run struct {
+	log
+	changed map[engine.ID]bool // rooms
+}
+
+var errEnded = errors.New("the node has restarted, or another import has begun there")
+
+// Serve carries out one step of a Node, and returns the response.
+func (s *Server) Serve(ctx context.Context, step string, query url.Values, body io.Reader) ([]byte, error) {
+	switch step {
+	case stepPlan:
+		return serve(ctx, s, body, s.plan)
+	case stepBatch:
+		return serve(ctx, s, body, s.addBatch)
+	case stepFinish:
+		return serve(ctx, s, body, s.finish)
+	case stepFile:
+		size, _ := strconv.ParseInt(query.Get("size"), 10, 64)
+		file, err := s.Save(engine.NewUpload{Name: query.Get("name"), Type: query.Get("type"), Size: size, MinSize: size}, body)
+		if err != nil && engine.AsError(err).Code == engine.CodeInvalidField {
+			return encode(savedFile{Refusal: engine.AsError(err).Message}, nil)
+		}
+		return encode(savedFile{File: file}, err)
+	}
+	return nil, errors.New("the node runs another version of klatch than this command: use the node's binary")
+}
+
+func serve[In, Out any](ctx context.Context, s *Server, body io.Reader, do func(context.Context, In) (Out, error)) ([]byte, error) {
+	var in In
+	if err := gob.NewDecoder(body).Decode(&in); err != nil {
+		return nil, fmt.Errorf("read the request: %w", err)
+	}
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return encode(do(ctx, in))
+}
+
+func encode[T any](response T, err error) ([]byte, error) {
+	var b bytes.Buffer
+	if err == nil {
+		err = gob.NewEncoder(&b).Encode(response)
+	}
+	return b.Bytes(), err
+}
+
+// log collects the events of one origin.
+type log struct {
+	origin engine.Origin
+	seq    uint64
+	stamp  engine.Stamp
+	events []*engine.Event // not stored yet
+}
+
+func (s *Server) newLog() log {
+	for {
+		if o := engine.NewImportOrigin(); s.Store.Position().Seq(o) == 0 {
+			return log{origin: o}
+		}
+	}
+}
+
+// add adds an event that happened at a time, or right after the one before it, and returns its ID.
+func (l *log) add(at engine.Time, kind engine.Kind, room, user engine.ID, payload any) engine.ID {
+	l.seq++
+	l.stamp = max(l.stamp+1, engine.StampAt(at.Std()))
+	l.events = append(l.events, &engine.Event{Origin: l.origin, Seq: l.seq, Stamp: l.stamp, Kind: kind, Room: room, User: user, Payload: payload})
+	return engine.MakeID(l.stamp, l.origin)
+}
+
+const (
+	writeEvents  = 500 // in one commit, unless they are of one batch. Users' posts come in between
+	writeTimeout = 30 * time.Second
+)
+
+// write stores the collected events, in commits of a size. It continues if the client has gone, so that
+// the next run finds them.
+func (s *Server) write(l *log, size int) (err error) {
+	events := l.events
+	l.events = nil
+	for _, e := range events {
+		if e.Data, err = s.Store.EncodePayload(e.Payload); err != nil {
+			return err
+		}
+	}
+	for some := range slices.Chunk(events, max(size, 1)) {
+		for end := time.Now().Add(writeTimeout); ; time.Sleep(100 * time.Millisecond) {
+			if err = s.Apply(context.Background(), some); !errors.Is(err, engine.ErrUnavailable) || time.Now().After(end) {
+				break
+			}
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (s *Server) now() engine.Time { return engine.Time(s.Now().UnixMilli()) }
+
+// finish moves read markers past the history, and makes the sessions of changed rooms load them again.
+func (s *Server) finish(ctx context.Context, in finishRequest) (bool, error) {
+	r := s.run
+	if r == nil || r.origin != in.Run {
+		return false, errEnded
+	}
+	s.run = nil
+	for _, room := range in.Rooms {
+		if err := errors.Join(s.markRead(r, room), s.write(&r.log, writeEvents), ctx.Err()); err != nil {
+			return false, err
+		}
+	}
+	for room := range r.changed {
+		r.add(s.now(), engine.KindRecordSet, room, engine.ID{}, &engine.RecordSet{Type: engine.RecordImported, Value: "true"})
+	}
+	if err := s.write(&r.log, len(r.events)); err != nil {
+		return false, err
+	}
+	return true, s.Flush(ctx)
+}
+
+// markRead moves the markers of those members who have nothing else to read, so that their clients open
+// the room at its end.
+func (s *Server) markRead(r *run, room engine.ID) error {
+	last, err := s.Store.Last(room)
+	if err != nil || !last.Origin().Imported() {
+		return ignoreNotFound(err)
+	}
+	for after := (engine.ID{}); ; {
+		members, err := s.Store.Members(room, after, engine.MaxPage)
+		if err != nil || len(members) == 0 {
+			return ignoreNotFound(err)
+		}
+		for _, m := range members {
+			unread, err := s.Store.Unread(room, m.ID)
+			if err != nil {
+				return err
+			}
+			if after = m.ID; unread.Messages == 0 && unread.LastRead.Compare(last) < 0 {
+				r.add(s.now(), engine.KindRead, room, m.ID, &engine.Read{Message: last})
+				r.changed[room] = true
+			}
+		}
+	}
+}
+
+func ignoreNotFound(err error) error {
+	if errors.Is(err, engine.ErrNotFound) {
+		return nil
+	}
+	return err
+}

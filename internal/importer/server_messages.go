@@ -1,0 +1,205 @@
+package importer
+
+import (
+	"context"
+	"fmt"
+	"slices"
+
+	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/pins"
+)
+
+// The engine's limits for one message.
+const (
+	maxFiles    = 20
+	maxEmojis   = 50
+	maxMentions = engine.PresenceLimit
+)
+
+// batchWriter turns the messages of one batch into events. Its maps have what it has read of the store,
+// with its own changes.
+type batchWriter struct {
+	*Server
+	*run
+	moments map[moment]map[string]engine.Message // by nonce
+	expired map[engine.ID]engine.ID              // by room
+	pinned  map[engine.ID]map[engine.ID]bool     // by room
+}
+
+type moment struct {
+	room engine.ID
+	at   engine.Time
+}
+
+func (s *Server) addBatch(_ context.Context, in batch) (outcomes []outcome, err error) {
+	w := &batchWriter{
+		Server: s, run: &run{changed: map[engine.ID]bool{}},
+		moments: map[moment]map[string]engine.Message{}, expired: map[engine.ID]engine.ID{}, pinned: map[engine.ID]map[engine.ID]bool{},
+	}
+	if in.Run != 0 {
+		if w.run = s.run; w.run == nil || w.origin != in.Run {
+			return nil, errEnded
+		}
+		defer func() {
+			if err != nil { // the log may have a gap now
+				s.run = nil
+			}
+		}()
+	}
+	outcomes = make([]outcome, len(in.Messages))
+	for i := range in.Messages {
+		before := w.seq
+		if outcomes[i], err = w.message(&in.Messages[i]); err != nil {
+			return nil, err
+		}
+		if w.seq > before {
+			w.changed[in.Messages[i].Room] = true
+		}
+	}
+	if in.Run == 0 {
+		return outcomes, nil
+	}
+	return outcomes, s.write(&w.log, len(w.events))
+}
+
+// at returns the messages that a room has from one millisecond, by nonce.
+func (w *batchWriter) at(room engine.ID, at engine.Time) (map[string]engine.Message, error) {
+	if found, ok := w.moments[moment{room, at}]; ok {
+		return found, nil
+	}
+	list, err := w.Store.MessagesAt(room, at)
+	found := make(map[string]engine.Message, len(list))
+	for _, m := range list {
+		found[m.Nonce] = m
+	}
+	w.moments[moment{room, at}] = found
+	return found, err
+}
+
+func (w *batchWriter) message(m *message) (o outcome, err error) {
+	before, ok := w.expired[m.Room]
+	if !ok {
+		if before, err = w.Store.ExpiredBefore(m.Room); err != nil {
+			return o, err
+		}
+		w.expired[m.Room] = before
+	}
+	if engine.StampAt(m.Ref.At.Std()) < before.Stamp() {
+		return outcome{Message: expired}, nil
+	}
+	now, err := w.at(m.Room, m.Ref.At)
+	if err != nil {
+		return o, err
+	}
+	stored, ok := now[m.Ref.Nonce]
+	if _, late := now[m.Ref.Nonce+lateFiles]; !ok {
+		o.TakesFiles = true
+		if stored.ReplyTo, o.Orphan, err = w.parent(m); err != nil {
+			return o, err
+		}
+		stored.ID = w.post(m, m.Ref.Nonce, stored.ReplyTo, m.Parts)
+		now[m.Ref.Nonce] = engine.Message{ID: stored.ID, ReplyTo: stored.ReplyTo, Files: m.Files}
+	} else if o.Message, o.TakesFiles = present, !late && !stored.Deleted && len(stored.Files) == 0; o.TakesFiles && len(m.Files) > 0 {
+		now[m.Ref.Nonce+lateFiles] = engine.Message{ID: w.post(m, m.Ref.Nonce+lateFiles, stored.ReplyTo, nil)}
+	}
+	if o.Reactions, err = w.react(m, stored); err == nil && m.Pinned {
+		o.Pin, err = w.pin(m, stored)
+	}
+	return o, err
+}
+
+// lateFiles ends the nonce of the files that follow a message from an earlier run. No event adds files to
+// a message.
+const lateFiles = "-files"
+
+// parent returns the root of a message's thread.
+func (w *batchWriter) parent(m *message) (root engine.ID, missing bool, err error) {
+	if m.Parent == (ref{}) {
+		return root, false, nil
+	}
+	if m.Parent.At <= 0 || m.Parent.At > m.Ref.At {
+		return root, true, nil
+	}
+	then, err := w.at(m.Room, m.Parent.At)
+	parent, found := then[m.Parent.Nonce]
+	if !parent.ReplyTo.IsZero() { // threads are flat
+		return parent.ReplyTo, false, err
+	}
+	return parent.ID, !found, err
+}
+
+// post adds as many posts as the parts and files of a message need, and returns the ID of the first.
+func (w *batchWriter) post(m *message, nonce string, root engine.ID, parts []part) (first engine.ID) {
+	for i, files := 0, m.Files; i < len(parts) || len(files) > 0; i++ {
+		p := &engine.Posted{Nonce: nonce, ReplyTo: root, ThreadOnly: !root.IsZero() && !m.Broadcast}
+		if i > 0 {
+			p.Nonce = fmt.Sprint(nonce, "-", i)
+		}
+		if i < len(parts) {
+			p.Body, p.Mentions = parts[i].Body, parts[i].Mentions
+		}
+		n := min(len(files), maxFiles)
+		p.Files, files = files[:n], files[n:]
+		id := w.add(m.Ref.At, engine.KindPosted, m.Room, m.Author, p)
+		if i == 0 {
+			first = id
+		}
+		if n > 0 {
+			attached := &engine.Attached{Message: id}
+			for _, f := range p.Files {
+				attached.Files = append(attached.Files, f.Contents()...)
+			}
+			w.add(m.Ref.At, engine.KindAttached, m.Room, m.Author, attached)
+		}
+	}
+	return first
+}
+
+// react adds the reactions that a message lacks. They have its time, so they lose to a removal here.
+func (w *batchWriter) react(m *message, stored engine.Message) ([]fate, error) {
+	fates, emojis := make([]fate, len(m.Reactions)), map[string]bool{}
+	for _, r := range stored.Reactions {
+		emojis[r.Emoji] = true
+	}
+	for i, r := range m.Reactions {
+		var mine engine.Message
+		if len(stored.Reactions) > 0 {
+			var err error
+			if mine, err = w.Store.Message(m.Room, stored.ID, r.User); ignoreNotFound(err) != nil {
+				return nil, err
+			}
+		}
+		switch {
+		case stored.Deleted || slices.ContainsFunc(mine.Reactions, func(c engine.ReactionCount) bool { return c.Me && c.Emoji == r.Emoji }):
+			fates[i] = present
+		case !emojis[r.Emoji] && w.Engine.CheckReaction(r.Emoji) != nil:
+			fates[i] = unknownEmoji
+		case !emojis[r.Emoji] && len(emojis) >= maxEmojis:
+			fates[i] = overLimit
+		default:
+			emojis[r.Emoji] = true
+			w.add(m.Ref.At, engine.KindReacted, m.Room, r.User, &engine.Reacted{Message: stored.ID, Emoji: r.Emoji})
+		}
+	}
+	return fates, nil
+}
+
+func (w *batchWriter) pin(m *message, stored engine.Message) (_ fate, err error) {
+	pinned, ok := w.pinned[m.Room]
+	if !ok {
+		if pinned, err = pins.In(w.Store, m.Room); err != nil {
+			return 0, err
+		}
+		w.pinned[m.Room] = pinned
+	}
+	switch {
+	case pinned[stored.ID] || stored.Deleted:
+		return present, nil
+	case len(pinned) >= pins.Limit:
+		return overLimit, nil
+	}
+	pinned[stored.ID] = true
+	set, err := pins.Imported(stored.ID)
+	w.add(m.Ref.At, engine.KindRecordSet, m.Room, engine.ID{}, set)
+	return added, err
+}

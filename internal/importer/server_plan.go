@@ -1,0 +1,284 @@
+package importer
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/importer/record"
+)
+
+// targets are the server's records of the people and rooms that went into existing ones. The key is the
+// ID that they would have had otherwise.
+var targets = engine.RecordType[engine.ID]{Name: "import.target"}
+
+// planner decides what becomes of people and rooms, and collects the events for that.
+type planner struct {
+	*Server
+	log
+	plan
+	usernames, roomNames map[string]bool // that it has given away
+}
+
+func (s *Server) plan(ctx context.Context, in planRequest) (plan, error) {
+	if !s.Engine.CatchUp(ctx) {
+		return plan{}, errors.New("the node cannot reach enough of its cluster to know what was imported before: see klatch cluster members")
+	}
+	p := &planner{Server: s, log: s.newLog(), usernames: map[string]bool{}, roomNames: map[string]bool{}}
+	p.plan = plan{People: map[string]Account{}, Rooms: map[string]Room{}, Now: s.now(), MaxMessage: s.MaxMessage, MaxUpload: s.MaxUpload}
+	var err error
+	for _, person := range in.People {
+		if p.People[person.Key], err = p.account(person, in.Accounts[person.Key]); err != nil {
+			return plan{}, err
+		}
+	}
+	for _, room := range in.Rooms {
+		if p.Rooms[room.Key], err = p.room(room); err != nil {
+			return plan{}, err
+		}
+	}
+	if in.DryRun {
+		return p.plan, nil
+	}
+	if err := s.write(&p.log, writeEvents); err != nil {
+		return plan{}, err
+	}
+	s.run = &run{s.newLog(), map[engine.ID]bool{}}
+	p.Run = s.run.origin
+	return p.plan, nil
+}
+
+func (p *planner) emit(kind engine.Kind, room, user engine.ID, payload any) {
+	p.add(p.plan.Now, kind, room, user, payload)
+}
+
+func (p *planner) setTarget(derived, target engine.ID) {
+	p.emit(engine.KindRecordSet, engine.ID{}, engine.ID{}, &engine.RecordSet{Type: targets.Name, Key: derived.String(), Value: strconv.Quote(target.String())})
+}
+
+// targetOf returns where an earlier import has put a person or room, if it has.
+func (p *planner) targetOf(derived engine.ID) (id engine.ID, recorded bool, err error) {
+	id, recorded, err = targets.Get(p.Store, engine.RecordOwner{}, derived.String())
+	return cmp.Or(id, derived), recorded, err
+}
+
+// account decides about a person. chosen is the username that the operator has given them, if any.
+func (p *planner) account(person record.Person, chosen string) (Account, error) {
+	derived := engine.DerivedID("imported person", person.Identity)
+	id, recorded, err := p.targetOf(derived)
+	if err != nil {
+		return Account{}, err
+	}
+	a, err := p.Store.Account(id)
+	known := err == nil
+	if ignoreNotFound(err) != nil {
+		return Account{}, err
+	}
+	if chosen != "" && !a.Deleted {
+		switch want, err := p.Store.UserNamed(engine.NormalName(chosen)); {
+		case errors.Is(err, engine.ErrNotFound):
+			return Account{}, fmt.Errorf("the table of people gives %q the account %q, which does not exist: correct it, or leave the cell empty for a new account", person.Key, chosen)
+		case err != nil:
+			return Account{}, err
+		case known && want != id:
+			return Account{}, fmt.Errorf("the table of people gives %q the account %q, but an earlier import made them %q, and that cannot change: leave the cell empty", person.Key, chosen, a.Username)
+		case !known:
+			p.setTarget(derived, want)
+			return Account{ID: want, Username: engine.NormalName(chosen), Chosen: true}, nil
+		}
+	}
+	if known {
+		unclaimed := !recorded && !a.Password && !a.Bot && !a.Disabled && !a.Deleted && a.LastSignIn == 0
+		return Account{ID: id, Username: a.Username, Chosen: recorded, Deleted: a.Deleted, Unclaimed: unclaimed}, nil
+	}
+	return p.newAccount(derived, person)
+}
+
+func (p *planner) newAccount(id engine.ID, person record.Person) (a Account, err error) {
+	local, _, _ := strings.Cut(person.Username, "@") // some servers use e-mail addresses as names
+	wanted := cmp.Or(slug(local), slug(person.Name), "user")
+	a = Account{ID: id, New: true, Unclaimed: !person.Bot && !person.Disabled}
+	a.Username, err = freeName(wanted, id, p.usernames, func(name string) (bool, error) {
+		_, err := p.Store.UserNamed(name)
+		if err == nil && name == wanted {
+			a.Suggestion = name
+		}
+		return err != nil && name != "channel" && engine.CheckUsername(name) == nil, ignoreNotFound(err)
+	})
+	display := oneLine(cmp.Or(person.Name, local), maxTitle)
+	p.emit(engine.KindUserCreated, engine.ID{}, id, &engine.UserCreated{Username: a.Username, DisplayName: display, Bot: person.Bot})
+	if person.Disabled {
+		p.emit(engine.KindAccountSet, engine.ID{}, id, &engine.AccountSet{Disabled: new(true)})
+	}
+	return a, err
+}
+
+func (p *planner) room(r record.Room) (Room, error) {
+	members := p.accountsOf(r.Members)
+	if r.Access == record.Direct {
+		if id, ok := engine.DirectRoomID(idsOf(members)); ok {
+			return p.directRoom(id, members)
+		}
+		if len(members) == 0 {
+			return Room{Refusal: "has no members"}, nil
+		}
+		r.Name, r.Moderators = "group", r.Members
+		if len(members) == 1 {
+			r.Name = "notes-" + members[0].Username
+		}
+	}
+	derived := engine.DerivedID("imported room", r.Key)
+	id, _, err1 := p.targetOf(derived)
+	exists, err2 := p.Store.RoomExists(id)
+	if err := errors.Join(err1, err2); err != nil {
+		return Room{}, err
+	}
+	if name := engine.NormalName(r.Name); !exists && r.Access == record.Public && !p.roomNames[name] {
+		if public, err := p.publicRoom(name); err != nil {
+			return Room{}, err
+		} else if !public.IsZero() {
+			id, exists = public, true
+			p.setTarget(derived, public)
+		}
+	}
+	if exists {
+		return p.existingRoom(id, r, members)
+	}
+	return p.newRoom(id, r, members)
+}
+
+// accountsOf returns the accounts of some people, each once.
+func (p *planner) accountsOf(keys []string) (list []Account) {
+	for _, key := range keys {
+		list = append(list, p.People[key])
+	}
+	slices.SortFunc(list, func(a, b Account) int { return a.ID.Compare(b.ID) })
+	return slices.CompactFunc(list, func(a, b Account) bool { return a.ID == b.ID })
+}
+
+func idsOf(accounts []Account) (ids []engine.ID) {
+	for _, a := range accounts {
+		ids = append(ids, a.ID)
+	}
+	return ids
+}
+
+const roomDeleted = "was deleted here"
+
+func (p *planner) directRoom(id engine.ID, members []Account) (Room, error) {
+	room := Room{ID: id, Private: true}
+	if exists, err := p.Store.RoomExists(id); err != nil || p.roomNames[id.String()] {
+		return room, err
+	} else if exists {
+		if _, err = p.Store.Room(id); errors.Is(err, engine.ErrNotFound) {
+			room.Refusal = roomDeleted
+		}
+		return room, ignoreNotFound(err)
+	}
+	created := &engine.RoomCreated{Private: true, Direct: true}
+	for _, m := range members {
+		if !m.Deleted {
+			created.Members = append(created.Members, engine.MemberRole{User: m.ID, Role: engine.RoleMember})
+		}
+	}
+	p.emit(engine.KindRoomCreated, id, engine.ID{}, created)
+	room.New, p.roomNames[id.String()] = true, true
+	return room, nil
+}
+
+// publicRoom returns the public room with a name; zero if there is none.
+func (p *planner) publicRoom(name string) (engine.ID, error) {
+	if engine.CheckRoomName(name) != nil {
+		return engine.ID{}, nil
+	}
+	ids, err := p.Store.RoomsNamed(name)
+	for _, id := range ids {
+		if r, err := p.Store.Room(id); err != nil || !r.Private {
+			return id, err
+		}
+	}
+	return engine.ID{}, ignoreNotFound(err)
+}
+
+func (p *planner) existingRoom(id engine.ID, r record.Room, members []Account) (Room, error) {
+	here, err := p.Store.Room(id)
+	room := Room{ID: id, From: r.Name, Name: here.Name, Private: here.Private, Merged: id != engine.DerivedID("imported room", r.Key)}
+	if errors.Is(err, engine.ErrNotFound) {
+		room.Refusal = roomDeleted
+		return room, nil
+	}
+	if p.roomNames[here.Name] = true; err != nil {
+		return room, err
+	}
+	var strangers []Account
+	for _, m := range members {
+		if changed, err := p.Store.RoleChanged(id, m.ID); err != nil {
+			return room, err
+		} else if changed == 0 {
+			strangers = append(strangers, m)
+		}
+	}
+	switch private := r.Access != record.Public; {
+	case private && !here.Private:
+		room.Refusal = "is private in the export, but public here"
+	case private && here.Members > 0 && len(members) > 0 && len(strangers) == len(members):
+		room.Refusal = "has no member in common with the one imported before" // Mattermost has only names for rooms
+	case !private && here.Private: // its owners have closed it since
+	case room.Merged:
+		p.join(id, strangers, nil)
+	default:
+		p.join(id, strangers, r.Moderators)
+	}
+	return room, nil
+}
+
+func (p *planner) newRoom(id engine.ID, r record.Room, members []Account) (room Room, err error) {
+	room = Room{ID: id, From: r.Name, Private: r.Access != record.Public, New: true}
+	room.Name, err = freeName(cmp.Or(slug(r.Name), slug(r.Title), "room"), id, p.roomNames, func(name string) (bool, error) {
+		ids, err := p.Store.RoomsNamed(name)
+		return len(ids) == 0 && engine.CheckRoomName(name) == nil, ignoreNotFound(err)
+	})
+	p.emit(engine.KindRoomCreated, id, engine.ID{}, &engine.RoomCreated{Name: room.Name, Topic: oneLine(r.Topic, maxTopic), Private: room.Private})
+	if title := oneLine(cmp.Or(r.Title, r.Name), maxTitle); title != "" && title != room.Name {
+		p.emit(engine.KindRoomDetails, id, engine.ID{}, &engine.RoomDetails{Title: &title})
+	}
+	if r.Archived {
+		p.emit(engine.KindRoomArchived, id, engine.ID{}, &engine.RoomArchived{Archived: true})
+	}
+	p.join(id, members, r.Moderators)
+	return room, err
+}
+
+func (p *planner) join(room engine.ID, members []Account, owners []string) {
+	owns := idsOf(p.accountsOf(owners))
+	for _, m := range members {
+		role := engine.RoleMember
+		if _, ok := slices.BinarySearchFunc(owns, m.ID, engine.ID.Compare); ok {
+			role = engine.RoleOwner
+		}
+		if !m.Deleted {
+			p.emit(engine.KindMemberSet, room, m.ID, &engine.MemberSet{Role: role})
+		}
+	}
+}
+
+// freeName returns a name that is free and not given yet, and adds it to those. It is the wanted one, or
+// has a suffix from an ID, which no other name has to be counted for.
+func freeName(wanted string, id engine.ID, given map[string]bool, free func(string) (bool, error)) (string, error) {
+	for n := 1; n <= len(id); n++ {
+		name := wanted
+		if n > 1 {
+			name = fmt.Sprintf("%.30s-%x", wanted, id[len(id)-n:])
+		}
+		if ok, err := free(name); err != nil || ok && !given[name] {
+			given[name] = true
+			return name, err
+		}
+	}
+	return "", fmt.Errorf("found no free name like %q", wanted)
+}
