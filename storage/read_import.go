@@ -2,6 +2,8 @@ package storage
 
 import "github.com/klatch-chat/klatch/engine"
 
+// This file has the reads with which an import finds what an earlier one has stored.
+
 // MessagesAt lists the visible messages that a room has from one millisecond, deleted ones too. They
 // lack their threads and later data.
 func (s *Store) MessagesAt(room engine.ID, at engine.Time) (list []engine.Message, err error) {
@@ -19,4 +21,22 @@ func (s *Store) MessagesAt(room engine.ID, at engine.Time) (list []engine.Messag
 		}
 	}
 	return list, done(it, err)
+}
+
+// RoleVersion returns the ID of the event that has decided a user's role in a room; zero if there is none.
+func (s *Store) RoleVersion(room, user engine.ID) (engine.ID, error) {
+	m, err := readMember(s, room, user)
+	return m.version, err
+}
+
+// EverReacted reports whether a user has a reaction, or has removed it.
+func (s *Store) EverReacted(room, message, user engine.ID, emoji string) (bool, error) {
+	r, err := readReaction(s, reactionKey(room, message, user, emoji))
+	return !r.version.IsZero(), err
+}
+
+// EverSet reports whether an owner has a record, or it has been removed.
+func (s *Store) EverSet(owner engine.ID, record *engine.RecordSet) (bool, error) {
+	version, err := recordVersion(s.get, owner, record)
+	return !version.IsZero(), err
 }

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"strings"
 	"time"
 
 	"github.com/urfave/cli/v2"
@@ -31,6 +32,7 @@ func chatFlags() []cli.Flag {
 		&cli.StringFlag{Name: "links", Usage: "CSV `FILE` to write, with a link for each new account's owner (default: " + defaultLinks + ")"},
 		&cli.BoolFlag{Name: "download-files", Usage: "download the files that the export only links to"},
 		&cli.StringFlag{Name: "outbound-allow", Usage: "networks, as `CIDR,...`, that downloads may reach besides public ones"},
+		&cli.BoolFlag{Name: "yes", Usage: "do not ask after a warning"},
 		&cli.BoolFlag{Name: "verbose", Usage: "list every skipped or changed record, not only the first few"},
 	}
 }
@@ -86,6 +88,7 @@ func importChat(ctx context.Context, c *cli.Context, name string) (err error) {
 	}
 	progress := newProgress(c.App.ErrWriter)
 	defer progress.End()
+	to.Confirm = func(r importer.Risks) error { progress.End(); return confirmRisks(c, r) }
 	x, err := importer.NewExport(chatOptions(c, source, progress))
 	if err != nil {
 		return err
@@ -112,6 +115,23 @@ func importChat(ctx context.Context, c *cli.Context, name string) (err error) {
 	}
 	return errors.Join(result.print(c, table), err)
 }
+
+// confirmRisks warns, and asks if somebody is at the terminal.
+func confirmRisks(c *cli.Context, r importer.Risks) error {
+	if r.Expiring {
+		fmt.Fprintln(c.App.ErrWriter, "klatch: messages that are older than the retention expire at once, and cannot be imported again. "+keepRemedy)
+	}
+	if len(r.Namesakes) > 0 {
+		fmt.Fprintf(c.App.ErrWriter, "klatch: people of the export get new accounts, although accounts here have their names: %s. "+
+			"If they are the same people, first map them in the table that --dry-run writes\n", terminal.Clipped(strings.Join(r.Namesakes, ", ")))
+	}
+	if c.Bool("yes") || terminal.Of(c.App.Reader) == nil {
+		return nil
+	}
+	return terminal.Confirm(c, "Import all the same? This cannot be undone.")
+}
+
+const keepRemedy = "To keep them, first run: klatch admin retention set forever"
 
 func chatOptions(c *cli.Context, source *chatExport, p *progress) importer.Options {
 	o := importer.Options{Format: source.format, Files: source, Dir: c.String("data"), Progress: func(what string, done, total uint64) {
@@ -178,8 +198,10 @@ func problemTitle(p *importer.Problem) string {
 }
 
 func (r chatResult) print(c *cli.Context, table *peopleTable) error {
-	if r.Expiring > 0 {
-		fmt.Fprintf(c.App.ErrWriter, "klatch: %d of the messages are older than the retention, and expire at once. To keep them, first run: klatch admin retention set forever\n", r.Expiring)
+	if r.Expiring > 0 && r.DryRun {
+		fmt.Fprintf(c.App.ErrWriter, "klatch: %d of the messages are older than the retention, and would expire at once. %s\n", r.Expiring, keepRemedy)
+	} else if r.Expiring > 0 {
+		fmt.Fprintf(c.App.ErrWriter, "klatch: %d of the messages are older than the retention, and expire at once\n", r.Expiring)
 	}
 	if c.Bool("json") {
 		return terminal.WriteJSON(c.App.Writer, r)

@@ -70,7 +70,7 @@ func (t *peopleTable) accounts(all []record.Person) (map[string]string, error) {
 	for _, row := range t.chosen {
 		key := cmp.Or(keys[row.ID], keys[strings.ToLower(row.ID)])
 		if key == "" {
-			return nil, fmt.Errorf("%s, line %d: the export has nobody with the id %q: correct or remove the row", t.path, row.Line, row.ID)
+			return nil, fmt.Errorf("%s, line %d: the export has nobody with the id %q: correct the row or, if the table is for another export, name a new file with --people", t.path, row.Line, row.ID)
 		}
 		accounts[key] = row.Account
 	}

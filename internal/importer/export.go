@@ -6,6 +6,7 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/klatch-chat/klatch/internal/importer/record"
 )
@@ -19,7 +20,8 @@ type Export struct {
 	rooms    map[string]*record.Room
 	authors  map[[2]string]record.Place // by room and author: their first message there
 	reactors map[string]record.Place
-	posts    map[string]int // by author
+	posts    map[string]int       // by author
+	oldest   map[string]time.Time // by room
 	spool    spool
 	total    uint64
 }
@@ -47,7 +49,7 @@ func NewExport(o Options) (*Export, error) {
 		Options: o, spool: spool{file: file, runBytes: spoolRunBytes},
 		Report: Report{Counts: map[record.Kind]*Count{}, Problems: []*Problem{}, Rooms: []Room{}, tell: o.Problem, problems: map[problemKey]*Problem{}},
 		people: map[string]record.Person{}, rooms: map[string]*record.Room{},
-		authors: map[[2]string]record.Place{}, reactors: map[string]record.Place{}, posts: map[string]int{},
+		authors: map[[2]string]record.Place{}, reactors: map[string]record.Place{}, posts: map[string]int{}, oldest: map[string]time.Time{},
 	}, nil
 }
 
@@ -98,6 +100,9 @@ func (x *Export) Message(m record.Message) error {
 	}
 	for _, r := range m.Reactions {
 		x.reactors[r.Person] = cmp.Or(x.reactors[r.Person], m.Place)
+	}
+	if oldest, ok := x.oldest[m.Room]; !ok || m.Time.Before(oldest) {
+		x.oldest[m.Room] = m.Time
 	}
 	x.posts[m.Author]++
 	if x.total++; x.total%1024 == 0 {

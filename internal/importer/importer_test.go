@@ -234,9 +234,54 @@ func TestChangesHereOutlastAnImport(t *testing.T) {
 	must(s.Engine.React(ctx, bob, id, list[1].ID, "👍", true))
 	must(s.Engine.RemoveMember(ctx, bob, id, bob.User))
 	must(s.store.Erase(ctx, engine.MakeID(s.Engine.Newest()+1, 0), nil))
-	s.bring(c)
+	wantCount(t, s.bring(c), record.KindReaction, Count{Present: 1})
 	if s.wantBodies("a", "", "two"); len(s.history("a")[1].Reactions) > 0 || must(s.store.Role(id, bob.User)) != engine.RoleNone {
 		t.Error("the reaction or the member is back")
+	}
+}
+
+func TestLaterExportRemovesMembers(t *testing.T) {
+	s := newSite(t)
+	c := chat{people: []string{"ann", "eve"}, rooms: []record.Room{room("hr", record.Private, "ann", "eve")}}
+	c.rooms[0].Moderators = []string{"ann"}
+	id, guest := s.bring(c).Rooms[0].ID, s.addUser("guest")
+	must(s.Engine.SetMember(t.Context(), s.user("ann"), id, guest.User, engine.RoleMember))
+	for _, members := range [][]string{{"ann"}, {"ann", "eve"}} {
+		c.rooms[0].Members = members
+		s.bring(c)
+		if (must(s.store.Role(id, s.user("eve").User)) != engine.RoleNone) != (len(members) == 2) || must(s.store.Role(id, guest.User)) == engine.RoleNone {
+			t.Errorf("after %q the members are %v", members, must(s.store.Members(id, engine.ID{}, 10)))
+		}
+	}
+}
+
+func TestRoomClosedHereGainsNoMembers(t *testing.T) {
+	s := newSite(t)
+	ann := s.addUser("ann")
+	made, _, err := s.Engine.CreateRoom(t.Context(), ann, engine.NewRoom{Name: "ops"})
+	if err != nil {
+		t.Fatal(err)
+	}
+	s.bring(chat{people: []string{"bob"}, rooms: []record.Room{room("ops", record.Public, "bob")}})
+	if _, _, err := s.Engine.UpdateRoom(t.Context(), ann, made.ID, engine.RoomChange{Private: new(true)}); err != nil {
+		t.Fatal(err)
+	}
+	for _, access := range []record.Access{record.Private, record.Public} {
+		s.bring(chat{people: []string{"bob", "zed"}, rooms: []record.Room{room("ops", access, "bob", "zed")}})
+		if must(s.store.Role(made.ID, s.user("zed").User)) != engine.RoleNone {
+			t.Errorf("a room with access %d has added a member", access)
+		}
+	}
+}
+
+func TestRisksComeBeforeAnyWrite(t *testing.T) {
+	s := newSite(t)
+	s.addUser("ann")
+	c := chat{people: []string{"ann"}, rooms: []record.Room{room("a", record.Public)}, messages: []record.Message{say("a", "ann", 1, "old")}}
+	before, risks := s.store.Position(), Risks{}
+	_, err := s.try(c, Target{Retention: func(engine.ID) time.Duration { return time.Hour }, Confirm: func(r Risks) error { risks = r; return errCut }})
+	if !errors.Is(err, errCut) || !risks.Expiring || !slices.Equal(risks.Namesakes, []string{"ann"}) || !s.store.Position().Equal(before) {
+		t.Errorf("%v, with %+v, at %s", err, risks, s.store.Position())
 	}
 }
 
@@ -280,7 +325,7 @@ func TestFilesThatComeLater(t *testing.T) {
 		return io.NopCloser(strings.NewReader(f.URL)), nil
 	}}
 	wantCount(t, must(s.try(c, to)), record.KindFile, Count{Imported: 1, Skipped: 1})
-	must(s.try(c, to))
+	wantCount(t, must(s.try(c, to)), record.KindFile, Count{Present: 1, Skipped: 1})
 	if list := s.history("a"); len(list) != 2 || !strings.Contains(list[0].Body, "a.txt") || len(list[1].Files) != 1 {
 		t.Errorf("the room has %+v", list)
 	}

@@ -61,6 +61,7 @@ type Room struct {
 	New     bool      `json:"new"`
 	Merged  bool      `json:"merged"`            // into a room that no import has created
 	Refusal string    `json:"refusal,omitempty"` // why it is skipped
+	Removed []string  `json:"removed,omitempty"` // members of a private room whom the export no longer lists
 }
 
 // ref finds an imported message in its room.
@@ -76,7 +77,12 @@ type message struct {
 	Broadcast    bool
 	Pinned       bool
 	Reactions    []reaction
-	Files        []engine.Attachment
+	Files        []file
+}
+
+type file struct {
+	Note   string             // the line that names it in the message if it is lost
+	Stored *engine.Attachment // nil: this run has not stored it
 }
 
 type part struct {
@@ -109,8 +115,8 @@ const (
 type outcome struct {
 	Message, Pin fate
 	Reactions    []fate
-	Orphan       bool // its thread is not there
-	TakesFiles   bool // it is new, or was imported without any file
+	Orphan       bool   // its thread is not there
+	Lacks        []bool // for each of its files
 }
 
 type finishRequest struct {

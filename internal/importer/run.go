@@ -26,11 +26,20 @@ type Target struct {
 	Download Downloader
 	// Retention returns how long a room keeps messages, or zero for no limit. It may be nil.
 	Retention func(room engine.ID) time.Duration
+	// Confirm is called before anything is stored, if the operator may be making a mistake that no later run
+	// can correct. An error ends the import. It may be nil.
+	Confirm func(Risks) error
+}
+
+// Risks are reasons to ask before an import.
+type Risks struct {
+	Expiring  bool     // some messages are older than their room's retention
+	Namesakes []string // existing accounts whose names new ones would have had
 }
 
 // Bounds of a batch, which is one commit. Users' posts wait for that.
 const (
-	batchEvents = 500
+	batchEvents = 250
 	batchBytes  = 1 << 20
 	batchFiles  = 20
 )
@@ -46,6 +55,8 @@ type runner struct {
 	messages             []message
 	events, bytes, files int
 	done                 uint64
+
+	sending func() error // waits for the batch before, and counts it; nil: none is on its way
 }
 
 // Run imports an export that has been read, and fills its Report. It returns the accounts of its people, by key.
@@ -58,10 +69,10 @@ func (x *Export) Run(ctx context.Context, to Target) (_ map[string]Account, err 
 	if err := r.makePlan(ctx); err != nil {
 		return nil, err
 	}
-	if err := x.spool.each(func(m *record.Message) error { return r.add(ctx, m) }); err != nil {
-		return nil, err
+	if err = x.spool.each(func(m *record.Message) error { return r.add(ctx, m) }); err == nil {
+		err = r.flush(ctx)
 	}
-	if err := r.flush(ctx); err != nil || to.DryRun {
+	if err = cmp.Or(err, r.await()); err != nil || to.DryRun {
 		return r.plan.People, err
 	}
 	end := finishRequest{Run: r.plan.Run}
@@ -83,6 +94,9 @@ func (r *runner) makePlan(ctx context.Context) (err error) {
 	slices.SortStableFunc(in.Rooms, func(a, b record.Room) int {
 		return cmp.Or(rank[a.Access]-rank[b.Access], cmp.Compare(a.Name, b.Name))
 	})
+	if err := r.confirm(ctx, in); err != nil {
+		return err
+	}
 	if r.plan, err = call[plan](ctx, r.Node, stepPlan, in); err != nil {
 		return err
 	}
@@ -100,8 +114,41 @@ func (r *runner) makePlan(ctx context.Context) (err error) {
 		} else if r.Report.keep(record.KindRoom, room.New); room.New && source.Access != record.Direct && utf8.RuneCountInString(source.Topic) > maxTopic {
 			r.Report.note(source.Place, record.KindRoom, "has a topic that is shortened", source.Name)
 		}
+		if len(room.Removed) > 0 {
+			r.Report.note(source.Place, record.KindRoom, "loses members whom the export no longer lists", source.Name+": "+strings.Join(room.Removed, ", "))
+		}
 	}
 	return nil
+}
+
+func (r *runner) confirm(ctx context.Context, in planRequest) error {
+	if r.DryRun || r.Confirm == nil {
+		return nil
+	}
+	in.DryRun = true
+	p, err := call[plan](ctx, r.Node, stepPlan, in)
+	if err != nil {
+		return err
+	}
+	var risks Risks
+	for key, oldest := range r.oldest {
+		if room, listed := p.Rooms[key]; listed && r.expires(room.ID, p.Now.Std().Sub(oldest)) {
+			risks.Expiring = true
+		}
+	}
+	for _, person := range in.People {
+		if a := p.People[person.Key]; a.Unclaimed && a.Suggestion != "" {
+			risks.Namesakes = append(risks.Namesakes, a.Suggestion)
+		}
+	}
+	if !risks.Expiring && len(risks.Namesakes) == 0 {
+		return nil
+	}
+	return r.Confirm(risks)
+}
+
+func (r *runner) expires(room engine.ID, age time.Duration) bool {
+	return r.Retention != nil && r.Retention(room) > 0 && age > r.Retention(room)
 }
 
 // add adds a message to the batch, unless it is skipped.
@@ -135,6 +182,9 @@ func (r *runner) convert(m *record.Message, room, author engine.ID) message {
 	out := message{Ref: refOf(m.Ref), Room: room, Author: author, Parts: r.partsOf(m.Text), Broadcast: m.Broadcast, Pinned: m.Pinned}
 	if !m.Parent.Time.IsZero() {
 		out.Parent = refOf(m.Parent)
+	}
+	for _, f := range m.Files {
+		out.Files = append(out.Files, file{Note: noteOf(f)})
 	}
 	for _, source := range m.Reactions {
 		if a := r.plan.People[source.Person]; a.Deleted {
@@ -178,22 +228,43 @@ func (r *runner) partsOf(text string) (parts []part) {
 	return parts
 }
 
-// flush sends the batch, after the files that it needs.
+// flush begins to send the batch, after the files that it needs. The next one is prepared meanwhile.
 func (r *runner) flush(ctx context.Context) error {
 	if len(r.messages) == 0 {
 		return nil
+	}
+	if err := r.await(); err != nil {
+		return err
 	}
 	if r.files > 0 {
 		if err := r.sendFiles(ctx); err != nil {
 			return err
 		}
 	}
-	outcomes, err := call[[]outcome](ctx, r.Node, stepBatch, batch{r.plan.Run, r.messages})
-	for i, o := range outcomes {
-		r.count(r.sources[i], &r.messages[i], o)
-	}
+	sources, messages, done := r.sources, r.messages, r.done
 	r.sources, r.messages, r.events, r.bytes, r.files = nil, nil, 0, 0, 0
-	r.Progress("import", r.done, r.total)
+	var outcomes []outcome
+	sent := make(chan error, 1)
+	go func() {
+		var err error
+		outcomes, err = call[[]outcome](ctx, r.Node, stepBatch, batch{r.plan.Run, messages})
+		sent <- err
+	}()
+	r.sending = func() error {
+		err := <-sent
+		for i, o := range outcomes {
+			r.count(sources[i], &messages[i], o)
+		}
+		r.Progress("import", done, r.total)
+		return err
+	}
+	return nil
+}
+
+func (r *runner) await() (err error) {
+	if r.sending != nil {
+		err, r.sending = r.sending(), nil
+	}
 	return err
 }
 
@@ -212,10 +283,8 @@ func (r *runner) count(source *record.Message, m *message, o outcome) {
 		if o.Orphan && !r.DryRun {
 			report.note(at, record.KindMessage, "replies to a message that is missing, and stands in the room", "")
 		}
-		if r.Retention != nil {
-			if keep := r.Retention(m.Room); keep > 0 && r.Now.Std().Sub(source.Time) > keep {
-				report.Expiring++
-			}
+		if r.expires(m.Room, r.Now.Std().Sub(source.Time)) {
+			report.Expiring++
 		}
 	}
 	for i, f := range o.Reactions {

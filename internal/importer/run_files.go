@@ -25,21 +25,27 @@ func (l *lostFile) Error() string { return l.reason }
 
 var errTooLarge = &lostFile{reason: "is larger than the node's --max-upload"}
 
+// noteOf returns the line that stands in a message for a lost file. A later run finds it there, so it
+// must not change.
+func noteOf(f record.File) string {
+	return "*File not imported:* `" + strings.ReplaceAll(cmp.Or(oneLine(record.Plain(f.Name), maxTitle), "no name"), "`", "'") + "`"
+}
+
 // sendFiles stores the files of the batch that the node lacks. A message names those that are lost.
 func (r *runner) sendFiles(ctx context.Context) error {
 	outcomes, err := call[[]outcome](ctx, r.Node, stepBatch, batch{Messages: r.messages})
 	for i, o := range outcomes {
 		source, m := r.sources[i], &r.messages[i]
 		var notes []string
-		for _, f := range source.Files {
+		for j, f := range source.Files {
 			var lost *lostFile
 			var stored engine.Attachment
 			switch {
 			case o.Message == expired:
 				err = &lostFile{reason: withMessage}
-			case f.Path == "" && f.URL == "":
+			case f.Path == "" && f.URL == "" && o.Lacks[j]:
 				err = &lostFile{reason: cmp.Or(f.Lost, "is not in the export")}
-			case !o.TakesFiles:
+			case !o.Lacks[j]:
 				r.Report.keep(record.KindFile, false)
 				continue
 			default:
@@ -48,12 +54,12 @@ func (r *runner) sendFiles(ctx context.Context) error {
 			name := oneLine(f.Name, maxTitle)
 			if errors.As(err, &lost) && ctx.Err() == nil {
 				r.Report.skip(source.Place, record.KindFile, lost.reason, strings.Trim(name+": "+lost.detail, ": "))
-				notes, err = append(notes, "*File not imported:* `"+strings.ReplaceAll(cmp.Or(name, "no name"), "`", "'")+"`"), nil
+				notes, err = append(notes, m.Files[j].Note), nil
 			} else if err != nil {
 				return fmt.Errorf("%s: file %q: %w", source.Place, name, cmp.Or(ctx.Err(), err))
 			} else {
 				r.Report.keep(record.KindFile, true)
-				m.Files = append(m.Files, stored)
+				m.Files[j].Stored = &stored
 			}
 		}
 		if len(notes) > 0 {

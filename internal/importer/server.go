@@ -24,8 +24,11 @@ type Store interface {
 	MessagesAt(room engine.ID, at engine.Time) ([]engine.Message, error)
 	// ExpiredBefore returns the ID below which a room's messages have expired.
 	ExpiredBefore(room engine.ID) (engine.ID, error)
-	// RoleChanged returns zero for a user who was never in a room.
-	RoleChanged(room, user engine.ID) (engine.Time, error)
+	// RoleVersion returns the event that has decided a role; zero for a user who was never in the room.
+	RoleVersion(room, user engine.ID) (engine.ID, error)
+	// EverReacted and EverSet are also true of what has been removed.
+	EverReacted(room, message, user engine.ID, emoji string) (bool, error)
+	EverSet(owner engine.ID, record *engine.RecordSet) (bool, error)
 }
 
 // Server is the node's end of an import. It trusts its client, who is the operator.

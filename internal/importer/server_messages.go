@@ -2,8 +2,9 @@ package importer
 
 import (
 	"context"
+	"errors"
 	"fmt"
-	"slices"
+	"strings"
 
 	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/pins"
@@ -92,25 +93,53 @@ func (w *batchWriter) message(m *message) (o outcome, err error) {
 		return o, err
 	}
 	stored, ok := now[m.Ref.Nonce]
-	if _, late := now[m.Ref.Nonce+lateFiles]; !ok {
-		o.TakesFiles = true
+	if o.Lacks = make([]bool, len(m.Files)); ok {
+		o.Message = present
+		w.addLostFiles(m, now, o.Lacks)
+	} else {
 		if stored.ReplyTo, o.Orphan, err = w.parent(m); err != nil {
 			return o, err
 		}
-		stored.ID = w.post(m, m.Ref.Nonce, stored.ReplyTo, m.Parts)
-		now[m.Ref.Nonce] = engine.Message{ID: stored.ID, ReplyTo: stored.ReplyTo, Files: m.Files}
-	} else if o.Message, o.TakesFiles = present, !late && !stored.Deleted && len(stored.Files) == 0; o.TakesFiles && len(m.Files) > 0 {
-		now[m.Ref.Nonce+lateFiles] = engine.Message{ID: w.post(m, m.Ref.Nonce+lateFiles, stored.ReplyTo, nil)}
+		var files []engine.Attachment
+		for i, f := range m.Files {
+			if o.Lacks[i] = true; f.Stored != nil {
+				files = append(files, *f.Stored)
+			}
+		}
+		stored.ID = w.post(m, m.Ref.Nonce, stored.ReplyTo, m.Parts, files)
+		now[m.Ref.Nonce] = stored
 	}
-	if o.Reactions, err = w.react(m, stored); err == nil && m.Pinned {
+	if o.Reactions, err = w.react(m, stored, ok); err == nil && m.Pinned {
 		o.Pin, err = w.pin(m, stored)
 	}
 	return o, err
 }
 
-// lateFiles ends the nonce of the files that follow a message from an earlier run. No event adds files to
-// a message.
-const lateFiles = "-files"
+// addLostFiles finds the files that a stored message still names as lost. Those that have arrived now follow
+// it, because no event adds a file to a message. now has the messages of its millisecond.
+func (w *batchWriter) addLostFiles(m *message, now map[string]engine.Message, lacks []bool) {
+	first := now[m.Ref.Nonce]
+	if len(m.Files) == 0 || first.Deleted {
+		return
+	}
+	var text strings.Builder
+	for i := 0; !now[partNonce(m.Ref.Nonce, i)].ID.IsZero(); i++ {
+		text.WriteString(now[partNonce(m.Ref.Nonce, i)].Body)
+	}
+	for i, f := range m.Files {
+		nonce := fmt.Sprint(m.Ref.Nonce, "-file", i)
+		if lacks[i] = now[nonce].ID.IsZero() && strings.Contains(text.String(), f.Note); lacks[i] && f.Stored != nil {
+			now[nonce] = engine.Message{ID: w.post(m, nonce, first.ReplyTo, nil, []engine.Attachment{*f.Stored})}
+		}
+	}
+}
+
+func partNonce(nonce string, i int) string {
+	if i == 0 {
+		return nonce
+	}
+	return fmt.Sprint(nonce, "-", i)
+}
 
 // parent returns the root of a message's thread.
 func (w *batchWriter) parent(m *message) (root engine.ID, missing bool, err error) {
@@ -129,12 +158,9 @@ func (w *batchWriter) parent(m *message) (root engine.ID, missing bool, err erro
 }
 
 // post adds as many posts as the parts and files of a message need, and returns the ID of the first.
-func (w *batchWriter) post(m *message, nonce string, root engine.ID, parts []part) (first engine.ID) {
-	for i, files := 0, m.Files; i < len(parts) || len(files) > 0; i++ {
-		p := &engine.Posted{Nonce: nonce, ReplyTo: root, ThreadOnly: !root.IsZero() && !m.Broadcast}
-		if i > 0 {
-			p.Nonce = fmt.Sprint(nonce, "-", i)
-		}
+func (w *batchWriter) post(m *message, nonce string, root engine.ID, parts []part, files []engine.Attachment) (first engine.ID) {
+	for i := 0; i < len(parts) || len(files) > 0; i++ {
+		p := &engine.Posted{Nonce: partNonce(nonce, i), ReplyTo: root, ThreadOnly: !root.IsZero() && !m.Broadcast}
 		if i < len(parts) {
 			p.Body, p.Mentions = parts[i].Body, parts[i].Mentions
 		}
@@ -156,21 +182,20 @@ func (w *batchWriter) post(m *message, nonce string, root engine.ID, parts []par
 }
 
 // react adds the reactions that a message lacks. They have its time, so they lose to a removal here.
-func (w *batchWriter) react(m *message, stored engine.Message) ([]fate, error) {
+func (w *batchWriter) react(m *message, stored engine.Message, old bool) (_ []fate, err error) {
 	fates, emojis := make([]fate, len(m.Reactions)), map[string]bool{}
 	for _, r := range stored.Reactions {
 		emojis[r.Emoji] = true
 	}
 	for i, r := range m.Reactions {
-		var mine engine.Message
-		if len(stored.Reactions) > 0 {
-			var err error
-			if mine, err = w.Store.Message(m.Room, stored.ID, r.User); ignoreNotFound(err) != nil {
+		known := stored.Deleted
+		if old && !known {
+			if known, err = w.Store.EverReacted(m.Room, stored.ID, r.User, r.Emoji); err != nil {
 				return nil, err
 			}
 		}
 		switch {
-		case stored.Deleted || slices.ContainsFunc(mine.Reactions, func(c engine.ReactionCount) bool { return c.Me && c.Emoji == r.Emoji }):
+		case known:
 			fates[i] = present
 		case !emojis[r.Emoji] && w.Engine.CheckReaction(r.Emoji) != nil:
 			fates[i] = unknownEmoji
@@ -192,14 +217,15 @@ func (w *batchWriter) pin(m *message, stored engine.Message) (_ fate, err error)
 		}
 		w.pinned[m.Room] = pinned
 	}
-	switch {
-	case pinned[stored.ID] || stored.Deleted:
-		return present, nil
+	set, err1 := pins.Imported(stored.ID)
+	known, err2 := w.Store.EverSet(m.Room, set)
+	switch err := errors.Join(err1, err2); {
+	case err != nil || known || pinned[stored.ID] || stored.Deleted:
+		return present, err
 	case len(pinned) >= pins.Limit:
 		return overLimit, nil
 	}
 	pinned[stored.ID] = true
-	set, err := pins.Imported(stored.ID)
 	w.add(m.Ref.At, engine.KindRecordSet, m.Room, engine.ID{}, set)
-	return added, err
+	return added, nil
 }

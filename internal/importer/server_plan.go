@@ -30,6 +30,7 @@ func (s *Server) plan(ctx context.Context, in planRequest) (plan, error) {
 		return plan{}, errors.New("the node cannot reach enough of its cluster to know what was imported before: see klatch cluster members")
 	}
 	p := &planner{Server: s, log: s.newLog(), usernames: map[string]bool{}, roomNames: map[string]bool{}}
+	p.stamp = s.Engine.Newest() // its changes of members must win over those of the import before
 	p.plan = plan{People: map[string]Account{}, Rooms: map[string]Room{}, Now: s.now(), MaxMessage: s.MaxMessage, MaxUpload: s.MaxUpload}
 	var err error
 	for _, person := range in.People {
@@ -215,26 +216,56 @@ func (p *planner) existingRoom(id engine.ID, r record.Room, members []Account) (
 	if p.roomNames[here.Name] = true; err != nil {
 		return room, err
 	}
-	var strangers []Account
+	var joining []Account // not those who have left here
+	known := false
 	for _, m := range members {
-		if changed, err := p.Store.RoleChanged(id, m.ID); err != nil {
+		version, err1 := p.Store.RoleVersion(id, m.ID)
+		role, err2 := p.Store.Role(id, m.ID)
+		if err := errors.Join(err1, err2); err != nil {
 			return room, err
-		} else if changed == 0 {
-			strangers = append(strangers, m)
+		}
+		if known = known || !version.IsZero(); version.IsZero() || role == engine.RoleNone && version.Origin().Imported() {
+			joining = append(joining, m)
 		}
 	}
 	switch private := r.Access != record.Public; {
 	case private && !here.Private:
 		room.Refusal = "is private in the export, but public here"
-	case private && here.Members > 0 && len(members) > 0 && len(strangers) == len(members):
+	case private && room.Merged:
+		room.Refusal = "is private in the export, but went into an existing room while it was public"
+	case private && here.Members > 0 && len(members) > 0 && !known:
 		room.Refusal = "has no member in common with the one imported before" // Mattermost has only names for rooms
 	case !private && here.Private: // its owners have closed it since
 	case room.Merged:
-		p.join(id, strangers, nil)
+		p.join(id, joining, nil)
 	default:
-		p.join(id, strangers, r.Moderators)
+		if p.join(id, joining, r.Moderators); private && len(members) > 0 {
+			room.Removed, err = p.removeOthers(id, idsOf(members))
+		}
 	}
-	return room, nil
+	return room, err
+}
+
+// removeOthers removes those whom an earlier import has added to a private room, unless they are among its
+// members, who are in order. They must not read what was written after they left.
+func (p *planner) removeOthers(room engine.ID, members []engine.ID) (removed []string, _ error) {
+	for after := (engine.ID{}); ; {
+		page, err := p.Store.Members(room, after, engine.MaxPage)
+		if err != nil || len(page) == 0 {
+			return removed, err
+		}
+		for _, m := range page {
+			version, err := p.Store.RoleVersion(room, m.ID)
+			if err != nil {
+				return nil, err
+			}
+			if _, listed := slices.BinarySearchFunc(members, m.ID, engine.ID.Compare); !listed && version.Origin().Imported() {
+				p.emit(engine.KindMemberSet, room, m.ID, &engine.MemberSet{Role: engine.RoleNone})
+				removed = append(removed, m.Username)
+			}
+			after = m.ID
+		}
+	}
 }
 
 func (p *planner) newRoom(id engine.ID, r record.Room, members []Account) (room Room, err error) {
