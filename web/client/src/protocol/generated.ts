@@ -1560,7 +1560,7 @@ export interface ReportedRoom {
 
 /** How long the server keeps messages */
 export interface Retention {
-  /** 0: for ever */
+  /** 0: forever */
   keep_s: number;
   /** The store has format 2 */
   enabled: boolean;
@@ -1576,7 +1576,7 @@ export interface Retention {
 
 /** Sets how long the server keeps messages */
 export interface RetentionChange {
-  /** 0: for ever */
+  /** 0: forever */
   keep_s: number;
   confirm?: boolean;
   /** Change nothing, also if no confirmation is needed */
@@ -1612,7 +1612,7 @@ export interface RetentionRoom {
   room: string;
   /** Empty for a direct or deleted room */
   name: string;
-  /** Null: as the server; 0: for ever */
+  /** Null: as the server; 0: forever */
   keep_s: number | null;
   deleted?: boolean;
   hold?: Hold;
@@ -1730,7 +1730,7 @@ export interface RoomPreferencesChange {
   read_up_to?: string;
 }
 
-/** How long a room keeps messages. In all its times 0 means for ever */
+/** How long a room keeps messages. In all its times 0 means forever */
 export interface RoomRetention {
   /** In force */
   keep_s: number;
@@ -1747,7 +1747,7 @@ export interface RoomRetention {
 
 /** Sets how long a room keeps messages */
 export interface RoomRetentionChange {
-  /** Null to follow the server, and 0 to keep them for ever. Owners can choose from one hour up to max_s, and their null removes only their own choice */
+  /** Null to follow the server, and 0 to keep them forever. Owners can choose from one hour up to max_s, and their null removes only their own choice */
   keep_s: number | null;
   confirm?: boolean;
   /** Change nothing, also if no confirmation is needed */
