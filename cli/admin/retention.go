@@ -139,9 +139,11 @@ func setRetention(e *adminCommand) error {
 		}
 		keep = new(seconds(d))
 	}
-	how := "for " + strings.TrimPrefix(ownText(keep), "for ")
+	how := ownText(keep)
 	if keep == nil {
 		how = "as long as the server"
+	} else if *keep != 0 {
+		how = "for " + how
 	}
 	return e.changeRetention("PUT", t, map[string]any{"keep_s": keep}, fmt.Sprintf("make %s keep messages %s", owner, how), fmt.Sprintf("%s keeps messages %s", owner, how))
 }
