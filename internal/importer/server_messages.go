@@ -73,6 +73,9 @@ func (w *batchWriter) at(room engine.ID, at engine.Time) (map[string]engine.Mess
 	for _, m := range list {
 		found[m.Nonce] = m
 	}
+	if len(list) > 0 { // what is added sorts after what an earlier run has stored
+		w.stamp = max(w.stamp, list[len(list)-1].ID.Stamp())
+	}
 	w.moments[moment{room, at}] = found
 	return found, err
 }
