@@ -1,10 +1,12 @@
 package realtime
 
 import (
+	"archive/zip"
 	"bytes"
 	"cmp"
 	"encoding/json"
 	"fmt"
+	"io/fs"
 	"net/http/httptest"
 	"regexp"
 	"slices"
@@ -259,12 +261,31 @@ func (w *appWalk) walkRoute(p permission) {
 		for _, body := range bodies {
 			w.compare(p.name()+query+" "+strings.TrimPrefix(body, p.body()), func(r references) (string, string) {
 				path, body := r.fill(p.target+query), r.fill(body)
-				answer := w.request(w.customer, p.method, path, fileBodies[p.name()], body)
+				answer := w.unzipped(w.request(w.customer, p.method, path, fileBodies[p.name()], body))
 				w.removePost(answer)
 				return path + body, w.withoutOwnBlocks(p, answer)
 			})
 		}
 	}
+}
+
+// unzipped replaces a zip with the files in it. Its compressed bytes would hide a leak, or look like one.
+func (w *appWalk) unzipped(answer string) string {
+	body, ok := strings.CutPrefix(answer, "200 PK")
+	if !ok {
+		return answer
+	}
+	archive, err := zip.NewReader(strings.NewReader("PK"+body), int64(len("PK"+body)))
+	noError(w.t, err)
+	text := "200"
+	for _, f := range archive.File {
+		if text += " " + f.Name; !f.FileInfo().IsDir() {
+			content, err := fs.ReadFile(archive, f.Name)
+			noError(w.t, err)
+			text += " " + string(content)
+		}
+	}
+	return text
 }
 
 // removePost deletes a message that the walk has posted: it repeats the names of its request.
@@ -281,8 +302,13 @@ func (w *appWalk) withoutOwnBlocks(p permission, answer string) string {
 	if before, _, ok := strings.Cut(answer, `"rooms":`); ok && p.name() == "GET /api/v1/me/blocks" {
 		return before
 	}
+	if p.name() == "GET /api/v1/me/export" {
+		return exportedBlocks.ReplaceAllString(answer, "")
+	}
 	return answer
 }
+
+var exportedBlocks = regexp.MustCompile(`"blocked": \{\s*"rooms": \[[\s",0-9A-Z]*\]|blocked › rooms \d+<td dir="auto">\w{26}`)
 
 func (w *appWalk) walkFrame(p permission, s *raw) {
 	given, ok := frameFields[p.String()]
