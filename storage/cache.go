@@ -107,7 +107,7 @@ func (s *Store) Fresh(marks ...engine.Mark) bool { return s.cache.fresh(marks) }
 
 // cached returns the cached answer, or loads and caches it. Its tags are a and b.
 func cached[T any](c *cache, answer, a, b engine.Subject, cost int64, load func() (T, error)) (T, error) {
-	if e, ok := c.entries.Get(answer[:]); ok && c.fresh(e.deps[:]) {
+	if e, ok := c.entries.Get(answer[:]); ok && !c.bypasses(e.deps[:]) && c.fresh(e.deps[:]) {
 		if v, ok := e.value.(T); ok {
 			c.hits.Add(1)
 			return v, e.err
@@ -135,14 +135,26 @@ func cached[T any](c *cache, answer, a, b engine.Subject, cost int64, load func(
 type pendingInvalidation struct {
 	shards []uint32
 	all    bool
+	// bypass has all shards of a batch that changes members. Until they are invalidated their answers come
+	// from the disk, so that a user's new room is not shown with the unread count from before they joined.
+	bypass map[uint32]struct{}
 }
 
-// announce announces the invalidation of shards. The caller calls end when it is done.
-func (c *cache) announce(shards []uint32) (end func()) {
-	if len(shards) == 0 {
+// announce announces the invalidation of a sealed batch. The caller calls end when it is done.
+func (t *Tx) announce() (end func()) {
+	if len(t.olderShards) == 0 && !t.movesMembers {
 		return func() {}
 	}
-	return c.setPending(&pendingInvalidation{shards: shards})
+	a := &pendingInvalidation{shards: t.olderShards}
+	if t.movesMembers {
+		a.bypass = t.invalidated
+	}
+	return t.s.cache.setPending(a)
+}
+
+func (c *cache) bypasses(deps []engine.Mark) bool {
+	a := c.pending.Load()
+	return a != nil && a.bypass != nil && slices.ContainsFunc(deps, func(m engine.Mark) bool { _, ok := a.bypass[m.Place]; return ok })
 }
 
 func (c *cache) announceAll() (end func()) { return c.setPending(&pendingInvalidation{all: true}) }

@@ -38,6 +38,7 @@ type Tx struct {
 	done        bool
 
 	invalidatedAll bool // the whole cache
+	movesMembers   bool // somebody joins or leaves, or gets another role
 }
 
 // mark is the last event of an origin's log.
@@ -283,7 +284,7 @@ func (s *Store) commit(t *Tx) error {
 		return err
 	}
 	before := s.db.NewSnapshot()
-	defer s.cache.announce(t.olderShards)()
+	defer t.announce()()
 	if err := s.sync(t.batch); err != nil {
 		return s.fail(before, err)
 	}
