@@ -110,9 +110,13 @@ func (c *cache) page(about *engine.Subject) (marks [2]engine.Mark, p *newestPage
 // extend returns a page with the messages of base and the later ones of the room. For an empty
 // base it is a whole page.
 func (s *Store) extend(room engine.ID, collapsed bool, base *newestPage, size int) (*newestPage, error) {
-	added, err := s.after(room, base.last(), collapsed, size+1)
+	t, err := s.timelineAfter(room, base.last(), collapsed)
 	if err != nil {
 		return nil, err
+	}
+	added, err := t.older(engine.ID{}, size+1)
+	if err != nil {
+		return nil, t.close(err)
 	}
 	p, kept := &newestPage{size: size, more: base.more}, base.messages
 	added, full := cut(added, size)
@@ -127,7 +131,7 @@ func (s *Store) extend(room engine.ID, collapsed bool, base *newestPage, size in
 	for i, m := range added {
 		shown[len(added)-1-i] = new(m.show())
 	}
-	err = s.complete(shown...)
+	err = t.close(s.complete(instant{t.it}, shown...))
 	for i := 0; i < len(shown) && err == nil; i++ {
 		var m *cachedMessage
 		m, err = keep(&scan, *shown[i])
@@ -136,19 +140,18 @@ func (s *Store) extend(room engine.ID, collapsed bool, base *newestPage, size in
 	return p, scan.close(err)
 }
 
-// after reads at most n messages that are newer than id, newest first.
-func (s *Store) after(room, id engine.ID, collapsed bool, n int) ([]*message, error) {
+// timelineAfter opens the messages that are newer than id.
+func (s *Store) timelineAfter(room, id engine.ID, collapsed bool) (*timeline, error) {
 	_, upper := bounds(appendIDs(nil, kindMessage, room))
 	it, err := s.within(messageKey(room, id, subLast+1), upper)
 	if err != nil {
 		return nil, err
 	}
-	t := timeline{it: it, room: room}
+	t := &timeline{it: it, room: room}
 	if collapsed {
 		t.asides = &asideSkipper{s: s, room: room, messages: it}
 	}
-	list, err := t.older(engine.ID{}, n)
-	return list, t.close(err)
+	return t, nil
 }
 
 func keep(scan *reactorScan, shown engine.Message) (*cachedMessage, error) {

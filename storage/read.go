@@ -11,10 +11,14 @@ import (
 	"github.com/klatch-chat/klatch/engine"
 )
 
-// getter reads keys. The store implements it, and a batch on top of the store.
-type getter interface {
+type keyGetter interface {
 	// get returns the value of a key, or nil if there is none. The caller must not change it.
 	get(key []byte) ([]byte, error)
+}
+
+// getter reads keys. The store implements it, and a batch on top of the store.
+type getter interface {
+	keyGetter
 	// message returns what is stored about a message.
 	message(room, id engine.ID) (*message, error)
 }

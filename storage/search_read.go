@@ -88,7 +88,7 @@ func (s *Store) showFound(m *engine.Message, reader engine.ID) (engine.Message, 
 	out := *m
 	out.Reactions, out.Files = slices.Clone(m.Reactions), slices.Clone(m.Files)
 	out.Mentions, out.Data = slices.Clone(m.Mentions), slices.Clone(m.Data)
-	if err := s.withChangedData(&out); err != nil {
+	if err := s.withChangedData(s, &out); err != nil {
 		return out, err
 	}
 	return out, setMine(s, &out, reader)

@@ -62,6 +62,11 @@ func (s *Store) LiveReplies(room, root engine.ID, yield func(engine.Reply) bool)
 	if err != nil {
 		return err
 	}
+	return eachReply(it, yield)
+}
+
+// eachReply yields the replies of an iterator over one thread, newest first, and closes it.
+func eachReply(it *iterator, yield func(engine.Reply) bool) error {
 	for ok := it.Last(); ok; ok = it.Prev() {
 		v := it.Value()
 		if len(v) <= idSize || len(v)%idSize != 1 {
@@ -95,12 +100,12 @@ func (s *Store) Mentions(target, room, before engine.ID, yield func(message, aut
 
 // withThreads gives messages of one room, oldest first, the summaries of their threads. It seeks from
 // one message or thread to the next, whichever is further.
-func (s *Store) withThreads(list ...*engine.Message) error {
+func (s *Store) withThreads(at instant, list ...*engine.Message) error {
 	if len(list) == 0 || !s.threadRooms.has(list[0].Room, hasReplies) {
 		return nil
 	}
 	room := list[0].Room
-	it, err := s.iter(threadPrefix(threadCount, room))
+	it, err := at.iter(threadPrefix(threadCount, room))
 	if err != nil {
 		return err
 	}
@@ -113,7 +118,7 @@ func (s *Store) withThreads(list ...*engine.Message) error {
 			root = lastID(it.Key())
 		}
 		if root == m.ID {
-			if err := s.summarise(m, it.Value()); err != nil {
+			if err := summarise(at, m, it.Value()); err != nil {
 				return done(it, err)
 			}
 		}
@@ -121,13 +126,17 @@ func (s *Store) withThreads(list ...*engine.Message) error {
 	return done(it, nil)
 }
 
-func (s *Store) summarise(m *engine.Message, count []byte) error {
+func summarise(at instant, m *engine.Message, count []byte) error {
 	n, err := parseCount(count)
 	if err != nil || n == 0 {
 		return err
 	}
+	it, err := at.iter(threadPrefix(threadReply, m.Room, m.ID))
+	if err != nil {
+		return err
+	}
 	read := 0
-	return s.LiveReplies(m.Room, m.ID, func(r engine.Reply) bool {
+	return eachReply(it, func(r engine.Reply) bool {
 		if m.Thread == nil {
 			m.Thread = &engine.Thread{Replies: n, Last: engine.Last{ID: r.ID, At: r.ID.Time()}}
 		}

@@ -72,19 +72,19 @@ func (s *Store) hasChangedData(room engine.ID) (bool, error) {
 }
 
 // withChangedData is withData for messages of one room.
-func (s *Store) withChangedData(list ...*engine.Message) error {
+func (s *Store) withChangedData(g keyGetter, list ...*engine.Message) error {
 	if len(list) == 0 {
 		return nil
 	}
 	changed, err := s.hasChangedData(list[0].Room)
 	for i := 0; changed && err == nil && i < len(list); i++ {
-		err = withData(s, list[i])
+		err = withData(g, list[i])
 	}
 	return err
 }
 
 // withData gives a message its changed data, if it has any.
-func withData(g getter, m *engine.Message) error {
+func withData(g keyGetter, m *engine.Message) error {
 	r, err := readRecord(g, m.Room, engine.RecordSet{Type: engine.RecordMessageData, Message: m.ID})
 	switch {
 	case errors.Is(err, engine.ErrNotFound):

@@ -18,7 +18,6 @@ type source interface {
 	// newer yields at most n messages after an id, oldest first. If inclusive, it
 	// begins with the message of that id.
 	newer(from engine.ID, inclusive bool, n int) ([]*message, error)
-	close(err error) error
 }
 
 // History implements engine.Pages.
@@ -31,26 +30,28 @@ func (s *Store) History(room engine.ID, r engine.Range, reader engine.ID) (engin
 	if r.Collapsed {
 		t.asides = &asideSkipper{s: s, room: room, messages: it}
 	}
-	return s.page(t, r, reader)
+	p, err := s.page(t, instant{it}, r, reader)
+	return p, t.close(err)
 }
 
 // Replies implements engine.Pages.
 func (s *Store) Replies(room, parent engine.ID, r engine.Range, reader engine.ID) (engine.Page, error) {
-	index, err := s.iter(appendIDs(nil, kindReply, room, parent))
+	it, err := s.messages(room)
 	if err != nil {
 		return engine.Page{}, err
 	}
-	it, err := s.messages(room)
+	index, err := instant{it}.iter(appendIDs(nil, kindReply, room, parent))
 	if err != nil {
-		return engine.Page{}, done(index, err)
+		return engine.Page{}, done(it, err)
 	}
-	return s.page(&thread{index, it, room, parent}, r, reader)
+	p, err := s.page(&thread{index, it, room, parent}, instant{it}, r, reader)
+	return p, done(it, done(index, err))
 }
 
 // page reads the messages of a range, and whether there are more on either side.
-func (s *Store) page(src source, r engine.Range, reader engine.ID) (engine.Page, error) {
+func (s *Store) page(src source, at instant, r engine.Range, reader engine.ID) (engine.Page, error) {
 	list, prev, next, err := slice(src, r)
-	if err = src.close(err); err != nil {
+	if err != nil {
 		return engine.Page{}, err
 	}
 	p := engine.Page{Items: make([]engine.Message, 0, len(list))}
@@ -65,7 +66,7 @@ func (s *Store) page(src source, r engine.Range, reader engine.ID) (engine.Page,
 	for i := range items {
 		items[i] = &p.Items[i]
 	}
-	if err := s.complete(items...); err != nil {
+	if err := s.complete(at, items...); err != nil {
 		return engine.Page{}, err
 	}
 	first, last := r.After, r.Before // an empty page has the cursors of its place
@@ -244,8 +245,6 @@ func (t *thread) take(ok bool, step func() bool, n int) (list []*message, err er
 	}
 	return list, t.index.Error()
 }
-
-func (t *thread) close(err error) error { return done(t.it, done(t.index, err)) }
 
 // Last implements engine.Pages.
 func (s *Store) Last(room engine.ID) (engine.ID, error) {

@@ -114,16 +114,27 @@ func readMessage(g getter, room, id, reader engine.ID) (engine.Message, error) {
 
 // Message implements engine.Reader.
 func (s *Store) Message(room, id, reader engine.ID) (engine.Message, error) {
-	m, err := readMessage(s, room, id, reader)
-	if err == nil {
-		err = s.complete(&m)
+	it, err := s.messages(room)
+	if err != nil {
+		return engine.Message{}, err
 	}
-	return m, err
+	m, err := seekMessage(it, room, id)
+	if err == nil && !m.visible() {
+		err = engine.ErrNotFound
+	}
+	if err != nil {
+		return engine.Message{}, done(it, err)
+	}
+	out, err := m.showTo(s, reader)
+	if err == nil {
+		err = s.complete(instant{it}, &out)
+	}
+	return out, done(it, err)
 }
 
 // complete adds to messages of one room, oldest first, what is stored apart from them.
-func (s *Store) complete(list ...*engine.Message) error {
-	return errors.Join(s.withChangedData(list...), s.withThreads(list...))
+func (s *Store) complete(at instant, list ...*engine.Message) error {
+	return errors.Join(s.withChangedData(at, list...), s.withThreads(at, list...))
 }
 
 func (s *Store) message(room, id engine.ID) (*message, error) {
