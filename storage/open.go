@@ -263,7 +263,7 @@ func (s *Store) load() error {
 }
 
 func (s *Store) readHeads() (h heads, err error) {
-	h.stamps, h.ends = map[engine.Origin]engine.Stamp{}, newRoomEnds()
+	h.stamps, h.ends, h.nonceGaps = map[engine.Origin]engine.Stamp{}, newRoomEnds(), map[engine.ID]keyGap{}
 	if h.position, err = readPosition(s.view()); err != nil {
 		return h, err
 	}

@@ -82,14 +82,15 @@ var (
 
 // heads is what the committer keeps in memory about the log and the views.
 type heads struct {
-	position engine.Position
-	stamps   map[engine.Origin]engine.Stamp // of the last event of each origin
-	newest   engine.Stamp                   // the highest of stamps
-	ends     *roomEnds
-	early    int    // keys of kind E
-	events   uint64 // in the log
-	format   int
-	expired  engine.Stamp // no later message of any room has expired
+	position  engine.Position
+	stamps    map[engine.Origin]engine.Stamp // of the last event of each origin
+	newest    engine.Stamp                   // the highest of stamps
+	ends      *roomEnds
+	nonceGaps map[engine.ID]keyGap // see tx_bulk.go
+	early     int                  // keys of kind E
+	events    uint64               // in the log
+	format    int
+	expired   engine.Stamp // no later message of any room has expired
 }
 
 // advance updates the heads after a batch.

@@ -14,7 +14,7 @@ import (
 // threads of a user. The committer writes it in the batch of the events. Its keys are the node's own,
 // after X and localThreads:
 //
-//	a | room                     what the room has ever had: hasReplies, hasAsides
+//	a | room                     what the room has ever had: hasReplies, hasAsides, hasEarlyReplies
 //	c | room | root              the number of live replies: visible, and not deleted
 //	n | room | message           empty: the room's timeline shows the message (see below)
 //	p | room | root | user       empty: the reverse of u
@@ -60,6 +60,7 @@ func lastID(k []byte) engine.ID { return engine.ID(k[len(k)-1-idSize:]) }
 const (
 	hasReplies = 1 << iota
 	hasAsides
+	hasEarlyReplies // that arrived before their root
 )
 
 // threadRooms has the keys of kind a in memory, so that other rooms pay nothing for threads. After a
@@ -118,13 +119,13 @@ func (t *Tx) indexPost(m *message) error {
 			}
 			t.note(t.addNeighbours(m.room, m.id))
 		}
-		t.note(t.set(threadKey(threadRoom, m.room), []byte{rooms.add(m.room, what)}))
+		t.noteRoom(m.room, what)
 		t.note(t.setThread(m, nil))
 	}
 	if !m.posted.Aside() && rooms.has(m.room, hasAsides) {
 		t.note(t.set(threadKey(threadNeighbour, m.room, m.id), []byte{}))
 	}
-	if !rooms.has(m.room, hasReplies) {
+	if !rooms.has(m.room, hasEarlyReplies) {
 		return nil
 	}
 	if replied, err := isPresent(t.get(threadKey(threadCount, m.room, m.id))); err != nil || !replied {
@@ -132,6 +133,10 @@ func (t *Tx) indexPost(m *message) error {
 	}
 	t.effects.Amended = true // replies have arrived before their root
 	return t.involve(m.author, m.room, m.id, 0)
+}
+
+func (t *Tx) noteRoom(room engine.ID, what byte) {
+	t.note(t.set(threadKey(threadRoom, room), []byte{t.s.threadRooms.add(room, what)}))
 }
 
 func (t *Tx) addPostsOfBatch(room engine.ID) {
@@ -144,20 +149,31 @@ func (t *Tx) addPostsOfBatch(room engine.ID) {
 
 // addNeighbours adds the stored posts next to an aside.
 func (t *Tx) addNeighbours(room, aside engine.ID) error {
+	if added, ok := t.neighbours[room]; ok && added.a.Compare(aside) < 0 && aside.Compare(added.b) < 0 {
+		return nil
+	}
 	it, err := t.s.messages(room)
 	if err != nil {
 		return err
 	}
-	add := func(ok bool, step func() bool) error {
+	around := idPair{b: lastPossibleID}
+	add := func(found *engine.ID, ok bool, step func() bool) error {
 		for ; ok; ok = step() {
 			if k := it.Key(); k[len(k)-2] == subPost {
+				*found = messageID(k)
 				return t.addNeighbour(room, it)
 			}
 		}
 		return it.Error()
 	}
-	if err = add(it.SeekLT(messageKey(room, aside, subPost)), it.Prev); err == nil {
-		err = add(it.SeekPrefixGE(messageKey(room, aside, subLast+1)), it.Next)
+	if err = add(&around.a, it.SeekLT(messageKey(room, aside, subPost)), it.Prev); err == nil {
+		err = add(&around.b, it.SeekPrefixGE(messageKey(room, aside, subLast+1)), it.Next)
+	}
+	if t.isNew(room, aside) { // or else it is itself a stored post between the two
+		if t.neighbours == nil {
+			t.neighbours = map[engine.ID]idPair{}
+		}
+		t.neighbours[room] = around
 	}
 	return done(it, err)
 }
@@ -194,7 +210,7 @@ func (t *Tx) setThread(m *message, before []engine.ID) error {
 	k := threadKey(threadReply, m.room, root, m.id)
 	if after == nil {
 		t.note(t.del(k))
-		_, err := t.addToCount(threadKey(threadCount, m.room, root), -1)
+		_, err := t.addToCount(m.room, root, threadKey(threadCount, m.room, root), -1)
 		return err
 	}
 	var only byte
@@ -204,26 +220,30 @@ func (t *Tx) setThread(m *message, before []engine.ID) error {
 	if t.note(t.set(k, appendIDs(nil, only, append([]engine.ID{m.author}, m.targets()...)...))); before != nil {
 		return nil
 	}
-	if n, err := t.addToCount(threadKey(threadCount, m.room, root), 1); err != nil || n > 1 {
+	if n, err := t.addToCount(m.room, root, threadKey(threadCount, m.room, root), 1); err != nil || n > 1 {
 		return err
 	}
 	first, err := t.message(m.room, root)
-	if err != nil || first.posted == nil {
+	if err != nil {
 		return err
+	}
+	if first.posted == nil {
+		t.noteRoom(m.room, hasEarlyReplies)
+		return nil
 	}
 	return t.involve(first.author, m.room, root, 0)
 }
 
 func (t *Tx) involve(user, room, root engine.ID, change int) error {
 	t.note(t.set(threadKey(threadUser, room, root, user), []byte{}))
-	_, err := t.addToCount(threadKey(threadOfUser, user, room, root), change)
+	_, err := t.addToCount(room, root, threadKey(threadOfUser, user, room, root), change)
 	return err
 }
 
-// addToCount keeps a count of zero. Between a snapshot and its repair the index is out of date, so
+// addToCount changes a count of a thread, and keeps a count of zero. Between a snapshot and its repair the index is out of date, so
 // the count does not fall below that.
-func (t *Tx) addToCount(k []byte, change int) (int, error) {
-	v, err := t.get(k)
+func (t *Tx) addToCount(room, root engine.ID, k []byte, change int) (int, error) {
+	v, err := t.getUnless(t.isNew(room, root) && !t.s.threadRooms.has(room, hasEarlyReplies), k)
 	if err != nil {
 		return 0, err
 	}

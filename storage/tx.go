@@ -22,6 +22,8 @@ type Tx struct {
 	prober      *prober // reads the disk as it was at Begin
 	overlay     map[string][]byte
 	posts       map[engine.ID]*engine.Event // appended posts, whose bytes are only in the batch
+	latePosts   map[engine.ID]bool          // those of them of which something had arrived earlier
+	neighbours  map[engine.ID]idPair        // for each room, the stored posts around the last aside
 	marks       map[engine.Origin]mark
 	ends        map[engine.ID]engine.ID              // the newest post of each room, for roomEnds
 	newest      engine.Stamp                         // the highest of any origin
@@ -39,6 +41,7 @@ type Tx struct {
 
 	invalidatedAll bool // the whole cache
 	movesMembers   bool // somebody joins or leaves, or gets another role
+	otherClaims    bool // the batch has nonces that a new gap would not account for
 }
 
 // mark is the last event of an origin's log.
@@ -268,10 +271,15 @@ func (t *Tx) seal() error {
 			return err
 		}
 	}
+	imports := false
 	for o, m := range t.marks {
 		if err := t.batch.Set(originKey(kindPosition, o), binary.BigEndian.AppendUint64(nil, m.seq), nil); err != nil {
 			return err
 		}
+		imports = imports || o.Imported()
+	}
+	if imports {
+		return t.sortBatch()
 	}
 	return nil
 }
@@ -348,6 +356,14 @@ func (t *Tx) get(key []byte) ([]byte, error) {
 		}
 	}
 	return t.prober.get(key)
+}
+
+// getUnless is get. If isNew, the caller knows that the disk has no value.
+func (t *Tx) getUnless(isNew bool, key []byte) ([]byte, error) {
+	if isNew {
+		return t.overlay[string(key)], nil
+	}
+	return t.get(key)
 }
 
 // set writes a key with the batch; later events of the batch read the new value. The value must not

@@ -213,6 +213,12 @@ func (t *Tx) post(e *engine.Event, p *engine.Posted) error {
 	if err != nil {
 		return err
 	}
+	if early {
+		if t.latePosts == nil {
+			t.latePosts = map[engine.ID]bool{}
+		}
+		t.latePosts[e.ID()] = true
+	}
 	hidden, err := t.claimNonce(e, p.Nonce)
 	if err != nil {
 		return err
@@ -286,6 +292,12 @@ func (t *Tx) posted(room, id engine.ID) (bool, error) {
 	}
 	v, err := t.get(messageKey(room, id, subPost))
 	return v != nil, err
+}
+
+// isNew reports whether this batch has all that there is of a message, so that the disk need not be read.
+func (t *Tx) isNew(room, id engine.ID) bool {
+	e := t.posts[id]
+	return e != nil && e.Room == room && !t.latePosts[id]
 }
 
 // markEarly records that something arrived before its post.
@@ -363,9 +375,10 @@ func (t *Tx) setReply(m *message) {
 }
 
 // message implements getter. Parts that the batch has changed replace those on disk.
-func (t *Tx) message(room, id engine.ID) (*message, error) {
-	m, err := t.s.message(room, id)
-	if err != nil {
+func (t *Tx) message(room, id engine.ID) (m *message, err error) {
+	if t.isNew(room, id) {
+		m = &message{room: room, id: id}
+	} else if m, err = t.s.message(room, id); err != nil {
 		return nil, err
 	}
 	if e, ok := t.posts[id]; ok && e.Room == room {

@@ -32,7 +32,7 @@ func (t *Tx) claimNonce(e *engine.Event, nonce string) (hidden bool, err error) 
 		return false, nil
 	}
 	k := textKey(kindNonce, nonce, e.User)
-	claims, err := readClaims(t, k)
+	claims, err := t.claimsToExtend(e, k)
 	if err != nil {
 		return false, err
 	}

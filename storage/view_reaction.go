@@ -62,7 +62,11 @@ func setMine(g getter, m *engine.Message, reader engine.ID) error {
 
 func (t *Tx) react(e *engine.Event, p *engine.Reacted) error {
 	k := reactionKey(e.Room, p.Message, e.User, p.Emoji)
-	old, err := readReaction(t, k)
+	v, err := t.getUnless(t.isNew(e.Room, p.Message), k)
+	if err != nil {
+		return err
+	}
+	old, err := parseReaction(v)
 	if err != nil || e.ID().Compare(old.version) <= 0 {
 		return err
 	}
@@ -91,7 +95,7 @@ func (t *Tx) react(e *engine.Event, p *engine.Reacted) error {
 // page of history needs no other read.
 func (t *Tx) countReaction(room, id engine.ID, emoji string, by int) error {
 	k := messageKey(room, id, subReactions)
-	v, err := t.get(k)
+	v, err := t.getUnless(t.isNew(room, id), k)
 	if err != nil {
 		return err
 	}
