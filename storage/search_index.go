@@ -32,6 +32,7 @@ const (
 	indexStep  = 1024 // events between two looks at the position
 	indexLazy  = 256  // events for which the indexer does not wake, unless somebody searches
 	indexFar   = 50_000
+	indexPause = 250 * time.Millisecond // between two looks at an import that is being stored
 	indexRetry = 10 * time.Second
 	indexWait  = engine.WaitLimit // how long a search waits for the index
 )
@@ -57,14 +58,15 @@ type indexer struct {
 	position engine.Position
 	moved    chan struct{} // closed when the position changes
 
-	written chan error // of the table that is being written; nil: none
+	imports map[engine.Origin]uint64 // how far the large ones were stored at the last step
+	written chan error               // of the table that is being written; nil: none
 }
 
 // Index implements engine.Searcher.
 func (s *Store) Index() {
 	x := &indexer{
 		s: s, limit: s.searchMemory, wake: make(chan struct{}, 1), renew: make(chan chan error, 1),
-		current: search.NewTail(), moved: make(chan struct{}), posts: newRecentPosts(s.searchMemory),
+		current: search.NewTail(), moved: make(chan struct{}), posts: newRecentPosts(s.searchMemory), imports: map[engine.Origin]uint64{},
 	}
 	if s.readOnly || !s.indexer.CompareAndSwap(nil, x) {
 		return
@@ -209,9 +211,14 @@ func (x *indexer) step(ctx context.Context) (more bool, err error) {
 	begun := time.Now()
 	target := x.s.Position()
 	far := target.Behind(x.position) > indexFar
+	postponed := false
 	for origin, seq := range target.All() {
 		after := x.position.Seq(origin)
 		if after >= seq {
+			continue
+		}
+		if x.isArriving(origin, seq) {
+			postponed = true
 			continue
 		}
 		last, err := x.read(x.current, x.limit, origin, after, min(seq, after+indexStep))
@@ -226,10 +233,23 @@ func (x *indexer) step(ctx context.Context) (more bool, err error) {
 		}
 		more = more || last < seq
 	}
-	if far && x.s.appended.Load() != x.seen.Load() {
+	switch {
+	case postponed && !more:
+		wait(ctx, indexPause)
+	case far && x.s.appended.Load() != x.seen.Load():
 		wait(ctx, 2*time.Since(begun)) // leaves the processor to those who post meanwhile
 	}
-	return more, nil
+	return more || postponed, nil
+}
+
+// isArriving reports whether an origin is a large import that has grown since the last step. It is indexed
+// when it ends, so that the two do not compete for the processors.
+func (x *indexer) isArriving(origin engine.Origin, seq uint64) bool {
+	if !origin.Imported() || seq < indexFar || x.imports[origin] == seq {
+		return false
+	}
+	x.imports[origin] = seq
+	return true
 }
 
 // read indexes events of one origin, until the tail is full, and returns the last one. It reads the
