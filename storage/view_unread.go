@@ -2,6 +2,7 @@ package storage
 
 import (
 	"bytes"
+	"errors"
 	"slices"
 
 	"github.com/klatch-chat/klatch/engine"
@@ -161,29 +162,30 @@ func asideOf(post []byte) *engine.Posted {
 }
 
 // countMentions counts the messages after the marker that mention the user or the whole room, and the
-// asides among them. A message that does both counts once, and one with ThreadOnly not at all.
+// asides among them. A message that does both counts once, and one with ThreadOnly not at all. It begins
+// with the newest, because any number of imported ones may come before them.
 func (s *Store) countMentions(room, user, marker, through engine.ID) (all, asides int, err error) {
 	isAside := map[engine.ID]bool{}
 	for _, target := range []engine.ID{user, {}} {
+		after := func(id engine.ID) []byte { return append(idKey(kindMention, target, room, id), noSuffix) }
+		it, err := s.within(after(marker), after(through))
+		if err != nil {
+			return 0, 0, err
+		}
 		steps, found := 0, 0
-		err = s.listAfter(appendIDs(nil, kindMention, target, room), idKey(kindMention, target, room, marker), func(k key, v []byte) (bool, error) {
-			id := k.ids[2]
-			if id.Origin().Imported() {
-				return true, nil
+		for ok := it.Last(); ok && err == nil && steps < unreadSteps && found < engine.UnreadLimit; ok = it.Prev() {
+			id := lastID(it.Key())
+			if steps++; id.Origin().Imported() {
+				continue
 			}
-			author, err := parseID(v)
-			if err != nil || id.Compare(through) > 0 {
-				return false, err
-			}
-			aside, err := s.asideAt(room, id)
-			if author != user && (aside == nil || !aside.ThreadOnly) {
+			author, err1 := parseID(it.Value())
+			aside, err2 := s.asideAt(room, id)
+			if err = errors.Join(err1, err2); author != user && (aside == nil || !aside.ThreadOnly) {
 				isAside[id] = aside != nil
 				found++
 			}
-			steps++
-			return steps < unreadSteps && found < engine.UnreadLimit, err
-		})
-		if err != nil {
+		}
+		if err := done(it, err); err != nil {
 			return 0, 0, err
 		}
 	}
