@@ -5,22 +5,24 @@ import "github.com/klatch-chat/klatch/engine"
 // This file has the reads with which an import finds what an earlier one has stored.
 
 // MessagesAt lists the visible messages that a room has from one millisecond, deleted ones too. They
-// lack their threads and later data.
-func (s *Store) MessagesAt(room engine.ID, at engine.Time) (list []engine.Message, err error) {
-	bound := func(t engine.Time) []byte {
-		return messageKey(room, engine.MakeID(engine.StampAt(t.Std()), 0), subPost)
-	}
-	it, err := s.within(bound(at), bound(at+1))
+// lack their threads and later data. The room has nothing else before the time next.
+func (s *Store) MessagesAt(room engine.ID, at engine.Time) (list []engine.Message, next engine.Time, err error) {
+	it, err := s.messages(room)
 	if err != nil {
-		return nil, err
+		return nil, 0, err
 	}
-	for it.First(); it.Valid() && err == nil; {
+	next = lastPossibleID.Time()
+	for it.SeekPrefixGE(messageKey(room, engine.MakeID(engine.StampAt(at.Std()), 0), subPost)); it.Valid() && err == nil; {
+		if t := messageID(it.Key()).Time(); t > at {
+			next = t
+			break
+		}
 		var m *message
 		if m, err = readParts(it, room, messageID(it.Key()), it.Next); err == nil && m.visible() {
 			list = append(list, m.show())
 		}
 	}
-	return list, done(it, err)
+	return list, next, done(it, err)
 }
 
 // RoleVersion returns the ID of the event that has decided a user's role in a room; zero if there is none.

@@ -91,6 +91,7 @@ func TestImportSpeed(t *testing.T) {
 	}
 	dir := t.TempDir()
 	writeBusySlack(t, filepath.Join(dir, "export"), *importSpeed)
+	mustSucceed(t, exec.Command("sync").Run()) // or the node's first syncs would wait for the export
 	n := newGroup(t, buildKlatch(t), 1, "--memory", "256MiB").nodes[0]
 	ada := rest(t, n.url(), "ada", "tea")
 	cmd := exec.Command(n.binary, "admin", "import", "--data", n.data, "--json", "export")
@@ -126,7 +127,19 @@ func TestImportSpeed(t *testing.T) {
 	if report.Counts.Message.Imported != *importSpeed {
 		t.Fatalf("the report is %s", &out)
 	}
+	for ; time.Since(start) < 10*elapsed; time.Sleep(time.Second) {
+		var stats struct {
+			Store struct {
+				Unindexed int `json:"search_behind"`
+			}
+		}
+		mustSucceed(t, json.Unmarshal([]byte(n.mustKlatch("admin", "stats", "--json")), &stats))
+		if stats.Store.Unindexed < 1000 { // the indexer does not wake for a few
+			t.Logf("search has all of it %.0f s later", (time.Since(start) - elapsed).Seconds())
+			break
+		}
+	}
 	slices.Sort(took)
-	t.Logf("%.0f messages a second (%.1f s); live posts: p50 %s, p99 %s; peak memory: command %s, node %s", float64(*importSpeed)/elapsed.Seconds(), elapsed.Seconds(),
-		took[len(took)/2], took[len(took)*99/100], peak, peakOf(n.cmd.Process))
+	t.Logf("%.0f messages a second (%.1f s); live posts: p50 %s, p99 %s, at most %s; peak memory: command %s, node %s", float64(*importSpeed)/elapsed.Seconds(), elapsed.Seconds(),
+		took[len(took)/2], took[len(took)*99/100], took[len(took)-1], peak, peakOf(n.cmd.Process))
 }

@@ -54,7 +54,7 @@ func NewExport(o Options) (*Export, error) {
 }
 
 // Close removes the temporary file.
-func (x *Export) Close() error { return x.spool.file.close() }
+func (x *Export) Close() error { return x.spool.close() }
 
 // Person implements record.Sink.
 func (x *Export) Person(p record.Person) error {

@@ -98,6 +98,7 @@ type reaction struct {
 type batch struct {
 	Run      engine.Origin // zero: store nothing
 	Messages []message
+	More     bool // the node may respond before it has stored them; an error is then that of the next step
 }
 
 // fate is what becomes of a message, a reaction or a pin.

@@ -39,7 +39,7 @@ type Risks struct {
 
 // Bounds of a batch, which is one commit. Users' posts wait for that.
 const (
-	batchEvents = 250
+	batchEvents = 1000
 	batchBytes  = 1 << 20
 	batchFiles  = 20
 )
@@ -247,7 +247,7 @@ func (r *runner) flush(ctx context.Context) error {
 	sent := make(chan error, 1)
 	go func() {
 		var err error
-		outcomes, err = call[[]outcome](ctx, r.Node, stepBatch, batch{r.plan.Run, messages})
+		outcomes, err = call[[]outcome](ctx, r.Node, stepBatch, batch{r.plan.Run, messages, done < r.total})
 		sent <- err
 	}()
 	r.sending = func() error {

@@ -20,8 +20,10 @@ import (
 type Store interface {
 	engine.Store
 	engine.RoomFinder
-	// MessagesAt lists the messages that a room has from one millisecond.
-	MessagesAt(room engine.ID, at engine.Time) ([]engine.Message, error)
+	// MessagesAt lists the messages that a room has from one millisecond, and tells when its next one is.
+	MessagesAt(room engine.ID, at engine.Time) (list []engine.Message, next engine.Time, err error)
+	// UnreadAfter is Unread as if the user had read up to a message.
+	UnreadAfter(room, user, marker engine.ID) (engine.Unread, error)
 	// ExpiredBefore returns the ID below which a room's messages have expired.
 	ExpiredBefore(room engine.ID) (engine.ID, error)
 	// RoleVersion returns the event that has decided a role; zero for a user who was never in the room.
@@ -53,6 +55,16 @@ type Server struct {
 type run struct {
 	log
 	changed map[engine.ID]bool // rooms
+	storing sync.WaitGroup     // the last batch, while the next one is on its way
+	err     error              // of storing a batch. The log may have a gap now
+}
+
+// current returns the run with an origin, if it can go on.
+func (s *Server) current(origin engine.Origin) (*run, error) {
+	if s.run == nil || s.run.origin != origin {
+		return nil, errEnded
+	}
+	return s.run, s.run.err
 }
 
 var errEnded = errors.New("the node has restarted, or another import has begun there")
@@ -84,6 +96,9 @@ func serve[In, Out any](ctx context.Context, s *Server, body io.Reader, do func(
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	if s.run != nil {
+		s.run.storing.Wait()
+	}
 	return encode(do(ctx, in))
 }
 
@@ -151,9 +166,9 @@ func (s *Server) now() engine.Time { return engine.Time(s.Now().UnixMilli()) }
 
 // finish moves read markers past the history, and makes the sessions of changed rooms load them again.
 func (s *Server) finish(ctx context.Context, in finishRequest) (bool, error) {
-	r := s.run
-	if r == nil || r.origin != in.Run {
-		return false, errEnded
+	r, err := s.current(in.Run)
+	if err != nil {
+		return false, err
 	}
 	s.run = nil
 	for _, room := range in.Rooms {
@@ -177,22 +192,38 @@ func (s *Server) markRead(r *run, room engine.ID) error {
 	if err != nil || !last.Origin().Imported() {
 		return ignoreNotFound(err)
 	}
+	unreadAfter := map[engine.ID]bool{} // whether any message counts after a marker; most members have the same
 	for after := (engine.ID{}); ; {
 		members, err := s.Store.Members(room, after, engine.MaxPage)
 		if err != nil || len(members) == 0 {
 			return ignoreNotFound(err)
 		}
 		for _, m := range members {
-			unread, err := s.Store.Unread(room, m.ID)
+			marker, unread, err := s.hasUnread(room, m.ID, unreadAfter)
 			if err != nil {
 				return err
 			}
-			if after = m.ID; unread.Messages == 0 && unread.LastRead.Compare(last) < 0 {
+			if after = m.ID; !unread && marker.Compare(last) < 0 {
 				r.add(s.now(), engine.KindRead, room, m.ID, &engine.Read{Message: last})
 				r.changed[room] = true
 			}
 		}
 	}
+}
+
+func (s *Server) hasUnread(room, user engine.ID, anyAfter map[engine.ID]bool) (marker engine.ID, _ bool, err error) {
+	if marker, err = s.Store.Marker(room, user); err != nil {
+		return marker, false, err
+	}
+	var unread engine.Unread
+	if _, known := anyAfter[marker]; !known {
+		unread, err = s.Store.UnreadAfter(room, engine.ID{}, marker)
+		anyAfter[marker] = unread.Messages > 0
+	}
+	if err == nil && anyAfter[marker] {
+		unread, err = s.Store.Unread(room, user)
+	}
+	return marker, unread.Messages > 0, err
 }
 
 func ignoreNotFound(err error) error {

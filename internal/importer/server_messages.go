@@ -1,6 +1,7 @@
 package importer
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -22,9 +23,10 @@ const (
 type batchWriter struct {
 	*Server
 	*run
-	moments map[moment]map[string]engine.Message // by nonce
-	expired map[engine.ID]engine.ID              // by room
-	pinned  map[engine.ID]map[engine.ID]bool     // by room
+	moments map[moment]map[string]*engine.Message // by nonce
+	empty   map[engine.ID][2]engine.Time          // by room: the store has no message between these
+	expired map[engine.ID]engine.ID               // by room
+	pinned  map[engine.ID]map[engine.ID]bool      // by room
 }
 
 type moment struct {
@@ -35,11 +37,12 @@ type moment struct {
 func (s *Server) addBatch(_ context.Context, in batch) (outcomes []outcome, err error) {
 	w := &batchWriter{
 		Server: s, run: &run{changed: map[engine.ID]bool{}},
-		moments: map[moment]map[string]engine.Message{}, expired: map[engine.ID]engine.ID{}, pinned: map[engine.ID]map[engine.ID]bool{},
+		moments: make(map[moment]map[string]*engine.Message, len(in.Messages)), empty: map[engine.ID][2]engine.Time{},
+		expired: map[engine.ID]engine.ID{}, pinned: map[engine.ID]map[engine.ID]bool{},
 	}
 	if in.Run != 0 {
-		if w.run = s.run; w.run == nil || w.origin != in.Run {
-			return nil, errEnded
+		if w.run, err = s.current(in.Run); err != nil {
+			return nil, err
 		}
 		defer func() {
 			if err != nil { // the log may have a gap now
@@ -60,23 +63,33 @@ func (s *Server) addBatch(_ context.Context, in batch) (outcomes []outcome, err 
 	if in.Run == 0 {
 		return outcomes, nil
 	}
-	return outcomes, s.write(&w.log, len(w.events))
+	if !in.More {
+		return outcomes, s.write(&w.log, len(w.events))
+	}
+	w.storing.Go(func() { w.err = s.write(&w.log, len(w.events)) })
+	return outcomes, nil
 }
 
 // at returns the messages that a room has from one millisecond, by nonce.
-func (w *batchWriter) at(room engine.ID, at engine.Time) (map[string]engine.Message, error) {
+func (w *batchWriter) at(room engine.ID, at engine.Time) (map[string]*engine.Message, error) {
 	if found, ok := w.moments[moment{room, at}]; ok {
 		return found, nil
 	}
-	list, err := w.Store.MessagesAt(room, at)
-	found := make(map[string]engine.Message, len(list))
-	for _, m := range list {
-		found[m.Nonce] = m
+	found := map[string]*engine.Message{}
+	w.moments[moment{room, at}] = found
+	if empty := w.empty[room]; empty[0] < at && at < empty[1] {
+		return found, nil
+	}
+	list, next, err := w.Store.MessagesAt(room, at)
+	if at > w.empty[room][0] { // not the root of a thread
+		w.empty[room] = [2]engine.Time{at, next}
+	}
+	for i := range list {
+		found[list[i].Nonce] = &list[i]
 	}
 	if len(list) > 0 { // what is added sorts after what an earlier run has stored
 		w.stamp = max(w.stamp, list[len(list)-1].ID.Stamp())
 	}
-	w.moments[moment{room, at}] = found
 	return found, err
 }
 
@@ -100,6 +113,7 @@ func (w *batchWriter) message(m *message) (o outcome, err error) {
 		o.Message = present
 		w.addLostFiles(m, now, o.Lacks)
 	} else {
+		stored = new(engine.Message)
 		if stored.ReplyTo, o.Orphan, err = w.parent(m); err != nil {
 			return o, err
 		}
@@ -120,19 +134,19 @@ func (w *batchWriter) message(m *message) (o outcome, err error) {
 
 // addLostFiles finds the files that a stored message still names as lost. Those that have arrived now follow
 // it, because no event adds a file to a message. now has the messages of its millisecond.
-func (w *batchWriter) addLostFiles(m *message, now map[string]engine.Message, lacks []bool) {
+func (w *batchWriter) addLostFiles(m *message, now map[string]*engine.Message, lacks []bool) {
 	first := now[m.Ref.Nonce]
 	if len(m.Files) == 0 || first.Deleted {
 		return
 	}
 	var text strings.Builder
-	for i := 0; !now[partNonce(m.Ref.Nonce, i)].ID.IsZero(); i++ {
+	for i := 0; now[partNonce(m.Ref.Nonce, i)] != nil; i++ {
 		text.WriteString(now[partNonce(m.Ref.Nonce, i)].Body)
 	}
 	for i, f := range m.Files {
 		nonce := fmt.Sprint(m.Ref.Nonce, "-file", i)
-		if lacks[i] = now[nonce].ID.IsZero() && strings.Contains(text.String(), f.Note); lacks[i] && f.Stored != nil {
-			now[nonce] = engine.Message{ID: w.post(m, nonce, first.ReplyTo, nil, []engine.Attachment{*f.Stored})}
+		if lacks[i] = now[nonce] == nil && strings.Contains(text.String(), f.Note); lacks[i] && f.Stored != nil {
+			now[nonce] = &engine.Message{ID: w.post(m, nonce, first.ReplyTo, nil, []engine.Attachment{*f.Stored})}
 		}
 	}
 }
@@ -153,11 +167,11 @@ func (w *batchWriter) parent(m *message) (root engine.ID, missing bool, err erro
 		return root, true, nil
 	}
 	then, err := w.at(m.Room, m.Parent.At)
-	parent, found := then[m.Parent.Nonce]
-	if !parent.ReplyTo.IsZero() { // threads are flat
-		return parent.ReplyTo, false, err
+	parent := then[m.Parent.Nonce]
+	if parent == nil {
+		return root, true, err
 	}
-	return parent.ID, !found, err
+	return cmp.Or(parent.ReplyTo, parent.ID), false, err // threads are flat
 }
 
 // post adds as many posts as the parts and files of a message need, and returns the ID of the first.
@@ -185,7 +199,7 @@ func (w *batchWriter) post(m *message, nonce string, root engine.ID, parts []par
 }
 
 // react adds the reactions that a message lacks. They have its time, so they lose to a removal here.
-func (w *batchWriter) react(m *message, stored engine.Message, old bool) (_ []fate, err error) {
+func (w *batchWriter) react(m *message, stored *engine.Message, old bool) (_ []fate, err error) {
 	fates, emojis := make([]fate, len(m.Reactions)), map[string]bool{}
 	for _, r := range stored.Reactions {
 		emojis[r.Emoji] = true
@@ -212,7 +226,7 @@ func (w *batchWriter) react(m *message, stored engine.Message, old bool) (_ []fa
 	return fates, nil
 }
 
-func (w *batchWriter) pin(m *message, stored engine.Message) (_ fate, err error) {
+func (w *batchWriter) pin(m *message, stored *engine.Message) (_ fate, err error) {
 	pinned, ok := w.pinned[m.Room]
 	if !ok {
 		if pinned, err = pins.In(w.Store, m.Room); err != nil {

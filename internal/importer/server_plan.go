@@ -49,7 +49,7 @@ func (s *Server) plan(ctx context.Context, in planRequest) (plan, error) {
 	if err := s.write(&p.log, writeEvents); err != nil {
 		return plan{}, err
 	}
-	s.run = &run{s.newLog(), map[engine.ID]bool{}}
+	s.run = &run{log: s.newLog(), changed: map[engine.ID]bool{}}
 	p.Run = s.run.origin
 	return p.plan, nil
 }

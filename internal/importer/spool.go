@@ -51,10 +51,11 @@ type spool struct {
 
 	pending []*record.Message
 	size    int
-	ends    []int64 // of the sorted runs in the file
+	ends    []int64    // of the sorted runs in the file
+	written chan error // of the run that is being sorted and written; nil: none
 }
 
-const spoolRunBytes = 24 << 20
+const spoolRunBytes = 12 << 20
 
 // weight estimates the bytes of a message in memory.
 func weight(m *record.Message) int {
@@ -69,26 +70,47 @@ func (s *spool) add(m *record.Message) error {
 	return s.flush()
 }
 
+// flush begins to write a run, when the one before is written.
 func (s *spool) flush() error {
-	slices.SortStableFunc(s.pending, func(a, b *record.Message) int { return a.Time.Compare(b.Time) })
+	if err := s.await(); err != nil {
+		return err
+	}
+	run, written := s.pending, make(chan error, 1)
+	s.pending, s.size, s.written = nil, 0, written
+	go func() { written <- s.write(run) }()
+	return nil
+}
+
+func (s *spool) await() (err error) {
+	if s.written != nil {
+		err, s.written = <-s.written, nil
+	}
+	return err
+}
+
+func (s *spool) close() error { return errors.Join(s.await(), s.file.close()) }
+
+func (s *spool) write(run []*record.Message) error {
+	slices.SortStableFunc(run, func(a, b *record.Message) int { return a.Time.Compare(b.Time) })
 	w := bufio.NewWriterSize(s.file, 256<<10)
 	encoder := gob.NewEncoder(w)
-	for _, m := range s.pending {
+	for _, m := range run {
 		if err := encoder.Encode(m); err != nil {
 			return scratchError(err)
 		}
 	}
-	if err := w.Flush(); err != nil {
+	// Without the sync, one of the node's would have to wait for hundreds of megabytes on the same file system.
+	if err := errors.Join(w.Flush(), s.file.Sync()); err != nil {
 		return scratchError(err)
 	}
 	end, err := s.file.Seek(0, io.SeekCurrent)
-	s.pending, s.size, s.ends = nil, 0, append(s.ends, end)
+	s.ends = append(s.ends, end)
 	return err
 }
 
 // each calls fn for all messages in order.
 func (s *spool) each(fn func(*record.Message) error) error {
-	if err := s.flush(); err != nil {
+	if err := errors.Join(s.flush(), s.await()); err != nil {
 		return err
 	}
 	var runs runHeap
