@@ -23,12 +23,17 @@ var erasureHistories = flag.Int("cluster.erasures", 1, "random histories of Test
 
 var holds = engine.RecordType[bool]{Name: engine.RecordHold}
 
+// modelCluster is some nodes, of which one at a time can be cut off.
+type modelCluster struct {
+	t      *testing.T
+	rng    *rand.Rand
+	nodes  []*node
+	cutOff atomic.Uint64 // the origin of a node without links
+}
+
 // erasureModel is some rooms in which every version of a message has a word of its own.
 type erasureModel struct {
-	t        *testing.T
-	rng      *rand.Rand
-	nodes    []*node
-	cutOff   atomic.Uint64 // the origin of a node without links
+	modelCluster
 	users    []*engine.Identity
 	rooms    []engine.ID
 	messages map[engine.ID]*modelPost // that have not expired
@@ -44,7 +49,7 @@ type modelPost struct {
 	word   string // empty: it is deleted
 }
 
-func (m *erasureModel) add(snapshotAfter uint64) {
+func (m *modelCluster) add(snapshotAfter uint64) {
 	n := openNodeWith(m.t, vfs.NewMem(), func(c *Config) {
 		self := uint64(c.Store.Origin())
 		c.admit = func(peer engine.Origin) bool { cut := m.cutOff.Load(); return cut != self && cut != uint64(peer) }
@@ -58,8 +63,15 @@ func (m *erasureModel) add(snapshotAfter uint64) {
 	eventually(m.t, "linked", linked(m.nodes...))
 }
 
+func (m *modelCluster) cut(away *node) {
+	m.cutOff.Store(uint64(away.cluster.origin))
+	for _, l := range away.cluster.allLinks() {
+		l.fail(errGone)
+	}
+}
+
 // sync heals the partition, and waits until all nodes have the same events. They may differ in dead bytes.
-func (m *erasureModel) sync() {
+func (m *modelCluster) sync() {
 	m.cutOff.Store(0)
 	eventually(m.t, "all at one position", func() bool {
 		return !slices.ContainsFunc(m.nodes, func(n *node) bool { return !n.store.Position().Equal(m.nodes[0].store.Position()) })
@@ -84,11 +96,8 @@ func (m *erasureModel) replace(p *modelPost, word string) {
 // has one writer in a phase, but it may expire elsewhere meanwhile.
 func (m *erasureModel) phase(expiry bool) {
 	t, ctx := m.t, m.t.Context()
-	if away := pick(m.rng, m.nodes).cluster; m.rng.IntN(2) == 0 {
-		m.cutOff.Store(uint64(away.origin))
-		for _, l := range away.allLinks() {
-			l.fail(errGone)
-		}
+	if away := pick(m.rng, m.nodes); m.rng.IntN(2) == 0 {
+		m.cut(away)
 	}
 	known := slices.SortedFunc(maps.Keys(m.messages), engine.ID.Compare)
 	posts, changed, before := maps.Clone(m.messages), map[engine.ID]bool{}, map[engine.ID]engine.Time{}
@@ -235,7 +244,7 @@ func TestErasureModel(t *testing.T) {
 }
 
 func runErasureModel(t *testing.T, rng *rand.Rand) {
-	m := &erasureModel{t: t, rng: rng, messages: map[engine.ID]*modelPost{}}
+	m := &erasureModel{modelCluster: modelCluster{t: t, rng: rng}, messages: map[engine.ID]*modelPost{}}
 	for range 3 {
 		m.add(0)
 	}
