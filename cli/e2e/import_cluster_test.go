@@ -18,6 +18,7 @@ import (
 
 	"github.com/klatch-chat/klatch/engine/client"
 	"github.com/klatch-chat/klatch/internal/testenv"
+	"github.com/klatch-chat/klatch/internal/testenv/s3test"
 )
 
 // importWatcher is a connected client that notes the bodies of messages, and resets.
@@ -142,6 +143,42 @@ func TestImportInCluster(t *testing.T) {
 		n.mustKlatch("admin", "check")
 	}
 	wantHistoryInCopies(t, b, attached)
+}
+
+// TestImportWithABucket imports a file that the export includes, with gossip and on NATS. The other node
+// must serve it without the first, and on NATS so must a node that starts after both are destroyed.
+func TestImportWithABucket(t *testing.T) {
+	testenv.Long(t, "starts clusters")
+	for _, env := range s3test.Env() {
+		name, value, _ := strings.Cut(env, "=")
+		t.Setenv(name, value)
+	}
+	export := slackTree(
+		slackSays(1, "U1", "the minutes", `,"files":[{"id":"F1","name":"minutes.txt","mode":"hosted"}]`),
+		slackSays(2, "U2", "thanks", slackReplyTo(1)),
+	).with(exportTree{"__uploads/F1/minutes.txt": "all agreed"}).zip(t)
+	attached := map[string]string{"minutes.txt": "all agreed"}
+	run := func(t *testing.T, g *group) {
+		a, b := g.nodes[0], g.nodes[1]
+		report := a.importChat(t.TempDir(), export)
+		b.importChat(t.TempDir(), export).wantNothingNew(t)
+		checkImport(t, readChatSource(t, export), report, b.history())
+		destroy(t, a)
+		wantImportedFiles(t, b, attached)
+		b.mustKlatch("admin", "check")
+	}
+	t.Run("gossip", func(t *testing.T) {
+		g := newGroup(t, buildKlatch(t), 2, "--files-bucket", s3test.Start(t))
+		awaitLinks(g)
+		run(t, g)
+	})
+	t.Run("NATS", func(t *testing.T) {
+		s := newNATSSite(t)
+		g := s.group(2)
+		run(t, g)
+		destroy(t, g.nodes[1])
+		wantImportedFiles(t, s.start(""), attached)
+	})
 }
 
 // mapInSpreadsheet enters an account in the table, and saves it with a byte order mark, a title row,
