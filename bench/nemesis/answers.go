@@ -46,6 +46,7 @@ type Message struct {
 	Reactions map[string]int
 	Raw       uint64 // hash of its bytes
 
+	at      int64 // in Unix milliseconds
 	hasFile bool
 	root    string // that it replies to
 	thread  threadSummary

@@ -28,6 +28,7 @@ type Config struct {
 	Faults  int
 	Longest time.Duration // of one fault; 15 s
 	Only    string        // troubles whose name contains it, or one of its parts between |
+	First   Trouble       // comes before the others, if the run has it
 
 	Users int           // 8
 	Pause time.Duration // between the operations of one user, on average; 60 ms

@@ -74,6 +74,12 @@
 // and expired messages, nothing may have gone despite a hold or too early, and klatch admin check must
 // pass. The nodes give their last answers after that erasure.
 //
+// # Imports
+//
+// In the first third of a run, an operator imports a growing Slack export on a random node during each
+// round (import.go). One fault kills the importing node, and repeats the import on another. After a last
+// import every node must show each message once, as the export has it, and as read.
+//
 // # On NATS
 //
 // With Config.NATS the nodes are stateless. Three nats-server processes have sites of their

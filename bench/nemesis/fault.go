@@ -32,19 +32,20 @@ const (
 	Replace Trouble = "leave, new node joins"
 	Rewind  Trouble = "disk restored from a snapshot"
 
-	replaceAll  Trouble = "every node replaced in turn"
-	lateJoin    Trouble = "disk lost, peers answer late"
-	nearlyFull  Trouble = "nearly full disk"
-	truncated   Trouble = "file truncated"
-	flipped     Trouble = "file with a flipped bit"
-	backedUp    Trouble = "backup and restore"
-	killErasing Trouble = "kill -9 during an erasure"
+	replaceAll    Trouble = "every node replaced in turn"
+	lateJoin      Trouble = "disk lost, peers answer late"
+	nearlyFull    Trouble = "nearly full disk"
+	truncated     Trouble = "file truncated"
+	flipped       Trouble = "file with a flipped bit"
+	backedUp      Trouble = "backup and restore"
+	killErasing   Trouble = "kill -9 during an erasure"
+	killImporting Trouble = "kill -9 during an import"
 )
 
 // Troubles is all of them.
 var Troubles = []Trouble{
 	Kill, Wipe, Strand, Pause, Drain, Rolling, Isolate, Deaf, Mute, Hidden, Caged, Unlink, Slow, Lossy, Skew, BadDisk, Full, Replace, Rewind,
-	replaceAll, lateJoin, nearlyFull, truncated, flipped, backedUp, killErasing,
+	replaceAll, lateJoin, nearlyFull, truncated, flipped, backedUp, killErasing, killImporting,
 }
 
 // Fault is one trouble with one node.

@@ -201,6 +201,7 @@ func readMessage(raw json.RawMessage) (Message, error) {
 	var m struct {
 		ID, User, Nonce, Body string
 		Deleted               bool
+		At                    time.Time
 		ReplyTo               string `json:"reply_to"`
 		Thread                threadSummary
 		Attachments           []struct{}
@@ -212,7 +213,7 @@ func readMessage(raw json.RawMessage) (Message, error) {
 	if err := json.Unmarshal(raw, &m); err != nil {
 		return Message{}, err
 	}
-	out := Message{ID: m.ID, User: m.User, Nonce: m.Nonce, Body: m.Body, Deleted: m.Deleted, Raw: hash(string(raw)), hasFile: len(m.Attachments) > 0, root: m.ReplyTo, thread: m.Thread}
+	out := Message{ID: m.ID, User: m.User, Nonce: m.Nonce, Body: m.Body, Deleted: m.Deleted, Raw: hash(string(raw)), at: m.At.UnixMilli(), hasFile: len(m.Attachments) > 0, root: m.ReplyTo, thread: m.Thread}
 	for _, r := range m.Reactions {
 		if out.Reactions == nil {
 			out.Reactions = map[string]int{}

@@ -25,6 +25,7 @@ type fleet struct {
 	webhooks bool     // the binary has them
 	push     bool     // likewise
 	erasure  bool     // likewise
+	imports  bool     // likewise
 }
 
 // openFleet starts the nodes one after the other, each joining those before it.
@@ -37,8 +38,9 @@ func openFleet(ctx context.Context, c Config) (_ *fleet, err error) {
 	if err != nil {
 		return nil, err
 	}
-	f := &fleet{network: network, secret: rand.Text() + rand.Text(), webhooks: hasFlag(c.Binary, "--outbound-allow"), push: hasFlag(c.Binary, "--push-allow")}
-	f.erasure = hasFlag(c.Binary, "--erase-every")
+	f := &fleet{network: network, secret: rand.Text() + rand.Text(), webhooks: hasFlag(c.Binary, "serve", "--outbound-allow"), push: hasFlag(c.Binary, "serve", "--push-allow")}
+	f.erasure = hasFlag(c.Binary, "serve", "--erase-every")
+	f.imports = hasFlag(c.Binary, "admin import", "--people")
 	defer func() {
 		if err != nil {
 			err = errors.Join(err, f.close())

@@ -28,6 +28,7 @@ type History struct {
 
 	webhook *webhookHistory // nil: none
 	erasure erasureHistory
+	imports importHistory
 
 	unnotified               []string
 	mentions, repeatedPushes int

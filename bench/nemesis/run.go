@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"math/rand/v2"
+	"path/filepath"
 	"slices"
 	"sync"
 	"time"
@@ -56,6 +57,7 @@ type run struct {
 	warden    *warden
 	receiver  *receiver  // nil: the binary has no webhooks
 	archivist *archivist // nil: it cannot erase
+	migrator  *migrator  // nil: it cannot import
 	users     []*user
 	sessions  []*session // of every user, which the user writes through
 	seconds   []*session // of some users, who only listen with it
@@ -82,6 +84,12 @@ func (r *run) run(ctx context.Context) (*Answers, error) {
 		r.archivist = &archivist{user: user{name: "archivist", fleet: r.fleet, rec: r.rec}}
 		if err := r.archivist.open(ctx); err != nil {
 			return nil, fmt.Errorf("open the rooms with retention: %w", err)
+		}
+	}
+	if r.fleet.imports {
+		r.migrator = &migrator{user: user{name: "migrator", fleet: r.fleet, rec: r.rec}, dir: filepath.Join(r.config.Dir, "import")}
+		if err := r.migrator.open(ctx); err != nil {
+			return nil, fmt.Errorf("prepare the imports: %w", err)
 		}
 	}
 	if err := r.warden.open(ctx, r.fleet, r.users); err != nil {
@@ -116,6 +124,10 @@ func (r *run) run(ctx context.Context) (*Answers, error) {
 		return nil, err
 	}
 	r.last(r.warden.converge(ctx, r.fleet))
+	if r.migrator != nil {
+		r.last(r.migrator.settle(ctx))
+		r.progress("imported")
+	}
 	r.last(bot.settle(ctx))
 	if r.fleet.push {
 		r.last(caller.settle(ctx))
@@ -184,10 +196,11 @@ const failuresTaken = 3
 // torment does one round of faults after the other.
 func (r *run) torment(ctx context.Context) {
 	s := newSchedule(r.config)
-	strikes := &strikes{fleet: r.fleet, warden: r.warden, sessions: slices.Concat(r.sessions, r.seconds), archivist: r.archivist}
+	strikes := &strikes{fleet: r.fleet, warden: r.warden, sessions: slices.Concat(r.sessions, r.seconds), archivist: r.archivist, migrator: r.migrator}
 	failed := 0
 	for done := 0; r.rec.now() < r.config.Time || done < r.config.Faults; {
 		round := s.next()
+		r.planImports(&round, done)
 		if r.round(ctx, strikes, round) != nil {
 			failed++
 			r.last(strikes.revive(ctx))
@@ -210,6 +223,9 @@ func (r *run) round(ctx context.Context, s *strikes, round round) error {
 			errs[i] = s.strike(ctx, f)
 			struck[i].Healed = r.rec.now()
 		})
+	}
+	if round.imports {
+		all.Go(func() { _ = s.migrator.bring(ctx, r.fleet.any(), fewMessages, round.faults[0].For+requestLimit) }) // a fault may stop it
 	}
 	all.Wait()
 	err := errors.Join(errs...)

@@ -23,8 +23,9 @@ type schedule struct {
 
 // round is some faults at a time, and the quiet after it.
 type round struct {
-	faults []Fault
-	rest   time.Duration
+	faults  []Fault
+	rest    time.Duration
+	imports bool // an import begins with the faults
 }
 
 // joinDelay is longer than a node that has data waits for its peers before it serves alone.
@@ -46,6 +47,9 @@ func newSchedule(c Config) *schedule {
 	if c.Nodes == 1 {
 		s.only = slices.DeleteFunc(s.only, needsOthers)
 	}
+	if slices.Contains(s.only, c.First) {
+		s.deck = []Trouble{c.First}
+	}
 	return s
 }
 
@@ -61,7 +65,7 @@ func (c Config) troubles() []Trouble {
 func needsOthers(t Trouble) bool {
 	switch t {
 	case Wipe, Strand, Isolate, Deaf, Mute, Hidden, Caged, Unlink, Slow, Lossy, Replace, Rewind,
-		replaceAll, lateJoin, nearlyFull, truncated, flipped:
+		replaceAll, lateJoin, nearlyFull, truncated, flipped, killImporting:
 		return true
 	}
 	return false
@@ -110,7 +114,7 @@ func (s *schedule) draw() Trouble {
 func (s *schedule) fault(t Trouble, victim int) Fault {
 	f := Fault{Trouble: t, Victim: victim, For: s.between(time.Second, min(s.longest, 6*time.Second))}
 	switch t {
-	case Kill, killErasing, Wipe, Drain, Rolling, Replace:
+	case Kill, killErasing, killImporting, Wipe, Drain, Rolling, Replace:
 		f.For = s.between(0, min(s.longest, 3*time.Second)) // that it is away
 	case lateJoin:
 		f.For = joinDelay

@@ -30,7 +30,7 @@ const (
 var (
 	// Of gossip's troubles, those of files on a node's disk and of leaving do not apply. Firewalls
 	// between nodes affect only forwarded requests, which Unlink covers.
-	statelessTroubles = []Trouble{Kill, Wipe, Strand, Pause, Drain, Isolate, Deaf, Mute, Unlink, Slow, Lossy, Skew, BadDisk, Full, Rewind, lateJoin, backedUp, killErasing}
+	statelessTroubles = []Trouble{Kill, Wipe, Strand, Pause, Drain, Isolate, Deaf, Mute, Unlink, Slow, Lossy, Skew, BadDisk, Full, Rewind, lateJoin, backedUp, killErasing, killImporting}
 	brokerTroubles    = []Trouble{brokerKill, brokerWipe, brokerPause, brokerIsolate, brokerHidden, brokerCut, brokerSlow}
 	clusterTroubles   = []Trouble{twoKilled, allKilled, twoPaused, allSplit, allHidden, brokerRolling, destroyAll, destroyUnsaved, destroyEarly}
 

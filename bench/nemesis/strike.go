@@ -18,6 +18,7 @@ type strikes struct {
 	warden    *warden
 	sessions  []*session
 	archivist *archivist // nil: the binary cannot erase
+	migrator  *migrator  // nil: it cannot import
 }
 
 // strike does one fault from its beginning to its healing. An error is a node
@@ -38,6 +39,8 @@ func (s *strikes) strike(ctx context.Context, f Fault) error {
 			return s.away(ctx, n, f.For, n.kill)
 		}
 		return s.away(ctx, n, f.For, func() error { return s.archivist.killErasing(ctx, n) })
+	case killImporting:
+		return s.away(ctx, n, f.For, func() error { return s.migrator.killImporting(ctx, n) })
 	case Wipe:
 		return s.loseDisk(ctx, n, f.For, func() error { s.warden.lastWrite(ctx, n); return n.kill() })
 	case replaceAll:

@@ -42,6 +42,7 @@ const (
 
 	badErasure   Crime = "bad erasure"
 	damagedStore Crime = "damaged store"
+	badImport    Crime = "bad import"
 )
 
 // crimes is all of them, in the order of reports, with what they mean.
@@ -77,6 +78,7 @@ var crimes = []struct {
 	{unnotified, "a mention whose notification never reached the push service, or one that is not valid"},
 	{badErasure, "deleted or expired text on a disk after the last erasure; a message that went despite a hold, or before its time"},
 	{damagedStore, "a finding of klatch admin check in a store"},
+	{badImport, "an imported message that is missing, doubled or unread, or has another author, time, thread, reaction or pin than in the export"},
 	{noQuorum, "on NATS: a write that was acknowledged without a majority of the brokers, or not as majority"},
 }
 

@@ -10,6 +10,7 @@ import (
 	"net"
 	"net/http"
 	"os/exec"
+	"strings"
 	"sync"
 	"time"
 
@@ -44,9 +45,9 @@ type receiver struct {
 	repeats    int
 }
 
-// hasFlag reports whether a binary serves with a flag; that of an older commit may not.
-func hasFlag(binary, flag string) bool {
-	help, _ := exec.Command(binary, "serve", "--help").Output()
+// hasFlag reports whether a command of a binary has a flag; that of an older commit may not.
+func hasFlag(binary, command, flag string) bool {
+	help, _ := exec.Command(binary, append(strings.Fields(command), "--help")...).Output()
 	return bytes.Contains(help, []byte(flag))
 }
 
