@@ -147,6 +147,17 @@ func TestRefusals(t *testing.T) {
 	}
 }
 
+func TestWrongChecksumNamesTheRemedy(t *testing.T) {
+	packed := zipOf(t, "users.json")
+	packed[bytes.LastIndex(packed, []byte("users.json"))-30]++ // the checksum in the directory
+	_, err := fs.ReadFile(open(t, save(t, "export.zip", packed)), "users.json")
+	wantError(t, err, "download or copy it again")
+	packed = zipOf(t, "users.json")
+	packed[bytes.Index(packed, []byte("users.jsonusers.json"))+10]++ // the content
+	_, err = fs.ReadFile(open(t, save(t, "export.zip", packed)), "users.json")
+	wantError(t, err, "download or copy it again")
+}
+
 func TestUndeclaredEntriesCount(t *testing.T) {
 	l := zipLimits
 	l.entries = 10

@@ -100,9 +100,13 @@ func (l limits) load(f io.ReaderAt, size int64) ([]*zip.File, error) {
 	case m.err != nil:
 		return nil, m.err
 	case err != nil && !errors.Is(err, zip.ErrInsecurePath):
-		return nil, fmt.Errorf("the zip is truncated or damaged (%w): download or copy it again", err)
+		return nil, damaged(err)
 	}
 	return r.File, nil
+}
+
+func damaged(err error) error {
+	return fmt.Errorf("the zip is truncated or damaged (%w): download or copy it again", err)
 }
 
 // declaredEntries returns the number of entries that the end of a zip states, or 0.
@@ -231,7 +235,7 @@ func (z zipped) Open(name string) (fs.File, error) {
 	e := z.entries[name]
 	content, err := e.file.Open()
 	if err != nil {
-		return nil, &fs.PathError{Op: "open", Path: name, Err: err}
+		return nil, &fs.PathError{Op: "open", Path: name, Err: damaged(err)}
 	}
 	return openEntry{content, e}, nil
 }
@@ -239,6 +243,14 @@ func (z zipped) Open(name string) (fs.File, error) {
 type openEntry struct {
 	io.ReadCloser
 	entry *entry
+}
+
+func (f openEntry) Read(b []byte) (int, error) {
+	n, err := f.ReadCloser.Read(b)
+	if err != nil && err != io.EOF {
+		err = damaged(err)
+	}
+	return n, err
 }
 
 func (f openEntry) Stat() (fs.FileInfo, error) { return f.entry, nil }
