@@ -203,6 +203,12 @@ check-stale:
 check-lists:
 	@go test ./web -run TestAdminLists -admin.accounts 100000 -timeout 30m -v
 
+# The speed of an import of a million messages, and kill -9 halfway through one.
+.PHONY: check-import
+check-import:
+	@go test ./cli/e2e -run TestImportSpeed -import.speed 1000000 -timeout 30m -v
+	go test ./cli/e2e -run TestImportInterrupted -import.posts 1000000 -parallel 1 -timeout 60m -v
+
 # What each route costs in a store of a million messages, by Pebble's own counters.
 check-queries:
 	@go test ./cli/node -run TestQueryCosts -queries.rooms 1000 -queries.messages 1000000 -timeout 60m -v

@@ -10,6 +10,7 @@ import (
 	"maps"
 	"math/rand/v2"
 	"net/url"
+	"strings"
 	"testing"
 	"time"
 
@@ -20,12 +21,7 @@ import (
 	"github.com/klatch-chat/klatch/storage"
 )
 
-var (
-	importHistories = flag.Int("cluster.imports", 2, "random histories of TestImportModel")
-	// Of a message that both sides of a partition import, one copy is hidden. Replies to that copy, its
-	// reactions and its deletion do not pass to the other, so the test fails with this flag.
-	importTwins = flag.Bool("cluster.twins", false, "in TestImportModel, also reply to and change messages that both sides of a partition import")
-)
+var importHistories = flag.Int("cluster.imports", 2, "random histories of TestImportModel")
 
 var (
 	importPeople = []string{"ann", "bob", "cy"} // cy writes nothing after the import, and reads nothing
@@ -78,12 +74,26 @@ func (m *importModel) grow() {
 	}
 }
 
-// bring imports the export on a node. before runs ahead of each step after the plan, and may interrupt it.
-func (m *importModel) bring(n *node, before func(step int) error) {
+// bring imports the export on a node, and is interrupted after some messages unless they are all. With cut the
+// node is cut off before its first message.
+func (m *importModel) bring(n *node, reached int, cut bool) {
+	alone := false
 	server := &importer.Server{
 		Engine: n.Engine, Store: n.store, Now: time.Now, MaxMessage: n.MaxMessage(),
-		Apply: func(ctx context.Context, events []*engine.Event) error { _, err := n.Apply(ctx, events); return err },
-		Flush: func(context.Context) error { return nil },
+		Apply: func(ctx context.Context, events []*engine.Event) error {
+			if cut && !alone && events[0].Kind == engine.KindPosted {
+				m.cut(n)
+				alone = true
+			}
+			_, err := n.Apply(ctx, events)
+			return err
+		},
+		Flush: func(ctx context.Context) error {
+			if alone {
+				return nil
+			}
+			return n.cluster.Flush(ctx)
+		},
 	}
 	x, err := importer.NewExport(importer.Options{Format: "test"})
 	check(m.t, err)
@@ -94,26 +104,17 @@ func (m *importModel) bring(n *node, before func(step int) error) {
 	for _, room := range importRooms {
 		check(m.t, x.Room(room))
 	}
-	for _, post := range m.export {
+	for _, post := range m.export[:reached] {
 		check(m.t, x.Message(post))
 	}
-	steps := 0
 	_, err = x.Run(m.t.Context(), importer.Target{Node: func(ctx context.Context, step string, query url.Values, body io.Reader) (io.ReadCloser, error) {
-		if steps++; steps > 1 {
-			if err := before(steps - 1); err != nil {
-				return nil, err
-			}
+		if reached < len(m.export) && strings.HasPrefix(step, "finish") {
+			return nil, errInterrupted
 		}
 		response, err := server.Serve(ctx, step, query, body)
 		return io.NopCloser(bytes.NewReader(response)), err
 	}})
-	reached := len(m.export)
-	if errors.Is(err, errInterrupted) {
-		reached = 0
-		if count := x.Report.Counts[chat.KindMessage]; count != nil {
-			reached = count.Imported + count.Present
-		}
-	} else {
+	if !errors.Is(err, errInterrupted) {
 		check(m.t, err)
 	}
 	for ; m.done < reached; m.done++ {
@@ -184,31 +185,23 @@ func (m *importModel) act(n *node, first int, changed map[string]bool) {
 	}
 }
 
-// phase imports a later export on two nodes, one after the other. Either run may be interrupted.
-// With split the first node is cut off after its plan, for which it needs a majority, so both import the same.
+// phase imports a later export on two nodes, one after the other. Either run may be interrupted. With split the
+// first node is cut off before its first message, so both import the same. Its users leave those copies alone:
+// they will be hidden, with what refers to them.
 func (m *importModel) phase(split bool) {
-	const perBatch = 170 // messages, roughly: interruptions should come among the new ones
-	order, changed, agreed, stop := m.rng.Perm(len(m.nodes)), map[string]bool{}, m.done, 0
-	safe := split && !*importTwins // both import the same messages, and users leave those alone
+	order, changed, first := m.rng.Perm(len(m.nodes)), map[string]bool{}, m.done
 	for i, at := range order[:2] {
-		if i == 0 || !safe {
-			m.grow()
-			stop = 1 + m.done/perBatch + m.rng.IntN(5) // may be after the end
+		m.grow()
+		n, shared, alone := m.nodes[at], m.done, split && i == 0
+		m.bring(n, min(len(m.export), first+1+m.rng.IntN(250)), alone)
+		if !alone {
+			shared = m.done
 		}
-		n := m.nodes[at]
-		m.bring(n, func(step int) error {
-			if split && i == 0 && step == 1 {
-				m.cut(n)
-			}
-			if step == stop {
-				return errInterrupted
-			}
-			return nil
-		})
-		if !safe {
-			agreed = m.done
-		}
-		m.act(n, agreed, changed)
+		m.act(n, shared, changed)
+	}
+	if m.sync(); split { // replaces the replies with which the first run had got further
+		m.bring(pick(m.rng, m.nodes), len(m.export), false)
+		m.sync()
 	}
 }
 
@@ -265,10 +258,9 @@ func TestImportModel(t *testing.T) {
 			for range 3 {
 				m.add(0)
 			}
-			const phases = 4 // each cut doubles the time until nodes dial again
+			const phases = 3 // each cut doubles the time until nodes dial again
 			for phase := range uint64(phases) {
 				m.phase(phase != (seed+1)%phases) // linked nodes take a second to pass an import on
-				m.sync()
 				eventually(t, "linked", linked(m.nodes...))
 				for _, n := range m.nodes {
 					m.compare(n)

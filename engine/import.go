@@ -1,6 +1,7 @@
 package engine
 
 import (
+	"math"
 	"math/rand/v2"
 	"slices"
 )
@@ -21,8 +22,21 @@ const importPrefix = 0x696d7074
 // RecordImported is the type of the record with which an import ends its work in a room.
 const RecordImported = "import.done"
 
-// NewImportOrigin returns a random origin for imported events.
-func NewImportOrigin() Origin { return importPrefix<<32 | Origin(rand.Uint32()) }
+// NewImportOrigin returns a random origin for imported events. It is below those of the imports in a
+// position, so that of two copies of a message the later run's is shown. After about 4,000 it is any.
+func NewImportOrigin(after Position) Origin {
+	const step = 1 << 21
+	lowest := Origin(importPrefix<<32 | math.MaxUint32)
+	for o := range after.All() {
+		if o.Imported() {
+			lowest = min(lowest, o)
+		}
+	}
+	if o := lowest - 1 - rand.N[Origin](step); o.Imported() {
+		return o
+	}
+	return importPrefix<<32 | Origin(rand.Uint32())
+}
 
 // Imported reports whether the events of an origin come from another chat.
 func (o Origin) Imported() bool { return o>>32 == importPrefix }

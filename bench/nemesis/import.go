@@ -16,7 +16,7 @@ import (
 // How many messages the export gains before an import.
 const (
 	fewMessages  = 50
-	manyMessages = 1000 // several batches, so that a kill comes between two
+	manyMessages = 3000 // several batches, so that a kill comes between two
 )
 
 // The export's public and private channel, and its people. The first person is mapped to the migrator.
@@ -38,10 +38,7 @@ type migrator struct {
 // importHistory is what the migrator has done and found.
 type importHistory struct {
 	runs, finished, interrupted, messages int
-	// strays are replies to the hidden copy of a root that two nodes have imported without contact. That
-	// is a known defect: their thread does not show them.
-	strays int
-	wrong  []string
+	wrong                                 []string
 }
 
 // imported is a message of the export.
@@ -188,11 +185,10 @@ func (m *migrator) settle(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, convergePatience)
 	defer cancel()
 	return m.fleet.each(func(n *node) error {
-		var strays int
 		// An import has its own origins, so the warden's marks do not show that it has arrived.
-		err := poll(ctx, 200*time.Millisecond, func() (err error) { strays, err = m.compare(ctx, n); return err })
+		err := poll(ctx, 200*time.Millisecond, func() error { return m.compare(ctx, n) })
 		m.note(func(h *importHistory) {
-			if h.strays = max(h.strays, strays); err != nil {
+			if err != nil {
 				h.wrong = append(h.wrong, fmt.Sprintf("node %d: %v", n.index, err))
 			}
 		})
@@ -201,19 +197,19 @@ func (m *migrator) settle(ctx context.Context) error {
 }
 
 // compare returns the first difference between a node and the export.
-func (m *migrator) compare(ctx context.Context, n *node) (strays int, _ error) {
+func (m *migrator) compare(ctx context.Context, n *node) error {
 	for i, room := range importRooms {
-		got, hidden, err := m.read(ctx, n, room)
+		got, err := m.read(ctx, n, room)
 		if err != nil {
-			return 0, err
+			return err
 		}
 		for j, message := range got {
 			if want := exported(2*j + i); message != want {
-				return 0, fmt.Errorf("message %d is %+v, want %+v", j, message, want)
+				return fmt.Errorf("message %d is %+v, want %+v", j, message, want)
 			}
 		}
-		if strays += hidden; len(got) != m.size/2 {
-			return 0, fmt.Errorf("%s has %d messages, want %d", room, len(got), m.size/2)
+		if len(got) != m.size/2 {
+			return fmt.Errorf("%s has %d messages, want %d", room, len(got), m.size/2)
 		}
 	}
 	var joined struct {
@@ -226,32 +222,29 @@ func (m *migrator) compare(ctx context.Context, n *node) (strays int, _ error) {
 	a, err := n.must(ctx, request{method: http.MethodGet, path: "/rooms?filter=joined", token: m.token}, &joined)
 	for _, r := range joined.Items {
 		if r.Unread > 0 || r.Mentions > 0 || r.Private != (r.Name == importRooms[1]) {
-			return 0, fmt.Errorf("%s is unread, or has other access: %s", r.Name, a.body)
+			return fmt.Errorf("%s is unread, or has other access: %s", r.Name, a.body)
 		}
 	}
-	return strays, err
+	return err
 }
 
-// read returns the messages of a room in order, and how many of them are strays.
-func (m *migrator) read(ctx context.Context, n *node, room string) (list []imported, strays int, _ error) {
+// read returns the messages of a room in order.
+func (m *migrator) read(ctx context.Context, n *node, room string) (list []imported, _ error) {
 	w, shown := &warden{user: &m.user}, &NodeAnswers{Rooms: map[string][]Message{}, Documents: map[string]string{}, pins: map[string]bool{}}
 	var members struct {
 		Items []struct{ ID, Username string }
 	}
 	_, err := n.must(ctx, request{method: http.MethodGet, path: "/rooms/" + room + "/members", token: m.token}, &members)
 	if err = errors.Join(err, w.history(ctx, n, room, shown), w.readPins(ctx, n, room, shown)); err != nil {
-		return nil, 0, err
+		return nil, err
 	}
-	names, times, ids := map[string]string{}, map[string]int64{}, byID(shown.Rooms[room])
+	names, times := map[string]string{}, map[string]int64{}
 	for _, member := range members.Items {
 		names[member.ID] = member.Username
 	}
-	stamp := func(id string) string { return id[:max(0, len(id)-originLength)] } // the same for both copies
 	for _, s := range shown.Rooms[room] {
-		if times[stamp(s.ID)] = s.at; s.root != "" && ids[s.root] == nil {
-			strays++
-		}
-		list = append(list, imported{room, names[s.User], s.Body, s.at, times[stamp(s.root)], s.Reactions["👍"], shown.pins[s.ID]})
+		times[s.ID] = s.at
+		list = append(list, imported{room, names[s.User], s.Body, s.at, times[s.root], s.Reactions["👍"], shown.pins[s.ID]})
 	}
-	return list, strays, nil
+	return list, nil
 }

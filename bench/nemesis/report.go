@@ -69,7 +69,7 @@ func (r *Result) crimes(b *strings.Builder) {
 		fmt.Fprintf(b, "%d erasures were ordered, and kill -9 interrupted %d on purpose; they had to remove %d deleted and up to %d expired messages. ", h.orders, h.interrupted, h.deleted, h.expired)
 	}
 	if h := r.History.imports; h.runs > 0 {
-		fmt.Fprintf(b, "%d of %d imports exited 0, and kill -9 interrupted %d on purpose; they had %d messages, of which %d reply to a hidden copy. ", h.finished, h.runs, h.interrupted, h.messages, h.strays)
+		fmt.Fprintf(b, "%d of %d imports exited 0, and kill -9 interrupted %d on purpose; they had %d messages. ", h.finished, h.runs, h.interrupted, h.messages)
 	}
 	if h := r.History.webhook; h != nil {
 		fmt.Fprintf(b, "The webhook delivered %d events and repeated %d; %d posts were checked against one that their node had. ", len(h.deliveries), h.repeats, v.deliveriesOrdered)

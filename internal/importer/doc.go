@@ -24,7 +24,12 @@
 //
 // The store is the only state. Accounts and rooms have IDs derived from their keys in the export, and
 // records name those that went into existing ones. A message has a nonce derived from its key, and is
-// found by room and millisecond. If two nodes without contact import the same message, the nonce hides one.
+// found by room and millisecond.
+//
+// A node may fail with messages that no other has yet, and return after another has imported them again. The
+// nonce then hides one copy of each, and with it whatever refers to that copy. So a later run has a lower
+// origin, which keeps the copies that people have seen. If the failed run had got further, its last replies
+// belong to hidden roots: the next run replaces them.
 //
 // # Rejected alternatives
 //

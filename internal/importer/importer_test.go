@@ -149,7 +149,7 @@ func TestInterruptedAndRepeated(t *testing.T) {
 		rng, s := rand.New(rand.NewPCG(seed, 0)), newSite(t)
 		c := chat{people: []string{"ann", "bob"}, rooms: []record.Room{room("a", record.Public), room("b", record.Private, "ann", "bob")}}
 		parents, roots := map[string]string{}, map[string][]record.Message{}
-		for i := range 1500 {
+		for i := range 6000 {
 			m := say(c.rooms[rng.IntN(2)].Key, c.people[rng.IntN(2)], i/3, fmt.Sprint(i))
 			if m.Key = m.Text; len(roots[m.Room]) > 0 && rng.IntN(4) == 0 {
 				root := roots[m.Room][rng.IntN(len(roots[m.Room]))]
@@ -162,7 +162,7 @@ func TestInterruptedAndRepeated(t *testing.T) {
 			}
 			c.messages = append(c.messages, m)
 		}
-		for _, n := range []int{600, 1100, 1500} {
+		for _, n := range []int{2400, 4400, 6000} {
 			part := c
 			part.messages = slices.Clone(c.messages[:n])
 			slices.SortStableFunc(part.messages, func(a, b record.Message) int { return strings.Compare(a.Room, b.Room) })
@@ -173,8 +173,8 @@ func TestInterruptedAndRepeated(t *testing.T) {
 		s.steps = -1
 		s.bring(c)
 		again := s.bring(c)
-		wantCount(t, again, record.KindMessage, Count{Present: 1500})
-		wantCount(t, again, record.KindReaction, Count{Present: 300})
+		wantCount(t, again, record.KindMessage, Count{Present: 6000})
+		wantCount(t, again, record.KindReaction, Count{Present: 1200})
 		got, bodies := map[string]engine.Message{}, map[engine.ID]string{}
 		for _, m := range slices.Concat(s.history("a"), s.history("b")) {
 			got[m.Body], bodies[m.ID] = m, m.Body
@@ -343,4 +343,38 @@ func TestDryRunAndFutureStoreNothing(t *testing.T) {
 	if s.wantBodies("a", "old"); s.Engine.Newest().Time().Std().After(time.Now().Add(time.Minute)) {
 		t.Error("the clock has moved")
 	}
+}
+
+// TestReturnOfAFailedNode imports on one node, then less of the export on another that lacks those messages.
+func TestReturnOfAFailedNode(t *testing.T) {
+	c := chat{people: []string{"ann"}, rooms: []record.Room{room("tea", record.Public)}}
+	for i, text := range []string{"root", "first reply", "second reply"} {
+		if c.messages = append(c.messages, say("tea", "ann", i, text)); i > 0 {
+			c.messages[i].Parent = at(0)
+		}
+	}
+	failed, other := newSite(t), newSite(t)
+	var late []*engine.Event
+	apply := failed.Apply
+	failed.Apply = func(ctx context.Context, events []*engine.Event) (err error) {
+		if len(late) > 0 || events[0].Kind == engine.KindPosted {
+			late = append(late, events...)
+		} else {
+			err = other.Apply(ctx, events)
+		}
+		return errors.Join(err, apply(ctx, events))
+	}
+	failed.bring(c)
+	other.bring(chat{c.people, c.rooms, c.messages[:2]})
+	root := other.history("tea")[0]
+	if err := other.Apply(t.Context(), late); err != nil {
+		t.Fatal(err)
+	}
+
+	wantCount(t, other.bring(c), record.KindMessage, Count{Imported: 1, Present: 2})
+	other.wantBodies("tea", "root", "first reply", "second reply")
+	if now := other.history("tea")[0]; now.ID != root.ID || now.Thread == nil || now.Thread.Replies != 2 {
+		t.Errorf("the root is %+v, with the thread %+v; want %s with two replies", now, now.Thread, root.ID)
+	}
+	wantCount(t, other.bring(c), record.KindMessage, Count{Present: 3})
 }

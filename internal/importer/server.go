@@ -57,6 +57,32 @@ type run struct {
 	changed map[engine.ID]bool // rooms
 	storing sync.WaitGroup     // the last batch, while the next one is on its way
 	err     error              // of storing a batch. The log may have a gap now
+	opening log                // its first event, until there are others
+}
+
+// recordBegun is the type of a record that only makes the origin of a run known.
+const recordBegun = "import.begun"
+
+func (s *Server) newRun() *run {
+	r := &run{log: s.newLog(), changed: map[engine.ID]bool{}}
+	r.add(0, engine.KindRecordSet, engine.ID{}, engine.ID{}, &engine.RecordSet{Type: recordBegun, Value: "true"})
+	r.opening, r.events = r.log, nil
+	return r
+}
+
+// announce tells the cluster of a run before it stores anything else. A run on another node then takes a
+// lower origin, also if it lacks the last events of this one.
+func (s *Server) announce(ctx context.Context, r *run) error {
+	if len(r.events) == 0 || len(r.opening.events) == 0 {
+		return nil
+	}
+	if err := s.write(&r.opening, 1); err != nil {
+		return err
+	}
+	if err := s.Flush(ctx); err != nil || s.Engine.CatchUp(ctx) {
+		return err
+	}
+	return errAlone
 }
 
 // current returns the run with an origin, if it can go on.
@@ -67,7 +93,10 @@ func (s *Server) current(origin engine.Origin) (*run, error) {
 	return s.run, s.run.err
 }
 
-var errEnded = errors.New("the node has restarted, or another import has begun there")
+var (
+	errEnded = errors.New("the node has restarted, or another import has begun there")
+	errAlone = errors.New("the node cannot reach enough of its cluster to know what was imported before: see klatch cluster members")
+)
 
 // Serve carries out one step of a Node, and returns the response.
 func (s *Server) Serve(ctx context.Context, step string, query url.Values, body io.Reader) ([]byte, error) {
@@ -120,16 +149,19 @@ type log struct {
 
 func (s *Server) newLog() log {
 	for {
-		if o := engine.NewImportOrigin(); s.Store.Position().Seq(o) == 0 {
+		if o := engine.NewImportOrigin(s.Store.Position()); s.Store.Position().Seq(o) == 0 {
 			return log{origin: o}
 		}
 	}
 }
 
-// add adds an event that happened at a time, or right after the one before it, and returns its ID.
+// next returns the stamp for an event that happened at a time, or right after the one before it.
+func (l *log) next(at engine.Time) engine.Stamp { return max(l.stamp+1, engine.StampAt(at.Std())) }
+
+// add adds an event, and returns its ID.
 func (l *log) add(at engine.Time, kind engine.Kind, room, user engine.ID, payload any) engine.ID {
 	l.seq++
-	l.stamp = max(l.stamp+1, engine.StampAt(at.Std()))
+	l.stamp = l.next(at)
 	l.events = append(l.events, &engine.Event{Origin: l.origin, Seq: l.seq, Stamp: l.stamp, Kind: kind, Room: room, User: user, Payload: payload})
 	return engine.MakeID(l.stamp, l.origin)
 }
@@ -172,7 +204,10 @@ func (s *Server) finish(ctx context.Context, in finishRequest) (bool, error) {
 	}
 	s.run = nil
 	for _, room := range in.Rooms {
-		if err := errors.Join(s.markRead(r, room), s.write(&r.log, writeEvents), ctx.Err()); err != nil {
+		if err := errors.Join(s.markRead(r, room), s.announce(ctx, r), ctx.Err()); err != nil {
+			return false, err
+		}
+		if err := s.write(&r.log, writeEvents); err != nil {
 			return false, err
 		}
 	}

@@ -23,6 +23,7 @@ const (
 type batchWriter struct {
 	*Server
 	*run
+	newest  engine.Stamp                          // of the stored messages that it has met; new ones sort after them
 	moments map[moment]map[string]*engine.Message // by nonce
 	empty   map[engine.ID][2]engine.Time          // by room: the store has no message between these
 	expired map[engine.ID]engine.ID               // by room
@@ -34,7 +35,7 @@ type moment struct {
 	at   engine.Time
 }
 
-func (s *Server) addBatch(_ context.Context, in batch) (outcomes []outcome, err error) {
+func (s *Server) addBatch(ctx context.Context, in batch) (outcomes []outcome, err error) {
 	w := &batchWriter{
 		Server: s, run: &run{changed: map[engine.ID]bool{}},
 		moments: make(map[moment]map[string]*engine.Message, len(in.Messages)), empty: map[engine.ID][2]engine.Time{},
@@ -63,6 +64,9 @@ func (s *Server) addBatch(_ context.Context, in batch) (outcomes []outcome, err 
 	if in.Run == 0 {
 		return outcomes, nil
 	}
+	if err := s.announce(ctx, w.run); err != nil {
+		return nil, err
+	}
 	if !in.More {
 		return outcomes, s.write(&w.log, len(w.events))
 	}
@@ -87,8 +91,8 @@ func (w *batchWriter) at(room engine.ID, at engine.Time) (map[string]*engine.Mes
 	for i := range list {
 		found[list[i].Nonce] = &list[i]
 	}
-	if len(list) > 0 { // what is added sorts after what an earlier run has stored
-		w.stamp = max(w.stamp, list[len(list)-1].ID.Stamp())
+	if len(list) > 0 {
+		w.newest = max(w.newest, list[len(list)-1].ID.Stamp())
 	}
 	return found, err
 }
@@ -108,15 +112,18 @@ func (w *batchWriter) message(m *message) (o outcome, err error) {
 	if err != nil {
 		return o, err
 	}
+	root, orphan, err := w.parent(m)
+	if err != nil {
+		return o, err
+	}
 	stored, ok := now[m.Ref.Nonce]
-	if o.Lacks = make([]bool, len(m.Files)); ok {
-		o.Message = present
-		w.addLostFiles(m, now, o.Lacks)
+	if ok = ok && !w.replaces(stored, root); ok {
+		o.Message, o.Lacks = present, w.addLostFiles(m, now)
 	} else {
-		stored = new(engine.Message)
-		if stored.ReplyTo, o.Orphan, err = w.parent(m); err != nil {
-			return o, err
+		if stored == nil {
+			w.stamp = max(w.stamp, w.newest)
 		}
+		stored, o.Orphan, o.Lacks = &engine.Message{ReplyTo: root}, orphan, make([]bool, len(m.Files))
 		var files []engine.Attachment
 		for i, f := range m.Files {
 			if o.Lacks[i] = true; f.Stored != nil {
@@ -132,12 +139,21 @@ func (w *batchWriter) message(m *message) (o outcome, err error) {
 	return o, err
 }
 
+// replaces reports whether a stored reply needs a new copy, which hides it by a lower ID. That is so if two
+// nodes have imported its root, and it belongs to the copy that is hidden now.
+func (w *batchWriter) replaces(stored *engine.Message, root engine.ID) bool {
+	if root.IsZero() || stored.ReplyTo.IsZero() || stored.ReplyTo == root || stored.Deleted || stored.EditedAt != 0 {
+		return false
+	}
+	return engine.MakeID(w.next(stored.At), w.origin).Compare(stored.ID) < 0
+}
+
 // addLostFiles finds the files that a stored message still names as lost. Those that have arrived now follow
 // it, because no event adds a file to a message. now has the messages of its millisecond.
-func (w *batchWriter) addLostFiles(m *message, now map[string]*engine.Message, lacks []bool) {
-	first := now[m.Ref.Nonce]
+func (w *batchWriter) addLostFiles(m *message, now map[string]*engine.Message) []bool {
+	first, lacks := now[m.Ref.Nonce], make([]bool, len(m.Files))
 	if len(m.Files) == 0 || first.Deleted {
-		return
+		return lacks
 	}
 	var text strings.Builder
 	for i := 0; now[partNonce(m.Ref.Nonce, i)] != nil; i++ {
@@ -146,9 +162,11 @@ func (w *batchWriter) addLostFiles(m *message, now map[string]*engine.Message, l
 	for i, f := range m.Files {
 		nonce := fmt.Sprint(m.Ref.Nonce, "-file", i)
 		if lacks[i] = now[nonce] == nil && strings.Contains(text.String(), f.Note); lacks[i] && f.Stored != nil {
+			w.stamp = max(w.stamp, w.newest)
 			now[nonce] = &engine.Message{ID: w.post(m, nonce, first.ReplyTo, nil, []engine.Attachment{*f.Stored})}
 		}
 	}
+	return lacks
 }
 
 func partNonce(nonce string, i int) string {

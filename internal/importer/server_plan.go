@@ -27,7 +27,7 @@ type planner struct {
 
 func (s *Server) plan(ctx context.Context, in planRequest) (plan, error) {
 	if !s.Engine.CatchUp(ctx) {
-		return plan{}, errors.New("the node cannot reach enough of its cluster to know what was imported before: see klatch cluster members")
+		return plan{}, errAlone
 	}
 	p := &planner{Server: s, log: s.newLog(), usernames: map[string]bool{}, roomNames: map[string]bool{}}
 	p.stamp = s.Engine.Newest() // its changes of members must win over those of the import before
@@ -49,7 +49,7 @@ func (s *Server) plan(ctx context.Context, in planRequest) (plan, error) {
 	if err := s.write(&p.log, writeEvents); err != nil {
 		return plan{}, err
 	}
-	s.run = &run{log: s.newLog(), changed: map[engine.ID]bool{}}
+	s.run = s.newRun()
 	p.Run = s.run.origin
 	return p.plan, nil
 }
