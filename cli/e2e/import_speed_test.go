@@ -127,6 +127,9 @@ func TestImportSpeed(t *testing.T) {
 	if report.Counts.Message.Imported != *importSpeed {
 		t.Fatalf("the report is %s", &out)
 	}
+	slices.Sort(took)
+	t.Logf("%.0f messages a second (%.1f s); live posts: p50 %s, p99 %s, at most %s; peak memory: command %s, node %s", float64(*importSpeed)/elapsed.Seconds(), elapsed.Seconds(),
+		took[len(took)/2], took[len(took)*99/100], took[len(took)-1], peak, peakOf(n.cmd.Process))
 	for ; time.Since(start) < 10*elapsed; time.Sleep(time.Second) {
 		var stats struct {
 			Store struct {
@@ -135,11 +138,9 @@ func TestImportSpeed(t *testing.T) {
 		}
 		mustSucceed(t, json.Unmarshal([]byte(n.mustKlatch("admin", "stats", "--json")), &stats))
 		if stats.Store.Unindexed < 1000 { // the indexer does not wake for a few
-			t.Logf("search has all of it %.0f s later", (time.Since(start) - elapsed).Seconds())
-			break
+			t.Logf("search has it %.0f s later; peak memory of the node %s", (time.Since(start) - elapsed).Seconds(), peakOf(n.cmd.Process))
+			return
 		}
 	}
-	slices.Sort(took)
-	t.Logf("%.0f messages a second (%.1f s); live posts: p50 %s, p99 %s, at most %s; peak memory: command %s, node %s", float64(*importSpeed)/elapsed.Seconds(), elapsed.Seconds(),
-		took[len(took)/2], took[len(took)*99/100], took[len(took)-1], peak, peakOf(n.cmd.Process))
+	t.Error("the search index does not catch up")
 }
