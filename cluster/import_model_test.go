@@ -114,7 +114,10 @@ func (m *importModel) bring(n *node, reached int, cut bool) {
 		response, err := server.Serve(ctx, step, query, body)
 		return io.NopCloser(bytes.NewReader(response)), err
 	}})
-	if !errors.Is(err, errInterrupted) {
+	switch {
+	case alone && err == nil:
+		m.t.Fatal("an import that no other node has reports success")
+	case !alone && !errors.Is(err, errInterrupted):
 		check(m.t, err)
 	}
 	for ; m.done < reached; m.done++ {

@@ -77,6 +77,9 @@ func importStore(ctx context.Context, c *cli.Context) (err error) {
 			return fmt.Errorf("import: %w", err)
 		}
 		defer f.Close()
+		if info, err := f.Stat(); err == nil && info.Mode().IsRegular() && info.Size() == 0 {
+			return fmt.Errorf("import %s: the file is empty: download or export it again", name)
+		}
 		in = &importFile{name: name, stream: f, file: f}
 		if in.foreign() {
 			if err := importChat(ctx, c, name); err != nil {

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"net/url"
 	"os"
 	"strings"
 	"time"
@@ -103,7 +104,7 @@ func importChat(ctx context.Context, c *cli.Context, name string) (err error) {
 	accounts, err := x.Run(ctx, to)
 	if progress.End(); err != nil {
 		if len(x.Report.Rooms) > 0 && !to.DryRun {
-			err = fmt.Errorf("%w. Run the same command again to continue", err)
+			err = fmt.Errorf("%w. Run the same command again to continue", plainInterruption(ctx, err))
 		}
 		return err
 	}
@@ -116,6 +117,25 @@ func importChat(ctx context.Context, c *cli.Context, name string) (err error) {
 	return errors.Join(result.print(c, table), err)
 }
 
+// plainInterruption rewords the errors of Ctrl-C and of a node that has gone.
+func plainInterruption(ctx context.Context, err error) error {
+	if ctx.Err() != nil {
+		return rewordedError{"interrupted", err}
+	}
+	if _, gone := errors.AsType[*url.Error](err); gone {
+		return rewordedError{"the node no longer responds: start it again, or use another node of its cluster", err}
+	}
+	return err
+}
+
+type rewordedError struct {
+	text  string
+	cause error
+}
+
+func (e rewordedError) Error() string { return e.text }
+func (e rewordedError) Unwrap() error { return e.cause }
+
 // confirmRisks warns, and asks if somebody is at the terminal.
 func confirmRisks(c *cli.Context, r importer.Risks) error {
 	if r.Expiring {
@@ -125,10 +145,17 @@ func confirmRisks(c *cli.Context, r importer.Risks) error {
 		fmt.Fprintf(c.App.ErrWriter, "klatch: people of the export get new accounts, although accounts here have their names: %s. "+
 			"If they are the same people, first map them in the table that --dry-run writes\n", terminal.Clipped(strings.Join(r.Namesakes, ", ")))
 	}
+	for _, m := range r.Doubts {
+		fmt.Fprintf(c.App.ErrWriter, "klatch: check the table of people: %s\n", mappingLine(m))
+	}
 	if c.Bool("yes") || terminal.Of(c.App.Reader) == nil {
 		return nil
 	}
 	return terminal.Confirm(c, "Import all the same? This cannot be undone.")
+}
+
+func mappingLine(m importer.Mapping) string {
+	return terminal.Printable(strings.TrimSuffix(fmt.Sprintf("%s goes into the account %s, %s", m.Person, m.Account, m.Doubt), ", "))
 }
 
 const keepRemedy = "To keep them, first run: klatch admin retention set forever"
@@ -220,6 +247,12 @@ func (r chatResult) print(c *cli.Context, table *peopleTable) error {
 	}
 	if err := t.Flush(); err != nil {
 		return err
+	}
+	if len(r.Mappings) > 0 {
+		fmt.Fprintln(w)
+	}
+	for _, m := range r.Mappings {
+		fmt.Fprintln(w, mappingLine(m))
 	}
 	r.printRooms(w)
 	r.printProblems(w)

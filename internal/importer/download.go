@@ -33,6 +33,9 @@ func NewDownloader(client *outbound.Client, slackToken string) Downloader {
 	return func(ctx context.Context, f record.File) (io.ReadCloser, error) {
 		for try := 1; ; try++ {
 			d, err := client.Get(ctx, f.URL, header, downloadTimeout)
+			if errors.Is(err, outbound.ErrBlocked) { // its own remedy is for nodes
+				return nil, errors.New("the link does not lead to a public address: to allow it, add --outbound-allow and its network to this command")
+			}
 			if err != nil {
 				return nil, err
 			}

@@ -22,8 +22,10 @@ type Export struct {
 	reactors map[string]record.Place
 	posts    map[string]int       // by author
 	oldest   map[string]time.Time // by room
+	newest   time.Time            // of the messages that are not dated in the future
 	spool    spool
 	total    uint64
+	begun    time.Time
 }
 
 // Options describe an export, and whom to tell about the work on it.
@@ -46,7 +48,7 @@ func NewExport(o Options) (*Export, error) {
 		o.Progress = func(string, uint64, uint64) {}
 	}
 	return &Export{
-		Options: o, spool: spool{file: file, runBytes: spoolRunBytes},
+		Options: o, begun: time.Now(), spool: spool{file: file, runBytes: spoolRunBytes},
 		Report: Report{Counts: map[record.Kind]*Count{}, Problems: []*Problem{}, Rooms: []Room{}, tell: o.Problem, problems: map[problemKey]*Problem{}},
 		people: map[string]record.Person{}, rooms: map[string]*record.Room{},
 		authors: map[[2]string]record.Place{}, reactors: map[string]record.Place{}, posts: map[string]int{}, oldest: map[string]time.Time{},
@@ -103,6 +105,9 @@ func (x *Export) Message(m record.Message) error {
 	}
 	if oldest, ok := x.oldest[m.Room]; !ok || m.Time.Before(oldest) {
 		x.oldest[m.Room] = m.Time
+	}
+	if m.Time.After(x.newest) && m.Time.Before(x.begun) {
+		x.newest = m.Time
 	}
 	x.posts[m.Author]++
 	if x.total++; x.total%1024 == 0 {

@@ -255,6 +255,36 @@ func TestLaterExportRemovesMembers(t *testing.T) {
 	}
 }
 
+func TestOlderExportLetsNobodyBackIn(t *testing.T) {
+	older := chat{people: []string{"ann", "eve", "new"}, rooms: []record.Room{room("hr", record.Private, "ann", "eve")}, messages: []record.Message{say("hr", "ann", 1, "hello")}}
+	later := chat{older.people, []record.Room{room("hr", record.Private, "ann", "new")}, []record.Message{say("hr", "ann", 2, "eve has left")}}
+	for _, first := range [][]chat{{older, later}, {later}} {
+		s := newSite(t)
+		for _, c := range first {
+			s.bring(c)
+		}
+		r := s.bring(older).Rooms[0]
+		if !r.Outdated || must(s.store.Role(r.ID, s.user("eve").User)) != engine.RoleNone || must(s.store.Role(r.ID, s.user("new").User)) == engine.RoleNone {
+			t.Errorf("%+v has the members %v", r, must(s.store.Members(r.ID, engine.ID{}, 10)))
+		}
+	}
+}
+
+func TestDoubtfulMappingsAreRisks(t *testing.T) {
+	s := newSite(t)
+	for _, name := range []string{"ada", "adam", "both", "robert"} {
+		s.addUser(name)
+	}
+	var risks Risks
+	report := must(s.try(chat{people: []string{"ada", "bob", "cy", "di"}}, Target{
+		Accounts: map[string]string{"ada": "adam", "bob": "robert", "cy": "both", "di": "both"}, Confirm: func(r Risks) error { risks = r; return nil },
+	}))
+	want := []Mapping{{"ada", "adam", "although there is an account ada"}, {"bob", "robert", ""}, {"cy", "both", "together with another person"}, {"di", "both", "together with another person"}}
+	if !slices.Equal(report.Mappings, want) || !slices.Equal(risks.Doubts, slices.Delete(want, 1, 2)) {
+		t.Errorf("the mappings are %v, and the doubts %v", report.Mappings, risks.Doubts)
+	}
+}
+
 func TestRoomClosedHereGainsNoMembers(t *testing.T) {
 	s := newSite(t)
 	ann := s.addUser("ann")

@@ -27,6 +27,7 @@ type Node func(ctx context.Context, step string, query url.Values, body io.Reade
 
 type planRequest struct {
 	DryRun   bool
+	Newest   engine.Time // of the export's messages
 	People   []record.Person
 	Rooms    []record.Room
 	Accounts map[string]string // usernames that the operator has chosen, by the key of a person
@@ -46,7 +47,7 @@ type Account struct {
 	ID         engine.ID
 	Username   string
 	New        bool   // this run creates it
-	Chosen     bool   // the operator has chosen an existing one
+	Chosen     bool   // the operator has chosen an existing one for this run
 	Deleted    bool   // since an earlier import
 	Unclaimed  bool   // an import has created it for a person, who has not signed in yet
 	Suggestion string // an existing account with the person's name
@@ -54,14 +55,16 @@ type Account struct {
 
 // Room is where the messages of a room go.
 type Room struct {
-	ID      engine.ID `json:"id"`
-	From    string    `json:"from"` // its name in the export; empty for a conversation
-	Name    string    `json:"name"`
-	Private bool      `json:"private"`
-	New     bool      `json:"new"`
-	Merged  bool      `json:"merged"`            // into a room that no import has created
-	Refusal string    `json:"refusal,omitempty"` // why it is skipped
-	Removed []string  `json:"removed,omitempty"` // members of a private room whom the export no longer lists
+	ID       engine.ID `json:"id"`
+	From     string    `json:"from"` // its name in the export; empty for a conversation
+	Name     string    `json:"name"`
+	Private  bool      `json:"private"`
+	New      bool      `json:"new"`
+	Merged   bool      `json:"merged"`             // into a room that no import has created
+	Refusal  string    `json:"refusal,omitempty"`  // why it is skipped
+	Removed  []string  `json:"removed,omitempty"`  // members of a private room whom the export no longer lists
+	Added    []string  `json:"added,omitempty"`    // to a private room that exists
+	Outdated bool      `json:"outdated,omitempty"` // a private room that has its members from a later export
 }
 
 // ref finds an imported message in its room.

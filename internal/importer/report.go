@@ -1,6 +1,10 @@
 package importer
 
 import (
+	"cmp"
+	"strings"
+
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/importer/record"
 )
 
@@ -9,11 +13,40 @@ type Report struct {
 	Counts   map[record.Kind]*Count `json:"counts"`
 	Problems []*Problem             `json:"problems"` // in order of first occurrence
 	Rooms    []Room                 `json:"rooms"`
+	Mappings []Mapping              `json:"mappings"`
 	// Expiring counts the imported messages that are older than their room's retention.
 	Expiring int `json:"expiring"`
 
 	tell     func(p *Problem, where string) // may be nil
 	problems map[problemKey]*Problem
+}
+
+// Mapping is a person who goes into an existing account in this run.
+type Mapping struct {
+	Person  string `json:"person"` // their username in the export
+	Account string `json:"account"`
+	Doubt   string `json:"doubt,omitempty"` // why it may be a mistake
+}
+
+func mappings(people []record.Person, p plan) []Mapping {
+	list, uses := []Mapping{}, map[engine.ID]int{}
+	for _, a := range p.People {
+		uses[a.ID]++
+	}
+	for _, person := range people {
+		a := p.People[person.Key]
+		if !a.Chosen {
+			continue
+		}
+		m := Mapping{Person: cmp.Or(person.Username, person.Key), Account: a.Username}
+		if uses[a.ID] > 1 {
+			m.Doubt = "together with another person"
+		} else if a.Suggestion != "" {
+			m.Doubt = "although there is an account " + a.Suggestion
+		}
+		list = append(list, m)
+	}
+	return list
 }
 
 // Count is the records of one kind. Their sum is what the export has.
@@ -64,6 +97,19 @@ func (r *Report) skip(at record.Place, kind record.Kind, reason, detail string) 
 // note reports something about a record that is imported.
 func (r *Report) note(at record.Place, kind record.Kind, reason, detail string) {
 	r.problem(at, Problem{Kind: kind, Reason: reason}, detail)
+}
+
+// noteMembers reports who gains or loses access to a private room that exists.
+func (r *Report) noteMembers(source record.Room, room Room) {
+	if room.Outdated {
+		r.note(source.Place, record.KindRoom, "keeps its members, which are those of a later export", source.Name)
+	}
+	if len(room.Added) > 0 {
+		r.note(source.Place, record.KindRoom, "is private, and gains members", source.Name+": "+strings.Join(room.Added, ", "))
+	}
+	if len(room.Removed) > 0 {
+		r.note(source.Place, record.KindRoom, "loses members whom the export no longer lists", source.Name+": "+strings.Join(room.Removed, ", "))
+	}
 }
 
 func (r *Report) problem(at record.Place, first Problem, detail string) {

@@ -33,8 +33,9 @@ type Target struct {
 
 // Risks are reasons to ask before an import.
 type Risks struct {
-	Expiring  bool     // some messages are older than their room's retention
-	Namesakes []string // existing accounts whose names new ones would have had
+	Expiring  bool      // some messages are older than their room's retention
+	Namesakes []string  // existing accounts whose names new ones would have had
+	Doubts    []Mapping // those that look like mistakes
 }
 
 // Bounds of a batch, which is one commit. Users' posts wait for that.
@@ -86,7 +87,7 @@ func (x *Export) Run(ctx context.Context, to Target) (_ map[string]Account, err 
 }
 
 func (r *runner) makePlan(ctx context.Context) (err error) {
-	in := planRequest{DryRun: r.DryRun, People: r.Export.People(), Accounts: r.Accounts}
+	in := planRequest{DryRun: r.DryRun, Newest: engine.Time(max(0, r.newest.UnixMilli())), People: r.Export.People(), Accounts: r.Accounts}
 	for _, key := range slices.Sorted(maps.Keys(r.rooms)) {
 		in.Rooms = append(in.Rooms, *r.rooms[key])
 	}
@@ -100,6 +101,7 @@ func (r *runner) makePlan(ctx context.Context) (err error) {
 	if r.plan, err = call[plan](ctx, r.Node, stepPlan, in); err != nil {
 		return err
 	}
+	r.Report.Mappings = mappings(in.People, r.plan)
 	for _, p := range in.People {
 		if a := r.plan.People[p.Key]; a.Deleted {
 			r.Report.skip(p.Place, record.KindPerson, "was deleted here", p.Key)
@@ -114,9 +116,7 @@ func (r *runner) makePlan(ctx context.Context) (err error) {
 		} else if r.Report.keep(record.KindRoom, room.New); room.New && source.Access != record.Direct && utf8.RuneCountInString(source.Topic) > maxTopic {
 			r.Report.note(source.Place, record.KindRoom, "has a topic that is shortened", source.Name)
 		}
-		if len(room.Removed) > 0 {
-			r.Report.note(source.Place, record.KindRoom, "loses members whom the export no longer lists", source.Name+": "+strings.Join(room.Removed, ", "))
-		}
+		r.Report.noteMembers(source, room)
 	}
 	return nil
 }
@@ -141,7 +141,8 @@ func (r *runner) confirm(ctx context.Context, in planRequest) error {
 			risks.Namesakes = append(risks.Namesakes, a.Suggestion)
 		}
 	}
-	if !risks.Expiring && len(risks.Namesakes) == 0 {
+	risks.Doubts = slices.DeleteFunc(mappings(in.People, p), func(m Mapping) bool { return m.Doubt == "" })
+	if !risks.Expiring && len(risks.Namesakes) == 0 && len(risks.Doubts) == 0 {
 		return nil
 	}
 	return r.Confirm(risks)

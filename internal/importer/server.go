@@ -79,8 +79,23 @@ func (s *Server) announce(ctx context.Context, r *run) error {
 	if err := s.write(&r.opening, 1); err != nil {
 		return err
 	}
-	if err := s.Flush(ctx); err != nil || s.Engine.CatchUp(ctx) {
+	return s.share(ctx)
+}
+
+// share waits until another node has what this one has. Flush alone would not notice that all have gone.
+func (s *Server) share(ctx context.Context) error {
+	if err := s.Flush(ctx); err != nil {
 		return err
+	}
+	return s.catchUp(ctx)
+}
+
+// catchUp tries more than once, because a peer that is storing an import is slow.
+func (s *Server) catchUp(ctx context.Context) error {
+	for range 3 {
+		if s.Engine.CatchUp(ctx) {
+			return nil
+		}
 	}
 	return errAlone
 }
@@ -95,7 +110,7 @@ func (s *Server) current(origin engine.Origin) (*run, error) {
 
 var (
 	errEnded = errors.New("the node has restarted, or another import has begun there")
-	errAlone = errors.New("the node cannot reach enough of its cluster to know what was imported before: see klatch cluster members")
+	errAlone = errors.New("the node cannot reach most of its cluster, which must know of the import: see klatch cluster members")
 )
 
 // Serve carries out one step of a Node, and returns the response.
@@ -217,7 +232,7 @@ func (s *Server) finish(ctx context.Context, in finishRequest) (bool, error) {
 	if err := s.write(&r.log, len(r.events)); err != nil {
 		return false, err
 	}
-	return true, s.Flush(ctx)
+	return true, s.share(ctx)
 }
 
 // markRead moves the markers of those members who have nothing else to read, so that their clients open

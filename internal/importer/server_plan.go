@@ -17,19 +17,24 @@ import (
 // ID that they would have had otherwise.
 var targets = engine.RecordType[engine.ID]{Name: "import.target"}
 
+// membersAsOf is the record of a private room that has the time of the newest message in the export from which
+// it has its members. An older export must not let anybody back in.
+var membersAsOf = engine.RecordType[int64]{Name: "import.members"}
+
 // planner decides what becomes of people and rooms, and collects the events for that.
 type planner struct {
 	*Server
 	log
 	plan
+	newest               int64           // of the export
 	usernames, roomNames map[string]bool // that it has given away
 }
 
 func (s *Server) plan(ctx context.Context, in planRequest) (plan, error) {
-	if !s.Engine.CatchUp(ctx) {
-		return plan{}, errAlone
+	if err := s.catchUp(ctx); err != nil {
+		return plan{}, err
 	}
-	p := &planner{Server: s, log: s.newLog(), usernames: map[string]bool{}, roomNames: map[string]bool{}}
+	p := &planner{Server: s, log: s.newLog(), newest: int64(in.Newest), usernames: map[string]bool{}, roomNames: map[string]bool{}}
 	p.stamp = s.Engine.Newest() // its changes of members must win over those of the import before
 	p.plan = plan{People: map[string]Account{}, Rooms: map[string]Room{}, Now: s.now(), MaxMessage: s.MaxMessage, MaxUpload: s.MaxUpload}
 	var err error
@@ -87,22 +92,35 @@ func (p *planner) account(person record.Person, chosen string) (Account, error) 
 		case err != nil:
 			return Account{}, err
 		case known && want != id:
-			return Account{}, fmt.Errorf("the table of people gives %q the account %q, but an earlier import made them %q, and that cannot change: leave the cell empty", person.Key, chosen, a.Username)
+			return Account{}, fmt.Errorf("the table of people gives %q the account %q, but an earlier import made them %q, and that cannot change: leave the cell empty or, if that was a mistake, restore the backup from before", person.Key, chosen, a.Username)
 		case !known:
 			p.setTarget(derived, want)
-			return Account{ID: want, Username: engine.NormalName(chosen), Chosen: true}, nil
+			a := Account{ID: want, Username: engine.NormalName(chosen), Chosen: true}
+			if namesake, err := p.Store.UserNamed(wantedName(person)); err == nil && namesake != want {
+				a.Suggestion = wantedName(person)
+			}
+			return a, nil
 		}
 	}
 	if known {
 		unclaimed := !recorded && !a.Password && !a.Bot && !a.Disabled && !a.Deleted && a.LastSignIn == 0
-		return Account{ID: id, Username: a.Username, Chosen: recorded, Deleted: a.Deleted, Unclaimed: unclaimed}, nil
+		return Account{ID: id, Username: a.Username, Deleted: a.Deleted, Unclaimed: unclaimed}, nil
 	}
 	return p.newAccount(derived, person)
 }
 
+// localName returns a username without a domain: some servers use e-mail addresses as names.
+func localName(person record.Person) string {
+	local, _, _ := strings.Cut(person.Username, "@")
+	return local
+}
+
+func wantedName(person record.Person) string {
+	return cmp.Or(slug(localName(person)), slug(person.Name), "user")
+}
+
 func (p *planner) newAccount(id engine.ID, person record.Person) (a Account, err error) {
-	local, _, _ := strings.Cut(person.Username, "@") // some servers use e-mail addresses as names
-	wanted := cmp.Or(slug(local), slug(person.Name), "user")
+	wanted := wantedName(person)
 	a = Account{ID: id, New: true, Unclaimed: !person.Bot && !person.Disabled}
 	a.Username, err = freeName(wanted, id, p.usernames, func(name string) (bool, error) {
 		_, err := p.Store.UserNamed(name)
@@ -111,7 +129,7 @@ func (p *planner) newAccount(id engine.ID, person record.Person) (a Account, err
 		}
 		return err != nil && name != "channel" && engine.CheckUsername(name) == nil, ignoreNotFound(err)
 	})
-	display := oneLine(cmp.Or(person.Name, local), maxTitle)
+	display := oneLine(cmp.Or(person.Name, localName(person)), maxTitle)
 	p.emit(engine.KindUserCreated, engine.ID{}, id, &engine.UserCreated{Username: a.Username, DisplayName: display, Bot: person.Bot})
 	if person.Disabled {
 		p.emit(engine.KindAccountSet, engine.ID{}, id, &engine.AccountSet{Disabled: new(true)})
@@ -238,12 +256,25 @@ func (p *planner) existingRoom(id engine.ID, r record.Room, members []Account) (
 	case !private && here.Private: // its owners have closed it since
 	case room.Merged:
 		p.join(id, joining, nil)
-	default:
-		if p.join(id, joining, r.Moderators); private && len(members) > 0 {
-			room.Removed, err = p.removeOthers(id, idsOf(members))
+	case !private:
+		p.join(id, joining, r.Moderators)
+	case len(members) > 0:
+		var asOf int64
+		asOf, _, err = membersAsOf.Get(p.Store, engine.RecordOwner{Room: id}, "")
+		if room.Outdated = p.newest < asOf; err != nil || room.Outdated {
+			break
 		}
+		if p.newest > asOf {
+			p.dateMembers(id)
+		}
+		room.Added = p.join(id, joining, r.Moderators)
+		room.Removed, err = p.removeOthers(id, idsOf(members))
 	}
 	return room, err
+}
+
+func (p *planner) dateMembers(room engine.ID) {
+	p.emit(engine.KindRecordSet, room, engine.ID{}, &engine.RecordSet{Type: membersAsOf.Name, Value: strconv.FormatInt(p.newest, 10)})
 }
 
 // removeOthers removes those whom an earlier import has added to a private room, unless they are among its
@@ -281,11 +312,14 @@ func (p *planner) newRoom(id engine.ID, r record.Room, members []Account) (room 
 	if r.Archived {
 		p.emit(engine.KindRoomArchived, id, engine.ID{}, &engine.RoomArchived{Archived: true})
 	}
+	if room.Private {
+		p.dateMembers(id)
+	}
 	p.join(id, members, r.Moderators)
 	return room, err
 }
 
-func (p *planner) join(room engine.ID, members []Account, owners []string) {
+func (p *planner) join(room engine.ID, members []Account, owners []string) (joined []string) {
 	owns := idsOf(p.accountsOf(owners))
 	for _, m := range members {
 		role := engine.RoleMember
@@ -294,8 +328,10 @@ func (p *planner) join(room engine.ID, members []Account, owners []string) {
 		}
 		if !m.Deleted {
 			p.emit(engine.KindMemberSet, room, m.ID, &engine.MemberSet{Role: role})
+			joined = append(joined, m.Username)
 		}
 	}
+	return joined
 }
 
 // freeName returns a name that is free and not given yet, and adds it to those. It is the wanted one, or
