@@ -39,3 +39,23 @@ func TestPins(t *testing.T) {
 	bob.call("DELETE", "/rooms/"+room+"/messages/"+other, nil, nil)
 	ada.Until("see no pin of a deleted message", `!`+count+` && !`+label(other))
 }
+
+// TestPinsAfterAQuickRender opens a room that is rendered twice before it is painted. Preact then runs its
+// effects before it cleans up those of the room before.
+func TestPinsAfterAQuickRender(t *testing.T) {
+	t.Parallel()
+	ada, _, a, _, _ := cafe(t)
+	var next struct{ ID string }
+	a.call("POST", "/rooms", map[string]string{"name": "next"}, &next)
+	rules := say(a, next.ID, "be kind")
+	a.call("PUT", "/rooms/"+next.ID+"/messages/"+rules+"/pin", nil, nil)
+	ada.Until("have the room", roomLink("next"))
+	ada.Eval(`(async () => {
+		for (const hash of ["#/room/` + next.ID + `", "#/room/` + next.ID + `/` + rules + `"]) {
+			location.hash = hash;
+			dispatchEvent(new HashChangeEvent("hashchange"));
+			for (let i = 0; i < 10; i++) await null;
+		}
+	})()`)
+	ada.Until("see the pin", `document.querySelector(".pins-button")?.textContent === "1"`)
+}

@@ -1,6 +1,6 @@
 import { ownCounts, type Room } from "@klatch/client";
 import type { Signal } from "@preact/signals";
-import { useEffect, useMemo, useRef } from "preact/hooks";
+import { useEffect, useLayoutEffect, useMemo, useRef } from "preact/hooks";
 import { words } from "../../i18n/words.ts";
 import type { Chat } from "../../state/chat.ts";
 import { useChat } from "../../state/context.ts";
@@ -62,7 +62,8 @@ function OpenRoom({ id, members }: RoomProps) {
     else done();
     last.current = { message: !at.thread ? at.message : at.message ? "" : last.current.message, thread: Boolean(at.thread) };
   }, [at]);
-  useEffect(() => {
+  // The cleanup of useEffect waits for the paint, and could come after the next room's effect.
+  useLayoutEffect(() => {
     void pinsOf(chat).show(id);
     return () => void pinsOf(chat).show("");
   }, [chat, id]);

@@ -4,7 +4,7 @@
 import type { Message } from "@klatch/client";
 import type { Entry, Shown } from "@klatch/client/core";
 import { useComputed } from "@preact/signals";
-import { useEffect } from "preact/hooks";
+import { useEffect, useLayoutEffect } from "preact/hooks";
 import { words } from "../../i18n/words.ts";
 import { Body } from "../../markdown/body.tsx";
 import { summary } from "../../markdown/summary.ts";
@@ -52,7 +52,7 @@ export function MessageRow({ entry, head: first, day, fresh, seen, act, selectio
   const handle = sender ? `@${author!.username}` : m.system ? "" : chat.names.handleOf(m.user);
   const me = store.me.value?.id ?? "";
   const named = m.user !== me && (m.everyone || m.mentions?.includes(me));
-  useEffect(() => () => selection.forget(entry.key), [entry.key]);
+  useLayoutEffect(() => () => selection.forget(entry.key), [entry.key]); // at once, or it could forget a later row with this key
   return (
     <article
       class={`row ${state}${named ? " named" : ""}${m.system ? " system" : ""}${act.root && m.id === act.root ? " root" : ""}`}

@@ -1,1 +1,0 @@
-import{words as e}from"./lazy-words-59b873f0888d.js";import{jt as t,yt as n}from"./app-fb4ae01151ed.js";import{n as r}from"./period-c051f1b624a0.js";import{t as i}from"./use-retention-9c2b124d0d8d.js";function a({room:a}){let o=i(t(),a)?.keep_s;return o?n(`span`,{"data-retention":!0,children:e.keptFor(r(o))}):null}export{a as RetentionNote};
