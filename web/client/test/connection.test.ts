@@ -13,6 +13,7 @@ class FakeSocket {
   }
   readonly sent: Record<string, unknown>[] = [];
   closedWith = 0;
+  readyState = 1;
   onopen: (() => void) | null = null;
   onmessage: ((e: { data: string }) => void) | null = null;
   onclose: ((e: { code: number; reason: string }) => void) | null = null;
@@ -63,6 +64,15 @@ function goOnline(): void {
   FakeSocket.last.onopen?.();
   FakeSocket.last.tell(ready({ cursor: "c1" }));
 }
+
+test("nothing is sent on a socket that the server is closing", async () => {
+  goOnline();
+  FakeSocket.last.readyState = 2;
+  const request = connection.request({ type: "ping" });
+  expect(FakeSocket.last.sent).toEqual([{ type: "hello" }]);
+  FakeSocket.last.onclose?.({ code: 1001, reason: "" });
+  await expect(request).rejects.toBeInstanceOf(OfflineError);
+});
 
 test("a lost connection is opened again with the last cursor, and goes on", () => {
   goOnline();

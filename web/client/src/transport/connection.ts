@@ -31,6 +31,7 @@ interface Waiter {
 }
 
 const subprotocol = "klatch.v1.json";
+const closing = 2; // WebSocket.CLOSING
 const protocolError = 4002;
 const tokenRefused = [4001, 4009];
 const wakeTimeout = 4000;
@@ -109,7 +110,8 @@ export class Connection {
   }
 
   private write(frame: object): void {
-    this.line?.send(JSON.stringify(frame));
+    // A browser logs an error for a frame between the server's close frame and the close event.
+    if ((this.line?.readyState ?? 0) < closing) this.line?.send(JSON.stringify(frame));
   }
 
   private become(s: ConnectionStatus): void {

@@ -1,1 +1,0 @@
-import{t as e}from"./custom-emoji-9b7a15b6675e.js";import{Dn as t,yt as n}from"./app-afd2f0efe19d.js";function r({text:r}){let i=/^:.+:$/.test(r)&&e.value.get(r.slice(1,-1));return i?n(`img`,{class:`custom-emoji`,src:i,alt:r,title:r,loading:`lazy`,draggable:!1}):n(t,{children:r})}export{r as t};

@@ -1,1 +1,0 @@
-import{words as e}from"./lazy-words-8925a1950a14.js";import{jt as t,yt as n}from"./app-afd2f0efe19d.js";import{n as r}from"./period-694c87877062.js";import{t as i}from"./use-retention-3141b07f5265.js";function a({room:a}){let o=i(t(),a)?.keep_s;return o?n(`span`,{"data-retention":!0,children:e.keptFor(r(o))}):null}export{a as RetentionNote};

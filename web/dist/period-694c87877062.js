@@ -1,1 +1,0 @@
-import{Bt as e}from"./app-afd2f0efe19d.js";import{t}from"./duration-68a754d939ab.js";var n=86400,r=365*n;function i(i){let[a,o]=i%31536e3==0?[`year`,r]:[`day`,n];return i%o===0?(i/o).toLocaleString(e,{style:`unit`,unit:a,unitDisplay:`long`}):t(i)}export{i as n,r,n as t};
