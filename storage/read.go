@@ -7,20 +7,12 @@ import (
 	"io"
 
 	"github.com/cockroachdb/pebble/v2"
-
-	"github.com/klatch-chat/klatch/engine"
 )
 
-type keyGetter interface {
+// getter reads keys. The store implements it, an instant of it, and a batch on top of it.
+type getter interface {
 	// get returns the value of a key, or nil if there is none. The caller must not change it.
 	get(key []byte) ([]byte, error)
-}
-
-// getter reads keys. The store implements it, and a batch on top of the store.
-type getter interface {
-	keyGetter
-	// message returns what is stored about a message.
-	message(room, id engine.ID) (*message, error)
 }
 
 func (s *Store) get(key []byte) ([]byte, error) {

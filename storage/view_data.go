@@ -72,7 +72,7 @@ func (s *Store) hasChangedData(room engine.ID) (bool, error) {
 }
 
 // withChangedData is withData for messages of one room.
-func (s *Store) withChangedData(g keyGetter, list ...*engine.Message) error {
+func (s *Store) withChangedData(g getter, list ...*engine.Message) error {
 	if len(list) == 0 {
 		return nil
 	}
@@ -84,7 +84,7 @@ func (s *Store) withChangedData(g keyGetter, list ...*engine.Message) error {
 }
 
 // withData gives a message its changed data, if it has any.
-func withData(g keyGetter, m *engine.Message) error {
+func withData(g getter, m *engine.Message) error {
 	r, err := readRecord(g, m.Room, engine.RecordSet{Type: engine.RecordMessageData, Message: m.ID})
 	switch {
 	case errors.Is(err, engine.ErrNotFound):

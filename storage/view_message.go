@@ -101,17 +101,6 @@ func (m *message) showTo(g getter, reader engine.ID) (engine.Message, error) {
 	return out, setMine(g, &out, reader)
 }
 
-func readMessage(g getter, room, id, reader engine.ID) (engine.Message, error) {
-	m, err := g.message(room, id)
-	if err != nil {
-		return engine.Message{}, err
-	}
-	if !m.visible() {
-		return engine.Message{}, engine.ErrNotFound
-	}
-	return m.showTo(g, reader)
-}
-
 // Message implements engine.Reader.
 func (s *Store) Message(room, id, reader engine.ID) (engine.Message, error) {
 	it, err := s.messages(room)
@@ -374,7 +363,7 @@ func (t *Tx) setReply(m *message) {
 	}
 }
 
-// message implements getter. Parts that the batch has changed replace those on disk.
+// message returns what is stored about a message. Parts that the batch has changed replace those on disk.
 func (t *Tx) message(room, id engine.ID) (m *message, err error) {
 	if t.isNew(room, id) {
 		m = &message{room: room, id: id}
@@ -396,11 +385,18 @@ func (t *Tx) message(room, id engine.ID) (m *message, err error) {
 
 // Message implements engine.Reader. The message has no Thread.
 func (t *Tx) Message(room, id, reader engine.ID) (engine.Message, error) {
-	m, err := readMessage(t, room, id, reader)
-	if err == nil {
-		err = withData(t, &m)
+	m, err := t.message(room, id)
+	if err != nil {
+		return engine.Message{}, err
 	}
-	return m, err
+	if !m.visible() {
+		return engine.Message{}, engine.ErrNotFound
+	}
+	out, err := m.showTo(t, reader)
+	if err == nil {
+		err = withData(t, &out)
+	}
+	return out, err
 }
 
 // reactionCount is the number of users who react with an emoji.

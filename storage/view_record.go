@@ -230,7 +230,7 @@ func recordsTag(owner engine.ID) engine.Subject {
 	return engine.About(engine.AboutRecords, owner, engine.ID{})
 }
 
-func readRecord(g keyGetter, owner engine.ID, p engine.RecordSet) (engine.RecordSet, error) {
+func readRecord(g getter, owner engine.ID, p engine.RecordSet) (engine.RecordSet, error) {
 	v, err := g.get(recordKey(owner, &p, false))
 	if err != nil {
 		return engine.RecordSet{}, err
