@@ -120,7 +120,7 @@ func importChat(ctx context.Context, c *cli.Context, name string) (err error) {
 // plainInterruption rewords the errors of Ctrl-C and of a node that has gone.
 func plainInterruption(ctx context.Context, err error) error {
 	if ctx.Err() != nil {
-		return rewordedError{"interrupted", err}
+		return rewordedError{"not everything is stored yet", err}
 	}
 	if _, gone := errors.AsType[*url.Error](err); gone {
 		return rewordedError{"the node no longer responds: start it again, or use another node of its cluster", err}
