@@ -126,7 +126,7 @@ check-release:
 # Exported Go names of the released commits that no longer work as they did: prints
 # them, and fails if there are any. A name that moves leaves a deprecated alias; apidiff
 # calls a type changed that has one, so cli/released_test.go checks what is in it.
-RELEASED := cbf9f0a 91a9be7
+RELEASED := cbf9f0a 91a9be7 7221f90
 APIDIFF := golang.org/x/exp/cmd/apidiff@v0.0.0-20261211212107-2c960c75c82f
 
 .PHONY: have-releases
