@@ -137,3 +137,77 @@ func TestMentionsAreNeverDropped(t *testing.T) {
 		}
 	}
 }
+
+// Members cannot fill the list of somebody's rooms.
+func TestAddingOthersIsLimited(t *testing.T) {
+	const byOne, byAll = 50, 250
+	n := openNode(t, tokensOf)
+	bob, rooms := n.let("bob"), 0
+	add := func(who *engine.Identity) (engine.ID, error) {
+		rooms++
+		r, _, err := n.CreateRoom(bg, who, engine.NewRoom{Name: fmt.Sprint("room-", rooms)})
+		if err == nil {
+			_, err = n.SetMember(bg, who, r.ID, bob.User, engine.RoleMember)
+		}
+		return r.ID, err
+	}
+	must := func(_ any, err error) {
+		if t.Helper(); err != nil {
+			t.Fatal(err)
+		}
+	}
+	refused := func(says string, who *engine.Identity) {
+		t.Helper()
+		if _, err := add(who); !strings.Contains(refusal(t, err, engine.CodeForbidden), says) {
+			t.Fatal(err)
+		}
+	}
+
+	mallory := n.let("mallory")
+	var added [byOne]engine.ID
+	for i := range added {
+		var err error
+		added[i], err = add(mallory)
+		must(nil, err)
+	}
+	refused("you have added bob to 50 rooms", mallory)
+	_, _, err := n.DirectRoom(bg, mallory, []engine.ID{bob.User, n.let("eve").User})
+	refusal(t, err, engine.CodeForbidden)
+	_, _, err = n.DirectRoom(bg, mallory, []engine.ID{bob.User})
+	must(nil, err)
+
+	must(n.MarkRead(bg, bob, added[0], n.post(mallory, added[0], "welcome").ID))
+	must(n.Leave(bg, bob, added[1]))
+	n.post(mallory, added[2], "unread")
+	must(add(mallory))
+	must(add(mallory))
+	refused("you have added bob", mallory)
+
+	for i := range byAll - byOne {
+		_, _, err := n.DirectRoom(bg, n.let(fmt.Sprint("puppet-", i/byOne)), []engine.ID{bob.User, n.let(fmt.Sprint("third-", i%byOne)).User})
+		must(nil, err)
+	}
+	ann := n.let("ann")
+	refused("bob has been added to too many rooms", ann)
+	_, _, err = n.Join(bg, bob, added[1])
+	must(nil, err)
+	bot, _, err := n.AddAccount(bg, engine.TheOperator, engine.NewAccount{Username: "dispatcher", Bot: true})
+	must(nil, err)
+	must(add(&engine.Identity{User: bot.ID}))
+	must(n.Ban(bg, engine.TheOperator, engine.Ban{User: mallory.User}))
+	must(add(ann))
+}
+
+// However many accounts add somebody, a fifth of their rooms is left for their own choice.
+func TestOthersLeaveRoomToJoin(t *testing.T) {
+	n := openNode(t, tokensOf)
+	bob := n.let("bob" + numbered("room-", 4000))
+	ann := n.let("ann")
+	room := n.room("open", ann)
+	if _, err := n.SetMember(bg, ann, room, bob.User, engine.RoleMember); !strings.Contains(refusal(t, err, engine.CodeForbidden), "other members cannot add") {
+		t.Error(err)
+	}
+	if _, _, err := n.Join(bg, bob, room); err != nil {
+		t.Error(err)
+	}
+}

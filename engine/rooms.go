@@ -153,9 +153,10 @@ func (e *Engine) DirectRoom(ctx context.Context, who *Identity, users []ID) (Roo
 	}
 	id := directRoomID(all)
 	exists, err := e.store.RoomExists(id)
+	added := make([]addition, len(all))
 	for i := 0; err == nil && !exists && i < len(all); i++ {
 		if err = e.accepts(all[i], who.User); err == nil {
-			err = e.mayJoin(all[i], true)
+			added[i], err = e.mayBeAdded(all[i], who.User, len(all))
 		}
 	}
 	if err != nil {
@@ -172,7 +173,16 @@ func (e *Engine) DirectRoom(ctx context.Context, who *Identity, users []ID) (Roo
 		if exists, err := b.tx.RoomExists(id); err != nil || exists {
 			return err
 		}
-		return b.append(&Event{Kind: KindRoomCreated, Room: id, User: who.User, Payload: &RoomCreated{Private: true, Direct: true, Members: members}})
+		for _, a := range added {
+			if err := a.admit(b); err != nil {
+				return err
+			}
+		}
+		err := b.append(&Event{Kind: KindRoomCreated, Room: id, User: who.User, Payload: &RoomCreated{Private: true, Direct: true, Members: members}})
+		for i := 0; err == nil && i < len(added); i++ {
+			err = added[i].store(b, id)
+		}
+		return err
 	})
 	return e.viewed(who, id, receipt, err)
 }
@@ -347,15 +357,24 @@ func (e *Engine) SetMember(ctx context.Context, who *Identity, room, user ID, ro
 		a = actPromote
 		ctx = auditing(ctx, who, AuditEntry{Action: "set_member", User: user, Details: map[string]string{"role": role.String()}})
 	}
+	var added addition
 	if _, _, err = e.enter(who, room, a); err == nil && had == RoleNone {
 		if err = e.accepts(user, who.User, room); err == nil {
-			err = e.mayJoin(user, false)
+			added, err = e.mayBeAdded(user, who.User, 0)
 		}
 	}
 	if err != nil {
 		return Receipt{}, err
 	}
-	return e.setRole(ctx, who, room, user, role)
+	return e.write(ctx, func(b *batch) error {
+		if err := firstError(refuseBanned(b.tx, room, user, errRoomBanned), added.admit(b)); err != nil {
+			return err
+		}
+		if err := b.setRole(room, user, role, who.User); err != nil {
+			return err
+		}
+		return added.store(b, room)
+	})
 }
 
 // exists returns ErrNotFound if there was never such a user, and a conflict if they were

@@ -26,6 +26,7 @@ type roomAllowance struct {
 type roomsOf struct {
 	user   ID
 	direct bool
+	added  bool // another member adds them, which leaves a fifth of the limit for rooms of their own choice
 }
 
 // allowanceTable bounds the number of users that are remembered. When it is reached all are
@@ -54,9 +55,16 @@ func (a *roomAllowance) set(of roomsOf, left int) {
 
 // mayJoin refuses a user who is in as many rooms as allowed.
 func (e *Engine) mayJoin(user ID, direct bool) error {
-	of, most, sort := roomsOf{user, direct}, maxRoomsPerUser, "rooms"
-	if direct {
+	return e.admitRoom(roomsOf{user: user, direct: direct})
+}
+
+func (e *Engine) admitRoom(of roomsOf) error {
+	most, sort, limit := maxRoomsPerUser, "rooms", "which is the limit"
+	if of.direct {
 		most, sort = maxDirectPerUser, "direct rooms"
+	}
+	if of.added {
+		most, limit = most-most/5, "so other members cannot add them to more"
 	}
 	if e.allowance.take(of) {
 		return nil
@@ -66,11 +74,11 @@ func (e *Engine) mayJoin(user ID, direct bool) error {
 		return err
 	}
 	if have >= most {
-		u, err := e.store.User(user)
+		u, err := e.store.User(of.user)
 		if err != nil {
 			return err
 		}
-		return &Error{Code: CodeForbidden, Message: fmt.Sprintf("%s is in %d %s, which is the limit", u.Username, have, sort)}
+		return &Error{Code: CodeForbidden, Message: fmt.Sprintf("%s is in %d %s, %s", u.Username, have, sort, limit)}
 	}
 	e.allowance.set(of, (most-have)/2)
 	return nil
