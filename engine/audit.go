@@ -106,9 +106,16 @@ func (e *Engine) Audit(ctx context.Context) (Receipt, error) {
 }
 
 // around returns a write that also stores the entry.
-func (a *pendingAudit) around(prepare func(*batch) error) func(*batch) error {
+func (a *pendingAudit) around(e *Engine, prepare func(*batch) error) func(*batch) error {
 	entry := *a.entry // the write may outlast the request
 	return func(b *batch) error {
+		if a.written.Load() {
+			return prepare(b)
+		}
+		refill, err := e.admitAudit(b, &entry)
+		if err != nil {
+			return err
+		}
 		before := len(b.events)
 		if err := prepare(b); err != nil || len(b.events) == before || a.written.Swap(true) {
 			return err
@@ -119,6 +126,11 @@ func (a *pendingAudit) around(prepare func(*batch) error) func(*batch) error {
 		}
 		if entry.User.IsZero() && first.Kind == KindUserCreated {
 			entry.User = first.User
+		}
+		if refill != 0 {
+			if err := auditRefills.set(b, ofUser(entry.By), entry.Action, refill); err != nil {
+				return err
+			}
 		}
 		return b.audit(entry)
 	}

@@ -21,7 +21,7 @@ func (e *Engine) write(ctx context.Context, prepare func(*batch) error) (Receipt
 // writeSized is write for events that contain more than a few bytes.
 func (e *Engine) writeSized(ctx context.Context, size int, prepare func(*batch) error) (Receipt, error) {
 	if a := auditOf(ctx); a != nil {
-		prepare = a.around(prepare)
+		prepare = a.around(e, prepare)
 	}
 	return e.await(ctx, write{size: size, prepare: prepare})
 }

@@ -282,3 +282,41 @@ func TestPurgerFinishesJobs(t *testing.T) {
 		}
 	})
 }
+
+func TestMemberCannotFillTheAuditLog(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		const rate = 100
+		s := newServer(t)
+		limitRates := func() {
+			s.must(s.Tune(engine.Tuning{Registration: engine.RegistrationOpen, UserRate: engine.Rate{PerSecond: 20, Burst: 60}}))
+		}
+		entries := func() int {
+			list, _, err := s.AuditLog(s.admin, engine.ID{}, 10*rate)
+			s.must(err)
+			return len(list)
+		}
+		slowMode := func(who *engine.Identity, seconds int) error {
+			ctx := engine.WithAudit(t.Context(), &engine.AuditEntry{Action: "set_room_rules", By: who.User})
+			_, err := setRules(ctx, s.call(who, engine.Message{}), RulesChange{SlowMode: &seconds})
+			return err
+		}
+		limitRates()
+		for i := range rate {
+			s.must(errors.Join(slowMode(s.ann, 0), slowMode(s.ann, i+1), slowMode(s.admin, 0))) // the first changes nothing
+		}
+		s.close()
+		s.open()
+		limitRates()
+		refusal := engine.AsError(slowMode(s.ann, 1))
+		if room, _ := s.Store().Room(s.room); refusal.Code != engine.CodeConflict || room.SlowMode != 0 || entries() != 2*rate {
+			t.Fatalf("%v; slow mode is %d, and the log has %d entries", refusal, room.SlowMode, entries())
+		}
+		_, err := s.Delete(t.Context(), s.ann, s.room, s.post(s.mallory, s.room, "spam").ID)
+		s.must(errors.Join(err, slowMode(s.admin, 1)))
+		time.Sleep(refusal.RetryAfter)
+		s.must(slowMode(s.ann, 2))
+		if slowMode(s.ann, 3) == nil || entries() != 2*rate+3 {
+			t.Errorf("the log has %d entries", entries())
+		}
+	})
+}
