@@ -25,6 +25,7 @@ type Config struct {
 	MaxMessage   int
 	// Bytes of one file, of the files in one user's messages, and of those in all messages. Zero is no quota.
 	MaxUpload, UserQuota, FilesQuota int64
+	UnpostedQuota                    int64  // bytes of one user's uploads that are not posted; zero is no quota
 	FilesBucket                      string // URL; empty: files are in the data directory
 	UserRate                         engine.Rate
 

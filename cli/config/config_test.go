@@ -30,7 +30,7 @@ func TestDefaults(t *testing.T) {
 	got.effective = effectiveConfig{}
 	want := Config{
 		Addr: "127.0.0.1:8080", OpsAddr: "127.0.0.1:8081", Data: "./klatch-data", Memory: 256 << 20,
-		Registration: engine.RegistrationOpen, MaxMessage: 16 << 10, MaxUpload: 32 << 20, UserRate: engine.Rate{PerSecond: 20, Burst: 60},
+		Registration: engine.RegistrationOpen, MaxMessage: 16 << 10, MaxUpload: 32 << 20, UnpostedQuota: 1 << 30, UserRate: engine.Rate{PerSecond: 20, Burst: 60},
 		HeartbeatInterval: 25 * time.Second, HeartbeatTimeout: 20 * time.Second,
 		MaxUserConnections: 100, WriteConcern: engine.DurableOne,
 		TrustedProxies: []netip.Prefix{netip.MustParsePrefix("127.0.0.0/8"), netip.MustParsePrefix("::1/128")},

@@ -19,7 +19,8 @@ import (
 
 func (n *node) openFiles(ctx context.Context, c config.Config, store *storage.Store) (*files.Store, error) {
 	o := files.Options{
-		MaxUpload: c.MaxUpload, UserQuota: c.UserQuota, Quota: c.FilesQuota, Origin: store.Origin(), Used: store.FileBytes, Named: store.NamedFiles, Held: store.HeldFiles,
+		MaxUpload: c.MaxUpload, UserQuota: c.UserQuota, Quota: c.FilesQuota, UnpostedQuota: c.UnpostedQuota,
+		Origin: store.Origin(), Used: store.FileBytes, Named: store.NamedFiles, Held: store.HeldFiles,
 		Now: config.Clock, Disk: config.Disk, Logger: n.log, Ready: func() bool { return true }, PostedSince: store.UploadsPostedSince,
 		Deleted: func(user engine.ID) (bool, error) {
 			standing, err := store.Standing(user)

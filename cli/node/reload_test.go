@@ -248,7 +248,7 @@ func TestRetuned(t *testing.T) {
 		"cluster-addr": "127.0.0.1:7", "cluster-advertise": "192.0.2.1:7", "join": "192.0.2.1", "cluster-key": strings.Repeat("A", 43) + "=",
 		"nats": "nats://192.0.2.1", "nats-stream": "x", "nats-creds": "x", "nats-ca": "x", "nats-cert": "x", "nats-key": "x",
 		"write-concern": "local", "heartbeat-interval": "9s", "heartbeat-timeout": "9s", "compression": "on",
-		"max-connections": "9", "max-user-connections": "9", "max-address-connections": "9", "rate-limit": "9/s", "max-message": "9KiB", "max-upload": "9MiB", "user-quota": "9MiB", "files-quota": "9MiB", "files-bucket": "https://s3.example.org/chat",
+		"max-connections": "9", "max-user-connections": "9", "max-address-connections": "9", "rate-limit": "9/s", "max-message": "9KiB", "max-upload": "9MiB", "user-quota": "9MiB", "unposted-quota": "9MiB", "files-quota": "9MiB", "files-bucket": "https://s3.example.org/chat",
 		"tls-cert": "other.pem", "tls-key": "other.key", "acme-domain": "chat.example.com", "acme-directory": "https://ca.example.com/", "acme-email": "ada@example.com",
 		"trusted-proxies": "10.0.0.0/8", "auth-jwt-secret": strings.Repeat("x", 32), "auth-jwks": "https://id.example.com/", "auth-issuer": "x", "auth-audience": "x",
 		"access-log": "on", "log-format": "json", "log-level": "debug", "cors-origins": "https://app.example.com",

@@ -229,6 +229,13 @@ func (s *Store) PostedUploads(files []engine.Attachment) {
 	for _, f := range files {
 		s.book.named(claim{upload: f.ID}, s.options.Now())
 	}
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for _, f := range files {
+		if u := s.uploads[f.ID]; u != nil {
+			s.accountLocked(u.user).unposted.remove(u.id)
+		}
+	}
 }
 
 // ReceiveAhead is Receive for a content whose event follows later.

@@ -53,7 +53,10 @@
 //     eighth of its user's volume free, so the user who fills the storage is refused before others are.
 //     A node sees what others have added to a bucket at its hourly count.
 //
-// When either is reached, paused uploads are removed, oldest first, but only if that makes enough room.
+// UnpostedQuota needs no other quota. It limits a user's uploads of a day that no message names, and is
+// counted in the memory of the node that took them.
+//
+// When one of these is reached, paused uploads are removed, oldest first, but only if that makes enough room.
 // They must have paused for ten minutes, or belong to another user who takes more than the server's quota.
 //
 // # Rejected alternatives

@@ -92,7 +92,8 @@ func (s *Store) expireLedger() error {
 	return err
 }
 
-// AvatarBy is Avatar for a known user. The avatar is not part of their quota, but of their daily volume.
+// AvatarBy is Avatar for a known user. The avatar is not part of their quota, but of their daily volume
+// and their unposted uploads.
 func (s *Store) AvatarBy(ctx context.Context, user engine.ID, from io.Reader) (stored engine.StoredFile, err error) {
 	if err = s.readVolume(user, 0); err == nil {
 		err = s.countRefusal(s.fits(user, nil, 1))
@@ -106,6 +107,9 @@ func (s *Store) AvatarBy(ctx context.Context, user engine.ID, from io.Reader) (s
 	if err := s.charge(user, stored.Hash, stored.Size); err != nil {
 		return stored, diskError(err)
 	}
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.countUnpostedLocked(user, engine.MakeID(s.clock.Next(), s.options.Origin), stored.Size)
 	return stored, nil
 }
 

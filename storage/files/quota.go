@@ -29,6 +29,8 @@ type account struct {
 	partial int64     // bytes of incomplete uploads
 	volume  int64     // bytes of the last day's complete uploads
 	read    time.Time // when volume was read from the ledger
+
+	unposted unposted
 }
 
 func (a *account) total() int64 { return a.volume + a.partial }
@@ -214,6 +216,7 @@ func (s *Store) hold(u *upload) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.setPartialLocked(u, 0)
+	s.countUnpostedLocked(u.user, u.id, storedSize(*u.file.Load()))
 	if s.hasQuota() {
 		h := u.file.Load().Hash
 		u.active, s.holds[h] = s.options.Now(), append(s.holds[h], u)
@@ -250,6 +253,11 @@ func (s *Store) forgetAccounts() {
 	kept := map[engine.ID]*account{}
 	for _, u := range s.uploads {
 		kept[u.user] = s.accountLocked(u.user)
+	}
+	for user, a := range s.accounts {
+		if s.expireUnpostedLocked(&a.unposted); a.unposted.bytes > 0 {
+			kept[user] = a
+		}
 	}
 	s.accounts = kept
 }

@@ -15,13 +15,15 @@ type demand struct {
 	own    int64 // the user's volume and incomplete uploads
 	paused int64 // the part of own in incomplete uploads that no request is sending
 	stored int64 // all content and incomplete uploads
+
+	unposted int64 // of the user; zero without that quota
 }
 
 // without returns the demand after the removal of a paused upload.
 func (d demand) without(u *upload, user engine.ID) demand {
 	d.stored -= u.partial
 	if u.user == user {
-		d.own, d.paused = d.own-u.partial, d.paused-u.partial
+		d.own, d.paused, d.unposted = d.own-u.partial, d.paused-u.partial, d.unposted-u.partial
 	}
 	return d
 }
@@ -96,7 +98,7 @@ func (s *Store) planLocked(user engine.ID, u *upload, more int64) (inTheWay []*u
 	if u != nil && s.uploads[u.id] != u {
 		return nil, engine.ErrNotFound
 	}
-	d := demand{own: more, stored: s.bytes.Load() + s.partial + more}
+	d := demand{own: more, stored: s.bytes.Load() + s.partial + more, unposted: s.unpostedLocked(user, u, more)}
 	if !user.IsZero() {
 		d.own += s.accountLocked(user).total()
 	}
@@ -106,7 +108,7 @@ func (s *Store) planLocked(user engine.ID, u *upload, more int64) (inTheWay []*u
 		}
 		return s.overVolume(d)
 	}
-	if overVolume(d) == 0 && s.overStored(d) == 0 {
+	if overVolume(d) == 0 && s.overUnposted(d) == 0 && s.overStored(d) == 0 {
 		return nil, nil
 	}
 
@@ -125,7 +127,7 @@ func (s *Store) planLocked(user engine.ID, u *upload, more int64) (inTheWay []*u
 	for _, other := range paused {
 		later = later.without(other, user)
 	}
-	for _, over := range []func(demand) int64{overVolume, s.overStored} {
+	for _, over := range []func(demand) int64{overVolume, s.overUnposted, s.overStored} {
 		paused = slices.DeleteFunc(paused, func(other *upload) bool {
 			after := d.without(other, user)
 			if over(after) == over(d) || !s.removableLocked(other, user) {
@@ -137,12 +139,14 @@ func (s *Store) planLocked(user engine.ID, u *upload, more int64) (inTheWay []*u
 	}
 
 	when := "in about ten minutes, when paused uploads are removed"
-	if overVolume(later) > 0 || s.overStored(later) > 0 {
+	if overVolume(later) > 0 || s.overUnposted(later) > 0 || s.overStored(later) > 0 {
 		when = "in about a day"
 	}
 	switch {
 	case overVolume(d) > 0:
 		err = tooLarge("you may upload %s within a day, and deleted files count: try again later, %s", sizeText(s.volumeLimit()), when)
+	case s.overUnposted(d) > 0:
+		err = tooLarge("you may have %s of uploads that are not posted, and cancelled ones count: post some, or try again later, %s", sizeText(s.options.UnpostedQuota), when)
 	case s.overStored(d) > 0:
 		err = tooLarge("your share of the server's storage is too small for this file, as deleted files and incomplete uploads count: try again later, %s", when)
 	default:
@@ -166,5 +170,5 @@ func (s *Store) lockPausedLocked() (paused []*upload) {
 // removableLocked reports whether a paused upload gives way to a user: after holdTime, or at once if it
 // belongs to another user who takes more than the server's quota.
 func (s *Store) removableLocked(u *upload, user engine.ID) bool {
-	return s.options.Now().Sub(u.active) >= holdTime || u.user != user && s.accountLocked(u.user).total() > s.options.Quota
+	return s.options.Now().Sub(u.active) >= holdTime || u.user != user && s.options.Quota > 0 && s.accountLocked(u.user).total() > s.options.Quota
 }

@@ -26,6 +26,9 @@ type Options struct {
 	Quota     int64 // bytes of the files in all messages
 	Origin    engine.Origin
 
+	// UnpostedQuota limits the bytes that one user has uploaded to this node within a day, and not posted.
+	UnpostedQuota int64
+
 	// Shared keeps the content for all nodes; nil: it is on this node's disk.
 	Shared Backend
 	// State keeps, for stateless nodes, the markers and the records of complete uploads; nil: they
@@ -135,6 +138,7 @@ func Open(dir string, o Options) (*Store, error) {
 	if err := errors.Join(s.loadUploads(), s.loadClaims()); err != nil {
 		return nil, fmt.Errorf("read the uploads: %w", err)
 	}
+	s.loadUnposted()
 	s.stopped.Go(s.run)
 	s.stopped.Go(s.removeReleased)
 	if all, ok := s.backend.(*shared); ok && o.State == nil {

@@ -162,6 +162,7 @@ func (s *Store) newUpload(user engine.ID, n engine.NewUpload) *upload {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.uploads[u.id] = u
+	s.countUnpostedLocked(user, u.id, 0)
 	return u
 }
 
@@ -295,6 +296,9 @@ func (s *Store) forget(u *upload) {
 	s.mu.Lock()
 	delete(s.uploads, u.id)
 	s.setPartialLocked(u, 0)
+	if !u.complete() {
+		s.accountLocked(u.user).unposted.remove(u.id)
+	}
 	s.mu.Unlock()
 	s.book.release(claim{upload: u.id})
 	_ = os.Remove(s.part(u.id) + recordSuffix) // a later start removes what is left
