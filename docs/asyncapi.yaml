@@ -361,7 +361,7 @@ operations:
       messages:
         - {$ref: '#/channels/session/messages/server.ack'}
         - {$ref: '#/channels/session/messages/server.error'}
-    summary: List a room's pinned messages, last pinned first. The result in its ack is PinList
+    summary: List a room's pinned messages, last pinned first; all of them, unless limit or after asks for a page. The result in its ack is PinList
   post:
     action: receive
     channel: {$ref: '#/channels/session'}
@@ -787,11 +787,13 @@ components:
           type: {const: ping}
     client.pins:
       name: pins
-      summary: List a room's pinned messages, last pinned first. The result in its ack is PinList
+      summary: List a room's pinned messages, last pinned first; all of them, unless limit or after asks for a page. The result in its ack is PinList
       payload:
         type: object
         required: [type, room]
         properties:
+          after: {type: string, description: 'An id, or next of the previous page', minLength: 1}
+          limit: {type: integer, default: 50, minimum: 1, maximum: 200}
           ref: {$ref: '#/components/schemas/Ref'}
           room: {$ref: '#/components/schemas/RoomOrName'}
           type: {const: pins}
@@ -1674,10 +1676,11 @@ components:
         message: {$ref: '#/components/schemas/Message'}
     PinList:
       type: object
-      description: All pins of a room
+      description: The pins of a room, or a page of them
       required: [items, users]
       properties:
         items: {type: array, items: {$ref: '#/components/schemas/Pin'}}
+        next: {type: string, description: 'The cursor of the next page, to pass as after; absent at the end'}
         users: {type: array, description: 'The authors of the messages, and the users who pinned them', items: {$ref: '#/components/schemas/User'}}
     Position:
       type: string

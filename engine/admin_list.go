@@ -1,6 +1,10 @@
 package engine
 
-import "errors"
+import (
+	"errors"
+
+	"github.com/klatch-chat/klatch/internal/pagesize"
+)
 
 // MessageList is a page of messages, room by room, and oldest first in each. It may be short or empty
 // although there are more: a page reads a limited number of messages.
@@ -37,6 +41,7 @@ func (e *Engine) AdminMessages(who *Identity, f PurgeFilter, cursor string, limi
 	if err != nil {
 		return list, err
 	}
+	size := 0
 	for i, found := range p.found {
 		if err := mayRead(found.Room); errors.Is(err, ErrNotFound) || errors.Is(err, ErrForbidden) {
 			continue
@@ -55,6 +60,10 @@ func (e *Engine) AdminMessages(who *Identity, f PurgeFilter, cursor string, limi
 			return list, err
 		}
 		e.streams.fill(&m)
+		if size += pagesize.Of(&m); size > pagesize.Max && len(list.Items) > 0 {
+			p.endAfter(i)
+			break
+		}
 		list.Items = append(list.Items, m)
 	}
 	list.Next = p.step().Next

@@ -421,12 +421,14 @@ func (e *Engine) MarkRead(ctx context.Context, who *Identity, room, id ID) (Rece
 	})
 }
 
-// History returns a page of a room.
+// History returns a page of a room. A page of large messages is shorter than the limit: only Prev and
+// Next say whether there are more.
 func (e *Engine) History(who *Identity, room ID, r Range) (Page, error) {
 	if _, _, err := e.enter(who, room, actRead); err != nil {
 		return Page{}, err
 	}
-	return e.streams.fillPage(e.store.History(room, r, who.User))
+	p, err := e.streams.fillPage(e.store.History(room, r, who.User))
+	return p.fit(r), err
 }
 
 // Replies returns a page of the replies to a message.
@@ -437,5 +439,6 @@ func (e *Engine) Replies(who *Identity, room, parent ID, r Range) (Page, error) 
 	if _, err := e.threadRoot(room, parent, ID{}); err != nil {
 		return Page{}, err
 	}
-	return e.streams.fillPage(e.store.Replies(room, parent, r, who.User))
+	p, err := e.streams.fillPage(e.store.Replies(room, parent, r, who.User))
+	return p.fit(r), err
 }

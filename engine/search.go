@@ -1,6 +1,10 @@
 package engine
 
-import "context"
+import (
+	"context"
+
+	"github.com/klatch-chat/klatch/internal/pagesize"
+)
 
 // Searcher is an optional interface of Store: a Store without it finds no messages.
 type Searcher interface {
@@ -75,6 +79,9 @@ func (e *Engine) Search(ctx context.Context, who *Identity, r SearchRequest) (Se
 		return SearchPage{}, err
 	}
 	page, err := s.Search(ctx, q, who.User)
+	if n := pagesize.Fit(page.Items); n < len(page.Items) {
+		page.Items, page.Next = page.Items[:n], new(page.Items[n-1].ID)
+	}
 	page.Excluded, page.Literal = literalSearch(parts)
 	return page, err
 }

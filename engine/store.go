@@ -203,7 +203,8 @@ type NewestPage struct {
 	Except []ID // in order; nil if not Shared
 }
 
-// Pages reads lists. Each method is a seek and a range scan: none counts or skips.
+// Pages reads lists. Each method is a seek and a range scan: none counts or skips. A page of large
+// messages may be shorter than its limit although there are more.
 type Pages interface {
 	History(room ID, r Range, reader ID) (Page, error)
 	// Newest is History with a Range of only a limit, in JSON, from a cache of the newest

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/pagesize"
 )
 
 // The newest page of a room is the most frequent query, and every post changes the answer. So the
@@ -29,6 +30,7 @@ type cachedMessage struct {
 	id      engine.ID
 	user    engine.ID // the author
 	json    []byte
+	size    int      // by pagesize.Of
 	reacted *reacted // nil: nobody has reacted
 }
 
@@ -58,7 +60,7 @@ func (s *Store) newest(room engine.ID, collapsed bool, limit int, reader engine.
 	return p.show(s, n, reader)
 }
 
-// newestPage returns a page of at least n messages, or of all if the room has fewer.
+// newestPage returns a page of at least n messages, unless the room has fewer or they do not fit a page.
 func (s *Store) newestPage(room engine.ID, collapsed bool, n int) (*newestPage, error) {
 	size := defaultPage
 	if n > size {
@@ -137,7 +139,18 @@ func (s *Store) extend(room engine.ID, collapsed bool, base *newestPage, size in
 		m, err = keep(&scan, *shown[i])
 		p.messages = append(p.messages, m)
 	}
+	if err == nil {
+		p.fit()
+	}
 	return p, scan.close(err)
+}
+
+// fit drops the oldest messages that do not fit a page, as engine.Engine.History does.
+func (p *newestPage) fit() {
+	n := len(p.messages)
+	if from, _ := pagesize.Around(n, n, func(i int) int { return p.messages[i].size }); from > 0 {
+		p.messages, p.more = slices.Clone(p.messages[from:]), true
+	}
 }
 
 // timelineAfter opens the messages that are newer than id.
@@ -155,7 +168,7 @@ func (s *Store) timelineAfter(room, id engine.ID, collapsed bool) (*timeline, er
 }
 
 func keep(scan *reactorScan, shown engine.Message) (*cachedMessage, error) {
-	k := &cachedMessage{id: shown.ID, user: shown.User}
+	k := &cachedMessage{id: shown.ID, user: shown.User, size: pagesize.Of(&shown)}
 	var err error
 	if k.json, err = encodeMessage(&shown); err != nil || len(shown.Reactions) == 0 {
 		return k, err

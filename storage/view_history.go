@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/pagesize"
 )
 
 const (
@@ -11,7 +12,8 @@ const (
 	maxPage     = 200
 )
 
-// source returns visible messages in both directions from a place in a list.
+// source returns visible messages in both directions from a place in a list. It stops early, after
+// the first message that does not fit a page (see pageFill).
 type source interface {
 	// older yields at most n messages before an id, newest first; zero is the end.
 	older(before engine.ID, n int) ([]*message, error)
@@ -32,6 +34,17 @@ func (s *Store) History(room engine.ID, r engine.Range, reader engine.ID) (engin
 	}
 	p, err := s.page(t, instant{it}, r, reader)
 	return p, t.close(err)
+}
+
+// newestMessages returns the last n messages of a room's timeline, however large they are.
+func (s *Store) newestMessages(room engine.ID, n int) (all engine.Page, err error) {
+	for r := (engine.Range{Limit: n, Collapsed: true}); ; r.Before, r.Limit = *all.Prev, n-len(all.Items) {
+		p, err := s.History(room, r, engine.ID{})
+		all.Items, all.Prev = append(p.Items, all.Items...), p.Prev
+		if err != nil || p.Prev == nil || len(all.Items) == n {
+			return all, err
+		}
+	}
 }
 
 // Replies implements engine.Pages.
@@ -150,11 +163,35 @@ func pageLimit(n int) int {
 
 // cut removes the message that was read only to see whether there are more.
 func cut(list []*message, n int) ([]*message, bool) {
-	if len(list) > n {
-		return list[:n], true
+	var fill pageFill
+	for i, m := range list {
+		if fill.add(m); i == n || fill.over() {
+			return list[:i], true
+		}
 	}
 	return list, false
 }
+
+// pageFill ends a scan that has read more text than a page holds. It counts less than pagesize.Of,
+// by which the engine and the cache then cut the page, so it never decides where their pages end.
+type pageFill struct{ messages, bytes int }
+
+func (f *pageFill) add(m *message) {
+	if f.messages++; !m.deleted.IsZero() {
+		return
+	}
+	if m.edited != nil {
+		f.bytes += len(m.edited.Body)
+	} else {
+		f.bytes += len(m.posted.Body)
+	}
+	for i := range m.posted.Files {
+		f.bytes += len(m.posted.Files[i].Description)
+	}
+}
+
+// over reports whether the last message does not fit. The first one always does.
+func (f *pageFill) over() bool { return f.messages > 1 && f.bytes > pagesize.Max }
 
 // timeline is a room's messages. The parts of a message are adjacent keys, so a page is one
 // scan that reads nothing else.
@@ -188,7 +225,8 @@ func (t *timeline) take(ok, backwards bool, n int) (list []*message, err error) 
 	if backwards {
 		step = t.it.Prev
 	}
-	for ok && len(list) < n {
+	var fill pageFill
+	for ok && len(list) < n && !fill.over() {
 		m, err := readParts(t.it, t.room, messageID(t.it.Key()), func() bool { ok = step(); return ok })
 		if err != nil {
 			return nil, err
@@ -199,6 +237,7 @@ func (t *timeline) take(ok, backwards bool, n int) (list []*message, err error) 
 			ok = t.asides.skip(m.id, backwards)
 		default:
 			list = append(list, m)
+			fill.add(m)
 		}
 	}
 	return list, t.it.Error()
@@ -230,7 +269,8 @@ func (t *thread) newer(from engine.ID, inclusive bool, n int) ([]*message, error
 }
 
 func (t *thread) take(ok bool, step func() bool, n int) (list []*message, err error) {
-	for ; ok && len(list) < n; ok = step() {
+	var fill pageFill
+	for ; ok && len(list) < n && !fill.over(); ok = step() {
 		k, err := parseKey(t.index.Key())
 		if err != nil {
 			return nil, err
@@ -241,6 +281,7 @@ func (t *thread) take(ok bool, step func() bool, n int) (list []*message, err er
 		}
 		if m.visible() {
 			list = append(list, m)
+			fill.add(m)
 		}
 	}
 	return list, t.index.Error()

@@ -112,7 +112,7 @@ func (s *Store) countMessages(room, user, marker, through engine.ID) (n int, err
 // countNewest is countMessages for the newest page, from a message on. Without it, a purge of many unread
 // messages would hide those that follow.
 func (s *Store) countNewest(room, user, from, through engine.ID) (n int, err error) {
-	page, err := s.History(room, engine.Range{Limit: engine.UnreadLimit, Collapsed: true}, engine.ID{})
+	page, err := s.newestMessages(room, engine.UnreadLimit)
 	for _, m := range page.Items {
 		if !m.Deleted && m.User != user && !m.ID.Origin().Imported() && m.ID.Compare(from) >= 0 && m.ID.Compare(through) <= 0 {
 			n++

@@ -50,7 +50,7 @@ func (s *server) listAudit(r *request) (reply, error) {
 	if err != nil {
 		return reply{}, err
 	}
-	entries, next, err := s.engine.AuditLog(r.who, after, limit)
+	entries, next, err := fitted(limit, func(n int) ([]engine.AuditEntry, engine.ID, error) { return s.engine.AuditLog(r.who, after, n) })
 	if err != nil {
 		return reply{}, err
 	}

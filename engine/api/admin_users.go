@@ -61,7 +61,7 @@ func idPage[T any](r *request, read func(after engine.ID, n int) ([]T, engine.ID
 	if err != nil {
 		return reply{}, err
 	}
-	items, next, err := read(after, n)
+	items, next, err := fitted(n, func(n int) ([]T, engine.ID, error) { return read(after, n) })
 	if err != nil {
 		return reply{}, err
 	}

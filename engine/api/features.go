@@ -25,6 +25,9 @@ func featureRoute(op feature.Operation, admin bool) route {
 		rt.path, rt.id = op.AdminPath(), "admin"+strings.ToUpper(op.ID[:1])+op.ID[1:]
 	}
 	rt.body, rt.result = op.Input, op.Output
+	if op.Paged {
+		rt.query = listQuery
+	}
 	run := func(s *server, r *request, room, message engine.ID) (reply, error) {
 		call := &feature.Call{Engine: s.engine, Who: r.who, Room: room, Message: message, Admin: admin}
 		if name := op.Object(); name != "" {
@@ -33,11 +36,17 @@ func featureRoute(op feature.Operation, admin bool) route {
 				return reply{}, &engine.Error{Code: engine.CodeNotFound, Message: "there is no such " + name + ": name it by its id"}
 			}
 		}
+		if q := r.URL.Query(); op.Paged && (q.Has("limit") || q.Has("after")) {
+			var err error
+			if call.After, call.Limit, err = r.listRange(); err != nil {
+				return reply{}, err
+			}
+		}
 		if op.AdminOnly() && !r.route.takesNames() {
 			s.engine.CatchUp(r.Context()) // the caller's previous request may have gone to another node
 		}
 		output, err := op.Serve(r.Context(), call, r.decodeInto)
-		return wrote(rt.status, output, call.Receipt, err)
+		return reply{status: rt.status, body: output, receipt: call.Receipt, links: listLink("", call.Limit, call.Next)}, err
 	}
 	inRoom := func(s *server, r *request, room engine.ID) (reply, error) { return run(s, r, room, engine.ID{}) }
 	switch {

@@ -1,6 +1,9 @@
 package api
 
-import "github.com/klatch-chat/klatch/engine"
+import (
+	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/pagesize"
+)
 
 // list is a page of anything except messages.
 type list[T any] struct {
@@ -17,6 +20,16 @@ func newList[T any](items []T, next string) list[T] {
 		l.Next = &next
 	}
 	return l
+}
+
+// fitted reads a page of n items. If they are too large it reads a shorter one, so that read makes
+// the cursor.
+func fitted[T, Cursor any](n int, read func(n int) ([]T, Cursor, error)) ([]T, Cursor, error) {
+	items, next, err := read(n)
+	if fit := pagesize.Fit(items); err == nil && fit < len(items) {
+		return read(fit)
+	}
+	return items, next, err
 }
 
 // wholeList is a list that always fits on one page.

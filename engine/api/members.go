@@ -16,7 +16,7 @@ func (s *server) listMembers(r *request, room engine.ID) (reply, error) {
 	if err != nil {
 		return reply{}, err
 	}
-	members, more, err := s.engine.Members(r.who, room, after, n)
+	members, more, err := fitted(n, func(n int) ([]engine.Member, bool, error) { return s.engine.Members(r.who, room, after, n) })
 	if err != nil {
 		return reply{}, err
 	}

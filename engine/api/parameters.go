@@ -30,7 +30,7 @@ var parameters = withFeatureParameters(map[string]parameter{
 	"until":          {"until", "query", "type=string,format=date-time", "Posted before this time"},
 	"banned_user":    {"user", "query", "Ref", "The id or name of the banned user; or give a network"},
 	"banned_network": {"network", "query", "type=string", "The banned network, as the ban names it"},
-	"limit":          {"limit", "query", "type=integer,minimum=1,default=50", "The most items to return; above 200 means 200"},
+	"limit":          {"limit", "query", "type=integer,minimum=1,default=50", "The most items to return; above 200 means 200. A page of large items is shorter: only prev and next say whether there are more"},
 	"search":         {"search", "query", "type=string,maxLength=100", "What words of the username or display name begin with or, from three letters on, contain; case and accents do not matter"},
 	"account_kind":   {"kind", "query", "type=string,enum=admin|bot|disabled", "Only accounts of this kind. A page may then be short or empty although next is set"},
 	"room_kind":      {"kind", "query", "type=string,enum=named|direct", "Only rooms of this kind. A page may then be short or empty although next is set"},

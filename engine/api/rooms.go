@@ -101,7 +101,7 @@ func (s *server) markJoined(user, after engine.ID, n int, plain bool) ([]engine.
 }
 
 func (s *server) readJoined(who *engine.Identity, after engine.ID, n int, marks []engine.Mark) (reading, error) {
-	rooms, next, err := s.engine.JoinedRooms(who.User, after, n)
+	rooms, next, err := fitted(n, func(n int) ([]engine.RoomView, engine.ID, error) { return s.engine.JoinedRooms(who.User, after, n) })
 	if err != nil {
 		return reading{}, err
 	}
@@ -138,7 +138,7 @@ func (s *server) markPublic(user engine.ID, after string, n int, plain bool) ([]
 }
 
 func (s *server) readPublic(who *engine.Identity, after string, n int, marks []engine.Mark) (reading, error) {
-	rooms, next, err := s.engine.PublicRooms(who, after, n)
+	rooms, next, err := fitted(n, func(n int) ([]engine.RoomView, string, error) { return s.engine.PublicRooms(who, after, n) })
 	if err != nil {
 		return reading{}, err
 	}

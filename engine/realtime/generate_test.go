@@ -106,6 +106,9 @@ func (d *asyncDocument) addFeatures() {
 		} else if op.TakesRoom() {
 			uses += " room"
 		}
+		if op.Paged {
+			uses += " after? limit?"
+		}
 		m := asyncMessage{Name: op.Frame, Summary: op.Summary, Payload: d.payload(op.Frame, reflect.TypeFor[frame](), uses),
 			replies: []string{typeAck, typeError}, response: ackWords(d.addAck(reflect.TypeFor[ackFrame]()))}
 		if op.Input != nil {

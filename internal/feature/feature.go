@@ -52,6 +52,8 @@ type Operation struct {
 	Method, Path string
 	// Creates makes the status 201. The output has the id of the new object as id.
 	Creates bool
+	// Paged adds the parameters limit and after to a GET, and to its frame: see Call.Limit.
+	Paged bool
 	// Frame, if set, is the type of the frame and the name of the Socket.IO event. A frame names
 	// the message as id or else the room as room, and has the input as data. Its ack has the
 	// output as result.
@@ -130,6 +132,12 @@ type Call struct {
 	Message engine.ID        // may not exist
 	Object  engine.ID        // may not exist
 	Admin   bool             // the route is below /admin, so the caller is an administrator or the operator
+
+	// Limit and After select a page of a Paged operation. Limit is 0 if the request has neither, and
+	// asks for the whole list.
+	Limit int
+	After string
+	Next  string // the cursor of the next page, which the operation sets
 
 	Receipt engine.Receipt // of Update; the protocol passes it to the client
 }

@@ -6,7 +6,6 @@
 package pins
 
 import (
-	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -32,8 +31,8 @@ type record struct {
 var Feature = feature.Feature{
 	Name: "pin", Summary: "pinned messages: list, add or remove them",
 	Operations: []feature.Operation{{
-		ID: "listPins", Summary: "List a room's pinned messages, last pinned first",
-		Method: "GET", Path: "/rooms/{room}/pins", Frame: "pins", Command: "list",
+		ID: "listPins", Summary: "List a room's pinned messages, last pinned first; all of them, unless limit or after asks for a page",
+		Method: "GET", Path: "/rooms/{room}/pins", Paged: true, Frame: "pins", Command: "list",
 		Handler: feature.Handle(list),
 	}, {
 		ID: "pinMessage", Summary: "Pin a message",
@@ -58,11 +57,13 @@ type Pin struct {
 	At engine.Time `json:"at"`
 }
 
-// PinList is all pins of a room.
+// PinList is the pins of a room, or a page of them.
 type PinList struct {
 	Items []Pin `json:"items"`
 	// Users are the authors of the messages, and the users who pinned them.
 	Users []engine.User `json:"users"`
+	// Next is the cursor of the next page, to pass as after; absent at the end.
+	Next string `json:"next,omitempty"`
 }
 
 const noticeType = "pin_changed"
@@ -135,7 +136,6 @@ func list(_ context.Context, c *feature.Call, _ feature.None) (PinList, error) {
 	if err != nil {
 		return l, err
 	}
-	var users []engine.ID
 	for _, p := range pins {
 		m, err := store.Message(c.Room, p.Owner.Message, c.Who.User)
 		if errors.Is(err, engine.ErrNotFound) || m.Deleted {
@@ -144,9 +144,16 @@ func list(_ context.Context, c *feature.Call, _ feature.None) (PinList, error) {
 		if err != nil {
 			return l, err
 		}
-		l.Items, users = append(l.Items, Pin{m, p.Value.By, p.Value.At}), append(users, m.User, p.Value.By)
+		l.Items = append(l.Items, Pin{m, p.Value.By, p.Value.At})
 	}
-	slices.SortFunc(l.Items, func(a, b Pin) int { return cmp.Or(cmp.Compare(b.At, a.At), b.Message.ID.Compare(a.Message.ID)) })
+	slices.SortFunc(l.Items, lastFirst)
+	if err := l.cut(c); err != nil {
+		return l, err
+	}
+	var users []engine.ID
+	for _, p := range l.Items {
+		users = append(users, p.Message.User, p.By)
+	}
 	slices.SortFunc(users, engine.ID.Compare)
 	for _, id := range slices.Compact(users) {
 		if u, err := store.User(id); err == nil {

@@ -435,10 +435,13 @@ export interface ClientPing {
   ref?: number;
 }
 
-/** List a room's pinned messages, last pinned first. The result in its ack is PinList */
+/** List a room's pinned messages, last pinned first; all of them, unless limit or after asks for a page. The result in its ack is PinList */
 export interface ClientPins {
   type: "pins";
   room: string;
+  /** An id, or next of the previous page */
+  after?: string;
+  limit?: number;
   ref?: number;
 }
 
@@ -1346,11 +1349,13 @@ export interface Pin {
   by?: string;
 }
 
-/** All pins of a room */
+/** The pins of a room, or a page of them */
 export interface PinList {
   items: Pin[];
   /** The authors of the messages, and the users who pinned them */
   users: User[];
+  /** The cursor of the next page, to pass as after; absent at the end */
+  next?: string;
 }
 
 /** All of a user's preferences */
