@@ -15,7 +15,7 @@ type SubjectKind byte
 
 // The kinds of subjects. Package storage changes their versions, next to the views.
 const (
-	AboutUser     SubjectKind = 'U' // a user's record, shown name and password
+	AboutUser     SubjectKind = 'U' // a user's record, shown name, password and blocks
 	AboutRoom     SubjectKind = 'R' // a room's record and shown name, and the list of its members with their roles
 	AboutRole     SubjectKind = 'G' // of a user (second) in a room
 	AboutRoomsOf  SubjectKind = 'L' // the list of a user's rooms that exist, and the roles there

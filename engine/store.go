@@ -50,7 +50,7 @@ type Reader interface {
 	Role(room, user ID) (Role, error)  // RoleNone and no error for users who are not members
 	// Message returns a message of a room, also a deleted one. A message that is hidden
 	// because it repeats an earlier nonce is not found. Reactions are as reader sees them;
-	// the zero reader has none.
+	// the zero reader has none. A Store leaves out those of users whom reader blocks, a Tx does not.
 	Message(room, id, reader ID) (Message, error)
 	// Nonce returns the messages that user posted with this nonce, in order of ID: those in
 	// the views, and those hidden because they repeat an earlier one of their room within a day.
@@ -198,7 +198,7 @@ type NewestPage struct {
 	Authors []ID // of its messages, each once
 
 	// Shared reports that the bytes are the same for every reader except those in Except,
-	// who see their own reactions to its messages.
+	// who see their own reactions to its messages, and those who block one of them.
 	Shared bool
 	Except []ID // in order; nil if not Shared
 }

@@ -118,8 +118,11 @@ func cached[T any](c *cache, answer, a, b engine.Subject, cost int64, load func(
 	v, err := load()
 	if err == nil || errors.Is(err, engine.ErrNotFound) {
 		e.value, e.err = v, err
-		if r, ok := e.value.(engine.Room); ok {
-			cost += int64(len(r.Topic) + len(r.Data))
+		switch v := e.value.(type) {
+		case engine.Room:
+			cost += int64(len(v.Topic) + len(v.Data))
+		case blockSet:
+			cost += int64(len(v) * idSize)
 		}
 		c.entries.Set(answer[:], e, entryCost+cost)
 	}

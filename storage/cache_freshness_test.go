@@ -286,7 +286,7 @@ func (f *follower) messages() {
 			func() (engine.ID, error) { return f.s.Last(room) }, []engine.Subject{content}, nil)
 		for _, u := range f.w.users {
 			ask(f, "unread", room.String()+u.String(), func() (engine.Unread, error) { return f.s.UnreadAfter(room, u, engine.ID{}) },
-				func() (engine.Unread, error) { return f.s.Unread(room, u) }, append(one(engine.AboutMarker, room, u), content), nil)
+				func() (engine.Unread, error) { return f.s.Unread(room, u) }, append(one(engine.AboutMarker, room, u), content, blocksTag(u)), nil)
 		}
 		checkNewest(f.t, f.s, room, f.w.users, 1+i, defaultPage)
 	}
@@ -311,29 +311,29 @@ func (f *follower) pages(kind string, room, reader engine.ID, r engine.Range, ge
 	amended, content := engine.About(engine.AboutAmended, room, engine.ID{}), engine.About(engine.AboutContent, room, engine.ID{})
 	depends := func(p engine.Page) []engine.Subject {
 		if p.Next != nil {
-			return []engine.Subject{amended}
+			return []engine.Subject{amended, blocksTag(reader)}
 		}
-		return []engine.Subject{content}
+		return []engine.Subject{content, blocksTag(reader)}
 	}
 	what := fmt.Sprintf("%s %s %v", room, reader, r)
 	var page engine.Page
-	ask(f, kind, what, func() (p engine.Page, err error) { page, err = get(r); return page, err }, nil, []engine.Subject{amended, content}, depends)
+	ask(f, kind, what, func() (p engine.Page, err error) { page, err = get(r); return page, err }, nil, []engine.Subject{amended, content, blocksTag(reader)}, depends)
 	ask(f, kind+" reactors", what, func() (out []engine.ID, err error) {
 		users, ok, err := f.s.Reactors(room, page.Items)
 		if !ok {
 			f.t.Fatal("too many reactors")
 		}
 		return users, err
-	}, nil, []engine.Subject{amended, content}, func([]engine.ID) []engine.Subject { return depends(page) })
+	}, nil, []engine.Subject{amended, content, blocksTag(reader)}, func([]engine.ID) []engine.Subject { return depends(page) })
 }
 
 func (f *follower) message(ref engine.MessageRef, reader engine.ID) {
 	amended, content := engine.About(engine.AboutAmended, ref.Room, engine.ID{}), engine.About(engine.AboutContent, ref.Room, engine.ID{})
 	ask(f, "message", ref.Message.String(), func() (engine.Message, error) { return f.s.Message(ref.Room, ref.Message, reader) },
-		nil, []engine.Subject{amended, content}, func(m engine.Message) []engine.Subject {
+		nil, []engine.Subject{amended, content, blocksTag(reader)}, func(m engine.Message) []engine.Subject {
 			if m.ID.IsZero() {
 				return []engine.Subject{content}
 			}
-			return []engine.Subject{amended}
+			return []engine.Subject{amended, blocksTag(reader)}
 		})
 }

@@ -209,7 +209,7 @@ func (p *newestPage) cost() (bytes int64) {
 }
 
 // show encodes the last n messages for a reader.
-func (p *newestPage) show(g getter, n int, reader engine.ID) (out engine.NewestPage, err error) {
+func (p *newestPage) show(s *Store, n int, reader engine.ID) (out engine.NewestPage, err error) {
 	list, more := p.messages, p.more
 	if over := len(list) - n; over > 0 {
 		list, more = list[over:], true
@@ -224,9 +224,13 @@ func (p *newestPage) show(g getter, n int, reader engine.ID) (out engine.NewestP
 			out.Authors = append(out.Authors, m.user)
 		}
 		text := m.json
-		if m.concerns(reader) {
+		concerned, err := m.concerns(s, reader)
+		if err != nil {
+			return out, err
+		}
+		if concerned {
 			own = true
-			if text, err = m.own(g, reader); err != nil {
+			if text, err = m.own(s, reader); err != nil {
 				return out, err
 			}
 		}
@@ -255,16 +259,19 @@ func (p *newestPage) show(g getter, n int, reader engine.ID) (out engine.NewestP
 // pageFrame is the size of a page without its messages, with some room for "me":true.
 const pageFrame = 128
 
-// concerns reports whether the reader may have reacted to the message.
-func (m *cachedMessage) concerns(reader engine.ID) bool {
+// concerns reports whether the reader, or a user whom they block, may have reacted to the message.
+func (m *cachedMessage) concerns(s *Store, reader engine.ID) (bool, error) {
 	if m.reacted == nil || reader.IsZero() {
-		return false
+		return false, nil
 	}
-	_, found := slices.BinarySearchFunc(m.reacted.by, reader, engine.ID.Compare)
-	return found || m.reacted.many
+	if _, found := slices.BinarySearchFunc(m.reacted.by, reader, engine.ID.Compare); found || m.reacted.many {
+		return true, nil
+	}
+	blocked, err := s.blocks(reader)
+	return slices.ContainsFunc(m.reacted.by, blocked.has), err
 }
 
-// own encodes the message for a reader who has reacted to it.
+// own encodes the message for a reader whom it concerns.
 func (m *cachedMessage) own(g getter, reader engine.ID) ([]byte, error) {
 	mine := m.reacted.message
 	mine.Reactions = slices.Clone(mine.Reactions)

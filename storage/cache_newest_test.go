@@ -52,7 +52,7 @@ func checkNewest(t testing.TB, s *Store, room engine.ID, users []engine.ID, limi
 			}
 			pages, wants = append(pages, got), append(wants, want)
 		}
-		checkShared(t, pages, wants, readers)
+		checkShared(t, s, pages, wants, readers)
 		checkCollapsed(t, s, room, limit, readers[len(readers)-1])
 	}
 }
@@ -70,14 +70,14 @@ func checkCollapsed(t testing.TB, s *Store, room engine.ID, limit int, reader en
 }
 
 // checkShared (I9): bytes that are said to be everybody's are.
-func checkShared(t testing.TB, pages []engine.NewestPage, wants [][]byte, readers []engine.ID) {
+func checkShared(t testing.TB, s *Store, pages []engine.NewestPage, wants [][]byte, readers []engine.ID) {
 	t.Helper()
 	for i, p := range pages {
 		if !slices.IsSortedFunc(p.Except, engine.ID.Compare) || len(p.Except) > maxReactors || (p.Except != nil && !p.Shared) {
 			t.Fatalf("except is %v, shared %v", p.Except, p.Shared)
 		}
 		for j, reader := range readers {
-			if p.Shared && !slices.Contains(p.Except, reader) && !bytes.Equal(wants[j], p.JSON) {
+			if p.Shared && !slices.Contains(p.Except, reader) && !slices.ContainsFunc(p.Except, must(s.blocks(reader)).has) && !bytes.Equal(wants[j], p.JSON) {
 				t.Fatalf("I9: the page of %s is shared with %s, who sees another:\n%s\n%s", readers[i], reader, p.JSON, wants[j])
 			}
 		}

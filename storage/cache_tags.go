@@ -5,7 +5,7 @@ import "github.com/klatch-chat/klatch/engine"
 // The tags of each answer; package engine calls a tag a Subject. A commit invalidates a tag
 // whenever one of its answers changes, and sometimes when none does:
 //
-//	AboutUser       User, Credentials, Standing
+//	AboutUser       User, Credentials, Standing, Blocks; unread counts and reactions as that user reads them
 //	AboutRoom       Room, RoomExists, RoomState; Members and their roles, with each one's AboutUser
 //	AboutRole       Role
 //	AboutRoomsOf    RoomsOf

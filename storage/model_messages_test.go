@@ -1,6 +1,7 @@
 package storage
 
 import (
+	"errors"
 	"fmt"
 	"slices"
 
@@ -35,7 +36,11 @@ func (c *check) nonces(r engine.Reader) {
 func (c *check) eachMessage(r engine.Reader, room engine.ID) {
 	reader := pick(c.w, c.w.users)
 	want := map[engine.ID]engine.Message{}
-	for _, m := range c.o.messages(room, reader) {
+	o := *c.o
+	if _, inBatch := r.(*Tx); inBatch { // it sees the reactions of blocked users
+		o.events = slices.DeleteFunc(slices.Clone(o.events), func(e *engine.Event) bool { return e.Kind == engine.KindBlocked })
+	}
+	for _, m := range o.messages(room, reader) {
 		want[m.ID] = m
 	}
 	for _, ref := range c.w.messages {
@@ -176,5 +181,27 @@ func (c *check) unread() {
 		user := pick(c.w, c.w.users)
 		got, err := c.s.Unread(room, user)
 		c.same("unread", got, c.o.unread(room, user), err)
+		var want engine.ID
+		for _, m := range c.o.messages(room, engine.ID{}) {
+			if !c.o.blocks(user, m.User) {
+				want = m.ID
+			}
+		}
+		last, err := c.s.LastFor(room, user)
+		c.same("last for a reader", last, want, err)
+		c.mentionsByAuthor(room, user)
+	}
+}
+
+// mentionsByAuthor checks that both indexes of mentions give the same.
+func (c *check) mentionsByAuthor(room, user engine.ID) {
+	for _, target := range []engine.ID{user, {}} {
+		var got, want []idPair
+		into := func(list *[]idPair) func(message, author engine.ID) bool {
+			return func(message, author engine.ID) bool { *list = append(*list, idPair{message, author}); return true }
+		}
+		r, blocked := mentionRange{target: target, room: room, before: lastPossibleID}, blockSet{pick(c.w, c.w.users)}
+		err := errors.Join(c.s.eachMentionByAuthor(r, blocked, into(&got)), c.s.eachMention(r, blocked, into(&want)))
+		c.same("mentions by author", got, want, err)
 	}
 }

@@ -348,6 +348,15 @@ func threadOf(all []engine.Message, root engine.ID) *engine.Thread {
 	return t
 }
 
+func (o *oracle) blocks(user, target engine.ID) (blocked bool) {
+	for _, e := range o.events {
+		if p, ok := e.Payload.(*engine.Blocked); ok && e.User == user && p.Target == target {
+			blocked = !p.Lifted
+		}
+	}
+	return blocked
+}
+
 func (o *oracle) overlay(m *engine.Message, reader engine.ID) {
 	on := map[string]map[engine.ID]bool{}
 	for _, e := range o.events {
@@ -365,7 +374,7 @@ func (o *oracle) overlay(m *engine.Message, reader engine.ID) {
 				if on[p.Emoji] == nil {
 					on[p.Emoji] = map[engine.ID]bool{}
 				}
-				if delete(on[p.Emoji], e.User); !p.Remove {
+				if delete(on[p.Emoji], e.User); !p.Remove && (e.User == reader || !o.blocks(reader, e.User)) {
 					on[p.Emoji][e.User] = true
 				}
 			}
@@ -390,7 +399,7 @@ func (o *oracle) unread(room, user engine.ID) (u engine.Unread) {
 		}
 	}
 	for _, m := range o.messages(room, engine.ID{}) {
-		if u.Through = m.ID; m.User == user || m.Deleted || m.ThreadOnly || m.ID.Compare(u.LastRead) <= 0 {
+		if u.Through = m.ID; m.User == user || m.Deleted || m.ThreadOnly || m.ID.Compare(u.LastRead) <= 0 || o.blocks(user, m.User) {
 			continue
 		}
 		u.Messages++

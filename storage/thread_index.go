@@ -16,6 +16,7 @@ import (
 //
 //	a | room                     what the room has ever had: hasReplies, hasAsides, hasEarlyReplies
 //	c | room | root              the number of live replies: visible, and not deleted
+//	m | user | room | author | message    empty: the index of mentions by author, to skip blocked ones
 //	n | room | message           empty: the room's timeline shows the message (see below)
 //	p | room | root | user       empty: the reverse of u
 //	r | room | root | reply      a live reply: 1 if it is ThreadOnly, its author, whom it mentions
@@ -39,6 +40,7 @@ const localThreads = "threads/"
 const (
 	threadRoom      = 'a'
 	threadCount     = 'c'
+	threadMention   = 'm'
 	threadNeighbour = 'n'
 	threadUser      = 'p'
 	threadReply     = 'r'

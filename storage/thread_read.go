@@ -83,21 +83,6 @@ func eachReply(it *iterator, yield func(engine.Reply) bool) error {
 	return done(it, nil)
 }
 
-// Mentions implements engine.Threads.
-func (s *Store) Mentions(target, room, before engine.ID, yield func(message, author engine.ID) bool) error {
-	it, err := s.iter(appendIDs(nil, kindMention, target, room))
-	if err != nil {
-		return err
-	}
-	for ok := it.SeekLT(idKey(kindMention, target, room, before)); ok; ok = it.Prev() {
-		author, err := parseID(it.Value())
-		if err != nil || !yield(lastID(it.Key()), author) {
-			return done(it, err)
-		}
-	}
-	return done(it, nil)
-}
-
 // withThreads gives messages of one room, oldest first, the summaries of their threads. It seeks from
 // one message or thread to the next, whichever is further.
 func (s *Store) withThreads(at instant, list ...*engine.Message) error {

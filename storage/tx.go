@@ -207,7 +207,7 @@ func (t *Tx) derive(e *engine.Event) error {
 	case *engine.RoomDetails:
 		return t.detailRoom(e, p)
 	case *engine.Blocked:
-		return t.ban(idKey(kindBlock, e.User, p.Target), banRecord{Version: e.ID(), Lifted: p.Lifted})
+		return t.block(e, p)
 	case *engine.MemberSet:
 		return t.setMember(e.Room, e.User, e.ID(), p.Role)
 	case *engine.Edited:

@@ -112,6 +112,33 @@ func (t *Tx) RoleChanged(room, user engine.ID) (engine.Time, error) {
 	return m.version.Time(), err
 }
 
+// EverMembers lists at most limit users who are or were in a room.
+func (s *Store) EverMembers(room engine.ID, limit int) (users []engine.ID, err error) {
+	err = s.listAfter(appendIDs(nil, kindMemberReg, room), idKey(kindMemberReg, room, engine.ID{}), func(k key, _ []byte) (bool, error) {
+		users = append(users, k.ids[1])
+		return len(users) < limit, nil
+	})
+	return users, err
+}
+
+// ProfileChanged returns when a user's names or avatar were last set after the account's creation; zero
+// if never, or if the account is deleted.
+func (s *Store) ProfileChanged(user engine.ID) (at engine.Time, err error) {
+	r, err := readUserRecord(s, user)
+	if err != nil || r.deleted() {
+		return 0, err
+	}
+	for _, version := range []engine.ID{r.Username.Version, r.DisplayName.Version} {
+		if version != r.Created {
+			at = max(at, version.Time())
+		}
+	}
+	if r.Avatar != nil {
+		at = max(at, r.Avatar.Version.Time())
+	}
+	return at, nil
+}
+
 // UsersNamed implements engine.NameHistory.
 func (s *Store) UsersNamed(name string) (ids []engine.ID, err error) {
 	list, err := readClaims(s, nameKey(spaceUser, name))

@@ -45,9 +45,10 @@ func reactionKey(room, message, user engine.ID, emoji string) []byte {
 	return textKey(kindReaction, emoji, room, message, user)
 }
 
-// setMine marks the reader's own reactions to a message.
+// setMine marks the reader's own reactions to a message. Outside a batch it also removes those of users
+// whom the reader blocks: a write must see all reactions.
 func setMine(g getter, m *engine.Message, reader engine.ID) error {
-	if reader.IsZero() {
+	if reader.IsZero() || len(m.Reactions) == 0 {
 		return nil
 	}
 	for i := range m.Reactions {
@@ -57,7 +58,47 @@ func setMine(g getter, m *engine.Message, reader engine.ID) error {
 		}
 		m.Reactions[i].Me = r.on
 	}
+	if s, ok := g.(*Store); ok {
+		return s.dropBlockedReactions(m, reader)
+	}
 	return nil
+}
+
+// dropBlockedReactions seeks alternately to the next user who has reacted and the next who is blocked, so
+// it costs as much as the shorter of the two lists.
+func (s *Store) dropBlockedReactions(m *engine.Message, reader engine.ID) error {
+	blocked, err := s.blocks(reader)
+	if err != nil || len(blocked) == 0 {
+		return err
+	}
+	it, err := s.iter(appendIDs(nil, kindReaction, m.Room, m.ID))
+	if err != nil {
+		return err
+	}
+	for len(blocked) > 0 && it.SeekGE(reactionKey(m.Room, m.ID, blocked[0], "")) {
+		k, err := parseKey(it.Key())
+		if err != nil {
+			return done(it, err)
+		}
+		at, found := slices.BinarySearchFunc(blocked, k.ids[2], engine.ID.Compare)
+		if blocked = blocked[at:]; !found {
+			continue
+		}
+		for i := range m.Reactions {
+			r, err := readReaction(s, reactionKey(m.Room, m.ID, blocked[0], m.Reactions[i].Emoji))
+			if err != nil {
+				return done(it, err)
+			}
+			if r.on && blocked[0] != reader {
+				m.Reactions[i].Count--
+			}
+		}
+		blocked = blocked[1:]
+	}
+	if m.Reactions = slices.DeleteFunc(m.Reactions, func(r engine.ReactionCount) bool { return r.Count <= 0 }); len(m.Reactions) == 0 {
+		m.Reactions = nil
+	}
+	return done(it, nil)
 }
 
 func (t *Tx) react(e *engine.Event, p *engine.Reacted) error {

@@ -19,7 +19,8 @@ import (
 //   - hides a message for a nonce of another room (view_nonce_rooms.go).
 //
 // Neither release keeps the history of rooms' names (view_name_history.go), or the thread index
-// (thread_index.go). Both let the interruption of a stream replace earlier edits.
+// (thread_index.go). Both let the interruption of a stream replace earlier edits. The third release lacks
+// the index of mentions by author (view_mention.go).
 //
 // Each commit of this version stores the number of events in the log. If the number is missing or
 // differs when the store opens, another version has written, and these views are repaired. So are
@@ -28,7 +29,7 @@ import (
 //
 // A new view that depends on events of released kinds needs a step here, and another name for
 // localApplied.
-const localApplied = "applied.3"
+const localApplied = "applied.4"
 
 var appliedKey = string(localKey(localApplied))
 
@@ -103,6 +104,9 @@ const repairBatch = 4096 // keys
 
 func (r *viewRepair) run() error {
 	if err := r.indexThreads(); err != nil {
+		return err
+	}
+	if err := r.indexMentions(); err != nil {
 		return err
 	}
 	if err := r.eachEvent(r.replayRegister); err != nil {

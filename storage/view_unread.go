@@ -9,8 +9,8 @@ import (
 )
 
 // unreadSteps is the number of messages that a count looks at. The user's own messages, deleted and
-// imported ones do not count, so the scan could be long. Past this limit it stops or, after deleted or
-// imported ones, adds the newest page.
+// imported ones and those of blocked users do not count, so the scan could be long. Past this limit it
+// stops or, after any but the user's own, adds the newest page.
 const unreadSteps = 4 * engine.UnreadLimit
 
 func (t *Tx) read(e *engine.Event, p *engine.Read) error {
@@ -30,12 +30,11 @@ func (t *Tx) read(e *engine.Event, p *engine.Read) error {
 	return t.set(k, slices.Clone(p.Message[:]))
 }
 
-// Unread implements engine.Pages. The answer is cached until the room's messages or the marker
-// change.
+// Unread implements engine.Pages. The answer is cached until the room's messages, the marker
+// or the user's blocks change.
 func (s *Store) Unread(room, user engine.ID) (engine.Unread, error) {
 	mine := engine.About(engine.AboutMarker, room, user)
-	content := engine.About(engine.AboutContent, room, engine.ID{})
-	return cached(s.cache, mine, mine, content, 0, func() (engine.Unread, error) { return s.UnreadAfter(room, user, engine.ID{}) })
+	return cachedFor(s, mine, mine, room, user, func() (engine.Unread, error) { return s.UnreadAfter(room, user, engine.ID{}) })
 }
 
 // InvalidateMarker makes cached answers about a user's marker stale. The engine calls it for
@@ -65,17 +64,23 @@ func (s *Store) UnreadAfter(room, user, marker engine.ID) (u engine.Unread, err 
 	if u.Through, err = s.Last(room); err != nil || u.Through.Compare(u.LastRead) <= 0 {
 		return u, err
 	}
-	if u.Messages, err = s.countMessages(room, user, u.LastRead, u.Through); err != nil {
+	blocked, err := s.blocks(user)
+	if err != nil {
+		return u, err
+	}
+	if u.Messages, err = s.countMessages(room, user, blocked, u.LastRead, u.Through); err != nil {
 		return u, err
 	}
 	var asides int
-	u.Mentions, asides, err = s.countMentions(room, user, u.LastRead, u.Through)
-	u.Messages = min(u.Messages+asides, engine.UnreadLimit)
+	u.Mentions, asides, err = s.countMentions(room, user, blocked, u.LastRead, u.Through)
+	if u.Messages = min(u.Messages+asides, engine.UnreadLimit); len(blocked) > 0 {
+		u.Messages = max(u.Messages, u.Mentions) // amid a flood only mentions are found
+	}
 	return u, err
 }
 
 // countMessages counts the messages of other users that the room's timeline shows.
-func (s *Store) countMessages(room, user, marker, through engine.ID) (n int, err error) {
+func (s *Store) countMessages(room, user engine.ID, blocked blockSet, marker, through engine.ID) (n int, err error) {
 	it, err := s.messages(room)
 	if err != nil {
 		return 0, err
@@ -93,14 +98,14 @@ func (s *Store) countMessages(room, user, marker, through engine.ID) (n int, err
 		id := messageID(it.Key())
 		if steps == unreadSteps {
 			var newest int
-			if deletions {
-				newest, err = s.countNewest(room, user, id, through)
+			if deletions || len(blocked) > 0 {
+				newest, err = s.countNewest(room, user, blocked, id, through)
 			}
 			n = min(n+newest, engine.UnreadLimit)
 			break
 		}
 		var counts, aside bool
-		if counts, aside, err = countable(it, user, step); aside {
+		if counts, aside, err = countable(it, user, blocked, step); aside {
 			ok = asides.skip(id, false)
 		} else if counts {
 			n++
@@ -111,19 +116,19 @@ func (s *Store) countMessages(room, user, marker, through engine.ID) (n int, err
 
 // countNewest is countMessages for the newest page, from a message on. Without it, a purge of many unread
 // messages would hide those that follow.
-func (s *Store) countNewest(room, user, from, through engine.ID) (n int, err error) {
+func (s *Store) countNewest(room, user engine.ID, blocked blockSet, from, through engine.ID) (n int, err error) {
 	page, err := s.newestMessages(room, engine.UnreadLimit)
 	for _, m := range page.Items {
-		if !m.Deleted && m.User != user && !m.ID.Origin().Imported() && m.ID.Compare(from) >= 0 && m.ID.Compare(through) <= 0 {
+		if !m.Deleted && m.User != user && !blocked.has(m.User) && !m.ID.Origin().Imported() && m.ID.Compare(from) >= 0 && m.ID.Compare(through) <= 0 {
 			n++
 		}
 	}
 	return n, ignoreNotFound(err)
 }
 
-// countable steps over the keys of one message. It reports whether that is live and by another user,
-// and whether it is a visible aside.
-func countable(it *iterator, user engine.ID, step func() bool) (counts, aside bool, err error) {
+// countable steps over the keys of one message. It reports whether that is live and by another user
+// who is not blocked, and whether it is a visible aside.
+func countable(it *iterator, user engine.ID, blocked blockSet, step func() bool) (counts, aside bool, err error) {
 	id := messageID(it.Key())
 	for ok := true; ok && messageID(it.Key()) == id; ok = step() {
 		switch k := it.Key(); k[len(k)-2] {
@@ -136,7 +141,7 @@ func countable(it *iterator, user engine.ID, step func() bool) (counts, aside bo
 			if err != nil {
 				return false, false, err
 			}
-			counts, aside = author != user && !id.Origin().Imported(), asideOf(data) != nil
+			counts, aside = author != user && !blocked.has(author) && !id.Origin().Imported(), asideOf(data) != nil
 		case subDeleted:
 			counts = false
 		case subHidden:
@@ -164,28 +169,22 @@ func asideOf(post []byte) *engine.Posted {
 // countMentions counts the messages after the marker that mention the user or the whole room, and the
 // asides among them. A message that does both counts once, and one with ThreadOnly not at all. It begins
 // with the newest, because any number of imported ones may come before them.
-func (s *Store) countMentions(room, user, marker, through engine.ID) (all, asides int, err error) {
+func (s *Store) countMentions(room, user engine.ID, blocked blockSet, marker, through engine.ID) (all, asides int, err error) {
 	isAside := map[engine.ID]bool{}
 	for _, target := range []engine.ID{user, {}} {
-		after := func(id engine.ID) []byte { return append(idKey(kindMention, target, room, id), noSuffix) }
-		it, err := s.within(after(marker), after(through))
-		if err != nil {
-			return 0, 0, err
-		}
 		steps, found := 0, 0
-		for ok := it.Last(); ok && err == nil && steps < unreadSteps && found < engine.UnreadLimit; ok = it.Prev() {
-			id := lastID(it.Key())
-			if steps++; id.Origin().Imported() {
-				continue
+		var readErr error
+		err := s.eachMention(mentionRange{target, room, marker, nextID(through)}, blocked, func(id, author engine.ID) bool {
+			if steps++; author != user && !id.Origin().Imported() {
+				var aside *engine.Posted
+				if aside, readErr = s.asideAt(room, id); aside == nil || !aside.ThreadOnly {
+					isAside[id] = aside != nil
+					found++
+				}
 			}
-			author, err1 := parseID(it.Value())
-			aside, err2 := s.asideAt(room, id)
-			if err = errors.Join(err1, err2); author != user && (aside == nil || !aside.ThreadOnly) {
-				isAside[id] = aside != nil
-				found++
-			}
-		}
-		if err := done(it, err); err != nil {
+			return readErr == nil && steps < unreadSteps && found < engine.UnreadLimit
+		})
+		if err = errors.Join(err, readErr); err != nil {
 			return 0, 0, err
 		}
 	}
