@@ -1501,7 +1501,7 @@ components:
         items: {type: array, items: {$ref: '#/components/schemas/ActivityEntry'}}
         next: {anyOf: [{$ref: '#/components/schemas/ListCursor'}, {type: "null"}]}
         ref: {$ref: '#/components/schemas/Ref'}
-        rooms: {type: array, description: 'Has the unread replies with thread_only, for each room that has any. The counts of a room do not include them: add the two for its badge. Every page has the whole list', items: {$ref: '#/components/schemas/RoomActivity'}}
+        rooms: {type: array, description: 'Has the unread replies with thread_only, for each room that has any. The counts of a room do not include them: add the two for its badge. Every page has the whole list: at most 1,000 rooms, those with the newest replies', items: {$ref: '#/components/schemas/RoomActivity'}}
         type: {const: ack}
         users: {type: array, description: 'Who wrote the messages, each once', items: {$ref: '#/components/schemas/User'}}
     ActivityEntry:

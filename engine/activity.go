@@ -4,16 +4,19 @@ import (
 	"bytes"
 	"context"
 	"encoding/base64"
-	"errors"
 	"slices"
+
+	"github.com/klatch-chat/klatch/internal/pagesize"
 )
 
 // Activity is a page of what is meant for a user, newest first, from the rooms that they are in.
+// It has nothing of users whom they block.
 type Activity struct {
 	Items []ActivityEntry `json:"items"`
 	Next  *string         `json:"next" schema:"Cursor"`
 	// Rooms has the unread replies with thread_only, for each room that has any. The counts of a room
-	// do not include them: add the two for its badge. Every page has the whole list.
+	// do not include them: add the two for its badge. Every page has the whole list: at most 1,000
+	// rooms, those with the newest replies.
 	Rooms []RoomActivity `json:"rooms"`
 	Users []User         `json:"users,omitempty"` // who wrote the messages, each once
 }
@@ -99,75 +102,96 @@ func (e *Engine) Activity(ctx context.Context, who *Identity, after string, limi
 		list.before = activityKey(b)
 	}
 	a.Items, a.Rooms = []ActivityEntry{}, []RoomActivity{}
+	newest := map[ID]ID{} // by room
 	err = e.eachRoomOf(ctx, who.User, func(m Membership) error {
-		counts, err := e.collectActivity(who.User, m.Room, &list)
+		counts, last, err := e.collectActivity(who.User, m.Room, &list)
 		if counts.Unread > 0 {
-			a.Rooms = append(a.Rooms, RoomActivity{m.Room, counts})
+			a.Rooms, newest[m.Room] = append(a.Rooms, RoomActivity{m.Room, counts}), last
 		}
 		return ignoreNotFound(err) // deleted after the list was read
 	})
+	if len(a.Rooms) > maxActivityRooms {
+		slices.SortFunc(a.Rooms, func(x, y RoomActivity) int { return newest[y.Room].Compare(newest[x.Room]) })
+		a.Rooms = a.Rooms[:maxActivityRooms]
+	}
 	if len(list.items) == list.size {
 		list.items = list.items[:list.size-1]
 		a.Next = new(base64.RawURLEncoding.EncodeToString(list.items[list.size-2].key[:]))
 	}
-	var shown []Message
+	page := pageBudget{engine: e, who: who}
 	for i := 0; err == nil && i < len(list.items); i++ {
-		if contentBytes(shown) >= activityPageBytes {
+		if page.bytes >= activityPageBytes {
 			a.Next = new(base64.RawURLEncoding.EncodeToString(list.items[i-1].key[:]))
 			break
 		}
 		var entry ActivityEntry
-		if entry, err = list.items[i].load(); errors.Is(err, ErrNotFound) {
-			err = nil // its root has not arrived yet
-			continue
+		if entry, err = list.items[i].load(); err == nil {
+			a.Items, err = append(a.Items, entry), page.add(&entry, &entry.Message, entry.Root)
 		}
-		if a.Items, shown = append(a.Items, entry), append(shown, entry.Message); entry.Root != nil {
-			shown = append(shown, *entry.Root)
-		}
+		err = ignoreNotFound(err) // its root has not arrived yet
 	}
-	if err == nil {
-		a.Users, err = e.UsersOf(AuthorsOf(shown))
-	}
+	a.Users = page.users
 	return a, err
 }
 
-// activityPageBytes is the content after which a page ends early. Other users decide what is in a page, and
+// activityPageBytes is the size after which a page ends early. Other users decide what is in a page, and
 // clients request it at every connect: a frame above the bound of their queue would end each connection.
 const activityPageBytes = 64 << 10
 
-func contentBytes(messages []Message) (n int) {
-	for i := range messages {
-		n += len(messages[i].Body) + len(messages[i].Data)
-	}
-	return n
+// maxActivityRooms bounds Activity.Rooms, for the same reason.
+const maxActivityRooms = 1000
+
+// pageBudget measures the entries of a page and their authors.
+type pageBudget struct {
+	engine *Engine
+	who    *Identity
+	bytes  int
+	users  []User // each once
 }
 
-// collectActivity offers a room's items to a list, and returns the counts of RoomActivity.
-func (e *Engine) collectActivity(user, room ID, list *activityList) (counts Counts, err error) {
+// add adds an entry, and the authors of its messages, which may be nil.
+func (p *pageBudget) add(entry any, messages ...*Message) error {
+	known := len(p.users)
+	for _, m := range messages {
+		if m == nil || slices.ContainsFunc(p.users, func(u User) bool { return u.ID == m.User }) {
+			continue
+		}
+		author, err := p.engine.UsersIn(p.who, m.Room, []ID{m.User})
+		if err != nil {
+			return err
+		}
+		p.users = append(p.users, author...)
+	}
+	p.bytes += pagesize.Of(entry) + pagesize.Of(p.users[known:])
+	return nil
+}
+
+// collectActivity offers a room's items to a list, and returns the counts of RoomActivity and the newest
+// reply of their threads.
+func (e *Engine) collectActivity(user, room ID, list *activityList) (counts Counts, last ID, err error) {
 	in, err := e.store.Room(room)
 	if err != nil {
-		return counts, err
+		return counts, last, err
 	}
 	r, err := e.newThreadReader(user, in)
 	if err != nil {
-		return counts, err
+		return counts, last, err
 	}
 	roots, err := r.candidates()
 	for i := 0; err == nil && i < len(roots); i++ {
 		var s threadScan
-		s, err = r.scan(roots[i])
+		if s, err = r.scan(roots[i]); s.onlyHere.Unread > 0 && s.last.Compare(last) > 0 {
+			last = s.last
+		}
 		if counts = counts.add(s.onlyHere); s.Following && !s.last.IsZero() {
 			list.offer(activityItem{keyOfActivity(s.last, true), &r, roots[i], s.ThreadState})
 		}
 	}
 	// A mention follows the thread entry of the same message, so the cursor's own message counts too.
 	before := MakeID(ID(list.before[:]).Stamp()+1, 0)
-	for _, target := range []ID{user, {}} {
-		err = firstError(err, r.index.Mentions(target, room, before, func(message, author ID) bool {
-			return author == user || list.offer(activityItem{key: keyOfActivity(message, false), reader: &r})
-		}))
-	}
-	return counts, err
+	return counts, last, firstError(err, r.mentions(before, func(message, author ID) bool {
+		return author == user || list.offer(activityItem{key: keyOfActivity(message, false), reader: &r})
+	}))
 }
 
 // candidates lists the threads that the user may follow, or that may mention them.

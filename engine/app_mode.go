@@ -13,7 +13,7 @@ import (
 //
 //   - A room exists for them only while they are in it, also a public one.
 //   - Another user exists for them only while both are in a room. Strangers and unknown names
-//     return the same errors.
+//     return the same errors. A room names its former members until they change their profile.
 //   - They create no rooms, and change no membership and no name. The exception is a direct room of
 //     two people who share another room. It accepts posts only as long as they do.
 //
@@ -42,7 +42,7 @@ func (e *Engine) allowInApp(who *Identity, a action, r Room, role Role) error {
 			return ErrNotFound
 		}
 	case a == actPost || a == actReact || a == actEditOwn:
-		return e.mayContactIn(who, r)
+		return e.mayContactInApp(who, r)
 	case a == actLeave && r.Direct:
 	case a == actLeave || a == actRename || a == actOpen || a == actInvite || a == actPromote || a == actRemove || a == actDeleteRoom:
 		if e.restricted(who) {
@@ -84,9 +84,14 @@ func (e *Engine) mayContact(who *Identity, users []ID) error {
 	return err
 }
 
-// mayContactIn checks that the caller may still write to a room. They may always answer an
-// administrator.
+// mayContactIn checks that neither a block nor app mode keeps the caller from writing to a room.
 func (e *Engine) mayContactIn(who *Identity, r Room) error {
+	return firstError(e.mayContactInApp(who, r), e.acceptsPost(who.User, r))
+}
+
+// mayContactInApp checks that the caller may still write to a room. They may always answer an
+// administrator.
+func (e *Engine) mayContactInApp(who *Identity, r Room) error {
 	if !r.Direct || !e.restricted(who) {
 		return nil
 	}
@@ -109,6 +114,56 @@ func (e *Engine) KnownUsers(who *Identity, ids []ID) ([]User, error) {
 		}
 		return e.store.User(id)
 	})
+}
+
+// memberHistory is an optional interface of Store, about the former members of rooms.
+type memberHistory interface {
+	// EverMembers lists at most limit users who are or were in a room.
+	EverMembers(room ID, limit int) ([]ID, error)
+	// ProfileChanged returns when a user's names or avatar were last changed; zero if never.
+	ProfileChanged(user ID) (Time, error)
+}
+
+// hidesProfile reports whether app mode hides a user's profile from the members of a room: the user is
+// not in it, and has changed the profile since they left.
+func (e *Engine) hidesProfile(room, user ID) (bool, error) {
+	if !e.cfg.AppMode || user == systemUser {
+		return false, nil
+	}
+	if role, err := e.store.Role(room, user); err != nil || role != RoleNone {
+		return false, err
+	}
+	past, ok := e.store.(memberHistory)
+	if !ok {
+		return true, nil
+	}
+	changed, err1 := past.ProfileChanged(user)
+	left, err2 := e.history.RoleChanged(room, user)
+	return changed != 0 && changed >= left, firstError(err1, err2)
+}
+
+// withoutHidden returns the users whose profiles a room may show to the caller.
+func (e *Engine) withoutHidden(who *Identity, room ID, users []ID) ([]ID, error) {
+	if !e.restricted(who) {
+		return users, nil
+	}
+	return each(users, func(id ID) (ID, error) {
+		hidden, err := e.hidesProfile(room, id)
+		if err == nil && hidden {
+			err = ErrNotFound
+		}
+		return id, err
+	})
+}
+
+// UsersIn is UsersOf for users who have written, reacted or pinned in a room. In app mode it leaves out
+// former members who have changed their profile since they left, unless the caller is an administrator.
+func (e *Engine) UsersIn(who *Identity, room ID, ids []ID) ([]User, error) {
+	ids, err := e.withoutHidden(who, room, ids)
+	if err != nil {
+		return nil, err
+	}
+	return e.UsersOf(ids)
 }
 
 // FindPeopleOf is FindPeople among the users whom the caller may see.

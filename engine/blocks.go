@@ -17,9 +17,34 @@ type Blocklist interface {
 	Blocked(user, target ID) (bool, error)
 }
 
+// blockFilter is an optional interface of Store, for reads that leave out blocked users.
+type blockFilter interface {
+	// LastFor is Pages.Last without the messages of users whom the reader blocks.
+	LastFor(room, reader ID) (ID, error)
+	// MentionsExcept is Threads.Mentions without those by some authors, who are in order.
+	MentionsExcept(authors []ID, user, room, before ID, yield func(message, author ID) bool) error
+}
+
+// blockSet is what a user blocks, in order.
+type blockSet []ID
+
+func (b blockSet) has(id ID) bool {
+	_, found := slices.BinarySearchFunc(b, id, ID.Compare)
+	return found
+}
+
+// blocksOf returns what a user blocks. The store caches it until the user's AboutUser changes.
+func (e *Engine) blocksOf(user ID) (blockSet, error) {
+	if list, ok := e.store.(Blocklist); ok {
+		return list.Blocks(user)
+	}
+	return nil, nil
+}
+
 // Block has the caller block a user or a room, or ends that. A blocked user cannot write to
-// them in a direct room, nor add them to rooms. Nobody can add them to a blocked room. A
-// target need not exist: that would tell which private rooms do.
+// them in a direct room, nor add them to rooms. That user's messages stay in history, but not in the
+// caller's counts, activity, inbox or notifications, and their reactions are left out. Nobody can add
+// the caller to a blocked room. A target need not exist: that would tell which private rooms do.
 func (e *Engine) Block(ctx context.Context, who *Identity, target ID, block bool) (Receipt, error) {
 	list, ok := e.store.(Blocklist)
 	if !ok {
@@ -79,17 +104,58 @@ func (e *Engine) accepts(user ID, targets ...ID) error {
 	return nil
 }
 
-// acceptsPost returns errBlocked if the author writes to one person who blocks them. In rooms
-// of more people each client hides the messages of users whom its own user blocks.
+// acceptsPost returns errBlocked if the author writes to one person who blocks them, also if that
+// person has left the room: they may return. In rooms of more people each client hides the messages
+// of users whom its own user blocks.
 func (e *Engine) acceptsPost(author ID, r Room) error {
-	if !r.Direct || r.Members != 2 {
+	if !r.Direct || r.Members > 2 {
 		return nil
 	}
-	members, err := e.store.Members(r.ID, ID{}, 2)
-	for _, m := range members {
+	users, err := e.partiesOf(r)
+	for _, user := range users {
 		if err == nil {
-			err = e.accepts(m.ID, author)
+			err = e.accepts(user, author)
 		}
 	}
 	return err
+}
+
+// partiesOf lists the members of a direct room of two. If fewer are left, it includes the former ones.
+func (e *Engine) partiesOf(r Room) (users []ID, err error) {
+	if past, ok := e.store.(memberHistory); ok && r.Members < 2 {
+		return past.EverMembers(r.ID, maxDirect)
+	}
+	members, err := e.store.Members(r.ID, ID{}, 2)
+	for _, m := range members {
+		users = append(users, m.ID)
+	}
+	return users, err
+}
+
+// acceptsReaction is acceptsPost for a reaction. Everybody may remove their own.
+func (e *Engine) acceptsReaction(author, room ID, remove bool) error {
+	r, err := e.store.Room(room)
+	if err != nil || remove {
+		return err
+	}
+	return e.acceptsPost(author, r)
+}
+
+// shownReactors returns those of the users who have reacted in a room that the caller may see.
+func (e *Engine) shownReactors(who *Identity, room ID, users []ID) ([]ID, error) {
+	blocked, err := e.blocksOf(who.User)
+	if err != nil {
+		return nil, err
+	}
+	return e.withoutHidden(who, room, slices.DeleteFunc(users, blocked.has))
+}
+
+// dropBlockedReactions gives a message that a batch has read the reactions that its author sees.
+func (b *batch) dropBlockedReactions(m *Message) error {
+	if len(m.Reactions) == 0 {
+		return nil
+	}
+	stored, err := b.k.store.Message(m.Room, m.ID, m.User)
+	m.Reactions = stored.Reactions
+	return ignoreNotFound(err)
 }

@@ -16,13 +16,8 @@ func (e *Engine) ConcernOf(user ID, room Room, m *Message) (c Concern, err error
 	if err != nil || role == RoleNone || user == m.User || e.Refuses(&Identity{User: user}) {
 		return c, err
 	}
-	if list, ok := e.store.(Blocklist); ok {
-		if blocked, err := list.Blocked(user, m.User); err != nil || blocked {
-			return c, err
-		}
-	}
 	r, err := e.newThreadReader(user, room)
-	if err != nil {
+	if err != nil || r.blocked.has(m.User) {
 		return c, err
 	}
 	var thread threadScan

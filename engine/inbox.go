@@ -3,22 +3,25 @@ package engine
 import (
 	"context"
 	"encoding/base64"
-	"errors"
 	"slices"
+
+	"github.com/klatch-chat/klatch/internal/pagesize"
 )
 
 // The inbox has no index: one would cost every post a write for each member. A page reads the newest
 // ID of each of the user's rooms, mostly from the cache, and everything else only for its own rooms.
 
-// previewDepth is how many deleted messages at the end of a room a preview skips.
+// previewDepth is how many messages at the end of a room a preview skips.
 const previewDepth = 1000
 
 // InboxEntry is a room in a user's inbox.
 type InboxEntry struct {
 	RoomView
-	// LastMessage is the newest message that is not deleted; absent if the last 1,000 have none.
+	// LastMessage is the newest message that is neither deleted nor by a blocked user; absent if the last
+	// 1,000 have none.
 	LastMessage *Message `json:"last_message,omitempty"`
-	// ActiveAt is the time of last or, in an empty room, of its creation.
+	// ActiveAt is the time of the newest message that is not by a blocked user or, without one, of the
+	// room's creation.
 	ActiveAt Time `json:"active_at"`
 	// Others are the other members of a direct room that has more than two.
 	Others []Member `json:"others,omitempty"`
@@ -57,7 +60,8 @@ func parseInboxCursor(cursor string) (p inboxPlace, err error) {
 }
 
 // Inbox lists the caller's rooms, latest activity first. after and next are cursors; "" is the start
-// and the end. A room that gets a message moves to the first page, so later pages omit it.
+// and the end. A room that gets a message moves to the first page, so later pages omit it. A page
+// of large entries is short.
 func (e *Engine) Inbox(ctx context.Context, who *Identity, after string, limit int) (entries []InboxEntry, next string, err error) {
 	var from inboxPlace
 	if after != "" {
@@ -65,9 +69,13 @@ func (e *Engine) Inbox(ctx context.Context, who *Identity, after string, limit i
 			return nil, "", err
 		}
 	}
+	blocked, err := e.blocksOf(who.User)
+	if err != nil {
+		return nil, "", err
+	}
 	var places []inboxPlace
 	err = e.eachRoomOf(ctx, who.User, func(m Membership) error {
-		activity, err := e.activityOf(m.Room)
+		activity, err := e.activityOf(m.Room, who.User, blocked)
 		places = append(places, inboxPlace{activity, m})
 		return err
 	})
@@ -79,33 +87,48 @@ func (e *Engine) Inbox(ctx context.Context, who *Identity, after string, limit i
 	if limit = max(limit, 1); len(places) > limit {
 		places, next = places[:limit], places[limit-1].cursor()
 	}
-	for _, p := range places {
-		entry, err := e.inboxEntry(who, p)
+	page := pageBudget{engine: e, who: who}
+	for i, p := range places {
+		if page.bytes >= pagesize.Max {
+			return entries, places[i-1].cursor(), nil
+		}
+		entry, err := e.inboxEntry(who, p, blocked)
 		if err == nil {
-			entries = append(entries, entry)
-		} else if !errors.Is(err, ErrNotFound) { // else deleted after the list was read
+			entries, err = append(entries, entry), page.add(&entry, entry.LastMessage)
+		}
+		if ignoreNotFound(err) != nil { // else deleted after the list was read
 			return nil, "", err
 		}
 	}
 	return entries, next, nil
 }
 
-func (e *Engine) activityOf(room ID) (ID, error) {
-	if last, err := e.store.Last(room); err != nil || !last.IsZero() {
+func (e *Engine) activityOf(room, reader ID, blocked blockSet) (last ID, err error) {
+	if filter, ok := e.store.(blockFilter); ok && len(blocked) > 0 {
+		last, err = filter.LastFor(room, reader)
+	} else {
+		last, err = e.store.Last(room)
+	}
+	if err != nil || !last.IsZero() {
 		return last, err
 	}
 	made, err := e.store.RoomMade(room)
 	return MakeID(StampAt(made.Std()), 0), ignoreNotFound(err)
 }
 
-func (e *Engine) inboxEntry(who *Identity, p inboxPlace) (entry InboxEntry, err error) {
+func (e *Engine) inboxEntry(who *Identity, p inboxPlace, blocked blockSet) (entry InboxEntry, err error) {
 	r, err := e.store.Room(p.Room)
 	if err == nil {
 		entry.RoomView, err = e.view(r, p.Role, who.User)
 	}
 	if entry.ActiveAt = p.activity.Time(); err == nil && entry.Last != nil {
-		entry.ActiveAt = entry.Last.At
-		entry.LastMessage, err = e.lastUndeleted(r.ID, who.User)
+		var before ID
+		if len(blocked) == 0 {
+			entry.ActiveAt = entry.Last.At
+		} else {
+			before = MakeID(p.activity.Stamp()+1, 0)
+		}
+		entry.LastMessage, err = e.preview(r.ID, before, who.User, blocked)
 	}
 	if err != nil || !r.personal() {
 		return entry, err
@@ -127,13 +150,14 @@ func (e *Engine) inboxEntry(who *Identity, p inboxPlace) (entry InboxEntry, err 
 	return entry, err
 }
 
-// lastUndeleted returns the newest message of a room that is not deleted, or nil.
-func (e *Engine) lastUndeleted(room, reader ID) (*Message, error) {
-	r := Range{Limit: 1}
+// preview returns the newest message of a room that is neither deleted nor by a blocked user, or nil.
+// before is that of Range.
+func (e *Engine) preview(room, before, reader ID, blocked blockSet) (*Message, error) {
+	r := Range{Before: before, Limit: 1}
 	for skipped := 0; skipped < previewDepth; r.Limit = min(4*r.Limit, MaxPage, previewDepth-skipped) {
 		page, err := e.store.History(room, r, reader)
 		for _, m := range slices.Backward(page.Items) {
-			if !m.Deleted {
+			if !m.Deleted && !blocked.has(m.User) {
 				e.streams.fill(&m)
 				return &m, nil
 			}

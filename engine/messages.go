@@ -247,7 +247,7 @@ func (b *batch) firstOf(ev *Event, sameBody bool) (*Message, error) {
 			return nil, errNonceTaken
 		}
 	}
-	return &m, nil
+	return &m, b.dropBlockedReactions(&m)
 }
 
 // repeats reports whether a new post equals the first one, which is now the message m. What erasure
@@ -292,6 +292,9 @@ func (e *Engine) Reactors(who *Identity, room, id ID) ([]Reactors, error) {
 		return nil, err
 	}
 	users, _, err := e.store.Reactors(room, []Message{m})
+	if err == nil {
+		users, err = e.shownReactors(who, room, users)
+	}
 	if err != nil {
 		return nil, err
 	}
@@ -378,6 +381,9 @@ func (e *Engine) React(ctx context.Context, who *Identity, room, id ID, emoji st
 		return Receipt{}, err
 	}
 	if _, err := e.target(who, room, id, actReact, actReact); err != nil {
+		return Receipt{}, err
+	}
+	if err := e.acceptsReaction(who.User, room, remove); err != nil {
 		return Receipt{}, err
 	}
 	return e.write(ctx, func(b *batch) error {

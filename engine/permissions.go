@@ -146,7 +146,7 @@ func (e *Engine) Authorize(who *Identity, room ID, right Right) (Room, error) {
 		return r, err
 	}
 	r, _, err := e.enter(who, room, action(right))
-	if err == nil && (right == RightPost || right == Right(actEditOwn)) {
+	if err == nil && (right == RightPost || right == Right(actEditOwn) || right == Right(actReact)) {
 		err = e.acceptsPost(who.User, r)
 	}
 	return r, err

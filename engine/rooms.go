@@ -336,7 +336,7 @@ func (b *batch) setRole(room, user ID, role Role, by ID) error {
 	if had == RoleNone {
 		return b.join(room, user, role, by)
 	}
-	return b.append(&Event{Kind: KindMemberSet, Room: room, User: user, Payload: &MemberSet{Role: role, By: by}})
+	return b.changeRole(room, user, role, by)
 }
 
 // SetMember adds a user to a room or changes their role. Only owners can assign roles above

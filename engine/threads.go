@@ -22,6 +22,7 @@ import (
 // without ThreadOnly must also be after their marker of the room: that is where they see it, or where
 // earlier versions counted it. Replies with ThreadOnly are in no count of a RoomView, and reading the
 // room never clears them. In a thread that a user does not follow only mentions count.
+// The replies of users whom they block never count, and do not make them follow.
 //
 // Rejected: an entry for each follower when a reply is posted, which makes a post cost as much as its
 // thread has people. The counts of threads in Ready, which every reconnect would pay for.
@@ -103,6 +104,8 @@ type threadReader struct {
 	room   Room
 	marker ID   // of the room
 	joined Time // @room does not mean those who came later
+
+	blocked blockSet
 }
 
 func (e *Engine) newThreadReader(user ID, room Room) (r threadReader, err error) {
@@ -112,15 +115,33 @@ func (e *Engine) newThreadReader(user ID, room Room) (r threadReader, err error)
 		return r, &Error{Code: CodeUnavailable, Message: "this store does not support threads"}
 	}
 	if r.marker, err = e.markers.marker(room.ID, user); err == nil {
-		r.joined, err = e.history.RoleChanged(room.ID, user)
+		r.joined, err = joinedAt(e.store, room.ID, user)
+	}
+	if err == nil {
+		r.blocked, err = e.blocksOf(user)
 	}
 	return r, err
+}
+
+// mentions yields the messages before an ID that mention the user, and then those that mention the
+// room. Each list is newest first, without blocked authors, and ends when yield returns false.
+func (r *threadReader) mentions(before ID, yield func(message, author ID) bool) (err error) {
+	for _, target := range []ID{r.user, {}} {
+		if filter, ok := r.index.(blockFilter); ok {
+			err = firstError(err, filter.MentionsExcept(r.blocked, target, r.room.ID, before, yield))
+			continue
+		}
+		err = firstError(err, r.index.Mentions(target, r.room.ID, before, func(message, author ID) bool {
+			return r.blocked.has(author) || yield(message, author)
+		}))
+	}
+	return err
 }
 
 // threadScan is the result of reading the unread replies of a thread.
 type threadScan struct {
 	ThreadState
-	last     ID     // the newest live reply
+	last     ID     // the newest live reply of a user who is not blocked
 	seen     ID     // the user's marker or their own last reply
 	onlyHere Counts // of the unread replies with ThreadOnly
 }
@@ -130,11 +151,26 @@ func (r *threadReader) follows(root ID) (bool, error) {
 	if said, found, err := threadFollows.get(r.engine.store, r.user, threadKey(r.room.ID, root)); err != nil || found || r.room.Direct {
 		return said || !found, err
 	}
-	if involved, err := r.index.Involved(r.user, r.room.ID, root); err != nil || involved {
+	if involved, err := r.isInvolved(root); err != nil || involved {
 		return involved, err
 	}
 	m, err := r.engine.store.Message(r.room.ID, root, ID{})
 	return err == nil && m.User == r.user, ignoreNotFound(err)
+}
+
+// isInvolved is Threads.Involved without the mentions by blocked users, among the newest replies.
+func (r *threadReader) isInvolved(root ID) (bool, error) {
+	involved, err := r.index.Involved(r.user, r.room.ID, root)
+	if err != nil || !involved || len(r.blocked) == 0 {
+		return involved, err
+	}
+	steps := 0
+	err = r.index.LiveReplies(r.room.ID, root, func(reply Reply) bool {
+		steps++
+		involved = steps > unreadReplySteps || reply.User == r.user || slices.Contains(reply.Mentions, r.user) && !r.blocked.has(reply.User)
+		return !involved
+	})
+	return involved, err
 }
 
 func (r *threadReader) scan(root ID) (s threadScan, err error) {
@@ -145,23 +181,53 @@ func (r *threadReader) scan(root ID) (s threadScan, err error) {
 		return s, err
 	}
 	s.seen = s.LastRead
-	steps := 0
+	steps, skipped, oldest := 0, false, ID{}
 	err = r.index.LiveReplies(r.room.ID, root, func(reply Reply) bool {
-		if steps++; steps == 1 {
-			s.last = reply.ID
+		if steps, oldest = steps+1, reply.ID; r.blocked.has(reply.User) {
+			skipped = true
+		} else {
+			r.count(&s, reply)
 		}
-		if reply.User == r.user && reply.ID.Compare(s.seen) > 0 {
-			s.seen = reply.ID
-		}
-		if named := r.isNamed(reply.ID, reply.Mentions); r.isUnread(reply.ID, reply.ThreadOnly, s.seen) && (named || s.Following) {
-			c := Counts{s.Unread, s.Mentions}.plus(named)
-			if s.Unread, s.Mentions = c.Unread, c.Mentions; reply.ThreadOnly {
-				s.onlyHere = s.onlyHere.plus(named)
-			}
-		}
-		return reply.ID.Compare(s.seen) > 0 && steps < unreadReplySteps
+		return (reply.ID.Compare(s.seen) > 0 || s.last.IsZero()) && steps < unreadReplySteps
 	})
+	if err == nil && skipped && steps == unreadReplySteps {
+		err = r.countMentions(&s, root, oldest)
+	}
 	return s, err
+}
+
+// count adds a reply to the scan of its thread.
+func (r *threadReader) count(s *threadScan, reply Reply) {
+	if reply.ID.Compare(s.last) > 0 {
+		s.last = reply.ID
+	}
+	if reply.User == r.user && reply.ID.Compare(s.seen) > 0 {
+		s.seen = reply.ID
+	}
+	if named := r.isNamed(reply.ID, reply.Mentions); r.isUnread(reply.ID, reply.ThreadOnly, s.seen) && (named || s.Following) {
+		c := Counts{s.Unread, s.Mentions}.plus(named)
+		if s.Unread, s.Mentions = c.Unread, c.Mentions; reply.ThreadOnly {
+			s.onlyHere = s.onlyHere.plus(named)
+		}
+	}
+}
+
+// countMentions adds a thread's mentions before an ID to its scan, so that a blocked user's replies
+// cannot push them out of it.
+func (r *threadReader) countMentions(s *threadScan, root, before ID) error {
+	var ids []ID
+	err := r.mentions(before, func(message, _ ID) bool {
+		ids = append(ids, message)
+		return message.Compare(s.seen) > 0 && len(ids) < UnreadLimit
+	})
+	slices.SortFunc(ids, func(a, b ID) int { return b.Compare(a) })
+	for _, id := range slices.Compact(ids) {
+		m, readErr := r.engine.store.Message(r.room.ID, id, ID{})
+		if err = firstError(err, ignoreNotFound(readErr)); m.ReplyTo == root && r.isMentioned(&m) {
+			r.count(s, Reply{id, m.User, m.ThreadOnly, []ID{r.user}})
+		}
+	}
+	return err
 }
 
 // isNamed reports whether a message mentions the user. The zero ID among its mentions is @room.

@@ -62,9 +62,22 @@ func TestActivityFollowsMembership(t *testing.T) {
 	}
 	want(bob, 1, 1)
 	want(late, 1, 0)
+	for _, role := range []engine.Role{engine.RoleModerator, engine.RoleMember} { // a new role is no new membership
+		for _, who := range []*engine.Identity{bob, late} {
+			_, err = n.SetMember(t.Context(), ann, room, who.User, role)
+			n.ok(err)
+		}
+		want(bob, 1, 1)
+		want(late, 1, 0)
+	}
 	_, err = n.Leave(t.Context(), bob, room)
 	n.ok(err)
 	want(bob, 0, 0)
+	left := n.post(ann, room, "gone").At
+	eventually(t, "the next millisecond", func() bool { return n.post(ann, room, "later").At > left })
+	_, _, err = n.Join(t.Context(), bob, room)
+	n.ok(err)
+	want(bob, 1, 0)
 }
 
 // Long mentions shorten a page of the activity, so that it fits a connection's queue. The pages have each once.

@@ -102,6 +102,7 @@ func (o *operation) show(w http.ResponseWriter, r *request) error {
 	if err != nil {
 		return err
 	}
+	v = o.server.forReader(v, r.who.User)
 	var k *cacheEntry
 	how := bypass
 	if c := o.server.responses; v.live || uncached(r.Request) {

@@ -62,7 +62,7 @@ func (s *server) pageView(room engine.Room, who *engine.Identity, k pageKey) vie
 	v := view{key: k.String(), shared: isPublic(room), live: s.engine.Streaming(room.ID)}
 	v.read = func(plain bool) (reading, error) {
 		if k.newest() && !plain {
-			return s.readNewest(k, who.User)
+			return s.readNewest(k, who)
 		}
 		return s.readPage(k, who, v.shared && !plain)
 	}
@@ -77,17 +77,17 @@ func (s *server) pageView(room engine.Room, who *engine.Identity, k pageKey) vie
 
 func isPublic(room engine.Room) bool { return !room.Private && !room.Direct }
 
-func (s *server) readNewest(k pageKey, user engine.ID) (reading, error) {
+func (s *server) readNewest(k pageKey, who *engine.Identity) (reading, error) {
 	marks := s.markMessages(k.room)
 	newest := s.engine.Store().Newest
 	if threads, ok := s.engine.Store().(engine.Threads); ok && k.Collapsed {
 		newest = threads.NewestCollapsed
 	}
-	p, err := newest(k.room, k.Limit, user)
+	p, err := newest(k.room, k.Limit, who.User)
 	if err != nil {
 		return reading{}, err
 	}
-	marks, users, err := s.authors(marks, p.Authors)
+	marks, users, err := s.authorsIn(marks, who, k.room, p.Authors)
 	if err == nil && len(users) > 0 {
 		p.JSON = appendUsers(p.JSON, users)
 	}
@@ -111,15 +111,6 @@ func appendUsers(page []byte, users []engine.User) []byte {
 	return append(append(append(append(out, page...), `,"users":`...), list...), "}\n"...)
 }
 
-// authors returns the accounts of authors, and adds the versions that they have.
-func (s *server) authors(marks []engine.Mark, ids []engine.ID) ([]engine.Mark, []engine.User, error) {
-	for _, id := range ids {
-		marks = append(marks, s.engine.Store().Mark(engine.About(engine.AboutUser, id, engine.ID{})))
-	}
-	users, err := s.engine.UsersOf(ids)
-	return marks, users, err
-}
-
 func (s *server) readPage(k pageKey, who *engine.Identity, shared bool) (rd reading, err error) {
 	rd.marks = s.markMessages(k.room)
 	var p engine.Page
@@ -141,7 +132,7 @@ func (s *server) readPage(k pageKey, who *engine.Identity, shared bool) (rd read
 		p.Items = []engine.Message{}
 	}
 	var users []engine.User
-	if rd.marks, users, err = s.authors(rd.marks, engine.AuthorsOf(p.Items)); err != nil {
+	if rd.marks, users, err = s.authorsIn(rd.marks, who, k.room, engine.AuthorsOf(p.Items)); err != nil {
 		return rd, err
 	}
 	rd.body, rd.links = messagePage{p, users}, k.links(p.Prev, p.Next)

@@ -168,14 +168,8 @@ func (s *server) showInbox(r *request) (reply, error) {
 	if err != nil {
 		return reply{}, err
 	}
-	var previews []engine.Message
-	for _, entry := range entries {
-		if entry.LastMessage != nil {
-			previews = append(previews, *entry.LastMessage)
-		}
-	}
 	page := newList(entries, next)
-	users, err := s.engine.UsersOf(engine.AuthorsOf(previews))
+	users, err := s.authorsOfInbox(r.who, entries)
 	return reply{status: http.StatusOK, body: inbox{page.Items, page.Next, users}, links: listLink("", n, next)}, err
 }
 

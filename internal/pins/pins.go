@@ -155,14 +155,9 @@ func list(_ context.Context, c *feature.Call, _ feature.None) (PinList, error) {
 		users = append(users, p.Message.User, p.By)
 	}
 	slices.SortFunc(users, engine.ID.Compare)
-	for _, id := range slices.Compact(users) {
-		if u, err := store.User(id); err == nil {
-			l.Users = append(l.Users, u)
-		} else if !errors.Is(err, engine.ErrNotFound) {
-			return l, err
-		}
-	}
-	return l, nil
+	shown, err := c.Engine.UsersIn(c.Who, c.Room, slices.Compact(users))
+	l.Users = append(l.Users, shown...)
+	return l, err
 }
 
 // In returns the pinned messages of a room.

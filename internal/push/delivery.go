@@ -88,7 +88,7 @@ func (s *Sender) send(ctx context.Context, j *job, due []message) (none outbound
 	if err != nil {
 		return none, errors.New("the stored endpoint is not a URL") // the error would quote it
 	}
-	request, err := s.request(&sub, endpoint, subject, reason)
+	request, err := s.request(j.user, &sub, endpoint, subject, reason)
 	if err != nil {
 		return none, err
 	}
@@ -128,10 +128,14 @@ func (s *Sender) choose(user engine.ID, due []message) (best *notify.Subject, wh
 	return best, why, nil
 }
 
-func (s *Sender) request(sub *subscription, endpoint *url.URL, subject *notify.Subject, reason notify.Reason) (r outbound.Request, err error) {
-	author, err := s.engine.Store().User(subject.Content.User)
-	if err != nil && !errors.Is(err, engine.ErrNotFound) {
+func (s *Sender) request(to engine.ID, sub *subscription, endpoint *url.URL, subject *notify.Subject, reason notify.Reason) (r outbound.Request, err error) {
+	authors, err := s.engine.UsersIn(&engine.Identity{User: to}, subject.Room, []engine.ID{subject.Content.User})
+	if err != nil {
 		return r, err
+	}
+	var author engine.User
+	if len(authors) > 0 {
+		author = authors[0]
 	}
 	text, err1 := newPayload(sub, subject, author).encode()
 	device, err2 := webpush.DecodeSubscriptionKeys(sub.Keys.Auth, sub.Keys.P256dh)

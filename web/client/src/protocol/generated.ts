@@ -111,11 +111,11 @@ export interface AckWrite {
   ref?: number;
 }
 
-/** A page of what is meant for a user, newest first, from the rooms that they are in */
+/** A page of what is meant for a user, newest first, from the rooms that they are in. It has nothing of users whom they block */
 export interface Activity {
   items: ActivityEntry[];
   next: string | null;
-  /** Has the unread replies with thread_only, for each room that has any. The counts of a room do not include them: add the two for its badge. Every page has the whole list */
+  /** Has the unread replies with thread_only, for each room that has any. The counts of a room do not include them: add the two for its badge. Every page has the whole list: at most 1,000 rooms, those with the newest replies */
   rooms: RoomActivity[];
   /** Who wrote the messages, each once */
   users?: User[];
@@ -126,7 +126,7 @@ export interface ActivityAck {
   type: "ack";
   items: ActivityEntry[];
   next: string | null;
-  /** Has the unread replies with thread_only, for each room that has any. The counts of a room do not include them: add the two for its badge. Every page has the whole list */
+  /** Has the unread replies with thread_only, for each room that has any. The counts of a room do not include them: add the two for its badge. Every page has the whole list: at most 1,000 rooms, those with the newest replies */
   rooms: RoomActivity[];
   ref?: number;
   /** Who wrote the messages, each once */
@@ -825,7 +825,7 @@ export interface InboxEntry {
   mentions: number;
   /** The id of the newest message read; empty if there is none */
   last_read: string;
-  /** The time of last or, in an empty room, of its creation */
+  /** The time of the newest message that is not by a blocked user or, without one, of the room's creation */
   active_at: string;
   /** Only moderators, administrators and bots post */
   announcement?: boolean;
@@ -837,7 +837,7 @@ export interface InboxEntry {
   data?: unknown;
   /** New accounts join it */
   default?: boolean;
-  /** The newest message that is not deleted; absent if the last 1,000 have none */
+  /** The newest message that is neither deleted nor by a blocked user; absent if the last 1,000 have none */
   last_message?: Message;
   /** The other members of a direct room that has more than two */
   others?: Member[];

@@ -1,0 +1,68 @@
+package api
+
+import (
+	"slices"
+
+	"github.com/klatch-chat/klatch/engine"
+)
+
+// forReader adapts a view to a reader who may see other data than everybody else: blocks change
+// reactions and unread counts, and in app mode the reader's role decides who is named. Their responses
+// are cached for them alone, until their account or blocks change.
+func (s *server) forReader(v view, user engine.ID) view {
+	account := s.engine.Store().Mark(engine.About(engine.AboutUser, user, engine.ID{}))
+	personal := s.engine.AppMode() || s.blocksAny(user)
+	if personal {
+		v.shared, v.key = false, v.key+"\x00personal"
+	}
+	read, older := v.read, v.older
+	v.read = func(plain bool) (reading, error) {
+		rd, err := read(plain)
+		if personal || s.blocksAny(user) || !s.engine.Store().Fresh(account) { // a block may have arrived during the read
+			rd.marks, rd.single = append(slices.Clip(rd.marks), account), !personal
+		}
+		return rd, err
+	}
+	if older != nil {
+		v.older = func(prev engine.ID) view { return s.forReader(older(prev), user) }
+	}
+	return v
+}
+
+// blocksAny reports whether a user blocks anybody, or that is unknown.
+func (s *server) blocksAny(user engine.ID) bool {
+	list, ok := s.engine.Store().(engine.Blocklist)
+	if !ok {
+		return false
+	}
+	blocked, err := list.Blocks(user)
+	return err != nil || len(blocked) > 0
+}
+
+// authorsIn returns the authors of a room's messages, and adds the versions that they depend on.
+func (s *server) authorsIn(marks []engine.Mark, who *engine.Identity, room engine.ID, ids []engine.ID) ([]engine.Mark, []engine.User, error) {
+	if s.engine.AppMode() { // membership decides who is named
+		marks = append(marks, s.engine.Store().Mark(engine.About(engine.AboutRoom, room, engine.ID{})))
+	}
+	for _, id := range ids {
+		marks = append(marks, s.engine.Store().Mark(engine.About(engine.AboutUser, id, engine.ID{})))
+	}
+	users, err := s.engine.UsersIn(who, room, ids)
+	return marks, users, err
+}
+
+// authorsOfInbox returns the authors of the last messages, each once.
+func (s *server) authorsOfInbox(who *engine.Identity, entries []engine.InboxEntry) (users []engine.User, err error) {
+	for i := range entries {
+		m := entries[i].LastMessage
+		if m == nil || slices.ContainsFunc(users, func(u engine.User) bool { return u.ID == m.User }) {
+			continue
+		}
+		author, err := s.engine.UsersIn(who, m.Room, []engine.ID{m.User})
+		if err != nil {
+			return nil, err
+		}
+		users = append(users, author...)
+	}
+	return users, nil
+}
