@@ -13,6 +13,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"strings"
 
 	"github.com/urfave/cli/v2"
 
@@ -35,7 +36,9 @@ func Main(args []string, stdout, stderr io.Writer) int {
 	if err == nil {
 		return exitDone
 	}
-	fmt.Fprintf(stderr, "klatch: %v\n", err)
+	for line := range strings.SplitSeq("klatch: "+err.Error(), "\n") { // an error may quote a file, such as an export
+		fmt.Fprintln(stderr, terminal.Printable(line))
+	}
 	var usage *terminal.UsageError
 	if errors.As(err, &usage) {
 		fmt.Fprintf(stderr, "See %s --help.\n", usage.Command)

@@ -62,7 +62,7 @@ func readPeople(c *cli.Context) (*peopleTable, error) {
 func (t *peopleTable) accounts(all []record.Person) (map[string]string, error) {
 	keys, accounts := map[string]string{}, map[string]string{}
 	for _, p := range all {
-		keys[strings.ToLower(p.Key)] = p.Key
+		keys[strings.ToLower(people.Clean(p.Key))] = p.Key
 	}
 	for _, p := range all { // an exact match wins
 		keys[p.Key] = p.Key

@@ -11,6 +11,7 @@ import (
 	"regexp"
 	"strconv"
 	"strings"
+	"unicode"
 )
 
 // Row is one person.
@@ -61,10 +62,20 @@ var (
 	innerDefused = regexp.MustCompile(`;'([\s"]*[-=+@'])`)
 )
 
-// asText returns a cell that a spreadsheet treats as text. Runs of white space become one space.
+// Clean returns a text as the file has it. Runs of white space become one space. Characters that control a
+// terminal or override the direction of text become U+FFFD.
+func Clean(s string) string {
+	return strings.Map(func(r rune) rune {
+		if unicode.IsControl(r) || r >= '\u202A' && r <= '\u202E' || r >= '\u2066' && r <= '\u2069' {
+			return unicode.ReplacementChar
+		}
+		return r
+	}, strings.Join(strings.Fields(strings.ToValidUTF8(strings.ReplaceAll(s, "\x00", ""), "\uFFFD")), " "))
+}
+
+// asText returns a cell that a spreadsheet treats as text.
 func asText(s string) string {
-	s = strings.Join(strings.Fields(strings.ToValidUTF8(strings.ReplaceAll(s, "\x00", ""), "\uFFFD")), " ")
-	if converted.MatchString(s) {
+	if s = Clean(s); converted.MatchString(s) {
 		s = "'" + s
 	}
 	return innerFormula.ReplaceAllString(s, ";'$1")

@@ -3,11 +3,13 @@ package people
 import (
 	"bytes"
 	"encoding/csv"
+	"errors"
 	"fmt"
 	"math/rand/v2"
 	"slices"
 	"strings"
 	"testing"
+	"unicode/utf8"
 
 	"golang.org/x/text/encoding"
 	"golang.org/x/text/encoding/charmap"
@@ -131,4 +133,17 @@ func FuzzRead(f *testing.F) {
 			seen[strings.ToLower(r.ID)] = true
 		}
 	})
+}
+
+// People print these files in a terminal, and the export's users have chosen the texts.
+func TestNoControlCharacters(t *testing.T) {
+	const hostile = "a\x1b[2J\a\b\x7f\u009b\x9b\u202e\u2066z"
+	rows := []Row{{ID: hostile, Username: hostile, Name: hostile, Email: hostile, Account: hostile, Suggestion: hostile}}
+	var b bytes.Buffer
+	if err := errors.Join(Write(&b, rows), WriteLinks(&b, rows)); err != nil {
+		t.Fatal(err)
+	}
+	if strings.ContainsAny(b.String(), "\x1b\a\b\x7f\u009b\u202e\u2066") || !utf8.Valid(b.Bytes()) || strings.Count(b.String(), "[2J") != 9 {
+		t.Errorf("wrote %q", &b)
+	}
 }
