@@ -92,7 +92,7 @@ type OutgoingWebhookChange struct {
 }
 
 var (
-	errOperatorOnly = &engine.Error{Code: engine.CodeForbidden, Message: "administrators cannot read private and direct rooms, so only the operator can create or change a webhook for them: run klatch admin with --data on a node"}
+	errOperatorOnly = &engine.Error{Code: engine.CodeForbidden, Message: "administrators cannot read private and direct rooms, so only the operator can create, change or resume a webhook for them: run klatch admin with --data on a node"}
 	errNoRooms      = feature.Invalid("private", "required", `in app mode rooms are private, so this webhook would send nothing: add --private, or "private" in the request (for the operator only)`)
 	errFull         = &engine.Error{Code: engine.CodeConflict, Message: fmt.Sprintf("there are %d outgoing webhooks already: remove one first", maxWebhooks)}
 )
@@ -183,7 +183,8 @@ func prepare(ctx context.Context, c *feature.Call, in OutgoingWebhookChange) (fu
 	}
 	onlyPause := in.URL == nil && events == nil && rooms == nil && !in.AllRooms && in.Private == nil && in.Direct == nil
 	return func(_ *engine.Update, w *webhook) error {
-		if assign(&w.Paused, in.Paused); onlyPause {
+		resumes := w.Paused && in.Paused != nil && !*in.Paused
+		if assign(&w.Paused, in.Paused); onlyPause && !resumes {
 			return nil
 		}
 		if err := w.mayChange(c.Who); err != nil {

@@ -164,7 +164,7 @@ func TestRoomsAndRights(t *testing.T) {
 		reaches("private")
 		s.done(s.AdminDeleteRoom(bg, engine.TheOperator, direct.ID))
 		reaches("direct")
-		if got := s.show(chosen.ID).roomsText(); got != "hall (private, not sent), yard (deleted, not sent)" {
+		if got := s.show(chosen.ID).roomsText(); got != "hall (private, not sent), "+yard.String()+" (deleted, not sent)" {
 			t.Error(got)
 		}
 
@@ -182,6 +182,15 @@ func TestRoomsAndRights(t *testing.T) {
 		refused(change(bg, as(private.ID), OutgoingWebhookChange{Private: new(false)}))
 		refused(rotate(bg, as(private.ID), none))
 		s.done(change(bg, as(private.ID), OutgoingWebhookChange{Paused: new(true)}))
+		s.post(s.hall, "f")
+		refused(change(bg, as(private.ID), OutgoingWebhookChange{Paused: new(false)}))
+		s.done(test(bg, as(private.ID), none))
+		s.done(skip(bg, as(private.ID), none))
+		if r := reaches("private")[0]; r.field("type") != "webhook.test" {
+			t.Errorf("the paused webhook has sent %s", r.body)
+		}
+		s.done(change(bg, s.call(private.ID), OutgoingWebhookChange{Paused: new(false)}))
+		reaches("private")
 		s.done(remove(bg, as(private.ID), none))
 	})
 }

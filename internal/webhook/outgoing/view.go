@@ -35,7 +35,7 @@ type OutgoingWebhook struct {
 // OutgoingWebhookRoom is a room that a webhook names.
 type OutgoingWebhookRoom struct {
 	ID   engine.ID `json:"id"`
-	Name string    `json:"name"`
+	Name string    `json:"name"` // empty if the room is deleted
 	// Excluded says why the room's events are not sent: it is deleted, or has become private.
 	Excluded string `json:"excluded,omitempty"`
 }
@@ -69,7 +69,7 @@ func (w *webhook) view(e *engine.Engine) (v OutgoingWebhook, err error) {
 		case err != nil:
 			return v, err
 		case deleted:
-			named.Excluded = "deleted"
+			named.Name, named.Excluded = "", "deleted"
 		case !w.covers(r):
 			named.Excluded = kindOf(r)
 		}
