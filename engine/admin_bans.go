@@ -16,12 +16,26 @@ const (
 // A Ban names the network by the String of the result.
 func ParseNetwork(s string) (netip.Prefix, error) { return parseNetwork(s) }
 
-// Bans lists the bans in force: users in order of ID, then networks.
+// Bans lists the bans in force: users in order of ID, then networks. The ban of a deleted account
+// has no reason: an erasure removes that from the store, but not from the bans in memory.
 func (e *Engine) Bans(who *Identity) ([]Ban, error) {
 	if err := e.administers(who); err != nil {
 		return nil, err
 	}
-	return e.bans.list(), nil
+	list := e.bans.list()
+	for i, ban := range list {
+		if ban.User.IsZero() || ban.Reason == "" {
+			continue
+		}
+		st, err := e.store.Standing(ban.User)
+		if ignoreNotFound(err) != nil {
+			return nil, err
+		}
+		if st.Deleted {
+			list[i].Reason = ""
+		}
+	}
+	return list, nil
 }
 
 // AddressBan returns the ban of an address, from memory. For loopback and trusted proxies

@@ -155,3 +155,20 @@ func TestI6TooManyBans(t *testing.T) {
 		t.Errorf("%+v, %v", list, err)
 	}
 }
+
+func TestBanOfADeletedAccountHasNoReason(t *testing.T) {
+	n := openNode(t)
+	ann, bob := n.user("ann"), n.user("bob")
+	for _, who := range []*engine.Identity{ann, bob} {
+		_, err := n.Ban(bg, engine.TheOperator, engine.Ban{User: who.User, Reason: "personal"})
+		n.ok(err)
+	}
+	_, err := n.DeleteAccount(bg, engine.TheOperator, bob.User)
+	n.ok(err)
+	for _, when := range []string{"before", "after"} {
+		if bans, err := n.Bans(engine.TheOperator); err != nil || len(bans) != 2 || bans[0].Reason != "personal" || bans[1].Reason != "" {
+			t.Errorf("%s the erasure: %+v, %v", when, bans, err)
+		}
+		n.erase()
+	}
+}

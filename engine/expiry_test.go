@@ -6,6 +6,7 @@ import (
 	"slices"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
@@ -205,4 +206,27 @@ func TestErasedRoomNameStaysAmbiguous(t *testing.T) {
 	if id, err := n.FindRoom("payroll"); engine.AsError(err).Code != engine.CodeConflict {
 		t.Errorf("the name leads to %s: %v", id, err)
 	}
+}
+
+func TestExpiryEndsAStream(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		n := openNode(t)
+		ann := n.user("ann")
+		room := n.room("lobby", ann)
+		n.enableExpiry()
+		old := n.stream(ann, room, "")
+		old.add("expired")
+		pass(time.Second)
+		limit := engine.Time(time.Now().UnixMilli())
+		pass(time.Second)
+		young := n.stream(ann, room, "")
+		young.add("young")
+		pass(tick)
+		n.expire(room, limit)
+		late := n.connect(ann, "")
+		pass(tick)
+		if late.streamedText(old.ID) != "" || late.streamedText(young.ID) != "young" || old.try("more", nil) == nil || n.openStreams() != 1 {
+			t.Errorf("a new session has received %q and %q; %d streams are open", late.streamedText(old.ID), late.streamedText(young.ID), n.openStreams())
+		}
+	})
 }

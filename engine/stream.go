@@ -188,6 +188,8 @@ func (s *streams) noteEnd(c committed) {
 		ended = append(ended, s.open[p.Message])
 	case *RoomDeleted:
 		ended = slices.Clone(s.byRoom[c.Room])
+	case *Expired:
+		ended = slices.DeleteFunc(slices.Clone(s.byRoom[c.Room]), func(st *stream) bool { return st.id.Compare(p.Before) >= 0 })
 	}
 	for _, ref := range c.effects.Hidden {
 		ended = append(ended, s.open[ref.Message])
