@@ -1,6 +1,7 @@
 package cluster
 
 import (
+	"strings"
 	"sync"
 
 	"github.com/klatch-chat/klatch/cluster/internal/peering"
@@ -24,7 +25,7 @@ func (t *tail) add(events []*engine.Event) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	for _, e := range events {
-		if e.Seq != t.first+uint64(len(t.events)) {
+		if e.Seq != t.first+uint64(len(t.events)) || reportsErasure(e) {
 			t.first, t.events, t.size = e.Seq, nil, 0
 		}
 		b, err := e.AppendBinary(make([]byte, 0, engine.EventHeaderSize+len(e.Data)))
@@ -42,6 +43,13 @@ func (t *tail) add(events []*engine.Event) {
 	}
 	t.events = t.events[drop:]
 	t.first += uint64(drop)
+}
+
+// reportsErasure reports whether an event may follow an erasure on this node. Earlier events must then come
+// from the log, because the tail still has their erased content.
+func reportsErasure(e *engine.Event) bool {
+	p, ok := e.Payload.(*engine.RecordSet)
+	return ok && strings.HasPrefix(p.Type, engine.RecordErasure)
 }
 
 // appendTo appends events from seq on to a frame, up to a size limit, and returns the seq
