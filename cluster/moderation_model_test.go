@@ -35,11 +35,14 @@ type moderationModel struct {
 	messages           []engine.ID
 	authors            map[engine.ID]int // of those that are not deleted
 	reports            map[userAndID]bool
+	reactions          map[userAndID]bool // all with one emoji
+	edits              map[int]int        // in slow mode, since the user's last post in it
 	audited            int
 }
 
 func (m *moderationModel) remove(id engine.ID) {
 	delete(m.authors, id)
+	maps.DeleteFunc(m.reactions, func(r userAndID, _ bool) bool { return r.id == id })
 	maps.DeleteFunc(m.reports, func(r userAndID, _ bool) bool { return r.id == id })
 }
 
@@ -55,13 +58,16 @@ func (m *moderationModel) step(n *node, rng *rand.Rand, user int) (right engine.
 			m.audited++
 		}
 	}
-	switch d := rng.IntN(20); {
+	switch d := rng.IntN(28); {
 	case d < 6:
 		waits := m.slow && m.posted[user] && !moderator
 		var posted engine.Message
 		posted, _, err = n.Post(ctx, who, engine.NewMessage{Room: m.room, Body: "hello"})
 		if permitted = role != engine.RoleNone && (moderator || !m.announcement) && !waits; permitted {
 			m.messages, m.authors[posted.ID], m.posted[user] = append(m.messages, posted.ID), user, m.posted[user] || m.slow && !moderator
+			if m.slow && !moderator {
+				m.edits[user] = 0
+			}
 		}
 		if !waits {
 			right = "post"
@@ -92,6 +98,7 @@ func (m *moderationModel) step(n *node, rng *rand.Rand, user int) (right engine.
 		if permitted = moderator && user != other && (user == 0 || m.roles[other] < engine.RoleModerator); permitted {
 			audit(purge || !m.banned[other])
 			m.banned[other], m.roles[other] = true, engine.RoleNone
+			maps.DeleteFunc(m.reactions, func(r userAndID, _ bool) bool { return purge && r.user == other })
 			for id, author := range m.authors {
 				if purge && author == other {
 					m.remove(id)
@@ -115,6 +122,32 @@ func (m *moderationModel) step(n *node, rng *rand.Rand, user int) (right engine.
 			before := len(m.reports)
 			maps.DeleteFunc(m.reports, func(r userAndID, _ bool) bool { return r.id == id })
 			audit(len(m.reports) < before)
+		}
+	case d >= 25:
+		_, err = n.React(ctx, who, m.room, id, "👍", false)
+		if permitted = exists && role != engine.RoleNone; permitted {
+			m.reactions[userAndID{user, id}] = true
+		}
+	case d >= 23:
+		input, all := fmt.Sprintf(`{"user":"user%d"}`, other), d == 23
+		if all {
+			input = `{"emoji":"👍"}`
+		}
+		_, err = n.moderate(who, "removeReactions", m.room, id, input)
+		if permitted = moderator; permitted {
+			before := len(m.reactions)
+			maps.DeleteFunc(m.reactions, func(r userAndID, _ bool) bool { return r.id == id && (all || r.user == other) })
+			audit(len(m.reactions) < before)
+		}
+	case d >= 20 && exists: // its author edits it twice
+		trusted := m.roles[author] >= engine.RoleModerator
+		for range 2 {
+			_, _, err = n.Edit(ctx, m.users[author], m.room, id, "edited")
+			counts := m.slow && !trusted
+			permitted = m.roles[author] != engine.RoleNone && (trusted || !m.announcement) && (!counts || m.edits[author] < 3)
+			if permitted && counts {
+				m.edits[author]++
+			}
 		}
 	default:
 		_, err = n.Delete(ctx, who, m.room, id)
@@ -154,6 +187,12 @@ func (m *moderationModel) compare(t *testing.T, n *node) {
 		if _, exists := m.authors[id]; err != nil || got.Deleted == exists {
 			t.Fatalf("message %s: deleted is %v: %v", id, got.Deleted, err)
 		}
+		for user, who := range m.users {
+			got, err := n.store.Message(m.room, id, who.User)
+			if reacted := len(got.Reactions) > 0 && got.Reactions[0].Me; err != nil || reacted != m.reactions[userAndID{user, id}] {
+				t.Fatalf("message %s: user %d has reacted: %v: %v", id, user, reacted, err)
+			}
+		}
 	}
 }
 
@@ -163,7 +202,7 @@ func check(t *testing.T, err error) {
 	}
 }
 
-// Users post, join, ban, report and change rules, each time on a random one of three nodes. The node must
+// Users post, edit, react, join, ban, report and change rules, each time on a random one of three nodes. The node must
 // permit exactly what a plain model permits, and must have announced that in the user's rights.
 func TestModerationModel(t *testing.T) {
 	testenv.Long(t, "starts a cluster")
@@ -172,6 +211,7 @@ func TestModerationModel(t *testing.T) {
 	nodes := []*node{first, openNode(t, vfs.NewMem(), engine.DurableLocal, first), openNode(t, vfs.NewMem(), engine.DurableLocal, first)}
 	eventually(t, "linked", linked(nodes...))
 	m := &moderationModel{roles: map[int]engine.Role{0: engine.RoleOwner}, banned: map[int]bool{}, posted: map[int]bool{}, reports: map[userAndID]bool{}}
+	m.reactions, m.edits = map[userAndID]bool{}, map[int]int{}
 	for i := range 5 {
 		m.users = append(m.users, first.user(fmt.Sprint("user", i)))
 	}
@@ -181,7 +221,7 @@ func TestModerationModel(t *testing.T) {
 	m.messages, m.authors = []engine.ID{hello.ID}, map[engine.ID]int{hello.ID: 0}
 
 	rng := rand.New(rand.NewPCG(1, 2))
-	for i := range 300 {
+	for i := range 450 {
 		converge(t, nodes...)
 		n, user := nodes[rng.IntN(len(nodes))], rng.IntN(len(m.users))
 		if i%10 == 0 {

@@ -137,6 +137,7 @@ channels:
       client.react: {$ref: '#/components/messages/client.react'}
       client.read: {$ref: '#/components/messages/client.read'}
       client.read_thread: {$ref: '#/components/messages/client.read_thread'}
+      client.remove_reactions: {$ref: '#/components/messages/client.remove_reactions'}
       client.report: {$ref: '#/components/messages/client.report'}
       client.reports: {$ref: '#/components/messages/client.reports'}
       client.rights: {$ref: '#/components/messages/client.rights'}
@@ -428,6 +429,17 @@ operations:
         - {$ref: '#/channels/session/messages/server.ack'}
         - {$ref: '#/channels/session/messages/server.error'}
     summary: Moves the user's marker of a thread to one of its replies, never backwards
+  remove_reactions:
+    action: receive
+    channel: {$ref: '#/channels/session'}
+    messages:
+      - {$ref: '#/channels/session/messages/client.remove_reactions'}
+    reply:
+      channel: {$ref: '#/channels/session'}
+      messages:
+        - {$ref: '#/channels/session/messages/server.ack'}
+        - {$ref: '#/channels/session/messages/server.error'}
+    summary: Remove other users' reactions to a message
   report:
     action: receive
     channel: {$ref: '#/channels/session'}
@@ -866,6 +878,17 @@ components:
           id: {$ref: '#/components/schemas/Id'}
           ref: {$ref: '#/components/schemas/Ref'}
           type: {const: read_thread}
+    client.remove_reactions:
+      name: remove_reactions
+      summary: Remove other users' reactions to a message
+      payload:
+        type: object
+        required: [type, id, data]
+        properties:
+          data: {$ref: '#/components/schemas/ReactionRemoval'}
+          id: {$ref: '#/components/schemas/Id'}
+          ref: {$ref: '#/components/schemas/Ref'}
+          type: {const: remove_reactions}
     client.report:
       name: report
       summary: Report a message. Administrators can then read it, also in a private or direct room
@@ -1655,7 +1678,7 @@ components:
       description: A ban from a room. A second ban of a user replaces its reason
       required: [user]
       properties:
-        delete_messages: {type: boolean, description: 'Also deletes all the user''s messages in the room, a large number of them in the background'}
+        delete_messages: {type: boolean, description: 'Also deletes all the user''s messages and reactions in the room, a large number of them in the background'}
         reason: {type: string, maxLength: 300}
         user: {$ref: '#/components/schemas/IdOrName'}
       additionalProperties: false
@@ -1709,6 +1732,13 @@ components:
         count: {type: integer, minimum: 1}
         emoji: {$ref: '#/components/schemas/Emoji'}
         me: {type: boolean, description: The reader is one of them; false in events that go to many}
+    ReactionRemoval:
+      type: object
+      description: 'Selects reactions to a message: those with an emoji, those of a user, or the one with both'
+      properties:
+        emoji: {$ref: '#/components/schemas/Emoji'}
+        user: {$ref: '#/components/schemas/IdOrName'}
+      additionalProperties: false
     Ref:
       type: integer
       description: The client's number of a frame, 64 bits, signed

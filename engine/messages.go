@@ -396,7 +396,7 @@ func (e *Engine) React(ctx context.Context, who *Identity, room, id ID, emoji st
 			emoji = m.Reactions[i].Emoji
 		}
 		if i < 0 && !remove {
-			if err := checkNewReaction(b.tx, emoji); err != nil {
+			if err := firstError(checkNewReaction(b.tx, emoji), e.admitEmoji(b, who.User, m)); err != nil {
 				return err
 			}
 		}

@@ -64,7 +64,10 @@ func (e *Engine) change(ctx context.Context, who *Identity, c MessageChange, end
 		return Message{}, Receipt{}, err
 	}
 	receipt, err := e.writeSized(ctx, writeOverhead+len(m.Body)+len(m.Data), func(b *batch) (err error) {
-		if c.Data != "" {
+		if endsStream := end != "" || edit != nil && old.Stream == StreamOpen; !endsStream && old.User == who.User {
+			err = e.countEdit(b, m.Room, m.User)
+		}
+		if err == nil && c.Data != "" {
 			err = b.setData(m.Room, m.ID, string(m.Data))
 		}
 		if err != nil || edit == nil {

@@ -42,7 +42,8 @@ const (
 var (
 	purgeJobs = RecordType[struct{}]{Name: RecordPurge}
 	roomBans  = RecordType[struct{}]{Name: RecordRoomBan}
-	slowPosts = RecordType[Time]{Name: "user.slow-post"} // by room
+	slowPosts = RecordType[Time]{Name: "user.slow-post"}      // by room
+	slowEdits = RecordType[editCount]{Name: "user.slow-edit"} // by room
 )
 
 var (
@@ -154,10 +155,68 @@ func (e *Engine) admitSlow(b *batch, post *Event, interval time.Duration) error 
 	if err != nil || wait == 0 {
 		return err
 	}
+	return slowError("post", wait)
+}
+
+func slowError(verb string, wait time.Duration) error {
 	return &Error{
 		Code: CodeConflict, RetryAfter: wait, Fields: []FieldError{{"room", "slow_mode"}},
-		Message: fmt.Sprintf("this room is in slow mode: you can post again in %s", (wait + time.Second - 1).Truncate(time.Second)),
+		Message: fmt.Sprintf("this room is in slow mode: you can %s again in %s", verb, (wait + time.Second - 1).Truncate(time.Second)),
 	}
+}
+
+// editsPerInterval is how many edits slow mode allows within its interval. Each post starts the count
+// again, so its author can always fix a typo.
+const editsPerInterval = 3
+
+// editCount is the edits of a user in a room since a time.
+type editCount struct {
+	Since Time `json:"since"`
+	Edits int  `json:"edits"`
+	Post  Time `json:"post,omitzero"` // their value of slowPosts
+}
+
+// countEdit refuses an edit that slow mode does not allow, and otherwise records it.
+func (e *Engine) countEdit(b *batch, room, user ID) error {
+	r, err1 := b.tx.Room(room)
+	role, err2 := b.tx.Role(room, user)
+	interval, err3 := e.slowModeOf(user, r, role)
+	if err := firstError(err1, err2, err3); err != nil || interval == 0 {
+		return err
+	}
+	count, _, err1 := slowEdits.get(b.tx, user, room.String())
+	post, _, err2 := slowPosts.get(b.tx, user, room.String())
+	if err := firstError(err1, err2); err != nil {
+		return err
+	}
+	wait := count.Since.Std().Add(interval).Sub(e.now())
+	if wait <= 0 || post != count.Post {
+		count = editCount{Since: Time(e.now().UnixMilli()), Post: post}
+	}
+	if count.Edits++; count.Edits > editsPerInterval {
+		return slowError("edit", min(wait, interval))
+	}
+	return slowEdits.set(b, ofUser(user), room.String(), count)
+}
+
+// admitEmoji refuses a member's reaction with a new emoji if they have too many on the message, so that
+// they leave most of maxEmojis to others. m is as they see it.
+func (e *Engine) admitEmoji(b *batch, user ID, m Message) error {
+	own := 0
+	for _, r := range m.Reactions {
+		if r.Me {
+			own++
+		}
+	}
+	if own < maxOwnEmojis {
+		return nil
+	}
+	role, err1 := b.tx.Role(m.Room, user)
+	trusted, err2 := e.trusted(user, role)
+	if err := firstError(err1, err2); err != nil || trusted {
+		return err
+	}
+	return &Error{Code: CodeConflict, Message: fmt.Sprintf("you have %d reactions to this message: remove one first", own)}
 }
 
 // mentionsBy is mentions for an author. If they may not mention the whole room, the message is stored

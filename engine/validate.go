@@ -14,6 +14,7 @@ const (
 	maxNonce       = 64
 	maxEmoji       = 64
 	maxEmojis      = 50            // different emojis on one message
+	maxOwnEmojis   = 20            // reactions to a message, after which a member can only join those of others
 	maxMentions    = PresenceLimit // users named by one message; @room names all
 	maxLookups     = 1000          // names in one message that are looked up; a body could hold thousands
 )

@@ -13,6 +13,7 @@ import (
 	"strings"
 
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/moderation"
 )
 
 // Files stores what users upload. Package storage/files implements it. Errors are for clients:
@@ -169,7 +170,11 @@ func (s *server) fileOf(r *request) (engine.Attachment, error) {
 	if err != nil || perr != nil || s.Files == nil {
 		return engine.Attachment{}, engine.ErrNotFound
 	}
-	return s.engine.FileOf(r.who, message, place)
+	file, err := s.engine.FileOf(r.who, message, place)
+	if errors.Is(err, engine.ErrNotFound) {
+		return moderation.ReportedFile(s.engine, r.who, message, place)
+	}
+	return file, err
 }
 
 // serveFile sends a file of a message.

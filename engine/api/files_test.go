@@ -149,3 +149,34 @@ func (u unread) Read([]byte) (int, error) {
 	u.t.Error("read")
 	return 0, io.EOF
 }
+
+// An administrator opens the files of a reported message in a direct room: only those, and only while the
+// report is open.
+func TestReportedFiles(t *testing.T) {
+	n := newFileNode(t)
+	root, ann, bob, eve := n.admin(t), n.user(t, "ann"), n.user(t, "bob"), n.user(t, "eve")
+	var direct engine.RoomView
+	ann.do("POST", "/rooms/direct", map[string]any{"users": []string{"bob"}}).into(&direct)
+	room := direct.ID.String()
+	var reported, other engine.Message
+	ann.postFile(room, ann.uploaded("a.txt", "text/plain", []byte("abuse")), "").want(201).into(&reported)
+	ann.postFile(room, ann.uploaded("b.txt", "text/plain", []byte("private")), "").want(201).into(&other)
+	get := func(who caller, m engine.Message, status int) {
+		t.Helper()
+		who.do("GET", strings.TrimPrefix(m.Files[0].URL, "api/v1"), nil).want(status)
+	}
+	message := "/rooms/" + room + "/messages/" + reported.ID.String()
+	get(root, reported, 404)
+	for _, end := range []func(){
+		func() { root.do("DELETE", message+"/report", nil).want(204) },
+		func() { ann.do("DELETE", message, nil).want(204) },
+	} {
+		bob.do("POST", message+"/report", map[string]any{}).want(204)
+		get(root, reported, 200)
+		get(root, other, 404)
+		get(eve, reported, 404)
+		root.do("GET", "/messages/"+reported.ID.String()+"/files/1/a.txt", nil).want(404)
+		end()
+		get(root, reported, 404)
+	}
+}

@@ -18,7 +18,7 @@ func AuditAction(operationID string) string {
 
 // auditedTexts are the fields whose text the audit log keeps. Others may be secrets or names of people.
 var auditedTexts = []string{
-	"after", "before", "create_rooms", "mention_everyone", "name", "network", "reason", "role", "title", "until",
+	"after", "before", "create_rooms", "emoji", "mention_everyone", "name", "network", "reason", "role", "title", "until",
 }
 
 // AuditInput adds the input of a request to its entry of the audit log.
@@ -34,7 +34,7 @@ func AuditInput(e *engine.Engine, entry *engine.AuditEntry, input any) {
 		switch {
 		case string(raw) == "null" || name == "cursor":
 		case name == "user":
-			if u, err := e.FindUser(text); err == nil {
+			if u, err := e.FindUser(strings.TrimPrefix(text, "@")); err == nil {
 				entry.User = u.ID
 			}
 		case name == "room":

@@ -1,6 +1,6 @@
 // Package moderation has what moderators and administrators need against abuse: the rules of a room,
-// bans from a room, reports of messages, and banning a user together with their messages. It also
-// tells clients which rights the caller has.
+// bans from a room, reports of messages, removing reactions, and banning a user together with their
+// messages. It also tells clients which rights the caller has.
 //
 // All its state is records. The engine enforces rules and bans (engine/rules.go); this package checks
 // who may change them, and writes them.
@@ -19,6 +19,8 @@ import (
 	"github.com/klatch-chat/klatch/internal/pins"
 )
 
+const sampleID = "01K3ZQ3V9XPT7Q2S7ZQX5M8F4D"
+
 var conflict = []engine.Code{engine.CodeConflict}
 
 // Feature is the feature.
@@ -27,7 +29,7 @@ var Feature = feature.Feature{
 	Operations: []feature.Operation{{
 		ID: "adminBanAndPurge", Summary: "Ban a user from the server and delete all their messages",
 		Method: "POST", Path: "/admin/bans/purge", Command: "ban-and-delete",
-		Help:    "What is left after a few seconds, the server deletes in the background.",
+		Help:    "Also removes their reactions, display name, avatar and memberships, and the titles, topics and avatars that they gave to rooms. What is left after a few seconds, the server deletes in the background.",
 		Samples: []string{"mallory --reason spam --revoke-invite --yes"}, Example: `{"user":"{user}"}`,
 		Confirm: func(in map[string]any) string { return fmt.Sprintf("ban %s and delete all their messages", in["user"]) },
 		Errors:  conflict, Handler: feature.Handle(banAndPurge),
@@ -62,6 +64,11 @@ var Feature = feature.Feature{
 		Method: "POST", Path: "/rooms/{room}/unban", Frame: "unban_from_room", Command: "room-unban",
 		Samples: []string{"general mallory"}, Example: `{"user":"{user}"}`,
 		Errors: conflict, Audited: true, Handler: feature.Handle(unban),
+	}, {
+		ID: "removeReactions", Summary: "Remove other users' reactions to a message",
+		Method: "POST", Path: "/rooms/{room}/messages/{id}/remove-reactions", Frame: "remove_reactions", Command: "remove-reactions",
+		Samples: []string{sampleID + " --emoji 🤡", sampleID + " --user mallory"}, Example: `{"emoji":"🤡"}`,
+		Audited: true, Handler: feature.Handle(removeReactions),
 	}, {
 		ID: "reportMessage", Summary: "Report a message. Administrators can then read it, also in a private or direct room",
 		Method: "POST", Path: "/rooms/{room}/messages/{id}/report", Frame: "report", Example: `{"reason":"spam"}`,

@@ -255,6 +255,7 @@ func TestPurgerFinishesJobs(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := newServer(t)
 		spam, pardoned := s.post(s.mallory, s.room, "spam"), s.post(s.bob, s.room, "a mistake")
+		s.must(errors.Join(s.react(s.mallory, pardoned, "🤡"), s.react(s.bob, pardoned, "👍")))
 		for _, who := range []*engine.Identity{s.mallory, s.bob} {
 			_, err := s.Ban(t.Context(), s.admin, engine.Ban{User: who.User})
 			s.must(err)
@@ -279,6 +280,9 @@ func TestPurgerFinishesJobs(t *testing.T) {
 		s.must(stop())
 		if jobs, _ := purgeJobs.List(s.Store(), engine.RecordOwner{}); !s.deleted(spam) || s.deleted(pardoned) || len(jobs) != 0 {
 			t.Errorf("deleted: %v and %v; jobs left: %v", s.deleted(spam), s.deleted(pardoned), jobs)
+		}
+		if s.reactions(pardoned) != "👍" {
+			t.Errorf("the reactions are %s", s.reactions(pardoned))
 		}
 	})
 }
@@ -319,4 +323,161 @@ func TestMemberCannotFillTheAuditLog(t *testing.T) {
 			t.Errorf("the log has %d entries", entries())
 		}
 	})
+}
+
+func TestSlowModeLimitsEdits(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s := newServer(t)
+		_, err := setRules(t.Context(), s.call(s.ann, engine.Message{}), RulesChange{SlowMode: new(60)})
+		s.must(err)
+		edits := func(who *engine.Identity, m engine.Message) (n int) {
+			for i := range 15 {
+				c := engine.MessageChange{Body: new(fmt.Sprint("@everyone BUY NOW ", i))}
+				if i%2 == 1 {
+					c = engine.MessageChange{Data: engine.AppData(fmt.Sprint(i))}
+				}
+				if _, _, err := s.ChangeMessage(t.Context(), who, m.Room, m.ID, c); err == nil {
+					n++
+				} else if e := engine.AsError(err); e.Code != engine.CodeConflict || e.RetryAfter <= 0 {
+					t.Fatal(err)
+				}
+			}
+			return n
+		}
+		first := s.post(s.mallory, s.room, "hello")
+		time.Sleep(30 * time.Second)
+		got := []int{edits(s.mallory, first), edits(s.ann, s.post(s.ann, s.room, "a moderator"))}
+		time.Sleep(30 * time.Second)
+		got = append(got, edits(s.mallory, first))
+		stream, _, err := s.Post(t.Context(), s.mallory, engine.NewMessage{Room: s.room, Stream: true})
+		s.must(err)
+		got = append(got, edits(s.mallory, first))
+		_, _, err = s.Finish(t.Context(), s.mallory, s.room, stream.ID, engine.MessageChange{Body: new("the end")}, nil)
+		s.must(err)
+		time.Sleep(time.Minute)
+		if got = append(got, edits(s.mallory, stream)); !slices.Equal(got, []int{3, 15, 0, 3, 3}) {
+			t.Errorf("edits that succeeded: %v", got)
+		}
+	})
+}
+
+func (s *server) react(who *engine.Identity, m engine.Message, emoji string) error {
+	_, err := s.React(s.t.Context(), who, m.Room, m.ID, emoji, false)
+	return err
+}
+
+func (s *server) reactions(m engine.Message) (text string) {
+	m, err := s.Store().Message(m.Room, m.ID, engine.ID{})
+	s.must(err)
+	for _, r := range m.Reactions {
+		text += strings.Repeat(r.Emoji, r.Count)
+	}
+	return text
+}
+
+func TestOneMemberCannotUseUpTheEmoji(t *testing.T) {
+	s := newServer(t)
+	m := s.post(s.ann, s.room, "hello")
+	for i := range rune(50) {
+		if err := s.react(s.mallory, m, string('😀'+i)); (err == nil) != (i < 20) {
+			t.Fatalf("reaction %d: %v", i, err)
+		}
+	}
+	s.must(errors.Join(s.react(s.bob, m, "👍"), s.react(s.mallory, m, "👍")))
+}
+
+func TestRemoveReactions(t *testing.T) {
+	s := newServer(t)
+	m, other := s.post(s.ann, s.room, "hello"), s.post(s.ann, s.room, "again")
+	for i := range 120 { // more than a list of reactors has, and than one commit removes
+		bot, _, err := s.AddAccount(t.Context(), s.admin, engine.NewAccount{Username: fmt.Sprint("bot", i), Bot: true})
+		s.must(err)
+		_, _, err = s.Join(t.Context(), &engine.Identity{User: bot.ID}, s.room)
+		s.must(errors.Join(err, s.react(&engine.Identity{User: bot.ID}, m, "❤️")))
+	}
+	for _, emoji := range []string{"👍", "👎", "🤡"} {
+		s.must(errors.Join(s.react(s.bob, m, emoji), s.react(s.mallory, m, emoji), s.react(s.mallory, other, emoji)))
+	}
+	for _, c := range []struct {
+		who     *engine.Identity
+		in      ReactionRemoval
+		refused bool
+		left    string
+	}{
+		{s.ann, ReactionRemoval{Emoji: "❤"}, false, "👍👍👎👎🤡🤡"},
+		{s.bob, ReactionRemoval{Emoji: "🤡"}, true, "👍👍👎👎🤡🤡"},
+		{s.ann, ReactionRemoval{}, true, "👍👍👎👎🤡🤡"},
+		{s.ann, ReactionRemoval{Emoji: "🤡", User: "bob"}, false, "👍👍👎👎🤡"},
+		{s.admin, ReactionRemoval{User: "mallory"}, false, "👍👎"},
+	} {
+		if _, err := removeReactions(t.Context(), s.call(c.who, m), c.in); (err != nil) != c.refused || s.reactions(m) != c.left {
+			t.Fatalf("%+v: %v, and %s are left", c.in, err, s.reactions(m))
+		}
+	}
+	if s.reactions(other) != "👍👎🤡" {
+		t.Errorf("another message has %s", s.reactions(other))
+	}
+}
+
+func TestBanAndPurgeLeavesNothingToSee(t *testing.T) {
+	s, ctx := newServer(t), t.Context()
+	done := func(_, _ any, err error) { t.Helper(); s.must(err) }
+	create := func(n engine.NewRoom, bob engine.Role) engine.ID {
+		r, _, err := s.CreateRoom(ctx, s.mallory, n)
+		s.must(err)
+		_, err = s.SetMember(ctx, s.mallory, r.ID, s.bob.User, bob)
+		s.must(err)
+		return r.ID
+	}
+	picture := engine.StoredFile{Hash: engine.FileHash{1}, Size: 1}
+	m := s.post(s.bob, s.room, "older than the spam")
+	s.must(errors.Join(s.react(s.mallory, m, "👍"), s.react(s.mallory, m, "🤡"), s.react(s.ann, m, "👍")))
+	done(s.ChangeAccount(ctx, s.admin, s.mallory.User, engine.AccountChange{DisplayName: new("spam")}))
+	done(s.SetAvatar(ctx, s.mallory, picture))
+	done(s.DirectRoom(ctx, s.mallory, []engine.ID{s.bob.User}))
+	titled := create(engine.NewRoom{Title: "Spam here", Topic: "spam"}, engine.RoleModerator)
+	named := create(engine.NewRoom{Name: "spam", Private: true}, engine.RoleMember)
+	adopted := create(engine.NewRoom{Name: "chess", Topic: "spam"}, engine.RoleModerator)
+	done(s.UpdateRoom(ctx, s.bob, adopted, engine.RoomChange{Topic: new("openings")}))
+	_, err := s.SetMember(ctx, s.ann, s.room, s.mallory.User, engine.RoleModerator)
+	s.must(err)
+	done(s.UpdateRoom(ctx, s.mallory, s.room, engine.RoomChange{Title: new("spam"), Topic: new("spam")}))
+	done(s.SetRoomAvatar(ctx, s.mallory, s.room, picture))
+	_, err = s.Leave(ctx, s.mallory, titled)
+	s.must(err)
+
+	r, err := banAndPurge(ctx, s.call(s.admin, engine.Message{}), BanAndPurge{User: "mallory"})
+	if err != nil || !r.Finished || s.reactions(m) != "👍" {
+		t.Errorf("%+v, %v; the reactions are %s", r, err, s.reactions(m))
+	}
+	u, _ := s.Store().User(s.mallory.User)
+	if rooms, _ := s.Store().RoomsOf(u.ID, engine.ID{}, 10); u.DisplayName != "" || u.Avatar != "" || len(rooms) > 0 {
+		t.Errorf("%+v is in %v", u, rooms)
+	}
+	for id, want := range map[engine.ID][2]string{s.room: {"lobby", ""}, titled: {"room-", ""}, named: {"room-", ""}, adopted: {"chess", "openings"}} {
+		if r, err := s.Room(s.bob, id); err != nil || !strings.HasPrefix(r.Name, want[0]) || r.Topic != want[1] || r.Title+r.Avatar != "" {
+			t.Errorf("%+v, %v; want %q", r.Room, err, want)
+		}
+	}
+	before := s.Position()
+	_, err = purgeJob{User: u.ID}.removeRest(ctx, s.Engine)
+	if after := s.Position(); err != nil || !before.Covers(after) {
+		t.Errorf("running the job again has written events: %v", err)
+	}
+}
+
+func TestAuditedReasonGoesWithTheAccount(t *testing.T) {
+	s := newServer(t)
+	in := BanAndPurge{User: "@mallory", Reason: "personal"}
+	entry := &engine.AuditEntry{Action: "ban_and_purge"}
+	feature.AuditInput(s.Engine, entry, in)
+	_, err := banAndPurge(engine.WithAudit(t.Context(), entry), s.call(s.admin, engine.Message{}), in)
+	s.must(err)
+	for _, want := range []string{"personal", ""} {
+		if list, _, err := s.AuditLog(s.admin, engine.ID{}, 10); err != nil || len(list) != 1 || list[0].Details["reason"] != want {
+			t.Errorf("%+v, %v; want the reason %q", list, err, want)
+		}
+		_, err = s.DeleteAccount(t.Context(), s.admin, s.mallory.User)
+		s.must(err)
+	}
 }

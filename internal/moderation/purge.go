@@ -13,7 +13,7 @@ import (
 	"github.com/klatch-chat/klatch/internal/feature"
 )
 
-// Deleting a banned user's messages is a job, stored as a record of the server. The request works on it
+// Deleting a banned user's content is a job, stored as a record of the server. The request works on it
 // for a few seconds, which is enough for a spammer. Then every node runs it once, and once more before
 // it removes the record a day later. So the job ends although the browser is closed or a node dies, and
 // it covers what another node accepted before it had the ban. Deleting a message twice is harmless.
@@ -81,9 +81,22 @@ func (j purgeJob) holds(store engine.Store) (bool, error) {
 	return ban.CreatedAt >= j.Ban && (ban.Until == 0 || time.Now().Before(ban.Until.Std())), err
 }
 
-// run deletes the messages in steps, for as long as proceed returns true. It passes proceed the time
+// removeRest removes the user's reactions and, after a ban from the server, their profile.
+func (j purgeJob) removeRest(ctx context.Context, e *engine.Engine) (receipt engine.Receipt, err error) {
+	if holds, err := j.holds(e.Store()); err != nil || !holds {
+		return receipt, err
+	}
+	if j.Room.IsZero() {
+		if _, err := e.PurgeProfile(ctx, engine.TheOperator, j.User); err != nil {
+			return receipt, err
+		}
+	}
+	return e.PurgeReactions(ctx, engine.TheOperator, engine.ReactionFilter{Room: j.Room, User: j.User})
+}
+
+// deleteMessages works in steps, for as long as proceed returns true. It passes proceed the time
 // that the last step took, and the result of that step.
-func (j purgeJob) run(ctx context.Context, e *engine.Engine, proceed func(time.Duration, engine.PurgeStep, engine.Receipt) bool) error {
+func (j purgeJob) deleteMessages(ctx context.Context, e *engine.Engine, proceed func(time.Duration, engine.PurgeStep, engine.Receipt) bool) error {
 	account, err := e.Store().Account(j.User)
 	if err != nil {
 		return err
@@ -127,11 +140,20 @@ func purgeNow(ctx context.Context, c *feature.Call, key string) (r PurgeResult) 
 		return r
 	}
 	deadline, steps := time.Now().Add(requestTime), 0
-	_ = job.run(ctx, c.Engine, func(_ time.Duration, step engine.PurgeStep, receipt engine.Receipt) bool {
+	_ = job.deleteMessages(ctx, c.Engine, func(_ time.Duration, step engine.PurgeStep, receipt engine.Receipt) bool {
 		r.Deleted, r.Finished, c.Receipt = r.Deleted+step.Deleted, step.Next == nil, receipt
 		steps++
 		return steps < requestSteps && time.Now().Before(deadline)
 	})
+	if !r.Finished {
+		return r
+	}
+	ctx, cancel := context.WithDeadline(ctx, deadline)
+	defer cancel()
+	receipt, err := job.removeRest(ctx, c.Engine)
+	if r.Finished = err == nil; receipt.Durability != "" {
+		c.Receipt = receipt
+	}
 	return r
 }
 
@@ -219,7 +241,10 @@ func runJobs(ctx context.Context, e *engine.Engine, done map[purgeJob]bool) (wai
 			}
 		}
 		// The pause leaves a CPU half free.
-		failed := job.run(ctx, e, func(took time.Duration, _ engine.PurgeStep, _ engine.Receipt) bool { return sleep(ctx, took) })
+		failed := job.deleteMessages(ctx, e, func(took time.Duration, _ engine.PurgeStep, _ engine.Receipt) bool { return sleep(ctx, took) })
+		if failed == nil {
+			_, failed = job.removeRest(ctx, e)
+		}
 		if done[job] = failed == nil; left <= 0 && (failed == nil || errors.Is(failed, engine.ErrNotFound)) && ctx.Err() == nil {
 			delete(done, job)
 			failed = removeJob(ctx, e, job)

@@ -246,6 +246,28 @@ func reported(c *feature.Call, ref reportRef, admin bool) (item ReportedMessage,
 	return item, nil
 }
 
+// ReportedFile returns a file of a message that the caller may see in an open report, by its place. That
+// is how administrators open one of a private or direct room.
+func ReportedFile(e *engine.Engine, who *engine.Identity, message engine.ID, place int) (engine.Attachment, error) {
+	if e.Administers(who) != nil {
+		return engine.Attachment{}, engine.ErrNotFound
+	}
+	index, err := reportIndex.List(e.Store(), engine.RecordOwner{})
+	for _, r := range index {
+		if r.Value.Message != message {
+			continue
+		}
+		item, err := reported(&feature.Call{Engine: e, Who: who}, r.Value, true)
+		if err != nil && !denied(err) {
+			return engine.Attachment{}, err
+		}
+		if err == nil && place >= 0 && place < len(item.Message.Files) {
+			return item.Message.Files[place], nil
+		}
+	}
+	return engine.Attachment{}, cmp.Or(err, error(engine.ErrNotFound))
+}
+
 // Rows implements feature.Table.
 func (l *ReportList) Rows() [][]string {
 	names := map[engine.ID]string{}

@@ -91,8 +91,8 @@ func setRule(u *engine.Update, room engine.ID, key string, value int) error {
 type NewRoomBan struct {
 	User   string `json:"user" schema:"Ref" arg:"USER"`
 	Reason string `json:"reason,omitempty" schema:"maxLength=300" flag:"reason" usage:"TEXT for the room's moderators"`
-	// DeleteMessages also deletes all the user's messages in the room, a large number of them in the background.
-	DeleteMessages bool `json:"delete_messages,omitempty" flag:"delete-messages" usage:"also delete all their messages in the room"`
+	// DeleteMessages also deletes all the user's messages and reactions in the room, a large number of them in the background.
+	DeleteMessages bool `json:"delete_messages,omitempty" flag:"delete-messages" usage:"also delete all their messages and reactions in the room"`
 }
 
 func ban(ctx context.Context, c *feature.Call, in NewRoomBan) (none feature.None, err error) {

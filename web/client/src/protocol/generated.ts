@@ -502,6 +502,14 @@ export interface ClientReadThread {
   ref?: number;
 }
 
+/** Remove other users' reactions to a message */
+export interface ClientRemoveReactions {
+  type: "remove_reactions";
+  id: string;
+  data: ReactionRemoval;
+  ref?: number;
+}
+
 /** Report a message. Administrators can then read it, also in a private or direct room */
 export interface ClientReport {
   type: "report";
@@ -1185,7 +1193,7 @@ export interface NewRoom {
 /** A ban from a room. A second ban of a user replaces its reason */
 export interface NewRoomBan {
   user: string;
-  /** Also deletes all the user's messages in the room, a large number of them in the background */
+  /** Also deletes all the user's messages and reactions in the room, a large number of them in the background */
   delete_messages?: boolean;
   reason?: string;
 }
@@ -1284,6 +1292,7 @@ export interface OutgoingWebhookList {
 /** A room that a webhook names */
 export interface OutgoingWebhookRoom {
   id: string;
+  /** Empty if the room is deleted */
   name: string;
   /** Says why the room's events are not sent: it is deleted, or has become private */
   excluded?: string;
@@ -1505,6 +1514,12 @@ export interface ReactionCount {
 export interface ReactionList {
   items: ReactionUsers[];
   next: null;
+}
+
+/** Selects reactions to a message: those with an emoji, those of a user, or the one with both */
+export interface ReactionRemoval {
+  emoji?: string;
+  user?: string;
 }
 
 /** The users who reacted with one emoji */
@@ -2342,6 +2357,7 @@ export type ClientFrame =
   | ClientReact
   | ClientRead
   | ClientReadThread
+  | ClientRemoveReactions
   | ClientReport
   | ClientReports
   | ClientRights

@@ -1,0 +1,37 @@
+package moderation
+
+import (
+	"context"
+
+	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/feature"
+)
+
+// ReactionRemoval selects reactions to a message: those with an emoji, those of a user, or the one with both.
+type ReactionRemoval struct {
+	Emoji string `json:"emoji,omitempty" schema:"Emoji" flag:"emoji" usage:"only reactions with this EMOJI"`
+	User  string `json:"user,omitempty" schema:"Ref" flag:"user" usage:"only reactions of this USER"`
+}
+
+func removeReactions(ctx context.Context, c *feature.Call, in ReactionRemoval) (none feature.None, err error) {
+	who := c.Who
+	if c.Admin { // as for deleting a message by its id
+		who = engine.TheOperator
+	}
+	if _, err := c.Engine.Authorize(who, c.Room, engine.RightDelete); err != nil {
+		return none, err
+	}
+	_, err = c.Engine.Store().Message(c.Room, c.Message, engine.ID{})
+	var user engine.User
+	switch {
+	case err != nil:
+	case in.User != "":
+		user, err = findUser(c, in.User)
+	case in.Emoji == "":
+		err = feature.Invalid("emoji", "required", "specify an emoji, a user, or both")
+	}
+	if err == nil {
+		c.Receipt, err = c.Engine.PurgeReactions(ctx, who, engine.ReactionFilter{Room: c.Room, Message: c.Message, User: user.ID, Emoji: in.Emoji})
+	}
+	return none, err
+}

@@ -1,0 +1,72 @@
+package storage
+
+import (
+	"context"
+	"errors"
+
+	"github.com/klatch-chat/klatch/engine"
+)
+
+// No index leads from a user to their reactions, or to the rooms that they have named: it would cost every
+// write, and only moderation asks. These two methods scan instead.
+
+// EachReaction calls fn for the reactions to a message or, if that is zero, to all messages of a room. If
+// the room is zero too, it covers all rooms. Deleted messages and rooms are included.
+func (s *Store) EachReaction(ctx context.Context, room, message engine.ID, fn func(of engine.MessageRef, user engine.ID, emoji string)) error {
+	prefix := []byte{kindReaction}
+	if !message.IsZero() {
+		prefix = appendIDs(nil, kindReaction, room, message)
+	} else if !room.IsZero() {
+		prefix = appendIDs(nil, kindReaction, room)
+	}
+	return s.scan(prefix, func(k key, v []byte) error {
+		r, err := parseReaction(v)
+		if r.on {
+			fn(engine.MessageRef{Room: k.ids[0], Message: k.ids[1]}, k.ids[2], k.text)
+		}
+		return errors.Join(err, ctx.Err())
+	})
+}
+
+// RoomsSetBy calls fn for each room whose present name, title, topic or avatar a user has set.
+func (s *Store) RoomsSetBy(ctx context.Context, user engine.ID, fn func(room engine.ID, name, title, topic, avatar bool)) error {
+	return s.scan([]byte{kindRoom}, func(k key, v []byte) (err error) {
+		var r roomRecord
+		if err := decodeRecord(v, &r); err != nil || !r.exists() {
+			return err
+		}
+		by := func(version engine.ID) bool {
+			if version == r.Created {
+				return r.By == user
+			}
+			actor, failed := s.actorOf(version)
+			err = errors.Join(err, ignoreNotFound(failed))
+			return actor == user
+		}
+		name, topic := r.Name.Value != "" && by(r.Name.Version), r.Topic.Value != "" && by(r.Topic.Version)
+		title, avatar := r.Title.get() != "" && by(r.Title.Version), !r.avatar().Hash.IsZero() && by(r.Avatar.Version)
+		if name || title || topic || avatar {
+			fn(k.ids[0], name, title, topic, avatar)
+		}
+		return errors.Join(err, ctx.Err())
+	})
+}
+
+// actorOf returns the User of an event.
+func (s *Store) actorOf(id engine.ID) (engine.ID, error) {
+	head, err := s.entryOf(id)
+	if err != nil {
+		return engine.ID{}, err
+	}
+	for entry, err := range s.Events(id.Origin(), head.Seq-1, head.Seq) {
+		if err != nil {
+			return engine.ID{}, err
+		}
+		e, err := entry.Load()
+		if err != nil {
+			return engine.ID{}, err
+		}
+		return e.User, nil
+	}
+	return engine.ID{}, engine.ErrNotFound
+}
