@@ -8,12 +8,21 @@ import (
 	"github.com/chromedp/chromedp"
 )
 
-// TestModeration reports a message, bans its author from the room, lifts that ban, and removes them from the server.
+// TestModeration removes a reaction, reports a message, bans its author from the room, lifts that ban, and removes them from the server.
 func TestModeration(t *testing.T) {
 	desktopAndPhone(t, func(t *testing.T, ada *window, a, bob *caller, room string) {
 		at := "/rooms/" + room
 		say(a, room, "Welcome!")
 		say(bob, room, "Cheap beans")
+		var page struct{ Items []struct{ ID string } }
+		bob.call("GET", at+"/messages", nil, &page)
+		bob.call("PUT", at+"/messages/"+page.Items[0].ID+"/reactions/🤡", nil, nil)
+		ada.Until("see the reaction", rowIn(roomLog, "Welcome!")+`?.textContent.includes("🤡")`)
+		ada.use(rowIn(roomLog, "Welcome!"), "Remove reactions")
+		ada.Until("be asked", `document.querySelector("dialog [name=emoji]")?.value === "🤡"`)
+		ada.ClickOn(`document.querySelector("dialog [type=submit]")`)
+		ada.Until("see no reaction", `!document.querySelector("dialog") && !`+rowIn(roomLog, "Welcome!")+`.textContent.includes("🤡")`)
+
 		ada.use(rowIn(roomLog, "Cheap beans"), "Report message")
 		ada.Fill("reason", "spam")
 		ada.review("report")

@@ -13,7 +13,7 @@ type Texts = Readonly<Record<string, string>>;
 
 /** Ids and cursors, which mean nothing to the reader. */
 const hidden = ["cursor", "key", "sub", "subject", "nonce"];
-const freeTexts = ["label", "name", "network", "note", "reason", "title"];
+const freeTexts = ["emoji", "label", "name", "network", "note", "reason", "title"];
 
 /** Returns an entry's emoji or network. Other objects are ids, which the page shows nowhere. */
 export function objectOf({ action, object = "" }: Entry): string {
@@ -32,6 +32,7 @@ const labels = (): Texts => ({
   default: words.default,
   disabled: words.disabled,
   display_name: common.displayName,
+  emoji: common.reactionToRemove,
   expires_in_s: words.expiresAfter,
   keep_s: common.keepMessages,
   mention_everyone: words.whoMentionsEveryone,

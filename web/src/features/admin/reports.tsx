@@ -51,7 +51,16 @@ function row(chat: Chat, { message: m, room, reports, users, rights }: Reported)
     details: [author && `@${author.username}`, room.direct ? words.directMessage : `#${roomName(room)}`, pastTime(m.at)],
     body: (
       <div class="report">
-        <blockquote dir="auto">{[m.body, ...(m.attachments ?? []).map((a) => `📎 ${a.name}`)].join("\n").trim()}</blockquote>
+        <blockquote dir="auto">
+          {m.body}
+          {m.attachments?.map((a) => (
+            <div key={a.id}>
+              <a href={a.url} target="_blank" rel="noopener noreferrer">
+                📎 <bdi>{a.name}</bdi>
+              </a>
+            </div>
+          ))}
+        </blockquote>
         {reports.map((r) => (
           <div key={r.by}>
             <p>

@@ -72,7 +72,7 @@ function outgoingRow(chat: Chat, w: OutgoingWebhook): Row {
     buttons: [{ label: words.test, run: () => test(path) }],
     menu: [
       { label: common.edit, run: () => editOutgoing(chat, w) },
-      { label: w.paused ? words.resume : words.pause, run: () => change("PATCH", path, { paused: !w.paused }) },
+      !(w.paused && (w.private || w.direct)) && { label: w.paused ? words.resume : words.pause, run: () => change("PATCH", path, { paused: !w.paused }) },
       failing_since && confirmed(words.skip, w.url, words.skipText, () => change("POST", `${path}/skip`)),
       confirmed(words.newSecret, w.url, words.newSecretText, async () => showSecret(await change("POST", `${path}/secret`))),
       confirmed(common.delete, words.deleteAsk(w.url), words.removeWebhookText, () => change("DELETE", path)),

@@ -1,4 +1,4 @@
-// The dialogs that report a message and ban a user.
+// The dialogs that report a message, remove reactions and ban a user.
 
 import type { Message, PurgeResult, Room, User } from "@klatch/client";
 import { words } from "../../i18n/lazy-words.ts";
@@ -51,6 +51,15 @@ export function ReportMessage({ message: m }: { message: Message }) {
   };
   const text = r?.direct ? words.reportDirectText : r?.private ? words.reportPrivateText : words.reportText;
   return <Ask title={words.reportMessage} text={text} fields={[{ name: "reason", label: words.optionalReason }]} submit={words.sendReport} harmless then={send} />;
+}
+
+export function RemoveReactions({ message: m }: { message: Message }) {
+  const options = (m.reactions ?? []).map((r) => [r.emoji, `${r.emoji} ${r.count}`] as const);
+  const remove = async (v: Values): Promise<string> => {
+    await api.request("POST", `/rooms/${m.room}/messages/${m.id}/remove-reactions`, { emoji: v["emoji"] });
+    return words.reactionsRemoved;
+  };
+  return <Ask title={words.removeReactions} text={words.removeReactionsText} fields={[{ name: "emoji", label: words.reactionToRemove, options }]} submit={words.removeReactions} then={remove} />;
 }
 
 export function BanAndDelete({ user, done }: { user: Target; done: (() => void) | undefined }) {

@@ -8,7 +8,7 @@ import { messageLink } from "../../state/links.ts";
 import { copyText } from "../../ui/clipboard.ts";
 import { touch } from "../../ui/keyboard.ts";
 import type { IconName } from "../../ui/lazy-icon.tsx";
-import { reportMessage } from "../moderation/open-dialog.tsx";
+import { removeReactions, reportMessage } from "../moderation/open-dialog.tsx";
 import { pinAction } from "../pins/pin-action.ts";
 import type { RowActions } from "./row-actions.ts";
 
@@ -34,6 +34,7 @@ export function actionsOn(chat: Chat, m: Message, act: RowActions): MessageActio
     pinAction(chat, m),
     own && can(m.room, "edit_own") && { icon: "pencil", label: words.edit, run: () => act.edit(m) },
     !own && !m.system && can(m.room, "report") && { icon: "flag", label: words.reportMessage, opens: true, run: () => reportMessage(m) },
+    Boolean(m.reactions?.length) && can(m.room, "delete_others") && { icon: "close", label: words.removeReactions, opens: true, run: () => removeReactions(m) },
     ((own && can(m.room, "delete_own")) || can(m.room, "delete_others")) && { icon: "trash", label: words.delete, opens: true, run: () => act.remove(m) },
   ];
   return all.filter((action) => action !== false);

@@ -273,6 +273,7 @@ export const words: AdminWords = {
     set_room_retention: "تغيير مدة الاحتفاظ للغرفة",
     hold_room: "وضع الغرفة قيد التحفظ",
     release_room: "رفع التحفظ",
+    remove_reactions: "تمت إزالة التفاعلات",
     dismiss_report: "تجاهل بلاغ",
     change_community: "تعديل الإعدادات",
     set_logo: "تغيير الشعار",

@@ -273,6 +273,7 @@ export const words: AdminWords = {
     set_room_retention: "Aufbewahrung eines Raums geändert",
     hold_room: "Löschsperre gesetzt",
     release_room: "Löschsperre aufgehoben",
+    remove_reactions: "Reaktionen entfernt",
     dismiss_report: "Meldung verworfen",
     change_community: "Einstellungen geändert",
     set_logo: "Logo geändert",

@@ -271,6 +271,7 @@ export const en = {
     set_room_retention: "Room retention changed",
     hold_room: "Room put on hold",
     release_room: "Hold lifted",
+    remove_reactions: "Reactions removed",
     dismiss_report: "Report dismissed",
     change_community: "Settings changed",
     set_logo: "Logo changed",

@@ -273,6 +273,7 @@ export const words: AdminWords = {
     set_room_retention: "Retención de la sala cambiada",
     hold_room: "Conservación obligatoria impuesta",
     release_room: "Conservación obligatoria levantada",
+    remove_reactions: "Reacciones quitadas",
     dismiss_report: "Denuncia descartada",
     change_community: "Ajustes modificados",
     set_logo: "Logo cambiado",

@@ -273,6 +273,7 @@ export const words: AdminWords = {
     set_room_retention: "Conservation du salon modifiée",
     hold_room: "Salon mis sous gel",
     release_room: "Gel levé",
+    remove_reactions: "Réactions retirées",
     dismiss_report: "Signalement ignoré",
     change_community: "Paramètres modifiés",
     set_logo: "Logo modifié",

@@ -1,1 +1,0 @@
-import{words as e}from"./lazy-words-70ab2117c5b2.js";import{jt as t,yt as n}from"./app-2ecaab5817b2.js";import{n as r}from"./period-a4b00436dc4c.js";import{t as i}from"./use-retention-9b0e8e652c00.js";function a({room:a}){let o=i(t(),a)?.keep_s;return o?n(`span`,{"data-retention":!0,children:e.keptFor(r(o))}):null}export{a as RetentionNote};

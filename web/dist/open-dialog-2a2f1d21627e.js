@@ -1,1 +1,0 @@
-import{Gt as e,rt as t,yt as n}from"./app-2ecaab5817b2.js";var r=()=>e(()=>import(`./dialogs-906e2e8709ce.js`),[],import.meta.url),i=e=>t(r,({ReportMessage:t})=>n(t,{message:e})),a=(e,i)=>t(r,({BanAndDelete:t})=>n(t,{user:e,done:i})),o=(e,i,a)=>t(r,({BanFromRoom:t})=>n(t,{room:e,user:i,done:a}));export{o as n,i as r,a as t};
