@@ -88,7 +88,8 @@ type ending struct {
 // Send queues a complete frame, as TextFrame and BinaryFrame return it. It never blocks,
 // and stores only a reference, so nobody may change the bytes. If the queue exceeds its
 // bound, the frame and all that wait are dropped, and the connection ends with
-// engine.CloseTooSlow. An empty queue accepts a frame of any size.
+// engine.CloseTooSlow. An empty queue accepts a frame of any size, and one frame above 512 KiB
+// does not count.
 func (c *Conn) Send(frame []byte) {
 	if len(frame) == 0 {
 		return
@@ -157,7 +158,7 @@ func (c *Conn) Compressed() bool { return c.stream.frames.deflated }
 // RemoteAddr returns the address of the peer, which may be a proxy.
 func (c *Conn) RemoteAddr() string { return c.conn.RemoteAddr().String() }
 
-// Queued returns how much of Config.QueueBytes is in use.
+// Queued returns the bytes that wait for the peer.
 func (c *Conn) Queued() int { return c.box.queuedBytes() }
 
 // Done returns a channel that is closed after Handler.Closed has returned.

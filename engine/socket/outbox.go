@@ -9,6 +9,10 @@ const frameOverhead = 32
 // controlSlack is the most that the control frames of an otherwise empty outbox count.
 const controlSlack = 2 * (2 + maxControlPayload + frameOverhead)
 
+// largeFrame is the size above which one frame of an outbox does not count against its bound. Otherwise
+// the next small frame would evict a client that is reading a large response.
+const largeFrame = 512 << 10
+
 // verdict is the result of pushing a frame, and says what the caller must do.
 type verdict uint8
 
@@ -46,6 +50,8 @@ type outbox struct {
 
 	written   func() // callback of the timed frame; nil if there is none
 	unwritten int    // frames up to that one
+
+	large int // cost of the frame that does not count; 0 if there is none
 }
 
 func cost(frame []byte) int { return len(frame) + frameOverhead }
@@ -75,7 +81,9 @@ func (b *outbox) pushLocked(frame []byte) verdict {
 	switch {
 	case b.closing || b.dead:
 		return refused
-	case b.bytes > controlSlack && b.bytes+cost(frame) > b.bound:
+	case len(frame) > largeFrame && b.large == 0:
+		b.large = cost(frame)
+	case b.bytes > controlSlack && b.bytes+cost(frame) > b.bound && b.bytes+cost(frame)-b.large > b.bound:
 		return overflow
 	}
 	b.appendLocked(frame)
@@ -283,6 +291,9 @@ func (b *outbox) advanceLocked(n int) (frames int) {
 		n -= rest
 		b.offset = 0
 		b.bytes -= cost(frame)
+		if len(frame) > largeFrame && cost(frame) == b.large {
+			b.large = 0
+		}
 		b.frames.pop()
 		frames++
 	}

@@ -178,6 +178,9 @@ func (s *Socket) Way() *socket.Conn {
 // Drained waits until at most half of the queue's bound is in use.
 func (s *Socket) Drained(ctx context.Context) error { return s.session.Drained(ctx) }
 
+// Queued returns the bytes that wait for the client, in all its namespaces.
+func (s *Socket) Queued() int { return s.session.Queued() }
+
 // Close ends the whole connection, with all its namespaces: the client sees
 // "transport close", not a disconnect, and comes back.
 func (s *Socket) Close(code engine.CloseCode, text string) { s.conn.end(ReasonForcedClose, code, text) }

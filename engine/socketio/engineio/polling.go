@@ -62,7 +62,8 @@ func (s *Session) servePoll(w http.ResponseWriter, r *http.Request) {
 		s.end(ReasonTransportError)
 		return
 	}
-	frames := s.endPoll(p)
+	frames, unread := s.endPoll(p)
+	defer s.unread.Add(-unread)
 	if p.late {
 		badRequest.write(w, http.StatusBadRequest)
 		return
@@ -127,19 +128,23 @@ func (s *Session) await(r *http.Request, p *poll, patience time.Duration) bool {
 	}
 }
 
-// endPoll returns the answer to the poll.
-func (s *Session) endPoll(p *poll) [][]byte {
+// endPoll returns the answer to the poll, and what it has added to s.unread.
+func (s *Session) endPoll(p *poll) (frames [][]byte, unread int64) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	frames := p.last
+	frames = p.last
 	if !p.settled {
 		s.poll = nil
+		if s.bytes > largePoll {
+			unread = int64(s.bytes)
+			s.unread.Add(unread)
+		}
 		frames = s.takeQueueLocked()
 	}
 	if len(frames) == 0 {
-		return [][]byte{noopFrame}
+		return [][]byte{noopFrame}, 0
 	}
-	return frames
+	return frames, unread
 }
 
 func answerPoll(w http.ResponseWriter, body []byte) error {

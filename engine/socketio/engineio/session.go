@@ -20,6 +20,13 @@ var ErrClosed = errors.New("the session is closed")
 // frameOverhead is what a waiting frame counts besides its bytes.
 const frameOverhead = 32
 
+// largeFrame is the size above which one frame of a queue does not count against its bound, as in
+// package socket.
+const largeFrame = 512 << 10
+
+// largePoll is the size above which the response to a poll counts for Queued while it is written.
+const largePoll = 16 << 10
+
 // stage is the state of a session. It only grows.
 type stage uint8
 
@@ -43,9 +50,10 @@ type Session struct {
 	handler  Handler
 	release  func()
 
-	turn  sync.Mutex                  // held while the handler is told a message, or the end
-	beats sync.WaitGroup              // calls of Handler.Beat under way
-	ws    atomic.Pointer[socket.Conn] // the way out, once everything before has taken it
+	turn   sync.Mutex                  // held while the handler is told a message, or the end
+	beats  sync.WaitGroup              // calls of Handler.Beat under way
+	ws     atomic.Pointer[socket.Conn] // the way out, once everything before has taken it
+	unread atomic.Int64                // bytes of large responses to polls that are being written
 
 	mu        sync.Mutex
 	begun     bool // it has its handler
@@ -54,6 +62,7 @@ type Session struct {
 	direct    bool          // made over a WebSocket, and never polls
 	queue     [][]byte      // frames for the next poll, or until the WebSocket is there
 	bytes     int           // what the queue costs
+	large     int           // the part of that for a frame above largeFrame
 	drained   chan struct{} // made when asked for
 	poll      *poll         // the GET that waits
 	posting   bool          // a POST is at work
@@ -88,7 +97,8 @@ func (s *Session) Transport() string {
 // Send queues one or several complete frames, as socket.TextFrame and socket.BinaryFrame
 // return them: a text packet "4..." or a binary message. It never blocks, and stores only a
 // reference, so nobody may change the bytes. If the queue exceeds its bound, the session
-// ends with ReasonTooSlow. An empty queue accepts frames of any size.
+// ends with ReasonTooSlow. An empty queue accepts frames of any size, and one frame above 512 KiB
+// does not count.
 func (s *Session) Send(frame []byte) {
 	if len(frame) == 0 {
 		return
@@ -134,7 +144,9 @@ func (s *Session) sendOn(ws *socket.Conn, frame []byte) {
 // queueLocked stores a frame for the next poll.
 func (s *Session) queueLocked(frame []byte) {
 	cost := len(frame) + frameOverhead
-	if s.bytes > 0 && s.bytes+cost > s.server.config.QueueBytes {
+	if len(frame) > largeFrame && s.large == 0 {
+		s.large = cost
+	} else if s.bytes > 0 && s.bytes-s.large+cost > s.server.config.QueueBytes {
 		s.cutLocked(ReasonTooSlow, closeText{engine.CloseTooSlow, "too slow"}, closeFrame)
 		return
 	}
@@ -177,14 +189,19 @@ func (s *Session) whenDrained() (<-chan struct{}, error) {
 	return s.drained, nil
 }
 
-// Queued returns how much of the queue's bound is in use.
+// Queued returns the bytes that wait for the client: those in the queue, and those of large responses
+// to polls that it has not read.
 func (s *Session) Queued() int {
-	if ws := s.ws.Load(); ws != nil {
-		return ws.Queued()
+	n := 0
+	if s.ws.Load() == nil {
+		s.mu.Lock()
+		n = s.bytes
+		s.mu.Unlock()
 	}
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	return s.bytes
+	if ws := s.ws.Load(); ws != nil { // also if it was upgraded in between
+		n = ws.Queued()
+	}
+	return n + int(s.unread.Load())
 }
 
 // Close sends what is queued, then closes the session: a WebSocket with the code, polling
@@ -288,7 +305,7 @@ func (s *Session) finishLocked(with closeText) {
 	case s.direct: // what is queued waits for the connection, or a failed handshake
 		s.closeWith = with
 	case s.begun:
-		s.queue, s.bytes = nil, 0
+		s.queue, s.bytes, s.large = nil, 0, 0
 		s.server.config.Sockets.Do(s.finish)
 	}
 }
@@ -362,7 +379,7 @@ func (s *Session) notifyDrainedLocked() {
 // takeQueueLocked returns and removes everything that waits.
 func (s *Session) takeQueueLocked() [][]byte {
 	frames := s.queue
-	s.queue, s.bytes = nil, 0
+	s.queue, s.bytes, s.large = nil, 0, 0
 	s.notifyDrainedLocked()
 	return frames
 }
