@@ -58,10 +58,11 @@ func (e *Engine) Connect(ctx context.Context, who *Identity, conn Conn, wire Wir
 		e.resets.Add(1)
 		conn.Send(wire.Encode(&Reset{Type: "reset", Reason: reason}))
 	}
+	sizes := sizesOf(ready.Rooms)
 	if err := e.catchUp(ctx, s, r); err != nil {
 		return nil, err
 	}
-	e.presence.compareSizes(ready.Rooms)
+	e.presence.compareSizes(sizes)
 	// A revocation or ban since Authenticate was published before the session could hear of it.
 	// Dismiss may have missed the session in the same way.
 	if err := firstError(e.Refusal(), e.holds(who), e.admits(conn)); err != nil {
@@ -83,11 +84,11 @@ func (e *Engine) Connect(ctx context.Context, who *Identity, conn Conn, wire Wir
 
 // ready loads the user's rooms. They are at least as new as from, which was taken before.
 func (e *Engine) ready(ctx context.Context, s *Session, r *resumption) (*Ready, error) {
-	user, err := e.store.User(s.identity.User)
+	rooms, err := e.readyRooms(ctx, s)
 	if err != nil {
 		return nil, err
 	}
-	rooms, err := e.allRooms(ctx, user.ID)
+	user, err := e.store.User(s.identity.User)
 	if err != nil {
 		return nil, err
 	}
@@ -101,20 +102,6 @@ func (e *Engine) ready(ctx context.Context, s *Session, r *resumption) (*Ready, 
 		Heartbeat:  HeartbeatNotice{e.cfg.HeartbeatInterval.Milliseconds(), e.cfg.HeartbeatTimeout.Milliseconds()},
 		MaxMessage: e.cfg.MaxMessage, At: Time(e.cfg.Now().UnixMilli()),
 	}, nil
-}
-
-// allRooms returns every room of a user.
-func (e *Engine) allRooms(ctx context.Context, user ID) (all []RoomView, err error) {
-	all = []RoomView{}
-	for after, more := (ID{}), true; more && err == nil; more = !after.IsZero() {
-		var rooms []RoomView
-		long := !after.IsZero()
-		if waited := e.listing.run(ctx, long, func() { rooms, after, err = e.JoinedRooms(user, after, roomsPage) }); waited != nil {
-			return nil, waited
-		}
-		all = append(all, rooms...)
-	}
-	return all, err
 }
 
 // eachRoomOf calls f for every room of a user, until it returns an error.

@@ -40,6 +40,8 @@
 //     the request.
 //   - The store is asked for every request whether the caller may see the answer, cached or
 //     not. Answers about private rooms never have a key that two users share.
+//   - Responses that clients have not read use bounded memory, for each user and for the node. Past
+//     that a GET waits, and then gets 429 or 503 (inflight.go).
 //   - If the cache fails, answers take longer, and are still correct.
 //   - Every error is a problem (RFC 9457) with a code of the engine, which determines the
 //     status. Internal errors are logged with the request's ID, and not sent.

@@ -6,6 +6,7 @@ import (
 	"net/http"
 
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/engine/internal/inflight"
 )
 
 // request is one call of an operation, and who makes it.
@@ -74,9 +75,20 @@ func (o *operation) answer(w http.ResponseWriter, r *request) error {
 		}
 		return err
 	}
-	a, err := o.serve(o.server, r)
+	var a reply
+	var hold *inflight.Hold
+	var err error
+	if o.unsafe() || o.anyone {
+		a, err = o.serve(o.server, r)
+	} else {
+		a, hold, err = o.serveRead(r)
+	}
 	if err != nil {
 		return err
+	}
+	if hold != nil {
+		defer hold.Release()
+		hold.Sending(abortOf(w))
 	}
 	if err := o.server.setHeaders(w, r, a); err != nil {
 		return err
@@ -103,15 +115,13 @@ func (o *operation) show(w http.ResponseWriter, r *request) error {
 		return err
 	}
 	v = o.server.forReader(v, r.who.User)
-	var k *cacheEntry
-	how := bypass
-	if c := o.server.responses; v.live || uncached(r.Request) {
-		k, how, err = c.pass(v)
-	} else {
-		k, how, err = c.get(o.name, v, r.who.User, o.ttl)
-	}
+	k, how, hold, err := o.readView(r, v)
 	if err != nil {
 		return err
+	}
+	if hold != nil {
+		defer hold.Release()
+		hold.Sending(abortOf(w))
 	}
 	o.server.sendEntry(w, r.Request, &o.fields, k, how)
 	if how != bypass && v.older != nil && !k.prev.IsZero() {

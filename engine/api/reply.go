@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/engine/internal/inflight"
 )
 
 // reply is what a route's function returns. The method send writes it as HTTP.
@@ -38,7 +39,11 @@ func (s *server) send(w http.ResponseWriter, r *request, a reply) {
 		w.WriteHeader(a.status)
 		return
 	}
-	writeJSON(w, r.Request, a.status, jsonType, encode(a.body))
+	body := encode(a.body)
+	if len(body) > inflight.Small && r.who != nil {
+		defer s.budget.Sending(r.who.User, len(body), abortOf(w))()
+	}
+	writeJSON(w, r.Request, a.status, jsonType, body)
 }
 
 // All answers share these values of header fields. Never change them.

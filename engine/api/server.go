@@ -10,6 +10,7 @@ import (
 	"sync/atomic"
 
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/engine/internal/inflight"
 	"github.com/klatch-chat/klatch/engine/internal/origin"
 )
 
@@ -21,6 +22,7 @@ type server struct {
 	mux        *http.ServeMux
 	operations *http.ServeMux // only operations, to look up the methods of a path
 	responses  *responses
+	budget     *inflight.Budget
 	exports    *exports
 	assets     assets
 	openAPI    *cacheEntry
@@ -53,6 +55,7 @@ func New(c Config) (Handler, error) {
 	s := &server{
 		Config: c, engine: c.Engine, mux: http.NewServeMux(), operations: http.NewServeMux(),
 		requests:  newRequestIDs(),
+		budget:    inflight.New(),
 		exports:   newExports(&c),
 		strangers: make(chan struct{}, maxAnonymousWaits),
 	}

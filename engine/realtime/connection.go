@@ -1,7 +1,6 @@
 package realtime
 
 import (
-	"context"
 	"net/netip"
 	"sync/atomic"
 
@@ -17,6 +16,9 @@ var (
 // link is the transport of a connection, and the form of its answers.
 type link interface {
 	engine.Conn
+
+	// Queued returns the bytes that wait for the client.
+	Queued() int
 
 	// answer sends the answer to a frame: one of the structs of protocol.go. ref is that of
 	// the frame, or nil if its sender expects no answer.
@@ -71,7 +73,9 @@ func (c *connection) handle(f *frame, err error) {
 	}
 	c.refused = 0
 	var answer any
-	if err == nil {
+	if err == nil && reads[f.Type] {
+		err = c.respond(f)
+	} else if err == nil {
 		answer, err = c.run(f)
 	}
 	switch {
@@ -142,6 +146,7 @@ func (c *connection) Send(frame []byte) {
 			if o.reset != nil {
 				c.link.Send(c.wire.Encode(o.reset))
 			}
+			c.holdUntilSent(o.hold)
 			close(o.ready)
 		})
 	}
@@ -156,9 +161,6 @@ func (c *connection) SendTimed(frame []byte, written func()) {
 	}
 	c.Send(frame)
 }
-
-// Drained implements engine.Conn.
-func (c *connection) Drained(ctx context.Context) error { return c.link.Drained(ctx) }
 
 // Address implements engine.Located.
 func (c *connection) Address() netip.Addr { return c.address }

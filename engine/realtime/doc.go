@@ -41,7 +41,8 @@
 //   - Invalid input is answered with an error frame. It stores nothing, and the connection
 //     stays open; only a violation of the protocol's order ends it.
 //   - A connection uses bounded memory: one frame that is being read, postsAtOnce posts that
-//     are being committed, and the socket's outbox (I6).
+//     are being committed, and the socket's outbox (I6). Responses and ready also count against
+//     a limit for their user, and one for the node (inflight.go).
 //   - A client of Socket.IO that must not return is disconnected, because its token was
 //     revoked or has expired. In all other cases only its transport ends, and it reconnects.
 //   - An event over Socket.IO may be as large as a frame over WebSocket, although a packet may

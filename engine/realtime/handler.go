@@ -12,6 +12,7 @@ import (
 
 	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/engine/internal/cookie"
+	"github.com/klatch-chat/klatch/engine/internal/inflight"
 	"github.com/klatch-chat/klatch/engine/internal/origin"
 	"github.com/klatch-chat/klatch/engine/socket"
 )
@@ -67,6 +68,7 @@ type Handler struct {
 	config   Config
 	engine   *engine.Engine
 	users    userCounter
+	budget   *inflight.Budget
 	failures failures
 	origins  origin.Log
 	gate     *socket.Gate // limits how many sessions open at once
@@ -91,6 +93,7 @@ func New(c Config) *Handler {
 	addFeatureNotices(c.Engine)
 	return &Handler{
 		config: c, engine: c.Engine, users: userCounter{most: c.MaxUserConnections}, failures: newFailures(),
+		budget:    inflight.New(),
 		gate:      socket.NewGate(openingsPerProcessor*runtime.GOMAXPROCS(0), openingLent),
 		newcomers: socket.NewGate(openingsPerProcessor*runtime.GOMAXPROCS(0), openingLent),
 	}

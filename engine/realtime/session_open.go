@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/engine/internal/inflight"
 	"github.com/klatch-chat/klatch/engine/socket"
 )
 
@@ -23,6 +24,10 @@ type sessionOpening struct {
 	ready     chan struct{} // closed when ready is queued, or never will be
 	readyOnce sync.Once
 	done      chan struct{} // closed when the goroutine has ended
+
+	// Owned by the goroutine.
+	hold      *inflight.Hold // for ready, until that is queued
+	replaying bool           // the engine has waited for the client to read ready
 
 	mu     sync.Mutex
 	begun  bool
@@ -111,7 +116,7 @@ func (c *connection) open() {
 	defer c.sessionOpening.Store(nil)
 	s, err := c.connect(ctx, o, f)
 	if err != nil {
-		o.readyOnce.Do(func() { c.who = nil; close(o.ready) })
+		o.readyOnce.Do(func() { o.hold.Release(); c.who = nil; close(o.ready) })
 		c.refuse(f.Ref, err)
 		return
 	}

@@ -1,0 +1,157 @@
+// Package inflight bounds the memory of responses that clients have not read yet, for each user and
+// for the node. Rates cannot do that: they count requests, and a client may leave each response unread.
+//
+// # Design
+//
+// A response is read from the store, measured, and only then encoded. Its size is held against a pool
+// until the kernel has its last byte. If the pool has no room, the request drops what it has read,
+// waits, and reads again. So a waiting request holds no data, and sends nothing that was deleted
+// meanwhile. After Timeout, or if too many of the user's requests wait, it is refused.
+//
+// There are three pools, so that one kind of response never waits for another:
+//
+//   - reads counts the responses that are being read from the store, whose size is not known yet;
+//   - pages counts the bytes of ordinary responses;
+//   - large counts the bytes of those that cannot be split, because released clients expect them whole:
+//     the ready frame of a user in many rooms, and lists without a cursor. One that exceeds a limit
+//     runs alone.
+//
+// # Fairness
+//
+// A user has a share of each pool. Half of a pool is reserved for users who hold nothing, and waiting
+// users take turns. If such a user still finds no room, the slowest responses are aborted: those
+// that have taken longer than a client at slowestRate needs. Nobody is aborted while there is room.
+//
+// # Not counted
+//
+// Responses of up to Small bytes, which cost no more than their connection. Events, whose bytes all
+// receivers share. Files, which are sent from the disk. What the kernel buffers.
+//
+// # Rejected alternatives
+//
+// Sending ready in parts breaks released clients. Sending it in WebSocket fragments works for neither
+// long-polling nor compression. A single limit for the node would let a few users take all of it.
+package inflight
+
+import (
+	"context"
+	"runtime"
+	"runtime/debug"
+	"time"
+
+	"github.com/klatch-chat/klatch/engine"
+)
+
+const (
+	// Small is the size up to which a response is not counted.
+	Small = 16 << 10
+	// Timeout is how long a request may wait. Released clients wait 20 seconds for ready.
+	Timeout = 15 * time.Second
+
+	largeSize   = 1 << 20 // a larger response counts against the pool large
+	userShare   = 4 << 20
+	mostWaiting = 128 // requests of one user that wait for bytes: more than a user has connections by default
+
+	grace       = 2 * time.Second
+	slowestRate = 1 << 20 // bytes a second
+)
+
+// Budget is the pools of one handler.
+type Budget struct{ reads, pages, large pool }
+
+// New returns a budget that fits the runtime's soft memory limit. A node has two budgets, for REST and
+// for real-time connections, which together take a sixth of that limit.
+func New() *Budget {
+	return newBudget(int(min(max(debug.SetMemoryLimit(-1)/24, 8<<20), 256<<20)), max(4, runtime.GOMAXPROCS(0)))
+}
+
+func newBudget(bytes, reads int) *Budget {
+	share := min(userShare, bytes/4)
+	return &Budget{
+		reads: pool{limit: 16 * reads, share: reads},
+		pages: pool{limit: bytes, share: share, mostWaiting: mostWaiting},
+		large: pool{limit: bytes, share: share, mostWaiting: mostWaiting},
+	}
+}
+
+func (b *Budget) poolOf(size int) *pool {
+	if size > largeSize {
+		return &b.large
+	}
+	return &b.pages
+}
+
+// Try holds size bytes for a user, if there is room now. The hold of a small response is nil.
+func (b *Budget) Try(user engine.ID, size int) (h *Hold, ok bool) {
+	if size <= Small {
+		return nil, true
+	}
+	h = b.poolOf(size).try(user, size)
+	return h, h != nil
+}
+
+// Wait is Try, but waits for room.
+func (b *Budget) Wait(ctx context.Context, user engine.ID, size int) (*Hold, error) {
+	if size <= Small {
+		return nil, nil
+	}
+	return b.poolOf(size).wait(ctx, user, size, time.Now().Add(Timeout))
+}
+
+// Sending holds bytes that can neither wait nor be refused, such as the response to a write. If
+// there is no room for them, abort is called unless the client reads them in time.
+func (b *Budget) Sending(user engine.ID, size int, abort func()) (release func()) {
+	if h, ok := b.Try(user, size); ok {
+		h.Sending(abort)
+		return h.Release
+	}
+	h := &Hold{abort: abort}
+	timer := time.AfterFunc(timeFor(size), h.cancel)
+	return func() {
+		timer.Stop()
+		h.Release()
+	}
+}
+
+// timeFor returns how long a client may take for a response when there is no room.
+func timeFor(size int) time.Duration {
+	return grace + time.Duration(size)*time.Second/slowestRate
+}
+
+// Read calls read until there is room for its result, and holds that room. If read is told that the
+// request has waited, it must check the caller's rights again.
+func Read[T any](ctx context.Context, b *Budget, user engine.ID, read func(waited bool) (result T, size int, err error)) (none T, _ *Hold, _ error) {
+	var held *Hold
+	defer func() { held.Release() }() // also if read panics
+	deadline := time.Now().Add(Timeout)
+	for {
+		result, size, err := readInTurn(ctx, b, user, deadline, held != nil, read)
+		if err != nil {
+			return none, nil, err
+		}
+		if h := held; h != nil && size <= h.size {
+			held = nil
+			return result, h, nil
+		}
+		held.Release()
+		if h, ok := b.Try(user, size); ok {
+			return result, h, nil
+		}
+		// With some slack, so that a page that grows meanwhile need not wait again.
+		if held, err = b.poolOf(size).wait(ctx, user, size+size/8, deadline); err != nil {
+			return none, nil, err
+		}
+	}
+}
+
+func readInTurn[T any](ctx context.Context, b *Budget, user engine.ID, deadline time.Time, waited bool, read func(bool) (T, int, error)) (none T, size int, err error) {
+	turn := b.reads.try(user, 1)
+	if turn == nil {
+		if turn, err = b.reads.wait(ctx, user, 1, deadline); err != nil {
+			return none, 0, err
+		}
+		waited = true
+	}
+	defer turn.Release()
+	return read(waited)
+}

@@ -1,0 +1,116 @@
+package realtime
+
+import (
+	"context"
+	"net/http"
+	"time"
+
+	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/engine/internal/inflight"
+	"github.com/klatch-chat/klatch/internal/features"
+	"github.com/klatch-chat/klatch/internal/pagesize"
+)
+
+// This file counts what a connection sends to its client alone: responses, ready and replayed events.
+// Package inflight has the design.
+
+// reads are the types of frames that change nothing, and whose response may be large.
+var reads = func() map[string]bool {
+	all := map[string]bool{typeHistory: true, typeSearch: true, typeActivity: true}
+	for _, op := range features.Operations() {
+		if op.Frame != "" && op.Method == http.MethodGet {
+			all[op.Frame] = true
+		}
+	}
+	return all
+}()
+
+// respond answers one of reads. It first waits for room in the connection's queue, so that a client
+// that requests many pages at once is slowed down, and not disconnected.
+func (c *connection) respond(f *frame) error {
+	behind := c.link.Queued() > inflight.Small
+	if behind {
+		ctx, cancel := context.WithTimeout(context.Background(), c.handler.config.WriteTimeout)
+		defer cancel()
+		if c.link.Drained(ctx) != nil {
+			return inflight.ErrUnread
+		}
+	}
+	answer, hold, err := inflight.Read(context.Background(), c.handler.budget, c.who.User, func(waited bool) (any, int, error) {
+		if (behind || waited) && c.handler.engine.Refuses(c.who) {
+			return nil, 0, engine.ErrUnauthorized
+		}
+		answer, err := c.run(f)
+		return answer, pagesize.Of(answer), err
+	})
+	if err == nil {
+		c.link.tell(f.Ref, answer)
+		c.holdUntilSent(hold)
+	}
+	return err
+}
+
+// TryReserve holds room for ready, if there is some now. The engine calls it.
+func (c *connection) TryReserve(size int) (ok bool) {
+	c.sessionOpening.Load().hold, ok = c.handler.budget.Try(c.who.User, size)
+	return ok
+}
+
+// Reserve is TryReserve, but waits for room. Other sessions open meanwhile.
+func (c *connection) Reserve(ctx context.Context, size int) (err error) {
+	if c.TryReserve(size) {
+		return nil
+	}
+	o := c.sessionOpening.Load()
+	c.handler.gate.Leave(&o.turn)
+	c.handler.newcomers.Leave(&o.again)
+	o.hold, err = c.handler.budget.Wait(ctx, c.who.User, size)
+	return err
+}
+
+// Drained implements engine.Conn. The engine calls it after ready, and after each batch of replayed
+// events. Such a batch is encoded for this client alone, so the next one waits until it has been sent.
+func (c *connection) Drained(ctx context.Context) error {
+	o := c.sessionOpening.Load()
+	replaying := o != nil && o.replaying
+	if o != nil {
+		o.replaying = true
+	}
+	if queued := c.link.Queued(); replaying && queued > inflight.Small {
+		release, sent := c.handler.budget.Sending(c.who.User, queued, c.abort), make(chan struct{})
+		c.whenSent(func() { release(); close(sent) })
+		select {
+		case <-sent:
+		case <-ctx.Done():
+			return context.Cause(ctx)
+		}
+	}
+	return c.link.Drained(ctx)
+}
+
+// holdUntilSent releases a hold when the frame that has just been queued is sent or dropped.
+func (c *connection) holdUntilSent(hold *inflight.Hold) {
+	if hold != nil {
+		hold.Sending(c.abort)
+		c.whenSent(hold.Release)
+	}
+}
+
+func (c *connection) abort() { c.link.Close(engine.CloseTooSlow, "too slow") }
+
+// How soon, and at least how often, whenSent looks at the queue.
+const firstLook, longestLook = 200 * time.Microsecond, 100 * time.Millisecond
+
+// whenSent calls done once the queue is almost empty, as it is after the end of the connection. It
+// polls, so that writing frames, which is the hottest path, need not report anything.
+func (c *connection) whenSent(done func()) {
+	var look func(pause time.Duration)
+	look = func(pause time.Duration) {
+		if c.link.Queued() <= inflight.Small {
+			done()
+			return
+		}
+		time.AfterFunc(pause, func() { look(min(2*pause, longestLook)) })
+	}
+	look(firstLook)
+}
