@@ -10,7 +10,8 @@ import (
 )
 
 // SignIn is a token that a user is signed in with. Anyone who has the token acts as that user
-// until it expires or is revoked.
+// until it expires or is revoked. A device that has subscribed to Web Push with a token of another
+// backend is listed as one too: revoking it ends its notifications.
 type SignIn struct {
 	ID      ID     `json:"id"` // the token's id
 	At      Time   `json:"at"`
@@ -63,7 +64,8 @@ func (e *Engine) recordSignIn(ctx context.Context, session *claims, agent string
 
 // addSignIn is signedIn, and ends the oldest sign-ins beyond SignInLimit.
 func (e *Engine) addSignIn(b *batch, session *claims, agent string) error {
-	list, err := e.signIns(b.tx, session.User)
+	list, err := b.tx.SignIns(session.User)
+	list = e.unexpired(list)
 	if err != nil {
 		return err
 	}
@@ -84,6 +86,9 @@ func (b *batch) signedIn(session *claims, agent string) error {
 
 func (b *batch) revoke(user, token ID, expires Time) error {
 	if err := tokenRates.remove(b, ofUser(user), token.String()); err != nil {
+		return err
+	}
+	if err := b.removeDevice(user, token); err != nil {
 		return err
 	}
 	return b.append(&Event{Kind: KindTokenRevoked, User: user, Payload: &TokenRevoked{Token: token, Expires: expires}})
@@ -109,15 +114,28 @@ func (b *batch) endTokens(user ID) error {
 	return b.append(&Event{Kind: KindUserUpdated, User: user, Payload: &UserUpdated{Password: &phc}})
 }
 
-// signIns returns a user's sign-ins that have not expired, oldest first.
-func (e *Engine) signIns(from Secrets, user ID) ([]SignIn, error) {
-	list, err := from.SignIns(user)
+// accountReader is a Store or a Tx.
+type accountReader interface {
+	Reader
+	Secrets
+}
+
+// signIns returns a user's sign-ins and push devices that have not expired, oldest first.
+func (e *Engine) signIns(from accountReader, user ID) ([]SignIn, error) {
+	tokens, err1 := from.SignIns(user)
+	pushed, err2 := devices(from, user)
+	list := e.unexpired(append(tokens, pushed...))
+	slices.SortFunc(list, func(a, b SignIn) int { return a.ID.Compare(b.ID) })
+	return list, firstError(err1, err2)
+}
+
+func (e *Engine) unexpired(list []SignIn) []SignIn {
 	now := Time(e.now().UnixMilli())
-	return slices.DeleteFunc(list, func(s SignIn) bool { return s.Expires <= now }), err
+	return slices.DeleteFunc(list, func(s SignIn) bool { return s.Expires <= now })
 }
 
 // Sessions lists the caller's sign-ins, newest first. It includes the caller's own,
-// recorded or not. Tokens of another backend are not listed.
+// recorded or not. Tokens of another backend are not listed, but their push devices are.
 func (e *Engine) Sessions(_ context.Context, who *Identity) ([]SignIn, error) {
 	if err := e.holds(who); err != nil {
 		return nil, err

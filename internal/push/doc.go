@@ -14,8 +14,9 @@
 //
 //   - The consumer's position does not pass a message while a job has it. So after a crash the next
 //     owner sends it, perhaps a second time; equal tags make browsers show it once.
-//   - Nothing is sent of a deleted message, to a user who has left the room or read the message, or to a
-//     device that has signed out or that another user has subscribed since.
+//   - Nothing is sent of a deleted message, to a user who has left the room, read the message or
+//     blocked its author, or to a device that has signed out, was revoked, or that another user has
+//     subscribed since.
 //   - Every push shows a notification. None says "read elsewhere": Safari would end the subscription.
 //   - A device has one job for each conversation, which sends its newest message and then pauses. So a
 //     burst of messages is two notifications.

@@ -6,6 +6,7 @@ import (
 	"crypto/sha256"
 	"errors"
 	"fmt"
+	"math/rand/v2"
 	"net/netip"
 	"net/url"
 	"slices"
@@ -75,8 +76,12 @@ var subscriptions = engine.RecordType[subscription]{Name: "push.subscription", S
 
 type subscription struct {
 	PushSubscription
-	SignIn  engine.ID   `json:"sign_in,omitzero"` // zero for a token of another backend
-	Expires engine.Time `json:"expires"`
+	// SignIn is the sign-in with which it ends. If External, a token of another backend has made it,
+	// and the ID stands for the device alone; earlier versions stored none. The engine reads these
+	// fields to list the device among the sign-ins (engine/auth_devices.go).
+	SignIn   engine.ID   `json:"sign_in,omitzero"`
+	External bool        `json:"external,omitempty"`
+	Expires  engine.Time `json:"expires"`
 	// Gone says that the push service no longer knows it. The browser may not have noticed, and must
 	// be told to subscribe anew.
 	Gone bool `json:"gone,omitempty"`
@@ -188,11 +193,14 @@ func subscribe(ctx context.Context, c *feature.Call, in PushSubscription) (none 
 	if in.PublicKey, err = resolveKey(ctx, c, in.PublicKey); err != nil {
 		return none, err
 	}
-	expires := c.Who.Expires
-	if c.Who.Token.IsZero() {
-		expires = time.Now().Add(appLifetime).Truncate(24 * time.Hour)
+	next := subscription{PushSubscription: in, SignIn: c.Who.Token, Expires: engine.Time(c.Who.Expires.UnixMilli())}
+	key, owner := deviceKey(endpoint), ofUser(c.Who.User)
+	if next.External = c.Who.Token.IsZero(); next.External {
+		next.Expires = engine.Time(time.Now().Add(appLifetime).Truncate(24 * time.Hour).UnixMilli())
+		if next.SignIn, err = deviceSignIn(c.Engine, owner, key); err != nil {
+			return none, err
+		}
 	}
-	next, key, owner := subscription{PushSubscription: in, SignIn: c.Who.Token, Expires: engine.Time(expires.UnixMilli())}, deviceKey(endpoint), ofUser(c.Who.User)
 	return none, c.Update(ctx, func(u *engine.Update) error {
 		old, found, err1 := subscriptions.Get(u, owner, key)
 		holder, _, err2 := holders.Get(u, server, key)
@@ -209,6 +217,16 @@ func subscribe(ctx context.Context, c *feature.Call, in PushSubscription) (none 
 		}
 		return cmp.Or(holders.Set(u, server, key, owner.User), subscriptions.Set(u, owner, key, next))
 	})
+}
+
+// deviceSignIn returns the sign-in of an external subscription: a renewal keeps it, unless it has ended.
+func deviceSignIn(e *engine.Engine, owner engine.RecordOwner, key string) (engine.ID, error) {
+	old, _, err := subscriptions.Get(e.Store(), owner, key)
+	if err != nil || old.External && !old.ended(e, owner.User) {
+		return old.SignIn, err
+	}
+	_, changed, err := e.Store().Credentials(owner.User) // older sign-ins have ended, and its node's clock may be ahead
+	return engine.MakeID(max(engine.StampAt(time.Now()), changed.Stamp()+1), engine.Origin(rand.Uint64())), err
 }
 
 // makeRoom removes subscriptions until another one fits: those that are gone, then those that would
@@ -238,5 +256,9 @@ func unsubscribe(ctx context.Context, c *feature.Call, in PushEndpoint) (none fe
 
 // ended reports whether the sign-in that made a subscription is over.
 func (s *subscription) ended(e *engine.Engine, user engine.ID) bool {
-	return time.Now().After(s.Expires.Std()) || !s.SignIn.IsZero() && e.Refuses(&engine.Identity{User: user, Token: s.SignIn})
+	signIn := s.SignIn
+	if signIn.IsZero() { // the day of its last renewal
+		signIn = engine.MakeID(engine.StampAt(s.Expires.Std().Add(-appLifetime)), 0)
+	}
+	return time.Now().After(s.Expires.Std()) || e.Refuses(&engine.Identity{User: user, Token: signIn})
 }

@@ -1,6 +1,8 @@
 package push
 
 import (
+	"errors"
+	"fmt"
 	"net/http"
 	"slices"
 	"strings"
@@ -27,8 +29,10 @@ func TestEndOfSubscription(t *testing.T) {
 		if _, err := subscribe(bg, s.as(staying), gone.sub); err != errGone {
 			t.Errorf("renewing after 410: %v", err)
 		}
-		s.done(s.ChangeAccount(bg, engine.TheOperator, s.bob.User, engine.AccountChange{Password: new("another long password")}))
 		s.post(s.hall, "@bob two")
+		kept.expect(settled, "@bob two")
+		s.done(s.ChangeAccount(bg, engine.TheOperator, s.bob.User, engine.AccountChange{Password: new("another long password")}))
+		s.post(s.hall, "@bob three")
 		app.expect(settled, "@bob one", "@bob two")
 		for _, d := range []*browser{signedOut, kept, removed} {
 			d.expect(0)
@@ -37,6 +41,64 @@ func TestEndOfSubscription(t *testing.T) {
 			t.Errorf("%d attempts after 410", len(attempts()))
 		}
 	})
+}
+
+// The device of a JWT's user is listed and ended like a sign-in, also if an earlier version has stored it.
+func TestRevokingEndsPush(t *testing.T) {
+	admin := engine.TheOperator
+	disable := func(s *site, on bool) {
+		s.done(s.ChangeAccount(bg, admin, s.bob.User, engine.AccountChange{Disabled: &on}))
+	}
+	for name, end := range map[string]func(s *site, device engine.ID){
+		"revoked by the user":             func(s *site, id engine.ID) { s.done(s.RevokeSession(bg, s.bob, id)) },
+		"all revoked by the user":         func(s *site, _ engine.ID) { s.done(s.RevokeOthers(bg, s.bob)) },
+		"revoked by an administrator":     func(s *site, id engine.ID) { s.done(s.RevokeSessionOf(bg, admin, s.bob.User, id)) },
+		"all revoked by an administrator": func(s *site, _ engine.ID) { s.done(s.RevokeSessionsOf(bg, admin, s.bob.User)) },
+		"disabled and enabled":            func(s *site, _ engine.ID) { disable(s, true); disable(s, false) },
+		"banned and unbanned": func(s *site, _ engine.ID) {
+			s.done(s.Ban(bg, admin, engine.Ban{User: s.bob.User}))
+			s.done(s.Unban(bg, admin, engine.Ban{User: s.bob.User}))
+		},
+	} {
+		for _, earlier := range []bool{false, true} {
+			t.Run(fmt.Sprint(name, ", earlier version: ", earlier), func(t *testing.T) {
+				run(t, func(t *testing.T, s *site) {
+					listed := func(want int) []engine.SignIn {
+						t.Helper()
+						own, err1 := s.Sessions(bg, s.bob)
+						all, err2 := s.SessionsOf(admin, s.bob.User)
+						if s.done(errors.Join(err1, err2)); len(own) != want || !slices.Equal(own, all) || want > 0 && own[0].Agent != "Web Push (10.1.0.1)" {
+							t.Fatalf("the user sees %+v, an administrator %+v; want %d", own, all, want)
+						}
+						return own
+					}
+					d := s.subscribe(s.bob)
+					device := listed(1)[0]
+					if s.done(subscribe(bg, s.as(s.bob), d.sub)); listed(1)[0] != device {
+						t.Error("a renewal is another device")
+					}
+					if earlier {
+						s.done(s.Update(bg, func(u *engine.Update) error {
+							list, _ := subscriptions.List(u, ofUser(s.bob.User))
+							return subscriptions.Set(u, list[0].Owner, list[0].Key, subscription{PushSubscription: d.sub, Expires: device.Expires})
+						}))
+					}
+					s.post(s.hall, "@bob before")
+					d.expect(settled, "@bob before")
+					s.post(s.hall, "@bob waiting")
+					end(s, listed(1)[0].ID)
+					listed(0)
+					s.crash()
+					s.post(s.hall, "@bob after")
+					d.expect(settled)
+					s.done(subscribe(bg, s.as(s.bob), d.sub))
+					s.post(s.hall, "@bob again")
+					d.expect(settled, "@bob again")
+					listed(1)
+				})
+			})
+		}
+	}
 }
 
 func TestSharedBrowser(t *testing.T) {

@@ -33,6 +33,6 @@ export function agentOf(userAgent: string): Agent {
 
 /** The first product of what is no browser: curl of curl/8.5.0. */
 function product(userAgent: string): string {
-  const name = /^[\w.+-]{1,40}/.exec(userAgent)?.[0] ?? "";
+  const name = /^(?:Web Push|[\w.+-]{1,40})/.exec(userAgent)?.[0] ?? "";
   return name === "Mozilla" ? "" : name;
 }
