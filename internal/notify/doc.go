@@ -12,7 +12,7 @@
 //
 // Senders wait a few seconds before they ask, so that a person at a screen has time for the last of
 // these. An open connection counts for nothing: a forgotten tab has one too. A streamed message
-// notifies when it ends. Other edits do not notify.
+// notifies when it ends, also those who have read its start. Other edits do not notify.
 //
 // # Cost
 //

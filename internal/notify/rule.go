@@ -27,6 +27,15 @@ type News struct {
 
 	Thread     engine.ID // the root, if it is a reply
 	ThreadOnly bool
+
+	stream *streamEnd // nil unless it is the end of a stream
+}
+
+// streamEnd has the users whose marker had passed a streamed message when it ended. They have not read
+// its whole text, so for them the message counts from the event that ended it.
+type streamEnd struct {
+	event   engine.ID
+	readers map[engine.ID]bool
 }
 
 // Reason is why a user is notified. The empty one means that they are not.
@@ -128,7 +137,27 @@ func (r *Rule) Candidates(ev *engine.Event) (n News, a Audience, err error) {
 	}
 	slices.SortFunc(a.Users, engine.ID.Compare)
 	a.Users = slices.DeleteFunc(slices.Compact(a.Users), func(id engine.ID) bool { return id == m.User || id.IsZero() })
+	if err == nil && ev.Kind == engine.KindEdited {
+		n.stream, err = r.endOf(ev, &m, a.Users)
+	}
 	return n, a, err
+}
+
+// endOf reads the markers when the end is handled. If that is late, it may notify a user who has read
+// the whole text, but never misses one who has not.
+func (r *Rule) endOf(ev *engine.Event, m *engine.Message, users []engine.ID) (*streamEnd, error) {
+	end := &streamEnd{ev.ID(), map[engine.ID]bool{}}
+	room, err := r.engine.Store().Room(ev.Room)
+	for i := 0; err == nil && i < len(users); i++ {
+		var c engine.Concern
+		if c, err = r.engine.ConcernOf(users[i], room, m); !c.Unread {
+			end.readers[users[i]] = true
+		}
+	}
+	if errors.Is(err, engine.ErrNotFound) {
+		err = nil // Load finds that the room is deleted
+	}
+	return end, err
 }
 
 func (r *Rule) audience(id engine.ID, m *engine.Message) (a Audience, err error) {
@@ -188,7 +217,11 @@ func (r *Rule) Load(n News) (*Subject, error) {
 
 // Decide returns why a user is notified now, if they are.
 func (r *Rule) Decide(s *Subject, user engine.ID) (Reason, error) {
-	c, err := r.engine.ConcernOf(user, s.InRoom, &s.Content)
+	m := s.Content
+	if s.stream != nil && s.stream.readers[user] {
+		m.ID = s.stream.event
+	}
+	c, err := r.engine.ConcernOf(user, s.InRoom, &m)
 	if err != nil || !c.Unread {
 		return "", err
 	}

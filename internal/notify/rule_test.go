@@ -110,7 +110,8 @@ type model struct {
 	blocks         map[[2]int]bool
 	levels         map[choice]string
 	muted, chosen  map[choice]bool
-	involved, said map[choice]bool // of threads
+	involved, said map[choice]bool  // of threads
+	namedBy        map[choice][]int // authors of replies
 }
 
 // choice is a user, and a room or a root.
@@ -160,12 +161,13 @@ func (m *model) reason(user int, n *engine.NewMessage, mentioned bool) Reason {
 		}
 	}
 	thread := choice{user, n.ReplyTo}
+	named := slices.ContainsFunc(m.namedBy[thread], func(author int) bool { return !m.blocks[[2]int{user, author}] })
 	switch {
 	case level == levelNothing || m.muted[choice{user, n.Room}] || m.quiet[user]:
 		return ""
 	case mentioned:
 		return Mention
-	case !n.ReplyTo.IsZero() && (m.chosen[thread] || !m.said[thread] && (direct || m.involved[thread])):
+	case !n.ReplyTo.IsZero() && (m.chosen[thread] || !m.said[thread] && (direct || named || m.involved[thread])):
 		return Reply
 	case level != levelAll || n.ThreadOnly:
 		return ""
@@ -190,7 +192,8 @@ func (m *model) post(author int, room engine.ID) []Reason {
 	if n.ReplyTo.IsZero() {
 		m.roots[room], m.involved[choice{author, posted.ID}] = append(m.roots[room], posted.ID), true
 	} else {
-		m.involved[choice{author, n.ReplyTo}], m.involved[choice{named, n.ReplyTo}] = true, true
+		m.involved[choice{author, n.ReplyTo}] = true
+		m.namedBy[choice{named, n.ReplyTo}] = append(m.namedBy[choice{named, n.ReplyTo}], author)
 	}
 	time.Sleep(time.Second)
 	want := make([]Reason, len(m.users))
@@ -228,6 +231,7 @@ func TestRuleModel(t *testing.T) {
 				site: s, rng: rand.New(rand.NewPCG(seed, 1)), direct: direct.ID, members: map[engine.ID]int{direct.ID: 2, large: 11, small: 3},
 				roots: map[engine.ID][]engine.ID{}, defaults: map[int]string{}, quiet: map[int]bool{}, blocks: map[[2]int]bool{},
 				levels: map[choice]string{}, muted: map[choice]bool{}, chosen: map[choice]bool{}, involved: map[choice]bool{}, said: map[choice]bool{},
+				namedBy: map[choice][]int{},
 			}
 			time.Sleep(time.Second)
 			for range 150 {
@@ -263,5 +267,32 @@ func TestStreamsAndEdits(t *testing.T) {
 		expect("the end", Mention)
 		s.done(s.Edit(bg, s.who(0), room, m.ID, "@user1 done!"))
 		expect("an edit", "")
+	})
+}
+
+func TestReadingAStream(t *testing.T) {
+	run(t, 5, func(t *testing.T, s *site) {
+		const early, late, returning, blocking = 1, 2, 3, 4
+		room := s.room("hall", 5)
+		m, _, err := s.Post(bg, s.who(0), engine.NewMessage{Room: room, Stream: true})
+		s.done(err)
+		for _, user := range []int{early, returning, blocking} {
+			s.done(s.MarkRead(bg, s.who(user), room, m.ID))
+		}
+		s.done(s.Block(bg, s.who(blocking), s.users[0], true))
+		s.done(s.Finish(bg, s.who(0), room, m.ID, engine.MessageChange{Body: new("@room done")}, nil))
+		news, _, err := s.rule.Candidates(s.lastEvent())
+		s.done(err)
+		next, _, err := s.Post(bg, s.who(0), engine.NewMessage{Room: room, Body: "next"})
+		s.done(err)
+		s.done(s.MarkRead(bg, s.who(late), room, m.ID))
+		s.done(s.MarkRead(bg, s.who(returning), room, next.ID))
+		subject, err := s.rule.Load(news)
+		s.done(err)
+		for user, want := range map[int]Reason{early: Mention, late: "", returning: "", blocking: ""} {
+			if got, err := s.rule.Decide(subject, s.users[user]); got != want || err != nil {
+				t.Errorf("user %d: %q, %v; want %q", user, got, err, want)
+			}
+		}
 	})
 }

@@ -117,7 +117,7 @@ func (q *queue) add(to deviceID, m message) {
 // add makes room by dropping the oldest message that is least likely to notify. The last one stays, and
 // so does the first, which says when the job is due.
 func (j *job) add(m message) {
-	if slices.ContainsFunc(j.messages, func(had message) bool { return had.News == m.News }) {
+	if slices.ContainsFunc(j.messages, func(had message) bool { return had.Message == m.Message && had.At == m.At }) {
 		return
 	}
 	if len(j.messages) >= maxJobMessages {

@@ -60,8 +60,13 @@ func TestStateWhenSending(t *testing.T) {
 		"active":          {func(s *site, _ engine.ID) { s.call(s.bob, "reportActive", engine.ID{}, "") }, nil},
 		"muted":           {func(s *site, _ engine.ID) { s.call(s.bob, "changeRoomPreferences", s.hall, `{"muted":true}`) }, nil},
 		"removed":         {func(s *site, _ engine.ID) { s.done(s.RemoveMember(bg, s.ann, s.hall, s.bob.User)) }, nil},
+		"author blocked":  {func(s *site, _ engine.ID) { s.done(s.Block(bg, s.bob, s.ann.User, true)) }, nil},
 		"room deleted":    {func(s *site, _ engine.ID) { s.done(s.DeleteRoom(bg, s.ann, s.hall)) }, nil},
 		"account deleted": {func(s *site, _ engine.ID) { s.done(s.DeleteAccount(bg, engine.TheOperator, s.bob.User)) }, nil},
+		"expired": {func(s *site, _ engine.ID) {
+			s.done(s.EnableExpiry(bg))
+			s.done(s.Expire(bg, s.hall, engine.Time(time.Now().UnixMilli())))
+		}, nil},
 		"disabled": {func(s *site, _ engine.ID) {
 			s.done(s.ChangeAccount(bg, engine.TheOperator, s.bob.User, engine.AccountChange{Disabled: new(true)}))
 		}, nil},
@@ -80,6 +85,17 @@ func TestStateWhenSending(t *testing.T) {
 			})
 		}
 	}
+}
+
+func TestStreamThatWasReadEarly(t *testing.T) {
+	run(t, func(_ *testing.T, s *site) {
+		d, room := s.subscribe(s.bob), s.direct(s.bob)
+		id := s.postAs(s.ann, engine.NewMessage{Room: room, Stream: true})
+		s.done(s.MarkRead(bg, s.bob, room, id))
+		d.expect(2 * delay)
+		s.done(s.Finish(bg, s.ann, room, id, engine.MessageChange{Body: new("the answer")}, nil))
+		d.expect(settled, "the answer")
+	})
 }
 
 func TestBurst(t *testing.T) {

@@ -113,3 +113,23 @@ test("at a start, the notifications of messages that were deleted meanwhile clos
   await vi.advanceTimersByTimeAsync(1000);
   expect([...closed]).toEqual(["deleted", "purged"]);
 });
+
+test("the notification of a stream whose start was read stays until the user returns", async () => {
+  const close = vi.fn();
+  const shown = [{ tag: "D", data: { room: "D", message: "1" }, close }];
+  vi.stubGlobal("navigator", { serviceWorker: { getRegistration: async () => ({ getNotifications: async () => shown }) } });
+  vi.stubGlobal("fetch", () => new Promise(() => undefined));
+  const focus = vi.spyOn(document, "hasFocus").mockReturnValue(false);
+  const notifier = new Notifier(chat);
+  await vi.advanceTimersByTimeAsync(1000);
+  chat.store.rooms.markRead("D", "1");
+  notifier.arrived(message("1", { room: "D", stream: "finished" }));
+  await vi.advanceTimersByTimeAsync(1000);
+  expect(close).not.toHaveBeenCalled();
+  focus.mockReturnValue(true);
+  window.dispatchEvent(new Event("keydown"));
+  window.dispatchEvent(new Event("focus"));
+  await vi.advanceTimersByTimeAsync(1000);
+  expect(close).toHaveBeenCalled();
+  focus.mockRestore();
+});

@@ -35,6 +35,8 @@ export class Notifier {
   private readonly activity: ActivityLoader;
   /** A delayed call checks again: it would also silence what has arrived since the user left. */
   private readonly sayActive = throttle(activeInterval, () => isWatched() && this.chat.client.sendActive());
+  /** Streamed messages whose start was read, and which have ended while the user was away. */
+  private readonly unseenEnds = new Set<string>();
   private retry: ReturnType<typeof setTimeout> | undefined;
 
   constructor(private readonly chat: Chat) {
@@ -62,6 +64,7 @@ export class Notifier {
     const { store } = chat;
     const data = { room: m.room, message: m.id, thread: m.reply_to, threadOnly: m.thread_only === true, href: messageHref(m) };
     const isLocal = (): boolean => isEnabled() && !isPushed();
+    if (m.stream && !isWatched() && this.isDone(data)) this.unseenEnds.add(m.id);
     if (!isWatched() && !isLocal()) return;
     if (!store.rooms.peek(m.room)) await chat.client.core.rooms.load(m.room); // somebody has just made it
     if (!(await notifies(chat, m, (root) => follows(this.activity, root)))) return;
@@ -114,6 +117,7 @@ export class Notifier {
     const r = store.rooms.peek(room);
     if (phase.peek() === "out") return true;
     if (!r?.role) return store.connection.peek() === "online";
+    if (this.unseenEnds.has(message) && r.last_read <= message) return false;
     return (!threadOnly && r.last_read >= message) || (thread !== undefined && isReplyRead(this.activity, thread, message));
   }
 
@@ -126,7 +130,10 @@ export class Notifier {
       void [chat.phase.value, chat.store.connection.value, chat.store.rooms.joined.value, this.activity.entries.value];
       close();
     });
-    onWatched(close);
+    onWatched(() => {
+      if (isWatched()) this.unseenEnds.clear();
+      close();
+    });
     chat.client.on("message_deleted", ({ id }) => isEnabled() && closeIf(({ message }) => message === id));
     chat.client.on("messages_expired", (n) => isEnabled() && closeIf(({ room, message }) => room === n.room && message < n.before));
     chat.client.on("user_changed", () => closeIf(() => true));
