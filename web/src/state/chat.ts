@@ -47,7 +47,7 @@ export class Chat {
   /** Mentions and threads. Its code arrives with the first connection. */
   readonly activity = signal<ActivityLoader | null>(null);
   /** The ids of the users whom the user blocks. */
-  readonly blocked = signal<ReadonlySet<string>>(new Set());
+  readonly blocked: ClientCore["store"]["blocked"];
   /** Whether another build of the page waits for this one to end. */
   readonly newVersion = signal(false);
   /** The server's text for why the last session was refused. The sign-in page explains it if it is a ban. */
@@ -64,6 +64,7 @@ export class Chat {
   ) {
     const { core } = (this.client = new BaseClient({ url: location.origin + base, autoConnect: false, batchUpdates }));
     this.store = core.store;
+    this.blocked = core.store.blocked;
     this.store.hideDeleted = true;
     restoreRights(this.store);
     this.history = core.history;
@@ -168,7 +169,7 @@ export class Chat {
     const recent = isRecent();
     if (!recent && !(await this.isStillIn(user))) return;
     this.store.setMe(user);
-    this.blocked.value = new Set(lastBlocked());
+    this.store.setBlocked(lastBlocked());
     const cache = this.remember(user);
     const shown = recent ? cache.snapshot(room) : null;
     const show = (open: string): void =>
@@ -261,7 +262,6 @@ export class Chat {
       this.scrollPositions.clear();
       forgetRights();
       remember("community", null);
-      this.blocked.value = new Set();
       this.rooms.open.value = "";
       this.phase.value = "out";
     });
@@ -327,8 +327,9 @@ export class Chat {
     if (this.store.myId === me) this.setBlocked(users.map((u) => u.id));
   }
 
-  setBlocked(users: string[]): void {
-    this.blocked.value = new Set(users);
+  /** See `ChatStore.setBlocked`. */
+  setBlocked(users: string[], changed = false): void {
+    this.store.setBlocked(users, changed);
     rememberBlocked(users);
   }
 

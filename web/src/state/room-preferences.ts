@@ -30,7 +30,7 @@ export class RoomPreferences {
     const { store } = this.core;
     void store.discarded.value;
     if (!store.timelineKeys().includes(r.id)) return 1; // creating one here would keep events from loading its cached page
-    const marked = store.timeline(r.id).rows.value.filter(({ shown: { value: { message: m } } }) => m.id > readUpTo && m.user !== store.myId && !m.deleted);
+    const marked = store.timeline(r.id).rows.value.filter(({ shown: { value: { message: m } } }) => m.id > readUpTo && m.user !== store.myId && !m.deleted && !store.blocked.value.has(m.user));
     return marked.length || 1;
   }
 

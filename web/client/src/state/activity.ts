@@ -151,7 +151,7 @@ function hasUnlisted(list: ActivityList, room: string): boolean {
   return (unread > 0 && unread !== listedCounts(entries).get(room)?.unread) || entries.some((e) => e.root && e.state && e.state.mentions > mentionsIn(e.root));
 }
 
-const holds = ({ items }: ActivityList, id: string): boolean => items.some((e) => e.message.id === id || e.root?.id === id);
+export const holds = ({ items }: ActivityList, id: string): boolean => items.some((e) => e.message.id === id || e.root?.id === id);
 
 const isExpired = (m: Message, n: ServerMessagesExpired): boolean => m.room === n.room && m.id < n.before;
 

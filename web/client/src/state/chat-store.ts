@@ -38,7 +38,10 @@ export class ChatStore {
   readonly rooms = new Rooms(
     () => this.myId,
     (room) => this.listener.stale?.(room),
+    (user) => this.blocked.peek().has(user),
   );
+  /** The ids of the users whom the user blocks. Their messages count for no badge. Change it with `setBlocked`. */
+  readonly blocked = signal<ReadonlySet<string>>(new Set());
   readonly people = new People();
   readonly typing = new Typing();
   readonly streams = new Streams();
@@ -77,10 +80,19 @@ export class ChatStore {
     this.people.users.set(user.id, user);
   }
 
+  /** Takes the blocked users. `changed` says that the user has just changed them, so that counts from the server are outdated. */
+  setBlocked(users: string[], changed = false): void {
+    batch(() => {
+      this.blocked.value = new Set(users);
+      this.rooms.blocksChanged(changed);
+    });
+  }
+
   /** Forgets the user and all their data. */
   clear(): void {
     batch(() => {
       this.me.value = null;
+      this.blocked.value = new Set();
       for (const part of [this.timelines, this.threads, this.cachedRooms, this.rooms, this.people, this.typing, this.streams, this.quotes]) part.clear();
       this.discarded.value++;
     });

@@ -26,6 +26,7 @@ export class Rooms {
   constructor(
     private readonly me: () => string,
     private readonly stale: (room: string) => void,
+    private readonly blocks: (user: string) => boolean,
   ) {}
 
   /** Returns a room, and subscribes the running effect to it. */
@@ -121,12 +122,20 @@ export class Rooms {
     this.count(room, (c) => c.read(id));
   }
 
+  /** Counts the events again after a change of the blocked users. With `reload`, the server's counts are outdated too. */
+  blocksChanged(reload: boolean): void {
+    for (const r of this.joined.peek()) {
+      if (reload) this.revise(r.id);
+      this.count(r.id, () => !reload || (r.last?.id ?? "") <= r.last_read);
+    }
+  }
+
   private revise(id: string): void {
     this.revisions.set(id, this.revision(id) + 1);
   }
 
   private counter(id: string): UnreadCounter {
-    const counter = this.counters.get(id) ?? new UnreadCounter(this.me);
+    const counter = this.counters.get(id) ?? new UnreadCounter(this.me, this.blocks);
     this.counters.set(id, counter);
     return counter;
   }

@@ -17,6 +17,7 @@ const keptTracked = 200;
 interface Tracked {
   /** Undefined until the message itself has arrived. */
   unread?: boolean;
+  user?: string;
   mention?: boolean;
   editedAt?: string;
   /** It is deleted, or a reply that only the counts of its thread include. */
@@ -35,7 +36,10 @@ export class UnreadCounter {
   private last: Last | null = null;
   private lastArrived: Last | null = null;
 
-  constructor(private readonly me: () => string) {}
+  constructor(
+    private readonly me: () => string,
+    private readonly blocks: (user: string) => boolean,
+  ) {}
 
   /** The fields of the room that this counter maintains. */
   get fields(): Counts & Pick<Room, "last" | "last_read"> {
@@ -68,8 +72,9 @@ export class UnreadCounter {
   message(m: Message, live: boolean): boolean {
     if (m.id > (this.lastArrived?.id ?? "") && m.id > this.baseline) this.lastArrived = { id: m.id, at: m.at };
     if (m.user === this.me() || m.id <= this.marker) return true;
-    if (m.id <= this.baseline) return m.thread_only === true || (!live && m.id <= this.snapshotEnd);
+    if (m.id <= this.baseline) return m.thread_only === true || this.blocks(m.user) || (!live && m.id <= this.snapshotEnd);
     const t = this.track(m.id);
+    t.user = m.user;
     t.unread ??= this.mentionsMe(m) || !isAside(m);
     if (m.deleted || m.thread_only) t.excluded = true;
     this.setMention(t, m);
@@ -79,7 +84,7 @@ export class UnreadCounter {
 
   edited(m: Mentioning, live: boolean): boolean {
     if (m.user === this.me() || m.id <= this.marker) return true;
-    if (m.id <= this.baseline) return !live || (this.base.mentions === 0 && !this.mentionsMe(m));
+    if (m.id <= this.baseline) return !live || this.blocks(m.user) || (this.base.mentions === 0 && !this.mentionsMe(m));
     this.setMention(this.track(m.id), m);
     this.compact();
     return true;
@@ -137,7 +142,7 @@ export class UnreadCounter {
   private sum(messages: Iterable<Tracked>): Counts {
     let { unread, mentions } = this.base;
     for (const t of messages) {
-      if (t.excluded || t.unread === undefined) continue;
+      if (t.excluded || t.unread === undefined || this.blocks(t.user!)) continue;
       if (t.unread) unread++;
       if (t.mention) mentions++;
     }

@@ -12,7 +12,7 @@ import type { ClientCore } from "../client-core.ts";
 import type { Part } from "../part.ts";
 import { isTemporary, OfflineError, retryAfter } from "../protocol/errors.ts";
 import type { ActivityAck, ActivityEntry, Notice, ThreadState } from "../protocol/types.ts";
-import { activityKey, isOutdatedBy, itemsAfter, lacksUnread, noActivity, viewOf, type ActivityList } from "../state/activity.ts";
+import { activityKey, holds, isOutdatedBy, itemsAfter, lacksUnread, noActivity, viewOf, type ActivityList } from "../state/activity.ts";
 import { SignalMap } from "../state/signal-map.ts";
 import { shallowEqual } from "../store.ts";
 import { messagePath } from "../transport/core-api.ts";
@@ -61,6 +61,8 @@ export class ActivityLoader implements Part {
   private notBefore = 0; // of the next request, by performance.now
 
   constructor(private readonly core: ClientCore) {
+    const blocked = computed(() => [...core.store.blocked.value].sort().join());
+    blocked.subscribe(() => this.invalidate());
     const { rooms } = core.store;
     const markers = { room: (id: string) => (rooms.get(id)?.role ? rooms.get(id)!.last_read : undefined), thread: (root: string) => this.read.get(root) ?? "" };
     const entries = (this.entries = signal<readonly ActivityEntry[]>([]));
@@ -159,11 +161,12 @@ export class ActivityLoader implements Part {
   }
 
   apply(n: Notice): void {
-    const { myId, rooms } = this.core.store;
+    const { myId, rooms, blocked } = this.core.store;
     const { previous } = this;
     const list = this.list.peek();
     this.previous = n;
     this.during?.push(n);
+    if ((n.type === "message" || (n.type === "message_edited" && !holds(list, n.id))) && blocked.peek().has(n.user)) return;
     if (isOutdatedBy(list, n, previous, myId) || this.repairsMarker(n)) {
       const mayConcernAll = (n.type === "message" && n.everyone) || n.type === "message_edited" || n.type === "message_deleted";
       const spread = mayConcernAll && n.user !== myId ? Math.min(rooms.peek(n.room)?.members ?? 0, maxSpread) : 0;

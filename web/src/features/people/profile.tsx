@@ -92,5 +92,5 @@ export function Person({ chat, id, mention }: PersonProps) {
 async function setBlock(chat: Chat, user: string, on: boolean): Promise<void> {
   await chat.client.api.block(user, on);
   const others = [...chat.blocked.peek()].filter((id) => id !== user);
-  chat.setBlocked(on ? [...others, user] : others);
+  chat.setBlocked(on ? [...others, user] : others, true);
 }
