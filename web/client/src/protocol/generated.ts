@@ -2164,7 +2164,7 @@ export interface ServerUserUpdated {
   avatar?: string;
 }
 
-/** A token that a user is signed in with. Anyone who has the token acts as that user until it expires or is revoked */
+/** A token that a user is signed in with. Anyone who has the token acts as that user until it expires or is revoked. A device that has subscribed to Web Push with a token of another backend is listed as one too: revoking it ends its notifications */
 export interface Session {
   /** The token's id */
   id: string;
