@@ -1,1 +1,0 @@
-import{t as e}from"./custom-emoji-c922491581f3.js";import{Dn as t,yt as n}from"./app-ce17270ecaa2.js";function r({text:r}){let i=/^:.+:$/.test(r)&&e.value.get(r.slice(1,-1));return i?n(`img`,{class:`custom-emoji`,src:i,alt:r,title:r,loading:`lazy`,draggable:!1}):n(t,{children:r})}export{r as t};

@@ -1,1 +1,0 @@
-import{words as e}from"./lazy-words-4f3cb013390b.js";import{jt as t,yt as n}from"./app-ce17270ecaa2.js";import{n as r}from"./period-a6546a14702c.js";import{t as i}from"./use-retention-26ea7865f56f.js";function a({room:a}){let o=i(t(),a)?.keep_s;return o?n(`span`,{"data-retention":!0,children:e.keptFor(r(o))}):null}export{a as RetentionNote};
