@@ -169,6 +169,9 @@ func (e *Engine) newPost(who *Identity, n NewMessage) (p post, err error) {
 		p.event, err = e.postEvent(who, n, data)
 	}
 	if err == nil {
+		err = e.chargePost(who, p.event)
+	}
+	if err == nil {
 		p.known, err = e.takesPart(r, who.User)
 	}
 	return p, err

@@ -60,6 +60,9 @@ func (e *Engine) change(ctx context.Context, who *Identity, c MessageChange, end
 		edit = &Edited{Message: m.ID, Body: m.Body, End: end}
 		edit.Mentions, edit.Everyone, err = e.mentionsBy(m.User, m.Room, m.Body)
 	}
+	if err == nil {
+		err = e.chargeEdit(who, edit, c.Data)
+	}
 	if err != nil {
 		return Message{}, Receipt{}, err
 	}
