@@ -40,6 +40,7 @@ func (h *hub) attach(s *Session, from Position, checkpoint bool) (behind Positio
 	if !ok {
 		return h.position, false, nil
 	}
+	h.shareBlocksLocked(s)
 	h.users[s.identity.User] = append(h.users[s.identity.User], s)
 	h.count++
 	h.attaches++
@@ -73,10 +74,10 @@ func (h *hub) near(s *Session, from Position) bool {
 const attachBytes = 256 << 10
 
 // missedLocked returns what of the ring a session has not had. It is not ok if
-// that is more than attachBytes, or the session has had something that came to
-// this node after what it has not had, from another node: the ring's notices tell
-// what was so when they were published, and would take the client back. The log
-// is told as of now.
+// that is more than attachBytes, if any of it is obsolete (hub_revisions.go), or if the
+// session has had something that came to this node after what it has not had, from
+// another node: the ring's notices tell what was so when they were published, and
+// would take the client back. The log is told as of now.
 //
 // The ring lacks nothing between base and position. So as many of its entries
 // are missed as position is ahead of from, and all is well if they are its last.
@@ -93,6 +94,9 @@ func (h *hub) missedLocked(s *Session, from Position) (missed []*entry, ok bool)
 		return nil, false
 	}
 	missed = h.index.concerning(s.identity.User, s.start, last[0].number)
+	if obsolete(missed, s.identity.User) {
+		return nil, false
+	}
 	size := 0
 	for _, en := range missed {
 		if size += h.sizeLocked(s, en); size > attachBytes {

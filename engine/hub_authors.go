@@ -33,6 +33,9 @@ func (e *Engine) addAuthors(en *entry) error {
 }
 
 func (e *Engine) addAuthor(n *MessageNotice) error {
+	if hidden, err := e.hidesProfile(n.Room, n.User); hidden || err != nil {
+		return err
+	}
 	u, err := e.store.User(n.User)
 	if errors.Is(err, ErrNotFound) {
 		return nil // the account is still on its way
@@ -74,7 +77,7 @@ func (h *hub) reintroduceLocked(d *delivery, named map[ID]bool) *delivery {
 	}
 	again := *n
 	again.Author = &known.User
-	return &delivery{room: d.room, notice: &again, of: d.of, whole: d.whole}
+	return &delivery{room: d.room, notice: &again, counted: d.counted, of: d.of, whole: d.whole}
 }
 
 // AuthorsOf lists who wrote some messages, each once, in order of their first message.

@@ -34,6 +34,10 @@ func (en *entry) subjects() []ID {
 	if en.revoke != nil {
 		add(en.revoke.user)
 	}
+	add(en.blocker)
+	if en.profile {
+		add(allUsers)
+	}
 	if !en.crowded() {
 		for _, id := range en.joined {
 			add(id)

@@ -14,6 +14,8 @@ const bulkEvents = 1024
 type delivery struct {
 	room, user ID
 	notice     any
+	from       ID               // sessions whose user blocks this one do not receive it
+	counted    map[string][]ID  // the users in the notice's counts, by emoji (hub_blocks.go)
 	of         *entry           // nil: it is of no event
 	whole      bool             // all that its entry tells has been sent with it
 	optional   bool             // a read marker that sessions of other users may opt out of
@@ -33,6 +35,11 @@ type entry struct {
 	left       []ID // ... and leave it after them
 	ended      bool // all leave it after them
 	deliveries []delivery
+	message    ID   // whose content the deliveries show, if any
+	revises    []ID // see revisions
+	profile    bool // it revises a user, and so concerns everybody
+	blocker    ID   // the user whose blocks have changed
+	blocks     blockSet
 	revoke     *revocation
 	banned     netip.Prefix // sessions from there end, if the ban holds
 	broken     bool         // the store failed, or an import has ended: sessions of the room must resume instead
@@ -50,10 +57,7 @@ func (h *hub) publish(events []committed, pos Position) {
 	if h.bulk(events) && h.skip(pos) {
 		return
 	}
-	entries := make([]*entry, len(events))
-	for i, ev := range events {
-		entries[i] = h.engine.entry(ev) // reads the store: not under the lock
-	}
+	entries := h.engine.entries(events) // reads the store: not under the lock
 	witness := h.engine.witnessOf(events, entries)
 	h.mu.Lock()
 	defer h.mu.Unlock()
@@ -150,6 +154,9 @@ func (h *hub) publishLocked(en *entry) {
 	if r := h.rooms[en.room]; r != nil && (en.ended || en.broken) {
 		h.endLocked(r, en.broken)
 	}
+	if !en.blocker.IsZero() {
+		h.setBlocksLocked(en)
+	}
 	if en.revoke != nil {
 		h.revokeLocked(en.revoke)
 	}
@@ -173,6 +180,11 @@ func (h *hub) audienceLocked(d *delivery) []*Session {
 }
 
 func (h *hub) sendLocked(s *Session, d *delivery) {
+	if len(s.blocks) > 0 {
+		if d = s.blocks.filter(d); d == nil {
+			return
+		}
+	}
 	s.conn.Send(frameLocked(s, d))
 	h.deliveries.Add(1)
 }
@@ -229,12 +241,11 @@ func (h *hub) checkpointLocked(s *Session) {
 	s.conn.Send(*frame)
 }
 
-// broadcast sends a notice that is no event to the sessions of a room, but not to user's own.
-func (h *hub) broadcast(room ID, notice any, except ID) {
-	d := &delivery{room: room, notice: notice}
+// broadcast sends a notice that is no event to the sessions of a room.
+func (h *hub) broadcast(d *delivery) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	h.broadcastLocked(d, except)
+	h.broadcastLocked(d, ID{})
 }
 
 func (h *hub) broadcastLocked(d *delivery, except ID) {

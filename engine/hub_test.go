@@ -40,6 +40,9 @@ func missedByScan(h *hub, s *Session, from Position) (missed []*entry, ok bool) 
 			}
 		}
 	}
+	if obsolete(missed, user) {
+		return nil, false
+	}
 	return missed, true
 }
 

@@ -43,7 +43,7 @@ func (h *hub) flushTypingLocked(r *room) {
 		r.typingTimer.Stop()
 	}
 	for _, n := range r.typing {
-		h.broadcastLocked(&delivery{room: r.id, notice: n}, n.User)
+		h.broadcastLocked(&delivery{room: r.id, notice: n, from: n.User}, n.User)
 	}
 	r.typing, r.typingTimer = nil, nil
 }

@@ -1,6 +1,9 @@
 package engine
 
-import "errors"
+import (
+	"errors"
+	"slices"
+)
 
 // PresenceLimit is the largest size of a room in which joins, leaves, presence, typing and
 // read markers name users. Larger rooms receive counts once a second, so that n members
@@ -67,6 +70,9 @@ func (e *Engine) entry(c committed) *entry {
 		if ban, ok := e.bans.ofUser(c.User); ok {
 			en.revoke = &revocation{user: c.User, all: ban.refusal("this account").Message}
 		}
+	case *Blocked:
+		en.blocker = c.User
+		en.blocks, err = e.blocksOf(c.User)
 	case *NetBanned:
 		en.banned = networkOf(p.Network)
 	case *TokenRevoked:
@@ -78,7 +84,12 @@ func (e *Engine) entry(c committed) *entry {
 		err = e.addEffects(en, c.effects)
 	}
 	if err == nil {
-		err = e.addAuthors(en)
+		err = firstError(e.addAuthors(en), e.addReactors(en.deliveries))
+	}
+	for i := range en.deliveries {
+		for _, users := range en.deliveries[i].counted {
+			en.size += len(users) * len(ID{})
+		}
 	}
 	if err != nil {
 		e.log.Error("could not send an event; the sessions of its room must resume", "origin", c.Origin, "seq", c.Seq, "err", err)
@@ -106,9 +117,29 @@ func (en *entry) toRoom(notice any) {
 	en.deliveries = append(en.deliveries, delivery{room: en.room, notice: notice})
 }
 
+// roomDeleted reports whether a room has been deleted. The store returns its messages and roles until they
+// are erased. A room whose creation has not arrived yet is not deleted.
+func roomDeleted(s Store, room ID) (bool, error) {
+	if room.IsZero() {
+		return false, nil
+	}
+	if _, err := s.Room(room); !errors.Is(err, ErrNotFound) {
+		return false, err
+	}
+	return s.RoomExists(room)
+}
+
+// presentRole is Store.Role, but nobody has one in a deleted room.
+func presentRole(s Store, room, user ID) (Role, error) {
+	if deleted, err := roomDeleted(s, room); deleted || err != nil {
+		return RoleNone, err
+	}
+	return s.Role(room, user)
+}
+
 // move sets whether a user joins or leaves, according to the role that won.
 func (en *entry) move(s Store, user ID) error {
-	role, err := s.Role(en.room, user)
+	role, err := presentRole(s, en.room, user)
 	if role == RoleNone {
 		en.left = []ID{user}
 	} else {
@@ -168,6 +199,11 @@ func duplicateNotice(ref MessageRef) *MessageDeleted {
 // past returns what a session that missed an event receives: the present state of the
 // event's subject, or nothing if that no longer exists.
 func (e *Engine) past(ev *Event) ([]delivery, error) {
+	if ev.Kind != KindRoomDeleted {
+		if deleted, err := roomDeleted(e.store, ev.Room); deleted || err != nil {
+			return nil, err
+		}
+	}
 	notices, err := e.pastNotices(ev)
 	if errors.Is(err, ErrNotFound) {
 		return nil, nil
@@ -286,12 +322,17 @@ func (e *Engine) pastReaction(ev *Event, p *Reacted) ([]delivery, error) {
 		return nil, err
 	}
 	n := &ReactionNotice{Type: "reaction", Room: ev.Room, ID: p.Message, User: ev.User, Emoji: p.Emoji, Remove: true}
+	n.Remove = !slices.ContainsFunc(m.Reactions, func(r ReactionCount) bool { return r.Emoji == p.Emoji && r.Me })
+	blocks, err := e.blocksOf(ev.User)
+	if err == nil && len(blocks) > 0 { // the room's count includes users whom this one blocks
+		m, err = e.store.Message(ev.Room, p.Message, ID{})
+	}
 	for _, r := range m.Reactions {
 		if r.Emoji == p.Emoji {
-			n.Count, n.Remove = r.Count, !r.Me
+			n.Count = r.Count
 		}
 	}
-	return []delivery{{room: ev.Room, notice: n}}, nil
+	return []delivery{{room: ev.Room, notice: n, from: ev.User}}, err
 }
 
 func (e *Engine) pastRead(ev *Event) ([]delivery, error) {

@@ -80,7 +80,7 @@ func (c *onlineCounter) step() {
 	}
 	if c.others = c.others[n:]; len(c.others) == 0 {
 		online := c.online
-		e.hub.broadcast(c.room, &PresenceNotice{Type: "presence", Room: c.room, Online: &online}, ID{})
+		e.hub.broadcast(&delivery{room: c.room, notice: &PresenceNotice{Type: "presence", Room: c.room, Online: &online}})
 		c.end()
 	}
 }

@@ -59,7 +59,7 @@ func (e *Engine) PeerNotice(notice any) {
 	case *TypingNotice:
 		e.tellTyping(n, e.large(n.Room))
 	case *SignalNotice:
-		e.hub.broadcast(n.Room, n, ID{})
+		e.hub.signal(n)
 	case *ReadNotice:
 		e.markers.relayed(*n)
 	case *StreamSync:

@@ -1,6 +1,10 @@
 package engine
 
-import "time"
+import (
+	"maps"
+	"slices"
+	"time"
+)
 
 // typingFor is how long a typing frame counts in a large room.
 const typingFor = 5 * time.Second
@@ -28,7 +32,7 @@ func (e *Engine) tellTyping(n *TypingNotice, large bool) {
 // tellTyping sends the number of users who are typing in large rooms, until it is zero.
 func (p *presence) tellTyping() {
 	now := p.engine.now()
-	counts := map[ID]int{}
+	typists := map[ID][]ID{}
 	p.mu.Lock()
 	for id, users := range p.typing {
 		for u, until := range users {
@@ -36,13 +40,14 @@ func (p *presence) tellTyping() {
 				delete(users, u)
 			}
 		}
-		if counts[id] = len(users); len(users) == 0 {
+		if typists[id] = slices.Collect(maps.Keys(users)); len(users) == 0 {
 			delete(p.typing, id)
 		}
 	}
 	p.mu.Unlock()
-	for id, n := range counts {
-		p.engine.hub.broadcast(id, &TypingNotice{Type: "typing", Room: id, Count: n}, ID{})
+	for id, users := range typists {
+		n := &TypingNotice{Type: "typing", Room: id, Count: len(users)}
+		p.engine.hub.broadcast(&delivery{room: id, notice: n, counted: map[string][]ID{"": users}})
 	}
 }
 

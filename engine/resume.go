@@ -12,11 +12,12 @@ import (
 // depends on what happened in the user's own rooms, not on the whole chat.
 //
 //  1. The hub's ring has the newest events as the frames that live sessions got.
-//     If it reaches back to the cursor, the session gets its share and is live in one step.
+//     If it reaches back to the cursor, and none of the session's share has been revised
+//     since (hub_revisions.go), the session gets that share and is live in one step.
 //  2. Otherwise the log index (resume_index.go) names the events of the user's rooms since
 //     the cursor. Each is read from the log, and its subject is told as it is now: a
 //     message with all its edits. The session then tries the ring again. The client's
-//     reading sets the pace.
+//     reading sets the pace, so its token and its memberships are checked as it goes.
 //  3. Where the index does not reach back to the cursor, the answer is Reset.
 //
 // A cursor of another node may lack events that came here before others that it has.
@@ -113,6 +114,9 @@ func (e *Engine) catchUp(ctx context.Context, s *Session, r *resumption) error {
 		if err := s.conn.Drained(ctx); err != nil {
 			return err
 		}
+		if err := e.renewRights(s); err != nil {
+			return err
+		}
 		to, attached, err := e.hub.attach(s, r.from, r.resumed)
 		if err != nil || attached {
 			return err
@@ -125,6 +129,16 @@ func (e *Engine) catchUp(ctx context.Context, s *Session, r *resumption) error {
 			s.conn.Send(s.wire.Encode(&Checkpoint{Type: "checkpoint", Cursor: r.from.Cursor(), CatchingUp: true}))
 		}
 	}
+}
+
+// renewRights closes a session that is not live yet if its token has ended, and loads its user's blocks.
+func (e *Engine) renewRights(s *Session) (err error) {
+	if err = e.holds(s.identity); err != nil {
+		closeRefused(s.conn, err)
+		return err
+	}
+	s.blocks, err = e.blocksOf(s.identity.User)
+	return err
 }
 
 // replay sends a session some of what it has missed of the log up to a position, and
@@ -216,10 +230,15 @@ func (e *Engine) replayEvent(s *Session, r *resumption, at indexedEvent) (told [
 	if err != nil {
 		return nil, false, err
 	}
-	if joined, err = e.follow(s, ev); err != nil {
-		return nil, false, err
+	if ev.Kind == KindRoomDeleted { // while the session still has the room
+		told, err = e.toldOf(s, r, ev)
 	}
-	told, err = e.toldOf(s, r, ev)
+	if err == nil {
+		joined, err = e.follow(s, ev)
+	}
+	if err == nil && ev.Kind != KindRoomDeleted {
+		told, err = e.toldOf(s, r, ev)
+	}
 	return told, joined, err
 }
 
@@ -231,12 +250,22 @@ func (e *Engine) toldOf(s *Session, r *resumption, ev *Event) (told []any, err e
 	if isBackfill(ev) {
 		return nil, nil
 	}
+	me := s.identity.User
+	moved := ev.Kind == KindMemberSet && ev.User == me // of rooms that are no longer the user's, they hear only that
 	deliveries, err := e.past(ev)
+	if err == nil && len(s.blocks) > 0 {
+		err = e.addReactors(deliveries)
+	}
 	if err != nil {
 		return nil, err
 	}
-	me := s.identity.User
-	moved := ev.Kind == KindMemberSet && ev.User == me // of rooms that are no longer the user's, they hear only that
+	if at := slices.Index(s.start, ev.Room); at >= 0 && !moved && len(deliveries) > 0 {
+		// The user may have been removed since Ready. The log has that event only further on.
+		if role, err := e.store.Role(ev.Room, me); err != nil || role == RoleNone {
+			s.start = slices.Delete(s.start, at, at+1)
+			return []any{&MemberNotice{Type: "member_left", Room: ev.Room, User: me}}, err
+		}
+	}
 	for _, d := range deliveries {
 		room := d.room
 		if !d.user.IsZero() {
@@ -247,9 +276,11 @@ func (e *Engine) toldOf(s *Session, r *resumption, ev *Event) (told []any, err e
 				if err := e.addAuthor(n); err != nil {
 					return nil, err
 				}
-				r.named[n.User] = true
+				r.named[n.User] = n.Author != nil
 			}
-			told = append(told, d.notice)
+			if own := s.blocks.filter(&d); own != nil {
+				told = append(told, own.notice)
+			}
 		}
 	}
 	return told, nil
@@ -264,9 +295,9 @@ func (e *Engine) follow(s *Session, ev *Event) (joined bool, err error) {
 		if ev.User != me {
 			return false, nil
 		}
-		role, err = e.store.Role(ev.Room, me)
+		role, err = presentRole(e.store, ev.Room, me)
 	case *RoomCreated: // its user may have joined before, by an event that came first
-		role, err = e.store.Role(ev.Room, me)
+		role, err = presentRole(e.store, ev.Room, me)
 	case *RoomDeleted:
 	default:
 		return false, nil

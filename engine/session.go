@@ -20,6 +20,7 @@ type Session struct {
 	start      []ID // rooms to enter when attached; owned by Connect
 
 	// Guarded by hub.mu.
+	blocks    blockSet // owned by Connect until the session is attached
 	rooms     []*room
 	attached  bool
 	mark      uint64
@@ -66,12 +67,7 @@ func (e *Engine) Connect(ctx context.Context, who *Identity, conn Conn, wire Wir
 	// A revocation or ban since Authenticate was published before the session could hear of it.
 	// Dismiss may have missed the session in the same way.
 	if err := firstError(e.Refusal(), e.holds(who), e.admits(conn)); err != nil {
-		switch AsError(err).Code { // as to those who were live
-		case CodeUnauthorized:
-			conn.Close(CloseReplaced, "the token was revoked")
-		case CodeForbidden:
-			conn.Close(CloseReplaced, AsError(err).Message)
-		}
+		closeRefused(conn, err)
 		s.Close()
 		return nil, err
 	}
@@ -80,6 +76,16 @@ func (e *Engine) Connect(ctx context.Context, who *Identity, conn Conn, wire Wir
 	}
 	e.presence.changed(who.User)
 	return s, nil
+}
+
+// closeRefused closes a connection whose token has ended or that is banned, as live ones are closed.
+func closeRefused(conn Conn, err error) {
+	switch AsError(err).Code {
+	case CodeUnauthorized:
+		conn.Close(CloseReplaced, "the token was revoked")
+	case CodeForbidden:
+		conn.Close(CloseReplaced, AsError(err).Message)
+	}
 }
 
 // ready loads the user's rooms. They are at least as new as from, which was taken before.

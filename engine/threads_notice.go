@@ -64,13 +64,13 @@ func (e *Engine) noteReply(c committed) {
 	if !ok || !e.hub.hasRoom(c.Room) {
 		return
 	}
-	n := &ActivityNotice{"activity_changed", c.Room, p.ReplyTo}
+	d := &delivery{room: c.Room, from: c.User, notice: &ActivityNotice{"activity_changed", c.Room, p.ReplyTo}}
 	users, err := index.ThreadUsers(c.Room, p.ReplyTo)
 	if r, _ := e.store.Room(c.Room); r.Direct || err != nil { // an error would recur in the request
-		e.hub.broadcast(c.Room, n, ID{})
+		e.hub.broadcast(d)
 		return
 	}
-	e.hub.tellMembers(c.Room, users, n)
+	e.hub.tellMembers(users, d)
 }
 
 func (h *hub) hasRoom(room ID) bool {
@@ -80,13 +80,12 @@ func (h *hub) hasRoom(room ID) bool {
 }
 
 // tellMembers sends a notice that is no event to the sessions that some users have in a room.
-func (h *hub) tellMembers(room ID, users []ID, notice any) {
-	d := &delivery{room: room, notice: notice}
+func (h *hub) tellMembers(users []ID, d *delivery) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	for _, user := range users {
 		for _, s := range h.users[user] {
-			if h.inLocked(s, room) {
+			if h.inLocked(s, d.room) {
 				h.sendLocked(s, d)
 			}
 		}

@@ -59,3 +59,14 @@ func (c *connection) signal(f *frame) (any, error) {
 	}
 	return done(f, s.Signal(room, f.Name, data))
 }
+
+// signalBacklog is how much may wait for a client that still receives signals. It is a quarter of the
+// default queue, so that events and responses have the rest.
+const signalBacklog = 256 << 10
+
+// SendUnlessBehind is Send for signals, which a client that is behind does not receive.
+func (c *connection) SendUnlessBehind(frame []byte) {
+	if queued := c.link.Queued(); queued == 0 || queued+len(frame) <= signalBacklog {
+		c.link.Send(frame)
+	}
+}
