@@ -71,6 +71,7 @@ func NewServer(h http.Handler, conf *tls.Config, log *slog.Logger) *http.Server 
 
 // Queue puts an Queue between the address and a server that will be started.
 func (l *Listener) Queue(server *http.Server, bounds Bounds, log *slog.Logger) {
+	l.net = limitUnsent(l.net)
 	if server.TLSConfig != nil {
 		l.net = socket.UnderTLS(l.net) // below the queue, which recognises a connection by what is below TLS
 	}
