@@ -2,7 +2,6 @@ package engine
 
 import (
 	"context"
-	"math"
 
 	"github.com/klatch-chat/klatch/internal/pagesize"
 )
@@ -12,14 +11,17 @@ import (
 type reserver interface {
 	TryReserve(size int) bool
 	Reserve(ctx context.Context, size int) error
+	// Listing waits until the connection may measure more than a page of rooms.
+	Listing(ctx context.Context) (done func(), err error)
 }
 
 // readyRooms returns the rooms for a session's Ready. While it waits for the connection's memory it
 // keeps none of them, and afterwards reads them again.
 func (e *Engine) readyRooms(ctx context.Context, s *Session) ([]RoomView, error) {
+	user := s.identity.User
 	if conn, ok := s.conn.(reserver); ok {
-		rooms, size, err := e.allRooms(ctx, s.identity.User, pagesize.Max)
-		if err != nil || rooms != nil && conn.TryReserve(size) {
+		rooms, size, err := e.measureRooms(ctx, user, conn)
+		if err != nil || size <= pagesize.Max && conn.TryReserve(size) {
 			return rooms, err
 		}
 		if err := conn.Reserve(ctx, size); err != nil {
@@ -29,26 +31,45 @@ func (e *Engine) readyRooms(ctx context.Context, s *Session) ([]RoomView, error)
 			return nil, err
 		}
 	}
-	rooms, _, err := e.allRooms(ctx, s.identity.User, math.MaxInt)
-	return rooms, err
+	all := []RoomView{}
+	err := e.eachPageOfRooms(ctx, user, func(rooms []RoomView, _ bool) error {
+		all = append(all, rooms...)
+		return nil
+	})
+	return all, err
 }
 
-// allRooms returns every room of a user, and their size. If that exceeds most, it returns only the size.
-func (e *Engine) allRooms(ctx context.Context, user ID, most int) (all []RoomView, size int, err error) {
+// measureRooms returns the size of a user's rooms, and the rooms if they fit a page.
+func (e *Engine) measureRooms(ctx context.Context, user ID, conn reserver) (all []RoomView, size int, err error) {
 	all = []RoomView{}
-	for after, more := (ID{}), true; more && err == nil; more = !after.IsZero() {
-		var rooms []RoomView
-		long := !after.IsZero()
-		if waited := e.listing.run(ctx, long, func() { rooms, after, err = e.JoinedRooms(user, after, roomsPage) }); waited != nil {
-			return nil, 0, waited
-		}
-		if size += pagesize.Of(rooms); size > most {
+	var done func()
+	err = e.eachPageOfRooms(ctx, user, func(rooms []RoomView, more bool) (err error) {
+		if size += pagesize.Of(rooms); size > pagesize.Max {
 			all = nil
 		} else {
 			all = append(all, rooms...)
 		}
+		if more && done == nil {
+			done, err = conn.Listing(ctx)
+		}
+		return err
+	})
+	if done != nil {
+		done()
 	}
 	return all, size, err
+}
+
+// eachPageOfRooms calls f with all rooms of a user, until it returns an error.
+func (e *Engine) eachPageOfRooms(ctx context.Context, user ID, f func(rooms []RoomView, more bool) error) (err error) {
+	for after, more := (ID{}), true; more && err == nil; more = !after.IsZero() {
+		var rooms []RoomView
+		waited := e.listing.run(ctx, !after.IsZero(), func() { rooms, after, err = e.JoinedRooms(user, after, roomsPage) })
+		if err = firstError(waited, err); err == nil {
+			err = f(rooms, !after.IsZero())
+		}
+	}
+	return err
 }
 
 // sizesOf returns the rooms of a Ready without their text, which must not stay in memory while a slow

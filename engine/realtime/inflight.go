@@ -56,16 +56,28 @@ func (c *connection) TryReserve(size int) (ok bool) {
 	return ok
 }
 
-// Reserve is TryReserve, but waits for room. Other sessions open meanwhile.
+// Reserve is TryReserve, but waits for room.
 func (c *connection) Reserve(ctx context.Context, size int) (err error) {
 	if c.TryReserve(size) {
 		return nil
 	}
+	c.leaveGates()
+	c.sessionOpening.Load().hold, err = c.handler.budget.Wait(ctx, c.who.User, size)
+	return err
+}
+
+// Listing waits for the connection's turn among those of its user. The engine calls it.
+func (c *connection) Listing(ctx context.Context) (done func(), err error) {
+	c.leaveGates()
+	hold, err := c.handler.budget.Listing(ctx, c.who.User)
+	return hold.Release, err
+}
+
+// leaveGates lets other sessions open while this one waits.
+func (c *connection) leaveGates() {
 	o := c.sessionOpening.Load()
 	c.handler.gate.Leave(&o.turn)
 	c.handler.newcomers.Leave(&o.again)
-	o.hold, err = c.handler.budget.Wait(ctx, c.who.User, size)
-	return err
 }
 
 // Drained implements engine.Conn. The engine calls it after ready, and after each batch of replayed

@@ -8,13 +8,15 @@
 // waits, and reads again. So a waiting request holds no data, and sends nothing that was deleted
 // meanwhile. After Timeout, or if too many of the user's requests wait, it is refused.
 //
-// There are three pools, so that one kind of response never waits for another:
+// There are several pools, so that one kind of response never waits for another:
 //
 //   - reads counts the responses that are being read from the store, whose size is not known yet;
+//   - listings lets one connection of a user at a time measure a long list of rooms;
 //   - pages counts the bytes of ordinary responses;
 //   - large counts the bytes of those that cannot be split, because released clients expect them whole:
-//     the ready frame of a user in many rooms, and lists without a cursor. One that exceeds a limit
-//     runs alone.
+//     the ready frame of a user in many rooms, and lists without a cursor;
+//   - huge is for those that would fill more than half of large. They are sent one at a time, and
+//     refused if encoding them could end the node.
 //
 // # Fairness
 //
@@ -25,7 +27,8 @@
 // # Not counted
 //
 // Responses of up to Small bytes, which cost no more than their connection. Events, whose bytes all
-// receivers share. Files, which are sent from the disk. What the kernel buffers.
+// receivers share. Files, which are sent from the disk. What the kernel buffers: package listen
+// keeps that small.
 //
 // # Rejected alternatives
 //
@@ -35,6 +38,7 @@ package inflight
 
 import (
 	"context"
+	"math"
 	"runtime"
 	"runtime/debug"
 	"time"
@@ -57,10 +61,10 @@ const (
 )
 
 // Budget is the pools of one handler.
-type Budget struct{ reads, pages, large pool }
+type Budget struct{ reads, listings, pages, large, huge pool }
 
 // New returns a budget that fits the runtime's soft memory limit. A node has two budgets, for REST and
-// for real-time connections, which together take a sixth of that limit.
+// for real-time connections, and each of their pools of bytes has a 24th of that limit.
 func New() *Budget {
 	return newBudget(int(min(max(debug.SetMemoryLimit(-1)/24, 8<<20), 256<<20)), max(4, runtime.GOMAXPROCS(0)))
 }
@@ -68,17 +72,38 @@ func New() *Budget {
 func newBudget(bytes, reads int) *Budget {
 	share := min(userShare, bytes/4)
 	return &Budget{
-		reads: pool{limit: 16 * reads, share: reads},
-		pages: pool{limit: bytes, share: share, mostWaiting: mostWaiting},
-		large: pool{limit: bytes, share: share, mostWaiting: mostWaiting},
+		reads:    pool{limit: 16 * reads, share: reads},
+		listings: pool{limit: math.MaxInt, share: 1},
+		pages:    pool{limit: bytes, share: share, mostWaiting: mostWaiting},
+		large:    pool{limit: bytes, share: share, mostWaiting: mostWaiting},
+		huge:     pool{mostWaiting: mostWaiting},
 	}
 }
 
 func (b *Budget) poolOf(size int) *pool {
-	if size > largeSize {
+	switch {
+	case size > b.large.limit/2:
+		return &b.huge
+	case size > largeSize:
 		return &b.large
 	}
 	return &b.pages
+}
+
+// tooLarge reports whether a response exceeds a whole pool. Encoding takes about six times its size.
+func (b *Budget) tooLarge(size int) bool { return size > b.large.limit }
+
+var errTooLarge = &engine.Error{
+	Code:       engine.CodeUnavailable,
+	Message:    "the response is too large for this node's memory: leave some rooms or request pages, or ask the operator for more memory",
+	RetryAfter: time.Minute,
+}
+
+func (b *Budget) wait(ctx context.Context, user engine.ID, size int, deadline time.Time) (*Hold, error) {
+	if b.tooLarge(size) {
+		return nil, errTooLarge
+	}
+	return b.poolOf(size).wait(ctx, user, size, deadline)
 }
 
 // Try holds size bytes for a user, if there is room now. The hold of a small response is nil.
@@ -86,7 +111,9 @@ func (b *Budget) Try(user engine.ID, size int) (h *Hold, ok bool) {
 	if size <= Small {
 		return nil, true
 	}
-	h = b.poolOf(size).try(user, size)
+	if !b.tooLarge(size) {
+		h = b.poolOf(size).try(user, size)
+	}
 	return h, h != nil
 }
 
@@ -95,7 +122,13 @@ func (b *Budget) Wait(ctx context.Context, user engine.ID, size int) (*Hold, err
 	if size <= Small {
 		return nil, nil
 	}
-	return b.poolOf(size).wait(ctx, user, size, time.Now().Add(Timeout))
+	return b.wait(ctx, user, size, time.Now().Add(Timeout))
+}
+
+// Listing waits until no other connection of a user measures their rooms. That work is done in the order
+// of arrival, so a user with many connections would otherwise delay everybody else.
+func (b *Budget) Listing(ctx context.Context, user engine.ID) (*Hold, error) {
+	return b.listings.wait(ctx, user, 1, time.Now().Add(Timeout))
 }
 
 // Sending holds bytes that can neither wait nor be refused, such as the response to a write. If
@@ -138,7 +171,7 @@ func Read[T any](ctx context.Context, b *Budget, user engine.ID, read func(waite
 			return result, h, nil
 		}
 		// With some slack, so that a page that grows meanwhile need not wait again.
-		if held, err = b.poolOf(size).wait(ctx, user, size+size/8, deadline); err != nil {
+		if held, err = b.wait(ctx, user, size+size/8, deadline); err != nil {
 			return none, nil, err
 		}
 	}

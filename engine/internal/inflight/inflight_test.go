@@ -116,17 +116,22 @@ func TestUsersTakeTurns(t *testing.T) {
 	})
 }
 
-func TestResponseAboveTheLimitRunsAlone(t *testing.T) {
+func TestHugeResponsesRunAlone(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		b := newBudget(poolBytes, 4)
-		if _, ok := b.Try(user(1), 3*poolBytes); !ok {
+		if _, ok := b.Try(user(1), poolBytes); !ok {
 			t.Fatal("refused by an empty pool")
 		}
-		if _, ok := b.Try(user(2), page); !ok {
-			t.Error("a page waits for it")
+		for _, size := range []int{page, ready} {
+			if _, ok := b.Try(user(2), size); !ok {
+				t.Errorf("%d bytes wait for it", size)
+			}
 		}
-		if _, err := b.Wait(t.Context(), user(2), ready); err != errBusy {
+		if _, err := b.Wait(t.Context(), user(2), poolBytes); err != errBusy {
 			t.Errorf("beside it: %v", err)
+		}
+		if _, err := newBudget(poolBytes, 4).Wait(t.Context(), user(2), poolBytes+1); err != errTooLarge {
+			t.Errorf("a response that could end the node: %v", err)
 		}
 	})
 }
