@@ -172,13 +172,19 @@ check-upgrade: have-releases
 check-bucket:
 	@.ci/check-bucket
 
-check-model:
+check-model: check-observer
 	@go test ./storage -run TestModel -storage.histories 12000 -timeout 60m
 	@go test ./storage -run TestErasureModel -storage.histories 10000 -timeout 60m
 	@go test ./cluster -run TestSearchThreeNodes -cluster.searches 300 -timeout 60m
 	@go test ./cluster -run TestActivityModel -cluster.activities 200 -timeout 60m
 	@go test ./cluster -run TestPrivateStaysPrivate -cluster.shops 100 -timeout 60m
 	@go test ./cluster -run TestErasureModel -cluster.erasures 100 -timeout 60m
+
+# Random histories on one node and on three, read through every route, frame, webhook and push:
+# nothing deleted appears, and nothing of a blocked user is counted.
+.PHONY: check-observer
+check-observer:
+	@GOGC=400 $(GO) test ./cli/node -run TestObserver -observer.histories 10000 -parallel 6 -timeout 90m -v | grep -v -e '^=== ' -e '--- PASS: .*from_seed'
 
 # kill -9 during posts and uploads; then power loss and disk errors in the store.
 check-crash:
