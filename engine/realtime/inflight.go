@@ -113,12 +113,17 @@ func (c *connection) abort() { c.link.Close(engine.CloseTooSlow, "too slow") }
 // How soon, and at least how often, whenSent looks at the queue.
 const firstLook, longestLook = 200 * time.Microsecond, 100 * time.Millisecond
 
-// whenSent calls done once the queue is almost empty, as it is after the end of the connection. It
-// polls, so that writing frames, which is the hottest path, need not report anything.
+// whenSent calls done once what is queued now has been sent or dropped. It polls, so that writing frames,
+// which is the hottest path, need not report anything. Events may keep the queue from ever being empty, so
+// it also adds up by how much the queue has shrunk: at least that much has been sent.
 func (c *connection) whenSent(done func()) {
+	last := c.link.Queued()
+	left := last
 	var look func(pause time.Duration)
 	look = func(pause time.Duration) {
-		if c.link.Queued() <= inflight.Small {
+		queued := c.link.Queued()
+		left, last = min(left-max(0, last-queued), queued), queued
+		if left <= inflight.Small {
 			done()
 			return
 		}

@@ -1,9 +1,11 @@
 package realtime
 
 import (
+	"bytes"
 	"encoding/json"
 	"fmt"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -161,4 +163,37 @@ func TestPagesAreShortAndEvictNobody(t *testing.T) {
 			t.Errorf("%d messages", got)
 		}
 	})
+}
+
+func TestLongReadyIsEncodedLikeAnyNotice(t *testing.T) {
+	r := &engine.Ready{Type: "ready", User: engine.User{DisplayName: `"rooms":[`}, Rooms: make([]engine.RoomView, manyRooms+1), Cursor: "c"}
+	r.Rooms[0].Topic, r.Rooms[manyRooms].Data = "tea\n", `{"rooms":[1]}`
+	if got, want := wireJSON.Encode(r), socket.TextFrame(must(json.Marshal(r))); !bytes.Equal(got, want) {
+		t.Errorf("got %s, want %s", got, want)
+	}
+}
+
+// queueOf is a link whose queue has these sizes, one after the other and then again.
+type queueOf struct {
+	link
+	sizes []int
+	asked atomic.Int64
+}
+
+func (q *queueOf) Queued() int { return q.sizes[int(q.asked.Add(1)-1)%len(q.sizes)] }
+
+// Other members can keep a slow client's queue filled. That must not use up its user's share.
+func TestResponseIsSentAlthoughEventsFollow(t *testing.T) {
+	for _, c := range []struct {
+		sizes []int
+		sent  bool
+	}{{[]int{300 << 10, 360 << 10, 60 << 10, 120 << 10}, true}, {[]int{300 << 10}, false}} {
+		synctest.Test(t, func(t *testing.T) {
+			var sent atomic.Bool
+			(&connection{link: &queueOf{sizes: c.sizes}}).whenSent(func() { sent.Store(true) })
+			if time.Sleep(time.Second); sent.Load() != c.sent {
+				t.Errorf("%v: sent is %v", c.sizes, sent.Load())
+			}
+		})
+	}
 }

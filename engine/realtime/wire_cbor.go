@@ -23,7 +23,7 @@ var cborEncoding = must(cbor.EncOptions{
 	TextMarshaler: cbor.TextMarshalerTextString,
 
 	JSONMarshalerTranscoder: appDataToCBOR{},
-}.EncMode())
+}.UserBufferEncMode())
 
 // appDataToCBOR gives an app's data the same values in CBOR as in JSON.
 type appDataToCBOR struct{}
@@ -72,7 +72,7 @@ func must[T any](v T, err error) T {
 
 // Encode implements engine.Wire.
 func (w cborWire) Encode(notice any) []byte {
-	payload, err := cborEncoding.Marshal(cborShape(notice))
+	payload, err := marshalCBOR(notice)
 	if err != nil {
 		return w.Encode(unwritable)
 	}

@@ -36,6 +36,9 @@ const maxPooled = 64 << 10
 
 // encode returns the JSON of a value, which is valid until free.
 func (b *jsonBuffer) encode(v any) []byte {
+	if r := longReady(v); r != nil {
+		return b.encodeReady(r)
+	}
 	b.Reset()
 	if err := b.Encoder.Encode(v); err != nil {
 		b.Reset()
