@@ -25,6 +25,7 @@ type neighbour struct {
 	index  int
 	rng    *rand.Rand
 	client *client.Client
+	pace   time.Duration // mean time between posts
 
 	sent    int             // acknowledged posts; owned by who talks
 	latency []time.Duration // of their acks; likewise
@@ -36,19 +37,22 @@ type neighbour struct {
 }
 
 // settle connects a neighbour.
-func (s *soak) settle(i int) {
-	n := &neighbour{s: s, index: i, rng: rand.New(rand.NewPCG(s.seed, uint64(1000+i)))}
+func (s *soak) settle(i int, change ...func(*client.Config)) {
+	n := &neighbour{s: s, index: i, pace: neighbourPace, rng: rand.New(rand.NewPCG(s.seed, uint64(1000+i)))}
 	format := client.JSON
 	if i%2 == 1 {
 		format = client.CBOR
 	}
-	var err error
-	n.client, err = client.Dial(context.Background(), client.Config{
+	config := client.Config{
 		URL: s.server.URL, Token: s.token(fmt.Sprintf("neighbour-%d", i), time.Now().Add(24*time.Hour), soakGarden),
 		Format: format, OnEvent: n.event, OnDisconnect: n.disconnected,
 		Backoff: client.Backoff{Min: 5 * time.Millisecond, Max: 100 * time.Millisecond},
-	})
-	if err != nil {
+	}
+	for _, f := range change {
+		f(&config)
+	}
+	var err error
+	if n.client, err = client.Dial(context.Background(), config); err != nil {
 		s.t.Fatal(err)
 	}
 	s.neighbours = append(s.neighbours, n)
@@ -64,7 +68,7 @@ func (n *neighbour) talk(ctx context.Context) {
 		if !n.post(size) {
 			return
 		}
-		pause(ctx, time.Duration(n.rng.Int64N(int64(2*neighbourPace))))
+		pause(ctx, time.Duration(n.rng.Int64N(int64(2*n.pace))))
 	}
 }
 
