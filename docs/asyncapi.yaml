@@ -154,6 +154,7 @@ channels:
       client.unpin: {$ref: '#/components/messages/client.unpin'}
       server.ack: {$ref: '#/components/messages/server.ack'}
       server.activity_changed: {$ref: '#/components/messages/server.activity_changed'}
+      server.block_changed: {$ref: '#/components/messages/server.block_changed'}
       server.checkpoint: {$ref: '#/components/messages/server.checkpoint'}
       server.community_changed: {$ref: '#/components/messages/server.community_changed'}
       server.delta: {$ref: '#/components/messages/server.delta'}
@@ -574,6 +575,7 @@ operations:
       - {$ref: '#/channels/session/messages/server.read'}
       - {$ref: '#/channels/session/messages/server.typing'}
       - {$ref: '#/channels/session/messages/server.user_updated'}
+      - {$ref: '#/channels/session/messages/server.block_changed'}
       - {$ref: '#/channels/session/messages/server.community_changed'}
       - {$ref: '#/channels/session/messages/server.emoji_changed'}
       - {$ref: '#/channels/session/messages/server.presence'}
@@ -1063,6 +1065,16 @@ components:
           id: {$ref: '#/components/schemas/Id'}
           room: {$ref: '#/components/schemas/Id'}
           type: {const: activity_changed}
+    server.block_changed:
+      name: block_changed
+      summary: 'Tells a user''s own sessions that they have blocked or unblocked a user or a room. Unread counts, activity and inbox may have changed: fetch them again'
+      payload:
+        type: object
+        required: [type, id, blocked]
+        properties:
+          blocked: {type: boolean}
+          id: {$ref: '#/components/schemas/Id', description: Of the user or the room}
+          type: {const: block_changed}
     server.checkpoint:
       name: checkpoint
       summary: A cursor for the client to store. The session has been sent everything before it. It arrives after catching up, with every heartbeat and, from stateless nodes, before most messages

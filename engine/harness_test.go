@@ -132,6 +132,7 @@ type notice struct {
 	Count     int       `json:"count"`
 	Duplicate bool      `json:"duplicate"`
 	Deleted   bool      `json:"deleted"`
+	Blocked   bool      `json:"blocked"`
 	Remove    bool      `json:"remove"`
 	Online    *int      `json:"online"`
 	Name      string    `json:"name"`

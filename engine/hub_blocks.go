@@ -6,6 +6,19 @@ import "slices"
 // are not in the counts of its frames. Their messages do arrive, because history has them too; clients
 // hide those. Sessions that block nobody share their frames, and pay one comparison.
 
+// BlockNotice tells a user's own sessions that they have blocked or unblocked a user or a room.
+// Unread counts, activity and inbox may have changed: fetch them again.
+type BlockNotice struct {
+	Type    string `json:"type"` // block_changed
+	ID      ID     `json:"id"`   // of the user or the room
+	Blocked bool   `json:"blocked"`
+}
+
+// notice tells the user with these blocks whether they include a target.
+func (b blockSet) notice(user, target ID) []delivery {
+	return []delivery{{user: user, notice: &BlockNotice{"block_changed", target, b.has(target)}}}
+}
+
 // reactorLister is an optional interface of Store.
 type reactorLister interface {
 	// ReactionUsers lists who has reacted to a message, by emoji. It stops after limit reactions,

@@ -3,10 +3,13 @@ package engine_test
 import (
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"github.com/klatch-chat/klatch/engine"
 )
@@ -108,5 +111,37 @@ func TestLargeFramesCountAsSeveral(t *testing.T) {
 				t.Errorf("%d were sent, and the reader received %d bytes", sent, reader.bytes)
 			}
 		})
+	}
+}
+
+func TestOwnSessionsLearnOfBlocks(t *testing.T) {
+	fs := vfs.NewMem()
+	n := openNodeOn(t, fs)
+	ada, bob, cy := n.user("ada"), n.user("bob"), n.user("cy")
+	n.room("hall", ada, bob, cy)
+	live, blocked, cursor := n.connect(bob, ""), n.connect(cy, ""), n.Position().String()
+	block := func(user engine.ID, on bool) {
+		_, err := n.Block(bg, bob, user, on)
+		n.ok(err)
+	}
+	block(ada.User, true)
+	block(cy.User, true)
+	block(ada.User, false)
+	clients := map[string]*client{"live": live, "resumed": n.connect(bob, cursor), "blocked": blocked, "blocked, resumed": n.connect(cy, cursor)}
+	n.shut()
+	clients["resumed after a restart"] = openNodeOn(t, fs).connect(bob, cursor)
+	for name, c := range clients {
+		got, want := map[engine.ID]bool{}, map[engine.ID]bool{ada.User: false, cy.User: true}
+		for _, v := range c.all() {
+			if v.Type == "block_changed" {
+				got[v.ID] = v.Blocked
+			}
+		}
+		if strings.HasPrefix(name, "blocked") {
+			want = nil
+		}
+		if !maps.Equal(got, want) {
+			t.Errorf("%s: received %v, want %v", name, got, want)
+		}
 	}
 }

@@ -73,6 +73,7 @@ func (e *Engine) entry(c committed) *entry {
 	case *Blocked:
 		en.blocker = c.User
 		en.blocks, err = e.blocksOf(c.User)
+		en.deliveries = en.blocks.notice(c.User, p.Target)
 	case *NetBanned:
 		en.banned = networkOf(p.Network)
 	case *TokenRevoked:
@@ -238,6 +239,9 @@ func (e *Engine) pastNotices(ev *Event) ([]delivery, error) {
 		return e.pastRead(ev)
 	case *MemberSet:
 		return e.pastMember(ev)
+	case *Blocked:
+		blocks, err := e.blocksOf(ev.User)
+		return blocks.notice(ev.User, p.Target), err
 	case *RoomCreated:
 		r, err := e.store.Room(ev.Room)
 		return toRoom(&RoomNotice{"room_created", r}), err

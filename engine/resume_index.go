@@ -62,6 +62,8 @@ func (x *logIndex) add(c committed) {
 		if x.large(room) {
 			room = ID{}
 		}
+	case *Blocked:
+		subjects = append(subjects, c.User)
 	case *RoomCreated:
 		subjects = append(subjects, ID{})
 	case *RecordSet:

@@ -58,8 +58,8 @@ func (le *originEntry) subjects(large func(room ID) bool) (ids []ID, err error) 
 	switch le.Kind {
 	case KindRoomCreated:
 		ids = append(ids, ID{})
-	case KindMemberSet:
-		if large(le.Room) {
+	case KindMemberSet, KindBlocked:
+		if le.Kind == KindMemberSet && large(le.Room) {
 			ids = ids[:0]
 		}
 		ev, err := le.Load()

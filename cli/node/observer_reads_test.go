@@ -69,7 +69,7 @@ const (
 		client.pin client.post client.react client.read client.read_thread client.report client.rights client.room_rights client.set_notification_settings
 		client.remove_reactions client.set_room_preferences client.set_room_rules client.unban_from_room client.unpin`
 	// Sessions are judged by all that they receive. Check that a step causes a new frame, and whether a blocked user can.
-	framesOfSessions = `ack activity_changed checkpoint community_changed delta emoji_changed error member_joined member_left message message_data message_deleted
+	framesOfSessions = `ack activity_changed block_changed checkpoint community_changed delta emoji_changed error member_joined member_left message message_data message_deleted
 		message_edited messages_expired notification_settings_changed pin_changed pong presence reaction read ready reset retention_changed room_created
 		room_deleted room_preferences_changed room_updated signal thread_changed thread_updated typing user_updated`
 )

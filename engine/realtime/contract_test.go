@@ -47,6 +47,7 @@ func (c conversation) run() {
 	c.fleeting(id)
 	c.streaming()
 	c.community()
+	c.blocking()
 	c.threading()
 	c.naming()
 	c.leaving()
@@ -121,6 +122,14 @@ func (c conversation) community() {
 	_, err = c.n.engine.SetEmoji(testContext(c.t), engine.TheOperator, "party", engine.StoredFile{Hash: engine.FileHash{1}, Size: 1})
 	noError(c.t, err)
 	c.b.next("emoji_changed")
+}
+
+func (c conversation) blocking() {
+	for _, blocked := range []bool{true, false} {
+		_, err := c.n.engine.Block(testContext(c.t), &engine.Identity{User: c.bob.ID}, c.ann.ID, blocked)
+		noError(c.t, err)
+		want(c.t, c.b.next("block_changed"), fields{"id": c.ann.ID.String(), "blocked": blocked})
+	}
 }
 
 func (c conversation) threading() {

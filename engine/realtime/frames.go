@@ -72,6 +72,7 @@ var serverFrames = []serverFrame{
 	{name: "read", payload: engine.ReadNotice{}},
 	{name: "typing", payload: engine.TypingNotice{}},
 	{name: "user_updated", payload: engine.UserNotice{}},
+	{name: "block_changed", payload: engine.BlockNotice{}},
 	{name: "community_changed", payload: engine.ServerNotice{}, summary: "The community has a new name, logo or rule: read it and your rights again"},
 	{name: "emoji_changed", payload: engine.ServerNotice{}, summary: "A custom emoji was added, replaced or removed: read the list again"},
 	{name: "presence", payload: engine.PresenceNotice{}},

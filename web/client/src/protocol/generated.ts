@@ -1819,6 +1819,14 @@ export interface ServerActivityChanged {
   id: string;
 }
 
+/** Tells a user's own sessions that they have blocked or unblocked a user or a room. Unread counts, activity and inbox may have changed: fetch them again */
+export interface ServerBlockChanged {
+  type: "block_changed";
+  /** Of the user or the room */
+  id: string;
+  blocked: boolean;
+}
+
 /** A cursor for the client to store. The session has been sent everything before it. It arrives after catching up, with every heartbeat and, from stateless nodes, before most messages */
 export interface ServerCheckpoint {
   type: "checkpoint";
@@ -2377,6 +2385,7 @@ export type ClientFrame =
 export type ServerFrame =
   | ServerAck
   | ServerActivityChanged
+  | ServerBlockChanged
   | ServerCheckpoint
   | ServerCommunityChanged
   | ServerDelta
