@@ -23,6 +23,14 @@ func TestBlock(t *testing.T) {
 	ada.Click("Unblock")
 	ada.Until("see it again", `document.querySelector("[data-testid=log]").textContent.includes("buy my beans")`)
 
+	// Another device blocks and unblocks.
+	var author struct{ ID string }
+	api.call("GET", "/users/bob", nil, &author)
+	api.call("PUT", "/me/blocks/"+author.ID, nil, nil)
+	ada.Until("see it hidden without a reload", hidden)
+	api.call("DELETE", "/me/blocks/"+author.ID, nil, nil)
+	ada.Until("see it again without a reload", `document.querySelector("[data-testid=log]").textContent.includes("buy my beans")`)
+
 	ada.Click("Message")
 	ada.Until("be alone with him", `document.querySelector("[data-testid=room-title]")?.textContent === "Bob Kahn"`)
 	ada.Until("see their username, which nobody can copy", `document.querySelector("[data-testid=room-subtitle]").textContent === "@bob" && document.querySelector("[data-testid=room-link][title='@bob']")`)

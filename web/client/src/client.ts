@@ -1,7 +1,7 @@
 import { effect, untracked } from "@preact/signals-core";
 import { createActivityStore, type ActivityStore } from "./activity-store.ts";
 import { BaseClient } from "./base-client.ts";
-import type { ClientOptions } from "./client-core.ts";
+import type { ClientOptions, CoreOptions } from "./client-core.ts";
 import { Conversations, createInboxStore, watchInbox, type Conversation, type InboxStore } from "./inbox-store.ts";
 import type { Member, Message, Room, Status, ThreadState, User } from "./protocol/types.ts";
 import { createPreferencesStore, type PreferencesStore } from "./preferences-store.ts";
@@ -10,6 +10,7 @@ import type { Typists } from "./state/typing.ts";
 import { createStore, inUse, type Store } from "./store.ts";
 import { StreamWriter } from "./stream-writer.ts";
 import { ActivityLoader } from "./sync/activity-loader.ts";
+import { BlockLoader } from "./sync/block-loader.ts";
 import { FileUrls } from "./sync/file-urls.ts";
 import type { Draft } from "./sync/send-queue.ts";
 import { createTimelineStore, type TimelineStore } from "./timeline-store.ts";
@@ -47,8 +48,15 @@ export class Client extends BaseClient {
   /** The account's notification levels, quiet hours, muted rooms and unread marks. */
   readonly preferences: PreferencesStore = createPreferencesStore(this.core);
   private readonly files = new FileUrls(this.core.store, this.core.http, this.api, (e) => this.core.report("files", e));
+  /** The ids of the users and rooms that the user blocks. Timelines keep those users' messages: hide them. */
+  readonly blocked: Store<ReadonlySet<string>> = createStore(() => this.core.store.blocked.value);
   private readonly stores = new Map<string, Store<unknown>>(); // least recently requested first
   private readonly objectUrls = new Set<string>();
+
+  constructor(options: CoreOptions) {
+    super(options);
+    this.core.part(BlockLoader);
+  }
 
   /**
    * Starts a message that readers see while it is written: `client.stream(room).pipe(tokens)`.

@@ -9,6 +9,7 @@ export { SignalMap } from "./state/signal-map.ts";
 export { timelineKey } from "./state/timeline-key.ts";
 export type { Timeline } from "./state/timeline.ts";
 export { ActivityLoader } from "./sync/activity-loader.ts";
+export { BlockLoader } from "./sync/block-loader.ts";
 export { InboxLoader } from "./sync/inbox-loader.ts";
 export type { Outbox } from "./sync/outbox.ts";
 export { Preferences, type PreferenceValues, type RoomPreference } from "./sync/preferences.ts";

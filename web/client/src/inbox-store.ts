@@ -6,9 +6,9 @@ import { InboxLoader, type Preview } from "./sync/inbox-loader.ts";
 
 /** A room in the inbox. It is the same object until it changes. */
 export interface Conversation extends Room {
-  /** The time of the newest message or, in an empty room, of its creation. */
+  /** The time of the newest message that is not by a blocked user or, without one, of the room's creation. */
   active_at: string;
-  /** The newest message that is not deleted. */
+  /** The newest message that is neither deleted nor by a blocked user. */
   last_message: Message | undefined;
   last_author: User | undefined;
   /** The other person in a direct or private room of two. Bots in a private room do not count. */
@@ -56,12 +56,12 @@ export class Conversations {
     return now;
   }
 
-  private join(room: Room, { message, partner, activeAt }: Preview): Conversation {
-    const { people, myId } = this.core.store;
+  private join(room: Room, { message, partner, activeAt, arrivedAt }: Preview): Conversation {
+    const { people, myId, blocked } = this.core.store;
     const read = partner ? people.markerOf(room.id, partner) : "";
     return {
       ...room,
-      active_at: room.last?.at ?? activeAt,
+      active_at: (blocked.value.size > 0 ? arrivedAt : room.last?.at) ?? activeAt, // `last` may be a blocked user's
       last_message: message,
       last_author: message && people.users.get(message.user),
       partner: partner ? people.users.get(partner) : undefined,
@@ -84,7 +84,7 @@ export function createInboxStore(core: ClientCore, conversations: Conversations)
   let entries: Conversation[] = [];
   const read = (): InboxSnapshot => {
     const rooms = store.rooms.joined.value;
-    const now = rooms.flatMap((r) => conversations.get(r.id) ?? []).sort(byActivity);
+    const now = rooms.flatMap((r) => conversations.get(r.id) ?? []).sort(store.blocked.value.size > 0 ? byShownActivity : byActivity);
     if (!shallowEqual(entries, now)) entries = now;
     const error = refusal.value ?? inbox.error.value;
     const loaded = inbox.loaded.value;
@@ -97,6 +97,11 @@ export function createInboxStore(core: ClientCore, conversations: Conversations)
 function byActivity(a: Conversation, b: Conversation): number {
   const time = a.last && b.last ? 0 : Date.parse(b.active_at) - Date.parse(a.active_at);
   return time || descending(a.last?.id ?? "", b.last?.id ?? "") || descending(a.id, b.id);
+}
+
+/** The order for a user who blocks somebody. */
+function byShownActivity(a: Conversation, b: Conversation): number {
+  return Date.parse(b.active_at) - Date.parse(a.active_at) || descending(a.last_message?.id ?? "", b.last_message?.id ?? "") || descending(a.id, b.id);
 }
 
 const descending = (a: string, b: string): number => (a === b ? 0 : a < b ? 1 : -1);

@@ -183,9 +183,8 @@ test("calls that take a message refuse an id", () => {
 
 test("a blocked user's messages raise no badge, and a change of the blocks loads the counts again", async () => {
   await connect({ items: [], next: null, rooms: [] });
-  const { store } = server.client.core;
   const spam = (id: string): Notice => ({ type: "message", ...message(id, { user: "EVE", mentions: ["ME"] }) });
-  store.setBlocked(["EVE"]);
+  server.emit({ type: "block_changed", id: "EVE", blocked: true });
   server.emit(spam("03"), { type: "message", ...message("04") }, spam("05"));
   await wait(2000);
   expect(server.client.rooms.getSnapshot()[0]).toMatchObject({ unread: 1, mentions: 0, last: { id: "05" } });
@@ -193,7 +192,7 @@ test("a blocked user's messages raise no badge, and a change of the blocks loads
 
   server.onRequest = () => room({ unread: 4, mentions: 3, last: { id: "05", at } });
   activity = { items: [mention("05")], next: null, rooms: [] };
-  store.setBlocked([], true);
+  server.emit({ type: "block_changed", id: "EVE", blocked: false });
   expect(badge()).toBe(3);
   await wait(2000);
   expect(badge()).toBe(4);

@@ -48,6 +48,8 @@ export class FakeServer {
   onFrame: (frame: Sent) => object | undefined = () => undefined;
   /** Returns a Response, or the JSON of one. */
   onRequest: (request: Request) => unknown = () => problem(404, "not_found");
+  /** Like `onRequest`, for the list of blocks, which every client loads. It is not among `requests`. */
+  onBlocks: () => unknown = () => ({ users: [], rooms: [] });
 
   constructor(options: Partial<ClientOptions> = {}) {
     const open = (): FakeSocket => this.sockets[this.sockets.push(new FakeSocket(this)) - 1]!;
@@ -57,8 +59,8 @@ export class FakeServer {
     vi.stubGlobal("fetch", async (address: string, init: { method: string; headers: Record<string, string>; body?: string }) => {
       const url = new URL(address);
       const request = { ...init, path: url.pathname.replace("/api/v1", ""), query: url.searchParams, body: JSON.parse(init.body ?? "{}") as Request["body"] };
-      this.requests.push(request);
-      const response = await this.onRequest(request);
+      if (request.path !== "/me/blocks") this.requests.push(request);
+      const response = await (request.path === "/me/blocks" ? this.onBlocks() : this.onRequest(request));
       if (response instanceof Response) return response;
       return { ok: true, status: 200, headers: new Headers(), json: async () => structuredClone(response) }; // a real body needs real time
     });

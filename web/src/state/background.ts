@@ -1,7 +1,8 @@
 // The parts of the client that have nothing to do before the first connection. This chunk loads during the handshake.
 
 import type { Notice, Rights, Room } from "@klatch/client";
-import { ActivityLoader, InboxLoader, type ClientCore } from "@klatch/client/core";
+import { ActivityLoader, BlockLoader, InboxLoader, type ClientCore } from "@klatch/client/core";
+import { rememberBlocked } from "../offline/last-session.ts";
 import { followCustomEmoji } from "./custom-emoji.ts";
 import { refreshCommunity } from "./community-loader.ts";
 import { roomName } from "./room-text.ts";
@@ -14,6 +15,12 @@ export function watchActivity(core: ClientCore): ActivityLoader {
   const activity = core.part(ActivityLoader);
   activity.watch();
   return activity;
+}
+
+/** Keeps the user's blocks current from now on, and remembers them for the next start. */
+export function followBlocks(core: ClientCore): void {
+  core.part(BlockLoader);
+  core.store.blocked.subscribe((ids) => void (core.store.myId && rememberBlocked([...ids])));
 }
 
 /** Runs after each `ready`. */

@@ -6,7 +6,7 @@ import { batch, signal } from "@preact/signals";
 import { words } from "../i18n/words.ts";
 import { base } from "../offline/base-path.ts";
 import { Drafts } from "../offline/drafts.ts";
-import { isRecent, lastBlocked, lastUser, oweLogout, owesLogout, rememberAnswer, rememberBlocked } from "../offline/last-session.ts";
+import { isRecent, lastBlocked, lastUser, oweLogout, owesLogout, rememberAnswer } from "../offline/last-session.ts";
 import { remember } from "../offline/local-storage.ts";
 import { OfflineCache } from "../offline/offline-cache.ts";
 import type { SignOut, TabMessage } from "../offline/tabs.ts";
@@ -46,7 +46,7 @@ export class Chat {
   readonly phase = signal<Phase>("starting");
   /** Mentions and threads. Its code arrives with the first connection. */
   readonly activity = signal<ActivityLoader | null>(null);
-  /** The ids of the users whom the user blocks. */
+  /** The ids of the users and rooms that the user blocks. */
   readonly blocked: ClientCore["store"]["blocked"];
   /** Whether another build of the page waits for this one to end. */
   readonly newVersion = signal(false);
@@ -321,27 +321,15 @@ export class Chat {
     this.cache?.tell({ kind: "discarded", nonce });
   }
 
-  private async loadBlocked(): Promise<void> {
-    const me = this.store.myId;
-    const { users } = await this.client.api.blocks();
-    if (this.store.myId === me) this.setBlocked(users.map((u) => u.id));
-  }
-
-  /** See `ChatStore.setBlocked`. */
-  setBlocked(users: string[], changed = false): void {
-    this.store.setBlocked(users, changed);
-    rememberBlocked(users);
-  }
-
   // The client's events.
 
   private listen(): void {
     const { client } = this;
     client.on("ready", (n) => {
       this.enter(n.user);
-      void this.loadBlocked().catch((e: unknown) => console.warn(errorText(e)));
-      void background().then(({ connected, followDeadEdits, followRights, watchActivity }) => {
+      void background().then(({ connected, followBlocks, followDeadEdits, followRights, watchActivity }) => {
         if (!this.activity.peek()) {
+          followBlocks(client.core);
           followRights(client.core, this.rooms.open, this.blocked);
           followDeadEdits(client.core, this.drafts);
         }

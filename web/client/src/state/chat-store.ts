@@ -40,7 +40,7 @@ export class ChatStore {
     (room) => this.listener.stale?.(room),
     (user) => this.blocked.peek().has(user),
   );
-  /** The ids of the users whom the user blocks. Their messages count for no badge. Change it with `setBlocked`. */
+  /** The ids of the users and rooms that the user blocks. Those users' messages count for no badge. `BlockLoader` keeps it current. */
   readonly blocked = signal<ReadonlySet<string>>(new Set());
   readonly people = new People();
   readonly typing = new Typing();

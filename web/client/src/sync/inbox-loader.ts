@@ -26,6 +26,8 @@ export interface Preview {
   readonly partner: string | undefined;
   /** When the room was last active, as of the request. */
   readonly activeAt: string;
+  /** The time of the newest message since then that is not by a blocked user. */
+  readonly arrivedAt?: string;
 }
 
 export class InboxLoader implements Part {
@@ -52,6 +54,8 @@ export class InboxLoader implements Part {
     // A new room is known only some time after its event.
     const count = computed(() => store.rooms.joined.value.length);
     effect(() => void (count.value > 0 && this.schedule(0)));
+    // Messages may have arrived before the list.
+    computed(() => [...store.blocked.value].sort().join()).subscribe(() => this.invalidate(...this.previews.peekKeys()));
   }
 
   /** Keeps a room's preview current until the returned function is called. Without a room: the first page, and all loaded ones. */
@@ -92,7 +96,8 @@ export class InboxLoader implements Part {
 
   apply(n: Notice): void {
     this.during?.push(n);
-    if (n.type === "ready" || n.type === "reset") return this.invalidate(...this.previews.peekKeys(), ...this.movedUp());
+    if (n.type === "ready" || n.type === "reset" || n.type === "block_changed") return this.invalidate(...this.previews.peekKeys(), ...this.movedUp());
+    if (n.type === "message" && this.store.blocked.peek().has(n.user)) return;
     if (n.type === "room_created") return this.invalidate(n.id);
     if (n.type === "room_updated" && this.previews.has(n.id) && (this.previews.peek(n.id)!.partner ? !n.private : n.private && n.members === 2)) return this.invalidate(n.id);
     if (!("room" in n) || !n.room) return;
@@ -104,7 +109,7 @@ export class InboxLoader implements Part {
       if (n.type === "message") this.invalidate(room); // it has moved to the top
     } else {
       const message = this.changed(preview.message, n);
-      if (message !== preview.message) this.previews.set(room, { ...preview, message });
+      if (message !== preview.message) this.previews.set(room, { ...preview, message, ...(n.type === "message" && { arrivedAt: n.at }) });
       if (preview.message && !message) this.invalidate(room);
     }
   }

@@ -1,5 +1,6 @@
 // Who somebody is: a chunk of its own.
 
+import { BlockLoader } from "@klatch/client/core";
 import { words } from "../../i18n/lazy-words.ts";
 import type { Chat } from "../../state/chat.ts";
 import { errorText } from "../../state/error-text.ts";
@@ -91,6 +92,5 @@ export function Person({ chat, id, mention }: PersonProps) {
 
 async function setBlock(chat: Chat, user: string, on: boolean): Promise<void> {
   await chat.client.api.block(user, on);
-  const others = [...chat.blocked.peek()].filter((id) => id !== user);
-  chat.setBlocked(on ? [...others, user] : others, true);
+  chat.client.core.part(BlockLoader).changed(user, on); // the socket may be down
 }

@@ -1,1 +1,0 @@
-import{t as e}from"./custom-emoji-15902c50cb61.js";import{Dn as t,yt as n}from"./app-e96156e6e24b.js";function r({text:r}){let i=/^:.+:$/.test(r)&&e.value.get(r.slice(1,-1));return i?n(`img`,{class:`custom-emoji`,src:i,alt:r,title:r,loading:`lazy`,draggable:!1}):n(t,{children:r})}export{r as t};

@@ -1,1 +1,0 @@
-import{words as e}from"./lazy-words-b31cb23f8fe6.js";import{jt as t,yt as n}from"./app-e96156e6e24b.js";import{n as r}from"./period-f1c1cceff2f4.js";import{t as i}from"./use-retention-63763e90cef4.js";function a({room:a}){let o=i(t(),a)?.keep_s;return o?n(`span`,{"data-retention":!0,children:e.keptFor(r(o))}):null}export{a as RetentionNote};

@@ -1,1 +1,0 @@
-import{Gt as e,rt as t,yt as n}from"./app-e96156e6e24b.js";var r=()=>e(()=>import(`./dialogs-fadfcb1d6b71.js`),[],import.meta.url),i=e=>t(r,({ReportMessage:t})=>n(t,{message:e})),a=e=>t(r,({RemoveReactions:t})=>n(t,{message:e})),o=(e,i)=>t(r,({BanAndDelete:t})=>n(t,{user:e,done:i})),s=(e,i,a)=>t(r,({BanFromRoom:t})=>n(t,{room:e,user:i,done:a}));export{i,s as n,a as r,o as t};
