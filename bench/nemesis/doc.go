@@ -74,6 +74,14 @@
 // and expired messages, nothing may have gone despite a hold or too early, and klatch admin check must
 // pass. The nodes give their last answers after that erasure.
 //
+// A session that resumes on a node must receive no text whose deletion that node had acknowledged
+// (check_deleted.go).
+//
+// # Blocking
+//
+// One user blocks another, who keeps mentioning them. In the end no node may show that in the blocker's
+// counts or activity (blocks.go).
+//
 // # Imports
 //
 // In the first third of a run, an operator imports a growing Slack export on a random node during each

@@ -23,6 +23,9 @@ type History struct {
 	leaks        []string // posts of the shop that left their private room
 	privatePosts int      // that were acknowledged
 
+	badBlocks    []string
+	blockedPosts int // that were acknowledged
+
 	badStreams            []string
 	streamed, interrupted int // replies, by how they ended
 

@@ -80,6 +80,10 @@ func (r *run) run(ctx context.Context) (*Answers, error) {
 			return nil, fmt.Errorf("subscribe to notifications: %w", err)
 		}
 	}
+	blocks := &blocker{shop: shop{r.fleet, r.rec}}
+	if err := blocks.open(ctx); err != nil {
+		return nil, fmt.Errorf("block a user: %w", err)
+	}
 	if r.fleet.erasure {
 		r.archivist = &archivist{user: user{name: "archivist", fleet: r.fleet, rec: r.rec}}
 		if err := r.archivist.open(ctx); err != nil {
@@ -109,6 +113,7 @@ func (r *run) run(ctx context.Context) (*Answers, error) {
 		work.Go(func() { u.work(working, r.config.Pause) })
 	}
 	work.Go(func() { (&shop{r.fleet, r.rec}).work(working) })
+	work.Go(func() { blocks.work(working) })
 	bot := &replier{shop: shop{r.fleet, r.rec}}
 	work.Go(func() { bot.work(working) })
 	if r.fleet.push {
@@ -129,6 +134,7 @@ func (r *run) run(ctx context.Context) (*Answers, error) {
 		r.progress("imported")
 	}
 	r.last(bot.settle(ctx))
+	r.last(blocks.settle(ctx))
 	if r.fleet.push {
 		r.last(caller.settle(ctx))
 	}

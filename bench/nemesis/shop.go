@@ -59,13 +59,17 @@ func (s *shop) order(ctx context.Context, n int) {
 
 // call sends a request with a new token of a user.
 func (s *shop) call(ctx context.Context, user string, rooms []string, r request, out any) (a answer, err error) {
-	claims := jwt.MapClaims{"sub": user, "rooms": rooms, "iat": time.Now().Unix()}
-	if r.token, err = jwt.NewWithClaims(jwt.SigningMethodHS256, claims).SignedString([]byte(s.fleet.secret)); err != nil {
+	if r.token, err = s.token(user, rooms); err != nil {
 		return a, err
 	}
 	ctx, cancel := context.WithTimeout(ctx, 5*time.Second)
 	defer cancel()
 	return s.fleet.any().must(ctx, r, out)
+}
+
+func (s *shop) token(user string, rooms []string) (string, error) {
+	claims := jwt.MapClaims{"sub": user, "rooms": rooms, "iat": time.Now().Unix()}
+	return jwt.NewWithClaims(jwt.SigningMethodHS256, claims).SignedString([]byte(s.fleet.secret))
 }
 
 func (s *shop) leak(format string, args ...any) {

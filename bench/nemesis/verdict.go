@@ -36,6 +36,9 @@ const (
 	badThread Crime = "bad thread"
 	noQuorum  Crime = "no quorum"
 
+	deletedText Crime = "deleted text"
+	badBlock    Crime = "bad block"
+
 	undelivered  Crime = "undelivered"
 	misdelivered Crime = "misdelivered"
 	unnotified   Crime = "unnotified"
@@ -71,6 +74,8 @@ var crimes = []struct {
 	{badBackup, "a backup that exits 0 and lacks a message or file, or that fails in a healthy cluster"},
 	{unhealthy, "a node that keeps its clients with a full disk, or does not serve or repair a file that a peer has; on NATS also one that does not refuse writes or serve reads without quorum, accepts none with one, or is ready too early"},
 	{leaked, "I12: a post for a private room that is in another room, or that a stranger reads"},
+	{deletedText, "text that a session received from a node which had acknowledged its deletion before the session connected"},
+	{badBlock, "a blocker's counts or activity that show the blocked user, or lack another's mention"},
 	{badStream, "a streamed reply with another text than was written, or that stays open, or whose acknowledged end is lost"},
 	{badThread, "a reply count, last reply or list of participants that is not that of the replies"},
 	{undelivered, "a message that never reached the receiver of the outgoing webhook"},
@@ -101,6 +106,8 @@ type Verdict struct {
 	Unordered int
 
 	files, searches, restored int // how many files, searches and backups were checked
+
+	deletedReplays int // messages that a session received from a node that had deleted them
 
 	deliveriesOrdered int // posts whose delivery was compared with that of an earlier one
 
