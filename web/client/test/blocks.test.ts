@@ -40,7 +40,7 @@ test("the list is loaded once, follows events, and is loaded again only if some 
 });
 
 test("a late response undoes no change, and does not outlive the client", async () => {
-  let respond = (_: unknown): void => undefined;
+  let respond: (response: unknown) => void = () => undefined;
   server.onBlocks = () => new Promise((resolve) => (respond = resolve));
   await server.accept();
   server.emit(change("EVE", false), change("MAL", true));
