@@ -172,7 +172,7 @@ check-upgrade: have-releases
 check-bucket:
 	@.ci/check-bucket
 
-check-model: check-observer
+check-model:
 	@go test ./storage -run TestModel -storage.histories 12000 -timeout 60m
 	@go test ./storage -run TestErasureModel -storage.histories 10000 -timeout 60m
 	@go test ./cluster -run TestSearchThreeNodes -cluster.searches 300 -timeout 60m

@@ -35,7 +35,7 @@ func releasedPage(t *testing.T, commit string) map[string][]byte {
 // TestReleasedStorage lets each released page store a thread, a draft and unsent posts, and then loads this page.
 func TestReleasedStorage(t *testing.T) {
 	t.Parallel()
-	for _, commit := range []string{"cbf9f0a", "91a9be7"} {
+	for _, commit := range []string{"cbf9f0a", "91a9be7", "7221f90"} {
 		t.Run(commit, func(t *testing.T) {
 			n := startNode(t)
 			n.setupLink(t) // unused, but the next start prints another
