@@ -7,7 +7,8 @@ import (
 	"strings"
 )
 
-// marker is a word that stands in one piece of content. Without a room or message it is a display name.
+// marker is a word that stands in one piece of content. Without a room or message it is a display name,
+// or the reason of a ban.
 type marker struct {
 	text     string
 	room     *observedRoom

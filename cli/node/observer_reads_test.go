@@ -116,7 +116,7 @@ func (h *observedHistory) observe() {
 	if h.chance(20) {
 		h.readRoutes(h.readers()[1])
 	}
-	if h.chance(15) {
+	if h.people[3].gone && h.chance(50) || h.chance(10) {
 		h.readRoutes(h.admin)
 	}
 }

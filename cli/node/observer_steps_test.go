@@ -23,6 +23,7 @@ type observedUser struct {
 	id, name, token string
 	admin, gone     bool
 	displayName     *marker
+	banReason       *marker
 	blocks          map[*observedUser]int // since when
 	replies         map[string]int        // by thread: those of users who were not blocked then
 
@@ -35,9 +36,9 @@ type observedRoom struct {
 	id       string
 	private  bool
 	direct   bool
-	members  map[*observedUser]bool
-	lost     map[*observedUser]int // when a user last lost the right to read
-	expired  int                   // when its messages last expired
+	members  map[*observedUser]bool // false for former ones
+	lost     map[*observedUser]int  // when a user last lost the right to read
+	expired  int                    // when its messages last expired
 	deleted  int
 	name     *marker
 	fields   map[string]*marker // topic, title and data
@@ -200,8 +201,7 @@ func (h *observedHistory) addMember(r *observedRoom, u *observedUser) {
 }
 
 func (h *observedHistory) leave(r *observedRoom, u *observedUser) {
-	delete(r.members, u)
-	r.lost[u] = h.now
+	r.members[u], r.lost[u] = false, h.now
 }
 
 func (h *observedHistory) block(u, target *observedUser, on bool) {
@@ -234,6 +234,11 @@ func (h *observedHistory) post(u *observedUser, r *observedRoom, other *observed
 	}
 	h.write(u, "POST", "/rooms/"+r.id+"/messages", m.request, func(o object) {
 		m.id = o.text("id")
+		for partner := range r.members {
+			if r.direct && partner.blocks[u] != 0 {
+				h.violation(sight{reader: partner, way: "postMessage"}, nil, "a blocked user has posted in their direct room")
+			}
+		}
 		h.messages[m.id], h.posts, r.messages = m, append(h.posts, m), append(r.messages, m)
 		for _, reader := range h.people {
 			if reader.blocks[u] == 0 {
@@ -369,6 +374,11 @@ func (h *observedHistory) changeRoom(u *observedUser, r *observedRoom, other *ob
 			role, _ := h.engine(0).Store().Role(room, user) // opening the room may bring the other user back
 			h.rooms[at].members[other] = role != engine.RoleNone
 		})
+		if direct := h.rooms[len(h.rooms)-1]; direct.direct && other != u && !other.gone && h.chance(40) {
+			h.block(other, u, true)
+			h.write(other, "POST", "/rooms/"+direct.id+"/leave", nil, func(object) { h.leave(direct, other) })
+			h.post(u, direct, other)
+		}
 	}
 }
 
@@ -399,15 +409,24 @@ func (h *observedHistory) removeUser(u *observedUser, r *observedRoom) {
 			h.removeAll(u, r)
 		})
 	case 1:
-		h.write(h.admin, "POST", "/admin/bans/purge", object{"user": u.id}, func(object) {
+		if u.gone {
+			return
+		}
+		u.banReason = h.newMarker(marker{})
+		h.write(h.admin, "POST", "/admin/bans/purge", object{"user": u.id, "reason": u.banReason.text}, func(object) {
 			u.gone = true
 			h.removeAll(u, nil)
 		})
+		if h.chance(50) {
+			return
+		}
+		fallthrough
 	default:
 		content := h.chance(50)
 		h.write(h.admin, "DELETE", fmt.Sprint("/admin/users/", u.id, "?delete_messages=", content), nil, func(object) {
 			u.gone = true
 			h.replace(&u.displayName, nil)
+			h.replace(&u.banReason, nil)
 			if content {
 				h.removeAll(u, nil)
 			}
