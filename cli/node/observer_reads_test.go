@@ -138,7 +138,7 @@ func (h *observedHistory) expand(text string) (all []string) {
 		}
 	case strings.Contains(text, "{id}"):
 		for _, m := range h.posts {
-			if m == m.room.messages[0] || h.rng.IntN(len(h.posts)) < 2 {
+			if m == m.room.messages[0] || h.rng.IntN(len(h.posts)) < 1 || len(m.reactors) > 0 && strings.HasSuffix(text, "/reactions") {
 				all = append(all, strings.NewReplacer("{id}", m.id, "{room}", m.room.id).Replace(text))
 			}
 		}

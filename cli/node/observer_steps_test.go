@@ -166,10 +166,10 @@ func (h *observedHistory) step() {
 		h.changeMessage(u, pick(h, h.posts[max(0, len(h.posts)-6):]))
 	case n < 86:
 		h.changeRoom(u, r, other)
-	case n < 91:
+	case n < 90:
 		h.block(pick(h, h.readers()), other, h.chance(80))
 	case n < 94:
-		h.signal(u, r)
+		h.signal(pick(h, present[2:]), r)
 	case n < 97:
 		name := h.newMarker(marker{})
 		h.write(u, "PATCH", "/me", object{"display_name": name.text}, func(object) { h.replace(&u.displayName, name) })
@@ -198,6 +198,14 @@ func (h *observedHistory) createRoom(owner *observedUser, private bool) *observe
 
 func (h *observedHistory) addMember(r *observedRoom, u *observedUser) {
 	h.write(h.people[2], "PUT", "/rooms/"+r.id+"/members/"+u.id, object{"role": "member"}, func(object) { r.members[u] = true })
+}
+
+func (h *observedHistory) removeMember(r *observedRoom, u *observedUser) {
+	h.write(h.people[2], "DELETE", "/rooms/"+r.id+"/members/"+u.id, nil, func(object) { h.leave(r, u) })
+}
+
+func (h *observedHistory) deleteRoom(r *observedRoom) {
+	h.write(h.people[2], "DELETE", "/rooms/"+r.id, nil, func(object) { r.deleted = h.now })
 }
 
 func (h *observedHistory) leave(r *observedRoom, u *observedUser) {
@@ -285,12 +293,14 @@ func (h *observedHistory) changeMessage(u *observedUser, m *observedMessage) {
 		h.write(m.author, "DELETE", path, nil, func(object) { h.remove(m) })
 	case n < 72:
 		emoji := pick(h, []string{"👍", "👍", "🎉"})
-		h.write(u, pick(h, []string{"PUT", "PUT", "PUT", "DELETE"}), path+"/reactions/"+url.PathEscape(emoji), nil, func(object) {
-			if m.reactors[emoji] == nil {
-				m.reactors[emoji] = map[*observedUser]bool{}
-			}
-			m.reactors[emoji][u] = true
-		})
+		for _, u := range []*observedUser{u, pick(h, h.people)} {
+			h.write(u, pick(h, []string{"PUT", "PUT", "PUT", "DELETE"}), path+"/reactions/"+url.PathEscape(emoji), nil, func(object) {
+				if m.reactors[emoji] == nil {
+					m.reactors[emoji] = map[*observedUser]bool{}
+				}
+				m.reactors[emoji][u] = true
+			})
+		}
 	case n < 80:
 		h.write(h.people[2], "PUT", path+"/pin", nil, nil)
 	case n < 88:
@@ -336,7 +346,7 @@ func (h *observedHistory) changeRoom(u *observedUser, r *observedRoom, other *ob
 	case n < 18:
 		h.addMember(r, other)
 	case n < 36 && other != owner:
-		h.write(owner, "DELETE", path+"/members/"+other.id, nil, func(object) { h.leave(r, other) })
+		h.removeMember(r, other)
 	case n < 42 && u != owner:
 		h.write(u, "POST", path+"/leave", nil, func(object) { h.leave(r, u) })
 	case n < 48:
@@ -350,14 +360,20 @@ func (h *observedHistory) changeRoom(u *observedUser, r *observedRoom, other *ob
 		})
 	case n < 67:
 		h.write(owner, "PATCH", path, object{"private": true}, func(object) { r.private = true })
-	case n < 73:
-		h.write(owner, "DELETE", path, nil, func(object) { r.deleted = h.now })
-	case n < 80:
+	case n < 70:
+		h.deleteRoom(r)
+	case n < 76:
 		h.expire(r)
-	case n < 85: // a room that is younger than the readers' cursors
+	case n < 88: // a room that is younger than the readers' cursors
 		made := h.createRoom(owner, true)
-		h.addMember(made, other)
-		h.post(owner, made, other)
+		reader := pick(h, h.readers())
+		h.addMember(made, reader)
+		h.post(owner, made, reader)
+		if n := h.rng.IntN(3); n == 0 {
+			h.removeMember(made, reader)
+		} else if n == 1 {
+			h.deleteRoom(made)
+		}
 	default:
 		h.write(u, "POST", "/rooms/direct", object{"users": []string{other.id}}, func(o object) {
 			at := slices.IndexFunc(h.rooms, func(r *observedRoom) bool { return r.id == o.text("id") })
