@@ -27,6 +27,10 @@ type realtimeServer struct {
 // Our own frames inside have the same limit as elsewhere.
 const maxPayload = 1_000_000
 
+// queueBytes holds the bursts of eight members at the default rate for a client on a slow link. The kernel
+// buffers little (package listen), and events are shared by their receivers, so this costs less memory.
+const queueBytes = 4 << 20
+
 // openRealtime starts both protocols. forward sends requests of a Socket.IO session that
 // another node owns to that node. If it is nil or the node is gone, the answer is "Session
 // ID unknown", and the client opens a new session.
@@ -74,6 +78,7 @@ func (l *realtimeServer) stats() socket.Stats {
 
 func socketConfig(c config.Config, log *slog.Logger) socket.Config {
 	return socket.Config{
+		QueueBytes:        queueBytes,
 		ReadLimit:         frameLimit(c.MaxMessage),
 		HeartbeatInterval: c.HeartbeatInterval, HeartbeatTimeout: c.HeartbeatTimeout,
 		Compression: c.Compression,

@@ -60,8 +60,8 @@ func (c *connection) signal(f *frame) (any, error) {
 	return done(f, s.Signal(room, f.Name, data))
 }
 
-// signalBacklog is how much may wait for a client that still receives signals. It is a quarter of the
-// default queue, so that events and responses have the rest.
+// signalBacklog is how much may wait for a client that still receives signals. Events and
+// responses have the rest of its queue.
 const signalBacklog = 256 << 10
 
 // SendUnlessBehind is Send for signals, which a client that is behind does not receive.

@@ -76,7 +76,7 @@ func (c *connection) handle(f *frame, err error) {
 	if err == nil && reads[f.Type] {
 		err = c.respond(f)
 	} else if err == nil {
-		answer, err = c.run(f)
+		answer, err = c.runInTurn(f)
 	}
 	switch {
 	case err != nil:

@@ -30,10 +30,8 @@ var reads = func() map[string]bool {
 func (c *connection) respond(f *frame) error {
 	behind := c.link.Queued() > inflight.Small
 	if behind {
-		ctx, cancel := context.WithTimeout(context.Background(), c.handler.config.WriteTimeout)
-		defer cancel()
-		if c.link.Drained(ctx) != nil {
-			return inflight.ErrUnread
+		if err := c.awaitRoom(); err != nil {
+			return err
 		}
 	}
 	answer, hold, err := inflight.Read(context.Background(), c.handler.budget, c.who.User, func(waited bool) (any, int, error) {
@@ -48,6 +46,32 @@ func (c *connection) respond(f *frame) error {
 		c.holdUntilSent(hold)
 	}
 	return err
+}
+
+// ownBytes is how much may wait for a client when another of its frames is run, and in the queue of a
+// long-poll. The rest of a larger queue is for events, whose bytes all receivers share.
+const ownBytes = 1 << 20
+
+// runInTurn is run for a frame that is not one of reads. It slows down a client that is far behind.
+func (c *connection) runInTurn(f *frame) (any, error) {
+	if f.Ref != nil && c.link.Queued() > ownBytes {
+		if err := c.awaitRoom(); err != nil {
+			return nil, err
+		}
+		if c.handler.engine.Refuses(c.who) {
+			return nil, engine.ErrUnauthorized
+		}
+	}
+	return c.run(f)
+}
+
+func (c *connection) awaitRoom() error {
+	ctx, cancel := context.WithTimeout(context.Background(), c.handler.config.WriteTimeout)
+	defer cancel()
+	if c.link.Drained(ctx) != nil {
+		return inflight.ErrUnread
+	}
+	return nil
 }
 
 // TryReserve holds room for ready, if there is some now. The engine calls it.

@@ -49,6 +49,7 @@ func (h *Handler) SocketIO(c SocketIOConfig) (*SocketIO, error) {
 		PingInterval: c.Sockets.Config().HeartbeatInterval,
 		PingTimeout:  c.Sockets.Config().HeartbeatTimeout,
 		MaxPayload:   c.Sockets.Config().ReadLimit,
+		QueueBytes:   min(ownBytes, c.Sockets.Config().QueueBytes),
 		MaxSessions:  math.MaxInt, // Admit limits them
 		Node:         h.engine.Store().Origin().String(),
 		Forward:      c.Forward,

@@ -114,8 +114,8 @@ func (c *Conn) pushed(v verdict) {
 	}
 }
 
-// Drained waits until at most half of the queue's bound is in use. It returns an error if
-// ctx or the connection ends first.
+// Drained waits until at most half of the queue's bound, and at most 512 KiB, is in use. It returns
+// an error if ctx or the connection ends first.
 func (c *Conn) Drained(ctx context.Context) error {
 	select {
 	case <-c.box.whenDrained():

@@ -13,6 +13,10 @@ const controlSlack = 2 * (2 + maxControlPayload + frameOverhead)
 // the next small frame would evict a client that is reading a large response.
 const largeFrame = 512 << 10
 
+// drainedBytes is the most that an outbox holds when it counts as drained, however large its bound. Those
+// who wait for that add frames that no other connection shares.
+const drainedBytes = 512 << 10
+
 // verdict is the result of pushing a frame, and says what the caller must do.
 type verdict uint8
 
@@ -195,7 +199,7 @@ func (b *outbox) wroteLocked(n int) (frames int, more bool) {
 	}
 	frames = b.advanceLocked(n)
 	b.inFlight = 0
-	if b.bytes <= b.bound/2 {
+	if b.bytes <= min(b.bound/2, drainedBytes) {
 		b.notifyDrainedLocked()
 	}
 	if b.frames.frames > 0 || b.ping || b.pong != nil {
@@ -219,7 +223,7 @@ func (b *outbox) queuedBytes() int {
 func (b *outbox) whenDrained() <-chan struct{} {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	if b.closing || b.dead || b.bytes <= b.bound/2 {
+	if b.closing || b.dead || b.bytes <= min(b.bound/2, drainedBytes) {
 		return closedChan
 	}
 	if b.drained == nil {
