@@ -86,6 +86,28 @@ func TestLargeFramesCountAsSeveral(t *testing.T) {
 			_, _, err := n.Post(bg, c.session.Identity(), engine.NewMessage{Room: m.Room, Body: "x" + strings.Repeat("\x01", 16000)})
 			return errors.Join(n.Allow(m.User), err)
 		},
+		"changes of a room": func(n *node, c *client, m engine.Message, i int) error {
+			data := engine.AppData(fmt.Sprintf(`"%d%s"`, i, strings.Repeat("x", 4000)))
+			change := engine.RoomChange{Title: new(fmt.Sprint(i)), Topic: new(fmt.Sprint(i, strings.Repeat("🍵", 990))), Data: data}
+			_, _, err := n.UpdateRoom(bg, c.session.Identity(), m.Room, change)
+			return errors.Join(n.Allow(m.User), err)
+		},
+		"streams in small parts": func(n *node, c *client, m engine.Message, i int) error {
+			who := c.session.Identity()
+			stream, _, err := n.Post(bg, who, engine.NewMessage{Room: m.Room, Stream: true})
+			for range 16 {
+				if err == nil {
+					_, err = n.Append(bg, who, m.Room, stream.ID, strings.Repeat("\x01", 1000), nil)
+				}
+			}
+			if err == nil && i > 5 {
+				return errors.New("more than 600 KB were accepted")
+			}
+			if err == nil {
+				_, err = n.Delete(bg, who, m.Room, stream.ID)
+			}
+			return err
+		},
 		"edits": func(n *node, c *client, m engine.Message, i int) error {
 			_, _, err := n.Edit(bg, c.session.Identity(), m.Room, m.ID, fmt.Sprint(i, strings.Repeat("x", 16000)))
 			return errors.Join(n.Allow(m.User), err)
@@ -93,7 +115,7 @@ func TestLargeFramesCountAsSeveral(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			n := openNode(t, func(c *engine.Config) { c.UserRate, c.Now = rate, func() time.Time { return now } })
-			ada, bob := n.user("ada"), n.user("bob")
+			bob, ada := n.user("bob"), n.user("ada")
 			m := n.post(ada, n.room("hall", ada, bob), "hello")
 			sender, reader := n.connect(ada, ""), n.connect(bob, "")
 			var err error

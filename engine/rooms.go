@@ -211,6 +211,9 @@ func (e *Engine) UpdateRoom(ctx context.Context, who *Identity, room ID, c RoomC
 	if err == nil {
 		c, err = checkedChange(c)
 	}
+	if err == nil {
+		err = e.chargeRoom(who, r, c)
+	}
 	if err != nil {
 		return RoomView{}, Receipt{}, err
 	}

@@ -71,7 +71,8 @@ var (
 type stream struct {
 	id, room, author ID
 	appends          *rate.Limiter
-	until            time.Time // zero: it stays open as long as it is written
+	appended         atomic.Int64 // bytes of JSON that this node has charged for
+	until            time.Time    // zero: it stays open as long as it is written
 
 	// Guarded by streams.mu.
 	text      []byte        // only grows, so slices of it stay valid

@@ -134,6 +134,9 @@ func (e *Engine) Append(ctx context.Context, who *Identity, room, id ID, text st
 	if err == nil {
 		err = e.streams.await(ctx, st, offset)
 	}
+	if err == nil {
+		err = e.chargeAppend(who, st, text)
+	}
 	if err != nil {
 		return 0, err
 	}
