@@ -28,7 +28,7 @@ type reactorLister interface {
 
 // listedReactions bounds what the committer reads for one notice. Beyond it a blocked user's reaction
 // may be part of a frame's count.
-const listedReactions = 256
+const listedReactions = 64
 
 // addReactors notes in deliveries which users their counts of reactions include.
 func (e *Engine) addReactors(ds []delivery) (err error) {
@@ -37,7 +37,7 @@ func (e *Engine) addReactors(ds []delivery) (err error) {
 		var users map[string][]ID
 		switch n := ds[i].notice.(type) {
 		case *ReactionNotice:
-			if n.Count > 1 || n.Count == 1 && n.Remove {
+			if n.Count <= listedReactions && (n.Count > 1 || n.Count == 1 && n.Remove) {
 				users, err = store.ReactionUsers(n.Room, n.ID, listedReactions)
 				ds[i].counted = map[string][]ID{n.Emoji: users[n.Emoji]}
 			}
