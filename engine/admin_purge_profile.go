@@ -67,6 +67,9 @@ func (e *Engine) clearRoom(ctx context.Context, who *Identity, set roomTexts) (R
 		if set.topic {
 			c.Topic = new("")
 		}
+		if set.name && !moderated && len(r.Data) > 0 { // nobody is left who could have set it, or can remove it
+			c.Data = "null"
+		}
 		if err := e.changeRoom(b, who.User, r, c); err != nil || !set.avatar {
 			return err
 		}

@@ -42,7 +42,8 @@ func (e *Engine) admitAudit(b *batch, entry *AuditEntry) (refill Time, err error
 	if wait := used - auditPeriod; wait > 0 {
 		return 0, &Error{
 			Code: CodeConflict, RetryAfter: wait,
-			Message: fmt.Sprintf("you may do this %d times a day: try again in %s, or ask an administrator", rate, (wait + time.Second - 1).Truncate(time.Second)),
+			Message: fmt.Sprintf("you have reached the limit of %d times a day for %s, in all rooms together: try again in %s, or ask an administrator",
+				rate, entry.Action, (wait + time.Second - 1).Truncate(time.Second)),
 		}
 	}
 	return Time(now.Add(used).UnixMilli()), nil

@@ -31,8 +31,10 @@ var Feature = feature.Feature{
 		Method: "POST", Path: "/admin/bans/purge", Command: "ban-and-delete",
 		Help:    "Also removes their reactions, display name, avatar and memberships, and the titles, topics and avatars that they gave to rooms. What is left after a few seconds, the server deletes in the background.",
 		Samples: []string{"mallory --reason spam --revoke-invite --yes"}, Example: `{"user":"{user}"}`,
-		Confirm: func(in map[string]any) string { return fmt.Sprintf("ban %s and delete all their messages", in["user"]) },
-		Errors:  conflict, Handler: feature.Handle(banAndPurge),
+		Confirm: func(in map[string]any) string {
+			return fmt.Sprintf("ban %s and permanently delete all their messages, reactions, memberships and room titles", in["user"])
+		},
+		Errors: conflict, Handler: feature.Handle(banAndPurge),
 	}, {
 		ID: "getRights", Summary: "What you may do outside of rooms",
 		Method: "GET", Path: "/me/rights", Frame: "rights", Handler: feature.Handle(serverRights),

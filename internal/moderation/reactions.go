@@ -2,6 +2,7 @@ package moderation
 
 import (
 	"context"
+	"slices"
 
 	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
@@ -21,7 +22,10 @@ func removeReactions(ctx context.Context, c *feature.Call, in ReactionRemoval) (
 	if _, err := c.Engine.Authorize(who, c.Room, engine.RightDelete); err != nil {
 		return none, err
 	}
-	_, err = c.Engine.Store().Message(c.Room, c.Message, engine.ID{})
+	m, err := c.Engine.Store().Message(c.Room, c.Message, engine.ID{})
+	if err == nil && in.Emoji != "" && !slices.ContainsFunc(m.Reactions, func(r engine.ReactionCount) bool { return r.Emoji == in.Emoji }) {
+		err = c.Engine.CheckReaction(in.Emoji) // a name such as "smile" would match nothing
+	}
 	var user engine.User
 	switch {
 	case err != nil:
