@@ -217,6 +217,9 @@ func (w *appWalk) run() []string {
 		s.call(1, fields{"type": typePing})
 		s.mu.Lock()
 		for _, f := range s.frames {
+			if f["type"] == "block_changed" {
+				delete(f, "id") // the customer has sent it; see withoutOwnBlocks
+			}
 			if f["ref"] == nil && f["user"] != w.customer.ID.String() && !strings.Contains(fmt.Sprint(f), "hi @") {
 				w.inspect("a notice", w.json(f))
 			}
