@@ -84,9 +84,10 @@ func (s *observedSite) run(seed int) {
 	h.log = append(h.log, fmt.Sprintf("-observer.seed %d -observer.histories 1 -observer.nodes %d", seed, len(s.nodes)))
 	h.begin()
 	defer h.disconnect()
-	for range 2 {
+	rounds := pick(h, []int{1, 1, 2}) // a second round meets the caches that the first has filled
+	for range rounds {
 		h.receiver.hold()
-		for range 8 + h.rng.IntN(12) {
+		for range (12 + h.rng.IntN(20)) / rounds {
 			h.step()
 		}
 		h.now++
