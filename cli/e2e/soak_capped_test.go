@@ -51,6 +51,9 @@ type capped struct {
 // from one, and the test checks the peak of its resident memory.
 func TestSoakCapped(t *testing.T) {
 	testenv.Long(t, "abuses a node with limited memory")
+	if underRace() {
+		t.Skip("the race detector multiplies the node's memory and time: run make check-soak")
+	}
 	t.Setenv("GOMEMLIMIT", cappedSoftLimit)
 	s := &capped{soak: newSoak(t), http: &http.Client{Transport: &http.Transport{MaxIdleConnsPerHost: 32}, Timeout: time.Minute}}
 	defer s.http.CloseIdleConnections()
@@ -98,7 +101,7 @@ func TestSoakCapped(t *testing.T) {
 	all.Wait()
 
 	peak := s.peakMiB()
-	if t.Logf("the node's resident memory was at most %d MiB", peak); peak > cappedMiB && !underRace() {
+	if t.Logf("the node's resident memory was at most %d MiB", peak); peak > cappedMiB {
 		t.Errorf("that is more than %d MiB", cappedMiB)
 	}
 	s.checkNeighbours()
