@@ -61,7 +61,7 @@ func TestReleasedStorage(t *testing.T) {
 			if commit != "cbf9f0a" { // which has no threads
 				w.ClickOn(`document.querySelector("[data-testid=replies]")`)
 				w.Run(chromedp.SendKeys(chromedp.CSS(threadComposer), "unsent aside"), browsertest.Enter)
-				w.Click("Close the thread")
+				w.Click(map[string]string{"91a9be7": "Close the thread", "7221f90": "Close thread"}[commit])
 				want, count = append(want, "unsent aside"), "2 replies"
 			}
 			w.Say("unsent one")
