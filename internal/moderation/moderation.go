@@ -69,7 +69,7 @@ var Feature = feature.Feature{
 	}, {
 		ID: "removeReactions", Summary: "Remove other users' reactions to a message",
 		Method: "POST", Path: "/rooms/{room}/messages/{id}/remove-reactions", Frame: "remove_reactions", Command: "remove-reactions",
-		Samples: []string{sampleID + " --emoji 🤡", sampleID + " --user mallory"}, Example: `{"emoji":"🤡"}`,
+		Samples: []string{sampleID + " --emoji :clown:", sampleID + " --user mallory"}, Example: `{"emoji":"🤡"}`,
 		Audited: true, Handler: feature.Handle(removeReactions),
 	}, {
 		ID: "reportMessage", Summary: "Report a message. Administrators can then read it, also in a private or direct room",
