@@ -103,7 +103,7 @@ func (c *chat) onDisk() (n int64) {
 		if err == nil && !info.IsDir() && !strings.HasSuffix(path, recordSuffix) {
 			n += info.Size()
 		}
-		return err
+		return ignoreMissing(err) // claims and their directory are removed in the background
 	}))
 	return n
 }
