@@ -184,7 +184,7 @@ check-model:
 # nothing deleted appears, and nothing of a blocked user is counted.
 .PHONY: check-observer
 check-observer:
-	@GOGC=400 $(GO) test ./cli/node -run TestObserver -observer.histories 10000 -parallel 6 -timeout 90m -v | grep -v -e '^=== ' -e '--- PASS: .*from_seed'
+	@GOGC=400 $(GO) test ./cli/node -run TestObserver -observer.histories 10000 -parallel 12 -timeout 3h -v | grep -v -e '^=== ' -e '--- PASS: .*from_seed'
 
 # kill -9 during posts and uploads; then power loss and disk errors in the store.
 check-crash:

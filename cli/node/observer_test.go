@@ -29,10 +29,10 @@ import (
 //
 // A history is a random sequence of steps by four new users and an administrator, each on a random node
 // (observer_steps_test.go). Every text that a step writes has a unique marker, and a model knows which
-// markers are current and who may see them. Whatever a node sends is searched for markers, whatever its
-// format, so a new field needs no new check (observer_judge_test.go). At the end of a history, and
-// sometimes in its middle, users read everything (observer_reads_test.go). Some are connected throughout.
-// Webhooks and pushes are held back until then, so that they have a backlog.
+// markers are current and who may see them (observer_model_test.go). Whatever a node sends is searched for
+// markers, whatever its format, so a new field needs no new check (observer_judge_test.go). At the end of
+// a history, and sometimes in its middle, users read everything (observer_reads_test.go). Some are
+// connected throughout. Webhooks and pushes are held back until then, so that they have a backlog.
 //
 // Each step follows the one before on all nodes. The models in package cluster cover concurrent steps.
 
