@@ -73,11 +73,10 @@ func (h *hub) near(s *Session, from Position) bool {
 // bytes of frames: some bodies grow sixfold when they are encoded.
 const attachBytes = 256 << 10
 
-// missedLocked returns what of the ring a session has not had. It is not ok if
-// that is more than attachBytes, if any of it is obsolete (hub_revisions.go), or if the
-// session has had something that came to this node after what it has not had, from
-// another node: the ring's notices tell what was so when they were published, and
-// would take the client back. The log is told as of now.
+// missedLocked returns the entries of the ring that a session has missed. ok is false if they exceed
+// attachBytes, if any is obsolete (hub_revisions.go), or if another node has already sent the session
+// an event that arrived here after them. The ring has the state at the time of each event, so it would
+// undo that event for the client. The session then reads the log, which yields the present state.
 //
 // The ring lacks nothing between base and position. So as many of its entries
 // are missed as position is ahead of from, and all is well if they are its last.

@@ -151,8 +151,8 @@ func timeFor(size int) time.Duration {
 	return grace + time.Duration(size)*time.Second/slowestRate
 }
 
-// Read calls read until there is room for its result, and holds that room. If read is told that the
-// request has waited, it must check the caller's rights again.
+// Read calls read until there is room for its result, and holds that room. If waited is true,
+// read must check the caller's rights again.
 func Read[T any](ctx context.Context, b *Budget, user engine.ID, read func(waited bool) (result T, size int, err error)) (none T, _ *Hold, _ error) {
 	var held *Hold
 	defer func() { held.Release() }() // also if read panics
