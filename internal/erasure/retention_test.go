@@ -3,6 +3,7 @@ package erasure
 import (
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/klatch-chat/klatch/engine"
@@ -204,6 +205,7 @@ func TestDeletedRoomsExpire(t *testing.T) {
 		for _, room := range []engine.ID{n.room, gone, held} {
 			n.post(room)
 		}
+		synctest.Wait() // the new retention starts a pass, which must not see the room between deletion and hold
 		for _, room := range []engine.ID{gone, held} {
 			_, err := n.DeleteRoom(t.Context(), n.ann, room)
 			n.must(err)
