@@ -123,11 +123,8 @@ check-release:
 
 .PHONY: check-api check-model check-crash check-flips check-history check-queries check-stale check-growth check-load check-soak check-nemesis check-recovery bench-compare bench-guard bench-peers bin/compare fuzz
 
-# Exported Go names of the released commits that no longer work as they did: prints
-# them, and fails if there are any. A name that moves leaves a deprecated alias; apidiff
-# calls a type changed that has one, so cli/released_test.go checks what is in it.
+# The released commits, oldest first.
 RELEASED := cbf9f0a 91a9be7 7221f90
-APIDIFF := golang.org/x/exp/cmd/apidiff@v0.0.0-20261211212107-2c960c75c82f
 
 .PHONY: have-releases
 have-releases:
@@ -137,22 +134,23 @@ have-releases:
 		exit 1
 	done
 
+# Writes the list of the public Go API, and the facade in package engine. A test fails when either is stale.
+.PHONY: api
+api:
+	@$(GO) run ./internal/apilist update
+
+# Prints the exported Go names of the released commits that the list no longer has as they were.
 check-api: have-releases
 	@export $(SETTINGS)
 	old=$$(mktemp -d)
 	trap 'rm -rf "$$old"' EXIT
-	GOBIN=$$old go install $(APIDIFF)
-	failed=0
+	go build -o "$$old/apilist" ./internal/apilist
 	for commit in $(RELEASED); do
 		mkdir "$$old/$$commit"
 		git archive $$commit | tar -x -C "$$old/$$commit"
 		rm -rf "$$old/$$commit/bench/peers" # a program, which nobody can import, and slow to compile
-		(cd "$$old/$$commit" && "$$old/apidiff" -m -w "$$old/api" github.com/klatch-chat/klatch)
-		broken=$$("$$old/apidiff" -m -incompatible "$$old/api" github.com/klatch-chat/klatch |
-			sed -E -e '/changed from ([A-Za-z]+) to github.com\/klatch-chat\/klatch\/[a-z/]+\.\1$$/d')
-		[ -z "$$broken" ] || { printf 'since %s:\n%s\n' $$commit "$$broken" >&2; failed=1; }
+		"$$old/apilist" released "$$old/$$commit" || { echo "since $$commit" >&2; exit 1; }
 	done
-	exit $$failed
 
 # A cluster whose nodes change one by one from each released binary to this one, and back.
 .PHONY: check-upgrade

@@ -13,8 +13,7 @@ import (
 	"github.com/klatch-chat/klatch/engine"
 )
 
-// What package cli had when it was released. That this compiles is the test:
-// make check-api cannot see into a type that has moved to another package.
+// What package cli had when it was released. That this compiles is the test.
 var (
 	_ func(args []string, stdout, stderr io.Writer) int                       = cli.Main
 	_ func(args, environ []string) (shownArgs []string, fullEnviron []string) = cli.HideSecrets

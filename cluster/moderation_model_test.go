@@ -12,8 +12,9 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/core"
 	"github.com/klatch-chat/klatch/internal/feature"
-	"github.com/klatch-chat/klatch/internal/moderation"
+	"github.com/klatch-chat/klatch/internal/features/moderation"
 	"github.com/klatch-chat/klatch/internal/testenv"
 )
 
@@ -21,7 +22,7 @@ import (
 func (n *node) moderate(who *engine.Identity, id string, room, message engine.ID, input string) (any, error) {
 	ops := moderation.Feature.Operations
 	op := ops[slices.IndexFunc(ops, func(op feature.Operation) bool { return op.ID == id })]
-	call := &feature.Call{Engine: n.Engine, Who: who, Room: room, Message: message, Admin: who.Operator}
+	call := &feature.Call{Engine: (*core.Engine)(n.Engine), Who: who, Room: room, Message: message, Admin: who.Operator}
 	return op.Serve(n.t.Context(), call, func(into any) error { return json.Unmarshal([]byte(input), into) })
 }
 

@@ -1,356 +1,56 @@
+// Package engine is the chat itself: users, rooms, messages and sessions. Open starts an Engine on a
+// Store, such as that of package storage. Packages api and realtime serve it over REST and WebSocket,
+// and package klatch wires all of them for a program that embeds a whole node.
+//
+// # Guarantees
+//
+//   - A write that has returned is synced, here and wherever its Receipt says. After an error it may have
+//     taken effect or not: repeat a post with its nonce.
+//   - A session that connects with a cursor of any node receives every event of its rooms since then, at
+//     least once, or it receives Reset.
+//   - WaitFor holds a request back until the node has applied a position.
+//   - Nothing waits for the reader of a session, and all queues are bounded in bytes.
+//
+// docs/architecture.md has them all.
+//
+// # A facade
+//
+// This package has the released API and no logic: its types are aliases, and its functions call packages
+// below internal. The comment of each type shows its fields and methods. New features add nothing here;
+// they are routes, frames and commands.
 package engine
 
 import (
-	"context"
-	"crypto/ed25519"
-	"crypto/rand"
-	"errors"
-	"fmt"
-	"io"
-	"log/slog"
-	"net/netip"
-	"sync"
-	"sync/atomic"
-	"time"
+	"cmp"
+
+	"github.com/klatch-chat/klatch/internal/core"
 )
-
-// Registration says who may create an account.
-type Registration string
-
-// The modes of registration. The first administrator's invite works in all of them.
-const (
-	RegistrationOpen   Registration = "open"
-	RegistrationInvite Registration = "invite"
-	RegistrationClosed Registration = "closed"
-)
-
-// Config configures an engine. Store is required; everything else has a default.
-type Config struct {
-	Store  Store
-	Peers  Peers // nil: the node is not part of a cluster
-	Logger *slog.Logger
-	Now    func() time.Time
-	Rand   io.Reader
-	// Uploads are the files that messages may show; nil: none.
-	Uploads Uploads
-	// AdmitFiles may refuse a post because of its files, such as for a quota. It may block. Nil: none
-	// is refused.
-	AdmitFiles func(user ID, files []Attachment) error
-	// Attached is called with the files of each new message, of all nodes, once it is on stable
-	// storage, and without files when the node has taken a snapshot, which may name any. It must
-	// not block; nil: nobody copies files.
-	Attached func(files []StoredFile, from Origin)
-	// PostedUploads is called like Attached with the uploads of each new message. Of a message that
-	// has been erased only their IDs are known.
-	PostedUploads func([]Attachment)
-	// BeforePost returns the body to store for a post, whose ID is zero, or an edit; nil: the
-	// author's. An Error with CodeForbidden rejects it, and the author sees its Message. Any other
-	// error is internal. It runs concurrently, outside the committer, for at most five seconds.
-	BeforePost func(context.Context, MessageDetails) (body string, err error)
-
-	Registration  Registration  // open
-	Password      PasswordCost  // DefaultPasswordCost
-	TokenLifetime time.Duration // 30 days
-	// External verifies tokens of another backend; nil: none are accepted. The engine
-	// may cache an accepted token for a minute, but never past Expires.
-	External func(token string) (ExternalUser, error)
-
-	// AppMode is for chat inside another app. Users see only the people with whom they share a
-	// room; only administrators and the tokens of External create rooms, change membership and set
-	// names. There are no default rooms, and open registration counts as RegistrationInvite. All
-	// nodes of a cluster need the same setting.
-	AppMode bool
-
-	// Addresses that, like those of loopback, only a ban of exactly that address refuses.
-	TrustedProxies []netip.Prefix
-
-	UserRate   Rate // frames and unsafe requests of one user; zero means no limit
-	MaxMessage int  // bytes of a body, 16 KiB
-
-	// A client that is more events behind than this receives Reset, because reloading is cheaper.
-	ResumeLimit uint64 // 100,000
-
-	// Ready announces these to clients; the connections enforce them.
-	HeartbeatInterval, HeartbeatTimeout time.Duration // 25 s, 20 s
-}
-
-// WaitLimit bounds how long a request may wait for a position (I8).
-const WaitLimit = 2 * time.Second
-
-// withDefaults sets defaults and validates the rest.
-func (c Config) withDefaults() (Config, error) {
-	if c.Store == nil {
-		return c, errors.New("engine: a Store is required")
-	}
-	if _, ok := c.Store.(NameHistory); c.AppMode && !ok {
-		return c, errors.New("engine: AppMode needs a Store that implements NameHistory")
-	}
-	if c.Logger == nil {
-		c.Logger = slog.New(slog.DiscardHandler)
-	}
-	if c.Now == nil {
-		c.Now = time.Now
-	}
-	if c.Rand == nil {
-		c.Rand = rand.Reader
-	}
-	if c.Registration == "" {
-		c.Registration = RegistrationOpen
-	}
-	if c.Password == (PasswordCost{}) {
-		c.Password = DefaultPasswordCost
-	}
-	if c.TokenLifetime == 0 {
-		c.TokenLifetime = 30 * 24 * time.Hour
-	}
-	if c.MaxMessage == 0 {
-		c.MaxMessage = 16 << 10
-	}
-	if c.ResumeLimit == 0 {
-		c.ResumeLimit = 100_000
-	}
-	if c.HeartbeatInterval == 0 {
-		c.HeartbeatInterval = 25 * time.Second
-	}
-	if c.HeartbeatTimeout == 0 {
-		c.HeartbeatTimeout = 20 * time.Second
-	}
-	return c, c.Registration.check()
-}
 
 // Engine is the chat of one node. Its methods may be called from any goroutine.
-type Engine struct {
-	// Fixed after Open.
-	cfg        Config
-	store      Store
-	history    NameHistory
-	log        *slog.Logger
-	now        func() time.Time
-	clock      *Clock
-	key        ed25519.PrivateKey
-	recordKey  recordKey
-	passwords  *passwords
-	verdicts   *verdicts[verdict]
-	vouched    *verdicts[vouchEntry]
-	userRate   *Limiter[ID]
-	signalRate *Limiter[ID]
-	tokenRate  *Limiter[ID] // of tokens with a rate of their own
-	bans       *bans
-	hub        *hub
-	committer  *committer
-	presence   *presence
-	markers    *markers
-	streams    *streams
-	consumers  consumers
-	people     people
-	allowance  roomAllowance
-	recent     *logIndex
-	replays    chan struct{} // holds one value for each session that is reading the log
-	listing    listing
-	floors     floors
-	unproven   chan struct{} // holds one value for each token that waits for its key
-	purgeTime  time.Duration // purgeTime, except in tests
-
-	tuned  atomic.Pointer[tuned]
-	writer atomic.Uint64 // an Origin: see Writer
-
-	recordNotices sync.Map // RecordNotice, by the name of its type
-	watchers      recordWatchers
-
-	commits                       *commitStats
-	conflicts, hidden             atomic.Uint64
-	resumed, resets, replayed     atomic.Uint64
-	refused, ambiguous, postdated logThrottle // for external tokens
-	draining                      atomic.Bool
-	closeOnce                     sync.Once
-}
-
-// replaysAtOnce bounds how many sessions read the log at the same time.
-const replaysAtOnce = 32
+type Engine core.Engine
 
 // Open starts an engine on a store. Close the engine before the store.
 func Open(cfg Config) (*Engine, error) {
-	cfg, err := cfg.withDefaults()
-	if err != nil {
-		return nil, err
-	}
-	e := &Engine{
-		cfg: cfg, store: cfg.Store, history: historyOf(cfg.Store), log: cfg.Logger, now: cfg.Now,
-		clock:      NewClock(cfg.Now),
-		verdicts:   newVerdicts[verdict](),
-		vouched:    newVerdicts[vouchEntry](),
-		userRate:   NewLimiter[ID](cfg.UserRate, cfg.Now),
-		signalRate: NewLimiter[ID](signalRate(cfg.UserRate), cfg.Now),
-		tokenRate:  NewLimiter[ID](Rate{}, cfg.Now),
-		commits:    newCommitStats(),
-		replays:    make(chan struct{}, replaysAtOnce),
-		listing:    newListing(),
-		unproven:   make(chan struct{}, unprovenAtOnce),
-
-		purgeTime: purgeTime,
-	}
-	e.tuned.Store(newTuned(Tuning{Registration: cfg.Registration, External: cfg.External, UserRate: cfg.UserRate, TrustedProxies: cfg.TrustedProxies}))
-	if e.passwords, err = newPasswords(cfg.Password, cfg.Rand); err != nil {
-		return nil, err
-	}
-	if names := missingInterfaces(e.store); names != nil {
-		e.log.Warn("the store lacks optional interfaces, so some features do not work", "interfaces", names)
-	}
-	rand.Read(e.recordKey[:])
-	if err := e.loadWriter(); err != nil {
-		return nil, fmt.Errorf("read the origin that the node writes under: %w", err)
-	}
-	if err := e.loadFloors(); err != nil {
-		return nil, fmt.Errorf("read the floors of positions: %w", err)
-	}
-	if err := e.observeLog(); err != nil {
-		return nil, fmt.Errorf("read the last stamps: %w", err)
-	}
-	e.reportDates()
-	if err := e.reportReserved(); err != nil {
-		return nil, fmt.Errorf("look for reserved names: %w", err)
-	}
-	if cfg.AppMode {
-		if err := e.reportDefaultRooms(); err != nil {
-			return nil, fmt.Errorf("look for default rooms: %w", err)
-		}
-	}
-	e.bans = newBans(cfg.Now, cfg.TrustedProxies)
-	if err := e.bans.load(e.store); err != nil {
-		return nil, fmt.Errorf("read the bans: %w", err)
-	}
-	e.hub, e.streams = newHub(e), newStreams(e)
-	e.markers = newMarkers(e)
-	e.recent = newLogIndex(e.store, e.large, cfg.ResumeLimit)
-	if err := e.recent.load(); err != nil {
-		return nil, fmt.Errorf("index the log: %w", err)
-	}
-	e.presence = newPresence(e)
-	e.committer = newCommitter(e.store, e.Writer(), e.clock, e.commits, cfg.Peers, e.publish)
-	e.committer.appMode = cfg.AppMode
-	if err = e.loadKey(); err != nil {
-		err = fmt.Errorf("load the node's key: %w", err)
-	} else if err = e.streams.load(); err != nil {
-		err = fmt.Errorf("read the open streams: %w", err)
-	}
-	if err != nil {
-		e.streams.close()
-		e.committer.close()
-		e.presence.close()
-		return nil, err
-	}
-	go e.markers.run()
-	if s, ok := e.store.(Searcher); ok {
-		s.Index()
-	}
-	return e, nil
+	cfg.Password = cmp.Or(cfg.Password, DefaultPasswordCost) // programs may have changed this variable
+	e, err := core.Open(cfg)
+	return (*Engine)(e), err
 }
 
-// observeLog moves the clock past every event that the node has. Stamps rise with seq, so
-// the last event of each origin is enough.
-func (e *Engine) observeLog() error {
-	for origin, seq := range e.store.Position().All() {
-		for entry, err := range e.store.Events(origin, seq-1, seq) {
-			if err != nil {
-				return err
-			}
-			e.clock.Observe(entry.Stamp)
-		}
-	}
-	return nil
-}
+// Store returns Config.Store, for queries that need no rights.
+func (e *Engine) Store() Store { return (*core.Engine)(e).Config().Store }
 
-// Newest returns the latest stamp that this node has given or seen. New events are dated after it.
-func (e *Engine) Newest() Stamp { return e.clock.Last() }
+// RecordType describes the records whose values are a T, in JSON. A record is a small replicated value
+// of the server, a user, a room or a message, and is deleted with its owner.
+//
+//	type RecordType[T any] struct {
+//		Name   string // is stored, so it never changes
+//		Limit  int    // the most records that an owner may have, with its messages; zero: no limit
+//		Secret bool   // encrypts the values in the log, and leaves them out of exports
+//	}
+type RecordType[T any] core.RecordType[T]
 
-// datedAhead is how far events may be ahead of the clock before the node says so.
-const datedAhead = 10 * time.Second
-
-// reportDates logs if the newest event is dated ahead of this machine's clock.
-func (e *Engine) reportDates() {
-	if ahead := e.Newest().Time().Std().Sub(e.now()); ahead > datedAhead {
-		e.log.Warn("the newest event is dated ahead of the system clock, and so are new messages until the clock catches up", "ahead", ahead.Round(time.Second))
-	}
-}
-
-const nodeKeyName = "node-key"
-
-// loadKey reads the node's signing key, or makes one and publishes its public half.
-func (e *Engine) loadKey() error {
-	seed, err := e.store.Local(nodeKeyName)
-	if errors.Is(err, ErrNotFound) {
-		if err := e.noteImported(); err != nil {
-			return err
-		}
-		seed = make([]byte, ed25519.SeedSize)
-		if _, err := io.ReadFull(e.cfg.Rand, seed); err != nil {
-			return err
-		}
-		err = e.store.SetLocal(nodeKeyName, seed)
-	}
-	if err != nil {
-		return err
-	}
-	if len(seed) != ed25519.SeedSize {
-		return fmt.Errorf("the stored key has %d bytes", len(seed))
-	}
-	e.key = ed25519.NewKeyFromSeed(seed)
-	if _, err := e.store.NodeKey(e.store.Origin()); !errors.Is(err, ErrNotFound) {
-		return err
-	}
-	key := &NodeKey{Public: e.key.Public().(ed25519.PublicKey)}
-	_, err = e.await(context.Background(), write{size: writeOverhead, internal: true, prepare: func(b *batch) error {
-		return b.append(&Event{Kind: KindNodeKey, Payload: key})
-	}})
-	return err
-}
-
-// publish is called by the committer for every durable batch.
-func (e *Engine) publish(events []committed, pos Position) {
-	for _, ev := range events {
-		e.noteConflicts(ev)
-		e.noteBan(ev)
-		e.evictBanned(ev)
-		e.recent.add(ev)
-		e.notePeople(ev)
-		e.noteFiles(ev)
-		e.streams.noteEnd(ev)
-		e.watchers.note(ev.Event)
-	}
-	e.hub.publish(events, pos)
-	for _, ev := range events {
-		e.streams.noteStart(ev)
-		e.noteReply(ev)
-	}
-	e.consumers.wake()
-}
-
-// Store returns the store, for queries that need no rights.
-func (e *Engine) Store() Store { return e.store }
-
-// Position returns what this node has published. Every query sees at least that.
-func (e *Engine) Position() Position {
-	p := e.hub.current()
-	p.proof = proof{} // that is for cursors
-	return p
-}
-
-// WaitFor returns once the node has applied p. After WaitLimit it returns ErrNotCaughtUp
-// (I8).
-func (e *Engine) WaitFor(ctx context.Context, p Position) error {
-	ctx, cancel := context.WithTimeout(ctx, WaitLimit)
-	defer cancel()
-	return e.hub.waitFor(ctx, p)
-}
-
-// MaxMessage returns the maximum size of a message's body in bytes.
-func (e *Engine) MaxMessage() int { return e.cfg.MaxMessage }
-
-// Registration returns who may create an account.
-func (e *Engine) Registration() Registration {
-	r := e.Tuning().Registration
-	if e.cfg.AppMode && r == RegistrationOpen { // a stranger could choose any name, and find out which are taken
-		return RegistrationInvite
-	}
-	return r
+// Watch returns a channel that receives a value after records of this type may have changed, on this
+// node or another. Several changes may cause only one value. stop ends the watch.
+func (t RecordType[T]) Watch(e *Engine) (changed <-chan struct{}, stop func()) {
+	return core.RecordType[T](t).Watch((*core.Engine)(e))
 }

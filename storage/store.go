@@ -10,6 +10,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/sstable"
 
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/core"
 )
 
 // Store is an engine.Store on Pebble.
@@ -70,14 +71,8 @@ type Store struct {
 }
 
 var (
-	_ engine.Store      = (*Store)(nil)
-	_ engine.RoomFinder = (*Store)(nil)
-	_ engine.Blocklist  = (*Store)(nil)
-	_ engine.Defaults   = (*Store)(nil)
-	_ engine.Names      = (*Store)(nil)
-
-	_ engine.InviteCounter = (*Store)(nil)
-	_ engine.InviteCounter = (*Tx)(nil)
+	_ core.FullStore = (*Store)(nil)
+	_ core.FullTx    = (*Tx)(nil)
 )
 
 // heads is what the committer keeps in memory about the log and the views.

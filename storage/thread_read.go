@@ -7,8 +7,6 @@ import (
 	"github.com/klatch-chat/klatch/engine"
 )
 
-var _ engine.Threads = (*Store)(nil)
-
 // scanThreads calls fn for the keys of the thread index that have one more ID after a prefix.
 func (s *Store) scanThreads(prefix []byte, fn func(last engine.ID, value []byte)) error {
 	it, err := s.iter(prefix)

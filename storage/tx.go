@@ -50,12 +50,6 @@ type mark struct {
 	stamp engine.Stamp
 }
 
-var (
-	_ engine.Tx         = (*Tx)(nil)
-	_ engine.PostReader = (*Tx)(nil)
-	_ engine.RoomFinder = (*Tx)(nil)
-)
-
 func newTx(s *Store, base heads) *Tx {
 	return &Tx{
 		s:           s,

@@ -8,7 +8,7 @@ import (
 	"github.com/klatch-chat/klatch/engine"
 )
 
-// The data of a room, and the changed data of a message, are records (engine/app_data.go). Reading
+// The data of a room, and the changed data of a message, are records (internal/core/app_data.go). Reading
 // them costs a look-up for each message, but only in rooms in which the data of any has changed.
 
 // aboutChangedData names the cache entry that says whether a room is one of those. Its tag is

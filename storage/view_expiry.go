@@ -12,7 +12,7 @@ import (
 // about them, and a post's log entry becomes a Skipped event. Events about such a message that arrive
 // later derive nothing. So the views are the same in any order, and no reader has to filter.
 //
-// The writer keeps each step small (engine/expiry.go). A node that receives a later step first, from
+// The writer keeps each step small (internal/core/expiry.go). A node that receives a later step first, from
 // another origin, removes more at once.
 //
 // Rejected: hiding messages at once and removing them later. Every reader would need a filter, and

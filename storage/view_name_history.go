@@ -7,9 +7,7 @@ import (
 )
 
 // Every name that a room has ever had stays in a register, with the user who gave it. The engine
-// needs that to keep a name from leading to another room unnoticed (engine/rooms_find.go).
-
-var _ engine.NameHistory = (*Store)(nil)
+// needs that to keep a name from leading to another room unnoticed (internal/core/rooms_find.go).
 
 // Cached answers that have no tag of their own. No kind of tag has these numbers.
 const (

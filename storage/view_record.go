@@ -11,7 +11,7 @@ import (
 	"github.com/klatch-chat/klatch/engine"
 )
 
-// A record (engine/records.go) is a register: the version, then the value. Its key is
+// A record (internal/core/records.go) is a register: the version, then the value. Its key is
 //
 //	k | owner | type 0 | key              of the server, a user or a room
 //	k | room  | type 1 | message | key    of a message
@@ -22,12 +22,6 @@ import (
 //
 // Deleting an owner deletes these keys, and events for a deleted owner write none. The views are
 // therefore the same in any order.
-
-var (
-	_ engine.RecordReader = (*Store)(nil)
-	_ engine.RecordReader = (*Tx)(nil)
-	_ engine.RecordPager  = (*Store)(nil)
-)
 
 const (
 	beforeKey     = "\x00"

@@ -17,12 +17,12 @@ import (
 	"github.com/klatch-chat/klatch/cli/control"
 	"github.com/klatch-chat/klatch/cli/terminal"
 	"github.com/klatch-chat/klatch/engine"
-	"github.com/klatch-chat/klatch/internal/erasure"
-	"github.com/klatch-chat/klatch/internal/importer"
-	"github.com/klatch-chat/klatch/internal/importer/archive"
-	"github.com/klatch-chat/klatch/internal/importer/mattermost"
-	"github.com/klatch-chat/klatch/internal/importer/record"
-	"github.com/klatch-chat/klatch/internal/importer/slack"
+	"github.com/klatch-chat/klatch/internal/features/erasure"
+	"github.com/klatch-chat/klatch/internal/features/importer"
+	"github.com/klatch-chat/klatch/internal/features/importer/archive"
+	"github.com/klatch-chat/klatch/internal/features/importer/mattermost"
+	"github.com/klatch-chat/klatch/internal/features/importer/record"
+	"github.com/klatch-chat/klatch/internal/features/importer/slack"
 	"github.com/klatch-chat/klatch/internal/outbound"
 )
 

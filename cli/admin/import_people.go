@@ -16,9 +16,9 @@ import (
 	"github.com/urfave/cli/v2"
 
 	"github.com/klatch-chat/klatch/cli/control"
-	"github.com/klatch-chat/klatch/internal/importer"
-	"github.com/klatch-chat/klatch/internal/importer/people"
-	"github.com/klatch-chat/klatch/internal/importer/record"
+	"github.com/klatch-chat/klatch/internal/features/importer"
+	"github.com/klatch-chat/klatch/internal/features/importer/people"
+	"github.com/klatch-chat/klatch/internal/features/importer/record"
 )
 
 const (

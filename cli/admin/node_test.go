@@ -11,7 +11,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/klatch-chat/klatch/internal/erasure"
+	"github.com/klatch-chat/klatch/internal/features/erasure"
 )
 
 // impostor is something that answers in the place of a node. What a real node

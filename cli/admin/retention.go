@@ -14,7 +14,7 @@ import (
 	"github.com/urfave/cli/v2"
 
 	"github.com/klatch-chat/klatch/cli/terminal"
-	"github.com/klatch-chat/klatch/internal/erasure"
+	"github.com/klatch-chat/klatch/internal/features/erasure"
 )
 
 const formatWarning = "change the store of every node to format 2, which older versions of klatch cannot open (only a backup from before leads back)"

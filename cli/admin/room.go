@@ -8,7 +8,7 @@ import (
 
 	"github.com/klatch-chat/klatch/cli/terminal"
 	"github.com/klatch-chat/klatch/engine"
-	"github.com/klatch-chat/klatch/internal/erasure"
+	"github.com/klatch-chat/klatch/internal/features/erasure"
 )
 
 func roomCommand() *cli.Command {

@@ -6,7 +6,8 @@ import (
 
 	"github.com/klatch-chat/klatch/cli/config"
 	"github.com/klatch-chat/klatch/engine"
-	"github.com/klatch-chat/klatch/internal/erasure"
+	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/internal/features/erasure"
 	"github.com/klatch-chat/klatch/storage"
 	"github.com/klatch-chat/klatch/storage/files"
 )
@@ -37,7 +38,7 @@ func (n *node) startErasure(c config.Config, e *engine.Engine, store *storage.St
 			return n.members.Erase(ctx, order)
 		})
 	}
-	n.erasure = erasure.Start(e, settings)
+	n.erasure = erasure.Start((*core.Engine)(e), settings)
 	n.close = append(n.close, n.erasure.Close)
 }
 

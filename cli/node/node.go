@@ -15,8 +15,8 @@ import (
 
 	"github.com/klatch-chat/klatch/cli/node/listen"
 	"github.com/klatch-chat/klatch/cli/systemd"
-	"github.com/klatch-chat/klatch/internal/erasure"
-	"github.com/klatch-chat/klatch/internal/push"
+	"github.com/klatch-chat/klatch/internal/features/erasure"
+	"github.com/klatch-chat/klatch/internal/features/push"
 	"github.com/klatch-chat/klatch/storage/files/bucket"
 )
 

@@ -7,14 +7,14 @@ import (
 	"strings"
 
 	"github.com/klatch-chat/klatch/cli/config"
-	"github.com/klatch-chat/klatch/engine"
-	"github.com/klatch-chat/klatch/internal/notify"
+	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/internal/features/notify"
+	"github.com/klatch-chat/klatch/internal/features/push"
 	"github.com/klatch-chat/klatch/internal/outbound"
-	"github.com/klatch-chat/klatch/internal/push"
 )
 
 // startNotifications starts Web Push, and returns the rule that it shares with webhooks.
-func (n *node) startNotifications(e *engine.Engine, c config.Config) *notify.Rule {
+func (n *node) startNotifications(e *core.Engine, c config.Config) *notify.Rule {
 	rule := notify.NewRule(e, c.NotifyDelay)
 	// Any user chooses an endpoint, so what administrators' webhooks may reach does not apply.
 	n.push = push.Start(e, rule, push.Config{Config: outbound.Config{Allow: c.PushAllow, UserAgent: userAgent()}, Contact: pushContact(c)}, n.log)

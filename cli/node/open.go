@@ -15,9 +15,10 @@ import (
 	"github.com/klatch-chat/klatch/cluster/jetstream"
 	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/engine/api"
-	"github.com/klatch-chat/klatch/internal/erasure"
-	"github.com/klatch-chat/klatch/internal/moderation"
-	"github.com/klatch-chat/klatch/internal/push"
+	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/internal/features/erasure"
+	"github.com/klatch-chat/klatch/internal/features/moderation"
+	"github.com/klatch-chat/klatch/internal/features/push"
 	"github.com/klatch-chat/klatch/storage"
 	"github.com/klatch-chat/klatch/storage/files"
 	"github.com/klatch-chat/klatch/web"
@@ -69,8 +70,8 @@ func (n *node) open(ctx context.Context, c config.Config) (err error) {
 	if err != nil {
 		return err
 	}
-	n.startWebhooks(e, n.startNotifications(e, c))
-	n.close = append(n.close, moderation.StartPurger(e, n.log))
+	n.startWebhooks((*core.Engine)(e), n.startNotifications((*core.Engine)(e), c))
+	n.close = append(n.close, moderation.StartPurger((*core.Engine)(e), n.log))
 	admission := newAdmission(c)
 	var forward forwardFunc
 	if n.members != nil {

@@ -92,7 +92,7 @@ var loggedMethods = map[string]int{"Warn": 0, "Error": 0, "WarnContext": 1, "Err
 func loggedLines(t *testing.T) map[string]string {
 	t.Helper()
 	found := map[string]string{}
-	for _, dir := range []string{"..", "../../engine", "../../storage", "../../cluster", "../../internal/webhook", "../../internal/push", "../../internal/moderation", "../../internal/erasure"} {
+	for _, dir := range []string{"..", "../../engine", "../../storage", "../../cluster", "../../internal/core", "../../internal/features"} {
 		err := filepath.WalkDir(dir, func(path string, d fs.DirEntry, err error) error {
 			if err != nil || d.IsDir() && (d.Name() == "testdata" || d.Name() == "client") {
 				if err == nil {
@@ -157,6 +157,8 @@ func isLogger(x ast.Expr) bool {
 		return x.Name == "log" || x.Name == "logger"
 	case *ast.SelectorExpr:
 		return x.Sel.Name == "log" || x.Sel.Name == "logger" || x.Sel.Name == "Logger"
+	case *ast.CallExpr:
+		return isLogger(x.Fun)
 	}
 	return false
 }

@@ -6,10 +6,10 @@ import (
 
 	"github.com/klatch-chat/klatch/cli/config"
 	"github.com/klatch-chat/klatch/cli/version"
-	"github.com/klatch-chat/klatch/engine"
-	"github.com/klatch-chat/klatch/internal/notify"
+	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/internal/features/notify"
+	"github.com/klatch-chat/klatch/internal/features/webhook/outgoing"
 	"github.com/klatch-chat/klatch/internal/outbound"
-	"github.com/klatch-chat/klatch/internal/webhook/outgoing"
 )
 
 // webhooks is the part of a node that makes requests to addresses of users.
@@ -47,7 +47,7 @@ func (n *node) beforePost() outgoing.Hook {
 	return n.webhooks.beforePost.After(n.host.BeforePost)
 }
 
-func (n *node) startWebhooks(e *engine.Engine, rule *notify.Rule) {
+func (n *node) startWebhooks(e *core.Engine, rule *notify.Rule) {
 	n.webhooks.sender = outgoing.Start(e, n.webhooks.client, rule, n.log)
 	n.close = append(n.close, n.webhooks.sender.Close)
 }

@@ -41,7 +41,7 @@ func (s *server) serveEndpoint(w http.ResponseWriter, r *http.Request, e *featur
 		body, err = readBody(&request{Request: r})
 	}
 	if err == nil {
-		err = e.Serve(r.Context(), s.engine, object, r.Header, body)
+		err = e.Serve(r.Context(), s.core, object, r.Header, body)
 	}
 	if err != nil {
 		s.fail(w, r, err)
@@ -56,7 +56,7 @@ func (s *server) serveEndpoint(w http.ResponseWriter, r *http.Request, e *featur
 // node may just have created or revoked it.
 func (s *server) admitToken(h http.Header, r *http.Request, e *feature.Endpoint) (engine.ID, error) {
 	token := r.PathValue("token")
-	object, err := e.Find(s.engine, token)
+	object, err := e.Find(s.core, token)
 	if err == nil {
 		if err = s.throttle(object); err == nil {
 			s.engine.CatchUp(r.Context()) // without a majority, this node's state counts, as for every write
@@ -76,7 +76,7 @@ func (s *server) admitToken(h http.Header, r *http.Request, e *feature.Endpoint)
 		return object, engine.ErrNotCaughtUp
 	}
 	current := s.engine.CatchUp(r.Context())
-	if object, err = e.Find(s.engine, token); err == nil {
+	if object, err = e.Find(s.core, token); err == nil {
 		err = s.throttle(object)
 	} else if errors.Is(err, engine.ErrNotFound) && !current {
 		err = engine.ErrNotCaughtUp // a sender would not repeat its request after 404

@@ -29,7 +29,7 @@ func featureRoute(op feature.Operation, admin bool) route {
 		rt.query = listQuery
 	}
 	run := func(s *server, r *request, room, message engine.ID) (reply, error) {
-		call := &feature.Call{Engine: s.engine, Who: r.who, Room: room, Message: message, Admin: admin}
+		call := &feature.Call{Engine: s.core, Who: r.who, Room: room, Message: message, Admin: admin}
 		if name := op.Object(); name != "" {
 			var err error
 			if call.Object, err = engine.ParseID(r.PathValue(name)); err != nil {

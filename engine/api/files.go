@@ -13,7 +13,7 @@ import (
 	"strings"
 
 	"github.com/klatch-chat/klatch/engine"
-	"github.com/klatch-chat/klatch/internal/moderation"
+	"github.com/klatch-chat/klatch/internal/features/moderation"
 )
 
 // Files stores what users upload. Package storage/files implements it. Errors are for clients:
@@ -172,7 +172,7 @@ func (s *server) fileOf(r *request) (engine.Attachment, error) {
 	}
 	file, err := s.engine.FileOf(r.who, message, place)
 	if errors.Is(err, engine.ErrNotFound) {
-		return moderation.ReportedFile(s.engine, r.who, message, place)
+		return moderation.ReportedFile(s.core, r.who, message, place)
 	}
 	return file, err
 }

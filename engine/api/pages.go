@@ -80,8 +80,8 @@ func isPublic(room engine.Room) bool { return !room.Private && !room.Direct }
 func (s *server) readNewest(k pageKey, who *engine.Identity) (reading, error) {
 	marks := s.markMessages(k.room)
 	newest := s.engine.Store().Newest
-	if threads, ok := s.engine.Store().(engine.Threads); ok && k.Collapsed {
-		newest = threads.NewestCollapsed
+	if k.Collapsed {
+		newest = s.core.Store().NewestCollapsed
 	}
 	p, err := newest(k.room, k.Limit, who.User)
 	if err != nil {

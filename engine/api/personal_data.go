@@ -6,8 +6,9 @@ import (
 	"time"
 
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/core"
 	"github.com/klatch-chat/klatch/internal/features"
-	"github.com/klatch-chat/klatch/internal/takeout"
+	"github.com/klatch-chat/klatch/internal/features/takeout"
 )
 
 // Each export reads all messages, so users may have few.
@@ -33,7 +34,7 @@ func newExports(c *Config) *exports {
 		open = c.Files.Open
 	}
 	return &exports{
-		Exporter: takeout.New(c.Engine, features.All, open),
+		Exporter: takeout.New((*core.Engine)(c.Engine), features.All, open),
 		rate:     engine.NewLimiter[engine.ID](exportRate, c.Now), running: map[engine.ID]bool{},
 	}
 }

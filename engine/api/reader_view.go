@@ -31,11 +31,7 @@ func (s *server) forReader(v view, user engine.ID) view {
 
 // blocksAny reports whether a user blocks anybody, or that is unknown.
 func (s *server) blocksAny(user engine.ID) bool {
-	list, ok := s.engine.Store().(engine.Blocklist)
-	if !ok {
-		return false
-	}
-	blocked, err := list.Blocks(user)
+	blocked, err := s.core.Store().Blocks(user)
 	return err != nil || len(blocked) > 0
 }
 
@@ -47,7 +43,7 @@ func (s *server) authorsIn(marks []engine.Mark, who *engine.Identity, room engin
 	for _, id := range ids {
 		marks = append(marks, s.engine.Store().Mark(engine.About(engine.AboutUser, id, engine.ID{})))
 	}
-	users, err := s.engine.UsersIn(who, room, ids)
+	users, err := s.core.UsersIn(who, room, ids)
 	return marks, users, err
 }
 
@@ -58,7 +54,7 @@ func (s *server) authorsOfInbox(who *engine.Identity, entries []engine.InboxEntr
 		if m == nil || slices.ContainsFunc(users, func(u engine.User) bool { return u.ID == m.User }) {
 			continue
 		}
-		author, err := s.engine.UsersIn(who, m.Room, []engine.ID{m.User})
+		author, err := s.core.UsersIn(who, m.Room, []engine.ID{m.User})
 		if err != nil {
 			return nil, err
 		}

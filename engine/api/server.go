@@ -12,13 +12,15 @@ import (
 	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/engine/internal/inflight"
 	"github.com/klatch-chat/klatch/engine/internal/origin"
+	"github.com/klatch-chat/klatch/internal/core"
 )
 
 // server answers the HTTP requests of a node. All fields except tuned are fixed after New.
 type server struct {
 	Config
 	engine     *engine.Engine
-	public     *url.URL // PublicURL; nil: unknown
+	core       *core.Engine // the same, without the facade
+	public     *url.URL     // PublicURL; nil: unknown
 	mux        *http.ServeMux
 	operations *http.ServeMux // only operations, to look up the methods of a path
 	responses  *responses
@@ -53,7 +55,7 @@ func New(c Config) (Handler, error) {
 		return nil, err
 	}
 	s := &server{
-		Config: c, engine: c.Engine, mux: http.NewServeMux(), operations: http.NewServeMux(),
+		Config: c, engine: c.Engine, core: (*core.Engine)(c.Engine), mux: http.NewServeMux(), operations: http.NewServeMux(),
 		requests:  newRequestIDs(),
 		budget:    inflight.New(),
 		exports:   newExports(&c),

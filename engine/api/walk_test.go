@@ -9,9 +9,10 @@ import (
 
 	"github.com/klatch-chat/klatch/cli/nodetest"
 	"github.com/klatch-chat/klatch/engine"
-	"github.com/klatch-chat/klatch/internal/erasure"
+	"github.com/klatch-chat/klatch/internal/core"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/features"
+	"github.com/klatch-chat/klatch/internal/features/erasure"
 )
 
 // page and rooms are lists as clients read them.
@@ -88,7 +89,7 @@ func walkFeatures(room, victim string, owner, admin caller) {
 
 // walkRetention makes the changes that the examples of these routes leave out.
 func walkRetention(t *testing.T, n *node, room string, admin caller) {
-	defer erasure.Start(n.engine, erasure.Config{}).Close()
+	defer erasure.Start((*core.Engine)(n.engine), erasure.Config{}).Close()
 	admin.do("POST", "/admin/retention/enable", map[string]any{"confirm": true}).want(200)
 	for i, path := range []string{"/admin/retention", "/admin/rooms/" + room + "/retention"} {
 		for _, confirm := range []bool{false, true} {

@@ -45,7 +45,7 @@ func addFeatureNotices(e *engine.Engine) {
 }
 
 func (c *connection) runFeature(op *feature.Operation, f *frame) (_ any, err error) {
-	call := &feature.Call{Engine: c.handler.engine, Who: c.who}
+	call := &feature.Call{Engine: c.handler.core, Who: c.who}
 	if op.TakesMessage() {
 		call.Room, call.Message, err = c.target(f)
 	} else if op.TakesRoom() {

@@ -28,7 +28,7 @@ func (c *connection) history(f *frame) (any, error) {
 	if page.Items == nil {
 		page.Items = []engine.Message{} // an array in every format, never null
 	}
-	users, err := c.handler.engine.UsersIn(c.who, room, engine.AuthorsOf(page.Items))
+	users, err := c.handler.core.UsersIn(c.who, room, engine.AuthorsOf(page.Items))
 	if err != nil {
 		return nil, err
 	}

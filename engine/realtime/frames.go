@@ -1,6 +1,9 @@
 package realtime
 
-import "github.com/klatch-chat/klatch/engine"
+import (
+	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/core"
+)
 
 // These tables list the frames of the core. make docs generates docs/asyncapi.yaml, the tables of
 // docs/websocket.md and the page's types from them and from the frames of features.
@@ -72,7 +75,7 @@ var serverFrames = []serverFrame{
 	{name: "read", payload: engine.ReadNotice{}},
 	{name: "typing", payload: engine.TypingNotice{}},
 	{name: "user_updated", payload: engine.UserNotice{}},
-	{name: "block_changed", payload: engine.BlockNotice{}},
+	{name: "block_changed", payload: core.BlockNotice{}},
 	{name: "community_changed", payload: engine.ServerNotice{}, summary: "The community has a new name, logo or rule: read it and your rights again"},
 	{name: "emoji_changed", payload: engine.ServerNotice{}, summary: "A custom emoji was added, replaced or removed: read the list again"},
 	{name: "presence", payload: engine.PresenceNotice{}},

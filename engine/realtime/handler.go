@@ -15,6 +15,7 @@ import (
 	"github.com/klatch-chat/klatch/engine/internal/inflight"
 	"github.com/klatch-chat/klatch/engine/internal/origin"
 	"github.com/klatch-chat/klatch/engine/socket"
+	"github.com/klatch-chat/klatch/internal/core"
 )
 
 // Config configures a Handler. Engine and Sockets are required; everything else has a
@@ -67,6 +68,7 @@ func (c Config) withDefaults() Config {
 type Handler struct {
 	config   Config
 	engine   *engine.Engine
+	core     *core.Engine // the same, without the facade
 	users    userCounter
 	budget   *inflight.Budget
 	failures failures
@@ -92,7 +94,7 @@ func New(c Config) *Handler {
 	c.Engine.AddOutlet(c.Sockets)
 	addFeatureNotices(c.Engine)
 	return &Handler{
-		config: c, engine: c.Engine, users: userCounter{most: c.MaxUserConnections}, failures: newFailures(),
+		config: c, engine: c.Engine, core: (*core.Engine)(c.Engine), users: userCounter{most: c.MaxUserConnections}, failures: newFailures(),
 		budget:    inflight.New(),
 		gate:      socket.NewGate(openingsPerProcessor*runtime.GOMAXPROCS(0), openingLent),
 		newcomers: socket.NewGate(openingsPerProcessor*runtime.GOMAXPROCS(0), openingLent),

@@ -1,5 +1,5 @@
 // Package feature is what a feature declares to become part of klatch. A feature is one package
-// with its records (engine.RecordType), its rules and its operations; internal/pins is the example,
+// with its records (core.RecordType), its rules and its operations; internal/features/pins is the example,
 // and CONTRIBUTING.md walks through it.
 //
 // # Data flow
@@ -8,7 +8,7 @@
 // engine/api serves each operation as a route, engine/realtime as a frame of WebSocket and
 // Socket.IO, and cli/admin as a command. They authenticate the caller, apply the rate limits, find
 // the room or message that the request names, and decode the input. The operation checks the
-// caller's rights (engine.Engine.Authorize) and does the work. Schemas and reference pages are
+// caller's rights (core.Engine.Authorize) and does the work. Schemas and reference pages are
 // generated from the same list.
 //
 // # Rejected alternatives
@@ -26,7 +26,7 @@ import (
 	"reflect"
 	"strings"
 
-	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/core"
 )
 
 // Feature is a set of operations and notices.
@@ -38,7 +38,7 @@ type Feature struct {
 	Endpoints  []Endpoint
 	// PersonalData, if set, returns what the feature stores about a user, for the JSON of their export.
 	// It has no secrets.
-	PersonalData func(ctx context.Context, e *engine.Engine, user engine.ID) (any, error)
+	PersonalData func(ctx context.Context, e *core.Engine, user core.ID) (any, error)
 }
 
 // Operation is one thing that a caller can ask for.
@@ -73,7 +73,7 @@ type Operation struct {
 	// it, repeatedly, with a public room in place of {room}.
 	Example string
 	// Errors lists the codes that the operation adds to those of every route.
-	Errors []engine.Code
+	Errors []core.Code
 	// Audited puts the operation into the audit log also when it is not called below /admin.
 	Audited bool
 	Handler
@@ -126,12 +126,12 @@ func (o *Operation) AdminPath() string {
 
 // Call is one request.
 type Call struct {
-	Engine  *engine.Engine
-	Who     *engine.Identity // may be the operator, if the operation has a Command
-	Room    engine.ID        // the caller's rights in it are not checked yet
-	Message engine.ID        // may not exist
-	Object  engine.ID        // may not exist
-	Admin   bool             // the route is below /admin, so the caller is an administrator or the operator
+	Engine  *core.Engine
+	Who     *core.Identity // may be the operator, if the operation has a Command
+	Room    core.ID        // the caller's rights in it are not checked yet
+	Message core.ID        // may not exist
+	Object  core.ID        // may not exist
+	Admin   bool           // the route is below /admin, so the caller is an administrator or the operator
 
 	// Limit and After select a page of a Paged operation. Limit is 0 if the request has neither, and
 	// asks for the whole list.
@@ -139,11 +139,11 @@ type Call struct {
 	After string
 	Next  string // the cursor of the next page, which the operation sets
 
-	Receipt engine.Receipt // of Update; the protocol passes it to the client
+	Receipt core.Receipt // of Update; the protocol passes it to the client
 }
 
-// Update writes records, as engine.Engine.Update does.
-func (c *Call) Update(ctx context.Context, change func(*engine.Update) error) (err error) {
+// Update writes records, as core.Engine.Update does.
+func (c *Call) Update(ctx context.Context, change func(*core.Update) error) (err error) {
 	c.Receipt, err = c.Engine.Update(ctx, change)
 	return err
 }
@@ -153,11 +153,11 @@ func (o *Operation) Serve(ctx context.Context, c *Call, decode func(input any) e
 	if !o.Audited || c.Admin { // engine/api audits all routes below /admin
 		return o.Run(ctx, c, decode)
 	}
-	entry := &engine.AuditEntry{Action: AuditAction(o.ID), By: c.Who.User, Room: c.Room}
+	entry := &core.AuditEntry{Action: AuditAction(o.ID), By: c.Who.User, Room: c.Room}
 	if !c.Message.IsZero() {
 		entry.Object = c.Message.String()
 	}
-	return o.Run(engine.WithAudit(ctx, entry), c, func(input any) error {
+	return o.Run(core.WithAudit(ctx, entry), c, func(input any) error {
 		err := decode(input)
 		AuditInput(c.Engine, entry, input)
 		return err
@@ -166,36 +166,39 @@ func (o *Operation) Serve(ctx context.Context, c *Call, decode func(input any) e
 
 // FindRoom returns the room that a field of an administrator's input names: any room, by its id,
 // name, key or title.
-func (c *Call) FindRoom(field, ref string) (engine.Room, error) {
+func (c *Call) FindRoom(field, ref string) (core.Room, error) {
 	if ref == "" {
-		return engine.Room{}, Invalid(field, "required", field+" is missing: a room's id or name")
+		return core.Room{}, Invalid(field, "required", field+" is missing: a room's id or name")
 	}
-	var room engine.AdminRoom
+	var room core.Room
 	id, err := c.Engine.FindRoom(ref)
-	if name, typed := strings.CutPrefix(ref, "#"); typed && errors.Is(err, engine.ErrNotFound) {
+	if name, typed := strings.CutPrefix(ref, "#"); typed && errors.Is(err, core.ErrNotFound) {
 		id, err = c.Engine.FindRoom(name) // as people write it in a chat
 	}
-	if errors.Is(err, engine.ErrNotFound) {
+	if errors.Is(err, core.ErrNotFound) {
 		id, err = c.Engine.RoomTitled(strings.TrimPrefix(ref, "#"))
 	}
 	if err == nil {
-		room, err = c.Engine.AdminRoom(c.Who, id)
+		err = c.Engine.Administers(c.Who)
 	}
-	if errors.Is(err, engine.ErrNotFound) {
+	if err == nil {
+		room, err = c.Engine.Store().Room(id)
+	}
+	if errors.Is(err, core.ErrNotFound) {
 		err = Invalid(field, "unknown", fmt.Sprintf("there is no room %.100q", ref))
 	}
-	return room.Room, err
+	return room, err
 }
 
 // Invalid returns the error for a field of the input. The code is required, malformed, unknown or
 // too_long.
 func Invalid(field, code, message string) error {
-	return &engine.Error{Code: engine.CodeInvalidField, Message: message, Fields: []engine.FieldError{{Field: field, Code: code}}}
+	return &core.Error{Code: core.CodeInvalidField, Message: message, Fields: []core.FieldError{{Field: field, Code: code}}}
 }
 
 // Unchecked marks the refusal of a message that moderation could not check, as opposed to one that it
 // has rejected.
-var Unchecked = engine.FieldError{Field: "body", Code: "unchecked"}
+var Unchecked = core.FieldError{Field: "body", Code: "unchecked"}
 
 // None is the input or output of an operation that has none.
 type None struct{}
@@ -239,12 +242,12 @@ type Notice struct {
 	Frame   string // the value of its field type
 	Summary string
 	Type    reflect.Type // a named struct
-	Source  engine.RecordNotice
+	Source  core.RecordNotice
 }
 
-// Notify returns the notice of a type of record. See engine.RecordType.Notice.
-func Notify[T, N any](frame, summary string, records engine.RecordType[T], notice func(r engine.Record[T], found bool) *N) Notice {
-	return Notice{frame, summary, reflect.TypeFor[N](), records.Notice(func(r engine.Record[T], found bool) any {
+// Notify returns the notice of a type of record. See core.RecordType.Notice.
+func Notify[T, N any](frame, summary string, records core.RecordType[T], notice func(r core.Record[T], found bool) *N) Notice {
+	return Notice{frame, summary, reflect.TypeFor[N](), records.Notice(func(r core.Record[T], found bool) any {
 		if n := notice(r, found); n != nil {
 			return n
 		}

@@ -2,14 +2,14 @@
 package features
 
 import (
-	"github.com/klatch-chat/klatch/internal/erasure"
 	"github.com/klatch-chat/klatch/internal/feature"
-	"github.com/klatch-chat/klatch/internal/moderation"
-	"github.com/klatch-chat/klatch/internal/notify"
-	"github.com/klatch-chat/klatch/internal/pins"
-	"github.com/klatch-chat/klatch/internal/push"
-	"github.com/klatch-chat/klatch/internal/webhook/incoming"
-	"github.com/klatch-chat/klatch/internal/webhook/outgoing"
+	"github.com/klatch-chat/klatch/internal/features/erasure"
+	"github.com/klatch-chat/klatch/internal/features/moderation"
+	"github.com/klatch-chat/klatch/internal/features/notify"
+	"github.com/klatch-chat/klatch/internal/features/pins"
+	"github.com/klatch-chat/klatch/internal/features/push"
+	"github.com/klatch-chat/klatch/internal/features/webhook/incoming"
+	"github.com/klatch-chat/klatch/internal/features/webhook/outgoing"
 )
 
 // All is the list, in the order of the reference pages.

@@ -14,8 +14,8 @@
 //   - Tables are GitHub's, but no cell is dropped, a row needs a |, and <br> in a cell is a line break. The 40th cell has the rest of its row.
 //   - There are no images, HTML, entities, underlined headings or indented code: all that is text.
 //   - Web addresses are links, and end before the punctuation of the sentence around them, in any script.
-//   - @name in a quote, in code or in an address calls nobody. The server decides by the same rules (engine/mentions_inline.go);
-//     engine/testdata/mentions.json is a table that both are tested by.
+//   - @name in a quote, in code or in an address calls nobody. The server decides by the same rules (internal/mentions/inline.go);
+//     internal/mentions/testdata/mentions.json is a table that both are tested by.
 //
 // Why no library: markdown-it and micromark follow CommonMark to the letter, so most of the rules above would be
 // extensions of our own to them. The smaller weighs 18 KB by Brotli, ours 4; the first page may have 50 in all.

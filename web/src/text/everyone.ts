@@ -1,2 +1,2 @@
-/** The names that mention the whole room. A member with the username "channel" comes first (engine/mentions.go). */
+/** The names that mention the whole room. A member with the username "channel" comes first (internal/core/mentions.go). */
 export const everyoneNames = ["room", "channel", "everyone", "all", "here"];

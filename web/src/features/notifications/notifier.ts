@@ -77,7 +77,7 @@ export class Notifier {
     if (!r || !isLocal() || this.isDone(data)) return;
     const who = store.people.users.peek(m.user) ? isolated(chat.names.titleOf(m.user)) : words.name;
     const hidden = r.direct ? words.newDirect : isMention(store.myId, m) ? words.newMention : words.newMessage;
-    // The title is that of a push: see internal/push/payload.go.
+    // The title is that of a push: see internal/features/push/payload.go.
     await show(r.direct ? who : `${who} · ${r.title || `#${r.name}`}`, {
       body: notifyingText.peek() === "on" ? chat.withNames(summary(m), m) : hidden,
       tag: m.id, // several tabs show one notification

@@ -1,4 +1,4 @@
-// The filters of a search, such as from:ada, while they are written. engine/search_syntax.go reads the finished text.
+// The filters of a search, such as from:ada, while they are written. internal/features/search/syntax.go reads the finished text.
 
 export const filters = ["from", "in", "during", "on", "before", "after", "has"] as const;
 export type Filter = (typeof filters)[number];

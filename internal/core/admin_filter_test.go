@@ -1,0 +1,76 @@
+package core_test
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"testing"
+
+	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/core"
+)
+
+// allPages follows a filtered list to its end, in pages of two.
+func allPages[T any](t *testing.T, list func(*engine.Identity, engine.ListFilter, engine.ID, int) ([]T, engine.ID, error), who *engine.Identity, f engine.ListFilter, name func(T) string) (names []string) {
+	t.Helper()
+	for after := (engine.ID{}); ; {
+		items, next, err := list(who, f, after, 2)
+		if err != nil || len(items) > 2 {
+			t.Fatalf("%+v: %d items, %v", f, len(items), err)
+		}
+		for _, item := range items {
+			names = append(names, name(item))
+		}
+		if after = next; next.IsZero() {
+			return names
+		}
+	}
+}
+
+// Filtered lists have every match once, wherever a scan stops.
+func TestFilteredLists(t *testing.T) {
+	n := openNode(t)
+	root, ann := n.administrator("root"), n.user("ann")
+	for i := range 12 {
+		a, _, err := n.AddAccount(bg, root, engine.NewAccount{Username: fmt.Sprint("u", i), Bot: i%3 == 0, Admin: i == 4})
+		if err == nil && i == 5 {
+			_, _, err = n.ChangeAccount(bg, root, a.ID, engine.AccountChange{Disabled: ref(true)})
+		}
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+	for _, name := range []string{"herb-garden", "kitchen", "garden"} {
+		n.room(name, ann)
+	}
+	for _, most := range []int{1, 3, 100} {
+		core.LimitScans(t, most)
+		for f, want := range map[engine.ListFilter][]string{
+			{Kind: "bot"}:                {"u0", "u3", "u6", "u9"},
+			{Kind: "admin"}:              {"root", "u4"},
+			{Kind: "disabled"}:           {"u5"},
+			{Kind: "admin", Search: "u"}: {"u4"},
+		} {
+			if got := allPages(t, n.FilterAccounts, root, f, func(a engine.Account) string { return a.Username }); !slices.Equal(got, want) {
+				t.Errorf("accounts %+v, scanning %d: got %q, want %q", f, most, got, want)
+			}
+		}
+		for f, want := range map[engine.ListFilter][]string{
+			{Kind: "named"}:  {"herb-garden", "kitchen", "garden", "general"},
+			{Kind: "direct"}: nil,
+			{Search: "GÄRD"}: {"herb-garden", "garden"},
+		} {
+			if got := allPages(t, n.FilterRooms, root, f, func(r engine.AdminRoom) string { return r.Name }); !slices.Equal(got, want) {
+				t.Errorf("rooms %+v, scanning %d: got %q, want %q", f, most, got, want)
+			}
+		}
+	}
+	_, _, accounts := n.FilterAccounts(ann, engine.ListFilter{Kind: "bot"}, engine.ID{}, 2)
+	_, _, rooms := n.FilterRooms(ann, engine.ListFilter{Kind: "named"}, engine.ID{}, 2)
+	if !errors.Is(accounts, engine.ErrForbidden) || !errors.Is(rooms, engine.ErrForbidden) {
+		t.Errorf("a member lists accounts: %v; rooms: %v", accounts, rooms)
+	}
+	if _, _, err := n.FilterAccounts(root, engine.ListFilter{Kind: "cat"}, engine.ID{}, 2); err == nil {
+		t.Error("an unknown kind is accepted")
+	}
+}

@@ -1,0 +1,140 @@
+package core_test
+
+import (
+	"fmt"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/klatch-chat/klatch/engine"
+)
+
+// A purge in a room with many sessions goes in small commits, and may end a step early:
+// the steps together delete and count everything once, and each session is told of each message.
+func TestPurgeBeforeManySessions(t *testing.T) {
+	const members, messages = 100, 450 // 45,000 frames
+	var pace, ahead atomic.Int64       // how far each reading moves the clock, and has moved it
+	n := openNode(t, external("hall"), func(c *engine.Config) {
+		c.Now = func() time.Time { return time.Now().Add(time.Duration(ahead.Add(pace.Load()))) }
+	})
+	_, token, _, err := n.Register(bg, engine.Registering{Username: "root", Password: "password-root", Invite: setupInvite(t, n)})
+	if err != nil {
+		t.Fatal(err)
+	}
+	root := n.let(token)
+	var sessions []*client
+	who := n.arrive("member-", 0, members)
+	for _, w := range who {
+		sessions = append(sessions, n.connect(w, ""))
+	}
+	room, err := n.FindRoom("hall")
+	if err != nil {
+		t.Fatal(err)
+	}
+	gone := map[engine.ID]bool{}
+	for i := range messages {
+		m := n.post(who[i%2], room, fmt.Sprint(i))
+		gone[m.ID] = i%2 == 0
+	}
+	pace.Store(int64(time.Second)) // each step ends after its first commit
+	scanned, deleted, steps := 0, 0, 0
+	for cursor := ""; ; {
+		s, _, err := n.Purge(bg, root, engine.PurgeFilter{User: who[0].User}, cursor, false)
+		if err != nil {
+			t.Fatal(err)
+		}
+		scanned, deleted, steps = scanned+s.Scanned, deleted+s.Deleted, steps+1
+		if s.Next == nil {
+			break
+		}
+		cursor = *s.Next
+	}
+	if scanned != messages || deleted != messages/2 || steps < 3 {
+		t.Errorf("%d steps scanned %d and deleted %d", steps, scanned, deleted)
+	}
+	for i, c := range sessions {
+		told := 0
+		for _, v := range c.all() {
+			if v.Type == "message_deleted" {
+				told++
+				if !gone[v.ID] {
+					t.Fatalf("session %d was told of the wrong message", i)
+				}
+			}
+		}
+		if told != messages/2 {
+			t.Fatalf("session %d was told of %d deletions", i, told)
+		}
+	}
+}
+
+func setupInvite(t *testing.T, n *node) string {
+	t.Helper()
+	invite, err := n.SetupInvite()
+	if err != nil {
+		t.Fatal(err)
+	}
+	return invite
+}
+
+// A purge takes what its filter says, in bounded steps, and nothing else.
+func TestPurge(t *testing.T) {
+	clock := newHandClock()
+	n := openNode(t, func(c *engine.Config) { c.Now = clock.now })
+	root, ann, bob := n.administrator("root"), n.user("ann"), n.user("bob")
+	rooms := []engine.ID{n.room("a", ann, bob), n.room("b", ann, bob), n.room("empty", ann)}
+	posts := map[engine.ID]engine.Message{}
+	for i := range 700 {
+		clock.forward(time.Second)
+		for _, room := range rooms[:2] {
+			who := ann
+			if i%3 == 0 {
+				who = bob
+			}
+			m := n.post(who, room, "x")
+			posts[m.ID] = m
+		}
+	}
+	late := engine.Time(clock.now().Add(-100 * time.Second).UnixMilli())
+	purge := func(f engine.PurgeFilter, dry bool) (deleted, steps int) {
+		t.Helper()
+		for cursor := ""; ; steps++ {
+			s, _, err := n.Purge(bg, root, f, cursor, dry)
+			if err != nil || s.Scanned > 1000 || steps > 10 {
+				t.Fatalf("step %d: %+v, %v", steps, s, err)
+			}
+			if deleted += s.Deleted; s.Next == nil {
+				return deleted, steps + 1
+			}
+			cursor = *s.Next
+		}
+	}
+	for _, f := range []engine.PurgeFilter{{User: bob.User, Room: rooms[0], Before: late}, {After: late, Room: rooms[1]}, {User: bob.User}, {Before: late}} {
+		want := 0
+		for id, m := range posts {
+			if (f.User.IsZero() || m.User == f.User) && (f.Room.IsZero() || m.Room == f.Room) && (f.After == 0 || m.At >= f.After) && (f.Before == 0 || m.At < f.Before) {
+				delete(posts, id)
+				want++
+			}
+		}
+		dry, _ := purge(f, true)
+		got, steps := purge(f, false)
+		again, _ := purge(f, false)
+		if want == 0 || dry != want || got != want || again != 0 || (f == engine.PurgeFilter{User: bob.User} && steps < 2) {
+			t.Errorf("%+v: dry %d, deleted %d in %d steps, then %d; want %d", f, dry, got, steps, again, want)
+		}
+	}
+	for id, m := range posts {
+		if got, err := n.Message(ann, m.Room, id); err != nil || got.Deleted {
+			t.Fatalf("%s was deleted too: %v", id, err)
+		}
+	}
+	for _, bad := range []struct {
+		f      engine.PurgeFilter
+		cursor string
+	}{{}, {engine.PurgeFilter{User: ann.User}, "x"}, {engine.PurgeFilter{Room: rooms[0]}, rooms[1].String() + "." + root.User.String()}} {
+		if _, _, err := n.Purge(bg, root, bad.f, bad.cursor, true); engine.AsError(err).Code != engine.CodeInvalidField {
+			t.Errorf("%+v: %v", bad, err)
+		}
+	}
+}

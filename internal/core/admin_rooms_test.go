@@ -1,0 +1,109 @@
+package core_test
+
+import (
+	"errors"
+	"testing"
+
+	"github.com/klatch-chat/klatch/engine"
+)
+
+// Archived rooms can be read and left, and nothing else.
+func TestArchivedRoom(t *testing.T) {
+	n := openNode(t, func(c *engine.Config) {
+		c.External = func(token string) (engine.ExternalUser, error) {
+			return engine.ExternalUser{Username: token, Rooms: []string{"garden"}}, nil
+		}
+	})
+	root, ann, bob := n.administrator("root"), n.user("ann"), n.user("bob")
+	room := n.room("garden", ann, bob)
+	m := n.post(ann, room, "old")
+	live := n.connect(ann, "")
+	r, err := n.ArchiveRoom(bg, root, room, true)
+	ok(t, r, err)
+	live.await("room_updated", is("room_updated", room))
+	_, _, post := n.Post(bg, ann, engine.NewMessage{Room: room, Body: "x"})
+	_, _, edit := n.Edit(bg, ann, room, m.ID, "y")
+	_, react := n.React(bg, bob, room, m.ID, "+1", false)
+	_, _, join := n.Join(bg, root, room)
+	_, invite := n.SetMember(bg, ann, room, root.User, engine.RoleMember)
+	_, admin := n.AdminSetMember(bg, root, room, root.User, engine.RoleMember)
+	_, _, rename := n.UpdateRoom(bg, ann, room, engine.RoomChange{Topic: ref("t")})
+	for what, err := range map[string]error{"post": post, "edit": edit, "react": react, "join": join, "invite": invite, "admin": admin, "rename": rename} {
+		if e := engine.AsError(err); err == nil || e.Code != engine.CodeConflict || e.Message != "the room is archived" {
+			t.Errorf("%s: %v", what, err)
+		}
+	}
+	if p, err := n.History(bob, room, engine.Range{Limit: 5}); err != nil || len(p.Items) != 1 {
+		t.Errorf("reading: %v", err)
+	}
+	if list, _, err := n.PublicRooms(ann, "", 10); err != nil || len(list) != 1 || list[0].Name != "general" {
+		t.Errorf("listed as public: %+v, %v", list, err)
+	}
+	if list, _, err := n.JoinedRooms(ann.User, engine.ID{}, 10); err != nil || len(list) != 2 || !list[0].Archived {
+		t.Errorf("joined: %+v, %v", list, err)
+	}
+	jwt, err := n.Authenticate(bg, "jwt")
+	if err != nil {
+		t.Fatal(err)
+	}
+	before := n.Position()
+	if _, err := n.Authenticate(bg, "jwt"); err != nil || !n.Position().Equal(before) {
+		t.Errorf("a token that names an archived room writes each time: %v", err)
+	}
+	r, err = n.Leave(bg, bob, room)
+	ok(t, r, err)
+	r, err = n.ArchiveRoom(bg, root, room, false)
+	ok(t, r, err)
+	n.post(ann, room, "new")
+	if _, err := n.Authenticate(bg, "jwt"); err != nil {
+		t.Error(err)
+	}
+	if role, err := n.Store().Role(room, jwt.User); err != nil || role != engine.RoleMember {
+		t.Errorf("the token's room after it was opened: %v, %v", role, err)
+	}
+}
+
+// I9: an administrator manages private rooms, and reads those alone that he is in.
+func TestI9PrivateRooms(t *testing.T) {
+	n := openNode(t)
+	root, ann, bob := n.administrator("root"), n.user("ann"), n.user("bob")
+	v, _, err := n.CreateRoom(bg, ann, engine.NewRoom{Name: "cellar", Private: true})
+	if err != nil {
+		t.Fatal(err)
+	}
+	d, _, err := n.DirectRoom(bg, ann, []engine.ID{bob.User})
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, room := range []engine.ID{v.ID, d.ID} {
+		m := n.post(ann, room, "hush")
+		if _, err := n.AdminMessage(root, m.ID); !errors.Is(err, engine.ErrNotFound) {
+			t.Errorf("I9: read by an administrator: %v", err)
+		}
+		if got, err := n.AdminMessage(engine.TheOperator, m.ID); err != nil || got.Body != "hush" {
+			t.Errorf("the operator: %+v, %v", got, err)
+		}
+		r, err := n.AdminDeleteMessage(bg, root, m.ID)
+		ok(t, r, err)
+		if got, err := n.Message(ann, room, m.ID); err != nil || !got.Deleted {
+			t.Errorf("not deleted: %+v, %v", got, err)
+		}
+	}
+	rooms, next, err := n.AllRooms(root, engine.ID{}, 10)
+	if err != nil || len(rooms) != 3 || !next.IsZero() || rooms[0].CreatedAt == 0 || rooms[0].Last == nil {
+		t.Errorf("%+v, %v", rooms, err)
+	}
+	if _, err := n.AdminSetMember(bg, root, d.ID, root.User, engine.RoleMember); engine.AsError(err).Code != engine.CodeConflict {
+		t.Errorf("I9: into a direct room: %v", err)
+	}
+	r, err := n.AdminSetMember(bg, root, v.ID, bob.User, engine.RoleOwner)
+	ok(t, r, err)
+	if list, _, err := n.AdminMembers(root, v.ID, engine.ID{}, 10); err != nil || len(list) != 2 || list[1].RoomRole != engine.RoleOwner {
+		t.Errorf("%+v, %v", list, err)
+	}
+	r, err = n.AdminDeleteRoom(bg, root, v.ID)
+	ok(t, r, err)
+	if _, err := n.AdminRoom(root, v.ID); !errors.Is(err, engine.ErrNotFound) {
+		t.Errorf("a deleted room: %v", err)
+	}
+}

@@ -1,0 +1,421 @@
+package core_test
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/klatch-chat/klatch/engine"
+)
+
+// administrator makes a user who administers the server.
+func (n *node) administrator(name string) *engine.Identity {
+	n.t.Helper()
+	_, _, err := n.AddAccount(bg, engine.TheOperator, engine.NewAccount{Username: name, Password: "password-" + name, Admin: true})
+	if err != nil {
+		n.t.Fatal(err)
+	}
+	return n.signIn(name, "")
+}
+
+func ref[T any](v T) *T { return &v }
+
+// handClock stands still until it is moved. Nodes read it from goroutines of their own.
+type handClock struct{ nanos atomic.Int64 }
+
+func newHandClock() *handClock {
+	c := &handClock{}
+	c.nanos.Store(time.Now().UnixNano())
+	return c
+}
+
+func (c *handClock) now() time.Time          { return time.Unix(0, c.nanos.Load()) }
+func (c *handClock) forward(d time.Duration) { c.nanos.Add(int64(d)) }
+
+// ok is for writes whose receipt nobody looks at.
+func ok(t testing.TB, _ engine.Receipt, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
+func (n *node) changed(who, user *engine.Identity, c engine.AccountChange) engine.Account {
+	n.t.Helper()
+	a, _, err := n.ChangeAccount(bg, who, user.User, c)
+	if err != nil {
+		n.t.Fatal(err)
+	}
+	return a
+}
+
+// I9: each method of administration, as everybody who is no administrator and as those who are.
+func TestI9Administration(t *testing.T) {
+	n := openNode(t)
+	admin, ann := n.administrator("root"), n.user("ann")
+	disabled, banned := n.administrator("disabled"), n.administrator("banned")
+	n.changed(engine.TheOperator, disabled, engine.AccountChange{Disabled: ref(true)})
+	r, err := n.Ban(bg, engine.TheOperator, engine.Ban{User: banned.User})
+	ok(t, r, err)
+	room := n.room("garden", ann)
+	m := n.post(ann, room, "x")
+	nothing := engine.ID{1}
+	for name, call := range map[string]func(who *engine.Identity) error{
+		"Accounts":   func(who *engine.Identity) error { _, _, err := n.Accounts(who, engine.ID{}, 10); return err },
+		"Account":    func(who *engine.Identity) error { _, err := n.Account(who, ann.User); return err },
+		"AddAccount": func(who *engine.Identity) error { _, _, err := n.AddAccount(bg, who, engine.NewAccount{}); return err },
+		"ChangeAccount": func(who *engine.Identity) error {
+			_, _, err := n.ChangeAccount(bg, who, nothing, engine.AccountChange{})
+			return err
+		},
+		"DeleteAccount": func(who *engine.Identity) error { _, err := n.DeleteAccount(bg, who, nothing); return err },
+		"SessionsOf":    func(who *engine.Identity) error { _, err := n.SessionsOf(who, ann.User); return err },
+		"RevokeSessionOf": func(who *engine.Identity) error {
+			_, err := n.RevokeSessionOf(bg, who, ann.User, nothing)
+			return err
+		},
+		"RevokeSessionsOf": func(who *engine.Identity) error { _, err := n.RevokeSessionsOf(bg, who, nothing); return err },
+		"IssueToken":       func(who *engine.Identity) error { _, _, _, err := n.IssueToken(bg, who, nothing, "", 0); return err },
+		"AllRooms":         func(who *engine.Identity) error { _, _, err := n.AllRooms(who, engine.ID{}, 10); return err },
+		"AdminRoom":        func(who *engine.Identity) error { _, err := n.AdminRoom(who, room); return err },
+		"AdminCreateRoom": func(who *engine.Identity) error {
+			_, _, err := n.AdminCreateRoom(bg, who, ann.User, engine.NewRoom{})
+			return err
+		},
+		"ArchiveRoom":     func(who *engine.Identity) error { _, err := n.ArchiveRoom(bg, who, nothing, true); return err },
+		"AdminDeleteRoom": func(who *engine.Identity) error { _, err := n.AdminDeleteRoom(bg, who, nothing); return err },
+		"AdminMembers":    func(who *engine.Identity) error { _, _, err := n.AdminMembers(who, room, engine.ID{}, 10); return err },
+		"AdminSetMember": func(who *engine.Identity) error {
+			_, err := n.AdminSetMember(bg, who, nothing, ann.User, engine.RoleOwner)
+			return err
+		},
+		"AdminMessage":       func(who *engine.Identity) error { _, err := n.AdminMessage(who, m.ID); return err },
+		"AdminDeleteMessage": func(who *engine.Identity) error { _, err := n.AdminDeleteMessage(bg, who, nothing); return err },
+		"Purge": func(who *engine.Identity) error {
+			_, _, err := n.Purge(bg, who, engine.PurgeFilter{User: nothing}, "", true)
+			return err
+		},
+		"MakeInvite":   func(who *engine.Identity) error { _, _, _, err := n.MakeInvite(bg, who, false, "", 0); return err },
+		"Invites":      func(who *engine.Identity) error { _, err := n.Invites(who); return err },
+		"RevokeInvite": func(who *engine.Identity) error { _, err := n.RevokeInvite(bg, who, nothing); return err },
+		"Ban":          func(who *engine.Identity) error { _, err := n.Ban(bg, who, engine.Ban{User: nothing}); return err },
+		"Unban":        func(who *engine.Identity) error { _, err := n.Unban(bg, who, engine.Ban{User: nothing}); return err },
+		"Bans":         func(who *engine.Identity) error { _, err := n.Bans(who); return err },
+	} {
+		for i, who := range []*engine.Identity{nil, {}, {User: nothing}, ann, disabled, banned} {
+			before := n.Position()
+			if err := call(who); !errors.Is(err, engine.ErrForbidden) || !n.Position().Equal(before) {
+				t.Errorf("I9: %s as the stranger %d: %v", name, i, err)
+			}
+		}
+		for _, who := range []*engine.Identity{admin, engine.TheOperator} {
+			if err := call(who); errors.Is(err, engine.ErrForbidden) || errors.Is(err, &engine.Error{Code: engine.CodeInternal}) {
+				t.Errorf("I9: %s as an administrator: %v", name, err)
+			}
+		}
+	}
+}
+
+// I9: who is disabled, banned or deleted is refused at once on every node, also by what is
+// cached, and live sessions end. The tokens stay invalid when the account is let in again.
+func TestI9Barred(t *testing.T) {
+	external := func(token string) (engine.ExternalUser, error) {
+		return engine.ExternalUser{Username: token, Rooms: []string{"hall"}}, nil
+	}
+	with := func(c *engine.Config) { c.External = external }
+	n, far := openNode(t, with), openNode(t, with)
+	until := engine.Time(time.Now().Add(time.Hour).UnixMilli())
+	for name, c := range map[string]struct {
+		bar, lift func(user engine.ID) error
+		code      engine.Code
+		login     engine.Code
+	}{
+		"disabled": {
+			func(u engine.ID) error {
+				_, _, err := n.ChangeAccount(bg, engine.TheOperator, u, engine.AccountChange{Disabled: ref(true)})
+				return err
+			},
+			func(u engine.ID) error {
+				_, _, err := n.ChangeAccount(bg, engine.TheOperator, u, engine.AccountChange{Disabled: ref(false)})
+				return err
+			},
+			engine.CodeUnauthorized, engine.CodeUnauthorized,
+		},
+		"banned": {
+			func(u engine.ID) error {
+				_, err := n.Ban(bg, engine.TheOperator, engine.Ban{User: u, Reason: "spam", Until: until})
+				return err
+			},
+			func(u engine.ID) error { _, err := n.Unban(bg, engine.TheOperator, engine.Ban{User: u}); return err },
+			engine.CodeForbidden, engine.CodeForbidden,
+		},
+		"deleted": {
+			func(u engine.ID) error { _, err := n.DeleteAccount(bg, engine.TheOperator, u); return err }, nil,
+			engine.CodeUnauthorized, engine.CodeUnauthorized,
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			who := n.user("u-" + name)
+			_, token, err := n.Login(bg, "u-"+name, "password-u-"+name, "")
+			if err != nil {
+				t.Fatal(err)
+			}
+			foreign, err := n.Authenticate(bg, "jwt-"+name)
+			if err != nil {
+				t.Fatal(err)
+			}
+			hand(t, n, far)
+			clients := []*client{n.connect(who, ""), far.connect(who, ""), n.connect(foreign, ""), far.connect(foreign, "")}
+			admitted := func(want engine.Code) {
+				t.Helper()
+				for i, node := range []*node{n, far} {
+					for _, tok := range []string{token, "jwt-" + name} {
+						_, err := node.Authenticate(bg, tok)
+						if (want == "") != (err == nil) || (err != nil && engine.AsError(err).Code != want) {
+							t.Errorf("I9: node %d, %.6s: %v, want %q", i, tok, err, want)
+						}
+					}
+				}
+			}
+			admitted("")
+			start := n.Position()
+			for _, id := range []engine.ID{who.User, foreign.User} {
+				if err := c.bar(id); err != nil {
+					t.Fatal(err)
+				}
+			}
+			before := n.Position()
+			hand(t, n, far)
+			for _, c := range clients {
+				c.awaitClose(engine.CloseReplaced)
+				c.session.Close()
+			}
+			admitted(c.code)
+			if !n.Position().Equal(before) {
+				t.Error("I9: who was refused has changed something")
+			}
+			_, _, err = n.Login(bg, "u-"+name, "password-u-"+name, "")
+			if engine.AsError(err).Code != c.login {
+				t.Errorf("Login: %v", err)
+			}
+			if _, _, wrong := n.Login(bg, "u-"+name, "not the password", ""); engine.AsError(wrong).Code != engine.CodeUnauthorized ||
+				(c.login == engine.CodeUnauthorized && wrong.Error() != err.Error()) {
+				t.Errorf("a wrong password is told %v, the right one %v", wrong, err)
+			}
+			if c.code == engine.CodeForbidden && (!strings.Contains(err.Error(), "spam") || !strings.Contains(err.Error(), until.Std().Format(time.RFC3339))) {
+				t.Errorf("the ban is not told: %v", err)
+			}
+			if _, err := far.Connect(bg, who, newClient(t), plain{}, ""); err == nil {
+				t.Error("I9: a session was opened with an identity from before")
+			}
+			if c.lift == nil {
+				return
+			}
+			for _, id := range []engine.ID{who.User, foreign.User} {
+				if err := c.lift(id); err != nil {
+					t.Fatal(err)
+				}
+			}
+			hand(t, n, far)
+			for i, node := range []*node{n, far} {
+				if _, err := node.Authenticate(bg, token); engine.AsError(err).Code != engine.CodeUnauthorized {
+					t.Errorf("I9: node %d accepts a token from before: %v", i, err)
+				}
+				if _, err := node.Authenticate(bg, "jwt-"+name); err != nil {
+					t.Errorf("node %d refuses the token of another backend: %v", i, err)
+				}
+			}
+			if _, token, err = n.Login(bg, "u-"+name, "password-u-"+name, ""); err != nil {
+				t.Fatalf("sign-in after the account was let in again: %v", err)
+			}
+			if who, err = n.Authenticate(bg, token); err != nil {
+				t.Fatal(err)
+			}
+			// The ring still tells of the ban; who comes back after its end must stay.
+			back := n.connect(who, start.String())
+			n.post(who, n.room("r-"+name, who), "here again")
+			back.await("post", func(v notice) bool { return v.Body == "here again" })
+			if back.code != 0 {
+				t.Errorf("closed with %d by a ban that has ended", back.code)
+			}
+		})
+	}
+}
+
+// The last administrator who is not disabled stays one, but for the operator.
+func TestLastAdministrator(t *testing.T) {
+	n := openNode(t)
+	root, other := n.administrator("root"), n.administrator("other")
+	n.changed(root, other, engine.AccountChange{Disabled: ref(true)})
+	conflict := func(what string, err error) {
+		t.Helper()
+		if engine.AsError(err).Code != engine.CodeConflict {
+			t.Errorf("%s: %v", what, err)
+		}
+	}
+	_, _, err := n.ChangeAccount(bg, root, root.User, engine.AccountChange{Admin: ref(false)})
+	conflict("demoted", err)
+	_, _, err = n.ChangeAccount(bg, root, root.User, engine.AccountChange{Disabled: ref(true)})
+	conflict("disabled", err)
+	_, err = n.DeleteAccount(bg, root, root.User)
+	conflict("deleted", err)
+	_, err = n.Ban(bg, root, engine.Ban{User: root.User})
+	conflict("banned", err)
+	n.changed(root, other, engine.AccountChange{Disabled: ref(false)})
+	if a := n.changed(root, root, engine.AccountChange{Admin: ref(false)}); a.Admin() {
+		t.Errorf("%+v", a)
+	}
+	n.changed(engine.TheOperator, other, engine.AccountChange{Admin: ref(false)})
+	if link, err := n.SetupInvite(); err != nil || link == "" {
+		t.Errorf("without an administrator there is no link: %v", err)
+	}
+}
+
+// Deleting an account frees its name and ends what it was in; what it wrote stays.
+func TestDeleteAccount(t *testing.T) {
+	n := openNode(t)
+	root, ann, bob := n.administrator("root"), n.user("ann"), n.user("bob")
+	room := n.room("garden", ann, bob)
+	m := n.post(bob, room, "hello")
+	for i := range 205 { // more than one write takes out of
+		n.room(fmt.Sprint("room-", i), bob)
+	}
+	live := n.connect(ann, "")
+	for range 2 { // it may be repeated
+		r, err := n.DeleteAccount(bg, root, bob.User)
+		ok(t, r, err)
+	}
+	live.await("member_left", func(v notice) bool { return v.Type == "member_left" && v.Room == room })
+	a, err := n.Account(root, bob.User)
+	if err != nil || !a.Deleted || a.Password || !strings.HasPrefix(a.Username, "deleted-") {
+		t.Errorf("%+v, %v", a, err)
+	}
+	if rooms, _, err := n.JoinedRooms(bob.User, engine.ID{}, 10); err != nil || len(rooms) > 0 {
+		t.Errorf("the account is in %d rooms, %v", len(rooms), err)
+	}
+	if list, err := n.SessionsOf(root, bob.User); err != nil || len(list) > 0 {
+		t.Errorf("sign-ins: %v, %v", list, err)
+	}
+	if got, err := n.Message(ann, room, m.ID); err != nil || got.Body != "hello" {
+		t.Errorf("the message is %+v, %v", got, err)
+	}
+	if _, _, err := n.ChangeAccount(bg, root, bob.User, engine.AccountChange{Disabled: ref(false)}); engine.AsError(err).Code != engine.CodeConflict {
+		t.Errorf("a deleted account was changed: %v", err)
+	}
+	if again := n.user("bob"); again.User == bob.User {
+		t.Error("the name led to the deleted account")
+	}
+}
+
+func TestAccounts(t *testing.T) {
+	n := openNode(t)
+	root := n.administrator("root")
+	ann := n.user("ann")
+	a := n.changed(root, ann, engine.AccountChange{Username: ref("anna"), DisplayName: ref("Anna"), Password: ref("a new password")})
+	if a.Username != "anna" || a.DisplayName != "Anna" || !a.Password || a.CreatedAt == 0 || a.LastSignIn == 0 {
+		t.Errorf("%+v", a)
+	}
+	if _, err := n.Sessions(bg, ann); !errors.Is(err, engine.ErrUnauthorized) {
+		t.Errorf("I9: an old token after a new password: %v", err)
+	}
+	if _, _, err := n.Login(bg, "anna", "a new password", ""); err != nil {
+		t.Error(err)
+	}
+	if _, _, err := n.AddAccount(bg, root, engine.NewAccount{Username: "anna"}); engine.AsError(err).Code != engine.CodeConflict {
+		t.Errorf("a taken name: %v", err)
+	}
+	var names []string
+	for after := (engine.ID{}); ; {
+		page, next, err := n.Accounts(root, after, 1)
+		if err != nil || len(page) != 1 {
+			t.Fatal(page, err)
+		}
+		names = append(names, page[0].Username)
+		if after = next; next.IsZero() {
+			break
+		}
+	}
+	if slices.Sort(names); !slices.Equal(names, []string{"anna", "root"}) {
+		t.Errorf("listed %q", names)
+	}
+}
+
+func TestBotTokens(t *testing.T) {
+	n := openNode(t)
+	root, ann := n.administrator("root"), n.user("ann")
+	bot, _, err := n.AddAccount(bg, root, engine.NewAccount{Username: "bot", Bot: true})
+	if err != nil || bot.Password {
+		t.Fatal(bot, err)
+	}
+	token, s, _, err := n.IssueToken(bg, root, bot.ID, "build server", 48*time.Hour)
+	if err != nil || s.Agent != "build server" || s.Expires-s.At < engine.Time(47*time.Hour/time.Millisecond) {
+		t.Fatal(s, err)
+	}
+	who, err := n.Authenticate(bg, token)
+	if err != nil || who.User != bot.ID || who.Token != s.ID {
+		t.Fatal(who, err)
+	}
+	if list, err := n.SessionsOf(root, bot.ID); err != nil || len(list) != 1 || list[0] != s {
+		t.Errorf("listed %+v, issued %+v; %v", list, s, err)
+	}
+	r, err := n.RevokeSessionOf(bg, root, bot.ID, s.ID)
+	ok(t, r, err)
+	if _, err := n.Authenticate(bg, token); !errors.Is(err, engine.ErrUnauthorized) {
+		t.Errorf("I9: a revoked token: %v", err)
+	}
+	if _, err := n.RevokeSessionOf(bg, root, ann.User, s.ID); !errors.Is(err, engine.ErrNotFound) {
+		t.Errorf("another user's token: %v", err)
+	}
+	if _, _, _, err := n.IssueToken(bg, root, ann.User, "", 0); engine.AsError(err).Code != engine.CodeConflict {
+		t.Errorf("a token for a person: %v", err)
+	}
+	for range engine.SignInLimit {
+		if _, _, _, err := n.IssueToken(bg, root, bot.ID, "", 0); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if _, _, _, err := n.IssueToken(bg, root, bot.ID, "", 0); engine.AsError(err).Code != engine.CodeConflict {
+		t.Errorf("one token too many: %v", err)
+	}
+	r, err = n.RevokeSessionsOf(bg, root, bot.ID)
+	ok(t, r, err)
+	if list, err := n.SessionsOf(root, bot.ID); err != nil || len(list) > 0 {
+		t.Errorf("still there: %d, %v", len(list), err)
+	}
+}
+
+func TestInvitations(t *testing.T) {
+	n := openNode(t, func(c *engine.Config) { c.Registration = engine.RegistrationInvite })
+	root := n.administrator("root")
+	token, made, _, err := n.MakeInvite(bg, root, false, "for ann", time.Hour)
+	if err != nil || made.Note != "for ann" || made.By != root.User || made.Used || made.Revoked {
+		t.Fatal(made, err)
+	}
+	gone, revoked, _, err := n.MakeInvite(bg, engine.TheOperator, true, "", 0)
+	if err != nil {
+		t.Fatal(err)
+	}
+	r, err := n.RevokeInvite(bg, root, revoked.ID)
+	ok(t, r, err)
+	join := func(name, invite string) error {
+		_, _, _, err := n.Register(bg, engine.Registering{Username: name, Password: "long enough", Invite: invite})
+		return err
+	}
+	if err := join("eve", gone); !errors.Is(err, engine.ErrForbidden) {
+		t.Errorf("I9: a revoked invite: %v", err)
+	}
+	if err := join("ann", token); err != nil {
+		t.Error(err)
+	}
+	if _, err := n.RevokeInvite(bg, root, made.ID); engine.AsError(err).Code != engine.CodeConflict {
+		t.Errorf("a used invite was revoked: %v", err)
+	}
+	list, err := n.Invites(root)
+	if err != nil || len(list) != 2 || list[0].ID != revoked.ID || !list[0].Revoked || !list[0].Admin || list[1].ID != made.ID || !list[1].Used {
+		t.Errorf("listed %+v, %v", list, err)
+	}
+}

@@ -1,0 +1,127 @@
+package core
+
+import (
+	"bytes"
+	"cmp"
+	"encoding/json"
+	"fmt"
+	"regexp"
+	"unicode/utf8"
+)
+
+// Apps attach data to rooms and messages. A post contains the first data of its message. Later data,
+// and all data of rooms, are records, so that data and text change independently on different nodes.
+// The store reads these records into Message.Data and Room.Data.
+
+// The types of the records of app data. Their key is empty, and their value is the data, or null.
+const (
+	RecordMessageData = "message.data"
+	RecordRoomData    = "room.data"
+)
+
+var messageData = RecordType[AppData]{Name: RecordMessageData}
+
+// Limits of app data. Larger things belong into a store of the app's own, with their address here.
+const (
+	maxData      = 4 << 10 // bytes, without spaces
+	maxDataDepth = 16      // arrays and objects inside each other; decoders of clients have limits too
+)
+
+// AppData is any JSON value, as text; empty for none. Unlike json.RawMessage it is comparable.
+type AppData string
+
+// MarshalJSON implements json.Marshaler.
+func (d AppData) MarshalJSON() ([]byte, error) {
+	if d == "" {
+		return []byte("null"), nil
+	}
+	return []byte(d), nil
+}
+
+// UnmarshalJSON implements json.Unmarshaler. It keeps null, which in a change means "remove".
+func (d *AppData) UnmarshalJSON(b []byte) error {
+	*d = AppData(b)
+	return nil
+}
+
+// AppData returns what an app has attached to the post; nil if nothing.
+func (p *Posted) AppData() json.RawMessage {
+	if p.Data == "" {
+		return nil
+	}
+	return json.RawMessage(p.Data)
+}
+
+// AsideData marks a reply that clients show in its thread only, as ThreadOnly does. Unlike those, such
+// a reply is read with its room, and is in the room's counts if it mentions the user.
+const AsideData = `{"klatch":{"aside":true}}`
+
+// Aside reports whether only its thread shows the message.
+func (p *Posted) Aside() bool { return !p.ReplyTo.IsZero() && (p.ThreadOnly || p.Data == AsideData) }
+
+// setData appends the record with new data for a room or, if message is not zero, for a message.
+func (b *Batch) setData(room, message ID, compact string) error {
+	p := &RecordSet{Type: RecordRoomData, Value: cmp.Or(compact, "null"), Message: message}
+	if !message.IsZero() {
+		p.Type = RecordMessageData
+	}
+	return b.Append(ofRoom(room).event(p))
+}
+
+// compactData checks an app's data, and removes its spaces. null becomes the empty string.
+func compactData(text string) (string, error) {
+	data := []byte(text)
+	if len(data) == 0 {
+		return "", nil
+	}
+	var v any
+	if !utf8.Valid(data) || json.Unmarshal(data, &v) != nil {
+		return "", InvalidField("data", "malformed", "data must be JSON, with numbers of 64 bits")
+	}
+	var b bytes.Buffer
+	_ = json.Compact(&b, replaceLoneSurrogates(data)) // it is valid
+	switch {
+	case v == nil:
+		return "", nil
+	case b.Len() > maxData:
+		return "", &Error{Code: CodeTooLarge, Message: fmt.Sprintf("data may have at most %d bytes as JSON", maxData),
+			Fields: []FieldError{{"data", "too_long"}}}
+	case depth(v) > maxDataDepth:
+		return "", InvalidField("data", "malformed", fmt.Sprintf("data may be nested at most %d levels deep", maxDataDepth))
+	}
+	return b.String(), nil
+}
+
+// surrogateEscape matches an escaped backslash, a surrogate pair, or else half of a pair.
+var surrogateEscape = regexp.MustCompile(`\\\\|\\u(?i:d[89ab]..)\\u(?i:d[c-f]..)|\\u(?i:d[89a-f]..)`)
+
+// replaceLoneSurrogates replaces half a surrogate pair in valid JSON by U+FFFD, as decoding a string
+// does. Strict parsers would refuse every page that contains one (RFC 7493, section 2.1).
+func replaceLoneSurrogates(data []byte) []byte {
+	if !bytes.Contains(data, []byte(`\u`)) {
+		return data
+	}
+	return surrogateEscape.ReplaceAllFunc(data, func(escape []byte) []byte {
+		if len(escape) == len(`\ud800`) {
+			return []byte("\uFFFD")
+		}
+		return escape
+	})
+}
+
+// depth returns how many arrays and objects of decoded JSON are inside each other.
+func depth(v any) (most int) {
+	switch v := v.(type) {
+	case []any:
+		for _, inner := range v {
+			most = max(most, depth(inner))
+		}
+	case map[string]any:
+		for _, inner := range v {
+			most = max(most, depth(inner))
+		}
+	default:
+		return 0
+	}
+	return most + 1
+}

@@ -1,0 +1,70 @@
+package core
+
+// ShrinkRing makes the hub forget all but a few recent events, so that sessions
+// that were away are served from the log.
+func (e *Engine) ShrinkRing(events int) { e.hub.ringMax = events }
+
+// LimitBans sets how many bans there may be of each sort.
+func (e *Engine) LimitBans(most int) { e.bans.most = most }
+
+// StopPresence ends the telling once a second; TellPresence does it at a test's word.
+func (e *Engine) StopPresence() {
+	e.presence.close()
+	e.presence.stop = make(chan struct{}) // for Close
+}
+
+func (e *Engine) TellPresence() { e.presence.tell() }
+
+// Waiters is how many requests wait for a position.
+func (e *Engine) Waiters() int {
+	e.hub.mu.Lock()
+	defer e.hub.mu.Unlock()
+	return len(e.hub.waiters)
+}
+
+// HoldCommitter has the committer hang until release.
+func (e *Engine) HoldCommitter() (release func(), err error) {
+	held, hold := make(chan struct{}), make(chan struct{})
+	err = e.submit(write{
+		between: func() error { close(held); <-hold; return nil },
+		done:    func(Receipt, error) {},
+	})
+	if err == nil {
+		<-held
+	}
+	return func() { close(hold) }, err
+}
+
+// FillQueue submits writes until no more are taken.
+func (e *Engine) FillQueue() (n int) {
+	w := write{size: 1 << 20, prepare: func(*Batch) error { return ErrForbidden }, done: func(Receipt, error) {}}
+	for e.submit(w) == nil {
+		n++
+	}
+	return n
+}
+
+// StopMarkers ends the storing of pending markers once a second; TickMarkers counts seconds instead.
+func (e *Engine) StopMarkers() {
+	e.markers.close()
+	e.markers.stop = make(chan struct{}) // for Close
+}
+
+func (e *Engine) TickMarkers(ticks int) {
+	for range ticks {
+		e.markers.flush(e.markers.takeDue(false))
+	}
+}
+
+// MarkerDelay is the number of ticks after which a marker is stored.
+const MarkerDelay = markerDelay
+
+// LimitMarkers sets how many markers may be pending.
+func (e *Engine) LimitMarkers(most int) { e.markers.limit = most }
+
+// PendingMarkers returns how many markers are pending.
+func (e *Engine) PendingMarkers() int {
+	e.markers.mu.Lock()
+	defer e.markers.mu.Unlock()
+	return e.markers.count
+}

@@ -1,0 +1,90 @@
+package core
+
+import (
+	"slices"
+	"sync"
+	"sync/atomic"
+)
+
+// Bounds of the hub's ring of recent events, from which a session that was away
+// for a moment is served without reading the disk.
+const (
+	ringEvents = 8192
+	ringBytes  = 8 << 20
+)
+
+// maxWires is how many wire formats one engine may speak.
+const maxWires = 8
+
+// Bounds of the requests that wait for a position, and of what they wait for.
+const (
+	maxWaiters     = 16 << 10
+	maxWaiterMarks = 64 << 10 // origins, in all of them
+)
+
+// hub knows the sessions of this node and publishes to them in commit order.
+type hub struct {
+	engine     *Engine
+	ringMax    int // ringEvents, but in tests
+	deliveries atomic.Uint64
+
+	deliveryTime *Histogram // seconds
+
+	mu       sync.Mutex
+	sample   sample
+	position Position // published: everything up to here has been sent
+	base     Position // the position just before the ring's first entry
+	ring     []*entry
+	ringSize int
+	index    ringIndex
+	rooms    map[ID]*room
+	users    map[ID][]*Session
+	count    int
+	attaches uint64     // how many sessions have become live
+	audience []*Session // reused by markerAudienceLocked
+	wires    []Wire
+	witness  proof  // of the last batch that had one
+	batches  uint64 // that were published
+	mark     uint64 // marks sessions already reached by one fan-out
+
+	checkpoints [maxWires][]byte // the frames of position's, where one has been sent
+
+	waiters map[*waiter]struct{}
+	waiting int // marks of all waiters
+	closed  bool
+}
+
+func newHub(e *Engine) *hub {
+	p := e.store.Position()
+	p.proof = e.lastProof(p)
+	return &hub{
+		engine: e, ringMax: ringEvents, position: p, base: p, deliveryTime: newLatency(),
+		rooms: map[ID]*room{}, users: map[ID][]*Session{}, waiters: map[*waiter]struct{}{},
+	}
+}
+
+// wireIndex numbers a wire format.
+func (h *hub) wireIndex(w Wire) int {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	if i := slices.Index(h.wires, w); i >= 0 {
+		return i
+	}
+	if len(h.wires) == maxWires {
+		panic("engine: more wire formats than maxWires")
+	}
+	h.wires = append(h.wires, w)
+	return len(h.wires) - 1
+}
+
+func (h *hub) current() Position {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	return h.position
+}
+
+func (h *hub) sizes() (sessions, rooms int) {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	return h.count, len(h.rooms)
+}

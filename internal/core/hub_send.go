@@ -1,0 +1,257 @@
+package core
+
+import (
+	"maps"
+	"net/netip"
+	"slices"
+)
+
+// bulkEvents is how many events of other nodes in one batch are not told one by
+// one where nobody is connected: a node that catches up has better things to do.
+const bulkEvents = 1024
+
+// delivery is one notice and who gets it: the sessions of a room, or of a user.
+type delivery struct {
+	room, user ID
+	notice     any
+	from       ID               // sessions whose user blocks this one do not receive it
+	counted    map[string][]ID  // the users in the notice's counts, by emoji (hub_blocks.go)
+	of         *entry           // nil: it is of no event
+	whole      bool             // all that its entry tells has been sent with it
+	optional   bool             // a read marker that sessions of other users may opt out of
+	frames     [maxWires][]byte // encoded on first need, then shared
+}
+
+// entry is one published event as sessions see it.
+type entry struct {
+	origin     Origin
+	seq        uint64
+	proof      proof    // for cursors that cover it; zero: none
+	witness    proof    // zero unless the event may vanish (cursor_witness.go)
+	since      Position // see reached
+	size       int
+	room       ID   // the event's
+	joined     []ID // users whose sessions enter room before the deliveries
+	left       []ID // ... and leave it after them
+	ended      bool // all leave it after them
+	deliveries []delivery
+	message    ID   // whose content the deliveries show, if any
+	revises    []ID // see revisions
+	profile    bool // it revises a user, and so concerns everybody
+	blocker    ID   // the user whose blocks have changed
+	blocks     BlockSet
+	revoke     *revocation
+	banned     netip.Prefix // sessions from there end, if the ban holds
+	broken     bool         // the store failed, or an import has ended: sessions of the room must resume instead
+	number     uint64       // in the order of publishing; set by remember
+}
+
+// revocation ends sessions of a user: of one token, of all issued before a version, or all.
+type revocation struct {
+	user, token, before ID
+	all                 string // why; "": not all
+}
+
+// publish is called by the committer alone, in commit order.
+func (h *hub) publish(events []committed, pos Position) {
+	if h.bulk(events) && h.skip(pos) {
+		return
+	}
+	entries := h.engine.entries(events) // reads the store: not under the lock
+	witness := h.engine.witnessOf(events, entries)
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	pos.proof = h.position.proof
+	place(entries, h.position)
+	h.beginBatchLocked(witness)
+	h.sample.since = h.engine.commits.durable
+	for _, en := range entries {
+		h.publishLocked(en)
+		pos.prove(en.proof)
+	}
+	h.advanceLocked(pos)
+}
+
+// advanceLocked moves to a position and answers who waits for it.
+func (h *hub) advanceLocked(pos Position) {
+	h.position, h.checkpoints = pos, [maxWires][]byte{}
+	for w := range h.waiters {
+		if pos.Covers(w.position) {
+			h.forgetLocked(w)
+			close(w.reached)
+		}
+	}
+}
+
+// bulk reports whether a batch is too much to tell to nobody.
+func (h *hub) bulk(events []committed) bool {
+	own, foreign := h.engine.Writer(), 0
+	for _, ev := range events {
+		if ev.Origin != own {
+			foreign++
+		}
+	}
+	return foreign > bulkEvents
+}
+
+// skip moves on without telling anything, if there is nobody to tell.
+func (h *hub) skip(pos Position) bool {
+	pos.proof = h.engine.lastProof(pos)
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	if h.count > 0 {
+		return false
+	}
+	h.restartLocked(pos)
+	return true
+}
+
+// renew begins again at a position to which the store has jumped.
+func (h *hub) renew(pos Position) {
+	pos.proof = h.engine.lastProof(pos)
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	h.restartLocked(pos)
+	for _, us := range h.users {
+		for _, s := range us {
+			s.conn.Close(CloseLeaving, "the node has installed a snapshot; resume")
+		}
+	}
+}
+
+// restartLocked empties the ring: what came before pos is in the log alone.
+func (h *hub) restartLocked(pos Position) {
+	h.ring, h.ringSize, h.base = nil, 0, pos
+	h.index = ringIndex{next: h.index.next}
+	h.advanceLocked(pos)
+}
+
+func (h *hub) publishLocked(en *entry) {
+	for _, u := range en.joined {
+		for _, s := range h.users[u] {
+			h.joinLocked(s, en.room)
+		}
+	}
+	for i := range en.deliveries {
+		d := &en.deliveries[i]
+		if n, ok := d.notice.(*ReadNotice); ok {
+			h.publishMarkerLocked(d, n)
+			continue
+		}
+		h.flushTypingLocked(h.rooms[d.room])
+		h.introduceLocked(d)
+		audience := h.audienceLocked(d)
+		if en.witness != (proof{}) {
+			h.witnessLocked(audience)
+		}
+		h.tellLocked(audience, d)
+	}
+	for _, u := range en.left {
+		for _, s := range h.users[u] {
+			h.leaveLocked(s, en.room)
+		}
+	}
+	if r := h.rooms[en.room]; r != nil && (en.ended || en.broken) {
+		h.endLocked(r, en.broken)
+	}
+	if !en.blocker.IsZero() {
+		h.setBlocksLocked(en)
+	}
+	if en.revoke != nil {
+		h.revokeLocked(en.revoke)
+	}
+	if en.banned.IsValid() {
+		h.banLocked(en.banned)
+	}
+	h.remember(en)
+}
+
+func (h *hub) audienceLocked(d *delivery) []*Session {
+	if d.user == allUsers {
+		return slices.Concat(slices.Collect(maps.Values(h.users))...)
+	}
+	if !d.user.IsZero() {
+		return h.users[d.user]
+	}
+	if r := h.rooms[d.room]; r != nil {
+		return r.sessions
+	}
+	return nil
+}
+
+func (h *hub) sendLocked(s *Session, d *delivery) {
+	if len(s.blocks) > 0 {
+		if d = s.blocks.filter(d); d == nil {
+			return
+		}
+	}
+	s.conn.Send(frameLocked(s, d))
+	h.deliveries.Add(1)
+}
+
+func frameLocked(s *Session, d *delivery) []byte {
+	if d.frames[s.wireIndex] == nil {
+		d.frames[s.wireIndex] = d.encode(s.wire)
+	}
+	return d.frames[s.wireIndex]
+}
+
+func (h *hub) revokeLocked(r *revocation) {
+	for _, s := range h.users[r.user] {
+		if r.all != "" {
+			s.conn.Close(CloseReplaced, r.all)
+		} else if (!r.token.IsZero() && s.identity.Token == r.token) || (!r.before.IsZero() && s.identity.issuedBefore(r.before)) {
+			s.conn.Close(CloseReplaced, "the token was revoked")
+		}
+	}
+}
+
+// banLocked ends the sessions that come from a network. Who attaches later is
+// looked at then (see Connect).
+func (h *hub) banLocked(network netip.Prefix) {
+	for _, us := range h.users {
+		for _, s := range us {
+			at := addressOf(s.conn)
+			if !at.IsValid() || !network.Contains(at) {
+				continue
+			}
+			if ban, ok := h.engine.AddressBan(at); ok {
+				s.conn.Close(CloseReplaced, ban.refusal("this address").Message)
+			}
+		}
+	}
+}
+
+// checkpoint sends the cursor of all that the session has been sent.
+func (h *hub) checkpoint(s *Session) {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	if s.attached {
+		h.checkpointLocked(s)
+	}
+}
+
+// checkpointLocked sends the frame that all get who ask before the next event:
+// while nothing happens every session does, at each heartbeat.
+func (h *hub) checkpointLocked(s *Session) {
+	frame := &h.checkpoints[s.wireIndex]
+	if *frame == nil {
+		*frame = s.wire.Encode(&Checkpoint{Type: "checkpoint", Cursor: h.position.Cursor()})
+	}
+	s.conn.Send(*frame)
+}
+
+// broadcast sends a notice that is no event to the sessions of a room.
+func (h *hub) broadcast(d *delivery) {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	h.broadcastLocked(d, ID{})
+}
+
+func (h *hub) broadcastLocked(d *delivery, except ID) {
+	for _, s := range h.audienceLocked(d) {
+		if s.identity.User != except {
+			h.sendLocked(s, d)
+		}
+	}
+}

@@ -1,0 +1,463 @@
+package core
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"strings"
+	"time"
+)
+
+// nonceWindow is how long a repeated nonce returns its first message (I7).
+const nonceWindow = 24 * time.Hour
+
+// MaxPage is the maximum number of items in a page.
+const MaxPage = 200
+
+// NewMessage is a message to post.
+type NewMessage struct {
+	Room    ID
+	Body    string
+	Nonce   string // makes repeating the post safe; unique for each user and room within a day
+	ReplyTo ID
+	Data    string // of the app: any JSON value; empty or null for none
+	// Attachments are uploads of the author; nil for none. It is a pointer because programs may
+	// compare messages.
+	Attachments *[]NewAttachment
+	// Stream starts a streamed message: Append continues Body, which may be empty, until Finish.
+	Stream bool
+	// ThreadOnly keeps a reply out of the room's timeline and counts.
+	ThreadOnly bool
+}
+
+// Post stores a message. It returns when the message is durable and published, and its
+// write concern holds.
+func (e *Engine) Post(ctx context.Context, who *Identity, n NewMessage) (Message, Receipt, error) {
+	return awaitPost(ctx, func(done func(Message, Receipt, error)) { e.post(ctx, who, n, done) })
+}
+
+// awaitPost starts a post, and waits for its result.
+func awaitPost(ctx context.Context, start func(done func(Message, Receipt, error))) (Message, Receipt, error) {
+	type answer struct {
+		m       Message
+		receipt Receipt
+		err     error
+	}
+	done := make(chan answer, 1)
+	start(func(m Message, receipt Receipt, err error) { done <- answer{m, receipt, err} })
+	select {
+	case a := <-done:
+		return a.m, a.receipt, a.err
+	case <-ctx.Done():
+		return Message{}, Receipt{}, &Error{Code: CodeUnavailable, Message: "timed out or cancelled; repeat the post with its nonce", Err: ctx.Err()}
+	}
+}
+
+// PostAsync is Post without waiting. It calls done once: before it returns, or later from
+// any goroutine, when the message is published and its write concern holds. done must not
+// block. In a cluster, a post with files does wait until other nodes have confirmed those.
+// Every post waits for Config.BeforePost.
+func (e *Engine) PostAsync(who *Identity, n NewMessage, done func(Message, Receipt, error)) {
+	e.post(context.Background(), who, n, done)
+}
+
+// post is a checked post, ready for the committer.
+type post struct {
+	event   *Event
+	known   bool          // its author has taken part in the room before
+	repeats bool          // it has skipped Config.BeforePost, so it must not be stored
+	streams int           // how many open ones its author may have, if it starts a stream
+	slow    time.Duration // how long its author must wait between posts
+}
+
+func (e *Engine) post(ctx context.Context, who *Identity, n NewMessage, done func(Message, Receipt, error)) {
+	p, err := e.newPost(who, n)
+	if err == nil && e.cfg.BeforePost != nil {
+		p, err = e.hookPost(ctx, who, n, p)
+	}
+	if err != nil {
+		done(Message{}, Receipt{}, err)
+		return
+	}
+	if files := p.event.Payload.(*Posted).Files; len(files) > 0 {
+		level, err := e.securePost(who.User, n, files)
+		if err != nil {
+			done(Message{}, Receipt{}, err)
+			return
+		}
+		e.submitPost(p, func(m Message, r Receipt, err error) { done(m, AtMost(r, level), err) })
+		return
+	}
+	e.submitPost(p, done)
+}
+
+// submitPost gives the result of newPost to the committer.
+func (e *Engine) submitPost(p post, done func(Message, Receipt, error)) {
+	ev, known, repeats, sameBody := p.event, p.known, p.repeats, e.cfg.BeforePost == nil || p.event.User == SystemUserID
+	streams, slow := p.streams, p.slow
+	var first *Message
+	err := e.submit(write{
+		size: WriteOverhead + len(ev.Data),
+		prepare: func(b *Batch) (err error) {
+			if ev.Payload.(*Posted).Nonce != "" {
+				if first, err = b.firstOf(ev, sameBody); err != nil || first != nil {
+					return err
+				}
+			}
+			if repeats { // the nonce has just expired: the next attempt runs the hook
+				return ErrUnavailable
+			}
+			if slow > 0 {
+				err = e.admitSlow(b, ev, slow)
+			}
+			if err == nil && streams > 0 {
+				err = e.streams.admit(b, ev.User, streams)
+			}
+			if err == nil {
+				err = b.Append(ev)
+			}
+			if err != nil {
+				return err
+			}
+			if files := attached(ev); files != nil {
+				err = b.Append(files)
+			}
+			if err == nil && ev.Payload.(*Posted).Stream {
+				err = openStreams.SetIn(b, streamsOwner, ev.ID().String(), ev.Room)
+			}
+			if err == nil && slow > 0 {
+				err = slowPosts.SetIn(b, OfUser(ev.User), ev.Room.String(), Time(e.now().UnixMilli()))
+			}
+			if err == nil && !known {
+				err = b.Append(&Event{Kind: KindRead, Room: ev.Room, User: ev.User, Payload: &Read{Message: ev.ID()}})
+			}
+			return err
+		},
+		done: func(r Receipt, err error) {
+			switch {
+			case err != nil:
+				done(Message{}, Receipt{}, err)
+			case first != nil:
+				done(*first, r, nil)
+			default:
+				done(messageOf(ev, ev.Payload.(*Posted)), r, nil)
+			}
+		},
+	})
+	if err != nil {
+		done(Message{}, Receipt{}, err)
+	}
+}
+
+// newPost checks a post and its author's rights.
+func (e *Engine) newPost(who *Identity, n NewMessage) (p post, err error) {
+	data, err := e.checkPost(n)
+	if err != nil {
+		return p, err
+	}
+	r, role, err := e.Enter(who, n.Room, actPost)
+	if err == nil {
+		err = e.acceptsPost(who.User, r)
+	}
+	if err == nil {
+		p.slow, err = e.slowModeOf(who.User, r, role)
+	}
+	if err == nil && n.Stream {
+		p.streams, err = e.streamLimit(who.User)
+	}
+	if err == nil {
+		p.event, err = e.postEvent(who, n, data)
+	}
+	if err == nil {
+		err = e.chargePost(who, p.event)
+	}
+	if err == nil {
+		p.known, err = e.takesPart(r, who.User)
+	}
+	return p, err
+}
+
+func (n *NewMessage) hasFiles() bool { return n.Attachments != nil && len(*n.Attachments) > 0 }
+
+// checkPost checks the form of a post, and returns its data as it is stored.
+func (e *Engine) checkPost(n NewMessage) (data string, err error) {
+	data, err = compactData(n.Data)
+	if err == nil && n.ThreadOnly && n.ReplyTo.IsZero() {
+		err = InvalidField("reply_to", "required", "thread_only needs reply_to: the root of the thread")
+	}
+	body := e.checkBody(n.Body, n.hasFiles() || n.Stream)
+	if n.Stream && len(n.Body) <= e.cfg.MaxMessage && strings.TrimSpace(n.Body) == "" { // a first token may be a space
+		body = nil
+	}
+	return data, FirstError(body, CheckText("nonce", n.Nonce, 0, maxNonce), err)
+}
+
+// postEvent returns the event of a post. It encodes it here, so that the committer need not.
+func (e *Engine) postEvent(who *Identity, n NewMessage, data string) (ev *Event, err error) {
+	if !n.ReplyTo.IsZero() {
+		if _, err := e.ThreadRoot(n.Room, n.ReplyTo, ID{}); err != nil {
+			if errors.Is(err, ErrNotFound) {
+				err = InvalidField("reply_to", "unknown", "the room has no such message")
+			}
+			return nil, err
+		}
+	}
+	p := &Posted{Body: n.Body, Nonce: n.Nonce, ReplyTo: n.ReplyTo, Data: data, Stream: n.Stream, ThreadOnly: n.ThreadOnly}
+	if n.hasFiles() {
+		if p.Files, err = e.attachments(who, n); err != nil {
+			return nil, err
+		}
+	}
+	if p.Mentions, p.Everyone, err = e.mentionsBy(who.User, n.Room, n.Body); err != nil {
+		return nil, err
+	}
+	ev = &Event{Kind: KindPosted, Room: n.Room, User: who.User, Payload: p}
+	ev.Data, err = e.store.EncodePayload(p)
+	return ev, err
+}
+
+var errNonceTaken = &Error{
+	Code:    CodeConflict,
+	Message: "you have posted another message with this nonce to this room within the last day: give each message its own nonce",
+	Fields:  []FieldError{{"nonce", "taken"}},
+}
+
+// firstOf returns the message that a post repeats, as its author sees it, if there is one. If
+// the user has given its nonce to another message of the room, it returns errNonceTaken.
+// sameBody says whether a repeat must have the stored body.
+func (b *Batch) firstOf(ev *Event, sameBody bool) (*Message, error) {
+	n := ev.Payload.(*Posted)
+	refs, _, err := b.Tx.Nonce(ev.User, n.Nonce)
+	refs = inRoom(refs, ev.Room)
+	if err != nil || len(refs) == 0 {
+		return nil, err
+	}
+	last := refs[len(refs)-1]
+	now := max(Time(b.k.clock.now().UnixMilli()), last.Message.Time())
+	if now.Std().Sub(last.Message.Time().Std()) >= nonceWindow {
+		return nil, nil
+	}
+	m, err := b.Tx.Message(last.Room, last.Message, ev.User)
+	if err != nil {
+		return nil, err
+	}
+	switch p, err := b.Tx.Posted(last.Room, last.Message); {
+	case errors.Is(err, errors.ErrUnsupported): // then every post with the nonce counts as a repetition
+	case err != nil:
+		return nil, err
+	case !repeats(n, p, &m, sameBody):
+		return nil, errNonceTaken
+	}
+	return &m, b.dropBlockedReactions(&m)
+}
+
+// repeats reports whether a new post equals the first one, which is now the message m. What erasure
+// may have blanked in the first one equals anything.
+func repeats(n, first *Posted, m *Message, sameBody bool) bool {
+	body := !sameBody || first.Body == n.Body || first.Body == "" && (m.Deleted || m.EditedAt != 0)
+	data := first.Data == n.Data || first.Data == "" && (m.Deleted || len(m.Data) > 0)
+	files := slices.Equal(first.Files, n.Files) || m.Deleted && (len(first.Files) == 0 || first.Files[0].Hash.IsZero() && first.Files[0].Name == "")
+	return body && data && files && first.ReplyTo == n.ReplyTo && first.Stream == n.Stream && first.ThreadOnly == n.ThreadOnly
+}
+
+// inRoom returns the messages of one room. It reuses refs.
+func inRoom(refs []MessageRef, room ID) []MessageRef {
+	return slices.DeleteFunc(refs, func(r MessageRef) bool { return r.Room != room })
+}
+
+// reactionIndex returns where an emoji is among a message's reactions, or -1. Some
+// keyboards write a heart as U+2764 and others as U+2764 U+FE0F, which look the
+// same, so whichever came first counts both.
+func reactionIndex(reactions []ReactionCount, emoji string) int {
+	if i := slices.IndexFunc(reactions, func(r ReactionCount) bool { return r.Emoji == emoji }); i >= 0 {
+		return i
+	}
+	plain := strings.ReplaceAll(emoji, "\ufe0f", "")
+	return slices.IndexFunc(reactions, func(r ReactionCount) bool { return strings.ReplaceAll(r.Emoji, "\ufe0f", "") == plain })
+}
+
+// Message returns a message of a room that the caller may read.
+func (e *Engine) Message(who *Identity, room, id ID) (Message, error) {
+	if _, _, err := e.Enter(who, room, ActRead); err != nil {
+		return Message{}, err
+	}
+	m, err := e.store.Message(room, id, who.User)
+	e.streams.fill(&m)
+	return m, err
+}
+
+// Reactors lists who has reacted to a message, emoji by emoji.
+func (e *Engine) Reactors(who *Identity, room, id ID) ([]Reactors, error) {
+	m, err := e.Message(who, room, id)
+	if err != nil {
+		return nil, err
+	}
+	users, _, err := e.store.Reactors(room, []Message{m})
+	if err == nil {
+		users, err = e.shownReactors(who, room, users)
+	}
+	if err != nil {
+		return nil, err
+	}
+	all := make([]Reactors, len(m.Reactions))
+	for i, r := range m.Reactions {
+		all[i] = Reactors{Emoji: r.Emoji, Count: r.Count, Users: []User{}}
+	}
+	for _, id := range users {
+		if err := e.addReactor(all, m, id); err != nil {
+			return nil, err
+		}
+	}
+	return all, nil
+}
+
+// addReactor adds a user to the emoji that they reacted with.
+func (e *Engine) addReactor(all []Reactors, m Message, id ID) error {
+	user, err := e.store.User(id)
+	if err != nil {
+		return err
+	}
+	theirs, err := e.store.Message(m.Room, m.ID, id)
+	if err != nil {
+		return err
+	}
+	for _, r := range theirs.Reactions {
+		i := slices.IndexFunc(all, func(a Reactors) bool { return a.Emoji == r.Emoji })
+		if r.Me && i >= 0 { // else it came a moment ago
+			all[i].Users = append(all[i].Users, user)
+		}
+	}
+	return nil
+}
+
+// FindMessage finds a message by its ID alone, if the caller may read its room.
+func (e *Engine) FindMessage(who *Identity, id ID) (Message, error) {
+	room, err := e.store.RoomOf(id)
+	if err != nil {
+		return Message{}, err
+	}
+	return e.Message(who, room, id)
+}
+
+// target loads a message that the caller wants to change, and checks that they may: as its
+// author, or because they may change the messages of others.
+func (e *Engine) target(who *Identity, room, id ID, own, others action) (Message, error) {
+	m, err := e.Message(who, room, id)
+	if err != nil {
+		return m, err
+	}
+	if m.Deleted {
+		return m, ErrNotFound
+	}
+	err = ErrForbidden
+	if m.User == who.User {
+		_, _, err = e.Enter(who, room, own)
+	}
+	if err != nil && others != nobody {
+		_, _, err = e.Enter(who, room, others)
+	}
+	return m, err
+}
+
+// nobody marks an action that only the author may do.
+const nobody action = -1
+
+// Delete permanently hides the content of a message.
+func (e *Engine) Delete(ctx context.Context, who *Identity, room, id ID) (Receipt, error) {
+	m, err := e.target(who, room, id, actDeleteOwn, actDeleteOthers)
+	if err != nil {
+		return Receipt{}, err
+	}
+	if m.User != who.User {
+		ctx = Auditing(ctx, who, AuditEntry{Action: "delete_message", User: m.User, Object: id.String()})
+	}
+	return e.Write(ctx, func(b *Batch) error {
+		return b.AppendEnd(m, &Event{Kind: KindDeleted, Room: room, User: who.User, Payload: &Deleted{Message: id}})
+	})
+}
+
+// React adds or removes the caller's reaction.
+func (e *Engine) React(ctx context.Context, who *Identity, room, id ID, emoji string, remove bool) (Receipt, error) {
+	if err := checkEmoji(emoji); err != nil {
+		return Receipt{}, err
+	}
+	if _, err := e.target(who, room, id, actReact, actReact); err != nil {
+		return Receipt{}, err
+	}
+	if err := e.acceptsReaction(who.User, room, remove); err != nil {
+		return Receipt{}, err
+	}
+	return e.Write(ctx, func(b *Batch) error {
+		m, err := b.Tx.Message(room, id, who.User)
+		if err != nil {
+			return err
+		}
+		i := reactionIndex(m.Reactions, emoji)
+		if i >= 0 {
+			emoji = m.Reactions[i].Emoji
+		}
+		if i < 0 && !remove {
+			if err := FirstError(checkNewReaction(b.Tx, emoji), e.admitEmoji(b, who.User, m)); err != nil {
+				return err
+			}
+		}
+		switch {
+		case i < 0 && !remove && len(m.Reactions) >= maxEmojis:
+			return &Error{Code: CodeConflict, Message: "the message has too many different reactions"}
+		case (i >= 0 && m.Reactions[i].Me) != remove:
+			return nil // already so
+		}
+		return b.Append(&Event{Kind: KindReacted, Room: room, User: who.User, Payload: &Reacted{Message: id, Emoji: emoji, Remove: remove}})
+	})
+}
+
+// MarkRead moves the caller's read marker forward to a message. It never moves backwards.
+func (e *Engine) MarkRead(ctx context.Context, who *Identity, room, id ID) (Receipt, error) {
+	if _, _, err := e.Enter(who, room, actSignal); err != nil {
+		return Receipt{}, err
+	}
+	if _, err := e.store.Message(room, id, ID{}); err != nil {
+		return Receipt{}, err
+	}
+	return e.Write(ctx, func(b *Batch) error {
+		marker, err := b.k.store.Marker(room, who.User)
+		if err != nil || marker.Compare(id) >= 0 {
+			return err
+		}
+		return b.Append(&Event{Kind: KindRead, Room: room, User: who.User, Payload: &Read{Message: id}})
+	})
+}
+
+// History returns a page of a room. A page of large messages is shorter than the limit: only Prev and
+// Next say whether there are more.
+func (e *Engine) History(who *Identity, room ID, r Range) (Page, error) {
+	if _, _, err := e.Enter(who, room, ActRead); err != nil {
+		return Page{}, err
+	}
+	p, err := e.streams.fillPage(e.store.History(room, r, who.User))
+	return p.fit(r), err
+}
+
+// Replies returns a page of the replies to a message.
+func (e *Engine) Replies(who *Identity, room, parent ID, r Range) (Page, error) {
+	if _, _, err := e.Enter(who, room, ActRead); err != nil {
+		return Page{}, err
+	}
+	if _, err := e.ThreadRoot(room, parent, ID{}); err != nil {
+		return Page{}, err
+	}
+	p, err := e.streams.fillPage(e.store.Replies(room, parent, r, who.User))
+	return p.fit(r), err
+}
+
+// AnyMessage returns a message of any room that exists. It checks no rights.
+func (e *Engine) AnyMessage(id ID) (Message, error) {
+	room, err := e.store.RoomOf(id)
+	if err != nil {
+		return Message{}, err
+	}
+	if _, err := e.store.Room(room); err != nil {
+		return Message{}, err
+	}
+	return e.store.Message(room, id, ID{})
+}

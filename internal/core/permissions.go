@@ -1,0 +1,153 @@
+package core
+
+// action is something that a user can do in a room.
+type action int
+
+const (
+	ActRead action = iota
+	actJoin
+	actLeave
+	actPost
+	actReact
+	actSignal // typing, read markers, signals
+	actEditOwn
+	actDeleteOwn
+	actDeleteOthers
+	ActRename // name, topic, making private
+	actOpen   // make a private room public, with its whole past
+	actInvite // give the role of member
+	actPromote
+	actRemove // take away a lesser role
+	actDeleteRoom
+	actModerate // what features reserve for moderators
+)
+
+// rule says who may do an action. Whatever no rule allows is forbidden (I9).
+type rule struct {
+	role     Role // the lowest role in the room that may do it
+	stranger bool // in public rooms, users who are not members may do it too
+	admin    bool // in public rooms, server administrators may do it too
+	direct   bool // possible in direct rooms
+	archived bool // possible in archived rooms
+}
+
+// permissions is the complete table. A user who is not a member cannot distinguish a
+// private room from one that does not exist; nor can an administrator.
+var permissions = map[action]rule{
+	//                least role     stranger admin direct archived
+	ActRead:         {RoleMember, true, true, true, true},
+	actJoin:         {RoleMember, true, true, false, false},
+	actLeave:        {RoleMember, false, false, true, true},
+	actPost:         {RoleMember, false, false, true, false},
+	actReact:        {RoleMember, false, false, true, false},
+	actSignal:       {RoleMember, false, false, true, true},
+	actEditOwn:      {RoleMember, false, false, true, false},
+	actDeleteOwn:    {RoleMember, false, false, true, true},
+	actDeleteOthers: {RoleModerator, false, true, false, true},
+	ActRename:       {RoleModerator, false, true, false, false},
+	actOpen:         {RoleOwner, false, false, false, false},
+	actInvite:       {RoleModerator, false, true, false, false},
+	actPromote:      {RoleOwner, false, true, false, false},
+	actRemove:       {RoleModerator, false, true, false, true},
+	actDeleteRoom:   {RoleOwner, false, true, false, true},
+	actModerate:     {RoleModerator, false, true, false, false},
+}
+
+var (
+	ErrArchived  = &Error{Code: CodeConflict, Message: "the room is archived"}
+	errNotMember = &Error{Code: CodeForbidden, Message: "you are not a member of this room: join it first"}
+)
+
+// allow applies the table.
+func allow(a action, r Room, role Role, admin bool) error {
+	err := allowRole(a, r, role, admin)
+	if err == nil && r.Archived && !permissions[a].archived {
+		err = ErrArchived
+	}
+	return err
+}
+
+func allowRole(a action, r Room, role Role, admin bool) error {
+	p := permissions[a]
+	if r.Private || r.Direct {
+		if role == RoleNone {
+			return ErrNotFound
+		}
+	} else if (p.stranger && role == RoleNone) || (p.admin && admin) {
+		return nil
+	}
+	if role == RoleNone && a == actPost {
+		return errNotMember
+	}
+	if role == RoleNone || role < p.role || (r.Direct && !p.direct) {
+		return ErrForbidden
+	}
+	return nil
+}
+
+// Enter loads a room in which a user wants to do something, or returns why they may not.
+func (e *Engine) Enter(who *Identity, room ID, a action) (Room, Role, error) {
+	r, err := e.store.Room(room)
+	if err != nil {
+		return Room{}, RoleNone, err
+	}
+	role, err := e.store.Role(room, who.User)
+	if err != nil {
+		return Room{}, RoleNone, err
+	}
+	if e.cfg.AppMode {
+		if err := e.allowInApp(who, a, r, role); err != nil {
+			return Room{}, RoleNone, err
+		}
+	}
+	admin := false
+	if permissions[a].admin && role < RoleOwner {
+		u, err := e.store.User(who.User)
+		if err != nil {
+			return Room{}, RoleNone, err
+		}
+		admin = u.Admin()
+	}
+	if err = allow(a, r, role, admin); err == nil {
+		err = e.allowByRules(who.User, a, r, role)
+	}
+	return r, role, err
+}
+
+// Readable returns a room that the caller may read, or why they may not. Callers check it
+// before every answer from a cache, so that users who lose the right lose access at once.
+func (e *Engine) Readable(who *Identity, room ID) (Room, error) {
+	r, _, err := e.Enter(who, room, ActRead)
+	return r, err
+}
+
+// Right is what a feature requires of its caller in a room.
+type Right int
+
+// The rights. Only RightRead, RightDelete and RightRemove hold in an archived room.
+const (
+	RightRead     = Right(ActRead)
+	RightPost     = Right(actPost)         // members, unless their partner in a direct room blocks them
+	RightModerate = Right(actModerate)     // moderators, owners and, in public rooms, administrators
+	RightDelete   = Right(actDeleteOthers) // the same people, to delete messages of others
+	RightChange   = Right(ActRename)       // the same people, but in app mode only administrators
+	RightRemove   = Right(actRemove)       // to remove a member without a role: as RightChange
+	RightPromote  = Right(actPromote)      // to give or take a role: as RightChange, but not moderators
+)
+
+// Authorize returns a room if the caller has a right in it, or why they do not. The operator has
+// every right.
+func (e *Engine) Authorize(who *Identity, room ID, right Right) (Room, error) {
+	if who.Operator {
+		r, err := e.store.Room(room)
+		if err == nil && r.Archived && !permissions[action(right)].archived {
+			err = ErrArchived
+		}
+		return r, err
+	}
+	r, _, err := e.Enter(who, room, action(right))
+	if err == nil && (right == RightPost || right == Right(actEditOwn) || right == Right(actReact)) {
+		err = e.acceptsPost(who.User, r)
+	}
+	return r, err
+}

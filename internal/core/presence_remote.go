@@ -1,0 +1,128 @@
+package core
+
+// This file handles presence and notices that other nodes send.
+
+// PeerPresent records the status of users on a peer's sessions. Offline means that a user
+// has no session there any more. Before a peer sends its users anew, call PeerGone.
+func (e *Engine) PeerPresent(node Origin, changes []Presence) {
+	p := e.presence
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	users := p.remote[node]
+	if users == nil {
+		users = map[ID]Status{}
+		p.remote[node] = users
+	}
+	for _, c := range changes {
+		if users[c.User] == c.Status {
+			continue
+		}
+		if presenceRank[c.Status] > 0 {
+			users[c.User] = c.Status
+		} else {
+			delete(users, c.User)
+		}
+		p.dirty[c.User] = struct{}{}
+	}
+	if len(users) == 0 {
+		delete(p.remote, node)
+	}
+}
+
+// PeerGone removes everything that a peer has reported.
+func (e *Engine) PeerGone(node Origin) {
+	p := e.presence
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	for user := range p.remote[node] {
+		p.dirty[user] = struct{}{}
+	}
+	delete(p.remote, node)
+}
+
+// Presences returns what Peers.Present has reported so far about the users on this node.
+// Later changes go through Peers.Present.
+func (e *Engine) Presences() []Presence {
+	p := e.presence
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	all := make([]Presence, 0, len(p.said))
+	for user, status := range p.said {
+		all = append(all, Presence{user, status})
+	}
+	return all
+}
+
+// PeerNotice passes a notice that a peer gave to Peers.Relay to the sessions on this node.
+func (e *Engine) PeerNotice(notice any) {
+	switch n := notice.(type) {
+	case *TypingNotice:
+		e.tellTyping(n, e.large(n.Room))
+	case *SignalNotice:
+		e.hub.signal(n)
+	case *ReadNotice:
+		e.markers.relayed(*n)
+	case *StreamSync:
+		e.streams.peerSync(n)
+	}
+}
+
+// relay sends a notice that is not an event to the peers.
+func (e *Engine) relay(notice any) {
+	if e.cfg.Peers != nil {
+		e.cfg.Peers.Relay(notice)
+	}
+}
+
+// elsewhere returns the most present status that peers report for a user.
+func (p *presence) elsewhere(user ID) Status {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	best := Offline
+	for _, users := range p.remote {
+		best = moreOf(best, users[user])
+	}
+	return best
+}
+
+// remoteUsers returns every user who has a session on a peer, once.
+func (p *presence) remoteUsers() (users []ID) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	nodes := make([]map[ID]Status, 0, len(p.remote))
+	for _, here := range p.remote {
+		for user := range here {
+			if !anyHas(nodes, user) {
+				users = append(users, user)
+			}
+		}
+		nodes = append(nodes, here)
+	}
+	return users
+}
+
+func anyHas(nodes []map[ID]Status, user ID) bool {
+	for _, users := range nodes {
+		if _, ok := users[user]; ok {
+			return true
+		}
+	}
+	return false
+}
+
+// say reports whether the peers must be sent a user's status on this node, and records that
+// they are.
+func (p *presence) say(user ID, here Status) bool {
+	if p.engine.cfg.Peers == nil {
+		return false
+	}
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	was, ok := p.said[user]
+	if here == Offline {
+		delete(p.said, user)
+		return ok
+	}
+	p.said[user] = here
+	return was != here
+}

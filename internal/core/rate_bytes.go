@@ -1,0 +1,93 @@
+package core
+
+import (
+	"encoding/json"
+	"fmt"
+)
+
+// What a member sends to a room, every member has to receive. So a large message or signal counts as
+// several against its sender's rate, by its size as JSON: that is up to six times what was sent. The
+// protocols have taken the first token already. At the default rate a member causes at most 160 KiB a
+// second of messages and 120 KiB of signals, and three times that at once.
+const (
+	messageTokenBytes = 8 << 10 // or half of Config.MaxMessage, if that is more
+	signalTokenBytes  = 2 << 10
+)
+
+func (e *Engine) messageTokenBytes() int { return max(messageTokenBytes, e.cfg.MaxMessage/2) }
+
+// chargePost takes the further tokens for a post. Most are too small to be worth measuring.
+func (e *Engine) chargePost(who *Identity, ev *Event) error {
+	if len(ev.Data) < messageTokenBytes/8 {
+		return nil
+	}
+	return e.charge(who, e.userRate, jsonSize(messageOf(ev, ev.Payload.(*Posted)))/e.messageTokenBytes())
+}
+
+// chargeEdit is chargePost for a new body, which may be nil, and new data.
+func (e *Engine) chargeEdit(who *Identity, edit *Edited, data AppData) error {
+	return e.charge(who, e.userRate, jsonSize([]any{edit, string(data)})/e.messageTokenBytes())
+}
+
+// chargeRoom is chargePost for a change of a room. Each of its events sends members the whole room.
+func (e *Engine) chargeRoom(who *Identity, r Room, c RoomChange) error {
+	var sent []any
+	for _, changed := range []bool{c.Name != nil || c.Topic != nil || c.Private != nil, c.Title != nil, c.Data != ""} {
+		if changed {
+			sent = append(sent, r, c)
+		}
+	}
+	return e.charge(who, e.userRate, jsonSize(sent)/e.messageTokenBytes())
+}
+
+// chargeAppend takes tokens as the text of a stream grows. Appends have taken none of the user's.
+func (e *Engine) chargeAppend(who *Identity, st *stream, text string) error {
+	size, unit := int64(jsonSize(text)), int64(e.messageTokenBytes())
+	total := st.appended.Add(size)
+	err := e.charge(who, e.userRate, int(total/unit-(total-size)/unit))
+	if err != nil {
+		st.appended.Add(-size)
+	}
+	return err
+}
+
+func (e *Engine) chargeSignal(who *Identity, n *SignalNotice) error {
+	return e.charge(who, e.signalRate, jsonSize(n)/signalTokenBytes)
+}
+
+// charge takes all of some further tokens, or none. It takes none from bots and administrators, nor from
+// the program that embeds the engine, whose identities have no token.
+func (e *Engine) charge(who *Identity, limiter *Limiter[ID], tokens int) error {
+	rate := limiter.Rate()
+	tokens = min(tokens, rate.Burst-1) // a full bucket admits any size
+	if tokens <= 0 || rate.PerSecond <= 0 || who.Token.IsZero() && who.grant == nil {
+		return nil
+	}
+	if trusted, err := e.trusted(who.User, RoleNone); err != nil || trusted {
+		return err
+	}
+	now, bucket := limiter.now(), limiter.bucket(who.User, rate)
+	if bucket.AllowN(now, tokens) {
+		return nil
+	}
+	limiter.refused.Add(1)
+	return &Error{
+		Code: CodeRateLimited, RetryAfter: rate.refill(float64(tokens+1) - bucket.TokensAt(now)),
+		Message: fmt.Sprintf("because of its size this counts as %d requests, which exceeds your rate: wait, or send less", tokens+1),
+	}
+}
+
+func jsonSize(value any) int {
+	var size byteCounter
+	encoder := json.NewEncoder(&size)
+	encoder.SetEscapeHTML(false)
+	_ = encoder.Encode(value) // the wire formats decide what can be sent
+	return int(size)
+}
+
+type byteCounter int
+
+func (n *byteCounter) Write(p []byte) (int, error) {
+	*n += byteCounter(len(p))
+	return len(p), nil
+}

@@ -1,0 +1,311 @@
+package core
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+)
+
+// Resuming keeps I5: a session that connects with a cursor gets everything of its
+// rooms since then, at least once and before anything live, or Reset. Its cost
+// depends on what happened in the user's own rooms, not on the whole chat.
+//
+//  1. The hub's ring has the newest events as the frames that live sessions got.
+//     If it reaches back to the cursor, and none of the session's share has been revised
+//     since (hub_revisions.go), the session gets that share and is live in one step.
+//  2. Otherwise the log index (resume_index.go) names the events of the user's rooms since
+//     the cursor. Each is read from the log, and its subject is told as it is now: a
+//     message with all its edits. The session then tries the ring again. The client's
+//     reading sets the pace, so its token and its memberships are checked as it goes.
+//  3. Where the index does not reach back to the cursor, the answer is Reset.
+//
+// A cursor of another node may lack events that came here before others that it has.
+// That matters to posts alone, which hide later ones of their room with the same nonce:
+//
+//   - A client that missed a post is told all posts of its room with its nonce.
+//   - Posts that the client had seen, but that came here after something it missed, are
+//     compared first, before any cursor claims what was missed: if any of their nonce
+//     is hidden, all are told.
+//
+// Let N be the posts of a nonce that came here since the first event that the client missed.
+// If none of N came hidden and none changed another, then any part of N leaves all
+// posts visible that are visible with the whole of N, so the client sees what is so. Otherwise
+// the first rule applies to the posts before N, and the second to those in N.
+//
+// Rejected: reading the whole log since the cursor, which costs each client the posts of all
+// rooms. Keeping only the newest event of each room: one new message would bring that back.
+// An index on disk: one more key in every write, for what only the newest events need, and a new
+// format of the store, which snapshots and backups of other versions do not have.
+
+// replayBytes is how much a replay sends before it waits for the client to take it.
+const replayBytes = 64 << 10
+
+// replayEvents is how many events a replay looks up at once.
+const replayEvents = 1024
+
+// errFellBehind ends a session whose client reads more slowly than the chat goes on. It may
+// come back with its cursor, and is told to reset.
+var errFellBehind = errors.New("too many events arrived while the client caught up")
+
+// resumption is a session on its way to being live.
+type resumption struct {
+	from    Position // everything up to here has been sent
+	resumed bool     // at a client's cursor
+	made    uint64   // number in the log index from which on rooms may have been made that the session does not know
+
+	compared bool
+	compare  []indexedEvent // posts that the client had and that may have changed
+
+	named map[ID]bool // authors whose names have been sent
+}
+
+// resumePoint decides where a session starts: at its cursor (resumed), or now,
+// with the reason for a Reset if it wanted otherwise.
+//
+// A session never starts beyond its node. What it is told there is told without what
+// the node lacks, and may take the client back; so that must be told again when it
+// comes, and no cursor told here may claim it before.
+func (e *Engine) resumePoint(ctx context.Context, cursor string) (from Position, resumed bool, reason string) {
+	if cursor == "" {
+		return e.hub.current(), false, ""
+	}
+	from, err := e.ParseCursor(cursor)
+	switch {
+	case errors.Is(err, ErrNotCaughtUp):
+		reason = "this node has not seen the cursor's position"
+	case err != nil:
+		reason = "the cursor is not valid"
+	case e.volatile() && !e.awaitWitnessed(ctx, from), !e.volatile() && !e.awaitCursor(ctx, from):
+		reason = "this node has not seen the cursor's position"
+	case !e.volatile() && !e.proves(from):
+		reason = "the node's data is older than the cursor"
+	case e.Position().Behind(from) > e.cfg.ResumeLimit || !e.recent.reaches(from):
+		reason = "the cursor is too old to resume from"
+	case e.lacksImport(from):
+		reason = "history has been imported since the cursor"
+	default:
+		at := from.Within(e.Position())
+		if o := from.proof.origin; at.Seq(o) == from.Seq(o) {
+			at.proof = from.proof
+		}
+		if at.proof == (proof{}) { // the cursor is from an earlier version, or this node lacks its event
+			at.proof = e.lastProof(at)
+		}
+		return at, true, ""
+	}
+	return e.hub.current(), false, reason
+}
+
+// catchingUp reports whether a session must read the log before it is live.
+func (e *Engine) catchingUp(s *Session, r *resumption) bool {
+	if !r.resumed || e.hub.near(s, r.from) {
+		return false
+	}
+	missed, _, ok := e.recent.missed(s.identity.User, s.start, r.made, r.from, e.Position(), 1)
+	return !ok || len(missed) > 0
+}
+
+// catchUp brings a session to the present: from the log as far as the hub's ring does not
+// reach, then, in one step with going live, from the ring.
+func (e *Engine) catchUp(ctx context.Context, s *Session, r *resumption) error {
+	for {
+		// Ready, or a replay, may have filled the queue: attach needs room for attachBytes.
+		if err := s.conn.Drained(ctx); err != nil {
+			return err
+		}
+		if err := e.renewRights(s); err != nil {
+			return err
+		}
+		to, attached, err := e.hub.attach(s, r.from, r.resumed)
+		if err != nil || attached {
+			return err
+		}
+		sent, err := e.replay(ctx, s, r, to)
+		if err != nil {
+			return err
+		}
+		if sent > 0 { // a client that is cut off in a long replay continues from here
+			s.conn.Send(s.wire.Encode(&Checkpoint{Type: "checkpoint", Cursor: r.from.Cursor(), CatchingUp: true}))
+		}
+	}
+}
+
+// renewRights closes a session that is not live yet if its token has ended, and loads its user's blocks.
+func (e *Engine) renewRights(s *Session) (err error) {
+	if err = e.CheckIdentity(s.identity); err != nil {
+		closeRefused(s.conn, err)
+		return err
+	}
+	s.blocks, err = e.BlocksOf(s.identity.User)
+	return err
+}
+
+// replay sends a session some of what it has missed of the log up to a position, and
+// returns how many bytes.
+func (e *Engine) replay(ctx context.Context, s *Session, r *resumption, to Position) (sent int, err error) {
+	select {
+	case e.replays <- struct{}{}:
+		defer func() { <-e.replays }()
+	case <-ctx.Done():
+		return 0, ctx.Err()
+	}
+	if sent, err = e.replayCompared(s, r); err != nil || sent >= replayBytes {
+		return sent, err
+	}
+	missed, all, ok := e.recent.missed(s.identity.User, s.start, r.made, r.from, to, replayEvents)
+	if !ok {
+		return sent, errFellBehind
+	}
+	for _, ev := range missed {
+		told, joined, err := e.replayEvent(s, r, ev)
+		if err != nil {
+			return sent, err
+		}
+		before := r.from
+		r.from = r.from.With(ev.origin, ev.seq)
+		if sent += s.tell(told, before, r.from); sent >= replayBytes || joined {
+			return sent, nil
+		}
+	}
+	if all {
+		r.from = r.from.Merge(to)
+	}
+	return sent, nil
+}
+
+// replayCompared tells what repeated nonces have changed of posts that the client had.
+func (e *Engine) replayCompared(s *Session, r *resumption) (sent int, err error) {
+	if !r.compared {
+		var ok bool
+		if r.compare, ok = e.recent.overtaken(s.start, r.from); !ok {
+			return 0, errFellBehind
+		}
+		r.compared = true
+	}
+	for len(r.compare) > 0 && sent < replayBytes {
+		ev, err := e.logged(r.compare[0])
+		if err != nil {
+			return sent, err
+		}
+		r.compare = r.compare[1:]
+		p, ok := ev.Payload.(*Posted)
+		if !ok || p.Nonce == "" {
+			continue
+		}
+		_, hidden, err := e.store.Nonce(ev.User, p.Nonce)
+		if err != nil {
+			return sent, err
+		}
+		if len(inRoom(hidden, ev.Room)) == 0 {
+			continue
+		}
+		told, err := e.toldOf(s, r, ev)
+		if err != nil {
+			return sent, err
+		}
+		sent += s.tell(told, r.from, r.from)
+	}
+	return sent, nil
+}
+
+// logged reads an event of the log.
+func (e *Engine) logged(at indexedEvent) (ev *Event, err error) {
+	for le, err := range e.store.Events(at.origin, at.seq-1, at.seq) {
+		if err == nil {
+			ev, err = le.Load() // here, for an entry is valid until the next one
+		}
+		if err != nil {
+			return nil, fmt.Errorf("read event %d of %s: %w", at.seq, at.origin, err)
+		}
+	}
+	e.replayed.Add(1)
+	return ev, nil
+}
+
+// replayEvent returns what one event of the log tells the session, and whether by it
+// the user has joined a room that the session did not know.
+func (e *Engine) replayEvent(s *Session, r *resumption, at indexedEvent) (told []any, joined bool, err error) {
+	ev, err := e.logged(at)
+	if err != nil {
+		return nil, false, err
+	}
+	if ev.Kind == KindRoomDeleted { // while the session still has the room
+		told, err = e.toldOf(s, r, ev)
+	}
+	if err == nil {
+		joined, err = e.follow(s, ev)
+	}
+	if err == nil && ev.Kind != KindRoomDeleted {
+		told, err = e.toldOf(s, r, ev)
+	}
+	return told, joined, err
+}
+
+// toldOf returns what a session in its rooms is told of an event that it has missed.
+func (e *Engine) toldOf(s *Session, r *resumption, ev *Event) (told []any, err error) {
+	if endsImport(ev) {
+		return nil, errFellBehind
+	}
+	if isBackfill(ev) {
+		return nil, nil
+	}
+	me := s.identity.User
+	moved := ev.Kind == KindMemberSet && ev.User == me // of rooms that are no longer the user's, they hear only that
+	deliveries, err := e.past(ev)
+	if err == nil && len(s.blocks) > 0 {
+		err = e.addReactors(deliveries)
+	}
+	if err != nil {
+		return nil, err
+	}
+	if at := slices.Index(s.start, ev.Room); at >= 0 && !moved && len(deliveries) > 0 {
+		// The user may have been removed since Ready. The log has that event only further on.
+		if role, err := e.store.Role(ev.Room, me); err != nil || role == RoleNone {
+			s.start = slices.Delete(s.start, at, at+1)
+			return []any{&MemberNotice{Type: "member_left", Room: ev.Room, User: me}}, err
+		}
+	}
+	for _, d := range deliveries {
+		room := d.room
+		if !d.user.IsZero() {
+			room = ev.Room
+		}
+		if (d.user.IsZero() || d.isFor(me)) && s.wants(&d) && (moved || room.IsZero() || slices.Contains(s.start, room)) {
+			if n, ok := d.notice.(*MessageNotice); ok && !r.named[n.User] {
+				if err := e.addAuthor(n); err != nil {
+					return nil, err
+				}
+				r.named[n.User] = n.Author != nil
+			}
+			if own := s.blocks.filter(&d); own != nil {
+				told = append(told, own.notice)
+			}
+		}
+	}
+	return told, nil
+}
+
+// follow keeps the rooms that a session will enter as they are after an event:
+// its user may join and leave while it reads the log.
+func (e *Engine) follow(s *Session, ev *Event) (joined bool, err error) {
+	me, role := s.identity.User, RoleNone
+	switch ev.Payload.(type) {
+	case *MemberSet:
+		if ev.User != me {
+			return false, nil
+		}
+		role, err = presentRole(e.store, ev.Room, me)
+	case *RoomCreated: // its user may have joined before, by an event that came first
+		role, err = presentRole(e.store, ev.Room, me)
+	case *RoomDeleted:
+	default:
+		return false, nil
+	}
+	known := len(s.start)
+	s.start = slices.DeleteFunc(s.start, func(id ID) bool { return id == ev.Room })
+	if role != RoleNone {
+		s.start = append(s.start, ev.Room)
+	}
+	return len(s.start) > known, err
+}

@@ -1,0 +1,124 @@
+package core_test
+
+import (
+	"slices"
+	"testing"
+
+	"github.com/klatch-chat/klatch/engine"
+)
+
+// roomsOf lists the names of the rooms that a user is in.
+func (n *node) roomsOf(who *engine.Identity) (names []string) {
+	n.t.Helper()
+	rooms, _, err := n.JoinedRooms(who.User, engine.ID{}, 100)
+	if err != nil {
+		n.t.Fatal(err)
+	}
+	for _, r := range rooms {
+		names = append(names, r.Name)
+	}
+	slices.Sort(names)
+	return names
+}
+
+// Newcomers find the rooms that administrators chose, whichever way their account is made.
+func TestNewAccountsJoinDefaultRooms(t *testing.T) {
+	n := openNode(t, func(c *engine.Config) {
+		c.External = func(token string) (engine.ExternalUser, error) {
+			return engine.ExternalUser{Username: token, Rooms: []string{"shed"}}, nil
+		}
+	})
+	before := n.user("before")
+	setup, err := n.SetupInvite()
+	if err != nil {
+		t.Fatal(err)
+	}
+	_, token, _, err := n.Register(bg, engine.Registering{Username: "root", Password: "password-root", Invite: setup})
+	if err != nil {
+		t.Fatal(err)
+	}
+	root, err := n.Authenticate(bg, token)
+	if err != nil {
+		t.Fatal(err)
+	}
+	general, err := n.FindRoom("general")
+	if err != nil {
+		t.Fatal(err)
+	}
+	if v, err := n.Room(root, general); err != nil || v.Role != engine.RoleOwner || !v.Default || v.Title != "General" || v.Private {
+		t.Errorf("the first room: %+v, %v", v, err)
+	}
+	n.post(root, general, "older than ann")
+	lobby, shut := n.room("lobby", root), n.room("shut", root)
+	for _, room := range []engine.ID{lobby, shut} {
+		r, err := n.SetDefaultRoom(bg, root, room, true)
+		ok(t, r, err)
+	}
+	_, _, err = n.UpdateRoom(bg, root, shut, engine.RoomChange{Private: ref(true)})
+	if err != nil {
+		t.Fatal(err)
+	}
+	jwt, err := n.Authenticate(bg, "jwt")
+	if err != nil {
+		t.Fatal(err)
+	}
+	made, _, err := n.AddAccount(bg, root, engine.NewAccount{Username: "made"})
+	if err != nil {
+		t.Fatal(err)
+	}
+	bot, _, err := n.AddAccount(bg, root, engine.NewAccount{Username: "bot", Bot: true})
+	if err != nil {
+		t.Fatal(err)
+	}
+	ann := n.user("ann")
+	for who, want := range map[*engine.Identity][]string{
+		before: nil, {User: bot.ID}: nil, ann: {"general", "lobby"}, {User: made.ID}: {"general", "lobby"}, jwt: {"general", "lobby", "shed"},
+	} {
+		if got := n.roomsOf(who); !slices.Equal(got, want) {
+			t.Errorf("%v is in %v, not %v", who.User, got, want)
+		}
+	}
+	if v, err := n.Room(ann, general); err != nil || v.Unread != 0 || v.Role != engine.RoleMember {
+		t.Errorf("general for a newcomer: %+v, %v", v, err)
+	}
+	_, private := n.SetDefaultRoom(bg, root, shut, true)
+	_, stranger := n.SetDefaultRoom(bg, ann, lobby, false)
+	if engine.AsError(private).Code != engine.CodeConflict || engine.AsError(stranger).Code != engine.CodeForbidden {
+		t.Errorf("a private room: %v; as a user: %v", private, stranger)
+	}
+}
+
+// Programs of earlier versions set up a server by making the first room themselves.
+func TestFirstRoomMadeAgain(t *testing.T) {
+	n := openNode(t)
+	root := n.administrator("root")
+	first, _ := n.FindRoom("general")
+	v, _, err := n.CreateRoom(bg, root, engine.NewRoom{Name: "general", Topic: "all of us"})
+	if err != nil || v.ID != first || v.Topic != "all of us" || v.Role != engine.RoleOwner {
+		t.Errorf("%+v, %v", v, err)
+	}
+	n.post(root, first, "hello")
+	if _, _, err := n.CreateRoom(bg, root, engine.NewRoom{Name: "general"}); engine.AsError(err).Code != engine.CodeConflict {
+		t.Errorf("made again after somebody wrote there: %v", err)
+	}
+}
+
+// Two nodes without contact may each have a first administrator: there is one first room, and
+// both own it.
+func TestFirstRoomOfTwoNodes(t *testing.T) {
+	a, b := openNode(t), openNode(t)
+	ann, bob := a.administrator("ann"), b.administrator("bob")
+	a.give(eventsOf(t, b))
+	room, err := a.FindRoom("general")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, who := range []*engine.Identity{ann, bob} {
+		if role, err := a.Store().Role(room, who.User); err != nil || role != engine.RoleOwner {
+			t.Errorf("%v: %v, %v", who.User, role, err)
+		}
+	}
+	if rooms, _, err := a.PublicRooms(ann, "", 10); err != nil || len(rooms) != 1 {
+		t.Errorf("rooms: %+v, %v", rooms, err)
+	}
+}

@@ -1,0 +1,101 @@
+package core_test
+
+import (
+	"errors"
+	"testing"
+
+	"github.com/klatch-chat/klatch/engine"
+)
+
+// TestI9LeaveDirectRoom: people can leave a direct room, nobody brings them back, and they
+// come back when they want to.
+func TestI9LeaveDirectRoom(t *testing.T) {
+	n := openNode(t)
+	ann, bob := n.user("ann"), n.user("bob")
+	open := func(who, with *engine.Identity) engine.RoomView {
+		t.Helper()
+		r, _, err := n.DirectRoom(bg, who, []engine.ID{with.User})
+		if err != nil {
+			t.Fatal(err)
+		}
+		return r
+	}
+	d := open(ann, bob)
+	if _, err := n.Leave(bg, bob, d.ID); err != nil {
+		t.Fatal(err)
+	}
+	open(ann, bob)
+	n.post(ann, d.ID, "are you there?")
+	if _, err := n.Room(bob, d.ID); !errors.Is(err, engine.ErrNotFound) {
+		t.Errorf("bob is in the room that he left: %v", err)
+	}
+	if again := open(bob, ann); again.ID != d.ID || again.Role != engine.RoleMember || again.Members != 2 {
+		t.Errorf("bob came back to %+v", again)
+	}
+}
+
+// TestI9PresenceOfStrangers: who is online is shown to those who share the room.
+func TestI9PresenceOfStrangers(t *testing.T) {
+	n := openNode(t)
+	ann, bob, eve := n.user("ann"), n.user("bob"), n.user("eve")
+	room := n.room("general", ann, bob)
+	n.connect(ann, "")
+	for who, want := range map[*engine.Identity]engine.Status{bob: engine.Online, eve: ""} {
+		members, _, err := n.Members(who, room, engine.ID{}, 10)
+		if err != nil || len(members) != 2 || members[0].Status != want {
+			t.Errorf("want %q: %+v, %v", want, members, err)
+		}
+	}
+}
+
+// TestI9Blocks: whoever is blocked cannot reach people, and nobody can bring them back to a
+// room that they block.
+func TestI9Blocks(t *testing.T) {
+	n := openNode(t)
+	ann, bob, eve := n.user("ann"), n.user("bob"), n.user("eve")
+	mine, other := n.room("mine", eve), n.room("other", ann)
+	d, _, err := n.DirectRoom(bg, eve, []engine.ID{bob.User})
+	if err != nil {
+		t.Fatal(err)
+	}
+	block := func(target engine.ID, on bool) {
+		t.Helper()
+		if _, err := n.Block(bg, bob, target, on); err != nil {
+			t.Fatal(err)
+		}
+	}
+	add := func(who *engine.Identity, room engine.ID) error {
+		_, err := n.SetMember(bg, who, room, bob.User, engine.RoleMember)
+		return err
+	}
+	direct := func(users ...engine.ID) error {
+		_, _, err := n.DirectRoom(bg, eve, users)
+		return err
+	}
+	post := func(who *engine.Identity) error {
+		_, _, err := n.Post(bg, who, engine.NewMessage{Room: d.ID, Body: "hello"})
+		return err
+	}
+	old := n.post(eve, d.ID, "hello")
+	block(eve.User, true)
+	block(other, true)
+	if _, _, err := n.Edit(bg, eve, d.ID, old.ID, "read this"); !errors.Is(err, engine.ErrForbidden) {
+		t.Errorf("an edit reached bob: %v", err)
+	}
+	for what, err := range map[string]error{
+		"a post": post(eve), "a group": direct(ann.User, bob.User), "a room": add(eve, mine), "a blocked room": add(ann, other),
+	} {
+		if !errors.Is(err, engine.ErrForbidden) {
+			t.Errorf("%s reached bob: %v", what, err)
+		}
+	}
+	users, rooms, err := n.BlockedBy(bob)
+	if err != nil || len(users) != 1 || users[0].ID != eve.User || len(rooms) != 1 || rooms[0] != other {
+		t.Errorf("bob blocks %+v and %v, %v", users, rooms, err)
+	}
+	block(eve.User, false)
+	block(other, false)
+	if err := errors.Join(post(eve), direct(ann.User, bob.User), add(eve, mine), add(ann, other)); err != nil {
+		t.Errorf("after the blocks: %v", err)
+	}
+}

@@ -1,0 +1,104 @@
+package core
+
+import (
+	"fmt"
+	"sync"
+)
+
+// These bound the rooms of one user, because Ready lists all of them in one frame (I6).
+// Direct rooms count separately, because others create them. Rooms in the token of
+// another backend have no bound: that backend decides which rooms its users are in, and
+// refusing one room would lock them out completely.
+const (
+	maxRoomsPerUser  = 5000
+	maxDirectPerUser = 25_000
+)
+
+// roomAllowance remembers how many more rooms users may join before their rooms are counted
+// again, so that joining does not list them each time. Concurrent joins, and joins on other
+// nodes, may exceed the limit slightly. That is acceptable, because it protects memory.
+type roomAllowance struct {
+	mu   sync.Mutex
+	left map[roomsOf]int
+}
+
+// roomsOf names the rooms of a user, or their direct rooms.
+type roomsOf struct {
+	user   ID
+	direct bool
+	added  bool // another member adds them, which leaves a fifth of the limit for rooms of their own choice
+}
+
+// allowanceTable bounds the number of users that are remembered. When it is reached all are
+// forgotten, and are counted again when they join a room.
+const allowanceTable = 1 << 14
+
+// take uses up one room of the allowance, if any is left.
+func (a *roomAllowance) take(of roomsOf) bool {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	if a.left[of] == 0 {
+		return false
+	}
+	a.left[of]--
+	return true
+}
+
+func (a *roomAllowance) set(of roomsOf, left int) {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	if a.left == nil || len(a.left) >= allowanceTable {
+		a.left = map[roomsOf]int{}
+	}
+	a.left[of] = left
+}
+
+// MayJoin refuses a user who is in as many rooms as allowed.
+func (e *Engine) MayJoin(user ID, direct bool) error {
+	return e.admitRoom(roomsOf{user: user, direct: direct})
+}
+
+func (e *Engine) admitRoom(of roomsOf) error {
+	most, sort, limit := maxRoomsPerUser, "rooms", "which is the limit"
+	if of.direct {
+		most, sort = maxDirectPerUser, "direct rooms"
+	}
+	if of.added {
+		most, limit = most-most/5, "so other members cannot add them to more"
+	}
+	if e.allowance.take(of) {
+		return nil
+	}
+	have, err := e.countRooms(of, most)
+	if err != nil {
+		return err
+	}
+	if have >= most {
+		u, err := e.store.User(of.user)
+		if err != nil {
+			return err
+		}
+		return &Error{Code: CodeForbidden, Message: fmt.Sprintf("%s is in %d %s, %s", u.Username, have, sort, limit)}
+	}
+	e.allowance.set(of, (most-have)/2)
+	return nil
+}
+
+// countRooms counts a user's rooms, and stops after most.
+func (e *Engine) countRooms(of roomsOf, most int) (n int, err error) {
+	for after := (ID{}); ; {
+		ms, err := e.store.RoomsOf(of.user, after, RoomsPage)
+		if err != nil {
+			return n, err
+		}
+		for _, m := range ms {
+			if r, err := e.store.Room(m.Room); err == nil && r.Direct == of.direct {
+				n++
+			}
+		}
+		if len(ms) < RoomsPage || n >= most {
+			return n, nil
+		}
+		after = ms[len(ms)-1].Room
+	}
+}

@@ -1,0 +1,166 @@
+package core
+
+import (
+	"context"
+	"runtime"
+	"sync"
+	"sync/atomic"
+)
+
+// Session is one authenticated real-time connection of a user. Its connection
+// calls its methods from one goroutine; Close may come from any.
+type Session struct {
+	engine   *Engine
+	identity *Identity
+	conn     Conn
+	wire     Wire
+
+	wireIndex  int  // of wire, in the hub
+	allMarkers bool // see MarkerFilter
+	start      []ID // rooms to enter when attached; owned by Connect
+
+	// Guarded by hub.mu.
+	blocks    BlockSet // owned by Connect until the session is attached
+	rooms     []*room
+	attached  bool
+	mark      uint64
+	witnessed uint64 // hub.batches when it was last sent a witness
+	number    uint64 // hub.attaches when it became live
+
+	status    atomic.Value // Status
+	closeOnce sync.Once
+}
+
+// Connect opens a session: it sends Ready, then what the client missed since
+// its cursor (I5), then a checkpoint; from then on everything live. An empty
+// cursor starts now. Connect may take as long as the client needs to read what
+// it missed; ctx bounds it. After an error the caller closes the connection.
+func (e *Engine) Connect(ctx context.Context, who *Identity, conn Conn, wire Wire, cursor string) (*Session, error) {
+	if e.draining.Load() {
+		return nil, ErrUnavailable
+	}
+	s := &Session{engine: e, identity: who, conn: conn, wire: wire, wireIndex: e.hub.wireIndex(wire)}
+	filter, ok := conn.(MarkerFilter)
+	s.allMarkers = !ok || !filter.DirectMarkersOnly()
+	s.status.Store(Online)
+	from, resumed, reason := e.resumePoint(ctx, cursor)
+	r := &resumption{from: from, resumed: resumed, made: e.recent.next(), named: map[ID]bool{}}
+	ready, err := e.ready(ctx, s, r)
+	if err != nil {
+		return nil, err
+	}
+	if err := e.listing.run(ctx, len(ready.Rooms) > RoomsPage, func() { conn.Send(wire.Encode(ready)) }); err != nil {
+		return nil, err
+	}
+	if resumed && ready.Cursor != cursor { // for clients that remember those of checkpoints alone
+		conn.Send(wire.Encode(&Checkpoint{Type: "checkpoint", Cursor: ready.Cursor}))
+	}
+	if reason != "" {
+		e.resets.Add(1)
+		conn.Send(wire.Encode(&Reset{Type: "reset", Reason: reason}))
+	}
+	sizes := sizesOf(ready.Rooms)
+	if err := e.catchUp(ctx, s, r); err != nil {
+		return nil, err
+	}
+	e.presence.compareSizes(sizes)
+	// A revocation or ban since Authenticate was published before the session could hear of it.
+	// Dismiss may have missed the session in the same way.
+	if err := FirstError(e.Refusal(), e.CheckIdentity(who), e.admits(conn)); err != nil {
+		closeRefused(conn, err)
+		s.Close()
+		return nil, err
+	}
+	if resumed {
+		e.resumed.Add(1)
+	}
+	e.presence.changed(who.User)
+	return s, nil
+}
+
+// closeRefused closes a connection whose token has ended or that is banned, as live ones are closed.
+func closeRefused(conn Conn, err error) {
+	switch AsError(err).Code {
+	case CodeUnauthorized:
+		conn.Close(CloseReplaced, "the token was revoked")
+	case CodeForbidden:
+		conn.Close(CloseReplaced, AsError(err).Message)
+	}
+}
+
+// ready loads the user's rooms. They are at least as new as from, which was taken before.
+func (e *Engine) ready(ctx context.Context, s *Session, r *resumption) (*Ready, error) {
+	rooms, err := e.readyRooms(ctx, s)
+	if err != nil {
+		return nil, err
+	}
+	user, err := e.store.User(s.identity.User)
+	if err != nil {
+		return nil, err
+	}
+	s.start = make([]ID, len(rooms))
+	for i := range rooms {
+		s.start[i] = rooms[i].ID
+	}
+	return &Ready{
+		Type: "ready", User: user, Node: e.store.Origin().String(), Rooms: rooms,
+		Cursor: r.from.Cursor(), Resumed: r.resumed, CatchingUp: e.catchingUp(s, r),
+		Heartbeat:  HeartbeatNotice{e.cfg.HeartbeatInterval.Milliseconds(), e.cfg.HeartbeatTimeout.Milliseconds()},
+		MaxMessage: e.cfg.MaxMessage, At: Time(e.cfg.Now().UnixMilli()),
+	}, nil
+}
+
+// EachRoomOf calls f for every room of a user, until it returns an error.
+func (e *Engine) EachRoomOf(ctx context.Context, user ID, f func(Membership) error) (err error) {
+	for after := (ID{}); ; {
+		var rooms []Membership
+		waited := e.listing.run(ctx, !after.IsZero(), func() {
+			rooms, err = e.store.RoomsOf(user, after, RoomsPage)
+			for i := 0; err == nil && i < len(rooms); i++ {
+				err = f(rooms[i])
+			}
+		})
+		if err = FirstError(waited, err); err != nil || len(rooms) < RoomsPage {
+			return err
+		}
+		after = rooms[len(rooms)-1].Room
+	}
+}
+
+// listing bounds how many sessions of users in many rooms work on their Ready side by side,
+// a page of rooms at a time: the other processors are free for everybody else.
+type listing chan struct{}
+
+func newListing() listing { return make(listing, max(1, runtime.GOMAXPROCS(0)/2)) }
+
+// run runs f, if it is long when there is a place.
+func (l listing) run(ctx context.Context, long bool, f func()) error {
+	if long {
+		select {
+		case l <- struct{}{}:
+			defer func() { <-l }()
+		case <-ctx.Done():
+			return ctx.Err()
+		}
+	}
+	f()
+	return nil
+}
+
+// User is who the session belongs to.
+func (s *Session) User() ID { return s.identity.User }
+
+// Identity is what the session signed in with.
+func (s *Session) Identity() *Identity { return s.identity }
+
+// Checkpoint sends the cursor of all that has been sent; connections call it at every heartbeat.
+func (s *Session) Checkpoint() { s.engine.hub.checkpoint(s) }
+
+// Close ends the session; the connection is the caller's. It may be called more than once.
+func (s *Session) Close() {
+	s.closeOnce.Do(func() {
+		s.engine.hub.detach(s)
+		s.engine.presence.left(s)
+		s.engine.markers.hurry(s.identity.User)
+	})
+}

@@ -1,0 +1,57 @@
+package core
+
+// Signal sends an application's own event to the sessions of a room, the sender's others included. It is
+// not stored, and a session whose client is behind does not receive it.
+func (s *Session) Signal(room ID, name string, data any) error {
+	if err := CheckText("name", name, 1, 64); err != nil {
+		return err
+	}
+	if _, err := s.enterToSignal(room); err != nil {
+		return err
+	}
+	n := &SignalNotice{Type: "signal", Room: room, User: s.identity.User, Name: name, Data: data}
+	if err := s.engine.chargeSignal(s.identity, n); err != nil {
+		return err
+	}
+	s.engine.hub.signal(n)
+	s.engine.relay(n)
+	return nil
+}
+
+// enterToSignal loads a room to whose members the session wants to send something that is not stored.
+// In an announcement room only those who may post can do that.
+func (s *Session) enterToSignal(room ID) (Room, error) {
+	r, role, err := s.engine.Enter(s.identity, room, actSignal)
+	if err == nil && r.Announcement {
+		err = s.engine.allowByRules(s.identity.User, actPost, r, role)
+	}
+	if err == nil {
+		err = s.engine.mayContactIn(s.identity, r)
+	}
+	return r, err
+}
+
+// volatileSender is an optional interface of Conn.
+type volatileSender interface {
+	// SendUnlessBehind is Send, but drops the frame if much waits in the queue already.
+	SendUnlessBehind(frame []byte)
+}
+
+// signal sends a signal to the sessions of its room. Signals never fill a queue: many members together
+// may send more than a client can receive, and that must not cost the client its connection.
+func (h *hub) signal(n *SignalNotice) {
+	d := &delivery{room: n.Room, notice: n}
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	for _, s := range h.audienceLocked(d) {
+		if s.blocks.Has(n.User) {
+			continue
+		}
+		if conn, ok := s.conn.(volatileSender); ok {
+			conn.SendUnlessBehind(frameLocked(s, d))
+			h.deliveries.Add(1)
+		} else {
+			h.sendLocked(s, d)
+		}
+	}
+}

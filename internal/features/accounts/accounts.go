@@ -1,0 +1,321 @@
+// Package accounts registers users, signs them in and out, and lets administrators manage their
+// accounts. The core verifies tokens.
+package accounts
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/klatch-chat/klatch/internal/core"
+)
+
+// NewAccount describes an account to make. Without a Password nobody can sign in to it by
+// password.
+type NewAccount struct {
+	Username, Password, DisplayName string
+	Admin, Bot                      bool
+	// Subject is the sub claim of the tokens that sign in to the account. With it, Username is
+	// optional, and an account that exists is returned.
+	Subject string
+}
+
+// AccountChange lists what to change of an account. Nil fields stay as they are.
+type AccountChange struct {
+	Username, DisplayName *string
+	Password              *string // "" removes it; any change ends all sign-ins
+	Admin                 *bool
+	Disabled              *bool // true ends all sessions and tokens permanently, and refuses sign-ins until the account is enabled
+}
+
+// List lists accounts in order of ID, starting after a given one. next is the ID to
+// continue after; zero at the end.
+func List(e *core.Engine, who *core.Identity, after core.ID, limit int) (items []core.Account, next core.ID, err error) {
+	if err := e.Administers(who); err != nil {
+		return nil, core.ID{}, err
+	}
+	ids, err := e.Store().Users(after, limit+1)
+	if err != nil {
+		return nil, core.ID{}, err
+	}
+	ids, next = core.PageOfIDs(ids, limit)
+	items, err = core.Each(ids, e.LoadAccount)
+	return items, next, err
+}
+
+// Get returns one account.
+func Get(e *core.Engine, who *core.Identity, user core.ID) (core.Account, error) {
+	if err := e.Administers(who); err != nil {
+		return core.Account{}, err
+	}
+	return e.LoadAccount(user)
+}
+
+// AddAccount creates an account.
+func AddAccount(ctx context.Context, e *core.Engine, who *core.Identity, n NewAccount) (core.Account, core.Receipt, error) {
+	if err := e.Administers(who); err != nil {
+		return core.Account{}, core.Receipt{}, err
+	}
+	if n.Subject != "" {
+		return addSubject(ctx, e, who, n)
+	}
+	n.Username, n.DisplayName = core.NameAsTyped(n.Username, n.DisplayName)
+	err := core.FirstError(core.CheckUsername(n.Username), core.CheckDisplayName(n.DisplayName))
+	if err == nil {
+		err = core.NameFree(e.Store(), n.Username) // before the expensive hash
+	}
+	p := &core.UserCreated{Username: n.Username, DisplayName: n.DisplayName, Admin: n.Admin, Bot: n.Bot}
+	if err == nil && n.Password != "" {
+		p.Password, err = hashed(e, n.Password)
+	}
+	if err != nil {
+		return core.Account{}, core.Receipt{}, err
+	}
+	var id core.ID
+	receipt, err := e.Manage(ctx, who, core.WriteOverhead, func(b *core.Batch) error {
+		if err := core.NameFree(b.Tx, n.Username); err != nil {
+			return err
+		}
+		has, err := b.Tx.HasAdmin()
+		if err != nil {
+			return err
+		}
+		s := b.Stamp()
+		id = b.Id(s)
+		err = b.Append(&core.Event{Stamp: s, Kind: core.KindUserCreated, User: id, Payload: p})
+		switch {
+		case err != nil || n.Bot:
+			return err
+		case n.Admin && !has:
+			return b.WelcomeFirst(id)
+		}
+		return b.Welcome(id)
+	})
+	return accounted(e, id, receipt, err)
+}
+
+func hashed(e *core.Engine, password string) (string, error) {
+	if err := core.CheckPassword(password); err != nil {
+		return "", err
+	}
+	return e.Passwords().Hash(password)
+}
+
+// accounted returns an account as it is after a write.
+func accounted(e *core.Engine, user core.ID, receipt core.Receipt, err error) (core.Account, core.Receipt, error) {
+	if err != nil {
+		return core.Account{}, core.Receipt{}, err
+	}
+	a, err := e.LoadAccount(user)
+	return a, receipt, err
+}
+
+var (
+	ErrLastAdmin = &core.Error{Code: core.CodeConflict, Message: "this is the last administrator; make another one first"}
+)
+
+// ChangeAccount changes an account. Only the operator can disable the last administrator or
+// take the role away from them.
+func ChangeAccount(ctx context.Context, e *core.Engine, who *core.Identity, user core.ID, c AccountChange) (core.Account, core.Receipt, error) {
+	if err := e.Administers(who); err != nil {
+		return core.Account{}, core.Receipt{}, err
+	}
+	if _, err := e.Store().User(user); err != nil {
+		return core.Account{}, core.Receipt{}, err
+	}
+	if c.Username != nil {
+		name := core.NormalName(*c.Username)
+		c.Username = &name
+	}
+	p, err := accountUpdate(e, c)
+	if err != nil {
+		return core.Account{}, core.Receipt{}, err
+	}
+	receipt, err := e.Manage(ctx, who, core.WriteOverhead, func(b *core.Batch) error {
+		if err := mayChange(b, who, user, c); err != nil {
+			return err
+		}
+		if *p != (core.UserUpdated{}) {
+			if err := b.Append(&core.Event{Kind: core.KindUserUpdated, User: user, Payload: p}); err != nil {
+				return err
+			}
+		}
+		if c.Admin != nil { // a role that a person has set is no longer the provider's to withdraw
+			if err := ProviderAdmin.RemoveIn(b, core.OfUser(user), ""); err != nil {
+				return err
+			}
+		}
+		if c.DisplayName != nil && e.Tuning().External != nil {
+			if err := b.NamedByAdministrator(user); err != nil {
+				return err
+			}
+		}
+		if c.Disabled == nil {
+			return nil
+		}
+		err := b.Append(&core.Event{Kind: core.KindAccountSet, User: user, Payload: &core.AccountSet{Disabled: c.Disabled, By: who.User}})
+		if err == nil && *c.Disabled && p.Password == nil {
+			err = EndTokens(b, user)
+		}
+		return err
+	})
+	return accounted(e, user, receipt, err)
+}
+
+// accountUpdate checks a change and hashes its password.
+func accountUpdate(e *core.Engine, c AccountChange) (*core.UserUpdated, error) {
+	p := &core.UserUpdated{Username: c.Username, DisplayName: c.DisplayName, Admin: c.Admin, Password: c.Password}
+	if c.Username != nil {
+		if err := core.CheckUsername(*c.Username); err != nil {
+			return nil, err
+		}
+	}
+	if c.DisplayName != nil {
+		if err := core.CheckDisplayName(*c.DisplayName); err != nil {
+			return nil, err
+		}
+	}
+	if c.Password == nil || *c.Password == "" {
+		return p, nil
+	}
+	phc, err := hashed(e, *c.Password)
+	p.Password = &phc
+	return p, err
+}
+
+// mayChange checks, in the committer, that a change is allowed.
+func mayChange(b *core.Batch, who *core.Identity, user core.ID, c AccountChange) error {
+	u, err := b.Tx.User(user)
+	if err != nil {
+		return err
+	}
+	if st, err := b.Tx.Standing(user); err != nil || st.Deleted {
+		return core.FirstError(err, core.ErrDeleted)
+	}
+	if user == core.SystemUserID && c != (AccountChange{Username: c.Username, DisplayName: c.DisplayName}) {
+		return core.ErrSystemUser
+	}
+	if c.Username != nil && *c.Username != u.Username {
+		if err := core.NameFree(b.Tx, *c.Username); err != nil {
+			return err
+		}
+	}
+	if (c.Admin != nil && !*c.Admin) || (c.Disabled != nil && *c.Disabled) {
+		return LeavesAdmin(b, who, user)
+	}
+	return nil
+}
+
+// LeavesAdmin refuses an administrator's change that would leave no administrator. Two
+// nodes without contact may still remove two administrators at once; the operator can
+// repair that.
+func LeavesAdmin(b *core.Batch, who *core.Identity, user core.ID) error {
+	u, err := b.Tx.User(user)
+	if err != nil || who.Operator || !u.Admin() {
+		return err
+	}
+	st, err := b.Tx.Standing(user)
+	if err != nil || st.Disabled {
+		return err
+	}
+	n, err := b.Tx.Admins()
+	if err == nil && n <= 1 {
+		err = ErrLastAdmin
+	}
+	return err
+}
+
+// leavesAtOnce is how many memberships of a deleted user one write ends.
+const leavesAtOnce = 200
+
+// DeleteAccount deletes an account permanently. Its name becomes free, and its sign-ins and
+// memberships end. Its messages stay: Purge deletes them. If a deletion is interrupted,
+// repeat it.
+func DeleteAccount(ctx context.Context, e *core.Engine, who *core.Identity, user core.ID) (core.Receipt, error) {
+	return deleteAccount(ctx, e, who, user, false)
+}
+
+// DeleteAccountAndMessages is DeleteAccount, and also stores a job with which the nodes of klatch
+// delete the account's messages in the background. The account may already be deleted.
+func DeleteAccountAndMessages(ctx context.Context, e *core.Engine, who *core.Identity, user core.ID) (core.Receipt, error) {
+	return deleteAccount(ctx, e, who, user, true)
+}
+
+// deletion is what remains to be done after an account is deleted. Package moderation does it.
+type deletion struct {
+	User     core.ID   `json:"user"`
+	Messages bool      `json:"messages,omitempty"` // otherwise only its memberships
+	At       core.Time `json:"at"`
+}
+
+var deletions = core.RecordType[deletion]{Name: core.RecordDeletion}
+
+func deleteAccount(ctx context.Context, e *core.Engine, who *core.Identity, user core.ID, messages bool) (core.Receipt, error) {
+	if err := e.Administers(who); err != nil {
+		return core.Receipt{}, err
+	}
+	if _, err := e.Store().User(user); err != nil {
+		return core.Receipt{}, err
+	}
+	if user == core.SystemUserID {
+		return core.Receipt{}, core.ErrSystemUser
+	}
+	rooms, err := e.Store().RoomsOf(user, core.ID{}, 1)
+	if err != nil {
+		return core.Receipt{}, err
+	}
+	receipt, err := e.Manage(ctx, who, core.WriteOverhead, func(b *core.Batch) error {
+		st, err := b.Tx.Standing(user)
+		if err == nil && !st.Deleted {
+			if err = LeavesAdmin(b, who, user); err == nil {
+				err = b.Append(&core.Event{Kind: core.KindAccountSet, User: user, Payload: &core.AccountSet{Deleted: true, By: who.User}})
+			}
+			if err == nil {
+				err = eraseLink(b, user)
+			}
+		}
+		if err != nil || !messages && (st.Deleted || len(rooms) == 0) {
+			return err
+		}
+		key := user.String()
+		if messages {
+			key += "/messages" // so that another node's job without them cannot replace it
+		}
+		return deletions.SetIn(b, core.OfServer, key, deletion{user, messages, core.Time(e.Now().UnixMilli())})
+	})
+	for more := true; err == nil && more; {
+		receipt, more, err = LeaveSome(ctx, e, who, user, receipt)
+	}
+	return receipt, err
+}
+
+// LeaveSome ends some of a user's memberships. more reports that there may be others.
+func LeaveSome(ctx context.Context, e *core.Engine, who *core.Identity, user core.ID, before core.Receipt) (_ core.Receipt, more bool, err error) {
+	ms, err := e.Store().RoomsOf(user, core.ID{}, leavesAtOnce)
+	if err != nil || len(ms) == 0 {
+		return before, false, err
+	}
+	receipt, err := e.WriteSized(ctx, len(ms)*core.WriteOverhead, func(b *core.Batch) error {
+		for _, m := range ms {
+			if err := b.Append(&core.Event{Kind: core.KindMemberSet, Room: m.Room, User: user, Payload: &core.MemberSet{By: who.User}}); err != nil {
+				return err
+			}
+		}
+		return nil
+	})
+	if err != nil {
+		return before, false, fmt.Errorf("end memberships: %w", err)
+	}
+	return receipt, len(ms) == leavesAtOnce, nil
+}
+
+// AccountsNamed finds accounts by name, as FindPeople does, and disabled ones too.
+func AccountsNamed(e *core.Engine, who *core.Identity, text string, limit int) ([]core.Account, error) {
+	if err := e.Administers(who); err != nil {
+		return nil, err
+	}
+	ids, err := e.IDsNamed(text, limit)
+	if err != nil {
+		return nil, err
+	}
+	return core.Each(ids, e.LoadAccount)
+}

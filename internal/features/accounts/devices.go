@@ -1,0 +1,73 @@
+package accounts
+
+import (
+	"encoding/binary"
+	"net/url"
+	"time"
+
+	"github.com/klatch-chat/klatch/internal/core"
+)
+
+// A push subscription ends with the sign-in that made it. A token of another backend has none, so
+// package push gives such a subscription the ID of a sign-in that has no token. The device is then
+// listed and revoked like any sign-in, and ends with all of them at a ban.
+
+// pushDevices is the part of package push's subscriptions that describes their sign-in.
+var pushDevices = core.RecordType[pushDevice]{Name: "push.subscription"}
+
+type pushDevice struct {
+	Endpoint string    `json:"endpoint"`
+	SignIn   core.ID   `json:"sign_in"` // zero if an earlier version has stored it
+	External bool      `json:"external"`
+	Expires  core.Time `json:"expires"`
+	Gone     bool      `json:"gone"`
+}
+
+// deviceLifetime is how long a subscription without a sign-in lasts from the day of its last renewal.
+const deviceLifetime = 30 * 24 * time.Hour
+
+// deviceOrigin ends the ID that a subscription without a sign-in is listed with.
+func deviceOrigin(user core.ID, key string) core.Origin {
+	id := core.DerivedID("device", user.String()+key)
+	return core.Origin(binary.BigEndian.Uint64(id[8:]))
+}
+
+// devices lists the sign-ins of a user's push subscriptions that have no token, and are not revoked.
+func devices(from accountReader, user core.ID) (list []core.SignIn, err error) {
+	records, err := pushDevices.List(from, core.OfUser(user))
+	if err != nil || len(records) == 0 {
+		return nil, err
+	}
+	_, changed, err := from.Credentials(user)
+	if err != nil {
+		return nil, err
+	}
+	for _, r := range records {
+		d := r.Value
+		if d.SignIn.IsZero() {
+			d.SignIn, d.External = core.MakeID(core.StampAt(d.Expires.Std().Add(-deviceLifetime)), deviceOrigin(user, r.Key)), true
+		}
+		if !d.External || d.Gone || d.SignIn.Compare(changed) < 0 {
+			continue
+		}
+		revoked, err := from.TokenRevoked(d.SignIn)
+		if err != nil {
+			return nil, err
+		}
+		if endpoint, err := url.Parse(d.Endpoint); err == nil && !revoked {
+			list = append(list, core.SignIn{ID: d.SignIn, At: d.SignIn.Time(), Expires: d.Expires, Agent: cleanAgent("Web Push (" + endpoint.Hostname() + ")")})
+		}
+	}
+	return list, nil
+}
+
+// removeDevice removes the subscription without a sign-in that is listed with an ID, if there is one.
+func removeDevice(b *core.Batch, user, id core.ID) error {
+	records, err := b.Tx.Records(user, pushDevices.Name)
+	for _, r := range records {
+		if deviceOrigin(user, r.Key) == id.Origin() {
+			return pushDevices.RemoveIn(b, core.OfUser(user), r.Key)
+		}
+	}
+	return err
+}

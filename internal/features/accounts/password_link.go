@@ -1,0 +1,117 @@
+package accounts
+
+import (
+	"context"
+	"errors"
+	"time"
+
+	"github.com/klatch-chat/klatch/internal/core"
+)
+
+// People who forgot their password get a link from an administrator. It is a signed token, and
+// needs no event of its own: a new password makes every earlier link invalid.
+
+const (
+	linkLifetime    = 24 * time.Hour
+	maxLinkLifetime = 30 * 24 * time.Hour
+)
+
+var (
+	errLink      = &core.Error{Code: core.CodeForbidden, Message: "the link is not valid or has expired: ask an administrator for a new one"}
+	errLinkSpent = &core.Error{Code: core.CodeForbidden, Message: "the link has been used, or the password has been changed since"}
+	errBot       = &core.Error{Code: core.CodeConflict, Message: "a bot has no password"}
+	errDisabled  = &core.Error{Code: core.CodeConflict, Message: "the account is disabled"}
+)
+
+// PasswordLink returns a token with which the user of an account may set a new password, once. A
+// lifetime of zero means a day. The old password stays valid until then.
+func PasswordLink(e *core.Engine, who *core.Identity, user core.ID, lifetime time.Duration) (token string, expires core.Time, err error) {
+	a, err := Get(e, who, user)
+	if lifetime == 0 {
+		lifetime = linkLifetime
+	}
+	switch {
+	case err != nil:
+	case a.Deleted:
+		err = core.ErrDeleted
+	case a.Disabled:
+		err = errDisabled
+	case a.Bot:
+		err = errBot
+	case lifetime < 0 || lifetime > maxLinkLifetime:
+		err = core.InvalidField("expires_in_s", "malformed", "a link for a new password can be valid for at most 30 days")
+	}
+	if err != nil {
+		return "", 0, err
+	}
+	c := core.Claims{
+		ID: e.TokenID(), Use: core.UsePassword, User: user, By: who.User, Expires: e.Now().Add(lifetime).UTC(),
+		At: e.Store().Position().Seq(e.Store().Origin()),
+	}
+	return e.SignToken(c), core.Time(c.Expires.UnixMilli()), nil
+}
+
+// SetPassword sets a new password by a PasswordLink, ends all sessions of the user, and signs them
+// in. agent is the program that signs in (see SignIn).
+func SetPassword(ctx context.Context, e *core.Engine, link, password, agent string) (u core.User, token string, r core.Receipt, err error) {
+	c, err := e.AwaitToken(ctx, link, core.UsePassword)
+	if err == nil {
+		err = e.AwaitUser(ctx, c)
+	}
+	if errors.Is(err, core.ErrToken) || errors.Is(err, core.ErrNotFound) {
+		err = errLink
+	}
+	if err == nil {
+		err = core.FirstError(checkLink(e, e.Store(), c), core.CheckPassword(password))
+	}
+	if err != nil {
+		return u, "", r, err
+	}
+	phc, err := e.Passwords().Hash(password)
+	if err != nil {
+		return u, "", r, err
+	}
+	var session core.Claims
+	r, err = e.Write(ctx, func(b *core.Batch) error {
+		if err := checkLink(e, b.Tx, c); err != nil {
+			return err
+		}
+		if err := b.Append(&core.Event{Kind: core.KindUserUpdated, User: c.User, Payload: &core.UserUpdated{Password: &phc}}); err != nil {
+			return err
+		}
+		session = NewSession(e, c.User, b.Id(b.Stamp()))
+		return signedIn(b, &session, agent)
+	})
+	if err == nil {
+		u, err = e.Store().User(c.User)
+	}
+	if err != nil {
+		return core.User{}, "", core.Receipt{}, err
+	}
+	return u, Issue(e, session), r, nil
+}
+
+// checkLink refuses a link that was used, whose account may not sign in, or whose maker is no
+// longer an administrator.
+func checkLink(e *core.Engine, in interface {
+	core.AccountStates
+	core.Secrets
+}, c core.Claims) error {
+	if !c.By.IsZero() {
+		if err := e.AdministersIn(in, &core.Identity{User: c.By}); errors.Is(err, core.ErrForbidden) {
+			return errLink
+		} else if err != nil {
+			return err
+		}
+	}
+	if err := e.CheckAccountIn(in, c.User); errors.Is(err, core.ErrUnauthorized) || errors.Is(err, core.ErrNotFound) {
+		return errLink
+	} else if err != nil {
+		return err
+	}
+	_, changed, err := in.Credentials(c.User)
+	if err == nil && c.ID.Compare(changed) <= 0 {
+		err = errLinkSpent
+	}
+	return err
+}

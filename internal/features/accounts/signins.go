@@ -1,0 +1,181 @@
+package accounts
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"strings"
+	"unicode"
+	"unicode/utf8"
+
+	"github.com/klatch-chat/klatch/internal/core"
+)
+
+// SignInLimit is the number of sign-ins that a user may have. One more ends the oldest.
+// Nodes without contact each apply the limit on their own, and correct the number at the
+// next sign-in.
+const SignInLimit = 100
+
+const maxAgent = 200 // bytes
+
+// cleanAgent returns the printable part of a User-Agent field, cut to maxAgent bytes.
+func cleanAgent(s string) string {
+	var b strings.Builder
+	for _, r := range s {
+		if r == utf8.RuneError || !unicode.IsPrint(r) {
+			continue
+		}
+		if b.Len()+utf8.RuneLen(r) > maxAgent {
+			break
+		}
+		b.WriteRune(r)
+	}
+	return strings.TrimSpace(b.String())
+}
+
+// recordSignIn stores a sign-in, so that the user sees it on every node. If the store takes
+// no writes, the sign-in succeeds anyway, because locking users out of a node with a full
+// disk is worse than a list that lacks a line. A new password ends that token like any
+// other. The write does not wait for other nodes: they can verify the token without it.
+//
+// On a stateless node it is a write like any other: a token that is in no list cannot be revoked.
+func recordSignIn(ctx context.Context, e *core.Engine, session *core.Claims, agent string) error {
+	optional, err := e.WriteOptional(ctx, func(b *core.Batch) error { return AddSignIn(e, b, session, agent) })
+	if optional && errors.Is(err, core.ErrUnavailable) {
+		e.Logger().Warn("could not record a sign-in; its token is valid", "user", session.User, "err", err)
+		return nil
+	}
+	return err
+}
+
+// AddSignIn is signedIn, and ends the oldest sign-ins beyond SignInLimit.
+func AddSignIn(e *core.Engine, b *core.Batch, session *core.Claims, agent string) error {
+	list, err := b.Tx.SignIns(session.User)
+	list = unexpired(e, list)
+	if err != nil {
+		return err
+	}
+	if more := len(list) - (SignInLimit - 1); more > 0 {
+		if err := RevokeAll(b, session.User, list[:more]); err != nil {
+			return err
+		}
+	}
+	return signedIn(b, session, agent)
+}
+
+// signedIn adds the event of a sign-in.
+func signedIn(b *core.Batch, session *core.Claims, agent string) error {
+	return b.Append(&core.Event{Kind: core.KindTokenIssued, User: session.User, Payload: &core.TokenIssued{
+		Token: session.ID, Expires: core.Time(session.Expires.UnixMilli()), Agent: cleanAgent(agent),
+	}})
+}
+
+// Revoke ends a token of a user, or an invitation if user is zero.
+func Revoke(b *core.Batch, user, token core.ID, expires core.Time) error {
+	if err := tokenRates.RemoveIn(b, core.OfUser(user), token.String()); err != nil {
+		return err
+	}
+	if err := removeDevice(b, user, token); err != nil {
+		return err
+	}
+	return b.Append(&core.Event{Kind: core.KindTokenRevoked, User: user, Payload: &core.TokenRevoked{Token: token, Expires: expires}})
+}
+
+// RevokeAll ends some sign-ins of a user.
+func RevokeAll(b *core.Batch, user core.ID, list []core.SignIn) error {
+	for i := range list {
+		if err := Revoke(b, user, list[i].ID, list[i].Expires); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// EndTokens ends all tokens of a user permanently. It restates the password, because every
+// version of klatch refuses tokens that are older than the last event with a password. A
+// new password that has not arrived from another node yet is thereby undone.
+func EndTokens(b *core.Batch, user core.ID) error {
+	phc, _, err := b.Tx.Credentials(user)
+	if err != nil {
+		return err
+	}
+	return b.Append(&core.Event{Kind: core.KindUserUpdated, User: user, Payload: &core.UserUpdated{Password: &phc}})
+}
+
+// accountReader is a Store or a Tx.
+type accountReader interface {
+	core.Reader
+	core.Secrets
+}
+
+// SignIns returns a user's sign-ins and push devices that have not expired, oldest first.
+func SignIns(e *core.Engine, from accountReader, user core.ID) ([]core.SignIn, error) {
+	tokens, err1 := from.SignIns(user)
+	pushed, err2 := devices(from, user)
+	list := unexpired(e, append(tokens, pushed...))
+	slices.SortFunc(list, func(a, b core.SignIn) int { return a.ID.Compare(b.ID) })
+	return list, core.FirstError(err1, err2)
+}
+
+func unexpired(e *core.Engine, list []core.SignIn) []core.SignIn {
+	now := core.Time(e.Now().UnixMilli())
+	return slices.DeleteFunc(list, func(s core.SignIn) bool { return s.Expires <= now })
+}
+
+// Sessions lists the caller's sign-ins, newest first. It includes the caller's own,
+// recorded or not. Tokens of another backend are not listed, but their push devices are.
+func Sessions(_ context.Context, e *core.Engine, who *core.Identity) ([]core.SignIn, error) {
+	if err := e.CheckIdentity(who); err != nil {
+		return nil, err
+	}
+	list, err := SignIns(e, e.Store(), who.User)
+	if err != nil {
+		return nil, err
+	}
+	current := slices.IndexFunc(list, func(s core.SignIn) bool { return s.ID == who.Token })
+	if current < 0 && !who.Token.IsZero() {
+		current = len(list)
+		list = append(list, signIn(who))
+	}
+	if current >= 0 {
+		list[current].Current = true
+	}
+	slices.SortFunc(list, func(a, b core.SignIn) int { return b.ID.Compare(a.ID) })
+	return list, nil
+}
+
+// signIn returns the identity's own sign-in, as its token describes it.
+func signIn(i *core.Identity) core.SignIn {
+	return core.SignIn{ID: i.Token, At: i.Token.Time(), Expires: core.Time(i.Expires.UnixMilli())}
+}
+
+// RevokeSession ends one of the caller's sign-ins on every node. It returns ErrNotFound if
+// the sign-in belongs to somebody else or has ended.
+func RevokeSession(ctx context.Context, e *core.Engine, who *core.Identity, id core.ID) (core.Receipt, error) {
+	return e.Write(ctx, func(b *core.Batch) error {
+		list, err := SignIns(e, b.Tx, who.User)
+		if err != nil {
+			return err
+		}
+		if !who.Token.IsZero() {
+			list = append(list, signIn(who)) // may not be recorded
+		}
+		i := slices.IndexFunc(list, func(s core.SignIn) bool { return s.ID == id })
+		if i < 0 {
+			return core.ErrNotFound
+		}
+		return Revoke(b, who.User, id, list[i].Expires)
+	})
+}
+
+// RevokeOthers ends all of the caller's recorded sign-ins on every node, except the current
+// one. To end one that could not be recorded, change the password.
+func RevokeOthers(ctx context.Context, e *core.Engine, who *core.Identity) (core.Receipt, error) {
+	return e.Write(ctx, func(b *core.Batch) error {
+		list, err := SignIns(e, b.Tx, who.User)
+		if err != nil {
+			return err
+		}
+		return RevokeAll(b, who.User, slices.DeleteFunc(list, func(s core.SignIn) bool { return s.ID == who.Token }))
+	})
+}

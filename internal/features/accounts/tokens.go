@@ -1,0 +1,155 @@
+package accounts
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/klatch-chat/klatch/internal/core"
+)
+
+// How long a bot's token is valid.
+const (
+	botTokenLifetime    = 365 * 24 * time.Hour
+	maxBotTokenLifetime = 10 * 365 * 24 * time.Hour
+)
+
+// SessionsOf lists a user's sign-ins, newest first.
+func SessionsOf(e *core.Engine, who *core.Identity, user core.ID) ([]core.SignIn, error) {
+	if err := ManagesUser(e, who, user); err != nil {
+		return nil, err
+	}
+	list, err := SignIns(e, e.Store(), user)
+	slices.Reverse(list)
+	for i := 0; err == nil && i < len(list); i++ {
+		list[i].Rate, _, err = tokenRates.GetOf(e.Store(), user, list[i].ID.String())
+	}
+	return list, err
+}
+
+// ManagesUser checks that the caller is an administrator and that the user exists.
+func ManagesUser(e *core.Engine, who *core.Identity, user core.ID) error {
+	if err := e.Administers(who); err != nil {
+		return err
+	}
+	_, err := e.Store().User(user)
+	return err
+}
+
+// RevokeSessionOf ends one of a user's sign-ins on every node.
+func RevokeSessionOf(ctx context.Context, e *core.Engine, who *core.Identity, user, token core.ID) (core.Receipt, error) {
+	if err := ManagesUser(e, who, user); err != nil {
+		return core.Receipt{}, err
+	}
+	return e.Manage(ctx, who, core.WriteOverhead, func(b *core.Batch) error {
+		list, err := SignIns(e, b.Tx, user)
+		if err != nil {
+			return err
+		}
+		i := slices.IndexFunc(list, func(s core.SignIn) bool { return s.ID == token })
+		if i < 0 {
+			return core.ErrNotFound
+		}
+		return Revoke(b, user, token, list[i].Expires)
+	})
+}
+
+// RevokeSessionsOf ends all recorded sign-ins of a user on every node. To end one that
+// could not be recorded, change the password.
+func RevokeSessionsOf(ctx context.Context, e *core.Engine, who *core.Identity, user core.ID) (core.Receipt, error) {
+	if err := ManagesUser(e, who, user); err != nil {
+		return core.Receipt{}, err
+	}
+	return e.Manage(ctx, who, core.WriteOverhead, func(b *core.Batch) error {
+		list, err := SignIns(e, b.Tx, user)
+		if err != nil {
+			return err
+		}
+		return RevokeAll(b, user, list)
+	})
+}
+
+// BotToken describes a token for a bot.
+type BotToken struct {
+	Label    string        // shown in the list of sign-ins, in place of a program's name
+	Lifetime time.Duration // zero: a year
+	// Rate gives the token a limit of its own on each node: this many requests and frames a second,
+	// and twice as many at once. With zero it shares the limits of its account.
+	Rate float64
+}
+
+// The bounds of BotToken.Rate.
+const (
+	minTokenRate = 0.01
+	maxTokenRate = 100_000
+)
+
+// tokenRates has the rates of tokens by their IDs, for lists. Requests read the rate from the token.
+var tokenRates = core.RecordType[float64]{Name: "token.rate"}
+
+// IssueToken is IssueBotToken without a rate.
+func IssueToken(ctx context.Context, e *core.Engine, who *core.Identity, user core.ID, label string, lifetime time.Duration) (token string, s core.SignIn, r core.Receipt, err error) {
+	return IssueBotToken(ctx, e, who, user, BotToken{Label: label, Lifetime: lifetime})
+}
+
+// IssueBotToken makes a token for a bot. A bot can have SignInLimit tokens.
+func IssueBotToken(ctx context.Context, e *core.Engine, who *core.Identity, user core.ID, t BotToken) (token string, s core.SignIn, r core.Receipt, err error) {
+	label, lifetime := t.Label, t.Lifetime
+	if err := ManagesUser(e, who, user); err != nil {
+		return "", s, r, err
+	}
+	if lifetime == 0 {
+		lifetime = botTokenLifetime
+	}
+	err = core.CheckText("label", label, 0, maxAgent)
+	if err == nil && (lifetime < 0 || lifetime > maxBotTokenLifetime) {
+		err = core.InvalidField("expires_in_s", "malformed", "a token can be valid for at most ten years")
+	}
+	if err == nil && t.Rate != 0 && !(t.Rate >= minTokenRate && t.Rate <= maxTokenRate) {
+		err = core.InvalidField("rate", "malformed", fmt.Sprintf("rate must be %v to %d requests a second", minTokenRate, maxTokenRate))
+	}
+	if err != nil {
+		return "", s, r, err
+	}
+	var session core.Claims
+	r, err = e.Manage(ctx, who, core.WriteOverhead, func(b *core.Batch) error {
+		if err := mayHaveToken(e, b, user); err != nil {
+			return err
+		}
+		session = NewSession(e, user, b.Id(b.Stamp()))
+		session.Expires, session.Rate = e.Now().Add(lifetime).UTC(), t.Rate
+		if err := signedIn(b, &session, label); err != nil || t.Rate == 0 {
+			return err
+		}
+		return tokenRates.SetIn(b, core.OfUser(user), session.ID.String(), t.Rate)
+	})
+	if err != nil {
+		return "", s, r, err
+	}
+	who = session.Identity()
+	s = signIn(who)
+	s.Agent, s.Rate = cleanAgent(label), t.Rate
+	return Issue(e, session), s, r, nil
+}
+
+// mayHaveToken checks, in the committer, that a token may be issued.
+func mayHaveToken(e *core.Engine, b *core.Batch, user core.ID) error {
+	u, err := b.Tx.User(user)
+	if err == nil && !u.Bot {
+		err = &core.Error{Code: core.CodeConflict, Message: "tokens are issued to bots only; people sign in"}
+	} else if user == core.SystemUserID {
+		err = core.ErrSystemUser
+	}
+	if err != nil {
+		return err
+	}
+	if st, err := b.Tx.Standing(user); err != nil || st.Disabled || st.Deleted {
+		return core.FirstError(err, &core.Error{Code: core.CodeConflict, Message: "the account is disabled"})
+	}
+	list, err := SignIns(e, b.Tx, user)
+	if err == nil && len(list) >= SignInLimit {
+		err = &core.Error{Code: core.CodeConflict, Message: fmt.Sprintf("the bot has %d tokens; revoke one first", SignInLimit)}
+	}
+	return err
+}

@@ -1,0 +1,151 @@
+// Package bans lets administrators ban users and networks. The core enforces the bans.
+package bans
+
+import (
+	"context"
+	"errors"
+
+	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/internal/features/accounts"
+)
+
+const (
+	maxBanReason   = 200 // bytes
+	expiredRemoved = 16  // expired bans that the next new ban removes
+)
+
+// List lists the bans in force: users in order of ID, then networks. The ban of a deleted account
+// has no reason: an erasure removes that from the store, but not from the bans in memory.
+func List(e *core.Engine, who *core.Identity) ([]core.Ban, error) {
+	if err := e.Administers(who); err != nil {
+		return nil, err
+	}
+	list := e.Bans().List()
+	for i, ban := range list {
+		if ban.User.IsZero() || ban.Reason == "" {
+			continue
+		}
+		st, err := e.Store().Standing(ban.User)
+		if core.IgnoreNotFound(err) != nil {
+			return nil, err
+		}
+		if st.Deleted {
+			list[i].Reason = ""
+		}
+	}
+	return list, nil
+}
+
+// Ban refuses a user or a network on every node, and permanently ends the tokens of the
+// user. It replaces an earlier ban of the same user or network. There can be maxBans of
+// users and as many of networks; nodes without contact each apply that limit on their own.
+func Ban(ctx context.Context, e *core.Engine, who *core.Identity, ban core.Ban) (core.Receipt, error) {
+	err := e.Administers(who)
+	if err == nil {
+		ban, err = banSubject(e, ban)
+	}
+	if err == nil {
+		err = core.CheckText("reason", ban.Reason, 0, maxBanReason)
+	}
+	if err == nil && !core.InForce(ban, e.Now()) {
+		err = core.InvalidField("until", "malformed", "until must be in the future")
+	}
+	if err != nil {
+		return core.Receipt{}, err
+	}
+	return e.Manage(ctx, who, core.WriteOverhead, func(b *core.Batch) error {
+		if err := mayBan(b, who, ban.User); err != nil {
+			return err
+		}
+		ended := e.Bans().Ended(expiredRemoved)
+		known, err := banned(b, ban)
+		if err != nil {
+			return err
+		}
+		if !known && len(ended) == 0 && e.Bans().Full(ban) {
+			return core.ErrTooManyBans
+		}
+		for _, old := range ended {
+			if err := setBan(b, who, old, true); err != nil {
+				return err
+			}
+		}
+		if err := setBan(b, who, ban, false); err != nil || ban.User.IsZero() {
+			return err
+		}
+		return accounts.EndTokens(b, ban.User)
+	})
+}
+
+// Unban lifts a ban of a user or a network before it expires.
+func Unban(ctx context.Context, e *core.Engine, who *core.Identity, ban core.Ban) (core.Receipt, error) {
+	err := e.Administers(who)
+	if err == nil {
+		ban, err = banSubject(e, ban)
+	}
+	if err != nil {
+		return core.Receipt{}, err
+	}
+	return e.Manage(ctx, who, core.WriteOverhead, func(b *core.Batch) error {
+		known, err := banned(b, ban)
+		if err == nil && !known {
+			err = core.ErrNotFound
+		}
+		if err != nil {
+			return err
+		}
+		return setBan(b, who, ban, true)
+	})
+}
+
+// banSubject checks which user or network a ban names, and normalises the network.
+func banSubject(e *core.Engine, ban core.Ban) (core.Ban, error) {
+	if ban.User.IsZero() == (ban.Network == "") {
+		return ban, core.InvalidField("user", "required", "specify either a user or a network")
+	}
+	if ban.Network == "" {
+		_, err := e.Store().User(ban.User)
+		return ban, err
+	}
+	p, err := core.ParseNetwork(ban.Network)
+	ban.Network = p.String()
+	return ban, err
+}
+
+// mayBan prevents administrators from banning each other: somebody must take the role away
+// first.
+func mayBan(b *core.Batch, who *core.Identity, user core.ID) error {
+	if user.IsZero() || who.Operator {
+		return nil
+	}
+	u, err := b.Tx.User(user)
+	if err == nil && u.Admin() {
+		err = &core.Error{Code: core.CodeConflict, Message: "an administrator cannot be banned; take the role away first"}
+	}
+	return err
+}
+
+// banned reports whether there is a ban, expired or not. It may not see a ban of the same
+// batch; then the later of the two counts.
+func banned(b *core.Batch, subject core.Ban) (bool, error) {
+	_, err := b.Store().BanOf(subject)
+	if errors.Is(err, core.ErrNotFound) {
+		return false, nil
+	}
+	return err == nil, err
+}
+
+func setBan(b *core.Batch, who *core.Identity, ban core.Ban, lifted bool) error {
+	if lifted {
+		ban.Reason, ban.Until = "", 0
+		if err := core.PurgeJobs.RemoveIn(b, core.OfServer, ban.User.String()); err != nil {
+			return err
+		}
+	}
+	ev := &core.Event{Kind: core.KindUserBanned, User: ban.User, Payload: &core.UserBanned{Reason: ban.Reason, Until: ban.Until, Lifted: lifted, By: who.User}}
+	if ban.Network != "" {
+		ev.Kind = core.KindNetBanned
+		ev.Payload = &core.NetBanned{Network: ban.Network, Reason: ban.Reason, Until: ban.Until, Lifted: lifted, By: who.User}
+	}
+	return b.Append(ev)
+}

@@ -1,0 +1,193 @@
+// Package community has the server's name, logo and rules, its custom emoji, and avatars.
+package community
+
+import (
+	"context"
+	"encoding/hex"
+	"fmt"
+	"strings"
+
+	"github.com/klatch-chat/klatch/internal/core"
+)
+
+// The community is the server as its people know it: a name, a logo and a few rules. Each setting is a
+// record of the server, so that two administrators can change different ones at once.
+//
+// The logo and custom emoji are images without a user or room. Each is stored as the avatar of an ID
+// that is derived from its name, so that files, replication, backups and exports need to know nothing
+// new, and released versions keep them too. A record beside it lists the image and notifies sessions.
+
+// The keys of the settings. One that has its default has no record.
+const (
+	settingName    = "name"
+	settingContact = "contact"
+	settingLogo    = "logo" // the version of the image
+)
+
+const (
+	maxCommunityName = 60  // characters
+	maxContact       = 200 // characters
+	allowEveryone    = "everyone"
+)
+
+// CommunityProfile is what everybody may know about the community, also before signing in.
+type CommunityProfile struct {
+	Name    string `json:"name,omitempty" schema:"minLength=1,maxLength=60"`
+	Logo    string `json:"logo,omitempty"`                                       // the URL of a square PNG, relative to the server's; it changes with the image
+	Contact string `json:"contact,omitempty" schema:"minLength=1,maxLength=200"` // plain text on how to reach an administrator
+	// Registration says who may create an account: everybody, people with an invitation, or nobody.
+	Registration string `json:"registration" schema:"enum=open|invite|closed"`
+}
+
+// CommunitySettings is the community as administrators see it.
+type CommunitySettings struct {
+	CommunityProfile
+	CreateRooms string `json:"create_rooms" schema:"enum=everyone|admins"` // who may create rooms that are not direct
+	// MentionEveryone says whose @room notifies a room that is not direct. Administrators and bots count as moderators.
+	MentionEveryone string `json:"mention_everyone" schema:"enum=everyone|moderators"`
+}
+
+// CommunityChange lists the settings to change. An empty name or contact removes it.
+type CommunityChange struct {
+	Name            *string `json:"name,omitempty" schema:"maxLength=60"`
+	Contact         *string `json:"contact,omitempty" schema:"maxLength=200"`
+	CreateRooms     *string `json:"create_rooms,omitempty" schema:"enum=everyone|admins"`
+	MentionEveryone *string `json:"mention_everyone,omitempty" schema:"enum=everyone|moderators"`
+}
+
+// Settings returns the community's settings. It checks no rights: all but CommunityProfile is for
+// administrators.
+func Settings(e *core.Engine) (c CommunitySettings, err error) {
+	c.Registration, c.CreateRooms, c.MentionEveryone = string(e.Registration()), allowEveryone, allowEveryone
+	for key, field := range map[string]*string{
+		settingName: &c.Name, settingContact: &c.Contact, settingLogo: &c.Logo,
+		core.SettingCreateRooms: &c.CreateRooms, core.SettingMentionEveryone: &c.MentionEveryone,
+	} {
+		value, err := e.Setting(key)
+		if err != nil {
+			return c, err
+		}
+		if value != "" {
+			*field = value
+		}
+	}
+	if c.Logo != "" {
+		c.Logo = "api/v1/community/logo?v=" + c.Logo
+	}
+	return c, nil
+}
+
+// ChangeCommunity changes settings of the community.
+func ChangeCommunity(ctx context.Context, e *core.Engine, who *core.Identity, c CommunityChange) (core.Receipt, error) {
+	if err := e.Administers(who); err != nil {
+		return core.Receipt{}, err
+	}
+	var changes [][2]string
+	for _, s := range []struct {
+		key   string
+		value *string
+		limit int    // of a text
+		only  string // of a rule: its value other than the default
+	}{
+		{settingName, c.Name, maxCommunityName, ""}, {settingContact, c.Contact, maxContact, ""},
+		{core.SettingCreateRooms, c.CreateRooms, 0, "admins"}, {core.SettingMentionEveryone, c.MentionEveryone, 0, "moderators"},
+	} {
+		if s.value == nil {
+			continue
+		}
+		value := strings.Join(strings.Fields(*s.value), " ")
+		switch {
+		case s.only != "" && value == allowEveryone:
+			value = ""
+		case s.only != "" && value != s.only:
+			return core.Receipt{}, core.InvalidField(s.key, "unknown", fmt.Sprintf("%s must be %s or %s", s.key, allowEveryone, s.only))
+		}
+		if err := core.CheckText(s.key, value, 0, max(s.limit, len(s.only))); err != nil {
+			return core.Receipt{}, err
+		}
+		changes = append(changes, [2]string{s.key, value})
+	}
+	return e.Manage(ctx, who, core.WriteOverhead+core.MaxRecordValue, func(b *core.Batch) error {
+		for _, c := range changes {
+			if err := setText(b, core.Settings, c[0], c[1]); err != nil {
+				return err
+			}
+		}
+		return nil
+	})
+}
+
+// setText sets a record of the server, or removes it if value is empty. It writes nothing if the record
+// has that value.
+func setText(b *core.Batch, t core.RecordType[string], key, value string) error {
+	old, _, err := t.GetOf(b.Tx, core.ID{}, key)
+	switch {
+	case err != nil || old == value:
+		return err
+	case value == "":
+		return t.RemoveIn(b, core.OfServer, key)
+	}
+	return t.SetIn(b, core.OfServer, key, value)
+}
+
+// SetLogo sets the community's logo, or removes it if its hash is zero.
+func SetLogo(ctx context.Context, e *core.Engine, who *core.Identity, image core.StoredFile) (core.Receipt, error) {
+	return setImage(ctx, e, who, core.Settings, settingLogo, image, func(*core.Batch) error { return nil })
+}
+
+// Logo returns the community's logo. Without one the error matches ErrNotFound.
+func Logo(e *core.Engine) (core.FileHash, error) {
+	return AvatarOf(e, imageOwner(core.Settings, settingLogo))
+}
+
+func imageOwner(t core.RecordType[string], key string) core.ID {
+	return core.DerivedID("image", t.Name+"/"+key)
+}
+
+// setImage sets or removes an image of the server, and the record with its version.
+func setImage(ctx context.Context, e *core.Engine, who *core.Identity, t core.RecordType[string], key string, image core.StoredFile, check func(*core.Batch) error) (core.Receipt, error) {
+	err := e.Administers(who)
+	level, version := core.DurableMajority, ""
+	if err == nil && !image.Hash.IsZero() {
+		level, err = e.SecureFiles([]core.StoredFile{image})
+		version = hex.EncodeToString(image.Hash[:6])
+	}
+	if err != nil {
+		return core.Receipt{}, err
+	}
+	receipt, err := e.Manage(ctx, who, core.WriteOverhead, func(b *core.Batch) error {
+		old, _, err := t.GetOf(b.Tx, core.ID{}, key)
+		if err = core.FirstError(err, check(b)); err != nil || old == version {
+			return err
+		}
+		if err := b.Append(&core.Event{Kind: core.KindAvatarSet, User: imageOwner(t, key), Payload: &core.AvatarSet{Hash: image.Hash, Size: image.Size, By: who.User}}); err != nil {
+			return err
+		}
+		return setText(b, t, key, version)
+	})
+	return core.AtMost(receipt, level), err
+}
+
+// LastBackup is the newest backup that any node has reported.
+type LastBackup struct {
+	At   core.Time `json:"at"`
+	Node string    `json:"node"`
+}
+
+var lastBackup = core.RecordType[LastBackup]{Name: "server.backup"}
+
+// NoteBackup records that a backup of this node is complete.
+func NoteBackup(ctx context.Context, e *core.Engine) (core.Receipt, error) {
+	return e.Write(ctx, func(b *core.Batch) error {
+		return lastBackup.SetIn(b, core.OfServer, "", LastBackup{core.Time(e.Now().UnixMilli()), e.Store().Origin().String()})
+	})
+}
+
+// NewestBackup returns what NoteBackup has recorded last; nil if nothing.
+func NewestBackup(e *core.Engine) (*LastBackup, error) {
+	last, found, err := lastBackup.GetOf(e.Store(), core.ID{}, "")
+	if !found {
+		return nil, err
+	}
+	return &last, nil
+}

@@ -1,0 +1,163 @@
+package erasure
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"time"
+
+	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/internal/feature"
+)
+
+const (
+	// eraserPoll is how soon a node notices a late event or an installed snapshot.
+	eraserPoll = 10 * time.Second
+	firstRetry = time.Second
+	lastRetry  = 5 * time.Minute
+	// localProgress keeps the node's progress across restarts. It describes this disk, so it is not replicated.
+	localProgress = "erasure-progress"
+)
+
+var errNotReady = &core.Error{Code: core.CodeUnavailable, Message: "this node has not caught up with its cluster, and may have missed a hold"}
+
+// runEraser carries out the orders on this node.
+func (s *Service) runEraser(ctx context.Context) {
+	ordered, stop := orders.Watch(s.engine)
+	defer stop()
+	for retry := firstRetry; ; {
+		wait, err := eraserPoll, s.erase(ctx)
+		switch {
+		case ctx.Err() != nil:
+			return
+		case err == nil:
+			retry = firstRetry
+		case errors.Is(err, core.ErrUnavailable):
+			wait, retry = min(retry, eraserPoll), min(2*retry, lastRetry)
+		default:
+			wait, retry = retry, min(2*retry, lastRetry)
+			s.log.Warn("could not erase deleted content; trying again", "in", wait, "err", err)
+		}
+		sleep(ctx, wait, ordered)
+	}
+}
+
+// erase carries out the last order, unless that is done.
+func (s *Service) erase(ctx context.Context) error {
+	last, _, err := orders.Get(s.store, server, "")
+	if err != nil || last.ID.IsZero() {
+		return err
+	}
+	old := s.current()
+	erased, err := s.store.HasErased(last.ID)
+	if erased && old.State == StateDone && old.Order.Compare(last.ID) >= 0 {
+		return nil
+	}
+	p := progress{Order: last.ID, State: StateErasing, Finished: old.Finished, Since: cmp.Or(old.Since, s.now())}
+	if err == nil {
+		err = s.runSteps(ctx, p, last.Explicit)
+	}
+	if err == nil {
+		done := progress{Order: last.ID, State: StateDone, Finished: s.now()}
+		if err = s.save(done); err == nil {
+			s.log.Info("erased deleted content", "ordered", last.At.Std())
+			return nil
+		}
+	}
+	if p.State, p.Error = StateFailed, feature.Clip(err.Error(), 300); errors.Is(err, core.ErrUnavailable) {
+		p.State = StateWaiting
+	}
+	if ctx.Err() == nil {
+		s.publish(p)
+	}
+	return err
+}
+
+func (s *Service) runSteps(ctx context.Context, p progress, explicit bool) error {
+	if s.engine.Serving() != nil {
+		return errNotReady
+	}
+	// Another node may have a hold that is older than the order. A node that is cut off cannot find
+	// out, and erases only if an administrator has given the order on this very node.
+	if !s.engine.CatchUp(ctx) || s.engine.Alone() {
+		if !explicit || p.Order.Origin() != s.store.Origin() || s.obstacle() == "" {
+			return errNotReady
+		}
+	}
+	if err := s.save(p); err != nil {
+		return err
+	}
+	for _, step := range s.Steps {
+		err := step(ctx, p.Order, func(phase string, done, total uint64) {
+			p := p
+			p.Phase, p.Done, p.Total = phase, done, total
+			s.publish(p)
+		})
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (s *Service) save(p progress) error {
+	text, err := json.Marshal(p)
+	if err == nil {
+		err = s.store.SetLocal(localProgress, text)
+	}
+	if err == nil {
+		s.publish(p)
+	}
+	return err
+}
+
+// load restores the progress. Without a readable one the node erases again.
+func (s *Service) load() {
+	var p progress
+	if text, err := s.store.Local(localProgress); err == nil && json.Unmarshal(text, &p) == nil {
+		if p.State != StateDone {
+			p.State = StateWaiting
+		}
+		s.publish(p)
+	}
+}
+
+func (s *Service) publish(p progress) {
+	s.mu.Lock()
+	s.progress = p
+	s.mu.Unlock()
+	select {
+	case s.changed <- struct{}{}:
+	default:
+	}
+}
+
+// runReporter copies this node's progress to its record: a result at once, and the steps of a running
+// erasure ever more rarely.
+func (s *Service) runReporter(ctx context.Context) {
+	for pause := time.Second; sleep(ctx, -1, s.changed); {
+		next := time.Now().Add(pause)
+		for s.current().State == StateErasing && time.Now().Before(next) && sleep(ctx, time.Until(next), s.changed) {
+		}
+		p := s.current()
+		if pause = min(pause+pause/4, time.Minute); p.State != StateErasing {
+			pause = time.Second
+		}
+		// A node that cannot write now shows as waiting to the others, and logs the cause elsewhere.
+		for retry := firstRetry; s.report(ctx, p) != nil && sleep(ctx, retry); retry = min(2*retry, eraserPoll) {
+			p = s.current()
+		}
+	}
+}
+
+func (s *Service) report(ctx context.Context, p progress) error {
+	if err := s.engine.Serving(); err != nil {
+		return err
+	}
+	if stored, _, err := reports.Get(s.store, server, s.self); err != nil || stored == p {
+		return err
+	}
+	_, err := s.engine.Update(ctx, func(u *core.Update) error { return reports.Set(u, server, s.self, p) })
+	return err
+}

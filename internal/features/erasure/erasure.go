@@ -1,0 +1,80 @@
+// Package erasure decides when deleted content leaves the disks, and when old messages expire. The
+// store does the erasing, and the engine the expiring; docs/erasure.md is the manual.
+//
+// # Data flow
+//
+// All shared state is records. An order (orders.go) names a point in the log. Each node erases its own
+// store up to that point, then its files and what it keeps in NATS, and reports that in a record of its
+// own (eraser.go). Retention is a record of the server and of each room (policy.go). One node at a time
+// turns it into events that remove messages (expirer.go). A hold (holds.go) exempts a room from both.
+//
+// # Guarantees
+//
+//   - An order follows every change within Config.Every, while more than half of the members are in
+//     contact. Restarts do not postpone it. Without changes and without retention nothing is written.
+//   - A node reports an order as done only after all its steps have succeeded. It starts again after an
+//     error, a crash, a late event or an installed snapshot.
+//   - A wrong clock expires nothing early: a message ages only by time that a node has measured
+//     (clock.go), or that the person who set the retention has confirmed.
+//   - Only a node that is in contact with more than half of the members expires messages. Others may
+//     have missed a hold.
+//   - The store changes to format 2 only after an administrator has confirmed it, and only if every
+//     member is reachable and supports it.
+//
+// # Rejected alternatives
+//
+// A timer on each node instead of orders: nodes would never have erased the same events, and nobody could
+// ask whether a deletion is gone everywhere. A log consumer as the expirer: it has an owner on both sides
+// of a partition. Comparing clocks with peers: a single node has none.
+package erasure
+
+import (
+	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/internal/feature"
+)
+
+var conflict = []core.Code{core.CodeConflict}
+
+// Feature is the feature. Its commands are in cli/admin, because they make several requests.
+var Feature = feature.Feature{
+	Name: "erasure", Summary: "erasure of deleted content, retention and holds",
+	Operations: []feature.Operation{{
+		ID: "adminGetErasure", Summary: "How far each node has erased deleted content",
+		Method: "GET", Path: "/admin/erasure", Handler: feature.Handle(getErasure),
+	}, {
+		ID: "adminOrderErasure", Summary: "Make every node erase all that was deleted or replaced until now",
+		Method: "POST", Path: "/admin/erasure", Handler: feature.Handle(orderErasure),
+	}, {
+		ID: "adminGetRetention", Summary: "How long the server keeps messages, and the rooms that differ or are on hold",
+		Method: "GET", Path: "/admin/retention", Handler: feature.Handle(getRetention),
+	}, {
+		ID: "adminSetRetention", Summary: "Set how long the server keeps messages. A shorter time needs confirm; without it the response is a preview",
+		Method: "PUT", Path: "/admin/retention", Example: `{"keep_s":0}`, Errors: conflict, Handler: feature.Handle(setRetention),
+	}, {
+		ID: "adminEnableRetention", Summary: "Change to store format 2, which older versions cannot open. Without confirm the response is a preview",
+		Method: "POST", Path: "/admin/retention/enable", Example: `{}`, Errors: conflict, Handler: feature.Handle(enableRetention),
+	}, {
+		ID: "getRoomRetention", Summary: "How long a room keeps messages",
+		Method: "GET", Path: "/rooms/{room}/retention", Handler: feature.Handle(getRoomRetention),
+	}, {
+		ID: "setRoomRetention", Summary: "Set how long a room keeps messages. A shorter time needs confirm; without it the response is a preview",
+		Method: "PUT", Path: "/rooms/{room}/retention", Example: `{"keep_s":null}`, Errors: conflict, Audited: true, Handler: feature.Handle(setRoomRetention),
+	}, {
+		ID: "adminGetRoomRetention", Summary: "How long any room keeps messages",
+		Method: "GET", Path: "/admin/rooms/{room}/retention", Handler: feature.Handle(getRoomRetention),
+	}, {
+		ID: "adminSetRoomRetention", Summary: "Set how long any room keeps messages. A shorter time needs confirm; without it the response is a preview",
+		Method: "PUT", Path: "/admin/rooms/{room}/retention", Example: `{"keep_s":null}`, Errors: conflict, Handler: feature.Handle(setRoomRetention),
+	}, {
+		ID: "adminHoldRoom", Summary: "Put a room on hold, also a deleted one: nothing in it expires or is erased",
+		Method: "PUT", Path: "/admin/rooms/{room}/hold", Example: `{"reason":"case 17"}`, Handler: feature.Handle(holdRoom),
+	}, {
+		ID: "adminReleaseRoom", Summary: "Lift a room's hold",
+		Method: "DELETE", Path: "/admin/rooms/{room}/hold", Handler: feature.Handle(releaseRoom),
+	}},
+	Notices: []feature.Notice{
+		feature.Notify("retention_changed", "The retention of a room or of the server has changed", policies, retentionChanged),
+	},
+}
+
+var server core.RecordOwner

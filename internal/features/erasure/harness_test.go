@@ -1,0 +1,193 @@
+package erasure
+
+import (
+	"context"
+	"errors"
+	"sync"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/cockroachdb/pebble/v2/vfs"
+
+	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/internal/feature"
+	"github.com/klatch-chat/klatch/internal/features/accounts"
+	"github.com/klatch-chat/klatch/internal/features/invites"
+	"github.com/klatch-chat/klatch/internal/password"
+	"github.com/klatch-chat/klatch/storage"
+)
+
+// node is a real store and engine in simulated time, with the room lobby of ann. Its peers are only
+// entries of the member list; cli/e2e tests real ones.
+type node struct {
+	*core.Engine
+	t          *testing.T
+	fs         vfs.FS
+	store      *storage.Store
+	service    *Service
+	every      time.Duration
+	cluster    core.Peers // from the next start on; nil: none
+	admin, ann *core.Identity
+	room       core.ID
+
+	mu      sync.Mutex
+	skew    time.Duration // of the wall clock
+	peers   []Member
+	failure error // of the step after the store's
+	passes  int   // that have succeeded
+}
+
+func simulate(t *testing.T, every time.Duration, test func(*testing.T, *node)) {
+	synctest.Test(t, func(t *testing.T) {
+		n := &node{t: t, fs: vfs.NewMem(), every: every}
+		n.start()
+		defer n.stop()
+		setup, err := invites.SetupInvite(n.Engine)
+		n.must(err)
+		n.admin, n.ann = n.register("admin", setup), n.register("ann", "")
+		n.room = n.newRoom("lobby")
+		test(t, n)
+	})
+}
+
+func (n *node) must(err error) {
+	if n.t.Helper(); err != nil {
+		n.t.Fatal(err)
+	}
+}
+
+func (n *node) locked(do func()) {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	do()
+}
+
+func (n *node) now() (now time.Time) {
+	n.locked(func() { now = time.Now().Add(n.skew) })
+	return now
+}
+
+func (n *node) jump(d time.Duration) { n.locked(func() { n.skew += d }) }
+
+func (n *node) start() {
+	var err error
+	n.store, err = storage.Open("data", storage.Options{FS: n.fs, Memory: 8 << 20, Now: n.now})
+	n.must(err)
+	n.Engine, err = core.Open(core.Config{Store: n.store, Peers: n.cluster, Now: n.now, Password: password.Cost{MemoryKiB: 64, Passes: 1, Lanes: 1}})
+	n.must(err)
+	store := n.store
+	n.service = Start(n.Engine, Config{Every: n.every, Now: n.now,
+		Members: func() (all []Member) {
+			n.locked(func() { all = append([]Member{{store.Origin().String(), "self", true, true, 2}}, n.peers...) })
+			return all
+		},
+		Steps: []Step{func(ctx context.Context, order core.ID, _ func(string, uint64, uint64)) error {
+			_, err := store.Erase(ctx, order, nil)
+			return err
+		}, func(context.Context, core.ID, func(string, uint64, uint64)) (err error) {
+			n.locked(func() {
+				if err = n.failure; err == nil {
+					n.passes++
+				}
+			})
+			return err
+		}},
+	})
+}
+
+func (n *node) stop() { n.must(errors.Join(n.service.Close(), n.Close(), n.store.Close())) }
+
+// restart stops the node while the wall clock changes by d.
+func (n *node) restart(d time.Duration) {
+	n.stop()
+	n.jump(d)
+	n.start()
+}
+
+func (n *node) sleep(d time.Duration) {
+	time.Sleep(d)
+	synctest.Wait()
+}
+
+func (n *node) register(name, invite string) *core.Identity {
+	u, _, _, err := accounts.Register(n.t.Context(), n.Engine, accounts.Registering{Username: name, Password: "correct horse", Invite: invite})
+	n.must(err)
+	return &core.Identity{User: u.ID}
+}
+
+func (n *node) newRoom(name string) core.ID {
+	room, _, err := n.CreateRoom(n.t.Context(), n.ann, core.NewRoom{Name: name})
+	n.must(err)
+	return room.ID
+}
+
+func (n *node) post(room core.ID) core.Message {
+	n.t.Helper()
+	m, _, err := n.Post(n.t.Context(), n.ann, core.NewMessage{Room: room, Body: "hi"})
+	n.must(err)
+	return m
+}
+
+func (n *node) call(who *core.Identity, room core.ID) *feature.Call {
+	return &feature.Call{Engine: n.Engine, Who: who, Room: room, Admin: who == n.admin}
+}
+
+// keep sets the retention of a room or, with the zero ID, of the server.
+func (n *node) keep(who *core.Identity, room core.ID, d time.Duration, confirm bool) (RetentionResult, error) {
+	seconds := int64(d / time.Second)
+	if room.IsZero() {
+		return setRetention(n.t.Context(), n.call(who, room), RetentionChange{Keep: &seconds, Confirm: confirm})
+	}
+	return setRoomRetention(n.t.Context(), n.call(who, room), RoomRetentionChange{Keep: &seconds, Confirm: confirm})
+}
+
+func (n *node) mustKeep(who *core.Identity, room core.ID, d time.Duration) {
+	n.t.Helper()
+	if r, err := n.keep(who, room, d, true); err != nil || !r.Applied {
+		n.t.Fatalf("set a retention of %s: %+v, %v", d, r, err)
+	}
+}
+
+func (n *node) retention() Retention {
+	r, err := getRetention(n.t.Context(), n.call(n.admin, core.ID{}), feature.None{})
+	n.must(err)
+	return r
+}
+
+func (n *node) status() Erasure {
+	e, err := n.service.status()
+	n.must(err)
+	return e
+}
+
+func (n *node) order() {
+	_, err := orderErasure(n.t.Context(), n.call(n.admin, core.ID{}), feature.None{})
+	n.must(err)
+}
+
+// want checks how many messages a room has, deleted or not.
+func (n *node) want(room core.ID, count int64, when string) {
+	n.t.Helper()
+	got, _, err := n.store.CountBefore(n.t.Context(), room, n.Newest().Time()+1)
+	if n.must(err); got != count {
+		n.t.Fatalf("%s: %d messages, want %d", when, got, count)
+	}
+}
+
+func (n *node) wantPasses(count int, when string) {
+	n.t.Helper()
+	var got int
+	if n.locked(func() { got = n.passes }); got != count {
+		n.t.Fatalf("%s: %d erasures, want %d", when, got, count)
+	}
+}
+
+func (n *node) setPeers(peers ...Member) { n.locked(func() { n.peers = peers }) }
+
+// Peers. "z" sorts after every real ID, and "!" before.
+var (
+	awayPeer = Member{ID: "z1", Name: "away.example"}
+	oldPeer  = Member{"z2", "old.example", true, true, 1}
+	leader   = Member{"!3", "first.example", true, true, 2}
+)

@@ -1,0 +1,101 @@
+package erasure
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+	"unicode"
+	"unicode/utf8"
+
+	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/internal/feature"
+)
+
+const maxReason = 200 // characters
+
+// holds belong to the server, by the room's ID, because they must outlive their room.
+var holds = core.RecordType[Hold]{Name: core.RecordHold}
+
+// Hold keeps everything in a room from expiring and from being erased. Members do not see it.
+type Hold struct {
+	Reason string    `json:"reason,omitempty"`
+	By     core.ID   `json:"by,omitzero"` // absent: the operator
+	At     core.Time `json:"at"`
+}
+
+// NewHold puts a room on hold. A second one replaces the reason.
+type NewHold struct {
+	Reason string `json:"reason,omitempty" schema:"maxLength=200"` // for other administrators
+}
+
+func holdOf(from core.Reader, room core.ID) (*Hold, error) {
+	hold, found, err := holds.Get(from, server, room.String())
+	if !found {
+		return nil, err
+	}
+	return &hold, nil
+}
+
+// everExisted returns ErrNotFound for an ID that is not that of a room, deleted or not.
+func everExisted(c *feature.Call) error {
+	exists, err := c.Engine.Store().RoomExists(c.Room)
+	if err == nil && !exists {
+		return core.ErrNotFound
+	}
+	return err
+}
+
+func holdRoom(ctx context.Context, c *feature.Call, in NewHold) (none feature.None, err error) {
+	reason := strings.Join(strings.FieldsFunc(in.Reason, func(r rune) bool { return unicode.IsSpace(r) || unicode.IsControl(r) }), " ")
+	if utf8.RuneCountInString(reason) > maxReason {
+		return none, feature.Invalid("reason", "too_long", fmt.Sprintf("the reason may have at most %d characters", maxReason))
+	}
+	if err := everExisted(c); err != nil {
+		return none, err
+	}
+	return none, c.Update(ctx, func(u *core.Update) error {
+		hold, err := holdOf(u, c.Room)
+		if err != nil {
+			return err
+		}
+		if hold == nil {
+			hold = &Hold{By: c.Who.User, At: u.Now()}
+		}
+		hold.Reason = reason
+		return holds.Set(u, server, c.Room.String(), *hold)
+	})
+}
+
+func releaseRoom(ctx context.Context, c *feature.Call, _ feature.None) (none feature.None, err error) {
+	if err := everExisted(c); err != nil {
+		return none, err
+	}
+	return none, c.Update(ctx, func(u *core.Update) error { return holds.Remove(u, server, c.Room.String()) })
+}
+
+// HeldRoom is a room on hold.
+type HeldRoom struct {
+	Room    core.ID `json:"room"`
+	Name    string  `json:"name"` // empty for a direct or deleted room
+	Deleted bool    `json:"deleted,omitempty"`
+	Hold    Hold    `json:"hold"`
+}
+
+// HeldRooms lists the rooms on hold, in order of ID.
+func HeldRooms(from core.Reader) ([]HeldRoom, error) {
+	records, err := holds.List(from, server)
+	list := []HeldRoom{}
+	for _, r := range records {
+		id, bad := core.ParseID(r.Key)
+		if bad != nil {
+			continue // an import may contain anything
+		}
+		room, err := from.Room(id)
+		if err != nil && !errors.Is(err, core.ErrNotFound) {
+			return nil, err
+		}
+		list = append(list, HeldRoom{id, room.Name, err != nil, r.Value})
+	}
+	return list, err
+}

@@ -1,0 +1,188 @@
+package erasure
+
+import (
+	"cmp"
+	"context"
+	"log/slog"
+	"slices"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/klatch-chat/klatch/internal/core"
+)
+
+// Config connects the feature to a node.
+type Config struct {
+	// Every is the time between two orders. With zero there are only those of administrators.
+	Every time.Duration
+	// Steps erase this node's data up to an order. They run in sequence, and again after an error.
+	Steps []Step
+	// Members lists the cluster, this node included; nil for a single node. It is empty until the node
+	// has joined.
+	Members func() []Member
+	// Now is the wall clock, which may be wrong. Durations come from the monotonic clock of package time.
+	Now    func() time.Time
+	Logger *slog.Logger
+}
+
+// Step is one part of an erasure. It may call progress at any time.
+type Step func(ctx context.Context, order core.ID, progress func(phase string, done, total uint64)) error
+
+// Member is a node of the cluster.
+type Member struct {
+	ID, Name  string
+	Reachable bool
+	Ready     bool
+	Format    int // the newest store format that it supports; zero if unknown
+}
+
+// expiryFormat is the store format that retention needs. Versions without it cannot erase either.
+const expiryFormat = 2
+
+// store is what the feature needs beyond core.Store. Package storage describes the methods.
+type store interface {
+	core.Store
+	Format() int
+	HasErased(order core.ID) (bool, error)
+	OldestMessages(fn func(room, oldest core.ID, roomDeleted bool) error) error
+	CountBefore(ctx context.Context, room core.ID, before core.Time) (messages, fileBytes int64, err error)
+}
+
+// Service does the feature's background work on one node.
+type Service struct {
+	// Fixed after Start.
+	Config
+	engine  *core.Engine
+	log     *slog.Logger
+	store   store // nil: the service does not run
+	self    string
+	clock   *observer
+	changed chan struct{} // progress has changed
+	cancel  context.CancelFunc
+	running sync.WaitGroup
+
+	expired atomic.Uint64
+	overdue atomic.Int64 // since when an order has been due, as an core.Time; zero: none is
+
+	mu       sync.Mutex
+	progress progress
+}
+
+// services has the running service of each engine. Operations find it there, because the list of
+// features is the same for all engines of a process.
+var services sync.Map
+
+// serviceOf returns the service of an engine. If none runs, the result only reads and writes records.
+func serviceOf(e *core.Engine) *Service {
+	if s, ok := services.Load(e); ok {
+		return s.(*Service)
+	}
+	return newService(e, Config{})
+}
+
+func newService(e *core.Engine, c Config) *Service {
+	if c.Now == nil {
+		c.Now = time.Now
+	}
+	s := &Service{Config: c, engine: e, log: cmp.Or(c.Logger, slog.New(slog.DiscardHandler)), self: e.Store().Origin().String(), changed: make(chan struct{}, 1)}
+	s.clock = newObserver(s.now)
+	return s
+}
+
+// Start runs the feature on a node until Close. The engine's store must be that of package storage.
+func Start(e *core.Engine, c Config) *Service {
+	s := newService(e, c)
+	s.store = e.Store().(store)
+	s.load()
+	loops := []func(context.Context){s.runEraser, s.runReporter, s.runExpirer, s.runClock}
+	if c.Every > 0 {
+		loops = append(loops, s.runScheduler)
+	}
+	ctx, cancel := context.WithCancel(context.Background())
+	s.cancel = cancel
+	services.Store(e, s)
+	for _, loop := range loops {
+		s.running.Go(func() { loop(ctx) })
+	}
+	return s
+}
+
+// Close stops the service. Call it before the engine and its cluster close.
+func (s *Service) Close() error {
+	s.cancel()
+	s.running.Wait()
+	services.Delete(s.engine)
+	return nil
+}
+
+// Stats describes the service on this node.
+type Stats struct {
+	Expired uint64 // messages that this node has expired
+	// Age is the time since this node last finished an erasure; zero if it never has.
+	Age time.Duration
+	// Pending is how long this node has had an erasure to finish, or one to order.
+	Pending time.Duration
+}
+
+// Stats returns the present figures.
+func (s *Service) Stats() Stats {
+	now, p := s.now(), s.current()
+	since := func(t core.Time) time.Duration {
+		if t == 0 {
+			return 0
+		}
+		return duration(max(0, now-t))
+	}
+	return Stats{s.expired.Load(), since(p.Finished), max(since(p.Since), since(core.Time(s.overdue.Load())))}
+}
+
+// sleep waits for d, or without a limit if d is negative, or for one of at most two channels. It reports
+// whether ctx is still alive.
+func sleep(ctx context.Context, d time.Duration, wake ...<-chan struct{}) bool {
+	var timeout <-chan time.Time
+	if d >= 0 {
+		timeout = time.After(d)
+	}
+	wake = append(wake, nil, nil)
+	select {
+	case <-timeout:
+	case <-wake[0]:
+	case <-wake[1]:
+	case <-ctx.Done():
+	}
+	return ctx.Err() == nil
+}
+
+func (s *Service) now() core.Time { return core.Time(s.Now().UnixMilli()) }
+
+func (s *Service) enabled() bool {
+	return s.engine.Store().Format() >= expiryFormat
+}
+
+func (s *Service) members() []Member {
+	if s.Members == nil {
+		return []Member{{ID: s.self, Name: "this node", Reachable: true, Ready: true, Format: expiryFormat}}
+	}
+	return s.Members()
+}
+
+// obstacle returns why this node may have missed a hold, or "".
+func (s *Service) obstacle() string {
+	all := s.members()
+	reachable := slices.DeleteFunc(slices.Clone(all), func(m Member) bool { return !m.Reachable })
+	switch {
+	case len(all) == 0 || s.engine.Serving() != nil:
+		return "this node has not caught up with its cluster"
+	case 2*len(reachable) <= len(all) || s.engine.Alone():
+		return "this node is not in contact with more than half of the members"
+	}
+	return ""
+}
+
+// leads reports whether this node does the work that one node does for all. Two may believe so.
+func (s *Service) leads() bool {
+	return s.obstacle() == "" && !slices.ContainsFunc(s.members(), func(m Member) bool {
+		return m.ID < s.self && m.Reachable && m.Ready && m.Format >= expiryFormat
+	})
+}

@@ -1,0 +1,123 @@
+package erasure
+
+import (
+	"cmp"
+	"context"
+
+	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/internal/feature"
+)
+
+// The states of a node.
+const (
+	StateDone        = "done"
+	StateErasing     = "erasing"
+	StateWaiting     = "waiting"
+	StateAway        = "away"
+	StateUnsupported = "unsupported"
+	StateFailed      = "failed"
+)
+
+// reports has the progress of each node, by its ID.
+var reports = core.RecordType[progress]{Name: core.RecordErasure + "node"}
+
+type progress struct {
+	Order    core.ID   `json:"order"`
+	State    string    `json:"state"`
+	Phase    string    `json:"phase,omitempty"`
+	Done     uint64    `json:"done,omitempty"`
+	Total    uint64    `json:"total,omitempty"`
+	Error    string    `json:"error,omitempty"`
+	Finished core.Time `json:"finished,omitzero"` // the last erasure, of whichever order
+	Since    core.Time `json:"since,omitzero"`    // when the node first had something to do; zero if it is done
+}
+
+// Erasure is the last order, and how far the nodes are with it.
+type Erasure struct {
+	OrderedAt core.Time `json:"ordered_at,omitzero"` // absent before the first order
+	// NextAt is the earliest time of the next order, which follows only if something has changed. It is
+	// absent if this node orders none by itself.
+	NextAt    core.Time     `json:"next_at,omitzero"`
+	Nodes     []ErasureNode `json:"nodes"`
+	HeldRooms []HeldRoom    `json:"held_rooms"` // erasure leaves these alone
+}
+
+// ErasureNode is a member of the cluster, or the single node.
+type ErasureNode struct {
+	ID   string `json:"id"`
+	Name string `json:"name"` // its address
+	// State is waiting until the node starts, and also before the first order. A node that is away or
+	// unsupported erases when it is back or upgraded. One that has failed tries again.
+	State string `json:"state" schema:"enum=done|erasing|waiting|away|unsupported|failed"`
+	// Phase is log, search, waiting (for a backup or export), tables, files or stream.
+	Phase      string    `json:"phase,omitempty"`
+	Done       uint64    `json:"done,omitempty"` // of the phase
+	Total      uint64    `json:"total,omitempty"`
+	FinishedAt core.Time `json:"finished_at,omitzero"` // its last erasure, which may be that of an earlier order
+	Error      string    `json:"error,omitempty"`
+}
+
+// absence returns why a member cannot take part now, or "".
+func absence(m Member) string {
+	switch {
+	case !m.Reachable:
+		return StateAway
+	case m.Format < expiryFormat:
+		return StateUnsupported
+	}
+	return ""
+}
+
+func getErasure(_ context.Context, c *feature.Call, _ feature.None) (Erasure, error) {
+	return serviceOf(c.Engine).status()
+}
+
+func orderErasure(ctx context.Context, c *feature.Call, _ feature.None) (Erasure, error) {
+	s := serviceOf(c.Engine)
+	members := s.members()
+	if err := c.Update(ctx, func(u *core.Update) error { return s.writeOrder(u, members, true) }); err != nil {
+		return Erasure{}, err
+	}
+	return s.status()
+}
+
+func (s *Service) status() (e Erasure, err error) {
+	from := s.engine.Store()
+	last, found, err := orders.Get(from, server, "")
+	if err != nil {
+		return e, err
+	}
+	if !last.ID.IsZero() {
+		e.OrderedAt = last.At
+	}
+	if !found {
+		last.At = s.clock.startWall
+	}
+	if s.Every > 0 {
+		e.NextAt = s.dueAt(last)
+	}
+	e.Nodes = []ErasureNode{}
+	for _, m := range s.members() {
+		p, _, err := reports.Get(from, server, m.ID)
+		if err != nil {
+			return e, err
+		}
+		if m.ID == s.self && s.store != nil {
+			p = s.current() // the record lags, and cannot be written while the disk is full
+		}
+		n := ErasureNode{ID: m.ID, Name: m.Name, State: cmp.Or(absence(m), StateWaiting), FinishedAt: p.Finished}
+		current := !last.ID.IsZero() && p.Order.Compare(last.ID) >= 0
+		if n.State == StateWaiting && (current || p.State == StateErasing) || n.State == StateAway && current && p.State == StateDone {
+			n.State, n.Phase, n.Done, n.Total, n.Error = p.State, p.Phase, p.Done, p.Total, p.Error
+		}
+		e.Nodes = append(e.Nodes, n)
+	}
+	e.HeldRooms, err = HeldRooms(from)
+	return e, err
+}
+
+func (s *Service) current() progress {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.progress
+}

@@ -1,0 +1,39 @@
+// Package importer brings the history of another chat into a serving node.
+//
+// # Guarantees
+//
+//   - Every record of the export is counted once: as imported, as already there, or as skipped with a
+//     reason and its place.
+//   - Running an import again, on any node, adds only what is missing. That is also how it resumes, and
+//     how a later export is added. What people have deleted, left or unpinned since does not come back.
+//   - A message is stored together with its files, reactions and pin, or not at all.
+//   - A person becomes an existing account only if the operator says so, never by name. Private history
+//     goes only into a private room, and no import adds members to a private room that it has not created.
+//   - Messages keep their millisecond. They arrive as read, and cause no push or webhook (internal/core/import.go).
+//   - Memory grows with people and rooms, not with messages.
+//
+// # Data flow
+//
+//	command: export -> format's reader -> Export (export.go), which sorts on disk (spool.go) -> Run (run.go)
+//	                                        | plan, batches, files, finish (protocol.go)
+//	node:    Server (server.go) -> accounts and rooms (server_plan.go), messages (server_messages.go) -> Apply
+//
+// The ID of a message is its time, and the stamps of an origin must rise. So each run writes two new
+// origins: one for accounts, rooms and members, dated now so that they take nobody's name, and one for
+// the messages of all rooms in order of time.
+//
+// The store is the only state. Accounts and rooms have IDs derived from their keys in the export, and
+// records name those that went into existing ones. A message has a nonce derived from its key, and is
+// found by room and millisecond.
+//
+// A node may fail with messages that no other has yet, and return after another has imported them again. The
+// nonce then hides one copy of each, and with it whatever refers to that copy. So a later run has a lower
+// origin, which keeps the copies that people have seen. If the failed run had got further, its last replies
+// belong to hidden roots: the next run replaces them.
+//
+// # Rejected alternatives
+//
+// A journal of converted events to resume from: it would not survive the node, and a later export would
+// need a map of IDs anyway. Reading the export in the node: that may not see the operator's files, and a
+// huge record would cost a serving process its memory.
+package importer

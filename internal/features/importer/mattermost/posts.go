@@ -1,0 +1,196 @@
+package mattermost
+
+import (
+	"bytes"
+	"encoding/json"
+	"fmt"
+	"io/fs"
+	"path"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/go-json-experiment/json/jsontext"
+	"golang.org/x/text/unicode/norm"
+
+	"github.com/klatch-chat/klatch/internal/features/importer/record"
+	"github.com/klatch-chat/klatch/internal/markup"
+)
+
+// post is a post, a direct post or a reply.
+type post struct {
+	Team           string         `json:"team"`
+	Channel        string         `json:"channel"`
+	User           string         `json:"user"`
+	Type           string         `json:"type"`
+	Message        string         `json:"message"`
+	ChannelMembers []string       `json:"channel_members"`
+	CreateAt       int64          `json:"create_at"` // in milliseconds
+	IsPinned       bool           `json:"is_pinned"`
+	Props          jsontext.Value `json:"props"`
+	Replies        []post         `json:"replies"`
+	Reactions      []struct {
+		User      string `json:"user"`
+		EmojiName string `json:"emoji_name"`
+	} `json:"reactions"`
+	Attachments []struct {
+		Path string `json:"path"`
+	} `json:"attachments"`
+}
+
+// thread returns the post of a line and its room. If the room is nil, noRoom is the reason.
+func (r *reader) thread(l *line) (root *post, in *room, noRoom string) {
+	if l.Type == "direct_post" {
+		return &l.DirectPost, r.directRoom(l.DirectPost.ChannelMembers), "is in a conversation without members"
+	}
+	return &l.Post, r.channelRoom(l.Post.Team, l.Post.Channel), "has no team or channel"
+}
+
+// all yields a post and then its replies.
+func (p *post) all(yield func(*post) bool) { p.walk(yield) }
+
+func (p *post) walk(yield func(*post) bool) bool {
+	more := yield(p)
+	for i := 0; more && i < len(p.Replies); i++ {
+		more = p.Replies[i].walk(yield)
+	}
+	return more
+}
+
+func (p *post) identity(in *room, root *post) identity {
+	id := identity{room: in.key, author: keyOf(p.User), time: p.CreateAt}
+	if p != root {
+		id.root = root.CreateAt
+	}
+	return id
+}
+
+// hasTime reports whether the time is between the years 1970 and 9999.
+func (p *post) hasTime() bool { return p.CreateAt > 0 && p.CreateAt < 253_402_300_800_000 }
+
+func (r *reader) surveyThread(at record.Place, l *line) {
+	root, in, _ := r.thread(l)
+	if in == nil {
+		return
+	}
+	if in.firstPost.Line == 0 {
+		in.firstPost = at
+	}
+	for p := range root.all {
+		r.ordinals.note(p.identity(in, root))
+	}
+}
+
+// sendPosts is the second pass. Replies are passed on even if their post is skipped.
+func (r *reader) sendPosts(at record.Place, text []byte) error {
+	l, _, err := r.decode(text)
+	if err != nil || l.Type != "post" && l.Type != "direct_post" {
+		return nil // the first pass has dealt with it
+	}
+	root, in, noRoom := r.thread(l)
+	var parent record.Ref
+	for p := range root.all {
+		if in == nil {
+			err = r.sink.Skip(at, record.KindMessage, noRoom, "")
+		} else {
+			id := p.identity(in, root)
+			m := record.Message{Place: at, Ref: r.ref(id), Room: in.key, Author: id.author, Parent: parent}
+			if p == root && p.hasTime() {
+				parent = m.Ref
+			}
+			err = r.sendMessage(m, p)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (r *reader) ref(id identity) record.Ref {
+	key := id.author + "/" + strconv.FormatInt(id.root, 10) + "/" + strconv.Itoa(r.ordinals.next(id))
+	return record.Ref{Time: time.UnixMilli(id.time).UTC(), Key: key}
+}
+
+// sendMessage adds the content of a post to m.
+func (r *reader) sendMessage(m record.Message, p *post) error {
+	switch {
+	case strings.HasPrefix(p.Type, "system_"):
+		return r.sink.Skip(m.Place, record.KindMessage, "is a system message", fmt.Sprintf("%.40s", clean(p.Type)))
+	case !p.hasTime():
+		return r.sink.Skip(m.Place, record.KindMessage, "has no time", "")
+	case m.Author == "":
+		return r.sink.Skip(m.Place, record.KindMessage, "has no author", "")
+	}
+	m.Text, m.Pinned = markup.Mattermost(clean(p.Message), cards(p.Props), r.mention), p.IsPinned
+	for _, a := range p.Attachments {
+		m.Files = append(m.Files, r.file(a.Path))
+	}
+	if strings.TrimSpace(m.Text) == "" && len(m.Files) == 0 {
+		return r.sink.Skip(m.Place, record.KindMessage, "has no text", "")
+	}
+	for _, reaction := range p.Reactions {
+		who, name := keyOf(reaction.User), keyOf(reaction.EmojiName)
+		if who == "" || name == "" {
+			if err := r.sink.Skip(m.Place, record.KindReaction, "has no person or emoji", ""); err != nil {
+				return err
+			}
+			continue
+		}
+		emoji, ok := markup.Emoji(name)
+		if !ok {
+			emoji = ":" + name + ":"
+		}
+		m.Reactions = append(m.Reactions, record.Reaction{Person: who, Emoji: emoji})
+	}
+	return r.sink.Message(m)
+}
+
+// cards returns the message attachments that integrations put into a post's props.
+func cards(props []byte) []any {
+	if !bytes.Contains(props, []byte(`"attachments"`)) {
+		return nil
+	}
+	var p struct{ Attachments []any }
+	_ = json.Unmarshal(props, &p) // props are free-form: anything else is not a card
+	plain(p.Attachments)
+	return p.Attachments
+}
+
+// plain cleans every string of a JSON value in place.
+func plain(v any) any {
+	switch v := v.(type) {
+	case string:
+		return clean(v)
+	case []any:
+		for i := range v {
+			v[i] = plain(v[i])
+		}
+	case map[string]any:
+		for name := range v {
+			v[name] = plain(v[name])
+		}
+	}
+	return v
+}
+
+// file finds an attachment under data/, where Mattermost puts it, or beside the export. It does not
+// look into dot files, which an export in a home directory has around it.
+func (r *reader) file(given string) record.File {
+	given = path.Clean(strings.ReplaceAll(clean(given), `\`, "/"))
+	f := record.File{Name: path.Base(given)}
+	if given == "." {
+		f.Name = "file"
+	}
+	if given[0] != '.' {
+		under := path.Join("data", given)
+		for _, name := range []string{under, given, norm.NFD.String(under)} { // macOS decomposes names
+			if info, err := fs.Stat(r.fsys, name); err == nil && info.Mode().IsRegular() {
+				f.Path = name
+				return f
+			}
+		}
+	}
+	f.Lost = "is not in the export"
+	return f
+}

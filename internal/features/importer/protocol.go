@@ -1,0 +1,154 @@
+package importer
+
+import (
+	"bytes"
+	"context"
+	"encoding/gob"
+	"fmt"
+	"io"
+	"net/url"
+
+	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/internal/features/importer/record"
+)
+
+// A command sends a plan, then batches in order of time with their files ahead of them, then the end.
+// Requests and responses are gob, except the content of a file. The names have a version, because the
+// command and the node may be different binaries.
+const (
+	stepPlan   = "plan-1"
+	stepFile   = "file-1"
+	stepBatch  = "batch-1"
+	stepFinish = "finish-1"
+)
+
+// Node sends one step to a Server, and returns the response.
+type Node func(ctx context.Context, step string, query url.Values, body io.Reader) (io.ReadCloser, error)
+
+type planRequest struct {
+	DryRun   bool
+	Newest   core.Time // of the export's messages
+	People   []record.Person
+	Rooms    []record.Room
+	Accounts map[string]string // usernames that the operator has chosen, by the key of a person
+}
+
+type plan struct {
+	Run        core.Origin // zero in a dry run
+	People     map[string]Account
+	Rooms      map[string]Room
+	Now        core.Time
+	MaxMessage int
+	MaxUpload  int64
+}
+
+// Account is what a person becomes.
+type Account struct {
+	ID         core.ID
+	Username   string
+	New        bool   // this run creates it
+	Chosen     bool   // the operator has chosen an existing one for this run
+	Deleted    bool   // since an earlier import
+	Unclaimed  bool   // an import has created it for a person, who has not signed in yet
+	Suggestion string // an existing account with the person's name
+}
+
+// Room is where the messages of a room go.
+type Room struct {
+	ID       core.ID  `json:"id"`
+	From     string   `json:"from"` // its name in the export; empty for a conversation
+	Name     string   `json:"name"`
+	Private  bool     `json:"private"`
+	New      bool     `json:"new"`
+	Merged   bool     `json:"merged"`             // into a room that no import has created
+	Refusal  string   `json:"refusal,omitempty"`  // why it is skipped
+	Removed  []string `json:"removed,omitempty"`  // members of a private room whom the export no longer lists
+	Added    []string `json:"added,omitempty"`    // to a private room that exists
+	Outdated bool     `json:"outdated,omitempty"` // a private room that has its members from a later export
+}
+
+// ref finds an imported message in its room.
+type ref struct {
+	At    core.Time
+	Nonce string
+}
+
+type message struct {
+	Ref, Parent  ref
+	Room, Author core.ID
+	Parts        []part // one, unless the text is too long for that
+	Broadcast    bool
+	Pinned       bool
+	Reactions    []reaction
+	Files        []file
+}
+
+type file struct {
+	Note   string           // the line that names it in the message if it is lost
+	Stored *core.Attachment // nil: this run has not stored it
+}
+
+type part struct {
+	Body     string
+	Mentions []core.ID
+}
+
+type reaction struct {
+	User  core.ID
+	Emoji string
+}
+
+type batch struct {
+	Run      core.Origin // zero: store nothing
+	Messages []message
+	More     bool // the node may respond before it has stored them; an error is then that of the next step
+}
+
+// fate is what becomes of a message, a reaction or a pin.
+type fate uint8
+
+const (
+	added fate = iota
+	present
+	expired
+	unknownEmoji
+	overLimit
+)
+
+// outcome is the response for one message of a batch.
+type outcome struct {
+	Message, Pin fate
+	Reactions    []fate
+	Orphan       bool   // its thread is not there
+	Lacks        []bool // for each of its files
+}
+
+type finishRequest struct {
+	Run   core.Origin
+	Rooms []core.ID
+}
+
+type savedFile struct {
+	File    core.Attachment
+	Refusal string
+}
+
+func call[T any](ctx context.Context, node Node, step string, request any) (response T, err error) {
+	var body bytes.Buffer
+	if err := gob.NewEncoder(&body).Encode(request); err != nil {
+		return response, err
+	}
+	return send[T](ctx, node, step, nil, &body)
+}
+
+func send[T any](ctx context.Context, node Node, step string, query url.Values, body io.Reader) (response T, err error) {
+	r, err := node(ctx, step, query, body)
+	if err != nil {
+		return response, err
+	}
+	defer r.Close()
+	if err := gob.NewDecoder(r).Decode(&response); err != nil {
+		return response, fmt.Errorf("read the node's response: %w", err)
+	}
+	return response, nil
+}

@@ -1,0 +1,146 @@
+package importer
+
+import (
+	"cmp"
+	"strings"
+
+	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/internal/features/importer/record"
+)
+
+// Report says what became of each record of an export, or what would.
+type Report struct {
+	Counts   map[record.Kind]*Count `json:"counts"`
+	Problems []*Problem             `json:"problems"` // in order of first occurrence
+	Rooms    []Room                 `json:"rooms"`
+	Mappings []Mapping              `json:"mappings"`
+	// Expiring counts the imported messages that are older than their room's retention.
+	Expiring int `json:"expiring"`
+
+	tell     func(p *Problem, where string) // may be nil
+	problems map[problemKey]*Problem
+}
+
+// Mapping is a person who goes into an existing account in this run.
+type Mapping struct {
+	Person  string `json:"person"` // their username in the export
+	Account string `json:"account"`
+	Doubt   string `json:"doubt,omitempty"` // why it may be a mistake
+}
+
+func mappings(people []record.Person, p plan) []Mapping {
+	list, uses := []Mapping{}, map[core.ID]int{}
+	for _, a := range p.People {
+		uses[a.ID]++
+	}
+	for _, person := range people {
+		a := p.People[person.Key]
+		if !a.Chosen {
+			continue
+		}
+		m := Mapping{Person: cmp.Or(person.Username, person.Key), Account: a.Username}
+		if uses[a.ID] > 1 {
+			m.Doubt = "together with another person"
+		} else if a.Suggestion != "" {
+			m.Doubt = "although there is an account " + a.Suggestion
+		}
+		list = append(list, m)
+	}
+	return list
+}
+
+// Count is the records of one kind. Their sum is what the export has.
+type Count struct {
+	Imported int `json:"imported"`
+	Present  int `json:"already_there"`
+	Skipped  int `json:"skipped"`
+}
+
+// Problem is a reason why records are skipped or changed.
+type Problem struct {
+	Kind     record.Kind `json:"kind"`
+	Reason   string      `json:"reason"`
+	Skipped  bool        `json:"skipped"` // false: they are imported all the same
+	Count    int         `json:"count"`
+	Examples []string    `json:"examples"` // the places of the first few
+}
+
+type problemKey struct {
+	kind   record.Kind
+	reason string
+}
+
+const maxExamples = 3
+
+const withMessage = "belongs to a skipped message"
+
+func (r *Report) count(kind record.Kind) *Count {
+	if r.Counts[kind] == nil {
+		r.Counts[kind] = new(Count)
+	}
+	return r.Counts[kind]
+}
+
+func (r *Report) keep(kind record.Kind, isNew bool) {
+	if isNew {
+		r.count(kind).Imported++
+	} else {
+		r.count(kind).Present++
+	}
+}
+
+func (r *Report) skip(at record.Place, kind record.Kind, reason, detail string) {
+	r.count(kind).Skipped++
+	r.problem(at, Problem{Kind: kind, Reason: reason, Skipped: true}, detail)
+}
+
+// note reports something about a record that is imported.
+func (r *Report) note(at record.Place, kind record.Kind, reason, detail string) {
+	r.problem(at, Problem{Kind: kind, Reason: reason}, detail)
+}
+
+// noteMembers reports who gains or loses access to a private room that exists.
+func (r *Report) noteMembers(source record.Room, room Room) {
+	if room.Outdated {
+		r.note(source.Place, record.KindRoom, "keeps its members, which are those of a later export", source.Name)
+	}
+	if len(room.Added) > 0 {
+		r.note(source.Place, record.KindRoom, "is private, and gains members", source.Name+": "+strings.Join(room.Added, ", "))
+	}
+	if len(room.Removed) > 0 {
+		r.note(source.Place, record.KindRoom, "loses members whom the export no longer lists", source.Name+": "+strings.Join(room.Removed, ", "))
+	}
+}
+
+func (r *Report) problem(at record.Place, first Problem, detail string) {
+	key := problemKey{first.Kind, first.Reason}
+	p := r.problems[key]
+	if p == nil {
+		p = &first
+		r.problems[key], r.Problems = p, append(r.Problems, p)
+	}
+	where := at.String()
+	if detail != "" {
+		where += " (" + oneLine(detail, 200) + ")"
+	}
+	if p.Count++; p.Count <= maxExamples {
+		p.Examples = append(p.Examples, where)
+	}
+	if r.tell != nil {
+		r.tell(p, where)
+	}
+}
+
+// skipMessage skips a message with all that belongs to it.
+func (r *Report) skipMessage(m *record.Message, reason, detail string) {
+	r.skip(m.Place, record.KindMessage, reason, detail)
+	for range m.Reactions {
+		r.skip(m.Place, record.KindReaction, withMessage, "")
+	}
+	for _, f := range m.Files {
+		r.skip(m.Place, record.KindFile, withMessage, f.Name)
+	}
+	if m.Pinned {
+		r.skip(m.Place, record.KindPin, withMessage, "")
+	}
+}

@@ -1,0 +1,284 @@
+package importer
+
+import (
+	"bytes"
+	"context"
+	"encoding/gob"
+	"errors"
+	"fmt"
+	"io"
+	"net/url"
+	"slices"
+	"strconv"
+	"sync"
+	"time"
+
+	"github.com/klatch-chat/klatch/internal/core"
+)
+
+// Store is implemented by package storage.
+type Store interface {
+	core.Store
+	core.RoomFinder
+	// MessagesAt lists the messages that a room has from one millisecond, and tells when its next one is.
+	MessagesAt(room core.ID, at core.Time) (list []core.Message, next core.Time, err error)
+	// UnreadAfter is Unread as if the user had read up to a message.
+	UnreadAfter(room, user, marker core.ID) (core.Unread, error)
+	// ExpiredBefore returns the ID below which a room's messages have expired.
+	ExpiredBefore(room core.ID) (core.ID, error)
+	// RoleVersion returns the event that has decided a role; zero for a user who was never in the room.
+	RoleVersion(room, user core.ID) (core.ID, error)
+	// EverReacted and EverSet are also true of what has been removed.
+	EverReacted(room, message, user core.ID, emoji string) (bool, error)
+	EverSet(owner core.ID, record *core.RecordSet) (bool, error)
+}
+
+// Server is the node's end of an import. It trusts its client, who is the operator.
+type Server struct {
+	Engine     *core.Engine
+	Store      Store
+	Now        func() time.Time
+	MaxMessage int
+	MaxUpload  int64
+	// Apply stores events, and may be called again with the same ones.
+	Apply func(context.Context, []*core.Event) error
+	// Save stores a file as durably as one that a user posts.
+	Save func(core.NewUpload, io.Reader) (core.Attachment, error)
+	// Flush waits until another node has what this one has, if there is one.
+	Flush func(context.Context) error
+
+	mu  sync.Mutex // held during a step, so that it sees all that the one before has written
+	run *run       // nil: none
+}
+
+// run is the import that began last.
+type run struct {
+	log
+	changed map[core.ID]bool // rooms
+	storing sync.WaitGroup   // the last batch, while the next one is on its way
+	err     error            // of storing a batch. The log may have a gap now
+	opening log              // its first event, until there are others
+}
+
+// recordBegun is the type of a record that only makes the origin of a run known.
+const recordBegun = "import.begun"
+
+func (s *Server) newRun() *run {
+	r := &run{log: s.newLog(), changed: map[core.ID]bool{}}
+	r.add(0, core.KindRecordSet, core.ID{}, core.ID{}, &core.RecordSet{Type: recordBegun, Value: "true"})
+	r.opening, r.events = r.log, nil
+	return r
+}
+
+// announce tells the cluster of a run before it stores anything else. A run on another node then takes a
+// lower origin, also if it lacks the last events of this one.
+func (s *Server) announce(ctx context.Context, r *run) error {
+	if len(r.events) == 0 || len(r.opening.events) == 0 {
+		return nil
+	}
+	if err := s.write(&r.opening, 1); err != nil {
+		return err
+	}
+	return s.share(ctx)
+}
+
+// share waits until another node has what this one has. Flush alone would not notice that all have gone.
+func (s *Server) share(ctx context.Context) error {
+	if err := s.Flush(ctx); err != nil {
+		return err
+	}
+	return s.catchUp(ctx)
+}
+
+// catchUp tries more than once, because a peer that is storing an import is slow.
+func (s *Server) catchUp(ctx context.Context) error {
+	for range 3 {
+		if s.Engine.CatchUp(ctx) {
+			return nil
+		}
+	}
+	return errAlone
+}
+
+// current returns the run with an origin, if it can go on.
+func (s *Server) current(origin core.Origin) (*run, error) {
+	if s.run == nil || s.run.origin != origin {
+		return nil, errEnded
+	}
+	return s.run, s.run.err
+}
+
+var (
+	errEnded = errors.New("the node has restarted, or another import has begun there")
+	errAlone = errors.New("the node cannot reach most of its cluster, which must know of the import: see klatch cluster members")
+)
+
+// Serve carries out one step of a Node, and returns the response.
+func (s *Server) Serve(ctx context.Context, step string, query url.Values, body io.Reader) ([]byte, error) {
+	switch step {
+	case stepPlan:
+		return serve(ctx, s, body, s.plan)
+	case stepBatch:
+		return serve(ctx, s, body, s.addBatch)
+	case stepFinish:
+		return serve(ctx, s, body, s.finish)
+	case stepFile:
+		size, _ := strconv.ParseInt(query.Get("size"), 10, 64)
+		file, err := s.Save(core.NewUpload{Name: query.Get("name"), Type: query.Get("type"), Size: size, MinSize: size}, body)
+		if err != nil && core.AsError(err).Code == core.CodeInvalidField {
+			return encode(savedFile{Refusal: core.AsError(err).Message}, nil)
+		}
+		return encode(savedFile{File: file}, err)
+	}
+	return nil, errors.New("the node runs another version of klatch than this command: use the node's binary")
+}
+
+func serve[In, Out any](ctx context.Context, s *Server, body io.Reader, do func(context.Context, In) (Out, error)) ([]byte, error) {
+	var in In
+	if err := gob.NewDecoder(body).Decode(&in); err != nil {
+		return nil, fmt.Errorf("read the request: %w", err)
+	}
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.run != nil {
+		s.run.storing.Wait()
+	}
+	return encode(do(ctx, in))
+}
+
+func encode[T any](response T, err error) ([]byte, error) {
+	var b bytes.Buffer
+	if err == nil {
+		err = gob.NewEncoder(&b).Encode(response)
+	}
+	return b.Bytes(), err
+}
+
+// log collects the events of one origin.
+type log struct {
+	origin core.Origin
+	seq    uint64
+	stamp  core.Stamp
+	events []*core.Event // not stored yet
+}
+
+func (s *Server) newLog() log {
+	for {
+		if o := core.NewImportOrigin(s.Store.Position()); s.Store.Position().Seq(o) == 0 {
+			return log{origin: o}
+		}
+	}
+}
+
+// next returns the stamp for an event that happened at a time, or right after the one before it.
+func (l *log) next(at core.Time) core.Stamp { return max(l.stamp+1, core.StampAt(at.Std())) }
+
+// add adds an event, and returns its ID.
+func (l *log) add(at core.Time, kind core.Kind, room, user core.ID, payload any) core.ID {
+	l.seq++
+	l.stamp = l.next(at)
+	l.events = append(l.events, &core.Event{Origin: l.origin, Seq: l.seq, Stamp: l.stamp, Kind: kind, Room: room, User: user, Payload: payload})
+	return core.MakeID(l.stamp, l.origin)
+}
+
+const (
+	writeEvents  = 500 // in one commit, unless they are of one batch. Users' posts come in between
+	writeTimeout = 30 * time.Second
+)
+
+// write stores the collected events, in commits of a size. It continues if the client has gone, so that
+// the next run finds them.
+func (s *Server) write(l *log, size int) (err error) {
+	events := l.events
+	l.events = nil
+	for _, e := range events {
+		if e.Data, err = s.Store.EncodePayload(e.Payload); err != nil {
+			return err
+		}
+	}
+	for some := range slices.Chunk(events, max(size, 1)) {
+		for end := time.Now().Add(writeTimeout); ; time.Sleep(100 * time.Millisecond) {
+			if err = s.Apply(context.Background(), some); !errors.Is(err, core.ErrUnavailable) || time.Now().After(end) {
+				break
+			}
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (s *Server) now() core.Time { return core.Time(s.Now().UnixMilli()) }
+
+// finish moves read markers past the history, and makes the sessions of changed rooms load them again.
+func (s *Server) finish(ctx context.Context, in finishRequest) (bool, error) {
+	r, err := s.current(in.Run)
+	if err != nil {
+		return false, err
+	}
+	s.run = nil
+	for _, room := range in.Rooms {
+		if err := errors.Join(s.markRead(r, room), s.announce(ctx, r), ctx.Err()); err != nil {
+			return false, err
+		}
+		if err := s.write(&r.log, writeEvents); err != nil {
+			return false, err
+		}
+	}
+	for room := range r.changed {
+		r.add(s.now(), core.KindRecordSet, room, core.ID{}, &core.RecordSet{Type: core.RecordImported, Value: "true"})
+	}
+	if err := s.write(&r.log, len(r.events)); err != nil {
+		return false, err
+	}
+	return true, s.share(ctx)
+}
+
+// markRead moves the markers of those members who have nothing else to read, so that their clients open
+// the room at its end.
+func (s *Server) markRead(r *run, room core.ID) error {
+	last, err := s.Store.Last(room)
+	if err != nil || !last.Origin().Imported() {
+		return ignoreNotFound(err)
+	}
+	unreadAfter := map[core.ID]bool{} // whether any message counts after a marker; most members have the same
+	for after := (core.ID{}); ; {
+		members, err := s.Store.Members(room, after, core.MaxPage)
+		if err != nil || len(members) == 0 {
+			return ignoreNotFound(err)
+		}
+		for _, m := range members {
+			marker, unread, err := s.hasUnread(room, m.ID, unreadAfter)
+			if err != nil {
+				return err
+			}
+			if after = m.ID; !unread && marker.Compare(last) < 0 {
+				r.add(s.now(), core.KindRead, room, m.ID, &core.Read{Message: last})
+				r.changed[room] = true
+			}
+		}
+	}
+}
+
+func (s *Server) hasUnread(room, user core.ID, anyAfter map[core.ID]bool) (marker core.ID, _ bool, err error) {
+	if marker, err = s.Store.Marker(room, user); err != nil {
+		return marker, false, err
+	}
+	var unread core.Unread
+	if _, known := anyAfter[marker]; !known {
+		unread, err = s.Store.UnreadAfter(room, core.ID{}, marker)
+		anyAfter[marker] = unread.Messages > 0
+	}
+	if err == nil && anyAfter[marker] {
+		unread, err = s.Store.Unread(room, user)
+	}
+	return marker, unread.Messages > 0, err
+}
+
+func ignoreNotFound(err error) error {
+	if errors.Is(err, core.ErrNotFound) {
+		return nil
+	}
+	return err
+}

@@ -1,0 +1,266 @@
+package importer
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+
+	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/internal/features/pins"
+)
+
+// The engine's limits for one message.
+const (
+	maxFiles    = 20
+	maxEmojis   = 50
+	maxMentions = core.PresenceLimit
+)
+
+// batchWriter turns the messages of one batch into events. Its maps have what it has read of the store,
+// with its own changes.
+type batchWriter struct {
+	*Server
+	*run
+	newest  core.Stamp                          // of the stored messages that it has met; new ones sort after them
+	moments map[moment]map[string]*core.Message // by nonce
+	empty   map[core.ID][2]core.Time            // by room: the store has no message between these
+	expired map[core.ID]core.ID                 // by room
+	pinned  map[core.ID]map[core.ID]bool        // by room
+}
+
+type moment struct {
+	room core.ID
+	at   core.Time
+}
+
+func (s *Server) addBatch(ctx context.Context, in batch) (outcomes []outcome, err error) {
+	w := &batchWriter{
+		Server: s, run: &run{changed: map[core.ID]bool{}},
+		moments: make(map[moment]map[string]*core.Message, len(in.Messages)), empty: map[core.ID][2]core.Time{},
+		expired: map[core.ID]core.ID{}, pinned: map[core.ID]map[core.ID]bool{},
+	}
+	if in.Run != 0 {
+		if w.run, err = s.current(in.Run); err != nil {
+			return nil, err
+		}
+		defer func() {
+			if err != nil { // the log may have a gap now
+				s.run = nil
+			}
+		}()
+	}
+	outcomes = make([]outcome, len(in.Messages))
+	for i := range in.Messages {
+		before := w.seq
+		if outcomes[i], err = w.message(&in.Messages[i]); err != nil {
+			return nil, err
+		}
+		if w.seq > before {
+			w.changed[in.Messages[i].Room] = true
+		}
+	}
+	if in.Run == 0 {
+		return outcomes, nil
+	}
+	if err := s.announce(ctx, w.run); err != nil {
+		return nil, err
+	}
+	if !in.More {
+		return outcomes, s.write(&w.log, len(w.events))
+	}
+	w.storing.Go(func() { w.err = s.write(&w.log, len(w.events)) })
+	return outcomes, nil
+}
+
+// at returns the messages that a room has from one millisecond, by nonce.
+func (w *batchWriter) at(room core.ID, at core.Time) (map[string]*core.Message, error) {
+	if found, ok := w.moments[moment{room, at}]; ok {
+		return found, nil
+	}
+	found := map[string]*core.Message{}
+	w.moments[moment{room, at}] = found
+	if empty := w.empty[room]; empty[0] < at && at < empty[1] {
+		return found, nil
+	}
+	list, next, err := w.Store.MessagesAt(room, at)
+	if at > w.empty[room][0] { // not the root of a thread
+		w.empty[room] = [2]core.Time{at, next}
+	}
+	for i := range list {
+		found[list[i].Nonce] = &list[i]
+	}
+	if len(list) > 0 {
+		w.newest = max(w.newest, list[len(list)-1].ID.Stamp())
+	}
+	return found, err
+}
+
+func (w *batchWriter) message(m *message) (o outcome, err error) {
+	before, ok := w.expired[m.Room]
+	if !ok {
+		if before, err = w.Store.ExpiredBefore(m.Room); err != nil {
+			return o, err
+		}
+		w.expired[m.Room] = before
+	}
+	if core.StampAt(m.Ref.At.Std()) < before.Stamp() {
+		return outcome{Message: expired}, nil
+	}
+	now, err := w.at(m.Room, m.Ref.At)
+	if err != nil {
+		return o, err
+	}
+	root, orphan, err := w.parent(m)
+	if err != nil {
+		return o, err
+	}
+	stored, ok := now[m.Ref.Nonce]
+	if ok = ok && !w.replaces(stored, root); ok {
+		o.Message, o.Lacks = present, w.addLostFiles(m, now)
+	} else {
+		if stored == nil {
+			w.stamp = max(w.stamp, w.newest)
+		}
+		stored, o.Orphan, o.Lacks = &core.Message{ReplyTo: root}, orphan, make([]bool, len(m.Files))
+		var files []core.Attachment
+		for i, f := range m.Files {
+			if o.Lacks[i] = true; f.Stored != nil {
+				files = append(files, *f.Stored)
+			}
+		}
+		stored.ID = w.post(m, m.Ref.Nonce, stored.ReplyTo, m.Parts, files)
+		now[m.Ref.Nonce] = stored
+	}
+	if o.Reactions, err = w.react(m, stored, ok); err == nil && m.Pinned {
+		o.Pin, err = w.pin(m, stored)
+	}
+	return o, err
+}
+
+// replaces reports whether a stored reply needs a new copy, which hides it by a lower ID. That is so if two
+// nodes have imported its root, and it belongs to the copy that is hidden now.
+func (w *batchWriter) replaces(stored *core.Message, root core.ID) bool {
+	if root.IsZero() || stored.ReplyTo.IsZero() || stored.ReplyTo == root || stored.Deleted || stored.EditedAt != 0 {
+		return false
+	}
+	return core.MakeID(w.next(stored.At), w.origin).Compare(stored.ID) < 0
+}
+
+// addLostFiles finds the files that a stored message still names as lost. Those that have arrived now follow
+// it, because no event adds a file to a message. now has the messages of its millisecond.
+func (w *batchWriter) addLostFiles(m *message, now map[string]*core.Message) []bool {
+	first, lacks := now[m.Ref.Nonce], make([]bool, len(m.Files))
+	if len(m.Files) == 0 || first.Deleted {
+		return lacks
+	}
+	var text strings.Builder
+	for i := 0; now[partNonce(m.Ref.Nonce, i)] != nil; i++ {
+		text.WriteString(now[partNonce(m.Ref.Nonce, i)].Body)
+	}
+	for i, f := range m.Files {
+		nonce := fmt.Sprint(m.Ref.Nonce, "-file", i)
+		if lacks[i] = now[nonce] == nil && strings.Contains(text.String(), f.Note); lacks[i] && f.Stored != nil {
+			w.stamp = max(w.stamp, w.newest)
+			now[nonce] = &core.Message{ID: w.post(m, nonce, first.ReplyTo, nil, []core.Attachment{*f.Stored})}
+		}
+	}
+	return lacks
+}
+
+func partNonce(nonce string, i int) string {
+	if i == 0 {
+		return nonce
+	}
+	return fmt.Sprint(nonce, "-", i)
+}
+
+// parent returns the root of a message's thread.
+func (w *batchWriter) parent(m *message) (root core.ID, missing bool, err error) {
+	if m.Parent == (ref{}) {
+		return root, false, nil
+	}
+	if m.Parent.At <= 0 || m.Parent.At > m.Ref.At {
+		return root, true, nil
+	}
+	then, err := w.at(m.Room, m.Parent.At)
+	parent := then[m.Parent.Nonce]
+	if parent == nil {
+		return root, true, err
+	}
+	return cmp.Or(parent.ReplyTo, parent.ID), false, err // threads are flat
+}
+
+// post adds as many posts as the parts and files of a message need, and returns the ID of the first.
+func (w *batchWriter) post(m *message, nonce string, root core.ID, parts []part, files []core.Attachment) (first core.ID) {
+	for i := 0; i < len(parts) || len(files) > 0; i++ {
+		p := &core.Posted{Nonce: partNonce(nonce, i), ReplyTo: root, ThreadOnly: !root.IsZero() && !m.Broadcast}
+		if i < len(parts) {
+			p.Body, p.Mentions = parts[i].Body, parts[i].Mentions
+		}
+		n := min(len(files), maxFiles)
+		p.Files, files = files[:n], files[n:]
+		id := w.add(m.Ref.At, core.KindPosted, m.Room, m.Author, p)
+		if i == 0 {
+			first = id
+		}
+		if n > 0 {
+			attached := &core.Attached{Message: id}
+			for _, f := range p.Files {
+				attached.Files = append(attached.Files, f.Contents()...)
+			}
+			w.add(m.Ref.At, core.KindAttached, m.Room, m.Author, attached)
+		}
+	}
+	return first
+}
+
+// react adds the reactions that a message lacks. They have its time, so they lose to a removal here.
+func (w *batchWriter) react(m *message, stored *core.Message, old bool) (_ []fate, err error) {
+	fates, emojis := make([]fate, len(m.Reactions)), map[string]bool{}
+	for _, r := range stored.Reactions {
+		emojis[r.Emoji] = true
+	}
+	for i, r := range m.Reactions {
+		known := stored.Deleted
+		if old && !known {
+			if known, err = w.Store.EverReacted(m.Room, stored.ID, r.User, r.Emoji); err != nil {
+				return nil, err
+			}
+		}
+		switch {
+		case known:
+			fates[i] = present
+		case !emojis[r.Emoji] && w.Engine.CheckReaction(r.Emoji) != nil:
+			fates[i] = unknownEmoji
+		case !emojis[r.Emoji] && len(emojis) >= maxEmojis:
+			fates[i] = overLimit
+		default:
+			emojis[r.Emoji] = true
+			w.add(m.Ref.At, core.KindReacted, m.Room, r.User, &core.Reacted{Message: stored.ID, Emoji: r.Emoji})
+		}
+	}
+	return fates, nil
+}
+
+func (w *batchWriter) pin(m *message, stored *core.Message) (_ fate, err error) {
+	pinned, ok := w.pinned[m.Room]
+	if !ok {
+		if pinned, err = pins.In(w.Store, m.Room); err != nil {
+			return 0, err
+		}
+		w.pinned[m.Room] = pinned
+	}
+	set, err1 := pins.Imported(stored.ID)
+	known, err2 := w.Store.EverSet(m.Room, set)
+	switch err := errors.Join(err1, err2); {
+	case err != nil || known || pinned[stored.ID] || stored.Deleted:
+		return present, err
+	case len(pinned) >= pins.Limit:
+		return overLimit, nil
+	}
+	pinned[stored.ID] = true
+	w.add(m.Ref.At, core.KindRecordSet, m.Room, core.ID{}, set)
+	return added, nil
+}

@@ -1,0 +1,95 @@
+package invites
+
+import (
+	"context"
+	"crypto/rand"
+	"crypto/sha256"
+	"encoding/base64"
+	"errors"
+	"regexp"
+	"strings"
+
+	"github.com/klatch-chat/klatch/internal/core"
+)
+
+// An invitation has a signed token and a short code, which stand for the same. The code is for links
+// that people pass on. It is random, and only its hash is stored, as the key of a record.
+
+const inviteCodeLen = 16 // characters of base 32: 80 bits
+
+var (
+	inviteCodes = core.RecordType[core.ID]{Name: "server.invite-code"}
+	usedInvite  = core.RecordType[core.ID]{Name: "user.invite"} // the invitation that admitted the user
+
+	// inviteCode also matches what a sentence or a chat appends to a link.
+	inviteCode = regexp.MustCompile(`^(?i)([a-z2-7]{16})[\pP\s>]*$`)
+)
+
+func newInviteCode() string { return strings.ToLower(rand.Text()[:inviteCodeLen]) }
+
+func inviteCodeKey(code string) string {
+	sum := sha256.Sum256([]byte(strings.ToLower(code)))
+	return base64.RawURLEncoding.EncodeToString(sum[:])
+}
+
+// OpenInvite returns the claims of an invitation's token or code. It checks the expiry, but not whether
+// the invitation was used or revoked.
+func OpenInvite(ctx context.Context, e *core.Engine, invite string) (core.Claims, error) {
+	code := inviteCode.FindStringSubmatch(invite)
+	if code == nil {
+		return e.AwaitToken(ctx, invite, core.UseInvite)
+	}
+	c, err := openInviteCode(e, code[1])
+	if !errors.Is(err, core.ErrNotFound) {
+		return c, err
+	}
+	if err := e.CatchUpForAnonymous(ctx); err != nil { // another node may have created it a moment ago
+		return c, err
+	}
+	return openInviteCode(e, code[1])
+}
+
+func openInviteCode(e *core.Engine, code string) (core.Claims, error) {
+	id, found, err := inviteCodes.GetOf(e.Store(), core.ID{}, inviteCodeKey(code))
+	if err != nil || !found {
+		return core.Claims{}, core.FirstError(err, core.ErrNotFound)
+	}
+	i, err := e.Store().Invitation(id)
+	if err != nil || !e.Now().Before(i.ExpiresAt.Std()) {
+		return core.Claims{}, core.FirstError(err, core.ErrToken)
+	}
+	return core.Claims{ID: id, Use: core.UseInvite, Admin: i.Admin, Uses: i.Uses, Expires: i.ExpiresAt.Std()}, nil
+}
+
+// CheckInvite returns why an invitation's token or code admits nobody, if so. setup reports whether it
+// is that of the first administrator.
+func CheckInvite(ctx context.Context, e *core.Engine, invite string) (setup bool, err error) {
+	if invite == "" {
+		return false, core.InvalidField("invite", "required", "invite is missing: an invitation's code or token")
+	}
+	c, err := Admission(ctx, e, invite)
+	return c.Setup, err
+}
+
+// TakeInvite counts a user for an invitation for several people, which others can still use.
+func TakeInvite(b *core.Batch, user, invite core.ID) error {
+	if err := b.Append(&core.Event{Kind: core.KindInviteTaken, User: user, Payload: &core.InviteTaken{Invite: invite}}); err != nil {
+		return err
+	}
+	return usedInvite.SetIn(b, core.OfUser(user), "", invite)
+}
+
+// RevokeInviteOf revokes the invitation that admitted a user, and reports whether others could still
+// have used it.
+func RevokeInviteOf(ctx context.Context, e *core.Engine, who *core.Identity, user core.ID) (revoked bool, r core.Receipt, err error) {
+	id, found, err := usedInvite.GetOf(e.Store(), user, "")
+	if err = core.FirstError(e.Administers(who), err); err != nil || !found {
+		return false, r, err
+	}
+	i, err := e.Store().Invitation(id)
+	if err != nil || i.Used || i.Revoked || !e.Now().Before(i.ExpiresAt.Std()) {
+		return false, r, core.IgnoreNotFound(err)
+	}
+	r, err = RevokeInvite(core.WithAudit(ctx, &core.AuditEntry{Action: "revoke_invite", By: who.User, Object: id.String()}), e, who, id)
+	return err == nil, r, err
+}

@@ -1,0 +1,131 @@
+// Package invites creates invitations, and decides who may register.
+package invites
+
+import (
+	"context"
+	"fmt"
+	"time"
+
+	"github.com/klatch-chat/klatch/internal/core"
+)
+
+const (
+	inviteLifetime    = 7 * 24 * time.Hour
+	maxInviteLifetime = 365 * 24 * time.Hour
+	maxInviteNote     = 200 // bytes
+	maxInviteUses     = 1000
+	invitationsListed = 1000 // the newest
+)
+
+// NewInvite describes an invite to make.
+type NewInvite struct {
+	Admin    bool // the account becomes an administrator
+	Note     string
+	Lifetime time.Duration // 0: a week
+	Uses     int           // how many people may use it; 0: one
+}
+
+// MakeInvite is Invite for one person.
+func MakeInvite(ctx context.Context, e *core.Engine, who *core.Identity, admin bool, note string, lifetime time.Duration) (token string, i core.Invitation, r core.Receipt, err error) {
+	return Invite(ctx, e, who, NewInvite{Admin: admin, Note: note, Lifetime: lifetime})
+}
+
+// Invite returns a token with which people may register. It is valid only while the
+// administrator who made it has that role.
+func Invite(ctx context.Context, e *core.Engine, who *core.Identity, n NewInvite) (token string, i core.Invitation, r core.Receipt, err error) {
+	if err := e.Administers(who); err != nil {
+		return "", i, r, err
+	}
+	if n.Lifetime == 0 {
+		n.Lifetime = inviteLifetime
+	}
+	if n.Uses == 0 {
+		n.Uses = 1
+	}
+	if err := n.check(); err != nil {
+		return "", i, r, err
+	}
+	c := core.Claims{Use: core.UseInvite, Admin: n.Admin, Expires: e.Now().Add(n.Lifetime).UTC()}
+	if n.Uses > 1 {
+		c.Uses = n.Uses
+	}
+	code := newInviteCode()
+	r, err = e.Manage(ctx, who, core.WriteOverhead, func(b *core.Batch) error {
+		c.ID = b.Id(b.Stamp())
+		expires := core.Time(c.Expires.UnixMilli())
+		ev := &core.Event{Kind: core.KindInvited, Payload: &core.Invited{Invite: c.ID, Expires: expires, Admin: n.Admin, Note: n.Note, By: who.User}}
+		if n.Uses > 1 {
+			ev = &core.Event{Kind: core.KindGroupInvited, Payload: &core.GroupInvited{Invite: c.ID, Expires: expires, Uses: n.Uses, Note: n.Note, By: who.User}}
+		}
+		if err := b.Append(ev); err != nil {
+			return err
+		}
+		return inviteCodes.SetIn(b, core.OfServer, inviteCodeKey(code), c.ID)
+	})
+	if err == nil {
+		i, err = e.Store().Invitation(c.ID)
+	}
+	if err != nil {
+		return "", i, r, err
+	}
+	i.Code = code
+	return e.SignToken(c), i, r, nil
+}
+
+func (n *NewInvite) check() error {
+	switch {
+	case n.Lifetime < 0 || n.Lifetime > maxInviteLifetime:
+		return core.InvalidField("expires_in_s", "malformed", "an invite can be valid for at most a year")
+	case n.Uses < 0 || n.Uses > maxInviteUses:
+		return core.InvalidField("uses", "malformed", fmt.Sprintf("an invite can be for 1 to %d people", maxInviteUses))
+	case n.Uses > 1 && n.Admin:
+		return core.InvalidField("uses", "malformed", "an invite for an administrator is for one person")
+	}
+	return core.CheckText("note", n.Note, 0, maxInviteNote)
+}
+
+// inviteSpent reports whether as many people as may use an invite have done so. Nodes without
+// contact may each let the last ones in.
+func inviteSpent(s core.State, c core.Claims) (bool, error) {
+	used, err := s.InviteUsed(c.ID)
+	if err != nil || c.Uses < 2 {
+		return used, err
+	}
+	n, err := s.InviteUses(c.ID)
+	if used { // on a node of an earlier version
+		n++
+	}
+	return n >= c.Uses, err
+}
+
+// List lists the newest invitations, newest first, without the first administrator's.
+func List(e *core.Engine, who *core.Identity) ([]core.Invitation, error) {
+	if err := e.Administers(who); err != nil {
+		return nil, err
+	}
+	return e.Store().Invitations(invitationsListed)
+}
+
+// RevokeInvite revokes an unused invite on every node.
+func RevokeInvite(ctx context.Context, e *core.Engine, who *core.Identity, id core.ID) (core.Receipt, error) {
+	if err := e.Administers(who); err != nil {
+		return core.Receipt{}, err
+	}
+	i, err := e.Store().Invitation(id)
+	if err != nil {
+		return core.Receipt{}, err
+	}
+	return e.Manage(ctx, who, core.WriteOverhead, func(b *core.Batch) error {
+		used, err := b.Tx.InviteUsed(id)
+		if err == nil && used {
+			err = &core.Error{Code: core.CodeConflict, Message: "the invite has been used"}
+		}
+		if err != nil {
+			return err
+		}
+		if revoked, err := b.Tx.TokenRevoked(id); err != nil || revoked {
+			return err
+		}
+		return b.Append(&core.Event{Kind: core.KindTokenRevoked, Payload: &core.TokenRevoked{Token: id, Expires: i.ExpiresAt}})
+	})
+}

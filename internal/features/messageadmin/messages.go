@@ -1,0 +1,40 @@
+// Package messageadmin lets administrators list and delete messages, one at a time or in bulk.
+package messageadmin
+
+import (
+	"context"
+
+	"github.com/klatch-chat/klatch/internal/core"
+)
+
+// AdminMessage returns a message: any one to the operator, and to administrators those of
+// rooms that they may read.
+func AdminMessage(e *core.Engine, who *core.Identity, id core.ID) (core.Message, error) {
+	if err := e.Administers(who); err != nil {
+		return core.Message{}, err
+	}
+	if !who.Operator {
+		return e.FindMessage(who, id)
+	}
+	m, err := e.AnyMessage(id)
+	e.FillStream(&m)
+	return m, err
+}
+
+// AdminDeleteMessage permanently hides the content of any message.
+func AdminDeleteMessage(ctx context.Context, e *core.Engine, who *core.Identity, id core.ID) (core.Receipt, error) {
+	if err := e.Administers(who); err != nil {
+		return core.Receipt{}, err
+	}
+	m, err := e.AnyMessage(id)
+	if err == nil && m.Deleted {
+		err = core.ErrNotFound
+	}
+	if err != nil {
+		return core.Receipt{}, err
+	}
+	ctx = core.Auditing(ctx, who, core.AuditEntry{Action: "delete_message", User: m.User, Object: id.String()})
+	return e.Manage(ctx, who, core.WriteOverhead, func(b *core.Batch) error {
+		return b.AppendEnd(m, &core.Event{Kind: core.KindDeleted, Room: m.Room, User: who.User, Payload: &core.Deleted{Message: id}})
+	})
+}

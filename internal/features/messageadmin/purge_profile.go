@@ -1,0 +1,92 @@
+package messageadmin
+
+import (
+	"context"
+
+	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/internal/features/accounts"
+)
+
+// roomTexts says which present values of a room a user has set.
+type roomTexts struct {
+	room                       core.ID
+	name, title, topic, avatar bool
+}
+
+// PurgeProfile removes what a spammer shows to others besides messages and reactions: their display name
+// and avatar, their memberships, and the titles, topics and avatars of rooms that they were the last to
+// set. Their username stays. If a call is interrupted, repeat it.
+func PurgeProfile(ctx context.Context, e *core.Engine, who *core.Identity, user core.ID) (core.Receipt, error) {
+	receipt, err := e.Manage(ctx, who, core.WriteOverhead, func(b *core.Batch) error {
+		u, err := b.Tx.User(user)
+		if err == nil && u.DisplayName != "" {
+			err = b.Append(&core.Event{Kind: core.KindUserUpdated, User: user, Payload: &core.UserUpdated{DisplayName: new("")}})
+		}
+		if err == nil && u.Avatar != "" {
+			err = b.Append(&core.Event{Kind: core.KindAvatarSet, User: user, Payload: &core.AvatarSet{By: who.User}})
+		}
+		return err
+	})
+	for more := true; err == nil && more; {
+		receipt, more, err = accounts.LeaveSome(ctx, e, who, user, receipt)
+	}
+	var rooms []roomTexts
+	if err == nil {
+		err = e.Store().RoomsSetBy(ctx, user, func(room core.ID, name, title, topic, avatar bool) {
+			rooms = append(rooms, roomTexts{room, name, title, topic, avatar})
+		})
+	}
+	for i := 0; err == nil && i < len(rooms); i++ {
+		receipt, err = clearRoom(ctx, e, who, rooms[i])
+	}
+	return receipt, err
+}
+
+// clearRoom removes a user's texts from a room. Clients show the name of a room without a title, so their
+// name is replaced too. But links and programs may rely on a name that was not derived from the title:
+// it stays while the room has a moderator to decide that, or is a default room.
+func clearRoom(ctx context.Context, e *core.Engine, who *core.Identity, set roomTexts) (core.Receipt, error) {
+	moderated, err := hasModerator(e, set.room)
+	if err != nil {
+		return core.Receipt{}, err
+	}
+	return e.Manage(ctx, who, core.WriteOverhead, func(b *core.Batch) error {
+		r, err1 := b.Tx.Room(set.room)
+		derived, _, err2 := core.DerivedNames.GetOf(b.Tx, set.room, "")
+		if err := core.FirstError(err1, err2); err != nil {
+			return core.IgnoreNotFound(err)
+		}
+		var c core.RoomChange
+		name := core.WithoutSuffix(r.Name)
+		if set.name && (set.title || r.Title == "") && name != core.AnonymousName(r.ID) && (name == derived || !moderated && !r.Default) {
+			c.Name = new(core.AnonymousName(b.Id(b.Stamp()))) // the user could have taken one that they can predict
+		}
+		if set.title {
+			c.Title = new("")
+		}
+		if set.topic {
+			c.Topic = new("")
+		}
+		if set.name && !moderated && len(r.Data) > 0 { // nobody is left who could have set it, or can remove it
+			c.Data = "null"
+		}
+		if err := e.ChangeRoom(b, who.User, r, c); err != nil || !set.avatar {
+			return err
+		}
+		return b.Append(&core.Event{Kind: core.KindAvatarSet, Room: r.ID, User: who.User, Payload: &core.AvatarSet{By: who.User}})
+	})
+}
+
+func hasModerator(e *core.Engine, room core.ID) (bool, error) {
+	for after := (core.ID{}); ; {
+		members, err := e.Store().Members(room, after, core.RoomsPage)
+		for _, m := range members {
+			if after = m.ID; m.RoomRole >= core.RoleModerator {
+				return true, nil
+			}
+		}
+		if err != nil || len(members) < core.RoomsPage {
+			return false, err
+		}
+	}
+}

@@ -1,0 +1,67 @@
+package moderation
+
+import (
+	"context"
+	"errors"
+	"time"
+
+	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/internal/features/accounts"
+	"github.com/klatch-chat/klatch/internal/features/messageadmin"
+)
+
+// The engine stores a deletion in the same write that deletes its account. Nodes finish it as they do
+// a ban's job (purge.go): each at once, and again before the record is removed a day later.
+var deletions = core.RecordType[deletion]{Name: core.RecordDeletion}
+
+type deletion struct {
+	User     core.ID   `json:"user"`
+	Messages bool      `json:"messages,omitempty"`
+	At       core.Time `json:"at"`
+}
+
+// run ends the memberships that are left and, if asked, deletes the messages. It scans all of them:
+// one that was imported can be older than its account.
+func (d deletion) run(ctx context.Context, e *core.Engine) error {
+	if _, err := accounts.DeleteAccount(ctx, e, core.TheOperator, d.User); err != nil || !d.Messages {
+		return err
+	}
+	for cursor := ""; ; {
+		began := time.Now()
+		step, _, err := messageadmin.Purge(ctx, e, core.TheOperator, messageadmin.PurgeFilter{User: d.User}, cursor, false)
+		if err != nil || step.Next == nil {
+			return err
+		}
+		if !sleep(ctx, time.Since(began)) { // leaves a CPU half free
+			return ctx.Err()
+		}
+		cursor = *step.Next
+	}
+}
+
+// runDeletions runs the deletions that are not done or have expired, and returns when the next one expires.
+func runDeletions(ctx context.Context, e *core.Engine, done map[deletion]bool) (wait time.Duration, err error) {
+	list, err := deletions.List(e.Store(), core.RecordOwner{})
+	wait = jobLifetime
+	for _, r := range list {
+		d := r.Value
+		left := time.Until(d.At.Std().Add(jobLifetime))
+		if left > 0 {
+			if wait = min(wait, left); done[d] {
+				continue
+			}
+		}
+		failed := d.run(ctx, e)
+		if done[d] = failed == nil; left <= 0 && failed == nil {
+			delete(done, d)
+			_, failed = e.Update(ctx, func(u *core.Update) error {
+				if stored, _, err := deletions.Get(u, core.RecordOwner{}, r.Key); err != nil || stored != d {
+					return err // the request was repeated
+				}
+				return deletions.Remove(u, core.RecordOwner{}, r.Key)
+			})
+		}
+		err = errors.Join(err, failed)
+	}
+	return wait, err
+}

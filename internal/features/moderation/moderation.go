@@ -1,0 +1,165 @@
+// Package moderation has what moderators and administrators need against abuse: the rules of a room,
+// bans from a room, reports of messages, removing reactions, and banning a user together with their
+// messages. It also tells clients which rights the caller has.
+//
+// All its state is records. The engine enforces rules and bans (internal/core/rules.go); this package checks
+// who may change them, and writes them.
+package moderation
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+	"unicode"
+	"unicode/utf8"
+
+	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/internal/feature"
+	"github.com/klatch-chat/klatch/internal/features/pins"
+)
+
+const sampleID = "01K3ZQ3V9XPT7Q2S7ZQX5M8F4D"
+
+var conflict = []core.Code{core.CodeConflict}
+
+// Feature is the feature.
+var Feature = feature.Feature{
+	Name: "moderation", Summary: "rules of rooms, bans from rooms, reports, and removing a spammer",
+	Operations: []feature.Operation{{
+		ID: "adminBanAndPurge", Summary: "Ban a user from the server and delete all their messages",
+		Method: "POST", Path: "/admin/bans/purge", Command: "ban-and-delete",
+		Help:    "Also removes their reactions, display name, avatar and memberships, and the titles, topics and avatars that they gave to rooms. What is left after a few seconds, the server deletes in the background.",
+		Samples: []string{"mallory --reason spam --revoke-invite --yes"}, Example: `{"user":"{user}"}`,
+		Confirm: func(in map[string]any) string {
+			return fmt.Sprintf("ban %s and permanently delete all their messages, reactions, memberships and room titles", in["user"])
+		},
+		Errors: conflict, Handler: feature.Handle(banAndPurge),
+	}, {
+		ID: "getRights", Summary: "What you may do outside of rooms",
+		Method: "GET", Path: "/me/rights", Frame: "rights", Handler: feature.Handle(serverRights),
+	}, {
+		ID: "getRoomRights", Summary: "What you may do in a room now",
+		Method: "GET", Path: "/rooms/{room}/rights", Frame: "room_rights", Handler: feature.Handle(roomRights),
+	}, {
+		ID: "setRoomRules", Summary: "Change a room's slow mode, or make it an announcement room",
+		Method: "PATCH", Path: "/rooms/{room}/rules", Frame: "set_room_rules", Command: "rules",
+		Samples: []string{"general --slow-mode 30s", "general --slow-mode 0", "news --announcement", "news --announcement=false"}, Example: `{"slow_mode_s":0}`,
+		Errors: conflict, Audited: true, Handler: feature.Handle(setRules),
+	}, {
+		ID: "listRoomBans", Summary: "List the users who are banned from a room",
+		Method: "GET", Path: "/rooms/{room}/bans", Frame: "room_bans", Command: "room-bans",
+		Errors: conflict, Handler: feature.Handle(listBans),
+	}, {
+		ID: "banFromRoom", Summary: "Remove a user from a room, and keep them out",
+		Method: "POST", Path: "/rooms/{room}/bans", Frame: "ban_from_room", Command: "room-ban",
+		Samples: []string{"general mallory --reason spam", "general mallory --delete-messages --yes"}, Example: `{"user":"{user}"}`,
+		Confirm: func(in map[string]any) string {
+			if in["delete_messages"] != true {
+				return ""
+			}
+			return fmt.Sprintf("ban %s from the room and delete all their messages in it", in["user"])
+		},
+		Errors: conflict, Audited: true, Handler: feature.Handle(ban),
+	}, {
+		ID: "unbanFromRoom", Summary: "Lift a user's ban from a room",
+		Method: "POST", Path: "/rooms/{room}/unban", Frame: "unban_from_room", Command: "room-unban",
+		Samples: []string{"general mallory"}, Example: `{"user":"{user}"}`,
+		Errors: conflict, Audited: true, Handler: feature.Handle(unban),
+	}, {
+		ID: "removeReactions", Summary: "Remove other users' reactions to a message",
+		Method: "POST", Path: "/rooms/{room}/messages/{id}/remove-reactions", Frame: "remove_reactions", Command: "remove-reactions",
+		Samples: []string{sampleID + " --emoji :clown:", sampleID + " --user mallory"}, Example: `{"emoji":"🤡"}`,
+		Audited: true, Handler: feature.Handle(removeReactions),
+	}, {
+		ID: "reportMessage", Summary: "Report a message. Administrators can then read it, also in a private or direct room",
+		Method: "POST", Path: "/rooms/{room}/messages/{id}/report", Frame: "report", Example: `{"reason":"spam"}`,
+		Errors: conflict, Handler: feature.Handle(report),
+	}, {
+		ID: "listReports", Summary: "List the open reports that you may handle, newest first",
+		Method: "GET", Path: "/reports", Frame: "reports", Command: "reports", Handler: feature.Handle(listReports),
+	}, {
+		ID: "dismissReport", Summary: "Close the reports of a message, and keep the message",
+		Method: "DELETE", Path: "/rooms/{room}/messages/{id}/report", Frame: "dismiss_report", Command: "dismiss",
+		Audited: true, Handler: feature.Handle(dismiss),
+	}},
+}
+
+// Rights is what the server would let the caller do.
+type Rights struct {
+	Rights []core.RightName `json:"rights"`
+	// PostIn is how long slow mode makes the caller's next post wait.
+	PostIn int64 `json:"post_in_ms,omitempty" schema:"minimum=1"`
+	// Banned is set if the caller is banned from the room.
+	Banned bool `json:"banned,omitempty"`
+}
+
+func serverRights(_ context.Context, c *feature.Call, _ feature.None) (Rights, error) {
+	rights, err := c.Engine.ServerRights(c.Who)
+	return Rights{Rights: append([]core.RightName{}, rights...)}, err
+}
+
+func roomRights(_ context.Context, c *feature.Call, _ feature.None) (Rights, error) {
+	rights, wait, err := c.Engine.RoomRights(c.Who, c.Room)
+	if err != nil {
+		return Rights{}, err
+	}
+	for _, r := range []struct {
+		name core.RightName
+		err  error
+	}{
+		{"pin", pins.Authorize(c)}, {"ban_members", authorize(c, core.RightRemove)},
+		{"set_rules", authorize(c, core.RightChange)}, {"report", nil},
+	} {
+		if r.err == nil {
+			rights = append(rights, r.name)
+		} else if !denied(r.err) {
+			return Rights{}, r.err
+		}
+	}
+	_, banned, err := roomBans.Get(c.Engine.Store(), core.RecordOwner{Room: c.Room}, c.Who.User.String())
+	return Rights{rights, wait.Milliseconds(), banned}, err
+}
+
+// denied reports whether a check of rights has said no, as opposed to having failed.
+func denied(err error) bool {
+	code := core.AsError(err).Code
+	return code == core.CodeForbidden || code == core.CodeNotFound || code == core.CodeConflict
+}
+
+// authorize checks that the caller has a right in the room. Below /admin, administrators have the
+// operator's rights, as for members and roles.
+func authorize(c *feature.Call, right core.Right) error {
+	who := c.Who
+	if c.Admin {
+		who = core.TheOperator
+	}
+	room, err := c.Engine.Authorize(who, c.Room, right)
+	if err == nil && room.Direct {
+		err = &core.Error{Code: core.CodeConflict, Message: "a direct room has no rules and no bans"}
+	}
+	return err
+}
+
+// findUser returns the user that a request names.
+func findUser(c *feature.Call, ref string) (core.User, error) {
+	if ref == "" {
+		return core.User{}, feature.Invalid("user", "required", "user is missing: an id or a username")
+	}
+	u, err := c.Engine.FindInvitee(c.Who, strings.TrimPrefix(ref, "@"))
+	if errors.Is(err, core.ErrNotFound) {
+		err = feature.Invalid("user", "unknown", fmt.Sprintf("there is no user %.100q", ref))
+	}
+	return u, err
+}
+
+const maxReason = 300 // characters
+
+// cleanReason returns a reason as one line.
+func cleanReason(reason string) (string, error) {
+	reason = strings.Join(strings.FieldsFunc(reason, func(r rune) bool { return unicode.IsSpace(r) || unicode.IsControl(r) }), " ")
+	if utf8.RuneCountInString(reason) > maxReason {
+		return "", feature.Invalid("reason", "too_long", fmt.Sprintf("the reason may have at most %d characters", maxReason))
+	}
+	return reason, nil
+}

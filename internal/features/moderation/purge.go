@@ -1,0 +1,279 @@
+package moderation
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"slices"
+	"strconv"
+	"time"
+
+	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/internal/feature"
+	"github.com/klatch-chat/klatch/internal/features/bans"
+	"github.com/klatch-chat/klatch/internal/features/invites"
+	"github.com/klatch-chat/klatch/internal/features/messageadmin"
+)
+
+// Deleting a banned user's content is a job, stored as a record of the server. The request works on it
+// for a few seconds, which is enough for a spammer. Then every node runs it once, and once more before
+// it removes the record a day later. So the job ends although the browser is closed or a node dies, and
+// it covers what another node accepted before it had the ban. Deleting a message twice is harmless.
+//
+// A job ends when its ban is lifted or expires.
+//
+// One elected node was rejected: it cannot know when it has all that the others accepted, whereas each
+// node has its own posts once it has the ban.
+
+const (
+	requestTime   = 3 * time.Second // that a request works on its job, at most
+	requestSteps  = 20              // likewise; a step reads 1,000 messages
+	jobLifetime   = 24 * time.Hour
+	maxJobsOfUser = 100
+	retryTime     = time.Minute
+	startDelay    = requestTime + time.Second // keeps the nodes from working beside the request
+)
+
+var purgeJobs = core.RecordType[purgeJob]{Name: core.RecordPurge}
+
+type purgeJob struct {
+	User core.ID   `json:"user"`
+	Room core.ID   `json:"room,omitzero"` // zero: all rooms
+	By   core.ID   `json:"by,omitzero"`   // of a room's job
+	Ban  core.Time `json:"ban"`           // when its ban was created
+}
+
+// key returns the key of the job's record. Jobs run in order of key, so those of rooms come last: any user
+// can create a room and ban others from it.
+func (j purgeJob) key() string {
+	if j.Room.IsZero() {
+		return j.User.String()
+	}
+	return "room/" + j.Room.String() + "/" + j.User.String()
+}
+
+// admit refuses a moderator's job if they have too many.
+func (j purgeJob) admit(c *feature.Call) error {
+	if c.Engine.Administers(c.Who) == nil {
+		return nil
+	}
+	jobs, err := purgeJobs.List(c.Engine.Store(), core.RecordOwner{})
+	jobs = slices.DeleteFunc(jobs, func(r core.Record[purgeJob]) bool { return r.Value.By != j.By })
+	if len(jobs) >= maxJobsOfUser {
+		err = &core.Error{Code: core.CodeConflict, Message: fmt.Sprintf("you have deleted the messages of %d users within a day: ask an administrator, or ban without deleting", len(jobs))}
+	}
+	return err
+}
+
+func (j purgeJob) store(u *core.Update, ban core.Time) error {
+	j.Ban = ban
+	return purgeJobs.Set(u, core.RecordOwner{}, j.key(), j)
+}
+
+// holds reports whether the job's ban is still there.
+func (j purgeJob) holds(store core.Store) (bool, error) {
+	if !j.Room.IsZero() {
+		ban, found, err := roomBans.Get(store, core.RecordOwner{Room: j.Room}, j.User.String())
+		return found && ban.At >= j.Ban, err
+	}
+	ban, err := store.BanOf(core.Ban{User: j.User})
+	if errors.Is(err, core.ErrNotFound) {
+		return false, nil
+	}
+	return ban.CreatedAt >= j.Ban && (ban.Until == 0 || time.Now().Before(ban.Until.Std())), err
+}
+
+// removeRest removes the user's reactions and, after a ban from the server, their profile.
+func (j purgeJob) removeRest(ctx context.Context, e *core.Engine) (receipt core.Receipt, err error) {
+	if holds, err := j.holds(e.Store()); err != nil || !holds {
+		return receipt, err
+	}
+	if j.Room.IsZero() {
+		if _, err := messageadmin.PurgeProfile(ctx, e, core.TheOperator, j.User); err != nil {
+			return receipt, err
+		}
+	}
+	return messageadmin.PurgeReactions(ctx, e, core.TheOperator, messageadmin.ReactionFilter{Room: j.Room, User: j.User})
+}
+
+// deleteMessages works in steps, for as long as proceed returns true. It passes proceed the time
+// that the last step took, and the result of that step.
+func (j purgeJob) deleteMessages(ctx context.Context, e *core.Engine, proceed func(time.Duration, messageadmin.PurgeStep, core.Receipt) bool) error {
+	account, err := e.Store().Account(j.User)
+	if err != nil {
+		return err
+	}
+	// No index lists a user's messages, but only imported ones are older than the account. The margin is for
+	// an account that two nodes created, with different clocks.
+	filter := messageadmin.PurgeFilter{User: j.User, Room: j.Room, After: max(0, account.CreatedAt-core.Time(jobLifetime.Milliseconds()))}
+	if e.HasImports() {
+		filter.After = 0
+	}
+	for cursor := ""; ; {
+		if holds, err := j.holds(e.Store()); err != nil || !holds {
+			return err
+		}
+		began := time.Now()
+		step, receipt, err := messageadmin.Purge(ctx, e, core.TheOperator, filter, cursor, false)
+		if err != nil || !proceed(time.Since(began), step, receipt) || step.Next == nil {
+			return err
+		}
+		cursor = *step.Next
+	}
+}
+
+// PurgeResult is what a ban has removed so far.
+type PurgeResult struct {
+	Deleted  int  `json:"deleted" schema:"minimum=0"` // messages
+	Finished bool `json:"finished"`                   // otherwise the server deletes the rest in the background
+	// InviteRevoked reports that the user's invitation could still be used, and is now revoked.
+	InviteRevoked bool `json:"invite_revoked"`
+}
+
+// Fields implements feature.Details.
+func (r *PurgeResult) Fields(string) []string {
+	return []string{"deleted", strconv.Itoa(r.Deleted), "finished", strconv.FormatBool(r.Finished), "invitation revoked", strconv.FormatBool(r.InviteRevoked)}
+}
+
+// purgeNow does the request's share of a job. After an error StartPurger does the rest.
+func purgeNow(ctx context.Context, c *feature.Call, key string) (r PurgeResult) {
+	job, _, err := purgeJobs.Get(c.Engine.Store(), core.RecordOwner{}, key)
+	if err != nil {
+		return r
+	}
+	deadline, steps := time.Now().Add(requestTime), 0
+	_ = job.deleteMessages(ctx, c.Engine, func(_ time.Duration, step messageadmin.PurgeStep, receipt core.Receipt) bool {
+		r.Deleted, r.Finished, c.Receipt = r.Deleted+step.Deleted, step.Next == nil, receipt
+		steps++
+		return steps < requestSteps && time.Now().Before(deadline)
+	})
+	if !r.Finished {
+		return r
+	}
+	ctx, cancel := context.WithDeadline(ctx, deadline)
+	defer cancel()
+	receipt, err := job.removeRest(ctx, c.Engine)
+	if r.Finished = err == nil; receipt.Durability != "" {
+		c.Receipt = receipt
+	}
+	return r
+}
+
+// BanAndPurge is a permanent ban of a user whose messages are to be deleted.
+type BanAndPurge struct {
+	User   string `json:"user" schema:"Ref" arg:"USER"`
+	Reason string `json:"reason,omitempty" schema:"maxLength=200" flag:"reason" usage:"TEXT that the user sees when they try to sign in"`
+	// RevokeInvite also revokes the invitation for several people with which the user registered.
+	RevokeInvite bool `json:"revoke_invite,omitempty" flag:"revoke-invite" usage:"also revoke the invitation with which they registered"`
+}
+
+func banAndPurge(ctx context.Context, c *feature.Call, in BanAndPurge) (r PurgeResult, err error) {
+	user, err := findUser(c, in.User)
+	if err != nil {
+		return r, err
+	}
+	if _, err := bans.Ban(ctx, c.Engine, c.Who, core.Ban{User: user.ID, Reason: in.Reason}); err != nil {
+		return r, err
+	}
+	ban, err := c.Engine.Store().BanOf(core.Ban{User: user.ID})
+	if err != nil {
+		return r, err
+	}
+	job := purgeJob{User: user.ID}
+	if err := c.Update(ctx, func(u *core.Update) error { return job.store(u, ban.CreatedAt) }); err != nil {
+		return r, err
+	}
+	revoked := false
+	if in.RevokeInvite {
+		if revoked, _, err = invites.RevokeInviteOf(ctx, c.Engine, c.Who, user.ID); err != nil {
+			return r, err
+		}
+	}
+	r = purgeNow(ctx, c, job.key())
+	r.InviteRevoked = revoked
+	return r, nil
+}
+
+// StartPurger runs the jobs on this node until stop is called. Call it on every node.
+func StartPurger(e *core.Engine, log *slog.Logger) (stop func() error) {
+	ctx, cancel := context.WithCancel(context.Background())
+	changed, unwatch := purgeJobs.Watch(e)
+	deleted, unwatchDeletions := deletions.Watch(e)
+	stopped := make(chan struct{})
+	go func() {
+		defer close(stopped)
+		for done, finished := map[purgeJob]bool{}, map[deletion]bool{}; sleep(ctx, startDelay); {
+			wait, err := runJobs(ctx, e, done)
+			if err != nil && ctx.Err() == nil {
+				log.Warn("could not delete the messages of a banned user; trying again", "err", err)
+				wait = retryTime
+			}
+			next, err := runDeletions(ctx, e, finished)
+			if err != nil && ctx.Err() == nil {
+				log.Warn("could not finish the deletion of an account; trying again", "err", err)
+				next = retryTime
+			}
+			select {
+			case <-changed:
+			case <-deleted:
+			case <-time.After(min(wait, next)):
+			case <-ctx.Done():
+			}
+		}
+	}()
+	return func() error {
+		cancel()
+		<-stopped
+		unwatch()
+		unwatchDeletions()
+		return nil
+	}
+}
+
+// runJobs runs the jobs that are not done or have expired, and returns when the next one expires.
+func runJobs(ctx context.Context, e *core.Engine, done map[purgeJob]bool) (wait time.Duration, err error) {
+	jobs, err := purgeJobs.List(e.Store(), core.RecordOwner{})
+	wait = jobLifetime
+	for _, r := range jobs {
+		job := r.Value
+		left := time.Until(job.Ban.Std().Add(jobLifetime))
+		if left > 0 {
+			if wait = min(wait, left); done[job] {
+				continue
+			}
+		}
+		// The pause leaves a CPU half free.
+		failed := job.deleteMessages(ctx, e, func(took time.Duration, _ messageadmin.PurgeStep, _ core.Receipt) bool { return sleep(ctx, took) })
+		if failed == nil {
+			_, failed = job.removeRest(ctx, e)
+		}
+		if done[job] = failed == nil; left <= 0 && (failed == nil || errors.Is(failed, core.ErrNotFound)) && ctx.Err() == nil {
+			delete(done, job)
+			failed = removeJob(ctx, e, job)
+		}
+		if !errors.Is(failed, core.ErrNotFound) { // otherwise its room is deleted, or has not arrived
+			err = errors.Join(err, failed)
+		}
+	}
+	return wait, err
+}
+
+func removeJob(ctx context.Context, e *core.Engine, job purgeJob) error {
+	_, err := e.Update(ctx, func(u *core.Update) error {
+		if stored, _, err := purgeJobs.Get(u, core.RecordOwner{}, job.key()); err != nil || stored != job {
+			return err // a new ban has replaced it
+		}
+		return purgeJobs.Remove(u, core.RecordOwner{}, job.key())
+	})
+	return err
+}
+
+// sleep waits, and reports whether ctx is still alive.
+func sleep(ctx context.Context, d time.Duration) bool {
+	select {
+	case <-time.After(d):
+	case <-ctx.Done():
+	}
+	return ctx.Err() == nil
+}

@@ -1,0 +1,286 @@
+package moderation
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/internal/feature"
+	"github.com/klatch-chat/klatch/internal/features/messageadmin"
+)
+
+// A report is two records. The one of the message has all its text, and is deleted with the message or
+// the room. The one of the server has only IDs, and lists the reports of all rooms; the next report
+// removes those that point at nothing.
+//
+// There is no notice of a report: a record can notify its room or all users, and both include the
+// author of the message.
+
+const (
+	maxReports       = 500 // open ones; all are listed at once
+	maxReportsOfUser = 20
+	maxQuote         = 300 // bytes of the message in a report
+)
+
+var (
+	reports     = core.RecordType[reportRecord]{Name: "message.report"} // by reporter
+	reportIndex = core.RecordType[reportRef]{Name: "server.report"}
+)
+
+type reportRecord struct {
+	Reason string    `json:"reason,omitempty"`
+	At     core.Time `json:"at"`
+	Body   string    `json:"body,omitempty"`
+}
+
+type reportRef struct {
+	Room    core.ID `json:"room"`
+	Message core.ID `json:"message"`
+	By      core.ID `json:"by"`
+}
+
+func (r reportRef) key() string { return r.Message.String() + "/" + r.By.String() }
+
+func (r reportRef) owner() core.RecordOwner {
+	return core.RecordOwner{Room: r.Room, Message: r.Message}
+}
+
+// load returns a report, and whether it is open. Those of banned and deleted accounts are not, so one
+// ban clears a flood of false reports.
+func (r reportRef) load(store core.Store) (record reportRecord, open bool, err error) {
+	if record, open, err = reports.Get(store, r.owner(), r.By.String()); err != nil || !open {
+		return record, false, err
+	}
+	ban, err := store.BanOf(core.Ban{User: r.By})
+	if err == nil && ban.CreatedAt >= record.At || err != nil && !errors.Is(err, core.ErrNotFound) {
+		return record, false, err
+	}
+	standing, err := store.Standing(r.By)
+	if errors.Is(err, core.ErrNotFound) { // the account is still on its way from another node
+		return record, true, nil
+	}
+	return record, !standing.Deleted, err
+}
+
+func (r reportRef) remove(u *core.Update) error {
+	return errors.Join(reportIndex.Remove(u, core.RecordOwner{}, r.key()), reports.Remove(u, r.owner(), r.By.String()))
+}
+
+// NewReport is why a user reports a message. Reporting it again replaces the reason.
+type NewReport struct {
+	Reason string `json:"reason,omitempty" schema:"maxLength=300"`
+}
+
+func report(ctx context.Context, c *feature.Call, in NewReport) (none feature.None, err error) {
+	m, err := c.Engine.Message(c.Who, c.Room, c.Message)
+	if err != nil {
+		return none, err
+	}
+	reason, err := cleanReason(in.Reason)
+	if err != nil {
+		return none, err
+	}
+	ref := reportRef{c.Room, c.Message, c.Who.User}
+	closed, err := makeRoomFor(c.Engine.Store(), ref)
+	if err != nil {
+		return none, err
+	}
+	return none, c.Update(ctx, func(u *core.Update) error {
+		for _, r := range closed {
+			if err := r.remove(u); err != nil {
+				return err
+			}
+		}
+		if err := reports.Set(u, ref.owner(), ref.By.String(), reportRecord{reason, u.Now(), feature.Clip(m.Body, maxQuote)}); err != nil {
+			return err
+		}
+		return reportIndex.Set(u, core.RecordOwner{}, ref.key(), ref)
+	})
+}
+
+// makeRoomFor checks the limits for a new report, and returns the closed ones to remove. It is too slow
+// for the committer, so concurrent reports may exceed a limit by a few.
+func makeRoomFor(store core.Store, added reportRef) (closed []reportRef, err error) {
+	index, err := reportIndex.List(store, core.RecordOwner{})
+	all, own := 0, 0
+	for _, r := range index {
+		_, open, err := r.Value.load(store)
+		switch {
+		case err != nil:
+			return nil, err
+		case r.Value == added:
+		case !open:
+			closed = append(closed, r.Value)
+		case r.Value.By == added.By:
+			own++
+			fallthrough
+		default:
+			all++
+		}
+	}
+	if own >= maxReportsOfUser {
+		err = &core.Error{Code: core.CodeConflict, Message: fmt.Sprintf("you have %d open reports: wait until a moderator has looked at them", own)}
+	} else if all >= maxReports {
+		err = &core.Error{Code: core.CodeConflict, Message: fmt.Sprintf("the server has %d open reports: write to an administrator instead", all)}
+	}
+	return closed, err
+}
+
+func dismiss(ctx context.Context, c *feature.Call, none feature.None) (feature.None, error) {
+	index, err := reportIndex.List(c.Engine.Store(), core.RecordOwner{})
+	if err != nil {
+		return none, err
+	}
+	index = slices.DeleteFunc(index, func(r core.Record[reportRef]) bool { return r.Value.Room != c.Room || r.Value.Message != c.Message })
+	admin := c.Engine.Administers(c.Who) == nil
+	if len(index) == 0 || !admin { // a private room exists for administrators only through its reports
+		if _, err := c.Engine.Authorize(c.Who, c.Room, core.RightDelete); err != nil {
+			return none, err
+		}
+	}
+	if m, err := c.Engine.Store().Message(c.Room, c.Message, core.ID{}); err != nil {
+		return none, err
+	} else if m.User == c.Who.User && !admin {
+		return none, &core.Error{Code: core.CodeForbidden, Message: "another moderator or an administrator handles reports of your own messages"}
+	}
+	return none, c.Update(ctx, func(u *core.Update) (err error) {
+		for _, r := range index {
+			err = errors.Join(err, r.Value.remove(u))
+		}
+		return err
+	})
+}
+
+// Report is one user's report of a message.
+type Report struct {
+	By     core.ID   `json:"by"`
+	Reason string    `json:"reason,omitempty"`
+	At     core.Time `json:"at"`
+	Body   string    `json:"body,omitempty"` // the first 300 bytes of the message at that time, if they have changed since
+}
+
+// ReportedRoom is the room of a reported message.
+type ReportedRoom struct {
+	ID      core.ID `json:"id"`
+	Name    string  `json:"name"` // empty for direct rooms
+	Title   string  `json:"title,omitempty"`
+	Private bool    `json:"private"`
+	Direct  bool    `json:"direct"`
+}
+
+// ReportedMessage is a message with its open reports, newest first.
+type ReportedMessage struct {
+	Message core.Message `json:"message"`
+	Room    ReportedRoom `json:"room"`
+	Reports []Report     `json:"reports"`
+}
+
+// ReportList is all messages with open reports that the caller may handle: administrators all, and
+// moderators those of their rooms.
+type ReportList struct {
+	Items []ReportedMessage `json:"items"`
+	Users []core.User       `json:"users"` // the authors and the reporters
+}
+
+func listReports(_ context.Context, c *feature.Call, _ feature.None) (ReportList, error) {
+	l, store := ReportList{Items: []ReportedMessage{}}, c.Engine.Store()
+	index, err := reportIndex.List(store, core.RecordOwner{}) // in order of message
+	if err != nil {
+		return l, err
+	}
+	admin := c.Engine.Administers(c.Who) == nil
+	var users []core.ID
+	for _, r := range index {
+		item, err := reported(c, r.Value, admin)
+		if denied(err) {
+			continue
+		} else if err != nil {
+			return l, err
+		}
+		users = append(users, item.Message.User, r.Value.By)
+		if last := len(l.Items) - 1; last >= 0 && l.Items[last].Message.ID == item.Message.ID {
+			l.Items[last].Reports = append(l.Items[last].Reports, item.Reports...)
+		} else {
+			l.Items = append(l.Items, item)
+		}
+	}
+	for _, item := range l.Items {
+		slices.SortStableFunc(item.Reports, func(a, b Report) int { return cmp.Compare(b.At, a.At) })
+	}
+	slices.SortStableFunc(l.Items, func(a, b ReportedMessage) int { return cmp.Compare(b.Reports[0].At, a.Reports[0].At) })
+	slices.SortFunc(users, core.ID.Compare)
+	l.Users, err = c.Engine.KnownUsers(core.TheOperator, slices.Compact(users))
+	return l, err
+}
+
+// reported returns one report with its message, if it is open and the caller may handle it.
+func reported(c *feature.Call, ref reportRef, admin bool) (item ReportedMessage, err error) {
+	store := c.Engine.Store()
+	var room core.Room
+	if admin {
+		room, err = store.Room(ref.Room)
+	} else {
+		room, err = c.Engine.Authorize(c.Who, ref.Room, core.RightDelete)
+	}
+	if err != nil {
+		return item, err
+	}
+	record, open, err := ref.load(store)
+	if err != nil || !open {
+		return item, cmp.Or(err, error(core.ErrNotFound))
+	}
+	if item.Message, err = messageadmin.AdminMessage(c.Engine, core.TheOperator, ref.Message); err != nil {
+		return item, err
+	}
+	if item.Message.User == c.Who.User && !admin { // a moderator does not learn who has reported them
+		return item, core.ErrForbidden
+	}
+	if feature.Clip(item.Message.Body, maxQuote) == record.Body {
+		record.Body = ""
+	}
+	item.Message.Thread = nil // its summary shows other messages
+	item.Room = ReportedRoom{room.ID, room.Name, room.Title, room.Private, room.Direct}
+	item.Reports = []Report{{ref.By, record.Reason, record.At, record.Body}}
+	return item, nil
+}
+
+// ReportedFile returns a file of a message that the caller may see in an open report, by its place. That
+// is how administrators open one of a private or direct room.
+func ReportedFile(e *core.Engine, who *core.Identity, message core.ID, place int) (core.Attachment, error) {
+	if e.Administers(who) != nil {
+		return core.Attachment{}, core.ErrNotFound
+	}
+	index, err := reportIndex.List(e.Store(), core.RecordOwner{})
+	for _, r := range index {
+		if r.Value.Message != message {
+			continue
+		}
+		item, err := reported(&feature.Call{Engine: e, Who: who}, r.Value, true)
+		if err != nil && !denied(err) {
+			return core.Attachment{}, err
+		}
+		if err == nil && place >= 0 && place < len(item.Message.Files) {
+			return item.Message.Files[place], nil
+		}
+	}
+	return core.Attachment{}, cmp.Or(err, error(core.ErrNotFound))
+}
+
+// Rows implements feature.Table.
+func (l *ReportList) Rows() [][]string {
+	names := map[core.ID]string{}
+	for _, u := range l.Users {
+		names[u.ID] = u.Username
+	}
+	rows := [][]string{{"MESSAGE", "REPORTED", "BY", "REASON", "ROOM", "AUTHOR", "BODY"}}
+	for _, item := range l.Items {
+		m := item.Message
+		for _, r := range item.Reports {
+			rows = append(rows, []string{m.ID.String(), timeText(r.At), names[r.By], r.Reason, item.Room.Name, names[m.User], cmp.Or(r.Body, m.Body)})
+		}
+	}
+	return rows
+}

@@ -1,0 +1,60 @@
+package notify
+
+import (
+	"sync"
+
+	"github.com/klatch-chat/klatch/internal/core"
+)
+
+// A listener is a user who has ever chosen the level "all": for a room, which then owns the record, or
+// as their default, and then the server does. The key is the user's ID. The rule reads the present
+// level, so the records stay. Removing one could overtake a change on another node.
+var listeners = core.RecordType[bool]{Name: "notify.listener"}
+
+func addListener(u *core.Update, room, user core.ID) error {
+	owner := core.RecordOwner{Room: room}
+	if _, found, err := listeners.Get(u, owner, user.String()); err != nil || found {
+		return err
+	}
+	return listeners.Set(u, owner, user.String(), true)
+}
+
+const maxCachedRooms = 1 << 16
+
+// listenerCache spares each post two scans of the store.
+type listenerCache struct {
+	store   core.Store
+	changed <-chan struct{}
+
+	mu    sync.Mutex
+	rooms map[core.ID][]core.ID
+}
+
+// of returns the listeners of a room or, for the zero ID, of the server. The result is shared.
+func (c *listenerCache) of(room core.ID) ([]core.ID, error) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	select {
+	case <-c.changed:
+		clear(c.rooms)
+	default:
+	}
+	users, cached := c.rooms[room]
+	if cached {
+		return users, nil
+	}
+	list, err := listeners.List(c.store, core.RecordOwner{Room: room})
+	if err != nil {
+		return nil, err
+	}
+	for _, r := range list {
+		if user, err := core.ParseID(r.Key); err == nil {
+			users = append(users, user)
+		}
+	}
+	if len(c.rooms) >= maxCachedRooms {
+		clear(c.rooms)
+	}
+	c.rooms[room] = users
+	return users, nil
+}

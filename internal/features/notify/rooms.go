@@ -1,0 +1,167 @@
+package notify
+
+import (
+	"context"
+	"errors"
+	"maps"
+	"slices"
+
+	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/internal/feature"
+)
+
+// A user's records about a room. The key is the room's ID, and a default value has no record.
+var (
+	levels  = core.RecordType[string]{Name: "notify.level"}
+	mutes   = core.RecordType[bool]{Name: "notify.muted"}
+	unreads = core.RecordType[core.ID]{Name: "notify.unread"}
+)
+
+// RoomPreferences is a user's preferences for one room.
+type RoomPreferences struct {
+	Room  core.ID `json:"room"`
+	Level string  `json:"level,omitempty" schema:"enum=all|mentions|nothing"` // absent: by the user's settings
+	Muted bool    `json:"muted,omitempty" schema:"const=true"`                // nothing notifies, and a badge counts only mentions
+	// ReadUpTo says that the user has marked what follows it as unread. Read markers only move forward.
+	ReadUpTo core.ID `json:"read_up_to,omitzero"`
+}
+
+// RoomPreferencesChange changes the fields that it has.
+type RoomPreferencesChange struct {
+	Level    *string `json:"level,omitempty" schema:"enum=all|mentions|nothing|default"`
+	Muted    *bool   `json:"muted,omitempty"`
+	ReadUpTo *string `json:"read_up_to,omitempty"` // an id; empty: no longer marked as unread
+}
+
+// RoomPreferencesChanged reports one field of the user's preferences for a room. If that field is
+// absent, it has its default.
+type RoomPreferencesChanged struct {
+	Type  string `json:"type"` // room_preferences_changed
+	Field string `json:"field" schema:"enum=level|muted|read_up_to"`
+	RoomPreferences
+}
+
+// Preferences is all of a user's preferences.
+type Preferences struct {
+	Notifications NotificationSettings `json:"notifications"`
+	Rooms         []RoomPreferences    `json:"rooms"` // those of the user's rooms that have any
+}
+
+// roomField is a field of RoomPreferences with its records.
+type roomField[T comparable] struct {
+	name    string
+	records core.RecordType[T]
+	in      func(*RoomPreferences) *T
+}
+
+var (
+	levelField  = roomField[string]{"level", levels, func(p *RoomPreferences) *string { return &p.Level }}
+	mutedField  = roomField[bool]{"muted", mutes, func(p *RoomPreferences) *bool { return &p.Muted }}
+	unreadField = roomField[core.ID]{"read_up_to", unreads, func(p *RoomPreferences) *core.ID { return &p.ReadUpTo }}
+)
+
+const roomNoticeType = "room_preferences_changed"
+
+func (f roomField[T]) notice(r core.Record[T], _ bool) *RoomPreferencesChanged {
+	room, err := core.ParseID(r.Key)
+	if err != nil {
+		return nil
+	}
+	n := &RoomPreferencesChanged{roomNoticeType, f.name, RoomPreferences{Room: room}}
+	*f.in(&n.RoomPreferences) = r.Value
+	return n
+}
+
+// change stores the field if value is not nil, and puts the result into p.
+func (f roomField[T]) change(u *core.Update, user core.ID, p *RoomPreferences, value *T) (err error) {
+	field, key := f.in(p), p.Room.String()
+	if *field, _, err = f.records.Get(u, ofUser(user), key); err != nil || value == nil || *value == *field {
+		return err
+	}
+	var zero T
+	if *field = *value; *value == zero {
+		return f.records.Remove(u, ofUser(user), key)
+	}
+	return f.records.Set(u, ofUser(user), key, *value)
+}
+
+// collect adds the field to the preferences of each room that has it.
+func (f roomField[T]) collect(s core.Store, user core.ID, rooms map[core.ID]RoomPreferences) error {
+	list, err := f.records.List(s, ofUser(user))
+	for _, r := range list {
+		if room, err := core.ParseID(r.Key); err == nil {
+			p := rooms[room]
+			p.Room, *f.in(&p) = room, r.Value
+			rooms[room] = p
+		}
+	}
+	return err
+}
+
+func preferences(_ context.Context, c *feature.Call, _ feature.None) (p Preferences, err error) {
+	s, user, rooms := c.Engine.Store(), c.Who.User, map[core.ID]RoomPreferences{}
+	p.Rooms = []RoomPreferences{}
+	p.Notifications, _, err = settings.Get(s, ofUser(user), "")
+	if err = errors.Join(err, levelField.collect(s, user, rooms), mutedField.collect(s, user, rooms), unreadField.collect(s, user, rooms)); err != nil {
+		return p, err
+	}
+	for _, room := range slices.SortedFunc(maps.Keys(rooms), core.ID.Compare) {
+		var role core.Role
+		if _, err = s.Room(room); err == nil {
+			role, err = s.Role(room, user)
+		}
+		if err != nil && !errors.Is(err, core.ErrNotFound) {
+			return p, err
+		}
+		if role != core.RoleNone { // the others apply again if the user returns
+			p.Rooms = append(p.Rooms, rooms[room])
+		}
+	}
+	return p, nil
+}
+
+func personalData(ctx context.Context, e *core.Engine, user core.ID) (any, error) {
+	return preferences(ctx, &feature.Call{Engine: e, Who: &core.Identity{User: user}}, feature.None{})
+}
+
+var errNoMember = &core.Error{Code: core.CodeForbidden, Message: "only members have preferences for a room: join it first"}
+
+func changeRoom(ctx context.Context, c *feature.Call, in RoomPreferencesChange) (RoomPreferences, error) {
+	p, user := RoomPreferences{Room: c.Room}, c.Who.User
+	if _, err := c.Engine.Authorize(c.Who, c.Room, core.RightRead); err != nil {
+		return p, err
+	}
+	level, readUpTo, err := in.parse()
+	if err != nil {
+		return p, err
+	}
+	err = c.Update(ctx, func(u *core.Update) error {
+		role, err := u.Role(c.Room, user)
+		if err == nil && role == core.RoleNone {
+			err = errNoMember
+		}
+		if err == nil && level != nil && *level == levelAll {
+			err = addListener(u, c.Room, user)
+		}
+		if err != nil {
+			return err
+		}
+		return errors.Join(levelField.change(u, user, &p, level), mutedField.change(u, user, &p, in.Muted), unreadField.change(u, user, &p, readUpTo))
+	})
+	return p, err
+}
+
+// parse returns the values to store; nil: no change.
+func (in *RoomPreferencesChange) parse() (level *string, readUpTo *core.ID, err error) {
+	if level = in.Level; level != nil && *level == "default" {
+		level = new("")
+	} else if level != nil && !slices.Contains(allLevels, *level) {
+		return nil, nil, feature.Invalid("level", "unknown", "level must be all, mentions, nothing or default")
+	}
+	if in.ReadUpTo != nil {
+		if readUpTo = new(core.ID); readUpTo.UnmarshalText([]byte(*in.ReadUpTo)) != nil {
+			return nil, nil, feature.Invalid("read_up_to", "malformed", "read_up_to must be the id of a message, or empty")
+		}
+	}
+	return level, readUpTo, nil
+}

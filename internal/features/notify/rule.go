@@ -1,0 +1,267 @@
+package notify
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"time"
+
+	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/internal/feature"
+)
+
+// activeAt is when a user last reported activity.
+var activeAt = core.RecordType[core.Time]{Name: "notify.active" + core.RecordMaximum}
+
+func reportActive(ctx context.Context, c *feature.Call, none feature.None) (feature.None, error) {
+	return none, c.Update(ctx, func(u *core.Update) error { return activeAt.Set(u, ofUser(c.Who.User), "", u.Now()) })
+}
+
+// Kinds lists the kinds of events that NewsOf accepts.
+var Kinds = []core.Kind{core.KindPosted, core.KindEdited}
+
+// News is a message that may notify.
+type News struct {
+	Room, Message core.ID
+	At            core.Time // when it was posted, or its stream ended
+
+	Thread     core.ID // the root, if it is a reply
+	ThreadOnly bool
+
+	stream *streamEnd // nil unless it is the end of a stream
+}
+
+// streamEnd has the users whose marker had passed a streamed message when it ended. They have not read
+// its whole text, so for them the message counts from the event that ended it.
+type streamEnd struct {
+	event   core.ID
+	readers map[core.ID]bool
+}
+
+// Reason is why a user is notified. The empty one means that they are not.
+type Reason string
+
+// The reasons. A user has the first that applies.
+const (
+	Mention Reason = "mention"
+	Reply   Reason = "reply"   // in a thread that they follow
+	Direct  Reason = "direct"  // any message of a direct room
+	Message Reason = "message" // any message of a room with the level "all"
+)
+
+// Rule decides who is notified. It is safe for concurrent use.
+type Rule struct {
+	engine    *core.Engine
+	delay     time.Duration
+	listeners listenerCache
+	stop      func()
+}
+
+// NewRule returns the rule of an engine. delay is how long a message waits for its readers.
+func NewRule(e *core.Engine, delay time.Duration) *Rule {
+	r := &Rule{engine: e, delay: delay, listeners: listenerCache{store: e.Store(), rooms: map[core.ID][]core.ID{}}}
+	r.listeners.changed, r.stop = listeners.Watch(e)
+	return r
+}
+
+// Close releases the rule.
+func (r *Rule) Close() error {
+	r.stop()
+	return nil
+}
+
+// Delay returns how long a message waits for its readers.
+func (r *Rule) Delay() time.Duration { return r.delay }
+
+// Wait returns how long it is until Decide may be called. A node whose clock is ahead adds nothing.
+func (r *Rule) Wait(n News) time.Duration {
+	return min(r.delay, time.Until(n.At.Std().Add(r.delay)))
+}
+
+// Audience has at least the users whom news notifies.
+type Audience struct {
+	Users []core.ID // in order
+
+	named, inThread []core.ID
+	everyone        bool
+}
+
+// Rank says how likely news is to notify a user, without reading anything about them.
+type Rank int
+
+// The ranks, least likely first.
+const (
+	member Rank = iota
+	inThread
+	withEveryone
+	Named
+)
+
+// Rank returns the rank of one of the users.
+func (a *Audience) Rank(user core.ID) Rank {
+	_, found := slices.BinarySearchFunc(a.inThread, user, core.ID.Compare)
+	switch {
+	case slices.Contains(a.named, user):
+		return Named
+	case a.everyone:
+		return withEveryone
+	case found:
+		return inThread
+	}
+	return member
+}
+
+// Candidates returns the news of an event, and its audience.
+func (r *Rule) Candidates(ev *core.Event) (n News, a Audience, err error) {
+	n = News{Room: ev.Room, Message: ev.ID(), At: ev.Stamp.Time()}
+	var m core.Message
+	switch p := ev.Payload.(type) {
+	case *core.Posted:
+		if p.Stream {
+			return n, Audience{}, nil
+		}
+		m = core.Message{User: ev.User, ReplyTo: p.ReplyTo, ThreadOnly: p.ThreadOnly, Mentions: p.Mentions, Everyone: p.Everyone}
+	case *core.Edited:
+		if n.Message = p.Message; p.End == "" {
+			return n, Audience{}, nil
+		}
+		m, err = r.engine.Store().Message(n.Room, n.Message, core.ID{})
+	default:
+		return n, Audience{}, nil
+	}
+	if n.Thread, n.ThreadOnly = m.ReplyTo, m.ThreadOnly; err == nil {
+		a, err = r.audience(n.Room, &m)
+	}
+	if errors.Is(err, core.ErrNotFound) {
+		return n, Audience{}, nil // deleted since
+	}
+	slices.SortFunc(a.Users, core.ID.Compare)
+	a.Users = slices.DeleteFunc(slices.Compact(a.Users), func(id core.ID) bool { return id == m.User || id.IsZero() })
+	if err == nil && ev.Kind == core.KindEdited {
+		n.stream, err = r.endOf(ev, &m, a.Users)
+	}
+	return n, a, err
+}
+
+// endOf reads the markers when the end is handled. If that is late, it may notify a user who has read
+// the whole text, but never misses one who has not.
+func (r *Rule) endOf(ev *core.Event, m *core.Message, users []core.ID) (*streamEnd, error) {
+	end := &streamEnd{ev.ID(), map[core.ID]bool{}}
+	room, err := r.engine.Store().Room(ev.Room)
+	for i := 0; err == nil && i < len(users); i++ {
+		var c core.Concern
+		if c, err = r.engine.ConcernOf(users[i], room, m); !c.Unread {
+			end.readers[users[i]] = true
+		}
+	}
+	if errors.Is(err, core.ErrNotFound) {
+		err = nil // Load finds that the room is deleted
+	}
+	return end, err
+}
+
+func (r *Rule) audience(id core.ID, m *core.Message) (a Audience, err error) {
+	store := r.engine.Store()
+	room, err1 := store.Room(id)
+	ofRoom, err2 := r.listeners.of(id)
+	ofServer, err3 := r.listeners.of(core.ID{})
+	if !m.ReplyTo.IsZero() {
+		a.inThread, err = store.ThreadUsers(id, m.ReplyTo)
+	}
+	if err = errors.Join(err, err1, err2, err3); err != nil {
+		return a, err
+	}
+	if a.named, a.everyone = m.Mentions, m.Everyone; m.ThreadOnly {
+		ofRoom, ofServer = nil, nil
+	}
+	if m.Everyone || room.Direct || len(ofRoom)+len(ofServer) > room.Members {
+		a.Users, err = members(store, id)
+	} else {
+		a.Users = slices.Concat(m.Mentions, ofRoom, ofServer, a.inThread)
+	}
+	return a, err
+}
+
+func members(store core.Store, room core.ID) (users []core.ID, err error) {
+	const pageSize = 200
+	for after := (core.ID{}); ; after = users[len(users)-1] {
+		page, err := store.Members(room, after, pageSize)
+		for _, m := range page {
+			users = append(users, m.ID)
+		}
+		if err != nil || len(page) < pageSize {
+			return users, err
+		}
+	}
+}
+
+// Subject is news as it is now.
+type Subject struct {
+	News
+	InRoom  core.Room
+	Content core.Message
+}
+
+// Load reads the present state of news. It returns nil if the message or its room has been deleted.
+func (r *Rule) Load(n News) (*Subject, error) {
+	s, store := &Subject{News: n}, r.engine.Store()
+	var err error
+	if s.InRoom, err = store.Room(n.Room); err == nil {
+		s.Content, err = store.Message(n.Room, n.Message, core.ID{})
+	}
+	if errors.Is(err, core.ErrNotFound) || err == nil && s.Content.Deleted {
+		return nil, nil
+	}
+	return s, err
+}
+
+// Decide returns why a user is notified now, if they are.
+func (r *Rule) Decide(s *Subject, user core.ID) (Reason, error) {
+	m := s.Content
+	if s.stream != nil && s.stream.readers[user] {
+		m.ID = s.stream.event
+	}
+	c, err := r.engine.ConcernOf(user, s.InRoom, &m)
+	if err != nil || !c.Unread {
+		return "", err
+	}
+	level, err := r.levelNow(s, user)
+	switch {
+	case err != nil || level == levelNothing:
+		return "", err
+	case c.Mentioned:
+		return Mention, nil
+	case c.Following:
+		return Reply, nil
+	case level != levelAll || s.ThreadOnly || !s.Thread.IsZero() && isAside(&s.Content):
+		return "", nil
+	case s.InRoom.Direct:
+		return Direct, nil
+	}
+	return Message, nil
+}
+
+// isAside reports whether an earlier client has marked a reply for its thread.
+func isAside(m *core.Message) bool {
+	return (&core.Posted{ReplyTo: m.ReplyTo, Data: string(m.Data)}).Aside()
+}
+
+// levelNow returns a user's level for a room, or "nothing" if they are not to be disturbed.
+func (r *Rule) levelNow(s *Subject, user core.ID) (string, error) {
+	store, owner, key := r.engine.Store(), ofUser(user), s.Room.String()
+	all, _, err1 := settings.Get(store, owner, "")
+	level, _, err2 := levels.Get(store, owner, key)
+	muted, _, err3 := mutes.Get(store, owner, key)
+	active, _, err4 := activeAt.Get(store, owner, "")
+	switch err := errors.Join(err1, err2, err3, err4); {
+	case err != nil || muted || active > s.At || all.QuietHours.covers(time.Now()):
+		return levelNothing, err
+	case level != "":
+		return level, nil
+	case s.InRoom.Direct && all.Level != levelNothing:
+		return levelAll, nil
+	case all.Level != "":
+		return all.Level, nil
+	}
+	return levelMentions, nil
+}

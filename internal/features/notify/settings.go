@@ -1,0 +1,129 @@
+package notify
+
+import (
+	"context"
+	"fmt"
+	"reflect"
+	"regexp"
+	"slices"
+	"sync"
+	"time"
+	_ "time/tzdata"
+
+	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/internal/feature"
+)
+
+// The levels: which messages of a room notify.
+const (
+	levelAll      = "all"
+	levelMentions = "mentions"
+	levelNothing  = "nothing"
+)
+
+var allLevels = []string{levelAll, levelMentions, levelNothing}
+
+// NotificationSettings is a user's settings for all rooms.
+type NotificationSettings struct {
+	// Level applies to rooms without a level of their own; absent: mentions. Direct rooms have all,
+	// unless this is nothing.
+	Level      string      `json:"level,omitempty" schema:"enum=all|mentions|nothing"`
+	QuietHours *QuietHours `json:"quiet_hours,omitempty"`
+}
+
+// QuietHours is the time of each day in which nothing notifies. It may span midnight.
+type QuietHours struct {
+	From     string `json:"from"`      // such as 22:00
+	To       string `json:"to"`        // such as 07:00, which is no longer quiet
+	TimeZone string `json:"time_zone"` // such as Europe/Berlin
+}
+
+// NotificationSettingsChanged has the user's new settings.
+type NotificationSettingsChanged struct {
+	Type     string               `json:"type"` // notification_settings_changed
+	Settings NotificationSettings `json:"settings"`
+}
+
+var settings = core.RecordType[NotificationSettings]{Name: "notify.settings"}
+
+func ofUser(id core.ID) core.RecordOwner { return core.RecordOwner{User: id} }
+
+const settingsNoticeType = "notification_settings_changed"
+
+func settingsNotice(r core.Record[NotificationSettings], _ bool) *NotificationSettingsChanged {
+	return &NotificationSettingsChanged{settingsNoticeType, r.Value}
+}
+
+func setSettings(ctx context.Context, c *feature.Call, in NotificationSettings) (NotificationSettings, error) {
+	if in.Level != "" && !slices.Contains(allLevels, in.Level) {
+		return in, feature.Invalid("level", "unknown", "level must be all, mentions or nothing")
+	}
+	if err := in.QuietHours.check(); err != nil {
+		return in, err
+	}
+	return in, c.Update(ctx, func(u *core.Update) error {
+		old, _, err := settings.Get(u, ofUser(c.Who.User), "")
+		if err != nil || reflect.DeepEqual(old, in) {
+			return err
+		}
+		if in.Level == levelAll {
+			if err := addListener(u, core.ID{}, c.Who.User); err != nil {
+				return err
+			}
+		}
+		return settings.Set(u, ofUser(c.Who.User), "", in)
+	})
+}
+
+var timeOfDay = regexp.MustCompile(`^([01]\d|2[0-3]):[0-5]\d$`)
+
+func (q *QuietHours) check() error {
+	switch {
+	case q == nil:
+		return nil
+	case !timeOfDay.MatchString(q.From) || !timeOfDay.MatchString(q.To):
+		return feature.Invalid("quiet_hours", "malformed", "from and to must be times of day such as 22:00 and 07:00")
+	case q.From == q.To:
+		return feature.Invalid("quiet_hours", "malformed", "from and to are the same: for no notifications at all, set level to nothing")
+	case zone(q.TimeZone) == nil:
+		return feature.Invalid("quiet_hours", "unknown", fmt.Sprintf("%.60q is not a time zone: write one like Europe/Berlin", q.TimeZone))
+	}
+	return nil
+}
+
+// covers reports whether an instant is quiet. A zone that only another node knows counts as UTC.
+func (q *QuietHours) covers(t time.Time) bool {
+	if q == nil {
+		return false
+	}
+	t = t.UTC()
+	if z := zone(q.TimeZone); z != nil {
+		t = t.In(z)
+	}
+	now := t.Format("15:04")
+	if q.From < q.To {
+		return q.From <= now && now < q.To
+	}
+	return q.From <= now || now < q.To
+}
+
+var (
+	zoneName = regexp.MustCompile(`^[A-Z][\w+-]{0,30}(/[\w+-]{1,30}){0,2}$`)
+	zones    sync.Map // *time.Location by name, because loading one reads a file
+)
+
+// zone returns nil for a name that is no zone.
+func zone(name string) *time.Location {
+	if z, ok := zones.Load(name); ok {
+		return z.(*time.Location)
+	}
+	if !zoneName.MatchString(name) || name == "Local" {
+		return nil
+	}
+	z, err := time.LoadLocation(name)
+	if err != nil {
+		return nil
+	}
+	zones.Store(name, z)
+	return z
+}

@@ -1,0 +1,191 @@
+// Package pins lets a room keep a short list of its important messages.
+//
+// A pin is a record of its message. So it ends when the message or the room is deleted, and moves
+// with the message into a restored room. Moderators pin and unpin; in a direct room, which has
+// none, every member does. Everybody who may read the room sees its pins.
+package pins
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/internal/feature"
+)
+
+// Limit is the most pins of a room.
+const Limit = 50
+
+var records = core.RecordType[record]{Name: "message.pin", Limit: Limit}
+
+type record struct {
+	By core.ID   `json:"by,omitzero"`
+	At core.Time `json:"at"`
+}
+
+// Feature is the feature.
+var Feature = feature.Feature{
+	Name: "pin", Summary: "pinned messages: list, add or remove them",
+	Operations: []feature.Operation{{
+		ID: "listPins", Summary: "List a room's pinned messages, last pinned first; all of them, unless limit or after asks for a page",
+		Method: "GET", Path: "/rooms/{room}/pins", Paged: true, Frame: "pins", Command: "list",
+		Handler: feature.Handle(list),
+	}, {
+		ID: "pinMessage", Summary: "Pin a message",
+		Method: "PUT", Path: "/rooms/{room}/messages/{id}/pin", Frame: "pin", Command: "add",
+		Errors: []core.Code{core.CodeConflict}, Handler: feature.Handle(pin),
+	}, {
+		ID: "unpinMessage", Summary: "Unpin a message",
+		Method: "DELETE", Path: "/rooms/{room}/messages/{id}/pin", Frame: "unpin", Command: "remove",
+		Errors: []core.Code{core.CodeConflict}, Handler: feature.Handle(unpin),
+	}},
+	Notices: []feature.Notice{
+		feature.Notify(noticeType, "A message was pinned or unpinned. Deleting a message unpins it without this notice", records, notice),
+	},
+}
+
+// Pin is a pinned message.
+type Pin struct {
+	Message core.Message `json:"message"`
+	// By is the user who pinned it; absent for the operator.
+	By core.ID `json:"by,omitzero"`
+	// At is when it was pinned.
+	At core.Time `json:"at"`
+}
+
+// PinList is the pins of a room, or a page of them.
+type PinList struct {
+	Items []Pin `json:"items"`
+	// Users are the authors of the messages, and the users who pinned them.
+	Users []core.User `json:"users"`
+	// Next is the cursor of the next page, to pass as after; absent at the end.
+	Next string `json:"next,omitempty"`
+}
+
+const noticeType = "pin_changed"
+
+// PinChanged says whether a message is pinned now.
+type PinChanged struct {
+	Type   string  `json:"type"` // pin_changed
+	Room   core.ID `json:"room"`
+	ID     core.ID `json:"id"`
+	Pinned bool    `json:"pinned"`
+	// By is the user who pinned it; absent for the operator, and if it is not pinned.
+	By core.ID `json:"by,omitzero"`
+}
+
+func notice(r core.Record[record], found bool) *PinChanged {
+	return &PinChanged{Type: noticeType, Room: r.Owner.Room, ID: r.Owner.Message, Pinned: found, By: r.Value.By}
+}
+
+// Authorize checks that the caller may change the pins of the room.
+func Authorize(c *feature.Call) error {
+	room, err := c.Engine.Authorize(c.Who, c.Room, core.RightRead)
+	if err != nil {
+		return err
+	}
+	right := core.RightModerate
+	if room.Direct {
+		right = core.RightPost
+	}
+	_, err = c.Engine.Authorize(c.Who, c.Room, right)
+	return err
+}
+
+var errFull = &core.Error{Code: core.CodeConflict, Message: fmt.Sprintf("a room may have %d pinned messages: unpin one first", Limit)}
+
+func pin(ctx context.Context, c *feature.Call, none feature.None) (feature.None, error) {
+	if err := Authorize(c); err != nil {
+		return none, err
+	}
+	message := core.RecordOwner{Room: c.Room, Message: c.Message}
+	err := c.Update(ctx, func(u *core.Update) error {
+		if _, pinned, err := records.Get(u, message, ""); err != nil || pinned {
+			return err
+		}
+		return records.Set(u, message, "", record{By: c.Who.User, At: u.Now()})
+	})
+	if errors.Is(err, core.ErrRecordLimit) {
+		err = errFull
+	}
+	return none, err
+}
+
+func unpin(ctx context.Context, c *feature.Call, none feature.None) (feature.None, error) {
+	if err := Authorize(c); err != nil {
+		return none, err
+	}
+	return none, c.Update(ctx, func(u *core.Update) error {
+		if _, err := u.Message(c.Room, c.Message, core.ID{}); err != nil {
+			return err
+		}
+		return records.Remove(u, core.RecordOwner{Room: c.Room, Message: c.Message}, "")
+	})
+}
+
+func list(_ context.Context, c *feature.Call, _ feature.None) (PinList, error) {
+	l, store := PinList{Items: []Pin{}, Users: []core.User{}}, c.Engine.Store()
+	if _, err := c.Engine.Authorize(c.Who, c.Room, core.RightRead); err != nil {
+		return l, err
+	}
+	pins, err := records.List(store, core.RecordOwner{Room: c.Room})
+	if err != nil {
+		return l, err
+	}
+	for _, p := range pins {
+		m, err := store.Message(c.Room, p.Owner.Message, c.Who.User)
+		if errors.Is(err, core.ErrNotFound) || m.Deleted {
+			continue // still on its way from another node, or deleted a moment ago
+		}
+		if err != nil {
+			return l, err
+		}
+		l.Items = append(l.Items, Pin{m, p.Value.By, p.Value.At})
+	}
+	slices.SortFunc(l.Items, lastFirst)
+	if err := l.cut(c); err != nil {
+		return l, err
+	}
+	var users []core.ID
+	for _, p := range l.Items {
+		users = append(users, p.Message.User, p.By)
+	}
+	slices.SortFunc(users, core.ID.Compare)
+	shown, err := c.Engine.UsersIn(c.Who, c.Room, slices.Compact(users))
+	l.Users = append(l.Users, shown...)
+	return l, err
+}
+
+// In returns the pinned messages of a room.
+func In(from core.Reader, room core.ID) (map[core.ID]bool, error) {
+	list, err := records.List(from, core.RecordOwner{Room: room})
+	pinned := map[core.ID]bool{}
+	for _, p := range list {
+		pinned[p.Owner.Message] = true
+	}
+	return pinned, err
+}
+
+// Imported returns the payload that pins an imported message, as of its own time.
+func Imported(message core.ID) (*core.RecordSet, error) {
+	value, err := json.Marshal(record{At: message.Time()})
+	return &core.RecordSet{Type: records.Name, Message: message, Value: string(value)}, err
+}
+
+// Rows implements feature.Table.
+func (l *PinList) Rows() [][]string {
+	names := map[core.ID]string{}
+	for _, u := range l.Users {
+		names[u.ID] = u.Username
+	}
+	rows := [][]string{{"MESSAGE", "PINNED", "BY", "AUTHOR", "BODY"}}
+	for _, p := range l.Items {
+		m := p.Message
+		rows = append(rows, []string{m.ID.String(), p.At.Std().UTC().Format(time.RFC3339), names[p.By], names[m.User], m.Body})
+	}
+	return rows
+}

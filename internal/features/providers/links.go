@@ -1,0 +1,251 @@
+package providers
+
+import (
+	"context"
+	"errors"
+	"time"
+
+	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/internal/features/accounts"
+)
+
+// An identity is a provider's issuer and subject. It opens at most one account, and an account has at
+// most one identity.
+//
+// The account's own record, ProviderLink, decides. Two ways lead to the accounts worth asking:
+//   - An account that a sign-in creates has an ID derived from the identity, so that two nodes create
+//     the same one. Without a record it belongs to that identity: earlier versions stored none. If it
+//     was linked elsewhere since, the identity's next account has an ID derived from that one's.
+//   - providerIndex finds every other account. Its entries are never removed: a stale one leads to an
+//     account whose record disagrees.
+//
+// A deleted account keeps its person out with a hash of the subject, which may be an e-mail address.
+//
+// Nodes without contact may link one identity to two accounts. The later entry of the index wins.
+var (
+	providerIndex = core.RecordType[core.ID]{Name: "provider.index"} // of the server, by FirstAccountOf
+)
+
+func checkIdentity(issuer, subject string) error {
+	return core.FirstError(core.CheckText("issuer", issuer, 1, core.MaxSubject), core.CheckText("subject", subject, 1, core.MaxSubject))
+}
+
+// accountOf returns the account that an identity opens, also by a former issuer. If there is none, user
+// is the ID to create it with. A deleted account counts only if there is no other: it keeps its person out.
+func accountOf(in interface {
+	core.Reader
+	core.AccountStates
+}, issuer, subject string) (user core.ID, exists bool, err error) {
+	issuers, err := issuerAndFormer(in, issuer)
+	if err != nil {
+		return user, false, err
+	}
+	for i, issuer := range issuers {
+		id, found, err := linkedAccount(in, accounts.ProviderLink{Issuer: issuer, Subject: subject})
+		if err != nil {
+			return id, false, err
+		}
+		if found {
+			if st, err := in.Standing(id); err != nil || !st.Deleted {
+				return id, true, err
+			}
+		}
+		if found || i == 0 {
+			user, exists = id, found
+		}
+	}
+	return user, exists, nil
+}
+
+// linkedAccount is accountOf for one issuer.
+func linkedAccount(in core.Reader, identity accounts.ProviderLink) (user core.ID, exists bool, err error) {
+	first := accounts.FirstAccountOf(identity.Issuer, identity.Subject)
+	user, found, err := providerIndex.GetOf(in, core.ID{}, first.String())
+	if err != nil {
+		return user, false, err
+	}
+	if found {
+		if link, _, err := accounts.ProviderLinks.GetOf(in, user, ""); err != nil || accounts.Matches(link, identity) {
+			return user, true, err
+		}
+	}
+	for user = first; ; user = core.DerivedID("user after", user.String()) {
+		if _, err := in.User(user); errors.Is(err, core.ErrNotFound) {
+			return user, false, nil
+		} else if err != nil {
+			return user, false, err
+		}
+		if link, found, err := accounts.ProviderLinks.GetOf(in, user, ""); err != nil || !found || accounts.Matches(link, identity) {
+			return user, true, err
+		}
+	}
+}
+
+// link makes an identity open an account. It writes only what differs.
+func link(b *core.Batch, user core.ID, issuer, subject string) error {
+	identity, first := accounts.ProviderLink{Issuer: issuer, Subject: subject}, accounts.FirstAccountOf(issuer, subject)
+	had, _, err := accounts.ProviderLinks.GetOf(b.Tx, user, "")
+	if err == nil && had != identity {
+		err = accounts.ProviderLinks.SetIn(b, core.OfUser(user), "", identity)
+	}
+	if err != nil {
+		return err
+	}
+	indexed, found, err := providerIndex.GetOf(b.Tx, core.ID{}, first.String())
+	if err != nil || indexed == user || !found && user == first {
+		return err
+	}
+	return providerIndex.SetIn(b, core.OfServer, first.String(), user)
+}
+
+// ErrIdentityTaken is the cause of the conflict when an identity opens another account already.
+var ErrIdentityTaken = errors.New("the identity opens another account")
+
+// mayLink refuses to link an identity that opens another account, or an account that is not a person's.
+func mayLink(b *core.Batch, user core.ID, issuer, subject string) error {
+	u, err1 := b.Tx.User(user)
+	st, err2 := b.Tx.Standing(user)
+	holder, taken, err3 := accountOf(b.Tx, issuer, subject)
+	switch err := core.FirstError(err1, err2, err3); {
+	case err != nil:
+		return err
+	case st.Deleted:
+		return core.ErrDeleted
+	case u.Bot:
+		return &core.Error{Code: core.CodeConflict, Message: "a bot cannot sign in at a provider"}
+	case !taken || holder == user:
+		return nil
+	}
+	if st, err := b.Tx.Standing(holder); err != nil || st.Deleted {
+		return err
+	}
+	return &core.Error{Code: core.CodeConflict, Message: "this identity opens the account " + holder.String() + ": unlink or delete that one first", Err: ErrIdentityTaken}
+}
+
+// unlink stores the zero link, because an account without a record may belong to the identity that its
+// ID is derived from. The provider can then neither withdraw a role nor end a session, so both happen
+// now, except for the caller's own session.
+func unlink(e *core.Engine, b *core.Batch, who *core.Identity, user core.ID) error {
+	if err := withdrawProvidedAdmin(b, who, user); err != nil {
+		return err
+	}
+	if err := accounts.ProviderLinks.SetIn(b, core.OfUser(user), "", accounts.ProviderLink{}); err != nil {
+		return err
+	}
+	if err := providerGuest.RemoveIn(b, core.OfUser(user), ""); err != nil {
+		return err
+	}
+	return endProvidedSignIns(e, b, user, who.Token)
+}
+
+// OwnProviderLink is how the caller can sign in.
+type OwnProviderLink struct {
+	Linked   bool `json:"linked"`   // an identity at the provider opens the account
+	Password bool `json:"password"` // the account has a password, which linking and unlinking need
+}
+
+// MyProviderLink returns how the caller can sign in.
+func MyProviderLink(e *core.Engine, who *core.Identity) (OwnProviderLink, error) {
+	link, _, err1 := accounts.ProviderLinks.GetOf(e.Store(), who.User, "")
+	phc, _, err2 := e.Store().Credentials(who.User)
+	return OwnProviderLink{Linked: link.Issuer != "", Password: phc != ""}, core.FirstError(err1, err2)
+}
+
+// provesPassword checks the caller's password, and returns its version. A stolen session must not
+// become a permanent way in, and people who unlink must have another way in.
+func provesPassword(e *core.Engine, who *core.Identity, password string) (checked core.ID, err error) {
+	phc, checked, err := e.Store().Credentials(who.User)
+	switch {
+	case err != nil:
+	case phc == "" || who.Token.IsZero():
+		err = &core.Error{Code: core.CodeConflict, Message: "this needs a sign-in to an account with a password: ask an administrator for a link to set one"}
+	case len(password) > core.MaxPasswordLen || !e.Passwords().Check(password, phc):
+		err = accounts.ErrCurrentPassword
+	}
+	return checked, err
+}
+
+const (
+	useProviderLink core.TokenUse = "provider-link" // its claim By is the session that asked for it
+
+	linkTicketLifetime = 10 * time.Minute
+)
+
+// ProviderLinkTicket returns the ticket that LinkProvided needs. It is valid only together with the
+// caller's session, so nobody can make another person's browser complete it.
+func ProviderLinkTicket(e *core.Engine, who *core.Identity, password string) (string, error) {
+	if _, err := provesPassword(e, who, password); err != nil {
+		return "", err
+	}
+	return e.SignToken(core.Claims{ID: e.TokenID(), Use: useProviderLink, User: who.User, By: who.Token, Expires: e.Now().Add(linkTicketLifetime).UTC()}), nil
+}
+
+// LinkProvided makes the identity of p open the caller's account, in place of any other. The error is a
+// *NotAdmittedError if p has a Refusal, and matches ErrIdentityTaken if p has another account.
+func LinkProvided(ctx context.Context, e *core.Engine, who *core.Identity, ticket string, p ProvidedUser) (core.Receipt, error) {
+	c, err := e.AwaitToken(ctx, ticket, useProviderLink)
+	if err != nil || c.User != who.User || c.By != who.Token {
+		return core.Receipt{}, &core.Error{Code: core.CodeForbidden, Message: "another session began to link the provider, or more than ten minutes ago", Err: err}
+	}
+	if err := checkIdentity(p.Issuer, p.Subject); err != nil {
+		return core.Receipt{}, err
+	}
+	if p.Refusal != "" {
+		return core.Receipt{}, &NotAdmittedError{Reason: p.Refusal}
+	}
+	return e.Write(ctx, func(b *core.Batch) error {
+		return relink(e, b, who, who.User, accounts.ProviderLink{Issuer: p.Issuer, Subject: p.Subject})
+	})
+}
+
+// relink links an account. If that replaces another identity, the sessions of that one end.
+func relink(e *core.Engine, b *core.Batch, who *core.Identity, user core.ID, to accounts.ProviderLink) error {
+	holder, _, err := accountOf(b.Tx, to.Issuer, to.Subject)
+	if err := core.FirstError(err, mayLink(b, user, to.Issuer, to.Subject)); err != nil {
+		return err
+	}
+	if err := link(b, user, to.Issuer, to.Subject); err != nil || holder == user {
+		return err
+	}
+	return endProvidedSignIns(e, b, user, who.Token)
+}
+
+// UnlinkMe removes the caller's link. It needs their password, which is then their only way in.
+func UnlinkMe(ctx context.Context, e *core.Engine, who *core.Identity, password string) (core.Receipt, error) {
+	checked, err := provesPassword(e, who, password)
+	if err != nil {
+		return core.Receipt{}, err
+	}
+	return e.Write(ctx, func(b *core.Batch) error {
+		if err := accounts.PasswordIs(b, who.User, checked); err != nil {
+			return err
+		}
+		return unlink(e, b, who, who.User)
+	})
+}
+
+// ProviderLinkOf returns the identity that opens an account.
+func ProviderLinkOf(e *core.Engine, who *core.Identity, user core.ID) (accounts.ProviderLink, error) {
+	if err := accounts.ManagesUser(e, who, user); err != nil {
+		return accounts.ProviderLink{}, err
+	}
+	link, _, err := accounts.ProviderLinks.GetOf(e.Store(), user, "")
+	return link, err
+}
+
+// LinkAccount makes an identity open an account, in place of any other.
+func LinkAccount(ctx context.Context, e *core.Engine, who *core.Identity, user core.ID, to accounts.ProviderLink) (core.Receipt, error) {
+	if err := core.FirstError(accounts.ManagesUser(e, who, user), checkIdentity(to.Issuer, to.Subject)); err != nil {
+		return core.Receipt{}, err
+	}
+	return e.Manage(ctx, who, core.WriteOverhead, func(b *core.Batch) error { return relink(e, b, who, user, to) })
+}
+
+// UnlinkAccount removes an account's link, also of a deleted one. The identity gets a new account at
+// its next sign-in.
+func UnlinkAccount(ctx context.Context, e *core.Engine, who *core.Identity, user core.ID) (core.Receipt, error) {
+	if err := accounts.ManagesUser(e, who, user); err != nil {
+		return core.Receipt{}, err
+	}
+	return e.Manage(ctx, who, core.WriteOverhead, func(b *core.Batch) error { return unlink(e, b, who, user) })
+}

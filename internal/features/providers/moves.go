@@ -1,0 +1,81 @@
+package providers
+
+import (
+	"context"
+	"encoding/json"
+	"slices"
+
+	"github.com/klatch-chat/klatch/internal/core"
+)
+
+// ProviderMove says that a provider has a new issuer and the same subjects. An identity of the new
+// issuer then opens the account of the same subject at the old one, and that sign-in relinks it.
+//
+// A move rewrites no account. It could not: earlier versions stored no subject, only an ID derived
+// from it. So it is one small write for any number of users.
+type ProviderMove struct {
+	From string `json:"from" schema:"minLength=1,maxLength=255"` // the old issuer
+	To   string `json:"to" schema:"minLength=1,maxLength=255"`   // the new issuer
+}
+
+var providerMoves = core.RecordType[[]ProviderMove]{Name: "provider.moves"} // of the server
+
+// issuerAndFormer returns an issuer, then all that have moved to it, the nearest first.
+func issuerAndFormer(in core.Reader, issuer string) ([]string, error) {
+	moves, _, err := providerMoves.GetOf(in, core.ID{}, "")
+	issuers := []string{issuer}
+	for i := 0; i < len(issuers); i++ {
+		for _, m := range moves {
+			if m.To == issuers[i] && !slices.Contains(issuers, m.From) {
+				issuers = append(issuers, m.From)
+			}
+		}
+	}
+	return issuers, err
+}
+
+// ProviderMoves lists the moves, oldest first.
+func ProviderMoves(e *core.Engine, who *core.Identity) ([]ProviderMove, error) {
+	if err := e.Administers(who); err != nil {
+		return nil, err
+	}
+	moves, _, err := providerMoves.GetOf(e.Store(), core.ID{}, "")
+	return moves, err
+}
+
+// MoveProvider adds a move. It replaces an earlier one with the same From.
+func MoveProvider(ctx context.Context, e *core.Engine, who *core.Identity, m ProviderMove) (core.Receipt, error) {
+	if err := core.FirstError(e.Administers(who), core.CheckText("from", m.From, 1, core.MaxSubject), core.CheckText("to", m.To, 1, core.MaxSubject)); err != nil {
+		return core.Receipt{}, err
+	}
+	if m.From == m.To {
+		return core.Receipt{}, core.InvalidField("to", "malformed", "the two issuers are the same")
+	}
+	return e.Manage(ctx, who, core.WriteOverhead, func(b *core.Batch) error {
+		moves, _, err := providerMoves.GetOf(b.Tx, core.ID{}, "")
+		if err != nil {
+			return err
+		}
+		moves = append(slices.DeleteFunc(moves, func(old ProviderMove) bool { return old.From == m.From }), m)
+		if text, err := json.Marshal(moves); err != nil || len(text) > core.MaxRecordValue {
+			return core.FirstError(err, &core.Error{Code: core.CodeConflict, Message: "there are too many moves: remove an old one first"})
+		}
+		return providerMoves.SetIn(b, core.OfServer, "", moves)
+	})
+}
+
+// RemoveProviderMove removes the move from an issuer. Accounts that have signed in since keep their
+// new link.
+func RemoveProviderMove(ctx context.Context, e *core.Engine, who *core.Identity, from string) (core.Receipt, error) {
+	if err := core.FirstError(e.Administers(who), core.CheckText("from", from, 1, core.MaxSubject)); err != nil {
+		return core.Receipt{}, err
+	}
+	return e.Manage(ctx, who, core.WriteOverhead, func(b *core.Batch) error {
+		moves, _, err := providerMoves.GetOf(b.Tx, core.ID{}, "")
+		i := slices.IndexFunc(moves, func(m ProviderMove) bool { return m.From == from })
+		if err != nil || i < 0 {
+			return core.FirstError(err, core.ErrNotFound)
+		}
+		return providerMoves.SetIn(b, core.OfServer, "", slices.Delete(moves, i, i+1))
+	})
+}

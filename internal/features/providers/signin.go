@@ -1,0 +1,263 @@
+// Package providers signs people in by an identity provider, and links their accounts to it.
+// Package cli/oidc speaks the protocol.
+package providers
+
+import (
+	"context"
+	"errors"
+
+	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/internal/features/accounts"
+	"github.com/klatch-chat/klatch/internal/features/invites"
+)
+
+// ProvidedUser is a person whom an identity provider has signed in. Issuer and Subject name the
+// account (see auth_provider_links.go). Username and DisplayName are only for a new one.
+type ProvidedUser struct {
+	Issuer, Subject string
+	Username        string // any text: other characters than those of usernames are replaced
+	DisplayName     string
+
+	Session string       // the provider's name for its own session, for LogoutProvided; may be empty
+	Role    ProvidedRole // what the provider's groups say
+
+	Refusal    string // which of the server's admission rules the person fails, for the log; empty: none
+	InviteOnly bool   // a new account needs Invite even without a Refusal
+	Invite     string // the invitation with which the person came, if any
+}
+
+// ProvidedRole is the role that a provider gives a person. The zero value leaves the role as it is.
+type ProvidedRole uint8
+
+// The roles that a provider can give.
+const (
+	ProvidedMember ProvidedRole = iota + 1 // withdraws the role of administrator, if the provider granted it
+	ProvidedAdmin
+)
+
+// NotAdmittedError says that the provider knows a person, and this server does not admit them.
+type NotAdmittedError struct {
+	Reason string // for the log
+	Invite error  // why their invitation does not count; nil if they had none
+}
+
+func (e *NotAdmittedError) Error() string {
+	if e.Invite != nil {
+		return e.Reason + ", and " + core.AsError(e.Invite).Message
+	}
+	return e.Reason
+}
+
+// Unwrap returns ErrForbidden.
+func (e *NotAdmittedError) Unwrap() error { return core.ErrForbidden }
+
+// These records of a user are flags. They are apart from the link, so that a sign-in on a node that
+// is behind cannot undo an administrator's change of the link.
+var (
+	providerGuest = core.RecordType[bool]{Name: "provider.guest"} // an invitation admitted the account against the rules
+)
+
+// SignInProvided signs in the user of an identity provider, and creates the account at the first
+// time, whatever the registration. It opens only accounts that it has created or that were linked,
+// so nobody takes one over by its name or e-mail address.
+//
+// A person with a Refusal gets a *NotAdmittedError, unless an invitation admits them now or did
+// before. If they have an account, its sessions from the provider end, and it loses the role that the
+// provider granted.
+func SignInProvided(ctx context.Context, e *core.Engine, p ProvidedUser, agent string) (token string, r core.Receipt, err error) {
+	if err := checkIdentity(p.Issuer, p.Subject); err != nil {
+		return "", core.Receipt{}, err
+	}
+	s := providedSignIn{e: e, ProvidedUser: p, agent: agent}
+	if p.Invite != "" {
+		s.invite, err = invites.OpenInvite(ctx, e, p.Invite)
+		if errors.Is(err, core.ErrNotCaughtUp) {
+			return "", core.Receipt{}, err
+		}
+		if err != nil {
+			s.invite, s.inviteErr = core.Claims{}, &core.Error{Code: core.CodeForbidden, Message: "the invite is not valid or has expired", Err: err}
+		}
+	}
+	if r, err = e.Write(ctx, s.prepare); err != nil {
+		return "", r, err
+	}
+	if s.keptAdmin {
+		e.Logger().Warn("the last administrator keeps the role that the provider has withdrawn", "user", s.user)
+	}
+	if s.refused != nil {
+		return "", r, s.refused
+	}
+	return accounts.Issue(e, s.session), r, nil
+}
+
+// providedSignIn is the state of one SignInProvided.
+type providedSignIn struct {
+	ProvidedUser
+	e         *core.Engine
+	agent     string
+	invite    core.Claims // zero: there is none, or inviteErr says why it is invalid
+	inviteErr error
+
+	user      core.ID
+	session   core.Claims
+	refused   error // not returned by prepare, because a refusal has events of its own
+	keptAdmin bool
+}
+
+func (s *providedSignIn) prepare(b *core.Batch) error {
+	err := core.FirstError(invites.CheckUnused(b.Tx, s.invite), invites.CheckInviter(s.e, b.Tx, s.invite))
+	if errors.Is(err, core.ErrForbidden) {
+		s.invite, s.inviteErr = core.Claims{}, err
+	} else if err != nil {
+		return err
+	}
+	var exists bool
+	if s.user, exists, err = accountOf(b.Tx, s.Issuer, s.Subject); err != nil {
+		return err
+	}
+	if exists {
+		err = s.admitAgain(b)
+	} else {
+		err = s.admitNew(b)
+	}
+	if err != nil || s.refused != nil {
+		return err
+	}
+	if err := link(b, s.user, s.Issuer, s.Subject); err != nil {
+		return err
+	}
+	if err := s.applyRole(b); err != nil {
+		return err
+	}
+	s.session = accounts.NewSession(s.e, s.user, providedToken(b.Stamp(), s.Issuer, s.Session))
+	return accounts.AddSignIn(s.e, b, &s.session, s.agent)
+}
+
+// admitNew creates an account. Like Register, it uses up an invitation even if none is needed.
+func (s *providedSignIn) admitNew(b *core.Batch) error {
+	name := core.ShownText(s.DisplayName, core.MaxDisplayName)
+	switch {
+	case !s.invite.ID.IsZero():
+		return s.createInvited(b, name)
+	case s.Refusal != "":
+		return &NotAdmittedError{s.Refusal, s.inviteErr}
+	case s.InviteOnly:
+		return &NotAdmittedError{"a new account needs an invitation", s.inviteErr}
+	}
+	return b.CreateExternal(s.user, s.Username, name)
+}
+
+func (s *providedSignIn) createInvited(b *core.Batch, displayName string) error {
+	p := &core.UserCreated{Username: core.UsernameOf(s.Username), DisplayName: displayName}
+	if s.invite.Uses < 2 {
+		p.Invite = s.invite.ID // marks it as used
+	}
+	if err := b.Append(&core.Event{Kind: core.KindUserCreated, User: s.user, Payload: p}); err != nil {
+		return err
+	}
+	if err := b.Welcome(s.user); err != nil {
+		return err
+	}
+	return s.acceptInvite(b)
+}
+
+// admitAgain checks an existing account. It uses an invitation only if that changes something.
+func (s *providedSignIn) admitAgain(b *core.Batch) error {
+	switch err := s.e.CheckAccountIn(b.Tx, s.user); {
+	case errors.Is(err, core.ErrUnauthorized), errors.Is(err, core.ErrForbidden):
+		return &NotAdmittedError{Reason: "the account " + s.user.String() + " is disabled, deleted or banned"}
+	case err != nil:
+		return err
+	}
+	u, err1 := b.Tx.User(s.user)
+	guest, _, err2 := providerGuest.GetOf(b.Tx, s.user, "")
+	if err := core.FirstError(err1, err2); err != nil {
+		return err
+	}
+	admitted := s.Refusal == "" || guest
+	switch {
+	case !s.invite.ID.IsZero() && (!admitted || s.invite.Admin && !u.Admin()):
+		if s.invite.Uses < 2 { // only the creation of an account can mark it as used
+			if err := accounts.Revoke(b, core.ID{}, s.invite.ID, core.Time(s.invite.Expires.UnixMilli())); err != nil {
+				return err
+			}
+		}
+		return s.acceptInvite(b)
+	case admitted:
+		return nil
+	}
+	s.refused = &NotAdmittedError{s.Refusal, s.inviteErr}
+	if err := s.withdrawAdmin(b); err != nil {
+		return err
+	}
+	return endProvidedSignIns(s.e, b, s.user, core.ID{})
+}
+
+// acceptInvite counts an invitation for several people, and gives the account what it promises.
+func (s *providedSignIn) acceptInvite(b *core.Batch) (err error) {
+	if s.invite.Uses > 1 {
+		err = invites.TakeInvite(b, s.user, s.invite.ID)
+	}
+	if err == nil && s.Refusal != "" {
+		err = providerGuest.SetIn(b, core.OfUser(s.user), "", true)
+	}
+	if err != nil || !s.invite.Admin {
+		return err
+	}
+	if err := accounts.ProviderAdmin.RemoveIn(b, core.OfUser(s.user), ""); err != nil {
+		return err
+	}
+	return appoint(b, s.user)
+}
+
+// applyRole follows the provider's groups. Administrators whom a person appointed are left alone.
+func (s *providedSignIn) applyRole(b *core.Batch) error {
+	if s.Role == ProvidedMember {
+		return s.withdrawAdmin(b)
+	}
+	u, err := b.Tx.User(s.user)
+	if err != nil || s.Role != ProvidedAdmin || u.Admin() {
+		return err
+	}
+	if err := accounts.ProviderAdmin.SetIn(b, core.OfUser(s.user), "", true); err != nil {
+		return err
+	}
+	return appoint(b, s.user)
+}
+
+// withdrawAdmin spares the last administrator: a mistake in the provider's groups must not leave the
+// server without one. A later sign-in tries again.
+func (s *providedSignIn) withdrawAdmin(b *core.Batch) error {
+	err := withdrawProvidedAdmin(b, &core.Identity{User: s.user}, s.user)
+	if s.keptAdmin = errors.Is(err, accounts.ErrLastAdmin); s.keptAdmin {
+		return nil
+	}
+	return err
+}
+
+// withdrawProvidedAdmin takes back the role that the provider granted, if it did. It returns
+// ErrLastAdmin before its first event.
+func withdrawProvidedAdmin(b *core.Batch, who *core.Identity, user core.ID) error {
+	if granted, _, err := accounts.ProviderAdmin.GetOf(b.Tx, user, ""); err != nil || !granted {
+		return err
+	}
+	if err := accounts.LeavesAdmin(b, who, user); err != nil {
+		return err
+	}
+	if err := b.Append(&core.Event{Kind: core.KindUserUpdated, User: user, Payload: &core.UserUpdated{Admin: new(false)}}); err != nil {
+		return err
+	}
+	return accounts.ProviderAdmin.RemoveIn(b, core.OfUser(user), "")
+}
+
+// appoint makes a user an administrator. The first one also gets the first room.
+func appoint(b *core.Batch, user core.ID) error {
+	had, err := b.Tx.HasAdmin()
+	if err == nil {
+		err = b.Append(&core.Event{Kind: core.KindUserUpdated, User: user, Payload: &core.UserUpdated{Admin: new(true)}})
+	}
+	if err != nil || had {
+		return err
+	}
+	return b.WelcomeFirst(user)
+}

@@ -1,0 +1,257 @@
+package push
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"errors"
+	"log/slog"
+	"net"
+	"net/http"
+	"net/netip"
+	"slices"
+	"sync"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/cockroachdb/pebble/v2/vfs"
+	"go.uber.org/goleak"
+
+	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/internal/feature"
+	"github.com/klatch-chat/klatch/internal/features/accounts"
+	"github.com/klatch-chat/klatch/internal/features/notify"
+	"github.com/klatch-chat/klatch/internal/outbound"
+	"github.com/klatch-chat/klatch/internal/pipenet"
+	"github.com/klatch-chat/klatch/internal/testenv/pushservice"
+	"github.com/klatch-chat/klatch/storage"
+)
+
+// The tests run in synctest bubbles, where sleeping takes no real time. Their resolver and dialer are
+// fakes: every connection leads to a push service in memory.
+
+func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
+
+const (
+	delay   = 5 * time.Second
+	settled = time.Minute // longer than the delay and a conversation's pause
+	pageURL = "https://chat.example.org/talk/"
+)
+
+var bg = context.Background()
+
+// site is a node with two push services, and the room hall of ann and bob.
+type site struct {
+	*core.Engine
+	t        *testing.T
+	config   Config
+	services map[string]*pushservice.Service // by host
+	sender   *Sender
+	disk     *vfs.MemFS
+	shut     func()
+	ann, bob *core.Identity
+	hall     core.ID
+
+	mu     sync.Mutex
+	log    bytes.Buffer
+	dialed []string
+}
+
+func run(t *testing.T, test func(*testing.T, *site)) {
+	synctest.Test(t, func(t *testing.T) {
+		s, listener := &site{t: t, services: map[string]*pushservice.Service{}}, pipenet.Listen()
+		for _, host := range []string{"10.1.0.1", "10.1.0.2"} {
+			s.services[host] = pushservice.New("http://"+host, func(err error) { t.Error(err) })
+		}
+		server := &http.Server{Handler: http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) { s.services[r.Host].ServeHTTP(w, r) })}
+		go server.Serve(listener)
+		defer server.Close()
+		s.config = Config{Contact: "mailto:admin@example.org", Config: outbound.Config{
+			Allow: []netip.Prefix{netip.MustParsePrefix("10.1.0.0/16")},
+			Resolve: func(context.Context, string, string) ([]netip.Addr, error) {
+				return []netip.Addr{netip.MustParseAddr("10.2.0.1")}, nil
+			},
+			Dial: func(ctx context.Context, network, address string) (net.Conn, error) {
+				s.mu.Lock()
+				s.dialed = append(s.dialed, address)
+				s.mu.Unlock()
+				return listener.DialContext(ctx, network, address)
+			},
+		}}
+		s.open(vfs.NewCrashableMem())
+		defer func() { s.shut() }()
+		s.ann, s.bob = s.user("ann"), s.user("bob")
+		s.hall = s.room("hall", s.bob)
+		test(t, s)
+	})
+}
+
+func (s *site) Write(line []byte) (int, error) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.log.Write(line)
+}
+
+func (s *site) logs() string {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.log.String()
+}
+
+func (s *site) dials() []string {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return slices.Clone(s.dialed)
+}
+
+func (s *site) open(disk *vfs.MemFS) {
+	log := slog.New(slog.NewTextHandler(s, nil))
+	store, err := storage.Open("data", storage.Options{FS: disk, Memory: 8 << 20})
+	s.done(err)
+	e, err := core.Open(core.Config{Store: store, Logger: log})
+	s.done(err)
+	rule := notify.NewRule(e, delay)
+	s.Engine, s.disk, s.sender = e, disk, Start(e, rule, s.config, log)
+	s.shut = func() { s.done(errors.Join(s.sender.Close(), rule.Close(), e.Close(), store.Close())) }
+}
+
+// crash starts the node again on what it had synced.
+func (s *site) crash() {
+	left := s.disk.CrashClone(vfs.CrashCloneCfg{})
+	s.shut()
+	s.open(left)
+}
+
+// done checks the last result of a call.
+func (s *site) done(results ...any) {
+	s.t.Helper()
+	if err, _ := results[len(results)-1].(error); err != nil {
+		s.t.Fatal(err)
+	}
+}
+
+// user returns an identity like that of another backend's token.
+func (s *site) user(name string) *core.Identity {
+	a, _, err := accounts.AddAccount(bg, s.Engine, core.TheOperator, accounts.NewAccount{Username: name, Subject: name})
+	s.done(err)
+	return &core.Identity{User: a.ID}
+}
+
+// signIn returns another device's identity of a user.
+func (s *site) signIn(name string) *core.Identity {
+	id, err := s.Store().UserNamed(name)
+	s.done(err)
+	if phc, _, _ := s.Store().Credentials(id); phc == "" {
+		s.done(accounts.ChangeAccount(bg, s.Engine, core.TheOperator, id, accounts.AccountChange{Password: new("a long password")}))
+	}
+	_, token, err := accounts.Login(bg, s.Engine, name, "a long password", "test")
+	s.done(err)
+	who, err := s.Authenticate(bg, token)
+	s.done(err)
+	return who
+}
+
+func (s *site) room(name string, members ...*core.Identity) core.ID {
+	r, _, err := s.CreateRoom(bg, s.ann, core.NewRoom{Name: name})
+	s.done(err)
+	for _, m := range members {
+		s.done(s.Join(bg, m, r.ID))
+	}
+	return r.ID
+}
+
+// direct returns the room of ann and a user.
+func (s *site) direct(with *core.Identity) core.ID {
+	r, _, err := s.DirectRoom(bg, s.ann, []core.ID{with.User})
+	s.done(err)
+	return r.ID
+}
+
+func (s *site) postAs(who *core.Identity, n core.NewMessage) core.ID {
+	s.t.Helper()
+	m, _, err := s.Post(bg, who, n)
+	s.done(err)
+	return m.ID
+}
+
+func (s *site) post(room core.ID, body string) core.ID {
+	s.t.Helper()
+	return s.postAs(s.ann, core.NewMessage{Room: room, Body: body})
+}
+
+// call runs an operation of package notify with an input in JSON.
+func (s *site) call(who *core.Identity, id string, room core.ID, input string) {
+	s.t.Helper()
+	op := notify.Feature.Operations[slices.IndexFunc(notify.Feature.Operations, func(op feature.Operation) bool { return op.ID == id })]
+	s.done(op.Run(bg, &feature.Call{Engine: s.Engine, Who: who, Room: room}, func(in any) error { return json.Unmarshal([]byte(input), in) }))
+}
+
+func (s *site) as(who *core.Identity) *feature.Call {
+	return &feature.Call{Engine: s.Engine, Who: who}
+}
+
+// browser has a subscription.
+type browser struct {
+	*pushservice.Device
+	t     *testing.T
+	sub   PushSubscription
+	taken int
+}
+
+func (s *site) subscribe(who *core.Identity) *browser { return s.subscribeAt("10.1.0.1", who) }
+
+func (s *site) subscribeAt(host string, who *core.Identity) *browser {
+	s.t.Helper()
+	key, err := publicKey(bg, s.as(who), feature.None{})
+	s.done(err)
+	d := &browser{Device: s.services[host].Subscribe(key.PublicKey), t: s.t}
+	d.sub = PushSubscription{Endpoint: d.Endpoint, Keys: PushSubscriptionKeys(d.Keys), PublicKey: key.PublicKey, PageURL: pageURL}
+	s.done(subscribe(bg, s.as(who), d.sub))
+	return d
+}
+
+func (s *site) subscriptionsOf(who *core.Identity) int {
+	list, err := subscriptions.List(s.Store(), ofUser(who.User))
+	s.done(err)
+	return len(slices.DeleteFunc(list, func(r core.Record[subscription]) bool { return r.Value.Gone }))
+}
+
+func wait(d time.Duration) {
+	time.Sleep(d)
+	synctest.Wait()
+}
+
+// expect checks the bodies that have arrived since the last call, after some time.
+func (d *browser) expect(after time.Duration, want ...string) []pushservice.Push {
+	d.t.Helper()
+	wait(after)
+	got := d.Received()[d.taken:]
+	d.taken += len(got)
+	var bodies []string
+	for _, p := range got {
+		bodies = append(bodies, p.Notification.Body)
+	}
+	if !slices.Equal(bodies, want) {
+		d.t.Fatalf("received %q, want %q", bodies, want)
+	}
+	return got
+}
+
+// fail makes the push service return a status for this device, and records when it was asked.
+func (d *browser) fail(status int, retryAfter string) (attempts func() []time.Time) {
+	var mu sync.Mutex
+	var times []time.Time
+	d.RespondWith(func(w http.ResponseWriter, _ *http.Request) {
+		mu.Lock()
+		defer mu.Unlock()
+		times = append(times, time.Now())
+		w.Header().Set("Retry-After", retryAfter)
+		w.WriteHeader(status)
+	})
+	return func() []time.Time {
+		mu.Lock()
+		defer mu.Unlock()
+		return slices.Clone(times)
+	}
+}

@@ -1,0 +1,98 @@
+package push
+
+import (
+	"bytes"
+	"cmp"
+	"encoding/json"
+	"regexp"
+	"strings"
+
+	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/internal/features/notify"
+)
+
+const (
+	maxPayload = recordSize - 103 // less the header, the delimiter and the tag of RFC 8291
+	maxName    = 40               // characters
+	maxBody    = 240
+)
+
+// payload is in the format of Declarative Web Push, which Safari shows without a service worker.
+type payload struct {
+	WebPush      int `json:"web_push"`
+	Notification struct {
+		Title     string `json:"title"`
+		Body      string `json:"body"`
+		Navigate  string `json:"navigate"`
+		Tag       string `json:"tag"`
+		Timestamp int64  `json:"timestamp"`
+		Data      struct {
+			Room    core.ID `json:"room"`
+			Message core.ID `json:"message"`
+			Thread  core.ID `json:"thread,omitzero"`
+		} `json:"data"`
+	} `json:"notification"`
+}
+
+// tagOf returns the conversation of news: its room or, if only its thread shows it, the root.
+func tagOf(n notify.News) core.ID {
+	if n.ThreadOnly {
+		return n.Thread
+	}
+	return n.Room
+}
+
+func newPayload(sub *subscription, s *notify.Subject, author core.User) *payload {
+	p := &payload{WebPush: 8030}
+	n := &p.Notification
+	n.Title = shorten(cmp.Or(author.DisplayName, author.Username, "klatch"), maxName)
+	if !s.InRoom.Direct {
+		n.Title += " · " + shorten(cmp.Or(s.InRoom.Title, "#"+s.InRoom.Name), maxName)
+	}
+	n.Body = cmp.Or(sub.HiddenText, summary(&s.Content))
+	n.Navigate = sub.PageURL + "#/room/" + s.Room.String() + "/" + s.Message.String()
+	n.Tag, n.Timestamp = tagOf(s.News).String(), int64(s.At)
+	n.Data.Room, n.Data.Message, n.Data.Thread = s.Room, s.Message, s.Thread
+	return p
+}
+
+// encode shortens the texts until the payload fits. JSON needs up to six bytes for a character.
+func (p *payload) encode() ([]byte, error) {
+	n := &p.Notification
+	for length := maxBody; ; length /= 2 {
+		n.Title, n.Body = shorten(n.Title, length), shorten(n.Body, length)
+		var text bytes.Buffer
+		encoder := json.NewEncoder(&text)
+		encoder.SetEscapeHTML(false)
+		if err := encoder.Encode(p); err != nil || text.Len() <= maxPayload || length == 0 {
+			return text.Bytes(), err
+		}
+	}
+}
+
+// markup finds the Markdown that is most in the way in one line of plain text: code, links, bold and
+// struck text. One group has what remains.
+var markup = regexp.MustCompile("(?s)```(?:\\w*\\n)?(.+?)```|`([^`]+)`|!?\\[([^\\]\\n]+)\\]\\(https?://[^\\s)]+\\)|\\B\\*\\*(\\S(?:.*?\\S)??)\\*\\*\\B|\\B~~(\\S(?:.*?\\S)??)~~\\B")
+
+// summary returns a message as one line: its text, or else the names of its files.
+func summary(m *core.Message) string {
+	text := markup.ReplaceAllString(shorten(m.Body, 4*maxBody), "$1$2$3$4$5")
+	if strings.TrimSpace(text) == "" {
+		var names []string
+		for _, f := range m.Files {
+			names = append(names, f.Name)
+		}
+		text = strings.Join(names, ", ")
+	}
+	return strings.Join(strings.Fields(text), " ")
+}
+
+// shorten ends a text with an ellipsis after a number of characters.
+func shorten(text string, length int) string {
+	for i := range text {
+		if length--; length < 0 {
+			return text[:i] + "…"
+		}
+	}
+	return text
+}

@@ -1,0 +1,61 @@
+package push
+
+import (
+	"encoding/json"
+	"math/rand/v2"
+	"strings"
+	"testing"
+	"unicode/utf8"
+
+	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/internal/features/notify"
+)
+
+func TestSummary(t *testing.T) {
+	for body, want := range map[string]string{
+		"two\n\n  lines":                           "two lines",
+		"**bold** and **b**, ~~gone~~":             "bold and b, gone",
+		"2**3 + 4**5, a ** b ** c":                 "2**3 + 4**5, a ** b ** c",
+		"run `a **b** $1`":                         "run a **b** $1",
+		"```go\nx := 1\n```":                       "x := 1",
+		"see [the plan](https://example.org/plan)": "see the plan",
+		"<b>snake_case_name</b> a[0](1)":           "<b>snake_case_name</b> a[0](1)",
+		"":                                         "plan.pdf, cat.png",
+	} {
+		if got := summary(&core.Message{Body: body, Files: []core.Attachment{{Name: "plan.pdf"}, {Name: "cat.png"}}}); got != want {
+			t.Errorf("%q becomes %q, not %q", body, got, want)
+		}
+	}
+}
+
+// checkPayload uses one text for the body and all names, with the longest URL.
+func checkPayload(t *testing.T, text string) {
+	id := core.ID{1}
+	sub := &subscription{PushSubscription: PushSubscription{PageURL: strings.Repeat(`"`, maxPageURL)}}
+	subject := &notify.Subject{News: notify.News{Room: id, Message: id, Thread: id}, InRoom: core.Room{Title: text}, Content: core.Message{Body: text}}
+	encoded, err := newPayload(sub, subject, core.User{DisplayName: text}).encode()
+	var p payload
+	if err != nil || len(encoded) > maxPayload || json.Unmarshal(encoded, &p) != nil || p.Notification.Title == "" {
+		t.Fatalf("%q: %d bytes, %v", text, len(encoded), err)
+	}
+	if shown := p.Notification.Title + p.Notification.Body; utf8.ValidString(text) && !strings.ContainsRune(text, utf8.RuneError) && strings.ContainsRune(shown, utf8.RuneError) {
+		t.Fatalf("%q was cut inside a character: %q", text, shown)
+	}
+}
+
+func TestPayloadFits(t *testing.T) {
+	rng := rand.New(rand.NewPCG(1, 2))
+	parts := []string{"\x01", "👩‍👩‍👧", "ü", `"`, "**", "`", "[a](https://b)", " ", "word"}
+	for range 300 {
+		var text strings.Builder
+		for kinds := 1 + rng.IntN(len(parts)); rng.IntN(400) > 0; {
+			text.WriteString(parts[rng.IntN(kinds)])
+		}
+		checkPayload(t, text.String())
+	}
+}
+
+func FuzzPayload(f *testing.F) {
+	f.Add("**a** `b` [c](https://d)")
+	f.Fuzz(checkPayload)
+}

@@ -1,0 +1,148 @@
+package push
+
+import (
+	"context"
+	"log/slog"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"golang.org/x/time/rate"
+
+	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/internal/features/notify"
+	"github.com/klatch-chat/klatch/internal/outbound"
+)
+
+const (
+	// lifetime is how long a notification is worth showing. Push services keep it that long.
+	lifetime = 24 * time.Hour
+	// bulkRate is how many notifications of messages to many are sent in a second. Posts need the processor
+	// more: on two cores, twice this rate more than doubles their p99 (make check-push).
+	bulkRate = 250
+	// requestCost is what a job with a request costs, in jobs that turn out to have nothing to send.
+	requestCost = 4
+	bulkSize    = 100 // candidates from which a message counts as one to many
+
+	startRetry = 5 * time.Second
+)
+
+// Config configures a Sender.
+type Config struct {
+	outbound.Config
+	// Contact tells push services who runs the server: a mailto: or https: URL.
+	Contact string
+}
+
+// senders has the Sender of each engine, for the operations: a feature.Call knows only the engine.
+var senders sync.Map
+
+// Sender sends notifications while its node owns the consumer. Until somebody asks for the server's key
+// it is one sleeping goroutine.
+type Sender struct {
+	engine   *core.Engine
+	rule     *notify.Rule
+	config   Config
+	client   *outbound.Client
+	log      *slog.Logger
+	queue    queue
+	pace     *rate.Limiter
+	tokens   tokens
+	warnings *core.Limiter[string]
+	cancel   context.CancelFunc
+	stopped  chan struct{}
+
+	delivered, failed, refused, ended atomic.Uint64
+}
+
+// Start starts a sender. Close it before the engine.
+func Start(e *core.Engine, rule *notify.Rule, config Config, log *slog.Logger) *Sender {
+	ctx, cancel := context.WithCancel(context.Background())
+	config.AllowFlag = "--push-allow"
+	s := &Sender{
+		engine: e, rule: rule, config: config, client: outbound.New(config.Config), log: log,
+		pace: rate.NewLimiter(bulkRate*requestCost, requestCost), cancel: cancel, stopped: make(chan struct{}),
+		warnings: core.NewLimiter[string](core.Rate{PerSecond: 1. / 60, Burst: 1}, time.Now),
+	}
+	s.queue = queue{ctx: ctx, run: s.run, devices: map[deviceID]*device{}, services: map[string]*service{}}
+	senders.Store(e, s)
+	go s.consume(ctx)
+	return s
+}
+
+// Close cancels the running requests. The next owner of the consumer sends what is left.
+func (s *Sender) Close() error {
+	senders.Delete(s.engine)
+	s.cancel()
+	<-s.stopped
+	s.queue.wait()
+	s.client.Close()
+	return nil
+}
+
+// consume runs the consumer from when the server has a key, until ctx ends.
+func (s *Sender) consume(ctx context.Context) {
+	defer close(s.stopped)
+	changed, stopWatch := keys.Watch(s.engine)
+	defer stopWatch()
+	for {
+		key, err := oldestKey(s.engine.Store())
+		if key != "" {
+			var stop func()
+			stop, err = s.engine.Consume(core.Consumer{Name: consumerName, Kinds: notify.Kinds, Handle: s.handle, Unfinished: s.queue.unfinished})
+			if err == nil {
+				<-ctx.Done()
+				stop()
+				return
+			}
+		}
+		var again <-chan time.Time
+		if err != nil {
+			s.log.Warn("could not start Web Push, and will retry", "err", err)
+			again = time.After(startRetry)
+		}
+		select {
+		case <-changed:
+		case <-again:
+		case <-ctx.Done():
+			return
+		}
+	}
+}
+
+// handle makes the jobs of an event.
+func (s *Sender) handle(_ context.Context, ev *core.Event) error {
+	news, audience, err := s.rule.Candidates(ev)
+	if err != nil || len(audience.Users) == 0 || time.Since(news.At.Std()) > lifetime {
+		return err
+	}
+	m := message{News: news, origin: ev.Origin, seq: ev.Seq, due: time.Now().Add(max(0, s.rule.Wait(news)))}
+	for i, user := range audience.Users {
+		if i%bulkSize == bulkSize-1 {
+			time.Sleep(time.Millisecond) // leave the processor to posts
+		}
+		devices, err := s.engine.Store().Records(user, subscriptions.Name)
+		if err != nil {
+			return err
+		}
+		m.rank = audience.Rank(user)
+		m.bulk = len(audience.Users) >= bulkSize && m.rank != notify.Named
+		for _, d := range devices {
+			s.queue.add(deviceID{user, d.Key}, m)
+		}
+	}
+	return nil
+}
+
+// Stats describes Web Push on this node.
+type Stats struct {
+	Delivered, Failed uint64 // requests
+	Dropped           uint64 // notifications that were given up
+	Ended             uint64 // subscriptions that a push service or a sign-out has ended
+	Waiting           int    // jobs
+}
+
+// Stats returns the counters.
+func (s *Sender) Stats() Stats {
+	return Stats{s.delivered.Load(), s.failed.Load(), s.refused.Load() + s.queue.expired.Load(), s.ended.Load(), s.queue.size()}
+}

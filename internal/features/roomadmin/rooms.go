@@ -1,0 +1,214 @@
+// Package roomadmin lets administrators list and change any room.
+package roomadmin
+
+import (
+	"context"
+
+	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/internal/nameindex"
+)
+
+// AdminRoom is a room as administrators see it.
+type AdminRoom struct {
+	core.Room
+	Key       string     `json:"key,omitempty"` // the backend's own identifier
+	CreatedAt core.Time  `json:"created_at"`
+	Last      *core.Last `json:"last"` // the newest message; nil in an empty room
+}
+
+// List lists all rooms in order of ID, starting after a given one. next is the ID to
+// continue after; zero at the end.
+func List(e *core.Engine, who *core.Identity, after core.ID, limit int) (items []AdminRoom, next core.ID, err error) {
+	if err := e.Administers(who); err != nil {
+		return nil, core.ID{}, err
+	}
+	ids, err := e.Store().Rooms(after, limit+1)
+	if err != nil {
+		return nil, core.ID{}, err
+	}
+	ids, next = core.PageOfIDs(ids, limit)
+	items, err = loadAll(e, ids)
+	return items, next, err
+}
+
+// Get returns one room.
+func Get(e *core.Engine, who *core.Identity, room core.ID) (AdminRoom, error) {
+	if err := e.Administers(who); err != nil {
+		return AdminRoom{}, err
+	}
+	return load(e, room)
+}
+
+func load(e *core.Engine, room core.ID) (AdminRoom, error) {
+	r, err := e.Store().Room(room)
+	if err != nil {
+		return AdminRoom{}, err
+	}
+	made, err := e.Store().RoomMade(room)
+	if err != nil {
+		return AdminRoom{}, err
+	}
+	a := AdminRoom{Room: r, CreatedAt: made}
+	if a.Key, err = e.KeyOf(room); err != nil {
+		return AdminRoom{}, err
+	}
+	last, err := e.Store().Last(room)
+	if err == nil && !last.IsZero() {
+		a.Last = &core.Last{ID: last, At: last.Time()}
+	}
+	return a, err
+}
+
+// ArchiveRoom makes a room read-only, or writable again.
+func ArchiveRoom(ctx context.Context, e *core.Engine, who *core.Identity, room core.ID, archived bool) (core.Receipt, error) {
+	if _, err := Get(e, who, room); err != nil {
+		return core.Receipt{}, err
+	}
+	return e.Manage(ctx, who, core.WriteOverhead, func(b *core.Batch) error {
+		r, err := b.Tx.Room(room)
+		if err != nil || r.Archived == archived {
+			return err
+		}
+		return b.Append(&core.Event{Kind: core.KindRoomArchived, Room: room, User: who.User, Payload: &core.RoomArchived{Archived: archived, By: who.User}})
+	})
+}
+
+// AdminDeleteRoom permanently deletes any room.
+func AdminDeleteRoom(ctx context.Context, e *core.Engine, who *core.Identity, room core.ID) (core.Receipt, error) {
+	if _, err := Get(e, who, room); err != nil {
+		return core.Receipt{}, err
+	}
+	return e.Manage(ctx, who, core.WriteOverhead, func(b *core.Batch) error {
+		return b.Append(&core.Event{Kind: core.KindRoomDeleted, Room: room, User: who.User, Payload: &core.RoomDeleted{By: who.User}})
+	})
+}
+
+// AdminMembers lists the members of any room in order of ID, starting after a given one.
+// next is the ID to continue after; zero at the end.
+func AdminMembers(e *core.Engine, who *core.Identity, room, after core.ID, limit int) (members []core.Member, next core.ID, err error) {
+	if _, err := Get(e, who, room); err != nil {
+		return nil, core.ID{}, err
+	}
+	members, err = e.Store().Members(room, after, limit+1)
+	if err != nil {
+		return nil, core.ID{}, err
+	}
+	if len(members) > limit {
+		members = members[:limit]
+		next = members[limit-1].ID
+	}
+	for i := range members {
+		members[i].Status = e.StatusOf(members[i].ID)
+	}
+	return members, next, nil
+}
+
+// AdminSetMember sets a user's role in any room except direct ones. RoleNone removes the
+// user. In app mode, and from a room with a key, it also removes a user who has not joined yet, so
+// that their tokens no longer let them in.
+func AdminSetMember(ctx context.Context, e *core.Engine, who *core.Identity, room, user core.ID, role core.Role) (core.Receipt, error) {
+	r, err := Get(e, who, room)
+	if err != nil {
+		return core.Receipt{}, err
+	}
+	had, err := e.Store().Role(room, user)
+	switch {
+	case err != nil:
+	case r.Direct:
+		err = &core.Error{Code: core.CodeConflict, Message: "the members of a direct room cannot change"}
+	case role > core.RoleOwner:
+		err = core.InvalidField("role", "unknown", "role must be owner, moderator or member")
+	case role != core.RoleNone:
+		err = mayEnter(e, r.Room, user, had)
+	case e.Config().AppMode || r.Key != "":
+		return e.Manage(ctx, who, core.WriteOverhead, func(b *core.Batch) error {
+			return b.Append(&core.Event{Kind: core.KindMemberSet, Room: room, User: user, Payload: &core.MemberSet{By: who.User}})
+		})
+	case had == core.RoleNone:
+		err = core.ErrNotFound
+	}
+	if err != nil {
+		return core.Receipt{}, err
+	}
+	return e.WriteRole(ctx, who, room, user, role)
+}
+
+// mayEnter checks that a user may be given a role in a room.
+func mayEnter(e *core.Engine, r core.Room, user core.ID, had core.Role) error {
+	st, err := e.Store().Standing(user)
+	switch {
+	case err != nil:
+		return err
+	case st.Deleted:
+		return core.ErrDeleted
+	case r.Archived:
+		return core.ErrArchived
+	case had == core.RoleNone:
+		return e.MayJoin(user, false)
+	}
+	return nil
+}
+
+// AdminCreateRoom creates a room on behalf of a user, who becomes its owner and first member. A room
+// with a key, and any room in app mode, needs no owner. In app mode the room is private.
+func AdminCreateRoom(ctx context.Context, e *core.Engine, who *core.Identity, owner core.ID, n core.NewRoom) (AdminRoom, core.Receipt, error) {
+	if err := e.Administers(who); err != nil {
+		return AdminRoom{}, core.Receipt{}, err
+	}
+	if !owner.IsZero() || n.Key == "" && !e.Config().AppMode {
+		if err := e.CheckUser(owner); err != nil {
+			return AdminRoom{}, core.Receipt{}, err
+		}
+	}
+	id, receipt, err := e.CreateRoomFor(ctx, who, owner, n)
+	if err != nil {
+		return AdminRoom{}, core.Receipt{}, err
+	}
+	r, err := load(e, id)
+	return r, receipt, err
+}
+
+// AdminUpdateRoom changes the name, title or topic of any room except direct ones, and the data of all.
+func AdminUpdateRoom(ctx context.Context, e *core.Engine, who *core.Identity, room core.ID, c core.RoomChange) (core.Receipt, error) {
+	r, err := Get(e, who, room)
+	switch {
+	case err != nil:
+	case r.Direct && c != core.RoomChange{Data: c.Data}:
+		err = &core.Error{Code: core.CodeConflict, Message: "a direct room has no name, title or topic"}
+	case c.Private != nil:
+		err = core.ErrOpening
+	default:
+		c, err = core.CheckedChange(c)
+	}
+	if err != nil {
+		return core.Receipt{}, err
+	}
+	return e.Manage(ctx, who, core.WriteOverhead, func(b *core.Batch) error { return e.ChangeRoom(b, who.User, r.Room, c) })
+}
+
+// FilterRooms is AllRooms with a filter.
+func FilterRooms(e *core.Engine, who *core.Identity, f core.ListFilter, after core.ID, limit int) (items []AdminRoom, next core.ID, err error) {
+	if f == (core.ListFilter{}) {
+		return List(e, who, after, limit)
+	}
+	if err := core.FirstError(e.Administers(who), core.CheckText("search", f.Search, 0, core.MaxSearch)); err != nil {
+		return nil, core.ID{}, err
+	}
+	if f.Kind != "" && f.Kind != "named" && f.Kind != "direct" {
+		return nil, core.ID{}, core.InvalidField("kind", "unknown", "kind must be named or direct")
+	}
+	words, page := nameindex.WordsOf(f.Search), core.ScannedPage{Limit: limit}
+	err = e.Store().ScanRooms(after, func(r core.Room) bool {
+		ofKind := f.Kind == "" || r.Direct == (f.Kind == "direct")
+		return page.Add(r.ID, ofKind && (len(words) == 0 || nameindex.HasWords(nameindex.Searchable(r.Title, r.Name), words)))
+	})
+	if err != nil {
+		return nil, core.ID{}, err
+	}
+	items, err = loadAll(e, page.IDs)
+	return items, page.Next, err
+}
+
+func loadAll(e *core.Engine, ids []core.ID) ([]AdminRoom, error) {
+	return core.Each(ids, func(id core.ID) (AdminRoom, error) { return load(e, id) })
+}

@@ -1,0 +1,59 @@
+// Package search turns what a user types into a query of the store, limited to the rooms that
+// they may read. Package storage has the index.
+package search
+
+import (
+	"context"
+
+	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/internal/pagesize"
+)
+
+// Messages finds messages in the rooms that the caller is in, or in those that the search names if
+// the caller may read them. The operator finds messages in all rooms.
+func Messages(ctx context.Context, e *core.Engine, who *core.Identity, r SearchRequest) (core.SearchPage, error) {
+	parts, err := parseSearch(r.Text)
+	if err != nil {
+		return core.SearchPage{}, err
+	}
+	q, err := searchQuery(e, who, &r, parts)
+	if err != nil {
+		return core.SearchPage{}, err
+	}
+	page, err := e.Store().Search(ctx, q, who.User)
+	if n := pagesize.Fit(page.Items); n < len(page.Items) {
+		page.Items, page.Next = page.Items[:n], new(page.Items[n-1].ID)
+	}
+	page.Excluded, page.Literal = literalSearch(parts)
+	return page, err
+}
+
+// AdminSearch is Search for those who may manage the server.
+func AdminSearch(ctx context.Context, e *core.Engine, who *core.Identity, r SearchRequest) (core.SearchPage, error) {
+	if err := e.Administers(who); err != nil {
+		return core.SearchPage{}, err
+	}
+	return Messages(ctx, e, who, r)
+}
+
+// searchedRooms lists the rooms in which a search looks that names none.
+func searchedRooms(e *core.Engine, who *core.Identity) (ids []core.ID, err error) {
+	const page = 1000
+	for after := (core.ID{}); ; after = ids[len(ids)-1] {
+		before := len(ids)
+		if who.Operator {
+			var rooms []core.ID
+			rooms, err = e.Store().Rooms(after, page)
+			ids = append(ids, rooms...)
+		} else {
+			var rooms []core.Membership
+			rooms, err = e.Store().RoomsOf(who.User, after, page)
+			for _, r := range rooms {
+				ids = append(ids, r.Room)
+			}
+		}
+		if err != nil || len(ids)-before < page {
+			return ids, err
+		}
+	}
+}

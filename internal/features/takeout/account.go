@@ -1,0 +1,142 @@
+package takeout
+
+import (
+	"cmp"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/internal/features/accounts"
+	"github.com/klatch-chat/klatch/internal/features/providers"
+)
+
+// account is account.json.
+type account struct {
+	Profile     core.Account          `json:"profile"`
+	AvatarFile  *file                 `json:"avatar,omitempty"`
+	Provider    accounts.ProviderLink `json:"identity_provider,omitzero"`
+	Sessions    []session             `json:"sessions"`
+	Memberships []membership          `json:"memberships"`
+	Settings    map[string]any        `json:"settings,omitempty"` // by feature
+}
+
+type session struct {
+	At      core.Time `json:"at"`
+	Expires core.Time `json:"expires_at"`
+	Agent   string    `json:"agent"`
+}
+
+type membership struct {
+	Room room      `json:"room"`
+	Role core.Role `json:"role"`
+}
+
+func (e *export) account() (a *account, err error) {
+	user := e.person.User
+	a = &account{Sessions: []session{}}
+	if a.Profile, err = accounts.Get(e.engine, core.TheOperator, user); err != nil {
+		return nil, err
+	}
+	a.Profile.Avatar = "" // a URL on the server
+	if a.Provider, err = providers.ProviderLinkOf(e.engine, core.TheOperator, user); err != nil {
+		return nil, err
+	}
+	signIns, err := accounts.SessionsOf(e.engine, core.TheOperator, user)
+	if err != nil {
+		return nil, err
+	}
+	for _, s := range signIns {
+		a.Sessions = append(a.Sessions, session{s.At, s.Expires, s.Agent})
+	}
+	if a.Memberships, err = e.memberships(); err != nil {
+		return nil, err
+	}
+	if !e.contents.Limited {
+		a.Settings, err = e.settings()
+	}
+	return a, err
+}
+
+func (e *export) memberships() ([]membership, error) {
+	list := []membership{}
+	for after, more := (core.ID{}), true; more; {
+		err := e.paced(func() error {
+			some, err := e.engine.Store().RoomsOf(e.person.User, after, core.MaxPage)
+			if err != nil {
+				return err
+			}
+			more = len(some) == core.MaxPage
+			for _, m := range some {
+				after = m.Room
+				r, err := e.describe(m.Room)
+				if err == nil {
+					list = append(list, membership{r, m.Role})
+				} else if !errors.Is(err, core.ErrNotFound) {
+					return err
+				}
+			}
+			return nil
+		})
+		if err != nil {
+			return nil, err
+		}
+	}
+	return list, nil
+}
+
+func (e *export) settings() (map[string]any, error) {
+	users, rooms, err := e.engine.BlockedBy(e.person)
+	if err != nil {
+		return nil, err
+	}
+	names := []string{}
+	for _, u := range users {
+		names = append(names, u.Username)
+	}
+	all := map[string]any{"blocked": map[string]any{"users": names, "rooms": append([]core.ID{}, rooms...)}}
+	for _, f := range e.features {
+		if f.PersonalData == nil {
+			continue
+		}
+		data, err := f.PersonalData(e.ctx, e.engine, e.person.User)
+		if err != nil {
+			return nil, fmt.Errorf("export %s: %w", f.Summary, err)
+		}
+		all[f.Name] = data
+	}
+	return all, nil
+}
+
+// settingRows returns each value of the settings with the words that lead to it.
+func (a *account) settingRows() (rows [][2]string) {
+	rooms := map[string]string{}
+	for _, m := range a.Memberships {
+		rooms[m.Room.ID.String()] = m.Room.Label
+	}
+	var walk func(path string, v any)
+	walk = func(path string, v any) {
+		switch v := v.(type) {
+		case nil:
+		case map[string]any:
+			for _, key := range slices.Sorted(maps.Keys(v)) {
+				walk(path+" › "+strings.ReplaceAll(key, "_", " "), v[key])
+			}
+		case []any:
+			for i, item := range v {
+				walk(fmt.Sprintf("%s %d", path, i+1), item)
+			}
+		default:
+			text := fmt.Sprint(v)
+			rows = append(rows, [2]string{strings.TrimPrefix(path, " › "), cmp.Or(rooms[text], text)})
+		}
+	}
+	var tree any
+	text, _ := json.Marshal(a.Settings) // account.json has been written from it
+	_ = json.Unmarshal(text, &tree)
+	walk("", tree)
+	return rows
+}

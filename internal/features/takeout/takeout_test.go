@@ -1,0 +1,172 @@
+package takeout
+
+import (
+	"archive/zip"
+	"bytes"
+	"context"
+	"crypto/sha256"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"path/filepath"
+	"strings"
+	"testing"
+	"testing/iotest"
+	"testing/synctest"
+	"time"
+	"unicode/utf8"
+
+	"github.com/cockroachdb/pebble/v2/vfs"
+
+	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/internal/features/accounts"
+	"github.com/klatch-chat/klatch/storage"
+)
+
+// engine/api tests what an archive has for each kind of caller.
+
+func must(t testing.TB, err error) {
+	if t.Helper(); err != nil {
+		t.Fatal(err)
+	}
+}
+
+// uploads has every upload. Its content is its ID.
+type uploads struct{}
+
+func (uploads) Uploaded(_, id core.ID) (core.Attachment, error) {
+	return core.Attachment{ID: id, Name: "f", Size: int64(len(id)), Hash: sha256.Sum256(id[:])}, nil
+}
+
+func newRoom(t *testing.T) (*core.Engine, *core.Identity, core.ID) {
+	store, err := storage.Open("data", storage.Options{FS: vfs.NewMem(), Memory: 8 << 20})
+	must(t, err)
+	e, err := core.Open(core.Config{Store: store, Uploads: uploads{}})
+	must(t, err)
+	t.Cleanup(func() { must(t, errors.Join(e.Close(), store.Close())) })
+	a, _, err := accounts.AddAccount(t.Context(), e, core.TheOperator, accounts.NewAccount{Username: "ann"})
+	must(t, err)
+	ann := &core.Identity{User: a.ID}
+	room, _, err := e.CreateRoom(t.Context(), ann, core.NewRoom{Name: "hall"})
+	must(t, err)
+	return e, ann, room.ID
+}
+
+func readJSON[T any](t *testing.T, archive []byte, name string) (v T) {
+	t.Helper()
+	r, err := zip.NewReader(bytes.NewReader(archive), int64(len(archive)))
+	must(t, err)
+	text, err := fs.ReadFile(r, name)
+	must(t, err)
+	must(t, json.Unmarshal(text, &v))
+	return v
+}
+
+func TestPagesHaveEachMessageOnce(t *testing.T) {
+	e, ann, room := newRoom(t)
+	const count = pageEntries + core.MaxPage + 1
+	for i := range count {
+		_, _, err := e.Post(t.Context(), ann, core.NewMessage{Room: room, Body: fmt.Sprint(i)})
+		must(t, err)
+	}
+	var b bytes.Buffer
+	must(t, New(e, nil, nil).Write(t.Context(), &b, ann, ann.User))
+	c, next := readJSON[contents](t, b.Bytes(), "contents.json"), 0
+	for _, link := range c.Pages {
+		for _, m := range readJSON[page](t, b.Bytes(), link.Path+".json").Messages {
+			if m.Body != fmt.Sprint(next) {
+				t.Fatalf("message %d is %q", next, m.Body)
+			}
+			next++
+		}
+	}
+	if next != count || c.Messages != count || len(c.Pages) != 2 {
+		t.Errorf("read %d messages; contents: %+v", next, c)
+	}
+}
+
+type content struct {
+	io.Reader
+	io.Seeker
+}
+
+func (content) Close() error { return nil }
+
+// shortWriter fails after some bytes.
+type shortWriter int
+
+func (w *shortWriter) Write(b []byte) (int, error) {
+	if *w -= shortWriter(len(b)); *w < 0 {
+		return 0, io.ErrClosedPipe
+	}
+	return len(b), nil
+}
+
+func TestFailures(t *testing.T) {
+	e, ann, room := newRoom(t)
+	good, lost, changed, cut := core.ID{1}, core.ID{2}, core.ID{3}, core.ID{4}
+	_, _, err := e.Post(t.Context(), ann, core.NewMessage{Room: room, Attachments: &[]core.NewAttachment{{Upload: good}, {Upload: lost}, {Upload: changed}, {Upload: cut}}})
+	must(t, err)
+	x := New(e, nil, func(_ context.Context, h core.FileHash) (io.ReadSeekCloser, error) {
+		switch {
+		case h == sha256.Sum256(lost[:]):
+			return nil, core.ErrNotFound
+		case h == sha256.Sum256(cut[:]):
+			return content{Reader: iotest.ErrReader(io.ErrUnexpectedEOF)}, nil
+		}
+		return content{Reader: bytes.NewReader(good[:])}, nil
+	})
+	var b bytes.Buffer
+	must(t, x.Write(t.Context(), &b, ann, ann.User))
+	c := readJSON[contents](t, b.Bytes(), "contents.json")
+	if files := readJSON[page](t, b.Bytes(), c.Pages[0].Path+".json").Messages[0].Files; c.MissingFiles != 3 || files[0].Missing {
+		t.Errorf("%d files are missing: %+v", c.MissingFiles, files)
+	}
+	for limit := 0; limit < b.Len()-100; limit += 100 {
+		if err := x.Write(t.Context(), new(shortWriter(limit)), ann, ann.User); !errors.Is(err, io.ErrClosedPipe) {
+			t.Errorf("a client that leaves after %d bytes: %v", limit, err)
+		}
+	}
+	if err := x.Write(t.Context(), io.Discard, &core.Identity{User: good}, ann.User); !errors.Is(err, core.ErrForbidden) {
+		t.Errorf("another user: %v", err)
+	}
+}
+
+// TestLongScan checks that a scan without results rests, and that its client still receives bytes.
+func TestLongScan(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var b bytes.Buffer
+		e := &export{Exporter: New(nil, nil, nil), ctx: t.Context(), out: &trickle{to: &b, last: time.Now()}}
+		e.zip = zip.NewWriter(e.out)
+		_, err := e.out.Write(make([]byte, heldBytes))
+		must(t, err)
+		began := time.Now()
+		for range 300 {
+			must(t, e.paced(func() error { time.Sleep(time.Second); return nil }))
+			if silent := time.Since(e.out.last); silent > 2*idleTime {
+				t.Fatalf("nothing was sent for %s", silent)
+			}
+		}
+		if took := time.Since(began); took != 10*time.Minute || b.Len() == 0 {
+			t.Errorf("five minutes of work took %s, and sent %d bytes", took, b.Len())
+		}
+	})
+}
+
+func FuzzSafeName(f *testing.F) {
+	for _, name := range []string{"", "../../x", `C:\x`, "a. ", "...", "\u202egnp.exe", "%2e#?", "\xff", strings.Repeat("日", 100) + ".png"} {
+		f.Add(name)
+	}
+	f.Fuzz(func(t *testing.T, name string) {
+		safe := safeName(name)
+		if len(safe) > maxName || !utf8.ValidString(safe) || !filepath.IsLocal("1-"+safe) || strings.HasSuffix(safe, ".") ||
+			strings.Contains(safe, "..") || strings.ContainsAny(safe, "/\\:*?\"<>|%# \x00\u202e") {
+			t.Errorf("%q becomes %q", name, safe)
+		}
+		if strings.HasSuffix(name, ".png") && !strings.HasSuffix(safe, ".png") {
+			t.Errorf("%q loses its extension: %q", name, safe)
+		}
+	})
+}

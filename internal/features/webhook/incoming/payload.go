@@ -1,0 +1,87 @@
+package incoming
+
+import (
+	"bytes"
+	"cmp"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"mime"
+	"mime/multipart"
+	"net/url"
+
+	"github.com/klatch-chat/klatch/internal/core"
+)
+
+// maxPayload is the most bytes of a request. It is far more than a message holds, because a long
+// alert should be shortened rather than lost.
+const maxPayload = 1 << 20
+
+// object is a JSON object.
+type object = map[string]any
+
+// readPayload finds the JSON object in a request: the body, or the field payload of a form. The
+// content type is often wrong or missing, so only that of a multipart form counts.
+func readPayload(contentType string, body []byte) (object, error) {
+	body = bytes.TrimSpace(bytes.TrimPrefix(body, []byte("\ufeff")))
+	if raw, ok := bytes.CutPrefix(body, []byte("payload=")); ok {
+		if payload, err := decode(raw); err == nil { // curl -d does not encode, so & and + mean themselves
+			return payload, nil
+		}
+	}
+	if !bytes.HasPrefix(body, []byte("{")) {
+		body = formField(contentType, body, "payload")
+	}
+	payload, err := decode(body)
+	if err != nil {
+		return nil, &core.Error{Code: core.CodeInvalidJSON, Err: err,
+			Message: `the body must be a JSON object such as {"text":"hello"}, or a form with that as payload`}
+	}
+	return payload, nil
+}
+
+func formField(contentType string, body []byte, name string) []byte {
+	kind, parameters, _ := mime.ParseMediaType(contentType)
+	if kind != "multipart/form-data" {
+		form, _ := url.ParseQuery(string(body)) // it has the fields that are valid
+		return []byte(form.Get(name))
+	}
+	for parts := multipart.NewReader(bytes.NewReader(body), parameters["boundary"]); ; {
+		part, err := parts.NextPart()
+		if err != nil {
+			return nil
+		}
+		if part.FormName() == name {
+			value, _ := io.ReadAll(part) // a truncated object fails to decode
+			return value
+		}
+	}
+}
+
+func decode(text []byte) (payload object, err error) {
+	d := json.NewDecoder(bytes.NewReader(escapeControls(text)))
+	d.UseNumber()
+	if err = d.Decode(&payload); err == nil {
+		if _, end := d.Token(); end != io.EOF {
+			err = cmp.Or(end, errors.New("a second value follows the object"))
+		}
+	}
+	return payload, err
+}
+
+// escapeControls escapes the line breaks and tabs that shell scripts leave inside JSON strings.
+func escapeControls(text []byte) []byte {
+	out := make([]byte, 0, len(text))
+	var inString, escaped bool
+	for _, c := range text {
+		if inString && !escaped && c < ' ' {
+			out = fmt.Appendf(out, `\u%04x`, c)
+			continue
+		}
+		inString = inString != (c == '"' && !escaped)
+		escaped = inString && !escaped && c == '\\'
+		out = append(out, c)
+	}
+	return out
+}

@@ -1,0 +1,84 @@
+package incoming
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"net/http"
+	"slices"
+	"strings"
+	"time"
+	"unicode"
+
+	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/internal/feature"
+	"github.com/klatch-chat/klatch/internal/markup"
+)
+
+func find(e *core.Engine, token string) (core.ID, error) {
+	id := idOf(token)
+	_, err := load(e.Store(), id)
+	return id, err
+}
+
+// refusals has the error for each state but active.
+var refusals = map[string]error{
+	roomArchived: &core.Error{Code: core.CodeConflict, Message: "the room of this webhook is archived"},
+	botRemoved:   &core.Error{Code: core.CodeForbidden, Message: "the bot of this webhook was removed from the room: add it again"},
+	botDisabled:  &core.Error{Code: core.CodeForbidden, Message: "the bot of this webhook is disabled or banned"},
+}
+
+var errNoText = feature.Invalid("text", "required", "the payload has nothing to post: send text, blocks or attachments, as to Slack. The formats of GitHub and Sentry are not supported")
+
+func post(ctx context.Context, e *core.Engine, id core.ID, header http.Header, body []byte) error {
+	r, err := load(e.Store(), id)
+	if err != nil {
+		return err
+	}
+	w, err := describe(e, id, r)
+	if err != nil {
+		return err
+	}
+	if w.State != active {
+		return refusals[w.State]
+	}
+	payload, err := readPayload(header.Get("Content-Type"), body)
+	if err != nil {
+		return err
+	}
+	text, username := markup.Webhook(payload, header.Get("User-Agent"))
+	m := core.NewMessage{Room: r.Room, Body: markup.Shorten(text, e.MaxMessage())}
+	if m.Body == "" {
+		return errNoText
+	}
+	if sender := senderName(username); sender != "" {
+		data, err := json.Marshal(object{"klatch": object{"sender": sender}})
+		if err != nil {
+			return err
+		}
+		m.Data = string(data)
+	}
+	_, _, err = e.Post(ctx, &core.Identity{User: r.Bot}, m)
+	if refusal := (*core.Error)(nil); errors.As(err, &refusal) && slices.Contains(refusal.Fields, feature.Unchecked) {
+		// After 403 a sender would drop its alert.
+		return &core.Error{Code: core.CodeUnavailable, Message: refusal.Message, RetryAfter: 5 * time.Second}
+	}
+	return err
+}
+
+const maxSender = 40 // characters
+
+// senderName returns a tool's name for itself as one short line. It has no invisible characters,
+// which could reorder or hide the bot's badge beside it.
+func senderName(username string) string {
+	name := []rune(strings.Join(strings.Fields(strings.Map(func(r rune) rune {
+		if !unicode.IsSpace(r) && unicode.In(r, unicode.Cc, unicode.Cf, unicode.Other_Default_Ignorable_Code_Point) {
+			return -1
+		}
+		return r
+	}, username)), " "))
+	if len(name) > maxSender {
+		name = append(name[:maxSender-1], '…')
+	}
+	return string(name)
+}

@@ -1,0 +1,85 @@
+package outgoing
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/internal/features/notify"
+)
+
+// maxRecipients is the most recipients in one request. A message with more has several.
+const maxRecipients = 500
+
+type recipient struct {
+	user
+	Reason notify.Reason `json:"reason"`
+}
+
+// notify sends notification.due for an event, once the rule's delay has passed.
+func (d *delivery) notify(ctx context.Context, ev *core.Event) error {
+	if !slices.Contains(d.hook.Events, notificationDue) {
+		return nil
+	}
+	news, audience, err := d.rule.Candidates(ev)
+	if err != nil || len(audience.Users) == 0 {
+		return err
+	}
+	select {
+	case <-time.After(d.rule.Wait(news)):
+	case <-ctx.Done():
+		return ctx.Err()
+	}
+	users := slices.DeleteFunc(audience.Users, func(id core.ID) bool { return id.Compare(d.progress.notified) <= 0 })
+	for len(users) > 0 {
+		p, examined, err := d.notification(news, users)
+		if err != nil || p == nil {
+			return err
+		}
+		// Another attempt may have other recipients, and must then not count as a repeat.
+		name := []byte(ev.ID().String())
+		for _, r := range p.Data.Recipients {
+			name = append(name, r.ID[:]...)
+		}
+		if err := d.deliver(ctx, core.DerivedID("notification", string(name)), p); err != nil {
+			return err
+		}
+		d.progress.notified, users = users[examined-1], users[examined:]
+	}
+	return nil
+}
+
+// notification returns the payload for the first recipients among some users, and how many users it has
+// examined. It returns nil if there are none.
+func (d *delivery) notification(news notify.News, users []core.ID) (_ *payload, examined int, err error) {
+	subject, err := d.rule.Load(news)
+	if err != nil || subject == nil || !d.hook.covers(subject.InRoom) {
+		return nil, 0, err
+	}
+	p := &payload{Type: notificationDue, Timestamp: news.At, Data: payloadData{Message: subject.Content}}
+	for ; examined < len(users) && len(p.Data.Recipients) < maxRecipients; examined++ {
+		reason, err := d.rule.Decide(subject, users[examined])
+		var u *user
+		if err == nil && reason != "" {
+			u, err = userOf(d.engine, users[examined])
+		}
+		if err != nil {
+			return nil, 0, err
+		}
+		if u != nil && !u.Bot { // bots read nothing, so everything would notify them
+			p.Data.Recipients = append(p.Data.Recipients, recipient{*u, reason})
+		}
+	}
+	if p.Data.Recipients == nil {
+		return nil, 0, nil
+	}
+	details, err := d.engine.Details(core.Message{Room: news.Room})
+	if err == nil {
+		p.Data.Room, err = roomOf(d.engine, details)
+	}
+	if err == nil {
+		p.Data.Author, err = userOf(d.engine, subject.Content.User)
+	}
+	return p, examined, err
+}

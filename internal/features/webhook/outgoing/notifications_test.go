@@ -1,0 +1,85 @@
+package outgoing
+
+import (
+	"encoding/json"
+	"fmt"
+	"net/http"
+	"testing"
+	"time"
+
+	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/internal/features/accounts"
+	"github.com/klatch-chat/klatch/internal/features/roomadmin"
+)
+
+// recipients returns the sub and the reason of each.
+func (r request) recipients() (list []string) {
+	var p struct {
+		Data struct {
+			Recipients []struct{ Sub, Reason string }
+		}
+	}
+	_ = json.Unmarshal(r.body, &p)
+	for _, to := range p.Data.Recipients {
+		list = append(list, to.Sub+" "+to.Reason)
+	}
+	return list
+}
+
+func (s *site) member(n accounts.NewAccount, room core.ID) *core.Identity {
+	who := s.user(n)
+	s.done(roomadmin.AdminSetMember(bg, s.Engine, core.TheOperator, room, who.User, core.RoleMember))
+	return who
+}
+
+func TestNotificationEvent(t *testing.T) {
+	run(t, func(t *testing.T, s *site) {
+		bob := s.member(accounts.NewAccount{Username: "bob", Subject: "b"}, s.hall)
+		s.member(accounts.NewAccount{Username: "carl", Subject: "c"}, s.hall)
+		s.member(accounts.NewAccount{Username: "helper", Bot: true}, s.hall)
+		secret := s.room(core.NewRoom{Name: "secret", Private: true})
+		s.done(roomadmin.AdminSetMember(bg, s.Engine, core.TheOperator, secret, bob.User, core.RoleMember))
+		hook := s.add(NewOutgoingWebhook{Events: []string{"notification"}})
+
+		s.post(s.hall, "for nobody")
+		s.post(secret, "@bob in private")
+		s.done(s.Delete(bg, s.ann, s.hall, s.post(s.hall, "@bob withdrawn")))
+		id := s.post(s.hall, "@bob @carl @helper")
+		s.expect(notifyDelay - time.Second)
+		s.done(s.MarkRead(bg, bob, s.hall, id))
+		got := s.expect(time.Second, "notification.due @bob @carl @helper")[0]
+		if fmt.Sprint(got.recipients()) != "[c mention]" || got.field("data.author.sub") != "customer-1" || got.field("data.room.key") != "order-17" || !got.signedWith(hook.Secret) {
+			t.Errorf("%s", got.body)
+		}
+	})
+}
+
+// A failure repeats only its own request: neither the post nor earlier recipients.
+func TestNotificationOfMany(t *testing.T) {
+	run(t, func(t *testing.T, s *site) {
+		for i := range maxRecipients + 1 {
+			s.member(accounts.NewAccount{Username: fmt.Sprint("user", i), Subject: fmt.Sprint(i)}, s.hall)
+		}
+		s.add(NewOutgoingWebhook{Events: []string{messagePosted, notificationDue}})
+		failed := false
+		s.respondWith(func(w http.ResponseWriter, r request) {
+			if len(r.recipients()) == 1 && !failed {
+				failed = true
+				w.WriteHeader(http.StatusBadGateway)
+			}
+		})
+		s.post(s.hall, "@room")
+		const due = "notification.due @room"
+		got := s.expect(time.Minute, "message.posted @room", due, due, due)
+		ids, all := map[string]bool{}, map[string]bool{}
+		for _, r := range got {
+			ids[r.header.Get("webhook-id")] = true
+			for _, to := range r.recipients() {
+				all[to] = true
+			}
+		}
+		if len(ids) != 3 || len(all) != maxRecipients+1 {
+			t.Errorf("%d ids and %d recipients", len(ids), len(all))
+		}
+	})
+}

@@ -1,0 +1,187 @@
+package outgoing
+
+import (
+	"errors"
+	"slices"
+
+	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/internal/features/notify"
+)
+
+const (
+	messagePosted   = "message.posted"
+	messageEdited   = "message.edited"
+	messageDeleted  = "message.deleted"
+	messageStarted  = "message.started"
+	messageFinished = "message.finished"
+	reactionAdded   = "reaction.added"
+	reactionRemoved = "reaction.removed"
+	memberJoined    = "member.joined"
+	memberLeft      = "member.left"
+	roomCreated     = "room.created"
+	roomUpdated     = "room.updated"
+	roomDeleted     = "room.deleted"
+	notificationDue = "notification.due"
+)
+
+// eventTypes lists the types that a webhook can select, with the kinds of log events that cause them.
+// A webhook stores its types by name, so it never receives one that is added here later.
+var eventTypes = []struct {
+	name  string
+	kinds []core.Kind
+}{
+	{messagePosted, []core.Kind{core.KindPosted}},
+	{messageEdited, []core.Kind{core.KindEdited}},
+	{messageDeleted, []core.Kind{core.KindDeleted}},
+	{messageStarted, []core.Kind{core.KindPosted}},
+	{messageFinished, []core.Kind{core.KindEdited}},
+	{reactionAdded, []core.Kind{core.KindReacted}},
+	{reactionRemoved, []core.Kind{core.KindReacted}},
+	{memberJoined, []core.Kind{core.KindMemberSet}},
+	{memberLeft, []core.Kind{core.KindMemberSet}},
+	{roomCreated, []core.Kind{core.KindRoomCreated}},
+	{roomUpdated, []core.Kind{core.KindRoomUpdated, core.KindRoomDetails, core.KindRoomArchived}},
+	{roomDeleted, []core.Kind{core.KindRoomDeleted}},
+	{notificationDue, notify.Kinds},
+}
+
+// payload is the body of a request.
+type payload struct {
+	Type      string      `json:"type"`
+	Timestamp core.Time   `json:"timestamp"` // of the event
+	Data      payloadData `json:"data"`
+}
+
+type payloadData struct {
+	Room    *room     `json:"room,omitempty"`
+	Message any       `json:"message,omitempty"` // an core.Message or a draft
+	Author  *user     `json:"author,omitempty"`  // of Message
+	User    *user     `json:"user,omitempty"`    // the member, or the user who acted
+	Emoji   string    `json:"emoji,omitempty"`
+	Role    core.Role `json:"role,omitempty"`
+
+	Recipients []recipient `json:"recipients,omitempty"`
+}
+
+type room struct {
+	core.Room
+	Key       string    `json:"key,omitempty"`
+	MemberIDs []core.ID `json:"member_ids,omitempty"` // of a direct room
+}
+
+type user struct {
+	core.User
+	Subject string `json:"sub,omitempty"`
+}
+
+// classify returns the payload of an event without its room, message and users, and the IDs of the
+// message and of the user. The type is empty for events that no webhook sends.
+func classify(ev *core.Event) (p payload, message, user core.ID) {
+	p.Timestamp = ev.Stamp.Time()
+	switch e := ev.Payload.(type) {
+	case *core.Posted:
+		p.Type, message = messagePosted, ev.ID()
+		if e.Stream {
+			p.Type = messageStarted
+		}
+	case *core.Edited:
+		p.Type, message = messageEdited, e.Message
+		if e.End != "" {
+			p.Type = messageFinished
+		}
+	case *core.Deleted:
+		p.Type, message, user = messageDeleted, e.Message, ev.User
+	case *core.Reacted:
+		p.Type, message, user, p.Data.Emoji = reactionAdded, e.Message, ev.User, e.Emoji
+		if e.Remove {
+			p.Type = reactionRemoved
+		}
+	case *core.MemberSet:
+		p.Type, user, p.Data.Role = memberJoined, ev.User, e.Role
+		if e.Role == core.RoleNone {
+			p.Type = memberLeft
+		}
+	case *core.RoomCreated:
+		p.Type, user = roomCreated, ev.User
+	case *core.RoomUpdated:
+		p.Type, user = roomUpdated, e.By
+	case *core.RoomDetails:
+		p.Type, user = roomUpdated, e.By
+	case *core.RoomArchived:
+		p.Type, user = roomUpdated, e.By
+	case *core.RoomDeleted:
+		p.Type, user = roomDeleted, e.By
+	}
+	return p, message, user
+}
+
+// payloadOf describes an event by the present state. It returns nil if the webhook does not send it.
+func (w *webhook) payloadOf(e *core.Engine, ev *core.Event) (*payload, error) {
+	p, messageID, userID := classify(ev)
+	if !slices.Contains(w.Events, p.Type) {
+		return nil, nil
+	}
+	r, deleted, err := roomOrRemains(e.Store(), ev.Room)
+	if err != nil || !w.covers(r) || deleted && p.Type != roomDeleted {
+		return nil, err
+	}
+	if p.Data.Room = (&room{Room: r}); !deleted {
+		d, err := e.Details(core.Message{Room: r.ID})
+		if err != nil {
+			return nil, err
+		}
+		if p.Data.Room, err = roomOf(e, d); err != nil {
+			return nil, err
+		}
+	}
+	if p.Data.User, err = userOf(e, userID); err != nil || messageID.IsZero() {
+		return &p, err
+	}
+	m, err := e.Store().Message(r.ID, messageID, core.ID{})
+	missing := errors.Is(err, core.ErrNotFound) // erased, or a hidden repeat of another post
+	switch {
+	case err != nil && !missing:
+		return nil, err
+	case p.Type == messageDeleted:
+		m = core.Message{ID: messageID, Room: r.ID, User: m.User, At: messageID.Time(), ReplyTo: m.ReplyTo, Deleted: true}
+	case missing || m.Deleted || isOverruled(ev, m):
+		return nil, nil
+	}
+	p.Data.Message = m
+	p.Data.Author, err = userOf(e, m.User)
+	return &p, err
+}
+
+// isOverruled reports whether an event interrupted a stream that has been finished since. The present
+// text would make it a second copy of that event.
+func isOverruled(ev *core.Event, m core.Message) bool {
+	edit, ok := ev.Payload.(*core.Edited)
+	return ok && edit.End == core.StreamInterrupted && m.Stream == core.StreamFinished
+}
+
+// maxDirectMembers exceeds the size of any direct room.
+const maxDirectMembers = 100
+
+func roomOf(e *core.Engine, d core.MessageDetails) (*room, error) {
+	r := &room{Room: d.InRoom, Key: d.RoomKey}
+	if !r.Direct {
+		return r, nil
+	}
+	members, err := e.Store().Members(r.ID, core.ID{}, maxDirectMembers)
+	for _, m := range members {
+		r.MemberIDs = append(r.MemberIDs, m.ID)
+	}
+	return r, err
+}
+
+// userOf returns nil for the zero ID, and only the ID of an account that never reached this node.
+func userOf(e *core.Engine, id core.ID) (*user, error) {
+	if id.IsZero() {
+		return nil, nil
+	}
+	d, err := e.Details(core.Message{User: id})
+	if errors.Is(err, core.ErrNotFound) {
+		return &user{User: core.User{ID: id}}, nil
+	}
+	return &user{d.Author.User, d.Author.Subject}, err
+}

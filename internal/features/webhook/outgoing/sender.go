@@ -1,0 +1,171 @@
+package outgoing
+
+import (
+	"context"
+	"errors"
+	"log/slog"
+	"maps"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/internal/features/notify"
+	"github.com/klatch-chat/klatch/internal/outbound"
+)
+
+// retryDelay is the pause after a failure to read the webhooks, or to start one.
+const retryDelay = 5 * time.Second
+
+// senders has the Sender of each engine, for the operations: a feature.Call knows only the engine.
+var senders sync.Map
+
+// Sender runs the webhooks on one node. Without webhooks it is one sleeping goroutine.
+type Sender struct {
+	engine  *core.Engine
+	client  *outbound.Client
+	rule    *notify.Rule
+	log     *slog.Logger
+	cancel  context.CancelFunc
+	running sync.WaitGroup
+	workers atomic.Pointer[map[core.ID]*worker] // replaced, never changed
+
+	delivered, failed, skipped atomic.Uint64
+}
+
+// Start starts a sender. Close it before the engine.
+func Start(e *core.Engine, client *outbound.Client, rule *notify.Rule, log *slog.Logger) *Sender {
+	ctx, cancel := context.WithCancel(context.Background())
+	s := &Sender{engine: e, client: client, rule: rule, log: log, cancel: cancel}
+	s.workers.Store(&map[core.ID]*worker{})
+	senders.Store(e, s)
+	s.running.Go(func() { s.follow(ctx, func() error { return s.reconcile(ctx) }) })
+	return s
+}
+
+// Close cancels the running requests, and stores positions and statuses.
+func (s *Sender) Close() error {
+	senders.Delete(s.engine)
+	s.cancel()
+	s.running.Wait()
+	return nil
+}
+
+// follow calls apply now and after each change of a webhook, until ctx ends.
+func (s *Sender) follow(ctx context.Context, apply func() error) {
+	changed, stop := webhooks.Watch(s.engine)
+	defer stop()
+	for {
+		var again <-chan time.Time
+		if err := apply(); err != nil && ctx.Err() == nil {
+			s.log.Warn("could not start an outgoing webhook, and will retry", "err", err)
+			again = time.After(retryDelay)
+		}
+		select {
+		case <-changed:
+		case <-again:
+		case <-ctx.Done():
+			return
+		}
+	}
+}
+
+// reconcile gives each webhook a worker, and ends the other workers.
+func (s *Sender) reconcile(ctx context.Context) error {
+	list, err := webhooks.List(s.engine.Store(), server)
+	if err != nil {
+		return err
+	}
+	old, next := maps.Clone(*s.workers.Load()), map[core.ID]*worker{}
+	for _, r := range list {
+		id := r.Value.ID
+		if next[id] = old[id]; next[id] == nil {
+			next[id] = s.startWorker(ctx, id)
+		}
+		delete(old, id)
+	}
+	for _, w := range old {
+		w.cancel()
+	}
+	s.workers.Store(&next)
+	return nil
+}
+
+// worker is one webhook on this node. Its consumer is replaced whenever the webhook changes, which
+// also ends a backoff.
+type worker struct {
+	*Sender
+	id     core.ID
+	cancel context.CancelFunc
+	report reporter
+}
+
+func (s *Sender) startWorker(ctx context.Context, id core.ID) *worker {
+	w := &worker{Sender: s, id: id, report: reporter{changed: make(chan struct{}, 1)}}
+	ctx, w.cancel = context.WithCancel(ctx)
+	s.running.Go(func() { w.storeStatuses(ctx) })
+	s.running.Go(func() { w.run(ctx) })
+	return w
+}
+
+func (w *worker) run(ctx context.Context) {
+	var version uint64
+	stop := func() {}
+	defer w.cleanUp()
+	defer func() { stop() }()
+	w.follow(ctx, func() error {
+		hook, err := find(w.engine.Store(), w.id)
+		if errors.Is(err, core.ErrNotFound) {
+			return nil // reconcile ends the worker
+		}
+		if err != nil || hook.Version == version {
+			return err
+		}
+		stop()
+		c := hook.consumer(w.engine.Store())
+		c.Handle = (&delivery{worker: w, hook: hook}).handle
+		c.OnFailure = w.logFailure
+		stopNew, err := w.engine.Consume(c)
+		if err == nil {
+			version, stop = hook.Version, stopNew
+		}
+		return err
+	})
+}
+
+func (w *worker) logFailure(err error, retryIn time.Duration) {
+	w.log.Warn("an outgoing webhook could not deliver an event, and will retry", "webhook", w.id, "err", causeOf(err),
+		"retry_in", retryIn, "see", "klatch admin outgoing-webhook show "+w.id.String())
+}
+
+// cleanUp removes what this node has written for a webhook while that was being removed.
+func (w *worker) cleanUp() {
+	if _, err := find(w.engine.Store(), w.id); !errors.Is(err, core.ErrNotFound) {
+		return
+	}
+	ctx, cancel := context.WithTimeout(context.Background(), statusTimeout)
+	defer cancel()
+	_, _ = w.engine.Update(ctx, func(u *core.Update) error { return removeState(u, w.id) }) // else a few bytes remain
+}
+
+// Stats describes the webhooks on this node.
+type Stats struct {
+	Delivered, Failed uint64 // requests
+	Skipped           uint64 // events
+	Failing           int    // webhooks that this node runs, and that a failed event holds up
+}
+
+// Stats returns the counters.
+func (s *Sender) Stats() Stats {
+	stats := Stats{Delivered: s.delivered.Load(), Failed: s.failed.Load(), Skipped: s.skipped.Load()}
+	failing := map[string]bool{}
+	for id, w := range *s.workers.Load() {
+		failing[consumerName(id)] = w.report.read().FailingSince != 0
+	}
+	for _, c := range s.engine.Stats().Consumers {
+		if failing[c.Name] && c.Failures > 0 && c.Lag > 0 { // only the owner has a lag
+			stats.Failing++
+		}
+	}
+	return stats
+}

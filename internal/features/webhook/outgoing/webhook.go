@@ -1,0 +1,91 @@
+package outgoing
+
+import (
+	"errors"
+	"slices"
+
+	"github.com/klatch-chat/klatch/internal/core"
+)
+
+const (
+	maxWebhooks = 100
+	maxRooms    = 50 // with the longest URL, these fit into a record
+)
+
+// The key of both types is the webhook's ID. The URL may be a secret too. The name of statuses makes
+// the engine treat them like checkpoints, which sessions skip when they resume.
+var (
+	webhooks = core.RecordType[webhook]{Name: "webhook.outgoing", Limit: maxWebhooks, Secret: true}
+	statuses = core.RecordType[OutgoingWebhookStatus]{Name: "consumer.webhook"}
+)
+
+var server core.RecordOwner
+
+type webhook struct {
+	ID      core.ID   `json:"id"`
+	Version uint64    `json:"version"` // random, and new with each change
+	URL     string    `json:"url"`
+	Events  []string  `json:"events"`
+	Rooms   []core.ID `json:"rooms,omitempty"` // empty: all
+	Private bool      `json:"private,omitempty"`
+	Direct  bool      `json:"direct,omitempty"`
+	Paused  bool      `json:"paused,omitempty"`
+	Skip    core.ID   `json:"skip,omitzero"` // an event that an administrator has given up
+
+	Secret    []byte    `json:"secret"`
+	OldSecret []byte    `json:"old_secret,omitempty"`
+	OldUntil  core.Time `json:"old_until,omitzero"`
+}
+
+var errNoWebhook = &core.Error{Code: core.CodeNotFound, Message: "there is no such outgoing webhook"}
+
+func find(from core.Reader, id core.ID) (webhook, error) {
+	w, found, err := webhooks.Get(from, server, id.String())
+	if err == nil && !found {
+		err = errNoWebhook
+	}
+	return w, err
+}
+
+func consumerName(id core.ID) string { return "webhook:" + id.String() }
+
+// consumer returns the webhook's consumer, without a handler.
+func (w *webhook) consumer(store core.FullStore) core.Consumer {
+	c := core.Consumer{Name: consumerName(w.ID), Ordered: true, Paused: w.Paused}
+	for _, t := range eventTypes {
+		if slices.Contains(w.Events, t.name) {
+			c.Kinds = append(c.Kinds, t.kinds...)
+		}
+	}
+	c.Rooms = func(id core.ID) bool {
+		if len(w.Rooms) > 0 && !slices.Contains(w.Rooms, id) {
+			return false
+		}
+		room, _, err := roomOrRemains(store, id)
+		return err != nil || w.covers(room) // the handler reads it again, and reports the error
+	}
+	return c
+}
+
+// covers reports whether the webhook may send events of this kind of room.
+func (w *webhook) covers(room core.Room) bool {
+	if room.Direct {
+		return w.Direct
+	}
+	return w.Private || !room.Private
+}
+
+var errNoRoom = errors.New("the room of the event has not arrived from the node that created it")
+
+// roomOrRemains returns a room, or what the store still knows of a deleted one.
+func roomOrRemains(store core.FullStore, id core.ID) (room core.Room, deleted bool, err error) {
+	room, err = store.Room(id)
+	if !errors.Is(err, core.ErrNotFound) {
+		return room, false, err
+	}
+	state, err := store.RoomState(id)
+	if errors.Is(err, core.ErrNotFound) || err == nil && state.Deleted == 0 {
+		err = errNoRoom
+	}
+	return core.Room{ID: id, Name: state.Name, Private: state.Private, Direct: state.Name == ""}, true, err
+}

@@ -1,0 +1,61 @@
+package mentions
+
+import (
+	"encoding/json"
+	"os"
+	"slices"
+	"strings"
+	"testing"
+)
+
+// TestNamesIn reads the table that the browser client's parser is tested by too:
+// whom the server calls is whom the page marks.
+func TestNamesIn(t *testing.T) {
+	data, err := os.ReadFile("testdata/mentions.json")
+	if err != nil {
+		t.Fatal(err)
+	}
+	var cases []struct {
+		Body  string
+		Names []string
+	}
+	if err := json.Unmarshal(data, &cases); err != nil {
+		t.Fatal(err)
+	}
+	if len(cases) < 50 {
+		t.Fatalf("the table has %d cases", len(cases))
+	}
+	for _, c := range cases {
+		if got := Names(c.Body); !slices.Equal(got, c.Names) {
+			t.Errorf("%q mentions %q, not %q", c.Body, c.Names, got)
+		}
+	}
+}
+
+// FuzzNamesIn looks for bodies that make the parser panic, or invent a name.
+func FuzzNamesIn(f *testing.F) {
+	for _, s := range []string{"`@a` ```\n@b", "> @a\n- [x](https://a.b/@c \"d\")", "\\@a <https://b/@c>", "1. ```x\n@y``` @z", "## @a\n|`b|@c`|\n|-|\n- [x] ```\n\n@d"} {
+		f.Add(s)
+	}
+	f.Fuzz(func(t *testing.T, body string) {
+		for _, name := range Names(body) {
+			if !strings.Contains(strings.ToLower(body), "@"+name) {
+				t.Errorf("%q does not mention %q", body, name)
+			}
+		}
+	})
+}
+
+// BenchmarkNamesIn reads bodies made to be slow: a parser that is not linear
+// shows as a unit far slower than the others.
+func BenchmarkNamesIn(b *testing.B) {
+	for _, unit := range []string{"word ", "`", "```\n", "a ```x````\n", "a ```\n", "[", "[](", "](", "> ", ">\n", "- ", "\\*", "\\", "<https://", "https://a/(", "@", "@a.", "``a`", "[a](https://b \"", "- ```\n", "|a|\n|-|\n", "|`", "- a\n\n", "# a\n"} {
+		b.Run(strings.ReplaceAll(unit, "\n", "¶"), func(b *testing.B) {
+			body := strings.Repeat(unit, 1<<14/len(unit)) + "@ada"
+			b.SetBytes(int64(len(body)))
+			for b.Loop() {
+				Names(body)
+			}
+		})
+	}
+}
