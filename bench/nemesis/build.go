@@ -1,24 +1,23 @@
 package nemesis
 
 import (
-	"fmt"
-	"os"
-	"os/exec"
 	"path/filepath"
+
+	"github.com/klatch-chat/klatch/internal/testenv"
 )
 
 // Build makes a klatch that a nemesis can disturb, in a directory.
-func Build(dir string) (binary string, err error) { return buildTree("", dir) }
+func Build(dir string) (binary string, err error) { return buildTree("", dir, false) }
 
 // buildTree is Build for the source in tree; empty means the current module.
-func buildTree(tree, dir string) (binary string, err error) {
+func buildTree(tree, dir string, race bool) (binary string, err error) {
+	args := []string{"-tags", "nemesis"}
+	if race {
+		args = append(args, "-race")
+	}
 	binary = filepath.Join(dir, "klatch")
-	build := exec.Command("go", "build", "-trimpath", "-tags", "nemesis", "-o", binary, "github.com/klatch-chat/klatch/cli/klatch")
-	build.Dir = tree
-	build.Env = append(os.Environ(), "CGO_ENABLED=0") // as the Dockerfile builds it
-	out, err := build.CombinedOutput()
-	if err != nil {
-		return "", fmt.Errorf("build klatch: %w\n%s", err, out)
+	if err := testenv.Build(binary, tree, append(args, "github.com/klatch-chat/klatch/cli/klatch")...); err != nil {
+		return "", err
 	}
 	return binary, nil
 }

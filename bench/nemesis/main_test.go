@@ -52,7 +52,7 @@ func klatch(t *testing.T) string {
 // buildCommit builds a commit of this repository, or the working tree if commit is empty.
 func buildCommit(commit, dir string) (string, error) {
 	if commit == "" {
-		return Build(dir)
+		return buildTree("", dir, *race)
 	}
 	archive := filepath.Join(dir, "tree.tar")
 	for _, cmd := range []*exec.Cmd{
@@ -63,5 +63,5 @@ func buildCommit(commit, dir string) (string, error) {
 			return "", fmt.Errorf("%s: %w\n%s", cmd, err, out)
 		}
 	}
-	return buildTree(filepath.Join(dir, "tree"), dir)
+	return buildTree(filepath.Join(dir, "tree"), dir, *race)
 }

@@ -28,6 +28,7 @@ var (
 	pause   = flag.Duration("nemesis.pause", 60*time.Millisecond, "of a user between two operations, on average")
 	report  = flag.String("nemesis.report", "", "write the report to this file")
 	commit  = flag.String("nemesis.commit", "", "test a build of this commit instead of the working tree")
+	race    = flag.Bool("nemesis.race", false, "build the server with the race detector, which needs a C compiler; a race report fails the run")
 	keep    = flag.String("nemesis.keep", "", "keep data and logs in this directory")
 )
 

@@ -130,7 +130,7 @@ func (n *node) launch() error {
 
 // environ is ours without klatch's own settings and those of buckets: they are for another server.
 func environ() []string {
-	var env []string
+	env := []string{"GORACE=atexit_sleep_ms=0"} // or each command of a race build takes a second more
 	for _, v := range os.Environ() {
 		if !strings.HasPrefix(v, "KLATCH_") && !strings.HasPrefix(v, "AWS_") {
 			env = append(env, v)

@@ -21,8 +21,8 @@ type Result struct {
 }
 
 // Run starts a fleet, puts users and the nemesis upon it, heals everything,
-// and has the checker look at what is left. An error is one of the harness or
-// of a fleet that does not start; what nodes did wrong is in the Verdict.
+// and has the checker look at what is left. An error is one of the harness, of a
+// fleet that does not start, or a race report in a node's log; what else nodes did wrong is in the Verdict.
 func Run(ctx context.Context, c Config) (_ *Result, err error) {
 	if c, err = c.withDefaults(); err != nil {
 		return nil, err
@@ -31,7 +31,7 @@ func Run(ctx context.Context, c Config) (_ *Result, err error) {
 	if err != nil {
 		return nil, err
 	}
-	defer func() { err = errors.Join(err, fleet.close()) }()
+	defer func() { err = errors.Join(err, fleet.close(), races(append(fleet.nodes, fleet.spare))) }()
 	r := &run{config: c, fleet: fleet, rec: newRecorder()}
 	answers, err := r.run(ctx)
 	if err != nil {

@@ -5,6 +5,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"sync"
 	"testing"
 )
@@ -41,12 +42,16 @@ var klatch = sync.OnceValues(func() (binary string, err error) {
 	return binary, Build(binary, ".", "github.com/klatch-chat/klatch/cli/klatch")
 })
 
-// Build compiles a package or Go files, as seen from dir, into binary. It uses the settings of
-// make build, and so its compiled packages.
-func Build(binary, dir string, source ...string) error {
-	cmd := exec.Command("go", append([]string{"build", "-trimpath", "-ldflags=-s -w", "-o", binary}, source...)...)
+// Build compiles a package or Go files, as seen from dir, into binary. Flags of go build may
+// precede them in args. It uses the Makefile's settings, so that dependencies are compiled once.
+func Build(binary, dir string, args ...string) error {
+	cgo := "CGO_ENABLED=0"
+	if slices.Contains(args, "-race") {
+		cgo = "CGO_ENABLED=1" // the race detector needs it
+	}
+	cmd := exec.Command("go", append([]string{"build", "-trimpath", "-gcflags=all=-dwarf=false", "-ldflags=-s -w", "-o", binary}, args...)...)
 	cmd.Dir = dir
-	cmd.Env = append(cmd.Environ(), "CGO_ENABLED=0")
+	cmd.Env = append(cmd.Environ(), cgo)
 	if out, err := cmd.CombinedOutput(); err != nil {
 		return fmt.Errorf("build %s: %w\n%s", filepath.Base(binary), err, out)
 	}
