@@ -2,6 +2,7 @@ package cluster
 
 import (
 	"encoding/json"
+	"flag"
 	"fmt"
 	"log/slog"
 	"maps"
@@ -208,6 +209,17 @@ func check(t *testing.T, err error) {
 func TestModerationModel(t *testing.T) {
 	testenv.Long(t, "starts a cluster")
 	t.Parallel()
+	for seed := range uint64(*moderationHistories) {
+		t.Run(fmt.Sprint(seed), func(t *testing.T) {
+			t.Parallel()
+			moderateRandomly(t, rand.New(rand.NewPCG(seed+1, 2)))
+		})
+	}
+}
+
+var moderationHistories = flag.Int("cluster.moderations", 1, "random histories of TestModerationModel")
+
+func moderateRandomly(t *testing.T, rng *rand.Rand) {
 	first := openNode(t, vfs.NewMem(), engine.DurableLocal)
 	nodes := []*node{first, openNode(t, vfs.NewMem(), engine.DurableLocal, first), openNode(t, vfs.NewMem(), engine.DurableLocal, first)}
 	eventually(t, "linked", linked(nodes...))
@@ -221,7 +233,6 @@ func TestModerationModel(t *testing.T) {
 	check(t, err)
 	m.messages, m.authors = []engine.ID{hello.ID}, map[engine.ID]int{hello.ID: 0}
 
-	rng := rand.New(rand.NewPCG(1, 2))
 	for i := range 450 {
 		converge(t, nodes...)
 		n, user := nodes[rng.IntN(len(nodes))], rng.IntN(len(m.users))
