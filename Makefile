@@ -14,7 +14,7 @@ GO = $(SETTINGS) go
 
 # The short ones.
 
-.PHONY: run run-nats build test test-all check web docs vuln bench setup
+.PHONY: run run-nats build test test-race test-long test-compare test-all check web docs vuln bench setup
 run: build
 	@exec bin/klatch serve
 
@@ -30,9 +30,9 @@ build:
 	$(GO) build -ldflags '$(LDFLAGS)' -o bin/klatch ./cli/klatch
 
 # internal/testenv reads these.
-test test-all: export TEST_KLATCH_BINARY = $(CURDIR)/bin/klatch
-test-all: export TEST_REQUIRE_TOOLS = 1
-test-all: export TEST_NATS_BINARY = $(CURDIR)/bin/nats-server
+test test-race test-long test-all: export TEST_KLATCH_BINARY = $(CURDIR)/bin/klatch
+test-long test-compare test-all: export TEST_REQUIRE_TOOLS = 1
+test-long test-compare test-all: export TEST_NATS_BINARY = $(CURDIR)/bin/nats-server
 
 # The version that bench/compare pins: programs that import klatch do not depend on it.
 bin/nats-server: bench/compare/go.mod
@@ -46,14 +46,29 @@ test: build
 	@GOGC=400 $(GO) test -exec 'env -u GOGC' -short -vet=off -count=1 -p 6 $(TESTFLAGS) \
 		./cli/e2e ./cluster ./engine/socket ./engine/realtime ./cli/node ./engine/socketio/engineio ./storage ./...
 
-# The race detector makes tests about ten times slower. Those that are marked as
-# sequential skip it, and run in the second step. The packages that take longest
-# are named, so that they start first and none of them ends alone; many wait for timeouts,
-# so three run at a time.
+# The short tests of the packages whose goroutines share the most state.
+CONCURRENT := ./engine/realtime ./internal/core ./cluster ./engine/socket ./engine/socketio/... ./engine/internal/... ./cluster/filesync ./cli/node/listen
+
+test-race: build
+	@go test -race -short -vet=off -count=1 -p 3 -timeout 20m $(TESTFLAGS) $(CONCURRENT)
+
+# TESTS of PACKAGES, without -short. CI selects them by the changed paths: see internal/ci.
+PACKAGES ?= ./...
+TESTS ?= .*
+
+test-long: build bin/nats-server
+	@$(GO) test -vet=off -count=1 -p 3 -timeout 40m $(TESTFLAGS) -run '^($(TESTS))$$' $(PACKAGES)
+
+test-compare: build bin/nats-server
+	@$(GO) -C bench/compare test -vet=off -count=1 $(TESTFLAGS) ./...
+
+# The full suite. The race detector makes tests about ten times slower. Those that are marked as sequential
+# skip it, and so do the browser tests, whose server is bin/klatch. Many tests wait, so three packages run at a time.
 SEQUENTIAL = $$(awk -F'[ (]' '/^func / { name = $$2 } /^\t+(storage\.S|s)equential\(/ { print name }' storage/*_test.go cli/node/*_test.go | paste -sd'|')
 
 test-all: setup build bin/nats-server check check-workflows check-api web
-	@go test -race -vet=off -p 3 -timeout 40m $(TESTFLAGS) ./cli/e2e ./web ./...
+	@go test -race -vet=off -p 3 -timeout 60m $(TESTFLAGS) ./cli/e2e $$(go list ./... | grep -v '/web$$')
+	$(GO) test -vet=off -timeout 30m $(TESTFLAGS) ./web
 	$(GO) test -vet=off -timeout 20m $(TESTFLAGS) -run "^($(SEQUENTIAL))$$" ./storage ./cli/node
 	go -C bench/compare test -race -vet=off $(TESTFLAGS) ./...
 
@@ -119,9 +134,17 @@ release:
 check-release:
 	@go test ./cli/e2e -run TestRelease$$ -release.dir $(CURDIR)/bin/release -count=1 -v
 
-# The long ones, for before a release.
+# The long checks.
 
 .PHONY: check-api check-model check-crash check-flips check-history check-queries check-stale check-growth check-load check-soak check-nemesis check-recovery bench-compare bench-guard bench-peers bin/compare fuzz
+
+# Runs the check of .ci/long-checks.txt that passed least recently, or CHECK, and records its commit there.
+.PHONY: check-next bin/ci
+check-next: bin/ci
+	@bin/ci next $(CHECK)
+
+bin/ci:
+	@$(GO) build -o $@ ./internal/ci
 
 # The released commits, oldest first.
 RELEASED := cbf9f0a 91a9be7 7221f90
@@ -171,12 +194,13 @@ check-bucket:
 	@.ci/check-bucket
 
 check-model:
-	@go test ./storage -run TestModel -storage.histories 12000 -timeout 60m
-	@go test ./storage -run TestErasureModel -storage.histories 10000 -timeout 60m
-	@go test ./cluster -run TestSearchThreeNodes -cluster.searches 300 -timeout 60m
-	@go test ./cluster -run TestActivityModel -cluster.activities 200 -timeout 60m
-	@go test ./cluster -run TestPrivateStaysPrivate -cluster.shops 100 -timeout 60m
-	@go test ./cluster -run TestErasureModel -cluster.erasures 100 -timeout 60m
+	@$(GO) test ./storage -run TestModel -storage.histories 12000 -timeout 60m
+	$(GO) test ./storage -run TestErasureModel -storage.histories 10000 -timeout 60m
+	$(GO) test ./cluster -run TestSearchThreeNodes -cluster.searches 300 -timeout 60m
+	$(GO) test ./cluster -run TestActivityModel -cluster.activities 200 -timeout 60m
+	$(GO) test ./cluster -run TestPrivateStaysPrivate -cluster.shops 100 -timeout 60m
+	$(GO) test ./cluster -run TestErasureModel -cluster.erasures 100 -timeout 60m
+	$(GO) test ./cluster -run 'TestImportModel|TestModerationModel' -cluster.imports 20 -cluster.moderations 20 -timeout 60m
 
 # Random histories on one node and on three, read through every route, frame, webhook and push:
 # nothing deleted appears, and nothing of a blocked user is counted.
@@ -186,9 +210,9 @@ check-observer:
 
 # kill -9 during posts and uploads; then power loss and disk errors in the store.
 check-crash:
-	@go test ./cli/e2e -run TestI1KillNine -crash.rounds 100 -timeout 60m
-	go test ./storage -run 'Crash|DiskErrors' -storage.rounds 1000 -timeout 60m
-	go test ./cluster -run TestConsumerKillNine -consumer.rounds 50 -timeout 60m
+	@$(GO) test ./cli/e2e -run TestI1KillNine -crash.rounds 100 -timeout 60m
+	$(GO) test ./storage -run 'Crash|DiskErrors' -storage.rounds 1000 -timeout 60m
+	$(GO) test ./cluster -run TestConsumerKillNine -consumer.rounds 50 -timeout 60m
 
 # One wrong byte at random places of every kind of file of a store.
 check-flips:
@@ -200,7 +224,7 @@ check-history:
 # Readers through the caches, of one node and of three, against what the uncached
 # path says after each write: a million answers that went the way of the cache.
 check-stale:
-	@go test ./cli/node -run TestI8NeverStale -stale.answers 500000 -timeout 60m -v
+	@$(GO) test ./cli/node -run TestI8NeverStale -stale.answers 500000 -timeout 60m -v
 
 # How long the lists of the administration area take in a browser, with 100,000 accounts.
 .PHONY: check-lists
@@ -242,13 +266,14 @@ check-starved:
 
 # Clients that misbehave, for ten minutes: the server ends where it began.
 check-soak:
-	@go test ./cli/e2e -run TestSoak -soak.duration 10m -timeout 30m -v
+	@$(GO) test ./cli/e2e -run TestSoak -soak.duration 10m -timeout 30m -v
 
 # A cluster under faults of every sort, for about half an hour and at least 120 of
-# them; writes bin/nemesis.md. As root each node has a network namespace of its own.
+# them, with servers that have the race detector; writes bin/nemesis.md.
+# As root each node has a network namespace of its own.
 check-nemesis:
 	@mkdir -p bin
-	go test ./bench/nemesis -run TestNemesis -nemesis.concern all -nemesis.time 27m -nemesis.faults 120 -nemesis.report $(CURDIR)/bin/nemesis.md -timeout 90m -v
+	go test ./bench/nemesis -run TestNemesis -nemesis.race -nemesis.concern all -nemesis.time 27m -nemesis.faults 120 -nemesis.report $(CURDIR)/bin/nemesis.md -timeout 90m -v
 
 # The same for stateless nodes on NATS, with faults of the brokers too; writes bin/nemesis-nats.md.
 .PHONY: check-nemesis-nats

@@ -40,6 +40,8 @@ var star = []room{
 		reason: "a feature uses the core, libraries and other features: it knows no disk, no cluster and no protocol"},
 	{dir: "internal/apilist",
 		reason: "the list of the API reads source code: it imports no part of klatch"},
+	{dir: "internal/ci", std: true,
+		reason: "ci runs git and make: it knows no part of klatch"},
 	{dir: "internal/emoji", std: true, reason: library},
 	{dir: "internal/mentions", std: true, reason: library},
 	{dir: "internal/nameindex", may: []string{"internal/fold"}, std: true, reason: library},

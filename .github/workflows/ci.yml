@@ -19,7 +19,7 @@ jobs:
     steps:
       - uses: actions/checkout@v5
         with:
-          fetch-depth: 0 # make check-api needs the released commits
+          fetch-depth: 0 # for the changed paths, the long checks and the released commits
           persist-credentials: false
       - uses: actions/setup-go@v6
         with:
@@ -34,3 +34,5 @@ jobs:
         with:
           init-shell: none
       - run: .ci/run
+        env:
+          CI_BASE: ${{ github.event.pull_request.base.sha || github.event.before }}
