@@ -211,13 +211,13 @@ func runActivityModel(t *testing.T, rng *rand.Rand) {
 	first := openNode(t, vfs.NewMem(), engine.DurableLocal)
 	nodes := []*node{first, openNode(t, vfs.NewMem(), engine.DurableLocal, first), openNode(t, vfs.NewMem(), engine.DurableLocal, first)}
 	eventually(t, "linked", linked(nodes...))
-	a := &activityModel{users: []*engine.Identity{first.user("user0"), first.user("user1"), first.user("user2")}, markers: map[userAndID]engine.ID{}, follows: map[userAndID]bool{}}
+	a := &activityModel{users: []*engine.Identity{first.AddUser("user0"), first.AddUser("user1"), first.AddUser("user2")}, markers: map[userAndID]engine.ID{}, follows: map[userAndID]bool{}}
 	must := func(err error) {
 		if t.Helper(); err != nil {
 			t.Fatal(err)
 		}
 	}
-	lobby := first.room(a.users[0], "lobby")
+	lobby := first.AddRoom("lobby", a.users[0])
 	for _, who := range a.users[1:] {
 		_, _, err := first.Join(t.Context(), who, lobby)
 		must(err)

@@ -10,6 +10,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/testenv/enginetest"
 	"github.com/klatch-chat/klatch/storage"
 )
 
@@ -19,12 +20,12 @@ var catchUpEvents = flag.Int("cluster.events", 100_000, "events of lag in Benchm
 // snapshot; and, to compare, appends the same events to a lone node in large
 // batches. One iteration is one lag.
 func BenchmarkCatchUp(b *testing.B) {
-	first := openStore(b, b.TempDir())
+	first := openStore(b, vfs.Default)
 	n := uint64(*catchUpEvents)
 	bulkAppend(b, first, n)
 	b.Run("append", func(b *testing.B) {
 		for b.Loop() {
-			st := openStore(b, b.TempDir())
+			st := openStore(b, vfs.Default)
 			begun := time.Now()
 			bulkAppend(b, st, n)
 			report(b, n, begun)
@@ -38,45 +39,32 @@ func report(b *testing.B, n uint64, begun time.Time) {
 	b.ReportMetric(float64(n)/time.Since(begun).Seconds(), "events/s")
 }
 
-func benchmarkCatchUp(b *testing.B, first *storage.Store, n, snapshotAfter uint64) {
+func benchmarkCatchUp(b *testing.B, first *enginetest.Node, n, snapshotAfter uint64) {
 	origin := benchOrigin
 	for b.Loop() {
-		from := startNode(b, first, func(*Config) {})
+		from := startNode(b, first, func(c *Config) { c.Logger = nil })
 		begun := time.Now()
-		to := startNode(b, openStore(b, b.TempDir()), func(c *Config) {
-			c.Join, c.snapshotAfter = []string{from.cluster.Addr()}, snapshotAfter
+		to := startNode(b, openStore(b, vfs.Default), func(c *Config) {
+			c.Join, c.snapshotAfter, c.Logger = []string{from.cluster.Addr()}, snapshotAfter, nil
 		})
 		eventually(b, "caught up", func() bool { return to.store.Position().Seq(origin) >= n })
 		report(b, n, begun)
-		to.end()
-		from.end()
+		to.Stop()
+		from.Stop()
 	}
 }
 
 const benchOrigin = engine.Origin(42)
 
-func openStore(b *testing.B, dir string) *storage.Store {
+func openStore(b *testing.B, disk vfs.FS) *enginetest.Node {
 	b.Helper()
-	return openStoreOn(b, vfs.Default, dir)
-}
-
-func openStoreOn(b *testing.B, disk vfs.FS, dir string) *storage.Store {
-	b.Helper()
-	st, err := storage.Open(dir, storage.Options{Memory: 256 << 20, FS: disk})
-	if err != nil {
-		b.Fatal(err)
-	}
-	b.Cleanup(func() { st.Close() })
-	return st
+	return enginetest.New(b, b.TempDir(), storage.Options{Memory: 256 << 20, FS: disk})
 }
 
 // bulkAppend applies posts of one origin, 2,000 in a batch, several batches under way.
-func bulkAppend(b *testing.B, st *storage.Store, n uint64) {
-	e, err := engine.Open(engine.Config{Store: st})
-	if err != nil {
-		b.Fatal(err)
-	}
-	defer e.Close()
+func bulkAppend(b *testing.B, to *enginetest.Node, n uint64) {
+	e, st := to.Start(engine.Config{}), to.Storage
+	defer e.Engine.Close() // the store stays open
 	room := engine.MakeID(1, benchOrigin)
 	places := make(chan struct{}, applying)
 	stamp := engine.StampAt(time.Now())
@@ -111,38 +99,4 @@ func benchPost(b *testing.B, st *storage.Store, room engine.ID, i uint64, stamp 
 	}
 	ev.Data = data
 	return ev
-}
-
-// running is a node whose store is the benchmark's.
-type running struct {
-	*engine.Engine
-	b       *testing.B
-	store   *storage.Store
-	cluster *Cluster
-}
-
-func startNode(b *testing.B, st *storage.Store, change func(*Config)) *running {
-	cfg := Config{Store: st, Bind: "127.0.0.1:0", Key: testKey}
-	change(&cfg)
-	c, err := New(cfg)
-	if err != nil {
-		b.Fatal(err)
-	}
-	e, err := engine.Open(engine.Config{Store: st, Peers: c})
-	if err != nil {
-		b.Fatal(err)
-	}
-	if err := c.Start(b.Context(), e); err != nil {
-		b.Fatal(err)
-	}
-	return &running{e, b, st, c}
-}
-
-func (r *running) end() {
-	if err := r.cluster.Close(); err != nil {
-		r.b.Error(err)
-	}
-	if err := r.Engine.Close(); err != nil {
-		r.b.Error(err)
-	}
 }

@@ -21,8 +21,8 @@ func offset(by time.Duration) func(*Config) {
 // dates nobody's messages.
 func TestClockAhead(t *testing.T) {
 	a := openNode(t, vfs.NewMem(), engine.DurableOne)
-	ann := a.user("ann")
-	room := a.room(ann, "hall")
+	ann := a.AddUser("ann")
+	room := a.AddRoom("hall", ann)
 	for _, body := range many("before", newcomerEvents) {
 		a.post(ann, room, body)
 	}
@@ -54,15 +54,15 @@ func TestClockSetBack(t *testing.T) {
 	a := openNode(t, vfs.NewMem(), engine.DurableOne)
 	b := openNode(t, vfs.NewMem(), engine.DurableOne, a)
 	eventually(t, "linked", linked(a, b))
-	ann := a.user("ann")
-	room := a.room(ann, "hall")
+	ann := a.AddUser("ann")
+	room := a.AddRoom("hall", ann)
 	a.post(ann, room, "one")
 	converge(t, a, b)
 	lower, upper := a, b
 	if b.cluster.origin < a.cluster.origin {
 		lower, upper = b, a
 	}
-	upper.stop()
+	upper.Stop()
 	back := openNodeWith(t, upper.fs, func(c *Config) {
 		offset(-time.Hour)(c)
 		c.Join = []string{lower.cluster.Addr()}
@@ -76,8 +76,8 @@ func TestClockSetBack(t *testing.T) {
 // somebody.
 func TestAlone(t *testing.T) {
 	a := openNode(t, vfs.NewMem(), engine.DurableOne)
-	a.user("ann")
-	a.stop()
+	a.AddUser("ann")
+	a.Stop()
 	a = openNodeWith(t, a.fs, func(c *Config) {
 		c.Join, c.startTimeout = []string{"127.0.0.1:1"}, 100*time.Millisecond
 	})
@@ -155,17 +155,17 @@ func TestPeerClocks(t *testing.T) {
 func TestJoinDatedAhead(t *testing.T) {
 	disk := vfs.NewMem()
 	a := openNode(t, disk, engine.DurableOne)
-	ann := a.user("ann")
-	room := a.room(ann, "hall")
+	ann := a.AddUser("ann")
+	room := a.AddRoom("hall", ann)
 	for range 50 {
 		if _, _, err := a.Post(t.Context(), ann, engine.NewMessage{Room: room, Body: strings.Repeat("before ", 1500)}); err != nil {
 			t.Fatal(err)
 		}
 	}
-	a.stop()
+	a.Stop()
 	ahead := openNodeWith(t, disk, offset(24*time.Hour))
 	ahead.post(ann, room, "after")
-	ahead.stop()
+	ahead.Stop()
 	a = openNode(t, disk, engine.DurableOne)
 	b := openNode(t, vfs.NewMem(), engine.DurableOne, a)
 	converge(t, a, b)

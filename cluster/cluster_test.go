@@ -18,8 +18,8 @@ func TestI1I3TwoNodes(t *testing.T) {
 	a := openNode(t, vfs.NewMem(), engine.DurableOne)
 	b := openNode(t, vfs.NewMem(), engine.DurableOne, a)
 	eventually(t, "linked", linked(a, b))
-	ann := a.user("ann")
-	room := a.room(ann, "hall")
+	ann := a.AddUser("ann")
+	room := a.AddRoom("hall", ann)
 	r := a.post(ann, room, "hello")
 	if r.Durability != engine.DurableOne {
 		t.Errorf("acknowledged as %q", r.Durability)
@@ -41,8 +41,8 @@ func TestI3ThreeNodesWriteAtOnce(t *testing.T) {
 	c := openNode(t, vfs.NewMem(), engine.DurableMajority, b)
 	nodes := []*node{a, b, c}
 	eventually(t, "linked", linked(nodes...))
-	ann := a.user("ann")
-	room := a.room(ann, "hall")
+	ann := a.AddUser("ann")
+	room := a.AddRoom("hall", ann)
 	converge(t, nodes...)
 	var wg sync.WaitGroup
 	for i, n := range nodes {
@@ -78,10 +78,10 @@ func TestI1NodeDiesAndReturns(t *testing.T) {
 	a := openNode(t, vfs.NewMem(), engine.DurableOne)
 	b := openNode(t, vfs.NewMem(), engine.DurableOne, a)
 	eventually(t, "linked", linked(a, b))
-	ann := a.user("ann")
-	room := a.room(ann, "hall")
+	ann := a.AddUser("ann")
+	room := a.AddRoom("hall", ann)
 	a.post(ann, room, "before")
-	b.stop()
+	b.Stop()
 	if r := a.post(ann, room, "alone"); r.Durability != engine.DurableLocal {
 		t.Errorf("acknowledged as %q with nobody there", r.Durability)
 	}
@@ -103,11 +103,11 @@ func TestI2LostTail(t *testing.T) {
 	disk := vfs.NewCrashableMem()
 	b := openNode(t, disk, engine.DurableOne, a)
 	eventually(t, "linked", linked(a, b))
-	bob := b.user("bob")
-	room := b.room(bob, "hall")
+	bob := b.AddUser("bob")
+	room := b.AddRoom("hall", bob)
 	old := disk.CrashClone(vfs.CrashCloneCfg{})
 	lost := b.post(bob, room, "promised")
-	b.stop()
+	b.Stop()
 	b = openNode(t, old, engine.DurableOne, a)
 	r := b.post(bob, room, "next")
 	if !r.Covers(lost.Position) || r.Seq(b.store.Origin()) <= lost.Seq(b.store.Origin()) {
@@ -121,11 +121,11 @@ func TestI5Forwarding(t *testing.T) {
 	t.Parallel()
 	a := openNode(t, vfs.NewMem(), engine.DurableOne)
 	b := openNode(t, vfs.NewMem(), engine.DurableOne, a)
-	ann := a.user("ann")
-	room := a.room(ann, "hall")
+	ann := a.AddUser("ann")
+	room := a.AddRoom("hall", ann)
 	a.post(ann, room, "from a")
 	converge(t, a, b)
-	a.stop() // and c has never met it
+	a.Stop() // and c has never met it
 	c := openNode(t, vfs.NewMem(), engine.DurableOne, b)
 	converge(t, b, c)
 	if n, _, err := c.messages(room); err != nil || n != 1 {
@@ -135,8 +135,8 @@ func TestI5Forwarding(t *testing.T) {
 
 func TestSeeding(t *testing.T) {
 	a := openNode(t, vfs.NewMem(), engine.DurableOne)
-	ann := a.user("ann")
-	room := a.room(ann, "hall")
+	ann := a.AddUser("ann")
+	room := a.AddRoom("hall", ann)
 	for _, body := range many("m", 500) {
 		a.post(ann, room, body)
 	}
@@ -191,9 +191,9 @@ func TestMajorityIsRefusedAlone(t *testing.T) {
 	a := openNode(t, vfs.NewMem(), engine.DurableMajority)
 	b := openNode(t, vfs.NewMem(), engine.DurableMajority, a)
 	eventually(t, "linked", linked(a, b))
-	ann := a.user("ann")
-	room := a.room(ann, "hall")
-	b.stop()
+	ann := a.AddUser("ann")
+	room := a.AddRoom("hall", ann)
+	b.Stop()
 	eventually(t, "refused", func() bool {
 		_, _, err := a.Post(context.Background(), ann, engine.NewMessage{Room: room, Body: "x"})
 		return engine.AsError(err).Code == engine.CodeUnavailable
@@ -215,5 +215,5 @@ func TestLeave(t *testing.T) {
 		m := a.cluster.Members()
 		return len(m) == 2 && m[1].State == StateDead
 	})
-	b.stop()
+	b.Stop()
 }

@@ -18,6 +18,7 @@ import (
 	"time"
 
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/testenv/enginetest"
 	"github.com/klatch-chat/klatch/storage"
 )
 
@@ -44,12 +45,10 @@ func runConsumerNode(t *testing.T) {
 		os.Exit(0)
 	}()
 	log := slog.New(slog.NewTextHandler(os.Stderr, nil))
-	store, err := storage.Open(*consumerData, storage.Options{Memory: 8 << 20})
+	n := enginetest.New(t, *consumerData, storage.Options{})
+	c, err := New(Config{Store: n.Storage, Bind: "127.0.0.1:0", Key: testKey, Join: strings.Fields(*consumerJoin), Logger: log, snapshotAfter: 200})
 	check(err)
-	c, err := New(Config{Store: store, Bind: "127.0.0.1:0", Key: testKey, Join: strings.Fields(*consumerJoin), Logger: log, snapshotAfter: 200})
-	check(err)
-	e, err := engine.Open(engine.Config{Store: store, Peers: c, Logger: log, Password: engine.PasswordCost{MemoryKiB: 64, Passes: 1, Lanes: 1}})
-	check(err)
+	e := n.Start(engine.Config{Peers: c, Logger: log}).Facade()
 	check(c.Start(t.Context(), e))
 	_, err = e.Consume(engine.Consumer{Name: "test", Kinds: []engine.Kind{engine.KindPosted}, Handle: func(_ context.Context, ev *engine.Event) error {
 		_, err := fmt.Println("handled", ev.ID(), ev.Seq)

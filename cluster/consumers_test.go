@@ -83,8 +83,8 @@ func TestConsumerRunsOnOneNode(t *testing.T) {
 	b := openNode(t, vfs.NewMem(), engine.DurableOne, a)
 	c := openNode(t, vfs.NewMem(), engine.DurableOne, a)
 	eventually(t, "linked", linked(a, b, c))
-	ann := a.user("ann")
-	room := a.room(ann, "hall")
+	ann := a.AddUser("ann")
+	room := a.AddRoom("hall", ann)
 	a.post(ann, room, "before")
 	converge(t, a, b, c)
 	name := nameRanked(a.store.Origin(), b.store.Origin(), c.store.Origin())
@@ -108,8 +108,8 @@ func TestConsumerPositionInSnapshot(t *testing.T) {
 	t.Parallel()
 	a := openNode(t, vfs.NewMem(), engine.DurableOne)
 	eventually(t, "ready", a.Ready)
-	ann := a.user("ann")
-	room := a.room(ann, "hall")
+	ann := a.AddUser("ann")
+	room := a.AddRoom("hall", ann)
 	onA, bodies := a.consume("test"), many("m", 200)
 	for _, body := range bodies {
 		a.post(ann, room, body)
@@ -128,8 +128,8 @@ func TestConsumerPositionInSnapshot(t *testing.T) {
 func TestRestoredNodeKeepsBacklogOfCluster(t *testing.T) {
 	t.Parallel()
 	a := openNode(t, vfs.NewMem(), engine.DurableOne)
-	ann := a.user("ann")
-	room := a.room(ann, "hall")
+	ann := a.AddUser("ann")
+	room := a.AddRoom("hall", ann)
 	a.consume("test").failing.Store(true)
 	a.awaitOwning()
 	a.post(ann, room, "backlog")
@@ -141,7 +141,7 @@ func TestRestoredNodeKeepsBacklogOfCluster(t *testing.T) {
 		defer b.cluster.mu.Unlock()
 		return len(b.cluster.offers) > 0
 	})
-	a.stop()
+	a.Stop()
 	onB.expect(t, "backlog")
 }
 
@@ -152,8 +152,8 @@ func TestConsumerInPartition(t *testing.T) {
 	a := openNodeWith(t, vfs.NewMem(), func(c *Config) { c.admit = func(engine.Origin) bool { return !cut.Load() } })
 	b := openNode(t, vfs.NewMem(), engine.DurableOne, a)
 	eventually(t, "linked", linked(a, b))
-	ann := a.user("ann")
-	room := a.room(ann, "hall")
+	ann := a.AddUser("ann")
+	room := a.AddRoom("hall", ann)
 	name := nameRanked(a.store.Origin(), b.store.Origin())
 	onA := a.consume(name)
 	a.awaitOwning()

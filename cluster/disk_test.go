@@ -10,6 +10,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/testenv/enginetest"
 	"github.com/klatch-chat/klatch/storage"
 )
 
@@ -71,30 +72,16 @@ func (s *slowSeed) Seed() (engine.Seed, error) {
 // A disk that hangs while a node begins to take a snapshot holds up neither gossip nor links.
 func TestDiskHangsWhileSeeding(t *testing.T) {
 	a := openNode(t, vfs.NewMem(), engine.DurableOne)
-	ann := a.user("ann")
-	room := a.room(ann, "hall")
+	ann := a.AddUser("ann")
+	room := a.AddRoom("hall", ann)
 	for _, body := range many("post", 20) {
 		a.post(ann, room, body)
 	}
-	b := &node{t: t, fs: vfs.NewMem()}
-	var err error
-	if b.store, err = storage.Open("data", storage.Options{FS: b.fs, Memory: 8 << 20}); err != nil {
-		t.Fatal(err)
-	}
-	disk := &slowSeed{Store: b.store, answers: make(chan bool, snapshotTries)}
-	b.cluster, err = New(Config{Store: disk, Bind: "127.0.0.1:0", Key: testKey, Join: []string{a.cluster.Addr()},
-		Logger: logger(t, b.store.Origin()), snapshotAfter: 1})
-	if err != nil {
-		t.Fatal(err)
-	}
-	disk.cluster = b.cluster
-	if b.Engine, err = engine.Open(engine.Config{Store: disk, Peers: b.cluster}); err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(b.stop)
-	if err := b.cluster.Start(t.Context(), b.Engine); err != nil {
-		t.Fatal(err)
-	}
+	fixture := enginetest.New(t, "", storage.Options{})
+	disk := &slowSeed{Store: fixture.Storage, answers: make(chan bool, snapshotTries)}
+	b := startNode(t, fixture,
+		func(c *Config) { c.Store, c.Join, c.snapshotAfter = disk, []string{a.cluster.Addr()}, 1 },
+		func(c *engine.Config) { c.Store, disk.cluster = disk, c.Peers.(*Cluster) })
 	if !<-disk.answers {
 		t.Error("Cluster.mu is held while the disk is written to")
 	}

@@ -249,8 +249,8 @@ func runErasureModel(t *testing.T, rng *rand.Rand) {
 		m.add(0)
 	}
 	first := m.nodes[0]
-	m.users = []*engine.Identity{first.user("ann"), first.user("bob")}
-	m.rooms = []engine.ID{first.room(m.users[0], "hall"), first.room(m.users[0], "yard")}
+	m.users = []*engine.Identity{first.AddUser("ann"), first.AddUser("bob")}
+	m.rooms = []engine.ID{first.AddRoom("hall", m.users[0]), first.AddRoom("yard", m.users[0])}
 	for _, room := range m.rooms {
 		_, _, err := first.Join(t.Context(), m.users[1], room)
 		check(t, err)

@@ -21,8 +21,8 @@ func TestSnapshotOfAPeerThatHasNotErased(t *testing.T) {
 	t.Parallel()
 	const secret, kept = "xylophonist", "kettledrum"
 	a := openNode(t, vfs.NewMem(), engine.DurableLocal)
-	ann := a.user("ann")
-	room := a.room(ann, "hall")
+	ann := a.AddUser("ann")
+	room := a.AddRoom("hall", ann)
 	for _, body := range many(kept, 20) {
 		a.post(ann, room, body)
 	}
@@ -38,7 +38,7 @@ func TestSnapshotOfAPeerThatHasNotErased(t *testing.T) {
 	b := openNodeWith(t, vfs.NewMem(), func(c *Config) { c.Join, c.snapshotAfter = []string{a.cluster.Addr()}, 10 })
 	eventually(t, "linked", linked(a, b))
 	eventually(t, "a snapshot has brought the text", func() bool { return b.cluster.Stats().Seeded == 1 && len(b.onDisk(secret)) > 0 })
-	worker := erasure.Start(b.Engine, erasure.Config{Steps: []erasure.Step{func(ctx context.Context, order engine.ID, _ func(string, uint64, uint64)) error {
+	worker := erasure.Start(b.Node.Engine, erasure.Config{Steps: []erasure.Step{func(ctx context.Context, order engine.ID, _ func(string, uint64, uint64)) error {
 		_, err := b.store.Erase(ctx, order, nil)
 		return err
 	}}})

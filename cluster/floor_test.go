@@ -54,8 +54,8 @@ func TestGoneNodes(t *testing.T) {
 	released := a.Position().String()
 	b := openNode(t, vfs.NewMem(), engine.DurableOne, a)
 	eventually(t, "linked and ready", linked(a, b))
-	ann := b.user("ann")
-	room := b.room(ann, "hall")
+	ann := b.AddUser("ann")
+	room := b.AddRoom("hall", ann)
 	converge(t, a, b)
 	eventually(t, "short cursors", short(a, b))
 	b.cluster.makeFloor()
@@ -77,7 +77,7 @@ func TestGoneNodes(t *testing.T) {
 	alone := openNode(t, fs, engine.DurableOne)
 	apply(t, alone, written(t, alone, 2, 1))
 	apply(t, alone, written(t, alone, 1, 2))
-	alone.stop()
+	alone.Stop()
 	c := openNode(t, fs, engine.DurableOne, a)
 	eventually(t, "all linked and ready", linked(a, b, c))
 	converge(t, a, b, c)
@@ -87,7 +87,7 @@ func TestGoneNodes(t *testing.T) {
 	eventually(t, "short cursors on all", short(a, b, c))
 
 	text := b.Position().Cursor()
-	b.stop()
+	b.Stop()
 	b = openNode(t, b.fs, engine.DurableOne, a)
 	if p, err := b.ParseCursor(text); err != nil || !b.Position().Covers(p) || len(b.Position().Cursor()) > longCursor {
 		t.Errorf("after a restart: %v", err)

@@ -30,8 +30,8 @@ func TestFormatKeepsOlderVersionsOut(t *testing.T) {
 	format.Store(1)
 	current := func(c *Config) { c.NewestFormat, c.Format = 2, func() int { return int(format.Load()) } }
 	a := openNodeWith(t, vfs.NewMem(), current)
-	ann := a.user("ann")
-	room := a.room(ann, "hall")
+	ann := a.AddUser("ann")
+	room := a.AddRoom("hall", ann)
 	old := openNode(t, vfs.NewMem(), engine.DurableOne, a)
 	eventually(t, "linked", linked(a, old))
 	converge(t, a, old)
@@ -50,7 +50,7 @@ func TestFormatKeepsOlderVersionsOut(t *testing.T) {
 		t.Errorf("the old node has received %d events", got-before)
 	}
 
-	old.stop()
+	old.Stop()
 	upgraded := openNodeWith(t, old.fs, func(c *Config) { current(c); c.Join = []string{a.cluster.Addr()} })
 	converge(t, a, upgraded)
 	eventually(t, "it is a member again", func() bool {

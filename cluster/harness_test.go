@@ -17,6 +17,7 @@ import (
 	"go.uber.org/goleak"
 
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/testenv/enginetest"
 	"github.com/klatch-chat/klatch/storage"
 )
 
@@ -58,11 +59,11 @@ var testKey = func() Key {
 // node is a member of a cluster in this process, on a store in memory.
 type node struct {
 	*engine.Engine
-	t       testing.TB
-	fs      vfs.FS
-	store   *storage.Store
-	cluster *Cluster
-	closed  bool
+	*enginetest.Node // its Stop ends the node as a crash would: it does not leave
+	t                testing.TB
+	fs               vfs.FS
+	store            *storage.Store
+	cluster          *Cluster
 }
 
 // openNode starts a node that joins others; its store is on fs.
@@ -78,46 +79,26 @@ func openNode(t testing.TB, fs vfs.FS, concern engine.Durability, join ...*node)
 
 func openNodeWith(t testing.TB, fs vfs.FS, change func(*Config), changeEngine ...func(*engine.Config)) *node {
 	t.Helper()
-	n := &node{t: t, fs: fs}
-	var err error
-	if n.store, err = storage.Open("data", storage.Options{FS: fs, Memory: 8 << 20}); err != nil {
-		t.Fatal(err)
-	}
+	return startNode(t, enginetest.New(t, "", storage.Options{FS: fs}), change, changeEngine...)
+}
+
+// startNode starts a member on the store of a fixture.
+func startNode(t testing.TB, fixture *enginetest.Node, change func(*Config), changeEngine ...func(*engine.Config)) *node {
+	t.Helper()
+	n := &node{Node: fixture, t: t, fs: fixture.Options.FS, store: fixture.OpenStore()}
 	cfg := Config{Store: n.store, Bind: "127.0.0.1:0", Key: testKey, Version: "v1.0.0-test", Public: ":8080", Logger: logger(t, n.store.Origin())}
 	change(&cfg)
-	if n.cluster, err = New(cfg); err != nil {
-		t.Fatal(err)
-	}
-	engineCfg := engine.Config{Store: n.store, Peers: n.cluster, Now: cfg.Now, Password: engine.PasswordCost{MemoryKiB: 64, Passes: 1, Lanes: 1}}
+	var err error
+	n.cluster, err = New(cfg)
+	must(t, err)
+	engineCfg := engine.Config{Store: n.store, Peers: n.cluster, Now: cfg.Now}
 	for _, f := range changeEngine {
 		f(&engineCfg)
 	}
-	n.Engine, err = engine.Open(engineCfg)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if err := n.cluster.Start(t.Context(), n.Engine); err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(n.stop)
+	n.Engine = n.Start(engineCfg).Facade()
+	must(t, n.cluster.Start(t.Context(), n.Engine))
+	n.OnStop(n.cluster.Close)
 	return n
-}
-
-// stop ends a node as a crash would: it does not leave.
-func (n *node) stop() {
-	if n.closed {
-		return
-	}
-	n.closed = true
-	if err := n.cluster.Close(); err != nil {
-		n.t.Error(err)
-	}
-	if err := n.Engine.Close(); err != nil {
-		n.t.Error(err)
-	}
-	if err := n.store.Close(); err != nil {
-		n.t.Error(err)
-	}
 }
 
 // logger writes to the test's log, until the test is over.
@@ -152,33 +133,6 @@ func eventually(t testing.TB, what string, cond func() bool) {
 		}
 		time.Sleep(2 * time.Millisecond)
 	}
-}
-
-func (n *node) user(name string) *engine.Identity {
-	n.t.Helper()
-	_, token, _, err := n.Register(context.Background(), engine.Registering{Username: name, Password: "password-" + name})
-	if err != nil {
-		n.t.Fatal(err)
-	}
-	return n.signIn(token)
-}
-
-func (n *node) signIn(token string) *engine.Identity {
-	n.t.Helper()
-	who, err := n.Authenticate(context.Background(), token)
-	if err != nil {
-		n.t.Fatal(err)
-	}
-	return who
-}
-
-func (n *node) room(who *engine.Identity, name string) engine.ID {
-	n.t.Helper()
-	r, _, err := n.CreateRoom(context.Background(), who, engine.NewRoom{Name: name})
-	if err != nil {
-		n.t.Fatal(err)
-	}
-	return r.ID
 }
 
 func (n *node) post(who *engine.Identity, room engine.ID, body string) engine.Receipt {

@@ -49,7 +49,7 @@ func TestEmptyNodesFormCluster(t *testing.T) {
 				nodes = append(nodes, openAt(t, vfs.NewMem(), address, join(addresses, i)...))
 			}
 			eventually(t, "one cluster", linked(nodes...))
-			nodes[1].user("ann")
+			nodes[1].AddUser("ann")
 			converge(t, nodes...)
 		})
 	}
@@ -60,10 +60,10 @@ func TestEmptyNodesFormCluster(t *testing.T) {
 func TestEmptyNodesWaitForData(t *testing.T) {
 	at := unusedAddresses(t, 3)
 	a := openAt(t, vfs.NewMem(), at[0])
-	a.user("ann")
-	a.stop()
+	a.AddUser("ann")
+	a.Stop()
 	b, c := openAt(t, vfs.NewMem(), at[1], at...), openAt(t, vfs.NewMem(), at[2], at...)
-	b.stop()
+	b.Stop()
 	b = openAt(t, b.fs, at[1], at...)
 	for _, n := range []*node{b, c} {
 		if n.cluster.search() == nil || n.Ready() || !errors.Is(n.Refusal(), engine.ErrUnavailable) || n.cluster.Accepting() == nil {
@@ -78,8 +78,8 @@ func TestEmptyNodesWaitForData(t *testing.T) {
 // TestOtherInstallationIsRefused tries every way into a cluster from a node with the same key.
 func TestOtherInstallationIsRefused(t *testing.T) {
 	ours, theirs := openNode(t, vfs.NewMem(), engine.DurableOne), openNode(t, vfs.NewMem(), engine.DurableOne)
-	ours.user("ann")
-	theirs.user("bob")
+	ours.AddUser("ann")
+	theirs.AddUser("bob")
 	address := ours.cluster.Addr()
 	if err := theirs.cluster.contactAll([]string{address}); !errors.Is(err, errForeign) {
 		t.Errorf("joining: %v", err)

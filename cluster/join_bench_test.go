@@ -31,40 +31,29 @@ func BenchmarkPostWhileJoining(b *testing.B) {
 }
 
 func benchmarkJoin(b *testing.B, concern engine.Durability) {
-	store := openStore(b, b.TempDir())
+	store := openStore(b, vfs.Default)
 	bulkAppend(b, store, uint64(*catchUpEvents))
-	first := startNode(b, store, func(c *Config) { c.Concern = concern })
-	defer first.end()
-	_, token, _, err := first.Register(b.Context(), engine.Registering{Username: "ann", Password: "password-ann"})
-	if err != nil {
-		b.Fatal(err)
-	}
-	ann, err := first.Authenticate(b.Context(), token)
-	if err != nil {
-		b.Fatal(err)
-	}
-	room, _, err := first.CreateRoom(b.Context(), ann, engine.NewRoom{Name: "hall"})
-	if err != nil {
-		b.Fatal(err)
-	}
-	p := &steadyPoster{e: first.Engine, who: ann, room: room.ID}
+	first := startNode(b, store, func(c *Config) { c.Concern, c.Logger = concern, nil })
+	defer first.Stop()
+	ann := first.AddUser("ann")
+	p := &steadyPoster{e: first.Engine, who: ann, room: first.AddRoom("hall", ann)}
 	p.during(func() { time.Sleep(5 * time.Second) }) // the first posts warm it up
 	calm, _ := p.during(func() { time.Sleep(10 * time.Second) })
-	var second *running
+	var second *node
 	disk := vfs.Default
 	if *ownDisk {
 		disk = vfs.NewMem()
 	}
 	joining, refused := p.during(func() {
 		begun := time.Now()
-		second = startNode(b, openStoreOn(b, disk, b.TempDir()), func(c *Config) {
-			c.Concern, c.Join = concern, []string{first.cluster.Addr()}
+		second = startNode(b, openStore(b, disk), func(c *Config) {
+			c.Concern, c.Join, c.Logger = concern, []string{first.cluster.Addr()}, nil
 		})
 		eventually(b, "caught up", func() bool { return second.store.Position().Seq(benchOrigin) >= uint64(*catchUpEvents) })
 		b.ReportMetric(time.Since(begun).Seconds(), "join-s")
 		time.Sleep(time.Second)
 	})
-	second.end()
+	second.Stop()
 	was, is := percentile99(calm), percentile99(joining)
 	b.ReportMetric(was, "calm-p99-ms")
 	b.ReportMetric(is, "join-p99-ms")

@@ -14,8 +14,8 @@ import (
 func TestLatest(t *testing.T) {
 	a := openNode(t, vfs.NewMem(), engine.DurableLocal)
 	b, c := openNode(t, vfs.NewMem(), engine.DurableLocal, a), openNode(t, vfs.NewMem(), engine.DurableLocal, a)
-	ann := a.user("ann")
-	room := a.room(ann, "lobby")
+	ann := a.AddUser("ann")
+	room := a.AddRoom("lobby", ann)
 	converge(t, a, b, c)
 	eventually(t, "all links", func() bool { return len(b.cluster.allLinks()) == 2 })
 	for i := range 50 {
@@ -24,11 +24,11 @@ func TestLatest(t *testing.T) {
 			t.Fatalf("after %v: %v, enough %v", written.Position, p, enough)
 		}
 	}
-	a.stop()
+	a.Stop()
 	if _, enough := b.cluster.Latest(t.Context()); !enough {
 		t.Error("two of three are not enough")
 	}
-	c.stop()
+	c.Stop()
 	if _, enough := b.cluster.Latest(t.Context()); enough {
 		t.Error("one of three is enough")
 	}

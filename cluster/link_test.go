@@ -117,8 +117,8 @@ func TestVersionsMeet(t *testing.T) {
 // TestI6Floods: a peer that asks for everything and reads nothing costs a window.
 func TestI6Floods(t *testing.T) {
 	n := openNode(t, vfs.NewMem(), engine.DurableOne)
-	ann := n.user("ann")
-	room := n.room(ann, "hall")
+	ann := n.AddUser("ann")
+	room := n.AddRoom("hall", ann)
 	i := newInsider(t, n)
 	i.hello()
 	for range 2000 {

@@ -226,9 +226,9 @@ func moderateRandomly(t *testing.T, rng *rand.Rand) {
 	m := &moderationModel{roles: map[int]engine.Role{0: engine.RoleOwner}, banned: map[int]bool{}, posted: map[int]bool{}, reports: map[userAndID]bool{}}
 	m.reactions, m.edits = map[userAndID]bool{}, map[int]int{}
 	for i := range 5 {
-		m.users = append(m.users, first.user(fmt.Sprint("user", i)))
+		m.users = append(m.users, first.AddUser(fmt.Sprint("user", i)))
 	}
-	m.room = first.room(m.users[0], "lobby")
+	m.room = first.AddRoom("lobby", m.users[0])
 	hello, _, err := first.Post(t.Context(), m.users[0], engine.NewMessage{Room: m.room, Body: "first"})
 	check(t, err)
 	m.messages, m.authors = []engine.ID{hello.ID}, map[engine.ID]int{hello.ID: 0}
@@ -258,18 +258,18 @@ func TestBanReachesANodeThatWasAway(t *testing.T) {
 	t.Parallel()
 	a := openNode(t, vfs.NewMem(), engine.DurableLocal)
 	b := openNode(t, vfs.NewMem(), engine.DurableLocal, a)
-	owner, spammer := a.user("owner"), a.user("spammer")
-	room := a.room(owner, "lobby")
+	owner, spammer := a.AddUser("owner"), a.AddUser("spammer")
+	room := a.AddRoom("lobby", owner)
 	converge(t, a, b)
-	b.stop()
+	b.Stop()
 	_, err := a.moderate(owner, "banFromRoom", room, engine.ID{}, `{"user":"spammer","delete_messages":true}`)
 	check(t, err)
 	_, err = a.moderate(owner, "setRoomRules", room, engine.ID{}, `{"announcement":true}`)
 	check(t, err)
-	a.stop()
+	a.Stop()
 
 	b = openNode(t, b.fs, engine.DurableLocal)
-	stop := moderation.StartPurger(b.Engine, slog.Default())
+	stop := moderation.StartPurger(b.Node.Engine, slog.Default())
 	defer func() { check(t, stop()) }()
 	_, _, err = b.Join(t.Context(), spammer, room)
 	check(t, err)

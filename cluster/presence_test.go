@@ -71,8 +71,8 @@ func TestPresenceOverNodes(t *testing.T) {
 	a := openNode(t, vfs.NewMem(), engine.DurableOne)
 	b := openNode(t, vfs.NewMem(), engine.DurableOne, a)
 	eventually(t, "linked", linked(a, b))
-	ann, bob := a.user("ann"), a.user("bob")
-	room := a.room(ann, "hall")
+	ann, bob := a.AddUser("ann"), a.AddUser("bob")
+	room := a.AddRoom("hall", ann)
 	if _, _, err := a.Join(t.Context(), bob, room); err != nil {
 		t.Fatal(err)
 	}
@@ -129,7 +129,7 @@ func TestPresenceOverNodes(t *testing.T) {
 	}
 
 	// A node that dies takes its users' presence with it.
-	b.stop()
+	b.Stop()
 	eventually(t, "bob is gone with his node", func() bool { return status(a, bob) == engine.Offline })
 	eventually(t, "ann is told", func() bool { return ear.heard(`"presence"`, bob.User.String(), `"offline"`) != "" })
 }
@@ -139,8 +139,8 @@ func TestI6Relays(t *testing.T) {
 	a := openNode(t, vfs.NewMem(), engine.DurableOne)
 	b := openNode(t, vfs.NewMem(), engine.DurableOne, a)
 	eventually(t, "linked", linked(a, b))
-	ann := a.user("ann")
-	room := a.room(ann, "hall")
+	ann := a.AddUser("ann")
+	room := a.AddRoom("hall", ann)
 	s, _ := a.connect(ann)
 	defer s.Close()
 	for i := range 200 {
@@ -194,8 +194,8 @@ func TestI5ThroughAnother(t *testing.T) {
 		})
 	}()
 	eventually(t, "b is linked with both", func() bool { return len(b.cluster.allLinks()) == 2 })
-	ann := a.user("ann")
-	room := a.room(ann, "hall")
+	ann := a.AddUser("ann")
+	room := a.AddRoom("hall", ann)
 	r := a.post(ann, room, "from a")
 	if err := c.WaitFor(t.Context(), r.Position); err != nil {
 		t.Errorf("I8: %v", err)

@@ -104,9 +104,9 @@ func newShop(t *testing.T, nodes int, appMode bool, seed uint64) *shop {
 	eventually(t, "all nodes linked", func() bool {
 		return !slices.ContainsFunc(s.nodes, func(n *node) bool { return !n.cluster.Ready() || len(n.cluster.allLinks()) < nodes-1 })
 	})
-	s.staff = s.nodes[0].signIn(s.token("staff"))
+	s.staff = s.nodes[0].Identify(s.token("staff"))
 	for _, c := range customers {
-		s.nodes[0].signIn(s.token(c))
+		s.nodes[0].Identify(s.token(c))
 	}
 	converge(t, s.nodes...)
 	return s
@@ -273,7 +273,7 @@ func (s *shop) meddle() {
 	n, ctx, name := anyOf(s, s.nodes), s.t.Context(), s.anyName()
 	if len(s.traps) == 0 || s.rng.IntN(3) == 0 {
 		owner, private := anyOf(s, customers), s.rng.IntN(3) > 0
-		v, _, err := n.CreateRoom(ctx, n.signIn(s.token(owner)), engine.NewRoom{Name: name, Private: private})
+		v, _, err := n.CreateRoom(ctx, n.Identify(s.token(owner)), engine.NewRoom{Name: name, Private: private})
 		if s.allowed(err) {
 			s.note("%s creates %s as %s, private %v", owner, name, v.ID, private)
 			s.traps = append(s.traps, trap{owner, v.ID})
@@ -284,7 +284,7 @@ func (s *shop) meddle() {
 		return
 	}
 	t := recentOf(s, s.traps)
-	who := n.signIn(s.token(t.owner))
+	who := n.Identify(s.token(t.owner))
 	var err error
 	switch s.rng.IntN(6) {
 	case 0, 1:
@@ -314,7 +314,7 @@ func (s *shop) post(t ticket) {
 	if !strings.Contains(t.token, meant.name) {
 		n = s.current() // without a claim, the client sends the backend's Klatch-Position
 	}
-	who := n.signIn(t.token)
+	who := n.Identify(t.token)
 	room, err := n.FindRoomOf(who, meant.name)
 	if meant.id.IsZero() {
 		s.must(err)
@@ -341,7 +341,7 @@ func (s *shop) post(t ticket) {
 	}
 	n = s.current()
 	for _, customer := range customers {
-		_, err := n.Message(n.signIn(s.token(customer)), room, m.ID)
+		_, err := n.Message(n.Identify(s.token(customer)), room, m.ID)
 		if s.allowed(err) && !meant.given[customer] {
 			s.must(fmt.Errorf("%s reads it", customer))
 		}

@@ -20,18 +20,18 @@ func TestRecordsInACluster(t *testing.T) {
 	}
 	a := openNode(t, vfs.NewMem(), engine.DurableLocal)
 	b := openNode(t, vfs.NewMem(), engine.DurableLocal, a)
-	ann := a.user("ann")
-	room := engine.RecordOwner{Room: a.room(ann, "tea")}
+	ann := a.AddUser("ann")
+	room := engine.RecordOwner{Room: a.AddRoom("tea", ann)}
 	m, _, err := a.Post(t.Context(), ann, engine.NewMessage{Room: room.Room, Body: "hi"})
 	if err != nil {
 		t.Fatal(err)
 	}
 	converge(t, a, b)
 
-	b.stop()
+	b.Stop()
 	set(a, engine.RecordOwner{Room: room.Room, Message: m.ID}, "of the message")
 	set(a, room, "of the room")
-	a.stop()
+	a.Stop()
 	b = openNode(t, b.fs, engine.DurableLocal)
 	if _, err := b.Delete(t.Context(), ann, room.Room, m.ID); err != nil {
 		t.Fatal(err)

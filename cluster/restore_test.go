@@ -49,8 +49,8 @@ func TestI2RestoredNode(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	ann := c.signIn(token)
-	room := c.room(ann, "hall")
+	ann := c.Identify(token)
+	room := c.AddRoom("hall", ann)
 	for _, body := range many("before", 100) {
 		c.post(ann, room, body)
 	}
@@ -60,7 +60,7 @@ func TestI2RestoredNode(t *testing.T) {
 	}
 	converge(t, a, b, c)
 	old, last := c.store.Origin(), c.store.Position()
-	c.stop()
+	c.Stop()
 
 	disk, origin := restored(t, kept)
 	stop, posted := make(chan struct{}), sync.WaitGroup{}
@@ -86,7 +86,7 @@ func TestI2RestoredNode(t *testing.T) {
 	d := openNode(t, disk, engine.DurableOne, a)
 	eventually(t, "linked again", linked(a, b, d))
 	// The old node's token is good here, and the restored node's own posts are its own.
-	who := d.signIn(token)
+	who := d.Identify(token)
 	m, r, err := d.Post(context.Background(), who, engine.NewMessage{Room: room, Body: "back"})
 	if err != nil || m.ID.Origin() != origin || origin == old {
 		t.Errorf("I2: %s writes on as %s: %v", old, m.ID.Origin(), err)

@@ -52,11 +52,11 @@ func TestI2RestoredSnapshot(t *testing.T) {
 			a := openNode(t, vfs.NewMem(), engine.DurableOne)
 			b := openNode(t, vfs.NewMem(), engine.DurableOne, a)
 			eventually(t, "linked", linked(a, b))
-			ann := a.user("ann")
-			room := a.room(ann, "hall")
+			ann := a.AddUser("ann")
+			room := a.AddRoom("hall", ann)
 			a.post(ann, room, "first")
 			converge(t, a, b)
-			a.stop()
+			a.Stop()
 			old := snapshotDisk(t, a.fs)
 			a = openNode(t, a.fs, engine.DurableOne, b)
 			eventually(t, "linked again", linked(a, b))
@@ -66,8 +66,8 @@ func TestI2RestoredSnapshot(t *testing.T) {
 				want = append(want, body)
 			}
 			converge(t, a, b)
-			a.stop()
-			b.stop()
+			a.Stop()
+			b.Stop()
 
 			a = openNodeWith(t, old, func(c *Config) { c.startTimeout = 100 * time.Millisecond })
 			for i := range written {
@@ -104,12 +104,12 @@ func TestAloneWithFullDisk(t *testing.T) {
 	a := openNode(t, disk, engine.DurableOne)
 	b := openNode(t, vfs.NewMem(), engine.DurableOne, a)
 	eventually(t, "linked", linked(a, b))
-	ann := a.user("ann")
-	room := a.room(ann, "hall")
+	ann := a.AddUser("ann")
+	room := a.AddRoom("hall", ann)
 	a.post(ann, room, "first")
 	converge(t, a, b)
-	a.stop()
-	b.stop()
+	a.Stop()
+	b.Stop()
 	disk.free.Store(4 << 20) // enough to open the store
 	a = openNodeWith(t, disk, func(c *Config) { c.startTimeout = 100 * time.Millisecond })
 	if got := a.bodies(room); !slices.Equal(got, []string{"first"}) {

@@ -195,10 +195,10 @@ func TestSearchThreeNodes(t *testing.T) {
 	c.nodes = []*node{a, b, openNode(t, vfs.NewMem(), engine.DurableLocal, b)}
 	eventually(t, "linked", linked(c.nodes...))
 	for _, name := range []string{"ann", "bob", "cat"} {
-		c.people = append(c.people, a.user(name))
+		c.people = append(c.people, a.AddUser(name))
 	}
 	for _, name := range []string{"one", "two", "three", "four"} {
-		id := a.room(c.people[0], name)
+		id := a.AddRoom(name, c.people[0])
 		c.rooms, c.members[id] = append(c.rooms, id), c.people[:1:1]
 	}
 	c.sync()

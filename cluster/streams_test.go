@@ -113,7 +113,7 @@ func openStreamers(t *testing.T, count int, change ...func(*engine.Config)) (nod
 		t.Fatal(err)
 	}
 	bot = &engine.Identity{User: a.ID}
-	room = nodes[0].room(bot, "lobby")
+	room = nodes[0].AddRoom("lobby", bot)
 	converge(t, nodes...)
 	return nodes, bot, room
 }
@@ -193,7 +193,7 @@ func TestStreamOfADeadNode(t *testing.T) {
 	if _, err := nodes[1].Append(t.Context(), bot, room, m.ID, "x", nil); err == nil {
 		t.Error("another node took an append without an offset")
 	}
-	nodes[0].stop()
+	nodes[0].Stop()
 
 	newcomer := openNodeWith(t, vfs.NewMem(), func(c *Config) { c.Concern, c.Join = engine.DurableLocal, []string{nodes[1].cluster.Addr()} },
 		clock, func(c *engine.Config) { c.Peers = &forgetfulPeers{Cluster: c.Peers.(*Cluster)} })

@@ -148,7 +148,7 @@ func TestTunnelToNoMember(t *testing.T) {
 	if !a.cluster.Reaches(b.origin()) {
 		t.Error("does not reach its peer")
 	}
-	b.stop()
+	b.Stop()
 	eventually(t, "the peer known for dead", func() bool {
 		_, err := a.cluster.Dial(t.Context(), b.origin())
 		return errors.Is(err, ErrNotMember)
@@ -166,7 +166,7 @@ func TestTunnelEndsWithEitherNode(t *testing.T) {
 			accepting := make(chan error, 1)
 			victim := []*node{a, b}[dying]
 			go func() { _, err := victim.cluster.Listener().Accept(); accepting <- err }()
-			victim.stop()
+			victim.Stop()
 			for _, end := range []net.Conn{there, back, idle, other} {
 				ended(t, end)
 			}
@@ -357,8 +357,8 @@ func TestTunnelsUnderClose(t *testing.T) {
 	for range 10 {
 		receive(t, echoed)
 	}
-	a.stop()
-	b.stop()
+	a.Stop()
+	b.Stop()
 	wg.Wait()
 	for _, n := range []*node{a, b} {
 		if d, i, _ := n.cluster.transport.tunnels.stats(); d+i != 0 {

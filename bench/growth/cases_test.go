@@ -19,7 +19,7 @@ import (
 // joining fails also when a post is refused.
 func joining(t *testing.T, events int) float64 {
 	first := openWith(t, vfs.NewMem(), &cluster.Config{Concern: engine.DurableMajority})
-	defer first.shut()
+	defer first.Stop()
 	ann := first.user("ann", "room", 1)
 	room := first.room("room-0")
 	first.foreign(room, events)
@@ -38,7 +38,7 @@ func joining(t *testing.T, events int) float64 {
 	}()
 	return cpu(t, func() {
 		second := openWith(t, vfs.NewMem(), &cluster.Config{Concern: engine.DurableMajority, Join: []string{first.cluster.Addr()}})
-		defer second.shut()
+		defer second.Stop()
 		for !second.store.Position().Covers(end) {
 			time.Sleep(time.Millisecond)
 		}
@@ -56,13 +56,13 @@ func returningAfterRestart(t *testing.T, events int) float64 { return comeBack(t
 func comeBack(t *testing.T, events int, restart bool) float64 {
 	fs := vfs.NewMem()
 	n := open(t, fs)
-	defer func() { n.shut() }()
+	defer func() { n.Stop() }()
 	ann, bob := n.user("ann", "room", 2), n.user("bob", "room", 1)
 	cursor := n.Position().String()
 	n.post(ann, n.room("room-0"), "missed")
 	n.foreign(n.room("room-1"), events)
 	if restart {
-		n.shut()
+		n.Stop()
 		n = open(t, fs)
 	}
 	took := cpu(t, func() {
@@ -78,7 +78,7 @@ func comeBack(t *testing.T, events int, restart bool) float64 {
 
 func editing(t *testing.T, edits int) float64 {
 	n := open(t, vfs.NewMem())
-	defer n.shut()
+	defer n.Stop()
 	ann := n.user("ann", "room", 1)
 	score := n.post(ann, n.room("room-0"), "0 to 0")
 	n.age()
@@ -93,7 +93,7 @@ func editing(t *testing.T, edits int) float64 {
 
 func reacting(t *testing.T, users int) float64 {
 	n := open(t, vfs.NewMem())
-	defer n.shut()
+	defer n.Stop()
 	ann := n.user("ann", "room", 1)
 	news := n.post(ann, n.room("room-0"), "we won")
 	members := users
@@ -116,7 +116,7 @@ func reacting(t *testing.T, users int) float64 {
 // arriving counts frames until everybody is live.
 func arriving(t *testing.T, users int) float64 {
 	n := open(t, vfs.NewMem())
-	defer n.shut()
+	defer n.Stop()
 	sessions := make(chan *frames, users)
 	n.users(users, "room", func(who *engine.Identity) { sessions <- n.connect(who, "") })
 	close(sessions)
@@ -130,7 +130,7 @@ func arriving(t *testing.T, users int) float64 {
 
 func opening(t *testing.T, rooms int) float64 {
 	n := open(t, vfs.NewMem())
-	defer n.shut()
+	defer n.Stop()
 	bot := n.user("bot", "room", rooms)
 	return cpu(t, func() {
 		each(10, func(int) { n.connect(bot, "") })
@@ -139,7 +139,7 @@ func opening(t *testing.T, rooms int) float64 {
 
 func renaming(t *testing.T, rooms int) float64 {
 	n := open(t, vfs.NewMem())
-	defer n.shut()
+	defer n.Stop()
 	bot := n.user("bot", "room", rooms)
 	n.connect(n.user("ann", "room", rooms), "")
 	return cpu(t, func() {

@@ -16,16 +16,17 @@ import (
 
 	"github.com/klatch-chat/klatch/cluster"
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/testenv/enginetest"
 	"github.com/klatch-chat/klatch/storage"
 )
 
 // node is an engine on a store in memory, so that no sync hides what a change costs.
 type node struct {
 	*engine.Engine
+	*enginetest.Node
 	t       *testing.T
 	store   *storage.Store
 	cluster *cluster.Cluster // nil: alone
-	once    sync.Once
 }
 
 func open(t *testing.T, fs vfs.FS) *node { return openWith(t, fs, nil) }
@@ -33,37 +34,22 @@ func open(t *testing.T, fs vfs.FS) *node { return openWith(t, fs, nil) }
 // openWith opens a node; with a configuration it is one of a cluster.
 func openWith(t *testing.T, fs vfs.FS, peers *cluster.Config) *node {
 	t.Helper()
-	n := &node{t: t}
-	t.Cleanup(n.shut)
-	n.store = must(storage.Open("data", storage.Options{FS: fs, Memory: 64 << 20}))(t)
-	cfg := engine.Config{Store: n.store}
-	cfg.External = guest
+	n := &node{Node: enginetest.New(t, "", storage.Options{FS: fs, Memory: 64 << 20}), t: t}
+	n.store = n.Storage
+	cfg := engine.Config{External: guest}
 	if peers != nil {
 		peers.Store, peers.Bind = n.store, "127.0.0.1:0"
 		n.cluster = must(cluster.New(*peers))(t)
 		cfg.Peers = n.cluster
 	}
-	n.Engine = must(engine.Open(cfg))(t)
+	n.Engine = n.Start(cfg).Facade()
 	if peers != nil {
+		n.OnStop(n.cluster.Close)
 		if err := n.cluster.Start(t.Context(), n.Engine); err != nil {
 			t.Fatal(err)
 		}
 	}
 	return n
-}
-
-func (n *node) shut() {
-	n.once.Do(func() {
-		if n.cluster != nil {
-			n.cluster.Close()
-		}
-		if n.Engine != nil {
-			n.Engine.Close()
-		}
-		if n.store != nil {
-			n.store.Close()
-		}
-	})
 }
 
 // guest reads tokens such as "ann room 3": ann is in room-0, room-1 and room-2.

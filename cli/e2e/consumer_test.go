@@ -2,6 +2,7 @@ package e2e_test
 
 import (
 	"context"
+	"errors"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -10,6 +11,7 @@ import (
 
 	"github.com/klatch-chat/klatch/cluster"
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/testenv/enginetest"
 	"github.com/klatch-chat/klatch/storage"
 )
 
@@ -26,21 +28,14 @@ type consumerNode struct {
 // openConsumerNode opens a data directory. With addresses it joins their cluster.
 func openConsumerNode(t *testing.T, data string, join ...string) *consumerNode {
 	t.Helper()
-	n := &consumerNode{t: t}
-	store, err := storage.Open(data, storage.Options{Memory: 8 << 20})
+	fixture := enginetest.New(t, data, storage.Options{})
+	member, err := cluster.New(cluster.Config{Store: fixture.Storage, Bind: "127.0.0.1:0", Join: join})
 	mustSucceed(t, err)
-	member, err := cluster.New(cluster.Config{Store: store, Bind: "127.0.0.1:0", Join: join})
-	mustSucceed(t, err)
-	n.Engine, err = engine.Open(engine.Config{Store: store, Peers: member})
-	mustSucceed(t, err)
-	n.close = sync.OnceFunc(func() {
+	n := &consumerNode{Engine: fixture.Start(engine.Config{Peers: member}).Facade(), t: t, close: fixture.Stop}
+	fixture.OnStop(func() error {
 		n.Drain()
-		mustSucceed(t, member.Flush(context.Background()))
-		mustSucceed(t, member.Close())
-		mustSucceed(t, n.Close())
-		mustSucceed(t, store.Close())
+		return errors.Join(member.Flush(context.Background()), member.Close())
 	})
-	t.Cleanup(n.close)
 	mustSucceed(t, member.Start(t.Context(), n.Engine))
 	_, err = n.Consume(engine.Consumer{Name: "test", Kinds: []engine.Kind{engine.KindPosted}, Handle: func(_ context.Context, e *engine.Event) error {
 		n.mu.Lock()

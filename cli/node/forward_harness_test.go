@@ -12,7 +12,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/cockroachdb/pebble/v2/vfs"
 	"go.uber.org/goleak"
 
 	"github.com/klatch-chat/klatch/cli/node/listen"
@@ -20,6 +19,7 @@ import (
 	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/engine/api"
 	"github.com/klatch-chat/klatch/engine/socket"
+	"github.com/klatch-chat/klatch/internal/testenv/enginetest"
 	"github.com/klatch-chat/klatch/storage"
 )
 
@@ -30,6 +30,7 @@ const forwardTime = time.Minute
 // itself: sessions named ORIGIN.anything, whose owner does what the query's do says.
 type place struct {
 	t       *testing.T
+	fixture *enginetest.Node
 	store   *storage.Store
 	engine  *engine.Engine
 	cluster *cluster.Cluster
@@ -64,8 +65,8 @@ func openPlaces(t *testing.T, configs ...placeConfig) (places []*place) {
 	})
 	for _, c := range configs {
 		p := &place{t: t, came: make(chan string, 64), answers: make(chan string), left: make(chan struct{}, 16), ended: make(chan error, 16), open: make(chan *socket.Conn, 16)}
-		t.Cleanup(p.stop)
 		p.start(c, places)
+		t.Cleanup(p.stop)
 		places = append(places, p)
 	}
 	for _, p := range places {
@@ -102,21 +103,22 @@ func (p *place) must(err error) {
 func (p *place) start(c placeConfig, others []*place) {
 	p.t.Helper()
 	var err error
-	p.store, err = storage.Open("data", storage.Options{FS: vfs.NewMem(), Memory: 8 << 20})
-	p.must(err)
+	p.fixture = enginetest.New(p.t, "", storage.Options{})
+	p.store = p.fixture.Storage
 	config := cluster.Config{Store: p.store, Bind: "127.0.0.1:0", Tunnels: c.tunnels}
 	for _, o := range others {
 		config.Join = append(config.Join, o.cluster.Addr())
 	}
 	p.cluster, err = cluster.New(config)
 	p.must(err)
-	p.engine, err = engine.Open(engine.Config{Store: p.store, Peers: p.cluster})
-	p.must(err)
+	p.engine = p.fixture.Start(engine.Config{Peers: p.cluster}).Facade()
+	p.fixture.OnStop(p.cluster.Close)
 	p.must(p.cluster.Start(context.Background(), p.engine))
 	p.sockets = socket.NewServer(socket.Config{ReadLimit: 1 << 20, Logger: silent})
 	p.forward = newForwarder(p.cluster, silent)
 	p.doors, err = api.New(api.Config{Engine: p.engine, SocketIO: p, Tuning: api.Tuning{TrustedProxies: c.trusted}})
 	p.must(err)
+	p.fixture.OnStop(p.doors.Close)
 	p.public, err = listen.Open("--addr", "127.0.0.1:0")
 	p.must(err)
 	p.public.Start(listen.NewServer(p.doors, nil, silent))
@@ -138,11 +140,7 @@ func (p *place) stop() {
 	p.forward.close(enough)
 	p.public.Stop(now)
 	p.tunnels.Stop(now)
-	for _, end := range []func() error{p.doors.Close, p.cluster.Close, p.engine.Close, p.store.Close} {
-		if err := end(); err != nil {
-			p.t.Error(err)
-		}
-	}
+	p.fixture.Stop()
 }
 
 // die is what a crash looks like to the others: its connections break, and nobody has said goodbye.

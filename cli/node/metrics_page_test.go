@@ -1,7 +1,6 @@
 package node
 
 import (
-	"errors"
 	"flag"
 	"fmt"
 	"os"
@@ -9,7 +8,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/cockroachdb/pebble/v2/vfs"
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/klatch-chat/klatch/cli/node/listen"
@@ -23,6 +21,7 @@ import (
 	"github.com/klatch-chat/klatch/engine/socket"
 	"github.com/klatch-chat/klatch/internal/features/erasure"
 	"github.com/klatch-chat/klatch/internal/features/push"
+	"github.com/klatch-chat/klatch/internal/testenv/enginetest"
 	"github.com/klatch-chat/klatch/storage"
 	"github.com/klatch-chat/klatch/storage/files"
 )
@@ -114,20 +113,11 @@ func sampleRegistry(t *testing.T) *prometheus.Registry {
 // idleStats returns what a handler counts that nobody has used yet: every code of an error, at 0.
 func idleStats(t *testing.T) realtime.Stats {
 	t.Helper()
-	store, err := storage.Open("data", storage.Options{FS: vfs.NewMem(), Memory: 8 << 20})
-	if err != nil {
-		t.Fatal(err)
-	}
-	e, err := engine.Open(engine.Config{Store: store})
-	if err != nil {
-		t.Fatal(err)
-	}
+	n := enginetest.Open(t, engine.Config{})
+	defer n.Stop()
 	sockets := socket.NewServer(socket.Config{Logger: silent})
-	stats := realtime.New(realtime.Config{Engine: e, Sockets: sockets}).Stats()
-	if err := errors.Join(sockets.Close(t.Context()), e.Close(), store.Close()); err != nil {
-		t.Error(err)
-	}
-	return stats
+	n.OnStop(func() error { return sockets.Close(t.Context()) })
+	return realtime.New(realtime.Config{Engine: n.Facade(), Sockets: sockets}).Stats()
 }
 
 var updateDocs = flag.Bool("docs.update", false, "write the generated page of docs (make docs)")

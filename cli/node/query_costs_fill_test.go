@@ -51,7 +51,7 @@ func newCostWorld(t *testing.T, disk costDisk, size costSize) *costWorld {
 		w.register(n, name)
 	}
 	n.shut()
-	store := disk.store(t)
+	store := disk.store(t).Storage
 	f := newCostFill(t, store)
 	f.add(engine.KindUserUpdated, engine.ID{}, w.id["root"], &engine.UserUpdated{Admin: new(true)})
 	w.fillUsers(f)

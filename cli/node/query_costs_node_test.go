@@ -16,6 +16,7 @@ import (
 	"github.com/klatch-chat/klatch/cli/config"
 	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/engine/api"
+	"github.com/klatch-chat/klatch/internal/testenv/enginetest"
 	"github.com/klatch-chat/klatch/storage"
 )
 
@@ -35,14 +36,10 @@ func (d costDisk) config(t *testing.T) config.Config {
 	return c
 }
 
-func (d costDisk) store(t *testing.T) *storage.Store {
+func (d costDisk) store(t *testing.T) *enginetest.Node {
 	t.Helper()
 	c := d.config(t)
-	s, err := storage.Open(c.Data, storage.Options{Memory: c.Memory - answerMemory(c), Logger: silent, FS: d.fs, Now: config.Clock})
-	if err != nil {
-		t.Fatal(err)
-	}
-	return s
+	return enginetest.New(t, c.Data, storage.Options{Memory: c.Memory - answerMemory(c), Logger: silent, FS: d.fs, Now: config.Clock})
 }
 
 // costNode is a node as openNode wires it, without listeners: what a request
@@ -51,44 +48,36 @@ type costNode struct {
 	t     *testing.T
 	store *storage.Store
 	doors api.Handler
-	close []func() error
+	shut  func()
 }
 
 func (d costDisk) open(t *testing.T) *costNode {
 	t.Helper()
 	c := d.config(t)
-	n := &costNode{t: t, store: d.store(t)}
-	n.close = append(n.close, n.store.Close)
+	fixture := d.store(t)
+	n := &costNode{t: t, store: fixture.Storage, shut: fixture.Stop}
+	e := fixture.Start(engineConfig(c, n.store, time.Now, silent)).Facade()
 	parts := engineConfig(c, n.store, time.Now, silent)
 	parts.Password = engine.PasswordCost{MemoryKiB: 64, Passes: 1, Lanes: 1}
 	e, err := engine.Open(parts)
 	if err != nil {
 		t.Fatal(err)
 	}
-	n.close = append(n.close, e.Close)
+	fixture.OnStop(e.Close)
 	admission := newAdmission(c)
 	live, err := openRealtime(c, e, admission, nil, silent)
 	if err != nil {
 		t.Fatal(err)
 	}
-	n.close = append(n.close, func() error { return live.close(context.Background()) })
+	fixture.OnStop(func() error { return live.close(context.Background()) })
 	figures := &nodeStats{started: config.Clock(), store: n.store, engine: e, admission: admission}
 	n.doors, err = (&node{log: silent}).newAPI(c, e, live, nil, nil, newRequestMetrics(prometheus.NewRegistry()), figures)
 	if err != nil {
 		t.Fatal(err)
 	}
 	figures.answers = n.doors.Stats
-	n.close = append(n.close, n.doors.Close)
+	fixture.OnStop(n.doors.Close)
 	return n
-}
-
-func (n *costNode) shut() {
-	n.t.Helper()
-	for i := len(n.close) - 1; i >= 0; i-- {
-		if err := n.close[i](); err != nil {
-			n.t.Error(err)
-		}
-	}
 }
 
 const costLook = 500 * time.Microsecond

@@ -160,7 +160,7 @@ func TestErasedTextStaysOut(t *testing.T) {
 	eventually(t, "the slow node postpones its snapshots", func() bool { return k.postponed(k.state()) })
 	written := func() uint64 { return slow.peers.state().written }
 	before := written()
-	a.stop()
+	a.Stop()
 	slow.post(c, 25)
 	eventually(t, "a snapshot is due on the slow node", func() bool { return k.leads() && k.snapshotDue(k.state()) })
 	if must(t, k.work(t.Context())); written() != before || !clean() {
@@ -200,7 +200,7 @@ func TestEraseReportsFailure(t *testing.T) {
 	if err := a.peers.Erase(t.Context(), order); err == nil || !strings.Contains(err.Error(), "access denied") || !s.inStream() {
 		t.Errorf("the stream has the message: %v; the error: %v", s.inStream(), err)
 	}
-	a.stop()
+	a.Stop()
 	s.add().has(c)
 }
 

@@ -22,6 +22,7 @@ import (
 
 	"github.com/klatch-chat/klatch/cluster"
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/testenv/enginetest"
 	"github.com/klatch-chat/klatch/internal/testenv/natstest"
 	"github.com/klatch-chat/klatch/storage"
 )
@@ -87,11 +88,11 @@ func (s *site) streamState() natsjs.StreamState { return s.stream().CachedInfo()
 // node is an engine in this process, on a store in memory.
 type node struct {
 	*engine.Engine
-	t     *testing.T
-	fs    *vfs.MemFS
-	store *storage.Store
-	peers *Node // nil: it works alone
-	stop  func()
+	*enginetest.Node // its Stop ends the node as a crash would: it does not leave
+	t                *testing.T
+	fs               *vfs.MemFS
+	store            *storage.Store
+	peers            *Node // nil: it works alone
 }
 
 // add starts a node with an empty store, and waits until it is ready.
@@ -123,7 +124,8 @@ func (s *site) start(fs *vfs.MemFS, change ...func(*Config)) (*node, error) {
 	var err error
 	n.peers, err = New(cfg)
 	must(s.t, err)
-	n.openEngine(engine.Config{Peers: n.peers, Now: cfg.Now, MaxMessage: cfg.MaxMessage})
+	n.Engine = n.Start(engine.Config{Peers: n.peers, Now: cfg.Now, MaxMessage: cfg.MaxMessage}).Facade()
+	n.OnStop(n.peers.Close)
 	return n, n.peers.Start(s.t.Context(), n.Engine)
 }
 
@@ -143,33 +145,16 @@ func (s *site) stuck(fs *vfs.MemFS, problem string) *node {
 
 func openStore(t *testing.T, fs *vfs.MemFS) *node {
 	t.Helper()
-	store, err := storage.Open("data", storage.Options{FS: fs, Memory: 8 << 20})
-	must(t, err)
-	return &node{t: t, fs: fs, store: store}
+	n := enginetest.New(t, "", storage.Options{FS: fs})
+	return &node{Node: n, t: t, fs: fs, store: n.Storage}
 }
 
 // alone starts a node that is in no cluster.
 func alone(t *testing.T, fs *vfs.MemFS) *node {
 	t.Helper()
 	n := openStore(t, fs)
-	n.openEngine(engine.Config{MaxMessage: 4 << 20})
+	n.Engine = n.Start(engine.Config{MaxMessage: 4 << 20}).Facade()
 	return n
-}
-
-// openEngine also sets stop, which ends the node as a crash would: it does not leave.
-func (n *node) openEngine(cfg engine.Config) {
-	n.t.Helper()
-	cfg.Store, cfg.Password = n.store, engine.PasswordCost{MemoryKiB: 64, Passes: 1, Lanes: 1}
-	var err error
-	n.Engine, err = engine.Open(cfg)
-	must(n.t, err)
-	n.stop = sync.OnceFunc(func() {
-		if n.peers != nil {
-			must(n.t, n.peers.Close())
-		}
-		must(n.t, errors.Join(n.Close(), n.store.Close()))
-	})
-	n.t.Cleanup(n.stop)
 }
 
 func (n *node) problem() string { return n.peers.Members()[0].Problem }

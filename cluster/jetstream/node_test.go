@@ -58,8 +58,8 @@ func TestRestart(t *testing.T) {
 	if err == nil || !strings.Contains(err.Error(), "is a copy") {
 		t.Errorf("a second node with the same ID: %v", err)
 	}
-	twin.stop()
-	first.stop()
+	twin.Stop()
+	first.Stop()
 	again := s.ready(old)
 	if again.Writer() == first.Writer() {
 		t.Error("the node writes under its old origin")
@@ -99,7 +99,7 @@ func TestNoQuorum(t *testing.T) {
 		return false
 	})
 	ghost := watcher.lastCursor() // no heartbeat has moved it
-	a.stop()
+	a.Stop()
 	for i := range 3 {
 		s.brokers.Kill(i)
 	}
@@ -167,10 +167,10 @@ func TestTailAfterRestart(t *testing.T) {
 	s := newSite(t, 1)
 	a, b := s.add(), s.add()
 	c := a.newChat()
-	a.stop()
+	a.Stop()
 	offline := alone(t, a.fs)
 	offline.post(c, 5)
-	offline.stop()
+	offline.Stop()
 	converge(t, b, s.ready(a.fs))
 	b.has(c)
 }
@@ -196,7 +196,7 @@ func TestPresenceAndNotices(t *testing.T) {
 		return listener.got(`"wave"`)
 	})
 	listener.session.Close()
-	a.stop()
+	a.Stop()
 	s.add(func(c *Config) { c.Bind = a.peers.Addr() }) // a successor must not pass for it
 	eventually(t, "the user is offline", func() bool { return !online() })
 	eventually(t, "the node is forgotten", func() bool { return !b.peers.Reaches(a.store.Origin()) })
@@ -257,8 +257,8 @@ func TestConsumer(t *testing.T) {
 	b.post(c, 5)
 	eventually(t, "all posts are handled", all)
 	eventually(t, "one node is the owner", func() bool { return a.Stats().Consumers[0].Owner != b.Stats().Consumers[0].Owner })
-	a.stop()
-	b.stop()
+	a.Stop()
+	b.Stop()
 	later := s.add()
 	later.post(c, 5)
 	consume(later)
@@ -278,7 +278,7 @@ func TestReplacements(t *testing.T) {
 		cursor, next := n.connect(c, "").lastCursor(), s.add()
 		n.peers.Drain()
 		must(t, n.peers.Leave(t.Context()))
-		n.stop()
+		n.Stop()
 		if n, longest = next, max(longest, len(cursor)); n.connect(c, cursor).resets() {
 			t.Fatalf("a cursor of the previous node is reset after %d posts", len(c.bodies))
 		}
@@ -313,29 +313,29 @@ func TestMigration(t *testing.T) {
 	_, err = member.Apply(t.Context(), events)
 	must(t, err)
 	member.post(c, 2) // which the first node lacks
-	old.stop()
-	member.stop()
+	old.Stop()
+	member.Stop()
 
-	s.ready(old.fs).stop()
-	s.ready(member.fs).stop()
+	s.ready(old.fs).Stop()
+	s.ready(member.fs).Stop()
 	s.add().has(c)
 
 	stranger := alone(t, vfs.NewCrashableMem())
 	stranger.newChat()
-	stranger.stop()
+	stranger.Stop()
 	refuse := func() {
 		t.Helper()
 		n, err := s.start(stranger.fs, func(c *Config) {
 			c.Admitted = func(context.Context) error { t.Error("the stranger is admitted"); return nil }
 		})
-		if n.stop(); err == nil || !strings.Contains(err.Error(), "different installations") {
+		if n.Stop(); err == nil || !strings.Contains(err.Error(), "different installations") {
 			t.Errorf("a node of another installation: %v", err)
 		}
 	}
 	refuse()
 	last := s.add()
 	last.has(c)
-	last.stop()
+	last.Stop()
 	losses["the stream"](s, 0, "") // its snapshots remain
 	refuse()
 	s.ready(stranger.fs, func(c *Config) { c.Stream, c.Objects = "unused", newObjects() })
@@ -369,7 +369,7 @@ func TestWrongSettings(t *testing.T) {
 		if err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("got %v, want %q", err, want)
 		}
-		n.stop()
+		n.Stop()
 	}
 }
 

@@ -41,7 +41,7 @@ func TestDamagedSnapshot(t *testing.T) {
 			first := s.add(frequentSnapshots)
 			c := first.newChat()
 			s.trimmed(first, c)
-			first.stop()
+			first.Stop()
 			damaged := s.objects.manifests()[0]
 			s.objects.flipByte(object(damaged))
 
@@ -61,12 +61,12 @@ func TestBehindTheTrim(t *testing.T) {
 	a, clean, withTail := s.add(frequentSnapshots), s.add(), s.add()
 	c := a.newChat()
 	converge(t, a, clean, withTail)
-	clean.stop()
-	withTail.stop()
+	clean.Stop()
+	withTail.Stop()
 	s.trimmed(a, c)
 	offline := alone(t, withTail.fs)
 	offline.post(c, 2)
-	offline.stop()
+	offline.Stop()
 
 	clean, withTail = s.ready(clean.fs), s.ready(withTail.fs)
 	converge(t, a, clean, withTail)
@@ -93,14 +93,14 @@ func TestFullStream(t *testing.T) {
 		n.CatchUp(t.Context()) // each barrier is a message
 		return false
 	})
-	n.stop()
+	n.Stop()
 	s.objects.refusePuts(nil)
 	n = s.add() // it must start, though it cannot publish
 	n.post(c, 40)
 	losses["the stream"](s, 0, "") // the next one has no limit
 	n.post(c, 1)
 	eventually(t, "both snapshots belong to the new stream", func() bool { return s.streamState().FirstSeq > 1 })
-	n.stop()
+	n.Stop()
 	s.add().has(c)
 }
 
@@ -153,8 +153,8 @@ func TestLossIsRepaired(t *testing.T) {
 			a.post(c, 1)
 			b.post(c, 1)
 			converge(t, a, b)
-			a.stop()
-			b.stop()
+			a.Stop()
+			b.Stop()
 			s.add().has(c)
 		})
 	}
@@ -185,7 +185,7 @@ func TestLossUnderLoad(t *testing.T) {
 	work.Wait()
 	converge(t, nodes...)
 	for _, n := range nodes {
-		n.stop()
+		n.Stop()
 	}
 	n := s.add()
 	for _, c := range chats {
@@ -200,15 +200,15 @@ func TestLossWithoutNodes(t *testing.T) {
 			s := newSite(t, 1)
 			a, b := s.add(), s.add()
 			c, seq, earlier := s.beforeLoss(a, b)
-			a.stop()
-			b.stop()
+			a.Stop()
+			b.Stop()
 			losses[name](s, seq, earlier)
 			fresh := s.stuck(vfs.NewCrashableMem(), "the stream lacks its messages")
 			old := s.ready(a.fs)
 			eventually(t, "the new node is ready", fresh.Ready)
 			fresh.post(c, 1)
-			old.stop()
-			fresh.stop()
+			old.Stop()
+			fresh.Stop()
 			s.add().has(c)
 		})
 	}
@@ -228,7 +228,7 @@ func TestRecover(t *testing.T) {
 			founder := alone(t, vfs.NewCrashableMem())
 			saved := founder.newChat()
 			founder.post(saved, 3)
-			founder.stop()
+			founder.Stop()
 			a, b := s.ready(founder.fs), s.add()
 			if err := a.peers.Recover(t.Context()); err == nil || !strings.Contains(err.Error(), "nothing to recover") {
 				t.Errorf("recover without a loss: %v", err)
@@ -236,8 +236,8 @@ func TestRecover(t *testing.T) {
 			c, _, earlier := s.beforeLoss(a, b)
 			lost, err := s.stream().GetLastMsgForSubject(t.Context(), "klatch.chat.log.events."+b.Writer().String())
 			must(t, err)
-			a.stop()
-			b.stop()
+			a.Stop()
+			b.Stop()
 			losses[name](s, lost.Sequence, earlier)
 
 			one, other := s.stuck(vfs.NewCrashableMem(), want.problem), s.stuck(vfs.NewCrashableMem(), want.problem)
@@ -260,12 +260,12 @@ func TestRecoverKeepsSnapshots(t *testing.T) {
 	a, stale := s.add(frequentSnapshots), s.add()
 	c := a.newChat()
 	converge(t, a, stale)
-	stale.stop()
+	stale.Stop()
 	s.trimmed(a, c)
-	a.stop()
+	a.Stop()
 	offline := alone(t, stale.fs)
 	offline.post(c, 1)
-	offline.stop()
+	offline.Stop()
 
 	stale = s.stuck(stale.fs, "with an empty directory")
 	if err := stale.peers.Recover(t.Context()); err == nil || !strings.Contains(err.Error(), "cannot install it") {
@@ -282,12 +282,12 @@ func TestRecoverFromDirectory(t *testing.T) {
 			s := newSite(t, 1)
 			a, b := s.add(), s.add()
 			c, seq, earlier := s.beforeLoss(a, b)
-			a.stop()
-			b.stop()
+			a.Stop()
+			b.Stop()
 			losses[name](s, seq, earlier)
 			a = s.stuck(a.fs, "was deleted or rolled back")
 			must(t, a.peers.Recover(t.Context()))
-			a.stop()
+			a.Stop()
 			s.add().has(c)
 		})
 	}
@@ -303,7 +303,7 @@ func TestCutLog(t *testing.T) {
 	eventually(t, "the place is saved", func() bool { a.peers.savePlace(); return Used(a.store.Local) })
 	place, err := a.store.Local(placeName)
 	must(t, err)
-	a.stop()
+	a.Stop()
 	cut := openStore(t, earlier).store
 	must(t, errors.Join(cut.SetLocal(placeName, place), cut.Close()))
 	s.ready(earlier).has(c)
@@ -338,6 +338,6 @@ func noWritesUntilRepaired(t *testing.T, loss string) {
 		return err
 	})
 	c.bodies = append(c.bodies, "late")
-	n.stop()
+	n.Stop()
 	s.add().has(c)
 }

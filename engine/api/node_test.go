@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"context"
 	"encoding/json"
-	"errors"
 	"io"
 	"net/http"
 	"net/http/httptest"
@@ -12,9 +11,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/cockroachdb/pebble/v2/vfs"
-
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/testenv/enginetest"
 	"github.com/klatch-chat/klatch/storage"
 )
 
@@ -49,30 +47,21 @@ type node struct {
 // newNode opens a server; change may be nil.
 func newNode(t testing.TB, change func(*engine.Config, *Config)) *node {
 	t.Helper()
-	store, err := storage.Open("data", storage.Options{FS: vfs.NewMem(), Memory: 8 << 20, Reserve: -1})
-	if err != nil {
-		t.Fatal(err)
-	}
+	fixture := enginetest.New(t, "", storage.Options{Reserve: -1})
 	n := &node{clock: &clock{now: time.Date(2026, 3, 1, 12, 0, 0, 0, time.UTC)}, seen: map[string]bool{}}
-	ec := engine.Config{Store: store, Now: n.clock.Now, Password: engine.PasswordCost{MemoryKiB: 8, Passes: 1, Lanes: 1}}
+	ec := engine.Config{Store: fixture.Storage, Now: n.clock.Now}
 	ac := Config{Now: n.clock.Now, Version: "test", Memory: 4 << 20, Figures: func() NodeStats {
 		return NodeStats{Node: "x", Cache: []CacheStats{{Name: "answers"}}, Cluster: []PeerStats{}}
 	}}
 	if change != nil {
 		change(&ec, &ac)
 	}
-	if n.engine, err = engine.Open(ec); err != nil {
-		t.Fatal(err)
-	}
+	n.engine = fixture.Start(ec).Facade()
 	ac.Engine = n.engine
-	if n.handler, err = New(ac); err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() {
-		if err := errors.Join(n.handler.Close(), n.engine.Close(), store.Close()); err != nil {
-			t.Error(err)
-		}
-	})
+	var err error
+	n.handler, err = New(ac)
+	must(t, err)
+	fixture.OnStop(n.handler.Close)
 	return n
 }
 

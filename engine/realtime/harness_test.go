@@ -13,13 +13,13 @@ import (
 	"testing"
 	"time"
 
-	"github.com/cockroachdb/pebble/v2/vfs"
 	"go.uber.org/goleak"
 
 	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/engine/client"
 	"github.com/klatch-chat/klatch/engine/socket"
 	"github.com/klatch-chat/klatch/internal/pipenet"
+	"github.com/klatch-chat/klatch/internal/testenv/enginetest"
 	"github.com/klatch-chat/klatch/storage"
 )
 
@@ -30,12 +30,13 @@ const patience = 30 * time.Second
 
 // node is a server on a store in memory.
 type node struct {
-	t      testing.TB
-	engine *engine.Engine
-	store  *storage.Store
-	http   *httptest.Server
-	config nodeConfig
-	query  string // of the URL of new WebSockets
+	t       testing.TB
+	fixture *enginetest.Node
+	engine  *engine.Engine
+	store   *storage.Store
+	http    *httptest.Server
+	config  nodeConfig
+	query   string // of the URL of new WebSockets
 
 	handler atomic.Pointer[Handler]
 	sockets *socket.Server
@@ -53,15 +54,10 @@ type nodeConfig struct {
 
 func newNode(t testing.TB, configs ...nodeConfig) *node {
 	t.Helper()
-	n := &node{t: t}
+	n := &node{t: t, fixture: enginetest.New(t, "", storage.Options{Memory: 16 << 20, Reserve: -1})}
 	if len(configs) > 0 {
 		n.config = configs[0]
 	}
-	store, err := storage.Open("/data", storage.Options{FS: vfs.NewMem(), Memory: 16 << 20, Reserve: -1})
-	if err != nil {
-		t.Fatal(err)
-	}
-	n.store = store
 	n.start()
 	n.http = httptest.NewUnstartedServer(n)
 	if n.config.pipes != nil {
@@ -72,9 +68,6 @@ func newNode(t testing.TB, configs ...nodeConfig) *node {
 	t.Cleanup(func() {
 		n.stop()
 		n.http.Close()
-		if err := store.Close(); err != nil {
-			t.Error(err)
-		}
 	})
 	return n
 }
@@ -91,15 +84,10 @@ func (n *node) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 func (n *node) start() {
 	n.t.Helper()
 	cfg := n.config.engine
-	cfg.Store = n.store
-	cfg.Password = engine.PasswordCost{MemoryKiB: 8, Passes: 1, Lanes: 1}
 	log := slog.New(slog.NewTextHandler(os.Stderr, &slog.HandlerOptions{Level: slog.LevelError}))
 	cfg.Logger = log
-	e, err := engine.Open(cfg)
-	if err != nil {
-		n.t.Fatal(err)
-	}
-	n.engine = e
+	e := n.fixture.Start(cfg).Facade()
+	n.engine, n.store = e, n.fixture.Storage
 	n.config.sockets.Logger = log
 	n.sockets = socket.NewServer(n.config.sockets)
 	rt := n.config.realtime
@@ -124,9 +112,7 @@ func (n *node) stop() {
 			n.t.Error(err)
 		}
 	}
-	if err := n.engine.Close(); err != nil {
-		n.t.Error(err)
-	}
+	noError(n.t, n.engine.Close()) // the store stays open for requests under way
 }
 
 // restart is a new engine on the old store: the ring of recent events is empty.
@@ -144,39 +130,23 @@ type account struct {
 
 func (n *node) register(name string) account {
 	n.t.Helper()
-	u, token, _, err := n.engine.Register(context.Background(), engine.Registering{Username: name, Password: "correct horse"})
-	if err != nil {
-		n.t.Fatal(err)
-	}
-	who, err := n.engine.Authenticate(context.Background(), token)
-	if err != nil {
-		n.t.Fatal(err)
-	}
+	u, token, who := n.fixture.SignUp(engine.Registering{Username: name, Password: "correct horse"})
 	return account{u, token, who}
 }
 
 // room makes a room of its maker and other members.
 func (n *node) room(name string, owner account, members ...account) engine.ID {
 	n.t.Helper()
-	v, _, err := n.engine.CreateRoom(context.Background(), owner.who, engine.NewRoom{Name: name})
-	if err != nil {
-		n.t.Fatal(err)
-	}
+	all := []*engine.Identity{owner.who}
 	for _, m := range members {
-		if _, _, err := n.engine.Join(context.Background(), m.who, v.ID); err != nil {
-			n.t.Fatal(err)
-		}
+		all = append(all, m.who)
 	}
-	return v.ID
+	return n.fixture.AddRoom(name, all...)
 }
 
 func (n *node) post(who account, room engine.ID, body string) engine.Message {
 	n.t.Helper()
-	m, _, err := n.engine.Post(context.Background(), who.who, engine.NewMessage{Room: room, Body: body})
-	if err != nil {
-		n.t.Fatal(err)
-	}
-	return m
+	return n.fixture.AddPost(who.who, room, body)
 }
 
 // seen is a client with all that it was told.

@@ -11,14 +11,14 @@ import (
 func TestActivityBoundsItsRooms(t *testing.T) {
 	const most = 1000
 	n := openNode(t)
-	ann, bob := n.user("ann"), n.user("bob")
+	ann, bob := n.AddUser("ann"), n.AddUser("bob")
 	var roots []engine.Message
 	reply := func(root engine.Message) {
 		_, _, err := n.Post(bg, bob, engine.NewMessage{Room: root.Room, Body: "answer", ReplyTo: root.ID, ThreadOnly: true})
 		n.ok(err)
 	}
 	for i := range most + 2 {
-		roots = append(roots, n.post(ann, n.room(fmt.Sprint("room-", i), ann, bob), "question"))
+		roots = append(roots, n.AddPost(ann, n.AddRoom(fmt.Sprint("room-", i), ann, bob), "question"))
 		reply(roots[i])
 	}
 	reply(roots[0])

@@ -32,7 +32,7 @@ func (r *pausedRand) Read(p []byte) (int, error) {
 func TestI9RightsThatEnd(t *testing.T) {
 	pause := &pausedRand{}
 	n := openNode(t, func(c *engine.Config) { c.Rand = pause })
-	ann := n.user("ann")
+	ann := n.AddUser("ann")
 	for name, end := range map[string]func(engine.ID) error{
 		"demoted": func(u engine.ID) error {
 			_, _, err := n.ChangeAccount(bg, engine.TheOperator, u, engine.AccountChange{Admin: ref(false)})
@@ -58,7 +58,7 @@ func TestI9RightsThatEnd(t *testing.T) {
 				return err
 			},
 		} {
-			who := n.administrator(fmt.Sprintf("admin%d-%s", len(what), name))
+			who := n.AddAdmin(fmt.Sprintf("admin%d-%s", len(what), name))
 			ended := false
 			pause.first = func() {
 				if err := end(who.User); err != nil {
@@ -78,7 +78,7 @@ func TestI9RightsThatEnd(t *testing.T) {
 func TestI9InvitesOfThoseWhoLeft(t *testing.T) {
 	with := func(c *engine.Config) { c.Registration = engine.RegistrationInvite }
 	n, far := openNode(t, with), openNode(t, with)
-	root := n.administrator("root")
+	root := n.AddAdmin("root")
 	join := func(on *node, name, invite string) error {
 		_, _, _, err := on.Register(bg, engine.Registering{Username: name, Password: "long enough", Invite: invite})
 		return err
@@ -106,7 +106,7 @@ func TestI9InvitesOfThoseWhoLeft(t *testing.T) {
 		},
 		"deleted": func(u engine.ID) error { _, err := n.DeleteAccount(bg, root, u); return err },
 	} {
-		mole := n.administrator("mole-" + name)
+		mole := n.AddAdmin("mole-" + name)
 		token := invite(mole)
 		if err := end(mole.User); err != nil {
 			t.Fatal(err)
@@ -133,7 +133,7 @@ func TestI9LastOfMany(t *testing.T) {
 		const many = 6
 		var all []*engine.Identity
 		for i := range many {
-			all = append(all, n.administrator(fmt.Sprintf("admin-%d-%d", round, i)))
+			all = append(all, n.AddAdmin(fmt.Sprintf("admin-%d-%d", round, i)))
 		}
 		var wg sync.WaitGroup
 		for i, who := range all {
@@ -169,8 +169,8 @@ func TestI9LastOfMany(t *testing.T) {
 // A deleted account comes back nowhere: not by those who are still there.
 func TestDeletedStaysOut(t *testing.T) {
 	n := openNode(t)
-	ann, bob := n.user("ann"), n.user("bob")
-	room := n.room("garden", ann)
+	ann, bob := n.AddUser("ann"), n.AddUser("bob")
+	room := n.AddRoom("garden", ann)
 	r, err := n.DeleteAccount(bg, engine.TheOperator, bob.User)
 	ok(t, r, err)
 	_, invited := n.SetMember(bg, ann, room, bob.User, engine.RoleMember)
@@ -191,7 +191,7 @@ func TestDeletedStaysOut(t *testing.T) {
 // recovery token gives no right, and one of a deleted account's new namesake none either.
 func TestI9RecoveryOfTheBarred(t *testing.T) {
 	n := openNode(t)
-	ann := n.user("ann")
+	ann := n.AddUser("ann")
 	pid, cursor := n.RecoveryToken(ann.User), n.Position().String()
 	r, err := n.Ban(bg, engine.TheOperator, engine.Ban{User: ann.User})
 	ok(t, r, err)
@@ -203,7 +203,7 @@ func TestI9RecoveryOfTheBarred(t *testing.T) {
 	}
 	r, err = n.DeleteAccount(bg, engine.TheOperator, ann.User)
 	ok(t, r, err)
-	if again := n.user("ann"); n.Recovers(bg, pid, again.User) {
+	if again := n.AddUser("ann"); n.Recovers(bg, pid, again.User) {
 		t.Error("I9: the namesake of a deleted account goes on from its place")
 	}
 }
@@ -211,8 +211,8 @@ func TestI9RecoveryOfTheBarred(t *testing.T) {
 // A purge takes no bound that was given for one that was not.
 func TestPurgeOfNoTime(t *testing.T) {
 	n := openNode(t)
-	ann := n.user("ann")
-	m := n.post(ann, n.room("garden", ann), "hello")
+	ann := n.AddUser("ann")
+	m := n.AddPost(ann, n.AddRoom("garden", ann), "hello")
 	for _, f := range []engine.PurgeFilter{{Before: -1}, {Room: m.Room, Before: -1}, {Room: m.Room, After: -1}} {
 		if s, _, err := n.Purge(bg, engine.TheOperator, f, "", false); engine.AsError(err).Code != engine.CodeInvalidField {
 			t.Errorf("%+v: %+v, %v", f, s, err)

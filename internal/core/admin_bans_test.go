@@ -39,7 +39,7 @@ func TestI9NetworkBan(t *testing.T) {
 		c.TrustedProxies = []netip.Prefix{netip.MustParsePrefix("10.0.0.0/8")}
 	}
 	n, far := openNode(t, with), openNode(t, with)
-	root, ann := n.administrator("root"), n.user("ann")
+	root, ann := n.AddAdmin("root"), n.AddUser("ann")
 	hand(t, n, far)
 	inside, outside, elsewhere := n.connectFrom(ann, "203.0.113.9"), n.connectFrom(ann, "203.0.112.9"), far.connectFrom(ann, "203.0.113.77")
 	r, err := n.Ban(bg, root, engine.Ban{Network: "203.0.113.9/24", Reason: "floods"})
@@ -47,7 +47,7 @@ func TestI9NetworkBan(t *testing.T) {
 	hand(t, n, far)
 	inside.awaitClose(engine.CloseReplaced)
 	elsewhere.awaitClose(engine.CloseReplaced)
-	n.post(ann, n.room("lobby", ann), "still here")
+	n.AddPost(ann, n.AddRoom("lobby", ann), "still here")
 	outside.await("post", func(v notice) bool { return v.Body == "still here" })
 	if outside.code != 0 {
 		t.Errorf("a neighbour was closed with %d", outside.code)
@@ -101,14 +101,14 @@ func TestI9NetworkBan(t *testing.T) {
 func TestI9BansSurvive(t *testing.T) {
 	fs := vfs.NewMem()
 	n := openNodeOn(t, fs)
-	ann := n.user("ann")
+	ann := n.AddUser("ann")
 	for _, ban := range []engine.Ban{{User: ann.User}, {Network: "203.0.113.0/24"}, {Network: "192.0.2.0/24"}} {
 		r, err := n.Ban(bg, engine.TheOperator, ban)
 		ok(t, r, err)
 	}
 	r, err := n.Unban(bg, engine.TheOperator, engine.Ban{Network: "192.0.2.0/24"})
 	ok(t, r, err)
-	n.shut()
+	n.Stop()
 	n = openNodeOn(t, fs)
 	far := openNode(t)
 	if err := far.Install(bg, seedOf(t, n, far)); err != nil {
@@ -158,7 +158,7 @@ func TestI6TooManyBans(t *testing.T) {
 
 func TestBanOfADeletedAccountHasNoReason(t *testing.T) {
 	n := openNode(t)
-	ann, bob := n.user("ann"), n.user("bob")
+	ann, bob := n.AddUser("ann"), n.AddUser("bob")
 	for _, who := range []*engine.Identity{ann, bob} {
 		_, err := n.Ban(bg, engine.TheOperator, engine.Ban{User: who.User, Reason: "personal"})
 		n.ok(err)

@@ -30,7 +30,7 @@ func allPages[T any](t *testing.T, list func(*engine.Identity, engine.ListFilter
 // Filtered lists have every match once, wherever a scan stops.
 func TestFilteredLists(t *testing.T) {
 	n := openNode(t)
-	root, ann := n.administrator("root"), n.user("ann")
+	root, ann := n.AddAdmin("root"), n.AddUser("ann")
 	for i := range 12 {
 		a, _, err := n.AddAccount(bg, root, engine.NewAccount{Username: fmt.Sprint("u", i), Bot: i%3 == 0, Admin: i == 4})
 		if err == nil && i == 5 {
@@ -41,7 +41,7 @@ func TestFilteredLists(t *testing.T) {
 		}
 	}
 	for _, name := range []string{"herb-garden", "kitchen", "garden"} {
-		n.room(name, ann)
+		n.AddRoom(name, ann)
 	}
 	for _, most := range []int{1, 3, 100} {
 		core.LimitScans(t, most)

@@ -33,7 +33,7 @@ func TestPurgeBeforeManySessions(t *testing.T) {
 	}
 	gone := map[engine.ID]bool{}
 	for i := range messages {
-		m := n.post(who[i%2], room, fmt.Sprint(i))
+		m := n.AddPost(who[i%2], room, fmt.Sprint(i))
 		gone[m.ID] = i%2 == 0
 	}
 	pace.Store(int64(time.Second)) // each step ends after its first commit
@@ -81,8 +81,8 @@ func setupInvite(t *testing.T, n *node) string {
 func TestPurge(t *testing.T) {
 	clock := newHandClock()
 	n := openNode(t, func(c *engine.Config) { c.Now = clock.now })
-	root, ann, bob := n.administrator("root"), n.user("ann"), n.user("bob")
-	rooms := []engine.ID{n.room("a", ann, bob), n.room("b", ann, bob), n.room("empty", ann)}
+	root, ann, bob := n.AddAdmin("root"), n.AddUser("ann"), n.AddUser("bob")
+	rooms := []engine.ID{n.AddRoom("a", ann, bob), n.AddRoom("b", ann, bob), n.AddRoom("empty", ann)}
 	posts := map[engine.ID]engine.Message{}
 	for i := range 700 {
 		clock.forward(time.Second)
@@ -91,7 +91,7 @@ func TestPurge(t *testing.T) {
 			if i%3 == 0 {
 				who = bob
 			}
-			m := n.post(who, room, "x")
+			m := n.AddPost(who, room, "x")
 			posts[m.ID] = m
 		}
 	}

@@ -14,9 +14,9 @@ func TestArchivedRoom(t *testing.T) {
 			return engine.ExternalUser{Username: token, Rooms: []string{"garden"}}, nil
 		}
 	})
-	root, ann, bob := n.administrator("root"), n.user("ann"), n.user("bob")
-	room := n.room("garden", ann, bob)
-	m := n.post(ann, room, "old")
+	root, ann, bob := n.AddAdmin("root"), n.AddUser("ann"), n.AddUser("bob")
+	room := n.AddRoom("garden", ann, bob)
+	m := n.AddPost(ann, room, "old")
 	live := n.connect(ann, "")
 	r, err := n.ArchiveRoom(bg, root, room, true)
 	ok(t, r, err)
@@ -54,7 +54,7 @@ func TestArchivedRoom(t *testing.T) {
 	ok(t, r, err)
 	r, err = n.ArchiveRoom(bg, root, room, false)
 	ok(t, r, err)
-	n.post(ann, room, "new")
+	n.AddPost(ann, room, "new")
 	if _, err := n.Authenticate(bg, "jwt"); err != nil {
 		t.Error(err)
 	}
@@ -66,7 +66,7 @@ func TestArchivedRoom(t *testing.T) {
 // I9: an administrator manages private rooms, and reads those alone that he is in.
 func TestI9PrivateRooms(t *testing.T) {
 	n := openNode(t)
-	root, ann, bob := n.administrator("root"), n.user("ann"), n.user("bob")
+	root, ann, bob := n.AddAdmin("root"), n.AddUser("ann"), n.AddUser("bob")
 	v, _, err := n.CreateRoom(bg, ann, engine.NewRoom{Name: "cellar", Private: true})
 	if err != nil {
 		t.Fatal(err)
@@ -76,7 +76,7 @@ func TestI9PrivateRooms(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, room := range []engine.ID{v.ID, d.ID} {
-		m := n.post(ann, room, "hush")
+		m := n.AddPost(ann, room, "hush")
 		if _, err := n.AdminMessage(root, m.ID); !errors.Is(err, engine.ErrNotFound) {
 			t.Errorf("I9: read by an administrator: %v", err)
 		}

@@ -12,16 +12,6 @@ import (
 	"github.com/klatch-chat/klatch/engine"
 )
 
-// administrator makes a user who administers the server.
-func (n *node) administrator(name string) *engine.Identity {
-	n.t.Helper()
-	_, _, err := n.AddAccount(bg, engine.TheOperator, engine.NewAccount{Username: name, Password: "password-" + name, Admin: true})
-	if err != nil {
-		n.t.Fatal(err)
-	}
-	return n.signIn(name, "")
-}
-
 func ref[T any](v T) *T { return &v }
 
 // handClock stands still until it is moved. Nodes read it from goroutines of their own.
@@ -56,13 +46,13 @@ func (n *node) changed(who, user *engine.Identity, c engine.AccountChange) engin
 // I9: each method of administration, as everybody who is no administrator and as those who are.
 func TestI9Administration(t *testing.T) {
 	n := openNode(t)
-	admin, ann := n.administrator("root"), n.user("ann")
-	disabled, banned := n.administrator("disabled"), n.administrator("banned")
+	admin, ann := n.AddAdmin("root"), n.AddUser("ann")
+	disabled, banned := n.AddAdmin("disabled"), n.AddAdmin("banned")
 	n.changed(engine.TheOperator, disabled, engine.AccountChange{Disabled: ref(true)})
 	r, err := n.Ban(bg, engine.TheOperator, engine.Ban{User: banned.User})
 	ok(t, r, err)
-	room := n.room("garden", ann)
-	m := n.post(ann, room, "x")
+	room := n.AddRoom("garden", ann)
+	m := n.AddPost(ann, room, "x")
 	nothing := engine.ID{1}
 	for name, call := range map[string]func(who *engine.Identity) error{
 		"Accounts":   func(who *engine.Identity) error { _, _, err := n.Accounts(who, engine.ID{}, 10); return err },
@@ -159,7 +149,7 @@ func TestI9Barred(t *testing.T) {
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			who := n.user("u-" + name)
+			who := n.AddUser("u-" + name)
 			_, token, err := n.Login(bg, "u-"+name, "password-u-"+name, "")
 			if err != nil {
 				t.Fatal(err)
@@ -237,7 +227,7 @@ func TestI9Barred(t *testing.T) {
 			}
 			// The ring still tells of the ban; who comes back after its end must stay.
 			back := n.connect(who, start.String())
-			n.post(who, n.room("r-"+name, who), "here again")
+			n.AddPost(who, n.AddRoom("r-"+name, who), "here again")
 			back.await("post", func(v notice) bool { return v.Body == "here again" })
 			if back.code != 0 {
 				t.Errorf("closed with %d by a ban that has ended", back.code)
@@ -249,7 +239,7 @@ func TestI9Barred(t *testing.T) {
 // The last administrator who is not disabled stays one, but for the operator.
 func TestLastAdministrator(t *testing.T) {
 	n := openNode(t)
-	root, other := n.administrator("root"), n.administrator("other")
+	root, other := n.AddAdmin("root"), n.AddAdmin("other")
 	n.changed(root, other, engine.AccountChange{Disabled: ref(true)})
 	conflict := func(what string, err error) {
 		t.Helper()
@@ -278,11 +268,11 @@ func TestLastAdministrator(t *testing.T) {
 // Deleting an account frees its name and ends what it was in; what it wrote stays.
 func TestDeleteAccount(t *testing.T) {
 	n := openNode(t)
-	root, ann, bob := n.administrator("root"), n.user("ann"), n.user("bob")
-	room := n.room("garden", ann, bob)
-	m := n.post(bob, room, "hello")
+	root, ann, bob := n.AddAdmin("root"), n.AddUser("ann"), n.AddUser("bob")
+	room := n.AddRoom("garden", ann, bob)
+	m := n.AddPost(bob, room, "hello")
 	for i := range 205 { // more than one write takes out of
-		n.room(fmt.Sprint("room-", i), bob)
+		n.AddRoom(fmt.Sprint("room-", i), bob)
 	}
 	live := n.connect(ann, "")
 	for range 2 { // it may be repeated
@@ -306,15 +296,15 @@ func TestDeleteAccount(t *testing.T) {
 	if _, _, err := n.ChangeAccount(bg, root, bob.User, engine.AccountChange{Disabled: ref(false)}); engine.AsError(err).Code != engine.CodeConflict {
 		t.Errorf("a deleted account was changed: %v", err)
 	}
-	if again := n.user("bob"); again.User == bob.User {
+	if again := n.AddUser("bob"); again.User == bob.User {
 		t.Error("the name led to the deleted account")
 	}
 }
 
 func TestAccounts(t *testing.T) {
 	n := openNode(t)
-	root := n.administrator("root")
-	ann := n.user("ann")
+	root := n.AddAdmin("root")
+	ann := n.AddUser("ann")
 	a := n.changed(root, ann, engine.AccountChange{Username: ref("anna"), DisplayName: ref("Anna"), Password: ref("a new password")})
 	if a.Username != "anna" || a.DisplayName != "Anna" || !a.Password || a.CreatedAt == 0 || a.LastSignIn == 0 {
 		t.Errorf("%+v", a)
@@ -346,7 +336,7 @@ func TestAccounts(t *testing.T) {
 
 func TestBotTokens(t *testing.T) {
 	n := openNode(t)
-	root, ann := n.administrator("root"), n.user("ann")
+	root, ann := n.AddAdmin("root"), n.AddUser("ann")
 	bot, _, err := n.AddAccount(bg, root, engine.NewAccount{Username: "bot", Bot: true})
 	if err != nil || bot.Password {
 		t.Fatal(bot, err)
@@ -390,7 +380,7 @@ func TestBotTokens(t *testing.T) {
 
 func TestInvitations(t *testing.T) {
 	n := openNode(t, func(c *engine.Config) { c.Registration = engine.RegistrationInvite })
-	root := n.administrator("root")
+	root := n.AddAdmin("root")
 	token, made, _, err := n.MakeInvite(bg, root, false, "for ann", time.Hour)
 	if err != nil || made.Note != "for ann" || made.By != root.User || made.Used || made.Revoked {
 		t.Fatal(made, err)

@@ -10,8 +10,8 @@ import (
 
 func TestChangeDataOfAMessage(t *testing.T) {
 	n := openNode(t)
-	ann, bob := n.user("ann"), n.user("bob")
-	room := n.room("lobby", ann, bob)
+	ann, bob := n.AddUser("ann"), n.AddUser("bob")
+	room := n.AddRoom("lobby", ann, bob)
 	reader := n.connect(bob, "")
 	m, _, err := n.Post(t.Context(), ann, engine.NewMessage{Room: room, Body: "offer", Data: `{"price":5}`})
 	n.ok(err)
@@ -65,7 +65,7 @@ func TestChangeDataOfAMessage(t *testing.T) {
 
 func TestDataOfARoom(t *testing.T) {
 	n := openNode(t)
-	ann, bob := n.user("ann"), n.user("bob")
+	ann, bob := n.AddUser("ann"), n.AddUser("bob")
 	reader := n.connect(ann, "")
 	r, _, err := n.CreateRoom(t.Context(), ann, engine.NewRoom{Name: "order", Data: `{ "item": 7 }`})
 	n.ok(err)
@@ -93,7 +93,7 @@ func TestDataOfARoom(t *testing.T) {
 
 func TestSystemMessages(t *testing.T) {
 	n := openNode(t)
-	ann, impostor, operator := n.user("ann"), n.user("system"), engine.TheOperator
+	ann, impostor, operator := n.AddUser("ann"), n.AddUser("system"), engine.TheOperator
 	r, _, err := n.CreateRoom(t.Context(), ann, engine.NewRoom{Name: "order", Private: true})
 	n.ok(err)
 	reader := n.connect(ann, "")

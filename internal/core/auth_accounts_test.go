@@ -12,7 +12,7 @@ import (
 func TestTokensEnd(t *testing.T) {
 	clock := newHandClock()
 	n := openNode(t, func(c *engine.Config) { c.Now = clock.now })
-	ann := n.user("ann")
+	ann := n.AddUser("ann")
 	_, token, err := n.Login(bg, "ann", "password-ann", "")
 	if err != nil {
 		t.Fatal(err)
@@ -46,7 +46,7 @@ func TestTokensEnd(t *testing.T) {
 		t.Errorf("an expired token: %v", err)
 	}
 	other := openNode(t)
-	other.user("ann")
+	other.AddUser("ann")
 	_, foreign, err := other.Login(bg, "ann", "password-ann", "")
 	if err != nil {
 		t.Fatal(err)
@@ -148,7 +148,7 @@ func TestExternalUsers(t *testing.T) {
 			return engine.ExternalUser{}, errors.New("bad signature")
 		}
 	})
-	local := n.user("ann")
+	local := n.AddUser("ann")
 	var ids [20]*engine.Identity
 	var wg sync.WaitGroup
 	for i := range ids {
@@ -189,7 +189,7 @@ func TestExternalUsers(t *testing.T) {
 // I9: who knows only the old password gets nothing by being quick.
 func TestI9PasswordRaces(t *testing.T) {
 	n, store := openSly(t)
-	ann := n.user("ann")
+	ann := n.AddUser("ann")
 	password := "password-ann"
 	change := func(to string) (string, error) {
 		_, token, _, err := n.UpdateMe(bg, ann, engine.ProfileChange{Password: &to, CurrentPassword: password})

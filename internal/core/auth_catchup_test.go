@@ -170,16 +170,16 @@ func TestI5CursorsAheadAndBehind(t *testing.T) {
 				p := newPeers()
 				a, b := openNode(t, p.with), openNode(t)
 				a.core.ShrinkRing(ring)
-				ann := a.user("ann")
-				room := a.room("general", ann)
+				ann := a.AddUser("ann")
+				room := a.AddRoom("general", ann)
 				b.give(eventsOf(t, a))
-				b.post(ann, room, "b's first, on both")
+				b.AddPost(ann, room, "b's first, on both")
 				hand(t, b, a)
-				tail := b.post(ann, room, "b's tail, lost with b")
+				tail := b.AddPost(ann, room, "b's tail, lost with b")
 				cursor := b.Position().String() // covers the tail, and nothing of what a writes now
 				var missed []engine.Message
 				for i := range 5 {
-					missed = append(missed, a.post(ann, room, fmt.Sprint("missed ", i)))
+					missed = append(missed, a.AddPost(ann, room, fmt.Sprint("missed ", i)))
 				}
 				start := time.Now()
 				c := a.connect(ann, cursor)
@@ -206,10 +206,10 @@ func TestI5CursorsAheadAndBehind(t *testing.T) {
 func TestI5CursorsWaitForWhatIsExpected(t *testing.T) {
 	p := newPeers()
 	a, b := openNode(t, p.with), openNode(t)
-	ann := a.user("ann")
-	room := a.room("general", ann)
+	ann := a.AddUser("ann")
+	room := a.AddRoom("general", ann)
 	b.give(eventsOf(t, a))
-	m := b.post(ann, room, "b's")
+	m := b.AddPost(ann, room, "b's")
 	p.set(func() { p.expected[b.store.Origin()] = true })
 	asked := p.asking()
 	connected := make(chan *client, 1)
@@ -233,7 +233,7 @@ func TestI5CursorsWaitForWhatIsExpected(t *testing.T) {
 // never written, a cursor is a reset.
 func TestI5CursorsOfNowhere(t *testing.T) {
 	n := openNode(t, newPeers().with)
-	ann := n.user("ann")
+	ann := n.AddUser("ann")
 	own := n.store.Origin()
 	for name, cursor := range map[string]engine.Position{
 		"unknown origin": n.Position().With(99, 1),
@@ -266,9 +266,9 @@ func cross(t *testing.T) crossing {
 	x.early = openNode(t, at(day))
 	x.late = openNodeOn(t, x.fs, at(day.Add(20*time.Hour)))
 	later := openNode(t, at(day.Add(40*time.Hour)))
-	ann := x.early.user("ann")
-	x.bob = x.early.user("bob")
-	room := x.early.room("general", ann, x.bob)
+	ann := x.early.AddUser("ann")
+	x.bob = x.early.AddUser("bob")
+	room := x.early.AddRoom("general", ann, x.bob)
 	x.late.give(eventsOf(t, x.early))
 	later.give(eventsOf(t, x.early))
 	post := func(n *node) engine.ID {
@@ -318,11 +318,11 @@ func TestI5EffectsOfAPost(t *testing.T) {
 		x := cross(t)
 		x.late.core.ShrinkRing(1)
 		hand(t, x.early, x.late)
-		ann := x.late.user("another")
-		room := x.late.room("elsewhere", ann)
+		ann := x.late.AddUser("another")
+		room := x.late.AddRoom("elsewhere", ann)
 		before := x.late.Stats().ReplayedEvents
 		for i := range 100 {
-			x.late.post(ann, room, fmt.Sprint(i))
+			x.late.AddPost(ann, room, fmt.Sprint(i))
 		}
 		x.check(t, x.late)
 		if got := x.late.Stats().ReplayedEvents - before; got == 0 || got > 10 {
@@ -332,7 +332,7 @@ func TestI5EffectsOfAPost(t *testing.T) {
 	t.Run("restart", func(t *testing.T) {
 		x := cross(t)
 		hand(t, x.early, x.late)
-		x.late.shut()
+		x.late.Stop()
 		x.check(t, openNodeOn(t, x.fs))
 	})
 }

@@ -203,7 +203,7 @@ func TestAppModeOnExistingRooms(t *testing.T) {
 	before.must(err)
 	claimed, err := before.postBy(before.token("ann", "lobby"), "lobby")
 	before.must(err)
-	before.shut()
+	before.Stop()
 
 	a := openAppOn(t, fs, true)
 	a.arrives(a.token("bob", "lobby"), "lobby", claimed)
@@ -226,7 +226,7 @@ func TestOwnerReusesName(t *testing.T) {
 
 func TestAmbiguousUsername(t *testing.T) {
 	a := openApp(t, false)
-	local := a.user("buyer1")
+	local := a.AddUser("buyer1")
 	buyer := a.signIn(a.token("buyer1"))
 	_, err := a.FindUser("buyer1")
 	a.refused("the backend's look-up", err, errConflict)
@@ -362,7 +362,7 @@ func TestAppModeRights(t *testing.T) {
 	before := openAppOn(t, fs, false)
 	_, _, err := before.AddAccount(bg, engine.TheOperator, engine.NewAccount{Username: "admin", Admin: true})
 	before.must(err)
-	before.shut()
+	before.Stop()
 
 	a := openAppOn(t, fs, true)
 	room := a.create(engine.NewRoom{Name: "order-7"})
@@ -397,7 +397,7 @@ func TestAppModeRights(t *testing.T) {
 	}
 	direct, _, err := a.DirectRoom(bg, ann, []engine.ID{bob.User})
 	a.must(err)
-	a.post(ann, direct.ID, "hello")
+	a.AddPost(ann, direct.ID, "hello")
 	_, err = a.AdminSetMember(bg, engine.TheOperator, room.ID, bob.User, engine.RoleNone)
 	a.must(err)
 	a.connect(ann, "")

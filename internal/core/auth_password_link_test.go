@@ -13,7 +13,7 @@ import (
 func TestPasswordLink(t *testing.T) {
 	clock := newHandClock()
 	n := openNode(t, func(c *engine.Config) { c.Now = clock.now })
-	root, ann := n.administrator("root"), n.user("ann")
+	root, ann := n.AddAdmin("root"), n.AddUser("ann")
 	link := func(lifetime time.Duration) string {
 		t.Helper()
 		token, _, err := n.PasswordLink(root, ann.User, lifetime)
@@ -58,7 +58,7 @@ func TestPasswordLink(t *testing.T) {
 		}
 	}
 	third := link(0)
-	other := n.administrator("other")
+	other := n.AddAdmin("other")
 	n.changed(other, root, engine.AccountChange{Admin: ref(false)})
 	if _, _, _, err := n.SetPassword(bg, third, "another horse", ""); engine.AsError(err).Code != engine.CodeForbidden {
 		t.Errorf("the link of a former administrator: %v", err)
@@ -71,7 +71,7 @@ func TestPasswordLink(t *testing.T) {
 // One link invites several people, and no more.
 func TestGroupInvite(t *testing.T) {
 	n := openNode(t, func(c *engine.Config) { c.Registration = engine.RegistrationInvite })
-	root := n.administrator("root")
+	root := n.AddAdmin("root")
 	token, made, _, err := n.Invite(bg, root, engine.NewInvite{Uses: 2, Note: "the choir"})
 	if err != nil || made.Uses != 2 || made.Used || made.Note != "the choir" {
 		t.Fatalf("%+v, %v", made, err)

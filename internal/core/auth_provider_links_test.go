@@ -64,7 +64,7 @@ func (n *node) ticket(who *engine.Identity, password string) string {
 
 func TestLinkProvided(t *testing.T) {
 	n := openNode(t)
-	ada, bob, taken := n.user("ada"), n.user("bob"), n.provided(person("taken"))
+	ada, bob, taken := n.AddUser("ada"), n.AddUser("bob"), n.provided(person("taken"))
 	_, err := n.ProviderLinkTicket(ada, "wrong")
 	refusal(t, err, engine.CodeForbidden)
 	_, err = n.ProviderLinkTicket(taken, "")
@@ -139,7 +139,7 @@ func TestReleasedSignInsEnd(t *testing.T) {
 
 func TestDeletedAccountKeepsOnlyAHashOfItsSubject(t *testing.T) {
 	n := openNode(t)
-	linked := n.user("ada").User
+	linked := n.AddUser("ada").User
 	r, err := n.LinkAccount(bg, engine.TheOperator, linked, engine.ProviderLink{Issuer: issuer, Subject: "linked"})
 	ok(t, r, err)
 	for subject, user := range map[string]engine.ID{"linked": linked, "made": n.provided(person("made")).User} {
@@ -156,7 +156,7 @@ func TestDeletedAccountKeepsOnlyAHashOfItsSubject(t *testing.T) {
 
 func TestMoveProvider(t *testing.T) {
 	n := openNode(t)
-	ada := n.user("ada")
+	ada := n.AddUser("ada")
 	r, err := n.LinkAccount(bg, engine.TheOperator, ada.User, engine.ProviderLink{Issuer: issuer, Subject: "linked"})
 	ok(t, r, err)
 	want := map[string]engine.ID{"linked": ada.User, "released": n.releasedAccount("released"), "made": n.provided(person("made")).User}
@@ -207,7 +207,7 @@ func TestProviderLinksModel(t *testing.T) {
 	for seed := range uint64(8) {
 		n, random := openNode(t), rand.New(rand.NewPCG(seed, 0))
 		opens := map[string]engine.ID{"0": n.releasedAccount("0"), "1": n.releasedAccount("1")}
-		users := []engine.ID{opens["0"], opens["1"], n.user("ada").User}
+		users := []engine.ID{opens["0"], opens["1"], n.AddUser("ada").User}
 		unlink := func(user engine.ID) {
 			maps.DeleteFunc(opens, func(_ string, u engine.ID) bool { return u == user })
 		}

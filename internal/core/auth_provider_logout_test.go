@@ -40,7 +40,7 @@ func TestLogoutProvided(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			a, b := openNode(t), openNode(t)
-			ada := a.user("ada")
+			ada := a.AddUser("ada")
 			r, err := a.LinkAccount(bg, engine.TheOperator, ada.User, engine.ProviderLink{Issuer: issuer, Subject: "ada"})
 			ok(t, r, err)
 			sessions := map[string]*engine.Identity{

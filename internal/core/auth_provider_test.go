@@ -11,7 +11,7 @@ import (
 // TestProvidedUsers: issuer and subject name an account, and nothing else does.
 func TestProvidedUsers(t *testing.T) {
 	n := openNode(t)
-	n.user("ada")
+	n.AddUser("ada")
 	if err := n.Tune(engine.Tuning{Registration: engine.RegistrationClosed}); err != nil {
 		t.Fatal(err)
 	}

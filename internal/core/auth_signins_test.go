@@ -58,8 +58,8 @@ func (n *node) lists(who *engine.Identity, want ...string) {
 // I9: who asks ends own sign-ins alone; what is live on them is closed, here and on another node.
 func TestI9RevokeSession(t *testing.T) {
 	n, far := openNode(t), openNode(t)
-	n.user("ann")
-	eve := n.user("eve")
+	n.AddUser("ann")
+	eve := n.AddUser("eve")
 	desk, phone := n.signIn("ann", "desk"), n.signIn("ann", "phone")
 	n.lists(desk, "phone", "desk*", "")
 	far.give(eventsOf(t, n))
@@ -85,8 +85,8 @@ func TestI9RevokeSession(t *testing.T) {
 			t.Errorf("a revoked token lists: %v", err)
 		}
 	}
-	room := n.room("general", desk, eve)
-	m := n.post(eve, room, "who is there?")
+	room := n.AddRoom("general", desk, eve)
+	m := n.AddPost(eve, room, "who is there?")
 	kept.await("message", is("message", m.ID)) // open still
 	e.await("echo", is("message", m.ID))
 	if _, err := n.RevokeSession(bg, desk, desk.Token); err != nil {
@@ -97,7 +97,7 @@ func TestI9RevokeSession(t *testing.T) {
 
 func TestRevokeOthers(t *testing.T) {
 	n, far := openNode(t), openNode(t)
-	first, eve := n.user("ann"), n.user("eve")
+	first, eve := n.AddUser("ann"), n.AddUser("eve")
 	desk := n.signIn("ann", "desk")
 	far.give(eventsOf(t, n))
 	away := far.signIn("ann", "away")
@@ -114,14 +114,14 @@ func TestRevokeOthers(t *testing.T) {
 	b.awaitClose(engine.CloseReplaced)
 	far.lists(desk, "desk*")
 	n.lists(eve, "*")
-	c.await("message", is("message", n.post(desk, n.room("general", desk), "still here").ID))
+	c.await("message", is("message", n.AddPost(desk, n.AddRoom("general", desk), "still here").ID))
 }
 
 // A new password ends all sign-ins; the one that it makes is listed. One for the
 // old password that was on its way is not.
 func TestPasswordEndsSignIns(t *testing.T) {
 	n, store := openSly(t)
-	ann := n.user("ann")
+	ann := n.AddUser("ann")
 	password := "another password"
 	change := engine.ProfileChange{Password: &password, CurrentPassword: "password-ann", Agent: "new"}
 	var fresh string
@@ -144,7 +144,7 @@ func TestPasswordEndsSignIns(t *testing.T) {
 // I6: the 101st sign-in ends the oldest, and its connections, on every node.
 func TestI6OldestSignInEnds(t *testing.T) {
 	n, far := openNode(t), openNode(t)
-	ann := n.user("ann")
+	ann := n.AddUser("ann")
 	second := n.signIn("ann", "second")
 	far.give(eventsOf(t, n))
 	c, d, e := n.connect(ann, ""), far.connect(ann, ""), n.connect(second, "")
@@ -161,14 +161,14 @@ func TestI6OldestSignInEnds(t *testing.T) {
 	if got := n.agents(second); len(got) != engine.SignInLimit || got[0] != "one too many" || got[len(got)-1] != "second*" {
 		t.Errorf("%d: %q", len(got), got)
 	}
-	e.await("message", is("message", n.post(second, n.room("general", second), "still here").ID))
+	e.await("message", is("message", n.AddPost(second, n.AddRoom("general", second), "still here").ID))
 }
 
 // I3, I6: two nodes that do not hear of each other each have as many as may be; when
 // they have met, they agree, and the next sign-in makes it as many as may be.
 func TestI6SignInsOnTwoNodes(t *testing.T) {
 	a, b := openNode(t), openNode(t)
-	a.user("ann")
+	a.AddUser("ann")
 	b.give(eventsOf(t, a))
 	for i := range engine.SignInLimit {
 		a.signIn("ann", fmt.Sprint("a", i))
@@ -192,7 +192,7 @@ func TestI6SignInsOnTwoNodes(t *testing.T) {
 // I6: 150 sign in at once.
 func TestI6SignInsAtOnce(t *testing.T) {
 	n := openNode(t)
-	n.user("ann")
+	n.AddUser("ann")
 	var all sync.WaitGroup
 	for range 150 {
 		all.Go(func() {
@@ -216,7 +216,7 @@ func TestExpiredSignIns(t *testing.T) {
 		c.Now = func() time.Time { return time.UnixMilli(now.Load()) }
 		c.TokenLifetime = time.Hour
 	})
-	old := n.user("ann")
+	old := n.AddUser("ann")
 	now.Add((30 * time.Minute).Milliseconds())
 	half := n.signIn("ann", "half")
 	now.Add((30 * time.Minute).Milliseconds())
@@ -252,7 +252,7 @@ func TestSignInWithoutWrites(t *testing.T) {
 		s.Store = c.Store.(*storage.Store)
 		c.Store = s
 	})
-	first := n.user("ann")
+	first := n.AddUser("ann")
 	s.shut.Store(true)
 	who := n.signIn("ann", "unwritten")
 	n.lists(who, "*", "")
@@ -273,7 +273,7 @@ func TestSignInWithoutWrites(t *testing.T) {
 func TestSignInWithoutPeers(t *testing.T) {
 	p := newPeers()
 	n := openNode(t, p.with)
-	n.user("ann")
+	n.AddUser("ann")
 	p.set(func() { p.level, p.refusal = "", engine.ErrUnavailable })
 	who := n.signIn("ann", "alone")
 	n.lists(who, "alone*", "")

@@ -31,9 +31,9 @@ func TestI5TakenBackIsTakenForward(t *testing.T) {
 	for how, ring := range map[string]int{"ring": 8192, "log": 1} {
 		t.Run(how, func(t *testing.T) {
 			a, b, c := openNode(t), openNode(t), openNode(t)
-			ann := a.user("ann")
-			room := a.room("general", ann)
-			m := a.post(ann, room, "first")
+			ann := a.AddUser("ann")
+			room := a.AddRoom("general", ann)
+			m := a.AddPost(ann, room, "first")
 			hand(t, a, b)
 			hand(t, a, c)
 			c.core.ShrinkRing(ring)
@@ -44,9 +44,9 @@ func TestI5TakenBackIsTakenForward(t *testing.T) {
 			}
 			edit(b, "older")
 			hand(t, b, c)
-			c.post(ann, room, "the ring forgets")
+			c.AddPost(ann, room, "the ring forgets")
 			for range 3 {
-				a.post(ann, room, "so that the next sorts after b's")
+				a.AddPost(ann, room, "so that the next sorts after b's")
 			}
 			edit(a, "newer")
 			seen := a.Position().String() // not b's edit
@@ -74,15 +74,15 @@ func TestI5TakenBackIsTakenForward(t *testing.T) {
 // looks at nothing but checkpoints.
 func TestI5NoCursorIsBeyondTheNode(t *testing.T) {
 	a, b := openNode(t), openNode(t)
-	ann := a.user("ann")
-	room := a.room("general", ann)
+	ann := a.AddUser("ann")
+	room := a.AddRoom("general", ann)
 	hand(t, a, b)
-	b.post(ann, room, "on both")
+	b.AddPost(ann, room, "on both")
 	hand(t, b, a)
-	b.post(ann, room, "on b")
+	b.AddPost(ann, room, "on b")
 	a.core.ShrinkRing(1)
 	for range 3 {
-		a.post(ann, room, "missed")
+		a.AddPost(ann, room, "missed")
 	}
 	first := ""
 	for _, v := range a.connect(ann, b.Position().String()).all() {
@@ -114,8 +114,8 @@ type repeats struct {
 func newRepeats(t *testing.T, hours ...int) *repeats {
 	day := time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)
 	r := &repeats{home: openNode(t, at(day))}
-	r.ann, r.bob = r.home.user("ann"), r.home.user("bob")
-	r.room, r.other = r.home.room("general", r.ann, r.bob), r.home.room("other", r.ann)
+	r.ann, r.bob = r.home.AddUser("ann"), r.home.AddUser("bob")
+	r.room, r.other = r.home.AddRoom("general", r.ann, r.bob), r.home.AddRoom("other", r.ann)
 	for _, h := range hours {
 		n := openNodeOn(t, vfs.NewMem(), at(day.Add(time.Duration(h)*time.Hour)))
 		n.give(eventsOf(t, r.home))
@@ -146,7 +146,7 @@ func TestI5RepeatThatWasNeverVisibleHere(t *testing.T) {
 			cursor := other.Position().String() // bob has seen the repeat
 			first.core.ShrinkRing(ring)
 			hand(t, other, first)
-			first.post(r.ann, r.other, "the ring forgets")
+			first.AddPost(r.ann, r.other, "the ring forgets")
 			first.connect(r.bob, cursor).await("duplicate", func(v notice) bool {
 				return v.Type == "message_deleted" && v.ID == repeat && v.Duplicate
 			})
@@ -170,7 +170,7 @@ func TestI5PostThatWasNeverHiddenHere(t *testing.T) {
 			for _, n := range r.nodes[:3] {
 				hand(t, n, here)
 			}
-			here.post(r.ann, r.other, "the ring forgets")
+			here.AddPost(r.ann, r.other, "the ring forgets")
 			here.connect(r.bob, cursor).await("message", is("message", shown))
 		})
 	}

@@ -65,11 +65,11 @@ func counts(unread, mentions int) engine.Counts {
 
 func TestBlockedUserRaisesNoBadge(t *testing.T) {
 	n := openNode(t)
-	ann, bob, eve := n.user("ann"), n.user("bob"), n.user("eve")
-	room := n.room("lobby", ann, bob, eve)
-	own, others := n.post(bob, room, "mine"), n.post(ann, room, "hers")
-	n.post(eve, room, "@bob")
-	n.post(eve, room, "@room")
+	ann, bob, eve := n.AddUser("ann"), n.AddUser("bob"), n.AddUser("eve")
+	room := n.AddRoom("lobby", ann, bob, eve)
+	own, others := n.AddPost(bob, room, "mine"), n.AddPost(ann, room, "hers")
+	n.AddPost(eve, room, "@bob")
+	n.AddPost(eve, room, "@room")
 	n.replyIn(eve, own, "in a thread that bob follows")
 	n.replyIn(eve, others, "@bob, follow this one")
 	n.replyIn(ann, others, "not for bob")
@@ -83,18 +83,18 @@ func TestBlockedUserRaisesNoBadge(t *testing.T) {
 
 func TestBlockedFloodHidesNoMention(t *testing.T) {
 	n := openNode(t)
-	ann, bob, cat, eve := n.user("ann"), n.user("bob"), n.user("cat"), n.user("eve")
-	room := n.room("lobby", ann, bob, cat, eve)
-	root := n.post(bob, room, "mine")
+	ann, bob, cat, eve := n.AddUser("ann"), n.AddUser("bob"), n.AddUser("cat"), n.AddUser("eve")
+	room := n.AddRoom("lobby", ann, bob, cat, eve)
+	root := n.AddPost(bob, room, "mine")
 	n.block(bob, eve, true)
 	flood := func(times int) {
 		n.flood(eve, times, engine.NewMessage{Room: room, Body: "@bob @room"})
 		n.flood(eve, times, engine.NewMessage{Room: room, Body: "@bob @room", ReplyTo: root.ID, ThreadOnly: true})
 	}
 	flood(450)
-	first, second, third := n.post(ann, room, "@bob"), n.post(cat, room, "@room"), n.post(cat, room, "@bob")
+	first, second, third := n.AddPost(ann, room, "@bob"), n.AddPost(cat, room, "@room"), n.AddPost(cat, room, "@bob")
 	reply := n.replyIn(ann, root, "@bob")
-	_, err := n.Delete(bg, ann, room, n.post(ann, room, "@bob, deleted").ID)
+	_, err := n.Delete(bg, ann, room, n.AddPost(ann, room, "@bob, deleted").ID)
 	n.ok(err)
 	flood(1050)
 	n.wantBadges(bob, room, badges{counts(3, 3), counts(1, 1), 5})
@@ -125,9 +125,9 @@ func TestBlockedFloodHidesNoMention(t *testing.T) {
 
 func TestInboxLeavesOutBlockedUsers(t *testing.T) {
 	n := openNode(t)
-	ann, bob, eve := n.user("ann"), n.user("bob"), n.user("eve")
-	lobby, other := n.room("lobby", ann, bob, eve), n.room("other", ann, bob)
-	old, newer, spam := n.post(ann, lobby, "old"), n.post(ann, other, "newer"), n.post(eve, lobby, "spam")
+	ann, bob, eve := n.AddUser("ann"), n.AddUser("bob"), n.AddUser("eve")
+	lobby, other := n.AddRoom("lobby", ann, bob, eve), n.AddRoom("other", ann, bob)
+	old, newer, spam := n.AddPost(ann, lobby, "old"), n.AddPost(ann, other, "newer"), n.AddPost(eve, lobby, "spam")
 	want := func(messages ...engine.Message) {
 		t.Helper()
 		entries := slices.DeleteFunc(n.inbox(bob, 1), func(e engine.InboxEntry) bool { return e.Default })
@@ -147,8 +147,8 @@ func TestInboxLeavesOutBlockedUsers(t *testing.T) {
 
 func TestReactionsLeaveOutBlockedUsers(t *testing.T) {
 	n := openNode(t)
-	ann, bob, eve := n.user("ann"), n.user("bob"), n.user("eve")
-	room := n.room("lobby", ann, bob, eve)
+	ann, bob, eve := n.AddUser("ann"), n.AddUser("bob"), n.AddUser("eve")
+	room := n.AddRoom("lobby", ann, bob, eve)
 	post := engine.NewMessage{Room: room, Body: "hello", Nonce: "n"}
 	m, _, err := n.Post(bg, bob, post)
 	n.ok(err)
@@ -188,10 +188,10 @@ func TestReactionsLeaveOutBlockedUsers(t *testing.T) {
 
 func TestBlockOutlastsLeavingDirectRoom(t *testing.T) {
 	n := openNode(t)
-	bob, eve := n.user("bob"), n.user("eve")
+	bob, eve := n.AddUser("bob"), n.AddUser("eve")
 	d, _, err := n.DirectRoom(bg, eve, []engine.ID{bob.User})
 	n.ok(err)
-	old, session := n.post(eve, d.ID, "hello"), n.connect(eve, "").session
+	old, session := n.AddPost(eve, d.ID, "hello"), n.connect(eve, "").session
 	n.block(bob, eve, true)
 	_, err = n.Leave(bg, bob, d.ID)
 	n.ok(err)
@@ -216,9 +216,9 @@ func TestBlockOutlastsLeavingDirectRoom(t *testing.T) {
 // Control characters take six bytes in JSON, so the size of a text says too little.
 func TestInboxPageIsBoundedInBytes(t *testing.T) {
 	n := openNode(t)
-	ann, bob := n.user("ann"), n.user("bob")
+	ann, bob := n.AddUser("ann"), n.AddUser("bob")
 	for _, name := range strings.Fields("aa bb cc dd ee ff gg hh ii jj") {
-		n.post(ann, n.room(name, ann, bob), "x"+strings.Repeat("\x01", 16_000))
+		n.AddPost(ann, n.AddRoom(name, ann, bob), "x"+strings.Repeat("\x01", 16_000))
 	}
 	all := 0
 	for after, more := "", true; more; more = after != "" {

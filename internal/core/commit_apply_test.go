@@ -39,10 +39,10 @@ func eventsOf(t testing.TB, n *node) (events []*engine.Event) {
 // before it kept, and garbage is refused before it is queued.
 func TestI2ApplyAsync(t *testing.T) {
 	a, b := openNode(t), openNode(t)
-	ann := a.user("ann")
-	room := a.room("general", ann)
+	ann := a.AddUser("ann")
+	room := a.AddRoom("general", ann)
 	for i := range 5 {
-		a.post(ann, room, fmt.Sprint(i))
+		a.AddPost(ann, room, fmt.Sprint(i))
 	}
 	events := eventsOf(t, a)
 	origin := a.store.Origin()
@@ -116,8 +116,8 @@ func (s *readStore) Room(id engine.ID) (engine.Room, error) {
 // bulk is more than what is told to nobody, all of one batch.
 func bulk(t testing.TB) (from *node, room engine.ID, ann *engine.Identity, events []*engine.Event) {
 	from = openNode(t)
-	ann = from.user("ann")
-	room = from.room("general", ann)
+	ann = from.AddUser("ann")
+	room = from.AddRoom("general", ann)
 	var wg sync.WaitGroup
 	for i := range 1200 {
 		wg.Add(1)
@@ -160,7 +160,7 @@ func TestI5BulkIsToldToNobody(t *testing.T) {
 		c.await("message", is("message", ev.ID()))
 	}
 	// With somebody here the same is told.
-	m := n.post(ann, room, "live")
+	m := n.AddPost(ann, room, "live")
 	c.await("live", is("message", m.ID))
 }
 
@@ -211,7 +211,7 @@ func seedOf(t testing.TB, from, to *node) engine.Seed {
 func TestI5Install(t *testing.T) {
 	from, room, ann, events := bulk(t)
 	n, third := openNode(t), openNode(t)
-	third.user("zed")
+	third.AddUser("zed")
 	hand(t, third, n)
 	if _, err := n.Apply(bg, events[:4]); err != nil {
 		t.Fatal(err)
@@ -222,7 +222,7 @@ func TestI5Install(t *testing.T) {
 	}
 	behind.Discard()
 	hand(t, third, from)
-	local := n.user("local") // what the node has written itself stays
+	local := n.AddUser("local") // what the node has written itself stays
 	late, err := from.store.Position(), error(nil)
 	future := &engine.Event{Origin: 77, Seq: 1, Stamp: events[len(events)-1].Stamp + 1<<40, Kind: engine.KindUserCreated,
 		User: engine.ID{1}, Payload: &engine.UserCreated{Username: "future"}}
@@ -251,7 +251,7 @@ func TestI5Install(t *testing.T) {
 	for _, ev := range events[4:] {
 		again.await("message", is("message", ev.ID()))
 	}
-	if m := n.post(ann, room, "after"); m.ID.Stamp() <= future.Stamp {
+	if m := n.AddPost(ann, room, "after"); m.ID.Stamp() <= future.Stamp {
 		t.Errorf("%s sorts before what it was given", m.ID)
 	} else {
 		again.await("live", is("message", m.ID))
@@ -263,13 +263,13 @@ func TestI3ConflictsAreVisible(t *testing.T) {
 	var log safeBuffer
 	n := openNode(t, func(c *engine.Config) { c.Logger = slog.New(slog.NewTextHandler(&log, nil)) })
 	other := openNode(t)
-	ann := n.user("ann")
-	room := n.room("general", ann)
+	ann := n.AddUser("ann")
+	room := n.AddRoom("general", ann)
 	hand(t, n, other)
-	n.user("bob")
-	other.user("bob")
-	n.room("attic", ann)
-	other.room("attic", ann)
+	n.AddUser("bob")
+	other.AddUser("bob")
+	n.AddRoom("attic", ann)
+	other.AddRoom("attic", ann)
 	for _, at := range []*node{n, other} {
 		if _, _, err := at.Post(bg, ann, engine.NewMessage{Room: room, Body: "x", Nonce: "same"}); err != nil {
 			t.Fatal(err)
@@ -310,8 +310,8 @@ func (s *safeBuffer) String() string {
 // The largest event that a node may make reaches another one, also while that has other writes to do.
 func TestI2ApplyLargestEvent(t *testing.T) {
 	a, b := openNode(t), openNode(t)
-	ann := a.user("ann")
-	room := a.room("general", ann)
+	ann := a.AddUser("ann")
+	room := a.AddRoom("general", ann)
 	events := eventsOf(t, a)
 	last := events[len(events)-1]
 	payload := &engine.Posted{Body: strings.Repeat("x", engine.MaxEventData-100)}

@@ -102,8 +102,8 @@ func TestI1LevelsAndFailures(t *testing.T) {
 func TestI1OneQuestionForABatch(t *testing.T) {
 	p := newPeers()
 	n, store := openSly(t, p.with)
-	ann := n.user("ann")
-	room := n.room("general", ann)
+	ann := n.AddUser("ann")
+	room := n.AddRoom("general", ann)
 	begun, stall := make(chan struct{}), make(chan struct{})
 	store.begin = func() { begun <- struct{}{}; <-stall }
 	p.set(func() { p.level = "" })
@@ -154,7 +154,7 @@ func TestI1NothingIsBegunInVain(t *testing.T) {
 		t.Error("something was written")
 	}
 	other := openNode(t)
-	other.user("bob")
+	other.AddUser("bob")
 	p.set(func() { p.published = nil })
 	if hand(t, other, n) == 0 || !n.Position().Covers(other.Position()) {
 		t.Error("a peer's events were not taken")

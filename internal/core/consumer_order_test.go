@@ -38,8 +38,8 @@ func newOrderTest(t *testing.T) *orderTest {
 	o := &orderTest{recorder: &recorder{t: t}, peers: &askedPeers{electedPeers: &electedPeers{peers: newPeers()}}}
 	o.owner = openNode(t, func(c *engine.Config) { c.Peers = o.peers })
 	o.peers.owner.Store(uint64(o.owner.store.Origin()))
-	o.ann = o.owner.user("ann")
-	o.room = o.owner.room("hall", o.ann)
+	o.ann = o.owner.AddUser("ann")
+	o.room = o.owner.AddRoom("hall", o.ann)
 	for range 3 {
 		n := openNode(t)
 		n.give(eventsOf(t, o.owner))
@@ -64,7 +64,7 @@ func TestOrderedConsumerWaitsForOvertakenEvents(t *testing.T) {
 		o := newOrderTest(t)
 		a, b := o.peers.nodes[0], o.peers.nodes[1]
 		ask := func(answer engine.NewMessage, replies bool) {
-			question := a.post(o.ann, o.room, "question")
+			question := a.AddPost(o.ann, o.room, "question")
 			b.give(eventsOf(t, a))
 			if replies {
 				answer.ReplyTo = question.ID
@@ -109,7 +109,7 @@ func TestOrderedConsumerKeepsCausalOrder(t *testing.T) {
 				n := all[random.IntN(len(all))]
 				page, err := n.store.History(o.room, engine.Range{Limit: 200}, engine.ID{})
 				noError(t, err)
-				after[n.post(o.ann, o.room, fmt.Sprint(i)).Body] = page.Items
+				after[n.AddPost(o.ann, o.room, fmt.Sprint(i)).Body] = page.Items
 				for range 3 {
 					all[random.IntN(len(all))].give(eventsOf(t, all[random.IntN(len(all))]))
 				}
@@ -146,7 +146,7 @@ func TestOrderedConsumerRetries(t *testing.T) {
 		var want []string
 		for i := range 600 { // more than one queue holds
 			time.Sleep(time.Millisecond)
-			want = append(want, []*node{o.owner, o.peers.nodes[0]}[i%2].post(o.ann, o.room, fmt.Sprint(i)).Body)
+			want = append(want, []*node{o.owner, o.peers.nodes[0]}[i%2].AddPost(o.ann, o.room, fmt.Sprint(i)).Body)
 		}
 		o.owner.give(eventsOf(t, o.peers.nodes[0]))
 		o.failWith(nil)
@@ -161,8 +161,8 @@ func TestOrderedConsumerRetries(t *testing.T) {
 func TestConsumerInRecords(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		n := openNode(t)
-		ann := n.user("ann")
-		hall, other := n.room("hall", ann), n.room("other", ann)
+		ann := n.AddUser("ann")
+		hall, other := n.AddRoom("hall", ann), n.AddRoom("other", ann)
 		update := func(change func(*engine.Update, string) error, name string) {
 			_, err := n.Update(bg, func(u *engine.Update) error { return change(u, name) })
 			noError(t, err)
@@ -178,10 +178,10 @@ func TestConsumerInRecords(t *testing.T) {
 				t.Errorf("backlog %d, %v; want %d", got, err, want)
 			}
 		}
-		n.post(ann, hall, "before")
+		n.AddPost(ann, hall, "before")
 		update((*engine.Update).AddConsumer, "test")
-		n.post(ann, hall, "one")
-		n.post(ann, other, "elsewhere")
+		n.AddPost(ann, hall, "one")
+		n.AddPost(ann, other, "elsewhere")
 		stop, err := n.Consume(c)
 		noError(t, err)
 		s.expect(time.Minute)
@@ -195,7 +195,7 @@ func TestConsumerInRecords(t *testing.T) {
 		s.expect(time.Minute, "one")
 		backlog(0)
 
-		n.post(ann, hall, "two")
+		n.AddPost(ann, hall, "two")
 		s.expect(0, "two")
 		update((*engine.Update).RemoveConsumer, "test")
 		stop() // with a checkpoint due
@@ -206,7 +206,7 @@ func TestConsumerInRecords(t *testing.T) {
 		s = n.consume(t, engine.KindPosted)
 		update((*engine.Update).RemoveConsumer, "test")
 		s.expect(time.Minute)
-		n.post(ann, hall, "three")
+		n.AddPost(ann, hall, "three")
 		s.expect(0, "three")
 	})
 }

@@ -116,12 +116,12 @@ func TestConsumerPosition(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		disk := vfs.NewCrashableMem()
 		n := openNodeOn(t, disk)
-		ann := n.user("ann")
-		room := n.room("hall", ann)
-		n.post(ann, room, "before the registration")
+		ann := n.AddUser("ann")
+		room := n.AddRoom("hall", ann)
+		n.AddPost(ann, room, "before the registration")
 		s := n.consume(t)
 		crashedAtOnce := disk.CrashClone(vfs.CrashCloneCfg{})
-		m := n.post(ann, room, "one")
+		m := n.AddPost(ann, room, "one")
 		_, err := n.React(bg, ann, room, m.ID, "👍", false)
 		noError(t, err)
 		s.expect(0, "one", "Reacted")
@@ -131,24 +131,24 @@ func TestConsumerPosition(t *testing.T) {
 		if written := n.Position().Behind(before); written != 1 {
 			t.Errorf("an idle hour wrote %d events, want one checkpoint", written)
 		}
-		n.post(ann, room, "two")
+		n.AddPost(ann, room, "two")
 		s.expect(0, "two")
 		crashed := disk.CrashClone(vfs.CrashCloneCfg{})
 		s.stop()
 		s.stop()
-		n.post(ann, room, "while stopped")
+		n.AddPost(ann, room, "while stopped")
 		n.consume(t).expect(0, "while stopped")
-		n.shut()
+		n.Stop()
 
 		n = openNodeOn(t, disk)
 		before = n.Position()
 		n.consume(t).expect(time.Hour)
-		if n.shut(); !n.Position().Equal(before) {
+		if n.Stop(); !n.Position().Equal(before) {
 			t.Error("a restart without work wrote events")
 		}
 		openNodeOn(t, crashed).consume(t).expect(0, "two")
 		n = openNodeOn(t, crashedAtOnce)
-		n.post(ann, room, "after the crash")
+		n.AddPost(ann, room, "after the crash")
 		n.consume(t).expect(0, "after the crash")
 	})
 }
@@ -156,12 +156,12 @@ func TestConsumerPosition(t *testing.T) {
 func TestConsumersIgnoreCheckpoints(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		n := openNode(t)
-		ann := n.user("ann")
-		room := n.room("hall", ann)
+		ann := n.AddUser("ann")
+		room := n.AddRoom("hall", ann)
 		first, second := n.consume(t), &recorder{t: t}
 		_, err := n.Consume(engine.Consumer{Name: "second", Handle: second.handle})
 		noError(t, err)
-		n.post(ann, room, "one")
+		n.AddPost(ann, room, "one")
 		before := n.Position()
 		first.expect(time.Hour, "one")
 		second.expect(0, "one")
@@ -199,8 +199,8 @@ func TestConsumerRetries(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				var log safeBuffer
 				n, other := openNode(t, logTo(&log)), openNode(t)
-				ann := n.user("ann")
-				room := n.room("hall", ann)
+				ann := n.AddUser("ann")
+				room := n.AddRoom("hall", ann)
 				other.give(eventsOf(t, n))
 				s := n.consume(t, engine.KindPosted)
 				s.failWith(func(body string) error {
@@ -209,9 +209,9 @@ func TestConsumerRetries(t *testing.T) {
 					}
 					return nil
 				})
-				n.post(ann, room, "one")
-				n.post(ann, room, "two")
-				other.post(ann, room, "of another origin")
+				n.AddPost(ann, room, "one")
+				n.AddPost(ann, room, "two")
+				other.AddPost(ann, room, "of another origin")
 				n.give(eventsOf(t, other))
 				s.expect(10*time.Minute, "of another origin")
 				stats := n.Stats().Consumers[0]
@@ -225,7 +225,7 @@ func TestConsumerRetries(t *testing.T) {
 				s = n.consume(t, engine.KindPosted)
 				s.expect(0, "one", "two")
 				s.failWith(alwaysFail)
-				n.post(ann, room, "three")
+				n.AddPost(ann, room, "three")
 				s.expect(time.Hour)
 				s.failWith(nil)
 				s.expect(61*time.Second, "three")
@@ -241,8 +241,8 @@ func TestConsumerNeverBlocksWrites(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		disk := vfs.NewMem()
 		n := openNodeOn(t, disk)
-		ann := n.user("ann")
-		room := n.room("hall", ann)
+		ann := n.AddUser("ann")
+		room := n.AddRoom("hall", ann)
 		_, err := n.Consume(engine.Consumer{Name: "test", Handle: func(ctx context.Context, _ *engine.Event) error {
 			<-ctx.Done()
 			return ctx.Err()
@@ -250,12 +250,12 @@ func TestConsumerNeverBlocksWrites(t *testing.T) {
 		noError(t, err)
 		var want []string
 		for i := range 600 { // more than two batches
-			want = append(want, n.post(ann, room, fmt.Sprint(i)).Body)
+			want = append(want, n.AddPost(ann, room, fmt.Sprint(i)).Body)
 		}
 		if stats := n.Stats().Consumers[0]; stats.Lag < 600 {
 			t.Errorf("while the handler hangs: %+v", stats)
 		}
-		n.shut()
+		n.Stop()
 		openNodeOn(t, disk).consume(t).expect(0, want...)
 	})
 }
@@ -266,11 +266,11 @@ func TestConsumerWaitsForReferences(t *testing.T) {
 		n, _ := openOwner(t, logTo(&log))
 		s := n.consume(t, engine.KindPosted, engine.KindReacted)
 		users, rooms, posts, reactions, late := openNode(t), openNode(t), openNode(t), openNode(t), openNode(t)
-		ann := users.user("ann")
+		ann := users.AddUser("ann")
 		rooms.give(eventsOf(t, users))
-		room := rooms.room("hall", ann)
+		room := rooms.AddRoom("hall", ann)
 		posts.give(slices.Concat(eventsOf(t, users), eventsOf(t, rooms)))
-		m := posts.post(ann, room, "one")
+		m := posts.AddPost(ann, room, "one")
 		reactions.give(slices.Concat(eventsOf(t, users), eventsOf(t, rooms), eventsOf(t, posts)))
 		_, err := reactions.React(bg, ann, room, m.ID, "👍", false)
 		noError(t, err)
@@ -281,7 +281,7 @@ func TestConsumerWaitsForReferences(t *testing.T) {
 		s.expect(10 * time.Second)
 		n.give(eventsOf(t, users))
 		s.expect(time.Second, "one")
-		m = posts.post(ann, room, "two")
+		m = posts.AddPost(ann, room, "two")
 		reactions.give(eventsOf(t, posts))
 		_, err = reactions.React(bg, ann, room, m.ID, "👍", false)
 		noError(t, err)
@@ -291,10 +291,10 @@ func TestConsumerWaitsForReferences(t *testing.T) {
 		s.expect(0, "two")
 		s.expect(time.Second, "Reacted")
 
-		lost := rooms.room("lost", ann)
+		lost := rooms.AddRoom("lost", ann)
 		late.give(slices.Concat(eventsOf(t, users), eventsOf(t, rooms)))
-		late.post(ann, lost, "three")
-		late.post(ann, lost, "four")
+		late.AddPost(ann, lost, "three")
+		late.AddPost(ann, lost, "four")
 		n.give(eventsOf(t, late))
 		s.expect(59 * time.Second)
 		s.expect(2*time.Second, "three", "four")
@@ -327,25 +327,25 @@ func TestConsumerOwnership(t *testing.T) {
 			a.give(eventsOf(t, b))
 			b.give(eventsOf(t, a))
 		}
-		ann := a.user("ann")
-		room := a.room("hall", ann)
+		ann := a.AddUser("ann")
+		room := a.AddRoom("hall", ann)
 		onA := a.consume(t, engine.KindPosted)
 		elect(a)
 		onB := b.consume(t, engine.KindPosted)
-		a.post(ann, room, "one")
+		a.AddPost(ann, room, "one")
 		b.give(eventsOf(t, a))
 		onA.expect(2*time.Second, "one")
 		onB.expect(0)
 
 		elect(b)
-		a.post(ann, room, "two")
+		a.AddPost(ann, room, "two")
 		b.give(eventsOf(t, a))
 		onB.expect(2*time.Second, "two")
 		onA.expect(0)
 
 		peersB.set(func() { peersB.refusal = engine.ErrUnavailable })
 		time.Sleep(time.Second)
-		a.post(ann, room, "three")
+		a.AddPost(ann, room, "three")
 		b.give(eventsOf(t, a))
 		before := b.Position()
 		if onB.expect(time.Minute); peersB.offered.Load() || !b.Position().Equal(before) {
@@ -365,16 +365,16 @@ func TestConsumerOwnership(t *testing.T) {
 func TestConsumerRegistersWhenReady(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		old := openNode(t)
-		ann := old.user("ann")
-		room := old.room("hall", ann)
-		old.post(ann, room, "history")
+		ann := old.AddUser("ann")
+		room := old.AddRoom("hall", ann)
+		old.AddPost(ann, room, "history")
 		n, p := openOwner(t)
 		p.set(func() { p.unready = true })
 		s := n.consume(t, engine.KindPosted)
 		n.give(eventsOf(t, old))
 		_, err := n.RenewWriter(bg)
 		noError(t, err)
-		n.post(ann, room, "own")
+		n.AddPost(ann, room, "own")
 		s.expect(time.Minute)
 		p.set(func() { p.unready = false })
 		s.expect(2*time.Second, "own")
@@ -404,15 +404,15 @@ func TestConsumerIgnoresImportsAndRestores(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				old := openNode(t)
-				ann := old.user("ann")
-				room := old.room("hall", ann)
+				ann := old.AddUser("ann")
+				room := old.AddRoom("hall", ann)
 				old.consume(t).failWith(alwaysFail)
-				old.post(ann, room, "backlog")
+				old.AddPost(ann, room, "backlog")
 				disk := vfs.NewMem()
 				copyTo(t, old.store, disk)
 				n := openNodeOn(t, disk)
-				n.post(ann, room, "new") // the copy is registered already
-				n.shut()
+				n.AddPost(ann, room, "new") // the copy is registered already
+				n.Stop()
 				openNodeOn(t, disk).consume(t, engine.KindPosted).expect(0, "new")
 			})
 		})
@@ -422,9 +422,9 @@ func TestConsumerIgnoresImportsAndRestores(t *testing.T) {
 func TestConsumerIgnoresRestoredRooms(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		n := openNode(t)
-		ann := n.user("ann")
-		room := n.room("hall", ann)
-		n.post(ann, room, "old")
+		ann := n.AddUser("ann")
+		room := n.AddRoom("hall", ann)
+		n.AddPost(ann, room, "old")
 		s := n.consume(t)
 		var copied []*engine.Event
 		noError(t, backup.RoomCopy{Room: room, Name: "copy", Origin: 7, Now: time.Now}.Events(bg, n.store, func(e *engine.Event) error {
@@ -439,7 +439,7 @@ func TestConsumerIgnoresRestoredRooms(t *testing.T) {
 		}
 		n.give(repair)
 		s.expect(time.Minute)
-		n.post(ann, copied[0].Room, "new")
+		n.AddPost(ann, copied[0].Room, "new")
 		s.expect(0, "new")
 
 		// The log of a node's new origin may begin with the same kinds.
@@ -459,7 +459,7 @@ func TestConsumerIgnoresRestoredRooms(t *testing.T) {
 func TestConsumeRefusals(t *testing.T) {
 	n, closed := openNode(t), openNode(t)
 	n.consume(t)
-	closed.shut()
+	closed.Stop()
 	handle := (&recorder{}).handle
 	for _, c := range []struct {
 		on       *node

@@ -14,11 +14,11 @@ import (
 func TestI5RestoredSnapshot(t *testing.T) {
 	disk, old := vfs.NewMem(), vfs.NewMem()
 	n := openNodeOn(t, disk)
-	ann := n.user("ann")
-	room := n.room("general", ann)
-	n.post(ann, room, "kept")
+	ann := n.AddUser("ann")
+	room := n.AddRoom("general", ann)
+	n.AddPost(ann, room, "kept")
 	before := n.connect(ann, "").await("ready", isType("ready")).Cursor
-	n.shut()
+	n.Stop()
 	if ok, err := vfs.Clone(disk, old, "data", "data"); !ok || err != nil {
 		t.Fatal(ok, err)
 	}
@@ -26,7 +26,7 @@ func TestI5RestoredSnapshot(t *testing.T) {
 	n = openNodeOn(t, disk)
 	var lost []string
 	for i := range 10 {
-		n.post(ann, room, fmt.Sprint("lost ", i))
+		n.AddPost(ann, room, fmt.Sprint("lost ", i))
 		cursor := n.connect(ann, "").await("ready", isType("ready")).Cursor
 		resumed := n.connect(ann, cursor).await("ready", isType("ready")).Cursor
 		if resumed != cursor {
@@ -34,11 +34,11 @@ func TestI5RestoredSnapshot(t *testing.T) {
 		}
 		lost = append(lost, resumed)
 	}
-	n.shut()
+	n.Stop()
 
 	n = openNodeOn(t, old)
 	for i := range 20 {
-		n.post(ann, room, fmt.Sprint("new ", i))
+		n.AddPost(ann, room, fmt.Sprint("new ", i))
 		for at, cursor := range lost {
 			if at > i && (i > 0 || at < len(lost)-1) {
 				continue // the node waits for what such a cursor is ahead: once is enough
@@ -49,7 +49,7 @@ func TestI5RestoredSnapshot(t *testing.T) {
 		}
 	}
 	c := n.connect(ann, before)
-	last := n.post(ann, room, "last")
+	last := n.AddPost(ann, room, "last")
 	c.await("the last one", is("message", last.ID))
 	got := 0
 	for _, v := range c.all() {

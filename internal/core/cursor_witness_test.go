@@ -24,13 +24,13 @@ func TestI5VanishedEvent(t *testing.T) {
 				if source == "log" {
 					doomed.core.ShrinkRing(1)
 				}
-				ann, bob := doomed.user("ann"), doomed.user("bob")
-				room := doomed.room("tea", ann, bob)
+				ann, bob := doomed.AddUser("ann"), doomed.AddUser("bob")
+				room := doomed.AddRoom("tea", ann, bob)
 				c := doomed.connectOver(wire, bob, "")
 				before := c.all()[0].Cursor
 				lacking.learn(doomed)
-				ghost := doomed.post(ann, room, "for @bob")
-				doomed.post(ann, room, "another")
+				ghost := doomed.AddPost(ann, room, "for @bob")
+				doomed.AddPost(ann, room, "another")
 				complete.learn(doomed)
 				if source != "live" {
 					c = doomed.connectOver(wire, bob, before)

@@ -16,14 +16,14 @@ var bg = context.Background()
 
 func TestMessageReachesTheRoomAndNobodyElse(t *testing.T) {
 	n := openNode(t)
-	ann, bob, eve := n.user("ann"), n.user("bob"), n.user("eve")
-	room := n.room("general", ann, bob)
+	ann, bob, eve := n.AddUser("ann"), n.AddUser("bob"), n.AddUser("eve")
+	room := n.AddRoom("general", ann, bob)
 	a, b, e := n.connect(ann, ""), n.connect(bob, ""), n.connect(eve, "")
-	m := n.post(ann, room, "hello")
+	m := n.AddPost(ann, room, "hello")
 	a.await("own echo", is("message", m.ID))
 	b.await("message", is("message", m.ID))
-	other := n.room("other", eve)
-	e.await("end", is("message", n.post(eve, other, "end").ID))
+	other := n.AddRoom("other", eve)
+	e.await("end", is("message", n.AddPost(eve, other, "end").ID))
 	for _, v := range e.all() {
 		if v.Room == room {
 			t.Errorf("eve was told %+v", v)
@@ -33,25 +33,25 @@ func TestMessageReachesTheRoomAndNobodyElse(t *testing.T) {
 
 func TestMembershipMovesTheSessions(t *testing.T) {
 	n := openNode(t)
-	ann, bob := n.user("ann"), n.user("bob")
-	room := n.room("general", ann)
+	ann, bob := n.AddUser("ann"), n.AddUser("bob")
+	room := n.AddRoom("general", ann)
 	b := n.connect(bob, "")
 	if _, _, err := n.Join(bg, bob, room); err != nil {
 		t.Fatal(err)
 	}
 	b.await("join", func(v notice) bool { return v.Type == "member_joined" && v.Room == room })
-	b.await("message", is("message", n.post(ann, room, "welcome").ID))
+	b.await("message", is("message", n.AddPost(ann, room, "welcome").ID))
 	if _, err := n.RemoveMember(bg, ann, room, bob.User); err != nil {
 		t.Fatal(err)
 	}
 	b.await("leave", func(v notice) bool { return v.Type == "member_left" && v.Room == room && v.By == ann.User })
-	n.post(ann, room, "secret")
+	n.AddPost(ann, room, "secret")
 	d, _, err := n.DirectRoom(bg, ann, []engine.ID{bob.User})
 	if err != nil {
 		t.Fatal(err)
 	}
 	b.await("direct room", is("room_created", d.ID))
-	b.await("direct message", is("message", n.post(ann, d.ID, "psst").ID))
+	b.await("direct message", is("message", n.AddPost(ann, d.ID, "psst").ID))
 	for _, v := range b.all() {
 		if v.Body == "secret" {
 			t.Error("bob heard the room after he was removed")
@@ -65,10 +65,10 @@ func TestMembershipMovesTheSessions(t *testing.T) {
 
 func TestEditDeleteReactRead(t *testing.T) {
 	n := openNode(t)
-	ann, bob := n.user("ann"), n.user("bob")
-	room := n.room("general", ann, bob)
+	ann, bob := n.AddUser("ann"), n.AddUser("bob")
+	room := n.AddRoom("general", ann, bob)
 	b := n.connect(bob, "")
-	m := n.post(ann, room, "hello @bob and @all")
+	m := n.AddPost(ann, room, "hello @bob and @all")
 	if len(m.Mentions) != 1 || m.Mentions[0] != bob.User || !m.Everyone {
 		t.Errorf("mentions are %v, %v", m.Mentions, m.Everyone)
 	}
@@ -131,8 +131,8 @@ func TestEditDeleteReactRead(t *testing.T) {
 func TestI7NoncesAreIdempotent(t *testing.T) {
 	clock := newHandClock()
 	n := openNode(t, func(c *engine.Config) { c.Now = clock.now })
-	ann, bob := n.user("ann"), n.user("bob")
-	room := n.room("general", ann, bob)
+	ann, bob := n.AddUser("ann"), n.AddUser("bob")
+	room := n.AddRoom("general", ann, bob)
 	ids := make([]engine.ID, 64)
 	var wg sync.WaitGroup
 	for i := range ids {
@@ -169,8 +169,8 @@ func TestI7NoncesAreIdempotent(t *testing.T) {
 // neither text is lost; in another room it is free.
 func TestI7NonceOfAnotherPost(t *testing.T) {
 	n := openNode(t)
-	ann := n.user("ann")
-	room, other := n.room("garden", ann), n.room("cellar", ann)
+	ann := n.AddUser("ann")
+	room, other := n.AddRoom("garden", ann), n.AddRoom("cellar", ann)
 	post := func(room engine.ID, body string, replyTo engine.ID) (engine.Message, error) {
 		m, _, err := n.Post(bg, ann, engine.NewMessage{Room: room, Body: body, Nonce: "n", ReplyTo: replyTo})
 		return m, err
@@ -217,13 +217,13 @@ func TestI7NonceOfAnotherPost(t *testing.T) {
 // I8: a wait ends when the position is reached, or in time with not_caught_up.
 func TestI8WaitFor(t *testing.T) {
 	n := openNode(t)
-	ann := n.user("ann")
-	room := n.room("general", ann)
+	ann := n.AddUser("ann")
+	room := n.AddRoom("general", ann)
 	p := n.Position()
 	next := p.With(n.store.Origin(), p.Seq(n.store.Origin())+1)
 	done := make(chan error, 1)
 	go func() { done <- n.WaitFor(bg, next) }()
-	n.post(ann, room, "now")
+	n.AddPost(ann, room, "now")
 	if err := <-done; err != nil {
 		t.Error(err)
 	}
@@ -234,8 +234,8 @@ func TestI8WaitFor(t *testing.T) {
 
 func TestPresenceAndTyping(t *testing.T) {
 	n := openNode(t)
-	ann, bob := n.user("ann"), n.user("bob")
-	room := n.room("general", ann, bob)
+	ann, bob := n.AddUser("ann"), n.AddUser("bob")
+	room := n.AddRoom("general", ann, bob)
 	a := n.connect(ann, "")
 	b := n.connect(bob, "")
 	status := func(want string) func(notice) bool {
@@ -275,7 +275,7 @@ func TestPresenceAndTyping(t *testing.T) {
 
 func TestDrain(t *testing.T) {
 	n := openNode(t)
-	ann := n.user("ann")
+	ann := n.AddUser("ann")
 	var all []*client
 	for range 600 { // enough to leave in parts
 		all = append(all, n.connect(ann, ""))
@@ -295,8 +295,8 @@ func TestDrain(t *testing.T) {
 // I6: what waits for the committer is counted in bytes, bodies of edits too.
 func TestI6QueuedEditsAreCounted(t *testing.T) {
 	n, store := openSly(t)
-	ann := n.user("ann")
-	m := n.post(ann, n.room("general", ann), "hello")
+	ann := n.AddUser("ann")
+	m := n.AddPost(ann, n.AddRoom("general", ann), "hello")
 	stall := make(chan struct{})
 	store.begin = func() { <-stall }
 	var wg sync.WaitGroup
@@ -323,8 +323,8 @@ func TestI6QueuedEditsAreCounted(t *testing.T) {
 func TestPresenceTellsEveryEnd(t *testing.T) {
 	n := openNode(t)
 	n.core.StopPresence()
-	ann, bob := n.user("ann"), n.user("bob")
-	n.room("general", ann, bob)
+	ann, bob := n.AddUser("ann"), n.AddUser("bob")
+	n.AddRoom("general", ann, bob)
 	b := n.connect(bob, "")
 	told := 0
 	for i := range testenv.Rounds(100, 1000) {

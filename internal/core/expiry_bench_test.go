@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/testenv/enginetest"
 	"github.com/klatch-chat/klatch/storage"
 )
 
@@ -35,23 +36,12 @@ type community struct {
 
 func openCommunity(b *testing.B, memory int64) *community {
 	c := &community{dir: b.TempDir(), clock: newSteppedClock()}
-	st, err := storage.Open(c.dir, storage.Options{Memory: memory})
-	if err != nil {
-		b.Fatal(err)
-	}
-	cfg := engine.Config{Store: st, Password: cheap}
-	c.clock.use(&cfg)
-	e, err := engine.Open(cfg)
-	if err != nil {
-		b.Fatal(err)
-	}
-	c.node = &node{Engine: e, t: b, store: st}
-	b.Cleanup(c.shut)
+	c.node = startNode(b, enginetest.New(b, c.dir, storage.Options{Memory: memory}), c.clock.use)
 	for i := range 20 {
-		c.users = append(c.users, c.user(fmt.Sprint("user", i)))
+		c.users = append(c.users, c.AddUser(fmt.Sprint("user", i)))
 	}
 	for i := range 10 {
-		c.rooms = append(c.rooms, c.room(fmt.Sprint("room", i), c.users...))
+		c.rooms = append(c.rooms, c.AddRoom(fmt.Sprint("room", i), c.users...))
 	}
 	return c
 }
@@ -152,7 +142,7 @@ func (c *community) postWhile(work func()) (p99 time.Duration, heap float64) {
 	for {
 		select {
 		case due := <-tick.C:
-			c.post(c.users[0], c.rooms[0], "a post in the meantime")
+			c.AddPost(c.users[0], c.rooms[0], "a post in the meantime")
 			took = append(took, time.Since(due))
 			metrics.Read(live)
 			heap = max(heap, float64(live[0].Value.Uint64()))

@@ -56,9 +56,9 @@ func (n *node) enableExpiry() {
 func TestExpiryNeedsFormat2AndNoHold(t *testing.T) {
 	clock := newSteppedClock()
 	n := openNode(t, clock.use)
-	ann := n.user("ann")
-	room := n.room("lobby", ann)
-	n.post(ann, room, "old")
+	ann := n.AddUser("ann")
+	room := n.AddRoom("lobby", ann)
+	n.AddPost(ann, room, "old")
 	now := clock.pass(time.Second)
 	refused := func(why string) {
 		t.Helper()
@@ -77,7 +77,7 @@ func TestExpiryNeedsFormat2AndNoHold(t *testing.T) {
 	if removed := n.expire(room, now+1e9); removed != 1 {
 		t.Errorf("%d messages have expired", removed)
 	}
-	if m := n.post(ann, room, "new"); n.expire(room, now) != 0 {
+	if m := n.AddPost(ann, room, "new"); n.expire(room, now) != 0 {
 		t.Errorf("%+v has expired", m)
 	} else if _, err := n.Message(ann, room, m.ID); err != nil {
 		t.Errorf("a time in the future has expired a later message: %v", err)
@@ -89,23 +89,23 @@ func TestSessionsHearOfExpiry(t *testing.T) {
 	clock := newSteppedClock()
 	disk := vfs.NewMem()
 	n := openNodeOn(t, disk, clock.use)
-	ann := n.user("ann")
-	room := n.room("lobby", ann)
+	ann := n.AddUser("ann")
+	room := n.AddRoom("lobby", ann)
 	n.enableExpiry()
 	phone := n.connect(ann, "")
 	cursor := phone.all()[0].Cursor
 	var last engine.Message
 	for i := range 150 {
-		last = n.post(ann, room, fmt.Sprint("old ", i))
+		last = n.AddPost(ann, room, fmt.Sprint("old ", i))
 	}
 	cut := clock.pass(time.Second)
-	kept := n.post(ann, room, "kept")
+	kept := n.AddPost(ann, room, "kept")
 	if removed := n.expire(room, cut); removed != 150 {
 		t.Fatalf("%d messages have expired", removed)
 	}
 	n.erase()
 	phone.await("the expiry", func(v notice) bool { return v.Type == "messages_expired" })
-	n.shut() // so that the next session resumes from the log
+	n.Stop() // so that the next session resumes from the log
 	laptop := openNodeOn(t, disk, clock.use).connect(ann, cursor)
 	for name, c := range map[string]*client{"live": phone, "resumed": laptop} {
 		c.await("the expiry", func(v notice) bool { return v.Type == "messages_expired" })
@@ -122,10 +122,10 @@ func TestSessionsHearOfExpiry(t *testing.T) {
 func TestThreadOutlivesItsRoot(t *testing.T) {
 	clock := newSteppedClock()
 	n := openNode(t, clock.use)
-	ann, bob := n.user("ann"), n.user("bob")
-	room := n.room("lobby", ann, bob)
+	ann, bob := n.AddUser("ann"), n.AddUser("bob")
+	room := n.AddRoom("lobby", ann, bob)
 	n.enableExpiry()
-	root := n.post(ann, room, "why?")
+	root := n.AddPost(ann, room, "why?")
 	cut := clock.pass(time.Second)
 	reply := engine.NewMessage{Room: room, Body: "because", ReplyTo: root.ID, ThreadOnly: true}
 	_, _, err := n.Post(t.Context(), bob, reply)
@@ -155,8 +155,8 @@ func TestThreadOutlivesItsRoot(t *testing.T) {
 func TestExpiryRevealsNoRepeat(t *testing.T) {
 	clock := newSteppedClock()
 	n := openNode(t, clock.use)
-	ann := n.user("ann")
-	room := n.room("lobby", ann)
+	ann := n.AddUser("ann")
+	room := n.AddRoom("lobby", ann)
 	n.enableExpiry()
 	_, _, err := n.Post(t.Context(), ann, engine.NewMessage{Room: room, Body: "twice", Nonce: "n"})
 	n.ok(err)
@@ -176,8 +176,8 @@ func TestExpiryRevealsNoRepeat(t *testing.T) {
 
 func TestI7RetryOfAnErasedPost(t *testing.T) {
 	n := openNode(t)
-	ann := n.user("ann")
-	room := n.room("lobby", ann)
+	ann := n.AddUser("ann")
+	room := n.AddRoom("lobby", ann)
 	for nonce, change := range map[string]func(id engine.ID) error{
 		"deleted": func(id engine.ID) error { _, err := n.Delete(t.Context(), ann, room, id); return err },
 		"edited":  func(id engine.ID) error { _, _, err := n.Edit(t.Context(), ann, room, id, "oops"); return err },
@@ -195,14 +195,14 @@ func TestI7RetryOfAnErasedPost(t *testing.T) {
 // The hash of an erased name still keeps the name from leading to somebody else's room.
 func TestErasedRoomNameStaysAmbiguous(t *testing.T) {
 	n := openNode(t)
-	n.user("admin")
-	ann, eve := n.user("ann"), n.user("eve")
+	n.AddUser("admin")
+	ann, eve := n.AddUser("ann"), n.AddUser("eve")
 	r, _, err := n.CreateRoom(t.Context(), ann, engine.NewRoom{Name: "payroll", Private: true})
 	n.ok(err)
 	_, err = n.DeleteRoom(t.Context(), ann, r.ID)
 	n.ok(err)
 	n.erase()
-	n.room("payroll", eve)
+	n.AddRoom("payroll", eve)
 	if id, err := n.FindRoom("payroll"); engine.AsError(err).Code != engine.CodeConflict {
 		t.Errorf("the name leads to %s: %v", id, err)
 	}
@@ -211,8 +211,8 @@ func TestErasedRoomNameStaysAmbiguous(t *testing.T) {
 func TestExpiryEndsAStream(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		n := openNode(t)
-		ann := n.user("ann")
-		room := n.room("lobby", ann)
+		ann := n.AddUser("ann")
+		room := n.AddRoom("lobby", ann)
 		n.enableExpiry()
 		old := n.stream(ann, room, "")
 		old.add("expired")

@@ -13,6 +13,7 @@ import (
 
 	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/internal/testenv/enginetest"
 	"github.com/klatch-chat/klatch/storage"
 )
 
@@ -21,16 +22,13 @@ func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 // patience is how long a test waits for what must happen.
 const patience = 30 * time.Second
 
-// cheap makes sign-ups fast; the cost of passwords is not under test here.
-var cheap = engine.PasswordCost{MemoryKiB: 64, Passes: 1, Lanes: 1}
-
-// node is an engine on a store in memory.
+// node is the fixture, with the methods of the facade in front of those of the core.
 type node struct {
 	*engine.Engine
-	core  *core.Engine // the same, without the facade
+	*enginetest.Node
+	core  *core.Engine
 	t     testing.TB
 	store *storage.Store
-	once  sync.Once
 }
 
 func openNode(t testing.TB, change ...func(*engine.Config)) *node {
@@ -41,71 +39,17 @@ func openNode(t testing.TB, change ...func(*engine.Config)) *node {
 // openNodeOn opens a node on a file system that may have one already.
 func openNodeOn(t testing.TB, fs *vfs.MemFS, change ...func(*engine.Config)) *node {
 	t.Helper()
-	st, err := storage.Open("data", storage.Options{FS: fs, Memory: 8 << 20})
-	if err != nil {
-		t.Fatal(err)
-	}
-	cfg := engine.Config{Store: st, Password: cheap}
+	return startNode(t, enginetest.New(t, "", storage.Options{FS: fs}), change...)
+}
+
+func startNode(t testing.TB, n *enginetest.Node, change ...func(*engine.Config)) *node {
+	t.Helper()
+	cfg := engine.Config{Store: n.Storage}
 	for _, f := range change {
 		f(&cfg)
 	}
-	e, err := engine.Open(cfg)
-	if err != nil {
-		t.Fatal(err)
-	}
-	n := &node{Engine: e, core: (*core.Engine)(e), t: t, store: st}
-	t.Cleanup(n.shut)
-	return n
-}
-
-// shut closes the node, as the test's end does.
-func (n *node) shut() {
-	n.once.Do(func() {
-		if err := n.Engine.Close(); err != nil {
-			n.t.Error(err)
-		}
-		if err := n.store.Close(); err != nil {
-			n.t.Error(err)
-		}
-	})
-}
-
-// user registers somebody and signs them in.
-func (n *node) user(name string) *engine.Identity {
-	n.t.Helper()
-	_, token, _, err := n.Register(context.Background(), engine.Registering{Username: name, Password: "password-" + name})
-	if err != nil {
-		n.t.Fatal(err)
-	}
-	who, err := n.Authenticate(context.Background(), token)
-	if err != nil {
-		n.t.Fatal(err)
-	}
-	return who
-}
-
-// room makes a public room that all are in; the first is its owner.
-func (n *node) room(name string, members ...*engine.Identity) engine.ID {
-	n.t.Helper()
-	r, _, err := n.CreateRoom(context.Background(), members[0], engine.NewRoom{Name: name})
-	if err != nil {
-		n.t.Fatal(err)
-	}
-	for _, m := range members[1:] {
-		if _, _, err := n.Join(context.Background(), m, r.ID); err != nil {
-			n.t.Fatal(err)
-		}
-	}
-	return r.ID
-}
-
-func (n *node) post(who *engine.Identity, room engine.ID, body string) engine.Message {
-	n.t.Helper()
-	m, _, err := n.Post(context.Background(), who, engine.NewMessage{Room: room, Body: body})
-	if err != nil {
-		n.t.Fatal(err)
-	}
-	return m
+	n.Start(cfg)
+	return &node{n.Facade(), n, n.Engine, t, n.Storage}
 }
 
 // plain is a wire format for tests: the notice as JSON, nothing around it.

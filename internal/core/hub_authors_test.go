@@ -10,12 +10,12 @@ import (
 // has come who does not know them, or when their name has changed.
 func TestAuthorsAreNamedOnce(t *testing.T) {
 	n := openNode(t)
-	ada, bob, eve := n.user("ada"), n.user("bob"), n.user("eve")
-	tea := n.room("tea", ada, bob, eve)
+	ada, bob, eve := n.AddUser("ada"), n.AddUser("bob"), n.AddUser("eve")
+	tea := n.AddRoom("tea", ada, bob, eve)
 	first := n.connect(bob, "")
 	post := func(why, want string, readers ...*client) {
 		t.Helper()
-		m := n.post(ada, tea, why)
+		m := n.AddPost(ada, tea, why)
 		for _, c := range readers {
 			got := ""
 			if author := c.await("message", is("message", m.ID)).Author; author != nil {

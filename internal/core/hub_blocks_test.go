@@ -28,7 +28,7 @@ func TestBlockedUsersFramesDoNotArrive(t *testing.T) {
 	a := newAbsence(t)
 	a.add(a.bob)
 	names := map[string]string{a.ada.User.String(): "ada", a.cy.User.String(): "cy"}
-	m := a.post(a.bob, a.room, "hello")
+	m := a.AddPost(a.bob, a.room, "hello")
 	before, ada, cy := a.connect(a.bob, ""), a.connect(a.ada, ""), a.connect(a.cy, "")
 	a.ok(a.Block(bg, a.bob, a.cy.User, true))
 	after, cursor := a.connect(a.bob, ""), a.Position().String()
@@ -41,7 +41,7 @@ func TestBlockedUsersFramesDoNotArrive(t *testing.T) {
 
 	fromRing := a.connect(a.bob, cursor)
 	a.core.ShrinkRing(1)
-	a.post(a.ada, a.room, "the ring forgets")
+	a.AddPost(a.ada, a.room, "the ring forgets")
 	fromLog := a.connect(a.bob, cursor)
 	for name, c := range map[string]*client{"older session": before, "newer session": after, "ring": fromRing, "log": fromLog} {
 		if got := sentBy(c, names); !slices.Equal(got, []string{"reaction 1 ada"}) {
@@ -115,8 +115,8 @@ func TestLargeFramesCountAsSeveral(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			n := openNode(t, func(c *engine.Config) { c.UserRate, c.Now = rate, func() time.Time { return now } })
-			bob, ada := n.user("bob"), n.user("ada")
-			m := n.post(ada, n.room("hall", ada, bob), "hello")
+			bob, ada := n.AddUser("bob"), n.AddUser("ada")
+			m := n.AddPost(ada, n.AddRoom("hall", ada, bob), "hello")
 			sender, reader := n.connect(ada, ""), n.connect(bob, "")
 			var err error
 			sent := 0
@@ -139,8 +139,8 @@ func TestLargeFramesCountAsSeveral(t *testing.T) {
 func TestOwnSessionsLearnOfBlocks(t *testing.T) {
 	fs := vfs.NewMem()
 	n := openNodeOn(t, fs)
-	ada, bob, cy := n.user("ada"), n.user("bob"), n.user("cy")
-	n.room("hall", ada, bob, cy)
+	ada, bob, cy := n.AddUser("ada"), n.AddUser("bob"), n.AddUser("cy")
+	n.AddRoom("hall", ada, bob, cy)
 	live, blocked, cursor := n.connect(bob, ""), n.connect(cy, ""), n.Position().String()
 	block := func(user engine.ID, on bool) {
 		_, err := n.Block(bg, bob, user, on)
@@ -150,7 +150,7 @@ func TestOwnSessionsLearnOfBlocks(t *testing.T) {
 	block(cy.User, true)
 	block(ada.User, false)
 	clients := map[string]*client{"live": live, "resumed": n.connect(bob, cursor), "blocked": blocked, "blocked, resumed": n.connect(cy, cursor)}
-	n.shut()
+	n.Stop()
 	clients["resumed after a restart"] = openNodeOn(t, fs).connect(bob, cursor)
 	for name, c := range clients {
 		got, want := map[engine.ID]bool{}, map[engine.ID]bool{ada.User: false, cy.User: true}

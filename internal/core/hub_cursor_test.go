@@ -28,14 +28,14 @@ func TestI5EveryFrameIsAPlaceToResume(t *testing.T) {
 			a, b := openNode(t), openNode(t)
 			a.core.ShrinkRing(ring)
 			b.core.ShrinkRing(ring)
-			ann, bob := a.user("ann"), a.user("bob")
-			one, two := a.room("one", ann, bob), a.room("two", ann, bob)
+			ann, bob := a.AddUser("ann"), a.AddUser("bob")
+			one, two := a.AddRoom("one", ann, bob), a.AddRoom("two", ann, bob)
 			rooms := []engine.ID{one, two}
 			gossip(t, []*node{a, b})
 			start := a.Position().String()
 			live := a.connectOver(stamped{}, bob, start)
 			confuse(t, a, b, ann, rooms)
-			last := a.post(ann, one, "the end")
+			last := a.AddPost(ann, one, "the end")
 			gossip(t, []*node{a, b})
 			frames := live.all()
 			if frames[len(frames)-1].ID != last.ID {
@@ -68,12 +68,12 @@ func confuse(t *testing.T, a, b *node, ann *engine.Identity, rooms []engine.ID) 
 				t.Fatal(err)
 			}
 		}
-		mine := b.post(ann, rooms[1], "from b")
+		mine := b.AddPost(ann, rooms[1], "from b")
 		together(t, a, ann, rooms)
 		if _, _, err := b.Edit(bg, ann, rooms[1], mine.ID, "from b, edited"); err != nil {
 			t.Fatal(err)
 		}
-		if _, err := b.Delete(bg, ann, rooms[1], b.post(ann, rooms[1], "gone").ID); err != nil {
+		if _, err := b.Delete(bg, ann, rooms[1], b.AddPost(ann, rooms[1], "gone").ID); err != nil {
 			t.Fatal(err)
 		}
 		gossip(t, []*node{a, b})
@@ -110,8 +110,8 @@ func TestI5StampsOfAnEntryWithTwoFrames(t *testing.T) {
 		c.Now = func() time.Time { return time.Now().Add(time.Duration(ahead.Load())) }
 	}
 	a, b := openNode(t, late), openNode(t)
-	ann := a.user("ann")
-	room := a.room("general", ann)
+	ann := a.AddUser("ann")
+	room := a.AddRoom("general", ann)
 	gossip(t, []*node{a, b})
 	ahead.Store(int64(time.Hour))
 	for _, n := range []*node{b, a} { // that of b is the earlier, and hides the other
@@ -124,7 +124,7 @@ func TestI5StampsOfAnEntryWithTwoFrames(t *testing.T) {
 	hand(t, b, a)
 	after := a.Position()
 	a.core.ShrinkRing(1)
-	a.post(ann, room, "the ring forgets")
+	a.AddPost(ann, room, "the ring forgets")
 	for what, c := range map[string]*client{"live": live, "replay": a.connectOver(stamped{}, ann, before.String())} {
 		var told []notice
 		for _, v := range c.all() {
@@ -153,7 +153,7 @@ func TestI9RecoveryTokens(t *testing.T) {
 		c.TokenLifetime = time.Hour
 	}
 	a, b, stranger := openNode(t, at), openNode(t, at), openNode(t)
-	ann, bob := a.user("ann"), a.user("bob")
+	ann, bob := a.AddUser("ann"), a.AddUser("bob")
 	gossip(t, []*node{a, b})
 	token := a.RecoveryToken(ann.User)
 	for _, n := range []*node{a, b} {
@@ -182,11 +182,11 @@ func TestI9RecoveryTokens(t *testing.T) {
 // I5: what CanResume promises, Connect does.
 func TestI5CanResume(t *testing.T) {
 	n := openNode(t, func(c *engine.Config) { c.ResumeLimit = 5 })
-	ann := n.user("ann")
-	room := n.room("general", ann)
+	ann := n.AddUser("ann")
+	room := n.AddRoom("general", ann)
 	old := n.Position().String()
 	for i := range 6 {
-		n.post(ann, room, fmt.Sprint(i))
+		n.AddPost(ann, room, fmt.Sprint(i))
 	}
 	ctx, cancel := context.WithTimeout(bg, patience)
 	defer cancel()

@@ -10,8 +10,8 @@ import (
 func TestTypingInACrowdWaitsForTheNextMessage(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		n := openNode(t)
-		ann, bob := n.user("ann"), n.user("bob")
-		room := n.room("lobby", ann, bob)
+		ann, bob := n.AddUser("ann"), n.AddUser("bob")
+		room := n.AddRoom("lobby", ann, bob)
 		typist, reader := n.connect(ann, ""), n.connect(bob, "")
 		typing := func() {
 			if err := typist.session.Typing(room); err != nil {
@@ -39,7 +39,7 @@ func TestTypingInACrowdWaitsForTheNextMessage(t *testing.T) {
 		typing()
 		typing()
 		want(reader)
-		n.post(ann, room, "x")
+		n.AddPost(ann, room, "x")
 		want(reader, "typing", "message")
 
 		typing()

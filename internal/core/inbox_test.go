@@ -25,7 +25,7 @@ func (n *node) inbox(who *engine.Identity, limit int) (all []engine.InboxEntry) 
 // The inbox is compared with a plain list of what was posted, deleted and read.
 func TestInboxModel(t *testing.T) {
 	n, rng := openNode(t), rand.New(rand.NewPCG(1, 2))
-	ann, bob := n.user("ann"), n.user("bob")
+	ann, bob := n.AddUser("ann"), n.AddUser("bob")
 	type room struct {
 		id       engine.ID
 		messages []engine.Message
@@ -34,13 +34,13 @@ func TestInboxModel(t *testing.T) {
 	}
 	rooms := make([]*room, 12)
 	for i := range rooms {
-		rooms[i] = &room{id: n.room(fmt.Sprint("room", i), ann, bob)}
+		rooms[i] = &room{id: n.AddRoom(fmt.Sprint("room", i), ann, bob)}
 		_, _, err := n.UpdateRoom(t.Context(), ann, rooms[i].id, engine.RoomChange{Private: new(true)})
 		n.ok(err)
 		if i%2 == 0 {
 			n.bot(fmt.Sprint("robot", i), rooms[i].id)
 		}
-		rooms[i].messages = []engine.Message{n.post(bob, rooms[i].id, "first")}
+		rooms[i].messages = []engine.Message{n.AddPost(bob, rooms[i].id, "first")}
 	}
 	for step := range 300 {
 		r := rooms[rng.IntN(len(rooms))]
@@ -48,7 +48,7 @@ func TestInboxModel(t *testing.T) {
 		var err error
 		switch op := rng.IntN(6); {
 		case op < 3:
-			r.messages = append(r.messages, n.post([]*engine.Identity{ann, bob, bob}[op], r.id, fmt.Sprint(step)))
+			r.messages = append(r.messages, n.AddPost([]*engine.Identity{ann, bob, bob}[op], r.id, fmt.Sprint(step)))
 		case op == 3 && !m.Deleted:
 			_, err = n.Delete(t.Context(), ann, r.id, m.ID)
 			m.Deleted = true
@@ -91,13 +91,13 @@ func TestInboxModel(t *testing.T) {
 
 func TestInboxOfDirectAndEmptyRooms(t *testing.T) {
 	n := openNode(t)
-	ann, bob, cat := n.user("ann"), n.user("bob"), n.user("cat")
-	public := n.room("public", ann, bob)
+	ann, bob, cat := n.AddUser("ann"), n.AddUser("bob"), n.AddUser("cat")
+	public := n.AddRoom("public", ann, bob)
 	pair, _, err := n.DirectRoom(t.Context(), ann, []engine.ID{bob.User})
 	n.ok(err)
 	group, _, err := n.DirectRoom(t.Context(), ann, []engine.ID{bob.User, cat.User})
 	n.ok(err)
-	m := n.post(ann, pair.ID, "hello")
+	m := n.AddPost(ann, pair.ID, "hello")
 	reader := n.connect(bob, "")
 	n.ok(reader.session.MarkRead(pair.ID, m.ID)) // not stored yet
 
@@ -121,13 +121,13 @@ func TestInboxOfDirectAndEmptyRooms(t *testing.T) {
 // Clients add the messages after last to unread, so it must count exactly those up to last.
 func TestUnreadCountsUpToLast(t *testing.T) {
 	n := openNode(t)
-	ann, bob := n.user("ann"), n.user("bob")
-	room := n.room("lobby", ann, bob)
+	ann, bob := n.AddUser("ann"), n.AddUser("bob")
+	room := n.AddRoom("lobby", ann, bob)
 	var posted []engine.ID
 	var posting sync.WaitGroup
 	posting.Go(func() {
 		for range engine.UnreadLimit - 1 {
-			posted = append(posted, n.post(bob, room, "@ann").ID)
+			posted = append(posted, n.AddPost(bob, room, "@ann").ID)
 		}
 	})
 	seen := map[engine.Last][2]int{}

@@ -91,7 +91,7 @@ func TestNewNameReachesAllRooms(t *testing.T) {
 	slices.SortFunc(ids, engine.ID.Compare) // as they are listed
 	var listeners []*client
 	for i, at := range []int{0, 199, 200, 400, rooms - 1} {
-		who := n.user(fmt.Sprint("member-", i))
+		who := n.AddUser(fmt.Sprint("member-", i))
 		if _, _, err := n.Join(bg, who, ids[at]); err != nil {
 			t.Fatal(err)
 		}
@@ -120,7 +120,7 @@ func TestMentionsAreNeverDropped(t *testing.T) {
 		n.let(fmt.Sprintf("member-%d hall", i))
 	}
 	all := numbered("@member-", most)
-	m := n.post(ann, room, all+all+" @nobody @room")
+	m := n.AddPost(ann, room, all+all+" @nobody @room")
 	if len(m.Mentions) != most || !m.Everyone {
 		t.Errorf("%d of %d are mentioned, everyone: %v", len(m.Mentions), most, m.Everyone)
 	}
@@ -176,9 +176,9 @@ func TestAddingOthersIsLimited(t *testing.T) {
 	_, _, err = n.DirectRoom(bg, mallory, []engine.ID{bob.User})
 	must(nil, err)
 
-	must(n.MarkRead(bg, bob, added[0], n.post(mallory, added[0], "welcome").ID))
+	must(n.MarkRead(bg, bob, added[0], n.AddPost(mallory, added[0], "welcome").ID))
 	must(n.Leave(bg, bob, added[1]))
-	n.post(mallory, added[2], "unread")
+	n.AddPost(mallory, added[2], "unread")
 	must(add(mallory))
 	must(add(mallory))
 	refused("you have added bob", mallory)
@@ -203,7 +203,7 @@ func TestOthersLeaveRoomToJoin(t *testing.T) {
 	n := openNode(t, tokensOf)
 	bob := n.let("bob" + numbered("room-", 4000))
 	ann := n.let("ann")
-	room := n.room("open", ann)
+	room := n.AddRoom("open", ann)
 	if _, err := n.SetMember(bg, ann, room, bob.User, engine.RoleMember); !strings.Contains(refusal(t, err, engine.CodeForbidden), "other members cannot add") {
 		t.Error(err)
 	}

@@ -43,10 +43,10 @@ func newMarkerModel(t *testing.T, seed uint64) *markerModel {
 		m.nodes, m.peers = append(m.nodes, n), append(m.peers, p)
 	}
 	first := m.nodes[0]
-	users := []*engine.Identity{first.user("ann"), first.user("bob")}
-	m.room = first.room("lobby", users...)
+	users := []*engine.Identity{first.AddUser("ann"), first.AddUser("bob")}
+	m.room = first.AddRoom("lobby", users...)
 	for range 200 {
-		m.posts = append(m.posts, first.post(users[0], m.room, "x"))
+		m.posts = append(m.posts, first.AddPost(users[0], m.room, "x"))
 	}
 	gossip(t, m.nodes)
 	for i := range 4 {

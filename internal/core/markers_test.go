@@ -87,10 +87,10 @@ type markerScene struct {
 
 func newMarkerScene(n *node) *markerScene {
 	n.core.StopMarkers()
-	s := &markerScene{node: n, ann: n.user("ann"), bob: n.user("bob")}
-	s.lobby = n.room("lobby", s.ann, s.bob)
+	s := &markerScene{node: n, ann: n.AddUser("ann"), bob: n.AddUser("bob")}
+	s.lobby = n.AddRoom("lobby", s.ann, s.bob)
 	for i := range s.m {
-		s.m[i] = n.post(s.ann, s.lobby, "@bob")
+		s.m[i] = n.AddPost(s.ann, s.lobby, "@bob")
 	}
 	return s
 }
@@ -142,9 +142,9 @@ func TestMarkersOfABusyRoomShareOneSync(t *testing.T) {
 		n, store := openSly(t)
 		var members []*engine.Identity
 		for i := range 10 {
-			members = append(members, n.user(fmt.Sprint("user-", i)))
+			members = append(members, n.AddUser(fmt.Sprint("user-", i)))
 		}
-		room, wire := n.room("lobby", members...), countingWire{new(atomic.Int64)}
+		room, wire := n.AddRoom("lobby", members...), countingWire{new(atomic.Int64)}
 		var pages []*client
 		for _, who := range members {
 			pages = append(pages, n.connectOptedOut(wire, who, ""))
@@ -153,7 +153,7 @@ func TestMarkersOfABusyRoomShareOneSync(t *testing.T) {
 		store.begin = func() { batches.Add(1) }
 		var last engine.Message
 		for range 25 {
-			last = n.post(members[0], room, "x")
+			last = n.AddPost(members[0], room, "x")
 			for _, page := range pages {
 				page.markRead(last)
 			}
@@ -177,12 +177,12 @@ func TestMarkersOptOutWhenResuming(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			hello := s.post(s.ann, direct.ID, "hello")
+			hello := s.AddPost(s.ann, direct.ID, "hello")
 			cursor, live := s.Position().String(), s.connectOptedOut(stamped{}, s.ann, "")
 			s.markRead(s.bob, hello)
 			s.markRead(s.ann, s.m[0])
 			s.markRead(s.bob, s.m[1])
-			last := s.post(s.bob, s.lobby, "last")
+			last := s.AddPost(s.bob, s.lobby, "last")
 			s.markRead(s.bob, s.m[2])
 			resumed := s.connectOptedOut(stamped{}, s.ann, cursor)
 			for _, c := range []*client{live, resumed} {
@@ -206,7 +206,7 @@ func TestMarkersInDirectRoomsArePrompt(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	hello := s.post(s.ann, direct.ID, "hello")
+	hello := s.AddPost(s.ann, direct.ID, "hello")
 	ann := s.connectOptedOut(plain{}, s.ann, "")
 	s.connectOptedOut(plain{}, s.bob, "").markRead(hello)
 	ann.wantMarkers(s.bob, hello)
@@ -242,7 +242,7 @@ func TestMarkersAreStoredWhenASessionOrTheNodeEnds(t *testing.T) {
 	s.core.TickMarkers(1)
 	s.connect(s.bob, "").markRead(s.m[1])
 	openNodeOn(t, disk.CrashClone(vfs.CrashCloneCfg{})).wantUnread(s.bob, s.m[0], 2)
-	s.shut()
+	s.Stop()
 	n := openNodeOn(t, disk)
 	n.wantUnread(s.bob, s.m[1], 1)
 
@@ -256,12 +256,12 @@ func TestMarkersNeedAMemberAndAMessage(t *testing.T) {
 	s := newMarkerScene(openNode(t))
 	page := s.connect(s.bob, "")
 	page.markRead(s.m[0])
-	elsewhere := s.post(s.ann, s.room("other", s.ann, s.bob), "x")
+	elsewhere := s.AddPost(s.ann, s.AddRoom("other", s.ann, s.bob), "x")
 	page.markRead(elsewhere)
 	if err := page.session.MarkRead(s.lobby, elsewhere.ID); !errors.Is(err, engine.ErrNotFound) {
 		t.Errorf("a message of another room: %v", err)
 	}
-	if err := s.connect(s.user("eve"), "").session.MarkRead(s.lobby, s.m[0].ID); !errors.Is(err, engine.ErrForbidden) {
+	if err := s.connect(s.AddUser("eve"), "").session.MarkRead(s.lobby, s.m[0].ID); !errors.Is(err, engine.ErrForbidden) {
 		t.Errorf("a user who is no member: %v", err)
 	}
 	s.connect(s.ann, "").markRead(s.m[1]) // now the hub knows the message
@@ -348,9 +348,9 @@ func BenchmarkMarker(b *testing.B) {
 	n := openNode(b)
 	var members []*engine.Identity
 	for i := range 200 {
-		members = append(members, n.user(fmt.Sprint("user-", i)))
+		members = append(members, n.AddUser(fmt.Sprint("user-", i)))
 	}
-	room := n.room("lobby", members...)
+	room := n.AddRoom("lobby", members...)
 	var sessions []*engine.Session
 	for _, who := range members {
 		s, err := n.Connect(bg, who, discard{optedOut{newClient(b)}}, plain{}, "")
@@ -364,7 +364,7 @@ func BenchmarkMarker(b *testing.B) {
 	for i := 0; b.Loop(); i++ {
 		if i%len(sessions) == 0 {
 			b.StopTimer()
-			m = n.post(members[0], room, "x")
+			m = n.AddPost(members[0], room, "x")
 			b.StartTimer()
 		}
 		if err := sessions[i%len(sessions)].MarkRead(room, m.ID); err != nil {

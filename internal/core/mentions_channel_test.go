@@ -9,8 +9,8 @@ import (
 
 func TestMentionOfChannel(t *testing.T) {
 	n := openNode(t)
-	ann, channel := n.user("ann"), n.user("channel")
-	without, with := n.room("without", ann), n.room("with", ann, channel)
+	ann, channel := n.AddUser("ann"), n.AddUser("channel")
+	without, with := n.AddRoom("without", ann), n.AddRoom("with", ann, channel)
 	member := []engine.ID{channel.User}
 	for _, c := range []struct {
 		room     engine.ID
@@ -23,7 +23,7 @@ func TestMentionOfChannel(t *testing.T) {
 		{with, "@channel @channel", false, member},
 		{with, "@room @channel", true, member},
 	} {
-		if m := n.post(ann, c.room, c.body); m.Everyone != c.everyone || !slices.Equal(m.Mentions, c.mentions) {
+		if m := n.AddPost(ann, c.room, c.body); m.Everyone != c.everyone || !slices.Equal(m.Mentions, c.mentions) {
 			t.Errorf("%q mentions %v, everyone: %v", c.body, m.Mentions, m.Everyone)
 		}
 	}

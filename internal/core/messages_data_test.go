@@ -11,8 +11,8 @@ import (
 // its nonce, and goes with its deletion.
 func TestMessageData(t *testing.T) {
 	n := openNode(t)
-	ann := n.user("ann")
-	room := n.room("lobby", ann)
+	ann := n.AddUser("ann")
+	room := n.AddRoom("lobby", ann)
 	post := func(data, nonce string) (engine.Message, error) {
 		m, _, err := n.Post(bg, ann, engine.NewMessage{Room: room, Body: "a poll", Nonce: nonce, Data: data})
 		return m, err

@@ -22,9 +22,9 @@ func withHook(hook func(context.Context, engine.MessageDetails) (string, error))
 func TestHookBodyIsCheckedAgain(t *testing.T) {
 	bodies := map[string]string{"@ann": "@bob", "blank": " ", "huge": strings.Repeat("x", 20<<10), "binary": "\xff"}
 	n := openNode(t, withHook(func(_ context.Context, d engine.MessageDetails) (string, error) { return bodies[d.Body], nil }))
-	ann, bob := n.user("ann"), n.user("bob")
-	room := n.room("tea", ann, bob)
-	posted := n.post(ann, room, "@ann")
+	ann, bob := n.AddUser("ann"), n.AddUser("bob")
+	room := n.AddRoom("tea", ann, bob)
+	posted := n.AddPost(ann, room, "@ann")
 	edited, _, err := n.Edit(t.Context(), ann, room, posted.ID, "@ann")
 	for _, m := range []engine.Message{posted, edited} {
 		if err != nil || m.Body != "@bob" || !slices.Equal(m.Mentions, []engine.ID{bob.User}) {
@@ -49,8 +49,8 @@ func TestHookAndPermissions(t *testing.T) {
 		_, err := n.Leave(ctx, &engine.Identity{User: d.User}, d.Room)
 		return d.Body, err
 	}))
-	ann, bob := n.user("ann"), n.user("bob")
-	room := n.room("tea", ann, bob)
+	ann, bob := n.AddUser("ann"), n.AddUser("bob")
+	room := n.AddRoom("tea", ann, bob)
 	for range 2 {
 		if _, _, err := n.Post(t.Context(), bob, engine.NewMessage{Room: room, Body: "hello"}); !errors.Is(err, engine.ErrForbidden) || calls != 1 {
 			t.Errorf("%v after %d calls", err, calls)
@@ -71,8 +71,8 @@ func TestHookAndNonce(t *testing.T) {
 		<-both
 		return fmt.Sprint(d.Body, call), nil
 	}))
-	ann := n.user("ann")
-	post := engine.NewMessage{Room: n.room("tea", ann), Body: "hello", Nonce: "n"}
+	ann := n.AddUser("ann")
+	post := engine.NewMessage{Room: n.AddRoom("tea", ann), Body: "hello", Nonce: "n"}
 	results := make(chan string, 3)
 	send := func() {
 		m, _, err := n.Post(t.Context(), ann, post)
@@ -98,8 +98,8 @@ func TestHookTimeout(t *testing.T) {
 			time.Sleep(time.Minute)
 			return "late", nil
 		}))
-		ann := n.user("ann")
-		room, start := n.room("tea", ann), time.Now()
+		ann := n.AddUser("ann")
+		room, start := n.AddRoom("tea", ann), time.Now()
 		_, _, err := n.Post(t.Context(), ann, engine.NewMessage{Room: room, Body: "hello"})
 		if engine.AsError(err).Code != engine.CodeInternal || time.Since(start) != 5*time.Second {
 			t.Errorf("after %v: %v", time.Since(start), err)

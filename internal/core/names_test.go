@@ -37,10 +37,10 @@ func TestNamesAsTyped(t *testing.T) {
 	if id, err := n.FindRoomOf(ada, " GARDEN"); err != nil || id != r.ID {
 		t.Errorf("found %s, %v", id, err)
 	}
-	if m := n.post(ada, r.ID, "hello @Ada"); len(m.Mentions) != 1 {
+	if m := n.AddPost(ada, r.ID, "hello @Ada"); len(m.Mentions) != 1 {
 		t.Errorf("mentioned %v", m.Mentions)
 	}
-	bob := n.user("bob")
+	bob := n.AddUser("bob")
 	name := "Ada"
 	if _, _, err := n.ChangeAccount(bg, engine.TheOperator, bob.User, engine.AccountChange{Username: &name}); !errors.Is(err, &engine.Error{Code: engine.CodeConflict}) {
 		t.Errorf("bob took ada's name: %v", err)
@@ -67,7 +67,7 @@ func TestNamesThatCallEverybody(t *testing.T) {
 		t.Fatal(err)
 	}
 	n.give([]*engine.Event{{Kind: engine.KindUserCreated, Origin: 7, Seq: 1, Stamp: 1 << 16, User: engine.ID{7}, Payload: old, Data: data}})
-	n.shut()
+	n.Stop()
 	var log bytes.Buffer
 	n = openNodeOn(t, fs, func(c *engine.Config) { c.Logger = slog.New(slog.NewTextHandler(&log, nil)) })
 	if u, err := n.FindUser("all"); err != nil || u.ID != (engine.ID{7}) {

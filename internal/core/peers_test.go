@@ -148,8 +148,8 @@ func held(t testing.TB, change ...func(*engine.Config)) (n *node, p *peers, ann 
 	p = newPeers()
 	n = openNode(t, append(change, p.with)...)
 	t.Cleanup(func() { p.answer("", engine.ErrUnavailable) })
-	ann = n.user("ann")
-	room = n.room("general", ann)
+	ann = n.AddUser("ann")
+	room = n.AddRoom("general", ann)
 	p.set(func() { p.level = "" })
 	return n, p, ann, room
 }

@@ -26,7 +26,7 @@ func (n *node) peopleFound(text string) (names []string) {
 // People are found by what somebody remembers of their names, also after these change.
 func TestPeopleAreFoundByPartsOfTheirNames(t *testing.T) {
 	n := openNode(t)
-	root := n.administrator("root")
+	root := n.AddAdmin("root")
 	for username, display := range map[string]string{"ada": "Ada Lövelace", "grace.hopper": "", "taro": "山田太郎", "byron": "Ada Byron"} {
 		_, _, err := n.AddAccount(bg, root, engine.NewAccount{Username: username, DisplayName: display})
 		if err != nil {
@@ -55,7 +55,7 @@ func TestPeopleAreFoundByPartsOfTheirNames(t *testing.T) {
 	taro, _ := n.FindUser("taro")
 	r, err := n.DeleteAccount(bg, root, taro.ID)
 	ok(t, r, err)
-	n.user("late")
+	n.AddUser("late")
 	look(map[string][]string{"love": nil, "count": {"ada"}, "byron": nil, "taro": nil, "deleted": nil, "la": {"late"}})
 	list, err := n.UsersOf([]engine.ID{ada.ID, {1}, byron.ID})
 	if err != nil || len(list) != 2 || list[1].Username != "byron" {
@@ -67,7 +67,7 @@ func TestPeopleAreFoundByPartsOfTheirNames(t *testing.T) {
 // often left out.
 func TestPeopleAreFoundInTheirScript(t *testing.T) {
 	n := openNode(t)
-	root := n.administrator("root")
+	root := n.AddAdmin("root")
 	for username, display := range map[string]string{
 		"anita": "अनिता शर्मा", "anant": "अनंत", "somchai": "สมชาย ใจดี", "haneul": "김하늘", "anh": "Đặng Thị Ánh", "moshe": "מֹשֶׁה", "thor": "Þórður O’Brien",
 	} {
@@ -113,7 +113,7 @@ func BenchmarkNewcomers(b *testing.B) {
 					c.External = func(token string) (engine.ExternalUser, error) { return engine.ExternalUser{Username: token}, nil }
 				})
 				if rooms > 0 {
-					n.administrator("root")
+					n.AddAdmin("root")
 				}
 				b.StartTimer()
 				newcomers(b, n, 10_000)

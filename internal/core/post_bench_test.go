@@ -12,6 +12,7 @@ import (
 	"github.com/cockroachdb/pebble/v2"
 
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/testenv/enginetest"
 	"github.com/klatch-chat/klatch/storage"
 )
 
@@ -49,23 +50,14 @@ func BenchmarkPost(b *testing.B) {
 
 // benchNode is a node on a real disk.
 func benchNode(b *testing.B) (*engine.Engine, []*engine.Identity, []engine.ID) {
-	st, err := storage.Open(b.TempDir(), storage.Options{})
-	if err != nil {
-		b.Fatal(err)
-	}
-	e, err := engine.Open(engine.Config{Store: st, Password: cheap})
-	if err != nil {
-		b.Fatal(err)
-	}
-	b.Cleanup(func() { e.Close(); st.Close() })
-	n := &node{Engine: e, t: b, store: st}
+	n := enginetest.New(b, b.TempDir(), storage.Options{Memory: 256 << 20}).Start(engine.Config{})
 	who := make([]*engine.Identity, 50)
 	rooms := make([]engine.ID, len(who))
 	for i := range who {
-		who[i] = n.user(fmt.Sprintf("user-%d", i))
-		rooms[i] = n.room(fmt.Sprintf("room-%d", i), who[i])
+		who[i] = n.AddUser(fmt.Sprintf("user-%d", i))
+		rooms[i] = n.AddRoom(fmt.Sprintf("room-%d", i), who[i])
 	}
-	return e, who, rooms
+	return n.Facade(), who, rooms
 }
 
 // postAll lets every poster post several times, one after the other.

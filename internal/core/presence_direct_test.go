@@ -12,7 +12,7 @@ import (
 func TestI9PresenceInDirectRooms(t *testing.T) {
 	disk := vfs.NewMem()
 	n := openNodeOn(t, disk)
-	ann, bob, cat, dan := n.user("ann"), n.user("bob"), n.user("cat"), n.user("dan")
+	ann, bob, cat, dan := n.AddUser("ann"), n.AddUser("bob"), n.AddUser("cat"), n.AddUser("dan")
 	direct := func(with ...engine.ID) engine.ID {
 		t.Helper()
 		r, _, err := n.DirectRoom(bg, ann, with)
@@ -36,11 +36,11 @@ func TestI9PresenceInDirectRooms(t *testing.T) {
 	presence := func(of *engine.Identity) func(notice) bool {
 		return func(v notice) bool { return v.Type == "presence" && v.User == of.User.String() }
 	}
-	n.room("general", ann, dan)
+	n.AddRoom("general", ann, dan)
 	watch := n.connect(ann, "")
 	toBob, toCat, toDan := direct(bob.User), direct(cat.User), direct(dan.User)
 	direct(bob.User, cat.User) // another direct room that they ignore changes nothing
-	first := n.post(ann, toBob, "are you there?")
+	first := n.AddPost(ann, toBob, "are you there?")
 	n.connect(bob, "")
 	n.connect(cat, "")
 	d := n.connect(dan, "")
@@ -61,12 +61,12 @@ func TestI9PresenceInDirectRooms(t *testing.T) {
 	if _, err := n.MarkRead(bg, bob, toBob, first.ID); err != nil {
 		t.Fatal(err)
 	}
-	n.post(cat, toCat, "hello")
+	n.AddPost(cat, toCat, "hello")
 	watch.await("presence of bob, who has read", presence(bob))
 	watch.await("presence of cat, who has written", presence(cat))
 	shows(toBob, bob, engine.Online)
 
-	n.shut()
+	n.Stop()
 	n = openNodeOn(t, disk)
 	shows(toBob, bob, engine.Offline)
 	shows(toCat, cat, engine.Offline)
@@ -76,7 +76,7 @@ func TestI9PresenceInDirectRooms(t *testing.T) {
 // TestI9PresenceAcrossNodes: a node shows the presence of those who answer on another one.
 func TestI9PresenceAcrossNodes(t *testing.T) {
 	a, b := openNode(t), openNode(t)
-	ann, bob := a.user("ann"), a.user("bob")
+	ann, bob := a.AddUser("ann"), a.AddUser("bob")
 	d, _, err := a.DirectRoom(bg, ann, []engine.ID{bob.User})
 	if err != nil {
 		t.Fatal(err)
@@ -84,7 +84,7 @@ func TestI9PresenceAcrossNodes(t *testing.T) {
 	hand(t, a, b)
 	watch := a.connect(ann, "")
 	a.PeerPresent(b.Writer(), []engine.Presence{{User: bob.User, Status: engine.Busy}})
-	b.post(bob, d.ID, "hello")
+	b.AddPost(bob, d.ID, "hello")
 	hand(t, b, a)
 	got := watch.await("presence of bob", func(v notice) bool { return v.Type == "presence" && v.User == bob.User.String() })
 	if got.Status != string(engine.Busy) {

@@ -54,7 +54,7 @@ func TestJoinsOfLargeRoomsAreCounted(t *testing.T) {
 	}
 	watch := n.connect(ann, "")
 	size := engine.PresenceLimit + 1
-	bob := n.user("bob")
+	bob := n.AddUser("bob")
 	window, phone := n.connect(bob, ""), n.connect(bob, "")
 	if _, _, err := n.Join(bg, bob, room); err != nil {
 		t.Fatal(err)

@@ -216,11 +216,11 @@ func TestPresenceOverNodesModel(t *testing.T) {
 	m.n = openNode(t, m.p.with)
 	m.n.core.StopPresence()
 	for i := range 8 {
-		m.who = append(m.who, m.n.user(fmt.Sprint("user-", i)))
+		m.who = append(m.who, m.n.AddUser(fmt.Sprint("user-", i)))
 	}
 	inside := m.who[:len(m.who)-1]
-	m.small = m.n.room("small", inside...)
-	m.large = m.n.room("large", inside...)
+	m.small = m.n.AddRoom("small", inside...)
+	m.large = m.n.AddRoom("large", inside...)
 	m.n.crowd(m.large, engine.PresenceLimit)
 	m.watch = m.n.connect(m.who[0], "")
 	m.n.core.TellPresence()
@@ -237,7 +237,7 @@ func TestPresenceOverNodesModel(t *testing.T) {
 // crowd fills a room with users who are never there.
 func (n *node) crowd(room engine.ID, count int) {
 	for i := range count {
-		if _, _, err := n.Join(bg, n.user(fmt.Sprint("crowd-", i)), room); err != nil {
+		if _, _, err := n.Join(bg, n.AddUser(fmt.Sprint("crowd-", i)), room); err != nil {
 			n.t.Fatal(err)
 		}
 	}
@@ -249,8 +249,8 @@ func TestNoticesOfPeers(t *testing.T) {
 	p := newPeers()
 	n := openNode(t, p.with)
 	n.core.StopPresence()
-	ann, bob, zed := n.user("ann"), n.user("bob"), n.user("zed")
-	small, large := n.room("small", ann, bob), n.room("large", ann, bob)
+	ann, bob, zed := n.AddUser("ann"), n.AddUser("bob"), n.AddUser("zed")
+	small, large := n.AddRoom("small", ann, bob), n.AddRoom("large", ann, bob)
 	n.crowd(large, engine.PresenceLimit)
 	a := n.connect(ann, "")
 	stranger := n.connect(zed, "")
@@ -294,8 +294,8 @@ func TestNoticesOfPeers(t *testing.T) {
 func TestJoiningShowsStatusElsewhere(t *testing.T) {
 	n := openNode(t, newPeers().with)
 	n.core.StopPresence()
-	ann, bob := n.user("ann"), n.user("bob")
-	room := n.room("general", ann)
+	ann, bob := n.AddUser("ann"), n.AddUser("bob")
+	room := n.AddRoom("general", ann)
 	a := n.connect(ann, "")
 	n.PeerPresent(5, []engine.Presence{{User: bob.User, Status: engine.Busy}})
 	if _, _, err := n.Join(bg, bob, room); err != nil {
@@ -311,8 +311,8 @@ func TestJoiningShowsStatusElsewhere(t *testing.T) {
 func TestNewcomersHearTheCount(t *testing.T) {
 	n := openNode(t, newPeers().with)
 	n.core.StopPresence()
-	ann, bob := n.user("ann"), n.user("bob")
-	large := n.room("large", ann, bob)
+	ann, bob := n.AddUser("ann"), n.AddUser("bob")
+	large := n.AddRoom("large", ann, bob)
 	n.crowd(large, engine.PresenceLimit)
 	n.PeerPresent(5, []engine.Presence{{User: ann.User, Status: engine.Online}, {User: bob.User, Status: engine.Away}})
 	n.core.TellPresence()

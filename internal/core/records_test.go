@@ -41,9 +41,9 @@ func wantRecord(t *testing.T, from engine.Reader, typ engine.RecordType[string],
 
 func TestRecordsEndWithTheirOwners(t *testing.T) {
 	n, ctx := openNode(t), t.Context()
-	ann, bob := n.user("ann"), n.user("bob")
-	room := n.room("tea", ann)
-	first, second := n.post(ann, room, "one").ID, n.post(ann, room, "two").ID
+	ann, bob := n.AddUser("ann"), n.AddUser("bob")
+	room := n.AddRoom("tea", ann)
+	first, second := n.AddPost(ann, room, "one").ID, n.AddPost(ann, room, "two").ID
 	owners := []engine.RecordOwner{{Room: room, Message: first}, {Room: room, Message: second}, {Room: room}, {User: bob.User}, {}}
 	for i, o := range owners {
 		n.mustSet(notes, o, "k", "old")
@@ -129,9 +129,9 @@ func TestSecretRecords(t *testing.T) {
 	const secret = "whsec-0123456789"
 	fs := vfs.NewMem()
 	n := openNodeOn(t, fs)
-	owner := engine.RecordOwner{User: n.user("ann").User}
+	owner := engine.RecordOwner{User: n.AddUser("ann").User}
 	n.mustSet(secrets, owner, "k", secret)
-	n.shut()
+	n.Stop()
 	n = openNodeOn(t, fs) // with another key
 	n.mustSet(secrets, engine.RecordOwner{}, "k", secret+"x")
 	wantRecord(t, n.store, secrets, owner, secret)
@@ -184,9 +184,9 @@ func TestRecordNotices(t *testing.T) {
 		return n
 	}
 	n := open()
-	ann, bob := n.user("ann"), n.user("bob")
-	room := n.room("tea", ann)
-	message := n.post(ann, room, "hi").ID
+	ann, bob := n.AddUser("ann"), n.AddUser("bob")
+	room := n.AddRoom("tea", ann)
+	message := n.AddPost(ann, room, "hi").ID
 	wants := map[*engine.Identity][]string{ann: {"room", "message", "ann", "server"}, bob: {"bob", "server"}}
 	live, cursors := map[*engine.Identity]*client{}, map[*engine.Identity]string{}
 	for who := range wants {
@@ -217,7 +217,7 @@ func TestRecordNotices(t *testing.T) {
 	resume := func(who *engine.Identity) *client { return n.connect(who, cursors[who]) }
 	check("live", func(who *engine.Identity) *client { return live[who] })
 	check("from memory", resume)
-	n.shut()
+	n.Stop()
 	n = open()
 	check("from the log", resume)
 }

@@ -46,25 +46,25 @@ func BenchmarkResume(b *testing.B) {
 			b.Run(fmt.Sprintf("events=%d/%s", away, how), func(b *testing.B) {
 				fs := vfs.NewMem()
 				n := openNodeOn(b, fs)
-				ann, bob := n.user("ann"), n.user("bob")
-				busy, own := n.room("busy", ann), n.room("own", ann, bob)
+				ann, bob := n.AddUser("ann"), n.AddUser("bob")
+				busy, own := n.AddRoom("busy", ann), n.AddRoom("own", ann, bob)
 				writer := n
 				if how == "cluster" || how == "cluster-restarted" {
 					writer = openNode(b)
 					handTo(b, n, writer)
 				}
-				n.post(ann, own, "seen")
+				n.AddPost(ann, own, "seen")
 				cursor := n.Position().String()
-				n.post(ann, own, "missed")
+				n.AddPost(ann, own, "missed")
 				for range 9 {
 					writer.postMany(ann, busy, away/9)
 					if writer != n {
 						handTo(b, writer, n)
 					}
 				}
-				n.post(ann, own, "missed too")
+				n.AddPost(ann, own, "missed too")
 				if how == "restarted" || how == "cluster-restarted" {
-					n.shut()
+					n.Stop()
 					n = openNodeOn(b, fs)
 				}
 				for b.Loop() {
@@ -107,10 +107,10 @@ func handTo(b *testing.B, from, to *node) {
 func BenchmarkOpenIndex(b *testing.B) {
 	fs := vfs.NewMem()
 	n := openNodeOn(b, fs)
-	ann := n.user("ann")
-	n.postMany(ann, n.room("busy", ann), 200_000)
+	ann := n.AddUser("ann")
+	n.postMany(ann, n.AddRoom("busy", ann), 200_000)
 	for b.Loop() {
-		n.shut()
+		n.Stop()
 		n = openNodeOn(b, fs)
 	}
 }
@@ -121,8 +121,8 @@ func BenchmarkPostWhileManyRoomsOpen(b *testing.B) {
 	for _, rooms := range []int{0, 500, 4990} {
 		b.Run(fmt.Sprintf("rooms=%d", rooms), func(b *testing.B) {
 			n := openNode(b)
-			ann, bot := n.user("ann"), n.user("bot")
-			room := n.room("general", ann)
+			ann, bot := n.AddUser("ann"), n.AddUser("bot")
+			room := n.AddRoom("general", ann)
 			n.many(bot, rooms)
 			stop, opened := make(chan struct{}), sync.WaitGroup{}
 			if rooms > 0 {
@@ -147,7 +147,7 @@ func BenchmarkPostWhileManyRoomsOpen(b *testing.B) {
 			var took []time.Duration
 			for b.Loop() {
 				begun := time.Now()
-				n.post(ann, room, "hello")
+				n.AddPost(ann, room, "hello")
 				took = append(took, time.Since(begun))
 			}
 			close(stop)

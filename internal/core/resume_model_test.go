@@ -45,14 +45,14 @@ func newResumeModel(t *testing.T, seed uint64) *resumeModel {
 		m.open(i)
 	}
 	for i := range 3 {
-		m.who = append(m.who, m.nodes[0].user(fmt.Sprint("user-", i)))
+		m.who = append(m.who, m.nodes[0].AddUser(fmt.Sprint("user-", i)))
 	}
 	for i := range 4 { // each of the first three lacks one user
 		members := slices.Clone(m.who)
 		if i < len(members) {
 			members = slices.Delete(members, i, i+1)
 		}
-		m.rooms = append(m.rooms, m.nodes[0].room(fmt.Sprint("room-", i), members...))
+		m.rooms = append(m.rooms, m.nodes[0].AddRoom(fmt.Sprint("room-", i), members...))
 	}
 	for gossip(t, m.nodes) > 0 {
 	}
@@ -69,7 +69,7 @@ func newResumeModel(t *testing.T, seed uint64) *resumeModel {
 
 func (m *resumeModel) open(i int) {
 	if m.nodes[i] != nil {
-		m.nodes[i].shut()
+		m.nodes[i].Stop()
 	}
 	m.nodes[i] = openNodeOn(m.t, m.disks[i], func(c *engine.Config) { c.Now = func() time.Time { return time.UnixMilli(m.now.Load()) } })
 	m.nodes[i].core.ShrinkRing(1 + m.rng.IntN(8))

@@ -70,7 +70,7 @@ func (a absence) add(who *engine.Identity) {
 
 func newAbsence(t *testing.T) absence {
 	n := openNode(t)
-	a := absence{node: n, ada: n.user("ada"), bob: n.user("bob"), cy: n.user("cy-hunter2")}
+	a := absence{node: n, ada: n.AddUser("ada"), bob: n.AddUser("bob"), cy: n.AddUser("cy-hunter2")}
 	r, _, err := n.CreateRoom(bg, a.ada, engine.NewRoom{Name: "vault", Private: true})
 	n.ok(err)
 	a.room = r.ID
@@ -87,17 +87,17 @@ func TestResumeShowsThePresent(t *testing.T) {
 		happens  func(a absence)
 	}{
 		{"deleted before bob was added", true, func(a absence) {
-			a.ok(a.Delete(bg, a.ada, a.room, a.post(a.ada, a.room, secret).ID))
+			a.ok(a.Delete(bg, a.ada, a.room, a.AddPost(a.ada, a.room, secret).ID))
 			a.add(a.bob)
 		}},
 		{"deleted", false, func(a absence) {
-			a.ok(a.Delete(bg, a.ada, a.room, a.post(a.ada, a.room, secret).ID))
+			a.ok(a.Delete(bg, a.ada, a.room, a.AddPost(a.ada, a.room, secret).ID))
 		}},
 		{"edited", false, func(a absence) {
-			a.ok(a.Edit(bg, a.ada, a.room, a.post(a.ada, a.room, secret).ID, "oops"))
+			a.ok(a.Edit(bg, a.ada, a.room, a.AddPost(a.ada, a.room, secret).ID, "oops"))
 		}},
 		{"edited twice", false, func(a absence) {
-			m := a.post(a.ada, a.room, "first")
+			m := a.AddPost(a.ada, a.room, "first")
 			a.ok(a.Edit(bg, a.ada, a.room, m.ID, secret))
 			a.ok(a.Edit(bg, a.ada, a.room, m.ID, "third"))
 		}},
@@ -107,7 +107,7 @@ func TestResumeShowsThePresent(t *testing.T) {
 			a.ok(a.ChangeMessage(bg, a.ada, a.room, m.ID, engine.MessageChange{Data: "null"}))
 		}},
 		{"expired", false, func(a absence) {
-			m := a.post(a.ada, a.room, secret)
+			m := a.AddPost(a.ada, a.room, secret)
 			a.ok(a.EnableExpiry(bg))
 			a.ok(a.Expire(bg, a.room, engine.Time(m.At.Std().Add(time.Hour).UnixMilli())))
 		}},
@@ -117,16 +117,16 @@ func TestResumeShowsThePresent(t *testing.T) {
 		}},
 		{"room deleted", true, func(a absence) {
 			a.add(a.bob)
-			a.post(a.ada, a.room, secret)
+			a.AddPost(a.ada, a.room, secret)
 			a.ok(a.DeleteRoom(bg, a.ada, a.room))
 		}},
 		{"added by mistake", true, func(a absence) {
 			a.add(a.bob)
-			a.post(a.ada, a.room, secret)
+			a.AddPost(a.ada, a.room, secret)
 			a.ok(a.RemoveMember(bg, a.ada, a.room, a.bob.User))
 		}},
 		{"author's account deleted", false, func(a absence) {
-			a.post(a.cy, a.room, "hello")
+			a.AddPost(a.cy, a.room, "hello")
 			a.ok(a.DeleteAccount(bg, engine.TheOperator, a.cy.User))
 		}},
 	}
@@ -137,10 +137,10 @@ func TestResumeShowsThePresent(t *testing.T) {
 				if !c.stranger {
 					a.add(a.bob)
 				}
-				lobby := a.node.room("lobby", a.ada, a.bob)
+				lobby := a.node.AddRoom("lobby", a.ada, a.bob)
 				cursor := a.Position().String()
 				c.happens(a)
-				a.post(a.ada, lobby, "welcome back")
+				a.AddPost(a.ada, lobby, "welcome back")
 
 				got := a.record(wire, a.bob, cursor)
 				if got.has(secret) || !got.has("welcome back") || got.has(`"reset"`) {
@@ -155,9 +155,9 @@ func TestResumeShowsThePresent(t *testing.T) {
 func TestResumeUsesTheRingBesideRevisions(t *testing.T) {
 	a := newAbsence(t)
 	a.add(a.bob)
-	old := a.post(a.ada, a.room, "old")
+	old := a.AddPost(a.ada, a.room, "old")
 	cursor := a.Position().String()
-	m := a.post(a.ada, a.room, "new")
+	m := a.AddPost(a.ada, a.room, "new")
 	a.ok(a.React(bg, a.cy, a.room, m.ID, "👍", false))
 	a.ok(a.Edit(bg, a.ada, a.room, old.ID, "corrected"))
 
@@ -177,9 +177,9 @@ func TestResumeEndsWithTheRight(t *testing.T) {
 			a.add(a.bob)
 			cursor := a.Position().String()
 			for range 40 {
-				a.post(a.ada, a.room, strings.Repeat("x", 16000))
+				a.AddPost(a.ada, a.room, strings.Repeat("x", 16000))
 			}
-			last := a.post(a.ada, a.room, "harmless")
+			last := a.AddPost(a.ada, a.room, "harmless")
 			c, waits := &tape{client: newClient(t)}, 0
 			c.drained = func() {
 				if waits++; waits == 2 {
@@ -205,7 +205,7 @@ func TestLiveSessionsSkipTextDeletedInTheSameBatch(t *testing.T) {
 	for gossip(t, []*node{a.node, other}) > 0 {
 	}
 	live := other.record(plain{}, a.bob, "")
-	m := a.post(a.ada, a.room, "hunter2")
+	m := a.AddPost(a.ada, a.room, "hunter2")
 	a.ok(a.Delete(bg, a.ada, a.room, m.ID))
 
 	handOf(t, a.node, other, a.store.Origin())

@@ -11,13 +11,13 @@ import (
 func TestReadySaysThatAClientIsCatchingUp(t *testing.T) {
 	n := openNode(t)
 	n.core.ShrinkRing(1)
-	ann, bob := n.user("ann"), n.user("bob")
-	own, other := n.room("own", ann, bob), n.room("other", ann)
+	ann, bob := n.AddUser("ann"), n.AddUser("bob")
+	own, other := n.AddRoom("own", ann, bob), n.AddRoom("other", ann)
 	before := n.Position().String()
-	n.post(ann, own, "missed")
+	n.AddPost(ann, own, "missed")
 	after := n.Position().String()
 	for range 3 {
-		n.post(ann, other, "not bob's")
+		n.AddPost(ann, other, "not bob's")
 	}
 	for cursor, want := range map[string]bool{before: true, after: false, "": false} {
 		ready, last := false, false
@@ -38,10 +38,10 @@ func TestReadySaysThatAClientIsCatchingUp(t *testing.T) {
 // Clients that are sent away remember all that they were sent, not what the last heartbeat said.
 func TestDrainEndsWithACheckpoint(t *testing.T) {
 	n := openNode(t)
-	ann := n.user("ann")
-	room := n.room("general", ann)
+	ann := n.AddUser("ann")
+	room := n.AddRoom("general", ann)
 	c := n.connect(ann, "")
-	n.post(ann, room, "hello")
+	n.AddPost(ann, room, "hello")
 	n.Drain()
 	c.awaitClose(engine.CloseLeaving)
 	all := c.all()

@@ -51,9 +51,9 @@ func resumeRun(t *testing.T, nodes []*node, steps int, seed uint64) {
 	first := nodes[0]
 	var who []*engine.Identity
 	for i := range 4 {
-		who = append(who, first.user(fmt.Sprint("user-", i)))
+		who = append(who, first.AddUser(fmt.Sprint("user-", i)))
 	}
-	one, two, three := first.room("one", who...), first.room("two", who[0], who[1]), first.room("three", who[0], who[2])
+	one, two, three := first.AddRoom("one", who...), first.AddRoom("two", who[0], who[1]), first.AddRoom("three", who[0], who[2])
 	rooms := [][]engine.ID{{one, two, three}, {one, two}, {one, three}, {one}}
 	gossip(t, nodes)
 	stop, silent := make(chan struct{}), make(chan struct{})
@@ -95,7 +95,7 @@ func resumeRun(t *testing.T, nodes []*node, steps int, seed uint64) {
 	hopping.Wait() // who hops may wait for what only gossip brings
 	close(silent)
 	gossiping.Wait()
-	end := first.post(who[0], one, "the end")
+	end := first.AddPost(who[0], one, "the end")
 	for gossip(t, nodes) > 0 {
 	}
 	for i, f := range followers {
@@ -158,10 +158,10 @@ func hand(t *testing.T, from, to *node) (moved int) {
 // I2: a gap is refused, a repeat changes nothing, and what came before the gap is kept.
 func TestI2ApplyRefusesGaps(t *testing.T) {
 	a, b := openNode(t), openNode(t)
-	ann := a.user("ann")
-	room := a.room("general", ann)
+	ann := a.AddUser("ann")
+	room := a.AddRoom("general", ann)
 	for i := range 10 {
-		a.post(ann, room, fmt.Sprint(i))
+		a.AddPost(ann, room, fmt.Sprint(i))
 	}
 	var events []*engine.Event
 	origin := a.store.Origin()
@@ -195,22 +195,22 @@ func TestI2ApplyRefusesGaps(t *testing.T) {
 		t.Errorf("history has %d messages, %v", len(page.Items), err)
 	}
 	// I4: what this node writes after seeing them sorts after them.
-	bob := b.user("bob")
+	bob := b.AddUser("bob")
 	if _, _, err := b.Join(bg, bob, room); err != nil {
 		t.Fatal(err)
 	}
-	if m := b.post(bob, room, "after"); m.ID.String() <= page.Items[9].ID.String() {
+	if m := b.AddPost(bob, room, "after"); m.ID.String() <= page.Items[9].ID.String() {
 		t.Errorf("%s sorts before %s", m.ID, page.Items[9].ID)
 	}
 }
 
 func TestI5CursorsThatCannotBeServed(t *testing.T) {
 	n := openNode(t, func(c *engine.Config) { c.ResumeLimit = 20 })
-	ann := n.user("ann")
-	room := n.room("general", ann)
+	ann := n.AddUser("ann")
+	room := n.AddRoom("general", ann)
 	old := n.Position().String()
 	for i := range 30 {
-		n.post(ann, room, fmt.Sprint(i))
+		n.AddPost(ann, room, fmt.Sprint(i))
 	}
 	recent := n.Position().String()
 	future := n.Position().With(99, 7).String()
@@ -228,7 +228,7 @@ func TestI5CursorsThatCannotBeServed(t *testing.T) {
 		if !ready || reset != c.reset || time.Since(start) > patience {
 			t.Errorf("cursor %q: ready %v, reset %v: %+v", c.cursor, ready, reset, cl.all())
 		}
-		cl.await("live", is("message", n.post(ann, room, "live").ID))
+		cl.await("live", is("message", n.AddPost(ann, room, "live").ID))
 	}
 }
 
@@ -236,7 +236,7 @@ func TestI5CursorsThatCannotBeServed(t *testing.T) {
 func TestI9ResumeKeepsLostRoomsShut(t *testing.T) {
 	n := openNode(t)
 	n.core.ShrinkRing(1)
-	ann, bob := n.user("ann"), n.user("bob")
+	ann, bob := n.AddUser("ann"), n.AddUser("bob")
 	cursor := n.Position().String()
 	r, _, err := n.CreateRoom(bg, ann, engine.NewRoom{Name: "club", Private: true})
 	if err == nil {
@@ -291,7 +291,7 @@ func TestI9LateCreationLetsNobodyIn(t *testing.T) {
 	}
 	e := b.connect(eve, "")
 	hand(t, a, b)
-	b.post(bob, room, "secret")
+	b.AddPost(bob, room, "secret")
 	for _, v := range e.all() {
 		if v.Body == "secret" {
 			t.Errorf("eve, who left, was told %+v", v)
@@ -302,8 +302,8 @@ func TestI9LateCreationLetsNobodyIn(t *testing.T) {
 // I5: who joined a room before its creation came hears of it when that comes.
 func TestI5RoomJoinedBeforeItsCreationCame(t *testing.T) {
 	a, b, c := openNode(t), openNode(t), openNode(t)
-	ann, bob := a.user("ann"), b.user("bob")
-	room := a.room("general", ann)
+	ann, bob := a.AddUser("ann"), b.AddUser("bob")
+	room := a.AddRoom("general", ann)
 	hand(t, a, b)
 	if _, _, err := b.Join(bg, bob, room); err != nil {
 		t.Fatal(err)
@@ -312,10 +312,10 @@ func TestI5RoomJoinedBeforeItsCreationCame(t *testing.T) {
 	handOf(t, b, c, b.store.Origin())
 	live := c.connect(bob, "")
 	hand(t, a, c)
-	m := a.post(ann, room, "hello")
+	m := a.AddPost(ann, room, "hello")
 	hand(t, a, c)
 	c.core.ShrinkRing(1)
-	c.post(bob, room, "the ring forgets")
+	c.AddPost(bob, room, "the ring forgets")
 	for what, cl := range map[string]*client{"live": live, "replay": c.connect(bob, before)} {
 		made, said := false, false
 		for _, v := range cl.all() {
@@ -349,9 +349,9 @@ func handOf(t *testing.T, from, to *node, origin engine.Origin) {
 // I3: a read marker set behind the one that won is told as the one that won, live and again.
 func TestI3ReadMarkersNeverGoBack(t *testing.T) {
 	a, b := openNode(t), openNode(t)
-	ann := a.user("ann")
-	room := a.room("general", ann)
-	first, second := a.post(ann, room, "first"), a.post(ann, room, "second")
+	ann := a.AddUser("ann")
+	room := a.AddRoom("general", ann)
+	first, second := a.AddPost(ann, room, "first"), a.AddPost(ann, room, "second")
 	cursor := a.Position().String()
 	hand(t, a, b)
 	if _, err := a.MarkRead(bg, ann, room, second.ID); err != nil {
@@ -363,7 +363,7 @@ func TestI3ReadMarkersNeverGoBack(t *testing.T) {
 	live := a.connect(ann, "")
 	hand(t, b, a)
 	a.core.ShrinkRing(1)
-	a.post(ann, room, "the ring forgets")
+	a.AddPost(ann, room, "the ring forgets")
 	for what, c := range map[string]*client{"live": live, "replay": a.connect(ann, cursor)} {
 		c.await("marker", is("read", second.ID))
 		for _, v := range c.all() {
@@ -394,11 +394,11 @@ func (q *queue) Drained(context.Context) error {
 // I5, I6: bodies that grow when they are encoded do not make the ring overrun a queue.
 func TestI5RingFitsTheQueue(t *testing.T) {
 	n := openNode(t)
-	ann := n.user("ann")
-	room := n.room("general", ann)
+	ann := n.AddUser("ann")
+	room := n.AddRoom("general", ann)
 	cursor := n.Position().String()
 	for range 15 {
-		n.post(ann, room, "x"+strings.Repeat("\x01", 16000)) // \u0001 in JSON
+		n.AddPost(ann, room, "x"+strings.Repeat("\x01", 16000)) // \u0001 in JSON
 	}
 	q := &queue{client: newClient(t)}
 	s, err := n.Connect(bg, ann, q, plain{}, cursor)

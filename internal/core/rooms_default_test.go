@@ -28,7 +28,7 @@ func TestNewAccountsJoinDefaultRooms(t *testing.T) {
 			return engine.ExternalUser{Username: token, Rooms: []string{"shed"}}, nil
 		}
 	})
-	before := n.user("before")
+	before := n.AddUser("before")
 	setup, err := n.SetupInvite()
 	if err != nil {
 		t.Fatal(err)
@@ -48,8 +48,8 @@ func TestNewAccountsJoinDefaultRooms(t *testing.T) {
 	if v, err := n.Room(root, general); err != nil || v.Role != engine.RoleOwner || !v.Default || v.Title != "General" || v.Private {
 		t.Errorf("the first room: %+v, %v", v, err)
 	}
-	n.post(root, general, "older than ann")
-	lobby, shut := n.room("lobby", root), n.room("shut", root)
+	n.AddPost(root, general, "older than ann")
+	lobby, shut := n.AddRoom("lobby", root), n.AddRoom("shut", root)
 	for _, room := range []engine.ID{lobby, shut} {
 		r, err := n.SetDefaultRoom(bg, root, room, true)
 		ok(t, r, err)
@@ -70,7 +70,7 @@ func TestNewAccountsJoinDefaultRooms(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	ann := n.user("ann")
+	ann := n.AddUser("ann")
 	for who, want := range map[*engine.Identity][]string{
 		before: nil, {User: bot.ID}: nil, ann: {"general", "lobby"}, {User: made.ID}: {"general", "lobby"}, jwt: {"general", "lobby", "shed"},
 	} {
@@ -91,13 +91,13 @@ func TestNewAccountsJoinDefaultRooms(t *testing.T) {
 // Programs of earlier versions set up a server by making the first room themselves.
 func TestFirstRoomMadeAgain(t *testing.T) {
 	n := openNode(t)
-	root := n.administrator("root")
+	root := n.AddAdmin("root")
 	first, _ := n.FindRoom("general")
 	v, _, err := n.CreateRoom(bg, root, engine.NewRoom{Name: "general", Topic: "all of us"})
 	if err != nil || v.ID != first || v.Topic != "all of us" || v.Role != engine.RoleOwner {
 		t.Errorf("%+v, %v", v, err)
 	}
-	n.post(root, first, "hello")
+	n.AddPost(root, first, "hello")
 	if _, _, err := n.CreateRoom(bg, root, engine.NewRoom{Name: "general"}); engine.AsError(err).Code != engine.CodeConflict {
 		t.Errorf("made again after somebody wrote there: %v", err)
 	}
@@ -107,7 +107,7 @@ func TestFirstRoomMadeAgain(t *testing.T) {
 // both own it.
 func TestFirstRoomOfTwoNodes(t *testing.T) {
 	a, b := openNode(t), openNode(t)
-	ann, bob := a.administrator("ann"), b.administrator("bob")
+	ann, bob := a.AddAdmin("ann"), b.AddAdmin("bob")
 	a.give(eventsOf(t, b))
 	room, err := a.FindRoom("general")
 	if err != nil {

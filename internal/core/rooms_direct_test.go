@@ -11,7 +11,7 @@ import (
 // come back when they want to.
 func TestI9LeaveDirectRoom(t *testing.T) {
 	n := openNode(t)
-	ann, bob := n.user("ann"), n.user("bob")
+	ann, bob := n.AddUser("ann"), n.AddUser("bob")
 	open := func(who, with *engine.Identity) engine.RoomView {
 		t.Helper()
 		r, _, err := n.DirectRoom(bg, who, []engine.ID{with.User})
@@ -25,7 +25,7 @@ func TestI9LeaveDirectRoom(t *testing.T) {
 		t.Fatal(err)
 	}
 	open(ann, bob)
-	n.post(ann, d.ID, "are you there?")
+	n.AddPost(ann, d.ID, "are you there?")
 	if _, err := n.Room(bob, d.ID); !errors.Is(err, engine.ErrNotFound) {
 		t.Errorf("bob is in the room that he left: %v", err)
 	}
@@ -37,8 +37,8 @@ func TestI9LeaveDirectRoom(t *testing.T) {
 // TestI9PresenceOfStrangers: who is online is shown to those who share the room.
 func TestI9PresenceOfStrangers(t *testing.T) {
 	n := openNode(t)
-	ann, bob, eve := n.user("ann"), n.user("bob"), n.user("eve")
-	room := n.room("general", ann, bob)
+	ann, bob, eve := n.AddUser("ann"), n.AddUser("bob"), n.AddUser("eve")
+	room := n.AddRoom("general", ann, bob)
 	n.connect(ann, "")
 	for who, want := range map[*engine.Identity]engine.Status{bob: engine.Online, eve: ""} {
 		members, _, err := n.Members(who, room, engine.ID{}, 10)
@@ -52,8 +52,8 @@ func TestI9PresenceOfStrangers(t *testing.T) {
 // room that they block.
 func TestI9Blocks(t *testing.T) {
 	n := openNode(t)
-	ann, bob, eve := n.user("ann"), n.user("bob"), n.user("eve")
-	mine, other := n.room("mine", eve), n.room("other", ann)
+	ann, bob, eve := n.AddUser("ann"), n.AddUser("bob"), n.AddUser("eve")
+	mine, other := n.AddRoom("mine", eve), n.AddRoom("other", ann)
 	d, _, err := n.DirectRoom(bg, eve, []engine.ID{bob.User})
 	if err != nil {
 		t.Fatal(err)
@@ -76,7 +76,7 @@ func TestI9Blocks(t *testing.T) {
 		_, _, err := n.Post(bg, who, engine.NewMessage{Room: d.ID, Body: "hello"})
 		return err
 	}
-	old := n.post(eve, d.ID, "hello")
+	old := n.AddPost(eve, d.ID, "hello")
 	block(eve.User, true)
 	block(other, true)
 	if _, _, err := n.Edit(bg, eve, d.ID, old.ID, "read this"); !errors.Is(err, engine.ErrForbidden) {

@@ -11,7 +11,7 @@ import (
 // suffix, and not by a notice. Its members go on finding it by name.
 func TestI9PrivateNames(t *testing.T) {
 	n := openNode(t)
-	ann, bob := n.user("ann"), n.user("bob")
+	ann, bob := n.AddUser("ann"), n.AddUser("bob")
 	create := func(who *engine.Identity, private bool) (engine.RoomView, error) {
 		r, _, err := n.CreateRoom(bg, who, engine.NewRoom{Name: "secret", Private: private})
 		return r, err
@@ -27,14 +27,14 @@ func TestI9PrivateNames(t *testing.T) {
 	if err != nil || public.Name != "secret" {
 		t.Fatalf("bob is told of the private room: %+v, %v", public, err)
 	}
-	hidden, err := create(n.user("eve"), true)
+	hidden, err := create(n.AddUser("eve"), true)
 	if err == nil {
 		t.Errorf("a private room took the name of a public one: %+v", hidden)
 	}
 	if r, err := n.Room(ann, secret.ID); err != nil || r.Name != "secret" {
 		t.Errorf("the private room is %+v, %v", r, err)
 	}
-	for who, want := range map[*engine.Identity]engine.ID{ann: secret.ID, bob: public.ID, n.user("zoe"): public.ID} {
+	for who, want := range map[*engine.Identity]engine.ID{ann: secret.ID, bob: public.ID, n.AddUser("zoe"): public.ID} {
 		if id, err := n.FindRoomOf(who, "secret"); err != nil || id != want {
 			t.Errorf("a user finds %s, want %s: %v", id, want, err)
 		}

@@ -10,7 +10,7 @@ import (
 // A room is called what people call it, and has a name for links and commands.
 func TestRoomTitles(t *testing.T) {
 	n := openNode(t)
-	ann, bob := n.user("ann"), n.user("bob")
+	ann, bob := n.AddUser("ann"), n.AddUser("bob")
 	for _, c := range []struct{ title, name string }{
 		{"Küche", "kuche"},
 		{"Team Nord", "team-nord"},
@@ -44,7 +44,7 @@ func TestRoomTitles(t *testing.T) {
 // Clients that know only names see what others see.
 func TestRoomTitlesAndNamesChangeTogether(t *testing.T) {
 	n := openNode(t)
-	ann := n.user("ann")
+	ann := n.AddUser("ann")
 	made, _, err := n.CreateRoom(bg, ann, engine.NewRoom{Title: "kitchen"})
 	if err != nil {
 		t.Fatal(err)

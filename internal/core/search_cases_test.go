@@ -16,12 +16,12 @@ import (
 // TestSearchPastedText: what people paste from a terminal is found by its own words.
 func TestSearchPastedText(t *testing.T) {
 	n := openNode(t)
-	ada := n.user("ada")
-	hall := n.room("hall", ada)
+	ada := n.AddUser("ada")
+	hall := n.AddRoom("hall", ada)
 	long := strings.Repeat("one more word, ", 9) + "and the end"
 	texts := []string{"git push --force", "exit code -1", "error in: main", "a => b", "5 €", "<a on:click={go}>", "first line\n\tsecond line", long}
 	for _, text := range append([]string{"git push", "exit code 1", "rm -rf", "rm it"}, texts...) {
-		n.post(ada, hall, text)
+		n.AddPost(ada, hall, text)
 	}
 	for _, text := range texts {
 		n.finds(ada, text, text)
@@ -41,8 +41,8 @@ func TestSearchPastedText(t *testing.T) {
 
 func TestSearchFilters(t *testing.T) {
 	n := openNode(t)
-	ada, bob, cleo := n.user("ada"), n.user("bob"), n.user("cleo")
-	hall, ops, garden := n.room("hall", ada, bob), n.room("ops", ada, bob), n.room("garden", cleo)
+	ada, bob, cleo := n.AddUser("ada"), n.AddUser("bob"), n.AddUser("cleo")
+	hall, ops, garden := n.AddRoom("hall", ada, bob), n.AddRoom("ops", ada, bob), n.AddRoom("garden", cleo)
 	vault, _, err := n.CreateRoom(t.Context(), cleo, engine.NewRoom{Name: "safe", Title: "The Vault", Private: true})
 	n.ok(err)
 	direct, _, err := n.DirectRoom(t.Context(), ada, []engine.ID{bob.User})
@@ -52,11 +52,11 @@ func TestSearchFilters(t *testing.T) {
 		n.ok(err)
 	}
 	rename(bob, "Bob Stone")
-	n.post(ada, hall, "a cat")
-	n.post(bob, ops, "a dog")
-	n.post(bob, direct.ID, "a red car at www.example.org")
-	n.post(cleo, garden, "a public cat")
-	n.post(cleo, vault.ID, "a secret cat")
+	n.AddPost(ada, hall, "a cat")
+	n.AddPost(bob, ops, "a dog")
+	n.AddPost(bob, direct.ID, "a red car at www.example.org")
+	n.AddPost(cleo, garden, "a public cat")
+	n.AddPost(cleo, vault.ID, "a secret cat")
 	const car = "a red car at www.example.org"
 
 	n.finds(ada, "a -in:ops", car, "a cat")
@@ -116,20 +116,20 @@ func ownText(rng *rand.Rand, scripts []*unicode.RangeTable) string {
 // TestSearchOwnText: a message is found by its own text in quotes, in every script of Unicode.
 func TestSearchOwnText(t *testing.T) {
 	n := openNode(t)
-	ada := n.user("ada")
+	ada := n.AddUser("ada")
 	rng := rand.New(rand.NewPCG(5, 6))
 	scripts := []*unicode.RangeTable{unicode.P, unicode.S, unicode.N}
 	for _, name := range slices.Sorted(maps.Keys(unicode.Scripts)) {
 		scripts = append(scripts, unicode.Scripts[name])
 	}
-	hall, asked := n.room("hall", ada), 0
+	hall, asked := n.AddRoom("hall", ada), 0
 	for range testenv.Rounds(1000, 3000) {
 		text := ownText(rng, scripts)
 		visible := strings.ContainsFunc(text, func(r rune) bool { return unicode.In(r, unicode.Lo, unicode.Ll, unicode.Lu, unicode.N, unicode.P) })
 		if !visible || strings.ContainsFunc(text, func(r rune) bool { return unicode.IsControl(r) && r != '\n' }) {
 			continue
 		}
-		m := n.post(ada, hall, text)
+		m := n.AddPost(ada, hall, text)
 		for _, quotes := range []string{`"%s"`, "“%s”"} {
 			if !slices.Contains(n.found(ada, fmt.Sprintf(quotes, text)), m.Body) {
 				t.Fatalf("%+q is not found by its own text in %s", text, quotes)

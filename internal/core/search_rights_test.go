@@ -51,15 +51,15 @@ func (n *node) finds(who *engine.Identity, text string, want ...string) {
 func TestSearch(t *testing.T) {
 	n := openNode(t)
 	ctx := context.Background()
-	ada, ben := n.user("ada"), n.user("ben")
-	hall := n.room("hall", ada)
-	n.room("garden", ben)
+	ada, ben := n.AddUser("ada"), n.AddUser("ben")
+	hall := n.AddRoom("hall", ada)
+	n.AddRoom("garden", ben)
 	private, _, err := n.CreateRoom(ctx, ada, engine.NewRoom{Name: "vault", Private: true})
 	if err != nil {
 		t.Fatal(err)
 	}
-	first := n.post(ada, hall, "the deployment is done")
-	n.post(ada, private.ID, "the secret deployment")
+	first := n.AddPost(ada, hall, "the deployment is done")
+	n.AddPost(ada, private.ID, "the secret deployment")
 
 	n.finds(ada, "deploy", "the secret deployment", "the deployment is done")
 	n.finds(ada, "deploy in:hall", "the deployment is done")
@@ -100,8 +100,8 @@ func TestSearchMembers(t *testing.T) {
 	n := openNode(t)
 	ctx := context.Background()
 	rng := rand.New(rand.NewPCG(3, 4))
-	owner := n.user("owner")
-	people := []*engine.Identity{n.user("ada"), n.user("ben"), n.user("cleo")}
+	owner := n.AddUser("owner")
+	people := []*engine.Identity{n.AddUser("ada"), n.AddUser("ben"), n.AddUser("cleo")}
 	var rooms []engine.ID
 	in := map[engine.ID]map[*engine.Identity]bool{}
 	posted := map[engine.ID][]string{}
@@ -117,7 +117,7 @@ func TestSearchMembers(t *testing.T) {
 		switch {
 		case rng.IntN(3) > 0:
 			body := fmt.Sprintf("word %d", i)
-			n.post(owner, room, body)
+			n.AddPost(owner, room, body)
 			posted[room] = append(posted[room], body)
 		case in[room][who]:
 			if _, err := n.RemoveMember(ctx, owner, room, who.User); err != nil {

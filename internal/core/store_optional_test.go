@@ -15,7 +15,7 @@ func TestOpenNamesWhatAStoreLacks(t *testing.T) {
 			if c.Logger = slog.New(slog.NewTextHandler(&log, nil)); wrapped {
 				c.Store = struct{ engine.Store }{c.Store}
 			}
-		}).shut()
+		}).Stop()
 		if strings.Contains(log.String(), "lacks") != wrapped || strings.Contains(log.String(), "Blocklist") != wrapped {
 			t.Errorf("wrapped=%v: %s", wrapped, &log)
 		}

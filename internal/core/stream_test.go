@@ -113,8 +113,8 @@ func (c *client) streamedText(id engine.ID) (text string) {
 func TestStreamReachesEveryReader(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		n := openNode(t)
-		ann, bob, cat, eve := n.user("ann"), n.user("bob"), n.user("cat"), n.user("eve")
-		room := n.room("lobby", ann, bob)
+		ann, bob, cat, eve := n.AddUser("ann"), n.AddUser("bob"), n.AddUser("cat"), n.AddUser("eve")
+		room := n.AddRoom("lobby", ann, bob)
 		early, joiner, stranger := n.connect(bob, ""), n.connect(cat, ""), n.connect(eve, "")
 		cursor := early.all()[0].Cursor
 
@@ -169,8 +169,8 @@ func TestStreamReachesEveryReader(t *testing.T) {
 
 func TestAppendWithOffsets(t *testing.T) {
 	n := openNode(t, func(c *engine.Config) { c.MaxMessage = 16 })
-	ann, bob := n.user("ann"), n.user("bob")
-	room := n.room("lobby", ann, bob)
+	ann, bob := n.AddUser("ann"), n.AddUser("bob")
+	room := n.AddRoom("lobby", ann, bob)
 	w := n.stream(ann, room, "")
 	_, err := w.finish(nil)
 	n.refusedAs(err, engine.CodeInvalidField, "body required")
@@ -187,7 +187,7 @@ func TestAppendWithOffsets(t *testing.T) {
 	n.refusedAs(w.try("\xc3", nil), engine.CodeInvalidField, "text malformed")
 	n.refusedAs(w.try(strings.Repeat("x", 12), nil), engine.CodeTooLarge, "")
 	n.refusedAs(writer{n, bob, w.Message}.try("x", nil), engine.CodeForbidden, "")
-	n.refusedAs(writer{n, ann, n.post(ann, room, "plain")}.try("x", nil), engine.CodeConflict, "id ended")
+	n.refusedAs(writer{n, ann, n.AddPost(ann, room, "plain")}.try("x", nil), engine.CodeConflict, "id ended")
 	w.wantStored("é123", engine.StreamOpen)
 
 	_, err = n.Leave(t.Context(), ann, room)
@@ -198,8 +198,8 @@ func TestAppendWithOffsets(t *testing.T) {
 func TestAbandonedStreamEnds(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		n := openNode(t, func(c *engine.Config) { c.MaxMessage = 12 })
-		ann := n.user("ann")
-		room := n.room("lobby", ann)
+		ann := n.AddUser("ann")
+		room := n.AddRoom("lobby", ann)
 		reader := n.connect(ann, "")
 		w, full, empty := n.stream(ann, room, "so"), n.stream(ann, room, "éééééé"), n.stream(ann, room, "")
 		w.add(" far")
@@ -230,8 +230,8 @@ func TestStreamsAfterARestart(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		fs := vfs.NewMem()
 		n := openNodeOn(t, fs)
-		ann := n.user("ann")
-		room, doomed := n.room("lobby", ann), n.room("doomed", ann)
+		ann := n.AddUser("ann")
+		room, doomed := n.AddRoom("lobby", ann), n.AddRoom("doomed", ann)
 		kept, left, deleted := n.stream(ann, room, "a"), n.stream(ann, room, "b"), n.stream(ann, room, "c")
 		n.stream(ann, doomed, "d")
 		kept.add("12")
@@ -243,7 +243,7 @@ func TestStreamsAfterARestart(t *testing.T) {
 		if open := n.openStreams(); open != 2 {
 			t.Errorf("%d records of two open streams", open)
 		}
-		n.shut()
+		n.Stop()
 
 		n = openNodeOn(t, fs)
 		kept.n, left.n = n, n
@@ -290,8 +290,8 @@ func TestStreamThatWasStartedTwice(t *testing.T) {
 		t.Run(arrives, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				a, b := openNode(t), openNode(t)
-				ann := a.user("ann")
-				room := a.room("lobby", ann)
+				ann := a.AddUser("ann")
+				room := a.AddRoom("lobby", ann)
 				b.pull(a)
 				start := func(n *node) writer {
 					pass(time.Second)
@@ -333,8 +333,8 @@ func TestStreamThatWasStartedTwice(t *testing.T) {
 func TestEndsOfAStream(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		n := openNode(t)
-		ann := n.user("ann")
-		room := n.room("lobby", ann)
+		ann := n.AddUser("ann")
+		room := n.AddRoom("lobby", ann)
 		edited, finished, endless, patient := n.stream(ann, room, ""), n.stream(ann, room, "done"), n.stream(ann, room, "x"), n.stream(n.bot("robot", room), room, "y")
 		edited.add("text")
 		if m, err := n.AdminMessage(engine.TheOperator, edited.ID); err != nil || m.Body != "text" {
@@ -371,8 +371,8 @@ func TestStreamsAreModerated(t *testing.T) {
 				return strings.ToUpper(m.Body), nil
 			}
 		})
-		ann := n.user("ann")
-		room := n.room("lobby", ann)
+		ann := n.AddUser("ann")
+		room := n.AddRoom("lobby", ann)
 		_, _, err := n.Post(t.Context(), ann, engine.NewMessage{Room: room, Stream: true})
 		n.refusedAs(err, engine.CodeForbidden, "")
 
@@ -402,8 +402,8 @@ func TestStreamsAreModerated(t *testing.T) {
 func TestLimitsOfStreams(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		n := openNode(t, func(c *engine.Config) { c.UserRate = engine.Rate{PerSecond: 1, Burst: 1} })
-		ann, bob := n.user("ann"), n.user("bob")
-		room := n.room("lobby", ann, bob)
+		ann, bob := n.AddUser("ann"), n.AddUser("bob")
+		room := n.AddRoom("lobby", ann, bob)
 		start := func(i int) (engine.Message, error) {
 			m, _, err := n.Post(t.Context(), ann, engine.NewMessage{Room: room, Stream: true, Nonce: fmt.Sprint(i)})
 			return m, err
@@ -437,8 +437,8 @@ func TestLimitsOfStreams(t *testing.T) {
 func TestLatecomerToManyStreams(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		n := openNode(t)
-		ann := n.user("ann")
-		room := n.room("lobby", ann)
+		ann := n.AddUser("ann")
+		room := n.AddRoom("lobby", ann)
 		bot, text := n.bot("robot", room), strings.Repeat("x", 15_000)
 		writers := make([]writer, 100)
 		for i := range writers {

@@ -10,11 +10,11 @@ import (
 
 func TestNoticesOfAThread(t *testing.T) {
 	n := openNode(t)
-	ann, bob, cat := n.user("ann"), n.user("bob"), n.user("cat")
-	room := n.room("lobby", ann, bob, cat)
+	ann, bob, cat := n.AddUser("ann"), n.AddUser("bob"), n.AddUser("cat")
+	room := n.AddRoom("lobby", ann, bob, cat)
 	phone, bystander := n.connect(ann, ""), n.connect(cat, "")
 	cursor := phone.all()[0].Cursor
-	root := n.post(ann, room, "why?")
+	root := n.AddPost(ann, room, "why?")
 	reply, _, err := n.Post(t.Context(), bob, engine.NewMessage{Room: room, Body: "because", ReplyTo: root.ID, ThreadOnly: true})
 	n.ok(err)
 	_, err = n.ReadThread(t.Context(), ann, room, reply.ID)
@@ -46,11 +46,11 @@ func TestNoticesOfAThread(t *testing.T) {
 // they have left.
 func TestActivityFollowsMembership(t *testing.T) {
 	n := openNode(t)
-	ann, bob, late := n.user("ann"), n.user("bob"), n.user("late")
-	room := n.room("lobby", ann, bob)
-	reply, _, err := n.Post(t.Context(), ann, engine.NewMessage{Room: room, Body: "@room", ReplyTo: n.post(ann, room, "news").ID, ThreadOnly: true})
+	ann, bob, late := n.AddUser("ann"), n.AddUser("bob"), n.AddUser("late")
+	room := n.AddRoom("lobby", ann, bob)
+	reply, _, err := n.Post(t.Context(), ann, engine.NewMessage{Room: room, Body: "@room", ReplyTo: n.AddPost(ann, room, "news").ID, ThreadOnly: true})
 	n.ok(err)
-	eventually(t, "the next millisecond", func() bool { return n.post(ann, room, "later").At > reply.At })
+	eventually(t, "the next millisecond", func() bool { return n.AddPost(ann, room, "later").At > reply.At })
 	_, _, err = n.Join(t.Context(), late, room)
 	n.ok(err)
 	want := func(who *engine.Identity, items, badges int) {
@@ -73,8 +73,8 @@ func TestActivityFollowsMembership(t *testing.T) {
 	_, err = n.Leave(t.Context(), bob, room)
 	n.ok(err)
 	want(bob, 0, 0)
-	left := n.post(ann, room, "gone").At
-	eventually(t, "the next millisecond", func() bool { return n.post(ann, room, "later").At > left })
+	left := n.AddPost(ann, room, "gone").At
+	eventually(t, "the next millisecond", func() bool { return n.AddPost(ann, room, "later").At > left })
 	_, _, err = n.Join(t.Context(), bob, room)
 	n.ok(err)
 	want(bob, 1, 0)
@@ -83,11 +83,11 @@ func TestActivityFollowsMembership(t *testing.T) {
 // Long mentions shorten a page of the activity, so that it fits a connection's queue. The pages have each once.
 func TestActivityPageIsBoundedInBytes(t *testing.T) {
 	n := openNode(t)
-	ann, bob := n.user("ann"), n.user("bob")
-	room := n.room("lobby", ann, bob)
+	ann, bob := n.AddUser("ann"), n.AddUser("bob")
+	room := n.AddRoom("lobby", ann, bob)
 	var want, got []engine.ID
 	for range 12 {
-		want = append(want, n.post(ann, room, "@bob "+strings.Repeat("x", 16_000)).ID)
+		want = append(want, n.AddPost(ann, room, "@bob "+strings.Repeat("x", 16_000)).ID)
 	}
 	for after := new(""); after != nil; {
 		a, err := n.Activity(t.Context(), bob, *after, 50)

@@ -47,7 +47,7 @@ func TestTune(t *testing.T) {
 	tune(func(g *engine.Tuning) { g.External = nil })
 	expect("two:ada", engine.ErrUnauthorized)
 
-	n.user("bob")
+	n.AddUser("bob")
 	tune(func(g *engine.Tuning) { g.Registration = engine.RegistrationClosed })
 	if _, _, _, err := n.Register(t.Context(), engine.Registering{Username: "eve", Password: "password-eve"}); !errors.Is(err, engine.ErrForbidden) {
 		t.Errorf("registering where it is closed: %v", err)
@@ -89,7 +89,7 @@ func TestExternalUnavailable(t *testing.T) {
 // hash and has one answer. A clock could not say so on a busy machine.
 func TestSignInTellsNothing(t *testing.T) {
 	n := openNode(t, func(c *engine.Config) { c.External = backend("x:") })
-	n.user("ada")
+	n.AddUser("ada")
 	if _, err := n.Authenticate(t.Context(), "x:foreign"); err != nil { // a user without a password
 		t.Fatal(err)
 	}
@@ -154,7 +154,7 @@ func TestAlive(t *testing.T) {
 	if err := alive(); err != nil {
 		t.Error(err)
 	}
-	n.shut()
+	n.Stop()
 	if err := alive(); err != nil {
 		t.Errorf("closed: %v", err)
 	}

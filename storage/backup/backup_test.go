@@ -59,7 +59,7 @@ func TestRoundTrip(t *testing.T) {
 	if err != nil {
 		t.Fatalf("a token of the old node: %v", err)
 	}
-	m := back.post(who, room, "goes on")
+	m := back.AddPost(who, room, "goes on")
 	if m.ID.Origin() != origin || back.store.Position().Seq(n.store.Origin()) != position.Seq(n.store.Origin()) {
 		t.Error("I2: the old node's sequence goes on")
 	}

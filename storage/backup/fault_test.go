@@ -128,7 +128,7 @@ func TestMakeDiskFull(t *testing.T) {
 	if failures < 20 {
 		t.Errorf("only %d failures: the test attacks nothing", failures)
 	}
-	n.post(who, room, "goes on")
+	n.AddPost(who, room, "goes on")
 }
 
 // TestRestoreCrash (I1): power fails at every point of a restore. What is left is

@@ -14,6 +14,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/testenv/enginetest"
 	"github.com/klatch-chat/klatch/storage"
 	"github.com/klatch-chat/klatch/storage/files"
 )
@@ -37,36 +38,29 @@ type filledRoom struct {
 func filledChat(t *testing.T) (src Source, want map[engine.FileHash][]byte, r filledRoom) {
 	t.Helper()
 	dir := t.TempDir()
-	store, err := storage.Open(dir, storage.Options{Memory: 8 << 20, Reserve: -1})
-	noError(t, err)
-	t.Cleanup(func() { noError(t, store.Close()) })
+	n := enginetest.New(t, dir, storage.Options{Reserve: -1})
 	uploads, err := files.Open(filepath.Join(dir, files.Dir), files.Options{})
 	noError(t, err)
-	t.Cleanup(func() { noError(t, uploads.Close()) })
-	e, err := engine.Open(engine.Config{Store: store, Uploads: uploads, Password: engine.PasswordCost{MemoryKiB: 8, Passes: 1, Lanes: 1}})
-	noError(t, err)
-	t.Cleanup(func() { noError(t, e.Close()) })
-	ann, _, _, err := e.Register(t.Context(), engine.Registering{Username: "ann", Password: "correct horse"})
-	noError(t, err)
-	who := &engine.Identity{User: ann.ID}
-	room, _, err := e.CreateRoom(t.Context(), who, engine.NewRoom{Name: "tea"})
-	noError(t, err)
+	n.OnStop(uploads.Close)
+	n.Start(engine.Config{Uploads: uploads})
+	who := n.AddUser("ann")
+	room := n.AddRoom("tea", who)
 	large := make([]byte, 2*partSize+1)
 	rand.NewChaCha8([32]byte{1}).Read(large)
 	want = map[engine.FileHash][]byte{}
 	for _, content := range [][]byte{large, {}, []byte("lost")} {
-		file, err := uploads.Save(ann.ID, engine.NewUpload{Name: "f", Size: int64(len(content))}, bytes.NewReader(content))
+		file, err := uploads.Save(who.User, engine.NewUpload{Name: "f", Size: int64(len(content))}, bytes.NewReader(content))
 		noError(t, err)
-		m, _, err := e.Post(t.Context(), who, engine.NewMessage{Room: room.ID, Attachments: &[]engine.NewAttachment{{Upload: file.ID}}})
+		m, _, err := n.Post(t.Context(), who, engine.NewMessage{Room: room, Attachments: &[]engine.NewAttachment{{Upload: file.ID}}})
 		noError(t, err)
-		r = filledRoom{e, who, room.ID, append(r.messages, m.ID)}
+		r = filledRoom{n.Facade(), who, room, append(r.messages, m.ID)}
 		want[file.Hash] = content
 		if string(content) == "lost" {
 			delete(want, file.Hash)
 			noError(t, os.Remove(filepath.Join(dir, files.Dir, files.Path(file.Hash))))
 		}
 	}
-	return Source{Store: store, Version: "v1", Now: time.Now, Files: files.Directory(filepath.Join(dir, files.Dir))}, want, r
+	return Source{Store: n.Storage, Version: "v1", Now: time.Now, Files: files.Directory(filepath.Join(dir, files.Dir))}, want, r
 }
 
 func noError(t testing.TB, err error) {

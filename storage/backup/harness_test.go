@@ -16,6 +16,7 @@ import (
 	"go.uber.org/goleak"
 
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/testenv/enginetest"
 	"github.com/klatch-chat/klatch/storage"
 )
 
@@ -28,78 +29,29 @@ func TestMain(m *testing.M) {
 // node is an engine on a store in memory.
 type node struct {
 	*engine.Engine
+	*enginetest.Node
 	t     testing.TB
 	store *storage.Store
-	shut  func()
 }
 
 func openNode(t testing.TB, fs vfs.FS, dir string) *node {
 	t.Helper()
-	s, err := storage.Open(dir, storage.Options{FS: fs, Memory: 4 << 20})
-	if err != nil {
-		t.Fatal(err)
-	}
-	e, err := engine.Open(engine.Config{Store: s, Password: engine.PasswordCost{MemoryKiB: 64, Passes: 1, Lanes: 1}})
-	if err != nil {
-		t.Fatal(err)
-	}
-	n := &node{Engine: e, t: t, store: s}
-	open := true
-	n.shut = func() {
-		if open {
-			open = false
-			if err := errors.Join(e.Close(), s.Close()); err != nil {
-				t.Error(err)
-			}
-		}
-	}
-	t.Cleanup(n.shut)
-	return n
-}
-
-func (n *node) user(name string) (*engine.Identity, string) {
-	n.t.Helper()
-	_, token, _, err := n.Register(context.Background(), engine.Registering{Username: name, Password: "password-" + name})
-	if err != nil {
-		n.t.Fatal(err)
-	}
-	who, err := n.Authenticate(context.Background(), token)
-	if err != nil {
-		n.t.Fatal(err)
-	}
-	return who, token
-}
-
-func (n *node) room(who *engine.Identity, name string) engine.ID {
-	n.t.Helper()
-	r, _, err := n.CreateRoom(context.Background(), who, engine.NewRoom{Name: name})
-	if err != nil {
-		n.t.Fatal(err)
-	}
-	return r.ID
-}
-
-func (n *node) post(who *engine.Identity, room engine.ID, body string) engine.Message {
-	n.t.Helper()
-	m, _, err := n.Post(context.Background(), who, engine.NewMessage{Room: room, Body: body})
-	if err != nil {
-		n.t.Fatal(err)
-	}
-	return m
+	n := enginetest.New(t, dir, storage.Options{FS: fs, Memory: 4 << 20}).Start(engine.Config{})
+	return &node{n.Facade(), n, t, n.Storage}
 }
 
 // chat fills a node with enough for several pieces. It returns whose it is, her
 // token, and the room.
 func chat(n *node) (who *engine.Identity, token string, room engine.ID) {
-	who, token = n.user("ann")
-	room = n.room(who, "hall")
+	_, token, who = n.SignUp(engine.Registering{Username: "ann", Password: "password-ann"})
+	room = n.AddRoom("hall", who)
 	rng := rand.New(rand.NewPCG(1, 1))
 	for i := range 50 {
 		body := make([]byte, 16<<10) // which no block compresses away
 		for j := range body {
 			body[j] = byte('a' + rng.IntN(26))
 		}
-		m := n.post(who, room, string(body))
+		m := n.AddPost(who, room, string(body))
 		if i%7 == 0 {
 			if _, err := n.React(context.Background(), who, room, m.ID, "👍", false); err != nil {
 				n.t.Fatal(err)

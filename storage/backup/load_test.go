@@ -34,9 +34,9 @@ type crowd struct {
 func startCrowd(n *node, posters, body int) *crowd {
 	c := &crowd{n: n, body: string(bytes.Repeat([]byte("x"), body))}
 	for i := range 10 {
-		who, _ := n.user(fmt.Sprintf("user-%d", i))
+		who := n.AddUser(fmt.Sprintf("user-%d", i))
 		c.who = append(c.who, who)
-		c.rooms = append(c.rooms, n.room(who, fmt.Sprintf("room-%d", i)))
+		c.rooms = append(c.rooms, n.AddRoom(fmt.Sprintf("room-%d", i), who))
 	}
 	for i := range posters {
 		c.wg.Go(func() { c.run(i % len(c.who)) })

@@ -22,7 +22,7 @@ import (
 // wrong clock.
 func backUpTo(t *testing.T, n *node, disk vfs.FS, dir string) {
 	t.Helper()
-	n.user("user-" + filepath.Base(dir))
+	n.AddUser("user-" + filepath.Base(dir))
 	src := source(n)
 	src.Now = func() time.Time {
 		return time.Unix(1_800_000_000-int64(n.store.Position().Behind(engine.Position{})), 0)

@@ -13,8 +13,8 @@ import (
 // A copy with a name is subject to the server's retention, unless it has its own by then.
 func TestRetentionPrecedesTheNameOfACopy(t *testing.T) {
 	n := openNode(t, vfs.NewMem(), "data")
-	who, _ := n.user("ann")
-	room := n.room(who, "hall")
+	who := n.AddUser("ann")
+	room := n.AddRoom("hall", who)
 	_, err := n.Update(t.Context(), func(u *engine.Update) error {
 		return engine.RecordType[int]{Name: "retention"}.Set(u, engine.RecordOwner{Room: room}, "", 1)
 	})

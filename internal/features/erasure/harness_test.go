@@ -2,29 +2,22 @@ package erasure
 
 import (
 	"context"
-	"errors"
 	"sync"
 	"testing"
 	"testing/synctest"
 	"time"
 
-	"github.com/cockroachdb/pebble/v2/vfs"
-
 	"github.com/klatch-chat/klatch/internal/core"
 	"github.com/klatch-chat/klatch/internal/feature"
-	"github.com/klatch-chat/klatch/internal/features/accounts"
-	"github.com/klatch-chat/klatch/internal/features/invites"
-	"github.com/klatch-chat/klatch/internal/password"
+	"github.com/klatch-chat/klatch/internal/testenv/enginetest"
 	"github.com/klatch-chat/klatch/storage"
 )
 
 // node is a real store and engine in simulated time, with the room lobby of ann. Its peers are only
 // entries of the member list; cli/e2e tests real ones.
 type node struct {
-	*core.Engine
+	*enginetest.Node
 	t          *testing.T
-	fs         vfs.FS
-	store      *storage.Store
 	service    *Service
 	every      time.Duration
 	cluster    core.Peers // from the next start on; nil: none
@@ -40,13 +33,11 @@ type node struct {
 
 func simulate(t *testing.T, every time.Duration, test func(*testing.T, *node)) {
 	synctest.Test(t, func(t *testing.T) {
-		n := &node{t: t, fs: vfs.NewMem(), every: every}
+		n := &node{t: t, every: every}
+		n.Node = enginetest.New(t, "", storage.Options{Now: n.now})
 		n.start()
-		defer n.stop()
-		setup, err := invites.SetupInvite(n.Engine)
-		n.must(err)
-		n.admin, n.ann = n.register("admin", setup), n.register("ann", "")
-		n.room = n.newRoom("lobby")
+		n.admin, n.ann = n.AddAdmin("admin"), n.AddUser("ann")
+		n.room = n.AddRoom("lobby", n.ann)
 		test(t, n)
 	})
 }
@@ -71,12 +62,7 @@ func (n *node) now() (now time.Time) {
 func (n *node) jump(d time.Duration) { n.locked(func() { n.skew += d }) }
 
 func (n *node) start() {
-	var err error
-	n.store, err = storage.Open("data", storage.Options{FS: n.fs, Memory: 8 << 20, Now: n.now})
-	n.must(err)
-	n.Engine, err = core.Open(core.Config{Store: n.store, Peers: n.cluster, Now: n.now, Password: password.Cost{MemoryKiB: 64, Passes: 1, Lanes: 1}})
-	n.must(err)
-	store := n.store
+	store := n.Start(core.Config{Peers: n.cluster, Now: n.now}).Storage
 	n.service = Start(n.Engine, Config{Every: n.every, Now: n.now,
 		Members: func() (all []Member) {
 			n.locked(func() { all = append([]Member{{store.Origin().String(), "self", true, true, 2}}, n.peers...) })
@@ -94,13 +80,12 @@ func (n *node) start() {
 			return err
 		}},
 	})
+	n.OnStop(n.service.Close)
 }
-
-func (n *node) stop() { n.must(errors.Join(n.service.Close(), n.Close(), n.store.Close())) }
 
 // restart stops the node while the wall clock changes by d.
 func (n *node) restart(d time.Duration) {
-	n.stop()
+	n.Stop()
 	n.jump(d)
 	n.start()
 }
@@ -110,23 +95,9 @@ func (n *node) sleep(d time.Duration) {
 	synctest.Wait()
 }
 
-func (n *node) register(name, invite string) *core.Identity {
-	u, _, _, err := accounts.Register(n.t.Context(), n.Engine, accounts.Registering{Username: name, Password: "correct horse", Invite: invite})
-	n.must(err)
-	return &core.Identity{User: u.ID}
-}
-
-func (n *node) newRoom(name string) core.ID {
-	room, _, err := n.CreateRoom(n.t.Context(), n.ann, core.NewRoom{Name: name})
-	n.must(err)
-	return room.ID
-}
-
 func (n *node) post(room core.ID) core.Message {
 	n.t.Helper()
-	m, _, err := n.Post(n.t.Context(), n.ann, core.NewMessage{Room: room, Body: "hi"})
-	n.must(err)
-	return m
+	return n.AddPost(n.ann, room, "hi")
 }
 
 func (n *node) call(who *core.Identity, room core.ID) *feature.Call {
@@ -169,7 +140,7 @@ func (n *node) order() {
 // want checks how many messages a room has, deleted or not.
 func (n *node) want(room core.ID, count int64, when string) {
 	n.t.Helper()
-	got, _, err := n.store.CountBefore(n.t.Context(), room, n.Newest().Time()+1)
+	got, _, err := n.Storage.CountBefore(n.t.Context(), room, n.Newest().Time()+1)
 	if n.must(err); got != count {
 		n.t.Fatalf("%s: %d messages, want %d", when, got, count)
 	}

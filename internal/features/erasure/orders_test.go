@@ -76,7 +76,7 @@ func TestErasureContinuesAfterAFailure(t *testing.T) {
 	simulate(t, 0, func(t *testing.T, n *node) {
 		want := func(state, problem string) {
 			t.Helper()
-			stored, _, err := reports.Get(n.store, server, n.service.self)
+			stored, _, err := reports.Get(n.Storage, server, n.service.self)
 			if got := n.status().Nodes[0]; err != nil || got.State != state || got.Error != problem || stored.State != state {
 				t.Fatalf("%+v, and for other nodes %+v, %v", got, stored, err)
 			}
@@ -114,7 +114,7 @@ func TestLateEventErasesAgain(t *testing.T) {
 		n.wantPasses(1, "after the order")
 		late := &core.Event{Origin: 7, Seq: 1, Stamp: m.ID.Stamp() + 1, Kind: core.KindDeleted, Room: n.room, Payload: &core.Deleted{Message: m.ID}}
 		var err error
-		late.Data, err = n.store.EncodePayload(late.Payload)
+		late.Data, err = n.Storage.EncodePayload(late.Payload)
 		n.must(err)
 		_, err = n.Apply(t.Context(), []*core.Event{late})
 		n.must(err)
@@ -140,7 +140,7 @@ func TestStatusOfMembers(t *testing.T) {
 		if want := []string{StateDone, StateAway, StateUnsupported, StateWaiting}; !slices.Equal(states, want) {
 			t.Errorf("states are %v, want %v", states, want)
 		}
-		if left, err := reports.List(n.store, server); err != nil || len(left) != 3 {
+		if left, err := reports.List(n.Storage, server); err != nil || len(left) != 3 {
 			t.Errorf("the reports after an order: %+v, %v", left, err)
 		}
 	})
@@ -191,7 +191,7 @@ func TestErasureWaitsUntilCaughtUp(t *testing.T) {
 		for _, o := range []struct {
 			origin   core.Origin
 			explicit bool
-		}{{7, true}, {n.store.Origin(), false}} {
+		}{{7, true}, {n.Storage.Origin(), false}} {
 			_, err := n.Update(t.Context(), func(u *core.Update) error {
 				return orders.Set(u, server, "", order{core.MakeID(n.Newest()+1, o.origin), n.service.now(), o.explicit})
 			})

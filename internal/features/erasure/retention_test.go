@@ -26,7 +26,7 @@ func wantCode(t *testing.T, err error, code core.Code, words ...string) {
 
 func TestPreviewThenExpiry(t *testing.T) {
 	simulate(t, 0, func(t *testing.T, n *node) {
-		held := n.newRoom("held")
+		held := n.AddRoom("held", n.ann)
 		n.post(held)
 		for range 150 { // several steps
 			n.post(n.room)
@@ -98,7 +98,7 @@ func TestWrongClockExpiresNothingEarly(t *testing.T) {
 
 func TestConfirmationEndsTheDelay(t *testing.T) {
 	simulate(t, 0, func(t *testing.T, n *node) {
-		other := n.newRoom("other")
+		other := n.AddRoom("other", n.ann)
 		n.mustKeep(n.admin, ofServer, 2*time.Hour)
 		n.post(n.room)
 		n.post(other)
@@ -200,7 +200,7 @@ func TestOwnersOnlyShorten(t *testing.T) {
 
 func TestDeletedRoomsExpire(t *testing.T) {
 	simulate(t, 0, func(t *testing.T, n *node) {
-		gone, held := n.newRoom("gone"), n.newRoom("held")
+		gone, held := n.AddRoom("gone", n.ann), n.AddRoom("held", n.ann)
 		n.mustKeep(n.admin, gone, duration(year))
 		for _, room := range []core.ID{n.room, gone, held} {
 			n.post(room)
@@ -218,7 +218,7 @@ func TestDeletedRoomsExpire(t *testing.T) {
 		n.want(gone, 0, "deleted")
 		n.want(held, 1, "deleted and on hold")
 		n.want(n.room, 1, "without retention")
-		if index, err := policyIndex.List(n.store, server); err != nil || len(index) != 0 || !n.status().HeldRooms[0].Deleted {
+		if index, err := policyIndex.List(n.Storage, server); err != nil || len(index) != 0 || !n.status().HeldRooms[0].Deleted {
 			t.Errorf("the index has %v, %v; the status is %+v", index, err, n.status())
 		}
 	})
@@ -251,7 +251,7 @@ func TestRoomDoesNotExpireWhileItIsRestored(t *testing.T) {
 		n.mustKeep(n.admin, core.ID{}, time.Hour)
 		room, seq := core.MakeID(old, 7), uint64(0)
 		apply := func(kind core.Kind, user core.ID, payload any) {
-			data, err := n.store.EncodePayload(payload)
+			data, err := n.Storage.EncodePayload(payload)
 			n.must(err)
 			_, err = n.Apply(t.Context(), []*core.Event{{Origin: 7, Seq: seq + 1, Stamp: old + core.Stamp(seq), Kind: kind, Room: room, User: user, Data: data}})
 			n.must(err)

@@ -13,11 +13,10 @@ import (
 	"testing"
 	"time"
 
-	"github.com/cockroachdb/pebble/v2/vfs"
-
 	"github.com/klatch-chat/klatch/internal/core"
 	"github.com/klatch-chat/klatch/internal/features/accounts"
 	"github.com/klatch-chat/klatch/internal/features/importer/record"
+	"github.com/klatch-chat/klatch/internal/testenv/enginetest"
 	"github.com/klatch-chat/klatch/storage"
 )
 
@@ -37,13 +36,8 @@ func must[T any](v T, err error) T {
 }
 
 func newSite(t *testing.T) *site {
-	store := must(storage.Open("data", storage.Options{FS: vfs.NewMem(), Memory: 16 << 20}))
-	e := must(core.Open(core.Config{Store: store}))
-	t.Cleanup(func() {
-		if err := errors.Join(e.Close(), store.Close()); err != nil {
-			t.Error(err)
-		}
-	})
+	n := enginetest.New(t, "", storage.Options{Memory: 16 << 20}).Start(core.Config{})
+	e, store := n.Engine, n.Storage
 	return &site{t: t, store: store, steps: -1, Server: &Server{
 		Engine: e, Store: store, Now: time.Now, MaxMessage: e.MaxMessage(), MaxUpload: 100,
 		Apply: func(ctx context.Context, events []*core.Event) error { _, err := e.Apply(ctx, events); return err },

@@ -1,7 +1,6 @@
 package moderation
 
 import (
-	"errors"
 	"log/slog"
 	"testing"
 	"testing/synctest"
@@ -18,7 +17,7 @@ func TestDeletionsFinish(t *testing.T) {
 		s := newServer(t)
 		direct, _, err := s.DirectRoom(t.Context(), s.mallory, []core.ID{s.bob.User})
 		s.must(err)
-		public, private, kept := s.post(s.mallory, s.room, "one"), s.post(s.mallory, direct.ID, "two"), s.post(s.bob, s.room, "three")
+		public, private, kept := s.AddPost(s.mallory, s.room, "one"), s.AddPost(s.mallory, direct.ID, "two"), s.AddPost(s.bob, s.room, "three")
 		for range 2 {
 			_, err = accounts.DeleteAccountAndMessages(t.Context(), s.Engine, s.admin, s.mallory.User)
 			s.must(err)
@@ -30,8 +29,8 @@ func TestDeletionsFinish(t *testing.T) {
 		if _, err := accounts.DeleteAccountAndMessages(t.Context(), s.Engine, s.admin, s.admin.User); err == nil {
 			t.Error("the last administrator was deleted")
 		}
-		s.close()
-		s.open()
+		s.Stop()
+		s.Start(core.Config{})
 
 		stop := StartPurger(s.Engine, slog.Default())
 		defer func() { s.must(stop()) }()
@@ -69,16 +68,13 @@ func (s dyingStore) Begin() (core.Tx, error) {
 func TestInterruptedDeletionEndsMemberships(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := newServer(t)
-		s.close()
-		store, err := storage.Open("data", storage.Options{FS: s.fs, Memory: 8 << 20})
-		s.must(err)
-		e, err := core.Open(core.Config{Store: dyingStore{store, s.bob.User}})
-		s.must(err)
-		if _, err := accounts.DeleteAccount(t.Context(), e, s.admin, s.bob.User); err == nil {
+		s.Stop()
+		s.Start(core.Config{Store: dyingStore{s.OpenStore(), s.bob.User}})
+		if _, err := accounts.DeleteAccount(t.Context(), s.Engine, s.admin, s.bob.User); err == nil {
 			t.Error("the deletion was not interrupted")
 		}
-		s.must(errors.Join(e.Close(), store.Close()))
-		s.open()
+		s.Stop()
+		s.Start(core.Config{})
 		before, err := s.Store().RoomsOf(s.bob.User, core.ID{}, 10)
 		s.must(err)
 

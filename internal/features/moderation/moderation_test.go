@@ -10,8 +10,6 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/cockroachdb/pebble/v2/vfs"
-
 	"github.com/klatch-chat/klatch/internal/core"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/features/accounts"
@@ -19,8 +17,7 @@ import (
 	"github.com/klatch-chat/klatch/internal/features/bans"
 	"github.com/klatch-chat/klatch/internal/features/community"
 	"github.com/klatch-chat/klatch/internal/features/invites"
-	"github.com/klatch-chat/klatch/internal/password"
-	"github.com/klatch-chat/klatch/storage"
+	"github.com/klatch-chat/klatch/internal/testenv/enginetest"
 )
 
 // The table in docs/permissions.md tests who may do what, and cluster's TestModerationModel what they
@@ -28,10 +25,8 @@ import (
 
 // server has the room lobby of ann, with bob and mallory as members.
 type server struct {
-	*core.Engine
+	*enginetest.Node
 	t                        *testing.T
-	fs                       vfs.FS
-	close                    func()
 	admin, ann, bob, mallory *core.Identity
 	room                     core.ID
 }
@@ -42,35 +37,11 @@ func (s *server) must(err error) {
 	}
 }
 
-func (s *server) open() {
-	store, err := storage.Open("data", storage.Options{FS: s.fs, Memory: 8 << 20})
-	s.must(err)
-	s.Engine, err = core.Open(core.Config{Store: store, Password: password.Cost{MemoryKiB: 64, Passes: 1, Lanes: 1}})
-	s.must(err)
-	s.close = func() { s.must(errors.Join(s.Close(), store.Close())) }
-}
-
 func newServer(t *testing.T) *server {
-	s := &server{t: t, fs: vfs.NewMem()}
-	s.open()
-	t.Cleanup(func() { s.close() })
-	setup, err := invites.SetupInvite(s.Engine)
-	s.must(err)
-	s.admin, s.ann, s.bob, s.mallory = s.register("admin", setup), s.register("ann", ""), s.register("bob", ""), s.register("mallory", "")
-	room, _, err := s.CreateRoom(t.Context(), s.ann, core.NewRoom{Name: "lobby"})
-	s.must(err)
-	s.room = room.ID
-	for _, who := range []*core.Identity{s.bob, s.mallory} {
-		_, _, err = s.Join(t.Context(), who, s.room)
-		s.must(err)
-	}
+	s := &server{Node: enginetest.Open(t, core.Config{}), t: t}
+	s.admin, s.ann, s.bob, s.mallory = s.AddAdmin("admin"), s.AddUser("ann"), s.AddUser("bob"), s.AddUser("mallory")
+	s.room = s.AddRoom("lobby", s.ann, s.bob, s.mallory)
 	return s
-}
-
-func (s *server) register(name, invite string) *core.Identity {
-	u, _, _, err := accounts.Register(s.t.Context(), s.Engine, accounts.Registering{Username: name, Password: "correct horse", Invite: invite})
-	s.must(err)
-	return &core.Identity{User: u.ID}
 }
 
 func (s *server) call(who *core.Identity, m core.Message) *feature.Call {
@@ -78,13 +49,6 @@ func (s *server) call(who *core.Identity, m core.Message) *feature.Call {
 		m.Room = s.room
 	}
 	return &feature.Call{Engine: s.Engine, Who: who, Room: m.Room, Message: m.ID}
-}
-
-func (s *server) post(who *core.Identity, room core.ID, body string) core.Message {
-	s.t.Helper()
-	m, _, err := s.Post(s.t.Context(), who, core.NewMessage{Room: room, Body: body})
-	s.must(err)
-	return m
 }
 
 func (s *server) deleted(m core.Message) bool {
@@ -112,18 +76,18 @@ func TestSlowMode(t *testing.T) {
 		}
 		_, err = s.Delete(t.Context(), s.bob, s.room, m.ID)
 		s.must(err)
-		s.close()
+		s.Stop()
 		time.Sleep(20 * time.Second)
-		s.open()
+		s.Start(core.Config{})
 
 		_, _, err = s.Post(t.Context(), s.bob, core.NewMessage{Room: s.room, Body: "two"})
 		rights, _ := roomRights(t.Context(), s.call(s.bob, core.Message{}), feature.None{})
 		if e := core.AsError(err); e.Code != core.CodeConflict || e.RetryAfter != 40*time.Second || rights.PostIn != 40_000 {
 			t.Fatalf("after a deletion and a restart: %v, retry after %s, announced as %d ms", err, e.RetryAfter, rights.PostIn)
 		}
-		s.post(s.mallory, s.room, "others do not wait")
+		s.AddPost(s.mallory, s.room, "others do not wait")
 		time.Sleep(40 * time.Second)
-		s.post(s.bob, s.room, "two")
+		s.AddPost(s.bob, s.room, "two")
 	})
 }
 
@@ -138,8 +102,8 @@ func TestMentionEveryoneRule(t *testing.T) {
 		room core.ID
 		may  bool
 	}{{s.ann, s.room, true}, {s.bob, s.room, false}, {s.bob, direct.ID, true}} {
-		posted := s.post(c.who, c.room, "@everyone and @mallory")
-		edited, _, err := s.Edit(t.Context(), c.who, c.room, s.post(c.who, c.room, "harmless").ID, "@room")
+		posted := s.AddPost(c.who, c.room, "@everyone and @mallory")
+		edited, _, err := s.Edit(t.Context(), c.who, c.room, s.AddPost(c.who, c.room, "harmless").ID, "@room")
 		s.must(err)
 		rights, _, err := s.RoomRights(c.who, c.room)
 		s.must(err)
@@ -153,7 +117,7 @@ func TestReportShowsOneMessageOfADirectRoom(t *testing.T) {
 	s := newServer(t)
 	direct, _, err := s.DirectRoom(t.Context(), s.mallory, []core.ID{s.bob.User})
 	s.must(err)
-	m := s.post(s.mallory, direct.ID, "an insult")
+	m := s.AddPost(s.mallory, direct.ID, "an insult")
 	_, _, err = s.Post(t.Context(), s.bob, core.NewMessage{Room: m.Room, Body: "private", ReplyTo: m.ID})
 	s.must(err)
 	_, err = report(t.Context(), s.call(s.bob, m), NewReport{" rude\nagain "})
@@ -197,7 +161,7 @@ func TestJobsOfAModeratorAreLimited(t *testing.T) {
 
 func TestModeratorCannotCloseReportsOfTheirOwn(t *testing.T) {
 	s := newServer(t)
-	m := s.post(s.ann, s.room, "an insult")
+	m := s.AddPost(s.ann, s.room, "an insult")
 	_, err := report(t.Context(), s.call(s.bob, m), NewReport{})
 	s.must(err)
 	if _, err := dismiss(t.Context(), s.call(s.ann, m), feature.None{}); !errors.Is(err, core.ErrForbidden) || len(s.reports(s.ann)) != 0 || len(s.reports(s.admin)) != 1 {
@@ -209,7 +173,7 @@ func TestFalseReportsAreLimitedAndEndWithABan(t *testing.T) {
 	s := newServer(t)
 	var m core.Message
 	for i := range maxReportsOfUser + 1 {
-		m = s.post(s.bob, s.room, fmt.Sprint(i))
+		m = s.AddPost(s.bob, s.room, fmt.Sprint(i))
 		if _, err := report(t.Context(), s.call(s.mallory, m), NewReport{}); (err != nil) != (i == maxReportsOfUser) {
 			t.Fatalf("report %d: %v", i, err)
 		}
@@ -227,12 +191,12 @@ func TestBanAndPurge(t *testing.T) {
 	s := newServer(t)
 	_, invitation, _, err := invites.Invite(t.Context(), s.Engine, s.admin, invites.NewInvite{Uses: 10})
 	s.must(err)
-	spammer := s.register("spammer", strings.ToUpper(invitation.Code)+").")
+	_, _, spammer := s.SignUp(accounts.Registering{Username: "spammer", Password: "correct horse", Invite: strings.ToUpper(invitation.Code) + ")."})
 	_, _, err = s.Join(t.Context(), spammer, s.room)
 	s.must(err)
 	direct, _, err := s.DirectRoom(t.Context(), spammer, []core.ID{s.bob.User})
 	s.must(err)
-	spam, kept := []core.Message{s.post(spammer, s.room, "spam"), s.post(spammer, direct.ID, "spam")}, s.post(s.bob, s.room, "stop")
+	spam, kept := []core.Message{s.AddPost(spammer, s.room, "spam"), s.AddPost(spammer, direct.ID, "spam")}, s.AddPost(s.bob, s.room, "stop")
 
 	r, err := banAndPurge(t.Context(), s.call(s.admin, core.Message{}), BanAndPurge{User: "@spammer", RevokeInvite: true})
 	if err != nil || r != (PurgeResult{2, true, true}) || !s.deleted(spam[0]) || !s.deleted(spam[1]) || s.deleted(kept) {
@@ -246,9 +210,9 @@ func TestBanAndPurge(t *testing.T) {
 func TestMessageAfterAPurgeIsUnread(t *testing.T) {
 	s := newServer(t)
 	for range 450 {
-		s.post(s.mallory, s.room, "@everyone")
+		s.AddPost(s.mallory, s.room, "@everyone")
 	}
-	s.post(s.ann, s.room, "sorry, @everyone")
+	s.AddPost(s.ann, s.room, "sorry, @everyone")
 	_, err := ban(t.Context(), s.call(s.ann, core.Message{}), NewRoomBan{User: "mallory", DeleteMessages: true})
 	s.must(err)
 	if v, err := s.Room(s.bob, s.room); err != nil || v.Unread != 1 || v.Mentions != 1 {
@@ -260,7 +224,7 @@ func TestMessageAfterAPurgeIsUnread(t *testing.T) {
 func TestPurgerFinishesJobs(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := newServer(t)
-		spam, pardoned := s.post(s.mallory, s.room, "spam"), s.post(s.bob, s.room, "a mistake")
+		spam, pardoned := s.AddPost(s.mallory, s.room, "spam"), s.AddPost(s.bob, s.room, "a mistake")
 		s.must(errors.Join(s.react(s.mallory, pardoned, "🤡"), s.react(s.bob, pardoned, "👍")))
 		for _, who := range []*core.Identity{s.mallory, s.bob} {
 			_, err := bans.Ban(t.Context(), s.Engine, s.admin, core.Ban{User: who.User})
@@ -277,9 +241,9 @@ func TestPurgerFinishesJobs(t *testing.T) {
 			_, err = bans.Ban(t.Context(), s.Engine, s.admin, core.Ban{User: who.User, Reason: "again"})
 			s.must(err)
 		}
-		s.close()
+		s.Stop()
 		time.Sleep(2 * jobLifetime)
-		s.open()
+		s.Start(core.Config{})
 
 		stop := StartPurger(s.Engine, slog.Default())
 		time.Sleep(2 * startDelay)
@@ -314,14 +278,14 @@ func TestMemberCannotFillTheAuditLog(t *testing.T) {
 		for i := range rate {
 			s.must(errors.Join(slowMode(s.ann, 0), slowMode(s.ann, i+1), slowMode(s.admin, 0))) // the first changes nothing
 		}
-		s.close()
-		s.open()
+		s.Stop()
+		s.Start(core.Config{})
 		limitRates()
 		refusal := core.AsError(slowMode(s.ann, 1))
 		if room, _ := s.Store().Room(s.room); refusal.Code != core.CodeConflict || room.SlowMode != 0 || entries() != 2*rate {
 			t.Fatalf("%v; slow mode is %d, and the log has %d entries", refusal, room.SlowMode, entries())
 		}
-		_, err := s.Delete(t.Context(), s.ann, s.room, s.post(s.mallory, s.room, "spam").ID)
+		_, err := s.Delete(t.Context(), s.ann, s.room, s.AddPost(s.mallory, s.room, "spam").ID)
 		s.must(errors.Join(err, slowMode(s.admin, 1)))
 		time.Sleep(refusal.RetryAfter)
 		s.must(slowMode(s.ann, 2))
@@ -350,9 +314,9 @@ func TestSlowModeLimitsEdits(t *testing.T) {
 			}
 			return n
 		}
-		first := s.post(s.mallory, s.room, "hello")
+		first := s.AddPost(s.mallory, s.room, "hello")
 		time.Sleep(30 * time.Second)
-		got := []int{edits(s.mallory, first), edits(s.ann, s.post(s.ann, s.room, "a moderator"))}
+		got := []int{edits(s.mallory, first), edits(s.ann, s.AddPost(s.ann, s.room, "a moderator"))}
 		time.Sleep(30 * time.Second)
 		got = append(got, edits(s.mallory, first))
 		stream, _, err := s.Post(t.Context(), s.mallory, core.NewMessage{Room: s.room, Stream: true})
@@ -383,7 +347,7 @@ func (s *server) reactions(m core.Message) (text string) {
 
 func TestOneMemberCannotUseUpTheEmoji(t *testing.T) {
 	s := newServer(t)
-	m := s.post(s.ann, s.room, "hello")
+	m := s.AddPost(s.ann, s.room, "hello")
 	for i := range rune(50) {
 		if err := s.react(s.mallory, m, string('😀'+i)); (err == nil) != (i < 20) {
 			t.Fatalf("reaction %d: %v", i, err)
@@ -394,7 +358,7 @@ func TestOneMemberCannotUseUpTheEmoji(t *testing.T) {
 
 func TestRemoveReactions(t *testing.T) {
 	s := newServer(t)
-	m, other := s.post(s.ann, s.room, "hello"), s.post(s.ann, s.room, "again")
+	m, other := s.AddPost(s.ann, s.room, "hello"), s.AddPost(s.ann, s.room, "again")
 	for i := range 120 { // more than a list of reactors has, and than one commit removes
 		bot, _, err := accounts.AddAccount(t.Context(), s.Engine, s.admin, accounts.NewAccount{Username: fmt.Sprint("bot", i), Bot: true})
 		s.must(err)
@@ -436,7 +400,7 @@ func TestBanAndPurgeLeavesNothingToSee(t *testing.T) {
 		return r.ID
 	}
 	picture := core.StoredFile{Hash: core.FileHash{1}, Size: 1}
-	m := s.post(s.bob, s.room, "older than the spam")
+	m := s.AddPost(s.bob, s.room, "older than the spam")
 	s.must(errors.Join(s.react(s.mallory, m, "👍"), s.react(s.mallory, m, "🤡"), s.react(s.ann, m, "👍")))
 	done(accounts.ChangeAccount(ctx, s.Engine, s.admin, s.mallory.User, accounts.AccountChange{DisplayName: new("spam")}))
 	done(community.SetAvatar(ctx, s.Engine, s.mallory, picture))

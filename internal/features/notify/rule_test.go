@@ -9,12 +9,10 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/cockroachdb/pebble/v2/vfs"
-
 	"github.com/klatch-chat/klatch/internal/core"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/features/accounts"
-	"github.com/klatch-chat/klatch/storage"
+	"github.com/klatch-chat/klatch/internal/testenv/enginetest"
 )
 
 var bg = context.Background()
@@ -29,13 +27,7 @@ type site struct {
 
 func run(t *testing.T, users int, test func(*testing.T, *site)) {
 	synctest.Test(t, func(t *testing.T) {
-		s := &site{t: t}
-		store, err := storage.Open("data", storage.Options{FS: vfs.NewMem(), Memory: 8 << 20})
-		s.done(err)
-		defer store.Close()
-		s.Engine, err = core.Open(core.Config{Store: store})
-		s.done(err)
-		defer s.Close()
+		s := &site{Engine: enginetest.Open(t, core.Config{}).Engine, t: t}
 		s.rule = NewRule(s.Engine, 0)
 		defer s.rule.Close()
 		for i := range users {

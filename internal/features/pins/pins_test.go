@@ -6,13 +6,9 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/cockroachdb/pebble/v2/vfs"
-
 	"github.com/klatch-chat/klatch/internal/core"
 	"github.com/klatch-chat/klatch/internal/feature"
-	"github.com/klatch-chat/klatch/internal/features/accounts"
-	"github.com/klatch-chat/klatch/internal/password"
-	"github.com/klatch-chat/klatch/storage"
+	"github.com/klatch-chat/klatch/internal/testenv/enginetest"
 )
 
 // The table in docs/permissions.md tests who may pin. cli/e2e/testdata/script/pins.txtar follows a
@@ -27,23 +23,13 @@ func must(t *testing.T, err error) {
 
 // openRoom returns a call of the owner of a room that has some messages.
 func openRoom(t *testing.T, messages int) (c *feature.Call, ids []core.ID) {
-	store, err := storage.Open("data", storage.Options{FS: vfs.NewMem(), Memory: 8 << 20})
-	must(t, err)
-	e, err := core.Open(core.Config{Store: store, Password: password.Cost{MemoryKiB: 64, Passes: 1, Lanes: 1}})
-	must(t, err)
-	t.Cleanup(func() { must(t, errors.Join(e.Close(), store.Close())) })
-	_, token, _, err := accounts.Register(t.Context(), e, accounts.Registering{Username: "ann", Password: "correct horse"})
-	must(t, err)
-	ann, err := e.Authenticate(t.Context(), token)
-	must(t, err)
-	room, _, err := e.CreateRoom(t.Context(), ann, core.NewRoom{Name: "tea"})
-	must(t, err)
+	n := enginetest.Open(t, core.Config{})
+	ann := n.AddUser("ann")
+	room := n.AddRoom("tea", ann)
 	for i := range messages {
-		m, _, err := e.Post(t.Context(), ann, core.NewMessage{Room: room.ID, Body: fmt.Sprint(i)})
-		must(t, err)
-		ids = append(ids, m.ID)
+		ids = append(ids, n.AddPost(ann, room, fmt.Sprint(i)).ID)
 	}
-	return &feature.Call{Engine: e, Who: ann, Room: room.ID}, ids
+	return &feature.Call{Engine: n.Engine, Who: ann, Room: room}, ids
 }
 
 func set(t *testing.T, c *feature.Call, id core.ID, pinned bool) (err error) {

@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"context"
 	"encoding/json"
-	"errors"
 	"log/slog"
 	"net"
 	"net/http"
@@ -24,6 +23,7 @@ import (
 	"github.com/klatch-chat/klatch/internal/features/notify"
 	"github.com/klatch-chat/klatch/internal/outbound"
 	"github.com/klatch-chat/klatch/internal/pipenet"
+	"github.com/klatch-chat/klatch/internal/testenv/enginetest"
 	"github.com/klatch-chat/klatch/internal/testenv/pushservice"
 	"github.com/klatch-chat/klatch/storage"
 )
@@ -43,13 +43,11 @@ var bg = context.Background()
 
 // site is a node with two push services, and the room hall of ann and bob.
 type site struct {
-	*core.Engine
+	*enginetest.Node
 	t        *testing.T
 	config   Config
 	services map[string]*pushservice.Service // by host
 	sender   *Sender
-	disk     *vfs.MemFS
-	shut     func()
 	ann, bob *core.Identity
 	hall     core.ID
 
@@ -79,8 +77,9 @@ func run(t *testing.T, test func(*testing.T, *site)) {
 				return listener.DialContext(ctx, network, address)
 			},
 		}}
-		s.open(vfs.NewCrashableMem())
-		defer func() { s.shut() }()
+		s.Node = enginetest.New(t, "", storage.Options{FS: vfs.NewCrashableMem()})
+		defer s.Stop()
+		s.open()
 		s.ann, s.bob = s.user("ann"), s.user("bob")
 		s.hall = s.room("hall", s.bob)
 		test(t, s)
@@ -105,22 +104,20 @@ func (s *site) dials() []string {
 	return slices.Clone(s.dialed)
 }
 
-func (s *site) open(disk *vfs.MemFS) {
+func (s *site) open() {
 	log := slog.New(slog.NewTextHandler(s, nil))
-	store, err := storage.Open("data", storage.Options{FS: disk, Memory: 8 << 20})
-	s.done(err)
-	e, err := core.Open(core.Config{Store: store, Logger: log})
-	s.done(err)
-	rule := notify.NewRule(e, delay)
-	s.Engine, s.disk, s.sender = e, disk, Start(e, rule, s.config, log)
-	s.shut = func() { s.done(errors.Join(s.sender.Close(), rule.Close(), e.Close(), store.Close())) }
+	s.Start(core.Config{Logger: log})
+	rule := notify.NewRule(s.Engine, delay)
+	s.OnStop(rule.Close)
+	s.sender = Start(s.Engine, rule, s.config, log)
+	s.OnStop(s.sender.Close)
 }
 
 // crash starts the node again on what it had synced.
 func (s *site) crash() {
-	left := s.disk.CrashClone(vfs.CrashCloneCfg{})
-	s.shut()
-	s.open(left)
+	s.Options.FS = s.Options.FS.(*vfs.MemFS).CrashClone(vfs.CrashCloneCfg{})
+	s.Stop()
+	s.open()
 }
 
 // done checks the last result of a call.
@@ -153,12 +150,7 @@ func (s *site) signIn(name string) *core.Identity {
 }
 
 func (s *site) room(name string, members ...*core.Identity) core.ID {
-	r, _, err := s.CreateRoom(bg, s.ann, core.NewRoom{Name: name})
-	s.done(err)
-	for _, m := range members {
-		s.done(s.Join(bg, m, r.ID))
-	}
-	return r.ID
+	return s.AddRoom(name, append([]*core.Identity{s.ann}, members...)...)
 }
 
 // direct returns the room of ann and a user.

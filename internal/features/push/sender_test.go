@@ -178,7 +178,7 @@ func TestHangingDevice(t *testing.T) {
 
 // The position waits for a notification, however much has been sent after it. Then it moves on.
 func TestRestart(t *testing.T) {
-	for name, restart := range map[string]func(*site){"crash": (*site).crash, "stop": func(s *site) { s.shut(); s.open(s.disk) }} {
+	for name, restart := range map[string]func(*site){"crash": (*site).crash, "stop": func(s *site) { s.Stop(); s.open() }} {
 		t.Run(name, func(t *testing.T) {
 			run(t, func(_ *testing.T, s *site) {
 				down, up := s.subscribe(s.bob), s.subscribe(s.ann)

@@ -18,11 +18,8 @@ import (
 	"time"
 	"unicode/utf8"
 
-	"github.com/cockroachdb/pebble/v2/vfs"
-
 	"github.com/klatch-chat/klatch/internal/core"
-	"github.com/klatch-chat/klatch/internal/features/accounts"
-	"github.com/klatch-chat/klatch/storage"
+	"github.com/klatch-chat/klatch/internal/testenv/enginetest"
 )
 
 // engine/api tests what an archive has for each kind of caller.
@@ -41,17 +38,9 @@ func (uploads) Uploaded(_, id core.ID) (core.Attachment, error) {
 }
 
 func newRoom(t *testing.T) (*core.Engine, *core.Identity, core.ID) {
-	store, err := storage.Open("data", storage.Options{FS: vfs.NewMem(), Memory: 8 << 20})
-	must(t, err)
-	e, err := core.Open(core.Config{Store: store, Uploads: uploads{}})
-	must(t, err)
-	t.Cleanup(func() { must(t, errors.Join(e.Close(), store.Close())) })
-	a, _, err := accounts.AddAccount(t.Context(), e, core.TheOperator, accounts.NewAccount{Username: "ann"})
-	must(t, err)
-	ann := &core.Identity{User: a.ID}
-	room, _, err := e.CreateRoom(t.Context(), ann, core.NewRoom{Name: "hall"})
-	must(t, err)
-	return e, ann, room.ID
+	n := enginetest.Open(t, core.Config{Uploads: uploads{}})
+	ann := n.AddUser("ann")
+	return n.Engine, ann, n.AddRoom("hall", ann)
 }
 
 func readJSON[T any](t *testing.T, archive []byte, name string) (v T) {

@@ -7,14 +7,12 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/cockroachdb/pebble/v2/vfs"
-
 	"github.com/klatch-chat/klatch/internal/core"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/features/accounts"
 	"github.com/klatch-chat/klatch/internal/features/bans"
 	"github.com/klatch-chat/klatch/internal/features/roomadmin"
-	"github.com/klatch-chat/klatch/storage"
+	"github.com/klatch-chat/klatch/internal/testenv/enginetest"
 )
 
 // engine/api tests the endpoint, and cli/e2e the commands, clusters and real tools.
@@ -30,15 +28,11 @@ var operator = core.TheOperator
 
 // openApp returns a call of the operator of a server in app mode, with the private room ops.
 func openApp(t *testing.T, options ...func(*core.Config)) (c *feature.Call, room core.ID) {
-	store, err := storage.Open("data", storage.Options{FS: vfs.NewMem(), Memory: 8 << 20})
-	must(t, err)
-	config := core.Config{Store: store, AppMode: true}
+	config := core.Config{AppMode: true}
 	for _, set := range options {
 		set(&config)
 	}
-	e, err := core.Open(config)
-	must(t, err)
-	t.Cleanup(func() { must(t, errors.Join(e.Close(), store.Close())) })
+	e := enginetest.Open(t, config).Engine
 	r, _, err := roomadmin.AdminCreateRoom(t.Context(), e, operator, core.ID{}, core.NewRoom{Name: "ops"})
 	must(t, err)
 	return &feature.Call{Engine: e, Who: operator}, r.ID

@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"context"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"io"
 	"log/slog"
@@ -28,6 +27,7 @@ import (
 	"github.com/klatch-chat/klatch/internal/features/roomadmin"
 	"github.com/klatch-chat/klatch/internal/outbound"
 	"github.com/klatch-chat/klatch/internal/pipenet"
+	"github.com/klatch-chat/klatch/internal/testenv/enginetest"
 	"github.com/klatch-chat/klatch/storage"
 )
 
@@ -78,13 +78,10 @@ func (r request) signedWith(secret string) bool {
 
 // site is a node with a sender, a receiver, and the room hall of ann.
 type site struct {
-	*core.Engine
+	*enginetest.Node
 	t      *testing.T
 	client *outbound.Client
 	sender *Sender
-	store  *storage.Store
-	disk   vfs.FS
-	shut   func()
 	ann    *core.Identity
 	hall   core.ID
 
@@ -110,8 +107,9 @@ func run(t *testing.T, test func(*testing.T, *site), hook ...func(*site) Hook) {
 			Dial: listener.DialContext,
 		})
 		defer s.client.Close()
-		s.open(vfs.NewCrashableMem(), hook...)
-		defer func() { s.shut() }()
+		s.Node = enginetest.New(t, "", storage.Options{FS: vfs.NewCrashableMem()})
+		defer s.Stop()
+		s.open(hook...)
 		s.ann = s.user(accounts.NewAccount{Username: "ann", Subject: "customer-1"})
 		s.hall = s.room(core.NewRoom{Name: "hall", Key: "order-17"})
 		test(t, s)
@@ -132,23 +130,14 @@ func (s *site) logged(text string) int {
 
 func (s *site) logger() *slog.Logger { return slog.New(slog.NewTextHandler(s, nil)) }
 
-func openStore(t *testing.T, disk vfs.FS) *storage.Store {
-	store, err := storage.Open("data", storage.Options{FS: disk, Memory: 8 << 20})
-	check(t, err)
-	return store
-}
-
-func (s *site) open(disk vfs.FS, hook ...func(*site) Hook) {
-	store := openStore(s.t, disk)
-	config := core.Config{Store: store, Logger: s.logger(), AppMode: s.appMode}
+func (s *site) open(hook ...func(*site) Hook) {
+	config := core.Config{Logger: s.logger(), AppMode: s.appMode}
 	for _, h := range hook {
 		config.BeforePost = h(s)
 	}
-	e, err := core.Open(config)
-	check(s.t, err)
-	rule := notify.NewRule(e, notifyDelay)
-	s.Engine, s.store, s.disk, s.sender = e, store, disk, Start(e, s.client, rule, s.logger())
-	s.shut = func() { check(s.t, errors.Join(s.sender.Close(), e.Close(), store.Close())) }
+	s.Start(config)
+	s.sender = Start(s.Engine, s.client, notify.NewRule(s.Engine, notifyDelay), s.logger())
+	s.OnStop(s.sender.Close)
 }
 
 func (s *site) ServeHTTP(w http.ResponseWriter, r *http.Request) {
@@ -216,9 +205,7 @@ func (s *site) room(n core.NewRoom) core.ID {
 
 func (s *site) post(room core.ID, body string) core.ID {
 	s.t.Helper()
-	m, _, err := s.Post(bg, s.ann, core.NewMessage{Room: room, Body: body})
-	check(s.t, err)
-	return m.ID
+	return s.AddPost(s.ann, room, body).ID
 }
 
 // done checks the last result of a call.

@@ -16,6 +16,7 @@ import (
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/features/accounts"
 	"github.com/klatch-chat/klatch/internal/features/roomadmin"
+	"github.com/klatch-chat/klatch/internal/testenv/enginetest"
 	"github.com/klatch-chat/klatch/storage"
 	"github.com/klatch-chat/klatch/storage/backup"
 )
@@ -268,9 +269,9 @@ func TestDeadReceiver(t *testing.T) {
 func TestAppModeNeedsPrivate(t *testing.T) {
 	run(t, func(t *testing.T, s *site) {
 		old := s.add(NewOutgoingWebhook{Events: posts})
-		s.shut()
+		s.Stop()
 		s.appMode = true
-		s.open(s.disk)
+		s.open()
 		refused := func(_ OutgoingWebhook, err error) {
 			t.Helper()
 			if !errors.Is(err, errNoRooms) || !strings.Contains(err.Error(), `add --private, or "private" in the request`) {
@@ -427,7 +428,7 @@ func TestRotateAndRemove(t *testing.T) {
 		s.done(remove(bg, s.call(w.ID), none))
 		s.post(s.hall, "two")
 		s.expect(time.Minute)
-		left, err := s.store.RecordsOf(core.ID{})
+		left, err := s.Storage.RecordsOf(core.ID{})
 		check(t, err)
 		for _, r := range left {
 			if strings.Contains(r.Key, w.ID.String()) {
@@ -444,15 +445,14 @@ func TestCrashBackupAndExport(t *testing.T) {
 	export := func(secrets bool) func(*testing.T, *site, *vfs.MemFS) vfs.FS {
 		return func(t *testing.T, s *site, _ *vfs.MemFS) vfs.FS {
 			var file bytes.Buffer
-			s.done(s.store.Export(bg, &file, storage.ExportOptions{Secrets: secrets}))
+			s.done(s.Storage.Export(bg, &file, storage.ExportOptions{Secrets: secrets}))
 			if bytes.Contains(file.Bytes(), []byte("bot.test")) {
 				t.Error("the export shows the URL")
 			}
-			disk := vfs.NewMem()
-			store := openStore(t, disk)
-			s.done(store.Import(bg, &file, nil))
-			s.done(store.Close())
-			return disk
+			to := enginetest.New(t, "", storage.Options{})
+			defer to.Stop()
+			s.done(to.Storage.Import(bg, &file, nil))
+			return to.Options.FS
 		}
 	}
 	for name, c := range map[string]struct {
@@ -464,7 +464,7 @@ func TestCrashBackupAndExport(t *testing.T) {
 		"backup": {func(t *testing.T, s *site, _ *vfs.MemFS) vfs.FS {
 			var file bytes.Buffer
 			disk := vfs.NewMem()
-			s.done(backup.Make(bg, backup.Source{Store: s.store, Version: "v1", Now: time.Now}, backup.NewTar(&file), nil))
+			s.done(backup.Make(bg, backup.Source{Store: s.Storage, Version: "v1", Now: time.Now}, backup.NewTar(&file), nil))
 			s.done(backup.Restore(bg, backup.OpenTar(&file), "data", storage.Options{FS: disk, Memory: 8 << 20}, nil))
 			return disk
 		}, []string{"message.posted new"}},
@@ -479,11 +479,11 @@ func TestCrashBackupAndExport(t *testing.T) {
 				s.refuse("backlog", http.StatusServiceUnavailable)
 				s.post(s.hall, "backlog")
 				s.take(time.Minute)
-				disk := c.copy(t, s, s.disk.(*vfs.MemFS))
-				s.shut()
+				s.Options.FS = c.copy(t, s, s.Options.FS.(*vfs.MemFS))
+				s.Stop()
 				s.respondWith(nil)
 				s.take(0)
-				s.open(disk)
+				s.open()
 				s.post(s.hall, "new")
 				for _, r := range s.expect(time.Minute, c.want...) {
 					if v := s.show(w.ID); !r.signedWith(w.Secret) || v.state() != "active" {

@@ -1,0 +1,169 @@
+// Package enginetest is the fixture of tests that need an engine: a real store, by default in memory,
+// and an engine with cheap password hashes. The end of the test closes both.
+//
+//	n := enginetest.Open(t, core.Config{})
+//	ann := n.AddUser("ann")
+//	m := n.AddPost(ann, n.AddRoom("hall", ann), "hello")
+//
+// It imports storage and engine. Tests of those, and of the packages that they import, can use it only
+// from an external test package.
+package enginetest
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"slices"
+	"testing"
+
+	"github.com/cockroachdb/pebble/v2/vfs"
+
+	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/internal/features/accounts"
+	"github.com/klatch-chat/klatch/internal/password"
+	"github.com/klatch-chat/klatch/storage"
+)
+
+// Node is an engine and its store. Its methods end the test on an error.
+type Node struct {
+	*core.Engine
+	Storage *storage.Store
+
+	// Dir and Options say where the store is. A test may change them between Stop and Start.
+	Dir     string
+	Options storage.Options
+
+	t    testing.TB
+	open []func() error // closes what is open, from last to first
+}
+
+// Open starts an engine on an empty store in memory.
+func Open(t testing.TB, cfg core.Config) *Node {
+	t.Helper()
+	return New(t, "", storage.Options{}).Start(cfg)
+}
+
+// New opens only the store, which may exist already; [Node.Start] adds the engine. With an empty
+// dir the store is in the directory "data" of opts.FS, which is then by default in memory.
+// opts.Memory is 8 MiB by default.
+func New(t testing.TB, dir string, opts storage.Options) *Node {
+	t.Helper()
+	if dir == "" && opts.FS == nil {
+		opts.FS = vfs.NewMem()
+	}
+	opts.Memory = cmp.Or(opts.Memory, 8<<20)
+	n := &Node{Dir: cmp.Or(dir, "data"), Options: opts, t: t}
+	n.OpenStore()
+	t.Cleanup(n.Stop)
+	return n
+}
+
+// OpenStore opens the store if it is closed, and returns it.
+func (n *Node) OpenStore() *storage.Store {
+	n.t.Helper()
+	if len(n.open) == 0 {
+		store, err := storage.Open(n.Dir, n.Options)
+		n.must(err)
+		n.Storage = store
+		n.OnStop(store.Close)
+	}
+	return n.Storage
+}
+
+// Start opens an engine; after [Node.Stop] that is a restart. cfg.Store is the node's store by
+// default, and cfg.Password the lowest cost.
+func (n *Node) Start(cfg core.Config) *Node {
+	n.t.Helper()
+	if store := n.OpenStore(); cfg.Store == nil {
+		cfg.Store = store
+	}
+	cfg.Password = cmp.Or(cfg.Password, password.Cost{MemoryKiB: 8, Passes: 1, Lanes: 1})
+	e, err := core.Open(cfg)
+	n.must(err)
+	if n.Engine == nil {
+		n.t.Cleanup(n.Stop) // again, to stop before the cleanup of what cfg uses
+	}
+	n.Engine = e
+	n.OnStop(e.Close)
+	return n
+}
+
+// OnStop adds something that runs on the engine, such as a cluster, to what the next Stop closes.
+func (n *Node) OnStop(closer func() error) { n.open = append(n.open, closer) }
+
+// Stop closes everything in reverse order, the store last. It does nothing on a stopped node.
+func (n *Node) Stop() {
+	n.t.Helper()
+	var err error
+	for _, closer := range slices.Backward(n.open) {
+		err = errors.Join(err, closer())
+	}
+	if n.open = nil; err != nil {
+		n.t.Error(err)
+	}
+}
+
+// Facade returns the engine as the public packages take it.
+func (n *Node) Facade() *engine.Engine { return (*engine.Engine)(n.Engine) }
+
+// SignUp registers a user, and returns the sign-in as a token and as an identity.
+func (n *Node) SignUp(r accounts.Registering) (core.User, string, *core.Identity) {
+	n.t.Helper()
+	user, token, _, err := accounts.Register(context.Background(), n.Engine, r)
+	n.must(err)
+	return user, token, n.Identify(token)
+}
+
+// Identify authenticates a token.
+func (n *Node) Identify(token string) *core.Identity {
+	n.t.Helper()
+	who, err := n.Authenticate(context.Background(), token)
+	n.must(err)
+	return who
+}
+
+// AddUser registers a user with the password "password-"+name.
+func (n *Node) AddUser(name string) *core.Identity {
+	n.t.Helper()
+	_, _, who := n.SignUp(accounts.Registering{Username: name, Password: "password-" + name})
+	return who
+}
+
+// AddAdmin creates an administrator with the password "password-"+name, and signs them in.
+func (n *Node) AddAdmin(name string) *core.Identity {
+	n.t.Helper()
+	account := accounts.NewAccount{Username: name, Password: "password-" + name, Admin: true}
+	_, _, err := accounts.AddAccount(context.Background(), n.Engine, core.TheOperator, account)
+	n.must(err)
+	_, token, err := accounts.Login(context.Background(), n.Engine, name, account.Password, "")
+	n.must(err)
+	return n.Identify(token)
+}
+
+// AddRoom creates a public room. The first member creates it, and the others join.
+func (n *Node) AddRoom(name string, members ...*core.Identity) core.ID {
+	n.t.Helper()
+	room, _, err := n.CreateRoom(context.Background(), members[0], core.NewRoom{Name: name})
+	n.must(err)
+	for _, who := range members[1:] {
+		_, _, err := n.Join(context.Background(), who, room.ID)
+		n.must(err)
+	}
+	return room.ID
+}
+
+// AddPost posts a message.
+func (n *Node) AddPost(who *core.Identity, room core.ID, body string) core.Message {
+	n.t.Helper()
+	m, _, err := n.Post(context.Background(), who, core.NewMessage{Room: room, Body: body})
+	n.must(err)
+	return m
+}
+
+func (n *Node) must(err error) {
+	if err != nil {
+		n.t.Helper()
+		n.t.Fatal(err)
+	}
+}
