@@ -59,6 +59,7 @@ func (c caller) ask(path, query string) *response {
 // TestAbusedJSON: text that is not JSON in UTF-8, or that JSON's readers
 // disagree about (RFC 8259, 4, 8.1 and 9), is refused and nothing is written.
 func TestAbusedJSON(t *testing.T) {
+	t.Parallel()
 	n := quiet(t)
 	ann := n.user(t, "ann")
 	ann.room("tea", false)
@@ -129,6 +130,7 @@ func TestAbusedJSON(t *testing.T) {
 // TestAbusedCredentials: what is not one good token is no token (RFC 6750, 3.1;
 // RFC 6265, 5.4), and an answer never says it again.
 func TestAbusedCredentials(t *testing.T) {
+	t.Parallel()
 	n := quiet(t)
 	ann := n.user(t, "ann")
 	crowd := strings.Repeat("a=b; ", 300)
@@ -189,6 +191,7 @@ func TestAbusedCredentials(t *testing.T) {
 // TestAbusedPositions (I8): a broken header is told to the program that sent it,
 // a broken cookie is taken from the browser, which could do nothing about it.
 func TestAbusedPositions(t *testing.T) {
+	t.Parallel()
 	n := quiet(t)
 	ann := n.user(t, "ann")
 	good := n.engine.Position().String()
@@ -215,6 +218,7 @@ func TestAbusedPositions(t *testing.T) {
 // TestAbusedQueries: a query is read strictly where it counts, clamped where the
 // contract says so, and what nobody knows is nobody's.
 func TestAbusedQueries(t *testing.T) {
+	t.Parallel()
 	n := quiet(t)
 	ann := n.user(t, "ann")
 	ann.room("tea", false)

@@ -9,6 +9,7 @@ import (
 // What is given and means nothing must not stand for what is not given: a purge of
 // "nobody's" messages would be one of everybody's, a ban "until the year 1970" one for ever.
 func TestGivenForNothing(t *testing.T) {
+	t.Parallel()
 	n := newNode(t, nil)
 	admin, ann := n.admin(t), n.user(t, "ann")
 	ann.room("garden", false)
@@ -38,6 +39,7 @@ func TestGivenForNothing(t *testing.T) {
 // Signing in as nobody must not keep somebody from changing the password, which is
 // what to do when it is known.
 func TestNobodyLocksAPassword(t *testing.T) {
+	t.Parallel()
 	n := newNode(t, func(_ *engine.Config, c *Config) { c.AccountRate = engine.Rate{PerSecond: 0.1, Burst: 2} })
 	ann := n.user(t, "ann")
 	for _, name := range []string{ann.user.String(), string(ann.user[:])} {

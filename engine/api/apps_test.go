@@ -47,6 +47,7 @@ func walkApps(t *testing.T, admin, ann caller) {
 }
 
 func TestHalfASurrogatePairIsReplaced(t *testing.T) {
+	t.Parallel()
 	n := newNode(t, nil)
 	ann := n.user(t, "ann")
 	ann.room("tea", false)
@@ -58,6 +59,7 @@ func TestHalfASurrogatePairIsReplaced(t *testing.T) {
 }
 
 func TestTokenWithItsOwnRate(t *testing.T) {
+	t.Parallel()
 	n := newNode(t, func(e *engine.Config, _ *Config) { e.UserRate = engine.Rate{PerSecond: 1, Burst: 10} })
 	admin := n.admin(t)
 	admin.do("POST", "/admin/users", map[string]any{"username": "robot", "bot": true}).want(201)

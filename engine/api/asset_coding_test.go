@@ -12,6 +12,7 @@ import (
 )
 
 func TestAssetCoding(t *testing.T) {
+	t.Parallel()
 	c := newFront(t, nil).anonymous(t)
 	tags := map[string]string{}
 	for accept, want := range map[string]string{
@@ -87,6 +88,7 @@ func TestAssetCoding(t *testing.T) {
 // TestAssetForms: size decides, not the order in which codings are known, and
 // forms that are alike to the byte are still told apart.
 func TestAssetForms(t *testing.T) {
+	t.Parallel()
 	found, err := readAssets(fstest.MapFS{
 		"index.html": {}, "a": {Data: []byte("123456")}, "a.br": {Data: []byte("12345")}, "a.zst": {Data: []byte("123")}, "a.gz": {Data: []byte("123")},
 	})
@@ -102,6 +104,7 @@ func TestAssetForms(t *testing.T) {
 
 // TestAssetUnpacked: what the build has not compressed is compressed when it is read.
 func TestAssetUnpacked(t *testing.T) {
+	t.Parallel()
 	a := newFront(t, nil).anonymous(t).with("Accept-Encoding", "br, gzip").raw("GET", stylePath, nil).want(200)
 	if got := a.Header.Get("Content-Encoding"); got != "gzip" {
 		t.Fatalf("coding %q", got)

@@ -15,6 +15,7 @@ import (
 )
 
 func TestPageLinks(t *testing.T) {
+	t.Parallel()
 	for name, tt := range map[string]struct{ html, want string }{
 		"the web client":      {pageHTML, pageLinks},
 		"nothing":             {"", ""},
@@ -56,6 +57,7 @@ func TestPageLinks(t *testing.T) {
 // TestEarlyHints opens pages over TLS: the hints come first, are no more than
 // hints, and what is logged is the answer.
 func TestEarlyHints(t *testing.T) {
+	t.Parallel()
 	var mu sync.Mutex
 	var seen []Observation
 	n := newFront(t, func(c *Config) {

@@ -13,6 +13,7 @@ import (
 )
 
 func TestAssetRanges(t *testing.T) {
+	t.Parallel()
 	c := newFront(t, nil).anonymous(t)
 	size := len(script)
 	for field, want := range map[string]struct {
@@ -134,6 +135,7 @@ func checkPart(t testing.TB, contentRange string, got []byte) {
 }
 
 func TestAssetIfRange(t *testing.T) {
+	t.Parallel()
 	c := newFront(t, nil).anonymous(t)
 	plain, coded := c.raw("GET", scriptPath, nil).Header.Get("ETag"), c.with("Accept-Encoding", "br").raw("GET", scriptPath, nil).Header.Get("ETag")
 	for _, tt := range []struct {

@@ -73,6 +73,7 @@ func newFront(t testing.TB, change func(*Config)) *node {
 }
 
 func TestAssets(t *testing.T) {
+	t.Parallel()
 	c := newFront(t, nil).anonymous(t)
 	for _, tt := range []struct{ path, kind, cache, vary, body string }{
 		{"/", "text/html; charset=utf-8", "no-cache", "", pageHTML},
@@ -102,6 +103,7 @@ func TestAssets(t *testing.T) {
 
 // TestAssetHead: HEAD says of every form what GET says, and asks for no range.
 func TestAssetHead(t *testing.T) {
+	t.Parallel()
 	c := newFront(t, nil).anonymous(t)
 	for _, coding := range []string{"", "gzip", "br", "zstd"} {
 		c := c.with("Accept-Encoding", coding).with("X-Request-Id", "same")
@@ -116,6 +118,7 @@ func TestAssetHead(t *testing.T) {
 }
 
 func TestAssetConditions(t *testing.T) {
+	t.Parallel()
 	c := newFront(t, nil).anonymous(t)
 	br := c.with("Accept-Encoding", "br")
 	coded, plain := br.raw("GET", scriptPath, nil).Header.Get("ETag"), c.raw("GET", scriptPath, nil).Header.Get("ETag")

@@ -22,6 +22,7 @@ func (c caller) sessions() (items []engine.SignIn) {
 
 // TestI9SessionsAreTheirUsers: who asks sees and ends nobody's sign-ins but the own.
 func TestI9SessionsAreTheirUsers(t *testing.T) {
+	t.Parallel()
 	n := newNode(t, nil)
 	ann, eve := n.user(t, "ann"), n.user(t, "eve")
 	stranger := n.anonymous(t)
@@ -48,6 +49,7 @@ func TestI9SessionsAreTheirUsers(t *testing.T) {
 
 // TestI9RevokedSessionListsNothing: neither its token nor the cookie opens anything any more.
 func TestI9RevokedSessionListsNothing(t *testing.T) {
+	t.Parallel()
 	n := newNode(t, nil)
 	ann := n.user(t, "ann")
 	lost := ann.signIn()
@@ -65,6 +67,7 @@ func TestI9RevokedSessionListsNothing(t *testing.T) {
 
 // TestRevokingTheOwnSessionSignsOut: the browser's cookie goes with it.
 func TestRevokingTheOwnSessionSignsOut(t *testing.T) {
+	t.Parallel()
 	n := newNode(t, nil)
 	ann := n.user(t, "ann")
 	a := ann.do("DELETE", "/me/sessions/"+ann.session(), nil).want(204)
@@ -80,6 +83,7 @@ func TestRevokingTheOwnSessionSignsOut(t *testing.T) {
 
 // TestI9SessionsCrossSite: another site's page ends no sign-in by the cookie.
 func TestI9SessionsCrossSite(t *testing.T) {
+	t.Parallel()
 	n := newNode(t, nil)
 	ann := n.user(t, "ann")
 	other := ann.signIn()
@@ -93,6 +97,7 @@ func TestI9SessionsCrossSite(t *testing.T) {
 
 // TestSessionAgents: what a program calls itself is kept as text that can be shown, of every way to sign in.
 func TestSessionAgents(t *testing.T) {
+	t.Parallel()
 	n := newNode(t, nil)
 	for i, x := range []struct{ sent, want string }{
 		{"curl/8.5.0", "curl/8.5.0"},
@@ -126,6 +131,7 @@ func TestSessionAgents(t *testing.T) {
 
 // TestI8SessionsEndOnTime: a list is as of now, also where nothing was written meanwhile.
 func TestI8SessionsEndOnTime(t *testing.T) {
+	t.Parallel()
 	n := newNode(t, func(e *engine.Config, _ *Config) { e.TokenLifetime = time.Hour })
 	ann := n.user(t, "ann")
 	n.clock.add(50 * time.Minute)
@@ -141,6 +147,7 @@ func TestI8SessionsEndOnTime(t *testing.T) {
 
 // TestI6ManySignIns: 150 sign-ins leave 100; the oldest have ended, and say so.
 func TestI6ManySignIns(t *testing.T) {
+	t.Parallel()
 	n := newNode(t, nil)
 	ann := n.user(t, "ann")
 	all := []caller{ann}

@@ -17,6 +17,7 @@ import (
 
 // TestI9CrossSite makes unsafe calls with the session cookie from everywhere.
 func TestI9CrossSite(t *testing.T) {
+	t.Parallel()
 	n := newNode(t, nil)
 	ann := n.user(t, "ann")
 	cookie := ann
@@ -80,6 +81,7 @@ func TestI9CrossSite(t *testing.T) {
 
 // TestSessionCookie signs in as a browser does, and out.
 func TestSessionCookie(t *testing.T) {
+	t.Parallel()
 	n := newNode(t, nil)
 	n.user(t, "ann")
 	a := n.anonymous(t).do("POST", "/login", `{"username":"ann","password":"correct horse"}`).want(200)
@@ -122,6 +124,7 @@ func (b browser) do(t *testing.T, method, path, body string) *response {
 // TestTwoServersOnOneHost signs in to two servers of one host name, whose cookies a browser
 // sends to both.
 func TestTwoServersOnOneHost(t *testing.T) {
+	t.Parallel()
 	jar, err := cookiejar.New(nil)
 	must(t, err)
 	const login = `{"username":"ann","password":"correct horse"}`
@@ -140,6 +143,7 @@ func TestTwoServersOnOneHost(t *testing.T) {
 // TestPlainCookie: a session cookie that an earlier version has set works on, and ends with
 // the session. One of another server stays.
 func TestPlainCookie(t *testing.T) {
+	t.Parallel()
 	jar, err := cookiejar.New(nil)
 	must(t, err)
 	n, other := newNode(t, nil), newNode(t, nil)
@@ -165,6 +169,7 @@ func TestPlainCookie(t *testing.T) {
 }
 
 func TestSecureCookies(t *testing.T) {
+	t.Parallel()
 	proxies := []netip.Prefix{netip.MustParsePrefix("10.0.0.0/8")}
 	for _, c := range []struct {
 		name   string
@@ -204,6 +209,7 @@ func TestSecureCookies(t *testing.T) {
 
 // TestLoginRate guesses from several addresses.
 func TestLoginRate(t *testing.T) {
+	t.Parallel()
 	n := newNode(t, func(_ *engine.Config, ac *Config) {
 		ac.LoginRate = engine.Rate{PerSecond: 0.5, Burst: 2}
 		ac.TrustedProxies = []netip.Prefix{netip.MustParsePrefix("10.0.0.0/8"), netip.MustParsePrefix("fd00::/8")}
@@ -257,6 +263,7 @@ func TestLoginRate(t *testing.T) {
 
 // TestUserRate bounds one user's unsafe calls; others and reads go on.
 func TestUserRate(t *testing.T) {
+	t.Parallel()
 	n := newNode(t, func(ec *engine.Config, _ *Config) { ec.UserRate = engine.Rate{PerSecond: 1, Burst: 2} })
 	ann, bob := n.user(t, "ann"), n.user(t, "bob")
 	ann.room("garden", false)
@@ -274,6 +281,7 @@ func TestUserRate(t *testing.T) {
 }
 
 func TestRegistrationByInvite(t *testing.T) {
+	t.Parallel()
 	n := newNode(t, func(ec *engine.Config, _ *Config) { ec.Registration = engine.RegistrationInvite })
 	n.anonymous(t).do("POST", "/register", `{"username":"ann","password":"correct horse"}`).refused(403, engine.CodeForbidden)
 	admin := n.admin(t)

@@ -35,6 +35,7 @@ func (c caller) put(path string, content []byte) *response {
 
 // TestAvatars gives a person and a room pictures, which those who see them see, small.
 func TestAvatars(t *testing.T) {
+	t.Parallel()
 	n := newFileNode(t)
 	ann, bob, eve := n.user(t, "ann"), n.user(t, "bob"), n.user(t, "eve")
 	ann.room("secret", true)

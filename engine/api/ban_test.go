@@ -13,6 +13,7 @@ import (
 // I9: an address that is banned gets nothing at all, whatever it asks for and whoever
 // it is; behind a trusted proxy it is the client's address that counts.
 func TestI9BannedAddress(t *testing.T) {
+	t.Parallel()
 	proxies := []netip.Prefix{netip.MustParsePrefix("192.0.2.0/24")} // httptest's requests come from there
 	n := newNode(t, func(e *engine.Config, c *Config) {
 		e.TrustedProxies, c.TrustedProxies = proxies, proxies
@@ -45,6 +46,7 @@ func TestI9BannedAddress(t *testing.T) {
 
 // I9: who is banned or disabled is refused with answers of the cache too, at once.
 func TestI9BannedUser(t *testing.T) {
+	t.Parallel()
 	n := newNode(t, nil)
 	ann := n.user(t, "ann")
 	ann.room("garden", false)
@@ -74,6 +76,7 @@ func TestI9BannedUser(t *testing.T) {
 
 // An archived room says so in each answer, as documented, and refuses what changes it.
 func TestArchivedRoom(t *testing.T) {
+	t.Parallel()
 	n := newNode(t, nil)
 	ann := n.user(t, "ann")
 	room := ann.room("garden", false)

@@ -11,6 +11,7 @@ import (
 // TestBasePath asks a server under /chat as proxies do that pass the path on, and as those do
 // that remove it.
 func TestBasePath(t *testing.T) {
+	t.Parallel()
 	live := http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) { _, _ = w.Write([]byte("live " + r.URL.Path)) })
 	n := newFront(t, func(c *Config) { c.BasePath, c.Realtime, c.SocketIO = "/chat", live, live })
 	people := 0

@@ -27,6 +27,7 @@ func (s *oneSubject) Fresh(marks ...engine.Mark) bool {
 
 // TestStampede: however many ask for what is not kept, it is read once.
 func TestStampede(t *testing.T) {
+	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		store := &oneSubject{}
 		c := newTestResponses(t, store)
@@ -55,6 +56,7 @@ func TestStampede(t *testing.T) {
 // TestFlightsGiveNothingOlderThanWhoComes (I8): somebody comes while a reading is
 // under way that has seen what was before a commit which he knows of.
 func TestFlightsGiveNothingOlderThanWhoComes(t *testing.T) {
+	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		store := &oneSubject{}
 		c := newTestResponses(t, store)
@@ -85,6 +87,7 @@ func TestFlightsGiveNothingOlderThanWhoComes(t *testing.T) {
 
 // TestFlightFails: an error is told to the one who read, and keeps no other from reading.
 func TestFlightFails(t *testing.T) {
+	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		store := &oneSubject{}
 		c := newTestResponses(t, store)

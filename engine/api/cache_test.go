@@ -34,6 +34,7 @@ func (a *response) same(b *response) {
 }
 
 func TestCacheAnswers(t *testing.T) {
+	t.Parallel()
 	n := newNode(t, nil)
 	ann := n.user(t, "ann")
 	room := ann.room("garden", false)
@@ -63,6 +64,7 @@ func TestCacheAnswers(t *testing.T) {
 
 // TestCacheValidators (RFC 9110, 13): what has not changed is not sent again.
 func TestCacheValidators(t *testing.T) {
+	t.Parallel()
 	n := newNode(t, nil)
 	ann := n.user(t, "ann")
 	ann.room("garden", false)
@@ -90,6 +92,7 @@ func TestCacheValidators(t *testing.T) {
 
 // TestCachePrivate (I9): what is private is kept for one user, and the right to see it is asked for each time.
 func TestCachePrivate(t *testing.T) {
+	t.Parallel()
 	n := newNode(t, nil)
 	ann, bob, eve := n.user(t, "ann"), n.user(t, "bob"), n.user(t, "eve")
 	room := ann.room("cellar", true).ID.String()
@@ -119,6 +122,7 @@ func TestCachePrivate(t *testing.T) {
 
 // TestCacheReactors: who has reacted sees so; all others share an answer.
 func TestCacheReactors(t *testing.T) {
+	t.Parallel()
 	n := newNode(t, nil)
 	ann, bob, cat := n.user(t, "ann"), n.user(t, "bob"), n.user(t, "cat")
 	ann.room("garden", false)
@@ -149,6 +153,7 @@ func TestCacheReactors(t *testing.T) {
 
 // TestCacheReadsAhead: who pages back finds the page before the one he got.
 func TestCacheReadsAhead(t *testing.T) {
+	t.Parallel()
 	n := newNode(t, nil)
 	ann := n.user(t, "ann")
 	ann.room("garden", false)
@@ -195,6 +200,7 @@ func TestCacheReadsAhead(t *testing.T) {
 
 // TestCodings: long answers are coded for those who take that, and the coding is part of the validator.
 func TestCodings(t *testing.T) {
+	t.Parallel()
 	n := newNode(t, nil)
 	ann := n.user(t, "ann")
 	ann.room("garden", false)
@@ -266,6 +272,7 @@ func (brokenShelf) Close()                                                    {}
 
 // TestCacheBroken: a cache that fails is logged and done without.
 func TestCacheBroken(t *testing.T) {
+	t.Parallel()
 	var log bytes.Buffer
 	n := newNode(t, func(_ *engine.Config, c *Config) {
 		c.Logger = slog.New(slog.NewTextHandler(&log, &slog.HandlerOptions{Level: slog.LevelWarn}))
@@ -289,6 +296,7 @@ func TestCacheBroken(t *testing.T) {
 
 // TestCacheBound (I6): however much is read, answers take no more than they may.
 func TestCacheBound(t *testing.T) {
+	t.Parallel()
 	const bound = 256 << 10
 	n := newNode(t, func(_ *engine.Config, c *Config) { c.Memory = bound })
 	ann := n.user(t, "ann")
@@ -306,6 +314,7 @@ func TestCacheBound(t *testing.T) {
 
 // TestLimitsAreTold: a client can see its limits before it meets them.
 func TestLimitsAreTold(t *testing.T) {
+	t.Parallel()
 	n := newNode(t, func(e *engine.Config, c *Config) {
 		e.UserRate = engine.Rate{PerSecond: 1, Burst: 4}
 		c.ReadRate = engine.Rate{PerSecond: 10, Burst: 3}

@@ -18,6 +18,7 @@ import (
 )
 
 func TestManifestHasNameAndLogo(t *testing.T) {
+	t.Parallel()
 	n := newFileNode(t)
 	admin := n.admin(t)
 	var c engine.CommunitySettings
@@ -45,6 +46,7 @@ func TestManifestHasNameAndLogo(t *testing.T) {
 }
 
 func TestCustomEmoji(t *testing.T) {
+	t.Parallel()
 	n := newFileNode(t)
 	admin := n.admin(t)
 	animation := func(side int) []byte {
@@ -76,6 +78,7 @@ func TestCustomEmoji(t *testing.T) {
 }
 
 func TestAddEveryoneSkipsThoseWhoMustStayOut(t *testing.T) {
+	t.Parallel()
 	n := newFileNode(t)
 	admin := n.admin(t)
 	var room engine.RoomView
@@ -98,6 +101,7 @@ func TestAddEveryoneSkipsThoseWhoMustStayOut(t *testing.T) {
 }
 
 func TestPageCannotBanItsOwnAddress(t *testing.T) {
+	t.Parallel()
 	n := newNode(t, nil)
 	admin := n.admin(t)
 	for network, status := range map[string]int{"192.0.2.1": 409, "192.0.0.0/16": 409, "198.51.100.0/24": 201} {
@@ -112,6 +116,7 @@ func TestPageCannotBanItsOwnAddress(t *testing.T) {
 }
 
 func TestWebhookFindsARoomByItsTitle(t *testing.T) {
+	t.Parallel()
 	admin := newNode(t, nil).admin(t)
 	admin.do("POST", "/rooms", map[string]any{"title": "Ankündigungen"}).want(201)
 	admin.do("POST", "/admin/incoming-webhooks", map[string]any{"room": "#ankündigungen"}).want(201)

@@ -10,6 +10,7 @@ import (
 
 // TestCORS calls as browsers do for pages of other origins: first they ask for leave.
 func TestCORS(t *testing.T) {
+	t.Parallel()
 	const app = "https://app.example"
 	n := newNode(t, func(_ *engine.Config, c *Config) { c.CORSOrigins = []string{app, "https://*.shop.example"} })
 	ann := n.user(t, "ann")
@@ -55,6 +56,7 @@ func TestCORS(t *testing.T) {
 // TestCORSWithoutCookies: browsers send our cookies for a page of the same site, and let it read
 // the response.
 func TestCORSWithoutCookies(t *testing.T) {
+	t.Parallel()
 	n := newNode(t, func(_ *engine.Config, c *Config) {
 		c.PublicURL, c.CORSOrigins = publicOrigin, []string{"https://*.example.org", "http://example.com"}
 	})

@@ -42,6 +42,7 @@ func (p *settledPeers) Ready() bool                { return true }
 // TestWritesNameTheirDurability (I1): the answer to a write says which level it has
 // reached; what only reads or signs has none; and a concern that fails is unavailable.
 func TestWritesNameTheirDurability(t *testing.T) {
+	t.Parallel()
 	p := newSettledPeers(engine.DurableOne)
 	n := newNode(t, func(e *engine.Config, _ *Config) { e.Peers = p })
 	ann := n.user(t, "ann")
@@ -73,6 +74,7 @@ func TestWritesNameTheirDurability(t *testing.T) {
 
 // TestClientSeesReceipts: the Go client's calls give what the headers say, and its After is honoured (I8).
 func TestClientSeesReceipts(t *testing.T) {
+	t.Parallel()
 	n := newNode(t, nil)
 	srv := httptest.NewServer(n.handler)
 	defer srv.Close()

@@ -26,6 +26,7 @@ func (n *node) deliver(t *testing.T, method, path, body string) *response {
 }
 
 func TestEndpointPostsAndHidesItsToken(t *testing.T) {
+	t.Parallel()
 	var log strings.Builder
 	n := newNode(t, func(_ *engine.Config, c *Config) {
 		c.BasePath, c.AccessLog, c.Logger = "/chat", true, slog.New(slog.NewTextHandler(&log, nil))
@@ -76,6 +77,7 @@ func TestEndpointPostsAndHidesItsToken(t *testing.T) {
 }
 
 func TestEndpointRates(t *testing.T) {
+	t.Parallel()
 	rate := engine.Rate{PerSecond: 0.5, Burst: 3}
 	n := newNode(t, func(_ *engine.Config, c *Config) { c.StrangerRate = rate })
 	admin := n.admin(t)
@@ -111,6 +113,7 @@ func (p *aheadPeers) Latest(context.Context) (engine.Position, bool) {
 }
 
 func TestEndpointCatchesUp(t *testing.T) {
+	t.Parallel()
 	peers := &aheadPeers{settledPeers: newSettledPeers(engine.DurableOne)}
 	n := newNode(t, func(c *engine.Config, _ *Config) { c.Peers = peers })
 	admin := n.admin(t)

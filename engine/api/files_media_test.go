@@ -22,6 +22,7 @@ func sampleImage(t *testing.T, name string) []byte {
 
 // TestMetadataKept: the sender is told with both kinds of upload, and readers are not.
 func TestMetadataKept(t *testing.T) {
+	t.Parallel()
 	ann := newFileNode(t).user(t, "ann")
 	ann.room("lobby", false)
 	const avi, unknown = "RIFF\x20\x00\x00\x00AVI LIST....", "\x01\x02\x03\x00"
@@ -55,6 +56,7 @@ func TestMetadataKept(t *testing.T) {
 
 // TestSVGIsADownload tries the plain and the signed URL.
 func TestSVGIsADownload(t *testing.T) {
+	t.Parallel()
 	a := newAlbum(t)
 	var m engine.Message
 	svg := `<svg xmlns="http://www.w3.org/2000/svg">` + strings.Repeat("<g/>", 20_000) + "</svg>"
@@ -76,6 +78,7 @@ func TestSVGIsADownload(t *testing.T) {
 
 // TestAvatarsAndEmojiAreClean also has the animations, which stay animated as emoji.
 func TestAvatarsAndEmojiAreClean(t *testing.T) {
+	t.Parallel()
 	admin := newFileNode(t).admin(t)
 	gif, png, webp := sampleImage(t, "animated.gif"), sampleImage(t, "animated.png"), sampleImage(t, "animated.webp")
 	for name, c := range map[string]struct {

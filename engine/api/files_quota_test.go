@@ -12,6 +12,7 @@ import (
 
 // TestFormsAndQuota: each file of a form counts with its own size, and a refused form keeps none.
 func TestFormsAndQuota(t *testing.T) {
+	t.Parallel()
 	for _, chunked := range []bool{false, true} {
 		ann := newNode(t, func(ec *engine.Config, ac *Config) {
 			store, err := files.Open(t.TempDir(), files.Options{UserQuota: 1000, Now: ec.Now, Used: func(engine.ID) (int64, error) { return 0, nil }})

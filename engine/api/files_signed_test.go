@@ -58,6 +58,7 @@ func newAlbum(t *testing.T) *album {
 }
 
 func TestSignedURLs(t *testing.T) {
+	t.Parallel()
 	a := newAlbum(t)
 	var u engine.User
 	var room engine.RoomView
@@ -90,6 +91,7 @@ func TestSignedURLs(t *testing.T) {
 }
 
 func TestSignedURLsOpenNothingElse(t *testing.T) {
+	t.Parallel()
 	a := newAlbum(t)
 	file := a.message.Files[0]
 	target := a.bob.sign(file.URL)[0]
@@ -114,6 +116,7 @@ func TestSignedURLsOpenNothingElse(t *testing.T) {
 }
 
 func TestSignedURLsEnd(t *testing.T) {
+	t.Parallel()
 	for name, tt := range map[string]struct {
 		status int
 		end    func(*album)
@@ -137,6 +140,7 @@ func TestSignedURLsEnd(t *testing.T) {
 }
 
 func TestSignedURLsOfJWT(t *testing.T) {
+	t.Parallel()
 	a := newAlbum(t)
 	buyer := caller{t: t, n: a.node, token: "jwt"}
 	buyer.do("GET", "/me", nil).want(200)
@@ -154,6 +158,7 @@ func TestSignedURLsOfJWT(t *testing.T) {
 
 // TestSignedURLsWait: an image is not requested again, so a node that is behind must wait.
 func TestSignedURLsWait(t *testing.T) {
+	t.Parallel()
 	dir := t.TempDir()
 	synctest.Test(t, func(t *testing.T) {
 		store, err := files.Open(dir, files.Options{})
@@ -176,6 +181,7 @@ func TestSignedURLsWait(t *testing.T) {
 }
 
 func TestSignURLsInput(t *testing.T) {
+	t.Parallel()
 	a := newAlbum(t)
 	file := a.message.Files[0].URL
 	bodies := []map[string]any{

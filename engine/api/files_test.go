@@ -57,6 +57,7 @@ func (c caller) postFile(room string, file uploadedFile, description string) *re
 
 // TestFiles: a file goes from a form into a message, and to everybody who may read that.
 func TestFiles(t *testing.T) {
+	t.Parallel()
 	n := newFileNode(t)
 	ann, bob, eve := n.user(t, "ann"), n.user(t, "bob"), n.user(t, "eve")
 	ann.room("secret", true)
@@ -108,6 +109,7 @@ func TestFiles(t *testing.T) {
 
 // TestFilesInPlace: only pictures, sounds and videos are shown, whatever the client says.
 func TestFilesInPlace(t *testing.T) {
+	t.Parallel()
 	n := newFileNode(t)
 	ann := n.user(t, "ann")
 	ann.room("lobby", false)
@@ -134,6 +136,7 @@ func TestFilesInPlace(t *testing.T) {
 
 // TestFileTooLarge: it is refused before a byte of it is read.
 func TestFileTooLarge(t *testing.T) {
+	t.Parallel()
 	ann := newFileNode(t).user(t, "ann")
 	r := ann.request("POST", basePath+"/files")
 	r.Header.Set("Content-Type", "multipart/form-data; boundary=x")
@@ -153,6 +156,7 @@ func (u unread) Read([]byte) (int, error) {
 // An administrator opens the files of a reported message in a direct room: only those, and only while the
 // report is open.
 func TestReportedFiles(t *testing.T) {
+	t.Parallel()
 	n := newFileNode(t)
 	root, ann, bob, eve := n.admin(t), n.user(t, "ann"), n.user(t, "bob"), n.user(t, "eve")
 	var direct engine.RoomView

@@ -17,6 +17,7 @@ import (
 // TestTusSpecification checks the rules of tus 1.0 for a server, over real connections. Each case gets
 // an upload of 5 bytes, of which 2 have arrived.
 func TestTusSpecification(t *testing.T) {
+	t.Parallel()
 	n := newFileNode(t)
 	server := httptest.NewServer(n.handler)
 	defer server.Close()
@@ -105,6 +106,7 @@ func TestTusSpecification(t *testing.T) {
 
 // A creation whose body breaks off reports the bytes that were stored.
 func TestTusCreationBreaksOff(t *testing.T) {
+	t.Parallel()
 	ann := newFileNode(t).user(t, "ann")
 	a := ann.tus("POST", basePath+"/uploads", cut{bytes.NewReader([]byte("abc"))}, "Upload-Length", "5", "Content-Type", tusBody).want(201)
 	if got := a.Header.Get("Upload-Offset"); got != "3" {
@@ -114,6 +116,7 @@ func TestTusCreationBreaksOff(t *testing.T) {
 
 // The chunks of a file do not use up the user's writes: tus clients give up at a 429.
 func TestTusChunksCountAsReads(t *testing.T) {
+	t.Parallel()
 	ann := newFileNode(t, func(c *Config) { c.ReadRate = engine.Rate{PerSecond: 10, Burst: 10} }).user(t, "ann")
 	a := ann.tus("PATCH", ann.begin("5"), strings.NewReader("a"), "Content-Type", tusBody, "Upload-Offset", "0").want(204)
 	if policy := a.Header.Get("RateLimit-Policy"); !strings.HasPrefix(policy, `"reads"`) {

@@ -49,6 +49,7 @@ func (c cut) Read(b []byte) (int, error) {
 
 // TestUploadResumes: after a lost connection the client sends only what is missing.
 func TestUploadResumes(t *testing.T) {
+	t.Parallel()
 	n := newFileNode(t)
 	ann, eve := n.user(t, "ann"), n.user(t, "eve")
 	ann.room("lobby", false)
@@ -82,6 +83,7 @@ func TestUploadResumes(t *testing.T) {
 
 // TestUploadRefused: a file is refused before it is sent, and what is not tus too.
 func TestUploadRefused(t *testing.T) {
+	t.Parallel()
 	ann := newFileNode(t).user(t, "ann")
 	ann.tus("POST", basePath+"/uploads", nil, "Upload-Length", "1048577").refused(413, engine.CodeTooLarge)
 	ann.tus("POST", basePath+"/uploads", nil).refused(422, engine.CodeInvalidField)
@@ -109,6 +111,7 @@ func (b *stalledBody) Read(p []byte) (int, error) {
 
 // TestUploadReturns: a client that returns ends the connection that it has lost.
 func TestUploadReturns(t *testing.T) {
+	t.Parallel()
 	n := newFileNode(t)
 	ann := n.user(t, "ann")
 	path := ann.begin("10")
@@ -146,6 +149,7 @@ func TestUploadReturns(t *testing.T) {
 
 // A client that can send only POST discovers the server, uploads, asks for the offset and cancels.
 func TestTusWithoutOtherMethods(t *testing.T) {
+	t.Parallel()
 	n := newFileNode(t)
 	ann := n.user(t, "ann")
 	send := func(method, path, override, body string) *httptest.ResponseRecorder {

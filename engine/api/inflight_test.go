@@ -67,6 +67,7 @@ func fullRoom(c caller) (last engine.Message) {
 const fullPage = "/rooms/tea/messages?limit=200"
 
 func TestUnreadResponsesAreBounded(t *testing.T) {
+	t.Parallel()
 	for _, c := range []struct{ name, path, cache string }{
 		{"cached", fullPage, ""}, {"uncached", fullPage, "no-cache"}, {"without a cursor", "/rooms/tea/pins", ""},
 	} {
@@ -99,6 +100,7 @@ func TestUnreadResponsesAreBounded(t *testing.T) {
 
 // A response shows the state and the rights at the end of its wait.
 func TestWaitingResponseIsReadAgain(t *testing.T) {
+	t.Parallel()
 	for _, path := range []string{fullPage, "/rooms/tea/pins"} {
 		synctest.Test(t, func(t *testing.T) {
 			n := newNode(t, nil)
@@ -124,6 +126,7 @@ func TestWaitingResponseIsReadAgain(t *testing.T) {
 
 // The response to a write cannot be refused. Past the user's share it must be read soon.
 func TestUnreadResponsesToWritesAreBounded(t *testing.T) {
+	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		ann := newNode(t, nil).user(t, "ann")
 		m := fullRoom(ann)

@@ -12,6 +12,7 @@ const nothing = "01JD4ZV8E50008XKQ2M7T3W9RC" // an id that names nothing
 
 // TestBadInput sends what must be refused; nothing of it changes anything.
 func TestBadInput(t *testing.T) {
+	t.Parallel()
 	n := newNode(t, func(ec *engine.Config, _ *Config) { ec.MaxMessage = 1000 })
 	ann, other := n.user(t, "ann"), n.user(t, "other")
 	room := ann.room("garden", false).ID.String()
@@ -150,6 +151,7 @@ func TestBadInput(t *testing.T) {
 }
 
 func TestLimits(t *testing.T) {
+	t.Parallel()
 	n := newNode(t, nil)
 	ann := n.user(t, "ann")
 	room := ann.room("garden", false).ID.String()
@@ -166,6 +168,7 @@ func TestLimits(t *testing.T) {
 }
 
 func TestMediaTypes(t *testing.T) {
+	t.Parallel()
 	ann := newNode(t, nil).user(t, "ann")
 	for kind, ok := range map[string]bool{
 		"application/json": true, "application/json; charset=utf-8": true, "application/json;charset=UTF-8": true,
@@ -185,6 +188,7 @@ func TestMediaTypes(t *testing.T) {
 
 // TestI9Tokens tries to come in with what is no token of this server.
 func TestI9Tokens(t *testing.T) {
+	t.Parallel()
 	n, foreign := newNode(t, nil), newNode(t, nil)
 	admin, ann := n.admin(t), n.user(t, "ann")
 	alien := foreign.user(t, "ann")

@@ -32,6 +32,7 @@ func (n *node) atDoor(t testing.TB, method, path, body string, headers ...string
 
 // TestOperator manages a node that nobody has an account on.
 func TestOperator(t *testing.T) {
+	t.Parallel()
 	n := newNode(t, func(ec *engine.Config, ac *Config) {
 		ac.StrangerRate = engine.Rate{PerSecond: 0.001, Burst: 1}
 		ec.UserRate = engine.Rate{PerSecond: 0.001, Burst: 1}
@@ -58,6 +59,7 @@ func TestOperator(t *testing.T) {
 
 // TestOperatorHasNoOtherRoutes: there is no user to act for.
 func TestOperatorHasNoOtherRoutes(t *testing.T) {
+	t.Parallel()
 	n := newNode(t, nil)
 	for _, rt := range routes {
 		switch {
@@ -75,6 +77,7 @@ func TestOperatorHasNoOtherRoutes(t *testing.T) {
 
 // TestI9NobodyIsTheOperator: at the public door no header, cookie or address makes anybody the operator.
 func TestI9NobodyIsTheOperator(t *testing.T) {
+	t.Parallel()
 	n := newNode(t, nil)
 	ann := n.user(t, "ann")
 	zero := (engine.ID{}).String()
@@ -107,6 +110,7 @@ func TestI9NobodyIsTheOperator(t *testing.T) {
 
 // TestAdminRefusesBeforeItReads: who is no administrator is told so whatever the body, and it is not read.
 func TestAdminRefusesBeforeItReads(t *testing.T) {
+	t.Parallel()
 	n := newNode(t, nil)
 	ann := n.user(t, "ann")
 	for _, rt := range adminRoutes {
@@ -135,6 +139,7 @@ func (b *watchedBody) Read([]byte) (int, error) {
 
 // TestAdminRate: who knocks without the right is counted all the same.
 func TestAdminRate(t *testing.T) {
+	t.Parallel()
 	n := newNode(t, func(_ *engine.Config, ac *Config) { ac.ReadRate = engine.Rate{PerSecond: 0.5, Burst: 2} })
 	ann, admin := n.user(t, "ann"), n.admin(t)
 	for range 2 {

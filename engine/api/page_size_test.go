@@ -65,6 +65,7 @@ func (c caller) wantAll(list, start string, want []string) {
 }
 
 func TestPagesOfMessagesAreBoundedInBytes(t *testing.T) {
+	t.Parallel()
 	n := newNode(t, nil)
 	ann := n.admin(t)
 	ann.room("tea", false)
@@ -105,6 +106,7 @@ func TestPagesOfMessagesAreBoundedInBytes(t *testing.T) {
 
 // The text of an open stream is not in the store, and counts all the same.
 func TestPagesOfOpenStreamsAreBoundedInBytes(t *testing.T) {
+	t.Parallel()
 	ann := newNode(t, nil).admin(t)
 	ann.room("tea", false)
 	var ids []string
@@ -118,6 +120,7 @@ func TestPagesOfOpenStreamsAreBoundedInBytes(t *testing.T) {
 }
 
 func TestListsOfRoomsAreBoundedInBytes(t *testing.T) {
+	t.Parallel()
 	ann := newNode(t, nil).admin(t)
 	ids := ann.bounded("/rooms").ids() // the default room
 	for i := range 70 {

@@ -37,6 +37,7 @@ func (c caller) follow(list, query, link string, limit int) (pages [][]string) {
 // TestPagesAreComplete reads a room and a thread forwards, backwards and from
 // every message on, with every size of page: each message once, in order.
 func TestPagesAreComplete(t *testing.T) {
+	t.Parallel()
 	n := newNode(t, nil)
 	ann := n.user(t, "ann")
 	room := ann.room("garden", false).ID.String()
@@ -77,6 +78,7 @@ func TestPagesAreComplete(t *testing.T) {
 // TestReleasedParameterNames sends the names that the first reference gave for the
 // parameters after, user and network, and some that no route has.
 func TestReleasedParameterNames(t *testing.T) {
+	t.Parallel()
 	n := newNode(t, nil)
 	ann := n.user(t, "ann")
 	room := ann.room("garden", false).ID.String()
@@ -114,6 +116,7 @@ func (c caller) around(list, id string, limit int, want []string) {
 }
 
 func TestPagesBeyondTheEnd(t *testing.T) {
+	t.Parallel()
 	n := newNode(t, nil)
 	ann := n.user(t, "ann")
 	room := ann.room("garden", false).ID.String()
@@ -140,6 +143,7 @@ func TestPagesBeyondTheEnd(t *testing.T) {
 }
 
 func TestRoomListsAreComplete(t *testing.T) {
+	t.Parallel()
 	n := newNode(t, nil)
 	ann, bob := n.user(t, "ann"), n.user(t, "bob")
 	want := map[string]bool{}
@@ -177,6 +181,7 @@ func TestRoomListsAreComplete(t *testing.T) {
 // TestI5PagingDuringPosts goes on from the last id it has seen while others
 // post: it sees every message once, in order.
 func TestI5PagingDuringPosts(t *testing.T) {
+	t.Parallel()
 	n := newNode(t, nil)
 	ann := n.user(t, "ann")
 	room := ann.room("garden", false)
@@ -225,6 +230,7 @@ func TestI5PagingDuringPosts(t *testing.T) {
 }
 
 func TestI7Nonce(t *testing.T) {
+	t.Parallel()
 	n := newNode(t, nil)
 	ann, bob := n.user(t, "ann"), n.user(t, "bob")
 	ann.room("garden", false)
@@ -254,6 +260,7 @@ func TestI7Nonce(t *testing.T) {
 
 // TestPagesNameTheirAuthors: a page of messages has the account of each author once, in order.
 func TestPagesNameTheirAuthors(t *testing.T) {
+	t.Parallel()
 	n := newNode(t, nil)
 	ann, bob := n.user(t, "ann"), n.user(t, "bob")
 	ann.room("garden", false)

@@ -63,6 +63,7 @@ func wantInArchive(t *testing.T, body []byte, present, absent []string) {
 }
 
 func TestExportContent(t *testing.T) {
+	t.Parallel()
 	n := newFileNode(t)
 	admin, ann, bob := n.admin(t), n.user(t, "ann"), n.user(t, "bob")
 	const markup = "<script>x</script>"
@@ -140,6 +141,7 @@ func (c stalledClient) Write(b []byte) (int, error) {
 }
 
 func TestExportLimits(t *testing.T) {
+	t.Parallel()
 	n := newNode(t, nil)
 	ann, bob := n.user(t, "ann"), n.user(t, "bob")
 	stalled, resume := make(chan struct{}), make(chan struct{})

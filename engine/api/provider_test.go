@@ -29,6 +29,7 @@ func (somebody) Finish(_ context.Context, callback, secret string, q url.Values)
 
 // TestProvider signs in at a provider, with the path passed on by a proxy, removed, and without one.
 func TestProvider(t *testing.T) {
+	t.Parallel()
 	n := newFront(t, func(c *Config) { c.Provider, c.BasePath = somebody{}, "/chat" })
 	get := func(target, referer, cookies string) *httptest.ResponseRecorder {
 		r := httptest.NewRequest("GET", target, nil)
@@ -78,6 +79,7 @@ func TestProvider(t *testing.T) {
 
 // TestProviderStartByPost: the page's request sets the cookie only where the provider sends the browser back.
 func TestProviderStartByPost(t *testing.T) {
+	t.Parallel()
 	n := newFront(t, func(c *Config) { c.Provider, c.PublicURL = somebody{}, "https://chat.example" })
 	for _, tt := range []struct {
 		origin, kind, body, want string

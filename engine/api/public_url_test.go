@@ -25,6 +25,7 @@ func newPublicNode(t *testing.T, public, base string) *node {
 }
 
 func TestPublicURLCookies(t *testing.T) {
+	t.Parallel()
 	for _, tt := range []struct {
 		public, origin, cookie string
 		secure                 bool
@@ -59,6 +60,7 @@ func TestPublicURLCookies(t *testing.T) {
 
 // TestPublicURLKeepsSessions: earlier versions named the cookie by the port of the node.
 func TestPublicURLKeepsSessions(t *testing.T) {
+	t.Parallel()
 	const old = sessionCookie + "_8080"
 	n := newPublicNode(t, publicOrigin, "")
 	ann := n.user(t, "ann")
@@ -72,6 +74,7 @@ func TestPublicURLKeepsSessions(t *testing.T) {
 }
 
 func TestWithoutPublicURL(t *testing.T) {
+	t.Parallel()
 	var log bytes.Buffer
 	n := newNode(t, func(_ *engine.Config, c *Config) { c.Logger = slog.New(slog.NewTextHandler(&log, nil)) })
 	n.user(t, "ann")
@@ -87,6 +90,7 @@ func TestWithoutPublicURL(t *testing.T) {
 }
 
 func TestPublicURLProvider(t *testing.T) {
+	t.Parallel()
 	for name, tt := range map[string]struct{ public, base, passed, page string }{
 		"at the root":      {publicOrigin, "", "", publicOrigin},
 		"path passed on":   {publicOrigin + "/chat", "/chat", "/chat", publicOrigin + "/chat"},
@@ -125,6 +129,7 @@ func TestPublicURLProvider(t *testing.T) {
 
 // TestOtherScheme: a proxy's own authentication leaves the cookie, and its origin check, in force.
 func TestOtherScheme(t *testing.T) {
+	t.Parallel()
 	n := newFileNode(t)
 	ann := n.user(t, "ann")
 	for _, header := range []string{"Basic YTpi", "Negotiate YTpi", `Digest username="a"`} {

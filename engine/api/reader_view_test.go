@@ -10,6 +10,7 @@ import (
 
 // A block changes the blocker's cached responses and their ETags at once, and nobody else's.
 func TestCacheFollowsBlocks(t *testing.T) {
+	t.Parallel()
 	n := newNode(t, nil)
 	ann, bob, eve := n.user(t, "ann"), n.user(t, "bob"), n.user(t, "eve")
 	ann.room("garden", false)
@@ -45,6 +46,7 @@ func TestCacheFollowsBlocks(t *testing.T) {
 }
 
 func TestActivityWithAttachmentsIsBounded(t *testing.T) {
+	t.Parallel()
 	n := newFileNode(t)
 	ann, bob := n.user(t, "ann"), n.user(t, "bob")
 	ann.room("garden", false)
@@ -74,6 +76,7 @@ func TestActivityWithAttachmentsIsBounded(t *testing.T) {
 }
 
 func TestAppModeHidesLaterNames(t *testing.T) {
+	t.Parallel()
 	n := newNode(t, func(e *engine.Config, _ *Config) { e.AppMode = true })
 	admin := n.admin(t)
 	person := func(name string) caller {

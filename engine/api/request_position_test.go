@@ -35,6 +35,7 @@ func (c caller) on(n *node) caller {
 }
 
 func TestI8WritesCarryTheirPosition(t *testing.T) {
+	t.Parallel()
 	n := newNode(t, nil)
 	ann := n.user(t, "ann")
 	a := ann.do("POST", "/rooms", map[string]any{"name": "garden"}).want(201)
@@ -59,6 +60,7 @@ func TestI8WritesCarryTheirPosition(t *testing.T) {
 // comes when the node has it, and is the new state. Not even who the user is,
 // does the node know before.
 func TestI8ReadsWait(t *testing.T) {
+	t.Parallel()
 	for _, way := range []string{afterKey, "Cookie"} {
 		t.Run(way, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
@@ -101,6 +103,7 @@ func (peerOf) Ready() bool                                         { return true
 // TestI8CookieOfAnotherServer: a position that a browser has from a server which was there
 // before, or from another one on the host, does not hold its requests back.
 func TestI8CookieOfAnotherServer(t *testing.T) {
+	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		other, n := newNode(t, nil), newNode(t, nil)
 		foreign := other.user(t, "ann").do("PATCH", "/me", map[string]any{"display_name": "A"}).want(200).cookie(afterCookie).Value
@@ -116,6 +119,7 @@ func TestI8CookieOfAnotherServer(t *testing.T) {
 
 // TestI8WaitEnds names a position that never comes.
 func TestI8WaitEnds(t *testing.T) {
+	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		here, there := newNode(t, nil), newNode(t, nil)
 		never := here.engine.Position().String()
@@ -151,6 +155,7 @@ func (n *node) stranger(t *testing.T) caller {
 // TestNoTokenNoWait sends no token: no position changes that the answer is 401, so it comes
 // at once. Proxies count a 503 as a failure of the node.
 func TestNoTokenNoWait(t *testing.T) {
+	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		here, there := newNode(t, nil), newNode(t, nil)
 		never := here.engine.Position().String()
@@ -167,6 +172,7 @@ func TestNoTokenNoWait(t *testing.T) {
 // TestI6StrangersWaitInFewPlaces fills the places of those without a known token; users have
 // theirs.
 func TestI6StrangersWaitInFewPlaces(t *testing.T) {
+	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		here, there := newNode(t, nil), newNode(t, nil)
 		ann := there.user(t, "ann")
@@ -193,6 +199,7 @@ func TestI6StrangersWaitInFewPlaces(t *testing.T) {
 
 // TestI9RevokedElsewhere shows a node the position of a sign-out it has not seen: the token is void.
 func TestI9RevokedElsewhere(t *testing.T) {
+	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		here, there := newNode(t, nil), newNode(t, nil)
 		ann := here.user(t, "ann")
@@ -210,6 +217,7 @@ func TestI9RevokedElsewhere(t *testing.T) {
 }
 
 func TestMalformedPositions(t *testing.T) {
+	t.Parallel()
 	n := newNode(t, nil)
 	ann := n.user(t, "ann")
 	good := n.engine.Position().String()

@@ -18,6 +18,7 @@ import (
 )
 
 func TestNewRefuses(t *testing.T) {
+	t.Parallel()
 	n := newNode(t, nil)
 	for name, c := range map[string]Config{
 		"no engine":         {},
@@ -32,6 +33,7 @@ func TestNewRefuses(t *testing.T) {
 }
 
 func TestUnknownPathsAndMethods(t *testing.T) {
+	t.Parallel()
 	n := newNode(t, func(_ *engine.Config, c *Config) { c.Assets = fstest.MapFS{"index.html": {Data: []byte("page")}} })
 	for _, path := range []string{"/nothing", "/api", "/api/", basePath, basePath + "/", basePath + "/nothing", basePath + "/me/", basePath + "//me",
 		basePath + "/rooms/x/../x", basePath + "/ws", "/socket.io/", "/assets/", "/../etc/passwd", "/index.html/", "/healthz/", basePath + "/rooms//messages"} {
@@ -58,6 +60,7 @@ func TestUnknownPathsAndMethods(t *testing.T) {
 }
 
 func TestHead(t *testing.T) {
+	t.Parallel()
 	n := newNode(t, nil)
 	ann := n.user(t, "ann")
 	get, head := ann.do("GET", "/me", nil).want(200), ann.do("HEAD", "/me", nil).want(200)
@@ -74,6 +77,7 @@ func TestHead(t *testing.T) {
 
 // TestHeaders holds what browsers are told about each kind of answer against one table.
 func TestHeaders(t *testing.T) {
+	t.Parallel()
 	everywhere := map[string]string{"X-Content-Type-Options": "nosniff", "Cross-Origin-Resource-Policy": "same-origin"}
 	data := map[string]string{"Content-Security-Policy": apiPolicy, "Cache-Control": "no-store", "X-Frame-Options": "", "Referrer-Policy": ""}
 	page := map[string]string{"Content-Security-Policy": pagePolicy, "X-Frame-Options": "DENY", "Referrer-Policy": "same-origin",
@@ -122,6 +126,7 @@ func TestHeaders(t *testing.T) {
 }
 
 func TestRequestID(t *testing.T) {
+	t.Parallel()
 	n := newNode(t, nil)
 	for given, kept := range map[string]bool{"abc-1_2.3": true, strings.Repeat("a", 64): true, "": false, strings.Repeat("a", 65): false, "a b": false, "a\tb": false, "é": false} {
 		got := n.anonymous(t).with("X-Request-Id", given).raw("GET", "/healthz", nil).Header.Get("X-Request-Id")
@@ -133,6 +138,7 @@ func TestRequestID(t *testing.T) {
 
 // TestHealth drains a node.
 func TestHealth(t *testing.T) {
+	t.Parallel()
 	n := newNode(t, nil)
 	n.anonymous(t).raw("GET", "/readyz", nil).want(200)
 	n.engine.Drain()
@@ -145,6 +151,7 @@ func TestHealth(t *testing.T) {
 
 // TestClosedEngine writes to an engine that takes nothing any more.
 func TestClosedEngine(t *testing.T) {
+	t.Parallel()
 	n := newNode(t, nil)
 	ann := n.user(t, "ann")
 	must(t, n.engine.Close())
@@ -169,6 +176,7 @@ func (n *node) broken(t *testing.T, handle http.HandlerFunc) *response {
 }
 
 func TestInsidesAreKept(t *testing.T) {
+	t.Parallel()
 	var log bytes.Buffer
 	var seen []Observation
 	n := newNode(t, func(_ *engine.Config, c *Config) {
@@ -212,6 +220,7 @@ func TestInsidesAreKept(t *testing.T) {
 }
 
 func TestObservations(t *testing.T) {
+	t.Parallel()
 	var seen []Observation
 	n := newNode(t, func(_ *engine.Config, c *Config) {
 		c.Assets = fstest.MapFS{"index.html": {Data: []byte("page")}}
@@ -234,6 +243,7 @@ func TestObservations(t *testing.T) {
 
 // TestLogsKeepSecrets makes calls that carry secrets and looks for them in a log of everything.
 func TestLogsKeepSecrets(t *testing.T) {
+	t.Parallel()
 	var log bytes.Buffer
 	n := newNode(t, func(_ *engine.Config, c *Config) {
 		c.Logger = slog.New(slog.NewJSONHandler(&log, &slog.HandlerOptions{Level: slog.LevelDebug}))
@@ -253,6 +263,7 @@ func TestLogsKeepSecrets(t *testing.T) {
 
 // TestDoors mounts handlers that take connections over, and shows them the client's address.
 func TestDoors(t *testing.T) {
+	t.Parallel()
 	fakeHandler := func(name string) http.Handler {
 		return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 			if _, ok := w.(*httptest.ResponseRecorder); !ok {
@@ -275,6 +286,7 @@ func TestDoors(t *testing.T) {
 
 // TestGoneClientIsNoFailure: who hangs up in the middle of a write has not found an error.
 func TestGoneClientIsNoFailure(t *testing.T) {
+	t.Parallel()
 	var log bytes.Buffer
 	n := newNode(t, func(_ *engine.Config, c *Config) { c.Logger = slog.New(slog.NewTextHandler(&log, nil)) })
 	s := n.handler.(*server)

@@ -216,6 +216,7 @@ func (d *document) bodyConforms(a *response, res object) error {
 }
 
 func TestDocumentHasEveryRoute(t *testing.T) {
+	t.Parallel()
 	d := loadDocument()
 	ids := map[string]bool{}
 	for _, rt := range routes {
@@ -231,6 +232,7 @@ func TestDocumentHasEveryRoute(t *testing.T) {
 }
 
 func TestServerHasEveryDocumentedOperation(t *testing.T) {
+	t.Parallel()
 	n := newNode(t, nil)
 	d := loadDocument()
 	known := []string{"get", "post", "put", "patch", "delete"}
@@ -254,6 +256,7 @@ func TestServerHasEveryDocumentedOperation(t *testing.T) {
 
 // TestDocumentReferences follows every reference and finds no component that nothing uses.
 func TestDocumentReferences(t *testing.T) {
+	t.Parallel()
 	d := loadDocument()
 	used := map[string]bool{}
 	var walk func(v any)
@@ -286,6 +289,7 @@ func TestDocumentReferences(t *testing.T) {
 }
 
 func TestDocumentIsServed(t *testing.T) {
+	t.Parallel()
 	a := newNode(t, nil).anonymous(t).do("GET", "/openapi.json", nil).want(200)
 	want, err := OpenAPI("test")
 	if err != nil {

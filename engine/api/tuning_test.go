@@ -31,6 +31,7 @@ func forwarded(proxy, client string) *http.Request {
 // TestI9AccountRate: guesses at one account are slow from however many addresses,
 // and what they are told does not depend on whether it is there.
 func TestI9AccountRate(t *testing.T) {
+	t.Parallel()
 	n := newNode(t, func(_ *engine.Config, c *Config) {
 		c.AccountRate = engine.Rate{PerSecond: 0.1, Burst: 3}
 		c.LoginRate = engine.Rate{PerSecond: 1, Burst: 100}
@@ -63,6 +64,7 @@ func TestI9AccountRate(t *testing.T) {
 // TestTuneServer: what changes counts for the next request; a bucket whose rate
 // stays is not filled by that.
 func TestTuneServer(t *testing.T) {
+	t.Parallel()
 	n := newNode(t, func(ec *engine.Config, c *Config) {
 		c.AccountRate = engine.Rate{PerSecond: 0.1, Burst: 1}
 		c.LoginRate = engine.Rate{PerSecond: 1, Burst: 100}

@@ -11,6 +11,7 @@ import (
 // and after a schema and its field where the field has an enum. oapi-codegen and ogen stop
 // when two of these are the same.
 func TestTypeNames(t *testing.T) {
+	t.Parallel()
 	d := loadDocument()
 	seen := map[string]string{}
 	add := func(from string, parts ...string) {

@@ -25,6 +25,7 @@ type page struct {
 // TestWalk goes through the whole table of the contract with several users, and
 // has made every documented operation succeed at its end.
 func TestWalk(t *testing.T) {
+	t.Parallel()
 	n := newFileNode(t)
 	admin := n.admin(t)
 	ann, bob, cat := n.user(t, "ann"), n.user(t, "bob"), n.user(t, "cat")

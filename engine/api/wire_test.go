@@ -11,6 +11,7 @@ import (
 
 // TestBrowser signs in over TCP with nothing but a cookie jar, as the page does.
 func TestBrowser(t *testing.T) {
+	t.Parallel()
 	n := newNode(t, nil)
 	srv := httptest.NewServer(n.handler)
 	defer srv.Close()

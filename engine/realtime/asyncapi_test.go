@@ -44,6 +44,7 @@ func dig(v any, path ...string) fields {
 // TestAsyncAPITypes: serverFrames has exactly the types that the engine sends, and the parts of the
 // document refer to each other.
 func TestAsyncAPITypes(t *testing.T) {
+	t.Parallel()
 	doc := readAsyncAPI(t)
 	if got, want := coreServerTypes(), serverTypes(t); !slices.Equal(got, want) {
 		t.Errorf("serverFrames has %q, and the engine sends %q", got, want)
@@ -164,6 +165,7 @@ func resolves(doc fields, ref string) bool {
 // TestAsyncAPILive: every frame of a live session is valid by the document, and the session has
 // every frame of the core.
 func TestAsyncAPILive(t *testing.T) {
+	t.Parallel()
 	for _, format := range []client.Format{client.JSON, client.CBOR} {
 		seen := checkFrames(t, contract(t, format)...)
 		for _, f := range clientFrames {

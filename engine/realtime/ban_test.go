@@ -20,6 +20,7 @@ func (n *node) ban(b engine.Ban) {
 // I9: a banned address is cut off, refused before there is a WebSocket, and let in
 // again when the ban is lifted. A wide ban leaves loopback alone.
 func TestI9BannedAddress(t *testing.T) {
+	t.Parallel()
 	everywhere(t, func(t *testing.T, f client.Format) {
 		n := newNode(t)
 		ann := n.register("ann")
@@ -54,6 +55,7 @@ func TestI9BannedAddress(t *testing.T) {
 
 // I9: a user who is banned is cut off with 4009, and a hello is answered forbidden.
 func TestI9BannedUser(t *testing.T) {
+	t.Parallel()
 	everywhere(t, func(t *testing.T, f client.Format) {
 		n := newNode(t)
 		ann := n.register("ann")

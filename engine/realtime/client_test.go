@@ -14,6 +14,7 @@ import (
 // TestGoClient: every call of the Go client, in both formats, has its typed
 // result and its event, and every refusal its code.
 func TestGoClient(t *testing.T) {
+	t.Parallel()
 	formats(t, func(t *testing.T, f client.Format) {
 		n := newNode(t)
 		ann, bob := n.register("ann"), n.register("bob")
@@ -114,6 +115,7 @@ func clientRefusals(ctx context.Context, t *testing.T, a *seen) {
 // TestGoClientEnds: a client comes back where the contract says so, with its
 // cursor, and gives up where it says that (I5).
 func TestGoClientEnds(t *testing.T) {
+	t.Parallel()
 	formats(t, func(t *testing.T, f client.Format) {
 		n := newNode(t)
 		ann := n.register("ann")

@@ -12,6 +12,7 @@ import (
 
 // A feature's frames, results and notices are the same in every format. Pins stand for all features.
 func TestFeatureFrames(t *testing.T) {
+	t.Parallel()
 	everywhere(t, func(t *testing.T, f client.Format) {
 		n := newNode(t)
 		ann, bob := n.register("ann"), n.register("bob")
@@ -39,6 +40,7 @@ func TestFeatureFrames(t *testing.T) {
 
 // Preferences reach the user's other devices, and nobody else.
 func TestPreferenceNotices(t *testing.T) {
+	t.Parallel()
 	everywhere(t, func(t *testing.T, f client.Format) {
 		n := newNode(t)
 		ann, bob := n.register("ann"), n.register("bob")
@@ -70,6 +72,7 @@ func TestPreferenceNotices(t *testing.T) {
 }
 
 func TestFeatureInput(t *testing.T) {
+	t.Parallel()
 	type greeting struct {
 		Name string `json:"name"`
 	}

@@ -64,6 +64,7 @@ func (n *node) offering(t *testing.T, f client.Format, deflate bool) (*raw, *met
 // A room of clients in both formats, of whom some compress: all see the same,
 // whoever posts, and those who compress for fewer bytes.
 func TestCompressionInMixedRooms(t *testing.T) {
+	t.Parallel()
 	n := newNode(t, nodeConfig{sockets: socket.Config{Compression: true}})
 	ann := n.register("ann")
 	room := n.room("lobby", ann)
@@ -113,6 +114,7 @@ func TestCompressionInMixedRooms(t *testing.T) {
 
 // Without the configuration an offer changes nothing.
 func TestCompressionNotConfigured(t *testing.T) {
+	t.Parallel()
 	n := newNode(t)
 	_, response, err := n.tryRaw(client.JSON, http.Header{"Sec-WebSocket-Extensions": {"permessage-deflate"}})
 	if err != nil || response.Header.Get("Sec-WebSocket-Extensions") != "" {
@@ -123,6 +125,7 @@ func TestCompressionNotConfigured(t *testing.T) {
 // A deflated frame says what the plain one says, and every wire is a value
 // of its own, so that the engine encodes once for each.
 func TestDeflatedWires(t *testing.T) {
+	t.Parallel()
 	for deflated, plain := range map[wire]wire{wireDeflatedJSON: wireJSON, wireDeflatedCBOR: wireCBOR} {
 		short, long := &engine.MessageNotice{Type: "message"}, &engine.MessageNotice{Type: "message"}
 		short.Body, long.Body = "hi", strings.Repeat("again and ", 100)

@@ -13,6 +13,7 @@ import (
 
 // TestContract holds every frame of the contract, in both formats.
 func TestContract(t *testing.T) {
+	t.Parallel()
 	everywhere(t, func(t *testing.T, f client.Format) { contract(t, f) })
 }
 
@@ -269,6 +270,7 @@ func sameEvents(a, b any) bool {
 
 // TestSignalFormats: what one format can say and the other cannot is shown as the contract has it.
 func TestSignalFormats(t *testing.T) {
+	t.Parallel()
 	n := newNode(t)
 	ann, bob := n.register("ann"), n.register("bob")
 	n.room("lobby", ann, bob)
@@ -290,6 +292,7 @@ func TestSignalFormats(t *testing.T) {
 
 // TestAckOrder: the acks of posts come in the order of the posts, however many are under way.
 func TestAckOrder(t *testing.T) {
+	t.Parallel()
 	everywhere(t, func(t *testing.T, f client.Format) {
 		n := newNode(t)
 		ann := n.register("ann")

@@ -40,6 +40,7 @@ func (p *settledPeers) Ready() bool                { return true }
 // TestAcksNameTheirDurability (I1): the ack of every write says which level it has
 // reached; what is not stored has none; and a concern that fails is an error.
 func TestAcksNameTheirDurability(t *testing.T) {
+	t.Parallel()
 	formats(t, func(t *testing.T, f client.Format) {
 		p := newSettledPeers(engine.DurableLocal)
 		n := newNode(t, nodeConfig{engine: engine.Config{Peers: p}})

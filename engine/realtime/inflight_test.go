@@ -18,6 +18,7 @@ import (
 	"github.com/klatch-chat/klatch/engine/socket"
 	"github.com/klatch-chat/klatch/internal/pagesize"
 	"github.com/klatch-chat/klatch/internal/pipenet"
+	"github.com/klatch-chat/klatch/internal/testenv"
 )
 
 // fullRooms gives a user rooms of 8 KB each.
@@ -58,12 +59,13 @@ func newPatientNode(t *testing.T) *node {
 }
 
 func TestUnreadReadyIsBounded(t *testing.T) {
+	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		n := newPatientNode(t)
 		ann, bob := n.register("ann"), n.register("bob")
 		n.fullRooms(ann, 800)
 		n.fullRooms(bob, 200)
-		for range 99 {
+		for range testenv.Rounds(9, 99) {
 			n.unread(fields{"type": "hello", "token": ann.token})
 		}
 		time.Sleep(time.Second)
@@ -84,6 +86,7 @@ func TestUnreadReadyIsBounded(t *testing.T) {
 }
 
 func TestUnreadPagesAndReplaysAreBounded(t *testing.T) {
+	t.Parallel()
 	for _, replay := range []bool{false, true} {
 		synctest.Test(t, func(t *testing.T) {
 			n := newPatientNode(t)
@@ -112,6 +115,7 @@ func TestUnreadPagesAndReplaysAreBounded(t *testing.T) {
 
 // Connections whose ready frames do not fit their user's share together receive them one after the other.
 func TestLargeReadyHasAllRooms(t *testing.T) {
+	t.Parallel()
 	n := newNode(t)
 	ann := n.register("ann")
 	n.fullRooms(ann, 300)
@@ -135,6 +139,7 @@ func TestLargeReadyHasAllRooms(t *testing.T) {
 
 // A client may request more pages at once than its queue holds.
 func TestPagesAreShortAndEvictNobody(t *testing.T) {
+	t.Parallel()
 	n := newNode(t)
 	ann := n.register("ann")
 	n.fullMessages(ann, n.room("tea", ann), 40)
@@ -166,6 +171,7 @@ func TestPagesAreShortAndEvictNobody(t *testing.T) {
 }
 
 func TestLongReadyIsEncodedLikeAnyNotice(t *testing.T) {
+	t.Parallel()
 	r := &engine.Ready{Type: "ready", User: engine.User{DisplayName: `"rooms":[`}, Rooms: make([]engine.RoomView, manyRooms+1), Cursor: "c"}
 	r.Rooms[0].Topic, r.Rooms[manyRooms].Data = "tea\n", `{"rooms":[1]}`
 	if got, want := wireJSON.Encode(r), socket.TextFrame(must(json.Marshal(r))); !bytes.Equal(got, want) {
@@ -184,6 +190,7 @@ func (q *queueOf) Queued() int { return q.sizes[int(q.asked.Add(1)-1)%len(q.size
 
 // Other members can keep a slow client's queue filled. That must not use up its user's share.
 func TestResponseIsSentAlthoughEventsFollow(t *testing.T) {
+	t.Parallel()
 	for _, c := range []struct {
 		sizes []int
 		sent  bool

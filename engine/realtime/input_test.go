@@ -117,6 +117,7 @@ var badBytes = map[client.Format]map[string]string{
 // TestBadInput: a bad frame is answered with its code, changes nothing and
 // keeps the connection.
 func TestBadInput(t *testing.T) {
+	t.Parallel()
 	formats(t, func(t *testing.T, f client.Format) {
 		n := newNode(t)
 		ann, bob := n.register("ann"), n.register("bob")
@@ -199,6 +200,7 @@ func mustMarshal(t *testing.T, r *raw, f fields) []byte {
 // TestProtocolErrors: what breaks the order of the protocol is told, then
 // closed with 4002; a frame that cannot be read at all by WebSocket's own code.
 func TestProtocolErrors(t *testing.T) {
+	t.Parallel()
 	type step func(*raw, account)
 	hello := func(r *raw, a account) { r.hello(a, "") }
 	for _, c := range []struct {
@@ -251,6 +253,7 @@ func TestProtocolErrors(t *testing.T) {
 
 // TestTextMustBeUTF8: RFC 6455, section 8.1.
 func TestTextMustBeUTF8(t *testing.T) {
+	t.Parallel()
 	n := newNode(t)
 	ann := n.register("ann")
 	r := n.raw(client.JSON)
@@ -262,6 +265,7 @@ func TestTextMustBeUTF8(t *testing.T) {
 // TestTokenSources: a token comes in the frame, else the header, else the cookie,
 // and the cookie counts only for our own pages (I9).
 func TestTokenSources(t *testing.T) {
+	t.Parallel()
 	n := newNode(t)
 	ann := n.register("ann")
 	own := n.http.URL

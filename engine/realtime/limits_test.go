@@ -21,6 +21,7 @@ func (c *fakeClock) advance(d time.Duration) { c.ahead.Add(int64(d)) }
 // TestRate: frames over the rate are refused one by one with the time to wait, and who
 // floods on is closed with 4029 (I6).
 func TestRate(t *testing.T) {
+	t.Parallel()
 	everywhere(t, func(t *testing.T, f client.Format) {
 		n := newNode(t, nodeConfig{engine: engine.Config{UserRate: engine.Rate{PerSecond: 0.001, Burst: 3}}})
 		ann := n.register("ann")
@@ -43,6 +44,7 @@ func TestRate(t *testing.T) {
 
 // TestSignalRate: signals have a rate of their own, so that a drawing does not keep its user from posting.
 func TestSignalRate(t *testing.T) {
+	t.Parallel()
 	everywhere(t, func(t *testing.T, f client.Format) {
 		n := newNode(t, nodeConfig{engine: engine.Config{UserRate: engine.Rate{PerSecond: 0.001, Burst: 4}}})
 		ann := n.register("ann")
@@ -61,6 +63,7 @@ func TestSignalRate(t *testing.T) {
 // TestUserConnections: a user has so many connections to a node and no more; the
 // end of one makes room for another (I6).
 func TestUserConnections(t *testing.T) {
+	t.Parallel()
 	n := newNode(t, nodeConfig{realtime: Config{MaxUserConnections: 2}})
 	ann, bob := n.register("ann"), n.register("bob")
 	first := n.raw(client.JSON)
@@ -84,6 +87,7 @@ func TestUserConnections(t *testing.T) {
 // TestAdmit: a refused request is answered before there is a WebSocket, and an
 // admitted one is released once, when its connection has ended.
 func TestAdmit(t *testing.T) {
+	t.Parallel()
 	var open atomic.Int64
 	var refuse atomic.Pointer[engine.Error]
 	n := newNode(t, nodeConfig{realtime: Config{Admit: func(*http.Request) (func(), *engine.Error) {
@@ -126,6 +130,7 @@ func TestAdmit(t *testing.T) {
 
 // TestUnknownSubprotocol: a client that speaks nothing of ours is refused.
 func TestUnknownSubprotocol(t *testing.T) {
+	t.Parallel()
 	n := newNode(t)
 	if _, resp, err := n.tryRaw("klatch.v9.xml", nil); err == nil || resp.StatusCode != 400 {
 		t.Fatalf("%v %+v", err, resp)
@@ -189,6 +194,7 @@ func TestCheckpoints(t *testing.T) {
 
 // TestRevocation: a revoked token ends its sessions with 4009 and no others (I9).
 func TestRevocation(t *testing.T) {
+	t.Parallel()
 	everywhere(t, func(t *testing.T, f client.Format) {
 		n := newNode(t)
 		ann := n.register("ann")
@@ -220,6 +226,7 @@ func TestRevocation(t *testing.T) {
 
 // TestDrain: a node that leaves closes with 1001 and takes no new connection.
 func TestDrain(t *testing.T) {
+	t.Parallel()
 	n := newNode(t)
 	ann := n.register("ann")
 	r, late := n.raw(client.JSON), n.raw(client.JSON)

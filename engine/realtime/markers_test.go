@@ -38,6 +38,7 @@ func (r *raw) count(kind string) int {
 }
 
 func TestMarkersWithoutAck(t *testing.T) {
+	t.Parallel()
 	for _, f := range []client.Format{client.JSON, client.CBOR, overWebSocket, overPolling} {
 		t.Run(string(f), func(t *testing.T) {
 			n := newNode(t)
@@ -71,6 +72,7 @@ func TestMarkersWithoutAck(t *testing.T) {
 }
 
 func TestMarkersOptionOfTheGoClient(t *testing.T) {
+	t.Parallel()
 	n := newNode(t)
 	ann, bob := n.register("ann"), n.register("bob")
 	m := n.post(ann, n.room("lobby", ann, bob), "x")
@@ -87,6 +89,7 @@ func TestMarkersOptionOfTheGoClient(t *testing.T) {
 }
 
 func TestMarkersOptionIsChecked(t *testing.T) {
+	t.Parallel()
 	n := newNode(t)
 	w := httptest.NewRecorder()
 	n.ServeHTTP(w, httptest.NewRequest("GET", "/api/v1/ws?markers=none", nil))

@@ -10,6 +10,7 @@ import (
 // TestMessageData: what an app attaches to a message in one format arrives in all of them, with
 // the message and with its page.
 func TestMessageData(t *testing.T) {
+	t.Parallel()
 	everywhere(t, func(t *testing.T, f client.Format) {
 		n := newNode(t)
 		ann, bob := n.register("ann"), n.register("bob")

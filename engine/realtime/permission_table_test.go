@@ -162,6 +162,7 @@ func statusesOf(t *testing.T, operation json.RawMessage) map[string]bool {
 // TestI9PermissionTableIsWhole: every route and every type of frame has its row,
 // every row is one of these, none stands there twice, and each outcome is a documented one.
 func TestI9PermissionTableIsWhole(t *testing.T) {
+	t.Parallel()
 	table, calls := readPermissions(t), everyCall(t)
 	seen, rows := map[string]bool{}, map[string]bool{}
 	for _, p := range table {

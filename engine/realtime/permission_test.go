@@ -13,6 +13,7 @@ import (
 // protocol and over Socket.IO. Each row has a house of its own: what people do costs
 // more the more rooms they are in, and who loses a role by a call has lost it.
 func TestI9Permissions(t *testing.T) {
+	t.Parallel()
 	picture := nodetest.Picture(t, 600, 400)
 	for _, p := range readPermissions(t) {
 		t.Run(strings.ReplaceAll(p.String(), "/", "·"), func(t *testing.T) {

@@ -14,6 +14,7 @@ import (
 
 // TestReset: a cursor that cannot be served is answered by reset, never silence (I5).
 func TestReset(t *testing.T) {
+	t.Parallel()
 	everywhere(t, func(t *testing.T, f client.Format) {
 		n := newNode(t, nodeConfig{engine: engine.Config{ResumeLimit: 5}})
 		ann := n.register("ann")
@@ -47,6 +48,7 @@ func TestReset(t *testing.T) {
 // TestCursorAhead: a node that lags behind a cursor waits for what it lacks
 // instead of showing older state (I8).
 func TestCursorAhead(t *testing.T) {
+	t.Parallel()
 	n := newNode(t)
 	ann := n.register("ann")
 	room := n.room("lobby", ann)
@@ -62,6 +64,7 @@ func TestCursorAhead(t *testing.T) {
 
 // TestNonce: one nonce is one message, on one connection and on another (I7).
 func TestNonce(t *testing.T) {
+	t.Parallel()
 	formats(t, func(t *testing.T, f client.Format) {
 		n := newNode(t)
 		ann, bob := n.register("ann"), n.register("bob")
@@ -90,6 +93,7 @@ func TestNonce(t *testing.T) {
 // TestReplay: after a restart the ring is empty and what was missed comes from
 // the log, whole and in order, with a checkpoint after it (I5).
 func TestReplay(t *testing.T) {
+	t.Parallel()
 	formats(t, func(t *testing.T, f client.Format) {
 		n := newNode(t)
 		ann := n.register("ann")
@@ -128,6 +132,7 @@ func TestReplay(t *testing.T) {
 // TestFramesWhileCatchingUp: a client that is still catching up may already speak;
 // nothing is answered before ready.
 func TestFramesWhileCatchingUp(t *testing.T) {
+	t.Parallel()
 	n := newNode(t)
 	ann := n.register("ann")
 	room := n.room("lobby", ann)
@@ -221,6 +226,7 @@ func (c *pausedConn) drain(parts ...string) (found bool) {
 
 // TestJoinWhileCatchingUp: a room joined while the session reads the log is a room of the session (I5).
 func TestJoinWhileCatchingUp(t *testing.T) {
+	t.Parallel()
 	n, ann, bob, _, cursor := longLog(t)
 	other := n.room("other", ann)
 	c := catchUpSlowly(t, n, bob, cursor, func() {
@@ -236,6 +242,7 @@ func TestJoinWhileCatchingUp(t *testing.T) {
 
 // TestRemovalWhileCatchingUp: who loses a room while catching up hears no more of it (I9).
 func TestRemovalWhileCatchingUp(t *testing.T) {
+	t.Parallel()
 	n, ann, bob, room, cursor := longLog(t)
 	c := catchUpSlowly(t, n, bob, cursor, func() {
 		if _, err := n.engine.RemoveMember(testContext(t), ann.who, room, bob.ID); err != nil {
@@ -250,6 +257,7 @@ func TestRemovalWhileCatchingUp(t *testing.T) {
 
 // TestLogoutWhileCatchingUp: a token revoked while its session reads the log ends the session (I9).
 func TestLogoutWhileCatchingUp(t *testing.T) {
+	t.Parallel()
 	n, _, bob, _, cursor := longLog(t)
 	c := catchUpSlowly(t, n, bob, cursor, func() {
 		if _, err := n.engine.Logout(testContext(t), bob.who); err != nil {
@@ -278,6 +286,7 @@ func (c *hookedConn) Send(frame []byte) {
 // TestJoinBeforeLive: what happens in a room that the user joins between ready
 // and going live reaches the session, not the joining alone (I5).
 func TestJoinBeforeLive(t *testing.T) {
+	t.Parallel()
 	n := newNode(t)
 	ann, bob := n.register("ann"), n.register("bob")
 	room := n.room("lobby", ann)

@@ -33,6 +33,7 @@ func (r *raw) sendHello(who account) { r.send(fields{"type": "hello", "token": w
 // TestOpeningWaits: a client who has said hello in time is not punished for
 // having to wait, nor are the frames that it sends meanwhile lost; one who has not, is.
 func TestOpeningWaits(t *testing.T) {
+	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		n, g := gate(newNode(t, nodeConfig{pipes: pipenet.Listen()}), 1, time.Hour)
 		ann := n.register("ann")
@@ -54,6 +55,7 @@ func TestOpeningWaits(t *testing.T) {
 
 // TestOpeningAbandoned (I6): who goes while waiting is forgotten, place, count and all.
 func TestOpeningAbandoned(t *testing.T) {
+	t.Parallel()
 	var open atomic.Int64
 	n, g := gated(t, 1, time.Hour, Config{Admit: func(*http.Request) (func(), *engine.Error) {
 		open.Add(1)
@@ -77,6 +79,7 @@ func TestOpeningAbandoned(t *testing.T) {
 // TestOpeningSlow (I6): an opening that waits, here for a position that this
 // node will not see, holds nobody up.
 func TestOpeningSlow(t *testing.T) {
+	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		n, _ := gate(newNode(t, nodeConfig{pipes: pipenet.Listen()}), 1, time.Millisecond)
 		ann, bob := n.register("ann"), n.register("bob")
@@ -95,6 +98,7 @@ func TestOpeningSlow(t *testing.T) {
 // TestOpeningStorm: of a crowd at a narrow gate, some of whom give up, all the
 // others get in, and nothing is left of those who did not.
 func TestOpeningStorm(t *testing.T) {
+	t.Parallel()
 	const crowd = 200
 	n, g := gated(t, 2, time.Hour, Config{})
 	var who [20]account
@@ -131,6 +135,7 @@ func TestOpeningStorm(t *testing.T) {
 
 // TestOpeningShutdown: a server that closes while many wait leaves nobody behind.
 func TestOpeningShutdown(t *testing.T) {
+	t.Parallel()
 	n, g := gated(t, 1, time.Hour, Config{})
 	ann := n.register("ann")
 	var held socket.Turn
@@ -148,6 +153,7 @@ func TestOpeningShutdown(t *testing.T) {
 // TestI9RefusedBeforeLive: what a client says between ready and going live is not done
 // any more once its token is revoked or its user banned: the session cannot hear of it yet.
 func TestI9RefusedBeforeLive(t *testing.T) {
+	t.Parallel()
 	n := newNode(t)
 	for name, end := range map[string]func(account) error{
 		"revoked": func(a account) error { _, err := n.engine.Logout(testContext(t), a.who); return err },

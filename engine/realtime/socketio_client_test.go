@@ -18,6 +18,7 @@ import (
 // TestSocketIOSignals: byte strings are binary on both sides, and what clients
 // could not take apart stays text for all of them (I6).
 func TestSocketIOSignals(t *testing.T) {
+	t.Parallel()
 	socketIO(t, func(t *testing.T, f client.Format) {
 		n := newNode(t)
 		ann, bob := n.register("ann"), n.register("bob")
@@ -65,6 +66,7 @@ func TestSocketIOSignals(t *testing.T) {
 // TestSocketIOAnswers: an event with an acknowledgement has exactly one answer; of
 // others only failures are told. Nothing of it ends the connection.
 func TestSocketIOAnswers(t *testing.T) {
+	t.Parallel()
 	socketIO(t, func(t *testing.T, f client.Format) {
 		n := newNode(t)
 		ann := n.register("ann")
@@ -113,6 +115,7 @@ func TestSocketIOAnswers(t *testing.T) {
 // TestI9ConnectErrors: nobody gets in without a token, and who does not is told
 // why; the cookie counts for our own pages only.
 func TestI9ConnectErrors(t *testing.T) {
+	t.Parallel()
 	socketIO(t, func(t *testing.T, f client.Format) {
 		n := newNode(t, nodeConfig{realtime: Config{MaxUserConnections: 1}})
 		ann := n.register("ann")
@@ -168,6 +171,7 @@ func (n *node) users(a account) int {
 
 // TestI9BeforeConnect: events before CONNECT change nothing, whatever they bring.
 func TestI9BeforeConnect(t *testing.T) {
+	t.Parallel()
 	socketIO(t, func(t *testing.T, f client.Format) {
 		n := newNode(t)
 		ann := n.register("ann")
@@ -225,6 +229,7 @@ func TestSocketIOExpiry(t *testing.T) {
 
 // TestSocketIODrain: a node that leaves sends its clients to others, not away.
 func TestSocketIODrain(t *testing.T) {
+	t.Parallel()
 	socketIO(t, func(t *testing.T, f client.Format) {
 		n := newNode(t)
 		ann := n.register("ann")

@@ -13,6 +13,7 @@ import (
 
 // TestSocketIOHints: events as other servers have them are answered with what to send instead.
 func TestSocketIOHints(t *testing.T) {
+	t.Parallel()
 	socketIO(t, func(t *testing.T, f client.Format) {
 		n := newNode(t)
 		ann := n.register("ann")
@@ -38,6 +39,7 @@ func TestSocketIOHints(t *testing.T) {
 // TestSocketIOOneArgument: a client that says that it does not recover receives events without
 // the cursor, which its library would pass to the handler.
 func TestSocketIOOneArgument(t *testing.T) {
+	t.Parallel()
 	socketIO(t, func(t *testing.T, f client.Format) {
 		n := newNode(t)
 		ann := n.register("ann")
@@ -54,6 +56,7 @@ func TestSocketIOOneArgument(t *testing.T) {
 
 // TestAuthAsStrings connects as the Java client does, whose auth is a map of strings.
 func TestAuthAsStrings(t *testing.T) {
+	t.Parallel()
 	for field := range reflect.TypeFor[auth]().Fields() {
 		if err := json.Unmarshal([]byte(`{"`+field.Tag.Get("json")+`":"true"}`), new(auth)); err != nil {
 			t.Errorf("%s takes no string: %v", field.Name, err)
@@ -74,6 +77,7 @@ func TestAuthAsStrings(t *testing.T) {
 }
 
 func TestSocketIOClientScript(t *testing.T) {
+	t.Parallel()
 	n := newNode(t)
 	for path, served := range map[string]bool{
 		"socket.io.js": true, "socket.io.min.js": true, "socket.io.esm.min.js": true, "socket.io.min.js.map": false, "other.js": false, "socket.io.x/y.js": false,

@@ -13,6 +13,7 @@ import (
 // TestAnswerFrames: an acknowledgement has the fields that the answer has in
 // klatch's own protocol, but for type and ref; without one only errors and pong are told.
 func TestAnswerFrames(t *testing.T) {
+	t.Parallel()
 	seven := int64(7)
 	for _, full := range []bool{false, true} {
 		for _, answer := range []any{&ackFrame{}, &postAck{}, &joinAck{}, &historyAck{}, &errorFrame{}, &pongFrame{}} {
@@ -77,6 +78,7 @@ func sameAnswer(t *testing.T, answer any, ref *int64) {
 // TestSocketIOEvents: a notice is the event of its type, with the fields that
 // it has in klatch's own protocol, and with the cursor where there is one.
 func TestSocketIOEvents(t *testing.T) {
+	t.Parallel()
 	for _, notice := range []any{
 		&engine.Ready{Type: "ready", Cursor: "c"}, &engine.Checkpoint{Type: "checkpoint", Cursor: "c"},
 		&engine.Reset{Type: "reset"}, &engine.MessageNotice{Type: "message", Message: engine.Message{Body: "<b>\u2028"}},

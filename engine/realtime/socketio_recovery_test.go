@@ -54,6 +54,7 @@ func (n *node) copyTo(to *node) {
 // had everything: to its own node, also a new process of it with no ring, and to
 // another; also when nothing was missed, and again and again.
 func TestI5Recovery(t *testing.T) {
+	t.Parallel()
 	for name, meanwhile := range map[string]func(a, b *node) *node{
 		"same node":    func(a, b *node) *node { return a },
 		"restart":      func(a, b *node) *node { a.restart(); return a },
@@ -109,6 +110,7 @@ func (n *node) signedIn(a account) account {
 // TestI5RecoveryFromEveryEvent: whatever the last event was that came, what
 // comes after a return is exactly what followed it.
 func TestI5RecoveryFromEveryEvent(t *testing.T) {
+	t.Parallel()
 	n := newNode(t)
 	ann := n.register("ann")
 	room := n.room("lobby", ann)
@@ -152,6 +154,7 @@ func TestI5RecoveryFromEveryEvent(t *testing.T) {
 // TestI5RecoveryRefused: what is not the client's own place to go on from is
 // answered by a new pid and a reset, never by silence; the new pid is good.
 func TestI5RecoveryRefused(t *testing.T) {
+	t.Parallel()
 	clock := &fakeClock{}
 	n := newNode(t, nodeConfig{
 		engine:   engine.Config{Now: clock.now, TokenLifetime: time.Hour, ResumeLimit: 5},
@@ -222,6 +225,7 @@ func mustLogin(t *testing.T, n *node, name string) (engine.User, string, error) 
 // TestOffsets: events of the log and checkpoints say where the client is; what
 // is not stored does not.
 func TestOffsets(t *testing.T) {
+	t.Parallel()
 	n := newNode(t)
 	ann, bob := n.register("ann"), n.register("bob")
 	room := n.room("lobby", ann, bob)
@@ -251,6 +255,7 @@ func TestOffsets(t *testing.T) {
 // CONNECT and the session's turn, the client has been promised what cannot be
 // kept, and is told so.
 func TestI5RecoveryThatFails(t *testing.T) {
+	t.Parallel()
 	n := newNode(t, nodeConfig{engine: engine.Config{ResumeLimit: 5}})
 	g := socket.NewGate(1, time.Hour)
 	n.handler.Load().gate = g
@@ -273,6 +278,7 @@ func TestI5RecoveryThatFails(t *testing.T) {
 
 // TestI6SocketIOAbandoned: who goes while it waits for its turn is forgotten, place, count and all.
 func TestI6SocketIOAbandoned(t *testing.T) {
+	t.Parallel()
 	socketIO(t, func(t *testing.T, f client.Format) {
 		n, g := gated(t, 1, time.Hour, Config{})
 		ann := n.register("ann")

@@ -62,6 +62,7 @@ func (c *relayClient) relayed() (packets []string) {
 
 // TestRelayAudience checks who receives a broadcast of a fleet.
 func TestRelayAudience(t *testing.T) {
+	t.Parallel()
 	n := newNode(t, nodeConfig{engine: engine.Config{External: func(token string) (engine.ExternalUser, error) {
 		return engine.ExternalUser{Username: "42", Rooms: []string{"claimed"}}, nil
 	}}})
@@ -131,6 +132,7 @@ func TestRelayAudience(t *testing.T) {
 // TestRelayEvents checks that a fleet can neither forge klatch's events, nor change a
 // client's offset, nor send what would end its connection.
 func TestRelayEvents(t *testing.T) {
+	t.Parallel()
 	n := newNode(t)
 	ann := n.register("ann")
 	recovering, plain := n.relayClient(t, ann, true), n.relayClient(t, ann, false)

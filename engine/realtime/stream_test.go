@@ -16,6 +16,7 @@ import (
 
 // A stream of the Go client continues after its node has lost the text, under the default rate limit.
 func TestStreamOverARestart(t *testing.T) {
+	t.Parallel()
 	formats(t, func(t *testing.T, f client.Format) {
 		n := newNode(t, nodeConfig{engine: engine.Config{UserRate: engine.Rate{PerSecond: 20, Burst: 40}}})
 		ann := n.register("ann")
@@ -41,6 +42,7 @@ func TestStreamOverARestart(t *testing.T) {
 // 500 tokens at 50 a second cost a reader at most 40 KB, and the store at most 10 KB. The clock is
 // that of synctest: on a slow machine fewer tokens would share a delta.
 func TestCostOfAStream(t *testing.T) {
+	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		n := newNode(t, nodeConfig{pipes: pipenet.Listen()})
 		ann, bob := n.register("ann"), n.register("bob")

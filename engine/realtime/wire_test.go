@@ -12,6 +12,7 @@ import (
 // TestWireShapes: a notice has the same fields, names and values in JSON and in
 // CBOR, whether all its fields are set or none is.
 func TestWireShapes(t *testing.T) {
+	t.Parallel()
 	for _, notice := range []any{
 		&engine.Ready{}, &engine.Checkpoint{}, &engine.Reset{}, &engine.MessageNotice{}, &engine.MessageEdited{},
 		&engine.MessageDeleted{}, &engine.ReactionNotice{}, &engine.RoomNotice{}, &engine.RoomDeletedNotice{},
@@ -122,6 +123,7 @@ func fill(v reflect.Value) {
 
 // TestUnwritable: data that a format cannot write becomes an error and no panic, no silence.
 func TestUnwritable(t *testing.T) {
+	t.Parallel()
 	for _, w := range []wire{wireJSON, wireCBOR} {
 		got := decodeFrame(t, w, &engine.SignalNotice{Type: "signal", Data: func() {}})
 		want(t, got, fields{"type": "error", "code": "internal"})

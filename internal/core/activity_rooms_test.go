@@ -9,6 +9,7 @@ import (
 
 // Of more than 1,000 rooms with unread replies, the activity lists those with the newest.
 func TestActivityBoundsItsRooms(t *testing.T) {
+	t.Parallel()
 	const most = 1000
 	n := openNode(t)
 	ann, bob := n.AddUser("ann"), n.AddUser("bob")

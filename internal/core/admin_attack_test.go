@@ -30,6 +30,7 @@ func (r *pausedRand) Read(p []byte) (int, error) {
 // I9: who loses the role while a request of theirs waits, as for the hash of a
 // password, gets nothing by it any more.
 func TestI9RightsThatEnd(t *testing.T) {
+	t.Parallel()
 	pause := &pausedRand{}
 	n := openNode(t, func(c *engine.Config) { c.Rand = pause })
 	ann := n.AddUser("ann")
@@ -76,6 +77,7 @@ func TestI9RightsThatEnd(t *testing.T) {
 // I9: what an administrator has made to come back by ends with the role; the
 // operator's invites and those of who still has the role hold.
 func TestI9InvitesOfThoseWhoLeft(t *testing.T) {
+	t.Parallel()
 	with := func(c *engine.Config) { c.Registration = engine.RegistrationInvite }
 	n, far := openNode(t, with), openNode(t, with)
 	root := n.AddAdmin("root")
@@ -128,6 +130,7 @@ func TestI9InvitesOfThoseWhoLeft(t *testing.T) {
 
 // I9: administrators who end each other at once leave one of them.
 func TestI9LastOfMany(t *testing.T) {
+	t.Parallel()
 	n := openNode(t)
 	for round := range 10 {
 		const many = 6
@@ -168,6 +171,7 @@ func TestI9LastOfMany(t *testing.T) {
 
 // A deleted account comes back nowhere: not by those who are still there.
 func TestDeletedStaysOut(t *testing.T) {
+	t.Parallel()
 	n := openNode(t)
 	ann, bob := n.AddUser("ann"), n.AddUser("bob")
 	room := n.AddRoom("garden", ann)
@@ -190,6 +194,7 @@ func TestDeletedStaysOut(t *testing.T) {
 // I9: whoever comes back by a place that Socket.IO remembers is looked at anew: a
 // recovery token gives no right, and one of a deleted account's new namesake none either.
 func TestI9RecoveryOfTheBarred(t *testing.T) {
+	t.Parallel()
 	n := openNode(t)
 	ann := n.AddUser("ann")
 	pid, cursor := n.RecoveryToken(ann.User), n.Position().String()
@@ -210,6 +215,7 @@ func TestI9RecoveryOfTheBarred(t *testing.T) {
 
 // A purge takes no bound that was given for one that was not.
 func TestPurgeOfNoTime(t *testing.T) {
+	t.Parallel()
 	n := openNode(t)
 	ann := n.AddUser("ann")
 	m := n.AddPost(ann, n.AddRoom("garden", ann), "hello")

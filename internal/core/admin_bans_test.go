@@ -33,6 +33,7 @@ func (n *node) connectFrom(who *engine.Identity, address string) placed {
 
 // I9: a banned network is refused and cut off on every node, also one that was opened again.
 func TestI9NetworkBan(t *testing.T) {
+	t.Parallel()
 	clock := newHandClock()
 	with := func(c *engine.Config) {
 		c.Now = clock.now
@@ -99,6 +100,7 @@ func TestI9NetworkBan(t *testing.T) {
 
 // I9: bans are there again when the node is opened again, and where its snapshot is installed.
 func TestI9BansSurvive(t *testing.T) {
+	t.Parallel()
 	fs := vfs.NewMem()
 	n := openNodeOn(t, fs)
 	ann := n.AddUser("ann")
@@ -128,6 +130,7 @@ func TestI9BansSurvive(t *testing.T) {
 
 // I6: there are so many bans and no more; those that have ended make room.
 func TestI6TooManyBans(t *testing.T) {
+	t.Parallel()
 	clock := newHandClock()
 	n := openNode(t, func(c *engine.Config) { c.Now = clock.now })
 	n.core.LimitBans(3)
@@ -157,6 +160,7 @@ func TestI6TooManyBans(t *testing.T) {
 }
 
 func TestBanOfADeletedAccountHasNoReason(t *testing.T) {
+	t.Parallel()
 	n := openNode(t)
 	ann, bob := n.AddUser("ann"), n.AddUser("bob")
 	for _, who := range []*engine.Identity{ann, bob} {

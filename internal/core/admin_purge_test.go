@@ -12,6 +12,7 @@ import (
 // A purge in a room with many sessions goes in small commits, and may end a step early:
 // the steps together delete and count everything once, and each session is told of each message.
 func TestPurgeBeforeManySessions(t *testing.T) {
+	t.Parallel()
 	const members, messages = 100, 450 // 45,000 frames
 	var pace, ahead atomic.Int64       // how far each reading moves the clock, and has moved it
 	n := openNode(t, external("hall"), func(c *engine.Config) {
@@ -79,6 +80,7 @@ func setupInvite(t *testing.T, n *node) string {
 
 // A purge takes what its filter says, in bounded steps, and nothing else.
 func TestPurge(t *testing.T) {
+	t.Parallel()
 	clock := newHandClock()
 	n := openNode(t, func(c *engine.Config) { c.Now = clock.now })
 	root, ann, bob := n.AddAdmin("root"), n.AddUser("ann"), n.AddUser("bob")

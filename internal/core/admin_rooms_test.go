@@ -9,6 +9,7 @@ import (
 
 // Archived rooms can be read and left, and nothing else.
 func TestArchivedRoom(t *testing.T) {
+	t.Parallel()
 	n := openNode(t, func(c *engine.Config) {
 		c.External = func(token string) (engine.ExternalUser, error) {
 			return engine.ExternalUser{Username: token, Rooms: []string{"garden"}}, nil
@@ -65,6 +66,7 @@ func TestArchivedRoom(t *testing.T) {
 
 // I9: an administrator manages private rooms, and reads those alone that he is in.
 func TestI9PrivateRooms(t *testing.T) {
+	t.Parallel()
 	n := openNode(t)
 	root, ann, bob := n.AddAdmin("root"), n.AddUser("ann"), n.AddUser("bob")
 	v, _, err := n.CreateRoom(bg, ann, engine.NewRoom{Name: "cellar", Private: true})

@@ -45,6 +45,7 @@ func (n *node) changed(who, user *engine.Identity, c engine.AccountChange) engin
 
 // I9: each method of administration, as everybody who is no administrator and as those who are.
 func TestI9Administration(t *testing.T) {
+	t.Parallel()
 	n := openNode(t)
 	admin, ann := n.AddAdmin("root"), n.AddUser("ann")
 	disabled, banned := n.AddAdmin("disabled"), n.AddAdmin("banned")
@@ -113,6 +114,7 @@ func TestI9Administration(t *testing.T) {
 // I9: who is disabled, banned or deleted is refused at once on every node, also by what is
 // cached, and live sessions end. The tokens stay invalid when the account is let in again.
 func TestI9Barred(t *testing.T) {
+	t.Parallel()
 	external := func(token string) (engine.ExternalUser, error) {
 		return engine.ExternalUser{Username: token, Rooms: []string{"hall"}}, nil
 	}
@@ -238,6 +240,7 @@ func TestI9Barred(t *testing.T) {
 
 // The last administrator who is not disabled stays one, but for the operator.
 func TestLastAdministrator(t *testing.T) {
+	t.Parallel()
 	n := openNode(t)
 	root, other := n.AddAdmin("root"), n.AddAdmin("other")
 	n.changed(root, other, engine.AccountChange{Disabled: ref(true)})
@@ -267,6 +270,7 @@ func TestLastAdministrator(t *testing.T) {
 
 // Deleting an account frees its name and ends what it was in; what it wrote stays.
 func TestDeleteAccount(t *testing.T) {
+	t.Parallel()
 	n := openNode(t)
 	root, ann, bob := n.AddAdmin("root"), n.AddUser("ann"), n.AddUser("bob")
 	room := n.AddRoom("garden", ann, bob)
@@ -302,6 +306,7 @@ func TestDeleteAccount(t *testing.T) {
 }
 
 func TestAccounts(t *testing.T) {
+	t.Parallel()
 	n := openNode(t)
 	root := n.AddAdmin("root")
 	ann := n.AddUser("ann")
@@ -335,6 +340,7 @@ func TestAccounts(t *testing.T) {
 }
 
 func TestBotTokens(t *testing.T) {
+	t.Parallel()
 	n := openNode(t)
 	root, ann := n.AddAdmin("root"), n.AddUser("ann")
 	bot, _, err := n.AddAccount(bg, root, engine.NewAccount{Username: "bot", Bot: true})
@@ -379,6 +385,7 @@ func TestBotTokens(t *testing.T) {
 }
 
 func TestInvitations(t *testing.T) {
+	t.Parallel()
 	n := openNode(t, func(c *engine.Config) { c.Registration = engine.RegistrationInvite })
 	root := n.AddAdmin("root")
 	token, made, _, err := n.MakeInvite(bg, root, false, "for ann", time.Hour)

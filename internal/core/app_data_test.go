@@ -9,6 +9,7 @@ import (
 )
 
 func TestChangeDataOfAMessage(t *testing.T) {
+	t.Parallel()
 	n := openNode(t)
 	ann, bob := n.AddUser("ann"), n.AddUser("bob")
 	room := n.AddRoom("lobby", ann, bob)
@@ -64,6 +65,7 @@ func TestChangeDataOfAMessage(t *testing.T) {
 }
 
 func TestDataOfARoom(t *testing.T) {
+	t.Parallel()
 	n := openNode(t)
 	ann, bob := n.AddUser("ann"), n.AddUser("bob")
 	reader := n.connect(ann, "")
@@ -92,6 +94,7 @@ func TestDataOfARoom(t *testing.T) {
 }
 
 func TestSystemMessages(t *testing.T) {
+	t.Parallel()
 	n := openNode(t)
 	ann, impostor, operator := n.AddUser("ann"), n.AddUser("system"), engine.TheOperator
 	r, _, err := n.CreateRoom(t.Context(), ann, engine.NewRoom{Name: "order", Private: true})

@@ -10,6 +10,7 @@ import (
 )
 
 func TestTokensEnd(t *testing.T) {
+	t.Parallel()
 	clock := newHandClock()
 	n := openNode(t, func(c *engine.Config) { c.Now = clock.now })
 	ann := n.AddUser("ann")
@@ -57,6 +58,7 @@ func TestTokensEnd(t *testing.T) {
 }
 
 func TestRegistrationModes(t *testing.T) {
+	t.Parallel()
 	for _, mode := range []engine.Registration{engine.RegistrationOpen, engine.RegistrationInvite, engine.RegistrationClosed} {
 		n := openNode(t, func(c *engine.Config) { c.Registration = mode })
 		setup, err := n.SetupInvite()
@@ -100,6 +102,7 @@ func TestRegistrationModes(t *testing.T) {
 // TestExternalBelief (I9): what another backend's token said is believed for a
 // minute, and never past its end.
 func TestExternalBelief(t *testing.T) {
+	t.Parallel()
 	clock := newHandClock()
 	asked, good := 0, true
 	n := openNode(t, func(c *engine.Config) {
@@ -136,6 +139,7 @@ func TestExternalBelief(t *testing.T) {
 }
 
 func TestExternalUsers(t *testing.T) {
+	t.Parallel()
 	users := map[string]engine.ExternalUser{
 		"t-ann": {Username: "ann", DisplayName: "Ann", Rooms: []string{"general", "work"}},
 		"t-bob": {Username: "bob", Rooms: []string{"general"}},
@@ -224,6 +228,7 @@ func TestI9PasswordRaces(t *testing.T) {
 }
 
 func TestPasswordsDoNotEndForeignTokens(t *testing.T) {
+	t.Parallel()
 	n := openNode(t, external("club"))
 	zed := n.foreigner("zed")
 	z := n.connect(zed, "")

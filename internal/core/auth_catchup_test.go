@@ -74,6 +74,7 @@ func TestI8TokensAheadOfTheNode(t *testing.T) {
 // I8: an account of one node, signed in on a second, shown to a third that has
 // only the second's events: not yet, unless nobody can bring it any more.
 func TestI8TokensOfOthersAccounts(t *testing.T) {
+	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		home, issuer, p := openNode(t), openNode(t), newPeers()
 		n := openNode(t, p.with)
@@ -127,6 +128,7 @@ func TestI8InvitesAheadOfTheNode(t *testing.T) {
 
 // I6: tokens that anybody can make up have few places to wait for their key.
 func TestI6UnprovenTokensHaveFewPlaces(t *testing.T) {
+	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		a, p := openNode(t), newPeers()
 		b := openNode(t, p.with)
@@ -164,6 +166,7 @@ func TestI6UnprovenTokensHaveFewPlaces(t *testing.T) {
 // I5: a cursor that is ahead in one origin and behind in another is served: at
 // once when the missing tail is not expected, and the tail follows when it comes.
 func TestI5CursorsAheadAndBehind(t *testing.T) {
+	t.Parallel()
 	for _, ring := range []int{8192, 1} {
 		t.Run(fmt.Sprint("ring ", ring), func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
@@ -204,6 +207,7 @@ func TestI5CursorsAheadAndBehind(t *testing.T) {
 
 // I5, I8: what may still come is waited for, and the session starts with it.
 func TestI5CursorsWaitForWhatIsExpected(t *testing.T) {
+	t.Parallel()
 	p := newPeers()
 	a, b := openNode(t, p.with), openNode(t)
 	ann := a.AddUser("ann")
@@ -232,6 +236,7 @@ func TestI5CursorsWaitForWhatIsExpected(t *testing.T) {
 // I5: of an origin that this node has never seen, or of its own events that it has
 // never written, a cursor is a reset.
 func TestI5CursorsOfNowhere(t *testing.T) {
+	t.Parallel()
 	n := openNode(t, newPeers().with)
 	ann := n.AddUser("ann")
 	own := n.store.Origin()
@@ -299,6 +304,7 @@ func (x crossing) check(t *testing.T, n *node) {
 // I3, I5: what a post has hidden and shown reaches a session that comes back, from the
 // ring, from the log, and after a restart.
 func TestI5EffectsOfAPost(t *testing.T) {
+	t.Parallel()
 	t.Run("live", func(t *testing.T) {
 		x := cross(t)
 		c := x.late.connect(x.bob, "")

@@ -10,6 +10,7 @@ import (
 
 // A reader sees parts of a room while another user's claim creates it. That must not void its own claim.
 func TestConcurrentClaims(t *testing.T) {
+	t.Parallel()
 	inBothModes(t, func(a *app) {
 		for round := range 100 {
 			name := fmt.Sprint("order-", round)
@@ -38,6 +39,7 @@ func TestConcurrentClaims(t *testing.T) {
 
 // Claims keep working when the backend's account is replaced.
 func TestClaimOutlivesAdministrator(t *testing.T) {
+	t.Parallel()
 	a := openApp(t, true)
 	bot, _, err := a.AddAccount(bg, engine.TheOperator, engine.NewAccount{Username: "backend", Admin: true, Bot: true})
 	a.must(err)

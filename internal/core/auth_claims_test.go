@@ -120,6 +120,7 @@ func inBothModes(t *testing.T, test func(*app)) {
 }
 
 func TestClaimDoesNotRecreatePrivateRoom(t *testing.T) {
+	t.Parallel()
 	inBothModes(t, func(a *app) {
 		room, buyer := a.create(engine.NewRoom{Name: "order-7", Private: true}).ID, a.token("buyer", "order-7")
 		_, err := a.AdminUpdateRoom(bg, engine.TheOperator, room, engine.RoomChange{Title: ref("Blue bike")})
@@ -144,6 +145,7 @@ func TestClaimDoesNotRecreatePrivateRoom(t *testing.T) {
 }
 
 func TestAmbiguousRoomName(t *testing.T) {
+	t.Parallel()
 	a := openApp(t, false)
 	eve := a.signIn(a.token("eve"))
 	trap, _, err := a.CreateRoom(bg, eve, engine.NewRoom{Name: "order-31", Private: true})
@@ -177,6 +179,7 @@ func TestAmbiguousRoomName(t *testing.T) {
 
 // A room with a key counts among the rooms of that name, also if it is called otherwise or deleted.
 func TestKeyMakesNameAmbiguous(t *testing.T) {
+	t.Parallel()
 	a := openApp(t, false)
 	eve := a.signIn(a.token("eve"))
 	trap, _, err := a.CreateRoom(bg, eve, engine.NewRoom{Name: "b-1"})
@@ -197,6 +200,7 @@ func TestKeyMakesNameAmbiguous(t *testing.T) {
 
 // App mode does not trust a name that a user gave before, until an administrator gives it again.
 func TestAppModeOnExistingRooms(t *testing.T) {
+	t.Parallel()
 	fs := vfs.NewMem()
 	before := openAppOn(t, fs, false)
 	old, _, err := before.CreateRoom(bg, before.shop, engine.NewRoom{Name: "order-9", Private: true})
@@ -214,6 +218,7 @@ func TestAppModeOnExistingRooms(t *testing.T) {
 }
 
 func TestOwnerReusesName(t *testing.T) {
+	t.Parallel()
 	a := openApp(t, false)
 	for range 2 {
 		r, _, err := a.CreateRoom(bg, a.shop, engine.NewRoom{Name: "plan", Private: true})
@@ -225,6 +230,7 @@ func TestOwnerReusesName(t *testing.T) {
 }
 
 func TestAmbiguousUsername(t *testing.T) {
+	t.Parallel()
 	a := openApp(t, false)
 	local := a.AddUser("buyer1")
 	buyer := a.signIn(a.token("buyer1"))
@@ -246,6 +252,7 @@ func TestAmbiguousUsername(t *testing.T) {
 }
 
 func TestCreateBySubjectAndKey(t *testing.T) {
+	t.Parallel()
 	inBothModes(t, func(a *app) {
 		add := func(n engine.NewAccount) engine.Account {
 			account, _, err := a.AddAccount(bg, engine.TheOperator, n)
@@ -294,6 +301,7 @@ func TestCreateBySubjectAndKey(t *testing.T) {
 
 // Keys that differ in letter case, or that have the same letters as another's title, are different rooms.
 func TestAppModeKeepsSimilarClaimsApart(t *testing.T) {
+	t.Parallel()
 	a := openApp(t, true)
 	rooms := map[engine.ID]bool{a.create(engine.NewRoom{Title: "Order 7"}).ID: true}
 	claims := []string{"aB3x", "Ab3X", "Order #7", "order-7", "order-8", "Order-8"}
@@ -308,6 +316,7 @@ func TestAppModeKeepsSimilarClaimsApart(t *testing.T) {
 }
 
 func TestRemovalOutlastsOlderTokens(t *testing.T) {
+	t.Parallel()
 	a := openApp(t, true)
 	old, unused, undated := a.token("ann", "order-7"), a.token("bob", "order-7"), a.tokenOf(engine.ExternalUser{Username: "ann", Rooms: []string{"order-7"}})
 	room, err := a.postBy(old, "order-7")
@@ -326,6 +335,7 @@ func TestRemovalOutlastsOlderTokens(t *testing.T) {
 }
 
 func TestNewerTokenSetsDisplayName(t *testing.T) {
+	t.Parallel()
 	a := openApp(t, false)
 	at := func(s int) time.Time { return a.now().Add(time.Duration(s) * time.Second) }
 	for name, pair := range map[string][2]engine.ExternalUser{
@@ -358,6 +368,7 @@ func TestNewerTokenSetsDisplayName(t *testing.T) {
 }
 
 func TestAppModeRights(t *testing.T) {
+	t.Parallel()
 	fs := vfs.NewMem()
 	before := openAppOn(t, fs, false)
 	_, _, err := before.AddAccount(bg, engine.TheOperator, engine.NewAccount{Username: "admin", Admin: true})
@@ -428,6 +439,7 @@ func (c *cutOff) Latest(context.Context) (p engine.Position, ok bool) { return p
 
 // A node that may lack the backend's private room must not create a public one in its place.
 func TestClaimsInMinority(t *testing.T) {
+	t.Parallel()
 	peers := &cutOff{}
 	a := openApp(t, false, func(c *engine.Config) { c.Peers = peers })
 	lobby, private := a.create(engine.NewRoom{Name: "lobby"}).ID, a.create(engine.NewRoom{Name: "order-6", Private: true}).ID

@@ -11,6 +11,7 @@ import (
 // Somebody who forgot their password sets a new one by an administrator's link: once, and on any
 // node.
 func TestPasswordLink(t *testing.T) {
+	t.Parallel()
 	clock := newHandClock()
 	n := openNode(t, func(c *engine.Config) { c.Now = clock.now })
 	root, ann := n.AddAdmin("root"), n.AddUser("ann")
@@ -70,6 +71,7 @@ func TestPasswordLink(t *testing.T) {
 
 // One link invites several people, and no more.
 func TestGroupInvite(t *testing.T) {
+	t.Parallel()
 	n := openNode(t, func(c *engine.Config) { c.Registration = engine.RegistrationInvite })
 	root := n.AddAdmin("root")
 	token, made, _, err := n.Invite(bg, root, engine.NewInvite{Uses: 2, Note: "the choir"})

@@ -63,6 +63,7 @@ func (n *node) ticket(who *engine.Identity, password string) string {
 }
 
 func TestLinkProvided(t *testing.T) {
+	t.Parallel()
 	n := openNode(t)
 	ada, bob, taken := n.AddUser("ada"), n.AddUser("bob"), n.provided(person("taken"))
 	_, err := n.ProviderLinkTicket(ada, "wrong")
@@ -119,6 +120,7 @@ func TestLinkProvided(t *testing.T) {
 
 // TestReleasedSignInsEnd: whatever ends sessions from the provider also ends those from before the upgrade.
 func TestReleasedSignInsEnd(t *testing.T) {
+	t.Parallel()
 	n := openNode(t)
 	for subject, end := range map[string]func(engine.ID){
 		"refused": func(engine.ID) {
@@ -138,6 +140,7 @@ func TestReleasedSignInsEnd(t *testing.T) {
 }
 
 func TestDeletedAccountKeepsOnlyAHashOfItsSubject(t *testing.T) {
+	t.Parallel()
 	n := openNode(t)
 	linked := n.AddUser("ada").User
 	r, err := n.LinkAccount(bg, engine.TheOperator, linked, engine.ProviderLink{Issuer: issuer, Subject: "linked"})
@@ -155,6 +158,7 @@ func TestDeletedAccountKeepsOnlyAHashOfItsSubject(t *testing.T) {
 }
 
 func TestMoveProvider(t *testing.T) {
+	t.Parallel()
 	n := openNode(t)
 	ada := n.AddUser("ada")
 	r, err := n.LinkAccount(bg, engine.TheOperator, ada.User, engine.ProviderLink{Issuer: issuer, Subject: "linked"})
@@ -204,6 +208,7 @@ func TestMoveProvider(t *testing.T) {
 
 // TestProviderLinksModel compares random sign-ins, links and unlinks with a map.
 func TestProviderLinksModel(t *testing.T) {
+	t.Parallel()
 	for seed := range uint64(8) {
 		n, random := openNode(t), rand.New(rand.NewPCG(seed, 0))
 		opens := map[string]engine.ID{"0": n.releasedAccount("0"), "1": n.releasedAccount("1")}

@@ -25,6 +25,7 @@ func (n *node) logout(l engine.ProvidedLogout) {
 
 // TestLogoutProvided: a logout that arrives at another node ends the right tokens and connections.
 func TestLogoutProvided(t *testing.T) {
+	t.Parallel()
 	for name, tt := range map[string]struct {
 		logout engine.ProvidedLogout
 		ends   []string
@@ -67,6 +68,7 @@ func TestLogoutProvided(t *testing.T) {
 }
 
 func TestLogoutProvidedRepeated(t *testing.T) {
+	t.Parallel()
 	n, now := openNode(t), time.Now()
 	n.provided(person("ada"))
 	older := engine.ProvidedLogout{Subject: "ada", ID: "1", IssuedAt: now.Add(-time.Minute)}
@@ -86,6 +88,7 @@ func TestLogoutProvidedRepeated(t *testing.T) {
 
 // TestLogoutProvidedAmongMany: without a subject, the search continues past its first page.
 func TestLogoutProvidedAmongMany(t *testing.T) {
+	t.Parallel()
 	n := openNode(t)
 	var last *engine.Identity
 	var session string

@@ -10,6 +10,7 @@ import (
 
 // TestProvidedUsers: issuer and subject name an account, and nothing else does.
 func TestProvidedUsers(t *testing.T) {
+	t.Parallel()
 	n := openNode(t)
 	n.AddUser("ada")
 	if err := n.Tune(engine.Tuning{Registration: engine.RegistrationClosed}); err != nil {
@@ -95,6 +96,7 @@ func (n *node) wantAdmin(who *engine.Identity, want bool, when string) {
 }
 
 func TestProvidedAdmission(t *testing.T) {
+	t.Parallel()
 	n := openNode(t, func(c *engine.Config) { c.Registration = engine.RegistrationClosed })
 	guest := person("guest")
 	guest.Refusal = "wrong domain"
@@ -141,6 +143,7 @@ func TestProvidedAdmission(t *testing.T) {
 }
 
 func TestProvidedInviteOnly(t *testing.T) {
+	t.Parallel()
 	n := openNode(t)
 	n.provided(person("early"))
 	only := func(subject, invite string) engine.ProvidedUser {
@@ -170,6 +173,7 @@ func TestProvidedInviteOnly(t *testing.T) {
 }
 
 func TestProvidedRole(t *testing.T) {
+	t.Parallel()
 	n := openNode(t)
 	as := func(subject string, role engine.ProvidedRole) *engine.Identity {
 		p := person(subject)
@@ -209,6 +213,7 @@ func TestProvidedRole(t *testing.T) {
 }
 
 func TestProvidedSignInLimit(t *testing.T) {
+	t.Parallel()
 	n := openNode(t)
 	oldest, next := n.provided(person("ada")), n.provided(person("ada"))
 	for range engine.SignInLimit - 1 {

@@ -57,6 +57,7 @@ func (n *node) lists(who *engine.Identity, want ...string) {
 
 // I9: who asks ends own sign-ins alone; what is live on them is closed, here and on another node.
 func TestI9RevokeSession(t *testing.T) {
+	t.Parallel()
 	n, far := openNode(t), openNode(t)
 	n.AddUser("ann")
 	eve := n.AddUser("eve")
@@ -96,6 +97,7 @@ func TestI9RevokeSession(t *testing.T) {
 }
 
 func TestRevokeOthers(t *testing.T) {
+	t.Parallel()
 	n, far := openNode(t), openNode(t)
 	first, eve := n.AddUser("ann"), n.AddUser("eve")
 	desk := n.signIn("ann", "desk")
@@ -120,6 +122,7 @@ func TestRevokeOthers(t *testing.T) {
 // A new password ends all sign-ins; the one that it makes is listed. One for the
 // old password that was on its way is not.
 func TestPasswordEndsSignIns(t *testing.T) {
+	t.Parallel()
 	n, store := openSly(t)
 	ann := n.AddUser("ann")
 	password := "another password"
@@ -143,6 +146,7 @@ func TestPasswordEndsSignIns(t *testing.T) {
 
 // I6: the 101st sign-in ends the oldest, and its connections, on every node.
 func TestI6OldestSignInEnds(t *testing.T) {
+	t.Parallel()
 	n, far := openNode(t), openNode(t)
 	ann := n.AddUser("ann")
 	second := n.signIn("ann", "second")
@@ -167,6 +171,7 @@ func TestI6OldestSignInEnds(t *testing.T) {
 // I3, I6: two nodes that do not hear of each other each have as many as may be; when
 // they have met, they agree, and the next sign-in makes it as many as may be.
 func TestI6SignInsOnTwoNodes(t *testing.T) {
+	t.Parallel()
 	a, b := openNode(t), openNode(t)
 	a.AddUser("ann")
 	b.give(eventsOf(t, a))
@@ -191,6 +196,7 @@ func TestI6SignInsOnTwoNodes(t *testing.T) {
 
 // I6: 150 sign in at once.
 func TestI6SignInsAtOnce(t *testing.T) {
+	t.Parallel()
 	n := openNode(t)
 	n.AddUser("ann")
 	var all sync.WaitGroup
@@ -210,6 +216,7 @@ func TestI6SignInsAtOnce(t *testing.T) {
 
 // Expired sign-ins are not listed, make room before any that holds, and cannot be ended.
 func TestExpiredSignIns(t *testing.T) {
+	t.Parallel()
 	var now atomic.Int64
 	now.Store(time.Now().UnixMilli())
 	n := openNode(t, func(c *engine.Config) {
@@ -247,6 +254,7 @@ func (s *shutStore) Begin() (engine.Tx, error) {
 
 // Who has the password gets in while nothing can be written, and sees the own sign-in.
 func TestSignInWithoutWrites(t *testing.T) {
+	t.Parallel()
 	s := &shutStore{}
 	n := openNode(t, func(c *engine.Config) {
 		s.Store = c.Store.(*storage.Store)
@@ -271,6 +279,7 @@ func TestSignInWithoutWrites(t *testing.T) {
 
 // A sign-in waits for no other node, and none is refused for want of one.
 func TestSignInWithoutPeers(t *testing.T) {
+	t.Parallel()
 	p := newPeers()
 	n := openNode(t, p.with)
 	n.AddUser("ann")

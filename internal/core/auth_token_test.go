@@ -8,6 +8,7 @@ import (
 
 // Vector 4-S-1 of the PASETO test vectors.
 func TestPasetoVector(t *testing.T) {
+	t.Parallel()
 	seed, _ := hex.DecodeString("b4cbfb43df4ce210727d953e4a713307fa19bb7d9f85041438d9e11b942a3774")
 	key := ed25519.NewKeyFromSeed(seed)
 	const message = `{"data":"this is a signed message","exp":"2022-01-01T00:00:00+00:00"}`
@@ -24,6 +25,7 @@ func TestPasetoVector(t *testing.T) {
 
 // I9: no bit of a token may change.
 func TestPasetoTampering(t *testing.T) {
+	t.Parallel()
 	key := ed25519.NewKeyFromSeed(make([]byte, ed25519.SeedSize))
 	pub := key.Public().(ed25519.PublicKey)
 	token := []byte(signPaseto(key, `{"a":1}`, "kid"))

@@ -12,6 +12,7 @@ import (
 // A token of Vouch works for minutes, unchanged, and only where its node's key is known. What it
 // says is always newer than what earlier ones said.
 func TestVouch(t *testing.T) {
+	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		n, stranger := openNode(t), openNode(t)
 		var token string

@@ -28,6 +28,7 @@ func body(frames []notice, id engine.ID) (body, cursor string) {
 // I3, I5: who was taken back to an older edit, by a node that lacks the newer one,
 // is told the newer one again by a node that has it, wherever the connection broke.
 func TestI5TakenBackIsTakenForward(t *testing.T) {
+	t.Parallel()
 	for how, ring := range map[string]int{"ring": 8192, "log": 1} {
 		t.Run(how, func(t *testing.T) {
 			a, b, c := openNode(t), openNode(t), openNode(t)
@@ -73,6 +74,7 @@ func TestI5TakenBackIsTakenForward(t *testing.T) {
 // I5: what a session is told to remember its node has, also where the client
 // looks at nothing but checkpoints.
 func TestI5NoCursorIsBeyondTheNode(t *testing.T) {
+	t.Parallel()
 	a, b := openNode(t), openNode(t)
 	ann := a.AddUser("ann")
 	room := a.AddRoom("general", ann)
@@ -137,6 +139,7 @@ func (r *repeats) post(t *testing.T, i int) engine.ID {
 // visible there, is hidden from a client that has seen it elsewhere and comes to
 // that node.
 func TestI5RepeatThatWasNeverVisibleHere(t *testing.T) {
+	t.Parallel()
 	for how, ring := range map[string]int{"ring": 8192, "log": 1} {
 		t.Run(how, func(t *testing.T) {
 			r := newRepeats(t, 1, 2)
@@ -157,6 +160,7 @@ func TestI5RepeatThatWasNeverVisibleHere(t *testing.T) {
 // I5, I7: the same for a post that was never hidden here: what hides it elsewhere
 // was hidden here already when it came.
 func TestI5PostThatWasNeverHiddenHere(t *testing.T) {
+	t.Parallel()
 	for how, ring := range map[string]int{"ring": 8192, "log": 1} {
 		t.Run(how, func(t *testing.T) {
 			r := newRepeats(t, 0, 20, 40, 50)

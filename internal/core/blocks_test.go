@@ -64,6 +64,7 @@ func counts(unread, mentions int) engine.Counts {
 }
 
 func TestBlockedUserRaisesNoBadge(t *testing.T) {
+	t.Parallel()
 	n := openNode(t)
 	ann, bob, eve := n.AddUser("ann"), n.AddUser("bob"), n.AddUser("eve")
 	room := n.AddRoom("lobby", ann, bob, eve)
@@ -82,6 +83,7 @@ func TestBlockedUserRaisesNoBadge(t *testing.T) {
 }
 
 func TestBlockedFloodHidesNoMention(t *testing.T) {
+	t.Parallel()
 	n := openNode(t)
 	ann, bob, cat, eve := n.AddUser("ann"), n.AddUser("bob"), n.AddUser("cat"), n.AddUser("eve")
 	room := n.AddRoom("lobby", ann, bob, cat, eve)
@@ -124,6 +126,7 @@ func TestBlockedFloodHidesNoMention(t *testing.T) {
 }
 
 func TestInboxLeavesOutBlockedUsers(t *testing.T) {
+	t.Parallel()
 	n := openNode(t)
 	ann, bob, eve := n.AddUser("ann"), n.AddUser("bob"), n.AddUser("eve")
 	lobby, other := n.AddRoom("lobby", ann, bob, eve), n.AddRoom("other", ann, bob)
@@ -146,6 +149,7 @@ func TestInboxLeavesOutBlockedUsers(t *testing.T) {
 }
 
 func TestReactionsLeaveOutBlockedUsers(t *testing.T) {
+	t.Parallel()
 	n := openNode(t)
 	ann, bob, eve := n.AddUser("ann"), n.AddUser("bob"), n.AddUser("eve")
 	room := n.AddRoom("lobby", ann, bob, eve)
@@ -187,6 +191,7 @@ func TestReactionsLeaveOutBlockedUsers(t *testing.T) {
 }
 
 func TestBlockOutlastsLeavingDirectRoom(t *testing.T) {
+	t.Parallel()
 	n := openNode(t)
 	bob, eve := n.AddUser("bob"), n.AddUser("eve")
 	d, _, err := n.DirectRoom(bg, eve, []engine.ID{bob.User})
@@ -215,6 +220,7 @@ func TestBlockOutlastsLeavingDirectRoom(t *testing.T) {
 
 // Control characters take six bytes in JSON, so the size of a text says too little.
 func TestInboxPageIsBoundedInBytes(t *testing.T) {
+	t.Parallel()
 	n := openNode(t)
 	ann, bob := n.AddUser("ann"), n.AddUser("bob")
 	for _, name := range strings.Fields("aa bb cc dd ee ff gg hh ii jj") {

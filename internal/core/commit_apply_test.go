@@ -38,6 +38,7 @@ func eventsOf(t testing.TB, n *node) (events []*engine.Event) {
 // I2: events that nobody has decoded are applied, a gap is named and what came
 // before it kept, and garbage is refused before it is queued.
 func TestI2ApplyAsync(t *testing.T) {
+	t.Parallel()
 	a, b := openNode(t), openNode(t)
 	ann := a.AddUser("ann")
 	room := a.AddRoom("general", ann)
@@ -76,6 +77,7 @@ func TestI2ApplyAsync(t *testing.T) {
 
 // I6: what peers send is counted as what it is, and refused past the queue's bound.
 func TestI6AppliedEventsAreCounted(t *testing.T) {
+	t.Parallel()
 	n, store := openSly(t)
 	stall := make(chan struct{})
 	store.begin = func() { <-stall }
@@ -130,6 +132,7 @@ func bulk(t testing.TB) (from *node, room engine.ID, ann *engine.Identity, event
 // I5, I8: catching up reads nothing for sessions that are not there; who waits for
 // the position is answered, and who comes with a cursor from before gets everything.
 func TestI5BulkIsToldToNobody(t *testing.T) {
+	t.Parallel()
 	_, room, ann, events := bulk(t)
 	var reads *readStore
 	n := openNode(t, func(c *engine.Config) {
@@ -165,6 +168,7 @@ func TestI5BulkIsToldToNobody(t *testing.T) {
 }
 
 func TestI5BulkIsToldToSessions(t *testing.T) {
+	t.Parallel()
 	_, _, ann, events := bulk(t)
 	n := openNode(t)
 	head := 4
@@ -209,6 +213,7 @@ func seedOf(t testing.TB, from, to *node) engine.Seed {
 // I4, I5, I8: a node that is given another's snapshot sends its sessions away, answers
 // who waits for the position, serves cursors from before, and stamps above all it was given.
 func TestI5Install(t *testing.T) {
+	t.Parallel()
 	from, room, ann, events := bulk(t)
 	n, third := openNode(t), openNode(t)
 	third.AddUser("zed")
@@ -260,6 +265,7 @@ func TestI5Install(t *testing.T) {
 
 // I3: names claimed twice and messages hidden are counted, and named in the log.
 func TestI3ConflictsAreVisible(t *testing.T) {
+	t.Parallel()
 	var log safeBuffer
 	n := openNode(t, func(c *engine.Config) { c.Logger = slog.New(slog.NewTextHandler(&log, nil)) })
 	other := openNode(t)
@@ -309,6 +315,7 @@ func (s *safeBuffer) String() string {
 
 // The largest event that a node may make reaches another one, also while that has other writes to do.
 func TestI2ApplyLargestEvent(t *testing.T) {
+	t.Parallel()
 	a, b := openNode(t), openNode(t)
 	ann := a.AddUser("ann")
 	room := a.AddRoom("general", ann)

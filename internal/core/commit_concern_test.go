@@ -24,6 +24,7 @@ func (n *node) postAsync(who *engine.Identity, m engine.NewMessage) chan posted 
 // I1: peers are given an event before anybody else sees it here and after it is
 // durable; everybody here sees it before its concern holds; the poster hears last.
 func TestI1AnswersWaitForTheConcern(t *testing.T) {
+	t.Parallel()
 	n, p, ann, room := held(t)
 	c := n.connect(ann, "")
 	seen, durable := false, false
@@ -63,6 +64,7 @@ func TestI1AnswersWaitForTheConcern(t *testing.T) {
 // I1: whatever a level is, and whatever fails, the answer says so; an error leaves
 // the message, and a repeat of the nonce waits for the same message's concern (I7).
 func TestI1LevelsAndFailures(t *testing.T) {
+	t.Parallel()
 	n, p, ann, room := held(t)
 	post := engine.NewMessage{Room: room, Body: "once", Nonce: "n"}
 	var first engine.ID
@@ -100,6 +102,7 @@ func TestI1LevelsAndFailures(t *testing.T) {
 // I1: one question to the peers answers all writers of a batch, and who is
 // refused waits for nobody.
 func TestI1OneQuestionForABatch(t *testing.T) {
+	t.Parallel()
 	p := newPeers()
 	n, store := openSly(t, p.with)
 	ann := n.AddUser("ann")
@@ -141,6 +144,7 @@ func TestI1OneQuestionForABatch(t *testing.T) {
 // I1: where no write can reach its concern none is begun; what peers have written
 // is taken all the same, and asks nobody.
 func TestI1NothingIsBegunInVain(t *testing.T) {
+	t.Parallel()
 	n, p, ann, room := held(t)
 	p.set(func() { p.refusal = errors.New("no majority") })
 	before, asked := n.Position(), p.count()
@@ -166,6 +170,7 @@ func TestI1NothingIsBegunInVain(t *testing.T) {
 
 // I1: who asks for what is so already waits for what made it so.
 func TestI1WhatIsSoAlreadyWaitsToo(t *testing.T) {
+	t.Parallel()
 	n, p, ann, room := held(t)
 	for name, ask := range map[string]func() (engine.Receipt, error){
 		"join": func() (engine.Receipt, error) {
@@ -198,6 +203,7 @@ func TestI1WhatIsSoAlreadyWaitsToo(t *testing.T) {
 
 // I1: closing does not answer who waits for peers; these do, whenever they do.
 func TestI1CloseWhileWaiting(t *testing.T) {
+	t.Parallel()
 	n, p, ann, room := held(t)
 	before := p.count()
 	done := n.postAsync(ann, engine.NewMessage{Room: room, Body: "x"})
@@ -217,6 +223,7 @@ func TestI1CloseWhileWaiting(t *testing.T) {
 }
 
 func TestReadyIsWhenPeersSaySo(t *testing.T) {
+	t.Parallel()
 	p := newPeers()
 	p.unready = true
 	n := openNode(t, p.with)

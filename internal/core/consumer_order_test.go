@@ -60,6 +60,7 @@ func (o *orderTest) start() {
 }
 
 func TestOrderedConsumerWaitsForOvertakenEvents(t *testing.T) {
+	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		o := newOrderTest(t)
 		a, b := o.peers.nodes[0], o.peers.nodes[1]
@@ -94,6 +95,7 @@ func TestOrderedConsumerWaitsForOvertakenEvents(t *testing.T) {
 // Posts spread at random, and calls fail. Each post must follow all that its
 // node had.
 func TestOrderedConsumerKeepsCausalOrder(t *testing.T) {
+	t.Parallel()
 	for seed := range uint64(3) {
 		synctest.Test(t, func(t *testing.T) {
 			o, random, failures := newOrderTest(t), rand.New(rand.NewPCG(seed, 1)), rand.New(rand.NewPCG(seed, 2))
@@ -135,6 +137,7 @@ func TestOrderedConsumerKeepsCausalOrder(t *testing.T) {
 }
 
 func TestOrderedConsumerRetries(t *testing.T) {
+	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		o := newOrderTest(t)
 		o.failWith(func(body string) error {
@@ -159,6 +162,7 @@ func TestOrderedConsumerRetries(t *testing.T) {
 }
 
 func TestConsumerInRecords(t *testing.T) {
+	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		n := openNode(t)
 		ann := n.AddUser("ann")
@@ -212,6 +216,7 @@ func TestConsumerInRecords(t *testing.T) {
 }
 
 func TestWatchRecords(t *testing.T) {
+	t.Parallel()
 	n, peer := openNode(t), openNode(t)
 	watched, other := engine.RecordType[int]{Name: "watched", Secret: true}, engine.RecordType[int]{Name: "other"}
 	changed, stop := watched.Watch(n.Engine)

@@ -113,6 +113,7 @@ func logTo(w *safeBuffer) func(*engine.Config) {
 }
 
 func TestConsumerPosition(t *testing.T) {
+	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		disk := vfs.NewCrashableMem()
 		n := openNodeOn(t, disk)
@@ -154,6 +155,7 @@ func TestConsumerPosition(t *testing.T) {
 }
 
 func TestConsumersIgnoreCheckpoints(t *testing.T) {
+	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		n := openNode(t)
 		ann := n.AddUser("ann")
@@ -173,6 +175,7 @@ func TestConsumersIgnoreCheckpoints(t *testing.T) {
 
 // A consumer of rare events does not leave the whole log for its next owner to read.
 func TestConsumerStoresSkippedEvents(t *testing.T) {
+	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		n := openNode(t)
 		s := n.consume(t, engine.KindPosted)
@@ -194,6 +197,7 @@ func TestConsumerStoresSkippedEvents(t *testing.T) {
 }
 
 func TestConsumerRetries(t *testing.T) {
+	t.Parallel()
 	for name, fail := range map[string]func() error{"error": func() error { return errDown }, "panic": func() error { panic(errDown) }} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
@@ -238,6 +242,7 @@ func TestConsumerRetries(t *testing.T) {
 }
 
 func TestConsumerNeverBlocksWrites(t *testing.T) {
+	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		disk := vfs.NewMem()
 		n := openNodeOn(t, disk)
@@ -261,6 +266,7 @@ func TestConsumerNeverBlocksWrites(t *testing.T) {
 }
 
 func TestConsumerWaitsForReferences(t *testing.T) {
+	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		var log safeBuffer
 		n, _ := openOwner(t, logTo(&log))
@@ -305,6 +311,7 @@ func TestConsumerWaitsForReferences(t *testing.T) {
 }
 
 func TestConsumerSkipsRepeatedPosts(t *testing.T) {
+	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		r := newRepeats(t, 1, 2)
 		s := r.home.consume(t, engine.KindPosted)
@@ -317,6 +324,7 @@ func TestConsumerSkipsRepeatedPosts(t *testing.T) {
 }
 
 func TestConsumerOwnership(t *testing.T) {
+	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		a, peersA := openOwner(t)
 		b, peersB := openOwner(t)
@@ -363,6 +371,7 @@ func TestConsumerOwnership(t *testing.T) {
 
 // A node that is still catching up registers later, and owes only its own events from the meantime.
 func TestConsumerRegistersWhenReady(t *testing.T) {
+	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		old := openNode(t)
 		ann := old.AddUser("ann")
@@ -382,6 +391,7 @@ func TestConsumerRegistersWhenReady(t *testing.T) {
 }
 
 func TestConsumerIgnoresImportsAndRestores(t *testing.T) {
+	t.Parallel()
 	options := func(disk vfs.FS) storage.Options { return storage.Options{FS: disk, Memory: 8 << 20} }
 	for name, copyTo := range map[string]func(t *testing.T, from *storage.Store, to vfs.FS){
 		"import": func(t *testing.T, from *storage.Store, to vfs.FS) {
@@ -420,6 +430,7 @@ func TestConsumerIgnoresImportsAndRestores(t *testing.T) {
 }
 
 func TestConsumerIgnoresRestoredRooms(t *testing.T) {
+	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		n := openNode(t)
 		ann := n.AddUser("ann")
@@ -457,6 +468,7 @@ func TestConsumerIgnoresRestoredRooms(t *testing.T) {
 }
 
 func TestConsumeRefusals(t *testing.T) {
+	t.Parallel()
 	n, closed := openNode(t), openNode(t)
 	n.consume(t)
 	closed.Stop()

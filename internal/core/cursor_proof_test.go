@@ -12,6 +12,7 @@ import (
 // and writes on. A client from the lost time is told to reset, however much the node has
 // written since; one from before the snapshot resumes and gets everything.
 func TestI5RestoredSnapshot(t *testing.T) {
+	t.Parallel()
 	disk, old := vfs.NewMem(), vfs.NewMem()
 	n := openNodeOn(t, disk)
 	ann := n.AddUser("ann")

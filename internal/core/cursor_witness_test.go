@@ -17,6 +17,7 @@ func stateless(c *engine.Config) { c.Peers = volatilePeers{newPeers()} }
 // TestI5VanishedEvent: wherever a connection ends after a message, its last cursor is reset on a node that
 // lacks the message, and resumed on one that has it. The message is live, from the ring, or from the log.
 func TestI5VanishedEvent(t *testing.T) {
+	t.Parallel()
 	for _, wire := range []engine.Wire{plain{}, stamped{}} {
 		for _, source := range []string{"live", "ring", "log"} {
 			t.Run(fmt.Sprintf("%T %s", wire, source), func(t *testing.T) {

@@ -10,6 +10,7 @@ import (
 
 // An import turns shortcodes into reactions with this table.
 func TestShortcodesAreReactions(t *testing.T) {
+	t.Parallel()
 	table, err := os.ReadFile("../markup/emoji.txt")
 	if err != nil {
 		t.Fatal(err)

@@ -15,6 +15,7 @@ import (
 var bg = context.Background()
 
 func TestMessageReachesTheRoomAndNobodyElse(t *testing.T) {
+	t.Parallel()
 	n := openNode(t)
 	ann, bob, eve := n.AddUser("ann"), n.AddUser("bob"), n.AddUser("eve")
 	room := n.AddRoom("general", ann, bob)
@@ -32,6 +33,7 @@ func TestMessageReachesTheRoomAndNobodyElse(t *testing.T) {
 }
 
 func TestMembershipMovesTheSessions(t *testing.T) {
+	t.Parallel()
 	n := openNode(t)
 	ann, bob := n.AddUser("ann"), n.AddUser("bob")
 	room := n.AddRoom("general", ann)
@@ -64,6 +66,7 @@ func TestMembershipMovesTheSessions(t *testing.T) {
 }
 
 func TestEditDeleteReactRead(t *testing.T) {
+	t.Parallel()
 	n := openNode(t)
 	ann, bob := n.AddUser("ann"), n.AddUser("bob")
 	room := n.AddRoom("general", ann, bob)
@@ -129,6 +132,7 @@ func TestEditDeleteReactRead(t *testing.T) {
 // I7: a post repeated with its nonce within a day is one message, also when many post it at
 // once.
 func TestI7NoncesAreIdempotent(t *testing.T) {
+	t.Parallel()
 	clock := newHandClock()
 	n := openNode(t, func(c *engine.Config) { c.Now = clock.now })
 	ann, bob := n.AddUser("ann"), n.AddUser("bob")
@@ -168,6 +172,7 @@ func TestI7NoncesAreIdempotent(t *testing.T) {
 // I7: a nonce stands for one text in one room. Given to another text it is refused, so that
 // neither text is lost; in another room it is free.
 func TestI7NonceOfAnotherPost(t *testing.T) {
+	t.Parallel()
 	n := openNode(t)
 	ann := n.AddUser("ann")
 	room, other := n.AddRoom("garden", ann), n.AddRoom("cellar", ann)
@@ -216,6 +221,7 @@ func TestI7NonceOfAnotherPost(t *testing.T) {
 
 // I8: a wait ends when the position is reached, or in time with not_caught_up.
 func TestI8WaitFor(t *testing.T) {
+	t.Parallel()
 	n := openNode(t)
 	ann := n.AddUser("ann")
 	room := n.AddRoom("general", ann)
@@ -233,6 +239,7 @@ func TestI8WaitFor(t *testing.T) {
 }
 
 func TestPresenceAndTyping(t *testing.T) {
+	t.Parallel()
 	n := openNode(t)
 	ann, bob := n.AddUser("ann"), n.AddUser("bob")
 	room := n.AddRoom("general", ann, bob)
@@ -274,6 +281,7 @@ func TestPresenceAndTyping(t *testing.T) {
 }
 
 func TestDrain(t *testing.T) {
+	t.Parallel()
 	n := openNode(t)
 	ann := n.AddUser("ann")
 	var all []*client
@@ -294,6 +302,7 @@ func TestDrain(t *testing.T) {
 
 // I6: what waits for the committer is counted in bytes, bodies of edits too.
 func TestI6QueuedEditsAreCounted(t *testing.T) {
+	t.Parallel()
 	n, store := openSly(t)
 	ann := n.AddUser("ann")
 	m := n.AddPost(ann, n.AddRoom("general", ann), "hello")
@@ -321,6 +330,7 @@ func TestI6QueuedEditsAreCounted(t *testing.T) {
 
 // However a session's end and the telling meet, the room hears of it.
 func TestPresenceTellsEveryEnd(t *testing.T) {
+	t.Parallel()
 	n := openNode(t)
 	n.core.StopPresence()
 	ann, bob := n.AddUser("ann"), n.AddUser("bob")

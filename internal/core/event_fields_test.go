@@ -34,6 +34,7 @@ var releasedFields = map[engine.Kind]int{
 }
 
 func TestI3ReleasedKindsKeepTheirFields(t *testing.T) {
+	t.Parallel()
 	for kind, want := range releasedFields {
 		payload := reflect.TypeOf(engine.NewPayload(kind)).Elem()
 		if got := payload.NumField(); got != want {

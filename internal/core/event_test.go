@@ -7,6 +7,7 @@ import (
 )
 
 func TestEventBinaryRoundTrips(t *testing.T) {
+	t.Parallel()
 	e := &Event{Origin: 7, Seq: 9, Stamp: 11, Kind: 200, Room: ID{1}, User: ID{2}, Data: []byte("kept as it is")}
 	b, _ := e.AppendBinary(nil)
 	got, err := ParseEvent(b)
@@ -36,6 +37,7 @@ func FuzzParseEvent(f *testing.F) {
 
 // I4: stamps rise whatever the wall clock does, and lie above what was observed.
 func TestClockRises(t *testing.T) {
+	t.Parallel()
 	wall := time.UnixMilli(1_700_000_000_000)
 	c := NewClock(func() time.Time { return wall })
 	last := c.Next()

@@ -54,6 +54,7 @@ func (n *node) enableExpiry() {
 }
 
 func TestExpiryNeedsFormat2AndNoHold(t *testing.T) {
+	t.Parallel()
 	clock := newSteppedClock()
 	n := openNode(t, clock.use)
 	ann := n.AddUser("ann")
@@ -86,6 +87,7 @@ func TestExpiryNeedsFormat2AndNoHold(t *testing.T) {
 
 // Sessions hear of a run of steps once, also those that resume over dropped events.
 func TestSessionsHearOfExpiry(t *testing.T) {
+	t.Parallel()
 	clock := newSteppedClock()
 	disk := vfs.NewMem()
 	n := openNodeOn(t, disk, clock.use)
@@ -120,6 +122,7 @@ func TestSessionsHearOfExpiry(t *testing.T) {
 }
 
 func TestThreadOutlivesItsRoot(t *testing.T) {
+	t.Parallel()
 	clock := newSteppedClock()
 	n := openNode(t, clock.use)
 	ann, bob := n.AddUser("ann"), n.AddUser("bob")
@@ -153,6 +156,7 @@ func TestThreadOutlivesItsRoot(t *testing.T) {
 
 // A hidden repeat has the text of its first post, which may have been deleted.
 func TestExpiryRevealsNoRepeat(t *testing.T) {
+	t.Parallel()
 	clock := newSteppedClock()
 	n := openNode(t, clock.use)
 	ann := n.AddUser("ann")
@@ -175,6 +179,7 @@ func TestExpiryRevealsNoRepeat(t *testing.T) {
 }
 
 func TestI7RetryOfAnErasedPost(t *testing.T) {
+	t.Parallel()
 	n := openNode(t)
 	ann := n.AddUser("ann")
 	room := n.AddRoom("lobby", ann)
@@ -194,6 +199,7 @@ func TestI7RetryOfAnErasedPost(t *testing.T) {
 
 // The hash of an erased name still keeps the name from leading to somebody else's room.
 func TestErasedRoomNameStaysAmbiguous(t *testing.T) {
+	t.Parallel()
 	n := openNode(t)
 	n.AddUser("admin")
 	ann, eve := n.AddUser("ann"), n.AddUser("eve")
@@ -209,6 +215,7 @@ func TestErasedRoomNameStaysAmbiguous(t *testing.T) {
 }
 
 func TestExpiryEndsAStream(t *testing.T) {
+	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		n := openNode(t)
 		ann := n.AddUser("ann")

@@ -9,6 +9,7 @@ import (
 
 // Random values against a plain list of them.
 func TestHistogram(t *testing.T) {
+	t.Parallel()
 	bounds := []float64{1, 2, 5, 10, 100}
 	h := NewHistogram(bounds...)
 	rnd := rand.New(rand.NewPCG(1, 2))
@@ -45,6 +46,7 @@ func TestHistogram(t *testing.T) {
 }
 
 func TestQuantileAtTheEnds(t *testing.T) {
+	t.Parallel()
 	if q := NewHistogram(1, 2).Read().Quantile(0.99); q != 0 {
 		t.Errorf("of nothing: %g", q)
 	}

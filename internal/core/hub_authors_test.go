@@ -9,6 +9,7 @@ import (
 // TestAuthorsAreNamedOnce: who writes is named to everybody in the room once, and again when somebody
 // has come who does not know them, or when their name has changed.
 func TestAuthorsAreNamedOnce(t *testing.T) {
+	t.Parallel()
 	n := openNode(t)
 	ada, bob, eve := n.AddUser("ada"), n.AddUser("bob"), n.AddUser("eve")
 	tea := n.AddRoom("tea", ada, bob, eve)

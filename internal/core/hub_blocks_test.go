@@ -25,6 +25,7 @@ func sentBy(c *client, names map[string]string) (list []string) {
 }
 
 func TestBlockedUsersFramesDoNotArrive(t *testing.T) {
+	t.Parallel()
 	a := newAbsence(t)
 	a.add(a.bob)
 	names := map[string]string{a.ada.User.String(): "ada", a.cy.User.String(): "cy"}
@@ -60,6 +61,7 @@ func TestBlockedUsersFramesDoNotArrive(t *testing.T) {
 }
 
 func TestOnlyPostersSignalInAnAnnouncementRoom(t *testing.T) {
+	t.Parallel()
 	a := newAbsence(t)
 	a.ok(a.Update(bg, func(u *engine.Update) error {
 		rules, room := engine.RecordType[int]{Name: engine.RecordRoomRule}, engine.RecordOwner{Room: a.room}
@@ -76,6 +78,7 @@ func TestOnlyPostersSignalInAnAnnouncementRoom(t *testing.T) {
 
 // One member cannot send a room more bytes than a slow client receives, whatever they put them in.
 func TestLargeFramesCountAsSeveral(t *testing.T) {
+	t.Parallel()
 	now := time.Now()
 	rate := engine.Rate{PerSecond: 20, Burst: 60}
 	for name, send := range map[string]func(n *node, c *client, m engine.Message, i int) error{
@@ -137,6 +140,7 @@ func TestLargeFramesCountAsSeveral(t *testing.T) {
 }
 
 func TestOwnSessionsLearnOfBlocks(t *testing.T) {
+	t.Parallel()
 	fs := vfs.NewMem()
 	n := openNodeOn(t, fs)
 	ada, bob, cy := n.AddUser("ada"), n.AddUser("bob"), n.AddUser("cy")

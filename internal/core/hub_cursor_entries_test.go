@@ -5,6 +5,7 @@ import "testing"
 // I5: what an entry claims holds all entries before it, of every origin, and
 // itself only as a whole.
 func TestI5PlacesOfEntries(t *testing.T) {
+	t.Parallel()
 	a, b := Origin(1), Origin(2)
 	entries := []*entry{{origin: a, seq: 4}, {origin: a, seq: 5}, {origin: b, seq: 9}, {origin: a, seq: 6}}
 	place(entries, Position{}.With(a, 3).With(b, 8))

@@ -23,6 +23,7 @@ func (s stamped) EncodeAt(notice any, cursor string) []byte {
 // on either node, served from the ring or from the log, and misses nothing: in
 // batches, with events of two origins, and with one that tells of two rooms.
 func TestI5EveryFrameIsAPlaceToResume(t *testing.T) {
+	t.Parallel()
 	for _, ring := range []int{8192, 1} {
 		t.Run(fmt.Sprint("ring ", ring), func(t *testing.T) {
 			a, b := openNode(t), openNode(t)
@@ -105,6 +106,7 @@ func isCursorOf(cursor string, want engine.Position) bool {
 // I5: a cursor never claims what the frame's own entry still has to tell, and
 // always the entry once it is told, live and in a replay.
 func TestI5StampsOfAnEntryWithTwoFrames(t *testing.T) {
+	t.Parallel()
 	var ahead atomic.Int64
 	late := func(c *engine.Config) {
 		c.Now = func() time.Time { return time.Now().Add(time.Duration(ahead.Load())) }
@@ -147,6 +149,7 @@ func TestI5StampsOfAnEntryWithTwoFrames(t *testing.T) {
 // I9: a recovery token is good for its own user, for its time and for nothing
 // else, on any node.
 func TestI9RecoveryTokens(t *testing.T) {
+	t.Parallel()
 	var ahead atomic.Int64
 	at := func(c *engine.Config) {
 		c.Now = func() time.Time { return time.Now().Add(time.Duration(ahead.Load())) }
@@ -181,6 +184,7 @@ func TestI9RecoveryTokens(t *testing.T) {
 
 // I5: what CanResume promises, Connect does.
 func TestI5CanResume(t *testing.T) {
+	t.Parallel()
 	n := openNode(t, func(c *engine.Config) { c.ResumeLimit = 5 })
 	ann := n.AddUser("ann")
 	room := n.AddRoom("general", ann)

@@ -50,6 +50,7 @@ func missedByScan(h *hub, s *Session, from Position) (missed []*entry, ok bool) 
 // a scan of it all would, and refuses what that would, whatever the order in
 // which the events of several nodes came.
 func TestMissedIsWhatAScanFinds(t *testing.T) {
+	t.Parallel()
 	seed := rand.Uint64()
 	rng := rand.New(rand.NewPCG(seed, 0))
 	id := func(n int) ID { return ID{15: byte(1 + rng.IntN(n))} }
@@ -134,6 +135,7 @@ func TestMissedIsWhatAScanFinds(t *testing.T) {
 // I6: positions of hundreds of origins do not add up to more than a bound, and
 // places that are left are given back.
 func TestI6WaitersAreBoundedByWhatTheyName(t *testing.T) {
+	t.Parallel()
 	h := &hub{waiters: map[*waiter]struct{}{}}
 	var huge Position
 	for o := range Origin(250) {

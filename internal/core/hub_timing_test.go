@@ -25,6 +25,7 @@ func (h *hub) tell(audience []*Session, d *delivery) {
 
 // One delivery of a batch is timed, by turns, and every session gets its frame.
 func TestSampleOfDeliveries(t *testing.T) {
+	t.Parallel()
 	h := &hub{deliveryTime: newLatency()}
 	const sessions, batches = 3, 9
 	var audience []*Session
@@ -57,6 +58,7 @@ func TestSampleOfDeliveries(t *testing.T) {
 }
 
 func TestSampleWithoutTimedConnections(t *testing.T) {
+	t.Parallel()
 	h, c := &hub{deliveryTime: newLatency()}, &timedConn{}
 	h.sample.since = time.Now()
 	h.tell([]*Session{{conn: struct{ Conn }{c}, wire: plainWire{}}}, &delivery{notice: "n"}) // of which only Conn is seen

@@ -8,6 +8,7 @@ import (
 )
 
 func TestTypingInACrowdWaitsForTheNextMessage(t *testing.T) {
+	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		n := openNode(t)
 		ann, bob := n.AddUser("ann"), n.AddUser("bob")

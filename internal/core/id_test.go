@@ -9,6 +9,7 @@ import (
 )
 
 func TestIDTextRoundTrips(t *testing.T) {
+	t.Parallel()
 	rng := rand.New(rand.NewPCG(1, 2))
 	for range 10_000 {
 		id := MakeID(Stamp(rng.Uint64()), Origin(rng.Uint64()))
@@ -26,6 +27,7 @@ func TestIDTextRoundTrips(t *testing.T) {
 
 // The text of the first and last 128-bit values, from the ULID specification.
 func TestIDKnownTexts(t *testing.T) {
+	t.Parallel()
 	if got := (ID{}).String(); got != strings.Repeat("0", 26) {
 		t.Errorf("zero is %q", got)
 	}
@@ -35,6 +37,7 @@ func TestIDKnownTexts(t *testing.T) {
 }
 
 func TestIDTextSortsLikeBytes(t *testing.T) {
+	t.Parallel()
 	rng := rand.New(rand.NewPCG(3, 4))
 	ids := make([]ID, 1000)
 	for i := range ids {
@@ -49,6 +52,7 @@ func TestIDTextSortsLikeBytes(t *testing.T) {
 }
 
 func TestParseIDRefuses(t *testing.T) {
+	t.Parallel()
 	for _, s := range []string{"", "0", strings.Repeat("0", 25), strings.Repeat("0", 27), "8" + strings.Repeat("0", 25),
 		strings.Repeat("0", 25) + "U", strings.Repeat("0", 25) + "I", strings.Repeat("0", 25) + "é"[:1]} {
 		if id, err := ParseID(s); err == nil {
@@ -67,6 +71,7 @@ func FuzzParseID(f *testing.F) {
 }
 
 func TestTimeText(t *testing.T) {
+	t.Parallel()
 	for _, ms := range []Time{0, 1, 90, 999, -1, 1_798_188_705_120, 1 << 48} {
 		got, err := ms.MarshalText()
 		if want := ms.Std().Format("2006-01-02T15:04:05.000Z07:00"); err != nil || string(got) != want {

@@ -24,6 +24,7 @@ func (n *node) inbox(who *engine.Identity, limit int) (all []engine.InboxEntry) 
 
 // The inbox is compared with a plain list of what was posted, deleted and read.
 func TestInboxModel(t *testing.T) {
+	t.Parallel()
 	n, rng := openNode(t), rand.New(rand.NewPCG(1, 2))
 	ann, bob := n.AddUser("ann"), n.AddUser("bob")
 	type room struct {
@@ -90,6 +91,7 @@ func TestInboxModel(t *testing.T) {
 }
 
 func TestInboxOfDirectAndEmptyRooms(t *testing.T) {
+	t.Parallel()
 	n := openNode(t)
 	ann, bob, cat := n.AddUser("ann"), n.AddUser("bob"), n.AddUser("cat")
 	public := n.AddRoom("public", ann, bob)
@@ -120,6 +122,7 @@ func TestInboxOfDirectAndEmptyRooms(t *testing.T) {
 
 // Clients add the messages after last to unread, so it must count exactly those up to last.
 func TestUnreadCountsUpToLast(t *testing.T) {
+	t.Parallel()
 	n := openNode(t)
 	ann, bob := n.AddUser("ann"), n.AddUser("bob")
 	room := n.AddRoom("lobby", ann, bob)

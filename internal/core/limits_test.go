@@ -48,6 +48,7 @@ func refusal(t *testing.T, err error, code engine.Code) string {
 // A user who is in as many rooms as one may join is told so, and may still open direct
 // rooms, be spoken to, and sign in with a token that names one room more.
 func TestRoomsOfOneUser(t *testing.T) {
+	t.Parallel()
 	const most = 5000
 	n := openNode(t, tokensOf)
 	rooms := numbered("room-", most)
@@ -80,6 +81,7 @@ func TestRoomsOfOneUser(t *testing.T) {
 
 // A new name reaches every small room, whatever the number of the user's rooms.
 func TestNewNameReachesAllRooms(t *testing.T) {
+	t.Parallel()
 	const rooms = 450
 	n := openNode(t, tokensOf)
 	n.core.StopPresence()
@@ -109,6 +111,7 @@ func TestNewNameReachesAllRooms(t *testing.T) {
 
 // Everybody whom a message names is mentioned, or its author is told that they are too many.
 func TestMentionsAreNeverDropped(t *testing.T) {
+	t.Parallel()
 	const most = engine.PresenceLimit
 	n := openNode(t, tokensOf)
 	ann := n.let("ann hall")
@@ -140,6 +143,7 @@ func TestMentionsAreNeverDropped(t *testing.T) {
 
 // Members cannot fill the list of somebody's rooms.
 func TestAddingOthersIsLimited(t *testing.T) {
+	t.Parallel()
 	const byOne, byAll = 50, 250
 	n := openNode(t, tokensOf)
 	bob, rooms := n.let("bob"), 0
@@ -200,6 +204,7 @@ func TestAddingOthersIsLimited(t *testing.T) {
 
 // However many accounts add somebody, a fifth of their rooms is left for their own choice.
 func TestOthersLeaveRoomToJoin(t *testing.T) {
+	t.Parallel()
 	n := openNode(t, tokensOf)
 	bob := n.let("bob" + numbered("room-", 4000))
 	ann := n.let("ann")

@@ -145,6 +145,7 @@ func (m *markerModel) settle() {
 
 // I5: every node and every device ends with the newest markers.
 func TestI5MarkerModel(t *testing.T) {
+	t.Parallel()
 	for seed := range uint64(8) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			m := newMarkerModel(t, seed)

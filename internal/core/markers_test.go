@@ -96,6 +96,7 @@ func newMarkerScene(n *node) *markerScene {
 }
 
 func TestMarkersAreAnnouncedAtOnceAndStoredOnce(t *testing.T) {
+	t.Parallel()
 	s := newMarkerScene(openNode(t))
 	page, phone := s.connectOptedOut(plain{}, s.bob, ""), s.connectOptedOut(plain{}, s.bob, "")
 	annPage, annBot := s.connectOptedOut(plain{}, s.ann, ""), s.connect(s.ann, "")
@@ -138,6 +139,7 @@ func (w countingWire) Encode(notice any) []byte {
 }
 
 func TestMarkersOfABusyRoomShareOneSync(t *testing.T) {
+	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		n, store := openSly(t)
 		var members []*engine.Identity
@@ -169,6 +171,7 @@ func TestMarkersOfABusyRoomShareOneSync(t *testing.T) {
 }
 
 func TestMarkersOptOutWhenResuming(t *testing.T) {
+	t.Parallel()
 	for _, ring := range []int{8192, 1} {
 		t.Run(fmt.Sprint("ring ", ring), func(t *testing.T) {
 			s := newMarkerScene(openNode(t))
@@ -201,6 +204,7 @@ func TestMarkersOptOutWhenResuming(t *testing.T) {
 }
 
 func TestMarkersInDirectRoomsArePrompt(t *testing.T) {
+	t.Parallel()
 	s := newMarkerScene(openNode(t))
 	direct, _, err := s.DirectRoom(bg, s.ann, []engine.ID{s.bob.User})
 	if err != nil {
@@ -216,6 +220,7 @@ func TestMarkersInDirectRoomsArePrompt(t *testing.T) {
 }
 
 func TestMarkersWithAnAckWhileOneIsPending(t *testing.T) {
+	t.Parallel()
 	s := newMarkerScene(openNode(t))
 	page, ann := s.connect(s.bob, ""), s.connect(s.ann, "")
 	page.markRead(s.m[1])
@@ -234,6 +239,7 @@ func TestMarkersWithAnAckWhileOneIsPending(t *testing.T) {
 }
 
 func TestMarkersAreStoredWhenASessionOrTheNodeEnds(t *testing.T) {
+	t.Parallel()
 	disk := vfs.NewCrashableMem()
 	s := newMarkerScene(openNodeOn(t, disk))
 	page := s.connect(s.bob, "")
@@ -253,6 +259,7 @@ func TestMarkersAreStoredWhenASessionOrTheNodeEnds(t *testing.T) {
 }
 
 func TestMarkersNeedAMemberAndAMessage(t *testing.T) {
+	t.Parallel()
 	s := newMarkerScene(openNode(t))
 	page := s.connect(s.bob, "")
 	page.markRead(s.m[0])
@@ -274,6 +281,7 @@ func TestMarkersNeedAMemberAndAMessage(t *testing.T) {
 }
 
 func TestMarkersAreDroppedWithTheirSubject(t *testing.T) {
+	t.Parallel()
 	for name, end := range map[string]func(*markerScene) (engine.Receipt, error){
 		"member": func(s *markerScene) (engine.Receipt, error) { return s.Leave(bg, s.bob, s.lobby) },
 		"room":   func(s *markerScene) (engine.Receipt, error) { return s.DeleteRoom(bg, s.ann, s.lobby) },
@@ -296,6 +304,7 @@ func TestMarkersAreDroppedWithTheirSubject(t *testing.T) {
 }
 
 func TestI6MarkersBeyondTheLimitAreStoredAtOnce(t *testing.T) {
+	t.Parallel()
 	s := newMarkerScene(openNode(t))
 	s.core.LimitMarkers(1)
 	s.connect(s.ann, "").markRead(s.m[0])
@@ -305,6 +314,7 @@ func TestI6MarkersBeyondTheLimitAreStoredAtOnce(t *testing.T) {
 }
 
 func TestMarkersWaitWhileTheNodeTakesNoWrites(t *testing.T) {
+	t.Parallel()
 	p := newPeers()
 	s := newMarkerScene(openNode(t, func(c *engine.Config) { c.Peers = p }))
 	s.connect(s.bob, "").markRead(s.m[0])
@@ -321,6 +331,7 @@ func TestMarkersWaitWhileTheNodeTakesNoWrites(t *testing.T) {
 
 // A node never stores the marker of a peer, and forgets it if the peer does not.
 func TestMarkersOfAPeerExpire(t *testing.T) {
+	t.Parallel()
 	s := newMarkerScene(openNode(t))
 	s.markRead(s.bob, s.m[0])
 	s.PeerNotice(&engine.ReadNotice{Type: "read", Room: s.lobby, User: s.bob.User, ID: s.m[1].ID})
@@ -331,6 +342,7 @@ func TestMarkersOfAPeerExpire(t *testing.T) {
 }
 
 func TestMarkersOfAPeerAreStoredIfTheClientRepeatsThem(t *testing.T) {
+	t.Parallel()
 	s := newMarkerScene(openNode(t))
 	s.PeerNotice(&engine.ReadNotice{Type: "read", Room: s.lobby, User: s.bob.User, ID: s.m[1].ID})
 	s.markRead(s.bob, s.m[1])

@@ -8,6 +8,7 @@ import (
 )
 
 func TestMentionOfChannel(t *testing.T) {
+	t.Parallel()
 	n := openNode(t)
 	ann, channel := n.AddUser("ann"), n.AddUser("channel")
 	without, with := n.AddRoom("without", ann), n.AddRoom("with", ann, channel)

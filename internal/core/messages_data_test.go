@@ -10,6 +10,7 @@ import (
 // TestMessageData: what an app attaches to a message stays with it through edits, counts for
 // its nonce, and goes with its deletion.
 func TestMessageData(t *testing.T) {
+	t.Parallel()
 	n := openNode(t)
 	ann := n.AddUser("ann")
 	room := n.AddRoom("lobby", ann)

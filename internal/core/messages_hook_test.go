@@ -20,6 +20,7 @@ func withHook(hook func(context.Context, engine.MessageDetails) (string, error))
 
 // The body that a hook returns is validated like the author's, and decides who is mentioned.
 func TestHookBodyIsCheckedAgain(t *testing.T) {
+	t.Parallel()
 	bodies := map[string]string{"@ann": "@bob", "blank": " ", "huge": strings.Repeat("x", 20<<10), "binary": "\xff"}
 	n := openNode(t, withHook(func(_ context.Context, d engine.MessageDetails) (string, error) { return bodies[d.Body], nil }))
 	ann, bob := n.AddUser("ann"), n.AddUser("bob")
@@ -42,6 +43,7 @@ func TestHookBodyIsCheckedAgain(t *testing.T) {
 
 // The hook sees only posts that are allowed, and an author who leaves while it runs cannot post.
 func TestHookAndPermissions(t *testing.T) {
+	t.Parallel()
 	var n *node
 	calls := 0
 	n = openNode(t, withHook(func(ctx context.Context, d engine.MessageDetails) (string, error) {
@@ -61,6 +63,7 @@ func TestHookAndPermissions(t *testing.T) {
 // A repeated nonce returns the first message although the hook never returns the same body, also if
 // both attempts are in the hook at once.
 func TestHookAndNonce(t *testing.T) {
+	t.Parallel()
 	var calls atomic.Int32
 	both := make(chan struct{})
 	n := openNode(t, withHook(func(_ context.Context, d engine.MessageDetails) (string, error) {
@@ -93,6 +96,7 @@ func TestHookAndNonce(t *testing.T) {
 
 // A hook that ignores its context holds a request for five seconds, and its late result is dropped.
 func TestHookTimeout(t *testing.T) {
+	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		n := openNode(t, withHook(func(context.Context, engine.MessageDetails) (string, error) {
 			time.Sleep(time.Minute)

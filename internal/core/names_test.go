@@ -15,6 +15,7 @@ import (
 // TestNamesAsTyped: letter case and surrounding spaces do not matter where people type a name,
 // and what is shown keeps their spelling.
 func TestNamesAsTyped(t *testing.T) {
+	t.Parallel()
 	n := openNode(t)
 	u, _, _, err := n.Register(bg, engine.Registering{Username: " Ada ", Password: "long enough"})
 	if err != nil || u.Username != "ada" || u.DisplayName != "Ada" {
@@ -54,6 +55,7 @@ func TestNamesAsTyped(t *testing.T) {
 // TestNamesThatCallEverybody: nobody can take a name that mentions a whole room. Those who have
 // one keep it, and the log tells the operator.
 func TestNamesThatCallEverybody(t *testing.T) {
+	t.Parallel()
 	fs := vfs.NewMem()
 	n := openNodeOn(t, fs)
 	for _, name := range []string{"all", "Here", "everyone", "ROOM"} {
@@ -80,6 +82,7 @@ func TestNamesThatCallEverybody(t *testing.T) {
 
 // TestRefusedTokenIsExplained: the log says why the token of another backend was refused.
 func TestRefusedTokenIsExplained(t *testing.T) {
+	t.Parallel()
 	var log bytes.Buffer
 	n := openNode(t, func(c *engine.Config) {
 		c.Logger = slog.New(slog.NewTextHandler(&log, nil))
@@ -98,6 +101,7 @@ func TestRefusedTokenIsExplained(t *testing.T) {
 // TestSubjectsOfProviders: a user of any identity provider gets in, with an account of their own
 // and a name that fits.
 func TestSubjectsOfProviders(t *testing.T) {
+	t.Parallel()
 	users := map[string]engine.ExternalUser{}
 	n := openNode(t, func(c *engine.Config) {
 		c.External = func(token string) (engine.ExternalUser, error) { return users[token], nil }

@@ -25,6 +25,7 @@ func (n *node) peopleFound(text string) (names []string) {
 
 // People are found by what somebody remembers of their names, also after these change.
 func TestPeopleAreFoundByPartsOfTheirNames(t *testing.T) {
+	t.Parallel()
 	n := openNode(t)
 	root := n.AddAdmin("root")
 	for username, display := range map[string]string{"ada": "Ada Lövelace", "grace.hopper": "", "taro": "山田太郎", "byron": "Ada Byron"} {
@@ -66,6 +67,7 @@ func TestPeopleAreFoundByPartsOfTheirNames(t *testing.T) {
 // In most scripts a name is another one without its vowel signs; accents, points and strokes are
 // often left out.
 func TestPeopleAreFoundInTheirScript(t *testing.T) {
+	t.Parallel()
 	n := openNode(t)
 	root := n.AddAdmin("root")
 	for username, display := range map[string]string{

@@ -10,6 +10,7 @@ import (
 
 // I9: the whole permission table, spelled out a second time as who gets what.
 func TestPermissions(t *testing.T) {
+	t.Parallel()
 	const (
 		ok = iota
 		no // forbidden
@@ -72,6 +73,7 @@ func TestPermissions(t *testing.T) {
 }
 
 func TestLimiterForgetsOnlyTheIdle(t *testing.T) {
+	t.Parallel()
 	now := Time(0)
 	l := NewLimiter[int](Rate{PerSecond: 1, Burst: 2}, func() time.Time { return now.Std() })
 	if _, ok := l.Allow(-1); !ok {

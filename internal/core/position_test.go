@@ -25,6 +25,7 @@ var someFloors = []*floor{
 
 // TestPositionModel: a position is a map, whatever floor it is relative to.
 func TestPositionModel(t *testing.T) {
+	t.Parallel()
 	rng := rand.New(rand.NewPCG(4, 4))
 	for range 2000 {
 		p, want := randomPosition(rng), map[Origin]uint64{}
@@ -72,6 +73,7 @@ func sum(m map[Origin]uint64) (n uint64) {
 // TestCursorText: any node that knows the floor reads the same position, with its proof; others
 // say that they are not there yet.
 func TestCursorText(t *testing.T) {
+	t.Parallel()
 	rng := rand.New(rand.NewPCG(5, 5))
 	e, stranger := &Engine{}, &Engine{}
 	for _, f := range someFloors {
@@ -94,6 +96,7 @@ func TestCursorText(t *testing.T) {
 
 // TestFloorsAreBounded: the newest stay.
 func TestFloorsAreBounded(t *testing.T) {
+	t.Parallel()
 	var known floors
 	for i := range 3 * maxFloors {
 		f := newFloor(Position{}.With(1, uint64(i+1)))
@@ -107,6 +110,7 @@ func TestFloorsAreBounded(t *testing.T) {
 }
 
 func TestPositionTextRoundTrips(t *testing.T) {
+	t.Parallel()
 	rng := rand.New(rand.NewPCG(1, 1))
 	for range 2000 {
 		p := randomPosition(rng)
@@ -119,6 +123,7 @@ func TestPositionTextRoundTrips(t *testing.T) {
 
 // Merge is the least upper bound in the order of Covers.
 func TestPositionMergeIsLeastUpperBound(t *testing.T) {
+	t.Parallel()
 	rng := rand.New(rand.NewPCG(2, 2))
 	for range 2000 {
 		p, q, r := randomPosition(rng), randomPosition(rng), randomPosition(rng)
@@ -137,6 +142,7 @@ func TestPositionMergeIsLeastUpperBound(t *testing.T) {
 
 // Within is the greatest lower bound in the order of Covers.
 func TestPositionWithinIsGreatestLowerBound(t *testing.T) {
+	t.Parallel()
 	rng := rand.New(rand.NewPCG(3, 3))
 	for range 2000 {
 		p, q, r := randomPosition(rng), randomPosition(rng), randomPosition(rng)
@@ -151,6 +157,7 @@ func TestPositionWithinIsGreatestLowerBound(t *testing.T) {
 }
 
 func TestPositionIsImmutable(t *testing.T) {
+	t.Parallel()
 	p := Position{}.With(1, 1).With(3, 3)
 	before := p.String()
 	p.With(2, 2)

@@ -10,6 +10,7 @@ import (
 
 // TestI9PresenceInDirectRooms: nobody finds out who is online by writing to them.
 func TestI9PresenceInDirectRooms(t *testing.T) {
+	t.Parallel()
 	disk := vfs.NewMem()
 	n := openNodeOn(t, disk)
 	ann, bob, cat, dan := n.AddUser("ann"), n.AddUser("bob"), n.AddUser("cat"), n.AddUser("dan")
@@ -75,6 +76,7 @@ func TestI9PresenceInDirectRooms(t *testing.T) {
 
 // TestI9PresenceAcrossNodes: a node shows the presence of those who answer on another one.
 func TestI9PresenceAcrossNodes(t *testing.T) {
+	t.Parallel()
 	a, b := openNode(t), openNode(t)
 	ann, bob := a.AddUser("ann"), a.AddUser("bob")
 	d, _, err := a.DirectRoom(bg, ann, []engine.ID{bob.User})

@@ -45,6 +45,7 @@ func ofSize(members int) func(notice) bool {
 // In a large room joins and leaves reach the sessions of the user concerned; the others
 // receive the number of members, at most once a tick.
 func TestJoinsOfLargeRoomsAreCounted(t *testing.T) {
+	t.Parallel()
 	n := openNode(t, external("hall"))
 	n.core.StopPresence()
 	ann := n.arrive("member-", 0, engine.PresenceLimit+1)[0]
@@ -100,6 +101,7 @@ func (c eager) Send(frame []byte) {
 // A session that resumes, or begins, ends with the right number of members, also when
 // some came while it was opened.
 func TestSizeOfLargeRoomsWhileConnecting(t *testing.T) {
+	t.Parallel()
 	n := openNode(t, external("hall"))
 	n.core.StopPresence()
 	ann := n.arrive("member-", 0, engine.PresenceLimit)[0]

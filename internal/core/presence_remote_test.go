@@ -205,6 +205,7 @@ func (m *presenceModel) check(step int) {
 // However sessions, statuses and peers come and go: after a tick the room, the
 // lists, the counts and the peers show what is so. No zombies, nobody missing.
 func TestPresenceOverNodesModel(t *testing.T) {
+	t.Parallel()
 	seed := rand.Uint64()
 	t.Logf("seed %d", seed)
 	m := &presenceModel{
@@ -246,6 +247,7 @@ func (n *node) crowd(room engine.ID, count int) {
 // What is typed and signalled is relayed, and told here when a peer relays it:
 // by name in small rooms, as a count in large ones.
 func TestNoticesOfPeers(t *testing.T) {
+	t.Parallel()
 	p := newPeers()
 	n := openNode(t, p.with)
 	n.core.StopPresence()
@@ -292,6 +294,7 @@ func TestNoticesOfPeers(t *testing.T) {
 
 // A member who joins is shown with the status that all nodes together give.
 func TestJoiningShowsStatusElsewhere(t *testing.T) {
+	t.Parallel()
 	n := openNode(t, newPeers().with)
 	n.core.StopPresence()
 	ann, bob := n.AddUser("ann"), n.AddUser("bob")
@@ -309,6 +312,7 @@ func TestJoiningShowsStatusElsewhere(t *testing.T) {
 // Who comes to a node while present on another is no news to the others there, but
 // must hear how many are in the large rooms.
 func TestNewcomersHearTheCount(t *testing.T) {
+	t.Parallel()
 	n := openNode(t, newPeers().with)
 	n.core.StopPresence()
 	ann, bob := n.AddUser("ann"), n.AddUser("bob")

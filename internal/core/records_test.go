@@ -40,6 +40,7 @@ func wantRecord(t *testing.T, from engine.Reader, typ engine.RecordType[string],
 }
 
 func TestRecordsEndWithTheirOwners(t *testing.T) {
+	t.Parallel()
 	n, ctx := openNode(t), t.Context()
 	ann, bob := n.AddUser("ann"), n.AddUser("bob")
 	room := n.AddRoom("tea", ann)
@@ -75,6 +76,7 @@ func TestRecordsEndWithTheirOwners(t *testing.T) {
 }
 
 func TestRefusedUpdateStoresNothing(t *testing.T) {
+	t.Parallel()
 	n := openNode(t)
 	var server engine.RecordOwner
 	n.mustSet(notes, server, "a", "1")
@@ -102,6 +104,7 @@ func TestRefusedUpdateStoresNothing(t *testing.T) {
 
 // The limit holds for writes of one batch, too, and a removal makes room.
 func TestRecordLimit(t *testing.T) {
+	t.Parallel()
 	n := openNode(t)
 	var server engine.RecordOwner
 	errs := make(chan error)
@@ -126,6 +129,7 @@ func TestRecordLimit(t *testing.T) {
 }
 
 func TestSecretRecords(t *testing.T) {
+	t.Parallel()
 	const secret = "whsec-0123456789"
 	fs := vfs.NewMem()
 	n := openNodeOn(t, fs)
@@ -173,6 +177,7 @@ func TestSecretRecords(t *testing.T) {
 // Each session receives the changes of its user's, its rooms' and the server's records, and no
 // others: live, when it resumes from memory, and when it resumes from the log after a restart.
 func TestRecordNotices(t *testing.T) {
+	t.Parallel()
 	type noteNotice struct {
 		Type string `json:"type"`
 		Body string `json:"body"`

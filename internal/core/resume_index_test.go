@@ -45,6 +45,7 @@ func (m *modelIndex) overtaken(rooms []ID, from Position) (list []indexedEvent) 
 // TestLogIndexFindsWhatAScanFinds (I5): the index answers as a look at every event would,
 // for cursors of any node, and refuses those that it does not reach back to.
 func TestLogIndexFindsWhatAScanFinds(t *testing.T) {
+	t.Parallel()
 	const seed = 7
 	rng := rand.New(rand.NewPCG(seed, 0))
 	id := func(n int) ID { return ID{15: byte(rng.IntN(n))} }

@@ -196,6 +196,7 @@ func (m *resumeModel) settle() {
 // I5, I7: whatever order events come in, and wherever and whenever a client connects,
 // it ends with the messages that the nodes have.
 func TestI5ResumeModel(t *testing.T) {
+	t.Parallel()
 	for seed := range uint64(8) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			m := newResumeModel(t, seed)

@@ -80,6 +80,7 @@ func newAbsence(t *testing.T) absence {
 
 // A resume shows the present state under present rights, although the ring has the original frames.
 func TestResumeShowsThePresent(t *testing.T) {
+	t.Parallel()
 	const secret = "hunter2"
 	cases := []struct {
 		name     string
@@ -168,6 +169,7 @@ func TestResumeUsesTheRingBesideRevisions(t *testing.T) {
 
 // A client sets the pace of its replay, so it could pause until its user has lost the right to read.
 func TestResumeEndsWithTheRight(t *testing.T) {
+	t.Parallel()
 	for name, end := range map[string]func(absence){
 		"removed":    func(a absence) { a.ok(a.RemoveMember(bg, a.ada, a.room, a.bob.User)) },
 		"signed out": func(a absence) { a.ok(a.Logout(bg, a.bob)) },
@@ -200,6 +202,7 @@ func TestResumeEndsWithTheRight(t *testing.T) {
 
 // A node that was cut off receives a post together with its deletion.
 func TestLiveSessionsSkipTextDeletedInTheSameBatch(t *testing.T) {
+	t.Parallel()
 	a, other := newAbsence(t), openNode(t)
 	a.add(a.bob)
 	for gossip(t, []*node{a.node, other}) > 0 {

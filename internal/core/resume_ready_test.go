@@ -9,6 +9,7 @@ import (
 // A client is told that it is catching up while there is something to read from the log for
 // it, and only then: not for events of rooms that are not its own.
 func TestReadySaysThatAClientIsCatchingUp(t *testing.T) {
+	t.Parallel()
 	n := openNode(t)
 	n.core.ShrinkRing(1)
 	ann, bob := n.AddUser("ann"), n.AddUser("bob")
@@ -37,6 +38,7 @@ func TestReadySaysThatAClientIsCatchingUp(t *testing.T) {
 
 // Clients that are sent away remember all that they were sent, not what the last heartbeat said.
 func TestDrainEndsWithACheckpoint(t *testing.T) {
+	t.Parallel()
 	n := openNode(t)
 	ann := n.AddUser("ann")
 	room := n.AddRoom("general", ann)

@@ -15,6 +15,7 @@ import (
 
 // I5 on one node, with the ring as it is and with one so small that the log serves nearly every resume.
 func TestI5ResumeOnOneNode(t *testing.T) {
+	t.Parallel()
 	for _, ring := range []int{8192, 3} {
 		t.Run(fmt.Sprint("ring ", ring), func(t *testing.T) {
 			n := openNode(t)
@@ -28,6 +29,7 @@ func TestI5ResumeOnOneNode(t *testing.T) {
 // between them with their cursors: with peers that say what is still to come, and with
 // some that expect nothing, so that sessions begin without the tail that they have seen.
 func TestI5ResumeOnAnyNode(t *testing.T) {
+	t.Parallel()
 	for _, expected := range []bool{true, false} {
 		t.Run(fmt.Sprint("expected ", expected), func(t *testing.T) {
 			var nodes []*node
@@ -157,6 +159,7 @@ func hand(t *testing.T, from, to *node) (moved int) {
 
 // I2: a gap is refused, a repeat changes nothing, and what came before the gap is kept.
 func TestI2ApplyRefusesGaps(t *testing.T) {
+	t.Parallel()
 	a, b := openNode(t), openNode(t)
 	ann := a.AddUser("ann")
 	room := a.AddRoom("general", ann)
@@ -234,6 +237,7 @@ func TestI5CursorsThatCannotBeServed(t *testing.T) {
 
 // I9: a replay tells nothing of a room to one who made it and is no longer in it.
 func TestI9ResumeKeepsLostRoomsShut(t *testing.T) {
+	t.Parallel()
 	n := openNode(t)
 	n.core.ShrinkRing(1)
 	ann, bob := n.AddUser("ann"), n.AddUser("bob")
@@ -279,6 +283,7 @@ func (n *node) foreigner(name string) *engine.Identity {
 
 // I9: that a room was made with somebody, told late, lets nobody in who has left since.
 func TestI9LateCreationLetsNobodyIn(t *testing.T) {
+	t.Parallel()
 	a, b := openNode(t, external("club")), openNode(t, external("club"))
 	a.foreigner("eve") // a makes the room with eve, b with bob
 	bob, eve := b.foreigner("bob"), b.foreigner("eve")
@@ -301,6 +306,7 @@ func TestI9LateCreationLetsNobodyIn(t *testing.T) {
 
 // I5: who joined a room before its creation came hears of it when that comes.
 func TestI5RoomJoinedBeforeItsCreationCame(t *testing.T) {
+	t.Parallel()
 	a, b, c := openNode(t), openNode(t), openNode(t)
 	ann, bob := a.AddUser("ann"), b.AddUser("bob")
 	room := a.AddRoom("general", ann)
@@ -348,6 +354,7 @@ func handOf(t *testing.T, from, to *node, origin engine.Origin) {
 
 // I3: a read marker set behind the one that won is told as the one that won, live and again.
 func TestI3ReadMarkersNeverGoBack(t *testing.T) {
+	t.Parallel()
 	a, b := openNode(t), openNode(t)
 	ann := a.AddUser("ann")
 	room := a.AddRoom("general", ann)
@@ -393,6 +400,7 @@ func (q *queue) Drained(context.Context) error {
 
 // I5, I6: bodies that grow when they are encoded do not make the ring overrun a queue.
 func TestI5RingFitsTheQueue(t *testing.T) {
+	t.Parallel()
 	n := openNode(t)
 	ann := n.AddUser("ann")
 	room := n.AddRoom("general", ann)

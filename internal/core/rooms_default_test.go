@@ -23,6 +23,7 @@ func (n *node) roomsOf(who *engine.Identity) (names []string) {
 
 // Newcomers find the rooms that administrators chose, whichever way their account is made.
 func TestNewAccountsJoinDefaultRooms(t *testing.T) {
+	t.Parallel()
 	n := openNode(t, func(c *engine.Config) {
 		c.External = func(token string) (engine.ExternalUser, error) {
 			return engine.ExternalUser{Username: token, Rooms: []string{"shed"}}, nil
@@ -90,6 +91,7 @@ func TestNewAccountsJoinDefaultRooms(t *testing.T) {
 
 // Programs of earlier versions set up a server by making the first room themselves.
 func TestFirstRoomMadeAgain(t *testing.T) {
+	t.Parallel()
 	n := openNode(t)
 	root := n.AddAdmin("root")
 	first, _ := n.FindRoom("general")
@@ -106,6 +108,7 @@ func TestFirstRoomMadeAgain(t *testing.T) {
 // Two nodes without contact may each have a first administrator: there is one first room, and
 // both own it.
 func TestFirstRoomOfTwoNodes(t *testing.T) {
+	t.Parallel()
 	a, b := openNode(t), openNode(t)
 	ann, bob := a.AddAdmin("ann"), b.AddAdmin("bob")
 	a.give(eventsOf(t, b))

@@ -10,6 +10,7 @@ import (
 // TestI9LeaveDirectRoom: people can leave a direct room, nobody brings them back, and they
 // come back when they want to.
 func TestI9LeaveDirectRoom(t *testing.T) {
+	t.Parallel()
 	n := openNode(t)
 	ann, bob := n.AddUser("ann"), n.AddUser("bob")
 	open := func(who, with *engine.Identity) engine.RoomView {
@@ -36,6 +37,7 @@ func TestI9LeaveDirectRoom(t *testing.T) {
 
 // TestI9PresenceOfStrangers: who is online is shown to those who share the room.
 func TestI9PresenceOfStrangers(t *testing.T) {
+	t.Parallel()
 	n := openNode(t)
 	ann, bob, eve := n.AddUser("ann"), n.AddUser("bob"), n.AddUser("eve")
 	room := n.AddRoom("general", ann, bob)
@@ -51,6 +53,7 @@ func TestI9PresenceOfStrangers(t *testing.T) {
 // TestI9Blocks: whoever is blocked cannot reach people, and nobody can bring them back to a
 // room that they block.
 func TestI9Blocks(t *testing.T) {
+	t.Parallel()
 	n := openNode(t)
 	ann, bob, eve := n.AddUser("ann"), n.AddUser("bob"), n.AddUser("eve")
 	mine, other := n.AddRoom("mine", eve), n.AddRoom("other", ann)

@@ -10,6 +10,7 @@ import (
 // Nobody can find out that there is a private room of some name: not by a refusal, not by a
 // suffix, and not by a notice. Its members go on finding it by name.
 func TestI9PrivateNames(t *testing.T) {
+	t.Parallel()
 	n := openNode(t)
 	ann, bob := n.AddUser("ann"), n.AddUser("bob")
 	create := func(who *engine.Identity, private bool) (engine.RoomView, error) {

@@ -9,6 +9,7 @@ import (
 
 // A room is called what people call it, and has a name for links and commands.
 func TestRoomTitles(t *testing.T) {
+	t.Parallel()
 	n := openNode(t)
 	ann, bob := n.AddUser("ann"), n.AddUser("bob")
 	for _, c := range []struct{ title, name string }{
@@ -43,6 +44,7 @@ func TestRoomTitles(t *testing.T) {
 
 // Clients that know only names see what others see.
 func TestRoomTitlesAndNamesChangeTogether(t *testing.T) {
+	t.Parallel()
 	n := openNode(t)
 	ann := n.AddUser("ann")
 	made, _, err := n.CreateRoom(bg, ann, engine.NewRoom{Title: "kitchen"})

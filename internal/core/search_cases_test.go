@@ -15,6 +15,7 @@ import (
 
 // TestSearchPastedText: what people paste from a terminal is found by its own words.
 func TestSearchPastedText(t *testing.T) {
+	t.Parallel()
 	n := openNode(t)
 	ada := n.AddUser("ada")
 	hall := n.AddRoom("hall", ada)
@@ -40,6 +41,7 @@ func TestSearchPastedText(t *testing.T) {
 }
 
 func TestSearchFilters(t *testing.T) {
+	t.Parallel()
 	n := openNode(t)
 	ada, bob, cleo := n.AddUser("ada"), n.AddUser("bob"), n.AddUser("cleo")
 	hall, ops, garden := n.AddRoom("hall", ada, bob), n.AddRoom("ops", ada, bob), n.AddRoom("garden", cleo)
@@ -115,6 +117,7 @@ func ownText(rng *rand.Rand, scripts []*unicode.RangeTable) string {
 
 // TestSearchOwnText: a message is found by its own text in quotes, in every script of Unicode.
 func TestSearchOwnText(t *testing.T) {
+	t.Parallel()
 	n := openNode(t)
 	ada := n.AddUser("ada")
 	rng := rand.New(rand.NewPCG(5, 6))

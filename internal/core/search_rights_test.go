@@ -49,6 +49,7 @@ func (n *node) finds(who *engine.Identity, text string, want ...string) {
 }
 
 func TestSearch(t *testing.T) {
+	t.Parallel()
 	n := openNode(t)
 	ctx := context.Background()
 	ada, ben := n.AddUser("ada"), n.AddUser("ben")
@@ -97,6 +98,7 @@ func TestSearch(t *testing.T) {
 // TestSearchMembers: whoever joins, leaves and is removed, a user finds the messages of the rooms
 // that they are in.
 func TestSearchMembers(t *testing.T) {
+	t.Parallel()
 	n := openNode(t)
 	ctx := context.Background()
 	rng := rand.New(rand.NewPCG(3, 4))

@@ -9,6 +9,7 @@ import (
 )
 
 func TestOpenNamesWhatAStoreLacks(t *testing.T) {
+	t.Parallel()
 	for _, wrapped := range []bool{false, true} {
 		var log strings.Builder
 		openNode(t, func(c *engine.Config) {

@@ -111,6 +111,7 @@ func (c *client) streamedText(id engine.ID) (text string) {
 }
 
 func TestStreamReachesEveryReader(t *testing.T) {
+	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		n := openNode(t)
 		ann, bob, cat, eve := n.AddUser("ann"), n.AddUser("bob"), n.AddUser("cat"), n.AddUser("eve")
@@ -168,6 +169,7 @@ func TestStreamReachesEveryReader(t *testing.T) {
 }
 
 func TestAppendWithOffsets(t *testing.T) {
+	t.Parallel()
 	n := openNode(t, func(c *engine.Config) { c.MaxMessage = 16 })
 	ann, bob := n.AddUser("ann"), n.AddUser("bob")
 	room := n.AddRoom("lobby", ann, bob)
@@ -196,6 +198,7 @@ func TestAppendWithOffsets(t *testing.T) {
 }
 
 func TestAbandonedStreamEnds(t *testing.T) {
+	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		n := openNode(t, func(c *engine.Config) { c.MaxMessage = 12 })
 		ann := n.AddUser("ann")
@@ -227,6 +230,7 @@ func TestAbandonedStreamEnds(t *testing.T) {
 
 // After a restart one writer continues, the others' streams end, and no record of any remains.
 func TestStreamsAfterARestart(t *testing.T) {
+	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		fs := vfs.NewMem()
 		n := openNodeOn(t, fs)
@@ -286,6 +290,7 @@ func (n *node) pull(from *node) {
 // The writer repeats its start on a second node, and streams there. Whenever the first start arrives
 // and hides that message, the result is not lost.
 func TestStreamThatWasStartedTwice(t *testing.T) {
+	t.Parallel()
 	for _, arrives := range []string{"while it is open", "when it is finished", "already interrupted", "as the twin arrives there"} {
 		t.Run(arrives, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
@@ -331,6 +336,7 @@ func TestStreamThatWasStartedTwice(t *testing.T) {
 }
 
 func TestEndsOfAStream(t *testing.T) {
+	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		n := openNode(t)
 		ann := n.AddUser("ann")
@@ -362,6 +368,7 @@ func TestEndsOfAStream(t *testing.T) {
 }
 
 func TestStreamsAreModerated(t *testing.T) {
+	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		n := openNode(t, func(c *engine.Config) {
 			c.BeforePost = func(_ context.Context, m engine.MessageDetails) (string, error) {
@@ -400,6 +407,7 @@ func TestStreamsAreModerated(t *testing.T) {
 }
 
 func TestLimitsOfStreams(t *testing.T) {
+	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		n := openNode(t, func(c *engine.Config) { c.UserRate = engine.Rate{PerSecond: 1, Burst: 1} })
 		ann, bob := n.AddUser("ann"), n.AddUser("bob")
@@ -435,6 +443,7 @@ func TestLimitsOfStreams(t *testing.T) {
 
 // A latecomer to a hundred long streams gets them in portions that its queue can hold.
 func TestLatecomerToManyStreams(t *testing.T) {
+	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		n := openNode(t)
 		ann := n.AddUser("ann")

@@ -9,6 +9,7 @@ import (
 )
 
 func TestNoticesOfAThread(t *testing.T) {
+	t.Parallel()
 	n := openNode(t)
 	ann, bob, cat := n.AddUser("ann"), n.AddUser("bob"), n.AddUser("cat")
 	room := n.AddRoom("lobby", ann, bob, cat)
@@ -45,6 +46,7 @@ func TestNoticesOfAThread(t *testing.T) {
 // @room in a thread is not unread for those who join later, and nobody has activity in a room that
 // they have left.
 func TestActivityFollowsMembership(t *testing.T) {
+	t.Parallel()
 	n := openNode(t)
 	ann, bob, late := n.AddUser("ann"), n.AddUser("bob"), n.AddUser("late")
 	room := n.AddRoom("lobby", ann, bob)
@@ -82,6 +84,7 @@ func TestActivityFollowsMembership(t *testing.T) {
 
 // Long mentions shorten a page of the activity, so that it fits a connection's queue. The pages have each once.
 func TestActivityPageIsBoundedInBytes(t *testing.T) {
+	t.Parallel()
 	n := openNode(t)
 	ann, bob := n.AddUser("ann"), n.AddUser("bob")
 	room := n.AddRoom("lobby", ann, bob)

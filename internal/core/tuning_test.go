@@ -24,6 +24,7 @@ func backend(prefix string) func(string) (engine.ExternalUser, error) {
 // TestTune attacks I9: what is no longer trusted is refused at once, also where it
 // was believed a moment ago.
 func TestTune(t *testing.T) {
+	t.Parallel()
 	n := openNode(t, func(c *engine.Config) { c.External = backend("one:") })
 	expect := func(token string, want error) {
 		t.Helper()
@@ -74,6 +75,7 @@ func TestTune(t *testing.T) {
 
 // TestExternalUnavailable: a token that cannot be judged now is not refused.
 func TestExternalUnavailable(t *testing.T) {
+	t.Parallel()
 	n := openNode(t, func(c *engine.Config) {
 		c.External = func(string) (engine.ExternalUser, error) {
 			return engine.ExternalUser{}, &engine.Error{Code: engine.CodeUnavailable, RetryAfter: time.Minute}
@@ -88,6 +90,7 @@ func TestExternalUnavailable(t *testing.T) {
 // TestSignInTellsNothing attacks I9: whoever is named, a wrong password costs one
 // hash and has one answer. A clock could not say so on a busy machine.
 func TestSignInTellsNothing(t *testing.T) {
+	t.Parallel()
 	n := openNode(t, func(c *engine.Config) { c.External = backend("x:") })
 	n.AddUser("ada")
 	if _, err := n.Authenticate(t.Context(), "x:foreign"); err != nil { // a user without a password

@@ -3,6 +3,7 @@ package core
 import "testing"
 
 func TestVisible(t *testing.T) {
+	t.Parallel()
 	for _, s := range []string{"a", " a", "👍", "❤️", "\u202ea", "½", "́", "\U0001fae9", "\ue000", "한"} {
 		if !visible(s) {
 			t.Errorf("%+q can be seen", s)
