@@ -909,6 +909,8 @@ components:
         type: object
         required: [type]
         properties:
+          after: {type: string, description: 'An id, or next of the previous page', minLength: 1}
+          limit: {type: integer, default: 50, minimum: 1, maximum: 200}
           ref: {$ref: '#/components/schemas/Ref'}
           type: {const: reports}
     client.rights:
@@ -1769,6 +1771,7 @@ components:
       required: [items, users]
       properties:
         items: {type: array, items: {$ref: '#/components/schemas/ReportedMessage'}}
+        next: {type: string, description: 'The cursor of the next page, to pass as after; absent at the end, and without limit and after'}
         users: {type: array, description: The authors and the reporters, items: {$ref: '#/components/schemas/User'}}
     ReportedMessage:
       type: object

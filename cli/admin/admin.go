@@ -1,7 +1,6 @@
 package admin
 
 import (
-	"slices"
 	"strings"
 
 	"github.com/urfave/cli/v2"
@@ -11,7 +10,7 @@ import (
 
 // Command returns klatch admin.
 func Command() *cli.Command {
-	return withUsage("klatch", &cli.Command{
+	return withUsage("klatch", withDeclared(&cli.Command{
 		Name:      "admin",
 		Usage:     "administer a node: users, rooms, messages, the store",
 		UsageText: "klatch admin COMMAND [flags]",
@@ -27,13 +26,12 @@ func Command() *cli.Command {
 			"   klatch admin restore /var/backups/klatch/monday --data ./new\n" +
 			"   klatch admin export chat.jsonl --data /var/lib/klatch\n" +
 			"   klatch admin import chat.jsonl --data ./new",
-		Subcommands: slices.Concat(
-			[]*cli.Command{userCommand(), roomCommand(), messageCommand(), inviteCommand(), tokenCommand(), banCommand(), providerCommand(), communityCommand(), emojiCommand()},
-			featureCommands(),
-			[]*cli.Command{retentionCommand(), auditCommand(), statsCommand(), checkCommand(), eraseCommand(), compactCommand(), backupCommand(), restoreCommand(), exportCommand(), importCommand()},
-		),
+		Subcommands: []*cli.Command{
+			userCommand(), roomCommand(), messageCommand(), declared("invite"), tokenCommand(), banCommand(), providerCommand(), communityCommand(), emojiCommand(),
+			retentionCommand(), declared("audit"), statsCommand(), checkCommand(), eraseCommand(), compactCommand(), backupCommand(), restoreCommand(), exportCommand(), importCommand(),
+		},
 		Action: terminal.NoSuchSubcommand,
-	})
+	}))
 }
 
 // withUsage sets the usage line of a command and of its subcommands.

@@ -11,6 +11,7 @@ import (
 
 	"github.com/klatch-chat/klatch/cli/terminal"
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/feature"
 )
 
 func banCommand() *cli.Command {
@@ -55,7 +56,7 @@ var banColumns = []terminal.Column[adminBan]{
 	{Title: "KIND", Cell: (*adminBan).kind},
 	{Title: "SINCE", Cell: func(b *adminBan) string { return timeText(b.CreatedAt) }},
 	{Title: "UNTIL", Cell: (*adminBan).end},
-	{Title: "BY", Cell: func(b *adminBan) string { return creatorName(b.By) }},
+	{Title: "BY", Cell: func(b *adminBan) string { return feature.ActorText(b.By) }},
 	{Title: "REASON", Cell: func(b *adminBan) string { return b.Reason }},
 }
 

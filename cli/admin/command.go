@@ -67,11 +67,6 @@ func printResult[T any](e *adminCommand, answer []byte, text func(io.Writer, *T)
 	return text(e.App.Writer, &v)
 }
 
-// quietFlag is for commands that make a secret, so that scripts can read it easily.
-func quietFlag(what string) cli.Flag {
-	return &cli.BoolFlag{Name: "quiet", Aliases: []string{"q"}, Usage: "print the " + what + " and nothing else"}
-}
-
 // fetch reads one resource.
 func fetch[T any](e *adminCommand, t target) (v T, err error) {
 	answer, err := e.node.call(e.Context.Context, "GET", t, nil)

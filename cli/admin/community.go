@@ -3,21 +3,17 @@ package admin
 import (
 	"io"
 	"os"
-	"strings"
 
 	"github.com/urfave/cli/v2"
 
 	"github.com/klatch-chat/klatch/cli/terminal"
-	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/engine/client"
+	"github.com/klatch-chat/klatch/internal/features/community"
 )
 
 func communityCommand() *cli.Command {
 	return group("community", "the community's name, logo and rules", `community set --name "Chess club"`,
-		newCommand(&cli.Command{
-			Name: "show", Usage: "show the settings", Description: "Example:\n   klatch admin community show",
-		}, func(e *adminCommand) error { return e.community("GET", collection("community"), nil) }),
-		communitySetCommand(),
+		declared("show"), declared("set"),
 		newCommand(&cli.Command{
 			Name: "logo", Usage: "set the logo from an image", ArgsUsage: "FILE",
 			Description: "The word none in place of FILE removes the logo.\n\nExample:\n   klatch admin community logo logo.png",
@@ -33,40 +29,14 @@ func communityCommand() *cli.Command {
 		}))
 }
 
-func communitySetCommand() *cli.Command {
-	return newCommand(&cli.Command{
-		Name: "set", Usage: "change the name or the rules",
-		Description: "Examples:\n   klatch admin community set --name \"Chess club\" --contact \"Write to ada@example.org\"\n" +
-			"   klatch admin community set --create-rooms admins --mention-everyone moderators",
-		Flags: []cli.Flag{
-			&cli.StringFlag{Name: "name", Usage: "the `NAME` on the sign-in page, in the tab and of the installed app; empty removes it"},
-			&cli.StringFlag{Name: "contact", Usage: "`TEXT` on how to reach an administrator, for people who cannot sign in"},
-			&cli.StringFlag{Name: "create-rooms", Usage: "`WHO` may create rooms: everyone or admins"},
-			&cli.StringFlag{Name: "mention-everyone", Usage: "`WHO` may notify a whole room with @room: everyone or moderators"},
-		},
-	}, func(e *adminCommand) error {
-		change := map[string]string{}
-		for _, flag := range []string{"name", "contact", "create-rooms", "mention-everyone"} {
-			if e.IsSet(flag) {
-				change[strings.ReplaceAll(flag, "-", "_")] = e.String(flag)
-			}
-		}
-		if len(change) == 0 {
-			return terminal.UsageErrorf(e.Context, "nothing to change: give --name, --contact, --create-rooms or --mention-everyone")
-		}
-		return e.community("PATCH", collection("community"), change)
-	})
-}
-
 // community sends a request, and prints the settings in its response.
 func (e *adminCommand) community(method string, t target, in any) error {
 	response, err := e.node.call(e.Context.Context, method, t, in)
 	if err != nil {
 		return err
 	}
-	return printResult(e, response, func(w io.Writer, c *engine.CommunitySettings) error {
-		return terminal.WriteFields(w, "name", c.Name, "logo", c.Logo, "contact", c.Contact, "registration", c.Registration,
-			"create rooms", c.CreateRooms, "mention everyone", c.MentionEveryone)
+	return printResult(e, response, func(w io.Writer, c *community.SettingsText) error {
+		return terminal.WriteFields(w, c.Fields("")...)
 	})
 }
 
@@ -83,7 +53,6 @@ func readImage(name string) (image client.Raw, err error) {
 }
 
 func emojiCommand() *cli.Command {
-	emoji := func(e *adminCommand) target { return collection("emoji").item("emoji", e.Args().First()) }
 	return group("emoji", "custom emoji", "emoji add party party.gif",
 		newCommand(&cli.Command{
 			Name: "add", Usage: "add or replace a custom emoji", ArgsUsage: "NAME FILE",
@@ -93,20 +62,6 @@ func emojiCommand() *cli.Command {
 			if err != nil {
 				return err
 			}
-			return e.change("PUT", emoji(e), image, "the emoji %s is added", e.Args().First())
-		}),
-		newCommand(&cli.Command{
-			Name: "list", Usage: "list the custom emoji", Description: "Example:\n   klatch admin emoji list",
-		}, func(e *adminCommand) error {
-			return writeList(e, collection("emoji").onePage(), []terminal.Column[engine.CustomEmoji]{
-				{Title: "NAME", Cell: func(c *engine.CustomEmoji) string { return c.Name }},
-				{Title: "URL", Cell: func(c *engine.CustomEmoji) string { return c.URL }},
-			})
-		}),
-		newCommand(&cli.Command{
-			Name: "remove", Usage: "remove a custom emoji", ArgsUsage: "NAME",
-			Description: "Messages and reactions then show its name.\n\nExample:\n   klatch admin emoji remove party",
-		}, func(e *adminCommand) error {
-			return e.change("DELETE", emoji(e), nil, "the emoji %s is removed", e.Args().First())
+			return e.change("PUT", collection("emoji").item("emoji", e.Args().First()), image, "the emoji %s is added", e.Args().First())
 		}))
 }

@@ -2,8 +2,8 @@ package admin
 
 import (
 	"cmp"
-	"encoding/json"
 	"fmt"
+	"maps"
 	"net/url"
 	"reflect"
 	"regexp"
@@ -17,49 +17,67 @@ import (
 	"github.com/klatch-chat/klatch/internal/features"
 )
 
-// featureCommands returns a group for each feature that declares commands.
-func featureCommands() (groups []*cli.Command) {
+// declared reserves a place in the help for a command or group that a feature declares.
+func declared(name string) *cli.Command { return &cli.Command{Name: name} }
+
+// withDeclared adds the commands of features to klatch admin. A new group comes before retention, and a
+// command without a reserved place at the end of its group.
+func withDeclared(admin *cli.Command) *cli.Command {
 	for _, f := range features.All {
-		var commands []*cli.Command
-		var first string
 		for _, op := range f.Operations {
 			if op.Command == "" {
 				continue
 			}
-			c, example := featureCommand(f.Name, op)
-			if commands = append(commands, c); first == "" {
-				first = example
+			name, parent := f.Name, admin
+			if other, command, found := strings.Cut(op.Command, " "); found {
+				name, op.Command = other, command
 			}
-		}
-		if commands != nil {
-			groups = append(groups, group(f.Name, f.Summary, first, commands...))
+			c, example := featureCommand(name, op)
+			if name != "" {
+				if parent = admin.Command(name); parent == nil || parent.Action == nil {
+					parent = group(name, f.Summary, example)
+					place(admin, parent)
+				}
+			}
+			place(parent, c)
 		}
 	}
-	return groups
+	return admin
 }
 
-const sampleID = "01K3ZQ3V9XPT7Q2S7ZQX5M8F4D"
-
-// pathArgument returns what the path of a command names, and an example of it.
-func pathArgument(op *feature.Operation) (kind, sample string) {
-	switch {
-	case op.Object() != "":
-		return op.Object(), sampleID
-	case op.TakesMessage():
-		return "message", sampleID
-	case op.TakesRoom():
-		return "room", "general"
+func place(parent, c *cli.Command) {
+	if i := slices.IndexFunc(parent.Subcommands, func(o *cli.Command) bool { return o.Name == c.Name && o.Action == nil }); i >= 0 {
+		parent.Subcommands[i] = c
+	} else if i := slices.Index(parent.Subcommands, parent.Command("retention")); i >= 0 {
+		parent.Subcommands = slices.Insert(parent.Subcommands, i, c)
+	} else {
+		parent.Subcommands = append(parent.Subcommands, c)
 	}
-	return "", ""
+}
+
+// pathArguments returns the parameters of a command's path, each with its Arg and Noun.
+func pathArguments(op *feature.Operation) []feature.Parameter {
+	list := op.PathParams(op.AdminPath())
+	for i, p := range list {
+		if list[i].Noun = cmp.Or(p.Noun, p.Name); p.Name == "id" {
+			list[i].Noun = "message"
+		}
+		list[i].Arg = cmp.Or(p.Arg, strings.ToUpper(list[i].Noun))
+	}
+	return list
 }
 
 func featureCommand(name string, op feature.Operation) (c *cli.Command, example string) {
-	kind, sample := pathArgument(&op)
-	c = &cli.Command{Name: op.Command, Usage: strings.ToLower(op.Summary[:1]) + op.Summary[1:], ArgsUsage: strings.ToUpper(kind)}
-	for _, p := range op.Parameters() {
+	c = &cli.Command{Name: op.Command, Usage: cmp.Or(op.Usage, strings.ToLower(op.Summary[:1])+op.Summary[1:])}
+	if op.Paged && !op.Whole {
+		c.Flags = listFlags()
+	}
+	sample := ""
+	for _, p := range slices.Concat(pathArguments(&op), op.QueryParams(), op.InputParams()) {
 		if p.Arg != "" {
 			c.ArgsUsage = strings.TrimSpace(c.ArgsUsage + " " + p.Arg)
-		} else {
+			sample += " " + cmp.Or(map[string]string{"ROOM": "general", "USER": "ada"}[p.Arg], "01K3ZQ3V9XPT7Q2S7ZQX5M8F4D")
+		} else if p.Flag != "" {
 			c.Flags = append(c.Flags, featureFlag(p))
 		}
 	}
@@ -67,18 +85,21 @@ func featureCommand(name string, op feature.Operation) (c *cli.Command, example 
 		c.Flags = append(c.Flags, destroyFlags()...)
 	}
 	if op.Secret != "" {
-		c.Flags = append(c.Flags, quietFlag(op.Secret))
+		c.Flags = append(c.Flags, &cli.BoolFlag{Name: "quiet", Aliases: []string{"q"}, Usage: "print the " + op.Secret + " and nothing else"})
 	}
 	samples, title := op.Samples, "Example:"
 	if len(samples) == 0 {
-		samples = []string{sample}
+		samples = []string{strings.TrimSpace(sample)}
 	} else if len(samples) > 1 {
 		title = "Examples:"
 	}
 	c.Description = strings.TrimSpace(op.Help + "\n\n" + title)
 	for _, sample := range samples {
-		line := strings.TrimSpace(name + " " + op.Command + " " + sample)
-		c.Description, example = c.Description+"\n   klatch admin "+line, cmp.Or(example, line)
+		if !strings.Contains(sample, "klatch admin") { // otherwise it is a whole line
+			line := strings.TrimSpace(name + " " + op.Command + " " + sample)
+			sample, example = "klatch admin "+line, cmp.Or(example, line)
+		}
+		c.Description += "\n   " + sample
 	}
 	return newCommand(c, func(e *adminCommand) error { return e.runFeature(name, &op) }), example
 }
@@ -95,128 +116,98 @@ func featureFlag(p feature.Parameter) cli.Flag {
 		return &cli.BoolFlag{Name: p.Flag, Usage: usage}
 	case p.Kind == reflect.Slice:
 		return &cli.StringSliceFlag{Name: p.Flag, Usage: usage}
-	case p.Kind == reflect.String || isDuration(p):
-		return &cli.StringFlag{Name: p.Flag, Usage: usage}
+	case p.Kind == reflect.Int && !isDuration(p):
+		return &cli.IntFlag{Name: p.Flag, Usage: usage, DefaultText: p.Default}
 	}
-	return &cli.IntFlag{Name: p.Flag, Usage: usage}
+	return &cli.StringFlag{Name: p.Flag, Usage: usage, DefaultText: p.Default}
 }
 
 func isDuration(p feature.Parameter) bool {
-	return strings.HasSuffix(p.Field, "_s") || strings.HasSuffix(p.Field, "_ms")
+	return strings.HasSuffix(p.Name, "_s") || strings.HasSuffix(p.Name, "_ms")
 }
 
 func (e *adminCommand) runFeature(name string, op *feature.Operation) error {
-	var t target
 	args := e.Args().Slice()
-	for part := range strings.SplitSeq(op.AdminPath()[1:], "/") {
-		if strings.HasPrefix(part, "{") {
-			kind, _ := pathArgument(op)
-			t, args = t.item(kind, args[0]), args[1:]
-		} else {
-			t = t.part(url.PathEscape(part))
-		}
-	}
-	if op.Object() != "" {
-		t.named[0].list = "klatch admin " + name + " list"
-	}
-	input, err := e.featureInput(op, args)
-	if err != nil {
+	path, err1 := e.typed(pathArguments(op), &args)
+	query, err2 := e.typed(op.QueryParams(), &args)
+	input, err3 := e.typed(op.InputParams(), &args)
+	if err := cmp.Or(err1, err2, err3); err != nil {
 		return err
 	}
-	if fields, _ := input.(map[string]any); op.Confirm != nil && (op.Confirm(fields) != "" || e.Bool("dry-run")) {
-		if yes, err := e.confirm("%s", cmp.Or(op.Confirm(fields), strings.ToLower(op.Summary[:1])+op.Summary[1:])); err != nil || !yes {
+	if op.Prepare != nil {
+		if err := op.Prepare(input); err != nil {
+			return terminal.UsageErrorf(e.Context, "%w", err)
+		}
+	}
+	typed := maps.Clone(input)
+	maps.Copy(typed, path)
+	maps.Copy(typed, query)
+	if op.Confirm != nil && (op.Confirm(typed) != "" || e.Bool("dry-run")) {
+		if yes, err := e.confirm("%s", cmp.Or(op.Confirm(typed), e.Command.Usage)); err != nil || !yes {
 			return err
 		}
 	}
-	response, err := e.node.call(e.Context.Context, op.Method, t, input)
-	if err != nil {
-		return err
+	t := featureTarget(name, op, typed)
+	var body any
+	if op.Input != nil {
+		body = input
 	}
-	if op.Output == nil {
-		return e.printf("done")
+	if op.Output != nil {
+		return e.printOutput(op, t, body)
 	}
-	if err := e.printOutput(op, response); err != nil {
-		return err
+	var values []string
+	for name, value := range typed {
+		values = append(values, "{"+name+"}", fmt.Sprint(value))
 	}
-	return reportedFailure(op, response)
+	return e.change(op.Method, t.query(t.search), body, "%s", strings.NewReplacer(values...).Replace(cmp.Or(op.Done, "done")))
 }
 
-// reportedFailure returns the error of a response that is a feature.Outcome.
-func reportedFailure(op *feature.Operation, response []byte) error {
-	outcome, ok := reflect.New(op.Output).Interface().(feature.Outcome)
-	if !ok {
-		return nil
+// featureTarget returns the path and the query of a command's request.
+func featureTarget(name string, op *feature.Operation, typed map[string]any) target {
+	t, args := target{single: !op.Paged, search: url.Values{}}, pathArguments(op)
+	for part := range strings.SplitSeq(op.AdminPath()[1:], "/") {
+		if !strings.HasPrefix(part, "{") {
+			t = t.part(part)
+			continue
+		}
+		if t = t.item(args[0].Noun, fmt.Sprint(typed[args[0].Name])); args[0].Name == op.Object() {
+			t.named[len(t.named)-1].list = "klatch admin " + name + " list"
+		}
+		args = args[1:]
 	}
-	if err := json.Unmarshal(response, outcome); err != nil {
-		return fmt.Errorf("read the node's response: %w", err)
-	}
-	return outcome.Err()
-}
-
-// featureInput returns the request's body, from the flags and the arguments after that of the path.
-func (e *adminCommand) featureInput(op *feature.Operation, args []string) (any, error) {
-	if op.Input == nil {
-		return nil, nil
-	}
-	input := map[string]any{}
-	for _, p := range op.Parameters() {
-		switch {
-		case p.Arg != "":
-			if len(args) > 0 {
-				input[p.Field], args = args[0], args[1:]
+	for _, p := range op.QueryParams() {
+		if value, given := typed[p.Name]; given && value != "" {
+			if t.search.Set(p.Name, fmt.Sprint(value)); p.Noun != "" {
+				t = t.naming(p.Noun, fmt.Sprint(value))
 			}
-		case !e.IsSet(p.Flag):
+		}
+	}
+	return t
+}
+
+// typed returns the values of the parameters that the command line has. It consumes arguments.
+func (e *adminCommand) typed(params []feature.Parameter, args *[]string) (map[string]any, error) {
+	values := map[string]any{}
+	for _, p := range params {
+		switch {
+		case p.Arg != "" && len(*args) > 0:
+			values[p.Name], *args = (*args)[0], (*args)[1:]
+		case p.Flag == "" || !e.IsSet(p.Flag):
 		case p.Kind == reflect.Slice:
-			input[p.Field] = e.StringSlice(p.Flag)
+			values[p.Name] = e.StringSlice(p.Flag)
 		case isDuration(p) && p.Optional && slices.Contains([]string{"0", "0s", "off"}, e.String(p.Flag)):
-			input[p.Field] = 0
+			values[p.Name] = 0
 		case isDuration(p):
 			d, err := spanFlag(e.Context, p.Flag)
 			if err != nil {
 				return nil, err
 			}
-			if input[p.Field] = max(1, seconds(d)); strings.HasSuffix(p.Field, "_ms") {
-				input[p.Field] = max(1, d.Milliseconds())
+			if values[p.Name] = max(1, seconds(d)); strings.HasSuffix(p.Name, "_ms") {
+				values[p.Name] = max(1, d.Milliseconds())
 			}
 		default:
-			input[p.Field] = e.Value(p.Flag)
+			values[p.Name] = e.Value(p.Flag)
 		}
 	}
-	return input, nil
-}
-
-// printOutput prints a response as a table, as fields, or as JSON.
-func (e *adminCommand) printOutput(op *feature.Operation, response []byte) error {
-	output := reflect.New(op.Output).Interface()
-	table, isTable := output.(feature.Table)
-	details, isDetails := output.(feature.Details)
-	if !isTable && !isDetails || e.Bool("json") {
-		_, err := fmt.Fprintf(terminal.JSONWriter(e.App.Writer), "%s\n", response)
-		return err
-	}
-	if err := json.Unmarshal(response, output); err != nil {
-		return fmt.Errorf("read the node's response: %w", err)
-	}
-	if isDetails {
-		server, _, _ := strings.Cut(e.inviteLink(""), "/#")
-		return e.printFields(details.Fields(server), op.Secret)
-	}
-	w := terminal.NewTabwriter(e.App.Writer)
-	for _, row := range table.Rows() {
-		for i := range row {
-			row[i] = terminal.OrDash(terminal.Printable(terminal.Clipped(row[i])))
-		}
-		fmt.Fprintln(w, strings.Join(row, "\t"))
-	}
-	return w.Flush()
-}
-
-func (e *adminCommand) printFields(fields []string, secret string) error {
-	for field := range slices.Chunk(fields, 2) {
-		if field[0] == secret && e.Bool("quiet") {
-			_, err := fmt.Fprintln(e.App.Writer, terminal.Printable(field[1]))
-			return err
-		}
-	}
-	return terminal.WriteFields(e.App.Writer, fields...)
+	return values, nil
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/urfave/cli/v2"
 
 	"github.com/klatch-chat/klatch/cli/terminal"
+	"github.com/klatch-chat/klatch/internal/feature"
 )
 
 // pageSize is the largest page of the API.
@@ -25,24 +26,6 @@ func listFlags() []cli.Flag {
 	}
 }
 
-// filterFlags are listFlags for a list that the node can filter.
-func filterFlags(kinds string) []cli.Flag {
-	return append(listFlags(),
-		&cli.StringFlag{Name: "search", Usage: "list only those whose names contain `TEXT`; one or two letters must begin a word"},
-		&cli.StringFlag{Name: "kind", Usage: "list only those of a `KIND`: " + kinds})
-}
-
-// filtered adds the values of filterFlags to a list.
-func filtered(e *adminCommand, list target) target {
-	list.search = url.Values{}
-	for _, name := range []string{"search", "kind"} {
-		if value := e.String(name); value != "" {
-			list.search.Set(name, value)
-		}
-	}
-	return list
-}
-
 // page is one page of a list.
 type page struct {
 	Items []json.RawMessage `json:"items"`
@@ -52,6 +35,8 @@ type page struct {
 	Incomplete bool     `json:"incomplete"`
 	Excluded   []string `json:"excluded"`
 	Literal    string   `json:"literal"`
+
+	raw json.RawMessage // the whole response
 }
 
 var errNoProgress = errors.New("the node keeps returning the same page")
@@ -65,7 +50,9 @@ func (n *adminNode) pages(ctx context.Context, list target, after string, limit 
 			return "", err
 		}
 		if list.onPage != nil {
-			list.onPage(&p)
+			if err := list.onPage(&p); err != nil {
+				return "", err
+			}
 		}
 		for _, item := range p.Items {
 			if err := each(item); err != nil {
@@ -96,7 +83,7 @@ func (n *adminNode) page(ctx context.Context, list target, after string, limit i
 		q.Set("after", after)
 	}
 	if list.single {
-		q = nil
+		clear(q)
 	}
 	for name, value := range list.search {
 		q[name] = value
@@ -105,6 +92,7 @@ func (n *adminNode) page(ctx context.Context, list target, after string, limit i
 	if err != nil {
 		return p, err
 	}
+	p.raw = answer
 	if err := json.Unmarshal(answer, &p); err != nil {
 		return p, fmt.Errorf("read the node's response: %w", err)
 	}
@@ -113,20 +101,33 @@ func (n *adminNode) page(ctx context.Context, list target, after string, limit i
 
 // writeList prints a list page by page: as a table, or as the API returns it with --json.
 func writeList[T any](e *adminCommand, list target, columns []terminal.Column[T]) error {
-	if e.Int("limit") < 0 {
-		return terminal.UsageErrorf(e.Context, "--limit: %d is negative", e.Int("limit"))
-	}
 	if e.Bool("json") {
 		return e.writeItems(terminal.JSONWriter(e.App.Writer), list)
 	}
-	t := terminal.NewTable(e.App.Writer, columns)
-	next, err := e.pages(list, func(item json.RawMessage) error {
-		var v T
-		if err := json.Unmarshal(item, &v); err != nil {
+	return writeTable(e, list, columns, func(p *page) ([]T, error) {
+		var l feature.List[T]
+		err := json.Unmarshal(p.raw, &l)
+		return l.Items, err
+	})
+}
+
+// writeTable prints the rows of each page of a list.
+func writeTable[T any](e *adminCommand, list target, columns []terminal.Column[T], rowsOf func(*page) ([]T, error)) error {
+	t, see := terminal.NewTable(e.App.Writer, columns), list.onPage
+	list.onPage = func(p *page) error {
+		rows, err := rowsOf(p)
+		if err != nil {
 			return fmt.Errorf("read the node's response: %w", err)
 		}
-		return t.Add(&v)
-	})
+		for i := 0; i < len(rows) && err == nil; i++ {
+			err = t.Add(&rows[i])
+		}
+		if see != nil && err == nil {
+			err = see(p)
+		}
+		return err
+	}
+	next, err := e.pages(list, func(json.RawMessage) error { return nil })
 	if err != nil {
 		return err
 	}
@@ -138,6 +139,9 @@ func writeList[T any](e *adminCommand, list target, columns []terminal.Column[T]
 }
 
 func (e *adminCommand) pages(list target, each func(json.RawMessage) error) (string, error) {
+	if e.Int("limit") < 0 {
+		return "", terminal.UsageErrorf(e.Context, "--limit: %d is negative", e.Int("limit"))
+	}
 	return e.node.pages(e.Context.Context, list, e.String(e.cursorFlag()), e.Int("limit"), each)
 }
 

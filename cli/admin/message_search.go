@@ -33,7 +33,7 @@ func messageSearchCommand() *cli.Command {
 			}
 		}
 		var last page
-		list.onPage = func(p *page) { last = *p }
+		list.onPage = func(p *page) error { last = *p; return nil }
 		if err := writeList(e, list, messageColumns(e, withMatchedFiles)); err != nil {
 			return err
 		}

@@ -226,29 +226,3 @@ func (e *adminCommand) warnOfHolds(room string) {
 		fmt.Fprintf(e.App.ErrWriter, "klatch: %s is on hold: what is deleted in it stays on the disks until klatch admin room release\n", terminal.Printable(name))
 	}
 }
-
-func roomHoldCommand() *cli.Command {
-	return newCommand(&cli.Command{
-		Name: "hold", Usage: "keep everything in a room from expiring and from being erased", ArgsUsage: "ROOM",
-		Description: "Members do not see the hold, and can still delete and edit: the old text then stays on the disks. Name a deleted room by its id. klatch admin retention show lists the holds.\n\n" +
-			"Example:\n   klatch admin room hold lobby --reason \"case 17\"",
-		Flags: []cli.Flag{&cli.StringFlag{Name: "reason", Usage: "`TEXT` for other administrators"}},
-	}, func(e *adminCommand) error {
-		room := e.Args().First()
-		return e.change("PUT", resource("room", room).part("hold"), erasure.NewHold{Reason: e.String("reason")}, "%s is on hold", room)
-	})
-}
-
-func roomReleaseCommand() *cli.Command {
-	return newCommand(&cli.Command{
-		Name: "release", Usage: "lift a room's hold", ArgsUsage: "ROOM",
-		Description: "Messages that are older than its retention expire at once, and the next erasure removes what was deleted in it.\n\nExample:\n   klatch admin room release lobby --yes",
-		Flags:       destroyFlags(),
-	}, func(e *adminCommand) error {
-		room := e.Args().First()
-		if yes, err := e.confirm("lift the hold of %s, so that its old and deleted messages are removed", room); err != nil || !yes {
-			return err
-		}
-		return e.change("DELETE", resource("room", room).part("hold"), nil, "%s is released from its hold", room)
-	})
-}

@@ -83,7 +83,7 @@ func roomDeleteCommand() *cli.Command {
 			return err
 		}
 		e.warnOfHolds(r.title())
-		yes, err := e.confirm("delete the room %s (%s, %s, %d members) with all its messages", r.title(), r.ID, r.kind(), r.Members)
+		yes, err := e.confirm("delete the room %s (%s, %s, %d members) with all its messages", r.title(), r.ID, r.Kind(), r.Members)
 		if err != nil || !yes {
 			return err
 		}

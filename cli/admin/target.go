@@ -15,7 +15,7 @@ type target struct {
 	single bool       // the API returns this list on one page
 	search url.Values // parameters of a list, besides those of its pages
 
-	onPage func(*page) // sees each page of a list; may be nil
+	onPage func(*page) error // sees each page of a list; may be nil
 }
 
 // namedItem is a user, a room or the like that the command line names.
@@ -31,8 +31,6 @@ var listOf = map[string]string{
 	"user":      "klatch admin user list",
 	"owner":     "klatch admin user list",
 	"room":      "klatch admin room list",
-	"invite":    "klatch admin invite list",
-	"token":     "klatch admin token list",
 	"ban of":    "klatch admin ban list",
 	"move from": "klatch admin provider moves",
 	"session":   "klatch admin user sessions",

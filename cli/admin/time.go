@@ -11,6 +11,7 @@ import (
 
 	"github.com/klatch-chat/klatch/cli/terminal"
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/feature"
 )
 
 // longestSpan keeps times in the range of RFC 3339.
@@ -89,10 +90,4 @@ func momentFlag(c *cli.Context, name string) (engine.Time, error) {
 
 func seconds(d time.Duration) int64 { return int64(d / time.Second) }
 
-// timeText formats a time for people, without milliseconds.
-func timeText(t engine.Time) string {
-	if t == 0 {
-		return "-"
-	}
-	return t.Std().Format(time.RFC3339)
-}
+var timeText = feature.TimeText

@@ -2,6 +2,7 @@ package admin
 
 import (
 	"errors"
+	"io"
 	"net/url"
 	"strings"
 
@@ -57,7 +58,7 @@ func addUser(e *adminCommand) (err error) {
 	if err != nil {
 		return err
 	}
-	return printResult(e, answer, writeAccount)
+	return printResult(e, answer, func(w io.Writer, a *adminAccount) error { return terminal.WriteFields(w, a.Fields("")...) })
 }
 
 // beforePassword returns an error if no node answers or the name is taken. Otherwise people would hear

@@ -4,26 +4,9 @@ import (
 	"github.com/urfave/cli/v2"
 
 	"github.com/klatch-chat/klatch/cli/terminal"
-	"github.com/klatch-chat/klatch/engine"
 )
 
-var signInColumns = []terminal.Column[engine.SignIn]{
-	{Title: "ID", Cell: func(s *engine.SignIn) string { return s.ID.String() }},
-	{Title: "SINCE", Cell: func(s *engine.SignIn) string { return timeText(s.At) }},
-	{Title: "EXPIRES", Cell: func(s *engine.SignIn) string { return timeText(s.Expires) }},
-	{Title: "PROGRAM", Cell: func(s *engine.SignIn) string { return s.Agent }},
-}
-
 func sessionsOf(user string) target { return resource("user", user).part("sessions") }
-
-func userSessionsCommand() *cli.Command {
-	return newCommand(&cli.Command{
-		Name: "sessions", Usage: "list where a user is signed in", ArgsUsage: "USER",
-		Description: "Example:\n   klatch admin user sessions ada",
-	}, func(e *adminCommand) error {
-		return writeList(e, sessionsOf(e.Args().First()).onePage(), signInColumns)
-	})
-}
 
 func userRevokeCommand() *cli.Command {
 	return newCommand(&cli.Command{

@@ -16,8 +16,8 @@ import (
 	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/engine/api"
 	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/internal/features"
 	"github.com/klatch-chat/klatch/internal/features/erasure"
-	"github.com/klatch-chat/klatch/internal/features/moderation"
 	"github.com/klatch-chat/klatch/internal/features/push"
 	"github.com/klatch-chat/klatch/storage"
 	"github.com/klatch-chat/klatch/storage/files"
@@ -71,7 +71,11 @@ func (n *node) open(ctx context.Context, c config.Config) (err error) {
 		return err
 	}
 	n.startWebhooks((*core.Engine)(e), n.startNotifications((*core.Engine)(e), c))
-	n.close = append(n.close, moderation.StartPurger((*core.Engine)(e), n.log))
+	for _, f := range features.All {
+		if f.Start != nil {
+			n.close = append(n.close, f.Start((*core.Engine)(e), n.log))
+		}
+	}
 	admission := newAdmission(c)
 	var forward forwardFunc
 	if n.members != nil {

@@ -211,7 +211,7 @@ func (w *costWorld) writes() []costRow {
 // featureRows are the operations of features, as an administrator calls them. Ann calls those that are
 // only about a user's own data.
 func (w *costWorld) featureRows() (rows []costRow) {
-	for _, op := range features.Operations() {
+	for _, op := range features.ByExample() {
 		example := func(op feature.Operation) any {
 			if op.Input == nil {
 				return nil
@@ -228,7 +228,7 @@ func (w *costWorld) featureRows() (rows []costRow) {
 				if creator, found := features.Creator(op); found && (i == 0 || op.Method == http.MethodDelete) {
 					n.decode(costCall{method: creator.Method, path: creator.Path, body: example(creator), token: w.token["root"], status: http.StatusCreated}, &made)
 				}
-				fill := strings.NewReplacer("{room}", w.rooms[0].String(), "{id}", w.deep[i*costPattern].String(), "{"+op.Object()+"}", made.ID.String())
+				fill := strings.NewReplacer("{room}", w.rooms[0].String(), "{id}", w.deep[i*costPattern].String(), "{user}", costNamed(890)(0), "{"+op.Object()+"}", made.ID.String())
 				return costCall{method: op.Method, path: fill.Replace(path), body: example(op), token: w.token[caller], status: op.Status()}
 			}}
 		}
@@ -237,7 +237,7 @@ func (w *costWorld) featureRows() (rows []costRow) {
 			own.always, own.why = costPerItem*costRepeats, "the feature's objects are counted, here one for each repeat"
 		}
 		if strings.HasPrefix(op.Path, "/admin/outgoing-webhooks/") {
-			own.always, own.why = costPerItem*(costRepeats+len(features.Operations())), "the backlog, here of the repeats, or the positions of all webhooks"
+			own.always, own.why = costPerItem*(costRepeats+len(features.ByExample())), "the backlog, here of the repeats, or the positions of all webhooks"
 		}
 		if strings.Contains(op.Path, "/report") {
 			own.always, own.why = costPerItem*costRepeats, "the open reports are listed, here one for each repeat"

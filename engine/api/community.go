@@ -17,17 +17,12 @@ type ImageFiles interface {
 	Emoji(ctx context.Context, from io.Reader) (engine.StoredFile, error)
 }
 
-// emojiList is all custom emoji, in order of name.
-type emojiList wholeList[engine.CustomEmoji]
-
 // communityRoutes show users what administrators have set.
 var communityRoutes = []route{
 	{method: "GET", path: "/community", id: "getCommunity", summary: "The community's name and logo, and who may register",
 		status: 200, result: of[engine.CommunityProfile](), anyone: true, cacheable: "no-cache", serve: (*server).showCommunity},
 	{method: "GET", path: "/community/logo", id: "getLogo", summary: "The community's logo",
 		media: "*/*", status: 200, also: codes(engine.CodeNotFound, engine.CodeUnavailable), anyone: true, transfer: (*server).getLogo},
-	{method: "GET", path: "/emoji", id: "listEmoji", summary: "The custom emoji; all on one page",
-		status: 200, result: of[emojiList](), serve: (*server).listEmoji},
 	{method: "GET", path: "/emoji/{emoji_name}/image", id: "getEmojiImage", summary: "The image of a custom emoji",
 		media: "*/*", status: 200, also: codes(engine.CodeUnavailable), signable: true, transfer: (*server).getEmojiImage},
 }
@@ -35,27 +30,6 @@ var communityRoutes = []route{
 func (s *server) showCommunity(*request) (reply, error) {
 	c, err := s.engine.Community()
 	return reply{status: http.StatusOK, body: c.CommunityProfile}, err
-}
-
-func (s *server) showCommunitySettings(*request) (reply, error) {
-	return s.communityAfter(engine.Receipt{}, nil)
-}
-
-// communityAfter responds with the settings after a write.
-func (s *server) communityAfter(receipt engine.Receipt, err error) (reply, error) {
-	if err != nil {
-		return reply{}, err
-	}
-	c, err := s.engine.Community()
-	return wrote(http.StatusOK, c, receipt, err)
-}
-
-func (s *server) changeCommunity(r *request) (reply, error) {
-	b, err := decode[engine.CommunityChange](r)
-	if err != nil {
-		return reply{}, err
-	}
-	return s.communityAfter(s.engine.ChangeCommunity(r.Context(), r.who, b))
 }
 
 // setImage stores a request's body with store, and passes it to write.
@@ -78,12 +52,13 @@ func (s *server) setImage(w http.ResponseWriter, r *request, store func(ImageFil
 
 func (s *server) setLogo(w http.ResponseWriter, r *request) (reply, error) {
 	return s.setImage(w, r, ImageFiles.Logo, func(image engine.StoredFile) (reply, error) {
-		return s.communityAfter(s.engine.SetLogo(r.Context(), r.who, image))
+		receipt, err := s.engine.SetLogo(r.Context(), r.who, image)
+		if err != nil {
+			return reply{}, err
+		}
+		c, err := s.engine.Community()
+		return wrote(http.StatusOK, c, receipt, err)
 	})
-}
-
-func (s *server) removeLogo(r *request) (reply, error) {
-	return s.communityAfter(s.engine.SetLogo(r.Context(), r.who, engine.StoredFile{}))
 }
 
 func (s *server) getLogo(w http.ResponseWriter, r *request) (reply, error) {
@@ -91,19 +66,10 @@ func (s *server) getLogo(w http.ResponseWriter, r *request) (reply, error) {
 	return reply{}, s.serveAvatar(w, r, image, err)
 }
 
-func (s *server) listEmoji(*request) (reply, error) {
-	items, err := s.engine.CustomEmoji()
-	return reply{status: http.StatusOK, body: emojiList(newList(items, ""))}, err
-}
-
 func (s *server) setEmoji(w http.ResponseWriter, r *request) (reply, error) {
 	return s.setImage(w, r, ImageFiles.Emoji, func(image engine.StoredFile) (reply, error) {
 		return done(s.engine.SetEmoji(r.Context(), r.who, r.PathValue("emoji_name"), image))
 	})
-}
-
-func (s *server) removeEmoji(r *request) (reply, error) {
-	return done(s.engine.SetEmoji(r.Context(), r.who, r.PathValue("emoji_name"), engine.StoredFile{}))
 }
 
 func (s *server) getEmojiImage(w http.ResponseWriter, r *request) (reply, error) {

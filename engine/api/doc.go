@@ -14,7 +14,8 @@
 // returns a view: the cache key of the answer, and how to read it. Only the server writes
 // to the connection.
 //
-// The route table is the only list of calls. Both the mux and the OpenAPI document at
+// The route table is the only list of calls. Most of its routes are operations that features
+// declare (see features.go). Both the mux and the OpenAPI document at
 // /api/v1/openapi.json are made from it, the document's schemas from the types that it names
 // (see package internal/schema). Routes for administrators check that role before
 // the route's function runs. A second handler serves the same routes to the operator, who

@@ -1,6 +1,9 @@
 package api
 
 import (
+	"cmp"
+	"errors"
+	"net/url"
 	"strings"
 
 	"github.com/klatch-chat/klatch/engine"
@@ -8,73 +11,128 @@ import (
 	"github.com/klatch-chat/klatch/internal/features"
 )
 
-// featureRoutes returns the routes that features declare: those for users or, with admin, those for
-// administrators and commands.
-func featureRoutes(admin bool) (list []route) {
-	for _, op := range features.Operations() {
-		if admin == op.AdminOnly() || admin && op.Command != "" {
-			list = append(list, featureRoute(op, admin))
+// featureRoutes returns the routes that features declare. An operation for users that has a command also
+// gets a route below /admin.
+func featureRoutes(of []feature.Feature) (list []route) {
+	for _, f := range of {
+		for _, op := range f.Operations {
+			list = append(list, featureRoute(op, op.AdminOnly(), f.CatchUp && op.AdminOnly()))
+			if op.Command != "" && !op.AdminOnly() {
+				list = append(list, featureRoute(op, true, false))
+			}
 		}
 	}
 	return list
 }
 
-func featureRoute(op feature.Operation, admin bool) route {
-	rt := route{method: op.Method, path: op.Path, id: op.ID, summary: op.Summary, status: op.Status(), also: op.Errors, admin: admin}
+func featureRoute(op feature.Operation, admin, catchUp bool) route {
+	rt := route{
+		method: op.Method, path: op.Path, id: op.ID, summary: op.Summary, body: op.Input, bodyOptional: op.Optional, result: op.Output,
+		status: op.Status(), also: op.Errors, admin: admin, signs: op.Signs, costly: op.Costly, names: op.Names,
+		object: op.Object(), auditAs: op.AuditAs, replacedBy: op.ReplacedBy,
+	}
 	if admin && !op.AdminOnly() {
-		rt.path, rt.id = op.AdminPath(), "admin"+strings.ToUpper(op.ID[:1])+op.ID[1:]
-	}
-	rt.body, rt.result = op.Input, op.Output
-	if op.Paged {
-		rt.query = listQuery
-	}
-	run := func(s *server, r *request, room, message engine.ID) (reply, error) {
-		call := &feature.Call{Engine: s.core, Who: r.who, Room: room, Message: message, Admin: admin}
-		if name := op.Object(); name != "" {
-			var err error
-			if call.Object, err = engine.ParseID(r.PathValue(name)); err != nil {
-				return reply{}, &engine.Error{Code: engine.CodeNotFound, Message: "there is no such " + name + ": name it by its id"}
-			}
+		twin := func(id string) string { return "admin" + strings.ToUpper(id[:1]) + id[1:] }
+		if rt.path, rt.id = op.AdminPath(), twin(op.ID); op.ReplacedBy != "" {
+			rt.replacedBy = twin(op.ReplacedBy)
 		}
-		if q := r.URL.Query(); op.Paged && (q.Has("limit") || q.Has("after")) {
-			var err error
-			if call.After, call.Limit, err = r.listRange(); err != nil {
+	}
+	path, query := op.PathParams(rt.path), op.QueryParams()
+	for _, p := range query {
+		rt.query = append(rt.query, cmp.Or(p.Key, p.Name))
+	}
+	rt.serve = func(s *server, r *request) (reply, error) {
+		call := &feature.Call{Engine: s.core, Who: r.who, Admin: admin, Audit: r.audit, Path: map[string]string{}}
+		for _, p := range path {
+			call.Path[p.Name] = r.PathValue(p.Name)
+			if err := resolve(call, &op, r.route, p.Name); err != nil {
 				return reply{}, err
 			}
 		}
-		if op.AdminOnly() && !r.route.takesNames() {
+		if err := r.readQuery(call, &op); err != nil {
+			return reply{}, err
+		}
+		if _, fromCookie := credentials(r.Request); admin && fromCookie {
+			call.Browser = r.requestInfo.client
+		}
+		if catchUp && !r.route.takesNames() {
 			s.engine.CatchUp(r.Context()) // the caller's previous request may have gone to another node
 		}
-		output, err := op.Serve(r.Context(), call, r.decodeInto)
-		return reply{status: rt.status, body: output, receipt: call.Receipt, links: listLink("", call.Limit, call.Next)}, err
-	}
-	inRoom := func(s *server, r *request, room engine.ID) (reply, error) { return run(s, r, room, engine.ID{}) }
-	switch {
-	case op.TakesMessage() && admin:
-		rt.serve = messageAlone(func(s *server, r *request, id engine.ID) (reply, error) {
-			room, err := s.engine.Store().RoomOf(id) // the operation checks the caller's rights in it
-			if err != nil {
-				return reply{}, err
-			}
-			return run(s, r, room, id)
-		})
-	case op.TakesMessage():
-		rt.serve = message(run)
-	case op.TakesRoom() && admin:
-		rt.serve = anyRoom(inRoom)
-	case op.TakesRoom():
-		rt.serve = room(inRoom)
-	default:
-		rt.serve = func(s *server, r *request) (reply, error) { return inRoom(s, r, engine.ID{}) }
+		decode := r.decodeInto
+		if op.Optional && r.ContentLength == 0 {
+			decode = func(any) error { return nil }
+		}
+		output, err := op.Serve(r.Context(), call, decode)
+		return reply{status: rt.status, body: output, receipt: call.Receipt, links: nextLink(call, query)}, err
 	}
 	return rt
 }
 
-// withFeatureParameters adds the parameters that name the objects of features.
+// resolve finds what a parameter of the path names. The operation resolves all others.
+func resolve(c *feature.Call, op *feature.Operation, rt *route, name string) (err error) {
+	switch ref := c.Path[name]; {
+	case name == "room" && c.Admin: // administrators can mean any room, also one that they are not in
+		if c.Room, err = c.Engine.FindRoom(ref); errors.Is(err, engine.ErrNotFound) {
+			err = &engine.Error{Code: engine.CodeNotFound, Message: "there is no such room: name it by its id, its name, or key: and its key"}
+		}
+	case name == "room":
+		c.Room, err = c.Engine.FindRoomOf(c.Who, ref)
+	case name == "id":
+		if c.Message, err = engine.ParseID(ref); err != nil {
+			return engine.ErrNotFound
+		}
+		if c.Room.IsZero() && op.TakesRoom() {
+			c.Room, err = c.Engine.Store().RoomOf(c.Message) // the operation checks the caller's rights in it
+		}
+	case name == "user" && strings.HasPrefix(rt.path, "/admin/users/{user}"):
+		u, err := c.Engine.FindUser(ref)
+		c.User = u.ID
+		return err
+	case name == rt.object:
+		if c.Object, err = engine.ParseID(ref); err != nil {
+			err = &engine.Error{Code: engine.CodeNotFound, Message: "there is no such " + name + ": name it by its id"}
+		}
+	}
+	return err
+}
+
+// readQuery gives a call the query, and the page that it selects.
+func (r *request) readQuery(c *feature.Call, op *feature.Operation) (err error) {
+	if r.route.query == nil {
+		return nil
+	}
+	if c.Query = r.URL.Query(); op.Whole && !c.Query.Has("limit") && !c.Query.Has("after") {
+		return nil
+	}
+	if c.Query, err = r.parameters(); err == nil && op.Paged {
+		c.After = c.Query.Get("after")
+		c.Limit, err = feature.ParseLimit(c.Query)
+	}
+	return err
+}
+
+// nextLink returns the Link header of a page, which repeats the request's filters.
+func nextLink(c *feature.Call, query []feature.Parameter) string {
+	if c.Next == "" {
+		return ""
+	}
+	filters := url.Values{}
+	for _, p := range query {
+		if p != feature.Limit && p != feature.After {
+			filters[p.Name] = c.Query[p.Name]
+		}
+	}
+	return listLink(strings.TrimPrefix(filters.Encode()+"&", "&"), c.Limit, url.QueryEscape(c.Next))
+}
+
+// withFeatureParameters adds the parameters that features declare.
 func withFeatureParameters(all map[string]parameter) map[string]parameter {
 	for _, op := range features.Operations() {
-		if name := op.Object(); name != "" {
-			all[name+"Path"] = parameter{name, "path", "Id", "The " + name + "'s id"}
+		for _, p := range op.PathParams(op.Path) {
+			all[p.Name+"Path"] = cmp.Or(all[p.Name+"Path"], parameter{p.Name, "path", p.Schema, p.Description})
+		}
+		for _, p := range op.QueryParams() {
+			all[cmp.Or(p.Key, p.Name)] = parameter{p.Name, "query", p.Schema, p.Description}
 		}
 	}
 	return all

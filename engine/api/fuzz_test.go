@@ -9,6 +9,7 @@ import (
 	"net/netip"
 	"net/textproto"
 	"net/url"
+	"reflect"
 	"slices"
 	"strings"
 	"testing"
@@ -16,6 +17,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/feature"
 )
 
 // FuzzBody decodes anything: it is taken, and then it is JSON in UTF-8, or
@@ -26,8 +28,11 @@ func FuzzBody(f *testing.F) {
 		f.Add([]byte(s))
 	}
 	f.Fuzz(func(t *testing.T, b []byte) {
-		for _, into := range []any{&newMessage{}, &newRoom{}, &roomChange{}, &directRoom{}, &registration{}, &readMark{}, &profileChange{}, &newInvite{}} {
-			err := unmarshal(b, into)
+		for _, rt := range routes {
+			if rt.body == nil || rt.media != "" {
+				continue
+			}
+			err := unmarshal(b, reflect.New(rt.body).Interface())
 			if err == nil {
 				if !json.Valid(b) || !utf8.Valid(b) {
 					t.Fatalf("taken: %q", b)
@@ -143,7 +148,7 @@ func refusable(t *testing.T, query string, err error) (taken bool) {
 
 // asked holds a limit to be the one that was asked for, clamped.
 func asked(t *testing.T, q url.Values, n int) {
-	want := defaultLimit
+	want := feature.DefaultLimit
 	if q.Has("limit") {
 		digits := q.Get("limit")
 		if digits == "" || strings.Trim(digits, "0123456789") != "" {

@@ -106,7 +106,7 @@ func (rt route) group() string {
 func routeTables() (text string) {
 	for _, group := range routeGroups {
 		text += "\n### " + group + "\n" + schema.Header("route", "what it does", "request", "response")
-		for _, rt := range routes {
+		for _, rt := range slices.SortedStableFunc(slices.Values(routes), func(a, b route) int { return cmp.Compare(a.path, b.path) }) {
 			if rt.group() == group {
 				text += rt.row()
 			}
@@ -123,6 +123,9 @@ func (rt route) row() string {
 	}
 	if rt.anyone {
 		summary += ". Needs no token"
+	}
+	if i := slices.IndexFunc(routes, func(other route) bool { return other.id == rt.replacedBy }); i >= 0 {
+		summary += ". Deprecated: use `" + routes[i].method + " " + routes[i].path + "`"
 	}
 	var request []string
 	for _, key := range rt.query {

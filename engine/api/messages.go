@@ -5,6 +5,8 @@ import (
 	"net/http"
 
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/feature"
+	"github.com/klatch-chat/klatch/internal/features/messageadmin"
 )
 
 // newMessage is a message to post.
@@ -23,7 +25,7 @@ type newMessage struct {
 // forRoom returns a message as the engine takes it.
 func (b *newMessage) forRoom(room engine.ID) (n engine.NewMessage, err error) {
 	n = engine.NewMessage{Room: room, Body: b.Body, Nonce: b.Nonce, Data: string(b.Data), Stream: b.Stream, ThreadOnly: b.ThreadOnly}
-	if n.ReplyTo, err = idField("reply_to", b.ReplyTo); err == nil {
+	if n.ReplyTo, err = feature.IDField("reply_to", b.ReplyTo); err == nil {
 		n.Attachments, err = uploadsOf(b.Attachments)
 	}
 	return n, err
@@ -42,21 +44,13 @@ func uploadsOf(list []newAttachment) (*[]engine.NewAttachment, error) {
 	}
 	files := make([]engine.NewAttachment, len(list))
 	for i, f := range list {
-		id, err := idField("attachments", f.ID)
+		id, err := feature.IDField("attachments", f.ID)
 		if err != nil {
 			return nil, err
 		}
 		files[i] = engine.NewAttachment{Upload: id, Description: f.Description}
 	}
 	return &files, nil
-}
-
-// messageChange is a message's new body or data. Absent fields stay as they are.
-//
-//schema:minProperties=1
-type messageChange struct {
-	Body *string        `json:"body,omitempty"` // may be empty if the message has attachments
-	Data engine.AppData `json:"data,omitempty"` // any JSON value of at most 4 KiB; null removes it
 }
 
 // streamPart is more text for a message that was posted with stream.
@@ -109,7 +103,7 @@ func (s *server) postMessage(r *request, room engine.ID) (reply, error) {
 }
 
 func (s *server) editMessage(r *request, room, id engine.ID) (reply, error) {
-	b, err := decode[messageChange](r)
+	b, err := decode[messageadmin.MessageChange](r)
 	if err != nil {
 		return reply{}, err
 	}
@@ -139,9 +133,12 @@ func (s *server) deleteMessage(r *request, room, id engine.ID) (reply, error) {
 	return done(s.engine.Delete(r.Context(), r.who, room, id))
 }
 
+// reactionList is the reactions to a message.
+type reactionList feature.WholeList[engine.Reactors]
+
 func (s *server) listReactions(r *request, room, id engine.ID) (reply, error) {
-	items, err := s.engine.Reactors(r.who, room, id)
-	return reply{status: http.StatusOK, body: reactionList(newList(items, ""))}, err
+	l, err := feature.All(s.engine.Reactors(r.who, room, id))
+	return reply{status: http.StatusOK, body: reactionList(l)}, err
 }
 
 func (s *server) addReaction(r *request, room, id engine.ID) (reply, error) {
@@ -157,7 +154,7 @@ func (s *server) markRead(r *request, room engine.ID) (reply, error) {
 	if err != nil {
 		return reply{}, err
 	}
-	id, err := idField("id", b.ID)
+	id, err := feature.IDField("id", b.ID)
 	if err == nil && id.IsZero() {
 		err = fieldError("id", "required", "id is missing: send the id of the newest message that was read")
 	}

@@ -13,6 +13,7 @@ import (
 	"strings"
 
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/features/messageadmin"
 )
 
 // components holds the schemas and parameters that routes refer to. make docs generates it from
@@ -29,15 +30,15 @@ type openAPIDocument map[string]any
 
 // schemaNames has the published names that are not those of the Go types.
 var schemaNames = map[reflect.Type]string{
-	of[engine.PurgeStep]():     "Purged",
-	of[engine.ReactionCount](): "Reaction",
-	of[engine.Reactors]():      "ReactionUsers",
-	of[engine.RoomView]():      "Room",
-	of[engine.SearchResult]():  "FoundMessage",
-	of[engine.SignIn]():        "Session",
-	of[openAPIDocument]():      "Document",
-	of[purgeRequest]():         "Purge",
-	of[urlsToSign]():           "URLsToSign",
+	of[engine.PurgeStep]():          "Purged",
+	of[engine.ReactionCount]():      "Reaction",
+	of[engine.Reactors]():           "ReactionUsers",
+	of[engine.RoomView]():           "Room",
+	of[engine.SearchResult]():       "FoundMessage",
+	of[engine.SignIn]():             "Session",
+	of[openAPIDocument]():           "Document",
+	of[messageadmin.PurgeRequest](): "Purge",
+	of[urlsToSign]():                "URLsToSign",
 }
 
 // schemaName returns the name under which the schema of a type is published.
@@ -95,7 +96,7 @@ var securitySchemes = object{
 
 func paths(base string) object {
 	all := object{}
-	for _, rt := range routes {
+	for _, rt := range allRoutes() {
 		item, ok := all[rt.path].(object)
 		if !ok {
 			item = object{}
@@ -114,6 +115,9 @@ func (rt route) describe() object {
 	o := object{"operationId": rt.id, "summary": rt.summary, "responses": rt.responses()}
 	if ps := rt.parameters(); len(ps) > 0 {
 		o["parameters"] = ps
+	}
+	if rt.replacedBy != "" {
+		o["deprecated"], o["description"] = true, "Deprecated: use "+rt.replacedBy
 	}
 	if rt.anyone {
 		o["security"] = []any{}

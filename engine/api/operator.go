@@ -23,7 +23,10 @@ type operatorHandler struct {
 // long as the engine's store is open.
 func (s *server) Operator() http.Handler {
 	d := &operatorHandler{server: s, mux: http.NewServeMux(), operations: http.NewServeMux()}
-	for _, rt := range adminRoutes {
+	for _, rt := range allRoutes() {
+		if !rt.admin {
+			continue
+		}
 		o := s.operation(rt)
 		o.operator = true
 		d.mux.Handle(rt.method+" "+o.name, o)

@@ -90,7 +90,7 @@ func TestI9NobodyIsTheOperator(t *testing.T) {
 	}
 	for _, from := range []string{"192.0.2.1:1", "127.0.0.1:1", "[::1]:1", "@", "/run/control.sock", ""} {
 		for _, h := range attempts {
-			for _, rt := range adminRoutes {
+			for _, rt := range operatorRoutes {
 				path := strings.NewReplacer("{user}", "ann", "{room}", "x", "{id}", zero, "{session}", zero, "{invite}", zero).Replace(rt.fullPath())
 				r := httptest.NewRequest(rt.method, path, http.NoBody)
 				r.RemoteAddr, r.Host = from, "node"
@@ -113,7 +113,7 @@ func TestAdminRefusesBeforeItReads(t *testing.T) {
 	t.Parallel()
 	n := newNode(t, nil)
 	ann := n.user(t, "ann")
-	for _, rt := range adminRoutes {
+	for _, rt := range operatorRoutes {
 		if rt.body == nil {
 			continue
 		}

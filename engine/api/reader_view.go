@@ -46,19 +46,3 @@ func (s *server) authorsIn(marks []engine.Mark, who *engine.Identity, room engin
 	users, err := s.core.UsersIn(who, room, ids)
 	return marks, users, err
 }
-
-// authorsOfInbox returns the authors of the last messages, each once.
-func (s *server) authorsOfInbox(who *engine.Identity, entries []engine.InboxEntry) (users []engine.User, err error) {
-	for i := range entries {
-		m := entries[i].LastMessage
-		if m == nil || slices.ContainsFunc(users, func(u engine.User) bool { return u.ID == m.User }) {
-			continue
-		}
-		author, err := s.core.UsersIn(who, m.Room, []engine.ID{m.User})
-		if err != nil {
-			return nil, err
-		}
-		users = append(users, author...)
-	}
-	return users, nil
-}

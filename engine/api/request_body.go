@@ -109,15 +109,3 @@ func topField(pointer string) string {
 	}
 	return name
 }
-
-// idField parses a field that holds an ID. An absent field is the zero ID.
-func idField(field, value string) (engine.ID, error) {
-	if value == "" {
-		return engine.ID{}, nil
-	}
-	id, err := engine.ParseID(value)
-	if err != nil {
-		return id, fieldError(field, "malformed", field+" must be an id")
-	}
-	return id, nil
-}

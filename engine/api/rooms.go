@@ -1,39 +1,14 @@
 package api
 
 import (
-	"errors"
 	"fmt"
-	"net/http"
 
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/feature"
 )
 
-// newRoom is a new room, with a name, a title or both.
-//
-//schema:minProperties=1
-type newRoom struct {
-	Name    string `json:"name,omitempty" schema:"Name"`
-	Title   string `json:"title,omitempty" schema:"maxLength=100"` // what people call the room, in any script; the name is derived from it unless it is given
-	Topic   string `json:"topic,omitempty" schema:"maxLength=1000"`
-	Private bool   `json:"private,omitempty"`
-
-	Data engine.AppData `json:"data,omitempty"` // an app's own: any JSON value of at most 4 KiB
-}
-
-// roomChange is a change of a room. Absent fields stay as they are.
-type roomChange struct {
-	Name    *string `json:"name,omitempty" schema:"Name"`
-	Title   *string `json:"title,omitempty" schema:"maxLength=100"` // replaces a name that was derived from the old title; a new name alone removes the title
-	Topic   *string `json:"topic,omitempty" schema:"maxLength=1000"`
-	Private *bool   `json:"private,omitempty"`
-
-	Data engine.AppData `json:"data,omitempty"` // an app's own: any JSON value of at most 4 KiB; null removes it
-}
-
-// directRoom is the other users of a direct room.
-type directRoom struct {
-	Users []string `json:"users" schema:"Ref,minItems=1,maxItems=15"`
-}
+// roomList is a page of rooms.
+type roomList feature.List[engine.RoomView]
 
 // room adapts a function that needs the room in the path to a route. The engine decides
 // whether the caller may see the room.
@@ -101,7 +76,7 @@ func (s *server) markJoined(user, after engine.ID, n int, plain bool) ([]engine.
 }
 
 func (s *server) readJoined(who *engine.Identity, after engine.ID, n int, marks []engine.Mark) (reading, error) {
-	rooms, next, err := fitted(n, func(n int) ([]engine.RoomView, engine.ID, error) { return s.engine.JoinedRooms(who.User, after, n) })
+	rooms, next, err := feature.Fitted(n, func(n int) ([]engine.RoomView, engine.ID, error) { return s.engine.JoinedRooms(who.User, after, n) })
 	if err != nil {
 		return reading{}, err
 	}
@@ -109,7 +84,7 @@ func (s *server) readJoined(who *engine.Identity, after engine.ID, n int, marks 
 	if !next.IsZero() {
 		cursor = next.String()
 	}
-	return reading{body: roomList(newList(rooms, cursor)), links: listLink("", n, cursor), marks: marks}, nil
+	return reading{body: roomList(feature.NewList(rooms, cursor)), links: listLink("", n, cursor), marks: marks}, nil
 }
 
 func (s *server) viewPublic(r *request) (view, error) {
@@ -138,11 +113,11 @@ func (s *server) markPublic(user engine.ID, after string, n int, plain bool) ([]
 }
 
 func (s *server) readPublic(who *engine.Identity, after string, n int, marks []engine.Mark) (reading, error) {
-	rooms, next, err := fitted(n, func(n int) ([]engine.RoomView, string, error) { return s.engine.PublicRooms(who, after, n) })
+	rooms, next, err := feature.Fitted(n, func(n int) ([]engine.RoomView, string, error) { return s.engine.PublicRooms(who, after, n) })
 	if err != nil {
 		return reading{}, err
 	}
-	return reading{body: roomList(newList(rooms, next)), links: listLink("filter=public&", n, next), marks: marks}, nil
+	return reading{body: roomList(feature.NewList(rooms, next)), links: listLink("filter=public&", n, next), marks: marks}, nil
 }
 
 // markRoom returns the versions of what one user sees of a room.
@@ -152,89 +127,10 @@ func (s *server) markRoom(room, user engine.ID) []engine.Mark {
 		engine.About(engine.AboutContent, room, engine.ID{}), engine.About(engine.AboutMarker, room, user))
 }
 
-// inbox is a page of a user's rooms, latest activity first.
-type inbox struct {
-	Items []engine.InboxEntry `json:"items"`
-	Next  *string             `json:"next" schema:"Cursor"`
-	Users []engine.User       `json:"users,omitempty"` // who wrote the last messages, each once
-}
-
-func (s *server) showInbox(r *request) (reply, error) {
-	after, n, err := r.listRange()
-	if err != nil {
-		return reply{}, err
-	}
-	entries, next, err := s.engine.Inbox(r.Context(), r.who, after, n)
-	if err != nil {
-		return reply{}, err
-	}
-	page := newList(entries, next)
-	users, err := s.authorsOfInbox(r.who, entries)
-	return reply{status: http.StatusOK, body: inbox{page.Items, page.Next, users}, links: listLink("", n, next)}, err
-}
-
-func (s *server) createRoom(r *request) (reply, error) {
-	b, err := decode[newRoom](r)
-	if err != nil {
-		return reply{}, err
-	}
-	v, receipt, err := s.engine.CreateRoom(r.Context(), r.who, engine.NewRoom{Name: b.Name, Topic: b.Topic, Private: b.Private, Title: b.Title, Data: b.Data})
-	return wrote(http.StatusCreated, v, receipt, err)
-}
-
-// maxUsersNamed bounds the lookups of one request. The engine decides how many users a
-// direct room may have.
-const maxUsersNamed = 100
-
-func (s *server) openDirectRoom(r *request) (reply, error) {
-	b, err := decode[directRoom](r)
-	if err != nil {
-		return reply{}, err
-	}
-	if len(b.Users) > maxUsersNamed {
-		return reply{}, fieldError("users", "too_long", "too many users in the request")
-	}
-	users := make([]engine.ID, 0, len(b.Users))
-	for _, ref := range b.Users {
-		u, err := s.engine.FindInvitee(r.who, ref)
-		if errors.Is(err, engine.ErrNotFound) {
-			err = fieldError("users", "unknown", "users contains an unknown user")
-		}
-		if err != nil {
-			return reply{}, err
-		}
-		users = append(users, u.ID)
-	}
-	v, receipt, err := s.engine.DirectRoom(r.Context(), r.who, users)
-	return wrote(http.StatusOK, v, receipt, err)
-}
-
 func (s *server) viewRoom(r *request, room engine.Room) (view, error) {
 	return view{key: string(room.ID[:]), read: func(bool) (reading, error) {
 		marks := s.markRoom(room.ID, r.who.User)
 		v, err := s.engine.Room(r.who, room.ID)
 		return reading{body: v, marks: marks}, err
 	}}, nil
-}
-
-func (s *server) updateRoom(r *request, room engine.ID) (reply, error) {
-	b, err := decode[roomChange](r)
-	if err != nil {
-		return reply{}, err
-	}
-	v, receipt, err := s.engine.UpdateRoom(r.Context(), r.who, room, engine.RoomChange{Name: b.Name, Topic: b.Topic, Private: b.Private, Title: b.Title, Data: b.Data})
-	return wrote(http.StatusOK, v, receipt, err)
-}
-
-func (s *server) deleteRoom(r *request, room engine.ID) (reply, error) {
-	return done(s.engine.DeleteRoom(r.Context(), r.who, room))
-}
-
-func (s *server) joinRoom(r *request, room engine.ID) (reply, error) {
-	v, receipt, err := s.engine.Join(r.Context(), r.who, room)
-	return wrote(http.StatusOK, v, receipt, err)
-}
-
-func (s *server) leaveRoom(r *request, room engine.ID) (reply, error) {
-	return done(s.engine.Leave(r.Context(), r.who, room))
 }

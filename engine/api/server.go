@@ -82,7 +82,7 @@ func New(c Config) (Handler, error) {
 
 // mount registers every operation, and the handler for all other paths, with the mux.
 func (s *server) mount() {
-	for _, rt := range routes {
+	for _, rt := range allRoutes() {
 		o := s.operation(rt)
 		s.mux.Handle(rt.method+" "+o.name, o)
 		s.operations.Handle(rt.method+" "+o.name, o)

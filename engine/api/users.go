@@ -2,7 +2,6 @@ package api
 
 import (
 	"net/http"
-	"strings"
 
 	"github.com/klatch-chat/klatch/engine"
 )
@@ -48,52 +47,4 @@ func (s *server) updateMe(r *request) (reply, error) {
 		DisplayName: b.DisplayName, Password: b.Password, CurrentPassword: b.CurrentPassword, Agent: r.UserAgent(),
 	})
 	return reply{status: http.StatusOK, body: me{u, token}, receipt: receipt, signIn: token}, err
-}
-
-// findUsers finds users by name, or looks up several by ID.
-func (s *server) findUsers(r *request) (reply, error) {
-	q, err := r.parameters()
-	if err != nil {
-		return reply{}, err
-	}
-	var users []engine.User
-	switch {
-	case q.Has("ids") == q.Has("search"):
-		err = fieldError("search", "required", "give either search or ids")
-	case q.Has("ids"):
-		users, err = s.usersOf(r, strings.Split(q.Get("ids"), ","))
-	default:
-		n, lerr := limit(q)
-		switch err = lerr; {
-		case err != nil:
-		case q.Has("member_of"):
-			users, err = s.membersNamed(r, q.Get("member_of"), q.Get("search"), n)
-		default:
-			users, err = s.engine.FindPeopleOf(r.who, q.Get("search"), n)
-		}
-	}
-	return reply{status: http.StatusOK, body: userList(newList(users, ""))}, err
-}
-
-func (s *server) membersNamed(r *request, room, text string, n int) ([]engine.User, error) {
-	id, err := s.engine.FindRoomOf(r.who, room)
-	if err != nil {
-		return nil, unknownIn("member_of", err)
-	}
-	return s.engine.MembersNamed(r.who, id, text, n)
-}
-
-func (s *server) usersOf(r *request, refs []string) ([]engine.User, error) {
-	if len(refs) > maxUsersNamed {
-		return nil, fieldError("ids", "too_long", "too many users in the request")
-	}
-	ids := make([]engine.ID, 0, len(refs))
-	for _, ref := range refs {
-		id, err := engine.ParseID(ref)
-		if err != nil {
-			return nil, fieldError("ids", "malformed", "ids must be a comma-separated list of user ids")
-		}
-		ids = append(ids, id)
-	}
-	return s.engine.KnownUsers(r.who, ids)
 }

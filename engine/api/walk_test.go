@@ -10,7 +10,6 @@ import (
 	"github.com/klatch-chat/klatch/cli/nodetest"
 	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/core"
-	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/features"
 	"github.com/klatch-chat/klatch/internal/features/erasure"
 )
@@ -58,7 +57,7 @@ func TestWalk(t *testing.T) {
 // administrator. After each it reads their lists again, so that these are not always empty.
 func walkFeatures(room, victim string, owner, admin caller) {
 	fill := strings.NewReplacer("{room}", room, "{user}", victim, "{id}", owner.post(room, "for features").ID.String())
-	list := append(featureRoutes(false), featureRoutes(true)...)
+	list := exampleRoutes()
 	for _, rt := range list {
 		who := owner
 		if rt.admin || rt.id == "dismissReport" { // the owner wrote the message
@@ -66,7 +65,7 @@ func walkFeatures(room, victim string, owner, admin caller) {
 		}
 		var body any
 		path := fill.Replace(rt.path)
-		for _, op := range features.Operations() {
+		for _, op := range features.ByExample() {
 			if (op.ID == rt.id || rt.admin && op.AdminPath() == rt.path && op.Method == rt.method) && op.Input != nil {
 				body = fill.Replace(op.Example)
 			}
@@ -400,8 +399,8 @@ func checkAudit(t *testing.T, n *node) {
 			break
 		}
 	}
-	for _, rt := range adminRoutes {
-		if rt.audited() && rt.id != "testOutgoingWebhook" && !actions[feature.AuditAction(rt.id)] {
+	for _, rt := range operatorRoutes {
+		if rt.audited() && rt.id != "testOutgoingWebhook" && !actions[rt.auditAction()] {
 			t.Errorf("the audit log has no entry of %s", rt.id)
 		}
 	}

@@ -51,7 +51,7 @@ func (c *connection) runFeature(op *feature.Operation, f *frame) (_ any, err err
 	} else if op.TakesRoom() {
 		call.Room, err = c.room(f)
 	}
-	if err == nil && op.Paged && (f.Limit != nil || f.After != "") {
+	if err == nil && op.Paged && (!op.Whole || f.Limit != nil || f.After != "") {
 		call.After = f.After
 		call.Limit, err = f.pageLimit()
 	}

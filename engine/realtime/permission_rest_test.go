@@ -70,7 +70,7 @@ func (p permission) body() string {
 	if b, ok := restBodies[p.String()]; ok {
 		return b
 	}
-	for _, op := range features.Operations() {
+	for _, op := range features.ByExample() {
 		if p.name() == op.Method+" /api/v1"+op.Path || p.name() == op.Method+" /api/v1"+op.AdminPath() {
 			return op.Example
 		}
@@ -121,7 +121,7 @@ func (s *scene) fill(p permission) (path, body string) {
 
 // withObject returns the call's path, with a new object of a feature if it names one.
 func (s *scene) withObject(p permission) string {
-	for _, op := range features.Operations() {
+	for _, op := range features.ByExample() {
 		creator, found := features.Creator(op)
 		if !found || p.name() != op.Method+" /api/v1"+op.Path {
 			continue

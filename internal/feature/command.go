@@ -3,35 +3,44 @@ package feature
 import (
 	"reflect"
 	"strings"
+	"time"
+
+	"github.com/klatch-chat/klatch/internal/core"
 )
 
-// Parameter is an argument or a flag of a command. Tags on the fields of the input declare them:
+// Parameter is a parameter of a route, an argument or flag of a command, or both. For a field of the
+// input, tags declare it:
 //
 //	URL     string   `json:"url" arg:"URL"`
 //	Rooms   []string `json:"rooms,omitempty" flag:"room" usage:"a ROOM to follow; may be repeated"`
-//	Timeout int      `json:"timeout_ms,omitempty" flag:"timeout" usage:"how long to wait: a TIME such as 2s"`
+//	Timeout int      `json:"timeout_ms,omitempty" flag:"timeout" usage:"how long to wait: a TIME such as 2s" default:"5s"`
 //
 // An argument is a string, and optional if its name is in brackets. A flag is a string, a list of
 // strings, a bool or an int, or a pointer to one. An int whose JSON name ends in _s or _ms is typed as
 // a duration. The help shows the first word in capitals of a usage as the flag's value. A command
 // sends only what was typed.
 type Parameter struct {
-	Field       string // in JSON
-	Arg         string // or
-	Flag, Usage string
-	Kind        reflect.Kind
-	Optional    bool // the field is a pointer, so zero is a value
+	Name string // in the URL or in JSON
+	// Schema, written like the struct tag, and Description are for the reference of a route. Key names
+	// the parameter in OpenAPI if another one has the same Name.
+	Schema, Description, Key string
+
+	Arg                  string // or
+	Flag, Usage, Default string
+	Noun                 string       // what the command's errors call an argument that names nothing
+	Kind                 reflect.Kind // of a field; zero is a string
+	Optional             bool         // the field is a pointer, so zero is a value
 }
 
-// Parameters returns the arguments and flags that the input declares, in order.
-func (h *Handler) Parameters() (list []Parameter) {
-	if h.Input == nil {
-		return nil
+// InputParams returns the arguments and flags that fill the input, in order.
+func (o *Operation) InputParams() (list []Parameter) {
+	if o.Input == nil || o.Fields != nil {
+		return o.Fields
 	}
-	for _, f := range reflect.VisibleFields(h.Input) {
-		name, _, _ := strings.Cut(f.Tag.Get("json"), ",")
-		p := Parameter{name, f.Tag.Get("arg"), f.Tag.Get("flag"), f.Tag.Get("usage"), f.Type.Kind(), f.Type.Kind() == reflect.Pointer}
-		if p.Optional {
+	for _, f := range reflect.VisibleFields(o.Input) {
+		p := Parameter{Arg: f.Tag.Get("arg"), Flag: f.Tag.Get("flag"), Usage: f.Tag.Get("usage"), Default: f.Tag.Get("default"), Kind: f.Type.Kind()}
+		p.Name, _, _ = strings.Cut(f.Tag.Get("json"), ",")
+		if p.Optional = p.Kind == reflect.Pointer; p.Optional {
 			p.Kind = f.Type.Elem().Kind()
 		}
 		if p.Arg != "" || p.Flag != "" {
@@ -41,7 +50,7 @@ func (h *Handler) Parameters() (list []Parameter) {
 	return list
 }
 
-// Table is an output that a command prints in columns. An output that is neither a Table nor
+// Table is the output of a GET that a command prints in columns. An output that is neither a Table nor
 // Details is printed as JSON.
 type Table interface {
 	// Rows returns the titles of the columns, then the rows.
@@ -51,7 +60,7 @@ type Table interface {
 // Details is an output that a command prints with one field in each line.
 type Details interface {
 	// Fields returns names that alternate with values. server is the URL of the node's page,
-	// without a slash at the end.
+	// without a slash at the end; "" if the node does not know it.
 	Fields(server string) []string
 }
 
@@ -59,4 +68,29 @@ type Details interface {
 type Outcome interface {
 	// Err returns nil after a success.
 	Err() error
+}
+
+// Rows returns the rows of a Table that has one for each item. Commas separate the titles.
+func Rows[T any](titles string, items []T, row func(T) []string) [][]string {
+	rows := [][]string{strings.Split(titles, ",")}
+	for _, item := range items {
+		rows = append(rows, row(item))
+	}
+	return rows
+}
+
+// TimeText formats a time for people, without milliseconds.
+func TimeText(t core.Time) string {
+	if t == 0 {
+		return "-"
+	}
+	return t.Std().Format(time.RFC3339)
+}
+
+// ActorText returns the id of an administrator; the zero id is the operator.
+func ActorText(id core.ID) string {
+	if id.IsZero() {
+		return "operator"
+	}
+	return id.String()
 }

@@ -1,19 +1,39 @@
-// Package features lists the features of klatch. It is the only package that imports them.
+// Package features lists the features of klatch.
 package features
 
 import (
+	"strings"
+
 	"github.com/klatch-chat/klatch/internal/feature"
+	"github.com/klatch-chat/klatch/internal/features/accounts"
+	"github.com/klatch-chat/klatch/internal/features/audit"
+	"github.com/klatch-chat/klatch/internal/features/bans"
+	"github.com/klatch-chat/klatch/internal/features/community"
 	"github.com/klatch-chat/klatch/internal/features/erasure"
+	"github.com/klatch-chat/klatch/internal/features/inbox"
+	"github.com/klatch-chat/klatch/internal/features/invites"
+	"github.com/klatch-chat/klatch/internal/features/messageadmin"
 	"github.com/klatch-chat/klatch/internal/features/moderation"
 	"github.com/klatch-chat/klatch/internal/features/notify"
+	"github.com/klatch-chat/klatch/internal/features/people"
 	"github.com/klatch-chat/klatch/internal/features/pins"
+	"github.com/klatch-chat/klatch/internal/features/providers"
 	"github.com/klatch-chat/klatch/internal/features/push"
+	"github.com/klatch-chat/klatch/internal/features/roomadmin"
+	"github.com/klatch-chat/klatch/internal/features/rooms"
+	"github.com/klatch-chat/klatch/internal/features/search"
 	"github.com/klatch-chat/klatch/internal/features/webhook/incoming"
 	"github.com/klatch-chat/klatch/internal/features/webhook/outgoing"
 )
 
-// All is the list, in the order of the reference pages.
-var All = []feature.Feature{
+// basic has the features for which the tests of all routes have requests of their own.
+var basic = []feature.Feature{
+	accounts.Feature, providers.Feature, people.Feature, rooms.Feature, roomadmin.Feature, messageadmin.Feature,
+	inbox.Feature, search.Feature, invites.Feature, bans.Feature, community.Feature, audit.Feature,
+}
+
+// All is the list, in the order of the commands in the help.
+var All = append(basic,
 	pins.Feature,
 	moderation.Feature,
 	notify.Feature,
@@ -21,20 +41,26 @@ var All = []feature.Feature{
 	incoming.Feature,
 	outgoing.Feature,
 	erasure.Feature,
-}
+)
 
 // Operations returns the operations of all features.
-func Operations() (all []feature.Operation) {
-	for _, f := range All {
+func Operations() []feature.Operation { return operationsOf(All) }
+
+// ByExample returns the operations that the tests of all routes call with their Example.
+func ByExample() []feature.Operation { return operationsOf(All[len(basic):]) }
+
+func operationsOf(list []feature.Feature) (all []feature.Operation) {
+	for _, f := range list {
 		all = append(all, f.Operations...)
 	}
 	return all
 }
 
-// Creator returns the operation that creates the object in another operation's path.
+// Creator returns the operation that creates the object in another operation's path, and returns its id.
 func Creator(of feature.Operation) (creator feature.Operation, found bool) {
-	for _, op := range Operations() {
-		if of.Object() != "" && op.Creates && op.Path == of.Collection() {
+	collection, _, _ := strings.Cut(of.Path, "/{"+of.Object()+"}")
+	for _, op := range ByExample() {
+		if of.Object() != "" && op.Creates && op.Path == collection {
 			return op, true
 		}
 	}

@@ -6,29 +6,33 @@ import (
 	"testing"
 )
 
-var validPath = regexp.MustCompile(`^(/rooms/\{room\}(/messages/\{id\})?)?(/[a-z-]+)+$`)
-
-var validAdminPath = regexp.MustCompile(`^/admin(/[a-z-]+)+(/\{[a-z]+\}(/[a-z-]+)*)?$`)
+var (
+	validPath = regexp.MustCompile(`^(/([a-z-]+|\{[a-z_]+\}))+$`)
+	framePath = regexp.MustCompile(`^(/rooms/\{room\}(/messages/\{id\})?)?(/[a-z-]+)+$`)
+)
 
 // The protocols can serve only what package feature describes.
 func TestDeclarations(t *testing.T) {
 	for _, op := range Operations() {
-		_, created := Creator(op)
 		switch {
-		case op.ID == "" || op.Summary == "" || op.Method == "" || op.Run == nil:
-			t.Errorf("%s %s needs an ID, a summary, a method and a handler", op.Method, op.Path)
-		case op.AdminOnly() && (!validAdminPath.MatchString(op.Path) || op.TakesMessage() || op.Frame != ""):
-			t.Errorf("%s: an operation for administrators has no frame, and at most one parameter, which is not {id}", op.ID)
-		case op.Object() != "" && !created:
-			t.Errorf("%s: no operation at %s creates its object", op.ID, op.Collection())
-		case !op.AdminOnly() && !validPath.MatchString(op.Path):
-			t.Errorf("%s: the path may begin with /rooms/{room} or /rooms/{room}/messages/{id}, and has no other parameter", op.ID)
-		case (op.Input != nil) != json.Valid([]byte(op.Example)):
-			t.Errorf("%s: an operation has an Example in JSON if it has an input, and otherwise none", op.ID)
+		case op.ID == "" || op.Summary == "" || op.Method == "" || op.Run == nil || !validPath.MatchString(op.Path):
+			t.Errorf("%s %s needs an ID, a summary, a method, a valid path and a handler", op.Method, op.Path)
+		case op.Frame != "" && (op.AdminOnly() || op.Params != nil || !framePath.MatchString(op.Path)):
+			t.Errorf("%s: an operation with a frame is not below /admin, and has no parameters but {room} and {id}", op.ID)
 		case op.Input != nil && op.Method == "GET":
 			t.Errorf("%s: a GET takes no input", op.ID)
-		case op.Input != nil && op.Command != "" && (op.Parameters() == nil || op.Samples == nil):
+		case op.Paged && op.Method != "GET" || op.Whole && !op.Paged:
+			t.Errorf("%s: only a GET is Paged, and only a Paged one is Whole", op.ID)
+		case op.Input != nil && op.Command != "" && (op.InputParams() == nil || op.Samples == nil):
 			t.Errorf("%s: a command with an input needs Samples, and fields with the tag arg or flag", op.ID)
+		}
+	}
+	for _, op := range ByExample() {
+		if _, created := Creator(op); op.Object() != "" && !created {
+			t.Errorf("%s: no operation creates its %s", op.ID, op.Object())
+		}
+		if (op.Input != nil) != json.Valid([]byte(op.Example)) {
+			t.Errorf("%s: an operation has an Example in JSON if it has an input, and otherwise none", op.ID)
 		}
 	}
 }

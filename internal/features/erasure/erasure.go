@@ -29,6 +29,8 @@
 package erasure
 
 import (
+	"fmt"
+
 	"github.com/klatch-chat/klatch/internal/core"
 	"github.com/klatch-chat/klatch/internal/feature"
 )
@@ -37,7 +39,7 @@ var conflict = []core.Code{core.CodeConflict}
 
 // Feature is the feature. Its commands are in cli/admin, because they make several requests.
 var Feature = feature.Feature{
-	Name: "erasure", Summary: "erasure of deleted content, retention and holds",
+	Name: "erasure", Summary: "erasure of deleted content, retention and holds", CatchUp: true,
 	Operations: []feature.Operation{{
 		ID: "adminGetErasure", Summary: "How far each node has erased deleted content",
 		Method: "GET", Path: "/admin/erasure", Handler: feature.Handle(getErasure),
@@ -68,9 +70,16 @@ var Feature = feature.Feature{
 	}, {
 		ID: "adminHoldRoom", Summary: "Put a room on hold, also a deleted one: nothing in it expires or is erased",
 		Method: "PUT", Path: "/admin/rooms/{room}/hold", Example: `{"reason":"case 17"}`, Handler: feature.Handle(holdRoom),
+		Command: "room hold", Usage: "keep everything in a room from expiring and from being erased", Samples: []string{`lobby --reason "case 17"`}, Done: "{room} is on hold",
+		Help: "Members do not see the hold, and can still delete and edit: the old text then stays on the disks. Name a deleted room by its id. klatch admin retention show lists the holds.",
 	}, {
 		ID: "adminReleaseRoom", Summary: "Lift a room's hold",
 		Method: "DELETE", Path: "/admin/rooms/{room}/hold", Handler: feature.Handle(releaseRoom),
+		Command: "room release", Samples: []string{"lobby --yes"}, Done: "{room} is released from its hold",
+		Help: "Messages that are older than its retention expire at once, and the next erasure removes what was deleted in it.",
+		Confirm: func(in map[string]any) string {
+			return fmt.Sprintf("lift the hold of %s, so that its old and deleted messages are removed", in["room"])
+		},
 	}},
 	Notices: []feature.Notice{
 		feature.Notify("retention_changed", "The retention of a room or of the server has changed", policies, retentionChanged),

@@ -26,7 +26,7 @@ type Hold struct {
 
 // NewHold puts a room on hold. A second one replaces the reason.
 type NewHold struct {
-	Reason string `json:"reason,omitempty" schema:"maxLength=200"` // for other administrators
+	Reason string `json:"reason,omitempty" schema:"maxLength=200" flag:"reason" usage:"TEXT for other administrators"` // for other administrators
 }
 
 func holdOf(from core.Reader, room core.ID) (*Hold, error) {

@@ -21,11 +21,10 @@ import (
 
 const sampleID = "01K3ZQ3V9XPT7Q2S7ZQX5M8F4D"
 
-var conflict = []core.Code{core.CodeConflict}
-
 // Feature is the feature.
 var Feature = feature.Feature{
 	Name: "moderation", Summary: "rules of rooms, bans from rooms, reports, and removing a spammer",
+	CatchUp: true, Start: StartPurger,
 	Operations: []feature.Operation{{
 		ID: "adminBanAndPurge", Summary: "Ban a user from the server and delete all their messages",
 		Method: "POST", Path: "/admin/bans/purge", Command: "ban-and-delete",
@@ -34,7 +33,7 @@ var Feature = feature.Feature{
 		Confirm: func(in map[string]any) string {
 			return fmt.Sprintf("ban %s and permanently delete all their messages, reactions, memberships and room titles", in["user"])
 		},
-		Errors: conflict, Handler: feature.Handle(banAndPurge),
+		Errors: feature.Conflict, Handler: feature.Handle(banAndPurge),
 	}, {
 		ID: "getRights", Summary: "What you may do outside of rooms",
 		Method: "GET", Path: "/me/rights", Frame: "rights", Handler: feature.Handle(serverRights),
@@ -45,11 +44,11 @@ var Feature = feature.Feature{
 		ID: "setRoomRules", Summary: "Change a room's slow mode, or make it an announcement room",
 		Method: "PATCH", Path: "/rooms/{room}/rules", Frame: "set_room_rules", Command: "rules",
 		Samples: []string{"general --slow-mode 30s", "general --slow-mode 0", "news --announcement", "news --announcement=false"}, Example: `{"slow_mode_s":0}`,
-		Errors: conflict, Audited: true, Handler: feature.Handle(setRules),
+		Errors: feature.Conflict, Audited: true, Handler: feature.Handle(setRules),
 	}, {
 		ID: "listRoomBans", Summary: "List the users who are banned from a room",
 		Method: "GET", Path: "/rooms/{room}/bans", Frame: "room_bans", Command: "room-bans",
-		Errors: conflict, Handler: feature.Handle(listBans),
+		Errors: feature.Conflict, Handler: feature.Handle(listBans),
 	}, {
 		ID: "banFromRoom", Summary: "Remove a user from a room, and keep them out",
 		Method: "POST", Path: "/rooms/{room}/bans", Frame: "ban_from_room", Command: "room-ban",
@@ -60,12 +59,20 @@ var Feature = feature.Feature{
 			}
 			return fmt.Sprintf("ban %s from the room and delete all their messages in it", in["user"])
 		},
-		Errors: conflict, Audited: true, Handler: feature.Handle(ban),
+		Errors: feature.Conflict, Audited: true, Handler: feature.Handle(ban),
 	}, {
 		ID: "unbanFromRoom", Summary: "Lift a user's ban from a room",
-		Method: "POST", Path: "/rooms/{room}/unban", Frame: "unban_from_room", Command: "room-unban",
+		Method: "POST", Path: "/rooms/{room}/unban", Frame: "unban_from_room", Command: "room-unban", ReplacedBy: "removeRoomBan",
 		Samples: []string{"general mallory"}, Example: `{"user":"{user}"}`,
-		Errors: conflict, Audited: true, Handler: feature.Handle(unban),
+		Errors: feature.Conflict, Audited: true, Handler: feature.Handle(unban),
+	}, {
+		ID: "removeRoomBan", Summary: "Lift a user's ban from a room. They do not become a member again",
+		Method: "DELETE", Path: "/rooms/{room}/bans/{user}",
+		Errors: feature.Conflict, Audited: true, AuditAs: "unban_from_room", Handler: feature.Handle(removeBan),
+	}, {
+		ID: "adminRemoveRoomBan", Summary: "Lift a user's ban from any room. They do not become a member again",
+		Method: "DELETE", Path: "/admin/rooms/{room}/bans/{user}",
+		Errors: feature.Conflict, AuditAs: "unban_from_room", Handler: feature.Handle(removeBan),
 	}, {
 		ID: "removeReactions", Summary: "Remove other users' reactions to a message",
 		Method: "POST", Path: "/rooms/{room}/messages/{id}/remove-reactions", Frame: "remove_reactions", Command: "remove-reactions",
@@ -74,10 +81,10 @@ var Feature = feature.Feature{
 	}, {
 		ID: "reportMessage", Summary: "Report a message. Administrators can then read it, also in a private or direct room",
 		Method: "POST", Path: "/rooms/{room}/messages/{id}/report", Frame: "report", Example: `{"reason":"spam"}`,
-		Errors: conflict, Handler: feature.Handle(report),
+		Errors: feature.Conflict, Handler: feature.Handle(report),
 	}, {
 		ID: "listReports", Summary: "List the open reports that you may handle, newest first",
-		Method: "GET", Path: "/reports", Frame: "reports", Command: "reports", Handler: feature.Handle(listReports),
+		Method: "GET", Path: "/reports", Paged: true, Whole: true, Frame: "reports", Command: "reports", Handler: feature.Handle(listReports),
 	}, {
 		ID: "dismissReport", Summary: "Close the reports of a message, and keep the message",
 		Method: "DELETE", Path: "/rooms/{room}/messages/{id}/report", Frame: "dismiss_report", Command: "dismiss",

@@ -20,7 +20,7 @@ import (
 // author of the message.
 
 const (
-	maxReports       = 500 // open ones; all are listed at once
+	maxReports       = 500 // open ones; a request may list all at once
 	maxReportsOfUser = 20
 	maxQuote         = 300 // bytes of the message in a report
 )
@@ -183,6 +183,8 @@ type ReportedMessage struct {
 type ReportList struct {
 	Items []ReportedMessage `json:"items"`
 	Users []core.User       `json:"users"` // the authors and the reporters
+	// Next is the cursor of the next page, to pass as after; absent at the end, and without limit and after.
+	Next string `json:"next,omitempty"`
 }
 
 func listReports(_ context.Context, c *feature.Call, _ feature.None) (ReportList, error) {
@@ -192,7 +194,6 @@ func listReports(_ context.Context, c *feature.Call, _ feature.None) (ReportList
 		return l, err
 	}
 	admin := c.Engine.Administers(c.Who) == nil
-	var users []core.ID
 	for _, r := range index {
 		item, err := reported(c, r.Value, admin)
 		if denied(err) {
@@ -200,7 +201,6 @@ func listReports(_ context.Context, c *feature.Call, _ feature.None) (ReportList
 		} else if err != nil {
 			return l, err
 		}
-		users = append(users, item.Message.User, r.Value.By)
 		if last := len(l.Items) - 1; last >= 0 && l.Items[last].Message.ID == item.Message.ID {
 			l.Items[last].Reports = append(l.Items[last].Reports, item.Reports...)
 		} else {
@@ -210,7 +210,16 @@ func listReports(_ context.Context, c *feature.Call, _ feature.None) (ReportList
 	for _, item := range l.Items {
 		slices.SortStableFunc(item.Reports, func(a, b Report) int { return cmp.Compare(b.At, a.At) })
 	}
-	slices.SortStableFunc(l.Items, func(a, b ReportedMessage) int { return cmp.Compare(b.Reports[0].At, a.Reports[0].At) })
+	if l.Items, err = feature.Cut(c, l.Items, func(m ReportedMessage) (core.Time, core.ID) { return m.Reports[0].At, m.Message.ID }); err != nil {
+		return l, err
+	}
+	l.Next = c.Next
+	var users []core.ID
+	for _, item := range l.Items {
+		for _, r := range item.Reports {
+			users = append(users, item.Message.User, r.By)
+		}
+	}
 	slices.SortFunc(users, core.ID.Compare)
 	l.Users, err = c.Engine.KnownUsers(core.TheOperator, slices.Compact(users))
 	return l, err
@@ -279,7 +288,7 @@ func (l *ReportList) Rows() [][]string {
 	for _, item := range l.Items {
 		m := item.Message
 		for _, r := range item.Reports {
-			rows = append(rows, []string{m.ID.String(), timeText(r.At), names[r.By], r.Reason, item.Room.Name, names[m.User], cmp.Or(r.Body, m.Body)})
+			rows = append(rows, []string{m.ID.String(), feature.TimeText(r.At), names[r.By], r.Reason, item.Room.Name, names[m.User], cmp.Or(r.Body, m.Body)})
 		}
 	}
 	return rows

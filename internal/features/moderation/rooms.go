@@ -171,11 +171,19 @@ type RoomUnban struct {
 	User string `json:"user" schema:"Ref" arg:"USER"`
 }
 
-func unban(ctx context.Context, c *feature.Call, in RoomUnban) (none feature.None, err error) {
+func unban(ctx context.Context, c *feature.Call, in RoomUnban) (feature.None, error) {
+	return liftBan(ctx, c, func() (core.User, error) { return findUser(c, in.User) })
+}
+
+func removeBan(ctx context.Context, c *feature.Call, _ feature.None) (feature.None, error) {
+	return liftBan(ctx, c, func() (core.User, error) { return c.Engine.FindInvitee(c.Who, c.Path["user"]) })
+}
+
+func liftBan(ctx context.Context, c *feature.Call, find func() (core.User, error)) (none feature.None, err error) {
 	if err := authorize(c, core.RightRemove); err != nil {
 		return none, err
 	}
-	user, err := findUser(c, in.User)
+	user, err := find()
 	if err != nil {
 		return none, err
 	}
@@ -225,9 +233,7 @@ func listBans(_ context.Context, c *feature.Call, _ feature.None) (RoomBanList, 
 func (l *RoomBanList) Rows() [][]string {
 	rows := [][]string{{"USER", "SINCE", "REASON"}}
 	for _, b := range l.Items {
-		rows = append(rows, []string{b.User.Username, timeText(b.At), b.Reason})
+		rows = append(rows, []string{b.User.Username, feature.TimeText(b.At), b.Reason})
 	}
 	return rows
 }
-
-func timeText(t core.Time) string { return t.Std().UTC().Format(time.RFC3339) }

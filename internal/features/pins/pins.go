@@ -11,7 +11,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"time"
 
 	"github.com/klatch-chat/klatch/internal/core"
 	"github.com/klatch-chat/klatch/internal/feature"
@@ -32,16 +31,16 @@ var Feature = feature.Feature{
 	Name: "pin", Summary: "pinned messages: list, add or remove them",
 	Operations: []feature.Operation{{
 		ID: "listPins", Summary: "List a room's pinned messages, last pinned first; all of them, unless limit or after asks for a page",
-		Method: "GET", Path: "/rooms/{room}/pins", Paged: true, Frame: "pins", Command: "list",
+		Method: "GET", Path: "/rooms/{room}/pins", Paged: true, Whole: true, Frame: "pins", Command: "list",
 		Handler: feature.Handle(list),
 	}, {
 		ID: "pinMessage", Summary: "Pin a message",
 		Method: "PUT", Path: "/rooms/{room}/messages/{id}/pin", Frame: "pin", Command: "add",
-		Errors: []core.Code{core.CodeConflict}, Handler: feature.Handle(pin),
+		Errors: feature.Conflict, Handler: feature.Handle(pin),
 	}, {
 		ID: "unpinMessage", Summary: "Unpin a message",
 		Method: "DELETE", Path: "/rooms/{room}/messages/{id}/pin", Frame: "unpin", Command: "remove",
-		Errors: []core.Code{core.CodeConflict}, Handler: feature.Handle(unpin),
+		Errors: feature.Conflict, Handler: feature.Handle(unpin),
 	}},
 	Notices: []feature.Notice{
 		feature.Notify(noticeType, "A message was pinned or unpinned. Deleting a message unpins it without this notice", records, notice),
@@ -146,10 +145,10 @@ func list(_ context.Context, c *feature.Call, _ feature.None) (PinList, error) {
 		}
 		l.Items = append(l.Items, Pin{m, p.Value.By, p.Value.At})
 	}
-	slices.SortFunc(l.Items, lastFirst)
-	if err := l.cut(c); err != nil {
+	if l.Items, err = feature.Cut(c, l.Items, func(p Pin) (core.Time, core.ID) { return p.At, p.Message.ID }); err != nil {
 		return l, err
 	}
+	l.Next = c.Next
 	var users []core.ID
 	for _, p := range l.Items {
 		users = append(users, p.Message.User, p.By)
@@ -185,7 +184,7 @@ func (l *PinList) Rows() [][]string {
 	rows := [][]string{{"MESSAGE", "PINNED", "BY", "AUTHOR", "BODY"}}
 	for _, p := range l.Items {
 		m := p.Message
-		rows = append(rows, []string{m.ID.String(), p.At.Std().UTC().Format(time.RFC3339), names[p.By], names[m.User], m.Body})
+		rows = append(rows, []string{m.ID.String(), feature.TimeText(p.At), names[p.By], names[m.User], m.Body})
 	}
 	return rows
 }

@@ -74,7 +74,7 @@ func idOf(token string) core.ID { return core.DerivedID("incoming webhook", toke
 
 // Feature is the feature.
 var Feature = feature.Feature{
-	Name: "incoming-webhook", Summary: "URLs at which tools post to a room, as they would to Slack",
+	Name: "incoming-webhook", Summary: "URLs at which tools post to a room, as they would to Slack", CatchUp: true,
 	Operations: []feature.Operation{{
 		ID: "adminAddIncomingWebhook", Summary: "Create an incoming webhook, and add its bot to the room",
 		Method: "POST", Path: "/admin/incoming-webhooks", Creates: true, Command: "add", Secret: "url",

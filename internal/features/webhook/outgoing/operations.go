@@ -21,7 +21,7 @@ const (
 
 // Feature is the feature. Its webhooks are sent by nodes that run a Sender.
 var Feature = feature.Feature{
-	Name: "outgoing-webhook", Summary: "webhooks that send events to other servers: add, list, test, change or remove them",
+	Name: "outgoing-webhook", Summary: "webhooks that send events to other servers: add, list, test, change or remove them", CatchUp: true,
 	Operations: []feature.Operation{{
 		ID: "listOutgoingWebhooks", Summary: "List the outgoing webhooks with their status",
 		Method: "GET", Path: collection, Command: "list",

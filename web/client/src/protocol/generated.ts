@@ -521,6 +521,9 @@ export interface ClientReport {
 /** List the open reports that you may handle, newest first. The result in its ack is ReportList */
 export interface ClientReports {
   type: "reports";
+  /** An id, or next of the previous page */
+  after?: string;
+  limit?: number;
   ref?: number;
 }
 
@@ -1559,6 +1562,8 @@ export interface ReportList {
   items: ReportedMessage[];
   /** The authors and the reporters */
   users: User[];
+  /** The cursor of the next page, to pass as after; absent at the end, and without limit and after */
+  next?: string;
 }
 
 /** A message with its open reports, newest first */

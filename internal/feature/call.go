@@ -1,0 +1,74 @@
+package feature
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/netip"
+	"net/url"
+	"strings"
+
+	"github.com/klatch-chat/klatch/internal/core"
+)
+
+// Call is one request.
+type Call struct {
+	Engine *core.Engine
+	Who    *core.Identity // may be the operator, below /admin
+	Admin  bool           // the route is below /admin, so the caller is an administrator or the operator
+
+	Room    core.ID           // {room}; the caller's rights in it are not checked yet
+	Message core.ID           // {id}; may not exist
+	User    core.ID           // the account of /admin/users/{user}
+	Object  core.ID           // see Operation.Object; may not exist
+	Path    map[string]string // the parameters of the path as they were sent; nil for a frame
+	Query   url.Values        // nil for a frame
+
+	// Limit and After select a page of a Paged operation. Limit is 0 for the Whole list.
+	Limit int
+	After string
+	Next  string // the cursor of the next page, which the operation sets, usually by Page or Cut
+
+	Browser netip.Addr      // below /admin, the address of a caller who is signed in by a cookie
+	Audit   func(input any) // adds more than the input to the entry of the audit log, if there is one
+
+	Receipt core.Receipt // of the write; the protocol passes it to the client
+}
+
+// Update writes records, as core.Engine.Update does.
+func (c *Call) Update(ctx context.Context, change func(*core.Update) error) (err error) {
+	c.Receipt, err = c.Engine.Update(ctx, change)
+	return err
+}
+
+// Done returns the result of a write that has no output.
+func (c *Call) Done(receipt core.Receipt, err error) (None, error) {
+	c.Receipt = receipt
+	return None{}, err
+}
+
+// FindRoom returns the room that a field of an administrator's input names: any room, by its id,
+// name, key or title.
+func (c *Call) FindRoom(field, ref string) (core.Room, error) {
+	if ref == "" {
+		return core.Room{}, Invalid(field, "required", field+" is missing: a room's id or name")
+	}
+	var room core.Room
+	id, err := c.Engine.FindRoom(ref)
+	if name, typed := strings.CutPrefix(ref, "#"); typed && errors.Is(err, core.ErrNotFound) {
+		id, err = c.Engine.FindRoom(name) // as people write it in a chat
+	}
+	if errors.Is(err, core.ErrNotFound) {
+		id, err = c.Engine.RoomTitled(strings.TrimPrefix(ref, "#"))
+	}
+	if err == nil {
+		err = c.Engine.Administers(c.Who)
+	}
+	if err == nil {
+		room, err = c.Engine.Store().Room(id)
+	}
+	if errors.Is(err, core.ErrNotFound) {
+		err = Invalid(field, "unknown", fmt.Sprintf("there is no room %.100q", ref))
+	}
+	return room, err
+}

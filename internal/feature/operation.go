@@ -1,0 +1,155 @@
+package feature
+
+import (
+	"cmp"
+	"context"
+	"net/http"
+	"slices"
+	"strings"
+
+	"github.com/klatch-chat/klatch/internal/core"
+)
+
+// Operation is one thing that a caller can ask for.
+type Operation struct {
+	ID      string // the operationId in OpenAPI
+	Summary string
+	// Method and Path make the route, below /api/v1. Call has the parameters of the path. A path below
+	// /admin/ makes an operation for administrators and the operator only, which has no Frame.
+	Method, Path string
+	// Params describes the query, and the parameters of the path that need more than the default.
+	Params []Parameter
+	// Paged adds Limit and After to a GET, its frame and its command, and a Link header to its response.
+	// With Whole, a request that has neither gets the whole list, as clients of earlier releases expect.
+	Paged, Whole bool
+	Creates      bool        // the status is 201
+	Optional     bool        // a request may omit the input
+	Names        bool        // the input or the query names users or rooms, so a name may be ambiguous
+	Costly       bool        // a read that counts against the rate limit of writes
+	Signs        bool        // it only signs a token, so the response has no durability
+	Errors       []core.Code // the codes that it adds to those of every route
+	ReplacedBy   string      // deprecates the route, and names the one to use
+	// Audited puts the operation into the audit log also when it is not called below /admin. AuditAs
+	// replaces the name of its action there; "-" keeps it out of the log.
+	Audited bool
+	AuditAs string
+	// Example is a valid input as JSON, if there is an input. The tests of all routes and frames send
+	// it, repeatedly, with a public room in place of {room}.
+	Example string
+	Handler
+
+	// Frame, if set, is the type of the frame and the name of the Socket.IO event. A frame names
+	// the message as id or else the room as room, and has the input as data. Its ack has the
+	// output as result.
+	Frame string
+
+	// Command, if set, is the subcommand in the feature's group, or another group and a subcommand. It
+	// uses the route AdminPath, and takes the parameters of that path as its first arguments.
+	Command string
+	// Usage replaces Summary in the help, Help is the description, and Samples are arguments and flags
+	// for its examples.
+	Usage, Help string
+	Samples     []string
+	// Fields declares arguments and flags for an input whose type cannot have the tags of Parameter.
+	Fields []Parameter
+	// Prepare, if set, checks and converts the input that was typed. Its error is a usage error.
+	Prepare func(input map[string]any) error
+	// Confirm, if set, returns what the command would do that cannot be undone, or "". The command then
+	// asks first. It gets all that was typed, by the names of the parameters.
+	Confirm func(typed map[string]any) string
+	// Done is what the command prints if there is no output. {name} stands for a parameter as typed.
+	Done string
+	// Text is a Table or Details for an output whose type cannot have their methods. The command decodes
+	// the response into a new value of its type.
+	Text any
+	// Secret names the field of Details that only this output has. The command's --quiet prints it alone.
+	Secret string
+}
+
+// Conflict and NotFound are common values of Operation.Errors.
+var Conflict, NotFound = []core.Code{core.CodeConflict}, []core.Code{core.CodeNotFound}
+
+// TakesRoom reports whether a request names a room, or a message of it.
+func (o *Operation) TakesRoom() bool { return strings.Contains(o.Path, "{room}") }
+
+// TakesMessage reports whether a request names a message.
+func (o *Operation) TakesMessage() bool { return strings.Contains(o.Path, "{id}") }
+
+// AdminOnly reports whether only administrators and the operator may call the operation. The
+// protocol checks that.
+func (o *Operation) AdminOnly() bool { return strings.HasPrefix(o.Path, "/admin/") }
+
+// PathParams returns the parameters of a path of the operation. One that Params lacks is an id, except
+// a room and a user.
+func (o *Operation) PathParams(path string) (list []Parameter) {
+	for part := range strings.SplitSeq(path, "/") {
+		if name := strings.Trim(part, "{}"); name != part {
+			p := Parameter{Name: name, Schema: "Id", Description: "The " + name + "'s id"}
+			if i := slices.IndexFunc(o.Params, func(p Parameter) bool { return p.Name == name }); i >= 0 {
+				p = o.Params[i]
+			}
+			list = append(list, p)
+		}
+	}
+	return list
+}
+
+// QueryParams returns the parameters of the query. Those of paging come first, unless Params places them.
+func (o *Operation) QueryParams() []Parameter {
+	list := slices.DeleteFunc(slices.Clone(o.Params), func(p Parameter) bool { return strings.Contains(o.Path, "{"+p.Name+"}") })
+	if o.Paged && !slices.Contains(list, Limit) {
+		return append([]Parameter{Limit, After}, list...)
+	}
+	return list
+}
+
+// Object returns the name of the path's parameter that is the id of one of the feature's own objects, as
+// in /admin/webhooks/{webhook}; "" if it has none.
+func (o *Operation) Object() string {
+	for _, p := range o.PathParams(o.Path) {
+		if p.Schema == "Id" && p.Name != "room" && p.Name != "id" && p.Name != "user" {
+			return p.Name
+		}
+	}
+	return ""
+}
+
+// Status returns the HTTP status of a success.
+func (o *Operation) Status() int {
+	switch {
+	case o.Creates:
+		return http.StatusCreated
+	case o.Output != nil:
+		return http.StatusOK
+	}
+	return http.StatusNoContent
+}
+
+// AdminPath returns the path of the route for administrators and the operator. Like the other
+// routes under /admin, it names a message without its room.
+func (o *Operation) AdminPath() string {
+	if o.AdminOnly() {
+		return o.Path
+	}
+	return "/admin" + strings.Replace(o.Path, "/rooms/{room}/messages/{id}", "/messages/{id}", 1)
+}
+
+// Serve runs an operation.
+func (o *Operation) Serve(ctx context.Context, c *Call, decode func(input any) error) (any, error) {
+	if !o.Audited || c.Admin { // engine/api audits all routes below /admin
+		return o.Run(ctx, c, decode)
+	}
+	entry := &core.AuditEntry{Action: cmp.Or(o.AuditAs, AuditAction(o.ID)), By: c.Who.User, Room: c.Room}
+	if !c.Message.IsZero() {
+		entry.Object = c.Message.String()
+	}
+	if ref := c.Path["user"]; ref != "" {
+		entry.User, _ = c.Engine.UserID(ref) // the operation reports an unknown one
+	}
+	c.Audit = func(input any) { AuditInput(c.Engine, entry, input) }
+	return o.Run(core.WithAudit(ctx, entry), c, func(input any) error {
+		err := decode(input)
+		c.Audit(input)
+		return err
+	})
+}

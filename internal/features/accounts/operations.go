@@ -1,0 +1,273 @@
+package accounts
+
+import (
+	"context"
+	"fmt"
+	"math"
+	"strconv"
+	"strings"
+
+	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/internal/feature"
+	"github.com/klatch-chat/klatch/internal/jsonid"
+)
+
+// Feature declares the operations on accounts and their sessions.
+var Feature = feature.Feature{Name: "user", Operations: []feature.Operation{
+	{ID: "listSessions", Summary: "Your sessions, newest first; all on one page",
+		Method: "GET", Path: "/me/sessions", Handler: feature.Handle(listSessions)},
+	{ID: "revokeOthers", Summary: "Revoke all your tokens but that of this request, on every node",
+		Method: "DELETE", Path: "/me/sessions", Handler: feature.Handle(revokeOthers)},
+	{ID: "adminListUsers", Summary: "All accounts, in order of id",
+		Method: "GET", Path: "/admin/users", Paged: true, Params: []feature.Parameter{Search, kindParam}, Handler: feature.Handle(listAccounts),
+		Command: "list", Usage: "list all accounts, including bots", Samples: []string{"--limit 20"}},
+	{ID: "adminAddUser", Summary: "Create an account. Without a password it has no sign-in by password. If its sub has an account, the response is that account",
+		Method: "POST", Path: "/admin/users", Creates: true, Names: true, Errors: feature.Conflict, Handler: feature.Handle(addAccount)},
+	{ID: "adminGetUser", Summary: "An account, as administrators see it",
+		Method: "GET", Path: "/admin/users/{user}", Handler: feature.Handle(showAccount),
+		Command: "show", Usage: "show an account", Samples: []string{"ada --json"}, Text: new(AccountText)},
+	{ID: "adminChangeUser", Summary: "Change an account. A new password ends all its sign-ins; disabling it ends all its tokens permanently",
+		Method: "PATCH", Path: "/admin/users/{user}", Errors: feature.Conflict, Handler: feature.Handle(changeAccount)},
+	{ID: "adminDeleteUser", Summary: "Delete an account permanently. Its messages stay, unless delete_messages is true",
+		Method: "DELETE", Path: "/admin/users/{user}", Errors: feature.Conflict, Handler: feature.Handle(removeAccount),
+		Params: []feature.Parameter{{Name: "delete_messages", Schema: "type=boolean", Description: "Also delete all the account's messages, in the background"}}},
+	{ID: "adminLinkPassword", Summary: "Create a token with which the user sets a new password, once",
+		Method: "POST", Path: "/admin/users/{user}/password-link", Creates: true, Optional: true, Signs: true, Errors: feature.Conflict, Handler: feature.Handle(linkPassword),
+		Command: "link", Usage: "create a link with which a user sets a new password, once", Samples: []string{"ada", "ada --expires 1h"}, Secret: "token",
+		Help: "The link is a secret: send it to the user alone. It is not shown again. The old password stays valid until the user has set a new one.\n\n" +
+			"Without --url, the node does not know the address of the page: append #password= and the token to it."},
+	{ID: "adminListSessions", Summary: "A user's sessions, newest first; all on one page",
+		Method: "GET", Path: "/admin/users/{user}/sessions", Handler: feature.Handle(listSessionsOf),
+		Command: "sessions", Usage: "list where a user is signed in"},
+	{ID: "adminRevokeSessions", Summary: "Revoke all tokens of a user, on every node",
+		Method: "DELETE", Path: "/admin/users/{user}/sessions", Handler: feature.Handle(revokeSessionsOf)},
+	{ID: "adminRevokeSession", Summary: "Revoke one token of a user, on every node",
+		Method: "DELETE", Path: "/admin/users/{user}/sessions/{session}", Handler: feature.Handle(revokeSessionOf),
+		Params:  []feature.Parameter{{Name: "session", Schema: "Id", Description: "A session's id", Arg: "TOKEN", Noun: "token"}},
+		Command: "token revoke", Usage: "revoke a bot's token", Help: "TOKEN is an id from klatch admin token list.",
+		Samples: []string{"reporter 01K3ZQ3V9XPT7Q2S7ZQX5M8F4D"}, Done: "the token {session} is revoked"},
+	{ID: "adminIssueToken", Summary: "Create a token for a bot; a conflict for other accounts",
+		Method: "POST", Path: "/admin/users/{user}/tokens", Creates: true, Optional: true, Errors: feature.Conflict, Handler: feature.Handle(issueToken),
+		Command: "token add", Usage: "create a token for a bot, and print it", Secret: "token", Prepare: parseRate,
+		Help:    "The token is a secret and is not shown again. Create the bot's account with klatch admin user add --bot.",
+		Samples: []string{"reporter --label nightly --expires 90d", "TOKEN=$(klatch admin token add --quiet reporter)"}},
+}}
+
+// Search is the parameter that finds users by name.
+var Search = feature.Parameter{Name: "search", Schema: "type=string,maxLength=100",
+	Description: "What words of the username or display name begin with or, from three letters on, contain; case and accents do not matter",
+	Flag:        "search", Usage: "list only those whose names contain TEXT; one or two letters must begin a word"}
+
+var kindParam = feature.Parameter{Name: "kind", Key: "account_kind", Schema: "type=string,enum=admin|bot|disabled",
+	Description: "Only accounts of this kind. A page may then be short or empty although next is set",
+	Flag:        "kind", Usage: "list only those of a KIND: admin, bot or disabled"}
+
+// accountList is a page of accounts.
+type accountList feature.List[core.Account]
+
+func listAccounts(_ context.Context, c *feature.Call, _ feature.None) (accountList, error) {
+	f := core.ListFilter{Search: c.Query.Get("search"), Kind: c.Query.Get("kind")}
+	if c.Query.Has("search") && f.Kind == "" {
+		items, err := AccountsNamed(c.Engine, c.Who, f.Search, c.Limit)
+		return feature.NewList(items, ""), err
+	}
+	return feature.Page(c, func(after core.ID, n int) ([]core.Account, core.ID, error) {
+		return FilterAccounts(c.Engine, c.Who, f, after, n)
+	})
+}
+
+// Rows implements feature.Table.
+func (l *accountList) Rows() [][]string {
+	return feature.Rows("ID,USERNAME,ROLE,STATE,CREATED,LAST SIGN-IN,DISPLAY NAME", l.Items, func(a core.Account) []string {
+		role, state := describe(a)
+		return []string{a.ID.String(), a.Username, role, state, feature.TimeText(a.CreatedAt), feature.TimeText(a.LastSignIn), a.DisplayName}
+	})
+}
+
+func describe(a core.Account) (role, state string) {
+	if role, state = a.Role, "active"; a.Bot {
+		role += ", bot"
+	}
+	if a.Deleted {
+		state = "deleted"
+	} else if a.Disabled {
+		state = "disabled"
+	}
+	return role, state
+}
+
+// AccountText is an account as commands print it.
+type AccountText struct{ core.Account }
+
+// Fields implements feature.Details.
+func (a *AccountText) Fields(string) []string {
+	role, state := describe(a.Account)
+	fields := []string{"id", a.ID.String(), "username", a.Username, "display name", a.DisplayName, "role", role, "state", state,
+		"password", map[bool]string{true: "yes", false: "no"}[a.Password], "created", feature.TimeText(a.CreatedAt), "last sign-in", feature.TimeText(a.LastSignIn)}
+	if a.Subject != "" {
+		fields = append(fields, "sub", a.Subject)
+	}
+	return fields
+}
+
+func showAccount(_ context.Context, c *feature.Call, _ feature.None) (core.Account, error) {
+	return Get(c.Engine, c.Who, c.User)
+}
+
+// newAccount is a new account.
+//
+//schema:requiredAny=username|sub
+type newAccount struct {
+	Username    string `json:"username,omitempty" schema:"Name"`
+	Password    string `json:"password,omitempty" schema:"maxLength=256"` // 8 to 256 bytes; without one the account has no sign-in by password
+	DisplayName string `json:"display_name,omitempty" schema:"maxLength=100"`
+	Role        string `json:"role,omitempty" schema:"enum=admin|user,default=user"`
+	Bot         bool   `json:"bot,omitempty"` // it belongs to a program
+	// Sub is the sub claim of the JWTs that sign in to the account, which then needs no username.
+	// Repeating the request changes nothing.
+	Sub *jsonid.ID `json:"sub,omitempty"`
+}
+
+var errRole = feature.Invalid("role", "unknown", "role must be admin or user")
+
+func addAccount(ctx context.Context, c *feature.Call, in newAccount) (out core.Account, err error) {
+	n := NewAccount{Username: in.Username, Password: in.Password, DisplayName: in.DisplayName, Admin: in.Role == "admin", Bot: in.Bot}
+	if in.Sub != nil {
+		if n.Subject = string(*in.Sub); n.Subject == "" {
+			return out, feature.Invalid("sub", "required", "sub is empty")
+		}
+	}
+	if !n.Admin && in.Role != "" && in.Role != "user" {
+		return out, errRole
+	}
+	out, c.Receipt, err = AddAccount(ctx, c.Engine, c.Who, n)
+	return out, err
+}
+
+// accountChange is a change of an account. Absent fields stay as they are.
+type accountChange struct {
+	Username    *string `json:"username,omitempty" schema:"Name"`
+	DisplayName *string `json:"display_name,omitempty" schema:"maxLength=100"`
+	Password    *string `json:"password,omitempty" schema:"minLength=8,maxLength=256"` // ends all sign-ins of the account
+	Role        *string `json:"role,omitempty" schema:"enum=admin|user"`               // the last administrator cannot lose the role
+	Disabled    *bool   `json:"disabled,omitempty"`                                    // true ends all tokens of the account permanently
+}
+
+func changeAccount(ctx context.Context, c *feature.Call, in accountChange) (out core.Account, err error) {
+	change := AccountChange{Username: in.Username, DisplayName: in.DisplayName, Password: in.Password, Disabled: in.Disabled}
+	if in.Role != nil {
+		if change.Admin = new(*in.Role == "admin"); !*change.Admin && *in.Role != "user" {
+			return out, errRole
+		}
+	}
+	out, c.Receipt, err = ChangeAccount(ctx, c.Engine, c.Who, c.User, change)
+	return out, err
+}
+
+func removeAccount(ctx context.Context, c *feature.Call, _ feature.None) (feature.None, error) {
+	messages, err := strconv.ParseBool(c.Query.Get("delete_messages"))
+	if err != nil && c.Query.Has("delete_messages") {
+		return feature.None{}, feature.Invalid("delete_messages", "malformed", "delete_messages must be true or false")
+	}
+	if messages {
+		c.Audit(map[string]bool{"delete_messages": true})
+	}
+	return c.Done(deleteAccount(ctx, c.Engine, c.Who, c.User, messages))
+}
+
+// newPasswordLink is how long a link for a new password is valid.
+type newPasswordLink struct {
+	ExpiresIn int64 `json:"expires_in_s,omitempty" schema:"minimum=0" flag:"expires" usage:"how long it is valid: a TIME such as 90m or 3d; default: a day"` // seconds from now, at most 30 days; absent or 0: a day
+}
+
+// passwordLink is a token for one new password, which no later call returns. The page accepts it
+// at /#password=TOKEN.
+type passwordLink struct {
+	Token     string    `json:"token" schema:"minLength=1"`
+	ExpiresAt core.Time `json:"expires_at"`
+}
+
+func linkPassword(ctx context.Context, c *feature.Call, in newPasswordLink) (out passwordLink, err error) {
+	lifetime, err := feature.Lifetime(in.ExpiresIn)
+	if err == nil {
+		out.Token, out.ExpiresAt, err = PasswordLink(c.Engine, c.Who, c.User, lifetime)
+	}
+	if err == nil {
+		_, err = c.Engine.Audit(ctx)
+	}
+	c.Receipt.Position = c.Engine.Position()
+	return out, err
+}
+
+// Fields implements feature.Details.
+func (l *passwordLink) Fields(server string) []string {
+	return []string{"token", l.Token, "link", server + "/#password=" + l.Token, "expires", feature.TimeText(l.ExpiresAt)}
+}
+
+// sessionList is all sessions of a user. A sign-in beyond 100 ends the oldest.
+type sessionList feature.WholeList[core.SignIn]
+
+// Rows implements feature.Table.
+func (l *sessionList) Rows() [][]string {
+	return feature.Rows("ID,SINCE,EXPIRES,PROGRAM", l.Items, func(s core.SignIn) []string {
+		return []string{s.ID.String(), feature.TimeText(s.At), feature.TimeText(s.Expires), s.Agent}
+	})
+}
+
+func listSessions(ctx context.Context, c *feature.Call, _ feature.None) (sessionList, error) {
+	return feature.All(Sessions(ctx, c.Engine, c.Who))
+}
+
+func listSessionsOf(_ context.Context, c *feature.Call, _ feature.None) (sessionList, error) {
+	return feature.All(SessionsOf(c.Engine, c.Who, c.User))
+}
+
+func revokeOthers(ctx context.Context, c *feature.Call, _ feature.None) (feature.None, error) {
+	return c.Done(RevokeOthers(ctx, c.Engine, c.Who))
+}
+
+func revokeSessionsOf(ctx context.Context, c *feature.Call, _ feature.None) (feature.None, error) {
+	return c.Done(RevokeSessionsOf(ctx, c.Engine, c.Who, c.User))
+}
+
+func revokeSessionOf(ctx context.Context, c *feature.Call, _ feature.None) (feature.None, error) {
+	return c.Done(RevokeSessionOf(ctx, c.Engine, c.Who, c.User, c.Object))
+}
+
+// newToken is what a bot's token is for.
+type newToken struct {
+	Label     string `json:"label,omitempty" flag:"label" usage:"TEXT for the list"`                                                                                  // shown as the session's agent
+	ExpiresIn int64  `json:"expires_in_s,omitempty" schema:"minimum=0" flag:"expires" usage:"how long it is valid: a TIME such as 12h or 90d; the default is a year"` // seconds from now, at most ten years; absent or 0: one year
+	// Rate gives the token a limit of its own, in place of the account's: this many requests and
+	// frames a second on each node, and twice as many at once.
+	Rate float64 `json:"rate,omitempty" schema:"minimum=0,maximum=100000" flag:"rate" usage:"a limit of its own: N requests a second, and twice as many at once" default:"the account's limits"`
+}
+
+// issuedToken is a token, which no later call returns, and its session.
+type issuedToken struct {
+	Token   string      `json:"token" schema:"minLength=1"`
+	Session core.SignIn `json:"session"`
+}
+
+func issueToken(ctx context.Context, c *feature.Call, in newToken) (out issuedToken, err error) {
+	lifetime, err := feature.Lifetime(in.ExpiresIn)
+	if err == nil {
+		out.Token, out.Session, c.Receipt, err = IssueBotToken(ctx, c.Engine, c.Who, c.User, BotToken{Label: in.Label, Lifetime: lifetime, Rate: in.Rate})
+	}
+	return out, err
+}
+
+func parseRate(input map[string]any) error {
+	if text, typed := input["rate"].(string); typed {
+		rate, err := strconv.ParseFloat(strings.TrimSuffix(text, "/s"), 64)
+		if input["rate"] = rate; err != nil || !(rate > 0) || math.IsInf(rate, 0) {
+			return fmt.Errorf("--rate: %q is not a number of requests a second above 0, such as 200 or 0.5/s", text)
+		}
+	}
+	return nil
+}
+
+// Fields implements feature.Details.
+func (t *issuedToken) Fields(string) []string {
+	return []string{"token", t.Token, "id", t.Session.ID.String(), "label", t.Session.Agent, "expires", feature.TimeText(t.Session.Expires)}
+}

@@ -1,0 +1,61 @@
+package audit
+
+import (
+	"cmp"
+	"context"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/internal/feature"
+)
+
+// Feature declares the operations on the audit log.
+var Feature = feature.Feature{Operations: []feature.Operation{
+	{ID: "adminListAudit", Summary: "The actions of administrators and moderators, newest first",
+		Method: "GET", Path: "/admin/audit", Paged: true, Handler: feature.Handle(listAudit),
+		Command: "audit", Usage: "list what administrators and moderators have done, newest first", Samples: []string{"--limit 20"}},
+}}
+
+// auditPage is a page of the audit log.
+type auditPage struct {
+	Items []core.AuditEntry `json:"items"`
+	Users []core.User       `json:"users"` // those whom the entries name
+	Next  *string           `json:"next" schema:"Cursor"`
+}
+
+func listAudit(_ context.Context, c *feature.Call, _ feature.None) (auditPage, error) {
+	page, err := feature.Page(c, func(after core.ID, n int) ([]core.AuditEntry, core.ID, error) { return List(c.Engine, c.Who, after, n) })
+	if err != nil {
+		return auditPage{}, err
+	}
+	var named []core.ID
+	for _, entry := range page.Items {
+		named = append(named, entry.By, entry.User)
+	}
+	slices.SortFunc(named, core.ID.Compare)
+	users, err := c.Engine.KnownUsers(c.Who, slices.Compact(named))
+	return auditPage{page.Items, users, page.Next}, err
+}
+
+// Rows implements feature.Table.
+func (p *auditPage) Rows() [][]string {
+	names := map[core.ID]string{}
+	for _, u := range p.Users {
+		names[u.ID] = u.Username
+	}
+	name := func(id core.ID) string {
+		if id.IsZero() {
+			return ""
+		}
+		return cmp.Or(names[id], id.String())
+	}
+	return feature.Rows("AT,BY,ACTION,USER,ROOM,DETAILS", p.Items, func(a core.AuditEntry) []string {
+		details := a.Object
+		for _, field := range slices.Sorted(maps.Keys(a.Details)) {
+			details += " " + strings.TrimSuffix(field+"="+a.Details[field], "=")
+		}
+		return []string{feature.TimeText(a.At), cmp.Or(name(a.By), "operator"), a.Action, name(a.User), cmp.Or(a.RoomName, name(a.Room)), strings.TrimSpace(details)}
+	})
+}

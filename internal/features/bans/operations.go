@@ -1,0 +1,86 @@
+package bans
+
+import (
+	"context"
+	"net/netip"
+	"slices"
+
+	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/internal/feature"
+)
+
+// Feature declares the operations on bans.
+var Feature = feature.Feature{Operations: []feature.Operation{
+	{ID: "adminListBans", Summary: "All bans, on one page",
+		Method: "GET", Path: "/admin/bans", Handler: feature.Handle(listBans)},
+	{ID: "adminAddBan", Summary: "Ban a user, whose tokens end permanently, or a network; a second ban replaces the first",
+		Method: "POST", Path: "/admin/bans", Creates: true, Names: true, Errors: feature.Conflict, Handler: feature.Handle(addBan)},
+	{ID: "adminRemoveBan", Summary: "Lift the ban of a user or a network",
+		Method: "DELETE", Path: "/admin/bans", Params: bannedParams, Names: true, Errors: feature.NotFound, Handler: feature.Handle(removeBan)},
+}}
+
+var bannedParams = []feature.Parameter{
+	{Name: "user", Key: "banned_user", Schema: "Ref", Description: "The id or name of the banned user; or give a network"},
+	{Name: "network", Key: "banned_network", Schema: "type=string", Description: "The banned network, as the ban names it"},
+}
+
+// banList is all bans, on one page.
+type banList feature.WholeList[core.Ban]
+
+func listBans(_ context.Context, c *feature.Call, _ feature.None) (banList, error) {
+	return feature.All(List(c.Engine, c.Who))
+}
+
+// newBan is a ban of either a user or a network.
+type newBan struct {
+	User    string     `json:"user,omitempty" schema:"Ref"`
+	Network string     `json:"network,omitempty"`                                     // an address, or one with a prefix length
+	Reason  string     `json:"reason,omitempty"`                                      // shown to the user
+	Until   *core.Time `json:"until,omitempty" schema:"type=string,format=date-time"` // the end; absent if the ban is permanent
+}
+
+func addBan(ctx context.Context, c *feature.Call, in newBan) (core.Ban, error) {
+	ban, err := named(c.Engine, in.User, in.Network)
+	if err != nil {
+		return ban, feature.Unknown("user", "user", err)
+	}
+	own := c.Browser.Unmap().WithZone("")
+	if p, err := netip.ParsePrefix(ban.Network); err == nil && p.Contains(own) && (p.IsSingleIP() || !own.IsLoopback()) {
+		return ban, &core.Error{Code: core.CodeConflict, Fields: []core.FieldError{{Field: "network", Code: "own"}},
+			Message: "this would ban your own address, and you could not lift the ban here: ban the account instead, or use klatch admin ban add"}
+	}
+	ban.Reason = in.Reason
+	if ban.Until, err = feature.TimeField("until", in.Until); err != nil {
+		return ban, err
+	}
+	if c.Receipt, err = Ban(ctx, c.Engine, c.Who, ban); err != nil {
+		return ban, err
+	}
+	all, err := List(c.Engine, c.Who)
+	if i := slices.IndexFunc(all, func(b core.Ban) bool { return b.User == ban.User && b.Network == ban.Network }); i >= 0 {
+		return all[i], nil
+	}
+	return ban, core.FirstError(err, core.ErrNotFound) // lifted in the meantime
+}
+
+func removeBan(ctx context.Context, c *feature.Call, _ feature.None) (feature.None, error) {
+	ban, err := named(c.Engine, c.Query.Get("user"), c.Query.Get("network"))
+	if err != nil {
+		return feature.None{}, err
+	}
+	return c.Done(Unban(ctx, c.Engine, c.Who, ban))
+}
+
+// named parses which user or network a ban names.
+func named(e *core.Engine, user, network string) (ban core.Ban, err error) {
+	if (user == "") == (network == "") {
+		return ban, feature.Invalid("user", "required", "specify either a user or a network")
+	}
+	if network != "" {
+		p, err := core.ParseNetwork(network)
+		return core.Ban{Network: p.String()}, err
+	}
+	u, err := e.FindUser(user)
+	ban.User = u.ID
+	return ban, err
+}

@@ -1,0 +1,75 @@
+package inbox
+
+import (
+	"context"
+	"slices"
+
+	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/internal/feature"
+)
+
+// Feature declares the operations on the inbox, the activity and threads.
+var Feature = feature.Feature{Operations: []feature.Operation{
+	{ID: "getInbox", Summary: "Your rooms by latest activity, each with its last message and, in a room of two, what the partner has read",
+		Method: "GET", Path: "/inbox", Costly: true, Paged: true, Handler: feature.Handle(showInbox)},
+	{ID: "getActivity", Summary: "Messages that mention you, and the threads that you follow, newest first",
+		Method: "GET", Path: "/activity", Costly: true, Paged: true, Handler: feature.Handle(showActivity)},
+	{ID: "getThread", Summary: "Whether you follow a message's thread, and what is unread in it",
+		Method: "GET", Path: "/rooms/{room}/messages/{id}/thread", Handler: feature.Handle(showThread)},
+	{ID: "followThread", Summary: "Follow a message's thread",
+		Method: "PUT", Path: "/rooms/{room}/messages/{id}/follow", Handler: feature.Handle(following(true))},
+	{ID: "unfollowThread", Summary: "Stop following a message's thread. Mentions in it still count",
+		Method: "DELETE", Path: "/rooms/{room}/messages/{id}/follow", Handler: feature.Handle(following(false))},
+	{ID: "readThread", Summary: "Move your marker of a thread forward to this reply",
+		Method: "PUT", Path: "/rooms/{room}/messages/{id}/read", Handler: feature.Handle(readThread)},
+}}
+
+// inbox is a page of a user's rooms, latest activity first.
+type inbox struct {
+	Items []InboxEntry `json:"items"`
+	Next  *string      `json:"next" schema:"Cursor"`
+	Users []core.User  `json:"users,omitempty"` // who wrote the last messages, each once
+}
+
+func showInbox(ctx context.Context, c *feature.Call, _ feature.None) (out inbox, err error) {
+	entries, next, err := List(ctx, c.Engine, c.Who, c.After, c.Limit)
+	if err != nil {
+		return out, err
+	}
+	page := feature.NewList(entries, next)
+	out.Items, out.Next, c.Next = page.Items, page.Next, next
+	for i := range entries {
+		m := entries[i].LastMessage
+		if m == nil || slices.ContainsFunc(out.Users, func(u core.User) bool { return u.ID == m.User }) {
+			continue
+		}
+		author, err := c.Engine.UsersIn(c.Who, m.Room, []core.ID{m.User})
+		if err != nil {
+			return out, err
+		}
+		out.Users = append(out.Users, author...)
+	}
+	return out, nil
+}
+
+func showActivity(ctx context.Context, c *feature.Call, _ feature.None) (Activity, error) {
+	a, err := ListActivity(ctx, c.Engine, c.Who, c.After, c.Limit)
+	if a.Next != nil {
+		c.Next = *a.Next
+	}
+	return a, err
+}
+
+func showThread(_ context.Context, c *feature.Call, _ feature.None) (core.ThreadState, error) {
+	return c.Engine.ThreadState(c.Who, c.Room, c.Message)
+}
+
+func following(on bool) func(context.Context, *feature.Call, feature.None) (feature.None, error) {
+	return func(ctx context.Context, c *feature.Call, _ feature.None) (feature.None, error) {
+		return c.Done(c.Engine.FollowThread(ctx, c.Who, c.Room, c.Message, on))
+	}
+}
+
+func readThread(ctx context.Context, c *feature.Call, _ feature.None) (feature.None, error) {
+	return c.Done(c.Engine.ReadThread(ctx, c.Who, c.Room, c.Message))
+}

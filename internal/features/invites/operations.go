@@ -1,0 +1,115 @@
+package invites
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+
+	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/internal/feature"
+)
+
+// Feature declares the operations on invitations.
+var Feature = feature.Feature{Name: "invite", Summary: "invitations to create an account", Operations: []feature.Operation{
+	{ID: "createInvite", Summary: "Create an invite for one person; for administrators",
+		Method: "POST", Path: "/invites", Creates: true, Optional: true, Audited: true, AuditAs: "add_invite", Handler: feature.Handle(createInvite)},
+	{ID: "adminAddInvite", Summary: "Invite one person, or as many as uses says",
+		Method: "POST", Path: "/admin/invites", Creates: true, Optional: true, Errors: feature.Conflict, Handler: feature.Handle(addInvitation),
+		Command: "add", Usage: "create an invitation, and print it", Secret: "invite", Prepare: checkUses,
+		Help:    "The invitation is a secret: the first people who use it create the accounts, one unless --uses says otherwise. It is not shown again.",
+		Samples: []string{`--note "for ada"`, `--uses 20 --note "the choir"`, "--admin --expires 1h"}},
+	{ID: "adminListInvites", Summary: "The newest 1,000 invitations, on one page",
+		Method: "GET", Path: "/admin/invites", Handler: feature.Handle(listInvitations),
+		Command: "list", Usage: "list invitations, including used ones"},
+	{ID: "adminRevokeInvite", Summary: "Revoke an invitation",
+		Method: "DELETE", Path: "/admin/invites/{invite}", Errors: feature.Conflict, Handler: feature.Handle(revokeInvitation),
+		Params:  []feature.Parameter{{Name: "invite", Schema: "Id", Description: "An invitation's id"}},
+		Command: "revoke", Usage: "revoke an invitation", Help: "INVITE is an id from klatch admin invite list.", Done: "the invitation {invite} is revoked"},
+}}
+
+// newInvite is what an invite is for.
+type newInvite struct {
+	Admin bool `json:"admin,omitempty"` // the account becomes an administrator
+}
+
+// invite is a token for one registration.
+type invite struct {
+	Invite    string    `json:"invite" schema:"minLength=1"`
+	ExpiresAt core.Time `json:"expires_at"`
+	Code      string    `json:"code" schema:"minLength=1,optional"` // a short form of the token, for links
+}
+
+func createInvite(ctx context.Context, c *feature.Call, in newInvite) (invite, error) {
+	made, err := addInvitation(ctx, c, newInvitation{Admin: in.Admin})
+	return made.invite, err
+}
+
+// newInvitation is what an invitation is for.
+type newInvitation struct {
+	Admin     bool   `json:"admin,omitempty" flag:"admin" usage:"for an administrator"`                                                                              // the account becomes an administrator
+	Note      string `json:"note,omitempty" flag:"note" usage:"TEXT for the list"`                                                                                   // a reminder for administrators
+	ExpiresIn int64  `json:"expires_in_s,omitempty" schema:"minimum=0" flag:"expires" usage:"how long it is valid: a TIME such as 90m, 12h or 30d; default: a week"` // seconds from now; absent or 0: a week
+	Uses      int    `json:"uses,omitempty" schema:"minimum=0,maximum=1000" flag:"uses" usage:"how many PEOPLE may use it, at most 1000" default:"1"`                // how many people may use it; absent or 0: one. An invitation for an administrator is for one
+}
+
+// madeInvitation is a token for one registration, which no later call returns, and its invitation.
+type madeInvitation struct {
+	invite
+	Invitation core.Invitation `json:"invitation"`
+}
+
+func addInvitation(ctx context.Context, c *feature.Call, in newInvitation) (out madeInvitation, err error) {
+	lifetime, err := feature.Lifetime(in.ExpiresIn)
+	if err != nil {
+		return out, err
+	}
+	out.Invite, out.Invitation, c.Receipt, err = Invite(ctx, c.Engine, c.Who, NewInvite{Admin: in.Admin, Note: in.Note, Lifetime: lifetime, Uses: in.Uses})
+	out.ExpiresAt, out.Code = out.Invitation.ExpiresAt, out.Invitation.Code
+	return out, err
+}
+
+func checkUses(input map[string]any) error {
+	switch input["uses"] {
+	case 0:
+		return errors.New("--uses: at least one person must be able to use it")
+	case 1:
+		delete(input, "uses") // earlier versions refuse the field
+	}
+	return nil
+}
+
+var roleNames = map[bool]string{true: "admin", false: "user"}
+
+// Fields implements feature.Details.
+func (m *madeInvitation) Fields(server string) []string {
+	link := server + "/#invite=" + cmp.Or(m.Code, m.Invite) // an older node has no codes
+	return []string{"invite", m.Invite, "link", link, "id", m.Invitation.ID.String(), "for", roleNames[m.Invitation.Admin], "expires", feature.TimeText(m.Invitation.ExpiresAt)}
+}
+
+// invitationList is the invitations, on one page.
+type invitationList feature.WholeList[core.Invitation]
+
+func listInvitations(_ context.Context, c *feature.Call, _ feature.None) (invitationList, error) {
+	return feature.All(List(c.Engine, c.Who))
+}
+
+// Rows implements feature.Table.
+func (l *invitationList) Rows() [][]string {
+	return feature.Rows("ID,STATE,FOR,CREATED,EXPIRES,BY,NOTE", l.Items, func(i core.Invitation) []string {
+		state := "open"
+		switch {
+		case i.Used:
+			state = "used"
+		case i.Revoked:
+			state = "revoked"
+		case i.Uses > 0:
+			state = fmt.Sprintf("%d of %d used", i.Taken, i.Uses)
+		}
+		return []string{i.ID.String(), state, roleNames[i.Admin], feature.TimeText(i.CreatedAt), feature.TimeText(i.ExpiresAt), feature.ActorText(i.By), i.Note}
+	})
+}
+
+func revokeInvitation(ctx context.Context, c *feature.Call, _ feature.None) (feature.None, error) {
+	return c.Done(RevokeInvite(ctx, c.Engine, c.Who, c.Object))
+}

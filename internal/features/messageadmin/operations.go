@@ -1,0 +1,151 @@
+package messageadmin
+
+import (
+	"context"
+	"net/url"
+	"time"
+
+	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/internal/feature"
+)
+
+// Feature declares the operations on any message.
+var Feature = feature.Feature{Operations: []feature.Operation{
+	{ID: "adminPostMessage", Summary: "Post a system message, without being a member",
+		Method: "POST", Path: "/admin/rooms/{room}/messages", Creates: true, AuditAs: unaudited, Errors: feature.Conflict, Handler: feature.Handle(postMessage)},
+	{ID: "adminListMessages", Summary: "Messages of a user, a room or a period, room by room and oldest first, from the rooms that you may read",
+		Method: "GET", Path: "/admin/messages", Paged: true, Params: filters, Names: true, Errors: feature.NotFound, Handler: feature.Handle(listMessages)},
+	{ID: "adminGetMessage", Summary: "A message by its id, if you may read its room",
+		Method: "GET", Path: "/admin/messages/{id}", Handler: feature.Handle(showMessage)},
+	{ID: "adminChangeMessage", Summary: "Replace the data of any message, or the body of a system message",
+		Method: "PATCH", Path: "/admin/messages/{id}", AuditAs: unaudited, Errors: feature.Conflict, Handler: feature.Handle(changeMessage)},
+	{ID: "adminDeleteMessage", Summary: "Delete a message permanently",
+		Method: "DELETE", Path: "/admin/messages/{id}", Handler: feature.Handle(deleteMessage)},
+	{ID: "adminPurge", Summary: "Delete messages of a user, a room or a period, in steps: repeat with next as cursor until it is null",
+		Method: "POST", Path: "/admin/purge", Names: true, Errors: feature.NotFound, Handler: feature.Handle(purgeMessages)},
+}}
+
+// System messages and the data of messages are an app's traffic, and would bury all else in the audit log.
+const unaudited = "-"
+
+var filters = []feature.Parameter{
+	{Name: "user", Key: "message_user", Schema: "Ref", Description: "The id or name of the author"},
+	{Name: "room", Key: "message_room", Schema: "Ref", Description: "A room's id or name, or `key:` and its key"},
+	{Name: "since", Schema: "type=string,format=date-time", Description: "Posted at this time or later"},
+	{Name: "until", Schema: "type=string,format=date-time", Description: "Posted before this time"},
+	feature.Limit, feature.After,
+}
+
+func listMessages(_ context.Context, c *feature.Call, _ feature.None) (out MessageList, err error) {
+	var in PurgeRequest
+	if c.Query.Has("user") {
+		in.User = new(c.Query.Get("user"))
+	}
+	if c.Query.Has("room") {
+		in.Room = new(c.Query.Get("room"))
+	}
+	if in.After, err = timeParameter(c.Query, "since"); err != nil {
+		return out, err
+	}
+	if in.Before, err = timeParameter(c.Query, "until"); err != nil {
+		return out, err
+	}
+	f, err := in.filter(c.Engine)
+	if err != nil {
+		return out, err
+	}
+	if out, err = AdminMessages(c.Engine, c.Who, f, c.After, c.Limit); out.Next != nil {
+		c.Next = *out.Next
+	}
+	return out, err
+}
+
+// timeParameter returns a time in a query, or nil.
+func timeParameter(q url.Values, name string) (*core.Time, error) {
+	if !q.Has(name) {
+		return nil, nil
+	}
+	t, err := time.Parse(time.RFC3339Nano, q.Get(name))
+	if err != nil {
+		return nil, feature.Invalid(name, "malformed", name+" must be a time such as 2026-01-31T12:00:00Z")
+	}
+	return new(core.Time(t.UnixMilli())), nil
+}
+
+func showMessage(_ context.Context, c *feature.Call, _ feature.None) (core.Message, error) {
+	return AdminMessage(c.Engine, c.Who, c.Message)
+}
+
+// systemMessage is a message from the server or an app's backend.
+type systemMessage struct {
+	Body    string       `json:"body"`                                  // may be empty with stream
+	Nonce   string       `json:"nonce,omitempty" schema:"maxLength=64"` // makes a repeat harmless: unique in the room within a day
+	ReplyTo string       `json:"reply_to,omitempty" schema:"Id"`
+	Data    core.AppData `json:"data,omitempty"`   // an app's own: any JSON value of at most 4 KiB
+	Stream  bool         `json:"stream,omitempty"` // any administrator may append to it, and finish it
+}
+
+func postMessage(ctx context.Context, c *feature.Call, in systemMessage) (out core.Message, err error) {
+	n := core.NewMessage{Room: c.Room, Body: in.Body, Nonce: in.Nonce, Data: string(in.Data), Stream: in.Stream}
+	if n.ReplyTo, err = feature.IDField("reply_to", in.ReplyTo); err == nil {
+		out, c.Receipt, err = c.Engine.PostSystem(ctx, c.Who, n)
+	}
+	return out, err
+}
+
+// MessageChange is a message's new body or data. Absent fields stay as they are.
+//
+//schema:minProperties=1
+type MessageChange struct {
+	Body *string      `json:"body,omitempty"` // may be empty if the message has attachments
+	Data core.AppData `json:"data,omitempty"` // any JSON value of at most 4 KiB; null removes it
+}
+
+func changeMessage(ctx context.Context, c *feature.Call, in MessageChange) (feature.None, error) {
+	return c.Done(c.Engine.AdminChangeMessage(ctx, c.Who, c.Message, core.MessageChange(in)))
+}
+
+func deleteMessage(ctx context.Context, c *feature.Call, _ feature.None) (feature.None, error) {
+	return c.Done(AdminDeleteMessage(ctx, c.Engine, c.Who, c.Message))
+}
+
+// PurgeRequest is a selection of messages to delete, which must match every given field. At least
+// one of user, room, after and before is required.
+type PurgeRequest struct {
+	User   *string    `json:"user,omitempty" schema:"Ref"`
+	Room   *string    `json:"room,omitempty" schema:"Ref"`
+	After  *core.Time `json:"after,omitempty" schema:"type=string,format=date-time"`  // posted at or after this
+	Before *core.Time `json:"before,omitempty" schema:"type=string,format=date-time"` // posted before this
+	DryRun bool       `json:"dry_run,omitempty"`                                      // only count the messages
+	Cursor string     `json:"cursor,omitempty"`                                       // next of the previous response
+}
+
+func purgeMessages(ctx context.Context, c *feature.Call, in PurgeRequest) (out PurgeStep, err error) {
+	f, err := in.filter(c.Engine)
+	if err == nil {
+		out, c.Receipt, err = Purge(ctx, c.Engine, c.Who, f, in.Cursor, in.DryRun)
+	}
+	return out, err
+}
+
+// filter converts the request to a filter. A name that does not exist must not mean
+// "any". Neither must an empty name, which a script sends for an unset variable, or a time
+// of zero.
+func (b PurgeRequest) filter(e *core.Engine) (f PurgeFilter, err error) {
+	if b.User != nil {
+		u, err := e.FindUser(*b.User)
+		if err != nil {
+			return f, feature.Unknown("user", "user", err)
+		}
+		f.User = u.ID
+	}
+	if b.Room != nil {
+		if f.Room, err = e.FindRoom(*b.Room); err != nil {
+			return f, feature.Unknown("room", "room", err)
+		}
+	}
+	if f.After, err = feature.TimeField("after", b.After); err == nil {
+		f.Before, err = feature.TimeField("before", b.Before)
+	}
+	return f, err
+}

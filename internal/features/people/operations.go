@@ -1,0 +1,97 @@
+package people
+
+import (
+	"context"
+	"errors"
+	"strings"
+
+	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/internal/feature"
+	"github.com/klatch-chat/klatch/internal/features/accounts"
+)
+
+// Feature declares the operations on other people: finding and blocking them.
+var Feature = feature.Feature{Operations: []feature.Operation{
+	{ID: "findUsers", Summary: "Find users by their names, or look them up by their ids; all on one page",
+		Method: "GET", Path: "/users", Params: findParams, Names: true, Handler: feature.Handle(findUsers)},
+	{ID: "listBlocks", Summary: "The users and rooms that you block; all on one page",
+		Method: "GET", Path: "/me/blocks", Handler: feature.Handle(listBlocks)},
+	{ID: "block", Summary: "Block a user, who then can neither write to you in a direct room of two nor add you to rooms; or a room, to which nobody can then add you",
+		Method: "PUT", Path: "/me/blocks/{blocked}", Params: blockParams, Names: true, Errors: feature.Conflict, Handler: feature.Handle(blocking(true))},
+	{ID: "unblock", Summary: "Unblock a user or room",
+		Method: "DELETE", Path: "/me/blocks/{blocked}", Params: blockParams, Names: true, Handler: feature.Handle(blocking(false))},
+}}
+
+var (
+	findParams = []feature.Parameter{
+		accounts.Search,
+		{Name: "member_of", Schema: "Ref", Description: "A room: with search, only its members are found"},
+		{Name: "ids", Schema: "type=string", Description: "At most 100 ids of users, separated by commas, in place of search"},
+		feature.Limit,
+	}
+	blockParams = []feature.Parameter{{Name: "blocked", Schema: "Ref", Description: "A user's id or name, or a room's id"}}
+)
+
+// userList is all users that were found, on one page.
+type userList feature.WholeList[core.User]
+
+func findUsers(_ context.Context, c *feature.Call, _ feature.None) (out userList, err error) {
+	q := c.Query
+	if q.Has("ids") == q.Has("search") {
+		return out, feature.Invalid("search", "required", "give either search or ids")
+	}
+	if q.Has("ids") {
+		return feature.All(usersOf(c, strings.Split(q.Get("ids"), ",")))
+	}
+	n, err := feature.ParseLimit(q)
+	if err != nil {
+		return out, err
+	}
+	if !q.Has("member_of") {
+		return feature.All(FindPeopleOf(c.Engine, c.Who, q.Get("search"), n))
+	}
+	room, err := c.Engine.FindRoomOf(c.Who, q.Get("member_of"))
+	if err != nil {
+		return out, feature.Unknown("member_of", "room", err)
+	}
+	return feature.All(MembersNamed(c.Engine, c.Who, room, q.Get("search"), n))
+}
+
+func usersOf(c *feature.Call, refs []string) ([]core.User, error) {
+	if len(refs) > feature.MaxNamed {
+		return nil, feature.Invalid("ids", "too_long", "too many users in the request")
+	}
+	ids := make([]core.ID, 0, len(refs))
+	for _, ref := range refs {
+		id, err := core.ParseID(ref)
+		if err != nil {
+			return nil, feature.Invalid("ids", "malformed", "ids must be a comma-separated list of user ids")
+		}
+		ids = append(ids, id)
+	}
+	return c.Engine.KnownUsers(c.Who, ids)
+}
+
+// blockList is what a user blocks, at most 1000.
+type blockList struct {
+	Users []core.User `json:"users"`
+	Rooms []core.ID   `json:"rooms"`
+}
+
+func listBlocks(_ context.Context, c *feature.Call, _ feature.None) (blockList, error) {
+	users, rooms, err := c.Engine.BlockedBy(c.Who)
+	return blockList{append([]core.User{}, users...), append([]core.ID{}, rooms...)}, err
+}
+
+func blocking(on bool) func(context.Context, *feature.Call, feature.None) (feature.None, error) {
+	return func(ctx context.Context, c *feature.Call, _ feature.None) (feature.None, error) {
+		u, err := c.Engine.FindUserOf(c.Who, c.Path["blocked"])
+		if room, malformed := core.ParseID(c.Path["blocked"]); errors.Is(err, core.ErrNotFound) && malformed == nil {
+			u.ID, err = room, nil
+		}
+		if err != nil {
+			return feature.None{}, err
+		}
+		return c.Done(c.Engine.Block(ctx, c.Who, u.ID, on))
+	}
+}

@@ -1,0 +1,218 @@
+package roomadmin
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/internal/feature"
+	"github.com/klatch-chat/klatch/internal/features/rooms"
+	"github.com/klatch-chat/klatch/internal/jsonid"
+)
+
+// Feature declares the operations on any room.
+var Feature = feature.Feature{Name: "room", Operations: []feature.Operation{
+	{ID: "adminListRooms", Summary: "All rooms, direct ones too, in order of id",
+		Method: "GET", Path: "/admin/rooms", Paged: true, Params: filters, Handler: feature.Handle(listRooms),
+		Command: "list", Usage: "list all rooms"},
+	{ID: "adminAddRoom", Summary: "Create a room. If its key has a room, the response is that room",
+		Method: "POST", Path: "/admin/rooms", Creates: true, Names: true, Errors: feature.Conflict, Handler: feature.Handle(addRoom)},
+	{ID: "adminGetRoom", Summary: "A room, as administrators see it",
+		Method: "GET", Path: "/admin/rooms/{room}", Handler: feature.Handle(showRoom)},
+	{ID: "adminChangeRoom", Summary: "Change a room's name, title, topic or data; archive it or open it again; decide whether new accounts join it",
+		Method: "PATCH", Path: "/admin/rooms/{room}", Errors: feature.Conflict, Handler: feature.Handle(changeRoom)},
+	{ID: "adminDeleteRoom", Summary: "Delete a room permanently",
+		Method: "DELETE", Path: "/admin/rooms/{room}", Handler: feature.Handle(deleteRoom)},
+	{ID: "adminListMembers", Summary: "A room's members",
+		Method: "GET", Path: "/admin/rooms/{room}/members", Paged: true, Handler: feature.Handle(listMembers),
+		Command: "members", Usage: "list the members of a room", Samples: []string{"lobby"}},
+	{ID: "adminSetMember", Summary: "Add a user to a room, or change the role",
+		Method: "PUT", Path: "/admin/rooms/{room}/members/{user}", Errors: feature.Conflict, Handler: feature.Handle(setMember)},
+	{ID: "adminAddEveryone", Summary: "Add existing accounts to a public room, in steps: repeat with next as cursor until it is null",
+		Method: "POST", Path: "/admin/rooms/{room}/members/all", Optional: true, Errors: feature.Conflict, Handler: feature.Handle(addAll)},
+	{ID: "adminRemoveMember", Summary: "Remove a user from a room",
+		Method: "DELETE", Path: "/admin/rooms/{room}/members/{user}", Errors: feature.Conflict, Handler: feature.Handle(removeMember)},
+}}
+
+var filters = []feature.Parameter{
+	{Name: "search", Key: "room_search", Schema: "type=string,maxLength=100",
+		Description: "What words of the room's name or title begin with or, from three letters on, contain. A page may then be short or empty although next is set",
+		Flag:        "search", Usage: "list only those whose names contain TEXT; one or two letters must begin a word"},
+	{Name: "kind", Key: "room_kind", Schema: "type=string,enum=named|direct",
+		Description: "Only rooms of this kind. A page may then be short or empty although next is set",
+		Flag:        "kind", Usage: "list only those of a KIND: named or direct"},
+}
+
+// adminRoomList is a page of rooms, as administrators see them.
+type adminRoomList feature.List[AdminRoom]
+
+func listRooms(_ context.Context, c *feature.Call, _ feature.None) (adminRoomList, error) {
+	f := core.ListFilter{Search: c.Query.Get("search"), Kind: c.Query.Get("kind")}
+	return feature.Page(c, func(after core.ID, n int) ([]AdminRoom, core.ID, error) {
+		return FilterRooms(c.Engine, c.Who, f, after, n)
+	})
+}
+
+// Rows implements feature.Table.
+func (l *adminRoomList) Rows() [][]string {
+	return feature.Rows("ID,NAME,KIND,MEMBERS,CREATED,LAST MESSAGE,TOPIC,TITLE", l.Items, func(room AdminRoom) []string {
+		r := RoomText{room}
+		return []string{r.ID.String(), r.Name, r.Kind(), fmt.Sprint(r.Members), feature.TimeText(r.CreatedAt), r.lastAt(), r.Topic, r.Title}
+	})
+}
+
+// RoomText is a room as commands print it.
+type RoomText struct{ AdminRoom }
+
+// Kind returns public, private or direct, and the room's states.
+func (r *RoomText) Kind() string {
+	kind := "public"
+	switch {
+	case r.Direct:
+		kind = "direct"
+	case r.Private:
+		kind = "private"
+	}
+	if r.Archived {
+		kind += ", archived"
+	}
+	if r.Default {
+		kind += ", default"
+	}
+	return kind
+}
+
+func (r *RoomText) lastAt() string {
+	if r.Last == nil {
+		return "-"
+	}
+	return feature.TimeText(r.Last.At)
+}
+
+// Fields implements feature.Details.
+func (r *RoomText) Fields(string) []string {
+	fields := []string{"id", r.ID.String(), "name", r.Name, "title", r.Title, "kind", r.Kind(), "topic", r.Topic,
+		"members", fmt.Sprint(r.Members), "created", feature.TimeText(r.CreatedAt), "last message", r.lastAt()}
+	if r.Key != "" {
+		fields = append(fields, "key", r.Key)
+	}
+	return fields
+}
+
+// newAdminRoom is a new room, with a name, a title or a key. It needs an owner unless it has a key
+// or the server is in app mode.
+type newAdminRoom struct {
+	Name    string     `json:"name,omitempty" schema:"Name"`
+	Title   string     `json:"title,omitempty" schema:"maxLength=100"` // what people call the room, in any script; the name is derived from it unless it is given
+	Topic   string     `json:"topic,omitempty" schema:"maxLength=1000"`
+	Private *bool      `json:"private,omitempty"` // by default true with a key; always true in app mode
+	Key     *jsonid.ID `json:"key,omitempty"`     // the backend's own identifier, of 1 to 255 characters. Repeating the request changes nothing
+	Owner   string     `json:"owner,omitempty" schema:"Ref"`
+
+	Data core.AppData `json:"data,omitempty"` // an app's own: any JSON value of at most 4 KiB
+}
+
+func addRoom(ctx context.Context, c *feature.Call, in newAdminRoom) (out AdminRoom, err error) {
+	n := core.NewRoom{Name: in.Name, Topic: in.Topic, Title: in.Title, Data: in.Data}
+	if in.Key != nil {
+		if n.Key, n.Private = string(*in.Key), true; n.Key == "" { // an unset variable must not create a room without a key
+			return out, feature.Invalid("key", "required", "key is empty")
+		}
+	}
+	if in.Private != nil {
+		n.Private = *in.Private
+	}
+	var owner core.User
+	if in.Owner != "" {
+		if owner, err = c.Engine.FindUser(in.Owner); err != nil {
+			return out, feature.Unknown("owner", "owner", err)
+		}
+	} else if n.Key == "" && !c.Engine.AppMode() {
+		return out, feature.Invalid("owner", "required", "owner is missing: a user, who becomes the room's owner")
+	}
+	out, c.Receipt, err = AdminCreateRoom(ctx, c.Engine, c.Who, owner.ID, n)
+	return out, err
+}
+
+func showRoom(_ context.Context, c *feature.Call, _ feature.None) (AdminRoom, error) {
+	return Get(c.Engine, c.Who, c.Room)
+}
+
+// adminRoomChange is a change of a room. Absent fields stay as they are.
+//
+//schema:minProperties=1
+type adminRoomChange struct {
+	Archived *bool   `json:"archived,omitempty"` // members can read and leave the room, but not write
+	Default  *bool   `json:"default,omitempty"`  // new accounts join the room; it must be public
+	Name     *string `json:"name,omitempty" schema:"Name"`
+	Title    *string `json:"title,omitempty" schema:"maxLength=100"` // replaces a name that was derived from the old title; a new name alone removes the title
+	Topic    *string `json:"topic,omitempty" schema:"maxLength=1000"`
+
+	Data core.AppData `json:"data,omitempty"` // an app's own: any JSON value of at most 4 KiB; null removes it
+}
+
+func changeRoom(ctx context.Context, c *feature.Call, in adminRoomChange) (out AdminRoom, err error) {
+	if in == (adminRoomChange{}) {
+		return out, feature.Invalid("archived", "required", "nothing to change: set name, title, topic, data, archived or default")
+	}
+	if change := (core.RoomChange{Name: in.Name, Title: in.Title, Topic: in.Topic, Data: in.Data}); change != (core.RoomChange{}) {
+		c.Receipt, err = AdminUpdateRoom(ctx, c.Engine, c.Who, c.Room, change)
+	}
+	if err == nil && in.Archived != nil {
+		c.Receipt, err = ArchiveRoom(ctx, c.Engine, c.Who, c.Room, *in.Archived)
+	}
+	if err == nil && in.Default != nil {
+		c.Receipt, err = SetDefaultRoom(ctx, c.Engine, c.Who, c.Room, *in.Default)
+	}
+	if err != nil {
+		return out, err
+	}
+	return Get(c.Engine, c.Who, c.Room)
+}
+
+func deleteRoom(ctx context.Context, c *feature.Call, _ feature.None) (feature.None, error) {
+	return c.Done(AdminDeleteRoom(ctx, c.Engine, c.Who, c.Room))
+}
+
+func listMembers(_ context.Context, c *feature.Call, _ feature.None) (rooms.MemberList, error) {
+	return feature.Page(c, func(after core.ID, n int) ([]core.Member, core.ID, error) {
+		return AdminMembers(c.Engine, c.Who, c.Room, after, n)
+	})
+}
+
+func setMember(ctx context.Context, c *feature.Call, in rooms.RoleChange) (feature.None, error) {
+	var role core.Role
+	if err := role.UnmarshalText([]byte(in.Role)); err != nil || role == core.RoleNone {
+		return feature.None{}, core.FirstError(err, feature.Invalid("role", "required", "role must be owner, moderator or member"))
+	}
+	return giveRole(ctx, c, role)
+}
+
+func removeMember(ctx context.Context, c *feature.Call, _ feature.None) (feature.None, error) {
+	return giveRole(ctx, c, core.RoleNone)
+}
+
+func giveRole(ctx context.Context, c *feature.Call, role core.Role) (feature.None, error) {
+	user, err := c.Engine.UserID(c.Path["user"])
+	if err == nil && role != core.RoleNone { // a removal may come before the user's first request
+		_, err = c.Engine.FindUser(c.Path["user"])
+	}
+	if errors.Is(err, core.ErrNotFound) {
+		err = &core.Error{Code: core.CodeNotFound, Message: "there is no such user: name them by id, by username, or by sub: and their subject. POST /admin/users creates an account in advance"}
+	}
+	if err != nil {
+		return feature.None{}, err
+	}
+	return c.Done(AdminSetMember(ctx, c.Engine, c.Who, c.Room, user, role))
+}
+
+// addEveryone is one step of adding all accounts to a room.
+type addEveryone struct {
+	Cursor core.ID `json:"cursor,omitzero"` // next of the previous response
+}
+
+func addAll(ctx context.Context, c *feature.Call, in addEveryone) (out AddStep, err error) {
+	out, c.Receipt, err = AddEveryone(ctx, c.Engine, c.Who, c.Room, in.Cursor)
+	return out, err
+}

@@ -1,0 +1,146 @@
+// Package rooms has the operations of users on rooms. The core has their rules.
+package rooms
+
+import (
+	"context"
+	"errors"
+
+	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/internal/feature"
+)
+
+// Feature declares the operations on rooms and their members.
+var Feature = feature.Feature{Operations: []feature.Operation{
+	{ID: "createRoom", Summary: "Create a room and become its owner",
+		Method: "POST", Path: "/rooms", Creates: true, Errors: feature.Conflict, Handler: feature.Handle(createRoom)},
+	{ID: "updateRoom", Summary: "Change a room's name, topic, data or privacy",
+		Method: "PATCH", Path: "/rooms/{room}", Errors: feature.Conflict, Handler: feature.Handle(updateRoom)},
+	{ID: "deleteRoom", Summary: "Delete a room permanently",
+		Method: "DELETE", Path: "/rooms/{room}", Handler: feature.Handle(deleteRoom)},
+	{ID: "joinRoom", Summary: "Become a member",
+		Method: "POST", Path: "/rooms/{room}/join", Errors: feature.Conflict, Handler: feature.Handle(joinRoom)},
+	{ID: "leaveRoom", Summary: "Leave a room",
+		Method: "POST", Path: "/rooms/{room}/leave", Handler: feature.Handle(leaveRoom)},
+	{ID: "openDirectRoom", Summary: "The direct room of exactly these users and you, created if it does not exist",
+		Method: "POST", Path: "/rooms/direct", Names: true, Handler: feature.Handle(openDirectRoom)},
+	{ID: "listMembers", Summary: "A room's members and their presence",
+		Method: "GET", Path: "/rooms/{room}/members", Paged: true, Handler: feature.Handle(listMembers)},
+	{ID: "setMember", Summary: "Add a user to a room, or change the role",
+		Method: "PUT", Path: "/rooms/{room}/members/{user}", Errors: feature.Conflict, Handler: feature.Handle(setMember)},
+	{ID: "removeMember", Summary: "Remove a user from a room",
+		Method: "DELETE", Path: "/rooms/{room}/members/{user}", Errors: feature.Conflict, Handler: feature.Handle(removeMember)},
+}}
+
+// newRoom is a new room, with a name, a title or both.
+//
+//schema:minProperties=1
+type newRoom struct {
+	Name    string `json:"name,omitempty" schema:"Name"`
+	Title   string `json:"title,omitempty" schema:"maxLength=100"` // what people call the room, in any script; the name is derived from it unless it is given
+	Topic   string `json:"topic,omitempty" schema:"maxLength=1000"`
+	Private bool   `json:"private,omitempty"`
+
+	Data core.AppData `json:"data,omitempty"` // an app's own: any JSON value of at most 4 KiB
+}
+
+func createRoom(ctx context.Context, c *feature.Call, in newRoom) (out core.RoomView, err error) {
+	out, c.Receipt, err = c.Engine.CreateRoom(ctx, c.Who, core.NewRoom{Name: in.Name, Topic: in.Topic, Private: in.Private, Title: in.Title, Data: in.Data})
+	return out, err
+}
+
+// roomChange is a change of a room. Absent fields stay as they are.
+type roomChange struct {
+	Name    *string `json:"name,omitempty" schema:"Name"`
+	Title   *string `json:"title,omitempty" schema:"maxLength=100"` // replaces a name that was derived from the old title; a new name alone removes the title
+	Topic   *string `json:"topic,omitempty" schema:"maxLength=1000"`
+	Private *bool   `json:"private,omitempty"`
+
+	Data core.AppData `json:"data,omitempty"` // an app's own: any JSON value of at most 4 KiB; null removes it
+}
+
+func updateRoom(ctx context.Context, c *feature.Call, in roomChange) (out core.RoomView, err error) {
+	out, c.Receipt, err = c.Engine.UpdateRoom(ctx, c.Who, c.Room, core.RoomChange{Name: in.Name, Topic: in.Topic, Private: in.Private, Title: in.Title, Data: in.Data})
+	return out, err
+}
+
+func deleteRoom(ctx context.Context, c *feature.Call, _ feature.None) (feature.None, error) {
+	return c.Done(c.Engine.DeleteRoom(ctx, c.Who, c.Room))
+}
+
+func joinRoom(ctx context.Context, c *feature.Call, _ feature.None) (out core.RoomView, err error) {
+	out, c.Receipt, err = c.Engine.Join(ctx, c.Who, c.Room)
+	return out, err
+}
+
+func leaveRoom(ctx context.Context, c *feature.Call, _ feature.None) (feature.None, error) {
+	return c.Done(c.Engine.Leave(ctx, c.Who, c.Room))
+}
+
+// directRoom is the other users of a direct room.
+type directRoom struct {
+	Users []string `json:"users" schema:"Ref,minItems=1,maxItems=15"`
+}
+
+func openDirectRoom(ctx context.Context, c *feature.Call, in directRoom) (out core.RoomView, err error) {
+	if len(in.Users) > feature.MaxNamed { // the core decides how many users a direct room may have
+		return out, feature.Invalid("users", "too_long", "too many users in the request")
+	}
+	var users []core.ID
+	for _, ref := range in.Users {
+		u, err := c.Engine.FindInvitee(c.Who, ref)
+		if errors.Is(err, core.ErrNotFound) {
+			err = feature.Invalid("users", "unknown", "users contains an unknown user")
+		}
+		if err != nil {
+			return out, err
+		}
+		users = append(users, u.ID)
+	}
+	out, c.Receipt, err = c.Engine.DirectRoom(ctx, c.Who, users)
+	return out, err
+}
+
+// MemberList is a page of members.
+type MemberList feature.List[core.Member]
+
+func listMembers(_ context.Context, c *feature.Call, _ feature.None) (MemberList, error) {
+	return feature.Page(c, func(after core.ID, n int) (members []core.Member, next core.ID, err error) {
+		members, more, err := c.Engine.Members(c.Who, c.Room, after, n)
+		if more {
+			next = members[len(members)-1].ID
+		}
+		return members, next, err
+	})
+}
+
+// Rows implements feature.Table.
+func (l *MemberList) Rows() [][]string {
+	return feature.Rows("ID,USERNAME,ROLE,DISPLAY NAME", l.Items, func(m core.Member) []string {
+		return []string{m.ID.String(), m.Username, m.RoomRole.String(), m.DisplayName}
+	})
+}
+
+// RoleChange is a role to give.
+type RoleChange struct {
+	Role string `json:"role" schema:"RoleInRoom"`
+}
+
+func setMember(ctx context.Context, c *feature.Call, in RoleChange) (none feature.None, err error) {
+	var role core.Role
+	if err := role.UnmarshalText([]byte(in.Role)); err != nil {
+		return none, err
+	}
+	u, err := c.Engine.FindInvitee(c.Who, c.Path["user"])
+	if err != nil {
+		return none, err
+	}
+	return c.Done(c.Engine.SetMember(ctx, c.Who, c.Room, u.ID, role))
+}
+
+func removeMember(ctx context.Context, c *feature.Call, _ feature.None) (feature.None, error) {
+	u, err := c.Engine.FindInvitee(c.Who, c.Path["user"])
+	if err != nil {
+		return feature.None{}, err
+	}
+	return c.Done(c.Engine.RemoveMember(ctx, c.Who, c.Room, u.ID))
+}
