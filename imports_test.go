@@ -82,6 +82,8 @@ var star = []room{
 		reason: "make run-nats starts binaries: it knows no part of klatch"},
 	{dir: "internal/testenv/s3test",
 		reason: "the S3 server is for the tests of any package, so it imports none of ours"},
+	{dir: "internal/testenv/serve", std: true,
+		reason: "the launcher starts a binary: it knows no part of klatch"},
 	{dir: "internal/weborigin", std: true,
 		reason: "the settings and the API must read an origin alike: it knows neither"},
 	{dir: "engine", may: []string{"internal/core", "internal/features", "internal/password"}, std: true,

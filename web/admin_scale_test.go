@@ -26,7 +26,7 @@ func TestAdminLists(t *testing.T) {
 	n.start(t)
 	ada := openWindow(t, "ada", n.setupLink(t))
 	ada.Register("ada", "Ada Lovelace", password)
-	n.kill(t)
+	n.kill()
 	n.populate(t, accounts)
 	n.start(t)
 	ada.Click("Administration")
@@ -81,7 +81,7 @@ func TestAdminLists(t *testing.T) {
 
 // cpuMillis returns the CPU time that the node has used, which a busy machine hardly changes. It is 0 outside Linux.
 func (n *node) cpuMillis() float64 {
-	stat, _ := os.ReadFile(fmt.Sprintf("/proc/%d/stat", n.cmd.Process.Pid))
+	stat, _ := os.ReadFile(fmt.Sprintf("/proc/%d/stat", n.process.Pid))
 	var user, system float64 // in ticks of 10 ms
 	if fields := strings.Fields(string(stat)); len(fields) > 14 {
 		_, _ = fmt.Sscan(fields[13]+" "+fields[14], &user, &system)

@@ -496,7 +496,7 @@ func TestCommunity(t *testing.T) {
 	}
 
 	ada.Until("be ready for a start without the server", `navigator.serviceWorker.ready.then((r) => (window.worker = r.active)) && window.worker.state === "activated"`)
-	n.kill(t)
+	n.kill()
 	ada.Run(browsertest.OnNewDocument(`new MutationObserver(() => (window.flashed ||= /klatch/.test(document.title + document.querySelector("#app")?.textContent))).observe(document, { subtree: true, childList: true, characterData: true })`), chromedp.Reload())
 	ada.Until("see name and logo offline, and never klatch", branded+` && window.flashed === false`)
 }

@@ -107,7 +107,7 @@ func TestAccessible(t *testing.T) {
 	ada.goTo(rooms["long"])
 	ada.Until("see a long room", `document.querySelectorAll("[data-testid=message]").length > 20`)
 	ada.accessible("long room")
-	n.kill(t)
+	n.kill()
 	ada.Until("notice", `document.querySelector("[data-testid=banner]").textContent.includes("Reconnecting")`)
 	ada.Say("waiting")
 	ada.accessible("offline")

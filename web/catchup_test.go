@@ -57,7 +57,7 @@ func (w *window) miss(n *node, room string, user engine.ID, messages int) {
 	w.T.Helper()
 	t := w.T.(*testing.T)
 	w.Eval(watchCatchUp)
-	n.kill(t)
+	n.kill()
 	w.Until("notice", `document.querySelector("[data-testid=banner]").dataset.state !== "online"`)
 	n.fillAs(t, room, user, messages)
 	n.start(t)

@@ -71,7 +71,7 @@ func (x *clusterTest) round(t *testing.T, i int) {
 		t.Fatalf("%s serves ada again: each round is to kill another node", n.addr)
 	}
 	x.killed = append(x.killed, n.addr)
-	n.kill(t)
+	n.kill()
 	if acked.Load() == loadPosts {
 		t.Fatal("the load was over before the kill")
 	}

@@ -104,7 +104,7 @@ func TestPurgedHistory(t *testing.T) {
 	ada.untilGet("/rooms/"+room, "s.unread === 0 && s.last_read === s.last.id")
 	ada.Until("have cached it", `localStorage.getItem("klatch-glance")?.includes('"welcome"')`)
 	ada.Eval(`navigator.serviceWorker.ready.then(() => true)`)
-	n.kill(t)
+	n.kill()
 	ada.Run(chromedp.Reload())
 	ada.lists(roomLog, "welcome,unread")
 }

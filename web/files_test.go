@@ -158,7 +158,7 @@ func TestUploadResumes(t *testing.T) {
 	ada.Until("have a part of it there", `document.querySelector("[data-testid=uploads] progress")?.value > 0.05`)
 	ada.Say("with a file")
 	ada.Until("wait with the message", `document.querySelector(".composer [role=status]")?.textContent.startsWith("Your message will be sent")`)
-	n.kill(t)
+	n.kill()
 	ada.sendAt(-1)
 	n.start(t)
 	ada.Sees("with a file")

@@ -128,7 +128,7 @@ func TestSecondStart(t *testing.T) {
 func TestOffline(t *testing.T) {
 	t.Parallel()
 	ada, n := alone(t, "ada", "before")
-	n.kill(t)
+	n.kill()
 	ada.Run(chromedp.Reload())
 	ada.Sees("before")
 	ada.Say("first")

@@ -11,7 +11,7 @@ import (
 func TestSignOutOffline(t *testing.T) {
 	t.Parallel()
 	ada, n := alone(t, "ada", "for my eyes")
-	n.kill(t)
+	n.kill()
 	ada.Click("Sign out")
 	ada.Click("Sign out") // yes
 	out := `document.querySelector("main h1")?.textContent === "Sign in"`
@@ -37,7 +37,7 @@ func TestOldCopy(t *testing.T) {
 	t.Parallel()
 	ada, n := alone(t, "ada", "for my eyes")
 	ada.settled("for my eyes")
-	n.kill(t)
+	n.kill()
 	ada.Until("be offline", `document.querySelector("[data-testid=banner]").dataset.state !== "online"`)
 	ada.Run(chromedp.Reload())
 	ada.Sees("for my eyes")

@@ -143,7 +143,7 @@ func TestRoomRules(t *testing.T) {
 	ada.Click("Close")
 	ada.Until("have the page cached", note+`.textContent === "Announcement room" && localStorage.getItem("klatch-glance")?.includes('"announcement":true')`)
 	ada.Eval(`navigator.serviceWorker.ready.then(() => true)`)
-	n.kill(t)
+	n.kill()
 	ada.Run(chromedp.Reload())
 	ada.Until("have her composer while offline", composer)
 	n.start(t)

@@ -1,15 +1,14 @@
 package web_test
 
 import (
-	"bufio"
 	"bytes"
 	"net/url"
-	"os/exec"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/klatch-chat/klatch/internal/testenv"
+	"github.com/klatch-chat/klatch/internal/testenv/serve"
 	"github.com/klatch-chat/klatch/web/browsertest"
 )
 
@@ -21,9 +20,8 @@ type node struct {
 	data, addr    string
 	cluster, join string   // the addresses of gossip and links, its own and that of a member; none for a node alone
 	flags         []string // of klatch serve, beside those that every test needs
-	cmd           *exec.Cmd
-	read          chan struct{} // closed when all that it printed has been read
-	setup         chan string   // the link that makes the first administrator
+	process       *serve.Process
+	greeting      serve.Greeting // of the last start
 }
 
 func startNode(t *testing.T) *node {
@@ -52,8 +50,8 @@ func startCluster(t *testing.T, size int) []*node {
 func newNode(t *testing.T) *node {
 	t.Helper()
 	browsertest.Need(t)
-	n := &node{data: t.TempDir(), addr: "127.0.0.1:0", setup: make(chan string, 1)}
-	t.Cleanup(func() { n.kill(t) })
+	n := &node{data: t.TempDir(), addr: "127.0.0.1:0"}
+	t.Cleanup(n.kill)
 	return n
 }
 
@@ -63,41 +61,24 @@ func newNode(t *testing.T) *node {
 func (n *node) start(t *testing.T) {
 	t.Helper()
 	for deadline := time.Now().Add(patience); ; {
-		said, ok := n.launch(t)
-		if ok {
+		var log bytes.Buffer
+		cmd := serve.Command(testenv.Klatch(t), n.args()...)
+		cmd.Stderr = &log
+		var err error
+		n.process, err = serve.Start(cmd)
+		check(t, err)
+		if n.greeting, err = n.process.Greeting(); err == nil {
+			n.addr, n.cluster = strings.TrimPrefix(n.greeting.Public, "http://"), n.greeting.Cluster // the same at the next start
 			return
 		}
-		if !strings.Contains(said, "address already in use") || time.Now().After(deadline) {
-			t.Fatalf("klatch serve ended without an address:\n%s", said)
+		if n.kill(); !strings.Contains(log.String(), "address already in use") || time.Now().After(deadline) {
+			t.Fatalf("%v\n%s", err, &log)
 		}
 	}
-}
-
-func (n *node) launch(t *testing.T) (said string, ok bool) {
-	t.Helper()
-	var log bytes.Buffer
-	n.cmd = exec.Command(testenv.Klatch(t), n.args()...)
-	n.cmd.Stderr = &log
-	out, err := n.cmd.StdoutPipe()
-	if err != nil {
-		t.Fatal(err)
-	}
-	if err := n.cmd.Start(); err != nil {
-		t.Fatal(err)
-	}
-	lines := bufio.NewScanner(out)
-	if !n.greeted(lines) {
-		_ = n.cmd.Wait() // the log says more
-		n.cmd = nil
-		return log.String(), false
-	}
-	n.read = make(chan struct{})
-	go n.readOn(lines, n.read)
-	return "", true
 }
 
 func (n *node) args() []string {
-	args := []string{"serve", "--addr", n.addr, "--ops-addr", "off", "--data", n.data, "--rate-limit", "off", "--memory", "32MiB"}
+	args := []string{"--addr", n.addr, "--ops-addr", "off", "--data", n.data, "--rate-limit", "off", "--memory", "32MiB"}
 	args = append(args, n.flags...)
 	if n.cluster != "" {
 		args = append(args, "--cluster-addr", n.cluster)
@@ -108,57 +89,20 @@ func (n *node) args() []string {
 	return args
 }
 
-// greeted reads the addresses, which are the same at the next start.
-func (n *node) greeted(lines *bufio.Scanner) bool {
-	for lines.Scan() {
-		word, what, _ := strings.Cut(lines.Text(), " ")
-		if addr, ok := strings.CutPrefix(word, "http://"); ok {
-			n.addr = addr
-		}
-		if what == "gossip and links of the cluster" {
-			n.cluster = word
-		}
-		if n.cluster == "" || n.cluster == word {
-			return true
-		}
-	}
-	return false
-}
-
-// readOn reads what else is printed, so that the node never waits for us.
-func (n *node) readOn(lines *bufio.Scanner, read chan<- struct{}) {
-	defer close(read)
-	for lines.Scan() {
-		if link, _, _ := strings.Cut(lines.Text(), " "); strings.Contains(link, "#invite=") {
-			n.setup <- link
-		}
-	}
-}
-
-// setupLink waits for the link of a first start.
+// setupLink returns the link that makes the first administrator.
 func (n *node) setupLink(t *testing.T) string {
 	t.Helper()
-	select {
-	case link := <-n.setup:
-		return link
-	case <-time.After(patience):
-		t.Fatal("klatch serve printed no link that makes the first administrator")
-		return ""
+	if n.greeting.SetupLink == "" {
+		t.Fatalf("klatch serve printed no link that makes the first administrator:\n%s", n.greeting.Text)
 	}
+	return n.greeting.SetupLink
 }
 
 // kill is kill -9: nothing gets a chance to be tidied up.
-func (n *node) kill(t *testing.T) {
-	t.Helper()
-	if n.cmd == nil {
-		return
+func (n *node) kill() {
+	if n.process != nil {
+		n.process.Kill()
 	}
-	if err := n.cmd.Process.Kill(); err != nil {
-		t.Log(err)
-	}
-	<-n.read
-	_ = n.cmd.Wait() // says only that it was killed
-	n.cmd = nil
 }
 
 // through is the link that makes the first administrator, by way of another address.

@@ -186,7 +186,7 @@ func TestPreferences(t *testing.T) {
 	phone.Click("Close")
 
 	ada.settled("the very first")
-	n.kill(t)
+	n.kill()
 	ada.Click("Room settings")
 	ada.tick("Mute")
 	ada.shootIfAsked("room-notifications")

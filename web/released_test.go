@@ -38,7 +38,6 @@ func TestReleasedStorage(t *testing.T) {
 	for _, commit := range []string{"cbf9f0a", "91a9be7", "7221f90"} {
 		t.Run(commit, func(t *testing.T) {
 			n := startNode(t)
-			n.setupLink(t) // unused, but the next start prints another
 			ada := n.register(t, "ada", "Ada Lovelace")
 			room := openCafe(ada)
 			root := say(ada, room, "cached")
@@ -55,7 +54,7 @@ func TestReleasedStorage(t *testing.T) {
 			w.settled("a reply")
 
 			f.unavailable.Store(true)
-			n.kill(t)
+			n.kill()
 			w.Until("be offline", `!(`+connected+`)`)
 			want, count := []string{"cached", "a reply"}, "1 reply"
 			if commit != "cbf9f0a" { // which has no threads

@@ -37,7 +37,7 @@ const (
 func TestScroll(t *testing.T) {
 	t.Parallel()
 	ada, n, api, _, room := cafe(t)
-	n.kill(t)
+	n.kill()
 	messages := max(*scrolled, scrollShort)
 	begun := time.Now()
 	n.fill(t, room, messages)

@@ -90,7 +90,7 @@ func TestShots(t *testing.T) {
 	ada.goTo("")
 	ada.shoot("home")
 	ada.goTo(rooms["coffee"])
-	n.kill(t)
+	n.kill()
 	ada.Until("notice", `document.querySelector("[data-testid=banner]").textContent.includes("Reconnecting")`)
 	ada.Say("written while the server is away")
 	ada.Until("be at the newest", atBottom)

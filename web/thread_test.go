@@ -306,7 +306,7 @@ func TestThreadOffline(t *testing.T) {
 	say(bob, room, "last")
 	ada.settled("last")
 
-	n.kill(t)
+	n.kill()
 	ada.Run(chromedp.Reload())
 	ada.ClickOn(`document.querySelector("[data-testid=replies]")`)
 	ada.Until("see the cached reply", rowIn(threadLog, "at noon"))

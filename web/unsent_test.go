@@ -40,7 +40,7 @@ func TestForcedSignOut(t *testing.T) {
 	one.Click("Close thread")
 	one.settled("at noon")
 
-	n.kill(t)
+	n.kill()
 	one.Say("unsent one")
 	one.Until("queue the post", "%s === 1", browsertest.Count("unsent one", "pending"))
 	two := one.openTab("two", n.url())

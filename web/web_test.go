@@ -254,7 +254,7 @@ func crash(t *testing.T, n *node, ada, bob *window) {
 	t.Helper()
 	ada.Say("before the crash")
 	ada.Sees("before the crash") // acknowledged
-	n.kill(t)
+	n.kill()
 	for _, w := range []*window{ada, bob} {
 		w.Until("notice", `document.querySelector("[data-testid=banner]").textContent.includes("Reconnecting")`)
 	}

@@ -176,11 +176,7 @@ func TestACME(t *testing.T) {
 	begin := func() (serial string) {
 		n.launch()
 		await(t, "a handshake as "+acmeDomain, func() bool {
-			select {
-			case err := <-n.exited:
-				t.Fatalf("the node ended: %v\n%s", err, &n.said)
-			default:
-			}
+			n.mustRun()
 			c, err := dial(acmeDomain)
 			if err == nil {
 				serial = c.SerialNumber.String()

@@ -11,6 +11,8 @@ import (
 	"testing"
 
 	"github.com/rogpeppe/go-internal/testscript"
+
+	"github.com/klatch-chat/klatch/internal/testenv/serve"
 )
 
 // TestCheckScripts has a node's store checked, damaged, rebuilt and compacted, as people do. Beside the
@@ -26,7 +28,7 @@ func TestCheckScripts(t *testing.T) {
 		},
 		Setup: func(env *testscript.Env) error {
 			env.Setenv("PATH", programPath(t, env.Getenv("PATH")))
-			env.Values[nodesKey{}] = map[string]*runningNode{}
+			env.Values[nodesKey{}] = map[string]*serve.Process{}
 			return nil
 		},
 	})

@@ -207,7 +207,7 @@ func (n *groupNode) show(shown map[string]string) {
 		shown[n.ops+path] = fetch(n.t, "http://"+n.ops+path)
 	}
 	shown[n.addr+"/openapi.json"] = fetch(n.t, n.url()+"/api/v1/openapi.json")
-	if line, err := os.ReadFile("/proc/" + strconv.Itoa(n.cmd.Process.Pid) + "/cmdline"); err == nil {
+	if line, err := os.ReadFile("/proc/" + strconv.Itoa(n.process.Pid) + "/cmdline"); err == nil {
 		shown["the process of "+n.addr] = string(line)
 	}
 	for _, args := range [][]string{{"cluster", "members"}, {"cluster", "members", "--json"}, {"cluster", "lb", "haproxy"}} {

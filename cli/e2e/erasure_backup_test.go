@@ -5,7 +5,6 @@ import (
 	"net/http"
 	"os"
 	"path/filepath"
-	"regexp"
 	"strings"
 	"testing"
 
@@ -18,9 +17,7 @@ func TestErasureWithBackupsAndExports(t *testing.T) {
 	t.Parallel()
 	testenv.Long(t, "runs a node and many commands")
 	n := newGroup(t, buildKlatch(t), 1).nodes[0]
-	setup := regexp.MustCompile(`#invite=(\S+)`)
-	await(t, "the link for the first administrator", func() bool { return setup.MatchString(n.said.String()) })
-	account := `{"username":"ada","password":"correct horse","invite":"` + setup.FindStringSubmatch(n.said.String())[1] + `"}`
+	account := `{"username":"ada","password":"correct horse","invite":"` + n.setupInvite() + `"}`
 	admin := requester{n, requester{node: n}.do("POST", "/register", account)["token"]}
 	post := func(content string) string {
 		body := `{"attachments":[{"id":"` + admin.upload("file.txt", content) + `"}]}`

@@ -87,9 +87,7 @@ func TestErasureLeavesNothing(t *testing.T) {
 		body := `{"username":"` + name + `","password":"correct horse","invite":"` + invite + `"}`
 		return requester{n, nobody.do("POST", "/register", body)["token"]}
 	}
-	setup := regexp.MustCompile(`#invite=(\S+)`)
-	await(t, "the link for the first administrator", func() bool { return setup.MatchString(n.said.String()) })
-	admin := register("ada", setup.FindStringSubmatch(n.said.String())[1])
+	admin := register("ada", n.setupInvite())
 	bob := register("bob", "")
 	user := register("zqfirstname", admin.do("POST", "/admin/invites", `{"uses":5}`)["code"])
 	id := user.do("GET", "/me", "")["id"]

@@ -11,7 +11,6 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -23,6 +22,7 @@ import (
 
 	"github.com/klatch-chat/klatch/cluster"
 	"github.com/klatch-chat/klatch/engine/client"
+	"github.com/klatch-chat/klatch/internal/testenv/serve"
 )
 
 // groupSecret is the --auth-jwt-secret of every group.
@@ -44,8 +44,7 @@ type groupNode struct {
 	environ                  []string
 	said                     said // all that it ever wrote
 
-	cmd    *exec.Cmd
-	exited chan error
+	process *serve.Process // of the last start
 }
 
 // said collects output.
@@ -120,11 +119,7 @@ func (n *groupNode) start() {
 	n.launch()
 	defer func() { n.t.Logf("%s was ready in %s", n.addr, time.Since(begun).Round(time.Millisecond)) }()
 	await(n.t, "readiness of "+n.addr, func() bool {
-		select {
-		case err := <-n.exited:
-			n.t.Fatalf("the node ended: %v\n%s", err, &n.said)
-		default:
-		}
+		n.mustRun()
 		return n.ready()
 	})
 }
@@ -132,15 +127,29 @@ func (n *groupNode) start() {
 // launch runs the node.
 func (n *groupNode) launch() {
 	n.t.Helper()
-	n.cmd = exec.Command(n.binary, append([]string{"serve", "--addr", n.addr, "--ops-addr", n.ops, "--data", n.data}, n.args...)...)
-	n.cmd.Env = append(slices.DeleteFunc(os.Environ(), func(v string) bool { return strings.HasPrefix(v, "KLATCH_") }), n.environ...)
-	n.cmd.Stdout, n.cmd.Stderr = &n.said, &n.said
-	if err := n.cmd.Start(); err != nil {
-		n.t.Fatal(err)
+	cmd := serve.Command(n.binary, append([]string{"--addr", n.addr, "--ops-addr", n.ops, "--data", n.data}, n.args...)...)
+	cmd.Env, cmd.Stdout, cmd.Stderr = append(cmd.Env, n.environ...), &n.said, &n.said
+	var err error
+	n.process, err = serve.Start(cmd)
+	mustSucceed(n.t, err)
+}
+
+// mustRun ends the test if the node has exited.
+func (n *groupNode) mustRun() {
+	n.t.Helper()
+	select {
+	case <-n.process.Exited():
+		n.t.Fatalf("the node ended: %v\n%s", n.process.Wait(), &n.said)
+	default:
 	}
-	cmd, exited := n.cmd, make(chan error, 1)
-	n.exited = exited
-	go func() { exited <- cmd.Wait() }()
+}
+
+// setupInvite returns the invite of the first administrator.
+func (n *groupNode) setupInvite() string {
+	n.t.Helper()
+	g, err := n.process.Greeting()
+	mustSucceed(n.t, err)
+	return g.Invite
 }
 
 func (n *groupNode) ready() bool {
@@ -158,20 +167,15 @@ var oneShot = &http.Client{Timeout: 10 * time.Second, Transport: &http.Transport
 // kill is kill -9.
 func (n *groupNode) kill() {
 	n.t.Helper()
-	if err := n.cmd.Process.Kill(); err != nil {
-		n.t.Fatal(err)
-	}
-	<-n.exited
-	n.cmd = nil
+	n.mustRun()
+	n.process.Kill()
 }
 
 // stop drains the node, which must end well within its ten seconds.
 func (n *groupNode) stop() {
 	n.t.Helper()
 	begun := time.Now()
-	if err := n.cmd.Process.Signal(syscall.SIGTERM); err != nil {
-		n.t.Fatal(err)
-	}
+	mustSucceed(n.t, n.process.Signal(syscall.SIGTERM))
 	n.awaitEnd()
 	n.t.Logf("%s drained in %s", n.addr, time.Since(begun).Round(time.Millisecond))
 }
@@ -179,21 +183,19 @@ func (n *groupNode) stop() {
 func (n *groupNode) awaitEnd() {
 	n.t.Helper()
 	select {
-	case err := <-n.exited:
-		if err != nil {
+	case <-n.process.Exited():
+		if err := n.process.Wait(); err != nil {
 			n.t.Errorf("%s ended with %v", n.addr, err)
 		}
 	case <-time.After(15 * time.Second):
 		n.t.Fatalf("%s does not end:\n%s", n.addr, &n.said)
 	}
-	n.cmd = nil
 }
 
 // end is for the end of a test.
 func (n *groupNode) end() {
-	if n.cmd != nil {
-		_ = n.cmd.Process.Kill()
-		<-n.exited
+	if n.process != nil {
+		n.process.Kill()
 	}
 	if n.t.Failed() {
 		n.t.Logf("%s said:\n%s", n.addr, &n.said)

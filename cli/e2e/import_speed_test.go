@@ -76,8 +76,8 @@ func writeBusySlack(t *testing.T, dir string, messages int) {
 var peakMemory = regexp.MustCompile(`VmHWM:\s*(.*)`)
 
 // peakOf returns the most memory that a process has used, on Linux; "" if it has ended.
-func peakOf(p *os.Process) string {
-	status, _ := os.ReadFile(fmt.Sprintf("/proc/%d/status", p.Pid))
+func peakOf(pid int) string {
+	status, _ := os.ReadFile(fmt.Sprintf("/proc/%d/status", pid))
 	if m := peakMemory.FindSubmatch(status); m != nil {
 		return string(m[1])
 	}
@@ -114,7 +114,7 @@ func TestImportSpeed(t *testing.T) {
 			defer mu.Unlock()
 			took = append(took, time.Since(due))
 		})
-		if now := peakOf(cmd.Process); now != "" {
+		if now := peakOf(cmd.Process.Pid); now != "" {
 			peak = now
 		}
 	}
@@ -129,7 +129,7 @@ func TestImportSpeed(t *testing.T) {
 	}
 	slices.Sort(took)
 	t.Logf("%.0f messages a second (%.1f s); live posts: p50 %s, p99 %s, at most %s; peak memory: command %s, node %s", float64(*importSpeed)/elapsed.Seconds(), elapsed.Seconds(),
-		took[len(took)/2], took[len(took)*99/100], took[len(took)-1], peak, peakOf(n.cmd.Process))
+		took[len(took)/2], took[len(took)*99/100], took[len(took)-1], peak, peakOf(n.process.Pid))
 	for ; time.Since(start) < 10*elapsed; time.Sleep(time.Second) {
 		var stats struct {
 			Store struct {
@@ -138,7 +138,7 @@ func TestImportSpeed(t *testing.T) {
 		}
 		mustSucceed(t, json.Unmarshal([]byte(n.mustKlatch("admin", "stats", "--json")), &stats))
 		if stats.Store.Unindexed < 1000 { // the indexer does not wake for a few
-			t.Logf("search has it %.0f s later; peak memory of the node %s", (time.Since(start) - elapsed).Seconds(), peakOf(n.cmd.Process))
+			t.Logf("search has it %.0f s later; peak memory of the node %s", (time.Since(start) - elapsed).Seconds(), peakOf(n.process.Pid))
 			return
 		}
 	}

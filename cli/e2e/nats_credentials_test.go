@@ -24,9 +24,8 @@ func (n *groupNode) refusesToStart(remedy string) {
 	n.t.Helper()
 	n.launch()
 	select {
-	case err := <-n.exited:
-		n.cmd = nil
-		if out := n.said.String(); err == nil || !strings.Contains(out, remedy) || strings.Contains(out, "s3cr") {
+	case <-n.process.Exited():
+		if out, err := n.said.String(), n.process.Wait(); err == nil || !strings.Contains(out, remedy) || strings.Contains(out, "s3cr") {
 			n.t.Errorf("the node ended with %v, want %q:\n%s", err, remedy, out)
 		}
 	case <-time.After(time.Minute):

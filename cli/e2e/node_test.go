@@ -4,12 +4,12 @@ import (
 	"context"
 	"io"
 	"net/http"
-	"strings"
 	"testing"
 
 	"github.com/klatch-chat/klatch/cli/config"
 	"github.com/klatch-chat/klatch/cli/node"
 	"github.com/klatch-chat/klatch/cli/nodetest"
+	"github.com/klatch-chat/klatch/internal/testenv/serve"
 )
 
 // testNode is a node that runs in this process, as its first lines tell of it.
@@ -66,30 +66,14 @@ func startNodeWithLog(t *testing.T, data string, flags values, log io.Writer) (n
 	})
 	select {
 	case text := <-greeting:
-		return readGreeting(text), stop
+		g := serve.ParseGreeting(text)
+		return &testNode{address(g.Public), address(g.Ops), g.Invite}, stop
 	case err := <-done:
 		stopped = true
 		cancel()
 		t.Fatal(err)
 		return nil, nil
 	}
-}
-
-func readGreeting(text string) *testNode {
-	n := &testNode{}
-	for line := range strings.Lines(text) {
-		url, what, _ := strings.Cut(strings.TrimSpace(line), " ")
-		_, invite, invited := strings.Cut(url, "/#invite=")
-		switch {
-		case invited:
-			n.setup = invite
-		case strings.HasPrefix(what, "web client"):
-			n.public = address(url)
-		case strings.HasPrefix(what, "metrics"):
-			n.ops = address(url)
-		}
-	}
-	return n
 }
 
 func register(t *testing.T, n *testNode, name, invite string) (a nodetest.Account, status int) {

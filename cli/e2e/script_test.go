@@ -3,7 +3,6 @@ package e2e_test
 import (
 	"errors"
 	"fmt"
-	"io"
 	"maps"
 	"os"
 	"os/exec"
@@ -18,6 +17,7 @@ import (
 
 	"github.com/klatch-chat/klatch/cli"
 	"github.com/klatch-chat/klatch/internal/testenv"
+	"github.com/klatch-chat/klatch/internal/testenv/serve"
 	"github.com/klatch-chat/klatch/web/browsertest"
 )
 
@@ -74,7 +74,7 @@ func TestScripts(t *testing.T) {
 		Condition: hasTool,
 		Setup: func(env *testscript.Env) error {
 			env.Setenv("PATH", programPath(t, env.Getenv("PATH")))
-			env.Values[nodesKey{}] = map[string]*runningNode{}
+			env.Values[nodesKey{}] = map[string]*serve.Process{}
 			return nil
 		},
 	})
@@ -110,14 +110,8 @@ func checkCode(ts *testscript.TestScript, want string, err error) {
 
 type nodesKey struct{}
 
-// runningNode is a klatch serve that a script has started.
-type runningNode struct {
-	cmd  *exec.Cmd
-	rest chan struct{} // closed when its output has ended
-}
-
-func nodesOf(ts *testscript.TestScript) map[string]*runningNode {
-	return ts.Value(nodesKey{}).(map[string]*runningNode)
+func nodesOf(ts *testscript.TestScript) map[string]*serve.Process {
+	return ts.Value(nodesKey{}).(map[string]*serve.Process)
 }
 
 func cmdNode(ts *testscript.TestScript, _ bool, args []string) {
@@ -125,48 +119,33 @@ func cmdNode(ts *testscript.TestScript, _ bool, args []string) {
 		ts.Fatalf("usage: node NAME FLAGS ...")
 	}
 	name := args[0]
-	cmd := exec.Command("klatch", append([]string{"serve"}, args[1:]...)...)
+	cmd := serve.Command("klatch", args[1:]...)
 	cmd.Dir = ts.MkAbs(".")
-	cmd.Env = append(os.Environ(), "KLATCH_OPS_ADDR=off")
+	cmd.Env = append(cmd.Env, "KLATCH_OPS_ADDR=off")
 	errors, err := os.Create(ts.MkAbs(name + ".err"))
 	ts.Check(err)
 	defer errors.Close()
 	cmd.Stderr = errors
-	out, err := cmd.StdoutPipe()
+	p, err := serve.Start(cmd)
 	ts.Check(err)
-	ts.Check(cmd.Start())
-	ts.Defer(func() { _ = cmd.Process.Kill(); _ = cmd.Wait() })
-
-	n := &runningNode{cmd: cmd, rest: make(chan struct{})}
-	nodesOf(ts)[name] = n
-	greeting := make([]byte, 4096) // printed in one write, so it comes in one read
-	size, _ := out.Read(greeting)
-	go func() {
-		_, _ = io.Copy(io.Discard, out)
-		close(n.rest)
-	}()
-	if size == 0 {
-		ts.Fatalf("%s ended before it was ready:\n%s", name, ts.ReadFile(name+".err"))
+	ts.Defer(p.Kill)
+	nodesOf(ts)[name] = p
+	g, err := p.Greeting()
+	if err != nil {
+		ts.Fatalf("%s: %v\n%s", name, err, ts.ReadFile(name+".err"))
 	}
-	url, _, _ := strings.Cut(string(greeting), " ")
-	ts.Setenv(name, url)
-	ts.Setenv(name+"_addr", strings.TrimPrefix(url, "http://"))
-	for line := range strings.Lines(string(greeting[:size])) {
-		if address, ok := strings.CutSuffix(line, " metrics and profiles\n"); ok {
-			ts.Setenv(name+"_ops", strings.TrimPrefix(address, "http://"))
-		}
-		if address, ok := strings.CutSuffix(line, " gossip and links of the cluster\n"); ok {
-			ts.Setenv(name+"_cluster", address)
-		}
-	}
-	ts.Check(os.WriteFile(ts.MkAbs(name+".out"), greeting[:size], 0o600))
+	ts.Setenv(name, g.Public)
+	ts.Setenv(name+"_addr", strings.TrimPrefix(g.Public, "http://"))
+	ts.Setenv(name+"_ops", strings.TrimPrefix(g.Ops, "http://"))
+	ts.Setenv(name+"_cluster", g.Cluster)
+	ts.Check(os.WriteFile(ts.MkAbs(name+".out"), []byte(g.Text), 0o600))
 }
 
 func cmdSignal(ts *testscript.TestScript, _ bool, args []string) {
 	if len(args) != 2 {
 		ts.Fatalf("usage: signal NAME CODE")
 	}
-	ts.Check(nodesOf(ts)[args[0]].cmd.Process.Signal(syscall.SIGTERM))
+	ts.Check(nodesOf(ts)[args[0]].Signal(syscall.SIGTERM))
 	cmdEnded(ts, false, args)
 }
 
@@ -174,7 +153,5 @@ func cmdEnded(ts *testscript.TestScript, _ bool, args []string) {
 	if len(args) != 2 {
 		ts.Fatalf("usage: ended NAME CODE")
 	}
-	n := nodesOf(ts)[args[0]]
-	<-n.rest // before Wait, which closes the pipe
-	checkCode(ts, args[1], n.cmd.Wait())
+	checkCode(ts, args[1], nodesOf(ts)[args[0]].Wait())
 }

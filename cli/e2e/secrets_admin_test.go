@@ -41,15 +41,10 @@ func (l *life) certify() {
 	away.Close()
 	data, log := l.data, l.log
 	l.data, l.log = filepath.Join(l.t.TempDir(), "data"), newLifeLog()
-	cmd := l.command("--addr", "127.0.0.1:0", "--ops-addr", "off", "--log-level", "debug", "--acme-domain", "chat.example.test",
+	l.launch("--addr", "127.0.0.1:0", "--ops-addr", "off", "--log-level", "debug", "--acme-domain", "chat.example.test",
 		"--acme-directory", "https://"+away.Addr().String()+"/dir")
-	cmd.Stderr = l.log
-	l.fatal(cmd.Start())
 	l.awaitLog("cannot get a certificate", 1)
-	l.fatal(cmd.Process.Signal(syscall.SIGTERM))
-	if err := cmd.Wait(); err != nil {
-		l.t.Errorf("the node with ACME ended with %v", err)
-	}
+	l.end(syscall.SIGTERM)
 	l.secrets["key of the ACME account"] = l.keyIn(filepath.Join(l.data, "acme"))
 	l.refusals.WriteString(l.log.String())
 	l.data, l.log = data, log
@@ -152,7 +147,7 @@ func (l *life) reloads() {
 	const refused, read = "cannot apply the configuration", "reloaded the configuration"
 	hang := func(text string, n int) {
 		l.t.Helper()
-		l.fatal(l.cmd.Process.Signal(syscall.SIGHUP))
+		l.fatal(l.process.Signal(syscall.SIGHUP))
 		l.awaitLog(text, n)
 	}
 	for i, line := range []string{

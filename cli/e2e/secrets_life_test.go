@@ -21,6 +21,7 @@ import (
 	"testing"
 
 	"github.com/klatch-chat/klatch/cli/nodetest"
+	"github.com/klatch-chat/klatch/internal/testenv/serve"
 )
 
 // TestSecretsStayInside (I9): a node lives a whole life, its end by kill -9 included,
@@ -68,9 +69,8 @@ type life struct {
 
 	secrets map[string]string // by what they are
 
-	cmd           *exec.Cmd
-	public, ops   string // URLs
-	greeting      string
+	process       *serve.Process
+	public, ops   string          // URLs
 	log           *lifeLog        // of all runs; whole when the process has ended
 	refusals      strings.Builder // answers that are errors, with their headers
 	shown         strings.Builder // metrics, the command line, and what commands print
@@ -116,8 +116,7 @@ func newLife(t *testing.T, format string) *life {
 	key := make([]byte, 32)
 	rand.Read(key)
 	l.secrets["cluster key"] = base64.StdEncoding.EncodeToString(key)
-	l.env = append(slices.DeleteFunc(os.Environ(), func(v string) bool { return strings.HasPrefix(v, "KLATCH_") }),
-		"KLATCH_CLUSTER_KEY="+l.secrets["cluster key"])
+	l.env = append(serve.Environ(), "KLATCH_CLUSTER_KEY="+l.secrets["cluster key"])
 	l.flags = []string{"--addr", "127.0.0.1:0", "--ops-addr", "127.0.0.1:0", "--cluster-addr", "127.0.0.1:0", "--memory", "16MiB",
 		"--registration", "invite", "--log-level", "debug", "--access-log", "on",
 		"--auth-jwt-secret", l.secret("JWT secret")} // as nobody should, so that the command line has one
@@ -133,7 +132,7 @@ func (l *life) secret(of string) string {
 }
 
 func (l *life) command(flags ...string) *exec.Cmd {
-	cmd := exec.Command("klatch", append([]string{"serve", "--data", l.data, "--log-format", l.format}, flags...)...)
+	cmd := serve.Command("klatch", append([]string{"--data", l.data, "--log-format", l.format}, flags...)...)
 	cmd.Env = l.env
 	return cmd
 }
@@ -158,38 +157,32 @@ func (l *life) refuseToStart() {
 	l.secrets["short"] = l.secrets["short"][:16]
 }
 
+func (l *life) launch(flags ...string) {
+	l.t.Helper()
+	cmd := l.command(flags...)
+	cmd.Stderr = l.log
+	var err error
+	l.process, err = serve.Start(cmd)
+	l.fatal(err)
+	l.t.Cleanup(l.process.Kill)
+}
+
 func (l *life) start() {
 	l.t.Helper()
-	l.cmd = l.command(l.flags...)
-	l.cmd.Stderr = l.log
-	out, err := l.cmd.StdoutPipe()
-	l.fatal(err)
-	l.fatal(l.cmd.Start())
-	l.t.Cleanup(func() { _ = l.cmd.Process.Kill(); _ = l.cmd.Wait() })
-	greeting := make([]byte, 4096) // printed in one write
-	n, _ := out.Read(greeting)
-	l.greeting = string(greeting[:n])
-	for line := range strings.Lines(l.greeting) {
-		address, is, _ := strings.Cut(line, " ")
-		switch {
-		case strings.HasPrefix(is, "web client"):
-			l.public = address
-		case strings.HasPrefix(is, "metrics"):
-			l.ops = address
-		case strings.HasPrefix(is, "makes the first"):
-			_, l.secrets["first invite"], _ = strings.Cut(address, "#invite=")
-		}
+	l.launch(l.flags...)
+	g, err := l.process.Greeting()
+	if err != nil {
+		l.t.Fatalf("%v\n%s", err, l.log)
 	}
-	if l.public == "" || l.ops == "" {
-		_ = l.cmd.Wait()
-		l.t.Fatalf("not started: %q\n%s", l.greeting, l.log)
+	if l.public, l.ops = g.Public, g.Ops; g.Invite != "" {
+		l.secrets["first invite"] = g.Invite
 	}
 }
 
 func (l *life) end(s syscall.Signal) {
 	l.t.Helper()
-	l.fatal(l.cmd.Process.Signal(s))
-	if err := l.cmd.Wait(); s == syscall.SIGTERM && err != nil {
+	l.fatal(l.process.Signal(s))
+	if err := l.process.Wait(); s == syscall.SIGTERM && err != nil {
 		l.t.Errorf("ended with %v", err)
 	}
 }

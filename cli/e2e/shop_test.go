@@ -128,7 +128,7 @@ func shopCrash(t *testing.T, n *groupNode, bea, sam *shopper, hold func() func()
 	release := hold()
 	bea.send("Can I return it?")
 	bea.awaitLast("[data-stream=open]", "Can I return it?")
-	if err := n.cmd.Process.Signal(syscall.SIGSTOP); err != nil {
+	if err := n.process.Signal(syscall.SIGSTOP); err != nil {
 		t.Fatal(err)
 	}
 	sam.send("Sent into the crash")

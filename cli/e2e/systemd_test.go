@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/klatch-chat/klatch/internal/testenv"
+	"github.com/klatch-chat/klatch/internal/testenv/serve"
 )
 
 // manager is a service manager: it listens to what a node says of itself, and
@@ -75,25 +76,22 @@ func (m *manager) socket() (address string, file *os.File) {
 }
 
 // start runs klatch serve as a manager does, which knows the process's id only once it is there.
-func (m *manager) start(binary string, environ []string, files []*os.File, args ...string) (cmd *exec.Cmd, out *said) {
+func (m *manager) start(binary string, environ []string, files []*os.File, args ...string) (p *serve.Process, out *said) {
 	m.t.Helper()
 	out = &said{}
 	const script = `export LISTEN_PID=$$ WATCHDOG_PID=$$; exec "$0" serve "$@"`
-	cmd = exec.Command("/bin/sh", append([]string{"-c", script, binary}, args...)...)
-	cmd.Env = append(slices.DeleteFunc(os.Environ(), func(v string) bool { return strings.HasPrefix(v, "KLATCH_") }),
-		append(environ, "NOTIFY_SOCKET="+m.conn.LocalAddr().String())...)
+	cmd := exec.Command("/bin/sh", append([]string{"-c", script, binary}, args...)...)
+	cmd.Env = append(serve.Environ(), append(environ, "NOTIFY_SOCKET="+m.conn.LocalAddr().String())...)
 	cmd.Stdout, cmd.Stderr, cmd.ExtraFiles = out, out, files
-	if err := cmd.Start(); err != nil {
-		m.t.Fatal(err)
-	}
+	p, err := serve.Start(cmd)
+	mustSucceed(m.t, err)
 	m.t.Cleanup(func() {
-		_ = cmd.Process.Kill()
-		_ = cmd.Wait()
+		p.Kill()
 		if m.t.Failed() {
 			m.t.Logf("the node said:\n%s", out)
 		}
 	})
-	return cmd, out
+	return p, out
 }
 
 func answers(t *testing.T, url string) {
@@ -122,7 +120,7 @@ func TestServiceManager(t *testing.T) {
 		}
 	}
 	write("log-level: info\n")
-	cmd, out := m.start(buildKlatch(t), []string{"LISTEN_FDS=2", "LISTEN_FDNAMES=public:ops", "WATCHDOG_USEC=200000"}, []*os.File{one, two},
+	p, out := m.start(buildKlatch(t), []string{"LISTEN_FDS=2", "LISTEN_FDNAMES=public:ops", "WATCHDOG_USEC=200000"}, []*os.File{one, two},
 		"--config", file, "--data", t.TempDir(), "--addr", "192.0.2.1:1", "--ops-addr", "192.0.2.1:2") // which are not this machine's
 	if got := m.awaits("READY=1"); !slices.Equal(got, []string{"STATUS=serving on http://" + public}) {
 		t.Errorf("ready with %q", got)
@@ -138,7 +136,7 @@ func TestServiceManager(t *testing.T) {
 		{"log-format: json\nmemory: 99MiB\n", "need a restart"},
 	} {
 		write(reload.text)
-		if err := cmd.Process.Signal(syscall.SIGHUP); err != nil {
+		if err := p.Signal(syscall.SIGHUP); err != nil {
 			t.Fatal(err)
 		}
 		if got := m.awaits("RELOADING=1"); len(got) != 1 || !strings.HasPrefix(got[0], "MONOTONIC_USEC=") {
@@ -149,11 +147,11 @@ func TestServiceManager(t *testing.T) {
 	}
 	answers(t, "http://"+public+"/readyz")
 
-	if err := cmd.Process.Signal(syscall.SIGTERM); err != nil {
+	if err := p.Signal(syscall.SIGTERM); err != nil {
 		t.Fatal(err)
 	}
 	m.awaits("STOPPING=1")
-	if err := cmd.Wait(); err != nil {
+	if err := p.Wait(); err != nil {
 		t.Error(err)
 	}
 }
@@ -200,8 +198,8 @@ func TestSocketsOfNoUse(t *testing.T) {
 	} {
 		m := newManager(t)
 		data := filepath.Join(t.TempDir(), "data")
-		cmd, out := m.start(binary, c.environ, c.files(m), "--data", data, "--addr", "127.0.0.1:0", "--ops-addr", "off")
-		if err := cmd.Wait(); err == nil || !strings.Contains(out.String(), c.says) {
+		p, out := m.start(binary, c.environ, c.files(m), "--data", data, "--addr", "127.0.0.1:0", "--ops-addr", "off")
+		if err := p.Wait(); err == nil || !strings.Contains(out.String(), c.says) {
 			t.Errorf("%s: %v, and said %s", name, err, out)
 		}
 		if _, err := os.Stat(data); err == nil {
