@@ -75,6 +75,7 @@ func (f *smallFile) Write(p []byte) (int, error) {
 // TestDiskFilledAtOnce (I1): something else fills the disk between two looks at the free space. The
 // write that finds out succeeds, the next ones are refused, and writing resumes by itself.
 func TestDiskFilledAtOnce(t *testing.T) {
+	t.Parallel()
 	now := time.Unix(1000, 0)
 	disk := &smallDisk{FS: vfs.NewMem()}
 	disk.room.Store(1 << 30)

@@ -13,6 +13,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/testenv"
 )
 
 var deep = flag.Int("storage.deep", 20_000, "messages in the room of TestDeepHistory; its ratios are held from 1000000")
@@ -153,7 +154,7 @@ func TestDeepHistory(t *testing.T) {
 	rng := rand.New(rand.NewPCG(1, 1))
 	oldest := func() engine.ID { return ids[100+rng.IntN(len(ids)/100)] }
 	measure := func(name string, r func() engine.Range) time.Duration {
-		times := make([]time.Duration, 2000)
+		times := make([]time.Duration, testenv.Rounds(100, 2000))
 		for i := range times {
 			rg := r()
 			rg.Limit = 50

@@ -11,6 +11,7 @@ import (
 // TestI3AmendedPosts: the engine tells a post from its event alone, but where
 // what came before it has made it another.
 func TestI3AmendedPosts(t *testing.T) {
+	t.Parallel()
 	s := openMem(t, vfs.NewMem())
 	defer s.Close()
 	room, user := engine.ID{1}, engine.ID{2}

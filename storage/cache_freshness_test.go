@@ -18,6 +18,7 @@ import (
 // of its subjects before are not fresh any more; and whatever the cache answers
 // is what the disk says. For all answers, after every commit of random histories.
 func TestFreshness(t *testing.T) {
+	t.Parallel()
 	sequential(t)
 	var seen tally
 	for i := range max(*histories/5, 10) {

@@ -12,6 +12,7 @@ import (
 // TestJoinIsSeenWhole reads as a request does while the batch of a join is being synced. A list that has the
 // room must not come with the members and the unread count from before.
 func TestJoinIsSeenWhole(t *testing.T) {
+	t.Parallel()
 	c, room, goer := newScribe(t, vfs.NewMem()), engine.ID{1}, engine.ID{2}
 	c.add(engine.KindRoomCreated, room, ann, &engine.RoomCreated{Name: "tea"})
 	last := c.post(room, &engine.Posted{Body: "before"})

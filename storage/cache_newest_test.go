@@ -12,6 +12,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/testenv"
 )
 
 // uncached is the newest page as JSON, from the disk alone.
@@ -102,9 +103,10 @@ func (w *world) oneRoom() engine.ID {
 // TestNewest (I8): the newest page is History's, to the byte, after every commit of
 // random histories of one room, where it is kept, extended and thrown away.
 func TestNewest(t *testing.T) {
+	t.Parallel()
 	sequential(t)
 	var sum pageCounts
-	for i := range max(*histories/10, 4) {
+	for i := range max(*histories/10, testenv.Rounds(2, 4)) {
 		if s := *firstSeed + uint64(i); !t.Run(fmt.Sprint(s), func(t *testing.T) {
 			c := newestHistory(t, s)
 			sum = pageCounts{sum.hits + c.hits, sum.extensions + c.extensions, sum.misses + c.misses}
@@ -158,6 +160,7 @@ func (c *pageCounts) take(m Metrics) {
 // TestNewestExtends: posts at the end of a room cost a reader themselves and no
 // more, also a whole page of them at once; anything else costs a page.
 func TestNewestExtends(t *testing.T) {
+	t.Parallel()
 	s := openMem(t, vfs.NewMem())
 	defer s.Close()
 	w := newWriter(t, s)

@@ -49,6 +49,7 @@ func (w watch) moved(s *Store, by func()) string {
 
 // TestSubjects (I8): which subjects an event moves, and which it leaves alone.
 func TestSubjects(t *testing.T) {
+	t.Parallel()
 	var zero engine.ID
 	ann, bob, room, private := engine.ID{1}, engine.ID{2}, engine.ID{3}, engine.ID{4}
 	w := watch{
@@ -180,6 +181,7 @@ func TestSubjects(t *testing.T) {
 // TestSubjectsHide (I3, I8): a nonce's earlier post, which comes later, amends the room of
 // both. In another room it hides nothing.
 func TestSubjectsHide(t *testing.T) {
+	t.Parallel()
 	a, b, user := engine.ID{1}, engine.ID{2}, engine.ID{3}
 	w := watch{
 		"content:a": engine.About(engine.AboutContent, a, engine.ID{}), "amended:a": engine.About(engine.AboutAmended, a, engine.ID{}),
@@ -201,6 +203,7 @@ func TestSubjectsHide(t *testing.T) {
 
 // TestMembersTouched (I8): a room of many members that ends leaves all their lists.
 func TestMembersTouched(t *testing.T) {
+	t.Parallel()
 	s := openMem(t, vfs.NewMem())
 	defer s.Close()
 	w := newWriter(t, s)
@@ -228,6 +231,7 @@ func TestMembersTouched(t *testing.T) {
 
 // TestRoomEnds: what is forgotten counts as unknown, and never as an older end.
 func TestRoomEnds(t *testing.T) {
+	t.Parallel()
 	r := newRoomEnds()
 	id := func(i int) engine.ID { return engine.ID{byte(i >> 16), byte(i >> 8), byte(i)} }
 	for i := range 3 * roomEndsHalf {
@@ -248,6 +252,7 @@ func TestRoomEnds(t *testing.T) {
 // TestRoomEndsReopened (I8): a store that has just been opened knows no room's end,
 // and does not take a late post for one.
 func TestRoomEndsReopened(t *testing.T) {
+	t.Parallel()
 	mem := vfs.NewMem()
 	s := openMem(t, mem)
 	room, other := engine.ID{1}, engine.ID{2}

@@ -131,6 +131,7 @@ func readAtLeast(s *Store, room, user, reader engine.ID, floor int64) string {
 // TestCacheLateFill (I8): the same race, step by step: an answer read before a
 // commit is put into the cache after it.
 func TestCacheLateFill(t *testing.T) {
+	t.Parallel()
 	c, err := newCache(1 << 20)
 	if err != nil {
 		t.Fatal(err)

@@ -38,6 +38,7 @@ func checkPage(t *testing.T) (codes map[string]string, words []string) {
 
 // TestCheckPageIsComplete: docs/check.md has each code and each word that codes are made of, and no other.
 func TestCheckPageIsComplete(t *testing.T) {
+	t.Parallel()
 	codes, words := checkPage(t)
 	if got, want := slices.Sorted(maps.Keys(codes)), slices.Sorted(slices.Values(codesInSource(t))); !slices.Equal(got, want) {
 		t.Errorf("the page has the codes\n%v, there are\n%v", got, want)
@@ -86,6 +87,7 @@ func codesInSource(t *testing.T) (codes []string) {
 
 // TestCheckPageOnMending: what the page says of a rebuild is what the tests of damage prove.
 func TestCheckPageOnMending(t *testing.T) {
+	t.Parallel()
 	codes, words := checkPage(t)
 	does := map[string]string{}
 	for _, d := range mendable {

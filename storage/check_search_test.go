@@ -38,6 +38,7 @@ func indexEntries(t *testing.T, s *Store) (all []keyValue) {
 
 // TestCheckSearch: a check notices each key of a segment that is missing or cut, and a missing segment.
 func TestCheckSearch(t *testing.T) {
+	t.Parallel()
 	sequential(t)
 	s := indexedWorld(t).s
 	expect := func(what string, key []byte, findings uint64, err error) {
@@ -58,6 +59,7 @@ func TestCheckSearch(t *testing.T) {
 
 // TestSearchMalformedIndex: a node that cannot load its index makes a new one.
 func TestSearchMalformedIndex(t *testing.T) {
+	t.Parallel()
 	w := indexedWorld(t)
 	if err := w.s.db.Delete(indexEntries(t, w.s)[0].key, pebble.Sync); err != nil {
 		t.Fatal(err)

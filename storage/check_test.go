@@ -30,6 +30,7 @@ func runCheck(t testing.TB, s *Store) CheckReport {
 // TestCheckHistories (I2, I3): what the store makes of any history passes, half-way too,
 // written to tables or not, and on a node that does not know some kinds of events.
 func TestCheckHistories(t *testing.T) {
+	t.Parallel()
 	for seed := range uint64(*histories / 4) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			rng := rand.New(rand.NewPCG(seed, 40))
@@ -92,6 +93,7 @@ func TestCheckBesideWrites(t *testing.T) {
 
 // TestCheckEnds: Close ends a check and waits for it; nothing begins after that.
 func TestCheckEnds(t *testing.T) {
+	t.Parallel()
 	testenv.Long(t, "needs a store of 9,000 events")
 	s := openMem(t, vfs.NewMem())
 	apply(t, s, newWorld(4, 2, 9000, 0), newWorld(4, 2, 9000, 0).end(), rand.New(rand.NewPCG(4, 45)))
@@ -123,6 +125,7 @@ func TestCheckEnds(t *testing.T) {
 
 // TestCheckBounds: many findings are counted, and few are kept.
 func TestCheckBounds(t *testing.T) {
+	t.Parallel()
 	s := openMem(t, vfs.NewMem())
 	defer s.Close()
 	for i := range 300 {
@@ -139,6 +142,7 @@ func TestCheckBounds(t *testing.T) {
 // TestEveryKindIsChecked: a kind of key that keys.go knows has a word for its codes,
 // and its keys parse: then it is compared with the scratch, or a pass of its own reads it.
 func TestEveryKindIsChecked(t *testing.T) {
+	t.Parallel()
 	file, err := parser.ParseFile(token.NewFileSet(), "keys.go", nil, 0)
 	if err != nil {
 		t.Fatal(err)
@@ -171,6 +175,7 @@ func TestEveryKindIsChecked(t *testing.T) {
 
 // TestCompact: what was overwritten leaves the disk, and nothing else.
 func TestCompact(t *testing.T) {
+	t.Parallel()
 	s := openMem(t, vfs.NewMem())
 	defer s.Close()
 	w := newWorld(5, 3, 2000, 200)

@@ -21,6 +21,7 @@ const costly = 1000 // things of each sort
 // TestQueryCosts: no query looks at what it does not return. Costs are Pebble's own
 // counters, with nothing kept in the cache of records.
 func TestQueryCosts(t *testing.T) {
+	t.Parallel()
 	s, err := Open("data", Options{FS: vfs.NewMem(), Memory: 32 << 20})
 	if err != nil {
 		t.Fatal(err)

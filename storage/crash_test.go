@@ -120,6 +120,7 @@ type survivor struct {
 // also in the middle of a commit, a flush or a compaction; of what was not
 // synced a random part survives.
 func TestCrash(t *testing.T) {
+	t.Parallel()
 	for round := range *rounds {
 		t.Run(fmt.Sprint(round), func(t *testing.T) {
 			rng := rand.New(rand.NewPCG(uint64(round), 3))
@@ -161,6 +162,7 @@ func TestCrash(t *testing.T) {
 // commit is acknowledged that is not there afterwards, the process lives, the
 // store still answers with exactly what it acknowledged, and Close returns.
 func TestDiskErrors(t *testing.T) {
+	t.Parallel()
 	failures := 0
 	for round := range *rounds {
 		t.Run(fmt.Sprint(round), func(t *testing.T) {

@@ -103,6 +103,7 @@ func (w *world) remaining(repeats map[engine.ID]engine.ID) (events []*engine.Eve
 // snapshot. They erase, crash and are rebuilt in between, and pass the check at all times. In the end they
 // have the same bytes, and answer as if nothing had been erased.
 func TestErasureModel(t *testing.T) {
+	t.Parallel()
 	for i := range max(*histories/10, 2) {
 		if seed := *firstSeed + uint64(i); !t.Run(fmt.Sprint(seed), func(t *testing.T) { eraseHistory(t, seed) }) {
 			return

@@ -141,6 +141,7 @@ func (c *scribe) secrets() (words []string, remove func()) {
 }
 
 func TestErasureLeavesNothingOnDisk(t *testing.T) {
+	t.Parallel()
 	compact := func(c *scribe) { _, err := c.s.Compact(c.t.Context(), nil); noError(c.t, err) }
 	for name, between := range map[string]func(c *scribe, remove func()){
 		"in the write-ahead log": func(_ *scribe, remove func()) { remove() },
@@ -207,6 +208,7 @@ func TestErasureLeavesNothingOnDisk(t *testing.T) {
 
 // The search index is the only place with a word in lower case.
 func TestErasureReplacesSegments(t *testing.T) {
+	t.Parallel()
 	c := newScribe(t, vfs.NewMem())
 	c.add(engine.KindRoomCreated, lobby, ann, &engine.RoomCreated{Name: "lobby"})
 	old := c.post(lobby, &engine.Posted{Body: "ZQOLD"})
@@ -233,6 +235,7 @@ func TestErasureReplacesSegments(t *testing.T) {
 
 // The documents of edits have the names of the post's files.
 func TestErasureRemovesFileNamesOfEdits(t *testing.T) {
+	t.Parallel()
 	c := newScribe(t, vfs.NewMem())
 	c.add(engine.KindRoomCreated, lobby, ann, &engine.RoomCreated{Name: "lobby"})
 	id := c.post(lobby, &engine.Posted{Body: "see", Files: []engine.Attachment{{Name: "ZQFILE.pdf"}}})
@@ -252,6 +255,7 @@ func TestErasureRemovesFileNamesOfEdits(t *testing.T) {
 }
 
 func TestErasureKeepsAsidesInTheirThread(t *testing.T) {
+	t.Parallel()
 	c := newScribe(t, vfs.NewMem())
 	c.add(engine.KindRoomCreated, lobby, ann, &engine.RoomCreated{Name: "lobby"})
 	aside := c.post(lobby, &engine.Posted{Body: "so", ReplyTo: c.post(lobby, &engine.Posted{Body: "why?"}), Data: engine.AsideData})
@@ -264,6 +268,7 @@ func TestErasureKeepsAsidesInTheirThread(t *testing.T) {
 
 // What expires while an erasure replaces segments is left to the next one.
 func TestExpiryDuringErasure(t *testing.T) {
+	t.Parallel()
 	c := newScribe(t, vfs.NewMem())
 	c.add(engine.KindRoomCreated, lobby, ann, &engine.RoomCreated{Name: "lobby"})
 	old := c.post(lobby, &engine.Posted{Body: "ZQOLD"})
@@ -284,6 +289,7 @@ func TestExpiryDuringErasure(t *testing.T) {
 }
 
 func TestHoldSuspendsErasure(t *testing.T) {
+	t.Parallel()
 	c := newScribe(t, vfs.NewMem())
 	_, remove := c.secrets()
 	for _, room := range []engine.ID{lobby, closed} {
@@ -306,6 +312,7 @@ func TestHoldSuspendsErasure(t *testing.T) {
 }
 
 func TestLateEventsNeedAnotherErasure(t *testing.T) {
+	t.Parallel()
 	c := newScribe(t, vfs.NewMem())
 	c.chatter()
 	order := engine.MakeID(c.stamp+2<<16, 9)
@@ -337,6 +344,7 @@ func TestLateEventsNeedAnotherErasure(t *testing.T) {
 // TestEraseWhileNodesReport: one node erases before another's report of that erasure arrives, and one
 // after. Both must drop the same earlier reports.
 func TestEraseWhileNodesReport(t *testing.T) {
+	t.Parallel()
 	for _, format2 := range []bool{false, true} {
 		var dumps [2]bytes.Buffer
 		for late := range dumps {

@@ -32,6 +32,7 @@ func (c *scribe) readThread(root, reply engine.ID) *engine.RecordSet {
 }
 
 func TestThreadMarkerGoesWithItsReply(t *testing.T) {
+	t.Parallel()
 	c := newScribe(t, vfs.NewMem())
 	c.add(engine.KindRoomCreated, lobby, ann, &engine.RoomCreated{Name: "lobby"})
 	root := c.post(lobby, &engine.Posted{Body: "why?"})
@@ -56,6 +57,7 @@ func TestThreadMarkerGoesWithItsReply(t *testing.T) {
 
 // Nothing is left of a period's messages, threads, reactions and read markers, in views or log.
 func TestExpiryGivesKeysBack(t *testing.T) {
+	t.Parallel()
 	c := newScribe(t, vfs.NewMem())
 	c.add(engine.KindRoomCreated, lobby, ann, &engine.RoomCreated{Name: "lobby"})
 	keys := func() (n int) {
@@ -96,6 +98,7 @@ func TestExpiryGivesKeysBack(t *testing.T) {
 
 // A run of skipped events does not hide the loss of the entry before it.
 func TestCheckFindsAGapBeforeSkippedEvents(t *testing.T) {
+	t.Parallel()
 	c := newScribe(t, vfs.NewMem())
 	c.add(engine.KindRoomCreated, lobby, ann, &engine.RoomCreated{Name: "lobby"})
 	c.add(engine.KindNodeKey, engine.ID{}, engine.ID{}, &engine.NodeKey{})

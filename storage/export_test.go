@@ -77,6 +77,7 @@ func eachExported(t *testing.T, pad int, run func(x *exported)) {
 // I3: a store that was made from a whole export is the same to the byte, but for
 // its own origin, and so is an export of it; kinds of later versions are in it.
 func TestI3ExportAndImport(t *testing.T) {
+	t.Parallel()
 	sequential(t)
 	eachExported(t, 0, func(x *exported) {
 		file := x.export(wholeExport)
@@ -97,6 +98,7 @@ func TestI3ExportAndImport(t *testing.T) {
 // Beside what the log says itself, only the posts of edited and deleted messages and of those in
 // deleted rooms differ, and the edits of the latter two.
 func TestI3ExportAsShown(t *testing.T) {
+	t.Parallel()
 	sequential(t)
 	eachExported(t, 0, func(x *exported) {
 		s := imported(x.t, x.export(ExportOptions{Secrets: true}))
@@ -129,6 +131,7 @@ func TestI3ExportAsShown(t *testing.T) {
 // I3: of an export that ends before the store does, as one that is resumed may, the same holds: what
 // happened after its end takes nothing away from it.
 func TestI3ExportThroughAsShown(t *testing.T) {
+	t.Parallel()
 	sequential(t)
 	eachExported(t, 0, func(x *exported) {
 		middle := x.somewhere()
@@ -152,6 +155,7 @@ func (x *exported) somewhere() (p engine.Position) {
 
 // I4: events of one stamp come in order of their origins.
 func TestI4ExportOfAlikeStamps(t *testing.T) {
+	t.Parallel()
 	s := openMem(t, vfs.NewMem())
 	defer s.Close()
 	tx, err := s.Begin()
@@ -247,6 +251,7 @@ func (o *oracle) winningEdit(room, message engine.ID) (winner engine.ID) {
 
 // What an export leaves out is nowhere in it, and what it need not leave out is there.
 func TestExportLeavesOut(t *testing.T) {
+	t.Parallel()
 	sequential(t)
 	eachExported(t, 0, func(x *exported) {
 		o := newOracle(x.w.all)
@@ -285,6 +290,7 @@ func (x *exported) holds(file, text string, want bool) {
 
 // Without secrets nobody signs in with an old password, and everything else is as it was: I9.
 func TestI9ExportWithoutSecrets(t *testing.T) {
+	t.Parallel()
 	sequential(t)
 	eachExported(t, 0, func(x *exported) {
 		s := imported(x.t, x.export(ExportOptions{Everything: true}))
@@ -311,6 +317,7 @@ func TestI9ExportWithoutSecrets(t *testing.T) {
 // A file that was cut anywhere says so, is made whole again with the bytes that it
 // would have had, and an import of it that was cut likewise goes on where it ended.
 func TestI2ExportResumes(t *testing.T) {
+	t.Parallel()
 	sequential(t)
 	eachExported(t, 0, func(x *exported) {
 		o := ExportOptions{Everything: x.w.chance(50), Secrets: x.w.chance(50)}
@@ -368,6 +375,7 @@ func (x *exported) resume(cut []byte, o ExportOptions) []byte {
 
 // I3: what a chain of exports holds, each after the one before, is what one holds.
 func TestI3ExportAfter(t *testing.T) {
+	t.Parallel()
 	sequential(t)
 	eachExported(t, 0, func(x *exported) {
 		middle := x.somewhere()
@@ -383,6 +391,7 @@ func TestI3ExportAfter(t *testing.T) {
 
 // I6: what does not fit into a window comes in smaller ones.
 func TestExportOfLargePosts(t *testing.T) {
+	t.Parallel()
 	sequential(t)
 	s := openMem(t, vfs.NewMem())
 	defer s.Close()
@@ -419,6 +428,7 @@ func TestExportOfLargePosts(t *testing.T) {
 
 // An export whose reader is slow does not keep a store from closing, and fails then.
 func TestExportOfAClosingStore(t *testing.T) {
+	t.Parallel()
 	s := openMem(t, vfs.NewMem())
 	newPoster(s).batch(t, 100)
 	c, err := s.eventReader(engine.Position{}, s.Position(), true)
@@ -441,6 +451,7 @@ func TestExportOfAClosingStore(t *testing.T) {
 
 // An export that asks for what the node has not is refused.
 func TestExportBeyond(t *testing.T) {
+	t.Parallel()
 	s := openMem(t, vfs.NewMem())
 	defer s.Close()
 	newPoster(s).batch(t, 3)

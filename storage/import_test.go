@@ -16,6 +16,7 @@ import (
 
 // I2: a file enters an empty store, or one that holds a part of it.
 func TestI2ImportInto(t *testing.T) {
+	t.Parallel()
 	a, b := openMem(t, vfs.NewMem()), openMem(t, vfs.NewMem())
 	defer a.Close()
 	defer b.Close()
@@ -57,6 +58,7 @@ func ownLogOf(t *testing.T, o engine.Origin) *Store {
 
 // A line that the form allows and the store does not is named, and what came before it stays.
 func TestImportNamesTheLine(t *testing.T) {
+	t.Parallel()
 	a := openMem(t, vfs.NewMem())
 	defer a.Close()
 	newPoster(a).batch(t, 3)
@@ -91,6 +93,7 @@ func TestImportNamesTheLine(t *testing.T) {
 
 // A nonce that stands for too many messages is refused with its line, before it costs more than they are worth.
 func TestImportRefusesCrowdedNonce(t *testing.T) {
+	t.Parallel()
 	testenv.Long(t, "thousands of posts with one nonce")
 	sequential(t)
 	a := openMem(t, vfs.NewMem())
@@ -115,6 +118,7 @@ func TestImportRefusesCrowdedNonce(t *testing.T) {
 
 // An event from the future is refused with its line: all later messages would be dated after it.
 func TestImportRefusesFuture(t *testing.T) {
+	t.Parallel()
 	for ahead, good := range map[time.Duration]bool{-time.Hour: true, time.Second: true, time.Hour: false} {
 		a, b := openMem(t, vfs.NewMem()), openMem(t, vfs.NewMem())
 		w := newWriter(t, a)
@@ -132,6 +136,7 @@ func TestImportRefusesFuture(t *testing.T) {
 
 // What is larger than a frame between nodes is refused, and what a node may take itself is not.
 func TestImportRefusesHugeEvent(t *testing.T) {
+	t.Parallel()
 	testenv.Long(t, "needs a huge event")
 	sequential(t)
 	for size, good := range map[int]bool{16 << 20: true, engine.MaxEventData: false} {
@@ -183,6 +188,7 @@ func FuzzImport(f *testing.F) {
 
 // A store that holds a part of an export says so until the rest has come, or somebody accepts it.
 func TestCutImportIsRemembered(t *testing.T) {
+	t.Parallel()
 	a := openMem(t, vfs.NewMem())
 	defer a.Close()
 	newPoster(a).batch(t, 5)

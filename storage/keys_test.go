@@ -29,6 +29,7 @@ func sampleKeys() [][]byte {
 
 // TestComparer runs Pebble's own checks of a comparer.
 func TestComparer(t *testing.T) {
+	t.Parallel()
 	var prefixes, suffixes [][]byte
 	for _, k := range sampleKeys() {
 		n := split(k)
@@ -57,6 +58,7 @@ func TestComparer(t *testing.T) {
 
 // TestKeys: every key comes apart as it was put together, within the bounds of its prefixes.
 func TestKeys(t *testing.T) {
+	t.Parallel()
 	for _, b := range sampleKeys() {
 		k, err := parseKey(b)
 		if err != nil {
@@ -220,6 +222,7 @@ func FuzzLogValue(f *testing.F) {
 
 // TestPayloadIDs: an ID is 16 bytes of CBOR, not text, and a zero one is left out.
 func TestPayloadIDs(t *testing.T) {
+	t.Parallel()
 	b, err := encMode.Marshal(&engine.Posted{Body: "x", ReplyTo: engine.ID{1}})
 	if err != nil {
 		t.Fatal(err)

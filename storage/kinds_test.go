@@ -44,6 +44,7 @@ const (
 // takes each kind out of a history, and expects every part of the store to notice. Later events can
 // overwrite all of a kind, so it tries several histories.
 func TestEveryEventKind(t *testing.T) {
+	t.Parallel()
 	storage.Sequential(t)
 	unproven := map[engine.Kind]map[string]bool{}
 	for n := range 256 {

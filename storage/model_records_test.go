@@ -144,6 +144,7 @@ func (c *check) records(r engine.RecordReader) {
 
 // An export has only the present values of records, and an import of it has the same records.
 func TestExportOfRecords(t *testing.T) {
+	t.Parallel()
 	sequential(t)
 	eachExported(t, 0, func(x *exported) {
 		o, shown := newOracle(x.w.all), x.export(ExportOptions{Secrets: true})
@@ -164,6 +165,7 @@ func TestExportOfRecords(t *testing.T) {
 
 // An export has the first data of a message only if nothing has replaced it.
 func TestExportOmitsReplacedData(t *testing.T) {
+	t.Parallel()
 	s := openMem(t, vfs.NewMem())
 	defer s.Close()
 	w, room := newWriter(t, s), engine.ID{1}

@@ -48,6 +48,7 @@ func openMem(t testing.TB, fs vfs.FS) *Store {
 // TestModel (I2, I3): stores that apply the same events in different orders end
 // up the same to the byte, and answer as the oracle does.
 func TestModel(t *testing.T) {
+	t.Parallel()
 	for i := range *histories {
 		if s := *firstSeed + uint64(i); !t.Run(fmt.Sprint(s), func(t *testing.T) { runHistory(t, s) }) {
 			return

@@ -38,6 +38,7 @@ func wantOpenError(t *testing.T, dir string, o Options, reason error, words ...s
 }
 
 func TestOpenTwice(t *testing.T) {
+	t.Parallel()
 	dir := t.TempDir()
 	s, err := Open(dir, Options{Memory: minMemory})
 	if err != nil {
@@ -83,6 +84,7 @@ func TestOpenOtherProcess(t *testing.T) {
 }
 
 func TestOpenNewer(t *testing.T) {
+	t.Parallel()
 	mem := vfs.NewMem()
 	s := openMem(t, mem)
 	if err := s.db.Set(localKey(localFormat), appendCount(nil, NewestFormat+1), pebble.Sync); err != nil {
@@ -94,6 +96,7 @@ func TestOpenNewer(t *testing.T) {
 
 // TestOpenNewerPebble: a later klatch may use a later format of Pebble's files.
 func TestOpenNewerPebble(t *testing.T) {
+	t.Parallel()
 	mem := vfs.NewMem()
 	openMem(t, mem).Close()
 	names, err := mem.List("data")
@@ -115,6 +118,7 @@ func TestOpenNewerPebble(t *testing.T) {
 }
 
 func TestOpenNotWritable(t *testing.T) {
+	t.Parallel()
 	file := filepath.Join(t.TempDir(), "file")
 	if err := os.WriteFile(file, nil, 0o600); err != nil {
 		t.Fatal(err)
@@ -147,6 +151,7 @@ func TestOpenNotWritable(t *testing.T) {
 // is an exception that Pebble makes: damage there may pass for the torn end that
 // a power loss leaves, and then what is before it is whole.
 func TestOpenDamaged(t *testing.T) {
+	t.Parallel()
 	sequential(t)
 	for _, sort := range []string{"MANIFEST-", ".log", ".sst"} {
 		t.Run(sort, func(t *testing.T) {
@@ -238,6 +243,7 @@ func (f *spaceFS) GetDiskUsage(string) (vfs.DiskUsage, error) {
 
 // TestFullDisk (I1): below the reserve the store refuses, and recovers by itself.
 func TestFullDisk(t *testing.T) {
+	t.Parallel()
 	now := time.Unix(1000, 0)
 	fs := &spaceFS{FS: vfs.NewMem(), free: 1 << 30}
 	var log bytes.Buffer
@@ -273,6 +279,7 @@ func TestFullDisk(t *testing.T) {
 
 // TestBatches: one Tx at a time, none after Close, and a discarded one leaves nothing.
 func TestBatches(t *testing.T) {
+	t.Parallel()
 	s := openMem(t, vfs.NewMem())
 	p := newPoster(s)
 	tx, err := s.Begin()
@@ -312,6 +319,7 @@ func TestBatches(t *testing.T) {
 
 // TestMalformedPayload (I2): what does not decode is refused and leaves no trace.
 func TestMalformedPayload(t *testing.T) {
+	t.Parallel()
 	s := openMem(t, vfs.NewMem())
 	defer s.Close()
 	w := newWriter(t, s)
@@ -339,6 +347,7 @@ func TestMalformedPayload(t *testing.T) {
 // TestDirectoryRemoved (I1): a store whose directory is gone, or is another one, acknowledges
 // nothing more.
 func TestDirectoryRemoved(t *testing.T) {
+	t.Parallel()
 	for _, again := range []bool{false, true} {
 		now := time.Unix(1000, 0)
 		dir := filepath.Join(t.TempDir(), "data")

@@ -11,6 +11,7 @@ import (
 
 // TestPageIsOfOneInstant commits while a page is being read. The page must not count a reply that it lacks.
 func TestPageIsOfOneInstant(t *testing.T) {
+	t.Parallel()
 	c, room := newScribe(t, vfs.NewMem()), engine.ID{1}
 	c.add(engine.KindRoomCreated, room, ann, &engine.RoomCreated{Name: "tea"})
 	root, other := c.post(room, &engine.Posted{Body: "root"}), c.post(room, &engine.Posted{Body: "other"})

@@ -17,6 +17,7 @@ import (
 // TestSalvageTable damages what says where the blocks of a table are, such as the index. No message
 // of the table is lost, even if index and filter are long.
 func TestSalvageTable(t *testing.T) {
+	t.Parallel()
 	testenv.Long(t, "reads a table of 100,000 messages six times")
 	sequential(t)
 	s := openMem(t, vfs.NewMem())

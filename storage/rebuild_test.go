@@ -212,6 +212,7 @@ func TestRebuildUncertainEnd(t *testing.T) {
 
 // TestRebuildInUse: a node that runs keeps its store.
 func TestRebuildInUse(t *testing.T) {
+	t.Parallel()
 	dir := t.TempDir()
 	s, err := Open(dir, Options{})
 	if err != nil {

@@ -10,6 +10,7 @@ import (
 )
 
 func TestUploadsPostedSince(t *testing.T) {
+	t.Parallel()
 	c := newScribe(t, vfs.NewMem())
 	post := func(upload engine.ID) engine.ID {
 		return c.post(lobby, &engine.Posted{Files: []engine.Attachment{{ID: upload, Name: "name", Hash: engine.FileHash{1}, Size: 1}}})

@@ -76,6 +76,7 @@ func derivedAnew(t testing.TB, s *Store) string {
 // used nonces in several rooms. Afterwards the store equals, byte for byte, one that this version
 // rebuilds from the log. If the program ends while it opens the store, the next start continues.
 func TestReleasedStore(t *testing.T) {
+	t.Parallel()
 	opts := Options{Memory: minMemory}
 	dir := unpackReleased(t, "cluster")
 	reading := opts
@@ -127,6 +128,7 @@ func TestReleasedStore(t *testing.T) {
 // TestReleasedSnapshot: a snapshot from a node of the released version, or its backup, ends the
 // same way.
 func TestReleasedSnapshot(t *testing.T) {
+	t.Parallel()
 	s, err := Open(unpackReleased(t, "cluster"), Options{Memory: minMemory, ReadOnly: true})
 	if err != nil {
 		t.Fatal(err)
@@ -143,6 +145,7 @@ func TestReleasedSnapshot(t *testing.T) {
 // TestReleasedNode: the data directory of a node that has just ended, and its export, hold what the
 // released version had stored.
 func TestReleasedNode(t *testing.T) {
+	t.Parallel()
 	s, err := Open(unpackReleased(t, "node"), Options{Memory: minMemory})
 	if err != nil {
 		t.Fatal(err)

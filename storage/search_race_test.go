@@ -12,6 +12,7 @@ import (
 // TestSearchSeesEdits: as soon as an edit is committed, its message is found by the new words and no
 // longer by the old ones, while others search for it and so fill the cache.
 func TestSearchSeesEdits(t *testing.T) {
+	t.Parallel()
 	w := newSearchWorld(t, 4)
 	defer func() { _ = w.s.Close() }()
 	o := w.origins[0]

@@ -198,6 +198,7 @@ func (w *searchWorld) search(q engine.SearchQuery) (found []engine.ID) {
 // TestSearchModel: whatever is posted, edited and deleted, on which node, and whenever the store is
 // opened again, a search finds what a scan of all messages finds.
 func TestSearchModel(t *testing.T) {
+	t.Parallel()
 	sequential(t)
 	results := 0
 	for seed := range uint64(testenv.Rounds(2, 5)) {
@@ -238,6 +239,7 @@ func TestSearchModel(t *testing.T) {
 
 // TestSearchLongRoom has more messages in a room than a block of the index.
 func TestSearchLongRoom(t *testing.T) {
+	t.Parallel()
 	testenv.Long(t, "needs a room with many messages")
 	sequential(t)
 	w := newSearchWorld(t, 1)
@@ -263,6 +265,7 @@ func TestSearchLongRoom(t *testing.T) {
 
 // TestSearchOldIndex: an index of another version is deleted, and made again.
 func TestSearchOldIndex(t *testing.T) {
+	t.Parallel()
 	w := newSearchWorld(t, 3)
 	defer func() { _ = w.s.Close() }()
 	for range 20 {
@@ -296,6 +299,7 @@ func TestSearchOldIndex(t *testing.T) {
 // TestSearchOldStore: a store that has messages and no index gets one while it serves, and so does
 // one that installs a snapshot of another node.
 func TestSearchOldStore(t *testing.T) {
+	t.Parallel()
 	w := newSearchWorld(t, 9)
 	defer func() { _ = w.s.Close() }()
 	for range 20 {
@@ -324,6 +328,7 @@ func TestSearchOldStore(t *testing.T) {
 // TestSearchIsBounded: a search that has many candidates, or long ones, ends with a short page, and
 // its cursor leads to every result.
 func TestSearchIsBounded(t *testing.T) {
+	t.Parallel()
 	sequential(t)
 	for name, load := range map[string]struct {
 		messages int
@@ -358,6 +363,7 @@ func TestSearchIsBounded(t *testing.T) {
 
 // TestSearchStartsFromFilters: few results among many messages with the word take one page.
 func TestSearchStartsFromFilters(t *testing.T) {
+	t.Parallel()
 	sequential(t)
 	w := newSearchWorld(t, 1)
 	defer func() { _ = w.s.Close() }()
@@ -390,6 +396,7 @@ func TestSearchStartsFromFilters(t *testing.T) {
 // TestSearchEditAndFile: a search combines the words of an edit with the file of its post, whichever of
 // the two reaches the index first.
 func TestSearchEditAndFile(t *testing.T) {
+	t.Parallel()
 	for _, order := range [][2]int{{0, 1}, {1, 0}} {
 		w := newSearchWorld(t, 1)
 		defer func() { _ = w.s.Close() }()
@@ -409,6 +416,7 @@ func TestSearchEditAndFile(t *testing.T) {
 
 // TestSearchReleasedStore: the messages that the first released version has stored are found.
 func TestSearchReleasedStore(t *testing.T) {
+	t.Parallel()
 	s, err := Open(unpackReleased(t, "cluster"), Options{Memory: minMemory})
 	if err != nil {
 		t.Fatal(err)

@@ -106,6 +106,7 @@ func crashAt(mem *vfs.MemFS, n int64, cfg vfs.CrashCloneCfg) (fs vfs.FS, clone *
 // TestInstallCrash (I1, I3): power fails at every point of taking and installing
 // a snapshot, and again somewhere in opening what is left.
 func TestInstallCrash(t *testing.T) {
+	t.Parallel()
 	testenv.Long(t, "installs a snapshot for each point of a crash")
 	sequential(t)
 	for number := range uint64(2) {
@@ -158,6 +159,7 @@ func (i *installation) openAndCrash(t *testing.T, mem *vfs.MemFS, rng *rand.Rand
 
 // TestInstallAcknowledged (I1): power fails right after Install has returned.
 func TestInstallAcknowledged(t *testing.T) {
+	t.Parallel()
 	sequential(t)
 	for number := range uint64(max(*rounds/6, 3)) {
 		i := newInstallation(t, number)
@@ -180,6 +182,7 @@ func TestInstallAcknowledged(t *testing.T) {
 // with one the store shows what it showed before, and either takes writes still
 // or says that it does not until it is opened again.
 func TestInstallDiskErrors(t *testing.T) {
+	t.Parallel()
 	testenv.Long(t, "installs a snapshot for each failing disk operation")
 	sequential(t)
 	i := newInstallation(t, 5)
@@ -257,6 +260,7 @@ func (i *installation) afterError(t *testing.T, s *Store, err error) {
 // TestInstallReaders (I8): readers go on while a snapshot is installed. Whoever starts
 // after the position has moved sees what it says; nobody sees an error.
 func TestInstallReaders(t *testing.T) {
+	t.Parallel()
 	rng := rand.New(rand.NewPCG(1, 36))
 	sender, s := openMem(t, vfs.NewMem()), openMem(t, vfs.NewMem())
 	defer sender.Close()

@@ -52,6 +52,7 @@ func refuse(t *testing.T, s *Store, chunks [][]byte, reason error) {
 // TestSeedRefuses (I2): a stream of pieces that is cut, spoilt, out of order, or of two
 // snapshots is noticed, and nothing of it installed.
 func TestSeedRefuses(t *testing.T) {
+	t.Parallel()
 	sequential(t)
 	rng := rand.New(rand.NewPCG(1, 22))
 	w := newWorld(1, 3, 150, 50)
@@ -136,6 +137,7 @@ func inline(o engine.Origin, seq uint64, stamp engine.Stamp) []byte {
 
 // TestSeedForged (I2): well-formed pieces of what no store of this version holds.
 func TestSeedForged(t *testing.T) {
+	t.Parallel()
 	s := openMem(t, vfs.NewMem())
 	defer s.Close()
 	eight := func(n byte) []byte { return []byte{0, 0, 0, 0, 0, 0, 0, n} }
@@ -181,6 +183,7 @@ func TestSeedForged(t *testing.T) {
 // TestSeedGap (I2): a snapshot that lacks what the store has is refused, but
 // for a bounded number of the store's own events.
 func TestSeedGap(t *testing.T) {
+	t.Parallel()
 	sequential(t)
 	w := newWorld(2, 2, 20, 0)
 	rng := rand.New(rand.NewPCG(1, 23))
@@ -234,6 +237,7 @@ func TestSeedGap(t *testing.T) {
 // TestSeedsAtOnce: two seeds written in turns do not touch each other; the first
 // is installed, and so is the second if it covers what is there then.
 func TestSeedsAtOnce(t *testing.T) {
+	t.Parallel()
 	rng := rand.New(rand.NewPCG(1, 24))
 	w := newWorld(3, 3, 120, 50)
 	middle := randomPosition(w, engine.Position{}, w.end(), rng)
@@ -287,6 +291,7 @@ func TestSeedsAtOnce(t *testing.T) {
 
 // TestSeedLeftovers: what a crash leaves of a seed is gone after Open.
 func TestSeedLeftovers(t *testing.T) {
+	t.Parallel()
 	mem := vfs.NewMem()
 	s := openMem(t, mem)
 	newPoster(s).batch(t, 100)

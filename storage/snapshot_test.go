@@ -179,6 +179,7 @@ func randomPosition(w *world, from, to engine.Position, rng *rand.Rand) (pos eng
 // byte as one that has applied every event of both, before and after it opens
 // again, answers as the oracle does, and takes the rest of the log.
 func TestSeedModel(t *testing.T) {
+	t.Parallel()
 	sequential(t)
 	for round := range max(*histories/4, 10) {
 		t.Run(fmt.Sprint(round), func(t *testing.T) { seedHistory(t, uint64(round)) })
@@ -241,6 +242,7 @@ func seedHistory(t *testing.T, number uint64) {
 // TestSnapshotStands (I3): an open snapshot stays what it was while batches and
 // a whole installation go on.
 func TestSnapshotStands(t *testing.T) {
+	t.Parallel()
 	rng := rand.New(rand.NewPCG(1, 21))
 	w := newWorld(1, 3, 400, 200)
 	middle := randomPosition(w, engine.Position{}, w.end(), rng)

@@ -12,6 +12,7 @@ import (
 // A page, and the count of unread messages, cost the same with threads of 10 and of 10,000 replies.
 // That also holds for an index that was built from an older version's store.
 func TestCostOfAPageWithThreads(t *testing.T) {
+	t.Parallel()
 	testenv.Long(t, "writes 60,000 replies")
 	sequential(t)
 	cost := func(replies int, rebuilt bool) (seeks, steps uint64) {

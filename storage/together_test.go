@@ -104,6 +104,7 @@ func must[T any](t testing.TB) func(v T, err error) T {
 // export, or one of the other, passes the check and is the same to the byte, and
 // the restored store goes on as the old one does.
 func TestTogether(t *testing.T) {
+	t.Parallel()
 	storage.Sequential(t)
 	for seed := range uint64(storage.Histories()) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
@@ -148,6 +149,7 @@ func sameExports(t testing.TB, what string, got, want *storage.Store) {
 
 // TestRebuiltExports (I3): a rebuild changes no byte of an export, nor of what a backup brings back.
 func TestRebuiltExports(t *testing.T) {
+	t.Parallel()
 	storage.Sequential(t)
 	for seed := range uint64(storage.Histories()) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
@@ -281,6 +283,7 @@ func mustNameTable(t testing.TB, what string, err error, table string) {
 // TestEveryDamagedFileIsNamed: of a backup of which all files are damaged each is named, and no other;
 // of one that lacks some, those.
 func TestEveryDamagedFileIsNamed(t *testing.T) {
+	t.Parallel()
 	s, h := open(t, vfs.NewMem()), storage.NewHistory(1)
 	h.ApplyTo(t, s, h.End())
 	disk := vfs.NewMem()
@@ -343,6 +346,7 @@ func flipIn(t testing.TB, disk vfs.FS, path string, rng *rand.Rand) {
 // restored from a backup of what was left, or rebuilt. Each time what opens passes the check and
 // is what was there, to the byte.
 func TestTogetherCrash(t *testing.T) {
+	t.Parallel()
 	storage.Sequential(t)
 	rebuilds, restores := 0, 0
 	for round := range storage.Rounds() {

@@ -22,6 +22,7 @@ import (
 // if there is none, whose origin is the first letter of its name; "seed" gives the
 // present store a snapshot of another.
 func TestTranscripts(t *testing.T) {
+	t.Parallel()
 	datadriven.Walk(t, "testdata", func(t *testing.T, path string) {
 		if strings.Contains(path, "fuzz") || strings.Contains(path, "released") {
 			return

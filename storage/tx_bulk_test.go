@@ -13,6 +13,7 @@ import (
 // TestImportedNoncesAreClaimed mixes two imports and a node whose nonces mostly rise and often repeat, in
 // batches of which some are discarded. Each nonce must have one visible message.
 func TestImportedNoncesAreClaimed(t *testing.T) {
+	t.Parallel()
 	for seed := range uint64(30) {
 		rng, s, room := rand.New(rand.NewPCG(seed, 0)), openMem(t, vfs.NewMem()), engine.ID{1}
 		first := engine.NewImportOrigin(engine.Position{})
@@ -53,6 +54,7 @@ func TestImportedNoncesAreClaimed(t *testing.T) {
 
 // TestLiveMentionAfterImportedOnes has more imported mentions than a count looks at.
 func TestLiveMentionAfterImportedOnes(t *testing.T) {
+	t.Parallel()
 	s, room, reader := openMem(t, vfs.NewMem()), engine.ID{1}, engine.ID{2}
 	defer s.Close()
 	tx, p := must(s.Begin()), &engine.Posted{Body: "look", Mentions: []engine.ID{reader}}

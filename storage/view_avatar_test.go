@@ -12,6 +12,7 @@ import (
 // TestI3AvatarOrders: pictures of a user and a room, the room's deletion and their creation come in
 // every order. The last picture is the user's, and a deleted room keeps no file.
 func TestI3AvatarOrders(t *testing.T) {
+	t.Parallel()
 	sequential(t)
 	user, room := engine.ID{1}, engine.ID{2}
 	picture := func(n byte) engine.StoredFile {

@@ -12,6 +12,7 @@ import (
 // TestRoomsOfFollows (I8): a user's rooms, which the cache keeps, are those of the
 // last commit, however many there are and whichever of them have been deleted.
 func TestRoomsOfFollows(t *testing.T) {
+	t.Parallel()
 	s := openMem(t, vfs.NewMem())
 	defer s.Close()
 	w := newWriter(t, s)

@@ -13,6 +13,7 @@ import (
 // TestContested (I3): each event that claims a name that another has says so,
 // and no other event does.
 func TestContested(t *testing.T) {
+	t.Parallel()
 	seen := 0
 	for round := range max(*histories/10, 4) {
 		t.Run(fmt.Sprint(round), func(t *testing.T) {

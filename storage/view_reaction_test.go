@@ -11,6 +11,7 @@ import (
 // TestReactorsBound (I6, I9): who has reacted is listed up to a bound, on one message
 // or on many; past it a page is nobody's but its reader's.
 func TestReactorsBound(t *testing.T) {
+	t.Parallel()
 	user := func(i int) engine.ID { return engine.ID{5, byte(i >> 8), byte(i)} }
 	for _, c := range []struct {
 		name            string

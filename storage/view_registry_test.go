@@ -132,6 +132,7 @@ func (c *check) listed(what string, page func(engine.ID, int) ([]engine.ID, erro
 // I3: whatever comes after a deletion, or came before it and arrives later, a deleted
 // account has no name of its own, no password, no sign-in and no role.
 func TestI3DeletedAccount(t *testing.T) {
+	t.Parallel()
 	name, yes := "eve", true
 	user := engine.ID{7}
 	for order := range 5 {
@@ -165,6 +166,7 @@ func TestI3DeletedAccount(t *testing.T) {
 
 // I3: of two deletions the first counts, whichever comes first.
 func TestI3DeletedTwice(t *testing.T) {
+	t.Parallel()
 	for _, late := range []bool{false, true} {
 		s := openMem(t, vfs.NewMem())
 		defer s.Close()

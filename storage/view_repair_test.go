@@ -63,6 +63,7 @@ func applyAsRelease(t *testing.T, s *Store, e engine.Event, first bool) {
 // TestI3Downgrade: after released versions have written to a store, it has the same bytes as one that
 // was never downgraded. So has a node that receives its snapshot.
 func TestI3Downgrade(t *testing.T) {
+	t.Parallel()
 	sequential(t)
 	for seed := range uint64(max(*histories/10, testenv.Rounds(4, 20))) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
@@ -112,6 +113,7 @@ func TestI3Downgrade(t *testing.T) {
 
 // TestRepairRunsOnce: a start does not scan a store that this version wrote last, also after a crash.
 func TestRepairRunsOnce(t *testing.T) {
+	t.Parallel()
 	w, disk := newWorld(1, 3, 50, 0), vfs.NewCrashableMem()
 	expect := func(want bool) {
 		t.Helper()
@@ -136,6 +138,7 @@ func TestRepairRunsOnce(t *testing.T) {
 // TestRepairAfterOlderRebuild: a released version's rebuild drops the history of names without
 // writing an event.
 func TestRepairAfterOlderRebuild(t *testing.T) {
+	t.Parallel()
 	w, disk := newWorld(1, 3, 100, 0), vfs.NewMem()
 	s := openMem(t, disk)
 	apply(t, s, w, w.end(), rand.New(rand.NewPCG(1, 0)))
@@ -151,6 +154,7 @@ func TestRepairAfterOlderRebuild(t *testing.T) {
 
 // An older version lets a later interruption replace the result of a stream. The repair restores it.
 func TestRepairOfAnInterruption(t *testing.T) {
+	t.Parallel()
 	disk := vfs.NewMem()
 	s := openMem(t, disk)
 	w, room, bot := newWriter(t, s), engine.ID{1}, engine.ID{2}

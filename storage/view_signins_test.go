@@ -32,6 +32,7 @@ func permute(n int, fn func([]int)) {
 // TestI3SignInOrders: sign-ins, their ends and a new password of as many nodes come in every
 // order, one a batch and all in one: a revoked, a void and an expired one are not listed.
 func TestI3SignInOrders(t *testing.T) {
+	t.Parallel()
 	testenv.Long(t, "opens 1,440 stores")
 	sequential(t)
 	user, password := engine.ID{1}, "new"
@@ -98,6 +99,7 @@ func listAfterOrder(t *testing.T, events []*engine.Event, order []int, size int,
 // TestI6SignInsForgotten: who signs in once a second with tokens of a minute has a
 // minute's, and a revocation leaves nothing but itself.
 func TestI6SignInsForgotten(t *testing.T) {
+	t.Parallel()
 	s := openMem(t, vfs.NewMem())
 	defer s.Close()
 	w := newWriter(t, s)

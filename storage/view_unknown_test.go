@@ -34,6 +34,7 @@ func olderVersion(rng *rand.Rand, percent int) func(engine.Kind) bool {
 // snapshot from the other, keep what they do not know. Upgraded, by steps or at once,
 // they are the same to the byte as a node that knew all the time.
 func TestUnknownKinds(t *testing.T) {
+	t.Parallel()
 	sequential(t)
 	for round := range max(*histories/4, 10) {
 		t.Run(fmt.Sprint(round), func(t *testing.T) { upgrade(t, rand.New(rand.NewPCG(uint64(round), 40)), uint64(round)) })
@@ -84,6 +85,7 @@ func upgrade(t *testing.T, rng *rand.Rand, number uint64) {
 // TestUnknownNewer: a snapshot of a version that knows more is refused: its views
 // hold what this version would lose, without a note of what to derive again.
 func TestUnknownNewer(t *testing.T) {
+	t.Parallel()
 	newer, older := openMem(t, vfs.NewMem()), openAs(t, vfs.NewMem(), 1, func(k engine.Kind) bool { return k == engine.KindRead })
 	defer newer.Close()
 	defer older.Close()
@@ -93,6 +95,7 @@ func TestUnknownNewer(t *testing.T) {
 // TestUnknownCrash (I1, I3): power fails anywhere in the first Open of a newer
 // version, which has several batches to derive.
 func TestUnknownCrash(t *testing.T) {
+	t.Parallel()
 	testenv.Long(t, "needs several batches of posts")
 	sequential(t)
 	mem := vfs.NewCrashableMem()
@@ -147,6 +150,7 @@ func TestUnknownCrash(t *testing.T) {
 // TestUnknownMalformed: an event whose content the newer version cannot read
 // does not keep it from opening, and stays in the log.
 func TestUnknownMalformed(t *testing.T) {
+	t.Parallel()
 	mem := vfs.NewMem()
 	s := openAs(t, mem, 1, func(k engine.Kind) bool { return k == engine.KindRead })
 	w := newWriter(t, s)

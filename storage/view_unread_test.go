@@ -11,6 +11,7 @@ import (
 // TestUnreadLimits: counting stops at 100 messages of others, and looks at 400 at most. Replies
 // that only their thread shows do not count, unless they mention the reader.
 func TestUnreadLimits(t *testing.T) {
+	t.Parallel()
 	s := openMem(t, vfs.NewMem())
 	defer s.Close()
 	w := newWriter(t, s)
