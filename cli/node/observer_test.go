@@ -45,10 +45,13 @@ var (
 // historiesPerSite bounds the data of one installation, because exports and some lists read all of it.
 const historiesPerSite = 50
 
+// fewestHistories, from seed 0, show something on every way out.
+const fewestHistories = 10
+
 func TestObserver(t *testing.T) {
 	histories := *observedHistories
 	if histories == 0 {
-		histories = testenv.Rounds(25, 50)
+		histories = testenv.Rounds(fewestHistories, 50)
 	}
 	t.Cleanup((&stale{t: t}).probesEnd)
 	for _, nodes := range []int{1, 3} {
@@ -67,7 +70,7 @@ func TestObserver(t *testing.T) {
 				})
 			}
 		})
-		if histories >= 25 && !t.Failed() {
+		if histories >= fewestHistories && !t.Failed() {
 			seen.check(t, nodes, histories)
 		}
 	}

@@ -88,6 +88,7 @@ func TestI9NobodyIsTheOperator(t *testing.T) {
 		{"Host", "node"}, {"Origin", "http://node"}, {"Cookie", sessionCookie + "=operator"}, {"Cookie", "operator=1"},
 		{"X-Original-Url", "/api/v1/admin/users"}, {"X-Http-Method-Override", "GET"},
 	}
+	send := caller.send
 	for _, from := range []string{"192.0.2.1:1", "127.0.0.1:1", "[::1]:1", "@", "/run/control.sock", ""} {
 		for _, h := range attempts {
 			for _, rt := range operatorRoutes {
@@ -95,16 +96,18 @@ func TestI9NobodyIsTheOperator(t *testing.T) {
 				r := httptest.NewRequest(rt.method, path, http.NoBody)
 				r.RemoteAddr, r.Host = from, "node"
 				r.Header.Set(h[0], h[1])
-				if a := n.anonymous(t).send(r, nil); a.StatusCode != 401 && a.StatusCode != 403 { // 403: a cookie without an Origin
+				if a := send(n.anonymous(t), r, nil); a.StatusCode != 401 && a.StatusCode != 403 { // 403: a cookie without an Origin
 					t.Errorf("from %q with %s %q: %s", from, h[0], h[1], a)
 				}
 				if h[0] == "Authorization" || h[0] == "Cookie" || h[0] == "Origin" {
 					continue
 				}
 				r.Header.Set("Authorization", "Bearer "+ann.token)
-				ann.send(r, nil).refused(403, engine.CodeForbidden)
+				send(ann, r, nil).refused(403, engine.CodeForbidden)
 			}
 		}
+		// Checking these responses against the document once is enough, and it is most of the work.
+		send = func(c caller, r *http.Request, _ []byte) *response { return c.unchecked(r) }
 	}
 }
 

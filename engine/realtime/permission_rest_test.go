@@ -122,8 +122,11 @@ func (s *scene) fill(p permission) (path, body string) {
 // withObject returns the call's path, with a new object of a feature if it names one.
 func (s *scene) withObject(p permission) string {
 	for _, op := range features.ByExample() {
+		if p.name() != op.Method+" /api/v1"+op.Path {
+			continue
+		}
 		creator, found := features.Creator(op)
-		if !found || p.name() != op.Method+" /api/v1"+op.Path {
+		if !found {
 			continue
 		}
 		r := httptest.NewRequest(creator.Method, "/api/v1"+creator.Path, strings.NewReader(strings.ReplaceAll(creator.Example, "{room}", s.room.String())))
