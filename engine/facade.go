@@ -18,7 +18,9 @@ import (
 	"github.com/klatch-chat/klatch/internal/features/people"
 	"github.com/klatch-chat/klatch/internal/features/providers"
 	"github.com/klatch-chat/klatch/internal/features/roomadmin"
+	"github.com/klatch-chat/klatch/internal/features/rooms"
 	"github.com/klatch-chat/klatch/internal/features/search"
+	"github.com/klatch-chat/klatch/internal/histogram"
 	"github.com/klatch-chat/klatch/internal/password"
 )
 
@@ -28,12 +30,14 @@ func About(kind SubjectKind, a ID, b ID) (s Subject) {
 }
 
 // The kinds of subjects. Package storage changes their versions, next to the views.
-// the messages of a room: any change but one added at its end
-const AboutAmended = core.AboutAmended
+//
+// AboutAmended: the messages of a room: any change but one added at its end
+const AboutAmended = core.AboutAmended // 65
 
 // The kinds of subjects. Package storage changes their versions, next to the views.
-// the messages of a room: any change, new ones too
-const AboutContent = core.AboutContent
+//
+// AboutContent: the messages of a room: any change, new ones too
+const AboutContent = core.AboutContent // 77
 
 // AboutKeyOf returns the subject for the key of an origin.
 func AboutKeyOf(o Origin) (s Subject) {
@@ -41,24 +45,29 @@ func AboutKeyOf(o Origin) (s Subject) {
 }
 
 // The kinds of subjects. Package storage changes their versions, next to the views.
-// a user's (second) read marker in a room
-const AboutMarker = core.AboutMarker
+//
+// AboutMarker: a user's (second) read marker in a room
+const AboutMarker = core.AboutMarker // 86
 
 // The kinds of subjects. Package storage changes their versions, next to the views.
-// the list of public rooms
-const AboutPublic = core.AboutPublic
+//
+// AboutPublic: the list of public rooms
+const AboutPublic = core.AboutPublic // 87
 
 // The kinds of subjects. Package storage changes their versions, next to the views.
-// the records of the server, a user, or a room and its messages
-const AboutRecords = core.AboutRecords
+//
+// AboutRecords: the records of the server, a user, or a room and its messages
+const AboutRecords = core.AboutRecords // 75
 
 // The kinds of subjects. Package storage changes their versions, next to the views.
-// of a user (second) in a room
-const AboutRole = core.AboutRole
+//
+// AboutRole: of a user (second) in a room
+const AboutRole = core.AboutRole // 71
 
 // The kinds of subjects. Package storage changes their versions, next to the views.
-// a room's record and shown name, and the list of its members with their roles
-const AboutRoom = core.AboutRoom
+//
+// AboutRoom: a room's record and shown name, and the list of its members with their roles
+const AboutRoom = core.AboutRoom // 82
 
 // AboutRoomName returns the subject for the room that has a displayed name.
 func AboutRoomName(name string) Subject {
@@ -66,16 +75,19 @@ func AboutRoomName(name string) Subject {
 }
 
 // The kinds of subjects. Package storage changes their versions, next to the views.
-// the list of a user's rooms that exist, and the roles there
-const AboutRoomsOf = core.AboutRoomsOf
+//
+// AboutRoomsOf: the list of a user's rooms that exist, and the roles there
+const AboutRoomsOf = core.AboutRoomsOf // 76
 
 // The kinds of subjects. Package storage changes their versions, next to the views.
-// whether a token is revoked
-const AboutToken = core.AboutToken
+//
+// AboutToken: whether a token is revoked
+const AboutToken = core.AboutToken // 84
 
 // The kinds of subjects. Package storage changes their versions, next to the views.
-// a user's record, shown name, password and blocks
-const AboutUser = core.AboutUser
+//
+// AboutUser: a user's record, shown name, password and blocks
+const AboutUser = core.AboutUser // 85
 
 // AboutUserName returns the subject for the user who has a displayed name.
 func AboutUserName(name string) Subject {
@@ -186,7 +198,7 @@ func AsError(err error) *Error {
 
 // AsideData marks a reply that clients show in its thread only, as ThreadOnly does. Unlike those, such
 // a reply is read with its room, and is in the room's counts if it mentions the user.
-const AsideData = core.AsideData
+const AsideData = core.AsideData // "{\"klatch\":{\"aside\":true}}"
 
 // Attached names the content that a message needs. It follows the message's Posted.
 //
@@ -289,7 +301,7 @@ func AvatarURL(kind string, owner ID, picture FileHash) string {
 type Avatars = core.Avatars
 
 // The statuses. Only the server sets Offline.
-const Away = core.Away
+const Away = core.Away // "away"
 
 // Ban is a banned user or network.
 //
@@ -332,7 +344,7 @@ type Blocklist = core.Blocklist
 type BotToken = accounts.BotToken
 
 // The statuses. Only the server sets Offline.
-const Busy = core.Busy
+const Busy = core.Busy // "busy"
 
 // CheckRoomName returns why no room can have a name, or nil.
 func CheckRoomName(name string) error {
@@ -389,33 +401,35 @@ type CloseCode = core.CloseCode
 
 // These are the close codes of the public contract. After all but CloseUnauthorized,
 // CloseProtocolError and CloseReplaced, clients reconnect with backoff and their cursor.
-// the node is shutting down
-const CloseLeaving = core.CloseLeaving
+//
+// CloseLeaving: the node is shutting down
+const CloseLeaving = core.CloseLeaving // 1001
 
 // These are the close codes of the public contract. After all but CloseUnauthorized,
 // CloseProtocolError and CloseReplaced, clients reconnect with backoff and their cursor.
-const CloseNormal = core.CloseNormal
+const CloseNormal = core.CloseNormal // 1000
 
 // These are the close codes of the public contract. After all but CloseUnauthorized,
 // CloseProtocolError and CloseReplaced, clients reconnect with backoff and their cursor.
-const CloseProtocolError = core.CloseProtocolError
+const CloseProtocolError = core.CloseProtocolError // 4002
 
 // These are the close codes of the public contract. After all but CloseUnauthorized,
 // CloseProtocolError and CloseReplaced, clients reconnect with backoff and their cursor.
-const CloseRateLimited = core.CloseRateLimited
+const CloseRateLimited = core.CloseRateLimited // 4029
 
 // These are the close codes of the public contract. After all but CloseUnauthorized,
 // CloseProtocolError and CloseReplaced, clients reconnect with backoff and their cursor.
-// or revoked
-const CloseReplaced = core.CloseReplaced
+//
+// CloseReplaced: or revoked
+const CloseReplaced = core.CloseReplaced // 4009
 
 // These are the close codes of the public contract. After all but CloseUnauthorized,
 // CloseProtocolError and CloseReplaced, clients reconnect with backoff and their cursor.
-const CloseTooSlow = core.CloseTooSlow
+const CloseTooSlow = core.CloseTooSlow // 4008
 
 // These are the close codes of the public contract. After all but CloseUnauthorized,
 // CloseProtocolError and CloseReplaced, clients reconnect with backoff and their cursor.
-const CloseUnauthorized = core.CloseUnauthorized
+const CloseUnauthorized = core.CloseUnauthorized // 4001
 
 // Code is the stable name of an error, for programs. Protocols pass it on unchanged.
 //
@@ -423,37 +437,37 @@ const CloseUnauthorized = core.CloseUnauthorized
 type Code = core.Code
 
 // These are the codes of the public contract.
-const CodeConflict = core.CodeConflict
+const CodeConflict = core.CodeConflict // "conflict"
 
 // These are the codes of the public contract.
-const CodeForbidden = core.CodeForbidden
+const CodeForbidden = core.CodeForbidden // "forbidden"
 
 // These are the codes of the public contract.
-const CodeInternal = core.CodeInternal
+const CodeInternal = core.CodeInternal // "internal"
 
 // These are the codes of the public contract.
-const CodeInvalidField = core.CodeInvalidField
+const CodeInvalidField = core.CodeInvalidField // "invalid_field"
 
 // These are the codes of the public contract.
-const CodeInvalidJSON = core.CodeInvalidJSON
+const CodeInvalidJSON = core.CodeInvalidJSON // "invalid_json"
 
 // These are the codes of the public contract.
-const CodeNotCaughtUp = core.CodeNotCaughtUp
+const CodeNotCaughtUp = core.CodeNotCaughtUp // "not_caught_up"
 
 // These are the codes of the public contract.
-const CodeNotFound = core.CodeNotFound
+const CodeNotFound = core.CodeNotFound // "not_found"
 
 // These are the codes of the public contract.
-const CodeRateLimited = core.CodeRateLimited
+const CodeRateLimited = core.CodeRateLimited // "rate_limited"
 
 // These are the codes of the public contract.
-const CodeTooLarge = core.CodeTooLarge
+const CodeTooLarge = core.CodeTooLarge // "too_large"
 
 // These are the codes of the public contract.
-const CodeUnauthorized = core.CodeUnauthorized
+const CodeUnauthorized = core.CodeUnauthorized // "unauthorized"
 
 // These are the codes of the public contract.
-const CodeUnavailable = core.CodeUnavailable
+const CodeUnavailable = core.CodeUnavailable // "unavailable"
 
 // CommunityChange lists the settings to change. An empty name or contact removes it.
 //
@@ -693,7 +707,7 @@ func DirectRoomID(users []ID) (id ID, ok bool) {
 //	// spread evenly between two bounds. Above the last bound it returns the last bound, and
 //	// without values 0.
 //	func (d Distribution) Quantile(q float64) float64
-type Distribution = core.Distribution
+type Distribution = histogram.Distribution
 
 // Durability says where an acknowledged write is on stable storage.
 //
@@ -701,16 +715,19 @@ type Distribution = core.Distribution
 type Durability = core.Durability
 
 // The levels. Each implies those before it.
-// this node
-const DurableLocal = core.DurableLocal
+//
+// DurableLocal: this node
+const DurableLocal = core.DurableLocal // "local"
 
 // The levels. Each implies those before it.
-// more than half of all members
-const DurableMajority = core.DurableMajority
+//
+// DurableMajority: more than half of all members
+const DurableMajority = core.DurableMajority // "majority"
 
 // The levels. Each implies those before it.
-// and at least one peer
-const DurableOne = core.DurableOne
+//
+// DurableOne: and at least one peer
+const DurableOne = core.DurableOne // "one"
 
 // Edited replaces the body of a message. Replaces says which of two edits wins.
 //
@@ -1022,12 +1039,12 @@ func (e *Engine) Bans(who *Identity) ([]Ban, error) {
 // caller's counts, activity, inbox or notifications, and their reactions are left out. Nobody can add
 // the caller to a blocked room. A target need not exist: that would tell which private rooms do.
 func (e *Engine) Block(ctx context.Context, who *Identity, target ID, block bool) (Receipt, error) {
-	return (*core.Engine)(e).Block(ctx, who, target, block)
+	return people.Block(ctx, (*core.Engine)(e), who, target, block)
 }
 
 // BlockedBy lists the users that the caller blocks, and the IDs of everything else.
 func (e *Engine) BlockedBy(who *Identity) (users []User, rooms []ID, err error) {
-	return (*core.Engine)(e).BlockedBy(who)
+	return people.BlockedBy((*core.Engine)(e), who)
 }
 
 // Broadcast calls send once with the connection of each live session of this node that a
@@ -1122,7 +1139,7 @@ func (e *Engine) Consume(c Consumer) (stop func(), err error) {
 
 // CreateRoom creates a room; the caller becomes its owner.
 func (e *Engine) CreateRoom(ctx context.Context, who *Identity, n NewRoom) (RoomView, Receipt, error) {
-	return (*core.Engine)(e).CreateRoom(ctx, who, n)
+	return rooms.CreateRoom(ctx, (*core.Engine)(e), who, n)
 }
 
 // CustomEmoji lists the custom emoji in order of name.
@@ -1150,7 +1167,7 @@ func (e *Engine) DeleteAccountAndMessages(ctx context.Context, who *Identity, us
 
 // DeleteRoom permanently deletes a room.
 func (e *Engine) DeleteRoom(ctx context.Context, who *Identity, room ID) (Receipt, error) {
-	return (*core.Engine)(e).DeleteRoom(ctx, who, room)
+	return rooms.DeleteRoom(ctx, (*core.Engine)(e), who, room)
 }
 
 // Details looks up the author and the room of a message. It checks no permissions, and skips
@@ -1162,7 +1179,7 @@ func (e *Engine) Details(m Message) (d MessageDetails, err error) {
 // DirectRoom returns the only direct room whose members are exactly the caller and these
 // users. It creates the room if there is none.
 func (e *Engine) DirectRoom(ctx context.Context, who *Identity, users []ID) (RoomView, Receipt, error) {
-	return (*core.Engine)(e).DirectRoom(ctx, who, users)
+	return rooms.DirectRoom(ctx, (*core.Engine)(e), who, users)
 }
 
 // Dismiss tells every session to go to another node, at the pace of Drain. The cluster calls it
@@ -1338,7 +1355,7 @@ func (e *Engine) IssueToken(ctx context.Context, who *Identity, user ID, label s
 
 // Join makes the caller a member. If they are one already, nothing changes.
 func (e *Engine) Join(ctx context.Context, who *Identity, room ID) (RoomView, Receipt, error) {
-	return (*core.Engine)(e).Join(ctx, who, room)
+	return rooms.Join(ctx, (*core.Engine)(e), who, room)
 }
 
 // JoinedRooms lists a user's rooms in order of ID, starting after a given one. next is the
@@ -1359,7 +1376,7 @@ func (e *Engine) LastBackup() (*LastBackup, error) {
 
 // Leave ends the caller's membership.
 func (e *Engine) Leave(ctx context.Context, who *Identity, room ID) (Receipt, error) {
-	return (*core.Engine)(e).Leave(ctx, who, room)
+	return rooms.Leave(ctx, (*core.Engine)(e), who, room)
 }
 
 // LinkAccount makes an identity open an account, in place of any other.
@@ -1416,7 +1433,7 @@ func (e *Engine) MaxMessage() int {
 // in the room see their presence; in a direct room only that of members who have taken part
 // in it, or who share another room with the caller.
 func (e *Engine) Members(who *Identity, room ID, after ID, limit int) (members []Member, more bool, err error) {
-	return (*core.Engine)(e).Members(who, room, after, limit)
+	return rooms.Members((*core.Engine)(e), who, room, after, limit)
 }
 
 // MembersNamed is FindPeople among the members of a room.
@@ -1525,7 +1542,7 @@ func (e *Engine) ProviderMoves(who *Identity) ([]ProviderMove, error) {
 
 // PublicRooms lists the public rooms, each as the caller sees it.
 func (e *Engine) PublicRooms(who *Identity, after string, limit int) (views []RoomView, next string, err error) {
-	return (*core.Engine)(e).PublicRooms(who, after, limit)
+	return rooms.PublicRooms((*core.Engine)(e), who, after, limit)
 }
 
 // Purge deletes the messages that a filter selects, in bounded steps. cursor is that of the
@@ -1602,7 +1619,7 @@ func (e *Engine) Registration() Registration {
 // RemoveMember removes a member from a room. Moderators can remove members, and owners
 // everybody.
 func (e *Engine) RemoveMember(ctx context.Context, who *Identity, room ID, user ID) (Receipt, error) {
-	return (*core.Engine)(e).RemoveMember(ctx, who, room, user)
+	return rooms.RemoveMember(ctx, (*core.Engine)(e), who, room, user)
 }
 
 // RemoveProviderMove removes the move from an issuer. Accounts that have signed in since keep their
@@ -1668,7 +1685,7 @@ func (e *Engine) RoomAvatar(who *Identity, room ID) (FileHash, error) {
 // RoomRights returns what the caller may do in a room that they may read, and how long slow mode makes
 // their next post wait.
 func (e *Engine) RoomRights(who *Identity, room ID) (rights []RightName, wait time.Duration, err error) {
-	return (*core.Engine)(e).RoomRights(who, room)
+	return rooms.RoomRights((*core.Engine)(e), who, room)
 }
 
 // checkTitle checks a room's title; "" is none.
@@ -1685,7 +1702,7 @@ func (e *Engine) Search(ctx context.Context, who *Identity, r SearchRequest) (Se
 
 // ServerRights returns what the caller may do outside of rooms.
 func (e *Engine) ServerRights(who *Identity) (rights []RightName, err error) {
-	return (*core.Engine)(e).ServerRights(who)
+	return rooms.ServerRights((*core.Engine)(e), who)
 }
 
 // Serving returns why the node accepts no new sessions, or nil. A node that only lacks files
@@ -1730,7 +1747,7 @@ func (e *Engine) SetLogo(ctx context.Context, who *Identity, image StoredFile) (
 // SetMember adds a user to a room or changes their role. Only owners can assign roles above
 // member.
 func (e *Engine) SetMember(ctx context.Context, who *Identity, room ID, user ID, role Role) (Receipt, error) {
-	return (*core.Engine)(e).SetMember(ctx, who, room, user, role)
+	return rooms.SetMember(ctx, (*core.Engine)(e), who, room, user, role)
 }
 
 // SetPassword sets a new password by a PasswordLink, ends all sessions of the user, and signs them
@@ -1832,7 +1849,7 @@ func (e *Engine) UpdateMe(ctx context.Context, who *Identity, c ProfileChange) (
 // UpdateRoom changes a room's name, topic, data or privacy. Only owners may make a private room
 // public: everybody can then read its whole past.
 func (e *Engine) UpdateRoom(ctx context.Context, who *Identity, room ID, c RoomChange) (RoomView, Receipt, error) {
-	return (*core.Engine)(e).UpdateRoom(ctx, who, room, c)
+	return rooms.UpdateRoom(ctx, (*core.Engine)(e), who, room, c)
 }
 
 // UseFloor makes positions relative to a floor from now on, or to none. The floors are on disk
@@ -1958,7 +1975,7 @@ type Event = core.Event
 
 // The binary form is version(1) kind(1) origin(8) seq(8) stamp(8) room(16) user(16), all
 // big-endian, then Data.
-const EventHeaderSize = core.EventHeaderSize
+const EventHeaderSize = core.EventHeaderSize // 58
 
 // Expired removes the messages of Room whose IDs are less than Before, and everything about them. The
 // greatest Before wins. Without a room it only switches to store format 2.
@@ -2023,7 +2040,7 @@ type FileTokens = accounts.FileTokens
 
 // FloorAfter is how many origins of nodes that are gone may be in each cursor before a new
 // floor is due.
-const FloorAfter = core.FloorAfter
+const FloorAfter = core.FloorAfter // 16
 
 // Freshness tells callers that cache answers of the store whether these are still valid
 // (I8).
@@ -2084,7 +2101,7 @@ type HeartbeatNotice = core.HeartbeatNotice
 //	// Read returns the counts so far. While other goroutines observe values, the sum and the
 //	// counts may differ by those values.
 //	func (h *Histogram) Read() Distribution
-type Histogram = core.Histogram
+type Histogram = histogram.Histogram
 
 // ID names a message, room, user or token. It has 128 bits, written as a ULID
 // (https://github.com/ulid/spec): 48 bits of Unix milliseconds and a 16-bit counter from a
@@ -2221,118 +2238,143 @@ func IsOwnToken(token string) bool {
 type Kind = core.Kind
 
 // The kinds of events, each with the type of its payload.
-// AccountSet; User is the account
-const KindAccountSet = core.KindAccountSet
+//
+// KindAccountSet: AccountSet; User is the account
+const KindAccountSet = core.KindAccountSet // 6
 
 // The kinds of events, each with the type of its payload.
-// Attached; User is the author
-const KindAttached = core.KindAttached
+//
+// KindAttached: Attached; User is the author
+const KindAttached = core.KindAttached // 25
 
 // The kinds of events, each with the type of its payload.
-// AvatarSet, of Room or, if that is zero, of User
-const KindAvatarSet = core.KindAvatarSet
+//
+// KindAvatarSet: AvatarSet, of Room or, if that is zero, of User
+const KindAvatarSet = core.KindAvatarSet // 26
 
 // The kinds of events, each with the type of its payload.
-// Blocked; User blocks
-const KindBlocked = core.KindBlocked
+//
+// KindBlocked: Blocked; User blocks
+const KindBlocked = core.KindBlocked // 15
 
 // The kinds of events, each with the type of its payload.
-// Deleted
-const KindDeleted = core.KindDeleted
+//
+// KindDeleted: Deleted
+const KindDeleted = core.KindDeleted // 22
 
 // The kinds of events, each with the type of its payload.
-// Edited
-const KindEdited = core.KindEdited
+//
+// KindEdited: Edited
+const KindEdited = core.KindEdited // 21
 
 // The kinds of events, each with the type of its payload.
-// Expired; only in store format 2
-const KindExpired = core.KindExpired
+//
+// KindExpired: Expired; only in store format 2
+const KindExpired = core.KindExpired // 28
 
 // The kinds of events, each with the type of its payload.
-// GroupInvited
-const KindGroupInvited = core.KindGroupInvited
+//
+// KindGroupInvited: GroupInvited
+const KindGroupInvited = core.KindGroupInvited // 17
 
 // The kinds of events, each with the type of its payload.
-// InviteTaken; User is the new account
-const KindInviteTaken = core.KindInviteTaken
+//
+// KindInviteTaken: InviteTaken; User is the new account
+const KindInviteTaken = core.KindInviteTaken // 18
 
 // The kinds of events, each with the type of its payload.
-// Invited
-const KindInvited = core.KindInvited
+//
+// KindInvited: Invited
+const KindInvited = core.KindInvited // 9
 
 // KindLost is the kind of an event that stands in the log for one that a disk has lost. It has no
 // payload.
-const KindLost = core.KindLost
+const KindLost = core.KindLost // 255
 
 // The kinds of events, each with the type of its payload.
-// MemberSet; User is the member
-const KindMemberSet = core.KindMemberSet
+//
+// KindMemberSet: MemberSet; User is the member
+const KindMemberSet = core.KindMemberSet // 13
 
 // The kinds of events, each with the type of its payload.
-// NetBanned
-const KindNetBanned = core.KindNetBanned
+//
+// KindNetBanned: NetBanned
+const KindNetBanned = core.KindNetBanned // 8
 
 // The kinds of events, each with the type of its payload.
-// NodeKey
-const KindNodeKey = core.KindNodeKey
+//
+// KindNodeKey: NodeKey
+const KindNodeKey = core.KindNodeKey // 1
 
 // The kinds of events, each with the type of its payload.
-// Posted; User is the author
-const KindPosted = core.KindPosted
+//
+// KindPosted: Posted; User is the author
+const KindPosted = core.KindPosted // 20
 
 // The kinds of events, each with the type of its payload.
-// Reacted
-const KindReacted = core.KindReacted
+//
+// KindReacted: Reacted
+const KindReacted = core.KindReacted // 23
 
 // The kinds of events, each with the type of its payload.
-// Read; User is the reader
-const KindRead = core.KindRead
+//
+// KindRead: Read; User is the reader
+const KindRead = core.KindRead // 24
 
 // The kinds of events, each with the type of its payload.
-// RecordSet
-const KindRecordSet = core.KindRecordSet
+//
+// KindRecordSet: RecordSet
+const KindRecordSet = core.KindRecordSet // 27
 
 // The kinds of events, each with the type of its payload.
-// RoomArchived
-const KindRoomArchived = core.KindRoomArchived
+//
+// KindRoomArchived: RoomArchived
+const KindRoomArchived = core.KindRoomArchived // 14
 
 // The kinds of events, each with the type of its payload.
-const KindRoomCreated = core.KindRoomCreated
+const KindRoomCreated = core.KindRoomCreated // 10
 
 // The kinds of events, each with the type of its payload.
-// By
-const KindRoomDeleted = core.KindRoomDeleted
+//
+// KindRoomDeleted: By
+const KindRoomDeleted = core.KindRoomDeleted // 12
 
 // The kinds of events, each with the type of its payload.
-// RoomDetails
-const KindRoomDetails = core.KindRoomDetails
+//
+// KindRoomDetails: RoomDetails
+const KindRoomDetails = core.KindRoomDetails // 16
 
 // The kinds of events, each with the type of its payload.
-const KindRoomUpdated = core.KindRoomUpdated
+const KindRoomUpdated = core.KindRoomUpdated // 11
 
 // KindSkipped is the kind of an event that stands in the log for events that no view depends on any
 // more. Its payload is Skipped, and its stamp is only a lower bound. Store format 1 has none.
-const KindSkipped = core.KindSkipped
+const KindSkipped = core.KindSkipped // 254
 
 // The kinds of events, each with the type of its payload.
-// TokenIssued; User is its owner
-const KindTokenIssued = core.KindTokenIssued
+//
+// KindTokenIssued: TokenIssued; User is its owner
+const KindTokenIssued = core.KindTokenIssued // 5
 
 // The kinds of events, each with the type of its payload.
-// TokenRevoked; User is its owner
-const KindTokenRevoked = core.KindTokenRevoked
+//
+// KindTokenRevoked: TokenRevoked; User is its owner
+const KindTokenRevoked = core.KindTokenRevoked // 4
 
 // The kinds of events, each with the type of its payload.
-// UserBanned; User is who is banned
-const KindUserBanned = core.KindUserBanned
+//
+// KindUserBanned: UserBanned; User is who is banned
+const KindUserBanned = core.KindUserBanned // 7
 
 // The kinds of events, each with the type of its payload.
-// UserCreated; User is the new account
-const KindUserCreated = core.KindUserCreated
+//
+// KindUserCreated: UserCreated; User is the new account
+const KindUserCreated = core.KindUserCreated // 2
 
 // The kinds of events, each with the type of its payload.
-// UserUpdated; User is the account
-const KindUserUpdated = core.KindUserUpdated
+//
+// KindUserUpdated: UserUpdated; User is the account
+const KindUserUpdated = core.KindUserUpdated // 3
 
 // Last is the id and time of a room's newest message.
 //
@@ -2452,14 +2494,14 @@ type MarkerFilter = core.MarkerFilter
 // MaxEventData is the largest content of an event in bytes: a body of 16 MiB, the most that
 // a node can be configured to accept, and the other fields. A larger event would not fit
 // into a frame between two nodes.
-const MaxEventData = core.MaxEventData
+const MaxEventData = core.MaxEventData // 17825792
 
 // MaxNameHistory is how many rooms of one name the engine examines. A name with a longer history
 // is ambiguous unless an administrator gave it.
-const MaxNameHistory = core.MaxNameHistory
+const MaxNameHistory = core.MaxNameHistory // 100
 
 // MaxPage is the maximum number of items in a page.
-const MaxPage = core.MaxPage
+const MaxPage = core.MaxPage // 200
 
 // Member is a user in a room.
 //
@@ -2697,7 +2739,7 @@ func NewFloor(p Position) Position {
 
 // NewHistogram returns an empty histogram. The bounds must rise.
 func NewHistogram(bounds ...float64) *Histogram {
-	return core.NewHistogram(bounds...)
+	return histogram.New(bounds...)
 }
 
 // NewImportOrigin returns a random origin for imported events. It is below those of the imports in a
@@ -2814,10 +2856,10 @@ func NormalName(typed string) string {
 type NotAdmittedError = providers.NotAdmittedError
 
 // The statuses. Only the server sets Offline.
-const Offline = core.Offline
+const Offline = core.Offline // "offline"
 
 // The statuses. Only the server sets Offline.
-const Online = core.Online
+const Online = core.Online // "online"
 
 // Origin names the node that first accepted an event.
 //
@@ -3080,7 +3122,7 @@ type Presence = core.Presence
 // PresenceLimit is the largest size of a room in which joins, leaves, presence, typing and
 // read markers name users. Larger rooms receive counts once a second, so that n members
 // never cause n squared notices.
-const PresenceLimit = core.PresenceLimit
+const PresenceLimit = core.PresenceLimit // 250
 
 // PresenceNotice is a user's new status. For rooms of more than 250 members it names
 // the room and the number of its online members instead.
@@ -3105,7 +3147,7 @@ type PresenceNotice = core.PresenceNotice
 type ProfileChange = accounts.ProfileChange
 
 // The roles that a provider can give.
-const ProvidedAdmin = providers.ProvidedAdmin
+const ProvidedAdmin = providers.ProvidedAdmin // 2
 
 // ProvidedLogout is a provider's verified request to end sessions. It has a Subject, a Session or both.
 //
@@ -3118,8 +3160,9 @@ const ProvidedAdmin = providers.ProvidedAdmin
 type ProvidedLogout = providers.ProvidedLogout
 
 // The roles that a provider can give.
-// withdraws the role of administrator, if the provider granted it
-const ProvidedMember = providers.ProvidedMember
+//
+// ProvidedMember: withdraws the role of administrator, if the provider granted it
+const ProvidedMember = providers.ProvidedMember // 1
 
 // ProvidedRole is the role that a provider gives a person. The zero value leaves the role as it is.
 //
@@ -3127,7 +3170,7 @@ const ProvidedMember = providers.ProvidedMember
 type ProvidedRole = providers.ProvidedRole
 
 // ProvidedUser is a person whom an identity provider has signed in. Issuer and Subject name the
-// account (see auth_provider_links.go). Username and DisplayName are only for a new one.
+// account (see links.go). Username and DisplayName are only for a new one.
 //
 //	type ProvidedUser struct {
 //		Issuer, Subject string
@@ -3322,7 +3365,7 @@ type Ready = core.Ready
 type Receipt = core.Receipt
 
 // RecentReplies is how many replies Thread.Participants covers.
-const RecentReplies = core.RecentReplies
+const RecentReplies = core.RecentReplies // 10
 
 // Record is a record that has been read.
 //
@@ -3333,30 +3376,29 @@ const RecentReplies = core.RecentReplies
 //	}
 type Record[T any] = core.Record[T]
 
-// The types of the records of moderation.
 // RecordDeletion holds the jobs that finish the deletion of accounts.
-const RecordDeletion = core.RecordDeletion
+const RecordDeletion = core.RecordDeletion // "server.deletion"
 
 // RecordEmoji is the type of the records of custom emoji. The key is the name, and the value the
 // version of the image.
-const RecordEmoji = core.RecordEmoji
+const RecordEmoji = core.RecordEmoji // "server.emoji"
 
 // RecordErasure begins the types of the records that order an erasure or report on one.
-const RecordErasure = core.RecordErasure
+const RecordErasure = core.RecordErasure // "erasure."
 
 // RecordHold is the type of the server's records that put a room on hold. The key is the room's
 // ID. Nothing of such a room expires or is erased.
-const RecordHold = core.RecordHold
+const RecordHold = core.RecordHold // "room.hold"
 
 // RecordImported is the type of the record with which an import ends its work in a room.
-const RecordImported = core.RecordImported
+const RecordImported = core.RecordImported // "import.done"
 
 // RecordMaximum ends the name of a type of record in which the greater value wins, not the later one.
 // Values compare as JSON text, and such a record cannot be removed. It suits markers.
-const RecordMaximum = core.RecordMaximum
+const RecordMaximum = core.RecordMaximum // ".max"
 
 // The types of the records of app data. Their key is empty, and their value is the data, or null.
-const RecordMessageData = core.RecordMessageData
+const RecordMessageData = core.RecordMessageData // "message.data"
 
 // RecordNotice makes the notices of one type of record.
 //
@@ -3379,10 +3421,9 @@ type RecordOwner = core.RecordOwner
 //	}
 type RecordPager = core.RecordPager
 
-// The types of the records of moderation.
 // RecordPurge holds the jobs that delete banned users' messages. Lifting a user's ban removes the one
 // whose key is their ID.
-const RecordPurge = core.RecordPurge
+const RecordPurge = core.RecordPurge // "server.purge"
 
 // RecordReader is an optional interface of Store and Tx. Without it no record is ever found. An
 // owner is a room, a user, or zero for the server. Results may be shared: do not change Sealed.
@@ -3398,25 +3439,21 @@ const RecordPurge = core.RecordPurge
 //	}
 type RecordReader = core.RecordReader
 
-// The types of the records of moderation.
 // RecordRoomBan holds any object, with the ID of the banned user as key.
-const RecordRoomBan = core.RecordRoomBan
+const RecordRoomBan = core.RecordRoomBan // "room.ban"
 
 // The types of the records of app data. Their key is empty, and their value is the data, or null.
-const RecordRoomData = core.RecordRoomData
+const RecordRoomData = core.RecordRoomData // "room.data"
 
-// The types of records that a restored room needs.
 // RecordRoomKey is the type of the record that a room with a key has.
-const RecordRoomKey = core.RecordRoomKey
+const RecordRoomKey = core.RecordRoomKey // "room.key"
 
-// The types of the records of moderation.
 // RecordRoomRule holds a number for each rule of a room. Each has its own key, so that two nodes can
 // change different ones at once.
-const RecordRoomRule = core.RecordRoomRule
+const RecordRoomRule = core.RecordRoomRule // "room.rule"
 
-// The types of records that a restored room needs.
 // RecordRoomSuccessor is the type of the record with the ID of the room that inherits the key.
-const RecordRoomSuccessor = core.RecordRoomSuccessor
+const RecordRoomSuccessor = core.RecordRoomSuccessor // "room.successor"
 
 // RecordSet sets a record of Room or one of its messages or, if Room is zero, of User. If both are
 // zero, the record belongs to the server. Without Value and Sealed it removes the record.
@@ -3435,13 +3472,13 @@ const RecordRoomSuccessor = core.RecordRoomSuccessor
 type RecordSet = core.RecordSet
 
 // RecordSetting is the type of the records of the community's settings.
-const RecordSetting = core.RecordSetting
+const RecordSetting = core.RecordSetting // "server.setting"
 
 // The types of a user's records about a thread. Their key is the room and the root.
-const RecordThreadFollow = core.RecordThreadFollow
+const RecordThreadFollow = core.RecordThreadFollow // "thread.follow"
 
 // The types of a user's records about a thread. Their key is the room and the root.
-const RecordThreadRead = core.RecordThreadRead
+const RecordThreadRead = core.RecordThreadRead // "thread.read.max"
 
 // Get reads a record from a Store or in an Update.
 func (t RecordType[T]) Get(from Reader, o RecordOwner, key string) (value T, found bool, err error) {
@@ -3492,13 +3529,13 @@ type Registering = accounts.Registering
 type Registration = core.Registration
 
 // The modes of registration. The first administrator's invite works in all of them.
-const RegistrationClosed = core.RegistrationClosed
+const RegistrationClosed = core.RegistrationClosed // "closed"
 
 // The modes of registration. The first administrator's invite works in all of them.
-const RegistrationInvite = core.RegistrationInvite
+const RegistrationInvite = core.RegistrationInvite // "invite"
 
 // The modes of registration. The first administrator's invite works in all of them.
-const RegistrationOpen = core.RegistrationOpen
+const RegistrationOpen = core.RegistrationOpen // "open"
 
 // Registry lists what only administrators see.
 //
@@ -3552,16 +3589,19 @@ type Reset = core.Reset
 type Right = core.Right
 
 // The rights. Only RightRead, RightDelete and RightRemove hold in an archived room.
-// the same people, but in app mode only administrators
-const RightChange = core.RightChange
+//
+// RightChange: the same people, but in app mode only administrators
+const RightChange = core.RightChange // 9
 
 // The rights. Only RightRead, RightDelete and RightRemove hold in an archived room.
-// the same people, to delete messages of others
-const RightDelete = core.RightDelete
+//
+// RightDelete: the same people, to delete messages of others
+const RightDelete = core.RightDelete // 8
 
 // The rights. Only RightRead, RightDelete and RightRemove hold in an archived room.
-// moderators, owners and, in public rooms, administrators
-const RightModerate = core.RightModerate
+//
+// RightModerate: moderators, owners and, in public rooms, administrators
+const RightModerate = core.RightModerate // 15
 
 // RightName names a right for clients.
 //
@@ -3569,19 +3609,22 @@ const RightModerate = core.RightModerate
 type RightName = core.RightName
 
 // The rights. Only RightRead, RightDelete and RightRemove hold in an archived room.
-// members, unless their partner in a direct room blocks them
-const RightPost = core.RightPost
+//
+// RightPost: members, unless their partner in a direct room blocks them
+const RightPost = core.RightPost // 3
 
 // The rights. Only RightRead, RightDelete and RightRemove hold in an archived room.
-// to give or take a role: as RightChange, but not moderators
-const RightPromote = core.RightPromote
+//
+// RightPromote: to give or take a role: as RightChange, but not moderators
+const RightPromote = core.RightPromote // 12
 
 // The rights. Only RightRead, RightDelete and RightRemove hold in an archived room.
-const RightRead = core.RightRead
+const RightRead = core.RightRead // 0
 
 // The rights. Only RightRead, RightDelete and RightRemove hold in an archived room.
-// to remove a member without a role: as RightChange
-const RightRemove = core.RightRemove
+//
+// RightRemove: to remove a member without a role: as RightChange
+const RightRemove = core.RightRemove // 13
 
 // Role is the role of a member in a room.
 //
@@ -3597,16 +3640,16 @@ const RightRemove = core.RightRemove
 type Role = core.Role
 
 // The roles, weakest first. Their numbers are stored.
-const RoleMember = core.RoleMember
+const RoleMember = core.RoleMember // 1
 
 // The roles, weakest first. Their numbers are stored.
-const RoleModerator = core.RoleModerator
+const RoleModerator = core.RoleModerator // 2
 
 // The roles, weakest first. Their numbers are stored.
-const RoleNone = core.RoleNone
+const RoleNone = core.RoleNone // 0
 
 // The roles, weakest first. Their numbers are stored.
-const RoleOwner = core.RoleOwner
+const RoleOwner = core.RoleOwner // 3
 
 // Room is a room as everybody sees it. Deleted rooms are not found.
 //
@@ -3752,16 +3795,19 @@ type RoomUpdated = core.RoomUpdated
 type RoomView = core.RoomView
 
 // The keys of RecordRoomRule.
-// 1: on
-const RuleAnnouncement = core.RuleAnnouncement
+//
+// RuleAnnouncement: 1: on
+const RuleAnnouncement = core.RuleAnnouncement // "announcement"
 
 // The keys of RecordRoomRule.
-// set with the first rule or ban, and never removed
-const RuleAny = core.RuleAny
+//
+// RuleAny: set with the first rule or ban, and never removed
+const RuleAny = core.RuleAny // ""
 
 // The keys of RecordRoomRule.
-// seconds
-const RuleSlowMode = core.RuleSlowMode
+//
+// RuleSlowMode: seconds
+const RuleSlowMode = core.RuleSlowMode // "slow_mode"
 
 // Scanner is an optional interface of Store. Without it lists cannot be filtered.
 //
@@ -3949,7 +3995,7 @@ type SignIn = core.SignIn
 // SignInLimit is the number of sign-ins that a user may have. One more ends the oldest.
 // Nodes without contact each apply the limit on their own, and correct the number at the
 // next sign-in.
-const SignInLimit = accounts.SignInLimit
+const SignInLimit = accounts.SignInLimit // 100
 
 // SignalNotice is an event that an application defines.
 //
@@ -4096,13 +4142,13 @@ type Store = core.Store
 type StoredFile = core.StoredFile
 
 // The states of a streamed message. A later edit leaves it without one.
-const StreamFinished = core.StreamFinished
+const StreamFinished = core.StreamFinished // "finished"
 
 // The states of a streamed message. A later edit leaves it without one.
-const StreamInterrupted = core.StreamInterrupted
+const StreamInterrupted = core.StreamInterrupted // "interrupted"
 
 // The states of a streamed message. A later edit leaves it without one.
-const StreamOpen = core.StreamOpen
+const StreamOpen = core.StreamOpen // "open"
 
 // StreamState says how far a streamed message is.
 //
@@ -4306,7 +4352,7 @@ type Unread = core.Unread
 
 // UnreadLimit bounds the counts of unread messages and mentions. A count of UnreadLimit
 // means that many or more, and is shown as "99+".
-const UnreadLimit = core.UnreadLimit
+const UnreadLimit = core.UnreadLimit // 100
 
 // Update is a write of records. It reads the state that the write will change, without its own
 // changes.
@@ -4407,7 +4453,7 @@ type UserNotice = core.UserNotice
 type UserUpdated = core.UserUpdated
 
 // WaitLimit bounds how long a request may wait for a position (I8).
-const WaitLimit = core.WaitLimit
+const WaitLimit = core.WaitLimit // 2000000000
 
 // Wire encodes notices in one wire format.
 //

@@ -25,6 +25,7 @@ var handWritten = []string{"Engine", "Engine.Store", "Open", "RecordType", "Reco
 // there. Otherwise a method of Engine is the core's, or a feature's function that takes the engine.
 var sources = map[string]string{
 	"DefaultPasswordCost": "password.DefaultCost",
+	"NewHistogram":        "histogram.New",
 	"PasswordCost":        "password.Cost",
 	"Engine.Account":      "accounts.Get",
 	"Engine.Accounts":     "accounts.List",
@@ -57,7 +58,7 @@ type generator struct {
 
 // facade returns the source of aliases and forwarders for the names of package engine in an API list.
 func facade(dir string, listed []string) ([]byte, error) {
-	all, err := load(dir, packages.NeedSyntax, "./internal/core", "./internal/password", "./internal/features/...")
+	all, err := load(dir, packages.NeedSyntax, "./internal/core", "./internal/histogram", "./internal/password", "./internal/features/...")
 	if err != nil {
 		return nil, err
 	}
@@ -121,7 +122,11 @@ func (g *generator) read(p *packages.Package) error {
 		for _, spec := range v.Decl.Specs {
 			spec := spec.(*ast.ValueSpec)
 			for _, name := range spec.Names {
-				add(name.Name, declaration{scope.Lookup(name.Name), v.Doc + spec.Doc.Text() + spec.Comment.Text(), nil})
+				text := cmp.Or(spec.Doc.Text(), v.Doc)
+				if spec.Comment != nil {
+					text += "\n" + name.Name + ": " + spec.Comment.Text()
+				}
+				add(name.Name, declaration{scope.Lookup(name.Name), strings.TrimPrefix(text, "\n"), nil})
 			}
 		}
 	}
@@ -163,7 +168,7 @@ func (g *generator) declare(name string, d declaration) {
 	source := o.Pkg().Name() + "." + o.Name()
 	switch o := o.(type) {
 	case *types.Const:
-		fmt.Fprintf(g, "const %s = %s\n", name, source)
+		fmt.Fprintf(g, "const %s = %s // %s\n", name, source, o.Val())
 	case *types.Var:
 		fmt.Fprintf(g, "var %s = %s\n", name, source)
 	case *types.TypeName:
@@ -174,7 +179,7 @@ func (g *generator) declare(name string, d declaration) {
 	}
 }
 
-var internalPrefix = regexp.MustCompile(`\bcore\.`)
+var internalPrefix = regexp.MustCompile(`\b(core|histogram)\.`)
 
 // definition returns a type and its methods as a block of code. An alias hides them from go doc.
 func (g *generator) definition(t *doc.Type) string {

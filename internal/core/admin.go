@@ -74,7 +74,7 @@ func (e *Engine) CheckAccountIn(in AccountStates, user ID) error {
 	if st.Disabled || st.Deleted {
 		return ErrUnauthorized
 	}
-	if ban, ok := e.bans.ofUser(user); ok {
+	if ban, ok := e.bans.OfUser(user); ok {
 		return ban.refusal("this account")
 	}
 	return nil

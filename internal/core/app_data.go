@@ -59,17 +59,17 @@ const AsideData = `{"klatch":{"aside":true}}`
 // Aside reports whether only its thread shows the message.
 func (p *Posted) Aside() bool { return !p.ReplyTo.IsZero() && (p.ThreadOnly || p.Data == AsideData) }
 
-// setData appends the record with new data for a room or, if message is not zero, for a message.
-func (b *Batch) setData(room, message ID, compact string) error {
+// SetData appends the record with new data for a room or, if message is not zero, for a message.
+func (b *Batch) SetData(room, message ID, compact string) error {
 	p := &RecordSet{Type: RecordRoomData, Value: cmp.Or(compact, "null"), Message: message}
 	if !message.IsZero() {
 		p.Type = RecordMessageData
 	}
-	return b.Append(ofRoom(room).event(p))
+	return b.Append(OfRoom(room).event(p))
 }
 
-// compactData checks an app's data, and removes its spaces. null becomes the empty string.
-func compactData(text string) (string, error) {
+// CompactData checks an app's data, and removes its spaces. null becomes the empty string.
+func CompactData(text string) (string, error) {
 	data := []byte(text)
 	if len(data) == 0 {
 		return "", nil

@@ -36,10 +36,10 @@ func (e *Engine) allowInApp(who *Identity, a action, r Room, role Role) error {
 		if e.Restricted(who) {
 			return ErrNotFound
 		}
-	case a == actPost || a == actReact || a == actEditOwn:
+	case a == ActPost || a == ActReact || a == ActEditOwn:
 		return e.mayContactInApp(who, r)
-	case a == actLeave && r.Direct:
-	case a == actLeave || a == ActRename || a == actOpen || a == actInvite || a == actPromote || a == actRemove || a == actDeleteRoom:
+	case a == ActLeave && r.Direct:
+	case a == ActLeave || a == ActRename || a == ActOpen || a == ActInvite || a == ActPromote || a == ActRemove || a == ActDeleteRoom:
 		if e.Restricted(who) {
 			return errBackendOnly
 		}
@@ -47,8 +47,8 @@ func (e *Engine) allowInApp(who *Identity, a action, r Room, role Role) error {
 	return nil
 }
 
-// mayKnow returns ErrNotFound if app mode hides a user from the caller.
-func (e *Engine) mayKnow(who *Identity, user ID) error {
+// MayKnow returns ErrNotFound if app mode hides a user from the caller.
+func (e *Engine) MayKnow(who *Identity, user ID) error {
 	if user == who.User || user == SystemUserID || !e.Restricted(who) {
 		return nil
 	}
@@ -59,13 +59,13 @@ func (e *Engine) mayKnow(who *Identity, user ID) error {
 	return err
 }
 
-// mayContact checks that the caller may open a direct room of some users, who include the caller.
-func (e *Engine) mayContact(who *Identity, users []ID) error {
+// MayContact checks that the caller may open a direct room of some users, who include the caller.
+func (e *Engine) MayContact(who *Identity, users []ID) error {
 	if !e.Restricted(who) {
 		return nil
 	}
 	for _, u := range users {
-		if err := e.mayKnow(who, u); err != nil {
+		if err := e.MayKnow(who, u); err != nil {
 			return err
 		}
 	}
@@ -98,13 +98,13 @@ func (e *Engine) mayContactInApp(who *Identity, r Room) error {
 	for i := range members {
 		users[i] = members[i].ID
 	}
-	return e.mayContact(who, users)
+	return e.MayContact(who, users)
 }
 
 // KnownUsers is UsersOf without the users whom app mode hides from the caller.
 func (e *Engine) KnownUsers(who *Identity, ids []ID) ([]User, error) {
 	return Each(ids, func(id ID) (User, error) {
-		if err := e.mayKnow(who, id); err != nil {
+		if err := e.MayKnow(who, id); err != nil {
 			return User{}, err
 		}
 		return e.store.User(id)

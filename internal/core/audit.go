@@ -49,7 +49,7 @@ func AuditTextOwner(a *AuditEntry, field string) RecordOwner {
 	if field == "reason" && !a.User.IsZero() {
 		return OfUser(a.User)
 	}
-	return ofRoom(a.Room)
+	return OfRoom(a.Room)
 }
 
 // AuditKey returns the key of an entry. Newer entries have lower keys, so that they are listed first.

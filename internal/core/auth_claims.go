@@ -27,10 +27,10 @@ func parseClaims(entries []string) (claims []roomClaim) {
 	seen := map[string]bool{}
 	for _, entry := range entries {
 		var c roomClaim
-		if c.key, c.keyed = strings.CutPrefix(entry, keyPrefix); !c.keyed && checkName("rooms", NormalName(entry)) == nil {
+		if c.key, c.keyed = strings.CutPrefix(entry, KeyPrefix); !c.keyed && CheckName("rooms", NormalName(entry)) == nil {
 			c.name = NormalName(entry)
 		}
-		if (checkKey(c.key) == nil || c.name != "") && !seen[entry] {
+		if (CheckKey(c.key) == nil || c.name != "") && !seen[entry] {
 			seen[entry], claims = true, append(claims, c)
 		}
 	}
@@ -42,7 +42,7 @@ func (i *Identity) claimOf(ref string) (roomClaim, bool) {
 	if i.grant == nil {
 		return roomClaim{}, false
 	}
-	key, claims := strings.TrimPrefix(ref, keyPrefix), i.grant.claims
+	key, claims := strings.TrimPrefix(ref, KeyPrefix), i.grant.claims
 	at := slices.IndexFunc(claims, func(c roomClaim) bool { return c.key == key && (c.keyed || key == ref) })
 	if name := NormalName(ref); at < 0 && name != "" {
 		at = slices.IndexFunc(claims, func(c roomClaim) bool { return c.name == name })
@@ -64,14 +64,14 @@ type claimTarget struct {
 // resolveClaim resolves a claim in the store or in a batch. It returns ErrNotFound if the claim's room is
 // gone, and a conflict if the claim is ambiguous.
 func (e *Engine) resolveClaim(r State, c roomClaim) (claimTarget, error) {
-	k, err := e.roomOfKey(r, c.key)
-	if err != nil || k.state == keyInUse {
-		return claimTarget{id: k.id, keyed: true, since: k.since}, err
+	k, err := e.RoomOfKey(r, c.key)
+	if err != nil || k.State == KeyInUse {
+		return claimTarget{id: k.Id, keyed: true, since: k.since}, err
 	}
 	if e.cfg.AppMode && c.name != "" && c.name != c.key { // keys differ by letter case, though names do not
-		if other, err := e.roomOfKey(r, c.name); err != nil {
+		if other, err := e.RoomOfKey(r, c.name); err != nil {
 			return claimTarget{}, err
-		} else if other.state != keyUnused {
+		} else if other.State != keyUnused {
 			c.name = ""
 		}
 	}
@@ -84,15 +84,15 @@ func (e *Engine) resolveClaim(r State, c roomClaim) (claimTarget, error) {
 	if n, err = e.withKey(r, n, k); err != nil {
 		return claimTarget{}, err
 	}
-	if k.state == keyUnused { // another claim may be creating it: the committer will tell
-		n.present = slices.DeleteFunc(n.present, func(r Room) bool { return r.ID == k.id })
-		n.former = slices.DeleteFunc(n.former, func(f formerRoom) bool { return f.id == k.id })
+	if k.State == keyUnused { // another claim may be creating it: the committer will tell
+		n.present = slices.DeleteFunc(n.present, func(r Room) bool { return r.ID == k.Id })
+		n.former = slices.DeleteFunc(n.former, func(f formerRoom) bool { return f.id == k.Id })
 	}
 	switch {
 	case !n.unused():
 		return e.namedTarget(n)
 	case c.keyed || e.cfg.AppMode:
-		return claimTarget{id: k.id, missing: true, keyed: true}, nil
+		return claimTarget{id: k.Id, missing: true, keyed: true}, nil
 	case c.name == "":
 		return claimTarget{}, ErrNotFound
 	}
@@ -235,13 +235,13 @@ func (b *Batch) applyClaim(user ID, c roomClaim, t claimTarget) (err error) {
 	p := &RoomCreated{Name: c.name, Private: t.keyed, Members: []MemberRole{{user, RoleMember}}}
 	ev := &Event{Kind: KindRoomCreated, Room: t.id, User: user, Payload: p}
 	if t.keyed {
-		if p.Name, err = nameForKey(b.Tx, c.key, t.id); err != nil {
+		if p.Name, err = NameForKey(b.Tx, c.key, t.id); err != nil {
 			return err
 		}
 		if err := b.Append(ev); err != nil {
 			return err
 		}
-		return roomKeys.SetIn(b, ofRoom(t.id), "", roomKey{Key: c.key, Claimed: true})
+		return RoomKeys.SetIn(b, OfRoom(t.id), "", RoomKey{Key: c.key, Claimed: true})
 	}
 	ev.Room = DerivedID("room", c.name)
 	used, err := b.Tx.RoomExists(ev.Room)

@@ -8,6 +8,8 @@ import (
 	"strings"
 	"sync/atomic"
 	"time"
+
+	"github.com/klatch-chat/klatch/internal/paseto"
 )
 
 // ExternalUser is what the token of another backend says about its user.
@@ -136,7 +138,7 @@ func (e *Engine) grantOf(token string) (*grant, error) {
 	}
 	x.DisplayName = ShownText(x.DisplayName, MaxDisplayName)
 	g := &grant{ExternalUser: x, user: UserOfSubject(x.Username), digest: sum, claims: parseClaims(x.Rooms)}
-	if len(token) <= maxTokenLen || strings.HasPrefix(token, vouchHeader) {
+	if len(token) <= paseto.MaxLen || strings.HasPrefix(token, vouchHeader) {
 		t.externals.put(sum, externalEntry{g, x.cacheUntil(e.now())})
 	}
 	return g, nil

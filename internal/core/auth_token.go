@@ -3,21 +3,14 @@ package core
 import (
 	"crypto/ed25519"
 	"crypto/sha256"
-	"encoding/base64"
-	"encoding/binary"
 	"encoding/json"
-	"errors"
-	"strings"
 	"time"
+
+	"github.com/klatch-chat/klatch/internal/paseto"
 )
 
-// Tokens are PASETO v4.public (https://github.com/paseto-standard/paseto-spec): JSON claims
-// signed with Ed25519, without a choice of algorithms that could go wrong. The footer names
-// the origin that signed the token. Every node can verify it, because each origin publishes
-// its key in a NodeKey event.
-const tokenHeader = "v4.public."
-
-const maxTokenLen = 2048 // characters
+// Tokens are JSON claims in PASETO. The footer names the origin that signed the token. Every node can
+// verify it, because each origin publishes its key in a NodeKey event.
 
 // TokenUse prevents one kind of token from being accepted as another.
 type TokenUse string
@@ -48,48 +41,7 @@ type Claims struct {
 }
 
 // ErrToken means that a token is invalid. Clients get HideTokenError of it.
-var ErrToken = errors.New("malformed token")
-
-// preAuth returns the pre-authentication encoding of PASETO for the signed pieces.
-func preAuth(pieces ...string) []byte {
-	b := binary.LittleEndian.AppendUint64(nil, uint64(len(pieces)))
-	for _, p := range pieces {
-		b = binary.LittleEndian.AppendUint64(b, uint64(len(p)))
-		b = append(b, p...)
-	}
-	return b
-}
-
-func signPaseto(key ed25519.PrivateKey, message, footer string) string {
-	sig := ed25519.Sign(key, preAuth(tokenHeader, message, footer, ""))
-	enc := base64.RawURLEncoding
-	s := tokenHeader + enc.EncodeToString(append([]byte(message), sig...))
-	if footer != "" {
-		s += "." + enc.EncodeToString([]byte(footer))
-	}
-	return s
-}
-
-// splitPaseto splits a token without verifying anything.
-func splitPaseto(token string) (message, footer string, sig []byte, err error) {
-	rest, ok := strings.CutPrefix(token, tokenHeader)
-	if !ok || len(token) > maxTokenLen {
-		return "", "", nil, ErrToken
-	}
-	body, foot, _ := strings.Cut(rest, ".")
-	enc := base64.RawURLEncoding.Strict()
-	b, err1 := enc.DecodeString(body)
-	f, err2 := enc.DecodeString(foot)
-	n := len(b) - ed25519.SignatureSize
-	if err1 != nil || err2 != nil || n < 0 {
-		return "", "", nil, ErrToken
-	}
-	return string(b[:n]), string(f), b[n:], nil
-}
-
-func verifyPaseto(key ed25519.PublicKey, message, footer string, sig []byte) bool {
-	return ed25519.Verify(key, preAuth(tokenHeader, message, footer, ""), sig)
-}
+var ErrToken = paseto.ErrMalformed
 
 // SignToken signs a token with this node's key.
 func (e *Engine) SignToken(c Claims) string {
@@ -97,14 +49,14 @@ func (e *Engine) SignToken(c Claims) string {
 	if err != nil {
 		panic(err) // a struct of plain fields
 	}
-	return signPaseto(e.key, string(m), e.store.Origin().String())
+	return paseto.Sign(e.key, string(m), e.store.Origin().String())
 }
 
 // openToken verifies the signature, use and expiry of any node's token, but not whether it
 // was revoked. If this node lacks the key it returns ErrNotFound, and claims with the
 // issuer.
 func (e *Engine) openToken(token string, use TokenUse) (c Claims, err error) {
-	if len(token) > maxTokenLen {
+	if len(token) > paseto.MaxLen {
 		return c, ErrToken
 	}
 	sum := sha256.Sum256([]byte(token))
@@ -125,7 +77,7 @@ func (e *Engine) openToken(token string, use TokenUse) (c Claims, err error) {
 
 // verify checks the signature of a token.
 func (e *Engine) verify(token string) (v verdict, err error) {
-	message, footer, sig, err := splitPaseto(token)
+	message, footer, sig, err := paseto.Split(token)
 	if err != nil {
 		return v, err
 	}
@@ -139,7 +91,7 @@ func (e *Engine) verify(token string) (v verdict, err error) {
 	if err != nil {
 		return v, err
 	}
-	if len(pub) != ed25519.PublicKeySize || !verifyPaseto(pub, message, footer, sig) {
+	if len(pub) != ed25519.PublicKeySize || !paseto.Verify(pub, message, footer, sig) {
 		return v, ErrToken
 	}
 	if err := json.Unmarshal([]byte(message), &v.claims); err != nil {

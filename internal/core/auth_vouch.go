@@ -8,6 +8,8 @@ import (
 	"errors"
 	"strings"
 	"time"
+
+	"github.com/klatch-chat/klatch/internal/paseto"
 )
 
 // A program that embeds the engine knows its users by its own means. Vouch turns such a user into
@@ -36,7 +38,7 @@ type vouchEntry struct {
 
 // IsOwnToken reports whether a token has the form of those that klatch signs. It verifies nothing.
 func IsOwnToken(token string) bool {
-	return strings.HasPrefix(token, tokenHeader) || strings.HasPrefix(token, vouchHeader)
+	return strings.HasPrefix(token, paseto.Header) || strings.HasPrefix(token, vouchHeader)
 }
 
 // Vouch returns a token that every node accepts as x for a short time, whatever Config.External is.
@@ -56,7 +58,7 @@ func (e *Engine) Vouch(x ExternalUser) (string, error) {
 	if text, err = json.Marshal(vouchClaims{x, now.Add(vouchLifetime)}); err != nil {
 		return "", err
 	}
-	signed := append(text, ed25519.Sign(e.key, preAuth(vouchHeader, string(text)))...)
+	signed := append(text, ed25519.Sign(e.key, paseto.PreAuth(vouchHeader, string(text)))...)
 	token := vouchHeader + e.store.Origin().String() + "." + base64.RawURLEncoding.EncodeToString(signed)
 	e.vouched.put(sum, vouchEntry{token, now})
 	return token, nil
@@ -76,7 +78,7 @@ func (e *Engine) openVouched(token string) (ExternalUser, error) {
 		return ExternalUser{}, err
 	}
 	var c vouchClaims
-	if len(key) != ed25519.PublicKeySize || !ed25519.Verify(key, preAuth(vouchHeader, string(signed[:n])), signed[n:]) || json.Unmarshal(signed[:n], &c) != nil {
+	if len(key) != ed25519.PublicKeySize || !ed25519.Verify(key, paseto.PreAuth(vouchHeader, string(signed[:n])), signed[n:]) || json.Unmarshal(signed[:n], &c) != nil {
 		return ExternalUser{}, ErrToken
 	}
 	if now := e.now(); !now.Before(c.Until) || !c.User.Expires.IsZero() && !now.Before(c.User.Expires) {
@@ -89,7 +91,7 @@ func (e *Engine) openVouched(token string) (ExternalUser, error) {
 // token is neither.
 func (e *Engine) verifierOf(token string, t *tuned) func(string) (ExternalUser, error) {
 	switch {
-	case strings.HasPrefix(token, tokenHeader):
+	case strings.HasPrefix(token, paseto.Header):
 		return nil
 	case strings.HasPrefix(token, vouchHeader):
 		return e.openVouched

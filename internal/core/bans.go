@@ -152,8 +152,8 @@ func family(a netip.Addr) int {
 	return 1
 }
 
-// ofUser returns a user's ban, if it is in force.
-func (s *BanList) ofUser(user ID) (Ban, bool) {
+// OfUser returns a user's ban, if it is in force.
+func (s *BanList) OfUser(user ID) (Ban, bool) {
 	s.mu.RLock()
 	defer s.mu.RUnlock()
 	b, ok := s.users[user]

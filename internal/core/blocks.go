@@ -1,14 +1,6 @@
 package core
 
-import (
-	"context"
-	"errors"
-	"fmt"
-	"slices"
-)
-
-// maxBlocks bounds what one user blocks, because all of it is listed at once.
-const maxBlocks = 1000
+import "slices"
 
 // BlockSet is what a user blocks, in order.
 type BlockSet []ID
@@ -22,45 +14,6 @@ func (b BlockSet) Has(id ID) bool {
 // BlocksOf returns what a user blocks. The store caches it until the user's AboutUser changes.
 func (e *Engine) BlocksOf(user ID) (BlockSet, error) {
 	return e.store.Blocks(user)
-}
-
-// Block has the caller block a user or a room, or ends that. A blocked user cannot write to
-// them in a direct room, nor add them to rooms. That user's messages stay in history, but not in the
-// caller's counts, activity, inbox or notifications, and their reactions are left out. Nobody can add
-// the caller to a blocked room. A target need not exist: that would tell which private rooms do.
-func (e *Engine) Block(ctx context.Context, who *Identity, target ID, block bool) (Receipt, error) {
-	if err := e.requires("Blocklist"); err != nil {
-		return Receipt{}, err
-	}
-	if target == who.User || target.IsZero() {
-		return Receipt{}, InvalidField("id", "malformed", "specify another user, or a room")
-	}
-	return e.Write(ctx, func(b *Batch) error {
-		blocked, err := e.store.Blocks(who.User)
-		if err != nil || slices.Contains(blocked, target) == block {
-			return err
-		}
-		if block && len(blocked) >= maxBlocks {
-			return &Error{Code: CodeConflict, Message: fmt.Sprintf("nobody can block more than %d users and rooms", maxBlocks)}
-		}
-		return b.Append(&Event{Kind: KindBlocked, User: who.User, Payload: &Blocked{Target: target, Lifted: !block}})
-	})
-}
-
-// BlockedBy lists the users that the caller blocks, and the IDs of everything else.
-func (e *Engine) BlockedBy(who *Identity) (users []User, rooms []ID, err error) {
-	targets, err := e.store.Blocks(who.User)
-	for _, id := range targets {
-		switch u, err := e.ShownUser(who, id.String()); {
-		case err == nil:
-			users = append(users, u)
-		case errors.Is(err, ErrNotFound):
-			rooms = append(rooms, id)
-		default:
-			return nil, nil, err
-		}
-	}
-	return users, rooms, err
 }
 
 var errBlocked = &Error{Code: CodeForbidden, Message: "this user does not accept this from you"}

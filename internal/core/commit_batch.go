@@ -12,7 +12,7 @@ type Batch struct {
 	Tx     FullTx
 	seq    uint64
 	events []committed
-	lasts  map[ID]ID // for lastOf
+	lasts  map[ID]ID // for LastOf
 	broken error     // the store failed in the middle, so that the whole batch is lost
 }
 

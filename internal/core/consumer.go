@@ -128,7 +128,7 @@ func (e *Engine) Consume(c Consumer) (stop func(), err error) {
 	case e.cfg.Peers != nil && !ok:
 		return nil, errors.New("engine: consumers need Peers that implement Elector")
 	}
-	if e.requires("RecordReader") != nil {
+	if e.Requires("RecordReader") != nil {
 		return nil, errors.New("engine: consumers need a Store that implements RecordReader")
 	}
 	r := newConsumer(e, c, elector)

@@ -89,3 +89,9 @@ func AsError(err error) *Error {
 	}
 	return &Error{Code: CodeInternal, Message: "internal error; the log has the details", Err: err}
 }
+
+// Denied reports whether a check of rights has said no, as opposed to having failed.
+func Denied(err error) bool {
+	code := AsError(err).Code
+	return code == CodeForbidden || code == CodeNotFound || code == CodeConflict
+}

@@ -4,6 +4,8 @@ import (
 	"slices"
 	"sync"
 	"sync/atomic"
+
+	"github.com/klatch-chat/klatch/internal/histogram"
 )
 
 // Bounds of the hub's ring of recent events, from which a session that was away
@@ -28,7 +30,7 @@ type hub struct {
 	ringMax    int // ringEvents, but in tests
 	deliveries atomic.Uint64
 
-	deliveryTime *Histogram // seconds
+	deliveryTime *histogram.Histogram // seconds
 
 	mu       sync.Mutex
 	sample   sample

@@ -81,12 +81,12 @@ func (e *Engine) findTarget(ref string, trustedOnly bool) ([]ID, error) {
 	if sub, ok := strings.CutPrefix(ref, subjectPrefix); ok {
 		return []ID{UserOfSubject(sub)}, nil
 	}
-	k, err := e.roomOfKey(e.store, strings.TrimPrefix(ref, keyPrefix))
+	k, err := e.RoomOfKey(e.store, strings.TrimPrefix(ref, KeyPrefix))
 	if err != nil {
 		return nil, err
 	}
-	if k.state == keyInUse {
-		return []ID{k.id}, nil
+	if k.State == KeyInUse {
+		return []ID{k.Id}, nil
 	}
 	if id, err := ParseID(ref); err == nil {
 		return []ID{id}, nil

@@ -88,7 +88,7 @@ func (s *Session) MarkRead(room, id ID) error {
 	if done {
 		return nil
 	}
-	r, _, err := e.Enter(s.identity, room, actSignal)
+	r, _, err := e.Enter(s.identity, room, ActSignal)
 	if err == nil && !known {
 		_, err = e.store.Message(room, id, ID{})
 	}

@@ -155,7 +155,7 @@ func (e *Engine) newPost(who *Identity, n NewMessage) (p post, err error) {
 	if err != nil {
 		return p, err
 	}
-	r, role, err := e.Enter(who, n.Room, actPost)
+	r, role, err := e.Enter(who, n.Room, ActPost)
 	if err == nil {
 		err = e.acceptsPost(who.User, r)
 	}
@@ -181,7 +181,7 @@ func (n *NewMessage) hasFiles() bool { return n.Attachments != nil && len(*n.Att
 
 // checkPost checks the form of a post, and returns its data as it is stored.
 func (e *Engine) checkPost(n NewMessage) (data string, err error) {
-	data, err = compactData(n.Data)
+	data, err = CompactData(n.Data)
 	if err == nil && n.ThreadOnly && n.ReplyTo.IsZero() {
 		err = InvalidField("reply_to", "required", "thread_only needs reply_to: the root of the thread")
 	}
@@ -364,7 +364,7 @@ const nobody action = -1
 
 // Delete permanently hides the content of a message.
 func (e *Engine) Delete(ctx context.Context, who *Identity, room, id ID) (Receipt, error) {
-	m, err := e.target(who, room, id, actDeleteOwn, actDeleteOthers)
+	m, err := e.target(who, room, id, ActDeleteOwn, ActDeleteOthers)
 	if err != nil {
 		return Receipt{}, err
 	}
@@ -381,7 +381,7 @@ func (e *Engine) React(ctx context.Context, who *Identity, room, id ID, emoji st
 	if err := checkEmoji(emoji); err != nil {
 		return Receipt{}, err
 	}
-	if _, err := e.target(who, room, id, actReact, actReact); err != nil {
+	if _, err := e.target(who, room, id, ActReact, ActReact); err != nil {
 		return Receipt{}, err
 	}
 	if err := e.acceptsReaction(who.User, room, remove); err != nil {
@@ -413,7 +413,7 @@ func (e *Engine) React(ctx context.Context, who *Identity, room, id ID, emoji st
 
 // MarkRead moves the caller's read marker forward to a message. It never moves backwards.
 func (e *Engine) MarkRead(ctx context.Context, who *Identity, room, id ID) (Receipt, error) {
-	if _, _, err := e.Enter(who, room, actSignal); err != nil {
+	if _, _, err := e.Enter(who, room, ActSignal); err != nil {
 		return Receipt{}, err
 	}
 	if _, err := e.store.Message(room, id, ID{}); err != nil {

@@ -27,7 +27,7 @@ func (e *Engine) ChangeMessage(ctx context.Context, who *Identity, room, id ID, 
 
 // editable returns a message if the caller wrote it, and may still post in its room.
 func (e *Engine) editable(who *Identity, room, id ID) (Message, error) {
-	m, err := e.target(who, room, id, actEditOwn, nobody)
+	m, err := e.target(who, room, id, ActEditOwn, nobody)
 	if err != nil {
 		return m, err
 	}
@@ -71,7 +71,7 @@ func (e *Engine) change(ctx context.Context, who *Identity, c MessageChange, end
 			err = e.countEdit(b, m.Room, m.User)
 		}
 		if err == nil && c.Data != "" {
-			err = b.setData(m.Room, m.ID, string(m.Data))
+			err = b.SetData(m.Room, m.ID, string(m.Data))
 		}
 		if err != nil || edit == nil {
 			return err
@@ -97,7 +97,7 @@ func (e *Engine) changed(m Message, c MessageChange) (Message, error) {
 	if c.Data == "" {
 		return m, nil
 	}
-	data, err := compactData(string(c.Data))
+	data, err := CompactData(string(c.Data))
 	if err == nil && !m.ReplyTo.IsZero() && (data == AsideData) != (string(m.Data) == AsideData) {
 		err = errAsideFixed // counts of unread messages follow the post
 	}

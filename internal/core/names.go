@@ -47,11 +47,11 @@ func CheckUsername(name string) error {
 	if isEveryone(name) {
 		return InvalidField("username", "taken", "@"+name+" notifies everybody in a room: choose another username")
 	}
-	return checkName("username", name)
+	return CheckName("username", name)
 }
 
 // CheckRoomName returns why no room can have a name, or nil.
-func CheckRoomName(name string) error { return checkName("name", name) }
+func CheckRoomName(name string) error { return CheckName("name", name) }
 
 // UsernameOf returns the username of a user of another backend, who is identified by sub alone.
 // Providers use e-mail addresses, UUIDs and words like auth0|5f7c. If the name is taken, the
@@ -84,7 +84,7 @@ func ShownText(s string, most int) string {
 		}
 		return r
 	}, strings.ToValidUTF8(s, ""))))
-	if s = string(r[:min(len(r), most)]); !visible(s) {
+	if s = string(r[:min(len(r), most)]); !IsVisible(s) {
 		return ""
 	}
 	return s

@@ -67,7 +67,7 @@ func (e *Engine) entry(c committed) *entry {
 	case *AccountSet:
 		err = e.entryOfAccount(en, c.User)
 	case *UserBanned:
-		if ban, ok := e.bans.ofUser(c.User); ok {
+		if ban, ok := e.bans.OfUser(c.User); ok {
 			en.revoke = &revocation{user: c.User, all: ban.refusal("this account").Message}
 		}
 	case *Blocked:

@@ -3,23 +3,24 @@ package core
 // action is something that a user can do in a room.
 type action int
 
+// The actions.
 const (
 	ActRead action = iota
-	actJoin
-	actLeave
-	actPost
-	actReact
-	actSignal // typing, read markers, signals
-	actEditOwn
-	actDeleteOwn
-	actDeleteOthers
+	ActJoin
+	ActLeave
+	ActPost
+	ActReact
+	ActSignal // typing, read markers, signals
+	ActEditOwn
+	ActDeleteOwn
+	ActDeleteOthers
 	ActRename // name, topic, making private
-	actOpen   // make a private room public, with its whole past
-	actInvite // give the role of member
-	actPromote
-	actRemove // take away a lesser role
-	actDeleteRoom
-	actModerate // what features reserve for moderators
+	ActOpen   // make a private room public, with its whole past
+	ActInvite // give the role of member
+	ActPromote
+	ActRemove // take away a lesser role
+	ActDeleteRoom
+	ActModerate // what features reserve for moderators
 )
 
 // rule says who may do an action. Whatever no rule allows is forbidden (I9).
@@ -36,21 +37,21 @@ type rule struct {
 var permissions = map[action]rule{
 	//                least role     stranger admin direct archived
 	ActRead:         {RoleMember, true, true, true, true},
-	actJoin:         {RoleMember, true, true, false, false},
-	actLeave:        {RoleMember, false, false, true, true},
-	actPost:         {RoleMember, false, false, true, false},
-	actReact:        {RoleMember, false, false, true, false},
-	actSignal:       {RoleMember, false, false, true, true},
-	actEditOwn:      {RoleMember, false, false, true, false},
-	actDeleteOwn:    {RoleMember, false, false, true, true},
-	actDeleteOthers: {RoleModerator, false, true, false, true},
+	ActJoin:         {RoleMember, true, true, false, false},
+	ActLeave:        {RoleMember, false, false, true, true},
+	ActPost:         {RoleMember, false, false, true, false},
+	ActReact:        {RoleMember, false, false, true, false},
+	ActSignal:       {RoleMember, false, false, true, true},
+	ActEditOwn:      {RoleMember, false, false, true, false},
+	ActDeleteOwn:    {RoleMember, false, false, true, true},
+	ActDeleteOthers: {RoleModerator, false, true, false, true},
 	ActRename:       {RoleModerator, false, true, false, false},
-	actOpen:         {RoleOwner, false, false, false, false},
-	actInvite:       {RoleModerator, false, true, false, false},
-	actPromote:      {RoleOwner, false, true, false, false},
-	actRemove:       {RoleModerator, false, true, false, true},
-	actDeleteRoom:   {RoleOwner, false, true, false, true},
-	actModerate:     {RoleModerator, false, true, false, false},
+	ActOpen:         {RoleOwner, false, false, false, false},
+	ActInvite:       {RoleModerator, false, true, false, false},
+	ActPromote:      {RoleOwner, false, true, false, false},
+	ActRemove:       {RoleModerator, false, true, false, true},
+	ActDeleteRoom:   {RoleOwner, false, true, false, true},
+	ActModerate:     {RoleModerator, false, true, false, false},
 }
 
 var (
@@ -76,7 +77,7 @@ func allowRole(a action, r Room, role Role, admin bool) error {
 	} else if (p.stranger && role == RoleNone) || (p.admin && admin) {
 		return nil
 	}
-	if role == RoleNone && a == actPost {
+	if role == RoleNone && a == ActPost {
 		return errNotMember
 	}
 	if role == RoleNone || role < p.role || (r.Direct && !p.direct) {
@@ -127,12 +128,12 @@ type Right int
 // The rights. Only RightRead, RightDelete and RightRemove hold in an archived room.
 const (
 	RightRead     = Right(ActRead)
-	RightPost     = Right(actPost)         // members, unless their partner in a direct room blocks them
-	RightModerate = Right(actModerate)     // moderators, owners and, in public rooms, administrators
-	RightDelete   = Right(actDeleteOthers) // the same people, to delete messages of others
+	RightPost     = Right(ActPost)         // members, unless their partner in a direct room blocks them
+	RightModerate = Right(ActModerate)     // moderators, owners and, in public rooms, administrators
+	RightDelete   = Right(ActDeleteOthers) // the same people, to delete messages of others
 	RightChange   = Right(ActRename)       // the same people, but in app mode only administrators
-	RightRemove   = Right(actRemove)       // to remove a member without a role: as RightChange
-	RightPromote  = Right(actPromote)      // to give or take a role: as RightChange, but not moderators
+	RightRemove   = Right(ActRemove)       // to remove a member without a role: as RightChange
+	RightPromote  = Right(ActPromote)      // to give or take a role: as RightChange, but not moderators
 )
 
 // Authorize returns a room if the caller has a right in it, or why they do not. The operator has
@@ -146,8 +147,11 @@ func (e *Engine) Authorize(who *Identity, room ID, right Right) (Room, error) {
 		return r, err
 	}
 	r, _, err := e.Enter(who, room, action(right))
-	if err == nil && (right == RightPost || right == Right(actEditOwn) || right == Right(actReact)) {
+	if err == nil && (right == RightPost || right == Right(ActEditOwn) || right == Right(ActReact)) {
 		err = e.acceptsPost(who.User, r)
 	}
 	return r, err
 }
+
+// RightName names a right for clients.
+type RightName string

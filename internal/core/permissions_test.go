@@ -23,21 +23,21 @@ func TestPermissions(t *testing.T) {
 		public, private, direct [8]int
 	}{
 		{ActRead, [8]int{ok, ok, ok, ok, ok, ok, ok, ok}, [8]int{hidden, ok, ok, ok, hidden, ok, ok, ok}, [8]int{hidden, ok, ok, ok, hidden, ok, ok, ok}},
-		{actJoin, [8]int{ok, ok, ok, ok, ok, ok, ok, ok}, [8]int{hidden, ok, ok, ok, hidden, ok, ok, ok}, [8]int{hidden, no, no, no, hidden, no, no, no}},
-		{actLeave, [8]int{no, ok, ok, ok, no, ok, ok, ok}, [8]int{hidden, ok, ok, ok, hidden, ok, ok, ok}, [8]int{hidden, ok, ok, ok, hidden, ok, ok, ok}},
-		{actPost, [8]int{no, ok, ok, ok, no, ok, ok, ok}, [8]int{hidden, ok, ok, ok, hidden, ok, ok, ok}, [8]int{hidden, ok, ok, ok, hidden, ok, ok, ok}},
-		{actReact, [8]int{no, ok, ok, ok, no, ok, ok, ok}, [8]int{hidden, ok, ok, ok, hidden, ok, ok, ok}, [8]int{hidden, ok, ok, ok, hidden, ok, ok, ok}},
-		{actSignal, [8]int{no, ok, ok, ok, no, ok, ok, ok}, [8]int{hidden, ok, ok, ok, hidden, ok, ok, ok}, [8]int{hidden, ok, ok, ok, hidden, ok, ok, ok}},
-		{actEditOwn, [8]int{no, ok, ok, ok, no, ok, ok, ok}, [8]int{hidden, ok, ok, ok, hidden, ok, ok, ok}, [8]int{hidden, ok, ok, ok, hidden, ok, ok, ok}},
-		{actDeleteOwn, [8]int{no, ok, ok, ok, no, ok, ok, ok}, [8]int{hidden, ok, ok, ok, hidden, ok, ok, ok}, [8]int{hidden, ok, ok, ok, hidden, ok, ok, ok}},
-		{actDeleteOthers, [8]int{no, no, ok, ok, ok, ok, ok, ok}, [8]int{hidden, no, ok, ok, hidden, no, ok, ok}, [8]int{hidden, no, no, no, hidden, no, no, no}},
+		{ActJoin, [8]int{ok, ok, ok, ok, ok, ok, ok, ok}, [8]int{hidden, ok, ok, ok, hidden, ok, ok, ok}, [8]int{hidden, no, no, no, hidden, no, no, no}},
+		{ActLeave, [8]int{no, ok, ok, ok, no, ok, ok, ok}, [8]int{hidden, ok, ok, ok, hidden, ok, ok, ok}, [8]int{hidden, ok, ok, ok, hidden, ok, ok, ok}},
+		{ActPost, [8]int{no, ok, ok, ok, no, ok, ok, ok}, [8]int{hidden, ok, ok, ok, hidden, ok, ok, ok}, [8]int{hidden, ok, ok, ok, hidden, ok, ok, ok}},
+		{ActReact, [8]int{no, ok, ok, ok, no, ok, ok, ok}, [8]int{hidden, ok, ok, ok, hidden, ok, ok, ok}, [8]int{hidden, ok, ok, ok, hidden, ok, ok, ok}},
+		{ActSignal, [8]int{no, ok, ok, ok, no, ok, ok, ok}, [8]int{hidden, ok, ok, ok, hidden, ok, ok, ok}, [8]int{hidden, ok, ok, ok, hidden, ok, ok, ok}},
+		{ActEditOwn, [8]int{no, ok, ok, ok, no, ok, ok, ok}, [8]int{hidden, ok, ok, ok, hidden, ok, ok, ok}, [8]int{hidden, ok, ok, ok, hidden, ok, ok, ok}},
+		{ActDeleteOwn, [8]int{no, ok, ok, ok, no, ok, ok, ok}, [8]int{hidden, ok, ok, ok, hidden, ok, ok, ok}, [8]int{hidden, ok, ok, ok, hidden, ok, ok, ok}},
+		{ActDeleteOthers, [8]int{no, no, ok, ok, ok, ok, ok, ok}, [8]int{hidden, no, ok, ok, hidden, no, ok, ok}, [8]int{hidden, no, no, no, hidden, no, no, no}},
 		{ActRename, [8]int{no, no, ok, ok, ok, ok, ok, ok}, [8]int{hidden, no, ok, ok, hidden, no, ok, ok}, [8]int{hidden, no, no, no, hidden, no, no, no}},
-		{actModerate, [8]int{no, no, ok, ok, ok, ok, ok, ok}, [8]int{hidden, no, ok, ok, hidden, no, ok, ok}, [8]int{hidden, no, no, no, hidden, no, no, no}},
-		{actOpen, [8]int{no, no, no, ok, no, no, no, ok}, [8]int{hidden, no, no, ok, hidden, no, no, ok}, [8]int{hidden, no, no, no, hidden, no, no, no}},
-		{actInvite, [8]int{no, no, ok, ok, ok, ok, ok, ok}, [8]int{hidden, no, ok, ok, hidden, no, ok, ok}, [8]int{hidden, no, no, no, hidden, no, no, no}},
-		{actPromote, [8]int{no, no, no, ok, ok, ok, ok, ok}, [8]int{hidden, no, no, ok, hidden, no, no, ok}, [8]int{hidden, no, no, no, hidden, no, no, no}},
-		{actRemove, [8]int{no, no, ok, ok, ok, ok, ok, ok}, [8]int{hidden, no, ok, ok, hidden, no, ok, ok}, [8]int{hidden, no, no, no, hidden, no, no, no}},
-		{actDeleteRoom, [8]int{no, no, no, ok, ok, ok, ok, ok}, [8]int{hidden, no, no, ok, hidden, no, no, ok}, [8]int{hidden, no, no, no, hidden, no, no, no}},
+		{ActModerate, [8]int{no, no, ok, ok, ok, ok, ok, ok}, [8]int{hidden, no, ok, ok, hidden, no, ok, ok}, [8]int{hidden, no, no, no, hidden, no, no, no}},
+		{ActOpen, [8]int{no, no, no, ok, no, no, no, ok}, [8]int{hidden, no, no, ok, hidden, no, no, ok}, [8]int{hidden, no, no, no, hidden, no, no, no}},
+		{ActInvite, [8]int{no, no, ok, ok, ok, ok, ok, ok}, [8]int{hidden, no, ok, ok, hidden, no, ok, ok}, [8]int{hidden, no, no, no, hidden, no, no, no}},
+		{ActPromote, [8]int{no, no, no, ok, ok, ok, ok, ok}, [8]int{hidden, no, no, ok, hidden, no, no, ok}, [8]int{hidden, no, no, no, hidden, no, no, no}},
+		{ActRemove, [8]int{no, no, ok, ok, ok, ok, ok, ok}, [8]int{hidden, no, ok, ok, hidden, no, ok, ok}, [8]int{hidden, no, no, no, hidden, no, no, no}},
+		{ActDeleteRoom, [8]int{no, no, no, ok, ok, ok, ok, ok}, [8]int{hidden, no, no, ok, hidden, no, no, ok}, [8]int{hidden, no, no, no, hidden, no, no, no}},
 	} {
 		for kind, want := range map[*Room][8]int{&public: c.public, &private: c.private, &direct: c.direct} {
 			for i, w := range want {
@@ -55,7 +55,7 @@ func TestPermissions(t *testing.T) {
 		}
 	}
 	for act := range permissions {
-		may := slices.Contains([]action{ActRead, actLeave, actSignal, actDeleteOwn, actDeleteOthers, actRemove, actDeleteRoom}, act)
+		may := slices.Contains([]action{ActRead, ActLeave, ActSignal, ActDeleteOwn, ActDeleteOthers, ActRemove, ActDeleteRoom}, act)
 		err := allow(act, Room{Archived: true}, RoleOwner, true)
 		if (err == nil) != may || (!may && AsError(err).Code != CodeConflict) {
 			t.Errorf("action %d in an archived room: %v", act, err)
@@ -64,7 +64,7 @@ func TestPermissions(t *testing.T) {
 			t.Errorf("I9: action %d in a stranger's archived room: %v", act, err)
 		}
 	}
-	if err := allow(actPost, public, RoleNone, false); !errors.Is(err, ErrForbidden) || !strings.Contains(err.Error(), "join") {
+	if err := allow(ActPost, public, RoleNone, false); !errors.Is(err, ErrForbidden) || !strings.Contains(err.Error(), "join") {
 		t.Errorf("a stranger's post is refused without the remedy: %v", err)
 	}
 	if len(permissions) != 16 {

@@ -62,8 +62,8 @@ func (e *Engine) sharesRoom(a, b ID, counts func(Room) (bool, error)) (bool, err
 	}
 }
 
-// sees reports whether a member of a room is shown the presence of another one.
-func (e *Engine) sees(viewer, user ID, r Room) (bool, error) {
+// Sees reports whether a member of a room is shown the presence of another one.
+func (e *Engine) Sees(viewer, user ID, r Room) (bool, error) {
 	if viewer == user {
 		return true, nil
 	}
@@ -84,7 +84,7 @@ func (e *Engine) viewers(r Room, user ID) (ids []ID, err error) {
 		if here, _ := e.hub.statusOf(m.ID); here == Offline {
 			continue
 		}
-		ok, err := e.sees(m.ID, user, r)
+		ok, err := e.Sees(m.ID, user, r)
 		if err != nil {
 			return nil, err
 		}

@@ -29,8 +29,8 @@ func (e *Engine) chargeEdit(who *Identity, edit *Edited, data AppData) error {
 	return e.charge(who, e.userRate, jsonSize([]any{edit, string(data)})/e.messageTokenBytes())
 }
 
-// chargeRoom is chargePost for a change of a room. Each of its events sends members the whole room.
-func (e *Engine) chargeRoom(who *Identity, r Room, c RoomChange) error {
+// ChargeRoom is chargePost for a change of a room. Each of its events sends members the whole room.
+func (e *Engine) ChargeRoom(who *Identity, r Room, c RoomChange) error {
 	var sent []any
 	for _, changed := range []bool{c.Name != nil || c.Topic != nil || c.Private != nil, c.Title != nil, c.Data != ""} {
 		if changed {
@@ -63,7 +63,7 @@ func (e *Engine) charge(who *Identity, limiter *Limiter[ID], tokens int) error {
 	if tokens <= 0 || rate.PerSecond <= 0 || who.Token.IsZero() && who.grant == nil {
 		return nil
 	}
-	if trusted, err := e.trusted(who.User, RoleNone); err != nil || trusted {
+	if trusted, err := e.Trusted(who.User, RoleNone); err != nil || trusted {
 		return err
 	}
 	now, bucket := limiter.now(), limiter.bucket(who.User, rate)

@@ -48,7 +48,7 @@ type RecordSet struct {
 // OutlivesOwner reports whether the record remains when its user or room is deleted. These records
 // say what became of a deleted owner. A feature with that need gives its records to the server.
 func (p *RecordSet) OutlivesOwner() bool {
-	return p.Type == roomSuccessors.Name || p.Type == adminNames.Name || p.Type == RecordProviderLink
+	return p.Type == RoomSuccessors.Name || p.Type == adminNames.Name || p.Type == RecordProviderLink
 }
 
 // RecordOwner says to whom a record belongs: a room, a message of that room, or a user. The zero
@@ -61,7 +61,8 @@ var OfServer RecordOwner
 // OfUser owns the records of a user.
 func OfUser(id ID) RecordOwner { return RecordOwner{User: id} }
 
-func ofRoom(id ID) RecordOwner { return RecordOwner{Room: id} }
+// OfRoom owns the records of a room.
+func OfRoom(id ID) RecordOwner { return RecordOwner{Room: id} }
 
 // id returns the room or user; zero for the server.
 func (o RecordOwner) id() ID { return cmp.Or(o.Room, o.User) }

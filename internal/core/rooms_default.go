@@ -67,12 +67,12 @@ func (b *Batch) createFirst(admin ID) (ID, error) {
 	if err := b.Append(ev); err != nil {
 		return room, err
 	}
-	return room, DerivedNames.SetIn(b, ofRoom(room), "", firstRoomName)
+	return room, DerivedNames.SetIn(b, OfRoom(room), "", firstRoomName)
 }
 
-// untouchedFirst returns the first administrator's room if nobody has written there, and its owner
+// UntouchedFirst returns the first administrator's room if nobody has written there, and its owner
 // creates a room of that name. Programs that set up a server for an earlier version do that.
-func (b *Batch) untouchedFirst(owner ID, name string) (ID, error) {
+func (b *Batch) UntouchedFirst(owner ID, name string) (ID, error) {
 	id := DerivedID("room", firstRoomName)
 	if name != firstRoomName {
 		return ID{}, nil
@@ -82,26 +82,26 @@ func (b *Batch) untouchedFirst(owner ID, name string) (ID, error) {
 		return ID{}, nil
 	}
 	role, err1 := b.Tx.Role(id, owner)
-	last, err2 := b.lastOf(id)
+	last, err2 := b.LastOf(id)
 	if err := FirstError(err, err1, err2); err != nil || role != RoleOwner || !last.IsZero() {
 		return ID{}, err
 	}
 	return id, nil
 }
 
-// takeFirst makes the first administrator's room what the owner wanted to create.
-func (b *Batch) takeFirst(room, owner ID, n NewRoom) error {
+// TakeFirst makes the first administrator's room what the owner wanted to create.
+func (b *Batch) TakeFirst(room, owner ID, n NewRoom) error {
 	err := b.Append(&Event{Kind: KindRoomUpdated, Room: room, User: owner, Payload: &RoomUpdated{Topic: &n.Topic, Private: &n.Private, By: owner}})
 	if err == nil {
-		err = DerivedNames.RemoveIn(b, ofRoom(room), "")
+		err = DerivedNames.RemoveIn(b, OfRoom(room), "")
 	}
 	if err == nil && n.Data != "" {
-		err = b.setData(room, ID{}, string(n.Data))
+		err = b.SetData(room, ID{}, string(n.Data))
 	}
 	if err != nil || n.Title == "" {
 		return err
 	}
-	return b.titled(room, owner, n.Title)
+	return b.Titled(room, owner, n.Title)
 }
 
 // publicRoomNamed finds a room that everybody can join.

@@ -77,18 +77,18 @@ func (e *Engine) namesakes(r State, name string) (n namesakes, err error) {
 // withKey adds the last room of a key that equals the name: a caller may mean that room, whatever
 // its own name is.
 func (e *Engine) withKey(r State, n namesakes, k keyedRoom) (namesakes, error) {
-	switch k.state {
-	case keyInUse:
-		n.keyed = k.id
-		n.former = slices.DeleteFunc(n.former, func(f formerRoom) bool { return f.id == k.id })
-		if !slices.ContainsFunc(n.present, func(r Room) bool { return r.ID == k.id }) {
-			room, err := r.Room(k.id)
+	switch k.State {
+	case KeyInUse:
+		n.keyed = k.Id
+		n.former = slices.DeleteFunc(n.former, func(f formerRoom) bool { return f.id == k.Id })
+		if !slices.ContainsFunc(n.present, func(r Room) bool { return r.ID == k.Id }) {
+			room, err := r.Room(k.Id)
 			n.present = append(n.present, room)
 			return n, err
 		}
-	case keyDeleted:
-		state, err := e.store.RoomState(k.id)
-		n.former = append(n.former, formerRoom{k.id, state.Deleted})
+	case KeyDeleted:
+		state, err := e.store.RoomState(k.Id)
+		n.former = append(n.former, formerRoom{k.Id, state.Deleted})
 		return n, err
 	}
 	return n, nil
@@ -97,7 +97,7 @@ func (e *Engine) withKey(r State, n namesakes, k keyedRoom) (namesakes, error) {
 // candidates returns the rooms that have or had a text as name or key.
 func (e *Engine) candidates(ref string) (namesakes, error) {
 	n, err1 := e.namesakes(e.store, NormalName(ref))
-	k, err2 := e.roomOfKey(e.store, ref)
+	k, err2 := e.RoomOfKey(e.store, ref)
 	if err := FirstError(err1, err2); err != nil {
 		return n, err
 	}
@@ -161,12 +161,12 @@ type naming struct {
 	By   ID     `json:"by"`
 }
 
-// namedPrivate is called after a user has given a private room a name.
-func (b *Batch) namedPrivate(room, by ID, name string) error {
+// NamedPrivate is called after a user has given a private room a name.
+func (b *Batch) NamedPrivate(room, by ID, name string) error {
 	if u, err := b.Tx.User(by); err != nil || !u.Admin() {
 		return IgnoreNotFound(err) // the operator has no account
 	}
-	return adminNames.SetIn(b, ofRoom(room), "", naming{ErasedName(name), by})
+	return adminNames.SetIn(b, OfRoom(room), "", naming{ErasedName(name), by})
 }
 
 // namer returns who gave a room its name, and whether they are or were then an administrator.
@@ -192,12 +192,12 @@ func (e *Engine) parseRoomRef(ref string) (id ID, done bool, err error) {
 	if id, err := ParseID(ref); err == nil {
 		return id, true, nil
 	}
-	if key, ok := strings.CutPrefix(ref, keyPrefix); ok {
-		k, err := e.roomOfKey(e.store, key)
-		if err == nil && k.state != keyInUse {
+	if key, ok := strings.CutPrefix(ref, KeyPrefix); ok {
+		k, err := e.RoomOfKey(e.store, key)
+		if err == nil && k.State != KeyInUse {
 			err = ErrNotFound
 		}
-		return k.id, true, err
+		return k.Id, true, err
 	}
 	if strings.Contains(ref, "~") {
 		id, err := e.store.RoomNamed(NormalName(ref))
@@ -222,7 +222,7 @@ func (e *Engine) FindRoom(ref string) (ID, error) {
 		ids := make([]string, len(n.present))
 		for i, r := range n.present {
 			if ids[i] = r.ID.String(); r.ID == n.keyed {
-				ids[i] = keyPrefix + ref
+				ids[i] = KeyPrefix + ref
 			}
 		}
 		err = &Error{Code: CodeConflict, Message: fmt.Sprintf("%s (%s)", AsError(err).Message, someOf(ids))}

@@ -19,14 +19,14 @@ const (
 // nodes, may exceed the limit slightly. That is acceptable, because it protects memory.
 type roomAllowance struct {
 	mu   sync.Mutex
-	left map[roomsOf]int
+	left map[RoomsOf]int
 }
 
-// roomsOf names the rooms of a user, or their direct rooms.
-type roomsOf struct {
-	user   ID
-	direct bool
-	added  bool // another member adds them, which leaves a fifth of the limit for rooms of their own choice
+// RoomsOf names the rooms of a user, or their direct rooms.
+type RoomsOf struct {
+	User   ID
+	Direct bool
+	Added  bool // another member adds them, which leaves a fifth of the limit for rooms of their own choice
 }
 
 // allowanceTable bounds the number of users that are remembered. When it is reached all are
@@ -34,7 +34,7 @@ type roomsOf struct {
 const allowanceTable = 1 << 14
 
 // take uses up one room of the allowance, if any is left.
-func (a *roomAllowance) take(of roomsOf) bool {
+func (a *roomAllowance) take(of RoomsOf) bool {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	if a.left[of] == 0 {
@@ -44,26 +44,27 @@ func (a *roomAllowance) take(of roomsOf) bool {
 	return true
 }
 
-func (a *roomAllowance) set(of roomsOf, left int) {
+func (a *roomAllowance) set(of RoomsOf, left int) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	if a.left == nil || len(a.left) >= allowanceTable {
-		a.left = map[roomsOf]int{}
+		a.left = map[RoomsOf]int{}
 	}
 	a.left[of] = left
 }
 
 // MayJoin refuses a user who is in as many rooms as allowed.
 func (e *Engine) MayJoin(user ID, direct bool) error {
-	return e.admitRoom(roomsOf{user: user, direct: direct})
+	return e.AdmitRoom(RoomsOf{User: user, Direct: direct})
 }
 
-func (e *Engine) admitRoom(of roomsOf) error {
+// AdmitRoom is MayJoin for any kind of membership.
+func (e *Engine) AdmitRoom(of RoomsOf) error {
 	most, sort, limit := maxRoomsPerUser, "rooms", "which is the limit"
-	if of.direct {
+	if of.Direct {
 		most, sort = maxDirectPerUser, "direct rooms"
 	}
-	if of.added {
+	if of.Added {
 		most, limit = most-most/5, "so other members cannot add them to more"
 	}
 	if e.allowance.take(of) {
@@ -74,7 +75,7 @@ func (e *Engine) admitRoom(of roomsOf) error {
 		return err
 	}
 	if have >= most {
-		u, err := e.store.User(of.user)
+		u, err := e.store.User(of.User)
 		if err != nil {
 			return err
 		}
@@ -85,14 +86,14 @@ func (e *Engine) admitRoom(of roomsOf) error {
 }
 
 // countRooms counts a user's rooms, and stops after most.
-func (e *Engine) countRooms(of roomsOf, most int) (n int, err error) {
+func (e *Engine) countRooms(of RoomsOf, most int) (n int, err error) {
 	for after := (ID{}); ; {
-		ms, err := e.store.RoomsOf(of.user, after, RoomsPage)
+		ms, err := e.store.RoomsOf(of.User, after, RoomsPage)
 		if err != nil {
 			return n, err
 		}
 		for _, m := range ms {
-			if r, err := e.store.Room(m.Room); err == nil && r.Direct == of.direct {
+			if r, err := e.store.Room(m.Room); err == nil && r.Direct == of.Direct {
 				n++
 			}
 		}

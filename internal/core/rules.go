@@ -7,7 +7,7 @@ import (
 )
 
 // Rules narrow the table of permissions: announcement rooms, slow mode, bans from a room, and who
-// may mention a whole room or create one (community.go). They are records. Package moderation writes
+// may mention a whole room or create one (settings.go). They are records. Package moderation writes
 // those of rooms; the engine enforces them, so that they hold for every protocol and for programs
 // that embed it.
 //
@@ -48,24 +48,24 @@ var (
 
 var (
 	errAnnouncement = &Error{Code: CodeForbidden, Message: "this is an announcement room: only its moderators may post"}
-	errRoomBan      = &Error{Code: CodeForbidden, Message: "you are banned from this room"}
+	ErrRoomBan      = &Error{Code: CodeForbidden, Message: "you are banned from this room"}
 	ErrRoomBanned   = &Error{Code: CodeConflict, Message: "the user is banned from this room: lift the ban first"}
 	errRoomCreation = &Error{Code: CodeForbidden, Message: "only administrators may create rooms on this server"}
 )
 
 // allowByRules applies a room's rules to an action that the table permits.
 func (e *Engine) allowByRules(user ID, a action, r Room, role Role) error {
-	writes := a == actPost || a == actEditOwn
+	writes := a == ActPost || a == ActEditOwn
 	// A banned user is a member until evictBanned has run, if they joined on a node that lacked the ban.
-	if r.Moderated && (a == actJoin || role != RoleNone && a != actLeave && (a != ActRead || r.Private)) {
-		if err := RefuseBanned(e.store, r.ID, user, errRoomBan); err != nil {
+	if r.Moderated && (a == ActJoin || role != RoleNone && a != ActLeave && (a != ActRead || r.Private)) {
+		if err := RefuseBanned(e.store, r.ID, user, ErrRoomBan); err != nil {
 			return err
 		}
 	}
 	if !writes || !r.Announcement {
 		return nil
 	}
-	trusted, err := e.trusted(user, role)
+	trusted, err := e.Trusted(user, role)
 	if err == nil && !trusted {
 		err = errAnnouncement
 	}
@@ -95,7 +95,7 @@ func (e *Engine) evictBanned(c committed) {
 			return false
 		}
 		role, _ := from.Role(room, user)
-		return role != RoleNone && errors.Is(RefuseBanned(from, room, user, errRoomBan), errRoomBan)
+		return role != RoleNone && errors.Is(RefuseBanned(from, room, user, ErrRoomBan), ErrRoomBan)
 	}
 	if c.Origin == e.store.Origin() || !both(e.store) {
 		return
@@ -105,7 +105,7 @@ func (e *Engine) evictBanned(c committed) {
 		if !both(b.Tx) {
 			return nil
 		}
-		return b.setRole(room, user, RoleNone, ID{})
+		return b.SetRole(room, user, RoleNone, ID{})
 	}})
 }
 
@@ -118,9 +118,9 @@ func RefuseBanned(from State, room, user ID, refusal error) error {
 	return err
 }
 
-// trusted reports whether a user is exempt from the rules on posts. Bots are, because only
+// Trusted reports whether a user is exempt from the rules on posts. Bots are, because only
 // administrators create them.
-func (e *Engine) trusted(user ID, role Role) (bool, error) {
+func (e *Engine) Trusted(user ID, role Role) (bool, error) {
 	if role >= RoleModerator || user == SystemUserID {
 		return true, nil
 	}
@@ -133,14 +133,14 @@ func (e *Engine) slowModeOf(user ID, r Room, role Role) (time.Duration, error) {
 	if r.SlowMode == 0 {
 		return 0, nil
 	}
-	if trusted, err := e.trusted(user, role); err != nil || trusted {
+	if trusted, err := e.Trusted(user, role); err != nil || trusted {
 		return 0, err
 	}
 	return time.Duration(r.SlowMode) * time.Second, nil
 }
 
-// slowWait returns how much of an interval is left since a user's last post to a room.
-func (e *Engine) slowWait(from State, room, user ID, interval time.Duration) (time.Duration, error) {
+// SlowWait returns how much of an interval is left since a user's last post to a room.
+func (e *Engine) SlowWait(from State, room, user ID, interval time.Duration) (time.Duration, error) {
 	last, found, err := slowPosts.GetOf(from, user, room.String())
 	if err != nil || !found {
 		return 0, err
@@ -151,7 +151,7 @@ func (e *Engine) slowWait(from State, room, user ID, interval time.Duration) (ti
 // admitSlow refuses a post that comes too early. The code is not CodeRateLimited: clients would repeat
 // the post by themselves, and their posts to other rooms would wait behind it for hours.
 func (e *Engine) admitSlow(b *Batch, post *Event, interval time.Duration) error {
-	wait, err := e.slowWait(b.Tx, post.Room, post.User, interval)
+	wait, err := e.SlowWait(b.Tx, post.Room, post.User, interval)
 	if err != nil || wait == 0 {
 		return err
 	}
@@ -212,7 +212,7 @@ func (e *Engine) admitEmoji(b *Batch, user ID, m Message) error {
 		return nil
 	}
 	role, err1 := b.Tx.Role(m.Room, user)
-	trusted, err2 := e.trusted(user, role)
+	trusted, err2 := e.Trusted(user, role)
 	if err := FirstError(err1, err2); err != nil || trusted {
 		return err
 	}
@@ -223,12 +223,13 @@ func (e *Engine) admitEmoji(b *Batch, user ID, m Message) error {
 // without that mention: a refusal would lose the posts of programs that know no such rule.
 func (e *Engine) mentionsBy(author, room ID, body string) (users []ID, everyone bool, err error) {
 	if users, everyone, err = e.mentions(room, body); err == nil && everyone {
-		everyone, err = e.mayMentionEveryone(author, room)
+		everyone, err = e.MayMentionEveryone(author, room)
 	}
 	return users, everyone, err
 }
 
-func (e *Engine) mayMentionEveryone(user, room ID) (bool, error) {
+// MayMentionEveryone reports whether a user's @room notifies a room.
+func (e *Engine) MayMentionEveryone(user, room ID) (bool, error) {
 	if who, err := e.Setting(SettingMentionEveryone); err != nil || who == "" {
 		return err == nil, err
 	}
@@ -237,11 +238,11 @@ func (e *Engine) mayMentionEveryone(user, room ID) (bool, error) {
 	if err := FirstError(err1, err2); err != nil || r.Direct {
 		return err == nil, err
 	}
-	return e.trusted(user, role)
+	return e.Trusted(user, role)
 }
 
-// mayCreateRoom checks that the caller may create a room that is not direct.
-func (e *Engine) mayCreateRoom(who *Identity) error {
+// MayCreateRoom checks that the caller may create a room that is not direct.
+func (e *Engine) MayCreateRoom(who *Identity) error {
 	if e.Restricted(who) {
 		return errBackendOnly
 	}

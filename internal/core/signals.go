@@ -21,9 +21,9 @@ func (s *Session) Signal(room ID, name string, data any) error {
 // enterToSignal loads a room to whose members the session wants to send something that is not stored.
 // In an announcement room only those who may post can do that.
 func (s *Session) enterToSignal(room ID) (Room, error) {
-	r, role, err := s.engine.Enter(s.identity, room, actSignal)
+	r, role, err := s.engine.Enter(s.identity, room, ActSignal)
 	if err == nil && r.Announcement {
-		err = s.engine.allowByRules(s.identity.User, actPost, r, role)
+		err = s.engine.allowByRules(s.identity.User, ActPost, r, role)
 	}
 	if err == nil {
 		err = s.engine.mayContactIn(s.identity, r)

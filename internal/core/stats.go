@@ -3,22 +3,24 @@ package core
 import (
 	"sync/atomic"
 	"time"
+
+	"github.com/klatch-chat/klatch/internal/histogram"
 )
 
 // Stats holds the counters of an engine since Open, and its present sizes.
 type Stats struct {
 	Sessions, Rooms int // present number of sessions, and of rooms that have one
 
-	Batches, Events uint64       // committed
-	Posts           uint64       // of these events, messages that users posted on this node
-	Commits         Distribution // seconds from the start of a batch to the end of its sync
-	Groups          Distribution // events in a batch
-	FailedWrites    uint64       // writes that failed because the store refused their batch
-	QueuedBytes     int          // bytes that wait for the committer
-	Deliveries      uint64       // frames handed to sessions
-	DeliveryTime    Distribution // seconds from a batch's sync to the write of one of its frames, sampled
-	SignalsLimited  uint64       // signals refused because of their user's rate
-	RateLimited     uint64       // other frames and unsafe requests refused because of their user's rate
+	Batches, Events uint64                 // committed
+	Posts           uint64                 // of these events, messages that users posted on this node
+	Commits         histogram.Distribution // seconds from the start of a batch to the end of its sync
+	Groups          histogram.Distribution // events in a batch
+	FailedWrites    uint64                 // writes that failed because the store refused their batch
+	QueuedBytes     int                    // bytes that wait for the committer
+	Deliveries      uint64                 // frames handed to sessions
+	DeliveryTime    histogram.Distribution // seconds from a batch's sync to the write of one of its frames, sampled
+	SignalsLimited  uint64                 // signals refused because of their user's rate
+	RateLimited     uint64                 // other frames and unsafe requests refused because of their user's rate
 
 	Resumed, Resets uint64 // sessions that connected with a cursor, by outcome
 	ReplayedEvents  uint64 // events read from the log for them
@@ -32,18 +34,18 @@ type Stats struct {
 type commitStats struct {
 	batches, events, posts, failedWrites atomic.Uint64
 
-	seconds, group *Histogram
+	seconds, group *histogram.Histogram
 
 	durable time.Time // when the last batch was synced; only the committer uses it
 }
 
 func newCommitStats() *commitStats {
-	return &commitStats{seconds: newLatency(), group: NewHistogram(1, 2, 4, 8, 16, 32, 64, 128, 256, 512, 1024, 2048, 4096)}
+	return &commitStats{seconds: newLatency(), group: histogram.New(1, 2, 4, 8, 16, 32, 64, 128, 256, 512, 1024, 2048, 4096)}
 }
 
 // newLatency returns a histogram in seconds, for times from microseconds to seconds.
-func newLatency() *Histogram {
-	return NewHistogram(.0001, .00025, .0005, .001, .0025, .005, .01, .025, .05, .1, .25, .5, 1, 2.5, 5, 10)
+func newLatency() *histogram.Histogram {
+	return histogram.New(.0001, .00025, .0005, .001, .0025, .005, .01, .025, .05, .1, .25, .5, 1, 2.5, 5, 10)
 }
 
 // batch counts a batch that has just become durable; origin is this node.

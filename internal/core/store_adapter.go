@@ -87,8 +87,8 @@ func adopt[I any](field *I, s, fallback any) (missing string) {
 	return reflect.TypeFor[I]().Name()
 }
 
-// requires returns an error if the store lacks an interface. It is for writes that could never be read back.
-func (e *Engine) requires(name string) error {
+// Requires returns an error if the store lacks an interface. It is for writes that could never be read back.
+func (e *Engine) Requires(name string) error {
 	if slices.Contains(e.missing, name) {
 		return unsupported("this: it does not implement engine." + name)
 	}

@@ -12,7 +12,7 @@ import (
 // shownTwin returns the message that hides one of a user's, or one of the system's.
 func (e *Engine) shownTwin(user, id ID) (Message, error) {
 	room, err := e.store.RoomOf(id)
-	if err != nil || e.requires("PostReader") != nil {
+	if err != nil || e.Requires("PostReader") != nil {
 		return Message{}, FirstError(err, ErrNotFound)
 	}
 	p, err := e.store.Posted(room, id)
@@ -82,7 +82,7 @@ func (e *Engine) adoptResult(ctx context.Context, m Message) error {
 				return IgnoreNotFound(err)
 			}
 			if changed {
-				err = b.setData(m.Room, m.ID, string(data))
+				err = b.SetData(m.Room, m.ID, string(data))
 			}
 			return FirstError(err, b.edit(m, edit))
 		})

@@ -215,7 +215,7 @@ func (r *ThreadReader) IsUnread(message ID, threadOnly bool, seen ID) bool {
 
 // enterThread returns a room of which the caller is a member, if it has the root.
 func (e *Engine) enterThread(who *Identity, room, root ID) (Room, error) {
-	r, _, err := e.Enter(who, room, actSignal)
+	r, _, err := e.Enter(who, room, ActSignal)
 	if err == nil {
 		_, err = e.ThreadRoot(room, root, ID{})
 	}
@@ -251,7 +251,7 @@ func (e *Engine) FollowThread(ctx context.Context, who *Identity, room, root ID,
 
 // ReadThread moves the caller's marker of a thread forward to one of its replies.
 func (e *Engine) ReadThread(ctx context.Context, who *Identity, room, reply ID) (Receipt, error) {
-	if _, _, err := e.Enter(who, room, actSignal); err != nil {
+	if _, _, err := e.Enter(who, room, ActSignal); err != nil {
 		return Receipt{}, err
 	}
 	m, err := e.store.Message(room, reply, ID{})

@@ -54,7 +54,7 @@ func (e *Engine) parseUserRef(ref string) (id ID, name string, err error) {
 func (e *Engine) ShownUser(who *Identity, ref string) (User, error) {
 	id, _, err := e.parseUserRef(ref)
 	if err == nil {
-		err = e.mayKnow(who, id)
+		err = e.MayKnow(who, id)
 	}
 	if err != nil {
 		return User{}, err

@@ -10,7 +10,7 @@ import (
 const (
 	maxName        = 64 // characters of a room's or user's name
 	MaxDisplayName = 100
-	maxTopic       = 1000
+	MaxTopic       = 1000
 	maxNonce       = 64
 	maxEmoji       = 64
 	maxEmojis      = 50            // different emojis on one message
@@ -19,9 +19,9 @@ const (
 	maxLookups     = 1000          // names in one message that are looked up; a body could hold thousands
 )
 
-// checkName checks the name of a user or room: 1 to 64 characters of a-z, 0-9, - _ and .,
+// CheckName checks the name of a user or room: 1 to 64 characters of a-z, 0-9, - _ and .,
 // which do not look like an ID.
-func checkName(field, name string) error {
+func CheckName(field, name string) error {
 	if name == "" {
 		return InvalidField(field, "required", field+" is missing")
 	}
@@ -67,14 +67,14 @@ func (e *Engine) checkBody(body string, withFiles bool) error {
 			Fields: []FieldError{{"body", "too_long"}}}
 	case !utf8.ValidString(body):
 		return InvalidField("body", "malformed", "body must be UTF-8")
-	case !visible(body) && !(withFiles && body == ""):
+	case !IsVisible(body) && !(withFiles && body == ""):
 		return InvalidField("body", "required", "a message needs a body")
 	}
 	return nil
 }
 
-// visible reports whether people see anything of a text.
-func visible(s string) bool {
+// IsVisible reports whether people see anything of a text.
+func IsVisible(s string) bool {
 	return strings.ContainsFunc(s, func(r rune) bool {
 		return !unicode.IsSpace(r) && !unicode.In(r, unicode.Cc, unicode.Cf, unicode.Variation_Selector, unicode.Other_Default_Ignorable_Code_Point) &&
 			r != '\u2800' // a braille pattern without dots
@@ -83,7 +83,7 @@ func visible(s string) bool {
 
 // CheckDisplayName checks a name that people choose to be shown by; "" is none.
 func CheckDisplayName(s string) error {
-	if s != "" && !visible(s) {
+	if s != "" && !IsVisible(s) {
 		return InvalidField("display_name", "malformed", "display name must contain a visible character")
 	}
 	return CheckText("display_name", s, 0, MaxDisplayName)

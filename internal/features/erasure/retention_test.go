@@ -8,6 +8,7 @@ import (
 
 	"github.com/klatch-chat/klatch/internal/core"
 	"github.com/klatch-chat/klatch/internal/feature"
+	"github.com/klatch-chat/klatch/internal/features/rooms"
 )
 
 var ofServer core.ID
@@ -207,7 +208,7 @@ func TestDeletedRoomsExpire(t *testing.T) {
 		}
 		synctest.Wait() // the new retention starts a pass, which must not see the room between deletion and hold
 		for _, room := range []core.ID{gone, held} {
-			_, err := n.DeleteRoom(t.Context(), n.ann, room)
+			_, err := rooms.DeleteRoom(t.Context(), n.Engine, n.ann, room)
 			n.must(err)
 		}
 		_, err := holdRoom(t.Context(), n.call(n.admin, held), NewHold{})

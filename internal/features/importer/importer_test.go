@@ -16,6 +16,7 @@ import (
 	"github.com/klatch-chat/klatch/internal/core"
 	"github.com/klatch-chat/klatch/internal/features/accounts"
 	"github.com/klatch-chat/klatch/internal/features/importer/record"
+	"github.com/klatch-chat/klatch/internal/features/rooms"
 	"github.com/klatch-chat/klatch/internal/testenv/enginetest"
 	"github.com/klatch-chat/klatch/storage"
 )
@@ -192,7 +193,7 @@ func TestNameAloneOpensNothing(t *testing.T) {
 	s := newSite(t)
 	ann, boss := s.addUser("ann"), s.addUser("boss")
 	for _, r := range []core.NewRoom{{Name: "secret"}, {Name: "plans", Private: true}} {
-		if _, _, err := s.Engine.CreateRoom(t.Context(), ann, r); err != nil {
+		if _, _, err := rooms.CreateRoom(t.Context(), s.Engine, ann, r); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -227,7 +228,7 @@ func TestChangesHereOutlastAnImport(t *testing.T) {
 	id := list[0].Room
 	must(s.Engine.Delete(ctx, ann, id, list[0].ID))
 	must(s.Engine.React(ctx, bob, id, list[1].ID, "👍", true))
-	must(s.Engine.RemoveMember(ctx, bob, id, bob.User))
+	must(rooms.RemoveMember(ctx, s.Engine, bob, id, bob.User))
 	must(s.store.Erase(ctx, core.MakeID(s.Engine.Newest()+1, 0), nil))
 	wantCount(t, s.bring(c), record.KindReaction, Count{Present: 1})
 	if s.wantBodies("a", "", "two"); len(s.history("a")[1].Reactions) > 0 || must(s.store.Role(id, bob.User)) != core.RoleNone {
@@ -240,7 +241,7 @@ func TestLaterExportRemovesMembers(t *testing.T) {
 	c := chat{people: []string{"ann", "eve"}, rooms: []record.Room{room("hr", record.Private, "ann", "eve")}}
 	c.rooms[0].Moderators = []string{"ann"}
 	id, guest := s.bring(c).Rooms[0].ID, s.addUser("guest")
-	must(s.Engine.SetMember(t.Context(), s.user("ann"), id, guest.User, core.RoleMember))
+	must(rooms.SetMember(t.Context(), s.Engine, s.user("ann"), id, guest.User, core.RoleMember))
 	for _, members := range [][]string{{"ann"}, {"ann", "eve"}} {
 		c.rooms[0].Members = members
 		s.bring(c)
@@ -283,12 +284,12 @@ func TestDoubtfulMappingsAreRisks(t *testing.T) {
 func TestRoomClosedHereGainsNoMembers(t *testing.T) {
 	s := newSite(t)
 	ann := s.addUser("ann")
-	made, _, err := s.Engine.CreateRoom(t.Context(), ann, core.NewRoom{Name: "ops"})
+	made, _, err := rooms.CreateRoom(t.Context(), s.Engine, ann, core.NewRoom{Name: "ops"})
 	if err != nil {
 		t.Fatal(err)
 	}
 	s.bring(chat{people: []string{"bob"}, rooms: []record.Room{room("ops", record.Public, "bob")}})
-	if _, _, err := s.Engine.UpdateRoom(t.Context(), ann, made.ID, core.RoomChange{Private: new(true)}); err != nil {
+	if _, _, err := rooms.UpdateRoom(t.Context(), s.Engine, ann, made.ID, core.RoomChange{Private: new(true)}); err != nil {
 		t.Fatal(err)
 	}
 	for _, access := range []record.Access{record.Private, record.Public} {
@@ -313,7 +314,7 @@ func TestRisksComeBeforeAnyWrite(t *testing.T) {
 func TestHistoryIsReadAndLivePostsAreNot(t *testing.T) {
 	s, ctx := newSite(t), t.Context()
 	ann, bob := s.addUser("ann"), s.addUser("bob")
-	made, _, err := s.Engine.CreateRoom(ctx, ann, core.NewRoom{Name: "general"})
+	made, _, err := rooms.CreateRoom(ctx, s.Engine, ann, core.NewRoom{Name: "general"})
 	if err == nil {
 		_, _, err = s.Engine.Post(ctx, ann, core.NewMessage{Room: made.ID, Body: "live"})
 	}

@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/internal/features/rooms"
 	"github.com/klatch-chat/klatch/internal/pagesize"
 )
 
@@ -136,7 +137,7 @@ func inboxEntry(e *core.Engine, who *core.Identity, p inboxPlace, blocked core.B
 	if err != nil || !core.IsPersonal(r) {
 		return entry, err
 	}
-	others, _, err := e.Members(who, r.ID, core.ID{}, core.MaxDirect)
+	others, _, err := rooms.Members(e, who, r.ID, core.ID{}, core.MaxDirect)
 	others = slices.DeleteFunc(others, func(m core.Member) bool { return m.ID == who.User })
 	switch {
 	case len(others) < 2:

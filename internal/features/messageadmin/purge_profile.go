@@ -5,6 +5,7 @@ import (
 
 	"github.com/klatch-chat/klatch/internal/core"
 	"github.com/klatch-chat/klatch/internal/features/accounts"
+	"github.com/klatch-chat/klatch/internal/features/rooms"
 )
 
 // roomTexts says which present values of a room a user has set.
@@ -70,7 +71,7 @@ func clearRoom(ctx context.Context, e *core.Engine, who *core.Identity, set room
 		if set.name && !moderated && len(r.Data) > 0 { // nobody is left who could have set it, or can remove it
 			c.Data = "null"
 		}
-		if err := e.ChangeRoom(b, who.User, r, c); err != nil || !set.avatar {
+		if err := rooms.ChangeRoom(e, b, who.User, r, c); err != nil || !set.avatar {
 			return err
 		}
 		return b.Append(&core.Event{Kind: core.KindAvatarSet, Room: r.ID, User: who.User, Payload: &core.AvatarSet{By: who.User}})

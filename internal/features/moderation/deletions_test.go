@@ -8,6 +8,7 @@ import (
 
 	"github.com/klatch-chat/klatch/internal/core"
 	"github.com/klatch-chat/klatch/internal/features/accounts"
+	"github.com/klatch-chat/klatch/internal/features/rooms"
 	"github.com/klatch-chat/klatch/storage"
 )
 
@@ -15,7 +16,7 @@ import (
 func TestDeletionsFinish(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := newServer(t)
-		direct, _, err := s.DirectRoom(t.Context(), s.mallory, []core.ID{s.bob.User})
+		direct, _, err := rooms.DirectRoom(t.Context(), s.Engine, s.mallory, []core.ID{s.bob.User})
 		s.must(err)
 		public, private, kept := s.AddPost(s.mallory, s.room, "one"), s.AddPost(s.mallory, direct.ID, "two"), s.AddPost(s.bob, s.room, "three")
 		for range 2 {

@@ -17,6 +17,7 @@ import (
 	"github.com/klatch-chat/klatch/internal/core"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/features/pins"
+	"github.com/klatch-chat/klatch/internal/features/rooms"
 )
 
 const sampleID = "01K3ZQ3V9XPT7Q2S7ZQX5M8F4D"
@@ -102,12 +103,12 @@ type Rights struct {
 }
 
 func serverRights(_ context.Context, c *feature.Call, _ feature.None) (Rights, error) {
-	rights, err := c.Engine.ServerRights(c.Who)
+	rights, err := rooms.ServerRights(c.Engine, c.Who)
 	return Rights{Rights: append([]core.RightName{}, rights...)}, err
 }
 
 func roomRights(_ context.Context, c *feature.Call, _ feature.None) (Rights, error) {
-	rights, wait, err := c.Engine.RoomRights(c.Who, c.Room)
+	rights, wait, err := rooms.RoomRights(c.Engine, c.Who, c.Room)
 	if err != nil {
 		return Rights{}, err
 	}

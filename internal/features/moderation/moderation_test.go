@@ -17,6 +17,7 @@ import (
 	"github.com/klatch-chat/klatch/internal/features/bans"
 	"github.com/klatch-chat/klatch/internal/features/community"
 	"github.com/klatch-chat/klatch/internal/features/invites"
+	"github.com/klatch-chat/klatch/internal/features/rooms"
 	"github.com/klatch-chat/klatch/internal/testenv/enginetest"
 )
 
@@ -95,7 +96,7 @@ func TestMentionEveryoneRule(t *testing.T) {
 	s := newServer(t)
 	_, err := community.ChangeCommunity(t.Context(), s.Engine, s.admin, community.CommunityChange{MentionEveryone: new("moderators")})
 	s.must(err)
-	direct, _, err := s.DirectRoom(t.Context(), s.bob, []core.ID{s.ann.User, s.mallory.User})
+	direct, _, err := rooms.DirectRoom(t.Context(), s.Engine, s.bob, []core.ID{s.ann.User, s.mallory.User})
 	s.must(err)
 	for _, c := range []struct {
 		who  *core.Identity
@@ -105,7 +106,7 @@ func TestMentionEveryoneRule(t *testing.T) {
 		posted := s.AddPost(c.who, c.room, "@everyone and @mallory")
 		edited, _, err := s.Edit(t.Context(), c.who, c.room, s.AddPost(c.who, c.room, "harmless").ID, "@room")
 		s.must(err)
-		rights, _, err := s.RoomRights(c.who, c.room)
+		rights, _, err := rooms.RoomRights(s.Engine, c.who, c.room)
 		s.must(err)
 		if posted.Everyone != c.may || edited.Everyone != c.may || slices.Contains(rights, "mention_everyone") != c.may || len(posted.Mentions) != 1 {
 			t.Errorf("want %v: posted %+v, edited %+v, rights %v", c.may, posted, edited, rights)
@@ -115,7 +116,7 @@ func TestMentionEveryoneRule(t *testing.T) {
 
 func TestReportShowsOneMessageOfADirectRoom(t *testing.T) {
 	s := newServer(t)
-	direct, _, err := s.DirectRoom(t.Context(), s.mallory, []core.ID{s.bob.User})
+	direct, _, err := rooms.DirectRoom(t.Context(), s.Engine, s.mallory, []core.ID{s.bob.User})
 	s.must(err)
 	m := s.AddPost(s.mallory, direct.ID, "an insult")
 	_, _, err = s.Post(t.Context(), s.bob, core.NewMessage{Room: m.Room, Body: "private", ReplyTo: m.ID})
@@ -150,7 +151,7 @@ func TestReportOfAnOpenStreamHasItsText(t *testing.T) {
 func TestJobsOfAModeratorAreLimited(t *testing.T) {
 	s := newServer(t)
 	for i := range maxJobsOfUser + 1 {
-		room, _, err := s.CreateRoom(t.Context(), s.mallory, core.NewRoom{Name: fmt.Sprint("room", i)})
+		room, _, err := rooms.CreateRoom(t.Context(), s.Engine, s.mallory, core.NewRoom{Name: fmt.Sprint("room", i)})
 		s.must(err)
 		_, err = ban(t.Context(), s.call(s.mallory, core.Message{Room: room.ID}), NewRoomBan{User: "bob", DeleteMessages: true})
 		if (err != nil) != (i == maxJobsOfUser) {
@@ -192,9 +193,9 @@ func TestBanAndPurge(t *testing.T) {
 	_, invitation, _, err := invites.Invite(t.Context(), s.Engine, s.admin, invites.NewInvite{Uses: 10})
 	s.must(err)
 	_, _, spammer := s.SignUp(accounts.Registering{Username: "spammer", Password: "correct horse", Invite: strings.ToUpper(invitation.Code) + ")."})
-	_, _, err = s.Join(t.Context(), spammer, s.room)
+	_, _, err = rooms.Join(t.Context(), s.Engine, spammer, s.room)
 	s.must(err)
-	direct, _, err := s.DirectRoom(t.Context(), spammer, []core.ID{s.bob.User})
+	direct, _, err := rooms.DirectRoom(t.Context(), s.Engine, spammer, []core.ID{s.bob.User})
 	s.must(err)
 	spam, kept := []core.Message{s.AddPost(spammer, s.room, "spam"), s.AddPost(spammer, direct.ID, "spam")}, s.AddPost(s.bob, s.room, "stop")
 
@@ -362,7 +363,7 @@ func TestRemoveReactions(t *testing.T) {
 	for i := range 120 { // more than a list of reactors has, and than one commit removes
 		bot, _, err := accounts.AddAccount(t.Context(), s.Engine, s.admin, accounts.NewAccount{Username: fmt.Sprint("bot", i), Bot: true})
 		s.must(err)
-		_, _, err = s.Join(t.Context(), &core.Identity{User: bot.ID}, s.room)
+		_, _, err = rooms.Join(t.Context(), s.Engine, &core.Identity{User: bot.ID}, s.room)
 		s.must(errors.Join(err, s.react(&core.Identity{User: bot.ID}, m, "❤️")))
 	}
 	for _, emoji := range []string{"👍", "👎", "🤡"} {
@@ -393,9 +394,9 @@ func TestBanAndPurgeLeavesNothingToSee(t *testing.T) {
 	s, ctx := newServer(t), t.Context()
 	done := func(_, _ any, err error) { t.Helper(); s.must(err) }
 	create := func(n core.NewRoom, bob core.Role) core.ID {
-		r, _, err := s.CreateRoom(ctx, s.mallory, n)
+		r, _, err := rooms.CreateRoom(ctx, s.Engine, s.mallory, n)
 		s.must(err)
-		_, err = s.SetMember(ctx, s.mallory, r.ID, s.bob.User, bob)
+		_, err = rooms.SetMember(ctx, s.Engine, s.mallory, r.ID, s.bob.User, bob)
 		s.must(err)
 		return r.ID
 	}
@@ -404,16 +405,16 @@ func TestBanAndPurgeLeavesNothingToSee(t *testing.T) {
 	s.must(errors.Join(s.react(s.mallory, m, "👍"), s.react(s.mallory, m, "🤡"), s.react(s.ann, m, "👍")))
 	done(accounts.ChangeAccount(ctx, s.Engine, s.admin, s.mallory.User, accounts.AccountChange{DisplayName: new("spam")}))
 	done(community.SetAvatar(ctx, s.Engine, s.mallory, picture))
-	done(s.DirectRoom(ctx, s.mallory, []core.ID{s.bob.User}))
+	done(rooms.DirectRoom(ctx, s.Engine, s.mallory, []core.ID{s.bob.User}))
 	titled := create(core.NewRoom{Title: "Spam here", Topic: "spam"}, core.RoleModerator)
 	named := create(core.NewRoom{Name: "spam", Private: true}, core.RoleMember)
 	adopted := create(core.NewRoom{Name: "chess", Topic: "spam"}, core.RoleModerator)
-	done(s.UpdateRoom(ctx, s.bob, adopted, core.RoomChange{Topic: new("openings")}))
-	_, err := s.SetMember(ctx, s.ann, s.room, s.mallory.User, core.RoleModerator)
+	done(rooms.UpdateRoom(ctx, s.Engine, s.bob, adopted, core.RoomChange{Topic: new("openings")}))
+	_, err := rooms.SetMember(ctx, s.Engine, s.ann, s.room, s.mallory.User, core.RoleModerator)
 	s.must(err)
-	done(s.UpdateRoom(ctx, s.mallory, s.room, core.RoomChange{Title: new("spam"), Topic: new("spam")}))
+	done(rooms.UpdateRoom(ctx, s.Engine, s.mallory, s.room, core.RoomChange{Title: new("spam"), Topic: new("spam")}))
 	done(community.SetRoomAvatar(ctx, s.Engine, s.mallory, s.room, picture))
-	_, err = s.Leave(ctx, s.mallory, titled)
+	_, err = rooms.Leave(ctx, s.Engine, s.mallory, titled)
 	s.must(err)
 
 	r, err := banAndPurge(ctx, s.call(s.admin, core.Message{}), BanAndPurge{User: "mallory"})

@@ -8,6 +8,7 @@ import (
 
 	"github.com/klatch-chat/klatch/internal/core"
 	"github.com/klatch-chat/klatch/internal/feature"
+	"github.com/klatch-chat/klatch/internal/features/rooms"
 )
 
 func TestPreferences(t *testing.T) {
@@ -41,10 +42,10 @@ func TestPreferences(t *testing.T) {
 			t.Error("a request that changes nothing has written")
 		}
 
-		s.done(s.DeleteRoom(bg, s.who(0), other))
-		s.done(s.Leave(bg, s.who(1), hall))
+		s.done(rooms.DeleteRoom(bg, s.Engine, s.who(0), other))
+		s.done(rooms.Leave(bg, s.Engine, s.who(1), hall))
 		expect(1)
-		s.done(s.Join(bg, s.who(1), hall))
+		s.done(rooms.Join(bg, s.Engine, s.who(1), hall))
 		expect(1, changed)
 		s.done(changeRoom(bg, s.call(1, hall), RoomPreferencesChange{new("default"), new(false), new("")}))
 		expect(1)

@@ -12,6 +12,8 @@ import (
 	"github.com/klatch-chat/klatch/internal/core"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/features/accounts"
+	"github.com/klatch-chat/klatch/internal/features/people"
+	"github.com/klatch-chat/klatch/internal/features/rooms"
 	"github.com/klatch-chat/klatch/internal/testenv/enginetest"
 )
 
@@ -55,10 +57,10 @@ func (s *site) call(user int, room core.ID) *feature.Call {
 
 // room returns a new room of the first users.
 func (s *site) room(name string, members int) core.ID {
-	r, _, err := s.CreateRoom(bg, s.who(0), core.NewRoom{Name: name})
+	r, _, err := rooms.CreateRoom(bg, s.Engine, s.who(0), core.NewRoom{Name: name})
 	s.done(err)
 	for user := 1; user < members; user++ {
-		s.done(s.Join(bg, s.who(user), r.ID))
+		s.done(rooms.Join(bg, s.Engine, s.who(user), r.ID))
 	}
 	return r.ID
 }
@@ -135,7 +137,7 @@ func (m *model) change(user int, room core.ID) {
 	case 3:
 		if other := 2 + m.rng.IntN(len(m.users)-2); other != user { // blocks end direct conversations
 			m.blocks[[2]int{user, other}] = on
-			m.done(m.Block(bg, c.Who, m.users[other], on))
+			m.done(people.Block(bg, m.Engine, c.Who, m.users[other], on))
 		}
 	case 4:
 		if roots := m.roots[room]; roots != nil {
@@ -217,7 +219,7 @@ func TestRuleModel(t *testing.T) {
 	seen := map[Reason]int{}
 	for seed := range uint64(6) {
 		run(t, 12, func(_ *testing.T, s *site) {
-			direct, _, err := s.DirectRoom(bg, s.who(0), s.users[1:2])
+			direct, _, err := rooms.DirectRoom(bg, s.Engine, s.who(0), s.users[1:2])
 			s.done(err)
 			large, small := s.room("large", 11), s.room("small", 3)
 			m := &model{
@@ -272,7 +274,7 @@ func TestReadingAStream(t *testing.T) {
 		for _, user := range []int{early, returning, blocking} {
 			s.done(s.MarkRead(bg, s.who(user), room, m.ID))
 		}
-		s.done(s.Block(bg, s.who(blocking), s.users[0], true))
+		s.done(people.Block(bg, s.Engine, s.who(blocking), s.users[0], true))
 		s.done(s.Finish(bg, s.who(0), room, m.ID, core.MessageChange{Body: new("@room done")}, nil))
 		news, _, err := s.rule.Candidates(s.lastEvent())
 		s.done(err)

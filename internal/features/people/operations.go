@@ -79,7 +79,7 @@ type blockList struct {
 }
 
 func listBlocks(_ context.Context, c *feature.Call, _ feature.None) (blockList, error) {
-	users, rooms, err := c.Engine.BlockedBy(c.Who)
+	users, rooms, err := BlockedBy(c.Engine, c.Who)
 	return blockList{append([]core.User{}, users...), append([]core.ID{}, rooms...)}, err
 }
 
@@ -92,6 +92,6 @@ func blocking(on bool) func(context.Context, *feature.Call, feature.None) (featu
 		if err != nil {
 			return feature.None{}, err
 		}
-		return c.Done(c.Engine.Block(ctx, c.Who, u.ID, on))
+		return c.Done(Block(ctx, c.Engine, c.Who, u.ID, on))
 	}
 }

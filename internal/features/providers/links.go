@@ -12,7 +12,7 @@ import (
 // An identity is a provider's issuer and subject. It opens at most one account, and an account has at
 // most one identity.
 //
-// The account's own record, ProviderLink, decides. Two ways lead to the accounts worth asking:
+// The account's own record in accounts.ProviderLinks decides. Two ways lead to the accounts worth asking:
 //   - An account that a sign-in creates has an ID derived from the identity, so that two nodes create
 //     the same one. Without a record it belongs to that identity: earlier versions stored none. If it
 //     was linked elsewhere since, the identity's next account has an ID derived from that one's.
@@ -22,9 +22,7 @@ import (
 // A deleted account keeps its person out with a hash of the subject, which may be an e-mail address.
 //
 // Nodes without contact may link one identity to two accounts. The later entry of the index wins.
-var (
-	providerIndex = core.RecordType[core.ID]{Name: "provider.index"} // of the server, by FirstAccountOf
-)
+var providerIndex = core.RecordType[core.ID]{Name: "provider.index"} // of the server, by FirstAccountOf
 
 func checkIdentity(issuer, subject string) error {
 	return core.FirstError(core.CheckText("issuer", issuer, 1, core.MaxSubject), core.CheckText("subject", subject, 1, core.MaxSubject))

@@ -12,7 +12,7 @@ import (
 )
 
 // ProvidedUser is a person whom an identity provider has signed in. Issuer and Subject name the
-// account (see auth_provider_links.go). Username and DisplayName are only for a new one.
+// account (see links.go). Username and DisplayName are only for a new one.
 type ProvidedUser struct {
 	Issuer, Subject string
 	Username        string // any text: other characters than those of usernames are replaced

@@ -21,6 +21,7 @@ import (
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/features/accounts"
 	"github.com/klatch-chat/klatch/internal/features/notify"
+	"github.com/klatch-chat/klatch/internal/features/rooms"
 	"github.com/klatch-chat/klatch/internal/outbound"
 	"github.com/klatch-chat/klatch/internal/pipenet"
 	"github.com/klatch-chat/klatch/internal/testenv/enginetest"
@@ -155,7 +156,7 @@ func (s *site) room(name string, members ...*core.Identity) core.ID {
 
 // direct returns the room of ann and a user.
 func (s *site) direct(with *core.Identity) core.ID {
-	r, _, err := s.DirectRoom(bg, s.ann, []core.ID{with.User})
+	r, _, err := rooms.DirectRoom(bg, s.Engine, s.ann, []core.ID{with.User})
 	s.done(err)
 	return r.ID
 }

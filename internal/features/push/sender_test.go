@@ -10,6 +10,8 @@ import (
 
 	"github.com/klatch-chat/klatch/internal/core"
 	"github.com/klatch-chat/klatch/internal/features/accounts"
+	"github.com/klatch-chat/klatch/internal/features/people"
+	"github.com/klatch-chat/klatch/internal/features/rooms"
 )
 
 func TestNotification(t *testing.T) {
@@ -60,9 +62,9 @@ func TestStateWhenSending(t *testing.T) {
 		"read":            {func(s *site, id core.ID) { s.done(s.MarkRead(bg, s.bob, s.hall, id)) }, nil},
 		"active":          {func(s *site, _ core.ID) { s.call(s.bob, "reportActive", core.ID{}, "") }, nil},
 		"muted":           {func(s *site, _ core.ID) { s.call(s.bob, "changeRoomPreferences", s.hall, `{"muted":true}`) }, nil},
-		"removed":         {func(s *site, _ core.ID) { s.done(s.RemoveMember(bg, s.ann, s.hall, s.bob.User)) }, nil},
-		"author blocked":  {func(s *site, _ core.ID) { s.done(s.Block(bg, s.bob, s.ann.User, true)) }, nil},
-		"room deleted":    {func(s *site, _ core.ID) { s.done(s.DeleteRoom(bg, s.ann, s.hall)) }, nil},
+		"removed":         {func(s *site, _ core.ID) { s.done(rooms.RemoveMember(bg, s.Engine, s.ann, s.hall, s.bob.User)) }, nil},
+		"author blocked":  {func(s *site, _ core.ID) { s.done(people.Block(bg, s.Engine, s.bob, s.ann.User, true)) }, nil},
+		"room deleted":    {func(s *site, _ core.ID) { s.done(rooms.DeleteRoom(bg, s.Engine, s.ann, s.hall)) }, nil},
 		"account deleted": {func(s *site, _ core.ID) { s.done(accounts.DeleteAccount(bg, s.Engine, core.TheOperator, s.bob.User)) }, nil},
 		"expired": {func(s *site, _ core.ID) {
 			s.done(s.EnableExpiry(bg))
@@ -226,7 +228,7 @@ func TestFailingService(t *testing.T) {
 func (s *site) crowd(size int) (devices []*browser) {
 	for i := range size {
 		who := s.user(fmt.Sprint("member", i))
-		s.done(s.Join(bg, who, s.hall))
+		s.done(rooms.Join(bg, s.Engine, who, s.hall))
 		devices = append(devices, s.subscribe(who))
 	}
 	return devices

@@ -5,6 +5,7 @@ import (
 	"context"
 
 	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/internal/features/rooms"
 	"github.com/klatch-chat/klatch/internal/nameindex"
 )
 
@@ -130,7 +131,7 @@ func AdminSetMember(ctx context.Context, e *core.Engine, who *core.Identity, roo
 	if err != nil {
 		return core.Receipt{}, err
 	}
-	return e.WriteRole(ctx, who, room, user, role)
+	return rooms.WriteRole(ctx, e, who, room, user, role)
 }
 
 // mayEnter checks that a user may be given a role in a room.
@@ -160,7 +161,7 @@ func AdminCreateRoom(ctx context.Context, e *core.Engine, who *core.Identity, ow
 			return AdminRoom{}, core.Receipt{}, err
 		}
 	}
-	id, receipt, err := e.CreateRoomFor(ctx, who, owner, n)
+	id, receipt, err := rooms.CreateFor(ctx, e, who, owner, n)
 	if err != nil {
 		return AdminRoom{}, core.Receipt{}, err
 	}
@@ -176,14 +177,14 @@ func AdminUpdateRoom(ctx context.Context, e *core.Engine, who *core.Identity, ro
 	case r.Direct && c != core.RoomChange{Data: c.Data}:
 		err = &core.Error{Code: core.CodeConflict, Message: "a direct room has no name, title or topic"}
 	case c.Private != nil:
-		err = core.ErrOpening
+		err = rooms.ErrOpening
 	default:
-		c, err = core.CheckedChange(c)
+		c, err = rooms.CheckedChange(c)
 	}
 	if err != nil {
 		return core.Receipt{}, err
 	}
-	return e.Manage(ctx, who, core.WriteOverhead, func(b *core.Batch) error { return e.ChangeRoom(b, who.User, r.Room, c) })
+	return e.Manage(ctx, who, core.WriteOverhead, func(b *core.Batch) error { return rooms.ChangeRoom(e, b, who.User, r.Room, c) })
 }
 
 // FilterRooms is AllRooms with a filter.

@@ -1,4 +1,5 @@
-// Package rooms has the operations of users on rooms. The core has their rules.
+// Package rooms lets users create and change rooms, and manage their members. The core finds rooms by
+// name and checks rights.
 package rooms
 
 import (
@@ -44,7 +45,7 @@ type newRoom struct {
 }
 
 func createRoom(ctx context.Context, c *feature.Call, in newRoom) (out core.RoomView, err error) {
-	out, c.Receipt, err = c.Engine.CreateRoom(ctx, c.Who, core.NewRoom{Name: in.Name, Topic: in.Topic, Private: in.Private, Title: in.Title, Data: in.Data})
+	out, c.Receipt, err = CreateRoom(ctx, c.Engine, c.Who, core.NewRoom{Name: in.Name, Topic: in.Topic, Private: in.Private, Title: in.Title, Data: in.Data})
 	return out, err
 }
 
@@ -59,21 +60,21 @@ type roomChange struct {
 }
 
 func updateRoom(ctx context.Context, c *feature.Call, in roomChange) (out core.RoomView, err error) {
-	out, c.Receipt, err = c.Engine.UpdateRoom(ctx, c.Who, c.Room, core.RoomChange{Name: in.Name, Topic: in.Topic, Private: in.Private, Title: in.Title, Data: in.Data})
+	out, c.Receipt, err = UpdateRoom(ctx, c.Engine, c.Who, c.Room, core.RoomChange{Name: in.Name, Topic: in.Topic, Private: in.Private, Title: in.Title, Data: in.Data})
 	return out, err
 }
 
 func deleteRoom(ctx context.Context, c *feature.Call, _ feature.None) (feature.None, error) {
-	return c.Done(c.Engine.DeleteRoom(ctx, c.Who, c.Room))
+	return c.Done(DeleteRoom(ctx, c.Engine, c.Who, c.Room))
 }
 
 func joinRoom(ctx context.Context, c *feature.Call, _ feature.None) (out core.RoomView, err error) {
-	out, c.Receipt, err = c.Engine.Join(ctx, c.Who, c.Room)
+	out, c.Receipt, err = Join(ctx, c.Engine, c.Who, c.Room)
 	return out, err
 }
 
 func leaveRoom(ctx context.Context, c *feature.Call, _ feature.None) (feature.None, error) {
-	return c.Done(c.Engine.Leave(ctx, c.Who, c.Room))
+	return c.Done(Leave(ctx, c.Engine, c.Who, c.Room))
 }
 
 // directRoom is the other users of a direct room.
@@ -96,7 +97,7 @@ func openDirectRoom(ctx context.Context, c *feature.Call, in directRoom) (out co
 		}
 		users = append(users, u.ID)
 	}
-	out, c.Receipt, err = c.Engine.DirectRoom(ctx, c.Who, users)
+	out, c.Receipt, err = DirectRoom(ctx, c.Engine, c.Who, users)
 	return out, err
 }
 
@@ -105,7 +106,7 @@ type MemberList feature.List[core.Member]
 
 func listMembers(_ context.Context, c *feature.Call, _ feature.None) (MemberList, error) {
 	return feature.Page(c, func(after core.ID, n int) (members []core.Member, next core.ID, err error) {
-		members, more, err := c.Engine.Members(c.Who, c.Room, after, n)
+		members, more, err := Members(c.Engine, c.Who, c.Room, after, n)
 		if more {
 			next = members[len(members)-1].ID
 		}
@@ -134,7 +135,7 @@ func setMember(ctx context.Context, c *feature.Call, in RoleChange) (none featur
 	if err != nil {
 		return none, err
 	}
-	return c.Done(c.Engine.SetMember(ctx, c.Who, c.Room, u.ID, role))
+	return c.Done(SetMember(ctx, c.Engine, c.Who, c.Room, u.ID, role))
 }
 
 func removeMember(ctx context.Context, c *feature.Call, _ feature.None) (feature.None, error) {
@@ -142,5 +143,5 @@ func removeMember(ctx context.Context, c *feature.Call, _ feature.None) (feature
 	if err != nil {
 		return feature.None{}, err
 	}
-	return c.Done(c.Engine.RemoveMember(ctx, c.Who, c.Room, u.ID))
+	return c.Done(RemoveMember(ctx, c.Engine, c.Who, c.Room, u.ID))
 }

@@ -11,6 +11,7 @@ import (
 
 	"github.com/klatch-chat/klatch/internal/core"
 	"github.com/klatch-chat/klatch/internal/features/accounts"
+	"github.com/klatch-chat/klatch/internal/features/people"
 	"github.com/klatch-chat/klatch/internal/features/providers"
 )
 
@@ -89,7 +90,7 @@ func (e *export) memberships() ([]membership, error) {
 }
 
 func (e *export) settings() (map[string]any, error) {
-	users, rooms, err := e.engine.BlockedBy(e.person)
+	users, rooms, err := people.BlockedBy(e.engine, e.person)
 	if err != nil {
 		return nil, err
 	}

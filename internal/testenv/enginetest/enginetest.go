@@ -21,6 +21,7 @@ import (
 	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/core"
 	"github.com/klatch-chat/klatch/internal/features/accounts"
+	"github.com/klatch-chat/klatch/internal/features/rooms"
 	"github.com/klatch-chat/klatch/internal/password"
 	"github.com/klatch-chat/klatch/storage"
 )
@@ -144,10 +145,10 @@ func (n *Node) AddAdmin(name string) *core.Identity {
 // AddRoom creates a public room. The first member creates it, and the others join.
 func (n *Node) AddRoom(name string, members ...*core.Identity) core.ID {
 	n.t.Helper()
-	room, _, err := n.CreateRoom(context.Background(), members[0], core.NewRoom{Name: name})
+	room, _, err := rooms.CreateRoom(context.Background(), n.Engine, members[0], core.NewRoom{Name: name})
 	n.must(err)
 	for _, who := range members[1:] {
-		_, _, err := n.Join(context.Background(), who, room.ID)
+		_, _, err := rooms.Join(context.Background(), n.Engine, who, room.ID)
 		n.must(err)
 	}
 	return room.ID

@@ -16,6 +16,7 @@ import (
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/features/accounts"
 	"github.com/klatch-chat/klatch/internal/features/roomadmin"
+	"github.com/klatch-chat/klatch/internal/features/rooms"
 	"github.com/klatch-chat/klatch/internal/testenv/enginetest"
 	"github.com/klatch-chat/klatch/storage"
 	"github.com/klatch-chat/klatch/storage/backup"
@@ -51,7 +52,7 @@ func TestPayloads(t *testing.T) {
 		}
 		s.done(s.Edit(bg, s.ann, s.hall, m, "edited"))
 		expect("message.edited edited", "author.username=ann")
-		s.done(s.Join(bg, bot, s.hall))
+		s.done(rooms.Join(bg, s.Engine, bot, s.hall))
 		expect("member.joined", "user.username=helper", "role=member")
 		s.done(s.Post(bg, bot, core.NewMessage{Room: s.hall, Body: "reply", ReplyTo: m}))
 		expect("message.posted reply", "author.bot=true", "message.reply_to="+m.String())
@@ -61,13 +62,13 @@ func TestPayloads(t *testing.T) {
 		expect("reaction.removed edited", "emoji=👍")
 		s.done(s.Delete(bg, s.ann, s.hall, m))
 		expect("message.deleted", "message.deleted=true", "author.username=ann", "user.username=ann")
-		s.done(s.Leave(bg, bot, s.hall))
+		s.done(rooms.Leave(bg, s.Engine, bot, s.hall))
 		expect("member.left", "user.username=helper", "role=")
 		yard := s.room(core.NewRoom{Name: "yard", Key: "order-18"})
 		expect("room.created", "room.key=order-18")
-		s.done(s.UpdateRoom(bg, s.ann, yard, core.RoomChange{Topic: new("tea")}))
+		s.done(rooms.UpdateRoom(bg, s.Engine, s.ann, yard, core.RoomChange{Topic: new("tea")}))
 		expect("room.updated", "room.topic=tea", "user.username=ann")
-		s.done(s.DeleteRoom(bg, s.ann, yard))
+		s.done(rooms.DeleteRoom(bg, s.Engine, s.ann, yard))
 		expect("room.deleted", "room.id="+yard.String(), "room.name=yard")
 		if result, err := test(bg, s.call(w.ID), none); err != nil || !result.Delivered {
 			t.Errorf("%+v, %v", result, err)
@@ -117,7 +118,7 @@ func TestBacklogHasThePresentText(t *testing.T) {
 		s.done(s.Edit(bg, s.ann, s.hall, deleted, "secret too"))
 		s.done(s.React(bg, s.ann, s.hall, deleted, "👍", false))
 		s.done(s.Delete(bg, s.ann, s.hall, deleted))
-		s.done(s.DeleteRoom(bg, s.ann, yard))
+		s.done(rooms.DeleteRoom(bg, s.Engine, s.ann, yard))
 		if s.expect(time.Hour); s.show(w.ID).Backlog != 8 {
 			t.Errorf("while paused: %+v", s.show(w.ID))
 		}
@@ -130,7 +131,7 @@ func TestRoomsAndRights(t *testing.T) {
 	run(t, func(t *testing.T, s *site) {
 		admin, bob := s.user(accounts.NewAccount{Username: "root", Admin: true}), s.user(accounts.NewAccount{Username: "bob"})
 		yard, den := s.room(core.NewRoom{Name: "yard"}), s.room(core.NewRoom{Name: "den", Private: true})
-		direct, _, err := s.DirectRoom(bg, s.ann, []core.ID{bob.User})
+		direct, _, err := rooms.DirectRoom(bg, s.Engine, s.ann, []core.ID{bob.User})
 		check(t, err)
 		events := []string{messagePosted, roomDeleted}
 		s.add(NewOutgoingWebhook{URL: botURL + "/public", Events: events})
@@ -156,14 +157,14 @@ func TestRoomsAndRights(t *testing.T) {
 		if r := reaches("direct")[0]; !strings.Contains(r.field("data.room.member_ids"), bob.User.String()) {
 			t.Errorf("%s", r.body)
 		}
-		s.done(s.UpdateRoom(bg, s.ann, s.hall, core.RoomChange{Private: new(true)}))
+		s.done(rooms.UpdateRoom(bg, s.Engine, s.ann, s.hall, core.RoomChange{Private: new(true)}))
 		s.post(s.hall, "d")
 		reaches("private")
-		s.done(s.DeleteRoom(bg, s.ann, yard))
+		s.done(rooms.DeleteRoom(bg, s.Engine, s.ann, yard))
 		reaches("chosen private public")
 		s.post(s.room(core.NewRoom{Name: "yard"}), "e")
 		reaches("private public")
-		s.done(s.DeleteRoom(bg, s.ann, den))
+		s.done(rooms.DeleteRoom(bg, s.Engine, s.ann, den))
 		reaches("private")
 		s.done(roomadmin.AdminDeleteRoom(bg, s.Engine, core.TheOperator, direct.ID))
 		reaches("direct")

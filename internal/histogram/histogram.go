@@ -1,4 +1,5 @@
-package core
+// Package histogram counts values in buckets, without a lock.
+package histogram
 
 import (
 	"math"
@@ -14,8 +15,8 @@ type Histogram struct {
 	sum    atomic.Uint64   // the bits of a float64
 }
 
-// NewHistogram returns an empty histogram. The bounds must rise.
-func NewHistogram(bounds ...float64) *Histogram {
+// New returns an empty histogram. The bounds must rise.
+func New(bounds ...float64) *Histogram {
 	return &Histogram{bounds: bounds, counts: make([]atomic.Uint64, len(bounds)+1)}
 }
 

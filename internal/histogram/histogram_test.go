@@ -1,4 +1,4 @@
-package core
+package histogram
 
 import (
 	"math/rand/v2"
@@ -11,7 +11,7 @@ import (
 func TestHistogram(t *testing.T) {
 	t.Parallel()
 	bounds := []float64{1, 2, 5, 10, 100}
-	h := NewHistogram(bounds...)
+	h := New(bounds...)
 	rnd := rand.New(rand.NewPCG(1, 2))
 	values := []float64{0, 1, 100, 101} // bounds are inclusive
 	for range 10_000 {
@@ -47,15 +47,15 @@ func TestHistogram(t *testing.T) {
 
 func TestQuantileAtTheEnds(t *testing.T) {
 	t.Parallel()
-	if q := NewHistogram(1, 2).Read().Quantile(0.99); q != 0 {
+	if q := New(1, 2).Read().Quantile(0.99); q != 0 {
 		t.Errorf("of nothing: %g", q)
 	}
-	h := NewHistogram(1, 2)
+	h := New(1, 2)
 	h.Observe(50)
 	if q := h.Read().Quantile(0.5); q != 2 {
 		t.Errorf("beyond the last bound: %g", q)
 	}
-	h = NewHistogram(1, 2)
+	h = New(1, 2)
 	for range 4 {
 		h.Observe(1.5)
 	}

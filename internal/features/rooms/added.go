@@ -1,10 +1,12 @@
-package core
+package rooms
 
 import (
 	"errors"
 	"fmt"
 	"slices"
 	"time"
+
+	"github.com/klatch-chat/klatch/internal/core"
 )
 
 // Members add each other to rooms without asking. So that they cannot fill somebody's list of rooms,
@@ -22,44 +24,44 @@ const (
 )
 
 // addedRooms belong to the user who was added, by room.
-var addedRooms = RecordType[addedRoom]{Name: "user.added"}
+var addedRooms = core.RecordType[addedRoom]{Name: "user.added"}
 
 type addedRoom struct {
-	By     ID   `json:"by"`
-	At     Time `json:"at"`
-	Marker ID   `json:"marker,omitzero"` // at which the user started
+	By     core.ID   `json:"by"`
+	At     core.Time `json:"at"`
+	Marker core.ID   `json:"marker,omitzero"` // at which the user started
 }
 
 // addition is a user whom a member is about to add to a room. The zero value has no limit.
 type addition struct {
-	user, by ID
+	user, by core.ID
 	name     string   // of user
 	ended    []string // keys of addedRooms that no longer count
 }
 
 // mayBeAdded checks that one user may add another to a room. members is the size of a direct room, and
 // zero for other rooms.
-func (e *Engine) mayBeAdded(user, by ID, members int) (a addition, err error) {
+func mayBeAdded(e *core.Engine, user, by core.ID, members int) (a addition, err error) {
 	direct := members > 0
 	if err := e.MayJoin(user, direct); err != nil || user == by || by.IsZero() {
 		return a, err
 	}
-	if trusted, err := e.trusted(by, RoleNone); err != nil || trusted {
+	if trusted, err := e.Trusted(by, core.RoleNone); err != nil || trusted {
 		return a, err
 	}
-	if err := e.admitRoom(roomsOf{user: user, direct: direct, added: true}); err != nil || members == 2 {
+	if err := e.AdmitRoom(core.RoomsOf{User: user, Direct: direct, Added: true}); err != nil || members == 2 {
 		return a, err
 	}
-	u, err1 := e.store.User(user)
-	list, err2 := addedRooms.List(e.store, OfUser(user))
-	if err := FirstError(err1, err2); err != nil {
+	u, err1 := e.Store().User(user)
+	list, err2 := addedRooms.List(e.Store(), core.OfUser(user))
+	if err := core.FirstError(err1, err2); err != nil {
 		return a, err
 	}
 	if a = (addition{user: user, by: by, name: u.Username}); a.check(list) == nil {
 		return a, nil
 	}
 	for _, r := range list {
-		counts, err := e.stillAdded(user, r)
+		counts, err := stillAdded(e, user, r)
 		if err != nil {
 			return a, err
 		}
@@ -71,19 +73,19 @@ func (e *Engine) mayBeAdded(user, by ID, members int) (a addition, err error) {
 }
 
 // stillAdded reports whether a room counts towards the limits.
-func (e *Engine) stillAdded(user ID, r Record[addedRoom]) (bool, error) {
-	room, _ := ParseID(r.Key)
-	_, err := e.store.Room(room)
-	if _, banned := e.bans.ofUser(r.Value.By); banned || errors.Is(err, ErrNotFound) || e.now().Sub(r.Value.At.Std()) >= addedLife {
+func stillAdded(e *core.Engine, user core.ID, r core.Record[addedRoom]) (bool, error) {
+	room, _ := core.ParseID(r.Key)
+	_, err := e.Store().Room(room)
+	if _, banned := e.Bans().OfUser(r.Value.By); banned || errors.Is(err, core.ErrNotFound) || e.Now().Sub(r.Value.At.Std()) >= addedLife {
 		return false, nil
 	}
-	role, err1 := e.store.Role(room, user)
-	marker, err2 := e.store.Marker(room, user)
-	return role != RoleNone && marker.Compare(r.Value.Marker) <= 0, FirstError(err, err1, err2)
+	role, err1 := e.Store().Role(room, user)
+	marker, err2 := e.Store().Marker(room, user)
+	return role != core.RoleNone && marker.Compare(r.Value.Marker) <= 0, core.FirstError(err, err1, err2)
 }
 
 // check applies the limits to the user's records.
-func (a addition) check(list []Record[addedRoom]) error {
+func (a addition) check(list []core.Record[addedRoom]) error {
 	own, all := 0, 0
 	for _, r := range list {
 		if slices.Contains(a.ended, r.Key) {
@@ -95,35 +97,35 @@ func (a addition) check(list []Record[addedRoom]) error {
 	}
 	switch {
 	case own >= maxAddedByOne:
-		return &Error{Code: CodeForbidden, Message: fmt.Sprintf("you have added %s to %d rooms that they have not read yet, which is the limit: wait, or ask an administrator to add them", a.name, own)}
+		return &core.Error{Code: core.CodeForbidden, Message: fmt.Sprintf("you have added %s to %d rooms that they have not read yet, which is the limit: wait, or ask an administrator to add them", a.name, own)}
 	case all >= maxAddedByAll:
-		return &Error{Code: CodeForbidden, Message: fmt.Sprintf("%s has been added to too many rooms that they have not read yet: wait, or ask an administrator to add them", a.name)}
+		return &core.Error{Code: core.CodeForbidden, Message: fmt.Sprintf("%s has been added to too many rooms that they have not read yet: wait, or ask an administrator to add them", a.name)}
 	}
 	return nil
 }
 
 // admit repeats the check in the committer, where concurrent requests see each other.
-func (a addition) admit(b *Batch) error {
+func (a addition) admit(b *core.Batch) error {
 	if a.user.IsZero() {
 		return nil
 	}
-	list, err := addedRooms.List(b.Tx, OfUser(a.user))
-	return FirstError(err, a.check(list))
+	list, err := addedRooms.List(b.Tx, core.OfUser(a.user))
+	return core.FirstError(err, a.check(list))
 }
 
 // store records that the user was added to a room.
-func (a addition) store(b *Batch, room ID) error {
+func (a addition) store(b *core.Batch, room core.ID) error {
 	if a.user.IsZero() {
 		return nil
 	}
 	for _, key := range a.ended {
-		if err := addedRooms.RemoveIn(b, OfUser(a.user), key); err != nil {
+		if err := addedRooms.RemoveIn(b, core.OfUser(a.user), key); err != nil {
 			return err
 		}
 	}
-	last, err := b.lastOf(room)
+	last, err := b.LastOf(room)
 	if err != nil {
 		return err
 	}
-	return addedRooms.SetIn(b, OfUser(a.user), room.String(), addedRoom{a.by, b.Stamp().Time(), last})
+	return addedRooms.SetIn(b, core.OfUser(a.user), room.String(), addedRoom{a.by, b.Stamp().Time(), last})
 }

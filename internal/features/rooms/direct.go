@@ -1,0 +1,64 @@
+package rooms
+
+import (
+	"context"
+	"fmt"
+	"slices"
+
+	"github.com/klatch-chat/klatch/internal/core"
+)
+
+// DirectRoom returns the only direct room whose members are exactly the caller and these
+// users. It creates the room if there is none.
+func DirectRoom(ctx context.Context, e *core.Engine, who *core.Identity, users []core.ID) (core.RoomView, core.Receipt, error) {
+	all := append([]core.ID{who.User}, users...)
+	slices.SortFunc(all, core.ID.Compare)
+	all = slices.Compact(all)
+	if len(all) < 2 || len(all) > core.MaxDirect {
+		return core.RoomView{}, core.Receipt{}, core.InvalidField("users", "malformed", fmt.Sprintf("specify 1 to %d other users", core.MaxDirect-1))
+	}
+	if err := e.MayContact(who, all); err != nil {
+		return core.RoomView{}, core.Receipt{}, err
+	}
+	members := make([]core.MemberRole, len(all))
+	for i, u := range all {
+		if err := e.CheckUser(u); err != nil {
+			return core.RoomView{}, core.Receipt{}, err
+		}
+		members[i] = core.MemberRole{User: u, Role: core.RoleMember}
+	}
+	id := core.IDOfDirectRoom(all)
+	exists, err := e.Store().RoomExists(id)
+	added := make([]addition, len(all))
+	for i := 0; err == nil && !exists && i < len(all); i++ {
+		if err = e.Accepts(all[i], who.User); err == nil {
+			added[i], err = mayBeAdded(e, all[i], who.User, len(all))
+		}
+	}
+	if err != nil {
+		return core.RoomView{}, core.Receipt{}, err
+	}
+	if exists { // a caller who has left it comes back, and nobody else does
+		if _, err := e.Store().Room(id); err != nil {
+			return core.RoomView{}, core.Receipt{}, err
+		}
+		receipt, err := WriteRole(ctx, e, who, id, who.User, core.RoleMember)
+		return e.Viewed(who, id, receipt, err)
+	}
+	receipt, err := e.Write(ctx, func(b *core.Batch) error {
+		if exists, err := b.Tx.RoomExists(id); err != nil || exists {
+			return err
+		}
+		for _, a := range added {
+			if err := a.admit(b); err != nil {
+				return err
+			}
+		}
+		err := b.Append(&core.Event{Kind: core.KindRoomCreated, Room: id, User: who.User, Payload: &core.RoomCreated{Private: true, Direct: true, Members: members}})
+		for i := 0; err == nil && i < len(added); i++ {
+			err = added[i].store(b, id)
+		}
+		return err
+	})
+	return e.Viewed(who, id, receipt, err)
+}
