@@ -14,7 +14,6 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/klatch-chat/klatch/cli/config"
-	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/engine/api"
 	"github.com/klatch-chat/klatch/internal/testenv/enginetest"
 	"github.com/klatch-chat/klatch/storage"
@@ -57,13 +56,6 @@ func (d costDisk) open(t *testing.T) *costNode {
 	fixture := d.store(t)
 	n := &costNode{t: t, store: fixture.Storage, shut: fixture.Stop}
 	e := fixture.Start(engineConfig(c, n.store, time.Now, silent)).Facade()
-	parts := engineConfig(c, n.store, time.Now, silent)
-	parts.Password = engine.PasswordCost{MemoryKiB: 64, Passes: 1, Lanes: 1}
-	e, err := engine.Open(parts)
-	if err != nil {
-		t.Fatal(err)
-	}
-	fixture.OnStop(e.Close)
 	admission := newAdmission(c)
 	live, err := openRealtime(c, e, admission, nil, silent)
 	if err != nil {
