@@ -1,6 +1,7 @@
 package storage
 
 import (
+	"bytes"
 	"errors"
 
 	"github.com/klatch-chat/klatch/engine"
@@ -78,9 +79,10 @@ func (x *erasure) roomTexts(e *engine.Event) error {
 	return x.changeRoom(e.Room, func(stored *roomRecord) { *stored = *r })
 }
 
-// signIn erases a sign-in that has ended. The time of a user's last one is a view.
+// signIn erases a sign-in that has ended, or that another event for its token has replaced. The time of
+// a user's last one is a view.
 func (x *erasure) signIn(e *engine.Event, p *engine.TokenIssued) error {
-	if stored, err := isPresent(x.get(idKey(kindSignIn, e.User, p.Token))); err != nil || stored {
+	if stored, err := x.get(idKey(kindSignIn, e.User, p.Token)); err != nil || bytes.Equal(stored, signIn{p.Expires, p.Agent}.encode()) {
 		return err
 	}
 	latest, err := x.latestSignIn(e.User, e.Stamp.Time())

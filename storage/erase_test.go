@@ -373,3 +373,18 @@ func TestEraseWhileNodesReport(t *testing.T) {
 		}
 	}
 }
+
+// A node that erases before the winning event of a token has arrived removes the agent of the other one.
+// A node that has both must do the same, or their logs differ (I3).
+func TestErasureOfARepeatedSignIn(t *testing.T) {
+	c := newScribe(t, vfs.NewMem())
+	token := engine.MakeID(c.stamp+1, 7)
+	c.add(engine.KindTokenIssued, engine.ID{}, ann, &engine.TokenIssued{Token: token, Expires: 1 << 44, Agent: "zqloser"})
+	c.add(engine.KindTokenIssued, engine.ID{}, ann, &engine.TokenIssued{Token: token, Expires: 1 << 45, Agent: "zqwinner"})
+	c.commit()
+	c.erase()
+	c.wantGone("zqloser")
+	if list, err := c.s.SignIns(ann); err != nil || len(list) != 1 || list[0].Agent != "zqwinner" {
+		t.Errorf("the sign-ins are %v, %v", list, err)
+	}
+}
