@@ -11,6 +11,7 @@ LDFLAGS := -s -w -X github.com/klatch-chat/klatch/cli/version.linked=$(VERSION)
 # settings, so that each package is compiled once. None of them needs debug information.
 SETTINGS = CGO_ENABLED=0 GOFLAGS="$$(go env GOFLAGS) -trimpath -gcflags=all=-dwarf=false"
 GO = $(SETTINGS) go
+RACE = $(SETTINGS) CGO_ENABLED=1 go test -race
 
 # The short ones.
 
@@ -50,7 +51,7 @@ test: build
 CONCURRENT := ./engine/realtime ./internal/core ./cluster ./engine/socket ./engine/socketio/... ./engine/internal/... ./cluster/filesync ./cli/node/listen
 
 test-race: build
-	@go test -race -short -vet=off -count=1 -p 3 -timeout 20m $(TESTFLAGS) $(CONCURRENT)
+	@$(RACE) -short -vet=off -count=1 -p 3 -timeout 20m $(TESTFLAGS) $(CONCURRENT)
 
 # TESTS of PACKAGES, without -short. CI selects them by the changed paths: see internal/ci.
 PACKAGES ?= ./...
@@ -67,10 +68,10 @@ test-compare: build bin/nats-server
 SEQUENTIAL = $$(awk -F'[ (]' '/^func / { name = $$2 } /^\t+(storage\.S|s)equential\(/ { print name }' storage/*_test.go cli/node/*_test.go | paste -sd'|')
 
 test-all: setup build bin/nats-server check check-workflows check-api web
-	@go test -race -vet=off -p 3 -timeout 60m $(TESTFLAGS) ./cli/e2e $$(go list ./... | grep -v '/web$$')
+	@$(RACE) -vet=off -p 3 -timeout 60m $(TESTFLAGS) ./cli/e2e $$(go list ./... | grep -v '/web$$')
 	$(GO) test -vet=off -timeout 30m $(TESTFLAGS) ./web
 	$(GO) test -vet=off -timeout 20m $(TESTFLAGS) -run "^($(SEQUENTIAL))$$" ./storage ./cli/node
-	go -C bench/compare test -race -vet=off $(TESTFLAGS) ./...
+	$(SETTINGS) CGO_ENABLED=1 go -C bench/compare test -race -vet=off $(TESTFLAGS) ./...
 
 # The page's own checks: types, the linter, unit tests, and that web/dist is what web/src makes.
 web:
@@ -100,8 +101,8 @@ check-workflows:
 
 # The pages of docs that are made of the code; a test fails when they are stale.
 docs:
-	@go test ./engine/api ./engine/realtime -run DocsAreGenerated -docs.update
-	go test ./internal/schema ./cli ./cli/node -run DocsAreGenerated -docs.update
+	@$(GO) test ./engine/api ./engine/realtime -run DocsAreGenerated -docs.update
+	$(GO) test ./internal/schema ./cli ./cli/node -run DocsAreGenerated -docs.update
 
 # Known holes in what we use, by the Go team's list. It says so where it cannot
 # reach the module proxy or that list: then nothing is known.
@@ -184,8 +185,8 @@ check-upgrade: have-releases
 		echo "from and to $$commit"
 		mkdir "$$old/$$commit"
 		git archive $$commit | tar -x -C "$$old/$$commit"
-		CGO_ENABLED=0 go -C "$$old/$$commit" build -trimpath -o "$$old/klatch-$$commit" ./cli/klatch
-		go test ./cli/e2e -run 'Upgrade|Downgrade' -upgrade.old "$$old/klatch-$$commit" -v -count=1
+		$(GO) -C "$$old/$$commit" build -o "$$old/klatch-$$commit" ./cli/klatch
+		$(GO) test ./cli/e2e -run 'Upgrade|Downgrade' -upgrade.old "$$old/klatch-$$commit" -v -count=1
 	done
 
 # The tests of buckets, against a real S3 server: needs weed, of SeaweedFS, and curl.
@@ -273,13 +274,13 @@ check-soak:
 # As root each node has a network namespace of its own.
 check-nemesis:
 	@mkdir -p bin
-	go test ./bench/nemesis -run TestNemesis -nemesis.race -nemesis.concern all -nemesis.time 27m -nemesis.faults 120 -nemesis.report $(CURDIR)/bin/nemesis.md -timeout 90m -v
+	$(GO) test ./bench/nemesis -run TestNemesis -nemesis.race -nemesis.concern all -nemesis.time 27m -nemesis.faults 120 -nemesis.report $(CURDIR)/bin/nemesis.md -timeout 90m -v
 
 # The same for stateless nodes on NATS, with faults of the brokers too; writes bin/nemesis-nats.md.
 .PHONY: check-nemesis-nats
 check-nemesis-nats:
 	@mkdir -p bin
-	go test ./bench/nemesis -run TestNemesis -nemesis.nats -nemesis.time 20m -nemesis.faults 100 -nemesis.report $(CURDIR)/bin/nemesis-nats.md -timeout 90m -v
+	$(GO) test ./bench/nemesis -run TestNemesis -nemesis.nats -nemesis.time 20m -nemesis.faults 100 -nemesis.report $(CURDIR)/bin/nemesis-nats.md -timeout 90m -v
 
 # 1,000 clients of Socket.IO that come back to any node of a cluster whose nodes are
 # killed, for ten minutes; writes bin/recovery.md.
