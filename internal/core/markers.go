@@ -72,7 +72,7 @@ type markers struct {
 
 func newMarkers(e *Engine) *markers {
 	m := &markers{engine: e, pending: map[ID][]pendingMarker{}, stop: make(chan struct{}), stopped: make(chan struct{})}
-	if _, ok := e.cfg.Store.(storageMethods); ok { // no fallback can count from a pending marker
+	if _, ok := e.cfg.Store.(markerStore); ok { // no fallback can count from a pending marker
 		m.limit = maxPendingMarkers
 	}
 	return m

@@ -25,6 +25,12 @@ type adapter struct {
 	Searcher
 	Threads
 	storageMethods
+	expiryStore
+	markerStore
+	presentStore
+	standingStore
+	twinStore
+	writableStore
 }
 
 type txAdapter struct {
@@ -50,6 +56,12 @@ func complete(s Store) (_ FullStore, missing []string) {
 		adopt(&a.Threads, s, f),
 	}
 	adopt(&a.storageMethods, s, f)
+	adopt(&a.expiryStore, s, f)
+	adopt(&a.markerStore, s, f)
+	adopt(&a.presentStore, s, f)
+	adopt(&a.standingStore, s, f)
+	adopt(&a.twinStore, s, f)
+	adopt(&a.writableStore, s, f)
 	return a, slices.DeleteFunc(missing, func(name string) bool { return name == "" })
 }
 
@@ -87,7 +99,7 @@ func adopt[I any](field *I, s, fallback any) (missing string) {
 	return reflect.TypeFor[I]().Name()
 }
 
-// Requires returns an error if the store lacks an interface. It is for writes that could never be read back.
+// Requires returns an error if the store lacks an interface. It is for work that a fallback would leave half done.
 func (e *Engine) Requires(name string) error {
 	if slices.Contains(e.missing, name) {
 		return unsupported("this: it does not implement engine." + name)

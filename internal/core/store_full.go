@@ -17,6 +17,14 @@ type FullStore interface {
 	Searcher
 	Threads
 	storageMethods
+
+	// Methods that no public interface has, but that stores of programs may forward from package storage.
+	expiryStore
+	markerStore
+	presentStore
+	standingStore
+	twinStore
+	writableStore
 }
 
 // State is what both a FullStore and its batches can read. A batch also sees its own events.
@@ -40,27 +48,8 @@ type roleHistory interface {
 	RoleChanged(room, user ID) (Time, error)
 }
 
-// storageMethods are those of FullStore that no public interface has. New methods belong here.
+// storageMethods are those of FullStore that only package storage has. New methods belong here.
 type storageMethods interface {
-	// Writable returns why the store takes no writes now, or nil.
-	Writable() error
-	// Present reports whether the data directory still exists.
-	Present() bool
-	// Stand makes the store's position relative to the floor of p.
-	Stand(p Position)
-
-	// Format returns the store format; zero if it is unknown.
-	Format() int
-	// ExpiredBefore returns the ID before which a room's messages have expired.
-	ExpiredBefore(room ID) (ID, error)
-	// NextExpiry plans the removal of at most limit of a room's oldest messages.
-	NextExpiry(room, before ID, limit int) (ExpiryStep, error)
-
-	// UnreadAfter is Unread for a marker that is not stored.
-	UnreadAfter(room, user, marker ID) (Unread, error)
-	// InvalidateMarker changes the Mark of AboutMarker. Any goroutine may call it.
-	InvalidateMarker(room, user ID)
-
 	// LastFor is Pages.Last without the messages of users whom the reader blocks.
 	LastFor(room, reader ID) (ID, error)
 	// MentionsExcept is Threads.Mentions without those by some authors, who are in order.
@@ -68,16 +57,37 @@ type storageMethods interface {
 	// ReactionUsers lists who has reacted to a message, by emoji. It stops after limit reactions,
 	// removed ones included.
 	ReactionUsers(room, message ID, limit int) (map[string][]ID, error)
-
 	// EverMembers lists at most limit users who are or were in a room.
 	EverMembers(room ID, limit int) ([]ID, error)
 	// ProfileChanged returns when a user's names or avatar were last changed; zero if never.
 	ProfileChanged(user ID) (Time, error)
-	// WinningEdit returns the edit that a message shows; nil if there is none.
-	WinningEdit(room, id ID) (*Edited, error)
-
 	// RoomsSetBy calls fn for each room whose present name, title, topic or avatar a user has set.
 	RoomsSetBy(ctx context.Context, user ID, fn func(room ID, name, title, topic, avatar bool)) error
 	// EachReaction calls fn for the reactions to a message, in a room, or everywhere if both are zero.
 	EachReaction(ctx context.Context, room, message ID, fn func(of MessageRef, user ID, emoji string)) error
 }
+
+type expiryStore interface {
+	// Format returns the store format; zero if it is unknown.
+	Format() int
+	// ExpiredBefore returns the ID before which a room's messages have expired.
+	ExpiredBefore(room ID) (ID, error)
+	// NextExpiry plans the removal of at most limit of a room's oldest messages.
+	NextExpiry(room, before ID, limit int) (ExpiryStep, error)
+}
+
+type markerStore interface {
+	// UnreadAfter is Unread for a marker that is not stored.
+	UnreadAfter(room, user, marker ID) (Unread, error)
+	// InvalidateMarker changes the Mark of AboutMarker. Any goroutine may call it.
+	InvalidateMarker(room, user ID)
+}
+
+type (
+	presentStore  interface{ Present() bool }  // whether the data directory still exists
+	standingStore interface{ Stand(Position) } // makes the store's position relative to a floor
+	twinStore     interface {
+		WinningEdit(room, id ID) (*Edited, error)
+	} // the edit that a message shows, or nil
+	writableStore interface{ Writable() error } // why the store takes no writes now, or nil
+)

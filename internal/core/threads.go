@@ -91,6 +91,9 @@ type ThreadReader struct {
 
 // NewThreadReader returns a reader of a room's threads for a member.
 func (e *Engine) NewThreadReader(user ID, room Room) (r ThreadReader, err error) {
+	if e.Requires("Threads") != nil {
+		return r, errNoThreads
+	}
 	r = ThreadReader{Engine: e, User: user, Room: room}
 	if r.marker, err = e.markers.marker(room.ID, user); err == nil {
 		r.joined, err = joinedAt(e.store, room.ID, user)

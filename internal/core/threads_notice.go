@@ -60,7 +60,7 @@ func (e *Engine) noteReply(c committed) {
 	if !ok || p.ReplyTo.IsZero() || isBackfill(c.Event) {
 		return
 	}
-	if !e.hub.hasRoom(c.Room) {
+	if e.Requires("Threads") != nil || !e.hub.hasRoom(c.Room) {
 		return
 	}
 	d := &delivery{room: c.Room, from: c.User, notice: &ActivityNotice{"activity_changed", c.Room, p.ReplyTo}}

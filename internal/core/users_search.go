@@ -12,10 +12,16 @@ import (
 const MaxSearch = 100
 
 // accountNames is the source of the index of names.
-type accountNames struct{ FullStore }
+type accountNames struct {
+	FullStore
+	engine *Engine
+}
 
 // NamesOf implements nameindex.Source.
 func (s accountNames) NamesOf(id ID) (username, displayName string, err error) {
+	if s.engine.Requires("Names") != nil { // the index would have only the accounts that have changed
+		return "", "", nil
+	}
 	u, err1 := s.User(id)
 	st, err2 := s.Standing(id)
 	if st.Deleted {
@@ -37,7 +43,7 @@ func (e *Engine) IDsNamed(text string, limit int) ([]ID, error) {
 	if err := CheckText("search", text, 0, MaxSearch); err != nil {
 		return nil, err
 	}
-	ids, err := e.people.Find(accountNames{e.store}, nameindex.WordsOf(text), limit)
+	ids, err := e.people.Find(accountNames{e.store, e}, nameindex.WordsOf(text), limit)
 	if err != nil {
 		return nil, err
 	}
