@@ -690,7 +690,7 @@ func DerivedID(space string, name string) ID {
 // DirectRoomID returns the ID that the direct room of some different users has or would have. ok is false
 // if they are too few or too many for one.
 func DirectRoomID(users []ID) (id ID, ok bool) {
-	return core.DirectRoomID(users)
+	return rooms.DirectRoomID(users)
 }
 
 // Distribution is the state of a Histogram at one moment. Counts[i] counts the values up to

@@ -3,7 +3,6 @@ package core
 import (
 	"math"
 	"math/rand/v2"
-	"slices"
 )
 
 // History from another chat arrives through Apply, as the log of an origin that is no node. The origin
@@ -64,12 +63,6 @@ func (e *Engine) lacksImport(cursor Position) bool {
 // HasImports reports whether this node has history from another chat. Its messages may be older than
 // their authors' accounts.
 func (e *Engine) HasImports() bool { return e.lacksImport(Position{}) }
-
-// DirectRoomID returns the ID that the direct room of some different users has or would have. ok is false
-// if they are too few or too many for one.
-func DirectRoomID(users []ID) (id ID, ok bool) {
-	return IDOfDirectRoom(slices.SortedFunc(slices.Values(users), ID.Compare)), len(users) >= 2 && len(users) <= MaxDirect
-}
 
 // CheckReaction returns why a text cannot be a new reaction, or nil.
 func (e *Engine) CheckReaction(emoji string) error {

@@ -160,13 +160,3 @@ func (b *Batch) SetRole(room, user ID, role Role, by ID) error {
 	}
 	return b.changeRole(room, user, role, by)
 }
-
-// CheckUser returns ErrNotFound if there was never such a user, and a conflict if they were
-// deleted.
-func (e *Engine) CheckUser(user ID) error {
-	st, err := e.store.Standing(user)
-	if err == nil && st.Deleted {
-		err = ErrDeleted
-	}
-	return err
-}

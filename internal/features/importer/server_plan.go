@@ -11,6 +11,7 @@ import (
 
 	"github.com/klatch-chat/klatch/internal/core"
 	"github.com/klatch-chat/klatch/internal/features/importer/record"
+	"github.com/klatch-chat/klatch/internal/features/rooms"
 )
 
 // targets are the server's records of the people and rooms that went into existing ones. The key is the
@@ -140,7 +141,7 @@ func (p *planner) newAccount(id core.ID, person record.Person) (a Account, err e
 func (p *planner) room(r record.Room) (Room, error) {
 	members := p.accountsOf(r.Members)
 	if r.Access == record.Direct {
-		if id, ok := core.DirectRoomID(idsOf(members)); ok {
+		if id, ok := rooms.DirectRoomID(idsOf(members)); ok {
 			return p.directRoom(id, members)
 		}
 		if len(members) == 0 {

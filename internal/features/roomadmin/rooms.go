@@ -157,7 +157,7 @@ func AdminCreateRoom(ctx context.Context, e *core.Engine, who *core.Identity, ow
 		return AdminRoom{}, core.Receipt{}, err
 	}
 	if !owner.IsZero() || n.Key == "" && !e.Config().AppMode {
-		if err := e.CheckUser(owner); err != nil {
+		if err := rooms.CheckUser(e, owner); err != nil {
 			return AdminRoom{}, core.Receipt{}, err
 		}
 	}

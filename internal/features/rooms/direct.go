@@ -22,7 +22,7 @@ func DirectRoom(ctx context.Context, e *core.Engine, who *core.Identity, users [
 	}
 	members := make([]core.MemberRole, len(all))
 	for i, u := range all {
-		if err := e.CheckUser(u); err != nil {
+		if err := CheckUser(e, u); err != nil {
 			return core.RoomView{}, core.Receipt{}, err
 		}
 		members[i] = core.MemberRole{User: u, Role: core.RoleMember}
@@ -61,4 +61,10 @@ func DirectRoom(ctx context.Context, e *core.Engine, who *core.Identity, users [
 		return err
 	})
 	return e.Viewed(who, id, receipt, err)
+}
+
+// DirectRoomID returns the ID that the direct room of some different users has or would have. ok is false
+// if they are too few or too many for one.
+func DirectRoomID(users []core.ID) (id core.ID, ok bool) {
+	return core.IDOfDirectRoom(slices.SortedFunc(slices.Values(users), core.ID.Compare)), len(users) >= 2 && len(users) <= core.MaxDirect
 }

@@ -54,7 +54,7 @@ func SetMember(ctx context.Context, e *core.Engine, who *core.Identity, room, us
 	if role == core.RoleNone || role > core.RoleOwner {
 		return core.Receipt{}, core.InvalidField("role", "required", "role must be owner, moderator or member")
 	}
-	if err := core.FirstError(e.MayKnow(who, user), e.CheckUser(user)); err != nil {
+	if err := core.FirstError(e.MayKnow(who, user), CheckUser(e, user)); err != nil {
 		return core.Receipt{}, err
 	}
 	had, err := e.Store().Role(room, user)
@@ -140,4 +140,13 @@ func Members(e *core.Engine, who *core.Identity, room, after core.ID, limit int)
 		}
 	}
 	return members, more, nil
+}
+
+// CheckUser returns core.ErrNotFound if there was never such a user, and a conflict if they were deleted.
+func CheckUser(e *core.Engine, user core.ID) error {
+	st, err := e.Store().Standing(user)
+	if err == nil && st.Deleted {
+		err = core.ErrDeleted
+	}
+	return err
 }
