@@ -48,7 +48,8 @@ test: build
 		./cli/e2e ./cluster ./engine/socket ./engine/realtime ./cli/node ./engine/socketio/engineio ./storage ./...
 
 # The short tests of the packages whose goroutines share the most state.
-CONCURRENT := ./engine/realtime ./internal/core ./cluster ./engine/socket ./engine/socketio/... ./engine/internal/... ./cluster/filesync ./cli/node/listen
+CONCURRENT := ./engine/realtime ./internal/core ./cluster ./engine/socket ./engine/socketio/... ./engine/internal/... ./cluster/filesync ./cli/node/listen \
+	./storage/files ./internal/features/push ./internal/features/webhook/outgoing
 
 test-race: build
 	@$(RACE) -short -vet=off -count=1 -p 3 -timeout 20m $(TESTFLAGS) $(CONCURRENT)

@@ -35,4 +35,5 @@ jobs:
           init-shell: none
       - run: .ci/run
         env:
-          CI_BASE: ${{ github.event.pull_request.base.sha || github.event.before }}
+          # Empty for a push: the commit before it may have failed, or not have been tested.
+          CI_BASE: ${{ github.event.pull_request.base.sha }}

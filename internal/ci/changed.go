@@ -24,6 +24,10 @@ type rule struct {
 // everything are the paths whose change needs all that any rule or package has.
 const everything = "go.mod go.sum Makefile .ci/run .ci/setup internal/ci/ internal/testenv/"
 
+// transcripts is a test of cli/e2e that counts as long although it is not skipped: make test leaves out
+// single lines of it.
+const transcripts = "Scripts"
+
 var rules = []rule{
 	{paths: "web/ internal/mentions/testdata/", target: "web"},
 	{paths: ".github/", target: "check-workflows"},
@@ -35,13 +39,15 @@ var rules = []rule{
 	{paths: "docs/deploy/ Dockerfile cli/packaging/", dir: "cli/e2e/deploy"},
 	{paths: "docs/systemd/ cli/systemd/", dir: "cli/e2e", tests: "Units"},
 	{paths: "cli/cluster_lb cli/testdata/lb/ cli/node/listen/ docs/scaling.md", dir: "cli/e2e", tests: "Balancer|Behind|Proxy|Apache|ACME|UnderPath"},
+	{paths: "cli/", dir: "cli/e2e", tests: transcripts},
+	{paths: "cli/node/ cli/config/", dir: "cli/e2e", tests: "InCluster|Node|NATS"},
 	{paths: "engine/api/ internal/weborigin/", dir: "cli/e2e", tests: "OtherOrigins|UnderPath|Tus|SignedURL"},
 	{paths: "engine/socket/ engine/realtime/", dir: "cli/e2e", tests: "Soak|Stalled"},
 	{paths: "engine/socketio/", dir: "cli/e2e", tests: "SocketIO|Recovery"},
 	{paths: "cluster/jetstream/", dir: "cli/e2e", tests: "NATS"},
 	{paths: "cluster/", dir: "cli/e2e", tests: "InCluster|Node|Majority|Replacement|StayApart"},
 	{paths: "storage/files/", dir: "cli/e2e", tests: "Upload|Quota|Locations|Bucket"},
-	{paths: "cli/oidc/ internal/features/providers/", dir: "cli/e2e", tests: "Provider"},
+	{paths: "cli/oidc/ cli/e2e/provider/ internal/features/providers/", dir: "cli/e2e", tests: "Provider"},
 	{paths: "internal/features/erasure/ storage/erase", dir: "cli/e2e", tests: "Erasure"},
 	{paths: "internal/features/importer/ cli/admin/import", dir: "cli/e2e", tests: "Import"},
 	{paths: "internal/features/push/ internal/features/notify/", dir: "cli/e2e", tests: "Push"},
@@ -137,6 +143,7 @@ func runChanged(shortReport string) error {
 	if err := errors.Join(err1, err2); err != nil {
 		return err
 	}
+	short.skipped["cli/e2e"] = append(short.skipped["cli/e2e"], "Test"+transcripts)
 	p := planFor(changed, short.skipped)
 	fmt.Printf("%d files changed since %.8s. Checks: %v. Long tests: %v\n", len(changed), base, p.targets, slices.Sorted(maps.Keys(p.tests)))
 	for _, target := range p.targets {
