@@ -17,6 +17,7 @@ import (
 	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/engine/api"
 	"github.com/klatch-chat/klatch/engine/client"
+	"github.com/klatch-chat/klatch/internal/testenv"
 	"github.com/klatch-chat/klatch/storage/files"
 )
 
@@ -25,6 +26,7 @@ import (
 // message, and about things that do not exist. Both must have the same response, and none may
 // contain a name or ID that the request did not. The same walk without app mode must find leaks.
 func TestAppModeHidesStrangers(t *testing.T) {
+	testenv.Bulk(t)
 	t.Parallel()
 	if leaks := newAppWalk(t, true).run(); len(leaks) > 0 {
 		t.Errorf("%d leaks:\n%s", len(leaks), strings.Join(leaks, "\n"))

@@ -59,6 +59,7 @@ func newPatientNode(t *testing.T) *node {
 }
 
 func TestUnreadReadyIsBounded(t *testing.T) {
+	testenv.Bulk(t)
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		n := newPatientNode(t)

@@ -5,10 +5,12 @@ import (
 	"testing"
 
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/testenv"
 )
 
 // Of more than 1,000 rooms with unread replies, the activity lists those with the newest.
 func TestActivityBoundsItsRooms(t *testing.T) {
+	testenv.Bulk(t)
 	t.Parallel()
 	const most = 1000
 	n := openNode(t)

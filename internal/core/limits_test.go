@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/testenv"
 )
 
 // tokensOf lets tokens "NAME ROOM ROOM ..." in.
@@ -48,6 +49,7 @@ func refusal(t *testing.T, err error, code engine.Code) string {
 // A user who is in as many rooms as one may join is told so, and may still open direct
 // rooms, be spoken to, and sign in with a token that names one room more.
 func TestRoomsOfOneUser(t *testing.T) {
+	testenv.Bulk(t)
 	t.Parallel()
 	const most = 5000
 	n := openNode(t, tokensOf)
@@ -204,6 +206,7 @@ func TestAddingOthersIsLimited(t *testing.T) {
 
 // However many accounts add somebody, a fifth of their rooms is left for their own choice.
 func TestOthersLeaveRoomToJoin(t *testing.T) {
+	testenv.Bulk(t)
 	t.Parallel()
 	n := openNode(t, tokensOf)
 	bob := n.let("bob" + numbered("room-", 4000))

@@ -4,6 +4,8 @@ import (
 	"math/rand/v2"
 	"slices"
 	"testing"
+
+	"github.com/klatch-chat/klatch/internal/testenv"
 )
 
 // modelEvent is an event of a log index as a plain list has it.
@@ -45,6 +47,7 @@ func (m *modelIndex) overtaken(rooms []ID, from Position) (list []indexedEvent) 
 // TestLogIndexFindsWhatAScanFinds (I5): the index answers as a look at every event would,
 // for cursors of any node, and refuses those that it does not reach back to.
 func TestLogIndexFindsWhatAScanFinds(t *testing.T) {
+	testenv.Bulk(t)
 	t.Parallel()
 	const seed = 7
 	rng := rand.New(rand.NewPCG(seed, 0))

@@ -16,6 +16,8 @@ import (
 	"fmt"
 	"os"
 	"os/exec"
+	"runtime/debug"
+	"slices"
 	"strings"
 	"testing"
 )
@@ -26,6 +28,16 @@ func Long(t testing.TB, reason string) {
 	t.Helper()
 	if testing.Short() {
 		t.Skipf("make test-all runs this: %s", reason)
+	}
+}
+
+// Bulk marks a test that fills a limit or tries every combination, which takes minutes with the race
+// detector. make test-race skips it; make test runs it without the detector, and make test-all with it.
+func Bulk(t testing.TB) {
+	t.Helper()
+	info, ok := debug.ReadBuildInfo()
+	if testing.Short() && ok && slices.Contains(info.Settings, debug.BuildSetting{Key: "-race", Value: "true"}) {
+		t.Skip("make test-all runs this with the race detector")
 	}
 }
 
