@@ -47,6 +47,8 @@ func TestOnlyBreakingChangesLoseLines(t *testing.T) {
 		{"func F(a int, c chan int) (err error) { return }", "func F(b int, d chan int) error { return nil }", false},
 		{"type T struct{ A int }", "type T struct{ A, B int }; func (T) M() {}", false},
 		{"type T struct{ A int }", "type t struct{ A int }; type T struct{ t }", false},
+		{"type Old int; func F(Old) {}", "type New int; type Old = New; func F(New) {}", false},
+		{"type Old int; func F(Old) {}", "type New int; type Old New; func F(New) {}", true},
 		{"func F(chan int) {}", "func F(int) {}", true},
 		{"func F() {}", "func F(...int) {}", true},
 		{"type T struct{ A int }", "type T struct{ A int64 }", true},
@@ -56,7 +58,7 @@ func TestOnlyBreakingChangesLoseLines(t *testing.T) {
 		{"const C = 1", "const C = 2", true},
 		{"var V int", "const V = 0", true},
 	} {
-		if lost := without(api(c.before), api(c.after)); len(lost) > 0 != c.breaks {
+		if lost := broken(api(c.before), api(c.after)); len(lost) > 0 != c.breaks {
 			t.Errorf("from %s to %s: lost %q", c.before, c.after, lost)
 		}
 	}

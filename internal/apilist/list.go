@@ -79,6 +79,9 @@ func describe(public []*types.Package) []string {
 				l.add(name, "var "+l.text(o.Type()))
 			case *types.TypeName:
 				l.addType(name, types.Unalias(o.Type()))
+				if target := l.text(types.Unalias(o.Type())); o.IsAlias() && !strings.HasPrefix(target, name) {
+					l.add(name, "alias "+target)
+				}
 			default:
 				l.add(name, l.text(o.Type()))
 			}
@@ -134,7 +137,7 @@ func (l *lister) addFields(name string, s *types.Struct) {
 
 var (
 	qualifiedName = regexp.MustCompile(`[\w/]+\.\w+`)
-	parameterName = regexp.MustCompile(`(\(|, )\w+ `)
+	parameterName = regexp.MustCompile(`(\(|, )[\w#~]+ `) // the compiler names some results #rv1 or ~r0
 	singleResult  = regexp.MustCompile(`\) \(([^(),]*)\)`)
 )
 

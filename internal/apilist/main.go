@@ -10,6 +10,7 @@
 package main
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"os"
@@ -39,7 +40,7 @@ func run(args []string) error {
 		return update(lines(text))
 	case len(args) == 2 && args[0] == "released":
 		released, err := list(args[1])
-		if lost := without(released, lines(text)); len(lost) > 0 {
+		if lost := broken(released, lines(text)); len(lost) > 0 {
 			return fmt.Errorf("these are removed or changed:\n%s", strings.Join(lost, "\n"))
 		}
 		return err
@@ -63,6 +64,25 @@ func update(listed []string) error {
 }
 
 func lines(text []byte) []string { return strings.Split(strings.TrimSpace(string(text)), "\n") }
+
+// broken returns the lines of an earlier API that the present one lacks. A type that has been renamed
+// is the same if its former name is an alias.
+func broken(earlier, present []string) []string {
+	renamed := map[string]string{}
+	for _, line := range present {
+		if name, target, ok := strings.Cut(line, " alias "); ok {
+			renamed[name] = target
+		}
+	}
+	resolve := func(api []string) (resolved []string) {
+		for _, line := range api {
+			name, description, _ := strings.Cut(line, " ")
+			resolved = append(resolved, name+" "+qualifiedName.ReplaceAllStringFunc(description, func(t string) string { return cmp.Or(renamed[t], t) }))
+		}
+		return resolved
+	}
+	return without(resolve(earlier), resolve(present))
+}
 
 // without returns the lines of a that b lacks.
 func without(a, b []string) []string {
