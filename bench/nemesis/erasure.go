@@ -218,13 +218,15 @@ func (a *archivist) settle(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, transferTimeout)
 	defer cancel()
 	first := a.fleet.nodes[0]
-	left, err := a.messages(ctx, first, a.secrets)
-	for _, m := range left {
-		if m.Body == wordDeleted {
-			err = errors.Join(err, a.retract(ctx, first, m.ID))
+	err := poll(ctx, pollEvery, func() error { // a write may still end with an unknown outcome
+		left, err := a.messages(ctx, first, a.secrets)
+		for _, m := range left {
+			if m.Body == wordDeleted {
+				err = errors.Join(err, a.retract(ctx, first, m.ID))
+			}
 		}
-	}
-	err = errors.Join(err, poll(ctx, pollEvery, func() error { return a.retain(ctx, first, true) }), a.setHold(ctx, first, a.fleeting, false))
+		return errors.Join(err, a.retain(ctx, first, true), a.setHold(ctx, first, a.fleeting, false))
+	})
 	if err = errors.Join(err, a.awaitExpiry(ctx, a.fleeting)); err != nil {
 		return err
 	}
