@@ -28,7 +28,7 @@ func list(dir string) ([]string, error) {
 	}
 	var public []*types.Package
 	for _, p := range all {
-		if p.Name != "main" && !isInternal(p.Types) {
+		if p.Name != "main" && !isInternal(p.Types) && !strings.Contains(p.PkgPath, "/node_modules/") { // some npm packages have Go files
 			public = append(public, p.Types)
 		}
 	}
