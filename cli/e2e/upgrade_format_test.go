@@ -2,6 +2,7 @@ package e2e_test
 
 import (
 	"os"
+	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -13,6 +14,9 @@ import (
 func TestUpgradeToFormat2(t *testing.T) {
 	if *upgradeOld == "" {
 		t.Skip("make check-upgrade builds the released program and runs this")
+	}
+	if help, _ := exec.Command(*upgradeOld, "admin", "--help").Output(); strings.Contains(string(help), "retention") {
+		t.Skip("the other version supports format 2 already")
 	}
 	g := newGroup(t, *upgradeOld, 2)
 	a, b := g.nodes[0], g.nodes[1]
