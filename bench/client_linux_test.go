@@ -43,7 +43,7 @@ func TestCheckFindsWhatIsWrong(t *testing.T) {
 		f := unconnected(4, 2)
 		c := f.clients[0]
 		for _, d := range test.deliveries {
-			c.Delivered(mark{d.sender, d.number, 0}.appendBody(nil, minBody), id(d.id))
+			c.Delivered(mark{d.sender, d.number, 0}.append(nil), id(d.id))
 		}
 		tally := &c.loop.tally
 		if got := (counts{tally.delivered.Load(), tally.doubled, tally.disordered, tally.foreign}); got != test.want {
@@ -67,7 +67,7 @@ func TestCheckOfTwoNodes(t *testing.T) {
 		f.cfg.URLs = []string{"a", "b"}
 		c := f.clients[0]
 		for i, sender := range test.senders {
-			c.Delivered(mark{sender, 0, 0}.appendBody(nil, minBody), id(test.ids[i]))
+			c.Delivered(mark{sender, 0, 0}.append(nil), id(test.ids[i]))
 		}
 		if got := c.loop.tally.disordered; got != test.disordered {
 			t.Errorf("ids %v of users %v: %d out of order, want %d", test.ids, test.senders, got, test.disordered)

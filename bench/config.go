@@ -70,6 +70,7 @@ type Progress struct {
 // Scenarios are the named loads: as data, for the command line and the docs.
 var Scenarios = map[string]Config{
 	"rooms":     {Summary: "1,000 users in 50 rooms of 20, 200 posts a second", Kind: Fanout, Users: 1000, Rooms: 50, Rate: 200, Body: 200, Warmup: 2 * time.Second, Duration: 15 * time.Second},
+	"pairs":     {Summary: "1,000 users in 500 rooms of two, 5,000 posts a second", Kind: Fanout, Users: 1000, Rooms: 500, Rate: 5000, Body: 200, Warmup: 2 * time.Second, Duration: 15 * time.Second},
 	"hall":      {Summary: "1,000 users in one room, 20 posts a second", Kind: Fanout, Users: 1000, Rooms: 1, Rate: 20, Body: 200, Warmup: 2 * time.Second, Duration: 15 * time.Second},
 	"idle":      {Summary: "hold 15,000 connections, and tell what one costs", Kind: Idle, Users: 15000, Rooms: 750, Duration: 30 * time.Second},
 	"storm":     {Summary: "cut 10,000 sessions off, and have all come back at once", Kind: Storm, Users: 10000, Rooms: 500, Messages: 5, Body: 200, Duration: time.Minute},

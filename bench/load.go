@@ -135,7 +135,7 @@ func (r *run) sender(i int) *Client {
 }
 
 func (r *run) postAs(c *Client, at int64) bool {
-	r.body = mark{c.Index, c.number, at}.appendBody(r.body[:0], r.cfg.Body)
+	r.body = r.texts.appendBody(r.body[:0], mark{c.Index, c.number, at}, c.Room, r.cfg.Body)
 	if !r.cfg.Protocol.Post(c, r.body) {
 		return false
 	}
@@ -217,4 +217,7 @@ func (r *run) collect(p *pacer) {
 	res.DeliveryRate = float64(res.Delivered) / p.total.Seconds()
 	res.Lost = res.Expected - min(res.Expected, res.Delivered)
 	res.setLatency(t.all)
+	for _, s := range res.Series {
+		res.WorstP99 = max(res.WorstP99, s.P99)
+	}
 }

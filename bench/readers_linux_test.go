@@ -22,7 +22,7 @@ func TestPageSendsOneMarkerForItsOpenRoom(t *testing.T) {
 	c.fd, c.background, c.State = pair[0], 1, new(account) // in rooms 2 and 0
 	setRoomID(c, []byte(open))
 	receive := func(room string, sender, number int, n byte) {
-		p.Message(c, fmt.Appendf(nil, `{"type":"message","id":"%s","room":"%s","body":"#%d.%d.0."}`, id(n), room, sender, number))
+		p.Message(c, fmt.Appendf(nil, `{"type":"message","id":"%s","room":"%s","body":"%d, %d, 0."}`, id(n), room, sender, number))
 	}
 
 	receive(open, 2, 0, 2)

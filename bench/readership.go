@@ -27,6 +27,7 @@ const (
 type readership struct {
 	// Static after prepare.
 	cfg    Config
+	texts  texts
 	start  time.Time
 	tokens []string // of the users
 	rooms  []string // ids
@@ -46,7 +47,7 @@ type readership struct {
 
 func newReadership(cfg Config) (*readership, error) {
 	p := &readership{
-		cfg: cfg, start: time.Now(), rooms: make([]string, cfg.Rooms), newest: make(newestOf, cfg.Rooms),
+		cfg: cfg, texts: textsFor(cfg), start: time.Now(), rooms: make([]string, cfg.Rooms), newest: make(newestOf, cfg.Rooms),
 		tally: newTally(), posts: newHistogram(), found: PagesResult{NoCache: cfg.NoCache, Posts: cfg.Posts, XCache: map[string]uint64{}},
 	}
 	if cfg.NoCache {

@@ -39,12 +39,13 @@ type Result struct {
 
 	StalledCodes map[uint16]int `json:"stalled_codes,omitempty"` // how the server ended stalled readers: close code, 1006 for none; 0: not at all
 
-	P50     float64    `json:"p50_ms"`
-	P90     float64    `json:"p90_ms"`
-	P99     float64    `json:"p99_ms"`
-	P999    float64    `json:"p999_ms"`
-	Max     float64    `json:"max_ms"`
-	Latency []Quantile `json:"latency,omitempty"` // the whole distribution
+	P50      float64    `json:"p50_ms"`
+	P90      float64    `json:"p90_ms"`
+	P99      float64    `json:"p99_ms"`
+	P999     float64    `json:"p999_ms"`
+	Max      float64    `json:"max_ms"`
+	WorstP99 float64    `json:"worst_second_p99_ms,omitempty"` // the highest p99 of Series
+	Latency  []Quantile `json:"latency,omitempty"`             // the whole distribution
 
 	Trials  []Trial        `json:"trials,omitempty"`
 	Idle    *IdleResult    `json:"idle,omitempty"`

@@ -10,6 +10,7 @@ type run struct {
 	cfg    Config
 	fleet  *fleet
 	result Result
+	texts  texts
 	body   []byte // scratch of the pacer
 
 	settleFor time.Duration // how long deliveries may still come after the last post
@@ -31,7 +32,7 @@ func Run(ctx context.Context, cfg Config) (Result, error) {
 }
 
 func newRun(cfg Config) *run {
-	r := &run{cfg: cfg, settleFor: settle}
+	r := &run{cfg: cfg, texts: textsFor(cfg), settleFor: settle}
 	r.result = Result{
 		Kind: cfg.Kind, Protocol: cfg.Protocol.Name(), Users: cfg.Users, Rooms: cfg.Rooms,
 		Rate: cfg.Rate, Body: cfg.Body, Began: time.Now().UTC().Truncate(time.Second),

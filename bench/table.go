@@ -65,6 +65,9 @@ func (t table) load(r Result) {
 		t.row("stalled readers", "%d closed with %d", n, code)
 	}
 	t.row("latency p50, p90, p99, max", "%.2f, %.2f, %.2f, %.2f ms", r.P50, r.P90, r.P99, r.Max)
+	if r.WorstP99 > 0 {
+		t.row("p99.9, p99 of the worst second", "%.2f, %.2f ms", r.P999, r.WorstP99)
+	}
 	t.usage(r)
 }
 
@@ -126,6 +129,9 @@ func (t table) usage(r Result) {
 		what = "page, posts included"
 	}
 	t.row("server CPU per "+what, "%.1f µs", r.CPUPerDelivery())
+	if !r.ofPages() {
+		t.row("server CPU per post", "%.1f µs", r.CPUPerDelivery()*float64(r.Expected)/float64(max(1, r.Posted-r.Unsent)))
+	}
 	t.row("server memory, start, most", "%.1f, %.1f MiB", u.StartMiB, u.MaxMiB)
 	t.row("generator CPU", "%.2f of a core", u.Generator/u.Seconds)
 }

@@ -21,7 +21,7 @@ type Usage struct {
 	Idle      float64 `json:"idle"`  // share that nobody used
 }
 
-// Sample is one moment of a run.
+// Sample is one second of a run; the last may be shorter.
 type Sample struct {
 	At         float64 `json:"at"` // seconds since the load's start
 	Deliveries float64 `json:"deliveries_per_second"`
@@ -36,7 +36,7 @@ type Sample struct {
 // processes are here is asked for less often: each time is garbage of the
 // server's, and would be taken for its connections'.
 const (
-	sampleEvery  = 500 * time.Millisecond
+	sampleEvery  = time.Second
 	metricsEvery = 10 * time.Second
 )
 
@@ -51,16 +51,17 @@ type watch struct {
 	sources sources
 	load    load
 
-	begun     time.Time
-	first     reading
-	last      reading
-	lastAt    time.Time
-	askedAt   time.Time // /metrics
-	delivered uint64
-	own       float64
-	machine   machine
-	usage     Usage
-	series    []Sample
+	begun      time.Time
+	first      reading
+	last       reading
+	lastAt     time.Time
+	askedAt    time.Time // /metrics
+	delivered  uint64
+	own        float64
+	peakBefore float64
+	machine    machine
+	usage      Usage
+	series     []Sample
 
 	quit, stopped chan struct{}
 }
@@ -74,7 +75,7 @@ func (r *run) watch(l load) *watch {
 	}
 	w.first = w.sources.read()
 	w.last, w.lastAt, w.askedAt = w.first, w.begun, w.begun
-	w.delivered = w.load.done()
+	w.delivered, w.peakBefore = w.load.done(), w.peak()
 	w.usage.StartMiB, w.usage.MaxMiB = w.first.resident, w.first.resident
 	go w.run()
 	return w
@@ -87,6 +88,9 @@ func (w *watch) run() {
 	for {
 		select {
 		case <-w.quit:
+			if now := time.Now(); now.Sub(w.lastAt) >= sampleEvery/10 {
+				w.sample(now)
+			}
 			return
 		case now := <-t.C:
 			w.sample(now)
@@ -120,6 +124,14 @@ func (w *watch) look(now time.Time) reading {
 	return r
 }
 
+// peak is the most that a server of one process has had resident since its start, or 0.
+func (w *watch) peak() float64 {
+	if len(w.sources.pids) != 1 {
+		return 0
+	}
+	return peakMiB(w.sources.pids[0])
+}
+
 func (w *watch) stop() (Usage, []Sample) {
 	close(w.quit)
 	<-w.stopped
@@ -128,6 +140,9 @@ func (w *watch) stop() (Usage, []Sample) {
 	u.Seconds = time.Since(w.begun).Seconds()
 	u.CPU, u.EndMiB, u.Goroutines = r.cpu-w.first.cpu, r.resident, r.goroutines
 	u.MaxMiB = max(u.MaxMiB, r.resident)
+	if peak := w.peak(); peak > w.peakBefore { // it was reached during the load, perhaps between samples
+		u.MaxMiB = max(u.MaxMiB, peak)
+	}
 	u.Generator = ownCPU() - w.own
 	u.Steal = m.share(w.machine, func(m machine) float64 { return m.steal })
 	u.Idle = m.share(w.machine, func(m machine) float64 { return m.idle })

@@ -26,7 +26,7 @@ func (p *readership) write(c *caller, j job) {
 
 func (p *readership) post(c *caller, j job) error {
 	m := mark{j.user, p.number.Add(1), j.at}
-	body := append(m.appendBody([]byte(`{"body":"`), p.cfg.Body), `"}`...)
+	body := append(p.texts.appendBody([]byte(`{"body":"`), m, j.room, p.cfg.Body), `"}`...)
 	a, err := c.post(roomPath(p.rooms[j.room])+"/messages", p.tokens[j.user], body)
 	if err == nil {
 		err = wants(http.StatusCreated, a)

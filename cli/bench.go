@@ -18,7 +18,7 @@ func benchCommand() *cli.Command {
 	return &cli.Command{
 		Name:        "bench",
 		Usage:       "run a load test against a node",
-		UsageText:   "klatch bench [flags] [SCENARIO]\nklatch bench [flags] find-max|curve [rooms|hall]",
+		UsageText:   "klatch bench [flags] [SCENARIO]\nklatch bench [flags] find-max|curve [pairs|rooms|hall]",
 		Description: benchDescription(),
 		Flags:       benchFlags(),
 		Action:      runBench,

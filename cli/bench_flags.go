@@ -28,8 +28,8 @@ func benchDescription() string {
 	for _, name := range bench.ScenarioNames() {
 		fmt.Fprintf(&b, "   %-10s %s\n", name, bench.Scenarios[name].Summary)
 	}
-	fmt.Fprintf(&b, "   %-10s the highest rate of rooms (or hall) that keeps p99 within --max-p99\n", "find-max")
-	fmt.Fprintf(&b, "   %-10s latency and CPU of rooms (or hall) at each rate, from 1,000 deliveries a second up to that one\n\n", "curve")
+	fmt.Fprintf(&b, "   %-10s the highest rate of rooms (or pairs, or hall) that keeps p99 within --max-p99\n", "find-max")
+	fmt.Fprintf(&b, "   %-10s latency and CPU of rooms (or pairs, or hall) at each rate, from 1,000 deliveries a second up to that one\n\n", "curve")
 	b.WriteString("Without --url it starts its own server on a new data directory, and removes both.\n" +
 		"The exit code is 1 if the run failed or exceeded a bound.\n\n" +
 		"Examples:\n   klatch bench --rate 400 --duration 30s rooms\n" +
@@ -132,7 +132,7 @@ func benchScenario(c *cli.Context) (name string, cfg bench.Config, err error) {
 	case len(args) > 0:
 		return name, cfg, terminal.UsageErrorf(c, "bench takes one scenario, after the flags, not also %q", args[0])
 	case search != "" && cfg.Kind != bench.Fanout:
-		return name, cfg, terminal.UsageErrorf(c, "%s works with rooms or hall, not %s", search, name)
+		return name, cfg, terminal.UsageErrorf(c, "%s works with pairs, rooms or hall, not %s", search, name)
 	case search != "":
 		return search + " " + name, searches[search](cfg), nil
 	}

@@ -13,45 +13,81 @@ import (
 	"net/http"
 	"os"
 	"slices"
+	"unsafe"
 
 	"golang.org/x/sys/unix"
 )
 
-// The bare server is the floor under every other: one thread, one epoll set,
+// The bare server is the least that a server can do: one thread, one epoll set,
 // and for each message one write(2) to each client of the room. There is no
 // queue: who does not take a message whole at once is cut off. It knows of
 // RFC 6455 what the bench's clients need: texts of one frame.
+//
+// With a log it is the floor, the least that a durable server can do. It reads all
+// ready sockets, writes their messages to the log, syncs once, and then writes once
+// to each client that has messages.
 type bareServer struct {
 	epoll, listener int
 	clients         map[int]*bareClient
 	rooms           map[string][]*bareClient
 	buf             []byte
 	file            *os.File // keeps the listener's descriptor
+
+	log     *ringLog      // nil: nothing is stored
+	batch   []byte        // the frames that await the sync
+	waiting []*bareClient // their receivers
 }
 
 type bareClient struct {
 	fd   int
 	room string // empty before the handshake
 	rest []byte // the beginning of what has not come whole
+	out  []byte // its frames of the batch
 }
 
 var errBare = errors.New("not for the bare server")
 
-func serveBare(out io.Writer) error {
+func serveBare(out io.Writer, durable bool) (err error) {
 	s := &bareServer{clients: map[int]*bareClient{}, rooms: map[string][]*bareClient{}, buf: make([]byte, 64<<10)}
+	if durable {
+		if s.log, err = openRingLog("log", ringBytes); err != nil {
+			return err
+		}
+	}
 	if err := s.listen(out); err != nil {
 		return err
 	}
-	events := make([]unix.EpollEvent, 256)
+	events := make([]unix.EpollEvent, 4096)
 	for {
-		n, err := unix.EpollWait(s.epoll, events, -1)
+		n, err := rawWait(s.epoll, events)
 		if err != nil && err != unix.EINTR {
 			return os.NewSyscallError("epoll_wait", err)
 		}
 		for _, e := range events[:max(0, n)] {
 			s.event(int(e.Fd))
 		}
+		if err := s.commit(); err != nil {
+			return err
+		}
 	}
+}
+
+// commit syncs the batch, and then delivers it.
+func (s *bareServer) commit() error {
+	if len(s.batch) == 0 {
+		return nil
+	}
+	if err := s.log.append(s.batch); err != nil {
+		return err
+	}
+	for _, c := range s.waiting {
+		if s.clients[c.fd] == c && c.write(c.out) != nil {
+			s.drop(c)
+		}
+		c.out = c.out[:0]
+	}
+	s.batch, s.waiting = s.batch[:0], s.waiting[:0]
+	return nil
 }
 
 func (s *bareServer) listen(out io.Writer) (err error) {
@@ -83,7 +119,7 @@ func (s *bareServer) event(fd int) {
 	if c == nil {
 		return // dropped in this round
 	}
-	n, err := unix.Read(fd, s.buf)
+	n, err := rawIO(unix.SYS_READ, fd, s.buf)
 	if err == unix.EAGAIN || err == unix.EINTR {
 		return
 	}
@@ -124,7 +160,7 @@ func (s *bareServer) consume(c *bareClient, p []byte) error {
 			return err
 		}
 		if p = p[n:]; n == 0 {
-			c.rest = append([]byte(nil), p...)
+			c.rest = append(c.rest[:0], p...)
 			return nil
 		}
 	}
@@ -166,34 +202,60 @@ func (s *bareServer) takeFrame(c *bareClient, p []byte) (n int, err error) {
 	if n = head + 4 + size; len(p) < n {
 		return 0, nil
 	}
-	mask, payload := p[head:head+4], p[head+4:n]
-	for i := range payload {
-		payload[i] ^= mask[i&3]
-	}
-	s.broadcast(c.room, serverFrame(p[0], payload))
+	unmask(p[head+4:n], binary.LittleEndian.Uint32(p[head:]))
+	p[1] &^= 0x80
+	copy(p[4:], p[:head]) // the header moves over the mask, which makes a server's frame
+	s.broadcast(c.room, p[4:n])
 	return n, nil
 }
 
-func serverFrame(first byte, payload []byte) []byte {
-	p := []byte{first, byte(len(payload))}
-	if len(payload) >= 126 {
-		p = binary.BigEndian.AppendUint16([]byte{first, 126}, uint16(len(payload)))
+func unmask(p []byte, mask uint32) {
+	for ; len(p) >= 4; p = p[4:] {
+		binary.LittleEndian.PutUint32(p, binary.LittleEndian.Uint32(p)^mask)
 	}
-	return append(p, payload...)
+	for i := range p {
+		p[i] ^= byte(mask >> (8 * i))
+	}
 }
 
 // broadcast goes backwards: who is dropped moves nobody whose turn is still to come.
 func (s *bareServer) broadcast(room string, frame []byte) {
+	if s.log != nil {
+		s.batch = append(s.batch, frame...)
+	}
 	for _, c := range slices.Backward(s.rooms[room]) {
-		if c.write(frame) != nil {
+		if s.log != nil {
+			if len(c.out) == 0 {
+				s.waiting = append(s.waiting, c)
+			}
+			c.out = append(c.out, frame...)
+		} else if c.write(frame) != nil {
 			s.drop(c)
 		}
 	}
 }
 
 func (c *bareClient) write(p []byte) error {
-	if n, err := unix.Write(c.fd, p); err != nil || n < len(p) {
+	if n, err := rawIO(unix.SYS_WRITE, c.fd, p); err != nil || n < len(p) {
 		return errBare
 	}
 	return nil
+}
+
+// rawIO reads or writes without telling Go's scheduler, as do rawWait and the log. The
+// scheduler would hand the work to other threads, which a server in C does not pay for.
+func rawIO(call uintptr, fd int, p []byte) (int, error) {
+	return rawResult(unix.RawSyscall(call, uintptr(fd), uintptr(unsafe.Pointer(&p[0])), uintptr(len(p))))
+}
+
+func rawWait(epoll int, events []unix.EpollEvent) (int, error) {
+	const forever = ^uintptr(0)
+	return rawResult(unix.RawSyscall6(unix.SYS_EPOLL_PWAIT, uintptr(epoll), uintptr(unsafe.Pointer(&events[0])), uintptr(len(events)), forever, 0, 0))
+}
+
+func rawResult(n, _ uintptr, errno unix.Errno) (int, error) {
+	if errno != 0 {
+		return 0, errno
+	}
+	return int(n), nil
 }

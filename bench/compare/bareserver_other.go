@@ -7,4 +7,4 @@ import (
 	"io"
 )
 
-func serveBare(io.Writer) error { return errors.New("the bare server needs Linux's epoll") }
+func serveBare(io.Writer, bool) error { return errors.New("the bare server needs Linux's epoll") }

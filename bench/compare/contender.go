@@ -45,7 +45,8 @@ var contenders = []contender{
 	{"socketio-redis3", "the same with three processes", []string{"socket.io", "node", "redis-server"}, loads{chat: true}, (*running).socketIORedis3},
 	{"socketio-pg", "Socket.IO, one process, each message committed by PostgreSQL first", []string{"socket.io", "node", "postgres"}, loads{chat: true}, (*running).socketIOPostgres},
 	{"nats", "NATS over WebSocket, in memory", []string{"nats"}, loads{chat: true}, (*running).nats},
-	{"bare", "one write(2) for each delivery and nothing else: the floor", nil, loads{chat: true}, (*running).bare},
+	{"bare", "one write(2) for each delivery and nothing else", nil, loads{chat: true}, (*running).bare},
+	{"floor", "the minimal durable server: one thread reads all ready sockets, syncs once, and writes", nil, loads{chat: true}, (*running).floor},
 	{"express", "Express, a process for each core, PostgreSQL, and answers kept in Redis", []string{"express", "compression", "node", "redis-server", "postgres", "wrk"}, loads{pages: true}, (*running).express},
 }
 
@@ -179,6 +180,11 @@ func (r *running) centrifugeSynced(ctx context.Context) error {
 func (r *running) bare(ctx context.Context) error {
 	r.protocol = bare{}
 	return r.self(ctx, "serve-bare")
+}
+
+func (r *running) floor(ctx context.Context) error {
+	r.protocol = bare{}
+	return r.self(ctx, "serve-floor")
 }
 
 // self starts this program in another role, in the directory of the contender's data.

@@ -15,8 +15,8 @@
 // what one would build a chat from: the Centrifuge library; Socket.IO (server.mjs)
 // alone, with its Redis adapter, and with a row in PostgreSQL before each
 // broadcast; NATS, which relays what clients write; and uWebSockets
-// (uwebsockets/server.ts), the fastest of them. The bare server is the
-// floor: what the kernel needs for the same deliveries.
+// (uwebsockets/server.ts), the fastest of them. The bare server shows
+// what the kernel needs for the same deliveries, and the floor what it needs to sync them first.
 //
 // The curves (rooms-curve, hall-curve) measure latency and CPU at each rate up to
 // the knee, the highest that keeps p99 within 100 ms. They take two minutes for a
@@ -70,9 +70,10 @@ import (
 
 // roles are what this program runs of itself as further processes.
 var roles = map[string]func() error{
-	"guard":      func() error { return serveGuard(os.Stdin) },
-	"serve-nats": func() error { return serveNATS(os.Stdout) },
-	"serve-bare": func() error { return serveBare(os.Stdout) },
+	"guard":       func() error { return serveGuard(os.Stdin) },
+	"serve-nats":  func() error { return serveNATS(os.Stdout) },
+	"serve-bare":  func() error { return serveBare(os.Stdout, false) },
+	"serve-floor": func() error { return serveBare(os.Stdout, true) },
 
 	"serve-centrifuge":        func() error { return serveCentrifuge(os.Stdout, func([]byte) error { return nil }) },
 	"serve-centrifuge-synced": func() error { return serveCentrifugeSynced(os.Stdout) },
@@ -143,7 +144,8 @@ func parse(args []string, messages io.Writer) (o options, err error) {
 	f.Usage = func() {
 		fmt.Fprintf(messages, "usage: compare [flags] [SCENARIO ...]\n       compare plot RESULTS.json ...\n"+
 			"       compare search|files [flags]\n\nscenarios: %s\n"+
-			"  rooms@45000 is rooms at 45,000 deliveries a second; rooms-max@45000 begins its search there\nservers:\n", namesOf(scenarios(options{})))
+			"  pairs@5000 is pairs at 5,000 posts a second, but rooms@45000 and hall@45000 are 45,000 deliveries a second;\n"+
+			"  pairs-max@5000 and rooms-max@45000 begin their search there\nservers:\n", namesOf(scenarios(options{})))
 		for _, c := range contenders {
 			fmt.Fprintf(messages, "  %-15s  %s\n", c.name, c.about)
 		}

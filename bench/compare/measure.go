@@ -26,7 +26,7 @@ type scenario struct {
 // scenarios are the bench's own, for each fanout the search for its highest rate
 // and its curve, and wrk's.
 func scenarios(o options) (all []scenario) {
-	for _, name := range []string{"rooms", "hall", "storm", "readers", "community"} {
+	for _, name := range []string{"pairs", "rooms", "hall", "storm", "readers", "community"} {
 		c := bench.Scenarios[name]
 		if c.Kind == bench.Readers {
 			c.Duration = cmp.Or(o.duration, c.Duration)
@@ -87,20 +87,28 @@ func choose(all []scenario, names []string) (list []scenario, err error) {
 	return list, nil
 }
 
-// at returns a fanout at so many deliveries a second, or a search that begins there.
+// inPosts reports whether a load's rates and costs are counted in posts. That is so in
+// pairs, where a post costs more than its deliveries; other loads count deliveries.
+func inPosts(c bench.Config) bool { return c.Users == 2*c.Rooms }
+
+// at returns a fanout at a rate, or a search that begins there.
 func (s scenario) at(text string) (scenario, error) {
 	c := &s.config
 	s.Name += "@" + text
 	rate, err := strconv.ParseFloat(text, 64)
+	unit := "deliveries"
+	if inPosts(*c) {
+		unit, rate = "posts", 2*rate
+	}
 	switch {
 	case err != nil || !(rate > 0):
-		return s, fmt.Errorf("%s: the deliveries a second must be a number above 0, such as 4000", s.Name)
+		return s, fmt.Errorf("%s: the %s a second must be a number above 0, such as 4000", s.Name, unit)
 	case c.Kind == bench.Fanout:
 		c.Rate, c.Warmup = rate*float64(c.Rooms)/float64(c.Users), time.Second
 	case c.Kind == bench.FindMax:
 		c.Rates = []float64{rate}
 	default:
-		return s, fmt.Errorf("%s: only rooms, hall, rooms-max and hall-max take a rate", s.Name)
+		return s, fmt.Errorf("%s: only pairs, rooms, hall and their -max take a rate", s.Name)
 	}
 	return s, nil
 }

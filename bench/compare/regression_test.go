@@ -45,7 +45,7 @@ func TestRegressions(t *testing.T) {
 
 func TestScenarioAtARate(t *testing.T) {
 	all := scenarios(options{senders: 5})
-	list, err := choose(all, []string{"rooms@45000", "hall-max@300000"})
+	list, err := choose(all, []string{"rooms@45000", "hall-max@300000", "pairs@4000"})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -54,6 +54,9 @@ func TestScenarioAtARate(t *testing.T) {
 	}
 	if c := list[1].config; c.Kind != bench.FindMax || len(c.Rates) != 1 || c.Rates[0] != 300_000 {
 		t.Errorf("%+v", list[1])
+	}
+	if c := list[2].config; c.Rate != 4000 {
+		t.Errorf("the rate of pairs is not in posts: %+v", c)
 	}
 	for _, name := range []string{"storm@5", "rooms@", "rooms@0", "rooms@NaN", "attic@5"} {
 		if _, err := choose(all, []string{name}); err == nil {

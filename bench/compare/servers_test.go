@@ -104,8 +104,12 @@ func (p *client) hears(t *testing.T, want string) {
 	}
 }
 
-func TestBareServer(t *testing.T) {
-	url := start(t, testHouse(t), "bare").urls[0]
+func TestBareServer(t *testing.T) { testRelay(t, "bare") }
+
+func TestFloorServer(t *testing.T) { testRelay(t, "floor") }
+
+func testRelay(t *testing.T, name string) {
+	url := start(t, testHouse(t), name).urls[0]
 	a, b, other := dial(t, url+"/?room=r"), dial(t, url+"/?room=r"), dial(t, url+"/?room=s")
 	for _, size := range []int{0, 1, 125, 126, 127, 1000, 65535} {
 		text := fmt.Sprint(size, strings.Repeat("x", size))[:size]
@@ -166,7 +170,7 @@ func TestCentrifugeServer(t *testing.T) {
 
 // TestCheck has the bench's clients speak to those that need nothing installed.
 func TestCheck(t *testing.T) {
-	list, err := chosen("centrifuge,centrifuge-synced,nats,bare", files{})
+	list, err := chosen("centrifuge,centrifuge-synced,nats,bare,floor", files{})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -175,7 +179,7 @@ func TestCheck(t *testing.T) {
 	if err := c.check(t.Context(), &out); err != nil {
 		t.Fatal(err)
 	}
-	if out.String() != "ok    centrifuge\nok    centrifuge-synced\nok    nats\nok    bare\n" {
+	if out.String() != "ok    centrifuge\nok    centrifuge-synced\nok    nats\nok    bare\nok    floor\n" {
 		t.Fatalf("said %q", out.String())
 	}
 }

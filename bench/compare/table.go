@@ -26,6 +26,10 @@ var (
 	deliveries = column{name: "deliveries/s", format: "%.0f", value: func(r *bench.Result) float64 { return r.DeliveryRate }}
 	p50        = column{name: "p50 ms", format: "%.2f", value: func(r *bench.Result) float64 { return r.P50 }}
 	p99        = column{name: "p99 ms", format: "%.2f", value: func(r *bench.Result) float64 { return r.P99 }}
+	p999       = column{name: "p99.9 ms", format: "%.2f", value: func(r *bench.Result) float64 { return r.P999 }}
+	worst      = column{name: "worst second's p99", format: "%.2f", value: func(r *bench.Result) float64 { return r.WorstP99 }}
+	posts      = column{name: "posts/s", format: "%.0f", value: func(r *bench.Result) float64 { return r.DeliveryRate / roomSize(r) }}
+	cpuPost    = column{name: "CPU µs/post", format: "%.1f", value: func(r *bench.Result) float64 { return r.CPUPerDelivery() * roomSize(r) }}
 	cpu        = column{name: "CPU µs/delivery", format: "%.2f", value: (*bench.Result).CPUPerDelivery}
 	memory     = column{name: "memory MiB", format: "%.0f", value: func(r *bench.Result) float64 { return r.Usage.MaxMiB }}
 
@@ -52,10 +56,16 @@ var (
 	afterwards = column{name: "after MiB", format: "%.0f", value: func(r *bench.Result) float64 { return r.Storm.AfterMiB }}
 )
 
+func roomSize(r *bench.Result) float64 { return float64(r.Users) / float64(r.Rooms) }
+
 // columnsOf are the figures of a scenario. The bare server is a measure of what
 // a delivery costs, not of how many are possible: it cuts off who is slow.
 func columnsOf(cfg bench.Config) []column {
-	socketIO, both := []string{"socketio"}, []string{"baseline", "uwebsockets", "socketio", "bare"}
+	socketIO, both := []string{"socketio"}, []string{"baseline", "uwebsockets", "socketio", "bare", "floor"}
+	rate, cost := deliveries, cpu
+	if inPosts(cfg) {
+		rate, cost = posts, cpuPost
+	}
 	switch cfg.Kind {
 	case bench.Readers:
 		if cfg.Passive {
@@ -63,7 +73,7 @@ func columnsOf(cfg bench.Config) []column {
 		}
 		return []column{p50, p99, requestP99, peak, postCPU, postEvents}
 	case bench.FindMax:
-		return []column{deliveries.ratioTo([]string{"uwebsockets", "socketio", "klatch"}), p50, p99, cpu.ratioTo(both), memory}
+		return []column{rate.ratioTo([]string{"baseline", "uwebsockets", "socketio", "klatch"}), p50, p99, p999, worst, cost.ratioTo(both), memory}
 	case bench.Curve:
 		return []column{deliveries.ratioTo([]string{"baseline", "uwebsockets", "centrifuge", "nats", "socketio"}), p50, p99, cpu, memory}
 	case bench.Storm:
@@ -71,7 +81,7 @@ func columnsOf(cfg bench.Config) []column {
 	case bench.Pages:
 		return []column{requests.ratioTo([]string{"express", "express" + uncached, "klatch" + uncached}), p50, p99, cpuRequest, size, serverCores, wrkCores, memory, taken}
 	}
-	return []column{p50.ratioTo(both), p99.ratioTo(both), cpu.ratioTo(both), memory}
+	return []column{p50.ratioTo(both), p99.ratioTo(both), p999.ratioTo([]string{"floor"}), worst, cost.ratioTo(both), memory}
 }
 
 func (c column) ratioTo(servers []string) column {
@@ -225,5 +235,5 @@ func loadOf(s scenario) string {
 	case bench.Storm:
 		return users + " come back at once, klatch's with cursors, the others' anew"
 	}
-	return fmt.Sprintf("%s, %g posts a second of %d bytes, %s", users, c.Rate, c.Body, c.Duration)
+	return fmt.Sprintf("%s, %g posts (%g deliveries) a second of %d bytes, %s", users, c.Rate, c.Rate*float64(c.Users)/float64(c.Rooms), c.Body, c.Duration)
 }

@@ -11,7 +11,7 @@ import (
 func TestTable(t *testing.T) {
 	rooms := bench.Config{Kind: bench.Fanout, Users: 10, Rooms: 2, Rate: 20, Body: 200, Duration: time.Second}
 	result := func(p50, p99 float64) bench.Result {
-		return bench.Result{Kind: bench.Fanout, P50: p50, P99: p99, Delivered: 1e6, Usage: bench.Usage{CPU: p50, MaxMiB: 64}}
+		return bench.Result{Kind: bench.Fanout, P50: p50, P99: p99, P999: 20, WorstP99: 30, Delivered: 1e6, Usage: bench.Usage{CPU: p50, MaxMiB: 64}}
 	}
 	late := result(4, 8)
 	late.Bottleneck = "the generator was late"
@@ -31,12 +31,12 @@ func TestTable(t *testing.T) {
 		t.Fatal(err)
 	}
 	want := `
-rooms: 10 users in 2 rooms, 20 posts a second of 200 bytes, 1s
+rooms: 10 users in 2 rooms, 20 posts (100 deliveries) a second of 200 bytes, 1s
 
-server    p50 ms            to socketio  to bare  p99 ms             to socketio  to bare  CPU µs/delivery   to socketio  to bare  memory MiB  remarks
-klatch    1.25 (1.00–1.50)  × 0.62       × 0.31   2.00               × 0.35       × 0.25   1.25 (1.00–1.50)  × 0.62       × 0.31   64          ok
-socketio  2.00              × 1.00       × 0.50   7.00 (4.00–10.00)  × 1.00       × 0.88   2.00              × 1.00       × 0.50   64          3 lost
-bare      4.00              × 2.00       × 1.00   8.00               × 1.40       × 1.00   4.00              × 2.00       × 1.00   64          the generator was late
+server    p50 ms            to socketio  to bare  p99 ms             to socketio  to bare  p99.9 ms  worst second's p99  CPU µs/delivery   to socketio  to bare  memory MiB  remarks
+klatch    1.25 (1.00–1.50)  × 0.62       × 0.31   2.00               × 0.35       × 0.25   20.00     30.00               1.25 (1.00–1.50)  × 0.62       × 0.31   64          ok
+socketio  2.00              × 1.00       × 0.50   7.00 (4.00–10.00)  × 1.00       × 0.88   20.00     30.00               2.00              × 1.00       × 0.50   64          3 lost
+bare      4.00              × 2.00       × 1.00   8.00               × 1.40       × 1.00   20.00     30.00               4.00              × 2.00       × 1.00   64          the generator was late
 `
 	if out.String() != want {
 		t.Errorf("got%s\nwant%s", out.String(), want)
@@ -68,7 +68,7 @@ func TestUsage(t *testing.T) {
 		"--servers baseline":             "the server baseline needs --baseline with a binary or a commit",
 		"--rates 4k":                     `invalid value "4k" for flag -rates`,
 		"--rounds 0":                     "--rounds must be at least 1",
-		"--servers bare nothing":         "there is no scenario \"nothing\"; the scenarios are rooms, rooms-max, rooms-curve, hall, hall-max, hall-curve, storm, readers, community, newest-page, newest-page-gzip, newest-page-revalidated",
+		"--servers bare nothing":         "there is no scenario \"nothing\"; the scenarios are pairs, pairs-max, pairs-curve, rooms, rooms-max, rooms-curve, hall, hall-max, hall-curve, storm, readers, community, newest-page, newest-page-gzip, newest-page-revalidated",
 		"--servers bare --flag nonsense": "flag provided but not defined",
 	} {
 		var out, progress strings.Builder
