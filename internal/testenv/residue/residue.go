@@ -19,22 +19,33 @@ import (
 )
 
 // Find returns "file: word" for each of the words in each file below a directory, or in its name. The
-// search index keeps 12 bytes of a word in lower case, so words should be no more than that. Files
-// that a running node removes or is still writing are read as far as possible.
+// search index keeps 12 bytes of a word in lower case, so words should be no more than that.
+//
+// A running node may move data from a listed file to a new one before Find reads it. So Find reads the
+// directory again until no file has vanished meanwhile.
 func Find(disk vfs.FS, dir string, words ...string) (found []string, err error) {
-	names, err := disk.List(dir)
-	if err != nil {
-		return nil, err
-	}
-	slices.Sort(names)
-	for _, name := range names {
-		more, err := findIn(disk, disk.PathJoin(dir, name), words)
-		if err != nil && !errors.Is(err, fs.ErrNotExist) {
-			return nil, fmt.Errorf("%s: %w", name, err)
+	const maxPasses = 100
+	for range maxPasses {
+		names, err := disk.List(dir)
+		if err != nil {
+			return nil, err
 		}
-		found = append(found, more...)
+		vanished := false
+		for _, name := range names {
+			more, err := findIn(disk, disk.PathJoin(dir, name), words)
+			if errors.Is(err, fs.ErrNotExist) {
+				vanished = true
+			} else if err != nil {
+				return nil, fmt.Errorf("%s: %w", name, err)
+			}
+			found = append(found, more...)
+		}
+		if !vanished {
+			slices.Sort(found)
+			return slices.Compact(found), nil
+		}
 	}
-	return found, nil
+	return nil, fmt.Errorf("files in %s keep vanishing", dir)
 }
 
 func findIn(disk vfs.FS, path string, words []string) (found []string, err error) {
