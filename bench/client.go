@@ -7,6 +7,7 @@ import (
 	"strconv"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 )
 
@@ -46,7 +47,11 @@ type Client struct {
 	tls        *tlsStream // nil: plain
 	armed      bool       // waiting for the socket to take it
 
-	number uint32 // of the next post; owned by the pacer
+	refused atomic.Uint32 // posts
+
+	// Owned by the pacer.
+	number   uint32 // of the next post
+	intended int64  // its time
 }
 
 type phase uint8

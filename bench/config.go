@@ -42,18 +42,19 @@ type Config struct {
 	Duration time.Duration
 	Body     int // bytes of a message
 	Stalled  int // users who stop reading when the load starts
-	Messages int // in each room before the load starts
+	Messages int // in each room before the load starts; a Fanout or a search stores them only with Secret
 
 	NoCache bool // Pages: ask with Cache-Control: no-cache, so that the server answers without its caches
 
 	Background int  // Readers: further rooms that each user is in, and does not have open
 	Passive    bool // Readers: first measure the same posts with clients that only listen
 
-	// Restart, if set, restarts the server after Readers has stored its Messages.
+	// Restart, if set, restarts the server after a Fanout, a search or Readers has stored its
+	// Messages, and before each long trial of FindMax.
 	Restart func(context.Context) (*Server, error)
 
 	MaxP99 time.Duration // FindMax, Curve: the bound to keep
-	Rates  []float64     // Curve: deliveries a second to measure; none: from 1,000 to the highest that keeps the bound. FindMax: a guess at the result
+	Rates  []float64     // Curve: deliveries a second to measure; none: from 1,000 to the highest that keeps the bound. FindMax: a guess at the result, in place of short trials
 
 	PIDs    []int    // processes of the server, to watch in /proc
 	Metrics []string // addresses of the nodes' /metrics, to watch where there is no PID

@@ -18,7 +18,7 @@ const curveStep = 1.5
 // curve measures latency and CPU at the Config's rates. Where it has none, it
 // continues to the knee, the highest rate that keeps the bounds.
 func (r *run) curve(ctx context.Context) error {
-	s := r.search(ctx)
+	s := r.search(ctx, r.cfg.Duration)
 	if len(r.cfg.Rates) == 0 {
 		return r.found(s, s.run(curveStep, r.cfg.posts(curveRates)...))
 	}

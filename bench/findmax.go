@@ -6,16 +6,31 @@ import (
 	"time"
 )
 
+// shortTrial is the duration of the trials that find the neighbourhood of the highest rate.
+const shortTrial = 4 * time.Second
+
+// findMax searches with short trials. Where the Config's duration is longer, it then searches
+// again from that result, or from the Config's guess, with trials of the full duration.
 func (r *run) findMax(ctx context.Context) error {
-	s := r.search(ctx)
+	s, step, first := r.search(ctx, min(r.cfg.Duration, shortTrial)), float64(bigStep), r.cfg.Rate
 	if s.near = len(r.cfg.Rates) > 0; s.near {
-		return r.found(s, s.run(smallStep, r.cfg.posts(r.cfg.Rates)[0]))
+		step, first = smallStep, r.cfg.posts(r.cfg.Rates)[0]
 	}
-	return r.found(s, s.run(bigStep, r.cfg.Rate))
+	if r.cfg.Duration <= shortTrial {
+		return r.found(s, s.run(step, first))
+	}
+	if !s.near {
+		if err := s.run(step, first); err != nil || s.good == 0 {
+			return r.found(s, err)
+		}
+		first = s.good
+	}
+	long := r.search(ctx, r.cfg.Duration)
+	return r.found(long, long.confirm(first, s.trials))
 }
 
-func (r *run) search(ctx context.Context) *search {
-	return &search{bound: r.cfg.MaxP99, try: func(rate float64) (Result, error) { return r.try(ctx, rate) }}
+func (r *run) search(ctx context.Context, each time.Duration) *search {
+	return &search{bound: r.cfg.MaxP99, try: func(rate float64) (Result, error) { return r.try(ctx, rate, each) }}
 }
 
 // found ends a search for the highest rate, which must have found one.
@@ -37,10 +52,15 @@ func (r *run) take(s *search) {
 // thousand users, a low rate has few.
 const minPosts = 20
 
-func (r *run) try(ctx context.Context, rate float64) (Result, error) {
+func (r *run) try(ctx context.Context, rate float64, duration time.Duration) (Result, error) {
+	if r.cfg.Kind == FindMax && duration > shortTrial {
+		if err := r.restart(ctx); err != nil {
+			return Result{}, err
+		}
+	}
 	cfg := r.cfg
 	cfg.Kind, cfg.Rate = Fanout, rate
-	cfg.Duration = max(cfg.Duration, time.Duration(minPosts/rate*float64(time.Second)))
+	cfg.Duration = max(duration, time.Duration(minPosts/rate*float64(time.Second)))
 	cfg.Progress = nil
 	if tell := r.cfg.Progress; tell != nil {
 		name := fmt.Sprintf("trying %.0f posts a second", rate)
@@ -51,6 +71,7 @@ func (r *run) try(ctx context.Context, rate float64) (Result, error) {
 		}
 	}
 	one := newRun(cfg)
+	one.stopsEarly = r.cfg.Kind == FindMax
 	err := one.fanout(ctx)
 	one.result.judge()
 	return one.result, err

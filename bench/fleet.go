@@ -245,11 +245,30 @@ func (f *fleet) sum() *tally {
 }
 
 // countFrom has latencies counted of messages intended at or after a time.
-func (f *fleet) countFrom(nanos int64) { f.each(func(l *loop) { l.tally.from = nanos }) }
+func (f *fleet) countFrom(nanos int64) {
+	f.each(func(l *loop) { l.tally.from, l.tally.bound = nanos, f.cfg.MaxP99 })
+}
 
 func (f *fleet) delivered() (n uint64) {
 	for _, l := range f.loops {
 		n += l.tally.delivered.Load()
+	}
+	return n
+}
+
+// hopeless reports whether the load can no longer keep its bounds, however the rest of it goes.
+func (f *fleet) hopeless() bool {
+	var slow uint64
+	for _, l := range f.loops {
+		slow += l.tally.slow.Load()
+	}
+	deliveries := f.cfg.Rate * f.cfg.Duration.Seconds() * float64(f.sendersPerRoom())
+	return float64(slow) > deliveries/100+1 || f.refusedPosts() > 0 || f.dropped.Load() > 0
+}
+
+func (f *fleet) refusedPosts() (n uint64) {
+	for _, l := range f.loops {
+		n += l.tally.refused.Load()
 	}
 	return n
 }

@@ -47,7 +47,7 @@ func (r *run) history(ctx context.Context) error {
 	})
 	f.countFrom(f.since() + int64(r.cfg.Warmup))
 	err = p.run(ctx, f.since)
-	r.settle(ctx, f.answered, p.sent-p.unsent)
+	r.settle(ctx, f.answered, p.taken)
 	r.result.Usage, r.result.Series = watch.stop()
 	if err != nil {
 		return err

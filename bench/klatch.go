@@ -94,10 +94,14 @@ func (*klatchJSON) Opened(c *Client) {
 	c.Send(false, append(hello, '}'))
 }
 
-// Post implements Protocol.
+// Post implements Protocol. In a Fanout its ref is its intended time, which a refusal returns.
 func (*klatchJSON) Post(c *Client, body []byte) bool {
-	return c.Send(false, append(append(append(append(append(make([]byte, 0, 64+len(body)),
-		`{"type":"post","room":"`...), roomID(c)...), `","body":"`...), body...), `"}`...))
+	p := append(make([]byte, 0, 512), `{"type":"post"`...)
+	if c.fleet.cfg.Kind == Fanout {
+		p = strconv.AppendInt(append(p, `,"ref":`...), c.intended, 10)
+	}
+	p = append(append(append(p, `,"room":"`...), roomID(c)...), `","body":"`...)
+	return c.Send(false, append(append(p, body...), `"}`...))
 }
 
 // Page implements Paging.
@@ -114,10 +118,10 @@ func (*klatchJSON) Message(c *Client, data []byte) {
 	switch {
 	case !ok || !cut:
 		c.Failed(string(data))
+	case c.fleet.cfg.Kind == Fanout && (string(kind) == "ack" || string(kind) == "error" && c.refusedJSON(fields)):
 	case string(kind) == "ack":
 		if ref := after(fields, `"ref":`); ref != nil {
-			n, _ := strconv.ParseInt(string(ref[:max(0, bytes.IndexAny(ref, ",}"))]), 10, 64)
-			c.Answered(n)
+			c.Answered(integer(ref))
 		}
 	default:
 		c.told(kind, data)

@@ -16,6 +16,10 @@ const burstEvery = 200 * time.Microsecond
 // settle is how long deliveries may still come after the last post of an ordinary run.
 const settle = 10 * time.Second
 
+// backlogAfter is how long the last deliveries may take and still count for the delivered rate.
+// A server that needs longer has not kept the rate, and only what came during the load counts.
+const backlogAfter = time.Second
+
 // window is how many clients of an ordinary run connect at once.
 const window = 64
 
@@ -27,9 +31,12 @@ type pacer struct {
 	total    time.Duration
 	send     func(i int, at int64) bool // at is the intended time
 	progress func(done float64)
+	hopeless func() bool // ends the load early; may be nil
 
 	sent, late, unsent uint64
 }
+
+func (p *pacer) taken() uint64 { return p.sent - p.unsent }
 
 // run sends until the time is over.
 func (p *pacer) run(ctx context.Context, since func() int64) error {
@@ -58,6 +65,10 @@ func (p *pacer) run(ctx context.Context, since func() int64) error {
 		if i%256 == 0 && ctx.Err() != nil {
 			return context.Cause(ctx)
 		}
+		if p.hopeless != nil && i%16 == 0 && p.hopeless() {
+			p.total = time.Duration(float64(p.sent) / p.rate * float64(time.Second))
+			break
+		}
 	}
 	return nil
 }
@@ -76,6 +87,9 @@ func (r *run) fanoutOf(ctx context.Context, send func(i int, at int64) bool) err
 	if err := r.connect(ctx); err != nil {
 		return err
 	}
+	if _, err := r.untilIndexed(ctx); err != nil { // with what an earlier load or a new version left to do
+		return err
+	}
 	r.untilQuiet(ctx)
 	stalled := f.clients[:r.cfg.Stalled]
 	for _, c := range stalled {
@@ -83,16 +97,32 @@ func (r *run) fanoutOf(ctx context.Context, send func(i int, at int64) bool) err
 	}
 	p := r.pacer()
 	p.send = send
+	if r.stopsEarly {
+		p.hopeless = f.hopeless
+	}
 	watch, received := r.watch(f), f.received()
 	f.countFrom(f.since() + int64(r.cfg.Warmup))
 	err = p.run(ctx, f.since)
-	r.settle(ctx, f.delivered, r.expected())
-	r.result.Usage, r.result.Series = watch.stop()
+	ended, inTime := time.Now(), f.delivered()
+	r.settle(ctx, f.delivered, r.expected)
+	backlog := time.Since(ended) > backlogAfter
+	r.result.Series = watch.stopSampling()
 	r.result.Received = f.received() - received
 	if err != nil {
 		return err
 	}
 	r.collect(p)
+	if backlog {
+		r.result.DeliveryRate = float64(inTime) / p.total.Seconds()
+	}
+	indexes, err := r.untilIndexed(ctx)
+	if err != nil {
+		return err
+	}
+	if indexes {
+		r.result.SearchLag = time.Since(ended).Seconds()
+	}
+	r.result.Usage = watch.total() // with the work that the index had put off
 	r.unstall(ctx, stalled)
 	return ctx.Err()
 }
@@ -136,6 +166,7 @@ func (r *run) sender(i int) *Client {
 
 func (r *run) postAs(c *Client, at int64) bool {
 	r.body = r.texts.appendBody(r.body[:0], mark{c.Index, c.number, at}, c.Room, r.cfg.Body)
+	c.intended = at
 	if !r.cfg.Protocol.Post(c, r.body) {
 		return false
 	}
@@ -160,7 +191,7 @@ func (r *run) untilDelivered(ctx context.Context, want uint64) error {
 	return nil
 }
 
-// expected is how many deliveries the posts so far should make to those who read.
+// expected is how many deliveries the posts so far that were not refused should make to those who read.
 func (r *run) expected() (n uint64) {
 	readers := make([]uint64, r.cfg.Rooms)
 	for _, c := range r.fleet.clients[r.cfg.Stalled:] {
@@ -169,15 +200,15 @@ func (r *run) expected() (n uint64) {
 		}
 	}
 	for _, c := range r.fleet.clients {
-		n += uint64(c.number) * readers[c.Room]
+		n += uint64(c.number-c.refused.Load()) * readers[c.Room]
 	}
 	return n
 }
 
 // settle waits until all that is wanted has come, or long enough.
-func (r *run) settle(ctx context.Context, come func() uint64, want uint64) {
+func (r *run) settle(ctx context.Context, come, want func() uint64) {
 	deadline := time.Now().Add(r.settleFor)
-	for come() < want && time.Now().Before(deadline) && ctx.Err() == nil {
+	for come() < want() && time.Now().Before(deadline) && ctx.Err() == nil {
 		time.Sleep(5 * time.Millisecond)
 	}
 }
@@ -216,6 +247,7 @@ func (r *run) collect(p *pacer) {
 	res.Dropped, res.Refused = r.fleet.dropped.Load(), r.fleet.refused.Load()
 	res.DeliveryRate = float64(res.Delivered) / p.total.Seconds()
 	res.Lost = res.Expected - min(res.Expected, res.Delivered)
+	res.Refusals = refusalsOf(t)
 	res.setLatency(t.all)
 	for _, s := range res.Series {
 		res.WorstP99 = max(res.WorstP99, s.P99)

@@ -47,8 +47,8 @@ func (r *run) pages(ctx context.Context) error {
 		cancel()
 		<-ended
 	}
-	r.settle(ctx, p.done, reads.sent-reads.unsent)
-	r.settle(ctx, p.acks.Load, posts.sent-posts.unsent)
+	r.settle(ctx, p.done, reads.taken)
+	r.settle(ctx, p.acks.Load, posts.taken)
 	r.result.Usage, r.result.Series = watch.stop()
 	if err != nil {
 		return err

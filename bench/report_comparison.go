@@ -38,29 +38,50 @@ func WriteComparison(w io.Writer, results []Result) error {
 	if len(servers) == 0 {
 		return errors.New("there are no results at fixed rates")
 	}
+	var columns []plotColumn
+	for _, l := range slices.SortedFunc(maps.Keys(layouts), func(a, b layout) int { return a.users/a.rooms - b.users/b.rooms }) {
+		columns = append(columns, plotColumn{grouped(l.users) + " users in " + roomsOf(l.rooms), []*plot{
+			comparisonPlot("median latency, ms", servers, layouts[l], func(t Trial) float64 { return t.P50 }),
+			comparisonPlot("CPU per delivery, µs", servers, layouts[l], func(t Trial) float64 { return t.CPU }),
+		}})
+	}
+	return writeColumns(w, servers, columns)
+}
+
+// plotColumn is plots under a title.
+type plotColumn struct {
+	title string
+	plots []*plot
+}
+
+// writeColumns writes an image of columns with equally many plots, under a legend of the servers.
+func writeColumns(w io.Writer, servers []string, columns []plotColumn) error {
 	if len(servers) > comparisonLines {
 		return fmt.Errorf("a plot holds %d servers, not %d", comparisonLines, len(servers))
 	}
 	var b strings.Builder
-	fmt.Fprintf(&b, `<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 %d %d"><style>%s</style>`+"\n",
-		len(layouts)*plotWidth, 2*comparisonHead+2*plotHeight, comparisonStyle)
 	x := 4
 	for i, name := range servers {
 		fmt.Fprintf(&b, `<path class="line s%d" d="M%d 13h30"/><text x="%d" y="18">%s</text>`, i, x, x+36, template.HTMLEscapeString(name))
 		x += 60 + 8*len(name)
 	}
-	for column, l := range slices.SortedFunc(maps.Keys(layouts), func(a, b layout) int { return a.users/a.rooms - b.users/b.rooms }) {
-		fmt.Fprintf(&b, "\n"+`<text class="title" x="%d" y="%d">%s users in %s</text>`, column*plotWidth+4, 2*comparisonHead-10, grouped(l.users), roomsOf(l.rooms))
-		for row, p := range []*plot{
-			comparisonPlot("median latency, ms", servers, layouts[l], func(t Trial) float64 { return t.P50 }),
-			comparisonPlot("CPU per delivery, µs", servers, layouts[l], func(t Trial) float64 { return t.CPU }),
-		} {
+	for i, column := range columns {
+		fmt.Fprintf(&b, "\n"+`<text class="title" x="%d" y="%d">%s</text>`, i*plotWidth+4, 2*comparisonHead-10, column.title)
+		for row, p := range column.plots {
 			fmt.Fprintf(&b, "\n"+`<svg x="%d" y="%d" width="%d" height="%d">%s</svg>`,
-				column*plotWidth, 2*comparisonHead+row*plotHeight, plotWidth, plotHeight, p.SVG())
+				i*plotWidth, 2*comparisonHead+row*plotHeight, plotWidth, plotHeight, p.SVG())
 		}
 	}
-	_, err := io.WriteString(w, b.String()+"\n</svg>\n")
+	_, err := fmt.Fprintf(w, `<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 %d %d"><style>%s</style>`+"\n%s\n</svg>\n",
+		max(x, len(columns)*plotWidth), 2*comparisonHead+len(columns[0].plots)*plotHeight, comparisonStyle, &b)
 	return err
+}
+
+func (r *Result) serverName() string {
+	if r.TLS {
+		return r.Server + ", TLS"
+	}
+	return r.Server
 }
 
 // groupResults returns the servers in the order of their first results, and their measurements.
@@ -73,10 +94,7 @@ func groupResults(results []Result) (servers []string, layouts map[layout]map[st
 		} else if r.Kind != Curve {
 			continue
 		}
-		name, l := r.Server, layout{r.Users, max(1, r.Rooms)}
-		if r.TLS {
-			name += ", TLS"
-		}
+		name, l := r.serverName(), layout{r.Users, max(1, r.Rooms)}
 		if !slices.Contains(servers, name) {
 			servers = append(servers, name)
 		}

@@ -37,6 +37,9 @@ type Result struct {
 	Dropped      int64   `json:"dropped"` // connections that the server ended, stalled ones aside
 	Refused      int64   `json:"refused"` // handshakes answered with "come again later"
 
+	Refusals  *Refusals `json:"refusals,omitempty"`           // Fanout in klatch's JSON; nil: none
+	SearchLag float64   `json:"search_lag_seconds,omitempty"` // Fanout of klatch: from the end of the load until search covered all of it
+
 	StalledCodes map[uint16]int `json:"stalled_codes,omitempty"` // how the server ended stalled readers: close code, 1006 for none; 0: not at all
 
 	P50      float64    `json:"p50_ms"`
@@ -79,6 +82,9 @@ func (r *Result) setLatency(h *hdrhistogram.Histogram) {
 // ofPages reports whether deliveries are pages that were asked for.
 func (r *Result) ofPages() bool { return r.Kind == History || r.Kind == Pages }
 
+// roomSize is how many deliveries a post makes.
+func (r *Result) roomSize() float64 { return float64(r.Users) / float64(max(1, r.Rooms)) }
+
 // CPUPerDelivery is the server's, in microseconds.
 func (r *Result) CPUPerDelivery() float64 { return r.Usage.CPU * 1e6 / float64(max(1, r.Delivered)) }
 
@@ -110,10 +116,14 @@ func (r *Result) broken(p99 time.Duration) string {
 		return fmt.Sprintf("%d errors, the first %s", r.Errors, r.FirstError)
 	case r.Dropped > 0:
 		return fmt.Sprintf("%d connections dropped", r.Dropped)
+	case r.Refusals != nil:
+		return fmt.Sprintf("%d posts refused", r.Refusals.Posts)
 	case r.Lost+r.Doubled+r.Disordered > 0:
 		return fmt.Sprintf("%d lost, %d doubled, %d out of order", r.Lost, r.Doubled, r.Disordered)
 	case r.P99 > float64(p99)/float64(time.Millisecond):
 		return fmt.Sprintf("p99 %.1f ms", r.P99)
+	case r.SearchLag > maxSearchLag.Seconds():
+		return fmt.Sprintf("search %.1f s behind", r.SearchLag)
 	}
 	return ""
 }

@@ -13,7 +13,8 @@ type run struct {
 	texts  texts
 	body   []byte // scratch of the pacer
 
-	settleFor time.Duration // how long deliveries may still come after the last post
+	settleFor  time.Duration // how long deliveries may still come after the last post
+	stopsEarly bool          // when its bounds can no longer be kept
 }
 
 // Run carries out one run and returns what it found. A run that could not be
@@ -26,6 +27,11 @@ func Run(ctx context.Context, cfg Config) (Result, error) {
 		cfg.Protocol = Klatch(cfg.Secret)
 	}
 	r := newRun(cfg)
+	if (cfg.Kind == Fanout || cfg.Kind.searches()) && cfg.Messages > 0 && len(cfg.Secret) > 0 {
+		if err := r.populate(ctx); err != nil {
+			return r.result, err
+		}
+	}
 	err := r.scenario()(ctx)
 	r.result.judge()
 	return r.result, err

@@ -8,8 +8,9 @@ import (
 // The search for the highest rate: in steps up to the first that fails, then
 // between that and the last that held.
 const (
-	bigStep   = 4    // from one rate to the next
-	smallStep = 1.16 // from a rate that is thought to be near; one bisection reaches the precision
+	bigStep   = 4     // from one rate to the next
+	smallStep = 1.16  // from a rate that is thought to be near; one bisection reaches the precision
+	longStep  = 1.075 // between long trials; within the precision
 	precision = 1.08
 	attempts  = 2 // a rate has failed when it fails this often in a row: others use this machine too
 	leastRate = 1
@@ -35,6 +36,7 @@ type search struct {
 	try   func(rate float64) (Result, error)
 
 	near bool // the first rate is thought to be near the highest: steps grow from the given one
+	once bool // a rate has failed when it fails once
 
 	trials []Trial
 	good   float64 // the highest rate that held; 0: none has
@@ -74,6 +76,12 @@ func (s *search) run(step float64, rates ...float64) error {
 	return nil
 }
 
+// confirm searches with long trials, which are not repeated, from a rate that earlier ones suggest.
+func (s *search) confirm(rate float64, earlier []Trial) error {
+	s.near, s.once, s.trials = true, true, earlier
+	return s.run(longStep, rate)
+}
+
 // holds tries a rate, more than once where it fails.
 func (s *search) holds(rate float64) (bool, error) {
 	for range attempts {
@@ -91,7 +99,9 @@ func (s *search) holds(rate float64) (bool, error) {
 		})
 		if why == "" {
 			s.good, s.best = rate, res
-			return true, nil
+		}
+		if why == "" || s.once {
+			return why == "", nil
 		}
 	}
 	return false, nil

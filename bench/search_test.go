@@ -40,6 +40,16 @@ func TestSearchFromAGuess(t *testing.T) {
 	}
 }
 
+// Long trials are few where the short ones were about right, and none is repeated.
+func TestConfirm(t *testing.T) {
+	for guess, mostTrials := range map[float64]int{4900: 2, 5200: 2, 6500: 5, 4000: 5} {
+		s := search{bound: 100 * time.Millisecond, try: bears(5000)}
+		if err := s.confirm(guess, nil); err != nil || s.good > 5000 || s.good*precision < 5000 || len(s.trials) > mostTrials {
+			t.Errorf("from %g: found %g in %d trials, %v", guess, s.good, len(s.trials), err)
+		}
+	}
+}
+
 // A server that always holds is not asked for ever.
 func TestSearchEnds(t *testing.T) {
 	s := search{bound: time.Second, try: bears(1e12)}
@@ -92,6 +102,8 @@ func TestBroken(t *testing.T) {
 		"p99 100.1 ms":                      {P99: 100.1},
 		"3 posts not taken":                 {Unsent: 3},
 		"2 errors, the first oh":            {Errors: 2, FirstError: "oh"},
+		"4 posts refused":                   {Refusals: &Refusals{Posts: 4}},
+		"search 5.1 s behind":               {SearchLag: 5.1},
 		"1 connections dropped":             {Dropped: 1},
 		"1 lost, 2 doubled, 3 out of order": {Lost: 1, Doubled: 2, Disordered: 3},
 	} {

@@ -59,7 +59,13 @@ func (t table) load(r Result) {
 	t.row("load", "%d users in %d rooms, %.6g %s a second", r.Users, r.Rooms, r.Rate, posts)
 	t.row("sent", "%d (%d late)", r.Posted, r.Late)
 	t.row(deliveries, "%d of %d, %.0f a second", r.Delivered, r.Expected, r.DeliveryRate)
+	if r.Kind == Fanout {
+		t.row("posts delivered", "%.0f a second", r.DeliveryRate/r.roomSize())
+	}
 	t.row("lost, doubled, out of order", "%d, %d, %d", r.Lost, r.Doubled, r.Disordered)
+	if f := r.Refusals; f != nil {
+		t.row("posts refused", "%d, after p50 %.2f, p99 %.2f ms, to retry in %.0f ms", f.Posts, f.P50, f.P99, f.RetryMS)
+	}
 	t.troubles(r)
 	for code, n := range r.StalledCodes {
 		t.row("stalled readers", "%d closed with %d", n, code)
@@ -67,6 +73,9 @@ func (t table) load(r Result) {
 	t.row("latency p50, p90, p99, max", "%.2f, %.2f, %.2f, %.2f ms", r.P50, r.P90, r.P99, r.Max)
 	if r.WorstP99 > 0 {
 		t.row("p99.9, p99 of the worst second", "%.2f, %.2f ms", r.P999, r.WorstP99)
+	}
+	if r.SearchLag > 0 {
+		t.row("search behind at the end", "%.2f s", r.SearchLag)
 	}
 	t.usage(r)
 }
@@ -129,11 +138,11 @@ func (t table) usage(r Result) {
 		what = "page, posts included"
 	}
 	t.row("server CPU per "+what, "%.1f µs", r.CPUPerDelivery())
-	if !r.ofPages() {
-		t.row("server CPU per post", "%.1f µs", r.CPUPerDelivery()*float64(r.Expected)/float64(max(1, r.Posted-r.Unsent)))
+	if r.Kind == Fanout || r.Kind.searches() {
+		t.row("server CPU per post", "%.1f µs", r.CPUPerDelivery()*r.roomSize())
 	}
 	t.row("server memory, start, most", "%.1f, %.1f MiB", u.StartMiB, u.MaxMiB)
-	t.row("generator CPU", "%.2f of a core", u.Generator/u.Seconds)
+	t.row("generator CPU", "%.2f of a core, %.1f µs for each one sent", u.Generator/u.Seconds, u.Generator*1e6/float64(max(1, r.Posted)))
 }
 
 func (t table) idle(r *IdleResult) {

@@ -13,11 +13,17 @@ type tally struct {
 	delivered atomic.Uint64 // once each: neither doubled nor foreign
 	answered  atomic.Uint64 // pages
 	received  atomic.Uint64 // bytes
+	refused   atomic.Uint64 // posts after the warm-up
+	slow      atomic.Uint64 // latencies above bound
 
 	doubled, disordered, foreign, errors uint64
 	firstError                           string
 
-	from     int64 // what was intended earlier is warm-up
+	hints    int64                   // the sum of the refusals' times to wait, in milliseconds
+	refusals *hdrhistogram.Histogram // from a post to its refusal
+
+	bound    time.Duration // 0: none
+	from     int64         // what was intended earlier is warm-up
 	all      *hdrhistogram.Histogram
 	interval *hdrhistogram.Histogram // of all, since the last sample
 	entry    *hdrhistogram.Histogram // from fleet.dial to a client's ready
@@ -28,7 +34,7 @@ func newHistogram() *hdrhistogram.Histogram {
 }
 
 func newTally() tally {
-	return tally{all: newHistogram(), interval: newHistogram(), entry: newHistogram()}
+	return tally{all: newHistogram(), interval: newHistogram(), entry: newHistogram(), refusals: newHistogram()}
 }
 
 // latency counts what was intended at a time and has come now.
@@ -38,6 +44,9 @@ func (t *tally) latency(now, at int64) {
 	}
 	record(t.all, now-at)
 	record(t.interval, now-at)
+	if t.bound > 0 && now-at > int64(t.bound) {
+		t.slow.Add(1)
+	}
 }
 
 func record(h *hdrhistogram.Histogram, nanos int64) {
@@ -65,4 +74,7 @@ func (t *tally) add(o *tally) {
 	}
 	t.all.Merge(o.all)
 	t.entry.Merge(o.entry)
+	t.refused.Add(o.refused.Load())
+	t.hints += o.hints
+	t.refusals.Merge(o.refusals)
 }

@@ -133,8 +133,18 @@ func (w *watch) peak() float64 {
 }
 
 func (w *watch) stop() (Usage, []Sample) {
+	series := w.stopSampling()
+	return w.total(), series
+}
+
+func (w *watch) stopSampling() []Sample {
 	close(w.quit)
 	<-w.stopped
+	return w.series
+}
+
+// total is the usage until now. Sampling must have stopped.
+func (w *watch) total() Usage {
 	r, m := w.sources.read(), machineTime()
 	u := &w.usage
 	u.Seconds = time.Since(w.begun).Seconds()
@@ -146,7 +156,7 @@ func (w *watch) stop() (Usage, []Sample) {
 	u.Generator = ownCPU() - w.own
 	u.Steal = m.share(w.machine, func(m machine) float64 { return m.steal })
 	u.Idle = m.share(w.machine, func(m machine) float64 { return m.idle })
-	return *u, w.series
+	return *u
 }
 
 // interval implements load.

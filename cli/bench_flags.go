@@ -52,10 +52,10 @@ func benchFlags() []cli.Flag {
 		&cli.Float64SliceFlag{Name: "rates", Usage: "curve: `DELIVERIES` a second to measure, such as 4000,30000", DefaultText: "from 1,000 to the highest that keeps --max-p99"},
 		&cli.IntFlag{Name: "body", Usage: "`BYTES` of a message", DefaultText: ofScenario},
 		&cli.IntFlag{Name: "stalled", Usage: "users that stop reading when the load starts"},
-		&cli.IntFlag{Name: "messages", Usage: "storm: posts in each room during the storm; history, pages, readers, community: messages stored in each room first", DefaultText: ofScenario},
+		&cli.IntFlag{Name: "messages", Usage: "storm: posts in each room during the storm; others: messages stored in each room first", DefaultText: ofScenario},
 		&cli.BoolFlag{Name: "no-cache", Usage: "pages: send Cache-Control: no-cache, so that the node does not use its caches"},
 		&cli.DurationFlag{Name: "warmup", Usage: "duration of the load before the measurement, such as 2s", DefaultText: ofScenario},
-		&cli.DurationFlag{Name: "duration", Usage: "duration of the measurement, such as 30s", DefaultText: ofScenario},
+		&cli.DurationFlag{Name: "duration", Usage: "duration of the measurement, such as 30s; find-max: of each rate, after a search in steps of 4s if it is longer", DefaultText: ofScenario},
 		&cli.DurationFlag{Name: "max-p99", Usage: "fail if p99 is above this, such as 5ms (storm: p99 of the time to connect; readers, community: also of their requests); find-max, curve: the bound for the search", DefaultText: "100ms for find-max and curve, else not checked"},
 		&cli.IntFlag{Name: "max-lost", Usage: "fail if more than `N` messages are lost, duplicated or out of order, or pages are lost or stale", DefaultText: "not checked"},
 		&cli.BoolFlag{Name: "json", Usage: "print JSON"},
@@ -65,9 +65,9 @@ func benchFlags() []cli.Flag {
 
 // unused lists the flags that have no effect on a kind of scenario.
 var unused = map[bench.Kind][]string{
-	bench.Fanout:  {"messages", "no-cache", "rates"},
-	bench.FindMax: {"messages", "no-cache", "stalled", "max-lost", "rates"}, // a rate with losses is never accepted
-	bench.Curve:   {"messages", "no-cache", "stalled", "max-lost", "rate"},
+	bench.Fanout:  {"no-cache", "rates"},
+	bench.FindMax: {"no-cache", "stalled", "max-lost", "rates"}, // a rate with losses is never accepted
+	bench.Curve:   {"no-cache", "stalled", "max-lost", "rate"},
 	bench.Idle:    {"rates", "rate", "body", "stalled", "messages", "no-cache", "warmup", "max-p99", "max-lost"},
 	bench.Storm:   {"rates", "rate", "stalled", "no-cache", "warmup"},
 	bench.History: {"rates", "stalled", "no-cache"},

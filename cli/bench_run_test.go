@@ -31,8 +31,8 @@ func TestBenchAgainstTheServer(t *testing.T) {
 		if r.Posted != 200 || r.Delivered != 1000 || r.Expected != 1000 || r.Lost+r.Doubled+r.Disordered+r.Foreign+r.Errors+r.Unsent != 0 || r.Dropped != 0 {
 			t.Errorf("%s: %+v", name, r)
 		}
-		if r.P50 <= 0 || r.Usage.CPU <= 0 || r.Usage.MaxMiB <= 0 || r.Usage.Goroutines <= 0 || len(r.Series) == 0 {
-			t.Errorf("%s: p50 %g, usage %+v, %d samples", name, r.P50, r.Usage, len(r.Series))
+		if r.P50 <= 0 || r.Usage.CPU <= 0 || r.Usage.MaxMiB <= 0 || r.Usage.Goroutines <= 0 || len(r.Series) == 0 || r.SearchLag <= 0 {
+			t.Errorf("%s: p50 %g, usage %+v, %d samples, search lag %g", name, r.P50, r.Usage, len(r.Series), r.SearchLag)
 		}
 	}
 }

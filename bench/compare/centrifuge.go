@@ -71,6 +71,6 @@ func (centrifugeJSON) Message(c *bench.Client, data []byte) {
 
 // Post implements bench.Protocol.
 func (centrifugeJSON) Post(c *bench.Client, body []byte) bool {
-	p := fmt.Appendf(make([]byte, 0, len(body)+64), `{"id":3,"publish":{"channel":"%s","data":"`, c.RoomName())
+	p := append(append(append(make([]byte, 0, 512), `{"id":3,"publish":{"channel":"`...), c.RoomName()...), `","data":"`...)
 	return c.Send(false, append(append(p, body...), `"}}`...))
 }

@@ -27,15 +27,16 @@ type loads struct {
 	chat    bool // messages to the room's clients
 	pages   bool // pages of messages over HTTP
 	tls     bool // chat over TLS
+	stored  bool // a store that has messages already
 	readers bool // clients like klatch's page
 }
 
 // contenders are all servers, in the order of the tables.
 var contenders = []contender{
-	{"klatch", "every message stored and synced before anybody gets it", []string{"klatch", "wrk"}, loads{chat: true, pages: true, tls: true, readers: true}, (*running).klatch},
-	{"baseline", "another klatch, given with --baseline", []string{"baseline"}, loads{chat: true, tls: true, readers: true}, (*running).baseline},
+	{"klatch", "every message stored and synced before anybody gets it", []string{"klatch", "wrk"}, loads{chat: true, pages: true, tls: true, stored: true, readers: true}, (*running).klatch},
+	{"baseline", "another klatch, given with --baseline", []string{"baseline"}, loads{chat: true, tls: true, stored: true, readers: true}, (*running).baseline},
 	{"uwebsockets", "uWebSockets (C++) as Bun ships it, one thread, in memory", []string{"bun"}, loads{chat: true, tls: true}, (*running).uWebSockets},
-	{"klatch-socketio", "the same klatch, to clients of Socket.IO", []string{"klatch"}, loads{chat: true, tls: true}, (*running).klatchSocketIO},
+	{"klatch-socketio", "the same klatch, to clients of Socket.IO", []string{"klatch"}, loads{chat: true, tls: true, stored: true}, (*running).klatchSocketIO},
 	{"klatch-gossip", "three nodes of klatch with gossip and the write concern majority", []string{"klatch"}, loads{chat: true}, (*running).klatchGossip},
 	{"klatch-nats", "three stateless nodes of klatch, and three NATS servers that sync every write", []string{"klatch", "nats"}, loads{chat: true}, (*running).klatchNATS},
 	{"centrifuge", "a chat on the Centrifuge library, in memory", []string{"centrifuge"}, loads{chat: true}, (*running).centrifuge},
@@ -45,6 +46,7 @@ var contenders = []contender{
 	{"socketio-redis3", "the same with three processes", []string{"socket.io", "node", "redis-server"}, loads{chat: true}, (*running).socketIORedis3},
 	{"socketio-pg", "Socket.IO, one process, each message committed by PostgreSQL first", []string{"socket.io", "node", "postgres"}, loads{chat: true}, (*running).socketIOPostgres},
 	{"nats", "NATS over WebSocket, in memory", []string{"nats"}, loads{chat: true}, (*running).nats},
+	{"jetstream", "NATS over WebSocket: a stream syncs each message, and then republishes it", []string{"nats"}, loads{chat: true}, (*running).jetStream},
 	{"bare", "one write(2) for each delivery and nothing else", nil, loads{chat: true}, (*running).bare},
 	{"floor", "the minimal durable server: one thread reads all ready sockets, syncs once, and writes", nil, loads{chat: true}, (*running).floor},
 	{"express", "Express, a process for each core, PostgreSQL, and answers kept in Redis", []string{"express", "compression", "node", "redis-server", "postgres", "wrk"}, loads{pages: true}, (*running).express},
@@ -58,8 +60,9 @@ type files struct {
 	express     string // likewise
 	uWebSockets string // directory of server.ts and its node_modules
 
-	tls  bool
-	data string // a directory that outlives the run; empty: a new one
+	tls   bool
+	data  string // a directory that outlives the run; empty: a new one
+	store string // a directory that a new one begins as a copy of; empty: none
 }
 
 // running is a contender that has been started.
@@ -85,6 +88,11 @@ func (c contender) run(ctx context.Context, h *house, f files) (*running, error)
 			return nil, err
 		}
 		r.dir, r.stops = dir, []func() error{func() error { return os.RemoveAll(dir) }}
+	}
+	if f.store != "" {
+		if err := copyStore(r.dir, f.store); err != nil {
+			return nil, errors.Join(err, r.stop())
+		}
 	}
 	if err := c.start(r, ctx); err != nil {
 		return nil, errors.Join(err, r.stop())
@@ -163,8 +171,13 @@ func (r *running) klatchSocketIO(ctx context.Context) error {
 }
 
 func (r *running) nats(ctx context.Context) error {
-	r.protocol = nats{}
+	r.protocol = nats{"rooms."}
 	return r.self(ctx, "serve-nats")
+}
+
+func (r *running) jetStream(ctx context.Context) error {
+	r.protocol = nats{"posts."}
+	return r.self(ctx, "serve-jetstream")
 }
 
 func (r *running) centrifuge(ctx context.Context) error {

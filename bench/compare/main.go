@@ -39,8 +39,8 @@
 // All run with their defaults and what their documentation advises for
 // production, deliver messages of one size and shape (message.go), and are
 // measured by package bench: same clients, same schedule, same checks. Only
-// klatch stores what it delivers and can fill a gap afterwards, socketio-pg and
-// centrifuge-synced store without the latter, and the rest keep nothing; and only where ids tell
+// klatch stores what it delivers and can fill a gap afterwards, socketio-pg,
+// centrifuge-synced, jetstream and floor store without the latter, and the rest keep nothing; and only where ids tell
 // a room's order is that checked.
 //
 // What it does not even out: klatch acknowledges each post, the others none, and
@@ -70,10 +70,11 @@ import (
 
 // roles are what this program runs of itself as further processes.
 var roles = map[string]func() error{
-	"guard":       func() error { return serveGuard(os.Stdin) },
-	"serve-nats":  func() error { return serveNATS(os.Stdout) },
-	"serve-bare":  func() error { return serveBare(os.Stdout, false) },
-	"serve-floor": func() error { return serveBare(os.Stdout, true) },
+	"guard":           func() error { return serveGuard(os.Stdin) },
+	"serve-nats":      func() error { return serveNATS(os.Stdout, false) },
+	"serve-jetstream": func() error { return serveNATS(os.Stdout, true) },
+	"serve-bare":      func() error { return serveBare(os.Stdout, false) },
+	"serve-floor":     func() error { return serveBare(os.Stdout, true) },
 
 	"serve-centrifuge":        func() error { return serveCentrifuge(os.Stdout, func([]byte) error { return nil }) },
 	"serve-centrifuge-synced": func() error { return serveCentrifugeSynced(os.Stdout) },
@@ -91,6 +92,7 @@ type options struct {
 	servers  string
 	rounds   int
 	senders  int
+	stored   int
 	duration time.Duration
 	rates    rates
 	json     bool
@@ -130,6 +132,7 @@ func parse(args []string, messages io.Writer) (o options, err error) {
 	f.StringVar(&o.servers, "servers", "", "`NAMES` of servers, with commas between (default: all)")
 	f.IntVar(&o.rounds, "rounds", 2, "how often everything is measured")
 	f.IntVar(&o.senders, "senders", 0, "users of each room who post (default: all, in turn)")
+	f.IntVar(&o.stored, "stored", 0, "`MESSAGES` that klatch and the baseline have in the rooms before pairs, rooms and hall; filled once, into bin/stores")
 	f.DurationVar(&o.duration, "duration", 0, "how long each rate is measured (default: the scenario's)")
 	f.Var(&o.rates, "rates", "`DELIVERIES` a second that curves measure, such as 4000,30000 (default: from 1000 to the knee)")
 	f.BoolVar(&o.files.tls, "tls", false, "connect over TLS: only klatch, baseline, klatch-socketio and uwebsockets, and no newest-page")
@@ -142,7 +145,7 @@ func parse(args []string, messages io.Writer) (o options, err error) {
 	f.StringVar(&o.files.express, "express", "bench/compare/express", "`DIRECTORY` of the Express server")
 	f.StringVar(&o.files.uWebSockets, "uwebsockets", "bench/compare/uwebsockets", "`DIRECTORY` of the uWebSockets server")
 	f.Usage = func() {
-		fmt.Fprintf(messages, "usage: compare [flags] [SCENARIO ...]\n       compare plot RESULTS.json ...\n"+
+		fmt.Fprintf(messages, "usage: compare [flags] [SCENARIO ...]\n       compare plot [--time] RESULTS.json ...\n"+
 			"       compare search|files [flags]\n\nscenarios: %s\n"+
 			"  pairs@5000 is pairs at 5,000 posts a second, but rooms@45000 and hall@45000 are 45,000 deliveries a second;\n"+
 			"  pairs-max@5000 and rooms-max@45000 begin their search there\nservers:\n", namesOf(scenarios(options{})))
@@ -157,6 +160,9 @@ func parse(args []string, messages io.Writer) (o options, err error) {
 	if err == nil && o.rounds < 1 {
 		err = errors.New("--rounds must be at least 1")
 	}
+	if err == nil && o.stored < 0 {
+		err = errors.New("--stored must be 0 or more")
+	}
 	if err == nil && o.guard && o.files.baseline == "" {
 		err = errors.New("--no-regression needs --baseline")
 	}
@@ -164,7 +170,7 @@ func parse(args []string, messages io.Writer) (o options, err error) {
 }
 
 func compare(ctx context.Context, o options, out, progress io.Writer) (err error) {
-	c := &comparison{rounds: o.rounds, progress: progress}
+	c := &comparison{rounds: o.rounds, stored: o.stored, stores: "bin/stores", progress: progress}
 	if c.contenders, err = chosen(o.servers, o.files); err != nil {
 		return err
 	}
@@ -230,8 +236,9 @@ func (c *comparison) report(out io.Writer, asJSON bool, had map[string]string) e
 		Machine     string            `json:"machine"`
 		Versions    map[string]string `json:"versions"`
 		SyncedWrite []float64         `json:"synced_write_ms"` // in each round
+		Stored      int               `json:"stored_messages"`
 		Results     []bench.Result    `json:"results"`
-	}{machine(), had, c.syncedWrites, all})
+	}{machine(), had, c.syncedWrites, c.stored, all})
 }
 
 func writeVersions(out io.Writer, had map[string]string) {

@@ -54,6 +54,10 @@ func scenarios(o options) (all []scenario) {
 	return all
 }
 
+func (s scenario) fansOut() bool {
+	return s.config.Kind == bench.Fanout || s.config.Kind == bench.FindMax || s.config.Kind == bench.Curve
+}
+
 // fits reports whether a contender can be put under the load.
 func (s scenario) fits(c contender) bool {
 	switch s.config.Kind {
@@ -128,6 +132,8 @@ type comparison struct {
 	contenders []contender
 	scenarios  []scenario
 	rounds     int
+	stored     int    // messages that klatch has before a fanout
+	stores     string // directory of the stores that have them
 	progress   io.Writer
 
 	results map[cell][]bench.Result // a round each
@@ -182,6 +188,12 @@ func (c *comparison) turn(ctx context.Context, round int, s scenario, one conten
 		}
 		if earlier != nil {
 			s.config.Messages = 0
+		}
+	}
+	if c.stored > 0 && one.does.stored && s.fansOut() {
+		var err error
+		if f.store, err = c.store(ctx, s.config); err != nil {
+			return err
 		}
 	}
 	r, err := one.run(ctx, c.house, f)
@@ -248,6 +260,9 @@ func measure(ctx context.Context, r *running, s scenario, round int) ([]bench.Re
 	}
 	if cfg.Kind == bench.Readers {
 		cfg.Secret, cfg.Metrics, cfg.Restart = r.secret, []string{r.server.Metrics}, r.restart
+	}
+	if r.files.store != "" {
+		cfg.Restart = r.renew
 	}
 	res, err := bench.Run(ctx, cfg)
 	return []bench.Result{res}, err

@@ -2,7 +2,6 @@ package main
 
 import (
 	"bytes"
-	"fmt"
 	"net/http"
 	"strings"
 
@@ -26,9 +25,10 @@ func wide(name string) string {
 	return strings.Repeat("0", max(0, wideLength-len(name))) + name
 }
 
-// appendMessage appends a message as a client writes it itself.
-func appendMessage(p []byte, c *bench.Client, body []byte) []byte {
-	p = fmt.Appendf(p, `{"type":"message","id":"%s","room":"%s","user":"%s","body":"`, wide(""), wide(c.RoomName()), wide(c.Name()))
+// appendMessage appends a message as a client writes it itself. Its ids are only of the right size.
+func appendMessage(p, body []byte) []byte {
+	const id = "00000000000000000000000000"
+	p = append(p, `{"type":"message","id":"`+id+`","room":"`+id+`","user":"`+id+`","body":"`...)
 	return append(append(p, body...), `","at":"`+at+`"}`...)
 }
 
@@ -82,5 +82,5 @@ func (bare) Message(c *bench.Client, data []byte) {
 
 // Post implements bench.Protocol.
 func (bare) Post(c *bench.Client, body []byte) bool {
-	return c.Send(false, appendMessage(nil, c, body))
+	return c.Send(false, appendMessage(make([]byte, 0, 512), body))
 }

@@ -21,7 +21,9 @@ import (
 //	                                      PUB rooms.R SIZE, then the payload
 //	MSG rooms.R 1 SIZE, then the payload
 //	PING                                  PONG
-type nats struct{}
+type nats struct {
+	prefix string // of the subjects to publish to: rooms., or posts. for the stream
+}
 
 func (nats) Name() string { return "nats" }
 
@@ -59,10 +61,11 @@ func (nats) Message(c *bench.Client, data []byte) {
 }
 
 // Post implements bench.Protocol.
-func (nats) Post(c *bench.Client, body []byte) bool {
-	message := appendMessage(nil, c, body)
-	p := fmt.Appendf(nil, "PUB rooms.%s %d\r\n", c.RoomName(), len(message))
-	return c.Send(true, append(append(p, message...), "\r\n"...))
+func (n nats) Post(c *bench.Client, body []byte) bool {
+	message := appendMessage(make([]byte, 0, 512), body)
+	p := append(append(append(make([]byte, 0, 512), "PUB "...), n.prefix...), c.RoomName()...)
+	p = append(strconv.AppendInt(append(p, ' '), int64(len(message)), 10), crlf...)
+	return c.Send(true, append(append(p, message...), crlf...))
 }
 
 // natsStream takes the server's stream apart.

@@ -10,10 +10,14 @@ import (
 	"github.com/klatch-chat/klatch/bench"
 )
 
-// plot draws the results in files that --json has printed.
+// plot draws the results in files that --json has printed: against the rate, or with --time over time.
 func plot(paths []string, out io.Writer) error {
+	write := bench.WriteComparison
+	if len(paths) > 0 && paths[0] == "--time" {
+		write, paths = bench.WriteTimeline, paths[1:]
+	}
 	if len(paths) == 0 {
-		return errors.New("usage: compare plot RESULTS.json ... > PLOT.svg")
+		return errors.New("usage: compare plot [--time] RESULTS.json ... > PLOT.svg")
 	}
 	var all []bench.Result
 	for _, path := range paths {
@@ -27,5 +31,5 @@ func plot(paths []string, out io.Writer) error {
 		}
 		all = append(all, file.Results...)
 	}
-	return bench.WriteComparison(out, all)
+	return write(out, all)
 }

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/klatch-chat/klatch/bench"
 )
@@ -18,6 +19,7 @@ var regressionLimits = []struct {
 	{p50, 1.5, 0.5},
 	{p99, 2, 20},
 	{cpu, 1.25, 0},
+	{searchLag, 2, 1},
 }
 
 // regressionCheck returns an error for each regression of klatch against the baseline.
@@ -37,9 +39,9 @@ func regressions(klatch, baseline []bench.Result) (found []string) {
 	if len(klatch) == 0 || len(klatch) != len(baseline) {
 		return []string{fmt.Sprintf("cannot compare %d results of klatch with %d of the baseline", len(klatch), len(baseline))}
 	}
-	faulty := func(r bench.Result) bool { return wrong(r) != "" }
+	faulty := func(r bench.Result) bool { return wrong(r) != "" || r.Refusals != nil }
 	if i := slices.IndexFunc(klatch, faulty); i >= 0 && !slices.ContainsFunc(baseline, faulty) {
-		found = append(found, wrong(klatch[i]))
+		found = append(found, strings.Join(remarks(klatch[i:i+1]), ", "))
 	}
 	for _, limit := range regressionLimits {
 		now, before := limit.values(klatch), limit.values(baseline)

@@ -147,6 +147,16 @@ func TestNATSServer(t *testing.T) {
 	clients[2].hears(t, "MSG rooms.s 1 3\r\nho!\r\n")
 }
 
+func TestJetStreamStoresWhatItDelivers(t *testing.T) {
+	r := start(t, testHouse(t), "jetstream")
+	p := dial(t, r.urls[0])
+	p.say(t, gws.OpcodeBinary, "CONNECT {\"verbose\":false}\r\nSUB rooms.r 1\r\nPUB posts.r 9\r\nkeep this\r\n")
+	p.hears(t, "MSG rooms.r 1 9\r\nkeep this\r\n")
+	if block, err := os.ReadFile(r.dir + "/jetstream/$G/streams/posts/msgs/1.blk"); !strings.Contains(string(block), "keep this") {
+		t.Errorf("the stream holds %q: %v", block, err)
+	}
+}
+
 func TestCentrifugeServer(t *testing.T) {
 	url := start(t, testHouse(t), "centrifuge").urls[0]
 	var clients []*client
@@ -170,7 +180,7 @@ func TestCentrifugeServer(t *testing.T) {
 
 // TestCheck has the bench's clients speak to those that need nothing installed.
 func TestCheck(t *testing.T) {
-	list, err := chosen("centrifuge,centrifuge-synced,nats,bare,floor", files{})
+	list, err := chosen("centrifuge,centrifuge-synced,nats,jetstream,bare,floor", files{})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -179,7 +189,7 @@ func TestCheck(t *testing.T) {
 	if err := c.check(t.Context(), &out); err != nil {
 		t.Fatal(err)
 	}
-	if out.String() != "ok    centrifuge\nok    centrifuge-synced\nok    nats\nok    bare\nok    floor\n" {
+	if out.String() != "ok    centrifuge\nok    centrifuge-synced\nok    nats\nok    jetstream\nok    bare\nok    floor\n" {
 		t.Fatalf("said %q", out.String())
 	}
 }

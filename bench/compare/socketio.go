@@ -49,6 +49,6 @@ func (p socketIO) Message(c *bench.Client, data []byte) {
 
 // Post implements bench.Protocol.
 func (socketIO) Post(c *bench.Client, body []byte) bool {
-	p := append(make([]byte, 0, len(body)+16), `42["post","`...)
+	p := append(make([]byte, 0, 512), `42["post","`...)
 	return c.Send(false, append(append(p, body...), `"]`...))
 }

@@ -31,6 +31,7 @@ var (
 	posts      = column{name: "posts/s", format: "%.0f", value: func(r *bench.Result) float64 { return r.DeliveryRate / roomSize(r) }}
 	cpuPost    = column{name: "CPU µs/post", format: "%.1f", value: func(r *bench.Result) float64 { return r.CPUPerDelivery() * roomSize(r) }}
 	cpu        = column{name: "CPU µs/delivery", format: "%.2f", value: (*bench.Result).CPUPerDelivery}
+	searchLag  = column{name: "search behind s", format: "%.2f", value: func(r *bench.Result) float64 { return r.SearchLag }}
 	memory     = column{name: "memory MiB", format: "%.0f", value: func(r *bench.Result) float64 { return r.Usage.MaxMiB }}
 
 	requests    = column{name: "requests/s", format: "%.0f", value: func(r *bench.Result) float64 { return r.DeliveryRate }, spread: true}
@@ -73,7 +74,7 @@ func columnsOf(cfg bench.Config) []column {
 		}
 		return []column{p50, p99, requestP99, peak, postCPU, postEvents}
 	case bench.FindMax:
-		return []column{rate.ratioTo([]string{"baseline", "uwebsockets", "socketio", "klatch"}), p50, p99, p999, worst, cost.ratioTo(both), memory}
+		return []column{rate.ratioTo([]string{"baseline", "uwebsockets", "socketio", "klatch"}), p50, p99, p999, worst, cost.ratioTo(both), memory, searchLag}
 	case bench.Curve:
 		return []column{deliveries.ratioTo([]string{"baseline", "uwebsockets", "centrifuge", "nats", "socketio"}), p50, p99, cpu, memory}
 	case bench.Storm:
@@ -81,7 +82,7 @@ func columnsOf(cfg bench.Config) []column {
 	case bench.Pages:
 		return []column{requests.ratioTo([]string{"express", "express" + uncached, "klatch" + uncached}), p50, p99, cpuRequest, size, serverCores, wrkCores, memory, taken}
 	}
-	return []column{p50.ratioTo(both), p99.ratioTo(both), p999.ratioTo([]string{"floor"}), worst, cost.ratioTo(both), memory}
+	return []column{rate, p50.ratioTo(both), p99.ratioTo(both), p999.ratioTo([]string{"floor"}), worst, cost.ratioTo(both), memory, searchLag}
 }
 
 func (c column) ratioTo(servers []string) column {
@@ -201,6 +202,9 @@ func remarks(results []bench.Result) (list []string) {
 		if bad == "" && r.Pages != nil {
 			bad = unexpected(r.Pages)
 		}
+		if f := r.Refusals; f != nil {
+			list = append(list, fmt.Sprintf("%d posts refused (p50 %.1f, p99 %.1f ms, retry in %.0f ms)", f.Posts, f.P50, f.P99, f.RetryMS))
+		}
 		if line := cmp.Or(bad, r.Bottleneck); line != "" && !slices.Contains(list, line) {
 			list = append(list, line)
 		}
@@ -225,7 +229,7 @@ func loadOf(s scenario) string {
 	users := fmt.Sprintf("%d users in %d rooms", c.Users, c.Rooms)
 	switch c.Kind {
 	case bench.FindMax:
-		return fmt.Sprintf("%s, the highest rate with p99 within %s and nothing lost", users, c.MaxP99)
+		return fmt.Sprintf("%s, the highest rate with p99 within %s, nothing lost or refused and search keeping up, for %s", users, c.MaxP99, c.Duration)
 	case bench.Curve:
 		return fmt.Sprintf("%s, the knee: the highest rate with p99 within %s and nothing lost", users, c.MaxP99)
 	case bench.Pages:

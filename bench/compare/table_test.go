@@ -11,7 +11,7 @@ import (
 func TestTable(t *testing.T) {
 	rooms := bench.Config{Kind: bench.Fanout, Users: 10, Rooms: 2, Rate: 20, Body: 200, Duration: time.Second}
 	result := func(p50, p99 float64) bench.Result {
-		return bench.Result{Kind: bench.Fanout, P50: p50, P99: p99, P999: 20, WorstP99: 30, Delivered: 1e6, Usage: bench.Usage{CPU: p50, MaxMiB: 64}}
+		return bench.Result{Kind: bench.Fanout, DeliveryRate: 100, P50: p50, P99: p99, P999: 20, WorstP99: 30, Delivered: 1e6, Usage: bench.Usage{CPU: p50, MaxMiB: 64}}
 	}
 	late := result(4, 8)
 	late.Bottleneck = "the generator was late"
@@ -33,10 +33,10 @@ func TestTable(t *testing.T) {
 	want := `
 rooms: 10 users in 2 rooms, 20 posts (100 deliveries) a second of 200 bytes, 1s
 
-server    p50 ms            to socketio  to bare  p99 ms             to socketio  to bare  p99.9 ms  worst second's p99  CPU µs/delivery   to socketio  to bare  memory MiB  remarks
-klatch    1.25 (1.00–1.50)  × 0.62       × 0.31   2.00               × 0.35       × 0.25   20.00     30.00               1.25 (1.00–1.50)  × 0.62       × 0.31   64          ok
-socketio  2.00              × 1.00       × 0.50   7.00 (4.00–10.00)  × 1.00       × 0.88   20.00     30.00               2.00              × 1.00       × 0.50   64          3 lost
-bare      4.00              × 2.00       × 1.00   8.00               × 1.40       × 1.00   20.00     30.00               4.00              × 2.00       × 1.00   64          the generator was late
+server    deliveries/s  p50 ms            to socketio  to bare  p99 ms             to socketio  to bare  p99.9 ms  worst second's p99  CPU µs/delivery   to socketio  to bare  memory MiB  search behind s  remarks
+klatch    100           1.25 (1.00–1.50)  × 0.62       × 0.31   2.00               × 0.35       × 0.25   20.00     30.00               1.25 (1.00–1.50)  × 0.62       × 0.31   64          0.00             ok
+socketio  100           2.00              × 1.00       × 0.50   7.00 (4.00–10.00)  × 1.00       × 0.88   20.00     30.00               2.00              × 1.00       × 0.50   64          0.00             3 lost
+bare      100           4.00              × 2.00       × 1.00   8.00               × 1.40       × 1.00   20.00     30.00               4.00              × 2.00       × 1.00   64          0.00             the generator was late
 `
 	if out.String() != want {
 		t.Errorf("got%s\nwant%s", out.String(), want)
@@ -52,11 +52,16 @@ func TestBrief(t *testing.T) {
 			Seconds: 2, EntryP99: 1500, CPUSeconds: 3, BeforeMiB: 100, AfterMiB: 110, Missed: 7,
 		}}, "2.00 all back s, 1.50 p99 of one s, 3.00 CPU s, 100 memory before MiB, 110 after MiB, 7 missed"},
 		{bench.Result{
+			Kind: bench.Fanout, Users: 4, Rooms: 2, DeliveryRate: 100, P50: 1, P99: 2, P999: 3, WorstP99: 4, Delivered: 1000, SearchLag: 0.5,
+			Usage: bench.Usage{CPU: 0.1, MaxMiB: 64}, Refusals: &bench.Refusals{Posts: 7, P50: 1, P99: 2, RetryMS: 100},
+		}, "50 posts/s, 1.00 p50 ms, 2.00 p99 ms, 3.00 p99.9 ms, 4.00 worst second's p99, 200.0 CPU µs/post, 64 memory MiB, 0.50 search behind s, " +
+			"7 posts refused (p50 1.0, p99 2.0 ms, retry in 100 ms)"},
+		{bench.Result{
 			Kind: bench.Pages, DeliveryRate: 100, P50: 1, P99: 2, Delivered: 1000, Usage: bench.Usage{Seconds: 1, CPU: 0.1, MaxMiB: 64, Steal: 0.02},
 			Pages: &bench.PagesResult{XCache: map[string]uint64{"HIT": 1}, Bytes: 5300},
 		}, "100 requests/s, 1.00 p50 ms, 2.00 p99 ms, 100.0 CPU µs/request, 5300 bytes, 0.10 server cores, 0.00 wrk cores, 64 memory MiB, 2.0 taken by others %"},
 	} {
-		if got := brief(bench.Config{Kind: c.r.Kind}, c.r); got != c.want {
+		if got := brief(bench.Config{Kind: c.r.Kind, Users: c.r.Users, Rooms: c.r.Rooms}, c.r); got != c.want {
 			t.Errorf("got %q, want %q", got, c.want)
 		}
 	}

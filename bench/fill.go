@@ -11,7 +11,7 @@ import (
 
 const (
 	corpusSeed = 1
-	fillWindow = 100             // posts of one connection that await their ack
+	fillWindow = 1024            // posts that await their ack
 	idleWait   = 3 * time.Minute // for the index and compactions after a fill
 )
 
@@ -22,12 +22,20 @@ func (r *run) populate(ctx context.Context) error {
 		return err
 	}
 	cfg := r.cfg
-	cfg.Users, cfg.Background, cfg.Protocol = cfg.Rooms, 0, &fillProtocol{*Klatch(cfg.Secret).(*klatchJSON)}
+	cfg.Kind, cfg.Users, cfg.Background, cfg.Protocol = Fanout, cfg.Rooms, 0, &fillProtocol{*Klatch(cfg.Secret).(*klatchJSON)}
 	if err := r.connected(ctx, cfg, func(f *fleet) error { return r.fillRooms(ctx, f) }); err != nil {
 		return fmt.Errorf("fill the rooms: %w", err)
 	}
-	if err := r.untilIdle(ctx); err != nil || r.cfg.Restart == nil {
+	if err := r.untilIdle(ctx); err != nil {
 		return err
+	}
+	return r.restart(ctx)
+}
+
+// restart restarts the server, where that is possible.
+func (r *run) restart(ctx context.Context) error {
+	if r.cfg.Restart == nil {
+		return nil
 	}
 	s, err := r.cfg.Restart(ctx)
 	if err != nil {
@@ -52,28 +60,24 @@ func (r *run) connected(ctx context.Context, cfg Config, do func(*fleet) error) 
 }
 
 // fillRooms posts as fast as the server stores. It has one client in each room,
-// so that nothing is spent on fan-out.
+// so that nothing is spent on fan-out. Further posts replace those that are refused.
 func (r *run) fillRooms(ctx context.Context, f *fleet) error {
 	texts, tell := corpus.New(corpusSeed), r.phase("filling the rooms")
-	for n := range r.cfg.Messages {
-		if err := untilAnswered(ctx, f, (n-fillWindow)*len(f.clients)); err != nil {
-			return err
+	total, sent, stored, progressed := r.cfg.Messages*len(f.clients), 0, 0, time.Now()
+	for ; stored < total && ctx.Err() == nil; time.Sleep(time.Millisecond) {
+		if n := int(f.answered()); n > stored {
+			stored, progressed = n, time.Now()
+		} else if time.Since(progressed) > answerPatience {
+			return errors.New("posts are not acknowledged: " + f.sum().firstError)
 		}
-		for _, c := range f.clients {
+		for due := min(total, stored+fillWindow) + int(f.refusedPosts()); sent < due; sent++ {
+			c := f.clients[sent%len(f.clients)]
+			c.intended = f.since()
 			if !f.cfg.Protocol.Post(c, []byte(texts.Text(c.Room))) {
 				return errClosed
 			}
 		}
-		tell(float64(n) / float64(r.cfg.Messages))
-	}
-	return untilAnswered(ctx, f, r.cfg.Messages*len(f.clients))
-}
-
-func untilAnswered(ctx context.Context, f *fleet, n int) error {
-	for begun := time.Now(); int(f.answered()) < n && ctx.Err() == nil; time.Sleep(time.Millisecond) {
-		if time.Since(begun) > answerPatience {
-			return errors.New("posts are not acknowledged: " + f.sum().firstError)
-		}
+		tell(float64(stored) / float64(total))
 	}
 	return context.Cause(ctx)
 }
