@@ -1,6 +1,7 @@
 package admin
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 	"net/netip"
@@ -19,45 +20,12 @@ func banCommand() *cli.Command {
 		banAddCommand(), banListCommand(), banRemoveCommand())
 }
 
-// adminBan is the ban of a user or a network.
-type adminBan struct{ engine.Ban }
-
 // newBan is the request for a ban.
 type newBan struct {
 	User    string      `json:"user,omitempty"`
 	Network string      `json:"network,omitempty"`
 	Reason  string      `json:"reason,omitempty"`
 	Until   engine.Time `json:"until,omitzero"`
-}
-
-// bannedName returns the user's name or the network. The API only has the user's id.
-func (e *adminCommand) bannedName(b *adminBan) string {
-	if b.Network != "" {
-		return b.Network
-	}
-	return e.userName(b.User)
-}
-
-func (b *adminBan) kind() string {
-	if b.Network != "" {
-		return "address"
-	}
-	return "user"
-}
-
-func (b *adminBan) end() string {
-	if b.Until == 0 {
-		return "permanently"
-	}
-	return timeText(b.Until)
-}
-
-var banColumns = []terminal.Column[adminBan]{
-	{Title: "KIND", Cell: (*adminBan).kind},
-	{Title: "SINCE", Cell: func(b *adminBan) string { return timeText(b.CreatedAt) }},
-	{Title: "UNTIL", Cell: (*adminBan).end},
-	{Title: "BY", Cell: func(b *adminBan) string { return feature.ActorText(b.By) }},
-	{Title: "REASON", Cell: func(b *adminBan) string { return b.Reason }},
 }
 
 func addressFlag() cli.Flag {
@@ -129,9 +97,11 @@ func addBan(e *adminCommand) error {
 	if err != nil {
 		return b.advise(err)
 	}
-	return printResult(e, answer, func(w io.Writer, made *adminBan) error {
-		_, err := fmt.Fprintf(w, "%s is banned %s\n", terminal.Printable(b.whom()), made.term())
-		return err
+	return printResult(e, answer, func(_ io.Writer, made *engine.Ban) error {
+		if made.Until == 0 {
+			return e.printf("%s is banned permanently", b.whom())
+		}
+		return e.printf("%s is banned until %s", b.whom(), timeText(made.Until))
 	})
 }
 
@@ -155,13 +125,6 @@ func (e *adminCommand) sureOfNetwork(network string) error {
 		return terminal.UsageErrorf(e.Context, "%s is %s: add --yes if you mean that", network, share)
 	}
 	return terminal.Confirm(e.Context, fmt.Sprintf("%s is %s. Ban it?", network, share))
-}
-
-func (b *adminBan) term() string {
-	if b.Until == 0 {
-		return b.end()
-	}
-	return "until " + b.end()
 }
 
 // banEnd returns the end of a new ban; 0 is never.
@@ -190,10 +153,30 @@ func banListCommand() *cli.Command {
 		Name: "list", Usage: "list banned users and addresses",
 		Description: "Example:\n   klatch admin ban list",
 	}, func(e *adminCommand) error {
-		return writeList(e, collection("bans").onePage(), append([]terminal.Column[adminBan]{
-			{Title: "BANNED", Cell: func(b *adminBan) string { return e.bannedName(b) }},
-		}, banColumns...))
+		return writeList(e, collection("bans").onePage(), []terminal.Column[engine.Ban]{
+			{Title: "BANNED", Cell: e.bannedName},
+			{Title: "KIND", Cell: func(b *engine.Ban) string { return map[bool]string{true: "user", false: "address"}[b.Network == ""] }},
+			{Title: "SINCE", Cell: func(b *engine.Ban) string { return timeText(b.CreatedAt) }},
+			{Title: "UNTIL", Cell: untilText},
+			{Title: "BY", Cell: func(b *engine.Ban) string { return feature.ActorText(b.By) }},
+			{Title: "REASON", Cell: func(b *engine.Ban) string { return b.Reason }},
+		})
 	})
+}
+
+// bannedName returns the user's name or the network. The API only has the user's id.
+func (e *adminCommand) bannedName(b *engine.Ban) string {
+	if b.Network != "" {
+		return b.Network
+	}
+	return e.userName(b.User)
+}
+
+func untilText(b *engine.Ban) string {
+	if b.Until == 0 {
+		return "permanently"
+	}
+	return timeText(b.Until)
 }
 
 func banRemoveCommand() *cli.Command {
@@ -206,7 +189,11 @@ func banRemoveCommand() *cli.Command {
 		if err != nil {
 			return err
 		}
-		from := collection("bans").query(url.Values{b.parameter(): {b.whom()}}).naming("ban of", b.whom())
+		query := url.Values{"user": {b.User}}
+		if b.Network != "" {
+			query = url.Values{"network": {b.Network}}
+		}
+		from := collection("bans").query(query).naming("ban of", b.whom())
 		if err := e.change("DELETE", from, nil, "%s is no longer banned", b.whom()); err != nil || b.Network != "" {
 			return b.advise(err)
 		}
@@ -223,17 +210,4 @@ func (b *newBan) advise(err error) error {
 }
 
 // whom returns the user or network as the command line names it.
-func (b *newBan) whom() string {
-	if b.Network != "" {
-		return b.Network
-	}
-	return b.User
-}
-
-// parameter returns the query parameter of the API for whom.
-func (b *newBan) parameter() string {
-	if b.Network != "" {
-		return "network"
-	}
-	return "user"
-}
+func (b *newBan) whom() string { return cmp.Or(b.Network, b.User) }

@@ -1,7 +1,6 @@
 package admin
 
 import (
-	"encoding/json"
 	"fmt"
 	"io"
 
@@ -10,6 +9,7 @@ import (
 	"github.com/klatch-chat/klatch/cli/config"
 	"github.com/klatch-chat/klatch/cli/control"
 	"github.com/klatch-chat/klatch/cli/terminal"
+	"github.com/klatch-chat/klatch/internal/feature"
 )
 
 // adminCommand is a running command of klatch admin, and the node that it asks.
@@ -31,7 +31,7 @@ func newCommand(c *cli.Command, do func(*adminCommand) error) *cli.Command {
 		if err != nil {
 			return err
 		}
-		return do(&adminCommand{Context: at, node: node})
+		return do(&adminCommand{Context: at, node: node, names: map[string]string{}})
 	}
 	return c
 }
@@ -55,28 +55,36 @@ func (e *adminCommand) printf(format string, args ...any) error {
 }
 
 // printResult prints a response: unchanged with --json, otherwise as text.
-func printResult[T any](e *adminCommand, answer []byte, text func(io.Writer, *T) error) error {
+func printResult[T any](e *adminCommand, response []byte, text func(io.Writer, *T) error) error {
 	if e.Bool("json") {
-		_, err := fmt.Fprintf(terminal.JSONWriter(e.App.Writer), "%s\n", answer)
+		_, err := fmt.Fprintf(terminal.JSONWriter(e.App.Writer), "%s\n", response)
 		return err
 	}
 	var v T
-	if err := json.Unmarshal(answer, &v); err != nil {
-		return fmt.Errorf("read the node's response: %w", err)
+	if err := decode(response, &v); err != nil {
+		return err
 	}
 	return text(e.App.Writer, &v)
 }
 
-// fetch reads one resource.
-func fetch[T any](e *adminCommand, t target) (v T, err error) {
-	answer, err := e.node.call(e.Context.Context, "GET", t, nil)
+// show sends a request, and prints its response as printResult does.
+func show[T any](e *adminCommand, method string, t target, in any, text func(io.Writer, *T) error) error {
+	response, err := e.node.call(e.Context.Context, method, t, in)
 	if err != nil {
-		return v, err
+		return err
 	}
-	if err := json.Unmarshal(answer, &v); err != nil {
-		return v, fmt.Errorf("read the node's response: %w", err)
-	}
-	return v, nil
+	return printResult(e, response, text)
+}
+
+// writeDetails is the text of a response that has one field in each line.
+func writeDetails[T feature.Details](w io.Writer, v T) error {
+	return terminal.WriteFields(w, v.Fields("")...)
+}
+
+// fetch reads one resource.
+func fetch[T any](e *adminCommand, t target) (T, error) {
+	v, _, err := exchange[T](e.Context.Context, e.node, "GET", t, nil)
+	return v, err
 }
 
 // change sends a request whose response is empty, and prints what was done.

@@ -6,7 +6,6 @@ import (
 
 	"github.com/urfave/cli/v2"
 
-	"github.com/klatch-chat/klatch/cli/terminal"
 	"github.com/klatch-chat/klatch/engine/client"
 	"github.com/klatch-chat/klatch/internal/features/community"
 )
@@ -19,25 +18,14 @@ func communityCommand() *cli.Command {
 			Description: "The word none in place of FILE removes the logo.\n\nExample:\n   klatch admin community logo logo.png",
 		}, func(e *adminCommand) error {
 			if e.Args().First() == "none" {
-				return e.community("DELETE", collection("community/logo"), nil)
+				return show(e, "DELETE", collection("community/logo"), nil, writeDetails[*community.SettingsText])
 			}
 			image, err := readImage(e.Args().First())
 			if err != nil {
 				return err
 			}
-			return e.community("PUT", collection("community/logo"), image)
+			return show(e, "PUT", collection("community/logo"), image, writeDetails[*community.SettingsText])
 		}))
-}
-
-// community sends a request, and prints the settings in its response.
-func (e *adminCommand) community(method string, t target, in any) error {
-	response, err := e.node.call(e.Context.Context, method, t, in)
-	if err != nil {
-		return err
-	}
-	return printResult(e, response, func(w io.Writer, c *community.SettingsText) error {
-		return terminal.WriteFields(w, c.Fields("")...)
-	})
 }
 
 // maxImage keeps a wrong file from filling the memory. The node has a limit of its own.

@@ -3,7 +3,6 @@ package admin
 import (
 	"cmp"
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -42,13 +41,9 @@ func erase(e *adminCommand) error {
 	ctx, stop := interruptible(e.Context)
 	defer stop()
 	if e.Bool("status") {
-		response, err := e.node.call(ctx, "GET", collection("erasure"), nil)
+		state, response, err := exchange[erasure.Erasure](ctx, e.node, "GET", collection("erasure"), nil)
 		if err != nil {
 			return err
-		}
-		var state erasure.Erasure
-		if err := json.Unmarshal(response, &state); err != nil {
-			return fmt.Errorf("read the node's response: %w", err)
 		}
 		if err := printResult(e, response, writeErasure); err != nil {
 			return err
@@ -95,12 +90,8 @@ func followErasure(ctx context.Context, e *adminCommand) (response []byte, state
 	progress := newProgress(e.App.ErrWriter)
 	defer progress.End()
 	for method, active := "POST", time.Now(); ; method = "GET" {
-		state = erasure.Erasure{}
-		if response, err = e.node.call(ctx, method, collection("erasure"), nil); err != nil {
+		if state, response, err = exchange[erasure.Erasure](ctx, e.node, method, collection("erasure"), nil); err != nil {
 			return nil, state, err
-		}
-		if err := json.Unmarshal(response, &state); err != nil {
-			return nil, state, fmt.Errorf("read the node's response: %w", err)
 		}
 		var busy []string
 		done := 0

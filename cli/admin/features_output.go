@@ -30,8 +30,8 @@ func (e *adminCommand) printOutput(op *feature.Operation, t target, body any) er
 	if err != nil {
 		return err
 	}
-	if err := json.Unmarshal(response, output); err != nil {
-		return fmt.Errorf("read the node's response: %w", err)
+	if err := decode(response, output); err != nil {
+		return err
 	}
 	if details, ok := output.(feature.Details); ok && !e.Bool("json") {
 		err = e.printFields(details.Fields(e.serverURL()), op.Secret)

@@ -3,7 +3,6 @@ package admin
 import (
 	"cmp"
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -107,10 +106,8 @@ func writeLinks(ctx context.Context, c *cli.Context, all []record.Person, accoun
 	var rows []people.Row
 	for _, p := range all {
 		if a := accounts[p.Key]; a.Unclaimed && err == nil {
-			var response json.RawMessage
 			var made struct{ Token string }
-			response, err = node.call(ctx, "POST", resource("user", a.ID.String()).part("password-link"), map[string]int64{"expires_in_s": seconds(linkLifetime)})
-			err = cmp.Or(err, json.Unmarshal(response, &made))
+			made, _, err = exchange[struct{ Token string }](ctx, node, "POST", resource("user", a.ID.String()).part("password-link"), map[string]int64{"expires_in_s": seconds(linkLifetime)})
 			rows = append(rows, people.Row{Account: a.Username, Name: p.Name, Email: p.Email, Link: page + "#password=" + made.Token})
 		}
 	}

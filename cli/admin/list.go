@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"maps"
 	"net/url"
 	"slices"
 	"strconv"
@@ -73,7 +74,7 @@ func (n *adminNode) pages(ctx context.Context, list target, after string, limit 
 }
 
 // page requests one page, with at most limit items if limit is above 0.
-func (n *adminNode) page(ctx context.Context, list target, after string, limit int) (p page, err error) {
+func (n *adminNode) page(ctx context.Context, list target, after string, limit int) (page, error) {
 	size := pageSize
 	if limit > 0 {
 		size = min(size, limit)
@@ -85,18 +86,10 @@ func (n *adminNode) page(ctx context.Context, list target, after string, limit i
 	if list.single {
 		clear(q)
 	}
-	for name, value := range list.search {
-		q[name] = value
-	}
-	answer, err := n.call(ctx, "GET", list.query(q), nil)
-	if err != nil {
-		return p, err
-	}
-	p.raw = answer
-	if err := json.Unmarshal(answer, &p); err != nil {
-		return p, fmt.Errorf("read the node's response: %w", err)
-	}
-	return p, nil
+	maps.Copy(q, list.search)
+	p, raw, err := exchange[page](ctx, n, "GET", list.query(q), nil)
+	p.raw = raw
+	return p, err
 }
 
 // writeList prints a list page by page: as a table, or as the API returns it with --json.

@@ -21,11 +21,7 @@ func messageShowCommand() *cli.Command {
 		Name: "show", Usage: "show a message", ArgsUsage: "MESSAGE",
 		Description: "Example:\n   klatch admin message show 01K3ZQ3V9XPT7Q2S7ZQX5M8F4D",
 	}, func(e *adminCommand) error {
-		answer, err := e.node.call(e.Context.Context, "GET", resource("message", e.Args().First()), nil)
-		if err != nil {
-			return err
-		}
-		return printResult(e, answer, e.writeMessage)
+		return show(e, "GET", resource("message", e.Args().First()), nil, e.writeMessage)
 	})
 }
 

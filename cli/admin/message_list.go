@@ -86,9 +86,6 @@ func (e *adminCommand) nameOf(kind string, id engine.ID, ask func() (string, err
 		if name, err = ask(); err != nil || name == "" {
 			name = id.String()
 		}
-		if e.names == nil {
-			e.names = map[string]string{}
-		}
 		e.names[key] = name
 	}
 	return name

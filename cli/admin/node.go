@@ -6,7 +6,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"net"
 	"net/http"
 	"net/url"
 	"strings"
@@ -17,6 +16,7 @@ import (
 	"github.com/klatch-chat/klatch/cli/control"
 	"github.com/klatch-chat/klatch/cli/terminal"
 	"github.com/klatch-chat/klatch/cli/version"
+	"github.com/klatch-chat/klatch/cluster"
 	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/engine/client"
 )
@@ -49,7 +49,7 @@ func nodeOf(c *cli.Context) (*adminNode, error) {
 	if token == "" {
 		return nil, terminal.UsageErrorf(c, "--url needs the token of an administrator: set KLATCH_TOKEN")
 	}
-	if u.Scheme == "http" && !isLoopback(u.Hostname()) {
+	if u.Scheme == "http" && !cluster.Loopback(u.Hostname()) {
 		fmt.Fprintf(c.App.ErrWriter, "klatch: the token is sent to %s in clear text: use https\n", terminal.Printable(u.Host))
 	}
 	return urlNode(u, token), nil
@@ -66,11 +66,6 @@ func socketNode(data string, timeout time.Duration) *adminNode {
 }
 
 func agent() string { return "klatch admin " + version.Current().Version }
-
-func isLoopback(host string) bool {
-	ip := net.ParseIP(host)
-	return host == "localhost" || ip != nil && ip.IsLoopback()
-}
 
 // remoteClient does not follow redirects, which would repeat a request elsewhere and
 // without its body.
@@ -105,6 +100,21 @@ func (n *adminNode) call(ctx context.Context, method string, t target, in any) (
 	}
 }
 
+// exchange is call that also decodes the response.
+func exchange[T any](ctx context.Context, n *adminNode, method string, t target, in any) (v T, response json.RawMessage, err error) {
+	if response, err = n.call(ctx, method, t, in); err == nil {
+		err = decode(response, &v)
+	}
+	return v, response, err
+}
+
+func decode(response []byte, into any) error {
+	if err := json.Unmarshal(response, into); err != nil {
+		return fmt.Errorf("read the node's response: %w", err)
+	}
+	return nil
+}
+
 // unreached explains why there was no response. The error never contains the token, which
 // is in a header.
 func (n *adminNode) unreached(err error) error {
@@ -114,8 +124,7 @@ func (n *adminNode) unreached(err error) error {
 	case n.local != nil:
 		return n.local.Unreached(err)
 	}
-	var wrapped *url.Error
-	if errors.As(err, &wrapped) {
+	if wrapped, ok := errors.AsType[*url.Error](err); ok {
 		err = wrapped.Err
 	}
 	return fmt.Errorf("cannot connect to the node %s: %s", n.where, terminal.Printable(err.Error()))
@@ -123,10 +132,8 @@ func (n *adminNode) unreached(err error) error {
 
 // pause waits before the next attempt: as long as the node asks, from one second to ten.
 func pause(ctx context.Context, d time.Duration) error {
-	t := time.NewTimer(min(max(d, time.Second), 10*time.Second))
-	defer t.Stop()
 	select {
-	case <-t.C:
+	case <-time.After(min(max(d, time.Second), 10*time.Second)):
 		return nil
 	case <-ctx.Done():
 		return ctx.Err()

@@ -2,7 +2,6 @@ package admin
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"time"
@@ -47,10 +46,8 @@ func purgeMessages(e *adminCommand) error {
 	if err != nil {
 		return err
 	}
-	answer, err := json.Marshal(done)
-	if err != nil || e.Bool("json") {
-		fmt.Fprintf(e.App.Writer, "%s\n", answer)
-		return err
+	if e.Bool("json") {
+		return terminal.WriteJSON(e.App.Writer, done)
 	}
 	if in.DryRun {
 		return e.printf("%d messages would be deleted", done.Deleted)
@@ -82,12 +79,11 @@ func purgeOf(e *adminCommand) (in purgeRequest, err error) {
 // String describes the purge in a question to the user.
 func (p purgeRequest) String() string {
 	var s string
-	for _, part := range []struct{ word, value string }{
-		{"of", p.User}, {"in", p.Room},
-	} {
-		if part.value != "" {
-			s += part.word + " " + part.value + " "
-		}
+	if p.User != "" {
+		s += "of " + p.User + " "
+	}
+	if p.Room != "" {
+		s += "in " + p.Room + " "
 	}
 	if p.After != 0 {
 		s += "since " + timeText(p.After) + " "
@@ -108,7 +104,7 @@ func (e *adminCommand) purge(in purgeRequest) (done purgeEnd, err error) {
 	progress := newProgress(e.App.ErrWriter)
 	defer progress.End()
 	for {
-		step, err := e.purgeStep(ctx, in)
+		step, _, err := exchange[engine.PurgeStep](ctx, e.node, "POST", collection("purge").naming("user", in.User).naming("room", in.Room), in)
 		if errors.Is(err, context.Canceled) {
 			return done, fmt.Errorf("interrupted after %d messages: run the same command again to continue", done.Deleted)
 		}
@@ -129,15 +125,4 @@ func (e *adminCommand) purge(in purgeRequest) (done purgeEnd, err error) {
 		}
 		in.Cursor = *step.Next
 	}
-}
-
-func (e *adminCommand) purgeStep(ctx context.Context, in purgeRequest) (step engine.PurgeStep, err error) {
-	answer, err := e.node.call(ctx, "POST", collection("purge").naming("user", in.User).naming("room", in.Room), in)
-	if err != nil {
-		return step, err
-	}
-	if err := json.Unmarshal(answer, &step); err != nil {
-		return step, fmt.Errorf("read the node's response: %w", err)
-	}
-	return step, nil
 }

@@ -55,9 +55,7 @@ func restoreRoom(ctx context.Context, c *cli.Context) (err error) {
 		return err
 	}
 	var origin [8]byte
-	if _, err := rand.Read(origin[:]); err != nil {
-		return err
-	}
+	rand.Read(origin[:])
 	copied := backup.RoomCopy{Room: room, Name: engine.NormalName(cmp.Or(c.String("as"), name)), Origin: engine.Origin(binary.BigEndian.Uint64(origin[:])), Now: config.Clock}
 	r := &roomRestore{node: &nodeSource{o}, store: s, copy: copied, data: data, wanted: map[engine.FileHash]bool{}, authors: map[engine.ID]int{}}
 	if err := r.unpackFiles(ctx, c, from, filepath.Join(dir, "room")); err != nil {

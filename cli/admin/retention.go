@@ -1,7 +1,6 @@
 package admin
 
 import (
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -61,14 +60,10 @@ func showRetention(e *adminCommand) error {
 	if err != nil {
 		return err
 	}
-	response, err := e.node.call(e.Context.Context, "GET", t, nil)
-	if err != nil {
-		return err
-	}
 	if !e.IsSet("room") {
-		return printResult(e, response, writeRetention)
+		return show(e, "GET", t, nil, writeRetention)
 	}
-	return printResult(e, response, func(w io.Writer, r *erasure.RoomRetention) error {
+	return show(e, "GET", t, nil, func(w io.Writer, r *erasure.RoomRetention) error {
 		return terminal.WriteFields(w, "keeps messages", erasure.KeepText(r.Keep), "own setting", ownText(r.Own), "server", erasure.KeepText(r.Server), "hold", holdText(r.Hold))
 	})
 }
@@ -152,13 +147,9 @@ func setRetention(e *adminCommand) error {
 func (e *adminCommand) changeRetention(method string, t target, in map[string]any, what, done string) error {
 	in["dry_run"] = e.Bool("dry-run")
 	for {
-		response, err := e.node.call(e.Context.Context, method, t, in)
+		r, response, err := exchange[erasure.RetentionResult](e.Context.Context, e.node, method, t, in)
 		if err != nil {
 			return err
-		}
-		var r erasure.RetentionResult
-		if err := json.Unmarshal(response, &r); err != nil {
-			return fmt.Errorf("read the node's response: %w", err)
 		}
 		if r.Applied {
 			return printResult(e, response, func(io.Writer, *erasure.RetentionResult) error {

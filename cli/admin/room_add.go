@@ -1,7 +1,6 @@
 package admin
 
 import (
-	"io"
 	"strings"
 
 	"github.com/urfave/cli/v2"
@@ -42,11 +41,7 @@ func addRoom(e *adminCommand) error {
 	if strings.ContainsFunc(engine.NormalName(n.Name), notInNames) {
 		n.Name, n.Title = "", n.Name
 	}
-	answer, err := e.node.call(e.Context.Context, "POST", collection("rooms").naming("owner", n.Owner), n)
-	if err != nil {
-		return err
-	}
-	return printResult(e, answer, func(w io.Writer, r *adminRoom) error { return writeRoom(w, r, nil) })
+	return show(e, "POST", collection("rooms").naming("owner", n.Owner), n, writeDetails[*adminRoom])
 }
 
 // notInNames reports characters that only a title can have.

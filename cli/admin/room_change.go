@@ -1,7 +1,6 @@
 package admin
 
 import (
-	"encoding/json"
 	"io"
 
 	"github.com/urfave/cli/v2"
@@ -60,11 +59,7 @@ func roomDefaultCommand() *cli.Command {
 // addEveryone adds all accounts to a room, and returns how many were not in it.
 func addEveryone(e *adminCommand, room target) (added int, err error) {
 	for in := map[string]string{}; ; {
-		response, err := e.node.call(e.Context.Context, "POST", room.part("members/all"), in)
-		var step engine.AddStep
-		if err == nil {
-			err = json.Unmarshal(response, &step)
-		}
+		step, _, err := exchange[engine.AddStep](e.Context.Context, e.node, "POST", room.part("members/all"), in)
 		if added += step.Added; err != nil || step.Next == nil {
 			return added, err
 		}

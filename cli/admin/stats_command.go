@@ -2,9 +2,7 @@ package admin
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
-	"fmt"
 	"time"
 
 	"github.com/urfave/cli/v2"
@@ -42,11 +40,7 @@ func (e *adminCommand) statsOnce() error {
 	if e.IsSet("interval") || e.IsSet("count") {
 		return terminal.UsageErrorf(e.Context, "--interval and --count need --watch")
 	}
-	answer, err := e.node.call(e.Context.Context, "GET", collection("stats"), nil)
-	if err != nil {
-		return err
-	}
-	return printResult(e, answer, writeStats)
+	return show(e, "GET", collection("stats"), nil, writeStats)
 }
 
 func (e *adminCommand) watchStats() error {
@@ -79,16 +73,12 @@ func (e *adminCommand) watchStats() error {
 
 // look requests the statistics once and shows them. An interrupt is not an error.
 func (e *adminCommand) look(ctx context.Context, view statsView) error {
-	answer, err := e.node.call(ctx, "GET", collection("stats"), nil)
+	now, answer, err := exchange[seenStats](ctx, e.node, "GET", collection("stats"), nil)
 	switch {
 	case errors.Is(err, context.Canceled):
 		return nil
 	case err != nil:
 		return err
-	}
-	var now seenStats
-	if err := json.Unmarshal(answer, &now); err != nil {
-		return fmt.Errorf("read the node's response: %w", err)
 	}
 	return view.show(answer, &now, time.Now())
 }

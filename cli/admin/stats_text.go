@@ -15,7 +15,6 @@ import (
 
 // statsRates are the changes between two moments.
 type statsRates struct {
-	over       time.Duration
 	posts      float64 // per second
 	events     float64
 	deliveries float64
@@ -29,7 +28,7 @@ func ratesSince(before, now *seenStats, passed time.Duration) statsRates {
 	if before == nil || now.Uptime < before.Uptime || now.Node != before.Node {
 		before, passed = &seenStats{}, time.Duration(now.Uptime)*time.Second
 	}
-	r := statsRates{over: passed, ratios: map[string]float64{}}
+	r := statsRates{ratios: map[string]float64{}}
 	if s := passed.Seconds(); s > 0 {
 		r.posts = float64(now.Posts-before.Posts) / s
 		r.events = float64(now.Events-before.Events) / s

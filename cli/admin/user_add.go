@@ -2,13 +2,13 @@ package admin
 
 import (
 	"errors"
-	"io"
 	"net/url"
 	"strings"
 
 	"github.com/urfave/cli/v2"
 
 	"github.com/klatch-chat/klatch/cli/terminal"
+	"github.com/klatch-chat/klatch/internal/feature"
 )
 
 // newAccount is the request for an account.
@@ -54,11 +54,7 @@ func addUser(e *adminCommand) (err error) {
 	if err != nil {
 		return err
 	}
-	answer, err := e.node.call(e.Context.Context, "POST", collection("users"), n)
-	if err != nil {
-		return err
-	}
-	return printResult(e, answer, func(w io.Writer, a *adminAccount) error { return terminal.WriteFields(w, a.Fields("")...) })
+	return show(e, "POST", collection("users"), n, writeDetails[*adminAccount])
 }
 
 // beforePassword returns an error if no node answers or the name is taken. Otherwise people would hear
@@ -67,9 +63,7 @@ func (e *adminCommand) beforePassword(name string) error {
 	if e.Bool("password-stdin") || e.Bool("no-password") || terminal.Of(e.App.Reader) == nil {
 		return nil
 	}
-	found, err := fetch[struct {
-		Items []adminAccount `json:"items"`
-	}](e, collection("users").query(url.Values{"search": {name}, "limit": {"200"}}))
+	found, err := fetch[feature.List[adminAccount]](e, collection("users").query(url.Values{"search": {name}, "limit": {"200"}}))
 	if err != nil {
 		return err
 	}

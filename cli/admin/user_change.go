@@ -92,8 +92,7 @@ func userDisableCommand() *cli.Command {
 		Name: "disable", Usage: "prevent an account from signing in, and end its sessions and tokens permanently", ArgsUsage: "USER",
 		Description: "Example:\n   klatch admin user disable mallory",
 	}, func(e *adminCommand) error {
-		disabled := true
-		return e.changeUser(accountChange{Disabled: &disabled}, "is disabled")
+		return e.changeUser(accountChange{Disabled: new(true)}, "is disabled")
 	})
 }
 
@@ -102,12 +101,12 @@ func userEnableCommand() *cli.Command {
 		Name: "enable", Usage: "allow a disabled account to sign in again", ArgsUsage: "USER",
 		Description: "Example:\n   klatch admin user enable mallory",
 	}, func(e *adminCommand) error {
-		disabled, user := false, e.Args().First()
+		user := e.Args().First()
 		before, err := fetch[adminAccount](e, resource("user", user))
 		if err != nil {
 			return err
 		}
-		if err := e.changeUser(accountChange{Disabled: &disabled}, "is enabled"); err != nil || !before.Disabled {
+		if err := e.changeUser(accountChange{Disabled: new(false)}, "is enabled"); err != nil || !before.Disabled {
 			return err
 		}
 		return e.hintNewToken(user)

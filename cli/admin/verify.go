@@ -23,8 +23,7 @@ func verifyCommand() *cli.Command {
 
 func runVerify(ctx context.Context, c *cli.Context) error {
 	sum, err := verify(ctx, c, c.Args().First())
-	var damage *backup.DamageError
-	if errors.As(err, &damage) && c.Bool("json") {
+	if damage, ok := errors.AsType[*backup.DamageError](err); ok && c.Bool("json") {
 		err = errors.Join(err, terminal.WriteJSON(c.App.Writer, map[string]any{"intact": false, "problems": damage.Problems, "more": damage.More}))
 	}
 	if err != nil {
