@@ -1,6 +1,7 @@
 package config
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"log/slog"
@@ -95,9 +96,7 @@ const maxMessage = 16 << 20
 
 // finish derives settings from others, and refuses those that contradict each other.
 func (c *Config) finish() error {
-	if c.Registration == "" {
-		c.Registration = DefaultRegistration(c.Addr)
-	}
+	c.Registration = cmp.Or(c.Registration, DefaultRegistration(c.Addr))
 	if c.PublicURL == "" && len(c.ACMEDomains) > 0 {
 		c.PublicURL = "https://" + c.ACMEDomains[0] + c.BasePath
 	}

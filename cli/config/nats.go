@@ -1,6 +1,7 @@
 package config
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"net"
@@ -81,9 +82,7 @@ func (c *Config) finishNATS() error {
 	case (n.Cert == "") != (n.Key == ""):
 		return errors.New("--nats-cert and --nats-key must be set together")
 	}
-	if n.Stream == "" {
-		n.Stream = "klatch"
-	}
+	n.Stream = cmp.Or(n.Stream, "klatch")
 	if c.ClusterAddr == "" {
 		c.ClusterAddr = "127.0.0.1:0"
 		if slices.ContainsFunc(n.URLs.hosts(), remote) {

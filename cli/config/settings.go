@@ -6,6 +6,7 @@ import (
 	"net"
 	"net/netip"
 	"net/url"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -66,7 +67,7 @@ var Settings = []setting{
 		Set:   setClusterAdvertise},
 	{Name: "join", Shape: ListShape, Value: "HOST[:PORT],...",
 		Usage: "members of the cluster; one reachable member is enough",
-		Set:   setJoin},
+		Set:   func(c *Config, text string) (err error) { c.Join, err = parseList(text, memberAddress); return err }},
 	{Name: "cluster-key", Shape: secretShape, Value: "KEY",
 		Usage: "secret of all nodes of the cluster, required unless all are on loopback; klatch cluster key prints a new one; better in the environment, because other users of the machine can see flags",
 		Set:   func(c *Config, text string) (err error) { c.ClusterKey, err = cluster.ParseKey(text); return err }},
@@ -147,7 +148,7 @@ var Settings = []setting{
 		Set:   setACMEEmail},
 	{Name: "trusted-proxies", Live: true, Shape: ListShape, Value: "CIDR,...", Fallback: "loopback",
 		Usage: "proxies whose X-Forwarded-For is trusted: addresses, networks, loopback, or none",
-		Set:   setTrustedProxies},
+		Set:   func(c *Config, text string) (err error) { c.TrustedProxies, err = ParseNetworks(text); return err }},
 	{Name: "base-path", Value: "PATH",
 		Usage: "path under which a proxy passes requests on, such as /chat for https://example.org/chat/",
 		Set:   setBasePath},
@@ -156,7 +157,10 @@ var Settings = []setting{
 		Set:   setPublicURL},
 	{Name: "cors-origins", Live: true, Shape: ListShape, Value: "ORIGIN,...",
 		Usage: "origins whose pages may call REST with a token, such as https://app.example.org, or https://*.example.org for all subdomains",
-		Set:   setCORSOrigins},
+		Set: func(c *Config, text string) (err error) {
+			c.CORSOrigins, err = parseList(text, weborigin.ParsePattern)
+			return err
+		}},
 	{Name: "socketio-redis", Shape: secretShape, Value: "URL",
 		Usage: "deliver the events of @socket.io/redis-emitter and of other Socket.IO servers in this Redis, redis://:PASSWORD@HOST:PORT or rediss://, to Socket.IO clients; set it on every node, better in the environment, because other users of the machine can see flags",
 		Set:   func(c *Config, text string) error { c.SocketIORedis = text; return nil }},
@@ -165,7 +169,7 @@ var Settings = []setting{
 		Set:   setJWTSecret},
 	{Name: "auth-jwks", Live: true, Value: "URL",
 		Usage: "accept users of another backend by its JWTs signed with a key of this JWK Set (RFC 7517); https, or http on loopback and private networks",
-		Set:   setJWKS},
+		Set:   func(c *Config, text string) error { return setIssuerURL(&c.JWKS, text) }},
 	{Name: "auth-issuer", Live: true, Value: "ISSUER",
 		Usage: "required iss of JWTs; unset: any",
 		Set:   func(c *Config, text string) error { c.JWTIssuer = text; return nil }},
@@ -174,7 +178,7 @@ var Settings = []setting{
 		Set:   setJWTAudience},
 	{Name: "oidc-issuer", Value: "URL",
 		Usage: "let people sign in at this OpenID Connect provider, as its iss names it; without --oidc-allowed-domains, --oidc-allowed-claims or --oidc-invite-only, everybody who can sign in there gets an account",
-		Set:   setOIDCIssuer},
+		Set:   func(c *Config, text string) error { return setIssuerURL(&c.OIDC.Issuer, text) }},
 	{Name: "oidc-client-id", Value: "ID",
 		Usage: "this server's client ID at the provider, which must know the redirect URI https://HOST/signin/callback",
 		Set:   func(c *Config, text string) error { c.OIDC.ClientID = text; return nil }},
@@ -213,10 +217,10 @@ var Settings = []setting{
 		Set:   setPushContact},
 	{Name: "push-allow", Shape: ListShape, Value: "CIDR,...",
 		Usage: "addresses that push services may have although they are not public: addresses, networks or loopback; every user can make the server post to them",
-		Set:   setPushAllow},
+		Set:   func(c *Config, text string) (err error) { c.PushAllow, err = ParseNetworks(text); return err }},
 	{Name: "outbound-allow", Shape: ListShape, Value: "CIDR,...",
 		Usage: "addresses that webhooks may reach although they are not public: addresses, networks or loopback; set it on every node",
-		Set:   setOutboundAllow},
+		Set:   func(c *Config, text string) (err error) { c.OutboundAllow, err = ParseNetworks(text); return err }},
 	{Name: "before-post-url", Value: "URL",
 		Usage: "ask this webhook before a post or edit is stored; it may allow, reject or replace the text; set it on every node",
 		Set:   setBeforePostURL},
@@ -354,25 +358,10 @@ func setMaxMessage(c *Config, text string) error {
 	return err
 }
 
-func setTrustedProxies(c *Config, text string) (err error) {
-	c.TrustedProxies, err = ParseNetworks(text)
-	return err
-}
-
 // ParseNetworks parses a list of networks, as flags take them.
 func ParseNetworks(text string) (networks []netip.Prefix, _ error) {
-	if text == "none" {
-		return nil, nil
-	}
-	for word := range strings.SplitSeq(text, ",") {
-		word = strings.TrimSpace(word)
-		prefixes, err := parseNetwork(word)
-		if err != nil {
-			return nil, fmt.Errorf("%q is not a valid network: write 10.0.0.0/8, an address, loopback or none", word)
-		}
-		networks = append(networks, prefixes...)
-	}
-	return networks, nil
+	groups, err := parseList(text, parseNetwork)
+	return slices.Concat(groups...), err
 }
 
 func setPublicURL(c *Config, text string) error {
@@ -387,19 +376,19 @@ func setPublicURL(c *Config, text string) error {
 	return nil
 }
 
-func setCORSOrigins(c *Config, text string) error {
-	c.CORSOrigins = nil
+// parseList parses each item of a list with commas. none is the empty list, also that of the file.
+func parseList[T any](text string, parse func(word string) (T, error)) (list []T, _ error) {
 	if text == "none" {
-		return nil
+		return nil, nil
 	}
 	for word := range strings.SplitSeq(text, ",") {
-		origin, err := weborigin.ParsePattern(strings.TrimSpace(word))
+		item, err := parse(strings.TrimSpace(word))
 		if err != nil {
-			return err
+			return nil, err
 		}
-		c.CORSOrigins = append(c.CORSOrigins, origin)
+		list = append(list, item)
 	}
-	return nil
+	return list, nil
 }
 
 func parseNetwork(word string) ([]netip.Prefix, error) {
@@ -410,7 +399,10 @@ func parseNetwork(word string) ([]netip.Prefix, error) {
 		return []netip.Prefix{netip.PrefixFrom(ip, ip.BitLen())}, nil
 	}
 	p, err := netip.ParsePrefix(word)
-	return []netip.Prefix{p.Masked()}, err
+	if err != nil {
+		return nil, fmt.Errorf("%q is not a valid network: write 10.0.0.0/8, an address, loopback or none", word)
+	}
+	return []netip.Prefix{p.Masked()}, nil
 }
 
 // minSecret is the size of the hash, as RFC 7518, 3.2 requires.
@@ -424,28 +416,22 @@ func setJWTSecret(c *Config, text string) error {
 	return nil
 }
 
-func setJWKS(c *Config, text string) error {
-	if text != "" {
-		if err := jwks.CheckURL(text); err != nil {
-			return err
-		}
-	}
-	c.JWKS = text
-	return nil
-}
-
-func setJWTAudience(c *Config, text string) error {
-	c.JWTAudience = nil
-	if text == "none" { // an empty list of the file
+// setIssuerURL sets a URL from which keys are fetched, or none.
+func setIssuerURL(to *string, text string) error {
+	if *to = text; text == "" {
 		return nil
 	}
-	for word := range strings.SplitSeq(text, ",") {
-		if word = strings.TrimSpace(word); word == "" {
-			return errors.New("an audience is empty")
+	return jwks.CheckURL(text)
+}
+
+func setJWTAudience(c *Config, text string) (err error) {
+	c.JWTAudience, err = parseList(text, func(word string) (string, error) {
+		if word == "" {
+			return "", errors.New("an audience is empty")
 		}
-		c.JWTAudience = append(c.JWTAudience, word)
-	}
-	return nil
+		return word, nil
+	})
+	return err
 }
 
 func setLogFormat(c *Config, text string) error {

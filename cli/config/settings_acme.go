@@ -12,22 +12,11 @@ import (
 
 const maxACMEDomains = 20
 
-func setACMEDomains(c *Config, text string) error {
-	c.ACMEDomains = nil
-	if text == "none" { // an empty list of the file
-		return nil
-	}
-	for word := range strings.SplitSeq(text, ",") {
-		domain, err := acmeName(strings.TrimSpace(word))
-		if err != nil {
-			return err
-		}
-		c.ACMEDomains = append(c.ACMEDomains, domain)
-	}
-	if len(c.ACMEDomains) > maxACMEDomains {
+func setACMEDomains(c *Config, text string) (err error) {
+	if c.ACMEDomains, err = parseList(text, acmeName); len(c.ACMEDomains) > maxACMEDomains {
 		return fmt.Errorf("%d names are too many: the limit is %d", len(c.ACMEDomains), maxACMEDomains)
 	}
-	return nil
+	return err
 }
 
 // acmeName returns a name in the form that handshakes have.

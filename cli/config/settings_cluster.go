@@ -29,21 +29,6 @@ func setClusterAdvertise(c *Config, text string) error {
 	return nil
 }
 
-func setJoin(c *Config, text string) error {
-	c.Join = nil
-	if text == "none" { // an empty list of the file
-		return nil
-	}
-	for word := range strings.SplitSeq(text, ",") {
-		address, err := memberAddress(strings.TrimSpace(word))
-		if err != nil {
-			return err
-		}
-		c.Join = append(c.Join, address)
-	}
-	return nil
-}
-
 // memberAddress adds the default port if an address has none.
 func memberAddress(word string) (string, error) {
 	host, port, err := net.SplitHostPort(word)

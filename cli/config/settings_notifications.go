@@ -15,11 +15,6 @@ func setNotifyDelay(c *Config, text string) (err error) {
 	return nil
 }
 
-func setPushAllow(c *Config, text string) (err error) {
-	c.PushAllow, err = ParseNetworks(text)
-	return err
-}
-
 var (
 	mailContact = regexp.MustCompile(`^(?:mailto:)?([^\s@:]+@[^\s@.]+\.[^\s@]+)$`)
 	webContact  = regexp.MustCompile(`^https://[^\s./]+\.\S+$`)

@@ -4,8 +4,6 @@ import (
 	"errors"
 	"fmt"
 	"net/url"
-
-	"github.com/klatch-chat/klatch/cli/jwks"
 )
 
 // OIDC says where people sign in by OpenID Connect. Without an Issuer they do not.
@@ -13,16 +11,6 @@ type OIDC struct {
 	Issuer, ClientID, ClientSecret string
 	UsernameClaim                  string
 	Name                           string // on the button
-}
-
-func setOIDCIssuer(c *Config, text string) error {
-	if text != "" {
-		if err := jwks.CheckURL(text); err != nil {
-			return err
-		}
-	}
-	c.OIDC.Issuer = text
-	return nil
 }
 
 func (o *OIDC) finish() error {

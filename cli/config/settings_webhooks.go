@@ -25,11 +25,6 @@ func (b *BeforePost) finish() error {
 	return nil
 }
 
-func setOutboundAllow(c *Config, text string) (err error) {
-	c.OutboundAllow, err = ParseNetworks(text)
-	return err
-}
-
 func setBeforePostURL(c *Config, text string) error {
 	u, err := outbound.ParseURL(text)
 	if err == nil && u.User != nil {
