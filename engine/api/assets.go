@@ -2,6 +2,7 @@ package api
 
 import (
 	"bytes"
+	"cmp"
 	"compress/gzip"
 	"io/fs"
 	"mime"
@@ -76,9 +77,7 @@ func readAssets(files fs.FS) (assets, error) {
 
 func readAsset(files fs.FS, name string) (*asset, error) {
 	a := &asset{kind: mime.TypeByExtension(path.Ext(name)), immutable: hashed.MatchString(name)}
-	if a.kind == "" {
-		a.kind = "application/octet-stream"
-	}
+	a.kind = cmp.Or(a.kind, "application/octet-stream")
 	content, err := fs.ReadFile(files, name)
 	if err != nil {
 		return nil, err

@@ -27,11 +27,7 @@ type signedIn struct {
 	Token string      `json:"token" schema:"minLength=1"`
 }
 
-func (s *server) register(r *request) (reply, error) {
-	b, err := decode[registration](r)
-	if err != nil {
-		return reply{}, err
-	}
+func (s *server) register(r *request, b registration) (reply, error) {
 	u, token, receipt, err := s.engine.Register(r.Context(), engine.Registering{
 		Username: b.Username, Password: b.Password, DisplayName: b.DisplayName, Invite: b.Invite, Agent: r.UserAgent(),
 	})
@@ -40,12 +36,8 @@ func (s *server) register(r *request) (reply, error) {
 
 // login stores no write of the client (see engine.SignIn), but its answer has a position: a
 // node that has not received the account yet would refuse the token.
-func (s *server) login(r *request) (reply, error) {
-	b, err := decode[login](r)
-	if err == nil {
-		err = s.limits().signIn(b.Username)
-	}
-	if err != nil {
+func (s *server) login(r *request, b login) (reply, error) {
+	if err := s.limits().signIn(b.Username); err != nil {
 		return reply{}, err
 	}
 	u, token, err := s.engine.Login(r.Context(), b.Username, b.Password, r.UserAgent())
@@ -64,11 +56,7 @@ type newPassword struct {
 	Password string `json:"password" schema:"minLength=8,maxLength=256"` // 8 to 256 bytes
 }
 
-func (s *server) setPassword(r *request) (reply, error) {
-	b, err := decode[newPassword](r)
-	if err != nil {
-		return reply{}, err
-	}
+func (s *server) setPassword(r *request, b newPassword) (reply, error) {
 	u, token, receipt, err := s.engine.SetPassword(r.Context(), b.Token, b.Password, r.UserAgent())
 	return reply{status: http.StatusOK, body: signedIn{u, token}, receipt: receipt, signIn: token}, err
 }

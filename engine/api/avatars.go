@@ -51,16 +51,6 @@ func (s *server) pictureOf(r *request) (engine.StoredFile, error) {
 	return s.Files.Avatar(r.Context(), r.Body)
 }
 
-func (s *server) removeAvatar(r *request) (reply, error) {
-	u, receipt, err := s.engine.SetAvatar(r.Context(), r.who, engine.StoredFile{})
-	return wrote(http.StatusOK, u, receipt, err)
-}
-
-func (s *server) removeRoomAvatar(r *request, room engine.ID) (reply, error) {
-	v, receipt, err := s.engine.SetRoomAvatar(r.Context(), r.who, room, engine.StoredFile{})
-	return wrote(http.StatusOK, v, receipt, err)
-}
-
 func (s *server) getAvatar(w http.ResponseWriter, r *request) (reply, error) {
 	u, err := s.engine.FindUserOf(r.who, r.PathValue("user"))
 	var picture engine.FileHash

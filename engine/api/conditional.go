@@ -2,6 +2,7 @@ package api
 
 import (
 	"iter"
+	"slices"
 	"strings"
 )
 
@@ -20,12 +21,7 @@ func directives(field string) iter.Seq[string] {
 // noneMatch evaluates If-None-Match (RFC 9110, 13.1.2) by weak comparison. It returns true
 // if the client must be sent the answer.
 func noneMatch(lines []string, etag string) bool {
-	for _, line := range lines {
-		if names(line, etag) {
-			return false
-		}
-	}
-	return true
+	return !slices.ContainsFunc(lines, func(line string) bool { return names(line, etag) })
 }
 
 // names reports whether a list of entity tags, or "*", contains a tag. A malformed part

@@ -1,6 +1,7 @@
 package api
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -108,18 +109,12 @@ func (c Config) withDefaults() (Config, error) {
 	if c.Engine == nil {
 		return c, errors.New("api: an Engine is required")
 	}
-	if c.Logger == nil {
-		c.Logger = slog.New(slog.DiscardHandler)
-	}
+	c.Logger = cmp.Or(c.Logger, slog.New(slog.DiscardHandler))
 	if c.Now == nil {
 		c.Now = time.Now
 	}
-	if c.Version == "" {
-		c.Version = "unknown"
-	}
-	if c.MaxBody == 0 {
-		c.MaxBody = 12<<10 + 6*int64(c.Engine.MaxMessage()) // JSON may write a byte as \u00XX
-	}
+	c.Version = cmp.Or(c.Version, "unknown")
+	c.MaxBody = cmp.Or(c.MaxBody, 12<<10+6*int64(c.Engine.MaxMessage())) // JSON may write a byte as \u00XX
 	if c.BasePath != "" && (c.BasePath[0] != '/' || !isClean(c.BasePath) || strings.HasSuffix(c.BasePath, "/")) {
 		return c, fmt.Errorf("api: BasePath is %q: it must begin with a slash and not end with one", c.BasePath)
 	}

@@ -38,11 +38,7 @@ type signedURLs struct {
 	Expires engine.Time `json:"expires_at"`
 }
 
-func (s *server) signURLs(r *request) (reply, error) {
-	b, err := decode[urlsToSign](r)
-	if err != nil {
-		return reply{}, err
-	}
+func (s *server) signURLs(r *request, b urlsToSign) (reply, error) {
 	lifetime := defaultSignedLifetime
 	if b.ExpiresIn != nil {
 		if most := int64(maxSignedLifetime / time.Second); *b.ExpiresIn < 1 || *b.ExpiresIn > most {

@@ -16,11 +16,7 @@ type validInvite struct {
 	Setup bool `json:"setup"` // it is for the first administrator
 }
 
-func (s *server) checkInvite(r *request) (reply, error) {
-	b, err := decode[inviteToCheck](r)
-	if err != nil {
-		return reply{}, err
-	}
+func (s *server) checkInvite(r *request, b inviteToCheck) (reply, error) {
 	setup, err := s.engine.CheckInvite(r.Context(), b.Invite)
 	return reply{status: http.StatusOK, body: validInvite{setup}, receipt: engine.Receipt{Position: s.engine.Position()}}, err
 }

@@ -73,11 +73,6 @@ type streamEnd struct {
 	Data   engine.AppData `json:"data,omitempty"`                      // replaces the message's data
 }
 
-// readMark is the newest message that has been read.
-type readMark struct {
-	ID string `json:"id" schema:"Id"`
-}
-
 // message is room for routes that also name a message.
 func message(do func(s *server, r *request, room, id engine.ID) (reply, error)) func(*server, *request) (reply, error) {
 	return room(func(s *server, r *request, room engine.ID) (reply, error) {
@@ -131,35 +126,4 @@ func (s *server) finishMessage(r *request, room, id engine.ID) (reply, error) {
 
 func (s *server) deleteMessage(r *request, room, id engine.ID) (reply, error) {
 	return done(s.engine.Delete(r.Context(), r.who, room, id))
-}
-
-// reactionList is the reactions to a message.
-type reactionList feature.WholeList[engine.Reactors]
-
-func (s *server) listReactions(r *request, room, id engine.ID) (reply, error) {
-	l, err := feature.All(s.engine.Reactors(r.who, room, id))
-	return reply{status: http.StatusOK, body: reactionList(l)}, err
-}
-
-func (s *server) addReaction(r *request, room, id engine.ID) (reply, error) {
-	return done(s.engine.React(r.Context(), r.who, room, id, r.PathValue("emoji"), false))
-}
-
-func (s *server) removeReaction(r *request, room, id engine.ID) (reply, error) {
-	return done(s.engine.React(r.Context(), r.who, room, id, r.PathValue("emoji"), true))
-}
-
-func (s *server) markRead(r *request, room engine.ID) (reply, error) {
-	b, err := decode[readMark](r)
-	if err != nil {
-		return reply{}, err
-	}
-	id, err := feature.IDField("id", b.ID)
-	if err == nil && id.IsZero() {
-		err = fieldError("id", "required", "id is missing: send the id of the newest message that was read")
-	}
-	if err != nil {
-		return reply{}, err
-	}
-	return done(s.engine.MarkRead(r.Context(), r.who, room, id))
 }

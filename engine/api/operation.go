@@ -1,6 +1,7 @@
 package api
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"net/http"
@@ -187,10 +188,7 @@ func (o *operation) limit(h http.Header, r *request, err error) error {
 	default:
 		limited = limits.reads.take(h, r.who.User)
 	}
-	if limited != nil {
-		return limited
-	}
-	return err
+	return cmp.Or(limited, err)
 }
 
 // identify determines the caller in a state that covers after. A node that is behind may

@@ -17,7 +17,6 @@ var parameters = withFeatureParameters(map[string]parameter{
 	"placePath":  {"place", "path", "type=integer,minimum=0", "Which of the message's files; the first is 0"},
 	"namePath":   {"name", "path", "type=string,minLength=1", "The file's name. It is for people, and can be any"},
 	"idPath":     {"id", "path", "Id", "A message's id"},
-	"emojiPath":  {"emoji", "path", "type=string,minLength=1", "One emoji, or the name of a custom one between colons; percent-encoded"},
 
 	"filter":        {"filter", "query", "type=string,enum=joined|public,default=joined", "joined: your rooms; public: all public rooms"},
 	"before":        {"before", "query", "Id", "The newest messages before this id"},

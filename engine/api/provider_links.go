@@ -19,28 +19,17 @@ type currentPassword struct {
 	Password string `json:"current_password" schema:"maxLength=256"`
 }
 
-// currentPassword reads the caller's password, of which they have as few guesses as when they change it.
-func (s *server) currentPassword(r *request) (string, error) {
-	b, err := decode[currentPassword](r)
-	if err != nil {
-		return "", err
-	}
-	return b.Password, s.limits().changePassword(r.who.User)
-}
-
-func (s *server) beginLink(r *request) (reply, error) {
-	password, err := s.currentPassword(r)
-	if err != nil {
+func (s *server) beginLink(r *request, b currentPassword) (reply, error) {
+	if err := s.limits().changePassword(r.who.User); err != nil {
 		return reply{}, err
 	}
-	ticket, err := s.engine.ProviderLinkTicket(r.who, password)
+	ticket, err := s.engine.ProviderLinkTicket(r.who, b.Password)
 	return wrote(http.StatusCreated, linkTicket{ticket}, engine.Receipt{Position: s.engine.Position()}, err)
 }
 
-func (s *server) unlinkMe(r *request) (reply, error) {
-	password, err := s.currentPassword(r)
-	if err != nil {
+func (s *server) unlinkMe(r *request, b currentPassword) (reply, error) {
+	if err := s.limits().changePassword(r.who.User); err != nil {
 		return reply{}, err
 	}
-	return done(s.engine.UnlinkMe(r.Context(), r.who, password))
+	return done(s.engine.UnlinkMe(r.Context(), r.who, b.Password))
 }

@@ -1,6 +1,7 @@
 package api
 
 import (
+	"cmp"
 	"fmt"
 	"net/http"
 	"net/url"
@@ -41,9 +42,7 @@ func pageURL(r *http.Request, base string) *url.URL {
 	if public := origin.Public(r); public != nil {
 		*u = *public
 	}
-	if u.Path == "" {
-		u.Path = strings.TrimSuffix(base, "/")
-	}
+	u.Path = cmp.Or(u.Path, strings.TrimSuffix(base, "/"))
 	return u
 }
 
@@ -59,9 +58,7 @@ func (s *server) sentToPublicURL(w http.ResponseWriter, r *http.Request) bool {
 	}
 	infoOf(r).route = providerStart
 	to := *s.public
-	if to.Path == "" {
-		to.Path = strings.TrimSuffix(s.cookiePath(r), "/")
-	}
+	to.Path = cmp.Or(to.Path, strings.TrimSuffix(s.cookiePath(r), "/"))
 	to.Path, to.RawQuery = to.Path+providerStart, r.URL.RawQuery
 	w.Header().Set("Referrer-Policy", "no-referrer") // or the next request would count as direct too
 	w.Header().Set("Location", to.String())

@@ -26,6 +26,17 @@ func decode[T any](r *request) (body T, err error) {
 	return body, err
 }
 
+// withBody adapts a function that takes the request's body to a route.
+func withBody[T any](do func(*server, *request, T) (reply, error)) func(*server, *request) (reply, error) {
+	return func(s *server, r *request) (reply, error) {
+		body, err := decode[T](r)
+		if err != nil {
+			return reply{}, err
+		}
+		return do(s, r, body)
+	}
+}
+
 func (r *request) decodeInto(body any) error {
 	if !isJSON(r.Header.Get("Content-Type")) {
 		return errMediaType

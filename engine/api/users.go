@@ -35,13 +35,11 @@ func (s *server) viewUser(r *request) (view, error) {
 	return s.userView(u.ID), err
 }
 
-func (s *server) updateMe(r *request) (reply, error) {
-	b, err := decode[profileChange](r)
-	if err == nil && b.Password != nil {
-		err = s.limits().changePassword(r.who.User) // so that a stolen token does not help to guess the password
-	}
-	if err != nil {
-		return reply{}, err
+func (s *server) updateMe(r *request, b profileChange) (reply, error) {
+	if b.Password != nil { // so that a stolen token does not help to guess the password
+		if err := s.limits().changePassword(r.who.User); err != nil {
+			return reply{}, err
+		}
 	}
 	u, token, receipt, err := s.engine.UpdateMe(r.Context(), r.who, engine.ProfileChange{
 		DisplayName: b.DisplayName, Password: b.Password, CurrentPassword: b.CurrentPassword, Agent: r.UserAgent(),

@@ -8,7 +8,7 @@ import (
 	"github.com/klatch-chat/klatch/internal/feature"
 )
 
-// Feature declares the operations on the settings and the custom emoji.
+// Feature declares the operations on the settings, avatars and the custom emoji.
 var Feature = feature.Feature{Name: "community", Operations: []feature.Operation{
 	{ID: "adminGetCommunity", Summary: "The community's name, logo and rules",
 		Method: "GET", Path: "/admin/community", Handler: feature.Handle(showSettings),
@@ -19,6 +19,10 @@ var Feature = feature.Feature{Name: "community", Operations: []feature.Operation
 		Samples: []string{`--name "Chess club" --contact "Write to ada@example.org"`, "--create-rooms admins --mention-everyone moderators"}},
 	{ID: "adminRemoveLogo", Summary: "Remove the community's logo",
 		Method: "DELETE", Path: "/admin/community/logo", Handler: feature.Handle(removeLogo)},
+	{ID: "removeAvatar", Summary: "Remove your avatar",
+		Method: "DELETE", Path: "/me/avatar", Handler: feature.Handle(removeAvatar)},
+	{ID: "removeRoomAvatar", Summary: "Remove the avatar of a room",
+		Method: "DELETE", Path: "/rooms/{room}/avatar", Handler: feature.Handle(removeRoomAvatar)},
 	{ID: "listEmoji", Summary: "The custom emoji; all on one page",
 		Method: "GET", Path: "/emoji", Handler: feature.Handle(listEmoji)},
 	{ID: "adminListEmoji", Summary: "The custom emoji; all on one page",
@@ -68,6 +72,16 @@ func removeLogo(ctx context.Context, c *feature.Call, _ feature.None) (out Commu
 		return out, err
 	}
 	return Settings(c.Engine)
+}
+
+func removeAvatar(ctx context.Context, c *feature.Call, _ feature.None) (out core.User, err error) {
+	out, c.Receipt, err = SetAvatar(ctx, c.Engine, c.Who, core.StoredFile{})
+	return out, err
+}
+
+func removeRoomAvatar(ctx context.Context, c *feature.Call, _ feature.None) (out core.RoomView, err error) {
+	out, c.Receipt, err = SetRoomAvatar(ctx, c.Engine, c.Who, c.Room, core.StoredFile{})
+	return out, err
 }
 
 // emojiList is all custom emoji, in order of name.

@@ -2,6 +2,7 @@
 package community
 
 import (
+	"cmp"
 	"context"
 	"encoding/hex"
 	"fmt"
@@ -67,9 +68,7 @@ func Settings(e *core.Engine) (c CommunitySettings, err error) {
 		if err != nil {
 			return c, err
 		}
-		if value != "" {
-			*field = value
-		}
+		*field = cmp.Or(value, *field)
 	}
 	if c.Logo != "" {
 		c.Logo = "api/v1/community/logo?v=" + c.Logo

@@ -8,12 +8,14 @@ import (
 	"github.com/klatch-chat/klatch/internal/feature"
 )
 
-// Feature declares the operations on the inbox, the activity and threads.
+// Feature declares the operations on the inbox, the activity, read markers and threads.
 var Feature = feature.Feature{Operations: []feature.Operation{
 	{ID: "getInbox", Summary: "Your rooms by latest activity, each with its last message and, in a room of two, what the partner has read",
 		Method: "GET", Path: "/inbox", Costly: true, Paged: true, Handler: feature.Handle(showInbox)},
 	{ID: "getActivity", Summary: "Messages that mention you, and the threads that you follow, newest first",
 		Method: "GET", Path: "/activity", Costly: true, Paged: true, Handler: feature.Handle(showActivity)},
+	{ID: "markRead", Summary: "Move your read marker forward to a message",
+		Method: "PUT", Path: "/rooms/{room}/read", Handler: feature.Handle(markRead)},
 	{ID: "getThread", Summary: "Whether you follow a message's thread, and what is unread in it",
 		Method: "GET", Path: "/rooms/{room}/messages/{id}/thread", Handler: feature.Handle(showThread)},
 	{ID: "followThread", Summary: "Follow a message's thread",
@@ -58,6 +60,22 @@ func showActivity(ctx context.Context, c *feature.Call, _ feature.None) (Activit
 		c.Next = *a.Next
 	}
 	return a, err
+}
+
+// readMark is the newest message that has been read.
+type readMark struct {
+	ID string `json:"id" schema:"Id"`
+}
+
+func markRead(ctx context.Context, c *feature.Call, in readMark) (feature.None, error) {
+	id, err := feature.IDField("id", in.ID)
+	if err == nil && id.IsZero() {
+		err = feature.Invalid("id", "required", "id is missing: send the id of the newest message that was read")
+	}
+	if err != nil {
+		return feature.None{}, err
+	}
+	return c.Done(c.Engine.MarkRead(ctx, c.Who, c.Room, id))
 }
 
 func showThread(_ context.Context, c *feature.Call, _ feature.None) (core.ThreadState, error) {

@@ -10,7 +10,7 @@ import (
 	"github.com/klatch-chat/klatch/internal/features/accounts"
 )
 
-// Feature declares the operations on other people: finding and blocking them.
+// Feature declares the operations on other people: finding and blocking them, and reactions to their messages.
 var Feature = feature.Feature{Operations: []feature.Operation{
 	{ID: "findUsers", Summary: "Find users by their names, or look them up by their ids; all on one page",
 		Method: "GET", Path: "/users", Params: findParams, Names: true, Handler: feature.Handle(findUsers)},
@@ -20,6 +20,12 @@ var Feature = feature.Feature{Operations: []feature.Operation{
 		Method: "PUT", Path: "/me/blocks/{blocked}", Params: blockParams, Names: true, Errors: feature.Conflict, Handler: feature.Handle(blocking(true))},
 	{ID: "unblock", Summary: "Unblock a user or room",
 		Method: "DELETE", Path: "/me/blocks/{blocked}", Params: blockParams, Names: true, Handler: feature.Handle(blocking(false))},
+	{ID: "listReactions", Summary: "Who reacted to a message; all on one page",
+		Method: "GET", Path: "/rooms/{room}/messages/{id}/reactions", Handler: feature.Handle(listReactions)},
+	{ID: "addReaction", Summary: "React to a message",
+		Method: "PUT", Path: "/rooms/{room}/messages/{id}/reactions/{emoji}", Params: emojiParams, Errors: feature.Conflict, Handler: feature.Handle(reacting(true))},
+	{ID: "removeReaction", Summary: "Remove your reaction",
+		Method: "DELETE", Path: "/rooms/{room}/messages/{id}/reactions/{emoji}", Params: emojiParams, Errors: feature.Conflict, Handler: feature.Handle(reacting(false))},
 }}
 
 var (
@@ -30,6 +36,7 @@ var (
 		feature.Limit,
 	}
 	blockParams = []feature.Parameter{{Name: "blocked", Schema: "Ref", Description: "A user's id or name, or a room's id"}}
+	emojiParams = []feature.Parameter{{Name: "emoji", Schema: "type=string,minLength=1", Description: "One emoji, or the name of a custom one between colons; percent-encoded"}}
 )
 
 // userList is all users that were found, on one page.
@@ -93,5 +100,18 @@ func blocking(on bool) func(context.Context, *feature.Call, feature.None) (featu
 			return feature.None{}, err
 		}
 		return c.Done(Block(ctx, c.Engine, c.Who, u.ID, on))
+	}
+}
+
+// reactionList is the reactions to a message.
+type reactionList feature.WholeList[core.Reactors]
+
+func listReactions(_ context.Context, c *feature.Call, _ feature.None) (reactionList, error) {
+	return feature.All(c.Engine.Reactors(c.Who, c.Room, c.Message))
+}
+
+func reacting(on bool) func(context.Context, *feature.Call, feature.None) (feature.None, error) {
+	return func(ctx context.Context, c *feature.Call, _ feature.None) (feature.None, error) {
+		return c.Done(c.Engine.React(ctx, c.Who, c.Room, c.Message, c.Path["emoji"], !on))
 	}
 }

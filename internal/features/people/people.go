@@ -4,6 +4,7 @@ package people
 import (
 	"cmp"
 	"errors"
+	"maps"
 	"slices"
 	"strings"
 
@@ -73,11 +74,7 @@ func ranked(users map[core.ID]core.User, text string) (ids []core.ID) {
 		}
 		return ""
 	}
-	for id := range users {
-		ids = append(ids, id)
-	}
-	slices.SortFunc(ids, func(a, b core.ID) int { return cmp.Compare(order(a), order(b)) })
-	return ids
+	return slices.SortedFunc(maps.Keys(users), func(a, b core.ID) int { return cmp.Compare(order(a), order(b)) })
 }
 
 // MembersNamed is FindPeople among the members of a room.
