@@ -54,7 +54,7 @@ func (b *blocker) settle(ctx context.Context) error {
 			Rooms []any
 		}
 		for path, out := range map[string]any{"/rooms/" + blocksRoom: &room, "/activity": &activity} {
-			if _, err := n.must(ctx, request{method: http.MethodGet, path: path, token: token}, out); err != nil {
+			if _, err := n.get(ctx, path, token, out); err != nil {
 				return err
 			}
 		}

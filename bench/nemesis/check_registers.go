@@ -1,5 +1,10 @@
 package nemesis
 
+import (
+	"cmp"
+	"slices"
+)
+
 // register names something that has one value at a time and one client who
 // writes it: a message's body, a reaction, a membership, a read marker.
 type register struct {
@@ -47,12 +52,7 @@ func possible(first string, writes []*Op) map[string]bool {
 }
 
 func overwritten(w *Op, later []*Op) bool {
-	for _, o := range later {
-		if o.Outcome == Done && o.covers(w) {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(later, func(o *Op) bool { return o.Outcome == Done && o.covers(w) })
 }
 
 // last is the newest write that was acknowledged; nil if none was.
@@ -114,12 +114,7 @@ func (c *checker) body(m *Message, post *Op) {
 }
 
 func (c *checker) written(m *Message, post *Op, writes []*Op) bool {
-	for _, w := range writes {
-		if w.Value == m.value() {
-			return true
-		}
-	}
-	return m.Body == post.Value
+	return m.Body == post.Value || slices.ContainsFunc(writes, func(w *Op) bool { return w.Value == m.value() })
 }
 
 // reaction checks how many have reacted to a message with one emoji.
@@ -153,9 +148,7 @@ func (c *checker) reaction(r register, who []register) {
 func (c *checker) member(r register, writes []*Op) {
 	for i := range c.a.Nodes {
 		value := c.a.Nodes[i].Members[r.subject+"/"+c.h.Users[r.client]]
-		if value == "" {
-			value = off
-		}
+		value = cmp.Or(value, off)
 		if w := last(writes); w != nil && !possible(off, writes)[value] {
 			c.lost(w, "node %d has the membership %s", c.a.Nodes[i].Node, value)
 			return

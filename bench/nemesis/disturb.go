@@ -1,6 +1,7 @@
 package nemesis
 
 import (
+	"cmp"
 	"encoding/json"
 	"os"
 )
@@ -27,9 +28,7 @@ const (
 
 // write replaces the file as a whole: a node never reads half of it.
 func (d Disturbance) write(path string) error {
-	if d.Disk == "" {
-		d.Disk = diskOK
-	}
+	d.Disk = cmp.Or(d.Disk, diskOK)
 	b, err := json.Marshal(d)
 	if err != nil {
 		return err

@@ -161,12 +161,6 @@ func (a *archivist) retract(ctx context.Context, n *node, id string) (err error)
 	return err
 }
 
-func (a *archivist) messages(ctx context.Context, n *node, room string) ([]Message, error) {
-	shown := &NodeAnswers{Rooms: map[string][]Message{}}
-	err := (&warden{user: &a.user}).history(ctx, n, room, shown)
-	return shown.Rooms[room], err
-}
-
 // states returns the state of each member's erasure, the node's own first.
 func (a *archivist) states(ctx context.Context, n *node) (states []string, err error) {
 	var status struct{ Nodes []struct{ State string } }
@@ -219,7 +213,7 @@ func (a *archivist) settle(ctx context.Context) error {
 	defer cancel()
 	first := a.fleet.nodes[0]
 	err := poll(ctx, pollEvery, func() error { // a write may still end with an unknown outcome
-		left, err := a.messages(ctx, first, a.secrets)
+		left, err := a.history(ctx, first, a.secrets)
 		for _, m := range left {
 			if m.Body == wordDeleted {
 				err = errors.Join(err, a.retract(ctx, first, m.ID))
@@ -260,7 +254,7 @@ func (a *archivist) awaitExpiry(ctx context.Context, room string) error {
 	ctx, cancel := context.WithTimeout(ctx, convergePatience)
 	defer cancel()
 	return poll(ctx, pollEvery, func() error {
-		left, err := a.messages(ctx, a.fleet.nodes[0], room)
+		left, err := a.history(ctx, a.fleet.nodes[0], room)
 		if len(left) > 0 {
 			err = fmt.Errorf("%d messages of room %s do not expire, such as %s", len(left), room, left[0].ID)
 		}
@@ -270,8 +264,8 @@ func (a *archivist) awaitExpiry(ctx context.Context, room string) error {
 
 // checkStaying notes what a node lacks of the room on hold, and of the one whose retention is not over.
 func (a *archivist) checkStaying(ctx context.Context, n *node) error {
-	court, err1 := a.messages(ctx, n, a.court)
-	lasting, err2 := a.messages(ctx, n, a.lasting)
+	court, err1 := a.history(ctx, n, a.court)
+	lasting, err2 := a.history(ctx, n, a.lasting)
 	if err := errors.Join(err1, err2); err != nil {
 		return err
 	}

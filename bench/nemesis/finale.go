@@ -5,7 +5,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"net/http"
 	"net/url"
 	"slices"
 	"strings"
@@ -40,10 +39,7 @@ func (w *warden) seen(ctx context.Context, f *fleet, room string, want []string)
 }
 
 func same(a, b []string) bool {
-	a, b = slices.Clone(a), slices.Clone(b)
-	slices.Sort(a)
-	slices.Sort(b)
-	return slices.Equal(a, b)
+	return slices.Equal(slices.Sorted(slices.Values(a)), slices.Sorted(slices.Values(b)))
 }
 
 // member is what counts of a room's member.
@@ -54,9 +50,7 @@ type member struct {
 
 func (w *warden) online(ctx context.Context, n *node, room string) (ids []string, err error) {
 	var list struct{ Items []member }
-	r := roomRequest(http.MethodGet, room, "/members?limit=200", nil)
-	r.token = w.token
-	if _, err := n.must(ctx, r, &list); err != nil {
+	if _, err := n.get(ctx, "/rooms/"+room+"/members?limit=200", w.token, &list); err != nil {
 		return nil, err
 	}
 	for _, m := range list.Items {
@@ -94,7 +88,8 @@ func (w *warden) answers(ctx context.Context, n *node) (*NodeAnswers, error) {
 		if err := errors.Join(w.readPins(ctx, n, room, a), w.readBans(ctx, n, room, a)); err != nil {
 			return nil, err
 		}
-		if err := w.history(ctx, n, room, a); err != nil {
+		var err error
+		if a.Rooms[room], err = w.history(ctx, n, room); err != nil {
 			return nil, err
 		}
 	}
@@ -102,12 +97,11 @@ func (w *warden) answers(ctx context.Context, n *node) (*NodeAnswers, error) {
 		if err := collect("/rooms?filter=joined", u.token, u.name, a.marked(u.id)); err != nil {
 			return nil, err
 		}
-		body, err := n.must(ctx, request{method: http.MethodGet, path: "/users/" + u.id, token: w.token}, nil)
-		if err != nil {
+		var account json.RawMessage
+		if err := w.document(ctx, n, "/users/"+u.id, a, &account); err != nil {
 			return nil, err
 		}
-		a.Documents["/users/"+u.id] = string(body.body)
-		if err := a.avatarOf("users")(body.body); err != nil {
+		if err := a.avatarOf("users")(account); err != nil {
 			return nil, err
 		}
 	}
@@ -151,7 +145,7 @@ func listAll(ctx context.Context, n *node, path, token string, each func(page in
 			Items []json.RawMessage
 			Next  *string
 		}
-		a, err := n.must(ctx, request{method: http.MethodGet, path: path + query + "limit=200" + after, token: token}, &list)
+		a, err := n.get(ctx, path+query+"limit=200"+after, token, &list)
 		if err != nil {
 			return err
 		}
@@ -165,36 +159,37 @@ func listAll(ctx context.Context, n *node, path, token string, each func(page in
 	}
 }
 
-// history reads a room from its newest page to its first.
-func (w *warden) history(ctx context.Context, n *node, room string, into *NodeAnswers) error {
-	var pages [][]Message
+// allMessages reads a room from its newest page to its first with get, and returns its messages in order.
+func allMessages[T any](get func(query string, page any) (answer, error)) ([]T, error) {
+	var pages [][]T
 	for before := ""; ; {
 		var page struct {
-			Items []json.RawMessage
-			Prev  *string
+			Items []T
+			Prev  string
 		}
-		r := roomRequest(http.MethodGet, room, "/messages?limit=200"+before, nil)
-		r.token = w.token
-		if _, err := n.must(ctx, r, &page); err != nil {
-			return err
+		if _, err := get("?limit=200"+before, &page); err != nil {
+			return nil, err
 		}
-		list := make([]Message, 0, len(page.Items))
-		for _, raw := range page.Items {
-			m, err := readMessage(raw)
-			if err != nil {
-				return err
-			}
-			list = append(list, m)
+		if pages, before = append(pages, page.Items), "&before="+page.Prev; page.Prev == "" {
+			slices.Reverse(pages)
+			return slices.Concat(pages...), nil
 		}
-		pages = append(pages, list)
-		if page.Prev == nil || *page.Prev == "" {
-			break
-		}
-		before = "&before=" + *page.Prev
 	}
-	slices.Reverse(pages)
-	into.Rooms[room] = slices.Concat(pages...)
-	return nil
+}
+
+// history returns the messages of a room that a node shows to a user.
+func (u *user) history(ctx context.Context, n *node, room string) (list []Message, _ error) {
+	items, err := allMessages[json.RawMessage](func(query string, page any) (answer, error) {
+		return n.get(ctx, "/rooms/"+room+"/messages"+query, u.token, page)
+	})
+	for _, raw := range items {
+		m, err := readMessage(raw)
+		if err != nil {
+			return nil, err
+		}
+		list = append(list, m)
+	}
+	return list, err
 }
 
 func readMessage(raw json.RawMessage) (Message, error) {
@@ -221,4 +216,11 @@ func readMessage(raw json.RawMessage) (Message, error) {
 		out.Reactions[r.Emoji] = r.Count
 	}
 	return out, nil
+}
+
+// document reads a path as the warden, and keeps the response to compare it with those of other nodes.
+func (w *warden) document(ctx context.Context, n *node, path string, into *NodeAnswers, out any) error {
+	a, err := n.get(ctx, path, w.token, out)
+	into.Documents[path] = string(a.body)
+	return err
 }

@@ -5,7 +5,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"net/http"
 	"os"
 	"path/filepath"
 	"strings"
@@ -163,7 +162,7 @@ func (m *migrator) killImporting(ctx context.Context, n *node) error {
 	go func() { defer ended(); failed <- m.importLocked(ctx, n, reactionTimeout) }()
 	begun := poll(importing, time.Millisecond, func() error {
 		var page struct{ Items []struct{ At time.Time } }
-		_, err := n.must(importing, request{method: http.MethodGet, path: "/rooms/" + importRooms[0] + "/messages?limit=1", token: m.token}, &page)
+		_, err := n.get(importing, "/rooms/"+importRooms[0]+"/messages?limit=1", m.token, &page)
 		if err == nil && (len(page.Items) == 0 || page.Items[0].At.UnixMilli() < next) {
 			err = errors.New("it has no new message")
 		}
@@ -219,7 +218,7 @@ func (m *migrator) compare(ctx context.Context, n *node) error {
 			Unread, Mentions int
 		}
 	}
-	a, err := n.must(ctx, request{method: http.MethodGet, path: "/rooms?filter=joined", token: m.token}, &joined)
+	a, err := n.get(ctx, "/rooms?filter=joined", m.token, &joined)
 	for _, r := range joined.Items {
 		if r.Unread > 0 || r.Mentions > 0 || r.Private != (r.Name == importRooms[1]) {
 			return fmt.Errorf("%s is unread, or has other access: %s", r.Name, a.body)
@@ -230,19 +229,20 @@ func (m *migrator) compare(ctx context.Context, n *node) error {
 
 // read returns the messages of a room in order.
 func (m *migrator) read(ctx context.Context, n *node, room string) (list []imported, _ error) {
-	w, shown := &warden{user: &m.user}, &NodeAnswers{Rooms: map[string][]Message{}, Documents: map[string]string{}, pins: map[string]bool{}}
+	w, shown := &warden{user: &m.user}, &NodeAnswers{Documents: map[string]string{}, pins: map[string]bool{}}
 	var members struct {
 		Items []struct{ ID, Username string }
 	}
-	_, err := n.must(ctx, request{method: http.MethodGet, path: "/rooms/" + room + "/members", token: m.token}, &members)
-	if err = errors.Join(err, w.history(ctx, n, room, shown), w.readPins(ctx, n, room, shown)); err != nil {
+	_, err := n.get(ctx, "/rooms/"+room+"/members", m.token, &members)
+	history, unread := m.history(ctx, n, room)
+	if err = errors.Join(err, unread, w.readPins(ctx, n, room, shown)); err != nil {
 		return nil, err
 	}
 	names, times := map[string]string{}, map[string]int64{}
 	for _, member := range members.Items {
 		names[member.ID] = member.Username
 	}
-	for _, s := range shown.Rooms[room] {
+	for _, s := range history {
 		times[s.ID] = s.at
 		list = append(list, imported{room, names[s.User], s.Body, s.at, times[s.root], s.Reactions["👍"], shown.pins[s.ID]})
 	}

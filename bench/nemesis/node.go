@@ -14,6 +14,8 @@ import (
 	"sync"
 	"syscall"
 	"time"
+
+	"github.com/klatch-chat/klatch/internal/testenv/child"
 )
 
 // node is one klatch and what is done to it. Only one goroutine may start and
@@ -95,7 +97,7 @@ func (n *node) start(ctx context.Context) error {
 		return fmt.Errorf("start node %d: %w", n.index, err)
 	}
 	if err := n.awaitReady(ctx); err != nil {
-		return fmt.Errorf("node %d does not become ready: %w\n%s", n.index, err, n.logTail())
+		return fmt.Errorf("node %d does not become ready: %w\n%s", n.index, err, child.Tail(n.logFile()))
 	}
 	return nil
 }
@@ -252,14 +254,4 @@ func (n *node) command(ctx context.Context, args ...string) ([]byte, error) {
 		return out.Bytes(), fmt.Errorf("klatch %s: %w: %s", strings.Join(args, " "), err, problems.Bytes())
 	}
 	return out.Bytes(), nil
-}
-
-// logTail is the end of the node's log, for errors.
-func (n *node) logTail() string {
-	b, err := os.ReadFile(n.logFile())
-	if err != nil {
-		return err.Error()
-	}
-	const most = 4 << 10
-	return string(b[max(0, len(b)-most):])
 }

@@ -2,7 +2,6 @@ package nemesis
 
 import (
 	"context"
-	"encoding/json"
 	"net/http"
 )
 
@@ -36,17 +35,10 @@ func (u *user) pin(ctx context.Context) {
 
 // readPins records the pins of a room.
 func (w *warden) readPins(ctx context.Context, n *node, room string, into *NodeAnswers) error {
-	r := roomRequest(http.MethodGet, room, "/pins", nil)
-	r.token = w.token
-	a, err := n.must(ctx, r, nil)
-	if err != nil {
-		return err
-	}
-	into.Documents[r.path] = string(a.body)
 	var list struct {
 		Items []struct{ Message struct{ ID string } }
 	}
-	err = json.Unmarshal(a.body, &list)
+	err := w.document(ctx, n, "/rooms/"+room+"/pins", into, &list)
 	for _, p := range list.Items {
 		into.pins[p.Message.ID] = true
 	}

@@ -19,8 +19,7 @@ func poll(ctx context.Context, every time.Duration, ask func() error) error {
 	defer t.Stop()
 	for {
 		err := ask()
-		var f final
-		if err == nil || errors.As(err, &f) {
+		if _, isFinal := errors.AsType[final](err); err == nil || isFinal {
 			return err
 		}
 		select {

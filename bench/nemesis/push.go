@@ -51,23 +51,15 @@ func (m *mentioner) work(ctx context.Context) {
 
 // mentions lists the replies that a node shows.
 func (m *mentioner) mentions(ctx context.Context) (ids []string, err error) {
-	for before := ""; ; {
-		var page struct {
-			Items []client.Message
-			Prev  string
-		}
-		if err := m.send(ctx, "mentioner", roomRequest(http.MethodGet, mentionsRoom, "/messages?limit=200"+before, nil), &page); err != nil {
-			return nil, err
-		}
-		for _, message := range page.Items {
-			if message.ThreadOnly {
-				ids = append(ids, message.ID)
-			}
-		}
-		if before = "&before=" + page.Prev; page.Prev == "" {
-			return ids, nil
+	all, err := allMessages[client.Message](func(query string, page any) (answer, error) {
+		return answer{}, m.send(ctx, "mentioner", roomRequest(http.MethodGet, mentionsRoom, "/messages"+query, nil), page)
+	})
+	for _, message := range all {
+		if message.ThreadOnly {
+			ids = append(ids, message.ID)
 		}
 	}
+	return ids, err
 }
 
 // settle waits for the notifications once all nodes agree.

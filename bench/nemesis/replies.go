@@ -82,21 +82,15 @@ func (r *replier) reply(ctx context.Context, n int) {
 
 // settle checks the replies once all nodes agree, and finishes the open ones, so that none ends later.
 func (r *replier) settle(ctx context.Context) error {
-	for before := ""; ; {
-		var page struct {
-			Items []client.Message
-			Prev  string
-		}
-		if _, err := r.send(ctx, 0, http.MethodGet, "?limit=200"+before, nil, &page); err != nil {
+	all, err := allMessages[client.Message](func(query string, page any) (answer, error) {
+		return r.send(ctx, 0, http.MethodGet, query, nil, page)
+	})
+	if err != nil {
+		return err
+	}
+	for _, m := range all {
+		if err := r.check(ctx, m); err != nil {
 			return err
-		}
-		for _, m := range page.Items {
-			if err := r.check(ctx, m); err != nil {
-				return err
-			}
-		}
-		if before = "&before=" + page.Prev; page.Prev == "" {
-			break
 		}
 	}
 	for n, id := range r.finished {

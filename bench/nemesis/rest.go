@@ -98,6 +98,11 @@ func problemCode(a answer) string {
 	return p.Code
 }
 
+// get is must for a GET with a token.
+func (n *node) get(ctx context.Context, path, token string, out any) (answer, error) {
+	return n.must(ctx, request{method: http.MethodGet, path: path, token: token}, out)
+}
+
 // must is call for what has to succeed: it reads the answer into out.
 func (n *node) must(ctx context.Context, r request, out any) (answer, error) {
 	a, err := n.call(ctx, r)

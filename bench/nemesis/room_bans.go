@@ -2,7 +2,6 @@ package nemesis
 
 import (
 	"context"
-	"encoding/json"
 	"net/http"
 )
 
@@ -16,28 +15,21 @@ func (u *user) outcast() string { return "not-" + u.name }
 
 func (u *user) banOrUnban(ctx context.Context) {
 	o := u.begin(roomBan, u.room())
-	path := "/bans"
-	if o.Value = onOff(u.rng.IntN(2) == 0); o.Value == off {
-		path = "/unban"
-	}
 	o.Message = u.outcast()
-	u.send(ctx, o, roomRequest(http.MethodPost, o.Room, path, map[string]string{"user": u.outcast()}))
+	r := roomRequest(http.MethodPost, o.Room, "/bans", map[string]string{"user": o.Message})
+	if o.Value = onOff(u.rng.IntN(2) == 0); o.Value == off {
+		r = roomRequest(http.MethodDelete, o.Room, "/bans/"+o.Message, nil)
+	}
+	u.send(ctx, o, r)
 	u.rec.end(o)
 }
 
 // readBans records the bans from a room.
 func (w *warden) readBans(ctx context.Context, n *node, room string, into *NodeAnswers) error {
-	r := roomRequest(http.MethodGet, room, "/bans", nil)
-	r.token = w.token
-	a, err := n.must(ctx, r, nil)
-	if err != nil {
-		return err
-	}
-	into.Documents[r.path] = string(a.body)
 	var list struct {
 		Items []struct{ User struct{ Username string } }
 	}
-	err = json.Unmarshal(a.body, &list)
+	err := w.document(ctx, n, "/rooms/"+room+"/bans", into, &list)
 	for _, b := range list.Items {
 		into.bans[room+"/"+b.User.Username] = true
 	}

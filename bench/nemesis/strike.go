@@ -94,10 +94,8 @@ func (s *strikes) strike(ctx context.Context, f Fault) error {
 
 // hold is the time of a fault.
 func hold(ctx context.Context, d time.Duration) {
-	t := time.NewTimer(d)
-	defer t.Stop()
 	select {
-	case <-t.C:
+	case <-time.After(d):
 	case <-ctx.Done():
 	}
 }

@@ -73,9 +73,8 @@ func (w *warden) converge(ctx context.Context, f *fleet) error {
 // shows returns when a node shows all these messages.
 func (w *warden) shows(ctx context.Context, n *node, marks []*Op) error {
 	for _, o := range marks {
-		r := roomRequest(http.MethodGet, o.Room, "/messages/"+o.Message, nil)
-		r.token = w.token
-		err := poll(ctx, pollEvery, func() error { _, err := n.must(ctx, r, nil); return err })
+		path := "/rooms/" + o.Room + "/messages/" + o.Message
+		err := poll(ctx, pollEvery, func() error { _, err := n.get(ctx, path, w.token, nil); return err })
 		if err != nil {
 			return fmt.Errorf("node %d does not show what node %d has acknowledged: %w", n.index, o.Node, err)
 		}
