@@ -62,7 +62,7 @@ export function RoomBans({ room }: { room: string }) {
   const fail = (e: unknown): void => void (status.value = sentence(errorText(e)));
   useEffect(() => void api.request<RoomBanList>("GET", `/rooms/${room}/bans`).then(({ items }) => (bans.value = items), fail), [room]);
   const lift = async (ban: RoomBan, button: HTMLElement): Promise<void> => {
-    await api.request("POST", `/rooms/${room}/unban`, { user: ban.user.id });
+    await api.request("DELETE", `/rooms/${room}/bans/${ban.user.id}`);
     button.closest("section")?.querySelector<HTMLElement>("[role=status]")?.focus(); // the button goes with its row
     bans.value = bans.value.filter((b) => b !== ban);
     status.value = words.mayRejoin(isolated(shownName(ban.user)));

@@ -1,1 +1,0 @@
-import{words as e}from"./lazy-words-b0045b784756.js";import{Mt as t,bt as n}from"./app-7ae89bb00578.js";import{n as r}from"./period-eedb675121ce.js";import{t as i}from"./use-retention-5bcb010d83e7.js";function a({room:a}){let o=i(t(),a)?.keep_s;return o?n(`span`,{"data-retention":!0,children:e.keptFor(r(o))}):null}export{a as RetentionNote};
