@@ -51,7 +51,7 @@ type capped struct {
 // from one, and the test checks the peak of its resident memory.
 func TestSoakCapped(t *testing.T) {
 	testenv.Long(t, "abuses a node with limited memory")
-	if underRace() {
+	if testenv.Race() {
 		t.Skip("the race detector multiplies the node's memory and time: run make check-soak")
 	}
 	t.Setenv("GOMEMLIMIT", cappedSoftLimit)

@@ -8,7 +8,6 @@ import (
 	"net"
 	"os/exec"
 	"path/filepath"
-	"runtime/debug"
 	"slices"
 	"strings"
 	"sync"
@@ -114,7 +113,7 @@ func newSoak(t *testing.T) *soak {
 	for i := range soakUsers {
 		s.tokens = append(s.tokens, s.token(fmt.Sprintf("attacker-%d", i), time.Now().Add(24*time.Hour), soakGarden, soakArena))
 	}
-	if underRace() {
+	if testenv.Race() {
 		s.timeout = soakTimeoutRace
 	}
 	var err error
@@ -133,12 +132,6 @@ func (s *soak) chooseAttacks() {
 
 // silence is after how much of it the server has ended any connection.
 func (s *soak) silence() time.Duration { return soakInterval + s.timeout + 4*time.Second }
-
-// underRace reports whether this test is under the race detector: then the server is too.
-func underRace() bool {
-	info, ok := debug.ReadBuildInfo()
-	return ok && slices.Contains(info.Settings, debug.BuildSetting{Key: "-race", Value: "true"})
-}
 
 // start runs the server with short heartbeats and few places. The log is read
 // at its most talkative: that is where net/http reports a handler's panic.

@@ -35,10 +35,15 @@ func Long(t testing.TB, reason string) {
 // detector. make test-race skips it; make test runs it without the detector, and make test-all with it.
 func Bulk(t testing.TB) {
 	t.Helper()
-	info, ok := debug.ReadBuildInfo()
-	if testing.Short() && ok && slices.Contains(info.Settings, debug.BuildSetting{Key: "-race", Value: "true"}) {
+	if testing.Short() && Race() {
 		t.Skip("make test-all runs this with the race detector")
 	}
+}
+
+// Race reports whether the test is built with the race detector.
+func Race() bool {
+	info, ok := debug.ReadBuildInfo()
+	return ok && slices.Contains(info.Settings, debug.BuildSetting{Key: "-race", Value: "true"})
 }
 
 // Rounds returns short in make test, and otherwise full.
