@@ -39,8 +39,7 @@ func Main(args []string, stdout, stderr io.Writer) int {
 	for line := range strings.SplitSeq("klatch: "+err.Error(), "\n") { // an error may quote a file, such as an export
 		fmt.Fprintln(stderr, terminal.Printable(line))
 	}
-	var usage *terminal.UsageError
-	if errors.As(err, &usage) {
+	if usage, ok := errors.AsType[*terminal.UsageError](err); ok {
 		fmt.Fprintf(stderr, "See %s --help.\n", usage.Command)
 		return exitUsage
 	}

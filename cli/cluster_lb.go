@@ -110,9 +110,7 @@ func balanced(o *control.Client, facts *control.NodeFacts) ([]cluster.Member, er
 	if err != nil {
 		return nil, err
 	}
-	if host == "" {
-		host = "127.0.0.1" // it listens there too, and nobody knows its other addresses
-	}
+	host = cmp.Or(host, "127.0.0.1") // it listens there too, and nobody knows its other addresses
 	return []cluster.Member{{Node: "1", State: cluster.StateSelf, Public: net.JoinHostPort(host, port)}}, nil
 }
 

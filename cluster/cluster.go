@@ -4,6 +4,8 @@ import (
 	"context"
 	"fmt"
 	"log/slog"
+	"maps"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -207,8 +209,7 @@ func (c *Cluster) startWorkerLocked(f func()) bool {
 	if c.closing {
 		return false
 	}
-	c.wg.Add(1)
-	go func() { defer c.wg.Done(); f() }()
+	c.wg.Go(f)
 	return true
 }
 
@@ -226,21 +227,13 @@ func (c *Cluster) opened(l *link) bool {
 func (c *Cluster) allOpen() []*link {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	all := make([]*link, 0, len(c.open))
-	for l := range c.open {
-		all = append(all, l)
-	}
-	return all
+	return slices.Collect(maps.Keys(c.open))
 }
 
 func (c *Cluster) allLinks() []*link {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	all := make([]*link, 0, len(c.links))
-	for _, l := range c.links {
-		all = append(all, l)
-	}
-	return all
+	return slices.AppendSeq(make([]*link, 0, len(c.links)), maps.Values(c.links))
 }
 
 // hello returns this node's first frame on a link; to is the node that it dialled, if it

@@ -1,6 +1,7 @@
 package cluster
 
 import (
+	"cmp"
 	"encoding/base64"
 	"errors"
 	"fmt"
@@ -92,27 +93,17 @@ func (c Config) withDefaults() (Config, error) {
 	if c.Store == nil {
 		return c, errors.New("cluster: a Store is required")
 	}
-	if c.Logger == nil {
-		c.Logger = slog.New(slog.DiscardHandler)
-	}
+	c.Logger = cmp.Or(c.Logger, slog.New(slog.DiscardHandler))
 	if c.Now == nil {
 		c.Now = time.Now
 	}
 	if c.Machine == nil {
 		c.Machine = c.Now
 	}
-	if c.startTimeout == 0 {
-		c.startTimeout = startTimeout
-	}
-	if c.duplicateAfter == 0 {
-		c.duplicateAfter = 20 * time.Second
-	}
-	if c.snapshotAfter == 0 {
-		c.snapshotAfter = defaultSnapshotAfter
-	}
-	if c.Tunnels == 0 {
-		c.Tunnels = defaultTunnels
-	}
+	c.startTimeout = cmp.Or(c.startTimeout, startTimeout)
+	c.duplicateAfter = cmp.Or(c.duplicateAfter, 20*time.Second)
+	c.snapshotAfter = cmp.Or(c.snapshotAfter, defaultSnapshotAfter)
+	c.Tunnels = cmp.Or(c.Tunnels, defaultTunnels)
 	if c.Tunnels < 0 {
 		return c, fmt.Errorf("cluster: %d tunnels", c.Tunnels)
 	}

@@ -10,7 +10,6 @@ import (
 
 // These bounds apply to presence, typing and signals on each link.
 const (
-	usersEvery = time.Second
 	usersFrame = 16 << 10 // users in one frame: 17 bytes each
 	// presenceTimeout is how long a peer's users stay present after the link to it ends.
 	presenceTimeout = 3 * time.Second

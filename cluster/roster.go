@@ -3,6 +3,7 @@ package cluster
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"slices"
 
 	"github.com/klatch-chat/klatch/cluster/internal/peering"
@@ -85,10 +86,7 @@ func (r roster) size() (n int) {
 
 // list returns all records, including those of nodes that have left, in order of origin.
 func (r roster) list() []memberRecord {
-	all := make([]memberRecord, 0, len(r))
-	for _, s := range r {
-		all = append(all, s)
-	}
+	all := slices.AppendSeq(make([]memberRecord, 0, len(r)), maps.Values(r))
 	slices.SortFunc(all, func(a, b memberRecord) int { return cmp.Compare(a.Origin, b.Origin) })
 	return all
 }

@@ -100,10 +100,8 @@ func (t *transport) pause(last time.Duration, err error) (time.Duration, error) 
 		t.logger.Warn("cluster: error on the cluster port; retrying", "err", err)
 	}
 	wait := min(max(2*last, 5*time.Millisecond), maxAcceptWait)
-	timer := time.NewTimer(wait)
-	defer timer.Stop()
 	select {
-	case <-timer.C:
+	case <-time.After(wait):
 		return wait, nil
 	case <-t.live.Done():
 		return 0, net.ErrClosed

@@ -60,12 +60,7 @@ type liveTable struct {
 
 // derived reports whether everything that the table can hold is derived from the log.
 func (t *liveTable) derived() bool {
-	for _, kind := range []byte{kindLog, kindMessage, kindLocal} {
-		if t.kinds[0] <= kind && kind <= t.kinds[1] {
-			return false
-		}
-	}
-	return true
+	return !slices.ContainsFunc([]byte{kindLog, kindMessage, kindLocal}, func(kind byte) bool { return t.kinds[0] <= kind && kind <= t.kinds[1] })
 }
 
 func (s *Store) liveTables() (list []liveTable, err error) {

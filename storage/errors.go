@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"slices"
 	"strings"
 	"syscall"
 	"time"
@@ -65,12 +66,8 @@ func (e *OpenError) Unwrap() []error { return []error{e.Reason, e.Err} }
 
 // Damaged reports whether an error means that something in the store cannot be read or is missing.
 func Damaged(err error) bool {
-	for _, reason := range []error{ErrDamaged, errRecord, errLogGap, errOrder, errEntry} {
-		if errors.Is(err, reason) {
-			return true
-		}
-	}
-	return pebble.IsCorruptionError(err)
+	reasons := []error{ErrDamaged, errRecord, errLogGap, errOrder, errEntry}
+	return slices.ContainsFunc(reasons, func(reason error) bool { return errors.Is(err, reason) }) || pebble.IsCorruptionError(err)
 }
 
 func openError(dir string, err error) error {

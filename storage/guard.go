@@ -93,10 +93,8 @@ func (g *guard) table(do func() error) error {
 
 // pause delays the retries of background work, until Close ends them.
 func (g *guard) pause() {
-	t := time.NewTimer(retryPause)
-	defer t.Stop()
 	select {
-	case <-t.C:
+	case <-time.After(retryPause):
 	case <-g.release:
 	}
 }

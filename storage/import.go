@@ -155,8 +155,7 @@ func (i *importer) add(tx *Tx, e *engine.Event) (bool, error) {
 	if err == nil {
 		applied, _, err = tx.Append(e)
 	}
-	var refused *engine.Error
-	if errors.As(err, &refused) && refused.Code == engine.CodeInvalidField {
+	if refused, ok := errors.AsType[*engine.Error](err); ok && refused.Code == engine.CodeInvalidField {
 		return false, &portable.LineError{Line: i.in.Line(), Err: errors.New(refused.Message)}
 	}
 	if err != nil {

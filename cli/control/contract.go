@@ -105,8 +105,7 @@ const MaxFindings = 100_000
 
 // Sentence returns an error without the codes that only programs need.
 func Sentence(err error) error {
-	var e *engine.Error
-	if errors.As(err, &e) {
+	if e, ok := errors.AsType[*engine.Error](err); ok {
 		return errors.New(e.Message)
 	}
 	return err

@@ -9,6 +9,7 @@ import (
 	"log/slog"
 	"net/http"
 	"os"
+	"slices"
 	"strings"
 	"sync/atomic"
 	"time"
@@ -147,8 +148,8 @@ func (n *node) shut() error {
 
 func (n *node) closeParts() error {
 	var errs []error
-	for i := len(n.close) - 1; i >= 0; i-- {
-		errs = append(errs, n.close[i]())
+	for _, closePart := range slices.Backward(n.close) {
+		errs = append(errs, closePart())
 	}
 	return errors.Join(errs...)
 }

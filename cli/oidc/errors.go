@@ -14,8 +14,7 @@ import (
 
 // explainDiscovery says what to mend if the provider's endpoints cannot be read.
 func (p *Provider) explainDiscovery(err error) error {
-	var other *oidc.IssuerMismatchError
-	if errors.As(err, &other) {
+	if other, ok := errors.AsType[*oidc.IssuerMismatchError](err); ok {
 		how := ""
 		if strings.TrimSuffix(other.Discovered, "/") == strings.TrimSuffix(p.cfg.Issuer, "/") {
 			how = ": they differ by a trailing slash"

@@ -1,6 +1,7 @@
 package filesync
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"io"
@@ -134,12 +135,8 @@ const mostFresh = 10_000
 
 // New starts to copy files to this node.
 func New(cfg Config) *Sync {
-	if cfg.Rate == 0 {
-		cfg.Rate = defaultRate
-	}
-	if cfg.Every == 0 {
-		cfg.Every = defaultEvery
-	}
+	cfg.Rate = cmp.Or(cfg.Rate, defaultRate)
+	cfg.Every = cmp.Or(cfg.Every, defaultEvery)
 	if cfg.Members == nil {
 		cfg.Members = anyMembers{}
 	}

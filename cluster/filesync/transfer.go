@@ -135,10 +135,8 @@ func (s *Sync) pace(t *transfer, n int) error {
 	default:
 	}
 	turn := s.limit.ReserveN(time.Now(), n)
-	wait := time.NewTimer(turn.Delay())
-	defer wait.Stop()
 	select {
-	case <-wait.C:
+	case <-time.After(turn.Delay()):
 		return nil
 	case <-t.urgent:
 		turn.Cancel()

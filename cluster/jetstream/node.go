@@ -213,11 +213,9 @@ func (n *Node) run(ctx context.Context) {
 
 // pause waits for a time, or until ctx ends.
 func pause(ctx context.Context, d time.Duration) {
-	t := time.NewTimer(d)
-	defer t.Stop()
 	select {
 	case <-ctx.Done():
-	case <-t.C:
+	case <-time.After(d):
 	}
 }
 

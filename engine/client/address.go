@@ -1,6 +1,7 @@
 package client
 
 import (
+	"cmp"
 	"fmt"
 	"net"
 	"net/http"
@@ -82,9 +83,7 @@ func redirectOf(from *url.URL, e *handshakeError) *url.URL {
 		return nil // a path with a final slash is a page
 	}
 	to.Scheme = socketScheme(secure)
-	if to.RawQuery == "" {
-		to.RawQuery = from.RawQuery
-	}
+	to.RawQuery = cmp.Or(to.RawQuery, from.RawQuery)
 	return to
 }
 

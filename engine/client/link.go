@@ -81,8 +81,7 @@ func (l *link) OnMessage(_ *gws.Conn, m *gws.Message) {
 // OnClose implements gws.Event.
 func (l *link) OnClose(_ *gws.Conn, err error) {
 	l.end = &CloseError{Code: closeAbnormal, Err: err}
-	var closed *gws.CloseError
-	if errors.As(err, &closed) {
+	if closed, ok := errors.AsType[*gws.CloseError](err); ok {
 		l.end = &CloseError{Code: int(closed.Code), Reason: string(closed.Reason)}
 		if l.refusal != nil {
 			l.end.Err = l.refusal

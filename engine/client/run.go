@@ -69,10 +69,8 @@ func (c *Client) reconnect(attempt int) *link {
 }
 
 func (c *Client) sleep(d time.Duration) bool {
-	t := time.NewTimer(d)
-	defer t.Stop()
 	select {
-	case <-t.C:
+	case <-time.After(d):
 		return true
 	case <-c.ctx.Done():
 		return false

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"maps"
 	"net/netip"
 	"slices"
 	"sync"
@@ -201,12 +202,8 @@ func (s *BanList) List() []Ban {
 	now := s.now()
 	all := []Ban{}
 	s.mu.RLock()
-	for _, b := range s.users {
-		all = append(all, b)
-	}
-	for _, b := range s.networks {
-		all = append(all, b)
-	}
+	all = slices.AppendSeq(all, maps.Values(s.users))
+	all = slices.AppendSeq(all, maps.Values(s.networks))
 	s.mu.RUnlock()
 	all = slices.DeleteFunc(all, func(b Ban) bool { return !InForce(b, now) })
 	slices.SortFunc(all, compareBans)

@@ -1,6 +1,7 @@
 package core
 
 import (
+	"cmp"
 	"context"
 	"crypto/ed25519"
 	"crypto/rand"
@@ -88,36 +89,18 @@ func (c Config) withDefaults() (Config, error) {
 	if _, ok := c.Store.(NameHistory); c.AppMode && !ok {
 		return c, errors.New("engine: AppMode needs a Store that implements NameHistory")
 	}
-	if c.Logger == nil {
-		c.Logger = slog.New(slog.DiscardHandler)
-	}
+	c.Logger = cmp.Or(c.Logger, slog.New(slog.DiscardHandler))
 	if c.Now == nil {
 		c.Now = time.Now
 	}
-	if c.Rand == nil {
-		c.Rand = rand.Reader
-	}
-	if c.Registration == "" {
-		c.Registration = RegistrationOpen
-	}
-	if c.Password == (password.Cost{}) {
-		c.Password = password.DefaultCost
-	}
-	if c.TokenLifetime == 0 {
-		c.TokenLifetime = 30 * 24 * time.Hour
-	}
-	if c.MaxMessage == 0 {
-		c.MaxMessage = 16 << 10
-	}
-	if c.ResumeLimit == 0 {
-		c.ResumeLimit = 100_000
-	}
-	if c.HeartbeatInterval == 0 {
-		c.HeartbeatInterval = 25 * time.Second
-	}
-	if c.HeartbeatTimeout == 0 {
-		c.HeartbeatTimeout = 20 * time.Second
-	}
+	c.Rand = cmp.Or(c.Rand, rand.Reader)
+	c.Registration = cmp.Or(c.Registration, RegistrationOpen)
+	c.Password = cmp.Or(c.Password, password.DefaultCost)
+	c.TokenLifetime = cmp.Or(c.TokenLifetime, 30*24*time.Hour)
+	c.MaxMessage = cmp.Or(c.MaxMessage, 16<<10)
+	c.ResumeLimit = cmp.Or(c.ResumeLimit, 100_000)
+	c.HeartbeatInterval = cmp.Or(c.HeartbeatInterval, 25*time.Second)
+	c.HeartbeatTimeout = cmp.Or(c.HeartbeatTimeout, 20*time.Second)
 	return c, c.Registration.check()
 }
 

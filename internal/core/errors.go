@@ -83,8 +83,7 @@ func InvalidField(field, code, message string) *Error {
 
 // AsError returns the Error in err's chain, or an internal one that wraps err.
 func AsError(err error) *Error {
-	var e *Error
-	if errors.As(err, &e) {
+	if e, ok := errors.AsType[*Error](err); ok {
 		return e
 	}
 	return &Error{Code: CodeInternal, Message: "internal error; the log has the details", Err: err}

@@ -35,11 +35,7 @@ func (p *presence) tellTyping() {
 	typists := map[ID][]ID{}
 	p.mu.Lock()
 	for id, users := range p.typing {
-		for u, until := range users {
-			if now.After(until) {
-				delete(users, u)
-			}
-		}
+		maps.DeleteFunc(users, func(_ ID, until time.Time) bool { return now.After(until) })
 		if typists[id] = slices.Collect(maps.Keys(users)); len(users) == 0 {
 			delete(p.typing, id)
 		}

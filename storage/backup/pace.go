@@ -37,10 +37,8 @@ func (p *pace) after(ctx context.Context, d time.Duration) error {
 	if !busy || rest <= 0 {
 		return ctx.Err()
 	}
-	t := time.NewTimer(rest)
-	defer t.Stop()
 	select {
-	case <-t.C:
+	case <-time.After(rest):
 		return nil
 	case <-ctx.Done():
 		return ctx.Err()

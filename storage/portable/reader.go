@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"maps"
 
 	"github.com/klatch-chat/klatch/engine"
 )
@@ -35,9 +36,7 @@ func NewReader(r io.Reader) (*Reader, error) {
 	if err != nil {
 		return nil, err
 	}
-	for o, seq := range out.header.After.All() {
-		out.seqs[o] = seq
-	}
+	maps.Insert(out.seqs, out.header.After.All())
 	out.sum.header(line, out.header)
 	out.size = int64(len(line))
 	return out, nil

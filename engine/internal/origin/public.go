@@ -1,6 +1,7 @@
 package origin
 
 import (
+	"cmp"
 	"context"
 	"net/http"
 	"net/url"
@@ -18,9 +19,7 @@ type publicKey struct{}
 // Browsers send Origin with every POST, so they always show it when they sign in.
 func WithPublic(r *http.Request, public *url.URL) *http.Request {
 	from := r.Header.Get("Origin")
-	if from == "" {
-		from = r.Referer()
-	}
+	from = cmp.Or(from, r.Referer())
 	page, err := url.Parse(from)
 	if err == nil && strings.EqualFold(page.Host, r.Host) && page.Host != "" && (page.Scheme != public.Scheme || page.Host != public.Host) {
 		return r

@@ -10,6 +10,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"flag"
@@ -46,9 +47,7 @@ func run(ctx context.Context, addr, path string, eio bool) error {
 	if eio {
 		open, usual = openEngineIO, "/engine.io/"
 	}
-	if path == "" {
-		path = usual
-	}
+	path = cmp.Or(path, usual)
 	listener, err := net.Listen("tcp", addr)
 	if err != nil {
 		return err

@@ -1,6 +1,7 @@
 package accounts
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"time"
@@ -27,9 +28,7 @@ var (
 // lifetime of zero means a day. The old password stays valid until then.
 func PasswordLink(e *core.Engine, who *core.Identity, user core.ID, lifetime time.Duration) (token string, expires core.Time, err error) {
 	a, err := Get(e, who, user)
-	if lifetime == 0 {
-		lifetime = linkLifetime
-	}
+	lifetime = cmp.Or(lifetime, linkLifetime)
 	switch {
 	case err != nil:
 	case a.Deleted:

@@ -1,6 +1,7 @@
 package accounts
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -99,9 +100,7 @@ func IssueBotToken(ctx context.Context, e *core.Engine, who *core.Identity, user
 	if err := ManagesUser(e, who, user); err != nil {
 		return "", s, r, err
 	}
-	if lifetime == 0 {
-		lifetime = botTokenLifetime
-	}
+	lifetime = cmp.Or(lifetime, botTokenLifetime)
 	err = core.CheckText("label", label, 0, maxAgent)
 	if err == nil && (lifetime < 0 || lifetime > maxBotTokenLifetime) {
 		err = core.InvalidField("expires_in_s", "malformed", "a token can be valid for at most ten years")

@@ -2,6 +2,7 @@
 package invites
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"time"
@@ -36,12 +37,8 @@ func Invite(ctx context.Context, e *core.Engine, who *core.Identity, n NewInvite
 	if err := e.Administers(who); err != nil {
 		return "", i, r, err
 	}
-	if n.Lifetime == 0 {
-		n.Lifetime = inviteLifetime
-	}
-	if n.Uses == 0 {
-		n.Uses = 1
-	}
+	n.Lifetime = cmp.Or(n.Lifetime, inviteLifetime)
+	n.Uses = cmp.Or(n.Uses, 1)
 	if err := n.check(); err != nil {
 		return "", i, r, err
 	}
