@@ -253,7 +253,7 @@ func TestBusyDoesNotStarveQuiet(t *testing.T) {
 	ready, sent := make(chan struct{}), false
 	var read atomic.Int64
 	var waited int64
-	done := make(chan struct{})
+	done, hadTurns := make(chan struct{}), make(chan struct{})
 	const size, frames = 1000, 1000
 	r.on(func(from *Conn, _ bool, data []byte) {
 		switch {
@@ -264,16 +264,18 @@ func TestBusyDoesNotStarveQuiet(t *testing.T) {
 			<-ready // until the kernel holds a lot
 			sent = true
 			_, _ = quietClient.Write(masked(TextFrame([]byte("quiet"))))
-		default:
-			read.Add(int64(len(data)))
+		case read.Add(int64(len(data))) == 2*turnBytes/size*size:
+			close(hadTurns)
 		}
 	})
 	flood := bytes.Repeat(masked(BinaryFrame(make([]byte, size))), frames)
 	go func() {
 		// Write what fits. After a pause, the deadline may be over before the first byte.
-		for n, err := 0, os.ErrDeadlineExceeded; n == 0 && errors.Is(err, os.ErrDeadlineExceeded); {
+		for left, err := flood, os.ErrDeadlineExceeded; len(flood)-len(left) < 3*turnBytes && errors.Is(err, os.ErrDeadlineExceeded); {
 			_ = p.SetWriteDeadline(time.Now().Add(100 * time.Millisecond))
-			n, err = p.Write(flood)
+			var n int
+			n, err = p.Write(left)
+			left = left[n:]
 		}
 		close(ready)
 	}()
@@ -282,6 +284,7 @@ func TestBusyDoesNotStarveQuiet(t *testing.T) {
 	if waited > 2*turnBytes {
 		t.Errorf("the busy one read %d bytes in between, its turn is %d", waited, turnBytes)
 	}
+	receive(t, hadTurns, "two turns of the busy one") // the runtime may have run the quiet one before the first round
 	if c.poller.rounds.Load() == 0 {
 		t.Error("no round was made")
 	}
