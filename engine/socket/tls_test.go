@@ -102,6 +102,8 @@ func TestI6TLSUnsentIsBounded(t *testing.T) {
 	record := make([]byte, 1<<10)
 	for range 64 << 10 {
 		if _, err := c.tls.Write(record); err != nil {
+			c.tls.mu.Lock() // closing the connection writes an alert
+			defer c.tls.mu.Unlock()
 			if !errors.Is(err, ErrTooSlow) || len(c.tls.unsent) > maxUnsent {
 				t.Errorf("%v, with %d bytes unsent", err, len(c.tls.unsent))
 			}
