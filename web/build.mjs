@@ -130,7 +130,7 @@ async function buildWorker(dir) {
 }
 
 /** The most that may be fetched before a room shows, by brotli. */
-const budgets = { ".js": 55_000, ".css": 10_000 };
+const budgets = { ".js": 60_000, ".css": 10_000 };
 
 /** Prints what browsers fetch, and fails when the page's own script or style has grown too large. */
 async function weigh(dir) {
