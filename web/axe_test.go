@@ -87,7 +87,7 @@ func TestAccessible(t *testing.T) {
 	ada.Until("see the room", `document.querySelectorAll("[data-testid=message]").length > 9`)
 	ada.accessible("room")
 	ada.Focus(`[...document.querySelectorAll("[data-testid=message]")].at(-1)`)
-	ada.Click("React")
+	ada.Until("have the toolbar", `document.querySelector(".tools")`)
 	ada.accessible("reaction toolbar")
 	ada.Focus(`[...document.querySelectorAll("[data-testid=message]")].at(-3)`)
 	ada.Click("Reply")

@@ -140,11 +140,10 @@ func TestEmojiAndRules(t *testing.T) {
 		ada.Until("see the emoji", images, ".body .custom-emoji", 1)
 		ada.Sees("@Ada Lovelace @channel see #coffee  :unknown:")
 		if row := lastBody + `.closest(".row")`; path.Base(t.Name()) == "phone" {
-			ada.ClickOn(row)
+			ada.use(row, "More emoji")
 		} else {
 			ada.use(row, "React")
 		}
-		ada.Click("More emoji")
 		ada.Until("find it in the picker", images, "dialog .custom-emoji", 1)
 		ada.variants("picker")
 		ada.Click("blob")

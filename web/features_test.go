@@ -58,7 +58,6 @@ func TestEmojiPicker(t *testing.T) {
 	ada, _, _, bob, room := cafe(t)
 	say(bob, room, "lunch?")
 	ada.act("lunch?", "React")
-	ada.Click("More emoji")
 	ada.Until("be where one searches", `document.activeElement?.dataset.testid === "emoji-search"`)
 	ada.accessible("emoji picker")
 	ada.Run(chromedp.SendKeys(chromedp.CSS(`[data-testid=emoji-search]`), "taco"), browsertest.Enter)

@@ -18,8 +18,7 @@ func TestPins(t *testing.T) {
 	count := `document.querySelector(".pins-button")?.textContent`
 	listed := `[...document.querySelectorAll("[data-testid=pins] .text")].map((e) => e.textContent).join()`
 
-	ada.Focus(row(other))
-	ada.Click("Pin")
+	ada.use(row(other), "Pin")
 	ada.Until("see who pinned it", label(other)+`?.includes("Pinned by") && `+count+` === "1"`)
 	a.call("PUT", "/rooms/"+room+"/messages/"+rules+"/pin", nil, nil)
 	ada.Until("see the pin of her other device", count+` === "2"`)

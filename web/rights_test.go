@@ -87,7 +87,9 @@ func (w *window) offers(element string, permitted []string, prefix string, label
 
 // TestOfferedActions compares what the page offers with what the server carries out in a twin of the room.
 func TestOfferedActions(t *testing.T) {
-	const dialog, actions = `document.querySelector("dialog[open]")`, `document.querySelector(".tools, .sheet")`
+	const dialog = `document.querySelector("dialog[open]")`
+	// The sheet, or the toolbar together with its menu.
+	actions := `(` + openMenu("document") + `, ` + dialog + ` && { querySelectorAll: (s) => document.querySelectorAll(":is(.tools, .sheet, [role=menu]) :is(" + s + ")") })`
 	t.Parallel()
 	ada, n, a, bob, _ := cafe(t)
 	carol := n.register(t, "carol", "Carol")

@@ -74,12 +74,17 @@ func onScreen(element string) string {
 	return `((e) => (({ x, y, width, height }) => e.contains(document.elementFromPoint(x + width / 2, y + height / 2)))(e.getBoundingClientRect()))(` + element + `)`
 }
 
-// use presses a button in the toolbar of a row, or in the sheet that a touch screen shows after a tap.
+// use presses a button in the toolbar of a row or its menu, or in the sheet that a touch screen shows after a tap.
 func (w *window) use(row, button string) {
 	w.T.Helper()
 	w.Focus(row)
 	w.ClickOn(row)
-	w.ClickOn(fmt.Sprintf(`%s.querySelector(".tools [aria-label='%s']") ?? [...document.querySelectorAll(".sheet button")].find((b) => (b.ariaLabel ?? b.textContent) === %[2]q)`, row, button))
+	w.ClickOn(fmt.Sprintf(`[...%s.querySelectorAll(".tools button"), ...document.querySelectorAll(".sheet button, [role=menuitem]")].find((b) => (b.ariaLabel ?? b.textContent) === %q) ?? %s`, row, button, openMenu(row)))
+}
+
+// openMenu is a script that opens the menu of a row's toolbar, unless a dialog is open.
+func openMenu(row string) string {
+	return `void (document.querySelector("dialog") ?? ` + row + `.querySelector(".tools [aria-label='More actions']").click())`
 }
 
 // write types where the focus is, and presses that composer's button.

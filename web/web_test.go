@@ -160,8 +160,7 @@ func change(ada, bob *window) {
 	ada.Sees("louder than a truck")
 	ada.Until("see that it was edited", `document.querySelector("[data-testid=message]:last-child [data-testid=edited]")`)
 
-	ada.act("louder than a truck", "React")
-	ada.Click("Laughing")
+	ada.act("louder than a truck", "Laughing")
 	bob.Until("see the reaction", `document.querySelector('[data-testid=reaction][aria-pressed="false"]')?.textContent === "😂1"`)
 	bob.Run(chromedp.Click(chromedp.CSS("[data-testid=reaction]")))
 	ada.Until("see both", `document.querySelector('[data-testid=reaction][aria-pressed="true"]')?.textContent === "😂2"`)

@@ -35,8 +35,7 @@ func (w *window) goTo(room string) {
 func (w *window) act(body, button string) {
 	w.T.Helper()
 	w.Sees(body)
-	w.Focus(fmt.Sprintf(`[...document.querySelectorAll("[data-testid=message]")].find((r) => r.querySelector("[data-testid=body]")?.textContent === %q)`, body))
-	w.Click(button)
+	w.use(fmt.Sprintf(`[...document.querySelectorAll("[data-testid=message]")].find((r) => r.querySelector("[data-testid=body]")?.textContent === %q)`, body), button)
 }
 
 // cafe is a room of ada's with bob in it, open in ada's window.

@@ -124,11 +124,10 @@ func TestFocusStays(t *testing.T) {
 	say(a, room, "two")
 	onLast := `document.activeElement === document.querySelector("[data-testid=message]:last-child")`
 	ada.act("two", "React")
-	ada.Click("More emoji")
 	ada.Until("be where one searches", `document.activeElement?.dataset.testid === "emoji-search"`)
 	ada.Run(chromedp.SendKeys(chromedp.CSS(`[data-testid=emoji-search]`), "taco"), browsertest.Enter)
 	ada.Until("have reacted", `document.querySelector("[data-testid=reaction]")?.textContent === "🌮1" && `+onLast)
-	ada.Click("Delete")
+	ada.act("two", "Delete")
 	ada.Click("Delete") // yes
 	ada.Until("have deleted it", `document.querySelectorAll("[data-testid=message]").length === 1 && `+onLast)
 }

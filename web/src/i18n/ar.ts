@@ -272,6 +272,7 @@ export const words: Words = {
   closeThread: "إغلاق سلسلة الردود",
   andMore: (n) => `و${n} غيرهم`,
   actions: "إجراءات الرسالة",
+  moreActions: "إجراءات أخرى",
   react: "تفاعل",
   reply: "رد",
   edit: "تعديل",

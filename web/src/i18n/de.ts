@@ -266,6 +266,7 @@ export const words: Words = {
   closeThread: "Thread schließen",
   andMore: (n) => `und ${n} weitere`,
   actions: "Nachrichtenaktionen",
+  moreActions: "Weitere Aktionen",
   react: "Reagieren",
   reply: "Antworten",
   edit: "Bearbeiten",

@@ -13,6 +13,7 @@ export const enLazy = {
   bannedFrom: (room: string) => `You were banned from ${room}.`,
 
   actions: "Message actions",
+  moreActions: "More actions",
   react: "React",
   reply: "Reply",
   edit: "Edit",

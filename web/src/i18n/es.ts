@@ -266,6 +266,7 @@ export const words: Words = {
   closeThread: "Cerrar el hilo",
   andMore: (n) => `y ${n} más`,
   actions: "Acciones del mensaje",
+  moreActions: "Más acciones",
   react: "Reaccionar",
   reply: "Responder",
   edit: "Editar",

@@ -266,6 +266,7 @@ export const words: Words = {
   closeThread: "Fermer le fil",
   andMore: (n) => plural(n, { one: "et # autre", other: "et # autres" }),
   actions: "Actions sur le message",
+  moreActions: "Plus d’actions",
   react: "Réagir",
   reply: "Répondre",
   edit: "Modifier",

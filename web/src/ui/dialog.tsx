@@ -32,11 +32,13 @@ export function closeDialog(): void {
   opener = around = null;
 }
 
+export const isDialogOpen = (): boolean => shown.peek() !== null;
+
 export function DialogHost() {
   return shown.value;
 }
 
-export function Dialog({ title, children }: { title: string; children: ComponentChildren }) {
+export function Dialog({ title, kind, children }: { title: string; kind?: string; children: ComponentChildren }) {
   const ref = useRef<HTMLDialogElement>(null);
   const id = useId();
   useLayoutEffect(() => addLayer(closeDialog), []);
@@ -52,6 +54,7 @@ export function Dialog({ title, children }: { title: string; children: Component
   return (
     <dialog
       ref={ref}
+      class={kind}
       aria-labelledby={id}
       onCancel={(e) => {
         e.preventDefault();

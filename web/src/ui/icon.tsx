@@ -44,7 +44,7 @@ export function Icon({ name, label }: { name: IconName; label?: string }) {
 export interface IconButtonProps<Name = IconName> {
   name: Name;
   label: string;
-  onClick: () => void;
+  onClick: (e: { currentTarget: Element }) => void;
   expanded?: boolean;
   controls?: string;
 }

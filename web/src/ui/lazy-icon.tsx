@@ -7,6 +7,7 @@ const more = {
   copy: "M9 9h11v11H9zM15 9V4H4v11h5",
   megaphone: "M4 10v4h4l10 5V5L8 10zM8 14l1.5 6M21 10.5v3",
   forward: "M9 5l7 7-7 7",
+  more: "M5 11a1 1 0 1 1 0 2 1 1 0 0 1 0-2zM12 11a1 1 0 1 1 0 2 1 1 0 0 1 0-2zM19 11a1 1 0 1 1 0 2 1 1 0 0 1 0-2z",
   minus: "M5 12h14",
   ban: "M12 4a8 8 0 1 1 0 16 8 8 0 0 1 0-16zM6.5 6.5l11 11",
   flag: "M6 21V4M6 5h12l-3 4 3 4H6",

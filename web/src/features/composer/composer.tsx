@@ -204,7 +204,7 @@ export function Composer({ room, root, label, input, insertion, posted, alsoInRo
             {words.lengthOf(length.value.letters, length.value.most)}
           </span>
         )}
-        {touch.matches ? <FileButton icon="camera" label={words.takePicture} take={takeFiles} /> : <IconButton name="smile" label={words.chooseEmoji} onClick={() => chooseEmoji(insert)} />}
+        {touch.matches ? <FileButton icon="camera" label={words.takePicture} take={takeFiles} /> : <IconButton name="smile" label={words.chooseEmoji} onClick={(e) => chooseEmoji(insert, e.currentTarget)} />}
         <button type="submit" class="send" title={words.send} aria-label={words.send} disabled={wait > 0 || (text.value.trim() === "" && !uploads?.items.value.length)}>
           <Icon name="send" />
         </button>

@@ -4,10 +4,15 @@ import { useComputed, useSignal } from "@preact/signals";
 import { useEffect, useRef } from "preact/hooks";
 import { words } from "../../i18n/lazy-words.ts";
 import { remember, remembered } from "../../offline/local-storage.ts";
-import { closeDialog, Dialog } from "../../ui/dialog.tsx";
+import { closeDialog } from "../../ui/dialog.tsx";
 import { Emoji as EmojiSign } from "../../ui/emoji.tsx";
 import { isComposing } from "../../ui/keyboard.ts";
+import { Popover } from "../../ui/popover.tsx";
+import { addStyles } from "../../ui/styles.ts";
 import { emojiGroups, emojiOf, findEmoji, serverEmoji, type Emoji, type EmojiGroup } from "./emoji-list.ts";
+import css from "./emoji-picker.css?inline";
+
+addStyles(css);
 
 const columns = 8;
 const mostFound = 64;
@@ -24,7 +29,7 @@ function use(e: Emoji): void {
   remember(key, [...new Set(chars)].slice(0, mostRecent).join(" "));
 }
 
-export function EmojiPicker({ choose }: { choose: (emoji: string) => void }) {
+export function EmojiPicker({ choose, anchor }: { choose: (emoji: string) => void; anchor: Element | undefined }) {
   const typed = useSignal("");
   const input = useRef<HTMLInputElement>(null);
   const body = useRef<HTMLDivElement>(null);
@@ -49,7 +54,7 @@ export function EmojiPicker({ choose }: { choose: (emoji: string) => void }) {
     e.preventDefault();
   };
   return (
-    <Dialog title={words.chooseEmoji}>
+    <Popover anchor={anchor} title={words.chooseEmoji}>
       <input
         ref={input}
         type="search"
@@ -65,7 +70,7 @@ export function EmojiPicker({ choose }: { choose: (emoji: string) => void }) {
           <Group key={g.label} group={g} take={take} />
         ))}
       </div>
-    </Dialog>
+    </Popover>
   );
 }
 

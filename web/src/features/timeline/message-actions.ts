@@ -16,8 +16,9 @@ export interface MessageAction {
   icon: IconName;
   label: string;
   run: () => void;
-  /** It opens a dialog or a thread, after which the focus belongs on the row. */
-  opens?: boolean;
+  /** The toolbar has an icon for it. The others are in its menu. */
+  frequent?: boolean;
+  danger?: boolean;
 }
 
 export function actionsOn(chat: Chat, m: Message, act: RowActions): MessageAction[] {
@@ -26,16 +27,16 @@ export function actionsOn(chat: Chat, m: Message, act: RowActions): MessageActio
   const posts = can(m.room, "post");
   const copy = (text: string, done: string) => (): void => void copyText(text).then((ok) => chat.report(ok ? done : words.notCopied));
   const all: (MessageAction | false)[] = [
-    posts && { icon: "reply", label: words.reply, run: () => act.reply(m) },
-    posts && !act.root && { icon: "thread", label: words.replyInThread, opens: true, run: () => act.thread(m.thread ? m.id : (m.reply_to ?? m.id)) },
+    posts && { icon: "reply", label: words.reply, frequent: true, run: () => act.reply(m) },
+    posts && !act.root && { icon: "thread", label: words.replyInThread, frequent: true, run: () => act.thread(m.thread ? m.id : (m.reply_to ?? m.id)) },
     touch.matches && m.body !== "" && !chat.hides(m) && { icon: "copy", label: words.copyMessage, run: copy(m.body, words.messageCopied) },
     { icon: "link", label: words.copyLink, run: copy(messageLink(m), words.linkCopied) },
     member && !act.root && { icon: "unread", label: words.markUnread, run: () => act.markUnread(m) },
     pinAction(chat, m),
     own && can(m.room, "edit_own") && { icon: "pencil", label: words.edit, run: () => act.edit(m) },
-    !own && !m.system && can(m.room, "report") && { icon: "flag", label: words.reportMessage, opens: true, run: () => reportMessage(m) },
-    Boolean(m.reactions?.length) && can(m.room, "delete_others") && { icon: "close", label: words.removeReactions, opens: true, run: () => removeReactions(m) },
-    ((own && can(m.room, "delete_own")) || can(m.room, "delete_others")) && { icon: "trash", label: words.delete, opens: true, run: () => act.remove(m) },
+    !own && !m.system && can(m.room, "report") && { icon: "flag", label: words.reportMessage, run: () => reportMessage(m) },
+    Boolean(m.reactions?.length) && can(m.room, "delete_others") && { icon: "close", label: words.removeReactions, run: () => removeReactions(m) },
+    ((own && can(m.room, "delete_own")) || can(m.room, "delete_others")) && { icon: "trash", label: words.delete, danger: true, run: () => act.remove(m) },
   ];
   return all.filter((action) => action !== false);
 }

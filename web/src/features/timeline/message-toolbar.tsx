@@ -1,7 +1,7 @@
 // Shows the actions of the selected message: in a toolbar beside it, or on a touch screen in a sheet at the bottom.
 
+import type { Message } from "@klatch/client";
 import type { Entry } from "@klatch/client/core";
-import { useSignal } from "@preact/signals";
 import { useEffect, useLayoutEffect, useRef } from "preact/hooks";
 import { words } from "../../i18n/lazy-words.ts";
 import { summary } from "../../markdown/summary.ts";
@@ -10,10 +10,15 @@ import { can } from "../../state/rights.ts";
 import { closeDialog, Dialog, openDialog } from "../../ui/dialog.tsx";
 import { touch } from "../../ui/keyboard.ts";
 import { Icon, IconButton } from "../../ui/lazy-icon.tsx";
+import { Menu } from "../../ui/popover.tsx";
+import { addStyles } from "../../ui/styles.ts";
 import { chooseEmoji } from "../emoji/open-dialog.tsx";
 import { actionsOn } from "./message-actions.ts";
+import css from "./message-toolbar.css?inline";
 import type { RowActions } from "./row-actions.ts";
 import type { Selection } from "./selection.ts";
+
+addStyles(css);
 
 export interface ToolsProps {
   entry: Entry;
@@ -25,53 +30,51 @@ export function Tools(props: ToolsProps) {
   return touch.matches ? <OpenSheet {...props} /> : <Toolbar {...props} />;
 }
 
-function Toolbar({ entry, act }: ToolsProps) {
+function Toolbar(props: ToolsProps) {
+  const { entry, act } = props;
   const chat = useChat();
-  const choosing = useSignal(false);
-  const ref = useRef<HTMLDivElement>(null);
   const m = entry.shown.value.message;
-  useEffect(() => {
-    if (choosing.value) ref.current?.querySelector("button")?.focus();
-  }, [choosing.value]);
+  const react = (emoji: string): void => act.react(m, emoji);
   /** Moves the focus to the row first: the button may be gone afterwards. */
-  const fromRow = (run?: () => void): void => {
-    ref.current?.closest<HTMLElement>(".row")?.focus();
-    choosing.value = false;
-    run?.();
-  };
-  const leave = (e: KeyboardEvent): void => {
-    if (e.key !== "Escape" || !choosing.value) return;
-    e.stopPropagation();
-    fromRow();
+  const fromRow = (run: (button: Element) => void) => (e: { currentTarget: Element }) => {
+    e.currentTarget.closest<HTMLElement>(".row")?.focus({ preventScroll: true });
+    run(e.currentTarget);
   };
   return (
-    <div ref={ref} class="tools" role="toolbar" aria-label={words.actions} onKeyDown={leave}>
-      {choosing.value ? (
-        <QuickReactions react={(emoji) => act.react(m, emoji)} after={fromRow} />
-      ) : (
+    <div class="tools" role="toolbar" aria-label={words.actions}>
+      {can(m.room, "react") && (
         <>
-          {can(m.room, "react") && <IconButton name="smile" label={words.react} onClick={() => (choosing.value = true)} />}
-          {actionsOn(chat, m, act).map(({ icon, label, run, opens }) => (
-            <IconButton key={icon === "unpin" ? "pin" : icon} name={icon} label={label} onClick={opens ? () => fromRow(run) : run} />
-          ))}
+          <QuickReactions count={3} react={react} />
+          <IconButton name="smile" label={words.react} onClick={fromRow((button) => chooseEmoji(react, button))} />
+          <hr />
         </>
       )}
+      {actionsOn(chat, m, act).map(({ icon, label, run, frequent }) => frequent && <IconButton key={icon} name={icon} label={label} onClick={fromRow(run)} />)}
+      <IconButton name="more" label={words.moreActions} onClick={fromRow((button) => openDialog(<MoreActions {...props} anchor={button} />))} />
     </div>
   );
 }
 
-/** `after` closes what shows the buttons, and then runs its argument. */
-function QuickReactions({ react, after }: { react: (emoji: string) => void; after: (run: () => void) => void }) {
-  return (
-    <>
-      {Object.entries(words.emoji).map(([emoji, label]) => (
-        <button key={emoji} type="button" class="icon-button" title={label} aria-label={label} onClick={() => after(() => react(emoji))}>
-          {emoji}
-        </button>
-      ))}
-      <IconButton name="plus" label={words.moreEmoji} onClick={() => after(() => chooseEmoji(react))} />
-    </>
-  );
+function MoreActions({ entry, act, anchor }: ToolsProps & { anchor: Element }) {
+  const items = actionsOn(useChat(), useUntilDeleted(entry), act).filter((action) => !action.frequent);
+  return <Menu anchor={anchor} title={words.actions} items={items} />;
+}
+
+/** Returns the message of a dialog, and closes the dialog when the message is deleted. */
+function useUntilDeleted(entry: Entry): Message {
+  const m = entry.shown.value.message;
+  useEffect(() => {
+    if (m.deleted) closeDialog();
+  }, [m.deleted]);
+  return m;
+}
+
+function QuickReactions({ count, react }: { count?: number; react: (emoji: string) => void }) {
+  return Object.entries(words.emoji).slice(0, count).map(([emoji, label]) => (
+    <button key={emoji} type="button" class="icon-button" title={label} aria-label={label} onClick={() => react(emoji)}>
+      {emoji}
+    </button>
+  ));
 }
 
 /** The sheet is a dialog outside the row, to which the focus returns. */
@@ -79,18 +82,16 @@ function OpenSheet(props: ToolsProps) {
   const ref = useRef<HTMLSpanElement>(null);
   useLayoutEffect(() => {
     ref.current!.closest<HTMLElement>(".row")?.focus({ preventScroll: true });
-    openDialog(<Sheet {...props} />);
     props.selection.set("");
+    openDialog(<Sheet {...props} />);
   }, []);
   return <span ref={ref} hidden />;
 }
 
 function Sheet({ entry, act }: ToolsProps) {
   const chat = useChat();
-  const m = entry.shown.value.message;
-  useEffect(() => {
-    if (m.deleted) closeDialog();
-  }, [m.deleted]);
+  const m = useUntilDeleted(entry);
+  const react = (emoji: string): void => act.react(m, emoji);
   const after = (run: () => void): void => {
     closeDialog();
     run();
@@ -101,7 +102,8 @@ function Sheet({ entry, act }: ToolsProps) {
         <p dir="auto">{chat.hides(m) ? words.blockedMessage : chat.withNames(summary(m), m)}</p>
         {can(m.room, "react") && (
           <div class="quick">
-            <QuickReactions react={(emoji) => act.react(m, emoji)} after={after} />
+            <QuickReactions react={(emoji) => after(() => react(emoji))} />
+            <IconButton name="plus" label={words.moreEmoji} onClick={() => after(() => chooseEmoji(react))} />
           </div>
         )}
         {actionsOn(chat, m, act).map(({ icon, label, run }) => (

@@ -1,6 +1,7 @@
 // Which row shows what one can do with it. Only the rows that gain or lose it are drawn anew.
 
 import { signal, type Signal } from "@preact/signals";
+import { isDialogOpen } from "../../ui/dialog.tsx";
 
 let active: Selection | undefined; // a room and its thread have one toolbar between them
 
@@ -34,7 +35,7 @@ export class Selection {
   }
 
   set(key: string): void {
-    if (key === this.current) return;
+    if (key === this.current || (!key && isDialogOpen())) return; // a toolbar stays while its menu is open
     if (key) activate(this);
     const old = this.flags.get(this.current);
     this.current = key;
