@@ -44,6 +44,8 @@ type guard struct {
 	once    sync.Once
 	syncs   syncMeter
 
+	cancelled atomic.Bool // see compactionFile
+
 	reuse   sync.Mutex // held while an old write-ahead log is renamed or emptied
 	noReuse atomic.Bool
 }
@@ -159,7 +161,9 @@ func (g *guard) Create(name string, c vfs.DiskWriteCategory) (vfs.File, error) {
 		if c == "pebble-memtable-flush" || c == "pebble-compaction" { // each has a goroutine of its own
 			background.Enter()
 		}
-		f = newTableFile(f)
+		if f = newTableFile(f); c == "pebble-compaction" {
+			f = compactionFile{f, &g.cancelled}
+		}
 	}
 	return f, err
 }

@@ -5,6 +5,7 @@ import (
 	"log/slog"
 	"sync"
 	"sync/atomic"
+	"time"
 
 	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/sstable"
@@ -245,6 +246,7 @@ func (s *Store) shut() error {
 		errs = append(errs, (*before).Close())
 	}
 	if s.db != nil {
+		defer time.AfterFunc(compactionGrace, func() { s.guard.cancelled.Store(true) }).Stop()
 		errs = append(errs, s.db.Close())
 	}
 	if s.lock != nil {
