@@ -46,7 +46,7 @@ func TestEndpointPostsAndHidesItsToken(t *testing.T) {
 		{"POST", hook.Path, `{"text":"` + strings.Repeat("x", 1<<20) + `"}`, 413},
 		{"POST", hook.Path, `{"ref":"main"}`, 422},
 		{"POST", hook.Path, `{"text":"\u200b"}`, 422},
-		{"POST", hook.Path, `hi`, 400},
+		{"POST", hook.Path, `{hi`, 400},
 		{"GET", hook.Path, "", 405},
 		{"POST", "/hooks/" + hook.ID, hello, 404},
 		{"POST", hook.Path + "x", hello, 404},

@@ -10,6 +10,8 @@ import (
 	"mime"
 	"mime/multipart"
 	"net/url"
+	"regexp"
+	"unicode/utf8"
 
 	"github.com/klatch-chat/klatch/internal/core"
 )
@@ -22,7 +24,8 @@ const maxPayload = 1 << 20
 type object = map[string]any
 
 // readPayload finds the JSON object in a request: the body, or the field payload of a form. The
-// content type is often wrong or missing, so only that of a multipart form counts.
+// content type is often wrong or missing, so only that of a multipart form counts. Other text
+// becomes the field text.
 func readPayload(contentType string, body []byte) (object, error) {
 	body = bytes.TrimSpace(bytes.TrimPrefix(body, []byte("\ufeff")))
 	if raw, ok := bytes.CutPrefix(body, []byte("payload=")); ok {
@@ -31,14 +34,36 @@ func readPayload(contentType string, body []byte) (object, error) {
 		}
 	}
 	if !bytes.HasPrefix(body, []byte("{")) {
-		body = formField(contentType, body, "payload")
+		field := formField(contentType, body, "payload")
+		if len(field) == 0 && isPlainText(contentType, body) {
+			return object{"text": string(body)}, nil
+		}
+		body = field
 	}
 	payload, err := decode(body)
 	if err != nil {
 		return nil, &core.Error{Code: core.CodeInvalidJSON, Err: err,
-			Message: `the body must be a JSON object such as {"text":"hello"}, or a form with that as payload`}
+			Message: `the body must be a JSON object such as {"text":"hello"}, a form with that as payload, or plain text in UTF-8`}
+	}
+	if message, ok := payload["message"].(string); ok && payload["text"] == nil && payload["attachments"] == nil {
+		if title, _ := payload["title"].(string); title != "" {
+			message = title + "\n" + message
+		}
+		payload["text"] = message
 	}
 	return payload, nil
+}
+
+var formStart = regexp.MustCompile(`^\w+=\S*(&|$)|^payload=`)
+
+// isPlainText reports whether a body is a message, and not JSON or a form in the wrong shape, which may
+// hold a token. shoutrrr labels plain text as JSON, and curl labels it as a form.
+func isPlainText(contentType string, body []byte) bool {
+	kind, _, _ := mime.ParseMediaType(contentType)
+	if len(body) == 0 || !utf8.Valid(body) || kind == "multipart/form-data" {
+		return false
+	}
+	return kind == "text/plain" || !formStart.Match(body) && (body[0] != '[' || !json.Valid(body))
 }
 
 func formField(contentType string, body []byte, name string) []byte {

@@ -33,9 +33,23 @@ func TestForms(t *testing.T) {
 			t.Errorf("%q: %v, %v", body, got, err)
 		}
 	}
-	for _, body := range []string{"", "hello", "[]", `{"text":"a"`, payload + payload, "payload=", "text=a"} {
+	for _, body := range []string{"", "caf\xe9", "[]", `{"text":"a"`, payload + payload, "payload=", "text=a"} {
 		if got, err := readPayload("", []byte(body)); err == nil {
 			t.Errorf("%q is accepted as %v", body, got)
+		}
+	}
+}
+
+func TestPlainTextAndMessage(t *testing.T) {
+	for _, c := range []struct{ contentType, body, want string }{
+		{"application/json", "[web] is down\n", "[web] is down"},
+		{"application/x-www-form-urlencoded", "load=9 on a & b + 100%", "load=9 on a & b + 100%"},
+		{"text/plain; charset=utf-8", "load=9", "load=9"},
+		{"application/json", `{"title":"Disk","message":"full"}`, "Disk\nfull"},
+		{"application/json", `{"text":"first","message":"second"}`, "first"},
+	} {
+		if got, err := readPayload(c.contentType, []byte(c.body)); got["text"] != c.want {
+			t.Errorf("%q: %v, %v", c.body, got, err)
 		}
 	}
 }
