@@ -307,7 +307,7 @@ check-recovery:
 WEBHOOK_ROUNDS ?= 5
 .PHONY: check-webhooks
 check-webhooks:
-	@$(GO) test ./cli/e2e -run 'TestWebhook(Backlog|Speed)' -webhooks.events 100000 -webhooks.rounds $(WEBHOOK_ROUNDS) -timeout 60m -v
+	@$(GO) test ./cli/e2e -run 'TestWebhook(Backlog|Speed|WithAFailingRoom)' -webhooks.events 100000 -webhooks.rounds $(WEBHOOK_ROUNDS) -timeout 60m -v
 
 # The latency of posts while @room notifies 10,000 subscribers, and what Web Push costs other posts.
 PUSH_ROUNDS ?= 3

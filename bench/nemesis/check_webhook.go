@@ -48,7 +48,7 @@ func (c *checker) webhook(h *webhookHistory) {
 const originLength = 12
 
 func (c *checker) deliveryOrder(deliveries []delivery, posted map[string]int, unsteady map[string]bool) {
-	last := map[string]string{} // by origin
+	last := map[string]string{} // by room and origin
 	for i, d := range deliveries {
 		if d.typ == hookDeleted && d.body != "" {
 			c.v.charge(misdelivered, "the deletion of %s has its text", d.message)
@@ -56,7 +56,7 @@ func (c *checker) deliveryOrder(deliveries []delivery, posted map[string]int, un
 		if unsteady[d.message] {
 			continue
 		}
-		origin := d.event[max(0, len(d.event)-originLength):]
+		origin := d.room + d.event[max(0, len(d.event)-originLength):]
 		if d.event < last[origin] {
 			c.v.charge(misdelivered, "event %s arrived at %s, after %s of the same node", d.event, d.at, last[origin])
 		}

@@ -67,7 +67,7 @@ func (r *run) run(ctx context.Context) (*Answers, error) {
 	r.people()
 	defer func() { r.sessions, r.seconds = r.leave(r.sessions), r.leave(r.seconds) }()
 	if r.fleet.webhooks {
-		r.receiver = &receiver{rec: r.rec}
+		r.receiver = &receiver{rec: r.rec, serial: r.config.Concern == "majority"}
 		err := r.receiver.open(ctx, r.fleet)
 		defer r.receiver.server.Close()
 		if err != nil {

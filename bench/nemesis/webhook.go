@@ -24,6 +24,7 @@ type delivery struct {
 	message      string
 	author, body string
 	nonce        string
+	room         string // empty if all rooms share one order
 }
 
 const (
@@ -38,6 +39,7 @@ type receiver struct {
 	server *http.Server
 	id     string // of the webhook
 	push   *pushservice.Service
+	serial bool // the webhook has a concurrency of 1
 
 	mu         sync.Mutex
 	seen       map[string]bool
@@ -64,12 +66,17 @@ func (r *receiver) open(ctx context.Context, f *fleet) error {
 	if err != nil {
 		return err
 	}
-	var added struct{ ID string }
+	var added struct {
+		ID          string
+		Concurrency int
+	}
 	out, err := f.nodes[0].command(ctx, "admin", "outgoing-webhook", "add", "--json", "--event", "message", "--event", "reaction", "http://"+listeners[0].Addr().String())
 	if err == nil {
 		err = json.Unmarshal(out, &added)
 	}
-	r.id = added.ID
+	if r.id = added.ID; err == nil && r.serial && added.Concurrency > 1 {
+		_, err = f.nodes[0].command(ctx, "admin", "outgoing-webhook", "set", "--concurrency", "1", r.id)
+	}
 	return err
 }
 
@@ -91,7 +98,7 @@ func (r *receiver) ServeHTTP(w http.ResponseWriter, request *http.Request) {
 	var p struct {
 		Type string
 		Data struct {
-			Message struct{ ID, User, Nonce, Body string }
+			Message struct{ ID, User, Nonce, Body, Room string }
 		}
 	}
 	if json.NewDecoder(request.Body).Decode(&p) != nil {
@@ -105,12 +112,27 @@ func (r *receiver) ServeHTTP(w http.ResponseWriter, request *http.Request) {
 		r.repeats++
 		return
 	}
-	r.seen[event] = true
-	r.deliveries = append(r.deliveries, delivery{r.rec.now(), event, p.Type, m.ID, m.User, m.Body, m.Nonce})
+	if r.seen[event] = true; r.serial {
+		m.Room = ""
+	}
+	r.deliveries = append(r.deliveries, delivery{r.rec.now(), event, p.Type, m.ID, m.User, m.Body, m.Nonce, m.Room})
+}
+
+// checkBacklog returns an error while events wait.
+func (r *receiver) checkBacklog(ctx context.Context, f *fleet) error {
+	var shown struct{ Backlog int }
+	out, err := f.nodes[0].command(ctx, "admin", "outgoing-webhook", "show", "--json", r.id)
+	if err == nil {
+		err = json.Unmarshal(out, &shown)
+	}
+	if err == nil && shown.Backlog > 0 {
+		err = fmt.Errorf("the webhook has a backlog of %d events", shown.Backlog)
+	}
+	return err
 }
 
 // finish posts a mark on a node that has everything, and waits for its delivery: all other events
-// must have come before it. Then it removes the webhook, whose status would change the logs.
+// must have come before it, or before the backlog is empty. Then it removes the webhook, whose status would change the logs.
 func (r *receiver) finish(ctx context.Context, w *warden, f *fleet) error {
 	ctx, cancel := context.WithTimeout(ctx, transferTimeout)
 	defer cancel()
@@ -126,6 +148,9 @@ func (r *receiver) finish(ctx context.Context, w *warden, f *fleet) error {
 		}
 		return nil
 	})
+	if err == nil && !r.serial {
+		err = poll(ctx, time.Second, func() error { return r.checkBacklog(ctx, f) })
+	}
 	r.mu.Lock()
 	r.rec.h.webhook = &webhookHistory{until: mark.Start, deliveries: r.deliveries, repeats: r.repeats}
 	r.mu.Unlock()

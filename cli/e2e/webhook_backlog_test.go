@@ -1,12 +1,18 @@
 package e2e_test
 
 import (
+	"bytes"
+	"encoding/json"
 	"flag"
 	"fmt"
+	"io"
+	"net/http"
+	"net/http/httptest"
 	"regexp"
 	"slices"
 	"strconv"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -152,5 +158,36 @@ func TestWebhookSpeed(t *testing.T) {
 	}
 	if median(1) < .9*median(0) {
 		t.Error("a dead receiver costs more than 10 % of the speed")
+	}
+}
+
+// A room whose events the receiver always refuses delays no other. make check-webhooks also checks the time.
+func TestWebhookWithAFailingRoom(t *testing.T) {
+	testenv.Long(t, "a thousand rooms on a real node")
+	const rooms, latency = 1000, 20 * time.Millisecond
+	var arrived atomic.Int64
+	receiver := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		<-time.After(latency)
+		if body, _ := io.ReadAll(r.Body); bytes.Contains(body, []byte(`"name":"room0"`)) {
+			w.WriteHeader(http.StatusBadRequest)
+		} else {
+			arrived.Add(1)
+		}
+	}))
+	t.Cleanup(receiver.Close)
+	n := startWebhookNode(t)
+	var hook struct{ ID string }
+	mustSucceed(t, json.Unmarshal([]byte(n.mustKlatch("admin", "outgoing-webhook", "add", "--json", "--paused", "--event", "message.posted", receiver.URL)), &hook))
+	for i := range 1 + rooms {
+		room := fmt.Sprint("room", i)
+		_, err := post(client.REST{URL: n.url(), Token: groupToken(t, fmt.Sprint("user", i), room)}, room, posting{Body: "hello"})
+		mustSucceed(t, err)
+	}
+	begun := time.Now()
+	n.mustKlatch("admin", "outgoing-webhook", "set", "--paused=false", hook.ID)
+	await(t, "the events of the other rooms", func() bool { return arrived.Load() == rooms })
+	took := time.Since(begun).Round(time.Millisecond)
+	if t.Logf("%d rooms arrived in %s at a receiver that takes %s", rooms, took, latency); *webhookRounds > 0 && took > 2*time.Second {
+		t.Error("that is more than 2 s")
 	}
 }

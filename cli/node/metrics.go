@@ -26,9 +26,9 @@ type sources struct {
 
 // newMetrics returns the registry of a node: metrics of its parts, of the Go runtime and of
 // the process. members is nil if there is no cluster.
-func newMetrics(st *storage.Store, e *engine.Engine, l *realtimeServer, refused func() refusedConnections, members *membership) *prometheus.Registry {
+func newMetrics(st *storage.Store, e *engine.Engine, stats func() engine.Stats, l *realtimeServer, refused func() refusedConnections, members *membership) *prometheus.Registry {
 	s := sources{
-		version: version.Current(), ready: e.Ready, engine: e.Stats, sockets: l.stats, realtime: l.native.Stats,
+		version: version.Current(), ready: e.Ready, engine: stats, sockets: l.stats, realtime: l.native.Stats,
 		socketIO: l.socketIO.Stats, storage: st.Metrics, refused: refused,
 	}
 	if members != nil {

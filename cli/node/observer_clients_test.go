@@ -160,7 +160,7 @@ func (s *observedSocket) judgeEvent(text []byte) {
 const publicHook, privateHook = "/hook/public", "/hook/private"
 
 // heldReceiver receives webhooks and pushes. While it holds a request, its sender builds up a backlog: each
-// path has one request at a time. So the requests after the held one are built after release.
+// path has one request at a time, or privateHook one for each room. So the requests after the held one are built after release.
 type heldReceiver struct {
 	push http.Handler
 
@@ -195,14 +195,17 @@ func (r *heldReceiver) take(path string) [][]byte {
 // ServeHTTP implements http.Handler.
 func (r *heldReceiver) ServeHTTP(w http.ResponseWriter, request *http.Request) {
 	body, _ := io.ReadAll(request.Body)
-	path := request.URL.Path
+	path, queue := request.URL.Path, request.URL.Path
+	if path == privateHook {
+		queue += parseObject(body).child("data").child("room").text("id")
+	}
 	r.mu.Lock()
 	released := r.released
 	if r.begun != nil {
-		if r.begun[path] && released == nil { // the first one may have been on its way at release
+		if r.begun[queue] && released == nil { // the first one may have been on its way at release
 			r.bodies[path] = append(r.bodies[path], body)
 		}
-		r.begun[path] = true
+		r.begun[queue] = true
 	}
 	r.mu.Unlock()
 	if released != nil {

@@ -32,7 +32,8 @@ var observedReads = map[string][]string{
 	"adminListAudit": {"/admin/audit"}, "adminListBans": {"/admin/bans"}, "adminListReports": {"/admin/reports"},
 	"adminGetErasure": {"/admin/erasure"}, "adminGetRetention": {"/admin/retention"}, "adminStats": {"/admin/stats"},
 	"listOutgoingWebhooks": {"/admin/outgoing-webhooks"}, "getOutgoingWebhook": {"/admin/outgoing-webhooks/{webhook}"},
-	"adminListMessages": {"/admin/messages?room={room}", "/admin/messages?user={user}"}, "adminGetMessage": {"/admin/messages/{id}"},
+	"listFailedWebhookEvents": {"/admin/outgoing-webhooks/{webhook}/failed"},
+	"adminListMessages":       {"/admin/messages?room={room}", "/admin/messages?user={user}"}, "adminGetMessage": {"/admin/messages/{id}"},
 	"adminSearch":    {"/admin/search?q={word}"},
 	"adminListRooms": {"/admin/rooms?limit=200"}, "adminGetRoom": {"/admin/rooms/{room}"}, "adminListMembers": {"/admin/rooms/{room}/members"},
 	"adminListRoomBans": {"/admin/rooms/{room}/bans"}, "adminListPins": {"/admin/rooms/{room}/pins"},
@@ -59,7 +60,7 @@ const (
 		unpinMessage removeReactions adminRemoveReactions dismissReport setRoomRetention setRoomRules unbanFromRoom removeRoomBan signURLs createUpload discardUpload getUpload continueUpload
 		adminGetCommunity adminChangeCommunity adminSetLogo adminRemoveLogo adminListEmoji adminSetEmoji adminRemoveEmoji adminAddBan adminRemoveBan
 		adminListInvites adminAddInvite adminRevokeInvite adminListIncomingWebhooks adminAddIncomingWebhook adminRevokeIncomingWebhook
-		changeOutgoingWebhook removeOutgoingWebhook rotateOutgoingWebhookSecret skipOutgoingWebhookEvent testOutgoingWebhook
+		changeOutgoingWebhook removeOutgoingWebhook rotateOutgoingWebhookSecret skipOutgoingWebhookEvent testOutgoingWebhook resendFailedWebhookEvents discardFailedWebhookEvents
 		adminListProviderMoves adminMoveProvider adminRemoveProviderMove adminGetProviderLink adminLinkProvider adminUnlinkProvider
 		adminOrderErasure adminSetRetention adminEnableRetention adminGetRoomRetention adminSetRoomRetention adminHoldRoom adminReleaseRoom
 		adminPostMessage adminChangeMessage adminDeleteMessage adminPinMessage adminUnpinMessage adminDismissReport adminPurge

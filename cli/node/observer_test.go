@@ -155,7 +155,7 @@ func openObservedSite(t *testing.T, nodes int, seen *sightings) *observedSite {
 	s.admin.id = s.must(s.admin, "GET", "/me", nil).text("id")
 	s.pushKey = s.must(s.admin, "POST", "/push/key", nil).text("public_key")
 	events := []string{"message", "reaction", "member", "room", "notification"}
-	s.webhook = s.must(s.admin, "POST", "/admin/outgoing-webhooks", object{"url": server.URL + publicHook, "events": events}).text("id")
+	s.webhook = s.must(s.admin, "POST", "/admin/outgoing-webhooks", object{"url": server.URL + publicHook, "events": events, "concurrency": 1}).text("id")
 	body, _ := json.Marshal(object{"url": server.URL + privateHook, "events": events, "private": true, "direct": true})
 	request, response := httptest.NewRequest("POST", "/api/v1/admin/outgoing-webhooks", bytes.NewReader(body)), httptest.NewRecorder()
 	request.Header.Set("Content-Type", "application/json")
@@ -189,7 +189,7 @@ func (s *observedSite) awaitSenders() {
 	await(s.t, "an end of webhooks and pushes", func() bool {
 		idle := 0
 		for i, n := range s.nodes {
-			for _, c := range s.engine(i).Stats().Consumers {
+			for _, c := range n.webhooks.sender.WithQueues(s.engine(i).Stats().Consumers) {
 				if c.Owner && c.Lag > 0 {
 					return false
 				}

@@ -96,7 +96,7 @@ func (n *node) open(ctx context.Context, c config.Config) (err error) {
 		return err
 	}
 	n.drain = drain(e, l, n.members, log)
-	metrics := newMetrics(store, e, l, func() refusedConnections {
+	metrics := newMetrics(store, e, n.webhooks.engineStats(e), l, func() refusedConnections {
 		refused := admission.refusals()
 		refused.user = l.native.Stats().UsersRefused
 		return refused

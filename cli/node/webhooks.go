@@ -6,6 +6,7 @@ import (
 
 	"github.com/klatch-chat/klatch/cli/config"
 	"github.com/klatch-chat/klatch/cli/version"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/core"
 	"github.com/klatch-chat/klatch/internal/features/notify"
 	"github.com/klatch-chat/klatch/internal/features/webhook/outgoing"
@@ -55,6 +56,15 @@ func (n *node) startWebhooks(e *core.Engine, rule *notify.Rule) {
 	n.close = append(n.close, n.webhooks.sender.Close)
 }
 
+// engineStats returns the statistics of an engine, with the events that webhooks have queued.
+func (w *webhooks) engineStats(e *engine.Engine) func() engine.Stats {
+	return func() engine.Stats {
+		s := e.Stats()
+		s.Consumers = w.sender.WithQueues(s.Consumers)
+		return s
+	}
+}
+
 type webhookStats struct {
 	events outgoing.Stats
 	checks outgoing.BeforePostStats
@@ -74,7 +84,7 @@ var webhookMetrics = []metric[webhookStats]{
 			each(float64(s.events.Delivered), "delivered")
 			each(float64(s.events.Failed), "failed")
 		}),
-	counter("outgoing_webhook_skipped", "Events that an outgoing webhook has given up.", func(s webhookStats) float64 { return float64(s.events.Skipped) }),
+	counter("outgoing_webhook_skipped", "Events that an outgoing webhook has set aside.", func(s webhookStats) float64 { return float64(s.events.Skipped) }),
 	gauge("outgoing_webhooks_failing", "Outgoing webhooks that this node runs, and that a failed event holds up.", func(s webhookStats) float64 { return float64(s.events.Failing) }),
 	counters("before_post_checks", "Posts and edits that were sent to the before-post webhook.",
 		[]string{"outcome"}, func(s webhookStats, each series) {

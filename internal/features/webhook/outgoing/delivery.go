@@ -3,6 +3,7 @@ package outgoing
 import (
 	"context"
 	"errors"
+	"fmt"
 	"net/http"
 	"time"
 
@@ -13,26 +14,39 @@ import (
 const (
 	requestTimeout = 15 * time.Second
 	drainLimit     = 16 << 10 // bytes of a response that are read, so that its connection can be used again
-	maxRejections  = 3        // responses with 413 or 422, after which an event is skipped
+	maxRejections  = 3        // responses with 413 or 422, after which an event is set aside
 )
 
-// delivery is the handler of one version of a webhook.
+// delivery sends one event at a time, for one version of a webhook.
 type delivery struct {
 	*worker
-	hook webhook
-
-	progress progress
+	hook     *webhook
+	progress *progress
 }
 
 // progress is how far earlier attempts have come with an event, which may need several requests.
 type progress struct {
 	event      core.ID
 	sent       bool    // the event itself
+	waited     bool    // for the delay of notification.due
 	notified   core.ID // the last user that notification.due is done with
 	rejections int     // of the next request
+	status     int     // of the last response; zero if there was none
 }
 
+// handle is the handler of a webhook with a concurrency of 1.
 func (d *delivery) handle(ctx context.Context, ev *core.Event) error {
+	err := whenDue(ctx, func() error { return d.attempt(ctx, ev) })
+	if err == nil {
+		d.report.recovered()
+	} else if ctx.Err() == nil {
+		d.report.failed(ev.ID(), err)
+	}
+	return err
+}
+
+// attempt returns nil if the event needs no other. Its error may be notDue.
+func (d *delivery) attempt(ctx context.Context, ev *core.Event) error {
 	present, err := find(d.engine.Store(), d.id)
 	if errors.Is(err, core.ErrNotFound) || err == nil && present.Version != d.hook.Version {
 		<-ctx.Done() // the worker is about to stop this consumer
@@ -43,27 +57,46 @@ func (d *delivery) handle(ctx context.Context, ev *core.Event) error {
 	}
 	id := ev.ID()
 	if id == d.hook.Skip {
-		return d.skip(ctx, id, "an administrator has skipped the event")
+		return d.setAside(ctx, ev, "an administrator has skipped the event", !d.isFailedListFull())
 	}
 	if d.progress.event != id {
-		d.progress = progress{event: id}
+		*d.progress = progress{event: id}
 	}
-	if err = d.sendEvent(ctx, ev); err == nil {
-		err = d.notify(ctx, ev)
-	}
-	switch {
-	case err == nil:
-		d.report.passed(id)
-		return nil
-	case ctx.Err() != nil:
-		return ctx.Err()
+	err = d.sendAll(ctx, ev)
+	if _, early := err.(notDue); err == nil || early || ctx.Err() != nil {
+		return err
 	}
 	d.failed.Add(1)
-	d.report.failed(id, errors.New(causeOf(err)))
-	if d.progress.rejections >= maxRejections {
-		return d.skip(ctx, id, causeOf(err))
+	switch {
+	case d.progress.rejections >= maxRejections:
+		return d.setAside(ctx, ev, causeOf(err), !d.isFailedListFull())
+	case d.progress.status == http.StatusGone:
+		d.report.failed(id, err)
+		d.log.Warn("the receiver of an outgoing webhook returned 410, which pauses it", "webhook", d.id)
+		return core.FirstError(d.pause(ctx), err)
 	}
 	return err
+}
+
+// pause pauses the webhook, unless it has been changed since.
+func (d *delivery) pause(ctx context.Context) error {
+	_, err := d.engine.Update(ctx, func(u *core.Update) error {
+		hook, err := find(u, d.id)
+		if err != nil || hook.Version != d.hook.Version {
+			return err
+		}
+		hook.Paused = true
+		return hook.store(u)
+	})
+	return err
+}
+
+// sendAll makes the remaining requests of an event. Its error may be notDue.
+func (d *delivery) sendAll(ctx context.Context, ev *core.Event) error {
+	if err := d.sendEvent(ctx, ev); err != nil {
+		return err
+	}
+	return d.notify(ctx, ev)
 }
 
 func (d *delivery) sendEvent(ctx context.Context, ev *core.Event) error {
@@ -81,7 +114,7 @@ func (d *delivery) sendEvent(ctx context.Context, ev *core.Event) error {
 // deliver makes one request, and counts the responses that blame its payload.
 func (d *delivery) deliver(ctx context.Context, id core.ID, p *payload) error {
 	response, err := d.hook.send(ctx, d.client, id, p, requestTimeout)
-	if err == nil {
+	if d.progress.status = response.Status; err == nil {
 		d.progress.rejections = 0
 		d.delivered.Add(1)
 		d.report.succeeded()
@@ -101,13 +134,13 @@ func causeOf(err error) string {
 	return err.Error()
 }
 
-// skip gives an event up, once the status says so.
-func (d *delivery) skip(ctx context.Context, event core.ID, why string) error {
-	if err := d.storeSkipped(ctx, OutgoingWebhookFailure{Event: event, At: now(), Message: why}); err != nil {
+// setAside ends the attempts for an event, once the status says so. With keep it can be resent.
+func (d *delivery) setAside(ctx context.Context, ev *core.Event, why string, keep bool) error {
+	event := ev.ID()
+	if err := d.storeSkipped(ctx, failedEvent{eventRef{event, ev.Seq}, ev.Room, now(), fmt.Sprintf("%.250s", why)}, keep); err != nil {
 		return err
 	}
 	d.skipped.Add(1)
-	d.report.passed(event)
 	d.log.Warn("an outgoing webhook has skipped an event", "webhook", d.id, "event", event, "reason", why)
 	return nil
 }

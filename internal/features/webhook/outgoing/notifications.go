@@ -17,7 +17,27 @@ type recipient struct {
 	Reason notify.Reason `json:"reason"`
 }
 
-// notify sends notification.due for an event, once the rule's delay has passed.
+// notDue is the time until an event's notification is due. It is returned once for an event.
+type notDue time.Duration
+
+func (notDue) Error() string { return "the notification is not due yet" }
+
+// whenDue calls send, and again after the wait if it returns notDue.
+func whenDue(ctx context.Context, send func() error) error {
+	err := send()
+	wait, early := err.(notDue)
+	if !early {
+		return err
+	}
+	select {
+	case <-time.After(time.Duration(wait)):
+		return send()
+	case <-ctx.Done():
+		return ctx.Err()
+	}
+}
+
+// notify sends notification.due for an event. Before the rule's delay has passed it returns notDue.
 func (d *delivery) notify(ctx context.Context, ev *core.Event) error {
 	if !slices.Contains(d.hook.Events, notificationDue) {
 		return nil
@@ -26,10 +46,9 @@ func (d *delivery) notify(ctx context.Context, ev *core.Event) error {
 	if err != nil || len(audience.Users) == 0 {
 		return err
 	}
-	select {
-	case <-time.After(d.rule.Wait(news)):
-	case <-ctx.Done():
-		return ctx.Err()
+	if wait := d.rule.Wait(news); wait > 0 && !d.progress.waited {
+		d.progress.waited = true
+		return notDue(wait)
 	}
 	users := slices.DeleteFunc(audience.Users, func(id core.ID) bool { return id.Compare(d.progress.notified) <= 0 })
 	for len(users) > 0 {

@@ -54,9 +54,25 @@ var Feature = feature.Feature{
 		Help:    "For a day, requests are also signed with the previous secret.",
 		Handler: feature.Handle(rotate),
 	}, {
-		ID: "skipOutgoingWebhookEvent", Summary: "Give up the event that keeps failing, if there is one",
+		ID: "skipOutgoingWebhookEvent", Summary: "Set aside the event that keeps failing, if there is one",
 		Method: "POST", Path: item + "/skip", Command: "skip",
 		Handler: feature.Handle(skip),
+	}, {
+		ID: "listFailedWebhookEvents", Summary: "List the events that an outgoing webhook has set aside",
+		Method: "GET", Path: item + "/failed", Paged: true, Command: "failed",
+		Handler: feature.Handle(listFailed),
+	}, {
+		ID: "resendFailedWebhookEvents", Summary: "Send the events that were set aside again, oldest first",
+		Method: "POST", Path: item + "/resend", Optional: true, Command: "resend",
+		Help:    "Exits with 1 if an event fails again; it then stays in the list. After 3 seconds the node continues in the background.",
+		Samples: []string{sampleID},
+		Example: `{}`, Errors: feature.Conflict, Handler: feature.Handle(resend),
+	}, {
+		ID: "discardFailedWebhookEvents", Summary: "Discard the events that were set aside",
+		Method: "POST", Path: item + "/discard", Optional: true, Command: "discard",
+		Confirm: func(map[string]any) string { return "discard failed events, which then cannot be resent" },
+		Samples: []string{sampleID},
+		Example: `{}`, Handler: feature.Handle(discardFailed),
 	}, {
 		ID: "removeOutgoingWebhook", Summary: "Remove an outgoing webhook and its backlog",
 		Method: "DELETE", Path: item, Command: "remove",
@@ -77,6 +93,8 @@ type NewOutgoingWebhook struct {
 	Direct bool `json:"direct,omitempty" flag:"direct" usage:"include direct rooms; for the operator only"`
 	// Paused collects events without sending them.
 	Paused bool `json:"paused,omitempty" flag:"paused" usage:"collect events without sending them"`
+	// Concurrency is the most requests at a time, each for another room. With 1 all rooms share one order, and a failure delays all. Default: 32.
+	Concurrency *int `json:"concurrency,omitempty" schema:"minimum=1,maximum=64" flag:"concurrency" usage:"the NUMBER of rooms to send at a time, up to 64; 1 keeps one order for all rooms (default: 32)"`
 }
 
 // OutgoingWebhookChange lists what to change. Absent fields stay as they are.
@@ -89,6 +107,8 @@ type OutgoingWebhookChange struct {
 	Private  *bool `json:"private,omitempty" flag:"private" usage:"include private rooms; --private=false leaves them out"`
 	Direct   *bool `json:"direct,omitempty" flag:"direct" usage:"include direct rooms; --direct=false leaves them out"`
 	Paused   *bool `json:"paused,omitempty" flag:"paused" usage:"collect events without sending them; --paused=false resumes"`
+	// Concurrency is the most requests at a time, each for another room. With 1 all rooms share one order, and a failure delays all.
+	Concurrency *int `json:"concurrency,omitempty" schema:"minimum=1,maximum=64" flag:"concurrency" usage:"the NUMBER of rooms to send at a time, up to 64; 1 keeps one order for all rooms"`
 }
 
 var (
@@ -129,11 +149,11 @@ func modify(ctx context.Context, c *feature.Call, edit func(*core.Update, *webho
 }
 
 func create(ctx context.Context, c *feature.Call, in NewOutgoingWebhook) (OutgoingWebhook, error) {
-	w := webhook{ID: newID(), Secret: newSecret()}
+	w := webhook{ID: newID(), Secret: newSecret(), Concurrency: defaultConcurrency}
 	if in.Events == nil {
 		in.Events = slices.DeleteFunc(typeNames(), func(name string) bool { return name == notificationDue }) // it delays the others
 	}
-	apply, err := prepare(ctx, c, OutgoingWebhookChange{URL: &in.URL, Events: in.Events, Rooms: in.Rooms, Private: &in.Private, Direct: &in.Direct, Paused: &in.Paused})
+	apply, err := prepare(ctx, c, OutgoingWebhookChange{URL: &in.URL, Events: in.Events, Rooms: in.Rooms, Private: &in.Private, Direct: &in.Direct, Paused: &in.Paused, Concurrency: in.Concurrency})
 	if err == nil {
 		err = c.Update(ctx, func(u *core.Update) error {
 			if err := apply(u, &w); err != nil {
@@ -174,6 +194,9 @@ func prepare(ctx context.Context, c *feature.Call, in OutgoingWebhookChange) (fu
 	if err != nil {
 		return nil, err
 	}
+	if n := in.Concurrency; n != nil && (*n < 1 || *n > maxConcurrency) {
+		return nil, feature.Invalid("concurrency", "malformed", fmt.Sprintf("concurrency must be from 1 to %d", maxConcurrency))
+	}
 	if in.URL != nil {
 		client, release := clientOf(c.Engine)
 		defer release()
@@ -181,7 +204,7 @@ func prepare(ctx context.Context, c *feature.Call, in OutgoingWebhookChange) (fu
 			return nil, feature.Invalid("url", "malformed", err.Error())
 		}
 	}
-	onlyPause := in.URL == nil && events == nil && rooms == nil && !in.AllRooms && in.Private == nil && in.Direct == nil
+	onlyPause := in.URL == nil && events == nil && rooms == nil && !in.AllRooms && in.Private == nil && in.Direct == nil && in.Concurrency == nil
 	return func(_ *core.Update, w *webhook) error {
 		resumes := w.Paused && in.Paused != nil && !*in.Paused
 		if assign(&w.Paused, in.Paused); onlyPause && !resumes {
@@ -190,6 +213,7 @@ func prepare(ctx context.Context, c *feature.Call, in OutgoingWebhookChange) (fu
 		if err := w.mayChange(c.Who); err != nil {
 			return err
 		}
+		assign(&w.Concurrency, in.Concurrency)
 		assign(&w.URL, in.URL)
 		assign(&w.Private, in.Private)
 		assign(&w.Direct, in.Direct)
@@ -317,7 +341,8 @@ func remove(ctx context.Context, c *feature.Call, none feature.None) (feature.No
 }
 
 func removeState(u *core.Update, id core.ID) error {
-	return errors.Join(statuses.Remove(u, server, id.String()), u.RemoveConsumer(consumerName(id)))
+	failed, err := failedEvents(id).List(u, server)
+	return errors.Join(err, removeFailed(u, id, failed...), statuses.Remove(u, server, id.String()), u.RemoveConsumer(consumerName(id)))
 }
 
 // testTimeout is shorter than requestTimeout, because the caller waits.

@@ -111,7 +111,7 @@ func TestStreams(t *testing.T) {
 func TestBacklogHasThePresentText(t *testing.T) {
 	run(t, func(t *testing.T, s *site) {
 		yard := s.room(core.NewRoom{Name: "yard"})
-		w := s.add(NewOutgoingWebhook{Paused: true})
+		w := s.add(NewOutgoingWebhook{Paused: true, Concurrency: new(1)})
 		edited, deleted := s.post(s.hall, "typo"), s.post(s.hall, "secret")
 		s.post(yard, "secret")
 		s.done(s.Edit(bg, s.ann, s.hall, edited, "fixed"))

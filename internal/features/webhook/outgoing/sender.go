@@ -5,6 +5,7 @@ import (
 	"errors"
 	"log/slog"
 	"maps"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -103,15 +104,31 @@ func (s *Sender) reconcile(ctx context.Context) error {
 // also ends a backoff.
 type worker struct {
 	*Sender
-	id     core.ID
-	cancel context.CancelFunc
-	report reporter
+	id       core.ID
+	cancel   context.CancelFunc
+	report   reporter
+	warnings *core.Limiter[struct{}]
+	resends  chan resendJob
+	kept     failedCount
+
+	queue         atomic.Pointer[dispatcher] // nil with a concurrency of 1
+	queueFailures atomic.Uint64              // failed attempts of all dispatchers
+}
+
+// workerOf returns nil if the node does not run the webhook.
+func workerOf(e *core.Engine, id core.ID) *worker {
+	if s, ok := senders.Load(e); ok {
+		return (*s.(*Sender).workers.Load())[id]
+	}
+	return nil
 }
 
 func (s *Sender) startWorker(ctx context.Context, id core.ID) *worker {
-	w := &worker{Sender: s, id: id, report: reporter{changed: make(chan struct{}, 1)}}
+	w := &worker{Sender: s, id: id, report: reporter{changed: make(chan struct{}, 1)}, resends: make(chan resendJob)}
+	w.warnings = core.NewLimiter[struct{}](core.Rate{PerSecond: .1, Burst: 10}, time.Now)
 	ctx, w.cancel = context.WithCancel(ctx)
 	s.running.Go(func() { w.storeStatuses(ctx) })
+	s.running.Go(func() { w.serveResends(ctx) })
 	s.running.Go(func() { w.run(ctx) })
 	return w
 }
@@ -130,10 +147,7 @@ func (w *worker) run(ctx context.Context) {
 			return err
 		}
 		stop()
-		c := hook.consumer(w.engine.Store())
-		c.Handle = (&delivery{worker: w, hook: hook}).handle
-		c.OnFailure = w.logFailure
-		stopNew, err := w.engine.Consume(c)
+		stopNew, err := w.consume(hook)
 		if err == nil {
 			version, stop = hook.Version, stopNew
 		}
@@ -141,7 +155,28 @@ func (w *worker) run(ctx context.Context) {
 	})
 }
 
+func (w *worker) consume(hook webhook) (stop func(), err error) {
+	c := hook.consumer(w.engine.Store())
+	c.OnFailure = w.logFailure
+	if hook.Concurrency <= 1 {
+		c.Handle = (&delivery{worker: w, hook: &hook, progress: &progress{}}).handle
+		return w.engine.Consume(c)
+	}
+	d := newDispatcher(w, hook)
+	c.Handle, c.Unfinished = d.handle, d.unfinished
+	w.queue.Store(d)
+	stopConsumer, err := w.engine.Consume(c)
+	return func() {
+		stopConsumer()
+		d.close()
+		w.queue.Store(nil)
+	}, err
+}
+
 func (w *worker) logFailure(err error, retryIn time.Duration) {
+	if _, ok := w.warnings.Allow(struct{}{}); !ok {
+		return
+	}
 	w.log.Warn("an outgoing webhook could not deliver an event, and will retry", "webhook", w.id, "err", causeOf(err),
 		"retry_in", retryIn, "see", "klatch admin outgoing-webhook show "+w.id.String())
 }
@@ -163,6 +198,18 @@ type Stats struct {
 	Failing           int    // webhooks that this node runs, and that a failed event holds up
 }
 
+// WithQueues adds the events and failures in dispatchers to the statistics of their consumers.
+func (s *Sender) WithQueues(list []core.ConsumerStats) []core.ConsumerStats {
+	for id, w := range *s.workers.Load() {
+		name := consumerName(id)
+		if i := slices.IndexFunc(list, func(c core.ConsumerStats) bool { return c.Name == name }); i >= 0 {
+			list[i].Lag += uint64(w.queue.Load().length())
+			list[i].Failures += w.queueFailures.Load()
+		}
+	}
+	return list
+}
+
 // Stats returns the counters.
 func (s *Sender) Stats() Stats {
 	stats := Stats{Delivered: s.delivered.Load(), Failed: s.failed.Load(), Skipped: s.skipped.Load()}
@@ -170,7 +217,7 @@ func (s *Sender) Stats() Stats {
 	for id, w := range *s.workers.Load() {
 		failing[consumerName(id)] = w.report.read().FailingSince != 0
 	}
-	for _, c := range s.engine.Stats().Consumers {
+	for _, c := range s.WithQueues(s.engine.Stats().Consumers) {
 		if failing[c.Name] && c.Failures > 0 && c.Lag > 0 { // only the owner has a lag
 			stats.Failing++
 		}

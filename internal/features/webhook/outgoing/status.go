@@ -22,9 +22,9 @@ type OutgoingWebhookStatus struct {
 	LastSuccess core.Time `json:"last_success_at,omitzero"`
 	// LastError stays after a success.
 	LastError OutgoingWebhookFailure `json:"last_error,omitzero"`
-	// FailingSince is set while the event of the last error holds up the others.
+	// FailingSince is set while the event of the last error is being retried.
 	FailingSince core.Time `json:"failing_since,omitzero"`
-	// Skipped counts the events that were given up.
+	// Skipped counts the events that were ever set aside.
 	Skipped int `json:"skipped" schema:"minimum=0"`
 	// LastSkipped lists the last ten of them, oldest first.
 	LastSkipped []OutgoingWebhookFailure `json:"last_skipped,omitempty"`
@@ -71,13 +71,13 @@ func (r *reporter) wake() {
 
 func (r *reporter) succeeded() {
 	r.update(func(s *OutgoingWebhookStatus) bool {
-		s.LastSuccess, s.FailingSince = now(), 0
+		s.LastSuccess = now()
 		return true
 	})
 }
 
 func (r *reporter) failed(event core.ID, err error) {
-	failure := OutgoingWebhookFailure{Event: event, At: now(), Message: fmt.Sprintf("%.250s", err)}
+	failure := OutgoingWebhookFailure{Event: event, At: now(), Message: fmt.Sprintf("%.250s", causeOf(err))}
 	r.update(func(s *OutgoingWebhookStatus) bool {
 		same := s.FailingSince != 0 && s.LastError.Event == event
 		if same && s.LastError.Message == failure.Message {
@@ -90,10 +90,10 @@ func (r *reporter) failed(event core.ID, err error) {
 	})
 }
 
-// passed notes that an event needs no further attempt.
-func (r *reporter) passed(event core.ID) {
+// recovered notes that the failing event, if there was one, needs no further attempt.
+func (r *reporter) recovered() {
 	r.update(func(s *OutgoingWebhookStatus) bool {
-		if s.FailingSince == 0 || s.LastError.Event != event {
+		if s.FailingSince == 0 {
 			return false
 		}
 		s.FailingSince = 0
@@ -124,32 +124,40 @@ func (w *worker) storeStatus() {
 	ctx, cancel := context.WithTimeout(context.Background(), statusTimeout)
 	defer cancel()
 	local := w.report.read()
-	err := w.changeStatus(ctx, func(s *OutgoingWebhookStatus) {
+	err := w.changeStatus(ctx, func(_ *core.Update, s *OutgoingWebhookStatus) error {
 		if s.FailingSince == 0 || local.FailingSince == 0 || s.LastError.Event != local.LastError.Event {
 			s.FailingSince = local.FailingSince
 		}
 		if s.LastSuccess = max(s.LastSuccess, local.LastSuccess); local.FailingSince != 0 || local.LastError.At > s.LastError.At {
 			s.LastError = local.LastError
 		}
+		return nil
 	})
 	if err != nil { // the node accepts no writes, which it reports itself
 		w.report.wake()
 	}
 }
 
-func (w *worker) storeSkipped(ctx context.Context, f OutgoingWebhookFailure) error {
+func (w *worker) storeSkipped(ctx context.Context, f failedEvent, keep bool) error {
 	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()
-	return w.changeStatus(ctx, func(s *OutgoingWebhookStatus) {
+	w.kept.add()
+	return w.changeStatus(ctx, func(u *core.Update, s *OutgoingWebhookStatus) error {
 		if !slices.ContainsFunc(s.LastSkipped, func(old OutgoingWebhookFailure) bool { return old.Event == f.Event }) {
 			s.Skipped++
-			s.LastSkipped = append(s.LastSkipped[max(0, len(s.LastSkipped)-maxSkipped+1):], f)
+			s.LastSkipped = append(s.LastSkipped[max(0, len(s.LastSkipped)-maxSkipped+1):], OutgoingWebhookFailure{f.Event, f.At, f.Message})
 		}
-		s.FailingSince = 0
+		if s.LastError.Event == f.Event {
+			s.FailingSince = 0
+		}
+		if !keep {
+			return nil
+		}
+		return failedEvents(w.id).Set(u, server, f.Event.String(), f)
 	})
 }
 
-func (w *worker) changeStatus(ctx context.Context, change func(*OutgoingWebhookStatus)) error {
+func (w *worker) changeStatus(ctx context.Context, change func(*core.Update, *OutgoingWebhookStatus) error) error {
 	_, err := w.engine.Update(ctx, func(u *core.Update) error {
 		if _, err := find(u, w.id); err != nil {
 			return err
@@ -158,7 +166,9 @@ func (w *worker) changeStatus(ctx context.Context, change func(*OutgoingWebhookS
 		if err != nil {
 			return err
 		}
-		change(&s)
+		if err := change(u, &s); err != nil {
+			return err
+		}
 		return statuses.Set(u, server, w.id.String(), s)
 	})
 	if errors.Is(err, core.ErrNotFound) {

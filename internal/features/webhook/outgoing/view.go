@@ -25,7 +25,9 @@ type OutgoingWebhook struct {
 	// Direct says whether direct rooms are included.
 	Direct bool `json:"direct"`
 	Paused bool `json:"paused"`
-	// Backlog is about how many events wait. Nodes other than the one that sends may also count those sent in the last 5 seconds.
+	// Concurrency is the most requests at a time. Each room has at most one.
+	Concurrency int `json:"concurrency" schema:"minimum=1"`
+	// Backlog is about how many events wait. Nodes other than the one that sends may also count those sent in the last 5 seconds, or since one that is failing.
 	Backlog int                   `json:"backlog" schema:"minimum=0"`
 	Status  OutgoingWebhookStatus `json:"status"`
 	// Secret is present only when it is new.
@@ -60,7 +62,7 @@ type OutgoingWebhookSkip struct {
 }
 
 func (w *webhook) view(e *core.Engine) (v OutgoingWebhook, err error) {
-	v = OutgoingWebhook{ID: w.ID, URL: redacted(w.URL), Events: w.Events, Private: w.Private, Direct: w.Direct, Paused: w.Paused}
+	v = OutgoingWebhook{ID: w.ID, URL: redacted(w.URL), Events: w.Events, Private: w.Private, Direct: w.Direct, Paused: w.Paused, Concurrency: max(1, w.Concurrency)}
 	for _, id := range w.Rooms {
 		r, deleted, err := roomOrRemains(e.Store(), id)
 		named := OutgoingWebhookRoom{ID: id, Name: r.Name}
@@ -79,6 +81,9 @@ func (w *webhook) view(e *core.Engine) (v OutgoingWebhook, err error) {
 		return v, err
 	}
 	backlog, err := e.Backlog(w.consumer(e.Store()))
+	if worker := workerOf(e, w.ID); worker != nil {
+		backlog += uint64(worker.queue.Load().length())
+	}
 	if v.Backlog = int(backlog); backlog == 0 {
 		v.Status.FailingSince = 0 // the event was dropped by a restore, or is no longer selected
 	}
@@ -144,7 +149,7 @@ func (f OutgoingWebhookFailure) text() string {
 
 // Fields implements feature.Details.
 func (v *OutgoingWebhook) Fields(string) []string {
-	fields := []string{"id", v.ID.String(), "url", v.URL, "events", strings.Join(v.Events, ", "), "rooms", v.roomsText(), "state", v.state()}
+	fields := []string{"id", v.ID.String(), "url", v.URL, "events", strings.Join(v.Events, ", "), "rooms", v.roomsText(), "state", v.state(), "concurrency", strconv.Itoa(v.Concurrency)}
 	if v.Secret != "" {
 		return append(fields, "secret", v.Secret)
 	}

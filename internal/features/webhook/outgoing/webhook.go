@@ -32,6 +32,9 @@ type webhook struct {
 	Paused  bool      `json:"paused,omitempty"`
 	Skip    core.ID   `json:"skip,omitzero"` // an event that an administrator has given up
 
+	// Concurrency is zero in webhooks of earlier releases, which promised one order for all rooms.
+	Concurrency int `json:"concurrency,omitempty"`
+
 	Secret    []byte    `json:"secret"`
 	OldSecret []byte    `json:"old_secret,omitempty"`
 	OldUntil  core.Time `json:"old_until,omitzero"`

@@ -748,6 +748,27 @@ export interface ErasureNode {
   total?: number;
 }
 
+/** An event that an outgoing webhook has set aside */
+export interface FailedWebhookEvent {
+  event: string;
+  /** When it was set aside */
+  at: string;
+  message: string;
+  room?: string;
+}
+
+/** Selects failed events */
+export interface FailedWebhookEventChoice {
+  /** Selects one. Default: all */
+  event?: string;
+}
+
+/** A page of failed events, newest first */
+export interface FailedWebhookEventList {
+  items: FailedWebhookEvent[];
+  next: string | null;
+}
+
 /** What is wrong with a field or parameter of a request */
 export interface FieldError {
   field: string;
@@ -1163,6 +1184,8 @@ export interface NewMessage {
 /** A webhook to create */
 export interface NewOutgoingWebhook {
   url: string;
+  /** The most requests at a time, each for another room. With 1 all rooms share one order, and a failure delays all. Default: 32 */
+  concurrency?: number;
   /** Includes direct rooms. Only the operator may set it */
   direct?: boolean;
   /** Types such as message.posted, or groups such as message. Default: all but notification.due */
@@ -1271,7 +1294,9 @@ export interface OutgoingWebhook {
   /** Says whether direct rooms are included */
   direct: boolean;
   paused: boolean;
-  /** About how many events wait. Nodes other than the one that sends may also count those sent in the last 5 seconds */
+  /** The most requests at a time. Each room has at most one */
+  concurrency: number;
+  /** About how many events wait. Nodes other than the one that sends may also count those sent in the last 5 seconds, or since one that is failing */
   backlog: number;
   status: OutgoingWebhookStatus;
   /** Absent if the webhook sends all rooms */
@@ -1284,6 +1309,8 @@ export interface OutgoingWebhook {
 export interface OutgoingWebhookChange {
   /** Removes the list of rooms */
   all_rooms?: boolean;
+  /** The most requests at a time, each for another room. With 1 all rooms share one order, and a failure delays all */
+  concurrency?: number;
   direct?: boolean;
   events?: string[];
   paused?: boolean;
@@ -1306,6 +1333,18 @@ export interface OutgoingWebhookList {
   items: OutgoingWebhook[];
 }
 
+/** The result of resending, after at most 3 seconds */
+export interface OutgoingWebhookResend {
+  /** Also counts events whose message or room has been deleted since */
+  delivered: number;
+  /** Counts events that stay in the list: they failed again, or follow one in their room that did */
+  failed: number;
+  /** Counts events that the node is still sending */
+  pending: number;
+  /** The cause of the last failure */
+  error?: string;
+}
+
 /** A room that a webhook names */
 export interface OutgoingWebhookRoom {
   id: string;
@@ -1323,9 +1362,9 @@ export interface OutgoingWebhookSkip {
 
 /** Has the results of a webhook's requests, up to 5 seconds ago */
 export interface OutgoingWebhookStatus {
-  /** Counts the events that were given up */
+  /** Counts the events that were ever set aside */
   skipped: number;
-  /** Set while the event of the last error holds up the others */
+  /** Set while the event of the last error is being retried */
   failing_since?: string;
   /** Stays after a success */
   last_error?: OutgoingWebhookFailure;

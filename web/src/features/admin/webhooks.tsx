@@ -1,4 +1,4 @@
-import type { CreatedIncomingWebhook, IncomingWebhook, IncomingWebhookList, OutgoingWebhook, OutgoingWebhookList, OutgoingWebhookTest } from "@klatch/client";
+import type { CreatedIncomingWebhook, IncomingWebhook, IncomingWebhookList, OutgoingWebhook, OutgoingWebhookList, OutgoingWebhookResend, OutgoingWebhookTest } from "@klatch/client";
 import { words } from "../../i18n/admin/words.ts";
 import { words as common } from "../../i18n/lazy-words.ts";
 import { base } from "../../offline/base-path.ts";
@@ -74,6 +74,7 @@ function outgoingRow(chat: Chat, w: OutgoingWebhook): Row {
       { label: common.edit, run: () => editOutgoing(chat, w) },
       !(w.paused && (w.private || w.direct)) && { label: w.paused ? words.resume : words.pause, run: () => change("PATCH", path, { paused: !w.paused }) },
       failing_since && confirmed(words.skip, w.url, words.skipText, () => change("POST", `${path}/skip`)),
+      skipped > 0 && !w.paused && { label: words.resend, run: () => resend(path) },
       confirmed(words.newSecret, w.url, words.newSecretText, async () => showSecret(await change("POST", `${path}/secret`))),
       confirmed(common.delete, words.deleteAsk(w.url), words.removeWebhookText, () => change("DELETE", path)),
     ],
@@ -83,6 +84,11 @@ function outgoingRow(chat: Chat, w: OutgoingWebhook): Row {
 async function test(path: string): Promise<void> {
   const { delivered, error, status } = await change<OutgoingWebhookTest>("POST", `${path}/test`);
   toast(delivered ? words.testDelivered : words.testFailed(error ?? String(status)));
+}
+
+async function resend(path: string): Promise<void> {
+  const { delivered, failed, pending, error } = await change<OutgoingWebhookResend>("POST", `${path}/resend`);
+  toast(error ? words.testFailed(error) : words.resent(number(delivered), number(delivered + failed + pending)));
 }
 
 const showSecret = (w: OutgoingWebhook): void => reveal(w.url, words.secret, w.secret!, words.secretHint);
