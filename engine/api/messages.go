@@ -7,6 +7,7 @@ import (
 	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/features/messageadmin"
+	"github.com/klatch-chat/klatch/internal/surrogate"
 )
 
 // newMessage is a message to post.
@@ -55,7 +56,7 @@ func uploadsOf(list []newAttachment) (*[]engine.NewAttachment, error) {
 
 // streamPart is more text for a message that was posted with stream.
 type streamPart struct {
-	Text string `json:"text"` // may be empty, to keep the stream open
+	Text surrogate.Text `json:"text"` // may be empty, to keep the stream open
 	// Offset is the length of the text before this part, in bytes of UTF-8, as the last append returned it.
 	// With it a request may be repeated, and sent to any node.
 	Offset *int `json:"offset,omitempty" schema:"minimum=0"`
@@ -114,7 +115,7 @@ func (s *server) appendToMessage(r *request, room, id engine.ID) (reply, error) 
 	if err != nil {
 		return reply{}, err
 	}
-	length, err := s.engine.Append(r.Context(), r.who, room, id, b.Text, b.Offset)
+	length, err := s.engine.Append(r.Context(), r.who, room, id, string(b.Text), b.Offset)
 	return reply{status: http.StatusOK, body: streamLength{length}, receipt: engine.Receipt{Position: s.engine.Position()}}, err
 }
 

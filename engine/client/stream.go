@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"slices"
+	"unicode/utf8"
 )
 
 // Stream writes a message in parts, which readers see at once. It continues on whichever node the
@@ -12,6 +13,7 @@ type Stream struct {
 	Posted
 	client *Client
 	text   []byte
+	rest   string // the first bytes of a character that the next Append completes
 }
 
 // Stream starts a streamed message; p.Body may be empty. The server interrupts it after a minute
@@ -26,8 +28,9 @@ func (c *Client) Stream(ctx context.Context, p Post) (*Stream, error) {
 	return &Stream{Posted: a.posted(), client: c, text: []byte(p.Body)}, nil
 }
 
-// Append adds UTF-8 text. An empty one keeps the stream open.
+// Append adds UTF-8 text, which may end within a character. An empty one keeps the stream open.
 func (s *Stream) Append(ctx context.Context, text string) error {
+	text, rest := cutIncomplete(s.rest + text)
 	r := request{Type: "append", ID: s.ID, Text: text, Offset: new(len(s.text))}
 	_, err := s.client.call(ctx, r, true)
 	if refusal, ok := errors.AsType[*Error](err); ok && slices.Contains(refusal.Fields, FieldError{Field: "offset", Code: "ahead"}) {
@@ -35,9 +38,19 @@ func (s *Stream) Append(ctx context.Context, text string) error {
 		_, err = s.client.call(ctx, r, true)
 	}
 	if err == nil {
-		s.text = append(s.text, text...)
+		s.text, s.rest = append(s.text, text...), rest
 	}
 	return err
+}
+
+// cutIncomplete splits a text before an incomplete character at its end.
+func cutIncomplete(text string) (whole, rest string) {
+	for i := max(0, len(text)-utf8.UTFMax+1); i < len(text); i++ {
+		if !utf8.FullRuneInString(text[i:]) {
+			return text[:i], text[i:]
+		}
+	}
+	return text, ""
 }
 
 // Finish stores the whole text, also after an interruption.

@@ -7,6 +7,7 @@ import (
 
 	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/engine/internal/cookie"
+	"github.com/klatch-chat/klatch/internal/surrogate"
 )
 
 // The protocol, version 1.
@@ -144,8 +145,8 @@ type frame struct {
 	Thread     string `json:"thread" schema:"Id"` // a message: the page has its replies
 	Collapsed  bool   `json:"collapsed"`          // leave out the replies that only their thread shows
 
-	Stream bool   `json:"stream"` // append continues the body, until finish
-	Text   string `json:"text"`   // may be empty, to keep the stream open
+	Stream bool           `json:"stream"` // append continues the body, until finish
+	Text   surrogate.Text `json:"text"`   // may be empty, to keep the stream open
 	// Offset is the length of the text before this part, in bytes of UTF-8, as the last append returned it.
 	// With it a frame may be repeated, and sent to any node.
 	Offset *int `json:"offset,omitempty" schema:"minimum=0"`

@@ -39,6 +39,26 @@ func TestStreamOverARestart(t *testing.T) {
 	})
 }
 
+func TestStreamOfSingleBytes(t *testing.T) {
+	t.Parallel()
+	formats(t, func(t *testing.T, f client.Format) {
+		const text = "é€😀!"
+		n := newNode(t, nodeConfig{})
+		ann := n.register("ann")
+		n.room("lobby", ann)
+		c, ctx := n.dial(ann, f, ""), testContext(t)
+		s, err := c.Stream(ctx, client.Post{Room: "lobby"})
+		noError(t, err)
+		for i := range len(text) {
+			noError(t, s.Append(ctx, text[i:i+1]))
+		}
+		id, err := engine.ParseID(s.ID)
+		noError(t, err)
+		_, err = n.engine.Append(ctx, ann.who, engine.ID{}, id, text, new(0)) // fails if the node has other text
+		noError(t, err)
+	})
+}
+
 // 500 tokens at 50 a second cost a reader at most 40 KB, and the store at most 10 KB. The clock is
 // that of synctest: on a slow machine fewer tokens would share a delta.
 func TestCostOfAStream(t *testing.T) {

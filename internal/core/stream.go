@@ -7,6 +7,8 @@ import (
 	"time"
 
 	"golang.org/x/time/rate"
+
+	"github.com/klatch-chat/klatch/internal/surrogate"
 )
 
 // A streamed message is written in small parts, such as the tokens of a language model. The log gets
@@ -69,6 +71,8 @@ var (
 
 // stream is an open stream.
 type stream struct {
+	halves surrogate.Joiner
+
 	id, room, author ID
 	appends          *rate.Limiter
 	appended         atomic.Int64 // bytes of JSON that this node has charged for

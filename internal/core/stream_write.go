@@ -8,6 +8,8 @@ import (
 	"strings"
 	"time"
 	"unicode/utf8"
+
+	"github.com/klatch-chat/klatch/internal/surrogate"
 )
 
 // streamWait is how long an append waits for text that another node has taken.
@@ -127,7 +129,8 @@ func (e *Engine) writableStream(ctx context.Context, who *Identity, room, id ID)
 // goes to the end, which only the node that took the previous part knows for certain. An empty text
 // only prevents the timeout.
 func (e *Engine) Append(ctx context.Context, who *Identity, room, id ID, text string, offset *int) (length int, err error) {
-	if !utf8.ValidString(text) {
+	part := surrogate.Split(text)
+	if !utf8.ValidString(part.Whole) {
 		return 0, InvalidField("text", "malformed", "text must be UTF-8")
 	}
 	st, err := e.writableStream(ctx, who, room, id)
@@ -139,6 +142,10 @@ func (e *Engine) Append(ctx context.Context, who *Identity, room, id ID, text st
 	}
 	if err != nil {
 		return 0, err
+	}
+	text, joined := st.halves.Join(part, offset)
+	if !joined {
+		return 0, errOffsetAhead
 	}
 	had, all, err := e.streams.append(st, text, offset)
 	if err == nil {
