@@ -50,8 +50,8 @@ func TestPackedClient(t *testing.T) {
 
 	check(t, os.CopyFS(app, os.DirFS("client/e2e")))
 	check(t, os.WriteFile(filepath.Join(app, "package.json"), []byte(`{"type":"module"}`), 0o600))
-	runIn(t, app, tsc, "--strict", "--module", "nodenext", "--target", "es2023", "--lib", "es2023", "--types", "node", "packed.ts", "activity.ts")
-	for _, name := range []string{"packed", "activity"} {
+	runIn(t, app, tsc, "--strict", "--module", "nodenext", "--target", "es2023", "--lib", "es2023", "--types", "node", "packed.ts", "activity.ts", "real-life.ts")
+	for _, name := range []string{"packed", "activity", "real-life"} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			runIn(t, app, "env", "KLATCH_BINARY="+testenv.Klatch(t), "node", name+".js")

@@ -15,10 +15,10 @@ const secret = "a secret of this test, with at least 32 bytes";
 const deadline = 60_000;
 
 /** Returns a token for a member of the room "shop". The server accepts it until 30 s after `exp`. */
-export function jwt(name: string, expiresIn = 3600): string {
+export function jwt(name: string, expiresIn = 3600, rooms = ["key:shop"]): string {
   const encode = (part: object): string => Buffer.from(JSON.stringify(part)).toString("base64url");
   const now = Math.floor(Date.now() / 1000);
-  const text = `${encode({ alg: "HS256" })}.${encode({ sub: name, rooms: ["key:shop"], iat: now - 60, exp: now + expiresIn })}`;
+  const text = `${encode({ alg: "HS256" })}.${encode({ sub: name, rooms, iat: now - 60, exp: now + expiresIn })}`;
   return `${text}.${createHmac("sha256", secret).update(text).digest("base64url")}`;
 }
 

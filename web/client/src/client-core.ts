@@ -23,6 +23,8 @@ export interface ClientOptions extends ApiOptions {
   autoConnect?: boolean;
   /** Whose read markers arrive. Default: "direct", for direct rooms and private rooms of up to four, which is enough for "Seen" and much cheaper in large rooms. */
   markers?: Markers;
+  /** A stored `Client.cursor`. The first connection then begins with the events after it, or with `reset`. */
+  cursor?: string | undefined;
   /** Wraps the handling of each event of the server, for example to delay rendering. It must call `apply` before it returns. */
   batchUpdates?: (apply: () => void) => void;
 }
@@ -66,7 +68,7 @@ export class ClientCore {
   private online: Deferred<void> | null = null;
   private status: ConnectionStatus = "offline";
 
-  constructor({ url, tokens, markers, batchUpdates = (apply) => apply() }: CoreOptions) {
+  constructor({ url, tokens, markers, cursor, batchUpdates = (apply) => apply() }: CoreOptions) {
     const { store, events } = this;
     const report = (operation: ClientEvents["error"]["operation"]) => (error: unknown) => this.report(operation, error);
     this.batchUpdates = batchUpdates;
@@ -83,6 +85,7 @@ export class ClientCore {
         polling: () => events.emit("polling", undefined),
       },
       markers,
+      cursor,
     );
     this.outbox = new Outbox(store, this.connection);
     this.markers = new ReadMarkers(store, api, this.connection);

@@ -3,15 +3,17 @@ import { createActivityStore, type ActivityStore } from "./activity-store.ts";
 import { BaseClient } from "./base-client.ts";
 import type { ClientOptions, CoreOptions } from "./client-core.ts";
 import { Conversations, createInboxStore, watchInbox, type Conversation, type InboxStore } from "./inbox-store.ts";
+import { ServerError } from "./protocol/errors.ts";
 import type { Member, Message, Room, Status, ThreadState, User } from "./protocol/types.ts";
 import { createPreferencesStore, type PreferencesStore } from "./preferences-store.ts";
-import { createRoomStore } from "./room-store.ts";
+import { createRoomStore, isKey, refreshToken } from "./room-store.ts";
 import type { Typists } from "./state/typing.ts";
 import { createStore, inUse, type Store } from "./store.ts";
 import { StreamWriter } from "./stream-writer.ts";
 import { ActivityLoader } from "./sync/activity-loader.ts";
 import { BlockLoader } from "./sync/block-loader.ts";
 import { FileUrls } from "./sync/file-urls.ts";
+import { OwnMessages } from "./sync/own-messages.ts";
 import type { Draft } from "./sync/send-queue.ts";
 import { createTimelineStore, type TimelineStore } from "./timeline-store.ts";
 import { bindApi, type Api } from "./transport/api.ts";
@@ -51,11 +53,39 @@ export class Client extends BaseClient {
   /** The ids of the users and rooms that the user blocks. Timelines keep those users' messages: hide them. */
   readonly blocked: Store<ReadonlySet<string>> = createStore(() => this.core.store.blocked.value);
   private readonly stores = new Map<string, Store<unknown>>(); // least recently requested first
+  private readonly own = this.core.part(OwnMessages);
   private readonly objectUrls = new Set<string>();
 
   constructor(options: CoreOptions) {
     super(options);
     this.core.part(BlockLoader);
+  }
+
+  /** All events up to this position have been emitted. Store it for the option `cursor`; `close` resets it. */
+  get cursor(): string {
+    return this.core.connection.position;
+  }
+
+  /** Calls the token function now, as after a new order. It resolves when the user is in the rooms of the new token. */
+  refreshToken(): Promise<void> {
+    return refreshToken(this.core);
+  }
+
+  /** See `BaseClient.markRead`. A key whose room is not known yet is looked up first, and the result is false. */
+  override markRead(room: string, id?: string): boolean {
+    if (!isKey(this.idOf(room))) return super.markRead(room, id);
+    if (this.status.getSnapshot() !== "offline") this.markKeyRead(room, id).catch((e: unknown) => this.core.report("room", e));
+    return false;
+  }
+
+  private async markKeyRead(key: string, id?: string): Promise<void> {
+    const { closed, store } = this.core;
+    await this.connect();
+    const room = await this.api.room(key);
+    if (closed.aborted || !room.role) return;
+    store.rooms.set(room);
+    store.rooms.keys.set(key, room.id);
+    super.markRead(room.id, id ?? room.last?.id);
   }
 
   /**
@@ -67,7 +97,8 @@ export class Client extends BaseClient {
   }
 
   /** Uploads a file for the `attachments` of `send`. In a browser, its `url` shows the local file until the message is sent. */
-  override async upload(file: Blob, options?: UploadOptions): Promise<UploadedAttachment> {
+  override async upload(content: Blob | Uint8Array | ArrayBuffer, options?: UploadOptions): Promise<UploadedAttachment> {
+    const file = "byteLength" in content ? new Blob([content as ArrayBuffer]) : content;
     const attachment = await super.upload(file, options);
     if (!("document" in globalThis)) return attachment;
     const url = URL.createObjectURL(file);
@@ -79,7 +110,10 @@ export class Client extends BaseClient {
     const sent = super.send(room, message);
     const urls = (message as Draft | undefined)?.attachments?.map((a) => a.url) ?? [];
     if (urls.length > 0) sent.then(() => this.revoke(urls), () => undefined); // a failed message still shows its files
-    return sent;
+    const stored = sent.then((m) => this.own.stored(m));
+    // The app may ignore a refusal, but its own mistakes must not pass unnoticed.
+    sent.catch((e: unknown) => void (e instanceof ServerError && stored.catch(() => undefined)));
+    return stored;
   }
 
   override close(): void {

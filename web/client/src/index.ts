@@ -5,6 +5,7 @@ export type { ClientOptions } from "./client-core.ts";
 export { createClient, type Client } from "./client.ts";
 export type { ClientEvents, ServerEvents } from "./events.ts";
 export type { Conversation, InboxSnapshot, InboxStore } from "./inbox-store.ts";
+export { bindMedia, type MediaElement } from "./media.ts";
 export type { PreferencesSnapshot, PreferencesStore } from "./preferences-store.ts";
 export { FileTooLargeError, hasCode, OfflineError, ServerError } from "./protocol/errors.ts";
 export type * from "./protocol/types.ts";

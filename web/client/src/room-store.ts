@@ -1,12 +1,12 @@
 import { computed, effect, untracked } from "@preact/signals-core";
 import type { ClientCore } from "./client-core.ts";
-import { isTemporary, retryAfter } from "./protocol/errors.ts";
+import { hasCode, isTemporary, retryAfter } from "./protocol/errors.ts";
 import { createStore, type Store } from "./store.ts";
 
 const retryDelay = 3000;
 
 /** Reports whether a room is named by its key. Events and `ready` have only ids. */
-const isKey = (room: string): boolean => room.startsWith("key:");
+export const isKey = (room: string): boolean => room.startsWith("key:");
 
 /** Like `createStore`, for a room that may be named by its id, name or key. Both functions receive its id once that is known. */
 export function createRoomStore<T>(core: ClientCore, room: string, read: (id: string) => T, activate?: (id: string) => () => void): Store<T> {
@@ -20,11 +20,19 @@ export function createRoomStore<T>(core: ClientCore, room: string, read: (id: st
   );
 }
 
+/** See `Client.refreshToken`. The server applies the claims of a token at its first use. */
+export async function refreshToken({ http, connection }: ClientCore): Promise<void> {
+  http.tokens?.clear();
+  connection.scheduleRenewal();
+  await http.request("GET", "/me");
+}
+
 /** Looks up the id of a room's key until the returned function is called. It asks again when the user's rooms change. */
 function watchKey(core: ClientCore, key: string): () => void {
   const { rooms, connection } = core.store;
   const count = computed(() => rooms.joined.value.length);
   const unknown = computed(() => isKey(rooms.idOf(key)));
+  let mayRefresh = core.http.tokens?.renewable; // the room may be newer than the token
   return effect(() => {
     if (!unknown.value || connection.value !== "online") return undefined;
     void count.value;
@@ -36,6 +44,10 @@ function watchKey(core: ClientCore, key: string): () => void {
         if (current) rooms.keys.set(key, id);
       } catch (e) {
         if (!current) return;
+        if (mayRefresh && hasCode(e, "not_found")) {
+          mayRefresh = false;
+          return refreshToken(core).then(load, load);
+        }
         if (isTemporary(e)) timer = setTimeout(load, Math.max(retryDelay, retryAfter(e)));
         core.history.errors.set(key, e as Error);
         core.report("room", e);

@@ -1,6 +1,6 @@
 import { computed, effect, untracked } from "@preact/signals-core";
 
-/** A value that changes. In React: `useSyncExternalStore(store.subscribe, store.getSnapshot)`. Both work unbound. */
+/** A value that changes. In React: `useSyncExternalStore(store.subscribe, store.getSnapshot, store.getSnapshot)`. Both work unbound. */
 export interface Store<T> {
   /** Returns the present value. It is the same object until the value changes, and must not be modified. */
   readonly getSnapshot: () => T;

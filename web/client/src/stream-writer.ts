@@ -15,6 +15,7 @@ import { bindApi } from "./transport/api.ts";
 const batchFor = 50; // the server sends readers one delta in this time
 const keepAliveEvery = 20_000; // the server interrupts a stream after 60 s without an append
 const retryDelay = 500;
+const abortGrace = 500; // in which the app may still finish with an apology
 
 export interface StreamResult {
   /** Replaces the text so far. */
@@ -100,6 +101,7 @@ export class StreamWriter {
       for await (const text of source) this.append(text);
     } catch (e) {
       this.abort();
+      setTimeout(() => void this.endAborted().catch(() => undefined), abortGrace); // otherwise the server ends it
       throw e;
     }
     return this.finish();
@@ -109,6 +111,13 @@ export class StreamWriter {
   abort(): void {
     this.open = false;
     this.release();
+  }
+
+  /** Deletes a message that has no content, unless the app has finished it after all. */
+  private async endAborted(): Promise<void> {
+    const { room, id, attachments } = await this.started;
+    if (this.result || this.error || this.core.store.connection.peek() === "offline") return;
+    if (!this.written.trim() && !attachments) await this.core.api.deleteMessage(room, id);
   }
 
   /** The length of the text without a first half of a surrogate pair at its end. */

@@ -15,6 +15,6 @@ const { url } = JSON.parse(await backend("GET", "config")) as { url: string };
 /** The client reconnects, resends and asks for new tokens by itself. */
 export const chat = createClient({ url, token: () => backend("POST", "token") });
 
-export const useStore = <T>(store: Store<T>): T => useSyncExternalStore(store.subscribe, store.getSnapshot);
+export const useStore = <T>(store: Store<T>): T => useSyncExternalStore(store.subscribe, store.getSnapshot, store.getSnapshot);
 
 export const clock = (at: string) => new Date(at).toLocaleTimeString([], { hour: "2-digit", minute: "2-digit" });

@@ -290,7 +290,7 @@ export class Timeline {
   // The user's posts.
 
   addPost(message: Message & { nonce: string }): void {
-    if (!this.accepts(message)) return;
+    if (!this.accepts(message) || this.list.get(message.nonce)) return;
     const order = unsent + String(++this.posts).padStart(12, "0");
     this.list.add(newEntry(message.nonce, order, { message, state: "pending" }));
     this.listChanged();

@@ -66,10 +66,13 @@ export class Outbox {
     }
   }
 
-  private add(room: string, { body, replyTo, threadOnly, attachments, data }: Draft, stream: boolean): Promise<Message> {
+  private add(room: string, { body, replyTo, threadOnly, attachments, data, nonce }: Draft, stream: boolean): Promise<Message> {
     if (typeof body !== "string") throw new TypeError("a message is a string or { body: string }");
     if (this.closedBy && !this.store.myId) throw this.closedBy; // the next `connect` may be another user's
-    const p: Post = { room, body, nonce: newNonce() };
+    const p: Post = { room, body, nonce: nonce || newNonce() };
+    if (this.results.has(p.nonce) && this.store.rooms.idOf(this.posts.get(p.nonce)!.room) !== room) throw new TypeError("another room's message has this nonce");
+    if (this.results.has(p.nonce)) return this.results.get(p.nonce)!.promise;
+    this.discard(p.nonce); // an attempt that has failed
     if (stream) p.stream = true;
     if (replyTo) Object.assign(p, { replyTo }, threadOnly && { threadOnly });
     if (attachments?.length) p.attachments = attachments;
@@ -221,8 +224,8 @@ export class Outbox {
 
 export const byteLength = (text: string): number => new TextEncoder().encode(text).length;
 
-/** crypto.randomUUID exists only on https and localhost. */
+/** A nonce need not be secret, and React Native has no `crypto`. */
 export function newNonce(): string {
-  const bytes = crypto.getRandomValues(new Uint8Array(16));
+  const bytes = globalThis.crypto?.getRandomValues?.(new Uint8Array(16)) ?? new Uint8Array(16).map(() => Math.random() * 256);
   return Array.from(bytes, (b) => b.toString(16).padStart(2, "0")).join("");
 }

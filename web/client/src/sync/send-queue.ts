@@ -16,6 +16,8 @@ export interface Draft {
   attachments?: Attachment[] | undefined;
   /** Any JSON for your app. */
   data?: unknown;
+  /** Posts of one user with the same nonce, to one room within a day, are one message. Default: a random one. */
+  nonce?: string;
 }
 
 export interface Post extends Draft {

@@ -41,7 +41,6 @@ const maxTimeout = 2 ** 31 - 1; // longer timers fire at once
 export class Connection {
   private line: Line | null = null;
   private current: ConnectionStatus = "offline";
-  private cursor = "";
   private isReady = false; // the present line has received `ready`
   private generation = 0; // counts dropped lines, so that a late token opens none
   private attempt = 0;
@@ -65,6 +64,7 @@ export class Connection {
     private readonly http: Http,
     private readonly listener: ConnectionListener,
     private readonly markers: Markers = "direct",
+    private cursor = "",
   ) {}
 
   /** Connects, unless it is running. The server first sends the events after the cursor. */
@@ -219,10 +219,11 @@ export class Connection {
   }
 
   /** A session ends with its token, so a new token needs a new line. The status stays "online" while that opens. */
-  private scheduleRenewal(): void {
+  scheduleRenewal(): void {
     const { generation, http } = this;
     const { tokens } = http;
-    if (!tokens?.renewable) return;
+    if (!tokens?.renewable || !this.isReady) return;
+    clearTimeout(this.tokenTimer);
     const renew = (token: string): void => {
       if (generation !== this.generation) return;
       if (token === this.token) return this.scheduleRenewal();

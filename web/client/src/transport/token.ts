@@ -1,5 +1,5 @@
-/** A bearer token, or a function that returns a current one. */
-export type Token = string | (() => string | Promise<string>);
+/** A bearer token, or a function that returns a current one, also as the body of a response. */
+export type Token = string | (() => string | Response | Promise<string | Response>);
 
 const maxLead = 60_000; // a token is renewed at most this long before it expires
 const minInterval = 1000;
@@ -45,15 +45,15 @@ export class TokenCache {
   /** Forgets the token, also one that is on its way: the next may be another user's. */
   clear(): void {
     this.generation++;
+    this.renewAt = 0;
     this.token = "";
     this.call = null;
   }
 
-  private async renew(source: () => string | Promise<string>): Promise<string> {
+  private async renew(source: Exclude<Token, string>): Promise<string> {
     const { generation } = this;
     try {
-      const token = await source();
-      if (!token || typeof token !== "string") throw new TypeError("the token function must return the token as a string");
+      const token = await tokenOf(await source());
       if (generation !== this.generation) return token;
       this.token = token;
     } catch (e) {
@@ -63,6 +63,15 @@ export class TokenCache {
     this.renewAt = Date.now() + (left > 0 ? Math.max(minInterval, left - Math.min(maxLead, left / 4)) : expiredInterval);
     return this.token;
   }
+}
+
+/** An error page must not pass as a token: the server would refuse it, and the client would give up. */
+async function tokenOf(result: string | Response): Promise<string> {
+  const response = typeof result === "object" && typeof result?.text === "function" ? result : undefined;
+  if (response && !response.ok) throw new Error(`the token route returned status ${response.status}`);
+  const token = response ? await response.text() : result;
+  if (typeof token !== "string" || !/^[^\s<{]\S*$/.test(token.trim())) throw new TypeError("the token function must return the token as a string, not a page or JSON");
+  return token.trim();
 }
 
 /** Returns the `exp` claim of a JWT in milliseconds, and Infinity for any other token. */
