@@ -160,6 +160,7 @@ channels:
       server.delta: {$ref: '#/components/messages/server.delta'}
       server.emoji_changed: {$ref: '#/components/messages/server.emoji_changed'}
       server.error: {$ref: '#/components/messages/server.error'}
+      server.groups_changed: {$ref: '#/components/messages/server.groups_changed'}
       server.member_joined: {$ref: '#/components/messages/server.member_joined'}
       server.member_left: {$ref: '#/components/messages/server.member_left'}
       server.message: {$ref: '#/components/messages/server.message'}
@@ -168,9 +169,11 @@ channels:
       server.message_edited: {$ref: '#/components/messages/server.message_edited'}
       server.messages_expired: {$ref: '#/components/messages/server.messages_expired'}
       server.notification_settings_changed: {$ref: '#/components/messages/server.notification_settings_changed'}
+      server.pause_changed: {$ref: '#/components/messages/server.pause_changed'}
       server.pin_changed: {$ref: '#/components/messages/server.pin_changed'}
       server.pong: {$ref: '#/components/messages/server.pong'}
       server.presence: {$ref: '#/components/messages/server.presence'}
+      server.profile_changed: {$ref: '#/components/messages/server.profile_changed'}
       server.reaction: {$ref: '#/components/messages/server.reaction'}
       server.read: {$ref: '#/components/messages/server.read'}
       server.ready: {$ref: '#/components/messages/server.ready'}
@@ -180,6 +183,7 @@ channels:
       server.room_deleted: {$ref: '#/components/messages/server.room_deleted'}
       server.room_preferences_changed: {$ref: '#/components/messages/server.room_preferences_changed'}
       server.room_updated: {$ref: '#/components/messages/server.room_updated'}
+      server.saved_changed: {$ref: '#/components/messages/server.saved_changed'}
       server.signal: {$ref: '#/components/messages/server.signal'}
       server.thread_changed: {$ref: '#/components/messages/server.thread_changed'}
       server.thread_updated: {$ref: '#/components/messages/server.thread_updated'}
@@ -539,7 +543,7 @@ operations:
       messages:
         - {$ref: '#/channels/session/messages/server.ack'}
         - {$ref: '#/channels/session/messages/server.error'}
-    summary: Change a room's slow mode, or make it an announcement room. The result in its ack is Rules
+    summary: Change a room's slow mode, make it an announcement room, or let members manage it. The result in its ack is Rules
   signal:
     action: receive
     channel: {$ref: '#/channels/session'}
@@ -583,6 +587,10 @@ operations:
       - {$ref: '#/channels/session/messages/server.checkpoint'}
       - {$ref: '#/channels/session/messages/server.reset'}
       - {$ref: '#/channels/session/messages/server.pin_changed'}
+      - {$ref: '#/channels/session/messages/server.profile_changed'}
+      - {$ref: '#/channels/session/messages/server.groups_changed'}
+      - {$ref: '#/channels/session/messages/server.saved_changed'}
+      - {$ref: '#/channels/session/messages/server.pause_changed'}
       - {$ref: '#/channels/session/messages/server.notification_settings_changed'}
       - {$ref: '#/channels/session/messages/server.room_preferences_changed'}
       - {$ref: '#/channels/session/messages/server.retention_changed'}
@@ -980,7 +988,7 @@ components:
           type: {const: set_room_preferences}
     client.set_room_rules:
       name: set_room_rules
-      summary: Change a room's slow mode, or make it an announcement room. The result in its ack is Rules
+      summary: Change a room's slow mode, make it an announcement room, or let members manage it. The result in its ack is Rules
       payload:
         type: object
         required: [type, room, data]
@@ -1128,6 +1136,14 @@ components:
           ref: {$ref: '#/components/schemas/Ref'}
           retry_after_ms: {type: integer, minimum: 1}
           type: {const: error}
+    server.groups_changed:
+      name: groups_changed
+      summary: A group of people was created, changed or deleted
+      payload:
+        type: object
+        required: [type]
+        properties:
+          type: {const: groups_changed}
     server.member_joined:
       name: member_joined
       summary: A user joined a room, or has a new role there. In rooms of more than 250 members only the user's own sessions receive it; the others receive room_updated
@@ -1239,6 +1255,15 @@ components:
         properties:
           settings: {$ref: '#/components/schemas/NotificationSettings'}
           type: {const: notification_settings_changed}
+    server.pause_changed:
+      name: pause_changed
+      summary: The user has paused or resumed their notifications, on any device
+      payload:
+        type: object
+        required: [type]
+        properties:
+          type: {const: pause_changed}
+          until: {$ref: '#/components/schemas/Time'}
     server.pin_changed:
       name: pin_changed
       summary: A message was pinned or unpinned. Deleting a message unpins it without this notice
@@ -1271,6 +1296,15 @@ components:
           room: {$ref: '#/components/schemas/Id'}
           status: {type: string, enum: [online, away, busy, offline]}
           type: {const: presence}
+          user: {$ref: '#/components/schemas/Id'}
+    server.profile_changed:
+      name: profile_changed
+      summary: A user has changed their title, status or time zone
+      payload:
+        type: object
+        required: [type, user]
+        properties:
+          type: {const: profile_changed}
           user: {$ref: '#/components/schemas/Id'}
     server.reaction:
       name: reaction
@@ -1397,6 +1431,16 @@ components:
           title: {type: string, description: 'What people call the room, in any script; absent: its name', minLength: 1, maxLength: 100}
           topic: {type: string}
           type: {const: room_updated}
+    server.saved_changed:
+      name: saved_changed
+      summary: The user has saved a message or removed it, on any device
+      payload:
+        type: object
+        required: [type, id, saved]
+        properties:
+          id: {$ref: '#/components/schemas/Id'}
+          saved: {type: boolean}
+          type: {const: saved_changed}
     server.signal:
       name: signal
       summary: An event that an application defines
@@ -1794,13 +1838,15 @@ components:
     Right:
       type: string
       description: Something that a user may do; see docs/permissions.md. Later versions may add some
-      enum: [read, join, leave, post, react, edit_own, delete_own, delete_others, change_room, make_public, add_members, set_roles, remove_members, delete_room, pin, ban_members, set_rules, mention_everyone, skip_slow_mode, report, create_room, administer]
+      enum: [read, join, leave, post, react, edit_own, delete_own, delete_others, change_room, make_public, add_members, set_roles, remove_members, delete_room, pin, ban_members, set_rules, set_topic, mention_everyone, skip_slow_mode, report, create_room, administer]
     Rights:
       type: object
       description: What the server would let the caller do
       required: [rights]
       properties:
+        alone: {type: string, description: 'Says why nobody else reads a direct room: it is for the caller''s notes or alerts of reports, or the accounts of the others are disabled or deleted', enum: [notes, alerts, disabled, deleted]}
         banned: {type: boolean, description: Set if the caller is banned from the room}
+        members_manage: {type: boolean, description: 'Set if the room lets members add people, pin and set the topic'}
         post_in_ms: {type: integer, description: How long slow mode makes the caller's next post wait, minimum: 1}
         rights: {type: array, items: {$ref: '#/components/schemas/Right'}}
     RoleInRoom:
@@ -1892,12 +1938,14 @@ components:
       required: [announcement, slow_mode_s]
       properties:
         announcement: {type: boolean}
+        members_manage: {type: boolean}
         slow_mode_s: {type: integer, minimum: 0}
     RulesChange:
       type: object
       description: Lists the rules of a room to change
       properties:
         announcement: {type: boolean, description: 'Lets only moderators, administrators and bots post and edit. All members can react'}
+        members_manage: {type: boolean, description: 'Lets members who may post also add people, pin and set the topic. App mode ignores it'}
         slow_mode_s: {type: integer, description: 'How many seconds a member must wait between posts; 0: none. Moderators, administrators and bots do not wait', minimum: 0, maximum: 21600}
       additionalProperties: false
     ServerRole:

@@ -176,7 +176,7 @@ func (h *observedHistory) limitCounts(v sight, text []byte, o object, counted fu
 		case !counted(m) || m.author == v.reader || m.id <= o.text("last_read") || h.before(v, m.removed):
 		case h.blocked(v, m.author):
 			blocked++
-		case slices.Contains([]string{"room", v.reader.name}, m.mentions):
+		case slices.Contains([]string{"room", observedGroup, v.reader.name}, m.mentions):
 			unread, mentions = unread+1, mentions+1
 		default:
 			unread++

@@ -10,6 +10,7 @@ type observedUser struct {
 	admin, gone     bool
 	displayName     *marker
 	banReason       *marker
+	status          *marker
 	blocks          map[*observedUser]int // since when
 	replies         map[string]int        // by thread: those of users who were not blocked then
 
@@ -37,7 +38,7 @@ type observedMessage struct {
 	author   *observedUser
 	request  object
 	root     string
-	mentions string // "", "room" or a username
+	mentions string // "", "room", a username or observedGroup
 	body     []*marker
 	data     *marker
 	file     *marker

@@ -19,6 +19,7 @@ var observedReads = map[string][]string{
 	"getActivity": {"/activity"}, "getInbox": {"/inbox"}, "search": {"/search?q={word}", "/search?q={word}+in:{room}"},
 	"getMe": {"/me"}, "listBlocks": {"/me/blocks"}, "getPreferences": {"/me/preferences"}, "exportMe": {"/me/export"},
 	"listReports": {"/reports"}, "findUsers": {"/users?ids={users}", "/users?member_of={room}&search=mark"}, "getUser": {"/users/{user}"},
+	"listPeople": {"/people", "/people?ids={users}"}, "listGroups": {"/groups"}, "listSaved": {"/me/saved"},
 	"listRooms": {"/rooms", "/rooms?filter=public"}, "getRoom": {"/rooms/{room}"}, "listMembers": {"/rooms/{room}/members"},
 	"listRoomBans": {"/rooms/{room}/bans"}, "listPins": {"/rooms/{room}/pins"},
 	"listMessages":  {"/rooms/{room}/messages", "/rooms/{room}/messages?collapsed=true", "/rooms/{room}/messages?around={id}"},
@@ -51,6 +52,7 @@ var observedFrames = map[string]object{
 const (
 	// The steps use these, and their responses are judged.
 	operationsOfSteps = `createRoom updateRoom deleteRoom openDirectRoom joinRoom leaveRoom setMember removeMember banFromRoom postMessage editMessage
+		changeProfile saveMessage unsaveMessage openNotes adminSetGroup adminDeleteGroup
 		deleteMessage appendToMessage finishMessage addReaction removeReaction pinMessage reportMessage markRead followThread uploadFiles updateMe block unblock
 		adminBanAndPurge adminDeleteUser getPushKey subscribePush createOutgoingWebhook register client.hello client.ping client.presence client.typing client.signal`
 	// These return no text of messages, and of a room or an account only the present state of what the caller has just changed.
@@ -62,6 +64,7 @@ const (
 		adminListInvites adminAddInvite adminRevokeInvite adminListIncomingWebhooks adminAddIncomingWebhook adminRevokeIncomingWebhook
 		changeOutgoingWebhook removeOutgoingWebhook rotateOutgoingWebhookSecret skipOutgoingWebhookEvent testOutgoingWebhook resendFailedWebhookEvents discardFailedWebhookEvents
 		adminListProviderMoves adminMoveProvider adminRemoveProviderMove adminGetProviderLink adminLinkProvider adminUnlinkProvider
+		arrive adminGetWelcome adminSetWelcome getPause setPause subscribeAlerts
 		adminOrderErasure adminSetRetention adminEnableRetention adminGetRoomRetention adminSetRoomRetention adminHoldRoom adminReleaseRoom
 		adminPostMessage adminChangeMessage adminDeleteMessage adminPinMessage adminUnpinMessage adminDismissReport adminPurge
 		adminAddRoom adminChangeRoom adminDeleteRoom adminAddEveryone adminSetMember adminRemoveMember adminSetRoomRules adminBanFromRoom adminUnbanFromRoom adminRemoveRoomBan
@@ -71,6 +74,7 @@ const (
 		client.remove_reactions client.set_room_preferences client.set_room_rules client.unban_from_room client.unpin`
 	// Sessions are judged by all that they receive. Check that a step causes a new frame, and whether a blocked user can.
 	framesOfSessions = `ack activity_changed block_changed checkpoint community_changed delta emoji_changed error member_joined member_left message message_data message_deleted
+		groups_changed pause_changed profile_changed saved_changed
 		message_edited messages_expired notification_settings_changed pin_changed pong presence reaction read ready reset retention_changed room_created
 		room_deleted room_preferences_changed room_updated signal thread_changed thread_updated typing user_updated`
 )

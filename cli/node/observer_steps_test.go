@@ -115,6 +115,8 @@ func (h *observedHistory) step() {
 	present := slices.DeleteFunc(slices.Clone(h.people), func(u *observedUser) bool { return u.gone })
 	u, other, r := pick(h, present), pick(h, h.people), pick(h, h.rooms)
 	switch n := h.rng.IntN(100); {
+	case h.chance(12):
+		h.personalStep(u, r)
 	case n < 38 || len(h.posts) == 0:
 		h.post(u, r, other)
 	case n < 72:
@@ -398,6 +400,7 @@ func (h *observedHistory) removeUser(u *observedUser, r *observedRoom) {
 			u.gone = true
 			h.replace(&u.displayName, nil)
 			h.replace(&u.banReason, nil)
+			h.replace(&u.status, nil)
 			if content {
 				h.removeAll(u, nil)
 			}

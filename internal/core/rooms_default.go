@@ -89,21 +89,6 @@ func (b *Batch) UntouchedFirst(owner ID, name string) (ID, error) {
 	return id, nil
 }
 
-// TakeFirst makes the first administrator's room what the owner wanted to create.
-func (b *Batch) TakeFirst(room, owner ID, n NewRoom) error {
-	err := b.Append(&Event{Kind: KindRoomUpdated, Room: room, User: owner, Payload: &RoomUpdated{Topic: &n.Topic, Private: &n.Private, By: owner}})
-	if err == nil {
-		err = DerivedNames.RemoveIn(b, OfRoom(room), "")
-	}
-	if err == nil && n.Data != "" {
-		err = b.SetData(room, ID{}, string(n.Data))
-	}
-	if err != nil || n.Title == "" {
-		return err
-	}
-	return b.Titled(room, owner, n.Title)
-}
-
 // publicRoomNamed finds a room that everybody can join.
 func (b *Batch) publicRoomNamed(name string) (ID, error) {
 	rooms, err := b.Tx.RoomsNamed(name)

@@ -10,6 +10,7 @@ import (
 	"github.com/klatch-chat/klatch/internal/features/bans"
 	"github.com/klatch-chat/klatch/internal/features/community"
 	"github.com/klatch-chat/klatch/internal/features/erasure"
+	"github.com/klatch-chat/klatch/internal/features/groups"
 	"github.com/klatch-chat/klatch/internal/features/inbox"
 	"github.com/klatch-chat/klatch/internal/features/invites"
 	"github.com/klatch-chat/klatch/internal/features/messageadmin"
@@ -17,13 +18,16 @@ import (
 	"github.com/klatch-chat/klatch/internal/features/notify"
 	"github.com/klatch-chat/klatch/internal/features/people"
 	"github.com/klatch-chat/klatch/internal/features/pins"
+	"github.com/klatch-chat/klatch/internal/features/profiles"
 	"github.com/klatch-chat/klatch/internal/features/providers"
 	"github.com/klatch-chat/klatch/internal/features/push"
 	"github.com/klatch-chat/klatch/internal/features/roomadmin"
 	"github.com/klatch-chat/klatch/internal/features/rooms"
+	"github.com/klatch-chat/klatch/internal/features/saved"
 	"github.com/klatch-chat/klatch/internal/features/search"
 	"github.com/klatch-chat/klatch/internal/features/webhook/incoming"
 	"github.com/klatch-chat/klatch/internal/features/webhook/outgoing"
+	"github.com/klatch-chat/klatch/internal/features/welcome"
 )
 
 // basic has the features for which the tests of all routes have requests of their own.
@@ -36,6 +40,10 @@ var basic = []feature.Feature{
 var All = append(basic,
 	pins.Feature,
 	moderation.Feature,
+	profiles.Feature,
+	groups.Feature,
+	saved.Feature,
+	welcome.Feature,
 	notify.Feature,
 	push.Feature,
 	incoming.Feature,

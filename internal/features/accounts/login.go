@@ -5,6 +5,7 @@ import (
 	"errors"
 
 	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/internal/features/groups"
 	"github.com/klatch-chat/klatch/internal/features/invites"
 )
 
@@ -37,7 +38,7 @@ func Register(ctx context.Context, e *core.Engine, r Registering) (core.User, st
 	}
 	var session core.Claims
 	receipt, err := e.Write(ctx, func(b *core.Batch) error {
-		if err := core.FirstError(core.NameFree(b.Tx, r.Username), invites.CheckUnused(b.Tx, invite), invites.CheckInviter(e, b.Tx, invite)); err != nil {
+		if err := core.FirstError(core.NameFree(b.Tx, r.Username), groups.NameFree(b.Tx, r.Username), invites.CheckUnused(b.Tx, invite), invites.CheckInviter(e, b.Tx, invite)); err != nil {
 			return err
 		}
 		s := b.Stamp()

@@ -42,7 +42,7 @@ var Feature = feature.Feature{
 		ID: "getRoomRights", Summary: "What you may do in a room now",
 		Method: "GET", Path: "/rooms/{room}/rights", Frame: "room_rights", Handler: feature.Handle(roomRights),
 	}, {
-		ID: "setRoomRules", Summary: "Change a room's slow mode, or make it an announcement room",
+		ID: "setRoomRules", Summary: "Change a room's slow mode, make it an announcement room, or let members manage it",
 		Method: "PATCH", Path: "/rooms/{room}/rules", Frame: "set_room_rules", Command: "rules",
 		Samples: []string{"general --slow-mode 30s", "general --slow-mode 0", "news --announcement", "news --announcement=false"}, Example: `{"slow_mode_s":0}`,
 		Errors: feature.Conflict, Audited: true, Handler: feature.Handle(setRules),
@@ -90,6 +90,9 @@ var Feature = feature.Feature{
 		ID: "dismissReport", Summary: "Close the reports of a message, and keep the message",
 		Method: "DELETE", Path: "/rooms/{room}/messages/{id}/report", Frame: "dismiss_report", Command: "dismiss",
 		Audited: true, Handler: feature.Handle(dismiss),
+	}, {
+		ID: "subscribeAlerts", Summary: "Get a direct message from the system when there is a new report that you may handle",
+		Method: "PUT", Path: "/me/alerts", Example: `{}`, Handler: feature.Handle(subscribe),
 	}},
 }
 
@@ -100,6 +103,11 @@ type Rights struct {
 	PostIn int64 `json:"post_in_ms,omitempty" schema:"minimum=1"`
 	// Banned is set if the caller is banned from the room.
 	Banned bool `json:"banned,omitempty"`
+	// MembersManage is set if the room lets members add people, pin and set the topic.
+	MembersManage bool `json:"members_manage,omitempty"`
+	// Alone says why nobody else reads a direct room: it is for the caller's notes or alerts of reports, or
+	// the accounts of the others are disabled or deleted.
+	Alone string `json:"alone,omitempty" schema:"enum=notes|alerts|disabled|deleted"`
 }
 
 func serverRights(_ context.Context, c *feature.Call, _ feature.None) (Rights, error) {
@@ -126,7 +134,9 @@ func roomRights(_ context.Context, c *feature.Call, _ feature.None) (Rights, err
 		}
 	}
 	_, banned, err := roomBans.Get(c.Engine.Store(), core.RecordOwner{Room: c.Room}, c.Who.User.String())
-	return Rights{rights, wait.Milliseconds(), banned}, err
+	manage, err1 := rooms.MembersManage(c.Engine, c.Room)
+	alone, err2 := rooms.WhyAlone(c.Engine, c.Who.User, c.Room)
+	return Rights{rights, wait.Milliseconds(), banned, manage, alone}, core.FirstError(err, err1, err2)
 }
 
 // denied reports whether a check of rights has said no, as opposed to having failed.

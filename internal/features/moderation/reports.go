@@ -17,7 +17,7 @@ import (
 // removes those that point at nothing.
 //
 // There is no notice of a report: a record can notify its room or all users, and both include the
-// author of the message.
+// author of the message. alerts.go tells the moderators.
 
 const (
 	maxReports       = 500 // open ones; a request may list all at once
@@ -88,7 +88,7 @@ func report(ctx context.Context, c *feature.Call, in NewReport) (none feature.No
 	if err != nil {
 		return none, err
 	}
-	return none, c.Update(ctx, func(u *core.Update) error {
+	err = c.Update(ctx, func(u *core.Update) error {
 		for _, r := range closed {
 			if err := r.remove(u); err != nil {
 				return err
@@ -99,6 +99,10 @@ func report(ctx context.Context, c *feature.Call, in NewReport) (none feature.No
 		}
 		return reportIndex.Set(u, core.RecordOwner{}, ref.key(), ref)
 	})
+	if err != nil {
+		return none, err
+	}
+	return none, alertAll(ctx, c.Engine, ref)
 }
 
 // makeRoomFor checks the limits for a new report, and returns the closed ones to remove. It is too slow

@@ -12,6 +12,7 @@ import (
 
 	"github.com/klatch-chat/klatch/internal/core"
 	"github.com/klatch-chat/klatch/internal/feature"
+	"github.com/klatch-chat/klatch/internal/features/rooms"
 )
 
 const (
@@ -37,17 +38,25 @@ type RulesChange struct {
 	Announcement *bool `json:"announcement,omitempty" flag:"announcement" usage:"only moderators, administrators and bots post"`
 	// SlowMode is how many seconds a member must wait between posts; 0: none. Moderators, administrators and bots do not wait.
 	SlowMode *int `json:"slow_mode_s,omitempty" schema:"minimum=0,maximum=21600" flag:"slow-mode" usage:"the TIME that a member must wait between posts, at most 6h; 0: none"`
+	// MembersManage lets members who may post also add people, pin and set the topic. App mode ignores it.
+	MembersManage *bool `json:"members_manage,omitempty" flag:"members-manage" usage:"members may add people, pin and set the topic"`
 }
 
 // Rules is the rules of a room.
 type Rules struct {
 	Announcement bool `json:"announcement"`
 	SlowMode     int  `json:"slow_mode_s" schema:"minimum=0"`
+
+	MembersManage bool `json:"members_manage,omitempty"`
 }
 
 // Fields implements feature.Details.
 func (r *Rules) Fields(string) []string {
-	return []string{"announcement", strconv.FormatBool(r.Announcement), "slow mode", (time.Duration(r.SlowMode) * time.Second).String()}
+	fields := []string{"announcement", strconv.FormatBool(r.Announcement), "slow mode", (time.Duration(r.SlowMode) * time.Second).String()}
+	if r.MembersManage {
+		fields = append(fields, "members manage", "true")
+	}
+	return fields
 }
 
 func setRules(ctx context.Context, c *feature.Call, in RulesChange) (Rules, error) {
@@ -64,6 +73,9 @@ func setRules(ctx context.Context, c *feature.Call, in RulesChange) (Rules, erro
 	if in.Announcement != nil {
 		rules[core.RuleAnnouncement] = map[bool]int{true: 1}[*in.Announcement]
 	}
+	if in.MembersManage != nil {
+		rules[rooms.RuleMembersManage] = map[bool]int{true: 1}[*in.MembersManage]
+	}
 	if rules[core.RuleSlowMode]+rules[core.RuleAnnouncement] > 0 {
 		rules[core.RuleAny] = 1
 	}
@@ -77,7 +89,8 @@ func setRules(ctx context.Context, c *feature.Call, in RulesChange) (Rules, erro
 		return Rules{}, err
 	}
 	room, err := c.Engine.Store().Room(c.Room)
-	return Rules{room.Announcement, room.SlowMode}, err
+	manage, err2 := rooms.MembersManage(c.Engine, c.Room)
+	return Rules{room.Announcement, room.SlowMode, manage}, cmp.Or(err, err2)
 }
 
 func setRule(u *core.Update, room core.ID, key string, value int) error {

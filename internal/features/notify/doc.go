@@ -8,7 +8,7 @@
 //
 //   - it is their own, or they block its author;
 //   - the room is muted, its level is "nothing", or it is their quiet hours;
-//   - they have read it, or have been active since it was posted.
+//   - they have paused notifications, have read it, or have been active since it was posted.
 //
 // Senders wait a few seconds before they ask, so that a person at a screen has time for the last of
 // these. An open connection counts for nothing: a forgotten tab has one too. A streamed message

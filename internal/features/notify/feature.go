@@ -17,6 +17,12 @@ var Feature = feature.Feature{
 		Example: `{"level":"mentions","quiet_hours":{"from":"22:00","to":"07:00","time_zone":"Europe/Berlin"}}`,
 		Handler: feature.Handle(setSettings),
 	}, {
+		ID: "getPause", Summary: "Get the end of your pause of notifications",
+		Method: "GET", Path: "/me/pause", Handler: feature.Handle(getPause),
+	}, {
+		ID: "setPause", Summary: "Pause your notifications on all devices, or resume them",
+		Method: "PUT", Path: "/me/pause", Example: `{"duration_s":3600}`, Handler: feature.Handle(setPause),
+	}, {
 		ID: "changeRoomPreferences", Summary: "Mute a room, set its level or mark it as unread",
 		Method: "PATCH", Path: "/rooms/{room}/preferences", Frame: "set_room_preferences",
 		Example: `{"level":"all"}`, Handler: feature.Handle(changeRoom),
@@ -26,6 +32,7 @@ var Feature = feature.Feature{
 		Handler: feature.Handle(reportActive),
 	}},
 	Notices: []feature.Notice{
+		feature.Notify(pauseNoticeType, "The user has paused or resumed their notifications, on any device", pauses, pauseNotice),
 		feature.Notify(settingsNoticeType, "The user has changed their notification settings, on any device", settings, settingsNotice),
 		feature.Notify(roomNoticeType, roomNoticeSummary, levels, levelField.notice),
 		feature.Notify(roomNoticeType, roomNoticeSummary, mutes, mutedField.notice),

@@ -121,7 +121,12 @@ func preferences(_ context.Context, c *feature.Call, _ feature.None) (p Preferen
 }
 
 func personalData(ctx context.Context, e *core.Engine, user core.ID) (any, error) {
-	return preferences(ctx, &feature.Call{Engine: e, Who: &core.Identity{User: user}}, feature.None{})
+	p, err1 := preferences(ctx, &feature.Call{Engine: e, Who: &core.Identity{User: user}}, feature.None{})
+	until, _, err2 := pauses.Get(e.Store(), ofUser(user), "")
+	return struct {
+		Preferences
+		PausedUntil core.Time `json:"paused_until,omitzero"`
+	}{p, until}, errors.Join(err1, err2)
 }
 
 var errNoMember = &core.Error{Code: core.CodeForbidden, Message: "only members have preferences for a room: join it first"}

@@ -217,6 +217,9 @@ func (r *Rule) Load(n News) (*Subject, error) {
 
 // Decide returns why a user is notified now, if they are.
 func (r *Rule) Decide(s *Subject, user core.ID) (Reason, error) {
+	if until, _, err := pauses.Get(r.engine.Store(), ofUser(user), ""); err != nil || until > s.At {
+		return "", err
+	}
 	m := s.Content
 	if s.stream != nil && s.stream.readers[user] {
 		m.ID = s.stream.event

@@ -112,6 +112,9 @@ var (
 	zones    sync.Map // *time.Location by name, because loading one reads a file
 )
 
+// IsZone reports whether a name is that of a time zone.
+func IsZone(name string) bool { return zone(name) != nil }
+
 // zone returns nil for a name that is no zone.
 func zone(name string) *time.Location {
 	if z, ok := zones.Load(name); ok {

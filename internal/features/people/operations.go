@@ -48,7 +48,7 @@ func findUsers(_ context.Context, c *feature.Call, _ feature.None) (out userList
 		return out, feature.Invalid("search", "required", "give either search or ids")
 	}
 	if q.Has("ids") {
-		return feature.All(usersOf(c, strings.Split(q.Get("ids"), ",")))
+		return feature.All(UsersOf(c, strings.Split(q.Get("ids"), ",")))
 	}
 	n, err := feature.ParseLimit(q)
 	if err != nil {
@@ -64,7 +64,8 @@ func findUsers(_ context.Context, c *feature.Call, _ feature.None) (out userList
 	return feature.All(MembersNamed(c.Engine, c.Who, room, q.Get("search"), n))
 }
 
-func usersOf(c *feature.Call, refs []string) ([]core.User, error) {
+// UsersOf returns the users of the parameter ids whom the caller may see.
+func UsersOf(c *feature.Call, refs []string) ([]core.User, error) {
 	if len(refs) > feature.MaxNamed {
 		return nil, feature.Invalid("ids", "too_long", "too many users in the request")
 	}

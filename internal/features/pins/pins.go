@@ -2,7 +2,8 @@
 //
 // A pin is a record of its message. So it ends when the message or the room is deleted, and moves
 // with the message into a restored room. Moderators pin and unpin; in a direct room, which has
-// none, every member does. Everybody who may read the room sees its pins.
+// none, every member does, as where a rule lets members manage the room.
+// Everybody who may read the room sees its pins.
 package pins
 
 import (
@@ -14,6 +15,7 @@ import (
 
 	"github.com/klatch-chat/klatch/internal/core"
 	"github.com/klatch-chat/klatch/internal/feature"
+	"github.com/klatch-chat/klatch/internal/features/rooms"
 )
 
 // Limit is the most pins of a room.
@@ -92,7 +94,7 @@ func Authorize(c *feature.Call) error {
 		right = core.RightPost
 	}
 	_, err = c.Engine.Authorize(c.Who, c.Room, right)
-	return err
+	return rooms.OrAsMember(c.Engine, c.Who, c.Room, err)
 }
 
 var errFull = &core.Error{Code: core.CodeConflict, Message: fmt.Sprintf("a room may have %d pinned messages: unpin one first", Limit)}

@@ -13,8 +13,11 @@ import (
 // public: everybody can then read its whole past.
 func UpdateRoom(ctx context.Context, e *core.Engine, who *core.Identity, room core.ID, c core.RoomChange) (core.RoomView, core.Receipt, error) {
 	r, role, err := e.Enter(who, room, core.ActRename)
-	if role < core.RoleModerator { // an administrator
+	if err == nil && role < core.RoleModerator { // an administrator
 		ctx = core.Auditing(ctx, who, core.AuditEntry{Action: "change_room"})
+	}
+	if c == (core.RoomChange{Topic: c.Topic}) {
+		err = OrAsMember(e, who, room, err)
 	}
 	if err == nil && r.Private && c.Private != nil && !*c.Private {
 		if _, _, err = e.Enter(who, room, core.ActOpen); errors.Is(err, core.ErrForbidden) {

@@ -63,7 +63,7 @@ func createNamed(e *core.Engine, b *core.Batch, by, owner core.ID, n core.NewRoo
 		return core.ID{}, err
 	}
 	if !first.IsZero() {
-		return first, b.TakeFirst(first, owner, n)
+		return first, takeFirst(b, first, owner, n)
 	}
 	s := b.Stamp()
 	id, derived := b.Id(s), false
@@ -83,6 +83,21 @@ func createNamed(e *core.Engine, b *core.Batch, by, owner core.ID, n core.NewRoo
 		err = core.DerivedNames.SetIn(b, core.OfRoom(id), "", n.Name)
 	}
 	return id, err
+}
+
+// takeFirst makes the first administrator's room what the owner wanted to create.
+func takeFirst(b *core.Batch, room, owner core.ID, n core.NewRoom) error {
+	err := b.Append(&core.Event{Kind: core.KindRoomUpdated, Room: room, User: owner, Payload: &core.RoomUpdated{Topic: &n.Topic, Private: &n.Private, By: owner}})
+	if err == nil {
+		err = core.DerivedNames.RemoveIn(b, core.OfRoom(room), "")
+	}
+	if err == nil && n.Data != "" {
+		err = b.SetData(room, core.ID{}, string(n.Data))
+	}
+	if err != nil || n.Title == "" {
+		return err
+	}
+	return b.Titled(room, owner, n.Title)
 }
 
 // appendRoom completes and appends the event that creates a room, and its title and data.

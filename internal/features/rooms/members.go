@@ -67,7 +67,10 @@ func SetMember(ctx context.Context, e *core.Engine, who *core.Identity, room, us
 		ctx = core.Auditing(ctx, who, core.AuditEntry{Action: "set_member", User: user, Details: map[string]string{"role": role.String()}})
 	}
 	var added addition
-	if _, _, err = e.Enter(who, room, a); err == nil && had == core.RoleNone {
+	if _, _, err = e.Enter(who, room, a); a == core.ActInvite {
+		err = OrAsMember(e, who, room, err)
+	}
+	if err == nil && had == core.RoleNone {
 		if err = e.Accepts(user, who.User, room); err == nil {
 			added, err = mayBeAdded(e, user, who.User, 0)
 		}

@@ -1,6 +1,8 @@
 package rooms
 
 import (
+	"errors"
+	"slices"
 	"time"
 
 	"github.com/klatch-chat/klatch/internal/core"
@@ -42,6 +44,13 @@ func RoomRights(e *core.Engine, who *core.Identity, room core.ID) (rights []core
 	if !posts {
 		return rights, 0, nil
 	}
+	if !slices.Contains(rights, "change_room") {
+		if err := OrAsMember(e, who, room, core.ErrForbidden); err == nil {
+			rights = append(rights, "add_members", "set_topic")
+		} else if !core.Denied(err) {
+			return nil, 0, err
+		}
+	}
 	everyone, err1 := e.MayMentionEveryone(who.User, room)
 	trusted, err2 := e.Trusted(who.User, role)
 	if err = core.FirstError(err1, err2); everyone {
@@ -68,4 +77,26 @@ func ServerRights(e *core.Engine, who *core.Identity) (rights []core.RightName, 
 		}
 	}
 	return rights, nil
+}
+
+// RuleMembersManage is the key of the rule that lets members add people, pin and set the topic. 1: on.
+const RuleMembersManage = "members_manage"
+
+// MembersManage reports whether a room has that rule.
+func MembersManage(e *core.Engine, room core.ID) (bool, error) {
+	on, _, err := core.RecordType[int]{Name: core.RecordRoomRule}.Get(e.Store(), core.OfRoom(room), RuleMembersManage)
+	return on == 1, err
+}
+
+// OrAsMember returns the result of a check of rights, but lifts a refusal if the room has
+// RuleMembersManage and the caller may post in it. App mode ignores the rule.
+func OrAsMember(e *core.Engine, who *core.Identity, room core.ID, checked error) error {
+	if !errors.Is(checked, core.ErrForbidden) || e.AppMode() {
+		return checked
+	}
+	if on, err := MembersManage(e, room); err != nil || !on {
+		return core.FirstError(err, checked)
+	}
+	_, err := e.Authorize(who, room, core.RightPost)
+	return err
 }

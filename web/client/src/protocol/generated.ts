@@ -208,12 +208,23 @@ export interface AdminRoomList {
   next: string | null;
 }
 
+/** Names rooms that the caller moderates; others are ignored. An administrator is subscribed to all rooms. App mode has no alerts */
+export interface AlertSubscription {
+  rooms?: string[];
+}
+
 /** The response to append */
 export interface AppendAck {
   type: "ack";
   ref: number;
   /** The length of the text so far, in bytes of UTF-8 */
   offset: number;
+}
+
+/** Says where a newcomer starts */
+export interface Arrival {
+  /** Absent if the caller is not new, has arrived before, or shares no default room with anybody */
+  room?: string;
 }
 
 /** An uploaded file that a message shows. Its id is that of the upload */
@@ -591,7 +602,7 @@ export interface ClientSetRoomPreferences {
   ref?: number;
 }
 
-/** Change a room's slow mode, or make it an announcement room. The result in its ack is Rules */
+/** Change a room's slow mode, make it an announcement room, or let members manage it. The result in its ack is Rules */
 export interface ClientSetRoomRules {
   type: "set_room_rules";
   room: string;
@@ -809,6 +820,26 @@ export interface FoundMessage {
   thread?: Thread;
   /** A reply that only its thread shows, not the room's timeline */
   thread_only?: boolean;
+}
+
+/** A named list of people */
+export interface Group {
+  id: string;
+  name: string;
+  members: string[];
+}
+
+/** Names a group, and the people to add and remove */
+export interface GroupChange {
+  name: string;
+  add?: string[];
+  remove?: string[];
+}
+
+/** All groups, in order of name */
+export interface GroupList {
+  items: Group[];
+  next: null;
 }
 
 /** The state of the node */
@@ -1212,6 +1243,12 @@ export interface NewPasswordLink {
   expires_in_s?: number;
 }
 
+/** How long nothing notifies, from now */
+export interface NewPause {
+  /** 0 ends the pause */
+  duration_s: number;
+}
+
 /** Why a user reports a message. Reporting it again replaces the reason */
 export interface NewReport {
   reason?: string;
@@ -1395,6 +1432,12 @@ export interface PasswordLink {
   expires_at: string;
 }
 
+/** The user's last pause of notifications */
+export interface Pause {
+  /** May be past; absent if there was none, or the user has ended it */
+  until?: string;
+}
+
 /** Another member of the cluster */
 export interface PeerStats {
   node: string;
@@ -1403,6 +1446,34 @@ export interface PeerStats {
   behind: number;
   /** Events that the member has and this node lacks */
   ahead: number;
+}
+
+/** A user with their profile. That is empty if the account is inactive or banned, or the caller blocks it */
+export interface Person {
+  user: User;
+  /** The account is disabled or deleted */
+  inactive?: boolean;
+  status?: string;
+  /** When the status ends, without a notice */
+  status_until?: string;
+  time_zone?: string;
+  title?: string;
+}
+
+/** Lists the fields of a profile to change. An empty one is removed */
+export interface PersonChange {
+  /** When the new status ends; absent: never */
+  expires_in_s?: number;
+  status?: string;
+  /** Such as Europe/Berlin */
+  time_zone?: string;
+  title?: string;
+}
+
+/** A page of people */
+export interface PersonList {
+  items: Person[];
+  next: string | null;
 }
 
 /** A pinned message */
@@ -1697,13 +1768,17 @@ export interface RetentionRoom {
 }
 
 /** Something that a user may do; see docs/permissions.md. Later versions may add some */
-export type Right = "read" | "join" | "leave" | "post" | "react" | "edit_own" | "delete_own" | "delete_others" | "change_room" | "make_public" | "add_members" | "set_roles" | "remove_members" | "delete_room" | "pin" | "ban_members" | "set_rules" | "mention_everyone" | "skip_slow_mode" | "report" | "create_room" | "administer";
+export type Right = "read" | "join" | "leave" | "post" | "react" | "edit_own" | "delete_own" | "delete_others" | "change_room" | "make_public" | "add_members" | "set_roles" | "remove_members" | "delete_room" | "pin" | "ban_members" | "set_rules" | "set_topic" | "mention_everyone" | "skip_slow_mode" | "report" | "create_room" | "administer";
 
 /** What the server would let the caller do */
 export interface Rights {
   rights: Right[];
+  /** Says why nobody else reads a direct room: it is for the caller's notes or alerts of reports, or the accounts of the others are disabled or deleted */
+  alone?: "notes" | "alerts" | "disabled" | "deleted";
   /** Set if the caller is banned from the room */
   banned?: boolean;
+  /** Set if the room lets members add people, pin and set the topic */
+  members_manage?: boolean;
   /** How long slow mode makes the caller's next post wait */
   post_in_ms?: number;
 }
@@ -1844,14 +1919,26 @@ export interface RoomUnban {
 export interface Rules {
   announcement: boolean;
   slow_mode_s: number;
+  members_manage?: boolean;
 }
 
 /** Lists the rules of a room to change */
 export interface RulesChange {
   /** Lets only moderators, administrators and bots post and edit. All members can react */
   announcement?: boolean;
+  /** Lets members who may post also add people, pin and set the topic. App mode ignores it */
+  members_manage?: boolean;
   /** How many seconds a member must wait between posts; 0: none. Moderators, administrators and bots do not wait */
   slow_mode_s?: number;
+}
+
+/** A page of saved messages */
+export interface SavedList {
+  items: Message[];
+  /** Those of the messages of all pages, and may include deleted ones */
+  ids: string[];
+  /** The cursor of the next page, to pass as after; absent at the end */
+  next?: string;
 }
 
 /** A page of results, newest first. It may be short or empty although there are more: a search reads a limited number of messages */
@@ -1923,6 +2010,11 @@ export interface ServerError {
   errors?: FieldError[];
   ref?: number;
   retry_after_ms?: number;
+}
+
+/** A group of people was created, changed or deleted */
+export interface ServerGroupsChanged {
+  type: "groups_changed";
 }
 
 /** A user joined a room, or has a new role there. In rooms of more than 250 members only the user's own sessions receive it; the others receive room_updated */
@@ -2028,6 +2120,12 @@ export interface ServerNotificationSettingsChanged {
   settings: NotificationSettings;
 }
 
+/** The user has paused or resumed their notifications, on any device */
+export interface ServerPauseChanged {
+  type: "pause_changed";
+  until?: string;
+}
+
 /** A message was pinned or unpinned. Deleting a message unpins it without this notice */
 export interface ServerPinChanged {
   type: "pin_changed";
@@ -2051,6 +2149,12 @@ export interface ServerPresence {
   room?: string;
   status?: "online" | "away" | "busy" | "offline";
   user?: string;
+}
+
+/** A user has changed their title, status or time zone */
+export interface ServerProfileChanged {
+  type: "profile_changed";
+  user: string;
 }
 
 /** A user reacted to a message, or removed the reaction */
@@ -2179,6 +2283,13 @@ export interface ServerRoomUpdated {
   slow_mode_s?: number;
   /** What people call the room, in any script; absent: its name */
   title?: string;
+}
+
+/** The user has saved a message or removed it, on any device */
+export interface ServerSavedChanged {
+  type: "saved_changed";
+  id: string;
+  saved: boolean;
 }
 
 /** An event that an application defines */
@@ -2399,6 +2510,11 @@ export interface ValidInvite {
   setup: boolean;
 }
 
+/** Says how newcomers are received */
+export interface WelcomeSettings {
+  announce: boolean;
+}
+
 /** Any frame that the client sends */
 export type ClientFrame =
   | ClientActive
@@ -2449,6 +2565,7 @@ export type ServerFrame =
   | ServerDelta
   | ServerEmojiChanged
   | ServerError
+  | ServerGroupsChanged
   | ServerMemberJoined
   | ServerMemberLeft
   | ServerMessage
@@ -2457,9 +2574,11 @@ export type ServerFrame =
   | ServerMessageEdited
   | ServerMessagesExpired
   | ServerNotificationSettingsChanged
+  | ServerPauseChanged
   | ServerPinChanged
   | ServerPong
   | ServerPresence
+  | ServerProfileChanged
   | ServerReaction
   | ServerRead
   | ServerReady
@@ -2469,6 +2588,7 @@ export type ServerFrame =
   | ServerRoomDeleted
   | ServerRoomPreferencesChanged
   | ServerRoomUpdated
+  | ServerSavedChanged
   | ServerSignal
   | ServerThreadChanged
   | ServerThreadUpdated

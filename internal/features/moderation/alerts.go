@@ -1,0 +1,121 @@
+package moderation
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"time"
+
+	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/internal/feature"
+	"github.com/klatch-chat/klatch/internal/features/rooms"
+)
+
+// An alert is a system message in a moderator's own room, so it is counted, pushed, muted and paused like
+// any direct message. It says nothing about the report, and so has nothing to erase.
+//
+// The store has no index of roles, and a report must not read all members and accounts. So moderators
+// subscribe, which the page does for them. A subscription grants nothing: each alert checks the rights.
+
+const (
+	maxSubscribers = 50               // of a room, and of the server
+	alertInterval  = 10 * time.Minute // in which an unread alert stands for later reports too
+	alertBody      = "A message was reported."
+	alertData      = `{"klatch":{"event":"report"}}`
+)
+
+// subscribers belong to a room or, for administrators, to the server. Key and value are the user.
+var subscribers = core.RecordType[core.ID]{Name: "report.subscriber"}
+
+// AlertSubscription names rooms that the caller moderates; others are ignored. An administrator is
+// subscribed to all rooms. App mode has no alerts.
+type AlertSubscription struct {
+	Rooms []string `json:"rooms,omitempty" schema:"Id,maxItems=100"`
+}
+
+func subscribe(ctx context.Context, c *feature.Call, in AlertSubscription) (none feature.None, err error) {
+	if len(in.Rooms) > feature.MaxNamed {
+		return none, feature.Invalid("rooms", "too_long", "too many rooms in the request")
+	}
+	owners := map[core.RecordOwner]bool{core.OfServer: true}
+	for _, text := range in.Rooms {
+		room, err := feature.IDField("rooms", text)
+		if err != nil {
+			return none, err
+		}
+		owners[core.OfRoom(room)] = true
+	}
+	return none, c.Update(ctx, func(u *core.Update) (err error) {
+		for owner := range owners {
+			err = cmp.Or(err, core.IgnoreNotFound(addSubscriber(u, owner, c.Who.User)))
+		}
+		return err
+	})
+}
+
+// addSubscriber subscribes a user who has the role, unless the list is full. It removes those who have
+// lost theirs.
+func addSubscriber(u *core.Update, owner core.RecordOwner, user core.ID) error {
+	_, found, err1 := subscribers.Get(u, owner, user.String())
+	may, err2 := moderates(u, owner, user)
+	if err := cmp.Or(err1, err2); err != nil || found || !may {
+		return err
+	}
+	list, err := subscribers.List(u, owner)
+	count := len(list)
+	for i := 0; err == nil && i < len(list); i++ {
+		if may, err = moderates(u, owner, list[i].Value); err == nil && !may {
+			count, err = count-1, subscribers.Remove(u, owner, list[i].Key)
+		}
+	}
+	if err != nil || count >= maxSubscribers {
+		return err
+	}
+	return subscribers.Set(u, owner, user.String(), user)
+}
+
+func moderates(from core.Reader, owner core.RecordOwner, user core.ID) (bool, error) {
+	if owner == core.OfServer {
+		u, err := from.User(user)
+		return u.Admin(), err
+	}
+	role, err := from.Role(owner.Room, user)
+	return role >= core.RoleModerator, err
+}
+
+// alertAll tells the subscribers of a stored report. After an error the reporter may repeat it.
+func alertAll(ctx context.Context, e *core.Engine, ref reportRef) error {
+	if e.AppMode() {
+		return nil
+	}
+	admins, err1 := subscribers.List(e.Store(), core.OfServer)
+	moderators, err2 := subscribers.List(e.Store(), core.OfRoom(ref.Room))
+	for _, s := range append(admins, moderators...) {
+		if s.Value == ref.By {
+			continue
+		}
+		if err := alert(ctx, e, ref, s.Value); err != nil && !denied(err) && !errors.Is(err, core.ErrUnauthorized) {
+			return err
+		}
+	}
+	return cmp.Or(err1, err2)
+}
+
+func alert(ctx context.Context, e *core.Engine, ref reportRef, user core.ID) error {
+	who := &core.Identity{User: user}
+	_, err := reported(&feature.Call{Engine: e, Who: who}, ref, e.Administers(who) == nil)
+	if err := cmp.Or(err, e.CheckAccount(user), e.Accepts(user, ref.By)); err != nil {
+		return err
+	}
+	id, _, err := rooms.OpenOwn(ctx, e, user, rooms.Alerts)
+	if err != nil {
+		return err
+	}
+	room, err := e.Room(who, id)
+	if err != nil || room.Unread > 0 && e.Now().Sub(room.Last.At.Std()) < alertInterval {
+		return err
+	}
+	nonce := core.DerivedID("alert", ref.key()).String()
+	_, _, err = e.PostSystem(ctx, core.TheOperator, core.NewMessage{Room: id, Body: alertBody, Data: alertData, Nonce: nonce})
+	return err
+}

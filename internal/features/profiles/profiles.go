@@ -1,0 +1,217 @@
+// Package profiles has what people say about themselves: a title, a status and a time zone. It also
+// lists the people of the server.
+//
+// Each field is a record of its user, so it is erased with the account, and two devices can change
+// different fields at once. Such a record notifies only its user. A change therefore also writes a record
+// of the server that has only the user's ID: it tells all sessions to ask again, and the read decides
+// what each may see.
+package profiles
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/internal/feature"
+	"github.com/klatch-chat/klatch/internal/features/notify"
+	"github.com/klatch-chat/klatch/internal/features/people"
+)
+
+const (
+	maxText          = 100 // characters of a title or status
+	changesPerMinute = 20  // each reaches every session
+)
+
+var (
+	texts    = core.RecordType[text]{Name: "user.profile"} // by field
+	changes  = core.RecordType[changeCount]{Name: "user.profile-changes"}
+	outdated = core.RecordType[bool]{Name: "server.profile"} // by user
+)
+
+type text struct {
+	Text  string    `json:"text"`
+	Until core.Time `json:"until,omitzero"`
+}
+
+type changeCount struct {
+	Since core.Time `json:"since"`
+	Count int       `json:"count"`
+}
+
+// Feature is the feature.
+var Feature = feature.Feature{
+	Name: "profile", Summary: "titles, statuses and time zones", PersonalData: personalData,
+	Operations: []feature.Operation{{
+		ID: "listPeople", Summary: "List the active accounts with their profiles. A page may be short or empty although next is set",
+		Method: "GET", Path: "/people", Paged: true, Handler: feature.Handle(list),
+		Params: []feature.Parameter{{Name: "ids", Key: "peopleIds", Schema: "type=string",
+			Description: "At most 100 ids, separated by commas: only these accounts, also inactive ones, on one page"}},
+	}, {
+		ID: "changeProfile", Summary: "Change your title, status or time zone",
+		Method: "PATCH", Path: "/me/profile", Example: `{"title":"Designer"}`, Handler: feature.Handle(change),
+	}},
+	Notices: []feature.Notice{feature.Notify(noticeType, "A user has changed their title, status or time zone", outdated, notice)},
+}
+
+// Person is a user with their profile. That is empty if the account is inactive or banned, or the caller blocks it.
+type Person struct {
+	User        core.User `json:"user"`
+	Inactive    bool      `json:"inactive,omitempty"` // the account is disabled or deleted
+	Title       string    `json:"title,omitempty"`
+	Status      string    `json:"status,omitempty"`
+	StatusUntil core.Time `json:"status_until,omitzero"` // when the status ends, without a notice
+	TimeZone    string    `json:"time_zone,omitempty"`
+}
+
+// PersonList is a page of people.
+type PersonList feature.List[Person]
+
+const noticeType = "profile_changed"
+
+// ProfileChanged names a user whose profile to load again.
+type ProfileChanged struct {
+	Type string  `json:"type"` // profile_changed
+	User core.ID `json:"user"`
+}
+
+func notice(r core.Record[bool], _ bool) *ProfileChanged {
+	user, err := core.ParseID(r.Key)
+	if err != nil {
+		return nil
+	}
+	return &ProfileChanged{noticeType, user}
+}
+
+func list(_ context.Context, c *feature.Call, _ feature.None) (PersonList, error) {
+	if c.Query.Has("ids") {
+		users, err := people.UsersOf(c, strings.Split(c.Query.Get("ids"), ","))
+		if err != nil {
+			return PersonList{}, err
+		}
+		items, err := describe(c, users...)
+		return feature.NewList(items, ""), err
+	}
+	return feature.Page(c, func(after core.ID, n int) (items []Person, next core.ID, err error) {
+		if c.Engine.Restricted(c.Who) {
+			return nil, next, nil
+		}
+		ids, err1 := c.Engine.Store().Users(after, n+1)
+		ids, next = core.PageOfIDs(ids, n)
+		users, err2 := c.Engine.LoadUsers(ids, true)
+		items, err = describe(c, slices.DeleteFunc(users, func(u core.User) bool {
+			_, banned := c.Engine.Bans().OfUser(u.ID)
+			return banned || u.ID == core.SystemUserID
+		})...)
+		return items, next, cmp.Or(err1, err2, err)
+	})
+}
+
+// describe returns users as the caller sees them.
+func describe(c *feature.Call, users ...core.User) (items []Person, err error) {
+	store := c.Engine.Store()
+	blocked, err := c.Engine.BlocksOf(c.Who.User)
+	for _, u := range users {
+		standing, err1 := store.Standing(u.ID)
+		fields, err2 := texts.List(store, core.OfUser(u.ID))
+		if err := cmp.Or(err1, err2); err != nil {
+			return nil, err
+		}
+		p := Person{User: u, Inactive: standing.Disabled || standing.Deleted}
+		if _, banned := c.Engine.Bans().OfUser(u.ID); banned || p.Inactive || blocked.Has(u.ID) {
+			fields = nil
+		}
+		for _, f := range fields {
+			switch {
+			case f.Key == "title":
+				p.Title = f.Value.Text
+			case f.Key == "time_zone":
+				p.TimeZone = f.Value.Text
+			case f.Key == "status" && (f.Value.Until == 0 || c.Engine.Now().Before(f.Value.Until.Std())):
+				p.Status, p.StatusUntil = f.Value.Text, f.Value.Until
+			}
+		}
+		items = append(items, p)
+	}
+	return items, err
+}
+
+// PersonChange lists the fields of a profile to change. An empty one is removed.
+type PersonChange struct {
+	Title     *string `json:"title,omitempty" schema:"maxLength=100"`
+	Status    *string `json:"status,omitempty" schema:"maxLength=100"`
+	ExpiresIn int64   `json:"expires_in_s,omitempty" schema:"minimum=0"` // when the new status ends; absent: never
+	TimeZone  *string `json:"time_zone,omitempty"`                       // such as Europe/Berlin
+}
+
+func (in PersonChange) fields(now time.Time) (map[string]text, error) {
+	life, err := feature.Lifetime(in.ExpiresIn)
+	fields := map[string]text{}
+	for key, value := range map[string]*string{"title": in.Title, "status": in.Status, "time_zone": in.TimeZone} {
+		if value == nil {
+			continue
+		}
+		t := text{Text: strings.TrimSpace(*value)}
+		if key == "status" && t.Text != "" && life > 0 {
+			t.Until = core.Time(now.Add(life).UnixMilli())
+		}
+		fields[key], err = t, cmp.Or(err, core.CheckText(key, t.Text, 0, maxText))
+	}
+	if zone := fields["time_zone"].Text; zone != "" && !notify.IsZone(zone) {
+		err = feature.Invalid("time_zone", "unknown", fmt.Sprintf("%.60q is not a time zone: write one like Europe/Berlin", zone))
+	}
+	return fields, err
+}
+
+var errAppMode = &core.Error{Code: core.CodeForbidden, Message: "in app mode users have no profiles"}
+
+func change(ctx context.Context, c *feature.Call, in PersonChange) (none feature.None, err error) {
+	if c.Engine.AppMode() { // the notice would name the user to strangers
+		return none, errAppMode
+	}
+	fields, err := in.fields(c.Engine.Now())
+	if err != nil {
+		return none, err
+	}
+	return none, c.Update(ctx, func(u *core.Update) error {
+		owner, changed := core.OfUser(c.Who.User), false
+		for key, value := range fields {
+			old, _, err := texts.Get(u, owner, key)
+			if err == nil && old != value {
+				changed, err = true, texts.Set(u, owner, key, value)
+			}
+			if err != nil {
+				return err
+			}
+		}
+		if !changed {
+			return nil
+		}
+		return announce(u, c.Who.User)
+	})
+}
+
+// announce notifies all sessions of a change, or refuses it if the user has made too many.
+func announce(u *core.Update, user core.ID) error {
+	count, _, err := changes.Get(u, core.OfUser(user), "")
+	wait := count.Since.Std().Add(time.Minute).Sub(u.Now().Std())
+	if wait <= 0 {
+		count = changeCount{Since: u.Now()}
+	}
+	if count.Count++; count.Count > changesPerMinute {
+		return &core.Error{Code: core.CodeRateLimited, RetryAfter: wait, Message: "you have changed your profile too often: wait a minute"}
+	}
+	return cmp.Or(err, changes.Set(u, core.OfUser(user), "", count), outdated.Set(u, core.OfServer, user.String(), true))
+}
+
+func personalData(_ context.Context, e *core.Engine, user core.ID) (any, error) {
+	fields, err := texts.List(e.Store(), core.OfUser(user))
+	data := map[string]string{}
+	for _, f := range fields {
+		data[f.Key] = f.Value.Text
+	}
+	return data, err
+}

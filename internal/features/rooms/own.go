@@ -1,0 +1,71 @@
+package rooms
+
+import (
+	"cmp"
+	"context"
+
+	"github.com/klatch-chat/klatch/internal/core"
+)
+
+// A user's own room is a direct room that has only them, so nobody can be added to it. Its ID is derived
+// from the user and the purpose, so two nodes create the same one. Deletion is final: the ID of the next
+// room is derived from that of the deleted one.
+
+// The purposes of own rooms.
+const (
+	Notes  = "notes"
+	Alerts = "alerts" // of reports
+)
+
+var purposes = core.RecordType[string]{Name: "room.purpose"}
+
+// OpenOwn returns a user's own room. It creates the room, or brings them back if they have left.
+func OpenOwn(ctx context.Context, e *core.Engine, user core.ID, purpose string) (core.ID, core.Receipt, error) {
+	id := core.DerivedID(purpose, user.String())
+	receipt, err := e.Write(ctx, func(b *core.Batch) error {
+		for ; ; id = core.DerivedID(purpose, id.String()) {
+			_, err := b.Tx.Room(id)
+			if err == nil {
+				return b.Join(id, user, core.RoleMember, user)
+			}
+			deleted, err2 := b.Tx.RoomExists(id)
+			if err := cmp.Or(core.IgnoreNotFound(err), err2); err != nil {
+				return err
+			}
+			if !deleted {
+				break
+			}
+		}
+		p := &core.RoomCreated{Private: true, Direct: true, Members: []core.MemberRole{{User: user, Role: core.RoleMember}}}
+		if err := b.Append(&core.Event{Kind: core.KindRoomCreated, Room: id, User: user, Payload: p}); err != nil {
+			return err
+		}
+		return purposes.SetIn(b, core.OfRoom(id), "", purpose)
+	})
+	if err != nil {
+		return core.ID{}, receipt, err // the committer may still change id
+	}
+	return id, receipt, nil
+}
+
+// WhyAlone returns why nobody else can read a user's direct room: its purpose, or "disabled" or "deleted"
+// for the accounts of all its present and former members. Otherwise it returns "".
+func WhyAlone(e *core.Engine, user, room core.ID) (why string, err error) {
+	if r, err := e.Store().Room(room); err != nil || !r.Direct {
+		return "", err
+	}
+	why, _, err1 := purposes.Get(e.Store(), core.OfRoom(room), "")
+	members, err2 := e.Store().EverMembers(room, core.MaxDirect)
+	for _, id := range members {
+		switch standing, err := e.Store().Standing(id); {
+		case id == user:
+		case standing.Deleted:
+			why = cmp.Or(why, "deleted")
+		case standing.Disabled:
+			why = "disabled"
+		default:
+			return "", core.IgnoreNotFound(err)
+		}
+	}
+	return why, cmp.Or(err1, err2)
+}
