@@ -30,6 +30,7 @@ func TestBackupPanel(t *testing.T) {
 	ada := openWindow(t, "ada", n.setupLink(t))
 	ada.Register("ada", "Ada Lovelace", password)
 	ada.Click("Administration")
+	ada.section("Server")
 	const panel = `[...document.querySelectorAll(".panel")].find((p) => p.querySelector("h2")?.textContent === "Last backup")?.textContent`
 	ada.Until("see a recent backup", `/(now|seconds? ago)Continuous, verified (now|.* ago)$/.test(`+panel+`)`)
 	denied.Store(true)

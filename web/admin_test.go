@@ -117,12 +117,13 @@ func TestAdministration(t *testing.T) {
 	a, bob, eve := n.login(t, "ada", password), n.register(t, "bob", "Bob Kahn"), n.register(t, "eve", "Eve")
 	room := openCafe(a, eve)
 	ada.Click("Administration")
+	ada.section("Server")
 	ada.Eval(`window.post = setInterval(() => fetch("/api/v1/rooms/general/messages", { method: "POST", headers: { "Content-Type": "application/json" }, body: '{"body":"ping"}' }), 300)`)
 	ada.Until("see live rates", `document.querySelectorAll("[data-testid=plot] polyline")[1].points.length > 0`)
 	ada.Until("see the latency of its own posts", `document.querySelectorAll("[data-testid=plot] .figure")[3].textContent.endsWith("ms")`)
 	ada.Until("see its own connection", `Number(document.querySelector("[data-testid=plot] .figure").textContent) >= 1`)
 	ada.Eval(`clearInterval(window.post)`)
-	ada.inspect("overview")
+	ada.inspect("server")
 
 	administerSettings(ada, a, bob)
 	administerRooms(ada, a, bob, room)
@@ -424,7 +425,7 @@ func (w *window) inArabic(url string) *window {
 
 func shootInArabic(ada *window, n *node) {
 	w := ada.inArabic(n.url() + "/#/admin/settings")
-	for _, section := range strings.Fields("reports people rooms invitations bans bots webhooks emoji retention audit settings overview") {
+	for _, section := range strings.Fields("reports people rooms invitations bans bots webhooks emoji retention audit settings overview server") {
 		w.Eval(`location.hash = "#/admin/` + section + `"`)
 		w.Until("see "+section, `document.querySelector("[aria-current]").hash === location.hash && document.querySelector("[data-testid=row], form, .plot polygon")`)
 		w.bothSizes(section, "rtl")

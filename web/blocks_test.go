@@ -11,6 +11,7 @@ func TestBlock(t *testing.T) {
 	ada.Sees("buy my beans")
 	hidden := `document.querySelector("[data-testid=log] .gone")?.textContent.includes("block") && !document.body.textContent.includes("buy my beans")`
 	ada.Click("Bob Kahn")
+	ada.Click("More options")
 	ada.Click("Block")
 	ada.Until("be asked", `document.querySelector("dialog").textContent.includes("Block \u2068Bob Kahn\u2069?")`)
 	ada.Click("Block")
@@ -20,6 +21,7 @@ func TestBlock(t *testing.T) {
 	wait()
 	ada.Until("still see it hidden", hidden)
 	ada.Click("Bob Kahn")
+	ada.Click("More options")
 	ada.Click("Unblock")
 	ada.Until("see it again", `document.querySelector("[data-testid=log]").textContent.includes("buy my beans")`)
 
@@ -31,6 +33,7 @@ func TestBlock(t *testing.T) {
 	api.call("DELETE", "/me/blocks/"+author.ID, nil, nil)
 	ada.Until("see it again without a reload", `document.querySelector("[data-testid=log]").textContent.includes("buy my beans")`)
 
+	ada.Click("Bob Kahn")
 	ada.Click("Message")
 	ada.Until("be alone with him", `document.querySelector("[data-testid=room-title]")?.textContent === "Bob Kahn"`)
 	ada.Until("see their username, which nobody can copy", `document.querySelector("[data-testid=room-subtitle]").textContent === "@bob" && document.querySelector("[data-testid=room-link][title='@bob']")`)

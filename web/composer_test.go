@@ -116,7 +116,7 @@ func TestPasteAndEmphasis(t *testing.T) {
 	ada.Say(" now")
 	ada.Until("see the emphasis", lastBody+`.innerHTML.includes("<strong><em>our</em></strong> site is <strong>up</strong> now")`)
 
-	ada.Click("Settings")
+	ada.settingsPage("Help")
 	ada.Until("find the shortcuts", `((e) => (e.scrollIntoView({ block: "center" }), e.textContent.includes("BoldCtrl+B")))(document.querySelector(".shortcuts"))`)
 	ada.variants("shortcuts")
 }

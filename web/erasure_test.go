@@ -81,7 +81,7 @@ func TestDeletedTextLeavesBrowser(t *testing.T) {
 	})
 
 	const downloaded = `saved === %q && archive.startsWith("PK") && archive.includes("account.json")`
-	ada.Click("Settings")
+	ada.settingsPage("Account")
 	ada.Click("Download my data")
 	ada.Until("save the archive", downloaded, "ada-data.zip")
 	ada.Focus(`[...document.querySelectorAll("dialog button")].find((b) => b.textContent === "Download my data")`)

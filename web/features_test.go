@@ -144,10 +144,11 @@ func TestSettings(t *testing.T) {
 	ada.accessible("settings")
 	ada.Eval(`document.querySelector("dialog input[name=display_name]").value = ""`)
 	ada.Fill("display_name", "Countess")
-	ada.Click("Save")
+	ada.Click("Appearance") // which saves the name
 	ada.Until("be called so", `document.querySelector("[data-testid=my-name]").textContent === "Countess"`)
 	ada.Eval(`document.querySelector("input[name=theme][value=dark]").click(); document.querySelector("input[name=density][value=dense]").click()`)
 	ada.Until("be dark", `getComputedStyle(document.documentElement).colorScheme === "dark" && document.documentElement.dataset.density === "dense"`)
+	ada.Click("Account")
 	ada.Fill("current_password", "wrong password")
 	ada.Fill("password", "another good password")
 	ada.Click("Change password")
@@ -172,7 +173,7 @@ func TestNotifications(t *testing.T) {
 	}; document.hasFocus = () => false`)
 	say(bob, room, "@ada nobody is told of this")
 	ada.Sees("@Ada Lovelace nobody is told of this")
-	ada.Click("Settings")
+	ada.settingsPage("Notifications")
 	ada.tick("Notify me on this device")
 	ada.Until("have been asked once", `asked === 1`)
 	ada.Until("have it on", `!document.getElementById([...document.querySelectorAll("dialog label")].find((l) => l.textContent === "Show message previews").htmlFor).disabled`)
@@ -222,7 +223,7 @@ func TestNotificationsOfPhones(t *testing.T) {
 		ServiceWorkerRegistration.prototype.showNotification = async (title, options) => void told.push([title, options]);
 		document.hasFocus = () => false;
 	})`)
-	ada.Click("Settings")
+	ada.settingsPage("Notifications")
 	ada.tick("Notify me on this device")
 	ada.Click("Close")
 	var direct struct{ ID string }
@@ -324,7 +325,7 @@ func TestSessions(t *testing.T) {
 	two.Fill("password", password)
 	two.Click("Sign in")
 	two.Until("be signed in", `document.querySelector("[data-testid=my-name]")?.textContent === "Ada Lovelace"`)
-	ada.Click("Settings")
+	ada.settingsPage("Account")
 	ada.Until("see three", signIns+`.length === 3`)
 	ada.Until("see them in words", signIns+`.map((e) => e.querySelector("strong").textContent).join().replace(/ on \w+/g, "") === "Chrome,Go-http-client,Chrome"`)
 	ada.Until("know the own", signIns+`.map((e) => e.textContent.includes("This device")).join() === "false,false,true" && !`+signIns+`[2].querySelector("button")`)

@@ -31,8 +31,9 @@ func TestModeration(t *testing.T) {
 		ada.untilGet("/reports", `s.items[0].message.body === "Cheap beans" && s.items[0].reports[0].reason === "spam"`)
 
 		ada.ClickOn(rowIn(roomLog, "Cheap beans") + `.querySelector(".name")`)
-		ada.Until("see the profile", `document.querySelector(".moderate")`)
+		ada.Until("see the profile", `document.querySelector(".profile")`)
 		ada.review("profile")
+		ada.Click("More options")
 		ada.Click("Ban from room")
 		ada.Fill("reason", "advertising")
 		ada.tick("Delete their messages in this room")
@@ -68,6 +69,7 @@ func TestModeration(t *testing.T) {
 		say(mallory, room, "Cheaper beans")
 		say(mallory, room, "Free beans")
 		ada.ClickOn(rowIn(roomLog, "Cheaper beans") + `.querySelector(".name")`)
+		ada.Click("More options")
 		ada.Click("Ban and delete messages")
 		ada.Until("be asked", `document.querySelector("dialog [name=revoke_invite]")`)
 		ada.Until("be warned", `!document.querySelector("[name=revoke_invite]").checked && document.querySelector("dialog").textContent.includes("join again with a new account")`)

@@ -26,6 +26,8 @@ func TestNewcomer(t *testing.T) {
 	ada.Until("be invited", `document.querySelector("[data-testid=intro]")?.textContent.startsWith("You’ve been invited")`)
 	ada.Register("ada", "Ada Lövelace", password)
 	ada.Until("be in the room for newcomers", roomLink("General"))
+	ada.reads("room-title", "General")
+	ada.goTo("")
 	ada.Click("New message")
 	ada.Until("be asked whom", `document.querySelector("dialog input[name=users]")`)
 	ada.Fill("users", "grace")

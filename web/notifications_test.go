@@ -173,7 +173,7 @@ func TestPreferences(t *testing.T) {
 	phone.goTo(room)
 	ada.Until("lose the reminder", "!"+badge)
 
-	ada.Click("Settings")
+	ada.settingsPage("Notifications")
 	ada.tick("All messages")
 	ada.tick("Quiet hours")
 	ada.Until("change the start", `(e => e && (e.value = "21:30", e.dispatchEvent(new Event("change", { bubbles: true }))))(document.querySelector("[name=quiet-from]"))`)
@@ -181,7 +181,7 @@ func TestPreferences(t *testing.T) {
 	ada.Eval(`document.querySelector("[name=quiet-from]").scrollIntoView({ block: "center" })`)
 	ada.shootIfAsked("notification-settings")
 	ada.Click("Close")
-	phone.Click("Settings")
+	phone.settingsPage("Notifications")
 	phone.Until("have the settings", `document.querySelector("[name=default-level]:checked").value === "all" && document.querySelector("[name=quiet-from]").value === "21:30"`)
 	phone.Click("Close")
 
@@ -192,7 +192,7 @@ func TestPreferences(t *testing.T) {
 	ada.shootIfAsked("room-notifications")
 	ada.Run(chromedp.Reload())
 	ada.Until("have it muted offline", muted)
-	ada.Click("Settings")
+	ada.settingsPage("Notifications")
 	ada.Until("have the settings offline", `document.querySelector("[name=quiet-from]").value === "21:30"`)
 	n.start(t)
 	phone.Until("have it muted", muted)

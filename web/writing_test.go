@@ -110,7 +110,7 @@ func TestWho(t *testing.T) {
 	ada.Until("begin with the name", composed+` === "@bob " && document.activeElement.dataset.testid === "composer"`)
 	ada.Run(chromedp.Click(chromedp.CSS("[data-testid=message] .mention")))
 	ada.Until("see oneself", `document.querySelector("dialog [data-testid=person]")?.textContent.includes("@ada")`)
-	ada.Click("Close")
+	ada.escapeDialog()
 	ada.Click("Bob Kahn")
 	ada.Click("Message")
 	ada.Until("talk to bob", `document.querySelector("[data-testid=room-title]").textContent === "Bob Kahn"`)

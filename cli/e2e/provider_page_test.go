@@ -80,6 +80,7 @@ func testProviderPage(t *testing.T, dir string) {
 	prove(guest, "guest")
 	signedIn(guest, "guest")
 	guest.Click("Settings")
+	guest.Click("Account")
 	guest.Until("be told that unlinking needs a password", `document.querySelector("dialog[open]")?.textContent.includes("To unlink it, first ask an administrator for a link to set a password")`)
 
 	ada := browsertest.Open(t, "ada", page)
@@ -88,6 +89,7 @@ func testProviderPage(t *testing.T, dir string) {
 	ada.Fill("password", "correct horse ada")
 	ada.Click("Sign in")
 	ada.Click("Settings")
+	ada.Click("Account")
 	withPassword(ada, "Link Example")
 	prove(ada, "bob")
 	providerShows(ada, "taken", "link-outcome", "already linked to another user")

@@ -3,8 +3,10 @@
 import type { Notice, Rights, Room } from "@klatch/client";
 import { ActivityLoader, BlockLoader, InboxLoader, type ClientCore } from "@klatch/client/core";
 import { rememberBlocked } from "../offline/last-session.ts";
+import { Colleagues } from "./colleagues.ts";
 import { followCustomEmoji } from "./custom-emoji.ts";
 import { refreshCommunity } from "./community-loader.ts";
+import { Personal } from "./personal.ts";
 import { roomName } from "./room-text.ts";
 
 export { followDeadEdits } from "./dead-edits.ts";
@@ -26,6 +28,8 @@ export function followBlocks(core: ClientCore): void {
 /** Runs after each `ready`. */
 export function connected(core: ClientCore): void {
   refreshCommunity();
+  core.part(Colleagues).connected();
+  void core.part(Personal).connected();
   const direct = core.store.rooms.joined.peek().filter((r) => r.direct);
   core.part(InboxLoader).load(direct.map((r) => r.id)); // their members, presence and markers
   followCustomEmoji(core);

@@ -12,7 +12,7 @@ import { OfflineCache } from "../offline/offline-cache.ts";
 import type { SignOut, TabMessage } from "../offline/tabs.ts";
 import { isolated } from "../text/isolate.ts";
 import { errorText, sentence } from "./error-text.ts";
-import { forgetRights, restoreRights } from "./rights.ts";
+import { forgetRights, knownRights, restoreRights } from "./rights.ts";
 import { RoomActions } from "./room-actions.ts";
 import { RoomPreferences } from "./room-preferences.ts";
 import { roomName } from "./room-text.ts";
@@ -283,6 +283,8 @@ export class Chat {
   titleOf(r: RoomFacts): string {
     if (!r.direct) return roomName(r);
     const names = this.store.others(r.id).map((id) => this.names.titleOf(id));
+    const alone = names.length === 0 && knownRights.value[r.id]?.alone;
+    if (alone) return words.alone[alone];
     return names.length > 1 ? names.map(isolated).join(", ") : (names[0] ?? "");
   }
 

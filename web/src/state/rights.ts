@@ -3,12 +3,12 @@
 // rights-loader.ts requests the rights of the open room, and keeps a copy in localStorage for the next start, which may
 // be offline. Until a room's rights are known, the page offers only what any member can do.
 
-import type { Right } from "@klatch/client";
+import type { Right, Rights } from "@klatch/client";
 import type { ChatStore } from "@klatch/client/core";
 import { signal } from "@preact/signals";
 import { remember, remembered } from "../offline/local-storage.ts";
 
-export interface KnownRights {
+export interface KnownRights extends Pick<Rights, "alone" | "members_manage"> {
   rights: Right[];
   /** When slow mode permits the next post, by `Date.now`. */
   postAt?: number;

@@ -32,8 +32,3 @@ export async function leaveRoom(chat: Chat, room: string): Promise<void> {
   await api.leave(room);
   chat.store.removeRoom(room);
 }
-
-export async function addMember(chat: Chat, room: string, user: string): Promise<void> {
-  await api.setMember(room, user);
-  await chat.members.load(room);
-}

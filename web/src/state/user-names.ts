@@ -2,8 +2,8 @@
 
 import type { User } from "@klatch/client";
 import { SignalMap } from "@klatch/client/core";
+import { words } from "../i18n/words.ts";
 import { everyoneNames } from "../text/everyone.ts";
-import { giveHue } from "../text/initials.ts";
 import { contained, isolated } from "../text/isolate.ts";
 import { outline } from "../text/lookalike.ts";
 
@@ -12,7 +12,6 @@ export class UserNames {
 
   constructor(private readonly users: SignalMap<User>) {
     users.watch((now, before) => {
-      if (now) giveHue(now.id);
       if (now && before && shownName(now) === shownName(before) && now.username === before.username) return;
       this.count(before, -1);
       this.count(now, 1);
@@ -32,7 +31,7 @@ export class UserNames {
   /** Returns "@username" if another user's name looks the same, and else "". */
   handleOf(id: string): string {
     const user = this.users.get(id);
-    return user && this.namesakes.get(outline(shownName(user)))! > 1 ? `@${user.username}` : "";
+    return user && !isDeleted(user) && this.namesakes.get(outline(shownName(user)))! > 1 ? `@${user.username}` : "";
   }
 
   /** Returns what a mention shows: the display name, unless that could pass for another user or for the whole room. */
@@ -52,5 +51,8 @@ export class UserNames {
 }
 
 export function shownName(user: Pick<User, "display_name" | "username">): string {
-  return contained(user.display_name) || user.username;
+  return contained(user.display_name) || (isDeleted(user) ? words.alone.deleted : user.username);
 }
+
+/** The server renames a deleted account after its id. */
+export const isDeleted = ({ id, username }: { id?: string; username: string }): boolean => username === `deleted-${id?.toLowerCase()}`;

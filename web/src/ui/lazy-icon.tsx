@@ -6,6 +6,7 @@ import { Icon as FirstIcon, IconButton as FirstIconButton, paths, type IconButto
 const more = {
   copy: "M9 9h11v11H9zM15 9V4H4v11h5",
   megaphone: "M4 10v4h4l10 5V5L8 10zM8 14l1.5 6M21 10.5v3",
+  bookmark: "M7 4h10v16l-5-4-5 4z",
   forward: "M9 5l7 7-7 7",
   more: "M5 11a1 1 0 1 1 0 2 1 1 0 0 1 0-2zM12 11a1 1 0 1 1 0 2 1 1 0 0 1 0-2zM19 11a1 1 0 1 1 0 2 1 1 0 0 1 0-2z",
   minus: "M5 12h14",

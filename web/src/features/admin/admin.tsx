@@ -19,6 +19,7 @@ import { Bans } from "./bans.tsx";
 import { Bots } from "./bots.tsx";
 import { Emoji } from "./emoji.tsx";
 import { Glyph } from "./glyph.tsx";
+import { Groups } from "./groups.tsx";
 import { Invitations } from "./invitations.tsx";
 import { adminHref, cameFrom, ReportsBadge } from "./link.tsx";
 import { useOpenReports } from "./open-reports.ts";
@@ -27,6 +28,7 @@ import { People } from "./people.tsx";
 import { Reports } from "./reports.tsx";
 import { Retention } from "./retention.tsx";
 import { Rooms } from "./rooms.tsx";
+import { Server } from "./server.tsx";
 import { Settings } from "./settings.tsx";
 import { Webhooks } from "./webhooks.tsx";
 
@@ -36,6 +38,7 @@ const sections: Record<Section, FunctionComponent<{ open: string }>> = {
   overview: Overview,
   reports: Reports,
   people: People,
+  groups: Groups,
   rooms: Rooms,
   invitations: Invitations,
   bans: Bans,
@@ -44,6 +47,7 @@ const sections: Record<Section, FunctionComponent<{ open: string }>> = {
   emoji: Emoji,
   retention: Retention,
   audit: Audit,
+  server: Server,
   settings: Settings,
 };
 

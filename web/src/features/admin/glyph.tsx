@@ -3,9 +3,11 @@
 const ring = "M12 3.5a8.5 8.5 0 1 1 0 17 8.5 8.5 0 0 1 0-17z";
 
 const paths = {
-  overview: "M3 13h4l3-8 4 14 3-6h4",
+  overview: "M4 4h7v9H4zM14 4h6v5h-6zM4 16h7v4H4zM14 12h6v8h-6z",
+  server: "M3 13h4l3-8 4 14 3-6h4",
   reports: "M6 21V4M6 5h12l-3 4.5 3 4.5H6",
   people: "M12 4a4 4 0 1 1 0 8 4 4 0 0 1 0-8zM5 20c0-3.2 3-5 7-5s7 1.8 7 5",
+  groups: "M9 5a3.5 3.5 0 1 1 0 7 3.5 3.5 0 0 1 0-7zM3 19.5c0-3 2.7-5 6-5s6 2 6 5M16 5.5a3.5 3.5 0 0 1 0 6.5M17.5 14.8c2.1.6 3.5 2.3 3.5 4.7",
   rooms: "M5 9h14M5 15h14M10 4 8 20M16 4l-2 16",
   private: "M6 11h12v9H6zM9 11V8a3 3 0 0 1 6 0v3",
   invitations: "M4 6h16v12H4zM4 7l8 6 8-6",

@@ -23,6 +23,8 @@ export interface Row {
   tags?: Maybe<[text: string, tone?: "good" | "bad"]>[];
   details?: Maybe<string>[];
   body?: ComponentChildren;
+  /** Stands before the buttons. */
+  control?: ComponentChildren;
   /** Shown in the row. */
   buttons?: Maybe<Action>[];
   /** Shown behind one button. */
@@ -128,7 +130,7 @@ export function List<T>({ load, row, empty, search, children, watch }: ListProps
   );
 }
 
-export function RowView({ sign, title, tags, details, body, buttons, menu }: Row) {
+export function RowView({ sign, title, tags, details, body, control, buttons, menu }: Row) {
   const hidden = present(menu);
   return (
     <li class="admin-row" data-testid="row">
@@ -142,6 +144,7 @@ export function RowView({ sign, title, tags, details, body, buttons, menu }: Row
         {body}
       </div>
       <div class="buttons">
+        {control}
         {present(buttons).map((a) => <Button key={a.label} {...a} of={title} />)}
         {hidden.length > 0 && (
           <button type="button" class="icon-button" aria-haspopup="dialog" aria-label={words.manage(title)} title={words.manage(title)} onClick={() => showMenu(title, hidden)}>

@@ -1,4 +1,4 @@
-// The reports that the user may handle. The server sends no notice of a new one, so the page polls.
+// The reports that the user may handle. The server alerts of a new one, but not of every one, nor of its end, so the page also polls.
 
 import type { ReportList } from "@klatch/client";
 import { signal } from "@preact/signals";
@@ -6,6 +6,7 @@ import { useEffect } from "preact/hooks";
 import { api } from "../../state/api.ts";
 import type { Chat } from "../../state/chat.ts";
 import { mayOnServer } from "../../state/rights.ts";
+import { eventLine } from "../timeline/event-line.tsx";
 import { poll } from "./poll.ts";
 
 const interval = 30_000;
@@ -27,7 +28,24 @@ export function useOpenReports(chat: Chat, watch?: unknown): { count: number; id
   // The server decides which reports a user sees. Roles only spare plain members the requests.
   const polls = mayOnServer("administer") || moderates(chat);
   useEffect(() => (polls ? poll(interval, () => loadReports(chat).then(ignore, ignore)) : undefined), [polls, watch]);
+  useEffect(() => (polls ? chat.client.on("message", (m) => void (m.system && eventLine(m) && loadReports(chat).catch(ignore))) : undefined), [polls]);
+  const rooms = chat.store.rooms.joined.value.filter((r) => !r.direct && r.role !== "member").map((r) => r.id);
+  const online = chat.store.connection.value === "online";
+  useEffect(() => void (polls && online && subscribe(chat, rooms).catch(ignore)), [online, mayOnServer("administer"), rooms.join()]);
   return polls && open.value.user === chat.store.myId ? open.value : { count: 0, ids: "" };
+}
+
+const subscribed = new Set<string>(); // by user and room
+
+/** Asks for alerts of the reports in some rooms. An administrator gets those of all rooms. */
+async function subscribe(chat: Chat, rooms: string[]): Promise<void> {
+  const user = chat.store.myId;
+  const missing = (mayOnServer("administer") ? [""] : rooms).filter((room) => !subscribed.has(user + room));
+  while (missing.length > 0) {
+    const some = missing.splice(0, 100);
+    await api.request("PUT", "/me/alerts", { rooms: some.filter(Boolean) });
+    for (const room of some) subscribed.add(user + room);
+  }
 }
 
 const ignore = (): void => undefined;

@@ -1,6 +1,7 @@
 import type { AdminRoom, AdminRoomChange, AdminRoomList } from "@klatch/client";
 import { words } from "../../i18n/admin/words.ts";
 import { words as common } from "../../i18n/lazy-words.ts";
+import type { Chat } from "../../state/chat.ts";
 import { useChat } from "../../state/context.ts";
 import { roomName } from "../../state/room-text.ts";
 import { goTo, roomHref } from "../../state/route.ts";
@@ -12,6 +13,7 @@ import { ask, change, confirmed, edit, get, revision } from "./actions.tsx";
 import { duration, durations } from "./format.ts";
 import { Tile } from "./glyph.tsx";
 import { Heading, List, type Row } from "./list.tsx";
+import { showMembers } from "./members.tsx";
 import { holdRoom, roomRetention } from "./retention.tsx";
 
 const load = (search: string, after: string) => get<AdminRoomList>("/admin/rooms", { kind: "named", search, after });
@@ -21,14 +23,14 @@ export function Rooms() {
   return (
     <>
       <Heading title={words.sections.rooms} add={{ label: common.makeRoom, run: () => makeRoom(chat) }} />
-      <List load={load} row={row} search={words.searchRooms} empty={words.noRooms} />
+      <List load={load} row={(r) => row(chat, r)} search={words.searchRooms} empty={words.noRooms} />
     </>
   );
 }
 
 const update = (r: AdminRoom, c: AdminRoomChange) => change("PATCH", `/admin/rooms/${r.id}`, c);
 
-function row(r: AdminRoom): Row {
+function row(chat: Chat, r: AdminRoom): Row {
   const title = roomName(r);
   return {
     key: r.id,
@@ -38,6 +40,7 @@ function row(r: AdminRoom): Row {
     details: [common.people(r.members), r.last ? words.lastMessage(pastTime(r.last.at)) : "", r.topic],
     menu: [
       !r.private && { label: common.open, run: () => goTo(roomHref(r.id)) },
+      { label: common.members, run: () => showMembers(chat, r) },
       !r.archived && { label: words.rules, run: () => askRules(r) },
       roomRetention(r.id, title),
       holdRoom(r.id, title),

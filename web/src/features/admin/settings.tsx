@@ -1,4 +1,4 @@
-import type { CommunitySettings } from "@klatch/client";
+import type { CommunitySettings, WelcomeSettings } from "@klatch/client";
 import { useSignal } from "@preact/signals";
 import { useEffect, useRef } from "preact/hooks";
 import { words } from "../../i18n/admin/words.ts";
@@ -15,7 +15,8 @@ export const nameField = (value = ""): Field => ({ name: "name", label: words.co
 
 /** Saves the settings that differ from those that the form had before. */
 export async function saveCommunity(before: Values, now: Values): Promise<void> {
-  const changed = changedValues(before, now);
+  const { announce, ...changed } = changedValues(before, now);
+  if (announce) await change("PUT", "/admin/welcome", { announce: announce === "true" });
   if (Object.keys(changed).length > 0) await change("PATCH", "/admin/community", { ...changed, name: changed["name"]?.trim() });
   await loadCommunity();
 }
@@ -35,8 +36,8 @@ export function LogoField() {
 }
 
 export function Settings() {
-  const loaded = useSignal<CommunitySettings | null>(null);
-  useEffect(() => attempt(async () => (loaded.value = await get("/admin/community"))), []);
+  const loaded = useSignal<(CommunitySettings & WelcomeSettings) | null>(null);
+  useEffect(() => attempt(async () => (loaded.value = { ...(await get<CommunitySettings>("/admin/community")), ...(await get<WelcomeSettings>("/admin/welcome")) })), []);
   const saved = useRef<Values | null>(null);
   const save = async (values: Values): Promise<void> => {
     await saveCommunity(saved.current ?? valuesOf(fieldsOf(loaded.value!)), values);
@@ -54,11 +55,12 @@ export function Settings() {
   );
 }
 
-function fieldsOf(s: CommunitySettings): Field[] {
+function fieldsOf(s: CommunitySettings & WelcomeSettings): Field[] {
   return [
     nameField(s.name),
     { name: "contact", label: words.contact, hint: words.contactHint, value: s.contact ?? "" },
     { name: "create_rooms", label: words.whoCreatesRooms, value: s.create_rooms, options: [["everyone", words.everyone], ["admins", words.administrators]] },
     { name: "mention_everyone", label: words.whoMentionsEveryone, value: s.mention_everyone, options: [["everyone", words.everyone], ["moderators", words.moderators]] },
+    { name: "announce", label: words.announceNewcomers, type: "checkbox", value: String(s.announce) },
   ];
 }

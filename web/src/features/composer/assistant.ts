@@ -1,6 +1,7 @@
 // What a composer does besides plain typing: completion, mentions, pasted links, emphasis and the room's rules. This
 // chunk loads once a composer is drawn.
 
+import type { Message } from "@klatch/client";
 import { computed, signal } from "@preact/signals";
 import { words } from "../../i18n/lazy-words.ts";
 import { toggleEmphasis, type Emphasis } from "../../markdown/emphasis.ts";
@@ -20,6 +21,8 @@ const shortcuts: Readonly<Record<string, Emphasis>> = { b: "bold", i: "italic" }
 export class Assistant {
   readonly members: MemberFinder;
   readonly completer: Completer;
+  /** The last sent message that may name somebody. */
+  readonly lastMention = signal<Message | null>(null);
   private pastesPlain = false;
   private readonly ticks = signal(0);
   /** The seconds until slow mode permits a post. `tick` brings it up to date. */
@@ -55,7 +58,8 @@ export class Assistant {
     return wait > 0;
   }
 
-  sent(post: Promise<{ at: string }>): void {
+  sent(post: Promise<Message>): void {
+    post.then((m) => m.body.includes("@") && (this.lastMention.value = m), () => undefined); // its row shows a failure
     void slowModeOf(this.chat).follow(this.room, post);
   }
 

@@ -2,7 +2,9 @@
 
 import { words } from "../../i18n/lazy-words.ts";
 import type { Chat } from "../../state/chat.ts";
-import { knownRights } from "../../state/rights.ts";
+import { colleaguesOf } from "../../state/colleagues.ts";
+import { groups } from "../../state/groups.ts";
+import { can, knownRights } from "../../state/rights.ts";
 import { roomDirectory } from "../../state/room-directory.ts";
 import { roomName } from "../../state/room-text.ts";
 import { shownName } from "../../state/user-names.ts";
@@ -19,14 +21,20 @@ export async function people(chat: Chat, room: string, typed: string, finder: Me
   const { members } = await finder.find(typed);
   const [first, second] = typed.split(" ");
   if (second?.length === 1 && members.some((m) => m.username === first)) return []; // "@bob k" is a whole message
-  const choices: Choice[] = matching(members, typed, most).map((m) => ({
+  const inside = matching(members, typed, 2 * most);
+  const { users } = chat.store.people;
+  const outside = inside.length === 0 && typed.length > 1 && can(room, "add_members") ? matching(users.peekKeys().map((id) => users.peek(id)!), typed, most, false) : [];
+  const choices: Choice[] = (await colleaguesOf(chat).active([...inside, ...outside])).map((m) => ({
     key: m.id,
     sign: "",
     user: m.id,
     label: shownName(m),
-    note: `@${m.username}`,
+    note: inside.length > 0 ? `@${m.username}` : `@${m.username} · ${words.notInRoom}`,
     text: `@${m.username} `,
   }));
+  for (const { id, name, members: ids } of mayMentionEveryone(room) ? groups.peek() : []) {
+    if (name.startsWith(typed)) choices.splice(name === typed ? 0 : most - 1, 0, { key: id, sign: "", icon: "users", user: "", label: `@${name}`, note: words.people(ids.length), text: `@${name} ` });
+  }
   const everyone = ["room", "channel", "everyone"].find((name) => name.startsWith(typed) && !members.some((m) => m.username === name));
   if (everyone && mayMentionEveryone(room) && !chat.store.rooms.peek(room)?.direct) {
     const choice: Choice = { key: "@room", sign: "", icon: "users", user: "", label: words.everyone, note: `@${everyone}`, text: `@${everyone} ` };

@@ -161,7 +161,7 @@ export function Composer({ room, root, label, input, insertion, posted, alsoInRo
         void submit();
       }}
     >
-      {help && assistant && <help.Hints room={room} text={text.value} wait={wait} tick={assistant.tick} />}
+      {help && assistant && <help.Hints room={room} text={text.value} wait={wait} tick={assistant.tick} sent={assistant.lastMention.value} />}
       <Note room={room} place={place} cancel={cancel} />
       {help && assistant && <help.Suggestions id={list} completer={assistant.completer} take={assistant.take} />}
       {part && uploads && <part.UploadList uploads={uploads} post={post} text={draft.value} alsoInRoom={alsoInRoom} />}

@@ -1,12 +1,15 @@
 // Says above a composer what the room's rules mean for the message in it.
 
+import type { Message } from "@klatch/client";
 import { useEffect } from "preact/hooks";
 import { words } from "../../i18n/lazy-words.ts";
 import { mentionedNames } from "../../markdown/display-names.ts";
 import type { Chat } from "../../state/chat.ts";
 import { useChat } from "../../state/context.ts";
+import { groups } from "../../state/groups.ts";
 import { everyoneNames } from "../../text/everyone.ts";
 import { Icon } from "../../ui/icon.tsx";
+import { Outsiders } from "../people/outsiders.tsx";
 import { mayMentionEveryone } from "./choices.ts";
 import { countdown } from "./slow-mode.ts";
 
@@ -16,9 +19,10 @@ interface HintsProps {
   /** The seconds that slow mode still takes. */
   wait: number;
   tick: () => void;
+  sent?: Message | null;
 }
 
-export function Hints({ room, text, wait, tick }: HintsProps) {
+export function Hints({ room, text, wait, tick, sent }: HintsProps) {
   const chat = useChat();
   useEffect(() => {
     if (wait <= 0) return;
@@ -35,6 +39,7 @@ export function Hints({ room, text, wait, tick }: HintsProps) {
         </p>
       )}
       <div aria-live="polite">
+        {sent && <Outsiders key={sent.id} sent={sent} />}
         {!mayMentionEveryone(room) && mentionsEveryone(chat, room, text) && (
           <p class="composer-hint" data-testid="everyone-hint">
             <Icon name="users" />
@@ -49,5 +54,5 @@ export function Hints({ room, text, wait, tick }: HintsProps) {
 function mentionsEveryone(chat: Chat, room: string, text: string): boolean {
   if (!text.includes("@")) return false;
   const channel = chat.store.people.members.get(room)?.some((m) => m.username === "channel");
-  return mentionedNames(text).some((name) => everyoneNames.includes(name) && !(channel && name === "channel"));
+  return mentionedNames(text).some((name) => groups.value.some((g) => g.name === name) || (everyoneNames.includes(name) && !(channel && name === "channel")));
 }

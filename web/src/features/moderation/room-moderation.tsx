@@ -7,6 +7,7 @@ import { words } from "../../i18n/lazy-words.ts";
 import { api } from "../../state/api.ts";
 import type { Chat } from "../../state/chat.ts";
 import { errorText, sentence } from "../../state/error-text.ts";
+import { knownRights } from "../../state/rights.ts";
 import { shownName } from "../../state/user-names.ts";
 import { isolated } from "../../text/isolate.ts";
 import { Avatar } from "../../ui/avatar.tsx";
@@ -18,6 +19,9 @@ const intervals = [0, 5, 10, 30, 60, 300, 900, 3600, 21_600]; // seconds
 export function RoomRules({ chat, room: r }: { chat: Chat; room: Room }) {
   const id = useId();
   const error = useSignal("");
+  const stored = knownRights.value[r.id]?.members_manage ?? false;
+  const manage = useSignal(stored);
+  useEffect(() => void (manage.value = stored), [stored, error.value]);
   const change = (wanted: RulesChange): void => {
     error.value = "";
     api.request<Rules>("PATCH", `/rooms/${r.id}/rules`, wanted).then(
@@ -34,6 +38,10 @@ export function RoomRules({ chat, room: r }: { chat: Chat; room: Room }) {
         <span class="hint" id={`${id}-ah`}>
           {words.announcementHint}
         </span>
+      </div>
+      <div class="field check">
+        <input id={`${id}-m`} name="members_manage" type="checkbox" checked={manage.value} onChange={(e) => change({ members_manage: (manage.value = e.currentTarget.checked) })} />
+        <label for={`${id}-m`}>{words.membersManage}</label>
       </div>
       <div class="field">
         <label for={`${id}-s`}>{words.slowModeLabel}</label>

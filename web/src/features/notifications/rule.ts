@@ -2,6 +2,7 @@
 
 import { isAside, type Message, type NotificationSettings } from "@klatch/client";
 import type { Chat } from "../../state/chat.ts";
+import { personalOf } from "../../state/personal.ts";
 
 const newsFor = 5 * 60_000; // what is older was missed, and is seen by its badge
 
@@ -12,6 +13,7 @@ export function isMention(me: string, m: Message): boolean {
 /** Reports whether a message notifies the user. `follows` is only asked if the thread of a reply decides. */
 export async function notifies(chat: Chat, m: Message, follows: (root: string) => Promise<boolean>): Promise<boolean> {
   const { store, roomPreferences } = chat;
+  if (personalOf(chat).pausedUntil.peek()) return false;
   const r = store.rooms.peek(m.room);
   if (!r || m.user === store.myId || m.deleted || chat.blocked.peek().has(m.user) || store.now() - Date.parse((m.stream && m.edited_at) || m.at) > newsFor) return false;
   const level = roomPreferences.account.levelOf(r);

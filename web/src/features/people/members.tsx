@@ -3,18 +3,15 @@ import { useComputed } from "@preact/signals";
 import type { ComponentChildren } from "preact";
 import { useId, useLayoutEffect, useRef } from "preact/hooks";
 import { words } from "../../i18n/lazy-words.ts";
+import { colleaguesOf } from "../../state/colleagues.ts";
 import { useChat } from "../../state/context.ts";
-import { errorText } from "../../state/error-text.ts";
 import { addLayer } from "../../state/layers.ts";
 import { can } from "../../state/rights.ts";
-import { directRoom } from "../../state/room-changes.ts";
-import { goTo, roomHref } from "../../state/route.ts";
 import { byName } from "../../text/collate.ts";
-import { isolated } from "../../text/isolate.ts";
 import { Avatar, Dot } from "../../ui/avatar.tsx";
 import { IconButton } from "../../ui/icon.tsx";
 import { VirtualList, type VirtualListProps } from "../../ui/virtual-list.tsx";
-import { addSomeone } from "./open-dialog.tsx";
+import { addSomeone, showPerson } from "./open-dialog.tsx";
 
 const rank: Record<Status, number> = { online: 0, busy: 1, away: 2, offline: 3 };
 
@@ -79,12 +76,8 @@ function Person({ member: m }: { member: Member }) {
   const chat = useChat();
   const name = chat.names.nameOf(m.id);
   const status = chat.store.people.presence.get(m.id);
-  const open = (): void => {
-    directRoom(chat, m.username).then(
-      (r) => goTo(roomHref(r.id)),
-      (e: unknown) => chat.report(errorText(e)),
-    );
-  };
+  const profile = colleaguesOf(chat).get(m.id);
+  const note = profile?.inactive ? words.alone.disabled : profile?.status;
   const content = (
     <>
       <span class="face">
@@ -96,16 +89,15 @@ function Person({ member: m }: { member: Member }) {
           <bdi>{name}</bdi>
         </strong>
         <span class="handle">
-          <bdi>@{m.username}</bdi>
+          <bdi title={note}>@{m.username}{note && ` · ${note}`}</bdi>
         </span>
         <span class="hidden">{status && words.status[status]}</span>
       </span>
       {words.role[m.room_role] && <span class="role">{words.role[m.room_role]}</span>}
     </>
   );
-  if (m.id === chat.store.me.value?.id) return <div class="member">{content}</div>;
   return (
-    <button type="button" class="member" title={words.messagePerson(isolated(name))} onClick={open}>
+    <button type="button" class="member" aria-haspopup="dialog" onClick={(e) => showPerson(chat, m.id, e.currentTarget)}>
       {content}
     </button>
   );

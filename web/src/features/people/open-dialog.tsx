@@ -8,5 +8,5 @@ export const messageSomeone = (chat: Chat): void => openLazyDialog(picker, ({ Me
 export const addSomeone = (chat: Chat, room: Room): void => openLazyDialog(picker, ({ AddSomeone }) => <AddSomeone chat={chat} room={room} />);
 
 /** Shows a user's profile. `mention` is called with their username. */
-export const showPerson = (chat: Chat, user: string, mention?: (name: string) => void): void =>
-  openLazyDialog(() => import("./profile.tsx"), ({ Person }) => <Person chat={chat} id={user} {...(mention ? { mention } : {})} />);
+export const showPerson = (chat: Chat, user: string, anchor?: Element, mention?: (name: string) => void): void =>
+  openLazyDialog(() => import("./profile.tsx"), ({ Person }) => <Person chat={chat} id={user} anchor={anchor} {...(mention ? { mention } : {})} />);

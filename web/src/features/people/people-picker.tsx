@@ -1,13 +1,14 @@
 // Finds people by any part of their names, to write to them or to add them to a room: a chunk of its own.
 
-import type { Room, User } from "@klatch/client";
+import type { Group, PersonList, Room, User } from "@klatch/client";
 import { signal, useSignal } from "@preact/signals";
 import { useEffect, useId, useMemo, useRef } from "preact/hooks";
 import { words } from "../../i18n/lazy-words.ts";
 import { api } from "../../state/api.ts";
 import type { Chat } from "../../state/chat.ts";
 import { errorText, sentence } from "../../state/error-text.ts";
-import { addMember, directRoom } from "../../state/room-changes.ts";
+import { groups } from "../../state/groups.ts";
+import { directRoom } from "../../state/room-changes.ts";
 import { roomName } from "../../state/room-text.ts";
 import { goTo, roomHref } from "../../state/route.ts";
 import { closeDialog, Dialog } from "../../ui/dialog.tsx";
@@ -15,10 +16,11 @@ import { Icon } from "../../ui/icon.tsx";
 import { isComposing } from "../../ui/keyboard.ts";
 import { optionId } from "../../ui/option-id.ts";
 import { Suggestions, type Choice } from "../../ui/suggestions.tsx";
+import { addPeople } from "./add-people.ts";
 
 const mostFound = 8;
 const mostInDirect = 15; // the server's limit, without oneself
-const mostAdded = 50;
+const mostAdded = 100;
 const pause = 120; // ms without a key, before the server is asked
 
 export function MessageSomeone({ chat }: { chat: Chat }) {
@@ -27,10 +29,23 @@ export function MessageSomeone({ chat }: { chat: Chat }) {
 }
 
 export function AddSomeone({ chat, room }: { chat: Chat; room: Room }) {
-  const add = async (people: User[]): Promise<void> => {
-    for (const p of people) await addMember(chat, room.id, p.id);
-  };
+  const add = (people: User[]): Promise<void> => addPeople(chat, room.id, people);
   return <PeopleDialog chat={chat} title={words.addTo(roomName(room))} hint="" submit={words.add} most={mostAdded} then={add} />;
+}
+
+/** A person or a group. */
+interface Found {
+  name: string;
+  users: User[];
+  choice: Choice;
+}
+
+const foundUser = (u: User): Found => ({ name: u.username, users: [u], choice: { key: u.id, sign: "", user: u.id, label: u.display_name || u.username, note: `@${u.username}`, text: "" } });
+
+async function foundGroup({ id, name, members }: Group): Promise<Found> {
+  const { items } = await api.request<PersonList>("GET", `/people?ids=${members.join()}`);
+  const users = items.filter((p) => !p.inactive).map((p) => p.user);
+  return { name, users, choice: { key: id, sign: "", icon: "users", user: "", label: `@${name}`, note: words.people(users.length), text: "" } };
 }
 
 /** Who is looked for, found and chosen. */
@@ -39,7 +54,7 @@ class Picker {
   readonly choices = signal<readonly Choice[]>([]);
   readonly chosen = signal(0);
   readonly people = signal<readonly User[]>([]);
-  private found: User[] = [];
+  private found: Found[] = [];
   private turn = 0;
 
   constructor(
@@ -57,23 +72,25 @@ class Picker {
     if (turn === this.turn) this.show(found);
   }
 
-  private async search(text: string): Promise<User[]> {
+  private async search(text: string): Promise<Found[]> {
     const { items } = await api.searchUsers(text.trim(), mostFound + 1 + this.people.peek().length);
     const taken = new Set([this.me, ...this.people.peek().map((p) => p.id)]);
-    return items.filter((u) => !taken.has(u.id)).slice(0, mostFound);
+    const name = text.trim().replace(/^@/, "").toLowerCase();
+    const teams = groups.peek().filter((g) => g.name.startsWith(name) && g.members.some((id) => !taken.has(id)) && new Set([...taken, ...g.members]).size <= this.most + 1);
+    return [...(await Promise.all(teams.slice(0, 2).map(foundGroup))), ...items.filter((u) => !taken.has(u.id)).map(foundUser)].slice(0, mostFound);
   }
 
-  private show(found: User[]): void {
+  private show(found: Found[]): void {
     this.found = found;
     this.chosen.value = 0;
-    this.choices.value = found.map((u) => ({ key: u.id, sign: "", user: u.id, label: u.display_name || u.username, note: `@${u.username}`, text: "" }));
+    this.choices.value = found.map((f) => f.choice);
   }
 
   take(index: number): void {
-    const user = this.found[index];
-    if (!user || this.people.peek().length >= this.most) return;
+    const users = this.found[index]?.users.filter((u) => u.id !== this.me && !this.people.peek().some((p) => p.id === u.id));
+    if (!users || this.people.peek().length >= this.most) return;
     this.turn++;
-    this.people.value = [...this.people.peek(), user];
+    this.people.value = [...this.people.peek(), ...users];
     this.typed.value = "";
     this.show([]);
   }
@@ -89,7 +106,7 @@ class Picker {
       this.turn++;
       if (this.found.length === 0) this.show(await this.search(text));
       const name = text.trim().replace(/^@/, "").toLowerCase();
-      const exact = this.found.findIndex((u) => u.username === name);
+      const exact = this.found.findIndex((f) => f.name === name);
       if (this.found.length === 0) throw new Error(words.noSuchPerson);
       if (exact < 0 && this.found.length > 1) throw new Error(words.whichPerson);
       this.take(Math.max(exact, 0));
@@ -105,11 +122,12 @@ interface PeopleDialogProps {
   hint: string;
   submit: string;
   most: number;
+  withSelf?: boolean;
   then: (people: User[]) => Promise<void>;
 }
 
-function PeopleDialog({ chat, title, hint, submit, most, then }: PeopleDialogProps) {
-  const picker = useMemo(() => new Picker(chat.store.myId, most), []);
+export function PeopleDialog({ chat, title, hint, submit, most, withSelf, then }: PeopleDialogProps) {
+  const picker = useMemo(() => new Picker(withSelf ? "" : chat.store.myId, most), []);
   const busy = useSignal(false);
   const error = useSignal("");
   const input = useRef<HTMLInputElement>(null);

@@ -1,96 +1,132 @@
 // Who somebody is: a chunk of its own.
 
+import type { User } from "@klatch/client";
 import { BlockLoader } from "@klatch/client/core";
+import { useEffect } from "preact/hooks";
 import { words } from "../../i18n/lazy-words.ts";
+import { locale } from "../../i18n/words.ts";
 import type { Chat } from "../../state/chat.ts";
+import { colleaguesOf } from "../../state/colleagues.ts";
 import { errorText } from "../../state/error-text.ts";
+import { groups } from "../../state/groups.ts";
 import { mayOnServer } from "../../state/rights.ts";
 import { directRoom } from "../../state/room-changes.ts";
 import { goTo, roomHref } from "../../state/route.ts";
+import { isDeleted } from "../../state/user-names.ts";
 import { isolated } from "../../text/isolate.ts";
 import { Avatar, Dot } from "../../ui/avatar.tsx";
-import { closeDialog, Confirm, Dialog, openDialog } from "../../ui/dialog.tsx";
+import { closeDialog, Confirm, openDialog } from "../../ui/dialog.tsx";
+import { Icon, IconButton } from "../../ui/lazy-icon.tsx";
+import { Menu, Popover, type Anchor } from "../../ui/popover.tsx";
+import { addStyles } from "../../ui/styles.ts";
 import { mayRemove } from "../moderation/may-remove.ts";
 import { banAndDelete, banFromRoom } from "../moderation/open-dialog.tsx";
+import { settings } from "../settings/open-dialog.tsx";
+import { PauseControl } from "./pause.tsx";
+import css from "./profile.css?inline";
+
+addStyles(css);
 
 interface PersonProps {
   chat: Chat;
   id: string;
+  anchor: Anchor | undefined;
   mention?: (name: string) => void;
 }
 
-export function Person({ chat, id, mention }: PersonProps) {
+export function Person(props: PersonProps) {
+  const { chat, id, anchor } = props;
   const { people } = chat.store;
+  useEffect(() => colleaguesOf(chat).refresh(id), [id]);
   const user = people.users.get(id);
   if (!user) return null;
-  const status = people.presence.get(id);
+  const profile = colleaguesOf(chat).get(id);
+  const presence = people.presence.get(id);
   const name = chat.names.nameOf(id);
-  const message = (): void => {
-    directRoom(chat, user.username).then(
-      (r) => {
-        closeDialog();
-        goTo(roomHref(r.id));
-      },
-      (e: unknown) => chat.report(errorText(e)),
-    );
+  const time = profile?.time_zone && timeIn(profile.time_zone, chat.store.now());
+  const teams = groups.value.filter((g) => g.members.includes(id)).map((g) => isolated(`@${g.name}`));
+  const state = profile?.inactive ? words.alone.disabled : [presence && words.status[presence], user.bot && words.bot].filter(Boolean).join(" · ");
+  return (
+    <Popover anchor={anchor} title={name}>
+      <div class="profile" data-testid="person">
+        <div class="person">
+          <Avatar id={id} name={name} picture={user.avatar} />
+          <div>
+            <strong><bdi>{name}</bdi></strong>
+            {profile?.title && <p><bdi>{profile.title}</bdi></p>}
+            {!isDeleted(user) && <p class="handle"><bdi>@{user.username}</bdi></p>}
+          </div>
+        </div>
+        {profile?.status && <p class="profile-status" dir="auto">{profile.status}</p>}
+        {!isDeleted(user) && (
+          <>
+            <ul>
+              {state && <li><Dot status={presence} />{state}</li>}
+              {time && <li><Icon name="clock" />{words.localTime(time)}</li>}
+              {teams.length > 0 && <li><Icon name="users" />{teams.join(" ")}</li>}
+            </ul>
+            {id === chat.store.myId ? <OwnActions chat={chat} /> : <Actions {...props} user={user} active={!profile?.inactive} />}
+          </>
+        )}
+      </div>
+    </Popover>
+  );
+}
+
+function timeIn(timeZone: string, now: number): string {
+  try {
+    return new Date(now).toLocaleTimeString(locale, { timeStyle: "short", timeZone });
+  } catch {
+    return ""; // the zone is newer than this browser
+  }
+}
+
+function OwnActions({ chat }: { chat: Chat }) {
+  return (
+    <>
+      <button type="button" onClick={() => settings(chat)}>{words.editProfile}</button>
+      <PauseControl chat={chat} />
+    </>
+  );
+}
+
+function Actions({ chat, id, anchor, mention, user, active }: PersonProps & { user: User; active: boolean }) {
+  const report = (e: unknown): void => chat.report(errorText(e));
+  const message = async (): Promise<void> => {
+    const r = await directRoom(chat, id);
+    closeDialog();
+    goTo(roomHref(r.id));
   };
-  const blocked = chat.blocked.value.has(id);
-  const block = (): void => void setBlock(chat, id, !blocked).catch((e: unknown) => chat.report(errorText(e)));
-  const ask = (): void => openDialog(<Confirm title={words.blockAsk(isolated(chat.names.titleOf(id)))} text={words.blockText} yes={words.block} then={block} />);
   const call = (): void => {
     closeDialog();
     mention?.(user.username);
   };
-  const room = chat.store.rooms.get(chat.rooms.open.value);
-  const bansFromRoom = room && mayRemove(chat, room.id, id, "ban_members");
-  const bansFromServer = mayOnServer("administer") && id !== chat.store.myId;
+  const more = (): void => openDialog(<MoreActions chat={chat} user={user} anchor={anchor} />);
   return (
-    <Dialog title={name}>
-      <div class="person" data-testid="person">
-        <Avatar id={id} name={name} picture={user.avatar} />
-        <div class="who">
-          <span>
-            <bdi>@{user.username}</bdi>
-          </span>
-          <span class="soft">
-            <Dot status={status} /> {[status && words.status[status], user.bot && words.bot].filter(Boolean).join(" · ")}
-          </span>
-        </div>
-      </div>
-      {id !== chat.store.myId && (
-        <div class="choices">
-          <button type="button" onClick={blocked ? block : ask}>
-            {blocked ? words.unblock : words.block}
-          </button>
-          {mention && (
-            <button type="button" onClick={call}>
-              {words.mention}
-            </button>
-          )}
-          <button type="button" class="primary" onClick={message}>
-            {words.message}
-          </button>
-        </div>
-      )}
-      {(bansFromRoom || bansFromServer) && (
-        <div class="moderate">
-          {bansFromRoom && (
-            <button type="button" onClick={() => banFromRoom(room, user)}>
-              {words.banFromRoom}
-            </button>
-          )}
-          {bansFromServer && (
-            <button type="button" onClick={() => banAndDelete(user)}>
-              {words.banAndDelete}
-            </button>
-          )}
-        </div>
-      )}
-    </Dialog>
+    <div class="profile-actions">
+      {active && <button type="button" class="primary" onClick={() => void message().catch(report)}>{words.message}</button>}
+      {active && mention && <button type="button" onClick={call}>{words.mention}</button>}
+      <IconButton name="more" label={words.moreAboutPerson} onClick={more} />
+    </div>
   );
+}
+
+function MoreActions({ chat, user, anchor }: Pick<PersonProps, "chat" | "anchor"> & { user: User }) {
+  const { id } = user;
+  const blocked = chat.blocked.value.has(id);
+  const block = (): void => void setBlock(chat, id, !blocked).catch((e: unknown) => chat.report(errorText(e)));
+  const ask = (): void => openDialog(<Confirm title={words.blockAsk(isolated(chat.names.titleOf(id)))} text={words.blockText} yes={words.block} then={block} />);
+  const room = chat.store.rooms.get(chat.rooms.open.value);
+  const items = [
+    blocked ? { label: words.unblock, run: block } : { label: words.block, run: ask },
+    room !== undefined && mayRemove(chat, room.id, id, "ban_members") && { label: words.banFromRoom, run: () => banFromRoom(room, user) },
+    mayOnServer("administer") && { label: words.banAndDelete, danger: true, run: () => banAndDelete(user) },
+  ];
+  return <Menu anchor={anchor} title={chat.names.titleOf(id)} items={items} />;
 }
 
 async function setBlock(chat: Chat, user: string, on: boolean): Promise<void> {
   await chat.client.api.block(user, on);
   chat.client.core.part(BlockLoader).changed(user, on); // the socket may be down
+  colleaguesOf(chat).refresh(user);
 }

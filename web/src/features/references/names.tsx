@@ -1,6 +1,7 @@
 import type { Message } from "@klatch/client";
 import type { Names } from "../../markdown/body.tsx";
 import { mostLookups, type Chat } from "../../state/chat.ts";
+import { groups } from "../../state/groups.ts";
 import { everyoneNames } from "../../text/everyone.ts";
 import { withReferences } from "./lazy-references.ts";
 
@@ -12,7 +13,8 @@ export function namesIn(chat: Chat, m: Message): Names {
   return {
     mention(name, text) {
       const user = users.find((u) => u?.username === name);
-      if (!user && !(m.everyone && everyoneNames.includes(name))) return undefined;
+      const group = !user && groups.value.some((g) => g.name === name && g.members.some((id) => ids.includes(id)));
+      if (!user && !group && !(m.everyone && everyoneNames.includes(name))) return undefined;
       return (
         <bdi class="mention" data-user={user?.id} title={user && `@${name}`}>
           {user ? chat.names.mentionOf(user) : text}

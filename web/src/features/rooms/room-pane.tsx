@@ -17,6 +17,7 @@ import { search } from "../search/open-dialog.tsx";
 import { Conversation, showMessage } from "../timeline/conversation.tsx";
 import { MessageListController, type Marker } from "../timeline/message-list-controller.ts";
 import { jumpToDate } from "../timeline/open-dialog.tsx";
+import { welcomeCard } from "../welcome/slot.ts";
 import { roomSettings } from "./open-dialog.tsx";
 
 const Welcome = lazy(async () => (await import("./empty-pane.tsx")).Welcome);
@@ -72,6 +73,7 @@ function OpenRoom({ id, members }: RoomProps) {
   return (
     <>
       <Head room={r} members={members} goTo={goTo} />
+      {welcomeCard.value?.room === id && welcomeCard.value.user === chat.store.myId && welcomeCard.value.card}
       {r.role && <UnreadThreads room={r} />}
       <Conversation controller={controller} label={words.messagesIn(title)} prompt={words.messageTo(title)} goTo={goTo}>
         <div class="below-log">

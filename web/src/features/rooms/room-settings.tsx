@@ -10,10 +10,8 @@ import type { Chat } from "../../state/chat.ts";
 import { errorText, sentence } from "../../state/error-text.ts";
 import { notifying } from "../../state/preferences.ts";
 import { can, mayOnServer } from "../../state/rights.ts";
-import { leaveRoom } from "../../state/room-changes.ts";
 import { levels } from "../../state/room-preferences.ts";
 import { roomName } from "../../state/room-text.ts";
-import { goTo, home } from "../../state/route.ts";
 import { shownName } from "../../state/user-names.ts";
 import { isolated } from "../../text/isolate.ts";
 import { firstIdAt } from "../../text/ulid.ts";
@@ -28,8 +26,9 @@ import { mayRemove } from "../moderation/may-remove.ts";
 import { RoomBans, RoomRules } from "../moderation/room-moderation.tsx";
 import { showPerson } from "../people/open-dialog.tsx";
 import { RoomRetention } from "../retention/room-retention.tsx";
-import { Saved } from "../settings/settings.tsx";
+import { Saved } from "../settings/saved.tsx";
 import { AddEveryone } from "./add-everyone.tsx";
+import { askSuccessor, askToLeave, leaveText } from "./successor.tsx";
 
 const mostShown = 50;
 const mostCounted = 10; // pages
@@ -49,6 +48,11 @@ export function RoomSettings({ chat, id }: { chat: Chat; id: string }) {
         <Section title={roomName(r)}>
           <PictureField id={r.id} name={roomName(r)} picture={r.avatar} change={async (p) => chat.store.rooms.setFacts(await api.setRoomAvatar(r.id, p))} />
           <Facts chat={chat} room={r} />
+        </Section>
+      )}
+      {can(id, "set_topic") && (
+        <Section title={roomName(r)}>
+          <Saved>{(done) => <Form fields={[{ name: "topic", label: words.topic, value: r.topic }]} submit={words.save} then={(v) => api.updateRoom(id, { topic: v["topic"]!.trim() }).then(done)} focus={false} />}</Saved>
         </Section>
       )}
       {can(id, "set_rules") && <RoomRules chat={chat} room={r} />}
@@ -77,10 +81,11 @@ export function RoomSettings({ chat, id }: { chat: Chat; id: string }) {
 function Notifications({ chat, room: r }: { chat: Chat; room: Room }) {
   const id = useId();
   const level = chat.roomPreferences.byRoom.value[r.id]?.level ?? "default";
+  const offered = levels.filter((l) => l !== "nothing" || l === level); // Mute does that; other clients may have set it
   return (
     <>
       {notifying.value === "off" && <p class="soft">{words.notifyOff}</p>}
-      <Choice label={words.notifyOf} name="level" values={["default", ...levels]} names={words.levels} chosen={level} choose={(level) => chat.roomPreferences.set(r.id, { level })} />
+      <Choice label={words.notifyOf} name="level" values={["default", ...offered]} names={words.levels} chosen={level} choose={(level) => chat.roomPreferences.set(r.id, { level })} />
       {level === "default" && <p class="hint">{words.defaultLevel(words.levels[chat.roomPreferences.account.levelOf(r)])}</p>}
       <div class="field check">
         <input
@@ -199,7 +204,11 @@ interface PersonProps {
 
 function Person({ chat, room: r, member: m, act }: PersonProps) {
   const name = shownName(m);
-  const setRole = (role: RoleInRoom): Promise<void> => act(() => api.setMember(r.id, m.id, role));
+  const setRole = (role: RoleInRoom): Promise<void> =>
+    act(async () => {
+      const change = (): Promise<void> => api.setMember(r.id, m.id, role);
+      if (m.id !== chat.store.myId || !(await askSuccessor(chat, r, words.save, change))) await change();
+    });
   return (
     <li>
       <Avatar id={m.id} name={name} picture={m.avatar} />
@@ -232,18 +241,10 @@ function Person({ chat, room: r, member: m, act }: PersonProps) {
 }
 
 function Leave({ chat, room: r }: { chat: Chat; room: Room }) {
-  const text = r.direct ? words.leaveDirect : r.private ? words.leavePrivate : words.leavePublic;
-  const title = words.leaveAsk(isolated(chat.titleOf(r) || words.direct));
-  const leave = (): void => {
-    leaveRoom(chat, r.id).then(
-      () => goTo(home),
-      (e: unknown) => chat.report(errorText(e)),
-    );
-  };
   return (
     <>
-      <p class="soft">{text}</p>
-      <button type="button" onClick={() => openDialog(<Confirm title={title} text={text} yes={words.leave} then={leave} />)}>
+      <p class="soft">{leaveText(r)}</p>
+      <button type="button" onClick={() => askToLeave(chat, r)}>
         {words.leave}
       </button>
     </>

@@ -6,6 +6,7 @@ import { useEffect, useId, useRef } from "preact/hooks";
 import { words } from "../../i18n/lazy-words.ts";
 import { api } from "../../state/api.ts";
 import type { Chat } from "../../state/chat.ts";
+import { colleaguesOf } from "../../state/colleagues.ts";
 import { errorText } from "../../state/error-text.ts";
 import { directRoom, publicRooms } from "../../state/room-changes.ts";
 import { roomName, shownUnread } from "../../state/room-text.ts";
@@ -102,7 +103,7 @@ function rooms(chat: Chat): Place[] {
 
 /** Rooms and people of a name; rooms that the user has not joined, and people whom only the server knows, come last. */
 function places(chat: Chat, name: string, others: readonly User[], open: readonly Room[]): Place[] {
-  const known = matching([...rooms(chat), ...strangers(chat)], name, most);
+  const known = matching([...rooms(chat), ...strangers(chat)], name, most).filter((p) => p.room || !colleaguesOf(chat).get(p.id)?.inactive);
   const { store } = chat;
   const met = new Set([store.myId, ...known.map((p) => p.id), ...withDirect(chat)]);
   const unjoined = open.filter((r) => !r.role && !met.has(r.id)).map((r) => ({ id: r.id, username: r.name, display_name: roomName(r), room: r }));

@@ -23,6 +23,7 @@ import { search } from "../search/open-dialog.tsx";
 import { settings } from "../settings/open-dialog.tsx";
 
 const AdminLink = lazy(async () => (await import("../admin/link.tsx")).AdminLink);
+const Places = lazy(async () => (await import("../people/places.tsx")).Places);
 
 export function Sidebar() {
   const chat = useChat();
@@ -50,6 +51,7 @@ export function Sidebar() {
         <DirectRooms />
       </div>
       {chat.activity.value && <AdminLink /> /* once connected, not to delay the first messages */}
+      {chat.activity.value && <Places />}
       <Me />
     </nav>
   );

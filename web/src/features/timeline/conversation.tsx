@@ -60,7 +60,7 @@ export function Conversation({ controller, label, prompt, goTo, alsoInRoom, chil
         openDialog(<Confirm title={words.deleteAsk} text={words.deleteText} yes={words.delete} then={then} />);
       },
       markUnread: (m) => controller.markUnreadFrom(m.id),
-      who: (user) => showPerson(chat, user, input.current?.isConnected ? (name) => (insertion.value = `@${name} `) : undefined),
+      who: (user, anchor) => showPerson(chat, user, anchor, input.current?.isConnected ? (name) => (insertion.value = `@${name} `) : undefined),
       retry: (nonce) => chat.client.retry(nonce),
       discard: (nonce) => chat.discard(nonce),
       thread: (id) => openThread(room, id),
@@ -71,6 +71,7 @@ export function Conversation({ controller, label, prompt, goTo, alsoInRoom, chil
     controller.toNewest();
   };
   const r = chat.store.rooms.get(room);
+  const alone = knownRights.value[room]?.alone;
   return (
     <>
       <MessageList controller={controller} act={act} label={label} />
@@ -80,7 +81,7 @@ export function Conversation({ controller, label, prompt, goTo, alsoInRoom, chil
         <JoinBar room={r} root={root} />
       ) : !can(room, "post") ? (
         <p class="archived" role="status" data-testid="read-only">
-          {r?.archived ? words.archived : knownRights.value[room] && (r?.announcement ? words.announcementOnly : words.cannotPost)}
+          {r?.archived ? words.archived : knownRights.value[room] && (r?.announcement ? words.announcementOnly : alone ? `${words.alone[alone]}. ${words.cannotPost}` : words.cannotPost)}
         </p>
       ) : (
         <Composer room={room} root={root} label={prompt} input={input} insertion={insertion} posted={posted} alsoInRoom={alsoInRoom} />

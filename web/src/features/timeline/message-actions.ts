@@ -10,6 +10,7 @@ import { touch } from "../../ui/keyboard.ts";
 import type { IconName } from "../../ui/lazy-icon.tsx";
 import { removeReactions, reportMessage } from "../moderation/open-dialog.tsx";
 import { pinAction } from "../pins/pin-action.ts";
+import { saveAction } from "../saved/actions.ts";
 import type { RowActions } from "./row-actions.ts";
 
 export interface MessageAction {
@@ -33,6 +34,7 @@ export function actionsOn(chat: Chat, m: Message, act: RowActions): MessageActio
     { icon: "link", label: words.copyLink, run: copy(messageLink(m), words.linkCopied) },
     member && !act.root && { icon: "unread", label: words.markUnread, run: () => act.markUnread(m) },
     pinAction(chat, m),
+    saveAction(chat, m),
     own && can(m.room, "edit_own") && { icon: "pencil", label: words.edit, run: () => act.edit(m) },
     !own && !m.system && can(m.room, "report") && { icon: "flag", label: words.reportMessage, run: () => reportMessage(m) },
     Boolean(m.reactions?.length) && can(m.room, "delete_others") && { icon: "close", label: words.removeReactions, run: () => removeReactions(m) },

@@ -44,7 +44,7 @@ export function MessageList({ controller, act, label }: MessageListProps & { lab
     point(e);
     const at = e.target as Element;
     const user = at.closest<HTMLElement>("[data-user]")?.dataset["user"];
-    if (user) act.who(user);
+    if (user) act.who(user, e.target as Element);
     if (at.closest(".day button")) jumpToDate(controller.room, act.goTo);
   };
   const disarm = (e: MouseEvent): void => {

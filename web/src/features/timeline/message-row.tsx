@@ -21,6 +21,7 @@ import { PinLabel } from "../pins/controls.tsx";
 import { withReferences } from "../references/lazy-references.ts";
 import { namesIn } from "../references/names.tsx";
 import type { SummaryProps } from "../threads/summary.tsx";
+import { eventLine } from "./event-line.tsx";
 import { MessageToolbar } from "./lazy-toolbar.tsx";
 import { quoteOf } from "./quote.ts";
 import type { RowActions } from "./row-actions.ts";
@@ -141,6 +142,8 @@ function Gutter({ at }: { at: string }) {
 function Content({ chat, shown: { message: m, state } }: { chat: Chat; shown: Shown }) {
   if (m.deleted) return <p class="gone">{words.deleted}</p>;
   if (chat.hides(m)) return <p class="gone">{words.blockedMessage}</p>;
+  const line = eventLine(m);
+  if (line) return line;
   const text = m.stream === "open" ? m.body.replace(/(^|\n)#+ *$/, "") : m.body; // a heading without its text yet
   return (
     <div class="content">

@@ -13,7 +13,7 @@ export interface RowActions {
   markUnread(m: Message): void;
   goTo(id: string): void;
   /** Shows who somebody is. */
-  who(user: string): void;
+  who(user: string, anchor: Element): void;
   retry(nonce: string): void;
   discard(nonce: string): void;
 }

@@ -3,7 +3,7 @@
 import type { AdminWords } from "./en.ts";
 
 export const words: AdminWords = {
-  sections: { overview: "نظرة عامة", reports: "البلاغات", people: "الأشخاص", rooms: "الغرف", invitations: "الدعوات", bans: "الحظر", bots: "الروبوتات والرموز", webhooks: "خطافات الويب", emoji: "الرموز التعبيرية", retention: "مدة الاحتفاظ", audit: "سجل التدقيق", settings: "الإعدادات" },
+  sections: { overview: "نظرة عامة", reports: "البلاغات", people: "الأشخاص", rooms: "الغرف", groups: "المجموعات", server: "الخادم", invitations: "الدعوات", bans: "الحظر", bots: "الروبوتات والرموز", webhooks: "خطافات الويب", emoji: "الرموز التعبيرية", retention: "مدة الاحتفاظ", audit: "سجل التدقيق", settings: "الإعدادات" },
   backToChat: "العودة إلى الدردشة",
   demoted: "لم تعد مسؤولًا.",
   adminsOnly: "لا يفتح هذه الصفحة إلا المسؤولون.",
@@ -154,6 +154,16 @@ export const words: AdminWords = {
 
   botsText: "الروبوت حساب لبرنامج، يستخدم الواجهة البرمجية برمز وصول.",
   noBots: "لا توجد روبوتات بعد. أنشئ روبوتًا للحصول على رمز لبرنامجك.",
+  newThisWeek: "الجدد هذا الأسبوع",
+  activeThisWeek: "الغرف النشطة",
+  recentActivity: "نشاط هذا الأسبوع",
+  newestPeople: "أحدث المنضمين",
+  announceNewcomers: "الإعلان عن المنضمين الجدد",
+  removePerson: "إزالة",
+  newGroup: "إنشاء مجموعة",
+  noGroups: "لا توجد مجموعات بعد.",
+  groupsText: "أشر إلى عدة أشخاص أو أضفهم إلى غرفة باسم واحد.",
+  deleteGroupText: "سيبقى أعضاؤها في غرفهم.",
   newBot: "إنشاء روبوت",
   token: "رمز الوصول",
   tokens: "رموز الوصول",
@@ -273,6 +283,9 @@ export const words: AdminWords = {
     ban_from_room: "حظر من غرفة",
     unban_from_room: "رفع الحظر من غرفة",
     set_room_rules: "تعديل قواعد النشر",
+    set_group: "تعديل مجموعة",
+    delete_group: "حذف مجموعة",
+    set_welcome: "تعديل الترحيب",
     order_erasure: "بدء المحو النهائي",
     set_retention: "تغيير مدة الاحتفاظ",
     enable_retention: "تفعيل مدة الاحتفاظ",

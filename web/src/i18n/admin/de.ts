@@ -3,7 +3,7 @@
 import type { AdminWords } from "./en.ts";
 
 export const words: AdminWords = {
-  sections: { overview: "Übersicht", reports: "Meldungen", people: "Personen", rooms: "Räume", invitations: "Einladungen", bans: "Sperren", bots: "Bots und Tokens", webhooks: "Webhooks", emoji: "Emojis", retention: "Aufbewahrung", audit: "Audit-Protokoll", settings: "Einstellungen" },
+  sections: { overview: "Übersicht", reports: "Meldungen", people: "Personen", rooms: "Räume", groups: "Gruppen", server: "Server", invitations: "Einladungen", bans: "Sperren", bots: "Bots und Tokens", webhooks: "Webhooks", emoji: "Emojis", retention: "Aufbewahrung", audit: "Audit-Protokoll", settings: "Einstellungen" },
   backToChat: "Zurück zum Chat",
   demoted: "Du bist kein Administrator mehr.",
   adminsOnly: "Nur Administratoren können diese Seite öffnen.",
@@ -154,6 +154,16 @@ export const words: AdminWords = {
 
   botsText: "Ein Bot ist ein Konto für ein Programm. Er nutzt die API mit einem Token.",
   noBots: "Noch keine Bots. Erstelle einen, um ein Token für dein Programm zu erhalten.",
+  newThisWeek: "Neu in dieser Woche",
+  activeThisWeek: "Aktive Räume",
+  recentActivity: "Aktivität in dieser Woche",
+  newestPeople: "Zuletzt beigetreten",
+  announceNewcomers: "Neue Mitglieder ankündigen",
+  removePerson: "Entfernen",
+  newGroup: "Gruppe erstellen",
+  noGroups: "Noch keine Gruppen.",
+  groupsText: "Erwähne mehrere Personen mit einem Namen wie @design, oder füge sie so einem Raum hinzu.",
+  deleteGroupText: "Ihre Mitglieder bleiben in ihren Räumen.",
   newBot: "Bot erstellen",
   token: "Token",
   tokens: "Tokens",
@@ -273,6 +283,9 @@ export const words: AdminWords = {
     ban_from_room: "Im Raum gesperrt",
     unban_from_room: "Im Raum entsperrt",
     set_room_rules: "Schreibregeln geändert",
+    set_group: "Gruppe geändert",
+    delete_group: "Gruppe gelöscht",
+    set_welcome: "Begrüßung geändert",
     order_erasure: "Endgültiges Löschen gestartet",
     set_retention: "Aufbewahrung geändert",
     enable_retention: "Aufbewahrung eingeschaltet",

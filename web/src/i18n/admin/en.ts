@@ -1,7 +1,7 @@
 // The words of the administration area and of the setup, in English.
 
 export const en = {
-  sections: { overview: "Overview", reports: "Reports", people: "People", rooms: "Rooms", invitations: "Invitations", bans: "Bans", bots: "Bots and tokens", webhooks: "Webhooks", emoji: "Emoji", retention: "Retention", audit: "Audit log", settings: "Settings" },
+  sections: { overview: "Overview", reports: "Reports", people: "People", rooms: "Rooms", groups: "Groups", server: "Server", invitations: "Invitations", bans: "Bans", bots: "Bots and tokens", webhooks: "Webhooks", emoji: "Emoji", retention: "Retention", audit: "Audit log", settings: "Settings" },
   backToChat: "Back to chat",
   demoted: "You’re no longer an administrator.",
   adminsOnly: "Only administrators can open that page.",
@@ -152,6 +152,16 @@ export const en = {
 
   botsText: "A bot is an account for a program. It uses the API with a token.",
   noBots: "No bots yet. Create one to get a token for your program.",
+  newThisWeek: "New this week",
+  activeThisWeek: "Active rooms",
+  recentActivity: "Activity this week",
+  newestPeople: "Newest people",
+  announceNewcomers: "Announce newcomers",
+  removePerson: "Remove",
+  newGroup: "Create group",
+  noGroups: "No groups yet.",
+  groupsText: "Mention several people, or add them to a room, with one name such as @design.",
+  deleteGroupText: "Its people stay in their rooms.",
   newBot: "Create a bot",
   token: "Token",
   tokens: "Tokens",
@@ -271,6 +281,9 @@ export const en = {
     ban_from_room: "Banned from room",
     unban_from_room: "Unbanned from room",
     set_room_rules: "Posting rules changed",
+    set_group: "Group changed",
+    delete_group: "Group deleted",
+    set_welcome: "Welcome changed",
     order_erasure: "Erasure started",
     set_retention: "Retention changed",
     enable_retention: "Retention turned on",

@@ -3,7 +3,7 @@
 import type { AdminWords } from "./en.ts";
 
 export const words: AdminWords = {
-  sections: { overview: "Resumen", reports: "Denuncias", people: "Personas", rooms: "Salas", invitations: "Invitaciones", bans: "Vetos", bots: "Bots y tokens", webhooks: "Webhooks", emoji: "Emojis", retention: "Retención", audit: "Registro de auditoría", settings: "Ajustes" },
+  sections: { overview: "Resumen", reports: "Denuncias", people: "Personas", rooms: "Salas", groups: "Grupos", server: "Servidor", invitations: "Invitaciones", bans: "Vetos", bots: "Bots y tokens", webhooks: "Webhooks", emoji: "Emojis", retention: "Retención", audit: "Registro de auditoría", settings: "Ajustes" },
   backToChat: "Volver al chat",
   demoted: "Ya no eres administrador.",
   adminsOnly: "Solo los administradores pueden abrir esa página.",
@@ -154,6 +154,16 @@ export const words: AdminWords = {
 
   botsText: "Un bot es una cuenta para un programa. Usa la API con un token.",
   noBots: "Aún no hay bots. Crea uno para obtener un token para tu programa.",
+  newThisWeek: "Nuevas esta semana",
+  activeThisWeek: "Salas activas",
+  recentActivity: "Actividad de esta semana",
+  newestPeople: "Últimas incorporaciones",
+  announceNewcomers: "Anunciar a los recién llegados",
+  removePerson: "Quitar",
+  newGroup: "Crear grupo",
+  noGroups: "Aún no hay grupos.",
+  groupsText: "Menciona a varias personas o añádelas a una sala con un solo nombre, como @design.",
+  deleteGroupText: "Sus miembros seguirán en sus salas.",
   newBot: "Crear un bot",
   token: "Token",
   tokens: "Tokens",
@@ -273,6 +283,9 @@ export const words: AdminWords = {
     ban_from_room: "Veto en una sala",
     unban_from_room: "Veto retirado en una sala",
     set_room_rules: "Reglas de publicación modificadas",
+    set_group: "Grupo modificado",
+    delete_group: "Grupo eliminado",
+    set_welcome: "Bienvenida modificada",
     order_erasure: "Borrado definitivo iniciado",
     set_retention: "Retención cambiada",
     enable_retention: "Retención activada",

@@ -3,7 +3,7 @@
 import type { AdminWords } from "./en.ts";
 
 export const words: AdminWords = {
-  sections: { overview: "Vue d’ensemble", reports: "Signalements", people: "Personnes", rooms: "Salons", invitations: "Invitations", bans: "Bannissements", bots: "Bots et jetons", webhooks: "Webhooks", emoji: "Émojis", retention: "Conservation", audit: "Journal d’audit", settings: "Paramètres" },
+  sections: { overview: "Vue d’ensemble", reports: "Signalements", people: "Personnes", rooms: "Salons", groups: "Groupes", server: "Serveur", invitations: "Invitations", bans: "Bannissements", bots: "Bots et jetons", webhooks: "Webhooks", emoji: "Émojis", retention: "Conservation", audit: "Journal d’audit", settings: "Paramètres" },
   backToChat: "Retour au chat",
   demoted: "Vous n’êtes plus administrateur.",
   adminsOnly: "Seuls les administrateurs peuvent ouvrir cette page.",
@@ -154,6 +154,16 @@ export const words: AdminWords = {
 
   botsText: "Un bot est un compte destiné à un programme. Il utilise l’API avec un jeton.",
   noBots: "Aucun bot. Créez-en un pour obtenir un jeton pour votre programme.",
+  newThisWeek: "Arrivées cette semaine",
+  activeThisWeek: "Salons actifs",
+  recentActivity: "Activité de la semaine",
+  newestPeople: "Dernières arrivées",
+  announceNewcomers: "Annoncer les arrivées",
+  removePerson: "Retirer",
+  newGroup: "Créer un groupe",
+  noGroups: "Aucun groupe pour le moment.",
+  groupsText: "Mentionnez plusieurs personnes ou ajoutez-les à un salon avec un seul nom, comme @design.",
+  deleteGroupText: "Ses membres restent dans leurs salons.",
   newBot: "Créer un bot",
   token: "Jeton",
   tokens: "Jetons",
@@ -273,6 +283,9 @@ export const words: AdminWords = {
     ban_from_room: "Bannissement d’un salon",
     unban_from_room: "Bannissement d’un salon levé",
     set_room_rules: "Règles de publication modifiées",
+    set_group: "Groupe modifié",
+    delete_group: "Groupe supprimé",
+    set_welcome: "Accueil modifié",
     order_erasure: "Effacement lancé",
     set_retention: "Conservation modifiée",
     enable_retention: "Conservation limitée activée",

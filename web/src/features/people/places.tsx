@@ -1,0 +1,38 @@
+// The sidebar's ways to the directory, saved messages, notes and the user's status. It loads after the first connection.
+
+import { useEffect } from "preact/hooks";
+import { words } from "../../i18n/lazy-words.ts";
+import { colleaguesOf } from "../../state/colleagues.ts";
+import { useChat } from "../../state/context.ts";
+import { personalOf } from "../../state/personal.ts";
+import { openLazyDialog } from "../../ui/lazy-dialog.ts";
+import { Icon } from "../../ui/lazy-icon.tsx";
+import { addStyles } from "../../ui/styles.ts";
+import { openNotes } from "../saved/actions.ts";
+import { arrive } from "../welcome/arrival.tsx";
+import { showPerson } from "./open-dialog.tsx";
+import { showDirectory } from "./open-directory.tsx";
+import css from "./places.css?inline";
+
+addStyles(css);
+
+export function Places() {
+  const chat = useChat();
+  const { myId } = chat.store;
+  const online = chat.store.connection.value === "online";
+  useEffect(() => void (online && arrive(chat)), [online]);
+  const paused = personalOf(chat).pausedUntil.value;
+  const status = colleaguesOf(chat).get(myId)?.status;
+  const showSaved = (): void => openLazyDialog(() => import("../saved/dialog.tsx"), ({ SavedMessages }) => <SavedMessages chat={chat} />);
+  return (
+    <div class="places">
+      <button type="button" onClick={() => showDirectory(chat)}><Icon name="users" /><span>{words.directory}</span></button>
+      <button type="button" onClick={showSaved}><Icon name="bookmark" /><span>{words.savedLink}</span></button>
+      <button type="button" onClick={() => openNotes(chat)}><Icon name="pencil" /><span>{words.notesLink}</span></button>
+      <button type="button" class={paused || status ? "set" : ""} title={status} onClick={(e) => showPerson(chat, myId, e.currentTarget)}>
+        <Icon name={paused ? "muted" : "smile"} />
+        <span>{paused ? words.paused : words.statusText}</span>
+      </button>
+    </div>
+  );
+}

@@ -1,0 +1,9 @@
+import type { Message } from "@klatch/client";
+import { words } from "../../i18n/words.ts";
+
+/** Returns a message that the server has worded, in the reader's language. Anybody can set data, so it never hides other text. */
+export function eventLine(m: Message) {
+  const event = (m.data as { klatch?: { event?: unknown } } | undefined)?.klatch?.event;
+  if (event === "report" && m.system) return <a href="#/admin/reports">{words.wasReported}</a>;
+  return event === "arrival" && m.body === "Joined the community." && <p class="soft" data-testid="arrival">{words.arrived}</p>;
+}
