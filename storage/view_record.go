@@ -255,6 +255,12 @@ func (t *Tx) Records(owner engine.ID, typ string) ([]engine.RecordSet, error) {
 	return t.s.records(owner, typ, typ+removedType, t)
 }
 
+// MessageRecords returns the records of one type that a message has, in order of key. Keys are UTF-8.
+func (s *Store) MessageRecords(room, message engine.ID, typ string) ([]engine.RecordSet, error) {
+	prefix := typ + beforeMessage + string(message[:])
+	return s.records(room, prefix, prefix+"\xff", nil)
+}
+
 // RecordsAfter implements engine.RecordPager.
 func (s *Store) RecordsAfter(owner engine.ID, typ, key string, limit int) (list []engine.RecordSet, err error) {
 	it, err := s.within(textKey(kindRecord, typ+beforeKey+key+"\x00", owner), textKey(kindRecord, typ+beforeMessage, owner))

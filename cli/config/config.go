@@ -78,6 +78,9 @@ type Config struct {
 	PushAllow   []netip.Prefix // networks that push endpoints may have besides public ones
 	PushContact string         // a mailto: or https: URL; empty: derived from PublicURL
 
+	LinkPreviews      bool           // administrators may switch them on
+	LinkPreviewsAllow []netip.Prefix // networks that links may lead to besides public ones
+
 	LogFormat string
 	LogLevel  slog.Level
 

@@ -45,5 +45,6 @@ type observedMessage struct {
 	open     bool // as a stream
 	removed  int
 	reported bool
+	cards    bool                              // it was posted as a poll with a link
 	reactors map[string]map[*observedUser]bool // by emoji: all who have ever reacted so
 }

@@ -30,6 +30,8 @@ var observedReads = map[string][]string{
 	"getFile":       {"/messages/{file}/files/0/file.txt"},
 	"getPreview":    {"/messages/{file}/previews/0"},
 
+	"getPoll": {"{cards}/poll"}, "getLinkPreview": {"{cards}/link-preview"},
+
 	"adminListAudit": {"/admin/audit"}, "adminListBans": {"/admin/bans"}, "adminListReports": {"/admin/reports"},
 	"adminGetErasure": {"/admin/erasure"}, "adminGetRetention": {"/admin/retention"}, "adminStats": {"/admin/stats"},
 	"listOutgoingWebhooks": {"/admin/outgoing-webhooks"}, "getOutgoingWebhook": {"/admin/outgoing-webhooks/{webhook}"},
@@ -53,6 +55,7 @@ const (
 	// The steps use these, and their responses are judged.
 	operationsOfSteps = `createRoom updateRoom deleteRoom openDirectRoom joinRoom leaveRoom setMember removeMember banFromRoom postMessage editMessage
 		changeProfile saveMessage unsaveMessage openNotes adminSetGroup adminDeleteGroup
+		voteInPoll closePoll removeLinkPreview adminSetLinkPreviews
 		deleteMessage appendToMessage finishMessage addReaction removeReaction pinMessage reportMessage markRead followThread uploadFiles updateMe block unblock
 		adminBanAndPurge adminDeleteUser getPushKey subscribePush createOutgoingWebhook register client.hello client.ping client.presence client.typing client.signal`
 	// These return no text of messages, and of a room or an account only the present state of what the caller has just changed.
@@ -66,6 +69,7 @@ const (
 		adminListProviderMoves adminMoveProvider adminRemoveProviderMove adminGetProviderLink adminLinkProvider adminUnlinkProvider
 		arrive adminGetWelcome adminSetWelcome getPause setPause subscribeAlerts
 		adminOrderErasure adminSetRetention adminEnableRetention adminGetRoomRetention adminSetRoomRetention adminHoldRoom adminReleaseRoom
+		adminClosePoll adminRemoveLinkPreview adminGetLinkPreviews
 		adminPostMessage adminChangeMessage adminDeleteMessage adminPinMessage adminUnpinMessage adminDismissReport adminPurge
 		adminAddRoom adminChangeRoom adminDeleteRoom adminAddEveryone adminSetMember adminRemoveMember adminSetRoomRules adminBanFromRoom adminUnbanFromRoom adminRemoveRoomBan
 		adminAddUser adminChangeUser adminLinkPassword adminListSessions adminRevokeSessions adminRevokeSession adminIssueToken
@@ -75,7 +79,7 @@ const (
 	// Sessions are judged by all that they receive. Check that a step causes a new frame, and whether a blocked user can.
 	framesOfSessions = `ack activity_changed block_changed checkpoint community_changed delta emoji_changed error member_joined member_left message message_data message_deleted
 		groups_changed pause_changed profile_changed saved_changed
-		message_edited messages_expired notification_settings_changed pin_changed pong presence reaction read ready reset retention_changed room_created
+		message_edited messages_expired notification_settings_changed pin_changed poll_changed link_preview_changed pong presence reaction read ready reset retention_changed room_created
 		room_deleted room_preferences_changed room_updated signal thread_changed thread_updated typing user_updated`
 )
 
@@ -139,6 +143,12 @@ func (h *observedHistory) expand(text string) (all []string) {
 		for _, m := range h.posts {
 			if m.file != nil {
 				all = append(all, strings.ReplaceAll(text, "{file}", m.id))
+			}
+		}
+	case strings.Contains(text, "{cards}"):
+		for _, m := range h.posts {
+			if m.cards {
+				all = append(all, strings.ReplaceAll(text, "{cards}", "/rooms/"+m.room.id+"/messages/"+m.id))
 			}
 		}
 	case strings.Contains(text, "{id}"):

@@ -197,6 +197,7 @@ func (h *observedHistory) post(u *observedUser, r *observedRoom, other *observed
 		m.file = h.newMarker(marker{message: m})
 		m.request["attachments"] = []object{{"id": h.upload(u, m.file.text), "description": m.file.text}}
 	}
+	h.addCards(m)
 	h.write(u, "POST", "/rooms/"+r.id+"/messages", m.request, func(o object) {
 		m.id = o.text("id")
 		for partner := range r.members {
@@ -211,6 +212,7 @@ func (h *observedHistory) post(u *observedUser, r *observedRoom, other *observed
 			}
 		}
 	})
+	h.useCards(m)
 }
 
 func (h *observedHistory) bodyOf(m *observedMessage, text *marker) string {

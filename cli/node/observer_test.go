@@ -94,6 +94,7 @@ func (s *sightings) check(t *testing.T, nodes, histories int) {
 	for _, way := range []string{
 		"listMessages", "getMessage", "listReplies", "listPins", "getFile", "getRoom", "listMembers", "search", "getActivity", "getInbox", "exportMe",
 		"listReports", "adminListMessages", "WebSocket", "WebSocket resume", "WebSocket history", "Socket.IO", "Socket.IO resume", "Socket.IO history",
+		"getPoll", "getLinkPreview",
 		"push", "webhook", "private webhook", "notification.due", "counts of a blocker",
 	} {
 		if counts = append(counts, fmt.Sprint(way, " ", s.markers[way])); s.markers[way] == 0 {
@@ -120,6 +121,7 @@ type observedSite struct {
 	push     *pushservice.Service
 	pushKey  string
 	webhook  string // ID of the administrator's
+	linked   string // URL of the site with previews
 }
 
 func openObservedSite(t *testing.T, nodes int, seen *sightings) *observedSite {
@@ -135,7 +137,7 @@ func openObservedSite(t *testing.T, nodes int, seen *sightings) *observedSite {
 	for range nodes {
 		flags := values{
 			"memory": "32MiB", "rate-limit": "off", "registration": "invite", "auth-jwt-secret": staleSecret,
-			"notify-delay": "0s", "push-allow": "loopback", "outbound-allow": "loopback",
+			"notify-delay": "0s", "push-allow": "loopback", "outbound-allow": "loopback", "link-previews-allow": "loopback",
 		}
 		if nodes > 1 {
 			flags["cluster-addr"] = "127.0.0.1:0"
@@ -154,6 +156,7 @@ func openObservedSite(t *testing.T, nodes int, seen *sightings) *observedSite {
 	s.admin = &observedUser{name: "admin", token: account.Token, admin: true}
 	s.admin.id = s.must(s.admin, "GET", "/me", nil).text("id")
 	s.pushKey = s.must(s.admin, "POST", "/push/key", nil).text("public_key")
+	s.enableLinkPreviews()
 	events := []string{"message", "reaction", "member", "room", "notification"}
 	s.webhook = s.must(s.admin, "POST", "/admin/outgoing-webhooks", object{"url": server.URL + publicHook, "events": events, "concurrency": 1}).text("id")
 	body, _ := json.Marshal(object{"url": server.URL + privateHook, "events": events, "private": true, "direct": true})

@@ -80,6 +80,7 @@ func (n *node) open(ctx context.Context, c config.Config) (err error) {
 	}
 	n.startBackup(c, backups, e, store)
 	n.startWebhooks((*core.Engine)(e), n.startNotifications((*core.Engine)(e), c))
+	n.startLinkPreviews((*core.Engine)(e), c)
 	for _, f := range features.All {
 		if f.Start != nil {
 			n.close = append(n.close, f.Start((*core.Engine)(e), n.log))

@@ -224,6 +224,8 @@ func (w *costWorld) post(f *costFill, room engine.ID, i int, parent engine.ID) e
 		author = w.id["bob"]
 	}
 	switch {
+	case i%costPattern == 0 && room == w.rooms[0]: // the operations of features name these
+		p.Body, p.Data = p.Body+"\n- yes\n- no", `{"klatch":{"poll":"single"}}`
 	case i%costPattern == 13:
 		p.Body, p.Mentions = "@ann, look at this", []engine.ID{w.id["ann"]}
 	case i%(4*costPattern) == 17:

@@ -37,6 +37,7 @@ func TestWalk(t *testing.T) {
 	walkApps(t, admin, ann)
 	walkThreads(t, room, ann, bob)
 	walkFeatures(room, n.user(t, "mallory").user.String(), ann, admin)
+	walkCards(ann.postPoll(room), admin)
 	walkRetention(t, n, room, admin)
 	admin.do("DELETE", "/admin/bans?user=mallory", nil).want(204)
 	walkCommunity(t, n, admin, ann)
@@ -56,7 +57,7 @@ func TestWalk(t *testing.T) {
 // walkFeatures calls the routes of features, as the room's owner and as an
 // administrator. After each it reads their lists again, so that these are not always empty.
 func walkFeatures(room, victim string, owner, admin caller) {
-	fill := strings.NewReplacer("{room}", room, "{user}", victim, "{id}", owner.post(room, "for features").ID.String())
+	fill := strings.NewReplacer("{room}", room, "{user}", victim, "{id}", owner.postPoll(room))
 	list := exampleRoutes()
 	for _, rt := range list {
 		who := owner
@@ -85,6 +86,19 @@ func walkFeatures(room, victim string, owner, admin caller) {
 			}
 		}
 	}
+}
+
+func (c caller) postPoll(room string) (id string) {
+	var poll struct{ ID engine.ID }
+	c.do("POST", "/rooms/"+room+"/messages", `{"body":"for features\n- yes\n- no","data":{"klatch":{"poll":"single"}}}`).want(201).into(&poll)
+	return poll.ID.String()
+}
+
+// walkCards makes the changes that walkFeatures only repeats. This node has nothing that requests links.
+func walkCards(poll string, admin caller) {
+	admin.do("POST", "/admin/messages/"+poll+"/poll/close", nil).want(204)
+	admin.do("DELETE", "/admin/messages/"+poll+"/link-preview", nil).want(204)
+	admin.do("PUT", "/admin/link-previews", `{"enabled":true}`).want(200)
 }
 
 // walkRetention makes the changes that the examples of these routes leave out.

@@ -107,6 +107,7 @@ type scene struct {
 	message   engine.ID       // the author's
 	own       engine.ID       // the caller's own, where there is one
 	streams   bool            // the messages are open streams
+	polls     bool            // or polls
 	before    engine.Position // of the engine, when the call was made
 }
 
@@ -114,6 +115,7 @@ func (h *house) scene(t *testing.T, p permission, kind, who string) *scene {
 	t.Helper()
 	s := &scene{house: h, t: t, kind: kind, who: who, caller: h.people[who], author: h.people["author"]}
 	s.streams = strings.HasSuffix(p.target, typeAppend) || strings.HasSuffix(p.target, typeFinish)
+	s.polls = strings.Contains(p.target, "/poll")
 	if who == "banned" || who == "revoked" {
 		s.caller = h.register(h.fresh(who))
 	}
@@ -195,7 +197,11 @@ func (s *scene) role(whose account, role engine.Role) {
 
 func (s *scene) say(who *engine.Identity) engine.ID {
 	s.t.Helper()
-	m, _, err := s.engine.Post(context.Background(), who, engine.NewMessage{Room: s.room, Body: secret, Stream: s.streams})
+	post := engine.NewMessage{Room: s.room, Body: secret, Stream: s.streams}
+	if s.polls {
+		post.Body, post.Data = secret+"\n- yes\n- no", `{"klatch":{"poll":"single"}}`
+	}
+	m, _, err := s.engine.Post(context.Background(), who, post)
 	if s.streams { // people may have only a few
 		s.t.Cleanup(func() { _, _ = s.engine.AdminDeleteMessage(context.Background(), engine.TheOperator, m.ID) })
 	}

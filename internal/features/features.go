@@ -13,11 +13,13 @@ import (
 	"github.com/klatch-chat/klatch/internal/features/groups"
 	"github.com/klatch-chat/klatch/internal/features/inbox"
 	"github.com/klatch-chat/klatch/internal/features/invites"
+	"github.com/klatch-chat/klatch/internal/features/linkpreview"
 	"github.com/klatch-chat/klatch/internal/features/messageadmin"
 	"github.com/klatch-chat/klatch/internal/features/moderation"
 	"github.com/klatch-chat/klatch/internal/features/notify"
 	"github.com/klatch-chat/klatch/internal/features/people"
 	"github.com/klatch-chat/klatch/internal/features/pins"
+	"github.com/klatch-chat/klatch/internal/features/polls"
 	"github.com/klatch-chat/klatch/internal/features/profiles"
 	"github.com/klatch-chat/klatch/internal/features/providers"
 	"github.com/klatch-chat/klatch/internal/features/push"
@@ -39,6 +41,8 @@ var basic = []feature.Feature{
 // All is the list, in the order of the commands in the help.
 var All = append(basic,
 	pins.Feature,
+	polls.Feature,
+	linkpreview.Feature,
 	moderation.Feature,
 	profiles.Feature,
 	groups.Feature,

@@ -17,7 +17,7 @@ import (
 // Command returns klatch serve with flags. It inherits no setting of klatch from the environment.
 func Command(binary string, flags ...string) *exec.Cmd {
 	cmd := exec.Command(binary, append([]string{"serve"}, flags...)...)
-	cmd.Env = Environ()
+	cmd.Env = append(Environ(), "KLATCH_LINK_PREVIEWS=off") // tests post links to real sites
 	return cmd
 }
 

@@ -1,0 +1,39 @@
+package feature
+
+import (
+	"context"
+
+	"github.com/klatch-chat/klatch/internal/core"
+)
+
+// OfMessage owns the records of the call's message.
+func (c *Call) OfMessage() core.RecordOwner {
+	return core.RecordOwner{Room: c.Room, Message: c.Message}
+}
+
+// ReadMessage returns the call's message, if the caller may read it and it is not deleted.
+func (c *Call) ReadMessage() (core.Message, error) {
+	if _, err := c.Engine.Authorize(c.Who, c.Room, core.RightRead); err != nil {
+		return core.Message{}, err
+	}
+	m, err := c.Engine.Store().Message(c.Room, c.Message, core.ID{})
+	if m.Deleted {
+		err = core.ErrNotFound
+	}
+	return m, err
+}
+
+// AuthorizeAsDeletion checks that the caller may delete a message: as its author, or as a moderator.
+// A moderator's write with the returned context enters the audit log as action.
+func (c *Call) AuthorizeAsDeletion(ctx context.Context, m core.Message, action string) (context.Context, error) {
+	if m.User == c.Who.User {
+		if _, err := c.Engine.Authorize(c.Who, c.Room, core.Right(core.ActDeleteOwn)); err == nil {
+			return ctx, nil
+		}
+	}
+	if !c.Admin { // engine/api audits all routes below /admin
+		ctx = core.Auditing(ctx, c.Who, core.AuditEntry{Action: action, Room: m.Room, User: m.User, Object: m.ID.String()})
+	}
+	_, err := c.Engine.Authorize(c.Who, c.Room, core.RightDelete)
+	return ctx, err
+}

@@ -1,0 +1,89 @@
+package linkpreview
+
+import (
+	"encoding/base64"
+	"errors"
+	"hash/crc32"
+	"strconv"
+
+	"github.com/klatch-chat/klatch/internal/core"
+)
+
+const (
+	chunkSize = 3000 // bytes, which fit a record in base64
+	maxChunks = 5
+)
+
+var (
+	enabled  = core.RecordType[bool]{Name: "link.enabled"} // of the server
+	previews = core.RecordType[stored]{Name: "link.preview"}
+	chunks   = core.RecordType[[]byte]{Name: "link.image"} // by number
+	// removals is a type of its own, so that a preview which another node stores later does not undo one.
+	removals = core.RecordType[bool]{Name: "link.removed"}
+)
+
+type stored struct {
+	LinkPreview
+	Chunks int `json:"chunks,omitempty"`
+	// Sum is the thumbnail's CRC-32. Two sides of a partition may have written different chunks.
+	Sum uint32 `json:"sum,omitempty"`
+}
+
+// wantedLink returns the link that a message should have a preview of now, or "".
+func wantedLink(from core.Reader, of core.RecordOwner) (string, error) {
+	m, err := from.Message(of.Room, of.Message, core.ID{})
+	if err != nil || m.Stream == core.StreamOpen || !mayHaveLink(m.Body) {
+		return "", core.IgnoreNotFound(err)
+	}
+	if _, removed, err := removals.Get(from, of, ""); err != nil || removed {
+		return "", err
+	}
+	return firstLink(m.Body), nil
+}
+
+// load returns nil if a message has no preview of its present link.
+func load(from core.Reader, of core.RecordOwner) (*LinkPreview, error) {
+	s, found, err := previews.Get(from, of, "")
+	if err != nil || !found {
+		return nil, err
+	}
+	if link, err := wantedLink(from, of); err != nil || link != s.URL {
+		return nil, err
+	}
+	var thumbnail []byte
+	for i := range s.Chunks {
+		chunk, _, err := chunks.Get(from, of, strconv.Itoa(i))
+		if err != nil {
+			return nil, err
+		}
+		thumbnail = append(thumbnail, chunk...)
+	}
+	if len(thumbnail) > 0 && crc32.ChecksumIEEE(thumbnail) == s.Sum {
+		s.Image = "data:image/jpeg;base64," + base64.StdEncoding.EncodeToString(thumbnail)
+	}
+	return &s.LinkPreview, nil
+}
+
+// save stores a preview, unless the message has lost its link meanwhile.
+func save(u *core.Update, of core.RecordOwner, p LinkPreview, thumbnail []byte) error {
+	if link, err := wantedLink(u, of); err != nil || link != p.URL {
+		return err
+	}
+	s := stored{p, (len(thumbnail) + chunkSize - 1) / chunkSize, crc32.ChecksumIEEE(thumbnail)}
+	return errors.Join(setThumbnail(u, of, thumbnail), previews.Set(u, of, "", s)) // the notice follows the chunks
+}
+
+func discard(u *core.Update, of core.RecordOwner) error {
+	return errors.Join(setThumbnail(u, of, nil), previews.Remove(u, of, ""))
+}
+
+func setThumbnail(u *core.Update, of core.RecordOwner, rest []byte) (err error) {
+	for i := 0; i < maxChunks && err == nil; i++ {
+		if n := min(len(rest), chunkSize); n > 0 {
+			err, rest = chunks.Set(u, of, strconv.Itoa(i), rest[:n]), rest[n:]
+		} else {
+			err = chunks.Remove(u, of, strconv.Itoa(i))
+		}
+	}
+	return err
+}

@@ -1,0 +1,33 @@
+package polls
+
+import (
+	"crypto/sha256"
+	"encoding/hex"
+	"encoding/json"
+	"strings"
+
+	"github.com/klatch-chat/klatch/internal/core"
+)
+
+const maxOptions = 10
+
+// ballot is the question of a poll. web/src/features/polls/ballot.ts reads it alike.
+type ballot struct {
+	question string
+	options  []string
+	multiple bool
+	version  string // differs if any of these does
+}
+
+var errNoPoll = &core.Error{Code: core.CodeNotFound, Message: "the message is not a poll"}
+
+func ballotOf(m core.Message) (ballot, error) {
+	var data struct{ Klatch struct{ Poll string } }
+	_ = json.Unmarshal(m.Data, &data) // any other data is no poll
+	kind, lines := data.Klatch.Poll, strings.Split(m.Body, "\n- ")
+	if kind != "single" && kind != "multiple" || len(lines) < 3 || len(lines) > 1+maxOptions {
+		return ballot{}, errNoPoll
+	}
+	sum := sha256.Sum256([]byte(kind + m.Body))
+	return ballot{lines[0], lines[1:], kind == "multiple", hex.EncodeToString(sum[:8])}, nil
+}

@@ -1,0 +1,126 @@
+// Package polls lets the members of a room vote.
+//
+// A poll is an ordinary message: a question and a Markdown list, with the data {"klatch":{"poll":KIND}}
+// (ballot.go). So it passes the same rules and hooks as any post, search and notifications have its text,
+// and clients that know no polls show a list.
+//
+// Each user's vote is one record of the message, so votes on different nodes never conflict, and all end
+// with the message. A vote counts only for the text that it was cast on: an edit cannot change what people
+// voted for. As with reactions, votes are not secret, and those of blocked users are left out when read.
+//
+// A vote that another node accepts before it learns that the poll is closed still counts.
+package polls
+
+import (
+	"context"
+	"fmt"
+	"slices"
+
+	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/internal/feature"
+)
+
+// entries has the votes by user ID, and an empty one with closedKey if the poll is closed.
+var entries = core.RecordType[PollVote]{Name: "message.poll"}
+
+const (
+	closedKey  = "closed"
+	noticeType = "poll_changed"
+)
+
+// Feature is the feature.
+var Feature = feature.Feature{
+	Name: "poll", Summary: "polls: close one", PersonalData: personalData,
+	Operations: []feature.Operation{{
+		ID: "getPoll", Summary: "Get the results of a poll",
+		Method: "GET", Path: "/rooms/{room}/messages/{id}/poll", Handler: feature.Handle(results),
+	}, {
+		ID: "voteInPoll", Summary: "Cast, change or withdraw your vote",
+		Method: "PUT", Path: "/rooms/{room}/messages/{id}/poll/vote",
+		Example: `{"options":[0]}`, Errors: feature.Conflict, Handler: feature.Handle(vote),
+	}, {
+		ID: "closePoll", Summary: "Close a poll permanently",
+		Method: "POST", Path: "/rooms/{room}/messages/{id}/poll/close", Command: "close",
+		Handler: feature.Handle(closePoll),
+	}},
+	Notices: []feature.Notice{
+		feature.Notify(noticeType, "The results of a poll may have changed: request them again", entries, func(r core.Record[PollVote], _ bool) *PollChanged {
+			return &PollChanged{noticeType, r.Owner.Room, r.Owner.Message}
+		}),
+	},
+}
+
+// PollVote is one user's choice.
+type PollVote struct {
+	Options []int  `json:"options"`           // counted from 0; none withdraws the vote
+	Version string `json:"version,omitempty"` // if set, the vote is refused unless the poll still has this version
+}
+
+// PollChanged names a poll that has received a vote or was closed.
+type PollChanged struct {
+	Type string  `json:"type"` // poll_changed
+	Room core.ID `json:"room"`
+	ID   core.ID `json:"id"`
+}
+
+var (
+	errClosed = &core.Error{Code: core.CodeConflict, Message: "the poll is closed"}
+	errEdited = &core.Error{Code: core.CodeConflict, Message: "the poll has been edited: read it again"}
+)
+
+func read(c *feature.Call) (m core.Message, b ballot, err error) {
+	if m, err = c.ReadMessage(); err == nil {
+		b, err = ballotOf(m)
+	}
+	return m, b, err
+}
+
+func vote(ctx context.Context, c *feature.Call, in PollVote) (none feature.None, err error) {
+	if _, err := c.Engine.Authorize(c.Who, c.Room, core.Right(core.ActReact)); err != nil {
+		return none, err
+	}
+	_, b, err := read(c)
+	chosen := slices.Compact(slices.Sorted(slices.Values(in.Options)))
+	switch {
+	case err != nil:
+		return none, err
+	case in.Options == nil:
+		return none, feature.Invalid("options", "required", "options is missing: a list of numbers")
+	case in.Version != "" && in.Version != b.version:
+		return none, errEdited
+	case len(chosen) > 0 && (chosen[0] < 0 || chosen[len(chosen)-1] >= len(b.options)):
+		return none, feature.Invalid("options", "unknown", fmt.Sprintf("the options are 0 to %d", len(b.options)-1))
+	case len(chosen) > 1 && !b.multiple:
+		return none, feature.Invalid("options", "too_long", "this poll allows one option")
+	}
+	of, key := c.OfMessage(), c.Who.User.String()
+	return none, c.Update(ctx, func(u *core.Update) error {
+		if _, closed, err := entries.Get(u, of, closedKey); err != nil || closed {
+			return core.FirstError(err, errClosed)
+		}
+		if len(chosen) == 0 {
+			return entries.Remove(u, of, key)
+		}
+		if old, _, err := entries.Get(u, of, key); err != nil || old.Version == b.version && slices.Equal(old.Options, chosen) {
+			return err
+		}
+		return entries.Set(u, of, key, PollVote{chosen, b.version})
+	})
+}
+
+// closePoll is for those who may delete the message.
+func closePoll(ctx context.Context, c *feature.Call, none feature.None) (feature.None, error) {
+	m, _, err := read(c)
+	if err == nil {
+		ctx, err = c.AuthorizeAsDeletion(ctx, m, "close_poll")
+	}
+	if err != nil {
+		return none, err
+	}
+	return none, c.Update(ctx, func(u *core.Update) error {
+		if _, closed, err := entries.Get(u, c.OfMessage(), closedKey); err != nil || closed {
+			return err
+		}
+		return entries.Set(u, c.OfMessage(), closedKey, PollVote{})
+	})
+}
