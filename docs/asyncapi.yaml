@@ -161,6 +161,7 @@ channels:
       server.emoji_changed: {$ref: '#/components/messages/server.emoji_changed'}
       server.error: {$ref: '#/components/messages/server.error'}
       server.groups_changed: {$ref: '#/components/messages/server.groups_changed'}
+      server.link_preview_changed: {$ref: '#/components/messages/server.link_preview_changed'}
       server.member_joined: {$ref: '#/components/messages/server.member_joined'}
       server.member_left: {$ref: '#/components/messages/server.member_left'}
       server.message: {$ref: '#/components/messages/server.message'}
@@ -171,6 +172,7 @@ channels:
       server.notification_settings_changed: {$ref: '#/components/messages/server.notification_settings_changed'}
       server.pause_changed: {$ref: '#/components/messages/server.pause_changed'}
       server.pin_changed: {$ref: '#/components/messages/server.pin_changed'}
+      server.poll_changed: {$ref: '#/components/messages/server.poll_changed'}
       server.pong: {$ref: '#/components/messages/server.pong'}
       server.presence: {$ref: '#/components/messages/server.presence'}
       server.profile_changed: {$ref: '#/components/messages/server.profile_changed'}
@@ -587,6 +589,8 @@ operations:
       - {$ref: '#/channels/session/messages/server.checkpoint'}
       - {$ref: '#/channels/session/messages/server.reset'}
       - {$ref: '#/channels/session/messages/server.pin_changed'}
+      - {$ref: '#/channels/session/messages/server.poll_changed'}
+      - {$ref: '#/channels/session/messages/server.link_preview_changed'}
       - {$ref: '#/channels/session/messages/server.profile_changed'}
       - {$ref: '#/channels/session/messages/server.groups_changed'}
       - {$ref: '#/channels/session/messages/server.saved_changed'}
@@ -1144,6 +1148,16 @@ components:
         required: [type]
         properties:
           type: {const: groups_changed}
+    server.link_preview_changed:
+      name: link_preview_changed
+      summary: 'A message has gained or lost its link preview: request it again'
+      payload:
+        type: object
+        required: [type, room, id]
+        properties:
+          id: {$ref: '#/components/schemas/Id'}
+          room: {$ref: '#/components/schemas/Id'}
+          type: {const: link_preview_changed}
     server.member_joined:
       name: member_joined
       summary: A user joined a room, or has a new role there. In rooms of more than 250 members only the user's own sessions receive it; the others receive room_updated
@@ -1276,6 +1290,16 @@ components:
           pinned: {type: boolean}
           room: {$ref: '#/components/schemas/Id'}
           type: {const: pin_changed}
+    server.poll_changed:
+      name: poll_changed
+      summary: 'The results of a poll may have changed: request them again'
+      payload:
+        type: object
+        required: [type, room, id]
+        properties:
+          id: {$ref: '#/components/schemas/Id'}
+          room: {$ref: '#/components/schemas/Id'}
+          type: {const: poll_changed}
     server.pong:
       name: pong
       summary: The response to ping

@@ -3,6 +3,7 @@
 import type { ComponentChildren } from "preact";
 import { Code } from "./code.tsx";
 import { Folded, isLong } from "./folded.tsx";
+import { linkAttributes } from "./linked-text.tsx";
 import { checkbox, markdown } from "./markdown.ts";
 import type { Block, Inline, Row } from "./tree.ts";
 
@@ -86,7 +87,7 @@ function inline(n: Inline, names: Names, inLink: boolean): ComponentChildren {
       return names.mention(n.name, n.text) ?? n.text;
     case "link":
       return (
-        <a href={n.href} title={n.title ? `${n.title}\n${n.href}` : n.href} target="_blank" rel="noopener noreferrer nofollow">
+        <a {...linkAttributes(n.href)} title={n.title ? `${n.title}\n${n.href}` : n.href}>
           {inlines(n.children, names, true)}
         </a>
       );

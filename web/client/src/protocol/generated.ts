@@ -1004,6 +1004,38 @@ export interface LastBackup {
   node: string;
 }
 
+/** What a linked page says about itself, as plain text */
+export interface LinkPreview {
+  /** As in the message */
+  url: string;
+  title: string;
+  description?: string;
+  /** A JPEG of at most 320 pixels a side, as a data: URL */
+  image?: string;
+  /** The name that the site gives itself */
+  site?: string;
+}
+
+/** Has the preview of a message, if there is one */
+export interface LinkPreviewResult {
+  /** The server shows no previews at all */
+  off?: boolean;
+  preview?: LinkPreview;
+}
+
+/** Says whether links get previews. They do if both fields are true */
+export interface LinkPreviewSettings {
+  /** By an administrator */
+  enabled: boolean;
+  /** False in app mode, and with --link-previews off or --outbound off */
+  available: boolean;
+}
+
+/** Switches previews on or off */
+export interface LinkPreviewSwitch {
+  enabled: boolean | null;
+}
+
 /** Valid for ten minutes, and only with the session that asked for it. The page sends it to /signin/start */
 export interface LinkTicket {
   ticket: string;
@@ -1492,6 +1524,36 @@ export interface PinList {
   users: User[];
   /** The cursor of the next page, to pass as after; absent at the end */
   next?: string;
+}
+
+/** A poll with its results, without the votes of users whom the reader blocks */
+export interface Poll {
+  question: string;
+  options: PollOption[];
+  /** A vote may have several options */
+  multiple: boolean;
+  closed: boolean;
+  voters: number;
+  /** Changes with the text; votes for another version do not count */
+  version: string;
+}
+
+/** One answer of a poll */
+export interface PollOption {
+  text: string;
+  votes: number;
+  /** The reader has chosen it */
+  me: boolean;
+  /** At most 20 of its voters, in order of id */
+  users: User[];
+}
+
+/** One user's choice */
+export interface PollVote {
+  /** Counted from 0; none withdraws the vote */
+  options: number[];
+  /** If set, the vote is refused unless the poll still has this version */
+  version?: string;
 }
 
 /** All of a user's preferences */
@@ -2017,6 +2079,13 @@ export interface ServerGroupsChanged {
   type: "groups_changed";
 }
 
+/** A message has gained or lost its link preview: request it again */
+export interface ServerLinkPreviewChanged {
+  type: "link_preview_changed";
+  room: string;
+  id: string;
+}
+
 /** A user joined a room, or has a new role there. In rooms of more than 250 members only the user's own sessions receive it; the others receive room_updated */
 export interface ServerMemberJoined {
   type: "member_joined";
@@ -2134,6 +2203,13 @@ export interface ServerPinChanged {
   pinned: boolean;
   /** The user who pinned it; absent for the operator, and if it is not pinned */
   by?: string;
+}
+
+/** The results of a poll may have changed: request them again */
+export interface ServerPollChanged {
+  type: "poll_changed";
+  room: string;
+  id: string;
 }
 
 /** The response to ping */
@@ -2566,6 +2642,7 @@ export type ServerFrame =
   | ServerEmojiChanged
   | ServerError
   | ServerGroupsChanged
+  | ServerLinkPreviewChanged
   | ServerMemberJoined
   | ServerMemberLeft
   | ServerMessage
@@ -2576,6 +2653,7 @@ export type ServerFrame =
   | ServerNotificationSettingsChanged
   | ServerPauseChanged
   | ServerPinChanged
+  | ServerPollChanged
   | ServerPong
   | ServerPresence
   | ServerProfileChanged

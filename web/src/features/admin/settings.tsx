@@ -9,6 +9,7 @@ import { Form, type Field, type Values } from "../../ui/form.tsx";
 import { PictureField } from "../../ui/picture-field.tsx";
 import { toast } from "../../ui/toast.tsx";
 import { attempt, change, changedValues, get, putImage, valuesOf } from "./actions.tsx";
+import { useLinkPreviews } from "./link-previews.ts";
 import { Heading } from "./list.tsx";
 
 export const nameField = (value = ""): Field => ({ name: "name", label: words.communityName, value });
@@ -39,7 +40,9 @@ export function Settings() {
   const loaded = useSignal<(CommunitySettings & WelcomeSettings) | null>(null);
   useEffect(() => attempt(async () => (loaded.value = { ...(await get<CommunitySettings>("/admin/community")), ...(await get<WelcomeSettings>("/admin/welcome")) })), []);
   const saved = useRef<Values | null>(null);
-  const save = async (values: Values): Promise<void> => {
+  const previews = useLinkPreviews();
+  const save = async (all: Values): Promise<void> => {
+    const values = await previews.save(all);
     await saveCommunity(saved.current ?? valuesOf(fieldsOf(loaded.value!)), values);
     saved.current = values;
     toast(common.saved);
@@ -49,7 +52,7 @@ export function Settings() {
       <Heading title={words.sections.settings} />
       <div class="panel admin-settings">
         <LogoField />
-        {loaded.value && <Form fields={fieldsOf(loaded.value)} submit={common.save} then={save} focus={false} />}
+        {loaded.value && <Form fields={[...fieldsOf(loaded.value), ...previews.fields]} submit={common.save} then={save} focus={false} />}
       </div>
     </>
   );

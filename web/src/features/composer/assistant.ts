@@ -4,7 +4,7 @@
 import type { Message } from "@klatch/client";
 import { computed, signal } from "@preact/signals";
 import { words } from "../../i18n/lazy-words.ts";
-import { toggleEmphasis, type Emphasis } from "../../markdown/emphasis.ts";
+import { formats } from "../../markdown/formatting.ts";
 import { pasteLinks } from "../../markdown/pasted-links.ts";
 import type { Chat } from "../../state/chat.ts";
 import type { Replacement } from "../../text/completion.ts";
@@ -12,11 +12,13 @@ import { mac, replaceText } from "../../ui/keyboard.ts";
 import { Completer } from "./completer.ts";
 import { MemberFinder } from "./mentions.ts";
 import { countdown, slowModeOf } from "./slow-mode.ts";
+import type { FormatName } from "./tools.tsx";
 
 export { Suggestions } from "../../ui/suggestions.tsx";
 export { Hints } from "./hints.tsx";
+export { Tools } from "./tools.tsx";
 
-const shortcuts: Readonly<Record<string, Emphasis>> = { b: "bold", i: "italic" };
+const shortcuts: Readonly<Record<string, FormatName>> = { b: "bold", i: "italic" };
 
 export class Assistant {
   readonly members: MemberFinder;
@@ -86,9 +88,13 @@ export class Assistant {
     this.pastesPlain = e.shiftKey && (e.ctrlKey || e.metaKey) && letter === "v";
     const emphasis = command && !e.shiftKey && shortcuts[letter];
     if (!emphasis) return this.completer.isOpen && this.completing(e);
-    this.put(toggleEmphasis(this.text, this.caret, this.input.current!.selectionEnd, emphasis));
-    this.completer.close();
+    this.format(emphasis);
     return true;
+  }
+
+  format(name: FormatName): void {
+    this.put(formats[name](this.text, this.caret, this.input.current!.selectionEnd));
+    this.completer.close();
   }
 
   /** Takes over a paste that has links. */

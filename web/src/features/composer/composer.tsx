@@ -1,6 +1,6 @@
 // Where messages are written.
 
-import type { Attachment, Message } from "@klatch/client";
+import type { Attachment, Draft, Message } from "@klatch/client";
 import { timelineKey } from "@klatch/client/core";
 import { signal, untracked, useComputed, useSignal, useSignalEffect, type Signal } from "@preact/signals";
 import type { RefObject } from "preact";
@@ -16,7 +16,9 @@ import { isComposing, replaceText, touch } from "../../ui/keyboard.ts";
 import { optionId } from "../../ui/option-id.ts";
 import { chooseEmoji } from "../emoji/open-dialog.tsx";
 import { attach, uploading } from "../files/attach.ts";
+import { FileInput } from "../files/file-input.tsx";
 import type { Submitted } from "../files/uploads.tsx";
+import { ballotOf } from "../polls/ballot.ts";
 import { quoting } from "../timeline/quote.ts";
 import { lengthOf } from "./length.ts";
 
@@ -84,14 +86,21 @@ export function Composer({ room, root, label, input, insertion, posted, alsoInRo
   const part = uploading.value;
   const shelf = `${store.myId}/${place}`;
   const uploads = part?.uploadsAt(chat.client, shelf);
+  const chooser = useRef<HTMLInputElement>(null);
   const takeFiles = (files: ArrayLike<File>): void => attach(chat, shelf, files);
 
+  const deliver = (message: Draft, inRoom?: boolean, to?: string): void => {
+    const sent = chat.client.send(room, { ...message, ...(root ? { replyTo: root, threadOnly: !inRoom } : { replyTo: to || undefined }) });
+    assistant?.sent(sent);
+  };
+  const postPoll = (body: string, data: unknown): void => {
+    deliver({ body, data }, alsoInRoom?.peek());
+    posted();
+  };
   /** When a message has waited for its files, this composer may be gone, and the draft may be a newer one. */
   const post = ({ text, body = text, to, inRoom }: Submitted, attachments?: Attachment[]): void => {
     // A reply to a reply would start a thread of its own, so in a thread it names the root and quotes the other.
-    const where = root ? { replyTo: root, threadOnly: !inRoom, data: to && to !== root ? quoting(to) : undefined } : { replyTo: to || undefined };
-    const sent = chat.client.send(room, { body: body.trim(), attachments, ...where });
-    assistant?.sent(sent);
+    deliver({ body: body.trim(), attachments, data: to && to !== root ? quoting(to) : undefined }, inRoom, to);
     if (drafts.get(place) === text) {
       drafts.set(place, "");
       if (drafts.replyTo(place) === to) drafts.setReplyTo(place, "");
@@ -166,7 +175,8 @@ export function Composer({ room, root, label, input, insertion, posted, alsoInRo
       {help && assistant && <help.Suggestions id={list} completer={assistant.completer} take={assistant.take} />}
       {part && uploads && <part.UploadList uploads={uploads} post={post} text={draft.value} alsoInRoom={alsoInRoom} />}
       <div class="composer-line">
-        <FileButton icon="clip" label={words.attach} take={takeFiles} />
+        <IconButton name="clip" label={words.attach} onClick={() => chooser.current?.click()} />
+        <FileInput input={chooser} take={takeFiles} />
         <div class="writing" data-text={`${text.value} `}>
           <textarea
             ref={input}
@@ -204,33 +214,13 @@ export function Composer({ room, root, label, input, insertion, posted, alsoInRo
             {words.lengthOf(length.value.letters, length.value.most)}
           </span>
         )}
-        {touch.matches ? <FileButton icon="camera" label={words.takePicture} take={takeFiles} /> : <IconButton name="smile" label={words.chooseEmoji} onClick={(e) => chooseEmoji(insert, e.currentTarget)} />}
+        {help && assistant && <help.Tools assistant={assistant} take={takeFiles} post={postPoll} />}
+        {!touch.matches && <IconButton name="smile" label={words.chooseEmoji} onClick={(e) => chooseEmoji(insert, e.currentTarget)} />}
         <button type="submit" class="send" title={words.send} aria-label={words.send} disabled={wait > 0 || (text.value.trim() === "" && !uploads?.items.value.length)}>
           <Icon name="send" />
         </button>
       </div>
     </form>
-  );
-}
-
-/** Asks for files, or with a camera for a picture. */
-function FileButton({ icon, label, take }: { icon: "clip" | "camera"; label: string; take: (files: ArrayLike<File>) => void }) {
-  const input = useRef<HTMLInputElement>(null);
-  return (
-    <>
-      <IconButton name={icon} label={label} onClick={() => input.current?.click()} />
-      <input
-        ref={input}
-        type="file"
-        hidden
-        multiple
-        {...(icon === "camera" ? { accept: "image/*", capture: "environment" } : {})}
-        onChange={(e) => {
-          take([...(e.currentTarget.files ?? [])]);
-          e.currentTarget.value = ""; // so that the same file can be chosen again
-        }}
-      />
-    </>
   );
 }
 
@@ -262,7 +252,7 @@ function lastOwn(chat: Chat, timeline: string): Message | undefined {
   const rows = chat.store.timeline(timeline).rows.peek();
   const own = rows.findLast((e) => {
     const { message: m } = e.shown.peek();
-    return m.user === chat.store.myId && !m.deleted;
+    return m.user === chat.store.myId && !m.deleted && !ballotOf(m);
   });
   return own?.shown.peek().state === "sent" ? own.shown.peek().message : undefined;
 }

@@ -6,25 +6,26 @@ import { words } from "../../i18n/words.ts";
 import type { Chat } from "../../state/chat.ts";
 import { fileSize } from "../../text/filesize.ts";
 import { Icon } from "../../ui/icon.tsx";
-import { boxOf, correct, displayOf, imagesOf } from "./display.ts";
+import { boxOf, correct, displayOf, imagesOf, isWebImage } from "./display.ts";
 import { showPicture } from "./open-dialog.tsx";
 
 export function Attachments({ chat, message }: { chat: Chat; message: Message }) {
+  const gallery = message.attachments!.filter((f) => (f.preview || isWebImage(f.type)) && !boxOf(f).cropped).length > 1;
   return (
-    <div class="attachments">
+    <div class={gallery ? "attachments gallery" : "attachments"}>
       {message.attachments?.map((f) => (
-        <File key={f.id} file={f} open={() => showPicture(chat, message, f.id)} />
+        <File key={f.id} file={f} tile={gallery} open={() => showPicture(chat, message, f.id)} />
       ))}
     </div>
   );
 }
 
-function File({ file: f, open }: { file: Attachment; open: () => void }) {
+function File({ file: f, tile, open }: { file: Attachment; tile: boolean; open: () => void }) {
   const display = displayOf(f);
   const reserved = useMemo(() => display, [f.url]);
   const [failed, setFailed] = useState("");
   const { width, height, cropped } = boxOf(f);
-  const box = reserved === "image" ? { width: `${width}px`, aspectRatio: `${width} / ${height}` } : {};
+  const box = reserved === "image" && (cropped || !tile) ? { width: `${width}px`, aspectRatio: `${width} / ${height}` } : {};
   // The preview of a long image is too narrow to be read.
   const src = display === "image" ? imagesOf(f).at(cropped ? -1 : 0)! : f.url;
   const label = f.description || f.name;

@@ -10,9 +10,13 @@ import type { Chat } from "../../state/chat.ts";
 import { contained } from "../../text/isolate.ts";
 import { Dialog } from "../../ui/dialog.tsx";
 import { Icon, IconButton } from "../../ui/lazy-icon.tsx";
+import { addStyles } from "../../ui/styles.ts";
 import { boxOf, displayOf, imagesOf } from "./display.ts";
 import { recover } from "./load-failure.ts";
 import { Zoom } from "./zoom.ts";
+import css from "./lightbox.css?inline";
+
+addStyles(css);
 
 const zoomStep = 1.5;
 const panStep = 80; // pixels

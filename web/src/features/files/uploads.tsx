@@ -11,8 +11,12 @@ import { errorText, sentence } from "../../state/error-text.ts";
 import { fileSize } from "../../text/filesize.ts";
 import { isolated } from "../../text/isolate.ts";
 import { Icon, IconButton } from "../../ui/icon.tsx";
+import { addStyles } from "../../ui/styles.ts";
 import { toast } from "../../ui/toast.tsx";
 import { isWebImage } from "./display.ts";
+import css from "./uploads.css?inline";
+
+addStyles(css);
 
 const mostFiles = 20; // the server's limit for a message
 const atOnce = 2; // browsers open six connections to a server, and messages need some
@@ -257,6 +261,7 @@ function UploadItem({ item: i, uploads }: { item: Item; uploads: Uploads }) {
         <bdi>{name}</bdi>
         <span class="soft">{fileSize(size)}</span>
         {state === "failed" ? <span class="field-error" role="alert">{i.reason}</span> : state !== "done" && <progress value={i.sent.value} aria-label={words.uploading(isolated(name))} />}
+        {type.startsWith("audio/") && <audio src={i.url} controls preload="metadata" aria-label={name} />}
         {isSeen && state !== "failed" && (
           <input placeholder={words.describe} aria-label={words.describeFile(isolated(name))} maxLength={1000} dir="auto" onInput={(e) => (i.description = e.currentTarget.value.trim())} />
         )}

@@ -2,6 +2,7 @@ import { ownCounts, type Room } from "@klatch/client";
 import type { Signal } from "@preact/signals";
 import { useEffect, useLayoutEffect, useMemo, useRef } from "preact/hooks";
 import { words } from "../../i18n/words.ts";
+import { linkedText } from "../../markdown/linked-text.tsx";
 import type { Chat } from "../../state/chat.ts";
 import { useChat } from "../../state/context.ts";
 import { entry, wideScreen } from "../../state/layers.ts";
@@ -117,7 +118,7 @@ function Head({ room: r, members, goTo }: { room: Room; members: Signal<boolean>
         </h1>
         {subtitle && (
           <p title={subtitle} tabIndex={-1} data-testid="room-subtitle">
-            <bdi>{subtitle}</bdi>
+            <bdi>{linkedText(subtitle)}</bdi>
           </p>
         )}
       </div>

@@ -9,6 +9,7 @@ import { Brand } from "../../ui/brand.tsx";
 import { Form } from "../../ui/form.tsx";
 import { LinkField } from "../../ui/link-field.tsx";
 import { createInvitation } from "../admin/invitations.tsx";
+import { useLinkPreviews } from "../admin/link-previews.ts";
 import { LogoField, nameField, saveCommunity } from "../admin/settings.tsx";
 
 const firstUses = 25;
@@ -34,12 +35,13 @@ export function Setup() {
 
 function Name({ next }: { next: () => void }) {
   const name = useRef(community.peek().name ?? "").current;
+  const previews = useLinkPreviews(true);
   return (
     <>
       <h1>{words.setupTitle}</h1>
       <p class="intro">{words.setupText}</p>
       <LogoField />
-      <Form fields={[nameField(name)]} submit={words.continue} then={(v) => saveCommunity({ name }, v).then(next)} />
+      <Form fields={[nameField(name), ...previews.fields]} submit={words.continue} then={async (v) => saveCommunity({ name }, await previews.save(v)).then(next)} />
       <button type="button" class="plain" data-testid="skip" onClick={next}>
         {words.skipStep}
       </button>

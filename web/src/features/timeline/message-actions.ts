@@ -8,8 +8,10 @@ import { messageLink } from "../../state/links.ts";
 import { copyText } from "../../ui/clipboard.ts";
 import { touch } from "../../ui/keyboard.ts";
 import type { IconName } from "../../ui/lazy-icon.tsx";
+import { forwardMessage } from "../cards/open-dialog.tsx";
 import { removeReactions, reportMessage } from "../moderation/open-dialog.tsx";
 import { pinAction } from "../pins/pin-action.ts";
+import { ballotOf } from "../polls/ballot.ts";
 import { saveAction } from "../saved/actions.ts";
 import type { RowActions } from "./row-actions.ts";
 
@@ -30,12 +32,13 @@ export function actionsOn(chat: Chat, m: Message, act: RowActions): MessageActio
   const all: (MessageAction | false)[] = [
     posts && { icon: "reply", label: words.reply, frequent: true, run: () => act.reply(m) },
     posts && !act.root && { icon: "thread", label: words.replyInThread, frequent: true, run: () => act.thread(m.thread ? m.id : (m.reply_to ?? m.id)) },
+    !chat.hides(m) && { icon: "share", label: words.forward, run: () => forwardMessage(m) },
     touch.matches && m.body !== "" && !chat.hides(m) && { icon: "copy", label: words.copyMessage, run: copy(m.body, words.messageCopied) },
     { icon: "link", label: words.copyLink, run: copy(messageLink(m), words.linkCopied) },
     member && !act.root && { icon: "unread", label: words.markUnread, run: () => act.markUnread(m) },
     pinAction(chat, m),
     saveAction(chat, m),
-    own && can(m.room, "edit_own") && { icon: "pencil", label: words.edit, run: () => act.edit(m) },
+    own && !ballotOf(m) && can(m.room, "edit_own") && { icon: "pencil", label: words.edit, run: () => act.edit(m) },
     !own && !m.system && can(m.room, "report") && { icon: "flag", label: words.reportMessage, run: () => reportMessage(m) },
     Boolean(m.reactions?.length) && can(m.room, "delete_others") && { icon: "close", label: words.removeReactions, run: () => removeReactions(m) },
     ((own && can(m.room, "delete_own")) || can(m.room, "delete_others")) && { icon: "trash", label: words.delete, danger: true, run: () => act.remove(m) },

@@ -7,10 +7,12 @@ import { useComputed } from "@preact/signals";
 import { useEffect, useLayoutEffect } from "preact/hooks";
 import { words } from "../../i18n/words.ts";
 import { Body } from "../../markdown/body.tsx";
+import { splitForward } from "../../markdown/message-link.ts";
 import { summary } from "../../markdown/summary.ts";
 import type { Chat } from "../../state/chat.ts";
 import { useChat } from "../../state/context.ts";
 import { can } from "../../state/rights.ts";
+import { isEmojiOnly } from "../../text/emoji-only.ts";
 import { clockTime, dayName, fullTime } from "../../text/time.ts";
 import { Avatar } from "../../ui/avatar.tsx";
 import { Icon } from "../../ui/icon.tsx";
@@ -18,17 +20,19 @@ import { lazy } from "../../ui/lazy.tsx";
 import { count } from "../../ui/render-counts.ts";
 import { Attachments } from "../files/attachments.tsx";
 import { PinLabel } from "../pins/controls.tsx";
+import { ballotOf } from "../polls/ballot.ts";
 import { withReferences } from "../references/lazy-references.ts";
 import { namesIn } from "../references/names.tsx";
 import type { SummaryProps } from "../threads/summary.tsx";
 import { eventLine } from "./event-line.tsx";
 import { MessageToolbar } from "./lazy-toolbar.tsx";
-import { quoteOf } from "./quote.ts";
+import { isInline, quoteOf } from "./quote.ts";
 import type { RowActions } from "./row-actions.ts";
 import type { Selection } from "./selection.ts";
 import { senderOf } from "./sender.ts";
 
 const Summary = lazy<SummaryProps>(async () => (await import("../threads/summary.tsx")).Summary);
+const Cards = lazy(async () => (await import("../cards/cards.tsx")).Cards);
 
 export interface RowProps {
   entry: Entry;
@@ -95,13 +99,9 @@ export function MessageRow({ entry, head: first, day, fresh, seen, act, selectio
           {quote && quote !== act.root && <Quote room={m.room} id={quote} act={act} />}
           {Content({ chat, shown: entry.shown.value })}
           {m.attachments && !chat.hides(m) && Attachments({ chat, message: m })}
+          {m.stream !== "open" && (/:\/\/|www\./.test(m.body) || ballotOf(m)) && !chat.hides(m) && <Cards message={m} goTo={act.goTo} />}
           {m.reactions && m.reactions.length > 0 && Reactions({ message: m, act })}
-          {m.thread && m.id !== act.root && (
-            <button type="button" class="replies" onClick={() => act.thread(m.id)} data-testid="replies">
-              <span data-testid="reply-count">{words.replies(m.thread.replies)}</span>
-              <Summary root={m.id} thread={m.thread} />
-            </button>
-          )}
+          {m.thread && m.id !== act.root && <Replies message={m} act={act} />}
           {seen && (
             <p class="seen" data-testid="seen">
               {words.seen}
@@ -144,9 +144,10 @@ function Content({ chat, shown: { message: m, state } }: { chat: Chat; shown: Sh
   if (chat.hides(m)) return <p class="gone">{words.blockedMessage}</p>;
   const line = eventLine(m);
   if (line) return line;
-  const text = m.stream === "open" ? m.body.replace(/(^|\n)#+ *$/, "") : m.body; // a heading without its text yet
+  // A stream may end in a heading without its text yet. Cards shows the options of a poll, and a forwarded message.
+  const text = m.stream === "open" ? m.body.replace(/(^|\n)#+ *$/, "") : (ballotOf(m)?.question ?? splitForward(m.body)[0]);
   return (
-    <div class="content">
+    <div class="content" data-large={!m.stream && isEmojiOnly(text) ? (text.includes(":") ? "custom" : "emoji") : undefined}>
       {text && Body({ text, names: namesIn(chat, m), fold: !m.stream })}
       {m.stream === "open" && <span class="cursor" role="img" aria-label={words.streaming} data-testid="streaming" />}
       {m.stream === "interrupted" && (
@@ -185,6 +186,19 @@ function Quote({ room, id, act }: { room: string; id: string; act: RowActions })
         </strong>
       )}
       <bdi class="quoted">{text}</bdi>
+    </button>
+  );
+}
+
+/** Leads to a thread, unless that has only replies which were written in the room, and stand there with their quote. */
+function Replies({ message: m, act }: { message: Message; act: RowActions }) {
+  const { store } = useChat();
+  const inline = useComputed(() => store.timeline(m.room).rows.value.filter((e) => e.shown.peek().message.reply_to === m.id && isInline(e.shown.value.message)).length);
+  if (!act.root && inline.value >= m.thread!.replies) return null;
+  return (
+    <button type="button" class="replies" onClick={() => act.thread(m.id)} data-testid="replies">
+      <span data-testid="reply-count">{words.replies(m.thread!.replies)}</span>
+      <Summary root={m.id} thread={m.thread!} />
     </button>
   );
 }

@@ -275,6 +275,9 @@ export const words: AdminWords = {
     purge: "حذف رسائل",
     pin_message: "تثبيت رسالة",
     unpin_message: "إلغاء تثبيت رسالة",
+    close_poll: "إغلاق استطلاع",
+    remove_link_preview: "إزالة معاينة رابط",
+    set_link_previews: "ضبط معاينات الروابط",
     add_invite: "إنشاء دعوة",
     revoke_invite: "إبطال دعوة",
     add_ban: "إضافة حظر",
@@ -317,6 +320,8 @@ export const words: AdminWords = {
   removeLogo: "إزالة الشعار",
   contact: "جهة الاتصال",
   contactHint: "وسيلة للتواصل مع أحد المسؤولين، كبريد إلكتروني. تظهر في صفحة تسجيل الدخول.",
+  linkPreviews: "عرض معاينات الروابط",
+  linkPreviewsHint: "يزور الخادم الروابط المنشورة، حتى في الغرف الخاصة.",
   whoCreatesRooms: "من يستطيع إنشاء الغرف",
   whoMentionsEveryone: "من يستطيع استخدام ‎@everyone",
 };

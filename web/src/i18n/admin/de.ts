@@ -275,6 +275,9 @@ export const words: AdminWords = {
     purge: "Nachrichten gelöscht",
     pin_message: "Nachricht angeheftet",
     unpin_message: "Nachricht gelöst",
+    close_poll: "Umfrage beendet",
+    remove_link_preview: "Linkvorschau entfernt",
+    set_link_previews: "Linkvorschauen umgestellt",
     add_invite: "Einladung erstellt",
     revoke_invite: "Einladung zurückgezogen",
     add_ban: "Sperre hinzugefügt",
@@ -317,6 +320,8 @@ export const words: AdminWords = {
   removeLogo: "Logo entfernen",
   contact: "Kontakt",
   contactHint: "Wie man einen Administrator erreicht, etwa eine E-Mail-Adresse. Erscheint auf der Anmeldeseite.",
+  linkPreviews: "Linkvorschauen anzeigen",
+  linkPreviewsHint: "Der Server ruft gepostete Links auf, auch aus privaten Räumen.",
   whoCreatesRooms: "Wer Räume erstellen darf",
   whoMentionsEveryone: "Wer @everyone verwenden darf",
 };

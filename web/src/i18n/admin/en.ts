@@ -273,6 +273,9 @@ export const en = {
     purge: "Messages deleted",
     pin_message: "Message pinned",
     unpin_message: "Message unpinned",
+    close_poll: "Poll closed",
+    remove_link_preview: "Link preview removed",
+    set_link_previews: "Link previews switched",
     add_invite: "Invitation created",
     revoke_invite: "Invitation revoked",
     add_ban: "Ban added",
@@ -315,6 +318,8 @@ export const en = {
   removeLogo: "Remove logo",
   contact: "Contact",
   contactHint: "How to reach an administrator, such as an email address. Shown on the sign-in page.",
+  linkPreviews: "Show link previews",
+  linkPreviewsHint: "The server visits the links that people post, also in private rooms.",
   whoCreatesRooms: "Who can create rooms",
   whoMentionsEveryone: "Who can use @everyone",
 };

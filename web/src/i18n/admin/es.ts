@@ -275,6 +275,9 @@ export const words: AdminWords = {
     purge: "Mensajes eliminados",
     pin_message: "Mensaje fijado",
     unpin_message: "Mensaje desfijado",
+    close_poll: "Encuesta cerrada",
+    remove_link_preview: "Vista previa quitada",
+    set_link_previews: "Vistas previas configuradas",
     add_invite: "Invitación creada",
     revoke_invite: "Invitación revocada",
     add_ban: "Veto añadido",
@@ -317,6 +320,8 @@ export const words: AdminWords = {
   removeLogo: "Quitar logo",
   contact: "Contacto",
   contactHint: "Cómo contactar con un administrador, por ejemplo un correo. Se muestra al iniciar sesión.",
+  linkPreviews: "Mostrar vistas previas de enlaces",
+  linkPreviewsHint: "El servidor visita los enlaces publicados, también en salas privadas.",
   whoCreatesRooms: "Quién puede crear salas",
   whoMentionsEveryone: "Quién puede usar @everyone",
 };

@@ -275,6 +275,9 @@ export const words: AdminWords = {
     purge: "Messages supprimés",
     pin_message: "Message épinglé",
     unpin_message: "Message désépinglé",
+    close_poll: "Sondage clos",
+    remove_link_preview: "Aperçu de lien retiré",
+    set_link_previews: "Aperçus de liens configurés",
     add_invite: "Invitation créée",
     revoke_invite: "Invitation révoquée",
     add_ban: "Bannissement ajouté",
@@ -317,6 +320,8 @@ export const words: AdminWords = {
   removeLogo: "Supprimer le logo",
   contact: "Contact",
   contactHint: "Comment joindre un administrateur, par exemple une adresse e-mail. Affiché sur la page de connexion.",
+  linkPreviews: "Afficher l’aperçu des liens",
+  linkPreviewsHint: "Le serveur consulte les liens publiés, y compris dans les salons privés.",
   whoCreatesRooms: "Qui peut créer des salons",
   whoMentionsEveryone: "Qui peut utiliser @everyone",
 };

@@ -1,0 +1,38 @@
+import type { LinkPreviewResult, Message } from "@klatch/client";
+import type { Signal } from "@preact/signals";
+import { useEffect } from "preact/hooks";
+import { words } from "../../i18n/lazy-words.ts";
+import { safeHref } from "../../markdown/link.ts";
+import { linkAttributes } from "../../markdown/linked-text.tsx";
+import { useChat } from "../../state/context.ts";
+import { errorText } from "../../state/error-text.ts";
+import { useDetail } from "../../state/message-details.ts";
+import { IconButton } from "../../ui/icon.tsx";
+
+/** The preview of a link. It begins with the real host, because a site may call itself anything. */
+export function LinkCard({ message, mayRemove, off }: { message: Message; mayRemove: boolean; off: Signal<boolean> }) {
+  const chat = useChat();
+  const detail = useDetail<LinkPreviewResult>(message, "/link-preview");
+  const result = detail.result.value;
+  useEffect(() => void (result?.off && (off.value = true)), [result]);
+  const p = result?.preview;
+  const href = p && safeHref(p.url);
+  if (!href) return null;
+  const remove = (e: { currentTarget: Element }): void => {
+    e.currentTarget.closest<HTMLElement>(".row")?.focus({ preventScroll: true });
+    chat.client.api.request("DELETE", detail.path).then(() => detail.remove(), (error: unknown) => chat.report(errorText(error)));
+  };
+  return (
+    <div class="link-card" data-testid="link-preview">
+      <a {...linkAttributes(href)}>
+        <span dir="auto">
+          <small dir="ltr">{[new URL(href).hostname.replace(/^www\./, ""), p.site].filter(Boolean).join(" · ")}</small>
+          <strong>{p.title}</strong>
+          <span>{p.description}</span>
+        </span>
+        {p.image && <img src={p.image} alt="" />}
+      </a>
+      {mayRemove && <IconButton name="close" label={words.removePreview} onClick={remove} />}
+    </div>
+  );
+}

@@ -1,0 +1,60 @@
+// The composer's tools beyond files and emoji. A phone has them all behind one button.
+
+import { signal, useSignal } from "@preact/signals";
+import { useRef } from "preact/hooks";
+import { words } from "../../i18n/lazy-words.ts";
+import { formats } from "../../markdown/formatting.ts";
+import { remember, remembered } from "../../offline/local-storage.ts";
+import { openDialog } from "../../ui/dialog.tsx";
+import { touch } from "../../ui/keyboard.ts";
+import { openLazyDialog } from "../../ui/lazy-dialog.ts";
+import { IconButton } from "../../ui/lazy-icon.tsx";
+import { Menu, type MenuItem } from "../../ui/popover.tsx";
+import { addStyles } from "../../ui/styles.ts";
+import { FileInput } from "../files/file-input.tsx";
+import { canRecord, Recorder } from "../files/recorder.tsx";
+import css from "./tools.css?inline";
+
+addStyles(css);
+
+export type FormatName = keyof typeof formats;
+
+const barShown = signal(remembered("formatting") === "on");
+
+function toggleBar(): void {
+  barShown.value = !barShown.value;
+  remember("formatting", barShown.value ? "on" : null);
+}
+
+interface ToolsProps {
+  assistant: { format(name: FormatName): void; holdsBack(): boolean };
+  take: (files: ArrayLike<File>) => void;
+  post: (body: string, data: unknown) => void;
+}
+
+export function Tools({ assistant, take, post }: ToolsProps) {
+  const camera = useRef<HTMLInputElement>(null);
+  const recording = useSignal(false);
+  const createPoll = (): void => void (assistant.holdsBack() || openLazyDialog(() => import("../polls/new-poll.tsx"), ({ NewPoll }) => <NewPoll post={post} />));
+  const items: (MenuItem | false)[] = [
+    touch.matches && { icon: "camera", label: words.takePicture, run: () => camera.current?.click() },
+    canRecord() && { icon: "microphone", label: words.recordVoice, run: () => (recording.value = true) },
+    { icon: "poll", label: words.createPoll, run: createPoll },
+    touch.matches && { icon: "format", label: words.formatting, run: toggleBar },
+  ];
+  return (
+    <>
+      {recording.value && <Recorder take={take} close={() => (recording.value = false)} />}
+      {barShown.value && (
+        // The field keeps the focus, and a phone its keyboard.
+        <div class="format-bar" role="group" aria-label={words.formatting} onMouseDown={(e) => e.preventDefault()}>
+          {(Object.keys(formats) as FormatName[]).map((name) => (
+            <IconButton key={name} name={name} label={words.formats[name]} onClick={() => assistant.format(name)} />
+          ))}
+        </div>
+      )}
+      <IconButton name="plus" label={words.moreTools} onClick={(e) => openDialog(<Menu anchor={e.currentTarget} title={words.moreTools} items={items} />)} />
+      {touch.matches ? <FileInput input={camera} take={take} accept="image/*" capture="environment" /> : <IconButton name="format" label={words.formatting} expanded={barShown.value} onClick={toggleBar} />}
+    </>
+  );
+}

@@ -1,0 +1,67 @@
+// Records a voice message while it is shown. The recording becomes a file of the draft, also if the user leaves the room.
+
+import { useSignal } from "@preact/signals";
+import { useLayoutEffect, useRef } from "preact/hooks";
+import { words } from "../../i18n/lazy-words.ts";
+import { useChat } from "../../state/context.ts";
+import { IconButton } from "../../ui/lazy-icon.tsx";
+
+const maxSeconds = 600;
+
+/** Every browser plays AAC, but not every one records it. */
+const containers = [["audio/mp4;codecs=mp4a.40.2", "m4a"], ["audio/ogg;codecs=opus", "ogg"], ["audio/webm;codecs=opus", "weba"], ["audio/mp4", "m4a"]] as const;
+const container = () => containers.find(([type]) => MediaRecorder.isTypeSupported(type));
+
+/** Browsers offer the microphone only to pages from HTTPS or localhost. */
+export const canRecord = (): boolean => "mediaDevices" in navigator && "MediaRecorder" in globalThis && container() !== undefined;
+
+/** Records until `stop`, or until the microphone is gone. It always releases the microphone. */
+async function record(stop: AbortSignal, tick: (seconds: number) => void): Promise<File | undefined> {
+  const stream = await navigator.mediaDevices.getUserMedia({ audio: true });
+  const start = performance.now();
+  const timer = setInterval(() => tick(Math.floor((performance.now() - start) / 1000)), 200);
+  try {
+    if (stop.aborted) return undefined; // while the browser asked for permission
+    const [mimeType, extension] = container()!;
+    const recorder = new MediaRecorder(stream, { mimeType });
+    stop.onabort = () => recorder.stop();
+    recorder.start();
+    const { data } = await new Promise<BlobEvent>((done) => (recorder.ondataavailable = done));
+    return data.size > 0 ? new File([data], `${words.voiceMessage}.${extension}`, { type: mimeType.split(";")[0]! }) : undefined;
+  } finally {
+    clearInterval(timer);
+    for (const track of stream.getTracks()) track.stop();
+  }
+}
+
+export function Recorder({ take, close }: { take: (files: File[]) => void; close: () => void }) {
+  const chat = useChat();
+  const seconds = useSignal(0);
+  const keeps = useRef(true);
+  const done = useRef<HTMLButtonElement>(null);
+  useLayoutEffect(() => {
+    const stop = new AbortController();
+    const user = chat.store.myId;
+    done.current!.focus();
+    void record(stop.signal, (now) => (now < maxSeconds ? (seconds.value = now) : close()))
+      .then((file) => file && keeps.current && user === chat.store.myId && take([file]), () => chat.report(words.noMicrophone))
+      .then(() => stop.signal.aborted || close());
+    return () => stop.abort();
+  }, []);
+  const finish = (keep: boolean): void => {
+    keeps.current = keep;
+    done.current!.form?.querySelector("textarea")?.focus();
+    close();
+  };
+  return (
+    <div class="recorder" role="group" aria-label={words.voiceMessage}>
+      <span>
+        {words.recording} <time>{`${Math.floor(seconds.value / 60)}:${String(seconds.value % 60).padStart(2, "0")}`}</time>
+      </span>
+      <IconButton name="trash" label={words.discard} onClick={() => finish(false)} />
+      <button ref={done} type="button" class="primary" onClick={() => finish(true)}>
+        {words.stopRecording}
+      </button>
+    </div>
+  );
+}

@@ -1,0 +1,80 @@
+// The options of a poll. They come from the message, so the card has its height before the results arrive.
+
+import type { Message, Poll, PollOption } from "@klatch/client";
+import { useSignal } from "@preact/signals";
+import { useRef } from "preact/hooks";
+import { words } from "../../i18n/lazy-words.ts";
+import { useChat } from "../../state/context.ts";
+import { errorText } from "../../state/error-text.ts";
+import { useDetail } from "../../state/message-details.ts";
+import { can } from "../../state/rights.ts";
+import { shownName } from "../../state/user-names.ts";
+import { isolated } from "../../text/isolate.ts";
+import { Confirm, openDialog } from "../../ui/dialog.tsx";
+import { Popover } from "../../ui/popover.tsx";
+import { addStyles } from "../../ui/styles.ts";
+import { withReferences } from "../references/lazy-references.ts";
+import type { Ballot } from "./ballot.ts";
+import css from "./polls.css?inline";
+
+addStyles(css);
+
+export function PollCard({ message: m, ballot, mayClose }: { message: Message; ballot: Ballot; mayClose: boolean }) {
+  const chat = useChat();
+  const detail = useDetail<Poll>(m, "/poll");
+  const poll = detail.result.value;
+  const unsent = useSignal<number[] | null>(null);
+  const writes = useRef(Promise.resolve());
+  const chosen = (): number[] => unsent.value ?? poll?.options.flatMap((o, i) => (o.me ? [i] : [])) ?? [];
+  const open = poll && !poll.closed;
+  const mayVote = open && can(m.room, "react");
+  /** Requests go one after the other, so the last click wins. */
+  const write = (method: "PUT" | "POST", suffix: string, body?: unknown): Promise<void> =>
+    (writes.current = writes.current
+      .then(() => chat.client.api.request(method, detail.path + suffix, body))
+      .catch((e: unknown) => chat.report(errorText(e)))
+      .then(() => detail.load()));
+  const toggle = async (i: number): Promise<void> => {
+    if (!mayVote) return;
+    const before = chosen();
+    const options = (unsent.value = before.includes(i) ? before.filter((other) => other !== i) : ballot.multiple ? [...before, i] : [i]);
+    await write("PUT", "/vote", { options, version: poll.version });
+    if (unsent.peek() === options) unsent.value = null;
+  };
+  const close = (): void => openDialog(<Confirm title={words.closePoll} text={words.closePollText} yes={words.closePoll} then={() => void write("POST", "/close")} />);
+  return (
+    <div class="poll" role="group" aria-label={ballot.question} data-multiple={ballot.multiple || undefined} data-testid="poll">
+      {ballot.options.map((text, i) => (
+        <button key={i} type="button" class="poll-option" aria-pressed={chosen().includes(i)} aria-disabled={!mayVote} onClick={() => void toggle(i)}>
+          <bdi>{withReferences(text)}</bdi> <b>{poll?.options[i]?.votes}</b>
+          <progress aria-hidden="true" max={poll?.voters || 1} value={poll?.options[i]?.votes ?? 0} />
+        </button>
+      ))}
+      <p>
+        <span>{poll?.closed ? words.pollClosed : ballot.multiple ? words.chooseSeveral : words.chooseOne}</span>
+        {poll && poll.voters > 0 && (
+          <button type="button" onClick={(e) => openDialog(<Voters poll={poll} anchor={e.currentTarget} />)}>
+            {words.voters(poll.voters)}
+          </button>
+        )}
+        {open && mayClose && (
+          <button type="button" onClick={close}>
+            {words.closePoll}
+          </button>
+        )}
+      </p>
+    </div>
+  );
+}
+
+const namesOf = ({ users, votes }: PollOption): string => users.map((u) => isolated(shownName(u))).join(", ") + (votes > users.length ? ` ${words.andMore(votes - users.length)}` : "");
+
+function Voters({ poll, anchor }: { poll: Poll; anchor: Element }) {
+  return (
+    <Popover anchor={anchor} title={words.voters(poll.voters)}>
+      <dl class="poll-voters">
+        {poll.options.map((o) => o.votes > 0 && [<dt dir="auto">{o.text}</dt>, <dd>{namesOf(o)}</dd>])}
+      </dl>
+    </Popover>
+  );
+}

@@ -1,0 +1,14 @@
+import type { ComponentChildren } from "preact";
+import { bareLink } from "./link.ts";
+import { linkedMessage } from "./message-link.ts";
+
+/** A link to a message opens in place, and any other in a new tab. */
+export const linkAttributes = (href: string) => (linkedMessage(href) ? { href: href.slice(href.indexOf("#")) } : { href, target: "_blank", rel: "noopener noreferrer nofollow" });
+
+/** Returns a plain text, such as a topic, with its web addresses as links. */
+export function linkedText(text: string): ComponentChildren {
+  return text.split(/\b((?:https?:\/\/|www\.)\S+)/).map((part) => {
+    const link = bareLink(part, 0);
+    return link?.href ? [<a {...linkAttributes(link.href)}>{link.text}</a>, part.slice(link.text.length)] : part;
+  });
+}
