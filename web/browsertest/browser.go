@@ -60,7 +60,7 @@ func (b *browser) start(path string) error {
 		chromedp.DisableGPU,
 		chromedp.Flag("disable-quic", true),
 		chromedp.Flag("disable-component-update", true),
-		chromedp.IgnoreCertErrors, // of the proxies that tests start on loopback
+		chromedp.IgnoreCertErrors,                               // of the proxies that tests start on loopback
 		chromedp.Flag("use-fake-device-for-media-stream", true), // a microphone that beeps
 		chromedp.Flag("use-fake-ui-for-media-stream", true),
 		chromedp.Flag("lang", "en-GB"),
