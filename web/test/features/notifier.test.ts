@@ -6,6 +6,7 @@ import { Notifier } from "../../src/features/notifications/notifier.ts";
 import { isQuiet, notifies } from "../../src/features/notifications/rule.ts";
 import { throttle } from "../../src/features/notifications/throttle.ts";
 import { Chat } from "../../src/state/chat.ts";
+import { personalOf } from "../../src/state/personal.ts";
 
 let chat: Chat;
 
@@ -33,6 +34,13 @@ test("mentions and direct messages of others call, and only while they are new",
   expect(await isCall(message("1", { room: "D", user: me.id }))).toBe(false);
   vi.advanceTimersByTime(3_600_000);
   expect(await isCall(direct)).toBe(false);
+});
+
+test("nothing notifies during a pause, which ends by itself", async () => {
+  personalOf(chat).apply({ type: "pause_changed", until: new Date(Date.now() + 60_000).toISOString() });
+  expect(await isCall(direct)).toBe(false);
+  vi.advanceTimersByTime(60_000);
+  expect(await isCall(direct)).toBe(true);
 });
 
 test("what is new is decided by the server's clock", async () => {
