@@ -14,16 +14,20 @@ func tokenCommand() *cli.Command {
 	return group("token", "tokens of bots", "token add reporter --label nightly", declared("add"), tokenListCommand())
 }
 
-// tokenColumns shows a rate beside the label: scripts rely on the number of columns.
+// tokenColumns shows a rate and a scope beside the label: scripts rely on the number of columns.
 var tokenColumns = []terminal.Column[engine.SignIn]{
 	{Title: "ID", Cell: func(s *engine.SignIn) string { return s.ID.String() }},
 	{Title: "SINCE", Cell: func(s *engine.SignIn) string { return timeText(s.At) }},
 	{Title: "EXPIRES", Cell: func(s *engine.SignIn) string { return timeText(s.Expires) }},
 	{Title: "LABEL", Cell: func(s *engine.SignIn) string {
-		if s.Rate == 0 {
-			return s.Agent
+		label := s.Agent
+		if s.Rate != 0 {
+			label += fmt.Sprintf(" (%v/s)", s.Rate)
 		}
-		return strings.TrimSpace(fmt.Sprintf("%s (%v/s)", s.Agent, s.Rate))
+		if s.Scope != "" {
+			label += " (" + s.Scope + ")"
+		}
+		return strings.TrimSpace(label)
 	}},
 }
 

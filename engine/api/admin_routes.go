@@ -7,6 +7,8 @@ import "github.com/klatch-chat/klatch/engine"
 var adminRoutes = []route{
 	{method: "GET", path: "/admin/users/{user}/export", id: "adminExportUser", summary: "A user's data as a zip archive. Only the operator gets their settings, and rooms that the caller may not read",
 		media: archiveType, status: 200, also: codes(engine.CodeConflict, engine.CodeUnavailable), admin: true, transfer: (*server).exportAccount},
+	{method: "PUT", path: "/admin/users/{user}/avatar", id: "adminSetUserAvatar", summary: "Set a user's avatar: JPEG, PNG, GIF or WebP; for a backend token",
+		body: of[uploadBytes](), media: "image/*", status: 200, result: of[engine.User](), also: codes(engine.CodeTooLarge, engine.CodeConflict), admin: true, transfer: (*server).setUserAvatar},
 
 	{method: "PUT", path: "/admin/community/logo", id: "adminSetLogo", summary: "Set the community's logo: JPEG, PNG, GIF or WebP, which the server fits into a square",
 		body: of[uploadBytes](), media: "image/*", status: 200, result: of[engine.CommunitySettings](), also: codes(engine.CodeTooLarge), admin: true, transfer: (*server).setLogo},

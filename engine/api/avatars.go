@@ -1,10 +1,12 @@
 package api
 
 import (
+	"cmp"
 	"net/http"
 	"strings"
 
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/features/appusers"
 )
 
 // avatarCache is for addresses that change with the picture.
@@ -16,6 +18,26 @@ func (s *server) setAvatar(w http.ResponseWriter, r *request) (reply, error) {
 		return reply{}, err
 	}
 	u, receipt, err := s.engine.SetAvatar(r.Context(), r.who, picture)
+	return s.avatarReply(w, r, u, receipt, err)
+}
+
+// setUserAvatar counts the image against no quota of the caller, who sets those of all users.
+func (s *server) setUserAvatar(w http.ResponseWriter, r *request) (reply, error) {
+	u, err := s.engine.FindUser(r.PathValue("user"))
+	if err := cmp.Or(appusers.Authorize(s.core, r.who), err); err != nil {
+		return reply{}, err
+	}
+	if s.Files == nil {
+		return reply{}, errNoUploads
+	}
+	image, err := s.Files.Avatar(r.Context(), r.Body)
+	if err != nil {
+		return reply{}, err
+	}
+	receipt, err := appusers.SetUserAvatar(r.Context(), s.core, r.who, u.ID, image)
+	if err == nil {
+		u, err = s.engine.Store().User(u.ID)
+	}
 	return s.avatarReply(w, r, u, receipt, err)
 }
 

@@ -41,7 +41,7 @@ func (o *operation) readView(r *request, v view) (*cacheEntry, source, *inflight
 			if now, err = o.view(o.server, r); err != nil {
 				return nil, 0, err
 			}
-			now = o.server.forReader(now, user)
+			now = o.server.forReader(now, r.who)
 		}
 		if now.live || uncached(r.Request) {
 			k, how, err = c.pass(now)

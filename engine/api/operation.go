@@ -8,6 +8,7 @@ import (
 
 	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/engine/internal/inflight"
+	"github.com/klatch-chat/klatch/internal/features/scopes"
 )
 
 // request is one call of an operation, and who makes it.
@@ -115,7 +116,7 @@ func (o *operation) show(w http.ResponseWriter, r *request) error {
 	if err != nil {
 		return err
 	}
-	v = o.server.forReader(v, r.who.User)
+	v = o.server.forReader(v, r.who)
 	k, how, hold, err := o.readView(r, v)
 	if err != nil {
 		return err
@@ -216,6 +217,9 @@ func (o *operation) authenticate(r *request, token string) (err error) {
 		return err
 	}
 	r.requestInfo.user = r.who.User
+	if err == nil {
+		err = scopes.Admit(r.Context(), o.server.core, r.who, o.id)
+	}
 	if err == nil && o.admin {
 		err = o.server.engine.Administers(r.who)
 	}

@@ -4,12 +4,15 @@ import (
 	"slices"
 
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/core"
 )
 
 // forReader adapts a view to a reader who may see other data than everybody else: blocks change
 // reactions and unread counts, and in app mode the reader's role decides who is named. Their responses
 // are cached for them alone, until their account or blocks change.
-func (s *server) forReader(v view, user engine.ID) view {
+func (s *server) forReader(v view, who *engine.Identity) view {
+	user := who.User
+	v.live = v.live || core.ScopeOf(who) != nil // other tokens of the user see other rooms
 	account := s.engine.Store().Mark(engine.About(engine.AboutUser, user, engine.ID{}))
 	personal := s.engine.AppMode() || s.blocksAny(user)
 	if personal {
@@ -24,7 +27,7 @@ func (s *server) forReader(v view, user engine.ID) view {
 		return rd, err
 	}
 	if older != nil {
-		v.older = func(prev engine.ID) view { return s.forReader(older(prev), user) }
+		v.older = func(prev engine.ID) view { return s.forReader(older(prev), who) }
 	}
 	return v
 }

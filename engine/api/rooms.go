@@ -76,7 +76,7 @@ func (s *server) markJoined(user, after engine.ID, n int, plain bool) ([]engine.
 }
 
 func (s *server) readJoined(who *engine.Identity, after engine.ID, n int, marks []engine.Mark) (reading, error) {
-	rooms, next, err := feature.Fitted(n, func(n int) ([]engine.RoomView, engine.ID, error) { return s.engine.JoinedRooms(who.User, after, n) })
+	rooms, next, err := feature.Fitted(n, func(n int) ([]engine.RoomView, engine.ID, error) { return s.core.RoomsInScope(who, after, n) })
 	if err != nil {
 		return reading{}, err
 	}

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/features/scopes"
 )
 
 // command runs a frame. Its answer is sent, unless it is nil.
@@ -30,6 +31,9 @@ func (c *connection) run(f *frame) (any, error) {
 	do, ok := commands[f.Type]
 	if !ok {
 		return nil, unknownType(f.Type)
+	}
+	if err := scopes.AdmitFrame(c.who, f.Type); err != nil {
+		return nil, err
 	}
 	return do(c, f)
 }

@@ -24,7 +24,7 @@ func (e *Engine) Administers(who *Identity) error { return e.AdministersIn(e.sto
 
 // AdministersIn is Administers in the store or in a batch.
 func (e *Engine) AdministersIn(in AccountStates, who *Identity) error {
-	if who == nil {
+	if who == nil || who.scope.HasRooms() {
 		return ErrForbidden
 	}
 	if who.Operator {

@@ -18,6 +18,9 @@ type Identity struct {
 	rate      float64 // the token's own limit, in requests a second; zero: the account's applies
 	grant     *grant  // the token, if it is another backend's
 	postponed bool    // the node could not catch up, so it may not have applied the token's claims
+
+	scope *TokenScope
+	reads *func(room ID) error // see GrantReads; a pointer keeps Identity comparable
 }
 
 // issuedBefore reports whether the token is older than an event. It is false for tokens of
@@ -77,7 +80,7 @@ func (e *Engine) authenticateLater(ctx context.Context, token string) (*Identity
 
 // Identity returns the identity that a verified token proves.
 func (c *Claims) Identity() *Identity {
-	return &Identity{User: c.User, Token: c.ID, Expires: c.Expires, rate: c.Rate}
+	return &Identity{User: c.User, Token: c.ID, Expires: c.Expires, rate: c.Rate, scope: c.Scope}
 }
 
 // CheckIdentity returns nil while an identity is valid. Otherwise it returns the ban, or

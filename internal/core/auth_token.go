@@ -4,6 +4,7 @@ import (
 	"crypto/ed25519"
 	"crypto/sha256"
 	"encoding/json"
+	"strings"
 	"time"
 
 	"github.com/klatch-chat/klatch/internal/paseto"
@@ -38,6 +39,8 @@ type Claims struct {
 	Expires time.Time `json:"exp"`
 	At      uint64    `json:"at,omitzero"` // the issuer's own seq at that time: nodes that are behind wait for it
 
+	Scope *TokenScope `json:"scope,omitempty"`
+
 	issuer Origin
 }
 
@@ -59,6 +62,9 @@ var ErrToken = paseto.ErrMalformed
 
 // SignToken signs a token with this node's key.
 func (e *Engine) SignToken(c Claims) string {
+	if c.Scope.Limited() {
+		c.Use = limitedUse + c.Use
+	}
 	m, err := json.Marshal(c)
 	if err != nil {
 		panic(err) // a struct of plain fields
@@ -112,6 +118,7 @@ func (e *Engine) verify(token string) (v verdict, err error) {
 	if err := json.Unmarshal([]byte(message), &v.claims); err != nil {
 		return verdict{}, ErrToken
 	}
+	v.claims.Use = TokenUse(strings.TrimPrefix(string(v.claims.Use), limitedUse))
 	return v, nil
 }
 

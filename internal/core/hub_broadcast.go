@@ -44,11 +44,19 @@ func (e *Engine) Broadcast(a Audience, send func(Conn)) error {
 	if len(a.To) == 0 {
 		for _, sessions := range h.users {
 			for _, s := range sessions {
-				once(s)
+				if !s.limited {
+					once(s)
+				}
 			}
 		}
 	}
-	h.eachLocked(to, once)
+	for i, target := range to {
+		h.eachLocked(to[i:i+1], func(s *Session) {
+			if s.identity.scope.Covers(target) { // an event for a user may be about any room
+				once(s)
+			}
+		})
+	}
 	for _, s := range a.Sessions {
 		once(s)
 	}

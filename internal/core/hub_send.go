@@ -180,6 +180,9 @@ func (h *hub) audienceLocked(d *delivery) []*Session {
 }
 
 func (h *hub) sendLocked(s *Session, d *delivery) {
+	if s.limited && !s.identity.scope.admits(d) {
+		return
+	}
 	if len(s.blocks) > 0 {
 		if d = s.blocks.filter(d); d == nil {
 			return

@@ -96,6 +96,15 @@ func (e *Engine) Enter(who *Identity, room ID, a action) (Room, Role, error) {
 	if err != nil {
 		return Room{}, RoleNone, err
 	}
+	switch {
+	case who.scope == nil:
+	case !who.scope.Covers(room):
+		return Room{}, RoleNone, ErrNotFound
+	case a == ActRead && role == RoleNone && r.Private && who.reads != nil:
+		return r, role, (*who.reads)(room)
+	case a != ActRead && who.scope.ReadOnly:
+		return Room{}, RoleNone, ErrReadOnly
+	}
 	if e.cfg.AppMode {
 		if err := e.allowInApp(who, a, r, role); err != nil {
 			return Room{}, RoleNone, err

@@ -290,7 +290,7 @@ func (h *hub) statusOf(user ID) (Status, []ID) {
 	for _, s := range ss {
 		best = moreOf(best, s.status.Load().(Status))
 	}
-	return best, roomIDs(ss[0].rooms)
+	return best, roomIDs(slices.MaxFunc(ss, func(a, b *Session) int { return len(a.rooms) - len(b.rooms) }).rooms)
 }
 
 func (h *hub) roomsOf(s *Session) []ID {
@@ -327,6 +327,7 @@ func (h *hub) tellOnce(rooms, users []ID, notice any) {
 		}
 	}
 	for _, id := range users {
+		d.user = id
 		tell(h.users[id])
 	}
 }

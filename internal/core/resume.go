@@ -247,7 +247,7 @@ func (e *Engine) toldOf(s *Session, r *resumption, ev *Event) (told []any, err e
 	if endsImport(ev) {
 		return nil, errFellBehind
 	}
-	if isBackfill(ev) {
+	if isBackfill(ev) || !s.identity.scope.Covers(ev.Room) {
 		return nil, nil
 	}
 	me := s.identity.User
@@ -304,7 +304,7 @@ func (e *Engine) follow(s *Session, ev *Event) (joined bool, err error) {
 	}
 	known := len(s.start)
 	s.start = slices.DeleteFunc(s.start, func(id ID) bool { return id == ev.Room })
-	if role != RoleNone {
+	if role != RoleNone && s.identity.scope.Covers(ev.Room) {
 		s.start = append(s.start, ev.Room)
 	}
 	return len(s.start) > known, err

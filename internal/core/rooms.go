@@ -65,7 +65,12 @@ func (e *Engine) ViewOf(r Room, role Role, user ID) (RoomView, error) {
 // JoinedRooms lists a user's rooms in order of ID, starting after a given one. next is the
 // ID to continue after; zero at the end.
 func (e *Engine) JoinedRooms(user, after ID, limit int) (rooms []RoomView, next ID, err error) {
-	ms, err := e.store.RoomsOf(user, after, limit+1)
+	return e.RoomsInScope(&Identity{User: user}, after, limit)
+}
+
+// RoomsInScope is JoinedRooms within the scope of the caller's token.
+func (e *Engine) RoomsInScope(who *Identity, after ID, limit int) (rooms []RoomView, next ID, err error) {
+	ms, err := e.MembershipsOf(who, after, limit+1)
 	if err != nil {
 		return nil, ID{}, err
 	}
@@ -81,7 +86,7 @@ func (e *Engine) JoinedRooms(user, after ID, limit int) (rooms []RoomView, next 
 		if err != nil {
 			return nil, ID{}, err
 		}
-		v, err := e.ViewOf(r, m.Role, user)
+		v, err := e.ViewOf(r, m.Role, who.User)
 		if err != nil {
 			return nil, ID{}, err
 		}

@@ -18,6 +18,7 @@ type Session struct {
 
 	wireIndex  int  // of wire, in the hub
 	allMarkers bool // see MarkerFilter
+	limited    bool // its token is limited to rooms
 	start      []ID // rooms to enter when attached; owned by Connect
 
 	// Guarded by hub.mu.
@@ -40,7 +41,7 @@ func (e *Engine) Connect(ctx context.Context, who *Identity, conn Conn, wire Wir
 	if e.draining.Load() {
 		return nil, ErrUnavailable
 	}
-	s := &Session{engine: e, identity: who, conn: conn, wire: wire, wireIndex: e.hub.wireIndex(wire)}
+	s := &Session{engine: e, identity: who, conn: conn, wire: wire, wireIndex: e.hub.wireIndex(wire), limited: who.scope.HasRooms()}
 	filter, ok := conn.(MarkerFilter)
 	s.allMarkers = !ok || !filter.DirectMarkersOnly()
 	s.status.Store(Online)

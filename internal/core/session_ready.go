@@ -18,9 +18,9 @@ type reserver interface {
 // readyRooms returns the rooms for a session's Ready. While it waits for the connection's memory it
 // keeps none of them, and afterwards reads them again.
 func (e *Engine) readyRooms(ctx context.Context, s *Session) ([]RoomView, error) {
-	user := s.identity.User
+	who := s.identity
 	if conn, ok := s.conn.(reserver); ok {
-		rooms, size, err := e.measureRooms(ctx, user, conn)
+		rooms, size, err := e.measureRooms(ctx, who, conn)
 		if err != nil || size <= pagesize.Max && conn.TryReserve(size) {
 			return rooms, err
 		}
@@ -32,7 +32,7 @@ func (e *Engine) readyRooms(ctx context.Context, s *Session) ([]RoomView, error)
 		}
 	}
 	all := []RoomView{}
-	err := e.eachPageOfRooms(ctx, user, func(rooms []RoomView, _ bool) error {
+	err := e.eachPageOfRooms(ctx, who, func(rooms []RoomView, _ bool) error {
 		all = append(all, rooms...)
 		return nil
 	})
@@ -40,10 +40,10 @@ func (e *Engine) readyRooms(ctx context.Context, s *Session) ([]RoomView, error)
 }
 
 // measureRooms returns the size of a user's rooms, and the rooms if they fit a page.
-func (e *Engine) measureRooms(ctx context.Context, user ID, conn reserver) (all []RoomView, size int, err error) {
+func (e *Engine) measureRooms(ctx context.Context, who *Identity, conn reserver) (all []RoomView, size int, err error) {
 	all = []RoomView{}
 	var done func()
-	err = e.eachPageOfRooms(ctx, user, func(rooms []RoomView, more bool) (err error) {
+	err = e.eachPageOfRooms(ctx, who, func(rooms []RoomView, more bool) (err error) {
 		if size += pagesize.Of(rooms); size > pagesize.Max {
 			all = nil
 		} else {
@@ -61,10 +61,10 @@ func (e *Engine) measureRooms(ctx context.Context, user ID, conn reserver) (all 
 }
 
 // eachPageOfRooms calls f with all rooms of a user, until it returns an error.
-func (e *Engine) eachPageOfRooms(ctx context.Context, user ID, f func(rooms []RoomView, more bool) error) (err error) {
+func (e *Engine) eachPageOfRooms(ctx context.Context, who *Identity, f func(rooms []RoomView, more bool) error) (err error) {
 	for after, more := (ID{}), true; more && err == nil; more = !after.IsZero() {
 		var rooms []RoomView
-		waited := e.listing.run(ctx, !after.IsZero(), func() { rooms, after, err = e.JoinedRooms(user, after, RoomsPage) })
+		waited := e.listing.run(ctx, !after.IsZero(), func() { rooms, after, err = e.RoomsInScope(who, after, RoomsPage) })
 		if err = FirstError(waited, err); err == nil {
 			err = f(rooms, !after.IsZero())
 		}

@@ -208,6 +208,9 @@ type SignIn struct {
 	Current bool   `json:"current"` // it is the token of this request
 
 	Rate float64 `json:"rate,omitempty" schema:"minimum=0"` // for administrators: the own rate limit of a bot's token, in requests a second
+	// Scope is for administrators, and describes a bot's token in words that spaces separate: read-only,
+	// backend, and room: with an id.
+	Scope string `json:"scope,omitempty"`
 }
 
 // AvatarURL returns the address of an avatar below that of the server, or "" for none. kind is

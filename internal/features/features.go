@@ -6,6 +6,7 @@ import (
 
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/features/accounts"
+	"github.com/klatch-chat/klatch/internal/features/appusers"
 	"github.com/klatch-chat/klatch/internal/features/audit"
 	"github.com/klatch-chat/klatch/internal/features/bans"
 	"github.com/klatch-chat/klatch/internal/features/community"
@@ -35,7 +36,7 @@ import (
 // basic has the features for which the tests of all routes have requests of their own.
 var basic = []feature.Feature{
 	accounts.Feature, providers.Feature, people.Feature, rooms.Feature, roomadmin.Feature, messageadmin.Feature,
-	inbox.Feature, search.Feature, invites.Feature, bans.Feature, community.Feature, audit.Feature,
+	inbox.Feature, search.Feature, invites.Feature, bans.Feature, community.Feature, audit.Feature, appusers.Feature,
 }
 
 // All is the list, in the order of the commands in the help.

@@ -39,7 +39,7 @@ func SignFiles(e *core.Engine, who *core.Identity, files []string, lifetime time
 	}
 	signed := FileTokens{Tokens: make([]string, len(files)), Expires: core.Time(expires.UnixMilli())}
 	for i, file := range files {
-		signed.Tokens[i] = e.SignToken(core.Claims{ID: who.Token, Use: core.UseFile, User: who.User, File: fileClaim(file), Expires: expires.UTC()})
+		signed.Tokens[i] = e.SignToken(core.Claims{ID: who.Token, Use: core.UseFile, User: who.User, File: fileClaim(file), Expires: expires.UTC(), Scope: core.ScopeOf(who)})
 	}
 	if e.Config().Peers != nil {
 		signed.After = e.Position()

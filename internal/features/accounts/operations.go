@@ -9,6 +9,7 @@ import (
 
 	"github.com/klatch-chat/klatch/internal/core"
 	"github.com/klatch-chat/klatch/internal/feature"
+	"github.com/klatch-chat/klatch/internal/features/scopes"
 	"github.com/klatch-chat/klatch/internal/jsonid"
 )
 
@@ -241,6 +242,12 @@ type newToken struct {
 	// Rate gives the token a limit of its own, in place of the account's: this many requests and
 	// frames a second on each node, and twice as many at once.
 	Rate float64 `json:"rate,omitempty" schema:"minimum=0,maximum=100000" flag:"rate" usage:"a limit of its own: N requests a second, and twice as many at once" default:"the account's limits"`
+	// ReadOnly refuses every change.
+	ReadOnly bool `json:"read_only,omitempty" flag:"read-only" usage:"refuse every change"`
+	// Rooms limits the token to these rooms, by id, name or key. It does not make the bot a member.
+	Rooms []string `json:"rooms,omitempty" schema:"maxItems=30" flag:"room" usage:"limit the token to a ROOM; may be repeated"`
+	// Backend lets the token read all rooms, and set users' avatars and data. It needs app mode and the operator.
+	Backend bool `json:"backend,omitempty" flag:"backend" usage:"in app mode: read all rooms, and set users' avatars and data"`
 }
 
 // issuedToken is a token, which no later call returns, and its session.
@@ -251,8 +258,12 @@ type issuedToken struct {
 
 func issueToken(ctx context.Context, c *feature.Call, in newToken) (out issuedToken, err error) {
 	lifetime, err := feature.Lifetime(in.ExpiresIn)
+	if err != nil {
+		return out, err
+	}
+	scope, err := scopes.New(c, core.TokenScope{ReadOnly: in.ReadOnly, Backend: in.Backend}, in.Rooms)
 	if err == nil {
-		out.Token, out.Session, c.Receipt, err = IssueBotToken(ctx, c.Engine, c.Who, c.User, BotToken{Label: in.Label, Lifetime: lifetime, Rate: in.Rate})
+		out.Token, out.Session, c.Receipt, err = issueScoped(ctx, c.Engine, c.Who, c.User, BotToken{Label: in.Label, Lifetime: lifetime, Rate: in.Rate}, scope)
 	}
 	return out, err
 }

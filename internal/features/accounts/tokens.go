@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/internal/features/scopes"
 )
 
 // How long a bot's token is valid.
@@ -25,6 +26,9 @@ func SessionsOf(e *core.Engine, who *core.Identity, user core.ID) ([]core.SignIn
 	slices.Reverse(list)
 	for i := 0; err == nil && i < len(list); i++ {
 		list[i].Rate, _, err = tokenRates.GetOf(e.Store(), user, list[i].ID.String())
+		if err == nil {
+			list[i].Scope, _, err = tokenScopes.GetOf(e.Store(), user, list[i].ID.String())
+		}
 	}
 	return list, err
 }
@@ -89,6 +93,9 @@ const (
 // tokenRates has the rates of tokens by their IDs, for lists. Requests read the rate from the token.
 var tokenRates = core.RecordType[float64]{Name: "token.rate"}
 
+// tokenScopes is the same for their scopes.
+var tokenScopes = core.RecordType[string]{Name: "token.scope"}
+
 // IssueToken is IssueBotToken without a rate.
 func IssueToken(ctx context.Context, e *core.Engine, who *core.Identity, user core.ID, label string, lifetime time.Duration) (token string, s core.SignIn, r core.Receipt, err error) {
 	return IssueBotToken(ctx, e, who, user, BotToken{Label: label, Lifetime: lifetime})
@@ -96,6 +103,10 @@ func IssueToken(ctx context.Context, e *core.Engine, who *core.Identity, user co
 
 // IssueBotToken makes a token for a bot. A bot can have SignInLimit tokens.
 func IssueBotToken(ctx context.Context, e *core.Engine, who *core.Identity, user core.ID, t BotToken) (token string, s core.SignIn, r core.Receipt, err error) {
+	return issueScoped(ctx, e, who, user, t, nil)
+}
+
+func issueScoped(ctx context.Context, e *core.Engine, who *core.Identity, user core.ID, t BotToken, scope *core.TokenScope) (token string, s core.SignIn, r core.Receipt, err error) {
 	label, lifetime := t.Label, t.Lifetime
 	if err := ManagesUser(e, who, user); err != nil {
 		return "", s, r, err
@@ -118,6 +129,11 @@ func IssueBotToken(ctx context.Context, e *core.Engine, who *core.Identity, user
 		}
 		session = NewSession(e, user, b.Id(b.Stamp()))
 		session.Expires, session.Rate = e.Now().Add(lifetime).UTC(), t.Rate
+		if session.Scope = scope; scope != nil {
+			if err := tokenScopes.SetIn(b, core.OfUser(user), session.ID.String(), scopes.Text(scope)); err != nil {
+				return err
+			}
+		}
 		if err := signedIn(b, &session, label); err != nil || t.Rate == 0 {
 			return err
 		}
@@ -128,7 +144,7 @@ func IssueBotToken(ctx context.Context, e *core.Engine, who *core.Identity, user
 	}
 	who = session.Identity()
 	s = signIn(who)
-	s.Agent, s.Rate = cleanAgent(label), t.Rate
+	s.Agent, s.Rate, s.Scope = cleanAgent(label), t.Rate, scopes.Text(scope)
 	return Issue(e, session), s, r, nil
 }
 

@@ -27,7 +27,7 @@ func FindPeopleOf(e *core.Engine, who *core.Identity, text string, limit int) ([
 	// The index of all accounts would mostly find strangers, so this reads the caller's rooms.
 	var large []core.ID
 	for after, read := (core.ID{}), 0; read < maxAcquaintances; {
-		rooms, err := e.Store().RoomsOf(who.User, after, core.RoomsPage)
+		rooms, err := e.MembershipsOf(who, after, core.RoomsPage)
 		if err != nil {
 			return nil, err
 		}

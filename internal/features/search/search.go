@@ -47,7 +47,7 @@ func searchedRooms(e *core.Engine, who *core.Identity) (ids []core.ID, err error
 			ids = append(ids, rooms...)
 		} else {
 			var rooms []core.Membership
-			rooms, err = e.Store().RoomsOf(who.User, after, page)
+			rooms, err = e.MembershipsOf(who, after, page)
 			for _, r := range rooms {
 				ids = append(ids, r.Room)
 			}

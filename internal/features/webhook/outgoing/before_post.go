@@ -112,7 +112,7 @@ func (b *BeforePost) check(ctx context.Context, d core.MessageDetails) (string, 
 
 func (b *BeforePost) ask(ctx context.Context, d core.MessageDetails) (decision, error) {
 	p := &payload{Type: "message.before_post", Timestamp: now(), Data: payloadData{
-		Room: &room{Room: d.InRoom, Key: d.RoomKey}, Author: &user{d.Author.User, d.Author.Subject},
+		Room: &room{Room: d.InRoom, Key: d.RoomKey}, Author: &user{User: d.Author.User, Subject: d.Author.Subject},
 		Message: draft{d.ID, d.Body, d.ReplyTo, d.Files, d.Data, d.Stream},
 	}}
 	if !d.ID.IsZero() {

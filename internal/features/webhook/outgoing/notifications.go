@@ -87,6 +87,7 @@ func (d *delivery) notification(news notify.News, users []core.ID) (_ *payload, 
 			return nil, 0, err
 		}
 		if u != nil && !u.Bot { // bots read nothing, so everything would notify them
+			u.Data = "" // that of maxRecipients would be megabytes
 			p.Data.Recipients = append(p.Data.Recipients, recipient{*u, reason})
 		}
 	}

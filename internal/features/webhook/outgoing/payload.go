@@ -5,6 +5,8 @@ import (
 	"slices"
 
 	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/internal/features/appusers"
+	"github.com/klatch-chat/klatch/internal/features/moderation"
 	"github.com/klatch-chat/klatch/internal/features/notify"
 )
 
@@ -22,6 +24,9 @@ const (
 	roomUpdated     = "room.updated"
 	roomDeleted     = "room.deleted"
 	notificationDue = "notification.due"
+	messageData     = "data.message_changed"
+	roomData        = "data.room_changed"
+	reportCreated   = "report.created"
 )
 
 // eventTypes lists the types that a webhook can select, with the kinds of log events that cause them.
@@ -43,7 +48,13 @@ var eventTypes = []struct {
 	{roomUpdated, []core.Kind{core.KindRoomUpdated, core.KindRoomDetails, core.KindRoomArchived}},
 	{roomDeleted, []core.Kind{core.KindRoomDeleted}},
 	{notificationDue, notify.Kinds},
+	{messageData, []core.Kind{core.KindRecordSet}},
+	{roomData, []core.Kind{core.KindRecordSet}},
+	{reportCreated, []core.Kind{core.KindRecordSet}},
 }
+
+// optionalTypes are sent only to webhooks that ask for them.
+var optionalTypes = []string{notificationDue, messageData, roomData, reportCreated}
 
 // payload is the body of a request.
 type payload struct {
@@ -59,6 +70,7 @@ type payloadData struct {
 	User    *user     `json:"user,omitempty"`    // the member, or the user who acted
 	Emoji   string    `json:"emoji,omitempty"`
 	Role    core.Role `json:"role,omitempty"`
+	Reason  string    `json:"reason,omitempty"` // of a report
 
 	Recipients []recipient `json:"recipients,omitempty"`
 }
@@ -72,6 +84,7 @@ type room struct {
 type user struct {
 	core.User
 	Subject string `json:"sub,omitempty"`
+	appusers.UserData
 }
 
 // classify returns the payload of an event without its room, message and users, and the IDs of the
@@ -111,6 +124,15 @@ func classify(ev *core.Event) (p payload, message, user core.ID) {
 		p.Type, user = roomUpdated, e.By
 	case *core.RoomDeleted:
 		p.Type, user = roomDeleted, e.By
+	case *core.RecordSet:
+		switch message, user = e.Message, moderation.Reporter(e); {
+		case e.Type == core.RecordMessageData:
+			p.Type = messageData
+		case e.Type == core.RecordRoomData:
+			p.Type = roomData
+		case !user.IsZero():
+			p.Type = reportCreated
+		}
 	}
 	return p, message, user
 }
@@ -146,6 +168,11 @@ func (w *webhook) payloadOf(e *core.Engine, ev *core.Event) (*payload, error) {
 		m = core.Message{ID: messageID, Room: r.ID, User: m.User, At: messageID.Time(), ReplyTo: m.ReplyTo, Deleted: true}
 	case missing || m.Deleted || isOverruled(ev, m):
 		return nil, nil
+	case p.Type == reportCreated:
+		var open bool
+		if p.Data.Reason, open, err = moderation.ReportReason(e.Store(), &m, userID); err != nil || !open {
+			return nil, err
+		}
 	}
 	p.Data.Message = m
 	p.Data.Author, err = userOf(e, m.User)
@@ -183,5 +210,6 @@ func userOf(e *core.Engine, id core.ID) (*user, error) {
 	if errors.Is(err, core.ErrNotFound) {
 		return &user{User: core.User{ID: id}}, nil
 	}
-	return &user{d.Author.User, d.Author.Subject}, err
+	data, dataErr := appusers.DataOf(e.Store(), id)
+	return &user{d.Author.User, d.Author.Subject, data}, core.FirstError(err, dataErr)
 }

@@ -61,7 +61,7 @@ func (w *webhook) consumer(store core.FullStore) core.Consumer {
 		}
 	}
 	c.Rooms = func(id core.ID) bool {
-		if len(w.Rooms) > 0 && !slices.Contains(w.Rooms, id) {
+		if id.IsZero() || len(w.Rooms) > 0 && !slices.Contains(w.Rooms, id) {
 			return false
 		}
 		room, _, err := roomOrRemains(store, id)

@@ -1,0 +1,94 @@
+// Package appusers lets an app's backend describe its users with data and avatars. The data is a record
+// of its own and not a field of core.User, which every page of messages repeats.
+package appusers
+
+import (
+	"context"
+
+	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/internal/feature"
+	"github.com/klatch-chat/klatch/internal/features/scopes"
+)
+
+// Feature declares the operations. engine/api has the upload of an avatar.
+var Feature = feature.Feature{
+	Name: "app", Summary: "what an app has attached to users",
+	Operations: []feature.Operation{{
+		ID: "getUserData", Summary: "What an app's backend has attached to a user",
+		Method: "GET", Path: "/users/{user}/data", Handler: feature.Handle(showData),
+	}, {
+		ID: "adminSetUserData", Summary: "Replace a user's data; for a backend token",
+		Method: "PUT", Path: "/admin/users/{user}/data", Handler: feature.Handle(setData),
+	}, {
+		ID: "adminRemoveUserAvatar", Summary: "Remove a user's avatar; for a backend token",
+		Method: "DELETE", Path: "/admin/users/{user}/avatar", Errors: feature.Conflict, Handler: feature.Handle(removeAvatar),
+	}},
+	PersonalData: func(_ context.Context, e *core.Engine, user core.ID) (any, error) { return DataOf(e.Store(), user) },
+}
+
+var records = core.RecordType[core.AppData]{Name: "user.data"}
+
+// UserData is what an app's backend has attached to a user. Everybody who may see the user can read it.
+type UserData struct {
+	Data core.AppData `json:"data,omitempty"` // any JSON value of at most 4 KiB; absent or null: none
+}
+
+// DataOf returns a user's data. It checks no rights.
+func DataOf(from core.Reader, user core.ID) (UserData, error) {
+	data, _, err := records.Get(from, core.OfUser(user), "")
+	return UserData{data}, err
+}
+
+// Authorize checks that the caller may describe users.
+func Authorize(e *core.Engine, who *core.Identity) error {
+	if who.Operator || scopes.IsBackend(e, who) {
+		return nil
+	}
+	return &core.Error{Code: core.CodeForbidden, Message: "this needs app mode, and a token of klatch admin token add --backend"}
+}
+
+func showData(_ context.Context, c *feature.Call, _ feature.None) (UserData, error) {
+	u, err := c.Engine.FindUserOf(c.Who, c.Path["user"])
+	if err != nil {
+		return UserData{}, err
+	}
+	return DataOf(c.Engine.Store(), u.ID)
+}
+
+func setData(ctx context.Context, c *feature.Call, in UserData) (none feature.None, err error) {
+	data, err := core.CompactData(string(in.Data))
+	if err := core.FirstError(Authorize(c.Engine, c.Who), err); err != nil {
+		return none, err
+	}
+	return none, c.Update(ctx, func(u *core.Update) error {
+		switch old, err := DataOf(u, c.User); {
+		case err != nil || string(old.Data) == data:
+			return err
+		case data == "":
+			return records.Remove(u, core.OfUser(c.User), "")
+		}
+		return records.Set(u, core.OfUser(c.User), "", core.AppData(data))
+	})
+}
+
+func removeAvatar(ctx context.Context, c *feature.Call, _ feature.None) (feature.None, error) {
+	return c.Done(SetUserAvatar(ctx, c.Engine, c.Who, c.User, core.StoredFile{}))
+}
+
+// SetUserAvatar gives a user an avatar, or removes it if its hash is zero.
+func SetUserAvatar(ctx context.Context, e *core.Engine, who *core.Identity, user core.ID, image core.StoredFile) (core.Receipt, error) {
+	level, err := core.DurableMajority, Authorize(e, who)
+	if err == nil && !image.Hash.IsZero() {
+		level, err = e.SecureFiles([]core.StoredFile{image})
+	}
+	if err != nil {
+		return core.Receipt{}, err
+	}
+	receipt, err := e.Manage(ctx, who, core.WriteOverhead, func(b *core.Batch) error {
+		if standing, err := b.Tx.Standing(user); err != nil || standing.Deleted {
+			return core.FirstError(err, core.ErrDeleted)
+		}
+		return b.Append(&core.Event{Kind: core.KindAvatarSet, User: user, Payload: &core.AvatarSet{Hash: image.Hash, Size: image.Size, By: who.User}})
+	})
+	return core.AtMost(receipt, level), err
+}

@@ -1,0 +1,17 @@
+package moderation
+
+import "github.com/klatch-chat/klatch/internal/core"
+
+// Reporter returns the user whose report a record stores; zero for any other record.
+func Reporter(p *core.RecordSet) (user core.ID) {
+	if p.Type == reports.Name && p.Value != "" {
+		user, _ = core.ParseID(p.Key) // an import may contain anything
+	}
+	return user
+}
+
+// ReportReason returns the reason of a user's report of a message, and whether the report is open.
+func ReportReason(store core.Store, m *core.Message, by core.ID) (reason string, open bool, err error) {
+	record, open, err := reportRef{Room: m.Room, Message: m.ID, By: by}.load(store)
+	return record.Reason, open, err
+}

@@ -1,0 +1,58 @@
+package scopes
+
+import (
+	"context"
+	"time"
+
+	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/internal/feature"
+)
+
+// A backend token reads private rooms without being a member. Only the operator, who can read them
+// anyway, issues one. Outside app mode it is an ordinary token.
+//
+// The audit log gets one entry for each token and room in auditEvery, before the read: an entry for
+// each request would bury all else. A record of the room keeps that true across nodes and restarts.
+
+const auditEvery = 24 * time.Hour
+
+var auditedReads = core.RecordType[core.Time]{Name: "room.backend-read"} // by token
+
+// IsBackend reports whether the caller has a backend token that is in effect.
+func IsBackend(e *core.Engine, who *core.Identity) bool {
+	s := core.ScopeOf(who)
+	return s != nil && s.Backend && e.AppMode() && e.Administers(who) == nil
+}
+
+func mayIssueBackend(c *feature.Call, s *core.TokenScope) error {
+	switch {
+	case !c.Who.Operator:
+		return &core.Error{Code: core.CodeForbidden, Message: "only the operator creates backend tokens: run klatch admin token add --backend on a node"}
+	case !c.Engine.AppMode():
+		return &core.Error{Code: core.CodeConflict, Message: "a backend token needs --app-mode on"}
+	case s.HasRooms():
+		return feature.Invalid("rooms", "malformed", "a backend token is for all rooms")
+	case c.Engine.Administers(&core.Identity{User: c.User}) != nil:
+		return &core.Error{Code: core.CodeConflict, Message: "a backend token needs an active bot with the role admin"}
+	}
+	return nil
+}
+
+func auditRead(ctx context.Context, e *core.Engine, who *core.Identity, room core.ID) error {
+	owner, token, now := core.OfRoom(room), who.Token.String(), e.Now()
+	audited := func(from core.Reader) (bool, error) {
+		at, found, err := auditedReads.Get(from, owner, token)
+		return found && now.Sub(at.Std()).Abs() < auditEvery, err
+	}
+	if done, err := audited(e.Store()); done || err != nil {
+		return err
+	}
+	ctx = core.WithAudit(ctx, &core.AuditEntry{Action: "read_room", By: who.User, Room: room, Object: token})
+	_, err := e.Update(ctx, func(u *core.Update) error {
+		if done, err := audited(u); done || err != nil {
+			return err
+		}
+		return auditedReads.Set(u, owner, token, core.Time(now.UnixMilli()))
+	})
+	return err
+}
