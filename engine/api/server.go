@@ -89,6 +89,7 @@ func (s *server) mount() {
 	}
 	s.mountProvider()
 	s.mountEndpoints()
+	s.mountMCP()
 	s.mux.HandleFunc("/", s.serveOther)
 }
 
