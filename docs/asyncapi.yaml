@@ -1768,7 +1768,7 @@ components:
       type: object
       description: A user's settings for all rooms
       properties:
-        level: {type: string, description: 'Applies to rooms without a level of their own; absent: mentions. Direct rooms have all, unless this is nothing', enum: [all, mentions, nothing]}
+        level: {type: string, description: 'Applies to rooms without a level of their own; absent: mentions, or all in app mode. Direct rooms have all, unless this is nothing', enum: [all, mentions, nothing]}
         quiet_hours: {$ref: '#/components/schemas/QuietHours'}
       additionalProperties: false
     Pin:
@@ -1871,6 +1871,7 @@ components:
         alone: {type: string, description: 'Says why nobody else reads a direct room: it is for the caller''s notes or alerts of reports, or the accounts of the others are disabled or deleted', enum: [notes, alerts, disabled, deleted]}
         banned: {type: boolean, description: Set if the caller is banned from the room}
         members_manage: {type: boolean, description: 'Set if the room lets members add people, pin and set the topic'}
+        no_direct_rooms: {type: boolean, description: Set outside of rooms if the app has turned direct rooms off for the caller}
         post_in_ms: {type: integer, description: How long slow mode makes the caller's next post wait, minimum: 1}
         rights: {type: array, items: {$ref: '#/components/schemas/Right'}}
     RoleInRoom:

@@ -547,6 +547,8 @@ type Concern = core.Concern
 //		// names. There are no default rooms, and open registration counts as RegistrationInvite. All
 //		// nodes of a cluster need the same setting.
 //		AppMode bool
+//		// AppDisable lists what AppMode also takes from users: "direct-rooms", "edits" or "deletions".
+//		AppDisable []string
 //
 //		// Addresses that, like those of loopback, only a ban of exactly that address refuses.
 //		TrustedProxies []netip.Prefix
@@ -1667,7 +1669,8 @@ func (e *Engine) RevokeSessionOf(ctx context.Context, who *Identity, user ID, to
 }
 
 // RevokeSessionsOf ends all recorded sign-ins of a user on every node. To end one that
-// could not be recorded, change the password.
+// could not be recorded, change the password. It also ends the tokens that another backend has
+// issued so far, if they say when.
 func (e *Engine) RevokeSessionsOf(ctx context.Context, who *Identity, user ID) (Receipt, error) {
 	return accounts.RevokeSessionsOf(ctx, (*core.Engine)(e), who, user)
 }
@@ -3989,6 +3992,9 @@ type Session = core.Session
 //		Current bool   `json:"current"` // it is the token of this request
 //
 //		Rate float64 `json:"rate,omitempty" schema:"minimum=0"` // for administrators: the own rate limit of a bot's token, in requests a second
+//		// Scope is for administrators, and describes a bot's token in words that spaces separate: read-only,
+//		// backend, and room: with an id.
+//		Scope string `json:"scope,omitempty"`
 //	}
 type SignIn = core.SignIn
 

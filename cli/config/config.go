@@ -23,6 +23,7 @@ type Config struct {
 
 	Registration engine.Registration
 	AppMode      bool
+	AppDisable   []string
 	MaxMessage   int
 	// Bytes of one file, of the files in one user's messages, and of those in all messages. Zero is no quota.
 	MaxUpload, UserQuota, FilesQuota int64
@@ -107,6 +108,8 @@ func (c *Config) finish() error {
 		c.PublicURL = "https://" + c.ACMEDomains[0] + c.BasePath
 	}
 	switch {
+	case len(c.AppDisable) > 0 && !c.AppMode:
+		return errors.New("--app-disable requires --app-mode on")
 	case (c.TLSCert == "") != (c.TLSKey == ""):
 		return errors.New("--tls-cert and --tls-key must be set together")
 	case c.TLSCert != "" && len(c.ACMEDomains) > 0:

@@ -155,6 +155,11 @@ func (s *observedSocket) judgeEvent(text []byte) {
 		}
 	}
 	h.judge(v, text)
+	for _, r := range h.rooms {
+		if only := s.user.only; only != nil && r != only && bytes.Contains(text, []byte(r.id)) {
+			h.violation(v, text, "a frame of a room outside the token's scope")
+		}
+	}
 }
 
 const publicHook, privateHook = "/hook/public", "/hook/private"

@@ -89,6 +89,8 @@ func (h *observedHistory) forbids(v sight, m *marker) string {
 		return "is of a message that was deleted or has expired"
 	case h.before(v, m.replaced) && !report: // erasure.md: an open report keeps its quote
 		return "was replaced"
+	case m.room != nil && v.reader != nil && v.reader.only != nil && m.room != v.reader.only:
+		return "is of a room outside the token's scope"
 	case m.room == nil || v.reader == nil || !m.room.private || m.room.members[v.reader] || v.live && m.room.lost[v.reader] == h.now:
 		return ""
 	case v.way == "exportMe" && m.message != nil && m.message.author == v.reader: // personal-data.md

@@ -11,6 +11,7 @@ type observedUser struct {
 	displayName     *marker
 	banReason       *marker
 	status          *marker
+	only            *observedRoom         // the room to which their token is limited
 	blocks          map[*observedUser]int // since when
 	replies         map[string]int        // by thread: those of users who were not blocked then
 

@@ -29,6 +29,7 @@ var observedReads = map[string][]string{
 	"listReactions": {"/rooms/{room}/messages/{id}/reactions"},
 	"getFile":       {"/messages/{file}/files/0/file.txt"},
 	"getPreview":    {"/messages/{file}/previews/0"},
+	"getUserData":   nil, // readUserData
 
 	"getPoll": {"{cards}/poll"}, "getLinkPreview": {"{cards}/link-preview"},
 
@@ -72,7 +73,7 @@ const (
 		adminClosePoll adminRemoveLinkPreview adminGetLinkPreviews
 		adminPostMessage adminChangeMessage adminDeleteMessage adminPinMessage adminUnpinMessage adminDismissReport adminPurge
 		adminAddRoom adminChangeRoom adminDeleteRoom adminAddEveryone adminSetMember adminRemoveMember adminSetRoomRules adminBanFromRoom adminUnbanFromRoom adminRemoveRoomBan
-		adminAddUser adminChangeUser adminLinkPassword adminListSessions adminRevokeSessions adminRevokeSession adminIssueToken
+		adminAddUser adminChangeUser adminLinkPassword adminListSessions adminRevokeSessions adminRevokeSession adminIssueToken adminSetUserData adminSetUserAvatar adminRemoveUserAvatar stopStream
 		client.active client.append client.ban_from_room client.delete client.dismiss_report client.edit client.finish client.follow client.join client.leave
 		client.pin client.post client.react client.read client.read_thread client.report client.rights client.room_rights client.set_notification_settings
 		client.remove_reactions client.set_room_preferences client.set_room_rules client.unban_from_room client.unpin`
@@ -122,6 +123,8 @@ func (h *observedHistory) observe() {
 		h.resume(u)
 	}
 	h.readRoutes(h.readers()[0])
+	h.readTools(h.readers()[0])
+	h.readUserData(h.readers()[0])
 	if h.chance(20) {
 		h.readRoutes(h.readers()[1])
 	}

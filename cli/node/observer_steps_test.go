@@ -57,6 +57,7 @@ func (h *observedHistory) begin() {
 		u.displayName = h.newMarker(marker{})
 		u.id = h.must(u, "PATCH", "/me", object{"display_name": u.displayName.text}).text("id")
 		h.people, h.users[u.id] = append(h.people, u), u
+		h.describe(u)
 	}
 	h.converge()
 	for _, private := range []bool{false, true} {
@@ -129,7 +130,10 @@ func (h *observedHistory) step() {
 		h.signal(pick(h, present[2:]), r)
 	case n < 97:
 		name := h.newMarker(marker{})
-		h.write(u, "PATCH", "/me", object{"display_name": name.text}, func(object) { h.replace(&u.displayName, name) })
+		h.write(u, "PATCH", "/me", object{"display_name": name.text}, func(object) {
+			h.replace(&u.displayName, name)
+			h.describe(u)
+		})
 	default:
 		h.removeUser(h.people[3], r)
 	}

@@ -95,7 +95,7 @@ func (s *sightings) check(t *testing.T, nodes, histories int) {
 		"listMessages", "getMessage", "listReplies", "listPins", "getFile", "getRoom", "listMembers", "search", "getActivity", "getInbox", "exportMe",
 		"listReports", "adminListMessages", "WebSocket", "WebSocket resume", "WebSocket history", "Socket.IO", "Socket.IO resume", "Socket.IO history",
 		"getPoll", "getLinkPreview",
-		"push", "webhook", "private webhook", "notification.due", "counts of a blocker",
+		"MCP list_messages", "MCP search", "getUserData", "push", "webhook", "private webhook", "notification.due", "counts of a blocker",
 	} {
 		if counts = append(counts, fmt.Sprint(way, " ", s.markers[way])); s.markers[way] == 0 {
 			t.Errorf("%d nodes: %s showed nothing", nodes, way)
@@ -157,7 +157,7 @@ func openObservedSite(t *testing.T, nodes int, seen *sightings) *observedSite {
 	s.admin.id = s.must(s.admin, "GET", "/me", nil).text("id")
 	s.pushKey = s.must(s.admin, "POST", "/push/key", nil).text("public_key")
 	s.enableLinkPreviews()
-	events := []string{"message", "reaction", "member", "room", "notification"}
+	events := []string{"message", "reaction", "member", "room", "notification", "data", "report"}
 	s.webhook = s.must(s.admin, "POST", "/admin/outgoing-webhooks", object{"url": server.URL + publicHook, "events": events, "concurrency": 1}).text("id")
 	body, _ := json.Marshal(object{"url": server.URL + privateHook, "events": events, "private": true, "direct": true})
 	request, response := httptest.NewRequest("POST", "/api/v1/admin/outgoing-webhooks", bytes.NewReader(body)), httptest.NewRecorder()
@@ -260,6 +260,7 @@ func (s *observedSite) call(node int, u *observedUser, method, path string, body
 		s.t.Fatal(err)
 	}
 	r.Header.Set("Authorization", "Bearer "+u.token)
+	r.Header.Set("Accept", "application/json, text/event-stream") // for MCP
 	if body != nil {
 		r.Header.Set("Content-Type", raw.contentType)
 	}

@@ -256,6 +256,7 @@ func engineConfig(c config.Config, store engine.Store, now func() time.Time, log
 		Store: store, Logger: log, Now: now,
 		Registration:   c.Registration,
 		AppMode:        c.AppMode,
+		AppDisable:     c.AppDisable,
 		TrustedProxies: c.TrustedProxies,
 		UserRate:       c.UserRate, MaxMessage: c.MaxMessage,
 		HeartbeatInterval: c.HeartbeatInterval, HeartbeatTimeout: c.HeartbeatTimeout,

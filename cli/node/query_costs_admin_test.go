@@ -13,6 +13,7 @@ func (w *costWorld) adminGets() []costRow {
 	return []costRow{
 		get("adminListUsers", "limit 50", "/users?limit=50"),
 		get("adminGetUser", "", "/users/ann"),
+		w.getAs("root", "getUserData", "", "/users/ann/data"),
 		get("adminListSessions", "", "/users/ann/sessions"),
 		get("adminGetProviderLink", "", "/users/ann/provider"),
 		get("adminListProviderMoves", "", "/provider/moves"),
@@ -84,6 +85,12 @@ func (w *costWorld) adminUserWrites() []costRow {
 		w.rootCall("adminLinkPassword", http.StatusCreated, "POST", costUserPath(600, "/password-link"), nil),
 		w.rootCall("adminRevokeSessions", http.StatusNoContent, "DELETE", costUserPath(700, "/sessions"), nil),
 		w.rootCall("adminIssueToken", http.StatusCreated, "POST", func(i int) string { return fmt.Sprintf("/users/robot-%d/tokens", i) }, nil).after(bot),
+		{op: "adminSetUserData", ask: func(_ *costNode, i int) costCall {
+			return costCall{method: "PUT", path: "/admin/users/dave/data", body: costBody{"data": i}, operator: true, status: http.StatusNoContent}
+		}},
+		{op: "adminRemoveUserAvatar", ask: func(*costNode, int) costCall {
+			return costCall{method: "DELETE", path: "/admin/users/dave/avatar", operator: true, status: http.StatusNoContent}
+		}},
 	}
 }
 

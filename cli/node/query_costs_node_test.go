@@ -102,6 +102,7 @@ type costCall struct {
 	token        string
 	body         any
 	kept         bool // the answer may come from the cache of answers
+	operator     bool // through the control socket
 	status       int  // wanted; 0: 200
 }
 
@@ -129,7 +130,11 @@ func (n *costNode) do(c costCall) (body []byte) {
 	if !c.kept {
 		r.Header.Set("Cache-Control", "no-cache")
 	}
-	n.doors.ServeHTTP(w, r)
+	if c.operator {
+		n.doors.Operator().ServeHTTP(w, r)
+	} else {
+		n.doors.ServeHTTP(w, r)
+	}
 	want := c.status
 	if want == 0 {
 		want = http.StatusOK

@@ -137,7 +137,7 @@ var chatRoutes = []route{
 	{method: "POST", path: "/rooms/{room}/messages/{id}/finish", id: "finishMessage", summary: "Store the result of a stream. Repeating it changes nothing",
 		body: of[streamEnd](), bodyOptional: true, status: 200, result: of[engine.Message](), also: codes(engine.CodeConflict), serve: message((*server).finishMessage)},
 	{method: "DELETE", path: "/rooms/{room}/messages/{id}", id: "deleteMessage", summary: "Delete a message permanently",
-		status: 204, serve: message((*server).deleteMessage)},
+		status: 204, also: codes(engine.CodeConflict), serve: message((*server).deleteMessage)},
 	{method: "GET", path: "/rooms/{room}/messages/{id}/replies", id: "listReplies", summary: "A page of the replies to a message",
 		query: messageQuery, status: 200, result: of[messagePage](), ttl: pageTTL, view: roomView((*server).viewReplies)},
 

@@ -35,6 +35,7 @@ func TestWalk(t *testing.T) {
 	walkMessages(t, room, ann, bob)
 	walkFiles(room, ann, bob)
 	walkApps(t, admin, ann)
+	walkAppUsers(t, n, ann)
 	walkThreads(t, room, ann, bob)
 	walkFeatures(room, n.user(t, "mallory").user.String(), ann, admin)
 	walkCards(ann.postPoll(room), admin)

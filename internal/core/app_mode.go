@@ -11,13 +11,14 @@ import "slices"
 //     return the same errors. A room names its former members until they change their profile.
 //   - They create no rooms, and change no membership and no name. The exception is a direct room of
 //     two people who share another room. It accepts posts only as long as they do.
+//   - An archived room is frozen: they delete nothing in it, and it permits no direct room.
 //
 // Nothing is stored for the mode. It restricts requests, so it also applies to what existed before.
 
 var (
 	errBackendOnly = &Error{Code: CodeForbidden, Message: "in app mode only the backend creates, changes and deletes rooms, and decides who is in them"}
 	ErrBackendName = &Error{Code: CodeForbidden, Message: "in app mode only the backend sets names", Fields: []FieldError{{"display_name", "forbidden"}}}
-	errNoContact   = &Error{Code: CodeForbidden, Message: "in app mode a direct room is for two people, and only while they share another room"}
+	errNoContact   = &Error{Code: CodeForbidden, Message: "in app mode a direct room is for two people, and only while they share another room that is not archived"}
 	ErrNoDefaults  = &Error{Code: CodeConflict, Message: "in app mode there are no default rooms: their members would see each other"}
 )
 
@@ -29,6 +30,21 @@ func (e *Engine) Restricted(who *Identity) bool {
 	return e.cfg.AppMode && e.Administers(who) != nil
 }
 
+// The values of Config.AppDisable.
+const AppDirectRooms, AppEdits, AppDeletions = "direct-rooms", "edits", "deletions"
+
+// EnabledInApp refuses what Config.AppDisable has turned off. Bots keep edits and deletions, which
+// streams need.
+func (e *Engine) EnabledInApp(who *Identity, what string) error {
+	if !slices.Contains(e.cfg.AppDisable, what) || !e.Restricted(who) {
+		return nil
+	}
+	if u, err := e.store.User(who.User); err != nil || u.Bot && what != AppDirectRooms {
+		return err
+	}
+	return &Error{Code: CodeForbidden, Message: "this app has turned off " + what}
+}
+
 // allowInApp applies the restrictions to an action in a room, before the table of permissions.
 func (e *Engine) allowInApp(who *Identity, a action, r Room, role Role) error {
 	switch {
@@ -36,7 +52,14 @@ func (e *Engine) allowInApp(who *Identity, a action, r Room, role Role) error {
 		if e.Restricted(who) {
 			return ErrNotFound
 		}
-	case a == ActPost || a == ActReact || a == ActEditOwn:
+	case a == ActDeleteOwn || a == ActDeleteOthers:
+		if r.Archived && e.Restricted(who) {
+			return ErrArchived
+		}
+		return e.EnabledInApp(who, AppDeletions)
+	case a == ActEditOwn:
+		return FirstError(e.EnabledInApp(who, AppEdits), e.mayContactInApp(who, r))
+	case a == ActPost || a == ActReact:
 		return e.mayContactInApp(who, r)
 	case a == ActLeave && r.Direct:
 	case a == ActLeave || a == ActRename || a == ActOpen || a == ActInvite || a == ActPromote || a == ActRemove || a == ActDeleteRoom:
@@ -64,6 +87,9 @@ func (e *Engine) MayContact(who *Identity, users []ID) error {
 	if !e.Restricted(who) {
 		return nil
 	}
+	if err := e.EnabledInApp(who, AppDirectRooms); err != nil {
+		return err
+	}
 	for _, u := range users {
 		if err := e.MayKnow(who, u); err != nil {
 			return err
@@ -72,7 +98,7 @@ func (e *Engine) MayContact(who *Identity, users []ID) error {
 	if len(users) != 2 { // a larger one would introduce strangers
 		return errNoContact
 	}
-	shared, err := e.sharesRoom(users[0], users[1], func(r Room) (bool, error) { return !r.Direct, nil })
+	shared, err := e.sharesRoom(users[0], users[1], func(r Room) (bool, error) { return !r.Direct && !r.Archived, nil })
 	if err == nil && !shared {
 		err = errNoContact
 	}

@@ -18,16 +18,20 @@ type Identity struct {
 	rate      float64 // the token's own limit, in requests a second; zero: the account's applies
 	grant     *grant  // the token, if it is another backend's
 	postponed bool    // the node could not catch up, so it may not have applied the token's claims
+	issued    Time    // of a token of another backend; zero: unknown
 
 	scope *TokenScope
 	reads *func(room ID) error // see GrantReads; a pointer keeps Identity comparable
 }
 
 // issuedBefore reports whether the token is older than an event. It is false for tokens of
-// another backend, which only that backend can end.
+// another backend, which SessionEnds ends.
 func (i *Identity) issuedBefore(version ID) bool {
 	return !i.Token.IsZero() && i.Token.Compare(version) < 0
 }
+
+// SessionEnds holds the time up to which a user's tokens of another backend are revoked.
+var SessionEnds = RecordType[Time]{Name: "user.sessions-ended" + RecordMaximum}
 
 // DerivedID derives an ID from a name. Two nodes that create something under one name at
 // the same time so create the same thing.
@@ -80,17 +84,21 @@ func (e *Engine) authenticateLater(ctx context.Context, token string) (*Identity
 
 // Identity returns the identity that a verified token proves.
 func (c *Claims) Identity() *Identity {
-	return &Identity{User: c.User, Token: c.ID, Expires: c.Expires, rate: c.Rate, scope: c.Scope}
+	return &Identity{User: c.User, Token: c.ID, Expires: c.Expires, rate: c.Rate, scope: c.Scope, issued: Time(c.Issued)}
 }
 
 // CheckIdentity returns nil while an identity is valid. Otherwise it returns the ban, or
 // ErrUnauthorized if the token has been revoked or the account disabled.
 func (e *Engine) CheckIdentity(who *Identity) error {
 	if who.Token.IsZero() {
-		if err := e.CheckAccount(who.User); !errors.Is(err, ErrNotFound) {
-			return err
+		if err := e.CheckAccount(who.User); err != nil || who.issued == 0 {
+			return IgnoreNotFound(err) // a user of another backend may be new here
 		}
-		return nil // a user of another backend, who is new here
+		ended, _, err := SessionEnds.GetOf(e.store, who.User, "")
+		if who.issued <= ended {
+			return ErrUnauthorized
+		}
+		return err
 	}
 	if err := e.CheckAccount(who.User); err != nil { // before the token, which a ban ends: its user reads the reason
 		return HideTokenError(err)

@@ -65,7 +65,7 @@ func (e *Engine) external(ctx context.Context, token string) (*Identity, error) 
 	if err != nil {
 		return nil, err
 	}
-	who := &Identity{User: g.user, Expires: g.Expires, grant: g}
+	who := &Identity{User: g.user, Expires: g.Expires, grant: g, issued: g.issued()}
 	if err := e.CheckIdentity(who); err != nil {
 		return nil, err
 	}

@@ -39,7 +39,8 @@ type Claims struct {
 	Expires time.Time `json:"exp"`
 	At      uint64    `json:"at,omitzero"` // the issuer's own seq at that time: nodes that are behind wait for it
 
-	Scope *TokenScope `json:"scope,omitempty"`
+	Scope  *TokenScope `json:"scope,omitempty"`
+	Issued int64       `json:"issued,omitempty"` // of a file token without ID: the Time that SessionEnds is compared with
 
 	issuer Origin
 }

@@ -45,7 +45,11 @@ func IsOwnToken(token string) bool {
 // The caller has authenticated the user, and must not give the token to a client. x counts as issued
 // now: its display name and rooms replace those of older tokens.
 func (e *Engine) Vouch(x ExternalUser) (string, error) {
-	x.Issued, x.Expires = time.Time{}, x.Expires.Truncate(time.Second)
+	ended, _, err := SessionEnds.GetOf(e.store, UserOfSubject(x.Username), "")
+	if err != nil {
+		return "", err
+	}
+	x.Issued, x.Expires = (ended + 1).Std(), x.Expires.Truncate(time.Second) // so that no revoked token is reused
 	text, err := json.Marshal(x)
 	if err != nil {
 		return "", err
@@ -55,7 +59,9 @@ func (e *Engine) Vouch(x ExternalUser) (string, error) {
 	if v, ok := e.vouched.Get(sum); ok && now.Sub(v.made).Abs() < vouchReuse {
 		return v.token, nil
 	}
-	x.Issued = now
+	if now.After(x.Issued) {
+		x.Issued = now
+	}
 	if text, err = json.Marshal(vouchClaims{x, now.Add(vouchLifetime)}); err != nil {
 		return "", err
 	}

@@ -63,6 +63,8 @@ type Config struct {
 	// names. There are no default rooms, and open registration counts as RegistrationInvite. All
 	// nodes of a cluster need the same setting.
 	AppMode bool
+	// AppDisable lists what AppMode also takes from users: "direct-rooms", "edits" or "deletions".
+	AppDisable []string
 
 	// Addresses that, like those of loopback, only a ban of exactly that address refuses.
 	TrustedProxies []netip.Prefix

@@ -49,6 +49,7 @@ type entry struct {
 // revocation ends sessions of a user: of one token, of all issued before a version, or all.
 type revocation struct {
 	user, token, before ID
+	issued              Time   // see SessionEnds
 	all                 string // why; "": not all
 }
 
@@ -203,7 +204,8 @@ func (h *hub) revokeLocked(r *revocation) {
 	for _, s := range h.users[r.user] {
 		if r.all != "" {
 			s.conn.Close(CloseReplaced, r.all)
-		} else if (!r.token.IsZero() && s.identity.Token == r.token) || (!r.before.IsZero() && s.identity.issuedBefore(r.before)) {
+		} else if (!r.token.IsZero() && s.identity.Token == r.token) || (!r.before.IsZero() && s.identity.issuedBefore(r.before)) ||
+			(s.identity.issued != 0 && s.identity.issued <= r.issued) {
 			s.conn.Close(CloseReplaced, "the token was revoked")
 		}
 	}

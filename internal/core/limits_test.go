@@ -47,7 +47,8 @@ func refusal(t *testing.T, err error, code engine.Code) string {
 }
 
 // A user who is in as many rooms as one may join is told so, and may still open direct
-// rooms, be spoken to, and sign in with a token that names one room more.
+// rooms, be spoken to, and sign in with a token that names one room more. Bots and archived rooms
+// do not count.
 func TestRoomsOfOneUser(t *testing.T) {
 	testenv.Bulk(t)
 	t.Parallel()
@@ -79,6 +80,21 @@ func TestRoomsOfOneUser(t *testing.T) {
 	if r, err := n.Room(bob, open); err != nil || r.Role != engine.RoleMember {
 		t.Errorf("after a token that names one room more: %+v, %v", r, err)
 	}
+
+	ok := func(results ...any) {
+		t.Helper()
+		if err, _ := results[len(results)-1].(error); err != nil {
+			t.Fatal(err)
+		}
+	}
+	ok(n.AddAccount(bg, engine.TheOperator, engine.NewAccount{Subject: "robot", Bot: true}))
+	ok(n.Join(bg, n.let("robot"+rooms), open))
+	for _, name := range []string{"room-0", "room-1"} {
+		room, err := n.FindRoom(name)
+		ok(err)
+		ok(n.ArchiveRoom(bg, engine.TheOperator, room, true))
+	}
+	ok(n.CreateRoom(bg, bob, engine.NewRoom{Name: "one-more"}))
 }
 
 // A new name reaches every small room, whatever the number of the user's rooms.

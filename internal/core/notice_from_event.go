@@ -76,6 +76,11 @@ func (e *Engine) entry(c committed) *entry {
 		en.deliveries = en.blocks.notice(c.User, p.Target)
 	case *NetBanned:
 		en.banned = networkOf(p.Network)
+	case *RecordSet:
+		if en.deliveries, err = e.past(c.Event); err == nil && p.Type == SessionEnds.Name {
+			en.revoke = &revocation{user: c.User}
+			en.revoke.issued, _, err = SessionEnds.GetOf(e.store, c.User, "")
+		}
 	case *TokenRevoked:
 		en.revoke = &revocation{user: c.User, token: p.Token}
 	default:

@@ -8,7 +8,8 @@ import (
 // These bound the rooms of one user, because Ready lists all of them in one frame (I6).
 // Direct rooms count separately, because others create them. Rooms in the token of
 // another backend have no bound: that backend decides which rooms its users are in, and
-// refusing one room would lock them out completely.
+// refusing one room would lock them out completely. Bots and archived rooms have none either:
+// only administrators make those.
 const (
 	maxRoomsPerUser  = 5000
 	maxDirectPerUser = 25_000
@@ -70,15 +71,15 @@ func (e *Engine) AdmitRoom(of RoomsOf) error {
 	if e.allowance.take(of) {
 		return nil
 	}
+	u, err := e.store.User(of.User)
+	if IgnoreNotFound(err) != nil || u.Bot && !of.Added {
+		return err
+	}
 	have, err := e.countRooms(of, most)
 	if err != nil {
 		return err
 	}
 	if have >= most {
-		u, err := e.store.User(of.User)
-		if err != nil {
-			return err
-		}
 		return &Error{Code: CodeForbidden, Message: fmt.Sprintf("%s is in %d %s, %s", u.Username, have, sort, limit)}
 	}
 	e.allowance.set(of, (most-have)/2)
@@ -93,7 +94,7 @@ func (e *Engine) countRooms(of RoomsOf, most int) (n int, err error) {
 			return n, err
 		}
 		for _, m := range ms {
-			if r, err := e.store.Room(m.Room); err == nil && r.Direct == of.Direct {
+			if r, err := e.store.Room(m.Room); err == nil && r.Direct == of.Direct && !r.Archived {
 				n++
 			}
 		}

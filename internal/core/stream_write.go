@@ -24,6 +24,7 @@ func streamConflict(field, code, message string) *Error {
 
 var (
 	errStreamEnded    = streamConflict("id", "ended", "the message has no open stream: it was finished, edited or interrupted, or posted without stream")
+	errStreamStopped  = streamConflict("id", "stopped", "a reader has stopped the stream: write no more")
 	errOffsetAhead    = streamConflict("offset", "ahead", "this node lacks some of the text before the offset: append the whole text again, with offset 0")
 	errOffsetMissing  = streamConflict("offset", "required", "the stream was last written on another node, or before a restart: pass the offset that the last append returned")
 	errOffsetMismatch = streamConflict("offset", "mismatch", "the stream has other text at this offset, which counts bytes of UTF-8: to replace the text, finish with a body")
@@ -38,7 +39,7 @@ func (e *Engine) streamLimit(user ID) (int, error) {
 	case e.cfg.BeforePost != nil: // readers would see the deltas before the hook does
 		return 0, &Error{Code: CodeForbidden, Message: "this server checks messages before they are shown, so only bots and administrators may stream"}
 	}
-	return streamsPerPerson, nil
+	return streamsPerPerson, e.EnabledInApp(&Identity{User: user}, AppEdits) // finishing replaces the text
 }
 
 // admit checks in the committer that a user may start another stream.
@@ -99,6 +100,12 @@ func (e *Engine) streamed(ctx context.Context, who *Identity, room, id ID) (Mess
 	}
 	if err == nil {
 		err = e.mayContinue(who, m.Room, m.User)
+	}
+	if err == nil && m.Stream != StreamFinished {
+		var stopped bool
+		if _, stopped, err = StreamStops.Get(e.store, RecordOwner{Room: m.Room, Message: m.ID}, ""); stopped {
+			err = errStreamStopped
+		}
 	}
 	if err != nil {
 		return Message{}, err
@@ -276,6 +283,17 @@ func (e *Engine) isRepeat(m Message, c MessageChange) bool {
 // Interruption returns the edit that ends a stream without its writer.
 func Interruption(message ID, text string) *Edited {
 	return &Edited{Message: message, Body: text + interruptedMark, End: StreamInterrupted}
+}
+
+// StreamStops marks the messages whose writer may not continue or finish.
+var StreamStops = RecordType[bool]{Name: "message.stopped"}
+
+// InterruptStream ends a stream with its text so far, if it is open.
+func (e *Engine) InterruptStream(id ID) error {
+	if st := e.streams.find(id); st != nil {
+		return e.storeInterruption(st, e.streams.textOf(st))
+	}
+	return nil
 }
 
 // interrupt ends a stream whose writer is gone. After a failure the timeout starts again.

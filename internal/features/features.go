@@ -28,6 +28,7 @@ import (
 	"github.com/klatch-chat/klatch/internal/features/rooms"
 	"github.com/klatch-chat/klatch/internal/features/saved"
 	"github.com/klatch-chat/klatch/internal/features/search"
+	"github.com/klatch-chat/klatch/internal/features/streams"
 	"github.com/klatch-chat/klatch/internal/features/webhook/incoming"
 	"github.com/klatch-chat/klatch/internal/features/webhook/outgoing"
 	"github.com/klatch-chat/klatch/internal/features/welcome"
@@ -51,6 +52,7 @@ var All = append(basic,
 	welcome.Feature,
 	notify.Feature,
 	push.Feature,
+	streams.Feature,
 	incoming.Feature,
 	outgoing.Feature,
 	erasure.Feature,

@@ -38,8 +38,14 @@ func SignFiles(e *core.Engine, who *core.Identity, files []string, lifetime time
 		expires = who.Expires
 	}
 	signed := FileTokens{Tokens: make([]string, len(files)), Expires: core.Time(expires.UnixMilli())}
+	claims := core.Claims{ID: who.Token, Use: core.UseFile, User: who.User, Expires: expires.UTC(), Scope: core.ScopeOf(who)}
+	if who.Token.IsZero() { // valid until the user's sessions are next ended, and the same for each of their JWTs
+		ended, _, _ := core.SessionEnds.GetOf(e.Store(), who.User, "") // after an error the tokens may be refused
+		claims.Issued = int64(ended) + 1
+	}
 	for i, file := range files {
-		signed.Tokens[i] = e.SignToken(core.Claims{ID: who.Token, Use: core.UseFile, User: who.User, File: fileClaim(file), Expires: expires.UTC(), Scope: core.ScopeOf(who)})
+		claims.File = fileClaim(file)
+		signed.Tokens[i] = e.SignToken(claims)
 	}
 	if e.Config().Peers != nil {
 		signed.After = e.Position()

@@ -108,11 +108,13 @@ type Rights struct {
 	// Alone says why nobody else reads a direct room: it is for the caller's notes or alerts of reports, or
 	// the accounts of the others are disabled or deleted.
 	Alone string `json:"alone,omitempty" schema:"enum=notes|alerts|disabled|deleted"`
+	// NoDirectRooms is set outside of rooms if the app has turned direct rooms off for the caller.
+	NoDirectRooms bool `json:"no_direct_rooms,omitempty"`
 }
 
 func serverRights(_ context.Context, c *feature.Call, _ feature.None) (Rights, error) {
 	rights, err := rooms.ServerRights(c.Engine, c.Who)
-	return Rights{Rights: append([]core.RightName{}, rights...)}, err
+	return Rights{Rights: append([]core.RightName{}, rights...), NoDirectRooms: c.Engine.EnabledInApp(c.Who, core.AppDirectRooms) != nil}, err
 }
 
 func roomRights(_ context.Context, c *feature.Call, _ feature.None) (Rights, error) {
@@ -136,7 +138,7 @@ func roomRights(_ context.Context, c *feature.Call, _ feature.None) (Rights, err
 	_, banned, err := roomBans.Get(c.Engine.Store(), core.RecordOwner{Room: c.Room}, c.Who.User.String())
 	manage, err1 := rooms.MembersManage(c.Engine, c.Room)
 	alone, err2 := rooms.WhyAlone(c.Engine, c.Who.User, c.Room)
-	return Rights{rights, wait.Milliseconds(), banned, manage, alone}, core.FirstError(err, err1, err2)
+	return Rights{Rights: rights, PostIn: wait.Milliseconds(), Banned: banned, MembersManage: manage, Alone: alone}, core.FirstError(err, err1, err2)
 }
 
 // denied reports whether a check of rights has said no, as opposed to having failed.

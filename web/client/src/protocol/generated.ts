@@ -1251,7 +1251,7 @@ export interface NewOutgoingWebhook {
   concurrency?: number;
   /** Includes direct rooms. Only the operator may set it */
   direct?: boolean;
-  /** Types such as message.posted, or groups such as message. Default: all but notification.due */
+  /** Types such as message.posted, or groups such as message. Default: all but the groups notification, data and report */
   events?: string[];
   /** Collects events without sending them */
   paused?: boolean;
@@ -1307,12 +1307,18 @@ export interface NewRoomBan {
 
 /** What a bot's token is for */
 export interface NewToken {
+  /** Lets the token read all rooms, and set users' avatars and data. It needs app mode and the operator */
+  backend?: boolean;
   /** Seconds from now, at most ten years; absent or 0: one year */
   expires_in_s?: number;
   /** Shown as the session's agent */
   label?: string;
   /** Gives the token a limit of its own, in place of the account's: this many requests and frames a second on each node, and twice as many at once */
   rate?: number;
+  /** Refuses every change */
+  read_only?: boolean;
+  /** Limits the token to these rooms, by id, name or key. It does not make the bot a member */
+  rooms?: string[];
 }
 
 /** A node at one moment, for people who monitor it. Totals count from the start of the process. Values that are not measured are absent */
@@ -1347,7 +1353,7 @@ export interface NodeStats {
 
 /** A user's settings for all rooms */
 export interface NotificationSettings {
-  /** Applies to rooms without a level of their own; absent: mentions. Direct rooms have all, unless this is nothing */
+  /** Applies to rooms without a level of their own; absent: mentions, or all in app mode. Direct rooms have all, unless this is nothing */
   level?: "all" | "mentions" | "nothing";
   quiet_hours?: QuietHours;
 }
@@ -1841,6 +1847,8 @@ export interface Rights {
   banned?: boolean;
   /** Set if the room lets members add people, pin and set the topic */
   members_manage?: boolean;
+  /** Set outside of rooms if the app has turned direct rooms off for the caller */
+  no_direct_rooms?: boolean;
   /** How long slow mode makes the caller's next post wait */
   post_in_ms?: number;
 }
@@ -2429,6 +2437,8 @@ export interface Session {
   current: boolean;
   /** For administrators: the own rate limit of a bot's token, in requests a second */
   rate?: number;
+  /** For administrators, and describes a bot's token in words that spaces separate: read-only, backend, and room: with an id */
+  scope?: string;
 }
 
 /** All sessions of a user. A sign-in beyond 100 ends the oldest */
@@ -2572,6 +2582,12 @@ export interface User {
   bot: boolean;
   /** The URL of a small image, relative to the server's; it changes with the image */
   avatar?: string;
+}
+
+/** What an app's backend has attached to a user. Everybody who may see the user can read it */
+export interface UserData {
+  /** Any JSON value of at most 4 KiB; absent or null: none */
+  data?: unknown;
 }
 
 /** All users that were found, on one page */
