@@ -25,6 +25,7 @@ import (
 	"net/http"
 	"net/url"
 	"strings"
+	"sync"
 
 	"github.com/klatch-chat/klatch/cli/node"
 	"github.com/klatch-chat/klatch/engine"
@@ -69,7 +70,12 @@ type Config struct {
 }
 
 // Chat is a running klatch node. It is safe for concurrent use.
-type Chat struct{ node *node.Embedded }
+type Chat struct {
+	node *node.Embedded
+
+	calls  sync.RWMutex // read-locked during each call of host.go
+	closed bool
+}
 
 // Open starts a node. In a cluster it returns when the node has joined, or after some seconds
 // without peers.
@@ -82,7 +88,7 @@ func Open(c Config) (*Chat, error) {
 	if err != nil {
 		return nil, fmt.Errorf("klatch: %w", err)
 	}
-	return &Chat{n}, nil
+	return &Chat{node: n}, nil
 }
 
 // settings merges the fields into Settings.
@@ -122,4 +128,9 @@ func (c *Chat) Engine() *engine.Engine { return c.node.Engine() }
 
 // Close disconnects the clients, waits a few seconds for running requests, and stops all goroutines.
 // It may be called more than once. Acknowledged writes are on disk even if it is never called.
-func (c *Chat) Close() error { return c.node.Close() }
+func (c *Chat) Close() error {
+	c.calls.Lock()
+	c.closed = true
+	c.calls.Unlock()
+	return c.node.Close()
+}
