@@ -254,6 +254,7 @@ export const words: Words = {
   streaming: "ما زالت قيد الكتابة",
   interrupted: "انقطعت",
   interruptedText: "لم تكتمل هذه الرسالة.",
+  stopStream: "إيقاف",
   notSent: (why) => `لم تُرسل: ${why.replace(/\.$/, "")}.`,
   waiting: "في انتظار الإرسال",
   someError: "حدث خطأ ما",

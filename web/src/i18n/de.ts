@@ -248,6 +248,7 @@ export const words: Words = {
   streaming: "Wird noch geschrieben",
   interrupted: "unterbrochen",
   interruptedText: "Diese Nachricht ist unvollständig.",
+  stopStream: "Stoppen",
   notSent: (why) => `Nicht gesendet: ${why.replace(/\.$/, "")}.`,
   waiting: "Senden ausstehend",
   someError: "etwas ist schiefgegangen",

@@ -195,6 +195,7 @@ export const enLazy = {
   banReasonShown: "Shown when they try to sign in.",
   revokeTheirInvite: "Revoke the invitation they used",
   revokeTheirInviteHint: "If the link stays active, they can use it to join again with a new account. Revoking it also stops everyone else from using it.",
+  stopStream: "Stop",
   userBanned: (name: string) => `${name} was banned.`,
   messagesPurged: (n: number) => plural(n, { one: "# message deleted.", other: "# messages deleted." }),
   stillPurging: "Their messages are being deleted.",

@@ -248,6 +248,7 @@ export const words: Words = {
   streaming: "Aún se está escribiendo",
   interrupted: "interrumpido",
   interruptedText: "Este mensaje está incompleto.",
+  stopStream: "Detener",
   notSent: (why) => `No enviado: ${why.replace(/\.$/, "")}.`,
   waiting: "Pendiente de envío",
   someError: "algo ha salido mal",

@@ -248,6 +248,7 @@ export const words: Words = {
   streaming: "En cours de rédaction",
   interrupted: "interrompu",
   interruptedText: "Ce message est incomplet.",
+  stopStream: "Arrêter",
   notSent: (why) => `Non envoyé : ${why.replace(/\.$/, "")}.`,
   waiting: "En attente d’envoi",
   someError: "une erreur s’est produite",

@@ -13,6 +13,7 @@ export interface KnownRights extends Pick<Rights, "alone" | "members_manage"> {
   /** When slow mode permits the next post, by `Date.now`. */
   postAt?: number;
   banned?: true;
+  no_direct_rooms?: boolean;
 }
 
 /** By room; "" has the rights outside of rooms. */
@@ -40,6 +41,9 @@ export function can(room: string, right: Right): boolean {
 }
 
 export const mayOnServer = (right: "create_room" | "administer"): boolean => can("", right);
+
+/** An app can turn direct rooms off. */
+export const mayOpenDirect = (): boolean => !knownRights.value[""]?.no_direct_rooms;
 
 /** Returns the time, by `Date.now`, until which slow mode made the user wait when the rights were loaded. */
 export const postAt = (room: string): number => knownRights.value[room]?.postAt ?? 0;

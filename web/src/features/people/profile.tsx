@@ -9,7 +9,7 @@ import type { Chat } from "../../state/chat.ts";
 import { colleaguesOf } from "../../state/colleagues.ts";
 import { errorText } from "../../state/error-text.ts";
 import { groups } from "../../state/groups.ts";
-import { mayOnServer } from "../../state/rights.ts";
+import { mayOnServer, mayOpenDirect } from "../../state/rights.ts";
 import { directRoom } from "../../state/room-changes.ts";
 import { goTo, roomHref } from "../../state/route.ts";
 import { isDeleted } from "../../state/user-names.ts";
@@ -104,7 +104,7 @@ function Actions({ chat, id, anchor, mention, user, active }: PersonProps & { us
   const more = (): void => openDialog(<MoreActions chat={chat} user={user} anchor={anchor} />);
   return (
     <div class="profile-actions">
-      {active && <button type="button" class="primary" onClick={() => void message().catch(report)}>{words.message}</button>}
+      {active && mayOpenDirect() && <button type="button" class="primary" onClick={() => void message().catch(report)}>{words.message}</button>}
       {active && mention && <button type="button" onClick={call}>{words.mention}</button>}
       <IconButton name="more" label={words.moreAboutPerson} onClick={more} />
     </div>

@@ -3,7 +3,7 @@
 import { words } from "../../i18n/lazy-words.ts";
 import { communityName } from "../../state/community.ts";
 import { useChat } from "../../state/context.ts";
-import { mayOnServer } from "../../state/rights.ts";
+import { mayOnServer, mayOpenDirect } from "../../state/rights.ts";
 import { isolated } from "../../text/isolate.ts";
 import { messageSomeone } from "../people/open-dialog.tsx";
 import { browseRooms, makeRoom } from "./open-dialog.tsx";
@@ -24,9 +24,11 @@ export function Welcome() {
         <button type="button" onClick={() => browseRooms(chat)}>
           {words.browseRooms}
         </button>
-        <button type="button" onClick={() => messageSomeone(chat)}>
-          {words.messageSomeone}
-        </button>
+        {mayOpenDirect() && (
+          <button type="button" onClick={() => messageSomeone(chat)}>
+            {words.messageSomeone}
+          </button>
+        )}
       </div>
     </div>
   );

@@ -5,7 +5,7 @@ import { words } from "../../i18n/words.ts";
 import { base } from "../../offline/base-path.ts";
 import { useChat } from "../../state/context.ts";
 import { errorText } from "../../state/error-text.ts";
-import { mayOnServer } from "../../state/rights.ts";
+import { mayOnServer, mayOpenDirect } from "../../state/rights.ts";
 import { roomName, shownUnread } from "../../state/room-text.ts";
 import { roomHref } from "../../state/route.ts";
 import { shownName } from "../../state/user-names.ts";
@@ -94,11 +94,12 @@ function DirectRooms() {
     const direct = chat.store.rooms.joined.value.filter((r) => r.direct);
     return direct.sort((a, b) => ((a.last?.id ?? "") < (b.last?.id ?? "") ? 1 : -1)).map((r) => r.id).join();
   });
+  if (!ids.value && !mayOpenDirect()) return null;
   return (
     <section>
       <div class="section-title">
         <h2>{words.directs}</h2>
-        <IconButton name="plus" label={words.messageSomeone} onClick={() => messageSomeone(chat)} />
+        {mayOpenDirect() && <IconButton name="plus" label={words.messageSomeone} onClick={() => messageSomeone(chat)} />}
       </div>
       <RoomList ids={ids.value} />
       {ids.value === "" && <p class="none">{words.noDirects}</p>}

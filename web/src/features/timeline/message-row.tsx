@@ -33,6 +33,7 @@ import { senderOf } from "./sender.ts";
 
 const Summary = lazy<SummaryProps>(async () => (await import("../threads/summary.tsx")).Summary);
 const Cards = lazy(async () => (await import("../cards/cards.tsx")).Cards);
+const StopButton = lazy<{ message: Message }>(async () => (await import("./stop-button.tsx")).StopButton);
 
 export interface RowProps {
   entry: Entry;
@@ -98,6 +99,7 @@ export function MessageRow({ entry, head: first, day, fresh, seen, act, selectio
           {PinLabel({ chat, id: m.id })}
           {quote && quote !== act.root && <Quote room={m.room} id={quote} act={act} />}
           {Content({ chat, shown: entry.shown.value })}
+          {m.stream === "open" && <StopButton message={m} />}
           {m.attachments && !chat.hides(m) && Attachments({ chat, message: m })}
           {m.stream !== "open" && (/:\/\/|www\./.test(m.body) || ballotOf(m)) && !chat.hides(m) && <Cards message={m} goTo={act.goTo} />}
           {m.reactions && m.reactions.length > 0 && Reactions({ message: m, act })}
