@@ -123,7 +123,8 @@ func IDOfDirectRoom(users []ID) ID {
 }
 
 // Join adds a member, whose read marker starts at the newest message, so that older ones do
-// not count as unread.
+// not count as unread. In app mode they do: they were written to this member, and the marker would
+// tell their author that they were seen.
 func (b *Batch) Join(room, user ID, role Role, by ID) error {
 	if had, err := b.Tx.Role(room, user); err != nil || had != RoleNone {
 		return err
@@ -133,7 +134,7 @@ func (b *Batch) Join(room, user ID, role Role, by ID) error {
 		return err
 	}
 	err = b.Append(&Event{Kind: KindMemberSet, Room: room, User: user, Payload: &MemberSet{Role: role, By: by}})
-	if err != nil || last.IsZero() {
+	if err != nil || last.IsZero() || b.k.appMode {
 		return err
 	}
 	return b.Append(&Event{Kind: KindRead, Room: room, User: user, Payload: &Read{Message: last}})

@@ -102,6 +102,9 @@ func preferences(_ context.Context, c *feature.Call, _ feature.None) (p Preferen
 	s, user, rooms := c.Engine.Store(), c.Who.User, map[core.ID]RoomPreferences{}
 	p.Rooms = []RoomPreferences{}
 	p.Notifications, _, err = settings.Get(s, ofUser(user), "")
+	if p.Notifications.Level == "" && c.Engine.AppMode() { // clients do not know the mode
+		p.Notifications.Level = levelAll
+	}
 	if err = errors.Join(err, levelField.collect(s, user, rooms), mutedField.collect(s, user, rooms), unreadField.collect(s, user, rooms)); err != nil {
 		return p, err
 	}

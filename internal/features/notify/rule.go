@@ -174,7 +174,7 @@ func (r *Rule) audience(id core.ID, m *core.Message) (a Audience, err error) {
 	if a.named, a.everyone = m.Mentions, m.Everyone; m.ThreadOnly {
 		ofRoom, ofServer = nil, nil
 	}
-	if m.Everyone || room.Direct || len(ofRoom)+len(ofServer) > room.Members {
+	if m.Everyone || room.Direct || r.engine.AppMode() && !m.ThreadOnly || len(ofRoom)+len(ofServer) > room.Members {
 		a.Users, err = members(store, id)
 	} else {
 		a.Users = slices.Concat(m.Mentions, ofRoom, ofServer, a.inThread)
@@ -265,6 +265,8 @@ func (r *Rule) levelNow(s *Subject, user core.ID) (string, error) {
 		return levelAll, nil
 	case all.Level != "":
 		return all.Level, nil
+	case r.engine.AppMode():
+		return levelAll, nil
 	}
 	return levelMentions, nil
 }

@@ -25,8 +25,8 @@ var allLevels = []string{levelAll, levelMentions, levelNothing}
 
 // NotificationSettings is a user's settings for all rooms.
 type NotificationSettings struct {
-	// Level applies to rooms without a level of their own; absent: mentions. Direct rooms have all,
-	// unless this is nothing.
+	// Level applies to rooms without a level of their own; absent: mentions, or all in app mode. Direct rooms
+	// have all, unless this is nothing.
 	Level      string      `json:"level,omitempty" schema:"enum=all|mentions|nothing"`
 	QuietHours *QuietHours `json:"quiet_hours,omitempty"`
 }
