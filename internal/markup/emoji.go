@@ -76,7 +76,8 @@ func emojiBetween(before rune, shortcode string, after rune) string {
 	return emoji(shortcode)
 }
 
-func withEmoji(text string) string { return shortcode.replace(text, emojiBetween) }
+// WithEmoji replaces the shortcodes of standard emoji in plain text.
+func WithEmoji(text string) string { return shortcode.replace(text, emojiBetween) }
 
 // isAlphanumeric accepts only ASCII: other scripts have no space before a shortcode or a mention.
 func isAlphanumeric(r rune) bool { return r < utf8.RuneSelf && inWord(r) }

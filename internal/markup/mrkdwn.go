@@ -191,5 +191,5 @@ func (c converter) reference(sign, id, label string) string {
 
 // plain converts a text that has entities and emoji, but no markup.
 func plain(text string) string {
-	return literal(entities.Replace(withEmoji(strings.TrimSpace(text))))
+	return literal(entities.Replace(WithEmoji(strings.TrimSpace(text))))
 }

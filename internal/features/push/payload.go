@@ -9,6 +9,7 @@ import (
 
 	"github.com/klatch-chat/klatch/internal/core"
 	"github.com/klatch-chat/klatch/internal/features/notify"
+	"github.com/klatch-chat/klatch/internal/markup"
 )
 
 const (
@@ -70,13 +71,26 @@ func (p *payload) encode() ([]byte, error) {
 	}
 }
 
-// markup finds the Markdown that is most in the way in one line of plain text: code, links, bold and
+// markdown finds the Markdown that is most in the way in one line of plain text: code, links, bold and
 // struck text. One group has what remains.
-var markup = regexp.MustCompile("(?s)```(?:\\w*\\n)?(.+?)```|`([^`]+)`|!?\\[([^\\]\\n]+)\\]\\(https?://[^\\s)]+\\)|\\B\\*\\*(\\S(?:.*?\\S)??)\\*\\*\\B|\\B~~(\\S(?:.*?\\S)??)~~\\B")
+var markdown = regexp.MustCompile("(?s)```(?:\\w*\\n)?(.+?)```|`([^`]+)`|!?\\[([^\\]\\n]+)\\]\\(https?://[^\\s)]+\\)|\\B\\*\\*(\\S(?:.*?\\S)??)\\*\\*\\B|\\B~~(\\S(?:.*?\\S)??)~~\\B")
+
+// verbatim finds code and addresses, in which a shortcode is text.
+var verbatim = regexp.MustCompile("(?s)```.+?```|`[^`]+`|https?://\\S+")
+
+// withEmoji replaces shortcodes such as :tada:.
+func withEmoji(body string) (text string) {
+	end := 0
+	for _, at := range verbatim.FindAllStringIndex(body, -1) {
+		text += markup.WithEmoji(body[end:at[0]]) + body[at[0]:at[1]]
+		end = at[1]
+	}
+	return text + markup.WithEmoji(body[end:])
+}
 
 // summary returns a message as one line: its text, or else the names of its files.
 func summary(m *core.Message) string {
-	text := markup.ReplaceAllString(shorten(m.Body, 4*maxBody), "$1$2$3$4$5")
+	text := markdown.ReplaceAllString(withEmoji(shorten(m.Body, 4*maxBody)), "$1$2$3$4$5")
 	if strings.TrimSpace(text) == "" {
 		var names []string
 		for _, f := range m.Files {

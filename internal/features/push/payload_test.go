@@ -14,6 +14,8 @@ import (
 func TestSummary(t *testing.T) {
 	for body, want := range map[string]string{
 		"two\n\n  lines":                           "two lines",
+		"**done :tada:** `:tada:` :our-logo:":      "done 🎉 :tada: :our-logo:",
+		"db:lock:1 https://example.org/:tada:":     "db:lock:1 https://example.org/:tada:",
 		"**bold** and **b**, ~~gone~~":             "bold and b, gone",
 		"2**3 + 4**5, a ** b ** c":                 "2**3 + 4**5, a ** b ** c",
 		"run `a **b** $1`":                         "run a **b** $1",
