@@ -128,6 +128,7 @@ channels:
       client.history: {$ref: '#/components/messages/client.history'}
       client.join: {$ref: '#/components/messages/client.join'}
       client.leave: {$ref: '#/components/messages/client.leave'}
+      client.mark_seen: {$ref: '#/components/messages/client.mark_seen'}
       client.pin: {$ref: '#/components/messages/client.pin'}
       client.ping: {$ref: '#/components/messages/client.ping'}
       client.pins: {$ref: '#/components/messages/client.pins'}
@@ -155,6 +156,7 @@ channels:
       server.ack: {$ref: '#/components/messages/server.ack'}
       server.activity_changed: {$ref: '#/components/messages/server.activity_changed'}
       server.block_changed: {$ref: '#/components/messages/server.block_changed'}
+      server.categories_changed: {$ref: '#/components/messages/server.categories_changed'}
       server.checkpoint: {$ref: '#/components/messages/server.checkpoint'}
       server.community_changed: {$ref: '#/components/messages/server.community_changed'}
       server.delta: {$ref: '#/components/messages/server.delta'}
@@ -186,6 +188,7 @@ channels:
       server.room_preferences_changed: {$ref: '#/components/messages/server.room_preferences_changed'}
       server.room_updated: {$ref: '#/components/messages/server.room_updated'}
       server.saved_changed: {$ref: '#/components/messages/server.saved_changed'}
+      server.seen_changed: {$ref: '#/components/messages/server.seen_changed'}
       server.signal: {$ref: '#/components/messages/server.signal'}
       server.thread_changed: {$ref: '#/components/messages/server.thread_changed'}
       server.thread_updated: {$ref: '#/components/messages/server.thread_updated'}
@@ -337,6 +340,17 @@ operations:
         - {$ref: '#/channels/session/messages/server.ack'}
         - {$ref: '#/channels/session/messages/server.error'}
     summary: Ends the membership
+  mark_seen:
+    action: receive
+    channel: {$ref: '#/channels/session'}
+    messages:
+      - {$ref: '#/channels/session/messages/client.mark_seen'}
+    reply:
+      channel: {$ref: '#/channels/session'}
+      messages:
+        - {$ref: '#/channels/session/messages/server.ack'}
+        - {$ref: '#/channels/session/messages/server.error'}
+    summary: Say which messages you have seen without reading those before them, or mark a thread as unread
   pin:
     action: receive
     channel: {$ref: '#/channels/session'}
@@ -534,7 +548,7 @@ operations:
       messages:
         - {$ref: '#/channels/session/messages/server.ack'}
         - {$ref: '#/channels/session/messages/server.error'}
-    summary: Mute a room, set its level or mark it as unread. The result in its ack is RoomPreferences
+    summary: Mute a room, set its level, or mark it as unread or as a favorite. The result in its ack is RoomPreferences
   set_room_rules:
     action: receive
     channel: {$ref: '#/channels/session'}
@@ -597,6 +611,8 @@ operations:
       - {$ref: '#/channels/session/messages/server.pause_changed'}
       - {$ref: '#/channels/session/messages/server.notification_settings_changed'}
       - {$ref: '#/channels/session/messages/server.room_preferences_changed'}
+      - {$ref: '#/channels/session/messages/server.seen_changed'}
+      - {$ref: '#/channels/session/messages/server.categories_changed'}
       - {$ref: '#/channels/session/messages/server.retention_changed'}
     summary: The frames that the server sends without a request
   thread:
@@ -792,6 +808,17 @@ components:
           ref: {$ref: '#/components/schemas/Ref'}
           room: {$ref: '#/components/schemas/RoomOrName'}
           type: {const: leave}
+    client.mark_seen:
+      name: mark_seen
+      summary: Say which messages you have seen without reading those before them, or mark a thread as unread
+      payload:
+        type: object
+        required: [type, room, data]
+        properties:
+          data: {$ref: '#/components/schemas/SeenChange'}
+          ref: {$ref: '#/components/schemas/Ref'}
+          room: {$ref: '#/components/schemas/RoomOrName'}
+          type: {const: mark_seen}
     client.pin:
       name: pin
       summary: Pin a message
@@ -981,7 +1008,7 @@ components:
           type: {const: set_notification_settings}
     client.set_room_preferences:
       name: set_room_preferences
-      summary: Mute a room, set its level or mark it as unread. The result in its ack is RoomPreferences
+      summary: Mute a room, set its level, or mark it as unread or as a favorite. The result in its ack is RoomPreferences
       payload:
         type: object
         required: [type, room, data]
@@ -1089,6 +1116,14 @@ components:
           blocked: {type: boolean}
           id: {$ref: '#/components/schemas/Id', description: Of the user or the room}
           type: {const: block_changed}
+    server.categories_changed:
+      name: categories_changed
+      summary: 'An administrator has changed the categories of rooms: list them again'
+      payload:
+        type: object
+        required: [type]
+        properties:
+          type: {const: categories_changed}
     server.checkpoint:
       name: checkpoint
       summary: A cursor for the client to store. The session has been sent everything before it. It arrives after catching up, with every heartbeat and, from stateless nodes, before most messages
@@ -1428,9 +1463,10 @@ components:
         type: object
         required: [type, field, room]
         properties:
-          field: {type: string, enum: [level, muted, read_up_to]}
+          favorite: {type: boolean, description: The sidebar lists it first, const: true}
+          field: {type: string, enum: [level, muted, read_up_to, favorite]}
           level: {type: string, description: 'Absent: by the user''s settings', enum: [all, mentions, nothing]}
-          muted: {type: boolean, description: 'Nothing notifies, and a badge counts only mentions', const: true}
+          muted: {type: boolean, description: 'Only followed threads notify, and a badge counts only those and mentions', const: true}
           read_up_to: {$ref: '#/components/schemas/Id', description: The user has marked what follows it as unread. Read markers only move forward}
           room: {$ref: '#/components/schemas/Id'}
           type: {const: room_preferences_changed}
@@ -1465,6 +1501,18 @@ components:
           id: {$ref: '#/components/schemas/Id'}
           saved: {type: boolean}
           type: {const: saved_changed}
+    server.seen_changed:
+      name: seen_changed
+      summary: The user has seen messages out of order or marked a thread as unread, on any device
+      payload:
+        type: object
+        required: [type, room, ranges]
+        properties:
+          ranges: {type: array, description: Oldest first, items: {$ref: '#/components/schemas/SeenRange'}}
+          read_up_to: {$ref: '#/components/schemas/Id', description: 'Of a thread: the replies after it are unread, wherever the marker is'}
+          room: {$ref: '#/components/schemas/Id'}
+          thread: {$ref: '#/components/schemas/Id', description: Its root; absent for the room's timeline}
+          type: {const: seen_changed}
     server.signal:
       name: signal
       summary: An event that an application defines
@@ -1934,14 +1982,16 @@ components:
       description: A user's preferences for one room
       required: [room]
       properties:
+        favorite: {type: boolean, description: The sidebar lists it first, const: true}
         level: {type: string, description: 'Absent: by the user''s settings', enum: [all, mentions, nothing]}
-        muted: {type: boolean, description: 'Nothing notifies, and a badge counts only mentions', const: true}
+        muted: {type: boolean, description: 'Only followed threads notify, and a badge counts only those and mentions', const: true}
         read_up_to: {$ref: '#/components/schemas/Id', description: The user has marked what follows it as unread. Read markers only move forward}
         room: {$ref: '#/components/schemas/Id'}
     RoomPreferencesChange:
       type: object
       description: Changes the fields that it has
       properties:
+        favorite: {type: boolean}
         level: {type: string, enum: [all, mentions, nothing, default]}
         muted: {type: boolean}
         read_up_to: {type: string, description: 'An id; empty: no longer marked as unread'}
@@ -1972,6 +2022,24 @@ components:
         announcement: {type: boolean, description: 'Lets only moderators, administrators and bots post and edit. All members can react'}
         members_manage: {type: boolean, description: 'Lets members who may post also add people, pin and set the topic. App mode ignores it'}
         slow_mode_s: {type: integer, description: 'How many seconds a member must wait between posts; 0: none. Moderators, administrators and bots do not wait', minimum: 0, maximum: 21600}
+      additionalProperties: false
+    SeenChange:
+      type: object
+      description: Changes what the user has seen. Ranges that their marker has passed are removed
+      properties:
+        keep: {type: boolean, description: Lets the replies after a thread's marker stay unread although the user replies}
+        ranges: {type: array, description: 'To add, at most 32', items: {$ref: '#/components/schemas/SeenRange'}}
+        thread: {$ref: '#/components/schemas/Id', description: Its root; absent for the room's timeline}
+        unread_after: {$ref: '#/components/schemas/Id', description: 'Forgets the ranges that end after this id, and marks a thread as unread from there. For a room, also set its preference read_up_to'}
+      additionalProperties: false
+    SeenRange:
+      type: object
+      description: A run of messages that were all on the user's screen
+      required: [after, through, count]
+      properties:
+        after: {$ref: '#/components/schemas/Id', description: The message before the first}
+        count: {type: integer, description: At least so many of them are in the room's unread count, minimum: 0, maximum: 100}
+        through: {$ref: '#/components/schemas/Id', description: The last}
       additionalProperties: false
     ServerRole:
       type: string

@@ -20,6 +20,7 @@ import (
 	"github.com/klatch-chat/klatch/internal/features/roomadmin"
 	"github.com/klatch-chat/klatch/internal/features/rooms"
 	"github.com/klatch-chat/klatch/internal/features/search"
+	"github.com/klatch-chat/klatch/internal/features/seen"
 	"github.com/klatch-chat/klatch/internal/histogram"
 	"github.com/klatch-chat/klatch/internal/password"
 )
@@ -1564,9 +1565,10 @@ func (e *Engine) Reactors(who *Identity, room ID, id ID) ([]Reactors, error) {
 	return (*core.Engine)(e).Reactors(who, room, id)
 }
 
-// ReadThread moves the caller's marker of a thread forward to one of its replies.
+// ReadThread moves the caller's marker of a thread forward to one of its replies, also if they have marked
+// the thread as unread.
 func (e *Engine) ReadThread(ctx context.Context, who *Identity, room ID, reply ID) (Receipt, error) {
-	return (*core.Engine)(e).ReadThread(ctx, who, room, reply)
+	return seen.ReadThread(ctx, (*core.Engine)(e), who, room, reply)
 }
 
 // Readable returns a room that the caller may read, or why they may not. Callers check it
@@ -1805,7 +1807,7 @@ func (e *Engine) TakeOwn(who *Identity) Grant {
 
 // ThreadState returns a thread of one of the caller's rooms as they see it.
 func (e *Engine) ThreadState(who *Identity, room ID, root ID) (ThreadState, error) {
-	return (*core.Engine)(e).ThreadState(who, room, root)
+	return seen.ThreadState((*core.Engine)(e), who, room, root)
 }
 
 // Tune changes the settings for everything that follows. The engine verifies the tokens of

@@ -12,6 +12,7 @@ import (
 type marker struct {
 	text     string
 	room     *observedRoom
+	category *observedRoom // it names the category of this room
 	message  *observedMessage
 	secret   bool // of a room, but not part of its description
 	replaced int
@@ -83,6 +84,8 @@ func (h *observedHistory) judgeMarkers(v sight, text []byte) {
 func (h *observedHistory) forbids(v sight, m *marker) string {
 	report := m.message != nil && m.message.reported && strings.Contains(strings.ToLower(v.way), "reports")
 	switch {
+	case m.category != nil && v.reader != nil && !v.reader.admin && (!m.category.members[v.reader] || h.before(v, m.category.deleted)):
+		return "is a category without a room of the reader"
 	case m.room != nil && h.before(v, m.room.deleted):
 		return "is of a deleted room"
 	case m.message != nil && h.before(v, m.message.removed):

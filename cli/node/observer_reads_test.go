@@ -16,6 +16,7 @@ import (
 // observedReads has the requests for every GET route. Each is sent for every room, message or user that it
 // has a place for.
 var observedReads = map[string][]string{
+	"listSeen": {"/me/seen"}, "listCategories": {"/me/categories"},
 	"getActivity": {"/activity"}, "getInbox": {"/inbox"}, "search": {"/search?q={word}", "/search?q={word}+in:{room}"},
 	"getMe": {"/me"}, "listBlocks": {"/me/blocks"}, "getPreferences": {"/me/preferences"}, "exportMe": {"/me/export"},
 	"listReports": {"/reports"}, "findUsers": {"/users?ids={users}", "/users?member_of={room}&search=mark"}, "getUser": {"/users/{user}"},
@@ -57,6 +58,7 @@ const (
 	operationsOfSteps = `createRoom updateRoom deleteRoom openDirectRoom joinRoom leaveRoom setMember removeMember banFromRoom postMessage editMessage
 		changeProfile saveMessage unsaveMessage openNotes adminSetGroup adminDeleteGroup
 		voteInPoll closePoll removeLinkPreview adminSetLinkPreviews
+		markSeen adminSetCategories adminSetRoomCategory
 		deleteMessage appendToMessage finishMessage addReaction removeReaction pinMessage reportMessage markRead followThread uploadFiles updateMe block unblock
 		adminBanAndPurge adminDeleteUser getPushKey subscribePush createOutgoingWebhook register client.hello client.ping client.presence client.typing client.signal`
 	// These return no text of messages, and of a room or an account only the present state of what the caller has just changed.
@@ -75,12 +77,14 @@ const (
 		adminAddRoom adminChangeRoom adminDeleteRoom adminAddEveryone adminSetMember adminRemoveMember adminSetRoomRules adminBanFromRoom adminUnbanFromRoom adminRemoveRoomBan
 		adminAddUser adminChangeUser adminLinkPassword adminListSessions adminRevokeSessions adminRevokeSession adminIssueToken adminSetUserData adminSetUserAvatar adminRemoveUserAvatar stopStream
 		client.active client.append client.ban_from_room client.delete client.dismiss_report client.edit client.finish client.follow client.join client.leave
+		client.mark_seen
 		client.pin client.post client.react client.read client.read_thread client.report client.rights client.room_rights client.set_notification_settings
 		client.remove_reactions client.set_room_preferences client.set_room_rules client.unban_from_room client.unpin`
 	// Sessions are judged by all that they receive. Check that a step causes a new frame, and whether a blocked user can.
 	framesOfSessions = `ack activity_changed block_changed checkpoint community_changed delta emoji_changed error member_joined member_left message message_data message_deleted
 		groups_changed pause_changed profile_changed saved_changed
 		message_edited messages_expired notification_settings_changed pin_changed poll_changed link_preview_changed pong presence reaction read ready reset retention_changed room_created
+		categories_changed seen_changed
 		room_deleted room_preferences_changed room_updated signal thread_changed thread_updated typing user_updated`
 )
 

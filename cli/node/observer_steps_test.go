@@ -272,6 +272,7 @@ func (h *observedHistory) changeMessage(u *observedUser, m *observedMessage) {
 		h.write(u, "PUT", "/rooms/"+m.room.id+"/read", object{"id": m.id}, nil)
 	case n < 96:
 		h.write(u, "PUT", path+"/follow", nil, nil)
+		h.markSeen(u, m)
 	case m.removed == 0 || m.removed > m.room.expired: // a repeated nonce returns the first message, unless that has expired
 		h.write(m.author, "POST", "/rooms/"+m.room.id+"/messages", m.request, nil)
 	}
@@ -323,6 +324,7 @@ func (h *observedHistory) changeRoom(u *observedUser, r *observedRoom, other *ob
 		})
 	case n < 67:
 		h.write(owner, "PATCH", path, object{"private": true}, func(object) { r.private = true })
+		h.categorize(r)
 	case n < 70:
 		h.deleteRoom(r)
 	case n < 76:

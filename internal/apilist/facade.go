@@ -37,6 +37,8 @@ var sources = map[string]string{
 	"Engine.Community":    "community.Settings",
 	"Engine.CustomEmoji":  "community.ListEmoji",
 	"Engine.Inbox":        "inbox.List",
+	"Engine.ReadThread":   "seen.ReadThread",
+	"Engine.ThreadState":  "seen.ThreadState",
 	"Engine.Invites":      "invites.List",
 	"Engine.LastBackup":   "community.NewestBackup",
 	"Engine.Search":       "search.Messages",

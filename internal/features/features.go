@@ -9,6 +9,7 @@ import (
 	"github.com/klatch-chat/klatch/internal/features/appusers"
 	"github.com/klatch-chat/klatch/internal/features/audit"
 	"github.com/klatch-chat/klatch/internal/features/bans"
+	"github.com/klatch-chat/klatch/internal/features/categories"
 	"github.com/klatch-chat/klatch/internal/features/community"
 	"github.com/klatch-chat/klatch/internal/features/erasure"
 	"github.com/klatch-chat/klatch/internal/features/groups"
@@ -28,6 +29,7 @@ import (
 	"github.com/klatch-chat/klatch/internal/features/rooms"
 	"github.com/klatch-chat/klatch/internal/features/saved"
 	"github.com/klatch-chat/klatch/internal/features/search"
+	"github.com/klatch-chat/klatch/internal/features/seen"
 	"github.com/klatch-chat/klatch/internal/features/streams"
 	"github.com/klatch-chat/klatch/internal/features/webhook/incoming"
 	"github.com/klatch-chat/klatch/internal/features/webhook/outgoing"
@@ -53,6 +55,8 @@ var All = append(basic,
 	notify.Feature,
 	push.Feature,
 	streams.Feature,
+	seen.Feature,
+	categories.Feature,
 	incoming.Feature,
 	outgoing.Feature,
 	erasure.Feature,

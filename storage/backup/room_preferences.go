@@ -10,7 +10,7 @@ import (
 )
 
 // roomPreferences are the types of a user's records whose key is a room, or a room and a thread.
-var roomPreferences = []string{"notify.level", "notify.muted", "notify.unread", core.RecordThreadFollow, core.RecordThreadRead}
+var roomPreferences = []string{"notify.level", "notify.muted", "notify.unread", "notify.favorite", core.RecordThreadFollow, core.RecordThreadRead}
 
 // copyPreferences gives the copy what a member has chosen for the original: the level of notifications,
 // and the threads that they follow and have read.

@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/internal/features/seen"
 	"github.com/klatch-chat/klatch/internal/pagesize"
 )
 
@@ -85,9 +86,13 @@ func ListActivity(ctx context.Context, e *core.Engine, who *core.Identity, after
 		list.before = activityKey(b)
 	}
 	a.Items, a.Rooms = []ActivityEntry{}, []RoomActivity{}
+	saw, err := seen.Load(e.Store(), who.User)
+	if err != nil {
+		return a, err
+	}
 	newest := map[core.ID]core.ID{} // by room
 	err = e.EachRoomOf(ctx, who.User, func(m core.Membership) error {
-		counts, last, err := collectActivity(e, who.User, m.Room, &list)
+		counts, last, err := collectActivity(e, who.User, m.Room, saw, &list)
 		if counts.Unread > 0 {
 			a.Rooms, newest[m.Room] = append(a.Rooms, RoomActivity{m.Room, counts}), last
 		}
@@ -108,7 +113,7 @@ func ListActivity(ctx context.Context, e *core.Engine, who *core.Identity, after
 			break
 		}
 		var entry ActivityEntry
-		if entry, err = list.items[i].load(); err == nil {
+		if entry, err = list.items[i].load(saw); err == nil {
 			a.Items, err = append(a.Items, entry), page.add(&entry, &entry.Message, entry.Root)
 		}
 		err = core.IgnoreNotFound(err) // its root has not arrived yet
@@ -151,7 +156,7 @@ func (p *pageBudget) add(entry any, messages ...*core.Message) error {
 
 // collectActivity offers a room's items to a list, and returns the counts of RoomActivity and the newest
 // reply of their threads.
-func collectActivity(e *core.Engine, user, room core.ID, list *activityList) (counts core.Counts, last core.ID, err error) {
+func collectActivity(e *core.Engine, user, room core.ID, saw seen.Set, list *activityList) (counts core.Counts, last core.ID, err error) {
 	in, err := e.Store().Room(room)
 	if err != nil {
 		return counts, last, err
@@ -163,7 +168,7 @@ func collectActivity(e *core.Engine, user, room core.ID, list *activityList) (co
 	roots, err := candidates(&r)
 	for i := 0; err == nil && i < len(roots); i++ {
 		var s core.ThreadScan
-		if s, err = r.Scan(roots[i]); s.OnlyHere.Unread > 0 && s.Last.Compare(last) > 0 {
+		if s, err = saw.Scan(&r, roots[i]); s.OnlyHere.Unread > 0 && s.Last.Compare(last) > 0 {
 			last = s.Last
 		}
 		if counts = core.AddCounts(counts, s.OnlyHere); s.Following && !s.Last.IsZero() {
@@ -189,7 +194,7 @@ func candidates(r *core.ThreadReader) ([]core.ID, error) {
 	return slices.Compact(all), core.FirstError(err1, err2)
 }
 
-func (item *activityItem) load() (entry ActivityEntry, err error) {
+func (item *activityItem) load(saw seen.Set) (entry ActivityEntry, err error) {
 	r := item.reader
 	load := func(id core.ID) (core.Message, error) {
 		m, err := r.Engine.ThreadRoot(r.Room.ID, id, r.User)
@@ -206,7 +211,7 @@ func (item *activityItem) load() (entry ActivityEntry, err error) {
 	}
 	var thread core.ThreadScan
 	if !m.ReplyTo.IsZero() {
-		thread, err = r.Scan(m.ReplyTo)
+		thread, err = saw.Scan(r, m.ReplyTo)
 	}
-	return ActivityEntry{Kind: "mention", Message: m, Unread: r.IsMentioned(&m) && r.IsUnread(m.ID, m.ThreadOnly, thread.Seen)}, err
+	return ActivityEntry{Kind: "mention", Message: m, Unread: r.IsMentioned(&m) && saw.IsUnread(r, &m, thread.Seen)}, err
 }

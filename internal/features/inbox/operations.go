@@ -6,6 +6,7 @@ import (
 
 	"github.com/klatch-chat/klatch/internal/core"
 	"github.com/klatch-chat/klatch/internal/feature"
+	"github.com/klatch-chat/klatch/internal/features/seen"
 )
 
 // Feature declares the operations on the inbox, the activity, read markers and threads.
@@ -79,7 +80,7 @@ func markRead(ctx context.Context, c *feature.Call, in readMark) (feature.None, 
 }
 
 func showThread(_ context.Context, c *feature.Call, _ feature.None) (core.ThreadState, error) {
-	return c.Engine.ThreadState(c.Who, c.Room, c.Message)
+	return seen.ThreadState(c.Engine, c.Who, c.Room, c.Message)
 }
 
 func following(on bool) func(context.Context, *feature.Call, feature.None) (feature.None, error) {
@@ -89,5 +90,5 @@ func following(on bool) func(context.Context, *feature.Call, feature.None) (feat
 }
 
 func readThread(ctx context.Context, c *feature.Call, _ feature.None) (feature.None, error) {
-	return c.Done(c.Engine.ReadThread(ctx, c.Who, c.Room, c.Message))
+	return c.Done(seen.ReadThread(ctx, c.Engine, c.Who, c.Room, c.Message))
 }

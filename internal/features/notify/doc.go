@@ -7,7 +7,8 @@
 // follow, or if their level for the room is "all" and the room's timeline shows it. It does not if
 //
 //   - it is their own, or they block its author;
-//   - the room is muted, its level is "nothing", or it is their quiet hours;
+//   - the room is muted, unless they follow the message's thread;
+//   - the room's level is "nothing", or it is their quiet hours;
 //   - they have paused notifications, have read it, or have been active since it was posted.
 //
 // Senders wait a few seconds before they ask, so that a person at a screen has time for the last of

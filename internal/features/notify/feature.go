@@ -23,7 +23,7 @@ var Feature = feature.Feature{
 		ID: "setPause", Summary: "Pause your notifications on all devices, or resume them",
 		Method: "PUT", Path: "/me/pause", Example: `{"duration_s":3600}`, Handler: feature.Handle(setPause),
 	}, {
-		ID: "changeRoomPreferences", Summary: "Mute a room, set its level or mark it as unread",
+		ID: "changeRoomPreferences", Summary: "Mute a room, set its level, or mark it as unread or as a favorite",
 		Method: "PATCH", Path: "/rooms/{room}/preferences", Frame: "set_room_preferences",
 		Example: `{"level":"all"}`, Handler: feature.Handle(changeRoom),
 	}, {
@@ -37,5 +37,6 @@ var Feature = feature.Feature{
 		feature.Notify(roomNoticeType, roomNoticeSummary, levels, levelField.notice),
 		feature.Notify(roomNoticeType, roomNoticeSummary, mutes, mutedField.notice),
 		feature.Notify(roomNoticeType, roomNoticeSummary, unreads, unreadField.notice),
+		feature.Notify(roomNoticeType, roomNoticeSummary, favorites, favoriteField.notice),
 	},
 }

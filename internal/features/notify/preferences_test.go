@@ -21,11 +21,11 @@ func TestPreferences(t *testing.T) {
 				t.Fatalf("%+v, %v; want %+v", got.Rooms, err, want)
 			}
 		}
-		s.done(changeRoom(bg, s.call(1, hall), RoomPreferencesChange{Level: new(levelAll), ReadUpTo: new(other.String())}))
+		s.done(changeRoom(bg, s.call(1, hall), RoomPreferencesChange{Level: new(levelAll), ReadUpTo: new(other.String()), Favorite: new(true)}))
 		s.done(changeRoom(bg, s.call(1, other), RoomPreferencesChange{Muted: new(true)}))
 		changed, err := changeRoom(bg, s.call(1, hall), RoomPreferencesChange{Muted: new(true)})
 		s.done(err)
-		expect(1, RoomPreferences{hall, levelAll, true, other}, RoomPreferences{Room: other, Muted: true})
+		expect(1, RoomPreferences{hall, levelAll, true, other, true}, RoomPreferences{Room: other, Muted: true})
 		expect(0)
 
 		before := s.Position()
@@ -47,7 +47,7 @@ func TestPreferences(t *testing.T) {
 		expect(1)
 		s.done(rooms.Join(bg, s.Engine, s.who(1), hall))
 		expect(1, changed)
-		s.done(changeRoom(bg, s.call(1, hall), RoomPreferencesChange{new("default"), new(false), new("")}))
+		s.done(changeRoom(bg, s.call(1, hall), RoomPreferencesChange{new("default"), new(false), new(""), new(false)}))
 		expect(1)
 	})
 }

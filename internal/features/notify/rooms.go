@@ -8,22 +8,25 @@ import (
 
 	"github.com/klatch-chat/klatch/internal/core"
 	"github.com/klatch-chat/klatch/internal/feature"
+	"github.com/klatch-chat/klatch/internal/features/seen"
 )
 
 // A user's records about a room. The key is the room's ID, and a default value has no record.
 var (
-	levels  = core.RecordType[string]{Name: "notify.level"}
-	mutes   = core.RecordType[bool]{Name: "notify.muted"}
-	unreads = core.RecordType[core.ID]{Name: "notify.unread"}
+	levels    = core.RecordType[string]{Name: "notify.level"}
+	mutes     = core.RecordType[bool]{Name: "notify.muted"}
+	unreads   = seen.RoomMarks
+	favorites = core.RecordType[bool]{Name: "notify.favorite"}
 )
 
 // RoomPreferences is a user's preferences for one room.
 type RoomPreferences struct {
 	Room  core.ID `json:"room"`
 	Level string  `json:"level,omitempty" schema:"enum=all|mentions|nothing"` // absent: by the user's settings
-	Muted bool    `json:"muted,omitempty" schema:"const=true"`                // nothing notifies, and a badge counts only mentions
+	Muted bool    `json:"muted,omitempty" schema:"const=true"`                // only followed threads notify, and a badge counts only those and mentions
 	// ReadUpTo says that the user has marked what follows it as unread. Read markers only move forward.
 	ReadUpTo core.ID `json:"read_up_to,omitzero"`
+	Favorite bool    `json:"favorite,omitempty" schema:"const=true"` // the sidebar lists it first
 }
 
 // RoomPreferencesChange changes the fields that it has.
@@ -31,13 +34,14 @@ type RoomPreferencesChange struct {
 	Level    *string `json:"level,omitempty" schema:"enum=all|mentions|nothing|default"`
 	Muted    *bool   `json:"muted,omitempty"`
 	ReadUpTo *string `json:"read_up_to,omitempty"` // an id; empty: no longer marked as unread
+	Favorite *bool   `json:"favorite,omitempty"`
 }
 
 // RoomPreferencesChanged reports one field of the user's preferences for a room. If that field is
 // absent, it has its default.
 type RoomPreferencesChanged struct {
 	Type  string `json:"type"` // room_preferences_changed
-	Field string `json:"field" schema:"enum=level|muted|read_up_to"`
+	Field string `json:"field" schema:"enum=level|muted|read_up_to|favorite"`
 	RoomPreferences
 }
 
@@ -55,9 +59,10 @@ type roomField[T comparable] struct {
 }
 
 var (
-	levelField  = roomField[string]{"level", levels, func(p *RoomPreferences) *string { return &p.Level }}
-	mutedField  = roomField[bool]{"muted", mutes, func(p *RoomPreferences) *bool { return &p.Muted }}
-	unreadField = roomField[core.ID]{"read_up_to", unreads, func(p *RoomPreferences) *core.ID { return &p.ReadUpTo }}
+	levelField    = roomField[string]{"level", levels, func(p *RoomPreferences) *string { return &p.Level }}
+	mutedField    = roomField[bool]{"muted", mutes, func(p *RoomPreferences) *bool { return &p.Muted }}
+	unreadField   = roomField[core.ID]{"read_up_to", unreads, func(p *RoomPreferences) *core.ID { return &p.ReadUpTo }}
+	favoriteField = roomField[bool]{"favorite", favorites, func(p *RoomPreferences) *bool { return &p.Favorite }}
 )
 
 const roomNoticeType = "room_preferences_changed"
@@ -105,7 +110,7 @@ func preferences(_ context.Context, c *feature.Call, _ feature.None) (p Preferen
 	if p.Notifications.Level == "" && c.Engine.AppMode() { // clients do not know the mode
 		p.Notifications.Level = levelAll
 	}
-	if err = errors.Join(err, levelField.collect(s, user, rooms), mutedField.collect(s, user, rooms), unreadField.collect(s, user, rooms)); err != nil {
+	if err = errors.Join(err, levelField.collect(s, user, rooms), mutedField.collect(s, user, rooms), unreadField.collect(s, user, rooms), favoriteField.collect(s, user, rooms)); err != nil {
 		return p, err
 	}
 	for _, room := range slices.SortedFunc(maps.Keys(rooms), core.ID.Compare) {
@@ -154,7 +159,8 @@ func changeRoom(ctx context.Context, c *feature.Call, in RoomPreferencesChange) 
 		if err != nil {
 			return err
 		}
-		return errors.Join(levelField.change(u, user, &p, level), mutedField.change(u, user, &p, in.Muted), unreadField.change(u, user, &p, readUpTo))
+		return errors.Join(levelField.change(u, user, &p, level), mutedField.change(u, user, &p, in.Muted), unreadField.change(u, user, &p, readUpTo),
+			favoriteField.change(u, user, &p, in.Favorite))
 	})
 	return p, err
 }

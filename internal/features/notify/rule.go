@@ -228,7 +228,7 @@ func (r *Rule) Decide(s *Subject, user core.ID) (Reason, error) {
 	if err != nil || !c.Unread {
 		return "", err
 	}
-	level, err := r.levelNow(s, user)
+	level, err := r.levelNow(s, user, c.Following)
 	switch {
 	case err != nil || level == levelNothing:
 		return "", err
@@ -250,14 +250,14 @@ func isAside(m *core.Message) bool {
 }
 
 // levelNow returns a user's level for a room, or "nothing" if they are not to be disturbed.
-func (r *Rule) levelNow(s *Subject, user core.ID) (string, error) {
+func (r *Rule) levelNow(s *Subject, user core.ID, following bool) (string, error) {
 	store, owner, key := r.engine.Store(), ofUser(user), s.Room.String()
 	all, _, err1 := settings.Get(store, owner, "")
 	level, _, err2 := levels.Get(store, owner, key)
 	muted, _, err3 := mutes.Get(store, owner, key)
 	active, _, err4 := activeAt.Get(store, owner, "")
 	switch err := errors.Join(err1, err2, err3, err4); {
-	case err != nil || muted || active > s.At || all.QuietHours.covers(time.Now()):
+	case err != nil || muted && !following || active > s.At || all.QuietHours.covers(time.Now()):
 		return levelNothing, err
 	case level != "":
 		return level, nil

@@ -157,12 +157,13 @@ func (m *model) reason(user int, n *core.NewMessage, mentioned bool) Reason {
 	}
 	thread := choice{user, n.ReplyTo}
 	named := slices.ContainsFunc(m.namedBy[thread], func(author int) bool { return !m.blocks[[2]int{user, author}] })
+	following := !n.ReplyTo.IsZero() && (m.chosen[thread] || !m.said[thread] && (direct || named || m.involved[thread]))
 	switch {
-	case level == levelNothing || m.muted[choice{user, n.Room}] || m.quiet[user]:
+	case level == levelNothing || m.muted[choice{user, n.Room}] && !following || m.quiet[user]:
 		return ""
 	case mentioned:
 		return Mention
-	case !n.ReplyTo.IsZero() && (m.chosen[thread] || !m.said[thread] && (direct || named || m.involved[thread])):
+	case following:
 		return Reply
 	case level != levelAll || n.ThreadOnly:
 		return ""

@@ -326,6 +326,33 @@ export interface CacheStats {
   bytes: number;
 }
 
+/** A category with those of its rooms that the user is in */
+export interface Category {
+  /** Of your choice: up to 16 of a-z, 0-9 and - */
+  id: string;
+  /** Up to 40 characters */
+  name: string;
+  rooms: string[];
+}
+
+/** A user's categories in their order */
+export interface CategoryList {
+  items: Category[];
+}
+
+/** Names a category of rooms */
+export interface CategoryName {
+  /** Of your choice: up to 16 of a-z, 0-9 and - */
+  id: string;
+  /** Up to 40 characters */
+  name: string;
+}
+
+/** All categories in their order, at most 20 */
+export interface CategoryNames {
+  items: CategoryName[];
+}
+
 /** Say that you are at a screen now, so that the messages so far notify no other device */
 export interface ClientActive {
   type: "active";
@@ -442,6 +469,14 @@ export interface ClientJoin {
 export interface ClientLeave {
   type: "leave";
   room: string;
+  ref?: number;
+}
+
+/** Say which messages you have seen without reading those before them, or mark a thread as unread */
+export interface ClientMarkSeen {
+  type: "mark_seen";
+  room: string;
+  data: SeenChange;
   ref?: number;
 }
 
@@ -594,7 +629,7 @@ export interface ClientSetNotificationSettings {
   ref?: number;
 }
 
-/** Mute a room, set its level or mark it as unread. The result in its ack is RoomPreferences */
+/** Mute a room, set its level, or mark it as unread or as a favorite. The result in its ack is RoomPreferences */
 export interface ClientSetRoomPreferences {
   type: "set_room_preferences";
   room: string;
@@ -1917,6 +1952,12 @@ export interface RoomBanList {
   items: RoomBan[];
 }
 
+/** The category of a room */
+export interface RoomCategory {
+  /** Its id; empty for none */
+  category: string;
+}
+
 /** A change of a room. Absent fields stay as they are */
 export interface RoomChange {
   /** An app's own: any JSON value of at most 4 KiB; null removes it */
@@ -1937,9 +1978,11 @@ export interface RoomList {
 /** A user's preferences for one room */
 export interface RoomPreferences {
   room: string;
+  /** The sidebar lists it first */
+  favorite?: boolean;
   /** Absent: by the user's settings */
   level?: "all" | "mentions" | "nothing";
-  /** Nothing notifies, and a badge counts only mentions */
+  /** Only followed threads notify, and a badge counts only those and mentions */
   muted?: boolean;
   /** The user has marked what follows it as unread. Read markers only move forward */
   read_up_to?: string;
@@ -1947,6 +1990,7 @@ export interface RoomPreferences {
 
 /** Changes the fields that it has */
 export interface RoomPreferencesChange {
+  favorite?: boolean;
   level?: "all" | "mentions" | "nothing" | "default";
   muted?: boolean;
   /** An id; empty: no longer marked as unread */
@@ -2024,6 +2068,44 @@ export interface SearchPage {
   literal?: string;
 }
 
+/** Changes what the user has seen. Ranges that their marker has passed are removed */
+export interface SeenChange {
+  /** Lets the replies after a thread's marker stay unread although the user replies */
+  keep?: boolean;
+  /** To add, at most 32 */
+  ranges?: SeenRange[];
+  /** Its root; absent for the room's timeline */
+  thread?: string;
+  /** Forgets the ranges that end after this id, and marks a thread as unread from there. For a room, also set its preference read_up_to */
+  unread_after?: string;
+}
+
+/** Has the user's rooms and threads that have a state: the 64 that changed last */
+export interface SeenList {
+  items: SeenState[];
+}
+
+/** A run of messages that were all on the user's screen */
+export interface SeenRange {
+  /** The message before the first */
+  after: string;
+  /** The last */
+  through: string;
+  /** At least so many of them are in the room's unread count */
+  count: number;
+}
+
+/** What a user has seen of a room or thread, apart from their marker */
+export interface SeenState {
+  room: string;
+  /** Oldest first */
+  ranges: SeenRange[];
+  /** Of a thread: the replies after it are unread, wherever the marker is */
+  read_up_to?: string;
+  /** Its root; absent for the room's timeline */
+  thread?: string;
+}
+
 /** A frame succeeded. The other fields are its result, and depend on the type of that frame */
 export type ServerAck = AckPlain | AckWrite | AckPost | AppendAck | AckJoin | AckHistory | AckSearch | ThreadAck | ActivityAck | AckResult;
 
@@ -2040,6 +2122,11 @@ export interface ServerBlockChanged {
   /** Of the user or the room */
   id: string;
   blocked: boolean;
+}
+
+/** An administrator has changed the categories of rooms: list them again */
+export interface ServerCategoriesChanged {
+  type: "categories_changed";
 }
 
 /** A cursor for the client to store. The session has been sent everything before it. It arrives after catching up, with every heartbeat and, from stateless nodes, before most messages */
@@ -2333,11 +2420,13 @@ export interface ServerRoomDeleted {
 /** The user has changed a preference for a room, on any device */
 export interface ServerRoomPreferencesChanged {
   type: "room_preferences_changed";
-  field: "level" | "muted" | "read_up_to";
+  field: "level" | "muted" | "read_up_to" | "favorite";
   room: string;
+  /** The sidebar lists it first */
+  favorite?: boolean;
   /** Absent: by the user's settings */
   level?: "all" | "mentions" | "nothing";
-  /** Nothing notifies, and a badge counts only mentions */
+  /** Only followed threads notify, and a badge counts only those and mentions */
   muted?: boolean;
   /** The user has marked what follows it as unread. Read markers only move forward */
   read_up_to?: string;
@@ -2374,6 +2463,18 @@ export interface ServerSavedChanged {
   type: "saved_changed";
   id: string;
   saved: boolean;
+}
+
+/** The user has seen messages out of order or marked a thread as unread, on any device */
+export interface ServerSeenChanged {
+  type: "seen_changed";
+  room: string;
+  /** Oldest first */
+  ranges: SeenRange[];
+  /** Of a thread: the replies after it are unread, wherever the marker is */
+  read_up_to?: string;
+  /** Its root; absent for the room's timeline */
+  thread?: string;
 }
 
 /** An event that an application defines */
@@ -2622,6 +2723,7 @@ export type ClientFrame =
   | ClientHistory
   | ClientJoin
   | ClientLeave
+  | ClientMarkSeen
   | ClientPin
   | ClientPing
   | ClientPins
@@ -2652,6 +2754,7 @@ export type ServerFrame =
   | ServerAck
   | ServerActivityChanged
   | ServerBlockChanged
+  | ServerCategoriesChanged
   | ServerCheckpoint
   | ServerCommunityChanged
   | ServerDelta
@@ -2683,6 +2786,7 @@ export type ServerFrame =
   | ServerRoomPreferencesChanged
   | ServerRoomUpdated
   | ServerSavedChanged
+  | ServerSeenChanged
   | ServerSignal
   | ServerThreadChanged
   | ServerThreadUpdated

@@ -1,0 +1,177 @@
+// Package categories lets administrators group rooms in everybody's sidebar.
+//
+// The server owns all records: one lists the categories in order, and one for each room names its
+// category. So a list costs as much as there are sorted rooms, however many rooms its user has. A user
+// learns only of their own rooms and, unless they administer, only of the categories of those. That is
+// why the notice has no content.
+package categories
+
+import (
+	"context"
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/internal/feature"
+)
+
+const (
+	maxCategories = 20
+	maxName       = 40 // characters
+	maxRooms      = 1000
+
+	noticeType    = "categories_changed"
+	noticeSummary = "An administrator has changed the categories of rooms: list them again"
+)
+
+var (
+	names   = core.RecordType[[]CategoryName]{Name: "category.list"}
+	places  = core.RecordType[string]{Name: "category.room", Limit: maxRooms} // by room
+	validID = regexp.MustCompile(`^[a-z0-9-]{1,16}$`)
+)
+
+// Feature is the feature.
+var Feature = feature.Feature{
+	Name: "category", Summary: "categories of rooms",
+	Operations: []feature.Operation{{
+		ID: "listCategories", Summary: "List the categories of your rooms; for administrators also the others",
+		Method: "GET", Path: "/me/categories", Handler: feature.Handle(list),
+	}, {
+		ID: "adminSetCategories", Summary: "Replace the list of categories. The rooms of a removed one have none",
+		Method: "PUT", Path: "/admin/categories",
+		Example: `{"items":[{"id":"teams","name":"Teams"}]}`, Handler: feature.Handle(setNames),
+	}, {
+		ID: "adminSetRoomCategory", Summary: "Put a room into a category, or into none",
+		Method: "PUT", Path: "/admin/rooms/{room}/category", Errors: feature.Conflict,
+		Example: `{"category":""}`, Handler: feature.Handle(place),
+	}},
+	Notices: []feature.Notice{
+		feature.Notify(noticeType, noticeSummary, names, notice[[]CategoryName]),
+		feature.Notify(noticeType, noticeSummary, places, notice[string]),
+	},
+}
+
+// CategoryName names a category of rooms.
+type CategoryName struct {
+	ID   string `json:"id"`   // of your choice: up to 16 of a-z, 0-9 and -
+	Name string `json:"name"` // up to 40 characters
+}
+
+// CategoryNames is all categories in their order, at most 20.
+type CategoryNames struct {
+	Items []CategoryName `json:"items"`
+}
+
+// Category is a category with those of its rooms that the user is in.
+type Category struct {
+	CategoryName
+	Rooms []core.ID `json:"rooms"`
+}
+
+// CategoryList is a user's categories in their order.
+type CategoryList struct {
+	Items []Category `json:"items"`
+}
+
+// RoomCategory is the category of a room.
+type RoomCategory struct {
+	Category string `json:"category"` // its id; empty for none
+}
+
+// CategoriesChanged says that the list of categories is outdated.
+type CategoriesChanged struct {
+	Type string `json:"type"` // categories_changed
+}
+
+func notice[T any](core.Record[T], bool) *CategoriesChanged { return &CategoriesChanged{noticeType} }
+
+func has(all []CategoryName, id string) bool {
+	return slices.ContainsFunc(all, func(c CategoryName) bool { return c.ID == id })
+}
+
+func list(_ context.Context, c *feature.Call, _ feature.None) (CategoryList, error) {
+	l, store := CategoryList{[]Category{}}, c.Engine.Store()
+	all, _, err := names.Get(store, core.OfServer, "")
+	if err != nil || len(all) == 0 {
+		return l, err
+	}
+	user, err1 := store.User(c.Who.User)
+	placed, err2 := places.List(store, core.OfServer)
+	if err := core.FirstError(err1, err2); err != nil {
+		return l, err
+	}
+	rooms := map[string][]core.ID{}
+	for _, p := range placed {
+		room, _ := core.ParseID(p.Key)
+		role, err := store.Role(room, user.ID)
+		if err == nil && role != core.RoleNone {
+			if _, err = store.Room(room); err == nil {
+				rooms[p.Value] = append(rooms[p.Value], room)
+			}
+		}
+		if core.IgnoreNotFound(err) != nil {
+			return l, err
+		}
+	}
+	for _, name := range all {
+		if user.Admin() || len(rooms[name.ID]) > 0 {
+			l.Items = append(l.Items, Category{name, append([]core.ID{}, rooms[name.ID]...)})
+		}
+	}
+	return l, nil
+}
+
+func setNames(ctx context.Context, c *feature.Call, in CategoryNames) (none feature.None, err error) {
+	if in.Items == nil {
+		return none, feature.Invalid("items", "required", "items is missing: send an empty list to remove all categories")
+	}
+	if len(in.Items) > maxCategories {
+		return none, feature.Invalid("items", "too_long", fmt.Sprintf("there may be at most %d categories", maxCategories))
+	}
+	for i, item := range in.Items {
+		if !validID.MatchString(item.ID) || has(in.Items[:i], item.ID) {
+			return none, feature.Invalid("id", "malformed", "each category needs its own id: up to 16 of a-z, 0-9 and -")
+		}
+		in.Items[i].Name = strings.TrimSpace(item.Name)
+		if err := core.CheckText("name", in.Items[i].Name, 1, maxName); err != nil {
+			return none, err
+		}
+	}
+	return none, c.Update(ctx, func(u *core.Update) error {
+		return core.FirstError(prune(u, in.Items), names.Set(u, core.OfServer, "", in.Items))
+	})
+}
+
+// prune removes the places whose category or room is gone.
+func prune(u *core.Update, all []CategoryName) error {
+	placed, err := places.List(u, core.OfServer)
+	for i := 0; err == nil && i < len(placed); i++ {
+		room, _ := core.ParseID(placed[i].Key)
+		if _, err = u.Room(room); err != nil || !has(all, placed[i].Value) {
+			err = core.FirstError(core.IgnoreNotFound(err), places.Remove(u, core.OfServer, placed[i].Key))
+		}
+	}
+	return err
+}
+
+var errDirect = &core.Error{Code: core.CodeConflict, Message: "a direct room has no category"}
+
+func place(ctx context.Context, c *feature.Call, in RoomCategory) (feature.None, error) {
+	return feature.None{}, c.Update(ctx, func(u *core.Update) error {
+		room, err1 := u.Room(c.Room)
+		all, _, err2 := names.Get(u, core.OfServer, "")
+		switch err := core.FirstError(err1, err2); {
+		case err != nil:
+			return err
+		case room.Direct:
+			return errDirect
+		case in.Category == "":
+			return places.Remove(u, core.OfServer, c.Room.String())
+		case !has(all, in.Category):
+			return feature.Invalid("category", "unknown", "there is no such category")
+		}
+		return core.FirstError(prune(u, all), places.Set(u, core.OfServer, c.Room.String(), in.Category))
+	})
+}

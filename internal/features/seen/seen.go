@@ -1,0 +1,221 @@
+// Package seen stores what a read marker cannot say: which messages beyond it a user has seen, and
+// that a thread is unread again.
+//
+// A marker reads all that precedes it. So a client that shows a later part of a conversation, as for a
+// mention, leaves the marker where it is and reports a range here. When the user has seen the gap too,
+// the client moves the marker to the end of the range. Clients that know only markers work as before.
+//
+// A thread may also have a mark. It stands in for the thread's marker, which never moves back, and for
+// the rule that the user's own reply reads all before it. Reading the thread moves the mark, and removes
+// it at the end. The mark of a room is a preference: see package notify.
+//
+// Activity and the counts of threads follow ranges and marks. The counts of a room do not, because
+// every connect would pay for that: clients subtract.
+//
+// # Bounds
+//
+// A user has one record for each of at most maxConversations, with at most maxRanges. A range that is
+// dropped for these limits, or lost because two nodes wrote at once, is unread again. Marks go last.
+package seen
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+
+	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/internal/feature"
+)
+
+const (
+	maxConversations = 64
+	noticeType       = "seen_changed"
+)
+
+// The key is that of keyOf.
+var records = core.RecordType[record]{Name: "seen.conversation"}
+
+// RoomMarks has the ID after which a user has marked a room as unread, by room. Package notify sets it.
+var RoomMarks = core.RecordType[core.ID]{Name: "notify.unread"}
+
+type record struct {
+	Ranges ranges    `json:"ranges,omitempty"`
+	Mark   core.ID   `json:"mark,omitzero"`
+	ByHand bool      `json:"by_hand,omitempty"` // the mark also applies to replies that were read in the room
+	At     core.Time `json:"at"`
+}
+
+// Feature is the feature.
+var Feature = feature.Feature{
+	Name: "seen", Summary: "messages that were seen out of order",
+	PersonalData: func(ctx context.Context, e *core.Engine, user core.ID) (any, error) {
+		return list(ctx, &feature.Call{Engine: e, Who: &core.Identity{User: user}}, feature.None{})
+	},
+	Operations: []feature.Operation{{
+		ID: "listSeen", Summary: "List what you have seen beyond your read markers, and the threads that you have marked as unread",
+		Method: "GET", Path: "/me/seen", Handler: feature.Handle(list),
+	}, {
+		ID: "markSeen", Summary: "Say which messages you have seen without reading those before them, or mark a thread as unread",
+		Method: "PUT", Path: "/rooms/{room}/seen", Frame: "mark_seen",
+		Example: `{"ranges":[{"after":"7ZZZZZZZZZ0000000000000001","through":"7ZZZZZZZZZ0000000000000002","count":1}]}`,
+		Handler: feature.Handle(change),
+	}},
+	Notices: []feature.Notice{
+		feature.Notify(noticeType, "The user has seen messages out of order or marked a thread as unread, on any device", records,
+			func(r core.Record[record], _ bool) *SeenChanged { return &SeenChanged{noticeType, stateOf(r)} }),
+	},
+}
+
+// SeenState is what a user has seen of a room or thread, apart from their marker.
+type SeenState struct {
+	Room     core.ID     `json:"room"`
+	Thread   core.ID     `json:"thread,omitzero"`     // its root; absent for the room's timeline
+	Ranges   []SeenRange `json:"ranges"`              // oldest first
+	ReadUpTo core.ID     `json:"read_up_to,omitzero"` // of a thread: the replies after it are unread, wherever the marker is
+}
+
+// SeenChanged has the present state of a room or thread.
+type SeenChanged struct {
+	Type string `json:"type"` // seen_changed
+	SeenState
+}
+
+// SeenList has the user's rooms and threads that have a state: the 64 that changed last.
+type SeenList struct {
+	Items []SeenState `json:"items"`
+}
+
+// SeenChange changes what the user has seen. Ranges that their marker has passed are removed.
+type SeenChange struct {
+	Thread core.ID `json:"thread,omitzero"` // its root; absent for the room's timeline
+	// UnreadAfter forgets the ranges that end after this id, and marks a thread as unread from there.
+	// For a room, also set its preference read_up_to.
+	UnreadAfter core.ID `json:"unread_after,omitzero"`
+	// Keep lets the replies after a thread's marker stay unread although the user replies.
+	Keep   bool        `json:"keep,omitempty"`
+	Ranges []SeenRange `json:"ranges,omitempty"` // to add, at most 32
+}
+
+func keyOf(room, root core.ID) string {
+	if root.IsZero() {
+		return room.String()
+	}
+	return room.String() + "/" + root.String()
+}
+
+func stateOf(r core.Record[record]) SeenState {
+	ref, _ := core.ParseThreadKey(r.Key) // a room's key has no root
+	return SeenState{ref.Room, ref.Message, append([]SeenRange{}, r.Value.Ranges...), r.Value.Mark}
+}
+
+func list(_ context.Context, c *feature.Call, _ feature.None) (SeenList, error) {
+	all, err := records.List(c.Engine.Store(), core.OfUser(c.Who.User))
+	l := SeenList{[]SeenState{}}
+	for _, r := range all {
+		l.Items = append(l.Items, stateOf(r))
+	}
+	return l, err
+}
+
+func (in *SeenChange) validate() error {
+	if len(in.Ranges) > maxRanges {
+		return feature.Invalid("ranges", "too_long", fmt.Sprintf("send at most %d ranges", maxRanges))
+	}
+	for _, r := range in.Ranges {
+		if r.After.IsZero() || r.Through.Compare(r.After) <= 0 || r.Count < 0 || r.Count > core.UnreadLimit {
+			return feature.Invalid("ranges", "malformed", "a range needs after, a greater id as through, and a count from 0 to 100")
+		}
+	}
+	return nil
+}
+
+func change(ctx context.Context, c *feature.Call, in SeenChange) (none feature.None, err error) {
+	if _, _, err = c.Engine.Enter(c.Who, c.Room, core.ActSignal); err == nil {
+		err = in.validate()
+	}
+	if err != nil {
+		return none, err
+	}
+	marker, end, err := position(c.Engine, c.Who, c.Room, in.Thread)
+	if err == nil && in.Keep && !in.Thread.IsZero() { // the replies may have been read in the room
+		var kept core.ThreadState
+		kept, err = Set{{Room: c.Room, Message: in.Thread}: {Mark: marker}}.threadState(c.Engine, c.Who, c.Room, in.Thread)
+		in.Keep = kept.Unread > 0
+	}
+	if err != nil {
+		return none, err
+	}
+	return c.Done(update(ctx, c.Engine, c.Who.User, keyOf(c.Room, in.Thread), func(r *record) {
+		if !in.UnreadAfter.IsZero() {
+			r.Ranges = slices.DeleteFunc(r.Ranges, func(s SeenRange) bool { return s.Through.Compare(in.UnreadAfter) > 0 })
+			r.Mark, r.ByHand = in.UnreadAfter, true
+		} else if in.Keep {
+			r.Mark = cmp.Or(r.Mark, marker)
+		}
+		r.Ranges = append(r.Ranges, in.Ranges...)
+		r.trim(marker, end)
+	}))
+}
+
+// position returns how far the user has read. end is the newest reply by others, so a room has none.
+func position(e *core.Engine, who *core.Identity, room, root core.ID) (marker, end core.ID, err error) {
+	if root.IsZero() {
+		marker, err1 := e.ReadMarker(room, who.User)
+		mark, _, err2 := RoomMarks.Get(e.Store(), core.OfUser(who.User), room.String())
+		return cmp.Or(mark, marker), end, core.FirstError(err1, err2)
+	}
+	state, err := e.ThreadState(who, room, root)
+	if err != nil {
+		return marker, end, err
+	}
+	steps := 0
+	err = e.Store().LiveReplies(room, root, func(reply core.Reply) bool {
+		if steps++; reply.User != who.User || steps == replySteps {
+			end = reply.ID
+		}
+		return end.IsZero()
+	})
+	return cmp.Or(state.LastRead, root), end, err
+}
+
+// trim removes a mark that no reply follows, and the ranges that are read anyway.
+func (r *record) trim(marker, end core.ID) {
+	if r.Mark.Compare(end) >= 0 {
+		r.Mark, r.ByHand = core.ID{}, false
+	}
+	r.Ranges = r.Ranges.beyond(cmp.Or(r.Mark, marker))
+}
+
+// update changes a record, and removes it if it is empty then.
+func update(ctx context.Context, e *core.Engine, user core.ID, key string, edit func(*record)) (core.Receipt, error) {
+	owner := core.OfUser(user)
+	return e.Update(ctx, func(u *core.Update) error {
+		r, found, err := records.Get(u, owner, key)
+		if err != nil {
+			return err
+		}
+		if edit(&r); len(r.Ranges) == 0 && r.Mark.IsZero() {
+			return records.Remove(u, owner, key)
+		}
+		if r.At = u.Now(); !found {
+			err = evict(u, owner)
+		}
+		return core.FirstError(err, records.Set(u, owner, key, r))
+	})
+}
+
+// evict makes room for a record: the oldest goes, and one with a mark only if all have one.
+func evict(u *core.Update, owner core.RecordOwner) error {
+	all, err := records.List(u, owner)
+	slices.SortFunc(all, func(a, b core.Record[record]) int {
+		if a.Value.Mark.IsZero() != b.Value.Mark.IsZero() {
+			return a.Value.Mark.Compare(b.Value.Mark)
+		}
+		return cmp.Compare(a.Value.At, b.Value.At)
+	})
+	for ; err == nil && len(all) >= maxConversations; all = all[1:] {
+		err = records.Remove(u, owner, all[0].Key)
+	}
+	return err
+}

@@ -1,0 +1,122 @@
+package seen
+
+import (
+	"context"
+	"slices"
+
+	"github.com/klatch-chat/klatch/internal/core"
+)
+
+// replySteps is how many of its newest replies the counts of a thread cover, as in the core.
+const replySteps = 1000
+
+// Set is all that one user has seen apart from their markers. It corrects what a core.ThreadReader reads.
+type Set map[core.MessageRef]record
+
+// Load reads the set of a user.
+func Load(from core.Reader, user core.ID) (Set, error) {
+	all, err := records.List(from, core.OfUser(user))
+	s := Set{}
+	for _, r := range all {
+		ref, _ := core.ParseThreadKey(r.Key)
+		s[ref] = r.Value
+	}
+	return s, err
+}
+
+// IsUnread reports whether a message of another user is unread. upTo is Seen of its thread's Scan.
+func (s Set) IsUnread(r *core.ThreadReader, m *core.Message, upTo core.ID) bool {
+	own := s[core.MessageRef{Room: r.Room.ID, Message: m.ReplyTo}]
+	onlyThread := m.ThreadOnly || own.ByHand
+	return r.IsUnread(m.ID, onlyThread, upTo) && !own.Ranges.has(m.ID) && (onlyThread || !s[core.MessageRef{Room: r.Room.ID}].Ranges.has(m.ID))
+}
+
+// Scan reads the unread replies of a thread.
+func (s Set) Scan(r *core.ThreadReader, root core.ID) (core.ThreadScan, error) {
+	scan, err := r.Scan(root)
+	own, found := s[core.MessageRef{Room: r.Room.ID, Message: root}]
+	_, inRoom := s[core.MessageRef{Room: r.Room.ID}]
+	if err != nil || !found && (!inRoom || scan.Unread == scan.OnlyHere.Unread) {
+		return scan, err
+	}
+	if !own.Mark.IsZero() {
+		scan.Seen, scan.LastRead = own.Mark, own.Mark
+	}
+	blocked, err := r.Engine.BlocksOf(r.User)
+	if err != nil {
+		return scan, err
+	}
+	var all, onlyHere core.Counts
+	steps := 0
+	err = r.Engine.Store().LiveReplies(r.Room.ID, root, func(reply core.Reply) bool {
+		m := core.Message{ID: reply.ID, ReplyTo: root, ThreadOnly: reply.ThreadOnly, Mentions: reply.Mentions, Everyone: slices.Contains(reply.Mentions, core.ID{})}
+		one := core.Counts{Unread: 1}
+		if r.IsMentioned(&m) {
+			one.Mentions = 1
+		}
+		if reply.User != r.User && !blocked.Has(reply.User) && (scan.Following || one.Mentions > 0) && s.IsUnread(r, &m, scan.Seen) {
+			if all = core.AddCounts(all, one); reply.ThreadOnly {
+				onlyHere = core.AddCounts(onlyHere, one)
+			}
+		}
+		steps++
+		return reply.ID.Compare(scan.Seen) > 0 && steps < replySteps
+	})
+	if steps < replySteps || all.Mentions >= scan.Mentions { // else the core may have found mentions behind a flood
+		scan.Unread, scan.Mentions, scan.OnlyHere = all.Unread, all.Mentions, onlyHere
+	}
+	return scan, err
+}
+
+// ThreadState returns a thread of one of the caller's rooms as they see it.
+func ThreadState(e *core.Engine, who *core.Identity, room, root core.ID) (core.ThreadState, error) {
+	state, err := e.ThreadState(who, room, root)
+	if err != nil {
+		return state, err
+	}
+	s, err := Load(e.Store(), who.User)
+	if err != nil || len(s) == 0 {
+		return state, err
+	}
+	return s.threadState(e, who, room, root)
+}
+
+func (s Set) threadState(e *core.Engine, who *core.Identity, room, root core.ID) (state core.ThreadState, err error) {
+	in, err := e.Store().Room(room)
+	if err != nil {
+		return state, err
+	}
+	r, err := e.NewThreadReader(who.User, in)
+	if err != nil {
+		return state, err
+	}
+	scan, err := s.Scan(&r, root)
+	return scan.ThreadState, err
+}
+
+// ReadThread moves the caller's marker of a thread forward to one of its replies, also if they have marked
+// the thread as unread.
+func ReadThread(ctx context.Context, e *core.Engine, who *core.Identity, room, reply core.ID) (core.Receipt, error) {
+	receipt, err := e.ReadThread(ctx, who, room, reply)
+	if err != nil {
+		return receipt, err
+	}
+	m, err := e.Store().Message(room, reply, core.ID{})
+	if err != nil {
+		return receipt, err
+	}
+	key := keyOf(room, m.ReplyTo)
+	if _, found, err := records.Get(e.Store(), core.OfUser(who.User), key); err != nil || !found {
+		return receipt, err
+	}
+	marker, end, err := position(e, who, room, m.ReplyTo)
+	if err != nil {
+		return receipt, err
+	}
+	return update(ctx, e, who.User, key, func(r *record) {
+		if !r.Mark.IsZero() && r.Mark.Compare(reply) < 0 {
+			r.Mark = reply
+		}
+		r.trim(marker, end)
+	})
+}
