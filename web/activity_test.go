@@ -10,10 +10,12 @@ import (
 	"github.com/klatch-chat/klatch/web/browsertest"
 )
 
-// hasBadges waits for the badge of a room and for that of the activity. "" is no badge.
+// hasBadges waits for the badge of a room and for that of the activity. "" is no badge. "@ 1 of 7"
+// shows "@ 1", and has 7 unread messages in its label.
 func (w *window) hasBadges(room, ofRoom, ofActivity string) {
 	w.T.Helper()
-	w.Until(fmt.Sprintf("have the badges %q and %q", ofRoom, ofActivity), `((link) => link && [...link.querySelectorAll(".badge")].map((b) => b.textContent).join(" of ") === %q)(document.querySelector('[data-testid=room-link][href$="%s"]')) &&
+	w.Until(fmt.Sprintf("have the badges %q and %q", ofRoom, ofActivity), `((link) => link && [...link.querySelectorAll(".badge")].map((b) =>
+		b.textContent + (b.textContent[0] === "@" && parseInt(b.ariaLabel) > b.textContent.slice(2) ? " of " + parseInt(b.ariaLabel) : "")).join() === %q)(document.querySelector('[data-testid=room-link][href$="%s"]')) &&
 		(document.querySelector("[data-testid=activity-badge]")?.textContent ?? "") === %q`, ofRoom, room, ofActivity)
 }
 
@@ -50,8 +52,10 @@ func TestThreadReplyBadge(t *testing.T) {
 		question, private := say(a, room, "lunch?"), say(bob, direct.ID, "a secret")
 		others := say(bob, room, "somebody else's topic")
 		ada.Sees("somebody else's topic")
+		ada.hasRead(room)
 		ada.goTo(direct.ID)
 		ada.Sees("a secret")
+		ada.hasRead(direct.ID)
 		ada.hasBadges(room, "", "")
 		bob.reply(room, others, "not for ada")
 		bob.reply(room, question, "at noon")
@@ -101,6 +105,7 @@ func TestThreadReplyBadge(t *testing.T) {
 		ada.listsActivity("*\u2068@Ada Lovelace\u2069 unseen,*reply 29,tell nobody")
 		ada.goTo(room + "/" + replies[29])
 		ada.seesInThread("reply 29")
+		ada.Click("Mark as read") // the link has skipped some
 		ada.untilGet("/rooms/"+room+"/messages/"+question+"/thread", "s.unread === 0")
 		ada.hasBadges(room, "@ 1", "1")
 		ada.Eval(`history.back()`)
@@ -119,6 +124,8 @@ func TestMentionInOldThread(t *testing.T) {
 		bob.reply(room, root, "@ada knows")
 		ada.hasBadges(room, "@ 1 of 72", "1")
 		ada.ClickOn(visible("room-link"))
+		ada.Sees("which beans?")
+		ada.ClickOn(visible("jump"))
 		ada.Sees("cup 70")
 		ada.hasBadges(room, "@ 1", "1")
 		ada.openActivity()
@@ -192,6 +199,7 @@ func TestActivityList(t *testing.T) {
 	ada.Focus(entries + `[41]`)
 	ada.Run(browsertest.Press("ArrowUp", 38), browsertest.Enter)
 	ada.Sees("@Ada Lovelace number 21")
+	ada.untilGet("/rooms/"+room, fmt.Sprintf("s.last_read >= %q", ids[20]))
 	ada.Eval(`history.back()`)
 	ada.Until("be where she was, and have read it", `document.activeElement === `+entries+`[40] && !document.activeElement.querySelector(".badge")`)
 	ada.Click("Mark all as read")

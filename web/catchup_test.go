@@ -38,6 +38,7 @@ func TestCatchUp(t *testing.T) {
 	t.Logf("%d messages in %.0f ms", *missed, ada.number(`caught.done - caught.begun`))
 	ada.Until("stay at the end", atBottom)
 	ada.Until("still write", `document.activeElement.dataset.testid === "composer"`)
+	ada.Click("Mark as read") // most were never on screen
 	ada.hasRead(room)
 
 	// Who reads further up goes on reading there.

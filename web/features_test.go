@@ -86,16 +86,13 @@ func TestFirstUnread(t *testing.T) {
 	for i := range 90 {
 		say(bob, room, fmt.Sprintf("while away %d", i))
 	}
-	ada.Until("be told by the title", `/^\(9\d\)/.test(document.title)`)
+	ada.hasBadges(room, "90", "")
 	ada.Until("be told by the icon", `document.querySelector("link[rel=icon]").href.includes("unread")`)
 	ada.goTo(room)
+	ada.Until("be at the first unread, below the line", `%s && %s.querySelector("[data-testid=new-line]")`, onScreen(rowIn(roomLog, "while away 0")), rowIn(roomLog, "while away 0"))
+	ada.ClickOn(visible("jump")) // nothing that it skips is meant for her
 	ada.Sees("while away 89")
-	ada.Until("be offered a way", `document.querySelector("[data-testid=first-unread]")`)
-	ada.accessible("first unread")
-	ada.ClickOn(`document.querySelector("[data-testid=first-unread]")`)
-	ada.Until("be at the first unread", `document.activeElement?.querySelector("[data-testid=body]")?.textContent === "while away 0"`)
-	ada.Until("see the line there", `document.activeElement?.querySelector("[data-testid=new-line]")`)
-	ada.Until("be offered it no more", `!document.querySelector("[data-testid=first-unread]")`)
+	ada.hasRead(room)
 }
 
 // TestAway: what comes into the open room while nobody looks is unread, and begins below a line.
@@ -108,7 +105,7 @@ func TestAway(t *testing.T) {
 	ada.Eval(`document.hasFocus = () => false; window.dispatchEvent(new Event("blur"))`)
 	say(bob, room, "while away")
 	ada.Sees("while away")
-	ada.Until("be told", `document.title.startsWith("(1)")`)
+	ada.Until("be told", `document.querySelector("[data-testid=badge]")?.textContent === "1" && !document.title.startsWith("(")`)
 	ada.Eval(`delete document.hasFocus; window.dispatchEvent(new Event("focus"))`)
 	ada.Until("see where it begins", `[...document.querySelectorAll("[data-testid=message]")].find((m) => m.querySelector("[data-testid=new-line]"))?.textContent.includes("while away")`)
 	ada.Until("have read it", `!document.title.startsWith("(") && !document.querySelector("[data-testid=badge]")`)

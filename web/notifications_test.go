@@ -146,7 +146,7 @@ func TestOffer(t *testing.T) {
 	ada.Run(browsertest.OnNewDocument(`navigator.setAppBadge = async (n) => void (window.badge = n)`), chromedp.Reload())
 	ada.Until("be online", online)
 	say(bob, room, "@ada again")
-	ada.Until("count it", `badge === 3`)
+	ada.Until("count it", `badge === 2`)
 	ada.Settle()
 	ada.Until("have no offer", "!"+offer)
 }

@@ -161,6 +161,7 @@ func TestOldThread(t *testing.T) {
 			ada.Until("see who replied and when", `/Ada Lovelace.*Bob Kahn/.test(%s.querySelector(".participants").ariaLabel) && %[1]s.querySelector("time").textContent.startsWith("Last reply")`, summary)
 		}
 
+		ada.hasRead(room)
 		restart(room)
 		ada.Sees("chatter 69")
 		ada.ClickOn(`[...document.querySelectorAll("button:has(.icon-search)")].find((b) => b.checkVisibility())`)
@@ -171,6 +172,7 @@ func TestOldThread(t *testing.T) {
 		ada.shot("summary")
 		ada.ClickOn(summary)
 		ada.Until("see the last reply", onScreen(rowIn(threadLog, "reply 68")))
+		ada.untilGet("/rooms/"+room+"/messages/"+question+"/thread", fmt.Sprintf("s.last_read === %q", replies[68]))
 		ada.Until("scroll back to the root", `(%s.scrollTop = 0, %s && %s)`, threadLog, onScreen(rowIn(threadLog, "which grinder?")), rowIn(threadLog, "a burr"))
 
 		restart(room + "/" + question)

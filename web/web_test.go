@@ -205,8 +205,9 @@ func direct(ada, bob *window) {
 	bob.Until("see whom he talks to", `document.querySelector("[data-testid=room-title]")?.textContent === "Ada Lovelace"`)
 	bob.Say("between us")
 	ada.Until("have it unread", `[...document.querySelectorAll("[data-testid=room-link]")].some((a) => a.querySelector(".title").textContent === "Bob Kahn" && a.querySelector("[data-testid=badge]")?.textContent === "1")`)
-	ada.Click("Bob Kahn1") // the link, with its badge
+	ada.Click("BKBob Kahn1") // the link, with its face and badge
 	ada.Sees("between us")
+	ada.Until("have read it", `!document.querySelector("[data-testid=badge]")`)
 	for _, w := range []*window{ada, bob} {
 		w.Click("coffee")
 		w.Until("be back", `document.querySelector("[data-testid=room-title]")?.textContent === "coffee"`)
@@ -226,6 +227,7 @@ func history(t *testing.T, n *node, ada, bob *window) {
 	}
 	ada.Sees(fmt.Sprintf("cup %d", cups))
 	ada.Until("stay at the newest", atBottom)
+	ada.hasRead(room.ID)
 	ada.Run(chromedp.Reload())
 	ada.Sees(fmt.Sprintf("cup %d", cups))
 	ada.Until("stand at the newest", atBottom)

@@ -7,6 +7,10 @@ import type { CoreApi } from "./transport/core-api.ts";
 import type { UploadedAttachment, UploadOptions } from "./transport/upload.ts";
 
 const typingInterval = 3000;
+const largeRoom = 250; // members
+
+/** The name of the signal that a user is typing in a thread. Its data is the root. */
+export const threadTyping = "klatch.typing";
 
 type MessageRef = Pick<Message, "room" | "id">;
 
@@ -52,7 +56,10 @@ export class BaseClient {
    */
   send(room: string, message: string | Draft): Promise<Message> {
     this.typed.at = 0;
-    return this.core.outbox.send(this.idOf(room), typeof message === "string" ? { body: message } : message);
+    const draft: Draft = typeof message === "string" ? { body: message } : message;
+    const sent = this.core.outbox.send(this.idOf(room), draft);
+    this.core.posting?.(this.idOf(room), draft.replyTo, sent);
+    return sent;
   }
 
   /** Sends a failed message again, by its `key`. */
@@ -95,11 +102,13 @@ export class BaseClient {
     return r !== undefined && this.core.markRead(r.id, id ?? r.last?.id ?? "");
   }
 
-  /** Tells a room that the user is typing. Call it for every key: it sends at most one event in 3 seconds. */
-  sendTyping(room: string): void {
-    if (room === this.typed.room && Date.now() - this.typed.at < typingInterval) return;
-    this.typed = { room, at: Date.now() };
-    this.core.connection.send({ type: "typing", room });
+  /** Tells a room, or the thread of a root, that the user is typing. Call it for every key: it sends at most one event in 3 seconds. */
+  sendTyping(room: string, root = ""): void {
+    if (room + root === this.typed.room && Date.now() - this.typed.at < typingInterval) return;
+    this.typed = { room: room + root, at: Date.now() };
+    if (!root) this.core.connection.send({ type: "typing", room });
+    // A signal goes to every member: unlike typing, the server does not sum them up in a large room.
+    else if ((this.core.store.rooms.peek(this.idOf(room))?.members ?? 0) <= largeRoom) this.core.connection.send({ type: "signal", room, name: threadTyping, data: root });
   }
 
   /** Says that a person is using this device now. The server then pushes no notification of earlier messages. */

@@ -59,6 +59,8 @@ export class ClientCore {
   readonly history: HistoryLoader;
   readonly rooms: RoomLoader;
   readonly members: MemberLoader;
+  /** Is called with each post of the user, and the message that it replies to. */
+  posting: ((room: string, root: string | undefined, sent: Promise<unknown>) => void) | undefined;
   private readonly parts = new Map<object, Part>(); // by class
   private readonly batchUpdates: (apply: () => void) => void;
   private readonly recent = new Set<string>(); // ids of the messages that were emitted

@@ -1,10 +1,11 @@
 // What apps need beside `client.core`, if they render from signals or keep history offline, as klatch's own page does.
 
-export { BaseClient } from "./base-client.ts";
+export { BaseClient, threadTyping } from "./base-client.ts";
 export type { ClientCore, CoreOptions } from "./client-core.ts";
 export type { Part } from "./part.ts";
 export type { ChatStore, HistoryCache } from "./state/chat-store.ts";
 export type { Entry, Shown } from "./state/entry.ts";
+export { threadCounts } from "./state/rooms.ts";
 export { SignalMap } from "./state/signal-map.ts";
 export { timelineKey } from "./state/timeline-key.ts";
 export type { Timeline } from "./state/timeline.ts";
@@ -13,5 +14,6 @@ export { BlockLoader } from "./sync/block-loader.ts";
 export { InboxLoader } from "./sync/inbox-loader.ts";
 export type { Outbox } from "./sync/outbox.ts";
 export { Preferences, type PreferenceValues, type RoomPreference } from "./sync/preferences.ts";
+export { Reading } from "./sync/reading.ts";
 export { backoff } from "./transport/backoff.ts";
 export { TokenCache } from "./transport/token.ts";

@@ -42,7 +42,8 @@ export const en = {
   messageSomeone: "New message",
   findPlace: "Find a room or person",
   switchRoom: "Switch room",
-  mentionCount: (n: string) => `Mentions: ${n}`,
+  favorites: "Favorites",
+  roomMenu: "Room options",
   searchMessages: "Search messages",
   draft: "draft",
   archived: "This room is archived and read-only.",
@@ -112,7 +113,6 @@ export const en = {
   cannotPlay: "This browser can’t play the file.",
   chooseEmoji: "Choose an emoji",
 
-  toFirstUnread: "Jump to first unread",
   pins: "Pinned messages",
   pinned: "Pinned",
   pinnedBy: (name: string) => `Pinned by ${name}`,

@@ -1,7 +1,7 @@
 // The parts of the client that have nothing to do before the first connection. This chunk loads during the handshake.
 
 import type { Notice, Rights, Room } from "@klatch/client";
-import { ActivityLoader, BlockLoader, InboxLoader, type ClientCore } from "@klatch/client/core";
+import { ActivityLoader, BlockLoader, InboxLoader, Reading, type ClientCore } from "@klatch/client/core";
 import { rememberBlocked } from "../offline/last-session.ts";
 import { Colleagues } from "./colleagues.ts";
 import { followCustomEmoji } from "./custom-emoji.ts";
@@ -9,6 +9,7 @@ import { refreshCommunity } from "./community-loader.ts";
 import { Personal } from "./personal.ts";
 import { roomName } from "./room-text.ts";
 
+export { followCategories } from "./categories-loader.ts";
 export { followDeadEdits } from "./dead-edits.ts";
 export { followRights } from "./rights-loader.ts";
 
@@ -18,6 +19,9 @@ export function watchActivity(core: ClientCore): ActivityLoader {
   activity.watch();
   return activity;
 }
+
+/** Returns what moves the read markers. It reports those of rooms to `moved`. */
+export const startReading = (core: ClientCore, moved: Reading["moved"]): Reading => Object.assign(core.part(Reading), { moved });
 
 /** Keeps the user's blocks current from now on, and remembers them for the next start. */
 export function followBlocks(core: ClientCore): void {

@@ -1,7 +1,7 @@
 // The page's state around the client of @klatch/client: who is signed in, what is open, and the offline cache.
 
 import { hasCode, OfflineError, ServerError, type Message, type Notice, type Room, type RoomFacts, type User } from "@klatch/client";
-import { backoff, BaseClient, type ActivityLoader, type ChatStore, type ClientCore } from "@klatch/client/core";
+import { backoff, BaseClient, type ActivityLoader, type ChatStore, type ClientCore, type Reading } from "@klatch/client/core";
 import { batch, signal } from "@preact/signals";
 import { words } from "../i18n/words.ts";
 import { base } from "../offline/base-path.ts";
@@ -11,6 +11,7 @@ import { remember } from "../offline/local-storage.ts";
 import { OfflineCache } from "../offline/offline-cache.ts";
 import type { SignOut, TabMessage } from "../offline/tabs.ts";
 import { isolated } from "../text/isolate.ts";
+import { setLayout } from "./categories.ts";
 import { errorText, sentence } from "./error-text.ts";
 import { forgetRights, knownRights, restoreRights } from "./rights.ts";
 import { RoomActions } from "./room-actions.ts";
@@ -46,6 +47,8 @@ export class Chat {
   readonly phase = signal<Phase>("starting");
   /** Mentions and threads. Its code arrives with the first connection. */
   readonly activity = signal<ActivityLoader | null>(null);
+  /** What the user has seen. Its code arrives with the first connection too. */
+  readonly reading = signal<Reading | null>(null);
   /** The ids of the users and rooms that the user blocks. */
   readonly blocked: ClientCore["store"]["blocked"];
   /** Whether another build of the page waits for this one to end. */
@@ -72,7 +75,7 @@ export class Chat {
     this.members = core.members;
     this.rooms = new RoomActions(core, report);
     this.names = new UserNames(core.store.people.users);
-    this.roomPreferences = new RoomPreferences(core);
+    this.roomPreferences = new RoomPreferences(core, this.reading);
     this.listen();
   }
 
@@ -261,6 +264,7 @@ export class Chat {
       this.drafts.clear();
       this.scrollPositions.clear();
       forgetRights();
+      setLayout(null);
       remember("community", null);
       this.rooms.open.value = "";
       this.phase.value = "out";
@@ -311,12 +315,6 @@ export class Chat {
     return !this.store.rooms.get(room)?.direct || this.store.others(room).length > 1;
   }
 
-  /** The newest message of a room is in view. */
-  markSeen(room: string): void {
-    const id = this.store.endOf(room);
-    if (this.store.connection.peek() === "online" && this.client.markRead(room, id)) this.cache?.tell({ kind: "read", room, id });
-  }
-
   /** Discards an unsent post, in all tabs. */
   discard(nonce: string): void {
     this.client.discard(nonce);
@@ -329,9 +327,11 @@ export class Chat {
     const { client } = this;
     client.on("ready", (n) => {
       this.enter(n.user);
-      void background().then(({ connected, followBlocks, followDeadEdits, followRights, watchActivity }) => {
+      void background().then(({ connected, followBlocks, followCategories, followDeadEdits, followRights, startReading, watchActivity }) => {
         if (!this.activity.peek()) {
           followBlocks(client.core);
+          followCategories(client.core);
+          this.reading.value = startReading(client.core, (room, id) => this.cache?.tell({ kind: "read", room, id }));
           followRights(client.core, this.rooms.open, this.blocked);
           followDeadEdits(client.core, this.drafts);
         }

@@ -1,28 +1,55 @@
 // The account's preferences for each room, and their copy in localStorage for a start without the server.
 
 import { ownCounts, type Room } from "@klatch/client";
-import { Preferences, type ClientCore, type PreferenceValues, type RoomPreference } from "@klatch/client/core";
+import { Preferences, threadCounts, type ClientCore, type PreferenceValues, type Reading, type RoomPreference } from "@klatch/client/core";
 import { computed, effect, type ReadonlySignal } from "@preact/signals";
 import { remember, remembered, storedAs } from "../offline/local-storage.ts";
 import type { SignOut } from "../offline/tabs.ts";
 
 export const levels = ["all", "mentions", "nothing"] as const;
 
+export interface RoomCounts {
+  /** In the timeline and in threads. Of a muted room's timeline only mentions count. */
+  unread: number;
+  timeline: number;
+  mentions: number;
+  /** What is meant for the user: mentions, direct messages, and replies in threads that they follow. */
+  personal: number;
+}
+
 export class RoomPreferences {
   readonly account: Preferences;
   readonly byRoom: ReadonlySignal<Readonly<Record<string, RoomPreference>>>;
-  /** The sum of `countOf` over all rooms. */
-  readonly unread = computed(() => this.core.store.rooms.joined.value.reduce((n, r) => n + this.countOf(r), 0));
+  /** The rooms whose counts may be above 0. */
+  private readonly counted = computed(() => {
+    const byRoom = this.byRoom.value;
+    return this.core.store.rooms.joined.value.filter((r) => r.unread || r.mentions || byRoom[r.id]?.readUpTo);
+  });
+  /** The sums of `countsOf` over all rooms. */
+  readonly unread = this.sum("unread");
+  readonly personal = this.sum("personal");
+  /** The direct rooms with unread messages, other than mentions. */
+  readonly unreadDirect = computed(() => this.counted.value.filter((r) => r.direct && this.countsOf(r).timeline > ownCounts(r).mentions));
 
-  constructor(private readonly core: ClientCore) {
+  constructor(
+    private readonly core: ClientCore,
+    private readonly reading: ReadonlySignal<Reading | null>,
+  ) {
     this.account = core.part(Preferences);
     this.byRoom = this.account.rooms;
   }
 
-  /** Returns the number on a room's badge. A muted room counts only mentions. */
-  countOf(r: Room): number {
+  countsOf(r: Room): RoomCounts {
     const { muted, readUpTo } = this.byRoom.value[r.id] ?? {};
-    return Math.max(muted ? r.mentions : r.unread, readUpTo ? this.markedIn(r, readUpTo) + (muted ? 0 : r.unread - ownCounts(r).unread) : 0);
+    const own = ownCounts(r);
+    const left = (own.unread > 0 && this.reading.value?.countsOf(r)) || own;
+    const threads = threadCounts(r);
+    const timeline = Math.max(muted ? left.mentions : left.unread, readUpTo ? this.markedIn(r, readUpTo) : 0);
+    return { timeline, unread: timeline + threads.unread, mentions: left.mentions + threads.mentions, personal: (r.direct ? timeline : left.mentions) + threads.unread };
+  }
+
+  private sum(field: keyof RoomCounts): ReadonlySignal<number> {
+    return computed(() => this.counted.value.reduce((n, r) => n + this.countsOf(r)[field], 0));
   }
 
   /** Counts the loaded messages of others after a mark. It is at least 1, because they may not be loaded. */
@@ -30,7 +57,7 @@ export class RoomPreferences {
     const { store } = this.core;
     void store.discarded.value;
     if (!store.timelineKeys().includes(r.id)) return 1; // creating one here would keep events from loading its cached page
-    const marked = store.timeline(r.id).rows.value.filter(({ shown: { value: { message: m } } }) => m.id > readUpTo && m.user !== store.myId && !m.deleted && !store.blocked.value.has(m.user));
+    const marked = store.timeline(r.id).rows.value.filter(({ shown: { value: { message: m } } }) => m.id > readUpTo && m.user !== store.myId && !m.deleted && !store.blocked.value.has(m.user) && !this.reading.value?.hasSeen(r.id, m.id));
     return marked.length || 1;
   }
 

@@ -62,6 +62,11 @@ test.each([
   expect(await isCall(mention)).toBe(false);
 });
 
+test("a followed thread notifies in a muted room", async () => {
+  chat.roomPreferences.set("R", { muted: true });
+  expect(await Promise.all(["followed", "other"].map((reply_to) => isCall(message("1", { reply_to }))))).toEqual([true, false]);
+});
+
 test("of a muted room only mentions are counted", () => {
   chat.store.apply(ready({ rooms: [room({ unread: 5, mentions: 2 }), room({ id: "D", direct: true, unread: 1 })] }));
   expect(chat.roomPreferences.unread.value).toBe(6);

@@ -35,6 +35,8 @@ export interface StoreListener {
 export class ChatStore {
   readonly me = signal<User | null>(null);
   readonly connection = signal<ConnectionStatus>("offline");
+  /** False while a resume replays missed events. */
+  readonly live = signal(true);
   readonly rooms = new Rooms(
     () => this.myId,
     (room) => this.listener.stale?.(room),
@@ -57,7 +59,6 @@ export class ChatStore {
   /** The rooms of which `cache` has messages, loaded or not. */
   readonly cachedRooms = new Set<string>();
   private clockSkew = 0;
-  private live = true; // false while a resume replays missed events
   private cursor = "";
   private readyCursor = ""; // of a `ready` that has moved the cursor, until the next event
   private readonly timelines = new Map<string, Timeline>(); // by room
@@ -137,7 +138,7 @@ export class ChatStore {
   endOf(room: string): string {
     const t = this.timeline(room);
     const newest = t.newest()?.id ?? "";
-    const last = (this.live && !t.wantsNewest && this.rooms.peek(room)?.last?.id) || "";
+    const last = (this.live.peek() && !t.wantsNewest && this.rooms.peek(room)?.last?.id) || "";
     return last > newest ? last : newest;
   }
 
@@ -232,14 +233,14 @@ export class ChatStore {
       case "ready":
         return this.ready(n);
       case "checkpoint":
-        this.live ||= !n.catching_up && n.cursor !== readyCursor; // one that repeats `ready` precedes the replay
+        this.live.value = this.live.peek() || !n.catching_up && n.cursor !== readyCursor; // one that repeats `ready` precedes the replay
         return;
       case "reset":
         return this.reset();
       case "message":
         return this.message(n);
       case "message_edited":
-        this.rooms.messageEdited(n, this.live);
+        this.rooms.messageEdited(n, this.live.peek());
         return this.messageEdited(n);
       case "message_data":
         return this.messageData(n.room, n.id, n.data);
@@ -284,7 +285,7 @@ export class ChatStore {
   private ready(n: Ready): void {
     this.setMe(n.user);
     this.people.connected(n.user.id);
-    this.live = !n.resumed;
+    this.live.value = !n.resumed;
     this.streams.clear(); // each connection receives open streams from their start
     if (n.max_message) this.maxMessageBytes.value = n.max_message;
     if (n.at) this.clockSkew = Date.now() - Date.parse(n.at);
@@ -293,7 +294,7 @@ export class ChatStore {
   }
 
   private reset(): void {
-    this.live = true;
+    this.live.value = true;
     this.cache?.reset();
     this.cachedRooms.clear();
     for (const t of [...this.timelines.values(), ...this.threads.values()]) t.reset();
@@ -304,7 +305,7 @@ export class ChatStore {
     if (author) this.people.users.set(author.id, author);
     this.update(m.room, (t) => t.arrived(m));
     this.typing.stopped(m.room, m.user);
-    this.rooms.messageArrived(m, this.live);
+    this.rooms.messageArrived(m, this.live.peek());
   }
 
   private reaction(n: ServerReaction): void {

@@ -10,6 +10,9 @@ type CountedRoom = Room & { parts?: { own: Counts; threads: Counts } };
 /** Returns the counts of a room's timeline: without the replies that only their threads show. */
 export const ownCounts = (room: CountedRoom): Counts => room.parts?.own ?? room;
 
+/** Returns the counts of the replies that only their threads show. */
+export const threadCounts = (room: CountedRoom): Counts => room.parts?.threads ?? { unread: 0, mentions: 0 };
+
 /** The known rooms, with their unread counts. */
 export class Rooms {
   private readonly all = new SignalMap<CountedRoom>();

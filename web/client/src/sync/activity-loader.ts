@@ -13,6 +13,7 @@ import type { Part } from "../part.ts";
 import { isTemporary, OfflineError, retryAfter } from "../protocol/errors.ts";
 import type { ActivityAck, ActivityEntry, Notice, ThreadState } from "../protocol/types.ts";
 import { activityKey, holds, isOutdatedBy, itemsAfter, lacksUnread, noActivity, viewOf, type ActivityList } from "../state/activity.ts";
+import { latest } from "../state/seen-ranges.ts";
 import { SignalMap } from "../state/signal-map.ts";
 import { shallowEqual } from "../store.ts";
 import { messagePath } from "../transport/core-api.ts";
@@ -98,12 +99,32 @@ export class ActivityLoader implements Part {
     return listed ?? watched;
   }
 
+  /** Whether the list reflects all events so far. */
+  get isCurrent(): boolean {
+    void this.list.value; // an effect runs again with each response
+    return !this.outdated && !this.during;
+  }
+
+  /** Returns the id up to which a thread is read, if that is known. A mark takes the place of the server's marker. */
+  markerOf(root: string, mark?: string): string | undefined {
+    const state = this.states.get(root)?.following ? this.states.get(root) : this.watchedStates.get(root);
+    return state && latest(root, this.read.get(root), mark ?? state.last_read);
+  }
+
+  /** Moves this device's marker of a thread back to a mark. One that is not stored yet stays, unless `force`. */
+  rewind(root: string, mark: string, force = false): void {
+    if (this.unsent.has(root) && !force) return;
+    this.unsent.get(root)?.stored.resolve();
+    this.unsent.delete(root);
+    this.read.set(root, mark);
+  }
+
   /** Follows a thread, or stops following it. */
   async follow(room: string, root: string, on = true): Promise<void> {
     await this.core.api.request(on ? "PUT" : "DELETE", `${messagePath(room, root)}/follow`);
     const list = this.list.peek();
     batch(() => {
-      if (this.isWatched(root)) this.watchedStates.set(root, { unread: 0, mentions: 0, following: on });
+      if (this.isWatched(root)) this.watchedStates.set(root, { ...this.stateOf(root), unread: 0, mentions: 0, following: on });
       if (!on) this.list.value = { ...list, items: list.items.filter((e) => e.root?.id !== root) };
     });
     this.invalidate();
@@ -190,7 +211,8 @@ export class ActivityLoader implements Part {
     return this.entries.peek().some((e) => e.kind === "thread" && e.unread && e.message.room === n.room);
   }
 
-  private invalidate(delay = coalesceFor): void {
+  /** Requests the list again soon. */
+  invalidate(delay = coalesceFor): void {
     this.outdated = true;
     this.schedule(delay);
   }
@@ -237,7 +259,7 @@ export class ActivityLoader implements Part {
 
   private async sendMarkers(): Promise<void> {
     for (const [root, marker] of [...this.unsent].slice(0, markersAtOnce)) {
-      if (!this.unsent.has(root)) return; // closed meanwhile
+      if (!this.unsent.has(root)) continue; // closed or marked as unread meanwhile
       this.notBefore = performance.now() + interval;
       // A marker that is refused names a reply that is gone, or a room that the user has left.
       await this.core.connection.request({ type: "read_thread", id: marker.reply }).catch((e: unknown) => (isTemporary(e) ? Promise.reject(e) : null));

@@ -17,10 +17,11 @@ export type Level = NonNullable<NotificationSettings["level"]>;
 export interface RoomPreference {
   /** "default" follows the account's level. */
   readonly level?: Level | "default";
-  /** A muted room never notifies. */
+  /** A muted room notifies only of followed threads. */
   readonly muted?: boolean;
   /** The user has marked everything after this id as unread; "" removes the mark. */
   readonly readUpTo?: string;
+  readonly favorite?: boolean;
 }
 
 /** A change of the account's settings. null removes a field. */
@@ -140,7 +141,7 @@ export class Preferences implements Part {
 
   private async fetch(): Promise<PreferenceValues> {
     const { notifications, rooms } = await this.core.api.request<Wire>("GET", "/me/preferences");
-    return Object.assign(flattenSettings(notifications), ...rooms.map(({ room, level, muted, read_up_to }) => flatten(room, { level, muted, readUpTo: read_up_to })));
+    return Object.assign(flattenSettings(notifications), ...rooms.map(({ room, level, muted, favorite, read_up_to }) => flatten(room, { level, muted, favorite, readUpTo: read_up_to })));
   }
 
   private async send(key: string, value: unknown): Promise<PreferenceValues> {

@@ -1,6 +1,6 @@
-// Lists the messages that mention the user, and the threads that they follow.
+// Lists unread direct rooms, the messages that mention the user, and the threads that they follow.
 
-import { activityKey, type ActivityEntry, type Message } from "@klatch/client";
+import { activityKey, type ActivityEntry, type Message, type Room } from "@klatch/client";
 import type { ActivityLoader } from "@klatch/client/core";
 import { useEffect, useLayoutEffect, useRef } from "preact/hooks";
 import { words } from "../../i18n/lazy-words.ts";
@@ -9,7 +9,7 @@ import type { Chat } from "../../state/chat.ts";
 import { useChat } from "../../state/context.ts";
 import { errorText } from "../../state/error-text.ts";
 import { shownUnread } from "../../state/room-text.ts";
-import { home, messageHref, openThread, route, threadHref } from "../../state/route.ts";
+import { home, messageHref, openThread, roomHref, route, threadHref } from "../../state/route.ts";
 import { isolated } from "../../text/isolate.ts";
 import { pastTime } from "../../text/brief-time.ts";
 import { fullTime } from "../../text/time.ts";
@@ -23,10 +23,13 @@ const keepPages = 60_000; // after the view is left
 const last = { key: "", top: 0, timer: undefined as ReturnType<typeof setTimeout> | undefined };
 
 export function Activity() {
-  const activity = useChat().activity.value;
+  const chat = useChat();
+  const activity = chat.activity.value;
+  const direct = chat.roomPreferences.unreadDirect.value;
   const title = useRef<HTMLHeadingElement>(null);
   const readAll = (): void => {
     for (const e of activity!.entries.peek()) if (e.unread) activity!.readEntry(e);
+    for (const r of direct) chat.reading.peek()?.markRead(r.id);
     title.current?.focus(); // the button disappears
   };
   useLayoutEffect(() => void (document.activeElement?.closest(".activity") ?? title.current?.focus()), []);
@@ -41,13 +44,13 @@ export function Activity() {
             {words.activity}
           </h1>
         </div>
-        {activity && activity.unread.value > 0 && (
+        {activity && activity.unread.value + direct.length > 0 && (
           <button type="button" onClick={readAll}>
             {words.markAllRead}
           </button>
         )}
       </header>
-      {activity?.loaded.value && activity.entries.value.length > 0 ? <List activity={activity} /> : <Empty activity={activity} />}
+      {activity?.loaded.value && activity.entries.value.length + direct.length > 0 ? <List activity={activity} /> : <Empty activity={activity} />}
     </main>
   );
 }
@@ -88,8 +91,6 @@ function List({ activity }: { activity: ActivityLoader }) {
   }, []);
   const open = (e: ActivityEntry, click: MouseEvent): void => {
     Object.assign(last, { key: activityKey(e), top: view.current!.scrollTop });
-    // A room is read only at its end, which an old mention is far from. A thread reads itself.
-    if (e.kind === "mention" && e.unread) activity.readEntry(e);
     const { room, reply_to: root } = e.message;
     if (!root || !opensHere(click)) return;
     click.preventDefault(); // the link would put the room between this view and the thread
@@ -98,6 +99,9 @@ function List({ activity }: { activity: ActivityLoader }) {
   return (
     <div ref={view} class="entries" onScroll={look} onKeyDown={moveByKeys}>
       <ul>
+        {chat.roomPreferences.unreadDirect.value.map((r) => (
+          <DirectEntry key={r.id} chat={chat} room={r} />
+        ))}
         {withoutRepeats(activity.entries.value).map((e) => (
           <Entry key={activityKey(e)} chat={chat} entry={e} open={open} />
         ))}
@@ -157,6 +161,33 @@ function Entry({ chat, entry: e, open }: { chat: Chat; entry: ActivityEntry; ope
             {count}
           </span>
         )}
+      </a>
+    </li>
+  );
+}
+
+function DirectEntry({ chat, room: r }: { chat: Chat; room: Room }) {
+  const [other = r.id] = chat.store.others(r.id);
+  const title = chat.titleOf(r) || words.direct;
+  const { timeline } = chat.roomPreferences.countsOf(r);
+  return (
+    <li>
+      <a href={roomHref(r.id)} class="unread" data-testid="activity-direct">
+        <Avatar id={other} name={chat.names.nameOf(other)} picture={chat.store.people.users.get(other)?.avatar} />
+        <div>
+          <div class="meta">
+            <strong>
+              <bdi>{title}</bdi>
+            </strong>
+            <span class="place">{words.direct}</span>
+            {r.last && (
+              <time dateTime={r.last.at} title={fullTime(r.last.at)}>
+                {pastTime(r.last.at)}
+              </time>
+            )}
+          </div>
+          <p class="text">{words.newMessages(timeline)}</p>
+        </div>
       </a>
     </li>
   );

@@ -25,7 +25,8 @@ function Unavailable() {
 }
 
 export function ActivityLink() {
-  const unread = useChat().activity.value?.unread.value ?? 0;
+  const { activity, roomPreferences } = useChat();
+  const unread = (activity.value?.unread.value ?? 0) + roomPreferences.unreadDirect.value.length;
   const n = shownUnread(unread);
   return (
     <li>
@@ -39,6 +40,18 @@ export function ActivityLink() {
         )}
       </a>
     </li>
+  );
+}
+
+/** Leads back to the sidebar on a phone, and counts what waits for the user in other rooms. */
+export function BackLink({ room }: { room: Room }) {
+  const { roomPreferences } = useChat();
+  const n = roomPreferences.personal.value - roomPreferences.countsOf(room).personal;
+  return (
+    <a class="icon-button back" href={home} aria-label={n > 0 ? `${words.back}, ${words.unread(shownUnread(n), false)}` : words.back} title={words.back}>
+      <Icon name="back" />
+      {n > 0 && <span class="badge named">{shownUnread(n)}</span>}
+    </a>
   );
 }
 

@@ -191,7 +191,7 @@ export function Composer({ room, root, label, input, insertion, posted, alsoInRo
             value={text.value}
             onInput={(e) => {
               set(e.currentTarget.value);
-              if (text.peek() && !edit.peek()) chat.client.sendTyping(room);
+              if (text.peek() && !edit.peek()) chat.client.sendTyping(room, root);
               typedEarly.current = !assistant;
               if (e.inputType !== "historyUndo") void assistant?.typed(); // what was undone is not to be done again
             }}

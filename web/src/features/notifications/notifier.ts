@@ -5,7 +5,7 @@
 // has been active since. So a page that is being used says `active` when a message arrives that would notify.
 
 import { hasCode, type Message } from "@klatch/client";
-import { ActivityLoader } from "@klatch/client/core";
+import { ActivityLoader, timelineKey } from "@klatch/client/core";
 import { effect, untracked } from "@preact/signals";
 import { words } from "../../i18n/lazy-words.ts";
 import { summary } from "../../markdown/summary.ts";
@@ -13,13 +13,14 @@ import type { NotificationData } from "../../offline/build.ts";
 import { isWatched, onWatched } from "../../state/attention.ts";
 import type { Chat } from "../../state/chat.ts";
 import { notifying, notifyingText } from "../../state/preferences.ts";
-import { messageHref } from "../../state/route.ts";
+import { messageHref, route } from "../../state/route.ts";
 import { isolated } from "../../text/isolate.ts";
 import { adopt, preview } from "./adoption.ts";
 import { offer } from "./offer-slot.ts";
 import { showOffer } from "./offer.tsx";
 import { isMention, notifies } from "./rule.ts";
 import { closeWhere, show, shownMessages } from "./shown.ts";
+import { chime, isSoundOn } from "./sound.ts";
 import { isEnabled, isPushed, updateSubscription } from "./subscription.ts";
 import { follows, isReplyRead } from "./threads.ts";
 import { throttle } from "./throttle.ts";
@@ -30,6 +31,12 @@ const firstRetry = 10_000;
 const longestRetry = 3_600_000; // some browsers have no push service at all
 
 const failed = (what: string) => (e: unknown) => console.info(`${what} failed:`, e);
+
+/** Reports whether the open room or thread shows a message. */
+function isOpen(m: Message): boolean {
+  const at = route.peek();
+  return at.kind === "room" && at.room === m.room && (!m.thread_only || at.thread === m.reply_to);
+}
 
 export class Notifier {
   private readonly activity: ActivityLoader;
@@ -47,7 +54,7 @@ export class Notifier {
     effect(() => {
       if (chat.roomPreferences.account.loaded.value && chat.store.connection.value === "online") void untracked(() => adopt(chat));
     });
-    effect(() => void navigator.setAppBadge?.(chat.roomPreferences.unread.value).catch(() => undefined)); // 0 clears it
+    effect(() => void navigator.setAppBadge?.(chat.roomPreferences.personal.value).catch(() => undefined)); // 0 clears it
     effect(() => {
       if (chat.phase.value !== "in" || notifying.value === "on") offer.value = null;
       else if (chat.store.rooms.joined.value.some((r) => r.mentions > 0 || (r.direct && r.unread > 0))) showOffer();
@@ -65,9 +72,10 @@ export class Notifier {
     const data = { room: m.room, message: m.id, thread: m.reply_to, threadOnly: m.thread_only === true, href: messageHref(m) };
     const isLocal = (): boolean => isEnabled() && !isPushed();
     if (m.stream && !isWatched() && this.isDone(data)) this.unseenEnds.add(m.id);
-    if (!isWatched() && !isLocal()) return;
+    if (!isWatched() && !isLocal() && !isSoundOn()) return;
     if (!store.rooms.peek(m.room)) await chat.client.core.rooms.load(m.room); // somebody has just made it
     if (!(await notifies(chat, m, (root) => follows(this.activity, root)))) return;
+    if (!isWatched() || !isOpen(m)) chime();
     if (isWatched()) {
       showOffer(); // in the open room, the message is never unread
       return this.sayActive();
@@ -118,6 +126,7 @@ export class Notifier {
     if (phase.peek() === "out") return true;
     if (!r?.role) return store.connection.peek() === "online";
     if (this.unseenEnds.has(message) && r.last_read <= message) return false;
+    if (this.chat.reading.peek()?.hasSeen(timelineKey(room, threadOnly ? thread : ""), message)) return true;
     return (!threadOnly && r.last_read >= message) || (thread !== undefined && isReplyRead(this.activity, thread, message));
   }
 

@@ -17,8 +17,8 @@ export async function notifies(chat: Chat, m: Message, follows: (root: string) =
   const r = store.rooms.peek(m.room);
   if (!r || m.user === store.myId || m.deleted || chat.blocked.peek().has(m.user) || store.now() - Date.parse((m.stream && m.edited_at) || m.at) > newsFor) return false;
   const level = roomPreferences.account.levelOf(r);
-  if (level === "nothing" || roomPreferences.byRoom.peek()[r.id]?.muted || isQuiet(roomPreferences.account.settings.peek().quiet_hours, store.now())) return false;
-  if (isMention(store.myId, m) || (level === "all" && !isAside(m))) return true;
+  if (level === "nothing" || isQuiet(roomPreferences.account.settings.peek().quiet_hours, store.now())) return false;
+  if (!roomPreferences.byRoom.peek()[r.id]?.muted && (isMention(store.myId, m) || (level === "all" && !isAside(m)))) return true;
   return m.reply_to ? follows(m.reply_to) : false;
 }
 

@@ -8,6 +8,7 @@ import { notifying, notifyingText } from "../../state/preferences.ts";
 import { levels } from "../../state/room-preferences.ts";
 import { Choice } from "../../ui/choice.tsx";
 import { enable, support } from "./permission.ts";
+import { isSoundOn, setSound } from "./sound.ts";
 
 export function NotificationSettings({ chat }: { chat: Chat }) {
   const { account } = chat.roomPreferences;
@@ -57,6 +58,7 @@ function Check({ label, hint, checked, disabled = false, change }: CheckProps) {
 function Device() {
   const asked = useSignal(0); // the permission is no signal
   void asked.value;
+  const sound = useSignal(isSoundOn());
   const can = support();
   const on = notifying.value === "on" && can === "possible" && Notification.permission === "granted";
   const change = (wanted: boolean): void => void (wanted ? enable().then(() => asked.value++) : (notifying.value = "off"));
@@ -65,6 +67,7 @@ function Device() {
     <>
       <Check label={words.notify} hint={hint} checked={on} disabled={can !== "possible"} change={change} />
       <Check label={words.notifyText} checked={notifyingText.value === "on"} disabled={!on} change={(text) => (notifyingText.value = text ? "on" : "off")} />
+      <Check label={words.notifySound} hint={words.notifySoundHint} checked={sound.value} change={(wanted) => setSound((sound.value = wanted))} />
     </>
   );
 }

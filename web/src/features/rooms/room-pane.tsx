@@ -1,4 +1,4 @@
-import { ownCounts, type Room } from "@klatch/client";
+import type { Room } from "@klatch/client";
 import type { Signal } from "@preact/signals";
 import { useEffect, useLayoutEffect, useMemo, useRef } from "preact/hooks";
 import { words } from "../../i18n/words.ts";
@@ -7,11 +7,11 @@ import type { Chat } from "../../state/chat.ts";
 import { useChat } from "../../state/context.ts";
 import { entry, wideScreen } from "../../state/layers.ts";
 import { can } from "../../state/rights.ts";
-import { closeThread, home, route, type Route } from "../../state/route.ts";
+import { closeThread, route, type Route } from "../../state/route.ts";
 import { isolated } from "../../text/isolate.ts";
 import { Icon, IconButton } from "../../ui/icon.tsx";
 import { lazy } from "../../ui/lazy.tsx";
-import { UnreadThreads } from "../activity/controls.tsx";
+import { BackLink, UnreadThreads } from "../activity/controls.tsx";
 import { PinsButton } from "../pins/controls.tsx";
 import { pinsOf } from "../pins/pins.ts";
 import { search } from "../search/open-dialog.tsx";
@@ -19,6 +19,7 @@ import { Conversation, showMessage } from "../timeline/conversation.tsx";
 import { MessageListController, type Marker } from "../timeline/message-list-controller.ts";
 import { jumpToDate } from "../timeline/open-dialog.tsx";
 import { welcomeCard } from "../welcome/slot.ts";
+import { TypingLine } from "../timeline/typing-line.tsx";
 import { roomSettings } from "./open-dialog.tsx";
 
 const Welcome = lazy(async () => (await import("./empty-pane.tsx")).Welcome);
@@ -78,7 +79,7 @@ function OpenRoom({ id, members }: RoomProps) {
       {r.role && <UnreadThreads room={r} />}
       <Conversation controller={controller} label={words.messagesIn(title)} prompt={words.messageTo(title)} goTo={goTo}>
         <div class="below-log">
-          <TypingLine id={id} />
+          <TypingLine room={id} />
           {(r.slow_mode_s || r.announcement) && <RulesNote room={r} />}
         </div>
       </Conversation>
@@ -89,13 +90,13 @@ function OpenRoom({ id, members }: RoomProps) {
 type RoomRoute = Extract<Route, { kind: "room" }>;
 
 function markerOf(chat: Chat, room: string, reached: { current: RoomRoute | null }): Marker {
-  const get = () => {
+  const unread = (): number => {
     const r = chat.store.rooms.get(room);
-    return r?.role ? { ...r, ...ownCounts(r) } : undefined;
+    return r?.role ? Math.max((chat.reading.value?.countsOf(r) ?? r).unread, chat.roomPreferences.countsOf(r).timeline) : 0;
   };
   // The route decides, not the document: a link to a reply opens its thread only after some requests.
   const isPresented = (): boolean => reached.current === route.peek() && (!reached.current.thread || wideScreen().matches);
-  return { get, isPresented, seen: () => chat.markSeen(room) };
+  return { unread, isPresented };
 }
 
 function Head({ room: r, members, goTo }: { room: Room; members: Signal<boolean>; goTo: (id: string) => void }) {
@@ -108,9 +109,7 @@ function Head({ room: r, members, goTo }: { room: Room; members: Signal<boolean>
   };
   return (
     <header class="room-head">
-      <a class="icon-button back" href={home} aria-label={words.back} title={words.back}>
-        <Icon name="back" />
-      </a>
+      <BackLink room={r} />
       <div class="titles">
         <h1 data-testid="room-title">
           {!r.direct && <Icon name={r.private ? "lock" : "hash"} />}
@@ -130,17 +129,5 @@ function Head({ room: r, members, goTo }: { room: Room; members: Signal<boolean>
         <IconButton name="users" label={words.members} expanded={members.value && !thread} controls="members" onClick={toggle} />
       )}
     </header>
-  );
-}
-
-function TypingLine({ id }: { id: string }) {
-  const chat = useChat();
-  const { store } = chat;
-  const { users: all, count } = store.typing.of(id);
-  const users = all.filter((user) => !chat.hides({ room: id, user }));
-  return (
-    <div class="typing" data-testid="typing">
-      {words.typing(users.map((u) => isolated(chat.names.titleOf(u))), count - all.length + users.length)}
-    </div>
   );
 }

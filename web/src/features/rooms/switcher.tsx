@@ -127,14 +127,14 @@ function strangers(chat: Chat): Place[] {
 /** The rooms that one is most likely to want: with something unread, and then those where something was said last. */
 function recent(chat: Chat): Place[] {
   const others = rooms(chat).filter((p) => p.id !== chat.rooms.open.value);
-  const rank = ({ room: r }: Place): string => (chat.roomPreferences.countOf(r!) > 0 ? "1" : "0") + (r!.last?.id ?? "");
+  const rank = ({ room: r }: Place): string => (chat.roomPreferences.countsOf(r!).unread > 0 ? "1" : "0") + (r!.last?.id ?? "");
   return others.sort((a, b) => (rank(a) < rank(b) ? 1 : -1)).slice(0, most);
 }
 
 function choiceOf(chat: Chat, { id, username, display_name, room: r }: Place): Choice {
   const { store } = chat;
   const user = r ? (r.direct ? (store.others(id)[0] ?? id) : "") : id;
-  const unread = r ? chat.roomPreferences.countOf(r) : 0;
+  const unread = r ? chat.roomPreferences.countsOf(r).unread : 0;
   const note = !r ? `@${username}` : !r.role ? words.notJoined : unread > 0 ? words.unread(shownUnread(unread), r.mentions > 0) : "";
   return { key: id, sign: user ? "" : "#", user, label: shownName({ display_name, username }), note, text: r ? id : `@${username}` };
 }

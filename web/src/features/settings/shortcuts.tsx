@@ -11,6 +11,8 @@ export function Shortcuts() {
   const shortcuts = [
     [words.findPlace, `${command}K`],
     [words.searchMessages, `${command}F`],
+    [words.nextUnread, `${mac ? "⌥" : "Alt+"}${shift}↓`],
+    [words.markRead, `${shift}Esc`],
     [names.bold, `${command}B`],
     [names.italic, `${command}I`],
     [names.pastePlain, `${command}${shift}V`],

@@ -1,15 +1,14 @@
 import type { Room } from "@klatch/client";
-import { useComputed } from "@preact/signals";
-import { useMemo } from "preact/hooks";
+import { useMemo, useRef } from "preact/hooks";
 import { words } from "../../i18n/words.ts";
 import { base } from "../../offline/base-path.ts";
+import { layout, setLayout } from "../../state/categories.ts";
 import { useChat } from "../../state/context.ts";
 import { errorText } from "../../state/error-text.ts";
 import { mayOnServer, mayOpenDirect } from "../../state/rights.ts";
-import { roomName, shownUnread } from "../../state/room-text.ts";
+import { shownUnread } from "../../state/room-text.ts";
 import { roomHref } from "../../state/route.ts";
 import { shownName } from "../../state/user-names.ts";
-import { byName } from "../../text/collate.ts";
 import { Avatar, Dot } from "../../ui/avatar.tsx";
 import { Brand } from "../../ui/brand.tsx";
 import { Confirm, openDialog } from "../../ui/dialog.tsx";
@@ -21,12 +20,17 @@ import { messageSomeone } from "../people/open-dialog.tsx";
 import { browseRooms, makeRoom, switchRoom } from "../rooms/open-dialog.tsx";
 import { search } from "../search/open-dialog.tsx";
 import { settings } from "../settings/open-dialog.tsx";
+import { openMenu } from "./open-menu.tsx";
+import { sectionsOf, type Section } from "./sections.ts";
+import type { HintsProps } from "./unread-hints.tsx";
 
 const AdminLink = lazy(async () => (await import("../admin/link.tsx")).AdminLink);
 const Places = lazy(async () => (await import("../people/places.tsx")).Places);
+const UnreadHints = lazy<HintsProps>(async () => (await import("./unread-hints.tsx")).UnreadHints);
 
 export function Sidebar() {
   const chat = useChat();
+  const view = useRef<HTMLDivElement>(null);
   return (
     <nav class="sidebar" aria-label={words.roomsLandmark} data-testid="sidebar" onKeyDown={moveByArrows}>
       <div class="brand">
@@ -46,9 +50,11 @@ export function Sidebar() {
         </li>
         <ActivityLink />
       </ul>
-      <div class="sections" data-scroller>
-        <NamedRooms />
-        <DirectRooms />
+      <div class="sections-pane">
+        <div ref={view} class="sections" data-scroller onContextMenu={(e) => openMenu(chat, e)}>
+          <Sections />
+        </div>
+        {chat.activity.value && <UnreadHints view={view} />}
       </div>
       {chat.activity.value && <AdminLink /> /* once connected, not to delay the first messages */}
       {chat.activity.value && <Places />}
@@ -57,21 +63,36 @@ export function Sidebar() {
   );
 }
 
-function NamedRooms() {
+function Sections() {
   const chat = useChat();
-  const ids = useComputed(() => {
-    const named = chat.store.rooms.joined.value.filter((r) => !r.direct);
-    return named.sort((a, b) => byName(roomName(a), roomName(b))).map((r) => r.id).join();
-  });
+  // Not a computed signal, which would sort for each event instead of each frame. Most changes leave the text the same.
+  const text = JSON.stringify(sectionsOf(chat));
+  return <>{useMemo(() => (JSON.parse(text) as Section[]).map((s) => <Rooms key={s.id} {...s} />), [text])}</>;
+}
+
+function Rooms({ id, name, collapsed, shown, all }: Section) {
+  const chat = useChat();
+  const { rooms } = chat.store;
+  const toggle = (): void => setLayout({ collapsed: (layout.peek().collapsed ?? []).filter((other) => other !== id).concat(collapsed ? [] : id) });
+  const unread = collapsed && rooms.joined.value.some((r) => chat.roomPreferences.countsOf(r).unread > 0 && all.includes(r.id));
+  const none = all.length === 0 && !rooms.joined.value.some((r) => r.direct === (id === "DIRECT"));
+  if (id === "DIRECT" && all.length === 0 && !mayOpenDirect()) return null;
   return (
-    <section>
+    <section data-section={id}>
       <div class="section-title">
-        <h2>{words.rooms}</h2>
-        <IconButton name="compass" label={words.browseRooms} onClick={() => browseRooms(chat)} />
-        {mayOnServer("create_room") && <IconButton name="plus" label={words.makeRoom} onClick={() => makeRoom(chat)} />}
+        <h2>
+          <button type="button" class={unread ? "unread" : ""} aria-expanded={!collapsed} onClick={toggle}>
+            <Icon name="fold" />
+            <bdi class="title">{name}</bdi>
+          </button>
+        </h2>
+        {id === "ROOMS" && <IconButton name="compass" label={words.browseRooms} onClick={() => browseRooms(chat)} />}
+        {id === "ROOMS" && mayOnServer("create_room") && <IconButton name="plus" label={words.makeRoom} onClick={() => makeRoom(chat)} />}
+        {id === "DIRECT" && mayOpenDirect() && <IconButton name="plus" label={words.messageSomeone} onClick={() => messageSomeone(chat)} />}
       </div>
-      <RoomList ids={ids.value} />
-      {ids.value === "" && (
+      <VirtualList keys={shown} row={link} current={chat.rooms.open.value} />
+      {none && id === "DIRECT" && <p class="none">{words.noDirects}</p>}
+      {none && id === "ROOMS" && (
         <div class="none">
           <p>{words.noRooms}</p>
           <button type="button" onClick={() => browseRooms(chat)}>
@@ -88,32 +109,7 @@ function NamedRooms() {
   );
 }
 
-function DirectRooms() {
-  const chat = useChat();
-  const ids = useComputed(() => {
-    const direct = chat.store.rooms.joined.value.filter((r) => r.direct);
-    return direct.sort((a, b) => ((a.last?.id ?? "") < (b.last?.id ?? "") ? 1 : -1)).map((r) => r.id).join();
-  });
-  if (!ids.value && !mayOpenDirect()) return null;
-  return (
-    <section>
-      <div class="section-title">
-        <h2>{words.directs}</h2>
-        {mayOpenDirect() && <IconButton name="plus" label={words.messageSomeone} onClick={() => messageSomeone(chat)} />}
-      </div>
-      <RoomList ids={ids.value} />
-      {ids.value === "" && <p class="none">{words.noDirects}</p>}
-    </section>
-  );
-}
-
 const link = (id: string) => <RoomLink id={id} />;
-
-function RoomList({ ids }: { ids: string }) {
-  const chat = useChat();
-  const keys = useMemo(() => ids.split(",").filter(Boolean), [ids]);
-  return <VirtualList keys={keys} row={link} current={chat.rooms.open.value} />;
-}
 
 function RoomLink({ id }: { id: string }) {
   const chat = useChat();
@@ -121,44 +117,43 @@ function RoomLink({ id }: { id: string }) {
   const r = store.rooms.get(id);
   if (!r) return null;
   const current = chat.rooms.open.value === id;
-  const unread = chat.roomPreferences.countOf(r);
+  const { unread, mentions } = chat.roomPreferences.countsOf(r);
+  const named = mentions > 0 && !r.direct; // one badge: two numbers would read as a sum
   return (
-    <a href={roomHref(id)} title={chat.handleOf(r) || undefined} class={unread > 0 ? "unread" : ""} aria-current={current ? "page" : undefined} data-testid="room-link">
-      <Sign room={r} />
-      <span class="title">
-        <bdi>{chat.titleOf(r) || words.direct}</bdi>
+    <>
+      <a href={roomHref(id)} title={chat.handleOf(r) || undefined} class={unread > 0 ? "unread" : ""} aria-current={current ? "page" : undefined} data-testid="room-link">
+        <Sign room={r} />
+        <span class="title">
+          <bdi>{chat.titleOf(r) || words.direct}</bdi>
+        </span>
+        {!current && chat.drafts.rooms.get(id) && <Icon name="pencil" label={words.draft} />}
+        {chat.roomPreferences.byRoom.value[id]?.muted && <Icon name="muted" label={words.muted} />}
+        {unread > 0 && (
+          <span class={named || r.direct ? "badge named" : "badge"} role="img" aria-label={words.unread(shownUnread(unread), named)} data-testid="badge">
+            {named ? `@ ${shownUnread(mentions)}` : shownUnread(unread)}
+          </span>
+        )}
+      </a>
+      <span class="row-menu">
+        <button type="button" class="icon-button" aria-label={words.roomMenu} aria-haspopup="menu" onClick={(e) => openMenu(chat, e)}>
+          <Icon name="dots" />
+        </button>
       </span>
-      {!current && chat.drafts.rooms.get(id) && <Icon name="pencil" label={words.draft} />}
-      {chat.roomPreferences.byRoom.value[id]?.muted && <Icon name="muted" label={words.muted} />}
-      {unread > 0 && <Badge room={r} unread={unread} />}
-    </a>
+    </>
   );
 }
 
 function Sign({ room: r }: { room: Room }) {
-  const { store } = useChat();
+  const { store, names } = useChat();
   if (r.avatar) return <img class="icon" src={base + r.avatar} alt="" />;
-  if (!r.direct) return <Icon name={r.private ? "lock" : "hash"} />;
-  const other = store.others(r.id)[0];
-  const status = other ? store.people.presence.get(other) : undefined;
-  return <Dot status={status} label={status && words.status[status]} />;
-}
-
-/** Mentions have a badge of their own. The other one counts all unread messages, if there are more. */
-function Badge({ room: { mentions }, unread }: { room: Room; unread: number }) {
+  const [other = r.members === 1 && store.myId, third] = store.others(r.direct ? r.id : "");
+  if (!r.direct || !other || third) return <Icon name={r.direct ? "users" : r.private ? "lock" : "hash"} />;
+  const status = store.people.presence.get(other);
   return (
-    <>
-      {mentions > 0 && (
-        <span class="badge named" role="img" aria-label={words.mentionCount(shownUnread(mentions))} data-testid="badge">
-          @ {shownUnread(mentions)}
-        </span>
-      )}
-      {unread > mentions && (
-        <span class="badge" role="img" aria-label={words.unread(shownUnread(unread), false)} data-testid="badge">
-          {shownUnread(unread)}
-        </span>
-      )}
-    </>
+    <span class="face">
+      <Avatar id={other} name={names.nameOf(other)} picture={store.people.users.get(other)?.avatar} />
+      <Dot status={status} label={status && words.status[status]} />
+    </span>
   );
 }
 
@@ -186,7 +181,7 @@ function Me() {
   );
 }
 
-/** The arrows go from the rooms to the direct messages and back; within either, see VirtualListController. */
+/** The arrows go from section to section; within one, see VirtualListController. */
 function moveByArrows(e: KeyboardEvent): void {
   const step = e.key === "ArrowDown" ? 1 : e.key === "ArrowUp" ? -1 : 0;
   const nav = e.currentTarget as HTMLElement;

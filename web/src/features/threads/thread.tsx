@@ -1,7 +1,7 @@
 // The open thread, beside its room or, on a phone, above it.
 
 import { hasCode } from "@klatch/client";
-import { ActivityLoader } from "@klatch/client/core";
+import { ActivityLoader, threadTyping } from "@klatch/client/core";
 import { useComputed, useSignal } from "@preact/signals";
 import { useEffect, useLayoutEffect, useMemo, useRef } from "preact/hooks";
 import { words } from "../../i18n/lazy-words.ts";
@@ -15,6 +15,7 @@ import { isComposing, touch } from "../../ui/keyboard.ts";
 import { placeOf } from "../composer/composer.tsx";
 import { Conversation } from "../timeline/conversation.tsx";
 import { MessageListController } from "../timeline/message-list-controller.ts";
+import { TypingLine } from "../timeline/typing-line.tsx";
 
 export interface ThreadProps {
   room: string;
@@ -27,6 +28,7 @@ export function Thread({ room, root }: ThreadProps) {
   const alsoInRoom = useSignal(false);
   const reached = useRef<Route | null>(null); // the last route whose reply was looked for
   const controller = useMemo(() => controllerOf(chat, room, root, () => reached.current === route.peek()), []);
+  useLayoutEffect(() => followTyping(chat, controller), []);
   const online = chat.store.connection.value === "online";
   const hasRoot = useComputed(() => chat.store.timeline(room).byId(root) !== undefined).value;
   useEffect(() => {
@@ -45,10 +47,10 @@ export function Thread({ room, root }: ThreadProps) {
   const at = route.value;
   const reply = replyOf(at, root);
   // Without a reply to show, the place depends on the user's marker, which may have to be loaded.
-  const waits = Boolean(r?.role) && !reply && !reached.current && !controller.marker.get() && chat.store.connection.value !== "waiting";
+  const waits = Boolean(r?.role) && !reply && !reached.current && !chat.activity.value?.stateOf(root) && chat.store.connection.value !== "waiting";
   useEffect(() => {
     if (waits) return;
-    void (reply ? controller.goTo(reply) : reached.current ? Promise.resolve(true) : showUnread(chat, controller)).then((found) => {
+    void (reply ? controller.goTo(reply) : reached.current ? Promise.resolve(true) : showMention(chat, controller)).then((found) => {
       if (at === route.peek()) reached.current = at;
       if (reply && !found && controller.isShown) chat.report(words.goneMessage);
       controller.drawn();
@@ -78,6 +80,7 @@ export function Thread({ room, root }: ThreadProps) {
         </p>
       )}
       <Conversation controller={controller} label={words.thread} prompt={words.reply} goTo={show} alsoInRoom={alsoInRoom}>
+        <TypingLine room={room} root={root} />
         {can(room, "post") && !editing && (
           <label class="also">
             <input type="checkbox" name="also" checked={alsoInRoom.value} onChange={(e) => (alsoInRoom.value = e.currentTarget.checked)} />
@@ -92,32 +95,25 @@ export function Thread({ room, root }: ThreadProps) {
 /** Returns the reply of a thread that a route points at, or "". */
 const replyOf = (r: Route, root: string): string => (r.kind === "room" && r.thread === root ? r.message : "");
 
-/** Shows the first unread reply, and leaves the focus where it is. In a thread that the user does not follow, only mentions are unread. */
-async function showUnread(chat: Chat, controller: MessageListController): Promise<boolean> {
+/** In a thread that the user does not follow, only mentions are unread: shows the first, and leaves the focus where it is. */
+async function showMention(chat: Chat, controller: MessageListController): Promise<boolean> {
   const { root } = controller;
   const activity = chat.client.core.part(ActivityLoader);
-  const state = activity.stateOf(root);
-  if (!state?.unread) return false;
-  const mention = !state.following && activity.entries.peek().findLast((e) => e.unread && e.message.reply_to === root);
-  if (mention) return controller.goTo(mention.message.id, false);
-  controller.readUpTo.value = state.last_read ?? root;
-  return controller.toFirstUnread(false);
+  const mention = !activity.stateOf(root)?.following && activity.entries.peek().findLast((e) => e.unread && e.message.reply_to === root);
+  return mention ? controller.goTo(mention.message.id, false) : false;
 }
 
-/** A thread is read up to the last reply in view. */
 function controllerOf(chat: Chat, room: string, root: string, isPresented: () => boolean): MessageListController {
   const activity = chat.client.core.part(ActivityLoader);
-  const get = () => {
-    const state = activity.stateOf(root);
-    return state && { unread: state.unread, last_read: state.last_read ?? root };
-  };
-  const seen = (): void => {
-    const timeline = chat.store.timeline(controller.id);
-    const reply = controller.lastInView()?.getAttribute("data-id"); // "" if it is not sent yet
-    if (reply && !timeline.isStale && chat.store.rooms.peek(room)?.role) void activity.readThread(room, root, reply);
-  };
-  const controller = new MessageListController(chat, room, { get, isPresented, seen }, root);
-  return controller;
+  return new MessageListController(chat, room, { unread: () => activity.stateOf(root)?.unread ?? 0, isPresented }, root);
+}
+
+/** Notes who is typing in a thread, until the returned function is called. */
+function followTyping({ client, store }: Chat, { id, room, root }: MessageListController): () => void {
+  return client.on("event", (n) => {
+    if (n.type === "signal" && n.name === threadTyping && n.room === room && n.data === root && n.user !== store.myId) store.typing.started(id, n.user);
+    if (n.type === "message" && n.reply_to === root) store.typing.stopped(id, n.user);
+  });
 }
 
 /** Without a connection, a thread shows the part of it that its room has loaded or cached. */

@@ -35,7 +35,7 @@ export function actionsOn(chat: Chat, m: Message, act: RowActions): MessageActio
     !chat.hides(m) && { icon: "share", label: words.forward, run: () => forwardMessage(m) },
     touch.matches && m.body !== "" && !chat.hides(m) && { icon: "copy", label: words.copyMessage, run: copy(m.body, words.messageCopied) },
     { icon: "link", label: words.copyLink, run: copy(messageLink(m), words.linkCopied) },
-    member && !act.root && { icon: "unread", label: words.markUnread, run: () => act.markUnread(m) },
+    member && { icon: "unread", label: words.markUnread, run: () => act.markUnread(m) },
     pinAction(chat, m),
     saveAction(chat, m),
     own && !ballotOf(m) && can(m.room, "edit_own") && { icon: "pencil", label: words.edit, run: () => act.edit(m) },

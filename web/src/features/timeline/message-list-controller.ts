@@ -1,24 +1,23 @@
 // Keeps a message list's window and place: what is drawn, what stays in view, what is loaded and what counts as read.
 
-import type { Room } from "@klatch/client";
+import { ownCounts } from "@klatch/client";
 import { timelineKey, type Entry } from "@klatch/client/core";
-import { signal, untracked } from "@preact/signals";
+import { computed, effect, signal, untracked } from "@preact/signals";
 import { isWatched, onWatched } from "../../state/attention.ts";
 import type { Chat } from "../../state/chat.ts";
+import { MessageListReader } from "./message-list-reader.ts";
 import { RenderWindow, type Placed } from "./render-window.ts";
 import { Scroller } from "./scroller.ts";
 
 const loadAhead = 1200; // pixels
 const hands = ["wheel", "touchstart", "pointerdown", "keydown"]; // what people scroll with
 
-/** The user's read marker in a room or thread. */
+/** What a list needs to know of its room or thread. */
 export interface Marker {
-  /** Returns where it is, and subscribes the running effect to that; undefined if it is not known. */
-  get(): Pick<Room, "unread" | "last_read"> | undefined;
+  /** Returns the number of unread messages, and subscribes the running effect to that. */
+  unread(): number;
   /** Reports whether the list is where the address leads, and nothing covers it. Until then nothing counts as read. */
   isPresented(): boolean;
-  /** The user sees the end of the timeline; in a thread, any part of it. */
-  seen(): void;
 }
 
 export class MessageListController {
@@ -29,8 +28,7 @@ export class MessageListController {
   readonly moves = signal(0);
   /** The last message that was read when the room was opened, or come back to; "" when there was nothing unread. */
   readonly readUpTo = signal("");
-  /** Whether the first unread message is still somewhere above. */
-  readonly unreadAbove = signal(false);
+  readonly reader: MessageListReader;
   private readonly windowed = new RenderWindow();
   private rows: readonly Entry[] = [];
   private scroller: Scroller | null = null;
@@ -41,7 +39,8 @@ export class MessageListController {
   private arriving = false; // at the wanted message: until it stays in its place, no scrolling is the person's
   private heir: string | null = null; // the key of the row that gets the focus of a deleted one; "" for the list
   private widening = false;
-  private presented = false; // whether it has been since it was opened
+  private opening = true; // until it is at its first unread message, or the user has chosen a place
+  private seeking = 0; // jumps that wait for their page
 
   constructor(
     private readonly chat: Chat,
@@ -50,18 +49,22 @@ export class MessageListController {
     readonly root = "",
   ) {
     this.id = timelineKey(room, root);
-    this.markUnread();
-    untracked(() => this.comeBack());
+    this.reader = new MessageListReader(chat, this.id, () => this.look());
+    untracked(() => {
+      this.markUnread();
+      this.comeBack();
+    });
   }
 
   /** Who was not at the end when the room was left is there again, as long as what stood there is here. */
   private comeBack(): void {
     const place = this.chat.scrollPositions.of(this.id);
     const { timeline } = this;
-    if (!place || timeline.isStale || !timeline.showAround(place.id)) return;
+    if (!place || this.chat.reading.peek()?.markOf(this.id) || timeline.isStale || !timeline.showAround(place.id)) return;
     const entry = this.nearest(place.id);
     if (!entry) return;
     this.wanted = entry.order;
+    this.opening = false;
     this.left = { key: entry.key, offset: place.offset };
     this.atEnd.value = false;
   }
@@ -80,26 +83,30 @@ export class MessageListController {
 
   /** What nobody has seen here yet begins below a line. */
   private markUnread(): void {
-    const r = untracked(() => this.marker.get());
-    if (!r || r.unread === 0 || r.last_read <= this.readUpTo.peek()) return;
-    this.readUpTo.value = r.last_read;
-    this.unreadAbove.value = true;
+    if (this.readMarker && this.marker.unread() > 0) this.readUpTo.value = this.readMarker;
   }
 
-  /** Marks a message and what comes after it as unread, until somebody comes back to the room. */
+  /** Marks a message and what comes after it as unread, until the user comes back and sees them. */
   markUnreadFrom(id: string): void {
-    const ids = this.rows.map((e) => e.shown.peek().message.id);
-    const readUpTo = ids.findLast((other) => other !== "" && other < id) ?? id.slice(0, -1);
-    this.readUpTo.value = readUpTo;
-    this.chat.roomPreferences.set(this.room, { readUpTo });
+    const reading = this.chat.reading.peek();
+    if (reading) reading.markUnread(this.id, id);
+    else if (!this.root) this.chat.roomPreferences.set(this.room, { readUpTo: id.slice(0, -1) }); // the page has started offline
+    this.reader.held = true;
+    this.readUpTo.value = this.readMarker ?? id.slice(0, -1);
   }
 
-  private takeMark(): void {
-    const marked = this.chat.roomPreferences.byRoom.peek()[this.room]?.readUpTo;
-    if (!marked) return;
-    this.readUpTo.value = marked;
-    this.unreadAbove.value = true;
-    this.chat.roomPreferences.set(this.room, { readUpTo: "" });
+  private get readMarker(): string | undefined {
+    return this.chat.reading.value?.markerOf(this.id);
+  }
+
+  /** Whether the rows are loaded, with the first unread ones that a resume replays. */
+  private get isCurrent(): boolean {
+    const { timeline } = this;
+    const { connection, live, rooms } = this.chat.store;
+    if (connection.value !== "online" || timeline.isStale || !timeline.span.value) return false;
+    const r = !live.value && rooms.get(this.id);
+    // The end of a replay may be announced only with the next heartbeat.
+    return !r || timeline.hasNewer || timeline.span.value.from > r.last_read || timeline.rows.value.filter((e) => e.order > r.last_read).length >= ownCounts(r).unread;
   }
 
   private get timeline() {
@@ -119,11 +126,19 @@ export class MessageListController {
       if (isWatched()) this.markUnread();
       this.look();
     };
-    const taken = (): void => void (this.arriving = false);
+    const taken = (): void => void (this.arriving = this.opening = false);
     view.addEventListener("scroll", scrolled, { passive: true });
     for (const kind of hands) view.addEventListener(kind, taken, { passive: true });
     const unwatch = onWatched(looked);
+    // What a look depends on, apart from the document. It follows the rendering of the same change.
+    const state = computed(() => [this.readMarker, this.isCurrent, this.marker.unread(), this.timeline.newest()?.id, this.chat.reading.value?.isLoaded, this.root && this.chat.activity.value?.isCurrent].join());
+    const stop = effect(() => {
+      void state.value;
+      if (!this.isCurrent) this.reader.skips = false; // what was missed is no burst
+      requestAnimationFrame(() => this.look());
+    });
     return () => {
+      stop();
       view.removeEventListener("scroll", scrolled);
       for (const kind of hands) view.removeEventListener(kind, taken);
       unwatch();
@@ -251,6 +266,7 @@ export class MessageListController {
     } else {
       this.wanted = "";
       scroller.note();
+      this.opening &&= scroller.stuck;
     }
     if (this.cover()) this.moves.value++;
     this.look();
@@ -261,13 +277,24 @@ export class MessageListController {
     const { scroller } = this;
     if (!scroller) return;
     this.atEnd.value = this.timeline.following = scroller.stuck;
-    if (this.unreadAbove.peek() && this.isFirstUnreadReached()) this.unreadAbove.value = false;
-    if (this.marker.isPresented()) {
-      if (!this.presented && !this.root) this.takeMark();
-      this.presented = true;
-      if ((this.root ? !this.arriving : scroller.stuck) && isWatched()) this.marker.seen();
+    const isPlaced = !this.arriving && !this.seeking && this.rows === this.timeline.rows.peek();
+    if (isPlaced && this.marker.isPresented() && this.isCurrent && this.readMarker && !this.open()) {
+      const isEndDrawn = this.content!.lastElementChild?.getAttribute("data-key") === this.rows.at(-1)?.key;
+      this.reader.read(this.view!, this.content!, scroller.stuck && isEndDrawn && scroller.distances.end < 12);
     }
     this.loadMore();
+  }
+
+  /** Goes to the first unread message, once. Reports whether the list has to move for that. */
+  private open(): boolean {
+    if (!this.opening) return false;
+    this.opening = false;
+    this.markUnread();
+    if (this.marker.unread() === 0 || this.isFirstUnreadReached()) return false;
+    const { style } = this.content!;
+    style.opacity = "0"; // or the end would flash
+    void this.toFirstUnread(false).finally(() => (style.opacity = ""));
+    return true;
   }
 
   private isFirstUnreadReached(): boolean {
@@ -276,9 +303,10 @@ export class MessageListController {
     if ((timeline.span.peek()?.from ?? "") > upTo) return false;
     // All unread messages may have been deleted.
     if (this.scroller!.stuck && (timeline.newest()?.id ?? "") > upTo && !timeline.rows.peek().some((e) => e.order > upTo)) return true;
-    const rows = [...this.content!.children] as HTMLElement[];
-    const first = rows.find((r) => (r.dataset["id"] ?? "") > upTo);
-    return first !== undefined && first.getBoundingClientRect().top >= this.view!.getBoundingClientRect().top - 1;
+    const first = this.scroller!.element(this.rows.find((e) => e.order > upTo)?.key ?? "");
+    const { top, bottom } = this.view!.getBoundingClientRect();
+    const at = first?.getBoundingClientRect().top ?? bottom;
+    return at >= top - 1 && at < bottom;
   }
 
   loadMore(): void {
@@ -293,7 +321,8 @@ export class MessageListController {
 
   toNewest(): void {
     this.wanted = "";
-    this.arriving = false;
+    this.arriving = this.opening = this.reader.held = false;
+    this.reader.skips = true;
     this.timeline.showNewest();
     this.atEnd.value = true;
     if (!this.scroller) return;
@@ -302,24 +331,38 @@ export class MessageListController {
     this.scroller.follow();
   }
 
-  /** Shows the first message that was unread when the room was opened; tells whether there is one. */
+  /** Shows the first unread message; tells whether there is one. */
   async toFirstUnread(focus = true): Promise<boolean> {
+    this.markUnread();
     const upTo = this.readUpTo.peek();
-    this.unreadAbove.value = false;
-    if (!(await this.chat.history.around(this.id, upTo, false))) return false;
+    if (!(await this.seek(this.chat.history.around(this.id, upTo, false)))) return false;
     const { timeline } = this;
     const first = (): string | undefined => timeline.rows.peek().find((e) => e.shown.peek().message.id > upTo)?.order;
     // Whole pages of deleted messages may come first.
     for (let end; !first() && timeline.hasNewer && end !== timeline.span.peek()?.to; ) {
       end = timeline.span.peek()?.to;
-      await this.chat.history.newer(this.id);
+      await this.seek(this.chat.history.newer(this.id));
     }
     return this.goTo(first() ?? upTo, focus);
   }
 
+  /** Waits for a page. Its rows are drawn before the list has its place among them, and are not seen there. */
+  private async seek<T>(page: Promise<T>): Promise<T> {
+    this.opening = this.reader.skips = false;
+    this.seeking++;
+    try {
+      return await page;
+    } finally {
+      requestAnimationFrame(() => {
+        this.seeking--;
+        this.look();
+      });
+    }
+  }
+
   /** Shows a message, wherever in the timeline it is; tells whether there is one. For a deleted one, it shows where it was. */
   async goTo(id: string, focus = true): Promise<boolean> {
-    if (!(await this.chat.history.around(this.id, id))) return false;
+    if (!(await this.seek(this.chat.history.around(this.id, id)))) return false;
     const entry = this.nearest(id);
     if (!entry || !this.scroller || (this.timeline.byId(id)?.aside && !this.root)) return false;
     const found = entry.order === id;
@@ -366,7 +409,7 @@ export class MessageListController {
     next.scrollIntoView({ block: "nearest" });
   }
 
-  lastInView(): Element | undefined {
+  private lastInView(): Element | undefined {
     const edge = this.view!.getBoundingClientRect().bottom;
     return [...this.content!.children].findLast((r) => r.getBoundingClientRect().top < edge - 8);
   }

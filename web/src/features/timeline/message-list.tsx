@@ -24,6 +24,7 @@ import type { RowActions } from "./row-actions.ts";
 import { Selection } from "./selection.ts";
 
 const RetentionNote = lazy<{ room: string }>(async () => (await import("../retention/note.tsx")).RetentionNote);
+const UnreadBar = lazy<{ controller: MessageListController }>(async () => (await import("./unread-bar.tsx")).UnreadBar);
 
 interface MessageListProps {
   controller: MessageListController;
@@ -89,7 +90,7 @@ export function MessageList({ controller, act, label }: MessageListProps & { lab
         <Rows controller={controller} act={act} selection={selection} />
       </div>
       <Reactors tip={tip} timeline={id} />
-      <FirstUnread id={id} controller={controller} />
+      <FirstUnread controller={controller} />
       <Jump controller={controller} />
     </div>
   );
@@ -168,21 +169,12 @@ function lastSeen(store: ChatStore, room: string): string | undefined {
   return last?.shown.peek().message.user === store.myId ? last.key : undefined;
 }
 
-function FirstUnread({ id, controller }: { id: string; controller: MessageListController }) {
-  const chat = useChat();
-  const placed = chat.store.timeline(id).span.value !== undefined;
-  if (!controller.unreadAbove.value || !placed) return null;
-  const go = (): void => void controller.toFirstUnread().then((found) => found || chat.report(words.goneMessage));
-  return (
-    <button type="button" class="jump first-unread" data-testid="first-unread" onClick={go}>
-      {words.toFirstUnread}
-      <Icon name="up" />
-    </button>
-  );
+function FirstUnread({ controller }: { controller: MessageListController }) {
+  return controller.reader.unreadAbove.value && controller.marker.unread() > 0 ? <UnreadBar controller={controller} /> : null;
 }
 
 function Jump({ controller }: { controller: MessageListController }) {
-  const unread = useComputed(() => controller.marker.get()?.unread ?? 0);
+  const unread = useComputed(() => controller.marker.unread());
   if (controller.atEnd.value) return null;
   return (
     <button type="button" class="jump" data-testid="jump" onClick={() => controller.toNewest()}>

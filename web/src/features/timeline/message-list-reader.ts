@@ -1,0 +1,70 @@
+// Decides when the rows of a message list count as seen. `Reading` of the client decides what that means for the markers.
+
+import { signal } from "@preact/signals";
+import { isWatched } from "../../state/attention.ts";
+import type { Chat } from "../../state/chat.ts";
+
+const enough = 48; // pixels of a long message, up to its end
+const barHeight = 52; // of what `unreadAbove` puts over the first rows
+const coveredRetry = 300;
+
+export class MessageListReader {
+  /** Whether unread messages are above the view. */
+  readonly unreadAbove = signal(false);
+  /** Whether the user has chosen the end of the list over what precedes it. */
+  skips = false;
+  /** Whether it was marked as unread while it is open. It then stays unread. */
+  held = false;
+  private marker = ""; // at the last look
+  private timer: ReturnType<typeof setTimeout> | undefined;
+  private readonly last: string; // the room's at first. A later one may be from a response, ahead of its event
+
+  constructor(
+    private readonly chat: Chat,
+    private readonly id: string,
+    private readonly lookAgain: () => void,
+  ) {
+    this.last = chat.store.rooms.peek(id)?.last?.id ?? "";
+  }
+
+  /** Reads the rows in a view. `atEnd` says that no message follows them. */
+  read(view: HTMLElement, rows: HTMLElement, atEnd: boolean): void {
+    const { id } = this;
+    const { store } = this.chat;
+    const reading = this.chat.reading.peek()!;
+    const marker = reading.markerOf(id)!;
+    const mark = reading.markOf(id);
+    this.held = Boolean(mark) && (this.held || marker < this.marker);
+    const newest = store.timeline(id).newest()?.id;
+    // Deleted messages and the replies of threads have no row.
+    const end = this.last > (newest ?? "") && store.endOf(id) >= this.last ? this.last : newest;
+    const box = view.getBoundingClientRect();
+    let shown = end && marker >= end && !mark ? [] : idsIn(box, rows);
+    if (shown[0] && reading.before(id, shown[0]) > marker) shown = idsIn(box, rows, barHeight);
+    const through = atEnd ? end : shown.at(-1);
+    const first = shown[0] ?? through;
+    if (!isWatched() || this.held) this.skips = false;
+    else if (first && through && (mark || through > marker)) {
+      clearTimeout(this.timer);
+      // No event says that a dialog or panel has stopped covering the list.
+      const top = (view.getRootNode() as Document | ShadowRoot).elementFromPoint(box.x + box.width / 2, box.y + box.height / 2);
+      if (view.parentElement!.contains(top)) reading.saw(id, first, through, { atEnd, skip: this.skips });
+      else {
+        this.skips = false;
+        this.timer = setTimeout(this.lookAgain, coveredRetry);
+      }
+    }
+    const now = reading.markerOf(id)!;
+    if (reading.isLoaded) this.marker = now;
+    this.skips ||= atEnd && isWatched() && now >= (end ?? "");
+    this.unreadAbove.value = first !== undefined && reading.before(id, first) > now;
+  }
+}
+
+/** Returns the ids of the messages whose end is within a box. */
+function idsIn(box: DOMRect, rows: HTMLElement, covered = 0): string[] {
+  return [...rows.children].flatMap((row) => {
+    const { bottom, height } = row.getBoundingClientRect();
+    return (bottom <= box.bottom + 1 && bottom + 1 >= box.top + covered + Math.min(height, enough) && row.getAttribute("data-id")) || [];
+  });
+}

@@ -1,0 +1,190 @@
+package web_test
+
+import (
+	"fmt"
+	"testing"
+
+	"github.com/chromedp/chromedp"
+
+	"github.com/klatch-chat/klatch/web/browsertest"
+)
+
+func (c *caller) directWith(user string) string {
+	c.t.Helper()
+	var r struct{ ID string }
+	c.call("POST", "/rooms/direct", map[string]any{"users": []string{user}}, &r)
+	return r.ID
+}
+
+func (w *window) leaveForList() {
+	w.T.Helper()
+	w.goTo("")
+	w.Until("be in no room", "!"+roomLog)
+}
+
+func (w *window) hasOnScreen(body string) {
+	w.T.Helper()
+	w.Until("have "+body+" on screen", "%s", onScreen(rowIn(roomLog, body)))
+}
+
+func linkOfRoom(room string) string {
+	return fmt.Sprintf(`document.querySelector('[data-testid=room-link][href$="%s"]')`, room)
+}
+
+func (w *window) showsBadge(room, text string) {
+	w.T.Helper()
+	w.Until("have the badge "+text, `(%s.querySelector(".badge")?.textContent ?? "") === %q`, linkOfRoom(room), text)
+}
+
+func (w *window) shiftKey(key string, alt bool) {
+	w.T.Helper()
+	w.Until("take "+key, `!document.activeElement.dispatchEvent(new KeyboardEvent("keydown", { key: %q, shiftKey: true, altKey: %t, bubbles: true, cancelable: true }))`, key, alt)
+}
+
+// Of 300 messages, each mention stays unread on both devices until it has been on a screen.
+func TestReadMeansSeen(t *testing.T) {
+	t.Parallel()
+	ada, n, _, bob, room := cafe(t)
+	ada.leaveForList()
+	var ids []string
+	for i := range 300 {
+		ids = append(ids, say(bob, room, fmt.Sprint(map[int]string{40: "@ada ", 150: "@ada "}[i], "cup ", i)))
+	}
+	other := openWindow(t, "other", n.url())
+	other.signIn("ada")
+	other.openActivity()
+	ada.ClickOn(linkOfRoom(room))
+	ada.hasOnScreen("cup 0")
+	ada.untilGet("/rooms/"+room, fmt.Sprintf("s.last_read > %q && s.last_read < %q", ids[5], ids[40]))
+	ada.showsBadge(room, "@ 2")
+
+	ada.openActivity()
+	ada.ClickOn(visible("activity-entry"))
+	ada.hasOnScreen("@Ada Lovelace cup 150")
+	const firstLeft = "\u2068@Ada Lovelace\u2069 cup 150,*\u2068@Ada Lovelace\u2069 cup 40"
+	other.listsActivity(firstLeft)
+	other.showsBadge(room, "@ 1")
+	ada.Say("posting reads nothing")
+	ada.hasOnScreen("cup 299")
+	ada.untilGet("/me/seen", fmt.Sprintf("s.items[0].ranges.at(-1).through >= %q", ids[299]))
+	other.Run(chromedp.Reload())
+	other.listsActivity(firstLeft)
+	other.showsBadge(room, "@ 1")
+	ada.Until("be offered the rest", visible("first-unread"))
+	ada.accessible("unread above")
+	ada.shootIfAsked("unread-bar")
+
+	ada.ClickOn(visible("first-unread"))
+	ada.Until("be at the line", `document.activeElement.querySelector("[data-testid=new-line]")`)
+	ada.Until("scroll to the mention", `(%s.scrollTop += 100, !document.title.startsWith("("))`, roomLog)
+	other.Until("lose the last mention", `!document.title.startsWith("(") && %s.querySelector(".badge").textContent === "99+"`, linkOfRoom(room))
+	ada.shiftKey("Escape", false)
+	other.showsBadge(room, "")
+	ada.untilGet("/me/seen", "s.items.length === 0")
+}
+
+// The server takes a first post in a direct room, and any reply, as reading. The page keeps the rest unread.
+func TestAnswerReadsNothing(t *testing.T) {
+	t.Parallel()
+	ada, _, _, bob, room := cafe(t)
+	direct, root := bob.directWith("ada"), say(bob, room, "beans")
+	bob.reply(room, root, "@ada far above")
+	var last, reply string
+	for i := range 60 {
+		last, reply = say(bob, direct, fmt.Sprint("line ", i)), bob.reply(room, root, fmt.Sprint("reply ", i))
+	}
+	ada.goTo(direct + "/" + last)
+	ada.Until("be offered the rest", visible("first-unread"))
+	ada.Say("yes")
+	ada.Sees("yes")
+	ada.goTo(room + "/thread/" + root + "/" + reply)
+	ada.seesInThread("reply 59")
+	ada.answer("no")
+	ada.untilGet("/rooms/"+room+"/messages/"+root+"/thread", "s.mentions === 1 && s.unread < 60")
+	ada.leaveForList()
+	ada.Run(chromedp.Reload())
+	ada.showsBadge(room, "@ 1")
+	ada.ClickOn(linkOfRoom(direct))
+	ada.hasOnScreen("line 0")
+	ada.Until("read to the end", `(%s.scrollTop += 150, !%s.querySelector(".badge"))`, roomLog, linkOfRoom(direct))
+}
+
+// answer posts in the open thread.
+func (w *window) answer(body string) {
+	w.T.Helper()
+	w.Run(chromedp.SendKeys(chromedp.CSS(threadComposer), body), browsertest.Enter)
+	w.Until("have sent "+body, `%s.dataset.state === "sent"`, rowIn(threadLog, body))
+}
+
+func TestThreadAttention(t *testing.T) {
+	t.Parallel()
+	ada, n, a, b, room := cafe(t)
+	root := say(a, room, "lunch?")
+	state := "/rooms/" + room + "/messages/" + root + "/thread"
+	a.call("PATCH", "/rooms/"+room+"/preferences", map[string]bool{"muted": true}, nil)
+	ada.leaveForList()
+	say(b, room, "noise")
+	for _, body := range []string{"one", "two", "three"} {
+		b.reply(room, root, body)
+	}
+	ada.hasBadges(room, "3", "1") // following beats the muted room
+	ada.shiftKey("ArrowDown", true)
+	ada.seesInThread("three")
+	ada.untilGet(state, "s.unread === 0")
+
+	ada.act("two", "Mark as unread")
+	ada.hasBadges(room, "2", "1")
+	ada.Click("Close thread")
+	ada.Until("have closed it", "!"+openThread)
+	ada.Run(chromedp.Reload())
+	ada.hasBadges(room, "2", "1")
+	ada.ClickOn(visible("unread-threads"))
+	ada.Until("have the line there", `%s.querySelector("[data-testid=new-line]")`, rowIn(threadLog, "two"))
+	ada.untilGet(state, "s.unread === 0")
+
+	ada.ClickOn(visible("follow"))
+	ada.untilGet(state, "!s.following")
+	bob := openWindow(t, "bob", n.url())
+	bob.signIn("bob")
+	bob.goTo(room + "/thread/" + root)
+	bob.seesInThread("three")
+	ada.Run(chromedp.SendKeys(chromedp.CSS(threadComposer), "f"))
+	bob.Until("see her type in the thread alone", `%s.textContent.includes("Ada") && !%s.textContent`, visible("thread-typing"), visible("typing"))
+	ada.Run(browsertest.Enter)
+	ada.untilGet(state, "s.following")
+}
+
+func TestDirectMessageIsNoticed(t *testing.T) {
+	t.Parallel()
+	ada, _, a, bob, room := cafe(t)
+	ada.Size(1280, 800, "light")
+	var last struct{ ID string }
+	for i := range 16 {
+		a.call("POST", "/rooms", map[string]string{"name": fmt.Sprint("team-", 25-i)}, &last)
+	}
+	ada.Eval(`window.notes = 0; OscillatorNode.prototype.start = () => notes++; OscillatorNode.prototype.stop = () => {}`)
+	ada.Type("x") // a page that was never used may make no sound
+	ada.settingsPage("Notifications")
+	ada.tick("Play a sound")
+	ada.Until("hear a sample", "notes === 2")
+	ada.Click("Close")
+	bob.call("POST", "/rooms/"+last.ID+"/join", nil, nil)
+	say(bob, last.ID, "not for her")
+	direct := bob.directWith("ada")
+	say(bob, direct, "do you have a minute?")
+	ada.Until("notice it", `notes === 4 && document.title.startsWith("(1) ") && %s.matches(".down.primary")`, visible("unread-hint"))
+	ada.shootIfAsked("unread-below")
+	ada.Size(1280, 800, "light")
+	ada.accessible("unread below")
+	ada.ClickOn(visible("unread-hint"))
+	ada.Until("see his face and the colour of mentions", `!document.querySelector(".unread-hint.down") && %s.matches(":has(.avatar):has(.badge.named)")`, linkOfRoom(direct))
+	ada.phone()
+	ada.goTo(room)
+	ada.Until("count it on Back", `document.querySelector(".back").innerText === "1"`)
+	ada.accessible("count on Back")
+	ada.openActivity()
+	ada.hasBadges(direct, "1", "1")
+	ada.ClickOn(visible("activity-direct"))
+	ada.hasOnScreen("do you have a minute?")
+	ada.hasBadges(direct, "", "")
+}
