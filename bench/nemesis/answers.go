@@ -27,13 +27,14 @@ type NodeAnswers struct {
 	Members map[string]string
 	Marks   map[string]string
 
-	avatars map[string]string        // digests that users and rooms name, by path
-	files   map[string]string        // digests of the files and avatars that the node returned, by path
-	bans    map[string]bool          // by room and username
-	pins    map[string]bool          // ids of pinned messages
-	threads map[register]threadState // by root and client
-	found   map[string]bool          // ids that a search for commonWord returned
-	tokens  map[*Op]int              // the status that the token of each sign-in gets
+	avatars  map[string]string        // digests that users and rooms name, by path
+	files    map[string]string        // digests of the files and avatars that the node returned, by path
+	bans     map[string]bool          // by room and username
+	statuses map[string]string        // by user
+	pins     map[string]bool          // ids of pinned messages
+	threads  map[register]threadState // by root and client
+	found    map[string]bool          // ids that a search for commonWord returned
+	tokens   map[*Op]int              // the status that the token of each sign-in gets
 }
 
 // Message is a message as a node shows it.

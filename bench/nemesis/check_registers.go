@@ -20,8 +20,8 @@ func registerOf(o *Op) register {
 		return register{kind: Edit, subject: o.Message}
 	case React:
 		return register{React, o.Message, o.Emoji, o.Client}
-	case pin:
-		return register{kind: pin, subject: o.Message}
+	case pin, statusText:
+		return register{kind: o.Kind, subject: o.Message}
 	case roomBan:
 		return register{kind: roomBan, subject: o.Room + "/" + o.Message}
 	case follow, readThread:
@@ -86,6 +86,8 @@ func (c *checker) registers() {
 			c.mark(r, writes)
 		case pin:
 			c.pin(r, writes)
+		case statusText:
+			c.statusText(r, writes)
 		case roomBan:
 			c.roomBan(r, writes)
 		case follow, readThread:

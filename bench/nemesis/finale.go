@@ -65,7 +65,7 @@ func (w *warden) online(ctx context.Context, n *node, room string) (ids []string
 func (w *warden) answers(ctx context.Context, n *node) (*NodeAnswers, error) {
 	a := &NodeAnswers{
 		Node: n.index, Rooms: map[string][]Message{}, Documents: map[string]string{},
-		Members: map[string]string{}, Marks: map[string]string{}, avatars: map[string]string{}, pins: map[string]bool{}, bans: map[string]bool{},
+		Members: map[string]string{}, Marks: map[string]string{}, avatars: map[string]string{}, pins: map[string]bool{}, bans: map[string]bool{}, statuses: map[string]string{},
 	}
 	collect := func(path, token, who string, each func(json.RawMessage) error) error {
 		return listAll(ctx, n, path, token, func(page int, body []byte, items []json.RawMessage) error {
@@ -101,7 +101,7 @@ func (w *warden) answers(ctx context.Context, n *node) (*NodeAnswers, error) {
 		if err := w.document(ctx, n, "/users/"+u.id, a, &account); err != nil {
 			return nil, err
 		}
-		if err := a.avatarOf("users")(account); err != nil {
+		if err := errors.Join(a.avatarOf("users")(account), w.readStatus(ctx, n, u.id, a)); err != nil {
 			return nil, err
 		}
 	}

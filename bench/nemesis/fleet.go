@@ -22,6 +22,7 @@ type fleet struct {
 	secret  string // of the shop's JWTs
 
 	brokers  *brokers // nil with gossip
+	profiles bool     // the binary has them
 	webhooks bool     // the binary has them
 	push     bool     // likewise
 	erasure  bool     // likewise
@@ -41,6 +42,7 @@ func openFleet(ctx context.Context, c Config) (_ *fleet, err error) {
 		return nil, err
 	}
 	f := &fleet{network: network, secret: rand.Text() + rand.Text(), webhooks: hasFlag(c.Binary, "serve", "--outbound-allow"), push: hasFlag(c.Binary, "serve", "--push-allow")}
+	f.profiles = hasFlag(c.Binary, "serve", "--link-previews") // of the same release
 	f.erasure = hasFlag(c.Binary, "serve", "--erase-every")
 	f.imports = hasFlag(c.Binary, "admin import", "--people")
 	c.continuous = c.continuous && hasFlag(c.Binary, "serve", "--backup-bucket")

@@ -117,7 +117,7 @@ func (r *Result) faults(b *strings.Builder) {
 }
 
 // kinds is all operations in the order of reports.
-var kinds = []Kind{Post, Edit, Delete, React, pin, roomBan, follow, readThread, Join, Leave, Mark, markAsync, Read, Look, formUpload, tusUpload, download, avatar, repeat, search, signIn, signOut}
+var kinds = []Kind{Post, Edit, Delete, React, pin, statusText, roomBan, follow, readThread, Join, Leave, Mark, markAsync, Read, Look, formUpload, tusUpload, download, avatar, repeat, search, signIn, signOut}
 
 func (r *Result) operations(b *strings.Builder) {
 	fmt.Fprint(b, "\n| operation | done | refused | unknown | local | one | majority |\n| --- | ---: | ---: | ---: | ---: | ---: | ---: |\n")

@@ -137,6 +137,8 @@ func (u *user) act(ctx context.Context) {
 	switch d := u.rng.IntN(100); {
 	case d == 99 && u.fleet.brokers != nil && u.rng.IntN(2) == 0: // rarely: hashing a password takes long
 		u.visit(ctx)
+	case d == 98 && u.fleet.profiles:
+		u.setStatus(ctx)
 	case d < 2:
 		u.share(ctx)
 	case d < 5:
