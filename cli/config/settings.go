@@ -60,7 +60,7 @@ var Settings = []setting{
 	{Name: "app-mode", Shape: switchShape, Value: "SWITCH", Fallback: "off",
 		Usage: "on is for chat inside an app: users see only people with whom they share a room, and only the backend creates rooms, changes members and sets names; set it on every node",
 		Set:   func(c *Config, text string) error { return setSwitch(&c.AppMode, text) }},
-	{Name: "app-disable", Shape: ListShape, Value: "LIST",
+	{Name: "app-disable", recent: true, Shape: ListShape, Value: "LIST",
 		Usage: "what app mode also turns off for users: direct-rooms, edits or deletions, separated by commas; set it on every node",
 		Set:   setAppDisable},
 	{Name: "cluster-addr", Value: "HOST:PORT", Derived: "off; with --join or --nats :7946, or 127.0.0.1:0 if all their addresses are on loopback",

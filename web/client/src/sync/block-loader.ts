@@ -2,7 +2,7 @@
 
 import type { ClientCore } from "../client-core.ts";
 import type { Part } from "../part.ts";
-import { isTemporary, retryAfter } from "../protocol/errors.ts";
+import { hasCode, isTemporary, retryAfter } from "../protocol/errors.ts";
 import type { Notice } from "../protocol/types.ts";
 
 const retryDelay = 3000;
@@ -49,7 +49,7 @@ export class BlockLoader implements Part {
       if (this.during !== during) return;
       // Without a connection, the next `ready` tries again.
       if (isTemporary(e) && store.connection.peek() === "online") this.timer = setTimeout(() => void this.load(), Math.max(retryDelay, retryAfter(e)));
-      this.core.report("blocks", e);
+      if (!hasCode(e, "forbidden")) this.core.report("blocks", e); // a token for some rooms cannot list them
     }
   }
 }

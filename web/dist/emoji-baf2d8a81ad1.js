@@ -1,1 +1,0 @@
-import{t as e}from"./custom-emoji-72353ae3f9d0.js";import{On as t,bt as n}from"./app-c58752c24cc2.js";function r({text:r}){let i=/^:.+:$/.test(r)&&e.value.get(r.slice(1,-1));return i?n(`img`,{class:`custom-emoji`,src:i,alt:r,title:r,loading:`lazy`,draggable:!1}):n(t,{children:r})}export{r as t};

@@ -1,1 +1,0 @@
-import{words as e}from"./lazy-words-e257919c51e2.js";import{Mt as t,bt as n}from"./app-c58752c24cc2.js";import{n as r}from"./period-bfe105b3c6c5.js";import{t as i}from"./use-retention-a555d5b6b086.js";function a({room:a}){let o=i(t(),a)?.keep_s;return o?n(`span`,{"data-retention":!0,children:e.keptFor(r(o))}):null}export{a as RetentionNote};

@@ -1,1 +1,0 @@
-import{Kt as e,bt as t,it as n}from"./app-c58752c24cc2.js";var r=()=>e(()=>import(`./dialogs-64e1570b22c1.js`),[],import.meta.url),i=e=>n(r,({ReportMessage:n})=>t(n,{message:e})),a=e=>n(r,({RemoveReactions:n})=>t(n,{message:e})),o=(e,i)=>n(r,({BanAndDelete:n})=>t(n,{user:e,done:i})),s=(e,i,a)=>n(r,({BanFromRoom:n})=>t(n,{room:e,user:i,done:a}));export{i,s as n,a as r,o as t};

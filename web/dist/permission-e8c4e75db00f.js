@@ -1,1 +1,0 @@
-import{r as e}from"./app-c58752c24cc2.js";function t(){if(`Notification`in window)return Notification.permission===`denied`?`blocked`:`possible`;let{standalone:e}=navigator;return e===!1&&navigator.maxTouchPoints>0&&isSecureContext?`install`:`missing`}async function n(){e.value=await Notification.requestPermission()===`granted`?`on`:`off`}export{t as n,n as t};
