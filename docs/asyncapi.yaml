@@ -1917,7 +1917,9 @@ components:
       required: [rights]
       properties:
         alone: {type: string, description: 'Says why nobody else reads a direct room: it is for the caller''s notes or alerts of reports, or the accounts of the others are disabled or deleted', enum: [notes, alerts, disabled, deleted]}
+        app_mode: {type: boolean, description: 'Set outside of rooms if the server runs in app mode, which has no profiles'}
         banned: {type: boolean, description: Set if the caller is banned from the room}
+        external_session: {type: boolean, description: 'Set outside of rooms if another app has signed the caller in, and so may change the user without notice'}
         members_manage: {type: boolean, description: 'Set if the room lets members add people, pin and set the topic'}
         no_direct_rooms: {type: boolean, description: Set outside of rooms if the app has turned direct rooms off for the caller}
         post_in_ms: {type: integer, description: How long slow mode makes the caller's next post wait, minimum: 1}

@@ -46,3 +46,18 @@ func TestPageHidesWhatAnAppDisables(t *testing.T) {
 	ada.Click("More actions")
 	ada.Until("see a menu without both", `/Copy link/.test(%[1]s) && !/Edit|Delete/.test(%[1]s)`, `document.querySelector("[role=menu]")?.textContent`)
 }
+
+func TestAppModeHidesProfiles(t *testing.T) {
+	t.Parallel()
+	ada, n, admin, _, _ := cafe(t)
+	admin.call("PATCH", "/admin/users/bob", map[string]string{"role": "admin"}, nil)
+	admin.call("PATCH", "/admin/users/ada", map[string]string{"role": "user"}, nil)
+	const places = `document.querySelector(".places").textContent`
+	ada.Until("be offered all places", `/Directory.*Notes.*Status/.test(%s)`, places)
+	n.kill()
+	n.flags = []string{"--app-mode", "on"}
+	n.start(t)
+	ada.Until("be offered those that work", `%s === "SavedNotifications"`, places)
+	ada.Click("Settings")
+	ada.Until("change only the avatar", `document.querySelector("dialog .person") && !document.querySelector("[name=display_name], [name=title], [name=status], [name=time_zone]")`)
+}

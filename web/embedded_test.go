@@ -9,6 +9,8 @@ import (
 	"sync/atomic"
 	"testing"
 
+	"github.com/chromedp/chromedp"
+
 	embedding "github.com/klatch-chat/klatch"
 	"github.com/klatch-chat/klatch/web/browsertest"
 )
@@ -65,4 +67,39 @@ func TestEmbedded(t *testing.T) {
 	w.Click("Sign out") // yes
 	w.Until("say where to sign out", shows, "sign out there")
 	w.Until("be online again", connected)
+}
+
+// TestHostChangesUser signs another user in to the host while the page is closed.
+func TestHostChangesUser(t *testing.T) {
+	t.Parallel()
+	var user atomic.Value
+	user.Store("ann")
+	chat, err := embedding.Open(embedding.Config{
+		Data: t.TempDir(), Logger: slog.New(slog.DiscardHandler),
+		Authenticate: func(*http.Request) (*embedding.Identity, error) {
+			id := user.Load().(string)
+			return &embedding.Identity{ID: id, DisplayName: "User " + id, Rooms: []string{"key:of-" + id}}, nil
+		},
+	})
+	check(t, err)
+	server := httptest.NewServer(chat)
+	t.Cleanup(func() {
+		_ = chat.Close()
+		server.Close()
+	})
+	w := browsertest.Open(t, "ann", server.URL)
+	w.ClickOn(`[...document.querySelectorAll("nav a")].find((a) => a.textContent.includes("of-ann"))`)
+	w.Say("my secret")
+	w.Sees("my secret")
+	w.Eval(`navigator.serviceWorker.ready.then(() => true)`) // it starts after the cache
+	w.Run(chromedp.Navigate("about:blank"))
+
+	user.Store("bob")
+	w.Run(browsertest.OnNewDocument(`window.leaked = false;
+		new MutationObserver(() => leaked ||= /my secret|User ann|of-ann/.test(document.body?.textContent)).observe(document, { subtree: true, childList: true })`),
+		chromedp.Navigate(server.URL))
+	w.Until("be the next user", `document.querySelector("[data-testid=my-name]").textContent === "User bob"`)
+	if browsertest.Value[bool](w, "leaked") {
+		t.Error("the page showed the previous user's data")
+	}
 }

@@ -66,10 +66,11 @@ followDrops();
 followInput();
 
 // Until it is known who is here, the document's own picture stands there.
-const untilKnown = effect(() => {
-  if (chat.phase.value === "starting") return;
+let known = false; // a change of user passes two phases, and a second rendering would leave the page empty
+effect(() => {
+  if (known || chat.phase.value === "starting") return;
+  known = true;
   void spoken.then(() => {
-    untilKnown();
     const root = document.getElementById("app")!;
     root.replaceChildren();
     render(<App chat={chat} />, root);

@@ -110,11 +110,18 @@ type Rights struct {
 	Alone string `json:"alone,omitempty" schema:"enum=notes|alerts|disabled|deleted"`
 	// NoDirectRooms is set outside of rooms if the app has turned direct rooms off for the caller.
 	NoDirectRooms bool `json:"no_direct_rooms,omitempty"`
+	// AppMode is set outside of rooms if the server runs in app mode, which has no profiles.
+	AppMode bool `json:"app_mode,omitempty"`
+	// ExternalSession is set outside of rooms if another app has signed the caller in, and so may change the user without notice.
+	ExternalSession bool `json:"external_session,omitempty"`
 }
 
 func serverRights(_ context.Context, c *feature.Call, _ feature.None) (Rights, error) {
 	rights, err := rooms.ServerRights(c.Engine, c.Who)
-	return Rights{Rights: append([]core.RightName{}, rights...), NoDirectRooms: c.Engine.EnabledInApp(c.Who, core.AppDirectRooms) != nil}, err
+	return Rights{
+		Rights: append([]core.RightName{}, rights...), NoDirectRooms: c.Engine.EnabledInApp(c.Who, core.AppDirectRooms) != nil,
+		AppMode: c.Engine.AppMode(), ExternalSession: c.Who.Token.IsZero(),
+	}, err
 }
 
 func roomRights(_ context.Context, c *feature.Call, _ feature.None) (Rights, error) {

@@ -44,9 +44,10 @@ export function isRecent(): boolean {
   }
 }
 
-export function rememberAnswer(): void {
+/** The session of another app is never recent: that app can change its user while the page is closed. */
+export function rememberAnswer(external = false): void {
   try {
-    localStorage.setItem(answered, String(Date.now()));
+    localStorage.setItem(answered, String(external ? 0 : Date.now()));
   } catch {
     // The next start asks the server.
   }

@@ -2,7 +2,7 @@
 
 import { hasCode, OfflineError, ServerError, type Message, type Notice, type Room, type RoomFacts, type User } from "@klatch/client";
 import { backoff, BaseClient, type ActivityLoader, type ChatStore, type ClientCore, type Reading } from "@klatch/client/core";
-import { batch, signal } from "@preact/signals";
+import { batch, effect, signal } from "@preact/signals";
 import { words } from "../i18n/words.ts";
 import { base } from "../offline/base-path.ts";
 import { Drafts } from "../offline/drafts.ts";
@@ -246,13 +246,20 @@ export class Chat {
 
   /** The room shows, and there is time for what keeps it. */
   async settle(): Promise<void> {
+    if (knownRights.peek()[""]?.external_session) return; // no start would read it
     await this.cache?.write(() => this.client.core.connection.position);
   }
 
   /** The page may end at any moment. */
   pause(): void {
-    if (this.store.connection.peek() === "online") rememberAnswer();
+    this.noteAnswer();
     this.cache?.hurry();
+  }
+
+  /** Lets the next start show the cache at once, but only when it is known who manages the session. */
+  private noteAnswer(): void {
+    const rights = knownRights.value[""];
+    if (rights && this.store.connection.value === "online") rememberAnswer(rights.external_session);
   }
 
   private leave(kind: SignOut): void {
@@ -325,6 +332,7 @@ export class Chat {
 
   private listen(): void {
     const { client } = this;
+    effect(() => this.noteAnswer());
     client.on("ready", (n) => {
       this.enter(n.user);
       void background().then(({ connected, followBlocks, followCategories, followDeadEdits, followRights, startReading, watchActivity }) => {
@@ -344,7 +352,6 @@ export class Chat {
     client.on("status", (status) => {
       if (status === "connecting") void background().catch(() => undefined); // `ready` tries again
       if (status !== "online") return;
-      rememberAnswer();
       this.showAgain();
     });
     client.on("reset", () => this.showAgain());

@@ -8,7 +8,7 @@ import type { ChatStore } from "@klatch/client/core";
 import { signal } from "@preact/signals";
 import { remember, remembered } from "../offline/local-storage.ts";
 
-export interface KnownRights extends Pick<Rights, "alone" | "members_manage"> {
+export interface KnownRights extends Pick<Rights, "alone" | "members_manage" | "app_mode" | "external_session"> {
   rights: Right[];
   /** When slow mode permits the next post, by `Date.now`. */
   postAt?: number;
@@ -41,6 +41,8 @@ export function can(room: string, right: Right): boolean {
 }
 
 export const mayOnServer = (right: "create_room" | "administer"): boolean => can("", right);
+
+export const isAppMode = (): boolean => knownRights.value[""]?.app_mode === true;
 
 /** An app can turn direct rooms off. */
 export const mayOpenDirect = (): boolean => !knownRights.value[""]?.no_direct_rooms;

@@ -1878,8 +1878,12 @@ export interface Rights {
   rights: Right[];
   /** Says why nobody else reads a direct room: it is for the caller's notes or alerts of reports, or the accounts of the others are disabled or deleted */
   alone?: "notes" | "alerts" | "disabled" | "deleted";
+  /** Set outside of rooms if the server runs in app mode, which has no profiles */
+  app_mode?: boolean;
   /** Set if the caller is banned from the room */
   banned?: boolean;
+  /** Set outside of rooms if another app has signed the caller in, and so may change the user without notice */
+  external_session?: boolean;
   /** Set if the room lets members add people, pin and set the topic */
   members_manage?: boolean;
   /** Set outside of rooms if the app has turned direct rooms off for the caller */

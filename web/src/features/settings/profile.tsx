@@ -9,6 +9,7 @@ import type { Chat } from "../../state/chat.ts";
 import { colleaguesOf } from "../../state/colleagues.ts";
 import { useChat } from "../../state/context.ts";
 import { errorText, sentence } from "../../state/error-text.ts";
+import { isAppMode, mayOnServer } from "../../state/rights.ts";
 import { shownName } from "../../state/user-names.ts";
 import { pastTime } from "../../text/brief-time.ts";
 import { PictureField } from "../../ui/picture-field.tsx";
@@ -46,13 +47,17 @@ export function ProfileSettings({ chat }: { chat: Chat }) {
   return (
     <Section title={words.profile}>
       <PictureField id={me.id} name={shownName(me)} picture={me.avatar} change={async (p) => chat.store.setMe(await api.setAvatar(p))} />
-      <Setting name="display_name" label={words.nameShown} value={me.display_name} save={(name) => save(async () => chat.store.setMe(await api.updateMe({ display_name: name })))} />
-      <Setting name="title" label={words.jobTitle} value={title} save={(text) => change({ title: text })} />
-      <div class="status-fields">
-        <Setting name="status" label={words.statusText} value={status} save={setStatus} />
-        <Setting name="lifetime" label={words.clearAfter} value={lifetime.value ?? ends[0]![0]} options={ends} save={setLifetime} />
-      </div>
-      <Setting name="time_zone" label={words.timeZone} value={zone} options={[...zones].map((z) => [z, z.replaceAll("_", " ") || words.hideLocalTime])} save={(z) => change({ time_zone: z })} />
+      {(!isAppMode() || mayOnServer("administer")) && <Setting name="display_name" label={words.nameShown} value={me.display_name} save={(name) => save(async () => chat.store.setMe(await api.updateMe({ display_name: name })))} />}
+      {!isAppMode() && (
+        <>
+          <Setting name="title" label={words.jobTitle} value={title} save={(text) => change({ title: text })} />
+          <div class="status-fields">
+            <Setting name="status" label={words.statusText} value={status} save={setStatus} />
+            <Setting name="lifetime" label={words.clearAfter} value={lifetime.value ?? ends[0]![0]} options={ends} save={setLifetime} />
+          </div>
+          <Setting name="time_zone" label={words.timeZone} value={zone} options={[...zones].map((z) => [z, z.replaceAll("_", " ") || words.hideLocalTime])} save={(z) => change({ time_zone: z })} />
+        </>
+      )}
       <p class={said.value ? "saved" : "hint"} role="status">{said.value || words.savedAtOnce}</p>
     </Section>
   );
