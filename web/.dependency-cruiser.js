@@ -8,7 +8,8 @@ export default {
     rule("resolvable", "The other rules cannot see through this import.", {}, { couldNotResolve: true, pathNot: "^virtual:" }),
     rule("public-client", "The page imports @klatch/client or @klatch/client/core.", { path: "^src/" }, { path: "^client/", pathNot: "^client/src/(index|core)\\.ts$" }),
     rule("independent-client", "The package knows neither the page nor Preact.", { path: "^client/" }, { path: "^(src/|node_modules/(preact|@preact/signals)/)" }),
-    rule("features-on-top", "Imports point from features to the rest.", { path: "^src/", pathNot: "^src/(features/|main\\.tsx)" }, { path: "^src/features/" }),
+    rule("features-on-top", "Imports point from features to the rest.", { path: "^src/", pathNot: "^src/(features/|widget/|main\\.tsx)" }, { path: "^src/features/" }),
+    rule("widget-on-top", "The page does not know the widget.", { path: "^src/", pathNot: "^src/widget/" }, { path: "^src/widget/" }),
   ],
   options: {
     tsPreCompilationDeps: true,

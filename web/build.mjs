@@ -5,7 +5,7 @@ import { Zstd } from "@hpcc-js/wasm-zstd";
 import { createHash } from "node:crypto";
 import { mkdtemp, readdir, readFile, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
-import { extname, join, resolve } from "node:path";
+import { extname, join, relative, resolve } from "node:path";
 import { brotliCompressSync, brotliDecompressSync, constants, gunzipSync, gzipSync } from "node:zlib";
 import { minify } from "terser";
 import terser from "terser/package.json" with { type: "json" };
@@ -30,7 +30,7 @@ const compressible = new Set([".css", ".html", ".js", ".json", ".svg", ".txt", "
 const worthPacking = 512; // less fits one packet as it is
 const worthKeeping = 0.95; // of the size as it is
 
-// Every file but the page and its manifest has its content's hash in its name: the server lets browsers keep those for ever.
+// Every file but the page, its manifest and widget.js has its content's hash in its name: the server lets browsers keep those for ever.
 const hashed = "[name]-[hash:12]";
 
 /** Tags as the server's preload links expect them: a stylesheet asked for in another mode would be fetched twice. */
@@ -64,19 +64,39 @@ const withWords = (file) => ({
   resolveId: (source, importer) => (source === "./en.ts" && importer?.endsWith("/i18n/words.ts") ? resolve(file) : null),
 });
 
-async function buildPage(dir, plugins = []) {
-  await rm(dir, { recursive: true, force: true });
+/** The page's modules that the widget has its own of. */
+const replaced = { "state/api.ts": "api.ts", "ui/styles.ts": "styles.ts", "ui/file-elements.ts": "file-elements.tsx" };
+
+const widgetPlugin = {
+  name: "widget",
+  enforce: "pre",
+  load(id) {
+    const own = replaced[relative("src", id)];
+    return own ? `export * from "../widget/${own}";` : null;
+  },
+  // Chunks import the first script, so its address must be the same however a host spells that of widget.js.
+  generateBundle(_, chunks) {
+    const first = new Set([Object.values(chunks).find((chunk) => chunk.isEntry).fileName]);
+    for (const name of first) chunks[name].imports.forEach((other) => first.add(other));
+    this.emitFile({ type: "asset", fileName: "widget.js", source: [...first].map((name) => `import "./${name}";\n`).join("") });
+  },
+};
+
+/** Bundles the page or the widget. The widget's files have a prefix, by which the server lets other origins load them. */
+async function bundle(dir, widget, plugins) {
+  const names = widget ? `widget-${hashed}` : hashed;
   await build({
     root: "src",
     base: "./", // the page may be under any path
     configFile: false,
     logLevel: "warn",
-    plugins: [plainTags, plainImports, shortPrivateNames, smallFirstScript, emojiData, installable(), ...plugins],
+    define: { "import.meta.env.WIDGET": widget },
+    plugins: [plainTags, plainImports, shortPrivateNames, smallFirstScript, emojiData, ...plugins],
     resolve: { conditions: ["klatch-source", ...defaultClientConditions] }, // @klatch/client needs no build of its own
     oxc: { jsx: { runtime: "automatic", importSource: "preact" } },
     build: {
       outDir: resolve(dir),
-      emptyOutDir: true,
+      emptyOutDir: false,
       target: "es2022",
       cssTarget: ["chrome123", "firefox120", "safari17.5"], // the first with light-dark(), which older targets would have unfolded
       assetsInlineLimit: 0, // the policy allows no inline style or script
@@ -84,21 +104,27 @@ async function buildPage(dir, plugins = []) {
       modulePreload: false,
       reportCompressedSize: false,
       rolldownOptions: {
-        input: { app: resolve("src/index.html") },
+        input: { app: resolve(widget ? "src/widget/main.tsx" : "src/index.html") },
         checks: { pluginTimings: false },
         // What main.tsx needs is one file. Left to itself, the bundler may split it, and the second part loads after the first.
         preserveEntrySignatures: false,
         output: {
-          codeSplitting: { groups: [{ name: "app", test: /\/src\/main\.tsx$/ }] },
+          codeSplitting: { groups: [{ name: "app", test: /\/src\/(widget\/)?main\.tsx$/ }] },
           hashCharacters: "hex",
-          entryFileNames: `${hashed}.js`,
-          chunkFileNames: `${hashed}.js`,
-          assetFileNames: `${hashed}[extname]`,
+          entryFileNames: `${names}.js`,
+          chunkFileNames: `${names}.js`,
+          assetFileNames: `${names}[extname]`,
         },
       },
     },
   });
+}
+
+async function buildPage(dir, plugins = []) {
+  await rm(dir, { recursive: true, force: true });
+  await bundle(dir, false, [installable(), ...plugins]);
   await buildWorker(dir);
+  await bundle(dir, true, [widgetPlugin, ...plugins]); // after the worker, which caches the files that it finds
   for (const name of await readdir(dir)) await packNeighbours(dir, name);
 }
 
@@ -131,12 +157,13 @@ async function buildWorker(dir) {
 
 /** The most that may be fetched before a room shows, by brotli. */
 const budgets = { ".js": 60_000, ".css": 10_000 };
+const widgetBudget = 60_000;
 
 /** Prints what browsers fetch, and fails when the page's own script or style has grown too large. */
 async function weigh(dir) {
   const page = await readFile(join(dir, "index.html"), "utf8");
   for (const name of (await readdir(dir)).sort()) {
-    if (!compressible.has(extname(name))) continue;
+    if (!compressible.has(extname(name)) || name.startsWith("widget")) continue;
     const content = await readFile(join(dir, name));
     const size = brotli(content).length;
     const first = name === "index.html" || page.includes(`/${name}"`);
@@ -146,6 +173,17 @@ async function weigh(dir) {
       process.exitCode = 1;
     }
   }
+}
+
+/** Fails when all that the widget loads at once, which includes its styles, has grown too large. */
+async function weighWidget(dir) {
+  const names = ["widget.js", ...(await readFile(join(dir, "widget.js"), "utf8")).match(/widget-[^"]+/g)];
+  let size = 0;
+  for (const name of names) size += brotli(await readFile(join(dir, name))).length;
+  console.log(`${"widget.js with its imports".padEnd(36)}${String(size).padStart(8)} br`);
+  if (size < widgetBudget) return;
+  console.error(`the widget is not under its ${widgetBudget} bytes`);
+  process.exitCode = 1;
 }
 
 /** Writes what the server sends of a file to those who take a coding. */
@@ -221,4 +259,5 @@ if (words > 0) {
 } else {
   await buildPage("dist");
   await weigh("dist");
+  await weighWidget("dist");
 }

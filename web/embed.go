@@ -1,7 +1,7 @@
 // Package web holds the built browser client. Its source is TypeScript in src;
 // npm run build makes dist, which is committed so that building klatch needs no
-// Node. Every file but index.html, manifest.json and sw.js has its content's hash
-// in its name.
+// Node. Every file but index.html, manifest.json, sw.js and widget.js has its content's
+// hash in its name.
 package web
 
 import (

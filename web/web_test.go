@@ -35,6 +35,7 @@ func TestAssets(t *testing.T) {
 	if len(named) != 6 {
 		t.Errorf("index.html names %v: want a script, a style, a manifest and two icons", named)
 	}
+	named["widget.js"] = true // other sites name it
 	nameParts(t, named)
 	named["sw.js"] = true // the page registers it by this name
 	if regexp.MustCompile(`<style|style=|<script[^>]*>[^<]`).Match(index) {

@@ -32,6 +32,7 @@ type assets map[string]*asset
 type asset struct {
 	kind      string
 	immutable bool      // its name contains a hash of its content
+	shared    bool      // a script of the widget, which pages of any origin may load
 	forms     []encoded // in order of size, and the file itself last
 	links     string    // the Link field, for a page
 }
@@ -77,6 +78,7 @@ func readAssets(files fs.FS) (assets, error) {
 
 func readAsset(files fs.FS, name string) (*asset, error) {
 	a := &asset{kind: mime.TypeByExtension(path.Ext(name)), immutable: hashed.MatchString(name)}
+	a.shared = name == "widget.js" || strings.HasPrefix(name, "widget-")
 	a.kind = cmp.Or(a.kind, "application/octet-stream")
 	content, err := fs.ReadFile(files, name)
 	if err != nil {
@@ -150,6 +152,10 @@ func (a *asset) describe(h http.Header, form encoded) {
 	h.Set("Cache-Control", "no-cache")
 	if a.immutable {
 		h.Set("Cache-Control", "public, max-age=31536000, immutable")
+	}
+	if a.shared {
+		h.Set("Access-Control-Allow-Origin", "*")
+		h.Set("Cross-Origin-Resource-Policy", "cross-origin")
 	}
 	if a.links != "" {
 		h.Set("Link", a.links)

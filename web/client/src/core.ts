@@ -2,7 +2,9 @@
 
 export { BaseClient, threadTyping } from "./base-client.ts";
 export type { ClientCore, CoreOptions } from "./client-core.ts";
+export { Conversations, createInboxStore } from "./inbox-store.ts";
 export type { Part } from "./part.ts";
+export { watchKey } from "./room-store.ts";
 export type { ChatStore, HistoryCache } from "./state/chat-store.ts";
 export type { Entry, Shown } from "./state/entry.ts";
 export { threadCounts } from "./state/rooms.ts";
@@ -11,9 +13,11 @@ export { timelineKey } from "./state/timeline-key.ts";
 export type { Timeline } from "./state/timeline.ts";
 export { ActivityLoader } from "./sync/activity-loader.ts";
 export { BlockLoader } from "./sync/block-loader.ts";
+export { FileUrls } from "./sync/file-urls.ts";
 export { InboxLoader } from "./sync/inbox-loader.ts";
 export type { Outbox } from "./sync/outbox.ts";
 export { Preferences, type PreferenceValues, type RoomPreference } from "./sync/preferences.ts";
 export { Reading } from "./sync/reading.ts";
+export { bindApi } from "./transport/api.ts";
 export { backoff } from "./transport/backoff.ts";
 export { TokenCache } from "./transport/token.ts";

@@ -28,7 +28,7 @@ export async function refreshToken({ http, connection }: ClientCore): Promise<vo
 }
 
 /** Looks up the id of a room's key until the returned function is called. It asks again when the user's rooms change. */
-function watchKey(core: ClientCore, key: string): () => void {
+export function watchKey(core: ClientCore, key: string): () => void {
   const { rooms, connection } = core.store;
   const count = computed(() => rooms.joined.value.length);
   const unknown = computed(() => isKey(rooms.idOf(key)));

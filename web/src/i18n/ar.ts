@@ -101,6 +101,8 @@ export const words: Words = {
   signOutAsk: "تسجيل الخروج؟",
   signOutText: "يمكنك تسجيل الدخول مجددًا في أي وقت.",
   signedOutHere: "تم تسجيل خروجك من هذا المتصفح. ستنتهي الجلسة عند الاتصال بالخادم.",
+  signInToChat: "سجّل الدخول للدردشة.",
+  unavailableRoom: "هذه المحادثة غير متاحة.",
   signedOut: "تم تسجيل خروجك.",
   notUnderstood: (why) => `حدث خطأ ما (${why}). يُرجى إعادة تحميل الصفحة.`,
 
@@ -349,6 +351,8 @@ export const words: Words = {
   pollClosed: "النتائج النهائية",
   forward: "إعادة توجيه",
   forwardTo: "إلى",
+  conversations: "المحادثات",
+  noConversations: "لا توجد محادثات بعد.",
   chooseConversation: "اختر محادثة",
   forwardComment: "تعليق (اختياري)",
   forwardsPrivate: "هذه الرسالة من محادثة خاصة. لن يقرأها إلا أعضاؤها.",

@@ -101,6 +101,8 @@ export const words: Words = {
   signOutAsk: "Abmelden?",
   signOutText: "Du kannst dich jederzeit wieder anmelden.",
   signedOutHere: "Du bist in diesem Browser abgemeldet. Deine Sitzung endet, sobald der Server erreichbar ist.",
+  signInToChat: "Zum Chatten bitte anmelden.",
+  unavailableRoom: "Diese Unterhaltung ist nicht verfügbar.",
   signedOut: "Du wurdest abgemeldet.",
   notUnderstood: (why) => `Etwas ist schiefgelaufen (${why}). Bitte lade die Seite neu.`,
 
@@ -343,6 +345,8 @@ export const words: Words = {
   pollClosed: "Endergebnis",
   forward: "Weiterleiten",
   forwardTo: "An",
+  conversations: "Unterhaltungen",
+  noConversations: "Noch keine Unterhaltungen.",
   chooseConversation: "Unterhaltung auswählen",
   forwardComment: "Kommentar (optional)",
   forwardsPrivate: "Diese Nachricht stammt aus einer privaten Unterhaltung. Nur deren Mitglieder können sie lesen.",

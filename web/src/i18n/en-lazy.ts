@@ -41,6 +41,8 @@ export const enLazy = {
   pollClosed: "Final results",
   forward: "Forward",
   forwardTo: "To",
+  conversations: "Conversations",
+  noConversations: "No conversations yet.",
   chooseConversation: "Choose a conversation",
   forwardComment: "Comment (optional)",
   forwardsPrivate: "This message is from a private conversation. Only its members will be able to read it.",

@@ -20,6 +20,8 @@ export const en = {
   signOutAsk: "Sign out?",
   signOutText: "You can sign in again at any time.",
   signedOutHere: "You’re signed out in this browser. Your session will end once the server is reachable.",
+  signInToChat: "Sign in to chat.",
+  unavailableRoom: "This conversation isn’t available.",
   signedOut: "You have been signed out.",
   notUnderstood: (why: string) => `Something went wrong (${why}). Please reload the page.`,
 

@@ -101,6 +101,8 @@ export const words: Words = {
   signOutAsk: "¿Cerrar sesión?",
   signOutText: "Puedes volver a entrar en cualquier momento.",
   signedOutHere: "Has cerrado sesión en este navegador. La sesión finalizará cuando el servidor esté disponible.",
+  signInToChat: "Inicia sesión para chatear.",
+  unavailableRoom: "Esta conversación no está disponible.",
   signedOut: "Se ha cerrado tu sesión.",
   notUnderstood: (why) => `Algo ha salido mal (${why}). Recarga la página.`,
 
@@ -343,6 +345,8 @@ export const words: Words = {
   pollClosed: "Resultados finales",
   forward: "Reenviar",
   forwardTo: "Para",
+  conversations: "Conversaciones",
+  noConversations: "Aún no hay conversaciones.",
   chooseConversation: "Elige una conversación",
   forwardComment: "Comentario (opcional)",
   forwardsPrivate: "Este mensaje es de una conversación privada. Solo sus miembros podrán leerlo.",

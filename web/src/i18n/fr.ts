@@ -101,6 +101,8 @@ export const words: Words = {
   signOutAsk: "Se déconnecter ?",
   signOutText: "Vous pourrez vous reconnecter à tout moment.",
   signedOutHere: "La déconnexion est effective dans ce navigateur. La session prendra fin dès que le serveur sera joignable.",
+  signInToChat: "Connectez-vous pour discuter.",
+  unavailableRoom: "Cette conversation n’est pas disponible.",
   signedOut: "Vous avez été déconnecté.",
   notUnderstood: (why) => `Une erreur s’est produite (${why}). Veuillez recharger la page.`,
 
@@ -343,6 +345,8 @@ export const words: Words = {
   pollClosed: "Résultats définitifs",
   forward: "Transférer",
   forwardTo: "À",
+  conversations: "Conversations",
+  noConversations: "Aucune conversation pour le moment.",
   chooseConversation: "Choisir une conversation",
   forwardComment: "Commentaire (facultatif)",
   forwardsPrivate: "Ce message vient d’une conversation privée. Seuls ses membres pourront le lire.",

@@ -2,6 +2,7 @@ import { base } from "../offline/base-path.ts";
 
 /** Returns the message that a link to this page names. */
 export function linkedMessage(href: string): { room: string; id: string } | undefined {
+  if (import.meta.env.WIDGET) return undefined;
   const [, page, room, id] = /^([^#]*)#\/room\/(\w{26})\/(?:thread\/(?:\w{26}\/)?)?(\w{26})$/.exec(href) ?? [];
   return page === location.origin + base ? { room: room!, id: id! } : undefined;
 }

@@ -6,6 +6,7 @@ import { ownName } from "./base-path.ts";
 export const storedAs = (key: string): string => `${ownName("klatch")}.${key}`;
 
 export function remembered(key: string): string | null {
+  if (import.meta.env.WIDGET) return null;
   try {
     return localStorage.getItem(storedAs(key));
   } catch {
@@ -15,6 +16,7 @@ export function remembered(key: string): string | null {
 
 /** Stores a value. null removes it. */
 export function remember(key: string, value: string | null): void {
+  if (import.meta.env.WIDGET) return;
   try {
     if (value === null) localStorage.removeItem(storedAs(key));
     else localStorage.setItem(storedAs(key), value);

@@ -1,7 +1,7 @@
 // The page's state around the client of @klatch/client: who is signed in, what is open, and the offline cache.
 
 import { hasCode, OfflineError, ServerError, type Message, type Notice, type Room, type RoomFacts, type User } from "@klatch/client";
-import { backoff, BaseClient, type ActivityLoader, type ChatStore, type ClientCore, type Reading } from "@klatch/client/core";
+import { backoff, BaseClient, type ActivityLoader, type ChatStore, type ClientCore, type CoreOptions, type Reading } from "@klatch/client/core";
 import { batch, effect, signal } from "@preact/signals";
 import { words } from "../i18n/words.ts";
 import { base } from "../offline/base-path.ts";
@@ -64,8 +64,9 @@ export class Chat {
   constructor(
     readonly report: (message: string) => void,
     batchUpdates: (apply: () => void) => void = (apply) => apply(),
+    server: CoreOptions = { url: location.origin + base },
   ) {
-    const { core } = (this.client = new BaseClient({ url: location.origin + base, autoConnect: false, batchUpdates }));
+    const { core } = (this.client = new BaseClient({ ...server, autoConnect: false, batchUpdates }));
     this.store = core.store;
     this.blocked = core.store.blocked;
     this.store.hideDeleted = true;
@@ -225,6 +226,7 @@ export class Chat {
   }
 
   private remember(user: User): OfflineCache {
+    if (import.meta.env.WIDGET) throw new Error("the widget has no cache");
     this.cache = new OfflineCache(user, this.client.core, this.drafts, this.rooms.open, (t) => this.heard(t));
     return this.cache;
   }
@@ -331,6 +333,7 @@ export class Chat {
   // The client's events.
 
   private listen(): void {
+    if (import.meta.env.WIDGET) return; // see widget/session.ts
     const { client } = this;
     effect(() => this.noteAnswer());
     client.on("ready", (n) => {
@@ -399,7 +402,7 @@ export class Chat {
     const wasOpen = this.rooms.open.peek() === id;
     this.scrollPositions.leave(id, null);
     if (wasOpen) this.rooms.open.value = "";
-    if (room?.role) void background().then((m) => m.reportRemoval(this.client.core, room, cause, wasOpen, this.report), console.warn);
+    if (!import.meta.env.WIDGET && room?.role) void background().then((m) => m.reportRemoval(this.client.core, room, cause, wasOpen, this.report), console.warn);
   }
 
   /** Somebody else has signed in, in another tab: the cookie is theirs now. */

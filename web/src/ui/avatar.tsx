@@ -1,6 +1,7 @@
 import type { Status } from "@klatch/client";
 import { base } from "../offline/base-path.ts";
 import { hueOf, initials } from "../text/initials.ts";
+import { FileImage } from "./file-elements.ts";
 
 export interface AvatarProps {
   id: string;
@@ -13,7 +14,7 @@ export function Avatar({ id, name, picture }: AvatarProps) {
   return (
     <span class={`avatar hue-${hueOf(id)}`} aria-hidden="true" data-user={id}>
       {initials(name)}
-      {picture && <img src={base + picture} alt="" loading="lazy" />}
+      {picture && <FileImage src={base + picture} alt="" loading="lazy" />}
     </span>
   );
 }

@@ -5,6 +5,7 @@ import type { ComponentChildren, VNode } from "preact";
 import { useEffect, useId, useLayoutEffect, useRef } from "preact/hooks";
 import { words } from "../i18n/words.ts";
 import { addLayer } from "../state/layers.ts";
+import { activeElement } from "./focus.ts";
 import { IconButton } from "./icon.tsx";
 
 const shown = signal<VNode | null>(null);
@@ -14,7 +15,7 @@ let element: HTMLDialogElement | null = null;
 
 export function openDialog(dialog: VNode): void {
   if (!shown.peek()) {
-    opener = document.activeElement;
+    opener = activeElement();
     around = opener?.closest<HTMLElement>(".log");
   }
   shown.value = dialog;
@@ -41,7 +42,7 @@ export function DialogHost() {
 export function Dialog({ title, kind, children }: { title: string; kind?: string; children: ComponentChildren }) {
   const ref = useRef<HTMLDialogElement>(null);
   const id = useId();
-  useLayoutEffect(() => addLayer(closeDialog), []);
+  if (!import.meta.env.WIDGET) useLayoutEffect(() => addLayer(closeDialog), []); // a host's history is its own
   useLayoutEffect(() => {
     const d = ref.current!;
     element = d;

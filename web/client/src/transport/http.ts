@@ -18,6 +18,8 @@ const positionLifetime = 10_000; // other nodes have a write long before this
 export class Http {
   /** The server's address, with a trailing slash. */
   readonly url: string;
+  /** Keeps responses out of the browser's cache, also with a token. */
+  noStore = false;
   private position = { value: "", until: 0 };
 
   constructor(
@@ -49,7 +51,7 @@ export class Http {
     if (token) headers["Authorization"] = `Bearer ${token}`;
     // A browser would keep responses on its disk, with messages that are later deleted. Without our header it would send
     // no-cache, which bypasses the node's cache. Across origins the header needs a preflight, so apps with tokens are left alone.
-    if (!token && !url.endsWith("/emoji")) [init.cache, headers["Cache-Control"]] = ["no-store", "max-age=0"];
+    if ((!token || this.noStore) && !url.endsWith("/emoji")) [init.cache, headers["Cache-Control"]] = ["no-store", "max-age=0"];
     // Any node then reads this client's own writes. Without a token, a cookie does the same.
     if (token && Date.now() < this.position.until) headers["Klatch-After"] = this.position.value;
     if (body instanceof Blob) {

@@ -44,6 +44,7 @@ export async function people(chat: Chat, room: string, typed: string, finder: Me
 }
 
 export async function rooms(chat: Chat, typed: string): Promise<Choice[]> {
+  if (import.meta.env.WIDGET) return [];
   const visible = (await roomDirectory(chat).visible()).filter((r) => !/^\d+$|[._~-]$/.test(r.name)); // those would not be links
   const named = visible.map((r) => ({ room: r, username: r.name, display_name: roomName(r).replace(/[-_.]/g, " ") }));
   // Not from the middle of a word: Enter after "#fff" sends the colour.

@@ -11,6 +11,7 @@ import type { Chat } from "../../state/chat.ts";
 import { useChat } from "../../state/context.ts";
 import { errorText } from "../../state/error-text.ts";
 import { isolated } from "../../text/isolate.ts";
+import { activeElement } from "../../ui/focus.ts";
 import { Icon, IconButton } from "../../ui/icon.tsx";
 import { isComposing, replaceText, touch } from "../../ui/keyboard.ts";
 import { optionId } from "../../ui/option-id.ts";
@@ -48,14 +49,14 @@ export function Composer({ room, root, label, input, insertion, posted, alsoInRo
   const typedEarly = useRef(false); // before the assistant was there
   useEffect(() => {
     if (!assistant) import("./assistant.ts").then((loaded) => (assistance.value = loaded), console.warn);
-    else if (document.activeElement === input.current && typedEarly.current) void assistant.typed();
+    else if (activeElement() === input.current && typedEarly.current) void assistant.typed();
   }, [assistant]);
   const place = placeOf(room, root);
   const draft = useSignal(drafts.get(place));
   const edit = useComputed(() => drafts.edit(place));
   const text = useComputed(() => edit.value?.text ?? draft.value);
   useEffect(() => {
-    if (!touch.matches) input.current?.focus();
+    if (!import.meta.env.WIDGET && !touch.matches) input.current?.focus();
   }, []);
   const setDraft = (value: string): void => drafts.set(place, (draft.value = value));
   const set = (value: string): void => (edit.peek() ? drafts.setEdit(place, { ...edit.peek()!, text: value }) : setDraft(value));
@@ -68,7 +69,7 @@ export function Composer({ room, root, label, input, insertion, posted, alsoInRo
   };
   useSignalEffect(() => {
     const told = drafts.told.get(place) !== undefined;
-    const writes = !edit.peek() && draft.peek() !== "" && document.hasFocus() && document.activeElement === input.current;
+    const writes = !edit.peek() && draft.peek() !== "" && document.hasFocus() && activeElement() === input.current;
     if (told && !writes) untracked(takeOver);
   });
   const caret = (): number => input.current?.selectionStart ?? 0;

@@ -39,7 +39,7 @@ export function Hints({ room, text, wait, tick, sent }: HintsProps) {
         </p>
       )}
       <div aria-live="polite">
-        {sent && <Outsiders key={sent.id} sent={sent} />}
+        {!import.meta.env.WIDGET && sent && <Outsiders key={sent.id} sent={sent} />}
         {!mayMentionEveryone(room) && mentionsEveryone(chat, room, text) && (
           <p class="composer-hint" data-testid="everyone-hint">
             <Icon name="users" />

@@ -39,8 +39,8 @@ export function Tools({ assistant, take, post }: ToolsProps) {
   const items: (MenuItem | false)[] = [
     touch.matches && { icon: "camera", label: words.takePicture, run: () => camera.current?.click() },
     canRecord() && { icon: "microphone", label: words.recordVoice, run: () => (recording.value = true) },
-    { icon: "poll", label: words.createPoll, run: createPoll },
-    touch.matches && { icon: "format", label: words.formatting, run: toggleBar },
+    !import.meta.env.WIDGET && { icon: "poll", label: words.createPoll, run: createPoll },
+    (import.meta.env.WIDGET || touch.matches) && { icon: "format", label: words.formatting, run: toggleBar },
   ];
   return (
     <>
@@ -54,7 +54,7 @@ export function Tools({ assistant, take, post }: ToolsProps) {
         </div>
       )}
       <IconButton name="plus" label={words.moreTools} onClick={(e) => openDialog(<Menu anchor={e.currentTarget} title={words.moreTools} items={items} />)} />
-      {touch.matches ? <FileInput input={camera} take={take} accept="image/*" capture="environment" /> : <IconButton name="format" label={words.formatting} expanded={barShown.value} onClick={toggleBar} />}
+      {touch.matches ? <FileInput input={camera} take={take} accept="image/*" capture="environment" /> : !import.meta.env.WIDGET && <IconButton name="format" label={words.formatting} expanded={barShown.value} onClick={toggleBar} />}
     </>
   );
 }

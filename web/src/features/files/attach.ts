@@ -23,7 +23,7 @@ export function attach(chat: Chat, place: string, files: ArrayLike<File>): void 
 let timer: ReturnType<typeof setTimeout> | undefined;
 
 /** Files that are dropped anywhere go to the nearest composer, and never take the place of the page. */
-export function followDrops(): void {
+export function followDrops(area: GlobalEventHandlers = window): void {
   const over = (e: DragEvent): void => {
     if (!e.dataTransfer?.types.includes("Files")) return;
     e.preventDefault();
@@ -36,6 +36,6 @@ export function followDrops(): void {
     input.files = e.dataTransfer.files;
     input.dispatchEvent(new Event("change", { bubbles: true }));
   };
-  window.addEventListener("dragover", over);
-  window.addEventListener("drop", over);
+  area.addEventListener("dragover", over);
+  area.addEventListener("drop", over);
 }

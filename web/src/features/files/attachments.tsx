@@ -5,6 +5,7 @@ import { useMemo, useState } from "preact/hooks";
 import { words } from "../../i18n/words.ts";
 import type { Chat } from "../../state/chat.ts";
 import { fileSize } from "../../text/filesize.ts";
+import { FileAudio, FileImage, FileLink, FileVideo } from "../../ui/file-elements.ts";
 import { Icon } from "../../ui/icon.tsx";
 import { boxOf, correct, displayOf, imagesOf, isWebImage } from "./display.ts";
 import { showPicture } from "./open-dialog.tsx";
@@ -41,10 +42,10 @@ function File({ file: f, tile, open }: { file: Attachment; tile: boolean; open: 
       open();
     };
     return (
-      <a class={cropped ? "picture cropped" : "picture"} href={f.url} style={box} onClick={click} data-testid="picture">
-        <img key={src} src={src} alt={gone || label} loading="lazy" decoding="async" onError={onError} />
+      <FileLink class={cropped ? "picture cropped" : "picture"} href={f.url} style={box} onClick={click} data-testid="picture">
+        <FileImage key={src} src={src} alt={gone || label} loading="lazy" decoding="async" onError={onError} />
         {cropped && <Icon name="search" />}
-      </a>
+      </FileLink>
     );
   }
   /** Without an image it is a voice memo, or, from a camera, a video in a codec that this browser lacks. */
@@ -55,14 +56,14 @@ function File({ file: f, tile, open }: { file: Attachment; tile: boolean; open: 
   return (
     <div class={`file for-${reserved}`} style={box} data-testid="file">
       <Icon name="file" />
-      <a {...(f.url ? { href: f.url } : {})} download={f.name}>
+      <FileLink {...(f.url ? { href: f.url } : {})} download={f.name}>
         <bdi>{f.name}</bdi>
         <Icon name="download" />
-      </a>
+      </FileLink>
       <span class="soft">{gone || `${kindOf(f)} · ${fileSize(f.size)}`}</span>
       {(reserved === "video" || reserved === "audio") && (
         <div class="player">
-          {display === "video" ? <video {...player} preload="metadata" onLoadedMetadata={loaded} /> : display === "audio" ? <audio {...player} preload="none" /> : words.cannotPlay}
+          {display === "video" ? <FileVideo {...player} preload="metadata" onLoadedMetadata={loaded} /> : display === "audio" ? <FileAudio {...player} preload="none" /> : words.cannotPlay}
         </div>
       )}
     </div>

@@ -9,6 +9,7 @@ import { locale } from "../../i18n/words.ts";
 import type { Chat } from "../../state/chat.ts";
 import { contained } from "../../text/isolate.ts";
 import { Dialog } from "../../ui/dialog.tsx";
+import { FileImage, FileLink } from "../../ui/file-elements.ts";
 import { Icon, IconButton } from "../../ui/lazy-icon.tsx";
 import { addStyles } from "../../ui/styles.ts";
 import { boxOf, displayOf, imagesOf } from "./display.ts";
@@ -83,7 +84,7 @@ export function Lightbox({ chat, message, id }: { chat: Chat; message: Message; 
     <Dialog title={contained(f.name)}>
       <div class="lightbox" data-testid="lightbox">
         <div ref={stage} class="stage" dir="ltr" tabIndex={0} role="group" aria-label={words.zoomHelp}>
-          <img key={src} src={src} alt={f.description || f.name} draggable={false} style={f.preview && f.preview !== src ? { backgroundImage: `url("${f.preview}")` } : {}} onLoad={loaded} onError={onError} />
+          <FileImage key={src} src={src} alt={f.description || f.name} draggable={false} style={!import.meta.env.WIDGET && f.preview && f.preview !== src ? { backgroundImage: `url("${f.preview}")` } : {}} onLoad={loaded} onError={onError} />
         </div>
         {gone && <p role="alert">{words.noPicture(contained(f.name))}</p>}
         {f.description && <p dir="auto">{f.description}</p>}
@@ -92,9 +93,9 @@ export function Lightbox({ chat, message, id }: { chat: Chat; message: Message; 
           <IconButton name="minus" label={words.zoomOut} onClick={() => zoom.by(1 / zoomStep)} />
           <Scale zoom={zoom} />
           <IconButton name="plus" label={words.zoomIn} onClick={() => zoom.by(zoomStep)} />
-          <a class="icon-button" href={f.url} download={f.name} title={words.download} aria-label={words.download}>
+          <FileLink class="icon-button" href={f.url} download={f.name} title={words.download} aria-label={words.download}>
             <Icon name="download" />
-          </a>
+          </FileLink>
           {all.length > 1 && <IconButton name="forward" label={words.laterPicture} onClick={() => go(1)} />}
         </div>
       </div>

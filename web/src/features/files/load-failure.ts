@@ -10,15 +10,16 @@ const retried = new WeakSet<Element>();
 /** Returns false if the file is unreachable. Otherwise the element tries once more, and then the file counts as undecodable. */
 export async function recover(element: Element, url: string): Promise<boolean> {
   const local = url.startsWith("blob:");
+  const src = import.meta.env.WIDGET ? element.src : url; // signed
   const again = retried.delete(element);
-  if (!local && !(await fetch(url, { method: "HEAD", cache: "no-store" }).then((r) => r.ok, () => false))) return false;
+  if (!local && !(await fetch(src, { method: "HEAD", cache: "no-store" }).then((r) => r.ok, () => false))) return false;
   if (element instanceof HTMLMediaElement && element.error?.code === element.error?.MEDIA_ERR_NETWORK) return false;
   if (local || again) {
     correct(url, "file");
     return true;
   }
   retried.add(element); // the network may have come back just now
-  element.src = url;
+  element.src = src;
   if (element instanceof HTMLAudioElement) void element.play().catch(() => undefined); // it loads only because the user pressed Play
   return true;
 }

@@ -11,6 +11,7 @@ export interface Ballot {
 }
 
 export function ballotOf(m: Pick<Message, "body" | "data">): Ballot | undefined {
+  if (import.meta.env.WIDGET) return undefined; // it stays a list
   const kind = (m.data as { klatch?: { poll?: unknown } | null } | null | undefined)?.klatch?.poll;
   if (kind !== "single" && kind !== "multiple") return undefined;
   const [question, ...options] = m.body.split("\n- ");

@@ -19,7 +19,7 @@ import type { MessageListController } from "./message-list-controller.ts";
 import { Announcer, MessageList } from "./message-list.tsx";
 import type { RowActions } from "./row-actions.ts";
 
-const JoinBar = lazy<JoinBarProps>(async () => (await import("../rooms/join-bar.tsx")).JoinBar, () => <div class="join-bar" />);
+const JoinBar = /* @__PURE__ */ lazy<JoinBarProps>(async () => (await import("../rooms/join-bar.tsx")).JoinBar, () => <div class="join-bar" />);
 
 interface ConversationProps {
   controller: MessageListController;
@@ -60,10 +60,10 @@ export function Conversation({ controller, label, prompt, goTo, alsoInRoom, chil
         openDialog(<Confirm title={words.deleteAsk} text={words.deleteText} yes={words.delete} then={then} />);
       },
       markUnread: (m) => controller.markUnreadFrom(m.id),
-      who: (user, anchor) => showPerson(chat, user, anchor, input.current?.isConnected ? (name) => (insertion.value = `@${name} `) : undefined),
+      who: (user, anchor) => import.meta.env.WIDGET || showPerson(chat, user, anchor, input.current?.isConnected ? (name) => (insertion.value = `@${name} `) : undefined),
       retry: (nonce) => chat.client.retry(nonce),
       discard: (nonce) => chat.discard(nonce),
-      thread: (id) => openThread(room, id),
+      thread: (id) => import.meta.env.WIDGET || openThread(room, id),
     };
   }, [controller]);
   const posted = (): void => {
@@ -77,7 +77,7 @@ export function Conversation({ controller, label, prompt, goTo, alsoInRoom, chil
       <MessageList controller={controller} act={act} label={label} />
       <Announcer id={controller.id} />
       {children}
-      {r?.role === "" ? (
+      {!import.meta.env.WIDGET && r?.role === "" ? (
         <JoinBar room={r} root={root} />
       ) : !can(room, "post") ? (
         <p class="archived" role="status" data-testid="read-only">

@@ -5,6 +5,7 @@ import { timelineKey, type Entry } from "@klatch/client/core";
 import { computed, effect, signal, untracked } from "@preact/signals";
 import { isWatched, onWatched } from "../../state/attention.ts";
 import type { Chat } from "../../state/chat.ts";
+import { activeElement } from "../../ui/focus.ts";
 import { MessageListReader } from "./message-list-reader.ts";
 import { RenderWindow, type Placed } from "./render-window.ts";
 import { Scroller } from "./scroller.ts";
@@ -18,6 +19,8 @@ export interface Marker {
   unread(): number;
   /** Reports whether the list is where the address leads, and nothing covers it. Until then nothing counts as read. */
   isPresented(): boolean;
+  /** Returns the other person of a room that is not direct, if it is to show "Seen". */
+  partner?(): string | undefined;
 }
 
 export class MessageListController {
@@ -175,7 +178,7 @@ export class MessageListController {
     };
     const anchor = heirOf(this.scroller?.place?.key);
     if (anchor) this.scroller!.holdRow(anchor);
-    const focused = document.activeElement?.closest<HTMLElement>(".row");
+    const focused = activeElement()?.closest<HTMLElement>(".row");
     if (focused?.parentElement === this.content) this.heir = heirOf(focused.dataset["key"]);
   }
 
@@ -398,7 +401,7 @@ export class MessageListController {
 
   /** The arrows go from row to row. */
   key(e: KeyboardEvent): void {
-    const at = document.activeElement;
+    const at = activeElement();
     const step = e.key === "ArrowUp" ? "previousElementSibling" : e.key === "ArrowDown" ? "nextElementSibling" : null;
     if (!step || !this.content) return;
     const row = at?.closest(".row");

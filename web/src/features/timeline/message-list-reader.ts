@@ -41,24 +41,47 @@ export class MessageListReader {
     const box = view.getBoundingClientRect();
     let shown = end && marker >= end && !mark ? [] : idsIn(box, rows);
     if (shown[0] && reading.before(id, shown[0]) > marker) shown = idsIn(box, rows, barHeight);
+    if (import.meta.env.WIDGET && shown.length > 0) {
+      const exposed = exposedOf(shown, rows);
+      if (exposed.length < shown.length) this.retry();
+      if (exposed.length === 0) return;
+      atEnd &&= exposed.at(-1) === shown.at(-1);
+      shown = exposed;
+    }
     const through = atEnd ? end : shown.at(-1);
     const first = shown[0] ?? through;
     if (!isWatched() || this.held) this.skips = false;
     else if (first && through && (mark || through > marker)) {
-      clearTimeout(this.timer);
-      // No event says that a dialog or panel has stopped covering the list.
       const top = (view.getRootNode() as Document | ShadowRoot).elementFromPoint(box.x + box.width / 2, box.y + box.height / 2);
-      if (view.parentElement!.contains(top)) reading.saw(id, first, through, { atEnd, skip: this.skips });
-      else {
-        this.skips = false;
-        this.timer = setTimeout(this.lookAgain, coveredRetry);
-      }
+      if ((import.meta.env.WIDGET && shown.length > 0) || view.parentElement!.contains(top)) reading.saw(id, first, through, { atEnd, skip: this.skips });
+      else this.retry();
     }
     const now = reading.markerOf(id)!;
     if (reading.isLoaded) this.marker = now;
     this.skips ||= atEnd && isWatched() && now >= (end ?? "");
     this.unreadAbove.value = first !== undefined && reading.before(id, first) > now;
   }
+
+  /** No event says that a dialog or panel has stopped covering the list. */
+  private retry(): void {
+    this.skips = false;
+    clearTimeout(this.timer);
+    this.timer = setTimeout(this.lookAgain, coveredRetry);
+  }
+}
+
+/** Returns the first run of messages that a host's page has not scrolled away, clipped, covered or made transparent. */
+function exposedOf(ids: string[], rows: HTMLElement): string[] {
+  if (!rows.checkVisibility({ opacityProperty: true, checkOpacity: true })) return [];
+  const pane = rows.closest(".log-pane")!;
+  const run: string[] = [];
+  for (const id of ids) {
+    const { x, width, bottom, height } = rows.querySelector(`[data-id="${id}"]`)!.getBoundingClientRect();
+    const hit = (y: number): boolean => pane.contains((rows.getRootNode() as ShadowRoot).elementFromPoint(x + width / 2, y));
+    if (hit(bottom - 3) && hit(bottom + 3 - Math.min(height, enough))) run.push(id);
+    else if (run.length > 0) break;
+  }
+  return run;
 }
 
 /** Returns the ids of the messages whose end is within a box. */

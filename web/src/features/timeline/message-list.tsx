@@ -10,6 +10,7 @@ import type { Chat } from "../../state/chat.ts";
 import { useChat } from "../../state/context.ts";
 import { roomName } from "../../state/room-text.ts";
 import { isolated } from "../../text/isolate.ts";
+import { activeElement } from "../../ui/focus.ts";
 import { Icon } from "../../ui/icon.tsx";
 import { touch } from "../../ui/keyboard.ts";
 import { lazy } from "../../ui/lazy.tsx";
@@ -50,7 +51,7 @@ export function MessageList({ controller, act, label }: MessageListProps & { lab
   };
   const disarm = (e: MouseEvent): void => {
     if (touch.matches) return; // after a tap, the browser reports a mouse that rests elsewhere as leaving
-    if (!(e.currentTarget as Element).querySelector(".tools")?.contains(document.activeElement)) selection.set("");
+    if (!(e.currentTarget as Element).querySelector(".tools")?.contains(activeElement())) selection.set("");
   };
   const blur = ({ relatedTarget: next }: FocusEvent): void => {
     tip.hide();
@@ -141,7 +142,7 @@ function Rows({ controller, act, selection }: RowsProps) {
   controller.setRows(rows);
   void controller.moves.value; // the window was moved
   const readUpTo = controller.readUpTo.value;
-  const seen = useComputed(() => lastSeen(store, id)).value;
+  const seen = useComputed(() => lastSeen(store, id, controller.marker.partner?.())).value;
   const { start, end, before, after } = controller.placed;
   useLayoutEffect(() => controller.drawn());
   useLayoutEffect(() => controller.observe(content.current!), [controller]);
@@ -158,9 +159,9 @@ function Rows({ controller, act, selection }: RowsProps) {
   );
 }
 
-/** Returns the key of the user's last message that the partner of a direct room has read, unless they have replied since. */
-function lastSeen(store: ChatStore, room: string): string | undefined {
-  const [partner, ...more] = store.rooms.get(room)?.direct ? store.others(room) : [];
+/** Returns the key of the user's last message that the partner has read, unless they have replied since. */
+function lastSeen(store: ChatStore, room: string, other?: string): string | undefined {
+  const [partner, ...more] = store.rooms.get(room)?.direct ? store.others(room) : [other];
   if (!partner || more.length > 0 || store.timeline(room).hasNewer) return undefined;
   const read = store.people.markerOf(room, partner);
   const last = store.timeline(room).rows.value.findLast(({ shown: { value: { message: m } } }) => {

@@ -31,8 +31,8 @@ import type { RowActions } from "./row-actions.ts";
 import type { Selection } from "./selection.ts";
 import { senderOf } from "./sender.ts";
 
-const Summary = lazy<SummaryProps>(async () => (await import("../threads/summary.tsx")).Summary);
-const Cards = lazy(async () => (await import("../cards/cards.tsx")).Cards);
+const Summary = /* @__PURE__ */ lazy<SummaryProps>(async () => (await import("../threads/summary.tsx")).Summary);
+const Cards = /* @__PURE__ */ lazy(async () => (await import("../cards/cards.tsx")).Cards);
 const StopButton = lazy<{ message: Message }>(async () => (await import("./stop-button.tsx")).StopButton);
 
 export interface RowProps {
@@ -83,9 +83,13 @@ export function MessageRow({ entry, head: first, day, fresh, seen, act, selectio
           {head && (
             <div class="meta">
               <strong>
-                <button type="button" class="name" data-user={m.user}>
+                {import.meta.env.WIDGET ? (
                   <bdi>{sender || name}</bdi>
-                </button>
+                ) : (
+                  <button type="button" class="name" data-user={m.user}>
+                    <bdi>{sender || name}</bdi>
+                  </button>
+                )}
               </strong>
               {author?.bot && (
                 <span class="bot" data-testid="bot">
@@ -96,14 +100,14 @@ export function MessageRow({ entry, head: first, day, fresh, seen, act, selectio
               {Time({ at: m.at })}
             </div>
           )}
-          {PinLabel({ chat, id: m.id })}
+          {!import.meta.env.WIDGET && PinLabel({ chat, id: m.id })}
           {quote && quote !== act.root && <Quote room={m.room} id={quote} act={act} />}
           {Content({ chat, shown: entry.shown.value })}
           {m.stream === "open" && <StopButton message={m} />}
           {m.attachments && !chat.hides(m) && Attachments({ chat, message: m })}
-          {m.stream !== "open" && (/:\/\/|www\./.test(m.body) || ballotOf(m)) && !chat.hides(m) && <Cards message={m} goTo={act.goTo} />}
+          {!import.meta.env.WIDGET && m.stream !== "open" && (/:\/\/|www\./.test(m.body) || ballotOf(m)) && !chat.hides(m) && <Cards message={m} goTo={act.goTo} />}
           {m.reactions && m.reactions.length > 0 && Reactions({ message: m, act })}
-          {m.thread && m.id !== act.root && <Replies message={m} act={act} />}
+          {!import.meta.env.WIDGET && m.thread && m.id !== act.root && <Replies message={m} act={act} />}
           {seen && (
             <p class="seen" data-testid="seen">
               {words.seen}
@@ -144,7 +148,7 @@ function Gutter({ at }: { at: string }) {
 function Content({ chat, shown: { message: m, state } }: { chat: Chat; shown: Shown }) {
   if (m.deleted) return <p class="gone">{words.deleted}</p>;
   if (chat.hides(m)) return <p class="gone">{words.blockedMessage}</p>;
-  const line = eventLine(m);
+  const line = !import.meta.env.WIDGET && eventLine(m);
   if (line) return line;
   // A stream may end in a heading without its text yet. Cards shows the options of a poll, and a forwarded message.
   const text = m.stream === "open" ? m.body.replace(/(^|\n)#+ *$/, "") : (ballotOf(m)?.question ?? splitForward(m.body)[0]);

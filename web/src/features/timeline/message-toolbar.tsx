@@ -40,6 +40,8 @@ function Toolbar(props: ToolsProps) {
     e.currentTarget.closest<HTMLElement>(".row")?.focus({ preventScroll: true });
     run(e.currentTarget);
   };
+  const actions = actionsOn(chat, m, act);
+  if (actions.length === 0 && !can(m.room, "react")) return null;
   return (
     <div class="tools" role="toolbar" aria-label={words.actions}>
       {can(m.room, "react") && (
@@ -49,8 +51,8 @@ function Toolbar(props: ToolsProps) {
           <hr />
         </>
       )}
-      {actionsOn(chat, m, act).map(({ icon, label, run, frequent }) => frequent && <IconButton key={icon} name={icon} label={label} onClick={fromRow(run)} />)}
-      <IconButton name="more" label={words.moreActions} onClick={fromRow((button) => openDialog(<MoreActions {...props} anchor={button} />))} />
+      {actions.map(({ icon, label, run, frequent }) => frequent && <IconButton key={icon} name={icon} label={label} onClick={fromRow(run)} />)}
+      {actions.some((action) => !action.frequent) && <IconButton name="more" label={words.moreActions} onClick={fromRow((button) => openDialog(<MoreActions {...props} anchor={button} />))} />}
     </div>
   );
 }

@@ -1,0 +1,35 @@
+// What has nothing to do before the first connection. This chunk loads during the handshake.
+
+import { ActivityLoader, BlockLoader, InboxLoader, Reading } from "@klatch/client/core";
+import { signal, type Signal } from "@preact/signals";
+import { followDeadEdits } from "../state/dead-edits.ts";
+import { followRights } from "../state/rights-loader.ts";
+import { chat } from "./session.ts";
+
+const { core } = chat.client;
+const inbox = core.part(InboxLoader);
+core.part(BlockLoader);
+chat.reading.value = core.part(Reading);
+chat.activity.value = core.part(ActivityLoader);
+chat.activity.value.watch();
+followDeadEdits(core, chat.drafts);
+
+/** Each has the rights of one shown room loaded. Such a loader never ends, so later rooms reuse it. */
+const slots: Signal<string>[] = [];
+
+/** Keeps the rights and the partner of a room current, until the returned function is called. */
+export function watchRoom(room: string): () => void {
+  const slot = slots.find((s) => !s.peek()) ?? signal("");
+  slot.value = room;
+  if (!slots.includes(slot)) {
+    slots.push(slot);
+    followRights(core, slot, chat.blocked);
+  }
+  const stop = inbox.watch(room);
+  return () => {
+    slot.value = "";
+    stop();
+  };
+}
+
+export const partnerOf = (room: string): string | undefined => inbox.previews.get(room)?.partner;
