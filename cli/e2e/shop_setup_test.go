@@ -95,8 +95,8 @@ func serveFromScript(t *testing.T, script, origin string) (n *groupNode, rest st
 	return n, rest, []string{n.environ[0], "KLATCH_DATA=" + n.data}
 }
 
-// startShop runs a node and the example's backend, and returns the address of its page.
-func startShop(t *testing.T, dir string, env ...string) (n *groupNode, url string) {
+// startShop runs a node and the example's backend, and returns the address of its page and its output.
+func startShop(t *testing.T, dir string, env ...string) (n *groupNode, url string, output *said) {
 	t.Helper()
 	address := freeAddress(t)
 	url = "http://" + address
@@ -124,5 +124,5 @@ func startShop(t *testing.T, dir string, env ...string) (n *groupNode, url strin
 		}
 		return strings.Contains(stdout.String(), url+"/?user=sam")
 	})
-	return n, url
+	return n, url, &stdout
 }

@@ -27,7 +27,8 @@ const (
 	endOfAnswer           = "you get your money back."
 )
 
-// TestShopExample uses the packed client as an app does: in docs/examples/shop, and in the examples of docs/apps.md.
+// TestShopExample uses the widget and the packed client as an app does: in docs/examples/shop, and in the
+// examples of docs/apps.md and docs/widget.md.
 func TestShopExample(t *testing.T) {
 	browsertest.Need(t)
 	t.Parallel()
@@ -35,9 +36,10 @@ func TestShopExample(t *testing.T) {
 	// klatch accepts a token for 30 s after its end. The other parts run meanwhile.
 	afterExpiry := letTokenExpire(t, dir)
 	t.Run("types and lint", func(t *testing.T) { runShell(t, dir, "npm run check") })
+	t.Run("story", func(t *testing.T) { shopStory(t, dir) })
 	t.Run("chat and kill -9", func(t *testing.T) {
 		hold := holdAnswers(t, dir)
-		n, url := startShop(t, dir)
+		n, url, _ := startShop(t, dir)
 		bea, sam := newShopper(t, n, url, "bea"), newShopper(t, n, url, "sam")
 		shopChat(t, bea, sam, hold)
 		shopCrash(t, n, bea, sam, hold)
@@ -177,7 +179,7 @@ func (s *shopper) answer() string {
 // letTokenExpire starts a shop whose tokens last 2 s, and cuts the buyer's page off from the backend. The returned
 // function waits until the server ends that session. The seller and the bot renew their tokens all the time.
 func letTokenExpire(t *testing.T, dir string) (check func()) {
-	n, url := startShop(t, dir, "TOKEN_SECONDS=2")
+	n, url, _ := startShop(t, dir, "TOKEN_SECONDS=2")
 	bea := newShopper(t, n, url, "bea")
 	bea.open(bike)
 	bea.matchesServer(shopEntry{bike, sellerName, "Order 7 is paid: €220.", 0})
@@ -231,7 +233,7 @@ func appsPage(t *testing.T, shop string) {
 	app := httptest.NewServer(mux)
 	t.Cleanup(app.Close)
 	n, script, env := serveFromScript(t, strings.Join(codeBlocks(t, page, "sh"), ""), app.URL)
-	for _, block := range codeBlocks(t, page, "tsx?") {
+	for _, block := range append(codeBlocks(t, page, "tsx?"), codeBlocks(t, "../../docs/widget.md", "tsx?")...) {
 		name := strings.TrimSuffix(strings.Fields(block)[1], ",")
 		if err := os.WriteFile(filepath.Join(dir, "src", name), []byte(strings.ReplaceAll(block, "127.0.0.1:8080", n.addr)), 0o600); err != nil {
 			t.Fatal(err)
@@ -239,6 +241,11 @@ func appsPage(t *testing.T, shop string) {
 	}
 	tokens := strings.Fields(runShell(t, dir, `PATH=../node_modules/.bin:$PATH
 		cp ../tsconfig.json .; tsc >&2; vite build >&2; tsx src/tokens.ts`, env...))
+	if html := runShell(t, dir, "../node_modules/.bin/tsx src/server.tsx"); !strings.Contains(html, "<nav></nav><form") {
+		t.Errorf("rendered on a server: %s", html)
+	}
+	plain := strings.ReplaceAll(codeBlocks(t, page, "html")[0], "127.0.0.1:8080", n.addr)
+	mux.HandleFunc("/plain", func(w http.ResponseWriter, _ *http.Request) { _, _ = io.WriteString(w, "<!doctype html>"+plain) })
 	mux.Handle("/", http.FileServer(http.Dir(filepath.Join(dir, "dist"))))
 	mux.HandleFunc("/chat-token", func(w http.ResponseWriter, r *http.Request) {
 		token := tokens[0]
@@ -265,4 +272,16 @@ func appsPage(t *testing.T, shop string) {
 
 	runShell(t, dir, script, env...)
 	shows(sam, "nav", "Blue bike: The order has shipped. (3 unread)")
+
+	for _, framework := range []string{"react", "vue"} {
+		sam.Run(chromedp.Reload())
+		sam.Eval(fmt.Sprintf(`mount(%q, document.getElementById("widget")); import(%q).then(() => true)`, framework, n.url()+"/widget.js"))
+		shows(sam, "section", "3 unread")
+		widgetShows(sam, ".entry", "The order has shipped.")
+	}
+	sam.ClickOn(inWidget(".entry", ""))
+	shows(sam, "section", "0 unread")
+	bea.Run(chromedp.Navigate(app.URL + "/plain"))
+	sayInWidget(bea, "Thank you")
+	widgetShows(sam, ".row", "Thank you")
 }

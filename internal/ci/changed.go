@@ -35,7 +35,7 @@ var rules = []rule{
 	{paths: "bench/compare/", target: "test-compare"},
 
 	{paths: "web/src/ web/client/ web/dist/ web/browsertest/", dir: "web"},
-	{paths: "web/client/ docs/examples/shop/ docs/apps.md", dir: "cli/e2e", tests: "Shop|JWTApp"},
+	{paths: "web/client/ web/src/widget/ docs/examples/shop/ docs/apps.md docs/widget.md", dir: "cli/e2e", tests: "Shop|JWTApp"},
 	{paths: "docs/deploy/ Dockerfile cli/packaging/", dir: "cli/e2e/deploy"},
 	{paths: "docs/systemd/ cli/systemd/", dir: "cli/e2e", tests: "Units"},
 	{paths: "cli/cluster_lb cli/testdata/lb/ cli/node/listen/ docs/scaling.md", dir: "cli/e2e", tests: "Balancer|Behind|Proxy|Apache|ACME|UnderPath"},

@@ -1,6 +1,6 @@
 import type { Attachment, Conversation, TimelineMessage } from "@klatch/client";
 import { useEffect, useState } from "react";
-import type { Order } from "../server/order.ts";
+import type { Order } from "../../server/order.ts";
 import { backend, chat, clock, user, useStore } from "./chat.ts";
 
 export function Room({ room, onClose }: { room: Conversation; onClose: () => void }) {
