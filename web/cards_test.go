@@ -26,6 +26,7 @@ func TestLinkPreview(t *testing.T) {
 		case <-r.Context().Done():
 		}
 		if r.URL.Path == "/cup.png" {
+			w.Header().Set("Content-Type", "application/octet-stream") // as from a bucket
 			_, _ = w.Write(image)
 			return
 		}

@@ -37,6 +37,8 @@ type download struct {
 
 func (d download) isImage() bool { return strings.HasPrefix(d.contentType, "image/") }
 
+const acceptImage = "image/jpeg, image/png, image/webp, image/gif"
+
 func (f *fetcher) get(ctx context.Context, address, accept string) (d download, err error) {
 	response, err := f.client.Get(ctx, address, func(u *url.URL) http.Header {
 		d.url = u
@@ -50,7 +52,7 @@ func (f *fetcher) get(ctx context.Context, address, accept string) (d download, 
 	switch d.contentType = strings.ToLower(response.Type); {
 	case response.Status != http.StatusOK:
 		return d, fmt.Errorf("status %d", response.Status)
-	case d.isImage():
+	case d.isImage(), accept == acceptImage: // buckets often serve images as application/octet-stream
 		limit = maxImage
 	case !strings.Contains(d.contentType, "html"):
 		return d, nil
@@ -74,7 +76,7 @@ func (f *fetcher) describe(ctx context.Context, link string) (p LinkPreview, thu
 	p, image := parsePage(page.body, page.contentType)
 	p.URL = link
 	if address, err := page.url.Parse(image); err == nil && image != "" && p.Title != "" {
-		if d, err := f.get(ctx, address.String(), "image/jpeg, image/png, image/webp, image/gif"); err == nil {
+		if d, err := f.get(ctx, address.String(), acceptImage); err == nil {
 			thumbnail = f.thumbnail(ctx, d.body)
 		}
 	}
