@@ -50,8 +50,7 @@ func TestVoiceMessage(t *testing.T) {
 	ada.Click("Send")
 	const player = `document.querySelector("[data-state=sent] audio:not([src^=blob])")`
 	ada.Until("have a player", player)
-	ada.Eval(player + `.preload = "auto"; ` + player + `.load()`)
-	ada.Until("be able to play it", player+`.duration > 0`)
+	ada.Until("see its length before playing it", player+`.duration > 0`)
 
 	ada.Eval(`void (navigator.mediaDevices.getUserMedia = () => Promise.reject(new DOMException("", "NotAllowedError")))`)
 	ada.Click("More options")

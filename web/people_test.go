@@ -251,6 +251,7 @@ func TestReportAlert(t *testing.T) {
 	ada.Until("have subscribed", `performance.getEntriesByType("resource").some((r) => r.name.endsWith("/me/alerts"))`)
 	n.register(t, "cyd", "Cyd").call("POST", "/rooms/"+room+"/messages/"+say(bob, room, "spam")+"/report", map[string]any{}, nil)
 	ada.reads("reports-badge", "1")
+	ada.Until("see a flag, not her own face", roomLink("Moderation alerts")+`.querySelector(".icon-flag")`)
 	ada.ClickOn(roomLink("Moderation alerts"))
 	ada.reads("message", "A message was reported.")
 	ada.inspect("alert")

@@ -337,6 +337,7 @@ export const enLazy = {
   addedUntold: "Added, but not notified.",
   membersManage: "Members can add people, pin and set the topic",
   chooseSuccessor: "Choose a new owner",
+  chooseMember: "Choose a member",
   lastOwner: (room: string) => `You’re the only owner of ${room}. Someone has to take over first.`,
   choosePicture: "Upload photo",
   removePicture: "Remove photo",

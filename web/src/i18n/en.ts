@@ -54,6 +54,7 @@ export const en = {
   alone: { notes: "Notes to self", alerts: "Moderation alerts", disabled: "Disabled account", deleted: "Deleted account" },
   arrived: "Joined the community.",
   wasReported: "A message was reported.",
+  linkedMessage: "Linked message",
   noSuchRoom: "This room is private or doesn’t exist. Ask a member to add you.",
   direct: "Direct message",
   unread: (n: string, named: boolean) => (named ? `${n} unread, mentions you` : `${n} unread`),

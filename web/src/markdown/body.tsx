@@ -1,10 +1,12 @@
 // A body's tree as elements. Text becomes text nodes; there is no way here to pass markup.
 
 import type { ComponentChildren } from "preact";
+import { words } from "../i18n/words.ts";
 import { Code } from "./code.tsx";
 import { Folded, isLong } from "./folded.tsx";
 import { linkAttributes } from "./linked-text.tsx";
 import { checkbox, markdown } from "./markdown.ts";
+import { linkedMessage } from "./message-link.ts";
 import type { Block, Inline, Row } from "./tree.ts";
 
 /** Shows the names in a body, which mean something only in its message and to its reader. */
@@ -88,7 +90,7 @@ function inline(n: Inline, names: Names, inLink: boolean): ComponentChildren {
     case "link":
       return (
         <a {...linkAttributes(n.href)} title={n.title ? `${n.title}\n${n.href}` : n.href}>
-          {inlines(n.children, names, true)}
+          {linkedMessage(n.href) && n.children.every((c) => c.kind === "text" && c.text === n.href) ? words.linkedMessage : inlines(n.children, names, true)}
         </a>
       );
     case "strong":

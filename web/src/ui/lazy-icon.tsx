@@ -22,7 +22,6 @@ const more = {
   numbers: "M4 5l1.5-1v6M3.5 15c1-2 4-1 3 1l-3 4H7M11 6h9M11 12h9M11 18h9",
   minus: "M5 12h14",
   ban: "M12 4a8 8 0 1 1 0 16 8 8 0 0 1 0-16zM6.5 6.5l11 11",
-  flag: "M6 21V4M6 5h12l-3 4 3 4H6",
   thread: "M4 5h16v11H10l-4 4v-4H4zM8 9h8M8 12h5",
   trash: "M5 7h14M10 7V4.5h4V7M7 7l1 13h8l1-13M10.5 11v5.5M13.5 11v5.5",
   unread: "M4 7h9M4 7v11h16v-7M4 8l8 6 3-2M18.5 4a2.5 2.5 0 1 1 0 5 2.5 2.5 0 0 1 0-5z",

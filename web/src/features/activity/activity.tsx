@@ -8,6 +8,7 @@ import { summary } from "../../markdown/summary.ts";
 import type { Chat } from "../../state/chat.ts";
 import { useChat } from "../../state/context.ts";
 import { errorText } from "../../state/error-text.ts";
+import { useDetail } from "../../state/message-details.ts";
 import { shownUnread } from "../../state/room-text.ts";
 import { home, messageHref, openThread, roomHref, route, threadHref } from "../../state/route.ts";
 import { isolated } from "../../text/isolate.ts";
@@ -18,6 +19,7 @@ import { Icon } from "../../ui/icon.tsx";
 
 const loadAhead = 600; // pixels before the end
 const keepPages = 60_000; // after the view is left
+const maxDirectTexts = 20; // each is a request
 
 /** Users who come back from a message find the list as they left it. */
 const last = { key: "", top: 0, timer: undefined as ReturnType<typeof setTimeout> | undefined };
@@ -99,8 +101,8 @@ function List({ activity }: { activity: ActivityLoader }) {
   return (
     <div ref={view} class="entries" onScroll={look} onKeyDown={moveByKeys}>
       <ul>
-        {chat.roomPreferences.unreadDirect.value.map((r) => (
-          <DirectEntry key={r.id} chat={chat} room={r} />
+        {[...chat.roomPreferences.unreadDirect.value].sort(newestFirst).map((r, i) => (
+          <DirectEntry key={r.id} chat={chat} room={r} withText={i < maxDirectTexts} />
         ))}
         {withoutRepeats(activity.entries.value).map((e) => (
           <Entry key={activityKey(e)} chat={chat} entry={e} open={open} />
@@ -112,6 +114,8 @@ function List({ activity }: { activity: ActivityLoader }) {
     </div>
   );
 }
+
+const newestFirst = (a: Room, b: Room): number => ((a.last?.id ?? "") < (b.last?.id ?? "") ? 1 : -1);
 
 const opensHere = (click: MouseEvent): boolean => !(click.ctrlKey || click.metaKey || click.shiftKey || click.altKey);
 
@@ -166,14 +170,17 @@ function Entry({ chat, entry: e, open }: { chat: Chat; entry: ActivityEntry; ope
   );
 }
 
-function DirectEntry({ chat, room: r }: { chat: Chat; room: Room }) {
+function DirectEntry({ chat, room: r, withText }: { chat: Chat; room: Room; withText: boolean }) {
   const [other = r.id] = chat.store.others(r.id);
   const title = chat.titleOf(r) || words.direct;
   const { timeline } = chat.roomPreferences.countsOf(r);
+  const count = shownUnread(timeline);
+  const newest = useDetail<Message>({ room: r.id, id: (withText && r.last?.id) || "" }, "").result.value;
+  const text = newest && newest.user !== chat.store.myId && !newest.system && !newest.deleted && textOf(chat, newest);
   return (
     <li>
       <a href={roomHref(r.id)} class="unread" data-testid="activity-direct">
-        <Avatar id={other} name={chat.names.nameOf(other)} picture={chat.store.people.users.get(other)?.avatar} />
+        <Avatar id={other} name={other === r.id ? title : chat.names.nameOf(other)} picture={chat.store.people.users.get(other)?.avatar} />
         <div>
           <div class="meta">
             <strong>
@@ -186,8 +193,13 @@ function DirectEntry({ chat, room: r }: { chat: Chat; room: Room }) {
               </time>
             )}
           </div>
-          <p class="text">{words.newMessages(timeline)}</p>
+          <p class="text" dir="auto">
+            {text || words.newMessages(timeline)}
+          </p>
         </div>
+        <span class="badge named" role="img" aria-label={words.unread(count, false)}>
+          {count}
+        </span>
       </a>
     </li>
   );

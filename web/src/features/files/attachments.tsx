@@ -10,6 +10,8 @@ import { Icon } from "../../ui/icon.tsx";
 import { boxOf, correct, displayOf, imagesOf, isWebImage } from "./display.ts";
 import { showPicture } from "./open-dialog.tsx";
 
+const shortAudio = 2e6; // bytes. Such a file, as of a voice message, shows its length before it is played
+
 export function Attachments({ chat, message }: { chat: Chat; message: Message }) {
   const gallery = message.attachments!.filter((f) => (f.preview || isWebImage(f.type)) && !boxOf(f).cropped).length > 1;
   return (
@@ -63,7 +65,7 @@ function File({ file: f, tile, open }: { file: Attachment; tile: boolean; open: 
       <span class="soft">{gone || `${kindOf(f)} · ${fileSize(f.size)}`}</span>
       {(reserved === "video" || reserved === "audio") && (
         <div class="player">
-          {display === "video" ? <FileVideo {...player} preload="metadata" onLoadedMetadata={loaded} /> : display === "audio" ? <FileAudio {...player} preload="none" /> : words.cannotPlay}
+          {display === "video" ? <FileVideo {...player} preload="metadata" onLoadedMetadata={loaded} /> : display === "audio" ? <FileAudio {...player} preload={f.size < shortAudio ? "metadata" : "none"} /> : words.cannotPlay}
         </div>
       )}
     </div>

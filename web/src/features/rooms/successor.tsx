@@ -43,7 +43,7 @@ export async function askSuccessor(chat: Chat, r: Room, submit: string, then: ()
   openDialog(
     <Dialog title={words.chooseSuccessor}>
       <p>{words.lastOwner(isolated(roomName(r)))}</p>
-      <Form fields={[{ name: "successor", label: words.roles.owner, required: true, options: [["", "…"], ...options] }]} submit={submit} then={handOver} />
+      <Form fields={[{ name: "successor", label: words.roles.owner, required: true, options: [["", words.chooseMember], ...options] }]} submit={submit} then={handOver} />
     </Dialog>,
   );
   return true;

@@ -77,9 +77,9 @@ export async function meet(chat: Chat, name: string): Promise<boolean> {
 function place(chat: Chat, r: Room) {
   const { store } = chat;
   const title = chat.titleOf(r) || words.direct;
-  const user = r.direct ? (store.others(r.id)[0] ?? r.id) : "";
+  const user = r.direct ? (store.others(r.id)[0] ?? "") : "";
   const text = `in:${r.name || (partnerIn(store, r) ?? r.id)} `;
-  const choice: Choice = { key: r.id, sign: "", user, label: title, note: "", text, ...(user ? {} : { icon: r.private ? "lock" : "hash" }) };
+  const choice: Choice = { key: r.id, sign: "", user, label: title, note: "", text, ...(user ? {} : { icon: r.direct ? "users" : r.private ? "lock" : "hash" }) };
   return { id: r.id, username: r.name || title, display_name: title, choice };
 }
 

@@ -5,7 +5,7 @@ import { base } from "../../offline/base-path.ts";
 import { layout, setLayout } from "../../state/categories.ts";
 import { useChat } from "../../state/context.ts";
 import { errorText } from "../../state/error-text.ts";
-import { mayOnServer, mayOpenDirect } from "../../state/rights.ts";
+import { knownRights, mayOnServer, mayOpenDirect } from "../../state/rights.ts";
 import { shownUnread } from "../../state/room-text.ts";
 import { roomHref } from "../../state/route.ts";
 import { shownName } from "../../state/user-names.ts";
@@ -146,6 +146,7 @@ function RoomLink({ id }: { id: string }) {
 function Sign({ room: r }: { room: Room }) {
   const { store, names } = useChat();
   if (r.avatar) return <img class="icon" src={base + r.avatar} alt="" />;
+  if (r.direct && knownRights.value[r.id]?.alone === "alerts") return <Icon name="flag" />;
   const [other = r.members === 1 && store.myId, third] = store.others(r.direct ? r.id : "");
   if (!r.direct || !other || third) return <Icon name={r.direct ? "users" : r.private ? "lock" : "hash"} />;
   const status = store.people.presence.get(other);

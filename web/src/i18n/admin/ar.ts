@@ -290,6 +290,8 @@ export const words: AdminWords = {
     ban_from_room: "حظر من غرفة",
     unban_from_room: "رفع الحظر من غرفة",
     set_room_rules: "تعديل قواعد النشر",
+    set_categories: "تغيير الفئات",
+    set_room_category: "تغيير فئة الغرفة",
     set_group: "تعديل مجموعة",
     delete_group: "حذف مجموعة",
     set_welcome: "تعديل الترحيب",

@@ -290,6 +290,8 @@ export const words: AdminWords = {
     ban_from_room: "Im Raum gesperrt",
     unban_from_room: "Im Raum entsperrt",
     set_room_rules: "Schreibregeln geändert",
+    set_categories: "Kategorien geändert",
+    set_room_category: "Raumkategorie geändert",
     set_group: "Gruppe geändert",
     delete_group: "Gruppe gelöscht",
     set_welcome: "Begrüßung geändert",

@@ -288,6 +288,8 @@ export const en = {
     ban_from_room: "Banned from room",
     unban_from_room: "Unbanned from room",
     set_room_rules: "Posting rules changed",
+    set_categories: "Categories changed",
+    set_room_category: "Room category changed",
     set_group: "Group changed",
     delete_group: "Group deleted",
     set_welcome: "Welcome changed",

@@ -290,6 +290,8 @@ export const words: AdminWords = {
     ban_from_room: "Veto en una sala",
     unban_from_room: "Veto retirado en una sala",
     set_room_rules: "Reglas de publicación modificadas",
+    set_categories: "Categorías modificadas",
+    set_room_category: "Categoría de la sala modificada",
     set_group: "Grupo modificado",
     delete_group: "Grupo eliminado",
     set_welcome: "Bienvenida modificada",

@@ -290,6 +290,8 @@ export const words: AdminWords = {
     ban_from_room: "Bannissement d’un salon",
     unban_from_room: "Bannissement d’un salon levé",
     set_room_rules: "Règles de publication modifiées",
+    set_categories: "Catégories modifiées",
+    set_room_category: "Catégorie du salon modifiée",
     set_group: "Groupe modifié",
     delete_group: "Groupe supprimé",
     set_welcome: "Accueil modifié",
