@@ -1,6 +1,10 @@
 package web_test
 
-import "github.com/chromedp/chromedp"
+import (
+	"strings"
+
+	"github.com/chromedp/chromedp"
+)
 
 // shootFeatures takes pictures of what opens above a room.
 func (w *window) shootFeatures() {
@@ -16,8 +20,10 @@ func (w *window) shootFeatures() {
 		w.Until("see it", `document.querySelector("dialog[open]")`)
 		w.shoot(dialog.state)
 		if dialog.state == "settings" {
-			w.Eval(`document.querySelector("dialog").scrollTop = 1e6`)
-			w.shoot("settings-end")
+			for _, page := range []string{"Notifications", "Appearance", "Account", "Help"} {
+				w.Click(page)
+				w.shoot("settings-" + strings.ToLower(page))
+			}
 		}
 		if dialog.state == "room-settings" {
 			w.Eval(`document.querySelector("dialog").scrollTop = 1e6`)
