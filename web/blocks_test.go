@@ -11,7 +11,7 @@ func TestBlock(t *testing.T) {
 	ada.Sees("buy my beans")
 	hidden := `document.querySelector("[data-testid=log] .gone")?.textContent.includes("block") && !document.body.textContent.includes("buy my beans")`
 	ada.Click("Bob Kahn")
-	ada.Click("More options")
+	ada.Click("Options for this person")
 	ada.Click("Block")
 	ada.Until("be asked", `document.querySelector("dialog").textContent.includes("Block \u2068Bob Kahn\u2069?")`)
 	ada.Click("Block")
@@ -21,7 +21,7 @@ func TestBlock(t *testing.T) {
 	wait()
 	ada.Until("still see it hidden", hidden)
 	ada.Click("Bob Kahn")
-	ada.Click("More options")
+	ada.Click("Options for this person")
 	ada.Click("Unblock")
 	ada.Until("see it again", `document.querySelector("[data-testid=log]").textContent.includes("buy my beans")`)
 

@@ -131,7 +131,7 @@ func TestOfferedActions(t *testing.T) {
 		ada.Until("have a composer only to post", `!!document.querySelector("[data-testid=composer]") === %t`, slices.Contains(permitted, "Reply"))
 		ada.offers(`document.querySelector(".room")`, permitted, "", "Join room")
 		ada.ClickOn(other + `.querySelector(".name")`)
-		ada.Click("More options")
+		ada.Click("Options for this person")
 		ada.Until("see the menu", `document.querySelector("[role=menu]")`)
 		ada.offers(dialog, permitted, "", "Ban from room", "Ban and delete messages")
 		dismiss()

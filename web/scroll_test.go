@@ -37,12 +37,17 @@ const (
 func TestScroll(t *testing.T) {
 	t.Parallel()
 	ada, n, api, _, room := cafe(t)
+	ada.goTo("")
 	n.kill()
 	messages := max(*scrolled, scrollShort)
 	begun := time.Now()
 	n.fill(t, room, messages)
 	t.Logf("%d messages in %s", messages, time.Since(begun).Round(time.Second))
 	n.start(t)
+	var filled struct{ Last struct{ ID string } }
+	api.call("GET", "/rooms/"+room, nil, &filled)
+	// An unread room opens at its beginning.
+	api.call("PUT", "/rooms/"+room+"/read", map[string]string{"id": filled.Last.ID}, nil)
 	ada.Run(chromedp.Reload()) // to begin at the newest page, not to receive each message
 	ada.Until("come back", `document.querySelector("[data-testid=banner][data-state=online]")`)
 	ada.goTo(room)

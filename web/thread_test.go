@@ -46,6 +46,7 @@ func (w *window) phone() {
 	w.Size(375, 667, "dark")
 	w.Run(browsertest.Command(emulation.SetTouchEmulationEnabled, emulation.SetTouchEmulationEnabledParams{Enabled: true}))
 	w.Until("have a touch screen and see the room", `matchMedia("(pointer: coarse)").matches && !document.querySelector("[data-testid=members]")`)
+	w.Settle() // the page hears of it with the next frame
 }
 
 // shot takes a screenshot if -shots is set.

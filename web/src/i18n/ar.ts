@@ -423,7 +423,7 @@ export const words: Words = {
   localTime: (time: string) => `${time} بالتوقيت المحلي`,
   savedAtOnce: "تُحفظ التغييرات تلقائيًا.",
   editProfile: "تعديل الحالة والملف الشخصي",
-  moreAboutPerson: "خيارات أخرى",
+  moreAboutPerson: "خيارات هذا الشخص",
   pauseForHour: "إيقاف الإشعارات لمدة ساعة",
   resumeNotifications: "استئناف الإشعارات",
   paused: "متوقفة",

@@ -417,7 +417,7 @@ export const words: Words = {
   localTime: (time: string) => `${time} Ortszeit`,
   savedAtOnce: "Änderungen werden automatisch gespeichert.",
   editProfile: "Status und Profil bearbeiten",
-  moreAboutPerson: "Weitere Optionen",
+  moreAboutPerson: "Optionen für diese Person",
   pauseForHour: "Benachrichtigungen eine Stunde pausieren",
   resumeNotifications: "Benachrichtigungen fortsetzen",
   paused: "Pausiert",

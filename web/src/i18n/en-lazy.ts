@@ -315,7 +315,7 @@ export const enLazy = {
   localTime: (time: string) => `${time} local time`,
   savedAtOnce: "Changes are saved automatically.",
   editProfile: "Edit status and profile",
-  moreAboutPerson: "More options",
+  moreAboutPerson: "Options for this person",
   pauseForHour: "Pause notifications for an hour",
   resumeNotifications: "Resume notifications",
   paused: "Paused",

@@ -417,7 +417,7 @@ export const words: Words = {
   localTime: (time: string) => `${time}, hora local`,
   savedAtOnce: "Los cambios se guardan automáticamente.",
   editProfile: "Editar estado y perfil",
-  moreAboutPerson: "Más opciones",
+  moreAboutPerson: "Opciones para esta persona",
   pauseForHour: "Pausar las notificaciones una hora",
   resumeNotifications: "Reanudar las notificaciones",
   paused: "En pausa",

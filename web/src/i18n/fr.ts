@@ -417,7 +417,7 @@ export const words: Words = {
   localTime: (time: string) => `${time}, heure locale`,
   savedAtOnce: "Les modifications sont enregistrées automatiquement.",
   editProfile: "Modifier le statut et le profil",
-  moreAboutPerson: "Plus d’options",
+  moreAboutPerson: "Options pour cette personne",
   pauseForHour: "Suspendre les notifications une heure",
   resumeNotifications: "Réactiver les notifications",
   paused: "En pause",

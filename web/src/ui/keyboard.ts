@@ -1,9 +1,14 @@
 // What has to be known of keyboards and text fields.
 
+import { signal } from "@preact/signals";
 import type { Replacement } from "../text/completion.ts";
 
 /** Whether people write with a keyboard on the screen, whose Enter key is the only way to a new line. */
 export const touch = matchMedia("(pointer: coarse)");
+
+/** `touch.matches` for views that follow it, as when a tablet loses its keyboard. */
+export const onTouch = signal(touch.matches);
+matchMedia("(pointer: coarse)").onchange = (e) => (onTouch.value = e.matches);
 
 /** Whether shortcuts use Cmd instead of Ctrl. */
 export const mac = /^(Mac|iP)/.test(navigator.platform);

@@ -13,7 +13,7 @@ import { errorText } from "../../state/error-text.ts";
 import { isolated } from "../../text/isolate.ts";
 import { activeElement } from "../../ui/focus.ts";
 import { Icon, IconButton } from "../../ui/icon.tsx";
-import { isComposing, replaceText, touch } from "../../ui/keyboard.ts";
+import { isComposing, replaceText, onTouch, touch } from "../../ui/keyboard.ts";
 import { optionId } from "../../ui/option-id.ts";
 import { chooseEmoji } from "../emoji/open-dialog.tsx";
 import { attach, uploading } from "../files/attach.ts";
@@ -216,7 +216,7 @@ export function Composer({ room, root, label, input, insertion, posted, alsoInRo
           </span>
         )}
         {help && assistant && <help.Tools assistant={assistant} take={takeFiles} post={postPoll} />}
-        {!touch.matches && <IconButton name="smile" label={words.chooseEmoji} onClick={(e) => chooseEmoji(insert, e.currentTarget)} />}
+        {!onTouch.value && <IconButton name="smile" label={words.chooseEmoji} onClick={(e) => chooseEmoji(insert, e.currentTarget)} />}
         <button type="submit" class="send" title={words.send} aria-label={words.send} disabled={wait > 0 || (text.value.trim() === "" && !uploads?.items.value.length)}>
           <Icon name="send" />
         </button>

@@ -6,7 +6,7 @@ import { words } from "../../i18n/lazy-words.ts";
 import { formats } from "../../markdown/formatting.ts";
 import { remember, remembered } from "../../offline/local-storage.ts";
 import { openDialog } from "../../ui/dialog.tsx";
-import { touch } from "../../ui/keyboard.ts";
+import { onTouch } from "../../ui/keyboard.ts";
 import { openLazyDialog } from "../../ui/lazy-dialog.ts";
 import { IconButton } from "../../ui/lazy-icon.tsx";
 import { Menu, type MenuItem } from "../../ui/popover.tsx";
@@ -37,10 +37,10 @@ export function Tools({ assistant, take, post }: ToolsProps) {
   const recording = useSignal(false);
   const createPoll = (): void => void (assistant.holdsBack() || openLazyDialog(() => import("../polls/new-poll.tsx"), ({ NewPoll }) => <NewPoll post={post} />));
   const items: (MenuItem | false)[] = [
-    touch.matches && { icon: "camera", label: words.takePicture, run: () => camera.current?.click() },
+    onTouch.value && { icon: "camera", label: words.takePicture, run: () => camera.current?.click() },
     canRecord() && { icon: "microphone", label: words.recordVoice, run: () => (recording.value = true) },
     !import.meta.env.WIDGET && { icon: "poll", label: words.createPoll, run: createPoll },
-    (import.meta.env.WIDGET || touch.matches) && { icon: "format", label: words.formatting, run: toggleBar },
+    (import.meta.env.WIDGET || onTouch.value) && { icon: "format", label: words.formatting, run: toggleBar },
   ];
   return (
     <>
@@ -54,7 +54,7 @@ export function Tools({ assistant, take, post }: ToolsProps) {
         </div>
       )}
       <IconButton name="plus" label={words.moreTools} onClick={(e) => openDialog(<Menu anchor={e.currentTarget} title={words.moreTools} items={items} />)} />
-      {touch.matches ? <FileInput input={camera} take={take} accept="image/*" capture="environment" /> : !import.meta.env.WIDGET && <IconButton name="format" label={words.formatting} expanded={barShown.value} onClick={toggleBar} />}
+      {onTouch.value ? <FileInput input={camera} take={take} accept="image/*" capture="environment" /> : !import.meta.env.WIDGET && <IconButton name="format" label={words.formatting} expanded={barShown.value} onClick={toggleBar} />}
     </>
   );
 }

@@ -1,1 +1,0 @@
-import{t as e}from"./custom-emoji-ce11dbc32b16.js";import{Qn as t,Vt as n}from"./app-528537dc20a1.js";function r({text:r}){let i=/^:.+:$/.test(r)&&e.value.get(r.slice(1,-1));return i?n(`img`,{class:`custom-emoji`,src:i,alt:r,title:r,loading:`lazy`,draggable:!1}):n(t,{children:r})}export{r as t};

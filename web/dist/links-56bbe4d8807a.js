@@ -1,1 +1,0 @@
-import{Kt as e}from"./app-528537dc20a1.js";var t=t=>location.origin+location.pathname+e(t),n=e=>`${location.origin}${location.pathname}#invite=${encodeURIComponent(e)}`,r=e=>`${location.origin}${location.pathname}#password=${encodeURIComponent(e)}`;export{t as n,r,n as t};

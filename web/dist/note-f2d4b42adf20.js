@@ -1,1 +1,0 @@
-import{n as e}from"./lazy-words-eab196c55263.js";import{$t as t,Vt as n}from"./app-528537dc20a1.js";import{n as r}from"./period-d8cd191b9067.js";import{t as i}from"./use-retention-e9e4fdbfb601.js";function a({room:a}){let o=i(t(),a)?.keep_s;return o?n(`span`,{"data-retention":!0,children:e.keptFor(r(o))}):null}export{a as RetentionNote};

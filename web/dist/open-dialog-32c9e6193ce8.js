@@ -1,1 +1,0 @@
-import{Tt as e,Vt as t,hn as n}from"./app-528537dc20a1.js";var r=()=>n(()=>import(`./dialogs-e1d219cb23fb.js`),[],import.meta.url),i=n=>e(r,({ReportMessage:e})=>t(e,{message:n})),a=n=>e(r,({RemoveReactions:e})=>t(e,{message:n})),o=(n,i)=>e(r,({BanAndDelete:e})=>t(e,{user:n,done:i})),s=(n,i,a)=>e(r,({BanFromRoom:e})=>t(e,{room:n,user:i,done:a}));export{i,s as n,a as r,o as t};
