@@ -71,7 +71,9 @@ func (s *pageScene) setUp() {
 	for _, room := range []string{"lobby", "attic"} {
 		nodetest.Call(s.t, "POST", s.url+"/api/v1/rooms", ada.Token, map[string]string{"name": room}, nil)
 	}
-	nodetest.Call(s.t, "POST", s.url+"/api/v1/rooms/lobby/messages", ada.Token, map[string]string{"body": "hello"}, &message)
+	nodetest.Call(s.t, "POST", s.url+"/api/v1/rooms/lobby/messages", ada.Token, map[string]any{
+		"body": "hello\n- tea\n- coffee", "data": json.RawMessage(`{"klatch":{"poll":"single"}}`),
+	}, &message)
 	if s.message = message.ID; s.message == "" {
 		s.t.Fatal("no message could be posted")
 	}

@@ -71,7 +71,7 @@ var Feature = feature.Feature{
 		ID: "discardFailedWebhookEvents", Summary: "Discard the events that were set aside",
 		Method: "POST", Path: item + "/discard", Optional: true, Command: "discard",
 		Confirm: func(map[string]any) string { return "discard failed events, which then cannot be resent" },
-		Samples: []string{sampleID},
+		Samples: []string{"--yes " + sampleID},
 		Example: `{}`, Handler: feature.Handle(discardFailed),
 	}, {
 		ID: "removeOutgoingWebhook", Summary: "Remove an outgoing webhook and its backlog",
