@@ -181,3 +181,17 @@ func TestWidgetInbox(t *testing.T) {
 	w.ClickOn(a.find(".top button"))
 	w.Until("return to the entry", `a.shadowRoot.activeElement === %s`, a.find(".entry"))
 }
+
+func TestWidgetInboxOfNextUser(t *testing.T) {
+	t.Parallel()
+	h := startWidgetHost(t, `<klatch-inbox id="a" token-url="/token"></klatch-inbox>`)
+	w := openWindow(t, "bea", h.url)
+	a := widget{w, "a"}
+	for _, next := range []string{"sam", "bea"} {
+		w.ClickOn(a.find(".entry"))
+		w.Until("have a conversation open", "%s", a.find("textarea"))
+		h.user.Store(next)
+		w.Eval(`a.refresh()`)
+		a.shows("Choose a conversation")
+	}
+}

@@ -1,1 +1,1 @@
-import "./widget-app-e2024c2226c4.js";
+import "./widget-app-a464bf9cefee.js";

@@ -132,8 +132,15 @@ class ChatElement extends HTMLElement {
 }
 
 class InboxElement extends ChatElement {
+  readonly #chosen = signal({ room: "", by: user.peek() });
+
   protected override view(room: string): ComponentChildren {
-    return <Inbox room={room} select={(id) => this.emit("roomchange", { room: (this.room = id) })} />;
+    const select = (id: string): void => {
+      this.#chosen.value = { room: id, by: user.peek() };
+      this.emit("roomchange", { room: (this.room = id) });
+    };
+    const ofAnotherUser = room === this.#chosen.value.room && user.value !== this.#chosen.value.by;
+    return <Inbox room={ofAnotherUser ? "" : room} select={select} />;
   }
 }
 

@@ -1,0 +1,1 @@
+import"./widget-app-a464bf9cefee.js";
