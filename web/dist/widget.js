@@ -1,1 +1,1 @@
-import "./widget-app-a464bf9cefee.js";
+import "./widget-app-754fd82ca1ed.js";

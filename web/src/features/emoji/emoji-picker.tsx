@@ -1,7 +1,7 @@
 // The emoji picker: a chunk of its own.
 
 import { useComputed, useSignal } from "@preact/signals";
-import { useEffect, useRef } from "preact/hooks";
+import { useLayoutEffect, useRef } from "preact/hooks";
 import { words } from "../../i18n/lazy-words.ts";
 import { remember, remembered } from "../../offline/local-storage.ts";
 import { closeDialog } from "../../ui/dialog.tsx";
@@ -33,7 +33,7 @@ export function EmojiPicker({ choose, anchor }: { choose: (emoji: string) => voi
   const typed = useSignal("");
   const input = useRef<HTMLInputElement>(null);
   const body = useRef<HTMLDivElement>(null);
-  useEffect(() => input.current?.focus(), []);
+  useLayoutEffect(() => input.current?.focus(), []);
   const usual = useComputed<readonly EmojiGroup[]>(() =>
     [{ label: words.recentEmoji, emoji: recent() }, { label: words.customEmoji, emoji: serverEmoji() }, ...emojiGroups].filter((g) => g.emoji.length > 0),
   );

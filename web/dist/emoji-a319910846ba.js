@@ -1,1 +1,0 @@
-import{t as e}from"./custom-emoji-2a9403f7fb09.js";import{Ut as t,er as n}from"./app-b1eb833021cd.js";function r({text:r}){let i=/^:.+:$/.test(r)&&e.value.get(r.slice(1,-1));return i?t(`img`,{class:`custom-emoji`,src:i,alt:r,title:r,loading:`lazy`,draggable:!1}):t(n,{children:r})}export{r as t};

@@ -1,1 +1,0 @@
-import{n as e}from"./lazy-words-04fda10acffe.js";import{Ut as t,tn as n}from"./app-b1eb833021cd.js";import{n as r}from"./period-6b7d7e31fef7.js";import{t as i}from"./use-retention-cd6a744e7011.js";function a({room:a}){let o=i(n(),a)?.keep_s;return o?t(`span`,{"data-retention":!0,children:e.keptFor(r(o))}):null}export{a as RetentionNote};

@@ -1,1 +1,0 @@
-import"./widget-app-a464bf9cefee.js";

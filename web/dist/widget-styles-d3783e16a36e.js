@@ -1,0 +1,1 @@
+import"./widget-app-754fd82ca1ed.js";
