@@ -35,6 +35,7 @@ type dispatcher struct {
 	hook     webhook
 	freed    chan struct{} // handle may be able to continue
 	attempts sync.WaitGroup
+	pace     pacer
 
 	mu             sync.Mutex
 	ctx            context.Context // of the consumer
@@ -63,7 +64,7 @@ type roomQueue struct {
 }
 
 func newDispatcher(w *worker, hook webhook) *dispatcher {
-	return &dispatcher{worker: w, hook: hook, freed: make(chan struct{}, 1), rooms: map[core.ID]*roomQueue{}}
+	return &dispatcher{worker: w, hook: hook, pace: pacer{head: w.engine.Position}, freed: make(chan struct{}, 1), rooms: map[core.ID]*roomQueue{}}
 }
 
 // handle queues an event. It waits while the dispatcher is full.
@@ -132,7 +133,9 @@ func (d *dispatcher) startLocked() {
 // work makes attempts while rooms are due.
 func (d *dispatcher) work(ctx context.Context, q *roomQueue, ref eventRef) {
 	for q != nil {
+		d.pace.wait(ctx)
 		err := d.attempt(ctx, q, ref)
+		d.pace.done()
 		if err != nil && ctx.Err() != nil {
 			return
 		}
