@@ -177,7 +177,7 @@ func TestDirectMessageIsNoticed(t *testing.T) {
 	ada.Size(1280, 800, "light")
 	ada.accessible("unread below")
 	ada.ClickOn(visible("unread-hint"))
-	ada.Until("see his face and the colour of mentions", `!document.querySelector(".unread-hint.down") && %s.matches(":has(.avatar):has(.badge.named)")`, linkOfRoom(direct))
+	ada.Until("see the face and the colour of mentions", `!document.querySelector(".unread-hint.down") && %s.matches(":has(.avatar):has(.badge.named)")`, linkOfRoom(direct))
 	ada.phone()
 	ada.goTo(room)
 	ada.Until("count it on Back", `document.querySelector(".back").innerText === "1"`)

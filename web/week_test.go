@@ -115,7 +115,7 @@ func firstWeek(t *testing.T, phone bool) {
 		t.Errorf("removing the spammer took %d clicks", clicks)
 	}
 	ada.Until("have no report left", `document.querySelector("main").textContent.includes("No open reports")`)
-	bob.lists(roomLog, "-,Hello, all") // after the line of his arrival
+	bob.lists(roomLog, "-,Hello, all") // after the line of the arrival
 	if spammer.try("GET", "/me", nil, nil) == nil {
 		t.Error("the spammer is still signed in")
 	}
