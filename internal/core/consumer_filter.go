@@ -61,6 +61,13 @@ func isRepeatedPost(s FullStore, ev *Event) (bool, error) {
 	if !ok || p.Nonce == "" {
 		return false, nil
 	}
+	// In a backlog, each nonce would be a random read from the disk. The message was just read, and is
+	// not found if it is a repeat.
+	if time.Since(ev.Stamp.Time().Std()) > time.Second {
+		if _, err := s.Message(ev.Room, ev.ID(), ID{}); err == nil {
+			return false, nil
+		}
+	}
 	_, hidden, err := s.Nonce(ev.User, p.Nonce)
 	return slices.Contains(hidden, MessageRef{ev.Room, ev.ID()}), err
 }

@@ -146,9 +146,11 @@ func (c *Client) post(ctx context.Context, r Request) (Response, error) {
 		return Response{}, err
 	}
 	defer resp.Body.Close()
-	body, err := io.ReadAll(io.LimitReader(resp.Body, int64(r.Limit)+1))
-	if err != nil {
-		return Response{}, fmt.Errorf("read the response: %w", err)
+	var body []byte
+	if resp.Body != http.NoBody {
+		if body, err = io.ReadAll(io.LimitReader(resp.Body, int64(r.Limit)+1)); err != nil {
+			return Response{}, fmt.Errorf("read the response: %w", err)
+		}
 	}
 	return Response{
 		Status: resp.StatusCode, Body: body[:min(len(body), r.Limit)], Truncated: len(body) > r.Limit,
@@ -158,6 +160,9 @@ func (c *Client) post(ctx context.Context, r Request) (Response, error) {
 
 // retryAfter parses seconds or a date (RFC 9110, 10.2.3).
 func retryAfter(text string, now time.Time) time.Duration {
+	if text == "" {
+		return 0
+	}
 	if seconds, err := strconv.ParseUint(text, 10, 64); err == nil || errors.Is(err, strconv.ErrRange) {
 		return time.Duration(min(seconds, uint64(maxRetryAfter/time.Second))) * time.Second
 	}

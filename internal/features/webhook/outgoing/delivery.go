@@ -47,8 +47,8 @@ func (d *delivery) handle(ctx context.Context, ev *core.Event) error {
 
 // attempt returns nil if the event needs no other. Its error may be notDue.
 func (d *delivery) attempt(ctx context.Context, ev *core.Event) error {
-	present, err := find(d.engine.Store(), d.id)
-	if errors.Is(err, core.ErrNotFound) || err == nil && present.Version != d.hook.Version {
+	version, err := d.version.read(d.engine.Store(), d.id)
+	if errors.Is(err, core.ErrNotFound) || err == nil && version != d.hook.Version {
 		<-ctx.Done() // the worker is about to stop this consumer
 		return ctx.Err()
 	}

@@ -110,6 +110,7 @@ type worker struct {
 	warnings *core.Limiter[struct{}]
 	resends  chan resendJob
 	kept     failedCount
+	version  versionCache
 
 	queue         atomic.Pointer[dispatcher] // nil with a concurrency of 1
 	queueFailures atomic.Uint64              // failed attempts of all dispatchers

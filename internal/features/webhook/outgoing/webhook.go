@@ -1,8 +1,10 @@
 package outgoing
 
 import (
+	"bytes"
 	"errors"
 	"slices"
+	"sync"
 
 	"github.com/klatch-chat/klatch/internal/core"
 )
@@ -48,6 +50,35 @@ func find(from core.Reader, id core.ID) (webhook, error) {
 		err = errNoWebhook
 	}
 	return w, err
+}
+
+// versionCache spares each attempt the decryption of a record that has not changed.
+type versionCache struct {
+	mu      sync.Mutex
+	sealed  []byte
+	version uint64
+}
+
+// read returns the stored version of a webhook.
+func (c *versionCache) read(store core.RecordReader, id core.ID) (uint64, error) {
+	stored, err := store.Record(core.ID{}, core.ID{}, webhooks.Name, id.String())
+	if err != nil {
+		return 0, err
+	}
+	c.mu.Lock()
+	sealed, version := c.sealed, c.version
+	c.mu.Unlock()
+	if sealed != nil && bytes.Equal(sealed, stored.Sealed) {
+		return version, nil
+	}
+	w, found, err := webhooks.Decode(store, &stored)
+	if !found {
+		return 0, core.FirstError(err, errNoWebhook)
+	}
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.sealed, c.version = stored.Sealed, w.Version
+	return w.Version, nil
 }
 
 func consumerName(id core.ID) string { return "webhook:" + id.String() }
