@@ -116,7 +116,11 @@ func (s *Store) extend(room engine.ID, collapsed bool, base *newestPage, size in
 	if err != nil {
 		return nil, err
 	}
-	added, err := t.older(engine.ID{}, size+1)
+	src := source(t)
+	if collapsed {
+		src = withExpiredRoots{t, s, base.last()}
+	}
+	added, err := src.older(engine.ID{}, size+1)
 	if err != nil {
 		return nil, t.close(err)
 	}

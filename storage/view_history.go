@@ -29,10 +29,11 @@ func (s *Store) History(room engine.ID, r engine.Range, reader engine.ID) (engin
 		return engine.Page{}, err
 	}
 	t := &timeline{it: it, room: room}
+	src := source(t)
 	if r.Collapsed {
-		t.asides = &asideSkipper{s: s, room: room, messages: it}
+		t.asides, src = &asideSkipper{s: s, room: room, messages: it}, withExpiredRoots{timeline: t, s: s}
 	}
-	p, err := s.page(t, instant{it}, r, reader)
+	p, err := s.page(src, instant{it}, r, reader)
 	return p, t.close(err)
 }
 

@@ -31,6 +31,12 @@ func (e *Engine) withThread(ds []delivery, room, root ID) ([]delivery, error) {
 		return ds, nil
 	}
 	m, err := e.store.Message(room, root, ID{})
+	if err != nil && hasExpired(e.store, room, root) { // its placeholder has the summary
+		var p Page
+		if p, err = e.store.History(room, Range{Around: root, Limit: 1, Collapsed: true}, ID{}); len(p.Items) > 0 && p.Items[0].ID == root {
+			m = p.Items[0]
+		}
+	}
 	if err != nil {
 		return ds, IgnoreNotFound(err) // the notice of the root will have it
 	}
