@@ -3,6 +3,7 @@ package storage
 import (
 	"bytes"
 	"errors"
+	"strings"
 
 	"github.com/klatch-chat/klatch/engine"
 )
@@ -67,7 +68,9 @@ func (x *erasure) roomTexts(e *engine.Event) error {
 		field = textField{1, r.Title}
 	}
 	var changes []fieldChange
-	if deleted && name != "" {
+	// Imports of earlier versions named a person's notes after them. The room is renamed with their deletion.
+	personal := e.Origin.Imported() && strings.HasPrefix(name, "notes-") && r.Name.Version != e.ID()
+	if deleted && name != "" || personal {
 		name = engine.ErasedName(name)
 		if changes = []fieldChange{{1, name}}; r.Name.Version == e.ID() {
 			r.Name.Value = name

@@ -147,9 +147,9 @@ func (p *planner) room(r record.Room) (Room, error) {
 		if len(members) == 0 {
 			return Room{Refusal: "has no members"}, nil
 		}
-		r.Name, r.Moderators = "group", r.Members
+		r.Name, r.Title, r.Moderators = "group", "", r.Members // a person's name would outlive their erasure
 		if len(members) == 1 {
-			r.Name = "notes-" + members[0].Username
+			r.Name, r.Title = "notes", "Notes"
 		}
 	}
 	derived := core.DerivedID("imported room", r.Key)
