@@ -116,6 +116,7 @@ type Account = core.Account
 //		Password              *string // "" removes it; any change ends all sign-ins
 //		Admin                 *bool
 //		Disabled              *bool // true ends all sessions and tokens permanently, and refuses sign-ins until the account is enabled
+//		// contains filtered or unexported fields
 //	}
 type AccountChange = accounts.AccountChange
 
@@ -802,7 +803,7 @@ func (e *Engine) AddAccount(ctx context.Context, who *Identity, n NewAccount) (A
 }
 
 // AddEveryone adds existing accounts to a public room, in bounded steps. after is the ID in Next of the
-// step before, or zero to begin. It skips bots, accounts that cannot sign in, and people who block the
+// step before, or zero to begin. It skips bots, guests, accounts that cannot sign in, and people who block the
 // room, are banned from it or are in too many rooms.
 func (e *Engine) AddEveryone(ctx context.Context, who *Identity, room ID, after ID) (step AddStep, receipt Receipt, err error) {
 	return roomadmin.AddEveryone(ctx, (*core.Engine)(e), who, room, after)
@@ -2199,6 +2200,8 @@ func Interruption(message ID, text string) *Edited {
 //		Uses  int `json:"uses,omitempty" schema:"minimum=2"`  // how many people may use it; absent: one
 //		Taken int `json:"taken,omitempty" schema:"minimum=1"` // how many of several people have used it; absent: none
 //
+//		Guest bool `json:"guest,omitempty" schema:"const=true"` // the accounts become guests
+//
 //		Code string `json:"-"` // a short form of the token; only in the result of Invite
 //	}
 type Invitation = core.Invitation
@@ -2435,7 +2438,7 @@ type Limiter[K comparable] = core.Limiter[K]
 //
 //	type ListFilter struct {
 //		Search string // prefixes of the words of names
-//		Kind   string // of accounts: admin, bot or disabled; of rooms: named or direct
+//		Kind   string // of accounts: admin, guest, bot or disabled; of rooms: named or direct
 //	}
 type ListFilter = core.ListFilter
 
@@ -2720,6 +2723,7 @@ type NetBanned = core.NetBanned
 //		// Subject is the sub claim of the tokens that sign in to the account. With it, Username is
 //		// optional, and an account that exists is returned.
 //		Subject string
+//		// contains filtered or unexported fields
 //	}
 type NewAccount = accounts.NewAccount
 
@@ -2760,6 +2764,7 @@ func NewImportOrigin(after Position) Origin {
 //		Note     string
 //		Lifetime time.Duration // 0: a week
 //		Uses     int           // how many people may use it; 0: one
+//		// contains filtered or unexported fields
 //	}
 type NewInvite = invites.NewInvite
 

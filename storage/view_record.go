@@ -146,6 +146,7 @@ func (t *Tx) setRecord(e *engine.Event, p *engine.RecordSet) error {
 	}
 	t.records[owner] = append(t.records[owner], string(k))
 	t.invalidate(recordsTag(owner))
+	t.guestChanged(e, p)
 	t.note(t.del(recordKey(owner, p, !removed)))
 	return t.set(k, value)
 }

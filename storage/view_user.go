@@ -63,13 +63,14 @@ func readUser(g getter, id engine.ID) (engine.User, error) {
 	if !r.exists() {
 		return engine.User{}, engine.ErrNotFound
 	}
+	role, _, err := r.access(g, id)
+	if err != nil {
+		return engine.User{}, err
+	}
 	name, err := shownName(g, spaceUser, r.claim(id).name, id)
-	u := engine.User{ID: id, Username: name, DisplayName: r.DisplayName.Value, Role: "user", Bot: r.Bot.Value, Avatar: engine.AvatarURL("users", id, r.avatar().Hash)}
+	u := engine.User{ID: id, Username: name, DisplayName: r.DisplayName.Value, Role: role, Bot: r.Bot.Value, Avatar: engine.AvatarURL("users", id, r.avatar().Hash)}
 	if r.deleted() {
 		u.DisplayName = ""
-	}
-	if r.admin() {
-		u.Role = "admin"
 	}
 	return u, err
 }
@@ -109,11 +110,12 @@ func readCredentials(g getter, id engine.ID) (credentials, error) {
 	if err != nil {
 		return credentials{}, err
 	}
-	c := credentials{r.Password.Value, r.Changed, engine.Standing{Disabled: r.Disabled.get(), Deleted: r.deleted()}}
+	_, disabled, err := r.access(g, id)
+	c := credentials{r.Password.Value, r.Changed, engine.Standing{Disabled: disabled, Deleted: r.deleted()}}
 	if c.Deleted {
 		c.phc = ""
 	}
-	return c, nil
+	return c, err
 }
 
 func (s *Store) credentials(user engine.ID) (credentials, error) {

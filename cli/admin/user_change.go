@@ -79,7 +79,7 @@ func userPasswordCommand() *cli.Command {
 
 func userRoleCommand() *cli.Command {
 	return newCommand(&cli.Command{
-		Name: "role", Usage: "make a user an administrator, or take that role away", ArgsUsage: "USER user|admin",
+		Name: "role", Usage: "make an account a member, an administrator or a guest", ArgsUsage: "USER user|admin|guest",
 		Description: "Example:\n   klatch admin user role ada admin",
 	}, func(e *adminCommand) error {
 		role := e.Args().Get(1)

@@ -25,9 +25,9 @@ var (
 // AppMode reports whether the engine runs in app mode.
 func (e *Engine) AppMode() bool { return e.cfg.AppMode }
 
-// Restricted reports whether app mode restricts the caller. If their account cannot be read, it does.
+// Restricted reports whether the caller is a guest or app mode restricts them, or their account cannot be read.
 func (e *Engine) Restricted(who *Identity) bool {
-	return e.cfg.AppMode && e.Administers(who) != nil
+	return e.cfg.AppMode && e.Administers(who) != nil || e.IsGuest(who.User)
 }
 
 // The values of Config.AppDisable.
@@ -70,7 +70,7 @@ func (e *Engine) allowInApp(who *Identity, a action, r Room, role Role) error {
 	return nil
 }
 
-// MayKnow returns ErrNotFound if app mode hides a user from the caller.
+// MayKnow returns ErrNotFound if a user is hidden from a restricted caller.
 func (e *Engine) MayKnow(who *Identity, user ID) error {
 	if user == who.User || user == SystemUserID || !e.Restricted(who) {
 		return nil
@@ -95,7 +95,12 @@ func (e *Engine) MayContact(who *Identity, users []ID) error {
 			return err
 		}
 	}
-	if len(users) != 2 { // a larger one would introduce strangers
+	switch pair := len(users) == 2; { // a larger one would introduce strangers
+	case !e.cfg.AppMode && pair:
+		return nil
+	case !e.cfg.AppMode:
+		return errGuestGroup
+	case !pair:
 		return errNoContact
 	}
 	shared, err := e.sharesRoom(users[0], users[1], func(r Room) (bool, error) { return !r.Direct && !r.Archived, nil })
@@ -113,7 +118,7 @@ func (e *Engine) mayContactIn(who *Identity, r Room) error {
 // mayContactInApp checks that the caller may still write to a room. They may always answer an
 // administrator.
 func (e *Engine) mayContactInApp(who *Identity, r Room) error {
-	if !r.Direct || !e.Restricted(who) {
+	if !r.Direct || !e.cfg.AppMode || !e.Restricted(who) {
 		return nil
 	}
 	members, err := e.store.Members(r.ID, ID{}, MaxDirect)
@@ -153,7 +158,7 @@ func (e *Engine) hidesProfile(room, user ID) (bool, error) {
 
 // withoutHidden returns the users whose profiles a room may show to the caller.
 func (e *Engine) withoutHidden(who *Identity, room ID, users []ID) ([]ID, error) {
-	if !e.Restricted(who) {
+	if !e.cfg.AppMode || !e.Restricted(who) {
 		return users, nil
 	}
 	return Each(users, func(id ID) (ID, error) {

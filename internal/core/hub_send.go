@@ -181,7 +181,7 @@ func (h *hub) audienceLocked(d *delivery) []*Session {
 }
 
 func (h *hub) sendLocked(s *Session, d *delivery) {
-	if s.limited && !s.identity.scope.admits(d) {
+	if s.limited && !s.identity.scope.admits(d) || s.guest && s.hiddenFromGuest(d) {
 		return
 	}
 	if len(s.blocks) > 0 {
@@ -202,7 +202,9 @@ func frameLocked(s *Session, d *delivery) []byte {
 
 func (h *hub) revokeLocked(r *revocation) {
 	for _, s := range h.users[r.user] {
-		if r.all != "" {
+		if r.all == roleChanged {
+			s.conn.Close(CloseLeaving, r.all)
+		} else if r.all != "" {
 			s.conn.Close(CloseReplaced, r.all)
 		} else if (!r.token.IsZero() && s.identity.Token == r.token) || (!r.before.IsZero() && s.identity.issuedBefore(r.before)) ||
 			(s.identity.issued != 0 && s.identity.issued <= r.issued) {

@@ -17,6 +17,9 @@ const entryOverhead = 200 // bytes that an entry of the ring counts besides its 
 // an event of another node may have lost to an earlier one.
 func (e *Engine) entry(c committed) *entry {
 	en := &entry{origin: c.Origin, seq: c.Seq, proof: e.proofOf(c.Event), size: len(c.Data) + entryOverhead, room: c.Room}
+	if p, ok := c.Payload.(*RecordSet); ok && p.Type == RecordGuest { // also of an import
+		en.revoke = &revocation{user: c.User, all: roleChanged}
+	}
 	if isBackfill(c.Event) {
 		en.broken = endsImport(c.Event)
 		return en

@@ -110,6 +110,9 @@ func (e *Engine) Enter(who *Identity, room ID, a action) (Room, Role, error) {
 			return Room{}, RoleNone, err
 		}
 	}
+	if err := e.allowGuest(who.User, a, role); err != nil {
+		return Room{}, RoleNone, err
+	}
 	admin := false
 	if permissions[a].admin && role < RoleOwner {
 		u, err := e.store.User(who.User)

@@ -278,7 +278,7 @@ func (e *Engine) toldOf(s *Session, r *resumption, ev *Event) (told []any, err e
 				}
 				r.named[n.User] = n.Author != nil
 			}
-			if own := s.blocks.filter(&d); own != nil {
+			if own := s.blocks.filter(&d); own != nil && !(s.guest && s.hiddenFromGuest(own)) {
 				told = append(told, own.notice)
 			}
 		}

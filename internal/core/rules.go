@@ -243,6 +243,9 @@ func (e *Engine) MayMentionEveryone(user, room ID) (bool, error) {
 
 // MayCreateRoom checks that the caller may create a room that is not direct.
 func (e *Engine) MayCreateRoom(who *Identity) error {
+	if e.IsGuest(who.User) {
+		return errGuest
+	}
 	if e.Restricted(who) {
 		return errBackendOnly
 	}

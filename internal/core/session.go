@@ -19,6 +19,7 @@ type Session struct {
 	wireIndex  int  // of wire, in the hub
 	allMarkers bool // see MarkerFilter
 	limited    bool // its token is limited to rooms
+	guest      bool // as Ready said
 	start      []ID // rooms to enter when attached; owned by Connect
 
 	// Guarded by hub.mu.
@@ -73,6 +74,9 @@ func (e *Engine) Connect(ctx context.Context, who *Identity, conn Conn, wire Wir
 		s.Close()
 		return nil, err
 	}
+	if s.guest != e.IsGuest(who.User) {
+		conn.Close(CloseLeaving, roleChanged)
+	}
 	if resumed {
 		e.resumed.Add(1)
 	}
@@ -100,6 +104,7 @@ func (e *Engine) ready(ctx context.Context, s *Session, r *resumption) (*Ready, 
 	if err != nil {
 		return nil, err
 	}
+	s.guest = user.Role == RoleGuest
 	s.start = make([]ID, len(rooms))
 	for i := range rooms {
 		s.start[i] = rooms[i].ID

@@ -194,6 +194,8 @@ type Invitation struct {
 	Uses  int `json:"uses,omitempty" schema:"minimum=2"`  // how many people may use it; absent: one
 	Taken int `json:"taken,omitempty" schema:"minimum=1"` // how many of several people have used it; absent: none
 
+	Guest bool `json:"guest,omitempty" schema:"const=true"` // the accounts become guests
+
 	Code string `json:"-"` // a short form of the token; only in the result of Invite
 }
 

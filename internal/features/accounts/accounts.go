@@ -7,6 +7,7 @@ import (
 	"fmt"
 
 	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/internal/features/guests"
 )
 
 // NewAccount describes an account to make. Without a Password nobody can sign in to it by
@@ -17,6 +18,8 @@ type NewAccount struct {
 	// Subject is the sub claim of the tokens that sign in to the account. With it, Username is
 	// optional, and an account that exists is returned.
 	Subject string
+
+	guest bool
 }
 
 // AccountChange lists what to change of an account. Nil fields stay as they are.
@@ -25,6 +28,8 @@ type AccountChange struct {
 	Password              *string // "" removes it; any change ends all sign-ins
 	Admin                 *bool
 	Disabled              *bool // true ends all sessions and tokens permanently, and refuses sign-ins until the account is enabled
+
+	guest *bool
 }
 
 // List lists accounts in order of ID, starting after a given one. next is the ID to
@@ -83,6 +88,8 @@ func AddAccount(ctx context.Context, e *core.Engine, who *core.Identity, n NewAc
 		id = b.Id(s)
 		err = b.Append(&core.Event{Stamp: s, Kind: core.KindUserCreated, User: id, Payload: p})
 		switch {
+		case err == nil && n.guest:
+			return guests.Welcome(b, id, who.User)
 		case err != nil || n.Bot:
 			return err
 		case n.Admin && !has:
@@ -149,11 +156,8 @@ func ChangeAccount(ctx context.Context, e *core.Engine, who *core.Identity, user
 				return err
 			}
 		}
-		if c.Disabled == nil {
-			return nil
-		}
-		err := b.Append(&core.Event{Kind: core.KindAccountSet, User: user, Payload: &core.AccountSet{Disabled: c.Disabled, By: who.User}})
-		if err == nil && *c.Disabled && p.Password == nil {
+		err := changeStanding(b, user, who.User, c)
+		if err == nil && c.Disabled != nil && *c.Disabled && p.Password == nil {
 			err = EndTokens(b, user)
 		}
 		return err

@@ -8,6 +8,7 @@ import (
 var accountKinds = map[string]func(core.Account) bool{
 	"":         func(core.Account) bool { return true },
 	"admin":    func(a core.Account) bool { return a.Role == "admin" && !a.Deleted },
+	"guest":    func(a core.Account) bool { return a.Role == core.RoleGuest },
 	"bot":      func(a core.Account) bool { return a.Bot && !a.Deleted },
 	"disabled": func(a core.Account) bool { return a.Disabled && !a.Deleted },
 }
@@ -20,7 +21,7 @@ func FilterAccounts(e *core.Engine, who *core.Identity, f core.ListFilter, after
 	keep, known := accountKinds[f.Kind]
 	switch {
 	case !known:
-		return nil, core.ID{}, core.InvalidField("kind", "unknown", "kind must be admin, bot or disabled")
+		return nil, core.ID{}, core.InvalidField("kind", "unknown", "kind must be admin, guest, bot or disabled")
 	case f.Search != "":
 		items, err = searchAccounts(e, f.Search, keep, limit)
 		return items, core.ID{}, err

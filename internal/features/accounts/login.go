@@ -54,7 +54,7 @@ func Register(ctx context.Context, e *core.Engine, r Registering) (core.User, st
 		if err == nil && invite.Setup {
 			err = b.WelcomeFirst(id)
 		} else if err == nil {
-			err = b.Welcome(id)
+			err = invites.Welcome(b, id, invite)
 		}
 		if err != nil {
 			return err
@@ -151,7 +151,7 @@ func UpdateMe(ctx context.Context, e *core.Engine, who *core.Identity, c Profile
 	var session core.Claims
 	if c.DisplayName != nil {
 		err = checkDisplayName(*c.DisplayName)
-		if e.Restricted(who) {
+		if e.AppMode() && e.Restricted(who) {
 			err = core.ErrBackendName
 		}
 	}

@@ -59,9 +59,9 @@ var Search = feature.Parameter{Name: "search", Schema: "type=string,maxLength=10
 	Description: "What words of the username or display name begin with or, from three letters on, contain; case and accents do not matter",
 	Flag:        "search", Usage: "list only those whose names contain TEXT; one or two letters must begin a word"}
 
-var kindParam = feature.Parameter{Name: "kind", Key: "account_kind", Schema: "type=string,enum=admin|bot|disabled",
+var kindParam = feature.Parameter{Name: "kind", Key: "account_kind", Schema: "type=string,enum=admin|guest|bot|disabled",
 	Description: "Only accounts of this kind. A page may then be short or empty although next is set",
-	Flag:        "kind", Usage: "list only those of a KIND: admin, bot or disabled"}
+	Flag:        "kind", Usage: "list only those of a KIND: admin, guest, bot or disabled"}
 
 // accountList is a page of accounts.
 type accountList feature.List[core.Account]
@@ -122,23 +122,23 @@ type newAccount struct {
 	Username    string `json:"username,omitempty" schema:"Name"`
 	Password    string `json:"password,omitempty" schema:"maxLength=256"` // 8 to 256 bytes; without one the account has no sign-in by password
 	DisplayName string `json:"display_name,omitempty" schema:"maxLength=100"`
-	Role        string `json:"role,omitempty" schema:"enum=admin|user,default=user"`
+	Role        string `json:"role,omitempty" schema:"enum=admin|user|guest,default=user"`
 	Bot         bool   `json:"bot,omitempty"` // it belongs to a program
 	// Sub is the sub claim of the JWTs that sign in to the account, which then needs no username.
 	// Repeating the request changes nothing.
 	Sub *jsonid.ID `json:"sub,omitempty"`
 }
 
-var errRole = feature.Invalid("role", "unknown", "role must be admin or user")
+var errRole = feature.Invalid("role", "unknown", "role must be admin, user or guest")
 
 func addAccount(ctx context.Context, c *feature.Call, in newAccount) (out core.Account, err error) {
-	n := NewAccount{Username: in.Username, Password: in.Password, DisplayName: in.DisplayName, Admin: in.Role == "admin", Bot: in.Bot}
+	n := NewAccount{Username: in.Username, Password: in.Password, DisplayName: in.DisplayName, Admin: in.Role == "admin", Bot: in.Bot, guest: in.Role == core.RoleGuest}
 	if in.Sub != nil {
 		if n.Subject = string(*in.Sub); n.Subject == "" {
 			return out, feature.Invalid("sub", "required", "sub is empty")
 		}
 	}
-	if !n.Admin && in.Role != "" && in.Role != "user" {
+	if !n.Admin && !n.guest && in.Role != "" && in.Role != "user" {
 		return out, errRole
 	}
 	out, c.Receipt, err = AddAccount(ctx, c.Engine, c.Who, n)
@@ -150,14 +150,15 @@ type accountChange struct {
 	Username    *string `json:"username,omitempty" schema:"Name"`
 	DisplayName *string `json:"display_name,omitempty" schema:"maxLength=100"`
 	Password    *string `json:"password,omitempty" schema:"minLength=8,maxLength=256"` // ends all sign-ins of the account
-	Role        *string `json:"role,omitempty" schema:"enum=admin|user"`               // the last administrator cannot lose the role
+	Role        *string `json:"role,omitempty" schema:"enum=admin|user|guest"`         // the last administrator cannot lose the role
 	Disabled    *bool   `json:"disabled,omitempty"`                                    // true ends all tokens of the account permanently
 }
 
 func changeAccount(ctx context.Context, c *feature.Call, in accountChange) (out core.Account, err error) {
 	change := AccountChange{Username: in.Username, DisplayName: in.DisplayName, Password: in.Password, Disabled: in.Disabled}
 	if in.Role != nil {
-		if change.Admin = new(*in.Role == "admin"); !*change.Admin && *in.Role != "user" {
+		change.Admin, change.guest = new(*in.Role == "admin"), new(*in.Role == core.RoleGuest)
+		if !*change.Admin && !*change.guest && *in.Role != "user" {
 			return out, errRole
 		}
 	}

@@ -43,9 +43,12 @@ func addSubject(ctx context.Context, e *core.Engine, who *core.Identity, n NewAc
 		} else {
 			// A username that is taken gets a suffix, as with a token: no user can keep the backend from this.
 			err = b.Append(&core.Event{Kind: core.KindUserCreated, User: id, Payload: &core.UserCreated{Username: n.Username, DisplayName: n.DisplayName, Admin: n.Admin, Bot: n.Bot}})
-			if err == nil && !n.Bot {
+			if err == nil && !n.Bot && !n.guest {
 				err = b.Welcome(id)
 			}
+		}
+		if err == nil && (n.guest || n.Admin) {
+			err = changeStanding(b, id, who.User, AccountChange{guest: &n.guest})
 		}
 		if err == nil && n.DisplayName != "" {
 			err = b.NamedByAdministrator(id)
@@ -63,6 +66,9 @@ func completeAccount(b *core.Batch, id core.ID, n NewAccount, rename bool) error
 	u, err := b.Tx.User(id)
 	if err == nil && n.Bot && !u.Bot {
 		err = &core.Error{Code: core.CodeConflict, Message: "a person has signed in with this sub, so it cannot be a bot's"}
+	}
+	if err == nil && n.guest && u.Admin() {
+		err = &core.Error{Code: core.CodeConflict, Message: "an administrator has this sub: change the role of that account instead"}
 	}
 	var p core.UserUpdated
 	if rename && n.Username != core.WithoutSuffix(u.Username) {

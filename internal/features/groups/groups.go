@@ -1,5 +1,5 @@
 // Package groups has named lists of people, such as @design. Administrators define them, and everybody
-// can see and mention them. App mode has none.
+// but guests can see and mention them. App mode has none.
 //
 // A group is one record of the server, whose key is derived from its name. It has only IDs, and deleted
 // accounts are left out when it is read. Of two changes on nodes without contact, the later one wins.

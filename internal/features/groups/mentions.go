@@ -16,7 +16,7 @@ func mentioned(e *core.Engine, author, room core.ID, names []string, users []cor
 		return users, nil
 	}
 	found, err := named(e.Store(), names)
-	if err != nil || len(found) == 0 {
+	if err != nil || len(found) == 0 || e.IsGuest(author) {
 		return users, err
 	}
 	if may, err := e.MayMentionEveryone(author, room); err != nil || !may {

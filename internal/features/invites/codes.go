@@ -51,14 +51,18 @@ func OpenInvite(ctx context.Context, e *core.Engine, invite string) (core.Claims
 
 func openInviteCode(e *core.Engine, code string) (core.Claims, error) {
 	id, found, err := inviteCodes.GetOf(e.Store(), core.ID{}, inviteCodeKey(code))
-	if err != nil || !found {
-		return core.Claims{}, core.FirstError(err, core.ErrNotFound)
+	var guest *core.TokenScope
+	if err == nil && !found {
+		id, guest, err = findGuestCode(e.Store(), code)
+	}
+	if err != nil {
+		return core.Claims{}, err
 	}
 	i, err := e.Store().Invitation(id)
 	if err != nil || !e.Now().Before(i.ExpiresAt.Std()) {
 		return core.Claims{}, core.FirstError(err, core.ErrToken)
 	}
-	return core.Claims{ID: id, Use: core.UseInvite, Admin: i.Admin, Uses: i.Uses, Expires: i.ExpiresAt.Std()}, nil
+	return core.Claims{ID: id, Use: core.UseInvite, Admin: i.Admin, Uses: i.Uses, Scope: guest, Expires: i.ExpiresAt.Std()}, nil
 }
 
 // CheckInvite returns why an invitation's token or code admits nobody, if so. setup reports whether it

@@ -24,6 +24,8 @@ type NewInvite struct {
 	Note     string
 	Lifetime time.Duration // 0: a week
 	Uses     int           // how many people may use it; 0: one
+
+	guest *core.TokenScope // the rooms, if it is for guests
 }
 
 // MakeInvite is Invite for one person.
@@ -42,7 +44,7 @@ func Invite(ctx context.Context, e *core.Engine, who *core.Identity, n NewInvite
 	if err := n.check(); err != nil {
 		return "", i, r, err
 	}
-	c := core.Claims{Use: core.UseInvite, Admin: n.Admin, Expires: e.Now().Add(n.Lifetime).UTC()}
+	c := core.Claims{Use: core.UseInvite, Admin: n.Admin, Scope: n.guest, Expires: e.Now().Add(n.Lifetime).UTC()}
 	if n.Uses > 1 {
 		c.Uses = n.Uses
 	}
@@ -57,6 +59,9 @@ func Invite(ctx context.Context, e *core.Engine, who *core.Identity, n NewInvite
 		if err := b.Append(ev); err != nil {
 			return err
 		}
+		if ForGuest(c) {
+			return storeGuestCode(b, code, c)
+		}
 		return inviteCodes.SetIn(b, core.OfServer, inviteCodeKey(code), c.ID)
 	})
 	if err == nil {
@@ -65,7 +70,7 @@ func Invite(ctx context.Context, e *core.Engine, who *core.Identity, n NewInvite
 	if err != nil {
 		return "", i, r, err
 	}
-	i.Code = code
+	i.Code, i.Guest = code, ForGuest(c)
 	return e.SignToken(c), i, r, nil
 }
 
@@ -75,6 +80,8 @@ func (n *NewInvite) check() error {
 		return core.InvalidField("expires_in_s", "malformed", "an invite can be valid for at most a year")
 	case n.Uses < 0 || n.Uses > maxInviteUses:
 		return core.InvalidField("uses", "malformed", fmt.Sprintf("an invite can be for 1 to %d people", maxInviteUses))
+	case n.guest != nil && n.Admin:
+		return core.InvalidField("guest_rooms", "malformed", "an invite is for an administrator or for guests, not both")
 	case n.Uses > 1 && n.Admin:
 		return core.InvalidField("uses", "malformed", "an invite for an administrator is for one person")
 	}
@@ -100,7 +107,8 @@ func List(e *core.Engine, who *core.Identity) ([]core.Invitation, error) {
 	if err := e.Administers(who); err != nil {
 		return nil, err
 	}
-	return e.Store().Invitations(invitationsListed)
+	list, err := e.Store().Invitations(invitationsListed)
+	return list, core.FirstError(err, markGuests(e, list))
 }
 
 // RevokeInvite revokes an unused invite on every node.

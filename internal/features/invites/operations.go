@@ -18,7 +18,7 @@ var Feature = feature.Feature{Name: "invite", Summary: "invitations to create an
 		Method: "POST", Path: "/admin/invites", Creates: true, Optional: true, Errors: feature.Conflict, Handler: feature.Handle(addInvitation),
 		Command: "add", Usage: "create an invitation, and print it", Secret: "invite", Prepare: checkUses,
 		Help:    "The invitation is a secret: the first people who use it create the accounts, one unless --uses says otherwise. It is not shown again.",
-		Samples: []string{`--note "for ada"`, `--uses 20 --note "the choir"`, "--admin --expires 1h"}},
+		Samples: []string{`--note "for ada"`, `--uses 20 --note "the choir"`, "--admin --expires 1h", "--guest-room general"}},
 	{ID: "adminListInvites", Summary: "The newest 1,000 invitations, on one page",
 		Method: "GET", Path: "/admin/invites", Handler: feature.Handle(listInvitations),
 		Command: "list", Usage: "list invitations, including used ones"},
@@ -51,6 +51,9 @@ type newInvitation struct {
 	Note      string `json:"note,omitempty" flag:"note" usage:"TEXT for the list"`                                                                                   // a reminder for administrators
 	ExpiresIn int64  `json:"expires_in_s,omitempty" schema:"minimum=0" flag:"expires" usage:"how long it is valid: a TIME such as 90m, 12h or 30d; default: a week"` // seconds from now; absent or 0: a week
 	Uses      int    `json:"uses,omitempty" schema:"minimum=0,maximum=1000" flag:"uses" usage:"how many PEOPLE may use it, at most 1000" default:"1"`                // how many people may use it; absent or 0: one. An invitation for an administrator is for one
+
+	// GuestRooms makes the accounts guests, who join these rooms and no default ones.
+	GuestRooms []string `json:"guest_rooms,omitempty" schema:"maxItems=20" flag:"guest-room" usage:"for a guest, who sees only this ROOM; may be repeated"`
 }
 
 // madeInvitation is a token for one registration, which no later call returns, and its invitation.
@@ -64,7 +67,11 @@ func addInvitation(ctx context.Context, c *feature.Call, in newInvitation) (out 
 	if err != nil {
 		return out, err
 	}
-	out.Invite, out.Invitation, c.Receipt, err = Invite(ctx, c.Engine, c.Who, NewInvite{Admin: in.Admin, Note: in.Note, Lifetime: lifetime, Uses: in.Uses})
+	guest, err := guestScope(c.Engine, in.GuestRooms)
+	if err != nil {
+		return out, err
+	}
+	out.Invite, out.Invitation, c.Receipt, err = Invite(ctx, c.Engine, c.Who, NewInvite{Admin: in.Admin, Note: in.Note, Lifetime: lifetime, Uses: in.Uses, guest: guest})
 	out.ExpiresAt, out.Code = out.Invitation.ExpiresAt, out.Invitation.Code
 	return out, err
 }
@@ -79,12 +86,20 @@ func checkUses(input map[string]any) error {
 	return nil
 }
 
-var roleNames = map[bool]string{true: "admin", false: "user"}
+func roleOf(i core.Invitation) string {
+	switch {
+	case i.Admin:
+		return "admin"
+	case i.Guest:
+		return core.RoleGuest
+	}
+	return "user"
+}
 
 // Fields implements feature.Details.
 func (m *madeInvitation) Fields(server string) []string {
 	link := server + "/#invite=" + cmp.Or(m.Code, m.Invite) // an older node has no codes
-	return []string{"invite", m.Invite, "link", link, "id", m.Invitation.ID.String(), "for", roleNames[m.Invitation.Admin], "expires", feature.TimeText(m.Invitation.ExpiresAt)}
+	return []string{"invite", m.Invite, "link", link, "id", m.Invitation.ID.String(), "for", roleOf(m.Invitation), "expires", feature.TimeText(m.Invitation.ExpiresAt)}
 }
 
 // invitationList is the invitations, on one page.
@@ -106,7 +121,7 @@ func (l *invitationList) Rows() [][]string {
 		case i.Uses > 0:
 			state = fmt.Sprintf("%d of %d used", i.Taken, i.Uses)
 		}
-		return []string{i.ID.String(), state, roleNames[i.Admin], feature.TimeText(i.CreatedAt), feature.TimeText(i.ExpiresAt), feature.ActorText(i.By), i.Note}
+		return []string{i.ID.String(), state, roleOf(i), feature.TimeText(i.CreatedAt), feature.TimeText(i.ExpiresAt), feature.ActorText(i.By), i.Note}
 	})
 }
 

@@ -78,6 +78,9 @@ type ProfileChanged struct {
 	User core.ID `json:"user"`
 }
 
+// About implements core.UserBroadcast.
+func (n *ProfileChanged) About() core.ID { return n.User }
+
 func notice(r core.Record[bool], _ bool) *ProfileChanged {
 	user, err := core.ParseID(r.Key)
 	if err != nil {

@@ -155,7 +155,7 @@ func (s *providedSignIn) createInvited(b *core.Batch, displayName string) error 
 	if err := b.Append(&core.Event{Kind: core.KindUserCreated, User: s.user, Payload: p}); err != nil {
 		return err
 	}
-	if err := b.Welcome(s.user); err != nil {
+	if err := invites.Welcome(b, s.user, s.invite); err != nil {
 		return err
 	}
 	return s.acceptInvite(b)
@@ -173,6 +173,10 @@ func (s *providedSignIn) admitAgain(b *core.Batch) error {
 	guest, _, err2 := providerGuest.GetOf(b.Tx, s.user, "")
 	if err := core.FirstError(err1, err2); err != nil {
 		return err
+	}
+	// A sign-in never promotes a guest, and an invitation for guests lets no former member back in.
+	if isGuest := u.Role == core.RoleGuest; isGuest && s.invite.Admin || !isGuest && invites.ForGuest(s.invite) {
+		s.invite, s.inviteErr = core.Claims{}, &core.Error{Code: core.CodeForbidden, Message: "the invite is for another role than the account has"}
 	}
 	admitted := s.Refusal == "" || guest
 	switch {
@@ -210,13 +214,13 @@ func (s *providedSignIn) acceptInvite(b *core.Batch) (err error) {
 	return appoint(b, s.user)
 }
 
-// applyRole follows the provider's groups. Administrators whom a person appointed are left alone.
+// applyRole follows the provider's groups. Guests, and administrators whom a person appointed, are left alone.
 func (s *providedSignIn) applyRole(b *core.Batch) error {
 	if s.Role == ProvidedMember {
 		return s.withdrawAdmin(b)
 	}
 	u, err := b.Tx.User(s.user)
-	if err != nil || s.Role != ProvidedAdmin || u.Admin() {
+	if err != nil || s.Role != ProvidedAdmin || u.Admin() || u.Role == core.RoleGuest {
 		return err
 	}
 	if err := accounts.ProviderAdmin.SetIn(b, core.OfUser(s.user), "", true); err != nil {

@@ -46,7 +46,7 @@ type AddStep struct {
 }
 
 // AddEveryone adds existing accounts to a public room, in bounded steps. after is the ID in Next of the
-// step before, or zero to begin. It skips bots, accounts that cannot sign in, and people who block the
+// step before, or zero to begin. It skips bots, guests, accounts that cannot sign in, and people who block the
 // room, are banned from it or are in too many rooms.
 func AddEveryone(ctx context.Context, e *core.Engine, who *core.Identity, room, after core.ID) (step AddStep, receipt core.Receipt, err error) {
 	r, err := Get(e, who, room)
@@ -93,7 +93,7 @@ func AddEveryone(ctx context.Context, e *core.Engine, who *core.Identity, room, 
 func mayAdd(e *core.Engine, room, user core.ID) error {
 	role, err1 := e.Store().Role(room, user)
 	u, err2 := e.Store().User(user)
-	if err := core.FirstError(err1, err2); err != nil || role != core.RoleNone || u.Bot {
+	if err := core.FirstError(err1, err2); err != nil || role != core.RoleNone || u.Bot || u.Role == core.RoleGuest {
 		return core.FirstError(err, core.ErrForbidden)
 	}
 	if err := core.FirstError(e.CheckAccount(user), e.Accepts(user, room), core.RefuseBanned(e.Store(), room, user, core.ErrRoomBanned)); err != nil {

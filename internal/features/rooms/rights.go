@@ -89,9 +89,9 @@ func MembersManage(e *core.Engine, room core.ID) (bool, error) {
 }
 
 // OrAsMember returns the result of a check of rights, but lifts a refusal if the room has
-// RuleMembersManage and the caller may post in it. App mode ignores the rule.
+// RuleMembersManage and the caller may post in it. The rule does not apply to guests, or in app mode.
 func OrAsMember(e *core.Engine, who *core.Identity, room core.ID, checked error) error {
-	if !errors.Is(checked, core.ErrForbidden) || e.AppMode() {
+	if !errors.Is(checked, core.ErrForbidden) || e.AppMode() || e.IsGuest(who.User) {
 		return checked
 	}
 	if on, err := MembersManage(e, room); err != nil || !on {

@@ -86,7 +86,7 @@ func firstRoom(e *core.Engine, user core.ID) (first core.Room, err error) {
 	store := e.Store()
 	account, err1 := store.Account(user)
 	before, _, err2 := arrived.Get(store, core.OfUser(user), "")
-	if err := cmp.Or(err1, err2); err != nil || before || account.Bot || e.AppMode() || e.Now().Sub(account.CreatedAt.Std()) > newFor {
+	if err := cmp.Or(err1, err2); err != nil || before || account.Bot || account.Role == core.RoleGuest || e.AppMode() || e.Now().Sub(account.CreatedAt.Std()) > newFor {
 		return first, err
 	}
 	ids, err1 := store.DefaultRooms()

@@ -1,0 +1,31 @@
+package accounts
+
+import (
+	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/internal/features/guests"
+)
+
+// changeStanding stores whether an account is a guest and whether it is disabled, which depend on each other.
+func changeStanding(b *core.Batch, user, by core.ID, c AccountChange) error {
+	u, err1 := b.Tx.User(user)
+	standing, err2 := b.Tx.Standing(user)
+	was := u.Role == core.RoleGuest
+	guest, disabled := was, standing.Disabled
+	if c.guest != nil {
+		guest = *c.guest
+	} else if c.Admin != nil && *c.Admin {
+		guest = false
+	}
+	if c.Disabled != nil {
+		disabled = *c.Disabled
+	}
+	switch err := core.FirstError(err1, err2); {
+	case err != nil:
+		return err
+	case guest != was || guest && !disabled && (c.Disabled != nil || c.guest != nil): // an older version may have enabled it
+		return guests.Set(b, user, by, guest, disabled)
+	case c.Disabled == nil:
+		return nil
+	}
+	return b.Append(&core.Event{Kind: core.KindAccountSet, User: user, Payload: &core.AccountSet{Disabled: c.Disabled, By: by}})
+}

@@ -1,0 +1,90 @@
+package invites
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/internal/feature"
+	"github.com/klatch-chat/klatch/internal/features/guests"
+)
+
+// An invitation for guests names their rooms. Released versions would admit a member with it, so it has
+// a limited token, which they refuse, and its code is in a type of record that they do not read.
+
+const maxGuestRooms = 20
+
+var (
+	guestCodes = core.RecordType[core.ID]{Name: "server.guest-invite-code"}
+	guestRooms = core.RecordType[[]core.ID]{Name: "server.guest-invite"} // by invitation
+)
+
+// ForGuest reports whether an invitation admits guests.
+func ForGuest(invite core.Claims) bool { return invite.Scope.HasRooms() }
+
+// Welcome gives a new account the role and rooms of an invitation for guests, or else the default rooms.
+func Welcome(b *core.Batch, user core.ID, invite core.Claims) error {
+	if ForGuest(invite) {
+		return guests.Welcome(b, user, user, invite.Scope.Rooms...)
+	}
+	return b.Welcome(user)
+}
+
+// guestScope returns the rooms of a new invitation; nil if refs is.
+func guestScope(e *core.Engine, refs []string) (*core.TokenScope, error) {
+	switch {
+	case refs == nil:
+		return nil, nil
+	case len(refs) == 0: // must not invite a member
+		return nil, feature.Invalid("guest_rooms", "required", "a guest needs at least one room")
+	case len(refs) > maxGuestRooms:
+		return nil, feature.Invalid("guest_rooms", "too_long", fmt.Sprintf("an invitation can name at most %d rooms", maxGuestRooms))
+	}
+	var ids []core.ID
+	for _, ref := range refs {
+		id, err1 := e.FindRoom(ref)
+		room, err2 := e.Store().Room(id)
+		if err := core.FirstError(err1, err2); err != nil {
+			return nil, feature.Unknown("guest_rooms", "room", err)
+		}
+		if room.Direct || room.Archived {
+			return nil, feature.Invalid("guest_rooms", "malformed", "nobody can be invited to a direct or archived room")
+		}
+		ids = append(ids, id)
+	}
+	slices.SortFunc(ids, core.ID.Compare)
+	return &core.TokenScope{Rooms: slices.Compact(ids)}, nil
+}
+
+func storeGuestCode(b *core.Batch, code string, invite core.Claims) error {
+	if err := guestRooms.SetIn(b, core.OfServer, invite.ID.String(), invite.Scope.Rooms); err != nil {
+		return err
+	}
+	return guestCodes.SetIn(b, core.OfServer, inviteCodeKey(code), invite.ID)
+}
+
+func findGuestCode(from core.Reader, code string) (invite core.ID, _ *core.TokenScope, _ error) {
+	invite, _, err1 := guestCodes.Get(from, core.OfServer, inviteCodeKey(code))
+	rooms, _, err2 := guestRooms.Get(from, core.OfServer, invite.String())
+	if len(rooms) == 0 {
+		return invite, nil, core.FirstError(err1, err2, core.ErrNotFound)
+	}
+	return invite, &core.TokenScope{Rooms: rooms}, nil
+}
+
+// markGuests sets Guest in the newest invitations, which are listed newest first.
+func markGuests(e *core.Engine, list []core.Invitation) error {
+	if len(list) == 0 {
+		return nil
+	}
+	oldest := list[len(list)-1].ID.String()
+	stored, err := e.Store().RecordsAfter(core.ID{}, guestRooms.Name, oldest[:len(oldest)-1], len(list))
+	keys := map[string]bool{}
+	for _, r := range stored {
+		keys[r.Key] = true
+	}
+	for i := range list {
+		list[i].Guest = keys[list[i].ID.String()]
+	}
+	return err
+}

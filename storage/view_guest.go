@@ -1,0 +1,31 @@
+package storage
+
+import (
+	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/core"
+)
+
+// access returns an account's role on the server, and whether it is disabled. Both depend on the record
+// of a guest (internal/core/guests.go), which only an account that was ever disabled can have. A guest
+// whom another node has made an administrator meanwhile stays a guest.
+func (r *userRecord) access(g getter, id engine.ID) (role string, disabled bool, err error) {
+	if role = "user"; r.admin() {
+		role = "admin"
+	}
+	if r.Disabled == nil {
+		return role, false, nil
+	}
+	v, err := g.get(recordKey(id, &engine.RecordSet{Type: core.RecordGuest}, false))
+	if err != nil || v == nil {
+		return role, r.Disabled.Value, err
+	}
+	version, _, err := versioned(v)
+	return core.RoleGuest, r.Disabled.Value && r.Disabled.Version.Compare(version) > 0, err
+}
+
+// guestChanged invalidates the account that a record makes a guest or a member.
+func (t *Tx) guestChanged(e *engine.Event, p *engine.RecordSet) {
+	if p.Type == core.RecordGuest {
+		t.invalidate(engine.About(engine.AboutUser, e.User, engine.ID{}))
+	}
+}
