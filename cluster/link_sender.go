@@ -3,6 +3,7 @@ package cluster
 import (
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/klatch-chat/klatch/cluster/internal/peering"
 	"github.com/klatch-chat/klatch/engine"
@@ -112,6 +113,10 @@ func (l *link) writeEvents() bool {
 	return l.writeFrame(frame)
 }
 
+// frameReadTime bounds the reading of one frame from the log. The link sends nothing meanwhile, and all
+// origins must have their turn within the peer's stallTimeout.
+const frameReadTime = 50 * time.Millisecond
+
 // eventsAfter returns a frame of events of one origin, from memory or from the log.
 func (c *Cluster) eventsAfter(o engine.Origin, after, through uint64) (frame []byte, last uint64, n int, err error) {
 	frame = append(make([]byte, 0, 4<<10), byte(frameEvents))
@@ -121,6 +126,7 @@ func (c *Cluster) eventsAfter(o engine.Origin, after, through uint64) (frame []b
 		}
 	}
 	var one []byte
+	start := time.Now()
 	for entry, err := range c.store.Events(o, after, through) {
 		if err != nil {
 			return nil, 0, 0, err
@@ -133,7 +139,9 @@ func (c *Cluster) eventsAfter(o engine.Origin, after, through uint64) (frame []b
 		}
 		frame = peering.AppendEvent(frame, one)
 		last = entry.Seq
-		n++
+		if n++; time.Since(start) >= frameReadTime {
+			break
+		}
 	}
 	return frame, last, n, nil
 }

@@ -4,6 +4,8 @@ import (
 	"bytes"
 	"encoding/binary"
 	"testing"
+	"testing/synctest"
+	"time"
 
 	"github.com/klatch-chat/klatch/cluster/internal/peering"
 	"github.com/klatch-chat/klatch/engine"
@@ -93,6 +95,35 @@ func TestSenderWindowAndTurns(t *testing.T) {
 	if _, _, ok := s.next(pos); ok {
 		t.Error("sends what is no longer wanted")
 	}
+}
+
+// slowLog is a log on a disk that needs 10 ms for each event.
+type slowLog struct{ engine.Store }
+
+func (slowLog) Events(o engine.Origin, after, through uint64) func(func(engine.LogEntry, error) bool) {
+	return func(yield func(engine.LogEntry, error) bool) {
+		for _, e := range events(o, after+1, through-after, 10) {
+			<-time.After(10 * time.Millisecond)
+			if !yield(engine.LogEntry{Seq: e.Seq, AppendBinary: e.AppendBinary}, nil) {
+				return
+			}
+		}
+	}
+}
+
+// A peer that waits too long for a frame ends the link, and would request the same frame forever.
+func TestSlowLogYieldsShortFrames(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := &Cluster{store: slowLog{}}
+		for after := uint64(0); after < 1000; {
+			start := time.Now()
+			_, last, n, err := c.eventsAfter(7, after, 1000)
+			if took := time.Since(start); err != nil || n == 0 || last != after+uint64(n) || took > stallTimeout/10 {
+				t.Fatalf("after %d: %d events up to %d in %s: %v", after, n, last, took, err)
+			}
+			after = last
+		}
+	})
 }
 
 func TestRoster(t *testing.T) {
