@@ -489,6 +489,7 @@ type CommunityChange = community.CommunityChange
 //		Contact string `json:"contact,omitempty" schema:"minLength=1,maxLength=200"` // plain text on how to reach an administrator
 //		// Registration says who may create an account: everybody, people with an invitation, or nobody.
 //		Registration string `json:"registration" schema:"enum=open|invite|closed"`
+//		Email        bool   `json:"email,omitempty"` // the server sends e-mail
 //	}
 type CommunityProfile = community.CommunityProfile
 
@@ -1780,8 +1781,8 @@ func (e *Engine) SignFiles(who *Identity, files []string, lifetime time.Duration
 }
 
 // SignInProvided signs in the user of an identity provider, and creates the account at the first
-// time, whatever the registration. It opens only accounts that it has created or that were linked,
-// so nobody takes one over by its name or e-mail address.
+// time, whatever the registration. It opens only accounts that it has created, that were linked, or that
+// VerifiedEmail finds, so nobody takes one over by its name.
 //
 // A person with a Refusal gets a *NotAdmittedError, unless an invitation admits them now or did
 // before. If they have an account, its sessions from the provider end, and it loses the role that the
@@ -3186,6 +3187,10 @@ type ProvidedRole = providers.ProvidedRole
 //		Issuer, Subject string
 //		Username        string // any text: other characters than those of usernames are replaced
 //		DisplayName     string
+//
+//		// VerifiedEmail is an address that the provider has verified. The first sign-in links the account that
+//		// has it, unless that has had an identity, is an administrator's, or has a password and has not verified it.
+//		VerifiedEmail string
 //
 //		Session string       // the provider's name for its own session, for LogoutProvided; may be empty
 //		Role    ProvidedRole // what the provider's groups say

@@ -79,6 +79,8 @@ type Config struct {
 	PushAllow   []netip.Prefix // networks that push endpoints may have besides public ones
 	PushContact string         // a mailto: or https: URL; empty: derived from PublicURL
 
+	SMTP string // URL, which may contain a password; empty: no e-mail
+
 	LinkPreviews      bool           // administrators may switch them on
 	LinkPreviewsAllow []netip.Prefix // networks that links may lead to besides public ones
 
@@ -110,6 +112,8 @@ func (c *Config) finish() error {
 	switch {
 	case len(c.AppDisable) > 0 && !c.AppMode:
 		return errors.New("--app-disable requires --app-mode on")
+	case c.SMTP != "" && c.PublicURL == "":
+		return errors.New("--smtp requires --public-url, with which the links in e-mails begin")
 	case (c.TLSCert == "") != (c.TLSKey == ""):
 		return errors.New("--tls-cert and --tls-key must be set together")
 	case c.TLSCert != "" && len(c.ACMEDomains) > 0:

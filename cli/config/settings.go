@@ -234,6 +234,9 @@ var Settings = []setting{
 	{Name: "push-allow", Shape: ListShape, Value: "CIDR,...",
 		Usage: "addresses that push services may have although they are not public: addresses, networks or loopback; every user can make the server post to them",
 		Set:   func(c *Config, text string) (err error) { c.PushAllow, err = ParseNetworks(text); return err }},
+	{Name: "smtp", recent: true, Shape: secretShape, Value: "URL",
+		Usage: "send e-mail through smtp://USER:PASSWORD@HOST:PORT?from=ADDRESS or smtps://; requires --public-url; set it on every node, better in the environment, because other users of the machine can see flags",
+		Set:   setSMTP},
 	{Name: "link-previews", recent: true, Shape: switchShape, Value: "SWITCH", Fallback: "on",
 		Usage: "on lets administrators switch link previews on; off forbids them; set it on every node",
 		Set:   func(c *Config, text string) error { return setSwitch(&c.LinkPreviews, text) }},
@@ -241,7 +244,7 @@ var Settings = []setting{
 		Usage: "addresses that get link previews although they are not public: addresses, networks or loopback; every user can make the server request their pages",
 		Set:   func(c *Config, text string) (err error) { c.LinkPreviewsAllow, err = ParseNetworks(text); return err }},
 	{Name: "outbound", recent: true, Shape: switchShape, Value: "SWITCH", Fallback: "on",
-		Usage: "off sends no webhooks and no Web Push, and requests no links: for a restored copy beside the original",
+		Usage: "off sends no webhooks, Web Push or e-mail, and requests no links: for a restored copy beside the original",
 		Set: func(c *Config, text string) error {
 			var on bool
 			err := setSwitch(&on, text)

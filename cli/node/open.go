@@ -81,6 +81,9 @@ func (n *node) open(ctx context.Context, c config.Config) (err error) {
 	n.startBackup(c, backups, e, store)
 	n.startWebhooks((*core.Engine)(e), n.startNotifications((*core.Engine)(e), c))
 	n.startLinkPreviews((*core.Engine)(e), c)
+	if err := n.startMail((*core.Engine)(e), c); err != nil {
+		return err
+	}
 	for _, f := range features.All {
 		if f.Start != nil {
 			n.close = append(n.close, f.Start((*core.Engine)(e), n.log))

@@ -47,6 +47,7 @@ type costNode struct {
 	t     *testing.T
 	store *storage.Store
 	doors api.Handler
+	mail  *enginetest.Mailbox
 	shut  func()
 }
 
@@ -56,6 +57,7 @@ func (d costDisk) open(t *testing.T) *costNode {
 	fixture := d.store(t)
 	n := &costNode{t: t, store: fixture.Storage, shut: fixture.Stop}
 	e := fixture.Start(engineConfig(c, n.store, time.Now, silent)).Facade()
+	n.mail = enginetest.OpenMailbox(t, fixture.Engine)
 	admission := newAdmission(c)
 	live, err := openRealtime(c, e, admission, nil, silent)
 	if err != nil {

@@ -43,6 +43,7 @@ func TestWalk(t *testing.T) {
 	admin.do("DELETE", "/admin/bans?user=mallory", nil).want(204)
 	walkCommunity(t, n, admin, ann)
 	walkAdmin(t, admin, bob)
+	walkEmail(t, n, admin)
 	walkEnds(t, room, ann, bob)
 	for _, path := range []string{"/healthz", "/readyz", basePath + "/openapi.json"} {
 		n.anonymous(t).raw("GET", path, nil).want(200)

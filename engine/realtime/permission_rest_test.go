@@ -23,6 +23,8 @@ var restBodies = map[string]string{
 	"POST /api/v1/register":                                          `{"username":"$fresh","password":"correct horse"}`,
 	"POST /api/v1/login":                                             `{"username":"$caller","password":"correct horse"}`,
 	"POST /api/v1/password":                                          `{"token":"$link","password":"correct horse"}`,
+	"POST /api/v1/password/check":                                    `{"token":"$link"}`,
+	"POST /api/v1/password/reset":                                    `{"email":"nobody@example.org"}`,
 	"PATCH /api/v1/me":                                               `{"display_name":"New"}`,
 	"POST /api/v1/rooms":                                             `{"name":"$fresh"}`,
 	"POST /api/v1/rooms/direct":                                      `{"users":["author"]}`,

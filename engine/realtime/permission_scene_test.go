@@ -12,6 +12,8 @@ import (
 
 	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/engine/api"
+	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/internal/testenv/enginetest"
 	"github.com/klatch-chat/klatch/storage/files"
 )
 
@@ -21,6 +23,7 @@ type house struct {
 	files   *files.Store
 	picture []byte
 	rest    api.Handler
+	mail    *enginetest.Mailbox
 	people  map[string]account
 	made    int
 }
@@ -51,6 +54,7 @@ func newHouse(t *testing.T, picture []byte) *house {
 		}
 	})
 	h.picture = picture
+	h.mail = enginetest.OpenMailbox(t, (*core.Engine)(h.engine))
 	h.people["administrator"] = h.administrator(t)
 	h.people["bot"] = h.bot(t)
 	for _, name := range []string{"stranger", "member", "moderator", "owner", "author", "mod", "outsider"} {

@@ -11,6 +11,7 @@ import (
 	"github.com/klatch-chat/klatch/internal/features/bans"
 	"github.com/klatch-chat/klatch/internal/features/categories"
 	"github.com/klatch-chat/klatch/internal/features/community"
+	"github.com/klatch-chat/klatch/internal/features/email"
 	"github.com/klatch-chat/klatch/internal/features/erasure"
 	"github.com/klatch-chat/klatch/internal/features/groups"
 	"github.com/klatch-chat/klatch/internal/features/inbox"
@@ -49,6 +50,7 @@ var All = append(basic,
 	linkpreview.Feature,
 	moderation.Feature,
 	profiles.Feature,
+	email.Feature,
 	groups.Feature,
 	saved.Feature,
 	welcome.Feature,

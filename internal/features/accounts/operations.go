@@ -180,6 +180,7 @@ func removeAccount(ctx context.Context, c *feature.Call, _ feature.None) (featur
 // newPasswordLink is how long a link for a new password is valid.
 type newPasswordLink struct {
 	ExpiresIn int64 `json:"expires_in_s,omitempty" schema:"minimum=0" flag:"expires" usage:"how long it is valid: a TIME such as 90m or 3d; default: a day"` // seconds from now, at most 30 days; absent or 0: a day
+	Send      bool  `json:"send,omitempty" flag:"send" usage:"also send a link to the account's e-mail address"`                                             // also send a link to the account's e-mail address; a conflict if that fails
 }
 
 // passwordLink is a token for one new password, which no later call returns. The page accepts it
@@ -187,6 +188,7 @@ type newPasswordLink struct {
 type passwordLink struct {
 	Token     string    `json:"token" schema:"minLength=1"`
 	ExpiresAt core.Time `json:"expires_at"`
+	SentTo    string    `json:"sent_to,omitempty"` // the e-mail address, with send
 }
 
 func linkPassword(ctx context.Context, c *feature.Call, in newPasswordLink) (out passwordLink, err error) {
@@ -197,13 +199,20 @@ func linkPassword(ctx context.Context, c *feature.Call, in newPasswordLink) (out
 	if err == nil {
 		_, err = c.Engine.Audit(ctx)
 	}
+	if err == nil && in.Send {
+		out.SentTo, err = mailLink(ctx, c.Engine, c.Who, c.User, lifetime)
+	}
 	c.Receipt.Position = c.Engine.Position()
 	return out, err
 }
 
 // Fields implements feature.Details.
 func (l *passwordLink) Fields(server string) []string {
-	return []string{"token", l.Token, "link", server + "/#password=" + l.Token, "expires", feature.TimeText(l.ExpiresAt)}
+	fields := []string{"token", l.Token, "link", server + "/#password=" + l.Token, "expires", feature.TimeText(l.ExpiresAt)}
+	if l.SentTo != "" {
+		fields = append(fields, "sent to", l.SentTo)
+	}
+	return fields
 }
 
 // sessionList is all sessions of a user. A sign-in beyond 100 ends the oldest.

@@ -27,6 +27,11 @@ var (
 // PasswordLink returns a token with which the user of an account may set a new password, once. A
 // lifetime of zero means a day. The old password stays valid until then.
 func PasswordLink(e *core.Engine, who *core.Identity, user core.ID, lifetime time.Duration) (token string, expires core.Time, err error) {
+	return signLink(e, who, user, lifetime, "")
+}
+
+// signLink is PasswordLink, with the hash of the address to which the link is sent, if any.
+func signLink(e *core.Engine, who *core.Identity, user core.ID, lifetime time.Duration, address string) (token string, expires core.Time, err error) {
 	a, err := Get(e, who, user)
 	lifetime = cmp.Or(lifetime, linkLifetime)
 	switch {
@@ -44,7 +49,7 @@ func PasswordLink(e *core.Engine, who *core.Identity, user core.ID, lifetime tim
 		return "", 0, err
 	}
 	c := core.Claims{
-		ID: e.TokenID(), Use: core.UsePassword, User: user, By: who.User, Expires: e.Now().Add(lifetime).UTC(),
+		ID: e.TokenID(), Use: core.UsePassword, User: user, By: who.User, File: address, Expires: e.Now().Add(lifetime).UTC(),
 		At: e.Store().Position().Seq(e.Signer().Origin),
 	}
 	return e.SignToken(c), core.Time(c.Expires.UnixMilli()), nil
@@ -53,15 +58,9 @@ func PasswordLink(e *core.Engine, who *core.Identity, user core.ID, lifetime tim
 // SetPassword sets a new password by a PasswordLink, ends all sessions of the user, and signs them
 // in. agent is the program that signs in (see SignIn).
 func SetPassword(ctx context.Context, e *core.Engine, link, password, agent string) (u core.User, token string, r core.Receipt, err error) {
-	c, err := e.AwaitToken(ctx, link, core.UsePassword)
+	c, err := openLink(ctx, e, link)
 	if err == nil {
-		err = e.AwaitUser(ctx, c)
-	}
-	if errors.Is(err, core.ErrToken) || errors.Is(err, core.ErrNotFound) {
-		err = errLink
-	}
-	if err == nil {
-		err = core.FirstError(checkLink(e, e.Store(), c), checkPassword(password))
+		err = checkPassword(password)
 	}
 	if err != nil {
 		return u, "", r, err
@@ -73,6 +72,9 @@ func SetPassword(ctx context.Context, e *core.Engine, link, password, agent stri
 	var session core.Claims
 	r, err = e.Write(ctx, func(b *core.Batch) error {
 		if err := checkLink(e, b.Tx, c); err != nil {
+			return err
+		}
+		if err := verifyLinkAddress(b, c); err != nil {
 			return err
 		}
 		if err := b.Append(&core.Event{Kind: core.KindUserUpdated, User: c.User, Payload: &core.UserUpdated{Password: &phc}}); err != nil {
@@ -90,12 +92,43 @@ func SetPassword(ctx context.Context, e *core.Engine, link, password, agent stri
 	return u, Issue(e, session), r, nil
 }
 
+// UserOfLink returns the user whose password a valid link sets.
+func UserOfLink(ctx context.Context, e *core.Engine, link string) (core.User, error) {
+	c, err := openLink(ctx, e, link)
+	if err != nil {
+		return core.User{}, err
+	}
+	return e.Store().User(c.User)
+}
+
+// openLink returns the claims of a valid link.
+func openLink(ctx context.Context, e *core.Engine, link string) (core.Claims, error) {
+	c, err := e.AwaitToken(ctx, link, core.UsePassword)
+	if err == nil {
+		err = e.AwaitUser(ctx, c)
+	}
+	if errors.Is(err, core.ErrToken) || errors.Is(err, core.ErrNotFound) {
+		err = errLink
+	}
+	if err == nil && c.File != "" {
+		err = e.CatchUpForAnonymous(ctx) // the address may have just changed on another node
+	}
+	if err == nil {
+		err = checkLink(e, e.Store(), c)
+	}
+	return c, err
+}
+
 // checkLink refuses a link that was used, whose account may not sign in, or whose maker is no
 // longer an administrator.
 func checkLink(e *core.Engine, in interface {
 	core.AccountStates
 	core.Secrets
+	core.Reader
 }, c core.Claims) error {
+	if err := checkLinkAddress(in, c); err != nil {
+		return err
+	}
 	if !c.By.IsZero() {
 		if err := e.AdministersIn(in, &core.Identity{User: c.By}); errors.Is(err, core.ErrForbidden) {
 			return errLink

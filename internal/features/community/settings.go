@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/internal/features/email"
 )
 
 // The community is the server as its people know it: a name, a logo and a few rules. Each setting is a
@@ -38,6 +39,7 @@ type CommunityProfile struct {
 	Contact string `json:"contact,omitempty" schema:"minLength=1,maxLength=200"` // plain text on how to reach an administrator
 	// Registration says who may create an account: everybody, people with an invitation, or nobody.
 	Registration string `json:"registration" schema:"enum=open|invite|closed"`
+	Email        bool   `json:"email,omitempty"` // the server sends e-mail
 }
 
 // CommunitySettings is the community as administrators see it.
@@ -60,6 +62,7 @@ type CommunityChange struct {
 // administrators.
 func Settings(e *core.Engine) (c CommunitySettings, err error) {
 	c.Registration, c.CreateRooms, c.MentionEveryone = string(e.Registration()), allowEveryone, allowEveryone
+	c.Email = email.Enabled(e)
 	for key, field := range map[string]*string{
 		settingName: &c.Name, settingContact: &c.Contact, settingLogo: &c.Logo,
 		core.SettingCreateRooms: &c.CreateRooms, core.SettingMentionEveryone: &c.MentionEveryone,

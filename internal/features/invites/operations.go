@@ -15,7 +15,7 @@ var Feature = feature.Feature{Name: "invite", Summary: "invitations to create an
 	{ID: "createInvite", Summary: "Create an invite for one person; for administrators",
 		Method: "POST", Path: "/invites", Creates: true, Optional: true, Audited: true, AuditAs: "add_invite", Handler: feature.Handle(createInvite)},
 	{ID: "adminAddInvite", Summary: "Invite one person, or as many as uses says",
-		Method: "POST", Path: "/admin/invites", Creates: true, Optional: true, Errors: feature.Conflict, Handler: feature.Handle(addInvitation),
+		Method: "POST", Path: "/admin/invites", Creates: true, Optional: true, Errors: feature.Conflict, Handler: feature.Handle(addAndMail),
 		Command: "add", Usage: "create an invitation, and print it", Secret: "invite", Prepare: checkUses,
 		Help:    "The invitation is a secret: the first people who use it create the accounts, one unless --uses says otherwise. It is not shown again.",
 		Samples: []string{`--note "for ada"`, `--uses 20 --note "the choir"`, "--admin --expires 1h", "--guest-room general"}},
@@ -54,6 +54,9 @@ type newInvitation struct {
 
 	// GuestRooms makes the accounts guests, who join these rooms and no default ones.
 	GuestRooms []string `json:"guest_rooms,omitempty" schema:"maxItems=20" flag:"guest-room" usage:"for a guest, who sees only this ROOM; may be repeated"`
+
+	Email    string `json:"email,omitempty" schema:"maxLength=254" flag:"email" usage:"also send it to an e-mail ADDRESS"`           // also send it to this address; a conflict if that fails
+	Language string `json:"language,omitempty" flag:"language" usage:"the LANGUAGE of that mail: en, de, es, fr or ar" default:"en"` // of that mail: de, es, fr or ar; anything else is English
 }
 
 // madeInvitation is a token for one registration, which no later call returns, and its invitation.

@@ -18,6 +18,10 @@ type ProvidedUser struct {
 	Username        string // any text: other characters than those of usernames are replaced
 	DisplayName     string
 
+	// VerifiedEmail is an address that the provider has verified. The first sign-in links the account that
+	// has it, unless that has had an identity, is an administrator's, or has a password and has not verified it.
+	VerifiedEmail string
+
 	Session string       // the provider's name for its own session, for LogoutProvided; may be empty
 	Role    ProvidedRole // what the provider's groups say
 
@@ -58,8 +62,8 @@ var (
 )
 
 // SignInProvided signs in the user of an identity provider, and creates the account at the first
-// time, whatever the registration. It opens only accounts that it has created or that were linked,
-// so nobody takes one over by its name or e-mail address.
+// time, whatever the registration. It opens only accounts that it has created, that were linked, or that
+// VerifiedEmail finds, so nobody takes one over by its name.
 //
 // A person with a Refusal gets a *NotAdmittedError, unless an invitation admits them now or did
 // before. If they have an account, its sessions from the provider end, and it loses the role that the
@@ -118,7 +122,7 @@ func (s *providedSignIn) prepare(b *core.Batch) error {
 	if exists {
 		err = s.admitAgain(b)
 	} else {
-		err = s.admitNew(b)
+		err = s.admitFirst(b)
 	}
 	if err != nil || s.refused != nil {
 		return err

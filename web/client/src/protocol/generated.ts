@@ -35,6 +35,13 @@ export interface AccountChange {
   username?: string;
 }
 
+/** The e-mail address of an account */
+export interface AccountEmail {
+  /** Empty: none */
+  email: string;
+  verified: boolean;
+}
+
 /** A page of accounts */
 export interface AccountList {
   items: Account[];
@@ -701,6 +708,8 @@ export interface CommunityProfile {
   registration: "open" | "invite" | "closed";
   /** Plain text on how to reach an administrator */
   contact?: string;
+  /** The server sends e-mail */
+  email?: boolean;
   /** The URL of a square PNG, relative to the server's; it changes with the image */
   logo?: string;
   name?: string;
@@ -716,6 +725,8 @@ export interface CommunitySettings {
   mention_everyone: "everyone" | "moderators";
   /** Plain text on how to reach an administrator */
   contact?: string;
+  /** The server sends e-mail */
+  email?: boolean;
   /** The URL of a square PNG, relative to the server's; it changes with the image */
   logo?: string;
   name?: string;
@@ -1076,6 +1087,17 @@ export interface LinkTicket {
   ticket: string;
 }
 
+/** A password link that somebody is about to use */
+export interface LinkToCheck {
+  token: string;
+}
+
+/** The account whose password a link sets */
+export interface LinkedAccount {
+  username: string;
+  display_name?: string;
+}
+
 /** A sign-in */
 export interface Login {
   username: string;
@@ -1230,6 +1252,13 @@ export interface NewBan {
   user?: string;
 }
 
+/** An e-mail address for an account */
+export interface NewEmail {
+  email: string;
+  /** Of its mail: de, es, fr or ar; anything else is English */
+  language?: string;
+}
+
 /** Puts a room on hold. A second one replaces the reason */
 export interface NewHold {
   /** For other administrators */
@@ -1249,8 +1278,12 @@ export interface NewIncomingWebhook {
 export interface NewInvitation {
   /** The account becomes an administrator */
   admin?: boolean;
+  /** Also send it to this address; a conflict if that fails */
+  email?: string;
   /** Seconds from now; absent or 0: a week */
   expires_in_s?: number;
+  /** Of that mail: de, es, fr or ar; anything else is English */
+  language?: string;
   /** A reminder for administrators */
   note?: string;
   /** How many people may use it; absent or 0: one. An invitation for an administrator is for one */
@@ -1308,6 +1341,8 @@ export interface NewPassword {
 export interface NewPasswordLink {
   /** Seconds from now, at most 30 days; absent or 0: a day */
   expires_in_s?: number;
+  /** Also send a link to the account's e-mail address; a conflict if that fails */
+  send?: boolean;
 }
 
 /** How long nothing notifies, from now */
@@ -1503,6 +1538,13 @@ export interface OwnProviderLink {
 export interface PasswordLink {
   token: string;
   expires_at: string;
+  /** The e-mail address, with send */
+  sent_to?: string;
+}
+
+/** Asks for a password link */
+export interface PasswordReset {
+  email: string;
 }
 
 /** The user's last pause of notifications */

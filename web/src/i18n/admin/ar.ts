@@ -257,6 +257,8 @@ export const words: AdminWords = {
     change_user: "تعديل حساب",
     delete_user: "حذف حساب",
     link_password: "إنشاء رابط لكلمة المرور",
+    set_email: "تعيين عنوان بريد إلكتروني",
+    remove_email: "إزالة عنوان بريد إلكتروني",
     revoke_sessions: "تسجيل الخروج من كل الأجهزة",
     revoke_session: "إبطال جهاز أو رمز",
     issue_token: "إنشاء رمز وصول",

@@ -257,6 +257,8 @@ export const words: AdminWords = {
     change_user: "Konto geändert",
     delete_user: "Konto gelöscht",
     link_password: "Passwort-Link erstellt",
+    set_email: "E-Mail-Adresse festgelegt",
+    remove_email: "E-Mail-Adresse entfernt",
     revoke_sessions: "Überall abgemeldet",
     revoke_session: "Gerät oder Token widerrufen",
     issue_token: "Token erstellt",

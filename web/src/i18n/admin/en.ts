@@ -255,6 +255,8 @@ export const en = {
     change_user: "Account changed",
     delete_user: "Account deleted",
     link_password: "Password reset link created",
+    set_email: "E-mail address set",
+    remove_email: "E-mail address removed",
     revoke_sessions: "Signed out everywhere",
     revoke_session: "Device or token revoked",
     issue_token: "Token created",

@@ -257,6 +257,8 @@ export const words: AdminWords = {
     change_user: "Cuenta modificada",
     delete_user: "Cuenta eliminada",
     link_password: "Enlace de contraseña creado",
+    set_email: "Dirección de correo establecida",
+    remove_email: "Dirección de correo eliminada",
     revoke_sessions: "Todas las sesiones cerradas",
     revoke_session: "Dispositivo o token revocado",
     issue_token: "Token creado",

@@ -257,6 +257,8 @@ export const words: AdminWords = {
     change_user: "Compte modifié",
     delete_user: "Compte supprimé",
     link_password: "Lien de réinitialisation créé",
+    set_email: "Adresse e-mail définie",
+    remove_email: "Adresse e-mail supprimée",
     revoke_sessions: "Déconnexion de tous les appareils",
     revoke_session: "Appareil ou jeton révoqué",
     issue_token: "Jeton créé",

@@ -1,0 +1,21 @@
+package node
+
+import (
+	"github.com/klatch-chat/klatch/cli/config"
+	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/internal/features/email"
+	"github.com/klatch-chat/klatch/internal/smtp"
+)
+
+func (n *node) startMail(e *core.Engine, c config.Config) error {
+	if c.SMTP == "" || c.OutboundOff {
+		return nil
+	}
+	server, err := smtp.Parse(c.SMTP)
+	if err != nil {
+		return err
+	}
+	_, stop := email.Start(e, email.Config{PageURL: c.PublicURL, Send: server.Send})
+	n.close = append(n.close, stop)
+	return nil
+}

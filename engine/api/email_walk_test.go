@@ -1,0 +1,31 @@
+package api
+
+import (
+	"testing"
+
+	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/internal/features/email"
+	"github.com/klatch-chat/klatch/internal/testenv/enginetest"
+)
+
+// walkEmail claims an account by a link that is sent to it.
+func walkEmail(t *testing.T, n *node, admin caller) {
+	anybody, address := n.anonymous(t), `{"email":"mia@example.org"}`
+	anybody.do("POST", "/password/reset", address).refused(409, engine.CodeConflict)
+	box := enginetest.OpenMailbox(t, (*core.Engine)(n.engine))
+	admin.do("POST", "/admin/users", `{"username":"mia"}`).want(201)
+	admin.do("POST", "/admin/users/mia/password-link", `{"send":true}`).refused(409, engine.CodeConflict)
+	admin.do("PUT", "/admin/users/mia/email", address).want(200)
+	admin.do("POST", "/admin/users/mia/password-link", `{"send":true}`).want(201)
+	link := box.Token()
+	anybody.do("POST", "/password/check", linkToCheck{link}).want(200)
+	anybody.do("POST", "/password", newPassword{link, "correct horse"}).want(200)
+	anybody.do("POST", "/password/check", linkToCheck{link}).refused(403, engine.CodeForbidden)
+	var got email.AccountEmail
+	admin.do("PUT", "/admin/users/mia/email", address).want(200).into(&got)
+	anybody.do("POST", "/password/reset", address).want(204)
+	if box.Token() == "" || !got.Verified {
+		t.Errorf("no link for %+v", got)
+	}
+}

@@ -1,0 +1,80 @@
+package accounts
+
+import (
+	"context"
+	"time"
+
+	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/internal/features/email"
+)
+
+// A password link that is sent by e-mail has the hash of its address in the claim File. So it ends when
+// the address changes, and using it verifies the address.
+
+// linkLetter returns the mail with a password link.
+func linkLetter(e *core.Engine, who *core.Identity, user core.ID, to email.Address, kind email.Kind, lifetime time.Duration) (email.Letter, error) {
+	token, expires, err1 := signLink(e, who, user, lifetime, email.Hash(to.Address))
+	u, err2 := e.Store().User(user)
+	return email.Letter{Kind: kind, Username: u.Username, Fragment: "password=" + token, Expires: expires}, core.FirstError(err1, err2)
+}
+
+// mailLink sends an administrator's password link, and returns the address.
+func mailLink(ctx context.Context, e *core.Engine, who *core.Identity, user core.ID, lifetime time.Duration) (string, error) {
+	m, err1 := email.MailerOf(e)
+	to, err2 := email.Of(e.Store(), user)
+	if err := core.FirstError(err1, err2); err != nil {
+		return "", err
+	}
+	if to.Address == "" {
+		return "", &core.Error{Code: core.CodeConflict, Message: "the account has no e-mail address"}
+	}
+	letter, err := linkLetter(e, who, user, to, email.AccountLink, lifetime)
+	if err != nil {
+		return "", err
+	}
+	return to.Address, m.MailFor(ctx, who, to, letter)
+}
+
+// RequestReset sends a password link to a verified address. It returns before it looks the address up.
+// An account without a password gets none: its identity provider or backend decides who signs in.
+func RequestReset(e *core.Engine, typed string) error {
+	address, err1 := email.Parse(typed)
+	m, err2 := email.MailerOf(e)
+	if err := core.FirstError(err1, err2); err != nil {
+		return err
+	}
+	m.Later(func(ctx context.Context) error {
+		user, to, err := email.Find(e.Store(), address)
+		if err != nil || to.Verified == 0 || e.Refuses(&core.Identity{User: user}) {
+			return err
+		}
+		if phc, _, err := e.Store().Credentials(user); err != nil || phc == "" || !m.AllowReset(user) {
+			return err
+		}
+		letter, err := linkLetter(e, core.TheOperator, user, to, email.Reset, email.ResetLifetime)
+		if err != nil {
+			return err
+		}
+		return m.Mail(ctx, to, letter)
+	})
+	return nil
+}
+
+// checkLinkAddress refuses a link that was sent to an address which its account no longer has.
+func checkLinkAddress(in core.Reader, link core.Claims) error {
+	if link.File == "" {
+		return nil
+	}
+	a, err := email.Of(in, link.User)
+	if err == nil && email.Hash(a.Address) != link.File {
+		err = errLink
+	}
+	return err
+}
+
+func verifyLinkAddress(b *core.Batch, link core.Claims) error {
+	if link.File == "" {
+		return nil
+	}
+	return email.Verify(b, link.User)
+}

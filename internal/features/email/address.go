@@ -1,0 +1,109 @@
+package email
+
+import (
+	"crypto/sha256"
+	"encoding/hex"
+	"regexp"
+	"strings"
+
+	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/internal/feature"
+)
+
+// Address is the address of an account. The zero value is none.
+type Address struct {
+	Address  string    `json:"address"`
+	Verified core.Time `json:"verified_at,omitzero"`
+	Language string    `json:"language,omitempty"` // of its mail
+}
+
+var addresses = core.RecordType[Address]{Name: "email.address"}
+
+// indexOf returns the server's records whose keys are the users who may have an address. The user's own
+// record decides.
+func indexOf(address string) core.RecordType[bool] {
+	return core.RecordType[bool]{Name: "email.index." + Hash(address)[:4]}
+}
+
+// Hash stands for a text that must not be readable, such as an address in a token.
+func Hash(text string) string {
+	sum := sha256.Sum256([]byte(text))
+	return hex.EncodeToString(sum[:16])
+}
+
+const maxAddress = 254 // RFC 5321, section 4.5.3.1.3
+
+// validAddress is the dot-string of RFC 5321 without % and !, which some servers take for a route. It is
+// ASCII, because case folding would make different mailboxes equal.
+var validAddress = regexp.MustCompile(`^[\w#$&'*+/=^{|}~-]+(\.[\w#$&'*+/=^{|}~-]+)*@[A-Za-z0-9-]+(\.[A-Za-z0-9-]+)+$`)
+
+// Parse returns an address as it is stored. Its error is about the field email.
+func Parse(typed string) (string, error) {
+	if typed = strings.TrimSpace(typed); len(typed) > maxAddress || !validAddress.MatchString(typed) {
+		return "", feature.Invalid("email", "malformed", "write one e-mail address in ASCII, such as ada@example.org")
+	}
+	return strings.ToLower(typed), nil
+}
+
+// Of returns a user's address.
+func Of(from core.Reader, user core.ID) (Address, error) {
+	a, _, err := addresses.GetOf(from, user, "")
+	return a, err
+}
+
+func holders(from core.Reader, address string) (users []core.ID, err error) {
+	candidates, err := indexOf(address).List(from, core.OfServer)
+	for _, r := range candidates {
+		user, _ := core.ParseID(r.Key) // the zero ID has no address
+		if a, err := Of(from, user); err != nil {
+			return nil, err
+		} else if a.Address == address {
+			users = append(users, user)
+		}
+	}
+	return users, err
+}
+
+// Find returns the one account that has a parsed address, or zero values.
+func Find(from core.Reader, address string) (core.ID, Address, error) {
+	users, err := holders(from, address)
+	if err != nil || len(users) != 1 {
+		return core.ID{}, Address{}, err
+	}
+	a, err := Of(from, users[0])
+	return users[0], a, err
+}
+
+var errTaken = &core.Error{Code: core.CodeConflict, Message: "another account has this address", Fields: []core.FieldError{{Field: "email", Code: "taken"}}}
+
+// Set replaces or removes a user's address. It refuses another account's before its first event.
+func Set(b *core.Batch, user core.ID, a Address) error {
+	old, err := Of(b.Tx, user)
+	if err != nil || old == a {
+		return err
+	}
+	if old.Address != a.Address {
+		if a.Address != "" {
+			if others, err := holders(b.Tx, a.Address); err != nil || len(others) > 0 {
+				return core.FirstError(err, errTaken)
+			}
+		}
+		if err := indexOf(old.Address).RemoveIn(b, core.OfServer, user.String()); err != nil {
+			return err
+		}
+	}
+	if a.Address == "" {
+		return addresses.RemoveIn(b, core.OfUser(user), "")
+	}
+	return core.FirstError(indexOf(a.Address).SetIn(b, core.OfServer, user.String(), true), addresses.SetIn(b, core.OfUser(user), "", a))
+}
+
+// Verify records that a user has proved their present address.
+func Verify(b *core.Batch, user core.ID) error {
+	a, err := Of(b.Tx, user)
+	if err != nil || a.Address == "" || a.Verified != 0 {
+		return err
+	}
+	a.Verified = b.Stamp().Time()
+	return Set(b, user, a)
+}

@@ -1,0 +1,38 @@
+package email
+
+import (
+	"net/mail"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+)
+
+// Whatever Parse accepts is one plain address to a mail server.
+func FuzzParse(f *testing.F) {
+	for _, typed := range []string{" Ada+x@Example.org ", "a@b.c\r\nBcc: d@e.f", "a@b.c,d@e.f", "Ada <a@b.c>", "\u212Aim@b.c", "a..b@c.d"} {
+		f.Add(typed)
+	}
+	f.Fuzz(func(t *testing.T, typed string) {
+		address, err := Parse(typed)
+		if err != nil {
+			return
+		}
+		if list, err := mail.ParseAddressList(address); err != nil || len(list) != 1 || list[0].Address != address || len(address) != len(strings.TrimSpace(typed)) {
+			t.Errorf("%q became %q: %v", typed, address, err)
+		}
+	})
+}
+
+func TestTranslationsHaveAllParts(t *testing.T) {
+	parts := func(text string) []string {
+		return slices.Sorted(slices.Values(regexp.MustCompile(`\{\w+\}`).FindAllString(text, -1)))
+	}
+	for language, texts := range catalogues {
+		for kind, english := range catalogues["en"] {
+			if text := texts[kind]; !slices.Equal(parts(text.subject), []string{"{chat}"}) || !slices.Equal(parts(text.body), parts(english.body)) {
+				t.Errorf("%s: %+v", language, text)
+			}
+		}
+	}
+}

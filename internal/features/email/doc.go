@@ -1,0 +1,22 @@
+// Package email keeps the e-mail addresses of accounts, and sends mail to them. Other features decide
+// what to send: accounts, invites, selfservice and digest. Addresses work without a mail server.
+//
+// # Trust
+//
+// An address that an administrator or an import gives (PUT /admin/users/{user}/email) is unverified.
+// It receives only the links that an administrator sends (POST /admin/users/{user}/password-link with
+// "send"), and lets a single sign-on claim an account that nobody can sign in to yet. It becomes verified
+// when its owner uses such a link, signs on, or confirms it.
+//
+// # Guarantees
+//
+//   - An address is a record of its user, so it is exported, deleted and erased with them. The index
+//     has only 16 bits of its hash, from which nobody can recover it.
+//   - Links begin with the configured URL, never with a header of a request.
+//   - Mail is plain text. Headers have only checked addresses and the community's name.
+//
+// # Not guaranteed
+//
+// That an address has one account: nodes without contact may each give it away. Find then finds none.
+// Delivery: the mail server is the queue, and mail that it does not accept is not sent again.
+package email

@@ -1,0 +1,95 @@
+package email
+
+import (
+	"cmp"
+	"context"
+
+	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/internal/feature"
+)
+
+// Feature declares what administrators do with addresses.
+var Feature = feature.Feature{
+	Name: "email", Summary: "the e-mail addresses of accounts", PersonalData: personalData,
+	Operations: []feature.Operation{{
+		ID: "adminSetEmail", Summary: "Give an account an unverified e-mail address. Repeating its present one keeps that verified",
+		Method: "PUT", Path: "/admin/users/{user}/email", Errors: feature.Conflict, Example: `{"email":"{user}@example.org"}`, Handler: feature.Handle(give),
+		Command: "set", Usage: "give an account an address", Samples: []string{"ada ada@example.org"},
+		Help: "The address is verified when its owner confirms it, or uses the link of klatch admin user link --send.",
+	}, {
+		ID: "adminGetEmail", Summary: "An account's e-mail address",
+		Method: "GET", Path: "/admin/users/{user}/email", Handler: feature.Handle(show),
+		Command: "show", Usage: "show an account's address",
+	}, {
+		ID: "adminRemoveEmail", Summary: "Remove an account's e-mail address",
+		Method: "DELETE", Path: "/admin/users/{user}/email", Handler: feature.Handle(remove),
+		Command: "remove", Usage: "remove an account's address", Done: "{user} has no address now",
+	}},
+}
+
+// AccountEmail is the e-mail address of an account.
+type AccountEmail struct {
+	Email    string `json:"email"` // empty: none
+	Verified bool   `json:"verified"`
+}
+
+// Fields implements feature.Details.
+func (a *AccountEmail) Fields(string) []string {
+	return []string{"address", cmp.Or(a.Email, "-"), "verified", map[bool]string{true: "yes", false: "no"}[a.Verified]}
+}
+
+// NewEmail is an e-mail address for an account.
+type NewEmail struct {
+	Email    string `json:"email" schema:"maxLength=254" arg:"ADDRESS"`
+	Language string `json:"language,omitempty" flag:"language" usage:"the LANGUAGE of its mail: en, de, es, fr or ar" default:"en"` // of its mail: de, es, fr or ar; anything else is English
+}
+
+// Parse checks the input.
+func (n NewEmail) Parse() (a Address, err error) {
+	if _, known := catalogues[n.Language]; known {
+		a.Language = n.Language
+	}
+	a.Address, err = Parse(n.Email)
+	return a, err
+}
+
+func show(_ context.Context, c *feature.Call, _ feature.None) (AccountEmail, error) {
+	a, err := Of(c.Engine.Store(), c.User)
+	return AccountEmail{a.Address, a.Verified != 0}, err
+}
+
+func give(ctx context.Context, c *feature.Call, in NewEmail) (AccountEmail, error) {
+	a, err := in.Parse()
+	if err != nil {
+		return AccountEmail{}, err
+	}
+	c.Receipt, err = c.Engine.Manage(ctx, c.Who, core.WriteOverhead, func(b *core.Batch) error {
+		u, err1 := b.Tx.User(c.User)
+		standing, err2 := b.Tx.Standing(c.User)
+		old, err3 := Of(b.Tx, c.User)
+		switch err := core.FirstError(err1, err2, err3); {
+		case err != nil:
+			return err
+		case standing.Deleted:
+			return core.ErrDeleted
+		case u.Bot:
+			return &core.Error{Code: core.CodeConflict, Message: "a bot has no e-mail address"}
+		case old.Address == a.Address:
+			a.Verified = old.Verified
+		}
+		a.Language = cmp.Or(a.Language, old.Language)
+		return Set(b, c.User, a)
+	})
+	if err != nil {
+		return AccountEmail{}, err
+	}
+	return show(ctx, c, feature.None{})
+}
+
+func remove(ctx context.Context, c *feature.Call, _ feature.None) (feature.None, error) {
+	return c.Done(c.Engine.Manage(ctx, c.Who, core.WriteOverhead, func(b *core.Batch) error { return Set(b, c.User, Address{}) }))
+}
+
+func personalData(_ context.Context, e *core.Engine, user core.ID) (any, error) {
+	return Of(e.Store(), user)
+}

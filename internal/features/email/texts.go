@@ -1,0 +1,89 @@
+package email
+
+// Kind selects the text of a mail.
+type Kind int
+
+// The kinds of mail.
+const (
+	Confirmation Kind = iota
+	Changed           // to the former address
+	Reset
+	AccountLink // a password link from an administrator
+	Invitation
+	Digest
+	kinds
+)
+
+// catalogues has the texts in the languages of the page. Mailer.Mail fills in the braces.
+var catalogues = map[string]*[kinds]struct{ subject, body string }{
+	"en": {
+		Confirmation: {"Confirm your address for {chat}",
+			"To use this address for the account {user} at {chat}, open this link and sign in:\n\n{link}\n\nThe link is valid until {expires}. If this is not your account, ignore this e-mail."},
+		Changed: {"Your address at {chat} has changed",
+			"The account {user} at {chat} no longer uses this address.\n\nIf you did not change it, tell an administrator at once."},
+		Reset: {"Reset your password for {chat}",
+			"Open this link to choose a new password for {user} at {chat}:\n\n{link}\n\nThe link works once, until {expires}. If you did not ask for it, ignore this e-mail: your password stays as it is."},
+		AccountLink: {"Your account at {chat}",
+			"An administrator of {chat} sends you this link. Open it to choose a password for your account {user}:\n\n{link}\n\nThe link works once, until {expires}."},
+		Invitation: {"You are invited to {chat}",
+			"You are invited to {chat}. Open this link to create your account:\n\n{link}\n\nThe invitation is valid until {expires}."},
+		Digest: {"Unread messages at {chat}",
+			"These are the newest mentions and direct messages that {user} has missed at {chat}:\n\n{list}To stop these e-mails:\n{link}"},
+	},
+	"de": {
+		Confirmation: {"Bestätige deine Adresse für {chat}",
+			"Öffne diesen Link und melde dich an, um diese Adresse für das Konto {user} bei {chat} zu verwenden:\n\n{link}\n\nDer Link gilt bis {expires}. Wenn das nicht dein Konto ist, ignoriere diese E-Mail."},
+		Changed: {"Deine Adresse bei {chat} wurde geändert",
+			"Das Konto {user} bei {chat} verwendet diese Adresse nicht mehr.\n\nWenn du das nicht warst, wende dich sofort an die Administration."},
+		Reset: {"Neues Passwort für {chat}",
+			"Öffne diesen Link, um ein neues Passwort für {user} bei {chat} zu wählen:\n\n{link}\n\nDer Link gilt einmal, bis {expires}. Wenn du ihn nicht angefordert hast, ignoriere diese E-Mail: Dein Passwort bleibt, wie es ist."},
+		AccountLink: {"Dein Konto bei {chat}",
+			"Die Administration von {chat} schickt dir diesen Link. Öffne ihn, um ein Passwort für dein Konto {user} zu wählen:\n\n{link}\n\nDer Link gilt einmal, bis {expires}."},
+		Invitation: {"Einladung zu {chat}",
+			"Du bist zu {chat} eingeladen. Öffne diesen Link, um dein Konto zu erstellen:\n\n{link}\n\nDie Einladung gilt bis {expires}."},
+		Digest: {"Ungelesene Nachrichten bei {chat}",
+			"Das sind die neuesten Erwähnungen und Direktnachrichten, die {user} bei {chat} verpasst hat:\n\n{list}Diese E-Mails abbestellen:\n{link}"},
+	},
+	"es": {
+		Confirmation: {"Confirma tu dirección para {chat}",
+			"Para usar esta dirección con la cuenta {user} de {chat}, abre este enlace e inicia sesión:\n\n{link}\n\nEl enlace es válido hasta {expires}. Si no es tu cuenta, ignora este correo."},
+		Changed: {"Tu dirección en {chat} ha cambiado",
+			"La cuenta {user} de {chat} ya no usa esta dirección.\n\nSi no la has cambiado tú, avisa cuanto antes a un administrador."},
+		Reset: {"Restablece tu contraseña de {chat}",
+			"Abre este enlace para elegir una nueva contraseña para {user} en {chat}:\n\n{link}\n\nEl enlace sirve una vez, hasta {expires}. Si no lo has pedido, ignora este correo: tu contraseña no cambia."},
+		AccountLink: {"Tu cuenta en {chat}",
+			"Un administrador de {chat} te envía este enlace. Ábrelo para elegir la contraseña de tu cuenta {user}:\n\n{link}\n\nEl enlace sirve una vez, hasta {expires}."},
+		Invitation: {"Invitación a {chat}",
+			"Te han invitado a {chat}. Abre este enlace para crear tu cuenta:\n\n{link}\n\nLa invitación es válida hasta {expires}."},
+		Digest: {"Mensajes sin leer en {chat}",
+			"Estas son las últimas menciones y mensajes directos que {user} no ha leído en {chat}:\n\n{list}Para dejar de recibir estos correos:\n{link}"},
+	},
+	"fr": {
+		Confirmation: {"Confirmez votre adresse pour {chat}",
+			"Pour utiliser cette adresse avec le compte {user} sur {chat}, ouvrez ce lien et connectez-vous :\n\n{link}\n\nLe lien est valable jusqu’au {expires}. Si ce compte n’est pas le vôtre, ignorez cet e-mail."},
+		Changed: {"Votre adresse sur {chat} a changé",
+			"Le compte {user} sur {chat} n’utilise plus cette adresse.\n\nSi ce changement ne vient pas de vous, prévenez tout de suite un administrateur."},
+		Reset: {"Réinitialisez votre mot de passe pour {chat}",
+			"Ouvrez ce lien pour choisir un nouveau mot de passe pour {user} sur {chat} :\n\n{link}\n\nLe lien sert une fois, jusqu’au {expires}. Si vous ne l’avez pas demandé, ignorez cet e-mail : votre mot de passe ne change pas."},
+		AccountLink: {"Votre compte sur {chat}",
+			"Un administrateur de {chat} vous envoie ce lien. Ouvrez-le pour choisir le mot de passe de votre compte {user} :\n\n{link}\n\nLe lien sert une fois, jusqu’au {expires}."},
+		Invitation: {"Invitation à {chat}",
+			"Vous avez reçu une invitation à {chat}. Ouvrez ce lien pour créer votre compte :\n\n{link}\n\nL’invitation est valable jusqu’au {expires}."},
+		Digest: {"Messages non lus sur {chat}",
+			"Voici les dernières mentions et les derniers messages directs que {user} a manqués sur {chat} :\n\n{list}Pour ne plus recevoir ces e-mails :\n{link}"},
+	},
+	"ar": {
+		Confirmation: {"أكّد عنوانك في {chat}",
+			"لاستخدام هذا العنوان مع الحساب {user} في {chat}، افتح هذا الرابط وسجّل الدخول:\n\n{link}\n\nالرابط صالح حتى {expires}. إن لم يكن هذا حسابك فتجاهل هذه الرسالة."},
+		Changed: {"تغيّر عنوانك في {chat}",
+			"لم يعد الحساب {user} في {chat} يستخدم هذا العنوان.\n\nإن لم تغيّره بنفسك فأبلغ أحد المسؤولين فورًا."},
+		Reset: {"إعادة تعيين كلمة المرور في {chat}",
+			"افتح هذا الرابط لاختيار كلمة مرور جديدة للحساب {user} في {chat}:\n\n{link}\n\nيعمل الرابط مرة واحدة حتى {expires}. إن لم تطلبه فتجاهل هذه الرسالة، وستبقى كلمة مرورك كما هي."},
+		AccountLink: {"حسابك في {chat}",
+			"أرسل إليك أحد مسؤولي {chat} هذا الرابط. افتحه لاختيار كلمة مرور لحسابك {user}:\n\n{link}\n\nيعمل الرابط مرة واحدة حتى {expires}."},
+		Invitation: {"دعوة إلى {chat}",
+			"أنت مدعو إلى {chat}. افتح هذا الرابط لإنشاء حسابك:\n\n{link}\n\nالدعوة صالحة حتى {expires}."},
+		Digest: {"رسائل غير مقروءة في {chat}",
+			"هذه أحدث الإشارات والرسائل المباشرة التي فاتت {user} في {chat}:\n\n{list}لإيقاف هذه الرسائل:\n{link}"},
+	},
+}

@@ -1,0 +1,48 @@
+package providers
+
+import (
+	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/internal/features/accounts"
+	"github.com/klatch-chat/klatch/internal/features/email"
+)
+
+// accountByAddress returns the account that a first sign-in opens by its verified address; zero if there
+// is none. It passes over an account
+//
+//   - that has or had an identity, or belongs to a backend: providers give addresses to new people;
+//   - of an administrator, which a mistake of the provider must not open;
+//   - with a password and an unverified address: whoever has the password may be somebody else.
+func (s *providedSignIn) accountByAddress(b *core.Batch) (none core.ID, _ error) {
+	address, malformed := email.Parse(s.VerifiedEmail)
+	if malformed != nil || s.Refusal != "" && s.invite.ID.IsZero() {
+		return none, nil
+	}
+	user, a, err := email.Find(b.Tx, address)
+	if err != nil || user.IsZero() {
+		return none, err
+	}
+	u, err1 := b.Tx.User(user)
+	phc, _, err2 := b.Tx.Credentials(user)
+	_, linked, err3 := accounts.ProviderLinks.GetOf(b.Tx, user, "")
+	_, ofBackend, err4 := core.AccountSubjects.GetOf(b.Tx, user, "")
+	if err := core.FirstError(err1, err2, err3, err4); err != nil || linked || ofBackend || u.Admin() || phc != "" && a.Verified == 0 {
+		return none, err
+	}
+	return user, nil
+}
+
+// admitFirst gives an identity its account: the one with its address, or a new one.
+func (s *providedSignIn) admitFirst(b *core.Batch) error {
+	user, err := s.accountByAddress(b)
+	if err != nil {
+		return err
+	}
+	if user.IsZero() {
+		return s.admitNew(b)
+	}
+	s.user = user
+	if err := s.admitAgain(b); err != nil || s.refused != nil {
+		return err
+	}
+	return email.Verify(b, user)
+}

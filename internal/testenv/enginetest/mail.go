@@ -1,0 +1,66 @@
+package enginetest
+
+import (
+	"context"
+	"regexp"
+	"sync"
+	"testing"
+
+	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/internal/features/email"
+)
+
+// Mailbox receives all mail of an engine, in place of a mail server.
+type Mailbox struct {
+	Mailer *email.Mailer
+
+	mu      sync.Mutex
+	mails   []email.Message
+	failure error
+}
+
+// OpenMailbox lets an engine send mail until the test ends.
+func OpenMailbox(t testing.TB, e *core.Engine) *Mailbox {
+	b := &Mailbox{}
+	var stop func() error
+	b.Mailer, stop = email.Start(e, email.Config{PageURL: "https://chat.example.org", Send: func(_ context.Context, m email.Message) error {
+		b.mu.Lock()
+		defer b.mu.Unlock()
+		if b.failure == nil {
+			b.mails = append(b.mails, m)
+		}
+		return b.failure
+	}})
+	t.Cleanup(func() { _ = stop() })
+	return b
+}
+
+// Fail refuses all mail with an error, until it is called with nil.
+func (b *Mailbox) Fail(err error) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	b.failure = err
+}
+
+// Take waits for the mailer's jobs, and empties the mailbox.
+func (b *Mailbox) Take() (mails []email.Message) {
+	idle := make(chan struct{})
+	b.Mailer.Later(func(context.Context) error { close(idle); return nil })
+	<-idle
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	mails, b.mails = b.mails, nil
+	return mails
+}
+
+var mailedToken = regexp.MustCompile(`(?m)^https://chat\.example\.org/#\w+=(\S+)$`)
+
+// Token empties the mailbox, and returns the token of the last link in it; "" if there is none.
+func (b *Mailbox) Token() (token string) {
+	for _, m := range b.Take() {
+		if match := mailedToken.FindStringSubmatch(m.Body); match != nil {
+			token = match[1]
+		}
+	}
+	return token
+}

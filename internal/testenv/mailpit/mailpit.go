@@ -1,0 +1,106 @@
+// Package mailpit runs a real mail server on loopback, and reads what it has received.
+package mailpit
+
+import (
+	"encoding/json"
+	"io"
+	"net"
+	"net/http"
+	"net/url"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"testing"
+	"time"
+
+	"github.com/klatch-chat/klatch/internal/testenv"
+)
+
+const timeout = time.Minute
+
+// Server is a Mailpit process.
+type Server struct {
+	SMTP string // HOST:PORT
+
+	t   testing.TB
+	api string
+}
+
+// Start runs Mailpit with more flags until the test ends.
+func Start(t testing.TB, flags ...string) *Server {
+	t.Helper()
+	cache, _ := os.UserCacheDir()
+	binary := testenv.Tool(t, "mailpit", filepath.Join(cache, "klatch/mailpit/bin/mailpit")) // see .ci/setup
+	s := &Server{t: t}
+	exited := make(chan struct{})
+	close(exited)
+	s.await("start", func() bool {
+		select {
+		case <-exited: // not started yet, or another process has taken a port
+			s.SMTP, s.api = freeAddress(t), freeAddress(t)
+			cmd := exec.CommandContext(t.Context(), binary, append([]string{"--smtp", s.SMTP, "--listen", s.api,
+				"--database", filepath.Join(t.TempDir(), "mail.db"), "--disable-version-check", "--smtp-disable-rdns", "--quiet"}, flags...)...)
+			cmd.Stdout, cmd.Stderr = t.Output(), t.Output()
+			done := make(chan struct{})
+			go func() { _ = cmd.Run(); close(done) }()
+			t.Cleanup(func() { <-done })
+			exited = done
+		default:
+		}
+		conn, err := net.Dial("tcp", s.SMTP)
+		return err == nil && conn.Close() == nil && s.get("messages") != nil
+	})
+	return s
+}
+
+func freeAddress(t testing.TB) string {
+	l, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer l.Close()
+	return l.Addr().String()
+}
+
+func (s *Server) await(what string, done func() bool) {
+	s.t.Helper()
+	for deadline := time.Now().Add(timeout); !done(); time.Sleep(50 * time.Millisecond) {
+		if time.Now().After(deadline) {
+			s.t.Fatalf("Mailpit did not %s", what)
+		}
+	}
+}
+
+// get returns a response of the API, or nil.
+func (s *Server) get(path string) []byte {
+	client := http.Client{Transport: &http.Transport{DisableKeepAlives: true}, Timeout: timeout}
+	response, err := client.Get("http://" + s.api + "/api/v1/" + path)
+	if err != nil {
+		return nil
+	}
+	defer response.Body.Close()
+	if body, err := io.ReadAll(response.Body); err == nil && response.StatusCode == http.StatusOK {
+		return body
+	}
+	return nil
+}
+
+// Mail is a decoded mail.
+type Mail struct {
+	Subject, Text string
+	Header        http.Header
+}
+
+// Next waits for a mail to an address that it has not returned before.
+func (s *Server) Next(to string) (m Mail) {
+	s.t.Helper()
+	var found struct{ Messages []struct{ ID string } } // newest first
+	s.await("receive a mail to "+to, func() bool {
+		return json.Unmarshal(s.get("search?query="+url.QueryEscape("is:unread to:"+to)), &found) == nil && len(found.Messages) > 0
+	})
+	path := "message/" + found.Messages[len(found.Messages)-1].ID
+	if json.Unmarshal(s.get(path), &m) != nil || json.Unmarshal(s.get(path+"/headers"), &m.Header) != nil {
+		s.t.Fatalf("Mailpit does not return %s", path)
+	}
+	return m
+}
