@@ -60,7 +60,7 @@ func (p *identityProvider) Finish(ctx context.Context, callback, secret string, 
 	}
 	if u.Admin {
 		user.Role = engine.ProvidedAdmin
-	} else if len(p.rules.Admins) > 0 {
+	} else if len(p.rules.Admins) > 0 && !u.RoleUnknown {
 		user.Role = engine.ProvidedMember
 	}
 	return user, err

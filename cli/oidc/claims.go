@@ -26,6 +26,23 @@ func (c claims) text(name string) string {
 	return s
 }
 
+// emailVerified reports whether the provider vouches for the address in email. Entra ID has xms_edov in
+// place of email_verified.
+func (c claims) emailVerified() bool {
+	v := c["email_verified"]
+	if v == nil {
+		v = c["xms_edov"]
+	}
+	return v == true || v == "true" // some providers send a string
+}
+
+// withholds reports whether the provider has a claim, but only says where to get it (OpenID Connect Core 1.0,
+// section 5.6.2). Entra ID does that for more than 200 groups.
+func (c claims) withholds(name string) bool {
+	names, _ := c["_claim_names"].(map[string]any)
+	return names[name] != nil || name == "groups" && c["hasgroups"] == true
+}
+
 // find returns the claim at a path such as realm_access.roles, or nil. Names may contain dots
 // themselves (https://example.org/roles), so every dot is tried as a separator.
 func (c claims) find(path string) any {
@@ -49,6 +66,9 @@ func (p *Provider) user(ctx context.Context, found *oidc.Provider, source oauth2
 	if err := proof.Claims(&token); err != nil {
 		return User{}, err
 	}
+	if party := token["azp"]; party != nil && party != p.cfg.ClientID { // OpenID Connect Core 1.0, section 3.1.3.7
+		return User{}, fmt.Errorf("the ID token was issued to another client: its azp is %q", token.text("azp"))
+	}
 	undecided := p.cfg.Rules.lacking(token)
 	if (undecided != "" || token.text(p.cfg.UsernameClaim) == "") && found.UserInfoEndpoint() != "" {
 		var err error
@@ -59,12 +79,21 @@ func (p *Provider) user(ctx context.Context, found *oidc.Provider, source oauth2
 			p.cfg.Logger.Warn("the provider's userinfo request failed", "issuer", p.cfg.Issuer, "err", err)
 		}
 	}
+	if name := withheld(p.cfg.Rules.Claims, token, info); name != "" { // a refusal would end the person's sessions and role
+		return User{}, fmt.Errorf("the provider has left the claim %s out of the ID token: let it send only the groups of this application, or use roles", name)
+	}
+	unknown := withheld(p.cfg.Rules.Admins, token, info)
+	if unknown != "" {
+		p.cfg.Logger.Warn("the provider has left a claim out of the ID token, so the user's role stays as it is", "claim", unknown, "subject", proof.Subject)
+	}
 	text := func(name string) string { return cmp.Or(info.text(name), token.text(name)) }
 	return User{
 		Issuer: proof.Issuer, Subject: proof.Subject, Session: token.text("sid"), Name: text("name"),
 		Username: cmp.Or(text(p.cfg.UsernameClaim), text("preferred_username"), text("nickname"), text("email"), text("name"), proof.Subject),
 		Refusal:  p.cfg.Rules.refusal(token, info),
 		Admin:    anyMatches(p.cfg.Rules.Admins, token, info),
+
+		RoleUnknown: unknown != "",
 	}, nil
 }
 

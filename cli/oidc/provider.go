@@ -75,7 +75,14 @@ func (p *Provider) Start(ctx context.Context, callback string) (address, secret 
 // StartAfresh is Start, but the provider asks who the person is even if it has a session in this
 // browser (OpenID Connect Core 1.0, section 3.1.2.1).
 func (p *Provider) StartAfresh(ctx context.Context, callback string) (address, secret string, err error) {
-	return p.start(ctx, callback, oauth2.SetAuthURLParam("prompt", "login"))
+	return p.start(ctx, callback, oauth2.SetAuthURLParam("prompt", freshPrompt(p.cfg.Issuer)))
+}
+
+func freshPrompt(issuer string) string {
+	if issuer == "https://accounts.google.com" { // it documents only none, consent and select_account
+		return "select_account"
+	}
+	return "login"
 }
 
 func (p *Provider) start(ctx context.Context, callback string, options ...oauth2.AuthCodeOption) (address, secret string, err error) {
@@ -97,6 +104,8 @@ type User struct {
 	Session string // the sid of the ID token, if it has one
 	Refusal string // which of the Rules the person fails, and why; empty: they are admitted
 	Admin   bool   // one of Rules.Admins matches
+
+	RoleUnknown bool // the provider withholds a claim of Rules.Admins, so Admin may be wrongly false
 }
 
 // Finish checks the query with which the browser has come back, and returns who they are. Errors say

@@ -56,8 +56,8 @@ func (r *Rules) domainRefusal(c claims) string {
 	if domain := lowerASCII(email[at+1:]); !slices.Contains(r.Domains, domain) {
 		return fmt.Sprintf("the e-mail domain %q is not listed", domain)
 	}
-	if v := c["email_verified"]; v != true && v != "true" { // some providers send a string
-		return "the provider does not say that the e-mail address is verified (email_verified)"
+	if !c.emailVerified() {
+		return "the provider does not say that the e-mail address is verified (email_verified, or xms_edov of Entra ID)"
 	}
 	return ""
 }
@@ -76,7 +76,7 @@ func lowerASCII(s string) string {
 // alone decides.
 func (r *Rules) lacking(token claims) string {
 	for _, name := range []string{"email", "email_verified"} {
-		if len(r.Domains) > 0 && token[name] == nil {
+		if len(r.Domains) > 0 && token[name] == nil && (name == "email" || token["xms_edov"] == nil) {
 			return name
 		}
 	}
@@ -85,6 +85,16 @@ func (r *Rules) lacking(token claims) string {
 			if token.find(c.Name) == nil && !anyMatches(list, token) {
 				return c.Name
 			}
+		}
+	}
+	return ""
+}
+
+// withheld returns a claim that the provider withholds and that could make a list match, or "".
+func withheld(list []Claim, token, info claims) string {
+	for _, c := range list {
+		if (token.withholds(c.Name) || info.withholds(c.Name)) && info.find(c.Name) == nil && !anyMatches(list, token, info) {
+			return c.Name
 		}
 	}
 	return ""
@@ -111,7 +121,8 @@ func contains(claim any, value string) bool {
 	case bool:
 		return strconv.FormatBool(v) == value
 	case []any:
-		return slices.ContainsFunc(v, func(item any) bool { return contains(item, value) })
+		// Keycloak lists groups by their paths. A subgroup with the same name is another group.
+		return slices.ContainsFunc(v, func(item any) bool { return contains(item, value) || item == "/"+value })
 	case map[string]any: // ZITADEL lists roles as {"role": {"organization": "domain"}}
 		_, ok := v[value].(map[string]any)
 		return ok
