@@ -8,6 +8,7 @@ import (
 	"net/url"
 	"slices"
 	"strconv"
+	"strings"
 	"time"
 
 	webpush "github.com/ergochat/webpush-go/v2"
@@ -59,8 +60,10 @@ func (s *Sender) run(ctx context.Context, j *job, due []message, bulk bool) (don
 }
 
 // isTemporary reports whether another attempt may succeed. The status is zero without a response.
+// Microsoft's service throttles with 406.
 func isTemporary(status int, err error) bool {
-	return status == 0 && !errors.Is(err, outbound.ErrBlocked) || status == http.StatusRequestTimeout || status == http.StatusTooManyRequests || status >= 500
+	return status == 0 && !errors.Is(err, outbound.ErrBlocked) || status == http.StatusRequestTimeout ||
+		status == http.StatusNotAcceptable || status == http.StatusTooManyRequests || status >= 500
 }
 
 // send makes one attempt. Without an error and a status, there was nothing to send.
@@ -137,7 +140,14 @@ func (s *Sender) request(to core.ID, sub *subscription, endpoint *url.URL, subje
 	if len(authors) > 0 {
 		author = authors[0]
 	}
-	text, err1 := newPayload(sub, subject, author).encode()
+	p := newPayload(sub, subject, author)
+	if strings.HasSuffix(endpoint.Hostname(), s.badgeHosts) {
+		if p.AppBadge, err = s.rule.Badge(to); err != nil {
+			return r, err
+		}
+		p.Notification.AppBadge = p.AppBadge
+	}
+	text, err1 := p.encode()
 	device, err2 := webpush.DecodeSubscriptionKeys(sub.Keys.Auth, sub.Keys.P256dh)
 	authorization, err3 := s.tokens.authorization(s.engine.Store(), sub.PublicKey, endpoint, s.config.Contact)
 	if err := errors.Join(err1, err2, err3); err != nil {

@@ -21,12 +21,14 @@ const (
 // payload is in the format of Declarative Web Push, which Safari shows without a service worker.
 type payload struct {
 	WebPush      int `json:"web_push"`
+	AppBadge     int `json:"app_badge,omitempty"`
 	Notification struct {
 		Title     string `json:"title"`
 		Body      string `json:"body"`
 		Navigate  string `json:"navigate"`
 		Tag       string `json:"tag"`
 		Timestamp int64  `json:"timestamp"`
+		AppBadge  int    `json:"app_badge,omitempty"` // where Safari 18 reads it (WebKit bug 293457)
 		Data      struct {
 			Room    core.ID `json:"room"`
 			Message core.ID `json:"message"`

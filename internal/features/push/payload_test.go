@@ -35,7 +35,9 @@ func checkPayload(t *testing.T, text string) {
 	id := core.ID{1}
 	sub := &subscription{PushSubscription: PushSubscription{PageURL: strings.Repeat(`"`, maxPageURL)}}
 	subject := &notify.Subject{News: notify.News{Room: id, Message: id, Thread: id}, InRoom: core.Room{Title: text}, Content: core.Message{Body: text}}
-	encoded, err := newPayload(sub, subject, core.User{DisplayName: text}).encode()
+	largest := newPayload(sub, subject, core.User{DisplayName: text})
+	largest.AppBadge, largest.Notification.AppBadge = 99_999, 99_999
+	encoded, err := largest.encode()
 	var p payload
 	if err != nil || len(encoded) > maxPayload || json.Unmarshal(encoded, &p) != nil || p.Notification.Title == "" {
 		t.Fatalf("%q: %d bytes, %v", text, len(encoded), err)

@@ -52,6 +52,10 @@ type Sender struct {
 	cancel   context.CancelFunc
 	stopped  chan struct{}
 
+	// badgeHosts ends the names of the services whose browsers need the badge in the payload. Safari runs no
+	// service worker for a declarative message. Other browsers count in theirs, which costs the node nothing.
+	badgeHosts string
+
 	delivered, failed, refused, ended atomic.Uint64
 }
 
@@ -60,7 +64,7 @@ func Start(e *core.Engine, rule *notify.Rule, config Config, log *slog.Logger) *
 	ctx, cancel := context.WithCancel(context.Background())
 	config.AllowFlag = "--push-allow"
 	s := &Sender{
-		engine: e, rule: rule, config: config, client: outbound.New(config.Config), log: log,
+		engine: e, rule: rule, badgeHosts: ".push.apple.com", config: config, client: outbound.New(config.Config), log: log,
 		pace: rate.NewLimiter(bulkRate*requestCost, requestCost), cancel: cancel, stopped: make(chan struct{}),
 		warnings: core.NewLimiter[string](core.Rate{PerSecond: 1. / 60, Burst: 1}, time.Now),
 	}
