@@ -6,8 +6,10 @@ import (
 	"os"
 	"path/filepath"
 	"testing"
+	"time"
 
 	"github.com/chromedp/chromedp"
+	"github.com/pquerna/otp/totp"
 
 	"github.com/klatch-chat/klatch/web/browsertest"
 )
@@ -82,6 +84,25 @@ func testProviderPage(t *testing.T, dir string) {
 	guest.Click("Settings")
 	guest.Click("Account")
 	guest.Until("be told that unlinking needs a password", `document.querySelector("dialog[open]")?.textContent.includes("To unlink it, first ask an administrator for a link to set a password")`)
+
+	// The provider does not replace a second factor.
+	guest.Click("Add a second factor")
+	guest.Until("see a secret", `document.querySelector(".factor-secret")`)
+	secret := browsertest.Value[string](guest, `document.querySelector(".factor-secret").textContent.replaceAll(" ", "")`)
+	verify := func(w *browsertest.Window, ahead time.Duration) {
+		t.Helper()
+		w.Until("be asked for a code", `document.querySelector("input[name=code]")`)
+		code, _ := totp.GenerateCode(secret, time.Now().Add(ahead))
+		w.Fill("code", code)
+		w.Click("Verify")
+	}
+	verify(guest, 0)
+	guest.Click("I’ve saved them")
+	tablet := browsertest.Open(t, "tablet", page)
+	tablet.Click("Sign in with Example")
+	prove(tablet, "guest")
+	verify(tablet, 30*time.Second)
+	signedIn(tablet, "guest")
 
 	ada := browsertest.Open(t, "ada", page)
 	ada.Until("see the form", `document.querySelector("input[name=password]")`)

@@ -86,7 +86,7 @@ func TestReadOnlyToken(t *testing.T) {
 	for pattern := range paths {
 		for _, method := range []string{"post", "put", "patch", "delete"} {
 			switch paths.child(pattern).child(method).text("operationId") {
-			case "", "register", "login", "setPassword", "checkPasswordLink", "requestPasswordReset", "checkInvite", "logout", "signURLs":
+			case "", "register", "login", "beginSecondStep", "finishSecondStep", "setPassword", "checkPasswordLink", "requestPasswordReset", "checkInvite", "logout", "signURLs":
 			default:
 				s.do(token, strings.ToUpper(method), parameter.ReplaceAllString(pattern, "x"), object{}, 403, "read-only")
 				refused++

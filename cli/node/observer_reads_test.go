@@ -33,6 +33,7 @@ var observedReads = map[string][]string{
 	"getUserData":   nil, // readUserData
 
 	"getPoll": {"{cards}/poll"}, "getLinkPreview": {"{cards}/link-preview"},
+	"getFactors": {"/me/factors"}, "adminGetFactors": {"/admin/users/{user}/factors"},
 
 	"adminListAudit": {"/admin/audit"}, "adminListBans": {"/admin/bans"}, "adminListReports": {"/admin/reports"},
 	"adminGetErasure": {"/admin/erasure"}, "adminGetRetention": {"/admin/retention"}, "adminStats": {"/admin/stats"},
@@ -58,7 +59,7 @@ const (
 	operationsOfSteps = `createRoom updateRoom deleteRoom openDirectRoom joinRoom leaveRoom setMember removeMember banFromRoom postMessage editMessage
 		changeProfile saveMessage unsaveMessage openNotes adminSetGroup adminDeleteGroup
 		voteInPoll closePoll removeLinkPreview adminSetLinkPreviews
-		markSeen adminSetCategories adminSetRoomCategory
+		addFactor markSeen adminSetCategories adminSetRoomCategory
 		deleteMessage appendToMessage finishMessage addReaction removeReaction pinMessage reportMessage markRead followThread uploadFiles updateMe block unblock
 		adminBanAndPurge adminDeleteUser getPushKey subscribePush createOutgoingWebhook register client.hello client.ping client.presence client.typing client.signal`
 	// These return no text of messages, and of a room or an account only the present state of what the caller has just changed.
@@ -70,6 +71,7 @@ const (
 		adminListInvites adminAddInvite adminRevokeInvite adminListIncomingWebhooks adminAddIncomingWebhook adminRevokeIncomingWebhook
 		changeOutgoingWebhook removeOutgoingWebhook rotateOutgoingWebhookSecret skipOutgoingWebhookEvent testOutgoingWebhook resendFailedWebhookEvents discardFailedWebhookEvents
 		adminListProviderMoves adminMoveProvider adminRemoveProviderMove adminGetProviderLink adminLinkProvider adminUnlinkProvider
+		beginSecondStep finishSecondStep beginProof giveProof offerFactor removeFactor replaceRecoveryCodes adminGetFactorRequirement adminRequireFactor adminResetFactors
 		arrive adminGetWelcome adminSetWelcome getPause setPause subscribeAlerts
 		adminOrderErasure adminSetRetention adminEnableRetention adminGetRoomRetention adminSetRoomRetention adminHoldRoom adminReleaseRoom
 		adminClosePoll adminRemoveLinkPreview adminGetLinkPreviews

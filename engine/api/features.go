@@ -42,7 +42,7 @@ func featureRoute(op feature.Operation, admin, catchUp bool) route {
 		rt.query = append(rt.query, cmp.Or(p.Key, p.Name))
 	}
 	rt.serve = func(s *server, r *request) (reply, error) {
-		call := &feature.Call{Engine: s.core, Who: r.who, Admin: admin, Audit: r.audit, Path: map[string]string{}}
+		call := &feature.Call{Engine: s.core, Who: r.who, Admin: admin, Audit: r.audit, Client: r, Path: map[string]string{}}
 		for _, p := range path {
 			call.Path[p.Name] = r.PathValue(p.Name)
 			if err := resolve(call, &op, r.route, p.Name); err != nil {
@@ -63,7 +63,7 @@ func featureRoute(op feature.Operation, admin, catchUp bool) route {
 			decode = func(any) error { return nil }
 		}
 		output, err := op.Serve(r.Context(), call, decode)
-		return reply{status: rt.status, body: output, receipt: call.Receipt, links: nextLink(call, query)}, err
+		return reply{status: rt.status, body: output, receipt: call.Receipt, signIn: call.Session, links: nextLink(call, query)}, err
 	}
 	return rt
 }

@@ -8,6 +8,7 @@ import (
 
 	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/engine/internal/inflight"
+	"github.com/klatch-chat/klatch/internal/features/accounts"
 	"github.com/klatch-chat/klatch/internal/features/scopes"
 )
 
@@ -222,6 +223,9 @@ func (o *operation) authenticate(r *request, token string) (err error) {
 	}
 	if err == nil && o.admin {
 		err = o.server.engine.Administers(r.who)
+	}
+	if err == nil && o.admin {
+		err = accounts.MeetsRequirement(o.server.core, r.who)
 	}
 	return err
 }

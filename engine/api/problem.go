@@ -43,6 +43,7 @@ type problem struct {
 	Code   engine.Code         `json:"code" schema:"type=string"` // for programs; stable
 	Detail string              `json:"detail"`                    // for people
 	Errors []engine.FieldError `json:"errors,omitempty"`
+	Ticket string              `json:"ticket,omitempty"` // the sign-in needs a second factor: continue at POST /login/challenge
 }
 
 // fail answers with an error.
@@ -64,7 +65,7 @@ func (s *server) fail(w http.ResponseWriter, r *http.Request, err error) {
 	failureHeaders(w.Header(), status, e)
 	writeJSON(w, r, status, problemType, encode(problem{
 		Type: "about:blank", Title: http.StatusText(status), Status: status,
-		Code: e.Code, Detail: e.Message, Errors: e.Fields,
+		Code: e.Code, Detail: e.Message, Errors: e.Fields, Ticket: s.keepTicket(w, r, err),
 	}))
 }
 

@@ -169,6 +169,10 @@ func (s *server) endAtProvider(w http.ResponseWriter, r *http.Request) {
 		user.Invite = kept.Get("invite")
 		done.signIn, done.receipt, err = s.engine.SignInProvided(r.Context(), user, r.UserAgent())
 	}
+	if s.keepTicket(w, r, err) != "" {
+		redirect(w, pageBelow(r, base)+"#/second-step")
+		return
+	}
 	if err == nil {
 		err = s.setHeaders(w, q, done)
 	}

@@ -46,6 +46,9 @@ func pageURL(r *http.Request, base string) *url.URL {
 	return u
 }
 
+// PageURL implements feature.Client.
+func (r *request) PageURL() *url.URL { return pageURL(r.Request, "") }
+
 // callbackOf returns the address of providerEnd as the browser knows it.
 func callbackOf(r *http.Request, base string) string { return pageURL(r, base).String() + providerEnd }
 

@@ -10,6 +10,7 @@ import (
 	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/features"
 	"github.com/klatch-chat/klatch/internal/features/messageadmin"
+	"github.com/klatch-chat/klatch/internal/features/twofactor"
 )
 
 const (
@@ -95,6 +96,12 @@ var chatRoutes = []route{
 	{method: "POST", path: "/login", id: "login", summary: "Sign in",
 		body: of[login](), status: 200, result: of[signedIn](), also: codes(engine.CodeUnauthorized), anyone: true, signs: true,
 		serve: withBody((*server).login)},
+	{method: "POST", path: "/login/challenge", id: "beginSecondStep", summary: "The ways to finish a sign-in that has returned 403 with a ticket",
+		body: of[signInTicket](), status: 200, result: of[twofactor.FactorChallenge](), also: codes(engine.CodeUnauthorized), anyone: true, signs: true,
+		serve: withBody((*server).beginSecondStep)},
+	{method: "POST", path: "/login/factor", id: "finishSecondStep", summary: "Finish a sign-in with a second factor",
+		body: of[secondStep](), status: 200, result: of[finishedSignIn](), also: codes(engine.CodeUnauthorized, engine.CodeConflict), anyone: true,
+		serve: withBody((*server).finishSecondStep)},
 	{method: "POST", path: "/password", id: "setPassword", summary: "Set a new password by a link of an administrator, and sign in. All earlier tokens end",
 		body: of[newPassword](), status: 200, result: of[signedIn](), anyone: true, serve: withBody((*server).setPassword)},
 	{method: "POST", path: "/password/check", id: "checkPasswordLink", summary: "Name the account of a password link, without using the link",

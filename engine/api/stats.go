@@ -1,9 +1,11 @@
 package api
 
 import (
+	"errors"
 	"sync/atomic"
 
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/features/accounts"
 )
 
 // Stats holds the counters of the cache, the limits and sign-ins since New.
@@ -31,7 +33,7 @@ type signInCounts struct{ done, wrong, failed atomic.Uint64 }
 
 func (c *signInCounts) count(err error) {
 	switch {
-	case err == nil:
+	case err == nil || errors.As(err, new(*accounts.SecondStepError)): // the password was right
 		c.done.Add(1)
 	case engine.AsError(err).Code == engine.CodeUnauthorized:
 		c.wrong.Add(1)

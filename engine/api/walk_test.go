@@ -29,6 +29,7 @@ func TestWalk(t *testing.T) {
 	admin := n.admin(t)
 	ann, bob, cat := n.user(t, "ann"), n.user(t, "bob"), n.user(t, "cat")
 	walkAccounts(t, n, admin, ann)
+	walkFactors(t, admin)
 	room := walkRooms(t, ann, bob, admin)
 	walkMembers(t, room, ann, bob, cat)
 	walkSessions(t, cat)

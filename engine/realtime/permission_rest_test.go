@@ -52,6 +52,11 @@ var restBodies = map[string]string{
 	"PUT /api/v1/admin/rooms/{room}/members/{user}":                  `{"role":"member"}`,
 	"POST /api/v1/me/provider/link":                                  `{"current_password":"correct horse"}`,
 	"POST /api/v1/me/provider/unlink":                                `{"current_password":"correct horse"}`,
+	"POST /api/v1/me/proof":                                          `{"current_password":"correct horse"}`,
+	"POST /api/v1/me/factors":                                        `{}`,
+	"POST /api/v1/login/challenge":                                   `{}`,
+	"POST /api/v1/login/factor":                                      `{}`,
+	"PUT /api/v1/admin/two-factor":                                   `{"required_of":"nobody"}`,
 	"PUT /api/v1/admin/users/{user}/provider":                        `{"issuer":"https://id.example","subject":"$fresh"}`,
 	"POST /api/v1/admin/provider/moves":                              `{"from":"https://old.example","to":"https://id.example"}`,
 	"POST /api/v1/admin/bans/purge":                                  `{"user":"$target"}`,
@@ -100,7 +105,7 @@ func (s *scene) fill(p permission) (path, body string) {
 		"{room}", s.room.String(), "{user}", user, "{id}", message.String(), "{emoji}", "%F0%9F%91%8D",
 		"{session}", s.session(p, user), "{invite}", s.invitation(p),
 		"{upload}", s.author.ID.String(), "{place}", "0", "{name}", "plan", "{blocked}", "outsider", "$message", s.message.String(), "$fresh", s.fresh("fresh"), "$caller", s.caller.Username, "$target", s.victim(p), "$link", s.link(p),
-		"{emoji_name}", "party", "$invite", s.inviteCode(p),
+		"{factor}", s.author.ID.String(), "{emoji_name}", "party", "$invite", s.inviteCode(p),
 	)
 	path = replace.Replace(s.withObject(p))
 	if p.name() == "GET /api/v1/users" {

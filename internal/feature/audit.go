@@ -18,7 +18,7 @@ func AuditAction(operationID string) string {
 
 // auditedTexts are the fields whose text the audit log keeps. Others may be secrets or names of people.
 var auditedTexts = []string{
-	"after", "before", "create_rooms", "emoji", "mention_everyone", "name", "network", "reason", "role", "title", "until",
+	"after", "before", "create_rooms", "emoji", "mention_everyone", "name", "network", "reason", "required_of", "role", "title", "until",
 }
 
 // AuditInput adds the input of a request to its entry of the audit log.

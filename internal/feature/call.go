@@ -32,7 +32,17 @@ type Call struct {
 	Browser netip.Addr      // below /admin, the address of a caller who is signed in by a cookie
 	Audit   func(input any) // adds more than the input to the entry of the audit log, if there is one
 
+	Client Client // nil for a frame
+
 	Receipt core.Receipt // of the write; the protocol passes it to the client
+	Session string       // a token that replaces the caller's; a browser gets it as its cookie
+}
+
+// Client is the sender of an HTTP request.
+type Client interface {
+	UserAgent() string
+	// PageURL has the scheme and host at which the client sees the server. The client can forge them.
+	PageURL() *url.URL
 }
 
 // Update writes records, as core.Engine.Update does.

@@ -32,6 +32,7 @@ import (
 	"github.com/klatch-chat/klatch/internal/features/search"
 	"github.com/klatch-chat/klatch/internal/features/seen"
 	"github.com/klatch-chat/klatch/internal/features/streams"
+	"github.com/klatch-chat/klatch/internal/features/twofactor"
 	"github.com/klatch-chat/klatch/internal/features/webhook/incoming"
 	"github.com/klatch-chat/klatch/internal/features/webhook/outgoing"
 	"github.com/klatch-chat/klatch/internal/features/welcome"
@@ -39,7 +40,7 @@ import (
 
 // basic has the features for which the tests of all routes have requests of their own.
 var basic = []feature.Feature{
-	accounts.Feature, providers.Feature, people.Feature, rooms.Feature, roomadmin.Feature, messageadmin.Feature,
+	accounts.Feature, providers.Feature, twofactor.Feature, people.Feature, rooms.Feature, roomadmin.Feature, messageadmin.Feature,
 	inbox.Feature, search.Feature, invites.Feature, bans.Feature, community.Feature, audit.Feature, appusers.Feature,
 }
 

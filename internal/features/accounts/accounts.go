@@ -142,7 +142,7 @@ func ChangeAccount(ctx context.Context, e *core.Engine, who *core.Identity, user
 			return err
 		}
 		if *p != (core.UserUpdated{}) {
-			if err := b.Append(&core.Event{Kind: core.KindUserUpdated, User: user, Payload: p}); err != nil {
+			if err := updateUser(b, user, *p); err != nil {
 				return err
 			}
 		}

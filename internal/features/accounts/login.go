@@ -59,25 +59,17 @@ func Register(ctx context.Context, e *core.Engine, r Registering) (core.User, st
 		if err != nil {
 			return err
 		}
-		session = NewSession(e, id, b.Id(b.Stamp()))
-		return signedIn(b, &session, r.Agent)
+		if session, err = NewSession(e, b.Tx, id, b.Id(b.Stamp())); err != nil {
+			return err
+		}
+		return AddSignIn(e, b, &session, r.Agent)
 	})
 	if err != nil {
 		return core.User{}, "", core.Receipt{}, err
 	}
 	u, err := e.Store().User(session.User)
-	return u, Issue(e, session), receipt, err
-}
-
-// NewSession returns the claims of a new session token.
-func NewSession(e *core.Engine, user, token core.ID) core.Claims {
-	return core.Claims{ID: token, Use: core.UseSession, User: user, Expires: e.Now().Add(e.Config().TokenLifetime).UTC()}
-}
-
-// Issue signs a session token.
-func Issue(e *core.Engine, session core.Claims) string {
-	session.At = e.Store().Position().Seq(e.Signer().Origin)
-	return e.SignToken(session)
+	token, secondStep := Issue(e, session)
+	return u, token, receipt, core.FirstError(err, secondStep)
 }
 
 // errPassword is also the answer for a disabled account.
@@ -97,7 +89,7 @@ func Login(ctx context.Context, e *core.Engine, username, password, agent string
 			return core.User{}, "", err
 		}
 	}
-	if len(password) > core.MaxPasswordLen || !e.Passwords().Check(password, phc) {
+	if !PasswordMatches(e, password, phc) {
 		return core.User{}, "", errPassword
 	}
 	if err := e.CheckAccount(id); err != nil {
@@ -110,11 +102,15 @@ func Login(ctx context.Context, e *core.Engine, username, password, agent string
 	if err != nil {
 		return core.User{}, "", err
 	}
-	session := NewSession(e, id, token)
-	if err := recordSignIn(ctx, e, &session, agent); err != nil {
+	session, err := NewSession(e, e.Store(), id, token)
+	if err == nil {
+		err = recordSignIn(ctx, e, &session, agent)
+	}
+	if err != nil {
 		return core.User{}, "", err
 	}
-	return u, Issue(e, session), nil
+	signed, err := Issue(e, session)
+	return u, signed, err
 }
 
 // Logout revokes the identity's token on every node. Tokens of another backend cannot be
@@ -167,18 +163,18 @@ func UpdateMe(ctx context.Context, e *core.Engine, who *core.Identity, c Profile
 				return err
 			}
 		}
-		err := b.Append(&core.Event{Kind: core.KindUserUpdated, User: who.User, Payload: p})
+		err := updateUser(b, who.User, *p)
 		if err != nil || p.Password == nil {
 			return err
 		}
-		session = NewSession(e, who.User, b.Id(b.Stamp()))
+		session = uncheckedSession(e, who.User, b.Id(b.Stamp())) // mayRenew has passed
 		return signedIn(b, &session, c.Agent)
 	})
 	if err == nil {
 		u, err = e.Store().User(who.User)
 	}
 	if err == nil && c.Password != nil {
-		token = Issue(e, session)
+		token, err = Issue(e, session)
 	}
 	return u, token, receipt, err
 }
@@ -186,14 +182,14 @@ func UpdateMe(ctx context.Context, e *core.Engine, who *core.Identity, c Profile
 // newPassword checks the current password and hashes the new one. checked is the version of
 // the current one.
 func newPassword(e *core.Engine, who *core.Identity, c ProfileChange) (hash *string, checked core.ID, err error) {
-	if err := checkPassword(*c.Password); err != nil {
+	if err := core.FirstError(checkPassword(*c.Password), mayRenew(e, who)); err != nil {
 		return nil, checked, err
 	}
 	phc, checked, err := e.Store().Credentials(who.User)
 	if err != nil {
 		return nil, checked, err
 	}
-	if !e.Passwords().Check(c.CurrentPassword, phc) {
+	if !PasswordMatches(e, c.CurrentPassword, phc) {
 		return nil, checked, ErrCurrentPassword
 	}
 	phc, err = e.Passwords().Hash(*c.Password)

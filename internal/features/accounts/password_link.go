@@ -52,6 +52,11 @@ func signLink(e *core.Engine, who *core.Identity, user core.ID, lifetime time.Du
 		ID: e.TokenID(), Use: core.UsePassword, User: user, By: who.User, File: address, Expires: e.Now().Add(lifetime).UTC(),
 		At: e.Store().Position().Seq(e.Signer().Origin),
 	}
+	if needed, err := needsSecondStep(e.Store(), user); err != nil {
+		return "", 0, err
+	} else if needed {
+		c.Scope = &core.TokenScope{ReadOnly: true} // releases that would skip the second step refuse a limited token
+	}
 	return e.SignToken(c), core.Time(c.Expires.UnixMilli()), nil
 }
 
@@ -70,18 +75,20 @@ func SetPassword(ctx context.Context, e *core.Engine, link, password, agent stri
 		return u, "", r, err
 	}
 	var session core.Claims
-	r, err = e.Write(ctx, func(b *core.Batch) error {
+	r, err = e.Write(ctx, func(b *core.Batch) (err error) {
 		if err := checkLink(e, b.Tx, c); err != nil {
 			return err
 		}
 		if err := verifyLinkAddress(b, c); err != nil {
 			return err
 		}
-		if err := b.Append(&core.Event{Kind: core.KindUserUpdated, User: c.User, Payload: &core.UserUpdated{Password: &phc}}); err != nil {
+		if err := updateUser(b, c.User, core.UserUpdated{Password: &phc}); err != nil {
 			return err
 		}
-		session = NewSession(e, c.User, b.Id(b.Stamp()))
-		return signedIn(b, &session, agent)
+		if session, err = NewSession(e, b.Tx, c.User, b.Id(b.Stamp())); err != nil {
+			return err
+		}
+		return AddSignIn(e, b, &session, agent)
 	})
 	if err == nil {
 		u, err = e.Store().User(c.User)
@@ -89,7 +96,8 @@ func SetPassword(ctx context.Context, e *core.Engine, link, password, agent stri
 	if err != nil {
 		return core.User{}, "", core.Receipt{}, err
 	}
-	return u, Issue(e, session), r, nil
+	token, err = Issue(e, session)
+	return u, token, r, err
 }
 
 // UserOfLink returns the user whose password a valid link sets.

@@ -48,8 +48,11 @@ func recordSignIn(ctx context.Context, e *core.Engine, session *core.Claims, age
 	return err
 }
 
-// AddSignIn is signedIn, and ends the oldest sign-ins beyond SignInLimit.
+// AddSignIn is signedIn, and ends the oldest sign-ins beyond SignInLimit. A ticket is not a sign-in.
 func AddSignIn(e *core.Engine, b *core.Batch, session *core.Claims, agent string) error {
+	if session.Use == useTicket {
+		return nil
+	}
 	list, err := b.Tx.SignIns(session.User)
 	list = unexpired(e, list)
 	if err != nil {
@@ -102,7 +105,7 @@ func EndTokens(b *core.Batch, user core.ID) error {
 	if err != nil {
 		return err
 	}
-	return b.Append(&core.Event{Kind: core.KindUserUpdated, User: user, Payload: &core.UserUpdated{Password: &phc}})
+	return updateUser(b, user, core.UserUpdated{Password: &phc})
 }
 
 // accountReader is a Store or a Tx.

@@ -131,7 +131,7 @@ func issueScoped(ctx context.Context, e *core.Engine, who *core.Identity, user c
 		if err := mayHaveToken(e, b, user); err != nil {
 			return err
 		}
-		session = NewSession(e, user, b.Id(b.Stamp()))
+		session = uncheckedSession(e, user, b.Id(b.Stamp()))
 		session.Expires, session.Rate = e.Now().Add(lifetime).UTC(), t.Rate
 		if session.Scope = scope; scope != nil {
 			if err := tokenScopes.SetIn(b, core.OfUser(user), session.ID.String(), scopes.Text(scope)); err != nil {
@@ -149,7 +149,8 @@ func issueScoped(ctx context.Context, e *core.Engine, who *core.Identity, user c
 	who = session.Identity()
 	s = signIn(who)
 	s.Agent, s.Rate, s.Scope = cleanAgent(label), t.Rate, scopes.Text(scope)
-	return Issue(e, session), s, r, nil
+	token, err = Issue(e, session)
+	return token, s, r, err
 }
 
 // mayHaveToken checks, in the committer, that a token may be issued.

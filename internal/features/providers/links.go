@@ -157,7 +157,7 @@ func provesPassword(e *core.Engine, who *core.Identity, password string) (checke
 	case err != nil:
 	case phc == "" || who.Token.IsZero():
 		err = &core.Error{Code: core.CodeConflict, Message: "this needs a sign-in to an account with a password: ask an administrator for a link to set one"}
-	case len(password) > core.MaxPasswordLen || !e.Passwords().Check(password, phc):
+	case !accounts.PasswordMatches(e, password, phc):
 		err = accounts.ErrCurrentPassword
 	}
 	return checked, err

@@ -13,7 +13,7 @@ import (
 // sign-in would outlive its token. Instead the token's ID carries it: after the stamp, in place of the
 // origin, come providedMark and 40 bits of a hash of issuer and sid. The stamp alone orders a token among
 // events, and the ID is already listed, replicated and revoked.
-const providedMark = "\xffop"
+const providedMark = accounts.ProvidedMark
 
 // providedToken returns the ID of a session token that a provider's session has begun.
 func providedToken(s core.Stamp, issuer, session string) core.ID {

@@ -91,7 +91,8 @@ func SignInProvided(ctx context.Context, e *core.Engine, p ProvidedUser, agent s
 	if s.refused != nil {
 		return "", r, s.refused
 	}
-	return accounts.Issue(e, s.session), r, nil
+	token, err = accounts.Issue(e, s.session)
+	return token, r, err
 }
 
 // providedSignIn is the state of one SignInProvided.
@@ -133,7 +134,9 @@ func (s *providedSignIn) prepare(b *core.Batch) error {
 	if err := s.applyRole(b); err != nil {
 		return err
 	}
-	s.session = accounts.NewSession(s.e, s.user, providedToken(b.Stamp(), s.Issuer, s.Session))
+	if s.session, err = accounts.NewSession(s.e, b.Tx, s.user, providedToken(b.Stamp(), s.Issuer, s.Session)); err != nil {
+		return err
+	}
 	return accounts.AddSignIn(s.e, b, &s.session, s.agent)
 }
 

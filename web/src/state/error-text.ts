@@ -7,6 +7,7 @@ export function errorText(e: unknown): string {
   if (e instanceof OfflineError) return words.unreachable;
   if (e instanceof ServerError) {
     const known: Readonly<Record<string, string>> = { ...words.refused, ...words.errors, ...(words as Partial<Words>).uploadErrors }; // those load with whatever uploads
+    if (e.fields[0]?.code === "factor_missing") return (words as Partial<Words>).factors?.missing ?? e.message;
     return known[e.code] ?? known[e.fields[0]?.code ?? ""] ?? e.message;
   }
   return e instanceof Error ? e.message : String(e);

@@ -1,6 +1,6 @@
 import { ServerError } from "@klatch/client";
 import { useSignal } from "@preact/signals";
-import { useEffect, useId, useRef } from "preact/hooks";
+import { useEffect, useMemo, useRef } from "preact/hooks";
 import { words } from "../i18n/lazy-words.ts";
 import { errorText, sentence } from "../state/error-text.ts";
 import { closeDialog, Dialog } from "./dialog.tsx";
@@ -92,8 +92,10 @@ export function Form({ fields, submit, then, focus = true }: FormProps) {
   );
 }
 
+let fieldCount = 0;
+
 function FieldView({ field: f, error }: { field: Field; error: string }) {
-  const id = useId();
+  const id = useMemo(() => `field-${++fieldCount}`, []); // useId would repeat in a prompt, which is a second root
   const check = f.type === "checkbox";
   const label = <label for={id}>{f.label}</label>;
   const shared = { id, name: f.name, "aria-invalid": error ? true : undefined, "aria-describedby": `${id}-error ${id}-hint` };

@@ -31,7 +31,7 @@ export interface AccountChange {
   /** Ends all sign-ins of the account */
   password?: string;
   /** The last administrator cannot lose the role */
-  role?: "admin" | "user";
+  role?: "admin" | "user" | "guest";
   username?: string;
 }
 
@@ -805,6 +805,61 @@ export interface ErasureNode {
   total?: number;
 }
 
+/** A passkey or an authenticator app */
+export interface Factor {
+  id: string;
+  kind: "passkey" | "app";
+  created_at: string;
+  name?: string;
+}
+
+/** Says how a user can prove their identity. If it offers no way, they sign in again */
+export interface FactorChallenge {
+  /** By a code of their authenticator app */
+  app: boolean;
+  /** By a recovery code, as everybody with a factor can */
+  recovery: boolean;
+  /** By their password: only within a session, and without a factor */
+  password: boolean;
+  /** By a passkey: PublicKeyCredentialRequestOptionsJSON of WebAuthn, as text */
+  passkey?: string;
+  /** They must add a factor to finish signing in */
+  setup?: FactorOffer;
+}
+
+/** The result of a change of factors. No later call returns its secrets */
+export interface FactorChange {
+  recovery_codes?: string[];
+  /** The account's only valid token after its first factor was added, or its last one removed. It is also in the cookie */
+  token?: string;
+}
+
+/** Has what a user needs to add either kind of factor. The server does not store it */
+export interface FactorOffer {
+  /** For an authenticator app, in base32 */
+  secret: string;
+  /** The secret as an otpauth URI */
+  uri: string;
+  /** The URI as a QR code, in a data URL */
+  qr: string;
+  /** PublicKeyCredentialCreationOptionsJSON of WebAuthn, as text; absent at an IP address */
+  passkey?: string;
+}
+
+/** Says who must have a second factor to sign in */
+export interface FactorRequirement {
+  required_of: "nobody" | "admins" | "everyone";
+}
+
+/** A user's second factors, without their secrets */
+export interface FactorStatus {
+  /** At most ten, oldest first */
+  factors: Factor[];
+  recovery_codes_left: number;
+  /** The server requires a factor of this user */
+  required: boolean;
+}
+
 /** An event that an outgoing webhook has set aside */
 export interface FailedWebhookEvent {
   event: string;
@@ -831,6 +886,14 @@ export interface FieldError {
   field: string;
   /** Required, too_short, too_long, malformed, taken, unknown or wrong */
   code: string;
+}
+
+/** An account and a token for it. The token is also in the session's cookie */
+export interface FinishedSignIn {
+  user: User;
+  token: string;
+  /** If the step has added a factor; no later call returns them */
+  recovery_codes?: string[];
 }
 
 /** A message that a search has found */
@@ -917,6 +980,15 @@ export interface Hold {
   /** Absent: the operator */
   by?: string;
   reason?: string;
+}
+
+/** One response to a FactorChallenge */
+export interface IdentityProof {
+  /** Of the app, or a recovery code */
+  code?: string;
+  current_password?: string;
+  /** AuthenticationResponseJSON of WebAuthn, as text */
+  passkey?: string;
 }
 
 /** A page of a user's rooms, latest activity first */
@@ -1006,6 +1078,8 @@ export interface Invitation {
   revoked: boolean;
   /** The administrator who created it; absent if the operator did */
   by?: string;
+  /** The accounts become guests */
+  guest?: boolean;
   /** How many of several people have used it; absent: none */
   taken?: number;
   /** How many people may use it; absent: one */
@@ -1213,7 +1287,7 @@ export interface NewAccount {
   display_name?: string;
   /** 8 to 256 bytes; without one the account has no sign-in by password */
   password?: string;
-  role?: "admin" | "user";
+  role?: "admin" | "user" | "guest";
   /** The sub claim of the JWTs that sign in to the account, which then needs no username. Repeating the request changes nothing */
   sub?: string | number;
   username?: string;
@@ -1259,6 +1333,16 @@ export interface NewEmail {
   language?: string;
 }
 
+/** The response to a FactorOffer: a passkey, or the secret with a code */
+export interface NewFactor {
+  code?: string;
+  /** For the list of factors */
+  name?: string;
+  /** The browser's PublicKeyCredential in JSON, as text */
+  passkey?: string;
+  secret?: string;
+}
+
 /** Puts a room on hold. A second one replaces the reason */
 export interface NewHold {
   /** For other administrators */
@@ -1282,6 +1366,8 @@ export interface NewInvitation {
   email?: string;
   /** Seconds from now; absent or 0: a week */
   expires_in_s?: number;
+  /** Makes the accounts guests, who join these rooms and no default ones */
+  guest_rooms?: string[];
   /** Of that mail: de, es, fr or ar; anything else is English */
   language?: string;
   /** A reminder for administrators */
@@ -1656,6 +1742,8 @@ export interface Problem {
   /** For people */
   detail: string;
   errors?: FieldError[];
+  /** The sign-in needs a second factor: continue at POST /login/challenge */
+  ticket?: string;
 }
 
 /** A change of your account. Absent fields stay as they are */
@@ -2114,6 +2202,18 @@ export interface SearchPage {
   literal?: string;
 }
 
+/** Has a code or a passkey. If the challenge had setup, it has a new factor */
+export interface SecondStep {
+  code?: string;
+  /** For the list of factors */
+  name?: string;
+  /** The browser's PublicKeyCredential in JSON, as text */
+  passkey?: string;
+  secret?: string;
+  /** From the problem that the first step returned; browsers have it in a cookie */
+  ticket?: string;
+}
+
 /** Changes what the user has seen. Ranges that their marker has passed are removed */
 export interface SeenChange {
   /** Lets the replies after a thread's marker stay unread although the user replies */
@@ -2428,7 +2528,7 @@ export interface ServerRetentionChanged {
 }
 
 /** What a user may do on the server */
-export type ServerRole = "admin" | "user";
+export type ServerRole = "admin" | "user" | "guest";
 
 /** A room was created with the user in it */
 export interface ServerRoomCreated {
@@ -2592,6 +2692,12 @@ export interface Session {
 export interface SessionList {
   items: Session[];
   next: null;
+}
+
+/** Continues a sign-in that needs a second factor */
+export interface SignInTicket {
+  /** From the problem that the first step returned; browsers have it in a cookie */
+  ticket?: string;
 }
 
 /** An account and a token for it. The token is also in the cookie klatch_session, whose name has the port of the URL */

@@ -42,6 +42,7 @@ const labels = (): Texts => ({
   password: common.password,
   paused: words.paused,
   private: common.private,
+  required_of: words.whoNeedsFactor,
   role: words.role,
   rooms: words.sections.rooms,
   slow_mode_s: words.slowMode,
@@ -72,6 +73,6 @@ function valueOf(field: string, value: string): string {
   if (field.endsWith("_s")) return value === "0" ? words.off : duration(Number(value));
   if (/^\d{4}-\d\d-\d\dT/.test(value)) return briefTime(value);
   if (/^[\d.]+$/.test(value)) return number(Number(value));
-  const names: Texts = { ...common.roles, true: words.yes, false: words.no, user: words.member, admin: words.administrator, everyone: words.everyone, admins: words.administrators, moderators: words.moderators };
+  const names: Texts = { ...common.roles, true: words.yes, false: words.no, user: words.member, admin: words.administrator, nobody: words.nobody, everyone: words.everyone, admins: words.administrators, moderators: words.moderators };
   return names[value] ?? value;
 }

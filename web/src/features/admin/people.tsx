@@ -19,6 +19,7 @@ import { banUser, liftBan } from "./bans.tsx";
 import { Tile } from "./glyph.tsx";
 import { invite } from "./invitations.tsx";
 import { Heading, List, pageOf, type Row } from "./list.tsx";
+import { resetFactors } from "./two-factor.ts";
 
 export const loadAccounts = (kind: string) => (search: string, after: string) => get<AccountList>("/admin/users", { kind, search, after });
 
@@ -68,6 +69,7 @@ function personRow(chat: Chat, a: Account, banned: boolean): Row {
     !a.bot && !a.disabled && { label: words.passwordLink, run: () => resetPassword(a) },
     sessions(a),
     { label: words.downloadData, run: () => download(a) },
+    other && !a.bot && resetFactors(a),
     other && switchAccount(a),
     other && (banned ? liftBan({ user: a.id }, row.title) : { label: words.ban, danger: true, run: () => banUser(a) }),
     other && { label: common.banAndDelete, danger: true, run: () => banAndDelete(a, () => revision.value++) },

@@ -11,6 +11,7 @@ import { toast } from "../../ui/toast.tsx";
 import { attempt, change, changedValues, get, putImage, valuesOf } from "./actions.tsx";
 import { useLinkPreviews } from "./link-previews.ts";
 import { Heading } from "./list.tsx";
+import { useFactorRequirement } from "./two-factor.ts";
 
 export const nameField = (value = ""): Field => ({ name: "name", label: words.communityName, value });
 
@@ -41,8 +42,9 @@ export function Settings() {
   useEffect(() => attempt(async () => (loaded.value = { ...(await get<CommunitySettings>("/admin/community")), ...(await get<WelcomeSettings>("/admin/welcome")) })), []);
   const saved = useRef<Values | null>(null);
   const previews = useLinkPreviews();
+  const factors = useFactorRequirement();
   const save = async (all: Values): Promise<void> => {
-    const values = await previews.save(all);
+    const values = await previews.save(await factors.save(all));
     await saveCommunity(saved.current ?? valuesOf(fieldsOf(loaded.value!)), values);
     saved.current = values;
     toast(common.saved);
@@ -52,7 +54,7 @@ export function Settings() {
       <Heading title={words.sections.settings} />
       <div class="panel admin-settings">
         <LogoField />
-        {loaded.value && <Form fields={[...fieldsOf(loaded.value), ...previews.fields]} submit={common.save} then={save} focus={false} />}
+        {loaded.value && <Form fields={[...fieldsOf(loaded.value), ...previews.fields, ...factors.fields]} submit={common.save} then={save} focus={false} />}
       </div>
     </>
   );

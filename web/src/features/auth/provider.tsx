@@ -6,6 +6,8 @@ import { words } from "../../i18n/lazy-words.ts";
 import { api } from "../../state/api.ts";
 import { useChat } from "../../state/context.ts";
 import { errorText, sentence } from "../../state/error-text.ts";
+import { home } from "../../state/route.ts";
+import { secondStep } from "./proof.tsx";
 
 const name = signal("");
 
@@ -42,6 +44,11 @@ export function ProviderButton({ invite }: { invite: string }) {
   const chat = useChat();
   const provider = useProviderName();
   const error = useSignal("");
+  useEffect(() => {
+    if (location.hash !== "#/second-step") return;
+    location.replace(home);
+    secondStep().then(({ user }) => chat.enterAnew(user), (e: unknown) => (error.value = sentence(errorText(e))));
+  }, []);
   if (!provider) return null;
   const leave = async (afresh: boolean): Promise<void> => {
     try {

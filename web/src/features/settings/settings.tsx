@@ -12,9 +12,11 @@ import { closeDialog, Dialog } from "../../ui/dialog.tsx";
 import { Form, type Values } from "../../ui/form.tsx";
 import { Section } from "../../ui/section.tsx";
 import { addStyles } from "../../ui/styles.ts";
+import { withProof } from "../auth/proof.tsx";
 import { NotificationSettings } from "../notifications/settings.tsx";
 import { PauseControl } from "../people/pause.tsx";
 import { OwnData } from "./export.tsx";
+import { Factors } from "./factors.tsx";
 import { ProfileSettings } from "./profile.tsx";
 import { ProviderLink } from "./provider-link.tsx";
 import { Saved } from "./saved.tsx";
@@ -93,6 +95,7 @@ function Account({ chat }: { chat: Chat }) {
       <Section title={words.password}>
         <Password username={username} changed={() => passwords.value++} />
       </Section>
+      <Factors renewed={() => passwords.value++} />
       <ProviderLink username={username} unlinked={() => passwords.value++} />
       <Section title={words.signedIn}>
         <Sessions key={passwords.value} />
@@ -114,7 +117,7 @@ function Password({ username, changed }: { username: string; changed: () => void
     { name: "password", label: words.newPassword, type: "password" as const, autocomplete: "new-password", required: true, hint: words.passwordHint },
   ];
   const save = async (v: Values): Promise<void> => {
-    await api.updateMe({ current_password: v["current_password"]!, password: v["password"]! });
+    await withProof(() => api.updateMe({ current_password: v["current_password"]!, password: v["password"]! }));
     round.value++;
     changed();
   };

@@ -266,6 +266,8 @@ export const en = {
     remove_user_avatar: "Avatar removed",
     link_provider: "Sign-in provider linked",
     unlink_provider: "Sign-in provider unlinked",
+    require_factor: "Two-factor requirement changed",
+    reset_factors: "Second factors reset",
     move_provider: "Sign-in provider moved",
     remove_provider_move: "Provider move removed",
     add_room: "Room created",
@@ -329,6 +331,11 @@ export const en = {
   linkPreviews: "Show link previews",
   linkPreviewsHint: "The server visits the links that people post, also in private rooms.",
   whoCreatesRooms: "Who can create rooms",
+  whoNeedsFactor: "Who must use two-factor authentication",
+  whoNeedsFactorHint: "They set it up at their next sign-in.",
+  nobody: "Nobody",
+  resetFactors: "Reset second factors",
+  resetFactorsText: "This removes their passkeys, authenticator app and recovery codes, and signs them out. Make sure the request really came from them.",
   whoMentionsEveryone: "Who can use @everyone",
 };
 

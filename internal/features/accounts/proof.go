@@ -1,0 +1,63 @@
+package accounts
+
+import (
+	"context"
+	"time"
+
+	"github.com/klatch-chat/klatch/internal/core"
+)
+
+// proofLifetime is how long a sign-in or a confirmation counts as fresh.
+const proofLifetime = 10 * time.Minute
+
+// confirmation is the last time that a user proved their identity within a session.
+type confirmation struct {
+	Session core.ID   `json:"session"`
+	At      core.Time `json:"at"`
+}
+
+var confirmations = core.RecordType[confirmation]{Name: "user.confirmation"}
+
+var (
+	errStaleProof = &core.Error{Code: core.CodeForbidden, Message: "confirm your identity first: sign in again, or use POST /me/proof",
+		Fields: []core.FieldError{{Field: "proof", Code: "required"}}}
+	errNoOwnSession = &core.Error{Code: core.CodeForbidden, Message: "only a person who has signed in to this server can do this"}
+)
+
+// RequireOwnSession refuses bots, the operator, and tokens of another backend.
+func RequireOwnSession(e *core.Engine, who *core.Identity) error {
+	if who.Token.IsZero() {
+		return errNoOwnSession
+	}
+	u, err := e.Store().User(who.User)
+	if err == nil && u.Bot {
+		return errNoOwnSession
+	}
+	return err
+}
+
+// RequireFreshProof guards a change that a stolen session must not make. It passes for ten minutes after
+// the session began, or after its user confirmed it with their second factor or, if they have none,
+// their password. The operation needs no input for that: the page wraps its request in withProof
+// (features/auth/proof.tsx), which asks the user and repeats it.
+func RequireFreshProof(e *core.Engine, who *core.Identity) error {
+	if err := RequireOwnSession(e, who); err != nil {
+		return err
+	}
+	proved := who.Token.Time()
+	last, _, err := confirmations.GetOf(e.Store(), who.User, "")
+	if last.Session == who.Token {
+		proved = max(proved, last.At)
+	}
+	if err == nil && e.Now().Sub(proved.Std()) > proofLifetime {
+		return errStaleProof
+	}
+	return err
+}
+
+// ConfirmSession records that the caller has just proved their identity.
+func ConfirmSession(ctx context.Context, e *core.Engine, who *core.Identity) (core.Receipt, error) {
+	return e.Update(ctx, func(u *core.Update) error {
+		return confirmations.Set(u, core.OfUser(who.User), "", confirmation{who.Token, u.Now()})
+	})
+}

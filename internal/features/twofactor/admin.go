@@ -1,0 +1,70 @@
+package twofactor
+
+import (
+	"cmp"
+	"context"
+	"slices"
+
+	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/internal/feature"
+	"github.com/klatch-chat/klatch/internal/features/accounts"
+)
+
+// FactorRequirement says who must have a second factor to sign in.
+type FactorRequirement struct {
+	RequiredOf string `json:"required_of" schema:"enum=nobody|admins|everyone" arg:"WHO"`
+}
+
+// Fields implements feature.Details.
+func (r *FactorRequirement) Fields(string) []string { return []string{"required of", r.RequiredOf} }
+
+func showRequirement(_ context.Context, c *feature.Call, _ feature.None) (FactorRequirement, error) {
+	of, _, err := accounts.FactorRequirement.Get(c.Engine.Store(), core.OfServer, "")
+	return FactorRequirement{cmp.Or(of, accounts.RequiredOfNobody)}, err
+}
+
+func operatorOrFresh(c *feature.Call) error {
+	if c.Who.Operator {
+		return nil
+	}
+	return accounts.RequireFreshProof(c.Engine, c.Who)
+}
+
+func setRequirement(ctx context.Context, c *feature.Call, in FactorRequirement) (FactorRequirement, error) {
+	if !slices.Contains([]string{accounts.RequiredOfNobody, accounts.RequiredOfAdmins, accounts.RequiredOfEveryone}, in.RequiredOf) {
+		return in, feature.Invalid("required_of", "unknown", "a second factor can be required of nobody, admins or everyone")
+	}
+	if err := operatorOrFresh(c); err != nil {
+		return in, err
+	}
+	return in, c.Update(ctx, func(u *core.Update) error {
+		if !c.Who.Operator && in.RequiredOf != accounts.RequiredOfNobody { // or the caller would lose the administration area
+			if has, err := accounts.HasFactor(u, c.Who.User); err != nil || !has {
+				return core.FirstError(err, accounts.ErrFactorMissing)
+			}
+		}
+		return accounts.FactorRequirement.Set(u, core.OfServer, "", in.RequiredOf)
+	})
+}
+
+// reset also ends the user's sessions, because a lost device may have one.
+func reset(ctx context.Context, c *feature.Call, _ feature.None) (feature.None, error) {
+	if err := operatorOrFresh(c); err != nil {
+		return feature.None{}, err
+	}
+	return c.Done(c.Engine.Manage(ctx, c.Who, core.WriteOverhead, func(b *core.Batch) error {
+		a, err := load(b.Tx, c.User)
+		if err != nil || len(a.factors) == 0 {
+			return err
+		}
+		for _, f := range a.factors {
+			if err := factors.RemoveIn(b, core.OfUser(c.User), f.key()); err != nil {
+				return err
+			}
+		}
+		if err := recoverySets.RemoveIn(b, core.OfUser(c.User), ""); err != nil {
+			return err
+		}
+		return accounts.EndTokens(b, c.User)
+	}))
+}

@@ -1,0 +1,142 @@
+package twofactor
+
+import (
+	"cmp"
+	"context"
+	"encoding/base64"
+	"encoding/json"
+	"net"
+	"time"
+
+	"github.com/go-webauthn/webauthn/protocol"
+	"github.com/go-webauthn/webauthn/webauthn"
+
+	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/internal/feature"
+)
+
+// A challenge is a signed token, so that any node can check the response, and none stores anything
+// before. Its claim By is the ticket or session that asked for it.
+const (
+	useChallenge      core.TokenUse = "passkey-challenge"
+	challengeLifetime               = 10 * time.Minute
+)
+
+// passkey is the stored part of a credential.
+type passkey struct {
+	// Host is the relying party's ID. A request with another Host header cannot use the passkey.
+	Host           string                            `json:"host"`
+	ID             []byte                            `json:"id"`
+	PublicKey      []byte                            `json:"public_key"`
+	Transports     []protocol.AuthenticatorTransport `json:"transports,omitempty"`
+	BackupEligible bool                              `json:"backup_eligible,omitempty"`
+}
+
+// ceremony adds or checks a passkey of an account at the address of a request. It is a webauthn.User.
+type ceremony struct {
+	*account
+	call  *feature.Call
+	party *webauthn.WebAuthn
+}
+
+// newCeremony returns nil at an address where browsers have no passkeys, such as an IP address.
+func newCeremony(c *feature.Call, a *account) *ceremony {
+	page := c.Client.PageURL()
+	party, err := webauthn.New(&webauthn.Config{
+		RPID: page.Hostname(), RPDisplayName: page.Hostname(),
+		RPOrigins: []string{page.Scheme + "://" + page.Host, "https://" + page.Host}, // a proxy may not report its TLS
+		AuthenticatorSelection: protocol.AuthenticatorSelection{
+			ResidentKey: protocol.ResidentKeyRequirementPreferred, UserVerification: protocol.VerificationPreferred,
+		},
+	})
+	if err != nil || page.Hostname() == "" || net.ParseIP(page.Hostname()) != nil {
+		return nil
+	}
+	return &ceremony{a, c, party}
+}
+
+func (y *ceremony) WebAuthnID() []byte          { return y.user.ID[:] }
+func (y *ceremony) WebAuthnName() string        { return y.user.Username }
+func (y *ceremony) WebAuthnDisplayName() string { return cmp.Or(y.user.DisplayName, y.user.Username) }
+
+func (y *ceremony) WebAuthnCredentials() (list []webauthn.Credential) {
+	for _, f := range y.factors {
+		if p := f.Passkey; p.Host == y.party.Config.RPID {
+			list = append(list, webauthn.Credential{ID: p.ID, PublicKey: p.PublicKey, Transport: p.Transports, Flags: webauthn.CredentialFlags{BackupEligible: p.BackupEligible}})
+		}
+	}
+	return list
+}
+
+func (y *ceremony) challenge() []byte {
+	e, who := y.call.Engine, y.call.Who
+	return []byte(e.SignToken(core.Claims{ID: e.TokenID(), Use: useChallenge, User: who.User, By: who.Token, Expires: e.Now().Add(challengeLifetime).UTC()}))
+}
+
+// resume checks that a response has a challenge of the caller, and returns the challenge's ID.
+func (y *ceremony) resume(ctx context.Context, challenge string) (s webauthn.SessionData, id core.ID, ok bool) {
+	token, err1 := base64.RawURLEncoding.DecodeString(challenge)
+	c, err2 := y.call.Engine.AwaitToken(ctx, string(token), useChallenge)
+	s = webauthn.SessionData{Challenge: challenge, UserID: y.WebAuthnID(), CredParams: webauthn.CredentialParametersDefault()}
+	return s, c.ID, err1 == nil && err2 == nil && c.User == y.user.ID && c.By == y.call.Who.Token
+}
+
+// creationOptions returns the argument of navigator.credentials.create in JSON, or "".
+func (y *ceremony) creationOptions() (string, error) {
+	if y == nil {
+		return "", nil
+	}
+	options, _, err := y.party.BeginRegistration(y, webauthn.WithExclusions(webauthn.Credentials(y.WebAuthnCredentials()).CredentialDescriptors()))
+	if err != nil {
+		return "", err
+	}
+	options.Response.Challenge = y.challenge()
+	text, err := json.Marshal(options.Response)
+	return string(text), err
+}
+
+// requestOptions returns the argument of navigator.credentials.get in JSON, or "".
+func (y *ceremony) requestOptions() (string, error) {
+	if y == nil || len(y.WebAuthnCredentials()) == 0 {
+		return "", nil
+	}
+	options, _, err := y.party.BeginLogin(y, webauthn.WithChallenge(y.challenge()))
+	if err != nil {
+		return "", err
+	}
+	text, err := json.Marshal(options.Response)
+	return string(text), err
+}
+
+// create checks the response to creationOptions.
+func (y *ceremony) create(ctx context.Context, response string) (p passkey, ok bool) {
+	parsed, err := protocol.ParseCredentialCreationResponseBytes([]byte(response))
+	if err != nil || y == nil {
+		return p, false
+	}
+	session, _, ok := y.resume(ctx, parsed.Response.CollectedClientData.Challenge)
+	if !ok {
+		return p, false
+	}
+	c, err := y.party.CreateCredential(y, session, parsed)
+	if err != nil {
+		return p, false
+	}
+	return passkey{y.party.Config.RPID, c.ID, c.PublicKey, c.Transport, c.Flags.BackupEligible}, true
+}
+
+// check returns what the response to requestOptions spends; "" if it is wrong.
+func (y *ceremony) check(ctx context.Context, response string) string {
+	parsed, err := protocol.ParseCredentialRequestResponseBytes([]byte(response))
+	if err != nil || y == nil {
+		return ""
+	}
+	session, challenge, ok := y.resume(ctx, parsed.Response.CollectedClientData.Challenge)
+	if !ok {
+		return ""
+	}
+	if _, err := y.party.ValidateLogin(y, session, parsed); err != nil {
+		return ""
+	}
+	return challenge.String()
+}
