@@ -79,7 +79,8 @@ type Config struct {
 	PushAllow   []netip.Prefix // networks that push endpoints may have besides public ones
 	PushContact string         // a mailto: or https: URL; empty: derived from PublicURL
 
-	SMTP string // URL, which may contain a password; empty: no e-mail
+	SMTP        string        // URL, which may contain a password; empty: no e-mail
+	DigestEvery time.Duration // zero: no digests
 
 	LinkPreviews      bool           // administrators may switch them on
 	LinkPreviewsAllow []netip.Prefix // networks that links may lead to besides public ones

@@ -3,6 +3,7 @@ package node
 import (
 	"github.com/klatch-chat/klatch/cli/config"
 	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/internal/features/digest"
 	"github.com/klatch-chat/klatch/internal/features/email"
 	"github.com/klatch-chat/klatch/internal/smtp"
 )
@@ -15,7 +16,10 @@ func (n *node) startMail(e *core.Engine, c config.Config) error {
 	if err != nil {
 		return err
 	}
-	_, stop := email.Start(e, email.Config{PageURL: c.PublicURL, Send: server.Send})
+	mailer, stop := email.Start(e, email.Config{PageURL: c.PublicURL, DigestEvery: c.DigestEvery, Send: server.Send})
 	n.close = append(n.close, stop)
+	if c.DigestEvery > 0 {
+		n.close = append(n.close, digest.Start(e, mailer))
+	}
 	return nil
 }

@@ -75,7 +75,7 @@ const (
 		arrive adminGetWelcome adminSetWelcome getPause setPause subscribeAlerts
 		adminOrderErasure adminSetRetention adminEnableRetention adminGetRoomRetention adminSetRoomRetention adminHoldRoom adminReleaseRoom
 		adminClosePoll adminRemoveLinkPreview adminGetLinkPreviews
-		adminSetEmail adminGetEmail adminRemoveEmail checkPasswordLink requestPasswordReset
+		adminSetEmail adminGetEmail adminRemoveEmail checkPasswordLink requestPasswordReset getAccount changeEmail confirmEmail removeOwnEmail setDigest changeUsername deleteMe
 		adminPostMessage adminChangeMessage adminDeleteMessage adminPinMessage adminUnpinMessage adminDismissReport adminPurge
 		adminAddRoom adminChangeRoom adminDeleteRoom adminAddEveryone adminSetMember adminRemoveMember adminSetRoomRules adminBanFromRoom adminUnbanFromRoom adminRemoveRoomBan
 		adminAddUser adminChangeUser adminLinkPassword adminListSessions adminRevokeSessions adminRevokeSession adminIssueToken adminSetUserData adminSetUserAvatar adminRemoveUserAvatar stopStream
@@ -126,6 +126,7 @@ func TestObserverKnowsEveryWayOut(t *testing.T) {
 func (h *observedHistory) observe() {
 	h.converge()
 	h.judgeSenders()
+	h.judgeDigests()
 	for _, u := range h.readers() {
 		h.resume(u)
 	}

@@ -17,7 +17,9 @@ import (
 	"github.com/klatch-chat/klatch/cli/nodetest"
 	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/engine/api"
+	"github.com/klatch-chat/klatch/internal/core"
 	"github.com/klatch-chat/klatch/internal/testenv"
+	"github.com/klatch-chat/klatch/internal/testenv/enginetest"
 	"github.com/klatch-chat/klatch/internal/testenv/pushservice"
 )
 
@@ -94,7 +96,7 @@ func (s *sightings) check(t *testing.T, nodes, histories int) {
 	for _, way := range []string{
 		"listMessages", "getMessage", "listReplies", "listPins", "getFile", "getRoom", "listMembers", "search", "getActivity", "getInbox", "exportMe",
 		"listReports", "adminListMessages", "WebSocket", "WebSocket resume", "WebSocket history", "Socket.IO", "Socket.IO resume", "Socket.IO history",
-		"getPoll", "getLinkPreview",
+		"getPoll", "getLinkPreview", "digest",
 		"MCP list_messages", "MCP search", "getUserData", "push", "webhook", "private webhook", "notification.due", "counts of a blocker",
 	} {
 		if counts = append(counts, fmt.Sprint(way, " ", s.markers[way])); s.markers[way] == 0 {
@@ -120,8 +122,9 @@ type observedSite struct {
 	receiver *heldReceiver
 	push     *pushservice.Service
 	pushKey  string
-	webhook  string // ID of the administrator's
-	linked   string // URL of the site with previews
+	mail     *enginetest.Mailbox // of the first node
+	webhook  string              // ID of the administrator's
+	linked   string              // URL of the site with previews
 }
 
 func openObservedSite(t *testing.T, nodes int, seen *sightings) *observedSite {
@@ -157,6 +160,7 @@ func openObservedSite(t *testing.T, nodes int, seen *sightings) *observedSite {
 	s.admin.id = s.must(s.admin, "GET", "/me", nil).text("id")
 	s.pushKey = s.must(s.admin, "POST", "/push/key", nil).text("public_key")
 	s.enableLinkPreviews()
+	s.mail = enginetest.OpenMailbox(t, (*core.Engine)(s.engine(0)))
 	events := []string{"message", "reaction", "member", "room", "notification", "data", "report"}
 	s.webhook = s.must(s.admin, "POST", "/admin/outgoing-webhooks", object{"url": server.URL + publicHook, "events": events, "concurrency": 1}).text("id")
 	body, _ := json.Marshal(object{"url": server.URL + privateHook, "events": events, "private": true, "direct": true})

@@ -1,9 +1,29 @@
 package node
 
-import "net/http"
+import (
+	"fmt"
+	"net/http"
+)
 
 func (w *costWorld) emailRows() []costRow {
+	// These are limited for each user, so each request has a new one.
+	own := func(op, method, path string, status int, body func(n *costNode, name string) any) costRow {
+		return costRow{op: op, ask: func(n *costNode, i int) costCall {
+			var made struct{ Token string }
+			name := fmt.Sprint(op, "-", i)
+			n.decode(costCall{method: "POST", path: "/register", body: costBody{"username": name, "password": costPassword}, status: http.StatusCreated}, &made)
+			n.do(costCall{method: "PUT", path: "/me/email", token: made.Token, body: costBody{"email": name + "@example.org"}, status: http.StatusNoContent})
+			return costCall{method: method, path: path, token: made.Token, body: body(n, name), status: status}
+		}}
+	}
+	none := func(*costNode, string) any { return nil }
 	return []costRow{
+		own("getAccount", "GET", "/me/account", http.StatusOK, none),
+		own("changeEmail", "PUT", "/me/email", http.StatusNoContent, func(_ *costNode, name string) any { return costBody{"email": name + "@example.com"} }),
+		own("confirmEmail", "POST", "/me/email/confirm", http.StatusNoContent, func(n *costNode, _ string) any { return costBody{"code": n.mail.Token()} }),
+		own("removeOwnEmail", "DELETE", "/me/email", http.StatusNoContent, none),
+		own("changeUsername", "PUT", "/me/username", http.StatusOK, func(_ *costNode, name string) any { return costBody{"username": name + "-new"} }),
+		own("deleteMe", "POST", "/me/deletion", http.StatusNoContent, func(_ *costNode, name string) any { return costBody{"username": name} }),
 		w.call("requestPasswordReset", "", http.StatusNoContent, "POST", costPath("/password/reset"), func(int) any { return costBody{"email": "nobody@example.org"} }),
 		{op: "checkPasswordLink", ask: func(n *costNode, _ int) costCall {
 			var made struct{ Token string }

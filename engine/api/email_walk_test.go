@@ -9,7 +9,7 @@ import (
 	"github.com/klatch-chat/klatch/internal/testenv/enginetest"
 )
 
-// walkEmail claims an account by a link that is sent to it.
+// walkEmail claims an account by a link that is sent to it. Another user then manages their own.
 func walkEmail(t *testing.T, n *node, admin caller) {
 	anybody, address := n.anonymous(t), `{"email":"mia@example.org"}`
 	anybody.do("POST", "/password/reset", address).refused(409, engine.CodeConflict)
@@ -28,4 +28,13 @@ func walkEmail(t *testing.T, n *node, admin caller) {
 	if box.Token() == "" || !got.Verified {
 		t.Errorf("no link for %+v", got)
 	}
+
+	lea := n.user(t, "lea")
+	lea.do("PUT", "/me/email", `{"email":"lea@example.org"}`).want(204)
+	lea.do("POST", "/me/email/confirm", map[string]any{"code": box.Token()}).want(204)
+	lea.do("GET", "/me/account", nil).want(200)
+	wantInArchive(t, lea.do("GET", "/me/export", nil).want(200).body, []string{"lea@example.org"}, []string{"mia@example.org"})
+	lea.do("DELETE", "/me/email", nil).want(204)
+	lea.do("PUT", "/me/username", `{"username":"leah"}`).want(200)
+	lea.do("POST", "/me/deletion", `{"username":"leah"}`).want(204)
 }

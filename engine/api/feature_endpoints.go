@@ -4,13 +4,15 @@ import (
 	"errors"
 	"io"
 	"net/http"
+	"net/url"
+	"strings"
 
 	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/features"
 )
 
-// mountEndpoints serves the endpoints of features, also with a slash at the end. They never redirect,
+// mountEndpoints serves the endpoints of features, also with a slash at the end. They never redirect a POST,
 // because most senders would then drop the body.
 func (s *server) mountEndpoints() {
 	for _, f := range features.All {
@@ -18,7 +20,11 @@ func (s *server) mountEndpoints() {
 			name := e.Prefix + "{token}"
 			serve := func(w http.ResponseWriter, r *http.Request) {
 				infoOf(r).route = name
-				if r.Method != http.MethodPost {
+				if r.Method == http.MethodGet && e.Page != "" {
+					up := strings.Repeat("../", strings.Count(r.URL.EscapedPath(), "/")-1) // a proxy may have removed a base path
+					w.Header().Set("Location", up+"#"+e.Page+url.PathEscape(r.PathValue("token")))
+					w.WriteHeader(http.StatusSeeOther)
+				} else if r.Method != http.MethodPost {
 					s.refuseMethod(w, r, http.MethodPost)
 				} else if !s.refused(w, r) {
 					s.serveEndpoint(w, r, &e)

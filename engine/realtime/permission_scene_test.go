@@ -23,7 +23,6 @@ type house struct {
 	files   *files.Store
 	picture []byte
 	rest    api.Handler
-	mail    *enginetest.Mailbox
 	people  map[string]account
 	made    int
 }
@@ -54,7 +53,7 @@ func newHouse(t *testing.T, picture []byte) *house {
 		}
 	})
 	h.picture = picture
-	h.mail = enginetest.OpenMailbox(t, (*core.Engine)(h.engine))
+	enginetest.OpenMailbox(t, (*core.Engine)(h.engine))
 	h.people["administrator"] = h.administrator(t)
 	h.people["bot"] = h.bot(t)
 	for _, name := range []string{"stranger", "member", "moderator", "owner", "author", "mod", "outsider"} {

@@ -52,6 +52,7 @@ var rules = []rule{
 	{paths: "internal/features/erasure/ storage/erase", dir: "cli/e2e", tests: "Erasure"},
 	{paths: "internal/features/importer/ cli/admin/import", dir: "cli/e2e", tests: "Import"},
 	{paths: "internal/features/push/ internal/features/notify/", dir: "cli/e2e", tests: "Push"},
+	{paths: "internal/smtp/ internal/features/email/ internal/features/digest/ internal/features/selfservice/", dir: "web", tests: "Mail|Digest|OwnAccount"},
 	{paths: "internal/features/webhook/ docs/bots.md", dir: "cli/e2e", tests: "Webhook|Bots"},
 	{paths: "engine/api/mcp internal/features/scopes/", dir: "cli/e2e", tests: "MCP"},
 	{paths: "internal/core/ internal/features/", dir: "cluster", tests: "Model"},

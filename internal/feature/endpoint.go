@@ -15,6 +15,8 @@ type Endpoint struct {
 	Prefix  string         // of the path, with a slash at both ends
 	Token   *regexp.Regexp // finds a token in any path, so that logs never have one
 	MaxBody int64
+	// Page, if set, redirects a GET to the page, with this and the token as the fragment.
+	Page string
 	// Find returns the object of a token. The error matches core.ErrNotFound if there is none.
 	Find  func(e *core.Engine, token string) (core.ID, error)
 	Serve func(ctx context.Context, e *core.Engine, object core.ID, header http.Header, body []byte) error

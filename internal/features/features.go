@@ -11,6 +11,7 @@ import (
 	"github.com/klatch-chat/klatch/internal/features/bans"
 	"github.com/klatch-chat/klatch/internal/features/categories"
 	"github.com/klatch-chat/klatch/internal/features/community"
+	"github.com/klatch-chat/klatch/internal/features/digest"
 	"github.com/klatch-chat/klatch/internal/features/email"
 	"github.com/klatch-chat/klatch/internal/features/erasure"
 	"github.com/klatch-chat/klatch/internal/features/groups"
@@ -31,6 +32,7 @@ import (
 	"github.com/klatch-chat/klatch/internal/features/saved"
 	"github.com/klatch-chat/klatch/internal/features/search"
 	"github.com/klatch-chat/klatch/internal/features/seen"
+	"github.com/klatch-chat/klatch/internal/features/selfservice"
 	"github.com/klatch-chat/klatch/internal/features/streams"
 	"github.com/klatch-chat/klatch/internal/features/twofactor"
 	"github.com/klatch-chat/klatch/internal/features/webhook/incoming"
@@ -42,6 +44,7 @@ import (
 var basic = []feature.Feature{
 	accounts.Feature, providers.Feature, twofactor.Feature, people.Feature, rooms.Feature, roomadmin.Feature, messageadmin.Feature,
 	inbox.Feature, search.Feature, invites.Feature, bans.Feature, community.Feature, audit.Feature, appusers.Feature,
+	selfservice.Feature,
 }
 
 // All is the list, in the order of the commands in the help.
@@ -52,6 +55,7 @@ var All = append(basic,
 	moderation.Feature,
 	profiles.Feature,
 	email.Feature,
+	digest.Feature,
 	groups.Feature,
 	saved.Feature,
 	welcome.Feature,

@@ -257,6 +257,21 @@ func deleteAccount(ctx context.Context, e *core.Engine, who *core.Identity, user
 	if err := e.Administers(who); err != nil {
 		return core.Receipt{}, err
 	}
+	return deleteAfter(ctx, e, who, user, messages, func(b *core.Batch) error { return e.AdministersIn(b.Tx, who) })
+}
+
+// DeleteOwnAccount deletes the caller's account. before adds events to the same write.
+func DeleteOwnAccount(ctx context.Context, e *core.Engine, who *core.Identity, messages bool, before func(*core.Batch) error) (core.Receipt, error) {
+	return deleteAfter(ctx, e, who, who.User, messages, func(b *core.Batch) error {
+		if err := core.FirstError(e.CheckAccountIn(b.Tx, who.User), LeavesAdmin(b, who, who.User)); err != nil {
+			return err
+		}
+		return before(b)
+	})
+}
+
+// deleteAfter deletes an account if admit, which runs in the committer, succeeds.
+func deleteAfter(ctx context.Context, e *core.Engine, who *core.Identity, user core.ID, messages bool, admit func(*core.Batch) error) (core.Receipt, error) {
 	if _, err := e.Store().User(user); err != nil {
 		return core.Receipt{}, err
 	}
@@ -267,7 +282,10 @@ func deleteAccount(ctx context.Context, e *core.Engine, who *core.Identity, user
 	if err != nil {
 		return core.Receipt{}, err
 	}
-	receipt, err := e.Manage(ctx, who, core.WriteOverhead, func(b *core.Batch) error {
+	receipt, err := e.Write(ctx, func(b *core.Batch) error {
+		if err := admit(b); err != nil {
+			return err
+		}
 		st, err := b.Tx.Standing(user)
 		if err == nil && !st.Deleted {
 			if err = LeavesAdmin(b, who, user); err == nil {

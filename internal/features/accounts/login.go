@@ -38,7 +38,8 @@ func Register(ctx context.Context, e *core.Engine, r Registering) (core.User, st
 	}
 	var session core.Claims
 	receipt, err := e.Write(ctx, func(b *core.Batch) error {
-		if err := core.FirstError(core.NameFree(b.Tx, r.Username), groups.NameFree(b.Tx, r.Username), invites.CheckUnused(b.Tx, invite), invites.CheckInviter(e, b.Tx, invite)); err != nil {
+		if err := core.FirstError(core.NameFree(b.Tx, r.Username), groups.NameFree(b.Tx, r.Username), CheckReserved(b, r.Username, core.ID{}),
+			invites.CheckUnused(b.Tx, invite), invites.CheckInviter(e, b.Tx, invite)); err != nil {
 			return err
 		}
 		s := b.Stamp()

@@ -21,7 +21,8 @@ type Message = struct {
 
 // Config configures a Mailer.
 type Config struct {
-	PageURL string // without a slash at the end
+	PageURL     string        // without a slash at the end
+	DigestEvery time.Duration // zero: no digests
 	// Send hands a message to the mail server. Its error has no address, and has the method Permanent if
 	// the server refuses this message for good.
 	Send func(context.Context, Message) error
@@ -165,7 +166,7 @@ func (m *Mailer) MailFor(ctx context.Context, who *core.Identity, to Address, l 
 		return nil
 	}
 	// Not CodeUnavailable: clients and load balancers would take the node for unhealthy.
-	refusal := &core.Error{Code: core.CodeConflict, Message: "the e-mail could not be sent", Fields: []core.FieldError{{Field: "email", Code: "wrong"}}}
+	refusal := &core.Error{Code: core.CodeConflict, Message: "the e-mail could not be sent"}
 	if m.engine.Administers(who) == nil {
 		refusal.Message += ": " + err.Error()
 	}

@@ -38,6 +38,12 @@ func (s *providedSignIn) admitFirst(b *core.Batch) error {
 		return err
 	}
 	if user.IsZero() {
+		name := core.UsernameOf(s.Username)
+		if err := accounts.CheckReserved(b, name, s.user); err == accounts.ErrNameReserved { // people may choose their name at the provider
+			s.Username = accounts.DistinctName(name, s.user)
+		} else if err != nil {
+			return err
+		}
 		return s.admitNew(b)
 	}
 	s.user = user

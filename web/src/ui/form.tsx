@@ -8,7 +8,7 @@ import { closeDialog, Dialog } from "./dialog.tsx";
 export interface Field {
   name: string;
   label: string;
-  type?: "text" | "password" | "checkbox" | "date";
+  type?: "text" | "email" | "password" | "checkbox" | "date";
   max?: string;
   hint?: string;
   value?: string; // at first; of a checkbox "true" or "false"

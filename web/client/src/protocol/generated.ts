@@ -763,6 +763,11 @@ export interface CustomEmoji {
   url: string;
 }
 
+/** Says whether a verified address gets digests */
+export interface DigestSetting {
+  enabled: boolean;
+}
+
 /** The other users of a direct room */
 export interface DirectRoom {
   users: string[];
@@ -770,6 +775,12 @@ export interface DirectRoom {
 
 /** Where a write is stored, synced, when it is acknowledged. local is this node; one is also a peer; majority is more than half of all members */
 export type Durability = "local" | "one" | "majority";
+
+/** Proves that a mail has arrived */
+export interface EmailConfirmation {
+  /** What follows #email= in its link */
+  code: string;
+}
 
 /** All custom emoji, in order of name */
 export interface EmojiList {
@@ -1477,6 +1488,11 @@ export interface NewToken {
   rooms?: string[];
 }
 
+/** A new username */
+export interface NewUsername {
+  username: string;
+}
+
 /** A node at one moment, for people who monitor it. Totals count from the start of the process. Values that are not measured are absent */
 export interface NodeStats {
   node: string;
@@ -1610,6 +1626,27 @@ export interface OutgoingWebhookTest {
   error?: string;
   /** That of the receiver's response, if there was one */
   status?: number;
+}
+
+/** What only its user sees of an account */
+export interface OwnAccount {
+  /** Empty: none */
+  email: string;
+  verified: boolean;
+  /** By an app, or the account is a bot: it cannot change or delete itself */
+  managed: boolean;
+  /** A verified address gets digests; absent if the server sends none */
+  digest?: boolean;
+  /** A new address that waits for its confirmation */
+  pending?: string;
+}
+
+/** Deletes the caller's account */
+export interface OwnDeletion {
+  /** The caller's, as a confirmation */
+  username: string;
+  /** Also delete all their messages, in the background */
+  delete_messages?: boolean;
 }
 
 /** How the caller can sign in */

@@ -45,6 +45,7 @@ const labels = (): Texts => ({
   required_of: words.whoNeedsFactor,
   role: words.role,
   rooms: words.sections.rooms,
+  send: common.emailTitle,
   slow_mode_s: words.slowMode,
   topic: common.topic,
   url: words.url,

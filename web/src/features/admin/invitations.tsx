@@ -1,5 +1,6 @@
 import { hasCode, type Account, type BanList, type Invitation, type InvitationList, type MadeInvitation, type NewInvitation } from "@klatch/client";
 import { words } from "../../i18n/admin/words.ts";
+import { words as common } from "../../i18n/lazy-words.ts";
 import { community } from "../../state/community.ts";
 import { inviteLink } from "../../state/links.ts";
 import { shownName } from "../../state/user-names.ts";
@@ -70,14 +71,16 @@ function askInvitation(): void {
     title: words.invite,
     fields: [
       { name: "note", label: words.note },
+      ...(community.value.email ? [{ name: "email", label: words.sendTo, type: "email" as const }] : []),
       { name: "uses", label: words.uses, options: [1, 5, 25, 100, 1000].map((n) => [String(n), number(n)]) },
       { name: "expires_in_s", label: words.expiresAfter, value: String(7 * day), options: durations(3600, day, 7 * day, 30 * day) },
       { name: "admin", label: words.inviteAdmin, type: "checkbox", hint: words.inviteAdminHint },
     ],
     submit: words.createLink,
     then: async (v) => {
-      const { link, until } = await createInvitation({ note: v["note"]!, uses: Number(v["uses"]), expires_in_s: Number(v["expires_in_s"]), admin: v["admin"] === "true" });
-      reveal(words.invite, words.invitationLink, link, until);
+      const email = v["email"];
+      const { link, until } = await createInvitation({ ...(email && { email, language: common.lang }), note: v["note"]!, uses: Number(v["uses"]), expires_in_s: Number(v["expires_in_s"]), admin: v["admin"] === "true" });
+      reveal(words.invite, words.invitationLink, link, email ? `${words.sentTo(isolated(email))} ${until}` : until);
     },
   });
 }

@@ -4,6 +4,7 @@ import { useEffect, useId } from "preact/hooks";
 import { words } from "../../i18n/admin/words.ts";
 import { words as common } from "../../i18n/lazy-words.ts";
 import type { Chat } from "../../state/chat.ts";
+import { community } from "../../state/community.ts";
 import { useChat } from "../../state/context.ts";
 import { passwordLink } from "../../state/links.ts";
 import { shownName } from "../../state/user-names.ts";
@@ -16,6 +17,7 @@ import { downloadExport } from "../settings/export.tsx";
 import { agentOf } from "../settings/user-agent.ts";
 import { attempt, change, confirmed, edit, get, reveal, revision, show, type Action } from "./actions.tsx";
 import { banUser, liftBan } from "./bans.tsx";
+import { askEmail, mailPasswordLink } from "./email.ts";
 import { Tile } from "./glyph.tsx";
 import { invite } from "./invitations.tsx";
 import { Heading, List, pageOf, type Row } from "./list.tsx";
@@ -67,6 +69,8 @@ function personRow(chat: Chat, a: Account, banned: boolean): Row {
   const menu: Row["menu"] = [
     { label: words.changeRole, run: () => askRole(a) },
     !a.bot && !a.disabled && { label: words.passwordLink, run: () => resetPassword(a) },
+    !a.bot && !a.disabled && Boolean(community.value.email) && { label: words.mailPasswordLink, run: () => mailPasswordLink(a) },
+    !a.bot && { label: common.emailAddress, run: () => askEmail(a) },
     sessions(a),
     { label: words.downloadData, run: () => download(a) },
     other && !a.bot && resetFactors(a),

@@ -16,6 +16,7 @@ import { Brand } from "../../ui/brand.tsx";
 import { Form, type Field } from "../../ui/form.tsx";
 import { Starting } from "../shell/starting.tsx";
 import { parseBan } from "./ban.ts";
+import { AccountName, ConfirmEmail, RequestReset, Unsubscribe, useLinkedAccount } from "./mail.tsx";
 import { ProviderButton, providerProblem, useProviderName } from "./provider.tsx";
 import * as session from "./session.ts";
 
@@ -47,7 +48,8 @@ export function SignIn() {
   return (
     <Account title={words.signIn} intro={parseBan(chat.refusal.value) ? "" : words.signInIntro} other={other}>
       <Form fields={fields} submit={words.signIn} then={async (v) => void (await admitted(chat, session.login(chat, v["username"]!.trim(), v["password"]!)))} focus={focus} />
-      <details>
+      {community.value.email && <p class="other"><a href="#reset">{words.forgotPassword}</a></p>}
+      <details hidden={community.value.email}>
         <summary>{words.forgotPassword}</summary>
         <p data-testid="forgot">
           {words.forgotPasswordText} <Contact />
@@ -114,14 +116,36 @@ export function Register({ invite }: { invite: string }) {
 
 /** Where a link for a new password leads. */
 export function NewPassword({ token }: { token: string }) {
+  const account = useLinkedAccount(token);
   const chat = useChat();
   const set = async (v: Record<string, string>): Promise<void> => {
     if (await admitted(chat, session.setPassword(chat, token, v["password"]!))) goTo(home);
   };
   const fields = [{ name: "password", label: words.newPassword, type: "password" as const, autocomplete: "new-password", required: true, hint: words.passwordHint }];
+  if (account === undefined) return <Starting />;
   return (
-    <Account title={words.choosePassword} intro={words.choosePasswordText} other={<Other question={words.knowPassword} href={home} link={words.signIn} />}>
-      <Form fields={fields} submit={words.save} then={set} />
+    <Account title={words.choosePassword} intro={account ? words.choosePasswordText : words.linkEnded} other={<Other question={words.knowPassword} href={home} link={words.signIn} />}>
+      <AccountName {...account} />
+      {account ? <Form fields={fields} submit={words.save} then={set} /> : community.value.email ? <a href="#reset">{words.newLink}</a> : <p>{words.forgotPasswordText} <Contact /></p>}
+    </Account>
+  );
+}
+
+/** Where "Forgot password?" and the other links of e-mails lead. */
+export function MailPage({ page, token }: { page: string; token: string }) {
+  const { phase } = useChat();
+  if (page === "email" && phase.value !== "in") return <SignIn />;
+  if (page === "reset") {
+    return (
+      <Account title={words.forgotPassword} intro="" provider={false} other={<Other question={words.knowPassword} href={home} link={words.signIn} />}>
+        <RequestReset />
+        <p class="other">{words.noAddress} {words.forgotPasswordText} <Contact /></p>
+      </Account>
+    );
+  }
+  return (
+    <Account title={page === "email" ? words.emailAddress : words.unsubscribe} intro="" provider={false} other={<a href={home}>{words.openChat}</a>}>
+      {page === "email" ? <ConfirmEmail token={token} /> : <Unsubscribe token={token} />}
     </Account>
   );
 }

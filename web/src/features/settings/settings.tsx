@@ -15,6 +15,7 @@ import { addStyles } from "../../ui/styles.ts";
 import { withProof } from "../auth/proof.tsx";
 import { NotificationSettings } from "../notifications/settings.tsx";
 import { PauseControl } from "../people/pause.tsx";
+import { DeleteAccount, Email, useOwnAccount, Username } from "./account.tsx";
 import { OwnData } from "./export.tsx";
 import { Factors } from "./factors.tsx";
 import { ProfileSettings } from "./profile.tsx";
@@ -86,12 +87,15 @@ function Help() {
 function Account({ chat }: { chat: Chat }) {
   const username = chat.store.me.value?.username ?? "";
   const passwords = useSignal(0); // a new one ends the other sessions
+  const own = useOwnAccount();
   const out = (): void => {
     closeDialog();
     void chat.logout().catch((e: unknown) => chat.report(errorText(e)));
   };
   return (
     <>
+      {!own.account.managed && <Username username={username} />}
+      <Email {...own} />
       <Section title={words.password}>
         <Password username={username} changed={() => passwords.value++} />
       </Section>
@@ -101,6 +105,7 @@ function Account({ chat }: { chat: Chat }) {
         <Sessions key={passwords.value} />
       </Section>
       <OwnData username={username} report={chat.report} />
+      {!own.account.managed && <DeleteAccount username={username} />}
       <div class="section choices">
         <button type="button" onClick={out}>
           {words.signOut}

@@ -44,6 +44,7 @@ const account = () => import("../auth/sign-in.tsx");
 const SignIn = lazy(async () => (await account()).SignIn, Starting, Unreachable);
 const Register = lazy(async () => (await account()).Register, Starting, Unreachable);
 const NewPassword = lazy(async () => (await account()).NewPassword, Starting, Unreachable);
+const MailPage = lazy(async () => (await account()).MailPage, Starting, Unreachable);
 const Admin = lazy(async () => (await import("../admin/admin.tsx")).load(), Starting, Unreachable);
 const Thread = lazy<ThreadProps>(async () => (await import("../threads/thread.tsx")).Thread);
 const Members = lazy(async () => (await import("../people/members.tsx")).Members, () => <aside class="members" id="members" />);
@@ -51,6 +52,7 @@ const Members = lazy(async () => (await import("../people/members.tsx")).Members
 function Face({ chat }: { chat: Chat }) {
   const r = route.value;
   if (r.kind === "password" && chat.phase.value !== "starting") return <NewPassword key={r.token} token={r.token} />;
+  if (r.kind === "mail" && chat.phase.value !== "starting") return <MailPage key={r.token} page={r.page} token={r.token} />;
   switch (chat.phase.value) {
     case "starting":
       return <Starting />;

@@ -1,0 +1,55 @@
+package accounts
+
+import (
+	"time"
+
+	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/internal/features/email"
+)
+
+// A username that its user gives up stays theirs for a time. Otherwise anybody could take it, and receive
+// the mentions and direct messages of people who still type it. Administrators may give it away.
+
+const reservedFor = 90 * 24 * time.Hour
+
+type reservation struct {
+	User  core.ID   `json:"user"`
+	Until core.Time `json:"until"`
+}
+
+// reservations belong to the server, because they outlive a deleted account. A key is a hash of the name.
+var reservations = core.RecordType[reservation]{Name: "server.reserved-name"}
+
+func reservationKey(name string) string { return core.DerivedID("reserved name", name).String() }
+
+// ReserveName keeps a user's present name from others. Accounts that are shown as name~xxxxx would inherit
+// it, so they get a name of their own.
+func ReserveName(e *core.Engine, b *core.Batch, u core.User) error {
+	claimants, err := e.Store().UsersNamed(u.Username)
+	for _, id := range claimants {
+		if err == nil && id != u.ID {
+			err = b.Append(&core.Event{Kind: core.KindUserUpdated, User: id, Payload: &core.UserUpdated{Username: new(DistinctName(u.Username, id))}})
+		}
+	}
+	if err != nil {
+		return err
+	}
+	return reservations.SetIn(b, core.OfServer, reservationKey(u.Username), reservation{u.ID, b.Stamp().Time() + core.Time(reservedFor.Milliseconds())})
+}
+
+// DistinctName returns what a user is called in place of a reserved name.
+func DistinctName(name string, user core.ID) string {
+	return name[:min(len(name), 20)] + "-" + email.Hash(user.String())[:5]
+}
+
+// ErrNameReserved looks like the error for a name that an account has.
+var ErrNameReserved = &core.Error{Code: core.CodeConflict, Message: "the username is taken", Fields: []core.FieldError{{Field: "username", Code: "taken"}}}
+
+// CheckReserved refuses a name that is reserved for another user.
+func CheckReserved(b *core.Batch, name string, user core.ID) error {
+	r, found, err := reservations.Get(b.Tx, core.OfServer, reservationKey(name))
+	if found && r.User != user && r.Until > b.Stamp().Time() {
+		return ErrNameReserved
+	}
+	return err
+}

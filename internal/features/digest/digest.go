@@ -1,0 +1,165 @@
+// Package digest mails people the mentions and direct messages that they have missed.
+//
+// # Data flow
+//
+// Four times in each interval, one node looks at the users with a verified address. It reads what is
+// unread for them now (missed.go), asks package notify whether that would notify, records how far the
+// digest reaches, and sends it. Posts cost nothing, and there is no queue.
+//
+// # Guarantees
+//
+//   - A user gets at most one digest in an interval, and a message is in at most one. The record precedes
+//     the mail, and a node without contact to a majority sends none.
+//   - A digest has present text only, and nothing that is deleted, imported, read, muted, of a blocked user
+//     or of a room that the user has left. Quiet hours postpone it.
+//
+// # Not guaranteed
+//
+// The digest that a node is sending when it dies. More than the newest messages of the last three days.
+package digest
+
+import (
+	"cmp"
+	"context"
+	"crypto/rand"
+	"errors"
+	random "math/rand/v2"
+	"sync"
+	"time"
+
+	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/internal/features/email"
+	"github.com/klatch-chat/klatch/internal/features/notify"
+)
+
+const (
+	election    = "email.digest"
+	sweeps      = 4 // in an interval. A message also waits for that part of one
+	maxAge      = 72 * time.Hour
+	maxFailures = 3 // end a sweep
+)
+
+// progress is what a user has been sent.
+type progress struct {
+	Until core.Time `json:"until,omitzero"` // covers all earlier messages
+	Key   string    `json:"key"`            // of the link to unsubscribe
+}
+
+var sent = core.RecordType[progress]{Name: "digest.sent"}
+
+// Start sends digests while this node is elected, until stop is called.
+func Start(e *core.Engine, m *email.Mailer) (stop func() error) {
+	ctx, cancel := context.WithCancel(context.Background())
+	var running sync.WaitGroup
+	running.Go(func() {
+		elector, clustered := e.Config().Peers.(core.Elector)
+		leads := func() bool {
+			ready := e.Ready()
+			if !clustered {
+				return ready
+			}
+			elector.Offer(election, ready)
+			owner, known := elector.Owner(election)
+			return ready && known && owner == e.Store().Origin() && e.CatchUp(ctx)
+		}
+		if clustered {
+			elector.Offer(election, true)
+			defer elector.Offer(election, false)
+		}
+		for sleep(ctx, m.DigestEvery/sweeps) {
+			m.Report(ctx, Sweep(ctx, e, m, leads))
+		}
+	})
+	return func() error {
+		cancel()
+		running.Wait()
+		return nil
+	}
+}
+
+func sleep(ctx context.Context, d time.Duration) bool {
+	select {
+	case <-time.After(d):
+	case <-ctx.Done():
+	}
+	return ctx.Err() == nil
+}
+
+type sweep struct {
+	*core.Engine
+	mailer *email.Mailer
+	rule   *notify.Rule
+	leads  func() bool
+}
+
+// Sweep sends the digests that are due. leads reports whether this node may, and has its peers' events.
+func Sweep(ctx context.Context, e *core.Engine, m *email.Mailer, leads func() bool) error {
+	if !leads() {
+		return nil
+	}
+	s := sweep{e, m, notify.NewRule(e, 0), leads}
+	defer s.rule.Close()
+	users, err := s.shuffledUsers()
+	var failures []error
+	for began := time.Now(); len(users) > 0 && len(failures) < maxFailures && ctx.Err() == nil; users = users[1:] {
+		if err := s.serve(ctx, users[0]); err != nil {
+			failures = append(failures, err)
+		}
+		if slice := 10 * time.Millisecond; time.Since(began) > slice && sleep(ctx, slice) { // leaves half a CPU to posts
+			began = time.Now()
+		}
+	}
+	return errors.Join(append(failures, err)...)
+}
+
+// shuffledUsers returns all users in an order in which failing addresses cannot always come first.
+func (s *sweep) shuffledUsers() (users []core.ID, _ error) {
+	for after := (core.ID{}); ; after = users[len(users)-1] {
+		page, err := s.Store().Users(after, core.MaxPage)
+		if users = append(users, page...); err != nil || len(page) < core.MaxPage {
+			random.Shuffle(len(users), func(i, j int) { users[i], users[j] = users[j], users[i] })
+			return users, err
+		}
+	}
+}
+
+// serve sends a user's digest, if one is due.
+func (s *sweep) serve(ctx context.Context, user core.ID) error {
+	to, err := email.Of(s.Store(), user)
+	if err != nil || to.Verified == 0 {
+		return err
+	}
+	me, err1 := s.Store().User(user)
+	wanted, err2 := Wanted(s.Store(), user)
+	last, _, err3 := sent.GetOf(s.Store(), user, "")
+	until := s.Now().Add(-s.mailer.DigestEvery / sweeps)
+	if err := core.FirstError(err1, err2, err3); err != nil || !wanted || until.Sub(last.Until.Std()) < s.mailer.DigestEvery {
+		return err
+	}
+	next := progress{core.Time(until.UnixMilli()), cmp.Or(last.Key, rand.Text())}
+	list, err := s.missed(ctx, user, max(last.Until, to.Verified, next.Until-core.Time(maxAge.Milliseconds())), next.Until)
+	if err != nil || list == "" || !s.leads() {
+		return err
+	}
+	if err := s.advance(ctx, user, last, next); err != nil {
+		return core.IgnoreNotFound(err)
+	}
+	token := tokenPrefix + user.String() + next.Key
+	err = s.mailer.Mail(ctx, to, email.Letter{Kind: email.Digest, Username: me.Username, List: list, Fragment: pageFragment + token, Unsubscribe: pathPrefix + token})
+	if err == nil || email.Permanent(err) {
+		s.mailer.Report(ctx, err)
+		return nil
+	}
+	return errors.Join(err, s.advance(ctx, user, next, progress{last.Until, next.Key})) // for the next sweep
+}
+
+// advance replaces a user's progress. It returns ErrNotFound if another node has changed it.
+func (s *sweep) advance(ctx context.Context, user core.ID, from, to progress) error {
+	_, err := s.Update(ctx, func(u *core.Update) error {
+		if stored, _, err := sent.GetOf(u, user, ""); err != nil || stored != from {
+			return core.FirstError(err, core.ErrNotFound)
+		}
+		return sent.Set(u, core.OfUser(user), "", to)
+	})
+	return err
+}

@@ -1,0 +1,121 @@
+package digest
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/internal/features/notify"
+	"github.com/klatch-chat/klatch/internal/features/seen"
+)
+
+const (
+	maxListed  = 20
+	maxPerRoom = 5  // so that one conversation does not hide the others
+	maxRead    = 50 // messages of a room
+	maxExcerpt = 300
+)
+
+// missed returns the list of a digest, for the messages from since to before until; "" if there are none.
+func (s *sweep) missed(ctx context.Context, user core.ID, since, until core.Time) (string, error) {
+	var found []*notify.Subject
+	err := s.EachRoomOf(ctx, user, func(m core.Membership) error {
+		more, err := s.missedIn(m.Room, user, since, until)
+		found = append(found, more...)
+		slices.SortFunc(found, func(a, b *notify.Subject) int { return a.Message.Compare(b.Message) })
+		found = found[max(0, len(found)-maxListed):]
+		return core.IgnoreNotFound(err) // deleted after the list was read
+	})
+	var list strings.Builder
+	for _, m := range found {
+		shown, failed := s.UsersIn(&core.Identity{User: user}, m.Room, []core.ID{m.Content.User})
+		author := append(shown, core.User{})[0] // the account may not have arrived yet
+		err = core.FirstError(err, failed)
+		fmt.Fprintf(&list, "%s\n> %s\n%s/#/room/%s/%s\n\n", heading(author, m.InRoom), excerpt(&m.Content), s.mailer.PageURL, m.Room, m.Message)
+	}
+	return list.String(), err
+}
+
+func (s *sweep) missedIn(id, user core.ID, since, until core.Time) (found []*notify.Subject, _ error) {
+	if last, err := s.Store().Last(id); err != nil || last.Time() < since {
+		return nil, err
+	}
+	room, err := s.Store().Room(id)
+	if err != nil {
+		return nil, err
+	}
+	reader, err := s.NewThreadReader(user, room)
+	if err != nil {
+		return nil, err
+	}
+	ids, err := candidates(&reader, since, until)
+	if err != nil || len(ids) == 0 {
+		return nil, err
+	}
+	saw, err := seen.Load(s.Store(), user)
+	for i := 0; err == nil && i < len(ids) && len(found) < maxPerRoom; i++ {
+		var m *notify.Subject
+		var reason notify.Reason
+		if m, err = s.rule.Load(notify.News{Room: id, Message: ids[i], At: ids[i].Time()}); err == nil && m != nil {
+			m.Thread, m.ThreadOnly = m.Content.ReplyTo, m.Content.ThreadOnly
+			reason, err = s.rule.Decide(m, user)
+		}
+		if reason != "" && saw.IsUnread(&reader, &m.Content, core.ID{}) { // the rule knows only the markers
+			found = append(found, m)
+		}
+	}
+	return found, err
+}
+
+// candidates returns the messages of a direct room, or the user's mentions in another, newest first.
+func candidates(r *core.ThreadReader, since, until core.Time) (ids []core.ID, err error) {
+	before := core.MakeID(core.StampAt(until.Std()), 0)
+	if r.Room.Direct {
+		var page core.Page
+		page, err = r.Engine.Store().History(r.Room.ID, core.Range{Before: before, Limit: maxRead}, r.User)
+		for _, m := range page.Items {
+			ids = append(ids, m.ID)
+		}
+	} else {
+		err = r.Mentions(before, func(message, _ core.ID) bool {
+			ids = append(ids, message)
+			return message.Time() >= since && len(ids) < maxRead
+		})
+	}
+	ids = slices.DeleteFunc(ids, func(id core.ID) bool { return id.Time() < since || id.Origin().Imported() })
+	slices.SortFunc(ids, func(a, b core.ID) int { return b.Compare(a) })
+	return slices.Compact(ids), err
+}
+
+// heading begins with the username, which nobody else can choose.
+func heading(author core.User, room core.Room) string {
+	text := "@" + cmp.Or(author.Username, "?")
+	if author.DisplayName != "" {
+		text += " (" + author.DisplayName + ")"
+	}
+	if !room.Direct {
+		text += " · " + cmp.Or(room.Title, "#"+room.Name)
+	}
+	return oneLine(text)
+}
+
+func excerpt(m *core.Message) string {
+	text := m.Body
+	for _, f := range m.Files {
+		text += " [" + f.Name + "]"
+	}
+	return oneLine(text)
+}
+
+// oneLine keeps a user's text from looking like a line of the server's.
+func oneLine(text string) string {
+	text = strings.Join(strings.Fields(text), " ")
+	short := core.ShownText(text, maxExcerpt)
+	if len(short) < len(text) {
+		short += "…"
+	}
+	return short
+}

@@ -1,0 +1,85 @@
+package digest
+
+import (
+	"context"
+	"crypto/subtle"
+	"net/http"
+	"regexp"
+
+	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/internal/feature"
+)
+
+const (
+	pathPrefix   = "/unsubscribe/"
+	pageFragment = "unsubscribe="
+	tokenPrefix  = "digest_"
+)
+
+// tokenPattern matches the user's ID and their key.
+var tokenPattern = regexp.MustCompile(tokenPrefix + `(\w{26})(\w+)`)
+
+var unsubscribed = core.RecordType[bool]{Name: "digest.off"}
+
+// Feature is the feature. Its endpoint is the one-click URL of RFC 8058.
+var Feature = feature.Feature{
+	Name: "digest", Summary: "e-mails about missed messages",
+	Operations: []feature.Operation{{
+		ID: "setDigest", Summary: "Turn e-mails about your missed mentions and direct messages on or off",
+		Method: "PUT", Path: "/me/digest", Example: `{"enabled":false}`, Handler: feature.Handle(set),
+	}},
+	Endpoints: []feature.Endpoint{{Prefix: pathPrefix, Token: tokenPattern, MaxBody: 4 << 10, Page: pageFragment, Find: find, Serve: unsubscribe}},
+	PersonalData: func(_ context.Context, e *core.Engine, user core.ID) (any, error) {
+		wanted, err := Wanted(e.Store(), user)
+		return DigestSetting{wanted}, err
+	},
+}
+
+// DigestSetting says whether a verified address gets digests.
+type DigestSetting struct {
+	Enabled bool `json:"enabled"`
+}
+
+// Wanted reports whether a user has left digests on.
+func Wanted(from core.Reader, user core.ID) (bool, error) {
+	off, _, err := unsubscribed.GetOf(from, user, "")
+	return !off, err
+}
+
+func set(ctx context.Context, c *feature.Call, in DigestSetting) (feature.None, error) {
+	return c.Done(store(ctx, c.Engine, c.Who.User, in.Enabled))
+}
+
+func store(ctx context.Context, e *core.Engine, user core.ID, enabled bool) (core.Receipt, error) {
+	return e.Update(ctx, func(u *core.Update) error {
+		if wanted, err := Wanted(u, user); err != nil || !wanted && !enabled {
+			return err // repeating a link adds nothing to the log
+		}
+		return unsubscribed.Set(u, core.OfUser(user), "", !enabled)
+	})
+}
+
+// flipped converts between a user and the endpoint's object. They differ, so that requests with a
+// forwarded link do not count against the user's own rate limit.
+func flipped(id core.ID) core.ID {
+	id[len(id)-1] ^= 0xFF
+	return id
+}
+
+func find(e *core.Engine, token string) (core.ID, error) {
+	parts := tokenPattern.FindStringSubmatch(token)
+	if parts == nil {
+		return core.ID{}, core.ErrNotFound
+	}
+	user, _ := core.ParseID(parts[1]) // the zero ID has no key
+	p, _, err := sent.GetOf(e.Store(), user, "")
+	if err == nil && subtle.ConstantTimeCompare([]byte(p.Key), []byte(parts[2])) != 1 {
+		err = core.ErrNotFound
+	}
+	return flipped(user), err
+}
+
+func unsubscribe(ctx context.Context, e *core.Engine, object core.ID, _ http.Header, _ []byte) error {
+	_, err := store(ctx, e, flipped(object), false)
+	return err
+}

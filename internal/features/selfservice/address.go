@@ -1,0 +1,124 @@
+package selfservice
+
+import (
+	"context"
+	"crypto/rand"
+	"time"
+
+	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/internal/feature"
+	"github.com/klatch-chat/klatch/internal/features/accounts"
+	"github.com/klatch-chat/klatch/internal/features/digest"
+	"github.com/klatch-chat/klatch/internal/features/email"
+)
+
+// A new address waits until its link is opened in a session of the same account. The link alone is not
+// enough: a careless click would give the address to a stranger's account, and single sign-on would then
+// lead there. Only that last step says whether another account has the address.
+
+const confirmationLifetime = 24 * time.Hour
+
+type pendingAddress struct {
+	email.Address
+	CodeHash string    `json:"code_hash"`
+	Expires  core.Time `json:"expires_at"`
+}
+
+var pending = core.RecordType[pendingAddress]{Name: "email.pending"}
+
+// OwnAccount is what only its user sees of an account.
+type OwnAccount struct {
+	email.AccountEmail
+	Pending string `json:"pending,omitempty"` // a new address that waits for its confirmation
+	Digest  *bool  `json:"digest,omitempty"`  // a verified address gets digests; absent if the server sends none
+	Managed bool   `json:"managed"`           // by an app, or the account is a bot: it cannot change or delete itself
+}
+
+func show(_ context.Context, c *feature.Call, _ feature.None) (out OwnAccount, _ error) {
+	a, err1 := email.Of(c.Engine.Store(), c.Who.User)
+	p, _, err2 := pending.GetOf(c.Engine.Store(), c.Who.User, "")
+	wanted, err3 := digest.Wanted(c.Engine.Store(), c.Who.User)
+	if out.Email, out.Verified = a.Address, a.Verified != 0; c.Engine.Now().Before(p.Expires.Std()) {
+		out.Pending = p.Address.Address
+	}
+	if m, off := email.MailerOf(c.Engine); off == nil && m.DigestEvery > 0 {
+		out.Digest = &wanted
+	}
+	out.Managed = managedByApp(c) || accounts.RequireOwnSession(c.Engine, c.Who) != nil
+	return out, core.FirstError(err1, err2, err3)
+}
+
+func changeEmail(ctx context.Context, c *feature.Call, in email.NewEmail) (none feature.None, _ error) {
+	to, err1 := in.Parse()
+	m, err2 := email.MailerOf(c.Engine)
+	me, err3 := c.Engine.Store().User(c.Who.User)
+	if err := core.FirstError(mayChange(c), err1, err2, err3); err != nil {
+		return none, err
+	}
+	if err := m.AllowConfirmation(me.ID, to.Address); err != nil {
+		return none, err
+	}
+	code, expires := rand.Text(), core.Time(c.Engine.Now().Add(confirmationLifetime).UnixMilli())
+	if err := m.MailFor(ctx, c.Who, to, email.Letter{Kind: email.Confirmation, Username: me.Username, Fragment: "email=" + code, Expires: expires}); err != nil {
+		return none, err
+	}
+	return none, c.Update(ctx, func(u *core.Update) error {
+		return pending.Set(u, core.OfUser(me.ID), "", pendingAddress{to, email.Hash(code), expires})
+	})
+}
+
+// EmailConfirmation proves that a mail has arrived.
+type EmailConfirmation struct {
+	Code string `json:"code"` // what follows #email= in its link
+}
+
+func confirmEmail(ctx context.Context, c *feature.Call, in EmailConfirmation) (feature.None, error) {
+	return replaceEmail(ctx, c, func(b *core.Batch) (email.Address, error) {
+		p, _, err := pending.GetOf(b.Tx, c.Who.User, "")
+		if p.Verified = b.Stamp().Time(); err == nil && (p.CodeHash != email.Hash(in.Code) || p.Verified >= p.Expires) {
+			err = &core.Error{Code: core.CodeForbidden, Message: "the link has been used, has expired, or is for another account"}
+		}
+		return p.Address, err
+	})
+}
+
+func removeEmail(ctx context.Context, c *feature.Call, none feature.None) (feature.None, error) {
+	if err := mayChange(c); err != nil {
+		return none, err
+	}
+	return replaceEmail(ctx, c, func(*core.Batch) (email.Address, error) { return email.Address{}, nil })
+}
+
+// replaceEmail stores the caller's next address, and notifies the verified one that it replaces.
+func replaceEmail(ctx context.Context, c *feature.Call, next func(*core.Batch) (email.Address, error)) (feature.None, error) {
+	var old, now email.Address
+	var me core.User
+	receipt, err := c.Engine.Write(ctx, func(b *core.Batch) error {
+		var err1, err2, err3 error
+		me, err1 = b.Tx.User(c.Who.User)
+		old, err2 = email.Of(b.Tx, c.Who.User)
+		now, err3 = next(b)
+		if err := core.FirstError(err1, err2, err3); err != nil {
+			return err
+		}
+		if err := email.Set(b, me.ID, now); err != nil {
+			return err
+		}
+		return pending.RemoveIn(b, core.OfUser(me.ID), "")
+	})
+	if m, off := email.MailerOf(c.Engine); err == nil && off == nil && old.Verified != 0 && old.Address != now.Address {
+		// Not in the background, whose queue anybody can fill, and also if the caller hangs up.
+		ctx := context.WithoutCancel(ctx)
+		m.Report(ctx, m.Mail(ctx, old, email.Letter{Kind: email.Changed, Username: me.Username}))
+	}
+	return c.Done(receipt, err)
+}
+
+func personalData(_ context.Context, e *core.Engine, user core.ID) (any, error) {
+	p, _, err1 := pending.GetOf(e.Store(), user, "")
+	times, _, err2 := renames.GetOf(e.Store(), user, "")
+	return struct {
+		Pending string      `json:"unconfirmed_address,omitempty"`
+		Renamed []core.Time `json:"renamed_at,omitempty"`
+	}{p.Address.Address, times}, core.FirstError(err1, err2)
+}

@@ -1,0 +1,45 @@
+// Package selfservice lets people change their e-mail address and their username, and delete their
+// account. Each change needs fresh proof of identity, so that a stolen session cannot make it. In app mode
+// the backend manages the accounts.
+package selfservice
+
+import (
+	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/internal/feature"
+	"github.com/klatch-chat/klatch/internal/features/accounts"
+)
+
+// Feature is the feature.
+var Feature = feature.Feature{
+	Name: "account", Summary: "changes of one's own account", PersonalData: personalData,
+	Operations: []feature.Operation{{
+		ID: "getAccount", Summary: "Your e-mail address, and whether you manage your account yourself",
+		Method: "GET", Path: "/me/account", Handler: feature.Handle(show),
+	}, {
+		ID: "changeEmail", Summary: "Send a confirmation link to your new e-mail address. Needs fresh proof; five a day",
+		Method: "PUT", Path: "/me/email", Errors: feature.Conflict, Handler: feature.Handle(changeEmail),
+	}, {
+		ID: "confirmEmail", Summary: "Confirm your new e-mail address",
+		Method: "POST", Path: "/me/email/confirm", Errors: feature.Conflict, Handler: feature.Handle(confirmEmail),
+	}, {
+		ID: "removeOwnEmail", Summary: "Remove your e-mail address. Needs fresh proof",
+		Method: "DELETE", Path: "/me/email", Handler: feature.Handle(removeEmail),
+	}, {
+		ID: "changeUsername", Summary: "Change your username. Needs fresh proof; three times in 30 days. The old one stays reserved for 90 days",
+		Method: "PUT", Path: "/me/username", Errors: feature.Conflict, Audited: true, AuditAs: "change_user", Handler: feature.Handle(rename),
+	}, {
+		ID: "deleteMe", Summary: "Delete your account permanently. Needs fresh proof; a conflict for the last administrator",
+		Method: "POST", Path: "/me/deletion", Errors: feature.Conflict, Audited: true, AuditAs: "delete_user", Handler: feature.Handle(deleteAccount),
+	}},
+}
+
+var errManaged = &core.Error{Code: core.CodeForbidden, Message: "the app manages your account"}
+
+func mayChange(c *feature.Call) error {
+	if managedByApp(c) {
+		return errManaged
+	}
+	return accounts.RequireFreshProof(c.Engine, c.Who)
+}
+
+func managedByApp(c *feature.Call) bool { return c.Engine.AppMode() && c.Engine.Restricted(c.Who) }

@@ -1,0 +1,53 @@
+package selfservice
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/internal/feature"
+	"github.com/klatch-chat/klatch/internal/features/accounts"
+	"github.com/klatch-chat/klatch/internal/features/groups"
+)
+
+// Each change reserves a name, so a user has few.
+const (
+	maxRenames   = 3
+	renamePeriod = 30 * 24 * time.Hour
+)
+
+var renames = core.RecordType[[]core.Time]{Name: "user.renames"} // oldest first
+
+// NewUsername is a new username.
+type NewUsername struct {
+	Username string `json:"username" schema:"Name"`
+}
+
+func rename(ctx context.Context, c *feature.Call, in NewUsername) (_ core.User, err error) {
+	name, user := core.NormalName(in.Username), c.Who.User
+	if err := core.FirstError(mayChange(c), core.CheckUsername(name)); err != nil {
+		return core.User{}, err
+	}
+	c.Receipt, err = c.Engine.Write(core.Auditing(ctx, c.Who, core.AuditEntry{User: user}), func(b *core.Batch) error {
+		me, err1 := b.Tx.User(user)
+		times, _, err2 := renames.GetOf(b.Tx, user, "")
+		if err := core.FirstError(err1, err2); err != nil || me.Username == name {
+			return err
+		}
+		now := b.Stamp().Time()
+		left := func(t core.Time) time.Duration { return renamePeriod - now.Std().Sub(t.Std()) }
+		if times = slices.DeleteFunc(times, func(t core.Time) bool { return left(t) <= 0 }); len(times) >= maxRenames {
+			return &core.Error{Code: core.CodeRateLimited, Message: "you can change your username three times in 30 days", RetryAfter: left(times[0])}
+		}
+		if err := core.FirstError(core.NameFree(b.Tx, name), groups.NameFree(b.Tx, name), accounts.CheckReserved(b, name, user)); err != nil {
+			return err
+		}
+		return core.FirstError(accounts.ReserveName(c.Engine, b, me), renames.SetIn(b, core.OfUser(user), "", append(times, now)),
+			b.Append(&core.Event{Kind: core.KindUserUpdated, User: user, Payload: &core.UserUpdated{Username: &name}}))
+	})
+	if err != nil {
+		return core.User{}, err
+	}
+	return c.Engine.Store().User(user)
+}

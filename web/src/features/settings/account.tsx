@@ -1,0 +1,111 @@
+// The sections of the settings in which people change their username and address, and delete their account.
+
+import type { OwnAccount, User } from "@klatch/client";
+import { useSignal } from "@preact/signals";
+import { useEffect, useId } from "preact/hooks";
+import { words } from "../../i18n/lazy-words.ts";
+import { api } from "../../state/api.ts";
+import { community } from "../../state/community.ts";
+import { useChat } from "../../state/context.ts";
+import { errorText, sentence } from "../../state/error-text.ts";
+import { isAppMode } from "../../state/rights.ts";
+import { goTo, home } from "../../state/route.ts";
+import { isolated } from "../../text/isolate.ts";
+import { Form, type Field, type Values } from "../../ui/form.tsx";
+import { Section } from "../../ui/section.tsx";
+import { emailField, explain } from "../auth/mail.tsx";
+import { withProof } from "../auth/proof.tsx";
+import { Saved } from "./saved.tsx";
+
+interface Loaded {
+  account: OwnAccount;
+  reload: () => Promise<void>;
+}
+
+/** Loads the account, and again when the user returns from their mail. Until then it is the likely one, so that little moves. */
+export function useOwnAccount(): Loaded {
+  const account = useSignal<OwnAccount>({ email: "", verified: false, managed: isAppMode() });
+  const reload = async (): Promise<void> => void (account.value = await api.request<OwnAccount>("GET", "/me/account"));
+  useEffect(() => {
+    const load = (): void => void reload().catch(() => undefined); // offline: the list of sessions says so
+    load();
+    window.addEventListener("focus", load);
+    return () => window.removeEventListener("focus", load);
+  }, []);
+  return { account: account.value, reload };
+}
+
+export function Username({ username }: { username: string }) {
+  const { store } = useChat();
+  const fields = [{ name: "username", label: words.newUsername, value: username, required: true, hint: words.renameHint }];
+  const save = async (v: Values): Promise<void> => store.setMe(await withProof(() => api.request<User>("PUT", "/me/username", v).catch(explain({ rate_limited: words.renameLimit }))));
+  return (
+    <Section title={words.username}>
+      <Saved>{(done) => <Form fields={fields} submit={words.changeUsername} then={(v) => save(v).then(done)} focus={false} />}</Saved>
+    </Section>
+  );
+}
+
+export function Email({ account: a, reload }: Loaded) {
+  const id = useId();
+  const error = useSignal("");
+  const editable = community.value.email && !a.managed;
+  if (!editable && !a.email) return null;
+  const change = (request: () => Promise<unknown>): void => {
+    error.value = "";
+    withProof(request).then(reload).catch((e: unknown) => (error.value = sentence(errorText(e))));
+  };
+  const refusals = explain({ rate_limited: words.emailLimit, conflict: words.emailFailed });
+  const send = (v: Values): Promise<void> => withProof(() => api.request("PUT", "/me/email", { ...v, language: words.lang }).catch(refusals)).then(reload);
+  const field = a.verified ? { ...emailField(), label: words.newEmail } : { ...emailField(), value: a.email };
+  return (
+    <Section title={words.emailTitle}>
+      <p class="soft">{words.emailText}</p>
+      {a.email && (
+        <div class="own-email" data-testid="own-email">
+          <p>
+            <bdi>{a.email}</bdi> <span class="hint">{a.verified ? words.emailConfirmed : words.emailUnconfirmed}</span>
+          </p>
+          {!a.managed && <button type="button" onClick={() => change(() => api.request("DELETE", "/me/email"))}>{words.removeEmail}</button>}
+        </div>
+      )}
+      {a.verified && a.digest !== undefined && (
+        <div class="field check">
+          <input id={id} type="checkbox" name="digest" checked={a.digest} onChange={({ currentTarget: { checked } }) => change(() => api.request("PUT", "/me/digest", { enabled: checked }))} />
+          <label for={id}>{words.digest}</label>
+        </div>
+      )}
+      <p class="form-error" role="alert">{error.value}</p>
+      {editable && <Form key={a.email} fields={[field]} submit={words.sendConfirmation} then={send} focus={false} />}
+      <p class="saved pending-email" role="status" data-testid="pending-email">{a.pending && words.confirmationSent(isolated(a.pending))}</p>
+    </Section>
+  );
+}
+
+export function DeleteAccount({ username }: { username: string }) {
+  const chat = useChat();
+  const asked = useSignal(false);
+  const fields: Field[] = [
+    { name: "confirm", label: words.typeName(isolated(username)), required: true },
+    { name: "delete_messages", label: words.deleteMyMessages, type: "checkbox", hint: words.deleteMyMessagesHint },
+  ];
+  const remove = async (v: Values): Promise<void> => {
+    if (v["confirm"]!.trim().toLowerCase() !== username) throw new Error(words.notYourUsername);
+    await withProof(() => api.request("POST", "/me/deletion", { username, delete_messages: v["delete_messages"] === "true" }).catch(explain({ conflict: words.lastAdministrator })));
+    chat.signOut("out");
+    goTo(home);
+    chat.report(words.accountDeleted);
+  };
+  return (
+    <Section title={words.deleteOwnAccount}>
+      <p class="soft">{words.deleteOwnAccountText}</p>
+      {asked.value ? (
+        <div class="dangerous">
+          <Form fields={fields} submit={words.deletePermanently} then={remove} />
+        </div>
+      ) : (
+        <button type="button" onClick={() => (asked.value = true)}>{words.deleteMyAccount}</button>
+      )}
+    </Section>
+  );
+}
