@@ -211,6 +211,13 @@ func testProviderRules(t *testing.T, dir string, inToken bool) {
 		admitted(t, n, "bob")
 	}
 
+	callAPI(t, n, ada, "POST", "/admin/users", jsonObject{"username": "imported"}, nil)
+	callAPI(t, n, ada, "PUT", "/admin/users/imported/email", jsonObject{"email": "ida@example.org"}, nil)
+	provider.set("ida", staff(jsonObject{"email": "Ida@example.org"}))
+	if me := admitted(t, n, "ida").me(); me.Username != "imported" {
+		t.Errorf("the verified address led to %+v", me)
+	}
+
 	var made struct{ Invite string }
 	callAPI(t, n, ada, "POST", "/admin/invites", jsonObject{}, &made)
 	for _, tt := range [][2]string{{"guest", ""}, {"mallory", "/invite-refused"}} {

@@ -55,7 +55,7 @@ func (p *identityProvider) Name() string { return p.name }
 func (p *identityProvider) Finish(ctx context.Context, callback, secret string, query url.Values) (engine.ProvidedUser, error) {
 	u, err := p.Provider.Finish(ctx, callback, secret, query)
 	user := engine.ProvidedUser{
-		Issuer: u.Issuer, Subject: u.Subject, Username: u.Username, DisplayName: u.Name,
+		Issuer: u.Issuer, Subject: u.Subject, Username: u.Username, DisplayName: u.Name, VerifiedEmail: u.VerifiedEmail,
 		Session: u.Session, Refusal: u.Refusal, InviteOnly: p.rules.InviteOnly,
 	}
 	if u.Admin {

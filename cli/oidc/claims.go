@@ -36,6 +36,13 @@ func (c claims) emailVerified() bool {
 	return v == true || v == "true" // some providers send a string
 }
 
+func (c claims) verifiedEmail() string {
+	if !c.emailVerified() {
+		return ""
+	}
+	return c.text("email")
+}
+
 // withholds reports whether the provider has a claim, but only says where to get it (OpenID Connect Core 1.0,
 // section 5.6.2). Entra ID does that for more than 200 groups.
 func (c claims) withholds(name string) bool {
@@ -93,7 +100,8 @@ func (p *Provider) user(ctx context.Context, found *oidc.Provider, source oauth2
 		Refusal:  p.cfg.Rules.refusal(token, info),
 		Admin:    anyMatches(p.cfg.Rules.Admins, token, info),
 
-		RoleUnknown: unknown != "",
+		RoleUnknown:   unknown != "",
+		VerifiedEmail: cmp.Or(token.verifiedEmail(), info.verifiedEmail()),
 	}, nil
 }
 

@@ -105,7 +105,8 @@ type User struct {
 	Refusal string // which of the Rules the person fails, and why; empty: they are admitted
 	Admin   bool   // one of Rules.Admins matches
 
-	RoleUnknown bool // the provider withholds a claim of Rules.Admins, so Admin may be wrongly false
+	RoleUnknown   bool   // the provider withholds a claim of Rules.Admins, so Admin may be wrongly false
+	VerifiedEmail string // an address that the provider vouches for, if any
 }
 
 // Finish checks the query with which the browser has come back, and returns who they are. Errors say

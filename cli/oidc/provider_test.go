@@ -140,6 +140,21 @@ func TestWrongSignaturesArePaced(t *testing.T) {
 	}
 }
 
+// TestVerifiedEmail: the verdict counts only for the address beside it.
+func TestVerifiedEmail(t *testing.T) {
+	for info, want := range map[string]string{
+		`{"sub":"ada","email_verified":true}`:                          "",
+		`{"sub":"ada","email":"b@example.org","email_verified":false}`: "",
+		`{"sub":"ada","email":"b@example.org","email_verified":true}`:  "b@example.org",
+	} {
+		f, p := newFaultyProvider(t, Rules{}, info)
+		u, err := p.Finish(t.Context(), "", "state.n.verifier", url.Values{"state": {"state"}, "code": {sign(f.key, f.token(t, claims{"nonce": "n", "email": "a@example.org"}))}})
+		if err != nil || u.VerifiedEmail != want {
+			t.Errorf("%s: %+v, %v", info, u, err)
+		}
+	}
+}
+
 // TestUserInfo: if the rules depend on the userinfo endpoint, its failure is neither a refusal nor a lost role.
 func TestUserInfo(t *testing.T) {
 	rules := Rules{Claims: []Claim{{"groups", "chat"}}, Admins: []Claim{{"groups", "admins"}}}
