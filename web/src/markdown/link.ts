@@ -19,7 +19,7 @@ export function safeHref(text: string): string | null {
 const bare = /(https?:\/\/(?:\[[\da-f:.]+\])?|www\.(?=[\p{L}\p{N}]))([\p{L}\p{M}\p{N}.~_%:+-]*)((?:[/?#](?:(?!\]\()[^\s<>"`“”„‟«»‹›「」『』《》〈〉【】（）［］｛｝，。、；：！？｜،؛؟۔।॥։።។])*)?)/iuy;
 const mail = /mailto:[^\s<>"`“”„‟«»‹›「」『』《》〈〉【】（）［］｛｝，。、；：！？｜،؛؟۔।॥։።។()[\]]+/iuy;
 // No top-level domain mixes scripts: letters of another one belong to the sentence.
-const runOn = /^(.*\.[a-z]{2,})\P{ASCII}[^.]*$/iu;
+const runOn = /^(.*\.[A-Za-z]{2,})\P{ASCII}[^.]*$/u; // with the flag i, s and k would count as ſ and K
 
 /** What is written like an address at a place of a text, without the sentence's marks after it; href if it is one. */
 export function bareLink(text: string, at: number): { text: string; href: string | null } | null {

@@ -134,6 +134,7 @@ test.each([
   ["见 https://example.org/a，谢谢", "见 {https://example.org/a: https://example.org/a}，谢谢"],
   ["https://example.org。次 https://example.org谢谢 https://example.orgи", `${org}。次 ${org}谢谢 ${org}и`],
   ["https://пример.рф/путь, https://münchen.example", "{https://xn--e1afmkfd.xn--p1ai/%D0%BF%D1%83%D1%82%D1%8C: https://пример.рф/путь}, {https://xn--mnchen-3ya.example/: https://münchen.example}"],
+  ["https://a.news/b https://a.link", "{https://a.news/b: https://a.news/b} {https://a.link/: https://a.link}"],
   ["[https://example.org] {https://example.org}", `[${org}] {${org}}`],
   ["https://example.org… https://example.org?! https://example.org—da", `${org}… ${org}?! ${org}—da`],
   ["www.example.org, (www.example.org/a)", "{https://www.example.org/: www.example.org}, ({https://www.example.org/a: www.example.org/a})"],
