@@ -35,6 +35,7 @@ var rules = []rule{
 	{paths: "bench/compare/", target: "test-compare"},
 
 	{paths: "web/src/ web/client/ web/dist/ web/browsertest/", dir: "web"},
+	{paths: "web/src/markdown/", dir: "internal/markup"},
 	{paths: "web/client/ web/src/widget/ docs/examples/shop/ docs/apps.md docs/widget.md", dir: "cli/e2e", tests: "Shop|JWTApp"},
 	{paths: "docs/deploy/ Dockerfile cli/packaging/", dir: "cli/e2e/deploy"},
 	{paths: "docs/systemd/ cli/systemd/", dir: "cli/e2e", tests: "Units"},

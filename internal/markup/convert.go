@@ -25,7 +25,32 @@ func dialectOf(payload object, userAgent string) dialect {
 
 var slackLink = regexp.MustCompile(`<https?://[^\s<>|]+\|[^<>]+>`)
 
+// forwarded quotes a message that somebody has shared, under the name of its author.
+func (c converter) forwarded(a object) string {
+	author := escaped(oneLine(cmp.Or(a.text("author_name"), a.text("author_subname"))), false)
+	if id := a.text("author_id"); author == "" && id != "" {
+		author = c.reference("@", id, "")
+	}
+	blocks := a.list("blocks")
+	if list := a.list("message_blocks"); len(list) > 0 {
+		blocks = list[0].object("message").list("blocks")
+	}
+	text := c.message(a.text("text"), true, blocks, nil)
+	if text == "" && a["files"] == nil {
+		text = c.convert(a.text("fallback"))
+	}
+	return Forwarded(author, text)
+}
+
+// Forwarded quotes converted text. author is empty if it is not known.
+func Forwarded(author, text string) string {
+	return quoted(join("\n", join(" from ", "Forwarded", author)+":", text))
+}
+
 func (c converter) attachment(a object) string {
+	if a["is_share"] == true {
+		return c.forwarded(a)
+	}
 	var fields, buttons []string
 	for _, f := range a.list("fields") {
 		fields = append(fields, field(oneLine(plain(f.text("title"))), c.convert(f.text("value"))))

@@ -81,17 +81,6 @@ func longerTicks(text string, least int) string {
 	return strings.Repeat("`", least)
 }
 
-func code(text string) string {
-	if isBlank(text) {
-		return text
-	}
-	mark := longerTicks(text, 1)
-	if text = strings.ReplaceAll(text, "\n", " "); len(mark) > 1 {
-		text = " " + text + " "
-	}
-	return mark + text + mark
-}
-
 func fenced(text string) string {
 	if isBlank(text) {
 		return ""

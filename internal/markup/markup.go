@@ -1,4 +1,4 @@
-// Package markup converts the messages of Slack and Mattermost to the Markdown that klatch's page
+// Package markup converts the messages of Slack, Mattermost and Discord to the Markdown that klatch's page
 // shows: their text, blocks, attachments and emoji shortcodes.
 //
 // Results have no control characters other than tab and newline, and the work is linear in the input.
@@ -25,10 +25,11 @@ type Names func(sign, id, label string) (text string, ok bool)
 
 // Slack converts a message as Slack stores it.
 func Slack(text string, blocks, attachments []any, names Names) string {
-	return converter{mrkdwn, names}.message(text, true, objects(blocks), objects(attachments))
+	return converter{dialect: mrkdwn, names: names}.message(text, true, objects(blocks), objects(attachments))
 }
 
 func (c converter) message(source string, hasMarkup bool, blocks, attachments []object) string {
+	c.groups = groupsIn(source)
 	text := c.blocks(blocks)
 	switch {
 	case text != "": // beside blocks, the source only summarises them for notifications

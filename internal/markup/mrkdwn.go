@@ -19,10 +19,11 @@ const (
 // converter converts the parts of one message.
 type converter struct {
 	dialect dialect
-	names   Names // nil unless the message is from an export of Slack
+	names   Names             // nil unless the message is from an export of Slack
+	groups  map[string]string // handles, by id
 }
 
-func (c converter) in(d dialect) converter { return converter{d, c.names} }
+func (c converter) in(d dialect) converter { return converter{d, c.names, c.groups} }
 
 var (
 	entities = strings.NewReplacer("&lt;", "<", "&gt;", ">", "&amp;", "&")
@@ -34,7 +35,7 @@ var (
 
 // convert returns a text as klatch's Markdown.
 func (c converter) convert(text string) string {
-	if !strings.ContainsAny(text, "<>&:@*~\r") { // most texts, and regular expressions are slow
+	if !strings.ContainsAny(text, "<>&:@*~\r") && !strings.Contains(text, "__") { // most texts, and regular expressions are slow
 		return trimmed(text)
 	}
 	w := writer{converter: c}
@@ -86,7 +87,7 @@ func (w *writer) atLineStart() bool { return w.last == 0 || w.last == '\n' }
 
 func (w *writer) prose(text string) {
 	for w.dialect == mrkdwn {
-		i := strings.IndexAny(text, "*~>\n")
+		i := strings.IndexAny(text, "*~_>\n")
 		if i < 0 {
 			break
 		}
@@ -98,6 +99,10 @@ func (w *writer) prose(text string) {
 			w.open = [2]int{}
 		case run[0] == '>':
 			run = w.quote(run, rest)
+		case run[0] == '_':
+			if len(run) > 1 && w.names != nil && !inWord(w.last) { // Slack has no __bold__
+				run += gap
+			}
 		case len(run) == 1:
 			run = w.mark(run, rest)
 		}
@@ -157,6 +162,8 @@ func (c converter) angled(text string) string {
 	case isWebAddress(target):
 		target = entities.Replace(target)
 		return link(cmp.Or(plain(label), target), target)
+	case strings.HasPrefix(target, "!subteam^") && label == "" && c.names != nil:
+		return c.group(strings.TrimPrefix(target, "!subteam^"))
 	case strings.HasPrefix(target, "!"): // also a group of users, and a date
 		return cmp.Or(broadcasts[target[1:]], plain(label), text)
 	case strings.HasPrefix(target, "@"), strings.HasPrefix(target, "#"):

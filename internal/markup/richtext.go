@@ -2,7 +2,7 @@ package markup
 
 import (
 	"cmp"
-	"slices"
+	"regexp"
 	"strconv"
 	"strings"
 	"time"
@@ -16,13 +16,16 @@ const deepestList = 3
 func (c converter) richText(block object) string {
 	var out strings.Builder
 	var inList bool
+	deepest := 0 // that a list can have here
 	for _, e := range block.list("elements") {
 		var text string
+		depth := -1
 		switch e.text("type") {
 		case "rich_text_list":
-			text = c.richList(e)
+			depth = min(e.number("indent"), deepest)
+			text = c.richList(e, depth)
 		case "rich_text_preformatted":
-			text = fenced(strings.Join(each(e.list("elements"), func(s object) string { return cmp.Or(s.text("text"), s.text("url")) }), ""))
+			text = fenced(strings.Join(each(e.list("elements"), func(s object) string { return c.span(s).text }), ""))
 		case "rich_text_quote":
 			text = quoted(c.spans(e))
 		default:
@@ -31,6 +34,7 @@ func (c converter) richText(block object) string {
 		if isBlank(text) {
 			continue
 		}
+		deepest = min(depth+1, deepestList)
 		wasList := inList // Slack writes a nested list as the next element
 		if inList = e.text("type") == "rich_text_list"; out.Len() > 0 && !(wasList && inList) {
 			out.WriteByte('\n')
@@ -40,73 +44,78 @@ func (c converter) richText(block object) string {
 	return strings.TrimSuffix(out.String(), "\n")
 }
 
-func (c converter) richList(list object) string {
-	indent := strings.Repeat("   ", min(list.number("indent"), deepestList))
+func (c converter) richList(list object, depth int) string {
+	indent := strings.Repeat("   ", depth)
 	var lines []string
 	for i, item := range list.list("elements") {
 		mark := "- "
 		if list.text("style") == "ordered" {
 			mark = strconv.Itoa(list.number("offset")+i+1) + ". "
 		}
-		if text := strings.TrimSpace(c.spans(item)); text != "" {
+		if text := strings.TrimLeft(strings.TrimSpace(c.spans(item)), gap); text != "" {
 			lines = append(lines, indent+mark+strings.ReplaceAll(text, "\n", "\n   "+indent))
 		}
 	}
 	return strings.Join(lines, "\n")
 }
 
-// marks are the styles of a span, the innermost first.
-var marks = []struct{ style, mark string }{{"strike", "~~"}, {"italic", "_"}, {"bold", "**"}}
-
-// spans converts the spans of a section. Neighbours of one style share their marks, because
-// **a****b** would stay text.
+// spans converts the spans of a section.
 func (c converter) spans(section object) string {
-	list := section.list("elements")
-	texts := each(list, c.span)
-	for i := 1; i < len(list); i++ {
-		for _, m := range slices.Backward(marks) {
-			before, ends := strings.CutSuffix(texts[i-1], m.mark)
-			after, begins := strings.CutPrefix(texts[i], m.mark)
-			if ends && begins && list[i-1].object("style")[m.style] == true && list[i].object("style")[m.style] == true {
-				texts[i-1], texts[i] = before, after
-			}
-		}
+	var list []span
+	for _, e := range section.list("elements") {
+		list = append(list, c.span(e))
 	}
-	return strings.Join(texts, "")
+	return writeSpans(list)
 }
 
-func (c converter) span(s object) string {
-	style, text := s.object("style"), s.text("text")
-	switch s.text("type") {
-	case "link":
-		text = link(cmp.Or(literal(text), s.text("url")), s.text("url"))
+// span reads an element of https://docs.slack.dev/reference/block-kit/blocks/rich-text-block.
+func (c converter) span(e object) span {
+	has := func(name string) bool { return e.object("style")[name] == true }
+	s := span{style: style{has("bold"), has("italic"), has("strike"), has("code")}}
+	switch e.text("type") {
 	case "emoji":
-		text = cmp.Or(codePoints(s.text("unicode")), emoji(":"+s.text("name")+":"))
+		s.text = cmp.Or(codePoints(e.text("unicode")), emoji(":"+e.text("name")+":"))
 	case "broadcast":
-		text = broadcasts[s.text("range")]
+		s.text, s.mention = broadcasts[e.text("range")], true
 	case "user":
-		text = c.reference("@", s.text("user_id"), "")
+		s.text, s.mention = c.reference("@", e.text("user_id"), ""), true
 	case "usergroup":
-		text = "@" + s.text("usergroup_id")
+		s.text = c.group(e.text("usergroup_id"))
 	case "channel":
-		text = c.reference("#", s.text("channel_id"), "")
+		s.text = c.reference("#", e.text("channel_id"), "")
 	case "date":
-		text = cmp.Or(literal(s.text("fallback")), time.Unix(int64(s.number("timestamp")), 0).UTC().Format(timeLayout))
+		s.text = cmp.Or(e.text("fallback"), time.Unix(int64(e.number("timestamp")), 0).UTC().Format(timeLayout))
 	case "color":
-		text = literal(s.text("value"))
-	default:
-		if style["code"] == true {
-			text = code(text)
-		} else {
-			text = literal(text)
+		s.text = e.text("value")
+	default: // text, or a link to a page, message, attachment, canvas or file
+		address := strings.TrimSpace(e.text("url"))
+		if s.text = cmp.Or(e.text("text"), e.text("label"), address); isWebAddress(address) {
+			s.address = address
 		}
 	}
-	for _, m := range marks {
-		if style[m.style] == true {
-			text = emphasised(m.mark, text)
-		}
+	return s
+}
+
+var labelledGroup = regexp.MustCompile(`<!subteam\^(\w+)\|@?([^<>\n]{1,80})>`)
+
+// groupsIn returns the handles of the user groups that a message's text names. Its blocks have only ids.
+func groupsIn(source string) map[string]string {
+	if !strings.Contains(source, "<!subteam") {
+		return nil
 	}
-	return text
+	handles := map[string]string{}
+	for _, m := range labelledGroup.FindAllStringSubmatch(source, -1) {
+		handles[m[1]] = entities.Replace(m[2])
+	}
+	return handles
+}
+
+// group converts the id of a user group. That of a webhook may be the name of a group here.
+func (c converter) group(id string) string {
+	if c.names == nil {
+		return "@" + cmp.Or(c.groups[id], id)
+	}
+	return "@" + cmp.Or(c.groups[id], "user-group")
 }
 
 // codePoints reads an emoji such as 1f44d-1f3fb.

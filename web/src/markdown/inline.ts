@@ -31,7 +31,7 @@ const face = /((?<mark>[*_~])\k<mark>*)(?!\k<mark>)[^\s\p{L}\p{N}\p{Extended_Pic
 // An escape as CommonMark has it, \*so\*, hides its backslashes; one that stands elsewhere was meant to be read.
 const escapePair = /(?<![^\s("'])((?:\\[*_~`])+)(?=[^\s\\])[^\\\n]*(?<!\s)\1(?![^\s\w]{0,9}\w)/y;
 const escapedMarks = /(?:\\(?:[*_~`[\]<]+|@))+/y;
-const escapedStart = /(?<=(?:^|\n) {0,3})\\(?=(?:[->*]|#{1,6}) )|(?<=(?:^|\n) {0,3}\d{1,9})\\(?=[.)] )|(?<![^\s(])\\(?=@\w)/y;
+const escapedStart = /(?<=(?:^|\n) {0,3})\\(?=(?:[->*]|#{1,6}) )|(?<=(?:^|\n) {0,3}\d{1,9})\\(?=[.)] )|(?<![^\s(])\\(?=@\w)|\\(?=[`[\]]\ufeff)/y;
 
 export function parseInline(text: string, quoted = false): readonly Inline[] {
   return tree(new Scanner(text, quoted).scan());
@@ -69,7 +69,8 @@ class Scanner {
     return this.tokens;
   }
 
-  private leaf(text: string): void {
+  private leaf(typed: string): void {
+    const text = typed.replaceAll("\ufeff", "");
     if (text) this.node({ kind: "text", text });
   }
 

@@ -7,6 +7,8 @@
 //   - Marks begin before a word and end after one: 5*3*2, f*ck and 2**8 + 2**16 have none. Scripts without spaces need
 //     none around a mark: **「重要」**です.
 //   - A backslash shows, and the mark after it too. Only a pair as in \*so\* hides its backslashes.
+//   - U+FEFF counts as a space, and is not shown; nor is the backslash of a \`, \[ or \] before it. Converted text
+//     has it where a mark must or must not count (internal/markup/spans.go).
 //   - A quote needs a space after its >, an item shows the number that was typed, and + begins no list.
 //   - Three backticks make a block when another line closes them, wherever in the two lines they stand.
 //   - An item keeps its indented lines, and its block of code whether that is indented or not. "- [x] " begins a task.

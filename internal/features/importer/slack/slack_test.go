@@ -173,7 +173,7 @@ func TestText(t *testing.T) {
 		`"text":"*hi* <@U1|old> <#C1|old> <#G1|> <#C7|far> &lt;@U1&gt; :wave: \ud83d"`:                              "**hi** {U1} #general #private-channel #far <@U1> 👋 \ufffd",
 		`"text":"\ufdd0U1\ufdd1","attachments":[{"text":"\ufdd0U2\ufdd1"}]`:                                         "U1\n\nU2",
 		`"text":"<https://a.test>","attachments":[{"from_url":"https://a.test","title":"Preview"}]`:                 "<https://a.test>",
-		`"text":"","attachments":[{"from_url":"https://a.test","is_share":true,"author_name":"Bo","text":"<@U1>"}]`: "Bo\n{U1}",
+		`"text":"","attachments":[{"from_url":"https://a.test","is_share":true,"author_name":"Bo","text":"<@U1>"}]`: "> Forwarded from Bo:\n> {U1}",
 		`"text":"summary","blocks":[{"type":"section","text":{"type":"mrkdwn","text":"<@U1> \ufdd0U2\ufdd1"}}]`:     "{U1} U2",
 		`"text":"a","subtype":"one_of_next_year","blocks":7`:                                                        "a",
 		`"files":[{"mode":"external","title":"Plan <b>","url_private":"https://d.test/?a&b"}],"text":"see"`:         "see\n\n[Plan <b>](https://d.test/?a&b)",
