@@ -31,6 +31,15 @@ func (s *Store) RoleVersion(room, user engine.ID) (engine.ID, error) {
 	return m.version, err
 }
 
+// DeletionVersion returns the ID of the event that has deleted a message; zero if there is none.
+func (s *Store) DeletionVersion(room, message engine.ID) (engine.ID, error) {
+	m, err := s.message(room, message)
+	if err != nil {
+		return engine.ID{}, err
+	}
+	return m.deleted, nil
+}
+
 // EverReacted reports whether a user has a reaction, or has removed it.
 func (s *Store) EverReacted(room, message, user engine.ID, emoji string) (bool, error) {
 	r, err := readReaction(s, reactionKey(room, message, user, emoji))

@@ -50,3 +50,41 @@ func TestImportedThread(t *testing.T) {
 	ada.Until("see the reply and its author", onScreen(rowIn(openThread, "Try the peaberry"))+` && `+openThread+`.textContent.includes("Alan Turing")`)
 	ada.shot("imported")
 }
+
+// TestImportedTextAndUndo: the page shows what Slack and Discord showed, and after an undo only what stays.
+func TestImportedTextAndUndo(t *testing.T) {
+	t.Parallel()
+	ada, n, _, bob, room := cafe(t)
+	say(bob, room, "said here")
+	ada.Sees("said here")
+	dir := t.TempDir()
+	if err := os.CopyFS(dir, fstest.MapFS{
+		"slack/users.json":    {Data: []byte(`[{"id":"U1","name":"grace","real_name":"Grace Hopper"}]`)},
+		"slack/channels.json": {Data: []byte(`[{"id":"C1","name":"coffee"}]`)},
+		"slack/coffee/2020-09-13.json": {Data: []byte(`[
+			{"user":"U1","ts":"1600000000","edited":{},"blocks":[{"type":"rich_text","elements":[{"elements":[
+				{"text":"__init__ has "},{"text":"API","style":{"italic":true}},{"text":"s"}]}]}]},
+			{"bot_id":"B1","username":"Kim","ts":"1600000060","attachments":[{"is_share":true,"author_name":"Alan","text":"Tea"}]}]`)},
+		"discord.json": {Data: []byte(`{"channel":{"id":"1","type":"GuildTextChat","name":"coffee"},"messages":[
+			{"id":"2","type":"Default","timestamp":"2021-01-01T10:00:00Z","author":{"id":"7","name":"lin"},"content":"Milk?"},
+			{"id":"3","type":"Reply","timestamp":"2021-01-01T10:01:00Z","author":{"id":"8","name":"max"},"content":"Oat","reference":{"messageId":"2"}}]}`)},
+	}); err != nil {
+		t.Fatal(err)
+	}
+	run := func(want string, args ...string) {
+		cmd := exec.Command(testenv.Klatch(t), append([]string{"admin", "import", "--data", n.data}, args...)...)
+		cmd.Dir = dir
+		if out, err := cmd.CombinedOutput(); err != nil {
+			t.Fatalf("import: %v\n%s", err, out)
+		}
+		ada.Until("see the result", `[...document.querySelectorAll("[data-testid=log] [data-testid=body]")].map((e) => e.textContent).join() === %q`, want)
+	}
+	const slack, rest = "__init__ has APIs,Forwarded from Alan:\nTea,", "Milk?,Oat,said here"
+	run(rest, "--public", "coffee", "discord.json")
+	run(slack+rest, "slack")
+	run(rest, "--undo", "--yes", "slack")
+	run(slack+rest, "slack")
+	ada.Until("see the style, the quote and the edit", `[".body em", ".body blockquote", "[data-testid=edited]"].every((s) => document.querySelectorAll(s).length === 1)`)
+	ada.Until("see what the reply answers", rowIn("document", "Oat")+`.textContent.includes("Milk?")`)
+	ada.shot("imported-text")
+}

@@ -20,11 +20,11 @@ import (
 
 func importCommand() *cli.Command {
 	return storeCommand(&cli.Command{
-		Name: "import", Usage: "import an export of Slack, Mattermost or klatch", ArgsUsage: "[FILE]",
-		Description: "A Slack export (zip or folder) or a Mattermost bulk export goes into the node that runs in --data. Begin with --dry-run, which reports what would be imported and writes a table of people. Running the command again adds only what is missing: after an interruption, or from a later export.\n\n" +
+		Name: "import", Usage: "import an export of Slack, Mattermost, Discord or klatch", ArgsUsage: "[FILE]",
+		Description: "A Slack export (zip or folder), a Mattermost bulk export or DiscordChatExporter's JSON goes into the node that runs in --data. Begin with --dry-run, which reports what would be imported and writes a table of people. Running the command again adds only what is missing: after an interruption, or from a later export. --undo removes the export again, and leaves what people have written here.\n\n" +
 			"An export of klatch is read from FILE, or with - from standard input, into --data. The directory must be new, or have an interrupted import of the same export, which then continues. No node may run there. A node that starts there later is a new node.\n" +
 			"FILE is checked to its end before anything is stored. If it is incomplete or was changed, the error names the line. After an interrupted import the node does not start until the import is complete, or --as-is has accepted the part.\n\n" +
-			"Examples:\n   klatch admin import --dry-run slack.zip\n   klatch admin import --people people.csv --download-files slack.zip\n" +
+			"Examples:\n   klatch admin import --dry-run slack.zip\n   klatch admin import --people people.csv --download-files slack.zip\n   klatch admin import --undo --dry-run slack.zip\n" +
 			"   klatch admin import --data ./new chat.jsonl\n   zstd -dc chat.jsonl.zst | klatch admin import --data ./new -",
 		Flags: append([]cli.Flag{
 			&cli.StringFlag{Name: "files", Usage: "`DIR` with the attachments of a klatch export (default: beside FILE, with .files in place of .jsonl)"},
@@ -90,7 +90,7 @@ func importStore(ctx context.Context, c *cli.Context) (err error) {
 	}
 	for _, f := range chatFlags() {
 		if flag := f.Names()[0]; c.IsSet(flag) {
-			return terminal.UsageErrorf(c, "--%s is for exports of Slack and Mattermost, which must be a file or folder", flag)
+			return terminal.UsageErrorf(c, "--%s is for exports of Slack, Mattermost and Discord, which must be a file or folder", flag)
 		}
 	}
 	var done importResult

@@ -20,6 +20,7 @@ import (
 	"github.com/klatch-chat/klatch/internal/features/erasure"
 	"github.com/klatch-chat/klatch/internal/features/importer"
 	"github.com/klatch-chat/klatch/internal/features/importer/archive"
+	"github.com/klatch-chat/klatch/internal/features/importer/discord"
 	"github.com/klatch-chat/klatch/internal/features/importer/mattermost"
 	"github.com/klatch-chat/klatch/internal/features/importer/record"
 	"github.com/klatch-chat/klatch/internal/features/importer/slack"
@@ -31,9 +32,13 @@ func chatFlags() []cli.Flag {
 	return []cli.Flag{
 		&cli.StringFlag{Name: "people", Usage: "CSV `FILE` that maps people to existing accounts; --dry-run creates it (default: " + defaultPeople + ")"},
 		&cli.StringFlag{Name: "links", Usage: "CSV `FILE` to write, with a link for each new account's owner (default: " + defaultLinks + ")"},
+		&cli.StringFlag{Name: "members", Usage: "CSV `FILE` of Slack's member list, for the e-mail addresses that an export lacks"},
+		&cli.BoolFlag{Name: "send-links", Usage: "also send each unclaimed account's link by e-mail; the node needs --smtp"},
+		&cli.StringFlag{Name: "public", Usage: "channels, categories or teams, as `NAME,...` or * for all, that become public although they are of Discord or an invitation-only team"},
+		&cli.BoolFlag{Name: "undo", Usage: "remove what imports of this export have stored"},
 		&cli.BoolFlag{Name: "download-files", Usage: "download the files that the export only links to"},
 		&cli.StringFlag{Name: "outbound-allow", Usage: "networks, as `CIDR,...`, that downloads may reach besides public ones"},
-		&cli.BoolFlag{Name: "yes", Usage: "do not ask after a warning"},
+		&cli.BoolFlag{Name: "yes", Usage: "do not ask after a warning, or before an undo"},
 		&cli.BoolFlag{Name: "verbose", Usage: "list every skipped or changed record, not only the first few"},
 	}
 }
@@ -56,7 +61,10 @@ func openChatExport(name string) (*chatExport, error) {
 	if a.File == "" && slack.Detect(a) {
 		return &chatExport{a, "Slack", func(ctx context.Context, s record.Sink) error { return slack.Read(ctx, a, s) }}, nil
 	}
-	return nil, errors.Join(errors.New("this is not a klatch export, a Slack export (a zip or folder with channels.json) or a Mattermost bulk export "+
+	if files := discord.Detect(a, a.File); files != nil {
+		return &chatExport{a, "Discord", func(ctx context.Context, s record.Sink) error { return discord.Read(ctx, a, files, s) }}, nil
+	}
+	return nil, errors.Join(errors.New("this is not a klatch export, a Slack export (a zip or folder with channels.json), DiscordChatExporter's JSON or a Mattermost bulk export "+
 		"(a .jsonl file that begins with its version, or a zip or folder with one). docs/export.md describes a format to convert others to"), a.Close())
 }
 
@@ -76,11 +84,14 @@ func importChat(ctx context.Context, c *cli.Context, name string) (err error) {
 	} else if !runs {
 		return fmt.Errorf("no node runs in %s: a %s export is imported into a running node, so start it first", node.Data, source.format)
 	}
+	if c.Bool("undo") {
+		return undoChat(ctx, c, source, node.Import)
+	}
 	table, err := readPeople(c)
 	if err != nil {
 		return err
 	}
-	to := importer.Target{Node: node.Import, DryRun: c.Bool("dry-run")}
+	to := importer.Target{Node: node.Import, DryRun: c.Bool("dry-run"), Mail: c.Bool("send-links")}
 	if to.Download, err = downloader(c); err != nil {
 		return err
 	}
@@ -98,7 +109,12 @@ func importChat(ctx context.Context, c *cli.Context, name string) (err error) {
 	if err := source.readInto(ctx, x); err != nil {
 		return err
 	}
-	if to.Accounts, err = table.accounts(x.People()); err != nil {
+	if public := strings.ReplaceAll(c.String("public"), ", ", ","); public != "" {
+		if err := x.Open(strings.Split(public, ",")); err != nil {
+			return fmt.Errorf("--public: %w", err)
+		}
+	}
+	if to.Accounts, err = table.apply(x); err != nil {
 		return err
 	}
 	accounts, err := x.Run(ctx, to)
@@ -112,7 +128,12 @@ func importChat(ctx context.Context, c *cli.Context, name string) (err error) {
 	if to.DryRun {
 		result.People, err = table.write(x, accounts)
 	} else {
-		result.Links, result.Unclaimed, err = writeLinks(ctx, c, x.People(), accounts)
+		err = result.deliverLinks(ctx, c, x.People(), accounts)
+	}
+	for _, p := range x.Report.Problems {
+		if p.Reason == slack.Unreadable {
+			err = errors.Join(err, fmt.Errorf("%d messages are in folders whose names cannot be read: use the zip as Slack made it, or rename the folders after their channels", p.Count))
+		}
 	}
 	return errors.Join(result.print(c, table), err)
 }
@@ -142,7 +163,7 @@ func confirmRisks(c *cli.Context, r importer.Risks) error {
 		fmt.Fprintln(c.App.ErrWriter, "klatch: messages that are older than the retention expire at once, and cannot be imported again. "+keepRemedy)
 	}
 	if len(r.Namesakes) > 0 {
-		fmt.Fprintf(c.App.ErrWriter, "klatch: people of the export get new accounts, although accounts here have their names: %s. "+
+		fmt.Fprintf(c.App.ErrWriter, "klatch: people of the export get new accounts, although accounts here have their names or addresses: %s. "+
 			"If they are the same people, first map them in the table that --dry-run writes\n", terminal.Clipped(strings.Join(r.Namesakes, ", ")))
 	}
 	for _, m := range r.Doubts {
@@ -151,7 +172,7 @@ func confirmRisks(c *cli.Context, r importer.Risks) error {
 	if c.Bool("yes") || terminal.Of(c.App.Reader) == nil {
 		return nil
 	}
-	return terminal.Confirm(c, "Import all the same? This cannot be undone.")
+	return terminal.Confirm(c, "Import all the same?")
 }
 
 func mappingLine(m importer.Mapping) string {
@@ -215,6 +236,7 @@ type chatResult struct {
 	People    string `json:"people_file,omitempty"` // if it has been written
 	Links     string `json:"links_file,omitempty"`
 	Unclaimed int    `json:"unclaimed,omitempty"`
+	Sent      int    `json:"links_sent,omitempty"`
 }
 
 func problemTitle(p *importer.Problem) string {
@@ -229,6 +251,13 @@ func (r chatResult) print(c *cli.Context, table *peopleTable) error {
 		fmt.Fprintf(c.App.ErrWriter, "klatch: %d of the messages are older than the retention, and would expire at once. %s\n", r.Expiring, keepRemedy)
 	} else if r.Expiring > 0 {
 		fmt.Fprintf(c.App.ErrWriter, "klatch: %d of the messages are older than the retention, and expire at once\n", r.Expiring)
+	}
+	if r.Unaddressed > 0 {
+		remedy := "Enter their addresses in the table of people"
+		if r.Format == "Slack" {
+			remedy = "Add Slack's member list with --members FILE"
+		}
+		fmt.Fprintf(c.App.ErrWriter, "klatch: %d of the new accounts have no e-mail address to send a link to. %s\n", r.Unaddressed, remedy)
 	}
 	if c.Bool("json") {
 		return terminal.WriteJSON(c.App.Writer, r)
@@ -255,12 +284,16 @@ func (r chatResult) print(c *cli.Context, table *peopleTable) error {
 		fmt.Fprintln(w, mappingLine(m))
 	}
 	r.printRooms(w)
-	r.printProblems(w)
+	if r.printProblems(w); r.Closed > 0 {
+		fmt.Fprintf(w, "\n%d of the channels count as private unless --public names them, or their category or team. --public '*' names all.\n", r.Closed)
+	}
 	switch {
 	case r.People != "":
 		fmt.Fprintf(w, "\nWrote %s. For people who have an account here, enter its username in the column \"account\". Then import with --people %[1]s\n", r.People)
 	case r.DryRun && table.exists:
 		fmt.Fprintf(w, "\nRead %s, and left it unchanged. Import with --people %[1]s\n", table.path)
+	case r.Sent > 0:
+		fmt.Fprintf(w, "\nSent %d of %d links by e-mail, valid for 30 days. %s has a link for every account: pass on the others, then delete the file.\n", r.Sent, r.Unclaimed, r.Links)
 	case r.Links != "":
 		fmt.Fprintf(w, "\nWrote %s with %d links, valid for 30 days. Each opens one account: send it to its owner alone, then delete the file.\n", r.Links, r.Unclaimed)
 	}

@@ -15,6 +15,7 @@ import (
 	"github.com/urfave/cli/v2"
 
 	"github.com/klatch-chat/klatch/cli/control"
+	"github.com/klatch-chat/klatch/cli/terminal"
 	"github.com/klatch-chat/klatch/internal/features/importer"
 	"github.com/klatch-chat/klatch/internal/features/importer/people"
 	"github.com/klatch-chat/klatch/internal/features/importer/record"
@@ -31,6 +32,7 @@ type peopleTable struct {
 	path   string
 	exists bool
 	chosen []people.Row // those with an account
+	emails []people.Row // of the member list, then of the table
 }
 
 // readPeople reads the table, if there is one. It grants access to private history, so an import uses
@@ -38,6 +40,9 @@ type peopleTable struct {
 func readPeople(c *cli.Context) (*peopleTable, error) {
 	t := &peopleTable{path: cmp.Or(c.String("people"), defaultPeople)}
 	named, dry := c.String("people") != "", c.Bool("dry-run")
+	if err := t.readMembers(c.String("members")); err != nil {
+		return nil, fmt.Errorf("--members: %w", err)
+	}
 	f, err := os.Open(t.path)
 	if errors.Is(err, fs.ErrNotExist) && (dry || !named) || errors.Is(err, fs.ErrPermission) && !dry && !named {
 		return t, nil
@@ -50,6 +55,9 @@ func readPeople(c *cli.Context) (*peopleTable, error) {
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", t.path, err)
 	}
+	if named || dry {
+		t.emails = append(t.emails, rows...)
+	}
 	t.exists, t.chosen = true, slices.DeleteFunc(rows, func(r people.Row) bool { return r.Account == "" })
 	if len(t.chosen) > 0 && !dry && !named {
 		return nil, fmt.Errorf("%s maps people to accounts: add --people %[1]s to use it, or move it away", t.path)
@@ -57,14 +65,32 @@ func readPeople(c *cli.Context) (*peopleTable, error) {
 	return t, nil
 }
 
-// accounts returns the chosen usernames by the keys of people.
-func (t *peopleTable) accounts(all []record.Person) (map[string]string, error) {
-	keys, accounts := map[string]string{}, map[string]string{}
+func (t *peopleTable) readMembers(path string) error {
+	if path == "" {
+		return nil
+	}
+	f, err := os.Open(path)
+	if err != nil {
+		return err
+	}
+	defer f.Close()
+	t.emails, err = people.ReadMembers(f)
+	return err
+}
+
+// apply gives the people of an export their addresses, and returns the chosen usernames by their keys.
+func (t *peopleTable) apply(x *importer.Export) (map[string]string, error) {
+	all, keys, accounts := x.People(), map[string]string{}, map[string]string{}
 	for _, p := range all {
 		keys[strings.ToLower(people.Clean(p.Key))] = p.Key
 	}
 	for _, p := range all { // an exact match wins
 		keys[p.Key] = p.Key
+	}
+	for _, row := range t.emails {
+		if key := cmp.Or(keys[row.ID], keys[strings.ToLower(row.ID)]); key != "" && row.Email != "" {
+			x.SetEmail(key, row.Email)
+		}
 	}
 	for _, row := range t.chosen {
 		key := cmp.Or(keys[row.ID], keys[strings.ToLower(row.ID)])
@@ -96,32 +122,61 @@ func (t *peopleTable) write(x *importer.Export, accounts map[string]importer.Acc
 	return t.path, nil
 }
 
-// writeLinks writes a link for each account that its owner has not claimed yet, and returns the path and
-// their number.
-func writeLinks(ctx context.Context, c *cli.Context, all []record.Person, accounts map[string]importer.Account) (string, int, error) {
+// deliverLinks writes a link for each account that its owner has not claimed yet, and with --send-links mails one.
+func (r *chatResult) deliverLinks(ctx context.Context, c *cli.Context, all []record.Person, accounts map[string]importer.Account) error {
 	node := socketNode(c.String("data"), changeTimeout)
+	link := func(a importer.Account, send bool) (string, error) {
+		made, _, err := exchange[struct{ Token string }](ctx, node, "POST", resource("user", a.ID.String()).part("password-link"), map[string]any{"expires_in_s": seconds(linkLifetime), "send": send})
+		return made.Token, err
+	}
 	var facts control.NodeFacts
 	err := node.local.Get("/node", &facts)
 	page, _, _ := strings.Cut(facts.InviteURL, "#")
 	var rows []people.Row
+	var addressed []importer.Account
 	for _, p := range all {
 		if a := accounts[p.Key]; a.Unclaimed && err == nil {
-			var made struct{ Token string }
-			made, _, err = exchange[struct{ Token string }](ctx, node, "POST", resource("user", a.ID.String()).part("password-link"), map[string]int64{"expires_in_s": seconds(linkLifetime)})
-			rows = append(rows, people.Row{Account: a.Username, Name: p.Name, Email: p.Email, Link: page + "#password=" + made.Token})
+			var token string
+			token, err = link(a, false)
+			rows = append(rows, people.Row{ID: p.Key, Username: p.Username, Account: a.Username, Name: p.Name, Email: cmp.Or(a.Email, p.Email), Link: page + "#password=" + token})
+			if a.Email != "" && c.Bool("send-links") {
+				addressed = append(addressed, a)
+			}
 		}
 	}
 	path := cmp.Or(c.String("links"), defaultLinks)
 	if err == nil && len(rows) == 0 {
-		return "", 0, nil
+		return nil
 	}
 	if err == nil {
 		err = writePrivate(path, rows, people.WriteLinks)
 	}
 	if err != nil {
-		return "", 0, fmt.Errorf("the history is imported, but the links to the accounts are not written: %w. Run the command again, with --links FILE for another place", err)
+		return fmt.Errorf("the history is imported, but the links to the accounts are not written: %w. Run the command again, with --links FILE for another place", err)
 	}
-	return path, len(rows), nil
+	r.Links, r.Unclaimed = path, len(rows)
+	return r.sendLinks(c, addressed, link)
+}
+
+// maxMailFailures in a row mean that the mail server is down, not that addresses are wrong.
+const maxMailFailures = 10
+
+func (r *chatResult) sendLinks(c *cli.Context, to []importer.Account, link func(importer.Account, bool) (string, error)) error {
+	progress := newProgress(c.App.ErrWriter)
+	defer progress.End()
+	for i, failures := 0, 0; i < len(to) && failures < maxMailFailures; i++ {
+		if _, err := link(to[i], true); err != nil {
+			failures++
+			fmt.Fprintf(c.App.ErrWriter, "klatch: %s: %s\n", to[i].Username, terminal.Printable(err.Error()))
+		} else {
+			r.Sent, failures = r.Sent+1, 0
+		}
+		progress.Show(terminal.Reached{What: "import, sending", Done: uint64(i + 1), Total: uint64(len(to)), Unit: "links"})
+	}
+	if r.Sent < len(to) {
+		return fmt.Errorf("the history is imported, but %d of the links are not sent: run the command again, or send one with klatch admin user link NAME --send", len(to)-r.Sent)
+	}
+	return nil
 }
 
 // writePrivate writes a file that only its owner can read.

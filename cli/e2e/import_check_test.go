@@ -88,14 +88,14 @@ func (r importReport) wantNothingNew(t *testing.T) {
 
 // storedEvent is a line of klatch admin export.
 type storedEvent struct {
-	Kind, ID, Room, User, Body, Username string
-	At                                   time.Time
-	ReplyTo                              string `json:"reply_to"`
-	ThreadOnly                           bool   `json:"thread_only"`
-	Attachments                          []struct{ Name, SHA256 string }
-	Name, Title, Topic                   *string
-	Bot                                  bool
-	Private, Direct, Disabled            *bool
+	Kind, ID, Room, User, Body, Username, Message string
+	At                                            time.Time
+	ReplyTo                                       string `json:"reply_to"`
+	ThreadOnly                                    bool   `json:"thread_only"`
+	Attachments                                   []struct{ Name, SHA256 string }
+	Name, Title, Topic                            *string
+	Bot                                           bool
+	Private, Direct, Disabled                     *bool
 }
 
 type storedRoom struct {
@@ -119,6 +119,7 @@ func (n *groupNode) history() *storedHistory {
 func historyIn(t *testing.T, export string) *storedHistory {
 	t.Helper()
 	h := &storedHistory{usernames: map[string]string{}, disabled: map[string]bool{}, bots: map[string]bool{}, rooms: map[string]*storedRoom{}}
+	posts := map[string]*storedEvent{}
 	for line := range strings.Lines(export) {
 		e := &storedEvent{}
 		mustSucceed(t, json.Unmarshal([]byte(line), e))
@@ -140,7 +141,11 @@ func historyIn(t *testing.T, export string) *storedHistory {
 			takeIfSet(&r.private, e.Private)
 			takeIfSet(&r.direct, e.Direct)
 		case "message_posted":
-			h.messages = append(h.messages, e)
+			h.messages, posts[e.ID] = append(h.messages, e), e
+		case "message_edited":
+			if post := posts[e.Message]; post != nil {
+				post.Body = e.Body
+			}
 		}
 	}
 	return h

@@ -121,18 +121,18 @@ func (s *chatSource) readSlackDays(t *testing.T, room *sourceRoom, days [][]byte
 	byTS, threads := map[string]*sourcePost{}, map[*sourcePost]string{}
 	for _, day := range days {
 		var messages []struct {
-			TS, User, Text, Subtype string
-			Bot                     string `json:"bot_id"`
-			Thread                  string `json:"thread_ts"`
-			Files                   []struct{}
-			Reactions               []struct{ Users []string }
+			TS, User, Text, Subtype, Username string
+			Bot                               string `json:"bot_id"`
+			Thread                            string `json:"thread_ts"`
+			Files                             []struct{}
+			Reactions                         []struct{ Users []string }
 		}
 		mustSucceed(t, json.Unmarshal(day, &messages))
 		for _, m := range messages {
 			seconds, fraction, _ := strings.Cut(m.TS, ".")
 			at, _ := strconv.ParseInt(seconds+(fraction + "000")[:3], 10, 64) // 0 without a time
 			notice := strings.HasPrefix(m.Subtype, "channel_") || strings.HasPrefix(m.Subtype, "group_")
-			p := &sourcePost{room: room, author: cmp.Or(m.User, m.Bot), username: usernames[m.User], at: at, text: m.Text, files: len(m.Files), optional: notice}
+			p := &sourcePost{room: room, author: cmp.Or(m.User, m.Bot+strings.ToLower(m.Username)), username: usernames[m.User], at: at, text: m.Text, files: len(m.Files), optional: notice}
 			s.add(p)
 			for _, r := range m.Reactions {
 				s.records["reaction"] += len(r.Users)

@@ -29,6 +29,14 @@ func (h *controlHandler) importHandler() http.HandlerFunc {
 			}
 			return h.apply(ctx, events)
 		}
+		s.Away = func() string {
+			for _, m := range h.members.erasureMembers() {
+				if !m.Reachable && h.members.stream == nil { // a stream has all acknowledged writes
+					return m.ID
+				}
+			}
+			return ""
+		}
 		s.Flush = func(ctx context.Context) error {
 			ctx, cancel := context.WithTimeout(ctx, importFlushTimeout)
 			defer cancel()

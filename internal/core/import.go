@@ -40,9 +40,9 @@ func NewImportOrigin(after Position) Origin {
 // Imported reports whether the events of an origin come from another chat.
 func (o Origin) Imported() bool { return o>>32 == importPrefix }
 
-// isBackfill reports whether an event adds to the past of a room. New rooms and members do not.
+// isBackfill reports whether an event changes the past of a room. New rooms and members do not.
 func isBackfill(ev *Event) bool {
-	return ev.Origin.Imported() && (ev.Kind == KindPosted || ev.Kind == KindReacted || ev.Kind == KindRead || ev.Kind == KindRecordSet)
+	return ev.Origin.Imported() && (ev.Kind == KindRead || ev.Kind == KindRecordSet || !messageIn(ev).IsZero())
 }
 
 func endsImport(ev *Event) bool {

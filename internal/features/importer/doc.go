@@ -10,13 +10,13 @@
 //   - A person becomes an existing account only if the operator says so, never by name. Private history
 //     goes only into a private room, and no import adds members to a private room that it has not created.
 //   - Messages keep their millisecond. They arrive as read, and cause no push or webhook (internal/core/import.go).
-//   - Memory grows with people and rooms, not with messages.
+//   - Memory grows with people and rooms, not with messages, except in an undo and in package discord.
 //
 // # Data flow
 //
 //	command: export -> format's reader -> Export (export.go), which sorts on disk (spool.go) -> Run (run.go)
 //	                                        | plan, batches, files, finish (protocol.go)
-//	node:    Server (server.go) -> accounts and rooms (server_plan.go), messages (server_messages.go) -> Apply
+//	node:    Server (server.go) -> server_people.go, rooms (server_plan.go), server_messages.go -> Apply
 //
 // The ID of a message is its time, and the stamps of an origin must rise. So each run writes two new
 // origins: one for accounts, rooms and members, dated now so that they take nobody's name, and one for
@@ -31,7 +31,24 @@
 // origin, which keeps the copies that people have seen. If the failed run had got further, its last replies
 // belong to hidden roots: the next run replaces them.
 //
+// # Undo
+//
+// An undo (undo.go, server_undo.go) reads the export too, and finds its records as an import does. So it needs no
+// journal, covers all runs of any version, and continues when it is repeated on any node. It deletes
+//
+//   - a message, unless it was edited here or has a reply that stays;
+//   - a room that an import has created, unless a message stays in it;
+//   - an account that an import has created, unless somebody has claimed it or something that stays needs it.
+//
+// It changes nothing in a room on hold. Before each commit it catches up with the cluster and looks again.
+//
+// Its events are ordinary deletions, which every version applies and erases, in the log of an import. That is how
+// the next import tells them from those of people. Deletion is final, so that import gives a message a numbered
+// nonce, and an account or room the next of a chain of IDs.
+//
 // # Rejected alternatives
+//
+// An event that withdraws a whole origin: released versions would keep showing it, and no root of a thread could stay.
 //
 // A journal of converted events to resume from: it would not survive the node, and a later export would
 // need a map of IDs anyway. Reading the export in the node: that may not see the operator's files, and a

@@ -2,12 +2,14 @@ package importer
 
 import (
 	"cmp"
+	"fmt"
 	"io/fs"
 	"maps"
 	"slices"
 	"strings"
 	"time"
 
+	"github.com/klatch-chat/klatch/internal/core"
 	"github.com/klatch-chat/klatch/internal/features/importer/record"
 )
 
@@ -21,6 +23,7 @@ type Export struct {
 	authors  map[[2]string]record.Place // by room and author: their first message there
 	reactors map[string]record.Place
 	posts    map[string]int       // by author
+	sizes    map[string]uint64    // messages, by room
 	oldest   map[string]time.Time // by room
 	newest   time.Time            // of the messages that are not dated in the future
 	spool    spool
@@ -50,7 +53,7 @@ func NewExport(o Options) (*Export, error) {
 	return &Export{
 		Options: o, begun: time.Now(), spool: spool{file: file, runBytes: spoolRunBytes},
 		Report: Report{Counts: map[record.Kind]*Count{}, Problems: []*Problem{}, Rooms: []Room{}, tell: o.Problem, problems: map[problemKey]*Problem{}},
-		people: map[string]record.Person{}, rooms: map[string]*record.Room{},
+		people: map[string]record.Person{}, rooms: map[string]*record.Room{}, sizes: map[string]uint64{},
 		authors: map[[2]string]record.Place{}, reactors: map[string]record.Place{}, posts: map[string]int{}, oldest: map[string]time.Time{},
 	}, nil
 }
@@ -110,6 +113,7 @@ func (x *Export) Message(m record.Message) error {
 		x.newest = m.Time
 	}
 	x.posts[m.Author]++
+	x.sizes[m.Room]++
 	if x.total++; x.total%1024 == 0 {
 		x.Progress("import, reading", x.total, 0)
 	}
@@ -169,3 +173,48 @@ func (x *Export) People() []record.Person {
 
 // Posts returns how many messages a person has in the export.
 func (x *Export) Posts(key string) int { return x.posts[key] }
+
+// SetEmail replaces the e-mail address of a person.
+func (x *Export) SetEmail(key, address string) {
+	if p, listed := x.people[key]; listed {
+		p.Email = address
+		x.people[key] = p
+	}
+}
+
+// Open makes rooms public that are private only for a record.Room.Doubt: those with one of some names, in a team or
+// category with one, or for "*" all.
+func (x *Export) Open(names []string) error {
+	var chosen []*record.Room
+	for _, name := range names {
+		before := len(chosen)
+		for _, r := range x.rooms {
+			if r.Doubt != "" && name != "" && slices.ContainsFunc([]string{"*", r.Name, r.Team, r.Category}, func(s string) bool { return strings.EqualFold(s, name) }) {
+				chosen = append(chosen, r)
+			}
+		}
+		if len(chosen) == before && name != "*" {
+			return fmt.Errorf("the export has no channel, category or team %q that could become public", name)
+		}
+	}
+	for _, r := range chosen {
+		r.Access, r.Doubt = record.Public, ""
+	}
+	return nil
+}
+
+func (x *Export) request(dryRun bool) planRequest {
+	in := planRequest{DryRun: dryRun, Newest: core.Time(max(0, x.newest.UnixMilli())), People: x.People(), Messages: x.sizes}
+	in.Oldest = in.Newest
+	for _, oldest := range x.oldest {
+		in.Oldest = min(in.Oldest, core.Time(oldest.UnixMilli()))
+	}
+	for _, key := range slices.Sorted(maps.Keys(x.rooms)) {
+		in.Rooms = append(in.Rooms, *x.rooms[key])
+	}
+	rank := map[record.Access]int{record.Private: 1, record.Direct: 2} // public rooms choose their names first
+	slices.SortStableFunc(in.Rooms, func(a, b record.Room) int {
+		return cmp.Or(rank[a.Access]-rank[b.Access], cmp.Compare(a.Name, b.Name))
+	})
+	return in
+}

@@ -352,7 +352,7 @@ func TestFilesThatComeLater(t *testing.T) {
 	}}
 	wantCount(t, must(s.try(c, to)), record.KindFile, Count{Imported: 1, Skipped: 1})
 	wantCount(t, must(s.try(c, to)), record.KindFile, Count{Present: 1, Skipped: 1})
-	if list := s.history("a"); len(list) != 2 || !strings.Contains(list[0].Body, "a.txt") || len(list[1].Files) != 1 {
+	if list := s.history("a"); len(list) != 2 || list[0].Body != "see\n\n*File not imported:* `b.txt`" || len(list[1].Files) != 1 {
 		t.Errorf("the room has %+v", list)
 	}
 }

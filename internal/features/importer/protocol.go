@@ -16,21 +16,29 @@ import (
 // Requests and responses are gob, except the content of a file. The names have a version, because the
 // command and the node may be different binaries.
 const (
-	stepPlan   = "plan-1"
+	stepPlan   = "plan-2"
 	stepFile   = "file-1"
-	stepBatch  = "batch-1"
+	stepBatch  = "batch-2"
 	stepFinish = "finish-1"
+
+	// An undo sends a plan, then all messages, then each room, then the end.
+	stepUndo     = "undo-1"
+	stepUndoFind = "undo-find-1"
+	stepUndoRoom = "undo-room-1"
+	stepUndoEnd  = "undo-end-1"
 )
 
 // Node sends one step to a Server, and returns the response.
 type Node func(ctx context.Context, step string, query url.Values, body io.Reader) (io.ReadCloser, error)
 
 type planRequest struct {
-	DryRun   bool
-	Newest   core.Time // of the export's messages
-	People   []record.Person
-	Rooms    []record.Room
-	Accounts map[string]string // usernames that the operator has chosen, by the key of a person
+	DryRun         bool
+	Mail           bool              // the node must be able to send e-mail
+	Oldest, Newest core.Time         // of the export's messages
+	Messages       map[string]uint64 // by the key of a room
+	People         []record.Person
+	Rooms          []record.Room
+	Accounts       map[string]string // usernames that the operator has chosen, by the key of a person
 }
 
 type plan struct {
@@ -50,7 +58,12 @@ type Account struct {
 	Chosen     bool   // the operator has chosen an existing one for this run
 	Deleted    bool   // since an earlier import
 	Unclaimed  bool   // an import has created it for a person, who has not signed in yet
-	Suggestion string // an existing account with the person's name
+	Suggestion string // an existing account with the person's address or name
+	Access     string // what the report says about a guest or an outsider
+	Email      string // of an unclaimed account
+	EmailTaken bool   // by another account
+
+	own, shared core.ID // see idsOfPerson
 }
 
 // Room is where the messages of a room go.
@@ -65,6 +78,9 @@ type Room struct {
 	Removed  []string `json:"removed,omitempty"`  // members of a private room whom the export no longer lists
 	Added    []string `json:"added,omitempty"`    // to a private room that exists
 	Outdated bool     `json:"outdated,omitempty"` // a private room that has its members from a later export
+	Unsorted bool     `json:"-"`                  // its category exceeds a limit
+
+	own core.ID // of an existing room: its ID unless it is Merged
 }
 
 // ref finds an imported message in its room.
@@ -74,13 +90,14 @@ type ref struct {
 }
 
 type message struct {
-	Ref, Parent  ref
-	Room, Author core.ID
-	Parts        []part // one, unless the text is too long for that
-	Broadcast    bool
-	Pinned       bool
-	Reactions    []reaction
-	Files        []file
+	Ref, Parent, Quote ref
+	Room, Author       core.ID
+	Parts              []part // one, unless the text is too long for that
+	Broadcast          bool
+	Edited             bool
+	Pinned             bool
+	Reactions          []reaction
+	Files              []file
 }
 
 type file struct {
@@ -126,6 +143,12 @@ type outcome struct {
 type finishRequest struct {
 	Run   core.Origin
 	Rooms []core.ID
+}
+
+type undoRequest struct {
+	Run      core.Origin
+	Messages []message // with only Ref and Room
+	Room     string    // a key
 }
 
 type savedFile struct {

@@ -16,6 +16,10 @@ type Report struct {
 	Mappings []Mapping              `json:"mappings"`
 	// Expiring counts the imported messages that are older than their room's retention.
 	Expiring int `json:"expiring"`
+	// Closed counts the rooms that Export.Open could have made public.
+	Closed int `json:"closed"`
+	// Unaddressed counts the unclaimed accounts without an e-mail address.
+	Unaddressed int `json:"without_address"`
 
 	tell     func(p *Problem, where string) // may be nil
 	problems map[problemKey]*Problem
@@ -97,6 +101,38 @@ func (r *Report) skip(at record.Place, kind record.Kind, reason, detail string) 
 // note reports something about a record that is imported.
 func (r *Report) note(at record.Place, kind record.Kind, reason, detail string) {
 	r.problem(at, Problem{Kind: kind, Reason: reason}, detail)
+}
+
+func (r *Report) countPerson(p record.Person, a Account) {
+	if a.Deleted {
+		r.skip(p.Place, record.KindPerson, "was deleted here", p.Key)
+		return
+	}
+	if r.keep(record.KindPerson, a.New); a.EmailTaken {
+		r.note(p.Place, record.KindPerson, "has the e-mail address of another account, and gets none", a.Username)
+	} else if a.New && a.Suggestion != "" {
+		r.note(p.Place, record.KindPerson, "has the name of an existing account, and gets another", a.Suggestion+" becomes "+a.Username)
+	}
+	if a.Access != "" {
+		r.note(p.Place, record.KindPerson, a.Access, a.Username)
+	}
+	if a.Unclaimed && a.Email == "" {
+		r.Unaddressed++
+	}
+}
+
+func (r *Report) noteRoom(source record.Room, room Room) {
+	if source.Doubt != "" && (room.New || !room.Private && room.Refusal != roomDeleted) {
+		if r.Closed++; room.New {
+			r.note(source.Place, record.KindRoom, source.Doubt, source.Name)
+		}
+	}
+	if room.New && source.Access == record.Private && len(source.Members) == 0 {
+		r.note(source.Place, record.KindRoom, "is private and lists no members: nobody can read it until you add some", source.Name)
+	}
+	if room.Unsorted {
+		r.note(source.Place, record.KindRoom, "gets no category, because the server has too many", source.Name)
+	}
 }
 
 // noteMembers reports who gains or loses access to a private room that exists.

@@ -6,7 +6,6 @@ import (
 	"crypto/sha256"
 	"encoding/base64"
 	"errors"
-	"maps"
 	"slices"
 	"strconv"
 	"strings"
@@ -21,6 +20,7 @@ import (
 type Target struct {
 	Node     Node
 	DryRun   bool
+	Mail     bool              // refuse a node that sends no e-mail
 	Accounts map[string]string // existing usernames, by the key of a person
 	// Download gets the files that the export only links to; nil: they are skipped.
 	Download Downloader
@@ -34,7 +34,7 @@ type Target struct {
 // Risks are reasons to ask before an import.
 type Risks struct {
 	Expiring  bool      // some messages are older than their room's retention
-	Namesakes []string  // existing accounts whose names new ones would have had
+	Namesakes []string  // existing accounts whose names or addresses new ones would have had
 	Doubts    []Mapping // those that look like mistakes
 }
 
@@ -87,14 +87,8 @@ func (x *Export) Run(ctx context.Context, to Target) (_ map[string]Account, err 
 }
 
 func (r *runner) makePlan(ctx context.Context) (err error) {
-	in := planRequest{DryRun: r.DryRun, Newest: core.Time(max(0, r.newest.UnixMilli())), People: r.Export.People(), Accounts: r.Accounts}
-	for _, key := range slices.Sorted(maps.Keys(r.rooms)) {
-		in.Rooms = append(in.Rooms, *r.rooms[key])
-	}
-	rank := map[record.Access]int{record.Private: 1, record.Direct: 2} // public rooms choose their names first
-	slices.SortStableFunc(in.Rooms, func(a, b record.Room) int {
-		return cmp.Or(rank[a.Access]-rank[b.Access], cmp.Compare(a.Name, b.Name))
-	})
+	in := r.request(r.DryRun)
+	in.Accounts, in.Mail = r.Accounts, r.Mail
 	if err := r.confirm(ctx, in); err != nil {
 		return err
 	}
@@ -103,11 +97,7 @@ func (r *runner) makePlan(ctx context.Context) (err error) {
 	}
 	r.Report.Mappings = mappings(in.People, r.plan)
 	for _, p := range in.People {
-		if a := r.plan.People[p.Key]; a.Deleted {
-			r.Report.skip(p.Place, record.KindPerson, "was deleted here", p.Key)
-		} else if r.Report.keep(record.KindPerson, a.New); a.New && a.Suggestion != "" {
-			r.Report.note(p.Place, record.KindPerson, "has the name of an existing account, and gets another", a.Suggestion+" becomes "+a.Username)
-		}
+		r.Report.countPerson(p, r.plan.People[p.Key])
 	}
 	for _, source := range in.Rooms {
 		room := r.plan.Rooms[source.Key]
@@ -115,6 +105,10 @@ func (r *runner) makePlan(ctx context.Context) (err error) {
 			r.Report.skip(source.Place, record.KindRoom, room.Refusal, source.Name)
 		} else if r.Report.keep(record.KindRoom, room.New); room.New && source.Access != record.Direct && utf8.RuneCountInString(source.Topic) > maxTopic {
 			r.Report.note(source.Place, record.KindRoom, "has a topic that is shortened", source.Name)
+		}
+		r.Report.noteRoom(source, room)
+		if room.Merged && !room.Private && room.Refusal == "" && slices.ContainsFunc(source.Members, func(key string) bool { return r.people[key].Guest }) {
+			r.Report.note(source.Place, record.KindRoom, "has guests, who can read all of the existing room that it goes into", source.Name)
 		}
 		r.Report.noteMembers(source, room)
 	}
@@ -180,7 +174,10 @@ func (r *runner) add(ctx context.Context, m *record.Message) error {
 }
 
 func (r *runner) convert(m *record.Message, room, author core.ID) message {
-	out := message{Ref: refOf(m.Ref), Room: room, Author: author, Parts: r.partsOf(m.Text), Broadcast: m.Broadcast, Pinned: m.Pinned}
+	out := message{Ref: refOf(m.Ref), Room: room, Author: author, Parts: r.partsOf(m.Text), Broadcast: m.Broadcast, Edited: m.Edited, Pinned: m.Pinned}
+	if !m.Quote.Time.IsZero() {
+		out.Quote = refOf(m.Quote)
+	}
 	if !m.Parent.Time.IsZero() {
 		out.Parent = refOf(m.Parent)
 	}

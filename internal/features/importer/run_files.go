@@ -25,10 +25,12 @@ func (l *lostFile) Error() string { return l.reason }
 
 var errTooLarge = &lostFile{reason: "is larger than the node's --max-upload"}
 
+const notePrefix = "*File not imported:* "
+
 // noteOf returns the line that stands in a message for a lost file. A later run finds it there, so it
 // must not change.
 func noteOf(f record.File) string {
-	return "*File not imported:* `" + strings.ReplaceAll(cmp.Or(oneLine(record.Plain(f.Name), maxTitle), "no name"), "`", "'") + "`"
+	return notePrefix + "`" + strings.ReplaceAll(cmp.Or(oneLine(record.Plain(f.Name), maxTitle), "no name"), "`", "'") + "`"
 }
 
 // sendFiles stores the files of the batch that the node lacks. A message names those that are lost.

@@ -28,6 +28,9 @@ type Store interface {
 	ExpiredBefore(room core.ID) (core.ID, error)
 	// RoleVersion returns the event that has decided a role; zero for a user who was never in the room.
 	RoleVersion(room, user core.ID) (core.ID, error)
+	// DeletionVersion returns the event that has deleted a message; zero if there is none.
+	DeletionVersion(room, message core.ID) (core.ID, error)
+	EachReaction(ctx context.Context, room, message core.ID, fn func(of core.MessageRef, user core.ID, emoji string)) error
 	// EverReacted and EverSet are also true of what has been removed.
 	EverReacted(room, message, user core.ID, emoji string) (bool, error)
 	EverSet(owner core.ID, record *core.RecordSet) (bool, error)
@@ -46,9 +49,12 @@ type Server struct {
 	Save func(core.NewUpload, io.Reader) (core.Attachment, error)
 	// Flush waits until another node has what this one has, if there is one.
 	Flush func(context.Context) error
+	// Away names a member of the cluster that is not reachable, if there is one. It may be nil.
+	Away func() string
 
-	mu  sync.Mutex // held during a step, so that it sees all that the one before has written
-	run *run       // nil: none
+	mu   sync.Mutex // held during a step, so that it sees all that the one before has written
+	run  *run       // nil: none
+	undo *undo      // nil: none
 }
 
 // run is the import that began last.
@@ -109,7 +115,7 @@ func (s *Server) current(origin core.Origin) (*run, error) {
 }
 
 var (
-	errEnded = errors.New("the node has restarted, or another import has begun there")
+	errEnded = errors.New("the node has restarted, or another import or undo has begun there")
 	errAlone = errors.New("the node cannot reach most of its cluster, which must know of the import: see klatch cluster members")
 )
 
@@ -122,6 +128,14 @@ func (s *Server) Serve(ctx context.Context, step string, query url.Values, body 
 		return serve(ctx, s, body, s.addBatch)
 	case stepFinish:
 		return serve(ctx, s, body, s.finish)
+	case stepUndo:
+		return serve(ctx, s, body, s.beginUndo)
+	case stepUndoFind:
+		return serve(ctx, s, body, undoing(s, (*undo).find))
+	case stepUndoRoom:
+		return serve(ctx, s, body, undoing(s, (*undo).clear))
+	case stepUndoEnd:
+		return serve(ctx, s, body, undoing(s, (*undo).end))
 	case stepFile:
 		size, _ := strconv.ParseInt(query.Get("size"), 10, 64)
 		file, err := s.Save(core.NewUpload{Name: query.Get("name"), Type: query.Get("type"), Size: size, MinSize: size}, body)

@@ -1,10 +1,10 @@
 package importer
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/klatch-chat/klatch/internal/core"
@@ -28,6 +28,7 @@ type batchWriter struct {
 	empty   map[core.ID][2]core.Time            // by room: the store has no message between these
 	expired map[core.ID]core.ID                 // by room
 	pinned  map[core.ID]map[core.ID]bool        // by room
+	undone  map[postKey]int                     // how many copies undos have deleted
 }
 
 type moment struct {
@@ -35,12 +36,22 @@ type moment struct {
 	at   core.Time
 }
 
-func (s *Server) addBatch(ctx context.Context, in batch) (outcomes []outcome, err error) {
-	w := &batchWriter{
+// postKey identifies the copies of an imported post.
+type postKey struct {
+	room  core.ID
+	nonce string
+}
+
+func (s *Server) newBatchWriter(size int) *batchWriter {
+	return &batchWriter{
 		Server: s, run: &run{changed: map[core.ID]bool{}},
-		moments: make(map[moment]map[string]*core.Message, len(in.Messages)), empty: map[core.ID][2]core.Time{},
-		expired: map[core.ID]core.ID{}, pinned: map[core.ID]map[core.ID]bool{},
+		moments: make(map[moment]map[string]*core.Message, size), empty: map[core.ID][2]core.Time{},
+		expired: map[core.ID]core.ID{}, pinned: map[core.ID]map[core.ID]bool{}, undone: map[postKey]int{},
 	}
+}
+
+func (s *Server) addBatch(ctx context.Context, in batch) (outcomes []outcome, err error) {
+	w := s.newBatchWriter(len(in.Messages))
 	if in.Run != 0 {
 		if w.run, err = s.current(in.Run); err != nil {
 			return nil, err
@@ -74,7 +85,7 @@ func (s *Server) addBatch(ctx context.Context, in batch) (outcomes []outcome, er
 	return outcomes, nil
 }
 
-// at returns the messages that a room has from one millisecond, by nonce.
+// at returns the messages that a room has from one millisecond, by nonce, without those that an undo has deleted.
 func (w *batchWriter) at(room core.ID, at core.Time) (map[string]*core.Message, error) {
 	if found, ok := w.moments[moment{room, at}]; ok {
 		return found, nil
@@ -88,8 +99,16 @@ func (w *batchWriter) at(room core.ID, at core.Time) (map[string]*core.Message, 
 	if at > w.empty[room][0] { // not the root of a thread
 		w.empty[room] = [2]core.Time{at, next}
 	}
-	for i := range list {
-		found[list[i].Nonce] = &list[i]
+	for i := 0; err == nil && i < len(list); i++ {
+		var deletion core.ID
+		if list[i].Deleted {
+			deletion, err = w.Store.DeletionVersion(room, list[i].ID)
+		}
+		if nonce, _, _ := strings.Cut(list[i].Nonce, copyMark); deletion.Origin().Imported() {
+			w.undone[postKey{room, nonce}]++
+		} else {
+			found[nonce] = &list[i]
+		}
 	}
 	if len(list) > 0 {
 		w.newest = max(w.newest, list[len(list)-1].ID.Stamp())
@@ -112,25 +131,25 @@ func (w *batchWriter) message(m *message) (o outcome, err error) {
 	if err != nil {
 		return o, err
 	}
-	root, orphan, err := w.parent(m)
+	reply, orphan, err := w.parent(m)
 	if err != nil {
 		return o, err
 	}
 	stored, ok := now[m.Ref.Nonce]
-	if ok = ok && !w.replaces(stored, root); ok {
+	if ok = ok && (stored.User != m.Author || !w.replaces(stored, reply.ReplyTo)); ok {
 		o.Message, o.Lacks = present, w.addLostFiles(m, now)
 	} else {
 		if stored == nil {
 			w.stamp = max(w.stamp, w.newest)
 		}
-		stored, o.Orphan, o.Lacks = &core.Message{ReplyTo: root}, orphan, make([]bool, len(m.Files))
+		stored, o.Orphan, o.Lacks = &core.Message{ReplyTo: reply.ReplyTo, ThreadOnly: !reply.ReplyTo.IsZero() && !m.Broadcast}, orphan, make([]bool, len(m.Files))
 		var files []core.Attachment
 		for i, f := range m.Files {
 			if o.Lacks[i] = true; f.Stored != nil {
 				files = append(files, *f.Stored)
 			}
 		}
-		stored.ID = w.post(m, m.Ref.Nonce, stored.ReplyTo, m.Parts, files)
+		stored.ID = w.post(m, m.Ref.Nonce, reply, m.Parts, files)
 		now[m.Ref.Nonce] = stored
 	}
 	if o.Reactions, err = w.react(m, stored, ok); err == nil && m.Pinned {
@@ -142,11 +161,14 @@ func (w *batchWriter) message(m *message) (o outcome, err error) {
 // replaces reports whether a stored reply needs a new copy, which hides it by a lower ID. That is so if two
 // nodes have imported its root, and it belongs to the copy that is hidden now.
 func (w *batchWriter) replaces(stored *core.Message, root core.ID) bool {
-	if root.IsZero() || stored.ReplyTo.IsZero() || stored.ReplyTo == root || stored.Deleted || stored.EditedAt != 0 {
+	if root.IsZero() || stored.ReplyTo.IsZero() || stored.ReplyTo == root || stored.Deleted || editedHere(stored) {
 		return false
 	}
 	return core.MakeID(w.next(stored.At), w.origin).Compare(stored.ID) < 0
 }
+
+// editedHere reports whether somebody has edited an imported message. An import's edits have the message's time.
+func editedHere(m *core.Message) bool { return m.EditedAt > m.At }
 
 // addLostFiles finds the files that a stored message still names as lost. Those that have arrived now follow
 // it, because no event adds a file to a message. now has the messages of its millisecond.
@@ -156,18 +178,48 @@ func (w *batchWriter) addLostFiles(m *message, now map[string]*core.Message) []b
 		return lacks
 	}
 	var text strings.Builder
+	var parts []*core.Message
 	for i := 0; now[partNonce(m.Ref.Nonce, i)] != nil; i++ {
-		text.WriteString(now[partNonce(m.Ref.Nonce, i)].Body)
+		parts = append(parts, now[partNonce(m.Ref.Nonce, i)])
+		text.WriteString(parts[i].Body)
 	}
+	lost := map[string]bool{} // by note, which files of one name share
 	for i, f := range m.Files {
 		nonce := fmt.Sprint(m.Ref.Nonce, "-file", i)
-		if lacks[i] = now[nonce] == nil && strings.Contains(text.String(), f.Note); lacks[i] && f.Stored != nil {
+		lacks[i] = now[nonce] == nil && strings.Contains(text.String(), f.Note)
+		lost[f.Note] = lost[f.Note] || lacks[i] && f.Stored == nil
+		if lacks[i] && f.Stored != nil && !slices.ContainsFunc(first.Files, func(a core.Attachment) bool { return a.Hash == f.Stored.Hash && a.Name == f.Stored.Name }) {
 			w.stamp = max(w.stamp, w.newest)
-			now[nonce] = &core.Message{ID: w.post(m, nonce, first.ReplyTo, nil, []core.Attachment{*f.Stored})}
+			now[nonce] = &core.Message{ID: w.post(m, nonce, core.Posted{ReplyTo: first.ReplyTo}, nil, []core.Attachment{*f.Stored})}
 		}
+	}
+	for _, part := range parts {
+		w.removeNotes(part, lost)
 	}
 	return lacks
 }
+
+// removeNotes removes the lines about files that are no longer lost. A post without other text keeps their names.
+func (w *batchWriter) removeNotes(post *core.Message, lost map[string]bool) {
+	body := strings.Join(slices.DeleteFunc(strings.Split(post.Body, "\n"), func(line string) bool {
+		isLost, isNote := lost[line]
+		return isNote && !isLost
+	}), "\n")
+	if body == post.Body || editedHere(post) {
+		return
+	}
+	if body = strings.TrimRight(body, "\n"); body == "" && len(post.Files) == 0 {
+		body = strings.ReplaceAll(post.Body, notePrefix, "")
+	}
+	post.Body, w.stamp = body, max(w.stamp, w.newest+2) // the edit before follows a post and its Attached
+	w.add(post.At, core.KindEdited, post.Room, post.User, &core.Edited{Message: post.ID, Body: body, Mentions: post.Mentions})
+}
+
+// copyMark precedes the number of a post's copy in its nonce. The first has none.
+const copyMark = "~"
+
+// isPartOf reports whether a nonce is that of a message, or of one of its further posts.
+func isPartOf(nonce, first string) bool { return strings.HasPrefix(nonce+"-", first+"-") }
 
 func partNonce(nonce string, i int) string {
 	if i == 0 {
@@ -176,26 +228,39 @@ func partNonce(nonce string, i int) string {
 	return fmt.Sprint(nonce, "-", i)
 }
 
-// parent returns the root of a message's thread.
-func (w *batchWriter) parent(m *message) (root core.ID, missing bool, err error) {
-	if m.Parent == (ref{}) {
-		return root, false, nil
+// earlier returns the message that another one refers to; nil if it is not there.
+func (w *batchWriter) earlier(m *message, to ref) (*core.Message, error) {
+	if to.At <= 0 || to.At > m.Ref.At {
+		return nil, nil
 	}
-	if m.Parent.At <= 0 || m.Parent.At > m.Ref.At {
-		return root, true, nil
+	then, err := w.at(m.Room, to.At)
+	return then[to.Nonce], err
+}
+
+// parent returns the fields of a post that say what it replies to, as the page sets them.
+func (w *batchWriter) parent(m *message) (reply core.Posted, missing bool, err error) {
+	parent, err := w.earlier(m, m.Parent)
+	if parent == nil || err != nil {
+		return reply, m.Parent != ref{}, err
 	}
-	then, err := w.at(m.Room, m.Parent.At)
-	parent := then[m.Parent.Nonce]
-	if parent == nil {
-		return root, true, err
+	if reply.ReplyTo = parent.ID; parent.ThreadOnly { // threads are flat
+		reply.ReplyTo = parent.ReplyTo
 	}
-	return cmp.Or(parent.ReplyTo, parent.ID), false, err // threads are flat
+	quoted, err := w.earlier(m, m.Quote)
+	if quoted != nil && (m.Broadcast || quoted != parent) {
+		reply.Data = `{"klatch":{"quote":"` + quoted.ID.String() + `"}}`
+	}
+	return reply, false, err
 }
 
 // post adds as many posts as the parts and files of a message need, and returns the ID of the first.
-func (w *batchWriter) post(m *message, nonce string, root core.ID, parts []part, files []core.Attachment) (first core.ID) {
+func (w *batchWriter) post(m *message, nonce string, reply core.Posted, parts []part, files []core.Attachment) (first core.ID) {
 	for i := 0; i < len(parts) || len(files) > 0; i++ {
-		p := &core.Posted{Nonce: partNonce(nonce, i), ReplyTo: root, ThreadOnly: !root.IsZero() && !m.Broadcast}
+		p := new(reply)
+		p.Nonce, p.ThreadOnly = partNonce(nonce, i), !p.ReplyTo.IsZero() && !m.Broadcast
+		if n := w.undone[postKey{m.Room, p.Nonce}]; n > 0 { // or else the deleted copy would hide it
+			p.Nonce += fmt.Sprint(copyMark, n)
+		}
 		if i < len(parts) {
 			p.Body, p.Mentions = parts[i].Body, parts[i].Mentions
 		}
@@ -211,6 +276,9 @@ func (w *batchWriter) post(m *message, nonce string, root core.ID, parts []part,
 				attached.Files = append(attached.Files, f.Contents()...)
 			}
 			w.add(m.Ref.At, core.KindAttached, m.Room, m.Author, attached)
+		}
+		if m.Edited && i == len(parts)-1 {
+			w.add(m.Ref.At, core.KindEdited, m.Room, m.Author, &core.Edited{Message: id, Body: p.Body, Mentions: p.Mentions})
 		}
 	}
 	return first

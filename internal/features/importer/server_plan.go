@@ -7,9 +7,10 @@ import (
 	"fmt"
 	"slices"
 	"strconv"
-	"strings"
 
 	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/internal/features/categories"
+	"github.com/klatch-chat/klatch/internal/features/email"
 	"github.com/klatch-chat/klatch/internal/features/importer/record"
 	"github.com/klatch-chat/klatch/internal/features/rooms"
 )
@@ -22,32 +23,57 @@ var targets = core.RecordType[core.ID]{Name: "import.target"}
 // it has its members. An older export must not let anybody back in.
 var membersAsOf = core.RecordType[int64]{Name: "import.members"}
 
+// membersUndone is the value of membersAsOf after an undo, which may have removed all imported members.
+const membersUndone = -1
+
 // planner decides what becomes of people and rooms, and collects the events for that.
 type planner struct {
 	*Server
 	log
 	plan
-	newest               int64           // of the export
-	usernames, roomNames map[string]bool // that it has given away
+	newest               int64              // of the export
+	messages             map[string]uint64  // of the export, by the key of a room
+	usernames, roomNames map[string]bool    // that it has given away
+	addresses            map[string]core.ID // that it has given to accounts
+	sidebar              *categories.Importer
+	silent               []core.ID                 // new rooms without messages
+	memberships          map[[2]core.ID]membership // by room and user; nil until importedMember needs them
 }
 
-func (s *Server) plan(ctx context.Context, in planRequest) (plan, error) {
+// decide stores nothing.
+func (s *Server) decide(ctx context.Context, in planRequest) (p *planner, err error) {
 	if err := s.catchUp(ctx); err != nil {
-		return plan{}, err
+		return nil, err
 	}
-	p := &planner{Server: s, log: s.newLog(), newest: int64(in.Newest), usernames: map[string]bool{}, roomNames: map[string]bool{}}
+	p = &planner{
+		Server: s, log: s.newLog(), newest: int64(in.Newest), messages: in.Messages,
+		usernames: map[string]bool{}, roomNames: map[string]bool{}, addresses: map[string]core.ID{},
+	}
 	p.stamp = s.Engine.Newest() // its changes of members must win over those of the import before
 	p.plan = plan{People: map[string]Account{}, Rooms: map[string]Room{}, Now: s.now(), MaxMessage: s.MaxMessage, MaxUpload: s.MaxUpload}
-	var err error
+	if p.sidebar, err = categories.NewImporter(s.Store); err != nil {
+		return nil, err
+	}
 	for _, person := range in.People {
-		if p.People[person.Key], err = p.account(person, in.Accounts[person.Key]); err != nil {
-			return plan{}, err
+		if p.People[person.Key], err = p.person(person, in.Accounts[person.Key]); err != nil {
+			return nil, err
 		}
 	}
 	for _, room := range in.Rooms {
 		if p.Rooms[room.Key], err = p.room(room); err != nil {
-			return plan{}, err
+			return nil, err
 		}
+	}
+	return p, nil
+}
+
+func (s *Server) plan(ctx context.Context, in planRequest) (plan, error) {
+	if _, err := email.MailerOf(s.Engine); err != nil && in.Mail {
+		return plan{}, err
+	}
+	p, err := s.decide(ctx, in)
+	if err != nil {
+		return plan{}, err
 	}
 	if in.DryRun {
 		return p.plan, nil
@@ -55,9 +81,31 @@ func (s *Server) plan(ctx context.Context, in planRequest) (plan, error) {
 	if err := s.write(&p.log, writeEvents); err != nil {
 		return plan{}, err
 	}
-	s.run = s.newRun()
+	s.run, s.undo = s.newRun(), nil
+	// An inbox sorts an empty room by its first creation. All fields of this one lose to the later one.
+	for _, room := range p.silent {
+		if in.Oldest > 0 && in.Oldest <= p.plan.Now {
+			s.run.add(in.Oldest-1, core.KindRoomCreated, room, core.ID{}, &core.RoomCreated{Private: true})
+		}
+	}
 	p.Run = s.run.origin
-	return p.plan, nil
+	return p.plan, p.storeAddresses(ctx)
+}
+
+// ownID returns the ID that an import gives a person or room. Deletion is final, so after an undo it is derived
+// from the one before.
+func (p *planner) ownID(kind, key string) (core.ID, error) {
+	for id := core.DerivedID(kind, key); ; id = core.DerivedID("imported again", id.String()) {
+		if _, marked, err := undone.Get(p.Store, core.OfServer, id.String()); err != nil || !marked {
+			return id, err
+		}
+		// The node of the undo may have failed before it passed the deletion on.
+		standing, noUser := p.Store.Standing(id)
+		_, noRoom := p.Store.Room(id)
+		if err := errors.Join(ignoreNotFound(noUser), ignoreNotFound(noRoom)); err != nil || noRoom == nil || noUser == nil && !standing.Deleted {
+			return id, err
+		}
+	}
 }
 
 func (p *planner) emit(kind core.Kind, room, user core.ID, payload any) {
@@ -71,78 +119,28 @@ func (p *planner) setTarget(derived, target core.ID) {
 // targetOf returns where an earlier import has put a person or room, if it has.
 func (p *planner) targetOf(derived core.ID) (id core.ID, recorded bool, err error) {
 	id, recorded, err = targets.Get(p.Store, core.RecordOwner{}, derived.String())
+	if recorded { // the undo of another export may have deleted it
+		if _, gone, err := undone.Get(p.Store, core.OfServer, id.String()); gone || err != nil {
+			return derived, false, err
+		}
+	}
 	return cmp.Or(id, derived), recorded, err
 }
 
-// account decides about a person. chosen is the username that the operator has given them, if any.
-func (p *planner) account(person record.Person, chosen string) (Account, error) {
-	derived := core.DerivedID("imported person", person.Identity)
-	id, recorded, err := p.targetOf(derived)
-	if err != nil {
-		return Account{}, err
-	}
-	a, err := p.Store.Account(id)
-	known := err == nil
-	if ignoreNotFound(err) != nil {
-		return Account{}, err
-	}
-	if chosen != "" && !a.Deleted {
-		switch want, err := p.Store.UserNamed(core.NormalName(chosen)); {
-		case errors.Is(err, core.ErrNotFound):
-			return Account{}, fmt.Errorf("the table of people gives %q the account %q, which does not exist: correct it, or leave the cell empty for a new account", person.Key, chosen)
-		case err != nil:
-			return Account{}, err
-		case known && want != id:
-			return Account{}, fmt.Errorf("the table of people gives %q the account %q, but an earlier import made them %q, and that cannot change: leave the cell empty or, if that was a mistake, restore the backup from before", person.Key, chosen, a.Username)
-		case !known:
-			p.setTarget(derived, want)
-			a := Account{ID: want, Username: core.NormalName(chosen), Chosen: true}
-			if namesake, err := p.Store.UserNamed(wantedName(person)); err == nil && namesake != want {
-				a.Suggestion = wantedName(person)
-			}
-			return a, nil
-		}
-	}
-	if known {
-		unclaimed := !recorded && !a.Password && !a.Bot && !a.Disabled && !a.Deleted && a.LastSignIn == 0
-		return Account{ID: id, Username: a.Username, Deleted: a.Deleted, Unclaimed: unclaimed}, nil
-	}
-	return p.newAccount(derived, person)
-}
-
-// localName returns a username without a domain: some servers use e-mail addresses as names.
-func localName(person record.Person) string {
-	local, _, _ := strings.Cut(person.Username, "@")
-	return local
-}
-
-func wantedName(person record.Person) string {
-	return cmp.Or(slug(localName(person)), slug(person.Name), "user")
-}
-
-func (p *planner) newAccount(id core.ID, person record.Person) (a Account, err error) {
-	wanted := wantedName(person)
-	a = Account{ID: id, New: true, Unclaimed: !person.Bot && !person.Disabled}
-	a.Username, err = freeName(wanted, id, p.usernames, func(name string) (bool, error) {
-		_, err := p.Store.UserNamed(name)
-		if err == nil && name == wanted {
-			a.Suggestion = name
-		}
-		return err != nil && name != "channel" && core.CheckUsername(name) == nil, ignoreNotFound(err)
-	})
-	display := oneLine(cmp.Or(person.Name, localName(person)), maxTitle)
-	p.emit(core.KindUserCreated, core.ID{}, id, &core.UserCreated{Username: a.Username, DisplayName: display, Bot: person.Bot})
-	if person.Disabled {
-		p.emit(core.KindAccountSet, core.ID{}, id, &core.AccountSet{Disabled: new(true)})
-	}
-	return a, err
-}
-
 func (p *planner) room(r record.Room) (Room, error) {
-	members := p.accountsOf(r.Members)
+	derived, err1 := p.ownID("imported room", r.Key)
+	id, _, err2 := p.targetOf(derived)
+	exists, err3 := p.Store.RoomExists(id)
+	if err := errors.Join(err1, err2, err3); err != nil {
+		return Room{}, err
+	}
+	members, empty := p.accountsOf(r.Members), p.messages[r.Key] == 0
 	if r.Access == record.Direct {
-		if id, ok := rooms.DirectRoomID(idsOf(members)); ok {
-			return p.directRoom(id, members)
+		if id, ok := rooms.DirectRoomID(idsOf(members)); ok && !(exists && r.Partial) { // an earlier export had one side only
+			return p.directRoom(id, members, empty)
+		}
+		if empty && !exists {
+			return Room{Refusal: noMessages}, nil
 		}
 		if len(members) == 0 {
 			return Room{Refusal: "has no members"}, nil
@@ -151,12 +149,6 @@ func (p *planner) room(r record.Room) (Room, error) {
 		if len(members) == 1 {
 			r.Name, r.Title = "notes", "Notes"
 		}
-	}
-	derived := core.DerivedID("imported room", r.Key)
-	id, _, err1 := p.targetOf(derived)
-	exists, err2 := p.Store.RoomExists(id)
-	if err := errors.Join(err1, err2); err != nil {
-		return Room{}, err
 	}
 	if name := core.NormalName(r.Name); !exists && r.Access == record.Public && !p.roomNames[name] {
 		if public, err := p.publicRoom(name); err != nil {
@@ -167,7 +159,10 @@ func (p *planner) room(r record.Room) (Room, error) {
 		}
 	}
 	if exists {
-		return p.existingRoom(id, r, members)
+		return p.existingRoom(id, derived, r, members)
+	}
+	if empty {
+		p.silent = append(p.silent, id)
 	}
 	return p.newRoom(id, r, members)
 }
@@ -188,9 +183,13 @@ func idsOf(accounts []Account) (ids []core.ID) {
 	return ids
 }
 
-const roomDeleted = "was deleted here"
+// Reasons for skipping a room.
+const (
+	roomDeleted = "was deleted here"
+	noMessages  = "is a conversation without messages"
+)
 
-func (p *planner) directRoom(id core.ID, members []Account) (Room, error) {
+func (p *planner) directRoom(id core.ID, members []Account, empty bool) (Room, error) {
 	room := Room{ID: id, Private: true}
 	if exists, err := p.Store.RoomExists(id); err != nil || p.roomNames[id.String()] {
 		return room, err
@@ -199,6 +198,9 @@ func (p *planner) directRoom(id core.ID, members []Account) (Room, error) {
 			room.Refusal = roomDeleted
 		}
 		return room, ignoreNotFound(err)
+	}
+	if empty {
+		return Room{Refusal: noMessages}, nil
 	}
 	created := &core.RoomCreated{Private: true, Direct: true}
 	for _, m := range members {
@@ -225,9 +227,9 @@ func (p *planner) publicRoom(name string) (core.ID, error) {
 	return core.ID{}, ignoreNotFound(err)
 }
 
-func (p *planner) existingRoom(id core.ID, r record.Room, members []Account) (Room, error) {
+func (p *planner) existingRoom(id, own core.ID, r record.Room, members []Account) (Room, error) {
 	here, err := p.Store.Room(id)
-	room := Room{ID: id, From: r.Name, Name: here.Name, Private: here.Private, Merged: id != core.DerivedID("imported room", r.Key)}
+	room := Room{ID: id, From: r.Name, Name: here.Name, Private: here.Private, Merged: id != own, own: own}
 	if errors.Is(err, core.ErrNotFound) {
 		room.Refusal = roomDeleted
 		return room, nil
@@ -235,8 +237,12 @@ func (p *planner) existingRoom(id core.ID, r record.Room, members []Account) (Ro
 	if p.roomNames[here.Name] = true; err != nil {
 		return room, err
 	}
+	asOf, _, err := membersAsOf.Get(p.Store, core.OfRoom(id), "")
+	if err != nil {
+		return room, err
+	}
 	var joining []Account // not those who have left here
-	known := false
+	known := r.Partial || asOf == membersUndone
 	for _, m := range members {
 		version, err1 := p.Store.RoleVersion(id, m.ID)
 		role, err2 := p.Store.Role(id, m.ID)
@@ -259,10 +265,10 @@ func (p *planner) existingRoom(id core.ID, r record.Room, members []Account) (Ro
 		p.join(id, joining, nil)
 	case !private:
 		p.join(id, joining, r.Moderators)
+	case r.Partial:
+		room.Added = p.join(id, joining, r.Moderators)
 	case len(members) > 0:
-		var asOf int64
-		asOf, _, err = membersAsOf.Get(p.Store, core.RecordOwner{Room: id}, "")
-		if room.Outdated = p.newest < asOf; err != nil || room.Outdated {
+		if room.Outdated = p.newest < asOf; room.Outdated {
 			break
 		}
 		if p.newest > asOf {
@@ -287,17 +293,61 @@ func (p *planner) removeOthers(room core.ID, members []core.ID) (removed []strin
 			return removed, err
 		}
 		for _, m := range page {
-			version, err := p.Store.RoleVersion(room, m.ID)
-			if err != nil {
-				return nil, err
+			after = m.ID
+			if _, listed := slices.BinarySearchFunc(members, m.ID, core.ID.Compare); listed {
+				continue
 			}
-			if _, listed := slices.BinarySearchFunc(members, m.ID, core.ID.Compare); !listed && version.Origin().Imported() {
+			if imported, err := p.importedMember(room, m.ID); err != nil {
+				return nil, err
+			} else if imported {
 				p.emit(core.KindMemberSet, room, m.ID, &core.MemberSet{Role: core.RoleNone})
 				removed = append(removed, m.Username)
 			}
-			after = m.ID
 		}
 	}
+}
+
+// membership is the last that imports have said about a member.
+type membership struct {
+	stamp core.Stamp
+	role  core.Role
+}
+
+// importedMember reports whether an import has added a member, whatever their role has become since. Only the
+// logs of imports know that.
+func (p *planner) importedMember(room, user core.ID) (bool, error) {
+	if p.memberships == nil {
+		p.memberships = map[[2]core.ID]membership{}
+		for origin, last := range p.Store.Position().All() {
+			if !origin.Imported() {
+				continue
+			}
+			if err := p.readMemberships(origin, last); err != nil {
+				return false, err
+			}
+		}
+	}
+	return p.memberships[[2]core.ID{room, user}].role != core.RoleNone, nil
+}
+
+func (p *planner) readMemberships(origin core.Origin, last uint64) error {
+	for entry, err := range p.Store.Events(origin, 0, last) {
+		if err != nil || entry.Kind == core.KindPosted { // a log of messages has none
+			return err
+		}
+		if entry.Kind != core.KindMemberSet {
+			continue
+		}
+		e, err := entry.Load()
+		if err != nil {
+			return err
+		}
+		key := [2]core.ID{e.Room, e.User}
+		if set, ok := e.Payload.(*core.MemberSet); ok && e.Stamp > p.memberships[key].stamp {
+			p.memberships[key] = membership{e.Stamp, set.Role}
+		}
+	}
+	return nil
 }
 
 func (p *planner) newRoom(id core.ID, r record.Room, members []Account) (room Room, err error) {
@@ -315,6 +365,13 @@ func (p *planner) newRoom(id core.ID, r record.Room, members []Account) (room Ro
 	}
 	if room.Private {
 		p.dateMembers(id)
+	}
+	if category := oneLine(r.Category, maxTitle); category != "" {
+		records := p.sidebar.Place(id, category)
+		for _, set := range records {
+			p.emit(core.KindRecordSet, core.ID{}, core.ID{}, set)
+		}
+		room.Unsorted = records == nil
 	}
 	p.join(id, members, r.Moderators)
 	return room, err

@@ -109,10 +109,14 @@ func sniff(f io.ReaderAt) (isZip bool, err error) {
 	return false, nil
 }
 
-// descend moves the top into a folder for as long as that is the only entry.
+// descend moves the top into a folder for as long as that is the only entry, beside those that Windows adds.
 func (a *Archive) descend() {
 	for {
 		list, err := a.ReadDir(".")
+		// These are not hidden, because somebody may have attached one.
+		list = slices.DeleteFunc(list, func(e fs.DirEntry) bool {
+			return strings.EqualFold(e.Name(), "desktop.ini") || strings.EqualFold(e.Name(), "Thumbs.db")
+		})
 		if err != nil || len(list) != 1 || !list[0].IsDir() {
 			return
 		}

@@ -66,7 +66,7 @@ func openZip(f readerAtCloser, size int64, l limits) (*Archive, error) {
 	z := zipped{f, map[string]*entry{".": {name: "."}}}
 	a := &Archive{source: z}
 	for _, file := range files {
-		name := strings.ReplaceAll(decodeName(file.Name), `\`, "/")
+		name := decodeName(withSlashes(file.Name))
 		isDir := strings.HasSuffix(name, "/") || file.Mode().IsDir()
 		switch {
 		case hidden(name):
@@ -177,6 +177,21 @@ func (l limits) check(files []*zip.File, zipSize uint64) error {
 		return fmt.Errorf("the zip unpacks to %d times its size, and the limit is %d: if you trust it, %s", total/zipSize, l.ratio, unpack)
 	}
 	return nil
+}
+
+// withSlashes replaces the backslashes that separate folders. In Japanese and Chinese code pages that byte is
+// also the second of some characters.
+func withSlashes(name string) string {
+	if all := strings.ReplaceAll(name, `\`, "/"); utf8.ValidString(name) || !strings.Contains(name, "/") || !local(all) {
+		return all
+	}
+	b := []byte(name)
+	for i, c := range b {
+		if c == '\\' && (i == 0 || b[i-1] < utf8.RuneSelf) {
+			b[i] = '/'
+		}
+	}
+	return string(b)
 }
 
 // decodeName ignores the UTF-8 flag, which many programs fail to set. Other names are in code page 437.

@@ -8,8 +8,8 @@
 // An export has no ids. People are known by username, channels by team and name, conversations by their
 // members, and messages by room, time and author (ordinals.go).
 //
-// In doubt, history stays hidden: a channel is public only if its line says so, and a direct post
-// without members is skipped.
+// In doubt, history stays hidden: a channel is public only if its line says so and anybody could join
+// its team, and a direct post without members is skipped.
 package mattermost
 
 import (
@@ -76,7 +76,7 @@ type reader struct {
 
 	people   map[string]*person // by key
 	rooms    map[string]*room   // by key
-	teams    map[string]string  // display names by name
+	teams    map[string]team    // by name
 	ordinals *ordinals
 	line     line
 }
@@ -91,7 +91,7 @@ func (r *reader) read(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	r.people, r.rooms, r.teams = map[string]*person{}, map[string]*room{}, map[string]string{}
+	r.people, r.rooms, r.teams = map[string]*person{}, map[string]*room{}, map[string]team{}
 	r.ordinals = newOrdinals(info.Size())
 	if err := r.eachLine(ctx, r.survey); err != nil {
 		return err
@@ -144,12 +144,9 @@ func (r *reader) eachLine(ctx context.Context, do func(at record.Place, text []b
 
 // line is a line of any type. The member that the type names has its content.
 type line struct {
-	Type    string `json:"type"`
-	Version int    `json:"version"`
-	Team    struct {
-		Name        string `json:"name"`
-		DisplayName string `json:"display_name"`
-	} `json:"team"`
+	Type          string        `json:"type"`
+	Version       int           `json:"version"`
+	Team          team          `json:"team"`
 	Channel       channel       `json:"channel"`
 	DirectChannel directChannel `json:"direct_channel"`
 	User          user          `json:"user"`
@@ -212,7 +209,7 @@ func (r *reader) survey(at record.Place, text []byte) error {
 		}
 		return r.sink.Skip(at, record.KindOther, "is the version of the format", "")
 	case "team":
-		r.teams[keyOf(l.Team.Name)] = clean(l.Team.DisplayName)
+		r.teams[keyOf(l.Team.Name)] = l.Team
 		return r.sink.Skip(at, record.KindOther, "is a team", clean(l.Team.Name))
 	case "emoji":
 		return r.sink.Skip(at, record.KindOther, "is a custom emoji", "")

@@ -110,7 +110,7 @@ func TestPeopleAndRooms(t *testing.T) {
 		"12|direct,ann||||2|false|[ann]|[]",
 		"10|direct,ann,bo,ci||||2|false|[ann bo ci]|[]",
 		"11|direct,ann,bo,ci||||2|false|[ann bo ci]|[]",
-		"3|red/hall|red-hall-2|Hall (Red)|p|1|false|[bo]|[]",
+		"3|red/hall|red-hall-2|Hall (Red)|p · h|1|false|[bo]|[]",
 		"5|red/red-hall|red-hall|||0|false|[]|[]",
 	})
 	equal(t, c.skips, []string{"1 other is the version of the format", "2 other is a team", "9 person has the username of another person"})

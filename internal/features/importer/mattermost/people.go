@@ -1,7 +1,9 @@
 package mattermost
 
 import (
+	"bytes"
 	"cmp"
+	"encoding/json"
 	"fmt"
 	"maps"
 	"slices"
@@ -19,6 +21,7 @@ type user struct {
 	LastName    string `json:"last_name"`
 	DisplayName string `json:"display_name"` // of a bot
 	Owner       string `json:"owner"`        // of a bot
+	Roles       string `json:"roles"`
 	DeleteAt    int64  `json:"delete_at"`
 	Teams       []struct {
 		Name     string `json:"name"`
@@ -42,7 +45,8 @@ func (r *reader) addPerson(at record.Place, u *user, bot bool) error {
 	}
 	p := &person{owner: keyOf(u.Owner), Person: record.Person{
 		Place: at, Key: key, Username: clean(u.Username), Email: clean(u.Email), Bot: bot, Disabled: u.DeleteAt > 0,
-		Name: clean(cmp.Or(strings.TrimSpace(u.FirstName+" "+u.LastName), u.DisplayName, u.Nickname)),
+		Name:  clean(cmp.Or(strings.TrimSpace(u.FirstName+" "+u.LastName), u.DisplayName, u.Nickname)),
+		Guest: slices.Contains(strings.Fields(u.Roles), "system_guest"),
 	}}
 	first := r.people[key]
 	if first != nil && !bot && !first.Bot && keyOf(first.Email) != keyOf(p.Email) { // their rooms must not go to the first
@@ -83,6 +87,32 @@ func (r *reader) sendPeople() error {
 		}
 	}
 	return nil
+}
+
+// authorOf returns the key of a post's author. The user of a webhook's post is only its maker, so each name that
+// their webhooks have used becomes a bot.
+func (r *reader) authorOf(at record.Place, p *post) (string, error) {
+	user := keyOf(p.User)
+	if !bytes.Contains(p.Props, []byte(`"from_webhook"`)) {
+		return user, nil
+	}
+	var props struct {
+		Webhook any    `json:"from_webhook"`
+		Name    string `json:"override_username"`
+	}
+	_ = json.Unmarshal(p.Props, &props) // props are free-form
+	maker := cmp.Or(r.people[user], &person{})
+	if fmt.Sprint(props.Webhook) != "true" || maker.Bot && cmp.Or(keyOf(props.Name), user) == user {
+		return user, nil
+	}
+	name := cmp.Or(strings.TrimSpace(clean(props.Name)), "webhook")
+	key := user + ":" + keyOf(name)
+	if r.people[key] != nil {
+		return key, nil
+	}
+	bot := record.Person{Place: at, Key: key, Identity: fmt.Sprintf("mattermost webhook %q %s", key, maker.Identity), Username: name, Name: name, Bot: true}
+	r.people[key] = &person{Person: bot}
+	return key, r.sink.Person(bot)
 }
 
 // mention returns what stands for "@username" in a text, if the export has that person.

@@ -26,6 +26,7 @@ type post struct {
 	Message        string         `json:"message"`
 	ChannelMembers []string       `json:"channel_members"`
 	CreateAt       int64          `json:"create_at"` // in milliseconds
+	EditAt         int64          `json:"edit_at"`
 	IsPinned       bool           `json:"is_pinned"`
 	Props          jsontext.Value `json:"props"`
 	Replies        []post         `json:"replies"`
@@ -94,7 +95,7 @@ func (r *reader) sendPosts(at record.Place, text []byte) error {
 			err = r.sink.Skip(at, record.KindMessage, noRoom, "")
 		} else {
 			id := p.identity(in, root)
-			m := record.Message{Place: at, Ref: r.ref(id), Room: in.key, Author: id.author, Parent: parent}
+			m := record.Message{Place: at, Ref: r.ref(id), Room: in.key, Author: id.author, Parent: parent, Edited: p.EditAt > 0}
 			if p == root && p.hasTime() {
 				parent = m.Ref
 			}
@@ -113,7 +114,7 @@ func (r *reader) ref(id identity) record.Ref {
 }
 
 // sendMessage adds the content of a post to m.
-func (r *reader) sendMessage(m record.Message, p *post) error {
+func (r *reader) sendMessage(m record.Message, p *post) (err error) {
 	switch {
 	case strings.HasPrefix(p.Type, "system_"):
 		return r.sink.Skip(m.Place, record.KindMessage, "is a system message", fmt.Sprintf("%.40s", clean(p.Type)))
@@ -142,6 +143,9 @@ func (r *reader) sendMessage(m record.Message, p *post) error {
 			emoji = ":" + name + ":"
 		}
 		m.Reactions = append(m.Reactions, record.Reaction{Person: who, Emoji: emoji})
+	}
+	if m.Author, err = r.authorOf(m.Place, p); err != nil {
+		return err
 	}
 	return r.sink.Message(m)
 }

@@ -11,6 +11,15 @@ import (
 	"github.com/klatch-chat/klatch/internal/features/importer/record"
 )
 
+type team struct {
+	Name        string `json:"name"`
+	DisplayName string `json:"display_name"`
+	Type        string `json:"type"`
+	OpenInvite  *bool  `json:"allow_open_invite"` // any user of the server may join
+}
+
+func (t team) byInvitation() bool { return t.Type == "I" || t.OpenInvite != nil && !*t.OpenInvite }
+
 type channel struct {
 	Team        string `json:"team"`
 	Name        string `json:"name"`
@@ -79,7 +88,7 @@ func (r *reader) addChannel(at record.Place, c *channel) error {
 	if room == nil {
 		return r.sink.Skip(at, record.KindRoom, "has no team or name", "")
 	}
-	out := record.Room{Place: at, Title: clean(c.DisplayName), Topic: clean(cmp.Or(c.Purpose, c.Header)), Archived: c.DeletedAt > 0}
+	out := record.Room{Place: at, Title: clean(c.DisplayName), Topic: clean(record.Topic(c.Purpose, c.Header)), Archived: c.DeletedAt > 0}
 	if c.Type == "O" {
 		out.Access = record.Public
 	}
@@ -122,18 +131,20 @@ func (r *reader) sendRooms() error {
 			}
 			uses[name]++
 		}
-		access := record.Public
+		access, doubt := record.Public, ""
 		if room.name == "" {
 			access = record.Direct
 		} else if slices.ContainsFunc(room.lines, func(l record.Room) bool { return l.Access != record.Public }) {
 			access = record.Private
+		} else if r.teams[room.team].byInvitation() {
+			access, doubt = record.Private, "is in an invitation-only team, and stays private"
 		}
 		room.members, room.moderators = set(room.members), set(room.moderators)
 		for _, out := range room.lines {
-			out.Key, out.Name, out.Access = room.key, name, access
+			out.Key, out.Name, out.Access, out.Doubt, out.Team = room.key, name, access, doubt, room.team
 			out.Members, out.Moderators = slices.Clone(room.members), slices.Clone(room.moderators)
 			if shared && strings.TrimSpace(out.Title) != "" {
-				out.Title += " (" + cmp.Or(r.teams[room.team], room.team) + ")"
+				out.Title += " (" + cmp.Or(clean(r.teams[room.team].DisplayName), room.team) + ")"
 			}
 			if err := r.sink.Room(out); err != nil {
 				return err

@@ -37,8 +37,8 @@ func Write(w io.Writer, rows []Row) error {
 
 // WriteLinks writes the links with which people claim their accounts.
 func WriteLinks(w io.Writer, rows []Row) error {
-	return write(w, rows, []string{"account", "name", "email", "link"}, func(r Row) []string {
-		return []string{asText(r.Account), asText(r.Name), asText(r.Email), asText(r.Link)}
+	return write(w, rows, []string{"account", "name", "email", "link", "id", "username"}, func(r Row) []string {
+		return []string{asText(r.Account), asText(r.Name), asText(r.Email), asText(r.Link), asText(r.ID), asText(r.Username)}
 	})
 }
 

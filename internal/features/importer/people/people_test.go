@@ -26,7 +26,7 @@ func TestWrite(t *testing.T) {
 	if err := Write(&b, rows); err != nil || b.String() != want {
 		t.Errorf("wrote %q, %v", &b, err)
 	}
-	want = bom + "account,name,email,link\nzoe,\"Zoë, B.\",z@example.org,https://example.org/#a\n,'=1+1;'=2,,\n"
+	want = bom + "account,name,email,link,id,username\nzoe,\"Zoë, B.\",z@example.org,https://example.org/#a,U1,zoe\n,'=1+1;'=2,,,'007,'mar-3\n"
 	if err := WriteLinks(&links, rows); err != nil || links.String() != want {
 		t.Errorf("wrote %q, %v", &links, err)
 	}
@@ -143,7 +143,17 @@ func TestNoControlCharacters(t *testing.T) {
 	if err := errors.Join(Write(&b, rows), WriteLinks(&b, rows)); err != nil {
 		t.Fatal(err)
 	}
-	if strings.ContainsAny(b.String(), "\x1b\a\b\x7f\u009b\u202e\u2066") || !utf8.Valid(b.Bytes()) || strings.Count(b.String(), "[2J") != 9 {
+	if strings.ContainsAny(b.String(), "\x1b\a\b\x7f\u009b\u202e\u2066") || !utf8.Valid(b.Bytes()) || strings.Count(b.String(), "[2J") != 11 {
 		t.Errorf("wrote %q", &b)
+	}
+}
+
+func TestReadMembers(t *testing.T) {
+	rows, err := ReadMembers(strings.NewReader("username,email,status,userid,fullname\nzoe,z@example.org,Member,U1,\"Zoë, B.\"\n"))
+	if err != nil || len(rows) != 1 || rows[0].ID != "U1" || rows[0].Email != "z@example.org" {
+		t.Errorf("read %+v, %v", rows, err)
+	}
+	if _, err := ReadMembers(strings.NewReader("id,email,account\n")); err == nil || !strings.Contains(err.Error(), "userid and email") {
+		t.Errorf("another table: %v", err)
 	}
 }

@@ -22,7 +22,13 @@ const (
 )
 
 // Read reads a mapping. Only the columns id and account are required. A repeated row is returned once.
-func Read(r io.Reader) ([]Row, error) {
+func Read(r io.Reader) ([]Row, error) { return read(r, "id", "account") }
+
+// ReadMembers reads the ids and addresses of the member list that Slack exports.
+func ReadMembers(r io.Reader) ([]Row, error) { return read(r, "userid", "email") }
+
+// read reads a table that has a column with ids, and another required one.
+func read(r io.Reader, idColumn, required string) ([]Row, error) {
 	b, err := io.ReadAll(io.LimitReader(r, maxSize+1))
 	if err != nil {
 		return nil, err
@@ -34,7 +40,7 @@ func Read(r io.Reader) ([]Row, error) {
 	if err != nil {
 		return nil, err
 	}
-	t, err := findTable(strings.NewReplacer("\r\n", "\n", "\r", "\n").Replace(text))
+	t, err := findTable(strings.NewReplacer("\r\n", "\n", "\r", "\n").Replace(text), idColumn, required)
 	if err != nil {
 		return nil, err
 	}
@@ -88,7 +94,7 @@ type table struct {
 }
 
 // findTable looks for the header, which also tells the separator. Lines above it are ignored.
-func findTable(text string) (*table, error) {
+func findTable(text, idColumn, required string) (*table, error) {
 	separators := ",;\t|"
 	problem := errors.New("there is no header row with the columns id and account: start from the file that --dry-run writes")
 	for number := 1; number <= maxTitleRows && text != ""; number++ {
@@ -100,12 +106,13 @@ func findTable(text string) (*table, error) {
 		}
 		for _, separator := range separators {
 			columns := headings(line, separator)
-			id, account := slices.Index(columns, "id"), slices.Index(columns, "account")
+			id, account := slices.Index(columns, idColumn), slices.Index(columns, required)
 			switch {
 			case id >= 0 && account >= 0:
-				if slices.Contains(columns[id+1:], "id") || slices.Contains(columns[account+1:], "account") {
-					return nil, fmt.Errorf("line %d: two columns are named id, or two account: delete or rename one", number)
+				if slices.Contains(columns[id+1:], idColumn) || slices.Contains(columns[account+1:], required) {
+					return nil, fmt.Errorf("line %d: two columns are named %s, or two %s: delete or rename one", number, idColumn, required)
 				}
+				columns[id] = "id"
 				return &table{columns, number, newReader(text, separator)}, nil
 			case id >= 0:
 				problem = fmt.Errorf("line %d: the column account is missing: add it, with the usernames on this server", number)
@@ -113,6 +120,9 @@ func findTable(text string) (*table, error) {
 				problem = fmt.Errorf("line %d: the column id is missing: take it from the file that --dry-run writes", number)
 			}
 		}
+	}
+	if idColumn != "id" {
+		problem = fmt.Errorf("there is no header row with the columns %s and %s", idColumn, required)
 	}
 	return nil, problem
 }

@@ -57,9 +57,14 @@ type Person struct {
 	// Identity is the same in later exports of this chat, and differs from that of anybody in another
 	// chat. A username alone is not enough.
 	Identity string
+	// Shared is the Identity of the bot that has posted under this and other names, if any. Earlier versions
+	// gave them all one account.
+	Shared string
 
 	Username, Name, Email string // as in the export; each may be empty
 	Bot, Disabled         bool
+	Guest                 bool // they could see only their own rooms
+	Outsider              bool // of another organisation; also Disabled
 }
 
 // Access says who could read a room.
@@ -83,6 +88,21 @@ type Room struct {
 	Archived           bool
 	Members            []string // keys of people
 	Moderators         []string // those of the members who created or administered it
+	Partial            bool     // it may have had more members
+	Category           string   // in the sidebar
+	Team               string
+
+	// Doubt is why a room is Private although many could read it, as a constant phrase. The operator may
+	// make such a room public.
+	Doubt string
+}
+
+// Topic joins the different descriptions of a room.
+func Topic(first, second string) string {
+	if first, second = strings.TrimSpace(first), strings.TrimSpace(second); strings.Contains(first, second) {
+		return first
+	}
+	return strings.TrimPrefix(first+" · "+second, " · ")
 }
 
 // Ref identifies a message in its room, also in later exports, and after an edit.
@@ -100,6 +120,8 @@ type Message struct {
 	Text      string
 	Parent    Ref  // the first message of its thread; zero if it is no reply
 	Broadcast bool // a reply that the room showed too
+	Quote     Ref  // the message that it answers, if the chat shows that above it
+	Edited    bool
 	Pinned    bool
 	Reactions []Reaction
 	Files     []File

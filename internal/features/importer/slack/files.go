@@ -7,6 +7,8 @@ import (
 	"regexp"
 	"strings"
 
+	"github.com/go-json-experiment/json"
+
 	"github.com/klatch-chat/klatch/internal/features/importer/record"
 	"github.com/klatch-chat/klatch/internal/markup"
 )
@@ -72,6 +74,22 @@ var (
 	inLabel   = strings.NewReplacer("&", "&amp;", "<", "&lt;", ">", "&gt;", "\n", " ", "`", "'")
 	inAddress = strings.NewReplacer("&", "&amp;", "<", "%3C", ">", "%3E", "\n", "%0A", "`", "%60", "|", "%7C")
 )
+
+// forwardedFiles returns the files of the messages that a message forwards.
+func forwardedFiles(attachments []any) (files []file) {
+	for _, attachment := range attachments {
+		if a, _ := attachment.(map[string]any); a["is_share"] == true {
+			list, _ := a["files"].([]any)
+			for _, decoded := range list {
+				var f file
+				text, _ := json.Marshal(decoded, lenient, json.Deterministic(true))
+				_ = json.Unmarshal(text, &f, lenient) // a malformed one counts as lost
+				files = append(files, f)
+			}
+		}
+	}
+	return files
+}
 
 // addFile adds a file to a message, or a link if another service has it.
 func (r *reader) addFile(m *record.Message, f file) {

@@ -36,7 +36,8 @@ type message struct {
 	Files       []file         `json:"files"`
 	File        *file          `json:"file"` // before 2018
 
-	PinnedTo  []string `json:"pinned_to"`
+	Edited    jsontext.Value `json:"edited"`
+	PinnedTo  []string       `json:"pinned_to"`
 	Reactions []struct {
 		Name  string   `json:"name"`
 		Users []string `json:"users"`
@@ -83,13 +84,14 @@ func (r *reader) readMessage(at record.Place, m *message, in *room) error {
 	if reason := notMessages[m.Subtype]; reason != "" {
 		return r.sink.Skip(at, record.KindMessage, reason, m.Subtype)
 	}
-	out := record.Message{Place: at, Ref: refOf(m.TS), Room: in.Key, Author: r.authorOf(m)}
+	out := record.Message{Place: at, Ref: refOf(m.TS), Room: in.Key, Author: r.authorOf(m), Edited: m.Edited.Kind() == '{'}
 	switch {
 	case out.Key == "":
 		return r.sink.Skip(at, record.KindMessage, "has no time", "")
 	case out.Author == "":
 		return r.sink.Skip(at, record.KindMessage, "has no author", "")
 	}
+	forwarded := forwardedFiles(m.Attachments)
 	out.Text = r.textOf(m, in)
 	if m.File != nil && m.Subtype != "file_comment" && len(m.Files) == 0 {
 		m.Files = []file{*m.File}
@@ -97,6 +99,11 @@ func (r *reader) readMessage(at record.Place, m *message, in *room) error {
 	for _, f := range m.Files {
 		r.addFile(&out, f)
 		out.Pinned = in.claimPin(f.ID) || out.Pinned
+	}
+	for _, f := range forwarded {
+		if f.ID == "" || !slices.ContainsFunc(m.Files, func(own file) bool { return own.ID == f.ID }) {
+			r.addFile(&out, f)
+		}
 	}
 	if out.Text == "" && len(out.Files) == 0 {
 		return r.sink.Skip(at, record.KindMessage, "has no text or files", m.Subtype)
@@ -137,8 +144,16 @@ func refOf(ts string) record.Ref {
 	return record.Ref{Time: time.Unix(int64(seconds), int64(micros)*1000).UTC(), Key: ts}
 }
 
+// hasAlias reports whether a bot has posted under another name than its own, as bridges and webhooks do.
+func (r *reader) hasAlias(m *message) bool {
+	return m.Bot != "" && m.Username != "" && (m.User == "" || m.Subtype == "bot_message") &&
+		!strings.EqualFold(m.Username, m.BotProfile.Name) && !strings.EqualFold(m.Username, r.usernames[r.botUsers[m.Bot]])
+}
+
 func (r *reader) authorOf(m *message) string {
 	switch key := cmp.Or(m.User, m.Comment.User, r.botUsers[m.Bot], m.Bot); {
+	case r.hasAlias(m):
+		return m.Bot + ":" + strings.ToLower(m.Username)
 	case key != "":
 		return key
 	case m.Username != "":
@@ -157,8 +172,10 @@ func (r *reader) introduce(at record.Place, key string, m *message) error {
 	switch p := m.Profile; {
 	case key == slackbot:
 		return r.sendPerson("", record.Person{Place: at, Key: key, Username: "slackbot", Name: "Slackbot"})
+	case r.hasAlias(m):
+		return r.sendPerson("", record.Person{Place: at, Key: key, Shared: r.identity("", m.Bot), Username: m.Username, Name: m.Username, Bot: true})
 	case p != profile{} && key == m.User:
-		return r.sendPerson(p.Team, record.Person{Place: at, Key: key, Username: p.Name, Name: cmp.Or(p.RealName, p.DisplayName)})
+		return r.sendPerson(p.Team, record.Person{Place: at, Key: key, Username: p.Name, Name: cmp.Or(p.RealName, p.DisplayName), Outsider: true, Disabled: true})
 	case m.Subtype == "bot_message" || m.User == "" && m.Comment.User == "":
 		name := cmp.Or(m.BotProfile.Name, m.Username, "bot")
 		return r.sendPerson("", record.Person{Place: at, Key: key, Username: name, Name: name, Bot: true})
@@ -172,7 +189,7 @@ func (r *reader) textOf(m *message, in *room) string {
 	}
 	// A typed message has the same content as text and as blocks. Only markup makes it worth decoding them.
 	var blocks []any
-	if len(m.Blocks) > 0 && (m.ClientID == "" || m.Text == "" || strings.ContainsAny(m.Text, "*_~`<>&:@•\n")) {
+	if len(m.Blocks) > 0 && (m.ClientID == "" || m.Text == "" || strings.ContainsAny(m.Text, "*_~`<>&:@•\n\\]") || strings.ContainsAny(m.Text[:1], " -#0123456789")) {
 		_ = json.Unmarshal(m.Blocks, &blocks, lenient) // without them, the text is used
 	}
 	attachments := slices.DeleteFunc(m.Attachments, isPreview)

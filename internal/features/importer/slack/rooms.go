@@ -56,6 +56,7 @@ type claim struct {
 
 type folder struct {
 	name     string
+	spelling string   // of its name, as folded returns it for its room
 	days     []string // paths
 	room     *room
 	heldBack string // why it has no room
@@ -95,7 +96,7 @@ func newRoom(at record.Place, c *channel, access record.Access) *room {
 	rm := &room{record.Room{Place: at, Key: c.ID, Access: access, Archived: c.Archived}, map[string]bool{}}
 	rm.Members = slices.DeleteFunc(slices.Compact(slices.Sorted(slices.Values(c.Members))), func(id string) bool { return id == "" })
 	if access != record.Direct {
-		rm.Name, rm.Topic = cmp.Or(c.Name, c.ID), cmp.Or(c.Topic.Value, c.Purpose.Value)
+		rm.Name, rm.Topic = cmp.Or(c.Name, c.ID), record.Topic(c.Topic.Value, c.Purpose.Value)
 		if slices.Contains(rm.Members, c.Creator) {
 			rm.Moderators = []string{c.Creator}
 		}
@@ -156,12 +157,13 @@ func (w *workspace) matchFolders() {
 		claims[folded(c.name)] = append(claims[folded(c.name)], c)
 	}
 	for _, f := range w.folders {
-		similar[folded(path.Base(f.name))]++
+		f.spelling = spelling(path.Base(f.name), claims)
+		similar[f.spelling]++
 		exists[path.Base(f.name)] = true
 	}
 	for _, f := range w.folders {
 		name := path.Base(f.name)
-		rivals := claims[folded(name)]
+		rivals := claims[f.spelling]
 		if len(rivals) == 0 {
 			f.heldBack = "is in a folder that no list of rooms names"
 			continue
@@ -171,12 +173,13 @@ func (w *workspace) matchFolders() {
 		contested := slices.ContainsFunc(rivals, func(c claim) bool {
 			return c.room != best && (exact < 0 || c.name == name || !exists[c.name])
 		})
-		if best == nil || contested || exact < 0 && (w.damaged || similar[folded(name)] > 1) {
+		if best == nil || contested || exact < 0 && (w.damaged || similar[f.spelling] > 1) {
 			f.heldBack = "is in a folder that could belong to another room"
 		} else {
 			f.room = best
 		}
 	}
+	w.reportUnreadable(claims, similar)
 }
 
 // folded returns what all spellings of a folder's name have in common.

@@ -140,6 +140,9 @@ type user struct {
 	RealName string `json:"real_name"`
 	Deleted  bool   `json:"deleted"`
 	Bot      bool   `json:"is_bot"`
+	Guest    bool   `json:"is_restricted"`
+	OneRoom  bool   `json:"is_ultra_restricted"` // a guest of a single channel
+	Stranger bool   `json:"is_stranger"`         // of another organisation
 	Profile  struct {
 		profile
 		Email string `json:"email"`
@@ -169,11 +172,16 @@ func (r *reader) readPerson(at record.Place, u *user) error {
 		r.botUsers[u.Profile.Bot] = u.ID
 	}
 	return r.sendPerson(u.Team, record.Person{Place: at, Key: u.ID, Username: u.Name, Email: u.Profile.Email,
-		Name: cmp.Or(u.RealName, u.Profile.RealName, u.Profile.DisplayName), Bot: u.Bot, Disabled: u.Deleted})
+		Name: cmp.Or(u.RealName, u.Profile.RealName, u.Profile.DisplayName), Bot: u.Bot, Disabled: u.Deleted || u.Stranger,
+		Guest: u.Guest || u.OneRoom, Outsider: u.Stranger})
+}
+
+func (r *reader) identity(team, key string) string {
+	return "slack:" + cmp.Or(team, r.team) + ":" + key
 }
 
 func (r *reader) sendPerson(team string, p record.Person) error {
-	p.Identity = "slack:" + cmp.Or(team, r.team) + ":" + p.Key
+	p.Identity = r.identity(team, p.Key)
 	p.Bot = p.Bot || p.Key == slackbot
 	r.usernames[p.Key] = p.Username
 	return r.sink.Person(p)

@@ -113,9 +113,9 @@ func TestPeople(t *testing.T) {
 	equal(t, each(s.people, func(p record.Person) string {
 		return fmt.Sprintf("%s %s/%s/%s bot=%v off=%v", p.Identity, p.Username, p.Name, p.Email, p.Bot, p.Disabled)
 	}), "slack:T1:U1 ada/Ada L/ada@a.test bot=false off=true", "slack:T1:U2 ci// bot=true off=false",
-		"slack:T2:U8 guest/Gu Est/ bot=false off=false", "slack:T1:B1 Alerts/Alerts/ bot=true off=false",
+		"slack:T2:U8 guest/Gu Est/ bot=false off=true", "slack:T1:B1:alerts Alerts/Alerts/ bot=true off=false", "slack:T1:B1 bot/bot/ bot=true off=false",
 		"slack:T1:bot:hook hook/hook/ bot=true off=false", "slack:T1:USLACKBOT slackbot/Slackbot/ bot=true off=false")
-	equal(t, each(s.messages, func(m record.Message) string { return m.Author }), "U9", "U8", "B1", "B1", "U2", "bot:hook", "USLACKBOT", "U1")
+	equal(t, each(s.messages, func(m record.Message) string { return m.Author }), "U9", "U8", "B1:alerts", "B1", "U2", "bot:hook", "USLACKBOT", "U1")
 	equal(t, s.skipped, "users.json:3 person is listed twice", "users.json:4 person has no id", "users.json:5 person has a value of the wrong type")
 }
 
@@ -142,6 +142,8 @@ func TestFolders(t *testing.T) {
 		{"half-width katakana", "ビデオ", "", "ﾋﾞﾃﾞｵ", "C"},
 		{"decomposed", "café", "", "Cafe\u0301", "C"},
 		{"code page 437", "開発", "", "ΘûïτÖ║", "C"},
+		{"unpacked as code page 866", "да", "", "╨┤╨░", "C"},
+		{"two rooms in two code pages", "ø", `{"id":"G","name":"ы"}`, "¢", ""},
 		{"by id", "a", `{"id":"G","name":"b"}`, "C G", "C G"},
 		{"named like a folder of files", "data", "", "data", "C"},
 		{"in no list", "a", "", "b", ""},

@@ -290,6 +290,7 @@ export const words: AdminWords = {
     remove_link_preview: "إزالة معاينة رابط",
     set_link_previews: "ضبط معاينات الروابط",
     add_invite: "إنشاء دعوة",
+    undo_import: "التراجع عن استيراد",
     revoke_invite: "إبطال دعوة",
     add_ban: "إضافة حظر",
     remove_ban: "رفع حظر",

@@ -290,6 +290,7 @@ export const words: AdminWords = {
     remove_link_preview: "Linkvorschau entfernt",
     set_link_previews: "Linkvorschauen umgestellt",
     add_invite: "Einladung erstellt",
+    undo_import: "Import rückgängig gemacht",
     revoke_invite: "Einladung zurückgezogen",
     add_ban: "Sperre hinzugefügt",
     remove_ban: "Sperre aufgehoben",

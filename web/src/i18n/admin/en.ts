@@ -288,6 +288,7 @@ export const en = {
     remove_link_preview: "Link preview removed",
     set_link_previews: "Link previews switched",
     add_invite: "Invitation created",
+    undo_import: "Import undone",
     revoke_invite: "Invitation revoked",
     add_ban: "Ban added",
     remove_ban: "Ban removed",

@@ -290,6 +290,7 @@ export const words: AdminWords = {
     remove_link_preview: "Vista previa quitada",
     set_link_previews: "Vistas previas configuradas",
     add_invite: "Invitación creada",
+    undo_import: "Importación deshecha",
     revoke_invite: "Invitación revocada",
     add_ban: "Veto añadido",
     remove_ban: "Veto retirado",

@@ -290,6 +290,7 @@ export const words: AdminWords = {
     remove_link_preview: "Aperçu de lien retiré",
     set_link_previews: "Aperçus de liens configurés",
     add_invite: "Invitation créée",
+    undo_import: "Importation annulée",
     revoke_invite: "Invitation révoquée",
     add_ban: "Bannissement ajouté",
     remove_ban: "Bannissement levé",

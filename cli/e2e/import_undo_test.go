@@ -1,0 +1,104 @@
+package e2e_test
+
+import (
+	"fmt"
+	"os/exec"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/klatch-chat/klatch/internal/testenv"
+	"github.com/klatch-chat/klatch/internal/testenv/s3test"
+)
+
+// TestImportUndoneInCluster kills the node of an undo, completes that on another node, and imports again.
+func TestImportUndoneInCluster(t *testing.T) {
+	testenv.Long(t, "starts a cluster")
+	t.Parallel()
+	export, channels := slackTree(slackSays(1, "U1", "old", "")), []string{`{"id":"C1","name":"general"}`}
+	for i := range 200 {
+		channels = append(channels, fmt.Sprintf(`{"id":"R%d","name":"room%[1]d"}`, i))
+		export[fmt.Sprintf("room%d/2020-09-13.json", i)] = "[" + slackSays(i, "U2", "old", "") + "]"
+	}
+	packed := export.with(exportTree{"channels.json": "[" + strings.Join(channels, ",") + "]"}).zip(t)
+	g := newGroup(t, buildKlatch(t), 3)
+	awaitLinks(g)
+	a, b, dir := g.nodes[0], g.nodes[1], t.TempDir()
+	user := rest(t, b.url(), "lovelace", "general")
+	_, err := post(user, "general", posting{Body: "live"})
+	mustSucceed(t, err)
+	awaitGeneral := func(want ...string) {
+		await(t, fmt.Sprint(want), func() bool {
+			got, _ := bodies(user, "general")
+			slices.Sort(got)
+			return slices.Equal(slices.DeleteFunc(got, func(body string) bool { return body == "" }), want)
+		})
+	}
+	first := a.importChat(dir, packed)
+	awaitGeneral("live", "old")
+
+	undo := a.importCommand(dir, "--undo", "--yes", packed)
+	mustSucceed(t, undo.Start())
+	awaitGeneral("live") // the first room
+	a.kill()
+	t.Log("the first undo:", undo.Wait())
+	await(t, "a refusal while a node is away", func() bool {
+		out, err := b.importCommand(dir, "--undo", "--yes", exportTree{"channels.json": "[]"}.zip(t)).CombinedOutput()
+		return err != nil && strings.Contains(string(out), "is away")
+	})
+	a.start()
+	awaitLinks(g)
+	b.importChat(dir, "--undo", "--yes", packed)
+	if again := g.nodes[2].importChat(dir, packed); fmt.Sprint(again.Counts) != fmt.Sprint(first.Counts) {
+		t.Errorf("the second import counts %+v, the first %+v", again.Counts, first.Counts)
+	}
+	awaitGeneral("live", "old")
+	for _, n := range g.nodes {
+		n.importChat(dir, packed).wantNothingNew(t)
+		n.mustKlatch("admin", "check")
+	}
+}
+
+// TestImportUndoneOnNATS: the node that has imported is gone, and its file comes back with the next import.
+func TestImportUndoneOnNATS(t *testing.T) {
+	testenv.Long(t, "starts a cluster")
+	for _, env := range s3test.Env() {
+		name, value, _ := strings.Cut(env, "=")
+		t.Setenv(name, value)
+	}
+	export := slackTree(slackSays(1, "U1", "old", `,"files":[{"id":"F1","name":"a.txt"}]`)).with(exportTree{"__uploads/F1/a.txt": "a"}).zip(t)
+	g, dir := newNATSSite(t).group(2), t.TempDir()
+	first := g.nodes[0].importChat(dir, export)
+	destroy(t, g.nodes[0])
+	g.nodes[1].importChat(dir, "--undo", "--yes", export)
+	if again := g.nodes[1].importChat(dir, export); fmt.Sprint(again.Counts) != fmt.Sprint(first.Counts) {
+		t.Errorf("the second import counts %+v, the first %+v", again.Counts, first.Counts)
+	}
+	wantImportedFiles(t, g.nodes[1], map[string]string{"a.txt": "a"})
+}
+
+// TestUpgradeOfAnImport repeats and undoes the import of a released version, which must then accept the store.
+func TestUpgradeOfAnImport(t *testing.T) {
+	if help, _ := exec.Command(*upgradeOld, "admin", "import", "--help").Output(); !strings.Contains(string(help), "Slack") {
+		t.Skip("needs a released version that imports: make check-upgrade")
+	}
+	export := slackTree(
+		slackSays(1, "U1", "__init__", `,"edited":{},"reactions":[{"name":"+1","users":["U2"]}]`),
+		slackSays(2, "", "built", `,"bot_id":"B1","username":"CI"`+slackReplyTo(1)),
+	).zip(t)
+	n, dir := newGroup(t, *upgradeOld, 1).nodes[0], t.TempDir()
+	first := n.importChat(dir, export)
+	n.stop()
+	n.binary = buildKlatch(t)
+	n.start()
+	n.importChat(dir, export).wantNothingNew(t)
+	n.importChat(dir, "--undo", "--yes", export)
+	if again := n.importChat(dir, export); fmt.Sprint(again.Counts) != fmt.Sprint(first.Counts) {
+		t.Errorf("the second import counts %+v, the first %+v", again.Counts, first.Counts)
+	}
+	n.stop()
+	n.binary = *upgradeOld
+	n.start()
+	n.importChat(dir, export).wantNothingNew(t)
+	n.mustKlatch("admin", "check")
+}
