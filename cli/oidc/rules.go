@@ -57,7 +57,7 @@ func (r *Rules) domainRefusal(c claims) string {
 		return fmt.Sprintf("the e-mail domain %q is not listed", domain)
 	}
 	if !c.emailVerified() {
-		return "the provider does not say that the e-mail address is verified (email_verified, or xms_edov of Entra ID)"
+		return "the provider does not say that the e-mail address is verified (email_verified); Entra ID needs the optional claim xms_edov"
 	}
 	return ""
 }
