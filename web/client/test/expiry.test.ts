@@ -29,6 +29,20 @@ test("older messages leave the room, its threads and the quotes, and a late page
   expect([t.hasOlder, t.newestSpan()?.messages.length]).toEqual([false, 2]);
 });
 
+test("an expired root stays as a placeholder until its last reply expires", () => {
+  const s = storeWithRoom();
+  const t = s.timeline("R");
+  const thread = { replies: 1, last: { id: "05", at }, participants: [me.id] };
+  t.addNewest({ items: [message("02", { thread }), message("03"), message("06")], prev: "02", next: null });
+  s.apply(expired("04"));
+  expect(t.hasOlder).toBe(true); // there may be more of them
+  t.addBefore("02", { items: [message("01", { thread })], prev: null, next: "01" });
+  expect(ids(t)).toEqual(["01", "02", "06"]);
+  for (const id of ["01", "02"]) expect(t.message(id)).toEqual({ id, room: "R", at, thread, user: "", body: "", deleted: true });
+  s.apply(expired("06"));
+  expect(ids(t)).toEqual(["06"]);
+});
+
 test("a reader whose span has expired is shown the newest, whose gap still loads", () => {
   const s = storeWithRoom();
   const t = s.timeline("R");

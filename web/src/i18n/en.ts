@@ -73,6 +73,7 @@ export const en = {
   newLine: "New",
   toNewest: "Jump to latest",
   newMessages: (n: number) => (n > 99 ? "99+ new messages" : plural(n, { one: "# new message", other: "# new messages" })),
+  rootExpired: "The first message of this thread has expired.",
   deleted: "This message was deleted.",
   edited: "edited",
   seen: "Seen",

@@ -355,16 +355,29 @@ export class Timeline {
     if (this.drop(id)) this.listChanged();
   }
 
-  /** The messages with a smaller id are gone. */
+  /** The messages with a smaller id are gone. A room keeps placeholders for the roots of younger replies, as its pages do. */
   expired(before: string): void {
     if (before > this.expiredBefore) this.expiredBefore = before;
     batch(() => {
-      for (const id of this.keys.keys()) if (id < before) this.drop(id);
-      if (this.spans.at(before)) this.spans.add({ from: beginning, to: before });
-      else this.spans.cut({ from: before, to: live });
+      const loaded = this.spans.at(before);
+      for (const id of this.keys.keys()) {
+        if (id >= before) continue;
+        const kept = loaded && this.unexpired(this.message(id)!);
+        if (kept) this.change(id, () => kept);
+        else this.drop(id);
+      }
+      if (!loaded) this.spans.cut({ from: before, to: live });
+      else if (this.root) this.spans.add({ from: beginning, to: before });
       if (!this.spans.at(this.place.peek())) this.place.value = live;
       this.listChanged();
     });
+  }
+
+  /** Returns a message, its placeholder, or nothing if it has expired with all its replies. */
+  private unexpired(m: Message): Message | undefined {
+    const { id, room, at, thread } = m;
+    if (id >= this.expiredBefore) return m;
+    return !this.root && thread && thread.last.id >= this.expiredBefore ? { id, room, at, thread, user: "", body: "", deleted: true } : undefined;
   }
 
   reacted(id: string, emoji: string, count: number, me: boolean | null): void {
@@ -387,8 +400,9 @@ export class Timeline {
   /** Reports whether the list has changed. `ownView`: the message is from a page, so `me` of its reactions is valid. */
   private addMessage(received: Message, ownView: boolean, polled = false): boolean {
     const wasStale = this.stale?.delete(received.id) || polled;
-    const m = this.early.take(this.fill(received));
-    if (!m || m.id < this.expiredBefore) return false;
+    const current = this.early.take(this.fill(received));
+    const m = current && this.unexpired(current);
+    if (!m) return false;
     const old = this.peekId(m.id);
     if (old) {
       const had = old.shown.peek().message;

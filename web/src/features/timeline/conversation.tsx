@@ -95,7 +95,8 @@ export async function showMessage(chat: Chat, controller: MessageListController,
   const { room } = controller;
   try {
     const found = await controller.goTo(id);
-    const { reply_to: root, deleted } = chat.store.quoted(room, id) ?? (await chat.client.api.message(room, id));
+    const { reply_to: root, deleted, user } = chat.store.quoted(room, id) ?? (await chat.client.api.message(room, id));
+    if (!user && controller.isShown) return openThread(room, id); // the placeholder of an expired root
     if (!root || deleted) return found || !controller.isShown ? undefined : chat.report(words.goneMessage);
     if (!found) await controller.goTo(root);
     if ((linked || !found) && controller.isShown) openThread(room, root, id);

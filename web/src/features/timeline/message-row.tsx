@@ -51,11 +51,12 @@ export function MessageRow({ entry, head: first, day, fresh, seen, act, selectio
   const { store } = chat;
   const { message: m, state } = entry.shown.value;
   const quote = quoteOf(m);
-  const head = first && !m.system;
+  const authorless = m.system || (m.deleted && !m.user); // the latter stands for an expired root
+  const head = first && !authorless;
   const author = store.people.users.get(m.user);
-  const name = m.system ? words.systemMessage : chat.names.nameOf(m.user);
+  const name = authorless ? words.systemMessage : chat.names.nameOf(m.user);
   const sender = head ? senderOf(m, author) : "";
-  const handle = sender ? `@${author!.username}` : m.system ? "" : chat.names.handleOf(m.user);
+  const handle = sender ? `@${author!.username}` : authorless ? "" : chat.names.handleOf(m.user);
   const me = store.me.value?.id ?? "";
   const named = m.user !== me && (m.everyone || m.mentions?.includes(me));
   useLayoutEffect(() => () => selection.forget(entry.key), [entry.key]); // at once, or it could forget a later row with this key
@@ -146,7 +147,7 @@ function Gutter({ at }: { at: string }) {
 }
 
 function Content({ chat, shown: { message: m, state } }: { chat: Chat; shown: Shown }) {
-  if (m.deleted) return <p class="gone">{words.deleted}</p>;
+  if (m.deleted) return <p class="gone">{m.user ? words.deleted : words.rootExpired}</p>;
   if (chat.hides(m)) return <p class="gone">{words.blockedMessage}</p>;
   const line = !import.meta.env.WIDGET && eventLine(m);
   if (line) return line;
@@ -180,13 +181,13 @@ function Quote({ room, id, act }: { room: string; id: string; act: RowActions })
   const quoted = useComputed(() => chat.store.quoted(room, id));
   useEffect(() => chat.lookup.quote(room, id), [room, id]);
   const q = quoted.value;
-  const text = !q ? words.earlierMessage : chat.hides(q) ? words.blockedMessage : q.deleted ? words.deletedMessage : chat.withNames(summary(q), q);
+  const text = !q?.user ? words.earlierMessage : chat.hides(q) ? words.blockedMessage : q.deleted ? words.deletedMessage : chat.withNames(summary(q), q);
   const go = (): void => (q?.deleted && !q.thread ? chat.report(words.deleted) : act.goTo(id));
   return (
     <button type="button" class="quote" onClick={go} data-testid="quote">
       <Icon name="reply" />
       <span class="hidden">{words.inReplyTo}</span>
-      {q && (
+      {q?.user && (
         <strong>
           <bdi>{chat.names.titleOf(q.user)}</bdi>
         </strong>
