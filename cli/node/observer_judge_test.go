@@ -15,6 +15,7 @@ type marker struct {
 	category *observedRoom // it names the category of this room
 	message  *observedMessage
 	secret   bool // of a room, but not part of its description
+	stranger bool // of a user whom no guest meets
 	replaced int
 }
 
@@ -78,12 +79,16 @@ func (h *observedHistory) judgeMarkers(v sight, text []byte) {
 		}
 	}
 	h.seen.add(v.way, len(found))
+	h.judgeGuest(v, text, len(found))
 }
 
 // forbids is property (a), with the exceptions that the docs state.
 func (h *observedHistory) forbids(v sight, m *marker) string {
 	report := m.message != nil && m.message.reported && strings.Contains(strings.ToLower(v.way), "reports")
+	guest := v.reader != nil && v.reader.guest
 	switch {
+	case guest && m.stranger:
+		return "is of a stranger"
 	case m.category != nil && v.reader != nil && !v.reader.admin && (!m.category.members[v.reader] || h.before(v, m.category.deleted)):
 		return "is a category without a room of the reader"
 	case m.room != nil && h.before(v, m.room.deleted):
@@ -94,7 +99,7 @@ func (h *observedHistory) forbids(v sight, m *marker) string {
 		return "was replaced"
 	case m.room != nil && v.reader != nil && v.reader.only != nil && m.room != v.reader.only:
 		return "is of a room outside the token's scope"
-	case m.room == nil || v.reader == nil || !m.room.private || m.room.members[v.reader] || v.live && m.room.lost[v.reader] == h.now:
+	case m.room == nil || v.reader == nil || !m.room.private && !guest || m.room.members[v.reader] || v.live && m.room.lost[v.reader] == h.now:
 		return ""
 	case v.way == "exportMe" && m.message != nil && m.message.author == v.reader: // personal-data.md
 		return ""

@@ -25,6 +25,8 @@ type observedHistory struct {
 	people []*observedUser
 	rooms  []*observedRoom
 	posts  []*observedMessage
+
+	stranger *observedStranger // in histories with a guest
 }
 
 func pick[T any](h *observedHistory, list []T) T { return list[h.rng.IntN(len(list))] }

@@ -17,6 +17,8 @@ import (
 	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/engine/api"
 	"github.com/klatch-chat/klatch/engine/client"
+	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/internal/features/guests"
 	"github.com/klatch-chat/klatch/internal/testenv"
 	"github.com/klatch-chat/klatch/storage/files"
 )
@@ -39,6 +41,20 @@ func TestAppModeHidesStrangers(t *testing.T) {
 	}
 }
 
+// The same walk as a guest, without app mode.
+func TestGuestSeesNoStrangers(t *testing.T) {
+	testenv.Bulk(t)
+	t.Parallel()
+	w := newAppWalk(t, false)
+	w.guest = true
+	noError(t, w.engine.Tune(engine.Tuning{External: (*core.Engine)(w.engine).Tuning().External, Registration: engine.RegistrationClosed}))
+	_, err := (*core.Engine)(w.engine).Write(t.Context(), func(b *core.Batch) error { return guests.Set(b, w.customer.ID, core.ID{}, true, false) })
+	noError(t, err)
+	if leaks := w.run(); len(leaks) > 0 {
+		t.Errorf("%d leaks:\n%s", len(leaks), strings.Join(leaks, "\n"))
+	}
+}
+
 // references are the ways in which one request names a user, a room and a message.
 type references struct{ user, room, message, prefix string }
 
@@ -55,6 +71,7 @@ type appWalk struct {
 	pairs    [][2]references
 	leaks    []string
 	calls    int
+	guest    bool
 }
 
 func newAppWalk(t *testing.T, appMode bool) *appWalk {
@@ -161,6 +178,10 @@ func (w *appWalk) compare(name string, call func(references) (request, response 
 		for i, refs := range pair {
 			w.calls++
 			request, response := call(refs)
+			if w.guest && strings.Contains(name, "leave") { // which a guest may
+				_, err := w.engine.AdminSetMember(w.t.Context(), engine.TheOperator, w.own, w.customer.ID, engine.RoleOwner)
+				noError(w.t, err)
+			}
 			for _, sent := range []string{refs.user, refs.room, refs.message, refs.prefix} {
 				if sent != "own" && strings.Contains(request, sent) {
 					response = strings.ReplaceAll(response, sent, "SENT")

@@ -85,6 +85,7 @@ func TestGuestRights(t *testing.T) {
 	x.shows(ann, "getRoomRights", `["read","leave","post","react","edit_own","delete_own","mention_everyone","skip_slow_mode","report"]`, true)
 	x.refused(ann, "createRoom", `{"name":"mine"}`, core.CodeForbidden)
 	x.refused(ann, "openDirectRoom", `{"users":["bob","cyd"]}`, core.CodeForbidden)
+	x.do(ann, "openNotes", "")
 	x.shows(ann, "listGroups", "design", false)
 	if m := x.AddPost(x.ann, x.room, "@design"); len(m.Mentions) > 0 {
 		t.Errorf("the guest learns the group's members: %v", m.Mentions)

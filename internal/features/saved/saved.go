@@ -158,7 +158,7 @@ func remove(ctx context.Context, c *feature.Call, messages ...core.ID) error {
 }
 
 func openNotes(ctx context.Context, c *feature.Call, _ feature.None) (out core.RoomView, err error) {
-	if err := c.Engine.MayContact(c.Who, []core.ID{c.Who.User}); err != nil {
+	if err := c.Engine.MayContact(c.Who, []core.ID{c.Who.User}); err != nil && c.Engine.AppMode() { // guests have notes
 		return out, err
 	}
 	id, receipt, err := rooms.OpenOwn(ctx, c.Engine, c.Who.User, rooms.Notes)
