@@ -274,6 +274,8 @@ export const words: Words = {
   back: "العودة إلى كل الغرف",
 
   welcome: (name: string) => `مرحبًا بك في ${name}`,
+  guest: "ضيف",
+  guestWelcome: "أنت ضيف هنا. تظهر الغرف عندما يضيفك أحد إليها.",
   welcomeText: "اختر غرفة من القائمة أو ابدأ محادثة جديدة.",
 
   members: "الأعضاء",
@@ -296,7 +298,7 @@ export const words: Words = {
   leavePublic: "يمكنك الانضمام مجددًا في أي وقت.",
   leaveDirect: "تبقى الرسائل، ويمكنك العودة بمراسلة الأشخاص أنفسهم.",
   status: { online: "متصل", away: "بعيد", busy: "مشغول", offline: "غير متصل" },
-  role: { "": "", member: "", moderator: "مشرف", owner: "مالك" },
+  role: { "": "", member: "", guest: "ضيف", moderator: "مشرف", owner: "مالك" },
 
   messagesIn: (room) => `الرسائل في ${room}`,
   loading: "جارٍ التحميل…",

@@ -271,6 +271,8 @@ export const words: Words = {
   back: "Zurück zu allen Räumen",
 
   welcome: (name: string) => `Willkommen bei ${name}`,
+  guest: "Gast",
+  guestWelcome: "Du bist hier zu Gast. Räume erscheinen, sobald dich jemand hinzufügt.",
   welcomeText: "Wähle einen Raum aus der Liste oder beginne ein neues Gespräch.",
 
   members: "Mitglieder",
@@ -293,7 +295,7 @@ export const words: Words = {
   leavePublic: "Du kannst jederzeit wieder beitreten.",
   leaveDirect: "Die Nachrichten bleiben erhalten. Schreibe denselben Personen, um die Unterhaltung wieder zu öffnen.",
   status: { online: "online", away: "abwesend", busy: "beschäftigt", offline: "offline" },
-  role: { "": "", member: "", moderator: "Moderator", owner: "Inhaber" },
+  role: { "": "", member: "", guest: "Gast", moderator: "Moderator", owner: "Inhaber" },
 
   messagesIn: (room) => `Nachrichten in ${room}`,
   loading: "Wird geladen …",

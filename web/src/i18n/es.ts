@@ -271,6 +271,8 @@ export const words: Words = {
   back: "Volver a todas las salas",
 
   welcome: (name: string) => `Te damos la bienvenida a ${name}`,
+  guest: "Invitado",
+  guestWelcome: "Estás aquí como invitado. Las salas aparecen cuando alguien te añade.",
   welcomeText: "Elige una sala de la lista o empieza una conversación.",
 
   members: "Miembros",
@@ -293,7 +295,7 @@ export const words: Words = {
   leavePublic: "Puedes volver en cualquier momento.",
   leaveDirect: "Los mensajes se conservan. Puedes volver escribiendo a las mismas personas.",
   status: { online: "en línea", away: "ausente", busy: "ocupado", offline: "desconectado" },
-  role: { "": "", member: "", moderator: "moderador", owner: "propietario" },
+  role: { "": "", member: "", guest: "invitado", moderator: "moderador", owner: "propietario" },
 
   messagesIn: (room) => `Mensajes en ${room}`,
   loading: "Cargando…",

@@ -271,6 +271,8 @@ export const words: Words = {
   back: "Retour à tous les salons",
 
   welcome: (name: string) => `Bienvenue sur ${name}`,
+  guest: "Invité",
+  guestWelcome: "Vous avez un accès invité. Les salons apparaissent quand quelqu’un vous y ajoute.",
   welcomeText: "Choisissez un salon dans la liste, ou commencez une nouvelle conversation.",
 
   members: "Membres",
@@ -293,7 +295,7 @@ export const words: Words = {
   leavePublic: "Vous pourrez revenir à tout moment.",
   leaveDirect: "Les messages restent. Vous pouvez revenir en écrivant aux mêmes personnes.",
   status: { online: "en ligne", away: "absent", busy: "occupé", offline: "hors ligne" },
-  role: { "": "", member: "", moderator: "modérateur", owner: "propriétaire" },
+  role: { "": "", member: "", guest: "invité", moderator: "modérateur", owner: "propriétaire" },
 
   messagesIn: (room) => `Messages dans ${room}`,
   loading: "Chargement…",

@@ -84,6 +84,7 @@ export class Colleagues {
       const ids = all.splice(0, pageSize);
       const page = await this.core.api.request<PersonList>("GET", `/people?ids=${ids.join()}`).catch(() => null);
       if (closed.aborted) return;
+      for (const id of ids) if (page?.items.every((p) => p.user.id !== id)) this.profiles.delete(id); // a guest no longer shares a room with them
       if (page) this.add(page.items);
       else for (const id of ids) this.asked.delete(id);
     }

@@ -44,6 +44,9 @@ export const mayOnServer = (right: "create_room" | "administer"): boolean => can
 
 export const isAppMode = (): boolean => knownRights.value[""]?.app_mode === true;
 
+/** A guest sees only their own rooms, and the members of those. */
+export const isGuest = (): boolean => store?.me.value?.role === "guest";
+
 /** An app can turn direct rooms off. */
 export const mayOpenDirect = (): boolean => !knownRights.value[""]?.no_direct_rooms;
 

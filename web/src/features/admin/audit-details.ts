@@ -34,6 +34,7 @@ const labels = (): Texts => ({
   display_name: common.displayName,
   emoji: common.reactionToRemove,
   expires_in_s: words.expiresAfter,
+  guest_rooms: words.guests,
   keep_s: common.keepMessages,
   mention_everyone: words.whoMentionsEveryone,
   name: words.name,
@@ -74,6 +75,6 @@ function valueOf(field: string, value: string): string {
   if (field.endsWith("_s")) return value === "0" ? words.off : duration(Number(value));
   if (/^\d{4}-\d\d-\d\dT/.test(value)) return briefTime(value);
   if (/^[\d.]+$/.test(value)) return number(Number(value));
-  const names: Texts = { ...common.roles, true: words.yes, false: words.no, user: words.member, admin: words.administrator, nobody: words.nobody, everyone: words.everyone, admins: words.administrators, moderators: words.moderators };
+  const names: Texts = { ...common.roles, true: words.yes, false: words.no, user: words.member, guest: common.guest, admin: words.administrator, nobody: words.nobody, everyone: words.everyone, admins: words.administrators, moderators: words.moderators };
   return names[value] ?? value;
 }

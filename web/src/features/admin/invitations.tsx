@@ -1,7 +1,9 @@
 import { hasCode, type Account, type BanList, type Invitation, type InvitationList, type MadeInvitation, type NewInvitation } from "@klatch/client";
 import { words } from "../../i18n/admin/words.ts";
 import { words as common } from "../../i18n/lazy-words.ts";
+import type { Chat } from "../../state/chat.ts";
 import { community } from "../../state/community.ts";
+import { useChat } from "../../state/context.ts";
 import { inviteLink } from "../../state/links.ts";
 import { shownName } from "../../state/user-names.ts";
 import { isolated } from "../../text/isolate.ts";
@@ -10,6 +12,7 @@ import { ask, change, confirmed, get, reveal, type Action } from "./actions.tsx"
 import { day, durations, number } from "./format.ts";
 import { Tile } from "./glyph.tsx";
 import { Heading, List, pageOf, type Row } from "./list.tsx";
+import { roomChoices, typedRoom } from "./room-names.ts";
 
 /** The server refuses an invitation while its creator cannot act as an administrator: it is then `inactive`. */
 type Listed = Invitation & { creator: string; inactive: boolean };
@@ -35,9 +38,10 @@ function account(id: string): Promise<Account | null> {
 }
 
 export function Invitations() {
+  const chat = useChat();
   return (
     <>
-      <Heading title={words.sections.invitations} text={words.registration[community.value.registration ?? "invite"]} add={invite()} />
+      <Heading title={words.sections.invitations} text={words.registration[community.value.registration ?? "invite"]} add={invite(chat)} />
       <List load={load} row={row} empty={words.noInvitations} />
     </>
   );
@@ -50,7 +54,7 @@ function row(i: Listed): Row {
     key: i.id,
     sign: <Tile name="invitations" />,
     title,
-    tags: [ended ? [ended] : i.inactive ? [words.inactive, "bad"] : [words.active, "good"], i.admin && [words.administrator]],
+    tags: [ended ? [ended] : i.inactive ? [words.inactive, "bad"] : [words.active, "good"], i.admin && [words.administrator], i.guest && [common.guest]],
     details: [words.usedOf(number(i.taken ?? Number(i.used)), number(i.uses ?? 1)), i.by ? words.createdBy(isolated(i.creator)) : i.creator, words.created(pastTime(i.created_at)), !ended && words.expires(pastTime(i.expires_at))],
     body: !ended && i.inactive && <p class="soft">{words.inactiveText}</p>,
     // An inactive one can be revoked, because it would work again with its creator's role.
@@ -64,9 +68,9 @@ export async function createInvitation(wanted: NewInvitation): Promise<{ link: s
   return { link: inviteLink(code ?? invite), until: words.expires(briefTime(expires_at)) };
 }
 
-export const invite = (): Action => ({ label: words.invite, run: askInvitation });
+export const invite = (chat: Chat): Action => ({ label: words.invite, run: () => askInvitation(roomChoices(chat)) });
 
-function askInvitation(): void {
+function askInvitation(rooms: Map<string, string>): void {
   ask({
     title: words.invite,
     fields: [
@@ -74,12 +78,14 @@ function askInvitation(): void {
       ...(community.value.email ? [{ name: "email", label: words.sendTo, type: "email" as const }] : []),
       { name: "uses", label: words.uses, options: [1, 5, 25, 100, 1000].map((n) => [String(n), number(n)]) },
       { name: "expires_in_s", label: words.expiresAfter, value: String(7 * day), options: durations(3600, day, 7 * day, 30 * day) },
+      { name: "guest_rooms", label: words.guestRooms, hint: words.guestRoomsHint, suggestions: [...rooms.keys()] },
       { name: "admin", label: words.inviteAdmin, type: "checkbox", hint: words.inviteAdminHint },
     ],
     submit: words.createLink,
     then: async (v) => {
+      const guest = v["guest_rooms"]!.trim() ? { guest_rooms: v["guest_rooms"]!.split(/[,،]/).map((text) => typedRoom(rooms, text)).filter(Boolean) } : {};
       const email = v["email"];
-      const { link, until } = await createInvitation({ ...(email && { email, language: common.lang }), note: v["note"]!, uses: Number(v["uses"]), expires_in_s: Number(v["expires_in_s"]), admin: v["admin"] === "true" });
+      const { link, until } = await createInvitation({ ...(email && { email, language: common.lang }), note: v["note"]!, uses: Number(v["uses"]), expires_in_s: Number(v["expires_in_s"]), admin: v["admin"] === "true", ...guest });
       reveal(words.invite, words.invitationLink, link, email ? `${words.sentTo(isolated(email))} ${until}` : until);
     },
   });

@@ -5,7 +5,7 @@ import { signal } from "@preact/signals";
 import { useEffect } from "preact/hooks";
 import { api } from "../../state/api.ts";
 import type { Chat } from "../../state/chat.ts";
-import { mayOnServer } from "../../state/rights.ts";
+import { isGuest, mayOnServer } from "../../state/rights.ts";
 import { eventLine } from "../timeline/event-line.tsx";
 import { poll } from "./poll.ts";
 
@@ -21,7 +21,7 @@ export async function loadReports(chat: Chat): Promise<ReportList> {
   return list;
 }
 
-export const moderates = (chat: Chat): boolean => chat.store.rooms.joined.value.some((r) => !r.direct && r.role !== "member");
+export const moderates = (chat: Chat): boolean => !isGuest() && chat.store.rooms.joined.value.some((r) => !r.direct && r.role !== "member");
 
 /** Returns the number of open reports, and a text that changes with them. They load again at once when `watch` changes. */
 export function useOpenReports(chat: Chat, watch?: unknown): { count: number; ids: string } {

@@ -37,11 +37,12 @@ export function People() {
   }, [revision.value]);
   return (
     <>
-      <Heading title={words.sections.people} add={invite()} />
+      <Heading title={words.sections.people} add={invite(chat)} />
       <List load={loadAccounts(kind.value)} watch={kind.value} search={words.searchPeople} empty={words.noMatches} row={(a) => personRow(chat, a, banned.value.has(a.id))}>
         <select name="kind" aria-label={words.filter} onChange={(e) => (kind.value = e.currentTarget.value)}>
           <option value="">{words.everyone}</option>
           <option value="admin">{words.administrators}</option>
+          <option value="guest">{words.guests}</option>
           <option value="disabled">{words.disabled}</option>
         </select>
       </List>
@@ -56,7 +57,7 @@ export function accountRow(a: Account): Required<Pick<Row, "key" | "sign" | "tit
     key: a.id,
     sign: <Avatar id={a.id} name={title} picture={a.avatar} />,
     title,
-    tags: [a.role === "admin" && [words.administrator], a.disabled && !a.deleted && [words.disabled, "bad"]],
+    tags: [a.role === "admin" && [words.administrator], a.role === "guest" && [common.guest], a.disabled && !a.deleted && [words.disabled, "bad"]],
     details: [!a.deleted && `@${a.username}`, words.created(pastTime(a.created_at)), a.last_sign_in_at && words.lastSignIn(pastTime(a.last_sign_in_at))],
   };
 }
@@ -88,7 +89,7 @@ function askRole(a: Account): void {
   edit({
     title: shownName(a),
     text: a.role === "admin" ? words.demoteText : "",
-    fields: [{ name: "role", label: words.role, value: a.role, options: [["user", words.member], ["admin", words.administrator]], hint: words.roleHint }],
+    fields: [{ name: "role", label: words.role, value: a.role, options: [["user", words.member], ["admin", words.administrator], ["guest", common.guest]], hint: `${words.roleHint} ${words.guestHint}` }],
     then: (v) => update(a, { role: v["role"] as Account["role"] }),
   });
 }

@@ -78,6 +78,7 @@ function Person({ member: m }: { member: Member }) {
   const status = chat.store.people.presence.get(m.id);
   const profile = colleaguesOf(chat).get(m.id);
   const note = profile?.inactive ? words.alone.disabled : profile?.status;
+  const role = (profile?.user ?? m).role === "guest" ? words.role.guest : words.role[m.room_role];
   const content = (
     <>
       <span class="face">
@@ -93,7 +94,7 @@ function Person({ member: m }: { member: Member }) {
         </span>
         <span class="hidden">{status && words.status[status]}</span>
       </span>
-      {words.role[m.room_role] && <span class="role">{words.role[m.room_role]}</span>}
+      {role && <span class="role">{role}</span>}
     </>
   );
   return (

@@ -8,6 +8,7 @@ import { api } from "../../state/api.ts";
 import type { Chat } from "../../state/chat.ts";
 import { errorText, sentence } from "../../state/error-text.ts";
 import { groups } from "../../state/groups.ts";
+import { isGuest } from "../../state/rights.ts";
 import { directRoom } from "../../state/room-changes.ts";
 import { roomName } from "../../state/room-text.ts";
 import { goTo, roomHref } from "../../state/route.ts";
@@ -25,7 +26,7 @@ const pause = 120; // ms without a key, before the server is asked
 
 export function MessageSomeone({ chat }: { chat: Chat }) {
   const open = async (people: User[]): Promise<void> => goTo(roomHref((await directRoom(chat, ...people.map((p) => p.id))).id));
-  return <PeopleDialog chat={chat} title={words.messageSomeone} hint={words.severalPeople} submit={words.open} most={mostInDirect} then={open} />;
+  return <PeopleDialog chat={chat} title={words.messageSomeone} hint={isGuest() ? "" : words.severalPeople} submit={words.open} most={isGuest() ? 1 : mostInDirect} then={open} />;
 }
 
 export function AddSomeone({ chat, room }: { chat: Chat; room: Room }) {

@@ -5,7 +5,7 @@ import { words } from "../../i18n/lazy-words.ts";
 import { colleaguesOf } from "../../state/colleagues.ts";
 import { useChat } from "../../state/context.ts";
 import { personalOf } from "../../state/personal.ts";
-import { isAppMode } from "../../state/rights.ts";
+import { isAppMode, isGuest } from "../../state/rights.ts";
 import { openLazyDialog } from "../../ui/lazy-dialog.ts";
 import { Icon } from "../../ui/lazy-icon.tsx";
 import { addStyles } from "../../ui/styles.ts";
@@ -27,7 +27,7 @@ export function Places() {
   const showSaved = (): void => openLazyDialog(() => import("../saved/dialog.tsx"), ({ SavedMessages }) => <SavedMessages chat={chat} />);
   return (
     <div class="places">
-      {!isAppMode() && <button type="button" onClick={() => showDirectory(chat)}><Icon name="users" /><span>{words.directory}</span></button>}
+      {!isAppMode() && !isGuest() && <button type="button" onClick={() => showDirectory(chat)}><Icon name="users" /><span>{words.directory}</span></button>}
       <button type="button" onClick={showSaved}><Icon name="bookmark" /><span>{words.savedLink}</span></button>
       {!isAppMode() && <button type="button" onClick={() => openNotes(chat)}><Icon name="pencil" /><span>{words.notesLink}</span></button>}
       <button type="button" class={paused || status ? "set" : ""} title={status} onClick={(e) => showPerson(chat, myId, e.currentTarget)}>

@@ -9,7 +9,7 @@ import type { Chat } from "../../state/chat.ts";
 import { colleaguesOf } from "../../state/colleagues.ts";
 import { errorText } from "../../state/error-text.ts";
 import { groups } from "../../state/groups.ts";
-import { mayOnServer, mayOpenDirect } from "../../state/rights.ts";
+import { isGuest, mayOnServer, mayOpenDirect } from "../../state/rights.ts";
 import { directRoom } from "../../state/room-changes.ts";
 import { goTo, roomHref } from "../../state/route.ts";
 import { isDeleted } from "../../state/user-names.ts";
@@ -45,7 +45,7 @@ export function Person(props: PersonProps) {
   const name = chat.names.nameOf(id);
   const time = profile?.time_zone && timeIn(profile.time_zone, chat.store.now());
   const teams = groups.value.filter((g) => g.members.includes(id)).map((g) => isolated(`@${g.name}`));
-  const state = profile?.inactive ? words.alone.disabled : [presence && words.status[presence], user.bot && words.bot].filter(Boolean).join(" · ");
+  const state = profile?.inactive ? words.alone.disabled : [presence && words.status[presence], user.bot && words.bot, profile?.user.role === "guest" && words.guest].filter(Boolean).join(" · ");
   return (
     <Popover anchor={anchor} title={name}>
       <div class="profile" data-testid="person">
@@ -65,7 +65,7 @@ export function Person(props: PersonProps) {
               {time && <li><Icon name="clock" />{words.localTime(time)}</li>}
               {teams.length > 0 && <li><Icon name="users" />{teams.join(" ")}</li>}
             </ul>
-            {id === chat.store.myId ? <OwnActions chat={chat} /> : <Actions {...props} user={user} active={!profile?.inactive} />}
+            {id === chat.store.myId ? <OwnActions chat={chat} /> : <Actions {...props} user={user} active={profile ? !profile.inactive : !isGuest()} />}
           </>
         )}
       </div>

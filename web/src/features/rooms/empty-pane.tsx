@@ -3,7 +3,7 @@
 import { words } from "../../i18n/lazy-words.ts";
 import { communityName } from "../../state/community.ts";
 import { useChat } from "../../state/context.ts";
-import { mayOnServer, mayOpenDirect } from "../../state/rights.ts";
+import { isGuest, mayOnServer, mayOpenDirect } from "../../state/rights.ts";
 import { isolated } from "../../text/isolate.ts";
 import { messageSomeone } from "../people/open-dialog.tsx";
 import { browseRooms, makeRoom } from "./open-dialog.tsx";
@@ -14,16 +14,14 @@ export function Welcome() {
     <div class="empty" data-testid="welcome">
       <Cups />
       <h1>{words.welcome(isolated(communityName() || "…"))}</h1>
-      <p>{words.welcomeText}</p>
+      <p>{isGuest() ? words.guestWelcome : words.welcomeText}</p>
       <div class="actions">
         {mayOnServer("create_room") && (
           <button type="button" class="primary" onClick={() => makeRoom(chat)}>
             {words.makeRoom}
           </button>
         )}
-        <button type="button" onClick={() => browseRooms(chat)}>
-          {words.browseRooms}
-        </button>
+        {!isGuest() && <button type="button" onClick={() => browseRooms(chat)}>{words.browseRooms}</button>}
         {mayOpenDirect() && (
           <button type="button" onClick={() => messageSomeone(chat)}>
             {words.messageSomeone}

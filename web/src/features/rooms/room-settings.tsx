@@ -222,7 +222,7 @@ function Person({ chat, room: r, member: m, act }: PersonProps) {
           <bdi>@{m.username}</bdi>
         </span>
       </div>
-      {can(r.id, "set_roles") ? (
+      {can(r.id, "set_roles") && (m.role !== "guest" || m.room_role !== "member") ? (
         <select aria-label={words.roleOf(isolated(name))} value={m.room_role || "member"} onChange={(e) => void setRole(e.currentTarget.value as RoleInRoom)}>
           {roles.map((role) => (
             <option key={role} value={role}>
@@ -231,7 +231,7 @@ function Person({ chat, room: r, member: m, act }: PersonProps) {
           ))}
         </select>
       ) : (
-        <span>{words.role[m.room_role]}</span>
+        <span>{m.role === "guest" ? words.role.guest : words.role[m.room_role]}</span>
       )}
       {mayRemove(chat, r.id, m.id, "remove_members") && (
         <IconButton name="close" label={words.removeMember(isolated(name))} onClick={() => void act(() => api.removeMember(r.id, m.id))} />

@@ -6,6 +6,7 @@ import { api } from "../../state/api.ts";
 import type { Chat } from "../../state/chat.ts";
 import { colleaguesOf } from "../../state/colleagues.ts";
 import { errorText } from "../../state/error-text.ts";
+import { isGuest } from "../../state/rights.ts";
 import { leaveRoom } from "../../state/room-changes.ts";
 import { roomName } from "../../state/room-text.ts";
 import { shownName } from "../../state/user-names.ts";
@@ -21,7 +22,7 @@ async function candidates(chat: Chat, room: string): Promise<Member[]> {
   const others: Member[] = [];
   for (let after: string | null = ""; after !== null; ) {
     const page: MemberList = await api.members(room, { limit: 200, after });
-    const people = page.items.filter((m) => m.id !== chat.store.myId && !m.bot);
+    const people = page.items.filter((m) => m.id !== chat.store.myId && !m.bot && m.role !== "guest");
     if ((await colleaguesOf(chat).active(people.filter((m) => m.room_role === "owner"))).length > 0) return [];
     others.push(...people);
     after = page.next;
@@ -32,7 +33,7 @@ async function candidates(chat: Chat, room: string): Promise<Member[]> {
 
 /** Reports whether the user needs a successor. If so, it asks for one, and calls `then` once they are an owner. */
 export async function askSuccessor(chat: Chat, r: Room, submit: string, then: () => Promise<void>): Promise<boolean> {
-  const members = r.role === "owner" && !r.archived ? await candidates(chat, r.id) : [];
+  const members = r.role === "owner" && !r.archived && !isGuest() ? await candidates(chat, r.id) : [];
   if (members.length === 0) return false;
   const options = members.map((m) => [m.id, `${isolated(shownName(m))} ${isolated(`@${m.username}`)}`] as const);
   const handOver = async (v: Values): Promise<void> => {
@@ -49,7 +50,7 @@ export async function askSuccessor(chat: Chat, r: Room, submit: string, then: ()
   return true;
 }
 
-export const leaveText = (r: Room): string => (r.direct ? words.leaveDirect : r.private ? words.leavePrivate : words.leavePublic);
+export const leaveText = (r: Room): string => (r.direct ? words.leaveDirect : r.private || isGuest() ? words.leavePrivate : words.leavePublic);
 
 /** Asks whether to leave a room, or who owns it next. */
 export function askToLeave(chat: Chat, r: Room): void {

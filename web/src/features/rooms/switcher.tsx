@@ -8,7 +8,7 @@ import { api } from "../../state/api.ts";
 import type { Chat } from "../../state/chat.ts";
 import { colleaguesOf } from "../../state/colleagues.ts";
 import { errorText } from "../../state/error-text.ts";
-import { mayOpenDirect } from "../../state/rights.ts";
+import { isGuest, mayOpenDirect } from "../../state/rights.ts";
 import { directRoom, publicRooms } from "../../state/room-changes.ts";
 import { roomName, shownUnread } from "../../state/room-text.ts";
 import { goTo, roomHref } from "../../state/route.ts";
@@ -49,7 +49,7 @@ export function Switcher({ chat }: { chat: Chat }) {
   const choices = useComputed(() => {
     const name = typed.value.trim().toLowerCase().replace(/^[@#]/, "");
     const found = name ? places(chat, name, others.value, open.value) : recent(chat);
-    return found.length > 0 || !name || !mayOpenDirect() ? found.map((p) => choiceOf(chat, p)) : [unknown(name)];
+    return found.length > 0 || !name || isGuest() || !mayOpenDirect() ? found.map((p) => choiceOf(chat, p)) : [unknown(name)];
   });
   const go = async (index: number): Promise<void> => {
     const c = choices.peek()[index];
@@ -108,7 +108,7 @@ function places(chat: Chat, name: string, others: readonly User[], open: readonl
   const { store } = chat;
   const met = new Set([store.myId, ...known.map((p) => p.id), ...withDirect(chat)]);
   const unjoined = open.filter((r) => !r.role && !met.has(r.id)).map((r) => ({ id: r.id, username: r.name, display_name: roomName(r), room: r }));
-  return [...known, ...matching(unjoined, name, most), ...others.filter((u) => !met.has(u.id))].filter((p: Place) => p.room || mayOpenDirect()).slice(0, most);
+  return [...known, ...matching(unjoined, name, most), ...others.filter((u) => !met.has(u.id))].filter((p: Place) => p.room || (mayOpenDirect() && (!isGuest() || others.some((u) => u.id === p.id)))).slice(0, most);
 }
 
 /** The people with whom there is a direct room. */

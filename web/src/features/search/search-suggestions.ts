@@ -6,6 +6,7 @@ import { words } from "../../i18n/lazy-words.ts";
 import { locale } from "../../i18n/words.ts";
 import { api } from "../../state/api.ts";
 import type { Chat } from "../../state/chat.ts";
+import { isGuest } from "../../state/rights.ts";
 import { shownName } from "../../state/user-names.ts";
 import { matching } from "../../text/matching.ts";
 import type { IconName } from "../../ui/icon.tsx";
@@ -19,7 +20,7 @@ const icons: Record<Exclude<Filter, "has">, IconName> = { from: "users", in: "ha
 export function choicesFor(chat: Chat, text: string, part: Part | null): readonly Choice[] {
   if (!part) return [];
   const { filter, typed } = part;
-  if (!filter && text.trim() === "") return [...here(chat), everywhere(), ...filters.filter((f) => f !== "on").flatMap(filterChoices)]; // on: is another name of during:
+  if (!filter && text.trim() === "") return [...here(chat), ...everywhere(), ...filters.filter((f) => f !== "on").flatMap(filterChoices)]; // on: is another name of during:
   if (!filter) return typed.length > 1 ? filters.filter((f) => f.startsWith(typed)).flatMap(filterChoices) : [];
   const found = valuesOf(chat, filter, typed);
   const isDone = found.length === 1 && found[0]!.text.trim() === `${filter}:${typed}`;
@@ -31,7 +32,7 @@ function plain(icon: IconName, label: string, note: string, text: string): Choic
   return { key: text, sign: "", icon, user: "", label, note, text };
 }
 
-const everywhere = (): Choice => plain("compass", "in:*", words.searchFilters.everywhere, "in:* ");
+const everywhere = (): Choice[] => (isGuest() ? [] : [plain("compass", "in:*", words.searchFilters.everywhere, "in:* ")]);
 
 function filterChoices(f: Filter): Choice[] {
   const notes = words.searchFilters;
@@ -41,7 +42,7 @@ function filterChoices(f: Filter): Choice[] {
 
 function valuesOf(chat: Chat, filter: Filter, typed: string): Choice[] {
   if (filter === "from") return people(chat.store, typed);
-  if (filter === "in") return [...rooms(chat, typed), ..."*".startsWith(typed) ? [everywhere()] : []];
+  if (filter === "in") return [...rooms(chat, typed), ..."*".startsWith(typed) ? everywhere() : []];
   if (filter === "has") return filterChoices("has").filter((c) => c.text.startsWith(`has:${typed}`));
   return periods(filter, typed);
 }

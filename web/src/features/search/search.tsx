@@ -5,6 +5,7 @@ import { useSignal, useSignalEffect } from "@preact/signals";
 import { useEffect, useId, useMemo, useRef } from "preact/hooks";
 import { words } from "../../i18n/lazy-words.ts";
 import type { Chat } from "../../state/chat.ts";
+import { isGuest } from "../../state/rights.ts";
 import { goTo, messageHref } from "../../state/route.ts";
 import { isolated } from "../../text/isolate.ts";
 import { closeDialog, Dialog } from "../../ui/dialog.tsx";
@@ -116,7 +117,7 @@ export function Search({ chat }: { chat: Chat }) {
   const active = at < 0 || at >= offered + found.length ? undefined : at < offered ? optionId(list, at) : optionId(results, at - offered);
   const exclusion = finder.exclusion.value;
   const answered = finder.answered.value;
-  const widens = !blank.value && answered !== "" && !namesRooms(answered) && !["idle", "refused", "failed"].includes(finder.state.value);
+  const widens = !isGuest() && !blank.value && answered !== "" && !namesRooms(answered) && !["idle", "refused", "failed"].includes(finder.state.value);
   const lists = [offered > 0 && list, found.length > 0 && results].filter(Boolean).join(" ");
   return (
     <Dialog title={words.searchMessages}>

@@ -5,7 +5,7 @@ import { base } from "../../offline/base-path.ts";
 import { layout, setLayout } from "../../state/categories.ts";
 import { useChat } from "../../state/context.ts";
 import { errorText } from "../../state/error-text.ts";
-import { knownRights, mayOnServer, mayOpenDirect } from "../../state/rights.ts";
+import { isGuest, knownRights, mayOnServer, mayOpenDirect } from "../../state/rights.ts";
 import { shownUnread } from "../../state/room-text.ts";
 import { roomHref } from "../../state/route.ts";
 import { shownName } from "../../state/user-names.ts";
@@ -86,7 +86,7 @@ function Rooms({ id, name, collapsed, shown, all }: Section) {
             <bdi class="title">{name}</bdi>
           </button>
         </h2>
-        {id === "ROOMS" && <IconButton name="compass" label={words.browseRooms} onClick={() => browseRooms(chat)} />}
+        {id === "ROOMS" && !isGuest() && <IconButton name="compass" label={words.browseRooms} onClick={() => browseRooms(chat)} />}
         {id === "ROOMS" && mayOnServer("create_room") && <IconButton name="plus" label={words.makeRoom} onClick={() => makeRoom(chat)} />}
         {id === "DIRECT" && mayOpenDirect() && <IconButton name="plus" label={words.messageSomeone} onClick={() => messageSomeone(chat)} />}
       </div>
@@ -95,9 +95,7 @@ function Rooms({ id, name, collapsed, shown, all }: Section) {
       {none && id === "ROOMS" && (
         <div class="none">
           <p>{words.noRooms}</p>
-          <button type="button" onClick={() => browseRooms(chat)}>
-            {words.browseRooms}
-          </button>
+          {!isGuest() && <button type="button" onClick={() => browseRooms(chat)}>{words.browseRooms}</button>}
           {mayOnServer("create_room") && (
             <button type="button" onClick={() => makeRoom(chat)}>
               {words.makeRoom}
