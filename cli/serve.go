@@ -13,6 +13,7 @@ import (
 )
 
 func serveCommand() *cli.Command {
+	flags := config.Flags()
 	return &cli.Command{
 		Name:      "serve",
 		Usage:     "run a node",
@@ -22,8 +23,9 @@ func serveCommand() *cli.Command {
 			"SIGHUP reloads the file. These settings change without a restart: " + config.LiveSettings() + ".\n\n" +
 			"Examples:\n   klatch serve --addr :8080 --data /var/lib/klatch --registration invite\n" +
 			"   KLATCH_CLUSTER_KEY=... klatch serve --addr :8080 --data /var/lib/klatch --join node-b,node-c",
-		Flags:  config.Flags(),
-		Action: serve,
+		Flags:              flags,
+		CustomHelpTemplate: serveHelp(flags),
+		Action:             serve,
 	}
 }
 
