@@ -96,3 +96,33 @@ func TestTables(t *testing.T) {
 		}
 	}
 }
+
+var (
+	// notCounted matches generated text, the permission of every call, and the list of log lines.
+	notCounted = regexp.MustCompile(`(?s)<!-- begin generated.*?<!-- end generated -->|(<!-- Generated|\n## Every call\n|^# Lines of the log\n).*`)
+	pageWord   = regexp.MustCompile(`\S*[\pL\pN]\S*`)
+)
+
+// The manual stays short enough to finish, and the README leads to each page. Commands count as words.
+func TestManualLength(t *testing.T) {
+	pages, total := readPages(t), 0
+	for path, text := range pages {
+		if !strings.HasPrefix(path, "docs/") {
+			continue
+		}
+		words := len(pageWord.FindAllString(notCounted.ReplaceAllString(text, ""), -1))
+		total += words
+		if filepath.Dir(path) != "docs" {
+			continue
+		}
+		if lookup := path == "docs/limits.md" || path == "docs/troubleshooting.md"; words > 1200 && !lookup {
+			t.Errorf("%s has %d words; a task page has at most 1,200", path, words)
+		}
+		if !strings.Contains(pages["README.md"], "/"+filepath.Base(path)) {
+			t.Errorf("README.md does not link to %s", path)
+		}
+	}
+	if t.Logf("%d hand-written words", total); total > 35_000 {
+		t.Error("the limit is 35,000 words: cut a topic, or move it into a package comment")
+	}
+}

@@ -19,4 +19,30 @@
 // The generator is a separate process from the server and sees only the wire.
 // When it falls behind its own schedule it says so (Result.Late): such a run
 // measures the generator.
+//
+// # Messages and clients
+//
+// Bodies have 200 bytes of text from bench/corpus: generated words in five languages, with the frequencies
+// of real ones. Each starts with its sender, number and time, such as 7, 42, 12 345 678., which the
+// generator checks. These take about 20 bytes, and add at most 1,100 different words to the search index.
+//
+// Clients like the page have one room open. They send a typing notice two seconds before a post, and a read
+// marker 300 ms after a message in the open room, at most one a second. Every two minutes each loads two
+// pages of history, or one time in five searches and opens the first result. These requests share 16 HTTP
+// connections. A node stores the markers of a session when it ends, so runs shorter than 30 seconds
+// overstate the stored events.
+//
+// A node that the benchmark starts has no rate limits, and inherits GOMEMLIMIT. With TLS the generator
+// verifies no certificates.
+//
+// # Overload
+//
+// Run a scenario above its highest rate, such as pairs@17200. An error with retry_after_ms is a refusal:
+// the generator does not repeat the post, and counts it neither as lost nor as an error. It reports the
+// refused posts, the time until their refusal and the mean hint. Rates and latencies are those of the
+// accepted posts. This needs klatch's JSON protocol; in the others a refusal is an error.
+//
+// A server that refuses nothing builds a backlog. If that takes more than a second to arrive, the delivered
+// rate counts only what arrived during the load. Counts of sent, late and refused posts may include the
+// warm-up of one or two seconds. What has not arrived after ten seconds counts as lost.
 package bench

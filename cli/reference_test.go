@@ -17,7 +17,7 @@ var updateDocs = flag.Bool("docs.update", false, "write the generated page of do
 
 // The page is made of the code: of the settings and the commands.
 func TestE2EDocsAreGenerated(t *testing.T) {
-	keepPage(t, "../docs/flags.md", flagsPage())
+	keepPage(t, "../docs/reference/flags.md", flagsPage())
 }
 
 // keepPage compares a page with what it should be, or writes it.
@@ -41,7 +41,7 @@ const flagsHead = `# Flags, environment and file
 
 <!-- Generated from the code by make docs. -->
 
-Every setting of ` + "`klatch serve`" + ` is a flag, an environment variable and a key of the YAML file that ` + "`--config`" + ` (` + "`KLATCH_CONFIG`" + `) names. The key is the flag without its dashes. Flags override the environment, which overrides the file. An empty variable counts as unset. A SIZE is bytes, or a whole number with a unit: 512Mi, 512MiB and 512M are the same, and MB is decimal. The container image also [reads PORT](install.md#docker).
+Every setting of ` + "`klatch serve`" + ` is a flag, an environment variable and a key of the YAML file that ` + "`--config`" + ` (` + "`KLATCH_CONFIG`" + `) names. The key is the flag without its dashes. Flags override the environment, which overrides the file. An empty variable counts as unset. A SIZE is bytes, or a whole number with a unit: 512Mi, 512MiB and 512M are the same, and MB is decimal. The container image also [reads PORT](../deploy.md#docker).
 
     addr: ":8080"
     registration: invite

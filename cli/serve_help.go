@@ -18,7 +18,7 @@ var serveTopics = []struct{ title, patterns string }{
 	{"LIMITS", "max-* rate-limit *-quota"},
 	{"SINGLE SIGN-ON", "oidc-*"},
 	{"CHAT INSIDE AN APP", "app-* auth-* cors-origins socketio-redis"},
-	{"NOTIFICATIONS, PREVIEWS AND WEBHOOKS", "notify-* push-* link-previews* outbound* before-post-*"},
+	{"NOTIFICATIONS, PREVIEWS AND WEBHOOKS", "notify-* digest-every push-* link-previews* outbound* before-post-*"},
 	{"CLUSTER", "join cluster-* write-concern nats*"},
 	{"LOGS AND METRICS", "log-* access-log ops-addr"},
 }

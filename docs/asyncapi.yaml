@@ -1909,7 +1909,7 @@ components:
         title: {type: string}
     Right:
       type: string
-      description: Something that a user may do; see docs/permissions.md. Later versions may add some
+      description: Something that a user may do; see docs/reference/permissions.md. Later versions may add some
       enum: [read, join, leave, post, react, edit_own, delete_own, delete_others, change_room, make_public, add_members, set_roles, remove_members, delete_room, pin, ban_members, set_rules, set_topic, mention_everyone, skip_slow_mode, report, create_room, administer]
     Rights:
       type: object

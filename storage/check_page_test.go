@@ -13,10 +13,10 @@ import (
 	"testing"
 )
 
-// checkPage is docs/check.md: its codes with what a rebuild does about them, and its words.
+// checkPage is docs/reference/findings.md: its codes with what a rebuild does about them, and its words.
 func checkPage(t *testing.T) (codes map[string]string, words []string) {
 	t.Helper()
-	page, err := os.ReadFile("../docs/check.md")
+	page, err := os.ReadFile("../docs/reference/findings.md")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -36,7 +36,7 @@ func checkPage(t *testing.T) (codes map[string]string, words []string) {
 	return codes, words
 }
 
-// TestCheckPageIsComplete: docs/check.md has each code and each word that codes are made of, and no other.
+// TestCheckPageIsComplete: docs/reference/findings.md has each code and each word that codes are made of, and no other.
 func TestCheckPageIsComplete(t *testing.T) {
 	t.Parallel()
 	codes, words := checkPage(t)

@@ -111,8 +111,8 @@
 //   - Rules for each sort of register. They would be the derivations written twice, and a new
 //     kind of event would pass unchecked until somebody thought of it.
 //
-// For rebuilding: keeping events behind a gap breaks I2, and filling the gap with placeholders
-// gives nodes different events under one name.
+// For rebuilding: keeping events behind a gap breaks I2. In a cluster, placeholders for the lost events
+// would give nodes different events under one name, so only a single node writes them.
 //
 // For erasing:
 //   - A key for each message, and erasing by losing it: every page would decrypt, and the keys

@@ -48,6 +48,33 @@
 // shares the machine with the servers. Socket.IO runs on one core a process, as Node.js
 // does, and klatch, NATS and PostgreSQL on all; and the memory of PostgreSQL is
 // the sum of its processes', which counts what they share once for each.
+//
+// # Durable servers
+//
+// These servers sync each message before they deliver it, as klatch does:
+//
+//   - floor: one thread reads all ready sockets, writes to a zero-filled log of 64 MiB that it reuses,
+//     syncs once, and writes to the receivers. It has no accounts, acks or index
+//   - jetstream: NATS over WebSocket; one stream with SyncAlways stores each post, and RePublish delivers
+//     it
+//   - centrifuge-synced: the Centrifuge library, with a file whose writers share syncs
+//   - socketio-pg: Socket.IO, with a row committed in PostgreSQL
+//
+// # Sustained runs
+//
+// --stored fills a store once for each layout of rooms, with the baseline if there is one, and keeps it in
+// bin/stores until you delete it. Every run starts from a copy. The other servers start empty. klatch bench
+// --messages 2000 pairs stores 2,000 messages in each room first, and keeps nothing.
+//
+//   - worst second's p99: the highest p99 of any second. series in the JSON has each second's latency,
+//     deliveries, CPU and memory
+//   - search behind: seconds from the end of the load until a search is no longer incomplete. The server's
+//     CPU includes that time
+//   - memory: the peak of resident memory during the load
+//
+// With a --duration above 4 s, a search for the highest rate first uses steps of 4 s, and then steps of the
+// full duration, each on a new copy of the store. A rate after @ replaces the short steps; so does the
+// previous round's result. A step stops as soon as it can no longer keep the bound.
 package main
 
 import (

@@ -16,7 +16,7 @@ import (
 func exportCommand() *cli.Command {
 	return storeCommand(&cli.Command{
 		Name: "export", Usage: "write everything as JSON Lines", ArgsUsage: "[FILE]",
-		Description: "Writes all events of the log, ordered by time, to FILE, and the attachments to a directory beside it. Without FILE, or with -, it writes to standard output. docs/export.md describes the format. The node that runs in --data makes the export; if none runs, the command reads the directory.\n" +
+		Description: "Writes all events of the log, ordered by time, to FILE, and the attachments to a directory beside it. Without FILE, or with -, it writes to standard output. docs/reference/export-format.md describes the format. The node that runs in --data makes the export; if none runs, the command reads the directory.\n" +
 			"Without --everything the export omits deleted messages and former versions of edited ones. Without --secrets it omits password hashes and sign-ins. With both, an import restores an identical store.\n" +
 			"--resume FILE continues an interrupted export. To export only new events next time, give the last export's position with --after.\n\n" +
 			"Examples:\n   klatch admin export --data /var/lib/klatch chat.jsonl\n   klatch admin export | zstd >chat.jsonl.zst\n   klatch admin export --resume chat.jsonl",

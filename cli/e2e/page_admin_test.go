@@ -16,13 +16,13 @@ import (
 	"github.com/klatch-chat/klatch/cli/nodetest"
 )
 
-// pageID stands in docs/admin.md and in examples for an id that a list has shown.
+// pageID stands in docs/reference/commands.md and in examples for an id that a list has shown.
 const pageID = "01K3ZQ3V9XPT7Q2S7ZQX5M8F4D"
 
-// pageCommands are the lines of docs/admin.md that one can type in.
+// pageCommands are the lines of docs/reference/commands.md that one can type in.
 func pageCommands(t *testing.T) (lines []string) {
 	t.Helper()
-	page, err := os.ReadFile("../../docs/admin.md")
+	page, err := os.ReadFile("../../docs/reference/commands.md")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -34,7 +34,7 @@ func pageCommands(t *testing.T) (lines []string) {
 	return lines
 }
 
-// Every command of docs/admin.md does on a real node what the page says, one after the other as they stand.
+// Every command of docs/reference/commands.md does on a real node what the page says, one after the other as they stand.
 func TestAdminPage(t *testing.T) {
 	dir := t.TempDir()
 	n, _ := startNode(t, filepath.Join(dir, "klatch-data"), nil)
@@ -132,7 +132,7 @@ func TestAdminPageIsComplete(t *testing.T) {
 			told = strings.Contains(string(page), path)
 		}
 		if operates(c) && !told {
-			t.Errorf("docs/admin.md does not tell of %s", path)
+			t.Errorf("docs/reference/commands.md does not tell of %s", path)
 		}
 	})
 }

@@ -17,7 +17,7 @@ import (
 )
 
 // TestMonitoring: dashboard and alerts name only what the metrics of a node that
-// has served hold, the metrics hold only what docs/metrics.md tells of, and
+// has served hold, the metrics hold only what docs/reference/metrics.md tells of, and
 // nothing of it is on the public address.
 func TestMonitoring(t *testing.T) {
 	all := servedSeries(t)
@@ -36,10 +36,10 @@ func TestMonitoring(t *testing.T) {
 			t.Errorf("alerts.yml, %s: %s", rule.Alert, wrong)
 		}
 	}
-	reference := string(mustRead(t, "../../docs/metrics.md"))
+	reference := string(mustRead(t, "../../docs/reference/metrics.md"))
 	for _, name := range all.families {
 		if strings.HasPrefix(name, "klatch_") && !strings.Contains(reference, "| `"+name+"` |") {
-			t.Errorf("docs/metrics.md does not tell of %s", name)
+			t.Errorf("docs/reference/metrics.md does not tell of %s", name)
 		}
 	}
 	families, err := sampleRegistry(t).Gather()
@@ -48,7 +48,7 @@ func TestMonitoring(t *testing.T) {
 	}
 	for _, f := range families {
 		if name := f.GetName(); !strings.HasPrefix(name, "klatch_cluster_lag_") && !strings.HasPrefix(name, "klatch_consumer_") && !slices.Contains(all.families, name) { // which nodes without lag or consumers lack
-			t.Errorf("docs/metrics.md tells of %s, which no node has", name)
+			t.Errorf("docs/reference/metrics.md tells of %s, which no node has", name)
 		}
 	}
 }

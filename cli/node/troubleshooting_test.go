@@ -43,7 +43,7 @@ func readHelp(t *testing.T) *helpPage {
 		}
 		h.sections[anchor] += line
 	}
-	for line := range strings.Lines(h.sections["lines-of-the-log"]) {
+	for line := range strings.Lines(string(mustRead(t, "../../docs/reference/log.md"))) {
 		if first, _, ok := strings.Cut(strings.TrimPrefix(line, "| "), " | "); ok {
 			for _, m := range inCode.FindAllStringSubmatch(first, -1) {
 				h.lines = append(h.lines, m[1])
@@ -66,15 +66,15 @@ func TestTroubleshooting(t *testing.T) {
 	}
 	for line, where := range logged {
 		if !slices.Contains(help.lines, line) {
-			t.Errorf("%s logs %q, of which docs/troubleshooting.md says nothing", where, line)
+			t.Errorf("%s logs %q, of which docs/reference/log.md says nothing", where, line)
 		}
 	}
 	for i, line := range help.lines {
 		if slices.Contains(help.lines[:i], line) {
-			t.Errorf("docs/troubleshooting.md explains %q twice", line)
+			t.Errorf("docs/reference/log.md explains %q twice", line)
 		}
 		if logged[line] == "" {
-			t.Errorf("docs/troubleshooting.md explains %q, which nothing logs", line)
+			t.Errorf("docs/reference/log.md explains %q, which nothing logs", line)
 		}
 	}
 	for _, m := range ownAnchor.FindAllStringSubmatch(help.text, -1) {

@@ -47,8 +47,8 @@ func TestDocsAreGenerated(t *testing.T) {
 	openAPI, err := openAPIWith(text, "", "1")
 	must(t, err)
 	schema.CheckFile(t, "docs/openapi.json", string(openAPI)+"\n")
-	schema.CheckSection(t, "docs/api.md", routeTables()+parameterTables(c)+statusTable())
-	schema.CheckSection(t, "docs/"+schemasPage, schemaSections(c.Schemas))
+	schema.CheckSection(t, "docs/reference/api.md", routeTables()+parameterTables(c)+statusTable())
+	schema.CheckSection(t, "docs/reference/"+schemasPage, schemaSections(c.Schemas))
 }
 
 func generateComponents() (c generatedComponents, err error) {

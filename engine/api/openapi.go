@@ -84,7 +84,7 @@ const overview = "The REST API of the chat. Times are RFC 3339 in UTC with milli
 	"Other schemes in Authorization are ignored; a browser that sends one gets unauthorized with status 403, so that it keeps the password of its proxy. " +
 	"Pages of the origins in --cors-origins may call with a token. " +
 	"The routes under /admin are for administrators; the node's control socket serves them, and no others, to its operator without a token. " +
-	"The page docs/permissions.md lists who may do what. " +
+	"The page docs/reference/permissions.md lists who may do what. " +
 	"Unknown paths are not_found (404); a wrong method is method_not_allowed (405) with Allow; HEAD works where GET does. " +
 	"Events arrive by WebSocket at /api/v1/ws."
 

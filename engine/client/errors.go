@@ -80,8 +80,8 @@ func (e *CloseError) final() bool {
 // These are the errors of calls that the server did not answer.
 var (
 	ErrClosed       = errors.New("klatch: the client is closed")
-	ErrDisconnected = errors.New("klatch: the connection ended before the answer came")
-	ErrTooMany      = errors.New("klatch: too many calls wait for an answer")
+	ErrDisconnected = errors.New("klatch: the connection ended before the response arrived")
+	ErrTooMany      = errors.New("klatch: too many calls wait for a response")
 
 	errSilent = errors.New("heartbeat timeout: the server has sent nothing")
 	errBehind = errors.New("OnEvent fell too far behind, so the client resumes from its last checkpoint")

@@ -6,7 +6,7 @@ import (
 )
 
 // These tables list the frames of the core. make docs generates docs/asyncapi.yaml, the tables of
-// docs/websocket.md and the page's types from them and from the frames of features.
+// docs/reference/frames.md and the page's types from them and from the frames of features.
 
 // clientFrame is a type of frame that clients send.
 type clientFrame struct {

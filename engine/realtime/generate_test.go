@@ -74,7 +74,7 @@ func TestDocsAreGenerated(t *testing.T) {
 	schemas["Message"].Properties["marks"] = &marks
 
 	schema.CheckSection(t, "docs/asyncapi.yaml", d.yaml(schemas))
-	schema.CheckSection(t, "docs/websocket.md", d.tables())
+	schema.CheckSection(t, "docs/reference/frames.md", d.tables())
 }
 
 func (d *asyncDocument) addCore() {

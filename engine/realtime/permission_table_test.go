@@ -12,7 +12,7 @@ import (
 	"github.com/klatch-chat/klatch/engine/api"
 )
 
-const permissionPage = "../../docs/permissions.md"
+const permissionPage = "../../docs/reference/permissions.md"
 
 // callers are the columns of the permission table.
 var callers = []string{"nobody", "stranger", "member", "moderator", "owner", "administrator", "bot", "banned", "revoked", "operator"}

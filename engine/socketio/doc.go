@@ -95,7 +95,7 @@
 //   - The middleware of Socket.Use also guards OnAny.
 //   - A volatile event is dropped if its client is behind, not whenever a write is under way.
 //   - Empty dynamic namespaces are always removed, as with cleanupEmptyChildNamespaces.
-//   - There are no listeners for outgoing events. docs/from-socketio.md lists what else is
+//   - There are no listeners for outgoing events. Package redisadapter lists what else is
 //     missing.
 //
 // # Rejected alternatives

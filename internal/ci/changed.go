@@ -39,7 +39,7 @@ var rules = []rule{
 	{paths: "web/client/ web/src/widget/ docs/examples/shop/ docs/apps.md docs/widget.md", dir: "cli/e2e", tests: "Shop|JWTApp"},
 	{paths: "docs/deploy/ Dockerfile cli/packaging/", dir: "cli/e2e/deploy"},
 	{paths: "docs/systemd/ cli/systemd/", dir: "cli/e2e", tests: "Units"},
-	{paths: "cli/cluster_lb cli/testdata/lb/ cli/node/listen/ docs/scaling.md", dir: "cli/e2e", tests: "Balancer|Behind|Proxy|Apache|ACME|UnderPath"},
+	{paths: "cli/cluster_lb cli/testdata/lb/ cli/node/listen/ docs/install.md", dir: "cli/e2e", tests: "Balancer|Behind|Proxy|Apache|ACME|UnderPath"},
 	{paths: "cli/", dir: "cli/e2e", tests: transcripts},
 	{paths: "cli/node/ cli/config/", dir: "cli/e2e", tests: "InCluster|Node|NATS"},
 	{paths: "engine/api/ internal/weborigin/", dir: "cli/e2e", tests: "OtherOrigins|UnderPath|Tus|SignedURL"},
@@ -54,7 +54,7 @@ var rules = []rule{
 	{paths: "internal/features/importer/ cli/admin/import", dir: "cli/e2e", tests: "Import"},
 	{paths: "internal/features/push/ internal/features/notify/", dir: "cli/e2e", tests: "Push"},
 	{paths: "internal/smtp/ internal/features/email/ internal/features/digest/ internal/features/selfservice/", dir: "web", tests: "Mail|Digest|OwnAccount"},
-	{paths: "internal/features/webhook/ docs/bots.md", dir: "cli/e2e", tests: "Webhook|Bots"},
+	{paths: "internal/features/webhook/ docs/bots.md docs/webhooks.md", dir: "cli/e2e", tests: "Webhook|Bots"},
 	{paths: "engine/api/mcp internal/features/scopes/", dir: "cli/e2e", tests: "MCP"},
 	{paths: "internal/core/ internal/features/", dir: "cluster", tests: "Model"},
 }

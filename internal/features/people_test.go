@@ -20,7 +20,7 @@ import (
 	"github.com/klatch-chat/klatch/internal/testenv/enginetest"
 )
 
-// These tests follow people through several features. docs/permissions.md tests who may call what.
+// These tests follow people through several features. docs/reference/permissions.md tests who may call what.
 
 type team struct {
 	*enginetest.Node

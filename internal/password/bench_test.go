@@ -38,7 +38,7 @@ func processTime(b *testing.B) time.Duration {
 	return time.Duration(u.Utime.Nano() + u.Stime.Nano())
 }
 
-// BenchmarkPassword is what a sign-in costs, for docs/security.md: the parameters
+// BenchmarkPassword is what a sign-in costs, with the parameters
 // of RFC 9106, 4 (its second choice) and those that OWASP holds to be alike.
 func BenchmarkPassword(b *testing.B) {
 	for _, cost := range []Cost{

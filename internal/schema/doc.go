@@ -3,7 +3,7 @@
 // tests with -docs.update; without that flag they fail when a file is stale.
 //
 //	Go types of routes  -> engine/api/components.json -> docs/openapi.json, api.md, api-schemas.md
-//	Go types of frames  -> docs/asyncapi.yaml, the tables of docs/websocket.md
+//	Go types of frames  -> docs/asyncapi.yaml, the tables of docs/reference/frames.md
 //	both documents      -> web/client/src/protocol/generated.ts
 //
 // # How a type is read

@@ -88,7 +88,7 @@ func TestTableIsPlain(t *testing.T) {
 
 // The page of the form tells of every kind and field.
 func TestDocsNameEveryField(t *testing.T) {
-	doc := read(t, "../../docs/export.md")
+	doc := read(t, "../../docs/reference/export-format.md")
 	for i := range table {
 		k := &table[i]
 		names := make([]string, 0, len(k.fields))
@@ -96,7 +96,7 @@ func TestDocsNameEveryField(t *testing.T) {
 			names = append(names, "`"+f.name+"`")
 		}
 		if row := fmt.Sprintf("| `%s` | %s |", k.name, strings.Join(names, ", ")); !strings.Contains(doc, row) {
-			t.Errorf("docs/export.md lacks the row\n%s", row)
+			t.Errorf("docs/reference/export-format.md lacks the row\n%s", row)
 		}
 	}
 }

@@ -48,4 +48,49 @@
 // The reconnection of go-redis hides outages from the caller, and its retries can publish a
 // message twice. One pattern for all namespaces would be simpler, but each server would
 // receive the traffic of all tenants.
+//
+// # Moving a fleet
+//
+//  1. Port your handlers with the list below. Include every serverSideEmit listener that acknowledges: the
+//     other servers wait for all.
+//  2. Start one Go server with the fleet's Redis and key, and add it to the load balancer. Long-polling
+//     still needs sticky sessions.
+//  3. Replace the Node.js servers one by one. Their clients reconnect, and workers need no change. To go
+//     back, remove the Go servers.
+//
+// The calls in Node.js and in Go:
+//
+//   - io.to(room).except(other).emit(...) -> srv.To(room).Except(other).Emit(...)
+//   - io.local, io.volatile, socket.volatile.emit(...) -> srv.Local(), srv.Volatile(), s.EmitVolatile(...)
+//   - io.timeout(ms).emitWithAck(...) -> srv.EmitWithAck(ctx, ...)
+//   - io.in(room).fetchSockets() -> srv.In(room).FetchSockets(ctx); act on one with srv.To(info.ID).
+//     Sockets() is local
+//   - socketsJoin, socketsLeave, disconnectSockets -> Join, Leave, DisconnectSockets of a selection
+//   - io.serverSideEmit(...), serverSideEmitWithAck, io.on(name, ...) -> srv.ServerSideEmit(...),
+//     ServerSideEmitWithAck, srv.OnServerSideEmit(name, ...)
+//   - io.use(...); socket.use(...), socket.on("error", ...) -> srv.Use(...); s.Use(...), s.OnError(...)
+//   - socket.on("disconnecting", ...) -> s.OnDisconnecting(...)
+//   - io.of(/^\/tenant-\d+$/) -> srv.OfMatching(regexp.MustCompile(...).MatchString)
+//   - socket.data -> s.SetData(value), which other servers see as JSON
+//
+// Differences from Node.js:
+//
+//   - In OnDisconnecting, Rooms() names the socket's rooms, but broadcasts and FetchSockets no longer
+//     include the socket.
+//   - s.Use also guards OnAny.
+//   - A volatile event is dropped when more than 16 KiB would wait for the client.
+//   - A dynamic namespace is removed with its last socket, as with cleanupEmptyChildNamespaces. Its rule
+//     sees only the name: check auth in a middleware.
+//
+// Not supported:
+//
+//   - The sharded Redis adapter (createShardedAdapter), the Redis Streams adapter, and adapters for other
+//     databases. socketio.Adapter is the interface for your own.
+//   - A custom parser of the adapter or the server, and JSON in place of MessagePack.
+//   - On Redis Cluster, acknowledged broadcasts, fetchSockets and serverSideEmitWithAck. For Sentinel or
+//     client certificates, set Config.NewClient; klatch serve takes only a URL.
+//   - connectionStateRecovery for your own handlers; the Redis adapter lacks it in Node.js too.
+//   - onAnyOutgoing, compress, the event new_namespace, the adapter's room events such as join-room, and
+//     to(room) on a parent namespace: loop over Children().
+//   - WebTransport, the Admin UI, and serving the client's script.
 package redisadapter

@@ -28,7 +28,7 @@ const maxDepth = 256
 
 var (
 	errDepth    = errors.New("the message is nested too deeply")
-	errTrailing = errors.New("the message continues after its end")
+	errTrailing = errors.New("the message has extra bytes after its last value")
 )
 
 // get returns the value of a key; nil if there is none.

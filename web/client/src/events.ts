@@ -2,7 +2,7 @@ import type { Message, Notice, Room, User } from "./protocol/types.ts";
 import { isolate } from "./store.ts";
 import type { ConnectionStatus } from "./transport/connection.ts";
 
-/** The server's events, by their type. docs/websocket.md describes them. */
+/** The server's events, by their type. docs/reference/frames.md describes them. */
 export type ServerEvents = { [N in Notice as N["type"]]: N };
 
 /** What `Client.on` accepts, and what the listener receives. */

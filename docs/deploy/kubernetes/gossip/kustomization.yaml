@@ -15,7 +15,7 @@ images:
     newName: registry.example.org/klatch
     newTag: VERSION
 
-# Any setting of docs/flags.md. A change replaces the pods, one at a time.
+# Any setting of docs/reference/flags.md. A change replaces the pods, one at a time.
 configMapGenerator:
   - name: klatch
     literals:

@@ -2037,7 +2037,7 @@ export interface RetentionRoom {
   hold?: Hold;
 }
 
-/** Something that a user may do; see docs/permissions.md. Later versions may add some */
+/** Something that a user may do; see docs/reference/permissions.md. Later versions may add some */
 export type Right = "read" | "join" | "leave" | "post" | "react" | "edit_own" | "delete_own" | "delete_others" | "change_room" | "make_public" | "add_members" | "set_roles" | "remove_members" | "delete_room" | "pin" | "ban_members" | "set_rules" | "set_topic" | "mention_everyone" | "skip_slow_mode" | "report" | "create_room" | "administer";
 
 /** What the server would let the caller do */
