@@ -20,7 +20,7 @@ type History struct {
 	unhealthy []string // nodes that did not react to a fault of their disk
 	backups   []backup
 
-	leaks        []string // posts of the shop that left their private room
+	leaks        []string // access that a node should have refused
 	privatePosts int      // that were acknowledged
 
 	badBlocks    []string

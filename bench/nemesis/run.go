@@ -96,6 +96,12 @@ func (r *run) run(ctx context.Context) (*Answers, error) {
 			return nil, fmt.Errorf("prepare the imports: %w", err)
 		}
 	}
+	visitor := &guest{user: user{name: "visitor", fleet: r.fleet, rec: r.rec}}
+	if r.fleet.guests {
+		if err := visitor.open(ctx); err != nil {
+			return nil, fmt.Errorf("add a guest with a second factor: %w", err)
+		}
+	}
 	if err := r.warden.open(ctx, r.fleet, r.users); err != nil {
 		return nil, fmt.Errorf("open the rooms: %w", err)
 	}
@@ -122,6 +128,9 @@ func (r *run) run(ctx context.Context) (*Answers, error) {
 	if r.archivist != nil {
 		work.Go(func() { r.archivist.work(working, r.config.Time/3) })
 	}
+	if r.fleet.guests {
+		work.Go(func() { visitor.work(working) })
+	}
 	r.torment(ctx)
 	stop()
 	work.Wait()
@@ -138,6 +147,9 @@ func (r *run) run(ctx context.Context) (*Answers, error) {
 	}
 	r.last(bot.settle(ctx))
 	r.last(blocks.settle(ctx))
+	if r.fleet.guests {
+		r.last(visitor.settle(ctx))
+	}
 	if r.fleet.push {
 		r.last(caller.settle(ctx))
 	}
