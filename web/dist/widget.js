@@ -1,1 +1,1 @@
-import "./widget-app-754fd82ca1ed.js";
+import "./widget-app-316302fb2d30.js";

@@ -1,1 +1,0 @@
-import{t as e}from"./custom-emoji-dc40f1e42689.js";import{Ut as t,er as n}from"./app-c4cb1364fa8b.js";function r({text:r}){let i=/^:.+:$/.test(r)&&e.value.get(r.slice(1,-1));return i?t(`img`,{class:`custom-emoji`,src:i,alt:r,title:r,loading:`lazy`,draggable:!1}):t(n,{children:r})}export{r as t};

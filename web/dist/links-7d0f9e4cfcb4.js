@@ -1,1 +1,0 @@
-import{Jt as e}from"./app-c4cb1364fa8b.js";var t=t=>location.origin+location.pathname+e(t),n=e=>`${location.origin}${location.pathname}#invite=${encodeURIComponent(e)}`,r=e=>`${location.origin}${location.pathname}#password=${encodeURIComponent(e)}`;export{t as n,r,n as t};

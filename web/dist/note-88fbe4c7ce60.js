@@ -1,1 +1,0 @@
-import{n as e}from"./lazy-words-a272a635b8a5.js";import{Ut as t,tn as n}from"./app-c4cb1364fa8b.js";import{n as r}from"./period-294298248ff7.js";import{t as i}from"./use-retention-13ab53d1d319.js";function a({room:a}){let o=i(n(),a)?.keep_s;return o?t(`span`,{"data-retention":!0,children:e.keptFor(r(o))}):null}export{a as RetentionNote};

@@ -1,1 +1,0 @@
-import"./widget-app-754fd82ca1ed.js";

@@ -1,1 +1,0 @@
-import{Jt as e,Ot as t,Vt as n}from"./widget-app-754fd82ca1ed.js";var r=n(new Map);function i({text:n}){let i=/^:.+:$/.test(n)&&r.value.get(n.slice(1,-1));return i?t(`img`,{class:`custom-emoji`,src:i,alt:n,title:n,loading:`lazy`,draggable:!1}):t(e,{children:n})}export{r as n,i as t};

@@ -1,0 +1,1 @@
+import"./widget-app-316302fb2d30.js";
