@@ -131,6 +131,9 @@ func importChat(ctx context.Context, c *cli.Context, name string) (err error) {
 		err = result.deliverLinks(ctx, c, x.People(), accounts)
 	}
 	for _, p := range x.Report.Problems {
+		if p.Reason == importer.StaysPrivate && !to.DryRun {
+			err = errors.Join(err, fmt.Errorf("the history is imported, but --public has not opened %d of the rooms: they are already here as private rooms", p.Count))
+		}
 		if p.Reason == slack.Unreadable {
 			err = errors.Join(err, fmt.Errorf("%d messages are in folders whose names cannot be read: use the zip as Slack made it, or rename the folders after their channels", p.Count))
 		}
@@ -254,7 +257,9 @@ func (r chatResult) print(c *cli.Context, table *peopleTable) error {
 	}
 	if r.Unaddressed > 0 {
 		remedy := "Enter their addresses in the table of people"
-		if r.Format == "Slack" {
+		if members := c.String("members"); members != "" && table.matched == 0 {
+			remedy = members + " has no address for anybody in this export: check that it is the member list of the same workspace"
+		} else if members == "" && r.Format == "Slack" {
 			remedy = "Add Slack's member list with --members FILE"
 		}
 		fmt.Fprintf(c.App.ErrWriter, "klatch: %d of the new accounts have no e-mail address to send a link to. %s\n", r.Unaddressed, remedy)
@@ -285,8 +290,9 @@ func (r chatResult) print(c *cli.Context, table *peopleTable) error {
 	}
 	r.printRooms(w)
 	if r.printProblems(w); r.Closed > 0 {
-		fmt.Fprintf(w, "\n%d of the channels count as private unless --public names them, or their category or team. --public '*' names all.\n", r.Closed)
+		fmt.Fprintf(w, "\n%d of the channels count as private unless --public names them, or their category or team. --public '*' names all. The flag opens only rooms that are not imported yet.\n", r.Closed)
 	}
+	r.printUnlinked(w)
 	switch {
 	case r.People != "":
 		fmt.Fprintf(w, "\nWrote %s. For people who have an account here, enter its username in the column \"account\". Then import with --people %[1]s\n", r.People)
@@ -298,6 +304,20 @@ func (r chatResult) print(c *cli.Context, table *peopleTable) error {
 		fmt.Fprintf(w, "\nWrote %s with %d links, valid for 30 days. Each opens one account: send it to its owner alone, then delete the file.\n", r.Links, r.Unclaimed)
 	}
 	return nil
+}
+
+// printUnlinked says why there are fewer links than people.
+func (r chatResult) printUnlinked(w io.Writer) {
+	title := "\nPeople who get no link:\n"
+	line := func(why string, n int) {
+		if n > 0 {
+			fmt.Fprintf(w, "%s  %s: %d\n", title, why, n)
+			title = ""
+		}
+	}
+	line("bots", r.Unlinked.Bots)
+	line("deactivated, unlisted or of another organisation", r.Unlinked.Inactive)
+	line("with an account that is claimed, mapped, disabled or deleted", r.Unlinked.Settled)
 }
 
 // printRooms lists the rooms that do not simply arrive under their name.
@@ -324,7 +344,13 @@ func (r chatResult) printProblems(w io.Writer) {
 		if more := p.Count - len(p.Examples); more > 0 {
 			fmt.Fprintf(w, "  and %d more: --verbose lists them\n", more)
 		}
-		if p.Reason == importer.NotDownloaded {
+		switch p.Reason {
+		case importer.StaysEnabled:
+			fmt.Fprintln(w, "  To disable one, run: klatch admin user disable NAME")
+		case importer.StaysPrivate:
+			fmt.Fprintln(w, "  People may have written there in confidence. If nobody has written there, import with --undo, then again with --public.\n"+
+				"  Otherwise an owner can make the room public in its settings. To name one, run: klatch admin room role ROOM USER owner")
+		case importer.NotDownloaded:
 			fmt.Fprintln(w, "  To get them, import with --download-files.")
 		}
 	}

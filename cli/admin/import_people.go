@@ -1,6 +1,7 @@
 package admin
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"errors"
@@ -33,6 +34,8 @@ type peopleTable struct {
 	exists bool
 	chosen []people.Row // those with an account
 	emails []people.Row // of the member list, then of the table
+
+	members, matched int // rows of the member list, and those that give somebody an address
 }
 
 // readPeople reads the table, if there is one. It grants access to private history, so an import uses
@@ -75,6 +78,7 @@ func (t *peopleTable) readMembers(path string) error {
 	}
 	defer f.Close()
 	t.emails, err = people.ReadMembers(f)
+	t.members = len(t.emails)
 	return err
 }
 
@@ -87,9 +91,11 @@ func (t *peopleTable) apply(x *importer.Export) (map[string]string, error) {
 	for _, p := range all { // an exact match wins
 		keys[p.Key] = p.Key
 	}
-	for _, row := range t.emails {
+	for i, row := range t.emails {
 		if key := cmp.Or(keys[row.ID], keys[strings.ToLower(row.ID)]); key != "" && row.Email != "" {
-			x.SetEmail(key, row.Email)
+			if x.SetEmail(key, row.Email); i < t.members {
+				t.matched++
+			}
 		}
 	}
 	for _, row := range t.chosen {
@@ -110,11 +116,7 @@ func (t *peopleTable) write(x *importer.Export, accounts map[string]importer.Acc
 	var rows []people.Row
 	for _, p := range x.People() {
 		a := accounts[p.Key]
-		row := people.Row{ID: p.Key, Username: p.Username, Name: p.Name, Email: p.Email, Messages: x.Posts(p.Key), Suggestion: a.Suggestion}
-		if !a.New && !a.Deleted {
-			row.Account = a.Username
-		}
-		rows = append(rows, row)
+		rows = append(rows, people.Row{ID: p.Key, Username: p.Username, Name: p.Name, Email: p.Email, Messages: x.Posts(p.Key), Suggestion: a.Suggestion})
 	}
 	if err := writePrivate(t.path, rows, people.Write); err != nil {
 		return "", fmt.Errorf("%w: name another file with --people", err)
@@ -144,9 +146,14 @@ func (r *chatResult) deliverLinks(ctx context.Context, c *cli.Context, all []rec
 			}
 		}
 	}
-	path := cmp.Or(c.String("links"), defaultLinks)
 	if err == nil && len(rows) == 0 {
 		return nil
+	}
+	path := c.String("links")
+	if path == "" {
+		if path = linksPath(accounts); path != defaultLinks {
+			fmt.Fprintf(c.App.ErrWriter, "klatch: %s may have undelivered links of another export, so these go to %s\n", defaultLinks, path)
+		}
 	}
 	if err == nil {
 		err = writePrivate(path, rows, people.WriteLinks)
@@ -156,6 +163,29 @@ func (r *chatResult) deliverLinks(ctx context.Context, c *cli.Context, all []rec
 	}
 	r.Links, r.Unclaimed = path, len(rows)
 	return r.sendLinks(c, addressed, link)
+}
+
+// linksPath returns the first of account-links.csv, account-links-2.csv and so on that is missing, or has only links
+// which those of an export replace.
+func linksPath(accounts map[string]importer.Account) string {
+	byID := map[string]importer.Account{}
+	for key, a := range accounts {
+		byID[people.Clean(key)] = a
+	}
+	foreign := func(row people.Row) bool {
+		a, listed := byID[row.ID]
+		return !listed || a.Unclaimed && a.Username != row.Account
+	}
+	for path, n := defaultLinks, 2; ; path, n = fmt.Sprintf("account-links-%d.csv", n), n+1 {
+		if info, err := os.Stat(path); err != nil || !info.Mode().IsRegular() || info.Size() == 0 {
+			return path
+		}
+		text, err1 := os.ReadFile(path)
+		rows, err2 := people.Read(bytes.NewReader(text))
+		if err1 == nil && err2 == nil && !slices.ContainsFunc(rows, foreign) {
+			return path
+		}
+	}
 }
 
 // maxMailFailures in a row mean that the mail server is down, not that addresses are wrong.

@@ -1,6 +1,8 @@
 package accounts
 
 import (
+	"slices"
+
 	"github.com/klatch-chat/klatch/internal/core"
 	"github.com/klatch-chat/klatch/internal/nameindex"
 )
@@ -25,15 +27,31 @@ func FilterAccounts(e *core.Engine, who *core.Identity, f core.ListFilter, after
 	case f.Search != "":
 		items, err = searchAccounts(e, f.Search, keep, limit)
 		return items, core.ID{}, err
-	case f.Kind == "":
-		return List(e, who, after, limit)
+	}
+	undone := func(a core.Account) bool { return isUndone(e, a) }
+	if f.Kind == "" {
+		if items, next, err = List(e, who, after, limit); !slices.ContainsFunc(items, undone) {
+			return items, next, err
+		}
 	}
 	page := core.ScannedPage{Limit: limit}
-	if err := e.Store().ScanAccounts(after, func(a core.Account) bool { return page.Add(a.ID, keep(a)) }); err != nil {
+	if err := e.Store().ScanAccounts(after, func(a core.Account) bool { return page.Add(a.ID, keep(a) && !undone(a)) }); err != nil {
 		return nil, core.ID{}, err
 	}
 	items, err = core.Each(page.IDs, e.LoadAccount)
 	return items, page.Next, err
+}
+
+// ImportUndone are the server's records of what the undo of an import has deleted, by ID.
+var ImportUndone = core.RecordType[bool]{Name: "import.undone"}
+
+// isUndone reports whether the undo of an import has deleted an account. Nobody has used it, so lists leave it out.
+func isUndone(e *core.Engine, a core.Account) bool {
+	if !a.Deleted {
+		return false
+	}
+	undone, _, _ := ImportUndone.Get(e.Store(), core.OfServer, a.ID.String()) // after an error it is listed
+	return undone
 }
 
 func searchAccounts(e *core.Engine, text string, keep func(core.Account) bool, limit int) ([]core.Account, error) {

@@ -40,6 +40,7 @@
 //   - a room that an import has created, unless a message stays in it;
 //   - an account that an import has created, unless somebody has claimed it or something that stays needs it.
 //
+// The accounts and mappings of the people of other imported exports stay (server_exports.go).
 // It changes nothing in a room on hold. Before each commit it catches up with the cluster and looks again.
 //
 // Its events are ordinary deletions, which every version applies and erases, in the log of an import. That is how

@@ -26,6 +26,7 @@ type Export struct {
 	sizes    map[string]uint64    // messages, by room
 	oldest   map[string]time.Time // by room
 	newest   time.Time            // of the messages that are not dated in the future
+	opened   map[string]bool      // the rooms that Open has chosen
 	spool    spool
 	total    uint64
 	begun    time.Time
@@ -53,7 +54,7 @@ func NewExport(o Options) (*Export, error) {
 	return &Export{
 		Options: o, begun: time.Now(), spool: spool{file: file, runBytes: spoolRunBytes},
 		Report: Report{Counts: map[record.Kind]*Count{}, Problems: []*Problem{}, Rooms: []Room{}, tell: o.Problem, problems: map[problemKey]*Problem{}},
-		people: map[string]record.Person{}, rooms: map[string]*record.Room{}, sizes: map[string]uint64{},
+		people: map[string]record.Person{}, rooms: map[string]*record.Room{}, sizes: map[string]uint64{}, opened: map[string]bool{},
 		authors: map[[2]string]record.Place{}, reactors: map[string]record.Place{}, posts: map[string]int{}, oldest: map[string]time.Time{},
 	}, nil
 }
@@ -183,7 +184,7 @@ func (x *Export) SetEmail(key, address string) {
 }
 
 // Open makes rooms public that are private only for a record.Room.Doubt: those with one of some names, in a team or
-// category with one, or for "*" all.
+// category with one, or for "*" all. A room that the node already has keeps its access.
 func (x *Export) Open(names []string) error {
 	var chosen []*record.Room
 	for _, name := range names {
@@ -198,7 +199,7 @@ func (x *Export) Open(names []string) error {
 		}
 	}
 	for _, r := range chosen {
-		r.Access, r.Doubt = record.Public, ""
+		r.Access, r.Doubt, x.opened[r.Key] = record.Public, "", true
 	}
 	return nil
 }

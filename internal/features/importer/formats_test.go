@@ -12,6 +12,7 @@ import (
 	"testing"
 
 	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/internal/features/accounts"
 	"github.com/klatch-chat/klatch/internal/features/email"
 	"github.com/klatch-chat/klatch/internal/features/importer/archive"
 	"github.com/klatch-chat/klatch/internal/features/importer/discord"
@@ -127,6 +128,33 @@ func TestSlackGuestsStayOut(t *testing.T) {
 	}
 	export["channels.json"] = `[{"id":"C2","name":"general","members":["U2"]}]`
 	wantProblem(t, s.send(s.read(export), Target{DryRun: true}), "has guests", 1)
+}
+
+func TestDeactivatedInALaterExport(t *testing.T) {
+	s, export, ctx := newSite(t), slackWith(), t.Context()
+	export["users.json"] = `[{"id":"U1","name":"ada"},{"id":"U2","name":"bob"},{"id":"U3","name":"ulla","is_restricted":true}]`
+	s.load(export)
+	change := func(name string, c accounts.AccountChange) {
+		_, _, err := accounts.ChangeAccount(ctx, s.Engine, core.TheOperator, s.user(name).User, c)
+		s.check(err)
+	}
+	change("ada", accounts.AccountChange{Password: new("correct horse")})
+	link, _, err := accounts.PasswordLink(s.Engine, core.TheOperator, s.user("ulla").User, 0)
+	s.check(err)
+	export["users.json"] = strings.ReplaceAll(export["users.json"], "}", `,"deleted":true}`)
+	r := s.load(export)
+	wantProblem(t, r, "unclaimed account is disabled", 2)
+	wantProblem(t, r, StaysEnabled, 1)
+	if s.account("ada").Disabled || !s.account("bob").Disabled || !s.account("ulla").Disabled || r.Unlinked.Inactive != 3 {
+		t.Errorf("%+v get no link in\n%s", r.Unlinked, s.describe())
+	}
+	if _, _, _, err := accounts.SetPassword(ctx, s.Engine, link, "correct horse", ""); err == nil {
+		t.Error("a link from before still works")
+	}
+	change("bob", accounts.AccountChange{Disabled: new(false)})
+	if s.load(export); s.account("bob").Disabled {
+		t.Error("the import has overruled an administrator")
+	}
 }
 
 func TestMattermostGuestsTeamsAndWebhooks(t *testing.T) {

@@ -60,6 +60,7 @@ type Account struct {
 	Unclaimed  bool   // an import has created it for a person, who has not signed in yet
 	Suggestion string // an existing account with the person's address or name
 	Access     string // what the report says about a guest or an outsider
+	Inactive   string // what it says about a deactivated person whose account was enabled
 	Email      string // of an unclaimed account
 	EmailTaken bool   // by another account
 

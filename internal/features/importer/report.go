@@ -20,6 +20,12 @@ type Report struct {
 	Closed int `json:"closed"`
 	// Unaddressed counts the unclaimed accounts without an e-mail address.
 	Unaddressed int `json:"without_address"`
+	// Unlinked counts the people who get no link to claim an account.
+	Unlinked struct {
+		Bots     int `json:"bots"`
+		Inactive int `json:"inactive"` // deactivated, unlisted or of another organisation
+		Settled  int `json:"settled"`  // their account is claimed, mapped, disabled or deleted
+	} `json:"without_link"`
 
 	tell     func(p *Problem, where string) // may be nil
 	problems map[problemKey]*Problem
@@ -76,6 +82,12 @@ type problemKey struct {
 
 const maxExamples = 3
 
+// Reasons for which the operator may have to act.
+const (
+	StaysEnabled = "is deactivated in the export, but their account is in use here and stays enabled"
+	StaysPrivate = "is already here as a private room, and stays private"
+)
+
 const withMessage = "belongs to a skipped message"
 
 func (r *Report) count(kind record.Kind) *Count {
@@ -104,6 +116,15 @@ func (r *Report) note(at record.Place, kind record.Kind, reason, detail string) 
 }
 
 func (r *Report) countPerson(p record.Person, a Account) {
+	switch {
+	case a.Unclaimed:
+	case p.Bot:
+		r.Unlinked.Bots++
+	case p.Disabled:
+		r.Unlinked.Inactive++
+	default:
+		r.Unlinked.Settled++
+	}
 	if a.Deleted {
 		r.skip(p.Place, record.KindPerson, "was deleted here", p.Key)
 		return
@@ -115,6 +136,9 @@ func (r *Report) countPerson(p record.Person, a Account) {
 	}
 	if a.Access != "" {
 		r.note(p.Place, record.KindPerson, a.Access, a.Username)
+	}
+	if a.Inactive != "" {
+		r.note(p.Place, record.KindPerson, a.Inactive, a.Username)
 	}
 	if a.Unclaimed && a.Email == "" {
 		r.Unaddressed++

@@ -107,6 +107,9 @@ func (r *runner) makePlan(ctx context.Context) (err error) {
 			r.Report.note(source.Place, record.KindRoom, "has a topic that is shortened", source.Name)
 		}
 		r.Report.noteRoom(source, room)
+		if r.opened[source.Key] && room.Private {
+			r.Report.note(source.Place, record.KindRoom, StaysPrivate, room.Name)
+		}
 		if room.Merged && !room.Private && room.Refusal == "" && slices.ContainsFunc(source.Members, func(key string) bool { return r.people[key].Guest }) {
 			r.Report.note(source.Place, record.KindRoom, "has guests, who can read all of the existing room that it goes into", source.Name)
 		}

@@ -24,7 +24,10 @@ func (p *planner) person(person record.Person, chosen string) (Account, error) {
 	if a.own, a.shared = own, shared; err != nil || a.Deleted {
 		return a, err
 	}
-	if a.Access, err = p.restrict(a, person); err == nil && a.Unclaimed {
+	if a.Access, err = p.restrict(a, person); err == nil {
+		err = p.deactivate(&a, person)
+	}
+	if err == nil && a.Unclaimed {
 		err = p.address(&a, person.Email)
 	}
 	return a, err
@@ -71,7 +74,7 @@ func (p *planner) account(derived core.ID, person record.Person, chosen string) 
 		case err != nil:
 			return Account{}, err
 		case known && want != id && !free:
-			return Account{}, fmt.Errorf("the table of people gives %q the account %q, but an earlier import made them %q, and that cannot change: leave the cell empty or, if that was a mistake, undo that import with --undo", person.Key, chosen, a.Username)
+			return Account{}, fmt.Errorf("the table of people gives %q the account %q, but an earlier import made them %q, and that cannot change: leave the cell empty or, if that was a mistake, undo each import that lists them with --undo", person.Key, chosen, a.Username)
 		case want != id:
 			p.setTarget(derived, want)
 			a := Account{ID: want, Username: core.NormalName(chosen), Chosen: true}
@@ -150,6 +153,31 @@ func (p *planner) restrict(a Account, person record.Person) (string, error) {
 	}
 	p.makeGuest(a.ID, here.Disabled)
 	return guest, nil
+}
+
+// deactivated is the record of an account that an import has disabled. If it is enabled, an administrator has decided that.
+var deactivated = core.RecordType[bool]{Name: "import.deactivated"}
+
+// deactivate disables the unclaimed account of a person who has been deactivated since an earlier export.
+func (p *planner) deactivate(a *Account, person record.Person) error {
+	if !person.Disabled || person.Outsider || person.Bot {
+		return nil
+	}
+	if !a.New {
+		here, err1 := p.Store.Account(a.ID)
+		decided, _, err2 := deactivated.GetOf(p.Store, a.ID, "")
+		if err := errors.Join(err1, err2); err != nil || here.Disabled {
+			return err
+		}
+		if !a.Unclaimed || decided || here.Admin() {
+			a.Inactive = StaysEnabled
+			return nil
+		}
+		a.Unclaimed, a.Inactive = false, "is deactivated in the export, so their unclaimed account is disabled"
+		p.emit(core.KindAccountSet, core.ID{}, a.ID, &core.AccountSet{Disabled: new(true)})
+	}
+	p.emit(core.KindRecordSet, core.ID{}, a.ID, &core.RecordSet{Type: deactivated.Name, Value: "true"})
+	return nil
 }
 
 // address gives an unclaimed account the person's e-mail address, unless it has one or another account has that.

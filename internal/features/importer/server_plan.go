@@ -78,6 +78,9 @@ func (s *Server) plan(ctx context.Context, in planRequest) (plan, error) {
 	if in.DryRun {
 		return p.plan, nil
 	}
+	if err := p.addManifests(exportID(in)); err != nil {
+		return plan{}, err
+	}
 	if err := s.write(&p.log, writeEvents); err != nil {
 		return plan{}, err
 	}
@@ -260,7 +263,7 @@ func (p *planner) existingRoom(id, own core.ID, r record.Room, members []Account
 		room.Refusal = "is private in the export, but went into an existing room while it was public"
 	case private && here.Members > 0 && len(members) > 0 && !known:
 		room.Refusal = "has no member in common with the one imported before" // Mattermost has only names for rooms
-	case !private && here.Private: // its owners have closed it since
+	case !private && here.Private: // it was imported as private, or its owners have closed it since
 	case room.Merged:
 		p.join(id, joining, nil)
 	case !private:

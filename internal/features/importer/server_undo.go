@@ -7,12 +7,13 @@ import (
 	"slices"
 
 	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/internal/features/accounts"
 	"github.com/klatch-chat/klatch/internal/features/categories"
 )
 
 // undone are the server's records of the accounts and rooms that an undo has deleted, by ID. Each precedes
 // its deletion.
-var undone = core.RecordType[bool]{Name: "import.undone"}
+var undone = accounts.ImportUndone
 
 // spared is the record of an account that an undo has kept. The next import may give its person another.
 var spared = core.RecordType[bool]{Name: "import.spared"}
@@ -24,12 +25,15 @@ type undo struct {
 	dryRun bool
 	plan   plan
 	newest int64 // of the export
+	export core.ID
 	result Undone
 
 	listed  map[core.ID][]core.ID // by room: the first post of each message of the export
 	further map[core.ID][]core.ID // by that post: the other parts, and files that came later
 	rooms   map[core.ID]*remains
 	needed  map[core.ID]string // by account: why it stays
+
+	ofOthers map[core.ID]bool // the people and rooms of other exports
 }
 
 // remains is what stays in a room.
@@ -39,6 +43,7 @@ type remains struct {
 	authors map[core.ID]bool // empty: no message stays
 	held    bool
 	shared  bool // it has messages of another export
+	foreign bool // the export does not have it
 	gone    bool
 }
 
@@ -58,6 +63,7 @@ func (s *Server) beginUndo(ctx context.Context, in planRequest) (plan, error) {
 	u := &undo{
 		Server: s, log: s.newLog(), dryRun: in.DryRun, plan: p.plan, newest: p.newest, result: Undone{Removed: map[string]int{}},
 		listed: map[core.ID][]core.ID{}, further: map[core.ID][]core.ID{}, rooms: map[core.ID]*remains{}, needed: map[core.ID]string{},
+		export: exportID(in), ofOthers: map[core.ID]bool{},
 	}
 	if s.undo = u; !in.DryRun {
 		s.run = nil
@@ -295,6 +301,10 @@ func (u *undo) removeRoom(ctx context.Context, r *remains) error {
 // end removes accounts and mappings, and makes the sessions of the export's rooms load them again. The mappings
 // come last, because a repeated undo needs them to find the rooms.
 func (u *undo) end(ctx context.Context, _ undoRequest) (Undone, error) {
+	ended, err := u.readManifests()
+	if err != nil {
+		return Undone{}, err
+	}
 	if err := u.removeAccounts(ctx); err != nil {
 		return Undone{}, err
 	}
@@ -307,6 +317,9 @@ func (u *undo) end(ctx context.Context, _ undoRequest) (Undone, error) {
 	}
 	if err := u.removeMappings(); err != nil {
 		return Undone{}, err
+	}
+	for _, key := range ended {
+		u.set(core.ID{}, &core.RecordSet{Type: manifests.Name, Key: key})
 	}
 	if u.Server.undo = nil; u.dryRun {
 		return u.result, nil

@@ -31,7 +31,9 @@ func (u *undo) surveyOthers(ctx context.Context) error {
 	}
 	for _, id := range all {
 		if err == nil && u.rooms[id] == nil {
-			_, err = u.survey(ctx, id, nil)
+			if _, err = u.survey(ctx, id, nil); err == nil {
+				u.rooms[id].foreign = true
+			}
 		}
 	}
 	return err
@@ -122,7 +124,7 @@ func (u *undo) whyAccountStays(ctx context.Context, a core.Account) (why string,
 			why = inHeldRoom
 		case r.Direct && roomStays != "":
 			why = "is in a conversation that stays"
-		case r.shared && r.Private && version.Origin().Imported():
+		case r.shared && (r.Private || r.foreign) && version.Origin().Imported(): // earlier versions wrote no manifests
 			why = inOther
 		}
 		return errors.Join(err1, err2)
@@ -136,6 +138,10 @@ func (u *undo) removeAccount(ctx context.Context, id core.ID, reactions []stored
 	a, err := u.Store.Account(id)
 	if err != nil {
 		return err
+	}
+	if u.ofOthers[id] {
+		u.result.count("account", inOther, a.Username)
+		return nil
 	}
 	why, in, err := u.whyAccountStays(ctx, a)
 	if u.result.count("account", why, a.Username); why != "" || err != nil {
@@ -166,6 +172,9 @@ func (u *undo) removeMappings() error {
 		if a.ID == a.own || a.Deleted {
 			continue
 		}
+		if u.ofOthers[a.own] {
+			why = inOther
+		}
 		for _, planned := range u.plan.Rooms {
 			r := u.rooms[planned.ID]
 			if r == nil || r.gone {
@@ -179,7 +188,7 @@ func (u *undo) removeMappings() error {
 			case role == core.RoleNone:
 			case r.held:
 				why = inHeldRoom
-			case !r.Direct && !r.shared && !r.authors[a.ID] && version.Origin().Imported():
+			case !r.Direct && !r.shared && !(u.ofOthers[a.own] && u.ofOthers[r.ID]) && !r.authors[a.ID] && version.Origin().Imported():
 				u.emit(core.KindMemberSet, r.ID, a.ID, &core.MemberSet{Role: core.RoleNone})
 			}
 		}

@@ -236,6 +236,51 @@ func TestUndoLeavesOtherExports(t *testing.T) {
 	s.wantChat(before)
 }
 
+func TestUndoLeavesThePeopleOfOtherExports(t *testing.T) {
+	s, people := newSite(t), []string{"ada", "bob", "carl", "idle"}
+	s.addUser("boss")
+	empty := s.describe()
+	first := chat{people, []record.Room{room("a", record.Public, "ada", "bob", "carl")}, []record.Message{say("a", "bob", 1, "one")}}
+	other := chat{append(people, "zed"), []record.Room{room("b", record.Public, "bob", "zed")}, []record.Message{say("b", "bob", 2, "two")}}
+	must(s.try(first, Target{Accounts: map[string]string{"ada": "boss"}}))
+	before := s.describe()
+	wantUndone(t, s.takeBack(other), "0 0 0 0") // it was never imported
+	s.bring(other)
+	wantUndone(t, s.takeBack(other), "1 1 1 0")
+	s.wantChat(before)
+
+	// A later export that has all of the first takes that with it.
+	first.messages = append(first.messages, say("a", "ada", 3, "three"))
+	s.bring(first)
+	wantUndone(t, s.takeBack(first), "2 1 3 1")
+	if s.wantChat(empty); len(must(manifests.List(s.store, core.OfServer))) > 0 {
+		t.Error("manifests are left")
+	}
+}
+
+func TestUndoLeavesTheMembersOfAnEarlierVersion(t *testing.T) {
+	s, people := newSite(t), []string{"bob", "carl"}
+	s.bring(chat{people, []record.Room{room("a", record.Public, people...)}, []record.Message{say("a", "bob", 1, "one")}})
+	for _, m := range must(manifests.List(s.store, core.OfServer)) {
+		must(s.Engine.Update(t.Context(), func(u *core.Update) error { return manifests.Remove(u, core.OfServer, m.Key) }))
+	}
+	wantUndone(t, s.takeBack(chat{people: people}), "0 0 0 0")
+}
+
+func TestUndoneAccountsAreNotListed(t *testing.T) {
+	s, c := newSite(t), chat{}
+	s.addUser("boss")
+	must(accounts.DeleteAccount(t.Context(), s.Engine, core.TheOperator, s.addUser("left").User))
+	for i := range manifestIDs + 1 {
+		c.people = append(c.people, fmt.Sprint("user", i))
+	}
+	s.bring(c)
+	s.takeBack(c)
+	if list, next, err := accounts.FilterAccounts(s.Engine, core.TheOperator, core.ListFilter{}, core.ID{}, 3); len(list) != 2 || !next.IsZero() {
+		t.Errorf("the list is %+v, then %s: %v", list, next, err)
+	}
+}
+
 func TestUndoOfTwoExportsInOneRoom(t *testing.T) {
 	s := newSite(t)
 	first := chat{[]string{"ann"}, []record.Room{room("a", record.Public)}, []record.Message{say("a", "ann", 1, "one")}}
