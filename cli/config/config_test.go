@@ -36,7 +36,7 @@ func TestDefaults(t *testing.T) {
 		TrustedProxies: []netip.Prefix{netip.MustParsePrefix("127.0.0.0/8"), netip.MustParsePrefix("::1/128")},
 		LogFormat:      "text", LogLevel: slog.LevelInfo, OIDC: OIDC{UsernameClaim: "preferred_username"},
 		BeforePost: BeforePost{Timeout: 2 * time.Second}, LinkPreviews: true, NotifyDelay: 5 * time.Second, EraseEvery: 24 * time.Hour,
-		Backup: Backup{Every: 10 * time.Second, Keep: 7 * 24 * time.Hour},
+		Backup: Backup{Every: 10 * time.Second, Keep: 7 * 24 * time.Hour}, DigestEvery: time.Hour,
 	}
 	if !reflect.DeepEqual(got, want) {
 		t.Errorf("defaults are\n%+v, want\n%+v", got, want)

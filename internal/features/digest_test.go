@@ -49,6 +49,7 @@ func TestDigest(t *testing.T) {
 	x.do(feature.Call{Who: x.bob, Room: muted}, "changeRoomPreferences", `{"muted":true}`)
 	x.do(feature.Call{Who: x.bob, Room: left}, "leaveRoom", "")
 	after(5*time.Minute, "")
+	x.do(bob, "reportActive", "") // in another room
 	after(15*time.Minute, "> @bob edited> two lines")
 
 	for range 30 {

@@ -60,7 +60,7 @@ func (s *sweep) missedIn(id, user core.ID, since, until core.Time) (found []*not
 		var m *notify.Subject
 		var reason notify.Reason
 		if m, err = s.rule.Load(notify.News{Room: id, Message: ids[i], At: ids[i].Time()}); err == nil && m != nil {
-			m.Thread, m.ThreadOnly = m.Content.ReplyTo, m.Content.ThreadOnly
+			m.Thread, m.ThreadOnly, m.Reminder = m.Content.ReplyTo, m.Content.ThreadOnly, true
 			reason, err = s.rule.Decide(m, user)
 		}
 		if reason != "" && saw.IsUnread(&reader, &m.Content, core.ID{}) { // the rule knows only the markers

@@ -200,6 +200,9 @@ type Subject struct {
 	News
 	InRoom  core.Room
 	Content core.Message
+
+	// Reminder ignores that the user has been at a screen since: only reading the message counts.
+	Reminder bool
 }
 
 // Load reads the present state of news. It returns nil if the message or its room has been deleted.
@@ -257,7 +260,7 @@ func (r *Rule) levelNow(s *Subject, user core.ID, following bool) (string, error
 	muted, _, err3 := mutes.Get(store, owner, key)
 	active, _, err4 := activeAt.Get(store, owner, "")
 	switch err := errors.Join(err1, err2, err3, err4); {
-	case err != nil || muted && !following || active > s.At || all.QuietHours.covers(time.Now()):
+	case err != nil || muted && !following || active > s.At && !s.Reminder || all.QuietHours.covers(time.Now()):
 		return levelNothing, err
 	case level != "":
 		return level, nil
