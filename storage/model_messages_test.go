@@ -64,7 +64,7 @@ func (c *check) history(room engine.ID) {
 	all := c.o.messages(room, reader)
 	c.pages("history", all, func(r engine.Range) (engine.Page, error) { return c.s.History(room, r, reader) })
 	collapsed := slices.DeleteFunc(slices.Clone(all), func(m engine.Message) bool { return m.ThreadOnly })
-	c.pages("collapsed history", collapsed, func(r engine.Range) (engine.Page, error) {
+	c.pages("collapsed history", append(c.expiredRoots(room, all), collapsed...), func(r engine.Range) (engine.Page, error) {
 		r.Collapsed = true
 		return c.s.History(room, r, reader)
 	})
@@ -84,6 +84,18 @@ func (c *check) history(room engine.ID) {
 	for parent, replies := range threads {
 		c.pages("replies", replies, func(r engine.Range) (engine.Page, error) { return c.s.Replies(room, parent, r, reader) })
 	}
+}
+
+// expiredRoots returns a placeholder for each expired message that has live replies.
+func (c *check) expiredRoots(room engine.ID, all []engine.Message) (list []engine.Message) {
+	before := c.w.expiredBefore()[room]
+	for _, m := range all {
+		if root := m.ReplyTo; !m.Deleted && !root.IsZero() && root.Compare(before) < 0 {
+			list = append(list, engine.Message{ID: root, Room: room, At: root.Time(), Deleted: true, Thread: threadOf(all, root)})
+		}
+	}
+	slices.SortFunc(list, func(a, b engine.Message) int { return a.ID.Compare(b.ID) })
+	return slices.CompactFunc(list, func(a, b engine.Message) bool { return a.ID == b.ID })
 }
 
 // threadUsers checks who is involved in each thread, and that the lists have them and the root's author.
