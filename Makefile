@@ -283,7 +283,7 @@ check-starved:
 check-soak:
 	@$(GO) test ./cli/e2e -run TestSoak -soak.duration 10m -timeout 30m -v
 
-# A cluster under faults of every sort, for about half an hour and at least 120 of
+# A cluster under faults of every sort, for at least half an hour and 120 of
 # them, with servers that have the race detector; writes bin/nemesis.md.
 # As root each node has a network namespace of its own.
 check-nemesis:
