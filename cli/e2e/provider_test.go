@@ -222,7 +222,7 @@ func TestProviderErrors(t *testing.T) {
 			u, err = provider.Finish(t.Context(), callback, secret, back.Query())
 		}
 		switch {
-		case want == "" && (err != nil || u != oidc.User{Issuer: issuer, Subject: "id2", Username: "test-user2", Name: "Test User2"}):
+		case want == "" && (err != nil || u != oidc.User{Issuer: issuer, Subject: "id2", Username: "test-user2", Name: "Test User2", VerifiedEmail: "test-user2@zitadel.ch"}):
 			t.Errorf("signed in as %+v, %v", u, err)
 		case want != "" && (err == nil || !strings.Contains(err.Error(), want)):
 			t.Errorf("%v, want %q", err, want)
