@@ -1,1 +1,1 @@
-import "./widget-app-316302fb2d30.js";
+import "./widget-app-7d2491939f06.js";

@@ -175,6 +175,15 @@ test("too many messages outside of what is known make pages on their way worthle
   expect(t.message("01999")).toBeDefined();
 });
 
+test.each([false, true])("a cached page is refused once later messages were dropped (loaded: %s)", (loaded) => {
+  const t = make();
+  t.following = false;
+  if (loaded) t.addNewest(page([]));
+  for (let i = 0; i < 1600; i++) t.arrived(message(String(i).padStart(5, "0")));
+  t.addCached("", []);
+  expect(t.wantsNewest).toBe(true);
+});
+
 test("whatever comes in whatever order, the list is what a sorted model says", () => {
   let seed = 11;
   const random = (n: number): number => (seed = (seed * 1103515245 + 12345) % 2147483648) % n;

@@ -31,6 +31,7 @@ export class Timeline {
   private readonly strays = new Set<string>(); // ids that are in no span yet
   private stale: Set<string> | null = null; // ids from before a reset, until a new page confirms them
   private expiredBefore = beginning; // a late page must not bring older messages back
+  private overflowed = false; // messages were dropped for lack of room, so a cached page would leave a gap
   private posts = 0;
   private readonly version = signal(0); // of the list and the spans
   private readonly place = signal(live);
@@ -233,7 +234,7 @@ export class Timeline {
 
   /** Adds the newest messages from a cache. Events since its cursor may have arrived already. */
   addCached(from: string, messages: Message[]): void {
-    if (!this.stale) this.addSpan({ items: messages, prev: null, next: null }, { from, to: live });
+    if (!this.stale && !this.overflowed) this.addSpan({ items: messages, prev: null, next: null }, { from, to: live });
   }
 
   /** Returns the newest span for a cache, or null if it is not loaded or stale. Of hidden messages it has only the last. */
@@ -275,6 +276,7 @@ export class Timeline {
     }
     const rows = this.rows.peek().filter((e) => e.order < unsent);
     if (rows.length <= mostShown) return;
+    this.overflowed = true;
     const kept = end === "older" ? rows.slice(-keptShown) : rows.slice(0, keptShown);
     const [first, last] = [kept[0]!.order, kept.at(-1)!.order];
     const whole = this.span.peek()!;
@@ -444,6 +446,7 @@ export class Timeline {
   private boundStrays(): void {
     if (this.strays.size <= mostStrays) return;
     for (const id of [...this.strays].slice(0, mostStrays / 2)) this.drop(id);
+    this.overflowed = true;
     this.epoch++;
     this.listChanged();
   }

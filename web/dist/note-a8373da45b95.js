@@ -1,1 +1,0 @@
-import{n as e}from"./lazy-words-ef97bac6c357.js";import{Wt as t,nn as n}from"./app-9e05c58bc8d3.js";import{n as r}from"./period-e0a0e566ec1b.js";import{t as i}from"./use-retention-6fde68000da3.js";function a({room:a}){let o=i(n(),a)?.keep_s;return o?t(`span`,{"data-retention":!0,children:e.keptFor(r(o))}):null}export{a as RetentionNote};

@@ -1,1 +1,0 @@
-import{dn as e}from"./app-9e05c58bc8d3.js";import{t}from"./duration-27a14f32e6d5.js";var n=86400,r=365*n;function i(i){let[a,o]=i%31536e3==0?[`year`,r]:[`day`,n];return i%o===0?(i/o).toLocaleString(e,{style:`unit`,unit:a,unitDisplay:`long`}):t(i)}export{i as n,r,n as t};

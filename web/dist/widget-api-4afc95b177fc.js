@@ -1,1 +1,0 @@
-import"./widget-app-316302fb2d30.js";
