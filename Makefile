@@ -128,8 +128,9 @@ setup:
 
 # Programs, packages, checksums and notes in bin/release: CONTRIBUTING.md has the steps.
 .PHONY: release
-release:
-	@cli/packaging/release.sh
+release: bin/ci
+	@bin/ci release
+	cli/packaging/release.sh
 
 # The archive and the package for this machine: checksums, and a node that they start.
 .PHONY: check-release
@@ -149,7 +150,7 @@ bin/ci:
 	@$(GO) build -o $@ ./internal/ci
 
 # The released commits, oldest first.
-RELEASED := cbf9f0a 91a9be7 7221f90
+RELEASED := cbf9f0a 91a9be7 7221f90 b0c9ff5f
 
 .PHONY: have-releases
 have-releases:

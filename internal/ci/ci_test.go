@@ -113,6 +113,10 @@ func TestRotation(t *testing.T) {
 	want(checkOverdue(), "")
 	shell("commit; touch new")
 	want(checkOverdue(), "check-good last passed 151 commits ago")
+	want(run([]string{"release"}), "")
+	shell("git tag v1.0.0")
+	want(run([]string{"overdue"}), "")
+	want(run([]string{"release"}), "check-good last passed")
 	want(runNext(""), "commit or stash")
 	if _, files, err := changedFiles(); err != nil || !slices.Equal(files, []string{checksFile, "new"}) {
 		t.Errorf("changed since the full suite: %v, %v", files, err)

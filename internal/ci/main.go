@@ -4,7 +4,8 @@
 //	ci report FILE    copies go test -json from standard input to FILE, and prints failures and timings
 //	ci changed FILE   runs the checks that the changed paths need; FILE is the report of make test
 //	ci next [CHECK]   runs the long check that passed least recently, or a given one, and records its commit
-//	ci overdue        fails if a long check has not passed within the last 150 commits
+//	ci overdue        warns if a long check has not passed within the last 150 commits
+//	ci release        is ci overdue, but fails at a commit with a version tag
 //
 // The long tests of a package are those that make test has skipped. So no test runs twice, and a new
 // one needs no list.
@@ -35,10 +36,10 @@ func run(args []string) error {
 		return runChanged(argument)
 	case command == "next":
 		return runNext(argument)
-	case command == "overdue":
-		return checkOverdue()
+	case command == "overdue" || command == "release":
+		return reportOverdue(os.Stderr, command == "release")
 	}
-	return errors.New("usage: ci report FILE | changed FILE | next [CHECK] | overdue")
+	return errors.New("usage: ci report FILE | changed FILE | next [CHECK] | overdue | release")
 }
 
 func git(args ...string) (string, error) {

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"io"
 	"math"
 	"os"
 	"slices"
@@ -53,6 +54,19 @@ func ageOf(commit string) int {
 		return math.MaxInt
 	}
 	return age
+}
+
+// reportOverdue warns about overdue checks. They are an error only for the release of a tagged commit.
+func reportOverdue(out io.Writer, release bool) error {
+	overdue := checkOverdue()
+	if overdue == nil {
+		return nil
+	}
+	if tags, err := git("tag", "--points-at", "HEAD", "v[0-9]*"); release && (tags != "" || err != nil) {
+		return errors.Join(overdue, err)
+	}
+	fmt.Fprintf(out, "warning: a tagged release needs these checks:\n%v\n", overdue)
+	return nil
 }
 
 func checkOverdue() error {
