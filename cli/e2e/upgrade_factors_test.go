@@ -11,11 +11,9 @@ import (
 	"github.com/klatch-chat/klatch/engine/client"
 )
 
-// A released version asks for no second factor, so it must refuse the password and the links of a user who has one.
+// An older release asks for no second factor, so it must refuse the password and the links of a user who has one.
 func TestFactorsAfterDowngrade(t *testing.T) {
-	if *upgradeOld == "" {
-		t.Skip("make check-upgrade builds the released binaries and runs this")
-	}
+	needOldWithout(t, "two-factor", "admin")
 	today := buildKlatch(t)
 	n := newGroup(t, today, 1).nodes[0]
 	var session struct{ Token string }

@@ -2,7 +2,6 @@ package e2e_test
 
 import (
 	"os"
-	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -12,12 +11,7 @@ import (
 // TestUpgradeToFormat2: a member with the other version blocks the switch, erases after its upgrade, and
 // has no link when it returns from a copy of its old directory.
 func TestUpgradeToFormat2(t *testing.T) {
-	if *upgradeOld == "" {
-		t.Skip("make check-upgrade builds the released program and runs this")
-	}
-	if help, _ := exec.Command(*upgradeOld, "admin", "--help").Output(); strings.Contains(string(help), "retention") {
-		t.Skip("the other version supports format 2 already")
-	}
+	needOldWithout(t, "retention", "admin")
 	g := newGroup(t, *upgradeOld, 2)
 	a, b := g.nodes[0], g.nodes[1]
 	restart := func(n *groupNode, binary string, meanwhile func()) {

@@ -8,11 +8,9 @@ import (
 	"github.com/klatch-chat/klatch/engine/client"
 )
 
-// A released version knows no guests, so it must refuse their tokens, passwords and invitations.
+// An older release knows no guests, so it must refuse their tokens, passwords and invitations.
 func TestGuestsAfterDowngrade(t *testing.T) {
-	if *upgradeOld == "" {
-		t.Skip("make check-upgrade builds the released binaries and runs this")
-	}
+	needOldWithout(t, "--guest-room", "admin", "invite", "add")
 	today := buildKlatch(t)
 	n := newGroup(t, today, 1).nodes[0]
 	n.mustKlatch("admin", "user", "add", "--bot", "robot")

@@ -1,9 +1,11 @@
 package e2e_test
 
 import (
+	"bytes"
 	"flag"
 	"fmt"
 	"net/http"
+	"os/exec"
 	"slices"
 	"sync"
 	"testing"
@@ -13,6 +15,18 @@ import (
 )
 
 var upgradeOld = flag.String("upgrade.old", "", "the program of another version, with which a cluster of this one must work")
+
+// needOldWithout skips the test unless -upgrade.old names a binary that lacks a feature: the help of
+// the command does not have the word.
+func needOldWithout(t *testing.T, word string, command ...string) {
+	t.Helper()
+	if *upgradeOld == "" {
+		t.Skip("make check-upgrade builds the released binaries and runs this")
+	}
+	if help, _ := exec.Command(*upgradeOld, append(command, "--help")...).Output(); bytes.Contains(help, []byte(word)) {
+		t.Skipf("the other version has %s already", word)
+	}
+}
 
 // TestRollingUpgrade (I1, I3): the nodes of a cluster change one by one from the other version
 // to this one, or back, while people post on all of them. No acknowledged message is lost or

@@ -8,11 +8,9 @@ import (
 	"github.com/klatch-chat/klatch/engine/client"
 )
 
-// A released version knows no scopes, so it must refuse a limited token rather than grant it everything.
+// An older release knows no scopes, so it must refuse a limited token rather than grant it everything.
 func TestLimitedTokensAfterDowngrade(t *testing.T) {
-	if *upgradeOld == "" {
-		t.Skip("make check-upgrade builds the released binaries and runs this")
-	}
+	needOldWithout(t, "--read-only", "admin", "token", "add")
 	today := buildKlatch(t)
 	n := newGroup(t, today, 1).nodes[0]
 	mustRun(t, "admin", "user", "add", "robot", "--bot", "--data", n.data)
