@@ -202,7 +202,7 @@ func (a *activityModel) step(n *node, rng *rand.Rand, known []*modelMessage, cha
 func TestActivityModel(t *testing.T) {
 	testenv.Long(t, "starts a cluster")
 	t.Parallel()
-	for seed := range uint64(*activityHistories) {
+	for seed := range testenv.Seeds(t, *activityHistories) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) { runActivityModel(t, rand.New(rand.NewPCG(seed, 37))) })
 	}
 }

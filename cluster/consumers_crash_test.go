@@ -18,6 +18,7 @@ import (
 	"time"
 
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/testenv"
 	"github.com/klatch-chat/klatch/internal/testenv/enginetest"
 	"github.com/klatch-chat/klatch/storage"
 )
@@ -222,16 +223,17 @@ func TestConsumerKillNine(t *testing.T) {
 	}
 	var takeovers []time.Duration
 	var excused []engine.ID
-	rounds, kills, replaced := max(*consumerRounds, 2), 0, 0
-	for round := range rounds {
-		posts, fault := 50, round
+	rounds, kills, replaced := 0, 0, 0
+	for round := range testenv.Seeds(t, max(*consumerRounds, 2)) {
+		posts, fault, rng := 50, rounds, rand.New(rand.NewPCG(round, 1))
+		rounds++
 		if *consumerRounds > 0 {
-			posts, fault = rand.N(2500), rand.N(3) // up to some seconds more than a checkpoint takes
+			posts, fault = rng.IntN(2500), rng.IntN(3) // up to some seconds more than a checkpoint takes
 		}
 		f.awaitPosts(posts)
 		victims := []int{f.awaitOwner()}
 		if fault == 2 {
-			victims = append(victims, (victims[0]+1+rand.N(2))%3)
+			victims = append(victims, (victims[0]+1+rng.IntN(2))%3)
 		}
 		killed := time.Now()
 		for _, i := range victims {

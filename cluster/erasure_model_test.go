@@ -238,7 +238,7 @@ func (m *erasureModel) setHold(room engine.ID) {
 func TestErasureModel(t *testing.T) {
 	testenv.Long(t, "starts a cluster")
 	t.Parallel()
-	for seed := range uint64(*erasureHistories) {
+	for seed := range testenv.Seeds(t, *erasureHistories) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) { runErasureModel(t, rand.New(rand.NewPCG(seed, 40))) })
 	}
 }

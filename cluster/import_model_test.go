@@ -255,7 +255,7 @@ func (m *importModel) compare(n *node) {
 func TestImportModel(t *testing.T) {
 	testenv.Long(t, "starts a cluster")
 	t.Parallel()
-	for seed := range uint64(*importHistories) {
+	for seed := range testenv.Seeds(t, *importHistories) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			t.Parallel()
 			m := &importModel{modelCluster: modelCluster{t: t, rng: rand.New(rand.NewPCG(seed, 41))}, posts: map[string]importedPost{}, unread: map[string]int{}}

@@ -209,7 +209,7 @@ func check(t *testing.T, err error) {
 func TestModerationModel(t *testing.T) {
 	testenv.Long(t, "starts a cluster")
 	t.Parallel()
-	for seed := range uint64(*moderationHistories) {
+	for seed := range testenv.Seeds(t, *moderationHistories) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			t.Parallel()
 			moderateRandomly(t, rand.New(rand.NewPCG(seed+1, 2)))

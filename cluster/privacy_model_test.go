@@ -15,6 +15,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/testenv"
 )
 
 var shops = flag.Int("cluster.shops", 1, "seeds of TestPrivateStaysPrivate for each mode and number of nodes")
@@ -27,7 +28,7 @@ func TestPrivateStaysPrivate(t *testing.T) {
 	for _, nodes := range []int{1, 3} {
 		for _, appMode := range []bool{false, true} {
 			var runs, arrived, refused, traps int
-			for seed := range uint64(*shops) {
+			for seed := range testenv.Seeds(t, *shops) {
 				t.Run(fmt.Sprintf("%d nodes, app mode %v, seed %d", nodes, appMode, seed), func(t *testing.T) {
 					s := newShop(t, nodes, appMode, seed)
 					for range 600 {

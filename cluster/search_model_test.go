@@ -12,6 +12,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/testenv"
 )
 
 var searchedPhases = flag.Int("cluster.searches", 3, "phases of TestSearchThreeNodes; each changes some messages and members, then searches")
@@ -191,7 +192,7 @@ func (n *node) find(who *engine.Identity, text string, limit int) (found []engin
 func TestSearchThreeNodes(t *testing.T) {
 	a := openNode(t, vfs.NewMem(), engine.DurableLocal)
 	b := openNode(t, vfs.NewMem(), engine.DurableLocal, a)
-	c := &searchCluster{t: t, rng: rand.New(rand.NewPCG(24, 3)), members: map[engine.ID][]*engine.Identity{}, wrote: map[engine.ID]*engine.Identity{}}
+	c := &searchCluster{t: t, rng: rand.New(rand.NewPCG(24+testenv.Seed(t), 3)), members: map[engine.ID][]*engine.Identity{}, wrote: map[engine.ID]*engine.Identity{}}
 	c.nodes = []*node{a, b, openNode(t, vfs.NewMem(), engine.DurableLocal, b)}
 	eventually(t, "linked", linked(c.nodes...))
 	for _, name := range []string{"ann", "bob", "cat"} {
@@ -203,7 +204,7 @@ func TestSearchThreeNodes(t *testing.T) {
 	}
 	c.sync()
 	results, hidden := 0, 0
-	for range *searchedPhases {
+	for range testenv.Seeds(t, *searchedPhases) {
 		for range 3 {
 			c.move()
 		}

@@ -14,6 +14,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs/errorfs"
 
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/testenv"
 )
 
 const crashPad = 3000 // bytes of body: enough for a few flushes and compactions a history
@@ -121,16 +122,16 @@ type survivor struct {
 // synced a random part survives.
 func TestCrash(t *testing.T) {
 	t.Parallel()
-	for round := range *rounds {
+	for round := range testenv.Seeds(t, *rounds) {
 		t.Run(fmt.Sprint(round), func(t *testing.T) {
-			rng := rand.New(rand.NewPCG(uint64(round), 3))
-			w := newWorld(uint64(round), 3, 250, crashPad)
+			rng := rand.New(rand.NewPCG(round, 3))
+			w := newWorld(round, 3, 250, crashPad)
 			mem := vfs.NewCrashableMem()
 			var acked committed
 			var left atomic.Pointer[survivor]
 			var armed atomic.Bool
 			at, ops := int64(1+rng.IntN(220)), atomic.Int64{}
-			cfg := vfs.CrashCloneCfg{UnsyncedDataPercent: []int{0, 30, 100}[round%3], RNG: rand.New(rand.NewPCG(uint64(round), 4))}
+			cfg := vfs.CrashCloneCfg{UnsyncedDataPercent: []int{0, 30, 100}[round%3], RNG: rand.New(rand.NewPCG(round, 4))}
 			crash := func() {
 				before := acked.get() // the disk has at least this
 				left.CompareAndSwap(nil, &survivor{before, mem.CrashClone(cfg)})
@@ -163,11 +164,12 @@ func TestCrash(t *testing.T) {
 // store still answers with exactly what it acknowledged, and Close returns.
 func TestDiskErrors(t *testing.T) {
 	t.Parallel()
-	failures := 0
-	for round := range *rounds {
+	played, failures := 0, 0
+	for round := range testenv.Seeds(t, *rounds) {
+		played++
 		t.Run(fmt.Sprint(round), func(t *testing.T) {
-			rng := rand.New(rand.NewPCG(uint64(round), 5))
-			w := newWorld(uint64(round), 3, 250, crashPad)
+			rng := rand.New(rand.NewPCG(round, 5))
+			w := newWorld(round, 3, 250, crashPad)
 			mem := vfs.NewCrashableMem()
 			var armed atomic.Bool
 			at, ops := int64(1+rng.IntN(180)), atomic.Int64{}
@@ -200,7 +202,7 @@ func TestDiskErrors(t *testing.T) {
 			checkSurvivor(t, mem, w, acked.get())
 		})
 	}
-	if failures < *rounds/4 {
+	if failures < played/4 {
 		t.Fatalf("only %d rounds failed: the test attacks nothing", failures)
 	}
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/testenv"
 )
 
 // expire adds events that expire messages. Nodes may get them before the messages.
@@ -104,8 +105,8 @@ func (w *world) remaining(repeats map[engine.ID]engine.ID) (events []*engine.Eve
 // have the same bytes, and answer as if nothing had been erased.
 func TestErasureModel(t *testing.T) {
 	t.Parallel()
-	for i := range max(*histories/10, 2) {
-		if seed := *firstSeed + uint64(i); !t.Run(fmt.Sprint(seed), func(t *testing.T) { eraseHistory(t, seed) }) {
+	for i := range testenv.Seeds(t, max(*histories/10, 2)) {
+		if seed := *firstSeed + i; !t.Run(fmt.Sprint(seed), func(t *testing.T) { eraseHistory(t, seed) }) {
 			return
 		}
 	}

@@ -14,6 +14,7 @@ import (
 	"go.uber.org/goleak"
 
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/testenv"
 )
 
 var (
@@ -49,8 +50,8 @@ func openMem(t testing.TB, fs vfs.FS) *Store {
 // up the same to the byte, and answer as the oracle does.
 func TestModel(t *testing.T) {
 	t.Parallel()
-	for i := range *histories {
-		if s := *firstSeed + uint64(i); !t.Run(fmt.Sprint(s), func(t *testing.T) { runHistory(t, s) }) {
+	for i := range testenv.Seeds(t, *histories) {
+		if s := *firstSeed + i; !t.Run(fmt.Sprint(s), func(t *testing.T) { runHistory(t, s) }) {
 			return
 		}
 	}

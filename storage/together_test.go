@@ -349,11 +349,11 @@ func TestTogetherCrash(t *testing.T) {
 	t.Parallel()
 	storage.Sequential(t)
 	rebuilds, restores := 0, 0
-	for round := range storage.Rounds() {
+	for round := range testenv.Seeds(t, storage.Rounds()) {
 		t.Run(fmt.Sprint(round), func(t *testing.T) {
-			rng := rand.New(rand.NewPCG(uint64(round), 52))
+			rng := rand.New(rand.NewPCG(round, 52))
 			survivor := crashed(vfs.NewMem(), rng, 200, func(disk vfs.FS) {
-				s, h := open(t, disk), storage.NewHistory(uint64(round))
+				s, h := open(t, disk), storage.NewHistory(round)
 				h.ApplyTo(t, s, h.End())
 				must[struct{}](t)(struct{}{}, s.Close())
 			})

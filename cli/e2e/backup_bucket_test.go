@@ -64,7 +64,7 @@ func (n *groupNode) awaitBackup() (current time.Time) {
 func TestBackupBucketLostDisk(t *testing.T) {
 	testenv.Long(t, "destroys and restores a node under load")
 	bucket, _ := faultyBucket(t)
-	n, random := backedUpNode(t, bucket), rand.New(rand.NewPCG(1, 2))
+	n, random := backedUpNode(t, bucket), rand.New(rand.NewPCG(1+testenv.Seed(t), 2))
 	var mostLost time.Duration
 	for round := range *lostDisks {
 		n.start()

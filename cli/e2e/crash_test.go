@@ -21,6 +21,7 @@ import (
 
 	"github.com/klatch-chat/klatch/bench"
 	"github.com/klatch-chat/klatch/engine/client"
+	"github.com/klatch-chat/klatch/internal/testenv"
 )
 
 var crashRounds = flag.Int("crash.rounds", 4, "how many times the crash test kills the server")
@@ -46,7 +47,7 @@ func TestI1KillNine(t *testing.T) {
 	}
 	sent := crashFiles{}
 	wg.Go(func() { x.sendFiles(sent) })
-	for round := range *crashRounds {
+	for round := range testenv.Seeds(t, *crashRounds) {
 		before := x.acked.Load()
 		x.awaitAcked(before + uint64(50+x.rng.IntN(400)))
 		if err := x.server.Kill(); err != nil {
@@ -95,7 +96,7 @@ func newCrash(t *testing.T) *crash {
 		t.Fatal(err)
 	}
 	defer l.Close()
-	x := &crash{t: t, rng: rand.New(rand.NewPCG(1, uint64(*crashRounds))), stop: make(chan struct{})}
+	x := &crash{t: t, rng: rand.New(rand.NewPCG(1+testenv.Seed(t), uint64(*crashRounds))), stop: make(chan struct{})}
 	x.config = bench.ServerConfig{
 		Binary: buildKlatch(t), Data: filepath.Join(t.TempDir(), "data"), Addr: l.Addr().String(),
 		Secret: []byte(strings.Repeat("s", 32)), Stderr: os.Stderr, Args: []string{"--log-level", "error"},

@@ -11,6 +11,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -61,19 +62,26 @@ func TestObserver(t *testing.T) {
 			continue
 		}
 		seen := &sightings{markers: map[string]int{}}
+		var played atomic.Int64
+		timeUp := testenv.TimeLimit(t)
+		done := func() bool { return timeUp() && played.Load() >= historiesPerSite }
 		t.Run(fmt.Sprint("nodes ", nodes), func(t *testing.T) {
 			for first := *observedSeed; first < *observedSeed+histories; first += historiesPerSite {
 				t.Run(fmt.Sprint("from seed ", first), func(t *testing.T) {
 					t.Parallel()
+					if done() {
+						return
+					}
 					s := openObservedSite(t, nodes, seen)
-					for seed := first; seed < min(first+historiesPerSite, *observedSeed+histories) && !t.Failed(); seed++ {
+					for seed := first; seed < min(first+historiesPerSite, *observedSeed+histories) && !t.Failed() && !done(); seed++ {
 						s.run(seed)
+						played.Add(1)
 					}
 				})
 			}
 		})
 		if histories >= fewestHistories && !t.Failed() {
-			seen.check(t, nodes, histories)
+			seen.check(t, nodes, int(played.Load()))
 		}
 	}
 }

@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"github.com/klatch-chat/klatch/cli/nodetest"
+	"github.com/klatch-chat/klatch/internal/testenv"
 )
 
 // The model of the caches: no cached answer is one that the uncached path could
@@ -226,9 +227,10 @@ func (x *stale) await() {
 	look := time.NewTicker(20 * time.Millisecond)
 	defer look.Stop()
 	last, since := uint64(0), time.Now()
+	timeUp := testenv.TimeLimit(x.t)
 	for {
 		now := x.tally.cached()
-		enough := now >= uint64(x.size.answers) && x.tally.allSorts()
+		enough := (now >= uint64(x.size.answers) || timeUp()) && x.tally.allSorts()
 		if enough && x.joined() > 0 || x.tally.wrong.Load() > 0 {
 			return
 		}

@@ -15,6 +15,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/testenv"
 	"github.com/klatch-chat/klatch/storage"
 )
 
@@ -44,7 +45,7 @@ func TestRestoreModel(t *testing.T) {
 		messages []engine.ID
 		view     string
 	}
-	for seed := range uint64(*histories) {
+	for seed := range testenv.Seeds(t, *histories) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			random, n := rand.New(rand.NewPCG(seed, 1)), newSite(t).newChat()
 			n.backup.cfg.Keep = 1000 * day
