@@ -31,14 +31,18 @@ build:
 	$(GO) build -ldflags '$(LDFLAGS)' -o bin/klatch ./cli/klatch
 
 # internal/testenv reads these.
-test test-race test-long test-all: export TEST_KLATCH_BINARY = $(CURDIR)/bin/klatch
-test-long test-compare test-all: export TEST_REQUIRE_TOOLS = 1
-test-long test-compare test-all: export TEST_NATS_BINARY = $(CURDIR)/bin/nats-server
+test test-race test-long test-all test-sample: export TEST_KLATCH_BINARY = $(CURDIR)/bin/klatch
+test-long test-compare test-all test-sample: export TEST_REQUIRE_TOOLS = 1
+test-long test-compare test-all test-sample: export TEST_NATS_BINARY = $(CURDIR)/bin/nats-server
 
 # The version that bench/compare pins: programs that import klatch do not depend on it.
 bin/nats-server: bench/compare/go.mod
 	@[ -e $@ ] || echo 'compiling nats-server: a minute or two the first time' >&2
 	$(GO) -C bench/compare build -ldflags '-s -w' -o $(CURDIR)/$@ github.com/nats-io/nats-server/v2
+	touch $@
+
+web/node_modules: web/package-lock.json
+	@npm --prefix web ci --no-audit --no-fund
 	touch $@
 
 # Needs only Go. Many tests wait, so six packages run at a time; those that wait most start first.
@@ -51,14 +55,18 @@ test: build
 CONCURRENT := ./engine/realtime ./internal/core ./cluster ./engine/socket ./engine/socketio/... ./engine/internal/... ./cluster/filesync ./cli/node/listen \
 	./storage/files ./internal/features/push ./internal/features/webhook/outgoing
 
+.PHONY: list-concurrent
+list-concurrent:
+	@go list $(CONCURRENT)
+
 test-race: build
 	@$(RACE) -short -vet=off -count=1 -p 3 -timeout 20m $(TESTFLAGS) $(CONCURRENT)
 
-# TESTS of PACKAGES, without -short. CI selects them by the changed paths: see internal/ci.
+# TESTS of PACKAGES, without -short. CI selects them by dependency: see internal/ci.
 PACKAGES ?= ./...
 TESTS ?= .*
 
-test-long: build bin/nats-server
+test-long: build bin/nats-server web/node_modules
 	@$(GO) test -vet=off -count=1 -p 3 -timeout 40m $(TESTFLAGS) -run '^($(TESTS))$$' $(PACKAGES)
 
 test-compare: build bin/nats-server
@@ -73,6 +81,19 @@ test-all: setup build bin/nats-server check check-workflows check-api web
 	$(GO) test -vet=off -timeout 30m $(TESTFLAGS) ./web
 	$(GO) test -vet=off -timeout 20m $(TESTFLAGS) -run "^($(SEQUENTIAL))$$" ./storage ./cli/node
 	$(SETTINGS) CGO_ENABLED=1 go -C bench/compare test -race -vet=off $(TESTFLAGS) ./...
+
+# Tests of make test-all, in the order of SEED, for SLICE seconds.
+.PHONY: test-sample
+test-sample: setup build bin/nats-server bin/ci web/node_modules
+	@bin/ci sample $(SEED) >bin/sample.txt
+	while ((SECONDS < $(call rounds,90,480))) && read -r -u 3 package tests; do
+		echo "$$package: $$tests"
+		if [ "$$package" = ./web ]; then
+			$(GO) test -vet=off -count=1 -timeout 30m -run "^($$tests)$$" ./web
+		else
+			$(RACE) -vet=off -count=1 -timeout 30m -run "^($$tests)$$" "$$package"
+		fi
+	done 3<bin/sample.txt
 
 # The page's own checks: types, the linter, unit tests, and that web/dist is what web/src makes.
 web:
@@ -141,10 +162,24 @@ check-release:
 
 .PHONY: check-api check-model check-crash check-flips check-history check-queries check-stale check-growth check-load check-soak check-nemesis check-recovery bench-compare bench-guard bench-peers bin/compare fuzz
 
-# Runs the check of .ci/long-checks.txt that passed least recently, or CHECK, and records its commit there.
-.PHONY: check-next bin/ci
+# The checks of .ci/long-checks.txt take a SEED, and a SLICE: about how many seconds to run. Without a
+# SLICE they have their full size. Each function below takes a percentage of the slice:
+#   $(call seconds,50,10m)   that duration, or 10m at full size
+#   $(call rounds,10,50)     as many rounds as it has seconds, or 50
+#   $(call limited,50)       go test, with that time limit for each loop over testenv.Seeds
+SEED ?= 0
+rounds = $(if $(SLICE),$$((($(SLICE) * $1 + 99) / 100)),$2)
+seconds = $(call rounds,$1,$2)$(if $(SLICE),s)
+limited = TEST_SEED=$(SEED) TEST_TIME=$(call seconds,$1,0) $(GO) test -vet=off -count=1 -timeout 3h
+
+# Runs a slice of the check that was attempted least recently, or of CHECK, and records the result.
+.PHONY: check-next check-record bin/ci
 check-next: bin/ci
 	@bin/ci next $(CHECK)
+
+# Writes the results of all worktrees of this repository to .ci/long-checks.txt.
+check-record: bin/ci
+	@bin/ci record
 
 bin/ci:
 	@$(GO) build -o $@ ./internal/ci
@@ -197,33 +232,33 @@ check-bucket:
 	@.ci/check-bucket
 
 check-model:
-	@$(GO) test ./storage -run TestModel -storage.histories 12000 -timeout 60m
-	$(GO) test ./storage -run TestErasureModel -storage.histories 10000 -timeout 60m
-	$(GO) test ./cluster -run TestSearchThreeNodes -cluster.searches 300 -timeout 60m
-	$(GO) test ./cluster -run TestActivityModel -cluster.activities 200 -timeout 60m
-	$(GO) test ./cluster -run TestPrivateStaysPrivate -cluster.shops 100 -timeout 60m
-	$(GO) test ./cluster -run TestErasureModel -cluster.erasures 100 -timeout 60m
-	$(GO) test ./cluster -run 'TestImportModel|TestModerationModel' -cluster.imports 20 -cluster.moderations 20 -timeout 60m
+	@$(call limited,25) ./storage -run TestModel -storage.histories 12000
+	$(call limited,15) ./storage -run TestErasureModel -storage.histories 10000
+	$(call limited,10) ./cluster -run TestSearchThreeNodes -cluster.searches 300
+	$(call limited,10) ./cluster -run TestActivityModel -cluster.activities 200
+	$(call limited,3) ./cluster -run TestPrivateStaysPrivate -cluster.shops 100
+	$(call limited,15) ./cluster -run TestErasureModel -cluster.erasures 100
+	$(call limited,10) ./cluster -run 'TestImportModel|TestModerationModel' -cluster.imports $(call rounds,1,20) -cluster.moderations $(call rounds,1,20)
 
 # Random histories on one node and on three, read through every route, frame, webhook and push:
 # nothing deleted appears, and nothing of a blocked user is counted.
 .PHONY: check-observer
 check-observer:
-	@GOGC=400 $(GO) test ./cli/node -run TestObserver -observer.histories 10000 -parallel 12 -timeout 3h -v | grep -v -e '^=== ' -e '--- PASS: .*from_seed'
+	@GOGC=400 $(call limited,45) ./cli/node -run TestObserver -observer.seed $(SEED) -observer.histories 10000 -parallel $(if $(SLICE),4,12) -v | grep -v -e '^=== ' -e '--- PASS: .*from_seed'
 
 # kill -9 during posts and uploads; then power loss and disk errors in the store.
 check-crash:
-	@$(GO) test ./cli/e2e -run TestI1KillNine -crash.rounds 100 -timeout 60m
-	$(GO) test ./storage -run 'Crash|DiskErrors' -storage.rounds 1000 -timeout 60m
-	$(GO) test ./cluster -run TestConsumerKillNine -consumer.rounds 50 -timeout 60m
+	@$(call limited,20) ./cli/e2e -run TestI1KillNine -crash.rounds 100
+	$(call limited,20) ./storage -run 'Crash|DiskErrors' -storage.rounds 1000
+	$(call limited,25) ./cluster -run TestConsumerKillNine -consumer.rounds 50
 
 # The continuous backup: 50 lost disks under load, random histories, and the speed of a restore.
 .PHONY: check-backup
 check-backup:
-	@$(GO) test ./cli/e2e -run TestBackupBucketLostDisk -backup.rounds 50 -timeout 60m -v | grep -v -e 'was ready in' -e 'drained in'
-	$(GO) test ./cli/e2e -run TestBackupBucketOutage -backup.outage 10m -timeout 60m -v
-	$(GO) test ./cli/internal/continuous -run TestRestoreModel -continuous.histories 200 -timeout 60m
-	$(GO) test ./cli/internal/continuous -run TestRestoreSpeed -continuous.messages 1000000 -timeout 60m -v
+	@$(call limited,20) ./cli/e2e -run TestBackupBucketLostDisk -backup.rounds $(call rounds,2,50) -v | grep -v -e 'was ready in' -e 'drained in'
+	$(call limited,25) ./cli/e2e -run TestBackupBucketOutage -backup.outage $(call seconds,25,10m) -v
+	$(call limited,20) ./cli/internal/continuous -run TestRestoreModel -continuous.histories 200
+	$(call limited,10) ./cli/internal/continuous -run TestRestoreSpeed -continuous.messages $(if $(SLICE),100000,1000000) -v
 
 # How long a new node on NATS needs after 200,000 earlier starts; then erasure, backup and restore.
 .PHONY: check-starts
@@ -240,7 +275,7 @@ check-history:
 # Readers through the caches, of one node and of three, against what the uncached
 # path says after each write: a million answers that went the way of the cache.
 check-stale:
-	@$(GO) test ./cli/node -run TestI8NeverStale -stale.answers 500000 -timeout 60m -v
+	@$(call limited,45) ./cli/node -run TestI8NeverStale -stale.seed $(SEED) -stale.answers 500000 -v
 
 # How long the lists of the administration area take in a browser, with 100,000 accounts.
 .PHONY: check-lists
@@ -282,20 +317,24 @@ check-starved:
 
 # Clients that misbehave, for ten minutes: the server ends where it began.
 check-soak:
-	@$(GO) test ./cli/e2e -run TestSoak -soak.duration 10m -timeout 30m -v
+	@$(GO) test ./cli/e2e -run TestSoak -soak.seed $(SEED) -soak.duration $(call seconds,80,10m) -timeout 30m -v
 
-# A cluster under faults of every sort, for at least half an hour and 120 of
-# them, with servers that have the race detector; writes bin/nemesis.md.
+# A cluster under faults of every sort, for at least half an hour and 120 of them; writes bin/nemesis.md.
 # As root each node has a network namespace of its own.
+NEMESIS = mkdir -p bin; $(GO) test ./bench/nemesis -run TestNemesis -nemesis.seed $(SEED) -nemesis.report $(CURDIR)/bin/$(@:check-%=%).md -timeout 90m -v
+
+.PHONY: check-nemesis-nats check-nemesis-race
 check-nemesis:
-	@mkdir -p bin
-	$(GO) test ./bench/nemesis -run TestNemesis -nemesis.race -nemesis.concern all -nemesis.time 27m -nemesis.faults 120 -nemesis.report $(CURDIR)/bin/nemesis.md -timeout 90m -v
+	@$(NEMESIS) -nemesis.concern all -nemesis.time $(call seconds,80,27m) $(if $(SLICE),,-nemesis.faults 120)
 
 # The same for stateless nodes on NATS, with faults of the brokers too; writes bin/nemesis-nats.md.
-.PHONY: check-nemesis-nats
 check-nemesis-nats:
-	@mkdir -p bin
-	$(GO) test ./bench/nemesis -run TestNemesis -nemesis.nats -nemesis.time 20m -nemesis.faults 100 -nemesis.report $(CURDIR)/bin/nemesis-nats.md -timeout 90m -v
+	@$(NEMESIS) -nemesis.nats -nemesis.time $(call seconds,80,20m) $(if $(SLICE),,-nemesis.faults 100)
+
+# Five minutes with servers that have the race detector. Few, slow users keep the history small: in such
+# a build Pebble records a stack trace for each table iterator, which makes replay very slow.
+check-nemesis-race:
+	@$(NEMESIS) -nemesis.race -nemesis.users 4 -nemesis.pause 300ms -nemesis.time $(call seconds,63,5m)
 
 # 1,000 clients of Socket.IO that come back to any node of a cluster whose nodes are
 # killed, for ten minutes; writes bin/recovery.md.

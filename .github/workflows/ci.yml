@@ -7,6 +7,7 @@ on:
 
 permissions:
   contents: read
+  actions: read # for the last successful run
 
 concurrency:
   group: ${{ github.workflow }}-${{ github.ref }}
@@ -33,7 +34,11 @@ jobs:
       - uses: mamba-org/setup-micromamba@v2 # for .ci/setup
         with:
           init-shell: none
-      - run: .ci/run
+      - name: Find the last commit of main that passed
+        run: |
+          passed=$(gh run list --workflow ci.yml --branch main --event push --status success --limit 1 --json headSha --jq '.[].headSha')
+          echo "CI_BASE=$passed" >>"$GITHUB_ENV"
         env:
-          # Empty for a push: the commit before it may have failed, or not have been tested.
-          CI_BASE: ${{ github.event.pull_request.base.sha }}
+          GH_TOKEN: ${{ github.token }}
+        continue-on-error: true # .ci/long-checks.txt has an older one
+      - run: .ci/run

@@ -1,9 +1,9 @@
-# Runs the long check that passed least recently, and commits the record of that.
+# Runs a slice of the long check that was attempted least recently, and commits the result.
 name: Nightly
 
 on:
   schedule:
-    - cron: "17 2 * * *"
+    - cron: "17 0,2,4 * * *"
   workflow_dispatch:
     inputs:
       check:
@@ -23,6 +23,7 @@ jobs:
       - uses: actions/checkout@v5
         with:
           fetch-depth: 0 # for the age of each check
+          ref: ${{ github.ref }} # with the result of a run that this one waited for
       - uses: actions/setup-go@v6
         with:
           go-version: "1.26"
@@ -36,13 +37,15 @@ jobs:
         with:
           init-shell: none
       - run: make check-next CHECK="$CHECK"
+        timeout-minutes: 130 # leaves time to record a check that hangs
         env:
           CHECK: ${{ inputs.check }}
       - name: Record the result
+        if: ${{ !cancelled() }}
         run: |
           if git diff --quiet .ci/long-checks.txt; then exit 0; fi
           git config user.name 'github-actions[bot]'
           git config user.email 'github-actions[bot]@users.noreply.github.com'
-          git commit -m 'ci: record a long check that passed' .ci/long-checks.txt
+          git commit -m 'ci: record the result of a long check' .ci/long-checks.txt
           git pull --rebase
           git push

@@ -8,132 +8,58 @@ import (
 	"maps"
 	"os"
 	"path"
-	"regexp"
 	"slices"
 	"strings"
+	"time"
 )
 
-// rule says what a change needs besides the long tests of its own package.
-type rule struct {
-	paths  string // prefixes, separated by spaces
-	target string // of make, or
-	dir    string // a package,
-	tests  string // and a regular expression for its long tests; empty: all
+// change is how the working tree differs from a commit.
+type change struct {
+	base    string
+	files   []string
+	modules []string // the words of the changed lines of go.mod
 }
 
-// everything are the paths whose change needs all that any rule or package has.
-const everything = "go.mod go.sum Makefile .ci/run .ci/setup internal/ci/ internal/testenv/"
-
-// transcripts is a test of cli/e2e that counts as long although it is not skipped: make test leaves out
-// single lines of it.
-const transcripts = "Scripts"
-
-var rules = []rule{
-	{paths: "web/ internal/mentions/testdata/", target: "web"},
-	{paths: ".github/", target: "check-workflows"},
-	{paths: "internal/apilist/", target: "check-api"},
-	{paths: "bench/compare/", target: "test-compare"},
-
-	{paths: "web/src/ web/client/ web/dist/ web/browsertest/", dir: "web"},
-	{paths: "web/src/markdown/", dir: "internal/markup"},
-	{paths: "web/client/ web/src/widget/ docs/examples/shop/ docs/apps.md docs/widget.md", dir: "cli/e2e", tests: "Shop|JWTApp"},
-	{paths: "docs/deploy/ Dockerfile cli/packaging/", dir: "cli/e2e/deploy"},
-	{paths: "docs/systemd/ cli/systemd/", dir: "cli/e2e", tests: "Units"},
-	{paths: "cli/cluster_lb cli/testdata/lb/ cli/node/listen/ docs/install.md", dir: "cli/e2e", tests: "Balancer|Behind|Proxy|Apache|ACME|UnderPath"},
-	{paths: "cli/", dir: "cli/e2e", tests: transcripts},
-	{paths: "cli/node/ cli/config/", dir: "cli/e2e", tests: "InCluster|Node|NATS"},
-	{paths: "engine/api/ internal/weborigin/", dir: "cli/e2e", tests: "OtherOrigins|UnderPath|Tus|SignedURL"},
-	{paths: "engine/socket/ engine/realtime/", dir: "cli/e2e", tests: "Soak|Stalled"},
-	{paths: "engine/socketio/", dir: "cli/e2e", tests: "SocketIO|Recovery"},
-	{paths: "cluster/jetstream/", dir: "cli/e2e", tests: "NATS"},
-	{paths: "cluster/", dir: "cli/e2e", tests: "InCluster|Node|Majority|Replacement|StayApart"},
-	{paths: "storage/check storage/rebuild storage/open", dir: "cli/e2e", tests: "CheckScripts"},
-	{paths: "storage/files/", dir: "cli/e2e", tests: "Upload|Quota|Locations|Bucket"},
-	{paths: "cli/oidc/ cli/e2e/provider/ internal/features/providers/", dir: "cli/e2e", tests: "Provider"},
-	{paths: "internal/features/erasure/ storage/erase", dir: "cli/e2e", tests: "Erasure"},
-	{paths: "internal/features/importer/ cli/admin/import", dir: "cli/e2e", tests: "Import"},
-	{paths: "internal/features/push/ internal/features/notify/", dir: "cli/e2e", tests: "Push"},
-	{paths: "internal/smtp/ internal/features/email/ internal/features/digest/ internal/features/selfservice/", dir: "web", tests: "Mail|Digest|OwnAccount"},
-	{paths: "internal/features/webhook/ docs/bots.md docs/webhooks.md", dir: "cli/e2e", tests: "Webhook|Bots"},
-	{paths: "engine/api/mcp internal/features/scopes/", dir: "cli/e2e", tests: "MCP"},
-	{paths: "internal/core/ internal/features/", dir: "cluster", tests: "Model"},
-}
-
-// plan is what some changes need.
-type plan struct {
-	targets []string
-	tests   map[string][]string // by directory
-}
-
-// planFor chooses among the long tests, by directory, for some changed files.
-func planFor(changed []string, long map[string][]string) plan {
-	touches := func(prefixes string) bool {
-		return slices.ContainsFunc(strings.Fields(prefixes), func(prefix string) bool {
-			return slices.ContainsFunc(changed, func(file string) bool { return strings.HasPrefix(file, prefix) })
-		})
+// findBase returns CI_BASE, or else the last commit at which .ci/run is known to have passed. If this
+// history has neither, it returns the empty tree, so that everything has changed.
+func findBase() (string, error) {
+	if base, err := git("merge-base", "HEAD", os.Getenv("CI_BASE")); err == nil {
+		return base, nil
 	}
-	p, all := plan{tests: map[string][]string{}}, touches(everything)
-	for dir, tests := range long {
-		if all || slices.ContainsFunc(changed, func(file string) bool { return packageOf(file) == dir }) {
-			p.tests[dir] = slices.Clone(tests)
-		}
-	}
-	for _, r := range rules {
-		if !all && !touches(r.paths) {
-			continue
-		}
-		if r.target != "" {
-			p.targets = append(p.targets, r.target)
-		}
-		selected := regexp.MustCompile(r.tests)
-		for _, test := range long[r.dir] {
-			if selected.MatchString(test) && !slices.Contains(p.tests[r.dir], test) {
-				p.tests[r.dir] = append(p.tests[r.dir], test)
-			}
-		}
-	}
-	return p
-}
-
-// packageOf returns the directory of a file, or the one that has the file in its testdata.
-func packageOf(file string) string {
-	if dir, _, ok := strings.Cut(file, "/testdata/"); ok {
-		return dir
-	}
-	return path.Dir(file)
-}
-
-// slowFirst are the packages to start first, so that none of them ends alone.
-var slowFirst = []string{"cli/e2e", "web", "bench/nemesis"}
-
-// arguments returns those of make that run the plan's tests.
-func (p plan) arguments() []string {
-	var packages, names []string
-	for _, dir := range append(slices.Clone(slowFirst), slices.Sorted(maps.Keys(p.tests))...) {
-		if len(p.tests[dir]) > 0 && !slices.Contains(packages, "./"+dir) {
-			packages, names = append(packages, "./"+dir), append(names, p.tests[dir]...)
-		}
-	}
-	return []string{"test-long", "PACKAGES=" + strings.Join(packages, " "), "TESTS=" + strings.Join(names, "|")}
-}
-
-// changedFiles returns what differs from CI_BASE. Without it, or if the checkout lacks that commit, the base
-// is where the branch leaves its upstream, or else the commit at which the full suite last passed.
-func changedFiles() (base string, files []string, err error) {
-	head, err := git("rev-parse", "HEAD")
+	checks, err := readChecks()
 	if err != nil {
-		return "", nil, err
+		return "", err
 	}
-	if base, err = git("merge-base", "HEAD", cmp.Or(os.Getenv("CI_BASE"), "@{upstream}")); err != nil || base == head && os.Getenv("CI_BASE") == "" {
-		checks, err := readChecks()
-		if err != nil {
-			return "", nil, err
-		}
-		base = checks[len(checks)-1].commit
+	if c := findCheck(checks, submission); c != nil && c.age != never {
+		return c.passed, nil
 	}
-	changed, err1 := git("diff", "--name-only", "--no-renames", base, "--")
+	return git("hash-object", "-t", "tree", os.DevNull)
+}
+
+// notePassed makes a commit the base. It ignores a run on uncommitted changes, and one with CI_BASE,
+// which may have left out a change.
+func notePassed(commit string) error {
+	if now, err := testedCommit(); err != nil || now != commit || os.Getenv("CI_BASE") != "" {
+		return nil
+	}
+	return check{target: submission, passed: commit, attempted: time.Now(), result: resultPassed}.note(commit)
+}
+
+func readChange() (c change, err error) {
+	if c.base, err = findBase(); err != nil {
+		return c, err
+	}
+	changed, err1 := git("diff", "--name-only", "--no-renames", c.base, "--")
 	untracked, err2 := git("ls-files", "--others", "--exclude-standard")
-	return base, strings.Fields(changed + "\n" + untracked), errors.Join(err1, err2)
+	diff, err3 := git("diff", "--no-color", "--no-ext-diff", "--output-indicator-old=!", "--output-indicator-new=!", c.base, "--", "go.mod")
+	c.files = strings.Fields(changed + "\n" + untracked)
+	for line := range strings.Lines(diff) {
+		if line, ok := strings.CutPrefix(line, "!"); ok {
+			line, _, _ = strings.Cut(line, "//")
+			c.modules = append(c.modules, strings.Fields(line)...)
+		}
+	}
+	return c, errors.Join(err1, err2, err3)
 }
 
 func runChanged(shortReport string) error {
@@ -143,22 +69,36 @@ func runChanged(shortReport string) error {
 	}
 	defer file.Close()
 	short, err1 := readReport(file, io.Discard)
-	base, changed, err2 := changedFiles()
-	if err := errors.Join(err1, err2); err != nil {
+	c, err2 := readChange()
+	packages, err3 := loadPackages()
+	concurrent, err4 := outputOf("make", "--no-print-directory", "list-concurrent")
+	if err := errors.Join(err1, err2, err3, err4); err != nil {
 		return err
 	}
-	short.skipped["cli/e2e"] = append(short.skipped["cli/e2e"], "Test"+transcripts)
-	p := planFor(changed, short.skipped)
-	fmt.Printf("%d files changed since %.8s. Checks: %v. Long tests: %v\n", len(changed), base, p.targets, slices.Sorted(maps.Keys(p.tests)))
+	short.skipped[e2e] = append(short.skipped[e2e], "Test"+transcripts)
+	p := planFor(c, packages, short.skipped)
+	race := slices.DeleteFunc(strings.Fields(concurrent), func(name string) bool { return !p.affected[dirOf(name)] })
+	fmt.Printf("%d files changed since %.8s. Checks: %v. Packages with the race detector: %d. Long tests:\n", len(c.files), c.base, p.targets, len(race))
+	for _, dir := range slices.Sorted(maps.Keys(p.tests)) {
+		fmt.Printf("%4d of %d in %s\n", len(p.tests[dir]), len(short.skipped[dir]), dir)
+	}
+	reports := path.Dir(shortReport)
+	if len(race) > 0 {
+		if err := runTests(path.Join(reports, "race.json"), "test-race", "CONCURRENT="+strings.Join(race, " ")); err != nil {
+			return err
+		}
+	}
 	for _, target := range p.targets {
 		if err := makeCommand(target).Run(); err != nil {
 			return fmt.Errorf("make %s: %w", target, err)
 		}
 	}
-	if len(p.tests) == 0 {
-		return nil
-	}
-	tests := makeCommand(append(p.arguments(), "TESTFLAGS=-json")...)
+	return runTests(path.Join(reports, "long.json"), p.arguments()...)
+}
+
+// runTests runs make, and saves the report of its tests.
+func runTests(report string, args ...string) error {
+	tests := makeCommand(append(args, "TESTFLAGS=-json")...)
 	tests.Stdout = nil
 	events, err := tests.StdoutPipe()
 	if err == nil {
@@ -167,7 +107,7 @@ func runChanged(shortReport string) error {
 	if err != nil {
 		return err
 	}
-	err = saveReport(path.Join(path.Dir(shortReport), "long.json"), events, os.Stdout)
+	err = saveReport(report, events, os.Stdout)
 	events.Close() // ends make if the report could not be saved
 	return cmp.Or(err, tests.Wait())
 }

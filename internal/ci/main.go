@@ -2,9 +2,12 @@
 // call it, in the root of the repository.
 //
 //	ci report FILE    copies go test -json from standard input to FILE, and prints failures and timings
-//	ci changed FILE   runs the checks that the changed paths need; FILE is the report of make test
-//	ci next [CHECK]   runs the long check that passed least recently, or a given one, and records its commit
-//	ci overdue        warns if a long check has not passed within the last 150 commits
+//	ci changed FILE   runs the checks that the change needs; FILE is the report of make test
+//	ci passed COMMIT  notes that .ci/run has passed, which makes COMMIT the base of later changes
+//	ci next [CHECK]   runs a slice of the long check that was attempted least recently, or of a given one
+//	ci record         writes the results of all worktrees to .ci/long-checks.txt
+//	ci sample SEED    prints all tests in random batches
+//	ci overdue        warns if a long check has failed, or has not passed within the last 150 commits
 //	ci release        is ci overdue, but fails at a commit with a version tag
 //
 // The long tests of a package are those that make test has skipped. So no test runs twice, and a new
@@ -34,18 +37,26 @@ func run(args []string) error {
 		return saveReport(argument, os.Stdin, os.Stdout)
 	case command == "changed" && argument != "":
 		return runChanged(argument)
+	case command == "passed":
+		return notePassed(argument)
+	case command == "record":
+		return writeChecks()
+	case command == "sample":
+		return printSample(os.Stdout, argument)
 	case command == "next":
 		return runNext(argument)
 	case command == "overdue" || command == "release":
 		return reportOverdue(os.Stderr, command == "release")
 	}
-	return errors.New("usage: ci report FILE | changed FILE | next [CHECK] | overdue | release")
+	return errors.New("usage: ci report FILE | changed FILE | passed COMMIT | next [CHECK] | record | sample SEED | overdue | release")
 }
 
-func git(args ...string) (string, error) {
-	out, err := exec.Command("git", args...).Output()
+func git(args ...string) (string, error) { return outputOf("git", args...) }
+
+func outputOf(name string, args ...string) (string, error) {
+	out, err := exec.Command(name, args...).Output()
 	if exit, ok := errors.AsType[*exec.ExitError](err); ok {
-		err = fmt.Errorf("git %s: %w: %s", strings.Join(args, " "), err, bytes.TrimSpace(exit.Stderr))
+		err = fmt.Errorf("%s %s: %w: %s", name, strings.Join(args, " "), err, bytes.TrimSpace(exit.Stderr))
 	}
 	return strings.TrimSpace(string(out)), err
 }

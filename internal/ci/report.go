@@ -8,7 +8,6 @@ import (
 	"fmt"
 	"io"
 	"os"
-	"path"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -49,7 +48,7 @@ func readReport(events io.Reader, out io.Writer) (report, error) {
 		case "pass", "skip":
 			output[e.Package] = slices.DeleteFunc(output[e.Package], func(o event) bool { return o.Test == e.Test })
 		}
-		switch dir := path.Join(".", strings.TrimPrefix(e.Package, module)); {
+		switch dir := dirOf(e.Package); {
 		case e.Action == "skip" && top != "" && !slices.Contains(r.skipped[dir], top):
 			r.skipped[dir] = append(r.skipped[dir], top)
 		case e.Action == "pass" && e.Test == "":

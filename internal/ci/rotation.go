@@ -5,56 +5,21 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"math"
+	"math/rand/v2"
 	"os"
 	"slices"
 	"strconv"
-	"strings"
+	"time"
 )
 
 const (
-	checksFile = ".ci/long-checks.txt"
-	maxAge     = 150 // commits
+	maxAge       = 150   // commits
+	defaultSlice = "480" // seconds; with builds and final checks, about ten minutes
+
+	// These two have a record, and are not in the rotation.
 	fullSuite  = "test-all"
+	submission = ".ci/run"
 )
-
-// check is a line of checksFile.
-type check struct {
-	target, commit string
-	age            int // the commits that HEAD has since then; math.MaxInt if its history lacks the commit
-}
-
-// readChecks returns the long checks. The last one is the full suite.
-func readChecks() (checks []check, err error) {
-	text, err := os.ReadFile(checksFile)
-	if err != nil {
-		return nil, err
-	}
-	for line := range strings.Lines(string(text)) {
-		fields := strings.Fields(line)
-		if len(fields) == 0 || strings.HasPrefix(line, "#") {
-			continue
-		}
-		if len(fields) != 2 {
-			return nil, fmt.Errorf("%s: %q is not a target of make and a commit", checksFile, strings.TrimSpace(line))
-		}
-		checks = append(checks, check{fields[0], fields[1], ageOf(fields[1])})
-	}
-	if len(checks) == 0 || checks[len(checks)-1].target != fullSuite {
-		return nil, fmt.Errorf("%s must end with %s", checksFile, fullSuite)
-	}
-	return checks, nil
-}
-
-func ageOf(commit string) int {
-	_, err1 := git("merge-base", "--is-ancestor", commit, "HEAD")
-	count, err2 := git("rev-list", "--count", commit+"..HEAD")
-	age, err3 := strconv.Atoi(count)
-	if cmp.Or(err1, err2, err3) != nil {
-		return math.MaxInt
-	}
-	return age
-}
 
 // reportOverdue warns about overdue checks. They are an error only for the release of a tagged commit.
 func reportOverdue(out io.Writer, release bool) error {
@@ -72,50 +37,75 @@ func reportOverdue(out io.Writer, release bool) error {
 func checkOverdue() error {
 	checks, err := readChecks()
 	for _, c := range checks {
-		remedy := fmt.Sprintf("run make check-next CHECK=%s, and commit %s", c.target, checksFile)
-		if c.age == math.MaxInt {
-			err = errors.Join(err, fmt.Errorf("%s passed at %.8s, which is not in this history: run git fetch --unshallow or, after a rebase, %s", c.target, c.commit, remedy))
-		} else if c.age > maxAge {
-			err = errors.Join(err, fmt.Errorf("%s last passed %d commits ago, and the limit is %d: %s", c.target, c.age, maxAge, remedy))
+		var problem string
+		switch {
+		case c.target == submission:
+			continue
+		case c.isUnresolved():
+			problem = fmt.Sprintf("%s on %s with seed %d, and has not passed since", c.result, c.attempted.Format(time.DateOnly), c.seed)
+		case c.age == never:
+			problem = "has not passed in this history"
+		case c.age > maxAge:
+			problem = fmt.Sprintf("last passed %d commits ago, and the limit is %d", c.age, maxAge)
+		default:
+			continue
 		}
+		err = errors.Join(err, fmt.Errorf("%s %s: run make check-next CHECK=%[1]s", c.target, problem))
 	}
 	return err
 }
 
-func runNext(target string) error {
+// chooseNext returns the given check, or else the one that was attempted least recently, with the
+// parameters of its next attempt. SEED and SLICE in the environment override them.
+func chooseNext(target string) (check, error) {
 	checks, err := readChecks()
 	if err != nil {
+		return check{}, err
+	}
+	checks = slices.DeleteFunc(checks, func(c check) bool {
+		return c.target == submission || c.target != target && (target != "" || c.target == fullSuite)
+	})
+	if len(checks) == 0 {
+		return check{}, fmt.Errorf("%s is not a long check: %s lists them", target, checksFile)
+	}
+	c := slices.MinFunc(checks, func(a, b check) int { return a.attempted.Compare(b.attempted) })
+	if !c.isUnresolved() { // another seed would hide the failure
+		c.seed = 1 + rand.Uint64N(1e9)
+	}
+	if c.seed, err = strconv.ParseUint(cmp.Or(os.Getenv("SEED"), fmt.Sprint(c.seed)), 10, 63); err != nil {
+		return c, fmt.Errorf("SEED: %w", err)
+	}
+	if c.slice, err = strconv.Atoi(cmp.Or(os.Getenv("SLICE"), defaultSlice)); err != nil || c.slice < 1 {
+		return c, errors.New("SLICE must be a positive number of seconds")
+	}
+	return c, nil
+}
+
+func runNext(target string) error {
+	c, err1 := chooseNext(target)
+	commit, err2 := testedCommit()
+	if err := cmp.Or(err1, err2); err != nil {
 		return err
 	}
-	next := slices.MaxFunc(checks, func(a, b check) int { return cmp.Compare(a.age, b.age) })
-	if i := slices.IndexFunc(checks, func(c check) bool { return c.target == target }); i >= 0 {
-		next = checks[i]
-	} else if target != "" {
-		return fmt.Errorf("%s is not a long check: %s lists them", target, checksFile)
+	record := func(result string) error {
+		c.attempted, c.result = time.Now(), result
+		return errors.Join(c.note(commit), writeChecks())
 	}
-	commit, err := testedCommit()
-	if err != nil {
+	// From here on other worktrees choose another check, and a run that is killed counts as an attempt.
+	if err := record(resultStarted); err != nil {
 		return err
 	}
-	fmt.Printf("make %s last passed at %.8s\n", next.target, next.commit)
-	if err := makeCommand(next.target).Run(); err != nil {
-		return fmt.Errorf("make %s: %w", next.target, err)
+	seed, slice := fmt.Sprint("SEED=", c.seed), fmt.Sprint("SLICE=", c.slice)
+	fmt.Println("make", c.target, seed, slice)
+	if err := makeCommand(c.target, seed, slice).Run(); err != nil {
+		return errors.Join(fmt.Errorf("make %s %s %s: %w", c.target, seed, slice, err), record(resultFailed))
 	}
 	if now, err := testedCommit(); err != nil || now != commit {
-		return fmt.Errorf("%s passed, but is not recorded: the checkout changed while it ran", next.target)
+		return fmt.Errorf("%s passed, but is not recorded: the checkout changed while it ran", c.target)
 	}
-	text, err := os.ReadFile(checksFile)
-	if err != nil {
-		return err
-	}
-	lines := strings.Split(string(text), "\n")
-	for i, line := range lines {
-		if strings.HasPrefix(line, next.target+" ") {
-			lines[i] = strings.Replace(line, next.commit, commit, 1)
-		}
-	}
-	fmt.Printf("%s passed at %.8s: commit %s\n", next.target, commit, checksFile)
-	return os.WriteFile(checksFile, []byte(strings.Join(lines, "\n")), 0o644)
+	fmt.Printf("%s passed at %.8s in %s: commit %s\n", c.target, commit, time.Since(c.attempted).Round(time.Second), checksFile)
+	c.passed = commit
+	return record(resultPassed)
 }
 
 // testedCommit returns HEAD, if the working tree is that commit.
