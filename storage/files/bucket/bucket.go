@@ -6,7 +6,7 @@
 //
 // # Guarantees
 //
-// A content is complete and stored by the server when Place returns. The server gets its hash, too, to
+// A content is complete and stored by the server when Place returns. The server gets checksums, too, to
 // compare them. Each time it is placed it becomes an object of its own, which then replaces the earlier
 // ones. So a node that removes an old object never hits the one that another node places at that
 // moment, for which the protocol has no other way that all servers know.
@@ -18,6 +18,14 @@
 //
 // Credentials come from the usual environment variables, a credentials file or a web identity token, and
 // are renewed while the node runs. No cloud's metadata service is asked, and the region is not looked up.
+//
+// # Failures
+//
+// No operation has a deadline of its own. A request times out only when no byte moves, and is repeated
+// after a temporary failure: for two seconds, or for five minutes in a context of internal/retry.Long once
+// the server has responded at all. Progress starts that time again. A download continues at its offset in
+// the same version of the object, a listing after its last page, and a large upload with the part that failed.
+// The library's own retries are off: they end at the response's header, and hide errors from the caller.
 //
 // # The library
 //
@@ -33,10 +41,8 @@ import (
 	"encoding/hex"
 	"errors"
 	"fmt"
-	"io"
 	"io/fs"
 	"math/rand/v2"
-	"net/url"
 	"os"
 	"strings"
 	"time"
@@ -49,52 +55,24 @@ import (
 
 // Bucket implements files.Backend.
 type Bucket struct {
-	client   minio.Core
-	keys     *keyring
-	pointers *pointers
-	url      string
-	name     string
-	prefix   string // empty, or with a slash at its end
+	address
+	client    minio.Core
+	transport *stallTransport
+	keys      *keyring
+	pointers  *pointers
 }
 
 var _ files.Backend = (*Bucket)(nil)
 
-// New returns the bucket of a URL: https://SERVER/BUCKET or https://SERVER/BUCKET/PREFIX. It asks
-// the server nothing: Check does.
+// New returns the bucket of a URL: https://SERVER/BUCKET[/PREFIX], or https://BUCKET.SERVER[/PREFIX].
+// Unless the provider is well known, the second form ends with ?addressing_style=virtual. New asks the
+// server nothing: Check does.
 func New(text string) (*Bucket, error) {
-	u, name, prefix, err := parse(text)
+	a, err := parse(text)
 	if err != nil {
 		return nil, err
 	}
-	client, keys, err := connect(u)
-	if err != nil {
-		return nil, err
-	}
-	return &Bucket{client: minio.Core{Client: client}, keys: keys, pointers: new(pointers), url: text, name: name, prefix: prefix}, nil
-}
-
-// Parse returns an error if a URL does not name a bucket.
-func Parse(text string) error {
-	_, _, _, err := parse(text)
-	return err
-}
-
-func parse(text string) (u *url.URL, name, prefix string, err error) {
-	u, err = url.Parse(text)
-	if err != nil {
-		return nil, "", "", errors.New("not a URL such as https://s3.example.org/bucket") // err could hold a password
-	}
-	name, prefix, _ = strings.Cut(strings.Trim(u.Path, "/"), "/")
-	switch {
-	case u.User != nil:
-		return nil, "", "", errors.New("leave the credentials out of the URL: set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY")
-	case u.Scheme != "https" && u.Scheme != "http", u.Host == "", name == "", u.RawQuery != "", u.Fragment != "":
-		return nil, "", "", errors.New("not a URL such as https://s3.example.org/bucket or https://s3.example.org/bucket/prefix")
-	}
-	if prefix != "" {
-		prefix += "/"
-	}
-	return u, name, prefix, nil
+	return connect(a)
 }
 
 // Where implements files.Backend.
@@ -106,15 +84,13 @@ func (b *Bucket) folder(h engine.FileHash) string { return b.prefix + hex.Encode
 
 // objects returns all objects of a content, the newest last.
 func (b *Bucket) objects(ctx context.Context, h engine.FileHash) (list []minio.ObjectInfo, err error) {
-	ctx, cancel := context.WithTimeout(ctx, findTimeout)
-	defer cancel()
-	for o := range b.client.Client.ListObjectsIter(ctx, b.name, minio.ListObjectsOptions{Prefix: b.folder(h), Recursive: true}) {
-		if o.Err != nil {
-			return nil, b.explain(o.Err)
+	for o, err := range b.list(ctx, b.folder(h)) {
+		if err != nil {
+			return nil, err
 		}
 		list = append(list, o)
 	}
-	return list, b.explain(ctx.Err()) // the listing ends silently with its context
+	return list, nil
 }
 
 func (b *Bucket) newest(ctx context.Context, h engine.FileHash) (minio.ObjectInfo, error) {
@@ -147,7 +123,7 @@ func (b *Bucket) Place(ctx context.Context, h engine.FileHash, path string) (err
 	}
 	name := fmt.Sprintf("%016x%08x", time.Now().UnixNano(), rand.Uint32())
 	key := b.folder(h) + name
-	if err := b.put(ctx, key, f, info.Size(), h); err != nil {
+	if err := b.upload(ctx, key, f, info.Size(), h[:]); err != nil {
 		return err
 	}
 	b.writePointer(ctx, h, pointer{name, info.Size()})
@@ -157,22 +133,17 @@ func (b *Bucket) Place(ctx context.Context, h engine.FileHash, path string) (err
 	return os.Remove(path)
 }
 
-func (b *Bucket) put(ctx context.Context, key string, from io.Reader, size int64, h engine.FileHash) error {
-	_, err := b.client.PutObject(ctx, b.name, key, from, size, "", hex.EncodeToString(h[:]), minio.PutObjectOptions{DisableContentSha256: true})
-	return b.explain(err)
-}
-
 // remove removes some objects, and returns how many, and the first error.
 func (b *Bucket) remove(ctx context.Context, list []minio.ObjectInfo, which func(minio.ObjectInfo) bool) (n int, failed error) {
 	for _, o := range list {
 		if !which(o) {
 			continue
 		}
-		err := b.client.Client.RemoveObject(ctx, b.name, o.Key, minio.RemoveObjectOptions{})
+		err := b.delete(ctx, o.Key)
 		if err == nil {
 			n++
 		}
-		failed = cmp.Or(failed, b.explain(err))
+		failed = cmp.Or(failed, err)
 	}
 	return n, failed
 }
@@ -184,8 +155,8 @@ func (b *Bucket) Remove(ctx context.Context, h engine.FileHash, before time.Time
 		return false, err
 	}
 	// The pointer goes first, so that a crash cannot leave it behind.
-	if err := b.client.Client.RemoveObject(ctx, b.name, b.pointerKey(h), minio.RemoveObjectOptions{}); err != nil {
-		return false, b.explain(err)
+	if err := b.delete(ctx, b.pointerKey(h)); err != nil {
+		return false, err
 	}
 	n, err := b.remove(ctx, list, func(o minio.ObjectInfo) bool { return o.LastModified.Before(before) })
 	return n == len(list), err
@@ -196,9 +167,9 @@ func (b *Bucket) Walk(ctx context.Context, fn func(engine.FileHash, files.Info) 
 	var last engine.FileHash
 	var info files.Info
 	some := false
-	for o := range b.client.Client.ListObjectsIter(ctx, b.name, minio.ListObjectsOptions{Prefix: b.prefix, Recursive: true}) {
-		if o.Err != nil {
-			return b.explain(o.Err)
+	for o, err := range b.list(ctx, b.prefix) {
+		if err != nil {
+			return err
 		}
 		h, ok := hashOf(strings.TrimPrefix(o.Key, b.prefix))
 		if !ok {

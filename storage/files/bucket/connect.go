@@ -1,7 +1,6 @@
 package bucket
 
 import (
-	"bytes"
 	"cmp"
 	"context"
 	"crypto/rand"
@@ -11,8 +10,8 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"net"
 	"net/http"
-	"net/url"
 	"os"
 	"time"
 
@@ -24,32 +23,29 @@ import (
 	"github.com/klatch-chat/klatch/storage/files"
 )
 
-const (
-	headerTimeout = 15 * time.Second
-	tries         = 3 // of a request
-
-	// findTimeout limits all tries of finding a content: somebody waits for it.
-	findTimeout = 15 * time.Second
-)
-
-// connect makes a client for a server. Amazon has the bucket in the name of the host, and all others
-// in the path.
-func connect(u *url.URL) (*minio.Client, *keyring, error) {
-	transport, err := minio.DefaultTransport(u.Scheme == "https")
+// connect makes the client for an address.
+func connect(a address) (*Bucket, error) {
+	secure := a.server.Scheme == "https"
+	transport, err := minio.DefaultTransport(secure)
 	if err != nil {
-		return nil, nil, err
+		return nil, err
 	}
-	transport.ResponseHeaderTimeout = headerTimeout
+	transport.ResponseHeaderTimeout = 0 // it would run while an upload drains from the buffers
+	transport.DialContext = (&net.Dialer{Timeout: 2 * stallTimeout, Control: limitUnsent}).DialContext
 	if err := trust(transport, os.Getenv("AWS_CA_BUNDLE")); err != nil {
-		return nil, nil, err
+		return nil, err
 	}
-	region := cmp.Or(os.Getenv("AWS_REGION"), os.Getenv("AWS_DEFAULT_REGION"), s3utils.GetRegionFromURL(*u), "us-east-1") // without one the client asks for it
-	keys, err := newKeyring(u, region, transport)
+	region := cmp.Or(os.Getenv("AWS_REGION"), os.Getenv("AWS_DEFAULT_REGION"), s3utils.GetRegionFromURL(*a.server), "us-east-1") // without one the client asks for it
+	keys, err := newKeyring(a.server, region, transport)
 	if err != nil {
-		return nil, nil, err
+		return nil, err
 	}
-	client, err := minio.New(u.Host, &minio.Options{Creds: credentials.New(keys), Secure: u.Scheme == "https", Transport: transport, Region: region, MaxRetries: tries})
-	return client, keys, err
+	watched := &stallTransport{Transport: transport}
+	client, err := minio.New(a.endpoint, &minio.Options{Creds: credentials.New(keys), Secure: secure, Transport: watched, Region: region, BucketLookup: a.lookup, MaxRetries: 1})
+	if err != nil {
+		return nil, err
+	}
+	return &Bucket{address: a, client: minio.Core{Client: client}, transport: watched, keys: keys, pointers: new(pointers)}, nil
 }
 
 // trust adds the certificates of a file to those of the system.
@@ -76,11 +72,12 @@ func trust(t *http.Transport, file string) error {
 }
 
 // Check tries all that klatch does with a bucket: it places a small object, lists, reads and removes
-// it. If the server does not answer, the error matches files.ErrUnreachable.
+// it. If the server does not answer, the error matches files.ErrUnreachable. It matches
+// ErrDeleteRefused only if everything else works.
 func (b *Bucket) Check(ctx context.Context) error {
 	content := []byte("klatch tries whether it can write here: " + rand.Text())
 	h := engine.FileHash(sha256.Sum256(content))
-	if err := b.put(ctx, b.folder(h)+"check", bytes.NewReader(content), int64(len(content)), h); err != nil {
+	if err := b.put(ctx, b.folder(h)+"check", content); err != nil {
 		return err
 	}
 	f, err := b.Open(ctx, h)
@@ -99,7 +96,7 @@ func (b *Bucket) Check(ctx context.Context) error {
 
 // explain says what an error of the server means, and what to do.
 func (b *Bucket) explain(err error) error {
-	if err == nil || errors.Is(err, context.Canceled) {
+	if err == nil || errors.Is(err, context.Canceled) || errors.Is(err, errOverwritten) {
 		return err
 	}
 	if failed, ok := errors.AsType[credentialsError](err); ok {

@@ -1,13 +1,9 @@
 package bucket
 
 import (
-	"bytes"
 	"context"
-	"crypto/sha256"
 	"strings"
 	"time"
-
-	"github.com/minio/minio-go/v7"
 )
 
 // Each node that uses a bucket says so in an object, again and again: PREFIX/nodes/NODE. What no
@@ -17,7 +13,7 @@ const nodesDir = "nodes/"
 
 // Announce says that a node uses the bucket.
 func (b *Bucket) Announce(ctx context.Context, node string) error {
-	return b.put(ctx, b.prefix+nodesDir+node, bytes.NewReader(nil), 0, sha256.Sum256(nil))
+	return b.put(ctx, b.prefix+nodesDir+node, nil)
 }
 
 // Nodes returns the nodes that have announced themselves since a time.
@@ -30,13 +26,13 @@ func (b *Bucket) Announcements() *Folder { return &Folder{b, b.prefix + nodesDir
 
 // announced returns the names of the objects below dir that were written since a time.
 func (b *Bucket) announced(ctx context.Context, dir string, since time.Time) (names []string, err error) {
-	for o := range b.client.Client.ListObjectsIter(ctx, b.name, minio.ListObjectsOptions{Prefix: b.prefix + dir, Recursive: true}) {
-		if o.Err != nil {
-			return nil, b.explain(o.Err)
+	for o, err := range b.list(ctx, b.prefix+dir) {
+		if err != nil {
+			return nil, err
 		}
 		if o.LastModified.After(since) {
 			names = append(names, strings.TrimPrefix(o.Key, b.prefix+dir))
 		}
 	}
-	return names, ctx.Err()
+	return names, nil
 }

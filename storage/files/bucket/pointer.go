@@ -1,9 +1,7 @@
 package bucket
 
 import (
-	"bytes"
 	"context"
-	"crypto/sha256"
 	"encoding/hex"
 	"errors"
 	"fmt"
@@ -11,9 +9,6 @@ import (
 	"strconv"
 	"strings"
 	"sync"
-	"time"
-
-	"github.com/minio/minio-go/v7"
 
 	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/storage/files"
@@ -76,14 +71,12 @@ func (b *Bucket) pointerKey(h engine.FileHash) string {
 }
 
 func (b *Bucket) readPointer(ctx context.Context, h engine.FileHash) (pointer, error) {
-	body, _, _, err := b.client.GetObject(ctx, b.name, b.pointerKey(h), minio.GetObjectOptions{})
+	text, err := b.get(ctx, b.pointerKey(h), maxPointer)
 	if err != nil {
-		return pointer{}, b.explain(err)
+		return pointer{}, err
 	}
-	text, err := io.ReadAll(io.LimitReader(body, maxPointer))
-	_ = body.Close() // it was only read
 	p, ok := parsePointer(text)
-	if err != nil || !ok {
+	if !ok {
 		return p, engine.ErrNotFound
 	}
 	return p, nil
@@ -92,20 +85,13 @@ func (b *Bucket) readPointer(ctx context.Context, h engine.FileHash) (pointer, e
 // writePointer reports no failure: the next reader lists the folder, and tries again.
 func (b *Bucket) writePointer(ctx context.Context, h engine.FileHash, p pointer) {
 	b.pointers.set(h, p)
-	text := p.encode()
-	_ = b.put(ctx, b.pointerKey(h), bytes.NewReader(text), int64(len(text)), sha256.Sum256(text))
+	_ = b.put(ctx, b.pointerKey(h), p.encode())
 }
 
 // Open implements files.Backend. The content is read while ctx lasts.
 func (b *Bucket) Open(ctx context.Context, h engine.FileHash) (io.ReadSeekCloser, error) {
-	ctx, cancel := context.WithCancelCause(ctx)
-	timeout := time.AfterFunc(findTimeout, func() { cancel(context.DeadlineExceeded) }) // not a deadline: reading may take longer
-	r := &reader{b: b, ctx: ctx, cancel: cancel, hash: h}
-	err := r.find()
-	if !timeout.Stop() {
-		err = b.explain(context.DeadlineExceeded)
-	}
-	if err != nil {
+	r := &reader{download: download{b: b, ctx: ctx}, hash: h}
+	if err := r.find(); err != nil {
 		_ = r.Close()
 		return nil, err
 	}
@@ -135,7 +121,7 @@ func (r *reader) find() error {
 	if err != nil {
 		return err
 	}
-	r.key, r.size = o.Key, o.Size
+	r.use(o.Key, o.Size)
 	if p := (pointer{strings.TrimPrefix(o.Key, r.b.folder(r.hash)), o.Size}); p != stored {
 		r.b.writePointer(r.ctx, r.hash, p)
 	}
@@ -143,23 +129,24 @@ func (r *reader) find() error {
 }
 
 // follow selects the object of a pointer, if it exists and has that size.
-func (r *reader) follow(p pointer) (err error) {
-	var info minio.ObjectInfo
-	var body io.ReadCloser
-	key := r.b.folder(r.hash) + p.name
+func (r *reader) follow(p pointer) error {
+	r.use(r.b.folder(r.hash)+p.name, p.size)
+	var size int64
 	if p.size <= smallContent {
-		body, info, _, err = r.b.client.GetObject(r.ctx, r.b.name, key, minio.GetObjectOptions{})
+		if err := r.b.do(r.ctx, r.request); err != nil {
+			return err
+		}
+		size = r.first.Size
 	} else {
-		info, err = r.b.client.StatObject(r.ctx, r.b.name, key, minio.StatObjectOptions{})
+		info, err := r.b.head(r.ctx, r.key)
+		if err != nil {
+			return err
+		}
+		size = info.Size
 	}
-	if err != nil {
-		return r.b.explain(err)
-	}
-	if r.body = body; info.Size != p.size {
-		r.hangUp()
+	if size != p.size {
 		return engine.ErrNotFound
 	}
-	r.key, r.size = key, p.size
 	r.b.pointers.set(r.hash, p)
 	return nil
 }

@@ -1,10 +1,8 @@
 package bucket
 
 import (
-	"bytes"
 	"context"
 	"crypto/rand"
-	"crypto/sha256"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -13,8 +11,6 @@ import (
 	"slices"
 	"strings"
 	"time"
-
-	"github.com/minio/minio-go/v7"
 )
 
 // A copy of a data directory has the same node ID and the same records as the original. To tell them
@@ -47,7 +43,7 @@ func (r *Run) Unique(ctx context.Context, since time.Time) error {
 		}
 		r.replaced = true
 	}
-	if err := r.b.put(ctx, r.b.prefix+runsDir+r.name, bytes.NewReader(nil), 0, sha256.Sum256(nil)); err != nil {
+	if err := r.b.put(ctx, r.b.prefix+runsDir+r.name, nil); err != nil {
 		return err
 	}
 	runs, err := r.b.announced(ctx, runsDir, since)
@@ -73,8 +69,8 @@ func (r *Run) replace(ctx context.Context) error {
 		return err
 	}
 	if len(previous) > 0 {
-		if err := r.b.client.Client.RemoveObject(ctx, r.b.name, r.b.prefix+runsDir+string(previous), minio.RemoveObjectOptions{}); err != nil {
-			return r.b.explain(err)
+		if err := r.b.delete(ctx, r.b.prefix+runsDir+string(previous)); err != nil {
+			return err
 		}
 	}
 	return os.WriteFile(r.file, []byte(r.name), 0o600)
