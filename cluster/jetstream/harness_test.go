@@ -22,6 +22,7 @@ import (
 
 	"github.com/klatch-chat/klatch/cluster"
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/retry"
 	"github.com/klatch-chat/klatch/internal/testenv/enginetest"
 	"github.com/klatch-chat/klatch/internal/testenv/natstest"
 	"github.com/klatch-chat/klatch/storage"
@@ -278,6 +279,7 @@ type objects struct {
 	content map[string][]byte
 	written map[string]time.Time
 	refuse  error // of Put
+	stalls  int   // how many more requests for parts time out
 }
 
 func newObjects() *objects {
@@ -290,7 +292,34 @@ func (o *objects) refusePuts(err error) {
 	o.refuse = err
 }
 
-func (o *objects) Put(_ context.Context, name string, content []byte) error {
+func (o *objects) stallParts(n int) {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	o.stalls = n
+}
+
+// reach repeats a stalled request as the bucket's client does.
+func (o *objects) reach(ctx context.Context, name string) error {
+	var backoff retry.Backoff
+	for strings.HasPrefix(name, partsDir) {
+		o.mu.Lock()
+		o.stalls--
+		stalled := o.stalls >= 0
+		o.mu.Unlock()
+		if !stalled {
+			break
+		}
+		if !backoff.Wait(ctx, retry.Failure{Err: context.DeadlineExceeded, TimedOut: true}) {
+			return context.DeadlineExceeded
+		}
+	}
+	return nil
+}
+
+func (o *objects) Put(ctx context.Context, name string, content []byte) error {
+	if err := o.reach(ctx, name); err != nil {
+		return err
+	}
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	if o.refuse == nil {

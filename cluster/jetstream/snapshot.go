@@ -17,6 +17,7 @@ import (
 
 	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/parts"
+	"github.com/klatch-chat/klatch/internal/retry"
 )
 
 // A snapshot is these objects:
@@ -117,6 +118,12 @@ func parseManifest(id string, b []byte) (m manifest, err error) {
 	return m, json.Unmarshal(text, &m)
 }
 
+func (n *Node) logRetry(err error) {
+	if n.firstInAMinute("bucket") {
+		n.log.Warn("a request to the bucket has failed; trying again", "err", err)
+	}
+}
+
 // writeSnapshot writes a snapshot of the store, which has everything up to a mark. Unless it is urgent,
 // it rests as long as it works, and so leaves the CPUs to posts.
 func (n *Node) writeSnapshot(ctx context.Context, at mark, erased erasure, urgent bool) (m manifest, err error) {
@@ -125,6 +132,18 @@ func (n *Node) writeSnapshot(ctx context.Context, at mark, erased erasure, urgen
 		return m, err
 	}
 	defer func() { err = errors.Join(err, snapshot.Close()) }()
+	// The snapshot outlasts an outage of the bucket, unless posts or an erasure wait for it: another node
+	// may reach the bucket.
+	ctx, giveUp := context.WithCancel(ctx)
+	defer giveUp()
+	ctx = retry.Long(ctx, func(err error) {
+		if s := n.state(); urgent || !s.intact() || s.full || s.erasing {
+			giveUp()
+			return
+		}
+		n.logRetry(err)
+		n.update(func() { n.failures++ })
+	})
 	now := n.cfg.Now().UTC()
 	m = manifest{ID: now.Format("20060102T150405Z-") + rand.Text()[:8], checkpoint: checkpoint{at, snapshot.Position()}, Created: now, Version: n.cfg.Version}
 	if m.Order = n.state().erasure.Order; n.hasErased(erased.Order) { // again: an event may have come before the snapshot
@@ -208,7 +227,7 @@ func (n *Node) install(ctx context.Context, m manifest) error {
 		return err
 	}
 	defer seed.Discard()
-	if err := n.readSnapshot(ctx, m, func(chunk []byte) error {
+	if err := n.readSnapshot(retry.Long(ctx, n.logRetry), m, func(chunk []byte) error {
 		err := seed.Write(chunk)
 		if err != nil && !errors.Is(err, engine.ErrUnavailable) { // not the disk: a later version's, perhaps
 			err = fmt.Errorf("%w: %w", errUnreadable, err)

@@ -11,7 +11,10 @@ import (
 	"path/filepath"
 	"time"
 
+	"golang.org/x/time/rate"
+
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/retry"
 )
 
 // ErrUnreachable is matched by errors of a Backend that cannot say now what it has.
@@ -44,10 +47,18 @@ func (s *shared) Stat(ctx context.Context, h engine.FileHash) (Info, error) {
 	return s.Backend.Stat(ctx, h)
 }
 
+// retrying returns a context that outlasts an outage of the bucket, for work that holds no lock.
+func (s *Store) retrying() context.Context {
+	rarely := rate.Sometimes{Interval: time.Minute}
+	return retry.Long(s.ctx, func(err error) {
+		rarely.Do(func() { s.options.Logger.Warn("a request to the bucket has failed; trying again", "err", err) })
+	})
+}
+
 // moveAll moves the files on this node's disk to those of all nodes, until none is left.
 func (s *Store) moveAll(to *shared) {
 	for pause := time.Minute; ; pause = min(2*pause, sweepEvery) {
-		left, err := s.moveOnce(s.ctx, to)
+		left, err := s.moveOnce(s.retrying(), to)
 		if left == 0 && err == nil || s.ctx.Err() != nil {
 			return
 		}

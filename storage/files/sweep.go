@@ -55,7 +55,7 @@ func (s *Store) run() {
 // measure counts the content. What is placed meanwhile may count twice, until the next time.
 func (s *Store) measure() error {
 	var count, bytes int64
-	err := s.backend.Walk(s.ctx, func(_ engine.FileHash, info Info) error {
+	err := s.backend.Walk(s.retrying(), func(_ engine.FileHash, info Info) error {
 		count++
 		bytes += info.Size
 		return nil
