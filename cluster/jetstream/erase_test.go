@@ -25,13 +25,13 @@ const marker = "xylophonist"
 func (n *node) postSecret(c *chat) (deleteIt func()) {
 	n.t.Helper()
 	var m engine.Message
-	retry(n.t, func() (err error) {
+	untilAccepted(n.t, func() (err error) {
 		m, _, err = n.Post(n.t.Context(), n.signIn(c), engine.NewMessage{Room: c.room, Body: marker, Nonce: "secret"})
 		return err
 	})
 	c.bodies = append(c.bodies, "")
 	return func() {
-		retry(n.t, func() error { _, err := n.Delete(n.t.Context(), n.signIn(c), c.room, m.ID); return err })
+		untilAccepted(n.t, func() error { _, err := n.Delete(n.t.Context(), n.signIn(c), c.room, m.ID); return err })
 	}
 }
 
@@ -217,7 +217,7 @@ func TestFormats(t *testing.T) {
 		}
 	}
 	eventually(t, "the old node is a member", listed(cluster.Member.Reachable))
-	retry(t, func() error { _, err := a.EnableExpiry(t.Context()); return err })
+	untilAccepted(t, func() error { _, err := a.EnableExpiry(t.Context()); return err })
 	eventually(t, "it is ignored", listed(func(m cluster.Member) bool {
 		return !m.Reachable() && strings.Contains(m.Problem, "upgrade klatch there") && !a.peers.Reaches(old.store.Origin())
 	}))

@@ -180,8 +180,8 @@ type chat struct {
 	bodies []string
 }
 
-// retry repeats a write until it is acknowledged, as clients do.
-func retry(t testing.TB, write func() error) {
+// untilAccepted repeats a write until it is acknowledged, as clients do.
+func untilAccepted(t testing.TB, write func() error) {
 	t.Helper()
 	eventually(t, "the write is acknowledged", func() bool {
 		err := write()
@@ -195,12 +195,12 @@ func retry(t testing.TB, write func() error) {
 func (n *node) newChat() *chat {
 	n.t.Helper()
 	ctx, c := n.t.Context(), new(chat)
-	retry(n.t, func() (err error) {
+	untilAccepted(n.t, func() (err error) {
 		c.user = "ada" + strings.ToLower(rand.Text())
 		_, c.token, _, err = n.Register(ctx, engine.Registering{Username: c.user, Password: password})
 		return err
 	})
-	retry(n.t, func() error {
+	untilAccepted(n.t, func() error {
 		room, _, err := n.CreateRoom(ctx, n.signIn(c), engine.NewRoom{Name: "room" + strings.ToLower(rand.Text())})
 		c.room = room.ID
 		return err
@@ -210,7 +210,7 @@ func (n *node) newChat() *chat {
 
 func (n *node) signIn(c *chat) (who *engine.Identity) {
 	n.t.Helper()
-	retry(n.t, func() (err error) { who, err = n.Authenticate(n.t.Context(), c.token); return err })
+	untilAccepted(n.t, func() (err error) { who, err = n.Authenticate(n.t.Context(), c.token); return err })
 	return who
 }
 
@@ -220,7 +220,7 @@ func (n *node) post(c *chat, count int) {
 	who := n.signIn(c)
 	for range count {
 		body := fmt.Sprintf("message %d", len(c.bodies))
-		retry(n.t, func() error {
+		untilAccepted(n.t, func() error {
 			_, receipt, err := n.Post(n.t.Context(), who, engine.NewMessage{Room: c.room, Body: body, Nonce: body})
 			if err == nil && n.peers != nil && receipt.Durability != engine.DurableMajority {
 				n.t.Errorf("the durability is %s", receipt.Durability)

@@ -95,7 +95,7 @@ func TestNoQuorum(t *testing.T) {
 		for i := range 3 {
 			s.brokers.Resume(i)
 		}
-		retry(t, a.peers.Accepting)
+		untilAccepted(t, a.peers.Accepting)
 		return false
 	})
 	ghost := watcher.lastCursor() // no heartbeat has moved it

@@ -333,7 +333,7 @@ func noWritesUntilRepaired(t *testing.T, loss string) {
 		}
 	}
 	s.objects.refusePuts(nil)
-	retry(t, func() error {
+	untilAccepted(t, func() error {
 		_, _, err := n.Post(t.Context(), who, engine.NewMessage{Room: c.room, Body: "late", Nonce: "late"})
 		return err
 	})
