@@ -1,9 +1,13 @@
 package cluster
 
-import "strings"
+import (
+	"cmp"
+	"strings"
+	"time"
+)
 
 // Alone reports whether this node was told to join others and knows no live one. It then
-// serves the data that it has or, if it has never joined, refuses clients.
+// serves the data that it has or, if it has never joined or knows that it is behind, refuses clients.
 func (c *Cluster) Alone() bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -21,12 +25,19 @@ func (c *Cluster) reportAlone(tried []string, err error) {
 		if err == nil || len(c.allLinks()) > 0 {
 			return
 		}
-		if _, ok := c.reports.Allow("joining"); ok {
+		if err == errRestoreFirst {
+			if _, ok := c.reports.Allow("restore"); ok {
+				c.log.Error("all nodes are empty, but a backup exists: founding no new chat", "remedy", cmp.Or(c.cfg.RestoreAdvice, "see the log of the node with --backup-bucket"))
+			}
+		} else if _, ok := c.reports.Allow("joining"); ok {
 			c.log.Warn("this node has not joined its cluster, and refuses clients", "addresses", strings.Join(tried, " "), "err", joinText(err), "remedy", joinRemedy)
 		}
 		return
 	}
-	if !c.Alone() {
+	c.mu.Lock()
+	serves := c.caughtUp || len(c.catchUp.ahead) == 0 && !c.rewind.conflicts(time.Now())
+	c.mu.Unlock()
+	if !serves || !c.Alone() {
 		return
 	}
 	if _, ok := c.reports.Allow("alone"); ok {

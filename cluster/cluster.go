@@ -14,6 +14,7 @@ import (
 
 	"github.com/klatch-chat/klatch/cluster/internal/peering"
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/core"
 )
 
 // startTimeout is how long Start waits for members before the node serves alone.
@@ -60,12 +61,14 @@ type Cluster struct {
 	writer                  atomic.Uint64                // the origin of this node's events: origin, or the one that it took since
 	unconfirmed             atomic.Bool                  // nobody knows how far this node's events go, and it has no new origin yet
 	joining                 atomic.Bool                  // the node started empty, and lacks the cluster's data (join.go)
+	starting                atomic.Bool                  // the node expects members, and has not caught up (catchup.go)
 	stale                   atomic.Pointer[engine.Error] // why the node leaves its clients to a peer; nil: it does not (readiness.go)
 
 	mu               sync.Mutex         // taken before link.mu; never held during a call of memberlist, the store or the engine that may wait
 	runs             map[string]*member // by name: each run of a node that gossip reports as alive
 	members          map[engine.Origin]*member
 	drained          map[engine.Origin]bool      // nodes that drained before they left
+	older            map[engine.Origin]bool      // see Member.Older
 	problems         map[engine.Origin]string    // why members have no link; of those that had one since, none
 	open             map[*link]struct{}          // every connection, including those that have not received hello
 	links            map[engine.Origin]*link     // connections that have received hello
@@ -76,7 +79,10 @@ type Cluster struct {
 	adopted          lineage         // origins of this cluster that the log and the roster may lack
 	verifying        map[string]bool // addresses of unknown nodes that are being probed
 	onlySelf         bool            // the last search found this node at every address
-	recoverTo        engine.Position // what the peers had when the disk last accepted no writes
+	restoreFirst     bool            // it found only empty nodes, and one of them has a backup
+	recoverTo        engine.Position // what a stale node must have to serve again
+	catchUp          catchUp
+	rewind           rewind
 	snapshotTransfer *snapshotTransfer
 	snapshotTries    int
 	offers           []uint64 // consumers that this node can run; replaced, never changed
@@ -99,7 +105,7 @@ func New(cfg Config) (*Cluster, error) {
 		concern: newWriteConcern(cfg.Concern), relays: peering.NewRelayLimit(), reports: engine.NewLimiter[string](engine.Rate{PerSecond: 1. / 60, Burst: 1}, time.Now),
 		replanNow: make(chan struct{}, 1), saving: make(chan struct{}, 1),
 		runs: map[string]*member{}, members: map[engine.Origin]*member{}, drained: map[engine.Origin]bool{}, problems: map[engine.Origin]string{}, open: map[*link]struct{}{}, links: map[engine.Origin]*link{}, unlinkedSince: map[engine.Origin]time.Time{},
-		streams: map[engine.Origin]*source{}, adopted: lineage{}, verifying: map[string]bool{}, gossiping: make(chan struct{}),
+		streams: map[engine.Origin]*source{}, adopted: lineage{}, older: map[engine.Origin]bool{}, verifying: map[string]bool{}, gossiping: make(chan struct{}),
 	}
 	c.ctx, c.cancel = context.WithCancel(context.Background())
 	if err := c.loadRoster(); err != nil {
@@ -108,6 +114,13 @@ func New(cfg Config) (*Cluster, error) {
 	if err := c.loadJoining(); err != nil {
 		return nil, fmt.Errorf("read whether the node has joined its cluster: %w", err)
 	}
+	if err := c.loadCatchUp(); err != nil {
+		return nil, fmt.Errorf("read which events the node lacks: %w", err)
+	}
+	if c.rewind.mark, err = core.RewindMark(c.store); err != nil {
+		return nil, fmt.Errorf("read whether the node was restored to an earlier time: %w", err)
+	}
+	c.starting.Store(c.expectsMembers())
 	if !c.writable() && c.expectsMembers() {
 		c.stale.Store(errFull)
 	}
@@ -136,6 +149,7 @@ func (c *Cluster) Start(ctx context.Context, e *engine.Engine) error {
 	close(c.gossiping)
 	c.startWorker(c.accept)
 	c.startWorker(c.replicate)
+	c.startWorker(c.heartbeat)
 	first := make(chan struct{})
 	c.startWorker(func() { c.join(first) })
 	c.awaitLinks(ctx, first)
@@ -148,13 +162,8 @@ func (c *Cluster) Start(ctx context.Context, e *engine.Engine) error {
 	}
 	c.mu.Lock()
 	c.started = true
-	alone := len(c.links) == 0 && c.roster.size() > 1 && !c.joining.Load()
 	c.mu.Unlock()
-	c.finishJoining()
-	c.replan()
-	if alone {
-		c.log.Warn("no link to any member of the cluster: serving alone, and retrying")
-	}
+	c.plan()
 	return nil
 }
 
@@ -188,7 +197,9 @@ func (c *Cluster) expectsMembers() bool {
 	return c.expectsMembersLocked()
 }
 
-func (c *Cluster) expectsMembersLocked() bool { return len(c.cfg.Join) > 0 || c.roster.size() > 1 }
+func (c *Cluster) expectsMembersLocked() bool {
+	return len(c.cfg.Join) > 0 || c.roster.size() > 1 || len(c.catchUp.ahead) > 0
+}
 
 // allLinked reports whether there are members, all of them are linked, and this node has
 // every event of its own that they have.
@@ -240,7 +251,7 @@ func (c *Cluster) allLinks() []*link {
 // dialled.
 func (c *Cluster) hello(to engine.Origin) []byte {
 	c.mu.Lock()
-	records, phase, adopted := c.roster.list(), c.phaseLocked(), c.adopted.list()
+	records, phase, adopted, mark := c.roster.list(), c.phaseLocked(), c.adopted.list(), c.rewind.mark
 	c.mu.Unlock()
 	var join []string
 	if phase == phaseSearching {
@@ -251,7 +262,7 @@ func (c *Cluster) hello(to engine.Origin) []byte {
 		Oldest: protocolOldest, Newest: protocolVersion, Origin: c.origin,
 		Position: c.store.Position().String(), Version: c.cfg.Version, Roster: records, Boot: c.boot, To: to,
 		Clock: now.UnixMicro(), Latest: c.engine.Newest(), Ahead: c.machineAhead(now),
-		Phase: phase, Adopted: adopted, Join: join, Formats: c.formats(),
+		Phase: phase, Adopted: adopted, Join: join, Formats: c.formats(), Rewind: mark, HasBackup: c.cfg.RestoreAdvice != "",
 	})
 }
 
@@ -278,11 +289,17 @@ func (c *Cluster) link(l *link, records []memberRecord) error {
 		return errGone
 	}
 	old := c.links[l.peer]
-	if old != nil && old.boot != l.boot && old.up(time.Now()) {
+	if old != nil && old.boot != l.boot && old.raw.lastRead.age(time.Now()) < linkTimeout {
 		c.mu.Unlock()
 		return errDuplicateID
 	}
 	c.links[l.peer] = l
+	c.verifyStartLocked(l)
+	older := l.formats.Older(l.version)
+	if older && !c.older[l.peer] {
+		c.log.Warn(peering.OlderWarning, "node", l.peer, "version", l.version)
+	}
+	c.older[l.peer] = older
 	delete(c.unlinkedSince, l.peer)
 	delete(c.problems, l.peer)
 	c.mu.Unlock()
@@ -319,14 +336,18 @@ func (c *Cluster) unlink(l *link) {
 	current := l.peer != 0 && c.links[l.peer] == l
 	if current {
 		delete(c.links, l.peer)
+		c.noteAheadLocked(l.peer, l.peerStatus.Load().position)
 		if c.members[l.peer] != nil {
 			c.unlinkedSince[l.peer] = time.Now()
 		}
 	}
 	s := c.snapshotTransfer
 	c.mu.Unlock()
-	if s != nil && s.from == l && !s.ending {
+	if s != nil && s.from == l && !s.ending.Load() {
 		c.endSnapshot(s, l.fault)
+	}
+	if l.peer != 0 {
+		c.removeIfDead(memberName(l.peer, l.boot))
 	}
 	if !current {
 		return

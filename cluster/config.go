@@ -78,6 +78,10 @@ type Config struct {
 	Format       func() int
 	NewestFormat int
 
+	// RestoreAdvice is for an empty node that knows of a backup. If it is set, this node and the empty
+	// nodes that find it join an existing cluster, but found no new one. It is logged as the remedy.
+	RestoreAdvice string
+
 	// For tests.
 	startTimeout   time.Duration            // startTimeout
 	snapshotAfter  uint64                   // defaultSnapshotAfter

@@ -24,8 +24,9 @@
 //   - Installations with no history in common do not merge, even with the same key.
 //   - A node has no link to a version that does not support its store's format, and sends it no event
 //     of that format.
-//   - A node refuses clients with a retryable error until it has joined, and while it cannot
-//     apply events and a peer can serve them (readiness.go).
+//   - A node refuses clients with a retryable error until it has joined and caught up, and while it
+//     cannot apply events and a peer can serve them (readiness.go).
+//   - Old members do not undo a restore to an earlier time (history.go).
 //
 // # Not guaranteed
 //
@@ -67,8 +68,9 @@
 // and they have events of its own that it lacks, it accepts writes when it has received them.
 //
 // Nodes send their position after they have applied events, and every second. So a gap
-// heals without a reconnect: if an origin makes no progress, the replicator requests its
-// events again, from another peer if one has more of them.
+// heals without a reconnect: if a peer sends its position but not the missing events, the replicator
+// requests them again, from another peer if one has more of them (replicator_source.go). A link lasts
+// while bytes arrive, whatever gossip says (link_liveness.go).
 //
 // Nodes that have written and gone would make every position longer. So the live ones agree on a
 // floor from time to time, and positions name only what has changed since (floor.go).
@@ -111,7 +113,22 @@
 // lineage (join.go). Without a link it accepts no write, not even the operator's: that would
 // make it an installation of its own.
 //
+// Empty nodes found no cluster if one of them knows of a backup (Config.RestoreAdvice).
+//
+// # Starting
+//
+// A node with data serves when it has what each linked peer had at most five seconds ago (catchup.go).
+// Each hello, also that of a probe, may show that it is behind. It saves that, and waits for those events
+// through broken links and restarts, until the operator removes their node. It does not wait for an absent
+// node once it has caught up with a peer that serves: its refusal would protect nobody.
+//
+// A node that reaches nobody serves alone after five seconds. If its first link shows that it is behind,
+// and it still is two seconds later, it moves its clients to that peer.
+//
 // # Rejected alternatives
+//
+// A timeout after which a node that is behind serves: it would admit accounts that were disabled.
+// Waiting for a peer at every start: the last node of a cluster could not restart.
 //
 // A random cluster ID: the halves of a cluster that is partitioned during its upgrade would
 // choose two, and older versions and their backups have none. Only the common history could

@@ -70,12 +70,13 @@ func isEmpty(p engine.Position) bool {
 // peerInfo is what another node has said about itself.
 type peerInfo struct {
 	hello
-	lineage lineage
-	empty   bool
+	position engine.Position
+	lineage  lineage
+	empty    bool
 }
 
 func newPeerInfo(h hello, p engine.Position) *peerInfo {
-	return &peerInfo{h, newLineage(h.Origin, p, h.Roster, h.Adopted), isEmpty(p)}
+	return &peerInfo{h, p, newLineage(h.Origin, p, h.Roster, h.Adopted), isEmpty(p)}
 }
 
 // undecided reports whether the node may still become part of any cluster. An empty node of an
@@ -107,7 +108,7 @@ func (c *Cluster) probe(address string) (*peerInfo, error) {
 	}
 	l := newLink(c, conn, 0)
 	l.probing = true
-	if err := l.run(); l.info == nil {
+	if err := l.run(); l.info == nil || errors.Is(err, errOtherHistory) {
 		return nil, err
 	}
 	return l.info, nil
@@ -117,6 +118,17 @@ func (c *Cluster) probe(address string) (*peerInfo, error) {
 func (l *link) identify(p *peerInfo) error {
 	c := l.cluster
 	l.info = p
+	if c.related(p) {
+		if err := c.checkHistory(p, l.net.RemoteAddr().String()); err != nil {
+			if l.probing && p.Phase != phaseUnknown {
+				l.writeFrame(c.hello(0)) // so that both logs have the refusal
+			}
+			return err
+		}
+		c.mu.Lock()
+		c.noteAheadLocked(p.Origin, p.position)
+		c.mu.Unlock()
+	}
 	switch {
 	case l.probing:
 		if p.Phase != phaseUnknown && !c.mayAdopt() && !c.related(p) {
@@ -133,6 +145,9 @@ func (l *link) identify(p *peerInfo) error {
 		if err := c.adopt(p.lineage); err != nil {
 			return err
 		}
+	}
+	if err := c.adoptMark(p); err != nil {
+		return err
 	}
 	if l.to == 0 {
 		l.writeFrame(c.hello(0))

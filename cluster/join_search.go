@@ -51,7 +51,11 @@ func (c *Cluster) search() error {
 		}))
 	}
 	origins, err := chooseLineage(found, unanswered)
+	if err == nil && c.mustRestore(found) {
+		err = errRestoreFirst
+	}
 	c.mu.Lock()
+	c.restoreFirst = err == errRestoreFirst
 	c.onlySelf = err == nil && len(origins) == 0
 	c.mu.Unlock()
 	c.replan()
@@ -62,6 +66,18 @@ func (c *Cluster) search() error {
 		return err
 	}
 	return c.contactAll(slices.Collect(maps.Keys(found)))
+}
+
+// mustRestore reports whether empty nodes would found a cluster although one of them has a backup.
+func (c *Cluster) mustRestore(found map[string]*peerInfo) bool {
+	backup := c.cfg.RestoreAdvice != ""
+	for _, p := range found {
+		if !p.undecided() {
+			return false
+		}
+		backup = backup || p.HasBackup
+	}
+	return backup
 }
 
 // chooseLineage returns the lineage that an empty node adopts, given the nodes that it has found,
@@ -77,6 +93,8 @@ func chooseLineage(found map[string]*peerInfo, unanswered error) (lineage, error
 			best = address
 		case !p.empty && !p.lineage.overlaps(found[best].lineage):
 			return nil, fmt.Errorf("%s and %s belong to different installations: remove one of them from --join", best, address)
+		case p.conflicts(found[best]):
+			return nil, fmt.Errorf("%s and %s: %w", best, address, errOtherHistory)
 		}
 	}
 	if best != "" {

@@ -74,7 +74,8 @@ func (c *Cluster) Forget(node string) error {
 		c.mu.Unlock()
 		return fmt.Errorf("node %s is alive: run `klatch cluster leave` there", o)
 	}
-	if err := c.roster.leave(o); err != nil {
+	awaited := c.catchUp.forget(o) // the roster lacks a node that joined during this one's absence
+	if err := c.roster.leave(o); err != nil && !awaited {
 		c.mu.Unlock()
 		return err
 	}
@@ -84,5 +85,6 @@ func (c *Cluster) Forget(node string) error {
 	c.concern.members(n)
 	c.sendRoster()
 	c.saveRoster()
+	c.replan()
 	return nil
 }

@@ -18,9 +18,6 @@ import (
 )
 
 const (
-	// linkTimeout is the silence after which a link counts as broken: peers send something every second.
-	linkTimeout  = 4 * time.Second
-	writeTimeout = 10 * time.Second
 	helloTimeout = 5 * time.Second
 	// applying bounds the event frames of one link that wait for the committer.
 	applying = 4
@@ -29,7 +26,6 @@ const (
 var (
 	errSelf        = errors.New("it is this node: two nodes must not share a data directory or a copy of it")
 	errVersions    = errors.New("its protocol version is incompatible with this node's")
-	errLinkTimeout = errors.New("heartbeat timeout")
 	errReplaced    = errors.New("a newer link replaced it")
 	errGone        = errors.New("it has left, or is dead")
 	errMoved       = errors.New("another node has that address now")
@@ -37,14 +33,12 @@ var (
 	errClosing     = errors.New("this node is closing")
 )
 
-// processStart is where link.heard begins: unlike the time of day, nobody can set the time since then.
-var processStart = time.Now()
-
 // link is the connection to one peer. Two goroutines serve it: run reads and write writes.
 type link struct {
 	// Fixed once the link is up.
 	cluster       *Cluster
 	net           net.Conn
+	raw           *meteredConn  // below net. Closing through TLS could wait for a peer that does not read
 	to            engine.Origin // the node that this one dialled; zero if the peer dialled
 	ws            *gws.Conn
 	peer          engine.Origin
@@ -59,7 +53,10 @@ type link struct {
 
 	joinedAt atomic.Pointer[engine.Position] // the peer's position when it first said that it has joined
 
-	heard  atomic.Int64 // when the last frame came, as time since processStart
+	goal       *peerStatus  // that this node must reach to be ready; guarded by Cluster.mu
+	lastEvents atomicTime   // when the link began, or its last events were applied
+	replanAt   atomic.Int64 // the replicator waits for the echo of this time; 0: of none
+
 	wake   chan struct{}
 	done   chan struct{} // closed by fail
 	fault  error         // the reason; set before done is closed
@@ -89,6 +86,9 @@ type peerStatus struct {
 	replaced chan struct{} // closed when the next status has arrived
 }
 
+// written returns the earliest time at which the peer can have written the status.
+func (p *peerStatus) written() time.Time { return p.received.Add(-p.rtt) }
+
 type linkCounters struct {
 	bytesSent, bytesReceived, eventsSent, eventsReceived atomic.Uint64
 }
@@ -99,7 +99,8 @@ func newLink(c *Cluster, conn net.Conn, to engine.Origin) *link {
 	l := &link{cluster: c, net: conn, to: to, wake: make(chan struct{}, 1), done: make(chan struct{}), apply: make(chan struct{}, applying)}
 	l.snd.wants = map[engine.Origin]uint64{}
 	l.out.users = map[engine.ID]engine.Status{}
-	l.heard.Store(int64(time.Since(processStart)))
+	l.raw = conn.(*tls.Conn).NetConn().(*meteredConn)
+	l.lastEvents.set()
 	return l
 }
 
@@ -146,7 +147,7 @@ func (noLogger) Error(...any) {}
 
 // run serves a link until it ends, and returns the reason.
 func (l *link) run() error {
-	defer rawConn(l.net).Close()
+	defer l.raw.Close()
 	if !l.cluster.opened(l) {
 		return errClosing
 	}
@@ -160,7 +161,7 @@ func (l *link) run() error {
 	if err != nil {
 		return fmt.Errorf("open the link: %w", err)
 	}
-	if err := l.net.SetReadDeadline(time.Now().Add(helloTimeout)); err != nil {
+	if err := l.net.SetDeadline(time.Now().Add(helloTimeout)); err != nil {
 		return err
 	}
 	if l.to != 0 || l.probed {
@@ -190,22 +191,8 @@ func (l *link) fail(err error) {
 	l.failed.Do(func() {
 		l.fault = err
 		close(l.done)
-		_ = rawConn(l.net).Close()
+		_ = l.raw.Close()
 	})
-}
-
-// rawConn returns the connection to close. Closing through TLS could wait for a peer that
-// does not read, to send its close alert.
-func rawConn(c net.Conn) net.Conn {
-	if t, ok := c.(*tls.Conn); ok {
-		return t.NetConn()
-	}
-	return c
-}
-
-// up reports whether a frame has come within silence.
-func (l *link) up(now time.Time) bool {
-	return now.Sub(processStart)-time.Duration(l.heard.Load()) < linkTimeout
 }
 
 // nudge wakes the writer.
@@ -237,7 +224,6 @@ func (l *link) OnMessage(_ *gws.Conn, m *gws.Message) {
 		return // buffered behind a hello that was refused
 	}
 	b := m.Bytes()
-	l.heard.Store(int64(time.Since(processStart)))
 	l.stats.bytesReceived.Add(uint64(len(b)))
 	if err := l.receive(b); err != nil {
 		l.fail(err)

@@ -121,11 +121,7 @@ func (l *link) writeFrame(f []byte) bool {
 			return false
 		}
 	}
-	err := l.net.SetWriteDeadline(time.Now().Add(writeTimeout))
-	if err == nil {
-		err = l.ws.WriteMessage(gws.OpcodeBinary, f)
-	}
-	if err != nil {
+	if err := l.ws.WriteMessage(gws.OpcodeBinary, f); err != nil {
 		l.fail(err)
 		return false
 	}

@@ -88,6 +88,9 @@ type hello struct {
 	Join    []string        `cbor:"14,keyasint,omitempty"` // its --join, in phaseSearching
 
 	Formats peering.Formats `cbor:"15,keyasint,omitzero"`
+
+	Rewind    engine.Origin `cbor:"16,keyasint,omitempty"` // its mark (history.go)
+	HasBackup bool          `cbor:"17,keyasint,omitempty"` // see Config.RestoreAdvice
 }
 
 type want struct {

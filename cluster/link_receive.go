@@ -79,7 +79,7 @@ func (l *link) greet(body []byte) error {
 	}
 	l.greeted, l.peer, l.boot, l.version, l.since, l.helloPosition = true, h.Origin, h.Boot, h.Version, time.Now(), pos
 	l.peerStatus.Store(&peerStatus{position: pos, received: time.Now(), replaced: make(chan struct{})})
-	if err := l.net.SetReadDeadline(time.Time{}); err != nil {
+	if err := l.net.SetDeadline(time.Time{}); err != nil {
 		return err
 	}
 	return l.cluster.link(l, h.Roster)
@@ -119,11 +119,10 @@ func (l *link) submit(evs []*engine.Event) {
 	case <-l.done:
 		return
 	}
+	last := evs[len(evs)-1]
+	l.cluster.applying(last)
 	for {
-		err := l.cluster.engine.ApplyAsync(evs, func(_ engine.Position, err error) {
-			<-l.apply
-			l.cluster.applied(l, evs, err)
-		})
+		err := l.cluster.engine.ApplyAsync(evs, func(_ engine.Position, err error) { l.cluster.applied(l, last, err) })
 		if err == nil {
 			return
 		}
@@ -131,7 +130,7 @@ func (l *link) submit(evs []*engine.Event) {
 		select {
 		case <-time.After(20 * time.Millisecond):
 		case <-l.done:
-			<-l.apply
+			l.cluster.applied(l, last, err)
 			return
 		}
 	}
@@ -170,6 +169,9 @@ func (l *link) position(body []byte) error {
 	l.comparedMode = true
 	if s.Asking {
 		l.queueStatus()
+	}
+	if at := l.replanAt.Load(); at != 0 && s.Echo >= at && l.replanAt.CompareAndSwap(at, 0) || l.cluster.starting.Load() {
+		l.cluster.replan()
 	}
 	if (s.Joined || s.Ready) && l.joinedAt.CompareAndSwap(nil, &p.position) {
 		l.cluster.replan()

@@ -54,14 +54,15 @@ func parseName(name string) (engine.Origin, boot, error) {
 	return o, boot(b), err
 }
 
-// member is a run of a node that memberlist reports as alive.
+// member is a run of a node that memberlist reports as alive, or whose link has outlived that.
 type member struct {
 	origin  engine.Origin
 	boot    boot
 	address string
 	meta    meta
 	since   time.Time
-	gone    chan struct{} // closed when memberlist reports that it left or died
+	dead    bool          // says memberlist, but its link may still work; guarded by Cluster.mu
+	gone    chan struct{} // closed when it is removed
 }
 
 // gossip returns memberlist's configuration. A dead node is detected about 4 to 6 seconds
@@ -126,6 +127,11 @@ func (c *Cluster) joined(n *memberlist.Node) {
 	_ = peering.Decode(n.Meta, &m.meta) // without it, the node counts as an older version
 	c.mu.Lock()
 	old := c.runs[n.Name]
+	if old != nil && old.address == m.address && old.meta == m.meta {
+		old.dead = false
+		c.mu.Unlock()
+		return
+	}
 	c.runs[n.Name] = m
 	delete(c.drained, o)
 	changed := c.chooseRunLocked(o)
@@ -164,19 +170,35 @@ func (c *Cluster) chooseRunLocked(o engine.Origin) (changed bool) {
 }
 
 func (c *Cluster) left(n *memberlist.Node) {
-	o, _, err := parseName(n.Name)
-	if err != nil || n.Name == memberName(c.origin, c.boot) {
+	c.mu.Lock()
+	if m := c.runs[n.Name]; m != nil {
+		m.dead = true
+	}
+	c.mu.Unlock()
+	c.removeIfDead(n.Name)
+}
+
+// removeIfDead removes a run that gossip reports as dead, unless its link is alive: a transfer that
+// saturates the network delays gossip beyond its timeouts.
+func (c *Cluster) removeIfDead(name string) {
+	c.mu.Lock()
+	m := c.runs[name]
+	if m == nil || !m.dead {
+		c.mu.Unlock()
 		return
 	}
-	c.mu.Lock()
-	m, l := c.runs[n.Name], c.links[o]
-	delete(c.runs, n.Name)
+	o, l := m.origin, c.links[m.origin]
+	if l != nil && l.boot != m.boot {
+		l = nil // the link belongs to another run
+	}
+	if l != nil && !l.peerStatus.Load().Draining && l.checkAlive(time.Now()) == nil {
+		c.mu.Unlock()
+		return
+	}
+	delete(c.runs, name)
 	var next *member
 	if c.chooseRunLocked(o) {
 		next = c.members[o] // a run with an earlier boot: its clock was set back
-	}
-	if l != nil && (m == nil || l.boot != m.boot) {
-		l = nil // the link belongs to another run
 	}
 	gone := c.members[o] == nil
 	if gone {
@@ -184,13 +206,11 @@ func (c *Cluster) left(n *memberlist.Node) {
 		delete(c.problems, o)
 	}
 	c.mu.Unlock()
-	if m != nil {
-		close(m.gone)
-	}
+	close(m.gone)
 	if l != nil {
 		l.fail(errGone)
 	}
-	c.transport.tunnels.drop(n.Name)
+	c.transport.tunnels.drop(name)
 	if next != nil && c.origin < o {
 		c.startWorker(func() { c.keepLink(next) })
 	}
@@ -204,7 +224,7 @@ func (c *Cluster) left(n *memberlist.Node) {
 		c.mu.Unlock()
 		c.log.Info("member left", "node", o)
 	} else {
-		c.log.Warn("member is dead", "node", o, "address", n.Address())
+		c.log.Warn("member is dead", "node", o, "address", m.address)
 	}
 }
 
@@ -289,7 +309,7 @@ func (c *Cluster) serve(conn net.Conn) {
 // reportLink logs why a link failed, at most once a minute for each node, host and level.
 // What an administrator must fix is logged as an error.
 func (c *Cluster) reportLink(o engine.Origin, address string, err error) {
-	if err == nil || errors.Is(err, errClosing) || errors.Is(err, errReplaced) || errors.Is(err, errForeign) {
+	if err == nil || errors.Is(err, errClosing) || errors.Is(err, errReplaced) || errors.Is(err, errForeign) || errors.Is(err, errOtherHistory) {
 		return
 	}
 	level := slog.LevelInfo
@@ -358,7 +378,7 @@ func (c *Cluster) missing(first bool) (addrs []string) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	for o, s := range c.roster {
-		if o != c.origin && !s.Left && s.Address != "" && c.members[o] == nil {
+		if o != c.origin && !s.Left && s.Address != "" && (c.members[o] == nil || c.members[o].dead) {
 			addrs = append(addrs, s.Address)
 		}
 	}

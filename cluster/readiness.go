@@ -14,10 +14,11 @@ func unavailable(message string) *engine.Error {
 const joinRemedy = "start a member that --join names, or correct --join and --cluster-key. To create a new cluster, start all nodes that --join names, or one node without --join"
 
 var (
-	errNotJoined  = unavailable("this node has not joined its cluster yet: try again, or use another node. Its operator must " + joinRemedy)
-	errDraining   = unavailable("this node is leaving: use another node")
-	errCatchingUp = unavailable("this node is still receiving the events of its cluster: try again, or use another node")
-	errFull       = unavailable("this node's disk accepts no writes, so its data is out of date: use another node. It recovers by itself when the disk has space again")
+	errNotJoined    = unavailable("this node has not joined its cluster yet: try again, or use another node. Its operator must " + joinRemedy)
+	errRestoreFirst = unavailable("all nodes of this cluster are empty, but a backup exists. Its operator must restore it: the log of the node with --backup-bucket has the steps")
+	errDraining     = unavailable("this node is leaving: use another node")
+	errCatchingUp   = unavailable("this node is still receiving the events of its cluster: try again, or use another node")
+	errFull         = unavailable("this node's disk accepts no writes, so its data is out of date: use another node. It recovers by itself when the disk has space again")
 )
 
 // Ready implements engine.Peers. It reports whether Readiness returns nil.
@@ -48,7 +49,7 @@ func (c *Cluster) Readiness() error {
 // Refusal returns why the node must not answer clients from its data, or nil. The engine calls
 // it for every request, so it takes no lock while the node serves.
 func (c *Cluster) Refusal() error {
-	if !c.joining.Load() && c.stale.Load() == nil {
+	if !c.starting.Load() && c.stale.Load() == nil {
 		return nil
 	}
 	c.mu.Lock()
@@ -60,29 +61,41 @@ func (c *Cluster) Refusal() error {
 }
 
 func (c *Cluster) refusalLocked() *engine.Error {
-	if err := c.stale.Load(); err != nil || !c.joining.Load() {
+	switch err := c.stale.Load(); {
+	case err != nil || !c.starting.Load():
 		return err
+	case len(c.links) == 0 && c.rewind.conflicts(time.Now()):
+		return errTwoHistories
+	case !c.joining.Load():
+		return c.progressLocked()
+	case c.restoreFirst:
+		return errRestoreFirst
 	}
 	for _, l := range c.links {
 		if l.joinedAt.Load() != nil {
-			return errCatchingUp
+			return c.progressLocked()
 		}
 	}
 	return errNotJoined
 }
 
-// checkDisk moves the clients away when the disk accepts no writes and a peer is healthy. It
-// admits them again when the node has the events that it missed, or when no peer is healthy.
-func (c *Cluster) checkDisk() {
+// checkStale moves the clients to a healthy peer when the disk accepts no writes, or when the node
+// started alone and turns out to be behind. It admits them again when the node has the events that it
+// missed, or when no peer is healthy.
+func (c *Cluster) checkStale() {
 	full, was := !c.writable(), c.stale.Load()
-	if !full && was == nil {
+	if !full && was == nil && !c.late() {
 		return
 	}
 	reason := c.staleReason(full, was)
 	c.stale.Store(reason)
 	switch {
 	case was == nil && reason != nil:
-		c.log.Warn("the disk accepts no writes: moving clients to other nodes")
+		if full {
+			c.log.Warn("the disk accepts no writes: moving clients to other nodes")
+		} else {
+			c.log.Warn("this node started alone, and is behind: moving clients to other nodes")
+		}
 		c.startWorker(c.engine.Dismiss)
 		c.announce()
 	case was != nil && reason == nil:

@@ -17,8 +17,10 @@ const (
 	// maxOwnAhead is how many of its own events a node may have that the snapshot lacks.
 	maxOwnAhead = 1000
 	// snapshotTries bounds the snapshots that may fail before the node reads the log instead.
-	snapshotTries   = 3
-	snapshotTimeout = 30 * time.Second
+	snapshotTries = 3
+	// After snapshotTrial a snapshot must arrive with minSnapshotRate, in bytes a second.
+	snapshotTrial   = 10 * time.Second
+	minSnapshotRate = 256 << 10
 	// chunkRest is how much longer than its work a sender of a snapshot rests. That is for
 	// maxChunkRest at most: on a slow network it waits for the peer most of the time anyway.
 	chunkRest    = 3
@@ -29,23 +31,30 @@ const (
 
 // snapshotTransfer is a snapshot that this node is receiving. Meanwhile it requests no events.
 type snapshotTransfer struct {
-	from  *link
-	heard atomic.Int64 // received so far
+	from   *link
+	offset int64       // bytes that the link had received before
+	ending atomic.Bool // all chunks have arrived
 
 	// Guarded by Cluster.mu, and fixed once the snapshot is asked for.
 	receiver engine.Seed // nil while its files are being created
 	since    time.Time
 
 	// Owned by the link's reader, then by install.
-	bytes  int64
-	ending bool
+	bytes int64
 }
 
-// watchLocked ends the link of a peer that sends no snapshot, because its version knows
-// none.
-func (s *snapshotTransfer) watchLocked(now time.Time) {
-	if s.receiver != nil && s.heard.Load() == 0 && now.Sub(s.since) > snapshotTimeout {
-		s.from.fail(errors.New("the peer sends no snapshot"))
+// received returns the bytes that the link has carried since the transfer began.
+func (s *snapshotTransfer) received() int64 { return s.from.raw.received.Load() - s.offset }
+
+// watchSnapshotLocked gives up on snapshots if the network is slow, or the peer sends none. The log is
+// better then: it sends only what is missing, and continues after a broken link. Only the end of its
+// link stops a snapshot.
+func (c *Cluster) watchSnapshotLocked(now time.Time) {
+	s := c.snapshotTransfer
+	if took := now.Sub(s.since); s.receiver != nil && !s.ending.Load() && took > snapshotTrial &&
+		s.from.raw.reading.age(now) > 0 && float64(s.received()) < minSnapshotRate*took.Seconds() {
+		c.snapshotTries = snapshotTries
+		s.from.fail(errors.New("the snapshot arrives too slowly"))
 	}
 }
 
@@ -80,7 +89,7 @@ func (c *Cluster) supersedes(p, mine engine.Position) bool {
 // startSnapshotLocked starts to receive a peer's snapshot.
 func (c *Cluster) startSnapshotLocked(l *link) {
 	c.snapshotTries++
-	s := &snapshotTransfer{from: l}
+	s := &snapshotTransfer{from: l, offset: l.raw.received.Load()}
 	if c.startWorkerLocked(func() { c.askSnapshot(s) }) {
 		c.snapshotTransfer = s
 	}
@@ -115,22 +124,21 @@ func (c *Cluster) receiveChunk(l *link, body []byte) error {
 	s := c.snapshotTransfer
 	requested := s != nil && s.from == l && s.receiver != nil
 	c.mu.Unlock()
-	if !requested || s.ending {
+	if !requested || s.ending.Load() {
 		return nil
 	}
 	if len(body) > 0 {
-		s.heard.Add(1)
 		s.bytes += int64(len(body))
 		if err := s.receiver.Write(body); err != nil {
 			c.endSnapshot(s, err)
 		}
 		return nil
 	}
-	if s.heard.Load() == 0 {
+	if s.bytes == 0 {
 		c.endSnapshot(s, errors.New("the peer has none"))
 		return nil
 	}
-	s.ending = true
+	s.ending.Store(true)
 	c.startWorker(func() { c.install(s) })
 	return nil
 }

@@ -45,6 +45,9 @@ type Member struct {
 
 	// Format is the newest store format that the member supports; 0 if that is unknown, because it does not run.
 	Format int `json:"format,omitempty"`
+
+	// Older is set if the member last ran a release that may not enforce all rules of this one.
+	Older bool `json:"older,omitempty"`
 }
 
 // Reachable reports whether this node exchanges events with the member now, or is the member.
@@ -134,7 +137,7 @@ func (c *Cluster) memberLocked(s memberRecord, mine engine.Position, suspects ma
 		m.State, m.Address, m.Version, m.Since = StateJoining, g.address, g.meta.Version, g.since
 		m.Public, m.Format = peering.PublicAddr(g.meta.Public, g.address), max(g.meta.Format, 1)
 	}
-	m.Problem = c.problems[s.Origin]
+	m.Problem, m.Older = c.problems[s.Origin], c.older[s.Origin]
 	if l := c.links[s.Origin]; l != nil {
 		p := l.peerStatus.Load()
 		m.State, m.Version, m.Since, m.Format = StateAlive, l.version, l.since, l.formats.Supported()

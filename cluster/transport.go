@@ -173,7 +173,7 @@ func (t *transport) dialNamed(ctx context.Context, addr, protocol, name string) 
 	if err != nil {
 		return nil, err
 	}
-	session, err := t.hands.naming(name).dial(ctx, conn, protocol)
+	session, err := t.hands.naming(name).dial(ctx, &meteredConn{Conn: conn}, protocol)
 	if err != nil {
 		return nil, errors.Join(err, conn.Close())
 	}

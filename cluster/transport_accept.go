@@ -41,7 +41,7 @@ func (t *transport) startHandshake(conn net.Conn) {
 // admit runs the handshake, then hands the connection to the protocol that the peer asked
 // for.
 func (t *transport) admit(conn net.Conn, host netip.Addr) {
-	session, protocol, err := t.hands.accept(t.live, conn)
+	session, protocol, err := t.hands.accept(t.live, &meteredConn{Conn: conn})
 	if err != nil {
 		_ = conn.Close()
 		if t.live.Err() == nil {

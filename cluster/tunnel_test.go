@@ -180,7 +180,7 @@ func TestTunnelEndsWithEitherNode(t *testing.T) {
 	}
 }
 
-// A peer that is dead for gossip may have left its connections standing.
+// A peer that is dead for gossip, and has no link, may have left its connections standing.
 func TestTunnelsEndByGossip(t *testing.T) {
 	nodes := openMembers(t, 3, func(*Config) {})
 	a, b, c := nodes[0], nodes[1], nodes[2]
@@ -188,6 +188,9 @@ func TestTunnelsEndByGossip(t *testing.T) {
 	toC, atC := a.tunnelTo(c)
 	exchange(t, toB, fromA)
 	(*delegate)(a.cluster).NotifyLeave(&memberlist.Node{Name: b.run(), Addr: net.IPv4(127, 0, 0, 1)})
+	for _, l := range a.cluster.allLinks() {
+		l.fail(errLinkTimeout)
+	}
 	ended(t, toB)
 	ended(t, fromA)
 	exchange(t, toC, atC)

@@ -16,6 +16,7 @@ import (
 	"github.com/klatch-chat/klatch/cli/internal/continuous"
 	"github.com/klatch-chat/klatch/cli/terminal"
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/core"
 	"github.com/klatch-chat/klatch/internal/features/push"
 	"github.com/klatch-chat/klatch/internal/features/webhook/outgoing"
 	"github.com/klatch-chat/klatch/storage"
@@ -26,7 +27,7 @@ func restoreCommand() *cli.Command {
 	return storeCommand(&cli.Command{
 		Name: "restore", Usage: "create the data directory of a new node from a backup, or bring back one room", ArgsUsage: "BACKUP",
 		Description: "BACKUP is the URL of --backup-bucket, a directory, a file with a tar stream, or - for a tar stream on standard input. It is verified before the node can start. --data must be missing or empty. The node that starts there is a new node with all data of the backup: " +
-			"users stay signed in, and a cluster sends it all later events. If the backup lacks attachments, the command restores the rest, lists them, and exits with 1.\n\n" +
+			"users stay signed in, and a cluster sends it all later events, unless you use --at. If the backup lacks attachments, the command restores the rest, lists them, and exits with 1.\n\n" +
 			"The backup's configuration is stored in restored/ in the data directory. It has no effect until you name it with --config; then the node joins the old node's cluster.\n\n" +
 			"With --room, the node that runs in --data gets that room back, as a new one with its messages, files and members. This needs space for twice the backup's store, and the room's files in TMPDIR or, if that does not exist, in --data. If the room was restored before, it only gets back the files that it lacks.\n\n" +
 			"Examples:\n   klatch admin restore https://s3.example.org/backups/chat --data /var/lib/klatch\n" +
@@ -86,6 +87,11 @@ func runRestore(ctx context.Context, c *cli.Context) error {
 		}
 		return err
 	}
+	if c.IsSet("at") {
+		if err := markRewind(data); err != nil {
+			return fmt.Errorf("mark %s as restored to an earlier time: %w. Empty it, and restore again", data, err)
+		}
+	}
 	missing, outbound := missingOf(u.lacks, u.causes), sendsRequests(data)
 	if c.Bool("json") {
 		err := terminal.WriteJSON(c.App.Writer, restored{data, u.origin.String(), u.from, u.events, u.sha256, u.generation, u.at.UTC(), outbound, missing})
@@ -97,12 +103,22 @@ func runRestore(ctx context.Context, c *cli.Context) error {
 	}
 	fmt.Fprint(c.App.ErrWriter, startAdvice(data, u.from))
 	if c.IsSet("at") {
+		fmt.Fprintln(c.App.ErrWriter, "In a cluster, stop all other members and empty their data directories first: this node refuses members that have later events.")
 		fmt.Fprintln(c.App.ErrWriter, "If it continues with the same --backup-bucket, the backup has two histories: klatch admin stats then says how to end the old one.")
 	}
 	if outbound {
 		fmt.Fprintln(c.App.ErrWriter, "This chat has webhooks or Web Push. If this is a copy and the original still runs, start it with --outbound off.")
 	}
 	return missing.report(c, "the backup is incomplete", restoreRemedy)
+}
+
+// markRewind keeps the old cluster from sending a restored directory the events after its time.
+func markRewind(data string) error {
+	s, err := openStopped(data)
+	if err != nil {
+		return err
+	}
+	return errors.Join(core.SetRewindMark(s, s.Origin()), s.Close())
 }
 
 // startAdvice says how to run a restored directory in place of its old node.

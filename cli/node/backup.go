@@ -28,7 +28,7 @@ func openBackup(ctx context.Context, c config.Config) (*continuous.Repository, e
 	if err != nil {
 		return nil, fmt.Errorf("--backup-bucket: %w", err)
 	}
-	if exists, err := storage.Exists(c.Data, config.Disk); err != nil || exists || c.Clustered() {
+	if exists, err := storage.Exists(c.Data, config.Disk); err != nil || exists || len(c.Join) > 0 || c.Stateless() {
 		return r, nil //nolint:nilerr // storage.Open explains it
 	}
 	switch err := checkRepository(ctx, r, engine.Position{}); {
@@ -39,6 +39,25 @@ func openBackup(ctx context.Context, c config.Config) (*continuous.Repository, e
 	}
 	return r, nil
 }
+
+// restoreAdvice returns cluster.Config.RestoreAdvice. Unlike a single node, an empty member must start:
+// its peers may have the data.
+func restoreAdvice(ctx context.Context, c config.Config, r *continuous.Repository, store *storage.Store) string {
+	if r == nil || !c.Clustered() || !isNew(store) {
+		return ""
+	}
+	advice := fmt.Sprintf("stop this node, empty %s, run klatch admin restore %s --data %[1]s, and start it again. For a new installation, use another prefix in --backup-bucket", c.Data, c.Backup.Bucket)
+	switch err := checkRepository(ctx, r, store.Position()); {
+	case errors.Is(err, continuous.ErrForeign):
+		return advice
+	case err != nil && !c.Stateless():
+		return fmt.Sprintf("--backup-bucket could not be read (%v): restart this node when it can. If it has a backup, %s", err, advice)
+	}
+	return ""
+}
+
+// isNew reports whether a store has no event but its node's key.
+func isNew(store *storage.Store) bool { return store.Position().Behind(engine.Position{}) <= 1 }
 
 func checkRepository(ctx context.Context, r *continuous.Repository, have engine.Position) error {
 	ctx, cancel := context.WithTimeout(ctx, bucketTimeout)

@@ -18,7 +18,7 @@ func (n *node) begin(ctx context.Context, c config.Config, e *engine.Engine) (er
 	if e.Alone() {
 		return nil // perhaps the others have an administrator: see greeting
 	}
-	if len(c.Join) == 0 && !c.Stateless() || n.ready(ctx) {
+	if n.members == nil || n.ready(ctx) {
 		n.setup, err = e.SetupInvite()
 	}
 	return err

@@ -67,13 +67,13 @@ type membership struct {
 }
 
 // openMembership needs the bucket and the files only for NATS.
-func openMembership(c config.Config, store *storage.Store, b *bucket.Bucket, uploads *files.Store, now func() time.Time, public string, tunnels int, log *slog.Logger) (m *membership, err error) {
+func openMembership(c config.Config, store *storage.Store, b *bucket.Bucket, uploads *files.Store, now func() time.Time, public, advice string, tunnels int, log *slog.Logger) (m *membership, err error) {
 	m = &membership{log: log, joined: make(chan struct{}), resigned: make(chan struct{}), gone: make(chan struct{})}
 	common := cluster.Config{
 		Store: store, Logger: log, Now: now, Machine: config.Clock,
 		Bind: c.ClusterAddr, Advertise: c.ClusterAdvertise, Join: c.Join, Key: c.ClusterKey,
 		Concern: c.WriteConcern, Version: version.Current().Version, Public: public, Tunnels: tunnels, Files: m.fileStatus,
-		Format: store.Format, NewestFormat: storage.NewestFormat,
+		Format: store.Format, NewestFormat: storage.NewestFormat, RestoreAdvice: advice,
 	}
 	if c.Stateless() {
 		m.stream, err = openStream(c, common, store, b, uploads)

@@ -17,6 +17,7 @@ import (
 	"github.com/klatch-chat/klatch/cli/internal/continuous"
 	"github.com/klatch-chat/klatch/cli/node/listen"
 	"github.com/klatch-chat/klatch/cli/systemd"
+	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/features/erasure"
 	"github.com/klatch-chat/klatch/internal/features/push"
 	"github.com/klatch-chat/klatch/storage/files/bucket"
@@ -37,6 +38,8 @@ const duplicateSignalWindow = time.Second
 
 // node is one running klatch, with its parts in the order in which they open.
 type node struct {
+	hasHistory bool // in its store or its backup, at the start
+
 	log         *slog.Logger
 	host        Host                       // zero unless the node is embedded
 	descriptors uint64                     // open files that the process may have
@@ -187,7 +190,13 @@ func (n *node) greeting(out io.Writer) string {
 	} else if m != nil {
 		fmt.Fprintf(&b, "%s gossip and links of the cluster\n", m.Addr())
 	}
-	if n.members != nil && n.members.alone() && n.members.Refusal() != nil {
+	var refusal error
+	if m := n.members; m != nil && m.gossip != nil {
+		refusal = m.Refusal()
+	}
+	if refusal != nil && (!n.members.alone() || n.hasHistory) {
+		fmt.Fprintf(&b, "not ready, so it returns 503: %s\n", engine.AsError(refusal).Message)
+	} else if refusal != nil {
 		b.WriteString("no other member found: this node returns 503 until it has joined. In a new cluster, klatch admin invite add --admin then prints a link for the first administrator\n")
 	} else if n.members != nil && n.members.alone() {
 		b.WriteString("no other member found: this node serves alone. klatch admin invite add --admin prints a link for the first administrator, if the cluster has none\n")

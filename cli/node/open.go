@@ -74,7 +74,9 @@ func (n *node) open(ctx context.Context, c config.Config) (err error) {
 		return err
 	}
 	n.close = append(n.close, n.leaveBucket, uploads.Close)
-	e, err := n.openEngine(c, store, uploads)
+	advice := restoreAdvice(ctx, c, backups, store)
+	n.hasHistory = advice != "" || !isNew(store)
+	e, err := n.openEngine(c, store, uploads, advice)
 	if err != nil {
 		return err
 	}
@@ -171,7 +173,7 @@ func answerMemory(c config.Config) int64 { return c.Memory / 8 }
 // openEngine opens the engine, the cluster, and the control socket that serves both.
 // They close in reverse order: first the cluster, which ends writes that wait for other
 // nodes, and last the socket, because an operator may wait there for the node's end.
-func (n *node) openEngine(c config.Config, store *storage.Store, uploads *files.Store) (e *engine.Engine, err error) {
+func (n *node) openEngine(c config.Config, store *storage.Store, uploads *files.Store, advice string) (e *engine.Engine, err error) {
 	verifiers := newTokenVerifiers(n.log)
 	n.close = append(n.close, verifiers.close)
 	n.reload = &reloader{log: n.log, verifiers: verifiers}
@@ -192,7 +194,7 @@ func (n *node) openEngine(c config.Config, store *storage.Store, uploads *files.
 	config.AdmitFiles, config.PostedUploads = uploads.AdmitPost, uploads.PostedUploads
 	config.Attached = func(files []engine.StoredFile, _ engine.Origin) { uploads.Posted(files) }
 	if c.Clustered() {
-		if n.members, err = openMembership(c, store, n.bucket, uploads, clock.now, n.publicAddress(), tunnelsFor(n.descriptors), n.log); err != nil {
+		if n.members, err = openMembership(c, store, n.bucket, uploads, clock.now, n.publicAddress(), advice, tunnelsFor(n.descriptors), n.log); err != nil {
 			return nil, err
 		}
 		n.joined.Store(n.members)

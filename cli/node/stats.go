@@ -98,7 +98,7 @@ func (f *nodeStats) peers() []api.PeerStats {
 		return all
 	}
 	for _, m := range f.members.view().peers {
-		all = append(all, api.PeerStats{Node: m.Node, State: string(m.State), Behind: m.Behind, Ahead: m.Ahead})
+		all = append(all, api.PeerStats{Node: m.Node, State: string(m.State), Behind: m.Behind, Ahead: m.Ahead, Older: m.Older})
 	}
 	return all
 }

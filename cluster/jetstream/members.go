@@ -129,6 +129,9 @@ func (n *Node) hear(s status) error {
 		if p == nil || p.Writer != s.Writer {
 			p, reply = &peer{since: time.Now()}, true
 			n.peers[s.Node] = p
+			if s.Formats.Older(s.Version) {
+				n.log.Warn(peering.OlderWarning, "node", s.Node, "version", s.Version)
+			}
 		}
 		if inOrder := p.synced && s.Beat == p.Beat+1; !inOrder {
 			anew, p.synced = s.All, s.All

@@ -69,8 +69,9 @@ type StoreStats struct {
 type PeerStats struct {
 	Node   string `json:"node"`
 	State  string `json:"state"`
-	Behind uint64 `json:"behind"` // events that this node has and the member lacks
-	Ahead  uint64 `json:"ahead"`  // events that the member has and this node lacks
+	Behind uint64 `json:"behind"`          // events that this node has and the member lacks
+	Ahead  uint64 `json:"ahead"`           // events that the member has and this node lacks
+	Older  bool   `json:"older,omitempty"` // it runs a release that may not enforce all rules of this one
 }
 
 // showStats is not cached, because it describes the present moment.

@@ -9,11 +9,12 @@ import (
 type Formats struct {
 	Current int `cbor:"1,keyasint,omitempty"` // of its store
 	Newest  int `cbor:"2,keyasint,omitempty"` // that its program supports
+	Level   int `cbor:"3,keyasint,omitempty"` // of the rules that its program enforces (release.go)
 }
 
 // FormatsOf returns the formats of this node. current may be nil.
 func FormatsOf(current func() int, newest int) Formats {
-	f := Formats{Newest: newest}
+	f := Formats{Newest: newest, Level: level}
 	if current != nil {
 		f.Current = current()
 	}

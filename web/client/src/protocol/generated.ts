@@ -1684,6 +1684,8 @@ export interface PeerStats {
   behind: number;
   /** Events that the member has and this node lacks */
   ahead: number;
+  /** It runs a release that may not enforce all rules of this one */
+  older?: boolean;
 }
 
 /** A user with their profile. That is empty if the account is inactive or banned, or the caller blocks it */
