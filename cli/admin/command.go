@@ -31,7 +31,11 @@ func newCommand(c *cli.Command, do func(*adminCommand) error) *cli.Command {
 		if err != nil {
 			return err
 		}
-		return do(&adminCommand{Context: at, node: node, names: map[string]string{}})
+		err = do(&adminCommand{Context: at, node: node, names: map[string]string{}})
+		if node.changed {
+			node.warnOfOlderMembers(at.Context, at.App.ErrWriter)
+		}
+		return err
 	}
 	return c
 }

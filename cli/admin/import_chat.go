@@ -87,6 +87,7 @@ func importChat(ctx context.Context, c *cli.Context, name string) (err error) {
 	if c.Bool("undo") {
 		return undoChat(ctx, c, source, node.Import)
 	}
+	socketNode(node.Data, changeTimeout).warnOfOlderMembers(ctx, c.App.ErrWriter) // an import creates guests
 	table, err := readPeople(c)
 	if err != nil {
 		return err

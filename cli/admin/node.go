@@ -24,9 +24,10 @@ import (
 // adminNode is the node that a command asks, through its control socket or through its URL
 // with a token. Both have the same API. It is for use by one goroutine.
 type adminNode struct {
-	where string // for errors
-	rest  client.REST
-	local *control.Client // nil: it has a URL
+	where   string // for errors
+	rest    client.REST
+	local   *control.Client // nil: it has a URL
+	changed bool            // a write has succeeded
 }
 
 const (
@@ -84,6 +85,7 @@ func (n *adminNode) call(ctx context.Context, method string, t target, in any) (
 		receipt, err := n.rest.Write(ctx, method, t.path, in, &answer)
 		if err == nil {
 			n.rest.After = cmp.Or(receipt.Position, n.rest.After) // another node of the cluster may answer next
+			n.changed = n.changed || method != http.MethodGet
 			return answer, nil
 		}
 		var no *client.Error

@@ -1,0 +1,34 @@
+package e2e_test
+
+import (
+	"strings"
+	"testing"
+)
+
+// Commands warn for as long as a member does not support second factors, guests and limited tokens.
+func TestWarningsDuringUpgrade(t *testing.T) {
+	if *upgradeOld == "" {
+		t.Skip("make check-upgrade builds the released binaries and runs this")
+	}
+	g := newGroup(t, *upgradeOld, 2)
+	n, old := g.nodes[0], g.nodes[1]
+	if _, _, err := old.klatch("admin", "two-factor", "require", "nobody"); err == nil {
+		t.Skip("this release supports them")
+	}
+	for _, upgraded := range g.nodes {
+		upgraded.stop()
+		upgraded.binary = buildKlatch(t)
+		upgraded.start()
+		awaitLinks(g)
+		if upgraded == n {
+			n.mustKlatch("admin", "user", "add", "robot", "--bot")
+			n.mustKlatch("admin", "room", "add", "tea", "--owner", "robot")
+		}
+		for _, command := range []string{"two-factor require admins", "invite add --guest-room tea", "token add --read-only robot"} {
+			_, stderr, err := n.klatch(strings.Fields("admin " + command)...)
+			if err != nil || strings.Contains(stderr, "older release") != (upgraded == n) {
+				t.Errorf("%s beside %s: %v: %q", command, old.binary, err, stderr)
+			}
+		}
+	}
+}
