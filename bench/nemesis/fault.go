@@ -40,12 +40,14 @@ const (
 	backedUp      Trouble = "backup and restore"
 	killErasing   Trouble = "kill -9 during an erasure"
 	killImporting Trouble = "kill -9 during an import"
+	narrow        Trouble = "slow link"
+	behind        Trouble = "restart behind a slow link"
 )
 
 // Troubles is all of them.
 var Troubles = []Trouble{
 	Kill, Wipe, Strand, Pause, Drain, Rolling, Isolate, Deaf, Mute, Hidden, Caged, Unlink, Slow, Lossy, Skew, BadDisk, Full, Replace, Rewind,
-	replaceAll, lateJoin, nearlyFull, truncated, flipped, backedUp, killErasing, killImporting,
+	replaceAll, lateJoin, nearlyFull, truncated, flipped, backedUp, killErasing, killImporting, narrow, behind,
 }
 
 // Fault is one trouble with one node.
@@ -54,7 +56,7 @@ type Fault struct {
 	Victim  int // a node; among brokerTroubles, how many places after the stream's leader the broker is
 	Other   int // of Unlink
 	For     time.Duration
-	Rule    Rule          // of Slow and Lossy
+	Rule    Rule          // of a slow or lossy link
 	Skew    time.Duration // of Skew
 	Sync    time.Duration // that each sync takes more, of BadDisk
 	Grace   time.Duration // for which a Full disk still takes what is written
@@ -73,7 +75,7 @@ func (f Fault) String() string {
 	switch f.Trouble {
 	case Unlink:
 		words = append(words, fmt.Sprintf("and %d", f.Other))
-	case Slow, Lossy, brokerSlow, bucketSlow:
+	case Slow, Lossy, narrow, behind, brokerSlow, bucketSlow:
 		words = append(words, f.Rule.String())
 	case Skew:
 		words = append(words, f.Skew.String())

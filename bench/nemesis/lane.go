@@ -32,6 +32,9 @@ type packet struct {
 // laneBytes bounds what waits in a lane: at 300 ms of delay some 3 MB/s.
 const laneBytes = 1 << 20
 
+// laneTime bounds the queue of a slow link. That is long enough for gossip to time out.
+const laneTime = 3 * time.Second
+
 func newLane(deliver func([]byte), begins func([]byte) bool) *lane {
 	l := &lane{deliver: deliver, begins: begins, wake: make(chan struct{}, 1), stop: make(chan struct{}), stopped: make(chan struct{})}
 	go l.run()
@@ -64,9 +67,9 @@ func (l *lane) admit(p []byte) (now bool) {
 	switch {
 	case l.rule.lost(), l.rule.Closed && l.begins(p):
 		return false
-	case late == 0 && len(l.waiting) == 0 && !l.moving:
+	case late == 0 && l.rule.Rate == 0 && len(l.waiting) == 0 && !l.moving:
 		return true
-	case l.bytes+len(p) > laneBytes:
+	case l.bytes+len(p) > laneBytes, l.rule.transmission(l.bytes) > laneTime:
 		l.dropped++
 		return false
 	}
@@ -74,7 +77,7 @@ func (l *lane) admit(p []byte) (now bool) {
 	if n := len(l.waiting); n > 0 && due.Before(l.waiting[n-1].due) {
 		due = l.waiting[n-1].due
 	}
-	l.waiting = append(l.waiting, packet{due, append([]byte(nil), p...)})
+	l.waiting = append(l.waiting, packet{due.Add(l.rule.transmission(len(p))), append([]byte(nil), p...)})
 	l.bytes += len(p)
 	if len(l.waiting) == 1 {
 		select {

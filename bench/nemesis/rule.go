@@ -15,6 +15,7 @@ type Rule struct {
 	Delay  time.Duration // of everything
 	Jitter time.Duration // up to so much more
 	Loss   float64       // the share of packets that vanish, 0 to 1
+	Rate   int           // bytes a second; 0: no limit
 }
 
 // retransmission is what a loss costs where TCP is carried as a stream and no
@@ -35,7 +36,18 @@ func (r Rule) String() string {
 	if r.Loss > 0 {
 		words = append(words, fmt.Sprintf("loss %.0f%%", 100*r.Loss))
 	}
+	if r.Rate > 0 {
+		words = append(words, fmt.Sprintf("%d kB/s", r.Rate/1000))
+	}
 	return strings.Join(words, " ")
+}
+
+// transmission returns how long some bytes occupy the link.
+func (r Rule) transmission(bytes int) time.Duration {
+	if r.Rate == 0 {
+		return 0
+	}
+	return time.Duration(bytes) * time.Second / time.Duration(r.Rate)
 }
 
 // lost decides about one packet.

@@ -37,7 +37,7 @@ func newSchedule(c Config) *schedule {
 		s.together = (c.Nodes - 1) / 2
 	}
 	for _, t := range c.troubles() {
-		if c.Only == "" && c.Longest < joinDelay && (t == replaceAll || t == lateJoin) {
+		if c.Only == "" && c.Longest < joinDelay && (t == replaceAll || t == lateJoin || t == behind) {
 			continue // they take longer
 		}
 		if slices.ContainsFunc(strings.Split(c.Only, "|"), func(part string) bool { return strings.Contains(string(t), part) }) {
@@ -65,7 +65,7 @@ func (c Config) troubles() []Trouble {
 func needsOthers(t Trouble) bool {
 	switch t {
 	case Wipe, Strand, Isolate, Deaf, Mute, Hidden, Caged, Unlink, Slow, Lossy, Replace, Rewind,
-		replaceAll, lateJoin, nearlyFull, truncated, flipped, killImporting:
+		replaceAll, lateJoin, nearlyFull, truncated, flipped, killImporting, narrow, behind:
 		return true
 	}
 	return false
@@ -84,9 +84,9 @@ func (s *schedule) next() round {
 	victims := s.rng.Perm(s.nodes)
 	for _, victim := range victims[:n] {
 		t := s.draw()
-		if t == replaceAll {
+		if t == replaceAll || t == behind {
 			if len(r.faults) == 0 {
-				r.faults = []Fault{{Trouble: t}}
+				r.faults = []Fault{s.fault(t, victim)}
 			} else {
 				s.deck = slices.Insert(s.deck, 0, t) // it needs a round of its own
 			}
@@ -118,7 +118,11 @@ func (s *schedule) fault(t Trouble, victim int) Fault {
 		f.For = s.between(0, min(s.longest, 3*time.Second)) // that it is away
 	case lateJoin:
 		f.For = joinDelay
-	case truncated, flipped:
+	case narrow:
+		f.Rule, f.For = Rule{Rate: 10_000 + s.rng.IntN(90_000)}, s.between(time.Second, s.longest)
+	case behind:
+		f.Rule, f.For = Rule{Rate: 40_000}, joinDelay
+	case truncated, flipped, replaceAll:
 		f.For = 0
 	case nearlyFull, backedUp:
 		f.For = s.between(time.Second, 2*time.Second)

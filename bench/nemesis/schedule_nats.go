@@ -37,7 +37,7 @@ const (
 var (
 	// Of gossip's troubles, those of files on a node's disk and of leaving do not apply. Firewalls
 	// between nodes affect only forwarded requests, which Unlink covers.
-	statelessTroubles = []Trouble{Kill, Wipe, Strand, Pause, Drain, Isolate, Deaf, Mute, Unlink, Slow, Lossy, Skew, BadDisk, Full, Rewind, lateJoin, backedUp, killErasing, killImporting}
+	statelessTroubles = []Trouble{Kill, Wipe, Strand, Pause, Drain, Isolate, Deaf, Mute, Unlink, Slow, Lossy, Skew, BadDisk, Full, Rewind, lateJoin, backedUp, killErasing, killImporting, narrow, behind}
 	brokerTroubles    = []Trouble{brokerKill, brokerWipe, brokerPause, brokerIsolate, brokerHidden, brokerCut, brokerSlow, badReplica}
 	clusterTroubles   = []Trouble{twoKilled, allKilled, twoPaused, allSplit, allHidden, brokerRolling, destroyAll, destroyUnsaved, destroyEarly}
 	bucketTroubles    = []Trouble{staging, bucketDown, bucketFull, bucketSlow}
@@ -69,7 +69,7 @@ func (s *schedule) nextOnNATS() round {
 		}
 	default:
 		r.faults = []Fault{s.fault(t, s.rng.IntN(s.nodes))}
-		if beside := besideNodes[s.rng.IntN(len(besideNodes))]; s.rng.IntN(2) == 0 && slices.Contains(s.only, beside) && t != Full {
+		if beside := besideNodes[s.rng.IntN(len(besideNodes))]; s.rng.IntN(2) == 0 && slices.Contains(s.only, beside) && t != Full && t != behind {
 			r.faults = append(r.faults, s.brokerFault(beside))
 		}
 	}

@@ -73,7 +73,7 @@ func writeChunks(ctx context.Context, to net.Conn, w *way, chunks <-chan chunk) 
 		case <-ctx.Done():
 			return false
 		}
-		timer.Reset(time.Until(c.due))
+		timer.Reset(max(time.Until(c.due), w.reserve(len(c.data))))
 		select {
 		case <-timer.C:
 		case <-ctx.Done():

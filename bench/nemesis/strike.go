@@ -66,12 +66,10 @@ func (s *strikes) strike(ctx context.Context, f Fault) error {
 	case Rewind:
 		return s.rewind(ctx, f)
 	case Hidden, Caged: // a restart, so that all connections are made anew
-		out, in := f.rules()
-		s.network(f, out, in)
-		defer s.network(f, Rule{}, Rule{})
-		err := s.away(ctx, n, 0, n.drain)
-		hold(ctx, f.For)
-		return err
+		// Without a link the node may know that it is behind, and is then not ready until the firewall opens.
+		return errors.Join(n.drain(), s.whileDisturbed(ctx, f, searchTime+f.For, func() error { return n.start(ctx) }))
+	case behind:
+		return s.restartBehind(ctx, n, f)
 	case Drain:
 		return s.away(ctx, n, f.For, n.drain)
 	case Rolling:
@@ -97,6 +95,9 @@ func (s *strikes) strike(ctx context.Context, f Fault) error {
 	s.network(f, Rule{}, Rule{})
 	return nil
 }
+
+// searchTime is how long a starting node looks for its peers.
+const searchTime = 5 * time.Second
 
 // hold is the time of a fault.
 func hold(ctx context.Context, d time.Duration) {
@@ -277,7 +278,7 @@ func (f Fault) rules() (out, in Rule) {
 		return Rule{}, Rule{Closed: true}
 	case Caged:
 		return Rule{Closed: true}, Rule{}
-	case Slow, Lossy:
+	case Slow, Lossy, narrow, behind:
 		return f.Rule, f.Rule
 	}
 	return cut, cut

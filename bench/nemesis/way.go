@@ -1,11 +1,15 @@
 package nemesis
 
-import "sync"
+import (
+	"sync"
+	"time"
+)
 
 // way is one direction between two nodes, for those who carry streams.
 type way struct {
 	mu      sync.Mutex
 	rule    Rule
+	free    time.Time     // when the bytes that were reserved have passed
 	changed chan struct{} // closes with the next change
 }
 
@@ -23,6 +27,15 @@ func (w *way) get() (Rule, <-chan struct{}) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	return w.rule, w.changed
+}
+
+// reserve returns how long some bytes take, after those of other streams.
+func (w *way) reserve(bytes int) time.Duration {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	wait := max(0, time.Until(w.free)) + w.rule.transmission(bytes)
+	w.free = time.Now().Add(wait)
+	return wait
 }
 
 // pass waits while the way is cut. It returns false when stop closes first.
