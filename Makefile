@@ -342,12 +342,12 @@ check-recovery:
 	@mkdir -p bin
 	go test ./cli/e2e -run TestI5RecoveryUnderFire -recovery.time 10m -recovery.report $(CURDIR)/bin/recovery.md -timeout 30m -v
 
-# A receiver misses 100,000 events and then gets all; the node's memory; the speed of posts
+# A receiver misses 100,000 or 300,000 events and then gets all; the node's live heap; the speed of posts
 # without a webhook, with a dead receiver and with a live one.
 WEBHOOK_ROUNDS ?= 5
 .PHONY: check-webhooks
 check-webhooks:
-	@$(GO) test ./cli/e2e -run 'TestWebhook(Backlog|Speed|WithAFailingRoom)' -webhooks.events 100000 -webhooks.rounds $(WEBHOOK_ROUNDS) -timeout 60m -v
+	@$(GO) test ./cli/e2e -run 'TestWebhook(Memory|Speed|WithAFailingRoom)' -webhooks.events 100000 -webhooks.rounds $(WEBHOOK_ROUNDS) -timeout 60m -v
 
 # The latency of posts while @room notifies 10,000 subscribers, and what Web Push costs other posts.
 PUSH_ROUNDS ?= 3

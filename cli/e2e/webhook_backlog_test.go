@@ -26,11 +26,14 @@ var (
 	webhookPosts  = flag.Int("webhooks.posts", 50_000, "the posts of one such measurement")
 )
 
-const webhookWriters = 32
+const (
+	webhookWriters = 32
+	webhookMemory  = 16 // MiB
+)
 
 func startWebhookNode(t *testing.T) *groupNode {
 	n := &groupNode{t: t, binary: buildKlatch(t), data: t.TempDir(), addr: freeAddress(t), ops: freeAddress(t)}
-	n.args = []string{"--rate-limit", "off", "--memory", "16MiB", "--outbound-allow", "loopback"}
+	n.args = []string{"--rate-limit", "off", "--memory", fmt.Sprint(webhookMemory, "MiB"), "--outbound-allow", "loopback"}
 	n.environ = []string{"KLATCH_AUTH_JWT_SECRET=" + groupSecret}
 	t.Cleanup(n.end)
 	n.start()
@@ -69,45 +72,77 @@ func postMany(t *testing.T, n *groupNode, first, end int) float64 {
 
 var heapAlloc = regexp.MustCompile(`(?m)^# HeapAlloc = (\d+)$`)
 
-// liveHeap returns the MiB of a node's heap after a garbage collection.
+// liveHeap returns the MiB of a node's heap after garbage collection, without the store's caches: reads
+// fill them and compactions empty them, so it checks them against --memory instead. It takes the median
+// of several collections, because a sync.Pool survives the first.
 func liveHeap(t *testing.T, n *groupNode) float64 {
-	m := heapAlloc.FindStringSubmatch(fetch(t, "http://"+n.ops+"/debug/pprof/heap?gc=1&debug=1"))
-	if m == nil {
-		t.Fatal("the heap profile has no HeapAlloc")
+	var samples []float64
+	for range 7 {
+		m := heapAlloc.FindStringSubmatch(fetch(t, "http://"+n.ops+"/debug/pprof/heap?gc=1&debug=1"))
+		if m == nil {
+			t.Fatal("the heap profile has no HeapAlloc")
+		}
+		bytes, _ := strconv.ParseFloat(m[1], 64)
+		caches := n.metricValue("klatch_storage_block_cache_bytes") + n.metricValue("klatch_storage_memtable_bytes") + n.metricValue("klatch_storage_record_bytes")
+		if caches > webhookMemory<<20 {
+			t.Errorf("the caches have %.0f bytes, which exceeds --memory", caches)
+		}
+		samples = append(samples, bytes-caches)
 	}
-	bytes, _ := strconv.ParseFloat(m[1], 64)
-	return bytes / (1 << 20)
+	return median(samples) / (1 << 20)
 }
 
-// A receiver that was down gets every event, each room's in order. make check-webhooks also compares
-// the node's heap with that of a node without webhooks: caches and indexes grow on both.
+// A receiver that was down gets every event, each room's in order.
 func TestWebhookBacklog(t *testing.T) {
 	testenv.Long(t, "hundreds of posts to a real node")
 	t.Parallel()
-	n, events := startWebhookNode(t), *webhookEvents
+	deliverBacklog(t, 0, *webhookEvents)
+}
+
+// The live heap does not depend on the size of the backlog. All nodes store the same number of posts,
+// because the resume index grows with them.
+func TestWebhookMemory(t *testing.T) {
+	if *webhookRounds == 0 {
+		t.Skip("make check-webhooks runs this")
+	}
+	n, few, many := startWebhookNode(t), *webhookEvents, 3**webhookEvents
+	postMany(t, n, 0, many)
+	without := liveHeap(t, n)
+	n.stop()
+	small, large := deliverBacklog(t, many-few, few), deliverBacklog(t, 0, many)
+	t.Logf("live heap without a webhook: %.1f MiB", without)
+	if large[0] > without+4 || large[1] > without+8 {
+		t.Error("the backlog costs more than 4 MiB while it waits, or more than 8 MiB while it is sent")
+	}
+	for i, phase := range []string{"while they wait", "while they are sent", "afterwards"} {
+		t.Logf("%.1f MiB with %d events and %.1f MiB with %d, %s", small[i], few, large[i], many, phase)
+		// The least that a node could keep of an event is its ID, of 16 bytes.
+		if each := (large[i] - small[i]) * (1 << 20) / float64(many-few); each > 12 {
+			t.Errorf("the heap grows by %.0f bytes for each event", each)
+		}
+	}
+}
+
+// deliverBacklog stores earlier posts on a new node, and then events that a receiver misses. It checks their
+// delivery, and returns the live heap before, during and after it.
+func deliverBacklog(t *testing.T, earlier, events int) (heap [3]float64) {
+	n := startWebhookNode(t)
+	postMany(t, n, 0, earlier)
 	r := addWebhook(n)
 	r.down.Store(true)
-	heaps := func(n *groupNode) (mib []float64) {
-		for quarter := range 4 {
-			postMany(t, n, events*quarter/4, events*(quarter+1)/4)
-			if *webhookRounds > 0 {
-				mib = append(mib, liveHeap(t, n))
-			}
-		}
-		return mib
-	}
-	waiting := heaps(n)
+	postMany(t, n, 0, events)
 	if backlog := r.stateOn(n).Backlog; backlog < events {
 		t.Errorf("the backlog is %d", backlog)
 	}
+	heap[0] = liveHeap(t, n)
 	r.down.Store(false)
 	n.mustKlatch("admin", "outgoing-webhook", "set", "--paused=false", r.id) // ends the backoff
 	begun := time.Now()
-	var sending []float64
-	for part := range 20 {
-		await(t, "the backlog", func() bool { return len(r.received()) >= events*(part+1)/20 })
-		if *webhookRounds > 0 && part%5 == 3 {
-			sending = append(sending, liveHeap(t, n))
+	for percent := 1; percent <= 100; percent++ { // each has its own timeout
+		want := events * percent / 100
+		await(t, "the backlog", func() bool { return len(r.received()) >= want })
+		if heap[1] == 0 && want >= *webhookEvents*3/4 { // the same point in both backlogs
+			heap[1] = liveHeap(t, n)
 		}
 	}
 	t.Logf("%d missed events arrived in %s", len(r.received()), time.Since(begun).Round(time.Millisecond))
@@ -120,16 +155,9 @@ func TestWebhookBacklog(t *testing.T) {
 		}
 		next[room]++
 	}
-	if *webhookRounds == 0 {
-		return
-	}
+	heap[2] = liveHeap(t, n)
 	n.stop()
-	without := heaps(startWebhookNode(t))
-	t.Logf("live heap in MiB after each quarter: without a webhook %.1f, with a dead receiver %.1f; while the backlog is sent %.1f", without, waiting, sending)
-	// The bodies alone have 10 MB. Sending also fills the caches, which --memory bounds.
-	if base := slices.Max(without); slices.Max(waiting) > base+4 || slices.Max(sending) > base+8 {
-		t.Error("the backlog costs more than 4 MiB while it waits, or more than 8 MiB while it is sent")
-	}
+	return heap
 }
 
 // A dead receiver costs posts at most a tenth of their speed.
