@@ -107,7 +107,7 @@ var star = []room{
 		reason: "Socket.IO is a library of its own: it carries any protocol and knows none of them"},
 	{dir: "engine/socketio/redisadapter", may: []string{"engine/socketio"},
 		reason: "the Redis adapter is kept apart, so that programs which import only Socket.IO do not link a Redis client"},
-	{dir: "engine/api", may: []string{"internal/pagesize", "internal/surrogate", "engine", "internal/jsonid", "internal/weborigin", "internal/feature", "internal/features", "internal/core"},
+	{dir: "engine/api", may: []string{"internal/pagesize", "internal/surrogate", "engine", "internal/jsonid", "internal/weborigin", "internal/feature", "internal/features", "internal/core", "internal/background"},
 		reason: "REST needs no socket and no disk: what else it serves, cli hands to it"},
 	{dir: "engine/client",
 		reason: "the client sees only the wire: what it needs from the server's insides is missing from the protocol"},

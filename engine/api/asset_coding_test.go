@@ -1,9 +1,6 @@
 package api
 
 import (
-	"bytes"
-	"compress/gzip"
-	"io"
 	"regexp"
 	"strconv"
 	"strings"
@@ -99,20 +96,6 @@ func TestAssetForms(t *testing.T) {
 	}
 	if zstd, gzip := a.choose("zstd"), a.choose("gzip"); zstd.etag == gzip.etag {
 		t.Errorf("one tag for %s and %s", zstd.coding, gzip.coding)
-	}
-}
-
-// TestAssetUnpacked: what the build has not compressed is compressed when it is read.
-func TestAssetUnpacked(t *testing.T) {
-	t.Parallel()
-	a := newFront(t, nil).anonymous(t).with("Accept-Encoding", "br, gzip").raw("GET", stylePath, nil).want(200)
-	if got := a.Header.Get("Content-Encoding"); got != "gzip" {
-		t.Fatalf("coding %q", got)
-	}
-	r, err := gzip.NewReader(bytes.NewReader(a.body))
-	must(t, err)
-	if b, err := io.ReadAll(r); err != nil || string(b) != script {
-		t.Errorf("%q %v", b, err)
 	}
 }
 

@@ -3,7 +3,6 @@ package api
 import (
 	"bytes"
 	"cmp"
-	"compress/gzip"
 	"io/fs"
 	"mime"
 	"net/http"
@@ -19,8 +18,9 @@ import (
 // few, and a path that is not in the map cannot be read.
 //
 // A file is sent in the smallest of the content codings that the client prefers
-// (asset_coding.go). The client's build made these forms, in files beside it that end in
-// .br, .zst and .gz; each has its own ETag. Files with a hash in their name are cached for
+// (asset_coding.go). These forms are the files beside it that end in .br, .zst and .gz. If
+// there are none, the server makes Brotli and gzip (asset_compress.go). Each form has its
+// own ETag. Files with a hash in their name are cached for
 // a year. Browsers revalidate the page each time and mostly receive 304. The page also
 // names the other files before its own bytes (asset_page.go).
 //
@@ -42,12 +42,14 @@ type encoded struct {
 	coding  string
 	content []byte
 	etag    string
+	lazy    *lazyForm // if set, content comes from compressor.fill
+	draft   bool      // a smaller form will replace it
 }
 
 // hashed is a name that holds a hash of its file's content, as the web client's build makes it.
 var hashed = regexp.MustCompile(`-[0-9a-f]{8,}\.[a-z0-9.]+$`)
 
-// worthZipping is where the build, too, begins to compress: less fits one packet.
+// worthZipping is the least size that is compressed: less fits one packet.
 const worthZipping = 512
 
 const index = "/index.html"
@@ -89,27 +91,17 @@ func readAsset(files fs.FS, name string) (*asset, error) {
 			a.forms = append(a.forms, newEncoded(c.coding, b))
 		}
 	}
-	if len(a.forms) == 0 && len(content) >= worthZipping {
-		if b := zip(content); len(b) <= len(content)*95/100 {
-			a.forms = append(a.forms, newEncoded("gzip", b))
-		}
-	}
 	slices.SortStableFunc(a.forms, func(x, y encoded) int { return len(x.content) - len(y.content) })
-	a.forms = append(a.forms, newEncoded(identity, content))
+	plain := newEncoded(identity, content)
+	if len(a.forms) == 0 && len(content) >= worthZipping {
+		a.forms = []encoded{newLazy("br", plain), newLazy("gzip", plain)}
+	}
+	a.forms = append(a.forms, plain)
 	return a, nil
 }
 
-// zip compresses a file that the build has not compressed.
-func zip(content []byte) []byte {
-	var b bytes.Buffer
-	w, _ := gzip.NewWriterLevel(&b, gzip.BestCompression) // the level is valid
-	_, _ = w.Write(content)                               // writing to a Buffer cannot fail
-	_ = w.Close()
-	return b.Bytes()
-}
-
 func newEncoded(coding string, b []byte) encoded {
-	return encoded{coding, b, `"` + digest(append([]byte(coding+"\x00"), b...)) + `"`}
+	return encoded{coding: coding, content: b, etag: `"` + digest(append([]byte(coding+"\x00"), b...)) + `"`}
 }
 
 // plain returns the uncompressed file.
@@ -125,6 +117,7 @@ func (s *server) serveAsset(w http.ResponseWriter, r *http.Request, a *asset) {
 		hint(w, a.links)
 	}
 	form, ranges := a.answer(r)
+	form = s.compressor.fill(form)
 	a.describe(w.Header(), form)
 	http.ServeContent(&sized{w, len(form.content)}, forServeContent(r, ranges), "", time.Time{}, bytes.NewReader(form.content))
 }
@@ -152,6 +145,9 @@ func (a *asset) describe(h http.Header, form encoded) {
 	h.Set("Cache-Control", "no-cache")
 	if a.immutable {
 		h.Set("Cache-Control", "public, max-age=31536000, immutable")
+		if form.draft { // a CDN should fetch the smaller form soon
+			h.Set("Cache-Control", h.Get("Cache-Control")+", s-maxage=60")
+		}
 	}
 	if a.shared {
 		h.Set("Access-Control-Allow-Origin", "*")

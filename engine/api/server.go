@@ -27,6 +27,7 @@ type server struct {
 	budget     *inflight.Budget
 	exports    *exports
 	assets     assets
+	compressor *compressor
 	openAPI    *cacheEntry
 	signIns    signInCounts
 	tuned      atomic.Pointer[tuned]
@@ -76,6 +77,7 @@ func New(c Config) (Handler, error) {
 	if s.responses, err = newResponses(c.Memory, c.Engine.Store(), c.Now, c.Logger); err != nil {
 		return nil, fmt.Errorf("api: %w", err)
 	}
+	s.compressor = startCompressor(len(s.assets))
 	s.mount()
 	return s, nil
 }
@@ -99,6 +101,7 @@ func (s *server) operation(rt route) *operation {
 
 // Close implements Handler.
 func (s *server) Close() error {
+	s.compressor.close()
 	s.responses.close()
 	return nil
 }
