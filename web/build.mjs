@@ -1,14 +1,12 @@
 // node build.mjs            builds dist, and prints what it weighs
 // node build.mjs --verify   tells whether dist is what a build makes now
 // node build.mjs --words FILE DIR   builds the page with other words, for tests
-import { Zstd } from "@hpcc-js/wasm-zstd";
 import { createHash } from "node:crypto";
-import { mkdtemp, readdir, readFile, rm, writeFile } from "node:fs/promises";
+import { mkdtemp, readdir, readFile, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { extname, join, relative, resolve } from "node:path";
-import { brotliCompressSync, brotliDecompressSync, constants, gunzipSync, gzipSync } from "node:zlib";
+import { brotliCompressSync, constants } from "node:zlib";
 import { minify } from "terser";
-import terser from "terser/package.json" with { type: "json" };
 import { build, defaultClientConditions } from "vite";
 import { emojiData } from "./emoji.mjs";
 import { installable } from "./manifest.mjs";
@@ -16,22 +14,16 @@ import { shortPrivateNames } from "./shorten.mjs";
 
 process.chdir(import.meta.dirname);
 
-const zstd = await Zstd.load();
-
-/** The content codings of HTTP, by the suffix of the neighbour that holds a file in it. */
-const codings = {
-  ".br": { pack: brotli, unpack: brotliDecompressSync },
-  // Above level 19 the window may pass the 8 MB that browsers take (RFC 9659).
-  ".zst": { pack: (content) => zstd.compress(content, 19), unpack: (packed) => zstd.decompress(packed) },
-  ".gz": { pack: gzip, unpack: gunzipSync },
-};
-
 const compressible = new Set([".css", ".html", ".js", ".json", ".svg", ".txt", ".wasm", ".webmanifest", ".xml"]);
-const worthPacking = 512; // less fits one packet as it is
-const worthKeeping = 0.95; // of the size as it is
 
-// Every file but the page, its manifest and widget.js has its content's hash in its name: the server lets browsers keep those for ever.
-const hashed = "[name]-[hash:12]";
+/**
+ * Returns a name that survives edits. Four digits tell chunks of one name apart, and embed.go replaces the zeros with a
+ * hash of the build. The server lets browsers keep files with a hash in their name for a year.
+ */
+function scriptName({ facadeModuleId, moduleIds }) {
+  const source = (facadeModuleId ?? moduleIds.at(-1) ?? "").split("/").slice(-2).join("/");
+  return `[name]-${createHash("sha256").update(source).digest("hex").slice(0, 4)}00000000.js`;
+}
 
 /** Tags as the server's preload links expect them: a stylesheet asked for in another mode would be fetched twice. */
 const plainTags = {
@@ -49,7 +41,6 @@ const plainImports = {
 /** Terser makes the first script about 1 % smaller than Vite's minifier alone. It is too slow to run on every chunk. */
 const smallFirstScript = {
   name: "small-first-script",
-  augmentChunkHash: () => terser.version, // the hash is of the code before this step
   async generateBundle(_, bundle) {
     for (const chunk of Object.values(bundle)) {
       if (chunk.name === "app" && chunk.code) chunk.code = (await minify(chunk.code, { module: true, compress: { passes: 2 } })).code;
@@ -84,7 +75,7 @@ const widgetPlugin = {
 
 /** Bundles the page or the widget. The widget's files have a prefix, by which the server lets other origins load them. */
 async function bundle(dir, widget, plugins) {
-  const names = widget ? `widget-${hashed}` : hashed;
+  const prefix = widget ? "widget-" : "";
   await build({
     root: "src",
     base: "./", // the page may be under any path
@@ -111,9 +102,9 @@ async function bundle(dir, widget, plugins) {
         output: {
           codeSplitting: { groups: [{ name: "app", test: /\/src\/(widget\/)?main\.tsx$/ }] },
           hashCharacters: "hex",
-          entryFileNames: `${names}.js`,
-          chunkFileNames: `${names}.js`,
-          assetFileNames: `${names}[extname]`,
+          entryFileNames: (chunk) => prefix + scriptName(chunk),
+          chunkFileNames: (chunk) => prefix + scriptName(chunk),
+          assetFileNames: `${prefix}[name]-[hash:12][extname]`,
         },
       },
     },
@@ -125,7 +116,6 @@ async function buildPage(dir, plugins = []) {
   await bundle(dir, false, [installable(), ...plugins]);
   await buildWorker(dir);
   await bundle(dir, true, [widgetPlugin, ...plugins]); // after the worker, which caches the files that it finds
-  for (const name of await readdir(dir)) await packNeighbours(dir, name);
 }
 
 /** The service worker has no hash in its name, and knows the files of its build: it is made last. */
@@ -186,16 +176,6 @@ async function weighWidget(dir) {
   process.exitCode = 1;
 }
 
-/** Writes what the server sends of a file to those who take a coding. */
-async function packNeighbours(dir, name) {
-  const content = await readFile(join(dir, name));
-  if (!compressible.has(extname(name)) || content.length < worthPacking) return;
-  for (const [suffix, { pack }] of Object.entries(codings)) {
-    const packed = pack(content);
-    if (packed.length <= content.length * worthKeeping) await writeFile(join(dir, name + suffix), packed);
-  }
-}
-
 function brotli(content) {
   return brotliCompressSync(content, {
     params: {
@@ -206,33 +186,9 @@ function brotli(content) {
   });
 }
 
-function gzip(content) {
-  const packed = gzipSync(content, { level: constants.Z_BEST_COMPRESSION, memLevel: constants.Z_MAX_MEMLEVEL });
-  packed[9] = 255; // the system that packed it (RFC 1952) is nobody's business; node writes no time
-  return packed;
-}
-
 async function contents(dir) {
   const names = (await readdir(dir)).sort();
   return new Map(await Promise.all(names.map(async (n) => [n, await readFile(join(dir, n))])));
-}
-
-/**
- * Tells whether a kept file is what a build makes. Brotli and zlib are node's,
- * and another node may pack a little differently: a packed file must hold the
- * same and be about as small.
- */
-function isCurrent(name, fresh, kept) {
-  const [made, have] = [fresh.get(name), kept.get(name)];
-  if (!made || !have) return false;
-  const coding = codings[extname(name)];
-  if (!coding || made.equals(have)) return made.equals(have);
-  try {
-    const content = fresh.get(name.slice(0, -extname(name).length));
-    return have.length <= made.length * 1.02 && content.equals(coding.unpack(have));
-  } catch {
-    return false; // it cannot be unpacked
-  }
 }
 
 async function verify() {
@@ -241,7 +197,7 @@ async function verify() {
     await buildPage(dir);
     const [fresh, kept] = [await contents(dir), await contents("dist")];
     const names = new Set([...fresh.keys(), ...kept.keys()]);
-    const stale = [...names].filter((n) => !isCurrent(n, fresh, kept));
+    const stale = [...names].filter((n) => !kept.has(n) || !fresh.get(n)?.equals(kept.get(n)));
     if (stale.length > 0) {
       console.error(`web/dist is not what the sources make (${stale.join(", ")}): run npm run build`);
       process.exitCode = 1;

@@ -7,7 +7,6 @@ import (
 	"path"
 	"regexp"
 	"slices"
-	"strings"
 	"testing"
 
 	"github.com/chromedp/chromedp"
@@ -46,12 +45,6 @@ func TestAssets(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, f := range files {
-		if packed := path.Ext(f.Name()); slices.Contains([]string{".br", ".zst", ".gz"}, packed) {
-			if file := strings.TrimSuffix(f.Name(), packed); !slices.ContainsFunc(files, func(d fs.DirEntry) bool { return d.Name() == file }) {
-				t.Errorf("%s is built in and not a form of any file", f.Name())
-			}
-			continue
-		}
 		if !named[f.Name()] {
 			t.Errorf("%s is built in and not used", f.Name())
 		}

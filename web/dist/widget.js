@@ -1,1 +1,1 @@
-import "./widget-app-7d2491939f06.js";
+import "./widget-app-fa8300000000.js";

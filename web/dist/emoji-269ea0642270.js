@@ -1,1 +1,0 @@
-import{t as e}from"./custom-emoji-3acdbe2ef38d.js";import{Wt as t,tr as n}from"./app-85b64ce7ac88.js";function r({text:r}){let i=/^:.+:$/.test(r)&&e.value.get(r.slice(1,-1));return i?t(`img`,{class:`custom-emoji`,src:i,alt:r,title:r,loading:`lazy`,draggable:!1}):t(n,{children:r})}export{r as t};

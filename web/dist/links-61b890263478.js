@@ -1,1 +1,0 @@
-import{Yt as e}from"./app-85b64ce7ac88.js";var t=t=>location.origin+location.pathname+e(t),n=e=>`${location.origin}${location.pathname}#invite=${encodeURIComponent(e)}`,r=e=>`${location.origin}${location.pathname}#password=${encodeURIComponent(e)}`;export{t as n,r,n as t};

@@ -1,0 +1,1 @@
+import{pt as e}from"./app-1cd800000000.js";function t({store:t},n,r,i){let a=t.people.members.get(n)?.find(e=>e.id===r)?.room_role,o=a===`moderator`||a===`owner`||i===`ban_members`&&t.people.users.get(r)?.role===`admin`;return r!==t.myId&&e(n,i)&&(!o||e(n,`set_roles`))}export{t};

@@ -1,1 +1,0 @@
-import{pt as e}from"./app-85b64ce7ac88.js";function t({store:t},n,r,i){let a=t.people.members.get(n)?.find(e=>e.id===r)?.room_role,o=a===`moderator`||a===`owner`||i===`ban_members`&&t.people.users.get(r)?.role===`admin`;return r!==t.myId&&e(n,i)&&(!o||e(n,`set_roles`))}export{t};

@@ -1,1 +1,0 @@
-import{n as e}from"./lazy-words-d2c122bd41c0.js";import{Wt as t,nn as n}from"./app-85b64ce7ac88.js";import{n as r}from"./period-e9b7e10d2ab0.js";import{t as i}from"./use-retention-6e962dd0f86f.js";function a({room:a}){let o=i(n(),a)?.keep_s;return o?t(`span`,{"data-retention":!0,children:e.keptFor(r(o))}):null}export{a as RetentionNote};

@@ -1,1 +1,0 @@
-import{dn as e}from"./app-85b64ce7ac88.js";import{t}from"./duration-1a050e023da5.js";var n=86400,r=365*n;function i(i){let[a,o]=i%31536e3==0?[`year`,r]:[`day`,n];return i%o===0?(i/o).toLocaleString(e,{style:`unit`,unit:a,unitDisplay:`long`}):t(i)}export{i as n,r,n as t};

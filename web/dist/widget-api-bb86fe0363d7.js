@@ -1,1 +1,0 @@
-import"./widget-app-7d2491939f06.js";

@@ -1,0 +1,1 @@
+import"./widget-app-fa8300000000.js";
