@@ -35,7 +35,7 @@ func releasedPage(t *testing.T, commit string) map[string][]byte {
 // TestReleasedStorage lets each released page store a thread, a draft and unsent posts, and then loads this page.
 func TestReleasedStorage(t *testing.T) {
 	t.Parallel()
-	for _, commit := range []string{"cbf9f0a", "91a9be7", "7221f90"} {
+	for _, commit := range []string{"cbf9f0a", "91a9be7", "7221f90", "b0c9ff5f"} {
 		t.Run(commit, func(t *testing.T) {
 			n := startNode(t)
 			ada := n.register(t, "ada", "Ada Lovelace")
@@ -60,7 +60,7 @@ func TestReleasedStorage(t *testing.T) {
 			if commit != "cbf9f0a" { // which has no threads
 				w.ClickOn(`document.querySelector("[data-testid=replies]")`)
 				w.Run(chromedp.SendKeys(chromedp.CSS(threadComposer), "unsent aside"), browsertest.Enter)
-				w.Click(map[string]string{"91a9be7": "Close the thread", "7221f90": "Close thread"}[commit])
+				w.Click(map[string]string{"91a9be7": "Close the thread", "7221f90": "Close thread", "b0c9ff5f": "Close thread"}[commit])
 				want, count = append(want, "unsent aside"), "2 replies"
 			}
 			w.Say("unsent one")
