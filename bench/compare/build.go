@@ -6,6 +6,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"strings"
 )
 
@@ -18,12 +19,12 @@ func buildWorkingTree(ctx context.Context) (string, error) {
 }
 
 // baselineBinary returns the binary of --baseline: the file of that name, or else
-// the commit of that name, built once into bin. The sources are unpacked in scratch.
+// the release or commit of that name, built once into bin. The sources are unpacked in scratch.
 func baselineBinary(ctx context.Context, name, scratch string) (string, error) {
 	if info, err := os.Stat(name); err == nil && !info.IsDir() {
 		return filepath.Abs(name)
 	}
-	commit, err := output(exec.CommandContext(ctx, "git", "rev-parse", "--short", "--verify", "--end-of-options", name+"^{commit}"))
+	commit, err := output(exec.CommandContext(ctx, "git", "rev-parse", "--short", "--verify", "--end-of-options", releaseCommit(name)+"^{commit}"))
 	if err != nil {
 		return "", fmt.Errorf("--baseline %s is neither a file nor a commit: %w", name, err)
 	}
@@ -35,6 +36,18 @@ func baselineBinary(ctx context.Context, name, scratch string) (string, error) {
 		return binary, nil
 	}
 	return binary, buildCommit(ctx, commit, binary, filepath.Join(scratch, commit))
+}
+
+// releaseCommit returns the commit of a version in the table of releases, and any other name unchanged.
+// The first releases have no tags.
+func releaseCommit(name string) string {
+	page, _ := os.ReadFile("docs/upgrade.md") // without it, git reports an unknown name
+	for _, row := range regexp.MustCompile(`(?m)^\| (v\S+) \| (\w+) \|$`).FindAllStringSubmatch(string(page), -1) {
+		if row[1] == name {
+			return row[2]
+		}
+	}
+	return name
 }
 
 // buildCommit builds a commit with the settings of make build.

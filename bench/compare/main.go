@@ -167,7 +167,7 @@ func parse(args []string, messages io.Writer) (o options, err error) {
 	f.BoolVar(&o.check, "check", false, "only see whether every server works")
 	f.BoolVar(&o.guard, "no-regression", false, "fail if klatch is clearly worse than the baseline, at fixed rates")
 	f.StringVar(&o.files.klatch, "klatch", "", "`BINARY` of klatch (default: make build)")
-	f.StringVar(&o.files.baseline, "baseline", "", "another klatch to compare with, the server baseline: a binary, or a `COMMIT` that is built into bin")
+	f.StringVar(&o.files.baseline, "baseline", "", "another klatch to compare with, the server baseline: a binary, or a version or `COMMIT` that is built into bin")
 	f.StringVar(&o.files.socketIO, "socketio", "bench/compare/socketio", "`DIRECTORY` of the Socket.IO server")
 	f.StringVar(&o.files.express, "express", "bench/compare/express", "`DIRECTORY` of the Express server")
 	f.StringVar(&o.files.uWebSockets, "uwebsockets", "bench/compare/uwebsockets", "`DIRECTORY` of the uWebSockets server")

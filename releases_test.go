@@ -1,0 +1,27 @@
+package klatch_test
+
+import (
+	"os"
+	"regexp"
+	"strings"
+	"testing"
+)
+
+// The table in docs/upgrade.md is the only place where readers meet the commit of a release.
+// cli/packaging/release.sh and bench/compare read it too.
+func TestReleaseTable(t *testing.T) {
+	pages := readPages(t)
+	var commits []string
+	for _, row := range regexp.MustCompile(`(?m)^\| (v\d+\.\d+\.\d+) \| ([0-9a-f]{7,}) \|$`).FindAllStringSubmatch(pages["docs/upgrade.md"], -1) {
+		commits = append(commits, row[2])
+		for path, text := range pages {
+			if strings.Contains(strings.Replace(text, row[0], "", 1), row[2][:7]) {
+				t.Errorf("%s names the commit %s: write %s", path, row[2], row[1])
+			}
+		}
+	}
+	makefile, err := os.ReadFile("Makefile")
+	if want := "RELEASED := " + strings.Join(commits, " ") + "\n"; err != nil || !strings.Contains(string(makefile), want) {
+		t.Errorf("the Makefile must have the releases of docs/upgrade.md (%v): %s", err, want)
+	}
+}
