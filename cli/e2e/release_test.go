@@ -47,6 +47,8 @@ func TestRelease(t *testing.T) {
 	if a, b := run("", find(unpacked, "*/klatch"), "version"), run("", program, "version"); a != b || !strings.Contains(a, "klatch v") {
 		t.Errorf("the programs call themselves %q and %q", a, b)
 	}
+	version := strings.TrimPrefix(strings.Fields(run("", program, "version"))[1], "v")
+	find(*releaseDir, "klatch-client-"+version+".tgz") // the workflow publishes this name
 
 	unit, err := os.ReadFile(filepath.Join(installed, "usr/lib/systemd/system/klatch.service"))
 	if err != nil {

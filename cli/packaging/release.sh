@@ -4,11 +4,14 @@
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 nfpm=github.com/goreleaser/nfpm/v2/cmd/nfpm@v2.48.0
-first=cbf9f0a # the release that has no tag
 
-# Without a tag the version is one that Go and both kinds of packages sort before every release.
-version=$(git describe --exact-match --match 'v[0-9]*' 2>/dev/null ||
-	TZ=UTC git log -1 --date=format-local:%Y%m%d%H%M%S --format=v0.0.0-%cd-%h)
+# The previous release comes from the table of releases, because the first four have no tags.
+read -r previous previous_commit < <(sed -n 's/^| \(v[0-9.]*\) | \([0-9a-f]*\) |$/\1 \2/p' docs/upgrade.md | tail -n 1)
+
+# Without a tag the version is one that Go, npm and both kinds of packages sort between that release and the next.
+version=$(git -c versionsort.suffix=- tag --points-at HEAD --sort=version:refname 'v[0-9]*' | tail -n 1)
+[ -n "$version" ] ||
+	version=$(TZ=UTC git log -1 --date=format-local:%Y%m%d%H%M%S --format="${previous%.*}.$((${previous##*.} + 1))-0.%cd-%h")
 [ -z "$(git status --porcelain --untracked-files=no)" ] || version+=-dirty
 SOURCE_DATE_EPOCH=$(git log -1 --format=%ct) # the date of all files: two builds are the same
 export SOURCE_DATE_EPOCH
@@ -63,15 +66,21 @@ for ARCH in amd64 arm64; do
 	done
 done
 
-(cd web/client && npm pack --silent --pack-destination ../../bin/release >/dev/null)
+# The client gets the release's version in a copy, so that the checkout stays clean.
+(cd web/client && npm pack --silent --pack-destination "$work" >/dev/null)
+tar -xzf "$work"/klatch-client-*.tgz -C "$work"
+out=$PWD/bin/release
+(cd "$work/package" && npm pkg set version="${version#v}" && npm pkg delete scripts && npm pack --silent --pack-destination "$out" >/dev/null)
 
 # Commits that change only tests and pages are no news to those who run klatch.
-previous=$(git describe --abbrev=0 --match 'v[0-9]*' HEAD^ 2>/dev/null || echo "$first")
 {
-	printf '# klatch %s\n\n' "$version"
-	git log --no-merges --format='- %s' "$previous..HEAD" -- . ':!docs' ':!*.md' ':!*_test.go' ':!*/testdata' | sort
+	printf '# klatch %s\n\nRead docs/upgrade.md before you upgrade. Changes since %s:\n\n' "$version" "$previous"
+	git log --no-merges --format='- %s' "$previous_commit..HEAD" -- . ':!docs' ':!*.md' ':!*_test.go' ':!*/testdata' | sort
 } >bin/release/notes.md
 
 cd bin/release
+for file in klatch*; do # GitHub renames a file with a tilde, which the packages of a prerelease have
+	[[ $file != *~* ]] || mv "$file" "${file//\~/-}"
+done
 sha256sum klatch* >SHA256SUMS
 ls -sh
