@@ -124,6 +124,15 @@ func TestAdministration(t *testing.T) {
 	ada.Until("see its own connection", `Number(document.querySelector("[data-testid=plot] .figure").textContent) >= 1`)
 	ada.Eval(`clearInterval(window.post)`)
 	ada.inspect("server")
+	ada.Eval(`{ const real = fetch; window.fetch = (url, init) => {
+		if (!String(url).endsWith("/admin/stats") || !location.hash.includes("bots")) return real(url, init);
+		window.fetch = real;
+		return real(url, init).then(async (r) => Response.json({ ...(await r.json()), cluster: [{ node: "new" }, { node: "old", older: true }] }));
+	} }`)
+	ada.section("Rooms")
+	ada.section("Bots and tokens")
+	ada.Until("be warned of an older node", `document.querySelector("main [role=status]")?.textContent.endsWith("Upgrade them: old")`)
+	ada.inspect("older-nodes")
 
 	administerSettings(ada, a, bob)
 	administerRooms(ada, a, bob, room)

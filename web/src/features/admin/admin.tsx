@@ -22,6 +22,7 @@ import { Glyph } from "./glyph.tsx";
 import { Groups } from "./groups.tsx";
 import { Invitations } from "./invitations.tsx";
 import { adminHref, cameFrom, ReportsBadge } from "./link.tsx";
+import { OlderNodes } from "./older-nodes.tsx";
 import { useOpenReports } from "./open-reports.ts";
 import { Overview } from "./overview.tsx";
 import { People } from "./people.tsx";
@@ -50,6 +51,9 @@ const sections: Record<Section, FunctionComponent<{ open: string }>> = {
   server: Server,
   settings: Settings,
 };
+
+/** The sections that set what older nodes do not support. */
+const versioned: Section[] = ["people", "invitations", "bots", "settings"];
 
 /** Returns the area's component once its words and styles have loaded. */
 export async function load(): Promise<FunctionComponent<{ section: string }>> {
@@ -100,6 +104,7 @@ function Admin({ asked }: { asked: string }) {
       </nav>
       <main key={current} tabIndex={0}>
         <div>
+          {versioned.includes(current) && <OlderNodes />}
           <Current open={reports.ids} />
         </div>
       </main>

@@ -342,6 +342,7 @@ export const words: AdminWords = {
   linkPreviewsHint: "Der Server ruft gepostete Links auf, auch aus privaten Räumen.",
   whoCreatesRooms: "Wer Räume erstellen darf",
   whoNeedsFactor: "Wer die Zwei-Faktor-Authentifizierung nutzen muss",
+  olderNodes: "Einige Knoten laufen mit einer älteren Version. Sie können einen vorgeschriebenen zweiten Faktor überspringen und Gäste sowie eingeschränkte Tokens ablehnen. Bitte aktualisieren:",
   whoNeedsFactorHint: "Die Einrichtung erfolgt bei der nächsten Anmeldung.",
   nobody: "Niemand",
   resetFactors: "Zweite Faktoren zurücksetzen",

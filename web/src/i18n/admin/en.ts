@@ -340,6 +340,7 @@ export const en = {
   linkPreviewsHint: "The server visits the links that people post, also in private rooms.",
   whoCreatesRooms: "Who can create rooms",
   whoNeedsFactor: "Who must use two-factor authentication",
+  olderNodes: "Some nodes run an older release. They may skip a required second factor, and refuse guests and limited tokens. Upgrade them:",
   whoNeedsFactorHint: "They set it up at their next sign-in.",
   nobody: "Nobody",
   resetFactors: "Reset second factors",

@@ -342,6 +342,7 @@ export const words: AdminWords = {
   linkPreviewsHint: "El servidor visita los enlaces publicados, también en salas privadas.",
   whoCreatesRooms: "Quién puede crear salas",
   whoNeedsFactor: "Quién debe usar la autenticación en dos pasos",
+  olderNodes: "Algunos nodos usan una versión anterior. Pueden omitir un segundo factor obligatorio y rechazar invitados y tokens limitados. Hay que actualizar:",
   whoNeedsFactorHint: "La configurarán en su próximo inicio de sesión.",
   nobody: "Nadie",
   resetFactors: "Restablecer segundos factores",

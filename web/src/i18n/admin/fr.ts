@@ -342,6 +342,7 @@ export const words: AdminWords = {
   linkPreviewsHint: "Le serveur consulte les liens publiés, y compris dans les salons privés.",
   whoCreatesRooms: "Qui peut créer des salons",
   whoNeedsFactor: "Qui doit utiliser l’authentification à deux facteurs",
+  olderNodes: "Certains nœuds utilisent une version antérieure. Ils peuvent ignorer un second facteur obligatoire et refuser les invités et les jetons limités. À mettre à jour\u00a0:",
   whoNeedsFactorHint: "La configuration se fait à la prochaine connexion.",
   nobody: "Personne",
   resetFactors: "Réinitialiser les seconds facteurs",
