@@ -1,4 +1,4 @@
-# Publishes a version tag. CONTRIBUTING.md has the steps, and the secret that this needs.
+# Publishes a version tag. CONTRIBUTING.md has the steps, and the settings that this needs.
 # Each destination is a job of its own, so a failed one can be repeated alone.
 name: Release
 
@@ -11,6 +11,7 @@ permissions:
 
 env:
   VERSION: ${{ github.ref_name }}
+  REGISTRY: ${{ vars.IMAGE_REGISTRY }}
   CHANNEL: ${{ contains(github.ref_name, '-') && 'next' || 'latest' }}
 
 defaults:
@@ -58,10 +59,10 @@ jobs:
         with:
           persist-credentials: false
       - run: |
-          image=ghcr.io/${GITHUB_REPOSITORY,,}:$VERSION-$ARCH
+          image=${REGISTRY:?set the variable IMAGE_REGISTRY}/${GITHUB_REPOSITORY,,}:$VERSION-$ARCH
           docker build --build-arg VERSION --label "org.opencontainers.image.source=$GITHUB_SERVER_URL/$GITHUB_REPOSITORY" -t "$image" .
           docker run --rm "$image" version | grep -F "klatch $VERSION "
-          docker login ghcr.io -u "$GITHUB_ACTOR" --password-stdin <<<"$TOKEN"
+          docker login "$REGISTRY" -u "$GITHUB_ACTOR" --password-stdin <<<"$TOKEN"
           docker push "$image"
         env:
           ARCH: ${{ matrix.arch }}
@@ -75,8 +76,8 @@ jobs:
       packages: write
     steps:
       - run: |
-          image=ghcr.io/${GITHUB_REPOSITORY,,}
-          docker login ghcr.io -u "$GITHUB_ACTOR" --password-stdin <<<"$TOKEN"
+          image=$REGISTRY/${GITHUB_REPOSITORY,,}
+          docker login "$REGISTRY" -u "$GITHUB_ACTOR" --password-stdin <<<"$TOKEN"
           docker buildx imagetools create -t "$image:$VERSION" -t "$image:$CHANNEL" "$image:$VERSION-amd64" "$image:$VERSION-arm64"
         env:
           TOKEN: ${{ github.token }}
@@ -94,8 +95,10 @@ jobs:
       - uses: actions/setup-node@v5
         with:
           node-version: 24
-          registry-url: https://registry.npmjs.org
-      - run: npm publish "./klatch-client-${VERSION#v}.tgz" --access public --provenance --tag "$CHANNEL"
+      - run: |
+          registry=$(npm config get registry)
+          npm config set "${registry#https:}:_authToken" "$NODE_AUTH_TOKEN"
+          npm publish "./klatch-client-${VERSION#v}.tgz" --access public --provenance --tag "$CHANNEL"
         env:
           NODE_AUTH_TOKEN: ${{ secrets.NPM_TOKEN }}
 
