@@ -297,7 +297,7 @@ func (c *Cluster) link(l *link, records []memberRecord) error {
 	c.verifyStartLocked(l)
 	older := l.formats.Older(l.version)
 	if older && !c.older[l.peer] {
-		c.log.Warn(peering.OlderWarning, "node", l.peer, "version", l.version)
+		peering.WarnOlder(c.log, l.peer, l.version)
 	}
 	c.older[l.peer] = older
 	delete(c.unlinkedSince, l.peer)

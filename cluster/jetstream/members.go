@@ -130,7 +130,7 @@ func (n *Node) hear(s status) error {
 			p, reply = &peer{since: time.Now()}, true
 			n.peers[s.Node] = p
 			if s.Formats.Older(s.Version) {
-				n.log.Warn(peering.OlderWarning, "node", s.Node, "version", s.Version)
+				peering.WarnOlder(n.log, s.Node, s.Version)
 			}
 		}
 		if inOrder := p.synced && s.Beat == p.Beat+1; !inOrder {
