@@ -61,8 +61,8 @@ groups:
           summary: "{{ $labels.instance }} has not erased deleted content for {{ $value | humanizeDuration }}"
           runbook_url: troubleshooting.md#erasure-is-late
       - alert: KlatchBackupLate
-        expr: klatch_backup_lag_seconds > 300
-        for: 5m
+        expr: klatch_backup_lag_seconds > 180
+        for: 1m
         labels: {severity: critical}
         annotations:
           summary: "the backup of {{ $labels.instance }} lacks the writes of {{ $value | humanizeDuration }}"
@@ -76,10 +76,10 @@ groups:
           runbook_url: troubleshooting.md#the-backup-is-late
       - alert: KlatchBackupIncomplete
         expr: klatch_backup_failing + klatch_backup_missing_files > 0
-        for: 1h
+        for: 2m
         labels: {severity: warning}
         annotations:
-          summary: "the backup of {{ $labels.instance }} lacks files, or cannot do its daily work"
+          summary: "the backup of {{ $labels.instance }} lacks files, or is failing"
           runbook_url: troubleshooting.md#the-backup-is-late
       - alert: KlatchRefusesWrites
         expr: klatch_storage_refusing_writes == 1

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/urfave/cli/v2"
+	timerate "golang.org/x/time/rate"
 
 	"github.com/klatch-chat/klatch/cli/config"
 	"github.com/klatch-chat/klatch/cli/internal/continuous"
@@ -47,7 +48,7 @@ func openRepository(c *cli.Context, url string) (_ *continuous.Repository, err e
 func abandonCommand() *cli.Command {
 	return longCommand(&cli.Command{
 		Name: "abandon", Usage: "end one history of a continuous backup that has several", ArgsUsage: "URL GENERATION",
-		Description: "Restores no longer ask about the history that ends with GENERATION. Nothing is removed: --at and --generation still reach it. klatch admin backup verify URL lists the histories.\n\n" +
+		Description: "Restores no longer ask about the history that ends with GENERATION. --at and --generation still reach it for --backup-keep; then the running node removes it. klatch admin backup verify URL lists the histories.\n\n" +
 			"Examples:\n   klatch admin backup abandon https://s3.example.org/backups/chat 20261222T030000Z-eeacd0dc1302bc9c-AP3QYAZL",
 		Flags: []cli.Flag{backupKeyFlag()},
 	}, func(ctx context.Context, c *cli.Context) error {
@@ -93,6 +94,10 @@ func restoreBucket(ctx context.Context, c *cli.Context, url, data string, o cont
 	if err != nil {
 		return r, err
 	}
+	notices := timerate.Sometimes{Interval: 30 * time.Second}
+	o.Retrying = func(err error) {
+		notices.Do(func() { fmt.Fprintf(c.App.ErrWriter, "klatch: %s; trying again\n", terminal.Printable(err.Error())) })
+	}
 	r, err = repository.Restore(ctx, data, o)
 	if errors.As(err, new(*continuous.DamageError)) && !o.AcceptLoss {
 		err = fmt.Errorf("%w. With --accept-loss the last state before it is used", err)
@@ -137,7 +142,7 @@ func verifyBucket(ctx context.Context, c *cli.Context, url string) (err error) {
 		fmt.Fprintf(table, "GENERATION\tKLATCH\tSTATE OF\tEVENTS\n%s\t%s\t%s\t%d\n", r.Generation, terminal.OrDash(r.Version), r.At.UTC().Format(time.RFC3339), u.events)
 		err = table.Flush()
 	}
-	return errors.Join(err, missing.report(c, "the backup is incomplete", "It has everything else. A running node uploads the files that it has within a day, or at its next start"))
+	return errors.Join(err, missing.report(c, "the backup is incomplete", "It has everything else. A running node uploads the files that it has within minutes. For a complete state, use --at with the time that klatch admin stats last showed"))
 }
 
 // bucketFacts is the result of verifyBucket in JSON.

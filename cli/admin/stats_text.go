@@ -201,12 +201,18 @@ func byteSize(n uint64) string {
 
 func (s *seenStats) lastBackup() string {
 	if b := s.Backup; b != nil {
-		text := "continuous, the first snapshot is not done"
+		text := "continuous, no complete state is known"
 		if b.Current != 0 {
 			text = timeText(b.Current) + ", continuous"
 		}
 		if b.Verified != 0 {
 			text += ", verified " + timeText(b.Verified)
+		}
+		if b.PendingFiles > 0 {
+			text += fmt.Sprintf("; files to upload: %d", b.PendingFiles)
+		}
+		if b.MissingFiles > 0 {
+			text += fmt.Sprintf("; files that this node cannot read: %d", b.MissingFiles)
 		}
 		if b.Problem != "" {
 			text += "; failing: " + terminal.Printable(b.Problem)

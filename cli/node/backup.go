@@ -9,6 +9,7 @@ import (
 	"github.com/klatch-chat/klatch/cli/config"
 	"github.com/klatch-chat/klatch/cli/internal/continuous"
 	"github.com/klatch-chat/klatch/cli/version"
+	"github.com/klatch-chat/klatch/cluster"
 	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/engine/api"
 	"github.com/klatch-chat/klatch/storage"
@@ -74,7 +75,8 @@ func checkBackup(ctx context.Context, c config.Config, r *continuous.Repository,
 	switch err := checkRepository(ctx, r, store.Position()); {
 	case err == nil:
 		_ = store.SetLocal(checkedBackup, []byte(c.Backup.Bucket)) // a node must start on a full disk, too
-	case c.Stateless() && errors.Is(err, files.ErrUnreachable): // each of its starts is a first one
+	case errors.Is(err, files.ErrUnreachable) && (c.Stateless() || !store.Position().IsZero()):
+		// An outage must not stop a restored node, or a stateless one, each of whose starts is a first one.
 	case !errors.Is(err, continuous.ErrForeign):
 		return fmt.Errorf("--backup-bucket: %w", err)
 	case !c.Clustered(): // a new member has no history yet
@@ -92,9 +94,13 @@ func (n *node) startBackup(c config.Config, r *continuous.Repository, e *engine.
 	if c.Stateless() {
 		confirm = n.members.stream.AwaitStored
 	}
+	var peers func(context.Context) (engine.Position, error)
+	if c.Clustered() {
+		peers = n.members.acknowledged
+	}
 	n.backup = continuous.Start(r, continuous.Config{
 		Store: store, Open: n.control.open, Every: c.Backup.Every, Keep: c.Backup.Keep,
-		Version: version.Current().Version, Files: c.BackupFiles(), Inherits: c.Stateless(), Now: n.control.now, Logger: n.log,
+		Version: version.Current().Version, Files: c.BackupFiles(), Peers: peers, Now: n.control.now, Logger: n.log,
 		Ready: func() bool { return !c.Clustered() || n.caughtUp() }, Confirm: confirm,
 		Note: func(ctx context.Context) error {
 			ctx, cancel := context.WithTimeout(ctx, bucketTimeout)
@@ -106,12 +112,42 @@ func (n *node) startBackup(c config.Config, r *continuous.Repository, e *engine.
 	n.close = append(n.close, n.backup.Close)
 }
 
+// peersTimeout is how long the backup waits for the positions of the other nodes.
+const peersTimeout = 20 * time.Second
+
+// acknowledged implements continuous.Config.Peers.
+func (m *membership) acknowledged(ctx context.Context) (engine.Position, error) {
+	ctx, cancel := context.WithTimeout(ctx, peersTimeout)
+	defer cancel()
+	if m.stream != nil {
+		p, ok := m.stream.Latest(ctx)
+		if !ok {
+			return p, errors.New("this node cannot read its NATS stream to the end: klatch cluster members says why")
+		}
+		return p, nil
+	}
+	before := m.Members()
+	p, half := m.gossip.Latest(ctx)
+	if half && m.Stats().Concern == engine.DurableMajority {
+		return p, nil // the others cannot acknowledge a write by themselves
+	}
+	for _, o := range append(before, m.Members()...) {
+		if !o.Reachable() && o.State != cluster.StateLeft {
+			return p, fmt.Errorf("the member %s is out of reach, and may be accepting writes. Start or reconnect it or, if it is gone, run klatch cluster leave --node %[1]s", o.Node)
+		}
+	}
+	if ctx.Err() != nil {
+		return p, errors.New("a member does not report its writes in time: check the network, and klatch cluster members")
+	}
+	return p, nil
+}
+
 func backupStats(s *continuous.Service) *api.BackupStats {
 	if s == nil {
 		return nil
 	}
 	stats := s.Stats()
-	b := &api.BackupStats{Current: engineTime(stats.Current), Verified: engineTime(stats.Verified), MissingFiles: stats.MissingFiles}
+	b := &api.BackupStats{Current: engineTime(stats.Current), Verified: engineTime(stats.Verified), PendingFiles: stats.PendingFiles, MissingFiles: stats.MissingFiles}
 	if stats.Problem != nil {
 		b.Problem = stats.Problem.Error()
 	}
@@ -126,14 +162,15 @@ func engineTime(t time.Time) engine.Time {
 }
 
 var backupMetrics = []metric[continuous.Stats]{
-	gauge("backup_lag_seconds", "With --backup-bucket: at most the age of the oldest write that the bucket lacks; 0 if it has all.",
+	gauge("backup_lag_seconds", "With --backup-bucket: the age of the newest state that can be restored with all files and the writes of all nodes, or the uptime if there is none; 0 if the bucket has everything.",
 		func(s continuous.Stats) float64 { return s.Lag.Seconds() }),
 	gauge("backup_verified_timestamp_seconds", "When the newest generation was last read back, and its files were uploaded; 0 if not since the start.",
 		func(s continuous.Stats) float64 { return float64(engineTime(s.Verified)) / 1000 }),
-	gauge("backup_failing", "1 while the last attempt to upload, read back or prune has failed.",
+	gauge("backup_failing", "1 while the backup has a problem, which klatch admin stats names.",
 		func(s continuous.Stats) float64 { return boolean(s.Problem != nil) }),
+	gauge("backup_pending_files", "Files that the backup has yet to upload.", func(s continuous.Stats) float64 { return float64(s.PendingFiles) }),
 	gauge("backup_missing_files", "Files that the backup lacks, because this node cannot read them.",
 		func(s continuous.Stats) float64 { return float64(s.MissingFiles) }),
 	counter("backup_uploaded_bytes", "Bytes that the continuous backup has uploaded.", func(s continuous.Stats) float64 { return float64(s.Uploaded) }),
-	counter("backup_damaged_objects", "Objects that a read-back has found missing or damaged.", func(s continuous.Stats) float64 { return float64(s.Damage) }),
+	counter("backup_damaged_objects", "Times that the backup has found objects missing or damaged.", func(s continuous.Stats) float64 { return float64(s.Damage) }),
 }

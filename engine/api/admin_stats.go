@@ -35,10 +35,11 @@ type NodeStats struct {
 
 // BackupStats describes the continuous backup of a node since its start.
 type BackupStats struct {
-	Current      engine.Time `json:"current,omitzero"`                           // the bucket has all writes before it; absent until the first snapshot is done
+	Current      engine.Time `json:"current,omitzero"`                           // a restore has the writes of all nodes before it, with their files; absent if no such time is known
 	Verified     engine.Time `json:"verified,omitzero"`                          // when the newest generation was last read back
+	PendingFiles int         `json:"pending_files,omitempty" schema:"minimum=0"` // still to upload
 	MissingFiles int         `json:"missing_files,omitempty" schema:"minimum=0"` // that the node cannot read
-	Problem      string      `json:"problem,omitempty"`                          // why the last attempt failed
+	Problem      string      `json:"problem,omitempty"`                          // why the backup fails or is behind
 }
 
 // Quantiles are the median and the 99th percentile of a duration, in seconds.

@@ -14,7 +14,7 @@ var ErrHistories = errors.New("the backup has several histories, because a resto
 // grows afterwards, its node still runs, and it counts again.
 func abandonedName(generation string) string { return indexDir + generation + "/abandoned" }
 
-// Abandon ends a history: restores no longer ask about it. Its states stay available.
+// Abandon ends a history: restores no longer ask about it. Its states stay available for Config.Keep.
 func (r *Repository) Abandon(ctx context.Context, name string) error {
 	all, err := r.catalog(ctx)
 	if err != nil {

@@ -62,9 +62,10 @@ type generation struct {
 	node    engine.Origin
 	created time.Time
 	manifest
-	end       latest // zero if it is unknown
-	damage    error  // why it cannot be restored
-	abandoned bool
+	end       latest    // zero if it is unknown
+	damage    error     // why it cannot be restored
+	abandoned time.Time // when the operator ended its history; zero: never
+	inferred  bool      // end is from the segments, because latest is missing
 }
 
 func parseName(name string) (g *generation, ok bool) {
@@ -96,12 +97,14 @@ func (r *Repository) catalog(ctx context.Context) ([]*generation, error) {
 	err = parts.Read(ctx, len(all), requestsAhead, func(ctx context.Context, i int) (*generation, error) {
 		g := all[i]
 		err := r.readIndex(ctx, g)
-		if _, listed := objects[g.name+"/abandoned"]; listed && err == nil {
+		if written, listed := objects[g.name+"/abandoned"]; listed && err == nil {
 			through := -1
 			if err = r.getJSON(ctx, abandonedName(g.name), &through); isDamage(err) {
 				err = nil
 			}
-			g.abandoned = through >= g.end.Segment
+			if through >= g.end.Segment {
+				g.abandoned = written
+			}
 		}
 		return g, err
 	}, func(g *generation) error {
@@ -139,7 +142,7 @@ func (r *Repository) readIndex(ctx context.Context, g *generation) error {
 	for ; err == nil && last > 0; last-- {
 		var s *segment
 		if s, err = r.getSegment(ctx, g.name, last); err == nil && s.Whole {
-			g.end = latest{s.point, g.Start.At}
+			g.end, g.inferred = latest{s.point, g.Start.At}, true
 			break
 		} else if isDamage(err) {
 			g.end.First, err = g.Start.At, nil // a restore must meet the damage
@@ -213,7 +216,7 @@ func (s Selection) ends(all []*generation) (ends []*generation, accepted []error
 	if len(ends) == 0 {
 		return nil, nil, errors.Join(append([]error{errors.New("no generation can be restored")}, accepted...)...)
 	}
-	if wanted := slices.DeleteFunc(slices.Clone(ends), func(g *generation) bool { return g.abandoned }); len(wanted) > 0 {
+	if wanted := slices.DeleteFunc(slices.Clone(ends), func(g *generation) bool { return !g.abandoned.IsZero() }); len(wanted) > 0 {
 		ends = wanted
 	}
 	return ends, accepted, nil
@@ -222,7 +225,9 @@ func (s Selection) ends(all []*generation) (ends []*generation, accepted []error
 // follows reports whether g is usable, and continues all of another generation.
 func (g *generation) follows(other *generation) bool {
 	through, ok := g.Follows[other.name]
-	return ok && g.damage == nil && through >= other.end.Segment
+	// A node that was killed may have written segments that its latest, and so through, did not count.
+	contained := other.inferred && other.end.At.Before(g.Start.At) && g.Start.Position.Covers(other.end.Position)
+	return ok && g.damage == nil && (through >= other.end.Segment || contained)
 }
 
 // describe lists generations, the one with the latest write first.

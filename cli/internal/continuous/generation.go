@@ -6,6 +6,7 @@ import (
 	"crypto/rand"
 	"errors"
 	"fmt"
+	"maps"
 	"math"
 	"slices"
 	"time"
@@ -13,22 +14,26 @@ import (
 	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/parts"
 	"github.com/klatch-chat/klatch/storage"
+	"github.com/klatch-chat/klatch/storage/files/bucket"
 )
 
 const (
-	fileRetry = time.Minute
-	maxPause  = 5 * time.Minute // after failures: each attempt may upload a snapshot
+	// recentNames is how many generations of this run a new one follows without finding them in the index.
+	recentNames = 8
+	maxPause    = 5 * time.Minute // after failures: each attempt may upload a snapshot
 )
 
 // schedule is the state of the daily work.
 type schedule struct {
-	dueAt, filesAt, retryAt time.Time
-	pause                   time.Duration
+	dueAt, retryAt time.Time
+	pause          time.Duration
 
-	unfinished bool                // the day's files or pruning are still to do
-	files      []engine.StoredFile // of the newest snapshot, meanwhile
-	undecided  bool                // the backup may have several histories
-	noted      bool                // Config.Note knows of the newest generation
+	unfinished bool // the day's files or pruning are still to do
+	undecided  bool // the backup may have several histories
+	noted      bool // Config.Note knows of the newest generation
+
+	recent   []string // the last generations of this run
+	replaced *writer  // the last damaged one that has ended a pause
 
 	settled engine.Position // of the newest snapshot, with the event of Config.Note
 	repeats int             // how many of the newest generations have all of settled, but for such events
@@ -38,7 +43,7 @@ type schedule struct {
 var ErrForeign = errors.New("the bucket has the backup of another installation")
 
 // Check returns ErrForeign unless the prefix is unused, or has history in common with a position. It then
-// tries to write and remove an object.
+// tries to write an object, and removes it if it may.
 func (r *Repository) Check(ctx context.Context, have engine.Position) error {
 	all, err := r.catalog(ctx)
 	if err = cmp.Or(err, checkHistory(all, have)); err != nil {
@@ -47,7 +52,10 @@ func (r *Repository) Check(ctx context.Context, have engine.Position) error {
 	if err := r.put(ctx, "check", nil); err != nil {
 		return err
 	}
-	return r.objects.Remove(ctx, "check")
+	if err := r.objects.Remove(ctx, "check"); !errors.Is(err, bucket.ErrDeleteRefused) {
+		return explain(err)
+	}
+	return nil
 }
 
 func checkHistory(all []*generation, have engine.Position) error {
@@ -61,6 +69,9 @@ func checkHistory(all []*generation, have engine.Position) error {
 
 // maintain does the daily work if that is due, and pauses for longer after each failure.
 func (s *Service) maintain(ctx context.Context) error {
+	if w := s.current.Load(); w != s.replaced && s.isDamaged(w) {
+		s.replaced, s.dueAt, s.retryAt, s.pause = w, time.Time{}, time.Time{}, 0
+	}
 	if s.cfg.Now().Before(s.retryAt) || !s.cfg.Ready() {
 		return errWaiting
 	}
@@ -79,25 +90,20 @@ func (s *Service) maintainNow(ctx context.Context) error {
 		if err := s.renew(ctx); err != nil {
 			return err
 		}
-		s.dueAt, s.unfinished = now.Add(day), true
+		s.dueAt, s.unfinished, s.undecided = now.Add(day), true, true
 	}
-	if s.unfinished {
-		if err := s.secureFiles(ctx, s.files); err != nil {
-			return fmt.Errorf("upload the files: %w", err)
+	if s.unfinished && !s.lacksSnapshotFiles() {
+		if err := s.readFilesBack(ctx); err != nil {
+			return fmt.Errorf("read the files back: %w", err)
 		}
 		s.update(func() { s.verified = s.cfg.Now() })
-		s.files = nil
 		s.note(ctx)
-		if err := s.prune(ctx); err != nil {
+		if err := s.prune(ctx); errors.Is(err, bucket.ErrDeleteRefused) {
+			s.cfg.Logger.Warn("the bucket refuses to delete old generations of the continuous backup, so deleted content stays there", "err", err)
+		} else if err != nil {
 			return fmt.Errorf("remove old generations: %w", err)
 		}
-		s.unfinished, s.undecided = false, true
-	}
-	if now := s.cfg.Now(); !now.Before(s.filesAt) {
-		s.filesAt = now.Add(fileRetry)
-		if err := s.retryFiles(ctx); err != nil {
-			return err
-		}
+		s.unfinished = false
 	}
 	if !s.undecided {
 		return nil
@@ -130,16 +136,15 @@ func (s *Service) renew(ctx context.Context) error {
 	} else if err != nil {
 		return err
 	}
-	if w := s.current.Load(); w != nil && s.repeats >= 2 && have.Equal(s.settled) {
+	if w := s.current.Load(); w != nil && !s.isDamaged(w) && s.repeats >= 2 && have.Equal(s.settled) {
 		err = &DamageError{manifestName(w.name), errMissing}
 		if i := slices.IndexFunc(all, func(g *generation) bool { return g.name == w.name }); i >= 0 {
-			s.files, err = s.readBack(ctx, all[i])
+			_, err = s.readBack(ctx, all[i])
 		}
 		if !isDamage(err) {
 			return err
 		}
-		s.noteDamage(err)
-		s.repeats = 0
+		s.replace(w, err)
 	}
 	if err := s.begin(ctx, all); err != nil {
 		return fmt.Errorf("write a snapshot: %w", err)
@@ -155,6 +160,8 @@ func (s *Service) begin(ctx context.Context, all []*generation) (err error) {
 	if s.current.Load() == nil {
 		s.cfg.Logger.Info("uploading a snapshot: new writes reach the continuous backup when it is done")
 	}
+	var unused map[engine.StoredFile]idPrefix
+	s.update(func() { unused = maps.Clone(s.stored) })
 	err = s.writeSnapshot(ctx, g)
 	var needed []engine.StoredFile
 	if err == nil {
@@ -173,18 +180,35 @@ func (s *Service) begin(ctx context.Context, all []*generation) (err error) {
 	if err := s.repo.putJSON(ctx, manifestName(g.name), g.manifest); err != nil {
 		return err
 	}
-	s.current.Store(&writer{name: g.name, last: g.Start, end: latest{point: g.Start}})
-	select {
-	case s.wake <- struct{}{}:
-	default:
+	for _, f := range needed {
+		delete(unused, f)
 	}
-	if !g.Start.Position.Equal(s.settled) {
+	if s.isDamaged(s.current.Load()) || !g.Start.Position.Equal(s.settled) {
 		s.repeats = 0
 	}
-	s.settled, s.repeats, s.files, s.noted = g.Start.Position, s.repeats+1, needed, false
+	s.handOver(g, needed, unused)
+	s.settled, s.repeats, s.noted = g.Start.Position, s.repeats+1, false
+	s.recent = append(s.recent[max(0, len(s.recent)+1-recentNames):], g.name)
 	s.cfg.Logger.Info("began a generation of the continuous backup", "generation", g.name,
 		"events", g.Start.Position.Behind(engine.Position{}), "took", s.cfg.Now().Sub(start).Round(time.Millisecond))
 	return nil
+}
+
+// handOver makes a generation the current one, queues the files that it needs, and forgets the unused ones.
+func (s *Service) handOver(g *generation, needed []engine.StoredFile, unused map[engine.StoredFile]idPrefix) {
+	s.update(func() {
+		old := s.current.Swap(&writer{name: g.name, last: g.Start, end: latest{point: g.Start}})
+		if old == nil || old.damage != nil {
+			clear(s.stored) // files may be gone too
+			s.audited = g.Start.At
+		}
+		s.audited = earlier(s.audited, g.Start.At) // a slow snapshot may have lost parts since its read-back
+		for f := range unused {
+			delete(s.stored, f)
+		}
+		s.enqueueLocked(needed, s.eventsUntilLocked(), true)
+	})
+	s.wakeUp(shipping, uploading, auditing, asking)
 }
 
 func (s *Service) writeSnapshot(ctx context.Context, g *generation) (err error) {
@@ -226,8 +250,11 @@ func (s *Service) link(g *generation, all []*generation) error {
 			g.Follows[old.name] = old.end.Segment
 		}
 	}
-	if w := s.current.Load(); w != nil {
-		g.Previous, g.Follows[w.name] = w.name, math.MaxInt32
+	for _, name := range s.recent { // a late request may put a removed one back into the index
+		g.Follows[name] = math.MaxInt32
+	}
+	if w := s.current.Load(); w != nil && !s.isDamaged(w) {
+		g.Previous = w.name
 	}
 	return nil
 }

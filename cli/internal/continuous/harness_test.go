@@ -16,6 +16,7 @@ import (
 	"sync"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
@@ -44,12 +45,15 @@ func must(t testing.TB, err error) {
 // site is a bucket, and the clock of all that use it.
 type site struct {
 	t       testing.TB
+	live    bool // the clock is that of package synctest
 	elapsed atomic.Int64
 	remote  files.Objects // with -bucket it serves all requests; objects is then a copy, with the times of this clock
 
 	mu      sync.Mutex
 	objects map[string]object
 	puts    int
+	pages   int64 // of listings, as S3 would return them
+	fault   fault
 	// onPut may refuse a request, and says whether the object is stored nevertheless.
 	onPut func(name string, content []byte) (stored bool, err error)
 }
@@ -71,20 +75,31 @@ func newSite(t testing.TB) *site {
 
 // now advances by a millisecond with each call.
 func (s *site) now() time.Time {
+	if s.live {
+		return time.Now()
+	}
 	return time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC).Add(time.Duration(s.elapsed.Add(int64(time.Millisecond))))
 }
 
-func (s *site) pass(d time.Duration) { s.elapsed.Add(int64(d)) }
+func (s *site) pass(d time.Duration) {
+	if s.elapsed.Add(int64(d)); s.live {
+		time.Sleep(d)
+		synctest.Wait()
+	}
+}
 
 func (s *site) repository() *Repository { return &Repository{objects: s} }
 
-func (s *site) Put(_ context.Context, name string, content []byte) (err error) {
+func (s *site) Put(ctx context.Context, name string, content []byte) (err error) {
+	if err := s.admit(ctx, "PUT", name, len(content)); err != nil {
+		return err
+	}
 	stored := true
 	if s.onPut != nil {
 		stored, err = s.onPut(name, content)
 	}
 	if stored {
-		err = errors.Join(err, s.set(name, object{bytes.Clone(content), s.now()}))
+		err = errors.Join(err, s.set(name, object{bytes.Clone(content), s.now()}), s.admit(ctx, "STORED", name, 0))
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -103,6 +118,9 @@ func (s *site) set(name string, o object) (err error) {
 }
 
 func (s *site) Get(ctx context.Context, name string) ([]byte, error) {
+	if err := s.admit(ctx, "GET", name, 0); err != nil {
+		return nil, err
+	}
 	if s.remote != nil {
 		return s.remote.Get(ctx, name)
 	}
@@ -115,6 +133,9 @@ func (s *site) Get(ctx context.Context, name string) ([]byte, error) {
 }
 
 func (s *site) List(ctx context.Context, prefix string) (map[string]time.Time, error) {
+	if err := s.admit(ctx, "LIST", prefix, 0); err != nil {
+		return nil, err
+	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.remote != nil {
@@ -130,10 +151,14 @@ func (s *site) List(ctx context.Context, prefix string) (map[string]time.Time, e
 			names[rest] = o.written
 		}
 	}
+	s.pages += int64(max(1, (len(names)+999)/1000))
 	return names, nil
 }
 
 func (s *site) Remove(ctx context.Context, name string) (err error) {
+	if err := s.admit(ctx, "DELETE", name, 0); err != nil {
+		return err
+	}
 	if s.remote != nil {
 		err = s.remote.Remove(ctx, name)
 	}
@@ -144,6 +169,8 @@ func (s *site) Remove(ctx context.Context, name string) (err error) {
 }
 
 func (s *site) names(part string) []string {
+	s.mu.Lock()
+	defer s.mu.Unlock()
 	return slices.DeleteFunc(slices.Sorted(maps.Keys(s.objects)), func(name string) bool { return !strings.Contains(name, part) })
 }
 
@@ -206,6 +233,8 @@ type content struct{ *bytes.Reader }
 func (content) Close() error { return nil }
 
 func (n *node) open(_ context.Context, h engine.FileHash) (io.ReadSeekCloser, error) {
+	n.mu.Lock()
+	defer n.mu.Unlock()
 	if b, ok := n.contents[h]; ok {
 		return content{bytes.NewReader(b)}, nil
 	}
@@ -218,7 +247,9 @@ func (n *node) post(body string, contents ...[]byte) engine.ID {
 	var attachments []engine.NewAttachment
 	for _, b := range contents {
 		a := engine.Attachment{ID: engine.MakeID(engine.StampAt(n.now()), 1), Name: "a.txt", Type: "text/plain", Size: int64(len(b)), Hash: sha256.Sum256(b)}
+		n.mu.Lock()
 		n.contents[a.Hash], n.uploads[a.ID], attachments = b, a, append(attachments, engine.NewAttachment{Upload: a.ID})
+		n.mu.Unlock()
 	}
 	posted, _, err := n.Post(n.t.Context(), n.who, engine.NewMessage{Room: n.room, Body: body, Attachments: &attachments})
 	must(n.t, err)
@@ -242,10 +273,15 @@ func (n *node) erase() {
 // step does what is due, and ships.
 func (n *node) step() {
 	n.t.Helper()
-	if err := n.backup.maintainNow(n.t.Context()); !errors.Is(err, ErrHistories) {
+	for range 2 { // the daily work continues when the files are uploaded
+		if err := n.backup.maintainNow(n.t.Context()); !errors.Is(err, ErrHistories) {
+			must(n.t, err)
+		}
+		must(n.t, errors.Join(n.backup.ship(n.t.Context()), n.backup.upload(n.t.Context())))
+	}
+	if err := n.backup.audit(n.t.Context()); !errors.Is(err, errWaiting) {
 		must(n.t, err)
 	}
-	must(n.t, n.backup.ship(n.t.Context()))
 }
 
 func dump(t testing.TB, s *storage.Store) string {

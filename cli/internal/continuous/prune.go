@@ -9,31 +9,20 @@ import (
 	"github.com/klatch-chat/klatch/internal/parts"
 )
 
-// prune removes this node's generations whose successor is older than Config.Keep, but keeps the two
-// newest that can be read back. Then it removes what no generation needs.
+// prune removes the expired generations, and then what no generation needs. It stops at a refused deletion:
+// it begins with the oldest generation, whose lock ends first.
 func (s *Service) prune(ctx context.Context) error {
 	all, err := s.repo.catalog(ctx)
 	if err != nil {
 		return err
 	}
-	own := s.ownGenerations(all)
-	expired := 0
-	for expired < len(own)-1 && s.cfg.Now().Sub(own[expired+1].created) > s.cfg.Keep {
-		expired++
+	history, abandoned := s.classify(all)
+	expired, err := s.expired(ctx, history)
+	if err != nil {
+		return err
 	}
-	for i, intact := len(own)-2, 1; i >= 0 && expired > 0; i-- { // the newest has just been read back
-		g := own[i]
-		if intact < 2 {
-			if _, err := s.readBack(ctx, g); isDamage(err) {
-				s.noteDamage(err)
-			} else if err != nil {
-				return err
-			} else {
-				intact++
-				continue
-			}
-		}
-		if i >= expired {
+	for _, g := range all {
+		if !slices.Contains(expired, g) && !slices.Contains(abandoned, g) {
 			continue
 		}
 		// In this order each step leaves a generation that is whole, or none.
@@ -49,25 +38,52 @@ func (s *Service) prune(ctx context.Context) error {
 	return s.sweep(ctx)
 }
 
-// ownGenerations returns the current generation, last, and those of this node that it continues.
-func (s *Service) ownGenerations(all []*generation) (own []*generation) {
+// classify returns the generations of any node that the current one continues, and then that one. It also
+// returns those that belong only to histories that were abandoned more than Config.Keep ago.
+func (s *Service) classify(all []*generation) (history, abandoned []*generation) {
 	name := s.current.Load().name
 	i := slices.IndexFunc(all, func(g *generation) bool { return g.name == name })
-	if i < 0 {
-		return nil
+	if i < 0 || all[i].damage != nil {
+		return nil, nil
 	}
+	ends, _, _ := Selection{AcceptLoss: true}.ends(all) // there is one at least
 	var others []string
 	for _, g := range all {
-		if all[i].follows(g) && (g.node == all[i].node || s.cfg.Inherits) {
-			own = append(own, g)
-		} else if g != all[i] {
+		has := func(end *generation) bool { return end == g || end.follows(g) }
+		gaveUp := func(end *generation) bool {
+			return has(end) && !end.abandoned.IsZero() && s.cfg.Now().Sub(end.abandoned) > s.cfg.Keep
+		}
+		switch {
+		case g == all[i]:
+		case all[i].follows(g):
+			history = append(history, g)
+		case slices.ContainsFunc(all, gaveUp) && !slices.ContainsFunc(ends, has):
+			abandoned = append(abandoned, g)
+		default:
 			others = append(others, g.name)
 		}
 	}
 	if len(others) > 0 {
-		s.cfg.Logger.Info("the continuous backup leaves the generations of other nodes in the bucket", "count", len(others), "newest", others[len(others)-1])
+		s.cfg.Logger.Info("the continuous backup leaves the generations of other histories in the bucket", "count", len(others), "newest", others[len(others)-1])
 	}
-	return append(own, all[i])
+	return append(history, all[i]), abandoned
+}
+
+// expired returns the generations of a history whose successor is older than Config.Keep, except the two
+// newest that can be read back.
+func (s *Service) expired(ctx context.Context, history []*generation) ([]*generation, error) {
+	old := 0
+	for old < len(history)-1 && s.cfg.Now().Sub(history[old+1].created) > s.cfg.Keep {
+		old++
+	}
+	for i := len(history) - 2; i >= 0 && old > 0; i-- { // the newest has just been read back
+		_, err := s.readBack(ctx, history[i])
+		if !isDamage(err) {
+			return slices.DeleteFunc(slices.Clone(history[:old]), func(g *generation) bool { return g == history[i] }), err
+		}
+		s.noteDamage(err)
+	}
+	return history[:old], nil
 }
 
 // sweep removes the data of generations that are not in the index, and the files that none names. It
@@ -84,7 +100,7 @@ func (s *Service) sweep(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	named := map[string]bool{}
+	named := s.knownIDs() // their lists may have been lost
 	err = parts.Read(ctx, len(lists), requestsAhead, func(ctx context.Context, i int) ([]byte, error) {
 		return s.repo.get(ctx, lists[i])
 	}, func(list []byte) error {

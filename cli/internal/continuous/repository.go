@@ -2,7 +2,6 @@ package continuous
 
 import (
 	"bytes"
-	"cmp"
 	"context"
 	"crypto/sha256"
 	"encoding/json"
@@ -169,7 +168,7 @@ func (r *Repository) get(ctx context.Context, name string) ([]byte, error) {
 		return nil, &DamageError{name, errMissing}
 	}
 	if err != nil {
-		return nil, cmp.Or(ctx.Err(), err)
+		return nil, explain(err)
 	}
 	content, err := r.unseal(name, object)
 	if err != nil {

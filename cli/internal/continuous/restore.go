@@ -11,6 +11,7 @@ import (
 
 	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/parts"
+	"github.com/klatch-chat/klatch/internal/retry"
 	"github.com/klatch-chat/klatch/storage"
 	"github.com/klatch-chat/klatch/storage/files"
 )
@@ -32,6 +33,8 @@ type Options struct {
 	Want     func(engine.FileHash) bool
 	Discard  bool
 	Progress func(bytes int64) // may be nil
+	// Retrying, if set, receives the errors of requests that are repeated. Calls may be concurrent.
+	Retrying func(error)
 }
 
 // Restored describes a restore.
@@ -48,11 +51,16 @@ type Restored struct {
 }
 
 // Restore makes a new node's store in a directory that is missing or empty. After an error the directory
-// is empty, and after a crash storage.Open refuses it.
+// is empty, and after a crash storage.Open refuses it. Once it has read the index, it waits for the end of
+// any outage, unless it only verifies (Options.Discard).
 func (r *Repository) Restore(ctx context.Context, dir string, o Options) (Restored, error) {
+	ctx = retry.Long(ctx, o.report)
 	all, err := r.catalog(ctx)
 	if err != nil {
 		return Restored{}, err
+	}
+	if !o.Discard {
+		r = r.through(o.outlast)
 	}
 	for {
 		g, accepted, err := o.choose(all)
@@ -192,15 +200,14 @@ func (x *restoration) restoreFiles(ctx context.Context) error {
 	if err := cmp.Or(x.store.NamedFiles(add), x.store.HeldFiles(add)); err != nil {
 		return err
 	}
-	listing, err := x.objects.List(ctx, filesDir)
+	list, _, err := x.findFiles(ctx, "", distinct(list))
 	if err != nil {
 		return err
 	}
-	list = distinct(list)
 	found, next := map[engine.FileHash]bool{{}: true}, 0
 	err = parts.Read(ctx, len(list), filesAhead, func(ctx context.Context, i int) (bool, error) {
-		if listed := x.isListed(listing, list[i]); !listed || !x.Want(list[i].Hash) {
-			return listed, nil
+		if !x.Want(list[i].Hash) {
+			return true, nil
 		}
 		return x.restoreFile(ctx, list[i])
 	}, func(ok bool) error {

@@ -2,12 +2,14 @@ package continuous
 
 import (
 	"bytes"
+	"context"
 	"errors"
 	"flag"
 	"fmt"
 	"maps"
 	"math/rand/v2"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
@@ -17,9 +19,10 @@ import (
 	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/testenv"
 	"github.com/klatch-chat/klatch/storage"
+	"github.com/klatch-chat/klatch/storage/files"
 )
 
-var histories = flag.Int("continuous.histories", 2, "how many random histories TestRestoreModel plays")
+var histories = flag.Int("continuous.histories", 2, "how many random histories TestRestoreModel and TestRestoreModelFaults play")
 
 // view returns what users see of a room.
 func view(t testing.TB, s *storage.Store, room engine.ID, messages []engine.ID) string {
@@ -179,31 +182,37 @@ func TestTwoCopies(t *testing.T) {
 	}
 }
 
-// TestRestoredNodeContinues: a restored node needs no choice at its own restore, and leaves its ancestor's generations.
+// TestRestoredNodeContinues: a restored node needs no choice at its own restore, and removes its
+// ancestor's generations when they expire.
 func TestRestoredNodeContinues(t *testing.T) {
 	t.Parallel()
 	old := newSite(t).newChat()
-	old.post("before", []byte("content"))
+	message := old.post("zqtext", []byte("zqfile"))
 	old.step()
 	before := old.now()
 	c := old.restore(Selection{})
 	must(t, c.store.Close())
 	n := old.start(c.fs)
 	n.who, n.room, n.contents = old.who, old.room, old.contents
-	for range 4 {
+	n.delete(message)
+	n.erase()
+	for range 3 {
+		old.restoresWhole(Selection{At: before})
 		n.post("after")
 		n.step()
 		n.pass(5 * day)
 	}
 	n.restoresWhole(Selection{})
-	old.restoresWhole(Selection{At: before})
+	if n.holds("zqtext") || n.holds("zqfile") {
+		t.Errorf("the bucket has deleted content: %v", n.names(""))
+	}
 	if _, err := n.tryRestore(n.repository(), Selection{At: before.Add(-time.Hour)}); err == nil || !strings.Contains(err.Error(), "does not reach back") {
 		t.Errorf("a time before the backup: %v", err)
 	}
 }
 
 // TestAbandon: after a restore has gone back in time, the new node reports the old history until the
-// operator ends it. Its states stay, and it counts again if its node still writes.
+// operator ends it. It counts again if its node still writes, and its states stay for Config.Keep.
 func TestAbandon(t *testing.T) {
 	t.Parallel()
 	old := newSite(t).newChat()
@@ -229,6 +238,39 @@ func TestAbandon(t *testing.T) {
 	if _, err := n.tryRestore(n.repository(), Selection{}); !errors.Is(err, ErrHistories) {
 		t.Errorf("got %v", err)
 	}
+	n.pass(30 * day)
+	n.step()
+	must(t, n.repository().Abandon(t.Context(), name))
+	for range 2 {
+		old.restoresWhole(Selection{Generation: name})
+		n.pass(4 * day)
+		n.step()
+	}
+	if n.restoresWhole(Selection{}); n.holds("a mistake") {
+		t.Errorf("the abandoned history stays: %v", n.names(name))
+	}
+}
+
+// TestRestoreOutlastsOutage: a restore continues after an hour without the bucket, and downloads nothing twice.
+func TestRestoreOutlastsOutage(t *testing.T) {
+	t.Parallel()
+	live(t, func(t *testing.T, n *node) {
+		n.step()
+		n.post("a file", []byte("content"))
+		n.step()
+		var served sync.Map
+		end := time.Now().Add(time.Hour)
+		n.setFault(func(_ context.Context, _, name string, _ int) error {
+			if strings.HasPrefix(name, filesDir) && time.Now().Before(end) {
+				return files.ErrUnreachable
+			}
+			if _, again := served.Swap(name, true); again {
+				t.Errorf("%s is read again", name)
+			}
+			return nil
+		})
+		n.restoresWhole(Selection{})
+	})
 }
 
 func TestForeignNode(t *testing.T) {

@@ -32,8 +32,9 @@ type Config struct {
 	Files   map[string][]byte // the node's configuration, by file name
 	// Ready reports whether the node has the data of its cluster.
 	Ready func() bool
-	// Inherits makes the node prune its predecessors' generations too. A stateless node has a new ID at each start.
-	Inherits bool
+	// Peers, if set, returns a position that, with the store's, has all writes that the cluster acknowledged
+	// before the call. Its error says why that is unknown, and what to do.
+	Peers func(context.Context) (engine.Position, error)
 	// Confirm, if set, returns nil once the events of a position outlive this node. A stateless node's
 	// successor cannot continue a generation with other events.
 	Confirm func(context.Context, engine.Position) error
@@ -43,6 +44,18 @@ type Config struct {
 	Logger *slog.Logger
 }
 
+// task is one goroutine of a Service. Stats reports the problem of the first that has one.
+type task int
+
+const (
+	shipping task = iota
+	uploading
+	auditing
+	maintaining
+	asking
+	tasks
+)
+
 // Service backs one node up.
 type Service struct {
 	// Fixed after Start.
@@ -50,22 +63,28 @@ type Service struct {
 	repo    *Repository
 	cancel  context.CancelFunc
 	running sync.WaitGroup
-	wake    chan struct{} // of the shipper
+	wake    [tasks]chan struct{}
 
 	current atomic.Pointer[writer] // nil until the first snapshot is done
 
-	// turn is a semaphore. It keeps the pruner from removing a file that the shipper has just uploaded again.
+	// turn is a semaphore. It keeps the pruner from removing a file that was just uploaded again.
 	turn  chan struct{}
-	fresh map[string]bool // IDs of the files that were shipped since pruning began; guarded by turn
+	fresh map[string]bool // IDs of the files that were uploaded since pruning began; guarded by turn
 
-	schedule // owned by the goroutine that maintains
+	schedule               // owned by the goroutine that maintains
+	retryFilesAt time.Time // owned by the uploader
+	nextShard    int       // owned by the auditor
 
 	mu       sync.Mutex
-	shipped  point // the bucket has all writes before At
+	shipped  point // the bucket has all events that the store had at At
 	started  time.Time
 	verified time.Time
-	lacking  map[engine.StoredFile]error
-	problems [2]error // of shipping and of maintenance
+	audited  time.Time // when the last successful audit began
+	peers    peerState
+	fileState
+	problems [tasks]error
+	retrying map[*request]error
+	logged   time.Time // of the last failure
 	damage   uint64
 }
 
@@ -73,10 +92,13 @@ func newService(r *Repository, cfg Config) *Service {
 	if cfg.Confirm == nil {
 		cfg.Confirm = func(context.Context, engine.Position) error { return nil }
 	}
-	return &Service{
-		cfg: cfg, repo: r, wake: make(chan struct{}, 1), turn: make(chan struct{}, 1),
-		fresh: map[string]bool{}, lacking: map[engine.StoredFile]error{}, started: cfg.Now(),
+	s := &Service{cfg: cfg, turn: make(chan struct{}, 1), fresh: map[string]bool{}, started: cfg.Now()}
+	s.repo, s.retrying = r.through(s.watch), map[*request]error{}
+	s.fileState = fileState{stored: map[engine.StoredFile]idPrefix{}, queue: map[engine.StoredFile]*queued{}}
+	for t := range tasks {
+		s.wake[t] = make(chan struct{}, 1)
 	}
+	return s
 }
 
 // Start starts the backup. Close it before the store.
@@ -84,33 +106,58 @@ func Start(r *Repository, cfg Config) *Service {
 	s := newService(r, cfg)
 	ctx, cancel := context.WithCancel(context.Background())
 	s.cancel = cancel
-	s.running.Go(func() { s.repeat(ctx, 0, cfg.Every, s.wake, s.ship) })
-	s.running.Go(func() { background.Enter(); s.repeat(ctx, 1, time.Second, nil, s.maintain) })
+	s.running.Go(func() { s.repeat(ctx, shipping, cfg.Every, s.ship) })
+	s.running.Go(func() { s.repeat(ctx, uploading, min(cfg.Every, fileRetry), s.upload) })
+	s.running.Go(func() { s.repeat(ctx, auditing, auditRetry, s.audit) })
+	s.running.Go(func() { background.Enter(); s.repeat(ctx, maintaining, time.Second, s.maintain) })
+	if cfg.Peers != nil {
+		s.running.Go(func() { s.repeat(ctx, asking, min(cfg.Every, lateAfter), s.askPeers) })
+	}
 	return s
+}
+
+func (s *Service) wakeUp(list ...task) {
+	for _, t := range list {
+		select {
+		case s.wake[t] <- struct{}{}:
+		default:
+		}
+	}
 }
 
 // errWaiting is returned by work that is not due, and leaves the last problem standing.
 var errWaiting = errors.New("not due")
 
 // repeat calls work at an interval and when it is woken, and records its result as one of the problems.
-func (s *Service) repeat(ctx context.Context, problem int, interval time.Duration, wake <-chan struct{}, work func(context.Context) error) {
+func (s *Service) repeat(ctx context.Context, t task, interval time.Duration, work func(context.Context) error) {
 	tick := time.NewTicker(interval)
 	defer tick.Stop()
-	var logged time.Time
 	for {
 		if err := work(ctx); ctx.Err() == nil && !errors.Is(err, errWaiting) {
-			s.update(func() { s.problems[problem] = err })
-			if err != nil && time.Since(logged) >= time.Minute {
-				s.cfg.Logger.Error("the continuous backup has failed; trying again", "err", err)
-				logged = time.Now()
+			s.update(func() { s.problems[t] = err })
+			if err != nil {
+				s.logFailure(err)
 			}
 		}
 		select {
 		case <-ctx.Done():
 			return
 		case <-tick.C:
-		case <-wake:
+		case <-s.wake[t]:
 		}
+	}
+}
+
+// logFailure logs at most once a minute.
+func (s *Service) logFailure(err error) {
+	due := false
+	s.update(func() {
+		if due = time.Since(s.logged) >= time.Minute; due {
+			s.logged = time.Now()
+		}
+	})
+	if due {
+		s.cfg.Logger.Error("the continuous backup has failed; trying again", "err", err)
 	}
 }
 
@@ -123,6 +170,8 @@ func (s *Service) Close() error {
 	err := s.ship(ctx)
 	if errors.Is(err, errWaiting) {
 		err = cmp.Or(s.Stats().Problem, errors.New("the first snapshot was not done"))
+	} else if err == nil {
+		err = s.upload(ctx)
 	}
 	if err != nil {
 		s.cfg.Logger.Warn("the continuous backup lacks the last writes of this node", "err", err)
@@ -139,30 +188,4 @@ func (s *Service) update(change func()) {
 func (s *Service) noteDamage(err error) {
 	s.cfg.Logger.Error("the continuous backup has found damage in the bucket", "err", err)
 	s.update(func() { s.damage++ })
-}
-
-// Stats describes the backup.
-type Stats struct {
-	Current  time.Time     // the bucket has all writes before it; zero: not in this run
-	Verified time.Time     // when the newest generation was last read back, with its files; zero: not in this run
-	Lag      time.Duration // at most the age of the oldest write that the bucket lacks
-	Problem  error         // of the last attempt
-
-	MissingFiles     int
-	Uploaded, Damage uint64
-}
-
-// Stats returns the state of the backup.
-func (s *Service) Stats() Stats {
-	have := s.cfg.Store.Position()
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	stats := Stats{
-		Current: s.shipped.At, Verified: s.verified, Problem: cmp.Or(s.problems[:]...),
-		MissingFiles: len(s.lacking), Uploaded: s.repo.uploaded.Load(), Damage: s.damage,
-	}
-	if !s.shipped.Position.Covers(have) {
-		stats.Lag = max(0, s.cfg.Now().Sub(cmp.Or(s.shipped.At, s.started)))
-	}
-	return stats
 }

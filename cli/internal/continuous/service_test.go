@@ -16,6 +16,7 @@ import (
 	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/parts"
 	"github.com/klatch-chat/klatch/storage"
+	"github.com/klatch-chat/klatch/storage/files/bucket"
 )
 
 // TestOutage: a backlog goes out in several segments, of which only the last is a restore point. An
@@ -187,6 +188,27 @@ func TestPruneKeepsTwoIntact(t *testing.T) {
 	}
 	if got := n.names("/manifest"); len(got) != 3 || got[0] != manifestName(oldest) || len(n.names("unfinished")) > 0 {
 		t.Errorf("the bucket has %v", n.names(""))
+	}
+}
+
+// TestDeletionRefused: the backup works without deletions, and prunes once they are allowed.
+func TestDeletionRefused(t *testing.T) {
+	t.Parallel()
+	n := newSite(t).newChat()
+	n.setFault(func(_ context.Context, method, _ string, _ int) error {
+		return map[string]error{"DELETE": bucket.ErrDeleteRefused}[method]
+	})
+	must(t, n.repository().Check(t.Context(), n.store.Position()))
+	for i, want := range []int{1, 2, 3, 4, 2} {
+		if i == 4 {
+			n.setFault(nil)
+		}
+		n.pass(10 * day)
+		n.post("another day")
+		n.step()
+		if n.isCurrent(); len(n.names("/manifest")) != want {
+			t.Errorf("the bucket has %v, want %d", n.names("/manifest"), want)
+		}
 	}
 }
 

@@ -6,18 +6,25 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"sync/atomic"
+	"time"
 
 	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/parts"
 )
 
-// writer adds segments to a generation. Only the shipper uses more than its name.
+// writer adds segments to a generation.
 type writer struct {
-	name      string
-	last      point  // of the last uploaded segment
-	end       latest // the last restore point
-	announced bool   // the index has end
-	pending   *upload
+	name string
+
+	// Owned by the shipper.
+	last    point  // of the last uploaded segment
+	end     latest // the last restore point
+	pending *upload
+
+	segments  atomic.Int64 // last.Segment, for the auditor
+	announced atomic.Bool  // the index has end
+	damage    error        // why it cannot be restored; guarded by Service.mu
 }
 
 // upload is a segment that is not known to be in the bucket. A request that timed out may still arrive, so
@@ -26,40 +33,46 @@ type upload struct {
 	point
 	whole  bool
 	object []byte
-	files  []engine.StoredFile // to upload before it
+	files  []engine.StoredFile // that it names
 }
 
 // ship uploads the events that the current generation lacks, up to a new restore point.
 func (s *Service) ship(ctx context.Context) error {
 	w := s.current.Load()
-	if w == nil {
+	if w == nil || s.isDamaged(w) {
 		return errWaiting
 	}
+	var at time.Time
 	for done := false; !done; {
 		if w.pending == nil {
-			if now := s.cfg.Now(); s.cfg.Store.Position().Equal(w.last.Position) {
-				s.update(func() { s.shipped = point{At: now, Position: w.last.Position} })
+			if at = s.cfg.Now(); s.cfg.Store.Position().Equal(w.last.Position) {
 				break
 			}
 			u, err := s.capture(w)
 			if err != nil {
 				return fmt.Errorf("read the log: %w", err)
 			}
-			w.pending, done = u, u.whole
+			w.pending, done, at = u, u.whole, u.At
 		}
 		if err := s.send(ctx, w); err != nil {
 			return err
 		}
 	}
-	if w.announced {
-		return nil
+	if !w.announced.Load() {
+		if err := s.repo.putJSON(ctx, latestName(w.name), w.end); err != nil {
+			return err
+		}
+		w.announced.Store(true)
 	}
-	err := s.repo.putJSON(ctx, latestName(w.name), w.end)
-	w.announced = err == nil
-	return err
+	s.update(func() {
+		if w.damage == nil {
+			s.shipped = point{At: at, Position: w.last.Position}
+		}
+	})
+	return nil
 }
 
-// send uploads the pending segment, after its files.
+// send uploads the pending segment.
 func (s *Service) send(ctx context.Context, w *writer) error {
 	u := w.pending
 	if err := s.cfg.Confirm(ctx, u.Position); err != nil {
@@ -69,23 +82,16 @@ func (s *Service) send(ctx context.Context, w *writer) error {
 		if err := s.repo.putList(ctx, w.name, u.Segment, u.files); err != nil {
 			return err
 		}
-		err := s.inTurn(ctx, func() error {
-			for _, f := range u.files {
-				s.fresh[s.repo.fileID(f.Hash)] = true
-			}
-			return nil
-		})
-		if err = cmp.Or(err, s.putFiles(ctx, u.files)); err != nil {
-			return err
-		}
+		s.shipFiles(ctx, u.files)
 		u.files = nil
 	}
 	if err := s.repo.putSealed(ctx, segmentName(w.name, u.Segment), u.object); err != nil {
 		return err
 	}
+	w.segments.Store(int64(u.Segment))
 	if w.last, w.pending = u.point, nil; u.whole {
-		w.end, w.announced = latest{u.point, cmp.Or(w.end.First, u.At)}, false
-		s.update(func() { s.shipped = u.point })
+		w.end = latest{u.point, cmp.Or(w.end.First, u.At)}
+		w.announced.Store(false)
 	}
 	return nil
 }

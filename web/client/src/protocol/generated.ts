@@ -282,11 +282,13 @@ export interface AuditPage {
 
 /** The continuous backup of a node since its start */
 export interface BackupStats {
-  /** The bucket has all writes before it; absent until the first snapshot is done */
+  /** A restore has the writes of all nodes before it, with their files; absent if no such time is known */
   current?: string;
   /** That the node cannot read */
   missing_files?: number;
-  /** Why the last attempt failed */
+  /** Still to upload */
+  pending_files?: number;
+  /** Why the backup fails or is behind */
   problem?: string;
   /** When the newest generation was last read back */
   verified?: string;

@@ -1,0 +1,127 @@
+package e2e_test
+
+import (
+	"net/http"
+	"net/http/httptest"
+	"os/exec"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/klatch-chat/klatch/engine/client"
+	"github.com/klatch-chat/klatch/internal/testenv"
+	"github.com/klatch-chat/klatch/internal/testenv/s3test"
+)
+
+// awaitBackupProblem waits for a problem, and expects a reported point that is not after a time.
+func (n *groupNode) awaitBackupProblem(text string, since time.Time) {
+	n.t.Helper()
+	await(n.t, "the problem is reported", func() bool { return strings.Contains(n.backupStats().Problem, text) })
+	if stats := n.backupStats(); stats.Current.Std().After(since) || n.metricValue("klatch_backup_lag_seconds") == 0 {
+		n.t.Errorf("the backup is reported as current after %s: %+v", since, stats)
+	}
+}
+
+// TestBackupBucketWithoutPeer: the reported point stands still while a member may accept writes that the
+// backup's node does not receive, and the remedy in the message works.
+func TestBackupBucketWithoutPeer(t *testing.T) {
+	testenv.Long(t, "waits for a member to be declared dead")
+	bucket, _ := faultyBucket(t)
+	peer := newGroup(t, buildKlatch(t), 1).nodes[0]
+	n := backedUpNode(t, bucket, "--cluster-addr", freeAddress(t), "--join", peer.cluster)
+	n.start()
+	n.awaitBackup()
+	peer.kill()
+	const remedy = "klatch cluster leave --node "
+	n.awaitBackupProblem(remedy, time.Now())
+	_, id, _ := strings.Cut(n.backupStats().Problem, remedy)
+	await(t, "the member is removed", func() bool { _, _, err := n.klatch("cluster", "leave", "--node", id); return err == nil })
+	n.awaitBackup()
+}
+
+// TestBackupBucketWithoutNATS: the reported point stands still while the node is cut off from NATS.
+func TestBackupBucketWithoutNATS(t *testing.T) {
+	t.Parallel()
+	testenv.Long(t, "waits for the timeouts of NATS")
+	s := newNATSSite(t)
+	link, cut := silentLink(t, strings.TrimPrefix(s.url, "nats://"))
+	s.url = "nats://" + link
+	n := s.start("", "--backup-bucket", s.bucket, "--backup-every", "1s")
+	n.awaitBackup()
+	cut.Lock()
+	reconnect := sync.OnceFunc(cut.Unlock)
+	defer reconnect()
+	n.awaitBackupProblem("NATS", time.Now())
+	reconnect()
+	n.awaitBackup()
+}
+
+// TestBackupBucketStrictProvider: the provider requires checksums and refuses deletions. It then throttles
+// a restore, and is down when the restored node starts.
+func TestBackupBucketStrictProvider(t *testing.T) {
+	testenv.Long(t, "restores a node")
+	s3test.Setenv(t)
+	var down atomic.Bool
+	var throttled atomic.Int32
+	s3 := s3test.Handler()
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		switch {
+		case down.Load() || strings.Contains(r.URL.Path, "/parts/") && throttled.Add(-1) >= 0:
+			http.Error(w, "<Error><Code>SlowDown</Code></Error>", http.StatusServiceUnavailable)
+		case r.Method == http.MethodDelete:
+			http.Error(w, "<Error><Code>AccessDenied</Code></Error>", http.StatusForbidden)
+		case r.Method == http.MethodPut && r.Header.Get("Content-MD5") == "":
+			http.Error(w, "<Error><Code>InvalidRequest</Code></Error>", http.StatusBadRequest)
+		default:
+			s3.ServeHTTP(w, r)
+		}
+	}))
+	t.Cleanup(server.Close)
+	bucket := server.URL + "/" + s3test.Bucket
+	n := backedUpNode(t, bucket)
+	ann := n.backUpTea()
+	destroy(t, n)
+
+	throttled.Store(8) // more than two seconds
+	if _, stderr, err := n.klatch("admin", "restore", bucket); err != nil || !strings.Contains(stderr, "trying again") {
+		t.Fatalf("%v, %s", err, stderr)
+	}
+	down.Store(true)
+	n.start()
+	checkTea(t, ann)
+	n.awaitBackupProblem("cannot reach", time.Unix(0, 0))
+	down.Store(false)
+	n.awaitBackup()
+}
+
+// backUpTea starts the node, and waits until its backup has a room with files.
+func (n *groupNode) backUpTea() client.REST {
+	n.start()
+	n.awaitBackup()
+	ann := client.REST{URL: n.url(), Token: openHall(n.t, n.url()).token, HTTP: oneShot}
+	mustSucceed(n.t, ann.Do(n.t.Context(), http.MethodPost, "/rooms", map[string]string{"name": "tea"}, nil))
+	furnishTea(n.t, ann)
+	n.awaitBackup()
+	return ann
+}
+
+// TestBackupBucketUpgrade: this version restores and continues the backup of a release, and the other way round.
+func TestBackupBucketUpgrade(t *testing.T) {
+	if help, _ := exec.Command(*upgradeOld, "serve", "--help").Output(); !strings.Contains(string(help), "--backup-bucket") {
+		t.Skip("needs a release with the continuous backup: make check-upgrade")
+	}
+	bucket, _ := faultyBucket(t)
+	n := backedUpNode(t, bucket)
+	n.binary = *upgradeOld
+	ann := n.backUpTea()
+	for _, binary := range []string{buildKlatch(t), *upgradeOld} {
+		destroy(t, n)
+		n.binary = binary
+		n.mustKlatch("admin", "restore", bucket)
+		n.start()
+		checkTea(t, ann)
+		n.awaitBackup()
+	}
+}
