@@ -105,13 +105,14 @@ function LastBackup({ last }: { last: NodeStats["last_backup"] }) {
   );
 }
 
-function ContinuousBackup({ current, verified, problem, missing_files: missing }: NonNullable<NodeStats["backup"]>) {
+function ContinuousBackup({ current, verified, problem, missing_files: unreadable = 0, pending_files: pending = 0 }: NonNullable<NodeStats["backup"]>) {
+  const missing = unreadable + pending;
   return (
     <>
       {current && <p class="figure">{ago(current)}</p>}
-      <p class="soft">{verified ? words.backupVerified(ago(verified)) : words.backupPending}</p>
+      <p class="soft">{current && verified ? words.backupVerified(ago(verified)) : words.backupPending}</p>
       {problem && <p class="form-error">{words.backupFailing} <bdi>{problem}</bdi></p>}
-      {!!missing && <p class="form-error">{words.backupLacks(number(missing))}</p>}
+      {!!missing && <p class={unreadable ? "form-error" : "soft"}>{words.backupLacks(number(missing))}</p>}
     </>
   );
 }

@@ -42,7 +42,7 @@ export const words: AdminWords = {
   never: "لا توجد",
   noBackup: "لإنشاء نسخة، شغّل «klatch admin backup» على الخادم.",
   backupVerified: (when) => `مستمرة، تم التحقق منها ${when}`,
-  backupPending: "لم تكتمل اللقطة الأولى بعد.",
+  backupPending: "لم تكتمل النسخة الاحتياطية بعد.",
   backupFailing: "النسخ الاحتياطي يفشل:",
   backupLacks: (count) => `الملفات الناقصة في النسخة: ${count}`,
   node: "العقدة",

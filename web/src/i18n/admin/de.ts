@@ -42,7 +42,7 @@ export const words: AdminWords = {
   never: "Nie",
   noBackup: "Führe dazu „klatch admin backup“ auf dem Server aus.",
   backupVerified: (when) => `Fortlaufend, geprüft: ${when}`,
-  backupPending: "Der erste Snapshot ist noch nicht fertig.",
+  backupPending: "Die Sicherung ist noch nicht vollständig.",
   backupFailing: "Die Sicherung schlägt fehl:",
   backupLacks: (count) => `Dateien, die in der Sicherung fehlen: ${count}`,
   node: "Knoten",

@@ -40,7 +40,7 @@ export const en = {
   never: "Never",
   noBackup: "To make one, run “klatch admin backup” on the server.",
   backupVerified: (when: string) => `Continuous, verified ${when}`,
-  backupPending: "The first snapshot is not done yet.",
+  backupPending: "The backup is not complete yet.",
   backupFailing: "The backup is failing:",
   backupLacks: (count: string) => `Files that the backup lacks: ${count}`,
   node: "Node",

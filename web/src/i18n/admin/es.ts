@@ -42,7 +42,7 @@ export const words: AdminWords = {
   never: "Nunca",
   noBackup: "Para hacer una, ejecuta «klatch admin backup» en el servidor.",
   backupVerified: (when) => `Continua, verificada ${when}`,
-  backupPending: "La primera instantánea aún no ha terminado.",
+  backupPending: "La copia de seguridad aún no está completa.",
   backupFailing: "La copia de seguridad está fallando:",
   backupLacks: (count) => `Archivos que faltan en la copia: ${count}`,
   node: "Nodo",

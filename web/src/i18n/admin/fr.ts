@@ -42,7 +42,7 @@ export const words: AdminWords = {
   never: "Jamais",
   noBackup: "Pour en créer une, lancez «\u00a0klatch admin backup\u00a0» sur le serveur.",
   backupVerified: (when) => `En continu, vérifiée ${when}`,
-  backupPending: "Le premier instantané n’est pas encore terminé.",
+  backupPending: "La sauvegarde n’est pas encore complète.",
   backupFailing: "La sauvegarde échoue\u00a0:",
   backupLacks: (count) => `Fichiers absents de la sauvegarde\u00a0: ${count}`,
   node: "Nœud",
