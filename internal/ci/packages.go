@@ -18,9 +18,10 @@ import (
 type pkg struct {
 	// uses has what the package and its tests depend on, directly or not: directories in this module,
 	// including its own, and the paths of other modules.
-	uses   map[string]bool
-	embeds []string            // files
-	tests  map[string][]string // by file
+	uses    map[string]bool
+	imports []string            // like uses, but only direct ones, and not those of tests
+	embeds  []string            // files
+	tests   map[string][]string // by file
 }
 
 // dirOf returns the directory of a package of this module.
@@ -30,16 +31,16 @@ var testFunc = regexp.MustCompile(`(?m)^func (Test\w*)\(\w+ \*testing\.T\)`)
 
 // loadPackages returns the packages by directory.
 func loadPackages() (map[string]*pkg, error) {
-	out, err := outputOf("go", "list", "-deps", "-test", "-json=ImportPath,Module,ForTest,Deps,EmbedFiles,TestGoFiles,XTestGoFiles", "./...")
+	out, err := outputOf("go", "list", "-deps", "-test", "-json=ImportPath,Module,ForTest,Imports,Deps,EmbedFiles,TestGoFiles,XTestGoFiles", "./...")
 	if err != nil {
 		return nil, err
 	}
 	packages, owners := map[string]*pkg{}, map[string]string{}
 	for in := json.NewDecoder(strings.NewReader(out)); in.More(); { // dependencies come first
 		var listed struct {
-			ImportPath, ForTest                         string
-			Module                                      struct{ Path string }
-			Deps, EmbedFiles, TestGoFiles, XTestGoFiles []string
+			ImportPath, ForTest                                  string
+			Module                                               struct{ Path string }
+			Imports, Deps, EmbedFiles, TestGoFiles, XTestGoFiles []string
 		}
 		if err := in.Decode(&listed); err != nil {
 			return nil, fmt.Errorf("read the output of go list: %w", err)
@@ -58,6 +59,9 @@ func loadPackages() (map[string]*pkg, error) {
 		p := packages[dir]
 		for _, dep := range listed.Deps {
 			p.uses[owners[dep]] = true
+		}
+		for _, dep := range listed.Imports {
+			p.imports = append(p.imports, owners[dep])
 		}
 		for _, file := range listed.EmbedFiles {
 			p.embeds = append(p.embeds, path.Join(dir, file))

@@ -24,7 +24,8 @@ type planner struct {
 }
 
 // planFor chooses among the long tests, by directory. It takes those of every package that depends on the
-// change. The exception is a feature: in the suites it takes only the tests about that feature.
+// change. The exception is a feature, on which nearly everything depends through the facade in package
+// engine. It selects the packages that import it directly, and in the suites only the tests about it.
 func planFor(c change, packages map[string]*pkg, long map[string][]string) plan {
 	p := planner{plan{affected: map[string]bool{}, tests: map[string][]string{}}, packages, long, map[string]bool{}}
 	for dir, tests := range always {
@@ -37,7 +38,11 @@ func planFor(c change, packages map[string]*pkg, long map[string][]string) plan 
 		p.addFile(file)
 	}
 	for name := range p.changed {
-		p.addDependents(name, true)
+		if name == features || featureOf(name, features) != "" {
+			p.addImporters(name)
+		} else {
+			p.addDependents(name)
+		}
 	}
 	for dir := range p.affected {
 		p.add(dir, "")
@@ -62,9 +67,8 @@ func (p *planner) addFile(file string) {
 	}
 	ruled, own := p.applyRules(file), p.packages[dir]
 	switch embedded := slices.Contains(own.embeds, file); {
-	case embedded && dir == browser: // web/dist: its sources say which tests of the suites it needs
-		p.addDependents(dir, false)
-	case embedded, path.Dir(file) == dir && path.Ext(file) == ".go" && !strings.HasSuffix(file, "_test.go"):
+	case embedded && dir != browser, // for web/dist, its sources decide
+		path.Dir(file) == dir && path.Ext(file) == ".go" && !strings.HasSuffix(file, "_test.go"):
 		p.changed[dir] = true
 	case featureOf(file, pages) != "":
 		p.addFeature(featureOf(file, pages))
@@ -92,18 +96,23 @@ func (p *planner) applyRules(file string) (dirs []string) {
 }
 
 // addDependents selects the packages that use a package or module.
-func (p *planner) addDependents(name string, withSuites bool) {
-	isFeature := name == features || featureOf(name, features) != ""
+func (p *planner) addDependents(name string) {
 	for dir, dependent := range p.packages {
-		if slices.Contains(suites, dir) {
-			if withSuites && !isFeature && (dependent.uses[name] || p.packages[binary].uses[name]) {
-				p.affected[dir] = true
-			}
-		} else if dependent.uses[name] {
+		if dependent.uses[name] || slices.Contains(suites, dir) && p.packages[binary].uses[name] {
 			p.affected[dir] = true
-			if feature := featureOf(dir, features); isFeature && feature != "" {
-				p.addFeature(feature)
-			}
+		}
+	}
+}
+
+// addImporters selects a feature's package, and those that import it.
+func (p *planner) addImporters(name string) {
+	for dir, importer := range p.packages {
+		if dir != name && !slices.Contains(importer.imports, name) {
+			continue
+		}
+		p.affected[dir] = true
+		if feature := featureOf(dir, features); feature != "" {
+			p.addFeature(feature)
 		}
 	}
 }

@@ -38,6 +38,7 @@ func TestPlan(t *testing.T) {
 		{files: "web/pins_test.go", want: "web:TestPins -web"},
 		{files: "web/window_test.go", want: "web"},
 		{files: "internal/features/notify/rule.go", want: "internal/features/webhook/outgoing cli/e2e:TestWebhookBacklog -cli/e2e"},
+		{files: "internal/features/search/search.go", want: "web:TestSearchAsTyped -web:TestPins -cluster -storage"},
 		{files: "Makefile", want: "make:check-api -web -cli/e2e -storage"},
 		{files: "go.mod go.sum", modules: "github.com/chromedp/chromedp v1.0.0", want: "web -storage -cluster"},
 		{files: "go.mod", modules: "go 1.27", want: "web storage internal/markup"},

@@ -38,6 +38,8 @@ var rules = []rule{
 	{paths: "Makefile internal/apilist/", target: "check-api"},
 	{paths: "Makefile go.mod bench/compare/", target: "test-compare"},
 
+	{paths: features, dir: "cli/node"},
+	{paths: features, dir: "cluster", tests: "Model"},
 	{paths: "web/dist/ web/test/ web/client/test/", dir: browser, tests: "SecondStart"},
 	{paths: "web/src/i18n/", dir: browser, tests: "Languages|Texts"},
 	{paths: "web/client/src/protocol/generated.ts", dir: browser, tests: "PackedClient"},
