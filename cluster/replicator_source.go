@@ -18,7 +18,7 @@ type source struct {
 	stalledLink *link     // a link that made no progress; skipped until nothing is missing
 	stopped     int64     // when from was asked to stop, as in status.Sent; 0: it was not
 	received    uint64    // the last seq that went to the committer, unless that failed
-	failed      bool      // events were not applied, and none have been since
+	failed      uint64    // the last seq that was not applied, since the request
 	have        uint64    // this node's seq of the origin, at the last check
 	since       time.Time // when that last changed
 	known       time.Time // since when events are known to be missing; zero: none are
@@ -80,7 +80,7 @@ func (s *source) stalled(o engine.Origin) bool {
 		return false
 	}
 	idle := len(s.from.apply) == 0 && s.from.lastEvents.age(p.written()) >= stallTimeout
-	return idle || s.failed || s.stopped != 0 || p.position.Seq(o) <= s.have
+	return idle || s.failed > s.have || s.stopped != 0 || p.position.Seq(o) <= s.have
 }
 
 // silent reports whether the link is probably broken. A node with clients does not wait for its timeout.
@@ -93,7 +93,7 @@ func (s *source) request(o engine.Origin, to *link, now time.Time) {
 	if s.from != nil && s.from != to && !s.from.ended() {
 		s.from.send(encodeFrame(frameWant, want{Origin: o, Stop: true}))
 	}
-	s.from, s.since, s.stopped, s.failed = to, now, 0, false
+	s.from, s.since, s.stopped, s.failed = to, now, 0, 0
 	if to != nil {
 		to.send(encodeFrame(frameWant, want{Origin: o, After: max(s.have, s.received)}))
 	}
@@ -119,7 +119,7 @@ func (c *Cluster) chooseLocked(o engine.Origin, stalledLink *link) (best *link) 
 func (c *Cluster) applying(last *engine.Event) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if s := c.streams[last.Origin]; s != nil && !s.failed {
+	if s := c.streams[last.Origin]; s != nil && s.failed <= s.have {
 		s.received = max(s.received, last.Seq)
 	}
 }
@@ -130,7 +130,10 @@ func (c *Cluster) applied(l *link, last *engine.Event, err error) {
 	<-l.apply
 	c.mu.Lock()
 	if s := c.streams[last.Origin]; s != nil {
-		if s.failed = err != nil; s.failed || s.received <= last.Seq {
+		if err != nil {
+			s.failed = max(s.failed, last.Seq)
+		}
+		if err != nil || s.received <= last.Seq {
 			s.received = 0
 		}
 	}
