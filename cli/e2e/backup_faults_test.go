@@ -33,6 +33,10 @@ func TestBackupBucketWithoutPeer(t *testing.T) {
 	n := backedUpNode(t, bucket, "--cluster-addr", freeAddress(t), "--join", peer.cluster)
 	n.start()
 	n.awaitBackup()
+	peer.stop() // it could start again behind a partition
+	n.awaitBackupProblem("out of reach", time.Now())
+	peer.start()
+	n.awaitBackup()
 	peer.kill()
 	const remedy = "klatch cluster leave --node "
 	n.awaitBackupProblem(remedy, time.Now())

@@ -9,7 +9,6 @@ import (
 	"github.com/klatch-chat/klatch/cli/config"
 	"github.com/klatch-chat/klatch/cli/internal/continuous"
 	"github.com/klatch-chat/klatch/cli/version"
-	"github.com/klatch-chat/klatch/cluster"
 	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/engine/api"
 	"github.com/klatch-chat/klatch/storage"
@@ -132,7 +131,7 @@ func (m *membership) acknowledged(ctx context.Context) (engine.Position, error) 
 		return p, nil // the others cannot acknowledge a write by themselves
 	}
 	for _, o := range append(before, m.Members()...) {
-		if !o.Reachable() && o.State != cluster.StateLeft {
+		if !o.Reachable() { // one that stopped in order may have started again, behind a partition
 			return p, fmt.Errorf("the member %s is out of reach, and may be accepting writes. Start or reconnect it or, if it is gone, run klatch cluster leave --node %[1]s", o.Node)
 		}
 	}
