@@ -100,7 +100,11 @@ func restoreBucket(ctx context.Context, c *cli.Context, url, data string, o cont
 	}
 	r, err = repository.Restore(ctx, data, o)
 	if errors.As(err, new(*continuous.DamageError)) && !o.AcceptLoss {
-		err = fmt.Errorf("%w. With --accept-loss the last state before it is used", err)
+		err = fmt.Errorf("%w. With --accept-loss the last state before it is used, if there is one", err)
+	}
+	if !r.Next.IsZero() {
+		fmt.Fprintf(c.App.ErrWriter, "klatch: some writes before --at are left out, because their upload has later ones too. For all of them, use --at %s\n",
+			r.Next.Truncate(time.Millisecond).Add(time.Millisecond).UTC().Format(time.RFC3339Nano))
 	}
 	for _, damage := range r.Accepted {
 		fmt.Fprintf(c.App.ErrWriter, "klatch: later writes may be lost: %s\n", terminal.Printable(damage.Error()))

@@ -280,5 +280,5 @@ func (s *Service) readBack(ctx context.Context, g *generation) (needed []engine.
 	for _, f := range inspection.Files() {
 		needed = append(needed, f.StoredFile)
 	}
-	return distinct(needed), s.repo.readSegments(ctx, g, time.Time{}, 2, func(*segment) error { return nil })
+	return distinct(needed), s.repo.readSegments(ctx, g, 2, func(*segment) error { return nil })
 }

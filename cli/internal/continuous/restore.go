@@ -44,6 +44,7 @@ type Restored struct {
 	Generation string
 	Version    string // of klatch, on that node
 	At         time.Time
+	Next       time.Time // of the following state, if that has writes from before the selected time too
 	Position   engine.Position
 
 	Lacks    []storage.NeededFile // uses of files that are missing or damaged
@@ -143,7 +144,17 @@ func (x *restoration) replay(ctx context.Context) error {
 		}
 	}()
 	var failed error // after a part of a capture was appended
-	err := x.readSegments(ctx, x.g, x.Selection.At, requestsAhead, func(s *segment) error {
+	err := x.readSegments(ctx, x.g, requestsAhead, func(s *segment) error {
+		if until := x.Selection.At; !until.IsZero() && s.At.After(until) {
+			some, all := s.writtenBefore(until)
+			if !all || !s.Whole {
+				if some && s.Whole {
+					x.Next = s.At
+				}
+				return errReached
+			}
+			s.At = until // only its upload came later
+		}
 		if !s.Whole {
 			return nil
 		}

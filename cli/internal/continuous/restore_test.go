@@ -336,3 +336,27 @@ func FuzzSegment(f *testing.F) {
 		}
 	})
 }
+
+// A time between two uploads selects the second, unless that has a later write. The reported point is such a time.
+func TestRestoreBetweenUploads(t *testing.T) {
+	t.Parallel()
+	n := newSite(t).newChat()
+	n.step()
+	for _, later := range []bool{false, true} {
+		shipped := n.store.Position()
+		n.post("before")
+		n.pass(time.Second)
+		at := n.now()
+		if n.pass(time.Second); later {
+			n.post("after")
+		}
+		must(t, n.backup.ship(t.Context()))
+		if later {
+			c := n.restore(Selection{At: at})
+			if at = c.Next; at.IsZero() || !c.Position.Equal(shipped) {
+				t.Errorf("got %s, want %s; the next state is of %s", c.Position, shipped, c.Next)
+			}
+		}
+		n.restoresWhole(Selection{At: at})
+	}
+}

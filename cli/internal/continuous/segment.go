@@ -50,6 +50,18 @@ func (s *segment) each(take func(*engine.Event) error) error {
 	})
 }
 
+// writtenBefore reports whether some events are dated before a time, and all in the minute before it.
+// Older stamps prove nothing: an import writes those.
+func (s *segment) writtenBefore(t time.Time) (some, all bool) {
+	all = true
+	_ = s.each(func(e *engine.Event) error { // continues has parsed them
+		before := e.Stamp < engine.StampAt(t)
+		some, all = some || before, all && before && e.Stamp >= engine.StampAt(t.Add(-time.Minute))
+		return nil
+	})
+	return some, some && all
+}
+
 // continues returns an error unless the events lead from a position to the segment's.
 func (s *segment) continues(from engine.Position) error {
 	last := map[engine.Origin]uint64{}
@@ -96,8 +108,8 @@ func (r *Repository) lastSegment(ctx context.Context, g *generation) (int, error
 
 var errReached = errors.New("the selected time is reached")
 
-// readSegments checks the segments of a generation up to a time, or all if that is zero, and passes them to take.
-func (r *Repository) readSegments(ctx context.Context, g *generation, until time.Time, ahead int, take func(*segment) error) error {
+// readSegments checks the segments of a generation, and passes them to take until that returns errReached.
+func (r *Repository) readSegments(ctx context.Context, g *generation, ahead int, take func(*segment) error) error {
 	last, err := r.lastSegment(ctx, g)
 	if err != nil {
 		return err
@@ -106,9 +118,6 @@ func (r *Repository) readSegments(ctx context.Context, g *generation, until time
 	err = parts.Read(ctx, last, ahead, func(ctx context.Context, i int) (*segment, error) {
 		return r.getSegment(ctx, g.name, i+1)
 	}, func(s *segment) error {
-		if !until.IsZero() && s.At.After(until) {
-			return errReached
-		}
 		if err := s.continues(have); err != nil {
 			return &DamageError{segmentName(g.name, s.Segment), err}
 		}

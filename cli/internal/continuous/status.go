@@ -3,6 +3,7 @@ package continuous
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"time"
 )
@@ -99,6 +100,9 @@ type peerState struct {
 // askPeers adds a goal. It returns no failure for the log, where the cluster reports its own.
 func (s *Service) askPeers(ctx context.Context) error {
 	if !s.cfg.Ready() {
+		if s.cfg.Now().Sub(s.started) > lateAfter {
+			s.update(func() { s.peers.err = errors.New("this node is not ready: klatch health says why") })
+		}
 		return errWaiting
 	}
 	asked := s.cfg.Now()
