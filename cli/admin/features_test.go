@@ -36,6 +36,9 @@ func TestFeatureCommandSendsWhatWasTyped(t *testing.T) {
 	}
 	node := make(chan string, 1)
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if strings.HasSuffix(r.URL.Path, "/stats") {
+			return // the look for older members
+		}
 		body, _ := io.ReadAll(r.Body)
 		node <- r.URL.Path + " " + strings.TrimSpace(string(body))
 		if strings.HasSuffix(r.URL.Path, "/gone") {

@@ -6,6 +6,7 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"os"
+	"slices"
 	"strings"
 	"syscall"
 	"testing"
@@ -16,7 +17,11 @@ import (
 // runAgainst runs a command of klatch admin against something in the place of a node.
 func runAgainst(t *testing.T, answer http.HandlerFunc, args ...string) (code int, stdout, stderr string) {
 	t.Helper()
-	s := httptest.NewServer(answer)
+	s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if !strings.HasSuffix(r.URL.Path, "/stats") || slices.Contains(args, "stats") { // other commands look for older members there
+			answer(w, r)
+		}
+	}))
 	defer s.Close()
 	defer http.DefaultClient.CloseIdleConnections()
 	var out, err strings.Builder
