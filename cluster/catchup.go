@@ -88,6 +88,14 @@ func (c *Cluster) noteAheadLocked(peer engine.Origin, p engine.Position) {
 	c.replan()
 }
 
+// known returns what the awaited peers have together.
+func (u *catchUp) known() (all engine.Position) {
+	for _, p := range u.ahead {
+		all = all.Merge(p)
+	}
+	return all
+}
+
 // forget stops waiting for a peer, and reports whether the node did.
 func (u *catchUp) forget(peer engine.Origin) (waited bool) {
 	_, waited = u.ahead[peer]
@@ -172,15 +180,12 @@ func (c *Cluster) progressLocked() *engine.Error {
 		done := mine.Behind(c.catchUp.from)
 		return unavailable(fmt.Sprintf("%s. It has %d of the %d events that it lacked", errCatchingUp.Message, done, done+missing))
 	}
-	if nodes := c.awaitedLocked(mine); len(nodes) > 0 {
-		for _, p := range c.catchUp.ahead {
-			known = known.Merge(p)
-		}
-		return unavailable(fmt.Sprintf("this node lacks %d events, and has no link to the nodes that have them (%s): use another node. "+
-			"Its operator must start them or, if they will never return, accept the loss with klatch cluster leave --node ID", known.Behind(mine), strings.Join(nodes, ", ")))
-	}
 	if !c.started {
 		return errSearching
+	}
+	if nodes := c.awaitedLocked(mine); len(nodes) > 0 {
+		return unavailable(fmt.Sprintf("this node lacks %d events, and has no link to the nodes that have them (%s): use another node. "+
+			"Its operator must start them or, if they will never return, accept the loss with klatch cluster leave --node ID", c.catchUp.known().Behind(mine), strings.Join(nodes, ", ")))
 	}
 	return errCatchingUp
 }

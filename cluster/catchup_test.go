@@ -64,6 +64,9 @@ func TestBehindWithoutLink(t *testing.T) {
 	if !b.refuses(waits)() {
 		t.Fatalf("after a restart: %v", b.Readiness())
 	}
+	if lag := b.cluster.Stats().Origins; len(lag) != 1 || lag[0].Events != 20 {
+		t.Errorf("its metrics have the lag %+v", lag)
+	}
 	must(t, b.cluster.Forget(a.cluster.Node()))
 	eventually(t, "it serves what it has", b.Ready)
 }

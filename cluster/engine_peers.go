@@ -45,6 +45,8 @@ func (c *Cluster) Accepting() error {
 	switch {
 	case !c.started:
 		return errSearching
+	case c.joining.Load() && c.restoreFirst:
+		return errRestoreFirst
 	case c.joining.Load() && len(c.links) == 0:
 		return errNotJoined
 	case c.unconfirmed.Load():

@@ -79,6 +79,11 @@ func (c *Cluster) plan() {
 		c.startSnapshotLocked(l)
 		return
 	}
+	for o, s := range c.streams {
+		if known.Seq(o) == 0 {
+			s.note(mine.Seq(o), 0, now) // the peers that had its events are gone
+		}
+	}
 	base, live := mine.Base(), c.liveLocked()
 	for o, seq := range known.All() {
 		if have := mine.Seq(o); live[o] || seq > have || base.Seq(o) < seq {

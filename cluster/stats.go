@@ -190,6 +190,12 @@ func (c *Cluster) Stats() Stats {
 			s.Origins = append(s.Origins, OriginStats{o.String(), st.ahead, time.Since(st.known)})
 		}
 	}
+	mine := c.store.Position()
+	for o, seq := range c.catchUp.known().Beyond(mine).All() {
+		if st := c.streams[o]; st == nil || st.ahead == 0 { // no linked peer has them
+			s.Origins = append(s.Origins, OriginStats{o.String(), seq - mine.Seq(o), time.Since(c.begun)})
+		}
+	}
 	return s
 }
 

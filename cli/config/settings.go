@@ -142,7 +142,7 @@ var Settings = []setting{
 		Usage: "how often new writes go to --backup-bucket: about the most that a lost disk costs",
 		Set:   setBackupEvery},
 	{Name: "backup-keep", recent: true, Value: "DURATION", Fallback: "7d",
-		Usage: "how far back --backup-bucket can be restored; it holds deleted content for that long",
+		Usage: "how far back --backup-bucket can be restored, at least 1h; it holds deleted content for that long",
 		Set:   setBackupKeep},
 	{Name: "backup-key", Shape: secretShape, Value: "KEY",
 		Usage: "encrypt --backup-bucket with this secret key of age-keygen; without it the backup is lost; better in the environment, because other users of the machine can see flags",

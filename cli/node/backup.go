@@ -40,22 +40,6 @@ func openBackup(ctx context.Context, c config.Config) (*continuous.Repository, e
 	return r, nil
 }
 
-// restoreAdvice returns cluster.Config.RestoreAdvice. Unlike a single node, an empty member must start:
-// its peers may have the data.
-func restoreAdvice(ctx context.Context, c config.Config, r *continuous.Repository, store *storage.Store) string {
-	if r == nil || !c.Clustered() || !isNew(store) {
-		return ""
-	}
-	advice := fmt.Sprintf("stop this node, empty %s, run klatch admin restore %s --data %[1]s, and start it again. For a new installation, use another prefix in --backup-bucket", c.Data, c.Backup.Bucket)
-	switch err := checkRepository(ctx, r, store.Position()); {
-	case errors.Is(err, continuous.ErrForeign):
-		return advice
-	case err != nil && !c.Stateless():
-		return fmt.Sprintf("--backup-bucket could not be read (%v): restart this node when it can. If it has a backup, %s", err, advice)
-	}
-	return ""
-}
-
 // isNew reports whether a store has no event but its node's key.
 func isNew(store *storage.Store) bool { return store.Position().Behind(engine.Position{}) <= 1 }
 
@@ -66,22 +50,25 @@ func checkRepository(ctx context.Context, r *continuous.Repository, have engine.
 }
 
 // checkBackup reports a wrong setting at the first start with a URL. Later the bucket never delays or
-// prevents a start.
-func checkBackup(ctx context.Context, c config.Config, r *continuous.Repository, store *storage.Store) error {
+// prevents a start. An empty member starts beside a backup, because its peers may have the data; it gets
+// cluster.Config.RestoreAdvice.
+func checkBackup(ctx context.Context, c config.Config, r *continuous.Repository, store *storage.Store) (advice string, _ error) {
 	if checked, _ := store.Local(checkedBackup); r == nil || string(checked) == c.Backup.Bucket {
-		return nil
+		return "", nil
 	}
 	switch err := checkRepository(ctx, r, store.Position()); {
 	case err == nil:
 		_ = store.SetLocal(checkedBackup, []byte(c.Backup.Bucket)) // a node must start on a full disk, too
-	case errors.Is(err, files.ErrUnreachable) && (c.Stateless() || !store.Position().IsZero()):
+	case errors.Is(err, files.ErrUnreachable) && (c.Stateless() || !isNew(store)):
 		// An outage must not stop a restored node, or a stateless one, each of whose starts is a first one.
 	case !errors.Is(err, continuous.ErrForeign):
-		return fmt.Errorf("--backup-bucket: %w", err)
+		return "", fmt.Errorf("--backup-bucket: %w", err)
 	case !c.Clustered(): // a new member has no history yet
-		return fmt.Errorf("--backup-bucket: %w: give this one its own prefix, or restore that backup into an empty directory", err)
+		return "", fmt.Errorf("--backup-bucket: %w: give this one its own prefix, or restore that backup into an empty directory", err)
+	case isNew(store):
+		advice = fmt.Sprintf("stop this node, empty %s, run klatch admin restore %s --data %[1]s, and start it again. For a new installation, use another prefix in --backup-bucket", c.Data, c.Backup.Bucket)
 	}
-	return nil
+	return advice, nil
 }
 
 // startBackup starts the continuous backup, if there is one.

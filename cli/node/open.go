@@ -66,7 +66,8 @@ func (n *node) open(ctx context.Context, c config.Config) (err error) {
 	if err := store.ImportComplete(); err != nil {
 		return fmt.Errorf("%w. Run klatch admin import with the whole export again, or klatch admin import --as-is to keep what is there", err)
 	}
-	if err := checkBackup(ctx, c, backups, store); err != nil {
+	advice, err := checkBackup(ctx, c, backups, store)
+	if err != nil {
 		return err
 	}
 	uploads, err := n.openFiles(ctx, c, store)
@@ -74,7 +75,6 @@ func (n *node) open(ctx context.Context, c config.Config) (err error) {
 		return err
 	}
 	n.close = append(n.close, n.leaveBucket, uploads.Close)
-	advice := restoreAdvice(ctx, c, backups, store)
 	n.hasHistory = advice != "" || !isNew(store)
 	e, err := n.openEngine(c, store, uploads, advice)
 	if err != nil {
