@@ -37,6 +37,7 @@ func (n *groupNode) postBackedUp(body string) (at string) {
 	n.t.Helper()
 	_, err := post(rest(n.t, n.url(), "ada", "tea"), "tea", posting{Body: body})
 	mustSucceed(n.t, err)
+	n.awaitBackup() // its upload may have later events too, so the time must follow that
 	return n.awaitBackup().UTC().Format(time.RFC3339Nano)
 }
 

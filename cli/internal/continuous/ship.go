@@ -66,6 +66,9 @@ func (s *Service) ship(ctx context.Context) error {
 	}
 	s.update(func() {
 		if w.damage == nil {
+			if s.shipped.At.IsZero() {
+				s.peers.earliest = at
+			}
 			s.shipped = point{At: at, Position: w.last.Position}
 		}
 	})

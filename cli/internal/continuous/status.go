@@ -87,14 +87,18 @@ func (s *Service) eventsUntilLocked() time.Time {
 	for p := &s.peers; len(p.goals) > 0 && s.shipped.Position.Covers(p.goals[0].Position); p.goals = p.goals[1:] {
 		p.reached = p.goals[0].At
 	}
+	if s.peers.reached.Before(s.peers.earliest) {
+		return time.Time{}
+	}
 	return earlier(s.shipped.At, s.peers.reached)
 }
 
 // peerState is what the node knows about the writes of its cluster.
 type peerState struct {
-	goals   []point   // each Position has all writes before its At, and is not in the bucket yet; oldest first
-	reached time.Time // of the last goal that is in the bucket
-	err     error     // of the last call of Config.Peers
+	goals    []point   // each Position has all writes before its At, and is not in the bucket yet; oldest first
+	reached  time.Time // of the last goal that is in the bucket
+	earliest time.Time // of the first restore point since the start or a repair; none may exist before it
+	err      error     // of the last call of Config.Peers
 }
 
 // askPeers adds a goal. It returns no failure for the log, where the cluster reports its own.

@@ -218,3 +218,20 @@ func TestRequestsPerMonth(t *testing.T) {
 		}
 	}
 }
+
+// The peers may respond before the first snapshot begins. No restore reaches back to that time.
+func TestPointIsWithinTheBackup(t *testing.T) {
+	t.Parallel()
+	n := newSite(t).newChat()
+	n.backup.cfg.Peers = func(context.Context) (engine.Position, error) { return engine.Position{}, nil }
+	must(t, n.backup.askPeers(t.Context()))
+	n.pass(time.Second)
+	if n.step(); !n.backup.Stats().Current.IsZero() {
+		t.Errorf("%+v", n.backup.Stats())
+	}
+	must(t, n.backup.askPeers(t.Context()))
+	at := n.backup.Stats().Current
+	if n.restoresWhole(Selection{At: at}); at.IsZero() {
+		t.Error("no point is reported")
+	}
+}
