@@ -45,8 +45,9 @@ func (r *run) history(ctx context.Context) error {
 		l.tally.all.Reset() // of the filling
 		l.tally.interval.Reset()
 	})
-	f.countFrom(f.since() + int64(r.cfg.Warmup))
-	err = p.run(ctx, f.since)
+	start := f.since()
+	f.countFrom(start + int64(r.cfg.Warmup))
+	err = p.run(ctx, start, f.since)
 	r.settle(ctx, f.answered, p.taken)
 	r.result.Usage, r.result.Series = watch.stop()
 	if err != nil {

@@ -38,14 +38,13 @@ type pacer struct {
 
 func (p *pacer) taken() uint64 { return p.sent - p.unsent }
 
-// run sends until the time is over.
-func (p *pacer) run(ctx context.Context, since func() int64) error {
+// run sends from begin until the time is over.
+func (p *pacer) run(ctx context.Context, begin int64, since func() int64) error {
 	defer preciseTimers()()
 	var shortest time.Duration
 	if p.rate*burstEvery.Seconds() > 1 {
 		shortest = burstEvery
 	}
-	begin := since()
 	for i := range int(p.rate * p.total.Seconds()) {
 		at := begin + int64(float64(i)/p.rate*float64(time.Second))
 		behind := since() - at
@@ -101,9 +100,10 @@ func (r *run) fanoutOf(ctx context.Context, send func(i int, at int64) bool) err
 		p.hopeless = f.hopeless
 	}
 	watch, received := r.watch(f), f.received()
-	f.countFrom(f.since() + int64(r.cfg.Warmup))
+	start := f.since()
+	f.countFrom(start + int64(r.cfg.Warmup))
 	begun := time.Now()
-	err = p.run(ctx, f.since)
+	err = p.run(ctx, start, f.since)
 	ended, inTime := time.Now(), f.delivered()
 	if took := ended.Sub(begun); took > p.total+backlogAfter { // the generator has not kept its rate
 		p.total = took

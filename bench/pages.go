@@ -38,10 +38,11 @@ func (r *run) pages(ctx context.Context) error {
 	reads, posts := r.pacer(), r.pacer()
 	reads.send = p.toRead(crew)
 	posts.send, posts.rate, posts.progress = p.toWrite(posters), r.cfg.Posts, func(float64) {}
-	p.countFrom(p.since() + int64(r.cfg.Warmup))
+	start := p.since()
+	p.countFrom(start + int64(r.cfg.Warmup))
 	ended := make(chan error, 1)
-	go func() { ended <- posts.run(ctx, p.since) }()
-	if err = reads.run(ctx, p.since); err == nil {
+	go func() { ended <- posts.run(ctx, start, p.since) }()
+	if err = reads.run(ctx, start, p.since); err == nil {
 		err = <-ended
 	} else {
 		cancel()
