@@ -16,6 +16,7 @@ const (
 	kills        = 2
 	loadPosts    = 200 // of each round
 	loadBefore   = 50  // of them before the kill
+	loadAfter    = 50  // of them wait for it
 )
 
 // TestCluster (I1, I5, I7, I8) has two people behind a load balancer without
@@ -64,7 +65,8 @@ func newClusterTest(t *testing.T) *clusterTest {
 
 func (x *clusterTest) round(t *testing.T, i int) {
 	t.Helper()
-	acked := x.load(t, i)
+	killed := make(chan struct{})
+	acked := x.load(t, i, killed)
 	await(t, "posts before the kill", func() bool { return acked.Load() >= loadBefore })
 	n := x.nodes[slices.IndexFunc(x.nodes, func(n *node) bool { return n.addr == x.adasDoor.servedBy() })]
 	if slices.Contains(x.killed, n.addr) {
@@ -72,9 +74,7 @@ func (x *clusterTest) round(t *testing.T, i int) {
 	}
 	x.killed = append(x.killed, n.addr)
 	n.kill()
-	if acked.Load() == loadPosts {
-		t.Fatal("the load was over before the kill")
-	}
+	close(killed)
 	for _, w := range []*window{x.ada, x.bob} {
 		x.say(w, fmt.Sprintf("%s after kill %d", w.Name, i))
 	}
@@ -102,7 +102,7 @@ func (x *clusterTest) offline(body string) {
 }
 
 // load posts what a round has, and counts what is acknowledged.
-func (x *clusterTest) load(t *testing.T, round int) (acked *atomic.Int64) {
+func (x *clusterTest) load(t *testing.T, round int, killed <-chan struct{}) (acked *atomic.Int64) {
 	acked = new(atomic.Int64)
 	var all []string
 	for i := range loadPosts {
@@ -112,7 +112,14 @@ func (x *clusterTest) load(t *testing.T, round int) (acked *atomic.Int64) {
 	var posting sync.WaitGroup
 	t.Cleanup(posting.Wait)
 	posting.Go(func() {
-		for _, body := range all {
+		for i, body := range all {
+			if i == loadPosts-loadAfter {
+				select {
+				case <-killed:
+				case <-t.Context().Done():
+					return
+				}
+			}
 			if err := x.grace.insist("POST", "/rooms/"+x.room+"/messages", map[string]string{"body": body, "nonce": body}, nil); err != nil {
 				t.Errorf("%s: %v", body, err)
 				return
