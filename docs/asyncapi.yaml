@@ -124,6 +124,7 @@ channels:
       client.edit: {$ref: '#/components/messages/client.edit'}
       client.finish: {$ref: '#/components/messages/client.finish'}
       client.follow: {$ref: '#/components/messages/client.follow'}
+      client.get: {$ref: '#/components/messages/client.get'}
       client.hello: {$ref: '#/components/messages/client.hello'}
       client.history: {$ref: '#/components/messages/client.history'}
       client.join: {$ref: '#/components/messages/client.join'}
@@ -295,6 +296,17 @@ operations:
         - {$ref: '#/channels/session/messages/server.ack'}
         - {$ref: '#/channels/session/messages/server.error'}
     summary: Follows a message's thread, or stops following it
+  get:
+    action: receive
+    channel: {$ref: '#/channels/session'}
+    messages:
+      - {$ref: '#/channels/session/messages/client.get'}
+    reply:
+      channel: {$ref: '#/channels/session'}
+      messages:
+        - {$ref: '#/channels/session/messages/server.ack'}
+        - {$ref: '#/channels/session/messages/server.error'}
+    summary: Requests GET routes of REST, except files and /admin. Later frames do not wait for it. Over Socket.IO every status is 400
   hello:
     action: receive
     channel: {$ref: '#/channels/session'}
@@ -761,6 +773,17 @@ components:
           ref: {$ref: '#/components/schemas/Ref'}
           remove: {type: boolean}
           type: {const: follow}
+    client.get:
+      name: get
+      summary: Requests GET routes of REST, except files and /admin. Later frames do not wait for it. Over Socket.IO every status is 400
+      payload:
+        type: object
+        required: [type, paths]
+        properties:
+          paths: {type: array, description: 'GET routes below /api/v1, with their queries', items: {type: string}, minItems: 1, maxItems: 32}
+          position: {$ref: '#/components/schemas/Position', description: 'Of a write, perhaps on another node, that the responses must show'}
+          ref: {$ref: '#/components/schemas/Ref'}
+          type: {const: get}
     client.hello:
       name: hello
       summary: Opens the session; the first frame, sent once
@@ -1092,6 +1115,7 @@ components:
           - {$ref: '#/components/schemas/AppendAck'}
           - {$ref: '#/components/schemas/AckJoin'}
           - {$ref: '#/components/schemas/AckHistory'}
+          - {$ref: '#/components/schemas/GetAck'}
           - {$ref: '#/components/schemas/AckSearch'}
           - {$ref: '#/components/schemas/ThreadAck'}
           - {$ref: '#/components/schemas/ActivityAck'}
@@ -1740,6 +1764,14 @@ components:
         thread: {$ref: '#/components/schemas/Thread', description: 'Absent without replies, and in results of a search'}
         thread_only: {type: boolean, description: 'A reply that only its thread shows, not the room''s timeline', const: true}
         user: {$ref: '#/components/schemas/Id'}
+    GetAck:
+      type: object
+      description: The response to get
+      required: [type, responses]
+      properties:
+        ref: {$ref: '#/components/schemas/Ref'}
+        responses: {type: array, description: In the order of the paths, items: {$ref: '#/components/schemas/PathResponse'}}
+        type: {const: ack}
     Heartbeat:
       type: object
       description: How long the server may be silent
@@ -1819,6 +1851,14 @@ components:
         level: {type: string, description: 'Applies to rooms without a level of their own; absent: mentions, or all in app mode. Direct rooms have all, unless this is nothing', enum: [all, mentions, nothing]}
         quiet_hours: {$ref: '#/components/schemas/QuietHours'}
       additionalProperties: false
+    PathResponse:
+      type: object
+      description: What GET returns for one path
+      required: [status]
+      properties:
+        body: {description: 'The route''s result, or a problem'}
+        retry_after_ms: {type: integer, minimum: 1}
+        status: {type: integer, description: 'Of HTTP. After 400 and 413, request the path by HTTP'}
     Pin:
       type: object
       description: A pinned message

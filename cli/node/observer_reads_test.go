@@ -50,6 +50,7 @@ var observedReads = map[string][]string{
 var observedFrames = map[string]object{
 	"activity": {}, "reports": {}, "preferences": {}, "search": {"q": "{word}"},
 	"history": {"room": "{room}"}, "pins": {"room": "{room}"}, "room_bans": {"room": "{room}"}, "thread": {"id": "{id}"},
+	"get": {"paths": []string{"/rooms/{room}", "/rooms/{room}/messages?details=true", "/rooms/{room}/pins"}},
 }
 
 // The observer must know every route and frame. Before you add a name to these lists, ask what it can show

@@ -38,17 +38,11 @@ func (o *operation) readView(r *request, v view) (*cacheEntry, source, *inflight
 			return nil, 0, engine.ErrUnauthorized
 		}
 		if waited {
-			if now, err = o.view(o.server, r); err != nil {
+			if now, err = o.viewFor(r); err != nil {
 				return nil, 0, err
 			}
-			now = o.server.forReader(now, r.who)
 		}
-		if now.live || uncached(r.Request) {
-			k, how, err = c.pass(now)
-		} else {
-			k, how, err = c.get(o.name, now, user, o.ttl)
-		}
-		if err != nil {
+		if k, how, err = o.entryOf(r, now); err != nil {
 			return nil, 0, err
 		}
 		return k, len(k.plain.body), nil

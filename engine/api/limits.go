@@ -60,7 +60,7 @@ func policyOf(name string, r engine.Rate) []string {
 	return []string{fmt.Sprintf("%s;q=%d;w=%d", name, burst, int64(math.Ceil(float64(burst)/r.PerSecond)))}
 }
 
-// take takes a token, and adds what is left to the answer's header.
+// take takes a token, and adds what is left to the answer's header, unless that is nil.
 func (q *quota[K]) take(h http.Header, key K) error {
 	if q.policy == nil {
 		return nil
@@ -81,8 +81,10 @@ func takeOwn(h http.Header, e *engine.Engine, who *engine.Identity) error {
 }
 
 func granted(h http.Header, name string, policy []string, g engine.Grant) error {
-	h["Ratelimit-Policy"] = policy
-	h["Ratelimit"] = []string{name + ";r=" + strconv.Itoa(g.Left) + ";t=" + strconv.FormatInt(seconds(g.Full), 10)}
+	if h != nil {
+		h["Ratelimit-Policy"] = policy
+		h["Ratelimit"] = []string{name + ";r=" + strconv.Itoa(g.Left) + ";t=" + strconv.FormatInt(seconds(g.Full), 10)}
+	}
 	if !g.OK {
 		return engine.RateError(g.Wait)
 	}

@@ -113,11 +113,10 @@ func (o *operation) answer(w http.ResponseWriter, r *request) error {
 
 // show answers a GET, from the cache if possible.
 func (o *operation) show(w http.ResponseWriter, r *request) error {
-	v, err := o.view(o.server, r)
+	v, err := o.viewFor(r)
 	if err != nil {
 		return err
 	}
-	v = o.server.forReader(v, r.who)
 	k, how, hold, err := o.readView(r, v)
 	if err != nil {
 		return err
@@ -127,10 +126,31 @@ func (o *operation) show(w http.ResponseWriter, r *request) error {
 		hold.Sending(abortOf(w))
 	}
 	o.server.sendEntry(w, r.Request, &o.fields, k, how)
+	o.prefetchOlder(r, v, k, how)
+	return nil
+}
+
+// viewFor checks the caller's rights, and returns the view that they see.
+func (o *operation) viewFor(r *request) (view, error) {
+	v, err := o.view(o.server, r)
+	if err != nil {
+		return v, err
+	}
+	return o.server.forReader(v, r.who), nil
+}
+
+// entryOf returns the response of a view, from the cache if possible.
+func (o *operation) entryOf(r *request, v view) (*cacheEntry, source, error) {
+	if v.live || uncached(r.Request) {
+		return o.server.responses.pass(v)
+	}
+	return o.server.responses.get(o.name, v, r.who.User, o.ttl)
+}
+
+func (o *operation) prefetchOlder(r *request, v view, k *cacheEntry, how source) {
 	if how != bypass && v.older != nil && !k.prev.IsZero() {
 		o.server.responses.prefetch(o.name, v.older(k.prev), r.who.User, o.ttl)
 	}
-	return nil
 }
 
 // admit checks whether a request may run (I8, I9).
@@ -218,9 +238,15 @@ func (o *operation) authenticate(r *request, token string) (err error) {
 		return err
 	}
 	r.requestInfo.user = r.who.User
-	if err == nil {
-		err = scopes.Admit(r.Context(), o.server.core, r.who, o.id)
+	if err != nil {
+		return err
 	}
+	return o.authorize(r)
+}
+
+// authorize checks that the caller's token and role allow the operation.
+func (o *operation) authorize(r *request) error {
+	err := scopes.Admit(r.Context(), o.server.core, r.who, o.id)
 	if err == nil && o.admin {
 		err = o.server.engine.Administers(r.who)
 	}

@@ -23,6 +23,7 @@ type server struct {
 	public     *url.URL     // PublicURL; nil: unknown
 	mux        *http.ServeMux
 	operations *http.ServeMux // only operations, to look up the methods of a path
+	gets       *http.ServeMux // the operations that the frame get may call
 	responses  *responses
 	budget     *inflight.Budget
 	exports    *exports
@@ -57,6 +58,7 @@ func New(c Config) (Handler, error) {
 	}
 	s := &server{
 		Config: c, engine: c.Engine, core: (*core.Engine)(c.Engine), mux: http.NewServeMux(), operations: http.NewServeMux(),
+		gets:      http.NewServeMux(),
 		requests:  newRequestIDs(),
 		budget:    inflight.New(),
 		exports:   newExports(&c),
@@ -88,6 +90,7 @@ func (s *server) mount() {
 		o := s.operation(rt)
 		s.mux.Handle(rt.method+" "+o.name, o)
 		s.operations.Handle(rt.method+" "+o.name, o)
+		s.mountInProcess(o)
 	}
 	s.mountProvider()
 	s.mountEndpoints()
@@ -134,7 +137,7 @@ func (s *server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 			return
 		}
 		r.Header.Set("X-Request-Id", infoOf(r).id) // identifies its log lines
-		h.ServeHTTP(w, r)                          // takes the connection over, so nothing of ours may wrap w
+		h.ServeHTTP(w, s.withRoutes(r))            // takes the connection over, so nothing of ours may wrap w
 		return
 	}
 	s.observed(w, r, s.dispatch)
@@ -210,8 +213,10 @@ func (s *server) refuse(w http.ResponseWriter, r *http.Request, operations *http
 		s.refuseMethod(w, r, allowed)
 		return
 	}
-	s.fail(w, r, &engine.Error{Code: engine.CodeNotFound, Message: "no route matches this path"})
+	s.fail(w, r, errNoRoute)
 }
+
+var errNoRoute = &engine.Error{Code: engine.CodeNotFound, Message: "no route matches this path"}
 
 func (s *server) refuseMethod(w http.ResponseWriter, r *http.Request, allowed string) {
 	w.Header().Set("Allow", allowed)

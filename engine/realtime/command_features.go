@@ -98,15 +98,23 @@ func (a *featureAck) plainResult() any {
 	if a.Result == nil {
 		return a
 	}
-	text, err := json.Marshal(a.Result)
-	d := json.NewDecoder(bytes.NewReader(text))
-	d.UseNumber()
 	ack := *a
-	if ack.Result = nil; err != nil || d.Decode(&ack.Result) != nil {
-		return unwritable
+	text, err := json.Marshal(a.Result)
+	if err == nil {
+		ack.Result, err = plainJSON(text)
 	}
-	if ack.Result, err = plain(ack.Result, -dataDepth); err != nil { // a result may contain an app's data
+	if err != nil {
 		return unwritable
 	}
 	return &ack
+}
+
+// plainJSON decodes the JSON of a result into plain values.
+func plainJSON(text []byte) (v any, err error) {
+	d := json.NewDecoder(bytes.NewReader(text))
+	d.UseNumber()
+	if err := d.Decode(&v); err != nil {
+		return nil, err
+	}
+	return plain(v, -dataDepth) // a result may contain an app's data
 }

@@ -5,6 +5,7 @@ import (
 	"sync/atomic"
 
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/engine/internal/inprocess"
 )
 
 var (
@@ -41,12 +42,14 @@ type connection struct {
 	// Fixed when it is made.
 	handler       *Handler
 	address       netip.Addr
-	name          string // in the log: see sessionName
-	directMarkers bool   // the client asked for markers=direct
+	name          string           // in the log: see sessionName
+	routes        inprocess.Routes // for get; nil: there are none
+	directMarkers bool             // the client asked for markers=direct
 
 	// Owned by the goroutine that reads frames.
 	refused int           // consecutive frames that exceeded the rate
 	posts   chan struct{} // holds one value for each post that is being committed; made by the first
+	gets    *gets         // made by the first
 
 	// Set before opening.ready closes.
 	who     *engine.Identity // nil if hello failed
@@ -67,6 +70,9 @@ func (c *connection) admitted() bool {
 
 // handle answers one frame.
 func (c *connection) handle(f *frame, err error) {
+	if err == nil && f.Type == typeGet && c.startGet(f) {
+		return
+	}
 	if wait := c.allow(f); wait != nil {
 		c.overRate(f.Ref, wait)
 		return
@@ -132,6 +138,7 @@ func (c *connection) end(why ...any) {
 	if s := c.session.Load(); s != nil {
 		s.Close()
 	}
+	c.gets.stop()
 	if !c.entered.IsZero() {
 		c.handler.users.leave(c.entered)
 	}

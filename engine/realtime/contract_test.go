@@ -153,6 +153,7 @@ func (c conversation) threading() {
 }
 
 func (c conversation) pages(id string) {
+	want(c.t, c.b.call(57, fields{"type": "get", "paths": []any{"/me"}}), fields{"responses": []any{fields{"status": int64(400)}}}) // this node has no REST
 	page := c.b.call(10, fields{"type": "history", "room": "lobby", "limit": int64(2)})
 	if items := page["items"].([]any); len(items) != 2 || page["next"] != nil || page["prev"] == nil {
 		c.t.Errorf("newest page: %v", page)

@@ -28,6 +28,7 @@ var clientFrames = []clientFrame{
 	{typeJoin, (*connection).join, "room", joinAck{}, "Makes the user a member of a public room"},
 	{typeLeave, (*connection).leave, "room", ackFrame{}, "Ends the membership"},
 	{typeHistory, (*connection).history, "room before? after? around? limit? collapsed? thread?", historyAck{}, "Requests a page of a room or thread: the newest, or that before, after or around a message"},
+	{typeGet, (*connection).refuseGet, "paths position?", getAck{}, "Requests GET routes of REST, except files and /admin. Later frames do not wait for it. Over Socket.IO every status is 400"},
 	{typeSearch, (*connection).search, "q after? limit? time_zone? utc_offset? language?", searchAck{}, "Finds messages in the user's rooms, newest first; with in:, in any room that they may read"},
 	{typeRead, (*connection).read, "room id", ackFrame{}, "Moves the user's read marker to a message, never backwards"},
 	{typeThread, (*connection).thread, "id", threadAck{}, "Asks whether the user follows a message's thread, and what is unread in it"},

@@ -16,6 +16,7 @@ import (
 	"go.uber.org/goleak"
 
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/engine/api"
 	"github.com/klatch-chat/klatch/engine/client"
 	"github.com/klatch-chat/klatch/engine/socket"
 	"github.com/klatch-chat/klatch/internal/pipenet"
@@ -40,6 +41,7 @@ type node struct {
 
 	handler atomic.Pointer[Handler]
 	sockets *socket.Server
+	front   atomic.Pointer[api.Handler] // see serveAPI
 
 	socketIO        atomic.Pointer[SocketIO]
 	socketIOSockets *socket.Server
@@ -78,7 +80,22 @@ func (n *node) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		n.socketIO.Load().ServeHTTP(w, r)
 		return
 	}
+	if front := n.front.Load(); front != nil {
+		(*front).ServeHTTP(w, r)
+		return
+	}
 	n.handler.Load().ServeHTTP(w, r)
+}
+
+// serveAPI puts the REST API in front of the WebSockets, as a whole node has it.
+func (n *node) serveAPI(c api.Config) api.Handler {
+	n.t.Helper()
+	c.Engine, c.Realtime = n.engine, n.handler.Load()
+	rest, err := api.New(c)
+	noError(n.t, err)
+	n.t.Cleanup(func() { noError(n.t, rest.Close()) })
+	n.front.Store(&rest)
+	return rest
 }
 
 func (n *node) start() {

@@ -31,6 +31,7 @@ var frameFields = map[string]fields{
 	typeJoin:                       {"room": "$room"},
 	typeLeave:                      {"room": "$room"},
 	typeHistory:                    {"room": "$room"},
+	typeGet:                        {"paths": []any{"/me"}},
 	typeSearch:                     {"q": "$search"},
 	typeRead:                       {"room": "$room", "id": "$message"},
 	typeTyping:                     {"room": "$room"},

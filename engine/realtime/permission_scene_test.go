@@ -42,16 +42,7 @@ func newHouse(t *testing.T, picture []byte) *house {
 	noError(t, err)
 	t.Cleanup(func() { noError(t, uploads.Close()) })
 	h := &house{node: newNode(t, nodeConfig{engine: engine.Config{Uploads: uploads}}), files: uploads, people: map[string]account{"nobody": {}, "operator": {}}}
-	if h.rest, err = api.New(api.Config{
-		Engine: h.engine, Files: uploads, Version: "test", Figures: func() api.NodeStats { return api.NodeStats{} },
-	}); err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() {
-		if err := h.rest.Close(); err != nil {
-			t.Error(err)
-		}
-	})
+	h.rest = h.serveAPI(api.Config{Files: uploads, Version: "test", Figures: func() api.NodeStats { return api.NodeStats{} }})
 	h.picture = picture
 	enginetest.OpenMailbox(t, (*core.Engine)(h.engine))
 	h.people["administrator"] = h.administrator(t)

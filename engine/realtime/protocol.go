@@ -33,7 +33,7 @@ import (
 // The first frame is hello, within the handshake's time. Its token may also come
 // in the Authorization header or, from our own pages, in the cookie. Every other
 // frame is answered by an ack with its result or by an error, either with its ref
-// if it had one. Frames may follow each other without waiting; all but posts
+// if it had one. Frames may follow each other without waiting; all but posts and gets
 // are done one after the other. With markers=direct, a read without ref gets no ack
 // and is stored later (see engine.Session.MarkRead).
 //
@@ -80,6 +80,7 @@ const (
 	typeJoin       = "join"
 	typeLeave      = "leave"
 	typeHistory    = "history"
+	typeGet        = "get"
 	typeSearch     = "search"
 	typeRead       = "read"
 	typeThread     = "thread"
@@ -155,6 +156,9 @@ type frame struct {
 	After  string `json:"after" schema:"minLength=1"` // an id, or next of the previous page
 	Around string `json:"around" schema:"Id"`
 	Limit  *int   `json:"limit,omitempty" schema:"minimum=1,maximum=200,default=50"`
+
+	Paths    []string `json:"paths" schema:"minItems=1,maxItems=32"` // GET routes below /api/v1, with their queries
+	Position string   `json:"position" schema:"Position"`            // of a write, perhaps on another node, that the responses must show
 
 	Query     string `json:"q" schema:"minLength=1,maxLength=2000"`                    // words, "phrases", -words and filters, as GET /search takes them
 	TimeZone  string `json:"time_zone"`                                                // where the days in q begin, such as Europe/Berlin

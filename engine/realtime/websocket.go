@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/engine/internal/inprocess"
 	"github.com/klatch-chat/klatch/engine/socket"
 )
 
@@ -36,6 +37,7 @@ func (l *webSocketLink) tell(_ *int64, answer any) { l.Send(l.Encode(answer)) }
 func newWebSocket(h *Handler, r *http.Request, release func()) *webSocket {
 	offered := h.offeredToken(r)
 	c := &webSocket{connection: connection{handler: h, address: addressOf(r.RemoteAddr), name: sessionName(r.Header)}, release: release}
+	c.routes = inprocess.From(r.Context())
 	c.sessionOpening.Store(newSessionOpening(offered))
 	return c
 }

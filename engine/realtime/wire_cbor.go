@@ -142,6 +142,8 @@ func cborShape(notice any) any {
 		}
 	case *featureAck:
 		return n.plainResult()
+	case *getAck:
+		return n.plainBodies()
 	case *historyAck:
 		ack := &cborHistoryAck{historyAck: *n, Items: make([]message, len(n.Items))}
 		for i, m := range n.Items {

@@ -38,6 +38,9 @@ func (b *jsonBuffer) encode(v any) []byte {
 	if r := longReady(v); r != nil {
 		return b.encodeReady(r)
 	}
+	if a, ok := v.(*getAck); ok {
+		return b.encodeGet(a)
+	}
 	b.Reset()
 	if object, ok := appendCommon(b.AvailableBuffer(), v); ok {
 		b.Write(object)

@@ -442,6 +442,16 @@ export interface ClientFollow {
   remove?: boolean;
 }
 
+/** Requests GET routes of REST, except files and /admin. Later frames do not wait for it. Over Socket.IO every status is 400 */
+export interface ClientGet {
+  type: "get";
+  /** GET routes below /api/v1, with their queries */
+  paths: string[];
+  /** Of a write, perhaps on another node, that the responses must show */
+  position?: string;
+  ref?: number;
+}
+
 /** Opens the session; the first frame, sent once */
 export interface ClientHello {
   type: "hello";
@@ -942,6 +952,14 @@ export interface FoundMessage {
   thread?: Thread;
   /** A reply that only its thread shows, not the room's timeline */
   thread_only?: boolean;
+}
+
+/** The response to get */
+export interface GetAck {
+  type: "ack";
+  /** In the order of the paths */
+  responses: PathResponse[];
+  ref?: number;
 }
 
 /** A named list of people */
@@ -1672,6 +1690,15 @@ export interface PasswordReset {
   email: string;
 }
 
+/** What GET returns for one path */
+export interface PathResponse {
+  /** Of HTTP. After 400 and 413, request the path by HTTP */
+  status: number;
+  /** The route's result, or a problem */
+  body?: unknown;
+  retry_after_ms?: number;
+}
+
 /** The user's last pause of notifications */
 export interface Pause {
   /** May be past; absent if there was none, or the user has ended it */
@@ -2294,7 +2321,7 @@ export interface SeenState {
 }
 
 /** A frame succeeded. The other fields are its result, and depend on the type of that frame */
-export type ServerAck = AckPlain | AckWrite | AckPost | AppendAck | AckJoin | AckHistory | AckSearch | ThreadAck | ActivityAck | AckResult;
+export type ServerAck = AckPlain | AckWrite | AckPost | AppendAck | AckJoin | AckHistory | GetAck | AckSearch | ThreadAck | ActivityAck | AckResult;
 
 /** A thread which the user may follow has a new reply: fetch the activity again. It is not replayed, so fetch it after ready too */
 export interface ServerActivityChanged {
@@ -2912,6 +2939,7 @@ export type ClientFrame =
   | ClientEdit
   | ClientFinish
   | ClientFollow
+  | ClientGet
   | ClientHello
   | ClientHistory
   | ClientJoin

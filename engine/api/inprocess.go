@@ -1,0 +1,203 @@
+package api
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"fmt"
+	"net/http"
+	"net/url"
+	"runtime/debug"
+	"strings"
+	"time"
+	"unique"
+
+	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/engine/internal/inflight"
+	"github.com/klatch-chat/klatch/engine/internal/inprocess"
+	"github.com/klatch-chat/klatch/internal/pagesize"
+)
+
+// This file runs the GET routes for the frame get. Each path is admitted, logged and counted as a request
+// of its own. For the budget all paths of a frame are one read, so a frame that waits holds no data.
+
+var (
+	errHTTPOnly   = &engine.Error{Code: engine.CodeInvalidJSON, Message: "request this path by HTTP"}
+	errBadPath    = &engine.Error{Code: engine.CodeInvalidJSON, Message: "a path must be a valid URL that starts with a slash, such as /me"}
+	errFrameLimit = &engine.Error{Code: engine.CodeTooLarge, Message: "the response does not fit into the frame: request it by HTTP"}
+)
+
+// site is a server at the address by which a client knows it.
+type site struct {
+	server *server
+	host   string
+	secure bool
+}
+
+// siteRoutes implements inprocess.Routes. All connections to one address share its value.
+type siteRoutes struct{ unique.Handle[site] }
+
+// withRoutes offers the routes to the session that a request opens.
+func (s *server) withRoutes(r *http.Request) *http.Request {
+	const longestHost = 253 + len(":65535")
+	page := pageURL(r, "")
+	at := site{s, page.Host[:min(len(page.Host), longestHost)], page.Scheme == "https"}
+	return r.WithContext(inprocess.With(r.Context(), siteRoutes{unique.Make(at)}))
+}
+
+// pathRequest is the request for one path. It is also the http.ResponseWriter for its problem.
+type pathRequest struct {
+	request
+	operation *operation // nil: the request has been refused
+	header    http.Header
+	response  inprocess.PathResponse
+}
+
+func (p *pathRequest) Header() http.Header    { return p.header }
+func (p *pathRequest) WriteHeader(status int) { p.response = inprocess.PathResponse{Status: status} }
+
+func (p *pathRequest) Write(b []byte) (int, error) {
+	p.response.Body = append(p.response.Body, b...)
+	return len(b), nil
+}
+
+// mountInProcess makes server.gets find an operation, if a frame may call it.
+func (s *server) mountInProcess(o *operation) {
+	if o.method == http.MethodGet && o.transfer == nil && !o.admin {
+		s.gets.HandleFunc(o.name, func(w http.ResponseWriter, _ *http.Request) { w.(*pathRequest).operation = o })
+	}
+}
+
+// Get implements inprocess.Routes.
+func (routes siteRoutes) Get(ctx context.Context, b inprocess.Batch) ([]inprocess.PathResponse, *inflight.Hold) {
+	at := routes.Value()
+	s, requests := at.server, make([]pathRequest, len(b.Paths))
+	for i, path := range b.Paths {
+		at.admit(ctx, &requests[i], &b, path)
+	}
+	hold, err := s.readPaths(ctx, &b, requests)
+	responses := make([]inprocess.PathResponse, len(requests))
+	for i := range requests {
+		p := &requests[i]
+		if err != nil && p.operation != nil {
+			s.failPath(p, err)
+		}
+		s.finish(p.requestInfo, &recorder{p, p.response.Status, int64(len(p.response.Body))}, p.Request)
+		responses[i] = p.response
+		responses[i].Body = bytes.TrimSuffix(p.response.Body, []byte("\n"))
+	}
+	return responses, hold
+}
+
+// admit gives p its operation, or else its response.
+func (at site) admit(ctx context.Context, p *pathRequest, b *inprocess.Batch, path string) {
+	s := at.server
+	target, err := url.ParseRequestURI(basePath + path)
+	if err != nil || !strings.HasPrefix(path, "/") {
+		target, err = &url.URL{}, errBadPath
+	}
+	p.header, p.who = http.Header{}, new(*b.Who) // a scope may add to the identity, for one request
+	p.requestInfo = &requestInfo{id: b.Session, start: s.Now(), client: b.Address, secure: at.secure, user: b.Who.User, noCookies: true}
+	p.Request = (&http.Request{Method: http.MethodGet, URL: target, Proto: "WebSocket", Host: at.host, Body: http.NoBody}).
+		WithContext(context.WithValue(ctx, requestInfoKey{}, p.requestInfo))
+	if err == nil && !isUnclean(p.Request) {
+		s.gets.ServeHTTP(p, p.Request)
+	}
+	switch o := p.operation; {
+	case o != nil:
+		if p.route, p.requestInfo.route = &o.route, o.name; !o.anyone {
+			err = o.authorize(&p.request)
+		}
+		err = o.limit(nil, &p.request, err)
+	case err == nil:
+		if _, pattern := s.mux.Handler(p.Request); pattern == "/" || isUnclean(p.Request) {
+			err = errNoRoute
+		}
+		fallthrough
+	default:
+		err = cmp.Or[error](s.limits().reads.take(nil, b.Who.User), err, errHTTPOnly)
+	}
+	if err != nil {
+		p.operation = nil
+		s.failPath(p, err)
+	}
+}
+
+// readPaths gives the admitted requests their responses. An error is that of them all.
+func (s *server) readPaths(ctx context.Context, b *inprocess.Batch, requests []pathRequest) (*inflight.Hold, error) {
+	if err := s.engine.Refusal(); err != nil {
+		return nil, err
+	}
+	if !b.After.IsZero() {
+		if err := s.engine.WaitFor(ctx, b.After); err != nil {
+			return nil, err
+		}
+	}
+	type result struct {
+		body []byte
+		err  error
+	}
+	results, hold, err := inflight.Read(ctx, s.budget, b.Who.User, func(bool) (results []result, size int, err error) {
+		if err := s.core.CheckIdentity(b.Who); err != nil {
+			return nil, 0, err
+		}
+		results = make([]result, len(requests))
+		for i := range requests {
+			if p, r := &requests[i], &results[i]; p.operation != nil {
+				if r.body, r.err = p.read(b.MaxBytes - size); size+len(r.body) > b.MaxBytes {
+					*r = result{err: errFrameLimit}
+				}
+				size += len(r.body)
+			}
+		}
+		return results, size, nil
+	})
+	for i, r := range results {
+		if p := &requests[i]; r.err != nil {
+			s.failPath(p, r.err)
+		} else if p.operation != nil {
+			p.response = inprocess.PathResponse{Status: p.route.status, Body: r.body}
+		}
+	}
+	return hold, err
+}
+
+// read returns the body of the response. It does not encode one that is far larger than room.
+func (p *pathRequest) read(room int) (body []byte, err error) {
+	defer func() {
+		if v := recover(); v != nil {
+			err = internal(fmt.Errorf("panic: %v\n%s", v, debug.Stack()))
+		}
+	}()
+	o, r := p.operation, &p.request
+	if o.view != nil {
+		v, err := o.viewFor(r)
+		if err != nil {
+			return nil, err
+		}
+		k, how, err := o.entryOf(r, v)
+		if err != nil {
+			return nil, err
+		}
+		p.header["X-Cache"] = sources[how]
+		o.prefetchOlder(r, v, k, how)
+		return k.plain.body, nil
+	}
+	switch a, err := o.serve(o.server, r); {
+	case err != nil:
+		return nil, err
+	case a.cacheEntry != nil:
+		return a.cacheEntry.plain.body, nil
+	case pagesize.Of(a.body) > 2*room:
+		return nil, errFrameLimit
+	default:
+		return encode(a.body), nil
+	}
+}
+
+func (s *server) failPath(p *pathRequest, err error) {
+	if s.fail(p, p.Request, err); p.header["Retry-After"] != nil {
+		wait := cmp.Or(engine.AsError(err).RetryAfter, time.Second)
+		p.response.RetryAfterMS = (wait + time.Millisecond - 1).Milliseconds()
+	}
+}

@@ -1,0 +1,202 @@
+package realtime
+
+import (
+	"context"
+	"net/http"
+	"net/http/httptest"
+	"reflect"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/klatch-chat/klatch/cli/nodetest"
+	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/engine/api"
+	"github.com/klatch-chat/klatch/engine/client"
+	"github.com/klatch-chat/klatch/engine/internal/inflight"
+	"github.com/klatch-chat/klatch/engine/internal/inprocess"
+	"github.com/klatch-chat/klatch/engine/socket"
+)
+
+func (r *raw) get(paths ...string) (responses []fields) {
+	r.t.Helper()
+	ack := r.call(1, fields{"type": typeGet, "paths": paths})
+	list, _ := ack["responses"].([]any)
+	if len(list) != len(paths) {
+		r.t.Fatalf("get %q: %v", paths, ack)
+	}
+	for _, response := range list {
+		responses = append(responses, response.(fields))
+	}
+	return responses
+}
+
+// callHTTP returns a response in the form that get has.
+func callHTTP(t *testing.T, h http.Handler, token, method, url, body string) fields {
+	t.Helper()
+	r, w := httptest.NewRequest(method, url, strings.NewReader(body)), httptest.NewRecorder()
+	r.Header.Set("Content-Type", "application/json")
+	r.Header.Set("Authorization", "Bearer "+token)
+	h.ServeHTTP(w, r)
+	v, err := plainJSON(w.Body.Bytes())
+	noError(t, err)
+	return fields{"status": int64(w.Code), "body": v}
+}
+
+// TestGetEqualsHTTP requests every GET route of the permission table both ways.
+func TestGetEqualsHTTP(t *testing.T) {
+	t.Parallel()
+	httpOnly := regexp.MustCompile(`^/admin/|/(avatar|export|logo|image)$|^/messages/`)
+	for i, kind := range roomKinds {
+		h := newHouse(t, nodetest.Picture(t, 8, 8))
+		for j, who := range []string{"stranger", "member", "moderator", "owner", "administrator", "bot"} {
+			s := h.scene(t, permission{target: "/poll"}, kind, who)
+			compare := func(token string) {
+				r := h.raw([]client.Format{client.JSON, client.CBOR}[(i+j)%2])
+				r.hello(account{token: token}, "")
+				for _, p := range readPermissions(t) {
+					path, below := strings.CutPrefix(p.target, "/api/v1")
+					if p.method != http.MethodGet || !below || path == "/openapi.json" {
+						continue
+					}
+					if httpOnly.MatchString(path) {
+						want(t, r.get(path)[0], fields{"status": int64(400)})
+						continue
+					}
+					path, _ = s.fill(p)
+					equal := func() bool {
+						return reflect.DeepEqual(r.get(path[len("/api/v1"):])[0], callHTTP(t, h.rest, token, "GET", h.http.URL+path, ""))
+					}
+					eventually(t, "an equal response to "+path+" for "+who, equal) // presence and the search index follow later
+				}
+			}
+			compare(s.caller.token)
+			operate := func(method, path, body string) fields {
+				response := callHTTP(t, h.rest.Operator(), "", method, "/api/v1/admin/users/"+s.caller.Username+path, body)
+				if response["status"].(int64) >= 300 {
+					t.Fatal(response)
+				}
+				return response["body"].(fields)
+			}
+			switch who {
+			case "bot":
+				for _, scope := range []string{`"read_only":true`, `"rooms":["` + h.room("other", s.caller).String() + `"]`} {
+					compare(operate("POST", "/tokens", `{"label":"limited",`+scope+`}`)["token"].(string))
+				}
+			case "member", "stranger":
+				operate("PATCH", "", `{"role":"guest"}`)
+				compare(s.caller.token)
+			}
+		}
+	}
+}
+
+func TestGetWithEveryKindOfSession(t *testing.T) {
+	t.Parallel()
+	n := newNode(t)
+	n.serveAPI(api.Config{BasePath: "/chat", Authenticate: func(r *http.Request) (*engine.ExternalUser, error) {
+		if name := r.Header.Get("X-User"); name != "" {
+			return &engine.ExternalUser{Username: name}, nil
+		}
+		return nil, nil
+	}})
+	n.http.URL += "/chat"
+	for name, header := range map[string]http.Header{
+		"ann": {"Cookie": {sessionCookie + "=" + n.register("ann").token}},
+		"bob": {"Authorization": {"Bearer " + n.register("bob").token}},
+		"cat": {"X-User": {"cat"}},
+	} {
+		r, _, err := n.tryRaw(client.JSON, header)
+		noError(t, err)
+		r.send(fields{"type": typeHello})
+		want(t, r.get("/me")[0]["body"].(fields), fields{"username": name})
+	}
+}
+
+func TestGetRefusals(t *testing.T) {
+	t.Parallel()
+	n := newNode(t)
+	n.serveAPI(api.Config{})
+	r := n.raw(client.JSON)
+	r.hello(n.register("ann"), "")
+	for path, status := range map[string]int64{"": 400, "me": 400, "/%zz": 400, "/nothing": 404, "/../../healthz": 404, "//me": 404, "/ws": 404, "/logout": 404, "/rooms?limit=x": 422} {
+		responses := r.get(path, "/me")
+		if responses[0]["status"] != status || responses[0]["body"].(fields)["status"] != status || responses[1]["status"] != int64(200) {
+			t.Errorf("%q: %v", path, responses)
+		}
+	}
+	for _, f := range []fields{{}, {"paths": "/me"}, {"paths": slices.Repeat([]string{"/me"}, mostPaths+1)}, {"paths": []string{"/me"}, "position": "?"}} {
+		f["type"] = typeGet
+		want(t, r.call(2, f), fields{"code": "invalid_field"})
+	}
+}
+
+func TestGetHasTheRateOfReads(t *testing.T) {
+	t.Parallel()
+	n := newNode(t)
+	ann := n.register("ann")
+	n.room("lobby", ann)
+	n.engine.Writes().SetRate(engine.Rate{PerSecond: 0.001, Burst: 2}) // hello and a post
+	rest := n.serveAPI(api.Config{Tuning: api.Tuning{ReadRate: engine.Rate{PerSecond: 0.001, Burst: 5}}})
+	r := n.raw(client.JSON)
+	r.hello(ann, "")
+	for range 4 {
+		want(t, r.get("/me")[0], fields{"status": int64(200)})
+	}
+	if last := r.get("/me", "/me"); last[0]["status"] != int64(200) || last[1]["status"] != int64(429) || last[1]["retry_after_ms"] == nil {
+		t.Errorf("the fifth and sixth read: %v", last)
+	}
+	want(t, callHTTP(t, rest, ann.token, "GET", "/api/v1/me", ""), fields{"status": int64(429)})
+	want(t, r.call(2, fields{"type": typePost, "room": "lobby", "body": "hi"}), fields{"type": typeAck})
+}
+
+func TestGetFitsTheQueue(t *testing.T) {
+	t.Parallel()
+	n := newNode(t, nodeConfig{sockets: socket.Config{QueueBytes: 256 << 10}})
+	n.serveAPI(api.Config{Memory: 1 << 20})
+	ann := n.register("ann")
+	room := n.room("lobby", ann)
+	for range 4 {
+		n.post(ann, room, strings.Repeat("x", 15_000))
+	}
+	r := n.raw(client.JSON)
+	r.hello(ann, "")
+	const frames = 5 * getsAtOnce
+	for range frames {
+		r.send(fields{"type": typeGet, "paths": []string{"/rooms/lobby/messages", "/rooms/lobby/messages", "/me"}})
+	}
+	for range frames {
+		responses := r.next(typeAck)["responses"].([]any)
+		for i, status := range []int64{200, 413, 200} {
+			want(t, responses[i].(fields), fields{"status": status})
+		}
+	}
+}
+
+// stuckRoutes responds when the connection has ended.
+type stuckRoutes struct {
+	api.Handler
+	next http.Handler
+}
+
+func (s stuckRoutes) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+	s.next.ServeHTTP(w, r.WithContext(inprocess.With(r.Context(), s)))
+}
+
+func (stuckRoutes) Get(ctx context.Context, _ inprocess.Batch) ([]inprocess.PathResponse, *inflight.Hold) {
+	<-ctx.Done()
+	return nil, nil
+}
+
+func TestGetDelaysNoLaterFrame(t *testing.T) {
+	t.Parallel()
+	n := newNode(t)
+	n.front.Store(new(api.Handler(stuckRoutes{next: n.handler.Load()})))
+	r := n.raw(client.JSON)
+	r.hello(n.register("ann"), "")
+	for range getsAtOnce {
+		r.send(fields{"type": typeGet, "paths": []string{"/me"}})
+	}
+	want(t, r.call(2, fields{"type": typePing}), fields{"type": typePong})
+}
