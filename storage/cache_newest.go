@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/core"
 	"github.com/klatch-chat/klatch/internal/pagesize"
 )
 
@@ -27,7 +28,7 @@ type newestPage struct {
 
 // cachedMessage is a message as most readers see it.
 type cachedMessage struct {
-	id      engine.ID
+	core.Outline
 	user    engine.ID // the author
 	json    []byte
 	size    int      // by pagesize.Of
@@ -172,7 +173,7 @@ func (s *Store) timelineAfter(room, id engine.ID, collapsed bool) (*timeline, er
 }
 
 func keep(scan *reactorScan, shown engine.Message) (*cachedMessage, error) {
-	k := &cachedMessage{id: shown.ID, user: shown.User, size: pagesize.Of(&shown)}
+	k := &cachedMessage{Outline: core.OutlineOf(&shown), user: shown.User, size: pagesize.Of(&shown)}
 	var err error
 	if k.json, err = encodeMessage(&shown); err != nil || len(shown.Reactions) == 0 {
 		return k, err
@@ -195,16 +196,16 @@ func encodeMessage(m *engine.Message) ([]byte, error) {
 
 func (p *newestPage) last() engine.ID {
 	if n := len(p.messages); n > 0 {
-		return p.messages[n-1].id
+		return p.messages[n-1].ID
 	}
 	return engine.ID{}
 }
 
-const cachedMessageCost = 128 // estimated bytes, beside those that are counted
+const cachedMessageCost = 192 // estimated bytes, beside those that are counted
 
 func (p *newestPage) cost() (bytes int64) {
 	for _, m := range p.messages {
-		bytes += int64(cachedMessageCost + len(m.json))
+		bytes += int64(cachedMessageCost + len(m.json) + idSize*len(m.Mentions))
 		if m.reacted != nil { // it holds the content a second time
 			bytes += int64(2*cachedMessageCost + len(m.json) + idSize*len(m.reacted.by))
 		}
@@ -219,9 +220,12 @@ func (p *newestPage) show(s *Store, n int, reader engine.ID) (out engine.NewestP
 		list, more = list[over:], true
 	}
 	size, own := pageFrame, false
-	for _, m := range list {
+	outlines := make([]*core.Outline, len(list))
+	for i, m := range list {
 		size += len(m.json) + 1
+		outlines[i] = &m.Outline
 	}
+	core.SetOutlines(&out, outlines)
 	b := append(make([]byte, 0, size), `{"items":[`...)
 	for i, m := range list {
 		if !slices.Contains(out.Authors, m.user) {
@@ -245,7 +249,7 @@ func (p *newestPage) show(s *Store, n int, reader engine.ID) (out engine.NewestP
 	}
 	b = append(b, `],"prev":`...)
 	if more {
-		first := list[0].id
+		first := list[0].ID
 		out.Prev = &first
 		b = append(b, '"')
 		b, _ = first.AppendText(b)

@@ -17,7 +17,7 @@ import "github.com/klatch-chat/klatch/engine"
 //	                a cached newest page
 //	AboutMarker     Marker; Unread, with AboutContent
 //	AboutPublic     DefaultRooms; PublicRooms; their counts of members with each room's AboutRoom
-//	AboutRecords    Record, Records
+//	AboutRecords    Record, Records; those of the server also have AboutServerRecords
 //	AboutKeyOf      NodeKey
 //	AboutUserName, AboutRoomName    UserNamed, RoomNamed, RoomsEverNamed
 

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/core"
 )
 
 // A record (internal/core/records.go) is a register: the version, then the value. Its key is
@@ -145,7 +146,7 @@ func (t *Tx) setRecord(e *engine.Event, p *engine.RecordSet) error {
 		t.records = map[engine.ID][]string{}
 	}
 	t.records[owner] = append(t.records[owner], string(k))
-	t.invalidate(recordsTag(owner))
+	t.invalidateRecords(owner, p.Type)
 	t.guestChanged(e, p)
 	t.note(t.del(recordKey(owner, p, !removed)))
 	return t.set(k, value)
@@ -185,7 +186,7 @@ func (t *Tx) deleteRecordsWithin(owner, first, last engine.ID) error {
 	visit := func(k []byte) (engine.RecordSet, bool, error) {
 		p, removed, err := parseRecordKey(k)
 		if err == nil && !p.OutlivesOwner() && within(p.Message) {
-			t.invalidate(recordsTag(owner))
+			t.invalidateRecords(owner, p.Type)
 			if p.Type == engine.RecordMessageData {
 				t.invalidateMessages(owner)
 			}
@@ -225,6 +226,19 @@ func recordsTag(owner engine.ID) engine.Subject {
 	return engine.About(engine.AboutRecords, owner, engine.ID{})
 }
 
+// typeTag is the tag of an owner's records of one type. The server's types have one each, because some change often.
+func typeTag(owner engine.ID, typ string) engine.Subject {
+	if owner.IsZero() {
+		return core.AboutServerRecords(typ)
+	}
+	return recordsTag(owner)
+}
+
+func (t *Tx) invalidateRecords(owner engine.ID, typ string) {
+	t.invalidate(recordsTag(owner))
+	t.invalidate(typeTag(owner, typ))
+}
+
 func readRecord(g getter, owner engine.ID, p engine.RecordSet) (engine.RecordSet, error) {
 	v, err := g.get(recordKey(owner, &p, false))
 	if err != nil {
@@ -237,7 +251,7 @@ func readRecord(g getter, owner engine.ID, p engine.RecordSet) (engine.RecordSet
 func (s *Store) Record(owner, message engine.ID, typ, key string) (engine.RecordSet, error) {
 	p := engine.RecordSet{Type: typ, Key: key, Message: message}
 	sum := sha256.Sum256(recordKey(owner, &p, false))
-	answer, tag := engine.About(aboutRecord, engine.ID(sum[:idSize]), engine.ID(sum[idSize:])), recordsTag(owner)
+	answer, tag := engine.About(aboutRecord, engine.ID(sum[:idSize]), engine.ID(sum[idSize:])), typeTag(owner, typ)
 	return cached(s.cache, answer, tag, tag, 1<<10, func() (engine.RecordSet, error) { return readRecord(s, owner, p) })
 }
 

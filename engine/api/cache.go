@@ -155,6 +155,9 @@ func (c *responses) fill(at keys, v view, user engine.ID, ttl time.Duration) (*c
 	if err != nil {
 		return nil, err
 	}
+	if rd.once {
+		return newCacheEntry("", rd, c.now()), nil
+	}
 	k := newCacheEntry(at.common, rd, c.now())
 	// If data changed during the read, the answer may mix the old state and the new one.
 	if !v.shared || !k.isFor(user) || !c.store.Fresh(k.marks...) {

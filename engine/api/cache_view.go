@@ -33,6 +33,7 @@ type reading struct {
 	prev   engine.ID
 	marks  []engine.Mark
 	single bool        // cannot be shared after all
+	once   bool        // no cache may keep it, and no other request may use it
 	except []engine.ID // users for whom the answer is wrong, in order
 }
 

@@ -3,20 +3,25 @@ package api
 import (
 	"bytes"
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/internal/feature"
+	"github.com/klatch-chat/klatch/internal/features/details"
 )
 
 // pageKey names a page of a room's messages, or of the replies to a message.
 type pageKey struct {
 	room, parent engine.ID // parent: zero for the room itself
 	engine.Range
+	details bool
 }
 
 func (k *pageKey) String() string {
-	return string(k.room[:]) + string(k.parent[:]) + string(k.Before[:]) + string(k.After[:]) + string(k.Around[:]) + string(rune(k.Limit)) + strconv.FormatBool(k.Collapsed)
+	return string(k.room[:]) + string(k.parent[:]) + string(k.Before[:]) + string(k.After[:]) + string(k.Around[:]) + string(rune(k.Limit)) + strconv.FormatBool(k.Collapsed) + strconv.FormatBool(k.details)
 }
 
 // newest reports whether this is the newest page of a room.
@@ -26,6 +31,9 @@ func (k *pageKey) newest() bool {
 
 func (k *pageKey) links(prev, next *engine.ID) string {
 	links := neighbourLinks(k.Limit, prev, next)
+	if k.details {
+		links = strings.ReplaceAll(links, "<?", "<?details=true&")
+	}
 	if k.Collapsed {
 		return strings.ReplaceAll(links, "<?", "<?collapsed=true&")
 	}
@@ -38,12 +46,11 @@ func (s *server) viewMessages(r *request, room engine.Room) (view, error) {
 		return view{}, err
 	}
 	q, _ := r.parameters() // messageRange has checked them
-	if q.Has("collapsed") {
-		if rg.Collapsed, err = strconv.ParseBool(q.Get("collapsed")); err != nil {
-			return view{}, fieldError("collapsed", "malformed", "collapsed must be true or false")
-		}
+	k := pageKey{room: room.ID, Range: rg}
+	if k.Collapsed, err = feature.BoolParameter(q, "collapsed"); err == nil {
+		k.details, err = feature.BoolParameter(q, "details")
 	}
-	return s.pageView(room, r.who, pageKey{room: room.ID, Range: rg}), nil
+	return s.pageView(room, r.who, k), err
 }
 
 func (s *server) viewReplies(r *request, room engine.Room) (view, error) {
@@ -55,14 +62,16 @@ func (s *server) viewReplies(r *request, room engine.Room) (view, error) {
 	if err != nil {
 		return view{}, err
 	}
-	return s.pageView(room, r.who, pageKey{room: room.ID, parent: parent, Range: rg}), nil
+	k := pageKey{room: room.ID, parent: parent, Range: rg}
+	k.details, err = feature.BoolParameter(r.URL.Query(), "details")
+	return s.pageView(room, r.who, k), err
 }
 
 func (s *server) pageView(room engine.Room, who *engine.Identity, k pageKey) view {
 	v := view{key: k.String(), shared: isPublic(room), live: s.engine.Streaming(room.ID)}
 	v.read = func(plain bool) (reading, error) {
 		if k.newest() && !plain {
-			return s.readNewest(k, who)
+			return s.readNewest(k, who, v.shared)
 		}
 		return s.readPage(k, who, v.shared && !plain)
 	}
@@ -77,7 +86,7 @@ func (s *server) pageView(room engine.Room, who *engine.Identity, k pageKey) vie
 
 func isPublic(room engine.Room) bool { return !room.Private && !room.Direct }
 
-func (s *server) readNewest(k pageKey, who *engine.Identity) (reading, error) {
+func (s *server) readNewest(k pageKey, who *engine.Identity, shared bool) (reading, error) {
 	marks := s.markMessages(k.room)
 	newest := s.engine.Store().Newest
 	if k.Collapsed {
@@ -87,28 +96,48 @@ func (s *server) readNewest(k pageKey, who *engine.Identity) (reading, error) {
 	if err != nil {
 		return reading{}, err
 	}
-	marks, users, err := s.authorsIn(marks, who, k.room, p.Authors)
-	if err == nil && len(users) > 0 {
-		p.JSON = appendUsers(p.JSON, users)
+	if k.details && core.Outlines(&p) == nil {
+		return s.readPage(k, who, shared)
 	}
-	return reading{
-		raw: p.JSON, marks: marks, single: !p.Shared, except: p.Except,
-		links: k.links(p.Prev, nil),
-	}, err
+	rd := reading{single: !p.Shared, except: p.Except, links: k.links(p.Prev, nil)}
+	var rest pageExtras
+	if rd.marks, rest.Users, err = s.authorsIn(marks, who, k.room, p.Authors); err == nil && k.details {
+		rest.Details, err = s.readDetails(&rd, who, k.room, core.Outlines(&p), shared)
+	}
+	rd.raw = appendExtras(p.JSON, &rest)
+	return rd, err
+}
+
+// readDetails returns the details of a page, and narrows its reading to those for whom they are right.
+func (s *server) readDetails(rd *reading, who *engine.Identity, room engine.ID, page []*core.Outline, shared bool) (*details.PageDetails, error) {
+	d, err := details.Read(s.core, who, room, page)
+	rd.marks, rd.once = append(rd.marks, d.Marks...), d.Personal
+	if _, lost := s.engine.Readable(who, room); err == nil {
+		err = lost // quotes would be missing, for other readers too
+	}
+	if err == nil && shared && !rd.once && !rd.single {
+		err = s.exceptReactors(rd, room, d.Quotes)
+	}
+	return &d.PageDetails, err
 }
 
 // messagePage is a page of messages, oldest first.
 type messagePage struct {
 	engine.Page
-	Users []engine.User `json:"users,omitempty"` // who wrote the messages, each once; absent on an empty page
+	pageExtras
 }
 
-// appendUsers turns the JSON of an engine.Page into that of a messagePage.
-func appendUsers(page []byte, users []engine.User) []byte {
-	list := bytes.TrimSuffix(encode(users), []byte("\n"))
-	page = bytes.TrimSuffix(page, []byte("}\n"))
-	out := make([]byte, 0, len(page)+len(list)+len(`,"users":}`)+1)
-	return append(append(append(append(out, page...), `,"users":`...), list...), "}\n"...)
+type pageExtras struct {
+	Users   []engine.User        `json:"users,omitempty"`   // who wrote the messages, each once; absent on an empty page
+	Details *details.PageDetails `json:"details,omitempty"` // with details=true
+}
+
+// appendExtras turns the JSON of an engine.Page into that of a messagePage.
+func appendExtras(page []byte, rest *pageExtras) []byte {
+	if len(rest.Users) == 0 && rest.Details == nil {
+		return page
+	}
+	return slices.Concat(bytes.TrimSuffix(page, []byte("}\n")), []byte(","), encode(rest)[1:])
 }
 
 func (s *server) readPage(k pageKey, who *engine.Identity, shared bool) (rd reading, err error) {
@@ -131,14 +160,21 @@ func (s *server) readPage(k pageKey, who *engine.Identity, shared bool) (rd read
 	if p.Items == nil {
 		p.Items = []engine.Message{}
 	}
-	var users []engine.User
-	if rd.marks, users, err = s.authorsIn(rd.marks, who, k.room, engine.AuthorsOf(p.Items)); err != nil {
+	var rest pageExtras
+	if rd.marks, rest.Users, err = s.authorsIn(rd.marks, who, k.room, engine.AuthorsOf(p.Items)); err != nil {
 		return rd, err
 	}
-	rd.body, rd.links = messagePage{p, users}, k.links(p.Prev, p.Next)
 	if shared {
 		err = s.exceptReactors(&rd, k.room, p.Items)
 	}
+	if err == nil && k.details {
+		outlines := make([]*core.Outline, len(p.Items))
+		for i := range outlines {
+			outlines[i] = new(core.OutlineOf(&p.Items[i]))
+		}
+		rest.Details, err = s.readDetails(&rd, who, k.room, outlines, shared)
+	}
+	rd.body, rd.links = messagePage{p, rest}, k.links(p.Prev, p.Next)
 	return rd, err
 }
 
@@ -152,7 +188,8 @@ func (s *server) markMessages(room engine.ID) []engine.Mark {
 func (s *server) exceptReactors(rd *reading, room engine.ID, items []engine.Message) error {
 	users, ok, err := s.engine.Store().Reactors(room, items)
 	if rd.single = !ok; ok {
-		rd.except = users
+		rd.except = slices.Concat(rd.except, users)
+		slices.SortFunc(rd.except, engine.ID.Compare)
 	}
 	return err
 }

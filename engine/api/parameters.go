@@ -22,6 +22,7 @@ var parameters = withFeatureParameters(map[string]parameter{
 	"before":        {"before", "query", "Id", "The newest messages before this id"},
 	"after_message": {"after", "query", "Id", "In pages of messages: the oldest ones after this id; the id of all zeros starts at the first message"},
 	"collapsed":     {"collapsed", "query", "type=boolean", "Leave out the replies that only their thread shows"},
+	"details":       {"details", "query", "type=boolean", "Add the polls, link previews, quoted messages and mentioned users of the page"},
 	"around":        {"around", "query", "Id", "The messages around this id, with the message itself if it exists"},
 
 	"Klatch-After":  {"Klatch-After", "header", "type=string", "A Klatch-Position: respond from a state at least that new"},

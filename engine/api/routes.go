@@ -77,7 +77,7 @@ func (rt route) takesNames() bool {
 // writes reports whether the operation stores something.
 func (rt route) writes() bool { return rt.unsafe() && !rt.signs && !rt.appends }
 
-var messageQuery = []string{"limit", "before", "after_message", "around"}
+var messageQuery = []string{"limit", "before", "after_message", "around", "details"}
 
 // positioned reports whether the answer depends on what the node has applied.
 func (rt route) positioned() bool { return !rt.anyone || rt.unsafe() }

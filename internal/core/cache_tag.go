@@ -28,6 +28,8 @@ const (
 	aboutNodeKey  SubjectKind = 'O'
 	aboutUserName SubjectKind = 'u'
 	aboutRoomName SubjectKind = 'r'
+
+	aboutServerRecords SubjectKind = 'y'
 )
 
 // About returns a subject. The second ID may be zero.
@@ -77,4 +79,29 @@ type Mark struct {
 type Freshness interface {
 	Mark(Subject) Mark
 	Fresh(marks ...Mark) bool
+}
+
+// Marks collects the versions that an answer depends on.
+type Marks []Mark
+
+// Add adds the present version of a subject. Call it before the read.
+func (m *Marks) Add(e *Engine, about Subject) { *m = append(*m, e.store.Mark(about)) }
+
+// AboutServerRecords returns the subject for the server's records of one type. Only package storage
+// changes it: see RecordType.Subject.
+func AboutServerRecords(typ string) Subject { return aboutName(aboutServerRecords, typ) }
+
+// Subject returns the subject for the server's records of this type. With another store it covers all types.
+func (t RecordType[T]) Subject(e *Engine) Subject {
+	if !HasOwnStore(e) {
+		return About(AboutRecords, ID{}, ID{})
+	}
+	return AboutServerRecords(t.Name)
+}
+
+// HasOwnStore reports whether the store is that of package storage, or embeds it. Other stores change only
+// the subjects of the public API.
+func HasOwnStore(e *Engine) bool {
+	_, adapted := e.store.(*adapter)
+	return !adapted
 }

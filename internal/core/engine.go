@@ -117,6 +117,7 @@ type Engine struct {
 	recordKey  recordKey
 	passwords  *password.Hasher
 	verdicts   *tokenCache[verdict]
+	derived    *derivedCache
 	vouched    *tokenCache[vouchEntry]
 	userRate   *Limiter[ID]
 	signalRate *Limiter[ID]
@@ -163,6 +164,7 @@ func Open(cfg Config) (*Engine, error) {
 	e := &Engine{
 		cfg: cfg, log: cfg.Logger, now: cfg.Now,
 		clock:      NewClock(cfg.Now),
+		derived:    newDerivedCache(),
 		verdicts:   newTokenCache[verdict](),
 		vouched:    newTokenCache[vouchEntry](),
 		userRate:   NewLimiter[ID](cfg.UserRate, cfg.Now),

@@ -187,6 +187,8 @@ type NewestPage struct {
 	// who see their own reactions to its messages, and those who block one of them.
 	Shared bool
 	Except []ID // in order; nil if not Shared
+
+	outlines []*Outline
 }
 
 // Pages reads lists. Each method is a seek and a range scan: none counts or skips. A page of large

@@ -118,3 +118,15 @@ func Cut[T any](c *Call, items []T, place func(T) (core.Time, core.ID)) ([]T, er
 	}
 	return items, nil
 }
+
+// BoolParameter returns a parameter of a query; false if it is missing.
+func BoolParameter(q url.Values, name string) (bool, error) {
+	if !q.Has(name) {
+		return false, nil
+	}
+	on, err := strconv.ParseBool(q.Get(name))
+	if err != nil {
+		err = Invalid(name, "malformed", name+" must be true or false")
+	}
+	return on, err
+}

@@ -236,10 +236,17 @@ func TestPreviewEndsWithItsLink(t *testing.T) {
 			m := c.post(link)
 			c.await("the preview", func() bool { return len(c.preview(m).Image) > core.MaxRecordValue })
 			late := c.preview(m)
+			var marks core.Marks
+			if r, err := Of(c.Engine, c.room, m.Message, &marks); err != nil || *r.Preview != late {
+				t.Errorf("the details of its page have %+v, %v", r, err)
+			}
 			if must(t, end(c, m)); c.preview(m).Title != "" {
 				t.Error("the preview is still shown")
 			}
 			c.awaitConsumer()
+			if c.Storage.Fresh(marks...) {
+				t.Error("a cached page would keep the preview")
+			}
 			_, err := c.Update(t.Context(), func(u *core.Update) error { return save(u, m.OfMessage(), late, []byte("late")) })
 			must(t, err)
 			_, err = c.Storage.Erase(t.Context(), c.post("later").Message, nil)

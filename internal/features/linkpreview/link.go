@@ -4,6 +4,7 @@ import (
 	"regexp"
 	"strings"
 
+	"github.com/klatch-chat/klatch/internal/core"
 	"github.com/klatch-chat/klatch/internal/outbound"
 )
 
@@ -17,9 +18,7 @@ var (
 )
 
 // mayHaveLink is all the work for most messages.
-func mayHaveLink(body string) bool {
-	return strings.Contains(body, "://") || strings.Contains(body, "www.")
-}
+func mayHaveLink(body string) bool { return core.MayHaveLink(body) }
 
 // firstLink returns the link of a body that gets a preview, or "".
 func firstLink(body string) string {

@@ -115,14 +115,13 @@ func list(_ context.Context, c *feature.Call, _ feature.None) (PersonList, error
 
 // describe returns users as the caller sees them.
 func describe(c *feature.Call, users ...core.User) (items []Person, err error) {
-	store := c.Engine.Store()
 	blocked, err := c.Engine.BlocksOf(c.Who.User)
 	for _, u := range users {
-		standing, err1 := store.Standing(u.ID)
-		fields, err2 := texts.List(store, core.OfUser(u.ID))
-		if err := cmp.Or(err1, err2); err != nil {
+		stored, err := storedProfiles.Get(c.Engine, u.ID)
+		if err != nil {
 			return nil, err
 		}
+		standing, fields := stored.standing, stored.fields
 		p := Person{User: u, Inactive: standing.Disabled || standing.Deleted}
 		if _, banned := c.Engine.Bans().OfUser(u.ID); banned || p.Inactive || blocked.Has(u.ID) {
 			fields = nil

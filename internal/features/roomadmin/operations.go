@@ -176,9 +176,10 @@ func deleteRoom(ctx context.Context, c *feature.Call, _ feature.None) (feature.N
 }
 
 func listMembers(_ context.Context, c *feature.Call, _ feature.None) (rooms.MemberList, error) {
-	return feature.Page(c, func(after core.ID, n int) ([]core.Member, core.ID, error) {
+	page, err := feature.Page(c, func(after core.ID, n int) ([]core.Member, core.ID, error) {
 		return AdminMembers(c.Engine, c.Who, c.Room, after, n)
 	})
+	return rooms.MemberList{Items: page.Items, Next: page.Next}, err
 }
 
 func setMember(ctx context.Context, c *feature.Call, in rooms.RoleChange) (feature.None, error) {

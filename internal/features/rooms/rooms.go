@@ -8,6 +8,7 @@ import (
 
 	"github.com/klatch-chat/klatch/internal/core"
 	"github.com/klatch-chat/klatch/internal/feature"
+	"github.com/klatch-chat/klatch/internal/features/profiles"
 )
 
 // Feature declares the operations on rooms and their members.
@@ -25,7 +26,8 @@ var Feature = feature.Feature{Operations: []feature.Operation{
 	{ID: "openDirectRoom", Summary: "The direct room of exactly these users and you, created if it does not exist",
 		Method: "POST", Path: "/rooms/direct", Names: true, Handler: feature.Handle(openDirectRoom)},
 	{ID: "listMembers", Summary: "A room's members and their presence",
-		Method: "GET", Path: "/rooms/{room}/members", Paged: true, Handler: feature.Handle(listMembers)},
+		Method: "GET", Path: "/rooms/{room}/members", Paged: true, Handler: feature.Handle(listMembers),
+		Params: []feature.Parameter{{Name: "details", Key: "memberDetails", Schema: "type=boolean", Description: "Add the profiles of the members"}}},
 	{ID: "setMember", Summary: "Add a user to a room, or change the role",
 		Method: "PUT", Path: "/rooms/{room}/members/{user}", Errors: feature.Conflict, Handler: feature.Handle(setMember)},
 	{ID: "removeMember", Summary: "Remove a user from a room",
@@ -102,16 +104,29 @@ func openDirectRoom(ctx context.Context, c *feature.Call, in directRoom) (out co
 }
 
 // MemberList is a page of members.
-type MemberList feature.List[core.Member]
+type MemberList struct {
+	Items  []core.Member     `json:"items"`
+	Next   *string           `json:"next" schema:"Cursor"`
+	People []profiles.Person `json:"people,omitzero"` // with details=true: those of the members who have a profile or are inactive
+}
 
 func listMembers(_ context.Context, c *feature.Call, _ feature.None) (MemberList, error) {
-	return feature.Page(c, func(after core.ID, n int) (members []core.Member, next core.ID, err error) {
+	details, err := feature.BoolParameter(c.Query, "details")
+	if err != nil {
+		return MemberList{}, err
+	}
+	page, err := feature.Page(c, func(after core.ID, n int) (members []core.Member, next core.ID, err error) {
 		members, more, err := Members(c.Engine, c.Who, c.Room, after, n)
 		if more {
 			next = members[len(members)-1].ID
 		}
 		return members, next, err
 	})
+	l := MemberList{Items: page.Items, Next: page.Next}
+	if err == nil && details {
+		l.People, err = profiles.OfMembers(c, l.Items)
+	}
+	return l, err
 }
 
 // Rows implements feature.Table.

@@ -1252,6 +1252,8 @@ export interface Member {
 export interface MemberList {
   items: Member[];
   next: string | null;
+  /** With details=true: those of the members who have a profile or are inactive */
+  people?: Person[];
 }
 
 /** A message in a room */
@@ -1307,6 +1309,8 @@ export interface MessagePage {
   prev: string | null;
   /** Pass it as after; null at the end */
   next: string | null;
+  /** With details=true */
+  details?: PageDetails;
   /** Who wrote the messages, each once; absent on an empty page */
   users?: User[];
 }
@@ -1675,6 +1679,22 @@ export interface OwnProviderLink {
   linked: boolean;
   /** The account has a password, which linking and unlinking need */
   password: boolean;
+}
+
+/** What belongs to the messages of a page, as the reader may see it */
+export interface PageDetails {
+  /** Messages whose details did not fit: request them singly */
+  omitted?: string[];
+  /** A Poll by message id */
+  polls?: Record<string, unknown>;
+  /** A LinkPreview by message id */
+  previews?: Record<string, unknown>;
+  /** The page has links, but the server shows no previews */
+  previews_off?: boolean;
+  /** Parents of replies that are not on the page, and linked messages */
+  quotes?: Message[];
+  /** The authors of quotes, and for each message up to 20 mentioned members and 3 participants of its thread */
+  users?: User[];
 }
 
 /** A token for one new password, which no later call returns. The page accepts it at /#password=TOKEN */

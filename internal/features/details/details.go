@@ -1,0 +1,150 @@
+// Package details collects what a client shows with a page of messages, and would otherwise request for
+// each message: polls, link previews, quoted messages and mentioned users. It stores nothing.
+package details
+
+import (
+	"slices"
+
+	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/internal/features/linkpreview"
+	"github.com/klatch-chat/klatch/internal/features/polls"
+	"github.com/klatch-chat/klatch/internal/pagesize"
+)
+
+const (
+	maxBytes     = 128 << 10 // after which no further message gets its details
+	maxMentioned = 20        // of one message
+)
+
+// PageDetails is what belongs to the messages of a page, as the reader may see it.
+type PageDetails struct {
+	Polls       map[core.ID]polls.Poll               `json:"polls,omitempty"`                            // a Poll by message id
+	Previews    map[core.ID]*linkpreview.LinkPreview `json:"previews,omitempty"`                         // a LinkPreview by message id
+	PreviewsOff bool                                 `json:"previews_off,omitempty" schema:"const=true"` // the page has links, but the server shows no previews
+	Quotes      []core.Message                       `json:"quotes,omitempty"`                           // parents of replies that are not on the page, and linked messages
+	Users       []core.User                          `json:"users,omitempty"`                            // the authors of quotes, and for each message up to 20 mentioned members and 3 participants of its thread
+	Omitted     []core.ID                            `json:"omitted,omitempty"`                          // messages whose details did not fit: request them singly
+}
+
+// Reading is the details of a page, with what a cache needs to know.
+type Reading struct {
+	PageDetails
+	// Personal means that they are for this request only. Otherwise they are the same for all who see the
+	// same reactions in the room, until Marks or its existing messages change.
+	Personal bool
+	Marks    core.Marks
+}
+
+type collector struct {
+	Reading
+	engine *core.Engine
+	who    *core.Identity
+	room   core.ID
+	bytes  int
+	quoted map[core.MessageRef]bool
+	named  map[core.ID]bool
+}
+
+// Read returns the details of a page, in order of ID, of a room that the caller may read. If not all fit,
+// the newest messages get theirs.
+func Read(e *core.Engine, who *core.Identity, room core.ID, page []*core.Outline) (Reading, error) {
+	c := collector{engine: e, who: who, room: room, quoted: map[core.MessageRef]bool{}, named: map[core.ID]bool{}}
+	c.Polls, c.Previews = map[core.ID]polls.Poll{}, map[core.ID]*linkpreview.LinkPreview{}
+	for _, m := range slices.Backward(page) {
+		quotes := m.Links
+		if !m.ReplyTo.IsZero() && !slices.ContainsFunc(page, func(o *core.Outline) bool { return o.ID == m.ReplyTo }) {
+			quotes = append(slices.Clip(quotes), core.MessageRef{Room: room, Message: m.ReplyTo})
+		}
+		switch {
+		case len(quotes) == 0 && len(m.Mentions) == 0 && len(m.Participants) == 0 && !m.HasLink && !m.HasData:
+		case c.bytes >= maxBytes:
+			c.Omitted = append(c.Omitted, m.ID)
+		default:
+			c.Personal = c.Personal || len(m.Links) > 0 // the reader's rights in any room decide
+			if err := core.FirstError(c.addPoll(m), c.addPreview(m), c.addQuotes(quotes), c.addMentioned(room, m.Mentions), c.addUsers(room, m.Participants...)); err != nil {
+				return Reading{}, err
+			}
+		}
+	}
+	return c.Reading, nil
+}
+
+// limited reports whether the caller's token may read neither polls nor previews: see package scopes.
+func (c *collector) limited() bool { return core.ScopeOf(c.who).Limited() }
+
+func (c *collector) addPoll(m *core.Outline) error {
+	if !m.HasData || c.limited() {
+		return nil
+	}
+	p, err := polls.Of(c.engine, c.who, c.room, m.ID)
+	if err == nil {
+		c.Polls[m.ID], c.Personal = p, true
+		c.bytes += pagesize.Of(&p)
+	}
+	return core.IgnoreNotFound(err)
+}
+
+func (c *collector) addPreview(m *core.Outline) error {
+	if !m.HasLink || c.PreviewsOff || c.limited() {
+		return nil
+	}
+	r, err := linkpreview.Of(c.engine, c.room, m.ID, &c.Marks)
+	if c.PreviewsOff = r.Off; r.Preview != nil {
+		c.Previews[m.ID] = r.Preview
+		c.bytes += pagesize.Of(r.Preview)
+	}
+	return err
+}
+
+func (c *collector) addQuotes(refs []core.MessageRef) error {
+	for _, ref := range refs {
+		if c.quoted[ref] {
+			continue
+		}
+		c.quoted[ref] = true
+		m, err := c.engine.Message(c.who, ref.Room, ref.Message)
+		if err == nil {
+			c.Quotes = append(c.Quotes, m)
+			c.bytes += pagesize.Of(&m)
+			err = core.FirstError(c.addUsers(m.Room, m.User), c.addMentioned(m.Room, m.Mentions))
+		}
+		if err != nil && !core.Denied(err) {
+			return err
+		}
+	}
+	return nil
+}
+
+// addMentioned leaves out former members, whom a guest may not know.
+func (c *collector) addMentioned(room core.ID, users []core.ID) error {
+	for _, user := range users[:min(len(users), maxMentioned)] {
+		if c.named[user] {
+			continue
+		}
+		c.Marks.Add(c.engine, core.About(core.AboutRole, room, user))
+		role, err := c.engine.Store().Role(room, user)
+		if err == nil && role != core.RoleNone {
+			err = c.addUsers(room, user)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (c *collector) addUsers(room core.ID, users ...core.ID) error {
+	for _, user := range users {
+		if c.named[user] {
+			continue
+		}
+		c.Marks.Add(c.engine, core.About(core.AboutUser, user, core.ID{}))
+		shown, err := c.engine.UsersIn(c.who, room, []core.ID{user})
+		if err != nil {
+			return err
+		}
+		c.Users, c.named[user] = append(c.Users, shown...), len(shown) > 0
+		c.bytes += pagesize.Of(shown)
+	}
+	return nil
+}

@@ -1,0 +1,46 @@
+package profiles
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/internal/feature"
+)
+
+// storedProfile is what the store has of a Person. Every list of members needs a hundred.
+type storedProfile struct {
+	standing core.Standing
+	fields   []core.Record[text]
+}
+
+var storedProfiles = core.Derived[storedProfile]{Build: func(e *core.Engine, user core.ID, marks *core.Marks) (storedProfile, error) {
+	marks.Add(e, core.About(core.AboutUser, user, core.ID{}))
+	marks.Add(e, core.About(core.AboutRecords, user, core.ID{}))
+	standing, err1 := e.Store().Standing(user)
+	fields, err2 := texts.List(e.Store(), core.OfUser(user))
+	return storedProfile{standing, fields}, cmp.Or(err1, err2)
+}}
+
+// OfMembers returns those members who have a profile or are inactive, as the caller sees them; never nil.
+// A limited token may read no profiles: see package scopes.
+func OfMembers(c *feature.Call, members []core.Member) ([]Person, error) {
+	if core.ScopeOf(c.Who).Limited() {
+		return []Person{}, nil
+	}
+	var users []core.User
+	for _, m := range members {
+		p, err := storedProfiles.Get(c.Engine, m.ID)
+		if core.IgnoreNotFound(err) != nil { // the account may be on its way from another node
+			return nil, err
+		}
+		if err == nil && (len(p.fields) > 0 || p.standing != core.Standing{}) {
+			users = append(users, m.User)
+		}
+	}
+	all, err := describe(c, users...)
+	if all == nil {
+		all = []Person{}
+	}
+	return slices.DeleteFunc(all, func(p Person) bool { return p == Person{User: p.User} }), err
+}
