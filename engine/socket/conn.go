@@ -48,8 +48,10 @@ type Handler interface {
 type Conn struct {
 	// What a delivery touches comes first, to share cache lines: in a large room each is a miss.
 	box       outbox // has its own lock
-	nextFlush *Conn  // guarded by flushQueue.mu
-	overdue   bool   // a write timeout has passed; owned by the outbox's writer
+	nextFlush *Conn  // guarded by flushQueue.mu, like the next two
+	prevFlush *Conn
+	lane      *lane // nil unless it waits for a flusher
+	overdue   bool  // a write timeout has passed; owned by the outbox's writer
 
 	// Static after Accept.
 	server      *Server
@@ -105,10 +107,21 @@ func (c *Conn) SendTimed(frame []byte, written func()) {
 	c.pushed(c.box.pushTimed(frame, written))
 }
 
+// SendBulk is SendTimed for a frame that many connections receive at once. Connections that have other
+// frames are served first; those of one connection stay in order. written may be nil.
+func (c *Conn) SendBulk(frame []byte, written func()) {
+	if len(frame) == 0 {
+		return
+	}
+	c.pushed(c.box.pushBulk(frame, written))
+}
+
 func (c *Conn) pushed(v verdict) {
 	switch v {
 	case wake:
 		c.server.flushQueue.add(c)
+	case promote:
+		c.server.flushQueue.promote(c)
 	case overflow:
 		c.evict(&c.tally.evictedFull)
 	}

@@ -72,6 +72,7 @@
 // at once, and the frames of a busy room share a write. One flusher is woken for every 64
 // connections that wait: on up to half of the processors while frames share writes, otherwise
 // on all. While 64 still wait, a flusher lets readers and the committer run after each 64.
+// Connections that have only frames of SendBulk wait in a second lane, behind the others.
 //
 // While the engine's committer publishes a batch it holds the queue (Server.Hold), so that an
 // ack and the echo before it share a write. Afterwards it serves up to 64 connections itself,

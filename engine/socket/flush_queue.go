@@ -9,26 +9,35 @@ const shareConns = 64
 // inlineConns is for how many connections the caller of Server.Release writes itself.
 const inlineConns = 64
 
+// crowdConns is the length of the bulk lane above which its first lap has all flushers.
+const crowdConns = 2048
+
 // passResult is what a flusher has written for one list of connections.
 type passResult struct{ writes, frames int }
 
 // flushQueue holds the connections that have something to write, in order of arrival. It wakes
 // as few flushers as their number needs.
 //
+// It has two lanes, so that a large room does not delay a small one. A connection that has only frames
+// of Conn.SendBulk waits in the bulk lane, and any other frame moves it to the prompt lane. Each
+// share begins with the prompt lane, and leaves up to half of its places to the other.
+//
 // There is a flusher for each processor, but while writes carry two frames or more on average,
 // only half of them work. That happens in a busy large room, where further flushers would split
 // the same frames into more writes, and starve the readers and the committer. In small rooms
-// each frame needs its own write however long it waits, so there every flusher helps.
+// each frame needs its own write however long it waits, so there every flusher helps. So does
+// each in the first lap through a crowd, which may be the only one.
 type flushQueue struct {
-	mu         sync.Mutex
-	ready      sync.Cond
-	head, tail *Conn // linked by nextFlush
-	count      int
-	asleep     int  // flushers that wait, and have not been signalled
-	awake      int  // the others
-	batching   bool // the writes of the last whole share carried two frames or more on average
-	held       bool // between Server.Hold and Release
-	stopped    bool
+	mu           sync.Mutex
+	ready        sync.Cond
+	prompt, bulk lane
+	count        int  // of both
+	peak, lap    int  // since the bulk lane was empty: the most that waited there, and how many were taken
+	asleep       int  // flushers that wait, and have not been signalled
+	awake        int  // the others
+	batching     bool // the writes of the last whole share carried two frames or more on average
+	held         bool // between Server.Hold and Release
+	stopped      bool
 }
 
 func (q *flushQueue) init(flushers int) { q.ready.L, q.awake = &q.mu, flushers }
@@ -36,12 +45,12 @@ func (q *flushQueue) init(flushers int) { q.ready.L, q.awake = &q.mu, flushers }
 // add passes the writer's role for c to a flusher.
 func (q *flushQueue) add(c *Conn) {
 	q.mu.Lock()
-	if q.tail == nil {
-		q.head = c
+	if c.box.urgent.Load() {
+		q.prompt.push(c)
 	} else {
-		q.tail.nextFlush = c
+		q.bulk.push(c)
+		q.peak = max(q.peak, q.bulk.count)
 	}
-	q.tail = c
 	q.count++
 	wake := (!q.held || q.count > inlineConns) && q.recruitLocked()
 	q.mu.Unlock()
@@ -50,9 +59,19 @@ func (q *flushQueue) add(c *Conn) {
 	}
 }
 
+// promote moves c to the prompt lane, if it waits in the other. Otherwise the next add sees that it is urgent.
+func (q *flushQueue) promote(c *Conn) {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	if c.lane == &q.bulk {
+		q.bulk.remove(c)
+		q.prompt.push(c)
+	}
+}
+
 // limitLocked returns how many flushers may be awake.
 func (q *flushQueue) limitLocked() int {
-	if q.batching {
+	if q.batching && (q.peak <= crowdConns || q.lap > 2*q.peak) { // flushers take some before the last arrives
 		return max(1, (q.awake+q.asleep)/2)
 	}
 	return q.awake + q.asleep
@@ -80,7 +99,7 @@ func (q *flushQueue) release(inline bool, workers *sync.WaitGroup) *Conn {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	q.held = false
-	if inline && q.head != nil && q.count <= inlineConns && !q.stopped {
+	if inline && q.count > 0 && q.count <= inlineConns && !q.stopped {
 		workers.Add(1) // above zero already: each flusher is one
 		return q.takeLocked(inlineConns)
 	}
@@ -101,7 +120,7 @@ func (q *flushQueue) take(last passResult) *Conn {
 			q.ready.Signal()
 		}
 	}
-	for (q.head == nil || q.awake > q.limitLocked()) && !q.stopped {
+	for (q.count == 0 || q.awake > q.limitLocked()) && !q.stopped {
 		q.awake--
 		q.asleep++
 		q.ready.Wait()
@@ -110,18 +129,13 @@ func (q *flushQueue) take(last passResult) *Conn {
 }
 
 func (q *flushQueue) takeLocked(most int) *Conn {
-	list := q.head
-	if q.count <= most {
-		q.head, q.tail, q.count = nil, nil, 0
-		return list
+	prompt := min(q.prompt.count, most-min(q.bulk.count, most/2))
+	bulk := min(q.bulk.count, most-prompt)
+	q.count -= prompt + bulk
+	if q.lap += bulk; bulk == q.bulk.count {
+		q.peak, q.lap = 0, 0
 	}
-	last := list
-	for range most - 1 {
-		last = last.nextFlush
-	}
-	q.head, last.nextFlush = last.nextFlush, nil
-	q.count -= most
-	return list
+	return q.prompt.take(prompt, q.bulk.take(bulk, nil))
 }
 
 func (q *flushQueue) stop() {

@@ -136,6 +136,7 @@ func TestHalfOfTheFlushersSleepWhileFramesShareWrites(t *testing.T) {
 		synctest.Wait()
 		conns := make([]Conn, 100*shareConns)
 		for i := range conns {
+			conns[i].box.urgent.Store(true)
 			q.add(&conns[i])
 		}
 		for _, step := range []struct {

@@ -1,6 +1,9 @@
 package socket
 
-import "sync"
+import (
+	"sync"
+	"sync/atomic"
+)
 
 // frameOverhead is what a queued frame counts besides its bytes, for its place in the
 // queue, so that a million empty frames also reach the bound.
@@ -23,6 +26,7 @@ type verdict uint8
 const (
 	queued   verdict = iota // queued, and somebody is writing already
 	wake                    // queued; the caller must pass on the writer's role
+	promote                 // queued, and somebody has the role, but may wait in the bulk lane
 	overflow                // dropped: the outbox exceeded its bound
 	refused                 // dropped: the outbox is closing
 )
@@ -41,14 +45,15 @@ type outbox struct {
 
 	mu       sync.Mutex
 	frames   queue
-	bytes    int    // cost of all frames in the queue
-	offset   int    // of the first frame, already written
-	inFlight int    // bytes from offset on that the writer is writing
-	busy     bool   // somebody has the writer's role
-	closing  bool   // the close frame is, or was, the last one in the queue
-	dead     bool   // nothing will be written any more
-	ping     bool   // send a ping with the next write
-	pong     []byte // payload of a pong to send; only the newest, as RFC 6455, section 5.5.3, allows
+	bytes    int         // cost of all frames in the queue
+	offset   int         // of the first frame, already written
+	inFlight int         // bytes from offset on that the writer is writing
+	busy     bool        // somebody has the writer's role
+	closing  bool        // the close frame is, or was, the last one in the queue
+	dead     bool        // nothing will be written any more
+	urgent   atomic.Bool // a frame waits that is not bulk; the flush queue reads it without mu
+	ping     bool        // send a ping with the next write
+	pong     []byte      // payload of a pong to send; only the newest, as RFC 6455, section 5.5.3, allows
 	drained  chan struct{}
 	finished chan struct{}
 
@@ -64,7 +69,7 @@ func cost(frame []byte) int { return len(frame) + frameOverhead }
 // size.
 func (b *outbox) push(frame []byte) verdict {
 	b.mu.Lock()
-	v := b.pushLocked(frame)
+	v := b.urgeLocked(b.pushLocked(frame))
 	b.mu.Unlock() // not deferred, because this is the hottest path
 	return v
 }
@@ -74,9 +79,32 @@ func (b *outbox) push(frame []byte) verdict {
 func (b *outbox) pushTimed(frame []byte, written func()) verdict {
 	b.mu.Lock()
 	defer b.mu.Unlock()
+	return b.urgeLocked(b.pushTimedLocked(frame, written))
+}
+
+// pushBulk is pushTimed for a frame that does not make the outbox urgent. written may be nil.
+func (b *outbox) pushBulk(frame []byte, written func()) verdict {
+	b.mu.Lock()
+	v := b.pushTimedLocked(frame, written)
+	b.mu.Unlock()
+	return v
+}
+
+func (b *outbox) pushTimedLocked(frame []byte, written func()) verdict {
 	v := b.pushLocked(frame)
-	if (v == queued || v == wake) && b.written == nil {
+	if written != nil && (v == queued || v == wake) && b.written == nil {
 		b.written, b.unwritten = written, b.frames.frames
+	}
+	return v
+}
+
+// urgeLocked makes the outbox urgent after a push.
+func (b *outbox) urgeLocked(v verdict) verdict {
+	if b.urgent.Load() {
+		return v
+	}
+	if b.urgent.Store(true); v == queued {
+		return promote
 	}
 	return v
 }
@@ -166,6 +194,9 @@ func (b *outbox) next(buf []byte) []byte {
 		data = b.gatherLocked(buf)
 	}
 	b.inFlight = len(data)
+	if b.urgent.Load() && b.offset+len(data)+b.frames.frames*frameOverhead == b.bytes { // the writer has all
+		b.urgent.Store(false)
+	}
 	return data
 }
 
