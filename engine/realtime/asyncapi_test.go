@@ -167,7 +167,7 @@ func resolves(doc fields, ref string) bool {
 func TestAsyncAPILive(t *testing.T) {
 	t.Parallel()
 	for _, format := range []client.Format{client.JSON, client.CBOR} {
-		seen := checkFrames(t, contract(t, format)...)
+		seen := checkFrames(t, append(contract(t, format), watching(t, format)...)...)
 		for _, f := range clientFrames {
 			if !seen["client."+f.name] {
 				t.Errorf("the client sent no %s", f.name)

@@ -64,9 +64,8 @@ func (c *connection) signal(f *frame) (any, error) {
 // responses have the rest of its queue.
 const signalBacklog = 256 << 10
 
-// SendUnlessBehind is Send for signals, which a client that is behind does not receive.
-func (c *connection) SendUnlessBehind(frame []byte) {
-	if queued := c.link.Queued(); queued == 0 || queued+len(frame) <= signalBacklog {
-		c.link.Send(frame)
-	}
+// Behind reports whether the client does not receive a signal of this size. The engine calls it.
+func (c *connection) Behind(size int) bool {
+	queued := c.link.Queued()
+	return queued > 0 && queued+size > signalBacklog
 }

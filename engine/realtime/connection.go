@@ -18,6 +18,9 @@ var (
 type link interface {
 	engine.Conn
 
+	// SendBulk is that of socket.Conn.
+	SendBulk(frame []byte, written func())
+
 	// Queued returns the bytes that wait for the client.
 	Queued() int
 
@@ -168,6 +171,9 @@ func (c *connection) SendTimed(frame []byte, written func()) {
 	}
 	c.Send(frame)
 }
+
+// SendBulk is SendTimed for a frame that a crowd receives. The engine calls it.
+func (c *connection) SendBulk(frame []byte, written func()) { c.link.SendBulk(frame, written) }
 
 // Address implements engine.Located.
 func (c *connection) Address() netip.Addr { return c.address }

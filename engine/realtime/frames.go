@@ -18,7 +18,7 @@ type clientFrame struct {
 }
 
 var clientFrames = []clientFrame{
-	{typeHello, (*connection).helloAgain, "token? cursor?", engine.Ready{}, "Opens the session; the first frame, sent once"},
+	{typeHello, (*connection).helloAgain, "token? cursor? watch?", engine.Ready{}, "Opens the session; the first frame, sent once"},
 	{typePost, (*connection).post, "room body nonce? reply_to? data? attachments? stream? thread_only?", postAck{}, "Posts a message. Acknowledged when it is stored and sent to all"},
 	{typeEdit, (*connection).edit, "id body? data?", ackFrame{}, "Replaces the body or the data of one of the user's messages"},
 	{typeAppend, (*connection).append, "id text offset?", appendAck{}, "Adds text to a message that was posted with stream. It is not stored yet"},
@@ -38,49 +38,54 @@ var clientFrames = []clientFrame{
 	{typeTyping, (*connection).typing, "room", plainAck{}, "Tells a room that the user is typing. Send it again every few seconds"},
 	{typePresence, (*connection).presence, "status", plainAck{}, "Sets the status that others see for the user of this session"},
 	{typeSignal, (*connection).signal, "room name data?", plainAck{}, "Sends an application's own event to the sessions of a room. It is not stored"},
+	{typeWatch, (*connection).watch, "watch", plainAck{}, "Replaces what the session watches, if hello had watch"},
 	{typePing, (*connection).ping, "", pongFrame{}, "Requests a pong"},
 }
 
 // serverFrame is a type of frame that the server sends, other than ack.
 type serverFrame struct {
-	name    string
-	payload any
+	name     string
+	class    core.NoticeClass
+	watching bool // only watching sessions receive it
+	payload  any
 	// Where several frames have one Go type:
 	fields  string // those that this one uses; "" for all
 	summary string // in place of the type's doc comment
 }
 
 var serverFrames = []serverFrame{
-	{name: "ready", payload: engine.Ready{}},
-	{name: typeError, payload: errorFrame{}},
-	{name: typePong, payload: pongFrame{}},
-	{name: "message", payload: engine.MessageNotice{}},
-	{name: "message_edited", payload: engine.MessageEdited{}},
-	{name: "message_data", payload: engine.MessageData{}},
-	{name: "delta", payload: engine.DeltaNotice{}},
-	{name: "message_deleted", payload: engine.MessageDeleted{}},
-	{name: "thread_updated", payload: engine.ThreadUpdated{}},
-	{name: "thread_changed", payload: engine.ThreadChanged{}},
-	{name: "activity_changed", payload: engine.ActivityNotice{}},
-	{name: "reaction", payload: engine.ReactionNotice{}},
-	{name: "room_created", payload: engine.RoomNotice{}, summary: "A room was created with the user in it"},
-	{name: "room_updated", payload: engine.RoomNotice{},
+	{name: "ready", class: core.Prompt, payload: engine.Ready{}},
+	{name: typeError, class: core.Prompt, payload: errorFrame{}},
+	{name: typePong, class: core.Prompt, payload: pongFrame{}},
+	{name: "message", class: core.Prompt, payload: engine.MessageNotice{}},
+	{name: "message_edited", class: core.Prompt, payload: engine.MessageEdited{}},
+	{name: "message_data", class: core.Prompt, payload: engine.MessageData{}},
+	{name: "delta", class: core.Prompt, payload: engine.DeltaNotice{}},
+	{name: "message_deleted", class: core.Prompt, payload: engine.MessageDeleted{}},
+	{name: "thread_updated", class: core.Prompt, payload: engine.ThreadUpdated{}},
+	{name: "thread_changed", class: core.Prompt, payload: engine.ThreadChanged{}},
+	{name: "activity_changed", class: core.Prompt, payload: engine.ActivityNotice{}},
+	{name: "reaction", class: core.Folded, payload: engine.ReactionNotice{}},
+	{name: "reaction_count", class: core.Folded, watching: true, payload: core.ReactionTotal{}},
+	{name: "message_details", class: core.Passing, watching: true, payload: core.DetailsNotice{}},
+	{name: "room_created", class: core.Prompt, payload: engine.RoomNotice{}, summary: "A room was created with the user in it"},
+	{name: "room_updated", class: core.Prompt, payload: engine.RoomNotice{},
 		summary: "A room has a new name, topic, data, privacy or rules, or was archived or opened again. In rooms of more than 250 members also a new number of members, once a second"},
-	{name: "room_deleted", payload: engine.RoomDeletedNotice{}},
-	{name: "messages_expired", payload: engine.MessagesExpired{},
+	{name: "room_deleted", class: core.Prompt, payload: engine.RoomDeletedNotice{}},
+	{name: "messages_expired", class: core.Prompt, payload: engine.MessagesExpired{},
 		summary: "The room's messages whose ids are less than before have expired. Drop them, with their reactions and pins"},
-	{name: "member_joined", payload: engine.MemberNotice{}, fields: "room user username? display_name? avatar? role? status?",
+	{name: "member_joined", class: core.Prompt, payload: engine.MemberNotice{}, fields: "room user username? display_name? avatar? role? status?",
 		summary: "A user joined a room, or has a new role there. In rooms of more than 250 members only the user's own sessions receive it; the others receive room_updated"},
-	{name: "member_left", payload: engine.MemberNotice{}, fields: "room user by?",
+	{name: "member_left", class: core.Prompt, payload: engine.MemberNotice{}, fields: "room user by?",
 		summary: "A user left a room, or was removed. In rooms of more than 250 members only the user's own sessions receive it; the others receive room_updated"},
-	{name: "read", payload: engine.ReadNotice{}},
-	{name: "typing", payload: engine.TypingNotice{}},
-	{name: "user_updated", payload: engine.UserNotice{}},
-	{name: "block_changed", payload: core.BlockNotice{}},
-	{name: "community_changed", payload: engine.ServerNotice{}, summary: "The community has a new name, logo or rule: read it and your rights again"},
-	{name: "emoji_changed", payload: engine.ServerNotice{}, summary: "A custom emoji was added, replaced or removed: read the list again"},
-	{name: "presence", payload: engine.PresenceNotice{}},
-	{name: "signal", payload: engine.SignalNotice{}},
-	{name: "checkpoint", payload: engine.Checkpoint{}},
-	{name: "reset", payload: engine.Reset{}},
+	{name: "read", class: core.Prompt, payload: engine.ReadNotice{}},
+	{name: "typing", class: core.Passing, payload: engine.TypingNotice{}},
+	{name: "user_updated", class: core.Prompt, payload: engine.UserNotice{}},
+	{name: "block_changed", class: core.Prompt, payload: core.BlockNotice{}},
+	{name: "community_changed", class: core.Prompt, payload: engine.ServerNotice{}, summary: "The community has a new name, logo or rule: read it and your rights again"},
+	{name: "emoji_changed", class: core.Prompt, payload: engine.ServerNotice{}, summary: "A custom emoji was added, replaced or removed: read the list again"},
+	{name: "presence", class: core.Passing, payload: engine.PresenceNotice{}},
+	{name: "signal", class: core.Prompt, payload: engine.SignalNotice{}},
+	{name: "checkpoint", class: core.Prompt, payload: engine.Checkpoint{}},
+	{name: "reset", class: core.Prompt, payload: engine.Reset{}},
 }

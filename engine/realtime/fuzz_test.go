@@ -20,6 +20,7 @@ var fuzzSeeds = []fields{
 	{"type": "history", "room": "lobby", "before": "01ARZ3NDEKTSV4RRFFQ69G5FAV", "limit": 7},
 	{"type": "signal", "room": "lobby", "name": "x", "data": fields{"a": []any{1, 2.5, nil, true, "x"}}},
 	{"type": "presence", "status": "away"},
+	{"type": "watch", "watch": fields{"rooms": []any{"lobby"}, "users": []any{}}},
 	{"type": "ping", "ref": -1},
 }
 

@@ -12,6 +12,7 @@ import (
 	"go.yaml.in/yaml/v3"
 
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/core"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/features"
 	"github.com/klatch-chat/klatch/internal/schema"
@@ -34,6 +35,7 @@ var schemaNames = map[reflect.Type]string{
 
 // asyncMessage is a Message Object of AsyncAPI.
 type asyncMessage struct {
+	class   core.NoticeClass
 	Name    string         `json:"name"`
 	Summary string         `json:"summary"`
 	Payload *schema.Schema `json:"payload"`
@@ -91,7 +93,7 @@ func (d *asyncDocument) addCore() {
 		d.client = append(d.client, m)
 	}
 	for _, f := range serverFrames {
-		d.addServer(f.name, f.summary, reflect.TypeOf(f.payload), f.fields)
+		d.addServer(f.name, f.summary, f.class, reflect.TypeOf(f.payload), f.fields)
 	}
 }
 
@@ -128,7 +130,10 @@ func (d *asyncDocument) addFeatures() {
 	for _, f := range features.All {
 		// Several types of record may share a frame.
 		for _, n := range slices.CompactFunc(slices.Clone(f.Notices), func(a, b feature.Notice) bool { return a.Frame == b.Frame }) {
-			d.addServer(n.Frame, n.Summary, n.Type, "")
+			d.addServer(n.Frame, n.Summary, n.Class, n.Type, "")
+			if w := n.Watched; w != nil {
+				d.addServer(w.Frame, w.Summary, w.Class, w.Type, "")
+			}
 		}
 	}
 }
@@ -140,8 +145,11 @@ func addRef(refs []*schema.Schema, ref *schema.Schema) []*schema.Schema {
 	return append(refs, ref)
 }
 
-func (d *asyncDocument) addServer(name, summary string, t reflect.Type, uses string) {
-	d.server = append(d.server, asyncMessage{Name: name, Summary: cmp.Or(summary, d.Inline(t).Description), Payload: d.payload(name, t, uses)})
+func (d *asyncDocument) addServer(name, summary string, class core.NoticeClass, t reflect.Type, uses string) {
+	if class == 0 {
+		d.Fatalf("the frame %s declares no class", name)
+	}
+	d.server = append(d.server, asyncMessage{Name: name, class: class, Summary: cmp.Or(summary, d.Inline(t).Description), Payload: d.payload(name, t, uses)})
 }
 
 // addAck publishes a form of ack, and returns its schema.
@@ -256,9 +264,9 @@ func (d *asyncDocument) tables() string {
 	for _, m := range d.client {
 		text += schema.Row("`"+m.Name+"`", fieldWords(m.Payload), m.Summary, m.response)
 	}
-	text += "\n### From the server\n" + schema.Header("`type`", "fields", "meaning")
+	text += "\n### From the server\n" + schema.Header("`type`", "fields", "[class](../websocket.md#watching)", "meaning")
 	for _, m := range d.server {
-		text += schema.Row("`"+m.Name+"`", fieldWords(m.Payload), m.Summary)
+		text += schema.Row("`"+m.Name+"`", fieldWords(m.Payload), m.class.String(), m.Summary)
 	}
 	return text + "\n"
 }

@@ -38,6 +38,7 @@ var frameFields = map[string]fields{
 	typePresence:                   {"status": "busy"},
 	typeSignal:                     {"room": "$room", "name": "ring"},
 	"ban_from_room of a moderator": {"room": "$room", "data": fields{"user": "mod"}},
+	typeWatch:                      {"watch": fields{}},
 	typePing:                       {},
 }
 

@@ -19,7 +19,7 @@ import (
 // are base64 (RFC 4648, section 4) in JSON.
 //
 //	client                                server
-//	hello {token?, cursor?}          ->
+//	hello {token?, cursor?, watch?}  ->
 //	                                 <-   ready {user, node, rooms, cursor, resumed, heartbeat}
 //	                                 <-   reset {reason}, if the cursor cannot be served; or
 //	                                 <-   all that was missed since the cursor, then checkpoint
@@ -90,6 +90,7 @@ const (
 	typeTyping     = "typing"
 	typePresence   = "presence"
 	typeSignal     = "signal"
+	typeWatch      = "watch"
 	typePing       = "ping"
 )
 
@@ -130,6 +131,8 @@ type frame struct {
 
 	Token  string `json:"token"` // overrides the header and the cookie
 	Cursor string `json:"cursor" schema:"SessionCursor"`
+	// Watch says what the client has on screen. In hello it also opts in to passing and folded notices.
+	Watch *watchList `json:"watch,omitempty"`
 
 	Room string  `json:"room" schema:"RoomOrName"`
 	ID   string  `json:"id" schema:"Id"`

@@ -11,6 +11,7 @@ import (
 	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/engine/internal/inflight"
 	"github.com/klatch-chat/klatch/engine/socket"
+	"github.com/klatch-chat/klatch/internal/core"
 )
 
 // sessionOpening is the state of a connection until its session is live.
@@ -18,6 +19,7 @@ type sessionOpening struct {
 	offered string        // the token in the request
 	reset   *engine.Reset // sent after ready, because the session cannot resume; nil if it can
 
+	watch     *core.Watch   // of hello
 	hello     *frame        // set when it arrives
 	turn      socket.Turn   // at the handler's gate
 	again     socket.Turn   // at the gate for new users; see yieldGate

@@ -35,6 +35,15 @@ func (l *socketIOLink) Send(frame []byte) {
 	}
 }
 
+// SendBulk implements link. Long-polling has one lane.
+func (l *socketIOLink) SendBulk(frame []byte, written func()) {
+	if way := l.way.Load(); way != nil && !l.closed.Load() {
+		way.SendBulk(frame, written)
+	} else {
+		l.Send(frame)
+	}
+}
+
 // Close implements engine.Conn. A client whose transport is closed reconnects. One that is
 // disconnected does not, and cannot see a code.
 func (l *socketIOLink) Close(code engine.CloseCode, reason string) {

@@ -10,6 +10,7 @@ import (
 
 	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/engine/socket"
+	"github.com/klatch-chat/klatch/internal/core"
 )
 
 // cborWire is klatch.v1.cbor: the same objects as in JSON, encoded as CBOR (RFC 8949), with
@@ -107,6 +108,11 @@ type messageNotice struct {
 	Author *engine.User `json:"author,omitempty"`
 }
 
+type cborDetails struct {
+	core.DetailsNotice
+	Quotes []message `json:"quotes,omitempty"`
+}
+
 type cborHistoryAck struct {
 	historyAck
 	Items []message `json:"items"`
@@ -140,6 +146,12 @@ func cborShape(notice any) any {
 		if len(n.Files) > 0 {
 			return &messageNotice{n.Type, cborMessage(n.Message), n.Author}
 		}
+	case *core.DetailsNotice:
+		details := &cborDetails{DetailsNotice: *n}
+		for _, m := range n.Quotes {
+			details.Quotes = append(details.Quotes, cborMessage(m))
+		}
+		return details
 	case *featureAck:
 		return n.plainResult()
 	case *getAck:

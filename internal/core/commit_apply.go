@@ -100,6 +100,7 @@ func (e *Engine) install(seed Seed) error {
 	e.store.Stand(Position{floor: e.hub.current().floor})
 	err := errors.Join(e.observeLog(), e.bans.load(e.store), e.recent.load(), e.streams.load())
 	e.people.Forget()
+	e.tallies.forget()
 	e.hub.renew(e.store.Position())
 	e.watchers.wake(func(string) bool { return true })
 	if e.cfg.Attached != nil {

@@ -40,12 +40,12 @@ func (h *hub) beginBatchLocked(witness proof) {
 
 // witnessLocked sends the batch's checkpoint to the sessions that have not had it. Frames of a StampedWire
 // have cursors of their own.
-func (h *hub) witnessLocked(sessions []*Session) {
+func (h *hub) witnessLocked(sessions []*Session, bulk bool) {
 	for _, s := range sessions {
 		if s.witnessed != h.batches {
 			s.witnessed = h.batches
 			if _, stamped := s.wire.(StampedWire); !stamped {
-				h.checkpointLocked(s)
+				h.checkpointLocked(s, bulk)
 			}
 		}
 	}

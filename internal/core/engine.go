@@ -143,6 +143,8 @@ type Engine struct {
 
 	recordNotices sync.Map // RecordNotice, by the name of its type
 	watchers      recordWatchers
+	tallies       tallies
+	crowd         atomic.Bool // see hasCrowd
 
 	commits                       *commitStats
 	conflicts, hidden             atomic.Uint64
@@ -208,7 +210,7 @@ func Open(cfg Config) (*Engine, error) {
 	}
 	e.hub, e.streams = newHub(e), newStreams(e)
 	e.markers = newMarkers(e)
-	e.recent = newLogIndex(e.store, e.large, cfg.ResumeLimit)
+	e.recent = newLogIndex(e.store, cfg.ResumeLimit)
 	if err := e.recent.load(); err != nil {
 		return nil, fmt.Errorf("index the log: %w", err)
 	}
@@ -264,7 +266,8 @@ func (e *Engine) publish(events []committed, pos Position) {
 		e.noteConflicts(ev)
 		e.noteBan(ev)
 		e.evictBanned(ev)
-		e.recent.add(ev)
+		e.recent.add(ev.Event)
+		e.tallies.note(ev.Event)
 		e.notePeople(ev)
 		e.noteFiles(ev)
 		e.streams.noteEnd(ev)

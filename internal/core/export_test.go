@@ -71,3 +71,34 @@ func (e *Engine) PendingMarkers() int {
 
 // OverloadWrites is the length of the queue from which posts may be refused.
 const OverloadWrites = overloadWrites
+
+// StopFolds keeps the timer of folds from starting; SendFolds serves some slots instead.
+func (e *Engine) StopFolds() {
+	e.hub.mu.Lock()
+	defer e.hub.mu.Unlock()
+	e.hub.folds.ticking = true
+}
+
+func (e *Engine) SendFolds(slots int) {
+	e.hub.mu.Lock()
+	defer e.hub.mu.Unlock()
+	for range slots {
+		e.hub.sendSlotLocked()
+	}
+}
+
+// FoldsKept returns the number of folds in all tables.
+func (e *Engine) FoldsKept() (n int) {
+	e.hub.mu.Lock()
+	defer e.hub.mu.Unlock()
+	for _, t := range e.hub.folds.tables {
+		n += len(t.folds)
+	}
+	return n
+}
+
+// ForgetTallies empties the cache of tallies.
+func (e *Engine) ForgetTallies() { e.tallies.forget() }
+
+// The constants of hub_fold.go.
+const FoldSlots, FoldRounds, MaxFolds = foldSlots, foldRounds, maxFolds

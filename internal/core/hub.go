@@ -49,6 +49,10 @@ type hub struct {
 	batches  uint64 // that were published
 	mark     uint64 // marks sessions already reached by one fan-out
 
+	plain                        []*Session // those that do not watch
+	userWatchers, memberWatchers watchers
+	folds                        folds
+
 	checkpoints [maxWires][]byte // the frames of position's, where one has been sent
 
 	waiters map[*waiter]struct{}
@@ -62,6 +66,7 @@ func newHub(e *Engine) *hub {
 	return &hub{
 		engine: e, ringMax: ringEvents, position: p, base: p, deliveryTime: newLatency(),
 		rooms: map[ID]*room{}, users: map[ID][]*Session{}, waiters: map[*waiter]struct{}{},
+		userWatchers: watchers{}, memberWatchers: watchers{}, folds: folds{tables: map[ID]*foldTable{}},
 	}
 }
 

@@ -49,9 +49,11 @@ func (h *hub) attach(s *Session, from Position, checkpoint bool) (behind Positio
 	for _, en := range missed {
 		h.catchUpLocked(s, en, named)
 	}
+	h.listLocked(s)
+	h.sendFoldsLocked(s, false) // it has had its witness
 	h.sendPendingLocked(s)
 	if checkpoint {
-		h.checkpointLocked(s)
+		h.checkpointLocked(s, false)
 	}
 	return Position{}, true, nil
 }
@@ -79,6 +81,7 @@ const attachBytes = 256 << 10
 // The ring lacks nothing between base and position. So as many of its entries
 // are missed as position is ahead of from, and all is well if they are its last.
 func (h *hub) missedLocked(s *Session, from Position) (missed []*entry, ok bool) {
+	s.folded = h.folds.last
 	if from.Covers(h.position) {
 		return nil, true
 	}
@@ -91,6 +94,11 @@ func (h *hub) missedLocked(s *Session, from Position) (missed []*entry, ok bool)
 		return nil, false
 	}
 	missed = h.index.concerning(s.identity.User, s.start, last[0].number)
+	if s.watch != nil {
+		if missed, ok = h.foldMissedLocked(s, missed); !ok {
+			return nil, false
+		}
+	}
 	if obsolete(missed, s.identity.User) {
 		return nil, false
 	}
@@ -144,6 +152,7 @@ func (h *hub) detach(s *Session) {
 	}
 	s.attached = false
 	h.count--
+	h.unlistLocked(s)
 	for _, r := range s.rooms {
 		h.dropLocked(r, s)
 	}

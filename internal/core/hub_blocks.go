@@ -20,7 +20,7 @@ func (b BlockSet) notice(user, target ID) []delivery {
 }
 
 // listedReactions bounds what the committer reads for one notice. Beyond it a blocked user's reaction
-// may be part of a frame's count.
+// may be part of a frame's count, but never of a fold's.
 const listedReactions = 64
 
 // addReactors notes in deliveries which users their counts of reactions include.
@@ -57,6 +57,12 @@ func (b BlockSet) filter(d *delivery) *delivery {
 	if b.Has(d.from) {
 		return nil
 	}
+	if d.state != nil {
+		if own := d.state(b); own != nil {
+			return &delivery{room: d.room, user: d.user, notice: own, bulk: d.bulk}
+		}
+		return nil
+	}
 	if d.counted == nil {
 		return d
 	}
@@ -84,7 +90,7 @@ func (b BlockSet) filter(d *delivery) *delivery {
 	if changed == nil {
 		return d
 	}
-	return &delivery{room: d.room, user: d.user, notice: changed, of: d.of, whole: d.whole}
+	return &delivery{room: d.room, user: d.user, notice: changed, of: d.of, whole: d.whole, bulk: d.bulk}
 }
 
 // setBlocksLocked gives the sessions of a user their new blocks. The ring does not keep the list: a

@@ -22,6 +22,11 @@ const crowd = 64
 // subjects returns the rooms and users that an entry concerns, but for a crowd of members.
 func (en *entry) subjects() []ID {
 	ids := append(make([]ID, 0, 4), en.room)
+	if len(en.deliveries) == 1 && !en.broken {
+		if _, marker := en.deliveries[0].notice.(*ReadNotice); marker { // in a large room, of its user alone
+			ids = ids[:0]
+		}
+	}
 	add := func(id ID) {
 		if !id.IsZero() && !slices.Contains(ids, id) {
 			ids = append(ids, id)

@@ -8,8 +8,11 @@ import (
 // room is a room that has sessions here.
 type room struct {
 	id       ID
-	sessions []*Session
-	entered  uint64 // how many sessions have entered
+	sessions []*Session // the watching ones first
+	watching int        // how many those are
+	mark     uint64     // see hub.mark
+	online   *delivery  // the last count of a large room
+	entered  uint64     // how many sessions have entered
 	named    map[ID]namedAuthor
 
 	allMarkers int  // sessions that receive the read markers of all members
@@ -17,10 +20,23 @@ type room struct {
 
 	typing      []*TypingNotice // that wait to be sent, one for each user
 	typingTimer *time.Timer
+	direct      bool // known once somebody has typed
+}
+
+// plain returns the sessions that do not watch. r may be nil.
+func (r *room) plain() []*Session {
+	if r == nil {
+		return nil
+	}
+	return r.sessions[r.watching:]
 }
 
 func (r *room) add(s *Session) {
 	r.sessions = append(r.sessions, s)
+	if s.watch != nil {
+		r.sessions[len(r.sessions)-1], r.sessions[r.watching] = r.sessions[r.watching], s
+		r.watching++
+	}
 	r.entered++
 	if s.allMarkers {
 		r.allMarkers++
@@ -83,7 +99,12 @@ func (h *hub) dropLocked(r *room, s *Session) {
 	if s.allMarkers {
 		r.allMarkers--
 	}
-	if r.sessions = remove(r.sessions, slices.Index(r.sessions, s)); len(r.sessions) == 0 {
+	at := slices.Index(r.sessions, s)
+	if at < r.watching {
+		r.watching--
+		r.sessions[at], at = r.sessions[r.watching], r.watching
+	}
+	if r.sessions = remove(r.sessions, at); len(r.sessions) == 0 {
 		delete(h.rooms, r.id)
 	}
 }

@@ -1,7 +1,6 @@
 package core
 
 import (
-	"maps"
 	"net/netip"
 	"slices"
 )
@@ -16,9 +15,11 @@ type delivery struct {
 	notice     any
 	from       ID               // sessions whose user blocks this one do not receive it
 	counted    map[string][]ID  // the users in the notice's counts, by emoji (hub_blocks.go)
+	state      SubjectState     // makes the notice for a user who blocks somebody; may be nil
 	of         *entry           // nil: it is of no event
 	whole      bool             // all that its entry tells has been sent with it
 	optional   bool             // a read marker that sessions of other users may opt out of
+	bulk       bool             // a crowd receives it
 	frames     [maxWires][]byte // encoded on first need, then shared
 }
 
@@ -35,10 +36,12 @@ type entry struct {
 	left       []ID // ... and leave it after them
 	ended      bool // all leave it after them
 	deliveries []delivery
-	message    ID   // whose content the deliveries show, if any
-	revises    []ID // see revisions
-	profile    bool // it revises a user, and so concerns everybody
-	blocker    ID   // the user whose blocks have changed
+	watched    *watched       // nil if the deliveries are prompt
+	details    *DetailsNotice // of the first delivery, until it is published
+	message    ID             // whose content the deliveries show, if any
+	revises    []ID           // see revisions
+	profile    bool           // it revises a user, and so concerns everybody
+	blocker    ID             // the user whose blocks have changed
 	blocks     BlockSet
 	revoke     *revocation
 	banned     netip.Prefix // sessions from there end, if the ban holds
@@ -124,6 +127,7 @@ func (h *hub) renew(pos Position) {
 func (h *hub) restartLocked(pos Position) {
 	h.ring, h.ringSize, h.base = nil, 0, pos
 	h.index = ringIndex{next: h.index.next}
+	clear(h.folds.tables)
 	h.advanceLocked(pos)
 }
 
@@ -139,13 +143,17 @@ func (h *hub) publishLocked(en *entry) {
 			h.publishMarkerLocked(d, n)
 			continue
 		}
-		h.flushTypingLocked(h.rooms[d.room])
-		h.introduceLocked(d)
-		audience := h.audienceLocked(d)
-		if en.witness != (proof{}) {
-			h.witnessLocked(audience)
+		if i == 0 && en.watched != nil {
+			h.publishWatchedLocked(en)
+			continue
 		}
-		h.tellLocked(audience, d)
+		h.flushTypingLocked(h.rooms[d.room])
+		h.unfoldLocked(d.room)
+		h.introduceLocked(d)
+		if _, ok := d.notice.(*MemberNotice); ok && h.rooms[d.room] != nil {
+			h.rooms[d.room].online = nil // the room is small
+		}
+		h.deliverLocked(en, h.audienceLocked(d), d)
 	}
 	for _, u := range en.left {
 		for _, s := range h.users[u] {
@@ -167,9 +175,27 @@ func (h *hub) publishLocked(en *entry) {
 	h.remember(en)
 }
 
+// deliverLocked sends a delivery of an entry, after what must precede it.
+func (h *hub) deliverLocked(en *entry, audience []*Session, d *delivery) {
+	d.bulk = len(audience) > PresenceLimit
+	if en.witness != (proof{}) {
+		h.witnessLocked(audience, d.bulk)
+	}
+	if en.details != nil {
+		details := &delivery{room: d.room, notice: en.details, bulk: d.bulk}
+		en.details = nil // the ring would keep the quoted text after its deletion
+		for _, s := range audience {
+			if s.watch != nil && slices.Contains(s.watch.Rooms, d.room) {
+				h.sendLocked(s, details)
+			}
+		}
+	}
+	h.tellLocked(audience, d)
+}
+
 func (h *hub) audienceLocked(d *delivery) []*Session {
 	if d.user == allUsers {
-		return slices.Concat(slices.Collect(maps.Values(h.users))...)
+		return append(slices.Concat(h.folds.slots[:]...), h.plain...)
 	}
 	if !d.user.IsZero() {
 		return h.users[d.user]
@@ -189,7 +215,7 @@ func (h *hub) sendLocked(s *Session, d *delivery) {
 			return
 		}
 	}
-	s.conn.Send(frameLocked(s, d))
+	s.send(frameLocked(s, d), d.bulk)
 	h.deliveries.Add(1)
 }
 
@@ -234,31 +260,28 @@ func (h *hub) checkpoint(s *Session) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	if s.attached {
-		h.checkpointLocked(s)
+		h.checkpointLocked(s, false)
 	}
 }
 
 // checkpointLocked sends the frame that all get who ask before the next event:
 // while nothing happens every session does, at each heartbeat.
-func (h *hub) checkpointLocked(s *Session) {
+func (h *hub) checkpointLocked(s *Session, bulk bool) {
+	h.sendFoldsLocked(s, true)
 	frame := &h.checkpoints[s.wireIndex]
 	if *frame == nil {
 		*frame = s.wire.Encode(&Checkpoint{Type: "checkpoint", Cursor: h.position.Cursor()})
 	}
-	s.conn.Send(*frame)
+	s.send(*frame, bulk)
 }
 
 // broadcast sends a notice that is no event to the sessions of a room.
 func (h *hub) broadcast(d *delivery) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	h.broadcastLocked(d, ID{})
-}
-
-func (h *hub) broadcastLocked(d *delivery, except ID) {
-	for _, s := range h.audienceLocked(d) {
-		if s.identity.User != except {
-			h.sendLocked(s, d)
-		}
+	audience := h.audienceLocked(d)
+	d.bulk = len(audience) > PresenceLimit
+	for _, s := range audience {
+		h.sendLocked(s, d)
 	}
 }

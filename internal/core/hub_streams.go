@@ -45,6 +45,7 @@ func (h *hub) sendDeltas() {
 		size += st.sent - from
 		if r := h.rooms[st.room]; r != nil {
 			d := st.deltaLocked(from, st.sent)
+			d.bulk = len(r.sessions) > PresenceLimit
 			for _, session := range r.sessions {
 				if len(s.late) == 0 || !slices.Contains(s.late[session], st) {
 					h.sendLocked(session, d)

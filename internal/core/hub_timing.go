@@ -41,6 +41,10 @@ func (h *hub) timeLocked(s *Session, d *delivery) {
 	}
 	since := h.sample.since
 	h.sample.since = time.Time{}
-	conn.SendTimed(frameLocked(s, d), func() { h.deliveryTime.Observe(time.Since(since).Seconds()) })
+	send := conn.SendTimed
+	if d.bulk && s.bulk != nil {
+		send = s.bulk.SendBulk
+	}
+	send(frameLocked(s, d), func() { h.deliveryTime.Observe(time.Since(since).Seconds()) })
 	h.deliveries.Add(1)
 }

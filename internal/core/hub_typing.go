@@ -13,14 +13,14 @@ const (
 )
 
 // typing sends a typing notice to the sessions of other users in its room, within typingWait.
-func (h *hub) typing(n *TypingNotice) {
+func (h *hub) typing(n *TypingNotice, direct bool) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	r := h.rooms[n.Room]
 	if r == nil || slices.ContainsFunc(r.typing, func(t *TypingNotice) bool { return t.User == n.User }) {
 		return
 	}
-	r.typing = append(r.typing, n)
+	r.typing, r.direct = append(r.typing, n), direct
 	switch {
 	case len(r.sessions) < typingCrowd:
 		h.flushTypingLocked(r)
@@ -43,7 +43,12 @@ func (h *hub) flushTypingLocked(r *room) {
 		r.typingTimer.Stop()
 	}
 	for _, n := range r.typing {
-		h.broadcastLocked(&delivery{room: r.id, notice: n, from: n.User}, n.User)
+		d := &delivery{room: r.id, notice: n, from: n.User}
+		for _, s := range r.sessions {
+			if s.identity.User != n.User && (s.watch == nil || r.direct || slices.Contains(s.watch.Rooms, r.id)) {
+				h.sendLocked(s, d)
+			}
+		}
 	}
 	r.typing, r.typingTimer = nil, nil
 }

@@ -90,6 +90,15 @@ func (e *Engine) entry(c committed) *entry {
 		en.deliveries, err = e.past(c.Event)
 	}
 	if err == nil {
+		en.watched, err = e.watchedOf(c.Event, en.deliveries, false)
+	}
+	if w := en.watched; w != nil && w.class == Passing {
+		w.rooms, err = e.smallRoomsOf(w.actor)
+	}
+	if err == nil && len(en.deliveries) > 0 {
+		en.details, err = e.detailsOf(&en.deliveries[0])
+	}
+	if err == nil {
 		err = e.addEffects(en, c.effects)
 	}
 	if err == nil {

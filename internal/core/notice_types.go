@@ -60,6 +60,13 @@ type TimedConn interface {
 	SendTimed(frame []byte, written func())
 }
 
+// bulkConn is an optional interface of Conn.
+type bulkConn interface {
+	// SendBulk is SendTimed for a frame that a crowd receives, which must not delay those of other
+	// connections. written may be nil.
+	SendBulk(frame []byte, written func())
+}
+
 // CloseCode is a WebSocket close code (RFC 6455, section 7.4).
 type CloseCode uint16
 
@@ -93,6 +100,11 @@ type Ready struct {
 	// CatchingUp reports that the missed events must first be read from the log. Live events follow
 	// the first checkpoint without this field. Absent: the session is live at once.
 	CatchingUp bool `json:"catching_up,omitempty"`
+	// Watching confirms the watch of hello. Absent: the session receives every notice at once.
+	Watching bool `json:"watching,omitempty"`
+	// Crowd tells a watching session that the server has more than 250 accounts. A notice that everybody
+	// receives should then cause no request before the user's next action.
+	Crowd bool `json:"crowd,omitempty"`
 }
 
 // HeartbeatNotice is how long the server may be silent.

@@ -206,7 +206,7 @@ func (p *presence) tellName(user ID) {
 			small = append(small, id)
 		}
 	}
-	p.engine.hub.tellOnce(small, nil, &UserNotice{"user_updated", u})
+	p.engine.hub.tellOnce(small, user, &UserNotice{"user_updated", u})
 }
 
 // recount counts the online users of the large rooms among some rooms again.
@@ -219,7 +219,7 @@ func (p *presence) recount(rooms []ID) {
 }
 
 func (p *presence) tellUser(user ID, status Status, rooms []ID) {
-	var small, viewers []ID
+	var small, direct, viewers []ID
 	for _, id := range rooms {
 		r, err := p.engine.store.Room(id)
 		if err != nil {
@@ -237,11 +237,13 @@ func (p *presence) tellUser(user ID, status Status, rooms []ID) {
 		}
 		if err != nil {
 			p.engine.log.Error("could not send a user's presence to a direct room", "user", user, "room", id, "err", err)
+		} else if in && r.Direct {
+			direct = append(direct, id)
 		} else if in {
 			small = append(small, id)
 		}
 	}
-	p.engine.hub.tellOnce(small, viewers, &PresenceNotice{Type: "presence", User: user, Status: status})
+	p.engine.hub.tellPresence(small, direct, viewers, &PresenceNotice{Type: "presence", User: user, Status: status})
 }
 
 // large reports whether a room receives counts instead of names.
@@ -307,28 +309,39 @@ func roomIDs(rooms []*room) []ID {
 	return ids
 }
 
-// tellOnce sends a notice to the sessions of several rooms and users, once to each.
-func (h *hub) tellOnce(rooms, users []ID, notice any) {
-	d := &delivery{notice: notice}
+// tellOnce sends a notice to the sessions of several rooms, and the watching ones of a user, once to each.
+func (h *hub) tellOnce(rooms []ID, user ID, notice any) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	h.mark++
-	tell := func(sessions []*Session) {
-		for _, s := range sessions {
-			if s.mark != h.mark {
-				s.mark = h.mark
-				h.sendLocked(s, d)
-			}
+	d := &delivery{notice: notice, bulk: true}
+	h.tellOnceLocked(rooms, nil, d)
+	for _, s := range h.users[user] {
+		if s.watch != nil {
+			h.onceLocked(d, s)
 		}
 	}
+}
+
+func (h *hub) tellOnceLocked(rooms, users []ID, d *delivery) {
 	for _, id := range rooms {
 		if r := h.rooms[id]; r != nil {
-			tell(r.sessions)
+			h.onceLocked(d, r.sessions...)
 		}
 	}
 	for _, id := range users {
 		d.user = id
-		tell(h.users[id])
+		h.onceLocked(d, h.users[id]...)
+	}
+}
+
+// onceLocked sends a delivery to those sessions that have had none since h.mark was raised.
+func (h *hub) onceLocked(d *delivery, sessions ...*Session) {
+	for _, s := range sessions {
+		if s.mark != h.mark {
+			s.mark = h.mark
+			h.sendLocked(s, d)
+		}
 	}
 }
 

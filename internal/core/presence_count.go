@@ -79,8 +79,8 @@ func (c *onlineCounter) step() {
 		}
 	}
 	if c.others = c.others[n:]; len(c.others) == 0 {
-		online := c.online
-		e.hub.broadcast(&delivery{room: c.room, notice: &PresenceNotice{Type: "presence", Room: c.room, Online: &online}})
+		n := &PresenceNotice{Type: "presence", Room: c.room, Online: new(c.online)}
+		e.hub.tellFolded(n.Type, &delivery{room: c.room, notice: n}, func(w *Watch) []ID { return w.Members })
 		c.end()
 	}
 }

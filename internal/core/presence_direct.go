@@ -116,6 +116,6 @@ func (p *presence) tellEntrances() {
 	p.mu.Unlock()
 	for _, n := range entrances {
 		notice := &PresenceNotice{Type: "presence", User: n.user, Status: p.engine.StatusOf(n.user)}
-		p.engine.hub.tellOnce([]ID{n.room}, nil, notice)
+		p.engine.hub.tellOnce([]ID{n.room}, n.user, notice)
 	}
 }

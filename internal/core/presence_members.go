@@ -42,7 +42,7 @@ func (p *presence) tellSizes() {
 	tell := func() error {
 		for id := range rooms {
 			if r, err := e.store.Room(id); err == nil {
-				e.hub.broadcast(&delivery{room: id, notice: &RoomNotice{"room_updated", r}})
+				e.hub.tellFolded("room_updated", &delivery{room: id, notice: &RoomNotice{"room_updated", r}}, nil)
 			}
 		}
 		return nil

@@ -57,7 +57,8 @@ func (e *Engine) Presences() []Presence {
 func (e *Engine) PeerNotice(notice any) {
 	switch n := notice.(type) {
 	case *TypingNotice:
-		e.tellTyping(n, e.large(n.Room))
+		r, _ := e.store.Room(n.Room) // an unknown room has no sessions
+		e.tellTyping(n, r)
 	case *SignalNotice:
 		e.hub.signal(n)
 	case *ReadNotice:

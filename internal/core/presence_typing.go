@@ -16,16 +16,16 @@ func (s *Session) Typing(room ID) error {
 	if err != nil {
 		return err
 	}
-	e.tellTyping(n, r.Members > PresenceLimit)
+	e.tellTyping(n, r)
 	e.relay(n)
 	return nil
 }
 
-func (e *Engine) tellTyping(n *TypingNotice, large bool) {
-	if large {
+func (e *Engine) tellTyping(n *TypingNotice, r Room) {
+	if r.Members > PresenceLimit {
 		e.presence.typingIn(n.Room, n.User)
 	} else {
-		e.hub.typing(n)
+		e.hub.typing(n, r.Direct)
 	}
 }
 
@@ -43,7 +43,7 @@ func (p *presence) tellTyping() {
 	p.mu.Unlock()
 	for id, users := range typists {
 		n := &TypingNotice{Type: "typing", Room: id, Count: len(users)}
-		p.engine.hub.broadcast(&delivery{room: id, notice: n, counted: map[string][]ID{"": users}})
+		p.engine.hub.tellFolded(n.Type, &delivery{room: id, notice: n, counted: map[string][]ID{"": users}}, func(w *Watch) []ID { return w.Rooms })
 	}
 }
 

@@ -2,8 +2,20 @@ package core
 
 // RecordNotice makes the notices of one type of record.
 type RecordNotice struct {
-	typ  string
-	make func(from Reader, o RecordOwner, key string) (any, error)
+	typ   string
+	make  func(from Reader, o RecordOwner, key string) (any, error)
+	class NoticeClass
+	state StateReader
+}
+
+// StateReader reads the state of a record's subject, in the committer. If the error matches ErrNotFound,
+// watching sessions receive the ordinary notice.
+type StateReader func(e *Engine, o RecordOwner, key string) (SubjectState, error)
+
+// WithClass returns a notice with another class than Prompt. With a nil state, the notice itself is the state.
+func WithClass(n RecordNotice, class NoticeClass, state StateReader) RecordNotice {
+	n.class, n.state = class, state
+	return n
 }
 
 // Notice describes what sessions receive when a record of this type is set or removed: those of
@@ -13,7 +25,7 @@ type RecordNotice struct {
 // notice receives the record's present state, because the event may have lost to a later one.
 // So a session may receive the same notice twice. notice runs in the committer, and must not block.
 func (t RecordType[T]) Notice(notice func(r Record[T], found bool) any) RecordNotice {
-	return RecordNotice{t.Name, func(from Reader, o RecordOwner, key string) (any, error) {
+	return RecordNotice{typ: t.Name, class: Prompt, make: func(from Reader, o RecordOwner, key string) (any, error) {
 		value, found, err := t.Get(from, o, key)
 		if err != nil {
 			return nil, err
@@ -25,6 +37,13 @@ func (t RecordType[T]) Notice(notice func(r Record[T], found bool) any) RecordNo
 // AddNotice makes the engine send the notices of a type of record. Call it before the engine has
 // sessions or peers.
 func (e *Engine) AddNotice(n RecordNotice) { e.recordNotices.Store(n.typ, n) }
+
+// recordNotice returns the notice of a type of record; zero if none was added.
+func (e *Engine) recordNotice(typ string) RecordNotice {
+	stored, _ := e.recordNotices.Load(typ)
+	n, _ := stored.(RecordNotice)
+	return n
+}
 
 // allUsers stands for every user, in a delivery and in the indexes of recent events.
 var allUsers = DerivedID("audience", "all users")
@@ -41,8 +60,8 @@ func recordAudience(ev *Event) ID {
 }
 
 func (e *Engine) pastRecord(ev *Event, p *RecordSet) ([]delivery, error) {
-	n, ok := e.recordNotices.Load(p.Type)
-	if !ok {
+	n := e.recordNotice(p.Type)
+	if n.make == nil {
 		return nil, nil
 	}
 	owner, d := RecordOwner{Room: ev.Room, Message: p.Message}, delivery{room: ev.Room}
@@ -50,7 +69,7 @@ func (e *Engine) pastRecord(ev *Event, p *RecordSet) ([]delivery, error) {
 		owner, d.user = OfUser(ev.User), recordAudience(ev)
 	}
 	var err error
-	if d.notice, err = n.(RecordNotice).make(e.store, owner, p.Key); err != nil || d.notice == nil {
+	if d.notice, err = n.make(e.store, owner, p.Key); err != nil || d.notice == nil {
 		return nil, err
 	}
 	return []delivery{d}, nil

@@ -102,7 +102,7 @@ func (e *Engine) catchingUp(s *Session, r *resumption) bool {
 	if !r.resumed || e.hub.near(s, r.from) {
 		return false
 	}
-	missed, _, ok := e.recent.missed(s.identity.User, s.start, r.made, r.from, e.Position(), 1)
+	missed, _, ok := e.recent.missed(s.identity.User, s.start, r.made, r.from, e.Position(), 1, s.replayFilter())
 	return !ok || len(missed) > 0
 }
 
@@ -153,7 +153,7 @@ func (e *Engine) replay(ctx context.Context, s *Session, r *resumption, to Posit
 	if sent, err = e.replayCompared(s, r); err != nil || sent >= replayBytes {
 		return sent, err
 	}
-	missed, all, ok := e.recent.missed(s.identity.User, s.start, r.made, r.from, to, replayEvents)
+	missed, all, ok := e.recent.missed(s.identity.User, s.start, r.made, r.from, to, replayEvents, s.replayFilter())
 	if !ok {
 		return sent, errFellBehind
 	}
@@ -200,7 +200,7 @@ func (e *Engine) replayCompared(s *Session, r *resumption) (sent int, err error)
 		if len(inRoom(hidden, ev.Room)) == 0 {
 			continue
 		}
-		told, err := e.toldOf(s, r, ev)
+		told, err := e.toldOf(s, r, ev, false)
 		if err != nil {
 			return sent, err
 		}
@@ -231,19 +231,20 @@ func (e *Engine) replayEvent(s *Session, r *resumption, at indexedEvent) (told [
 		return nil, false, err
 	}
 	if ev.Kind == KindRoomDeleted { // while the session still has the room
-		told, err = e.toldOf(s, r, ev)
+		told, err = e.toldOf(s, r, ev, false)
 	}
 	if err == nil {
 		joined, err = e.follow(s, ev)
 	}
 	if err == nil && ev.Kind != KindRoomDeleted {
-		told, err = e.toldOf(s, r, ev)
+		told, err = e.toldOf(s, r, ev, at.large)
 	}
 	return told, joined, err
 }
 
-// toldOf returns what a session in its rooms is told of an event that it has missed.
-func (e *Engine) toldOf(s *Session, r *resumption, ev *Event) (told []any, err error) {
+// toldOf returns what a session in its rooms is told of an event that it has missed. wasLarge says that
+// earlier events of its subject may have been skipped.
+func (e *Engine) toldOf(s *Session, r *resumption, ev *Event, wasLarge bool) (told []any, err error) {
 	if endsImport(ev) {
 		return nil, errFellBehind
 	}
@@ -255,6 +256,9 @@ func (e *Engine) toldOf(s *Session, r *resumption, ev *Event) (told []any, err e
 	deliveries, err := e.past(ev)
 	if err == nil && len(s.blocks) > 0 {
 		err = e.addReactors(deliveries)
+	}
+	if err == nil && s.watch != nil {
+		deliveries, err = s.replayWatched(ev, deliveries, wasLarge)
 	}
 	if err != nil {
 		return nil, err
@@ -284,6 +288,20 @@ func (e *Engine) toldOf(s *Session, r *resumption, ev *Event) (told []any, err e
 		}
 	}
 	return told, nil
+}
+
+// replayWatched returns what a watching session receives in place of the deliveries of an event.
+func (s *Session) replayWatched(ev *Event, ds []delivery, wasLarge bool) ([]delivery, error) {
+	w, err := s.engine.watchedOf(ev, ds, wasLarge)
+	switch {
+	case w == nil:
+		return ds, err
+	case w.class == Passing && s.skips(w):
+		return nil, nil
+	case w.class == Folded && !s.skips(w):
+		return append(ds, w.state.delivery(&ds[0])), nil
+	}
+	return []delivery{w.state.delivery(&ds[0])}, nil
 }
 
 // follow keeps the rooms that a session will enter as they are after an event:

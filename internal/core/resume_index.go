@@ -15,15 +15,15 @@ const (
 
 // logIndex lists the newest events of the log by the rooms and users that they
 // concern, in the order in which they came to this node. It reaches back at least
-// Config.ResumeLimit events, and costs some 30 bytes for each. It is in memory
+// Config.ResumeLimit events, and costs some 40 bytes for each. It is in memory
 // only: load makes it from the log.
 type logIndex struct {
 	store   Store
-	large   func(room ID) bool // rooms that are told no names of members
-	segment int                // events of one
+	segment int // events of one
 
 	mu       sync.RWMutex
 	segments []*indexSegment // oldest first; the last one grows
+	types    []string        // of the records that have labels
 }
 
 // indexSegment is a part of the index that is filled once and dropped as a whole.
@@ -32,7 +32,9 @@ type indexSegment struct {
 	marks    []Position // marks[i] covers what came before event i*indexMarkEvery, and no more
 	position Position   // covers what came before the next event; not shared
 	events   []indexedEvent
-	lists    map[ID][]uint32 // of events, by room or user; under the zero ID those that made a room
+	labels   []eventLabel           // of events
+	latest   map[foldSubject]uint32 // the last event of each subject; nil once the segment is full
+	lists    map[ID][]uint32        // of events, by room or user; under the zero ID those that made a room
 }
 
 // indexedEvent names an event of the log.
@@ -40,48 +42,33 @@ type indexedEvent struct {
 	origin Origin
 	seq    uint64
 	kind   Kind
+	large  bool // it is a reaction or a record of a message, and its room was large
 }
 
 // newLogIndex returns an index for cursors that are at most limit events behind.
-func newLogIndex(s Store, large func(room ID) bool, limit uint64) *logIndex {
-	return &logIndex{store: s, large: large, segment: int(min(limit/(indexSegments-2)+1, indexSegmentMax))}
+func newLogIndex(s Store, limit uint64) *logIndex {
+	return &logIndex{store: s, segment: int(min(limit/(indexSegments-2)+1, indexSegmentMax))}
 }
 
 func newIndexSegment(first uint64, base Position) *indexSegment {
-	return &indexSegment{first: first, position: base.own(), lists: map[ID][]uint32{}}
+	return &indexSegment{first: first, position: base.own(), lists: map[ID][]uint32{}, latest: map[foldSubject]uint32{}}
 }
 
 // add lists an event that has been committed. Only the committer calls it, in order.
-//
-// That a member of a large room has come or gone is told to that member alone.
-func (x *logIndex) add(c committed) {
-	subjects, room := make([]ID, 0, 2), c.Room
-	switch c.Payload.(type) {
-	case *MemberSet:
-		subjects = append(subjects, c.User)
-		if x.large(room) {
-			room = ID{}
-		}
-	case *Blocked:
-		subjects = append(subjects, c.User)
-	case *RoomCreated:
-		subjects = append(subjects, ID{})
-	case *RecordSet:
-		if room.IsZero() && !isCheckpoint(c.Event) { // every resume would read those
-			subjects = append(subjects, recordAudience(c.Event))
-		}
-	}
-	if !room.IsZero() {
-		subjects = append(subjects, room)
-	}
+func (x *logIndex) add(ev *Event) {
+	lists, tag := x.classify(ev, make([]ID, 0, 2))
 	x.mu.Lock()
 	defer x.mu.Unlock()
-	x.addLocked(indexedEvent{c.Origin, c.Seq, c.Kind}, subjects)
+	x.addLocked(indexedEvent{origin: ev.Origin, seq: ev.Seq, kind: ev.Kind}, lists)
+	if tag != 0 {
+		x.labelLocked(ev, tag)
+	}
 }
 
 func (x *logIndex) addLocked(ev indexedEvent, subjects []ID) {
 	g := x.segments[len(x.segments)-1]
 	if len(g.events) >= x.segment {
+		g.latest = nil
 		g = newIndexSegment(g.first+uint64(len(g.events)), g.position)
 		x.segments = append(x.segments, g)
 		if len(x.segments) > indexSegments {
@@ -96,7 +83,7 @@ func (g *indexSegment) add(ev indexedEvent, subjects []ID) {
 	if n%indexMarkEvery == 0 {
 		g.marks = append(g.marks, g.position.own())
 	}
-	g.events = append(g.events, ev)
+	g.events, g.labels = append(g.events, ev), append(g.labels, eventLabel{})
 	g.position.raise(ev.origin, ev.seq)
 	for _, id := range subjects {
 		g.lists[id] = append(g.lists[id], uint32(n))
@@ -153,15 +140,20 @@ func (p Position) lacks(ev indexedEvent) bool { return ev.seq > p.Seq(ev.origin)
 // missed returns, in order, the oldest events that concern a user who is in rooms
 // and that from lacks and to has; of those that made a room only the ones from the
 // number made on. all says that there are no more.
-func (x *logIndex) missed(user ID, rooms []ID, made uint64, from, to Position, limit int) (events []indexedEvent, all, ok bool) {
+func (x *logIndex) missed(user ID, rooms []ID, made uint64, from, to Position, limit int, filter replayFilter) (events []indexedEvent, all, ok bool) {
 	x.mu.RLock()
 	defer x.mu.RUnlock()
 	since, ok := x.sinceLocked(from)
 	if !ok {
 		return nil, false, false
 	}
-	wanted := func(ev indexedEvent) bool { return from.lacks(ev) && !to.lacks(ev) }
+	between := func(ev indexedEvent) bool { return from.lacks(ev) && !to.lacks(ev) }
+	classes := filter.classes(x.types)
 	for _, g := range x.segments {
+		wanted := func(n uint32) bool {
+			l := g.labels[n]
+			return !filter.skips(l, classes[l.tag], l.next > 0 && between(g.events[l.next])) && between(g.events[n])
+		}
 		list := g.collect(nil, ID{}, max(since, made), limit, wanted)
 		list = g.collect(list, user, since, limit, wanted)
 		list = g.collect(list, allUsers, since, limit, wanted)
@@ -188,8 +180,8 @@ func (x *logIndex) overtaken(rooms []ID, from Position) (events []indexedEvent, 
 	if !ok {
 		return nil, false
 	}
-	wanted := func(ev indexedEvent) bool { return ev.kind == KindPosted && !from.lacks(ev) }
 	for _, g := range x.segments {
+		wanted := func(n uint32) bool { return g.events[n].kind == KindPosted && !from.lacks(g.events[n]) }
 		var list []uint32
 		for _, room := range rooms {
 			list = g.collect(list, room, since, len(g.events), wanted)
@@ -203,7 +195,7 @@ func (x *logIndex) overtaken(rooms []ID, from Position) (events []indexedEvent, 
 }
 
 // collect appends the oldest events of one list that are wanted, from a number on.
-func (g *indexSegment) collect(list []uint32, of ID, since uint64, limit int, wanted func(indexedEvent) bool) []uint32 {
+func (g *indexSegment) collect(list []uint32, of ID, since uint64, limit int, wanted func(n uint32) bool) []uint32 {
 	of1 := g.lists[of]
 	if len(of1) == 0 || since > g.first+uint64(of1[len(of1)-1]) {
 		return list
@@ -216,7 +208,7 @@ func (g *indexSegment) collect(list []uint32, of ID, since uint64, limit int, wa
 		if limit == 0 {
 			break
 		}
-		if wanted(g.events[n]) {
+		if wanted(n) {
 			list = append(list, n)
 			limit--
 		}

@@ -20,7 +20,7 @@ func (x *logIndex) load() error {
 	if len(x.segments) > 0 {
 		first = x.next() // numbers never go back
 	}
-	loaded := &logIndex{store: x.store, large: x.large, segment: x.segment}
+	loaded := &logIndex{store: x.store, segment: x.segment}
 	if err == nil {
 		loaded.segments = []*indexSegment{newIndexSegment(first, from)}
 		err = loaded.read(from, to, after)
@@ -30,7 +30,7 @@ func (x *logIndex) load() error {
 	}
 	x.mu.Lock()
 	defer x.mu.Unlock()
-	x.segments = loaded.segments
+	x.segments, x.types = loaded.segments, loaded.types
 	return err
 }
 
@@ -44,41 +44,15 @@ func (x *logIndex) read(from, to Position, after Stamp) error {
 			x.segments[0].position.raise(le.origin, le.Seq)
 			continue
 		}
-		subjects, err := le.subjects(x.large)
-		if err != nil {
-			return err
+		ev := &Event{Origin: le.origin, Seq: le.Seq, Kind: le.Kind, Room: le.Room}
+		if hasDetails(le.Kind) {
+			if ev, err = le.Load(); err != nil {
+				return err
+			}
 		}
-		x.addLocked(indexedEvent{le.origin, le.Seq, le.Kind}, subjects)
+		x.add(ev)
 	}
 	return nil
-}
-
-func (le *originEntry) subjects(large func(room ID) bool) (ids []ID, err error) {
-	if !le.Room.IsZero() {
-		ids = append(ids, le.Room)
-	}
-	switch le.Kind {
-	case KindRoomCreated:
-		ids = append(ids, ID{})
-	case KindMemberSet, KindBlocked:
-		if le.Kind == KindMemberSet && large(le.Room) {
-			ids = ids[:0]
-		}
-		ev, err := le.Load()
-		if err != nil {
-			return nil, err
-		}
-		ids = append(ids, ev.User)
-	case KindRecordSet:
-		if le.Room.IsZero() {
-			ev, err := le.Load()
-			if err != nil || isCheckpoint(ev) {
-				return nil, err
-			}
-			ids = append(ids, recordAudience(ev))
-		}
-	}
-	return ids, nil
 }
 
 const (

@@ -60,7 +60,7 @@ func TestLogIndexFindsWhatAScanFinds(t *testing.T) {
 		var position Position
 		for range rng.IntN(9000) {
 			o := Origin(1 + rng.IntN(origins))
-			ev := modelEvent{indexedEvent{o, position.Seq(o) + 1, KindPosted}, []ID{{15: byte(1 + rng.IntN(30))}}}
+			ev := modelEvent{indexedEvent{o, position.Seq(o) + 1, KindPosted, false}, []ID{{15: byte(1 + rng.IntN(30))}}}
 			switch rng.IntN(10) {
 			case 0:
 				ev.kind, ev.subjects = KindRoomCreated, append(ev.subjects, ID{})
@@ -99,7 +99,7 @@ func TestLogIndexFindsWhatAScanFinds(t *testing.T) {
 			}
 			rooms, user, limit := []ID{{15: 1}, {15: 2}, {15: 9}}, ID{15: 3}, 1+rng.IntN(500)
 			made := rng.IntN(len(m.events) + 1)
-			got, all, ok := x.missed(user, rooms, x.segments[0].first+uint64(made), from, to, limit)
+			got, all, ok := x.missed(user, rooms, x.segments[0].first+uint64(made), from, to, limit, replayFilter{})
 			compare, _ := x.overtaken(rooms, from)
 			if ok != from.Covers(m.base) {
 				t.Fatalf("served: %v", ok)

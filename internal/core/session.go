@@ -14,6 +14,7 @@ type Session struct {
 	engine   *Engine
 	identity *Identity
 	conn     Conn
+	bulk     bulkConn // conn; nil if it has one lane
 	wire     Wire
 
 	wireIndex  int  // of wire, in the hub
@@ -24,6 +25,9 @@ type Session struct {
 
 	// Guarded by hub.mu.
 	blocks    BlockSet // owned by Connect until the session is attached
+	watch     *Watch   // nil unless the client has opted in; owned like blocks
+	folded    uint64   // the folds up to this number have been sent
+	place     int      // in hub.groupLocked
 	rooms     []*room
 	attached  bool
 	mark      uint64
@@ -45,6 +49,10 @@ func (e *Engine) Connect(ctx context.Context, who *Identity, conn Conn, wire Wir
 	s := &Session{engine: e, identity: who, conn: conn, wire: wire, wireIndex: e.hub.wireIndex(wire), limited: who.scope.HasRooms()}
 	filter, ok := conn.(MarkerFilter)
 	s.allMarkers = !ok || !filter.DirectMarkersOnly()
+	s.bulk, _ = conn.(bulkConn)
+	if w, ok := conn.(watchingConn); ok {
+		s.watch = w.FirstWatch()
+	}
 	s.status.Store(Online)
 	from, resumed, reason := e.resumePoint(ctx, cursor)
 	r := &resumption{from: from, resumed: resumed, made: e.recent.next(), named: map[ID]bool{}}
@@ -114,6 +122,7 @@ func (e *Engine) ready(ctx context.Context, s *Session, r *resumption) (*Ready, 
 		Cursor: r.from.Cursor(), Resumed: r.resumed, CatchingUp: e.catchingUp(s, r),
 		Heartbeat:  HeartbeatNotice{e.cfg.HeartbeatInterval.Milliseconds(), e.cfg.HeartbeatTimeout.Milliseconds()},
 		MaxMessage: e.cfg.MaxMessage, At: Time(e.cfg.Now().UnixMilli()),
+		Watching: s.watch != nil, Crowd: s.watch != nil && e.hasCrowd(),
 	}, nil
 }
 
@@ -152,6 +161,15 @@ func (l listing) run(ctx context.Context, long bool, f func()) error {
 	}
 	f()
 	return nil
+}
+
+// send queues a frame; with bulk, behind those of small audiences.
+func (s *Session) send(frame []byte, bulk bool) {
+	if bulk && s.bulk != nil {
+		s.bulk.SendBulk(frame, nil)
+	} else {
+		s.conn.Send(frame)
+	}
 }
 
 // User is who the session belongs to.

@@ -33,24 +33,20 @@ func (s *Session) enterToSignal(room ID) (Room, error) {
 
 // volatileSender is an optional interface of Conn.
 type volatileSender interface {
-	// SendUnlessBehind is Send, but drops the frame if much waits in the queue already.
-	SendUnlessBehind(frame []byte)
+	// Behind reports whether so much waits in the queue that a signal of this size is dropped.
+	Behind(size int) bool
 }
 
 // signal sends a signal to the sessions of its room. Signals never fill a queue: many members together
 // may send more than a client can receive, and that must not cost the client its connection.
 func (h *hub) signal(n *SignalNotice) {
-	d := &delivery{room: n.Room, notice: n}
+	d := &delivery{room: n.Room, notice: n, from: n.User}
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	for _, s := range h.audienceLocked(d) {
-		if s.blocks.Has(n.User) {
-			continue
-		}
-		if conn, ok := s.conn.(volatileSender); ok {
-			conn.SendUnlessBehind(frameLocked(s, d))
-			h.deliveries.Add(1)
-		} else {
+	audience := h.audienceLocked(d)
+	d.bulk = len(audience) > PresenceLimit
+	for _, s := range audience {
+		if conn, ok := s.conn.(volatileSender); !ok || !conn.Behind(len(frameLocked(s, d))) {
 			h.sendLocked(s, d)
 		}
 	}

@@ -88,6 +88,7 @@ func (h *hub) hasRoom(room ID) bool {
 func (h *hub) tellMembers(users []ID, d *delivery) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
+	d.bulk = len(users) > PresenceLimit
 	for _, user := range users {
 		for _, s := range h.users[user] {
 			if h.inLocked(s, d.room) {

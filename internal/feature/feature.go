@@ -78,21 +78,3 @@ func typeOf[T any]() reflect.Type {
 	}
 	return nil
 }
-
-// Notice is a frame that sessions receive when a record changes.
-type Notice struct {
-	Frame   string // the value of its field type
-	Summary string
-	Type    reflect.Type // a named struct
-	Source  core.RecordNotice
-}
-
-// Notify returns the notice of a type of record. See core.RecordType.Notice.
-func Notify[T, N any](frame, summary string, records core.RecordType[T], notice func(r core.Record[T], found bool) *N) Notice {
-	return Notice{frame, summary, reflect.TypeFor[N](), records.Notice(func(r core.Record[T], found bool) any {
-		if n := notice(r, found); n != nil {
-			return n
-		}
-		return nil
-	})}
-}

@@ -48,8 +48,8 @@ var Feature = feature.Feature{
 		Example: `{"category":""}`, Handler: feature.Handle(place),
 	}},
 	Notices: []feature.Notice{
-		feature.Notify(noticeType, noticeSummary, names, notice[[]CategoryName]),
-		feature.Notify(noticeType, noticeSummary, places, notice[string]),
+		feature.Notify(core.Prompt, noticeType, noticeSummary, names, notice[[]CategoryName]),
+		feature.Notify(core.Prompt, noticeType, noticeSummary, places, notice[string]),
 	},
 }
 

@@ -82,7 +82,7 @@ var Feature = feature.Feature{
 		},
 	}},
 	Notices: []feature.Notice{
-		feature.Notify("retention_changed", "The retention of a room or of the server has changed", policies, retentionChanged),
+		feature.Notify(core.Prompt, "retention_changed", "The retention of a room or of the server has changed", policies, retentionChanged),
 	},
 }
 

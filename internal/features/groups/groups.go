@@ -44,7 +44,7 @@ var Feature = feature.Feature{
 		ID: "adminDeleteGroup", Summary: "Delete a group",
 		Method: "DELETE", Path: "/admin/groups/{group}", Handler: feature.Handle(remove),
 	}},
-	Notices: []feature.Notice{feature.Notify(noticeType, "A group of people was created, changed or deleted", records,
+	Notices: []feature.Notice{feature.Notify(core.Prompt, noticeType, "A group of people was created, changed or deleted", records,
 		func(core.Record[Group], bool) *GroupsChanged { return &GroupsChanged{noticeType} })},
 }
 

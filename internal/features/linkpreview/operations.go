@@ -30,9 +30,9 @@ var Feature = feature.Feature{
 		Example: `{"enabled":false}`, Handler: feature.Handle(set),
 	}},
 	Notices: []feature.Notice{
-		feature.Notify(noticeType, "A message has gained or lost its link preview: request it again", previews, func(r core.Record[stored], _ bool) *LinkPreviewChanged {
+		feature.Notify(core.Folded, noticeType, "A message has gained or lost its link preview: request it again", previews, func(r core.Record[stored], _ bool) *LinkPreviewChanged {
 			return &LinkPreviewChanged{noticeType, r.Owner.Room, r.Owner.Message}
-		}),
+		}).WithState(state).As(stateType, "A message's link preview, without its image. In rooms of more than 250 members, watching sessions receive it in place of link_preview_changed", LinkPreviewState{}),
 	},
 }
 
@@ -51,13 +51,35 @@ type LinkPreviewResult struct {
 	Off     bool         `json:"off,omitempty" schema:"const=true"` // the server shows no previews at all
 }
 
-const noticeType = "link_preview_changed"
+const (
+	noticeType = "link_preview_changed"
+	stateType  = "link_preview"
+)
 
 // LinkPreviewChanged names a message whose preview has changed.
 type LinkPreviewChanged struct {
 	Type string  `json:"type"` // link_preview_changed
 	Room core.ID `json:"room"`
 	ID   core.ID `json:"id"`
+}
+
+// LinkPreviewState has the text of a message's preview.
+type LinkPreviewState struct {
+	Type    string       `json:"type"` // link_preview
+	Room    core.ID      `json:"room"`
+	ID      core.ID      `json:"id"`
+	Preview *LinkPreview `json:"preview,omitempty"` // absent: it has none
+}
+
+func state(e *core.Engine, of core.RecordOwner, _ string) (core.SubjectState, error) {
+	n := &LinkPreviewState{Type: stateType, Room: of.Room, ID: of.Message}
+	s, err := settingsOf(e)
+	if err == nil && s.active() {
+		if n.Preview, err = load(e.Store(), of); n.Preview != nil {
+			n.Preview.Image = ""
+		}
+	}
+	return core.Shared(n), err
 }
 
 // LinkPreviewSettings says whether links get previews. They do if both fields are true.

@@ -1,6 +1,9 @@
 package notify
 
-import "github.com/klatch-chat/klatch/internal/feature"
+import (
+	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/internal/feature"
+)
 
 const roomNoticeSummary = "The user has changed a preference for a room, on any device"
 
@@ -32,11 +35,11 @@ var Feature = feature.Feature{
 		Handler: feature.Handle(reportActive),
 	}},
 	Notices: []feature.Notice{
-		feature.Notify(pauseNoticeType, "The user has paused or resumed their notifications, on any device", pauses, pauseNotice),
-		feature.Notify(settingsNoticeType, "The user has changed their notification settings, on any device", settings, settingsNotice),
-		feature.Notify(roomNoticeType, roomNoticeSummary, levels, levelField.notice),
-		feature.Notify(roomNoticeType, roomNoticeSummary, mutes, mutedField.notice),
-		feature.Notify(roomNoticeType, roomNoticeSummary, unreads, unreadField.notice),
-		feature.Notify(roomNoticeType, roomNoticeSummary, favorites, favoriteField.notice),
+		feature.Notify(core.Prompt, pauseNoticeType, "The user has paused or resumed their notifications, on any device", pauses, pauseNotice),
+		feature.Notify(core.Prompt, settingsNoticeType, "The user has changed their notification settings, on any device", settings, settingsNotice),
+		feature.Notify(core.Prompt, roomNoticeType, roomNoticeSummary, levels, levelField.notice),
+		feature.Notify(core.Prompt, roomNoticeType, roomNoticeSummary, mutes, mutedField.notice),
+		feature.Notify(core.Prompt, roomNoticeType, roomNoticeSummary, unreads, unreadField.notice),
+		feature.Notify(core.Prompt, roomNoticeType, roomNoticeSummary, favorites, favoriteField.notice),
 	},
 }

@@ -45,7 +45,7 @@ var Feature = feature.Feature{
 		Errors: feature.Conflict, Handler: feature.Handle(unpin),
 	}},
 	Notices: []feature.Notice{
-		feature.Notify(noticeType, "A message was pinned or unpinned. Deleting a message unpins it without this notice", records, notice),
+		feature.Notify(core.Folded, noticeType, "A message was pinned or unpinned. Deleting a message unpins it without this notice", records, notice),
 	},
 }
 

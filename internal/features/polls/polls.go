@@ -7,6 +7,7 @@
 // Each user's vote is one record of the message, so votes on different nodes never conflict, and all end
 // with the message. A vote counts only for the text that it was cast on: an edit cannot change what people
 // voted for. As with reactions, votes are not secret, and those of blocked users are left out when read.
+// Results come from a core.Tally, so their cost does not grow with the votes.
 //
 // A vote that another node accepts before it learns that the poll is closed still counts.
 package polls
@@ -24,8 +25,9 @@ import (
 var entries = core.RecordType[PollVote]{Name: "message.poll"}
 
 const (
-	closedKey  = "closed"
-	noticeType = "poll_changed"
+	closedKey   = "closed"
+	noticeType  = "poll_changed"
+	resultsType = "poll_results"
 )
 
 // Feature is the feature.
@@ -36,7 +38,7 @@ var Feature = feature.Feature{
 		Method: "GET", Path: "/rooms/{room}/messages/{id}/poll", Handler: feature.Handle(results),
 	}, {
 		ID: "voteInPoll", Summary: "Cast, change or withdraw your vote",
-		Method: "PUT", Path: "/rooms/{room}/messages/{id}/poll/vote",
+		Method: "PUT", Path: "/rooms/{room}/messages/{id}/poll/vote", Frame: "vote",
 		Example: `{"options":[0]}`, Errors: feature.Conflict, Handler: feature.Handle(vote),
 	}, {
 		ID: "closePoll", Summary: "Close a poll permanently",
@@ -44,9 +46,9 @@ var Feature = feature.Feature{
 		Handler: feature.Handle(closePoll),
 	}},
 	Notices: []feature.Notice{
-		feature.Notify(noticeType, "The results of a poll may have changed: request them again", entries, func(r core.Record[PollVote], _ bool) *PollChanged {
+		feature.Notify(core.Folded, noticeType, "The results of a poll may have changed: request them again", entries, func(r core.Record[PollVote], _ bool) *PollChanged {
 			return &PollChanged{noticeType, r.Owner.Room, r.Owner.Message}
-		}),
+		}).WithState(totals).As(resultsType, "The totals of a poll. In rooms of more than 250 members, watching sessions receive it in place of poll_changed for the votes of other users", PollResults{}),
 	},
 }
 
@@ -94,6 +96,9 @@ func vote(ctx context.Context, c *feature.Call, in PollVote) (none feature.None,
 		return none, feature.Invalid("options", "too_long", "this poll allows one option")
 	}
 	of, key := c.OfMessage(), c.Who.User.String()
+	if _, _, err := tallyOf(c.Engine, of); err != nil { // or the committer might have to build it
+		return none, err
+	}
 	return none, c.Update(ctx, func(u *core.Update) error {
 		if _, closed, err := entries.Get(u, of, closedKey); err != nil || closed {
 			return core.FirstError(err, errClosed)

@@ -2,7 +2,7 @@ package polls
 
 import (
 	"context"
-	"slices"
+	"strconv"
 
 	"github.com/klatch-chat/klatch/internal/core"
 	"github.com/klatch-chat/klatch/internal/feature"
@@ -28,17 +28,32 @@ type PollOption struct {
 	Users []core.User `json:"users"` // at most 20 of its voters, in order of id
 }
 
-// messageRecords is an optional interface of a store. Without it a poll costs the votes of its whole room.
-type messageRecords interface {
-	MessageRecords(room, message core.ID, typ string) ([]core.RecordSet, error)
+// PollResults is the totals of a poll, without the votes of users whom the receiver blocks.
+type PollResults struct {
+	Type    string  `json:"type"` // poll_results
+	Room    core.ID `json:"room"`
+	ID      core.ID `json:"id"`
+	Version string  `json:"version"`
+	Closed  bool    `json:"closed"`
+	Voters  int     `json:"voters"`
+	Votes   []int   `json:"votes"` // of each option
 }
 
-func entriesOf(store core.FullStore, room, message core.ID) ([]core.RecordSet, error) {
-	if s, ok := store.(messageRecords); ok {
-		return s.MessageRecords(room, message, entries.Name)
+// choice names an option in a tally. The version alone stands for all its voters.
+func choice(version string, option int) string { return version + " " + strconv.Itoa(option) }
+
+func tallyOf(e *core.Engine, of core.RecordOwner) (t *core.Tally, closed bool, err error) {
+	if _, closed, err = entries.Get(e.Store(), of, closedKey); err != nil {
+		return nil, false, err
 	}
-	all, err := store.Records(room, entries.Name)
-	return slices.DeleteFunc(slices.Clone(all), func(r core.RecordSet) bool { return r.Message != message }), err
+	t, err = core.TallyOf(e, entries, of, func(v PollVote) []string {
+		choices := []string{v.Version}
+		for _, i := range v.Options {
+			choices = append(choices, choice(v.Version, i))
+		}
+		return choices
+	})
+	return t, closed, err
 }
 
 func results(_ context.Context, c *feature.Call, _ feature.None) (Poll, error) {
@@ -50,31 +65,38 @@ func results(_ context.Context, c *feature.Call, _ feature.None) (Poll, error) {
 	if err != nil {
 		return Poll{}, err
 	}
-	stored, err := entriesOf(c.Engine.Store(), c.Room, c.Message)
+	t, closed, err := tallyOf(c.Engine, c.OfMessage())
 	if err != nil {
 		return Poll{}, err
 	}
-	p, voters := Poll{Question: b.question, Multiple: b.multiple, Version: b.version}, map[int][]core.ID{}
-	for _, r := range stored {
-		v, _, err := entries.Decode(nil, &r)
-		if err != nil {
-			return Poll{}, err
-		}
-		p.Closed = p.Closed || r.Key == closedKey
-		if user, err := core.ParseID(r.Key); err == nil && v.Version == b.version && !blocked.Has(user) {
-			p.Voters++
-			for _, i := range v.Options {
-				voters[i] = append(voters[i], user)
-			}
-		}
-	}
+	p := Poll{Question: b.question, Multiple: b.multiple, Version: b.version, Closed: closed, Voters: t.Count(b.version, blocked)}
 	for i, text := range b.options {
-		ids := voters[i]
-		users, err := c.Engine.UsersIn(c.Who, c.Room, slices.Clone(ids[:min(len(ids), maxNamed)]))
+		option := choice(b.version, i)
+		users, err := c.Engine.UsersIn(c.Who, c.Room, t.First(option, maxNamed, blocked))
 		if err != nil {
 			return Poll{}, err
 		}
-		p.Options = append(p.Options, PollOption{text, len(ids), slices.Contains(ids, c.Who.User), append([]core.User{}, users...)})
+		p.Options = append(p.Options, PollOption{text, t.Count(option, blocked), t.Has(option, c.Who.User), append([]core.User{}, users...)})
 	}
 	return p, nil
+}
+
+func totals(e *core.Engine, of core.RecordOwner, _ string) (core.SubjectState, error) {
+	m, err := e.Store().Message(of.Room, of.Message, core.ID{})
+	if err != nil {
+		return nil, err
+	}
+	b, err := ballotOf(m)
+	if err != nil {
+		return nil, core.ErrNotFound
+	}
+	t, closed, err := tallyOf(e, of)
+	version, options := b.version, len(b.options)
+	return func(blocked core.BlockSet) any {
+		n := &PollResults{resultsType, of.Room, of.Message, version, closed, t.Count(version, blocked), make([]int, options)}
+		for i := range n.Votes {
+			n.Votes[i] = t.Count(choice(version, i), blocked)
+		}
+		return n
+	}, err
 }

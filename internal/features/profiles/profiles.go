@@ -4,7 +4,7 @@
 // Each field is a record of its user, so it is erased with the account, and two devices can change
 // different fields at once. Such a record notifies only its user. A change therefore also writes a record
 // of the server that has only the user's ID: it tells all sessions to ask again, and the read decides
-// what each may see.
+// what each may see. Watching sessions receive it only for the users whom they watch, with the profile.
 package profiles
 
 import (
@@ -54,7 +54,7 @@ var Feature = feature.Feature{
 		ID: "changeProfile", Summary: "Change your title, status or time zone",
 		Method: "PATCH", Path: "/me/profile", Example: `{"title":"Designer"}`, Handler: feature.Handle(change),
 	}},
-	Notices: []feature.Notice{feature.Notify(noticeType, "A user has changed their title, status or time zone", outdated, notice)},
+	Notices: []feature.Notice{feature.Notify(core.Passing, noticeType, "A user has changed their title, status or time zone", outdated, notice).WithState(state)},
 }
 
 // Person is a user with their profile. That is empty if the account is inactive or banned, or the caller blocks it.
@@ -76,6 +76,16 @@ const noticeType = "profile_changed"
 type ProfileChanged struct {
 	Type string  `json:"type"` // profile_changed
 	User core.ID `json:"user"`
+	// Profile saves watching sessions the request.
+	Profile *ProfileTexts `json:"profile,omitempty"`
+}
+
+// ProfileTexts is what a user says about themselves.
+type ProfileTexts struct {
+	Title       string    `json:"title,omitempty"`
+	Status      string    `json:"status,omitempty"`
+	StatusUntil core.Time `json:"status_until,omitzero"`
+	TimeZone    string    `json:"time_zone,omitempty"`
 }
 
 // About implements core.UserBroadcast.
@@ -86,7 +96,22 @@ func notice(r core.Record[bool], _ bool) *ProfileChanged {
 	if err != nil {
 		return nil
 	}
-	return &ProfileChanged{noticeType, user}
+	return &ProfileChanged{Type: noticeType, User: user}
+}
+
+func state(e *core.Engine, _ core.RecordOwner, key string) (core.SubjectState, error) {
+	user, err := core.ParseID(key)
+	if err != nil || e.AppMode() {
+		return nil, core.ErrNotFound
+	}
+	p, err := personOf(e, core.User{ID: user}, false)
+	n := &ProfileChanged{noticeType, user, &ProfileTexts{p.Title, p.Status, p.StatusUntil, p.TimeZone}}
+	return func(blocked core.BlockSet) any {
+		if blocked.Has(user) {
+			return nil
+		}
+		return n
+	}, err
 }
 
 func list(_ context.Context, c *feature.Call, _ feature.None) (PersonList, error) {
@@ -117,28 +142,36 @@ func list(_ context.Context, c *feature.Call, _ feature.None) (PersonList, error
 func describe(c *feature.Call, users ...core.User) (items []Person, err error) {
 	blocked, err := c.Engine.BlocksOf(c.Who.User)
 	for _, u := range users {
-		stored, err := storedProfiles.Get(c.Engine, u.ID)
+		p, err := personOf(c.Engine, u, blocked.Has(u.ID))
 		if err != nil {
 			return nil, err
-		}
-		standing, fields := stored.standing, stored.fields
-		p := Person{User: u, Inactive: standing.Disabled || standing.Deleted}
-		if _, banned := c.Engine.Bans().OfUser(u.ID); banned || p.Inactive || blocked.Has(u.ID) {
-			fields = nil
-		}
-		for _, f := range fields {
-			switch {
-			case f.Key == "title":
-				p.Title = f.Value.Text
-			case f.Key == "time_zone":
-				p.TimeZone = f.Value.Text
-			case f.Key == "status" && (f.Value.Until == 0 || c.Engine.Now().Before(f.Value.Until.Std())):
-				p.Status, p.StatusUntil = f.Value.Text, f.Value.Until
-			}
 		}
 		items = append(items, p)
 	}
 	return items, err
+}
+
+func personOf(e *core.Engine, u core.User, blocked bool) (Person, error) {
+	stored, err := storedProfiles.Get(e, u.ID)
+	if err != nil {
+		return Person{}, err
+	}
+	standing, fields := stored.standing, stored.fields
+	p := Person{User: u, Inactive: standing.Disabled || standing.Deleted}
+	if _, banned := e.Bans().OfUser(u.ID); banned || p.Inactive || blocked {
+		fields = nil
+	}
+	for _, f := range fields {
+		switch {
+		case f.Key == "title":
+			p.Title = f.Value.Text
+		case f.Key == "time_zone":
+			p.TimeZone = f.Value.Text
+		case f.Key == "status" && (f.Value.Until == 0 || e.Now().Before(f.Value.Until.Std())):
+			p.Status, p.StatusUntil = f.Value.Text, f.Value.Until
+		}
+	}
+	return p, nil
 }
 
 // PersonChange lists the fields of a profile to change. An empty one is removed.

@@ -42,7 +42,7 @@ var Feature = feature.Feature{
 		ID: "openNotes", Summary: "The direct room that has only you, created if it does not exist",
 		Method: "POST", Path: "/me/notes", Handler: feature.Handle(openNotes),
 	}},
-	Notices: []feature.Notice{feature.Notify(noticeType, "The user has saved a message or removed it, on any device", records, notice)},
+	Notices: []feature.Notice{feature.Notify(core.Prompt, noticeType, "The user has saved a message or removed it, on any device", records, notice)},
 }
 
 // SavedList is a page of saved messages.

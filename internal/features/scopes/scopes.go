@@ -42,7 +42,7 @@ var operations = calls{
 }
 
 var frames = calls{
-	reads:     strings.Fields(`hello ping presence history get search pins room_rights`),
+	reads:     strings.Fields(`hello watch ping presence history get search pins room_rights`),
 	wideReads: strings.Fields(`activity`),
 	writes:    strings.Fields(`join leave post edit delete append finish react pin unpin read typing signal`),
 }

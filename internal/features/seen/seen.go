@@ -62,7 +62,7 @@ var Feature = feature.Feature{
 		Handler: feature.Handle(change),
 	}},
 	Notices: []feature.Notice{
-		feature.Notify(noticeType, "The user has seen messages out of order or marked a thread as unread, on any device", records,
+		feature.Notify(core.Prompt, noticeType, "The user has seen messages out of order or marked a thread as unread, on any device", records,
 			func(r core.Record[record], _ bool) *SeenChanged { return &SeenChanged{noticeType, stateOf(r)} }),
 	},
 }

@@ -1,0 +1,45 @@
+package realtime
+
+import (
+	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/core"
+)
+
+// watchList is what a client has on screen, by id. What the user may not see is ignored.
+type watchList struct {
+	Rooms   []string `json:"rooms,omitempty" schema:"maxItems=8"`   // for their typing, and their totals each second
+	Members []string `json:"members,omitempty" schema:"maxItems=8"` // rooms, for the presence and profiles of their members; above 250 members, for the number online
+	Users   []string `json:"users,omitempty" schema:"maxItems=200"` // for their presence and profiles
+}
+
+func (w *watchList) parse() (*core.Watch, error) {
+	var ids [3][]engine.ID
+	for i, list := range [][]string{w.Rooms, w.Members, w.Users} {
+		ids[i] = make([]engine.ID, len(list))
+		for j, text := range list {
+			var err error
+			if ids[i][j], err = engine.ParseID(text); err != nil {
+				return nil, invalid("watch", "malformed", "watch takes the ids of rooms and users, not their names")
+			}
+		}
+	}
+	return core.NewWatch(ids[0], ids[1], ids[2])
+}
+
+// FirstWatch returns the watch of hello, if it has one. The engine calls it.
+func (c *connection) FirstWatch() *core.Watch { return c.sessionOpening.Load().watch }
+
+func (c *connection) watch(f *frame) (any, error) {
+	if f.Watch == nil {
+		return nil, invalid("watch", "required", "watch is missing: an object with rooms, members and users, or {} for nothing")
+	}
+	w, err := f.Watch.parse()
+	if err != nil {
+		return nil, err
+	}
+	s, err := c.live()
+	if err != nil {
+		return nil, err
+	}
+	return done(f, core.SetWatch(s, w))
+}

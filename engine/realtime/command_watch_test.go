@@ -1,0 +1,51 @@
+package realtime
+
+import (
+	"fmt"
+	"slices"
+	"testing"
+
+	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/engine/client"
+)
+
+// watching speaks the frames of a watching session in a large room, and returns the connections.
+func watching(t *testing.T, f client.Format) []*raw {
+	n := newNode(t)
+	var members []account
+	for i := range engine.PresenceLimit + 1 {
+		members = append(members, n.register(fmt.Sprint("member", i)))
+	}
+	hall := n.room("hall", members[0], members[1:]...).String()
+	a, b := n.raw(f), n.raw(f)
+	a.hello(members[0], "")
+	b.send(fields{"type": "hello", "token": members[1].token, "watch": fields{}})
+	want(t, b.next("ready"), fields{"watching": true, "crowd": true})
+	want(t, b.call(1, fields{"type": "watch", "watch": fields{"rooms": []any{hall}}}), fields{"type": "ack"})
+	id := a.call(1, fields{"type": "post", "room": hall, "body": "Tea?\n- green\n- black", "data": fields{"klatch": fields{"poll": "single"}}})["id"]
+	a.call(2, fields{"type": "react", "id": id, "emoji": "👍"})
+	want(t, b.next("reaction_count"), fields{"room": hall, "id": id, "emoji": "👍", "count": int64(1)})
+	a.call(3, fields{"type": "vote", "id": id, "data": fields{"options": []any{int64(1)}}})
+	a.call(4, fields{"type": "post", "room": hall, "body": "black", "reply_to": id})
+	want(t, b.next("poll_results"), fields{"id": id, "voters": int64(1), "votes": []any{int64(0), int64(1)}})
+	want(t, b.next("message_details")["quotes"].([]any)[0].(fields), fields{"id": id})
+	return []*raw{a, b}
+}
+
+func TestInvalidWatch(t *testing.T) {
+	t.Parallel()
+	formats(t, func(t *testing.T, f client.Format) {
+		n := newNode(t)
+		ann := n.register("ann")
+		ids := func(count int) []any { return slices.Repeat([]any{ann.ID.String()}, count) }
+		live := n.raw(f)
+		live.send(fields{"type": "hello", "token": ann.token, "watch": fields{"rooms": ids(8), "members": ids(8), "users": ids(200)}})
+		for i, watch := range []any{"all", fields{"rooms": []any{"lobby"}}, fields{"rooms": ids(9)}, fields{"members": ids(9)}, fields{"users": ids(201)}} {
+			want(t, live.call(int64(i), fields{"type": "watch", "watch": watch}), fields{"code": "invalid_field"})
+			r := n.raw(f)
+			want(t, r.call(1, fields{"type": "hello", "token": ann.token, "watch": watch}), fields{"code": "invalid_field"})
+			r.wantClose(engine.CloseProtocolError)
+		}
+		want(t, live.call(9, fields{"type": "watch"}), fields{"code": "invalid_field"})
+	})
+}

@@ -1,0 +1,260 @@
+package core_test
+
+import (
+	"encoding/json"
+	"fmt"
+	"maps"
+	"math/rand/v2"
+	"strings"
+	"testing"
+
+	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/internal/features/polls"
+)
+
+func TestFoldsHaveTheLatestTotals(t *testing.T) {
+	t.Parallel()
+	h := openHall(t)
+	m, watch := h.addPoll(), &core.Watch{Rooms: []core.ID{h.room}}
+	h.succeeds(h.Block(bg, h.people[201], h.people[99].User, true))
+	open, blocker, actor := h.view(h.people[200], "", watch), h.view(h.people[201], "", watch), h.view(h.people[0], "", watch)
+	hidden := func() *viewer { return h.view(h.people[200], "", &core.Watch{}) }
+	idle, opening, later, released := hidden(), hidden(), hidden(), h.view(h.people[200], "", nil)
+	for _, who := range h.people[:100] {
+		h.succeeds(h.React(bg, who, h.room, m.ID, "👍", false))
+		h.succeeds(h.operate("voteInPoll", who, m, `{"options":[1]}`))
+	}
+	released.expect("ready" + strings.Repeat(" reaction poll_changed", 100))
+	actor.expect("ready reaction poll_changed")
+	open.expect("ready")
+	h.core.SendFolds(2 * core.FoldSlots)
+	const totals = "reaction_count poll_results"
+	actor.expect(totals)
+	open.expect(totals, `"count":100`, `"voters":100,"votes":[0,100]`)
+	blocker.expect("ready "+totals, `"count":99`, `"voters":99,"votes":[0,99]`)
+	idle.expect("ready")
+	idle.session.Checkpoint()
+	idle.expect(totals + " checkpoint")
+	h.succeeds(nil, core.SetWatch(opening.session, watch))
+	opening.expect("ready " + totals)
+	h.view(h.people[201], open.all()[0].Cursor, watch).expect("ready "+totals+" checkpoint", `"count":99`)
+	h.AddPost(h.people[0], h.room, "thanks")
+	later.expect("ready " + totals + " message")
+}
+
+func TestFoldTablesAreBounded(t *testing.T) {
+	t.Parallel()
+	h := openHall(t)
+	var messages []core.Message
+	for range 2 * core.MaxFolds {
+		messages = append(messages, h.AddPost(h.people[0], h.room, "hi"))
+	}
+	hidden := h.view(h.people[1], "", &core.Watch{})
+	for _, m := range messages {
+		if h.succeeds(h.React(bg, h.people[0], h.room, m.ID, "👍", false)); h.core.FoldsKept() > core.MaxFolds {
+			t.Fatalf("%d folds", h.core.FoldsKept())
+		}
+	}
+	h.core.SendFolds(2 * core.FoldSlots)
+	hidden.expect("ready" + strings.Repeat(" reaction_count", len(messages)))
+	h.succeeds(h.React(bg, h.people[0], h.room, messages[0].ID, "👍", true))
+	h.core.SendFolds((core.FoldRounds + 2) * core.FoldSlots)
+	if hidden.expect("reaction_count", `"count":0`); h.core.FoldsKept() > 0 {
+		t.Error("an idle room keeps its table")
+	}
+}
+
+// A replay reads neither the markers nor the outdated totals of a crowd, also from an index that was loaded.
+func TestReplayReadsEachSubjectOnce(t *testing.T) {
+	t.Parallel()
+	h := openHall(t)
+	h.core.ShrinkRing(1)
+	m, me := h.addPoll(), h.people[50]
+	cursor := h.view(me, "", nil).all()[0].Cursor
+	for _, who := range h.people[:100] {
+		h.succeeds(h.React(bg, who, h.room, m.ID, "👍", false))
+		h.succeeds(h.operate("voteInPoll", who, m, `{"options":[1]}`))
+		h.succeeds(h.MarkRead(bg, who, h.room, m.ID))
+		h.succeeds(h.operate("changeProfile", who, core.Message{}, `{"status":"here"}`))
+	}
+	check := func(n *node) {
+		v := n.view(me, cursor, &core.Watch{})
+		// The user's own six events and the last two, and those of up to two users whose hashes collide.
+		if read := n.Stats().ReplayedEvents; read > 8+2*3 {
+			t.Errorf("the replay read %d events", read)
+		}
+		for _, typ := range []string{"reaction", "poll_changed", "read", "profile_changed"} {
+			if got := count(v.all(), typ); got != 1 {
+				t.Errorf("%d frames %s, want the user's own", got, typ)
+			}
+		}
+		v.await("the total", func(f notice) bool { return f.Type == "reaction_count" && f.Count == 100 })
+		v.session.Close()
+	}
+	check(h.node)
+	h.Stop()
+	h.OpenStore()
+	again := startNode(t, h.Node, external("hall"))
+	again.addNotices()
+	check(again)
+}
+
+func TestAWitnessPrecedesAFold(t *testing.T) {
+	t.Parallel()
+	h, lacking, complete := openHall(t, stateless), openStill(t, stateless), openStill(t, stateless)
+	m, me := h.addPoll(), h.people[1]
+	lacking.learn(h.node)
+	v := h.view(me, "", &core.Watch{Rooms: []core.ID{h.room}})
+	h.succeeds(h.React(bg, h.people[0], h.room, m.ID, "👍", false))
+	h.core.SendFolds(core.FoldSlots)
+	v.expect("ready checkpoint reaction_count")
+	complete.learn(h.node)
+	witness := v.all()[1].Cursor
+	lacking.view(me, witness, v.watch).expect("ready reset")
+	complete.view(me, witness, v.watch).await("the total", is("reaction_count", m.ID))
+}
+
+// totalsCache is what a page keeps: totals and its own reactions by subject, and a cursor.
+type totalsCache struct {
+	*viewer
+	at     *node
+	who    *core.Identity
+	cursor string
+	values map[string]int
+}
+
+var foldedEmoji = []string{"👍", "🎉"}
+
+func (c *totalsCache) readPoll(m core.Message) {
+	out, err := c.at.operate("getPoll", c.who, m, "")
+	c.at.succeeds(nil, err)
+	for i, o := range out.(polls.Poll).Options {
+		c.values[fmt.Sprint(m.ID, " ", i)] = o.Votes
+	}
+}
+
+func (c *totalsCache) read(messages []core.Message) {
+	c.values = map[string]int{}
+	for _, m := range messages {
+		c.readPoll(m)
+		now, err := c.at.Message(c.who, m.Room, m.ID)
+		c.at.succeeds(nil, err)
+		for _, r := range now.Reactions {
+			if c.values[m.ID.String()+r.Emoji] = r.Count; r.Me {
+				c.values[m.ID.String()+r.Emoji+"me"] = 1
+			}
+		}
+	}
+}
+
+func (c *totalsCache) apply(frames []string) {
+	for _, text := range frames {
+		var f struct {
+			notice
+			Votes []int
+		}
+		c.at.succeeds(nil, json.Unmarshal([]byte(text), &f))
+		switch subject := f.ID.String() + f.Emoji; f.Type {
+		case "reset":
+			c.t.Fatal(text)
+		case "ready", "checkpoint":
+			c.cursor = f.Cursor
+		case "reaction", "reaction_count":
+			if c.values[subject] = f.Count; f.User == c.who.User.String() {
+				if c.values[subject+"me"] = 1; f.Remove {
+					c.values[subject+"me"] = 0
+				}
+			}
+		case "poll_changed":
+			c.readPoll(core.Message{Room: f.Room, ID: f.ID})
+		case "poll_results":
+			for i, votes := range f.Votes {
+				c.values[fmt.Sprint(f.ID, " ", i)] = votes
+			}
+		}
+	}
+}
+
+// TestFoldModel: at a checkpoint, a cache equals a fresh read, at whichever frames its connections were
+// cut. Two nodes accept conflicting writes, and the room crosses the limit in both directions.
+func TestFoldModel(t *testing.T) {
+	t.Parallel()
+	seeds := 24
+	if testing.Short() {
+		seeds = 4
+	}
+	for seed := range seeds {
+		t.Run(fmt.Sprint(seed), func(t *testing.T) { foldModel(t, seed) })
+	}
+}
+
+func foldModel(t *testing.T, seed int) {
+	rng := rand.New(rand.NewPCG(uint64(seed), 0))
+	var config []func(*core.Config)
+	if seed%2 == 1 {
+		config = append(config, stateless)
+	}
+	h := openHall(t, config...)
+	nodes := []*node{h.node, openStill(t, config...)}
+	nodes[1].core.ShrinkRing(1 + seed%4*20)
+	messages, commuter := []core.Message{h.addPoll(), h.addPoll(), h.addPoll()}, h.AddUser("commuter")
+	side := h.AddRoom("side", h.people[:6]...)
+	h.succeeds(h.Leave(bg, h.people[200], h.room))
+	h.succeeds(h.Block(bg, h.people[1], h.people[2].User, true))
+	exchange := func() { nodes[1].learn(nodes[0]); nodes[0].learn(nodes[1]) }
+	exchange()
+	watches := []*core.Watch{{}, {Rooms: []core.ID{h.room}}}
+	var caches []*totalsCache
+	for i, who := range h.people[:4] {
+		c := &totalsCache{at: nodes[i%2], who: who, viewer: nodes[i%2].view(who, "", watches[i/2])}
+		c.read(messages)
+		c.apply(c.take())
+		caches = append(caches, c)
+	}
+	for step := range 600 {
+		n, who, m, c := nodes[rng.IntN(2)], h.people[rng.IntN(6)], messages[rng.IntN(3)], caches[rng.IntN(4)]
+		switch choice := rng.IntN(100); {
+		case choice < 30:
+			n.succeeds(n.React(bg, who, h.room, m.ID, foldedEmoji[rng.IntN(2)], rng.IntN(2) == 0))
+		case choice < 50:
+			n.succeeds(n.operate("voteInPoll", who, m, `{"options":[`+[]string{"", "0", "1", "0,1"}[rng.IntN(4)]+`]}`))
+		case choice < 55:
+			n.AddPost(who, []core.ID{side, h.room}[rng.IntN(2)], "hi")
+		case choice < 60:
+			_, _, err := n.Join(bg, commuter, h.room)
+			if n.succeeds(nil, err); rng.IntN(4) == 0 {
+				n.succeeds(n.Leave(bg, commuter, h.room))
+			}
+		case choice < 63:
+			exchange()
+		case choice < 72:
+			n.core.SendFolds(rng.IntN(core.FoldSlots) * (1 + rng.IntN(2)*core.FoldRounds))
+		case choice < 75:
+			n.succeeds(nil, core.SetWatch(c.session, watches[rng.IntN(2)]))
+		case choice < 80:
+			c.session.Checkpoint()
+		case choice < 92:
+			c.session.Close()
+			frames := c.take()
+			c.apply(frames[:rng.IntN(len(frames)+1)])
+			if n != c.at {
+				n.learn(c.at)
+			}
+			c.at, c.viewer = n, n.view(c.who, c.cursor, watches[rng.IntN(2)])
+		default:
+			c.session.Checkpoint()
+			c.apply(c.take())
+			if rng.IntN(2) == 0 {
+				c.at.core.ForgetTallies()
+			}
+			cached := c.values
+			c.read(messages)
+			for _, values := range []map[string]int{cached, c.values} {
+				maps.DeleteFunc(values, func(_ string, n int) bool { return n == 0 })
+			}
+			if !maps.Equal(cached, c.values) {
+				t.Fatalf("step %d: the cache has\n%v\nand a fresh read\n%v", step, cached, c.values)
+			}
+		}
+	}
+}

@@ -1,0 +1,216 @@
+package core
+
+import (
+	"fmt"
+	"slices"
+)
+
+// A client may say what it has on screen. Its session is then a watching one, which receives notices by
+// their class (notice_class.go). Watching only narrows what the session would receive otherwise. So it
+// grants nothing, and the IDs need no check.
+//
+// Rejected: leaving out the stored events of rooms that are not watched, which makes cached history stale.
+
+// Bounds of a Watch.
+const (
+	maxWatchedRooms = 8
+	maxWatchedUsers = 200
+)
+
+// Watch is what a client has on screen.
+type Watch struct {
+	Rooms   []ID // their messages
+	Members []ID // rooms with their lists of members
+	Users   []ID // in order
+}
+
+// NewWatch checks the bounds, and takes over the lists.
+func NewWatch(rooms, members, users []ID) (*Watch, error) {
+	if len(rooms) > maxWatchedRooms || len(members) > maxWatchedRooms || len(users) > maxWatchedUsers {
+		return nil, InvalidField("watch", "too_long", fmt.Sprintf(
+			"watch may have %d rooms, the members of %[1]d rooms, and %d users: list only what is on screen", maxWatchedRooms, maxWatchedUsers))
+	}
+	slices.SortFunc(users, ID.Compare)
+	return &Watch{rooms, members, users}, nil
+}
+
+func (w *Watch) hasUser(id ID) bool { return BlockSet(w.Users).Has(id) }
+
+// watchingConn is an optional interface of Conn. Its wire must not be a StampedWire, whose cursors would
+// pass unsent folds.
+type watchingConn interface {
+	// FirstWatch returns what the client watches at the start; nil if it has not opted in.
+	FirstWatch() *Watch
+}
+
+// SetWatch replaces what a live session watches.
+func SetWatch(s *Session, w *Watch) error {
+	h := s.engine.hub
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	old := s.watch
+	if old == nil {
+		return InvalidField("watch", "unknown", "this session does not watch: connect by WebSocket, and send watch in hello")
+	}
+	if s.attached {
+		s.watch = w
+		h.rewatchLocked(s, old, w)
+		if h.watchesFoldsLocked(s) {
+			h.sendFoldsLocked(s, true)
+		}
+	}
+	return nil
+}
+
+// watchers finds the sessions that watch a user, or the members of a room.
+type watchers map[ID]map[*Session]struct{}
+
+func (x watchers) replace(s *Session, old, now []ID) {
+	if slices.Equal(old, now) {
+		return
+	}
+	for _, id := range old {
+		if delete(x[id], s); len(x[id]) == 0 {
+			delete(x, id)
+		}
+	}
+	for _, id := range now {
+		if x[id] == nil {
+			x[id] = map[*Session]struct{}{}
+		}
+		x[id][s] = struct{}{}
+	}
+}
+
+// rewatchLocked updates the indexes, and sends the counts of online members, which no request returns.
+func (h *hub) rewatchLocked(s *Session, old, now *Watch) {
+	h.userWatchers.replace(s, old.Users, now.Users)
+	h.memberWatchers.replace(s, old.Members, now.Members)
+	for _, id := range now.Members {
+		if r := h.rooms[id]; r != nil && r.online != nil && !slices.Contains(old.Members, id) && h.inLocked(s, id) {
+			h.sendLocked(s, r.online)
+		}
+	}
+}
+
+// groupLocked returns the list that a live session is on.
+func (h *hub) groupLocked(s *Session) *[]*Session {
+	if s.watch == nil {
+		return &h.plain
+	}
+	return &h.folds.slots[s.number%foldSlots]
+}
+
+// listLocked adds a session that has become live to the lists of this file.
+func (h *hub) listLocked(s *Session) {
+	group := h.groupLocked(s)
+	s.place, *group = len(*group), append(*group, s)
+	if s.watch != nil {
+		h.rewatchLocked(s, &Watch{}, s.watch)
+	}
+}
+
+func (h *hub) unlistLocked(s *Session) {
+	group := h.groupLocked(s)
+	(*group)[len(*group)-1].place = s.place
+	*group = remove(*group, s.place)
+	if s.watch != nil {
+		h.rewatchLocked(s, s.watch, &Watch{})
+	}
+}
+
+// publishWatchedLocked publishes an entry that is not prompt. It visits no watching session but those of
+// the actor and of the actor's watchers.
+func (h *hub) publishWatchedLocked(en *entry) {
+	d, w := &en.deliveries[0], en.watched
+	state := w.state.delivery(d)
+	w.state = nil
+	var own []*Session
+	for _, s := range h.users[w.actor] {
+		if s.watch != nil && (w.class == Passing || h.inLocked(s, d.room)) {
+			own = append(own, s)
+		}
+	}
+	if w.class == Folded {
+		h.deliverLocked(en, own, d)
+		h.deliverLocked(en, h.rooms[d.room].plain(), d)
+		w.fold = h.foldLocked(&fold{subject: w.subject, delivery: state})
+		return
+	}
+	var others []*Session
+	h.mark++
+	add := func(s *Session) {
+		if s.mark != h.mark && s.identity.User != w.actor {
+			s.mark, others = h.mark, append(others, s)
+		}
+	}
+	for s := range h.userWatchers[w.actor] {
+		add(s)
+	}
+	for _, room := range w.rooms {
+		for s := range h.memberWatchers[room] {
+			if h.inLocked(s, room) { // or the session would learn who is in any room
+				add(s)
+			}
+		}
+	}
+	w.rooms = nil
+	h.deliverLocked(en, own, &state)
+	h.deliverLocked(en, others, &state)
+	h.deliverLocked(en, h.plain, d)
+}
+
+// listedRooms bounds what the committer reads for a passing notice.
+const listedRooms = 1000
+
+// smallRoomsOf returns the rooms of a user in which watching the members includes watching the user.
+func (e *Engine) smallRoomsOf(user ID) ([]ID, error) {
+	ms, err := e.store.RoomsOf(user, ID{}, listedRooms)
+	return slices.DeleteFunc(e.hub.occupied(ms), e.large), err
+}
+
+// skips reports whether a session that has missed an event does without its notice.
+func (s *Session) skips(w *watched) bool {
+	return s.watch != nil && w != nil && w.actor != s.identity.User && (w.class == Folded || !s.watch.hasUser(w.actor))
+}
+
+// tellPresence sends a user's status once to each session of some rooms and users. In rooms that are not
+// direct, a watching session receives it only if it watches their members or the user.
+func (h *hub) tellPresence(rooms, direct, users []ID, n *PresenceNotice) {
+	d := &delivery{notice: n, bulk: true}
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	h.mark++
+	for _, id := range rooms {
+		if r := h.rooms[id]; r != nil {
+			r.mark = h.mark
+			h.onceLocked(d, r.plain()...)
+			for s := range h.memberWatchers[id] {
+				if h.inLocked(s, id) {
+					h.onceLocked(d, s)
+				}
+			}
+		}
+	}
+	ifShared := func(s *Session) {
+		if slices.ContainsFunc(s.rooms, func(r *room) bool { return r.mark == h.mark }) {
+			h.onceLocked(d, s)
+		}
+	}
+	for s := range h.userWatchers[n.User] {
+		ifShared(s)
+	}
+	for _, s := range h.users[n.User] {
+		ifShared(s)
+	}
+	h.tellOnceLocked(direct, users, d)
+}
+
+// hasCrowd reports whether the server has more than PresenceLimit accounts.
+func (e *Engine) hasCrowd() bool {
+	if !e.crowd.Load() {
+		users, _ := e.store.Users(ID{}, PresenceLimit+1) // after an error, the client makes more requests
+		e.crowd.CompareAndSwap(false, len(users) > PresenceLimit)
+	}
+	return e.crowd.Load()
+}

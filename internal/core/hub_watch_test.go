@@ -1,0 +1,221 @@
+package core_test
+
+import (
+	"encoding/json"
+	"fmt"
+	"slices"
+	"strings"
+	"sync"
+	"testing"
+
+	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/internal/feature"
+	"github.com/klatch-chat/klatch/internal/features"
+)
+
+// hall is a node with a room that is just large, whose timers the test runs.
+type hall struct {
+	*node
+	room   core.ID
+	people []*core.Identity
+}
+
+func openStill(t *testing.T, change ...func(*core.Config)) *node {
+	n := openNode(t, append(change, external("hall"))...)
+	n.core.StopPresence()
+	n.core.StopFolds()
+	n.addNotices()
+	return n
+}
+
+func (n *node) addNotices() {
+	for _, f := range features.All {
+		for _, notice := range f.Notices {
+			n.core.AddNotice(notice.Source)
+		}
+	}
+}
+
+func openHall(t *testing.T, change ...func(*core.Config)) *hall {
+	h := &hall{node: openStill(t, change...)}
+	h.people = h.arrive("member-", 0, core.PresenceLimit+1)
+	var err error
+	h.room, err = h.FindRoom("hall")
+	h.succeeds(nil, err)
+	h.core.TellPresence()
+	return h
+}
+
+func (n *node) succeeds(_ any, err error) {
+	n.t.Helper()
+	if err != nil {
+		n.t.Fatal(err)
+	}
+}
+
+// operate runs an operation of a feature.
+func (n *node) operate(id string, who *core.Identity, m core.Message, input string) (any, error) {
+	ops := features.Operations()
+	op := ops[slices.IndexFunc(ops, func(op feature.Operation) bool { return op.ID == id })]
+	call := &feature.Call{Engine: n.core, Who: who, Room: m.Room, Message: m.ID}
+	return op.Serve(bg, call, func(into any) error { return json.Unmarshal([]byte(input), into) })
+}
+
+func (h *hall) addPoll() core.Message {
+	m, _, err := h.Post(bg, h.people[0], core.NewMessage{Room: h.room, Body: "Tea?\n- green\n- black", Data: `{"klatch":{"poll":"multiple"}}`})
+	h.succeeds(nil, err)
+	return m
+}
+
+// viewer is a client that may watch.
+type viewer struct {
+	*client
+	watch *core.Watch
+
+	framesMu sync.Mutex
+	frames   []string
+	bulk     int
+}
+
+func (v *viewer) FirstWatch() *core.Watch { return v.watch }
+
+func (v *viewer) Send(frame []byte) {
+	v.framesMu.Lock()
+	defer v.framesMu.Unlock()
+	v.frames = append(v.frames, string(frame))
+	v.client.Send(frame)
+}
+
+func (v *viewer) SendBulk(frame []byte, _ func()) {
+	v.bulk++
+	v.Send(frame)
+}
+
+func (n *node) view(who *core.Identity, cursor string, w *core.Watch) *viewer {
+	n.t.Helper()
+	v := &viewer{client: newClient(n.t), watch: w}
+	var err error
+	v.session, err = n.Connect(bg, who, v, plain{}, cursor)
+	n.succeeds(nil, err)
+	n.t.Cleanup(v.session.Close)
+	return v
+}
+
+// take returns the frames since the last call.
+func (v *viewer) take() (frames []string) {
+	v.framesMu.Lock()
+	defer v.framesMu.Unlock()
+	frames, v.frames = v.frames, nil
+	return frames
+}
+
+// expect compares the types of the frames since the last call, and looks for some text in them.
+func (v *viewer) expect(types string, texts ...string) {
+	v.t.Helper()
+	frames := v.take()
+	var got []string
+	for _, f := range frames {
+		got = append(got, strings.Split(f, `"`)[3])
+	}
+	all := strings.Join(frames, "\n")
+	if strings.Join(got, " ") != types || slices.ContainsFunc(texts, func(text string) bool { return !strings.Contains(all, text) }) {
+		v.t.Errorf("want %q with %q, got:\n%s", types, texts, all)
+	}
+}
+
+func forgetFrames(viewers ...*viewer) {
+	for _, v := range viewers {
+		v.take()
+	}
+}
+
+func TestPassingNotices(t *testing.T) {
+	t.Parallel()
+	n := openStill(t)
+	ann, bob, cat, eve := n.AddUser("ann"), n.AddUser("bob"), n.AddUser("cat"), n.AddUser("eve")
+	tea := []core.ID{n.AddRoom("tea", ann, bob, cat)}
+	n.succeeds(n.Block(bg, cat, ann.User, true))
+	released, hidden := n.view(bob, "", nil), n.view(bob, "", &core.Watch{})
+	timeline, list := n.view(bob, "", &core.Watch{Rooms: tea}), n.view(bob, "", &core.Watch{Members: tea})
+	card := n.view(bob, "", &core.Watch{Users: []core.ID{ann.User}})
+	blocker := n.view(cat, "", &core.Watch{Rooms: tea, Members: tea})
+	outsider, stranger := n.view(eve, "", &core.Watch{Rooms: tea, Members: tea}), n.view(eve, "", card.watch)
+	n.core.TellPresence()
+	forgetFrames(released, hidden, timeline, list, card, blocker, outsider, stranger)
+
+	own := n.view(ann, "", &core.Watch{})
+	n.core.TellPresence()
+	n.succeeds(nil, own.session.Typing(tea[0]))
+	n.succeeds(n.operate("changeProfile", ann, core.Message{}, `{"status":"at lunch"}`))
+	own.expect("ready presence profile_changed", `"watching":true}`, "at lunch")
+	released.expect("presence typing profile_changed", fmt.Sprintf(`{"type":"profile_changed","user":"%s"}`, ann.User))
+	hidden.expect("")
+	timeline.expect("typing")
+	list.expect("presence profile_changed", "at lunch")
+	card.expect("presence profile_changed", "at lunch")
+	blocker.expect("presence")
+	outsider.expect("")
+	stranger.expect("profile_changed")
+
+	n.succeeds(nil, core.SetWatch(hidden.session, card.watch))
+	n.succeeds(nil, core.SetWatch(card.session, &core.Watch{}))
+	n.succeeds(n.operate("changeProfile", ann, core.Message{}, `{"status":"back"}`))
+	hidden.expect("profile_changed", "back")
+	card.expect("")
+	n.view(bob, card.all()[0].Cursor, &core.Watch{}).expect("ready checkpoint")
+	if core.SetWatch(released.session, card.watch) == nil {
+		t.Error("a session that has not opted in may watch")
+	}
+}
+
+func TestCountsOfALargeRoomArePassing(t *testing.T) {
+	t.Parallel()
+	h := openHall(t)
+	room := []core.ID{h.room}
+	released, hidden := h.view(h.people[0], "", nil), h.view(h.people[1], "", &core.Watch{})
+	timeline, list := h.view(h.people[2], "", &core.Watch{Rooms: room}), h.view(h.people[3], "", &core.Watch{Members: room})
+	h.succeeds(nil, released.session.Typing(h.room))
+	h.core.TellPresence()
+	h.core.SendFolds(core.FoldSlots)
+	hidden.session.Checkpoint()
+	released.expect("ready presence typing")
+	timeline.expect("ready typing", `"count":1`)
+	list.expect("ready presence", `"online":4`)
+	hidden.expect("ready checkpoint", `"crowd":true`)
+	h.succeeds(nil, core.SetWatch(hidden.session, list.watch))
+	hidden.expect("presence", `"online":4`)
+	h.view(h.AddUser("eve"), "", list.watch).expect("ready")
+}
+
+func TestDetailsPrecedeALiveMessage(t *testing.T) {
+	t.Parallel()
+	h := openHall(t)
+	h.AddUser("eve")
+	parent := h.AddPost(h.people[0], h.room, "the question")
+	open, hidden := h.view(h.people[1], "", &core.Watch{Rooms: []core.ID{h.room}}), h.view(h.people[1], "", &core.Watch{})
+	_, _, err := h.Post(bg, h.people[2], core.NewMessage{Room: h.room, Body: "ask @member-7 or @eve", ReplyTo: parent.ID})
+	h.succeeds(nil, err)
+	if strings.Contains(fmt.Sprint(open.frames), `"username":"eve"`) {
+		t.Error("the details name a user who is no member")
+	}
+	open.expect("ready message_details message thread_updated", "the question", `"username":"member-0"`, `"username":"member-7"`)
+	hidden.expect("ready message thread_updated")
+	h.view(h.people[1], open.all()[0].Cursor, open.watch).expect("ready message thread_updated checkpoint")
+}
+
+func TestOnlyCrowdsUseTheBulkLane(t *testing.T) {
+	t.Parallel()
+	h := openHall(t, stateless)
+	pair := h.AddRoom("pair", h.people[:2]...)
+	var all []*viewer
+	for _, who := range h.people {
+		all = append(all, h.view(who, "", nil))
+	}
+	h.AddPost(h.people[0], pair, "for two")
+	h.AddPost(h.people[0], h.room, "for all")
+	for i, v := range all {
+		if v.bulk != 2 {
+			t.Fatalf("session %d has %d bulk frames, want a witness and a message", i, v.bulk)
+		}
+	}
+}

@@ -1,0 +1,42 @@
+package feature
+
+import (
+	"reflect"
+
+	"github.com/klatch-chat/klatch/internal/core"
+)
+
+// Notice is a frame that sessions receive when a record changes.
+type Notice struct {
+	Frame   string // the value of its field type
+	Summary string
+	Type    reflect.Type // a named struct
+	Class   core.NoticeClass
+	Source  core.RecordNotice
+	// Watched is the frame that watching sessions receive in its place; nil if that has the same type.
+	Watched *Notice
+}
+
+// Notify returns the notice of a type of record. See core.RecordType.Notice. A notice that any member can
+// cause for a whole room or server must not be core.Prompt.
+func Notify[T, N any](class core.NoticeClass, frame, summary string, records core.RecordType[T], notice func(r core.Record[T], found bool) *N) Notice {
+	source := records.Notice(func(r core.Record[T], found bool) any {
+		if n := notice(r, found); n != nil {
+			return n
+		}
+		return nil
+	})
+	return Notice{Frame: frame, Summary: summary, Type: reflect.TypeFor[N](), Class: class, Source: core.WithClass(source, class, nil)}
+}
+
+// WithState gives a passing or folded notice the state that watching sessions receive in its place.
+func (n Notice) WithState(read core.StateReader) Notice {
+	n.Source = core.WithClass(n.Source, n.Class, read)
+	return n
+}
+
+// As declares the frame of the state, if that has a type of its own.
+func (n Notice) As(frame, summary string, payload any) Notice {
+	n.Watched = &Notice{Frame: frame, Summary: summary, Type: reflect.TypeOf(payload), Class: n.Class}
+	return n
+}
