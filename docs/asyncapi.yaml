@@ -154,6 +154,8 @@ channels:
       client.typing: {$ref: '#/components/messages/client.typing'}
       client.unban_from_room: {$ref: '#/components/messages/client.unban_from_room'}
       client.unpin: {$ref: '#/components/messages/client.unpin'}
+      client.vote: {$ref: '#/components/messages/client.vote'}
+      client.watch: {$ref: '#/components/messages/client.watch'}
       server.ack: {$ref: '#/components/messages/server.ack'}
       server.activity_changed: {$ref: '#/components/messages/server.activity_changed'}
       server.block_changed: {$ref: '#/components/messages/server.block_changed'}
@@ -164,22 +166,26 @@ channels:
       server.emoji_changed: {$ref: '#/components/messages/server.emoji_changed'}
       server.error: {$ref: '#/components/messages/server.error'}
       server.groups_changed: {$ref: '#/components/messages/server.groups_changed'}
+      server.link_preview: {$ref: '#/components/messages/server.link_preview'}
       server.link_preview_changed: {$ref: '#/components/messages/server.link_preview_changed'}
       server.member_joined: {$ref: '#/components/messages/server.member_joined'}
       server.member_left: {$ref: '#/components/messages/server.member_left'}
       server.message: {$ref: '#/components/messages/server.message'}
       server.message_data: {$ref: '#/components/messages/server.message_data'}
       server.message_deleted: {$ref: '#/components/messages/server.message_deleted'}
+      server.message_details: {$ref: '#/components/messages/server.message_details'}
       server.message_edited: {$ref: '#/components/messages/server.message_edited'}
       server.messages_expired: {$ref: '#/components/messages/server.messages_expired'}
       server.notification_settings_changed: {$ref: '#/components/messages/server.notification_settings_changed'}
       server.pause_changed: {$ref: '#/components/messages/server.pause_changed'}
       server.pin_changed: {$ref: '#/components/messages/server.pin_changed'}
       server.poll_changed: {$ref: '#/components/messages/server.poll_changed'}
+      server.poll_results: {$ref: '#/components/messages/server.poll_results'}
       server.pong: {$ref: '#/components/messages/server.pong'}
       server.presence: {$ref: '#/components/messages/server.presence'}
       server.profile_changed: {$ref: '#/components/messages/server.profile_changed'}
       server.reaction: {$ref: '#/components/messages/server.reaction'}
+      server.reaction_count: {$ref: '#/components/messages/server.reaction_count'}
       server.read: {$ref: '#/components/messages/server.read'}
       server.ready: {$ref: '#/components/messages/server.ready'}
       server.reset: {$ref: '#/components/messages/server.reset'}
@@ -598,6 +604,8 @@ operations:
       - {$ref: '#/channels/session/messages/server.thread_changed'}
       - {$ref: '#/channels/session/messages/server.activity_changed'}
       - {$ref: '#/channels/session/messages/server.reaction'}
+      - {$ref: '#/channels/session/messages/server.reaction_count'}
+      - {$ref: '#/channels/session/messages/server.message_details'}
       - {$ref: '#/channels/session/messages/server.room_created'}
       - {$ref: '#/channels/session/messages/server.room_updated'}
       - {$ref: '#/channels/session/messages/server.room_deleted'}
@@ -616,7 +624,9 @@ operations:
       - {$ref: '#/channels/session/messages/server.reset'}
       - {$ref: '#/channels/session/messages/server.pin_changed'}
       - {$ref: '#/channels/session/messages/server.poll_changed'}
+      - {$ref: '#/channels/session/messages/server.poll_results'}
       - {$ref: '#/channels/session/messages/server.link_preview_changed'}
+      - {$ref: '#/channels/session/messages/server.link_preview'}
       - {$ref: '#/channels/session/messages/server.profile_changed'}
       - {$ref: '#/channels/session/messages/server.groups_changed'}
       - {$ref: '#/channels/session/messages/server.saved_changed'}
@@ -671,6 +681,28 @@ operations:
         - {$ref: '#/channels/session/messages/server.ack'}
         - {$ref: '#/channels/session/messages/server.error'}
     summary: Unpin a message
+  vote:
+    action: receive
+    channel: {$ref: '#/channels/session'}
+    messages:
+      - {$ref: '#/channels/session/messages/client.vote'}
+    reply:
+      channel: {$ref: '#/channels/session'}
+      messages:
+        - {$ref: '#/channels/session/messages/server.ack'}
+        - {$ref: '#/channels/session/messages/server.error'}
+    summary: Cast, change or withdraw your vote
+  watch:
+    action: receive
+    channel: {$ref: '#/channels/session'}
+    messages:
+      - {$ref: '#/channels/session/messages/client.watch'}
+    reply:
+      channel: {$ref: '#/channels/session'}
+      messages:
+        - {$ref: '#/channels/session/messages/server.ack'}
+        - {$ref: '#/channels/session/messages/server.error'}
+    summary: Replaces what the session watches, if hello had watch
 
 components:
   messages:
@@ -795,6 +827,7 @@ components:
           ref: {$ref: '#/components/schemas/Ref'}
           token: {type: string, description: Overrides the header and the cookie}
           type: {const: hello}
+          watch: {$ref: '#/components/schemas/WatchList', description: Says what the client has on screen. In hello it also opts in to passing and folded notices}
     client.history:
       name: history
       summary: 'Requests a page of a room or thread: the newest, or that before, after or around a message'
@@ -1104,6 +1137,27 @@ components:
           id: {$ref: '#/components/schemas/Id'}
           ref: {$ref: '#/components/schemas/Ref'}
           type: {const: unpin}
+    client.vote:
+      name: vote
+      summary: Cast, change or withdraw your vote
+      payload:
+        type: object
+        required: [type, id, data]
+        properties:
+          data: {$ref: '#/components/schemas/PollVote'}
+          id: {$ref: '#/components/schemas/Id'}
+          ref: {$ref: '#/components/schemas/Ref'}
+          type: {const: vote}
+    client.watch:
+      name: watch
+      summary: Replaces what the session watches, if hello had watch
+      payload:
+        type: object
+        required: [type, watch]
+        properties:
+          ref: {$ref: '#/components/schemas/Ref'}
+          type: {const: watch}
+          watch: {$ref: '#/components/schemas/WatchList', description: Says what the client has on screen. In hello it also opts in to passing and folded notices}
     server.ack:
       name: ack
       summary: A frame succeeded. The other fields are its result, and depend on the type of that frame
@@ -1207,6 +1261,17 @@ components:
         required: [type]
         properties:
           type: {const: groups_changed}
+    server.link_preview:
+      name: link_preview
+      summary: A message's link preview, without its image. In rooms of more than 250 members, watching sessions receive it in place of link_preview_changed
+      payload:
+        type: object
+        required: [type, room, id]
+        properties:
+          id: {$ref: '#/components/schemas/Id'}
+          preview: {$ref: '#/components/schemas/LinkPreview', description: 'Absent: it has none'}
+          room: {$ref: '#/components/schemas/Id'}
+          type: {const: link_preview}
     server.link_preview_changed:
       name: link_preview_changed
       summary: 'A message has gained or lost its link preview: request it again'
@@ -1293,6 +1358,18 @@ components:
           room: {$ref: '#/components/schemas/Id'}
           type: {const: message_deleted}
           user: {$ref: '#/components/schemas/Id', description: Who deleted it}
+    server.message_details:
+      name: message_details
+      summary: Has what a message refers to, so that a crowd need not request it. In rooms of more than 250 members it precedes a new or edited message, for sessions that watch the room. It is not replayed
+      payload:
+        type: object
+        required: [type, room, id]
+        properties:
+          id: {$ref: '#/components/schemas/Id'}
+          quotes: {type: array, description: 'The message that it replies to, without its reactions', items: {$ref: '#/components/schemas/Message'}}
+          room: {$ref: '#/components/schemas/Id'}
+          type: {const: message_details}
+          users: {type: array, description: 'The author of that, and up to 20 members whom the two mention', items: {$ref: '#/components/schemas/User'}}
     server.message_edited:
       name: message_edited
       summary: The new content of a message
@@ -1359,6 +1436,20 @@ components:
           id: {$ref: '#/components/schemas/Id'}
           room: {$ref: '#/components/schemas/Id'}
           type: {const: poll_changed}
+    server.poll_results:
+      name: poll_results
+      summary: The totals of a poll. In rooms of more than 250 members, watching sessions receive it in place of poll_changed for the votes of other users
+      payload:
+        type: object
+        required: [type, room, id, version, closed, voters, votes]
+        properties:
+          closed: {type: boolean}
+          id: {$ref: '#/components/schemas/Id'}
+          room: {$ref: '#/components/schemas/Id'}
+          type: {const: poll_results}
+          version: {type: string}
+          voters: {type: integer}
+          votes: {type: array, description: Of each option, items: {type: integer}}
     server.pong:
       name: pong
       summary: The response to ping
@@ -1387,6 +1478,7 @@ components:
         type: object
         required: [type, user]
         properties:
+          profile: {$ref: '#/components/schemas/ProfileTexts', description: Saves watching sessions the request}
           type: {const: profile_changed}
           user: {$ref: '#/components/schemas/Id'}
     server.reaction:
@@ -1403,6 +1495,18 @@ components:
           room: {$ref: '#/components/schemas/Id'}
           type: {const: reaction}
           user: {$ref: '#/components/schemas/Id'}
+    server.reaction_count:
+      name: reaction_count
+      summary: The number of users who react to a message with an emoji. In rooms of more than 250 members, watching sessions receive it in place of the reactions of other users
+      payload:
+        type: object
+        required: [type, room, id, emoji, count]
+        properties:
+          count: {type: integer, description: Without users whom the receiver blocks, minimum: 0}
+          emoji: {$ref: '#/components/schemas/Emoji'}
+          id: {$ref: '#/components/schemas/Id'}
+          room: {$ref: '#/components/schemas/Id'}
+          type: {const: reaction_count}
     server.read:
       name: read
       summary: A user has read up to a message. In rooms of more than 250 members only the user's own sessions receive it. See also the query parameter markers
@@ -1423,6 +1527,7 @@ components:
         properties:
           at: {$ref: '#/components/schemas/Time', description: 'The time on the node''s clock, for clients whose own clock is wrong'}
           catching_up: {type: boolean, description: 'The missed events must first be read from the log. Live events follow the first checkpoint without this field. Absent: the session is live at once'}
+          crowd: {type: boolean, description: Tells a watching session that the server has more than 250 accounts. A notice that everybody receives should then cause no request before the user's next action}
           cursor: {$ref: '#/components/schemas/Cursor', description: 'Where the session starts. It may lie before the cursor that the client sent, if this node has not seen all of that yet: remember it'}
           heartbeat: {$ref: '#/components/schemas/Heartbeat'}
           max_message: {type: integer, description: The most bytes of UTF-8 that the body of a message may have, minimum: 1}
@@ -1431,6 +1536,7 @@ components:
           rooms: {type: array, items: {$ref: '#/components/schemas/Room'}}
           type: {const: ready}
           user: {$ref: '#/components/schemas/User'}
+          watching: {type: boolean, description: 'Confirms the watch of hello. Absent: the session receives every notice at once'}
     server.reset:
       name: reset
       summary: 'The node cannot resume from the client''s cursor: load the newest pages, and continue from here'
@@ -1794,6 +1900,16 @@ components:
       properties:
         at: {$ref: '#/components/schemas/Time'}
         id: {$ref: '#/components/schemas/Id'}
+    LinkPreview:
+      type: object
+      description: What a linked page says about itself, as plain text
+      required: [url, title]
+      properties:
+        description: {type: string}
+        image: {type: string, description: 'A JPEG of at most 320 pixels a side, as a data: URL'}
+        site: {type: string, description: The name that the site gives itself}
+        title: {type: string}
+        url: {type: string, description: As in the message}
     ListCursor:
       type: string
       description: Pass it as after for the next page; null at the end
@@ -1875,6 +1991,14 @@ components:
         items: {type: array, items: {$ref: '#/components/schemas/Pin'}}
         next: {type: string, description: 'The cursor of the next page, to pass as after; absent at the end'}
         users: {type: array, description: 'The authors of the messages, and the users who pinned them', items: {$ref: '#/components/schemas/User'}}
+    PollVote:
+      type: object
+      description: One user's choice
+      required: [options]
+      properties:
+        options: {type: array, description: Counted from 0; none withdraws the vote, items: {type: integer}}
+        version: {type: string, description: 'If set, the vote is refused unless the poll still has this version'}
+      additionalProperties: false
     Position:
       type: string
       description: The state after a write. A REST request that sends it as Klatch-After gets a response that is not older
@@ -1885,6 +2009,14 @@ components:
       properties:
         notifications: {$ref: '#/components/schemas/NotificationSettings'}
         rooms: {type: array, description: Those of the user's rooms that have any, items: {$ref: '#/components/schemas/RoomPreferences'}}
+    ProfileTexts:
+      type: object
+      description: What a user says about themselves
+      properties:
+        status: {type: string}
+        status_until: {$ref: '#/components/schemas/Time'}
+        time_zone: {type: string}
+        title: {type: string}
     QuietHours:
       type: object
       description: The time of each day in which nothing notifies. It may span midnight
@@ -2142,4 +2274,11 @@ components:
         id: {$ref: '#/components/schemas/Id'}
         role: {$ref: '#/components/schemas/ServerRole', description: 'On the server, not in a room'}
         username: {$ref: '#/components/schemas/ShownName', description: 'With a suffix, ~xxxxx, if an earlier account of another node has the name'}
+    WatchList:
+      type: object
+      description: What a client has on screen, by id. What the user may not see is ignored
+      properties:
+        members: {type: array, description: 'Rooms, for the presence and profiles of their members; above 250 members, for the number online', items: {type: string}, maxItems: 8}
+        rooms: {type: array, description: 'For their typing, and their totals each second', items: {type: string}, maxItems: 8}
+        users: {type: array, description: For their presence and profiles, items: {type: string}, maxItems: 200}
 # end generated

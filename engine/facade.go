@@ -3367,6 +3367,11 @@ type Reader = core.Reader
 //		// CatchingUp reports that the missed events must first be read from the log. Live events follow
 //		// the first checkpoint without this field. Absent: the session is live at once.
 //		CatchingUp bool `json:"catching_up,omitempty"`
+//		// Watching confirms the watch of hello. Absent: the session receives every notice at once.
+//		Watching bool `json:"watching,omitempty"`
+//		// Crowd tells a watching session that the server has more than 250 accounts. A notice that everybody
+//		// receives should then cause no request before the user's next action.
+//		Crowd bool `json:"crowd,omitempty"`
 //	}
 type Ready = core.Ready
 

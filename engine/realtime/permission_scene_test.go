@@ -109,7 +109,7 @@ func (h *house) scene(t *testing.T, p permission, kind, who string) *scene {
 	t.Helper()
 	s := &scene{house: h, t: t, kind: kind, who: who, caller: h.people[who], author: h.people["author"]}
 	s.streams = strings.HasSuffix(p.target, typeAppend) || strings.HasSuffix(p.target, typeFinish)
-	s.polls = strings.Contains(p.target, "/poll")
+	s.polls = strings.Contains(p.target, "/poll") || p.target == "vote"
 	if who == "banned" || who == "revoked" {
 		s.caller = h.register(h.fresh(who))
 	}

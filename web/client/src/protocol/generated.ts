@@ -459,6 +459,8 @@ export interface ClientHello {
   ref?: number;
   /** Overrides the header and the cookie */
   token?: string;
+  /** Says what the client has on screen. In hello it also opts in to passing and folded notices */
+  watch?: WatchList;
 }
 
 /** Requests a page of a room or thread: the newest, or that before, after or around a message */
@@ -700,6 +702,22 @@ export interface ClientUnbanFromRoom {
 export interface ClientUnpin {
   type: "unpin";
   id: string;
+  ref?: number;
+}
+
+/** Cast, change or withdraw your vote */
+export interface ClientVote {
+  type: "vote";
+  id: string;
+  data: PollVote;
+  ref?: number;
+}
+
+/** Replaces what the session watches, if hello had watch */
+export interface ClientWatch {
+  type: "watch";
+  /** Says what the client has on screen. In hello it also opts in to passing and folded notices */
+  watch: WatchList;
   ref?: number;
 }
 
@@ -1842,6 +1860,14 @@ export interface ProfileChange {
   password?: string;
 }
 
+/** What a user says about themselves */
+export interface ProfileTexts {
+  status?: string;
+  status_until?: string;
+  time_zone?: string;
+  title?: string;
+}
+
 /** The identity at a provider that opens an account. In a response both fields are empty if the account has no link. An account from before an upgrade gets one at its next sign-in */
 export interface ProviderLink {
   /** The provider's iss */
@@ -2408,6 +2434,15 @@ export interface ServerGroupsChanged {
   type: "groups_changed";
 }
 
+/** A message's link preview, without its image. In rooms of more than 250 members, watching sessions receive it in place of link_preview_changed */
+export interface ServerLinkPreview {
+  type: "link_preview";
+  room: string;
+  id: string;
+  /** Absent: it has none */
+  preview?: LinkPreview;
+}
+
 /** A message has gained or lost its link preview: request it again */
 export interface ServerLinkPreviewChanged {
   type: "link_preview_changed";
@@ -2491,6 +2526,17 @@ export interface ServerMessageDeleted {
   user?: string;
 }
 
+/** Has what a message refers to, so that a crowd need not request it. In rooms of more than 250 members it precedes a new or edited message, for sessions that watch the room. It is not replayed */
+export interface ServerMessageDetails {
+  type: "message_details";
+  room: string;
+  id: string;
+  /** The message that it replies to, without its reactions */
+  quotes?: Message[];
+  /** The author of that, and up to 20 members whom the two mention */
+  users?: User[];
+}
+
 /** The new content of a message */
 export interface ServerMessageEdited {
   type: "message_edited";
@@ -2541,6 +2587,18 @@ export interface ServerPollChanged {
   id: string;
 }
 
+/** The totals of a poll. In rooms of more than 250 members, watching sessions receive it in place of poll_changed for the votes of other users */
+export interface ServerPollResults {
+  type: "poll_results";
+  room: string;
+  id: string;
+  version: string;
+  closed: boolean;
+  voters: number;
+  /** Of each option */
+  votes: number[];
+}
+
 /** The response to ping */
 export interface ServerPong {
   type: "pong";
@@ -2560,6 +2618,8 @@ export interface ServerPresence {
 export interface ServerProfileChanged {
   type: "profile_changed";
   user: string;
+  /** Saves watching sessions the request */
+  profile?: ProfileTexts;
 }
 
 /** A user reacted to a message, or removed the reaction */
@@ -2572,6 +2632,16 @@ export interface ServerReaction {
   /** The emoji's new count */
   count: number;
   remove?: boolean;
+}
+
+/** The number of users who react to a message with an emoji. In rooms of more than 250 members, watching sessions receive it in place of the reactions of other users */
+export interface ServerReactionCount {
+  type: "reaction_count";
+  room: string;
+  id: string;
+  emoji: string;
+  /** Without users whom the receiver blocks */
+  count: number;
 }
 
 /** A user has read up to a message. In rooms of more than 250 members only the user's own sessions receive it. See also the query parameter markers */
@@ -2598,8 +2668,12 @@ export interface ServerReady {
   at?: string;
   /** The missed events must first be read from the log. Live events follow the first checkpoint without this field. Absent: the session is live at once */
   catching_up?: boolean;
+  /** Tells a watching session that the server has more than 250 accounts. A notice that everybody receives should then cause no request before the user's next action */
+  crowd?: boolean;
   /** The most bytes of UTF-8 that the body of a message may have */
   max_message?: number;
+  /** Confirms the watch of hello. Absent: the session receives every notice at once */
+  watching?: boolean;
 }
 
 /** The node cannot resume from the client's cursor: load the newest pages, and continue from here */
@@ -2943,6 +3017,16 @@ export interface ValidInvite {
   setup: boolean;
 }
 
+/** What a client has on screen, by id. What the user may not see is ignored */
+export interface WatchList {
+  /** Rooms, for the presence and profiles of their members; above 250 members, for the number online */
+  members?: string[];
+  /** For their typing, and their totals each second */
+  rooms?: string[];
+  /** For their presence and profiles */
+  users?: string[];
+}
+
 /** Says how newcomers are received */
 export interface WelcomeSettings {
   announce: boolean;
@@ -2988,7 +3072,9 @@ export type ClientFrame =
   | ClientThread
   | ClientTyping
   | ClientUnbanFromRoom
-  | ClientUnpin;
+  | ClientUnpin
+  | ClientVote
+  | ClientWatch;
 
 /** Any frame that the server sends */
 export type ServerFrame =
@@ -3002,22 +3088,26 @@ export type ServerFrame =
   | ServerEmojiChanged
   | ServerError
   | ServerGroupsChanged
+  | ServerLinkPreview
   | ServerLinkPreviewChanged
   | ServerMemberJoined
   | ServerMemberLeft
   | ServerMessage
   | ServerMessageData
   | ServerMessageDeleted
+  | ServerMessageDetails
   | ServerMessageEdited
   | ServerMessagesExpired
   | ServerNotificationSettingsChanged
   | ServerPauseChanged
   | ServerPinChanged
   | ServerPollChanged
+  | ServerPollResults
   | ServerPong
   | ServerPresence
   | ServerProfileChanged
   | ServerReaction
+  | ServerReactionCount
   | ServerRead
   | ServerReady
   | ServerReset
