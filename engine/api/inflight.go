@@ -6,12 +6,13 @@ import (
 
 	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/engine/internal/inflight"
+	"github.com/klatch-chat/klatch/internal/core"
 	"github.com/klatch-chat/klatch/internal/pagesize"
 )
 
 // serveRead runs the function of a GET, and holds room for its response until that has been sent.
 func (o *operation) serveRead(r *request) (reply, *inflight.Hold, error) {
-	return inflight.Read(r.Context(), o.server.budget, r.who.User, func(waited bool) (reply, int, error) {
+	return inflight.Read(r.Context(), o.server.budget, o.queue(), r.who.User, func(waited bool) (reply, int, error) {
 		if waited && o.signedOut(r) {
 			return reply{}, 0, engine.ErrUnauthorized
 		}
@@ -32,7 +33,7 @@ func (o *operation) readView(r *request, v view) (*cacheEntry, source, *inflight
 		}
 	}
 	var how source
-	k, hold, err := inflight.Read(r.Context(), o.server.budget, user, func(waited bool) (k *cacheEntry, size int, err error) {
+	k, hold, err := inflight.Read(r.Context(), o.server.budget, o.queue(), user, func(waited bool) (k *cacheEntry, size int, err error) {
 		now := v
 		if waited && o.signedOut(r) {
 			return nil, 0, engine.ErrUnauthorized
@@ -49,6 +50,16 @@ func (o *operation) readView(r *request, v view) (*cacheEntry, source, *inflight
 	})
 	return k, how, hold, err
 }
+
+// queue returns where the operation waits for a processor. Administrators must reach a node that is overloaded.
+func (o *operation) queue() *core.ReadQueue {
+	if o.admin {
+		return nil
+	}
+	return core.ReadQueueOf(o.server.core, o.searches())
+}
+
+func (o *operation) searches() bool { return o.id == "search" }
 
 func (o *operation) signedOut(r *request) bool { return !o.operator && o.server.engine.Refuses(r.who) }
 

@@ -8,6 +8,7 @@ import (
 	"net/http"
 	"net/url"
 	"runtime/debug"
+	"slices"
 	"strings"
 	"time"
 	"unique"
@@ -15,6 +16,7 @@ import (
 	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/engine/internal/inflight"
 	"github.com/klatch-chat/klatch/engine/internal/inprocess"
+	"github.com/klatch-chat/klatch/internal/core"
 	"github.com/klatch-chat/klatch/internal/pagesize"
 )
 
@@ -137,7 +139,8 @@ func (s *server) readPaths(ctx context.Context, b *inprocess.Batch, requests []p
 		body []byte
 		err  error
 	}
-	results, hold, err := inflight.Read(ctx, s.budget, b.Who.User, func(bool) (results []result, size int, err error) {
+	searches := slices.ContainsFunc(requests, func(p pathRequest) bool { return p.operation != nil && p.operation.searches() })
+	results, hold, err := inflight.Read(ctx, s.budget, core.ReadQueueOf(s.core, searches), b.Who.User, func(bool) (results []result, size int, err error) {
 		if err := s.core.CheckIdentity(b.Who); err != nil {
 			return nil, 0, err
 		}

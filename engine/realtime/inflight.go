@@ -7,6 +7,7 @@ import (
 
 	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/engine/internal/inflight"
+	"github.com/klatch-chat/klatch/internal/core"
 	"github.com/klatch-chat/klatch/internal/features"
 	"github.com/klatch-chat/klatch/internal/pagesize"
 )
@@ -34,7 +35,8 @@ func (c *connection) respond(f *frame) error {
 			return err
 		}
 	}
-	answer, hold, err := inflight.Read(context.Background(), c.handler.budget, c.who.User, func(waited bool) (any, int, error) {
+	queue := core.ReadQueueOf(c.handler.core, f.Type == typeSearch)
+	answer, hold, err := inflight.Read(context.Background(), c.handler.budget, queue, c.who.User, func(waited bool) (any, int, error) {
 		if (behind || waited) && c.handler.engine.Refuses(c.who) {
 			return nil, 0, engine.ErrUnauthorized
 		}

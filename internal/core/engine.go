@@ -118,6 +118,7 @@ type Engine struct {
 	passwords  *password.Hasher
 	verdicts   *tokenCache[verdict]
 	derived    *derivedCache
+	readQueues readQueues
 	vouched    *tokenCache[vouchEntry]
 	userRate   *Limiter[ID]
 	signalRate *Limiter[ID]
@@ -167,6 +168,7 @@ func Open(cfg Config) (*Engine, error) {
 		cfg: cfg, log: cfg.Logger, now: cfg.Now,
 		clock:      NewClock(cfg.Now),
 		derived:    newDerivedCache(),
+		readQueues: newReadQueues(),
 		verdicts:   newTokenCache[verdict](),
 		vouched:    newTokenCache[vouchEntry](),
 		userRate:   NewLimiter[ID](cfg.UserRate, cfg.Now),

@@ -44,6 +44,7 @@ import (
 
 	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/background"
+	"github.com/klatch-chat/klatch/internal/core"
 )
 
 const (
@@ -152,13 +153,13 @@ func timeFor(size int) time.Duration {
 }
 
 // Read calls read until there is room for its result, and holds that room. If waited is true,
-// read must check the caller's rights again.
-func Read[T any](ctx context.Context, b *Budget, user engine.ID, read func(waited bool) (result T, size int, err error)) (none T, _ *Hold, _ error) {
+// read must check the caller's rights again. Each call takes a turn in queue, unless that is nil.
+func Read[T any](ctx context.Context, b *Budget, queue *core.ReadQueue, user engine.ID, read func(waited bool) (result T, size int, err error)) (none T, _ *Hold, _ error) {
 	var held *Hold
 	defer func() { held.Release() }() // also if read panics
 	deadline := time.Now().Add(Timeout)
 	for {
-		result, size, err := readInTurn(ctx, b, user, deadline, held != nil, read)
+		result, size, err := readInTurn(ctx, b, queue, user, deadline, held != nil, read)
 		if err != nil {
 			return none, nil, err
 		}
@@ -177,9 +178,21 @@ func Read[T any](ctx context.Context, b *Budget, user engine.ID, read func(waite
 	}
 }
 
-func readInTurn[T any](ctx context.Context, b *Budget, user engine.ID, deadline time.Time, waited bool, read func(bool) (T, int, error)) (none T, size int, err error) {
+var errOverloaded = &engine.Error{Code: engine.CodeUnavailable, Message: "the node has too many reads to answer: try again", RetryAfter: time.Second}
+
+func readInTurn[T any](ctx context.Context, b *Budget, queue *core.ReadQueue, user engine.ID, deadline time.Time, waited bool, read func(bool) (T, int, error)) (none T, size int, err error) {
+	leave := func() {}
+	if queue != nil { // first, so that those who wait in one queue hold nothing that the other needs
+		place, queued, err := queue.Enter(ctx, user, deadline)
+		if err != nil {
+			return none, 0, errOverloaded
+		}
+		leave, waited = func() { queue.Leave(place) }, waited || queued
+	}
+	defer leave()
 	turn := b.reads.try(user, 1)
 	if turn == nil {
+		leave()
 		if turn, err = b.reads.wait(ctx, user, 1, deadline); err != nil {
 			return none, 0, err
 		}

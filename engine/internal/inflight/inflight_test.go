@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/turns"
 )
 
 const (
@@ -141,12 +142,12 @@ func TestReadReadsAgainAfterWaiting(t *testing.T) {
 		b := newBudget(poolBytes, 4)
 		first, _ := b.Try(user(1), ready)
 		time.AfterFunc(time.Second, first.Release)
-		waited, h, err := Read(t.Context(), b, user(1), func(waited bool) (bool, int, error) { return waited, ready, nil })
+		waited, h, err := Read(t.Context(), b, nil, user(1), func(waited bool) (bool, int, error) { return waited, ready, nil })
 		if err != nil || !waited {
 			t.Fatalf("got the result of before the wait: %v", err)
 		}
 		time.AfterFunc(time.Second, h.Release)
-		_, _, err = Read(t.Context(), b, user(1), func(waited bool) (any, int, error) {
+		_, _, err = Read(t.Context(), b, nil, user(1), func(waited bool) (any, int, error) {
 			if waited {
 				return nil, 0, engine.ErrNotFound
 			}
@@ -165,7 +166,7 @@ func TestReadsOfAUserAreBounded(t *testing.T) {
 		var all sync.WaitGroup
 		for range 600 {
 			all.Go(func() {
-				if _, _, err := Read(t.Context(), b, user(1), func(bool) (any, int, error) { begun.Add(1); <-proceed; return nil, 0, nil }); err != nil {
+				if _, _, err := Read(t.Context(), b, nil, user(1), func(bool) (any, int, error) { begun.Add(1); <-proceed; return nil, 0, nil }); err != nil {
 					t.Error(err)
 				}
 			})
@@ -189,6 +190,35 @@ func TestSendingWithoutRoomHasADeadline(t *testing.T) {
 		time.Sleep(time.Minute)
 		if within.Load() != 0 || read.Load() != 0 || unread.Load() != 1 {
 			t.Errorf("aborted: %d within the share, %d that were read, %d beyond it", within.Load(), read.Load(), unread.Load())
+		}
+	})
+}
+
+func TestReadsDoNotWaitForAnotherQueue(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		const most = 100 // more than the pool of reads has
+		b, slow, quick := newBudget(8<<20, 4), turns.New[engine.ID](1, most, time.Hour), turns.New[engine.ID](1, most, time.Hour)
+		proceed := make(chan struct{})
+		var rechecked atomic.Int32
+		for i := range byte(1 + most) {
+			go func() {
+				_, _, _ = Read(t.Context(), b, slow, engine.ID{i}, func(waited bool) (any, int, error) {
+					if <-proceed; waited {
+						rechecked.Add(1)
+					}
+					return nil, 0, nil
+				})
+			}()
+		}
+		synctest.Wait()
+		start, nothing := time.Now(), func(bool) (any, int, error) { return nil, 0, nil }
+		_, _, refusal := Read(t.Context(), b, slow, engine.ID{255}, nothing)
+		if _, _, err := Read(t.Context(), b, quick, engine.ID{1}, nothing); err != nil || refusal != error(errOverloaded) || time.Since(start) > 0 {
+			t.Errorf("the free queue: %v; the full one: %v; after %v", err, refusal, time.Since(start))
+		}
+		close(proceed)
+		if synctest.Wait(); rechecked.Load() != most {
+			t.Errorf("%d reads knew that they had waited", rechecked.Load())
 		}
 	})
 }

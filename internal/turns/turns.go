@@ -1,0 +1,141 @@
+// Package turns bounds how many goroutines do one kind of work at once. Go's scheduler has no priorities:
+// without a bound, a short task waits behind every goroutine that can run.
+package turns
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"sync"
+	"time"
+)
+
+// ErrFull means that too many callers wait already.
+var ErrFull = errors.New("the queue is full")
+
+// Queue gives turns to its keys in rotation, and to the callers of one key in order. A turn that lasts too
+// long is probably waiting for something else, so its place goes to the next caller.
+type Queue[K comparable] struct {
+	// Fixed.
+	places, most int
+	lapse        time.Duration
+
+	mu      sync.Mutex
+	running []*Turn // oldest first
+	waiting map[K][]*Turn
+	order   []K  // the keys of waiting
+	count   int  // of the turns in waiting
+	timed   bool // a timer will look for lapsed turns
+}
+
+// Turn is one caller's place.
+type Turn struct {
+	began   time.Time
+	granted chan struct{}
+}
+
+// New returns a queue with places for turns that lapse after a time. At most most callers wait, and the
+// second half of that is reserved for keys that do not wait yet.
+func New[K comparable](places, most int, lapse time.Duration) *Queue[K] {
+	return &Queue[K]{places: places, most: most, lapse: lapse, waiting: map[K][]*Turn{}}
+}
+
+// Enter returns a turn, and whether it had to wait. The error is ErrFull, or that of ctx with the deadline.
+func (q *Queue[K]) Enter(ctx context.Context, key K, deadline time.Time) (t *Turn, waited bool, err error) {
+	if t, err = q.add(key); err != nil || t.granted == nil {
+		return t, false, err
+	}
+	timeout := time.NewTimer(time.Until(deadline))
+	defer timeout.Stop()
+	select {
+	case <-t.granted:
+		return t, true, nil
+	case <-timeout.C:
+		err = context.DeadlineExceeded
+	case <-ctx.Done():
+		err = ctx.Err()
+	}
+	q.withdraw(key, t)
+	q.Leave(t) // it may just have been granted
+	return nil, true, err
+}
+
+// Leave ends a turn. Only the first call has an effect.
+func (q *Queue[K]) Leave(t *Turn) {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	q.running = without(q.running, t)
+	q.grantLocked()
+}
+
+func (q *Queue[K]) add(key K) (*Turn, error) {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	t, earlier := &Turn{}, q.waiting[key]
+	switch {
+	case len(q.running) < q.places: // then nobody waits
+		t.began, q.running = time.Now(), append(q.running, t)
+		return t, nil
+	case q.count >= q.most || earlier != nil && q.count >= q.most/2:
+		return nil, ErrFull
+	case earlier == nil:
+		q.order = append(q.order, key)
+	}
+	t.granted, q.waiting[key] = make(chan struct{}), append(earlier, t)
+	q.count++
+	q.grantLocked()
+	return t, nil
+}
+
+func (q *Queue[K]) withdraw(key K, t *Turn) {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	if !t.began.IsZero() {
+		return
+	}
+	q.count--
+	if q.waiting[key] = without(q.waiting[key], t); len(q.waiting[key]) == 0 {
+		delete(q.waiting, key)
+		q.order = without(q.order, key)
+	}
+}
+
+func (q *Queue[K]) grantLocked() {
+	for q.count > 0 {
+		now := time.Now()
+		if len(q.running) == q.places {
+			if left := q.lapse - now.Sub(q.running[0].began); left > 0 {
+				q.lookAgainLocked(left)
+				return
+			}
+			q.running = slices.Delete(q.running, 0, 1)
+		}
+		key := q.order[0]
+		t, later := q.waiting[key][0], q.waiting[key][1:]
+		if q.order = q.order[1:]; len(later) > 0 {
+			q.order, q.waiting[key] = append(q.order, key), later
+		} else {
+			delete(q.waiting, key)
+		}
+		q.count--
+		t.began, q.running = now, append(q.running, t)
+		close(t.granted)
+	}
+}
+
+func (q *Queue[K]) lookAgainLocked(after time.Duration) {
+	if q.timed {
+		return
+	}
+	q.timed = true
+	time.AfterFunc(after, func() {
+		q.mu.Lock()
+		defer q.mu.Unlock()
+		q.timed = false
+		q.grantLocked()
+	})
+}
+
+func without[T comparable](list []T, item T) []T {
+	return slices.DeleteFunc(list, func(other T) bool { return other == item })
+}

@@ -1,0 +1,58 @@
+package turns
+
+import (
+	"context"
+	"errors"
+	"testing"
+	"testing/synctest"
+	"time"
+)
+
+func TestKeysAlternateAndTheQueueIsBounded(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		q, never := New[rune](1, 6, time.Minute), time.Now().Add(time.Hour)
+		first, _, _ := q.Enter(t.Context(), 'a', never)
+		var served, refused string
+		for _, key := range "aaaabbcde" {
+			go func() {
+				turn, waited, err := q.Enter(t.Context(), key, never)
+				if errors.Is(err, ErrFull) && !waited {
+					refused += string(key)
+					return
+				}
+				served += string(key)
+				q.Leave(turn)
+			}()
+			synctest.Wait()
+		}
+		if served != "" {
+			t.Errorf("%q ran without a place", served)
+		}
+		q.Leave(first)
+		if synctest.Wait(); served != "abcdaa" || refused != "abe" {
+			t.Errorf("served %q, refused %q", served, refused)
+		}
+	})
+}
+
+func TestTurnsLapseAndCallersGiveUp(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		q, start := New[int](1, 1, time.Minute), time.Now()
+		stuck, _, _ := q.Enter(t.Context(), 1, start)
+		ended, cancel := context.WithCancel(t.Context())
+		cancel()
+		if _, _, err := q.Enter(ended, 2, start.Add(time.Hour)); !errors.Is(err, context.Canceled) {
+			t.Errorf("with an ended context: %v", err)
+		}
+		if _, _, err := q.Enter(t.Context(), 2, start.Add(time.Hour)); err != nil || time.Since(start) != time.Minute {
+			t.Errorf("behind a stuck turn: %v after %v", err, time.Since(start))
+		}
+		q.Leave(stuck)
+		if _, _, err := q.Enter(t.Context(), 3, time.Now().Add(time.Second)); !errors.Is(err, context.DeadlineExceeded) {
+			t.Errorf("a lapsed turn freed its place again: %v", err)
+		}
+		if q.count+len(q.order)+len(q.waiting) > 0 {
+			t.Errorf("left in the queue: %v", q.waiting)
+		}
+	})
+}
