@@ -62,6 +62,7 @@ type Cluster struct {
 	unconfirmed             atomic.Bool                  // nobody knows how far this node's events go, and it has no new origin yet
 	joining                 atomic.Bool                  // the node started empty, and lacks the cluster's data (join.go)
 	starting                atomic.Bool                  // the node expects members, and has not caught up (catchup.go)
+	startRefusal            atomic.Pointer[keptRefusal]  // see Refusal
 	stale                   atomic.Pointer[engine.Error] // why the node leaves its clients to a peer; nil: it does not (readiness.go)
 
 	mu               sync.Mutex         // taken before link.mu; never held during a call of memberlist, the store or the engine that may wait

@@ -46,15 +46,30 @@ func (c *Cluster) Readiness() error {
 	return unavailable(fmt.Sprintf("this node is still copying %d files from the other nodes: keep them running", *missing))
 }
 
+// keptRefusal is a starting node's reason, which a crowd of returning clients shares for a short time.
+type keptRefusal struct {
+	reason *engine.Error
+	at     time.Time
+}
+
+const refusalLifetime = 100 * time.Millisecond
+
 // Refusal returns why the node must not answer clients from its data, or nil. The engine calls
-// it for every request, so it takes no lock while the node serves.
+// it for every request, so it takes no lock while the node serves, and rarely before.
 func (c *Cluster) Refusal() error {
-	if !c.starting.Load() && c.stale.Load() == nil {
+	if err := c.stale.Load(); err != nil {
+		return err
+	}
+	if !c.starting.Load() {
 		return nil
+	}
+	if kept := c.startRefusal.Load(); kept != nil && time.Since(kept.at) < refusalLifetime {
+		return kept.reason
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if err := c.refusalLocked(); err != nil {
+		c.startRefusal.Store(&keptRefusal{err, time.Now()})
 		return err
 	}
 	return nil
