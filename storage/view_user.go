@@ -4,6 +4,7 @@ import (
 	"strings"
 
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/core"
 )
 
 // userRecord is an account. Each register keeps the latest value that any event has set. So two
@@ -223,6 +224,9 @@ func (t *Tx) changeUser(id engine.ID, apply func(r *userRecord)) error {
 		return err
 	}
 	t.invalidate(engine.About(engine.AboutUser, id, engine.ID{}))
+	if r.deleted() {
+		t.invalidate(core.AboutDeletedAccounts)
+	}
 	if err := t.keepAvatar(id, avatar, r.avatar()); err != nil {
 		return err
 	}

@@ -16,6 +16,8 @@ type view struct {
 	// shared means that all users who may see the answer see the same one, except those whom
 	// the reading lists. It is never set for private data.
 	shared bool
+	// uniform means that a shared answer is also the same for readers with blocks, and in app mode.
+	uniform bool
 	// live means that the answer may change without a write, so that no cache may serve it.
 	live bool
 	// read reads the answer. First it gets the marks of the data that the answer depends on

@@ -65,7 +65,22 @@ func featureRoute(op feature.Operation, admin, catchUp bool) route {
 		output, err := op.Serve(r.Context(), call, decode)
 		return reply{status: rt.status, body: output, receipt: call.Receipt, signIn: call.Session, links: nextLink(call, query)}, err
 	}
+	if op.Shared != nil && !admin {
+		rt.view, rt.serve, rt.ttl = sharedView(&op, rt.serve), nil, pageTTL
+	}
 	return rt
+}
+
+// sharedView returns the view of an operation with Shared.
+func sharedView(op *feature.Operation, serve func(*server, *request) (reply, error)) viewOf {
+	return func(s *server, r *request) (view, error) {
+		about := op.Shared(s.core, r.who)
+		return view{shared: true, uniform: true, live: about == nil, read: func(bool) (reading, error) {
+			marks := s.mark(about...)
+			a, err := serve(s, r)
+			return reading{body: a.body, marks: marks, once: op.Shared(s.core, r.who) == nil}, err // the caller's role may have changed
+		}}, nil
+	}
 }
 
 // resolve finds what a parameter of the path names. The operation resolves all others.

@@ -11,6 +11,9 @@ import (
 // reactions and unread counts, and in app mode the reader's role decides who is named. Their responses
 // are cached for them alone, until their account or blocks change.
 func (s *server) forReader(v view, who *engine.Identity) view {
+	if v.uniform {
+		return v
+	}
 	user := who.User
 	v.live = v.live || core.ScopeOf(who) != nil // other tokens of the user see other rooms
 	account := s.engine.Store().Mark(engine.About(engine.AboutUser, user, engine.ID{}))

@@ -105,3 +105,6 @@ func HasOwnStore(e *Engine) bool {
 	_, adapted := e.store.(*adapter)
 	return !adapted
 }
+
+// AboutDeletedAccounts is the subject for which accounts are deleted. It needs HasOwnStore.
+var AboutDeletedAccounts = About('d', ID{}, ID{})

@@ -40,10 +40,24 @@ func (e *Engine) notePeople(c committed) {
 
 // IDsNamed finds accounts by the words of their names. The one with the text as its username is the first.
 func (e *Engine) IDsNamed(text string, limit int) ([]ID, error) {
+	ids, err := e.idsNamed(text, func(words []string) ([]ID, error) { return e.people.Find(accountNames{e.store, e}, words, limit) })
+	return ids[:min(len(ids), limit)], err
+}
+
+// IDsNamedAmong is IDsNamed among a few users.
+func (e *Engine) IDsNamedAmong(text string, users []ID) ([]ID, error) {
+	ids, err := e.idsNamed(text, func(words []string) ([]ID, error) { return e.people.FindAmong(accountNames{e.store, e}, words, users) })
+	if len(ids) > 0 && !slices.Contains(users, ids[0]) { // the one with that username
+		ids = ids[1:]
+	}
+	return ids, err
+}
+
+func (e *Engine) idsNamed(text string, find func(words []string) ([]ID, error)) ([]ID, error) {
 	if err := CheckText("search", text, 0, MaxSearch); err != nil {
 		return nil, err
 	}
-	ids, err := e.people.Find(accountNames{e.store, e}, nameindex.WordsOf(text), limit)
+	ids, err := find(nameindex.WordsOf(text))
 	if err != nil {
 		return nil, err
 	}
@@ -53,5 +67,5 @@ func (e *Engine) IDsNamed(text string, limit int) ([]ID, error) {
 	} else if !errors.Is(err, ErrNotFound) {
 		return nil, err
 	}
-	return ids[:min(len(ids), limit)], nil
+	return ids, nil
 }

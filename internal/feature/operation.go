@@ -29,6 +29,9 @@ type Operation struct {
 	Signs        bool        // it only signs a token, so the response has no durability
 	Errors       []core.Code // the codes that it adds to those of every route
 	ReplacedBy   string      // deprecates the route, and names the one to use
+	// Shared, if set, lets callers share one encoded response of a GET without parameters. It runs for each
+	// request, and returns what the output depends on, or nil if this caller may not see the common one.
+	Shared func(e *core.Engine, who *core.Identity) []core.Subject
 	// Audited puts the operation into the audit log also when it is not called below /admin. AuditAs
 	// replaces the name of its action there; "-" keeps it out of the log.
 	Audited bool

@@ -204,3 +204,34 @@ func (p *Index[ID]) rangeLocked(text string) []nameWord {
 	})
 	return p.words[from : from+n]
 }
+
+// FindAmong is Find among a few users. Its cost does not depend on the others.
+func (p *Index[ID]) FindAmong(s Source[ID], words []string, users []ID) (ids []ID, err error) {
+	p.index.Lock()
+	defer p.index.Unlock()
+	if err := p.updateLocked(s); err != nil || len(words) == 0 {
+		return nil, err
+	}
+	var first []nameWord
+	var within []ID
+	for _, id := range users {
+		slot, ok := p.slots[id]
+		if !ok || !HasWords(p.users[slot].text, words) {
+			continue
+		}
+		n := len(first)
+		starts(p.users[slot].text, func(at int) {
+			if w := (nameWord{slot, uint32(at)}); len(first) == n && strings.HasPrefix(p.textOf(w), words[0]) {
+				first = append(first, w)
+			}
+		})
+		if len(first) == n {
+			within = append(within, id)
+		}
+	}
+	slices.SortStableFunc(first, p.compare)
+	for _, w := range first {
+		ids = append(ids, p.users[w.user].id)
+	}
+	return append(ids, within...), nil
+}

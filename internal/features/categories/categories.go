@@ -1,7 +1,7 @@
 // Package categories lets administrators group rooms in everybody's sidebar.
 //
 // The server owns all records: one lists the categories in order, and one for each room names its
-// category. So a list costs as much as there are sorted rooms, however many rooms its user has. A user
+// category. So a list costs as much as the user has rooms, but no more than there are sorted rooms. A user
 // learns only of their own rooms and, unless they administer, only of the categories of those. That is
 // why the notice has no content.
 package categories
@@ -9,6 +9,7 @@ package categories
 import (
 	"context"
 	"fmt"
+	"maps"
 	"regexp"
 	"slices"
 	"strings"
@@ -91,6 +92,41 @@ func has(all []CategoryName, id string) bool {
 	return slices.ContainsFunc(all, func(c CategoryName) bool { return c.ID == id })
 }
 
+// placements has the category of each sorted room.
+var placements = core.Derived[map[core.ID]string]{Build: func(e *core.Engine, _ core.ID, marks *core.Marks) (map[core.ID]string, error) {
+	marks.Add(e, places.Subject(e))
+	stored, err := places.List(e.Store(), core.OfServer)
+	placed := make(map[core.ID]string, len(stored))
+	for _, p := range stored {
+		room, _ := core.ParseID(p.Key)
+		placed[room] = p.Value
+	}
+	return placed, err
+}}
+
+// placedRooms returns a user's rooms by category, in order of ID.
+func placedRooms(e *core.Engine, user core.ID) (map[string][]core.ID, error) {
+	store := e.Store()
+	placed, err1 := placements.Get(e, core.ID{})
+	joined, err2 := store.RoomsOf(user, core.ID{}, len(placed)+1)
+	if len(joined) > len(placed) {
+		joined, err2 = core.Each(slices.SortedFunc(maps.Keys(placed), core.ID.Compare), func(room core.ID) (core.Membership, error) {
+			role, err := store.Role(room, user)
+			if err == nil && role != core.RoleNone {
+				_, err = store.Room(room)
+			}
+			return core.Membership{Room: room, Role: role}, err
+		})
+	}
+	rooms := map[string][]core.ID{}
+	for _, m := range joined {
+		if category, ok := placed[m.Room]; ok && m.Role != core.RoleNone {
+			rooms[category] = append(rooms[category], m.Room)
+		}
+	}
+	return rooms, core.FirstError(err1, err2)
+}
+
 func list(_ context.Context, c *feature.Call, _ feature.None) (CategoryList, error) {
 	l, store := CategoryList{[]Category{}}, c.Engine.Store()
 	all, _, err := names.Get(store, core.OfServer, "")
@@ -98,22 +134,9 @@ func list(_ context.Context, c *feature.Call, _ feature.None) (CategoryList, err
 		return l, err
 	}
 	user, err1 := store.User(c.Who.User)
-	placed, err2 := places.List(store, core.OfServer)
+	rooms, err2 := placedRooms(c.Engine, user.ID)
 	if err := core.FirstError(err1, err2); err != nil {
 		return l, err
-	}
-	rooms := map[string][]core.ID{}
-	for _, p := range placed {
-		room, _ := core.ParseID(p.Key)
-		role, err := store.Role(room, user.ID)
-		if err == nil && role != core.RoleNone {
-			if _, err = store.Room(room); err == nil {
-				rooms[p.Value] = append(rooms[p.Value], room)
-			}
-		}
-		if core.IgnoreNotFound(err) != nil {
-			return l, err
-		}
 	}
 	for _, name := range all {
 		if user.Admin() || len(rooms[name.ID]) > 0 {

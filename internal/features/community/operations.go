@@ -24,7 +24,7 @@ var Feature = feature.Feature{Name: "community", Operations: []feature.Operation
 	{ID: "removeRoomAvatar", Summary: "Remove the avatar of a room",
 		Method: "DELETE", Path: "/rooms/{room}/avatar", Handler: feature.Handle(removeRoomAvatar)},
 	{ID: "listEmoji", Summary: "The custom emoji; all on one page",
-		Method: "GET", Path: "/emoji", Handler: feature.Handle(listEmoji)},
+		Method: "GET", Path: "/emoji", Shared: sharedEmoji, Handler: feature.Handle(listEmoji)},
 	{ID: "adminListEmoji", Summary: "The custom emoji; all on one page",
 		Method: "GET", Path: "/admin/emoji", Handler: feature.Handle(listEmoji),
 		Command: "emoji list", Usage: "list the custom emoji"},
@@ -86,6 +86,10 @@ func removeRoomAvatar(ctx context.Context, c *feature.Call, _ feature.None) (out
 
 // emojiList is all custom emoji, in order of name.
 type emojiList feature.WholeList[CustomEmoji]
+
+func sharedEmoji(e *core.Engine, _ *core.Identity) []core.Subject {
+	return []core.Subject{core.EmojiVersions.Subject(e)}
+}
 
 func listEmoji(_ context.Context, c *feature.Call, _ feature.None) (emojiList, error) {
 	return feature.All(ListEmoji(c.Engine))

@@ -35,7 +35,7 @@ var Feature = feature.Feature{
 	Name: "groups", Summary: "groups of people", CatchUp: true, PersonalData: personalData,
 	Operations: []feature.Operation{{
 		ID: "listGroups", Summary: "The groups of people; all on one page",
-		Method: "GET", Path: "/groups", Handler: feature.Handle(list),
+		Method: "GET", Path: "/groups", Shared: shared, Handler: feature.Handle(list),
 	}, {
 		ID: "adminSetGroup", Summary: "Create a group unless it exists, and add or remove people",
 		Method: "POST", Path: "/admin/groups", Creates: true, Names: true, Example: `{"name":"design"}`,
@@ -84,6 +84,13 @@ func withoutDeleted(standing func(core.ID) (core.Standing, error), users []core.
 		}
 		return id, core.IgnoreNotFound(err) // the account may be on its way from another node
 	})
+}
+
+func shared(e *core.Engine, who *core.Identity) []core.Subject {
+	if e.Restricted(who) || !core.HasOwnStore(e) {
+		return nil
+	}
+	return []core.Subject{records.Subject(e), core.AboutDeletedAccounts}
 }
 
 func list(_ context.Context, c *feature.Call, _ feature.None) (GroupList, error) {

@@ -79,24 +79,49 @@ func ranked(users map[core.ID]core.User, text string) (ids []core.ID) {
 
 // MembersNamed is FindPeople among the members of a room.
 func MembersNamed(e *core.Engine, who *core.Identity, room core.ID, text string, limit int) ([]core.User, error) {
-	if _, _, err := e.Enter(who, room, core.ActRead); err != nil {
-		return nil, err
-	}
-	ids, err := e.IDsNamed(text, nameindex.MaxCandidates)
+	r, _, err := e.Enter(who, room, core.ActRead)
 	if err != nil {
 		return nil, err
 	}
-	members := ids[:0]
-	for _, id := range ids {
-		role, err := e.Store().Role(room, id)
-		if err != nil {
-			return nil, err
+	var ids []core.ID
+	if r.Members <= core.PresenceLimit {
+		ids, err = namedInSmallRoom(e, room, text)
+	} else {
+		ids, err = namedInLargeRoom(e, room, text, limit)
+	}
+	if err != nil {
+		return nil, err
+	}
+	return e.LoadUsers(ids[:max(0, min(len(ids), limit))], true)
+}
+
+func namedInSmallRoom(e *core.Engine, room core.ID, text string) ([]core.ID, error) {
+	members, err := e.Store().Members(room, core.ID{}, core.PresenceLimit)
+	if err != nil {
+		return nil, err
+	}
+	ids := make([]core.ID, len(members))
+	for i := range members {
+		ids[i] = members[i].ID
+	}
+	return e.IDsNamedAmong(text, ids)
+}
+
+// namedInLargeRoom takes more and more accounts with the name, until enough of them are members.
+func namedInLargeRoom(e *core.Engine, room core.ID, text string, limit int) (members []core.ID, err error) {
+	for n := max(limit, 1); ; n = min(8*n, nameindex.MaxCandidates) {
+		ids, err := e.IDsNamed(text, n)
+		members = members[:0]
+		for i := 0; err == nil && i < len(ids) && len(members) < limit; i++ {
+			var role core.Role
+			if role, err = e.Store().Role(room, ids[i]); role != core.RoleNone {
+				members = append(members, ids[i])
+			}
 		}
-		if role != core.RoleNone && len(members) < limit {
-			members = append(members, id)
+		if err != nil || len(members) >= limit || len(ids) < n || n >= nameindex.MaxCandidates {
+			return members, err
 		}
 	}
-	return e.LoadUsers(members, true)
 }
 
 // FindPeople returns users who can be written to, and whose names have the words of the text, or
