@@ -21,7 +21,7 @@ func TestOutboxModel(t *testing.T) {
 				t.Fatalf("seed %d: two writers", seed)
 			}
 			writing = writing || v == wake
-			if v == wake || v == queued {
+			if v == wake || v == queued || v == promote {
 				want = append(want, frame...)
 				ends = append(ends, len(want))
 			}

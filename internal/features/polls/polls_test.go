@@ -9,6 +9,7 @@ import (
 	"github.com/klatch-chat/klatch/internal/core"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/testenv/enginetest"
+	"github.com/klatch-chat/klatch/storage"
 )
 
 // The table in docs/reference/permissions.md tests who may vote and close, and the observer what blockers see.
@@ -22,7 +23,10 @@ func must(t *testing.T, err error) {
 
 // openPoll returns the calls of a poll's author and of another member. Polls before and after it have a vote of the author.
 func openPoll(t *testing.T, kind string) (ann, bob *feature.Call) {
-	n := enginetest.Open(t, core.Config{})
+	return addPoll(t, enginetest.Open(t, core.Config{}), kind)
+}
+
+func addPoll(t *testing.T, n *enginetest.Node, kind string) (ann, bob *feature.Call) {
 	a, b := n.AddUser("ann"), n.AddUser("bob")
 	room := n.AddRoom("tea", a, b)
 	post := func() *feature.Call {
@@ -108,15 +112,16 @@ func TestVotesAreExportedUntilThePollIsDeleted(t *testing.T) {
 	}
 }
 
-func TestOnlyOnePollIsRead(t *testing.T) {
-	ann, _ := openPoll(t, "single")
+var _ core.MessageRecordReader = (*storage.Store)(nil)
+
+// The store of another program may be unable to list the records of one message.
+func TestResultsFromAnotherStore(t *testing.T) {
+	n := enginetest.New(t, "", storage.Options{})
+	n.Start(core.Config{Store: struct{ core.FullStore }{n.Storage}})
+	ann, _ := addPoll(t, n, "single")
+	wantResults(t, ann, "0 voted, green 0, black 0")
 	must(t, cast(t, ann, 1))
-	if _, ok := ann.Engine.Store().(messageRecords); !ok {
-		t.Error("the store cannot list the records of one message")
-	}
-	if list, err := entriesOf(struct{ core.FullStore }{ann.Engine.Store()}, ann.Room, ann.Message); err != nil || len(list) != 1 {
-		t.Errorf("another store: %v, %v", list, err)
-	}
+	wantResults(t, ann, "1 voted, green 0, black 1*")
 }
 
 func FuzzBallot(f *testing.F) {
