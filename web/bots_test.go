@@ -115,11 +115,12 @@ func TestSeen(t *testing.T) {
 		ada.Until("see the mark", seen, id)
 	}
 
+	ada.recordRequests()
 	ada.Eval(`localStorage.clear()`) // so that no cached room has its members
 	ada.Run(chromedp.Reload())
 	ada.Until("see the mark after a reload", seen, second)
 	ada.Until("know all partners", `document.querySelector("[data-testid=sidebar]").textContent.split("Eve Online").length === 3`)
-	ada.Until("have asked only for the open room's members", `performance.getEntriesByType("resource").every((e) => !e.name.includes("/members?") || e.name.includes(%q))`, direct.ID)
+	ada.Until("have asked only for the open room's members", `paths().every((p) => !p.includes("/members?") || p.includes(%q))`, direct.ID)
 	say(bob, direct.ID, "three")
 	ada.Until("see a reply in place of the mark", seen, "")
 }

@@ -113,9 +113,9 @@ func TestSearchAsTyped(t *testing.T) {
 	ada.Until("read both meanings", `["2026-03-04", "2026-04-03"].every((day) => %s.includes(day))`, status)
 
 	ada.Run(browsertest.Command(emulation.SetTimezoneOverride, emulation.SetTimezoneOverrideParams{TimezoneID: "Europe/Berlin"}))
-	ada.Eval(`performance.clearResourceTimings()`) // the buffer is bounded
+	ada.recordRequests()
 	ada.find("enough after:"+time.Now().AddDate(0, 0, -3).Format(time.DateOnly), "rm is enough")
-	ada.Until("have sent the zone", `performance.getEntriesByType("resource").some((e) => new URL(e.name).searchParams.get("time_zone") === "Europe/Berlin")`)
+	ada.Until("have sent the zone", `paths().some((p) => new URL(p, location).searchParams.get("time_zone") === "Europe/Berlin")`)
 
 	ada.find("tulips", "")
 	ada.Until("find nothing in the user's own rooms", status+`.startsWith("No messages found")`)

@@ -1,1 +1,1 @@
-import{Yn as e,sn as t}from"./app-1cd800000000.js";var n=1e4,r=e(new Map),i=new WeakSet,a=0;function o(e){i.has(e)||e.events.on(`emoji_changed`,()=>void s(e)),i.add(e),s(e)}async function s(e){let i=++a;try{let{items:n}=await e.api.request(`GET`,`/emoji`),o=new Map(n.map(e=>[e.name,t+e.url]));i===a&&JSON.stringify([...o])!==JSON.stringify([...r.peek()])&&(r.value=o)}catch{setTimeout(()=>void(i===a&&e.store.connection.peek()===`online`&&s(e)),n)}}export{o as n,r as t};
+import{b as e}from"./app-1cd800000000.js";var t=new e(new Map);export{t};

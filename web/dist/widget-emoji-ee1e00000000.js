@@ -1,1 +1,1 @@
-import{Ot as e,Vt as t,qt as n}from"./widget-app-fa8300000000.js";var r=t(new Map);function i({text:t}){let i=/^:.+:$/.test(t)&&r.value.get(t.slice(1,-1));return i?e(`img`,{class:`custom-emoji`,src:i,alt:t,title:t,loading:`lazy`,draggable:!1}):e(n,{children:t})}export{r as n,i as t};
+import{Jt as e,c as t,kt as n}from"./widget-app-fa8300000000.js";var r=new t(new Map);function i({text:t}){let i=/^:.+:$/.test(t)&&r.value.get(t.slice(1,-1));return i?n(`img`,{class:`custom-emoji`,src:i,alt:t,title:t,loading:`lazy`,draggable:!1}):n(e,{children:t})}export{r as n,i as t};

@@ -8,6 +8,7 @@ import { lastUser } from "./offline/last-session.ts";
 import { remembered } from "./offline/local-storage.ts";
 import { followInput } from "./state/attention.ts";
 import { Chat } from "./state/chat.ts";
+import { http } from "./state/http.ts";
 import { followPreferences, notifying } from "./state/preferences.ts";
 import { followRoute, parseRoute, roomHref } from "./state/route.ts";
 import "./style/index.css";
@@ -23,7 +24,7 @@ followPreferences();
 // Who was not here before will sign in, most likely: the form loads while the server is asked.
 if (!lastUser()) void import("./features/auth/sign-in.tsx").catch(() => undefined);
 
-const chat = new Chat(toast, withNextFrame);
+const chat = new Chat(toast, withNextFrame, { url: http.url, http });
 
 let notifier: Notifier | undefined;
 /** Runs something once the notifier has loaded. Offline it may not, and the next call tries again. */

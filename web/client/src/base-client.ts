@@ -1,13 +1,13 @@
 import { untracked } from "@preact/signals-core";
 import { ClientCore, type CoreOptions } from "./client-core.ts";
 import type { ClientEvents } from "./events.ts";
-import type { Message, MessageChange } from "./protocol/types.ts";
+import type { Message, MessageChange, WatchList } from "./protocol/types.ts";
+import { largeRoom } from "./state/crowd-gate.ts";
 import type { Draft } from "./sync/send-queue.ts";
 import type { CoreApi } from "./transport/core-api.ts";
 import type { UploadedAttachment, UploadOptions } from "./transport/upload.ts";
 
 const typingInterval = 3000;
-const largeRoom = 250; // members
 
 /** The name of the signal that a user is typing in a thread. Its data is the root. */
 export const threadTyping = "klatch.typing";
@@ -50,6 +50,15 @@ export class BaseClient {
   }
 
   /**
+   * With the option `watch`, names the ids on screen until the returned function is called: `rooms` for typing and prompt
+   * totals, `members` for the presence in rooms, and `users` for profiles and presence. Read their present state afterwards.
+   */
+  watch(ids: WatchList): () => void {
+    this.core.store.gate.release();
+    return this.core.screen.watch(ids);
+  }
+
+  /**
    * Posts a message. It appears in the timeline at once, and is sent exactly once and in order, however long the client
    * is offline or rate limited. The promise resolves when it is stored. If the server refuses it or the token, the promise rejects
    * and the message stays with the status "failed". You may ignore the promise.
@@ -89,7 +98,8 @@ export class BaseClient {
   /** Adds the user's reaction to a message, or removes it if it is there. */
   toggleReaction(m: MessageRef & Pick<Message, "reactions">, emoji: string): Promise<void> {
     const plain = (e: string): string => e.replaceAll("\ufe0f", ""); // the server ignores variation selectors
-    return this.api.react(m.room, m.id, emoji, !m.reactions?.some((r) => r.me && plain(r.emoji) === plain(emoji)));
+    const remove = Boolean(m.reactions?.some((r) => r.me && plain(r.emoji) === plain(emoji)));
+    return this.core.write({ type: "react", id: m.id, emoji, ...(remove && { remove }) }, () => this.api.react(m.room, m.id, emoji, !remove));
   }
 
   /**

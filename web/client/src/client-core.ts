@@ -2,7 +2,7 @@ import { batch, signal } from "@preact/signals-core";
 import { Emitter, type ClientEvents } from "./events.ts";
 import type { Part } from "./part.ts";
 import { ServerError } from "./protocol/errors.ts";
-import type { Message, Notice, User } from "./protocol/types.ts";
+import type { Frame, Message, Notice, User } from "./protocol/types.ts";
 import { ChatStore } from "./state/chat-store.ts";
 import { edited, editOf, withData } from "./state/early-updates.ts";
 import { Deferred } from "./sync/deferred.ts";
@@ -12,6 +12,7 @@ import { MemberLoader } from "./sync/member-loader.ts";
 import { Outbox } from "./sync/outbox.ts";
 import { ReadMarkers } from "./sync/read-markers.ts";
 import { RoomLoader } from "./sync/room-loader.ts";
+import { Screen } from "./sync/screen.ts";
 import type { ApiOptions } from "./transport/api.ts";
 import { Connection, type ConnectionStatus, type Markers } from "./transport/connection.ts";
 import { bindCoreApi, type CoreApi } from "./transport/core-api.ts";
@@ -23,6 +24,8 @@ export interface ClientOptions extends ApiOptions {
   autoConnect?: boolean;
   /** Whose read markers arrive. Default: "direct", for direct rooms and private rooms of up to four, which is enough for "Seen" and much cheaper in large rooms. */
   markers?: Markers;
+  /** Receives typing, presence and profiles only for what is on screen, and totals in large rooms: see `Client.watch`. Default: false. */
+  watch?: boolean;
   /** A stored `Client.cursor`. The first connection then begins with the events after it, or with `reset`. */
   cursor?: string | undefined;
   /** Wraps the handling of each event of the server, for example to delay rendering. It must call `apply` before it returns. */
@@ -32,9 +35,13 @@ export interface ClientOptions extends ApiOptions {
 /** The options of `BaseClient`. An app that uses the cookie then has no code for tokens. */
 export interface CoreOptions extends Omit<ClientOptions, "token"> {
   tokens?: TokenCache | undefined;
+  /** Takes the place of `url` and `tokens`, for an app that also makes requests without the client. */
+  http?: Http;
 }
 
 const maxRecent = 10_000;
+const actions = ["pointerdown", "click", "keydown", "wheel"];
+const listening = { capture: true, passive: true };
 const lifecycleEvents = ["online", "pageshow", "pagehide", "visibilitychange"];
 
 /** The global object of a browser. In Node.js, it has none of these. */
@@ -45,14 +52,18 @@ const isHidden = (): boolean => scope.document?.visibilityState === "hidden";
 export class ClientCore {
   readonly events = new Emitter();
   readonly store: ChatStore = new ChatStore({
-    stale: (room) => this.rooms.reload(room),
-    removed: (id, room, cause) => this.events.emit("room_removed", { id, room, cause }),
+    stale: (room) => this.store.gate.run(() => this.rooms.reload(room), room),
+    removed: (id, room, cause) => {
+      this.members.current.delete(id);
+      this.events.emit("room_removed", { id, room, cause });
+    },
   });
   /** Why the server has refused the client, until the next `connect`. */
   readonly refusal = signal<ServerError | undefined>(undefined);
   readonly http: Http;
   readonly api: CoreApi;
   readonly connection: Connection;
+  readonly screen: Screen;
   readonly outbox: Outbox;
   readonly markers: ReadMarkers;
   readonly lookup: Lookup;
@@ -70,12 +81,12 @@ export class ClientCore {
   private online: Deferred<void> | null = null;
   private status: ConnectionStatus = "offline";
 
-  constructor({ url, tokens, markers, cursor, batchUpdates = (apply) => apply() }: CoreOptions) {
+  constructor({ url, tokens, http = new Http(url, tokens), markers, cursor, watch, batchUpdates = (apply) => apply() }: CoreOptions) {
     const { store, events } = this;
     const report = (operation: ClientEvents["error"]["operation"]) => (error: unknown) => this.report(operation, error);
     this.batchUpdates = batchUpdates;
     if (tokens) tokens.now = () => store.now();
-    this.http = new Http(url, tokens);
+    this.http = http;
     const api = (this.api = bindCoreApi(this.http));
     this.connection = new Connection(
       this.http,
@@ -84,16 +95,19 @@ export class ClientCore {
         status: (s) => this.statusChanged(s),
         ended: (code, reason) => this.ended(code, reason),
         failed: (tokenError) => (tokenError === undefined ? events.emit("connect_failed", undefined) : report("token")(tokenError)),
+        watch: () => (watch ? this.screen.take() : undefined),
         polling: () => events.emit("polling", undefined),
       },
       markers,
       cursor,
     );
+    this.screen = new Screen(store, this.connection, this.http);
+    this.http.shortcut = (path, signal) => (this.connection.watching ? this.screen.get(path, signal) : undefined);
     this.outbox = new Outbox(store, this.connection);
     this.markers = new ReadMarkers(store, api, this.connection);
     this.lookup = new Lookup(store, api);
     this.history = new HistoryLoader(store, api, this.lookup, report("history"));
-    this.rooms = new RoomLoader(store, api, report("room"));
+    this.rooms = new RoomLoader(store, { ...api, markRead: (room, id) => this.storeMarker(room, id) }, report("room"));
     this.members = new MemberLoader(store, api, report("members"));
   }
 
@@ -108,6 +122,8 @@ export class ClientCore {
     if (this.status === "online") return Promise.resolve();
     const online = (this.online ??= new Deferred());
     for (const type of lifecycleEvents) scope.addEventListener?.(type, this.lifecycle, true);
+    for (const type of actions) scope.addEventListener?.(type, this.store.gate.release, listening);
+    this.store.hidden.value = isHidden();
     this.refusal.value = undefined;
     this.outbox.setClosed(null);
     this.connection.start(cursor);
@@ -122,6 +138,7 @@ export class ClientCore {
   /** See `Client.close`. */
   close(): void {
     for (const type of lifecycleEvents) scope.removeEventListener?.(type, this.lifecycle, true);
+    for (const type of actions) scope.removeEventListener?.(type, this.store.gate.release, listening);
     this.markers.sendNow();
     this.flushParts();
     this.http.tokens?.clear();
@@ -131,7 +148,7 @@ export class ClientCore {
     batch(() => {
       this.reject(error);
       this.connection.stop();
-      for (const part of [this.outbox, this.history, this.rooms, this.lookup, ...this.parts.values(), this.recent, this.streaming, this.unseen, this.store]) part.clear();
+      for (const part of [this.outbox, this.history, this.rooms, this.members.current, this.lookup, ...this.parts.values(), this.recent, this.streaming, this.unseen, this.store]) part.clear();
     });
   }
 
@@ -140,6 +157,17 @@ export class ClientCore {
     if (!isHidden()) return this.markers.mark(room, id);
     if (id > (this.unseen.get(room) ?? "")) this.unseen.set(room, id);
     return false;
+  }
+
+  /** Makes a write that may be repeated. A client that watches sends the frame, and so needs no second connection. */
+  async write(frame: Frame, overHttp: () => Promise<unknown>): Promise<void> {
+    if (!this.connection.watching) return void (await overHttp());
+    await Promise.resolve(); // the listeners of `ready` run before the connection takes frames
+    await this.connection.request(frame).catch((e: unknown) => (e instanceof ServerError ? Promise.reject(e) : overHttp()));
+  }
+
+  private storeMarker(room: string, id: string): Promise<void> {
+    return this.write({ type: "read", room, id }, () => this.api.markRead(room, id));
   }
 
   /** Emits the event `error`. */
@@ -152,7 +180,7 @@ export class ClientCore {
     this.batchUpdates(() => {
       const me = this.store.myId;
       if (n.type === "ready" && me && n.user.id !== me) this.changeUser(n.user);
-      else batch(() => this.apply(n));
+      else this.store.gate.handle(n, this.store.live.peek(), () => batch(() => this.apply(n)));
     });
   }
 
@@ -160,13 +188,14 @@ export class ClientCore {
     const { store, events } = this;
     const lost = n.type === "ready" ? this.markers.lost(n.rooms) : [];
     store.apply(n);
+    this.members.apply(n);
     for (const part of this.parts.values()) part.apply(n);
     // Only the server can count what is unread after a marker that it had lost.
-    for (const [room, id] of lost) void this.api.markRead(room, id).then(() => this.rooms.load(room), () => undefined);
+    for (const [room, id] of lost) void this.storeMarker(room, id).then(() => this.rooms.load(room), () => undefined);
     if (n.type === "reset" || (n.type === "ready" && !n.resumed)) this.lookup.clear();
     if (n.type === "room_created") void this.joined(n.id);
     if (n.type === "member_joined" && n.user === store.myId && !store.rooms.peek(n.room)?.role) void this.joined(n.room);
-    if (n.type === "message") void this.lookup.user(n.user);
+    if (n.type === "message" || (n.type === "typing" && store.watching)) void this.lookup.user(n.user ?? "");
     events.emit("event", n);
     if (n.type === "message" && !this.isNew(n.id)) return;
     events.emit(n.type, n as never);
@@ -176,6 +205,7 @@ export class ClientCore {
   private async joined(room: string): Promise<void> {
     await this.rooms.load(room);
     this.history.resume(room);
+    this.screen.schedule(); // it can be watched now
   }
 
   private emitComplete(n: Notice): void {
@@ -196,7 +226,7 @@ export class ClientCore {
       streaming.delete(n.id);
       if (start && n.stream === "interrupted") streaming.set(n.id, edited(start, editOf(n))); // a late finish may follow
       if (start) this.complete(edited(start, editOf(n)));
-      else if (!this.recent.has(`${n.id} ${n.stream}`)) this.api.message(n.room, n.id).then((m) => me === store.myId && this.complete(m), (e: unknown) => this.report("message", e));
+      else if (!this.recent.has(`${n.id} ${n.stream}`)) store.gate.run(() => this.api.message(n.room, n.id).then((m) => me === store.myId && this.complete(m), (e: unknown) => this.report("message", e)));
     }
   }
 
@@ -230,6 +260,7 @@ export class ClientCore {
     this.store.connection.value = this.status = status;
     if (status === "online") {
       this.history.resume();
+      this.screen.schedule();
       this.outbox.resend();
       this.online?.resolve();
       this.online = null;
@@ -255,6 +286,9 @@ export class ClientCore {
 
   /** A page that is hidden may end at any moment. One that returns may have lost its connection without a sign. */
   private readonly lifecycle = (e: Event): void => {
+    if (!isHidden()) this.store.gate.release();
+    this.store.hidden.value = isHidden();
+    this.screen.schedule();
     if (e.type === "pagehide" || (e.type === "visibilitychange" && isHidden())) {
       this.markers.flush();
       return this.flushParts();

@@ -160,13 +160,19 @@ export class Client extends BaseClient {
 
   /** The other users who are typing in a room. */
   typing(room: string): Store<Typists> {
-    return this.ofRoom("typing", room, (id) => this.core.store.typing.of(id));
+    return this.ofRoom("typing", room, (id) => this.core.store.typing.of(id), (id) => this.watch({ rooms: [id] }));
   }
 
   /** The members of a room: all of up to 250, and else the first 200. */
   members(room: string): Store<readonly Member[]> {
     const { store, members } = this.core;
-    return this.ofRoom("members", room, (id) => store.people.members.get(id) ?? [], (id) => this.whenOnline(() => members.load(id)));
+    return this.ofRoom("members", room, (id) => store.people.members.get(id) ?? [], (id) =>
+      effect(() => {
+        if (store.connection.value !== "online" || (store.watching && store.hidden.value)) return undefined;
+        untracked(() => void members.load(id));
+        return this.watch({ members: [id] });
+      }),
+    );
   }
 
   /** A user, by their id. */
@@ -177,7 +183,7 @@ export class Client extends BaseClient {
 
   /** A user's presence. It is known for partners in the inbox, for loaded members, and after it has changed. */
   presence(user: string): Store<Status | undefined> {
-    return this.cached(`presence ${user}`, () => createStore(() => this.core.store.people.presence.get(user)));
+    return this.cached(`presence ${user}`, () => createStore(() => this.core.store.people.presence.get(user), () => this.watch({ users: [user] })));
   }
 
   /**

@@ -6,6 +6,7 @@ export { Conversations, createInboxStore } from "./inbox-store.ts";
 export type { Part } from "./part.ts";
 export { watchKey } from "./room-store.ts";
 export type { ChatStore, HistoryCache } from "./state/chat-store.ts";
+export { largeRoom } from "./state/crowd-gate.ts";
 export type { Entry, Shown } from "./state/entry.ts";
 export { threadCounts } from "./state/rooms.ts";
 export { SignalMap } from "./state/signal-map.ts";
@@ -20,4 +21,5 @@ export { Preferences, type PreferenceValues, type RoomPreference } from "./sync/
 export { Reading } from "./sync/reading.ts";
 export { bindApi } from "./transport/api.ts";
 export { backoff } from "./transport/backoff.ts";
+export { Http } from "./transport/http.ts";
 export { TokenCache } from "./transport/token.ts";

@@ -59,7 +59,7 @@ export function createTimelineStore(core: ClientCore, room: string, root?: strin
     const error = core.refusal.value ?? history.errors.get(id) ?? (t.span.value ? undefined : history.errors.get(roomId));
     return { messages, loading: history.loading.get(id) !== undefined || (!t.span.value && !error), hasOlder: t.hasOlder, hasNewer: t.hasNewer, error };
   };
-  const activate = (roomId: string): (() => void) =>
+  const maintain = (roomId: string): (() => void) =>
     effect(() => {
       void store.discarded.value;
       const t = store.timeline(timelineKey(roomId, root));
@@ -67,6 +67,11 @@ export function createTimelineStore(core: ClientCore, room: string, root?: strin
       history.maintain(timelineKey(roomId, root));
       return () => void (t.watched = false);
     });
+  const activate = (roomId: string): (() => void) => {
+    store.gate.release();
+    const stops = [core.screen.watch({ rooms: [roomId] }), maintain(roomId)];
+    return () => stops.forEach((stop) => stop());
+  };
   return {
     ...createRoomStore(core, room, read, activate),
     loadOlder: () => history.older(id()),

@@ -1,5 +1,5 @@
-import { createApi } from "@klatch/client";
-import { base } from "../offline/base-path.ts";
+import { bindApi } from "@klatch/client/core";
+import { http } from "./http.ts";
 
 /** All REST calls, with the session cookie. The first script uses the fewer calls of `chat.client.api`. */
-export const api = createApi({ url: location.origin + base });
+export const api = bindApi(http);

@@ -2,16 +2,34 @@
 
 import type { Notice, Rights, Room } from "@klatch/client";
 import { ActivityLoader, BlockLoader, InboxLoader, Reading, type ClientCore } from "@klatch/client/core";
+import { computed } from "@preact/signals";
+import type { Drafts } from "../offline/drafts.ts";
 import { rememberBlocked } from "../offline/last-session.ts";
+import { followCategories } from "./categories-loader.ts";
 import { Colleagues } from "./colleagues.ts";
-import { followCustomEmoji } from "./custom-emoji.ts";
-import { refreshCommunity } from "./community-loader.ts";
+import { followCommunity } from "./community-loader.ts";
+import { followDeadEdits } from "./dead-edits.ts";
+import { MemberLists } from "./member-lists.ts";
+import { MessageDetails } from "./message-details.ts";
 import { Personal } from "./personal.ts";
+import { followRights } from "./rights-loader.ts";
+import type { RoomActions } from "./room-actions.ts";
 import { roomName } from "./room-text.ts";
+import { followSharedLists } from "./shared-list-loader.ts";
 
-export { followCategories } from "./categories-loader.ts";
-export { followDeadEdits } from "./dead-edits.ts";
-export { followRights } from "./rights-loader.ts";
+/** Runs after the first `ready`. */
+export function startBackground(core: ClientCore, { open, listsMembers }: RoomActions, drafts: Drafts): void {
+  followBlocks(core);
+  followCategories(core);
+  followCommunity(core);
+  followSharedLists(core);
+  followRights(core, open, core.store.blocked);
+  followDeadEdits(core, drafts);
+  core.members.received = (page, since) => core.part(Colleagues).addMembers(page, since);
+  core.part(MemberLists).follow(computed(() => (listsMembers.value ? open.value : "")));
+  const details = core.part(MessageDetails);
+  core.history.requested = (page) => details.expect(page);
+}
 
 /** Returns the user's activity, which stays current from now on. */
 export function watchActivity(core: ClientCore): ActivityLoader {
@@ -24,19 +42,17 @@ export function watchActivity(core: ClientCore): ActivityLoader {
 export const startReading = (core: ClientCore, moved: Reading["moved"]): Reading => Object.assign(core.part(Reading), { moved });
 
 /** Keeps the user's blocks current from now on, and remembers them for the next start. */
-export function followBlocks(core: ClientCore): void {
+function followBlocks(core: ClientCore): void {
   core.part(BlockLoader);
   core.store.blocked.subscribe((ids) => void (core.store.myId && rememberBlocked([...ids])));
 }
 
 /** Runs after each `ready`. */
 export function connected(core: ClientCore): void {
-  refreshCommunity();
-  core.part(Colleagues).connected();
+  core.part(Colleagues).refresh(core.store.myId); // the sidebar shows the user's status
   void core.part(Personal).connected();
   const direct = core.store.rooms.joined.peek().filter((r) => r.direct);
   core.part(InboxLoader).load(direct.map((r) => r.id)); // their members, presence and markers
-  followCustomEmoji(core);
 }
 
 /** The words load when they are needed, so they do not delay the first connection. */

@@ -30,6 +30,7 @@ const isRefused = (e: unknown): e is ServerError => hasCode(e, "unauthorized") |
 
 export const mostLookups = 20; // users that one message loads
 
+const askAfter = 3000; // a first connection that takes longer may be blocked
 const renewals = 4;
 const renewEvery = 500;
 
@@ -59,6 +60,7 @@ export class Chat {
   private ending: Promise<boolean> | null = null;
   private starting: Promise<void> | null = null;
   private retry: ReturnType<typeof setTimeout> | undefined;
+  private connectFailed: ((value?: unknown) => void) | undefined;
   private wanted = ""; // the room that a start is for
 
   constructor(
@@ -66,7 +68,7 @@ export class Chat {
     batchUpdates: (apply: () => void) => void = (apply) => apply(),
     server: CoreOptions = { url: location.origin + base },
   ) {
-    const { core } = (this.client = new BaseClient({ ...server, autoConnect: false, batchUpdates }));
+    const { core } = (this.client = new BaseClient({ ...server, autoConnect: false, watch: true, batchUpdates }));
     this.store = core.store;
     this.blocked = core.store.blocked;
     this.store.hideDeleted = true;
@@ -107,17 +109,19 @@ export class Chat {
     const user = lastUser();
     if (user) return this.comeBack(user, room, reopen);
     if (!room) return this.ask();
-    // Who comes by a link to a room is mostly signed in: what shows it is asked for at once and drawn once, and
-    // the connection, which takes longer than all that, made after it.
+    // A link to a room is mostly opened by a user who is signed in, and `ready` says who that is.
     this.wanted = room;
-    const page = this.history.prefetch(room);
-    await this.ask(this.client.api.room(room).catch(() => null), page); // who may not see it hears of that once connected
+    await new Promise((done) => {
+      this.client.connect().then(done, done);
+      this.connectFailed = done;
+      setTimeout(done, askAfter);
+    });
+    if (this.phase.peek() !== "in") await this.ask();
   }
 
-  private async ask(asked?: Promise<Room | null>, page?: Promise<void>): Promise<void> {
+  private async ask(): Promise<void> {
     try {
-      const [user, room] = await Promise.all([this.client.api.me(), asked, page]);
-      this.enter(user, room);
+      this.enter(await this.client.api.me());
     } catch (e) {
       if (this.phase.peek() === "in") return; // signed in during a retry
       this.client.core.connection.stop();
@@ -174,6 +178,7 @@ export class Chat {
     if (!recent && !(await this.isStillIn(user))) return;
     this.store.setMe(user);
     this.store.setBlocked(lastBlocked());
+    this.store.gate.closed = true; // what the cached rows lack is read after `ready`, with all else
     const cache = this.remember(user);
     const shown = recent ? cache.snapshot(room) : null;
     const show = (open: string): void =>
@@ -210,13 +215,11 @@ export class Chat {
     }
   }
 
-  private enter(user: User, room?: Room | null): void {
+  private enter(user: User): void {
     if (this.phase.peek() === "in") return; // the socket was faster
     batch(() => {
       this.store.setMe(user);
       void this.remember(user).begin("", false); // unsent text of an earlier session
-      if (room) this.store.rooms.set(room);
-      this.history.showPrefetched();
       if (this.wanted) this.rooms.open.value = this.wanted;
       this.wanted = "";
       this.refusal.value = "";
@@ -338,19 +341,22 @@ export class Chat {
     effect(() => this.noteAnswer());
     client.on("ready", (n) => {
       this.enter(n.user);
-      void background().then(({ connected, followBlocks, followCategories, followDeadEdits, followRights, startReading, watchActivity }) => {
+      const started = background().then(({ connected, startBackground, startReading, watchActivity }) => {
         if (!this.activity.peek()) {
-          followBlocks(client.core);
-          followCategories(client.core);
           this.reading.value = startReading(client.core, (room, id) => this.cache?.tell({ kind: "read", room, id }));
-          followRights(client.core, this.rooms.open, this.blocked);
-          followDeadEdits(client.core, this.drafts);
+          startBackground(client.core, this.rooms, this.drafts);
         }
         this.activity.value ??= watchActivity(client.core);
         connected(client.core);
       }, console.warn);
+      client.core.screen.hold(started);
     });
-    client.on("community_changed", () => void import("./community-loader.ts").then((m) => m.refreshCommunity(), console.warn));
+    // Until the background has loaded, and takes over.
+    this.history.requested = (page) => {
+      const since: Notice[] = [];
+      const stop = client.on("event", (n) => since.push(n));
+      void import("./message-details.ts").then((m) => client.core.part(m.MessageDetails).expect(page, since), console.warn).finally(stop);
+    };
     client.on("room_created", (r) => void (r.direct && this.members.load(r.id)));
     client.on("status", (status) => {
       if (status === "connecting") void background().catch(() => undefined); // `ready` tries again
@@ -364,6 +370,7 @@ export class Chat {
     client.on("polling", () => void background().then((m) => m.pollingNotice()).then(this.report, console.warn));
     // A refused handshake does not say why; a response to /me does.
     client.on("connect_failed", () => {
+      if (this.phase.peek() !== "in") return this.connectFailed?.();
       this.client.api.me().catch((e: unknown) => {
         if (isRefused(e) && this.phase.peek() === "in") this.ended(4001, e.message);
       });

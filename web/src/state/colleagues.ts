@@ -1,9 +1,8 @@
-// The profiles and groups of other people. A profile loads when something shows it, together with the others on screen.
+// The profiles of other people. A profile loads when something shows it, together with the others on screen.
 
-import type { GroupList, Notice, Person, PersonList, User } from "@klatch/client";
+import type { MemberList, Notice, Person, PersonList, User } from "@klatch/client";
 import { SignalMap, type ClientCore } from "@klatch/client/core";
 import { batch } from "@preact/signals";
-import { groups } from "./groups.ts";
 
 const lifetime = 60_000; // no event says that an account was disabled
 const pageSize = 100;
@@ -13,15 +12,24 @@ export class Colleagues {
   private readonly profiles = new SignalMap<Person>();
   private readonly asked = new Map<string, number>(); // when, by user
   private readonly wanted = new Set<string>();
+  private loading: string[] = []; // the users of the running request
   private requests = Promise.resolve(); // one at a time, so that the newest response is the last
   private expiry: ReturnType<typeof setTimeout> | undefined;
 
   constructor(private readonly core: ClientCore) {}
 
   /** Returns a profile as far as it is known, subscribes to it, and loads it if it is outdated. */
-  get(id: string): Person | undefined {
-    if (this.core.store.connection.value === "online" && Date.now() - (this.asked.get(id) ?? 0) > lifetime) this.refresh(id);
+  get(id: string, maxAge = lifetime): Person | undefined {
+    const { connection, gate, watching, myId } = this.core.store;
+    const at = this.asked.get(id);
+    const outdated = at === undefined || (Date.now() - at > maxAge && !(watching && id === myId));
+    if (connection.value === "online" && outdated) gate.run(() => this.refresh(id), `profile ${id}`);
     return this.profiles.get(id);
+  }
+
+  /** Like `get`, for a row of a member list. A watched list brings its profiles, and events keep them current. */
+  listed(id: string): Person | undefined {
+    return this.get(id, this.core.store.watching ? Infinity : lifetime);
   }
 
   refresh(id: string): void {
@@ -49,27 +57,28 @@ export class Colleagues {
     this.expire();
   }
 
-  /** Runs after each `ready`. */
-  connected(): void {
-    this.enqueue(async () => {
-      const { closed } = this.core;
-      const { items } = await this.core.api.request<GroupList>("GET", "/groups");
-      if (!closed.aborted && JSON.stringify(items) !== JSON.stringify(groups.peek())) groups.value = items;
-    });
+  /** Takes the profiles of a page of members. It lists only those that are not empty. */
+  addMembers({ items, people }: MemberList, since: Notice[]): void {
+    if (!people) return;
+    const listed = new Map(people.map((p) => [p.user.id, p]));
+    this.add(items.map((user) => listed.get(user.id) ?? { user }));
+    for (const n of since) if (n.type === "profile_changed") this.apply(n);
   }
 
   apply(n: Notice): void {
-    if (n.type === "groups_changed") this.connected();
+    const { gate, people } = this.core.store;
+    const refresh = (id: string): void => gate.run(() => this.refresh(id), `profile ${id}`);
     const user = n.type === "profile_changed" ? n.user : n.type === "user_updated" ? n.id : "";
-    if (this.asked.has(user)) this.refresh(user);
+    const known = this.profiles.peek(user);
+    if (n.type === "profile_changed" && n.profile && known && !this.loading.includes(user)) this.add([{ user: known.user, ...(known.inactive && { inactive: true }), ...n.profile }]);
+    else if (this.asked.has(user)) refresh(user);
     // A deleted account leaves its rooms before they could hear of its new name.
-    if (n.type === "member_left" && n.by !== n.user && this.core.store.people.users.has(n.user)) this.refresh(n.user);
+    if (n.type === "member_left" && n.by !== n.user && people.users.has(n.user)) refresh(n.user);
   }
 
   clear(): void {
     for (const all of [this.profiles, this.asked, this.wanted]) all.clear();
     clearTimeout(this.expiry);
-    groups.value = [];
   }
 
   private enqueue(request: () => Promise<void>): void {
@@ -81,8 +90,9 @@ export class Colleagues {
     const all = [...this.wanted];
     this.wanted.clear();
     while (all.length > 0) {
-      const ids = all.splice(0, pageSize);
+      const ids = (this.loading = all.splice(0, pageSize));
       const page = await this.core.api.request<PersonList>("GET", `/people?ids=${ids.join()}`).catch(() => null);
+      this.loading = [];
       if (closed.aborted) return;
       for (const id of ids) if (page?.items.every((p) => p.user.id !== id)) this.profiles.delete(id); // a guest no longer shares a room with them
       if (page) this.add(page.items);

@@ -1,8 +1,10 @@
 import type { CommunityProfile } from "@klatch/client";
+import type { ClientCore } from "@klatch/client/core";
 import { base } from "../offline/base-path.ts";
 import { remember } from "../offline/local-storage.ts";
 import { api } from "./api.ts";
 import { community, type KnownCommunity } from "./community.ts";
+import { mayHaveMissed } from "./missed.ts";
 
 const iconSize = 96;
 let turn = 0;
@@ -19,8 +21,12 @@ export async function loadCommunity(keep = true): Promise<void> {
   setTouchIcon(now.logo);
 }
 
-/** Loads the community in the background. Offline, the known one stays. */
-export const refreshCommunity = (): void => void loadCommunity().catch(() => undefined);
+/** Keeps the community current from now on. Offline, the known one stays. */
+export function followCommunity({ events, store }: ClientCore): void {
+  const load = (): void => void loadCommunity().catch(() => store.gate.defer(load));
+  events.on("event", (n) => (n.type === "community_changed" || mayHaveMissed(n)) && store.gate.run(load));
+  load();
+}
 
 /** Draws the logo with round corners, and again with the dot of unread messages. */
 async function iconsOf(logo: string): Promise<[string, string]> {

@@ -1,5 +1,5 @@
 import type { Group } from "@klatch/client";
-import { signal } from "@preact/signals";
+import { SharedList } from "./shared-list.ts";
 
-/** The groups of people. colleagues.ts keeps them current. */
-export const groups = signal<readonly Group[]>([]);
+/** The groups of people. */
+export const groups = /* @__PURE__ */ new SharedList<readonly Group[]>([]);

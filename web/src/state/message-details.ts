@@ -1,16 +1,16 @@
 // What the page requests about single messages: polls, link previews and quoted messages.
 //
-// The server's notices only say that one has changed. A detail on screen is then requested again, and any other is
-// forgotten. Unchanged ones stay in memory, so a row that returns has its height at once. None is stored on disk.
+// A page of history brings them along, and large rooms send totals. Other notices only say that one has changed: a
+// detail on screen is then requested again, and any other is forgotten. Unchanged ones stay in memory, so a row that
+// returns has its height at once. None is stored on disk.
 
-import { hasCode, type Message, type Notice } from "@klatch/client";
-import type { ClientCore, Part } from "@klatch/client/core";
+import { hasCode, type Message, type Notice, type Page, type Poll, type ServerPollResults } from "@klatch/client";
+import type { ChatStore, ClientCore, Part } from "@klatch/client/core";
 import { signal } from "@preact/signals";
-import { useLayoutEffect, useMemo } from "preact/hooks";
-import { useChat } from "./context.ts";
 
 export type MessageRef = Pick<Message, "room" | "id">;
 
+const noVotes: Poll = { question: "", options: [], multiple: false, closed: false, voters: 0, version: "" };
 const maxKept = 300;
 const firstPause = 250; // ms between two requests; it doubles while changes keep coming, as in a large poll
 const longestPause = 8000;
@@ -20,6 +20,11 @@ export class Detail<T = unknown> {
   readonly result = signal<T | null | undefined>(undefined);
   views = 0;
   stale = true;
+  /** Counts the user's writes that are under way. A load follows each. */
+  writes = 0;
+  /** The totals of a poll that arrived after its last request began. Its names are then outdated. */
+  totals: ServerPollResults | undefined;
+  private due = false; // another request is to follow the pause
   private busy = false;
   private requests = 0;
   private shown = 0; // the request that the result is of: an earlier one must not replace it
@@ -28,35 +33,59 @@ export class Detail<T = unknown> {
     readonly of: MessageRef,
     readonly path: string,
     private readonly get: (path: string) => Promise<T>,
+    private readonly store?: ChatStore,
   ) {}
 
   /** Requests it at once. */
   async load(): Promise<void> {
     const mine = ++this.requests;
     this.stale = false;
+    this.totals = undefined;
     const result = await this.get(this.path).catch((e: unknown) => (hasCode(e, "not_found") || hasCode(e, "forbidden") ? null : undefined));
-    if (result === undefined) this.stale = true;
+    if (result === undefined) this.stale = this.due = true;
     else if (mine > this.shown) [this.shown, this.result.value] = [mine, result];
+    if (this.totals) this.count(this.totals);
+  }
+
+  /** Takes a result that needed no request of its own. */
+  set(result: T | null): void {
+    this.shown = this.requests;
+    this.stale = false;
+    this.result.value = result;
+  }
+
+  /** Takes the totals of a poll. */
+  count(totals: ServerPollResults): void {
+    const { version, closed, voters, votes } = (this.totals = totals);
+    const poll = this.result.peek() as Poll | null | undefined;
+    const known = poll && poll.version === version ? poll.options : [];
+    if (poll) this.result.value = { ...poll, version, closed, voters, options: votes.map((n, i) => ({ text: "", me: false, users: [], ...known[i], votes: n })) } as T;
+  }
+
+  /** Requests it again as soon as it is on screen, the client is online, and no crowd would do the same. */
+  outdate(): void {
+    this.stale = true;
+    if (this.views && !this.writes && this.store?.connection.peek() === "online") this.store.gate.run(() => this.stale && this.refresh(), this);
   }
 
   /** Requests it until it is current, with pauses. */
   async refresh(): Promise<void> {
-    this.stale = true;
+    this.due = true;
     if (this.busy) return;
     this.busy = true;
-    for (let pause = firstPause; this.stale && this.views > 0; pause = Math.min(2 * pause, longestPause)) {
+    for (let pause = firstPause; this.due && this.views > 0; pause = Math.min(2 * pause, longestPause)) {
       const before = JSON.stringify(this.result.peek());
+      this.due = false;
       await this.load();
       // Behind a load balancer, the node that responds may not have the change yet.
-      if (pause === firstPause && before === JSON.stringify(this.result.peek())) this.stale = true;
+      if (!this.store?.watching && pause === firstPause && before === JSON.stringify(this.result.peek())) this.due = true;
       await new Promise((done) => setTimeout(done, pause));
     }
     this.busy = false;
   }
 
   remove(): void {
-    this.shown = this.requests;
-    this.result.value = null;
+    this.set(null);
   }
 }
 
@@ -65,27 +94,77 @@ export class MessageDetails implements Part {
   readonly previewsOff = signal(false);
   private readonly all = new Map<string, Detail>();
 
-  constructor(private readonly core: ClientCore) {}
+  constructor(private readonly core: ClientCore) {
+    core.events.on("status", () => this.all.forEach((detail) => detail.stale && detail.outdate()));
+  }
 
   get({ room, id }: MessageRef, suffix: string): Detail {
     const path = `/rooms/${room}/messages/${id}${suffix}`;
-    const detail = this.all.get(path) ?? new Detail({ room, id }, path, (p) => this.core.api.request("GET", p));
+    const detail = this.all.get(path) ?? new Detail({ room, id }, path, (p) => this.core.api.request("GET", p), this.core.store);
     this.all.delete(path); // it becomes the newest
     for (const old of this.all.values()) if (this.all.size >= maxKept && !old.views) this.all.delete(old.path);
     this.all.set(path, detail);
     return detail;
   }
 
+  /** Takes the details of a page when it arrives. `since` has the events since its request, which it must not undo. */
+  expect(request: Promise<Page>, since: Notice[] = []): void {
+    const { closed, events } = this.core;
+    const stop = events.on("event", (n) => since.push(n));
+    const take = ({ items, details }: Page): void => {
+      if (!details || closed.aborted) return;
+      const add = (m: MessageRef, suffix: string, result: unknown): void => {
+        const detail = this.get(m, suffix);
+        if (!detail.stale) return;
+        detail.set(result);
+        for (const n of since) this.change(detail, n);
+      };
+      if (details.previews_off || details.previews) this.previewsOff.value = details.previews_off === true;
+      for (const m of details.quotes ?? []) add(m, "", m);
+      for (const m of items) {
+        if (details.polls?.[m.id]) add(m, "/poll", details.polls[m.id]);
+        // The root of a thread comes from another response.
+        const covered = !details.omitted?.includes(m.id) && !(m === items[0] && items.every((other) => other === m || other.reply_to === m.id));
+        if (this.mayHavePreview(m) && (covered || details.previews?.[m.id])) add(m, "/link-preview", { preview: details.previews?.[m.id] });
+      }
+    };
+    void request.then(take, () => undefined).finally(stop);
+  }
+
   apply(n: Notice): void {
-    const mayBeOn = this.previewsOff.peek() && (n.type === "ready" || n.type === "link_preview_changed");
-    for (const detail of this.all.values()) {
-      const effect = mayBeOn ? "changed" : effectOf(n, detail.of, this.core.store.myId);
-      if (!effect) continue;
-      if (!detail.views) this.all.delete(detail.path);
-      else if (effect === "gone") detail.remove();
-      else void detail.refresh();
-    }
+    const { store } = this.core;
+    const mayBeOn = this.previewsOff.peek() && (n.type === "ready" ? !(n.resumed && n.watching) : n.type.startsWith("link_preview"));
     if (mayBeOn) this.previewsOff.value = false;
+    if (n.type === "link_preview") this.get(n, "/link-preview");
+    for (const detail of this.all.values()) {
+      if (mayBeOn && detail.path.endsWith("/link-preview")) detail.outdate();
+      this.change(detail, n);
+    }
+    if (n.type !== "message" || !store.watching || !store.live.peek()) return;
+    // A new message has neither votes nor a preview yet.
+    const begin = (suffix: string, result: unknown): void => void (this.get(n, suffix).result.peek() === undefined && this.get(n, suffix).set(result));
+    if ((n.data as { klatch?: { poll?: unknown } | null } | null)?.klatch?.poll) begin("/poll", noVotes);
+    if (this.mayHavePreview(n)) begin("/link-preview", {});
+  }
+
+  private mayHavePreview(m: Message): boolean {
+    return !this.previewsOff.peek() && /:\/\/|www\./.test(m.body);
+  }
+
+  private change(detail: Detail, n: Notice): void {
+    const is = (suffix: string): boolean => "id" in n && detail.path.endsWith(n.id + suffix);
+    if (n.type === "poll_results" && is("/poll")) return detail.count(n);
+    if (n.type === "link_preview" && is("/link-preview")) {
+      detail.set({ preview: n.preview });
+      if (n.preview) detail.outdate(); // for its image
+    }
+    const effect = effectOf(n, detail.of, this.core.store.myId);
+    if (!effect) return;
+    const shown = detail.result.peek();
+    if (n.type === "message_edited" && is("") && shown) detail.set({ ...shown, body: n.body, mentions: n.mentions });
+    if (!detail.views) this.all.delete(detail.path);
+    else if (effect === "gone") detail.remove();
+    else detail.outdate();
   }
 
   clear(): void {
@@ -114,16 +193,4 @@ function effectOf(n: Notice, { room, id }: MessageRef, me: string): "gone" | "ch
     default:
       return (n.type === "reset" || n.type === "block_changed") && "changed";
   }
-}
-
-/** Returns what the route of a message with this suffix responds, and keeps it current. */
-export function useDetail<T>(m: MessageRef, suffix: string): Detail<T> {
-  const { client, store } = useChat();
-  const detail = useMemo(() => client.core.part(MessageDetails).get(m, suffix), [m.room, m.id, suffix]);
-  useLayoutEffect(() => {
-    detail.views++;
-    if (m.id && (detail.stale || !store.rooms.get(m.room)?.role)) void detail.refresh(); // only members receive notices
-    return () => void detail.views--;
-  }, [detail]);
-  return detail as Detail<T>;
 }

@@ -1,9 +1,10 @@
 // Keeps the rights of rights.ts current: those outside of rooms, and those of the open room.
 
-import { hasCode, type Rights } from "@klatch/client";
+import { hasCode, ServerError, type Rights } from "@klatch/client";
 import type { ClientCore } from "@klatch/client/core";
 import { computed, effect, signal, untracked, type ReadonlySignal } from "@preact/signals";
 import { remember } from "../offline/local-storage.ts";
+import { mayHaveMissed } from "./missed.ts";
 import { knownRights, type KnownRights } from "./rights.ts";
 
 const retryDelay = 3000;
@@ -12,12 +13,26 @@ const maxStored = 100;
 const maxAlone = 30;
 
 /** `blocked` is the user's block list, which decides whether they can post in a direct room. */
-export function followRights({ store, api, events }: ClientCore, open: ReadonlySignal<string>, blocked: ReadonlySignal<unknown>): void {
+export function followRights({ store, api, events }: ClientCore, open: ReadonlySignal<string>, blocked: ReadonlySignal<ReadonlySet<string>>): void {
   const changes = signal(0);
-  for (const type of ["ready", "reset", "community_changed"] as const) events.on(type, () => void changes.value++);
-  events.on("room_removed", ({ id }) => set(id));
   const updates = signal(0); // not every rule is a field of the room
-  events.on("room_updated", ({ id }) => void (id === open.peek() && updates.value++));
+  const current = new Map<string, string>(); // by room: the facts at the last request, until an event outdates its response
+  const outdate = (): void => {
+    current.clear();
+    changes.value++;
+  };
+  events.on("event", (n) => (n.type === "community_changed" || mayHaveMissed(n)) && outdate());
+  events.on("room_removed", ({ id }) => set(id));
+  events.on("room_updated", ({ id }) => {
+    current.delete(id);
+    if (id === open.peek()) updates.value++;
+  });
+
+  /** Returns what a room's rights follow from; "" if they can change without an event. */
+  function factsOf(room: string): string {
+    const r = store.rooms.peek(room);
+    return store.watching && r?.role && !r.direct && !r.slow_mode_s ? [store.me.peek()?.role, r.role, r.members, r.private, r.archived, r.announcement].join() : "";
+  }
 
   function set(room: string, now?: KnownRights): void {
     const { [room]: before, ...others } = knownRights.peek();
@@ -30,22 +45,31 @@ export function followRights({ store, api, events }: ClientCore, open: ReadonlyS
   /** Requests rights until the returned function is called, after which a late response is ignored. */
   function load(room: string): () => void {
     let timer: ReturnType<typeof setTimeout> | undefined;
-    let current = true;
+    let wanted = true;
     const ask = async (): Promise<void> => {
+      const basis = factsOf(room);
+      if (!wanted || (basis && current.get(room) === basis && knownRights.peek()[room])) return;
       try {
         const { rights, post_in_ms, banned, ...facts } = await api.request<Rights>("GET", room ? `/rooms/${room}/rights` : "/me/rights");
-        if (!current) return;
+        if (!wanted) return;
+        const before = knownRights.peek()[room];
+        current.set(room, basis);
         const closed = facts.alone && facts.alone !== "notes"; // nobody would read a post
         set(room, { ...facts, rights: closed ? rights.filter((right) => right !== "post") : rights, ...(post_in_ms && { postAt: Date.now() + post_in_ms }), ...(banned && { banned }) });
+        // The server may have restarted with other flags.
+        if (!room && before && before !== knownRights.peek()[""] && store.watching) {
+          current.clear();
+          updates.value++;
+        }
         const r = store.rooms.peek(room);
         if (r && room === open.peek() && !r.archived && (r.direct ? !rights.includes("post") || facts.alone === "disabled" : !r.role && !rights.includes("join"))) timer = setTimeout(() => void ask(), recheckDelay);
       } catch (e) {
-        if (current && !hasCode(e, "not_found")) timer = setTimeout(() => void ask(), retryDelay);
+        if (wanted && !hasCode(e, "not_found")) timer = setTimeout(() => void ask(), Math.max(retryDelay, e instanceof ServerError ? e.retryAfterMs : 0));
       }
     };
-    void ask();
+    store.gate.run(ask, `rights ${room} ${open.peek()}`);
     return () => {
-      current = false;
+      wanted = false;
       clearTimeout(timer);
     };
   }
@@ -54,17 +78,14 @@ export function followRights({ store, api, events }: ClientCore, open: ReadonlyS
   const account = computed(() => (store.connection.value === "online" && store.me.value ? [changes.value, store.me.value.id, store.me.value.role].join() : ""));
   const room = computed(() => {
     const r = store.rooms.get(open.value);
-    const partners = r?.direct && store.others(r.id).map((id) => store.people.statusOf(id) === "offline"); // as a disabled account is
-    return account.value && r ? [account.value, updates.value, partners, r.id, r.role, r.private, r.archived, r.announcement, r.slow_mode_s].join() : "";
+    const partners = r?.direct && store.others(r.id).map((id) => [blocked.value.has(id), store.people.statusOf(id) === "offline"]); // as a disabled account is
+    return account.value && r ? [account.value, updates.value, partners, blocked.value.has(r.id), r.id, r.role, r.private, r.archived, r.announcement, r.slow_mode_s].join() : "";
   });
   effect(() => {
-    void open.value; // also with each room: the event of a new role may not reach its user
+    if (account.value && !store.watching) void open.value; // an older server may not tell a user of their new role
     return account.value ? untracked(() => load("")) : undefined;
   });
-  effect(() => {
-    void blocked.value;
-    return room.value ? untracked(() => load(open.value)) : undefined;
-  });
+  effect(() => (room.value ? untracked(() => load(open.value)) : undefined));
 
   // The rights also say what to call a direct room without other members.
   const alone = computed(() => (account.value ? store.rooms.joined.value.filter((r) => r.direct && r.members === 1).map((r) => r.id).join() : ""));

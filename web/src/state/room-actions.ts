@@ -8,12 +8,15 @@ import { errorText } from "./error-text.ts";
 export class RoomActions {
   /** The room that is shown; "" for none. */
   readonly open = signal("");
+  /** Whether the list of its members is shown. */
+  readonly listsMembers = signal(false);
 
   constructor(
     private readonly core: ClientCore,
     private readonly report: (message: string) => void,
   ) {
     const { store } = core;
+    effect(() => core.screen.watch({ rooms: [this.open.value] }));
     const previewed = computed(() => (store.rooms.get(this.open.value)?.role === "" ? this.open.value : ""));
     effect(() => {
       const room = previewed.value;
@@ -33,7 +36,8 @@ export class RoomActions {
   }
 
   show(room: string): void {
-    const { rooms, connection } = this.core.store;
+    const { rooms, connection, gate } = this.core.store;
+    if (room) gate.release();
     this.open.value = room;
     if (rooms.peek(room)?.role) this.refresh(room);
     else if (room && connection.peek() === "online") void this.preview(room);
@@ -44,8 +48,11 @@ export class RoomActions {
   }
 
   private refresh(room: string): void {
-    void this.core.members.load(room);
-    void this.core.history.newest(room);
+    const { store, screen, members, history } = this.core;
+    const cached = store.timeline(room).wantsNewest && store.cache?.load(room);
+    if (cached) screen.hold(cached); // its rows may need something too
+    if (!store.watching) void members.load(room);
+    void history.newest(room);
   }
 
   /** Loads the room of a link. A public one can be shown to users who are not members. */

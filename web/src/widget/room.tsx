@@ -55,7 +55,8 @@ function OpenRoom({ room: r, back }: { room: Room; back: RoomProps["back"] }) {
     return new MessageListController(chat, id, { unread, isPresented: () => true, partner: () => partnerOf(id) });
   }, []);
   const online = store.connection.value === "online";
-  useEffect(() => void (online && chat.members.load(id)), [online]);
+  useEffect(() => void (online && !store.watching && chat.members.load(id)), [online]);
+  useLayoutEffect(() => client.watch({ rooms: [id] }), []);
   useLayoutEffect(() => background.value?.watchRoom(id), [background.value]);
   useLayoutEffect(() => followDrops(pane.current!), []);
   const goTo = (message: string): void => void controller.goTo(message).then((found) => found || chat.report(words.goneMessage));

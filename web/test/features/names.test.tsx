@@ -89,12 +89,12 @@ test("a room that is created later is a link, and hashtags cause a bounded numbe
 });
 
 test("custom emoji show in text and reactions until they are removed", async () => {
-  customEmoji.value = new Map([["party", "/party.png"], ["tada", "/tada.png"]]);
+  customEmoji.known.value = new Map([["party", "/party.png"], ["tada", "/tada.png"]]);
   const body = await post(":party: :unknown: `:party:` [:party:](https://example.org)", { reactions: [{ emoji: ":party:", count: 1, me: false }] });
   expect([...root.querySelectorAll(".custom-emoji")].map((e) => e.getAttribute("src"))).toEqual(["/party.png", "/party.png", "/party.png"]);
   expect(body.textContent).toBe(" :unknown: :party: ");
   expect((await emoji("tada")).map((c) => c.text).slice(0, 2)).toEqual([":tada: ", "🎉 "]);
-  await act(() => void (customEmoji.value = new Map()));
+  await act(() => void (customEmoji.known.value = new Map()));
   expect([body.textContent, ...texts(root, "[data-testid=reaction]")]).toEqual([":party: :unknown: :party: :party:", ":party:1"]);
 });
 

@@ -102,6 +102,13 @@ export function itemsAfter(list: ActivityList, n: Notice, me: string): ActivityE
   return items.map((e) => (e.message.id === n.id || e.root?.id === n.id ? { ...e, message: change(e.message), ...(e.root && { root: change(e.root) }) } : e));
 }
 
+/** Returns the entries without the text of a deleted message, until the server tells what takes its place. */
+export function withoutText(list: ActivityList, id: string): ActivityEntry[] {
+  if (!holds(list, id)) return list.items;
+  const change = (m: Message): Message => (m.id === id ? deleted(m) : m);
+  return list.items.filter((e) => e.root ?? e.message.id !== id).map((e) => (e.root ? { ...e, message: change(e.message), root: change(e.root) } : e));
+}
+
 /**
  * Reports whether only the server can tell the list after an event. `previous` is the event before it.
  * Every member of a room receives its events, so this must be false for those whom an event does not concern.

@@ -1,6 +1,7 @@
 import { batch, signal, untracked } from "@preact/signals-core";
-import type { Member, Message, Notice, Ready, Room, ServerMessage, ServerReaction, ServerTyping, User } from "../protocol/types.ts";
+import type { Member, Message, Notice, Ready, Room, ServerMessage, ServerReaction, ServerReactionCount, ServerTyping, User } from "../protocol/types.ts";
 import type { ConnectionStatus } from "../transport/connection.ts";
+import { CrowdGate } from "./crowd-gate.ts";
 import { deleted, edited, editOf, withData, type Edit } from "./early-updates.ts";
 import { People } from "./people.ts";
 import { react } from "./reactions.ts";
@@ -37,6 +38,11 @@ export class ChatStore {
   readonly connection = signal<ConnectionStatus>("offline");
   /** False while a resume replays missed events. */
   readonly live = signal(true);
+  /** Whether the last connection sent only what is watched. */
+  watching = false;
+  /** Whether the tab is hidden. It then watches nothing. */
+  readonly hidden = signal(false);
+  readonly gate: CrowdGate = new CrowdGate((room) => this.rooms.peek(room)?.members ?? 0);
   readonly rooms = new Rooms(
     () => this.myId,
     (room) => this.listener.stale?.(room),
@@ -94,7 +100,7 @@ export class ChatStore {
     batch(() => {
       this.me.value = null;
       this.blocked.value = new Set();
-      for (const part of [this.timelines, this.threads, this.cachedRooms, this.rooms, this.people, this.typing, this.streams, this.quotes]) part.clear();
+      for (const part of [this.timelines, this.threads, this.cachedRooms, this.rooms, this.people, this.typing, this.streams, this.quotes, this.gate]) part.clear();
       this.discarded.value++;
     });
   }
@@ -162,6 +168,12 @@ export class ChatStore {
     this.quotes.set(m.id, this.streams.fill(m));
     const keys = this.quotes.peekKeys();
     if (keys.length > maxQuotes) this.quotes.delete(keys[0]!);
+  }
+
+  /** Takes the messages and users that some messages refer to. Only the user's rooms have events to keep a quote current. */
+  addDetails({ quotes = [], users = [] }: { quotes?: Message[]; users?: User[] }): void {
+    for (const u of users) this.people.users.set(u.id, u);
+    for (const m of quotes) if (this.rooms.peek(m.room)?.role && !this.quotes.has(m.id)) this.setQuote(m);
   }
 
   /** Returns a message from a timeline or from `quotes`. */
@@ -256,7 +268,10 @@ export class ChatStore {
         return this.rooms.messagesExpired(n.room, n.before);
       case "thread_updated":
         return this.update(n.room, (t) => t.threadUpdated(n.id, n.thread));
+      case "message_details":
+        return this.addDetails(n);
       case "reaction":
+      case "reaction_count":
         return this.reaction(n);
       case "room_updated":
         return this.rooms.setFacts(n);
@@ -283,6 +298,7 @@ export class ChatStore {
   }
 
   private ready(n: Ready): void {
+    this.watching = n.watching === true;
     this.setMe(n.user);
     this.people.connected(n.user.id);
     this.live.value = !n.resumed;
@@ -308,8 +324,8 @@ export class ChatStore {
     this.rooms.messageArrived(m, this.live.peek());
   }
 
-  private reaction(n: ServerReaction): void {
-    const me = n.user === this.myId ? !n.remove : null;
+  private reaction(n: ServerReaction | ServerReactionCount): void {
+    const me = n.type === "reaction" && n.user === this.myId ? !n.remove : null;
     this.update(n.room, (t) => t.reacted(n.id, n.emoji, n.count, me));
     this.quotes.update(n.id, (m) => react(m, n.emoji, n.count, me));
   }

@@ -12,7 +12,8 @@ import type { ClientCore } from "../client-core.ts";
 import type { Part } from "../part.ts";
 import { isTemporary, OfflineError, retryAfter } from "../protocol/errors.ts";
 import type { ActivityAck, ActivityEntry, Notice, ThreadState } from "../protocol/types.ts";
-import { activityKey, holds, isOutdatedBy, itemsAfter, lacksUnread, noActivity, viewOf, type ActivityList } from "../state/activity.ts";
+import { activityKey, holds, isOutdatedBy, itemsAfter, lacksUnread, noActivity, viewOf, withoutText, type ActivityList } from "../state/activity.ts";
+import { largeRoom } from "../state/crowd-gate.ts";
 import { latest } from "../state/seen-ranges.ts";
 import { SignalMap } from "../state/signal-map.ts";
 import { shallowEqual } from "../store.ts";
@@ -30,6 +31,8 @@ const markersAtOnce = 10; // half of the default rate limit
 
 interface Marker {
   readonly reply: string;
+  /** A crowd may be sending it, so the list is not requested again at once. */
+  readonly byCrowd: boolean;
   readonly stored: Deferred<void>;
 }
 
@@ -54,6 +57,7 @@ export class ActivityLoader implements Part {
   private roomMarkers = new Map<string, string>(); // as of the request for the list
   private size = pageSize; // how many entries are wanted
   private outdated = true;
+  private deferred = false; // it is outdated, and waits for the user's next action
   private previous: Notice | undefined;
   private during: Notice[] | null = null; // the events since the running request began
   private generation = 0; // counts calls of `clear`
@@ -102,7 +106,7 @@ export class ActivityLoader implements Part {
   /** Whether the list reflects all events so far. */
   get isCurrent(): boolean {
     void this.list.value; // an effect runs again with each response
-    return !this.outdated && !this.during;
+    return !this.outdated && !this.deferred && !this.during;
   }
 
   /** Returns the id up to which a thread is read, if that is known. A mark takes the place of the server's marker. */
@@ -121,7 +125,7 @@ export class ActivityLoader implements Part {
 
   /** Follows a thread, or stops following it. */
   async follow(room: string, root: string, on = true): Promise<void> {
-    await this.core.api.request(on ? "PUT" : "DELETE", `${messagePath(room, root)}/follow`);
+    await this.core.write({ type: "follow", id: root, ...(!on && { remove: true }) }, () => this.core.api.request(on ? "PUT" : "DELETE", `${messagePath(room, root)}/follow`));
     const list = this.list.peek();
     batch(() => {
       if (this.isWatched(root)) this.watchedStates.set(root, { ...this.stateOf(root), unread: 0, mentions: 0, following: on });
@@ -138,7 +142,7 @@ export class ActivityLoader implements Part {
     const stored = this.unsent.get(root)?.stored;
     const marker = this.read.peek(root) ?? (this.states.peek(root) ?? this.watchedStates.peek(root))?.last_read ?? root;
     if (reply <= marker || !this.core.store.rooms.peek(room)?.role) return stored?.promise ?? Promise.resolve();
-    this.unsent.set(root, { reply, stored: stored ?? new Deferred() });
+    this.unsent.set(root, { reply, byCrowd: this.core.store.gate.closed, stored: stored ?? new Deferred() });
     this.read.set(root, reply);
     this.schedule(coalesceFor);
     return this.unsent.get(root)!.stored.promise;
@@ -182,21 +186,34 @@ export class ActivityLoader implements Part {
   }
 
   apply(n: Notice): void {
-    const { myId, rooms, blocked } = this.core.store;
+    const { myId, rooms, blocked, gate } = this.core.store;
     const { previous } = this;
     const list = this.list.peek();
     this.previous = n;
     this.during?.push(n);
     if ((n.type === "message" || (n.type === "message_edited" && !holds(list, n.id))) && blocked.peek().has(n.user)) return;
-    if (isOutdatedBy(list, n, previous, myId) || this.repairsMarker(n)) {
+    if (this.canWait(n)) this.defer();
+    else if (isOutdatedBy(list, n, previous, myId) || this.repairsMarker(n)) {
       const mayConcernAll = (n.type === "message" && n.everyone) || n.type === "message_edited" || n.type === "message_deleted";
       const spread = mayConcernAll && n.user !== myId ? Math.min(rooms.peek(n.room)?.members ?? 0, maxSpread) : 0;
       this.invalidate(coalesceFor + Math.random() * spread);
     }
-    const items = this.loaded.peek() ? itemsAfter(list, n, myId) : list.items;
+    const items = !this.loaded.peek() ? list.items : n.type === "message_deleted" && gate.closed ? withoutText(list, n.id) : itemsAfter(list, n, myId);
     if (items === list.items) return;
     this.list.value = { ...list, items };
     if (items.length > maxAutomatic + this.size) this.invalidate();
+  }
+
+  /** Reports whether an event is the user's own, but follows from a reply to a crowd and changes only a count. */
+  private canWait(n: Notice): boolean {
+    if ((n.type !== "thread_changed" && n.type !== "activity_changed") || !this.core.store.gate.isForCrowd({ type: "thread_updated", room: n.room, id: n.id })) return false;
+    if (n.type === "thread_changed") return this.deferred && n.last_read !== undefined && n.last_read <= (this.read.peek(n.id) ?? "");
+    return this.entries.peek().some((e) => e.unread && e.root?.id === n.id && (e.root.thread?.replies ?? 0) > largeRoom);
+  }
+
+  private defer(): void {
+    this.deferred = true;
+    this.core.store.gate.defer(() => this.deferred && this.invalidate(), this);
   }
 
   /** Reading a room also reads the replies that it shows, and only the server knows which those are. */
@@ -213,6 +230,7 @@ export class ActivityLoader implements Part {
 
   /** Requests the list again soon. */
   invalidate(delay = coalesceFor): void {
+    if (this.core.store.gate.closed) return this.defer();
     this.outdated = true;
     this.schedule(delay);
   }
@@ -261,9 +279,10 @@ export class ActivityLoader implements Part {
     for (const [root, marker] of [...this.unsent].slice(0, markersAtOnce)) {
       if (!this.unsent.has(root)) continue; // closed or marked as unread meanwhile
       this.notBefore = performance.now() + interval;
+      if (marker.byCrowd) this.defer();
       // A marker that is refused names a reply that is gone, or a room that the user has left.
       await this.core.connection.request({ type: "read_thread", id: marker.reply }).catch((e: unknown) => (isTemporary(e) ? Promise.reject(e) : null));
-      this.outdated = true;
+      this.outdated ||= !marker.byCrowd;
       if (this.unsent.get(root) !== marker) continue;
       this.unsent.delete(root);
       marker.stored.resolve();
@@ -282,6 +301,7 @@ export class ActivityLoader implements Part {
     const during: Notice[] = (this.during = []);
     let list = whole ? { ...noActivity, next: "" } : this.list.peek();
     this.outdated = false;
+    this.deferred &&= !whole;
     if (whole) this.roomMarkers = new Map(store.rooms.joined.peek().map((r) => [r.id, r.last_read]));
     markers.sendNow();
     try {

@@ -23,7 +23,8 @@ export class HistoryLoader {
   readonly errors = new SignalMap<Error>();
   /** Counts the pauses that have ended: read it to try again. */
   readonly resumed = signal(0);
-  private prefetched: (() => void) | null = null;
+  /** Is called with each request for a page with details. */
+  requested: ((page: Promise<Page>) => void) | undefined;
   private readonly pauses = new Map<string, ReturnType<typeof setTimeout> | undefined>(); // by key
   private readonly sparse = new Set<string>(); // keys whose last page was mostly hidden: the next one is larger
   private readonly running = new Map<string, Promise<void>>(); // by key
@@ -62,25 +63,6 @@ export class HistoryLoader {
     await this.store.cache?.load(key);
     if (!this.store.timeline(key).wantsNewest) return;
     await this.load(key, "newest", {}, (t, p) => t.addNewest(p));
-  }
-
-  /** Requests the newest page before the user is known. If it arrives first, it waits for `showPrefetched`. */
-  prefetch(room: string): Promise<void> {
-    return this.fetch(room, {}).then(
-      (p) => {
-        this.prefetched = () => {
-          this.lookup.authorsOf(p);
-          this.store.timeline(room).addPrefetched(p);
-        };
-        if (this.store.me.peek()) this.showPrefetched();
-      },
-      () => undefined, // the next request reports the error
-    );
-  }
-
-  showPrefetched(): void {
-    this.prefetched?.();
-    this.prefetched = null;
   }
 
   async older(key: string): Promise<void> {
@@ -150,10 +132,15 @@ export class HistoryLoader {
     const { epoch } = t;
     const [room] = parseTimelineKey(key);
     try {
-      const page = await this.fetch(key, this.sparse.delete(key) ? { ...query, limit: largestPage } : query);
+      const details = this.store.watching || undefined;
+      const revision = this.store.rooms.revision(room);
+      const request = this.fetch(key, { ...query, ...(this.sparse.delete(key) && { limit: largestPage }), details });
+      if (details) this.requested?.(request);
+      const page = await request;
       if (me !== this.store.myId) return;
       if (page.items.filter((m) => t.hides(m)).length > page.items.length / 2) this.sparse.add(key);
       batch(() => {
+        if (page.details && revision === this.store.rooms.revision(room)) this.store.addDetails(page.details); // or a quote may be deleted
         this.lookup.authorsOf(page);
         this.errors.delete(key);
         if (t.epoch === epoch) add(t, page);

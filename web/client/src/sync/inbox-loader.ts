@@ -53,7 +53,7 @@ export class InboxLoader implements Part {
     this.store = store;
     // A new room is known only some time after its event.
     const count = computed(() => store.rooms.joined.value.length);
-    effect(() => void (count.value > 0 && this.schedule(0)));
+    effect(() => void (count.value > 0 && store.gate.run(() => this.schedule(0), this)));
     // Messages may have arrived before the list.
     computed(() => [...store.blocked.value].sort().join()).subscribe(() => this.invalidate(...this.previews.peekKeys()));
   }
@@ -96,6 +96,7 @@ export class InboxLoader implements Part {
 
   apply(n: Notice): void {
     this.during?.push(n);
+    if (n.type === "ready" && n.watching) this.schedule(0); // in the frame of the other reads
     if (n.type === "ready" || n.type === "reset" || n.type === "block_changed") return this.invalidate(...this.previews.peekKeys(), ...this.movedUp());
     if (n.type === "message" && this.store.blocked.peek().has(n.user)) return;
     if (n.type === "room_created") return this.invalidate(n.id);
@@ -136,7 +137,7 @@ export class InboxLoader implements Part {
 
   private invalidate(...rooms: string[]): void {
     for (const room of rooms) this.outdated.add(room);
-    this.schedule(rooms.length > 0 ? coalesceFor : 0);
+    this.store.gate.run(() => this.schedule(rooms.length > 0 ? coalesceFor : 0), this);
   }
 
   private schedule(delay: number): void {

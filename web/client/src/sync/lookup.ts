@@ -20,9 +20,10 @@ export class Lookup {
     this.requests.clear();
   }
 
-  /** Resolves when the user is in the store, or cannot be loaded. */
+  /** Resolves when the user is in the store, or cannot be loaded now. */
   async user(id: string): Promise<void> {
     if (!id || this.store.people.users.has(id)) return;
+    if (this.store.gate.closed) return this.store.gate.defer(() => this.user(id), id);
     await this.once(id, async () => this.store.people.users.set(id, await this.api.user(id)));
   }
 
@@ -35,6 +36,7 @@ export class Lookup {
   /** Loads a message into `ChatStore.quotes`, unless the store has it. */
   quote(room: string, id: string): void {
     if (untracked(() => this.store.quoted(room, id))) return;
+    if (this.store.gate.closed) return this.store.gate.defer(() => this.quote(room, id), id);
     void this.once(id, async () => {
       const m = await this.api.message(room, id);
       this.store.setQuote(m);

@@ -2,7 +2,7 @@
 
 import { createWebSocket } from "#platform";
 import { OfflineError, ServerError } from "../protocol/errors.ts";
-import type { Ack, Frame, Notice, Ready, ServerFrame } from "../protocol/types.ts";
+import type { Ack, Frame, Notice, Ready, ServerFrame, WatchList } from "../protocol/types.ts";
 import { backoff } from "./backoff.ts";
 import type { Http } from "./http.ts";
 import type { Line } from "./line.ts";
@@ -23,6 +23,8 @@ export interface ConnectionListener {
   failed(tokenError?: unknown): void;
   /** WebSockets do not get through, so the connection uses long-polling. Called once. */
   polling?(): void;
+  /** Returns the `watch` of a hello; undefined for all events. */
+  watch?(): WatchList | undefined;
 }
 
 interface Waiter {
@@ -39,11 +41,14 @@ const triesBeforePolling = 2;
 const maxTimeout = 2 ** 31 - 1; // longer timers fire at once
 
 export class Connection {
+  /** Whether the server has confirmed `watch` on the present line. It then has the frames `get` and `vote` too. */
+  watching = false;
   private line: Line | null = null;
   private current: ConnectionStatus = "offline";
   private isReady = false; // the present line has received `ready`
   private generation = 0; // counts dropped lines, so that a late token opens none
   private attempt = 0;
+  private retryAfter = 0; // the delay that the server asked for before it closed the line
   private ref = 0;
   private readonly waiters = new Map<number, Waiter>();
   private heartbeat = { interval_ms: 25_000, timeout_ms: 20_000 };
@@ -144,7 +149,7 @@ export class Connection {
     line.onopen = () => {
       this.opening = false;
       this.unopened = polling ? triesBeforePolling - 1 : 0; // the next attempt is a WebSocket again
-      this.write({ type: "hello", cursor: this.cursor || undefined, token: token || undefined });
+      this.write({ type: "hello", cursor: this.cursor || undefined, token: token || undefined, watch: this.listener.watch?.() });
       if (!polling || this.hasPolled) return;
       this.hasPolled = true;
       this.listener.polling?.();
@@ -195,6 +200,7 @@ export class Connection {
       case "ack":
         return this.take(frame.ref)?.resolve(frame as Ack);
       case "error":
+        if (!this.isReady) this.retryAfter = frame.retry_after_ms ?? 0;
         return this.take(frame.ref)?.reject(new ServerError(frame.code, frame.message, frame.retry_after_ms, frame.errors));
       case "ready":
         return this.ready(frame);
@@ -210,6 +216,7 @@ export class Connection {
     this.attempt = this.refusals = 0;
     this.cursor = frame.cursor;
     this.heartbeat = frame.heartbeat;
+    this.watching = frame.watching === true;
     this.alive();
     this.listener.notice(frame);
     if (generation !== this.generation) return; // the listener stops a connection that belongs to another user
@@ -254,7 +261,7 @@ export class Connection {
     clearTimeout(this.tokenTimer);
     this.generation++;
     this.line = null;
-    this.isReady = false;
+    this.isReady = this.watching = false;
     if (line) {
       line.onopen = line.onmessage = line.onclose = null;
       line.close(code);
@@ -273,7 +280,8 @@ export class Connection {
       this.become("offline");
       return this.listener.ended(code, reason);
     }
-    this.timer = setTimeout(() => this.open(), backoff(this.attempt++));
+    this.timer = setTimeout(() => this.open(), this.retryAfter + backoff(this.attempt++));
+    this.retryAfter = 0;
     this.become("waiting");
     if (!wasReady) this.listener.failed(tokenError);
   }

@@ -10,6 +10,8 @@ export interface PageQuery {
   around?: string;
   /** Default 50, at most 200. */
   limit?: number;
+  /** Adds the polls, link previews and quoted messages of the page. */
+  details?: true | undefined;
 }
 
 /** Which part of a list to load. */
@@ -48,7 +50,7 @@ export function bindCoreApi(http: Http) {
     user: (user: string) => get<wire.User>(`/users/${escape(user)}`),
     room: (room: string) => get<wire.Room>(roomPath(room)),
     join: (room: string) => request<wire.Room>("POST", `${roomPath(room)}/join`),
-    members: (room: string, page?: ListQuery) => get<wire.MemberList>(`${roomPath(room)}/members`, page),
+    members: (room: string, page?: ListQuery & Pick<PageQuery, "details">) => get<wire.MemberList>(`${roomPath(room)}/members`, page),
     /** With `collapsed`, without the replies that only their thread shows. */
     messages: (room: string, page?: PageQuery & { collapsed?: boolean }) => get<wire.MessagePage>(`${roomPath(room)}/messages`, { limit: 50, ...page }),
     message: (room: string, id: string) => get<wire.Message>(messagePath(room, id)),

@@ -20,6 +20,8 @@ export class Http {
   readonly url: string;
   /** Keeps responses out of the browser's cache, also with a token. */
   noStore = false;
+  /** Offers a GET to the connection. It returns undefined, or resolves with it, for one that has to go over HTTP. */
+  shortcut: ((path: string, signal?: AbortSignal) => Promise<unknown> | undefined) | undefined;
   private position = { value: "", until: 0 };
 
   constructor(
@@ -30,8 +32,16 @@ export class Http {
     this.url = url.replace(/\/*$/, "/");
   }
 
+  /** The position of this client's last write, while another node may lack it; else "". */
+  get written(): string {
+    return Date.now() < this.position.until ? this.position.value : "";
+  }
+
   /** A path with a leading slash is below /api/v1; any other is relative to the server's address. */
   async request<T>(method: Method, path: string, body?: unknown, options?: RequestOptions): Promise<T> {
+    const reading = method === "GET" && path.startsWith("/") && this.shortcut?.(path, options?.signal);
+    const read = reading && (await reading);
+    if (read) return read as T;
     const url = this.url + (path.startsWith("/") ? `api/v1${path}` : path);
     let response = await this.send(method, url, body, options);
     if (response.status === 401 && this.tokens?.renewable) response = await this.send(method, url, body, options);
@@ -53,7 +63,7 @@ export class Http {
     // no-cache, which bypasses the node's cache. Across origins the header needs a preflight, so apps with tokens are left alone.
     if ((!token || this.noStore) && !url.endsWith("/emoji")) [init.cache, headers["Cache-Control"]] = ["no-store", "max-age=0"];
     // Any node then reads this client's own writes. Without a token, a cookie does the same.
-    if (token && Date.now() < this.position.until) headers["Klatch-After"] = this.position.value;
+    if (token && this.written) headers["Klatch-After"] = this.position.value;
     if (body instanceof Blob) {
       init.body = body;
     } else if (body !== undefined) {

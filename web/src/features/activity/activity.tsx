@@ -8,7 +8,7 @@ import { summary } from "../../markdown/summary.ts";
 import type { Chat } from "../../state/chat.ts";
 import { useChat } from "../../state/context.ts";
 import { errorText } from "../../state/error-text.ts";
-import { useDetail } from "../../state/message-details.ts";
+import { useDetail } from "../../state/use-detail.ts";
 import { shownUnread } from "../../state/room-text.ts";
 import { home, messageHref, openThread, roomHref, route, threadHref } from "../../state/route.ts";
 import { isolated } from "../../text/isolate.ts";

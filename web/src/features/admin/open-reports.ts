@@ -28,7 +28,7 @@ export function useOpenReports(chat: Chat, watch?: unknown): { count: number; id
   // The server decides which reports a user sees. Roles only spare plain members the requests.
   const polls = mayOnServer("administer") || moderates(chat);
   useEffect(() => (polls ? poll(interval, () => loadReports(chat).then(ignore, ignore)) : undefined), [polls, watch]);
-  useEffect(() => (polls ? chat.client.on("message", (m) => void (m.system && eventLine(m) && loadReports(chat).catch(ignore))) : undefined), [polls]);
+  useEffect(() => (polls ? chat.client.on("message", (m) => void (m.system && eventLine(m) && chat.store.gate.run(() => loadReports(chat).catch(ignore), open))) : undefined), [polls]);
   const rooms = chat.store.rooms.joined.value.filter((r) => !r.direct && r.role !== "member").map((r) => r.id);
   const online = chat.store.connection.value === "online";
   useEffect(() => void (polls && online && subscribe(chat, rooms).catch(ignore)), [online, mayOnServer("administer"), rooms.join()]);

@@ -6,7 +6,7 @@ import { safeHref } from "../../markdown/link.ts";
 import { linkAttributes } from "../../markdown/linked-text.tsx";
 import { useChat } from "../../state/context.ts";
 import { errorText } from "../../state/error-text.ts";
-import { useDetail } from "../../state/message-details.ts";
+import { useDetail } from "../../state/use-detail.ts";
 import { IconButton } from "../../ui/icon.tsx";
 
 /** The preview of a link. It begins with the real host, because a site may call itself anything. */

@@ -6,7 +6,7 @@ import { Body } from "../../markdown/body.tsx";
 import { linkAttributes } from "../../markdown/linked-text.tsx";
 import { linkedMessage } from "../../markdown/message-link.ts";
 import { useChat } from "../../state/context.ts";
-import { useDetail } from "../../state/message-details.ts";
+import { useDetail } from "../../state/use-detail.ts";
 import { pastTime } from "../../text/brief-time.ts";
 import { Avatar } from "../../ui/avatar.tsx";
 import { Attachments } from "../files/attachments.tsx";
@@ -16,7 +16,9 @@ import { namesIn } from "../references/names.tsx";
 export function Quotation({ href, goTo }: { href: string; goTo: (id: string) => void }) {
   const chat = useChat();
   const linked = linkedMessage(href)!;
-  const m = useDetail<Message>(linked, "").result.value;
+  const loaded = useDetail<Message>(linked, "").result.value;
+  const held = useComputed(() => chat.store.quoted(linked.room, linked.id)).value;
+  const m = loaded === undefined && held?.room === linked.room ? held : loaded;
   const place = useComputed(() => {
     const room = chat.store.rooms.get(linked.room);
     return room && (room.direct ? words.direct : `#${chat.titleOf(room)}`);

@@ -3,6 +3,7 @@
 import { words } from "../../i18n/lazy-words.ts";
 import type { Chat } from "../../state/chat.ts";
 import { colleaguesOf } from "../../state/colleagues.ts";
+import { customEmoji } from "../../state/custom-emoji.ts";
 import { groups } from "../../state/groups.ts";
 import { can, knownRights } from "../../state/rights.ts";
 import { roomDirectory } from "../../state/room-directory.ts";
@@ -18,7 +19,7 @@ const most = 8;
 export const mayMentionEveryone = (room: string): boolean => knownRights.value[room]?.rights.includes("mention_everyone") ?? true;
 
 export async function people(chat: Chat, room: string, typed: string, finder: MemberFinder): Promise<Choice[]> {
-  const { members } = await finder.find(typed);
+  const [{ members }, teams] = await Promise.all([finder.find(typed), mayMentionEveryone(room) ? groups.loaded() : []]);
   const [first, second] = typed.split(" ");
   if (second?.length === 1 && members.some((m) => m.username === first)) return []; // "@bob k" is a whole message
   const inside = matching(members, typed, 2 * most);
@@ -32,7 +33,7 @@ export async function people(chat: Chat, room: string, typed: string, finder: Me
     note: inside.length > 0 ? `@${m.username}` : `@${m.username} · ${words.notInRoom}`,
     text: `@${m.username} `,
   }));
-  for (const { id, name, members: ids } of mayMentionEveryone(room) ? groups.peek() : []) {
+  for (const { id, name, members: ids } of teams) {
     if (name.startsWith(typed)) choices.splice(name === typed ? 0 : most - 1, 0, { key: id, sign: "", icon: "users", user: "", label: `@${name}`, note: words.people(ids.length), text: `@${name} ` });
   }
   const everyone = ["room", "channel", "everyone"].find((name) => name.startsWith(typed) && !members.some((m) => m.username === name));
@@ -61,6 +62,6 @@ export async function rooms(chat: Chat, typed: string): Promise<Choice[]> {
 }
 
 export async function emoji(typed: string): Promise<Choice[]> {
-  const { findEmoji } = await import("../emoji/emoji-list.ts");
+  const [{ findEmoji }] = await Promise.all([import("../emoji/emoji-list.ts"), customEmoji.loaded()]);
   return findEmoji(typed, most).map((e) => ({ key: e.char, sign: e.char, user: "", label: `:${e.name}:`, note: "", text: `${e.char} ` }));
 }

@@ -2,6 +2,7 @@
 
 import { signal } from "@preact/signals";
 import type { Chat } from "../../state/chat.ts";
+import { customEmoji } from "../../state/custom-emoji.ts";
 import { namedAt, wantedAt, type Replacement, type Wanted } from "../../text/completion.ts";
 import type { Choice } from "../../ui/suggestions.tsx";
 import { emoji, people, rooms } from "./choices.ts";
@@ -71,7 +72,7 @@ export class Completer {
   async named(text: string, caret: number): Promise<Replacement | null> {
     const found = namedAt(text, caret);
     if (!found) return null;
-    const { emojiNamed } = await import("../emoji/emoji-list.ts");
+    const [{ emojiNamed }] = await Promise.all([import("../emoji/emoji-list.ts"), customEmoji.loaded()]);
     const emoji = emojiNamed(found.name);
     return emoji && emoji.char !== text.slice(found.from, caret) ? { from: found.from, to: caret, by: emoji.char } : null;
   }

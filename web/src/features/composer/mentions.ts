@@ -1,6 +1,7 @@
 // Finds the members that a text can name. The page has all members of a small room, and asks the server in a large one.
 
 import type { User } from "@klatch/client";
+import { largeRoom } from "@klatch/client/core";
 import { mentionStarts, withUsernames } from "../../markdown/display-names.ts";
 import { api } from "../../state/api.ts";
 import type { Chat } from "../../state/chat.ts";
@@ -21,7 +22,7 @@ export class MemberFinder {
   /** Returns the members who may match the beginning of a name, and whether those are all. */
   async find(typed: string): Promise<{ members: readonly User[]; complete: boolean }> {
     const { members, moreMembers } = this.chat.store.people;
-    if (!members.has(this.room)) await this.chat.members.load(this.room);
+    if (!members.has(this.room) || this.chat.client.core.connection.watching) await this.chat.members.need(this.room);
     const known = members.peek(this.room) ?? [];
     if (!moreMembers.peek(this.room)) return { members: known, complete: true };
     const [first, second] = typed.toLowerCase().match(/[\p{L}\p{M}\p{N}]+/gu) ?? [];
@@ -34,7 +35,8 @@ export class MemberFinder {
 
   /** Returns a text with usernames for the display names in it. If the server is slow or unreachable, the text stays as it is. */
   async resolve(text: string, unchanged?: string): Promise<string> {
-    const large = Boolean(this.chat.store.people.moreMembers.peek(this.room));
+    const { people, rooms } = this.chat.store;
+    const large = people.moreMembers.has(this.room) || (rooms.peek(this.room)?.members ?? 0) > largeRoom;
     const starts = mentionStarts(text).slice(0, large ? mostSearches : undefined);
     let timer;
     const found = await Promise.race([

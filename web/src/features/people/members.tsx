@@ -1,8 +1,10 @@
 import type { Member, Status } from "@klatch/client";
+import { largeRoom } from "@klatch/client/core";
 import { useComputed } from "@preact/signals";
 import type { ComponentChildren } from "preact";
 import { useId, useLayoutEffect, useRef } from "preact/hooks";
 import { words } from "../../i18n/lazy-words.ts";
+import type { Chat } from "../../state/chat.ts";
 import { colleaguesOf } from "../../state/colleagues.ts";
 import { useChat } from "../../state/context.ts";
 import { addLayer } from "../../state/layers.ts";
@@ -13,6 +15,8 @@ import { IconButton } from "../../ui/icon.tsx";
 import { VirtualList, type VirtualListProps } from "../../ui/virtual-list.tsx";
 import { addSomeone, showPerson } from "./open-dialog.tsx";
 
+const scrollPause = 300;
+const recent = 10_000;
 const rank: Record<Status, number> = { online: 0, busy: 1, away: 2, offline: 3 };
 
 export function Members({ id, close }: { id: string; close: () => void }) {
@@ -25,6 +29,8 @@ export function Members({ id, close }: { id: string; close: () => void }) {
   const panel = useRef<HTMLElement>(null);
   // In a narrow window it covers the room.
   useLayoutEffect(() => (getComputedStyle(panel.current!).position === "absolute" ? addLayer(close) : undefined), []);
+  const large = chat.store.watching && members.value.size > 0 && (chat.store.rooms.get(id)?.members ?? 0) > largeRoom;
+  useLayoutEffect(() => (large ? watchRows(chat, panel.current!.querySelector(".groups")!) : undefined), [large]);
   const more = (): void => void chat.members.more(id);
   const row = (key: string): ComponentChildren => {
     const m = members.value.get(key);
@@ -43,6 +49,31 @@ export function Members({ id, close }: { id: string; close: () => void }) {
       <Foot id={id} />
     </aside>
   );
+}
+
+/** A large room sends no events for its members, so this watches those in view until the returned function is called. */
+function watchRows(chat: Chat, view: HTMLElement): () => void {
+  let stop: (() => void) | undefined;
+  let timer: ReturnType<typeof setTimeout> | undefined;
+  const look = (): string[] => {
+    const { top, bottom } = view.getBoundingClientRect();
+    const inView = (box: DOMRect): boolean => box.bottom > top && box.top < bottom;
+    const users = [...view.querySelectorAll("li")].filter((row) => inView(row.getBoundingClientRect())).map((row) => row.dataset["key"]!);
+    stop?.();
+    stop = chat.client.core.screen.watch({ users });
+    return users;
+  };
+  const scrolled = (): void => {
+    clearTimeout(timer);
+    timer = setTimeout(() => look().forEach((user) => colleaguesOf(chat).get(user, recent)), scrollPause);
+  };
+  look();
+  view.addEventListener("scroll", scrolled, { passive: true });
+  return () => {
+    view.removeEventListener("scroll", scrolled);
+    clearTimeout(timer);
+    stop?.();
+  };
 }
 
 /** The ids of those who are here, and of those who are not, by name; who is busy or away comes after the others. */
@@ -76,7 +107,7 @@ function Person({ member: m }: { member: Member }) {
   const chat = useChat();
   const name = chat.names.nameOf(m.id);
   const status = chat.store.people.presence.get(m.id);
-  const profile = colleaguesOf(chat).get(m.id);
+  const profile = colleaguesOf(chat).listed(m.id);
   const note = profile?.inactive ? words.alone.disabled : profile?.status;
   const role = (profile?.user ?? m).role === "guest" ? words.role.guest : words.role[m.room_role];
   const content = (

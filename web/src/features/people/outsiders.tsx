@@ -28,7 +28,7 @@ async function outsidersOf(m: Message): Promise<User[]> {
   const names = [...new Set(mentionedNames(m.body))];
   if (names.length === 0) return [];
   const mentioned = m.mentions ?? [];
-  const teams = groups.peek().filter((g) => names.includes(g.name));
+  const teams = (await groups.loaded()).filter((g) => names.includes(g.name));
   const ids = new Set([...(mayMentionEveryone(m.room) ? teams.flatMap((g) => g.members) : []), ...mentioned]);
   const known = ids.size > 0 ? (await api.request<PersonList>("GET", `/people?ids=${[...ids].slice(0, maxPeople).join()}`)).items : [];
   const others = names.filter((name) => !known.some((p) => p.user.username === name) && !teams.some((g) => g.name === name)).slice(0, maxLookups);

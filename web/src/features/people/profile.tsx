@@ -2,13 +2,14 @@
 
 import type { User } from "@klatch/client";
 import { BlockLoader } from "@klatch/client/core";
-import { useEffect } from "preact/hooks";
+import { useLayoutEffect } from "preact/hooks";
 import { words } from "../../i18n/lazy-words.ts";
 import { locale } from "../../i18n/words.ts";
 import type { Chat } from "../../state/chat.ts";
 import { colleaguesOf } from "../../state/colleagues.ts";
 import { errorText } from "../../state/error-text.ts";
 import { groups } from "../../state/groups.ts";
+import { MemberLists } from "../../state/member-lists.ts";
 import { isGuest, mayOnServer, mayOpenDirect } from "../../state/rights.ts";
 import { directRoom } from "../../state/room-changes.ts";
 import { goTo, roomHref } from "../../state/route.ts";
@@ -37,7 +38,14 @@ interface PersonProps {
 export function Person(props: PersonProps) {
   const { chat, id, anchor } = props;
   const { people } = chat.store;
-  useEffect(() => colleaguesOf(chat).refresh(id), [id]);
+  useLayoutEffect(() => {
+    const lists = chat.client.core.part(MemberLists);
+    const covered = lists.covers(id);
+    if (!covered) people.presence.delete(id); // it is outdated, and the open room's list may have it
+    const stops = [id !== chat.store.myId && chat.client.watch({ users: [id] }), !covered && lists.follow(chat.rooms.open)];
+    colleaguesOf(chat).refresh(id);
+    return () => stops.forEach((stop) => stop && stop());
+  }, [id]);
   const user = people.users.get(id);
   if (!user) return null;
   const profile = colleaguesOf(chat).get(id);

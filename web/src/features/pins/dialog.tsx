@@ -24,7 +24,7 @@ export function PinsDialog({ chat, room, goTo }: { chat: Chat; room: string; goT
   const error = useSignal("");
   useEffect(() => {
     let current = true;
-    api.pins(room).then(
+    const load = (): unknown => current && api.pins(room).then(
       (list) => {
         if (!current) return;
         for (const u of list.users) users.set(u.id, u);
@@ -33,6 +33,9 @@ export function PinsDialog({ chat, room, goTo }: { chat: Chat; room: string; goT
       },
       (e: unknown) => (error.value = current ? errorText(e) : ""),
     );
+    if (items.peek()) items.value = items.peek()!.filter((p) => pins.by.peek().has(p.message.id));
+    if (items.peek()) store.gate.run(load, PinsDialog);
+    else load();
     return () => void (current = false);
   }, [room, pins.by.value, pins.edits.value]);
   const go = (id: string): void => {

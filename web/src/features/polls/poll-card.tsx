@@ -2,12 +2,13 @@
 
 import type { Message, Poll, PollOption } from "@klatch/client";
 import { useSignal } from "@preact/signals";
-import { useRef } from "preact/hooks";
+import { useEffect, useRef } from "preact/hooks";
 import { words } from "../../i18n/lazy-words.ts";
 import { useChat } from "../../state/context.ts";
 import { errorText } from "../../state/error-text.ts";
-import { useDetail } from "../../state/message-details.ts";
+import type { Detail } from "../../state/message-details.ts";
 import { can } from "../../state/rights.ts";
+import { useDetail } from "../../state/use-detail.ts";
 import { shownName } from "../../state/user-names.ts";
 import { isolated } from "../../text/isolate.ts";
 import { Confirm, openDialog } from "../../ui/dialog.tsx";
@@ -29,31 +30,38 @@ export function PollCard({ message: m, ballot, mayClose }: { message: Message; b
   const open = poll && !poll.closed;
   const mayVote = open && can(m.room, "react");
   /** Requests go one after the other, so the last click wins. */
-  const write = (method: "PUT" | "POST", suffix: string, body?: unknown): Promise<void> =>
-    (writes.current = writes.current
-      .then(() => chat.client.api.request(method, detail.path + suffix, body))
+  const write = (request: () => Promise<unknown>): Promise<void> => {
+    detail.writes++;
+    return (writes.current = writes.current
+      .then(request)
       .catch((e: unknown) => chat.report(errorText(e)))
-      .then(() => detail.load()));
+      .then(() => {
+        detail.writes--;
+        return detail.load();
+      }));
+  };
+  const { core, api } = chat.client;
   const toggle = async (i: number): Promise<void> => {
     if (!mayVote) return;
     const before = chosen();
     const options = (unsent.value = before.includes(i) ? before.filter((other) => other !== i) : ballot.multiple ? [...before, i] : [i]);
-    await write("PUT", "/vote", { options, version: poll.version });
+    const data = { options, ...(poll.version && { version: poll.version }) };
+    await write(() => core.write({ type: "vote", id: m.id, data }, () => api.request("PUT", `${detail.path}/vote`, data)));
     if (unsent.peek() === options) unsent.value = null;
   };
-  const close = (): void => openDialog(<Confirm title={words.closePoll} text={words.closePollText} yes={words.closePoll} then={() => void write("POST", "/close")} />);
+  const close = (): void => openDialog(<Confirm title={words.closePoll} text={words.closePollText} yes={words.closePoll} then={() => void write(() => api.request("POST", `${detail.path}/close`))} />);
   return (
     <div class="poll" role="group" aria-label={ballot.question} data-multiple={ballot.multiple || undefined} data-testid="poll">
       {ballot.options.map((text, i) => (
         <button key={i} type="button" class="poll-option" aria-pressed={chosen().includes(i)} aria-disabled={!mayVote} onClick={() => void toggle(i)}>
-          <bdi>{withReferences(text)}</bdi> <b>{poll?.options[i]?.votes}</b>
+          <bdi>{withReferences(text)}</bdi> <b>{poll && (poll.options[i]?.votes ?? 0)}</b>
           <progress aria-hidden="true" max={poll?.voters || 1} value={poll?.options[i]?.votes ?? 0} />
         </button>
       ))}
       <p>
         <span>{poll?.closed ? words.pollClosed : ballot.multiple ? words.chooseSeveral : words.chooseOne}</span>
         {poll && poll.voters > 0 && (
-          <button type="button" onClick={(e) => openDialog(<Voters poll={poll} anchor={e.currentTarget} />)}>
+          <button type="button" onClick={(e) => openDialog(<Voters detail={detail} ballot={ballot} anchor={e.currentTarget} />)}>
             {words.voters(poll.voters)}
           </button>
         )}
@@ -69,11 +77,14 @@ export function PollCard({ message: m, ballot, mayClose }: { message: Message; b
 
 const namesOf = ({ users, votes }: PollOption): string => users.map((u) => isolated(shownName(u))).join(", ") + (votes > users.length ? ` ${words.andMore(votes - users.length)}` : "");
 
-function Voters({ poll, anchor }: { poll: Poll; anchor: Element }) {
+function Voters({ detail, ballot, anchor }: { detail: Detail<Poll>; ballot: Ballot; anchor: Element }) {
+  useEffect(() => void (detail.totals && detail.load()), []);
+  const poll = detail.result.value;
+  if (!poll) return null;
   return (
     <Popover anchor={anchor} title={words.voters(poll.voters)}>
       <dl class="poll-voters">
-        {poll.options.map((o) => o.votes > 0 && [<dt dir="auto">{o.text}</dt>, <dd>{namesOf(o)}</dd>])}
+        {poll.options.map((o, i) => o.votes > 0 && [<dt dir="auto">{ballot.options[i]}</dt>, <dd>{namesOf(o)}</dd>])}
       </dl>
     </Popover>
   );

@@ -13,8 +13,8 @@ export function namesIn(chat: Chat, m: Message): Names {
   return {
     mention(name, text) {
       const user = users.find((u) => u?.username === name);
-      const group = !user && groups.value.some((g) => g.name === name && g.members.some((id) => ids.includes(id)));
-      if (!user && !group && !(m.everyone && everyoneNames.includes(name))) return undefined;
+      const isGroup = (): boolean => !import.meta.env.WIDGET && ids.length > 0 && groups.value.some((g) => g.name === name && g.members.some((id) => ids.includes(id)));
+      if (!user && !(m.everyone && everyoneNames.includes(name)) && !isGroup()) return undefined;
       return (
         <bdi class="mention" data-user={user?.id} title={user && `@${name}`}>
           {user ? chat.names.mentionOf(user) : text}

@@ -1,22 +1,45 @@
-import type { RoomRetention } from "@klatch/client";
-import { useSignal } from "@preact/signals";
-import { useEffect } from "preact/hooks";
+import type { Notice, RoomRetention } from "@klatch/client";
+import { SignalMap, type ClientCore, type Part } from "@klatch/client/core";
+import { signal } from "@preact/signals";
+import { useLayoutEffect } from "preact/hooks";
 import type { Chat } from "../../state/chat.ts";
+
+class Retentions implements Part {
+  readonly byRoom = new SignalMap<RoomRetention>();
+  readonly changes = signal(0);
+  private readonly requests = new Map<string, Promise<unknown>>(); // by room, until it is outdated
+
+  constructor(private readonly core: ClientCore) {}
+
+  load(room: string): void {
+    const { api, store } = this.core;
+    if (this.requests.has(room) && store.watching && store.rooms.peek(room)?.role) return;
+    const request: Promise<unknown> = api.request<RoomRetention>("GET", `/rooms/${room}/retention`).then(
+      (retention) => this.requests.get(room) === request && this.byRoom.set(room, retention),
+      () => this.requests.delete(room), // a node of an earlier version has no retention; after other errors the next connection asks again
+    );
+    this.requests.set(room, request);
+  }
+
+  /** The server's flags may have changed with a new connection. */
+  apply(n: Notice): void {
+    if (n.type === "member_joined" && n.user === this.core.store.myId) this.requests.delete(n.room);
+    if (n.type !== "reset" && n.type !== "ready" && n.type !== "retention_changed") return;
+    if (n.type === "retention_changed" && n.room) this.requests.delete(n.room);
+    else this.requests.clear();
+    this.changes.value++;
+  }
+
+  clear(): void {
+    this.requests.clear();
+    this.byRoom.clear();
+  }
+}
 
 /** Returns a room's retention, and keeps it current. It is undefined until the server has responded. */
 export function useRetention({ client, store }: Chat, room: string): RoomRetention | undefined {
-  const known = useSignal<{ room: string; retention: RoomRetention } | null>(null);
-  const changes = useSignal(0);
+  const all = client.core.part(Retentions);
   const online = store.connection.value === "online";
-  useEffect(() => client.on("event", (n) => void ((n.type === "reset" || (n.type === "retention_changed" && (n.room ?? room) === room)) && changes.value++)), [room]);
-  useEffect(() => {
-    if (!online) return;
-    let current = true;
-    client.api.request<RoomRetention>("GET", `/rooms/${room}/retention`).then(
-      (retention) => current && (known.value = { room, retention }),
-      () => undefined, // a node of an earlier version has no retention; after other errors the next connection asks again
-    );
-    return () => void (current = false);
-  }, [room, online, changes.value]);
-  return known.value?.room === room ? known.value.retention : undefined;
+  useLayoutEffect(() => void (online && store.gate.run(() => all.load(room), all)), [room, online, all.changes.value]);
+  return all.byRoom.get(room);
 }

@@ -160,7 +160,7 @@ function People({ chat, room: r }: { chat: Chat; room: Room }) {
   const { people } = chat.store;
   const wanted = useSignal("");
   const error = useSignal("");
-  useEffect(() => void (r.role ? chat.members.many(r.id) : chat.members.load(r.id).then(() => chat.members.many(r.id))), [r.id]);
+  useEffect(() => void (r.role ? chat.members.need(r.id) : chat.members.load(r.id)).then(() => chat.members.many(r.id)), [r.id]);
   const found = useComputed(() => {
     const w = wanted.value.trim().toLowerCase().replace(/^@/, "");
     const all = people.members.get(r.id) ?? [];

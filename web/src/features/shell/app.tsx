@@ -1,7 +1,7 @@
 // The page: which of its faces is shown, by the address and by who is signed in.
 
 import { effect, untracked, useSignal, useSignalEffect, type Signal } from "@preact/signals";
-import { useEffect } from "preact/hooks";
+import { useEffect, useLayoutEffect } from "preact/hooks";
 import { words } from "../../i18n/words.ts";
 import unreadIcon from "../../icon-unread.svg";
 import quietIcon from "../../icon.svg";
@@ -105,6 +105,11 @@ function Shell() {
   const at = route.value;
   const activity = at.kind === "activity";
   const thread = rooms.get(open) && at.kind === "room" && at.room === open && at.thread;
+  const listsMembers = members.value && !thread;
+  useLayoutEffect(() => {
+    chat.rooms.listsMembers.value = listsMembers;
+    return () => void (chat.rooms.listsMembers.value = false);
+  }, [listsMembers]);
   return (
     <div class="shell" data-pane={open || activity ? "room" : "list"}>
       {open && (

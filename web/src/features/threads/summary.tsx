@@ -1,7 +1,7 @@
 // What a root shows of its thread beside the number of replies. It has the button's height, so no row moves when it loads.
 
 import type { Thread } from "@klatch/client";
-import { useEffect } from "preact/hooks";
+import { useLayoutEffect } from "preact/hooks";
 import { words } from "../../i18n/lazy-words.ts";
 import { useChat } from "../../state/context.ts";
 import { isolated } from "../../text/isolate.ts";
@@ -19,7 +19,7 @@ export interface SummaryProps {
 export function Summary({ root, thread: { last, participants } }: SummaryProps) {
   const chat = useChat();
   const shown = participants.slice(0, maxParticipants);
-  useEffect(() => shown.forEach((id) => void chat.lookup.user(id)), [participants]);
+  useLayoutEffect(() => shown.forEach((id) => void chat.lookup.user(id)), [participants]);
   return (
     <>
       {Boolean(chat.activity.value?.stateOf(root)?.unread) && (

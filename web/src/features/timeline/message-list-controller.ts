@@ -315,6 +315,8 @@ export class MessageListController {
   loadMore(): void {
     const { scroller, timeline } = this;
     if (!scroller || this.chat.store.connection.peek() !== "online" || timeline.isStale) return;
+    const { gate } = this.chat.store;
+    if (gate.closed && scroller.stuck) return gate.defer(() => this.loadMore(), this); // deletions have shortened the list
     const { start, end } = scroller.distances;
     if (end < loadAhead && timeline.hasNewer) void this.chat.history.newer(this.id);
     else if (start < loadAhead && timeline.hasOlder) void this.chat.history.older(this.id);

@@ -4,7 +4,7 @@
 import type { Message } from "@klatch/client";
 import type { Entry, Shown } from "@klatch/client/core";
 import { useComputed } from "@preact/signals";
-import { useEffect, useLayoutEffect } from "preact/hooks";
+import { useLayoutEffect } from "preact/hooks";
 import { words } from "../../i18n/words.ts";
 import { Body } from "../../markdown/body.tsx";
 import { splitForward } from "../../markdown/message-link.ts";
@@ -179,7 +179,7 @@ function Content({ chat, shown: { message: m, state } }: { chat: Chat; shown: Sh
 function Quote({ room, id, act }: { room: string; id: string; act: RowActions }) {
   const chat = useChat();
   const quoted = useComputed(() => chat.store.quoted(room, id));
-  useEffect(() => chat.lookup.quote(room, id), [room, id]);
+  useLayoutEffect(() => chat.lookup.quote(room, id), [room, id]);
   const q = quoted.value;
   const text = !q?.user ? words.earlierMessage : chat.hides(q) ? words.blockedMessage : q.deleted ? words.deletedMessage : chat.withNames(summary(q), q);
   const go = (): void => (q?.deleted && !q.thread ? chat.report(words.deleted) : act.goTo(id));

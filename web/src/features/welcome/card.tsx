@@ -28,6 +28,7 @@ const most = 4;
 export function WelcomeCard({ chat, room }: { chat: Chat; room: string }) {
   const rooms = useSignal<Room[]>([]);
   useEffect(() => void publicRooms().then((all) => (rooms.value = all.filter((r) => !r.role && !r.archived).sort((a, b) => b.members - a.members)), () => undefined), []);
+  useEffect(() => void chat.members.need(room), []);
   const members = chat.store.people.members.get(room) ?? [];
   const people = members.slice(0, 3 * most).filter((m) => m.id !== chat.store.myId && !m.bot && !colleaguesOf(chat).get(m.id)?.inactive);
   const title = words.welcome(isolated(communityName()));

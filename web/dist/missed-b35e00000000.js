@@ -1,0 +1,1 @@
+var e=e=>e.type===`reset`||e.type===`ready`&&!(e.resumed&&e.watching);export{e as t};

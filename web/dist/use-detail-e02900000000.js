@@ -1,0 +1,1 @@
+import{Qn as e,in as t,tr as n}from"./app-1cd800000000.js";import{t as r}from"./message-details-1bbe00000000.js";function i(i,a){let{client:o,store:s}=t(),c=n(()=>o.core.part(r).get(i,a),[i.room,i.id,a]);return e(()=>(c.views++,i.id&&(c.stale||!s.rooms.get(i.room)?.role)&&c.outdate(),()=>void c.views--),[c]),c}export{i as t};

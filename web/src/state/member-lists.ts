@@ -1,0 +1,61 @@
+// Keeps the member list on screen current. Presence and statuses arrive only while a list is watched, so it loads
+// whenever watching begins. The last few small rooms stay watched: a return to one then costs no request.
+
+import { largeRoom, type ClientCore, type Part } from "@klatch/client/core";
+import { computed, effect, untracked, type ReadonlySignal } from "@preact/signals";
+
+const maxWatched = 8;
+const lifetime = 600_000; // no event says that an account was disabled
+
+export class MemberLists implements Part {
+  private readonly watched = new Map<string, { stop: () => void; loadedAt: number }>(); // by room, the latest last
+
+  constructor(private readonly core: ClientCore) {}
+
+  /** Keeps the list of a room current until the returned function is called. "" is no room. */
+  follow(room: ReadonlySignal<string>): () => void {
+    const { store } = this.core;
+    const joined = computed(() => (store.rooms.get(room.value)?.role ? room.value : ""));
+    return effect(() => {
+      const id = joined.value;
+      const live = store.connection.value === "online" && !store.hidden.value;
+      if (!live) this.clear();
+      return id ? untracked(() => this.show(id, live)) : undefined;
+    });
+  }
+
+  /** Reports whether events keep a user's presence current. */
+  covers(user: string): boolean {
+    const { people, rooms, watching, myId } = this.core.store;
+    return !watching || user === myId || rooms.joined.peek().some((r) => (r.direct || this.watched.has(r.id)) && people.members.peek(r.id)?.some((m) => m.id === user));
+  }
+
+  private show(room: string, live: boolean): () => void {
+    const { store, screen, members } = this.core;
+    const stop = screen.watch({ members: [room] });
+    if (!live || !store.watching) return stop;
+    let loadedAt = this.watched.get(room)?.loadedAt ?? 0;
+    if (Date.now() - loadedAt > lifetime || !members.current.has(room)) {
+      loadedAt = Date.now();
+      void members.load(room);
+    }
+    this.drop(room);
+    this.watched.set(room, { stop: screen.watch({ members: [room] }), loadedAt });
+    if (this.watched.size > maxWatched) this.drop(this.watched.keys().next().value!);
+    return () => {
+      stop();
+      if ((store.rooms.peek(room)?.members ?? Infinity) > largeRoom) this.drop(room);
+    };
+  }
+
+  private drop(room: string): void {
+    this.watched.get(room)?.stop();
+    this.watched.delete(room);
+  }
+
+  apply(): void {}
+
+  clear(): void {
+    for (const room of this.watched.keys()) this.drop(room);
+  }
+}

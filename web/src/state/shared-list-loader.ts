@@ -1,0 +1,41 @@
+import type { EmojiList, GroupList } from "@klatch/client";
+import type { ClientCore } from "@klatch/client/core";
+import { base } from "../offline/base-path.ts";
+import { customEmoji } from "./custom-emoji.ts";
+import { groups } from "./groups.ts";
+import { mayHaveMissed } from "./missed.ts";
+import type { SharedList } from "./shared-list.ts";
+
+const timeout = 1000; // of the wait for a list: completions work without it
+const retryDelay = 10_000;
+
+/** Keeps the groups and the custom emoji current from their first use on. */
+export function followSharedLists(core: ClientCore): void {
+  follow(core, "groups", groups, ({ items }: GroupList) => items);
+  follow(core, "emoji", customEmoji, ({ items }: EmojiList) => new Map(items.map((e) => [e.name, base + e.url])));
+}
+
+function follow<Wire, T extends Iterable<unknown>>({ api, events, store }: ClientCore, name: "groups" | "emoji", list: SharedList<T>, convert: (response: Wire) => T): void {
+  let request: Promise<void> | undefined; // undefined while the list is outdated
+  let soon: Promise<unknown> | undefined;
+  const load = (): void => {
+    if (request || !store.myId || (store.watching && !list.wanted)) return;
+    const mine: Promise<void> = (request = api.request<Wire>("GET", `/${name}`).then(convert).then(
+      (now) => void (request === mine && JSON.stringify([...now]) !== JSON.stringify([...list.known.peek()]) && (list.known.value = now)),
+      () => void setTimeout(() => request === mine && outdate(), retryDelay),
+    ));
+    soon = Promise.race([mine, new Promise((done) => setTimeout(done, timeout))]);
+  };
+  const loadIfOnline = (): void => void (store.connection.peek() === "online" && !request && store.gate.run(load));
+  const outdate = (): void => {
+    request = undefined;
+    loadIfOnline();
+  };
+  list.load = () => {
+    loadIfOnline();
+    return soon;
+  };
+  events.on("event", (n) => (n.type === `${name}_changed` || mayHaveMissed(n)) && outdate());
+  store.connection.subscribe(loadIfOnline);
+  store.me.subscribe((me) => void (me || ([request, list.known.value] = [undefined, list.empty])));
+}
