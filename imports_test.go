@@ -117,7 +117,11 @@ var star = []room{
 		reason: "the disk serves the engine's Store contract and knows nobody else"},
 	{dir: "cluster", may: []string{"engine", "engine/socket", "internal/parts", "internal/core", "internal/retry"},
 		reason: "the cluster serves the engine's Peers contract; its links borrow the socket's outbox and nothing else"},
-	{dir: "bench", may: []string{"engine/client"},
+	{dir: "internal/company", std: true,
+		reason: "the benchmark, its seeder and a test of the page share these definitions"},
+	{dir: "internal/company/seed", may: []string{"internal/company", "bench", "storage", "internal/core", "internal/feature", "internal/features", "internal/password"},
+		reason: "the seeder writes a store: it knows no protocol"},
+	{dir: "bench", may: []string{"engine/client", "internal/company"},
 		reason: "bench drives any server through public protocols: seeing our insides would make it unfair"},
 	{dir: "bench/compare", may: []string{"bench", "engine/client", "internal/testenv", "internal/testenv/s3test"},
 		reason: "the comparison sees servers through public protocols, and starts those that they depend on"},
@@ -151,7 +155,7 @@ var star = []room{
 		reason: "klatch admin asks a node over its socket or by its URL: it opens none"},
 	{dir: "cli/nodetest", may: []string{"engine", "storage"},
 		reason: "it is for tests alone, also for those of the parts that it would import"},
-	{dir: "cli", may: []string{"engine", "engine/client", "cluster", "bench", "cli/terminal", "cli/version", "cli/config", "cli/control", "cli/node", "cli/admin", "internal/background"},
+	{dir: "cli", may: []string{"engine", "engine/client", "cluster", "bench", "internal/company", "internal/company/seed", "cli/terminal", "cli/version", "cli/config", "cli/control", "cli/node", "cli/admin", "internal/background"},
 		reason: "cli is the tree of commands; nobody imports it"},
 }
 

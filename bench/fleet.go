@@ -18,7 +18,8 @@ type fleet struct {
 	cfg     Config
 	clients []*Client
 	loops   []*loop
-	start   time.Time // marks count from here
+	start   time.Time            // marks count from here
+	onEnd   func(*Client, error) // if set, it handles the end of every connection
 
 	dialed  atomic.Int64 // when dial was called last
 	live    atomic.Int64 // clients that are ready
@@ -164,6 +165,8 @@ func (f *fleet) notify() {
 // or after a moment.
 func (f *fleet) ended(c *Client, wasReady bool, err error) {
 	switch status := c.refusal.status; {
+	case f.onEnd != nil:
+		f.onEnd(c, err)
 	case f.isOver():
 	case wasReady:
 		f.dropped.Add(1)

@@ -35,6 +35,9 @@ type loop struct {
 	buffer    []byte
 	encrypted []byte  // what TLS has yet to decrypt
 	timers    []timer // in the order in which they are due
+
+	// urgent has the clients that await a response, or is nil. See serveUrgent.
+	urgent map[*Client]struct{}
 }
 
 // bellIndex marks the bell's events; the others carry a client's index.
@@ -93,7 +96,38 @@ func (l *loop) run() {
 		for _, e := range l.events[:max(n, 0)] {
 			l.handle(e)
 		}
+		if n == loopEvents && l.urgent != nil {
+			l.serveUrgent()
+		}
 	}
+}
+
+// serveUrgent lets scheduled work and responses overtake a backlog. After a post to thousands, epoll
+// would report them behind all those sockets, which no real client has to read.
+func (l *loop) serveUrgent() {
+	l.rung()
+	left := loopEvents / 8
+	for c := range l.urgent {
+		l.readable(c)
+		if left--; left == 0 {
+			return
+		}
+	}
+}
+
+// move passes an open connection to another loop, which then calls moved. Only a timer may call it,
+// because no event of the connection is pending then.
+func (l *loop) move(c *Client, to *loop, moved func()) {
+	_ = unix.EpollCtl(l.set, unix.EPOLL_CTL_DEL, c.fd, nil)
+	to.do(func() {
+		c.loop = to
+		if err := unix.EpollCtl(to.set, unix.EPOLL_CTL_ADD, c.fd, &unix.EpollEvent{}); err != nil {
+			to.end(c, os.NewSyscallError("epoll_ctl", err))
+			return
+		}
+		to.interest(c)
+		moved()
+	})
 }
 
 type timer struct {

@@ -8,7 +8,10 @@ import (
 )
 
 // loop needs epoll: elsewhere nothing can be measured.
-type loop struct{ tally tally }
+type loop struct {
+	tally  tally
+	urgent map[*Client]struct{}
+}
 
 type tlsStream struct{}
 
@@ -20,6 +23,7 @@ var (
 func newLoop(*fleet) (*loop, error)         { return nil, errLinux }
 func (l *loop) do(func())                   {}
 func (l *loop) after(time.Duration, func()) {}
+func (l *loop) move(*Client, *loop, func()) {}
 func (l *loop) stop()                       {}
 func (l *loop) connect(*Client)             {}
 func (l *loop) hangUp(*Client)              {}

@@ -1,10 +1,5 @@
 package bench
 
-import (
-	"bytes"
-	"strconv"
-)
-
 // Refusals are the posts after the warm-up that the server answered with an error and a
 // time to wait. They are not repeated, and count neither as errors nor as lost.
 type Refusals struct {
@@ -30,8 +25,10 @@ func (c *Client) refusedJSON(fields []byte) bool {
 }
 
 // integer reads the value of a field in JSON, or returns 0.
-func integer(p []byte) int64 {
-	n, _ := strconv.ParseInt(string(p[:max(0, bytes.IndexAny(p, ",}"))]), 10, 64)
+func integer(p []byte) (n int64) {
+	for ; len(p) > 0 && p[0]-'0' <= 9; p = p[1:] {
+		n = 10*n + int64(p[0]-'0')
+	}
 	return n
 }
 

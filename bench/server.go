@@ -45,6 +45,10 @@ const (
 
 // StartServer runs `klatch serve` without rate limits and waits until it has printed its address.
 func StartServer(ctx context.Context, c ServerConfig) (*Server, error) {
+	return startServer(ctx, c, "--rate-limit", "off")
+}
+
+func startServer(ctx context.Context, c ServerConfig, flags ...string) (*Server, error) {
 	if c.Addr == "" {
 		c.Addr = "127.0.0.1:0"
 	}
@@ -53,7 +57,7 @@ func StartServer(ctx context.Context, c ServerConfig) (*Server, error) {
 		rand.Read(b)
 		c.Secret = []byte(hex.EncodeToString(b))
 	}
-	args := append([]string{"serve", "--addr", c.Addr, "--data", c.Data, "--ops-addr", "127.0.0.1:0", "--rate-limit", "off"}, c.Args...)
+	args := slices.Concat([]string{"serve", "--addr", c.Addr, "--data", c.Data, "--ops-addr", "127.0.0.1:0"}, flags, c.Args)
 	if c.TLS {
 		cert, key, err := WriteCertificate(c.Data)
 		if err != nil {

@@ -18,10 +18,11 @@ func benchCommand() *cli.Command {
 	return &cli.Command{
 		Name:        "bench",
 		Usage:       "run a load test against a node",
-		UsageText:   "klatch bench [flags] [SCENARIO]\nklatch bench [flags] find-max|curve [pairs|rooms|hall]",
+		UsageText:   "klatch bench [flags] [SCENARIO]\nklatch bench [flags] find-max|curve [pairs|rooms|hall]\nklatch bench company [flags]",
 		Description: benchDescription(),
 		Flags:       benchFlags(),
 		Action:      runBench,
+		Subcommands: []*cli.Command{companyCommand()},
 	}
 }
 

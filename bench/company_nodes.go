@@ -1,0 +1,159 @@
+package bench
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"net"
+	"net/http"
+	"os"
+	"path/filepath"
+	"strings"
+	"time"
+)
+
+// companyNode is a node, with the usage of its processes before a restart.
+type companyNode struct {
+	*Server
+	cpu, peak float64
+	stopped   time.Time
+}
+
+// startNodes gives the first node a copy of the store. The others start empty, and catch up.
+func (r *companyRun) startNodes() error {
+	var first string
+	for i := range r.Nodes {
+		c := ServerConfig{Binary: r.Binary, TLS: true, Stderr: r.Log, Args: r.NATS}
+		if r.Nodes > 1 && r.NATS == nil {
+			l, err := net.Listen("tcp", "127.0.0.1:0")
+			if err != nil {
+				return err
+			}
+			_ = l.Close()
+			if c.Args = []string{"--cluster-addr", l.Addr().String()}; i == 0 {
+				first = l.Addr().String()
+			} else {
+				c.Args = append(c.Args, "--join", first)
+			}
+		}
+		if err := r.startNode(c); err != nil {
+			return fmt.Errorf("node %d: %w", i+1, err)
+		}
+	}
+	return nil
+}
+
+func (r *companyRun) startNode(c ServerConfig) (err error) {
+	if c.Data, err = os.MkdirTemp("", "klatch-bench-"); err != nil {
+		return err
+	}
+	if len(r.nodes) == 0 {
+		err = cloneStore(r.Store, c.Data)
+	}
+	n := &companyNode{}
+	if err == nil {
+		n.Server, err = startServer(r.ctx, c)
+	}
+	if err != nil {
+		return errors.Join(err, os.RemoveAll(c.Data))
+	}
+	r.nodes = append(r.nodes, n)
+	return n.awaitReady(r.ctx)
+}
+
+// cloneStore links the tables, which never change, and copies the other files.
+func cloneStore(from, to string) error {
+	return fs.WalkDir(os.DirFS(from), ".", func(name string, d fs.DirEntry, err error) error {
+		source, target := filepath.Join(from, name), filepath.Join(to, name)
+		switch {
+		case err != nil:
+			return err
+		case d.IsDir():
+			return os.MkdirAll(target, 0o700)
+		case strings.HasSuffix(name, ".sst") && os.Link(source, target) == nil:
+			return nil
+		}
+		f, err := os.Open(source)
+		if err != nil {
+			return err
+		}
+		defer f.Close()
+		return saveFile(target, f)
+	})
+}
+
+// saveFile syncs, so that the disk is idle when a phase begins.
+func saveFile(name string, content io.Reader) error {
+	f, err := os.OpenFile(name, os.O_WRONLY|os.O_CREATE|os.O_TRUNC, 0o600)
+	if err != nil {
+		return err
+	}
+	_, err = io.Copy(f, content)
+	return errors.Join(err, f.Sync(), f.Close())
+}
+
+func (n *companyNode) awaitReady(ctx context.Context) error {
+	ctx, cancel := context.WithTimeout(ctx, idleWait)
+	defer cancel()
+	c := newCaller(ctx, n.URL)
+	defer c.close()
+	for ; ctx.Err() == nil; time.Sleep(100 * time.Millisecond) {
+		if r, err := c.get("/readyz", "", ""); err == nil && r.status == http.StatusOK {
+			return nil
+		}
+	}
+	return fmt.Errorf("wait until the node is ready: %w", ctx.Err())
+}
+
+// usage returns the seconds of CPU and the peak of memory so far.
+func (n *companyNode) usage() (cpu, mib float64) {
+	cpu, _ = cpuSeconds(n.PID())
+	return n.cpu + cpu, max(n.peak, peakMiB(n.PID()))
+}
+
+// restart drains the node, and starts it at the same address.
+func (n *companyNode) restart(ctx context.Context) error {
+	_, n.peak = n.usage()
+	if err := n.Stop(); err != nil {
+		return err
+	}
+	n.stopped = time.Now()
+	n.cpu += (n.cmd.ProcessState.UserTime() + n.cmd.ProcessState.SystemTime()).Seconds()
+	n.config.Addr, _ = splitBase(n.URL)
+	s, err := startServer(ctx, n.config)
+	if err == nil {
+		n.Server = s
+	}
+	return err
+}
+
+func (n *companyNode) remove() error {
+	_ = n.Kill() // it may have ended
+	return os.RemoveAll(n.Data)
+}
+
+// profile saves the first node's CPU profile of the coming time, and then its heap profile.
+func (r *companyRun) profile(phase string, d time.Duration) error {
+	if r.Profiles == "" {
+		return nil
+	}
+	save := func(kind, path string) error {
+		request, err := http.NewRequestWithContext(r.ctx, http.MethodGet, r.nodes[0].Metrics+"/debug/pprof/"+path, nil)
+		if err != nil {
+			return err
+		}
+		request.Close = true
+		response, err := metricsClient.Transport.RoundTrip(request)
+		if err != nil {
+			return err
+		}
+		defer response.Body.Close()
+		if response.StatusCode != http.StatusOK {
+			return fmt.Errorf("%s: %s", request.URL, response.Status)
+		}
+		return saveFile(filepath.Join(r.Profiles, phase+"."+kind+".pprof"), response.Body)
+	}
+	return errors.Join(os.MkdirAll(r.Profiles, 0o755), save("cpu", fmt.Sprint("profile?seconds=", max(1, int(d.Seconds())))), save("heap", "heap"))
+}

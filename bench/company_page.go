@@ -1,0 +1,305 @@
+package bench
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+	"math"
+	"math/rand/v2"
+	"net/http"
+	"slices"
+	"syscall"
+	"time"
+
+	"github.com/klatch-chat/klatch/internal/company"
+)
+
+const (
+	never        = math.MaxInt64
+	largeRoom    = 250 // members
+	shownMembers = 14  // rows of the member list
+	watchedLists = 8
+)
+
+// webPage simulates one person's page. Its shard's loop owns it.
+type webPage struct {
+	company.Person
+	run    *companyRun
+	shard  *shard
+	client *Client
+	rooms  []membership // the hall first
+	open   *membership
+	recent []*membership // small rooms whose members it still watches
+
+	connection uint16 // counts from 1
+	connected  bool
+	attempt    int
+	hint       time.Duration // the server's, for the next attempt
+	cursor     []byte
+	opening    *task // nil once the page is live
+	replaying  bool
+	live       bool
+	liveAt     int64
+	owedFrom   int64    // it must receive the posts that are sent after this time
+	whenLive   []func() // waits for the opening
+
+	tasks []*task
+	calls map[int64]*call // by ref
+	ref   int64
+
+	idle   []*caller
+	busy   int // HTTP requests
+	queued []*call
+
+	activityDue         bool
+	activityAt          int64
+	pollBusy, pollStale bool
+	totals              totals
+}
+
+// membership is what a page knows of one of its rooms.
+type membership struct {
+	*company.Room
+	place     int // in Members
+	newest    string
+	owed      []string // the rest of Missed
+	markerDue bool
+	markedAt  int64
+}
+
+func (m *membership) large() bool  { return len(m.Members) > largeRoom }
+func (m *membership) shown() []int { return m.Members[:min(shownMembers, len(m.Members))] }
+
+func (p *webPage) hall() *membership { return &p.rooms[company.Hall] }
+
+// address is the page's own, for the node's limits by address. It is from the range for benchmarks (RFC 2544).
+func (p *webPage) address() string {
+	i := p.client.Index
+	return fmt.Sprintf("198.%d.%d.%d", 18+i>>16&1, i>>8&255, i&255)
+}
+
+// load opens the page, from the cache of the evening before or without one.
+func (p *webPage) load(at int64, cached bool) {
+	action := company.FirstOpen
+	if cached {
+		action, p.cursor, p.owedFrom = company.SecondOpen, []byte(p.run.Roster.Cursor), 0
+		for i := range p.rooms {
+			p.rooms[i].owed = p.rooms[i].Missed
+		}
+	}
+	p.opening = &task{action: action, at: at}
+	p.run.running.Add(1)
+	p.dial()
+}
+
+func (p *webPage) dial() {
+	dialer := p.run.dialer
+	p.run.on(dialer, func() { p.client.loop = dialer; dialer.connect(p.client) })
+}
+
+// opened follows the last response of an opening, and its replay.
+func (p *webPage) opened() {
+	if p.opening == nil || p.replaying || slices.Contains(p.tasks, p.opening) {
+		return
+	}
+	p.live, p.liveAt = true, p.run.since()
+	p.shard.observe(company.Openings, p.opening.action, p.liveAt-p.opening.at)
+	for i := range p.rooms {
+		p.shard.problems[company.Lost] += len(p.rooms[i].owed)
+		p.rooms[i].owed = nil
+	}
+	waiting := p.whenLive
+	p.opening, p.whenLive = nil, nil
+	for _, f := range waiting {
+		f()
+	}
+	p.run.running.Add(-1)
+}
+
+// onceLive calls f with the time from which its latency counts.
+func (p *webPage) onceLive(at int64, f func(at int64)) {
+	if p.live {
+		f(at)
+	} else {
+		p.whenLive = append(p.whenLive, func() { f(p.liveAt) })
+	}
+}
+
+// disconnected reconnects as web/client/src/transport/backoff.ts does. Posts without an ack are sent again.
+func (p *webPage) disconnected() {
+	most := min(30*time.Second, 500*time.Millisecond<<min(p.attempt, 16))
+	delay := p.hint + most/2 + rand.N(most/2)
+	if p.live {
+		p.opening = &task{action: company.Reconnect, at: p.run.since() + int64(delay)}
+		p.run.running.Add(1)
+	}
+	p.attempt++
+	p.live, p.connected, p.hint, p.recent, p.queued = false, false, 0, nil, nil
+	clear(p.calls)
+	delete(p.shard.urgent, p.client)
+	for _, t := range slices.Clone(p.tasks) {
+		p.forget(t)
+		p.shard.problems[company.Interrupted]++
+		if t.post != nil && !t.post.acked.Load() || t.action == company.RefetchPoll {
+			p.onceLive(0, func(at int64) { t.at = at; p.begin(t) })
+		}
+	}
+	p.shard.after(delay, p.dial)
+}
+
+// pageEnded is called by the loop that had the connection.
+func pageEnded(c *Client, err error) {
+	p, code, status := c.State.(*webPage), c.code, c.refusal.status
+	ended := func() {
+		switch {
+		case errors.Is(err, syscall.ECONNREFUSED):
+		case p.live:
+			if !p.run.restarting.Load() {
+				p.shard.fail("a connection ended with code %d: %v", code, err)
+			}
+		case status != 0 && !temporary(status):
+			p.shard.fail("%v", err)
+		default:
+			p.shard.problems[company.Refused]++
+			p.fetch(&call{verb: "GET", paths: []string{"/me"}}) // the page checks its session
+		}
+		p.disconnected()
+	}
+	if c.loop == p.shard.loop {
+		ended()
+	} else {
+		p.run.on(p.shard.loop, ended)
+	}
+}
+
+// webProtocol connects the loops to the pages.
+type webProtocol struct{ Protocol }
+
+// Request implements Protocol.
+func (webProtocol) Request(c *Client) (string, http.Header, error) {
+	p := c.State.(*webPage)
+	return "/api/v1/ws?markers=direct", http.Header{"Sec-Websocket-Protocol": {"klatch.v1.json"}, "Origin": {c.base},
+		"Cookie": {"klatch_session=" + p.Token}, "X-Forwarded-For": {p.address()}}, nil
+}
+
+// Opened implements Protocol. It moves the connection to the page's loop, once the dialer has finished reading.
+func (webProtocol) Opened(c *Client) {
+	p := c.State.(*webPage)
+	c.loop.after(0, func() {
+		if c.phase != open || p.run.ctx.Err() != nil {
+			return
+		}
+		c.loop.move(c, p.shard.loop, func() {
+			p.connection++
+			p.connected, p.opening.room = true, p.open
+			p.begin(p.opening)
+		})
+	})
+}
+
+// Message implements Protocol.
+func (webProtocol) Message(c *Client, data []byte) {
+	if p := c.State.(*webPage); c.loop == p.shard.loop {
+		p.receive(text(bytes.TrimPrefix(data, []byte(`{"type":"`))), data)
+	}
+}
+
+func (p *webPage) receive(kind, data []byte) {
+	if n := p.shard.frames[string(kind)]; n != nil {
+		*n++
+	} else {
+		p.shard.frames[string(kind)] = new(1)
+	}
+	switch string(kind) {
+	case "message":
+		p.delivered(data)
+	case "ack", "error":
+		p.responded(string(kind) == "ack", data)
+	case "ready":
+		p.ready(data)
+	case "checkpoint":
+		p.cursor, p.replaying = append(p.cursor[:0], text(after(data, `"cursor":"`))...), false
+		p.opened()
+	case "reset":
+		p.shard.fail("%s", data)
+	case "activity_changed":
+		p.refetchActivity()
+	case "profile_changed":
+		p.refetchProfile(text(after(data, `"user":"`)))
+	case "reaction", "reaction_count", "poll_results", "poll_changed":
+		p.totalsChanged(kind, data)
+	}
+}
+
+func (p *webPage) ready(data []byte) {
+	if !p.run.Released && !bytes.Contains(data, []byte(`"watching":true`)) {
+		p.shard.fail("this server supports only the released page")
+	}
+	p.attempt, p.owedFrom = 0, min(p.owedFrom, p.run.since())
+	p.replaying = bytes.Contains(data, []byte(`"resumed":true`))
+	p.cursor = append(p.cursor[:0], text(after(data, `"cursor":"`))...)
+	p.stepDone(p.opening)
+}
+
+// show switches to a room. In a meeting the page only loads it, and stays in the hall.
+func (p *webPage) show(m *membership, at int64) {
+	if m == p.hall() || !p.run.meeting.Load() {
+		if !p.open.large() {
+			p.recent = slices.Insert(p.recent, 0, p.open)
+		}
+		p.recent = slices.DeleteFunc(p.recent, func(other *membership) bool { return other == m })
+		p.open, p.recent = m, p.recent[:min(len(p.recent), watchedLists-1)]
+	}
+	p.begin(&task{action: company.Switch, at: at, room: m})
+}
+
+// throttled calls f after a delay, and at most once a second.
+func (p *webPage) throttled(due *bool, last *int64, delay time.Duration, f func()) {
+	if *due {
+		return
+	}
+	*due = true
+	p.shard.after(max(delay, time.Duration(*last-p.run.since())+time.Second), func() {
+		if *due, *last = false, p.run.since(); p.connected {
+			f()
+		}
+	})
+}
+
+// markRead follows web/client/src/sync/read-markers.ts.
+func (p *webPage) markRead(m *membership) {
+	p.throttled(&m.markerDue, &m.markedAt, 300*time.Millisecond, func() { p.send("read", `,"room":"`+m.ID+`","id":"`+m.newest+`"`) })
+}
+
+func (p *webPage) refetchActivity() {
+	p.throttled(&p.activityDue, &p.activityAt, 100*time.Millisecond, func() {
+		if p.live {
+			p.begin(&task{action: company.RefetchActivity, at: p.run.since(), room: p.open})
+		}
+	})
+}
+
+func (p *webPage) refetchProfile(user []byte) {
+	shown := func(m int) bool { return p.run.Roster.People[m].ID == string(user) }
+	if p.live && (shown(p.client.Index) || slices.ContainsFunc(p.open.shown(), shown)) {
+		p.begin(&task{action: company.RefetchProfile, at: p.run.since(), room: p.open, id: string(user)})
+	}
+}
+
+const firstPollPause, longestPollPause = 250 * time.Millisecond, 8 * time.Second
+
+// refetchPoll requests a poll until it is current, with growing pauses, as web/src/state/message-details.ts does.
+func (p *webPage) refetchPoll(id string, pause time.Duration) {
+	if p.pollStale = p.pollBusy; p.pollBusy {
+		return
+	}
+	p.pollBusy = true
+	again := func() {
+		if p.pollBusy = false; p.pollStale {
+			p.refetchPoll(id, min(2*pause, longestPollPause))
+		}
+	}
+	p.onceLive(p.run.since(), func(at int64) {
+		p.begin(&task{action: company.RefetchPoll, at: at, room: p.hall(), id: id, done: func() { p.shard.after(pause, again) }})
+	})
+}

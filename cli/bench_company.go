@@ -1,0 +1,147 @@
+package cli
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"os/signal"
+	"runtime/debug"
+	"slices"
+	"strings"
+	"syscall"
+	"time"
+
+	"github.com/urfave/cli/v2"
+
+	"github.com/klatch-chat/klatch/cli/node"
+	"github.com/klatch-chat/klatch/cli/terminal"
+	"github.com/klatch-chat/klatch/internal/company"
+	"github.com/klatch-chat/klatch/internal/company/seed"
+)
+
+func companyCommand() *cli.Command {
+	return &cli.Command{
+		Name:      "company",
+		Usage:     "simulate the web pages of a whole company",
+		UsageText: "klatch bench company [flags]",
+		Description: "It seeds a store, starts its own nodes, and plays a morning rush, steady work, a restart and an all-hands meeting over TLS.\n" +
+			"The exit code is 1 if the run failed or exceeded a bound.\n\n" +
+			"Examples:\n   klatch bench company --stores stores\n   klatch bench company --users 2000 --released --phases table",
+		Flags: []cli.Flag{
+			&cli.IntFlag{Name: "users", Usage: "`N` people, each with one page", Value: 10_000},
+			&cli.IntFlag{Name: "messages", Usage: "`N` messages in the store", Value: 1_000_000},
+			&cli.StringFlag{Name: "stores", Usage: "keep seeded stores in `DIR` for later runs"},
+			&cli.StringFlag{Name: "phases", Usage: "`NAMES` of phases; or table, which measures an unrelated room beside one action of the crowd at a time", Value: strings.Join(company.Phases, ",")},
+			&cli.Float64Flag{Name: "length", Usage: "play this `SHARE` of each phase, such as 0.25, at the same rates", Value: 1},
+			&cli.BoolFlag{Name: "released", Usage: "play the earlier page, which reads by HTTP and receives every notice"},
+			&cli.IntFlag{Name: "http-connections", Usage: "all pages together keep at most `N` HTTP connections", DefaultText: "six each, within the descriptor limit"},
+			&cli.StringFlag{Name: "binary", Usage: "the `FILE` of klatch to measure", DefaultText: "this one"},
+			&cli.IntFlag{Name: "nodes", Usage: "spread the pages over `N` nodes", Value: 1},
+			&cli.StringFlag{Name: "nats", Usage: "`URL` of NATS servers without a stream of klatch, for stateless nodes"},
+			&cli.StringFlag{Name: "files-bucket", Usage: "`URL` of an empty bucket, for --nats"},
+			&cli.StringFlag{Name: "profiles", Usage: "write the first node's CPU and heap profile of each phase to `DIR`"},
+			&cli.DurationFlag{Name: "max-p99", Usage: "fail if p99 of a phase's acks, reads or deliveries is above this", Value: 100 * time.Millisecond},
+			&cli.BoolFlag{Name: "find-max", Usage: "search for the largest company that keeps all bounds, beginning at --users"},
+			&cli.BoolFlag{Name: "json", Usage: "print JSON"},
+		},
+		Action: runCompany,
+	}
+}
+
+func checkCompanyFlags(c *cli.Context) error {
+	unknown := func(phase string) bool { return !slices.Contains(company.Phases, phase) }
+	switch phases, length := c.String("phases"), c.Float64("length"); {
+	case c.NArg() > 0:
+		return terminal.UsageErrorf(c, "company takes no arguments")
+	case len(c.Lineage()[1].LocalFlagNames()) > 0:
+		return terminal.UsageErrorf(c, "put the flags after company")
+	case c.Int("users") < 10 || c.Int("nodes") < 1 || c.Int("messages") < 0 || c.Int("http-connections") < 0:
+		return terminal.UsageErrorf(c, "--users must be at least 10, --nodes at least 1, and no number negative")
+	case !(length >= 0.01 && length <= 1):
+		return terminal.UsageErrorf(c, "--length must be from 0.01 to 1")
+	case phases != company.Table && slices.ContainsFunc(strings.Split(phases, ","), unknown):
+		return terminal.UsageErrorf(c, "--phases must be table, or some of %s", strings.Join(company.Phases, ","))
+	case c.IsSet("nats") != c.IsSet("files-bucket"):
+		return terminal.UsageErrorf(c, "--nats and --files-bucket need each other")
+	case c.IsSet("nats") && c.Bool("find-max"):
+		return terminal.UsageErrorf(c, "--find-max does not work with --nats: each run needs an unused stream")
+	}
+	return enoughDescriptors(c.Int("users"))
+}
+
+func runCompany(c *cli.Context) error {
+	if err := checkCompanyFlags(c); err != nil {
+		return err
+	}
+	limit, err := node.RaiseDescriptors()
+	if err != nil {
+		return err
+	}
+	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
+	defer stop()
+	defer debug.SetGCPercent(debug.SetGCPercent(400)) // the generator shares its cores with the nodes
+	connections := node.ConnectionsFor(limit) * 19 / 20
+	try := func(people int) (bool, error) { return tryCompany(ctx, c, people, connections) }
+	var ok bool
+	if c.Bool("find-max") {
+		var people int
+		people, err = company.Largest(c.Int("users"), connections/100*100, try)
+		if ok = people > 0; ok {
+			fmt.Fprintf(c.App.ErrWriter, "the largest company that kept all bounds has %d people\n", people)
+		}
+	} else {
+		ok, err = try(c.Int("users"))
+	}
+	switch {
+	case ctx.Err() != nil:
+		return errInterrupted
+	case err == nil && !ok:
+		return errors.New("the run exceeded a bound")
+	}
+	return err
+}
+
+// tryCompany prints the report of one run, and returns whether it kept all bounds.
+func tryCompany(ctx context.Context, c *cli.Context, people, connections int) (ok bool, err error) {
+	self, err := os.Executable()
+	if err != nil {
+		return false, err
+	}
+	stores, log := c.String("stores"), &tail{}
+	if stores == "" {
+		if stores, err = os.MkdirTemp("", "klatch-bench-"); err != nil {
+			return false, err
+		}
+		defer os.RemoveAll(stores)
+	}
+	cfg := company.Config{
+		Binary: cmp.Or(c.String("binary"), self), Nodes: c.Int("nodes"), Released: c.Bool("released"),
+		Phases: strings.Split(c.String("phases"), ","), Length: c.Float64("length"),
+		IdleHTTP: cmp.Or(c.Int("http-connections"), connections-people), Profiles: c.String("profiles"), Log: log,
+		Progress: func(phase string) { fmt.Fprintf(c.App.ErrWriter, "%d people: %s\n", people, phase) },
+	}
+	if c.IsSet("nats") {
+		cfg.NATS = []string{"--nats", c.String("nats"), "--files-bucket", c.String("files-bucket")}
+	}
+	cfg.Progress("preparing")
+	if cfg.Store, cfg.Roster, err = seed.Open(ctx, stores, people, c.Int("messages")); err != nil {
+		return false, err
+	}
+	report, err := company.Play(ctx, cfg)
+	report.Judge(c.Duration("max-p99"))
+	if err != nil && ctx.Err() == nil {
+		log.print(c.App.ErrWriter)
+	}
+	switch {
+	case errors.Is(err, company.ErrOverloaded):
+		report.Misses, err = append(report.Misses, err.Error()), nil
+	case len(report.Phases) == 0:
+		return false, err
+	}
+	if c.Bool("json") {
+		return len(report.Misses) == 0, errors.Join(err, terminal.WriteJSON(c.App.Writer, report))
+	}
+	return len(report.Misses) == 0, errors.Join(err, report.WriteTable(c.App.Writer))
+}

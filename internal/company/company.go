@@ -1,0 +1,81 @@
+// Package company defines klatch bench company: its settings, the traffic of a page, and its
+// report. Package seed writes its store, and package bench plays it.
+package company
+
+import (
+	"context"
+	"errors"
+	"io"
+	"time"
+)
+
+// Config is one run.
+type Config struct {
+	Binary   string // of the nodes
+	Store    string // a seeded data directory, which stays unchanged
+	Roster   *Roster
+	Nodes    int
+	NATS     []string // the flags that make nodes stateless; without them, several nodes use gossip
+	Released bool     // play the released page
+	Phases   []string // some of Phases, or only Table
+
+	// Length is the share of each phase to play, at most 1. Rates stay the same, so fewer people take part.
+	Length float64
+	// IdleHTTP is the most HTTP connections that all pages together keep open.
+	IdleHTTP int
+
+	Profiles string    // a directory for each phase's profiles, or empty
+	Log      io.Writer // of the nodes
+	Progress func(phase string)
+}
+
+// The names of phases.
+const (
+	Rush     = "rush"
+	Steady   = "steady"
+	Restart  = "restart"
+	AllHands = "all-hands"
+	// Table measures posts in an unrelated room while the crowd does one thing at a time, without the mix.
+	Table = "table"
+)
+
+// Phases are those of a whole run, in order.
+var Phases = []string{Rush, Steady, Restart, AllHands}
+
+// The bounds of a run, beside that of latency.
+const (
+	MaxReturn = 45 * time.Second // from the start of a restart until every page is live
+	MaxMiB    = 1024             // of each node
+)
+
+// ErrOverloaded ends a run whose next phase cannot begin.
+var ErrOverloaded = errors.New("actions remain without a response")
+
+// Play runs the benchmark. Package bench sets it, because a function exported there would be permanent.
+var Play func(context.Context, Config) (Report, error)
+
+// Largest searches for the most people, in hundreds and within a tenth, for whom try succeeds.
+// It begins with first, and returns 0 if even 100 are too many.
+func Largest(first, most int, try func(people int) (bool, error)) (int, error) {
+	good, bad := 0, 0
+	for n := first; n > good; {
+		ok, err := try(n)
+		if err != nil {
+			return good, err
+		}
+		if ok {
+			good = n
+		} else {
+			bad = n
+		}
+		switch {
+		case bad == 0:
+			n = min(2*n, most)
+		case bad-good <= good/10:
+			return good, nil
+		default:
+			n = (good + bad) / 200 * 100
+		}
+	}
+	return good, nil
+}

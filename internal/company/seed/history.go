@@ -1,0 +1,109 @@
+package seed
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/klatch-chat/klatch/internal/company"
+	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/internal/feature"
+	"github.com/klatch-chat/klatch/internal/features/polls"
+)
+
+const (
+	nightEvents = 20_000 // after the roster's cursor; fewer in a small store
+	postEvery   = 10     // of those; the others are read markers
+	samples     = 16     // of Room.Older and Room.Threads
+	votesEach   = 5
+)
+
+func (s *seeder) night() int { return min(nightEvents, s.messages/2) }
+
+func (s *seeder) percent(p float64) bool { return s.rng.Float64()*100 < p }
+
+func (s *seeder) member(room int) int {
+	members := s.Rooms[room].Members
+	return members[s.rng.IntN(len(members))]
+}
+
+// addHistory posts to the rooms in turn, at least twice to each.
+func (s *seeder) addHistory(ctx context.Context) error {
+	n := len(s.Rooms)
+	total := max(2*n, s.messages-s.night()/postEvery)
+	return s.batches(ctx, total, 1000, func(b *core.Batch, i int) error {
+		err := s.post(b, i%n)
+		if r := &s.Rooms[i%n]; (i/n+1)%max(1, total/n/samples) == 0 {
+			r.Older = append(r.Older, r.Last)
+		}
+		return err
+	})
+}
+
+// post adds a message. The second one of a room is a reply, so that every room has a thread.
+func (s *seeder) post(b *core.Batch, room int) error {
+	r, listed, stamp := &s.rooms[room], &s.Rooms[room], b.Stamp()
+	id, p := b.Id(stamp), &core.Posted{Body: s.texts.Text(room)}
+	switch {
+	case r.root.IsZero():
+		r.root = id
+	case len(listed.Threads) == 0 || s.percent(18):
+		p.ReplyTo, p.ThreadOnly = r.root, s.percent(80)
+		listed.Threads = append(listed.Threads[max(0, len(listed.Threads)-samples+1):], company.ThreadIDs{Root: r.root.String(), Reply: id.String()})
+	case s.percent(0.5):
+		p.Body, p.Data = company.PollBody, company.PollData
+		for range votesEach {
+			s.votes = append(s.votes, feature.Call{Engine: s.engine, Who: s.users[s.member(room)], Room: r.id, Message: id})
+		}
+	case s.percent(5):
+		p.Body += fmt.Sprint(" https://wiki.invalid/", s.rng.IntN(1000))
+	case s.percent(5):
+		m := s.member(room)
+		p.Body, p.Mentions = "@"+username(m)+" "+p.Body, []core.ID{s.users[m].User}
+	case s.percent(6):
+		r.root = id
+	}
+	r.last, listed.Last = id, id.String()
+	err := b.Append(&core.Event{Stamp: stamp, Kind: core.KindPosted, Room: r.id, User: s.users[s.member(room)].User, Payload: p})
+	if err != nil || !s.percent(12) {
+		return err
+	}
+	return b.Append(&core.Event{Kind: core.KindReacted, Room: r.id, User: s.users[s.member(room)].User, Payload: &core.Reacted{Message: id, Emoji: company.Emoji}})
+}
+
+func (s *seeder) addVotes(ctx context.Context) error {
+	return concurrently(len(s.votes), func(i int) error {
+		return operate(ctx, polls.Feature, "voteInPoll", &s.votes[i], polls.PollVote{Options: []int{i % company.PollOptions}})
+	})
+}
+
+func (s *seeder) read(b *core.Batch, room, person int) error {
+	r := s.rooms[room]
+	return b.Append(&core.Event{Kind: core.KindRead, Room: r.id, User: s.users[person].User, Payload: &core.Read{Message: r.last}})
+}
+
+// addMarkers has everybody read everything.
+func (s *seeder) addMarkers(ctx context.Context) error {
+	return s.batches(ctx, len(s.Rooms), 10, func(b *core.Batch, room int) error {
+		for _, m := range s.Rooms[room].Members {
+			if err := s.read(b, room, m); err != nil {
+				return err
+			}
+		}
+		return nil
+	})
+}
+
+// addNight adds the events that a page with the roster's cursor has missed.
+func (s *seeder) addNight(ctx context.Context) error {
+	s.Cursor = s.engine.Position().String()
+	var room int
+	return s.batches(ctx, s.night(), 1000, func(b *core.Batch, i int) error {
+		if i%postEvery != 0 {
+			return s.read(b, room, s.member(room))
+		}
+		room = s.rng.IntN(len(s.Rooms) - 1)
+		err := s.post(b, room)
+		s.Rooms[room].Missed = append(s.Rooms[room].Missed, s.Rooms[room].Last)
+		return err
+	})
+}

@@ -1,0 +1,210 @@
+// Package seed writes the store of a simulated company. It uses the engine directly: through a
+// node, the password hashes alone would take longer than the benchmark.
+package seed
+
+import (
+	"context"
+	cryptorand "crypto/rand"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io/fs"
+	"math/rand/v2"
+	"os"
+	"path/filepath"
+	"slices"
+	"time"
+
+	"golang.org/x/sync/errgroup"
+
+	"github.com/klatch-chat/klatch/bench/corpus"
+	"github.com/klatch-chat/klatch/internal/company"
+	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/internal/feature"
+	"github.com/klatch-chat/klatch/internal/features/accounts"
+	"github.com/klatch-chat/klatch/internal/features/groups"
+	"github.com/klatch-chat/klatch/internal/features/people"
+	"github.com/klatch-chat/klatch/internal/password"
+	"github.com/klatch-chat/klatch/storage"
+)
+
+const (
+	roomsEach    = 20
+	roomSize     = 100
+	groupCount   = 100
+	groupSize    = 30
+	blockerEvery = 50
+	blocksEach   = 3
+
+	rosterFile = "roster.json"
+	indexSlack = 10_000 // the index leaves the last few events to the next search
+)
+
+// Open returns the data directory and the roster of a company below dir. It seeds them if they are missing.
+func Open(ctx context.Context, dir string, size, messages int) (data string, r *company.Roster, err error) {
+	home := filepath.Join(dir, fmt.Sprintf("company-%d-%d", size, messages))
+	text, err := os.ReadFile(filepath.Join(home, rosterFile))
+	if errors.Is(err, fs.ErrNotExist) {
+		text, err = create(ctx, home, size, messages)
+	}
+	if err != nil {
+		return "", nil, fmt.Errorf("seed the store: %w", err)
+	}
+	err = json.Unmarshal(text, &r)
+	return filepath.Join(home, "data"), r, err
+}
+
+// create makes home appear only when it is complete.
+func create(ctx context.Context, home string, size, messages int) (roster []byte, err error) {
+	if err := os.MkdirAll(filepath.Dir(home), 0o700); err != nil {
+		return nil, err
+	}
+	dir, err := os.MkdirTemp(filepath.Dir(home), "seeding-")
+	if err != nil {
+		return nil, err
+	}
+	defer os.RemoveAll(dir)
+	s := &seeder{size: size, messages: messages, rng: rand.New(rand.NewPCG(1, 1)), texts: corpus.New(company.CorpusSeed)}
+	if err := s.write(ctx, filepath.Join(dir, "data")); err != nil {
+		return nil, err
+	}
+	if roster, err = json.Marshal(s.Roster); err != nil {
+		return nil, err
+	}
+	if err := os.WriteFile(filepath.Join(dir, rosterFile), roster, 0o600); err != nil {
+		return nil, err
+	}
+	return roster, os.Rename(dir, home)
+}
+
+type seeder struct {
+	company.Roster
+	size, messages int
+	rng            *rand.Rand
+	texts          *corpus.Corpus
+	engine         *core.Engine
+	users          []*core.Identity // as People
+	rooms          []room           // as Rooms
+	votes          []feature.Call   // still to be cast
+}
+
+type room struct{ id, last, root core.ID }
+
+func (s *seeder) write(ctx context.Context, data string) (err error) {
+	store, err := storage.Open(data, storage.Options{Memory: 512 << 20})
+	if err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, store.Close()) }()
+	s.engine, err = core.Open(core.Config{Store: store, TokenLifetime: 10 * 365 * 24 * time.Hour, Password: password.Cost{MemoryKiB: 8, Passes: 1, Lanes: 1}})
+	if err != nil {
+		return err
+	}
+	for _, step := range []func(context.Context) error{s.addPeople, s.addRooms, s.addGroups, s.addBlocks, s.addHistory, s.addVotes, s.addMarkers, s.addNight} {
+		if err == nil {
+			err = step(ctx)
+		}
+	}
+	if err := errors.Join(err, s.engine.Close()); err != nil {
+		return err
+	}
+	// Otherwise every run would begin with indexing and compactions.
+	store.Index()
+	for done, all := store.Indexed(); done+indexSlack < all && ctx.Err() == nil; done, all = store.Indexed() {
+		time.Sleep(20 * time.Millisecond)
+	}
+	_, err = store.Compact(ctx, func(storage.CheckProgress) {})
+	return errors.Join(err, ctx.Err())
+}
+
+// concurrently runs n writes, so that they share syncs.
+func concurrently(n int, write func(i int) error) error {
+	var g errgroup.Group
+	g.SetLimit(16)
+	for i := range n {
+		g.Go(func() error { return write(i) })
+	}
+	return g.Wait()
+}
+
+// batches calls add n times in order, with so many calls in each commit.
+func (s *seeder) batches(ctx context.Context, n, each int, add func(b *core.Batch, i int) error) (err error) {
+	for from := 0; from < n && err == nil; from += each {
+		_, err = s.engine.Write(ctx, func(b *core.Batch) (err error) {
+			for i := from; i < min(n, from+each) && err == nil; i++ {
+				err = add(b, i)
+			}
+			return err
+		})
+	}
+	return err
+}
+
+// operate runs an operation of a feature.
+func operate[In any](ctx context.Context, f feature.Feature, id string, c *feature.Call, in In) error {
+	i := slices.IndexFunc(f.Operations, func(o feature.Operation) bool { return o.ID == id })
+	_, err := f.Operations[i].Handler.Run(ctx, c, func(p any) error { *p.(*In) = in; return nil })
+	return err
+}
+
+func username(person int) string { return fmt.Sprint("person", person) }
+
+func (s *seeder) addPeople(ctx context.Context) error {
+	n := s.size + company.Outsiders
+	s.People, s.users = make([]company.Person, n), make([]*core.Identity, n)
+	return concurrently(n, func(i int) error {
+		u, token, _, err := accounts.Register(ctx, s.engine, accounts.Registering{Username: username(i), DisplayName: fmt.Sprint("Person ", i), Password: cryptorand.Text()})
+		if err == nil {
+			s.People[i] = company.Person{ID: u.ID.String(), Token: token}
+			s.users[i], err = s.engine.Authenticate(ctx, token)
+		}
+		return err
+	})
+}
+
+// addRooms divides the company into small rooms roomsEach times, each time at random.
+func (s *seeder) addRooms(ctx context.Context) error {
+	s.Rooms = []company.Room{{Members: s.rng.Perm(s.size)}}
+	for range roomsEach {
+		for members := range slices.Chunk(s.rng.Perm(s.size), roomSize) {
+			s.Rooms = append(s.Rooms, company.Room{Members: members})
+		}
+	}
+	s.Rooms = append(s.Rooms, company.Room{Members: []int{s.size, s.size + 1}})
+	s.rooms = make([]room, len(s.Rooms))
+	return s.batches(ctx, len(s.Rooms), 10, func(b *core.Batch, i int) error {
+		stamp, r := b.Stamp(), &s.Rooms[i]
+		id, owner := b.Id(stamp), s.users[r.Members[0]].User
+		s.rooms[i].id, r.ID = id, id.String()
+		err := b.Append(&core.Event{Stamp: stamp, Kind: core.KindRoomCreated, Room: id, User: owner,
+			Payload: &core.RoomCreated{Name: fmt.Sprint("room-", i), Members: []core.MemberRole{{User: owner, Role: core.RoleOwner}}}})
+		for _, m := range r.Members[1:] {
+			if err == nil {
+				err = b.Join(id, s.users[m].User, core.RoleMember, s.users[m].User)
+			}
+		}
+		return err
+	})
+}
+
+func (s *seeder) addGroups(ctx context.Context) error {
+	return concurrently(groupCount, func(i int) error {
+		change := groups.GroupChange{Name: fmt.Sprint("group", i)}
+		for k := range min(groupSize, s.size) {
+			change.Add = append(change.Add, s.People[(i*groupSize+k)%s.size].ID)
+		}
+		return operate(ctx, groups.Feature, "adminSetGroup", &feature.Call{Engine: s.engine, Who: core.TheOperator, Admin: true, Audit: func(any) {}}, change)
+	})
+}
+
+func (s *seeder) addBlocks(ctx context.Context) error {
+	for i := 0; i+blocksEach < s.size; i += blockerEvery {
+		for other := i + 1; other <= i+blocksEach; other++ {
+			if _, err := people.Block(ctx, s.engine, s.users[i], s.users[other].User, true); err != nil {
+				return err
+			}
+			s.People[i].Blocks = append(s.People[i].Blocks, other)
+		}
+	}
+	return nil
+}

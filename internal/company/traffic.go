@@ -1,0 +1,105 @@
+package company
+
+// Action is something that a person does, or that happens to their page.
+type Action string
+
+// The actions.
+const (
+	FirstOpen  Action = "first open"  // without a cache
+	SecondOpen Action = "second open" // with a cache and its cursor
+	Reconnect  Action = "reconnect"
+	Switch     Action = "room switch" // to a room that is not in the cache
+	ShowCrowd  Action = "show crowd"  // follows an opening or a switch in a large room
+	Older      Action = "older page"
+	Type       Action = "typing"
+	Post       Action = "post"
+	TypeReply  Action = "typing a reply"
+	Reply      Action = "reply"
+	Edit       Action = "edit"
+	Thread     Action = "thread"
+	Activity   Action = "activity"
+	Search     Action = "search"
+	React      Action = "react"
+	Vote       Action = "vote"
+	Status     Action = "status"
+	Receive    Action = "receive" // a post in the open room
+
+	// A notice has outdated something on screen.
+	RefetchActivity Action = "refetch activity"
+	RefetchPoll     Action = "refetch poll"
+	RefetchProfile  Action = "refetch profile"
+)
+
+// Traffic lists the steps of each action. A step is an HTTP request below /api/v1, the type of a
+// frame, or a get frame with its paths. Steps start together, except after Then.
+type Traffic map[Action][]string
+
+// Then waits for the responses to all earlier steps.
+const Then = "then"
+
+const (
+	message  = "/rooms/{room}/messages/{id}"
+	newest   = "/rooms/{room}/messages?limit=50&collapsed=true"
+	search   = "/search?q={word}&time_zone=UTC&utc_offset=0&limit=25&language=en-US"
+	history  = newest + "&details=true"
+	members  = "/rooms/{room}/members?limit=200&details=true"
+	ofRoom   = "/rooms/{room}/rights /rooms/{room}/pins " + members
+	ofPerson = "/me/preferences /me/blocks /me/categories /me/seen /me/rights /me/saved?limit=1 /me/pause /community /people?ids={me}"
+)
+
+// Current is the traffic of the page in web/src. TestTraffic in package web compares the two.
+var Current = Traffic{
+	FirstOpen:       {"hello", Then, "get " + history, Then, "activity", "watch", "get " + ofPerson + " " + ofRoom, "read"},
+	SecondOpen:      {"hello", Then, "activity", "watch", "get " + ofPerson + " " + ofRoom, "read"},
+	Reconnect:       {"hello", Then, "activity", "get /me/rights /people?ids={me} " + members},
+	Switch:          {"watch", "get " + history + " " + ofRoom, Then, "read"},
+	ShowCrowd:       {"watch"},
+	Older:           {"get " + history + "&before={id}"},
+	Type:            {"typing"},
+	Post:            {"post", Then, "read"},
+	TypeReply:       {"signal"},
+	Reply:           {"post", Then, "follow", "read_thread", "activity"},
+	Edit:            {"PATCH " + message},
+	Thread:          {"get " + message + "/replies?details=true " + message, "get " + message + "/thread", Then, "read_thread", "activity", "get " + message + "/thread"},
+	Activity:        {"watch"},
+	Search:          {"get " + search},
+	React:           {"react"},
+	Vote:            {"vote", Then, "get " + message + "/poll"},
+	Status:          {"PATCH /me/profile", Then, "get /people?ids={me} /groups"},
+	Receive:         {"read"},
+	RefetchActivity: {"activity"},
+	RefetchPoll:     {"get " + message + "/poll"},
+}
+
+// Released is the traffic of the page before it could watch, as recorded from commit b0c9ff5f.
+var Released = Traffic{
+	FirstOpen:       releasedOpening("GET /me", "GET /rooms/{room}", "GET "+newest),
+	SecondOpen:      releasedOpening(),
+	Reconnect:       releasedConnection(),
+	Switch:          {"GET /me/rights", "GET /rooms/{room}/rights", "GET /rooms/{room}/members?limit=200", "GET " + newest, "GET /rooms/{room}/pins", "GET /people?ids={shown}", Then, "read"},
+	Older:           {"GET " + newest + "&before={id}"},
+	Type:            {"typing"},
+	Post:            {"post", Then, "read"},
+	TypeReply:       {"signal"},
+	Reply:           {"post", Then, "PUT " + message + "/follow", "read_thread", "activity"},
+	Edit:            {"PATCH " + message},
+	Thread:          {"GET " + message + "/replies", "GET " + message, "GET " + message + "/thread", Then, "read_thread", "activity", "GET " + message + "/thread"},
+	Search:          {"GET " + search},
+	React:           {"PUT " + message + "/reactions/{emoji}"},
+	Vote:            {"PUT " + message + "/poll/vote", Then, "GET " + message + "/poll"},
+	Status:          {"PATCH /me/profile", Then, "GET /people?ids={me}"},
+	Receive:         {"read"},
+	RefetchActivity: {"activity"},
+	RefetchPoll:     {"GET " + message + "/poll"},
+	RefetchProfile:  {"GET /people?ids={id}"},
+}
+
+func releasedConnection(more ...string) []string {
+	return append([]string{"hello", Then, "activity", "GET /me/rights", "GET /rooms/{room}/rights", "GET /rooms/{room}/members?limit=200",
+		"GET /me/categories", "GET /community", "GET /me/saved?limit=1", "GET /me/pause", "GET /emoji", "GET /groups"}, more...)
+}
+
+func releasedOpening(more ...string) []string {
+	return releasedConnection(append(more, "GET /rooms/{room}/pins", "GET /me/preferences", "GET /me/blocks", "GET /me/seen",
+		"GET /people?ids={shown}", "GET /rooms/{room}/rights", "read")...)
+}
