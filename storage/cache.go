@@ -35,7 +35,24 @@ type cache struct {
 	pending atomic.Pointer[pendingInvalidation]
 }
 
-const shardCount = 1 << 16
+// The shards form groups by how often their tags change. Otherwise read markers would soon invalidate every
+// account, and so every page that names its authors.
+const (
+	groupShards = 1 << 15
+	shardCount  = 4 * groupShards
+)
+
+func groupOf(s *engine.Subject) uint32 {
+	switch engine.SubjectKind(s[0]) {
+	case engine.AboutMarker:
+		return 0
+	case engine.AboutContent, engine.AboutAmended:
+		return 1
+	case engine.AboutRecords:
+		return 2
+	}
+	return 3
+}
 
 // aboutCredentials names the cache entry of a user's credentials. Its tag is AboutUser.
 const aboutCredentials engine.SubjectKind = 'C'
@@ -73,7 +90,7 @@ func (c *cache) bytes() int64 { return c.entries.MaxCost() - c.entries.Remaining
 func (c *cache) close() { c.entries.Close() }
 
 func (c *cache) shard(s *engine.Subject) uint32 {
-	return uint32(maphash.Bytes(c.seed, s[:])) % shardCount
+	return groupOf(s)*groupShards + uint32(maphash.Bytes(c.seed, s[:]))%groupShards
 }
 
 func (c *cache) mark(s *engine.Subject) engine.Mark {
@@ -121,6 +138,8 @@ func cached[T any](c *cache, answer, a, b engine.Subject, cost int64, load func(
 		switch v := e.value.(type) {
 		case engine.Room:
 			cost += int64(len(v.Topic) + len(v.Data))
+		case engine.RecordSet:
+			cost += int64(128 + len(v.Key) + len(v.Value) + len(v.Sealed))
 		case blockSet:
 			cost += int64(len(v) * idSize)
 		}

@@ -73,7 +73,27 @@ func (s *Store) Mentions(target, room, before engine.ID, yield func(message, aut
 // MentionsExcept is Mentions without those by some authors, who are in order. Its cost does not grow
 // with the number of their mentions.
 func (s *Store) MentionsExcept(authors []engine.ID, target, room, before engine.ID, yield func(message, author engine.ID) bool) error {
+	if target.IsZero() {
+		if mentioned, err := s.mentionsEveryone(room); err != nil || !mentioned {
+			return err
+		}
+	}
 	return s.eachMention(mentionRange{target: target, room: room, before: before}, authors, yield)
+}
+
+// aboutEveryone names the cache entry of mentionsEveryone. Its tag is AboutContent.
+const aboutEveryone engine.SubjectKind = 'e'
+
+// mentionsEveryone reports whether any message mentions the whole room. Each member's activity asks.
+func (s *Store) mentionsEveryone(room engine.ID) (bool, error) {
+	tag := engine.About(engine.AboutContent, room, engine.ID{})
+	return cached(s.cache, engine.About(aboutEveryone, room, engine.ID{}), tag, tag, 0, func() (bool, error) {
+		it, err := s.iter(appendIDs(nil, kindMention, engine.ID{}, room))
+		if err != nil {
+			return false, err
+		}
+		return it.First(), done(it, nil)
+	})
 }
 
 // eachMention yields the mentions by users who are not blocked, newest first, until yield returns false.

@@ -252,7 +252,7 @@ func (s *Store) Record(owner, message engine.ID, typ, key string) (engine.Record
 	p := engine.RecordSet{Type: typ, Key: key, Message: message}
 	sum := sha256.Sum256(recordKey(owner, &p, false))
 	answer, tag := engine.About(aboutRecord, engine.ID(sum[:idSize]), engine.ID(sum[idSize:])), typeTag(owner, typ)
-	return cached(s.cache, answer, tag, tag, 1<<10, func() (engine.RecordSet, error) { return readRecord(s, owner, p) })
+	return cached(s.cache, answer, tag, tag, 0, func() (engine.RecordSet, error) { return readRecord(s, owner, p) })
 }
 
 // Record implements engine.RecordReader.

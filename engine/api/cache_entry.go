@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -18,7 +19,7 @@ import (
 // are made on first use. Its fields can be put into a header as they are.
 type cacheEntry struct {
 	key    string
-	digest string // of the uncompressed body
+	digest func() string // of the uncompressed body; only HTTP needs it
 	plain  form
 	coded  [len(jsonCodings)]atomic.Pointer[form]
 	links  []string
@@ -55,7 +56,7 @@ func newCacheEntry(key string, rd reading, now time.Time) *cacheEntry {
 		k.links = []string{rd.links}
 	}
 	k.plain = form{body: rd.raw, length: []string{strconv.Itoa(len(rd.raw))}}
-	k.digest = digest(rd.raw)
+	k.digest = sync.OnceValue(func() string { return digest(k.plain.body) })
 	return k
 }
 
@@ -106,9 +107,9 @@ func (k *cacheEntry) choose(accept []string) int {
 // representation, so it includes the coding.
 func (k *cacheEntry) etag(coding int) string {
 	if coding == uncoded {
-		return `"` + k.digest + `"`
+		return `"` + k.digest() + `"`
 	}
-	return `"` + k.digest + "." + jsonCodings[coding] + `"`
+	return `"` + k.digest() + "." + jsonCodings[coding] + `"`
 }
 
 // in returns the answer in a coding. Two concurrent first callers both compress it.

@@ -191,7 +191,7 @@ func (p *pathRequest) read(room int) (body []byte, err error) {
 		return nil, err
 	case a.cacheEntry != nil:
 		return a.cacheEntry.plain.body, nil
-	case pagesize.Of(a.body) > 2*room:
+	case !o.paged && pagesize.Of(a.body) > 2*room:
 		return nil, errFrameLimit
 	default:
 		return encode(a.body), nil

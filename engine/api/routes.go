@@ -36,6 +36,7 @@ type route struct {
 	signable     bool          // a file that a signed URL may fetch
 	root         bool          // not under basePath
 	costly       bool          // a read that counts as a write, of which users have fewer
+	paged        bool          // its response is always bounded in bytes
 	chunk        bool          // part of a file: a write that counts as a read, because a file can have hundreds
 	names        bool          // its body or query names rooms or users
 	object       string        // the parameter of the path that names a feature's own object

@@ -254,7 +254,12 @@ func (e *Engine) large(room ID) bool {
 
 // StatusOf returns a user's status over all nodes.
 func (e *Engine) StatusOf(user ID) Status {
-	here, _ := e.hub.statusOf(user)
+	here := Offline
+	e.hub.mu.Lock() // not statusOf, which also lists the user's rooms
+	for _, s := range e.hub.users[user] {
+		here = moreOf(here, s.status.Load().(Status))
+	}
+	e.hub.mu.Unlock()
 	return moreOf(here, e.presence.elsewhere(user))
 }
 

@@ -87,6 +87,42 @@ type ThreadReader struct {
 	joined Time // @room does not mean those who came later
 
 	blocked BlockSet
+
+	Everyone bool           // a message mentions the whole room; otherwise joined is not read
+	Records  *ThreadRecords // nil: they are looked up one by one
+}
+
+// ThreadRecords are all records of a user about threads. For many threads two scans cost less than look-ups.
+type ThreadRecords struct{ follows, markers []RecordSet }
+
+// maxThreadRecords bounds those scans: rooms that the user has left keep their records.
+const maxThreadRecords = 1000
+
+// ThreadRecordsOf returns a user's records about threads, or nil if they are too many.
+func (e *Engine) ThreadRecordsOf(user ID) (*ThreadRecords, error) {
+	follows, err1 := e.store.RecordsAfter(user, RecordThreadFollow, "", maxThreadRecords)
+	markers, err2 := e.store.RecordsAfter(user, RecordThreadRead, "", maxThreadRecords)
+	if err := FirstError(err1, err2); err != nil || max(len(follows), len(markers)) == maxThreadRecords || e.Requires("RecordPager") != nil {
+		return nil, err
+	}
+	return &ThreadRecords{follows, markers}, nil
+}
+
+// threadRecord returns the reader's record about a thread.
+func threadRecord[T any](r *ThreadReader, t RecordType[T], root ID) (value T, found bool, err error) {
+	key := threadKey(r.Room.ID, root)
+	if r.Records == nil {
+		return t.GetOf(r.Engine.store, r.User, key)
+	}
+	all := r.Records.markers
+	if t.Name == RecordThreadFollow {
+		all = r.Records.follows
+	}
+	i, found := slices.BinarySearchFunc(all, key, func(p RecordSet, key string) int { return strings.Compare(p.Key, key) })
+	if !found {
+		return value, false, nil
+	}
+	return t.Decode(r.Engine.store, &all[i])
 }
 
 // NewThreadReader returns a reader of a room's threads for a member.
@@ -96,6 +132,9 @@ func (e *Engine) NewThreadReader(user ID, room Room) (r ThreadReader, err error)
 	}
 	r = ThreadReader{Engine: e, User: user, Room: room}
 	if r.marker, err = e.markers.marker(room.ID, user); err == nil {
+		err = e.store.MentionsExcept(nil, ID{}, room.ID, ID{0xFF}, func(_, _ ID) bool { r.Everyone = true; return false })
+	}
+	if err == nil && r.Everyone {
 		r.joined, err = joinedAt(e.store, room.ID, user)
 	}
 	if err == nil {
@@ -123,7 +162,7 @@ type ThreadScan struct {
 
 // follows reports whether the user follows a thread.
 func (r *ThreadReader) follows(root ID) (bool, error) {
-	if said, found, err := threadFollows.GetOf(r.Engine.store, r.User, threadKey(r.Room.ID, root)); err != nil || found || r.Room.Direct {
+	if said, found, err := threadRecord(r, threadFollows, root); err != nil || found || r.Room.Direct {
 		return said || !found, err
 	}
 	if involved, err := r.isInvolved(root); err != nil || involved {
@@ -151,7 +190,7 @@ func (r *ThreadReader) isInvolved(root ID) (bool, error) {
 // Scan reads the unread replies of a thread.
 func (r *ThreadReader) Scan(root ID) (s ThreadScan, err error) {
 	if s.Following, err = r.follows(root); err == nil {
-		s.LastRead, _, err = threadMarkers.GetOf(r.Engine.store, r.User, threadKey(r.Room.ID, root))
+		s.LastRead, _, err = threadRecord(r, threadMarkers, root)
 	}
 	if err != nil {
 		return s, err

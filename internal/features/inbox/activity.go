@@ -90,9 +90,13 @@ func ListActivity(ctx context.Context, e *core.Engine, who *core.Identity, after
 	if err != nil {
 		return a, err
 	}
+	records, err := e.ThreadRecordsOf(who.User)
+	if err != nil {
+		return a, err
+	}
 	newest := map[core.ID]core.ID{} // by room
 	err = e.EachRoomOf(ctx, who.User, func(m core.Membership) error {
-		counts, last, err := collectActivity(e, who.User, m.Room, saw, &list)
+		counts, last, err := collectActivity(e, who.User, m.Room, saw, records, &list)
 		if counts.Unread > 0 {
 			a.Rooms, newest[m.Room] = append(a.Rooms, RoomActivity{m.Room, counts}), last
 		}
@@ -156,7 +160,7 @@ func (p *pageBudget) add(entry any, messages ...*core.Message) error {
 
 // collectActivity offers a room's items to a list, and returns the counts of RoomActivity and the newest
 // reply of their threads.
-func collectActivity(e *core.Engine, user, room core.ID, saw seen.Set, list *activityList) (counts core.Counts, last core.ID, err error) {
+func collectActivity(e *core.Engine, user, room core.ID, saw seen.Set, records *core.ThreadRecords, list *activityList) (counts core.Counts, last core.ID, err error) {
 	in, err := e.Store().Room(room)
 	if err != nil {
 		return counts, last, err
@@ -165,6 +169,7 @@ func collectActivity(e *core.Engine, user, room core.ID, saw seen.Set, list *act
 	if err != nil {
 		return counts, last, err
 	}
+	r.Records = records
 	roots, err := candidates(&r)
 	for i := 0; err == nil && i < len(roots); i++ {
 		var s core.ThreadScan
@@ -188,6 +193,9 @@ func candidates(r *core.ThreadReader) ([]core.ID, error) {
 		return r.Engine.Store().ThreadsIn(r.Room.ID)
 	}
 	own, err1 := r.Engine.Store().ThreadsOf(r.User, r.Room.ID)
+	if !r.Everyone {
+		return own, err1
+	}
 	all, err2 := r.Engine.Store().ThreadsOf(core.ID{}, r.Room.ID)
 	all = append(all, own...)
 	slices.SortFunc(all, core.ID.Compare)
