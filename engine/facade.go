@@ -2837,6 +2837,7 @@ type NewUpload = core.NewUpload
 //		// who see their own reactions to its messages, and those who block one of them.
 //		Shared bool
 //		Except []ID // in order; nil if not Shared
+//		// contains filtered or unexported fields
 //	}
 type NewestPage = core.NewestPage
 
