@@ -5,6 +5,8 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+
+	"github.com/klatch-chat/klatch/internal/turns"
 )
 
 // Resuming keeps I5: a session that connects with a cursor gets everything of its
@@ -58,6 +60,22 @@ type resumption struct {
 	compare  []indexedEvent // posts that the client had and that may have changed
 
 	named map[ID]bool // authors whose names have been sent
+	turn  *turns.Turn // nil while it has none
+}
+
+// awaitTurn waits until the reads of live sessions leave a processor free. Each session that opens brings
+// reads of its own, so after a restart a crowd enters at the pace at which the node can serve it.
+func (e *Engine) awaitTurn(ctx context.Context, r *resumption, continues bool) (err error) {
+	if r.turn == nil {
+		r.turn, err = e.readQueues.ordinary.EnterSpare(ctx, continues)
+	}
+	return err
+}
+
+// endTurn precedes a wait for the client.
+func (e *Engine) endTurn(r *resumption) {
+	e.readQueues.ordinary.Leave(r.turn)
+	r.turn = nil
 }
 
 // resumePoint decides where a session starts: at its cursor (resumed), or now,
@@ -114,6 +132,9 @@ func (e *Engine) catchUp(ctx context.Context, s *Session, r *resumption) error {
 		if err := s.conn.Drained(ctx); err != nil {
 			return err
 		}
+		if err := e.awaitTurn(ctx, r, true); err != nil {
+			return err
+		}
 		if err := e.renewRights(s); err != nil {
 			return err
 		}
@@ -127,6 +148,9 @@ func (e *Engine) catchUp(ctx context.Context, s *Session, r *resumption) error {
 		}
 		if sent > 0 { // a client that is cut off in a long replay continues from here
 			s.conn.Send(s.wire.Encode(&Checkpoint{Type: "checkpoint", Cursor: r.from.Cursor(), CatchingUp: true}))
+		}
+		if sent >= replayBytes/4 { // after less it is nearly live, and a wait would put it behind again
+			e.endTurn(r)
 		}
 	}
 }

@@ -55,7 +55,18 @@ func (e *Engine) Connect(ctx context.Context, who *Identity, conn Conn, wire Wir
 	}
 	s.status.Store(Online)
 	from, resumed, reason := e.resumePoint(ctx, cursor)
-	r := &resumption{from: from, resumed: resumed, made: e.recent.next(), named: map[ID]bool{}}
+	r := &resumption{from: from, resumed: resumed, named: map[ID]bool{}}
+	if err := e.awaitTurn(ctx, r, false); err != nil {
+		return nil, err
+	}
+	defer e.endTurn(r)
+	if !resumed {
+		r.from = e.hub.current() // the wait may have been long
+	}
+	if err := e.renewRights(s); err != nil {
+		return nil, err
+	}
+	r.made = e.recent.next()
 	ready, err := e.ready(ctx, s, r)
 	if err != nil {
 		return nil, err
@@ -69,6 +80,9 @@ func (e *Engine) Connect(ctx context.Context, who *Identity, conn Conn, wire Wir
 	if reason != "" {
 		e.resets.Add(1)
 		conn.Send(wire.Encode(&Reset{Type: "reset", Reason: reason}))
+	}
+	if len(ready.Rooms) > RoomsPage {
+		e.endTurn(r)
 	}
 	sizes := sizesOf(ready.Rooms)
 	if err := e.catchUp(ctx, s, r); err != nil {

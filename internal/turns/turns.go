@@ -26,7 +26,14 @@ type Queue[K comparable] struct {
 	order   []K  // the keys of waiting
 	count   int  // of the turns in waiting
 	timed   bool // a timer will look for lapsed turns
+
+	spare  [2][]*Turn // the callers of EnterSpare: those that begin, and those that continue
+	last   int        // the list of spare that had the last turn
+	passed int        // other turns since then
 }
+
+// spareEvery is how many other turns may precede the next spare one.
+const spareEvery = 16
 
 // Turn is one caller's place.
 type Turn struct {
@@ -58,6 +65,30 @@ func (q *Queue[K]) Enter(ctx context.Context, key K, deadline time.Time) (t *Tur
 	q.withdraw(key, t)
 	q.Leave(t) // it may just have been granted
 	return nil, true, err
+}
+
+// EnterSpare is Enter for work that brings further callers, and that should therefore wait while others do.
+// Work that continues alternates with work that begins, so it does not wait for all of that. The callers
+// bound their number.
+func (q *Queue[K]) EnterSpare(ctx context.Context, continues bool) (*Turn, error) {
+	t, list := &Turn{granted: make(chan struct{})}, &q.spare[0]
+	if continues {
+		list = &q.spare[1]
+	}
+	q.mu.Lock()
+	*list = append(*list, t)
+	q.grantLocked()
+	q.mu.Unlock()
+	select {
+	case <-t.granted:
+		return t, nil
+	case <-ctx.Done():
+	}
+	q.mu.Lock()
+	*list = without(*list, t)
+	q.mu.Unlock()
+	q.Leave(t)
+	return nil, ctx.Err()
 }
 
 // Leave ends a turn. Only the first call has an effect.
@@ -101,7 +132,7 @@ func (q *Queue[K]) withdraw(key K, t *Turn) {
 }
 
 func (q *Queue[K]) grantLocked() {
-	for q.count > 0 {
+	for q.count+len(q.spare[0])+len(q.spare[1]) > 0 {
 		now := time.Now()
 		if len(q.running) == q.places {
 			if left := q.lapse - now.Sub(q.running[0].began); left > 0 {
@@ -110,17 +141,32 @@ func (q *Queue[K]) grantLocked() {
 			}
 			q.running = slices.Delete(q.running, 0, 1)
 		}
-		key := q.order[0]
-		t, later := q.waiting[key][0], q.waiting[key][1:]
-		if q.order = q.order[1:]; len(later) > 0 {
-			q.order, q.waiting[key] = append(q.order, key), later
-		} else {
-			delete(q.waiting, key)
-		}
-		q.count--
+		t := q.nextLocked()
 		t.began, q.running = now, append(q.running, t)
 		close(t.granted)
 	}
+}
+
+// nextLocked removes the caller whose turn it is.
+func (q *Queue[K]) nextLocked() (t *Turn) {
+	if q.count == 0 || q.passed >= spareEvery {
+		for range q.spare {
+			if q.last = 1 - q.last; len(q.spare[q.last]) > 0 {
+				t, q.spare[q.last], q.passed = q.spare[q.last][0], q.spare[q.last][1:], 0
+				return t
+			}
+		}
+	}
+	key := q.order[0]
+	t, later := q.waiting[key][0], q.waiting[key][1:]
+	if q.order = q.order[1:]; len(later) > 0 {
+		q.order, q.waiting[key] = append(q.order, key), later
+	} else {
+		delete(q.waiting, key)
+	}
+	q.count--
+	q.passed++
+	return t
 }
 
 func (q *Queue[K]) lookAgainLocked(after time.Duration) {

@@ -3,6 +3,7 @@ package turns
 import (
 	"context"
 	"errors"
+	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -53,6 +54,36 @@ func TestTurnsLapseAndCallersGiveUp(t *testing.T) {
 		}
 		if q.count+len(q.order)+len(q.waiting) > 0 {
 			t.Errorf("left in the queue: %v", q.waiting)
+		}
+	})
+}
+
+func TestSpareTurnsWaitButDoNotStarve(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		q, never := New[rune](1, 100, time.Minute), time.Now().Add(time.Hour)
+		first, _ := q.EnterSpare(t.Context(), false)
+		ended, cancel := context.WithCancel(t.Context())
+		cancel()
+		if _, err := q.EnterSpare(ended, false); err == nil {
+			t.Error("a turn without a place")
+		}
+		served, reads := "", strings.Repeat("r", spareEvery)
+		for _, kind := range "bbbcc" + reads + "rr" {
+			go func() {
+				var turn *Turn
+				if kind == 'r' {
+					turn, _, _ = q.Enter(t.Context(), kind, never)
+				} else {
+					turn, _ = q.EnterSpare(t.Context(), kind == 'c')
+				}
+				served += string(kind)
+				q.Leave(turn)
+			}()
+			synctest.Wait()
+		}
+		q.Leave(first)
+		if synctest.Wait(); served != reads+"crrbcbb" {
+			t.Errorf("served %q", served)
 		}
 	})
 }
