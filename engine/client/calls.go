@@ -11,7 +11,7 @@ import (
 // call is a request that has no answer yet.
 type call struct {
 	request request
-	repeat  bool  // safe to send again, because it is a post with a nonce
+	repeat  bool  // safe to send again, like a post with a nonce
 	link    *link // the link on which it was sent; nil if it was not; guarded by Client.mu
 	done    func(*reply, error)
 	async   bool // done runs the program's code
@@ -118,7 +118,11 @@ func (c *Client) answer(l *link, r *reply) bool {
 	if k == nil {
 		return r.Type != TypeError // the caller no longer waits
 	}
-	if err := r.err(); err != nil {
+	err := r.err()
+	if w := k.request.Watch; w != nil {
+		err = l.keepWatch(w, err)
+	}
+	if err != nil {
 		c.end(l, k, nil, err)
 	} else {
 		c.end(l, k, r, nil)

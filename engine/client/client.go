@@ -5,6 +5,7 @@ import (
 	"context"
 	"net/url"
 	"sync"
+	"sync/atomic"
 )
 
 // Client is a connection that reconnects whenever it ends. Its methods may be called from
@@ -20,6 +21,7 @@ type Client struct {
 
 	url       *url.URL // where the WebSocket is; the first connection may correct it
 	callbacks callbacks
+	watch     atomic.Pointer[Watch] // for the next hello
 
 	workers sync.WaitGroup // resends
 	sending sync.Mutex     // keeps frames in the order of their calls; taken before mu
@@ -46,6 +48,7 @@ func Dial(ctx context.Context, cfg Config) (*Client, error) {
 		opened: make(chan struct{}), done: make(chan struct{}),
 	}
 	c.callbacks.client, c.callbacks.resume, c.callbacks.changed.L = c, cfg.Cursor, &c.callbacks.mu
+	c.watch.Store(cfg.Watch.clone())
 	c.ctx, c.cancel = context.WithCancel(context.Background())
 	stop := context.AfterFunc(ctx, c.cancel)
 	first, err := c.connectFirst()

@@ -33,6 +33,10 @@ type Config struct {
 	// Nodes of earlier versions ignore it.
 	DirectMarkersOnly bool
 
+	// Watch limits presence, typing and profiles to what is on screen, and replaces the reactions and
+	// votes of a crowd by totals. With nil, and from nodes of earlier versions, everything arrives.
+	Watch *Watch
+
 	// OnEvent receives everything except the replies to calls, in order. It may use every method of
 	// Event.Client, including Close. The next callback waits until it returns.
 	OnEvent func(Event)

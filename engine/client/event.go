@@ -26,6 +26,7 @@ const (
 	TypeError          = "error"           // Refusal: of no call of this client
 
 	TypeMessagesExpired = "messages_expired" // Expired
+	TypeReactionCount   = "reaction_count"   // Reaction: room, id, emoji, count; only with Config.Watch
 )
 
 // Event is a notice of the server. It is valid until OnEvent returns.
@@ -52,6 +53,9 @@ type Ready struct {
 
 	MaxMessage int       `json:"max_message"` // the most bytes of a message's body
 	At         time.Time `json:"at"`          // the time on the server's clock
+
+	Watching bool `json:"watching"` // the node applies Config.Watch
+	Crowd    bool `json:"crowd"`    // with Watching: the server has more than 250 accounts
 }
 
 // Heartbeat says how long the server may be silent.

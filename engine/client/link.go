@@ -25,6 +25,7 @@ type link struct {
 	// Owned by the reading goroutine.
 	attempt       int // of reconnecting; 0 for the link of Dial
 	wasReady      bool
+	watching      bool   // as ready said
 	pendingCursor string // cursor of a ready that did not resume, until reset arrives
 	refusal       *Error // the last error that did not answer a call
 	end           *CloseError
@@ -36,7 +37,7 @@ var _ gws.Event = (*link)(nil)
 func (l *link) greet() {
 	c := l.client
 	l.watch.start(l, watchLimits{ping: never, dead: c.cfg.HandshakeTimeout})
-	hello := request{Type: "hello", Token: c.cfg.Token, Cursor: l.sent}
+	hello := request{Type: "hello", Token: c.cfg.Token, Cursor: l.sent, Watch: c.watch.Load()}
 	if payload, err := c.codec.marshal(&hello); err == nil {
 		l.write(payload)
 	}

@@ -54,7 +54,7 @@ func (l *link) ready(ev Event) error {
 	if l.sent != "" && !r.Resumed {
 		l.pendingCursor, cursor = r.Cursor, ""
 	}
-	l.wasReady = true
+	l.wasReady, l.watching = true, r.Watching
 	l.watch.relax(watchLimits{
 		ping: r.Heartbeat.interval() + r.Heartbeat.timeout()/2,
 		dead: r.Heartbeat.interval() + r.Heartbeat.timeout(),

@@ -11,6 +11,7 @@ type request struct {
 
 	Token  string `json:"token,omitempty"`
 	Cursor string `json:"cursor,omitempty"`
+	Watch  *Watch `json:"watch,omitempty"`
 
 	Room    string `json:"room,omitempty"`
 	ID      string `json:"id,omitempty"`

@@ -49,3 +49,30 @@ func TestInvalidWatch(t *testing.T) {
 		want(t, live.call(9, fields{"type": "watch"}), fields{"code": "invalid_field"})
 	})
 }
+
+func TestGoClientWatches(t *testing.T) {
+	t.Parallel()
+	formats(t, func(t *testing.T, f client.Format) {
+		n := newNode(t)
+		ann, bob := n.register("ann"), n.register("bob")
+		hidden, shown := n.room("hidden", ann, bob).String(), n.room("shown", ann, bob).String()
+		a := n.dial(ann, f, "", func(c *client.Config) { c.Watch = &client.Watch{} })
+		noError(t, a.SetWatch(t.Context(), client.Watch{Rooms: []string{shown}}))
+		if a.SetWatch(t.Context(), client.Watch{Rooms: []string{"hidden"}}) == nil {
+			t.Error("a name was accepted for an ID")
+		}
+		n.restart()
+		a.next(t, client.TypeReady, 2)
+		noError(t, a.Presence(t.Context(), "online")) // waits until the session is live
+		b := n.dial(bob, f, "")
+		if b.SetWatch(t.Context(), client.Watch{}) == nil {
+			t.Error("SetWatch succeeds without Config.Watch")
+		}
+		noError(t, b.Typing(t.Context(), hidden))
+		noError(t, b.Typing(t.Context(), shown))
+		var first client.Typing
+		if a.next(t, client.TypeTyping, 1).decode(t, &first); first.Room != shown {
+			t.Error("typing arrives from a room that is not watched")
+		}
+	})
+}

@@ -28,7 +28,7 @@ func TestGoClient(t *testing.T) {
 		reflect.TypeFor[client.Reset]():      "server.reset",
 		reflect.TypeFor[client.Checkpoint](): "server.checkpoint",
 		reflect.TypeFor[client.Deleted]():    "server.message_deleted",
-		reflect.TypeFor[client.Reaction]():   "server.reaction",
+		reflect.TypeFor[client.Reaction]():   "server.reaction server.reaction_count",
 		reflect.TypeFor[client.Member]():     "server.member_joined server.member_left",
 		reflect.TypeFor[client.Read]():       "server.read",
 		reflect.TypeFor[client.Typing]():     "server.typing",
