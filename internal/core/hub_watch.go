@@ -50,7 +50,7 @@ func SetWatch(s *Session, w *Watch) error {
 	defer h.mu.Unlock()
 	old := s.watch
 	if old == nil {
-		return InvalidField("watch", "unknown", "this session does not watch: connect by WebSocket, and send watch in hello")
+		return InvalidField("watch", "unknown", "this session does not watch: connect by WebSocket, and send watch in hello with a token that is not limited")
 	}
 	if s.attached {
 		s.watch = w

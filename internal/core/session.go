@@ -50,7 +50,7 @@ func (e *Engine) Connect(ctx context.Context, who *Identity, conn Conn, wire Wir
 	filter, ok := conn.(MarkerFilter)
 	s.allMarkers = !ok || !filter.DirectMarkersOnly()
 	s.bulk, _ = conn.(bulkConn)
-	if w, ok := conn.(watchingConn); ok {
+	if w, ok := conn.(watchingConn); ok && !who.scope.Limited() { // it may not read polls, previews and profiles
 		s.watch = w.FirstWatch()
 	}
 	s.status.Store(Online)
