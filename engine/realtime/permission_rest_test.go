@@ -244,8 +244,8 @@ func (s *scene) token(p permission) string {
 	return token
 }
 
-// callREST makes the call of a row by the door that the caller has.
-func (s *scene) callREST(p permission) *httptest.ResponseRecorder {
+// prepareREST returns a function that makes the call of a row by the door that the caller has.
+func (s *scene) prepareREST(p permission) func() *httptest.ResponseRecorder {
 	s.t.Helper()
 	s.prepare(p)
 	path, body := s.fill(p)
@@ -265,14 +265,16 @@ func (s *scene) callREST(p permission) *httptest.ResponseRecorder {
 	if s.who == "operator" {
 		door = s.rest.Operator()
 	}
-	door.ServeHTTP(w, r)
-	return w
+	return func() *httptest.ResponseRecorder {
+		door.ServeHTTP(w, r)
+		return w
+	}
 }
 
 // checkREST holds a call against its cell. Whoever is refused has changed nothing and been told nothing.
 func (s *scene) checkREST(p permission, want string) {
 	s.t.Helper()
-	a := s.callREST(p)
+	a := s.prepareREST(p)()
 	if got := fmt.Sprint(a.Code); got != want {
 		s.t.Fatalf("%s, not %s: %s", got, want, a.Body)
 	}

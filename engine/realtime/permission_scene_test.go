@@ -13,6 +13,7 @@ import (
 	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/engine/api"
 	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/internal/pipenet"
 	"github.com/klatch-chat/klatch/internal/testenv/enginetest"
 	"github.com/klatch-chat/klatch/storage/files"
 )
@@ -36,12 +37,14 @@ const (
 // secret stands in what callers without the right must not be told.
 const secret = "the cake is at eight"
 
-func newHouse(t *testing.T, picture []byte) *house {
+func newHouse(t *testing.T, picture []byte) *house { return newHouseOn(t, picture, nil) }
+
+func newHouseOn(t *testing.T, picture []byte, pipes *pipenet.Listener) *house {
 	t.Helper()
 	uploads, err := files.Open(t.TempDir(), files.Options{})
 	noError(t, err)
 	t.Cleanup(func() { noError(t, uploads.Close()) })
-	h := &house{node: newNode(t, nodeConfig{engine: engine.Config{Uploads: uploads}}), files: uploads, people: map[string]account{"nobody": {}, "operator": {}}}
+	h := &house{node: newNode(t, nodeConfig{engine: engine.Config{Uploads: uploads}, pipes: pipes}), files: uploads, people: map[string]account{"nobody": {}, "operator": {}}}
 	h.rest = h.serveAPI(api.Config{Files: uploads, Version: "test", Figures: func() api.NodeStats { return api.NodeStats{} }})
 	h.picture = picture
 	enginetest.OpenMailbox(t, (*core.Engine)(h.engine))
@@ -108,7 +111,7 @@ type scene struct {
 func (h *house) scene(t *testing.T, p permission, kind, who string) *scene {
 	t.Helper()
 	s := &scene{house: h, t: t, kind: kind, who: who, caller: h.people[who], author: h.people["author"]}
-	s.streams = strings.HasSuffix(p.target, typeAppend) || strings.HasSuffix(p.target, typeFinish)
+	s.streams = p.needsStream()
 	s.polls = strings.Contains(p.target, "/poll") || p.target == "vote"
 	if who == "banned" || who == "revoked" {
 		s.caller = h.register(h.fresh(who))
@@ -118,12 +121,21 @@ func (h *house) scene(t *testing.T, p permission, kind, who string) *scene {
 	} else {
 		s.group(kind == "private")
 	}
+	s.replyFor(p)
+	return s
+}
+
+func (p permission) needsStream() bool {
+	return strings.HasSuffix(p.target, typeAppend) || strings.HasSuffix(p.target, typeFinish)
+}
+
+// replyFor makes the scene's message a reply, if the call needs one.
+func (s *scene) replyFor(p permission) {
 	if p.target == typeReadThread || strings.HasSuffix(p.target, "{id}/read") {
-		reply, _, err := s.engine.Post(testContext(t), s.author.who, engine.NewMessage{Room: s.room, Body: secret, ReplyTo: s.message})
-		noError(t, err)
+		reply, _, err := s.engine.Post(testContext(s.t), s.author.who, engine.NewMessage{Room: s.room, Body: secret, ReplyTo: s.message})
+		noError(s.t, err)
 		s.message = reply.ID
 	}
-	return s
 }
 
 // isMember reports whether the caller is in the room, by no more than a member's role.
