@@ -30,10 +30,9 @@ func (h *observedHistory) useCards(m *observedMessage) {
 	}
 	path := "/rooms/" + m.room.id + "/messages/" + m.id
 	await(h.t, "a link preview", func() bool { return h.must(m.author, "GET", path+"/link-preview", nil).child("preview") != nil })
-	var voters []*observedUser
 	for i, u := range h.people {
 		if _, ok := h.call(i%len(h.nodes), u, "PUT", path+"/poll/vote", object{"options": []int{0}}); ok {
-			voters = append(voters, u)
+			m.voters = append(m.voters, u)
 		}
 	}
 	if h.now%4 == 0 {
@@ -43,7 +42,7 @@ func (h *observedHistory) useCards(m *observedMessage) {
 	h.converge()
 	for _, reader := range h.readers() {
 		v, want := sight{reader: reader, way: "getPoll"}, 0
-		for _, u := range voters {
+		for _, u := range m.voters {
 			if !h.blocked(v, u) {
 				want++
 			}

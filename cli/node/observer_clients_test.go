@@ -22,6 +22,7 @@ type observedSocket struct {
 	history  *observedHistory
 	user     *observedUser
 	socketIO bool
+	watching bool
 	resuming bool
 	ref      int
 	pid      string
@@ -33,12 +34,15 @@ func (s *observedSocket) protocol() string {
 	if s.socketIO {
 		return "Socket.IO"
 	}
+	if s.watching {
+		return "watcher"
+	}
 	return "WebSocket"
 }
 
-// connect opens a session on any node, and reads until it is live. With an earlier session it resumes.
-func (h *observedHistory) connect(u *observedUser, socketIO bool, earlier *observedSocket, cursor string) *observedSocket {
-	address, path := h.nodes[h.anyNode()].public.Addr().String(), "/api/v1/ws"
+// dial opens a WebSocket.
+func (h *observedHistory) dial(node int, u *observedUser, socketIO bool) *observedSocket {
+	address, path := h.nodes[node].public.Addr().String(), "/api/v1/ws"
 	if socketIO {
 		path = "/socket.io/?EIO=4&transport=websocket"
 	}
@@ -50,13 +54,20 @@ func (h *observedHistory) connect(u *observedUser, socketIO bool, earlier *obser
 	_ = conn.SetDeadline(time.Now().Add(2 * time.Minute))
 	s := &observedSocket{
 		RawClient: nodetest.RawClient{T: h.t, Conn: conn, In: bufio.NewReader(conn)},
-		history:   h, user: u, socketIO: socketIO, resuming: earlier != nil, activity: map[string]int{},
+		history:   h, user: u, socketIO: socketIO, activity: map[string]int{},
 	}
 	fmt.Fprintf(conn, "GET %s HTTP/1.1\r\nHost: %s\r\nConnection: Upgrade\r\nUpgrade: websocket\r\n"+
 		"Sec-WebSocket-Version: 13\r\nSec-WebSocket-Key: AAAAAAAAAAAAAAAAAAAAAA==\r\n\r\n", path, address)
 	if resp, err := http.ReadResponse(s.In, nil); err != nil || resp.StatusCode != http.StatusSwitchingProtocols {
 		h.t.Fatal("the handshake failed:", resp, err)
 	}
+	return s
+}
+
+// connect opens a session on any node, and reads until it is live. With an earlier session it resumes.
+func (h *observedHistory) connect(u *observedUser, socketIO bool, earlier *observedSocket, cursor string) *observedSocket {
+	s := h.dial(h.anyNode(), u, socketIO)
+	s.resuming = earlier != nil
 	if socketIO {
 		auth := object{"token": u.token}
 		if earlier != nil {
@@ -88,8 +99,15 @@ func (s *observedSocket) send(prefix string, value any) {
 	}
 }
 
-// call sends a frame, and reads up to its response.
+// call is exchange, and judges the response.
 func (s *observedSocket) call(name string, fields object) (response []byte) {
+	response = s.exchange(name, fields)
+	s.history.judge(sight{reader: s.user, way: s.protocol() + " " + name}, response)
+	return response
+}
+
+// exchange sends a frame, and reads up to its response.
+func (s *observedSocket) exchange(name string, fields object) (response []byte) {
 	s.ref++
 	frame := object{}
 	maps.Copy(frame, fields)
@@ -102,7 +120,6 @@ func (s *observedSocket) call(name string, fields object) (response []byte) {
 	for {
 		text, isResponse := s.next()
 		if isResponse {
-			s.history.judge(sight{reader: s.user, way: s.protocol() + " " + name}, text)
 			return text
 		}
 		s.judgeEvent(text)
@@ -155,6 +172,9 @@ func (s *observedSocket) judgeEvent(text []byte) {
 		}
 	}
 	h.judge(v, text)
+	if s.watching {
+		h.judgeWatched(v, text)
+	}
 	for _, r := range h.rooms {
 		if only := s.user.only; only != nil && r != only && bytes.Contains(text, []byte(r.id)) {
 			h.violation(v, text, "a frame of a room outside the token's scope")

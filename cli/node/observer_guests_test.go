@@ -59,6 +59,7 @@ func (h *observedHistory) setGuest(u *observedUser, guest bool) {
 	if !h.write(h.admin, "PATCH", "/admin/users/"+u.id, object{"role": role}, func(object) { u.guest = guest }) {
 		h.t.Fatal("could not change the role")
 	}
+	h.openWatcher(u, u.socket.cursors[0])
 	if old := u.socket; u.live {
 		for opcode, _ := old.ReadFrame(); opcode != 8; {
 			opcode, _ = old.ReadFrame()
@@ -95,6 +96,7 @@ func TestObserverWithGuests(t *testing.T) {
 			s := openObservedSite(t, nodes, seen)
 			for seed := range testenv.Rounds(6, 30) {
 				h := &observedHistory{observedSite: s, rng: rand.New(rand.NewPCG(uint64(seed), uint64(nodes))), word: fmt.Sprintf("history%dx", seed), now: 1}
+				h.crowded = seed%2 == 1
 				h.begin()
 				h.addStranger()
 				for _, guest := range []bool{seed%3 == 0, seed%3 != 0} {
@@ -114,7 +116,7 @@ func TestObserverWithGuests(t *testing.T) {
 			}
 		})
 	}
-	for way := range strings.SplitSeq("listRooms,listMessages,listMembers,listPeople,search,MCP search,getInbox,push,WebSocket,WebSocket resume,Socket.IO,Socket.IO resume", ",") {
+	for way := range strings.SplitSeq("listRooms,listMessages,listMembers,listPeople,search,MCP search,getInbox,push,WebSocket,WebSocket resume,Socket.IO,Socket.IO resume,"+watchedWays, ",") {
 		if seen.markers["guest "+way] == 0 {
 			t.Errorf("%s showed guests nothing", way)
 		}

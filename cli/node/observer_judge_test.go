@@ -129,7 +129,7 @@ func (h *observedHistory) judgeBlocks(v sight, text []byte, key string, value an
 	complain := func(format string, args ...any) { h.violation(v, text, format, args...) }
 	from, m := h.users[o.text("user")], h.messages[o.text("id")]
 	switch o.text("type") {
-	case "reaction", "typing", "signal":
+	case "reaction", "reaction_count", "typing", "signal":
 		if h.blocked(v, from) {
 			complain("a frame of a blocked user")
 		}

@@ -19,6 +19,8 @@ type observedUser struct {
 	device *pushservice.Device
 	socket *observedSocket
 	live   bool // socket is connected
+
+	watcher *observedSocket // in crowded histories
 }
 
 type observedRoom struct {
@@ -47,6 +49,7 @@ type observedMessage struct {
 	open     bool // as a stream
 	removed  int
 	reported bool
-	cards    bool                              // it was posted as a poll with a link
+	cards    bool // it was posted as a poll with a link
+	voters   []*observedUser
 	reactors map[string]map[*observedUser]bool // by emoji: all who have ever reacted so
 }

@@ -6,12 +6,16 @@ import (
 
 const observedGroup = "readers"
 
+func (h *observedHistory) setStatus(u *observedUser) {
+	status := h.newMarker(marker{})
+	h.write(u, "PATCH", "/me/profile", object{"status": status.text}, func(object) { h.replace(&u.status, status) })
+}
+
 // personalStep sets a status, saves a message, writes a note or mentions a group.
 func (h *observedHistory) personalStep(u *observedUser, r *observedRoom) {
 	switch n := h.rng.IntN(100); {
 	case n < 25 || len(h.posts) == 0:
-		status := h.newMarker(marker{})
-		h.write(u, "PATCH", "/me/profile", object{"status": status.text}, func(object) { h.replace(&u.status, status) })
+		h.setStatus(u)
 	case n < 70:
 		m := pick(h, h.posts)
 		h.write(h.people[0], pick(h, []string{"PUT", "PUT", "PUT", "DELETE"}), "/rooms/"+m.room.id+"/messages/"+m.id+"/saved", nil, nil)

@@ -62,7 +62,7 @@ const (
 		voteInPoll closePoll removeLinkPreview adminSetLinkPreviews
 		addFactor markSeen adminSetCategories adminSetRoomCategory
 		deleteMessage appendToMessage finishMessage addReaction removeReaction pinMessage reportMessage markRead followThread uploadFiles updateMe block unblock
-		adminBanAndPurge adminDeleteUser getPushKey subscribePush createOutgoingWebhook register client.hello client.ping client.presence client.typing client.signal`
+		adminBanAndPurge adminDeleteUser getPushKey subscribePush createOutgoingWebhook register client.hello client.watch client.ping client.presence client.typing client.signal`
 	// These return no text of messages, and of a room or an account only the present state of what the caller has just changed.
 	operationsWithoutContent = `describe healthz readyz getCommunity getLogo listEmoji getEmojiImage getAvatar getRoomAvatar getRights getRoomRights getRoomRetention
 		getProviderLink listSessions login logout setPassword createInvite checkInvite reportActive setAvatar removeAvatar setRoomAvatar removeRoomAvatar
@@ -81,14 +81,14 @@ const (
 		adminAddRoom adminChangeRoom adminDeleteRoom adminAddEveryone adminSetMember adminRemoveMember adminSetRoomRules adminBanFromRoom adminUnbanFromRoom adminRemoveRoomBan
 		adminAddUser adminChangeUser adminLinkPassword adminListSessions adminRevokeSessions adminRevokeSession adminIssueToken adminSetUserData adminSetUserAvatar adminRemoveUserAvatar stopStream
 		client.active client.append client.ban_from_room client.delete client.dismiss_report client.edit client.finish client.follow client.join client.leave
-		client.mark_seen
+		client.mark_seen client.vote
 		client.pin client.post client.react client.read client.read_thread client.report client.rights client.room_rights client.set_notification_settings
 		client.remove_reactions client.set_room_preferences client.set_room_rules client.unban_from_room client.unpin`
 	// Sessions are judged by all that they receive. Check that a step causes a new frame, and whether a blocked user can.
 	framesOfSessions = `ack activity_changed block_changed checkpoint community_changed delta emoji_changed error member_joined member_left message message_data message_deleted
 		groups_changed pause_changed profile_changed saved_changed
 		message_edited messages_expired notification_settings_changed pin_changed poll_changed link_preview_changed pong presence reaction read ready reset retention_changed room_created
-		categories_changed seen_changed
+		categories_changed seen_changed link_preview message_details poll_results reaction_count
 		room_deleted room_preferences_changed room_updated signal thread_changed thread_updated typing user_updated`
 )
 
@@ -195,6 +195,7 @@ func (h *observedHistory) readRoutes(u *observedUser) {
 				} else {
 					h.judge(v, response)
 					h.judgeThread(v, path, response)
+					h.readByGet(v, path, ok)
 				}
 			}
 		}
@@ -233,6 +234,7 @@ func (h *observedHistory) resume(u *observedUser) {
 	if h.chance(50) {
 		cursor = pick(h, u.socket.cursors)
 	}
+	h.openWatcher(u, cursor)
 	s := h.connect(u, u.socket.socketIO, u.socket, cursor)
 	defer s.close()
 	for _, name := range slices.Sorted(maps.Keys(observedFrames)) {

@@ -27,6 +27,7 @@ type observedHistory struct {
 	posts  []*observedMessage
 
 	stranger *observedStranger // in histories with a guest
+	crowded  bool              // see observer_watching_test.go
 }
 
 func pick[T any](h *observedHistory, list []T) T { return list[h.rng.IntN(len(list))] }
@@ -38,6 +39,7 @@ func (h *observedHistory) anyNode() int { return h.rng.IntN(len(h.nodes)) }
 func (s *observedSite) run(seed int) {
 	h := &observedHistory{observedSite: s, rng: rand.New(rand.NewPCG(uint64(seed), 49)), word: fmt.Sprintf("history%dx", seed), now: 1}
 	h.log = append(h.log, fmt.Sprintf("-observer.seed %d -observer.histories 1 -observer.nodes %d", seed, len(s.nodes)))
+	h.crowded = seed%fewestHistories >= 10
 	h.begin()
 	defer h.disconnect()
 	rounds := pick(h, []int{1, 1, 2}) // a second round meets the caches that the first has filled
@@ -65,6 +67,10 @@ func (h *observedHistory) begin() {
 	for _, private := range []bool{false, true} {
 		owner := h.people[2]
 		r := h.createRoom(owner, private)
+		if h.crowded {
+			addCrowd(h.t, h.nodes[0], r.id)
+			h.converge()
+		}
 		for _, u := range h.people {
 			if u != owner && h.chance(80) {
 				h.addMember(r, u)
@@ -80,6 +86,7 @@ func (h *observedHistory) begin() {
 	}
 	h.converge()
 	for _, u := range h.readers() {
+		h.openWatcher(u, "")
 		u.socket, u.live = h.connect(u, h.chance(50), nil, ""), true
 		if h.chance(50) {
 			u.socket.close()
@@ -93,6 +100,7 @@ func (h *observedHistory) readers() []*observedUser { return h.people[:2] }
 
 func (h *observedHistory) disconnect() {
 	for _, u := range h.readers() {
+		u.closeWatcher()
 		if u.live {
 			u.socket.close()
 		}
@@ -118,6 +126,8 @@ func (h *observedHistory) step() {
 	present := slices.DeleteFunc(slices.Clone(h.people), func(u *observedUser) bool { return u.gone })
 	u, other, r := pick(h, present), pick(h, h.people), pick(h, h.rooms)
 	switch n := h.rng.IntN(100); {
+	case h.crowded && h.chance(30):
+		h.crowdStep(u)
 	case h.chance(12):
 		h.personalStep(u, r)
 	case n < 38 || len(h.posts) == 0:
@@ -140,6 +150,7 @@ func (h *observedHistory) step() {
 		h.removeUser(h.people[3], r)
 	}
 	for _, u := range h.readers() {
+		h.readWatcher(u)
 		if u.live {
 			u.socket.call("ping", nil)
 		}
@@ -257,15 +268,7 @@ func (h *observedHistory) changeMessage(u *observedUser, m *observedMessage) {
 	case n < 47:
 		h.write(m.author, "DELETE", path, nil, func(object) { h.remove(m) })
 	case n < 72:
-		emoji := pick(h, []string{"👍", "👍", "🎉"})
-		for _, u := range []*observedUser{u, pick(h, h.people)} {
-			h.write(u, pick(h, []string{"PUT", "PUT", "PUT", "DELETE"}), path+"/reactions/"+url.PathEscape(emoji), nil, func(object) {
-				if m.reactors[emoji] == nil {
-					m.reactors[emoji] = map[*observedUser]bool{}
-				}
-				m.reactors[emoji][u] = true
-			})
-		}
+		h.react(u, m)
 	case n < 80:
 		h.write(h.people[2], "PUT", path+"/pin", nil, nil)
 	case n < 88:
@@ -277,6 +280,19 @@ func (h *observedHistory) changeMessage(u *observedUser, m *observedMessage) {
 		h.markSeen(u, m)
 	case m.removed == 0 || m.removed > m.room.expired: // a repeated nonce returns the first message, unless that has expired
 		h.write(m.author, "POST", "/rooms/"+m.room.id+"/messages", m.request, nil)
+	}
+}
+
+func (h *observedHistory) react(u *observedUser, m *observedMessage) {
+	path := "/rooms/" + m.room.id + "/messages/" + m.id
+	emoji := pick(h, []string{"👍", "👍", "🎉"})
+	for _, u := range []*observedUser{u, pick(h, h.people)} {
+		h.write(u, pick(h, []string{"PUT", "PUT", "PUT", "DELETE"}), path+"/reactions/"+url.PathEscape(emoji), nil, func(object) {
+			if m.reactors[emoji] == nil {
+				m.reactors[emoji] = map[*observedUser]bool{}
+			}
+			m.reactors[emoji][u] = true
+		})
 	}
 }
 

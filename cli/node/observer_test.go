@@ -49,7 +49,7 @@ var (
 const historiesPerSite = 50
 
 // fewestHistories, from seed 0, show something on every way out.
-const fewestHistories = 10
+const fewestHistories = 13
 
 func TestObserver(t *testing.T) {
 	histories := *observedHistories
@@ -101,12 +101,12 @@ func (s *sightings) add(way string, markers int) {
 // check fails if a way out showed nothing: then its silence about deleted content proves nothing.
 func (s *sightings) check(t *testing.T, nodes, histories int) {
 	var counts []string
-	for _, way := range []string{
+	for _, way := range append([]string{
 		"listMessages", "getMessage", "listReplies", "listPins", "getFile", "getRoom", "listMembers", "search", "getActivity", "getInbox", "exportMe",
 		"listReports", "adminListMessages", "WebSocket", "WebSocket resume", "WebSocket history", "Socket.IO", "Socket.IO resume", "Socket.IO history",
-		"getPoll", "getLinkPreview", "digest",
+		"getPoll", "getLinkPreview", "digest", "get", "watcher profile_changed", "watcher resume profile_changed",
 		"MCP list_messages", "MCP search", "getUserData", "push", "webhook", "private webhook", "notification.due", "counts of a blocker",
-	} {
+	}, strings.Split(watchedWays, ",")...) {
 		if counts = append(counts, fmt.Sprint(way, " ", s.markers[way])); s.markers[way] == 0 {
 			t.Errorf("%d nodes: %s showed nothing", nodes, way)
 		}

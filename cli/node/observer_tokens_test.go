@@ -53,6 +53,7 @@ func TestObserverWithLimitedToken(t *testing.T) {
 	s := openObservedSite(t, 1, others)
 	for seed := range testenv.Rounds(8, 24) {
 		h := &observedHistory{observedSite: s, rng: rand.New(rand.NewPCG(uint64(seed), 54)), word: fmt.Sprintf("history%dx", seed), now: 1}
+		h.crowded = seed%3 == 1
 		h.begin()
 		bot := &observedUser{name: "bot-" + h.word, admin: true, only: h.rooms[seed%2]}
 		bot.id = h.must(h.admin, "POST", "/admin/users", object{"username": bot.name, "bot": true, "role": "admin"}).text("id")
@@ -66,13 +67,17 @@ func TestObserverWithLimitedToken(t *testing.T) {
 		}
 		h.addMember(h.rooms[0], bot)
 		bot.socket = h.connect(bot, seed%4 < 2, nil, "")
+		h.openWatcher(bot, "")
 		h.addMember(h.rooms[1], bot)
 		for _, r := range h.rooms {
 			h.must(full, "PATCH", "/rooms/"+r.id+"/preferences", object{"muted": true}) // a notice for the user, not the room
 		}
 		for range 25 {
 			h.step()
-			asBot(func() { bot.socket.call("ping", nil) })
+			asBot(func() {
+				bot.socket.call("ping", nil)
+				h.readWatcher(bot)
+			})
 		}
 		h.now++
 		for _, pattern := range []string{"/rooms", "/rooms?filter=public", "/rooms/{room}/messages"} {
@@ -85,10 +90,11 @@ func TestObserverWithLimitedToken(t *testing.T) {
 			h.readRoutes(bot)
 			h.readTools(bot)
 		})
+		bot.closeWatcher()
 		bot.socket.close()
 		h.disconnect()
 	}
-	for way := range strings.SplitSeq("listRooms,listMessages,search,MCP search,WebSocket,WebSocket resume,Socket.IO,Socket.IO resume", ",") {
+	for way := range strings.SplitSeq("listRooms,listMessages,search,MCP search,WebSocket,WebSocket resume,Socket.IO,Socket.IO resume,get,watcher poll_changed,watcher resume link_preview_changed", ",") {
 		if seen.markers[way] == 0 {
 			t.Errorf("%s showed the token nothing", way)
 		}

@@ -1,0 +1,178 @@
+package node
+
+import (
+	"encoding/json"
+	"fmt"
+	"net/http"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/klatch-chat/klatch/engine/client"
+	"github.com/klatch-chat/klatch/internal/core"
+)
+
+// In a crowded history the first two rooms have 249 silent members, so they are large while at least two
+// people are in them. Each reader also has a watching session, which watches all rooms and people, whether
+// it may see them or not.
+
+// addCrowd adds silent members to a room.
+func addCrowd(t *testing.T, n *node, room string) {
+	id, _ := core.ParseID(room)
+	_, err := (*core.Engine)(n.control.engine).Write(t.Context(), func(b *core.Batch) (err error) {
+		for i := 0; err == nil && i < core.PresenceLimit-1; i++ {
+			name := fmt.Sprint("silent-", i)
+			user := core.DerivedID("crowd", name)
+			if _, missing := b.Store().User(user); missing != nil {
+				err = b.Append(&core.Event{Kind: core.KindUserCreated, User: user, Payload: &core.UserCreated{Username: name, Bot: true}})
+			}
+			err = core.FirstError(err, b.SetRole(id, user, core.RoleMember, user))
+		}
+		return err
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
+// watchOf returns what a user watches. The second reader has no room on screen, so their folds wait.
+func (h *observedHistory) watchOf(u *observedUser) (w client.Watch) {
+	if s := h.stranger; s != nil {
+		w.Members, w.Users = []string{s.room.id}, []string{s.id}
+	}
+	for _, r := range h.rooms[:min(7, len(h.rooms))] {
+		w.Members = append(w.Members, r.id)
+	}
+	for _, p := range h.people {
+		w.Users = append(w.Users, p.id)
+	}
+	if w.Rooms = w.Members; u == h.people[1] {
+		w.Rooms, w.Members = nil, nil
+	}
+	return w
+}
+
+// openWatcher opens a user's watching session, or resumes it. It takes no random numbers.
+func (h *observedHistory) openWatcher(u *observedUser, cursor string) {
+	if !h.crowded {
+		return
+	}
+	u.closeWatcher()
+	s := h.dial(h.now%len(h.nodes), u, false)
+	s.watching, s.resuming = true, cursor != ""
+	s.send("", object{"type": "hello", "token": u.token, "cursor": cursor, "watch": h.watchOf(u)})
+	u.watcher = s
+	h.readWatcher(u)
+	s.resuming = false
+}
+
+// readWatcher judges what has arrived. The frame watch also brings the folds of watched rooms.
+func (h *observedHistory) readWatcher(u *observedUser) {
+	if u.watcher == nil {
+		return
+	}
+	if response := u.watcher.call("watch", object{"watch": h.watchOf(u)}); parseObject(response).text("type") != "ack" && u.only == nil {
+		h.t.Fatalf("watch: %s", response)
+	}
+}
+
+func (u *observedUser) closeWatcher() {
+	if u.watcher != nil {
+		u.watcher.close()
+	}
+}
+
+// crowdStep causes the frames that only watching sessions receive. The next step may outdate them.
+func (h *observedHistory) crowdStep(u *observedUser) {
+	r := pick(h, h.rooms[:2])
+	if h.post(u, r, pick(h, h.people)); len(r.messages) > 0 {
+		h.react(u, pick(h, r.messages))
+	}
+	h.setStatus(u)
+}
+
+// judgeWatched checks what markers cannot show of a watching session's frames.
+func (h *observedHistory) judgeWatched(v sight, text []byte) {
+	o := parseObject(text)
+	kind, m := o.text("type"), h.messages[o.text("id")]
+	h.seen.add(v.way+" "+kind, 1)
+	if v.reader.guest {
+		h.seen.add("guest "+v.way+" "+kind, 1)
+	}
+	if v.reader.only != nil && (o["profile"] != nil || o["preview"] != nil || o["votes"] != nil) {
+		h.violation(v, text, "a limited token may not request this")
+	}
+	switch kind {
+	case "profile_changed":
+		if len(o.child("profile")) > 0 && h.blocked(v, h.users[o.text("user")]) {
+			h.violation(v, text, "the profile of a blocked user")
+		}
+	case "poll_results":
+		most := 0
+		for _, u := range m.voters {
+			if !h.blocked(v, u) {
+				most++
+			}
+		}
+		if o.number("voters") > most || int(o["votes"].([]any)[0].(float64)) > most {
+			h.violation(v, text, "the totals include a blocked user")
+		}
+		fallthrough
+	case "reaction_count", "message_details":
+		if why := h.forbids(v, &marker{room: m.room, message: m}); why != "" {
+			h.violation(v, text, "the frame %s", why)
+		}
+	}
+}
+
+// readByGet repeats a request as a frame, which must be refused if the request was.
+func (h *observedHistory) readByGet(v sight, path string, allowed bool) {
+	if v.reader.watcher == nil {
+		return
+	}
+	text := v.reader.watcher.exchange("get", object{"paths": []string{path}})
+	response := parseObject(text).list("responses")[0]
+	if response.number("status") == http.StatusOK && !allowed {
+		h.violation(v, text, "get returns %s, which HTTP refuses", path)
+	}
+	body, _ := json.Marshal(response["body"])
+	h.judge(v, body)
+	h.seen.add("get", len(markerPattern.FindAll(body, -1)))
+}
+
+// watchedWays must show something to members and to guests.
+const watchedWays = "watcher message_details,watcher link_preview,watcher reaction_count,watcher poll_results," +
+	"watcher resume link_preview,watcher resume reaction_count,watcher resume poll_results"
+
+// Random histories need users who create rooms, so app mode has a fixed one. A buyer must not learn the
+// later name of a member who has left, nor a status from before app mode. Without app mode they learn both.
+func TestObserverInAppMode(t *testing.T) {
+	t.Parallel()
+	for _, mode := range []string{"on", "off"} {
+		s := openAppSite(t, values{"app-mode": "off"})
+		room, former := s.do(s.buyer, "GET", orderRoom, nil, 200).text("id"), s.jwt("former", time.Now())
+		addCrowd(t, s.node, room)
+		parent := s.do(former, "POST", orderRoom+"/messages", object{"body": "a question for @former"}, 201)
+		user, cursor := parent.text("user"), s.node.control.engine.Position().Cursor()
+		s.do(former, "PATCH", "/me/profile", object{"status": "private status"}, 204)
+		s.start(values{"app-mode": mode})
+		s.operate("DELETE", "/admin/rooms/"+room+"/members/"+user, nil, 204)
+		s.operate("PATCH", "/admin/users/"+user, object{"display_name": "later name"}, 200)
+
+		var frames strings.Builder
+		c, err := client.Dial(t.Context(), client.Config{
+			URL: s.node.public.URL(), Token: s.buyer, Cursor: cursor, OnEvent: func(e client.Event) { frames.Write(e.Data) },
+			Watch: &client.Watch{Rooms: []string{room}, Members: []string{room}, Users: []string{user}},
+		})
+		s.check(err)
+		s.check(c.Presence(t.Context(), "online")) // waits for the end of the replay
+		s.do(s.seller, "POST", orderRoom+"/messages", object{"body": "ask @former", "reply_to": parent.text("id")}, 201)
+		_, err = c.Ping(t.Context())
+		s.check(core.FirstError(err, c.Close()))
+		for text, want := range map[string]bool{"a question": true, "private status": mode == "off", "later name": mode == "off"} {
+			if strings.Contains(frames.String(), text) != want {
+				t.Errorf("app mode %s: the frames have %q: %v\n%s", mode, text, !want, &frames)
+			}
+		}
+	}
+}
