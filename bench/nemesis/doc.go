@@ -82,6 +82,12 @@
 // One user blocks another, who keeps mentioning them. In the end no node may show that in the blocker's
 // counts or activity (blocks.go).
 //
+// # Watching
+//
+// Members react, vote, block and are removed in a room that crosses 250 members in both directions
+// (crowd.go). Three watching clients keep its totals from frames alone, cut their connections at random
+// frames, and resume on any node. After each round their totals must equal a fresh read.
+//
 // # Imports
 //
 // In the first third of a run, an operator imports a growing Slack export on a random node during each
@@ -110,7 +116,7 @@
 //
 // Power loss: a killed process leaves its page cache (storage's crash tests have
 // that). Rooms that users come to and leave while others post: a post and
-// a join on two nodes have no order. Socket.IO and long-polling. Disks that lie.
+// a join on two nodes have no order. Socket.IO and long-polling. Disks that lie. Mixed versions.
 // Buckets that lose objects. Brokers that lose power, or several disks. A write of a file that fails
 // halfway: for files, a full disk only reports that it has no space.
 package nemesis

@@ -23,6 +23,8 @@ type History struct {
 	leaks        []string // access that a node should have refused
 	privatePosts int      // that were acknowledged
 
+	crowd crowdHistory
+
 	badBlocks    []string
 	blockedPosts int // that were acknowledged
 

@@ -64,6 +64,7 @@ func (r *Result) crimes(b *strings.Builder) {
 	fmt.Fprintf(b, "%d files were checked on every node, and %d searches against the write before them. ", v.files, v.searches)
 	fmt.Fprintf(b, "%d posts went to private rooms by claims. ", r.History.privatePosts)
 	fmt.Fprintf(b, "%d deleted messages were replayed, and a blocked user posted %d times. ", r.Verdict.deletedReplays, r.History.blockedPosts)
+	fmt.Fprintf(b, "Watching clients were cut %d times and received %d folds; %d of their totals were compared. ", r.History.crowd.cuts, r.History.crowd.folds, r.History.crowd.compared)
 	fmt.Fprintf(b, "%d streamed replies were finished, and %d interrupted. ", r.History.streamed, r.History.interrupted)
 	fmt.Fprintf(b, "%d mentions had to notify, and %d notifications were repeated. ", r.History.mentions, r.History.repeatedPushes)
 	if h := r.History.erasure; h.orders > 0 {

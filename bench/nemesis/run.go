@@ -58,6 +58,7 @@ type run struct {
 	receiver  *receiver  // nil: the binary has no webhooks
 	archivist *archivist // nil: it cannot erase
 	migrator  *migrator  // nil: it cannot import
+	crowd     *crowd     // empty if it has no polls
 	users     []*user
 	sessions  []*session // of every user, which the user writes through
 	seconds   []*session // of some users, who only listen with it
@@ -102,6 +103,12 @@ func (r *run) run(ctx context.Context) (*Answers, error) {
 			return nil, fmt.Errorf("add a guest with a second factor: %w", err)
 		}
 	}
+	r.crowd = &crowd{shop: shop{r.fleet, r.rec}}
+	if r.fleet.profiles { // polls are of the same release
+		if err := r.crowd.open(ctx); err != nil {
+			return nil, fmt.Errorf("fill a large room: %w", err)
+		}
+	}
 	if err := r.warden.open(ctx, r.fleet, r.users); err != nil {
 		return nil, fmt.Errorf("open the rooms: %w", err)
 	}
@@ -112,6 +119,8 @@ func (r *run) run(ctx context.Context) (*Answers, error) {
 	if err := r.connect(ctx); err != nil {
 		return nil, fmt.Errorf("open a session: %w", err)
 	}
+	stopViewers := r.crowd.watch(ctx)
+	defer stopViewers()
 	working, stop := context.WithCancel(ctx)
 	defer stop()
 	var work sync.WaitGroup
@@ -131,6 +140,9 @@ func (r *run) run(ctx context.Context) (*Answers, error) {
 	if r.fleet.guests {
 		work.Go(func() { visitor.work(working) })
 	}
+	if r.fleet.profiles {
+		work.Go(func() { r.crowd.work(working) })
+	}
 	r.torment(ctx)
 	stop()
 	work.Wait()
@@ -141,6 +153,8 @@ func (r *run) run(ctx context.Context) (*Answers, error) {
 		r.last(b.removeLimit(ctx))
 	}
 	r.last(r.warden.converge(ctx, r.fleet))
+	r.crowd.audit(ctx, true)
+	stopViewers()
 	if r.migrator != nil {
 		r.last(r.migrator.settle(ctx))
 		r.progress("imported")
@@ -225,6 +239,8 @@ func (r *run) torment(ctx context.Context) {
 		if r.round(ctx, strikes, round) != nil {
 			failed++
 			r.last(strikes.revive(ctx))
+		} else {
+			r.crowd.audit(ctx, false)
 		}
 		if done += len(round.faults); failed >= failuresTaken || ctx.Err() != nil {
 			return
