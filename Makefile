@@ -392,13 +392,14 @@ bench-compare: build bin/compare
 
 # The working tree against the last release, in small rooms and in a large one, at a low
 # and a high load, and in pairs for long enough to include flushes. It fails on a clear
-# regression. It takes five to six minutes on an idle machine.
+# regression. Then a small company must keep its bounds. It takes seven minutes on an idle machine.
 BASELINE ?= $(lastword $(RELEASED))
 
-bench-guard: bin/compare
+bench-guard: build bin/compare
 	@bin/compare --no-regression --baseline $(BASELINE) --servers klatch,baseline --senders 5 --rounds 5 --duration 2s \
 		rooms@4000 rooms@45000 hall@30000 hall@600000
 	bin/compare --no-regression --baseline $(BASELINE) --servers klatch,baseline --stored 200000 --rounds 3 --duration 18s pairs@5000
+	bin/klatch bench company --users 1000 --messages 100000 --length 0.25
 
 # Every fuzz target of every package of both modules for FUZZTIME, one after the other. A target
 # that fails prints its log and the others still run. Go before 1.27 now and then

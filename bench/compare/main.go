@@ -140,6 +140,9 @@ func run(args []string, out, progress io.Writer) error {
 	if len(args) > 0 && args[0] == "files" {
 		return uploads(ctx, args[1:], out, progress)
 	}
+	if len(args) > 0 && args[0] == "company-nats" {
+		return companyOnNATS(ctx, args[1:], out, progress)
+	}
 	if len(args) > 0 && args[0] == "plot" {
 		return plot(args[1:], out)
 	}
@@ -173,7 +176,7 @@ func parse(args []string, messages io.Writer) (o options, err error) {
 	f.StringVar(&o.files.uWebSockets, "uwebsockets", "bench/compare/uwebsockets", "`DIRECTORY` of the uWebSockets server")
 	f.Usage = func() {
 		fmt.Fprintf(messages, "usage: compare [flags] [SCENARIO ...]\n       compare plot [--time] RESULTS.json ...\n"+
-			"       compare search|files [flags]\n\nscenarios: %s\n"+
+			"       compare search|files|company-nats [flags]\n\nscenarios: %s\n"+
 			"  pairs@5000 is pairs at 5,000 posts a second, but rooms@45000 and hall@45000 are 45,000 deliveries a second;\n"+
 			"  pairs-max@5000 and rooms-max@45000 begin their search there\nservers:\n", namesOf(scenarios(options{})))
 		for _, c := range contenders {

@@ -43,6 +43,10 @@ func scenarios(o options) (all []scenario) {
 		highest.Duration = curve.Duration
 		all = append(all, scenario{Name: name, config: c}, scenario{Name: name + "-max", config: highest}, scenario{Name: name + "-curve", config: curve})
 	}
+	// A post to a whole company, once a second.
+	everybody := bench.Scenarios["hall"]
+	everybody.Users, everybody.Senders, everybody.Rate, everybody.Duration = 10_000, 1, 1, cmp.Or(o.duration, everybody.Duration)
+	all = append(all, scenario{Name: "everybody", config: everybody})
 	if o.files.tls {
 		return all
 	}
@@ -72,7 +76,9 @@ func (s scenario) fits(c contender) bool {
 // choose returns the scenarios of these names, or all but the curves and community, which take long.
 func choose(all []scenario, names []string) (list []scenario, err error) {
 	if len(names) == 0 {
-		return slices.DeleteFunc(all, func(s scenario) bool { return s.config.Kind == bench.Curve || s.Name == "community" }), nil
+		return slices.DeleteFunc(all, func(s scenario) bool {
+			return s.config.Kind == bench.Curve || s.Name == "community" || s.Name == "everybody"
+		}), nil
 	}
 	for _, name := range names {
 		name, rate, hasRate := strings.Cut(name, "@")

@@ -73,7 +73,7 @@ func TestUsage(t *testing.T) {
 		"--servers baseline":             "the server baseline needs --baseline with a binary or a commit",
 		"--rates 4k":                     `invalid value "4k" for flag -rates`,
 		"--rounds 0":                     "--rounds must be at least 1",
-		"--servers bare nothing":         "there is no scenario \"nothing\"; the scenarios are pairs, pairs-max, pairs-curve, rooms, rooms-max, rooms-curve, hall, hall-max, hall-curve, storm, readers, community, newest-page, newest-page-gzip, newest-page-revalidated",
+		"--servers bare nothing":         "there is no scenario \"nothing\"; the scenarios are pairs, pairs-max, pairs-curve, rooms, rooms-max, rooms-curve, hall, hall-max, hall-curve, storm, readers, community, everybody, newest-page, newest-page-gzip, newest-page-revalidated",
 		"--servers bare --flag nonsense": "flag provided but not defined",
 	} {
 		var out, progress strings.Builder
