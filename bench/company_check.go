@@ -83,7 +83,7 @@ func (p *webPage) delivered(data []byte) {
 			return
 		}
 	}
-	if t != nil || !p.replaying {
+	if t != nil || p.owedFrom > 0 { // only a page with a cache receives seeded messages
 		p.shard.fail("a page received a message that it should not: %s", upTo(data, 200))
 	}
 }
@@ -103,9 +103,14 @@ func (p *webPage) display(m *membership, t *trackedPost) {
 	}
 }
 
-// undelivered counts the missing deliveries of the acknowledged posts that are not checked yet.
+// undelivered counts the missing deliveries of the night, and of the acknowledged posts since the last phase.
 func (r *companyRun) undelivered() (n int) {
 	r.eachShard(func(s *shard) {
+		for _, p := range s.pages {
+			for i := range p.rooms {
+				n += len(p.rooms[i].owed)
+			}
+		}
 		for number := r.checked + 1; number <= r.posted.Load(); number++ {
 			t := r.postNumbered(number)
 			if t == nil || !t.acked.Load() {
@@ -119,6 +124,18 @@ func (r *companyRun) undelivered() (n int) {
 		}
 	})
 	return n
+}
+
+// forgetUndelivered keeps a loss out of later phases.
+func (r *companyRun) forgetUndelivered() {
+	r.checked = r.posted.Load()
+	r.eachShard(func(s *shard) {
+		for _, p := range s.pages {
+			for i := range p.rooms {
+				p.rooms[i].owed = nil
+			}
+		}
+	})
 }
 
 // totals is what a page shows of the run's subject.

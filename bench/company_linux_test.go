@@ -102,10 +102,10 @@ func TestCompanyDetectsFaults(t *testing.T) {
 	}
 	everybody := r.pages[:r.size]
 	all(everybody, func(p *webPage, at int64) { p.load(at, p.client.Index >= 7) })
-	replays := company.Phase{Problems: map[string]int{}}
-	if r.collect(&replays); replays.Problems[company.Lost] == 0 {
+	if r.undelivered() == 0 {
 		t.Error("a gap in a replay went unnoticed")
 	}
+	r.forgetUndelivered()
 
 	all(everybody[:1], func(p *webPage, at int64) {
 		r.subject.Store(p.publish(&task{action: company.Post, at: at, room: p.hall(), text: "news"}))

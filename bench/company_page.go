@@ -104,10 +104,6 @@ func (p *webPage) opened() {
 	}
 	p.live, p.liveAt = true, p.run.since()
 	p.shard.observe(company.Openings, p.opening.action, p.liveAt-p.opening.at)
-	for i := range p.rooms {
-		p.shard.problems[company.Lost] += len(p.rooms[i].owed)
-		p.rooms[i].owed = nil
-	}
 	waiting := p.whenLive
 	p.opening, p.whenLive = nil, nil
 	for _, f := range waiting {
@@ -218,7 +214,8 @@ func (p *webPage) receive(kind, data []byte) {
 	case "ready":
 		p.ready(data)
 	case "checkpoint":
-		p.cursor, p.replaying = append(p.cursor[:0], text(after(data, `"cursor":"`))...), false
+		p.cursor = append(p.cursor[:0], text(after(data, `"cursor":"`))...)
+		p.replaying = bytes.Contains(data, []byte(`"catching_up":true`))
 		p.opened()
 	case "reset":
 		p.shard.fail("%s", data)

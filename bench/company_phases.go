@@ -264,7 +264,8 @@ func (r *companyRun) measure(name string, play func(*company.Phase) error) error
 		p.Problems[company.Lost] = r.undelivered()
 		return p.Problems[company.Lost] == 0 || err != nil
 	})
-	r.checked, p.Seconds, p.GeneratorCPU = r.posted.Load(), time.Since(begun).Seconds(), ownCPU()-own
+	r.forgetUndelivered()
+	p.Seconds, p.GeneratorCPU = time.Since(begun).Seconds(), ownCPU()-own
 	for i, n := range r.nodes {
 		cpu, mib := n.usage()
 		p.NodeCPU[i], p.PeakMiB = cpu-p.NodeCPU[i], append(p.PeakMiB, mib)
