@@ -97,13 +97,17 @@ func (l memoryLimit) caches(wanted int64, explicit bool, log *slog.Logger) int64
 // excludeCaches lowers a soft limit that apply has set by the caches that the runtime does not
 // count: with cgo, Pebble allocates its block cache and memtables with malloc.
 func excludeCaches(caches int64) {
-	info, ok := debug.ReadBuildInfo()
-	if !ok || !slices.Contains(info.Settings, debug.BuildSetting{Key: "CGO_ENABLED", Value: "1"}) {
+	if !hasCgo() {
 		return
 	}
 	if soft := debug.SetMemoryLimit(-1); os.Getenv("GOMEMLIMIT") == "" && soft < math.MaxInt64 {
 		debug.SetMemoryLimit(max(soft-caches/3*2, soft/2))
 	}
+}
+
+func hasCgo() bool {
+	info, ok := debug.ReadBuildInfo()
+	return ok && slices.Contains(info.Settings, debug.BuildSetting{Key: "CGO_ENABLED", Value: "1"})
 }
 
 // mebibytes formats a size as --memory accepts it.
