@@ -63,7 +63,7 @@ func (s *Store) readMarker(room, user engine.ID) (engine.ID, error) {
 
 // UnreadAfter is Unread as if the user had read up to a message. It is not cached.
 func (s *Store) UnreadAfter(room, user, marker engine.ID) (u engine.Unread, err error) {
-	if u.LastRead, err = s.readMarker(room, user); err != nil {
+	if u.LastRead, err = s.Marker(room, user); err != nil {
 		return u, err
 	}
 	if marker.Compare(u.LastRead) > 0 {
