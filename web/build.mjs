@@ -38,12 +38,15 @@ const plainImports = {
   load: (id) => (id === "\0vite/preload-helper.js" ? "export const __vitePreload = (load) => load();" : null),
 };
 
+/** Lets V8 compile all functions while the script downloads, and not each on the main thread at its first call. */
+const compileHint = "//# allFunctionsCalledOnLoad\n";
+
 /** Terser makes the first script about 1 % smaller than Vite's minifier alone. It is too slow to run on every chunk. */
 const smallFirstScript = {
   name: "small-first-script",
   async generateBundle(_, bundle) {
     for (const chunk of Object.values(bundle)) {
-      if (chunk.name === "app" && chunk.code) chunk.code = (await minify(chunk.code, { module: true, compress: { passes: 2 } })).code;
+      if (chunk.name === "app" && chunk.code) chunk.code = compileHint + (await minify(chunk.code, { module: true, compress: { passes: 2 } })).code;
     }
   },
 };

@@ -2,9 +2,12 @@ package web_test
 
 import (
 	"fmt"
+	"strings"
 	"testing"
 
 	"github.com/chromedp/chromedp"
+
+	"github.com/klatch-chat/klatch/web/browsertest"
 )
 
 const setVisibility = `Object.defineProperty(document, "visibilityState", { value: %q, configurable: true });
@@ -94,5 +97,7 @@ func TestLargeRoom(t *testing.T) {
 	a.call("DELETE", messages+"/"+last+"/reactions/👍", nil, nil)
 	bob.Run(chromedp.Navigate(door.url() + "/#/room/" + room))
 	bob.Until("correct its cache", reactions, "👍1 true")
-	bob.Until("not have read the history", `paths().every((p) => !p.includes("/messages?"))`)
+	if sent := browsertest.Value[string](bob.Window, `JSON.stringify(sent)`); strings.Contains(sent, "/messages?") {
+		t.Errorf("the page has read the history instead of resuming: %s", sent)
+	}
 }

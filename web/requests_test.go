@@ -124,8 +124,8 @@ func TestRequests(t *testing.T) {
 	w.hasSent("back in the first room", "watch")
 
 	w.Eval(`socket.close()`)
-	for _, path := range w.hasSent("after a resume", "hello", "get", "activity") {
-		if name, _, _ := strings.Cut(path, "?"); !slices.Contains([]string{"/me/rights", "/people", "/inbox", "/rooms/" + room + "/members"}, name) {
+	for _, path := range w.hasSent("after a resume", "hello", "get") {
+		if name, _, _ := strings.Cut(path, "?"); !slices.Contains([]string{"/me/rights", "/people", "/inbox", "/rooms/" + room + "/rights", "/rooms/" + room + "/members"}, name) {
 			t.Errorf("read %s, whose changes are replayed", path)
 		}
 	}

@@ -44,13 +44,13 @@ new MutationObserver((_, me) => {
 
 // marks are the milliseconds from the navigation to what a start is made of.
 type marks struct {
-	Response, Script, Parsed, Me, Ready, Page, Drawn, Shown float64
+	Response, Script, Parsed, Drawn, Shown float64
 }
 
 const readMarks = `JSON.stringify((() => {
 	const nav = performance.getEntriesByType("navigation")[0];
 	const end = (part) => performance.getEntriesByType("resource").find((r) => r.name.includes(part))?.responseEnd ?? 0;
-	return { response: nav.responseEnd, script: end("/app-"), parsed: nav.domInteractive, me: end("/me"), page: end("/messages?"), drawn: marks.drawn, shown: marks.shown };
+	return { response: nav.responseEnd, script: end("/app-"), parsed: nav.domInteractive, drawn: marks.drawn, shown: marks.shown };
 })())`
 
 // TestStarts measures how long it takes until messages are visible.

@@ -12,7 +12,7 @@ import { http } from "./state/http.ts";
 import { followPreferences, notifying } from "./state/preferences.ts";
 import { followRoute, parseRoute, roomHref } from "./state/route.ts";
 import "./style/index.css";
-import { withNextFrame } from "./ui/next-frame.ts";
+import { afterPaint, withNextFrame } from "./ui/next-frame.ts";
 import { toast } from "./ui/toast.tsx";
 
 const spoken = loadWords().then(() => {
@@ -22,9 +22,11 @@ const spoken = loadWords().then(() => {
 followPreferences();
 
 // Who was not here before will sign in, most likely: the form loads while the server is asked.
-if (!lastUser()) void import("./features/auth/sign-in.tsx").catch(() => undefined);
+if (!lastUser() && !location.hash.startsWith("#/room/")) void import("./features/auth/sign-in.tsx").catch(() => undefined);
 
 const chat = new Chat(toast, withNextFrame, { url: http.url, http });
+let painted: () => void;
+chat.painted = new Promise<void>((done) => (painted = done));
 
 let notifier: Notifier | undefined;
 /** Runs something once the notifier has loaded. Offline it may not, and the next call tries again. */
@@ -71,10 +73,11 @@ let known = false; // a change of user passes two phases, and a second rendering
 effect(() => {
   if (known || chat.phase.value === "starting") return;
   known = true;
-  void spoken.then(() => {
+  void Promise.all([spoken, chat.firstPage]).then(() => {
     const root = document.getElementById("app")!;
     root.replaceChildren();
     render(<App chat={chat} />, root);
+    afterPaint(painted);
   });
 });
 

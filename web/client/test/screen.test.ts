@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { FakeServer, wait } from "./fake-server.ts";
-import { me, page } from "./make.ts";
+import { me, message, page } from "./make.ts";
 
 beforeEach(() => void vi.useFakeTimers());
 
@@ -51,6 +51,20 @@ test("a timeline is watched before it is read, takes totals, and stays watched a
   stop();
   await wait(10);
   expect(server.socket.sent.map((f) => [f.type, f["watch"]])).toEqual([["hello", { rooms: ["R"] }], ["watch", {}]]);
+});
+
+test("a resume requests the activity only if its replay has a reply", async () => {
+  const server = await connect();
+  server.onFrame = () => ({ type: "ack", items: [], next: null, rooms: [] });
+  server.client.activity.subscribe(() => undefined);
+  await wait(2000);
+  for (const [more, want] of [[{}, ["hello"]], [{ reply_to: "01" }, ["hello", "activity"]]] as const) {
+    await server.disconnect();
+    await server.accept({ watching: true, resumed: true });
+    server.emit({ type: "message", ...message("02", more), author: { ...me, id: "OTHER" } }, { type: "checkpoint", cursor: "c2" });
+    await wait(2000);
+    expect(server.socket.sent.map((f) => f.type)).toEqual(want);
+  }
 });
 
 test("reads share frames of up to 32 paths, and a search has its own", async () => {

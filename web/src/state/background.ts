@@ -1,8 +1,8 @@
 // The parts of the client that have nothing to do before the first connection. This chunk loads during the handshake.
 
 import type { Notice, Rights, Room } from "@klatch/client";
-import { ActivityLoader, BlockLoader, InboxLoader, Reading, type ClientCore } from "@klatch/client/core";
-import { computed } from "@preact/signals";
+import { ActivityLoader, BlockLoader, InboxLoader, largeRoom, Reading, type ClientCore } from "@klatch/client/core";
+import { computed, effect } from "@preact/signals";
 import type { Drafts } from "../offline/drafts.ts";
 import { rememberBlocked } from "../offline/last-session.ts";
 import { followCategories } from "./categories-loader.ts";
@@ -27,6 +27,12 @@ export function startBackground(core: ClientCore, { open, listsMembers }: RoomAc
   followDeadEdits(core, drafts);
   core.members.received = (page, since) => core.part(Colleagues).addMembers(page, since);
   core.part(MemberLists).follow(computed(() => (listsMembers.value ? open.value : "")));
+  // Without the list, a small room still needs its members once: to tell namesakes apart, and to name a direct room.
+  const small = computed(() => {
+    const r = core.store.rooms.get(open.value);
+    return core.store.connection.value === "online" && !listsMembers.value && r?.role && r.members <= largeRoom ? r.id : "";
+  });
+  effect(() => void (small.value && core.store.gate.run(() => small.peek() && core.members.need(small.peek()), small)));
   const details = core.part(MessageDetails);
   core.history.requested = (page) => details.expect(page);
 }

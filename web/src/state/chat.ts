@@ -56,6 +56,10 @@ export class Chat {
   readonly newVersion = signal(false);
   /** The server's text for why the last session was refused. The sign-in page explains it if it is a ban. */
   readonly refusal = signal("");
+  /** Resolves when a start without a cache has its messages. One rendering with them is faster than two. */
+  firstPage: Promise<unknown> | undefined;
+  /** Resolves when the first frame is painted. The background waits for that. */
+  painted: Promise<unknown> = Promise.resolve();
   private cache: OfflineCache | null = null;
   private ending: Promise<boolean> | null = null;
   private starting: Promise<void> | null = null;
@@ -340,8 +344,9 @@ export class Chat {
     const { client } = this;
     effect(() => this.noteAnswer());
     client.on("ready", (n) => {
+      if (n.rooms.some((r) => r.id === this.wanted)) this.firstPage = Promise.race([this.history.newest(this.wanted), new Promise((done) => setTimeout(done, askAfter))]);
       this.enter(n.user);
-      const started = background().then(({ connected, startBackground, startReading, watchActivity }) => {
+      const started = this.painted.then(background).then(({ connected, startBackground, startReading, watchActivity }) => {
         if (!this.activity.peek()) {
           this.reading.value = startReading(client.core, (room, id) => this.cache?.tell({ kind: "read", room, id }));
           startBackground(client.core, this.rooms, this.drafts);
@@ -359,7 +364,7 @@ export class Chat {
     };
     client.on("room_created", (r) => void (r.direct && this.members.load(r.id)));
     client.on("status", (status) => {
-      if (status === "connecting") void background().catch(() => undefined); // `ready` tries again
+      if (status === "connecting") void this.painted.then(background).catch(() => undefined); // `ready` tries again
       if (status !== "online") return;
       this.showAgain();
     });

@@ -1,14 +1,16 @@
 // Keeps the member list on screen current. Presence and statuses arrive only while a list is watched, so it loads
 // whenever watching begins. The last few small rooms stay watched: a return to one then costs no request.
 
+import type { Notice } from "@klatch/client";
 import { largeRoom, type ClientCore, type Part } from "@klatch/client/core";
-import { computed, effect, untracked, type ReadonlySignal } from "@preact/signals";
+import { computed, effect, signal, untracked, type ReadonlySignal } from "@preact/signals";
 
 const maxWatched = 8;
 const lifetime = 600_000; // no event says that an account was disabled
 
 export class MemberLists implements Part {
   private readonly watched = new Map<string, { stop: () => void; loadedAt: number }>(); // by room, the latest last
+  private readonly resets = signal(0);
 
   constructor(private readonly core: ClientCore) {}
 
@@ -17,6 +19,7 @@ export class MemberLists implements Part {
     const { store } = this.core;
     const joined = computed(() => (store.rooms.get(room.value)?.role ? room.value : ""));
     return effect(() => {
+      void this.resets.value;
       const id = joined.value;
       const live = store.connection.value === "online" && !store.hidden.value;
       if (!live) this.clear();
@@ -53,7 +56,9 @@ export class MemberLists implements Part {
     this.watched.delete(room);
   }
 
-  apply(): void {}
+  apply(n: Notice): void {
+    if (n.type === "reset") this.resets.value++;
+  }
 
   clear(): void {
     for (const room of this.watched.keys()) this.drop(room);

@@ -4,7 +4,6 @@ import { hasCode, ServerError, type Rights } from "@klatch/client";
 import type { ClientCore } from "@klatch/client/core";
 import { computed, effect, signal, untracked, type ReadonlySignal } from "@preact/signals";
 import { remember } from "../offline/local-storage.ts";
-import { mayHaveMissed } from "./missed.ts";
 import { knownRights, type KnownRights } from "./rights.ts";
 
 const retryDelay = 3000;
@@ -21,7 +20,8 @@ export function followRights({ store, api, events }: ClientCore, open: ReadonlyS
     current.clear();
     changes.value++;
   };
-  events.on("event", (n) => (n.type === "community_changed" || mayHaveMissed(n)) && outdate());
+  // The server may have restarted with other flags, which no replay tells.
+  for (const type of ["ready", "reset", "community_changed"] as const) events.on(type, outdate);
   events.on("room_removed", ({ id }) => set(id));
   events.on("room_updated", ({ id }) => {
     current.delete(id);
@@ -52,15 +52,9 @@ export function followRights({ store, api, events }: ClientCore, open: ReadonlyS
       try {
         const { rights, post_in_ms, banned, ...facts } = await api.request<Rights>("GET", room ? `/rooms/${room}/rights` : "/me/rights");
         if (!wanted) return;
-        const before = knownRights.peek()[room];
         current.set(room, basis);
         const closed = facts.alone && facts.alone !== "notes"; // nobody would read a post
         set(room, { ...facts, rights: closed ? rights.filter((right) => right !== "post") : rights, ...(post_in_ms && { postAt: Date.now() + post_in_ms }), ...(banned && { banned }) });
-        // The server may have restarted with other flags.
-        if (!room && before && before !== knownRights.peek()[""] && store.watching) {
-          current.clear();
-          updates.value++;
-        }
         const r = store.rooms.peek(room);
         if (r && room === open.peek() && !r.archived && (r.direct ? !rights.includes("post") || facts.alone === "disabled" : !r.role && !rights.includes("join"))) timer = setTimeout(() => void ask(), recheckDelay);
       } catch (e) {

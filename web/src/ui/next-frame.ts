@@ -22,6 +22,9 @@ export function withNextFrame(change: () => void): void {
   }
 }
 
+/** Calls a function once the next frame is on screen. */
+export const afterPaint = (then: () => void): void => onFrame(() => setTimeout(onFrame, 0, then));
+
 function onFrame(draw: () => void): void {
   const now = (): void => {
     cancelAnimationFrame(frame);

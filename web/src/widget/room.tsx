@@ -1,7 +1,7 @@
 // One conversation: a header, and the page's timeline and composer.
 
 import { hasCode, ownCounts, type Room } from "@klatch/client";
-import { watchKey } from "@klatch/client/core";
+import { largeRoom, watchKey } from "@klatch/client/core";
 import { signal } from "@preact/signals";
 import { useEffect, useLayoutEffect, useMemo, useRef } from "preact/hooks";
 import { followDrops } from "../features/files/attach.ts";
@@ -55,7 +55,7 @@ function OpenRoom({ room: r, back }: { room: Room; back: RoomProps["back"] }) {
     return new MessageListController(chat, id, { unread, isPresented: () => true, partner: () => partnerOf(id) });
   }, []);
   const online = store.connection.value === "online";
-  useEffect(() => void (online && !store.watching && chat.members.load(id)), [online]);
+  useEffect(() => void (online && (!store.watching || r.members <= largeRoom) && chat.members.need(id)), [online]);
   useLayoutEffect(() => client.watch({ rooms: [id] }), []);
   useLayoutEffect(() => background.value?.watchRoom(id), [background.value]);
   useLayoutEffect(() => followDrops(pane.current!), []);

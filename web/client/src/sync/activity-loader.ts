@@ -58,6 +58,7 @@ export class ActivityLoader implements Part {
   private size = pageSize; // how many entries are wanted
   private outdated = true;
   private deferred = false; // it is outdated, and waits for the user's next action
+  private resuming = false; // the list is from before a resume, whose replay has had no reply so far
   private previous: Notice | undefined;
   private during: Notice[] | null = null; // the events since the running request began
   private generation = 0; // counts calls of `clear`
@@ -192,7 +193,14 @@ export class ActivityLoader implements Part {
     this.previous = n;
     this.during?.push(n);
     if ((n.type === "message" || (n.type === "message_edited" && !holds(list, n.id))) && blocked.peek().has(n.user)) return;
-    if (this.canWait(n)) this.defer();
+    if (n.type === "ready") this.resuming = n.resumed && n.watching === true;
+    if (this.resuming && n.type === "message" && n.reply_to && !this.core.store.live.peek()) {
+      // A replay lacks `activity_changed`, so the user may follow this thread.
+      this.resuming = false;
+      this.outdated = true;
+      this.schedule(coalesceFor);
+    } else if (this.resuming && n.type === "ready") this.schedule(0);
+    else if (this.canWait(n)) this.defer();
     else if (isOutdatedBy(list, n, previous, myId) || this.repairsMarker(n)) {
       const mayConcernAll = (n.type === "message" && n.everyone) || n.type === "message_edited" || n.type === "message_deleted";
       const spread = mayConcernAll && n.user !== myId ? Math.min(rooms.peek(n.room)?.members ?? 0, maxSpread) : 0;

@@ -6,6 +6,7 @@ import { computed, effect, signal, untracked } from "@preact/signals";
 import { isWatched, onWatched } from "../../state/attention.ts";
 import type { Chat } from "../../state/chat.ts";
 import { activeElement } from "../../ui/focus.ts";
+import { afterPaint } from "../../ui/next-frame.ts";
 import { MessageListReader } from "./message-list-reader.ts";
 import { RenderWindow, type Placed } from "./render-window.ts";
 import { Scroller } from "./scroller.ts";
@@ -219,12 +220,10 @@ export class MessageListController {
   /** What is in view is painted first. */
   private widenSoon(): void {
     this.widening = true;
-    requestAnimationFrame(() =>
-      setTimeout(() => {
-        this.windowed.widen();
-        if (this.ready() && this.cover()) this.moves.value++;
-      }),
-    );
+    afterPaint(() => {
+      this.windowed.widen();
+      if (this.ready() && this.cover()) this.moves.value++;
+    });
   }
 
   private measure(): boolean {
