@@ -153,7 +153,11 @@ func (c *company) measure(name, who string, calls int, act func()) []arrivals {
 	cost, fault := crowdCost{reads: (c.reads() - before) / calls}, ""
 	for i, got := range all {
 		view := c.pages[i].view
-		cost.frames = max(cost.frames, len(slices.Concat(got[:]...)))
+		frames := slices.Concat(got[:]...)
+		if who == "self" { // a replay repeats a total where hashes of users collide; its reads bound that
+			frames = slices.Compact(slices.Sorted(slices.Values(frames)))
+		}
+		cost.frames = max(cost.frames, len(frames))
 		if acted := who == "self" && i == 0 || who == "crowd" && i >= 2 && view != viewOutside; !acted && fault == "" {
 			if fault = got.fault(view, who); fault != "" {
 				c.t.Errorf("%s as %s: a page that %s receives %s: %.300s", name, who, view, fault, fmt.Sprint(got))

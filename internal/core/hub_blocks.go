@@ -98,6 +98,7 @@ func (b BlockSet) filter(d *delivery) *delivery {
 func (h *hub) setBlocksLocked(en *entry) {
 	for _, s := range h.users[en.blocker] {
 		s.blocks = en.blocks
+		h.sendFoldsLocked(s, true) // sets s.complete
 	}
 	en.blocks = nil
 }

@@ -22,6 +22,8 @@ import (
 //   - A fold precedes the next prompt notice of its room, so it never undoes one. That also covers a room
 //     that has become small.
 //   - On stateless nodes a witness (cursor_witness.go) precedes folds, at the position before the first.
+//     That may pass a replaced fold, since a resume repeats its successor. But a blocker may never receive
+//     the successor, if the room has become small. So their witness stays where they last had all folds.
 //
 // # Rejected alternatives
 //
@@ -108,17 +110,14 @@ func (h *hub) tellFolded(kind string, d *delivery, only func(*Watch) []ID) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	r := h.rooms[d.room]
-	if r == nil {
-		return
-	}
-	if _, ok := d.notice.(*PresenceNotice); ok {
+	if _, ok := d.notice.(*PresenceNotice); ok && r != nil {
 		r.online = d
 	}
 	d.bulk = true
 	for _, s := range r.plain() {
 		h.sendLocked(s, d)
 	}
-	if r.watching > 0 || h.folds.tables[r.id] != nil {
+	if r != nil && r.watching > 0 || h.folds.tables[d.room] != nil {
 		h.foldLocked(&fold{subject: foldSubject{kind: kind}, delivery: *d, only: only})
 	}
 }
@@ -141,6 +140,10 @@ func (h *hub) unfoldLocked(room ID) {
 
 // sendFoldsLocked sends a watching session the folds that it lacks, of all its rooms: they share a write.
 func (h *hub) sendFoldsLocked(s *Session, witness bool) {
+	complete := s.complete
+	if s.complete = nil; s.watch != nil && len(s.blocks) > 0 {
+		s.complete = new(h.position)
+	}
 	if s.watch == nil || s.folded == h.folds.last {
 		return
 	}
@@ -158,6 +161,9 @@ func (h *hub) sendFoldsLocked(s *Session, witness bool) {
 	})
 	s.folded = h.folds.last
 	if witness && first != nil && h.witness != (proof{}) {
+		if complete != nil {
+			first = &fold{before: *complete}
+		}
 		if first.witnessed != h.witness {
 			at := first.before
 			at.proof, first.witnessed = h.witness, h.witness

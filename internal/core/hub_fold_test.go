@@ -258,3 +258,45 @@ func foldModel(t *testing.T, seed int) {
 		}
 	}
 }
+
+// A table outlives the room's last session, and must stay current for one that resumes.
+func TestFoldsStayCurrentWithoutSessions(t *testing.T) {
+	t.Parallel()
+	h := openHall(t)
+	m := h.addPoll()
+	v := h.view(h.people[1], "", &core.Watch{})
+	h.succeeds(h.React(bg, h.people[0], h.room, m.ID, "👍", false))
+	for _, name := range []string{"early-", "late-"} {
+		h.arrive(name, 0, 1)
+		h.core.TellPresence()
+		h.succeeds(h.Apply(bg, nil)) // waits for the committer, which sends the size
+		v.session.Close()
+	}
+	frames := h.view(h.people[1], v.all()[0].Cursor, v.watch).take()
+	if text := strings.Join(frames, "\n"); !strings.Contains(text, "reaction_count") || strings.Contains(text, `"members":252`) {
+		t.Errorf("want the total, and no size but 253:\n%s", text)
+	}
+}
+
+// A small room tells a blocker nothing of a blocked user's reaction. So that reaction cannot stand for
+// earlier ones, neither after a witness nor in a replay.
+func TestBlockedReactionHidesNoEarlierOne(t *testing.T) {
+	t.Parallel()
+	h, other := openHall(t, stateless), openStill(t, stateless)
+	m, me, pest := h.addPoll(), h.people[1], h.people[2]
+	h.succeeds(h.Block(bg, me, pest.User, true))
+	v := h.view(me, "", &core.Watch{Rooms: []core.ID{h.room}})
+	h.succeeds(h.React(bg, h.people[0], h.room, m.ID, "👍", false))
+	h.succeeds(h.React(bg, pest, h.room, m.ID, "👍", false))
+	h.core.SendFolds(core.FoldSlots)
+	v.expect("ready checkpoint reaction_count")
+	witness := v.all()[1].Cursor
+	h.succeeds(h.Leave(bg, h.people[200], h.room))
+	other.learn(h.node)
+	if count(other.view(me, witness, v.watch).all(), "reaction") != 1 {
+		t.Error("the witness has passed the first reaction")
+	}
+	if count(h.view(me, witness, v.watch).all(), "reaction_count") != 2 {
+		t.Error("the replay has skipped the first reaction")
+	}
+}

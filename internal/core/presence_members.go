@@ -54,9 +54,9 @@ func (p *presence) tellSizes() {
 	}
 }
 
-// keepOccupied removes from a set the rooms that have no sessions here.
+// keepOccupied removes from a set the rooms that have neither sessions nor folds here.
 func (h *hub) keepOccupied(rooms map[ID]struct{}) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	maps.DeleteFunc(rooms, func(id ID, _ struct{}) bool { return h.rooms[id] == nil })
+	maps.DeleteFunc(rooms, func(id ID, _ struct{}) bool { return h.rooms[id] == nil && h.folds.tables[id] == nil })
 }

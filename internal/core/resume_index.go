@@ -152,7 +152,7 @@ func (x *logIndex) missed(user ID, rooms []ID, made uint64, from, to Position, l
 	for _, g := range x.segments {
 		wanted := func(n uint32) bool {
 			l := g.labels[n]
-			return !filter.skips(l, classes[l.tag], l.next > 0 && between(g.events[l.next])) && between(g.events[n])
+			return !filter.skips(l, classes[l.tag], l.next > 0 && between(g.events[l.next]) && !filter.blocks(g.labels[l.next])) && between(g.events[n])
 		}
 		list := g.collect(nil, ID{}, max(since, made), limit, wanted)
 		list = g.collect(list, user, since, limit, wanted)

@@ -104,6 +104,7 @@ type replayFilter struct {
 	markers bool                         // it skips those that are optional
 	class   func(typ string) NoticeClass // nil unless it watches
 	users   []uint16                     // whom it watches
+	blocked []uint16                     // in order
 }
 
 func (s *Session) replayFilter() replayFilter {
@@ -113,8 +114,19 @@ func (s *Session) replayFilter() replayFilter {
 		for _, id := range s.watch.Users {
 			f.users = append(f.users, actorHash(id))
 		}
+		for _, id := range s.blocks {
+			f.blocked = append(f.blocked, actorHash(id))
+		}
+		slices.Sort(f.blocked)
 	}
 	return f
+}
+
+// blocks reports whether an event may be of a blocked user. Such an event stands for no earlier one: the
+// session may be cut off before it, and resume where the room is small.
+func (f *replayFilter) blocks(l eventLabel) bool {
+	_, found := slices.BinarySearch(f.blocked, l.actor)
+	return found
 }
 
 // classes returns the classes of notices for the session, by tag.

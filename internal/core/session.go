@@ -24,10 +24,11 @@ type Session struct {
 	start      []ID // rooms to enter when attached; owned by Connect
 
 	// Guarded by hub.mu.
-	blocks    BlockSet // owned by Connect until the session is attached
-	watch     *Watch   // nil unless the client has opted in; owned like blocks
-	folded    uint64   // the folds up to this number have been sent
-	place     int      // in hub.groupLocked
+	blocks    BlockSet  // owned by Connect until the session is attached
+	watch     *Watch    // nil unless the client has opted in; owned like blocks
+	folded    uint64    // the folds up to this number have been sent
+	complete  *Position // of the hub when they were sent; nil unless the user blocks somebody
+	place     int       // in hub.groupLocked
 	rooms     []*room
 	attached  bool
 	mark      uint64
