@@ -76,6 +76,9 @@ func (p *webPage) delivered(data []byte) {
 			p.shard.problems[company.Duplicated]++
 			return
 		default:
+			if t.reply && p.replaying {
+				p.replyReplayed()
+			}
 			if t.received[m.place] == 0 {
 				p.display(m, t)
 			}

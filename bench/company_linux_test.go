@@ -44,6 +44,7 @@ func TestCompany(t *testing.T) {
 		{"released", 20, []string{company.Table}, "open quiet status react vote", company.Unrelated},
 	} {
 		t.Run(c.name, func(t *testing.T) {
+			t.Parallel()
 			r := tinyCompany(t, c.people, c.name == "released", c.phases...)
 			if err := r.playPhases(); err != nil {
 				t.Fatal(err)

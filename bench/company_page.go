@@ -51,6 +51,7 @@ type webPage struct {
 	busy   int // HTTP requests
 	queued []*call
 
+	hasActivity         bool // requested because of this connection's replay
 	activityDue         bool
 	activityAt          int64
 	pollBusy, pollStale bool
@@ -187,7 +188,7 @@ func (webProtocol) Opened(c *Client) {
 		}
 		c.loop.move(c, p.shard.loop, func() {
 			p.connection++
-			p.connected, p.opening.room = true, p.open
+			p.connected, p.hasActivity, p.opening.room = true, false, p.open
 			p.begin(p.opening)
 		})
 	})
@@ -274,6 +275,18 @@ func (p *webPage) refetchActivity() {
 			p.begin(&task{action: company.RefetchActivity, at: p.run.since(), room: p.open})
 		}
 	})
+}
+
+// replyReplayed has an opening load the activity, since activity_changed is not replayed.
+func (p *webPage) replyReplayed() {
+	switch t := p.opening; {
+	case t == nil || p.hasActivity || slices.Contains(p.run.traffic[t.action], "activity"):
+	case slices.Contains(p.tasks, t):
+		p.start(t, "activity")
+	default:
+		p.refetchActivity()
+	}
+	p.hasActivity = true
 }
 
 func (p *webPage) refetchProfile(user []byte) {
