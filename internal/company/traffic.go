@@ -51,7 +51,7 @@ const (
 var Current = Traffic{
 	FirstOpen:       {"hello", Then, "get " + history, Then, "activity", "watch", "get " + ofPerson + " " + ofRoom, "read"},
 	SecondOpen:      {"hello", Then, "activity", "watch", "get " + ofPerson + " " + ofRoom, "read"},
-	Reconnect:       {"hello", Then, "activity", "get /me/rights /people?ids={me} " + members},
+	Reconnect:       {"hello", Then, "get /me/rights /rooms/{room}/rights /people?ids={me} " + members},
 	Switch:          {"watch", "get " + history + " " + ofRoom, Then, "read"},
 	ShowCrowd:       {"watch"},
 	Older:           {"get " + history + "&before={id}"},
