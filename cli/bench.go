@@ -19,6 +19,7 @@ func benchCommand() *cli.Command {
 		Name:        "bench",
 		Usage:       "run a load test against a node",
 		UsageText:   "klatch bench [flags] [SCENARIO]\nklatch bench [flags] find-max|curve [pairs|rooms|hall]\nklatch bench company [flags]",
+		ArgsUsage:   "[SCENARIO]",
 		Description: benchDescription(),
 		Flags:       benchFlags(),
 		Action:      runBench,

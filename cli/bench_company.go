@@ -54,9 +54,7 @@ func checkCompanyFlags(c *cli.Context) error {
 	unknown := func(phase string) bool { return !slices.Contains(company.Phases, phase) }
 	switch phases, length := c.String("phases"), c.Float64("length"); {
 	case c.NArg() > 0:
-		return terminal.UsageErrorf(c, "company takes no arguments")
-	case len(c.Lineage()[1].LocalFlagNames()) > 0:
-		return terminal.UsageErrorf(c, "put the flags after company")
+		return terminal.NoArguments(c)
 	case c.Int("users") < 10 || c.Int("nodes") < 1 || c.Int("messages") < 0 || c.Int("http-connections") < 0:
 		return terminal.UsageErrorf(c, "--users must be at least 10, --nodes at least 1, and no number negative")
 	case !(length >= 0.01 && length <= 1):
