@@ -104,7 +104,7 @@ func (c *crowd) watch(ctx context.Context) (stop func()) {
 
 // send reports whether a random node has acknowledged a member's request.
 func (c *crowd) send(ctx context.Context, member int, r request, out any) bool {
-	r.token, r.timeout = c.members[member].token, time.Second
+	r.token = c.members[member].token
 	_, err := c.fleet.any().must(ctx, r, out)
 	return err == nil
 }
@@ -122,6 +122,7 @@ func (c *crowd) work(ctx context.Context) {
 		c.mu.Unlock()
 		for i := 0; i < actsPerPoll && ctx.Err() == nil; i++ {
 			member, r := c.act("/messages/" + m.ID)
+			r.timeout = 2 * crowdPause // the outcome does not matter, and a fault must not slow the crowd
 			c.send(ctx, member, r, nil)
 			hold(ctx, crowdPause)
 		}

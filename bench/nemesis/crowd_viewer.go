@@ -50,7 +50,8 @@ func (v *viewer) work(ctx context.Context) {
 	}
 }
 
-// read cuts the connection after some frames, and returns the cursor at that time.
+// read cuts the connection after some frames, and returns the cursor at that time. It often cuts right
+// after a checkpoint, where a cursor that claims too much does the most harm.
 func (v *viewer) read(ctx context.Context, cursor string, frames int) string {
 	c, err := client.Dial(ctx, client.Config{
 		URL: "http://klatch", Token: v.crowd.members[v.part].token, Cursor: cursor, Watch: new(v.watch()),
@@ -58,7 +59,7 @@ func (v *viewer) read(ctx context.Context, cursor string, frames int) string {
 		Backoff: client.Backoff{Min: pollEvery, Max: time.Second},
 		OnEvent: func(e client.Event) {
 			v.hear(e)
-			if frames--; frames == 0 {
+			if frames--; frames == 0 || e.Type == client.TypeCheckpoint && rand.IntN(3) == 0 {
 				v.count(&v.crowd.rec.h.crowd.cuts)
 				_ = e.Client.Close()
 			}
