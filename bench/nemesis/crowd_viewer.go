@@ -6,6 +6,7 @@ import (
 	"math/rand/v2"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/klatch-chat/klatch/engine/client"
@@ -18,8 +19,10 @@ const mostFrames = 12
 type viewer struct {
 	crowd *crowd
 	part  int
+	live  atomic.Bool // the present connection has finished its replay
 
 	mu     sync.Mutex
+	start  string            // the cursor of the last ready
 	totals map[string]totals // by message
 	since  time.Time         // it knows all totals of later messages; zero while it is not in the room
 }
@@ -43,9 +46,10 @@ func (t totals) setVotes(voters int, votes []int) { t[votesKey] = fmt.Sprint(vot
 // work opens one connection after the other, each on a random node.
 func (v *viewer) work(ctx context.Context) {
 	for cursor, most := "", mostFrames; ctx.Err() == nil; hold(ctx, rand.N(3*crowdPause)) {
-		next := v.read(ctx, cursor, 1+rand.IntN(most))
-		if most = min(2*most, 1<<20); next != cursor { // a long replay must reach its checkpoint
-			cursor, most = next, mostFrames
+		v.live.Store(false)
+		cursor = v.read(ctx, cursor, 1+rand.IntN(most))
+		if most = min(2*most, 1<<20); v.live.Load() { // a long replay must reach its end
+			most = mostFrames
 		}
 	}
 }
@@ -94,6 +98,7 @@ func (v *viewer) count(n *int) {
 func (v *viewer) hear(ev client.Event) {
 	var e struct {
 		event
+		client.Checkpoint
 		User   any // an object in ready
 		Rooms  []struct{ ID string }
 		Voters int
@@ -109,7 +114,10 @@ func (v *viewer) hear(ev client.Event) {
 	}
 	inside := !v.since.IsZero()
 	switch t := v.totals[e.ID]; ev.Type {
+	case client.TypeCheckpoint:
+		v.live.Store(!e.CatchingUp && e.Cursor != v.start)
 	case client.TypeReady:
+		v.start = e.Cursor
 		if now := slices.Contains(e.Rooms, struct{ ID string }{v.crowd.room}); now != inside || !e.Resumed {
 			v.forgetLocked(now)
 		}
@@ -163,7 +171,7 @@ func (v *viewer) compare(ctx context.Context, p crowdPoll) error {
 		if got == want {
 			compared++
 		} else if got != "" {
-			return fmt.Errorf("it has %s for %s, but a read returns %s", got, key, want)
+			return fmt.Errorf("it has %s for %s, but a read returns %s; frames gave it %v", got, key, want, v.totals[p.id])
 		}
 	}
 	v.crowd.rec.h.crowd.compared += compared
