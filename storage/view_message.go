@@ -143,11 +143,17 @@ func (s *Store) messages(room engine.ID) (*iterator, error) {
 // seekMessage reads one message. If there is none, it returns one without parts.
 //
 // It seeks each part: Next would step over every version of the previous part that a memtable
-// still holds, and a message that changes often has thousands.
+// still holds, and a message that changes often has thousands. Only the post does not change.
 func seekMessage(it *iterator, room, id engine.ID) (*message, error) {
 	m := &message{room: room, id: id}
 	for sub := byte(subPost); sub <= subLast; sub++ {
-		if !it.SeekPrefixGE(messageKey(room, id, sub)) || messageID(it.Key()) != id {
+		var ok bool
+		if sub == subPost+1 {
+			ok = it.Next()
+		} else {
+			ok = it.SeekPrefixGE(messageKey(room, id, sub))
+		}
+		if !ok || messageID(it.Key()) != id {
 			break
 		}
 		var err error

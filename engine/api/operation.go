@@ -8,6 +8,7 @@ import (
 
 	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/engine/internal/inflight"
+	"github.com/klatch-chat/klatch/internal/core"
 	"github.com/klatch-chat/klatch/internal/features/accounts"
 	"github.com/klatch-chat/klatch/internal/features/scopes"
 )
@@ -148,7 +149,7 @@ func (o *operation) entryOf(r *request, v view) (*cacheEntry, source, error) {
 }
 
 func (o *operation) prefetchOlder(r *request, v view, k *cacheEntry, how source) {
-	if how != bypass && v.older != nil && !k.prev.IsZero() {
+	if how != bypass && v.older != nil && !k.prev.IsZero() && !core.ReadQueueOf(o.server.core, false).Busy() {
 		o.server.responses.prefetch(o.name, v.older(k.prev), r.who.User, o.ttl)
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"net/http"
+	"runtime/debug"
 	"slices"
 	"strconv"
 
@@ -64,6 +65,12 @@ func (c *connection) startGet(f *frame) bool {
 	if err != nil || c.routes == nil {
 		return false
 	}
+	c.beside(f, func() error { return c.get(f, after) })
+	return true
+}
+
+// beside runs a read without holding up the connection's later frames.
+func (c *connection) beside(f *frame, read func() error) {
 	if c.gets == nil {
 		c.gets = &gets{running: make(chan struct{}, getsAtOnce), sending: make(chan struct{}, 1)}
 		c.gets.ctx, c.gets.cancel = context.WithCancel(context.Background())
@@ -71,11 +78,15 @@ func (c *connection) startGet(f *frame) bool {
 	c.gets.running <- struct{}{}
 	c.handler.config.Sockets.Do(func() {
 		defer func() { <-c.gets.running }()
-		if err := c.get(f, after); err != nil && c.gets.ctx.Err() == nil {
+		defer func() {
+			if p := recover(); p != nil {
+				c.fail(f.Ref, fmt.Errorf("panic: %v\n%s", p, debug.Stack()))
+			}
+		}()
+		if err := read(); err != nil && c.gets.ctx.Err() == nil {
 			c.fail(f.Ref, err)
 		}
 	})
-	return true
 }
 
 // get sends the ack when the connection's queue is at most half full. An ack takes at most a quarter,

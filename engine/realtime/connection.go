@@ -1,6 +1,7 @@
 package realtime
 
 import (
+	"context"
 	"net/netip"
 	"sync/atomic"
 
@@ -50,6 +51,7 @@ type connection struct {
 	directMarkers bool             // the client asked for markers=direct
 
 	// Owned by the goroutine that reads frames.
+	watches bool          // hello had watch
 	refused int           // consecutive frames that exceeded the rate
 	posts   chan struct{} // holds one value for each post that is being committed; made by the first
 	gets    *gets         // made by the first
@@ -82,8 +84,10 @@ func (c *connection) handle(f *frame, err error) {
 	}
 	c.refused = 0
 	var answer any
-	if err == nil && reads[f.Type] {
-		err = c.respond(f)
+	if err == nil && f.Type == typeActivity && c.watches { // pages send it unasked, so it must not delay their posts
+		c.beside(f, func() error { return c.respond(c.gets.ctx, f) })
+	} else if err == nil && reads[f.Type] {
+		err = c.respond(context.Background(), f)
 	} else if err == nil {
 		answer, err = c.runInTurn(f)
 	}

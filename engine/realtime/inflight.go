@@ -28,7 +28,7 @@ var reads = func() map[string]bool {
 
 // respond answers one of reads. It first waits for room in the connection's queue, so that a client
 // that requests many pages at once is slowed down, and not disconnected.
-func (c *connection) respond(f *frame) error {
+func (c *connection) respond(ctx context.Context, f *frame) error {
 	behind := c.link.Queued() > inflight.Small
 	if behind {
 		if err := c.awaitRoom(); err != nil {
@@ -36,7 +36,7 @@ func (c *connection) respond(f *frame) error {
 		}
 	}
 	queue := core.ReadQueueOf(c.handler.core, f.Type == typeSearch)
-	answer, hold, err := inflight.Read(context.Background(), c.handler.budget, queue, c.who.User, func(waited bool) (any, int, error) {
+	answer, hold, err := inflight.Read(ctx, c.handler.budget, queue, c.who.User, func(waited bool) (any, int, error) {
 		if (behind || waited) && c.handler.engine.Refuses(c.who) {
 			return nil, 0, engine.ErrUnauthorized
 		}

@@ -59,13 +59,16 @@ func size(v reflect.Value) (n int) {
 
 // textSize returns the size of a string with its quotes and escapes.
 func textSize(s string) int {
-	n := len(s) + 2 + 3*(strings.Count(s, "\u2028")+strings.Count(s, "\u2029"))
+	n := len(s) + 2
 	for i := range len(s) {
 		switch c := s[i]; {
+		case c > '\\' && c != 0xE2:
 		case c == '"' || c == '\\' || c == '\n':
 			n++
 		case c < ' ':
 			n += 5
+		case c == 0xE2 && (strings.HasPrefix(s[i:], "\u2028") || strings.HasPrefix(s[i:], "\u2029")):
+			n += 3
 		}
 	}
 	return n

@@ -99,6 +99,15 @@ func (q *Queue[K]) Leave(t *Turn) {
 	q.grantLocked()
 }
 
+// Busy reports whether a caller waits.
+func (q *Queue[K]) Busy() bool {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	return q.busyLocked()
+}
+
+func (q *Queue[K]) busyLocked() bool { return q.count+len(q.spare[0])+len(q.spare[1]) > 0 }
+
 func (q *Queue[K]) add(key K) (*Turn, error) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
@@ -132,7 +141,7 @@ func (q *Queue[K]) withdraw(key K, t *Turn) {
 }
 
 func (q *Queue[K]) grantLocked() {
-	for q.count+len(q.spare[0])+len(q.spare[1]) > 0 {
+	for q.busyLocked() {
 		now := time.Now()
 		if len(q.running) == q.places {
 			if left := q.lapse - now.Sub(q.running[0].began); left > 0 {
