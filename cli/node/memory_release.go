@@ -2,6 +2,7 @@ package node
 
 import (
 	"runtime/debug"
+	"runtime/metrics"
 	"sync"
 	"time"
 )
@@ -9,6 +10,11 @@ import (
 const (
 	crowdSize  = 500 // connections whose coming or going makes it worth a garbage collection
 	crowdCheck = 5 * time.Second
+
+	// A node with this many connections that allocates this much between two checks would need released
+	// memory again at once. It gets huge pages instead.
+	hugeCrowd = 1500
+	busyBytes = 32 << 20
 )
 
 // crowd decides when memory is released: once many connections have come or gone, and
@@ -39,12 +45,18 @@ func releaseMemory(open func() int) (stop func() error) {
 	var checks sync.WaitGroup
 	checks.Go(func() {
 		var c crowd
+		allocated := []metrics.Sample{{Name: "/gc/heap/allocs:bytes"}}
+		metrics.Read(allocated)
 		check := time.NewTicker(crowdCheck)
 		defer check.Stop()
 		for {
 			select {
 			case <-check.C:
-				if c.settled(open()) {
+				before := allocated[0].Value.Uint64()
+				metrics.Read(allocated)
+				if busy := allocated[0].Value.Uint64()-before > busyBytes; busy && open() >= hugeCrowd {
+					collapseHeap()
+				} else if c.settled(open()) {
 					debug.FreeOSMemory()
 				}
 			case <-done:

@@ -1,0 +1,5 @@
+//go:build !linux
+
+package node
+
+func collapseHeap() (parts int) { return 0 }
