@@ -24,6 +24,7 @@ import (
 // something else. That only costs a read. cache_tags.go lists which answer has which tags.
 type cache struct {
 	entries   *ristretto.Cache[[]byte, entry]
+	users     userTable
 	seed      maphash.Seed
 	versions  [shardCount]atomic.Uint64
 	hits      atomic.Uint64
@@ -72,7 +73,7 @@ type entry struct {
 const entryCost = 256 // estimated bytes, with Ristretto's overhead
 
 func newCache(bytes int64) (*cache, error) {
-	c := &cache{seed: maphash.MakeSeed()}
+	c := &cache{seed: maphash.MakeSeed(), users: newUserTable(bytes)}
 	var err error
 	c.entries, err = ristretto.NewCache(&ristretto.Config[[]byte, entry]{
 		NumCounters:        max(1000, bytes/entryCost*4),

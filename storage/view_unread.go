@@ -33,6 +33,11 @@ func (t *Tx) read(e *engine.Event, p *engine.Read) error {
 // Unread implements engine.Pages. The answer is cached until the room's messages, the marker
 // or the user's blocks change.
 func (s *Store) Unread(room, user engine.ID) (engine.Unread, error) {
+	marker, err1 := s.Marker(room, user)
+	last, err2 := s.Last(room)
+	if err := errors.Join(err1, err2); err != nil || last.Compare(marker) <= 0 { // most rooms are read, and need no entry
+		return engine.Unread{LastRead: marker, Through: last}, err
+	}
 	mine := engine.About(engine.AboutMarker, room, user)
 	return cachedFor(s, mine, mine, room, user, func() (engine.Unread, error) { return s.UnreadAfter(room, user, engine.ID{}) })
 }

@@ -78,8 +78,7 @@ func readUser(g getter, id engine.ID) (engine.User, error) {
 
 // User implements engine.Reader.
 func (s *Store) User(id engine.ID) (engine.User, error) {
-	a := engine.About(engine.AboutUser, id, engine.ID{})
-	return cached(s.cache, a, a, a, 128, func() (engine.User, error) { return readUser(s, id) })
+	return s.cache.user(id, func() (engine.User, error) { return readUser(s, id) })
 }
 
 // User implements engine.Reader.

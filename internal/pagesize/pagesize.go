@@ -34,7 +34,11 @@ func size(v reflect.Value) (n int) {
 		return textSize(v.String())
 	case reflect.Struct:
 		for i := range v.NumField() {
-			if f := v.Field(i); f.Kind() == reflect.Bool {
+			if f := v.Field(i); f.Kind() == reflect.String {
+				if s := f.String(); s != "" {
+					n += keySize + textSize(s)
+				}
+			} else if f.Kind() == reflect.Bool {
 				n += flagSize // also if false: a reader's own reaction must not change the length of a page
 			} else if !f.IsZero() {
 				n += keySize + size(f)
@@ -48,8 +52,8 @@ func size(v reflect.Value) (n int) {
 			n += 1 + size(v.Index(i))
 		}
 	case reflect.Map:
-		for key, value := range v.Seq2() {
-			n += 2 + size(key) + size(value)
+		for i := v.MapRange(); i.Next(); { // not Seq2, whose closure would move n to the heap in every call
+			n += 2 + size(i.Key()) + size(i.Value())
 		}
 	default:
 		return scalarSize
