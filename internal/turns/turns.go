@@ -14,7 +14,8 @@ import (
 var ErrFull = errors.New("the queue is full")
 
 // Queue gives turns to its keys in rotation, and to the callers of one key in order. A turn that lasts too
-// long is probably waiting for something else, so its place goes to the next caller.
+// long is probably waiting for something else, so its place goes to the next caller. Each such turn makes
+// "too long" longer: on an overloaded machine all turns are slow, and more of them would be slower still.
 type Queue[K comparable] struct {
 	// Fixed.
 	places, most int
@@ -25,19 +26,23 @@ type Queue[K comparable] struct {
 	waiting map[K][]*Turn
 	order   []K  // the keys of waiting
 	count   int  // of the turns in waiting
+	lapsed  int  // turns that have lost their place, and have not ended
 	timed   bool // a timer will look for lapsed turns
 
 	spare  [2][]*Turn // the callers of EnterSpare: those that begin, and those that continue
 	last   int        // the list of spare that had the last turn
-	passed int        // other turns since then
+	lastAt time.Time  // when that began
 }
 
-// spareEvery is how many other turns may precede the next spare one.
-const spareEvery = 16
+const longestLapse = 20 // in lapses
+
+// spareEvery is the time after which a spare turn precedes others, in lapses.
+const spareEvery = 5
 
 // Turn is one caller's place.
 type Turn struct {
 	began   time.Time
+	lapsed  bool
 	granted chan struct{}
 }
 
@@ -67,7 +72,8 @@ func (q *Queue[K]) Enter(ctx context.Context, key K, deadline time.Time) (t *Tur
 	return nil, true, err
 }
 
-// EnterSpare is Enter for work that brings further callers, and that should therefore wait while others do.
+// EnterSpare is Enter for work that brings further callers, and that should therefore wait while others do,
+// or while half of the places are in use.
 // Work that continues alternates with work that begins, so it does not wait for all of that. The callers
 // bound their number.
 func (q *Queue[K]) EnterSpare(ctx context.Context, continues bool) (*Turn, error) {
@@ -95,7 +101,10 @@ func (q *Queue[K]) EnterSpare(ctx context.Context, continues bool) (*Turn, error
 func (q *Queue[K]) Leave(t *Turn) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	q.running = without(q.running, t)
+	if q.running = without(q.running, t); t != nil && t.lapsed {
+		t.lapsed = false
+		q.lapsed--
+	}
 	q.grantLocked()
 }
 
@@ -113,7 +122,7 @@ func (q *Queue[K]) add(key K) (*Turn, error) {
 	defer q.mu.Unlock()
 	t, earlier := &Turn{}, q.waiting[key]
 	switch {
-	case len(q.running) < q.places: // then nobody waits
+	case len(q.running) < q.places: // then only callers of EnterSpare wait
 		t.began, q.running = time.Now(), append(q.running, t)
 		return t, nil
 	case q.count >= q.most || earlier != nil && q.count >= q.most/2:
@@ -143,25 +152,33 @@ func (q *Queue[K]) withdraw(key K, t *Turn) {
 func (q *Queue[K]) grantLocked() {
 	for q.busyLocked() {
 		now := time.Now()
-		if len(q.running) == q.places {
-			if left := q.lapse - now.Sub(q.running[0].began); left > 0 {
+		places := q.places
+		if q.count == 0 && !q.spareDueLocked(now) {
+			places = (places + 1) / 2
+		}
+		for len(q.running) >= places {
+			if left := q.lapse*time.Duration(min(1+q.lapsed, longestLapse)) - now.Sub(q.running[0].began); left > 0 {
 				q.lookAgainLocked(left)
 				return
 			}
+			q.running[0].lapsed = true
+			q.lapsed++
 			q.running = slices.Delete(q.running, 0, 1)
 		}
-		t := q.nextLocked()
+		t := q.nextLocked(now)
 		t.began, q.running = now, append(q.running, t)
 		close(t.granted)
 	}
 }
 
+func (q *Queue[K]) spareDueLocked(now time.Time) bool { return now.Sub(q.lastAt) >= spareEvery*q.lapse }
+
 // nextLocked removes the caller whose turn it is.
-func (q *Queue[K]) nextLocked() (t *Turn) {
-	if q.count == 0 || q.passed >= spareEvery {
+func (q *Queue[K]) nextLocked(now time.Time) (t *Turn) {
+	if q.count == 0 || q.spareDueLocked(now) {
 		for range q.spare {
 			if q.last = 1 - q.last; len(q.spare[q.last]) > 0 {
-				t, q.spare[q.last], q.passed = q.spare[q.last][0], q.spare[q.last][1:], 0
+				t, q.spare[q.last], q.lastAt = q.spare[q.last][0], q.spare[q.last][1:], now
 				return t
 			}
 		}
@@ -174,7 +191,6 @@ func (q *Queue[K]) nextLocked() (t *Turn) {
 		delete(q.waiting, key)
 	}
 	q.count--
-	q.passed++
 	return t
 }
 

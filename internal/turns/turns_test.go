@@ -67,7 +67,7 @@ func TestSpareTurnsWaitButDoNotStarve(t *testing.T) {
 		if _, err := q.EnterSpare(ended, false); err == nil {
 			t.Error("a turn without a place")
 		}
-		served, reads := "", strings.Repeat("r", spareEvery)
+		served, reads := "", strings.Repeat("r", 2*spareEvery)
 		for _, kind := range "bbbcc" + reads + "rr" {
 			go func() {
 				var turn *Turn
@@ -77,13 +77,34 @@ func TestSpareTurnsWaitButDoNotStarve(t *testing.T) {
 					turn, _ = q.EnterSpare(t.Context(), kind == 'c')
 				}
 				served += string(kind)
+				<-time.After(time.Minute / 2)
 				q.Leave(turn)
 			}()
 			synctest.Wait()
 		}
 		q.Leave(first)
+		<-time.After(time.Hour)
 		if synctest.Wait(); served != reads+"crrbcbb" {
 			t.Errorf("served %q", served)
+		}
+	})
+}
+
+func TestSlowTurnsAdmitEverFewer(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		q := New[int](1, 1, time.Second)
+		for range 2 {
+			var all []*Turn
+			for i := range 5 {
+				start := time.Now()
+				turn, _, _ := q.Enter(t.Context(), i, start.Add(time.Hour))
+				if all = append(all, turn); time.Since(start) != time.Duration(i)*time.Second {
+					t.Errorf("turn %d began after %v", i, time.Since(start))
+				}
+			}
+			for _, turn := range all {
+				q.Leave(turn)
+			}
 		}
 	})
 }
