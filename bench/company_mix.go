@@ -98,6 +98,8 @@ func (p *webPage) act(t *task) {
 		p.shard.hangUp(p.client)
 		p.disconnected()
 		return
+	case company.Activity:
+		p.begin(&task{action: company.MoreActivity, at: t.at, room: t.room})
 	case company.Older:
 		t.id = oneOf(t.room.Older)
 	case company.Thread:

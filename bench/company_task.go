@@ -168,7 +168,10 @@ func (p *webPage) fields(t *task, kind string) (fields string) {
 	case "signal":
 		return `,"room":"` + t.room.ID + `","name":"klatch.typing","data":"` + t.id + `"`
 	case "activity":
-		return `,"limit":50`
+		if p.run.Released || t.action == company.MoreActivity {
+			return `,"limit":50`
+		}
+		return `,"limit":50,"brief":true`
 	case "post":
 		if t.action == company.Reply {
 			fields = `,"reply_to":"` + t.id + `","thread_only":true`

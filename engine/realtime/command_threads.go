@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/features/inbox"
 )
 
 // threadAck is the response to thread.
@@ -56,6 +57,10 @@ func (c *connection) activity(f *frame) (any, error) {
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), c.handler.config.WriteTimeout)
 	defer cancel()
-	a, err := c.handler.engine.Activity(ctx, c.who, f.After, limit)
+	list := inbox.ListActivity
+	if f.Brief {
+		list = inbox.BriefActivity
+	}
+	a, err := list(ctx, c.handler.core, c.who, f.After, limit)
 	return &activityAck{typeAck, f.Ref, a}, err
 }

@@ -34,7 +34,7 @@ var clientFrames = []clientFrame{
 	{typeThread, (*connection).thread, "id", threadAck{}, "Asks whether the user follows a message's thread, and what is unread in it"},
 	{typeFollow, (*connection).follow, "id remove?", ackFrame{}, "Follows a message's thread, or stops following it"},
 	{typeReadThread, (*connection).readThread, "id", ackFrame{}, "Moves the user's marker of a thread to one of its replies, never backwards"},
-	{typeActivity, (*connection).activity, "after? limit?", activityAck{}, "Requests the messages that mention the user, and the threads that they follow, newest first"},
+	{typeActivity, (*connection).activity, "after? limit? brief?", activityAck{}, "Requests the messages that mention the user, and the threads that they follow, newest first"},
 	{typeTyping, (*connection).typing, "room", plainAck{}, "Tells a room that the user is typing. Send it again every few seconds"},
 	{typePresence, (*connection).presence, "status", plainAck{}, "Sets the status that others see for the user of this session"},
 	{typeSignal, (*connection).signal, "room name data?", plainAck{}, "Sends an application's own event to the sessions of a room. It is not stored"},

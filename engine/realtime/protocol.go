@@ -159,6 +159,7 @@ type frame struct {
 	After  string `json:"after" schema:"minLength=1"` // an id, or next of the previous page
 	Around string `json:"around" schema:"Id"`
 	Limit  *int   `json:"limit,omitempty" schema:"minimum=1,maximum=200,default=50"`
+	Brief  bool   `json:"brief"` // end the page soon after its last unread entry, which is enough for badges and costs much less
 
 	Paths    []string `json:"paths" schema:"minItems=1,maxItems=32"` // GET routes below /api/v1, with their queries
 	Position string   `json:"position" schema:"Position"`            // of a write, perhaps on another node, that the responses must show

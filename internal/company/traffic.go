@@ -24,6 +24,9 @@ const (
 	Status     Action = "status"
 	Receive    Action = "receive" // a post in the open room
 
+	// MoreActivity follows Activity on a large server, where the page holds only the unread entries.
+	MoreActivity Action = "more activity"
+
 	// A notice has outdated something on screen.
 	RefetchActivity Action = "refetch activity"
 	RefetchPoll     Action = "refetch poll"
@@ -62,6 +65,7 @@ var Current = Traffic{
 	Edit:            {"PATCH " + message},
 	Thread:          {"get " + message + "/replies?details=true " + message, "get " + message + "/thread", Then, "read_thread", "activity", "get " + message + "/thread"},
 	Activity:        {"watch"},
+	MoreActivity:    {"activity"},
 	Search:          {"get " + search},
 	React:           {"react"},
 	Vote:            {"vote", Then, "get " + message + "/poll"},

@@ -1,10 +1,15 @@
 package core_test
 
 import (
+	"errors"
 	"fmt"
+	"math/rand/v2"
+	"reflect"
+	"slices"
 	"testing"
 
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/features/inbox"
 	"github.com/klatch-chat/klatch/internal/testenv"
 )
 
@@ -38,5 +43,47 @@ func TestActivityBoundsItsRooms(t *testing.T) {
 		if got := unread[roots[i].Room]; got != want {
 			t.Errorf("room %d has %d unread replies, want %d", i, got, want)
 		}
+	}
+}
+
+// A brief page is the start of the whole list, and has all that is unread.
+func TestBriefActivity(t *testing.T) {
+	t.Parallel()
+	n, rng := openNode(t), rand.New(rand.NewPCG(1, 1))
+	ann, bob := n.AddUser("ann"), n.AddUser("bob")
+	rooms := []engine.ID{n.AddRoom("tea", ann, bob), n.AddRoom("cake", ann, bob)}
+	shorter := 0
+	for step := range 60 {
+		room := rooms[rng.IntN(2)]
+		root := n.AddPost([]*engine.Identity{ann, bob}[rng.IntN(2)], room, []string{"hi", "@ann"}[rng.IntN(2)])
+		reply, _, err := n.Post(bg, bob, engine.NewMessage{Room: room, Body: []string{"hi", "@ann", "@room"}[rng.IntN(3)], ReplyTo: root.ID, ThreadOnly: rng.IntN(2) == 0})
+		if n.ok(err); rng.IntN(2) == 0 {
+			n.succeeds(n.FollowThread(bg, ann, room, root.ID, false))
+		}
+		if rng.IntN(2) == 0 {
+			n.succeeds(n.MarkRead(bg, ann, room, reply.ID))
+		}
+		whole, err1 := n.Activity(bg, ann, "", 200)
+		brief, err2 := inbox.BriefActivity(bg, n.core, ann, "", 200)
+		n.ok(errors.Join(err1, err2))
+		rest := whole.Items[len(brief.Items):]
+		if !reflect.DeepEqual(brief.Items, whole.Items[:len(brief.Items)]) || !slices.Equal(brief.Rooms, whole.Rooms) ||
+			slices.ContainsFunc(rest, func(e engine.ActivityEntry) bool { return e.Unread }) {
+			t.Fatalf("step %d: the brief page is\n%+v\nof\n%+v", step, brief, whole)
+		}
+		if len(rest) > 0 {
+			next, err := n.Activity(bg, ann, *brief.Next, 1)
+			if shorter++; err != nil || !reflect.DeepEqual(next.Items, rest[:1]) {
+				t.Fatalf("step %d: the next page has %+v, %v", step, next.Items, err)
+			}
+		}
+		for _, e := range whole.Items {
+			if e.Unread && !e.Message.ReplyTo.IsZero() && rng.IntN(4) == 0 {
+				n.succeeds(n.ReadThread(bg, ann, e.Message.Room, e.Message.ID))
+			}
+		}
+	}
+	if shorter == 0 {
+		t.Error("no page was brief")
 	}
 }

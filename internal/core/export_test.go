@@ -102,3 +102,6 @@ func (e *Engine) ForgetTallies() { e.tallies.forget() }
 
 // The constants of hub_fold.go.
 const FoldSlots, FoldRounds, MaxFolds = foldSlots, foldRounds, maxFolds
+
+// The constants of presence_delay.go.
+const DelayCrowd, DelayRounds = delayCrowd, delayRounds

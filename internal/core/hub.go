@@ -32,6 +32,9 @@ type hub struct {
 
 	deliveryTime *histogram.Histogram // seconds
 
+	statusMu sync.RWMutex  // writers hold mu too; lists of members must not compete with the committer for that
+	statuses map[ID]Status // of the users who have sessions
+
 	mu       sync.Mutex
 	sample   sample
 	position Position // published: everything up to here has been sent
@@ -66,7 +69,7 @@ func newHub(e *Engine) *hub {
 	return &hub{
 		engine: e, ringMax: ringEvents, position: p, base: p, deliveryTime: newLatency(),
 		rooms: map[ID]*room{}, users: map[ID][]*Session{}, waiters: map[*waiter]struct{}{},
-		userWatchers: watchers{}, memberWatchers: watchers{}, folds: folds{tables: map[ID]*foldTable{}},
+		statuses: map[ID]Status{}, userWatchers: watchers{}, memberWatchers: watchers{}, folds: folds{tables: map[ID]*foldTable{}},
 	}
 }
 

@@ -40,6 +40,7 @@ func (h *hub) attach(s *Session, from Position, checkpoint bool) (behind Positio
 	}
 	h.shareBlocksLocked(s)
 	h.users[s.identity.User] = append(h.users[s.identity.User], s)
+	h.noteStatusLocked(s.identity.User)
 	h.count++
 	h.attaches++
 	s.number = h.attaches
@@ -162,4 +163,5 @@ func (h *hub) detach(s *Session) {
 	} else {
 		delete(h.users, user)
 	}
+	h.noteStatusLocked(user)
 }

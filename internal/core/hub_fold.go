@@ -82,6 +82,8 @@ type folds struct {
 	draining bool // a table does, in this round
 	ticking  bool
 	due      time.Time // of the next slot
+
+	round, delayedUntil uint64 // see delayLocked
 }
 
 // foldLocked replaces the fold of a subject, and returns the new one's number.
@@ -98,10 +100,7 @@ func (h *hub) foldLocked(f *fold) uint64 {
 		fs.tables[f.room] = t
 	}
 	t.folds = append(slices.DeleteFunc(t.folds, func(old *fold) bool { return old.subject == f.subject }), f)
-	if !fs.ticking {
-		fs.ticking, fs.due = true, time.Now()
-		h.scheduleSlotLocked()
-	}
+	h.startSlotsLocked()
 	return f.number
 }
 
@@ -199,6 +198,13 @@ func (h *hub) watchesFoldsLocked(s *Session) bool {
 	return slices.ContainsFunc(s.watch.Rooms, lacks) || slices.ContainsFunc(s.watch.Members, lacks)
 }
 
+func (h *hub) startSlotsLocked() {
+	if fs := &h.folds; !fs.ticking {
+		fs.ticking, fs.due = true, time.Now()
+		h.scheduleSlotLocked()
+	}
+}
+
 // scheduleSlotLocked keeps the pace although timers are late, but catches up at most a few slots.
 func (h *hub) scheduleSlotLocked() {
 	const step = foldEvery / foldSlots
@@ -208,7 +214,7 @@ func (h *hub) scheduleSlotLocked() {
 		h.mu.Lock()
 		defer h.mu.Unlock()
 		h.sendSlotLocked()
-		if h.folds.ticking = len(h.folds.tables) > 0 && !h.closed; h.folds.ticking {
+		if h.folds.ticking = (len(h.folds.tables) > 0 || h.folds.round < h.folds.delayedUntil) && !h.closed; h.folds.ticking {
 			h.scheduleSlotLocked()
 		}
 	})
@@ -218,6 +224,9 @@ func (h *hub) scheduleSlotLocked() {
 func (h *hub) sendSlotLocked() {
 	fs := &h.folds
 	for _, s := range fs.slots[fs.next] {
+		if (s.number/foldSlots+fs.round)%delayRounds == 0 {
+			h.sendDelayedLocked(s)
+		}
 		if s.folded == fs.last {
 			continue
 		}
@@ -237,6 +246,7 @@ func (h *hub) sendSlotLocked() {
 // endRound drops the folds that everybody has been sent, and chooses those of the next round.
 func (fs *folds) endRound() {
 	fs.draining = false
+	fs.round++
 	for room, t := range fs.tables {
 		if t.drain > 0 {
 			*t = foldTable{folds: slices.Clone(t.after(t.drain)), since: t.drain + 1}

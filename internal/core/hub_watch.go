@@ -53,6 +53,7 @@ func SetWatch(s *Session, w *Watch) error {
 		return InvalidField("watch", "unknown", "this session does not watch: connect by WebSocket, and send watch in hello with a token that is not limited")
 	}
 	if s.attached {
+		h.sendDelayedLocked(s)
 		s.watch = w
 		h.rewatchLocked(s, old, w)
 		if h.watchesFoldsLocked(s) {
@@ -181,13 +182,14 @@ func (h *hub) tellPresence(rooms, direct, users []ID, n *PresenceNotice) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	h.mark++
+	var lists []*Session
 	for _, id := range rooms {
 		if r := h.rooms[id]; r != nil {
 			r.mark = h.mark
 			h.onceLocked(d, r.plain()...)
 			for s := range h.memberWatchers[id] {
 				if h.inLocked(s, id) {
-					h.onceLocked(d, s)
+					lists = append(lists, s)
 				}
 			}
 		}
@@ -204,6 +206,13 @@ func (h *hub) tellPresence(rooms, direct, users []ID, n *PresenceNotice) {
 		ifShared(s)
 	}
 	h.tellOnceLocked(direct, users, d)
+	d.user = ID{}
+	for _, s := range lists {
+		if s.mark != h.mark {
+			s.mark = h.mark
+			h.delayLocked(s, d)
+		}
+	}
 }
 
 // hasCrowd reports whether the server has more than PresenceLimit accounts.

@@ -219,3 +219,26 @@ func TestOnlyCrowdsUseTheBulkLane(t *testing.T) {
 		}
 	}
 }
+
+func TestACrowdedNodeDelaysPresenceForLists(t *testing.T) {
+	t.Parallel()
+	n := openStill(t)
+	ann, bob, other := n.AddUser("ann"), n.AddUser("bob"), n.AddUser("other")
+	members := &core.Watch{Members: []core.ID{n.AddRoom("tea", ann, bob)}}
+	for range core.DelayCrowd {
+		n.connect(other, "")
+	}
+	list, leaving := n.view(bob, "", members), n.view(bob, "", members)
+	card := n.view(bob, "", &core.Watch{Members: members.Members, Users: []core.ID{ann.User}})
+	n.core.TellPresence()
+	forgetFrames(list, leaving, card)
+	n.connect(ann, "")
+	n.core.TellPresence()
+	card.expect("presence")
+	list.expect("")
+	n.succeeds(nil, core.SetWatch(leaving.session, &core.Watch{}))
+	leaving.expect("presence")
+	n.core.SendFolds(core.DelayRounds * core.FoldSlots)
+	list.expect("presence", "online")
+	card.expect("")
+}

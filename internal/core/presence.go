@@ -1,6 +1,7 @@
 package core
 
 import (
+	"cmp"
 	"slices"
 	"sync"
 	"time"
@@ -254,13 +255,26 @@ func (e *Engine) large(room ID) bool {
 
 // StatusOf returns a user's status over all nodes.
 func (e *Engine) StatusOf(user ID) Status {
-	here := Offline
-	e.hub.mu.Lock() // not statusOf, which also lists the user's rooms
-	for _, s := range e.hub.users[user] {
-		here = moreOf(here, s.status.Load().(Status))
+	e.hub.statusMu.RLock()
+	here := cmp.Or(e.hub.statuses[user], Offline)
+	e.hub.statusMu.RUnlock()
+	if here == Online {
+		return here
 	}
-	e.hub.mu.Unlock()
 	return moreOf(here, e.presence.elsewhere(user))
+}
+
+// noteStatusLocked follows each change of a user's sessions, or of their status.
+func (h *hub) noteStatusLocked(user ID) {
+	best := Offline
+	for _, s := range h.users[user] {
+		best = moreOf(best, s.status.Load().(Status))
+	}
+	h.statusMu.Lock()
+	defer h.statusMu.Unlock()
+	if h.statuses[user] = best; best == Offline {
+		delete(h.statuses, user)
+	}
 }
 
 // moreOf returns the more present of two statuses: online, then busy, then away.
@@ -279,6 +293,9 @@ func (s *Session) SetStatus(status Status) error {
 	switch status {
 	case Online, Away, Busy:
 		s.status.Store(status)
+		s.engine.hub.mu.Lock()
+		s.engine.hub.noteStatusLocked(s.identity.User)
+		s.engine.hub.mu.Unlock()
 		s.engine.presence.changed(s.identity.User)
 		return nil
 	}
@@ -293,11 +310,7 @@ func (h *hub) statusOf(user ID) (Status, []ID) {
 	if len(ss) == 0 {
 		return Offline, nil
 	}
-	best := Away
-	for _, s := range ss {
-		best = moreOf(best, s.status.Load().(Status))
-	}
-	return best, roomIDs(slices.MaxFunc(ss, func(a, b *Session) int { return len(a.rooms) - len(b.rooms) }).rooms)
+	return h.statuses[user], roomIDs(slices.MaxFunc(ss, func(a, b *Session) int { return len(a.rooms) - len(b.rooms) }).rooms)
 }
 
 func (h *hub) roomsOf(s *Session) []ID {
@@ -345,6 +358,7 @@ func (h *hub) onceLocked(d *delivery, sessions ...*Session) {
 	for _, s := range sessions {
 		if s.mark != h.mark {
 			s.mark = h.mark
+			h.sendDelayedLocked(s)
 			h.sendLocked(s, d)
 		}
 	}

@@ -24,11 +24,12 @@ type Session struct {
 	start      []ID // rooms to enter when attached; owned by Connect
 
 	// Guarded by hub.mu.
-	blocks    BlockSet  // owned by Connect until the session is attached
-	watch     *Watch    // nil unless the client has opted in; owned like blocks
-	folded    uint64    // the folds up to this number have been sent
-	complete  *Position // of the hub when they were sent; nil unless the user blocks somebody
-	place     int       // in hub.groupLocked
+	blocks    BlockSet    // owned by Connect until the session is attached
+	watch     *Watch      // nil unless the client has opted in; owned like blocks
+	folded    uint64      // the folds up to this number have been sent
+	complete  *Position   // of the hub when they were sent; nil unless the user blocks somebody
+	place     int         // in hub.groupLocked
+	delayed   []*delivery // see delayLocked
 	rooms     []*room
 	attached  bool
 	mark      uint64
@@ -119,7 +120,7 @@ func closeRefused(conn Conn, err error) {
 
 // ready loads the user's rooms. They are at least as new as from, which was taken before.
 func (e *Engine) ready(ctx context.Context, s *Session, r *resumption) (*Ready, error) {
-	rooms, err := e.readyRooms(ctx, s)
+	rooms, err := e.readyRooms(ctx, s, func() { e.endTurn(r) })
 	if err != nil {
 		return nil, err
 	}

@@ -16,14 +16,15 @@ type reserver interface {
 }
 
 // readyRooms returns the rooms for a session's Ready. While it waits for the connection's memory it
-// keeps none of them, and afterwards reads them again.
-func (e *Engine) readyRooms(ctx context.Context, s *Session) ([]RoomView, error) {
+// keeps none of them, and afterwards reads them again. It calls waits before it may wait.
+func (e *Engine) readyRooms(ctx context.Context, s *Session, waits func()) ([]RoomView, error) {
 	who := s.identity
 	if conn, ok := s.conn.(reserver); ok {
-		rooms, size, err := e.measureRooms(ctx, who, conn)
+		rooms, size, err := e.measureRooms(ctx, who, conn, waits)
 		if err != nil || size <= pagesize.Max && conn.TryReserve(size) {
 			return rooms, err
 		}
+		waits()
 		if err := conn.Reserve(ctx, size); err != nil {
 			return nil, err
 		}
@@ -40,7 +41,7 @@ func (e *Engine) readyRooms(ctx context.Context, s *Session) ([]RoomView, error)
 }
 
 // measureRooms returns the size of a user's rooms, and the rooms if they fit a page.
-func (e *Engine) measureRooms(ctx context.Context, who *Identity, conn reserver) (all []RoomView, size int, err error) {
+func (e *Engine) measureRooms(ctx context.Context, who *Identity, conn reserver, waits func()) (all []RoomView, size int, err error) {
 	all = []RoomView{}
 	var done func()
 	err = e.eachPageOfRooms(ctx, who, func(rooms []RoomView, more bool) (err error) {
@@ -50,6 +51,7 @@ func (e *Engine) measureRooms(ctx context.Context, who *Identity, conn reserver)
 			all = append(all, rooms...)
 		}
 		if more && done == nil {
+			waits()
 			done, err = conn.Listing(ctx)
 		}
 		return err

@@ -1,6 +1,7 @@
 package seed
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 
@@ -90,6 +91,24 @@ func (s *seeder) addMarkers(ctx context.Context) error {
 			}
 		}
 		return nil
+	})
+}
+
+// addThreadMarkers has everybody read the threads that they follow.
+func (s *seeder) addThreadMarkers(ctx context.Context) error {
+	store, markers := s.engine.Store(), core.RecordType[core.ID]{Name: core.RecordThreadRead}
+	return s.batches(ctx, len(s.Rooms), 10, func(b *core.Batch, i int) error {
+		room := s.rooms[i].id
+		roots, err := store.ThreadsIn(room)
+		for _, root := range roots {
+			var last core.ID
+			users, err1 := store.ThreadUsers(room, root)
+			err = cmp.Or(err, err1, store.LiveReplies(room, root, func(r core.Reply) bool { last = r.ID; return false }))
+			for _, user := range users {
+				err = cmp.Or(err, markers.SetIn(b, core.OfUser(user), room.String()+"/"+root.String(), last))
+			}
+		}
+		return err
 	})
 }
 

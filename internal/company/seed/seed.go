@@ -100,7 +100,7 @@ func (s *seeder) write(ctx context.Context, data string) (err error) {
 	if err != nil {
 		return err
 	}
-	for _, step := range []func(context.Context) error{s.addPeople, s.addRooms, s.addGroups, s.addBlocks, s.addHistory, s.addVotes, s.addMarkers, s.addNight} {
+	for _, step := range []func(context.Context) error{s.addPeople, s.addRooms, s.addGroups, s.addBlocks, s.addHistory, s.addVotes, s.addMarkers, s.addThreadMarkers, s.addNight} {
 		if err == nil {
 			err = step(ctx)
 		}

@@ -56,6 +56,7 @@ type activityItem struct {
 	reader *core.ThreadReader
 	root   core.ID          // zero for a mention
 	state  core.ThreadState // of root
+	unread bool             // it may be
 }
 
 // activityList collects the newest items before a cursor.
@@ -77,6 +78,19 @@ func (l *activityList) offer(item activityItem) bool {
 // ListActivity lists the caller's mentions and followed threads. after is "" or Next of the previous page.
 // It costs a few look-ups for each of their rooms, and for each thread in which they have taken part.
 func ListActivity(ctx context.Context, e *core.Engine, who *core.Identity, after string, limit int) (a Activity, err error) {
+	return listActivity(ctx, e, who, after, limit, false)
+}
+
+// briefEntries is the least length of a brief page.
+const briefEntries = 2
+
+// BriefActivity is ListActivity for badges: the page ends after the last entry that may be unread. Reading
+// the messages of entries is most of a page's cost.
+func BriefActivity(ctx context.Context, e *core.Engine, who *core.Identity, after string, limit int) (Activity, error) {
+	return listActivity(ctx, e, who, after, limit, true)
+}
+
+func listActivity(ctx context.Context, e *core.Engine, who *core.Identity, after string, limit int, brief bool) (a Activity, err error) {
 	list := activityList{before: activityKey{0xFF}, size: max(limit, 1) + 1}
 	if after != "" {
 		b, err := base64.RawURLEncoding.DecodeString(after)
@@ -106,9 +120,13 @@ func ListActivity(ctx context.Context, e *core.Engine, who *core.Identity, after
 		slices.SortFunc(a.Rooms, func(x, y RoomActivity) int { return newest[y.Room].Compare(newest[x.Room]) })
 		a.Rooms = a.Rooms[:maxActivityRooms]
 	}
-	if len(list.items) == list.size {
-		list.items = list.items[:list.size-1]
-		a.Next = new(base64.RawURLEncoding.EncodeToString(list.items[list.size-2].key[:]))
+	n := min(len(list.items), list.size-1)
+	for brief && n > briefEntries && !list.items[n-1].unread {
+		n--
+	}
+	if n < len(list.items) {
+		list.items = list.items[:n]
+		a.Next = new(base64.RawURLEncoding.EncodeToString(list.items[n-1].key[:]))
 	}
 	page := pageBudget{engine: e, who: who}
 	for i := 0; err == nil && i < len(list.items); i++ {
@@ -171,19 +189,21 @@ func collectActivity(e *core.Engine, user, room core.ID, saw seen.Set, records *
 	}
 	r.Records = records
 	roots, err := candidates(&r)
+	inThreads := false // there are unread mentions, which the room's marker does not cover
 	for i := 0; err == nil && i < len(roots); i++ {
 		var s core.ThreadScan
 		if s, err = saw.Scan(&r, roots[i]); s.OnlyHere.Unread > 0 && s.Last.Compare(last) > 0 {
 			last = s.Last
 		}
 		if counts = core.AddCounts(counts, s.OnlyHere); s.Following && !s.Last.IsZero() {
-			list.offer(activityItem{keyOfActivity(s.Last, true), &r, roots[i], s.ThreadState})
+			list.offer(activityItem{keyOfActivity(s.Last, true), &r, roots[i], s.ThreadState, s.Unread > 0})
 		}
+		inThreads = inThreads || s.Mentions > 0
 	}
 	// A mention follows the thread entry of the same message, so the cursor's own message counts too.
 	before := core.MakeID(core.ID(list.before[:]).Stamp()+1, 0)
 	return counts, last, core.FirstError(err, r.Mentions(before, func(message, author core.ID) bool {
-		return author == user || list.offer(activityItem{key: keyOfActivity(message, false), reader: &r})
+		return author == user || list.offer(activityItem{key: keyOfActivity(message, false), reader: &r, unread: r.IsUnread(message, inThreads, core.ID{})})
 	}))
 }
 

@@ -3,6 +3,7 @@
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { ownCounts, type Activity, type ActivityEntry, type Notice } from "../src/index.ts";
 import { ChatStore } from "../src/state/chat-store.ts";
+import { ActivityLoader } from "../src/sync/activity-loader.ts";
 import { FakeServer, wait } from "./fake-server.ts";
 import { at, message, ready, room } from "./make.ts";
 
@@ -197,4 +198,18 @@ test("a blocked user's messages raise no badge, and a change of the blocks loads
   await wait(2000);
   expect(badge()).toBe(4);
   expect(server.client.activity.getSnapshot().unread).toBe(1);
+});
+
+test("on a large server a brief list has one short page, until more is wanted", async () => {
+  await connect(withReplies("02", 1));
+  const loader = Object.assign(server.client.core.part(ActivityLoader), { brief: true });
+  activity = { ...withReplies("05", 1), next: "N" };
+  server.emit(ready({ watching: true, crowd: true }));
+  await wait(10_000);
+  expect(sent("activity").slice(1)).toMatchObject([{ brief: true }]);
+  activity = { ...activity, items: [mention("03")], next: null };
+  await Promise.all([loader.more(), wait(2000)]);
+  expect(sent("activity")[2]).toMatchObject({ after: "N" });
+  expect(sent("activity")[2]).not.toHaveProperty("brief");
+  expect(loader.entries.value).toHaveLength(2);
 });

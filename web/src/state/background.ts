@@ -40,6 +40,7 @@ export function startBackground(core: ClientCore, { open, listsMembers }: RoomAc
 /** Returns the user's activity, which stays current from now on. */
 export function watchActivity(core: ClientCore): ActivityLoader {
   const activity = core.part(ActivityLoader);
+  activity.brief = true;
   activity.watch();
   return activity;
 }

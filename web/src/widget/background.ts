@@ -11,6 +11,7 @@ const inbox = core.part(InboxLoader);
 core.part(BlockLoader);
 chat.reading.value = core.part(Reading);
 chat.activity.value = core.part(ActivityLoader);
+chat.activity.value.brief = true;
 chat.activity.value.watch();
 followDeadEdits(core, chat.drafts);
 

@@ -21,8 +21,9 @@ const neutral = /^(read$|seen|thread_changed|checkpoint|typing|presence|signal|d
 export class CrowdGate {
   /** Whether `run` waits. */
   closed = false;
+  /** Whether the server has more accounts than a small room has members. */
+  largeServer = false;
   private enabled = false;
-  private largeServer = false;
   private me = "";
   private readonly waiting = new Map<unknown, () => unknown>();
 

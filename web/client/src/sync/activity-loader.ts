@@ -47,6 +47,8 @@ export class ActivityLoader implements Part {
   /** The number of loaded entries that are unread. A mention that is also its thread's last reply counts once. */
   readonly unread = computed(() => new Set(this.entries.value.filter((e) => e.unread).map((e) => e.message.id)).size);
   readonly hasMore = computed(() => this.list.value.next !== null);
+  /** On a large server, loads few entries beyond the unread ones until `more` is called. */
+  brief = false;
 
   private readonly list = signal(noActivity);
   private readonly states = new SignalMap<ThreadState>(); // by root: what the entries say
@@ -298,8 +300,12 @@ export class ActivityLoader implements Part {
     if (this.unsent.size > 0) this.schedule(0);
   }
 
+  private get isBrief(): boolean {
+    return this.brief && this.size === pageSize && this.core.store.gate.largeServer;
+  }
+
   private wantsMore(list: ActivityList): boolean {
-    return list.next !== null && (list.items.length < this.size || (list.items.length < maxAutomatic && lacksUnread(list, this.core.store.rooms.joined.peek())));
+    return list.next !== null && (list.items.length < (this.isBrief ? 1 : this.size) || (list.items.length < maxAutomatic && lacksUnread(list, this.core.store.rooms.joined.peek())));
   }
 
   /** Loads the list from its start if it is outdated, and else continues it. */
@@ -315,7 +321,7 @@ export class ActivityLoader implements Part {
     try {
       for (let pages = 0; this.wantsMore(list) && pages < this.size / pageSize + extraPages; pages++) {
         this.notBefore = performance.now() + interval * Math.min(pages + 1, extraPages);
-        const page = (await connection.request({ type: "activity", limit: pageSize, ...(list.next && { after: list.next }) })) as ActivityAck;
+        const page = (await connection.request({ type: "activity", limit: pageSize, ...(list.next ? { after: list.next } : this.isBrief && { brief: true }) })) as ActivityAck;
         if (!isCurrent()) return;
         this.core.lookup.authorsOf({ items: [], users: page.users ?? [] });
         const keys = new Set(list.items.map(activityKey)); // a thread moves down when its last reply is deleted
