@@ -123,9 +123,15 @@ func (s *Store) Mark(about engine.Subject) engine.Mark { return s.cache.mark(&ab
 // Fresh implements engine.Freshness.
 func (s *Store) Fresh(marks ...engine.Mark) bool { return s.cache.fresh(marks) }
 
+// find returns an entry, if it is valid now.
+func (c *cache) find(answer *engine.Subject) (entry, bool) {
+	e, ok := c.entries.Get(answer[:])
+	return e, ok && !c.bypasses(e.deps[:]) && c.fresh(e.deps[:])
+}
+
 // cached returns the cached answer, or loads and caches it. Its tags are a and b.
 func cached[T any](c *cache, answer, a, b engine.Subject, cost int64, load func() (T, error)) (T, error) {
-	if e, ok := c.entries.Get(answer[:]); ok && !c.bypasses(e.deps[:]) && c.fresh(e.deps[:]) {
+	if e, ok := c.find(&answer); ok {
 		if v, ok := e.value.(T); ok {
 			c.hits.Add(1)
 			return v, e.err

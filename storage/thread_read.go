@@ -39,6 +39,38 @@ func (s *Store) ThreadsOf(user, room engine.ID) ([]engine.ID, error) {
 	return s.listThreads(room, threadPrefix(threadOfUser, user, room))
 }
 
+// ThreadsAndMentions returns ThreadsOf for all rooms, and the rooms in which the user is mentioned by name.
+// whole is false if either list would exceed limit.
+func (s *Store) ThreadsAndMentions(user engine.ID, limit int) (threads []engine.MessageRef, mentioned []engine.ID, whole bool, err error) {
+	prefix := threadPrefix(threadOfUser, user)
+	it, err := s.iter(prefix)
+	if err != nil {
+		return nil, nil, false, err
+	}
+	for ok := it.First(); ok; ok = it.Next() {
+		if len(threads) == limit || len(it.Key()) != len(prefix)+2*idSize+1 {
+			return nil, nil, false, done(it, nil)
+		}
+		threads = append(threads, engine.MessageRef{Room: engine.ID(it.Key()[len(prefix):]), Message: lastID(it.Key())})
+	}
+	prefix = appendIDs(nil, kindMention, user)
+	if err = done(it, nil); err == nil {
+		it, err = s.iter(prefix)
+	}
+	if err != nil {
+		return nil, nil, false, err
+	}
+	for ok := it.First(); ok; {
+		k, err := parseKey(it.Key())
+		if err != nil || len(mentioned) == limit {
+			return nil, nil, false, done(it, err)
+		}
+		mentioned = append(mentioned, k.ids[1])
+		ok = it.SeekGE(idKey(kindMention, user, nextID(k.ids[1]), engine.ID{}))
+	}
+	return threads, mentioned, true, done(it, nil)
+}
+
 // ThreadUsers implements engine.Threads.
 func (s *Store) ThreadUsers(room, root engine.ID) ([]engine.ID, error) {
 	return s.listThreads(room, threadPrefix(threadUser, room, root))

@@ -58,6 +58,15 @@ func readRole(g getter, room, user engine.ID) (engine.Role, error) {
 
 // Role implements engine.Reader.
 func (s *Store) Role(room, user engine.ID) (engine.Role, error) {
+	// The user's list of rooms saves an entry and a read for each room that they open.
+	list := engine.About(engine.AboutRoomsOf, user, engine.ID{})
+	if e, ok := s.cache.find(&list); ok {
+		rooms, _ := e.value.([]engine.Membership)
+		if i, found := slices.BinarySearchFunc(rooms, room, func(m engine.Membership, id engine.ID) int { return m.Room.Compare(id) }); found {
+			s.cache.hits.Add(1)
+			return rooms[i].Role, nil
+		}
+	}
 	a := engine.About(engine.AboutRole, room, user)
 	return cached(s.cache, a, a, a, 0, func() (engine.Role, error) { return readRole(s, room, user) })
 }

@@ -93,7 +93,41 @@ type ThreadReader struct {
 }
 
 // ThreadRecords are all records of a user about threads. For many threads two scans cost less than look-ups.
-type ThreadRecords struct{ follows, markers []RecordSet }
+type ThreadRecords struct {
+	follows, markers []RecordSet
+	index            *userIndex // nil if the store has none, or it is too long
+}
+
+// userIndex saves two look-ups for each room of a user.
+type userIndex struct {
+	Threads   []MessageRef // of Threads.ThreadsOf, in order
+	Mentioned []ID         // rooms
+}
+
+// userIndexer is an optional interface of Store.
+type userIndexer interface {
+	ThreadsAndMentions(user ID, limit int) (threads []MessageRef, mentioned []ID, whole bool, err error)
+}
+
+func (r *ThreadReader) index() *userIndex {
+	if r.Records == nil {
+		return nil
+	}
+	return r.Records.index
+}
+
+// OwnThreads is Threads.ThreadsOf for the reader.
+func (r *ThreadReader) OwnThreads() (roots []ID, err error) {
+	x := r.index()
+	if x == nil {
+		return r.Engine.store.ThreadsOf(r.User, r.Room.ID)
+	}
+	i, _ := slices.BinarySearchFunc(x.Threads, r.Room.ID, func(t MessageRef, room ID) int { return t.Room.Compare(room) })
+	for ; i < len(x.Threads) && x.Threads[i].Room == r.Room.ID; i++ {
+		roots = append(roots, x.Threads[i].Message)
+	}
+	return roots, nil
+}
 
 // maxThreadRecords bounds those scans: rooms that the user has left keep their records.
 const maxThreadRecords = 1000
@@ -105,7 +139,15 @@ func (e *Engine) ThreadRecordsOf(user ID) (*ThreadRecords, error) {
 	if err := FirstError(err1, err2); err != nil || max(len(follows), len(markers)) == maxThreadRecords || e.Requires("RecordPager") != nil {
 		return nil, err
 	}
-	return &ThreadRecords{follows, markers}, nil
+	records := &ThreadRecords{follows: follows, markers: markers}
+	if s, ok := e.cfg.Store.(userIndexer); ok {
+		threads, mentioned, whole, err := s.ThreadsAndMentions(user, maxThreadRecords)
+		if err != nil || !whole {
+			return records, err
+		}
+		records.index = &userIndex{threads, mentioned}
+	}
+	return records, nil
 }
 
 // threadRecord returns the reader's record about a thread.
@@ -146,8 +188,11 @@ func (e *Engine) NewThreadReader(user ID, room Room) (r ThreadReader, err error)
 // Mentions yields the messages before an ID that mention the user, and then those that mention the
 // room. Each list is newest first, without blocked authors, and ends when yield returns false.
 func (r *ThreadReader) Mentions(before ID, yield func(message, author ID) bool) (err error) {
-	for _, target := range []ID{r.User, {}} {
-		err = FirstError(err, r.Engine.store.MentionsExcept(r.blocked, target, r.Room.ID, before, yield))
+	if x := r.index(); x == nil || slices.Contains(x.Mentioned, r.Room.ID) {
+		err = r.Engine.store.MentionsExcept(r.blocked, r.User, r.Room.ID, before, yield)
+	}
+	if r.Everyone {
+		err = FirstError(err, r.Engine.store.MentionsExcept(r.blocked, ID{}, r.Room.ID, before, yield))
 	}
 	return err
 }
@@ -185,6 +230,17 @@ func (r *ThreadReader) isInvolved(root ID) (bool, error) {
 		return !involved
 	})
 	return involved, err
+}
+
+// IsRead returns the newest reply of a thread, and whether it is the user's own or within their marker. Then
+// Scan would find nothing unread, at a higher cost.
+func (r *ThreadReader) IsRead(root ID) (last ID, read bool, err error) {
+	marker, _, err := threadRecord(r, threadMarkers, root)
+	err = FirstError(err, r.Engine.store.LiveReplies(r.Room.ID, root, func(reply Reply) bool {
+		last, read = reply.ID, !r.blocked.Has(reply.User) && (reply.User == r.User || reply.ID.Compare(marker) <= 0)
+		return false
+	}))
+	return last, read, err
 }
 
 // Scan reads the unread replies of a thread.

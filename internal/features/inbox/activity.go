@@ -55,7 +55,7 @@ type activityItem struct {
 	key    activityKey
 	reader *core.ThreadReader
 	root   core.ID          // zero for a mention
-	state  core.ThreadState // of root
+	state  core.ThreadState // of root; zero if it has not been scanned
 	unread bool             // it may be
 }
 
@@ -63,6 +63,7 @@ type activityItem struct {
 type activityList struct {
 	before activityKey
 	size   int
+	brief  bool
 	items  []activityItem // newest first
 }
 
@@ -91,7 +92,7 @@ func BriefActivity(ctx context.Context, e *core.Engine, who *core.Identity, afte
 }
 
 func listActivity(ctx context.Context, e *core.Engine, who *core.Identity, after string, limit int, brief bool) (a Activity, err error) {
-	list := activityList{before: activityKey{0xFF}, size: max(limit, 1) + 1}
+	list := activityList{before: activityKey{0xFF}, size: max(limit, 1) + 1, brief: brief}
 	if after != "" {
 		b, err := base64.RawURLEncoding.DecodeString(after)
 		if err != nil || len(b) != len(list.before) {
@@ -138,7 +139,7 @@ func listActivity(ctx context.Context, e *core.Engine, who *core.Identity, after
 		if entry, err = list.items[i].load(saw); err == nil {
 			a.Items, err = append(a.Items, entry), page.add(&entry, &entry.Message, entry.Root)
 		}
-		err = core.IgnoreNotFound(err) // its root has not arrived yet
+		err = core.IgnoreNotFound(err) // its root has not arrived yet, or the user does not follow it
 	}
 	a.Users = page.users
 	return a, err
@@ -191,6 +192,12 @@ func collectActivity(e *core.Engine, user, room core.ID, saw seen.Set, records *
 	roots, err := candidates(&r)
 	inThreads := false // there are unread mentions, which the room's marker does not cover
 	for i := 0; err == nil && i < len(roots); i++ {
+		if _, marked := saw[core.MessageRef{Room: room, Message: roots[i]}]; list.brief && !marked {
+			if newest, read, err := r.IsRead(roots[i]); err == nil && read { // most never reach the page
+				list.offer(activityItem{key: keyOfActivity(newest, true), reader: &r, root: roots[i]})
+				continue
+			}
+		}
 		var s core.ThreadScan
 		if s, err = saw.Scan(&r, roots[i]); s.OnlyHere.Unread > 0 && s.Last.Compare(last) > 0 {
 			last = s.Last
@@ -212,7 +219,7 @@ func candidates(r *core.ThreadReader) ([]core.ID, error) {
 	if r.Room.Direct {
 		return r.Engine.Store().ThreadsIn(r.Room.ID)
 	}
-	own, err1 := r.Engine.Store().ThreadsOf(r.User, r.Room.ID)
+	own, err1 := r.OwnThreads()
 	if !r.Everyone {
 		return own, err1
 	}
@@ -228,6 +235,12 @@ func (item *activityItem) load(saw seen.Set) (entry ActivityEntry, err error) {
 		m, err := r.Engine.ThreadRoot(r.Room.ID, id, r.User)
 		r.Engine.FillStream(&m)
 		return m, err
+	}
+	if !item.root.IsZero() && !item.state.Following {
+		s, err := saw.Scan(r, item.root)
+		if item.state = s.ThreadState; err != nil || !s.Following {
+			return entry, core.FirstError(err, core.ErrNotFound)
+		}
 	}
 	m, err := load(core.ID(item.key[:]))
 	if err != nil {
