@@ -43,6 +43,15 @@ func (s *shard) withLivePage(f func(*webPage)) {
 	s.problems[company.Skipped]++
 }
 
+// withAnyPage calls f with a random page, if that is live. The others do not act in its place.
+func (s *shard) withAnyPage(f func(*webPage)) {
+	if p := oneOf(s.pages); p.live {
+		f(p)
+	} else {
+		s.problems[company.Skipped]++
+	}
+}
+
 // mix schedules the mix at random times.
 func (r *companyRun) mix(d time.Duration) (events []event) {
 	for _, m := range companyMix {
@@ -57,7 +66,7 @@ func (r *companyRun) schedule(action company.Action, offset time.Duration) []eve
 	s, t := oneOf(r.shards), &task{action: action}
 	if action != company.Post && action != company.Reply {
 		t.text = r.texts.Word(r.rng.IntN(searchedWords))
-		return []event{{offset, s, func(at int64) { t.at = at; s.withLivePage(func(p *webPage) { p.act(t) }) }}}
+		return []event{{offset, s, func(at int64) { t.at = at; s.withAnyPage(func(p *webPage) { p.act(t) }) }}}
 	}
 	t.text = r.texts.Text(0)
 	typing := func(p *webPage) {
@@ -69,7 +78,7 @@ func (r *companyRun) schedule(action company.Action, offset time.Duration) []eve
 			p.begin(&task{action: company.Type, room: t.room})
 		}
 	}
-	return []event{{max(offset/2, offset-typingTime), s, func(int64) { s.withLivePage(typing) }}, {offset, s, func(at int64) {
+	return []event{{max(offset/2, offset-typingTime), s, func(int64) { s.withAnyPage(typing) }}, {offset, s, func(at int64) {
 		if p := t.page; p != nil {
 			p.onceLive(at, func(at int64) { t.at = at; p.publish(t) })
 		}

@@ -266,7 +266,11 @@ func (p *webPage) throttled(due *bool, last *int64, delay time.Duration, f func(
 
 // markRead follows web/client/src/sync/read-markers.ts.
 func (p *webPage) markRead(m *membership) {
-	p.throttled(&m.markerDue, &m.markedAt, 300*time.Millisecond, func() { p.send("read", `,"room":"`+m.ID+`","id":"`+m.newest+`"`) })
+	delay := 300 * time.Millisecond
+	if m.large() && !p.run.Released {
+		delay += rand.N(time.Duration(min(len(m.Members), 10_000)) * time.Millisecond / 2)
+	}
+	p.throttled(&m.markerDue, &m.markedAt, delay, func() { p.send("read", `,"room":"`+m.ID+`","id":"`+m.newest+`"`) })
 }
 
 func (p *webPage) refetchActivity() {

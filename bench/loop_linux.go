@@ -1,10 +1,10 @@
 package bench
 
 import (
+	"container/heap"
 	"errors"
 	"fmt"
 	"os"
-	"slices"
 	"sync"
 	"syscall"
 	"time"
@@ -33,8 +33,8 @@ type loop struct {
 	// Owned by the goroutine.
 	events    [loopEvents]unix.EpollEvent
 	buffer    []byte
-	encrypted []byte  // what TLS has yet to decrypt
-	timers    []timer // in the order in which they are due
+	encrypted []byte // what TLS has yet to decrypt
+	timers    timers
 
 	// urgent has the clients that await a response, or is nil. See serveUrgent.
 	urgent map[*Client]struct{}
@@ -135,11 +135,18 @@ type timer struct {
 	do func()
 }
 
+// timers implements heap.Interface: a post to everybody starts thousands.
+type timers []timer
+
+func (h timers) Len() int           { return len(h) }
+func (h timers) Less(i, j int) bool { return h[i].at.Before(h[j].at) }
+func (h timers) Swap(i, j int)      { h[i], h[j] = h[j], h[i] }
+func (h *timers) Push(t any)        { *h = append(*h, t.(timer)) }
+func (h *timers) Pop() any          { *h = (*h)[:len(*h)-1]; return nil }
+
 // after calls do on the loop after d. Only the loop may call it.
 func (l *loop) after(d time.Duration, do func()) {
-	at := time.Now().Add(d)
-	i, _ := slices.BinarySearchFunc(l.timers, at, func(t timer, at time.Time) int { return t.at.Compare(at) })
-	l.timers = slices.Insert(l.timers, i, timer{at, do})
+	heap.Push(&l.timers, timer{time.Now().Add(d), do})
 }
 
 // runTimers runs the timers that are due, and returns the milliseconds to the next, or -1.
@@ -149,7 +156,7 @@ func (l *loop) runTimers() int {
 		if left := time.Until(t.at); left > 0 {
 			return int(left/time.Millisecond) + 1
 		}
-		l.timers = l.timers[1:]
+		heap.Pop(&l.timers)
 		t.do()
 	}
 	return -1
