@@ -25,6 +25,7 @@ import (
 type cache struct {
 	entries   *ristretto.Cache[[]byte, entry]
 	users     userTable
+	markers   markerTable
 	seed      maphash.Seed
 	versions  [shardCount]atomic.Uint64
 	hits      atomic.Uint64
@@ -73,7 +74,7 @@ type entry struct {
 const entryCost = 256 // estimated bytes, with Ristretto's overhead
 
 func newCache(bytes int64) (*cache, error) {
-	c := &cache{seed: maphash.MakeSeed(), users: newUserTable(bytes)}
+	c := &cache{seed: maphash.MakeSeed(), users: newUserTable(bytes), markers: newMarkerTable(bytes)}
 	var err error
 	c.entries, err = ristretto.NewCache(&ristretto.Config[[]byte, entry]{
 		NumCounters:        max(1000, bytes/entryCost*4),

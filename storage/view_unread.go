@@ -49,13 +49,9 @@ func (s *Store) InvalidateMarker(room, user engine.ID) {
 	s.cache.invalidate(s.cache.shard(&about))
 }
 
-// aboutMarkerOnly names the cache entry of Marker. That of Unread has the name of their tag.
-const aboutMarkerOnly engine.SubjectKind = 'v'
-
 // Marker implements engine.Pages. It is cached, because every post to a direct room needs it.
 func (s *Store) Marker(room, user engine.ID) (engine.ID, error) {
-	tag := engine.About(engine.AboutMarker, room, user)
-	return cached(s.cache, engine.About(aboutMarkerOnly, room, user), tag, tag, 0, func() (engine.ID, error) { return s.readMarker(room, user) })
+	return s.cache.marker(room, user, func() (engine.ID, error) { return s.readMarker(room, user) })
 }
 
 func (s *Store) readMarker(room, user engine.ID) (engine.ID, error) {

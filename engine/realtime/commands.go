@@ -82,12 +82,23 @@ func (c *connection) room(f *frame) (engine.ID, error) {
 // whether the user may see it.
 func (c *connection) target(f *frame) (room, id engine.ID, err error) {
 	if id, err = required("id", f.ID); err == nil {
-		room, err = c.handler.engine.Store().RoomOf(id)
+		room, err = c.handler.roomOf(id)
 	}
 	if errors.Is(err, engine.ErrNotFound) {
 		err = engine.ErrNotFound
 	}
 	return room, id, err
+}
+
+// roomOf remembers the rooms of a few messages: a crowd reacts to the same one, and the store has to search its log.
+func (h *Handler) roomOf(message engine.ID) (room engine.ID, err error) {
+	room, ok := h.rooms.Get(message)
+	if !ok {
+		if room, err = h.engine.Store().RoomOf(message); err == nil {
+			h.rooms.Put(message, room)
+		}
+	}
+	return room, err
 }
 
 func required(field, text string) (engine.ID, error) {

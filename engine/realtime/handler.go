@@ -16,6 +16,7 @@ import (
 	"github.com/klatch-chat/klatch/engine/socket"
 	"github.com/klatch-chat/klatch/internal/background"
 	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/internal/recent"
 )
 
 // Config configures a Handler. Engine and Sockets are required; everything else has a
@@ -72,6 +73,7 @@ type Handler struct {
 	users    userCounter
 	budget   *inflight.Budget
 	failures failures
+	rooms    *recent.Map[engine.ID, engine.ID] // by message
 	origins  origin.Log
 	gate     *socket.Gate // limits how many sessions open at once
 
@@ -95,6 +97,7 @@ func New(c Config) *Handler {
 	addFeatureNotices(c.Engine)
 	return &Handler{
 		config: c, engine: c.Engine, core: (*core.Engine)(c.Engine), users: userCounter{most: c.MaxUserConnections}, failures: newFailures(),
+		rooms:     recent.New[engine.ID, engine.ID](256),
 		budget:    inflight.New(),
 		gate:      socket.NewGate(openingsPerProcessor*background.Processors(), openingLent),
 		newcomers: socket.NewGate(openingsPerProcessor*background.Processors(), openingLent),
