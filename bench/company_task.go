@@ -247,7 +247,9 @@ func (p *webPage) responded(ok bool, data []byte) {
 	refused := !ok && (retryHint(data) > 0 || bytes.Contains(data, []byte(`"code":"unavailable"`)))
 	switch {
 	case c == nil && refused:
-		p.shard.problems[company.Refused]++
+		if !bytes.Contains(data, []byte("the node is leaving")) {
+			p.shard.problems[company.Refused]++
+		}
 		p.hint = retryHint(data)
 	case refused:
 		p.retry(c, retryHint(data))

@@ -723,6 +723,7 @@ components:
         required: [type]
         properties:
           after: {type: string, description: 'An id, or next of the previous page', minLength: 1}
+          brief: {type: boolean, description: 'End the page soon after its last unread entry, which is enough for badges and costs much less'}
           limit: {type: integer, default: 50, minimum: 1, maximum: 200}
           ref: {$ref: '#/components/schemas/Ref'}
           type: {const: activity}

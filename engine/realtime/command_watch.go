@@ -1,6 +1,8 @@
 package realtime
 
 import (
+	"time"
+
 	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/core"
 )
@@ -28,6 +30,13 @@ func (w *watchList) parse() (*core.Watch, error) {
 
 // FirstWatch returns the watch of hello, if it has one. The engine calls it.
 func (c *connection) FirstWatch() *core.Watch { return c.sessionOpening.Load().watch }
+
+// ReturnAfter sends a watching client the delay for its next connection. The engine calls it.
+func (c *connection) ReturnAfter(wait time.Duration, reason string) {
+	if c.watches {
+		c.link.tell(nil, &errorFrame{Type: typeError, Code: engine.CodeUnavailable, Message: reason, RetryAfterMS: wait.Milliseconds()})
+	}
+}
 
 func (c *connection) watch(f *frame) (any, error) {
 	if f.Watch == nil {

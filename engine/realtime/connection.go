@@ -40,8 +40,9 @@ type connection struct {
 	session        atomic.Pointer[engine.Session] // nil until then, and if it failed
 
 	// Set before the first frame is handled, and only read afterwards.
-	link link
-	wire engine.Wire
+	link    link
+	wire    engine.Wire
+	watches bool // hello had watch
 
 	// Fixed when it is made.
 	handler       *Handler
@@ -51,7 +52,6 @@ type connection struct {
 	directMarkers bool             // the client asked for markers=direct
 
 	// Owned by the goroutine that reads frames.
-	watches bool          // hello had watch
 	refused int           // consecutive frames that exceeded the rate
 	posts   chan struct{} // holds one value for each post that is being committed; made by the first
 	gets    *gets         // made by the first

@@ -1,6 +1,10 @@
 package core
 
-import "time"
+import (
+	"time"
+
+	"github.com/klatch-chat/klatch/internal/background"
+)
 
 // The pace at which a node that leaves sends its sessions away: each of them
 // signs in again somewhere else.
@@ -19,16 +23,40 @@ func (e *Engine) Drain() {
 	e.draining.Store(true)
 	e.consumers.close()
 	e.markers.drain()
-	dismiss(e.hub.sessions(true), leaving)
+	e.dismiss(e.hub.sessions(true), leaving)
 }
 
 // Dismiss tells every session to go to another node, at the pace of Drain. The cluster calls it
 // once Refusal keeps new sessions out.
 func (e *Engine) Dismiss() {
-	dismiss(e.hub.sessions(false), "the node cannot receive events; reconnect with your cursor")
+	e.dismiss(e.hub.sessions(false), "the node cannot receive events; reconnect with your cursor")
 }
 
-func dismiss(sessions []*Session, reason string) {
+// A crowd is told when to return. Otherwise it would repeat its TLS handshakes with the node that is
+// leaving, and then arrive at the next one all at once.
+const (
+	returnCrowd = 1000 // sessions
+	returnRate  = 250  // sessions a second, for each processor
+	returnLimit = 30 * time.Second
+	restartTime = drainLimit + 2*time.Second
+)
+
+// returningConn is an optional interface of Conn.
+type returningConn interface {
+	// ReturnAfter tells the client how long to wait after the close that follows.
+	ReturnAfter(wait time.Duration, reason string)
+}
+
+// returnDelay returns how long session i of n should stay away.
+func (e *Engine) returnDelay(i, n int) (wait time.Duration) {
+	if e.cfg.Peers == nil {
+		wait = restartTime
+	}
+	each := min(time.Second/time.Duration(returnRate*background.Processors()), returnLimit/time.Duration(n))
+	return wait + time.Duration(i)*each
+}
+
+func (e *Engine) dismiss(sessions []*Session, reason string) {
 	steps := drainSteps(len(sessions))
 	pause := time.NewTicker(drainStep)
 	defer pause.Stop()
@@ -36,8 +64,12 @@ func dismiss(sessions []*Session, reason string) {
 		if i > 0 {
 			<-pause.C
 		}
-		for _, s := range sessions[len(sessions)*i/steps : len(sessions)*(i+1)/steps] {
+		first := len(sessions) * i / steps
+		for j, s := range sessions[first : len(sessions)*(i+1)/steps] {
 			s.Checkpoint() // without it the client would ask the next node for all since its last heartbeat
+			if conn, ok := s.conn.(returningConn); ok && len(sessions) >= returnCrowd {
+				conn.ReturnAfter(e.returnDelay(first+j, len(sessions)), reason)
+			}
 			s.conn.Close(CloseLeaving, reason)
 		}
 	}

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"time"
 
 	"github.com/klatch-chat/klatch/internal/core"
 	"github.com/klatch-chat/klatch/internal/feature"
@@ -75,7 +76,10 @@ type viewer struct {
 	framesMu sync.Mutex
 	frames   []string
 	bulk     int
+	away     time.Duration
 }
+
+func (v *viewer) ReturnAfter(wait time.Duration, _ string) { v.away = wait }
 
 func (v *viewer) FirstWatch() *core.Watch { return v.watch }
 
@@ -241,4 +245,26 @@ func TestACrowdedNodeDelaysPresenceForLists(t *testing.T) {
 	n.core.SendFolds(core.DelayRounds * core.FoldSlots)
 	list.expect("presence", "online")
 	card.expect("")
+}
+
+func TestOnlyACrowdIsToldWhenToReturn(t *testing.T) {
+	t.Parallel()
+	for sessions, want := range map[int]int{999: 0, 1000: 1000} {
+		n := openStill(t)
+		ann := n.AddUser("ann")
+		var all []*viewer
+		for range sessions {
+			all = append(all, n.view(ann, "", &core.Watch{}))
+		}
+		n.Drain()
+		delays := map[time.Duration]bool{}
+		for _, v := range all {
+			if v.awaitClose(core.CloseLeaving); v.away >= 4*time.Second && v.away < 8*time.Second {
+				delays[v.away] = true
+			}
+		}
+		if len(delays) != want {
+			t.Errorf("%d sessions have %d different delays, want %d", sessions, len(delays), want)
+		}
+	}
 }

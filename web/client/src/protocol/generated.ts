@@ -373,6 +373,8 @@ export interface ClientActivity {
   type: "activity";
   /** An id, or next of the previous page */
   after?: string;
+  /** End the page soon after its last unread entry, which is enough for badges and costs much less */
+  brief?: boolean;
   limit?: number;
   ref?: number;
 }

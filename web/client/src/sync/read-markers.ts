@@ -1,9 +1,11 @@
 import type { Room } from "../protocol/types.ts";
 import type { ChatStore } from "../state/chat-store.ts";
+import { largeRoom } from "../state/crowd-gate.ts";
 import type { CoreApi } from "../transport/core-api.ts";
 import type { Connection } from "../transport/connection.ts";
 
 const delay = 300;
+const maxSpread = 5000; // a crowd reads a message at the same moment
 const interval = 1000; // between two markers of a room: every reader of a busy room sends them
 
 /** Tells the server how far the user has read. A burst of messages causes one marker. */
@@ -25,7 +27,8 @@ export class ReadMarkers {
     const scheduled = this.waiting.has(room);
     this.waiting.set(room, id);
     const rest = this.last.room === room ? this.last.at + interval - performance.now() : 0;
-    if (!scheduled) setTimeout(() => this.send(room), Math.max(delay, rest));
+    const spread = r.members > largeRoom ? Math.min(r.members / 2, maxSpread) : 0;
+    if (!scheduled) setTimeout(() => this.send(room), Math.max(delay + Math.random() * spread, rest));
     return true;
   }
 

@@ -36,6 +36,7 @@ const subprotocol = "klatch.v1.json";
 const closing = 2; // WebSocket.CLOSING
 const protocolError = 4002;
 const tokenRefused = [4001, 4009];
+const queueTimeout = 60_000; // after a crash a whole company waits for `ready`, and a new attempt would lose its place
 const wakeTimeout = 4000;
 const triesBeforePolling = 2;
 const maxTimeout = 2 ** 31 - 1; // longer timers fire at once
@@ -148,6 +149,7 @@ export class Connection {
     this.opening = true;
     line.onopen = () => {
       this.opening = false;
+      if (this.cursor) this.expect(queueTimeout, () => this.lost());
       this.unopened = polling ? triesBeforePolling - 1 : 0; // the next attempt is a WebSocket again
       this.write({ type: "hello", cursor: this.cursor || undefined, token: token || undefined, watch: this.listener.watch?.() });
       if (!polling || this.hasPolled) return;
@@ -200,7 +202,7 @@ export class Connection {
       case "ack":
         return this.take(frame.ref)?.resolve(frame as Ack);
       case "error":
-        if (!this.isReady) this.retryAfter = frame.retry_after_ms ?? 0;
+        if (!this.isReady || !frame.ref) this.retryAfter = frame.retry_after_ms ?? 0;
         return this.take(frame.ref)?.reject(new ServerError(frame.code, frame.message, frame.retry_after_ms, frame.errors));
       case "ready":
         return this.ready(frame);
