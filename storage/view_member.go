@@ -149,6 +149,7 @@ const aboutPair engine.SubjectKind = 'p'
 // roomMembers returns memberships whose field Room holds the user's ID. Do not change them.
 func (s *Store) roomMembers(room, after engine.ID, limit int) ([]engine.Membership, error) {
 	read := func() (list []engine.Membership, err error) {
+		list = make([]engine.Membership, 0, max(0, min(limit, maxPage+1)))
 		err = s.memberships(kindRoomMember, room, after, func(m engine.Membership) (bool, error) {
 			list = append(list, m)
 			return len(list) < limit, nil

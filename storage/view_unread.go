@@ -180,7 +180,11 @@ func asideOf(post []byte) *engine.Posted {
 // with the newest, because any number of imported ones may come before them.
 func (s *Store) countMentions(room, user engine.ID, blocked blockSet, marker, through engine.ID) (all, asides int, err error) {
 	isAside := map[engine.ID]bool{}
-	for _, target := range []engine.ID{user, {}} {
+	targets := []engine.ID{user, {}}
+	if everyone, err := s.mentionsEveryone(room); err == nil && !everyone {
+		targets = targets[:1]
+	}
+	for _, target := range targets {
 		steps, found := 0, 0
 		var readErr error
 		err := s.eachMention(mentionRange{target, room, marker, nextID(through)}, blocked, func(id, author engine.ID) bool {

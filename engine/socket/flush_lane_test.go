@@ -76,3 +76,17 @@ func TestTheFirstLapThroughACrowdHasAllFlushers(t *testing.T) {
 		}
 	}
 }
+
+func TestACrowdLeavesProcessorsToActiveClients(t *testing.T) {
+	q, conns := idleConns(2 * crowdConns)
+	q.awake = 4
+	for _, c := range conns {
+		c.SendBulk([]byte("post"), nil)
+	}
+	for _, c := range conns[:busyConns+1] {
+		c.Send([]byte("ack"))
+	}
+	if takeShare(q); q.limitLocked() != 2 {
+		t.Errorf("%d of 4 flushers work", q.limitLocked())
+	}
+}

@@ -12,6 +12,9 @@ const inlineConns = 64
 // crowdConns is the length of the bulk lane above which its first lap has all flushers.
 const crowdConns = 2048
 
+// busyConns is how many connections in the prompt lane during that lap show that other clients are active.
+const busyConns = 4
+
 // passResult is what a flusher has written for one list of connections.
 type passResult struct{ writes, frames int }
 
@@ -26,13 +29,14 @@ type passResult struct{ writes, frames int }
 // only half of them work. That happens in a busy large room, where further flushers would split
 // the same frames into more writes, and starve the readers and the committer. In small rooms
 // each frame needs its own write however long it waits, so there every flusher helps. So does
-// each in the first lap through a crowd, which may be the only one.
+// each in the first lap through a crowd, which may be the only one, unless other clients need the processors.
 type flushQueue struct {
 	mu           sync.Mutex
 	ready        sync.Cond
 	prompt, bulk lane
 	count        int  // of both
 	peak, lap    int  // since the bulk lane was empty: the most that waited there, and how many were taken
+	others       int  // since then too: how many were taken from the prompt lane
 	asleep       int  // flushers that wait, and have not been signalled
 	awake        int  // the others
 	batching     bool // the writes of the last whole share carried two frames or more on average
@@ -52,7 +56,8 @@ func (q *flushQueue) add(c *Conn) {
 		q.peak = max(q.peak, q.bulk.count)
 	}
 	q.count++
-	wake := (!q.held || q.count > inlineConns) && q.recruitLocked()
+	// While the committer publishes to a crowd, further flushers would take its processor.
+	wake := (!q.held || q.prompt.count > inlineConns || q.count > inlineConns && q.awake == 0) && q.recruitLocked()
 	q.mu.Unlock()
 	if wake {
 		q.ready.Signal()
@@ -71,7 +76,11 @@ func (q *flushQueue) promote(c *Conn) {
 
 // limitLocked returns how many flushers may be awake.
 func (q *flushQueue) limitLocked() int {
-	if q.batching && (q.peak <= crowdConns || q.lap > 2*q.peak) { // flushers take some before the last arrives
+	half := q.batching
+	if q.peak > crowdConns && q.lap <= 2*q.peak { // flushers take some before the last arrives
+		half = q.others > busyConns
+	}
+	if half {
 		return max(1, (q.awake+q.asleep)/2)
 	}
 	return q.awake + q.asleep
@@ -103,7 +112,7 @@ func (q *flushQueue) release(inline bool, workers *sync.WaitGroup) *Conn {
 		workers.Add(1) // above zero already: each flusher is one
 		return q.takeLocked(inlineConns)
 	}
-	if q.recruitLocked() {
+	for q.recruitLocked() {
 		q.ready.Signal()
 	}
 	return nil
@@ -132,8 +141,9 @@ func (q *flushQueue) takeLocked(most int) *Conn {
 	prompt := min(q.prompt.count, most-min(q.bulk.count, most/2))
 	bulk := min(q.bulk.count, most-prompt)
 	q.count -= prompt + bulk
+	q.others += prompt
 	if q.lap += bulk; bulk == q.bulk.count {
-		q.peak, q.lap = 0, 0
+		q.peak, q.lap, q.others = 0, 0, 0
 	}
 	return q.prompt.take(prompt, q.bulk.take(bulk, nil))
 }

@@ -1,6 +1,7 @@
 package core
 
 import (
+	"runtime"
 	"time"
 
 	"github.com/klatch-chat/klatch/internal/background"
@@ -36,7 +37,7 @@ func (e *Engine) Dismiss() {
 // leaving, and then arrive at the next one all at once.
 const (
 	returnCrowd = 1000 // sessions
-	returnRate  = 250  // sessions a second, for each processor
+	returnRate  = 175  // sessions a second, for each processor
 	returnLimit = 30 * time.Second
 	restartTime = drainLimit + 2*time.Second
 )
@@ -52,7 +53,7 @@ func (e *Engine) returnDelay(i, n int) (wait time.Duration) {
 	if e.cfg.Peers == nil {
 		wait = restartTime
 	}
-	each := min(time.Second/time.Duration(returnRate*background.Processors()), returnLimit/time.Duration(n))
+	each := min(time.Second/time.Duration(returnRate*min(background.Processors(), runtime.NumCPU())), returnLimit/time.Duration(n))
 	return wait + time.Duration(i)*each
 }
 

@@ -259,7 +259,7 @@ func TestOnlyACrowdIsToldWhenToReturn(t *testing.T) {
 		n.Drain()
 		delays := map[time.Duration]bool{}
 		for _, v := range all {
-			if v.awaitClose(core.CloseLeaving); v.away >= 4*time.Second && v.away < 8*time.Second {
+			if v.awaitClose(core.CloseLeaving); v.away >= 4*time.Second && v.away < 10*time.Second {
 				delays[v.away] = true
 			}
 		}

@@ -154,7 +154,7 @@ func (q *Queue[K]) grantLocked() {
 		now := time.Now()
 		places := q.places
 		if q.count == 0 && !q.spareDueLocked(now) {
-			places = (places + 1) / 2
+			places = max(1, places/2)
 		}
 		for len(q.running) >= places {
 			if left := q.lapse*time.Duration(min(1+q.lapsed, longestLapse)) - now.Sub(q.running[0].began); left > 0 {
