@@ -23,7 +23,11 @@ func (c *Client) run(l *link) {
 		if time.Since(l.born) > c.cfg.Backoff.Max {
 			attempt = 0 // the connection was stable: this is a new failure
 		}
-		l = c.reconnect(attempt)
+		var least time.Duration
+		if r := l.refusal; r != nil && r.Code == "unavailable" && c.cfg.Watch != nil { // a node that stops tells a crowd when to return
+			least = min(r.RetryAfter, time.Minute)
+		}
+		l = c.reconnect(attempt, least)
 	}
 	c.finish(ErrClosed)
 	c.cancel()
@@ -47,8 +51,7 @@ func (c *Client) wasOpened() bool {
 }
 
 // reconnect tries until there is a connection. It returns nil when the client is closed.
-func (c *Client) reconnect(attempt int) *link {
-	least := time.Duration(0)
+func (c *Client) reconnect(attempt int, least time.Duration) *link {
 	for {
 		if !c.sleep(max(least, c.cfg.Backoff.wait(attempt))) {
 			return nil

@@ -37,7 +37,7 @@ func (e *Engine) Dismiss() {
 // leaving, and then arrive at the next one all at once.
 const (
 	returnCrowd = 1000 // sessions
-	returnRate  = 175  // sessions a second, for each processor
+	returnRate  = 200  // sessions a second, for each processor
 	returnLimit = 30 * time.Second
 	restartTime = drainLimit + 2*time.Second
 )
