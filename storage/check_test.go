@@ -181,7 +181,10 @@ func TestCompact(t *testing.T) {
 	w := newWorld(5, 3, 2000, 200)
 	apply(t, s, w, w.end(), rand.New(rand.NewPCG(5, 46)))
 	before := dumpOf(t, s)
-	for range 20 {
+	if _, err := s.Compact(t.Context(), nil); err != nil {
+		t.Fatal(err)
+	}
+	for range 3 { // too few tables for a compaction of Pebble's own, which would leave nothing to do
 		if err := s.SetLocal("large", make([]byte, 1<<16)); err != nil {
 			t.Fatal(err)
 		}
