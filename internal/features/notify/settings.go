@@ -6,12 +6,11 @@ import (
 	"reflect"
 	"regexp"
 	"slices"
-	"sync"
 	"time"
-	_ "time/tzdata"
 
 	"github.com/klatch-chat/klatch/internal/core"
 	"github.com/klatch-chat/klatch/internal/feature"
+	"github.com/klatch-chat/klatch/internal/timezone"
 )
 
 // The levels: which messages of a room notify.
@@ -85,7 +84,7 @@ func (q *QuietHours) check() error {
 		return feature.Invalid("quiet_hours", "malformed", "from and to must be times of day such as 22:00 and 07:00")
 	case q.From == q.To:
 		return feature.Invalid("quiet_hours", "malformed", "from and to are the same: for no notifications at all, set level to nothing")
-	case zone(q.TimeZone) == nil:
+	case timezone.Named(q.TimeZone) == nil:
 		return feature.Invalid("quiet_hours", "unknown", fmt.Sprintf("%.60q is not a time zone: write one like Europe/Berlin", q.TimeZone))
 	}
 	return nil
@@ -97,7 +96,7 @@ func (q *QuietHours) covers(t time.Time) bool {
 		return false
 	}
 	t = t.UTC()
-	if z := zone(q.TimeZone); z != nil {
+	if z := timezone.Named(q.TimeZone); z != nil {
 		t = t.In(z)
 	}
 	now := t.Format("15:04")
@@ -105,28 +104,4 @@ func (q *QuietHours) covers(t time.Time) bool {
 		return q.From <= now && now < q.To
 	}
 	return q.From <= now || now < q.To
-}
-
-var (
-	zoneName = regexp.MustCompile(`^[A-Z][\w+-]{0,30}(/[\w+-]{1,30}){0,2}$`)
-	zones    sync.Map // *time.Location by name, because loading one reads a file
-)
-
-// IsZone reports whether a name is that of a time zone.
-func IsZone(name string) bool { return zone(name) != nil }
-
-// zone returns nil for a name that is no zone.
-func zone(name string) *time.Location {
-	if z, ok := zones.Load(name); ok {
-		return z.(*time.Location)
-	}
-	if !zoneName.MatchString(name) || name == "Local" {
-		return nil
-	}
-	z, err := time.LoadLocation(name)
-	if err != nil {
-		return nil
-	}
-	zones.Store(name, z)
-	return z
 }

@@ -17,8 +17,8 @@ import (
 
 	"github.com/klatch-chat/klatch/internal/core"
 	"github.com/klatch-chat/klatch/internal/feature"
-	"github.com/klatch-chat/klatch/internal/features/notify"
 	"github.com/klatch-chat/klatch/internal/features/people"
+	"github.com/klatch-chat/klatch/internal/timezone"
 )
 
 const (
@@ -195,7 +195,7 @@ func (in PersonChange) fields(now time.Time) (map[string]text, error) {
 		}
 		fields[key], err = t, cmp.Or(err, core.CheckText(key, t.Text, 0, maxText))
 	}
-	if zone := fields["time_zone"].Text; zone != "" && !notify.IsZone(zone) {
+	if zone := fields["time_zone"].Text; zone != "" && timezone.Named(zone) == nil {
 		err = feature.Invalid("time_zone", "unknown", fmt.Sprintf("%.60q is not a time zone: write one like Europe/Berlin", zone))
 	}
 	return fields, err

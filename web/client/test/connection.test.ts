@@ -163,3 +163,17 @@ test("backoff doubles up to half a minute, half of it jitter", () => {
   expect([0, 1, 2, 10, 99].map((n) => backoff(n, () => 1))).toEqual([500, 1000, 2000, 30_000, 30_000]);
   expect(backoff(3, () => 0)).toBe(2000);
 });
+
+test("a node that stops says when to return, and the next one may take a minute", () => {
+  goOnline();
+  FakeSocket.last.tell({ type: "error", code: "unavailable", message: "", retry_after_ms: 9000 });
+  FakeSocket.last.onclose?.({ code: 1001, reason: "" });
+  vi.advanceTimersByTime(9000);
+  expect(FakeSocket.all).toHaveLength(1);
+  vi.advanceTimersByTime(500);
+  FakeSocket.last.onopen?.();
+  vi.advanceTimersByTime(59_000);
+  expect(FakeSocket.all).toHaveLength(2);
+  vi.advanceTimersByTime(3000);
+  expect(FakeSocket.all).toHaveLength(3);
+});
