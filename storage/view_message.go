@@ -143,17 +143,11 @@ func (s *Store) messages(room engine.ID) (*iterator, error) {
 // seekMessage reads one message. If there is none, it returns one without parts.
 //
 // It seeks each part: Next would step over every version of the previous part that a memtable
-// still holds, and a message that changes often has thousands. Only the post does not change.
+// still holds, and a message that changes often has thousands.
 func seekMessage(it *iterator, room, id engine.ID) (*message, error) {
 	m := &message{room: room, id: id}
 	for sub := byte(subPost); sub <= subLast; sub++ {
-		var ok bool
-		if sub == subPost+1 {
-			ok = it.Next()
-		} else {
-			ok = it.SeekPrefixGE(messageKey(room, id, sub))
-		}
-		if !ok || messageID(it.Key()) != id {
+		if !it.SeekPrefixGE(messageKey(room, id, sub)) || messageID(it.Key()) != id {
 			break
 		}
 		var err error
