@@ -106,6 +106,9 @@ func (c *connection) leaveGates() {
 	c.handler.newcomers.Leave(&o.again)
 }
 
+// Backlogged reports whether Drained may wait. The engine calls it.
+func (c *connection) Backlogged() bool { return c.link.Queued() > inflight.Small }
+
 // Drained implements engine.Conn. The engine calls it after ready, and after each batch of replayed
 // events. Such a batch is encoded for this client alone, so the next one waits until it has been sent.
 func (c *connection) Drained(ctx context.Context) error {

@@ -72,6 +72,12 @@ func (e *Engine) awaitTurn(ctx context.Context, r *resumption, continues bool) (
 	return err
 }
 
+// slowConn is an optional interface of Conn.
+type slowConn interface {
+	// Backlogged reports whether Drained may wait for the client.
+	Backlogged() bool
+}
+
 // endTurn precedes a wait for the client.
 func (e *Engine) endTurn(r *resumption) {
 	e.readQueues.ordinary.Leave(r.turn)
@@ -128,6 +134,9 @@ func (e *Engine) catchingUp(s *Session, r *resumption) bool {
 // reach, then, in one step with going live, from the ring.
 func (e *Engine) catchUp(ctx context.Context, s *Session, r *resumption) error {
 	for {
+		if conn, ok := s.conn.(slowConn); ok && conn.Backlogged() {
+			e.endTurn(r)
+		}
 		// Ready, or a replay, may have filled the queue: attach needs room for attachBytes.
 		if err := s.conn.Drained(ctx); err != nil {
 			return err

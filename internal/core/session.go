@@ -83,9 +83,6 @@ func (e *Engine) Connect(ctx context.Context, who *Identity, conn Conn, wire Wir
 		e.resets.Add(1)
 		conn.Send(wire.Encode(&Reset{Type: "reset", Reason: reason}))
 	}
-	if len(ready.Rooms) > RoomsPage {
-		e.endTurn(r)
-	}
 	sizes := sizesOf(ready.Rooms)
 	if err := e.catchUp(ctx, s, r); err != nil {
 		return nil, err
