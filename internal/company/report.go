@@ -137,6 +137,9 @@ func (r *Report) WriteTable(out io.Writer) error {
 	for _, miss := range r.Misses {
 		fmt.Fprintln(w, "missed:", miss)
 	}
+	if len(r.Misses) == 0 {
+		fmt.Fprintln(w, "passed: all that was measured kept its bounds, and nothing failed or was lost; openings and posts to everybody have no bound")
+	}
 	return w.Flush()
 }
 
