@@ -33,7 +33,7 @@ func (e *Engine) Dismiss() {
 	e.dismiss(e.hub.sessions(false), "the node cannot receive events; reconnect with your cursor")
 }
 
-// A crowd is told when to return. Otherwise it would repeat its TLS handshakes with the node that is
+// A node sends a crowd retry hints. Otherwise the crowd would repeat its TLS handshakes with the node that is
 // leaving, and then arrive at the next one all at once.
 const (
 	returnCrowd = 1000 // sessions
