@@ -177,6 +177,7 @@ func testProviderRules(t *testing.T, dir string, inToken bool) {
 	n, _ := startNodeWithLog(t, t.TempDir(), provider.flags(values{
 		"oidc-allowed-domains": "example.org", "oidc-allowed-claims": "groups=chat", "oidc-admin-claims": "realm_access.roles=admin",
 		"oidc-scopes": "groups", "log-level": "warn",
+		"rate-limit": "off", // these sign-ins exceed the burst of one address
 	}), writerFunc(func(b []byte) (int, error) { mu.Lock(); defer mu.Unlock(); return log.Write(b) }))
 	logged := func(text string) bool { mu.Lock(); defer mu.Unlock(); return strings.Contains(log.String(), text) }
 	staff := func(change jsonObject) jsonObject {
