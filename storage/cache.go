@@ -26,6 +26,7 @@ type cache struct {
 	entries   *ristretto.Cache[[]byte, entry]
 	users     userTable
 	markers   markerTable
+	messages  messageTable
 	seed      maphash.Seed
 	versions  [shardCount]atomic.Uint64
 	hits      atomic.Uint64
@@ -74,7 +75,7 @@ type entry struct {
 const entryCost = 256 // estimated bytes, with Ristretto's overhead
 
 func newCache(bytes int64) (*cache, error) {
-	c := &cache{seed: maphash.MakeSeed(), users: newUserTable(bytes), markers: newMarkerTable(bytes)}
+	c := &cache{seed: maphash.MakeSeed(), users: newUserTable(bytes), markers: newMarkerTable(bytes), messages: newMessageTable(bytes)}
 	var err error
 	c.entries, err = ristretto.NewCache(&ristretto.Config[[]byte, entry]{
 		NumCounters:        max(1000, bytes/entryCost*4),
@@ -148,6 +149,8 @@ func cached[T any](c *cache, answer, a, b engine.Subject, cost int64, load func(
 			cost += int64(len(v.Topic) + len(v.Data))
 		case engine.RecordSet:
 			cost += int64(128 + len(v.Key) + len(v.Value) + len(v.Sealed))
+		case []engine.Membership:
+			cost += int64(cap(v) * (idSize + 1))
 		case blockSet:
 			cost += int64(len(v) * idSize)
 		}

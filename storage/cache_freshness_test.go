@@ -257,7 +257,8 @@ func (f *follower) members(room engine.ID) {
 	for _, u := range f.w.users {
 		candidates = append(candidates, engine.About(engine.AboutUser, u, engine.ID{}))
 	}
-	ask(f, "members", room.String(), func() ([]engine.Member, error) { return f.s.Members(room, engine.ID{}, 100) }, nil, candidates,
+	ask(f, "members", room.String(), func() ([]engine.Member, error) { return f.s.Members(room, nextID(engine.ID{}), 100) },
+		func() ([]engine.Member, error) { return f.s.Members(room, engine.ID{}, 100) }, candidates,
 		func(list []engine.Member) []engine.Subject {
 			out := one(engine.AboutRoom, room, engine.ID{})
 			for _, m := range list {
@@ -330,8 +331,15 @@ func (f *follower) pages(kind string, room, reader engine.ID, r engine.Range, ge
 
 func (f *follower) message(ref engine.MessageRef, reader engine.ID) {
 	amended, content := engine.About(engine.AboutAmended, ref.Room, engine.ID{}), engine.About(engine.AboutContent, ref.Room, engine.ID{})
-	ask(f, "message", ref.Message.String(), func() (engine.Message, error) { return f.s.Message(ref.Room, ref.Message, reader) },
-		nil, []engine.Subject{amended, content, blocksTag(reader)}, func(m engine.Message) []engine.Subject {
+	uncached := func() (engine.Message, error) {
+		m, err := f.s.readMessage(ref.Room, ref.Message)
+		if err == nil {
+			err = setMine(f.s, &m, reader)
+		}
+		return m, err
+	}
+	ask(f, "message", ref.Message.String(), uncached, func() (engine.Message, error) { return f.s.Message(ref.Room, ref.Message, reader) },
+		[]engine.Subject{amended, content, blocksTag(reader)}, func(m engine.Message) []engine.Subject {
 			if m.ID.IsZero() {
 				return []engine.Subject{content}
 			}

@@ -131,36 +131,38 @@ func (s *Store) Members(room, after engine.ID, limit int) ([]engine.Member, erro
 	if err != nil {
 		return nil, err
 	}
-	members := make([]engine.Member, 0, len(list))
-	for _, m := range list {
-		u, err := s.User(m.Room)
-		if err != nil && !errors.Is(err, engine.ErrNotFound) {
+	members := make([]engine.Member, len(list))
+	for i, m := range list {
+		members[i].ID, members[i].RoomRole = m.Room, m.Role
+	}
+	for _, m := range s.cache.fillUsers(members) {
+		if u, err := s.User(m.ID); err == nil {
+			m.User = u
+		} else if !errors.Is(err, engine.ErrNotFound) {
 			return nil, err
 		}
-		u.ID = m.Room
-		members = append(members, engine.Member{User: u, RoomRole: m.Role})
 	}
 	return members, nil
 }
 
-// aboutPair names the cache entry of a room's first two members, which every post to a direct room needs.
-const aboutPair engine.SubjectKind = 'p'
+// aboutFirstMembers names the cache entry of a room's first members, with their number. Every post to a
+// direct room needs two, and opening a room needs a page.
+const aboutFirstMembers engine.SubjectKind = 'p'
 
 // roomMembers returns memberships whose field Room holds the user's ID. Do not change them.
 func (s *Store) roomMembers(room, after engine.ID, limit int) ([]engine.Membership, error) {
 	read := func() (list []engine.Membership, err error) {
-		list = make([]engine.Membership, 0, max(0, min(limit, maxPage+1)))
 		err = s.memberships(kindRoomMember, room, after, func(m engine.Membership) (bool, error) {
 			list = append(list, m)
 			return len(list) < limit, nil
 		})
 		return list, err
 	}
-	if limit != 2 || !after.IsZero() {
+	if limit < 1 || limit > maxPage+1 || !after.IsZero() {
 		return read()
 	}
 	tag := engine.About(engine.AboutRoom, room, engine.ID{})
-	return cached(s.cache, engine.About(aboutPair, room, engine.ID{}), tag, tag, 0, read)
+	return cached(s.cache, engine.About(aboutFirstMembers, room, engine.ID{byte(limit), byte(limit >> 8)}), tag, tag, 0, read)
 }
 
 // These many of a user's rooms are cached, because every session that opens needs them. Nearly all
@@ -176,7 +178,7 @@ func (s *Store) RoomsOf(user, after engine.ID, limit int) ([]engine.Membership, 
 	limit = max(limit, 1)
 	a := engine.About(engine.AboutRoomsOf, user, engine.ID{})
 	for i, size := range cachedRooms {
-		all, err := cached(s.cache, engine.About(engine.AboutRoomsOf, user, engine.ID{byte(i)}), a, a, int64(size)*(idSize+1), func() ([]engine.Membership, error) {
+		all, err := cached(s.cache, engine.About(engine.AboutRoomsOf, user, engine.ID{byte(i)}), a, a, 0, func() ([]engine.Membership, error) {
 			return s.roomsAfter(user, engine.ID{}, size+1)
 		})
 		if err != nil {

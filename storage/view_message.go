@@ -103,6 +103,14 @@ func (m *message) showTo(g getter, reader engine.ID) (engine.Message, error) {
 
 // Message implements engine.Reader.
 func (s *Store) Message(room, id, reader engine.ID) (engine.Message, error) {
+	m, err := s.cache.message(room, id, func() (engine.Message, error) { return s.readMessage(room, id) })
+	if err == nil {
+		err = setMine(s, &m, reader)
+	}
+	return m, err
+}
+
+func (s *Store) readMessage(room, id engine.ID) (engine.Message, error) {
 	it, err := s.messages(room)
 	if err != nil {
 		return engine.Message{}, err
@@ -114,10 +122,8 @@ func (s *Store) Message(room, id, reader engine.ID) (engine.Message, error) {
 	if err != nil {
 		return engine.Message{}, done(it, err)
 	}
-	out, err := m.showTo(s, reader)
-	if err == nil {
-		err = s.complete(instant{it}, &out)
-	}
+	out := m.show()
+	err = s.complete(instant{it}, &out)
 	return out, done(it, err)
 }
 

@@ -30,13 +30,21 @@ func (t *Tx) read(e *engine.Event, p *engine.Read) error {
 	return t.set(k, slices.Clone(p.Message[:]))
 }
 
-// Unread implements engine.Pages. The answer is cached until the room's messages, the marker
-// or the user's blocks change.
+// Unread implements engine.Pages. For a marker before the room's tail, the answer is cached until the room's
+// messages, the marker or the user's blocks change.
 func (s *Store) Unread(room, user engine.ID) (engine.Unread, error) {
 	marker, err1 := s.Marker(room, user)
 	last, err2 := s.Last(room)
 	if err := errors.Join(err1, err2); err != nil || last.Compare(marker) <= 0 { // most rooms are read, and need no entry
 		return engine.Unread{LastRead: marker, Through: last}, err
+	}
+	t, err := s.tail(room, marker)
+	if err != nil {
+		return engine.Unread{}, err
+	}
+	if t.covers(marker) {
+		blocked, err := s.blocks(user)
+		return t.unread(user, marker, blocked), err
 	}
 	mine := engine.About(engine.AboutMarker, room, user)
 	return cachedFor(s, mine, mine, room, user, func() (engine.Unread, error) { return s.UnreadAfter(room, user, engine.ID{}) })
