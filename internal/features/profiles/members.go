@@ -28,14 +28,14 @@ func OfMembers(c *feature.Call, members []core.Member) ([]Person, error) {
 	if core.ScopeOf(c.Who).Limited() {
 		return []Person{}, nil
 	}
+	stored, err := storedProfiles.GetAll(c.Engine, len(members), func(i int) core.ID { return members[i].ID })
+	if err != nil {
+		return nil, err
+	}
 	var users []core.User
-	for _, m := range members {
-		p, err := storedProfiles.Get(c.Engine, m.ID)
-		if core.IgnoreNotFound(err) != nil { // the account may be on its way from another node
-			return nil, err
-		}
-		if err == nil && (len(p.fields) > 0 || p.standing != core.Standing{}) {
-			users = append(users, m.User)
+	for i, p := range stored {
+		if len(p.fields) > 0 || p.standing != (core.Standing{}) {
+			users = append(users, members[i].User)
 		}
 	}
 	all, err := describe(c, users...)
