@@ -113,10 +113,14 @@ func (n *companyNode) usage() (cpu, mib float64) {
 	return n.cpu + cpu, max(n.peak, peakMiB(n.PID()))
 }
 
-// restart drains the node, and starts it at the same address.
-func (n *companyNode) restart(ctx context.Context) error {
+// restart drains or kills the node, and starts it at the same address.
+func (n *companyNode) restart(ctx context.Context, kill bool) error {
 	_, n.peak = n.usage()
-	if err := n.Stop(); err != nil {
+	stop := n.Stop
+	if kill {
+		stop = n.Kill
+	}
+	if err := stop(); err != nil {
 		return err
 	}
 	n.stopped = time.Now()

@@ -31,7 +31,8 @@ func (r *companyRun) playPhases() error {
 	}
 	add(company.Rush, func() error { return r.rush(company.Rush, time.Minute) })
 	add(company.Steady, func() error { return r.play(company.Steady, r.scaled(20*time.Second), nil) })
-	add(company.Restart, r.restart)
+	add(company.Restart, func() error { return r.restart(company.Restart) })
+	add(company.Crash, func() error { return r.restart(company.Crash) })
 	add(company.AllHands, r.gather, react, vote)
 	add(company.Table, r.openHall, func() error { return r.play("quiet", r.scaled(10*time.Second), nil) }, r.statuses, react, vote)
 	for _, step := range steps {
@@ -162,14 +163,14 @@ func (r *companyRun) respond(action company.Action, text string, d time.Duration
 }
 
 // restart restarts the first node. The mix continues until every page has been live again.
-func (r *companyRun) restart() error {
+func (r *companyRun) restart(phase string) error {
 	least := r.scaled(20 * time.Second)
-	return r.measure(company.Restart, func(p *company.Phase) error {
+	return r.measure(phase, func(p *company.Phase) error {
 		begun, started, result := r.since(), make(chan error, 1), make(chan error, 1)
 		events := r.mix(company.MaxReturn + r.timeout)
 		r.restarting.Store(true)
 		go func() {
-			err := r.nodes[0].restart(r.ctx)
+			err := r.nodes[0].restart(r.ctx, phase == company.Crash)
 			if started <- err; err == nil {
 				err = r.profile(p.Name, least)
 			}

@@ -33,7 +33,7 @@ func companyCommand() *cli.Command {
 			&cli.IntFlag{Name: "users", Usage: "`N` people, each with one page", Value: 10_000},
 			&cli.IntFlag{Name: "messages", Usage: "`N` messages in the store", Value: 1_000_000},
 			&cli.StringFlag{Name: "stores", Usage: "keep seeded stores in `DIR` for later runs"},
-			&cli.StringFlag{Name: "phases", Usage: "`NAMES` of phases; or table, which measures an unrelated room beside one action of the crowd at a time", Value: strings.Join(company.Phases, ",")},
+			&cli.StringFlag{Name: "phases", Usage: "`NAMES` of phases, also crash; or table, which measures an unrelated room beside one action of the crowd at a time", Value: strings.Join(company.Phases, ",")},
 			&cli.Float64Flag{Name: "length", Usage: "play this `SHARE` of each phase, such as 0.25, at the same rates", Value: 1},
 			&cli.BoolFlag{Name: "released", Usage: "play the earlier page, which reads by HTTP and receives every notice"},
 			&cli.IntFlag{Name: "http-connections", Usage: "all pages together keep at most `N` HTTP connections", DefaultText: "six each, within the descriptor limit"},
@@ -51,7 +51,7 @@ func companyCommand() *cli.Command {
 }
 
 func checkCompanyFlags(c *cli.Context) error {
-	unknown := func(phase string) bool { return !slices.Contains(company.Phases, phase) }
+	unknown := func(phase string) bool { return phase != company.Crash && !slices.Contains(company.Phases, phase) }
 	switch phases, length := c.String("phases"), c.Float64("length"); {
 	case c.NArg() > 0:
 		return terminal.NoArguments(c)
@@ -60,7 +60,7 @@ func checkCompanyFlags(c *cli.Context) error {
 	case !(length >= 0.01 && length <= 1):
 		return terminal.UsageErrorf(c, "--length must be from 0.01 to 1")
 	case phases != company.Table && slices.ContainsFunc(strings.Split(phases, ","), unknown):
-		return terminal.UsageErrorf(c, "--phases must be table, or some of %s", strings.Join(company.Phases, ","))
+		return terminal.UsageErrorf(c, "--phases must be table, or some of %s,crash", strings.Join(company.Phases, ","))
 	case c.IsSet("nats") != c.IsSet("files-bucket"):
 		return terminal.UsageErrorf(c, "--nats and --files-bucket need each other")
 	case c.IsSet("nats") && c.Bool("find-max"):
