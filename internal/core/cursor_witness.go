@@ -54,9 +54,33 @@ func (h *hub) witnessLocked(sessions []*Session, bulk bool) {
 // witnessCatchUpLocked does the same for a session that is about to be sent what it has missed.
 func (h *hub) witnessCatchUpLocked(s *Session, from Position, resumed bool) {
 	if _, stamped := s.wire.(StampedWire); !stamped && h.witness != (proof{}) && !from.Covers(h.position) {
-		from.proof = h.witness
+		if from.proof.origin != h.witness.origin || from.proof.stamp < h.witness.stamp { // a replay's may be newer
+			from.proof = h.witness
+		}
 		s.conn.Send(s.wire.Encode(&Checkpoint{Type: "checkpoint", Cursor: from.Cursor(), CatchingUp: resumed}))
 	}
+}
+
+// witnessReplay precedes frames that were read from the store. They have the present state, so the replay's
+// cursors must witness this node's newest event. It returns the bytes sent.
+func (e *Engine) witnessReplay(s *Session, r *resumption) int {
+	if !e.volatile() {
+		return 0
+	}
+	own := e.Writer()
+	seq := e.store.Position().Seq(own)
+	if seq <= max(r.witnessed, r.from.Seq(own)) {
+		return 0
+	}
+	if stamp, ok := e.stampAt(own, seq); ok { // a log that cannot be read fails the replay
+		r.witnessed, r.from.proof = seq, proof{own, stamp}
+	}
+	if _, stamped := s.wire.(StampedWire); stamped {
+		return 0
+	}
+	frame := s.wire.Encode(&Checkpoint{Type: "checkpoint", Cursor: r.from.Cursor(), CatchingUp: r.resumed})
+	s.conn.Send(frame)
+	return len(frame)
 }
 
 // awaitWitnessed reports whether this node has, or soon gets, every event that a cursor covers or witnesses.

@@ -105,3 +105,6 @@ const FoldSlots, FoldRounds, MaxFolds = foldSlots, foldRounds, maxFolds
 
 // The constants of presence_delay.go.
 const DelayCrowd, DelayRounds = delayCrowd, delayRounds
+
+// ReplayEvents is how many events one step of a replay has.
+const ReplayEvents = replayEvents

@@ -56,6 +56,8 @@ type resumption struct {
 	resumed bool     // at a client's cursor
 	made    uint64   // number in the log index from which on rooms may have been made that the session does not know
 
+	witnessed uint64 // the last event of this node that a witness of the replay has named
+
 	compared bool
 	compare  []indexedEvent // posts that the client had and that may have changed
 
@@ -195,6 +197,7 @@ func (e *Engine) replay(ctx context.Context, s *Session, r *resumption, to Posit
 		if err != nil {
 			return sent, err
 		}
+		sent += e.witnessReplay(s, r)
 		before := r.from
 		r.from = r.from.With(ev.origin, ev.seq)
 		if sent += s.tell(told, before, r.from); sent >= replayBytes || joined {
@@ -237,6 +240,7 @@ func (e *Engine) replayCompared(s *Session, r *resumption) (sent int, err error)
 		if err != nil {
 			return sent, err
 		}
+		sent += e.witnessReplay(s, r)
 		sent += s.tell(told, r.from, r.from)
 	}
 	return sent, nil
@@ -337,7 +341,7 @@ func (s *Session) replayWatched(ev *Event, ds []delivery, wasLarge bool) ([]deli
 	return []delivery{w.state.delivery(&ds[0])}, nil
 }
 
-// follow keeps the rooms that a session will enter as they are after an event:
+// follow keeps the rooms that a session will enter, and its blocks, as they are after an event:
 // its user may join and leave while it reads the log.
 func (e *Engine) follow(s *Session, ev *Event) (joined bool, err error) {
 	me, role := s.identity.User, RoleNone
@@ -350,6 +354,11 @@ func (e *Engine) follow(s *Session, ev *Event) (joined bool, err error) {
 	case *RoomCreated: // its user may have joined before, by an event that came first
 		role, err = presentRole(e.store, ev.Room, me)
 	case *RoomDeleted:
+	case *Blocked: // it may be newer than renewRights
+		if ev.User == me {
+			s.blocks, err = e.BlocksOf(me)
+		}
+		return false, err
 	default:
 		return false, nil
 	}

@@ -148,17 +148,18 @@ func (x *logIndex) missed(user ID, rooms []ID, made uint64, from, to Position, l
 		return nil, false, false
 	}
 	between := func(ev indexedEvent) bool { return from.lacks(ev) && !to.lacks(ev) }
+	enough := limit + 1 // one more shows that these are not all
 	classes := filter.classes(x.types)
 	for _, g := range x.segments {
 		wanted := func(n uint32) bool {
 			l := g.labels[n]
 			return !filter.skips(l, classes[l.tag], l.next > 0 && between(g.events[l.next]) && !filter.blocks(g.labels[l.next])) && between(g.events[n])
 		}
-		list := g.collect(nil, ID{}, max(since, made), limit, wanted)
-		list = g.collect(list, user, since, limit, wanted)
-		list = g.collect(list, allUsers, since, limit, wanted)
+		list := g.collect(nil, ID{}, max(since, made), enough, wanted)
+		list = g.collect(list, user, since, enough, wanted)
+		list = g.collect(list, allUsers, since, enough, wanted)
 		for _, room := range rooms {
-			list = g.collect(list, room, since, limit, wanted)
+			list = g.collect(list, room, since, enough, wanted)
 		}
 		slices.Sort(list)
 		for _, n := range slices.Compact(list) {
