@@ -4,6 +4,7 @@ import "slices"
 
 // remember puts an entry on the ring and forgets the oldest past the bounds.
 func (h *hub) remember(en *entry) {
+	en.dropReactors()
 	h.index.add(en)
 	h.ring = append(h.ring, en)
 	h.ringSize += en.size
@@ -105,7 +106,7 @@ func (h *hub) missedLocked(s *Session, from Position) (missed []*entry, ok bool)
 	}
 	size := 0
 	for _, en := range missed {
-		if size += h.sizeLocked(s, en); size > attachBytes {
+		if size += h.sizeLocked(s, en); size > attachBytes || en.tallied && len(s.blocks) > 0 {
 			return nil, false
 		}
 	}

@@ -77,7 +77,7 @@ func (h *hub) reintroduceLocked(d *delivery, named map[ID]bool) *delivery {
 	}
 	again := *n
 	again.Author = &known.User
-	return &delivery{room: d.room, notice: &again, counted: d.counted, of: d.of, whole: d.whole}
+	return &delivery{room: d.room, notice: &again, of: d.of, whole: d.whole}
 }
 
 // AuthorsOf lists who wrote some messages, each once, in order of their first message.

@@ -19,27 +19,32 @@ func (b BlockSet) notice(user, target ID) []delivery {
 	return []delivery{{user: user, notice: &BlockNotice{"block_changed", target, b.Has(target)}}}
 }
 
-// listedReactions bounds what the committer reads for one notice. Beyond it a blocked user's reaction
-// may be part of a frame's count, but never of a fold's.
-const listedReactions = 64
-
-// addReactors notes in deliveries which users their counts of reactions include.
+// addReactors gives deliveries the tallies of their reactions. A blocker's count comes from the tally alone:
+// the notice was read at another moment, and no frame follows a blocked user's reaction to correct it.
 func (e *Engine) addReactors(ds []delivery) (err error) {
 	for i := 0; err == nil && i < len(ds); i++ {
-		var users map[string][]ID
 		switch n := ds[i].notice.(type) {
 		case *ReactionNotice:
-			if n.Count <= listedReactions && (n.Count > 1 || n.Count == 1 && n.Remove) {
-				users, err = e.store.ReactionUsers(n.Room, n.ID, listedReactions)
-				ds[i].counted = map[string][]ID{n.Emoji: users[n.Emoji]}
+			if n.Count > 1 || n.Count == 1 && n.Remove {
+				ds[i].reactors, err = e.reactionTally(n.Room, n.ID)
 			}
 		case *MessageNotice:
 			if len(n.Reactions) > 0 {
-				ds[i].counted, err = e.store.ReactionUsers(n.Room, n.ID, listedReactions)
+				ds[i].reactors, err = e.reactionTally(n.Room, n.ID)
 			}
 		}
+		err = IgnoreNotFound(err) // the message has just expired
 	}
 	return err
+}
+
+// dropReactors keeps tallies out of the ring. A blocker who has missed such an entry reads the log.
+func (en *entry) dropReactors() {
+	for i := range en.deliveries {
+		if d := &en.deliveries[i]; d.reactors != nil {
+			d.reactors, en.tallied = nil, true
+		}
+	}
 }
 
 // count returns how many of some users are blocked.
@@ -63,25 +68,25 @@ func (b BlockSet) filter(d *delivery) *delivery {
 		}
 		return nil
 	}
-	if d.counted == nil {
+	if d.reactors == nil && d.typists == nil {
 		return d
 	}
 	var changed any
 	switch n := d.notice.(type) {
 	case *ReactionNotice:
-		if less := b.count(d.counted[n.Emoji]); less > 0 {
+		if count := d.reactors.Count(n.Emoji, b); count != n.Count {
 			own := *n
-			own.Count, changed = max(0, n.Count-less), &own
+			own.Count, changed = count, &own
 		}
 	case *TypingNotice:
-		if less := b.count(d.counted[""]); less > 0 {
+		if less := b.count(d.typists); less > 0 {
 			changed = &TypingNotice{Type: n.Type, Room: n.Room, Count: n.Count - less}
 		}
 	case *MessageNotice:
 		own := *n
 		own.Reactions = nil
 		for _, r := range n.Reactions {
-			if r.Count -= b.count(d.counted[r.Emoji]); r.Count > 0 {
+			if r.Count = d.reactors.Count(r.Emoji, b); r.Count > 0 {
 				own.Reactions = append(own.Reactions, r)
 			}
 		}

@@ -14,7 +14,9 @@ type delivery struct {
 	room, user ID
 	notice     any
 	from       ID               // sessions whose user blocks this one do not receive it
-	counted    map[string][]ID  // the users in the notice's counts, by emoji (hub_blocks.go)
+	reactors   *Tally           // the users in the notice's counts, until it is published (hub_blocks.go)
+	typists    []ID             // the same for typing
+	about      ID               // the user whose state a notice is, if it may be delayed
 	state      SubjectState     // makes the notice for a user who blocks somebody; may be nil
 	of         *entry           // nil: it is of no event
 	whole      bool             // all that its entry tells has been sent with it
@@ -41,6 +43,7 @@ type entry struct {
 	message    ID             // whose content the deliveries show, if any
 	revises    []ID           // see revisions
 	profile    bool           // it revises a user, and so concerns everybody
+	tallied    bool           // see dropReactors
 	blocker    ID             // the user whose blocks have changed
 	blocks     BlockSet
 	revoke     *revocation

@@ -93,7 +93,11 @@ func (e *Engine) watchedOf(ev *Event, ds []delivery, wasLarge bool) (_ *watched,
 func (e *Engine) reactionState(n *ReactionNotice) (SubjectState, error) {
 	t, err := e.reactionTally(n.Room, n.ID)
 	return func(blocked BlockSet) any {
-		return &ReactionTotal{"reaction_count", n.Room, n.ID, n.Emoji, max(0, n.Count-t.among(n.Emoji, blocked))}
+		total := &ReactionTotal{"reaction_count", n.Room, n.ID, n.Emoji, n.Count}
+		if len(blocked) > 0 && t != nil {
+			total.Count = t.Count(n.Emoji, blocked)
+		}
+		return total
 	}, err
 }
 

@@ -104,11 +104,6 @@ func (e *Engine) entry(c committed) *entry {
 	if err == nil {
 		err = FirstError(e.addAuthors(en), e.addReactors(en.deliveries))
 	}
-	for i := range en.deliveries {
-		for _, users := range en.deliveries[i].counted {
-			en.size += len(users) * len(ID{})
-		}
-	}
 	if err != nil {
 		e.log.Error("could not send an event; the sessions of its room must resume", "origin", c.Origin, "seq", c.Seq, "err", err)
 		en.broken = true

@@ -43,7 +43,7 @@ func (p *presence) tellTyping() {
 	p.mu.Unlock()
 	for id, users := range typists {
 		n := &TypingNotice{Type: "typing", Room: id, Count: len(users)}
-		p.engine.hub.tellFolded(n.Type, &delivery{room: id, notice: n, counted: map[string][]ID{"": users}}, func(w *Watch) []ID { return w.Rooms })
+		p.engine.hub.tellFolded(n.Type, &delivery{room: id, notice: n, typists: users}, func(w *Watch) []ID { return w.Rooms })
 	}
 }
 

@@ -43,13 +43,10 @@ func (t *Tally) Count(choice string, blocked BlockSet) int {
 }
 
 // Has reports whether a user has made a choice.
-func (t *Tally) Has(choice string, user ID) bool { return t.among(choice, BlockSet{user}) > 0 }
-
-// among returns how many of some users have made a choice.
-func (t *Tally) among(choice string, users BlockSet) int {
+func (t *Tally) Has(choice string, user ID) bool {
 	t.mu.RLock()
 	defer t.mu.RUnlock()
-	return users.common(t.users[choice])
+	return BlockSet(t.users[choice]).Has(user)
 }
 
 // First returns at most n users of a choice, in order of ID.
@@ -222,8 +219,11 @@ func (c *tallies) note(ev *Event) {
 	}
 }
 
-// reactionTally returns the users of a message's reactions, by emoji.
+// reactionTally returns the users of a message's reactions, by emoji; nil if the store cannot list them.
 func (e *Engine) reactionTally(room, message ID) (*Tally, error) {
+	if _, ok := e.cfg.Store.(storageMethods); !ok {
+		return nil, nil
+	}
 	return e.tallies.get(tallyKey{MessageRef: MessageRef{room, message}}, tallySource{
 		all: func() (map[string][]ID, error) { return e.store.ReactionUsers(room, message, math.MaxInt) },
 		of: func(user ID) (emoji []string, err error) {
