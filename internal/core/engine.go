@@ -122,6 +122,7 @@ type Engine struct {
 	vouched    *tokenCache[vouchEntry]
 	userRate   *Limiter[ID]
 	signalRate *Limiter[ID]
+	foldRate   *Limiter[ID]
 	tokenRate  *Limiter[ID] // of tokens with a rate of their own
 	bans       *BanList
 	hub        *hub
@@ -172,6 +173,7 @@ func Open(cfg Config) (*Engine, error) {
 		verdicts:   newTokenCache[verdict](),
 		vouched:    newTokenCache[vouchEntry](),
 		userRate:   NewLimiter[ID](cfg.UserRate, cfg.Now),
+		foldRate:   NewLimiter[ID](foldRate(cfg.UserRate), cfg.Now),
 		signalRate: NewLimiter[ID](signalRate(cfg.UserRate), cfg.Now),
 		tokenRate:  NewLimiter[ID](Rate{}, cfg.Now),
 		commits:    newCommitStats(),

@@ -6,7 +6,9 @@ import (
 	"maps"
 	"math/rand/v2"
 	"strings"
+	"sync/atomic"
 	"testing"
+	"time"
 
 	"github.com/klatch-chat/klatch/internal/core"
 	"github.com/klatch-chat/klatch/internal/features/polls"
@@ -299,4 +301,33 @@ func TestBlockedReactionHidesNoEarlierOne(t *testing.T) {
 	if count(h.view(me, witness, v.watch).all(), "reaction_count") != 2 {
 		t.Error("the replay has skipped the first reaction")
 	}
+}
+
+func TestOneMemberCausesFewFolds(t *testing.T) {
+	t.Parallel()
+	var seconds atomic.Int64
+	start, rate := time.Now(), core.Rate{PerSecond: 20, Burst: 60}
+	h := openHall(t, func(c *core.Config) {
+		c.UserRate, c.Now = rate, func() time.Time { return start.Add(time.Duration(seconds.Load()) * time.Second) }
+	})
+	m, pest := h.addPoll(), h.AddUser("pest")
+	_, _, err := h.Join(bg, pest, h.room)
+	h.succeeds(nil, err)
+	toggle := func(m core.Message) (accepted int) {
+		for ; accepted < 100; accepted++ {
+			if _, err := h.React(bg, pest, m.Room, m.ID, "👍", accepted%2 == 1); err != nil {
+				refusal(t, err, core.CodeRateLimited)
+				break
+			}
+		}
+		return accepted
+	}
+	burst := toggle(m)
+	seconds.Add(3)
+	if later, small := toggle(m), toggle(h.AddPost(pest, h.AddRoom("tea", pest), "hi")); burst != rate.Burst || later != 3 || small != 100 {
+		t.Errorf("%d at once, %d in three seconds, %d in a small room", burst, later, small)
+	}
+	_, err = h.operate("voteInPoll", pest, m, `{"options":[1]}`)
+	refusal(t, err, core.CodeRateLimited)
+	h.succeeds(h.React(bg, h.people[1], h.room, m.ID, "👍", false))
 }

@@ -39,7 +39,8 @@ func (w *Watch) hasUser(id ID) bool { return BlockSet(w.Users).Has(id) }
 // watchingConn is an optional interface of Conn. Its wire must not be a StampedWire, whose cursors would
 // pass unsent folds.
 type watchingConn interface {
-	// FirstWatch returns what the client watches at the start; nil if it has not opted in.
+	// FirstWatch returns what the client watches at the start; nil if it has not opted in. It is called
+	// once, before Ready, and only if the session may watch.
 	FirstWatch() *Watch
 }
 
@@ -157,7 +158,17 @@ func (h *hub) publishWatchedLocked(en *entry) {
 	}
 	w.rooms = nil
 	h.deliverLocked(en, own, &state)
-	h.deliverLocked(en, others, &state)
+	if len(others) > PresenceLimit { // needs no witness: clients read passing state again after a resume
+		state.about, state.bulk = w.actor, true
+		for _, s := range others {
+			h.delayLocked(s, &state)
+		}
+	} else {
+		for _, s := range others {
+			h.sendDelayedLocked(s)
+		}
+		h.deliverLocked(en, others, &state)
+	}
 	h.deliverLocked(en, h.plain, d)
 }
 
@@ -178,37 +189,46 @@ func (s *Session) skips(w *watched) bool {
 // tellPresence sends a user's status once to each session of some rooms and users. In rooms that are not
 // direct, a watching session receives it only if it watches their members or the user.
 func (h *hub) tellPresence(rooms, direct, users []ID, n *PresenceNotice) {
-	d := &delivery{notice: n, bulk: true}
+	d := &delivery{notice: n, about: n.User, bulk: true}
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	h.mark++
-	var lists []*Session
+	var later []*Session
 	for _, id := range rooms {
 		if r := h.rooms[id]; r != nil {
 			r.mark = h.mark
 			h.onceLocked(d, r.plain()...)
 			for s := range h.memberWatchers[id] {
 				if h.inLocked(s, id) {
-					lists = append(lists, s)
+					later = append(later, s)
 				}
 			}
 		}
 	}
-	ifShared := func(s *Session) {
-		if slices.ContainsFunc(s.rooms, func(r *room) bool { return r.mark == h.mark }) {
+	shares := func(s *Session) bool {
+		return slices.ContainsFunc(s.rooms, func(r *room) bool { return r.mark == h.mark })
+	}
+	popular := len(h.userWatchers[n.User]) > PresenceLimit
+	for s := range h.userWatchers[n.User] {
+		switch {
+		case !shares(s):
+		case popular:
+			later = append(later, s)
+		default:
 			h.onceLocked(d, s)
 		}
 	}
-	for s := range h.userWatchers[n.User] {
-		ifShared(s)
-	}
 	for _, s := range h.users[n.User] {
-		ifShared(s)
+		if shares(s) {
+			h.onceLocked(d, s)
+		}
 	}
 	h.tellOnceLocked(direct, users, d)
 	d.user = ID{}
-	for _, s := range lists {
-		if s.mark != h.mark {
+	for _, s := range later {
+		if !popular && h.count < delayCrowd {
+			h.onceLocked(d, s)
+		} else if s.mark != h.mark {
 			s.mark = h.mark
 			h.delayLocked(s, d)
 		}

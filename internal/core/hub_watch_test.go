@@ -268,3 +268,45 @@ func TestOnlyACrowdIsToldWhenToReturn(t *testing.T) {
 		}
 	}
 }
+
+func TestACrowdReceivesOnlyTheLatestOfAUser(t *testing.T) {
+	t.Parallel()
+	n := openStill(t)
+	ann, bob := n.AddUser("ann"), n.AddUser("bob")
+	n.AddRoom("tea", ann, bob)
+	own := n.view(ann, "", &core.Watch{})
+	n.core.TellPresence()
+	var crowd []*viewer
+	for range 2 * core.DelayRounds * core.FoldSlots {
+		crowd = append(crowd, n.view(bob, "", &core.Watch{Users: []core.ID{ann.User}}))
+	}
+	n.core.TellPresence()
+	forgetFrames(append(crowd, own)...)
+	set := func(status core.Status) {
+		n.succeeds(n.operate("changeProfile", ann, core.Message{}, fmt.Sprintf(`{"status":"is %s"}`, status)))
+		n.succeeds(nil, own.session.SetStatus(status))
+		n.core.TellPresence()
+		own.expect("profile_changed presence")
+	}
+	set(core.Away)
+	set(core.Busy)
+	for slot := range core.DelayRounds * core.FoldSlots {
+		n.core.SendFolds(1)
+		if waiting := slices.DeleteFunc(slices.Clone(crowd), func(v *viewer) bool { return len(v.frames) > 0 }); len(waiting) != len(crowd)-2*(slot+1) {
+			t.Fatalf("%d sessions wait after slot %d", len(waiting), slot)
+		}
+	}
+	for _, v := range crowd {
+		v.expect("profile_changed presence", `"is busy"`, `"busy"`)
+	}
+
+	set(core.Away)
+	for _, v := range crowd[1:] {
+		v.session.Close()
+	}
+	set(core.Online)
+	n.core.SendFolds(core.DelayRounds * core.FoldSlots)
+	if frames := crowd[0].take(); len(frames) != 4 || strings.Count(frames[2]+frames[3], "online") != 2 {
+		t.Errorf("the latest state must arrive last: %q", frames)
+	}
+}

@@ -387,6 +387,9 @@ func (e *Engine) React(ctx context.Context, who *Identity, room, id ID, emoji st
 	if err := e.acceptsReaction(who.User, room, remove); err != nil {
 		return Receipt{}, err
 	}
+	if err := AllowFolded(e, who, room); err != nil {
+		return Receipt{}, err
+	}
 	return e.Write(ctx, func(b *Batch) error {
 		m, err := b.Tx.Message(room, id, who.User)
 		if err != nil {

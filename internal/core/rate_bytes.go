@@ -56,15 +56,23 @@ func (e *Engine) chargeSignal(who *Identity, n *SignalNotice) error {
 	return e.charge(who, e.signalRate, jsondata.Size(n)/signalTokenBytes)
 }
 
-// charge takes all of some further tokens, or none. It takes none from bots and administrators, nor from
-// the program that embeds the engine, whose identities have no token.
+// exempt reports whether a caller is a bot, an administrator, or the program that embeds the engine, whose
+// identities have no token.
+func (e *Engine) exempt(who *Identity) (bool, error) {
+	if who.Token.IsZero() && who.grant == nil {
+		return true, nil
+	}
+	return e.Trusted(who.User, RoleNone)
+}
+
+// charge takes all of some further tokens, or none. It takes none from callers who are exempt.
 func (e *Engine) charge(who *Identity, limiter *Limiter[ID], tokens int) error {
 	rate := limiter.Rate()
 	tokens = min(tokens, rate.Burst-1) // a full bucket admits any size
-	if tokens <= 0 || rate.PerSecond <= 0 || who.Token.IsZero() && who.grant == nil {
+	if tokens <= 0 || rate.PerSecond <= 0 {
 		return nil
 	}
-	if trusted, err := e.Trusted(who.User, RoleNone); err != nil || trusted {
+	if exempt, err := e.exempt(who); err != nil || exempt {
 		return err
 	}
 	now, bucket := limiter.now(), limiter.bucket(who.User, rate)

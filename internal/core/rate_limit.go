@@ -139,6 +139,25 @@ func signalRate(r Rate) Rate {
 // many of them does not keep its user from posting.
 func (e *Engine) AllowSignal(user ID) error { return e.signalRate.take(user) }
 
+// Folding (hub_fold.go) saves nothing if each change has another subject. So by default a member causes one
+// fold a second, which is as many frames as a single busy subject.
+const writesPerFold = 20
+
+func foldRate(r Rate) Rate {
+	return Rate{PerSecond: max(r.PerSecond/writesPerFold, min(r.PerSecond, 1)), Burst: r.Burst}
+}
+
+// AllowFolded takes a token for a write whose notice is Folded, if its room is large.
+func AllowFolded(e *Engine, who *Identity, room ID) error {
+	if !e.large(room) {
+		return nil
+	}
+	if exempt, err := e.exempt(who); err != nil || exempt {
+		return err
+	}
+	return e.foldRate.take(who.User)
+}
+
 func (l *Limiter[K]) take(key K) error {
 	if wait, ok := l.Allow(key); !ok {
 		return RateError(wait)

@@ -81,7 +81,7 @@ func (e *Engine) Stats() Stats {
 		QueuedBytes:    queued,
 		Deliveries:     e.hub.deliveries.Load(),
 		DeliveryTime:   e.hub.deliveryTime.Read(),
-		RateLimited:    e.userRate.Refused() + e.tokenRate.Refused(),
+		RateLimited:    e.userRate.Refused() + e.tokenRate.Refused() + e.foldRate.Refused(),
 		SignalsLimited: e.signalRate.Refused(),
 		Resumed:        e.resumed.Load(), Resets: e.resets.Load(), ReplayedEvents: e.replayed.Load(),
 		Conflicts: e.conflicts.Load(), Hidden: e.hidden.Load(),

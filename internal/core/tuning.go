@@ -36,6 +36,7 @@ func (e *Engine) Tune(t Tuning) error {
 	e.bans.spare(t.TrustedProxies)
 	if e.userRate.Rate() != t.UserRate {
 		e.userRate.SetRate(t.UserRate)
+		e.foldRate.SetRate(foldRate(t.UserRate))
 		e.signalRate.SetRate(signalRate(t.UserRate))
 	}
 	return nil

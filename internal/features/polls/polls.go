@@ -95,6 +95,9 @@ func vote(ctx context.Context, c *feature.Call, in PollVote) (none feature.None,
 	case len(chosen) > 1 && !b.multiple:
 		return none, feature.Invalid("options", "too_long", "this poll allows one option")
 	}
+	if err := core.AllowFolded(c.Engine, c.Who, c.Room); err != nil {
+		return none, err
+	}
 	of, key := c.OfMessage(), c.Who.User.String()
 	if _, _, err := tallyOf(c.Engine, of); err != nil { // or the committer might have to build it
 		return none, err
