@@ -24,8 +24,9 @@ import (
 // of its own. For the budget all paths of a frame are one read, so a frame that waits holds no data.
 
 var (
-	errHTTPOnly   = &engine.Error{Code: engine.CodeInvalidJSON, Message: "request this path by HTTP"}
-	errBadPath    = &engine.Error{Code: engine.CodeInvalidJSON, Message: "a path must be a valid URL that starts with a slash, such as /me"}
+	errHTTPOnly   = core.InvalidField("paths", "unknown", "request this path by HTTP") // has status 400
+	errBadPath    = core.InvalidField("paths", "malformed", "a path must be a valid URL that starts with a slash, such as /me")
+	errFullPath   = core.InvalidField("paths", "malformed", "omit "+basePath+" from the path, as in /me")
 	errFrameLimit = &engine.Error{Code: engine.CodeTooLarge, Message: "the response does not fit into the frame: request it by HTTP"}
 )
 
@@ -97,6 +98,8 @@ func (at site) admit(ctx context.Context, p *pathRequest, b *inprocess.Batch, pa
 	target, err := url.ParseRequestURI(basePath + path)
 	if err != nil || !strings.HasPrefix(path, "/") {
 		target, err = &url.URL{}, errBadPath
+	} else if strings.HasPrefix(path, basePath+"/") {
+		err = errFullPath
 	}
 	p.header, p.who = http.Header{}, new(*b.Who) // a scope may add to the identity, for one request
 	p.requestInfo = &requestInfo{id: b.Session, start: s.Now(), client: b.Address, secure: at.secure, user: b.Who.User, noCookies: true}

@@ -53,6 +53,8 @@ func (s *server) fail(w http.ResponseWriter, r *http.Request, err error) {
 	switch {
 	case e == errMediaType || e == errUploadType:
 		status = http.StatusUnsupportedMediaType
+	case e == errHTTPOnly:
+		status = http.StatusBadRequest
 	case status == http.StatusUnauthorized && browserSignedInAtProxy(r):
 		status = http.StatusForbidden
 	case !known || e.Code == engine.CodeInternal:

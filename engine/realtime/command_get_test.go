@@ -120,10 +120,15 @@ func TestGetRefusals(t *testing.T) {
 	n.serveAPI(api.Config{})
 	r := n.raw(client.JSON)
 	r.hello(n.register("ann"), "")
-	for path, status := range map[string]int64{"": 400, "me": 400, "/%zz": 400, "/nothing": 404, "/../../healthz": 404, "//me": 404, "/ws": 404, "/logout": 404, "/rooms?limit=x": 422} {
+	for path, status := range map[string]int64{"": 422, "me": 422, "/%zz": 422, "/api/v1/me": 422, "/admin/users": 400, "/nothing": 404, "/../../healthz": 404, "//me": 404, "/ws": 404, "/logout": 404, "/rooms?limit=x": 422} {
 		responses := r.get(path, "/me")
 		if responses[0]["status"] != status || responses[0]["body"].(fields)["status"] != status || responses[1]["status"] != int64(200) {
 			t.Errorf("%q: %v", path, responses)
+		}
+	}
+	for path, hint := range map[string]string{"me": "slash", "/api/v1/me": "omit /api/v1", "/admin/users": "by HTTP"} {
+		if body := r.get(path)[0]["body"].(fields); body["code"] != "invalid_field" || !strings.Contains(body["detail"].(string), hint) {
+			t.Errorf("%q: %v", path, body)
 		}
 	}
 	for _, f := range []fields{{}, {"paths": "/me"}, {"paths": slices.Repeat([]string{"/me"}, mostPaths+1)}, {"paths": []string{"/me"}, "position": "?"}} {

@@ -28,8 +28,12 @@ func (w *watchList) parse() (*core.Watch, error) {
 	return core.NewWatch(ids[0], ids[1], ids[2])
 }
 
-// FirstWatch returns the watch of hello, if it has one. The engine calls it.
-func (c *connection) FirstWatch() *core.Watch { return c.sessionOpening.Load().watch }
+// FirstWatch returns the watch of hello, if it has one. The engine calls it if the session may watch.
+func (c *connection) FirstWatch() *core.Watch {
+	w := c.sessionOpening.Load().watch
+	c.watches = w != nil
+	return w
+}
 
 // ReturnAfter sends a watching client the delay for its next connection. The engine calls it.
 func (c *connection) ReturnAfter(wait time.Duration, reason string) {

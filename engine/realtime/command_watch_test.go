@@ -4,8 +4,10 @@ import (
 	"fmt"
 	"slices"
 	"testing"
+	"time"
 
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/engine/api"
 	"github.com/klatch-chat/klatch/engine/client"
 )
 
@@ -46,6 +48,7 @@ func TestInvalidWatch(t *testing.T) {
 			want(t, r.call(1, fields{"type": "hello", "token": ann.token, "watch": watch}), fields{"code": "invalid_field"})
 			r.wantClose(engine.CloseProtocolError)
 		}
+		want(t, live.call(8, fields{"type": "watch", "watch": fields{"threads": ids(1)}}), fields{"type": "ack"}) // of a newer client
 		want(t, live.call(9, fields{"type": "watch"}), fields{"code": "invalid_field"})
 	})
 }
@@ -75,4 +78,21 @@ func TestGoClientWatches(t *testing.T) {
 			t.Error("typing arrives from a room that is not watched")
 		}
 	})
+}
+
+func TestALimitedTokenGetsNoReturnHint(t *testing.T) {
+	t.Parallel()
+	n := newNode(t)
+	operator := n.serveAPI(api.Config{}).Operator()
+	callHTTP(t, operator, "", "POST", "/api/v1/admin/users", `{"username":"robot","bot":true}`)
+	for limited, first := range map[bool]string{true: "pong", false: "error"} {
+		made := callHTTP(t, operator, "", "POST", "/api/v1/admin/users/robot/tokens", fmt.Sprintf(`{"label":"%v","read_only":%[1]v}`, limited))
+		r := n.raw(client.JSON)
+		r.send(fields{"type": "hello", "token": made["body"].(fields)["token"], "watch": fields{}})
+		r.next("ready")
+		r.call(1, fields{"type": "watch", "watch": fields{}}) // waits until the session is live
+		noError(t, n.engine.Broadcast(engine.Audience{}, func(c engine.Conn) { c.(*connection).ReturnAfter(time.Second, "stopping") }))
+		r.send(fields{"type": "ping"})
+		want(t, r.find("a hint or pong", func(f fields) bool { return f["type"] == "error" || f["type"] == "pong" }), fields{"type": first})
+	}
 }

@@ -40,9 +40,8 @@ type connection struct {
 	session        atomic.Pointer[engine.Session] // nil until then, and if it failed
 
 	// Set before the first frame is handled, and only read afterwards.
-	link    link
-	wire    engine.Wire
-	watches bool // hello had watch
+	link link
+	wire engine.Wire
 
 	// Fixed when it is made.
 	handler       *Handler
@@ -58,6 +57,7 @@ type connection struct {
 
 	// Set before opening.ready closes.
 	who     *engine.Identity // nil if hello failed
+	watches bool             // the engine has accepted the watch of hello
 	entered engine.ID        // the user for whom handler.users counts the connection
 }
 

@@ -70,7 +70,6 @@ func (c *webSocket) begin(f *frame, err error) {
 	c.checked = c.handler.config.Now()
 	if err == nil && f.Watch != nil {
 		c.sessionOpening.Load().watch, err = f.Watch.parse()
-		c.watches = true
 	}
 	switch {
 	case err != nil:
