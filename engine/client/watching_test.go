@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+	"testing/synctest"
+	"time"
 )
 
 func TestWatchIsOptional(t *testing.T) {
@@ -52,4 +54,33 @@ func TestWatchSurvivesReconnects(t *testing.T) {
 	go set("second")
 	respond("error", false)
 	reconnect("map[rooms:[second]]", true)
+}
+
+func TestReturnHint(t *testing.T) {
+	for name, c := range map[string]struct {
+		watch      *Watch
+		code       string
+		hint, want time.Duration
+	}{
+		"followed":      {&Watch{}, "unavailable", 7 * time.Second, 7 * time.Second},
+		"bounded":       {&Watch{}, "unavailable", time.Hour, time.Minute},
+		"another error": {&Watch{}, "rate_limited", 7 * time.Second, 0},
+		"not watching":  {nil, "unavailable", 7 * time.Second, 0},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			s := newPipeScript(t)
+			_, p := s.open(func(cfg *Config) { cfg.Watch = c.watch })
+			p.say(fmt.Sprintf(`{"type":"error","code":%q,"retry_after_ms":%d}`, c.code, c.hint.Milliseconds()))
+			for _, want := range []time.Duration{c.want, 0} { // a hint counts once
+				synctest.Wait()
+				_ = p.conn.NetConn().Close()
+				closed := time.Now()
+				p = <-s.peers
+				if got := time.Since(closed).Round(time.Second); got != want {
+					t.Errorf("%s: the client returns after %s, want %s", name, got, want)
+				}
+				p.greet()
+			}
+		})
+	}
 }
