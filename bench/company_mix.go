@@ -109,6 +109,10 @@ func (p *webPage) act(t *task) {
 		return
 	case company.Activity:
 		p.begin(&task{action: company.MoreActivity, at: t.at, room: t.room})
+		for root, m := range p.counted {
+			p.begin(&task{action: company.Root, at: t.at, room: m, id: root})
+		}
+		clear(p.counted)
 	case company.Older:
 		t.id = oneOf(t.room.Older)
 	case company.Thread:

@@ -51,7 +51,8 @@ type webPage struct {
 	busy   int // HTTP requests
 	queued []*call
 
-	hasActivity         bool // requested because of this connection's replay
+	hasActivity         bool                   // requested because of this connection's replay
+	counted             map[string]*membership // by root: threads whose root the activity lacks
 	activityDue         bool
 	activityAt          int64
 	pollBusy, pollStale bool
@@ -221,7 +222,7 @@ func (p *webPage) receive(kind, data []byte) {
 	case "reset":
 		p.shard.fail("%s", data)
 	case "activity_changed":
-		p.refetchActivity()
+		p.activityChanged(data)
 	case "profile_changed":
 		p.refetchProfile(text(after(data, `"user":"`)))
 	case "reaction", "reaction_count", "poll_results", "poll_changed":
@@ -271,6 +272,20 @@ func (p *webPage) markRead(m *membership) {
 		delay += rand.N(time.Duration(min(len(m.Members), 10_000)) * time.Millisecond / 2)
 	}
 	p.throttled(&m.markerDue, &m.markedAt, delay, func() { p.send("read", `,"room":"`+m.ID+`","id":"`+m.newest+`"`) })
+}
+
+// activityChanged follows web/client/src/state/reply-counter.ts, for a thread that is not listed yet.
+func (p *webPage) activityChanged(data []byte) {
+	room := text(after(data, `"room":"`))
+	i := slices.IndexFunc(p.rooms, func(m membership) bool { return m.ID == string(room) })
+	if i < 0 || p.run.size <= largeRoom || !bytes.Contains(data, []byte(`"following":true`)) {
+		p.refetchActivity()
+		return
+	}
+	if p.counted == nil {
+		p.counted = map[string]*membership{}
+	}
+	p.counted[string(text(after(data, `"id":"`)))] = &p.rooms[i]
 }
 
 func (p *webPage) refetchActivity() {

@@ -1182,6 +1182,8 @@ components:
         type: object
         required: [type, room, id]
         properties:
+          crowd: {type: boolean, description: 'Set if the notice is for more than 250 users, who should not all fetch at once'}
+          following: {type: boolean, description: 'Confirms that the user follows the thread, so a client may count the reply itself. Without it they may still do'}
           id: {$ref: '#/components/schemas/Id'}
           room: {$ref: '#/components/schemas/Id'}
           type: {const: activity_changed}

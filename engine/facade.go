@@ -161,6 +161,10 @@ type ActivityEntry = inbox.ActivityEntry
 //		Type string `json:"type"` // activity_changed
 //		Room ID     `json:"room"`
 //		ID   ID     `json:"id"`
+//		// Following confirms that the user follows the thread, so a client may count the reply itself. Without it they may still do.
+//		Following bool `json:"following,omitempty"`
+//		// Crowd is set if the notice is for more than 250 users, who should not all fetch at once.
+//		Crowd bool `json:"crowd,omitempty"`
 //	}
 type ActivityNotice = core.ActivityNotice
 

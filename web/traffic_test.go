@@ -59,6 +59,7 @@ func TestTraffic(t *testing.T) {
 	small := roster.Rooms[1+slices.IndexFunc(roster.Rooms[1:], func(r company.Room) bool { return slices.Contains(r.Members, me) })]
 	colleague := small.Members[slices.IndexFunc(small.Members, func(m int) bool { return m != me })]
 	own, other, hall := sessionOf(t, n, roster.People[me]), sessionOf(t, n, roster.People[colleague]), roster.Rooms[company.Hall].ID
+	ownRoot := say(own, hall, "an old idea")
 	for room, name := range map[string]string{small.ID: "small", hall: "hall"} {
 		var last string
 		for i := range 120 {
@@ -142,8 +143,15 @@ func TestTraffic(t *testing.T) {
 	w.sentAsSimulated(company.Search)
 	w.escapeDialog()
 
+	for range 2 {
+		other.call("POST", "/rooms/"+hall+"/messages", map[string]any{"body": "a late reply", "reply_to": ownRoot, "thread_only": true}, nil)
+	}
+	w.Until("count the replies", `document.querySelector("[href$='%s'] [data-testid=badge]")?.textContent === "2"`, hall)
+	w.sentAsSimulated()
+
 	w.openActivity()
-	w.sentAsSimulated(company.Activity)
+	w.Until("name the thread", `document.querySelector("[data-testid=activity-entry]").textContent.includes("an old idea")`)
+	w.sentAsSimulated(company.Activity, company.Root)
 }
 
 func sessionOf(t *testing.T, n *node, p company.Person) *caller {

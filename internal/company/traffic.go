@@ -26,6 +26,8 @@ const (
 
 	// MoreActivity follows Activity on a large server, where the page holds only the unread entries.
 	MoreActivity Action = "more activity"
+	// Root follows Activity for each thread whose replies the page has counted itself.
+	Root Action = "thread root"
 
 	// A notice has outdated something on screen.
 	RefetchActivity Action = "refetch activity"
@@ -66,6 +68,7 @@ var Current = Traffic{
 	Thread:          {"get " + message + "/replies?details=true " + message, "get " + message + "/thread", Then, "read_thread", "activity", "get " + message + "/thread"},
 	Activity:        {"watch"},
 	MoreActivity:    {"activity"},
+	Root:            {"get " + message},
 	Search:          {"get " + search},
 	React:           {"react"},
 	Vote:            {"vote", Then, "get " + message + "/poll"},

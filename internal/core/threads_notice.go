@@ -1,5 +1,7 @@
 package core
 
+import "slices"
+
 // ThreadUpdated is the new summary of a message's thread, after a reply was posted or deleted.
 type ThreadUpdated struct {
 	Type   string  `json:"type"` // thread_updated
@@ -23,6 +25,10 @@ type ActivityNotice struct {
 	Type string `json:"type"` // activity_changed
 	Room ID     `json:"room"`
 	ID   ID     `json:"id"`
+	// Following confirms that the user follows the thread, so a client may count the reply itself. Without it they may still do.
+	Following bool `json:"following,omitempty"`
+	// Crowd is set if the notice is for more than 250 users, who should not all fetch at once.
+	Crowd bool `json:"crowd,omitempty"`
 }
 
 // withThread adds the summary of a thread to the notices about one of its replies. root may be zero.
@@ -69,13 +75,41 @@ func (e *Engine) noteReply(c committed) {
 	if e.Requires("Threads") != nil || !e.hub.hasRoom(c.Room) {
 		return
 	}
-	d := &delivery{room: c.Room, from: c.User, notice: &ActivityNotice{"activity_changed", c.Room, p.ReplyTo}}
 	users, err := e.store.ThreadUsers(c.Room, p.ReplyTo)
-	if r, _ := e.store.Room(c.Room); r.Direct || err != nil { // an error would recur in the request
-		e.hub.broadcast(d)
+	notice := func(following bool) *delivery {
+		return &delivery{room: c.Room, from: c.User, notice: &ActivityNotice{"activity_changed", c.Room, p.ReplyTo, following, len(users) > PresenceLimit}}
+	}
+	r, _ := e.store.Room(c.Room)
+	if r.Direct || err != nil { // an error would recur in the request
+		e.hub.broadcast(notice(false))
 		return
 	}
-	e.hub.tellMembers(users, d)
+	var followers, others []ID
+	for _, user := range users {
+		if len(users) <= maxConfirmedFollowers && user != c.User && e.hub.watchesWithoutBlocks(user) && e.surelyFollows(user, r, p.ReplyTo) {
+			followers = append(followers, user)
+		} else {
+			others = append(others, user)
+		}
+	}
+	e.hub.tellMembers(followers, notice(true))
+	e.hub.tellMembers(others, notice(false))
+}
+
+// maxConfirmedFollowers bounds the look-ups of one reply, which delay the next events.
+const maxConfirmedFollowers = 64
+
+func (e *Engine) surelyFollows(user ID, room Room, root ID) bool {
+	follows, err := (&ThreadReader{Engine: e, User: user, Room: room}).follows(root)
+	return follows && err == nil
+}
+
+// watchesWithoutBlocks reports whether a user has a watching session and blocks nobody. With blocks,
+// only a scan of its replies tells whether they follow a thread.
+func (h *hub) watchesWithoutBlocks(user ID) bool {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	return slices.ContainsFunc(h.users[user], func(s *Session) bool { return s.watch != nil && len(s.blocks) == 0 })
 }
 
 func (h *hub) hasRoom(room ID) bool {

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/core"
 )
 
 func TestNoticesOfAThread(t *testing.T) {
@@ -41,6 +42,35 @@ func TestNoticesOfAThread(t *testing.T) {
 			t.Errorf("%s received %v, want %v", name, got, c.want)
 		}
 	}
+}
+
+func TestActivityNoticeConfirmsFollowers(t *testing.T) {
+	t.Parallel()
+	n := openNode(t)
+	ann, bob, cat := n.AddUser("ann"), n.AddUser("bob"), n.AddUser("cat")
+	room := n.AddRoom("lobby", ann, bob, cat)
+	root := n.AddPost(ann, room, "why?")
+	reply := func(who *engine.Identity) engine.ID {
+		m, _, err := n.Post(bg, who, engine.NewMessage{Room: room, Body: "because", ReplyTo: root.ID})
+		n.ok(err)
+		return m.ID
+	}
+	want := func(when string, who *engine.Identity, confirmed bool) {
+		t.Helper()
+		v := n.view(who, "", &core.Watch{})
+		reply(bob)
+		n.AddPost(bob, room, "the reply has been published")
+		if got := strings.Join(v.take(), "\n"); !strings.Contains(got, "activity_changed") || strings.Contains(got, `"following":true`) != confirmed {
+			t.Errorf("%s: received\n%s", when, got)
+		}
+	}
+	want("the root's author", ann, true)
+	n.succeeds(n.FollowThread(bg, ann, room, root.ID, false))
+	want("after unfollowing", ann, false)
+	own := reply(cat)
+	want("after a reply", cat, true)
+	n.succeeds(n.Delete(bg, cat, room, own))
+	want("after deleting it", cat, false)
 }
 
 // @room in a thread is not unread for those who join later, and nobody has activity in a room that

@@ -213,3 +213,39 @@ test("on a large server a brief list has one short page, until more is wanted", 
   expect(sent("activity")[2]).not.toHaveProperty("brief");
   expect(loader.entries.value).toHaveLength(2);
 });
+
+/** Connects as the page does to a large server. The returned function delivers replies as one batch. */
+async function connectBriefly(first: Activity) {
+  await connect(first);
+  server.client.core.part(ActivityLoader).brief = true;
+  server.emit(ready({ watching: true, crowd: true }));
+  await wait(5000);
+  server.socket.sent.length = 0;
+  return async (ids: string[], notice: { following?: true } = {}): Promise<void> => {
+    for (const id of ids) server.emit({ type: "message", ...reply(id) }, { type: "thread_updated", room: "R", id: "01" });
+    server.emit(...ids.map((): Notice => ({ type: "activity_changed", room: "R", id: "01", ...notice })));
+    await wait(5000);
+  };
+}
+
+test("on a large server the replies of a followed thread are counted without a request", async () => {
+  const deliver = await connectBriefly({ items: [], next: null, rooms: [] });
+  server.emit({ type: "read", room: "R", user: "ME", id: "02" });
+  await deliver(["03", "04"], { following: true });
+  await deliver(["05"]);
+  expect(badge()).toBe(3);
+  expect(server.client.activity.getSnapshot()).toMatchObject({ unread: 1, entries: [{ message: { id: "05" }, root: { id: "01" }, state: { following: true, unread: 3 } }] });
+  expect(sent("activity")).toEqual([]);
+  server.client.markThreadRead(reply("05"));
+  const delivered = deliver(["06"]);
+  expect(badge()).toBe(1);
+  await delivered;
+});
+
+test.each<[string, Activity]>([
+  ["in a thread that the user may not follow", { items: [], next: null, rooms: [] }],
+  ["that arrives out of order", withReplies("05", 0)],
+])("only the server counts a reply %s", async (_, first) => {
+  await (await connectBriefly(first))(["03"]);
+  expect([badge(), sent("activity").length]).toEqual([0, 1]);
+});

@@ -66,7 +66,7 @@ const examples: Examples = {
   saved_changed: "one user",
   seen_changed: "one user",
   thread_changed: "one user",
-  activity_changed: [{ room: hall, id: root }],
+  activity_changed: [{ room: hall, id: root }, { room: hall, id: unloaded, crowd: true }],
   categories_changed: [{}],
   checkpoint: [{ cursor: "c2" }],
   community_changed: [{}],

@@ -2376,6 +2376,10 @@ export interface ServerActivityChanged {
   type: "activity_changed";
   room: string;
   id: string;
+  /** Set if the notice is for more than 250 users, who should not all fetch at once */
+  crowd?: boolean;
+  /** Confirms that the user follows the thread, so a client may count the reply itself. Without it they may still do */
+  following?: boolean;
 }
 
 /** Tells a user's own sessions that they have blocked or unblocked a user or a room. Unread counts, activity and inbox may have changed: fetch them again */

@@ -27,7 +27,7 @@ export interface ActivityView {
 /** Identifies an entry. A thread keeps its key when it gets another reply. */
 export const activityKey = (e: ActivityEntry): string => `${e.kind} ${(e.root ?? e.message).id}`;
 
-const mentions = (m: Pick<Message, "user" | "mentions" | "everyone">, me: string): boolean => m.user !== me && Boolean(m.everyone || m.mentions?.includes(me));
+export const mentions = (m: Pick<Message, "user" | "mentions" | "everyone">, me: string): boolean => m.user !== me && Boolean(m.everyone || m.mentions?.includes(me));
 
 /** Returns a list as it looks with the local markers. A thread that is read only in part keeps the server's counts. */
 export function viewOf(list: ActivityList, markers: LocalMarkers): ActivityView {

@@ -3,6 +3,7 @@
 // The server derives all of them, so the client does not count: an event that concerns the user makes the list
 // outdated, and the loader requests it again, at most once a second. Only a mention outside a thread is added without a
 // request, because @room concerns everybody at once. Events that arrive during a request are applied again after it.
+// On a large server a `brief` loader also counts replies itself (reply-counter.ts).
 //
 // The requests are frames. REST may reach another node, which may not have the event yet. And the user's markers go
 // first on the same connection, so a response never counts what they have read.
@@ -14,6 +15,7 @@ import { isTemporary, OfflineError, retryAfter } from "../protocol/errors.ts";
 import type { ActivityAck, ActivityEntry, Notice, ThreadState } from "../protocol/types.ts";
 import { activityKey, holds, isOutdatedBy, itemsAfter, lacksUnread, noActivity, viewOf, withoutText, type ActivityList } from "../state/activity.ts";
 import { largeRoom } from "../state/crowd-gate.ts";
+import { ReplyCounter } from "../state/reply-counter.ts";
 import { latest } from "../state/seen-ranges.ts";
 import { SignalMap } from "../state/signal-map.ts";
 import { shallowEqual } from "../store.ts";
@@ -47,7 +49,7 @@ export class ActivityLoader implements Part {
   /** The number of loaded entries that are unread. A mention that is also its thread's last reply counts once. */
   readonly unread = computed(() => new Set(this.entries.value.filter((e) => e.unread).map((e) => e.message.id)).size);
   readonly hasMore = computed(() => this.list.value.next !== null);
-  /** On a large server, loads few entries beyond the unread ones until `more` is called. */
+  /** On a large server, loads few entries beyond the unread ones until `more` is called, and a root may have only its id. */
   brief = false;
 
   private readonly list = signal(noActivity);
@@ -56,6 +58,7 @@ export class ActivityLoader implements Part {
   private readonly read = new SignalMap<string>(); // by root: the markers of this device
   private readonly unsent = new Map<string, Marker>(); // by root
   private readonly watchers = new Set<{ room: string; root: string }>(); // both "" for the list alone
+  private readonly counter = new ReplyCounter((root) => this.read.peek(root) ?? "");
   private roomMarkers = new Map<string, string>(); // as of the request for the list
   private size = pageSize; // how many entries are wanted
   private outdated = true;
@@ -80,7 +83,7 @@ export class ActivityLoader implements Part {
       for (const root of this.states.peekKeys()) if (!view.threads.has(root)) this.states.delete(root);
       for (const [root, state] of view.threads) if (!shallowEqual(this.states.peek(root), state)) this.states.set(root, state);
       if (this.loaded.value) rooms.setThreadCounts(view.counts); // until then, those of a cache stay
-      if (this.loaded.value && view.entries.some((e) => this.mayBeReadInRoom(e))) this.invalidate();
+      if (this.loaded.value && view.entries.some((e) => !this.counter.threadOnly.has(e) && this.mayBeReadInRoom(e))) this.invalidate();
     });
   }
 
@@ -185,16 +188,18 @@ export class ActivityLoader implements Part {
     this.loaded.value = false;
     this.list.value = noActivity;
     for (const { stored } of this.unsent.values()) stored.resolve();
-    for (const part of [this.watchedStates, this.read, this.unsent]) part.clear();
+    for (const part of [this.watchedStates, this.read, this.unsent, this.counter]) part.clear();
   }
 
-  apply(n: Notice): void {
+  /** `again` says that the list may have the event already. */
+  apply(n: Notice, again = false): void {
     const { myId, rooms, blocked, gate } = this.core.store;
     const { previous } = this;
     const list = this.list.peek();
     this.previous = n;
     this.during?.push(n);
     if ((n.type === "message" || (n.type === "message_edited" && !holds(list, n.id))) && blocked.peek().has(n.user)) return;
+    if (!again && this.count(n, previous)) return;
     if (n.type === "ready") this.resuming = n.resumed && n.watching === true;
     if (this.resuming && n.type === "message" && n.reply_to && !this.core.store.live.peek()) {
       // A replay lacks `activity_changed`, so the user may follow this thread.
@@ -214,11 +219,24 @@ export class ActivityLoader implements Part {
     if (items.length > maxAutomatic + this.size) this.invalidate();
   }
 
+  /** Counts a reply without a request, and reports whether that was all that the event needs. */
+  private count(n: Notice, previous: Notice | undefined): boolean {
+    const { gate, live, myId, rooms } = this.core.store;
+    if (!this.brief || !gate.largeServer || !live.peek() || this.outdated || this.during) return false;
+    const before = this.list.peek();
+    const list = this.counter.apply(before, n, previous, myId);
+    if (!list) return false;
+    // A new entry may have older unread replies on a later page.
+    if (list.items.length > before.items.length && (list.items.length > maxAutomatic + this.size || lacksUnread(before, rooms.joined.peek()))) return false;
+    this.list.value = list;
+    return n.type !== "message" || !isOutdatedBy(list, n, previous, myId);
+  }
+
   /** Reports whether an event is the user's own, but follows from a reply to a crowd and changes only a count. */
   private canWait(n: Notice): boolean {
     if ((n.type !== "thread_changed" && n.type !== "activity_changed") || !this.core.store.gate.isForCrowd({ type: "thread_updated", room: n.room, id: n.id })) return false;
     if (n.type === "thread_changed") return this.deferred && n.last_read !== undefined && n.last_read <= (this.read.peek(n.id) ?? "");
-    return this.entries.peek().some((e) => e.unread && e.root?.id === n.id && (e.root.thread?.replies ?? 0) > largeRoom);
+    return n.crowd ?? this.entries.peek().some((e) => e.unread && e.root?.id === n.id && (e.root.thread?.replies ?? 0) > largeRoom);
   }
 
   private defer(): void {
@@ -316,6 +334,7 @@ export class ActivityLoader implements Part {
     let list = whole ? { ...noActivity, next: "" } : this.list.peek();
     this.outdated = false;
     this.deferred &&= !whole;
+    this.counter.clear();
     if (whole) this.roomMarkers = new Map(store.rooms.joined.peek().map((r) => [r.id, r.last_read]));
     markers.sendNow();
     try {
@@ -333,7 +352,7 @@ export class ActivityLoader implements Part {
     batch(() => {
       this.list.value = { ...list, items: keepIdentity(this.list.peek().items, list.items) };
       this.loaded.value = true;
-      for (const n of during) this.apply(n);
+      for (const n of during) this.apply(n, true);
     });
   }
 

@@ -130,7 +130,10 @@ function withoutRepeats(entries: readonly ActivityEntry[]): ActivityEntry[] {
 
 function Entry({ chat, entry: e, open }: { chat: Chat; entry: ActivityEntry; open: (e: ActivityEntry, click: MouseEvent) => void }) {
   const { store, names } = chat;
-  const { message: m, root, state } = e;
+  const { message: m, state } = e;
+  const missing = e.root && !e.root.user && !e.root.system && !e.root.deleted && e.root.id;
+  useLayoutEffect(() => void (missing && chat.lookup.quote(m.room, missing)), [missing, store.connection.value]);
+  const root = missing ? (store.quoted(m.room, missing) ?? { ...e.root!, body: "…" }) : e.root;
   const room = store.rooms.get(m.room);
   const named = e.kind === "mention" || (m.user !== store.myId && (m.everyone || m.mentions?.includes(store.myId)));
   const count = shownUnread(state?.unread ?? 1);
