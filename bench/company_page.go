@@ -282,6 +282,7 @@ func (p *webPage) activityChanged(data []byte) {
 		p.refetchActivity()
 		return
 	}
+	p.begin(&task{action: company.Notified, room: p.open})
 	if p.counted == nil {
 		p.counted = map[string]*membership{}
 	}

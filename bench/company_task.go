@@ -105,6 +105,8 @@ func (p *webPage) start(t *task, step string) {
 	switch verb, paths, _ := strings.Cut(step, " "); verb {
 	case "read":
 		p.markRead(t.room)
+	case "active":
+		p.send(verb, "")
 	case "hello":
 		t.waiting++
 		fallthrough

@@ -151,7 +151,7 @@ func TestTraffic(t *testing.T) {
 
 	w.openActivity()
 	w.Until("name the thread", `document.querySelector("[data-testid=activity-entry]").textContent.includes("an old idea")`)
-	w.sentAsSimulated(company.Activity, company.Root)
+	w.sentAsSimulated(company.Activity, company.Root, company.Notified) // in a large room that waits for an action
 }
 
 func sessionOf(t *testing.T, n *node, p company.Person) *caller {

@@ -28,6 +28,8 @@ const (
 	MoreActivity Action = "more activity"
 	// Root follows Activity for each thread whose replies the page has counted itself.
 	Root Action = "thread root"
+	// Notified follows a reply in a followed thread: the page spares the person's other devices a notification.
+	Notified Action = "notified"
 
 	// A notice has outdated something on screen.
 	RefetchActivity Action = "refetch activity"
@@ -68,6 +70,7 @@ var Current = Traffic{
 	Thread:          {"get " + message + "/replies?details=true " + message, "get " + message + "/thread", Then, "read_thread", "activity", "get " + message + "/thread"},
 	Activity:        {"watch"},
 	MoreActivity:    {"activity"},
+	Notified:        {"active"},
 	Root:            {"get " + message},
 	Search:          {"get " + search},
 	React:           {"react"},
