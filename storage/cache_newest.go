@@ -191,7 +191,7 @@ func encodeMessage(m *engine.Message) ([]byte, error) {
 	if err := enc.Encode(m); err != nil {
 		return nil, err
 	}
-	return slices.Clone(bytes.TrimSuffix(b.Bytes(), []byte{'\n'})), nil
+	return bytes.TrimSuffix(b.Bytes(), []byte{'\n'}), nil
 }
 
 func (p *newestPage) last() engine.ID {

@@ -29,6 +29,7 @@ type responses struct {
 	coalescer  *coalescer
 	prefetcher *prefetcher
 	store      engine.Freshness
+	busy       func() bool // other reads wait for their turn; may be nil
 	now        func() time.Time
 	log        *slog.Logger
 
@@ -167,12 +168,15 @@ func (c *responses) fill(at keys, v view, user engine.ID, ttl time.Duration) (*c
 	return k, nil
 }
 
-// keep stores an answer and waits until it can be found, so that the next request finds it.
+// keep stores an answer and waits until it can be found, so that the next request finds it. On a
+// busy node the goroutine of the cache runs late, and the reads in the queue would wait for it too.
 func (c *responses) keep(k *cacheEntry, ttl time.Duration) {
 	var none *cacheEntry
 	defer c.guard(&none)
 	c.entryStore.SetWithTTL(k.key, k, k.cost(), ttl)
-	c.entryStore.Wait()
+	if c.busy == nil || !c.busy() {
+		c.entryStore.Wait()
+	}
 }
 
 // guard recovers from a panic of the cache, and makes the caller find nothing.

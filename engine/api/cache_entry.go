@@ -5,6 +5,7 @@ import (
 	"crypto/sha256"
 	"encoding/base64"
 	"encoding/json"
+	"io"
 	"slices"
 	"strconv"
 	"strings"
@@ -64,12 +65,16 @@ func newCacheEntry(key string, rd reading, now time.Time) *cacheEntry {
 // a bug.
 func encode(body any) []byte {
 	var b bytes.Buffer
-	enc := json.NewEncoder(&b)
+	encodeTo(&b, body)
+	return b.Bytes()
+}
+
+func encodeTo(w io.Writer, body any) {
+	enc := json.NewEncoder(w)
 	enc.SetEscapeHTML(false)
 	if err := enc.Encode(body); err != nil {
 		panic(err)
 	}
-	return b.Bytes()
 }
 
 // digest returns a hash from which strong validators are made.

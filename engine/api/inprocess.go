@@ -14,6 +14,7 @@ import (
 	"unique"
 
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/engine/internal/buffers"
 	"github.com/klatch-chat/klatch/engine/internal/inflight"
 	"github.com/klatch-chat/klatch/engine/internal/inprocess"
 	"github.com/klatch-chat/klatch/internal/core"
@@ -140,6 +141,7 @@ func (s *server) readPaths(ctx context.Context, b *inprocess.Batch, requests []p
 	}
 	type result struct {
 		body []byte
+		own  bool
 		err  error
 	}
 	searches := slices.ContainsFunc(requests, func(p pathRequest) bool { return p.operation != nil && p.operation.searches() })
@@ -150,7 +152,7 @@ func (s *server) readPaths(ctx context.Context, b *inprocess.Batch, requests []p
 		results = make([]result, len(requests))
 		for i := range requests {
 			if p, r := &requests[i], &results[i]; p.operation != nil {
-				if r.body, r.err = p.read(b.MaxBytes - size); size+len(r.body) > b.MaxBytes {
+				if r.body, r.own, r.err = p.read(b.MaxBytes - size); size+len(r.body) > b.MaxBytes {
 					*r = result{err: errFrameLimit}
 				}
 				size += len(r.body)
@@ -162,14 +164,15 @@ func (s *server) readPaths(ctx context.Context, b *inprocess.Batch, requests []p
 		if p := &requests[i]; r.err != nil {
 			s.failPath(p, r.err)
 		} else if p.operation != nil {
-			p.response = inprocess.PathResponse{Status: p.route.status, Body: r.body}
+			p.response = inprocess.PathResponse{Status: p.route.status, Body: r.body, Own: r.own}
 		}
 	}
 	return hold, err
 }
 
-// read returns the body of the response. It does not encode one that is far larger than room.
-func (p *pathRequest) read(room int) (body []byte, err error) {
+// read returns the body of the response, and whether it is a buffer of its own. It does not encode one that
+// is far larger than room.
+func (p *pathRequest) read(room int) (body []byte, own bool, err error) {
 	defer func() {
 		if v := recover(); v != nil {
 			err = internal(fmt.Errorf("panic: %v\n%s", v, debug.Stack()))
@@ -179,25 +182,27 @@ func (p *pathRequest) read(room int) (body []byte, err error) {
 	if o.view != nil {
 		v, err := o.viewFor(r)
 		if err != nil {
-			return nil, err
+			return nil, false, err
 		}
 		k, how, err := o.entryOf(r, v)
 		if err != nil {
-			return nil, err
+			return nil, false, err
 		}
 		p.header["X-Cache"] = sources[how]
 		o.prefetchOlder(r, v, k, how)
-		return k.plain.body, nil
+		return k.plain.body, false, nil
 	}
 	switch a, err := o.serve(o.server, r); {
 	case err != nil:
-		return nil, err
+		return nil, false, err
 	case a.cacheEntry != nil:
-		return a.cacheEntry.plain.body, nil
+		return a.cacheEntry.plain.body, false, nil
 	case !o.paged && pagesize.Of(a.body) > 2*room:
-		return nil, errFrameLimit
+		return nil, false, errFrameLimit
 	default:
-		return encode(a.body), nil
+		var w buffers.Writer
+		encodeTo(&w, a.body)
+		return w.Bytes, true, nil
 	}
 }
 

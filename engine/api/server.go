@@ -79,6 +79,7 @@ func New(c Config) (Handler, error) {
 	if s.responses, err = newResponses(c.Memory, c.Engine.Store(), c.Now, c.Logger); err != nil {
 		return nil, fmt.Errorf("api: %w", err)
 	}
+	s.responses.busy = core.ReadQueueOf(s.core, false).Busy
 	s.compressor = startCompressor(len(s.assets))
 	s.mount()
 	return s, nil

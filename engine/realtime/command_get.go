@@ -2,13 +2,16 @@ package realtime
 
 import (
 	"context"
+	"encoding/binary"
 	"fmt"
+	"math"
 	"net/http"
 	"runtime/debug"
 	"slices"
 	"strconv"
 
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/engine/internal/buffers"
 	"github.com/klatch-chat/klatch/engine/internal/inflight"
 	"github.com/klatch-chat/klatch/engine/internal/inprocess"
 )
@@ -107,6 +110,11 @@ func (c *connection) get(f *frame, after engine.Position) error {
 		return err
 	}
 	c.link.tell(f.Ref, &getAck{typeAck, f.Ref, responses})
+	for _, r := range responses {
+		if r.Own {
+			buffers.Put(r.Body)
+		}
+	}
 	if hold != nil {
 		c.whenSent(hold.Release)
 	}
@@ -131,16 +139,38 @@ func (g *gets) stop() {
 	}
 }
 
-// encodeGet copies the bodies, which encoding/json would parse again.
+// sendReused sends an ack of a usual size from a buffer that is reused once it has been written, and reports
+// whether it did.
+func (l *webSocketLink) sendReused(a *getAck) bool {
+	const header = "\x81\x7e\x00\x00" // of a whole text frame with a length of 16 bits (RFC 6455, section 5.2)
+	size := len(header) + a.maxSize()
+	if l.wire != (jsonWire{}) || !buffers.Reuses(size) || size > math.MaxUint16 {
+		return false
+	}
+	frame := a.appendJSON(append(buffers.Get(size), header...)) // at least a sixth of size, so too long for 7 bits
+	binary.BigEndian.PutUint16(frame[2:], uint16(len(frame)-len(header)))
+	l.SendTimed(frame, func() { buffers.Put(frame) })
+	return true
+}
+
 func (b *jsonBuffer) encodeGet(a *getAck) []byte {
+	b.Reset()
+	b.Grow(a.maxSize())
+	return a.appendJSON(b.AvailableBuffer())
+}
+
+func (a *getAck) maxSize() int {
 	const envelope = 80 // at most, of the ack and of each response
 	size := envelope
 	for _, r := range a.Responses {
 		size += envelope + len(r.Body)
 	}
-	b.Reset()
-	b.Grow(size)
-	out := append(b.AvailableBuffer(), `{"type":"ack"`...)
+	return size
+}
+
+// appendJSON copies the bodies, which encoding/json would parse again.
+func (a *getAck) appendJSON(out []byte) []byte {
+	out = append(out, `{"type":"ack"`...)
 	if a.Ref != nil {
 		out = strconv.AppendInt(append(out, `,"ref":`...), *a.Ref, 10)
 	}

@@ -2,6 +2,7 @@ package realtime
 
 import (
 	"context"
+	"fmt"
 	"net/http"
 	"net/http/httptest"
 	"reflect"
@@ -175,6 +176,35 @@ func TestGetFitsTheQueue(t *testing.T) {
 		responses := r.next(typeAck)["responses"].([]any)
 		for i, status := range []int64{200, 413, 200} {
 			want(t, responses[i].(fields), fields{"status": status})
+		}
+	}
+}
+
+// Buffers are reused, and none may carry one user's response to another while that waits to be written.
+func TestGetKeepsResponsesApart(t *testing.T) {
+	t.Parallel()
+	n := newNode(t, nodeConfig{})
+	n.serveAPI(api.Config{Memory: 1 << 20})
+	const frames = 10 * getsAtOnce
+	readers := map[string]*raw{}
+	for _, name := range []string{"ann", "bob", "cat", "dan"} {
+		user, r := n.register(name), n.raw(client.JSON)
+		n.room(name, user)
+		r.hello(user, "")
+		posted := r.call(1, fields{"type": typePost, "room": name, "body": strings.Repeat(name, 5000)})
+		want(t, r.call(2, fields{"type": "pin", "id": posted["id"]}), fields{"type": typeAck})
+		readers[name] = r
+	}
+	for range frames {
+		for name, r := range readers {
+			r.send(fields{"type": typeGet, "paths": []string{"/rooms/" + name + "/pins"}})
+		}
+	}
+	for name, r := range readers {
+		for range frames {
+			if got := fmt.Sprint(r.next(typeAck)); !strings.Contains(got, strings.Repeat(name, 5000)) {
+				t.Fatalf("%s received %.300s", name, got)
+			}
 		}
 	}
 }

@@ -32,7 +32,11 @@ type webSocketLink struct {
 	wire
 }
 
-func (l *webSocketLink) tell(_ *int64, answer any) { l.Send(l.Encode(answer)) }
+func (l *webSocketLink) tell(_ *int64, answer any) {
+	if a, ok := answer.(*getAck); !ok || !l.sendReused(a) {
+		l.Send(l.Encode(answer))
+	}
+}
 
 func newWebSocket(h *Handler, r *http.Request, release func()) *webSocket {
 	offered := h.offeredToken(r)

@@ -3,6 +3,7 @@ package core
 import (
 	"cmp"
 	"errors"
+	"slices"
 )
 
 const (
@@ -78,6 +79,7 @@ func (e *Engine) RoomsInScope(who *Identity, after ID, limit int) (rooms []RoomV
 		ms = ms[:limit]
 		next = ms[limit-1].Room
 	}
+	rooms = slices.Grow(rooms, len(ms))
 	for _, m := range ms {
 		r, err := e.store.Room(m.Room)
 		if errors.Is(err, ErrNotFound) {

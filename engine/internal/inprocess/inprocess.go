@@ -33,6 +33,7 @@ type PathResponse struct {
 	Status       int             `json:"status"`         // of HTTP. After 400 and 413, request the path by HTTP
 	Body         json.RawMessage `json:"body,omitempty"` // the route's result, or a problem
 	RetryAfterMS int64           `json:"retry_after_ms,omitempty" schema:"minimum=1"`
+	Own          bool            `json:"-"` // nobody shares Body, so the receiver may pass it to buffers.Put
 }
 
 type routesKey struct{}
