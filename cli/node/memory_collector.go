@@ -6,6 +6,8 @@ import (
 	"runtime/metrics"
 	"sync"
 	"time"
+
+	"github.com/klatch-chat/klatch/internal/background"
 )
 
 // leastGCPercent bounds how much more often than by default the garbage collector runs.
@@ -17,28 +19,36 @@ func gcPercent(live, cache int64) int {
 	return int(max(leastGCPercent, 100-10*cache/max(live, 1)*10))
 }
 
-// discountCache keeps Pebble's block cache from costing twice its size. Without cgo it is on the heap, where
+// longMarking is the size of the live heap, without the block cache, above which marking it delays requests.
+const longMarking = 128 << 20
+
+// tuneCollector keeps Pebble's block cache from costing twice its size. Without cgo it is on the heap, where
 // the collector would allow as much garbage again, although blocks have no pointers to scan. GOGC has priority.
-func discountCache(size func() int64) (stop func() error) {
+// It also keeps a long collection from running on the processors of background work.
+func tuneCollector(blockCache func() int64) (stop func() error) {
 	done := make(chan struct{})
 	var checks sync.WaitGroup
-	if os.Getenv("GOGC") == "" && !hasCgo() {
-		checks.Go(func() {
-			live, check := []metrics.Sample{{Name: "/gc/heap/live:bytes"}}, time.Tick(2*time.Second)
-			for percent := 100; ; {
-				select {
-				case <-check:
-				case <-done:
-					return
-				}
-				metrics.Read(live)
-				if next := gcPercent(int64(live[0].Value.Uint64()), size()); next != percent {
-					percent = next
-					debug.SetGCPercent(percent)
-				}
+	discount, onHeap := os.Getenv("GOGC") == "", !hasCgo()
+	checks.Go(func() {
+		heap, check := []metrics.Sample{{Name: "/gc/heap/live:bytes"}}, time.Tick(2*time.Second)
+		for percent := 100; ; {
+			select {
+			case <-check:
+			case <-done:
+				return
 			}
-		})
-	}
+			metrics.Read(heap)
+			live, blocks := int64(heap[0].Value.Uint64()), int64(0)
+			if onHeap {
+				blocks = blockCache()
+			}
+			background.Adjust(live-blocks > longMarking)
+			if next := gcPercent(live, blocks); discount && next != percent {
+				percent = next
+				debug.SetGCPercent(percent)
+			}
+		}
+	})
 	return func() error {
 		close(done)
 		checks.Wait()

@@ -136,7 +136,7 @@ func (n *node) open(ctx context.Context, c config.Config) (err error) {
 	n.reload.api, n.reload.admission, n.reload.native = handler, admission, l.native
 	n.reload.engine, n.reload.certificate, n.reload.config = e, certificates.file, c
 	if n.handler = handler; !n.embedded() {
-		n.close = append(n.close, releaseMemory(l.websockets), discountCache(func() int64 { return store.Metrics().BlockCacheBytes }))
+		n.close = append(n.close, releaseMemory(l.websockets), tuneCollector(func() int64 { return store.Metrics().BlockCacheBytes }))
 		server := listen.NewServer(handler, certificates.config, log)
 		n.public.Queue(server, listen.BoundsFor(allFor(clientDescriptors(&c, n.descriptors)), l.websockets), log)
 		metrics.MustRegister(&collector[listen.Stats]{n.public.Stats, queueMetrics})

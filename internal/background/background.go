@@ -2,7 +2,8 @@
 //
 // Go's scheduler has no priorities, so a background goroutine gets a thread of its own, which the
 // kernel ranks below the others. While the kernel holds that thread back it still occupies one of
-// GOMAXPROCS, so Enable adds some. Without Enable, as in programs that embed klatch, nothing changes.
+// GOMAXPROCS, so Enable adds some, which Adjust may remove while they are idle. Without Enable, as in
+// programs that embed klatch, nothing changes.
 //
 // # Rejected alternatives
 //
@@ -16,6 +17,7 @@ import (
 	"runtime"
 	"sync"
 	"sync/atomic"
+	"time"
 )
 
 const (
@@ -26,7 +28,10 @@ const (
 	threads = 3
 )
 
-var enabled atomic.Bool
+// foreground is GOMAXPROCS before Enable; 0 while priorities are off.
+var foreground atomic.Int64
+
+func enabled() bool { return foreground.Load() > 0 }
 
 // Enable turns priorities on, if the system allows them, and raises GOMAXPROCS. The main goroutine calls it
 // once. It then keeps the main thread, whose priority tools show as that of the process.
@@ -35,14 +40,16 @@ func Enable() {
 	lowered := make(chan bool)
 	go func() { lowered <- lower() }()
 	if <-lowered {
-		runtime.GOMAXPROCS(runtime.GOMAXPROCS(0) + threads)
-		enabled.Store(true)
+		extra.threads = map[int]time.Duration{}
+		foreground.Store(int64(runtime.GOMAXPROCS(runtime.GOMAXPROCS(0) + threads)))
 	}
 }
 
 // Enter lowers the priority of the calling goroutine until it ends. Goroutines that it starts do not inherit that.
 func Enter() {
-	if enabled.Load() {
+	if enabled() {
+		runtime.LockOSThread()
+		entered(threadID()) // first, so that no slow thread stops the world
 		lower()
 	}
 }
@@ -56,8 +63,8 @@ func Run(f func()) {
 
 // Processors returns GOMAXPROCS without what Enable has added. Use it to size pools.
 func Processors() int {
-	if enabled.Load() {
-		return max(1, runtime.GOMAXPROCS(0)-threads)
+	if enabled() {
+		return int(foreground.Load())
 	}
 	return runtime.GOMAXPROCS(0)
 }
