@@ -42,7 +42,16 @@ func (r *companyRun) startNodes() error {
 			return fmt.Errorf("node %d: %w", i+1, err)
 		}
 	}
-	return nil
+	if r.Nodes == 1 {
+		return nil
+	}
+	return untilIdle(r.ctx, func(float64) {}, func() (sum float64) { // the others build their search index
+		for _, n := range r.nodes {
+			cpu, _ := n.usage()
+			sum += cpu
+		}
+		return sum
+	})
 }
 
 func (r *companyRun) startNode(c ServerConfig) (err error) {

@@ -84,14 +84,17 @@ func (r *run) fillRooms(ctx context.Context, f *fleet) error {
 
 // untilIdle waits until the server uses less than a tenth of a core.
 func (r *run) untilIdle(ctx context.Context) error {
+	return untilIdle(ctx, r.phase("waiting for the index"), func() float64 { return r.sources().read().cpu })
+}
+
+func untilIdle(ctx context.Context, tell func(float64), cpu func() float64) error {
 	const interval = 500 * time.Millisecond
-	tell := r.phase("waiting for the index")
 	for begun := time.Now(); time.Since(begun) < idleWait; {
-		before := r.sources().read().cpu
+		before := cpu()
 		if err := wait(ctx, interval, tell); err != nil {
 			return err
 		}
-		if r.sources().read().cpu-before < interval.Seconds()/10 {
+		if cpu()-before < interval.Seconds()/10 {
 			break
 		}
 	}
