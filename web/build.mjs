@@ -8,6 +8,7 @@ import { extname, join, relative, resolve } from "node:path";
 import { brotliCompressSync, constants } from "node:zlib";
 import { minify } from "terser";
 import { build, defaultClientConditions } from "vite";
+import { classicFirstScript } from "./classic.mjs";
 import { emojiData } from "./emoji.mjs";
 import { installable } from "./manifest.mjs";
 import { shortPrivateNames } from "./shorten.mjs";
@@ -116,7 +117,7 @@ async function bundle(dir, widget, plugins) {
 
 async function buildPage(dir, plugins = []) {
   await rm(dir, { recursive: true, force: true });
-  await bundle(dir, false, [installable(), ...plugins]);
+  await bundle(dir, false, [installable(), classicFirstScript, ...plugins]);
   await buildWorker(dir);
   await bundle(dir, true, [widgetPlugin, ...plugins]); // after the worker, which caches the files that it finds
 }

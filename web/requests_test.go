@@ -130,3 +130,42 @@ func TestRequests(t *testing.T) {
 		}
 	}
 }
+
+// TestRequestsOfOpenings counts the requests of other roles, and of other ways to open the page.
+func TestRequestsOfOpenings(t *testing.T) {
+	t.Parallel()
+	_, n, ada, bob, room := cafe(t)
+	ada.call("PUT", "/rooms/"+room+"/members/bob", map[string]string{"role": "moderator"}, nil)
+	var long struct{ ID string }
+	ada.call("POST", "/rooms", map[string]string{"name": "tea"}, &long)
+	for range 60 {
+		say(ada, long.ID, "short")
+	}
+	ada.call("PUT", "/rooms/"+long.ID+"/read", map[string]string{"id": say(ada, long.ID, "the end")}, nil)
+	n.register(t, "cyd", "Cyd").call("POST", "/rooms/"+room+"/messages/"+say(ada, room, "spam")+"/report", map[string]any{}, nil)
+	open := func(c *caller, hash string) *window {
+		w := openWindow(t, "start", "about:blank")
+		w.setCookies(c)
+		w.recordRequests()
+		w.Run(chromedp.Navigate(n.url() + "/" + hash))
+		w.reads("reports-badge", "1")
+		return w
+	}
+	open(ada, "#/room/"+long.ID).hasSent("for an administrator", "hello", "get", "get", "activity", "watch")
+	open(ada, "").hasSent("without a link", "http", "hello", "get", "activity")
+	w := open(bob, "#/room/"+room)
+	w.settled("spam")
+	w.hasSent("for a moderator", "hello", "get", "get", "activity", "watch")
+
+	w.Run(chromedp.Navigate("about:blank"), chromedp.Navigate(n.url()))
+	w.reads("reports-badge", "1")
+	w.Sees("spam")
+	w.hasSent("with a cache and no link", "hello", "get", "activity", "watch")
+
+	w.Run(browsertest.OnNewDocument(`localStorage.setItem("klatch-answered", 0)`), chromedp.Reload())
+	w.reads("reports-badge", "1")
+	w.Sees("spam")
+	w.hasSent("after a day", "http", "hello", "get", "activity", "watch")
+	w.Type("x")
+	w.Until("subscribe to alerts at the first action", `paths().includes("/me/alerts")`)
+}

@@ -10,6 +10,7 @@ import (
 	"net/http/httptest"
 	"net/url"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -77,15 +78,15 @@ func TestStarts(t *testing.T) {
 		second = append(second, w.start("second", link))
 	}
 	slices.Sort(floor)
-	t.Logf("a document with one message in it, and nothing else: median %.0f of %.0f ms", floor[len(floor)/2], floor)
+	t.Logf("a document with a screen of text, and nothing else: median %.0f of %.0f ms", floor[len(floor)/2], floor)
 	report(t, "first", first, mostFirst)
 	report(t, "second", second, mostSecond)
 }
 
-// barePage is the least that a browser can show as a message.
+// barePage is a screen of messages without script or style.
 func barePage(w http.ResponseWriter, _ *http.Request) {
 	w.Header().Set("Content-Type", "text/html; charset=utf-8")
-	_, _ = io.WriteString(w, `<!doctype html><title>bare</title><div data-testid="message"><p data-testid="body">hello</p></div>`)
+	_, _ = io.WriteString(w, `<!doctype html><title>bare</title>`+strings.Repeat(`<div data-testid="message"><p data-testid="body">hello</p></div>`, 25))
 }
 
 // openBare is a start of that page: what this machine takes for any, throttled.
@@ -162,4 +163,20 @@ func (w *window) setCookies(c *caller) {
 func clearCookies(w *window) {
 	w.T.Helper()
 	w.Run(browsertest.Command(network.ClearBrowserCookies, cdp.Empty{}))
+}
+
+// TestFirstFrame checks that messages precede the rest of the page, and do not move when it arrives.
+func TestFirstFrame(t *testing.T) {
+	t.Parallel()
+	w, _, api, _, room := cafe(t)
+	say(api, room, "hello")
+	w.settled("hello")
+	w.Run(browsertest.OnNewDocument(`window.place = () => JSON.stringify(document.querySelector("[data-testid=message]")?.getBoundingClientRect());
+		new MutationObserver(() => {
+			if (place()) window.first ??= { place: place(), alone: !document.querySelector("textarea, nav") };
+		}).observe(document, { childList: true, subtree: true })`), chromedp.Reload())
+	w.Until("be complete", `document.activeElement.matches("textarea") && document.querySelector(".member") && /\d/.test(document.querySelector(".meta time").textContent)`)
+	if got := browsertest.Value[string](w.Window, `first.alone && first.place === place() ? "" : JSON.stringify([first, place()])`); got != "" {
+		t.Errorf("the first frame, and the message's place now: %s", got)
+	}
 }

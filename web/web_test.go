@@ -31,8 +31,8 @@ func TestAssets(t *testing.T) {
 			t.Errorf("%s: no hash in the name of what browsers keep for ever", m[1])
 		}
 	}
-	if len(named) != 6 {
-		t.Errorf("index.html names %v: want a script, a style, a manifest and two icons", named)
+	if len(named) != 5 {
+		t.Errorf("index.html names %v: want a script, a style, a manifest and an icon", named)
 	}
 	named["widget.js"] = true // other sites name it
 	nameParts(t, named)

@@ -51,11 +51,13 @@ func preload(tag html.Token) (target, how string) {
 			return "", ""
 		}
 	}
-	switch {
+	switch _, deferred := attributes["defer"]; {
 	case tag.Data == "link" && strings.EqualFold(attributes["rel"], "stylesheet"):
 		return attributes["href"], "rel=preload; as=style"
 	case tag.Data == "script" && strings.EqualFold(attributes["type"], "module"):
 		return attributes["src"], "rel=modulepreload"
+	case tag.Data == "script" && deferred && attributes["type"] == "":
+		return attributes["src"], "rel=preload; as=script"
 	}
 	return "", ""
 }

@@ -23,6 +23,7 @@ func TestPageLinks(t *testing.T) {
 		"other attributes":    {`<LINK data-x REL=StyleSheet type="text/css" HREF=' /a.css '>`, "</a.css>; rel=preload; as=style"},
 		"closed":              {`<link rel="stylesheet" href="/a.css"/>`, "</a.css>; rel=preload; as=style"},
 		"a script of old":     {`<script src="/a.js"></script>`, ""},
+		"a deferred script":   {`<script defer src="/a.js"></script>`, "</a.js>; rel=preload; as=script"},
 		"a script that waits": {`<script type=module crossorigin src="/a.js"></script>`, ""},
 		"for print":           {`<link rel=stylesheet media=print href="/a.css">`, ""},
 		"another style":       {`<link rel="alternate stylesheet" href="/a.css">`, ""},

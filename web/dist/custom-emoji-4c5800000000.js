@@ -1,1 +1,1 @@
-import{b as e}from"./app-1cd800000000.js";var t=new e(new Map);export{t};
+const{87:e}=self.klatchExports;var t=new e(new Map);export{t};

@@ -1,3 +1,4 @@
+import { earlySocket } from "./state/early-socket.ts"; // first
 import { effect } from "@preact/signals";
 import { render } from "preact";
 import { followDrops } from "./features/files/attach.ts";
@@ -12,6 +13,7 @@ import { http } from "./state/http.ts";
 import { followPreferences, notifying } from "./state/preferences.ts";
 import { followRoute, parseRoute, roomHref } from "./state/route.ts";
 import "./style/index.css";
+import { firstFrame } from "./ui/first-frame.ts";
 import { afterPaint, withNextFrame } from "./ui/next-frame.ts";
 import { toast } from "./ui/toast.tsx";
 
@@ -25,8 +27,14 @@ followPreferences();
 if (!lastUser() && !location.hash.startsWith("#/room/")) void import("./features/auth/sign-in.tsx").catch(() => undefined);
 
 const chat = new Chat(toast, withNextFrame, { url: http.url, http });
+chat.client.core.connection.spare = earlySocket;
 let painted: () => void;
 chat.painted = new Promise<void>((done) => (painted = done));
+const preloader = chat.painted.then(() => import("./features/shell/preload.ts")).catch(() => undefined);
+const stopPreload = chat.client.on("ready", () => {
+  stopPreload();
+  chat.client.core.screen.hold(preloader.then((m) => m?.preload(chat)));
+});
 
 let notifier: Notifier | undefined;
 /** Runs something once the notifier has loaded. Offline it may not, and the next call tries again. */
@@ -63,7 +71,7 @@ document.addEventListener("visibilitychange", () => {
 });
 window.addEventListener("pagehide", () => chat.pause());
 
-followTitle(chat);
+void chat.painted.then(() => followTitle(chat)); // the browser draws an SVG icon on the page's own thread
 followRoute();
 followDrops();
 followInput();
@@ -76,7 +84,13 @@ effect(() => {
   void Promise.all([spoken, chat.firstPage]).then(() => {
     const root = document.getElementById("app")!;
     root.replaceChildren();
+    const at = parseRoute(location.hash);
+    const complete = (): void => void (firstFrame.value = false);
+    // The composer takes the focus when it appears, so it must precede a linked message or thread.
+    firstFrame.value = at.kind === "room" && !at.message && !at.thread && chat.store.timeline(at.room).rows.peek().length > 0;
+    window.addEventListener("hashchange", complete);
     render(<App chat={chat} />, root);
+    afterPaint(complete);
     afterPaint(painted);
   });
 });

@@ -59,3 +59,14 @@ test("a page that ends tells what it has not told yet", () => {
   expect(told.mock.calls).toEqual([["R", "08"]]);
   expect(send).not.toHaveBeenCalled();
 });
+
+test.each([[250, 300], [1000, 550], [50_000, 2800]])("among %i members the middle marker waits %i ms", (members, wait) => {
+  vi.spyOn(Math, "random").mockReturnValue(0.5);
+  const [store, send] = [storeWithRoom(), vi.fn()];
+  store.rooms.set(room({ members }));
+  new ReadMarkers(store, api, { send }).mark("R", "08");
+  vi.advanceTimersByTime(wait - 1);
+  expect(send).not.toHaveBeenCalled();
+  vi.advanceTimersByTime(1);
+  expect(send).toHaveBeenCalledOnce();
+});

@@ -22,10 +22,10 @@ export let locale: string | undefined;
 /** Takes the language that the browser prefers. What cannot be loaded is shown in English. */
 export async function loadWords(languages: readonly string[] = navigator.languages): Promise<void> {
   const found = languageIn(languages, ["en", ...Object.keys(catalogues)]);
+  locale = found?.tag; // before any chunk loads: see classic.mjs
   try {
     const catalogue = await catalogues[found?.name ?? ""]?.();
     if (catalogue) Object.assign(words, catalogue.words);
-    locale = found?.tag;
   } catch (e) {
     console.info("The page is shown in English:", e);
   }

@@ -54,9 +54,9 @@ function takeOver(worker: ServiceWorker): void {
   if (worker.state === "installed") worker.postMessage({ kind: "take over" } satisfies Asked);
 }
 
-/** The files that this page names. */
+/** The files that this page names. Its icon changes while it runs. */
 function named(): string[] {
-  return [...document.querySelectorAll("script[src], link[href]")].map((e) => e.getAttribute("src") ?? e.getAttribute("href")!);
+  return [...document.querySelectorAll("script[src], link[href]:not([rel=icon])")].map((e) => e.getAttribute("src") ?? e.getAttribute("href")!);
 }
 
 /** Looks whether the server has another build. */

@@ -60,6 +60,8 @@ export class Chat {
   firstPage: Promise<unknown> | undefined;
   /** Resolves when the first frame is painted. The background waits for that. */
   painted: Promise<unknown> = Promise.resolve();
+  /** Whether the session began in this page. */
+  isNew = false;
   private cache: OfflineCache | null = null;
   private ending: Promise<boolean> | null = null;
   private starting: Promise<void> | null = null;
@@ -118,7 +120,8 @@ export class Chat {
     await new Promise((done) => {
       this.client.connect().then(done, done);
       this.connectFailed = done;
-      setTimeout(done, askAfter);
+      // A line that has opened is only waiting for its turn, and /me would add to the server's load.
+      setTimeout(() => this.client.core.connection.opening && done(null), askAfter);
     });
     if (this.phase.peek() !== "in") await this.ask();
   }
@@ -142,6 +145,7 @@ export class Chat {
   /** The new cookie replaces the old one, so a sign-out that the server refused, as for a ban, must not be repeated. */
   enterAnew(user: User): void {
     oweLogout(false);
+    this.isNew = true;
     this.enter(user);
   }
 
@@ -180,6 +184,7 @@ export class Chat {
   private async comeBack(user: User, room: string, reopen: (room: string) => boolean): Promise<void> {
     const recent = isRecent();
     if (!recent && !(await this.isStillIn(user))) return;
+    this.client.core.screen.holdsHistory = !recent; // /me was one request already
     this.store.setMe(user);
     this.store.setBlocked(lastBlocked());
     this.store.gate.closed = true; // what the cached rows lack is read after `ready`, with all else

@@ -93,6 +93,7 @@ export class MessageDetails implements Part {
   /** The server has said that it shows no link previews, so no row needs to ask. */
   readonly previewsOff = signal(false);
   private readonly all = new Map<string, Detail>();
+  private readonly lastVotes = new Map<string, Notice>(); // by poll: in a cluster a vote may precede its message
 
   constructor(private readonly core: ClientCore) {
     core.events.on("status", () => this.all.forEach((detail) => detail.stale && detail.outdate()));
@@ -140,10 +141,13 @@ export class MessageDetails implements Part {
       if (mayBeOn && detail.path.endsWith("/link-preview")) detail.outdate();
       this.change(detail, n);
     }
+    if (n.type === "poll_results" || n.type === "poll_changed") this.lastVotes.set(n.id, n);
+    if (this.lastVotes.size > maxKept) this.lastVotes.delete(this.lastVotes.keys().next().value!);
     if (n.type !== "message" || !store.watching || !store.live.peek()) return;
     // A new message has neither votes nor a preview yet.
     const begin = (suffix: string, result: unknown): void => void (this.get(n, suffix).result.peek() === undefined && this.get(n, suffix).set(result));
     if ((n.data as { klatch?: { poll?: unknown } | null } | null)?.klatch?.poll) begin("/poll", noVotes);
+    if (this.lastVotes.has(n.id)) this.change(this.get(n, "/poll"), this.lastVotes.get(n.id)!);
     if (this.mayHavePreview(n)) begin("/link-preview", {});
   }
 
@@ -169,6 +173,7 @@ export class MessageDetails implements Part {
 
   clear(): void {
     this.all.clear();
+    this.lastVotes.clear();
   }
 }
 

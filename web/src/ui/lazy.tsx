@@ -1,6 +1,7 @@
 import { signal } from "@preact/signals";
 import type { FunctionComponent } from "preact";
 import { useEffect } from "preact/hooks";
+import { firstFrame } from "./first-frame.ts";
 
 type Lazy<P> = FunctionComponent<P> & { preload: () => void };
 
@@ -26,7 +27,8 @@ export function lazy<P extends object>(load: () => Promise<FunctionComponent<P>>
     );
   };
   const Part = (props: P) => {
-    useEffect(preload, []);
+    const waits = !import.meta.env.WIDGET && firstFrame.value;
+    useEffect(() => void (waits || preload()), [waits]);
     const Loaded = part.value;
     if (Loaded) return <Loaded {...props} />;
     return failed.value ? <Failed /> : <Before />;

@@ -213,3 +213,11 @@ test.each(["members", "activity", "pins"] as const)("deleted text leaves the vie
   await settle();
   expect(page.textContent).not.toContain("@team");
 });
+
+test("a poll shows the votes that arrived before it", async () => {
+  const { server, page, sent } = await open("members");
+  server.emit({ type: "poll_results", room: hall, id: fresh, version: "v", closed: false, voters: 3, votes: [1, 2] }, { ...post(fresh, ballot), type: "message" });
+  await settle();
+  expect([...page.querySelectorAll(`[data-id="${fresh}"] .poll-option b`)].map((b) => b.textContent)).toEqual(["1", "2"]);
+  expect(sent()).toEqual([]);
+});

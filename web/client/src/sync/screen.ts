@@ -24,6 +24,8 @@ interface Read {
 }
 
 export class Screen {
+  /** Lets history wait for the next `hold` too. */
+  holdsHistory = false;
   private readonly watches = new Set<WatchList>();
   private sent = "";
   private readonly reads: Read[] = [];
@@ -63,6 +65,7 @@ export class Screen {
   hold(work: Promise<unknown>): void {
     const release = (): void => {
       this.holds--;
+      this.holdsHistory = false;
       this.schedule();
     };
     this.holds++;
@@ -76,7 +79,7 @@ export class Screen {
         if (signal?.aborted) return done(undefined);
         signal?.addEventListener("abort", () => done(undefined));
         // A search may be slow, and would delay the other reads of its frame.
-        if (path.startsWith("/search") || (this.holds && path.includes("/messages?"))) return this.send([{ path, done }]);
+        if (path.startsWith("/search") || (this.holds && !this.holdsHistory && path.includes("/messages?"))) return this.send([{ path, done }]);
         this.reads.push({ path, done });
         this.schedule();
       });

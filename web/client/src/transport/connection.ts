@@ -44,6 +44,10 @@ const maxTimeout = 2 ** 31 - 1; // longer timers fire at once
 export class Connection {
   /** Whether the server has confirmed `watch` on the present line. It then has the frames `get` and `vote` too. */
   watching = false;
+  /** Whether the present line has not opened yet. */
+  opening = false;
+  /** A WebSocket that the app has created ahead. The next attempt takes it, if it is still connecting. */
+  spare: { readyState: number } | undefined;
   private line: Line | null = null;
   private current: ConnectionStatus = "offline";
   private isReady = false; // the present line has received `ready`
@@ -60,7 +64,6 @@ export class Connection {
   private refusals = 0; // tokens refused in a row
   private tokenTimer: ReturnType<typeof setTimeout> | undefined;
 
-  private opening = false; // the present line has not opened yet
   private unopened = 0; // WebSockets in a row that did not open, although the server was up
   private polling: typeof import("./polling.ts") | undefined;
   private hasPolled = false;
@@ -143,7 +146,8 @@ export class Connection {
     const polling = this.unopened >= triesBeforePolling && this.polling;
     const line = polling
       ? new polling.PollingLine(`${url}socket.io/`, this.markers, this.pollingSession)
-      : (createWebSocket(`${url.replace("http", "ws")}api/v1/ws?markers=${this.markers}`, subprotocol) as Line);
+      : ((this.spare?.readyState === 0 ? this.spare : createWebSocket(`${url.replace("http", "ws")}api/v1/ws?markers=${this.markers}`, subprotocol)) as Line);
+    this.spare = undefined;
     this.line = line;
     this.token = token;
     this.opening = true;

@@ -2,7 +2,7 @@
 
 import type { ReportList } from "@klatch/client";
 import { signal } from "@preact/signals";
-import { useEffect } from "preact/hooks";
+import { useEffect, useRef } from "preact/hooks";
 import { api } from "../../state/api.ts";
 import type { Chat } from "../../state/chat.ts";
 import { isGuest, mayOnServer } from "../../state/rights.ts";
@@ -23,15 +23,41 @@ export async function loadReports(chat: Chat): Promise<ReportList> {
 
 export const moderates = (chat: Chat): boolean => !isGuest() && chat.store.rooms.joined.value.some((r) => !r.direct && r.role !== "member");
 
+let preloaded = ""; // for this user, until the first poll
+
+/** Reads the reports with a start's other reads, before the rights are known. */
+export function preloadReports(chat: Chat): void {
+  if (chat.store.me.peek()?.role !== "admin" && !moderates(chat)) return;
+  preloaded = chat.store.myId;
+  const outdate = (): void => {
+    preloaded = "";
+    stop();
+  };
+  const stop = chat.client.on("message", (m) => void (m.system && outdate()));
+  loadReports(chat).catch(outdate);
+}
+
 /** Returns the number of open reports, and a text that changes with them. They load again at once when `watch` changes. */
 export function useOpenReports(chat: Chat, watch?: unknown): { count: number; ids: string } {
   // The server decides which reports a user sees. Roles only spare plain members the requests.
   const polls = mayOnServer("administer") || moderates(chat);
-  useEffect(() => (polls ? poll(interval, () => loadReports(chat).then(ignore, ignore)) : undefined), [polls, watch]);
+  useEffect(() => {
+    if (!polls) return undefined;
+    const known = preloaded === chat.store.myId && watch === undefined;
+    preloaded = "";
+    return poll(interval, () => loadReports(chat).then(ignore, ignore), !known);
+  }, [polls, watch]);
   useEffect(() => (polls ? chat.client.on("message", (m) => void (m.system && eventLine(m) && chat.store.gate.run(() => loadReports(chat).catch(ignore), open))) : undefined), [polls]);
   const rooms = chat.store.rooms.joined.value.filter((r) => !r.direct && r.role !== "member").map((r) => r.id);
   const online = chat.store.connection.value === "online";
-  useEffect(() => void (polls && online && subscribe(chat, rooms).catch(ignore)), [online, mayOnServer("administer"), rooms.join()]);
+  const roles = [chat.store.me.value?.role, rooms].join();
+  const firstRoles = useRef(roles);
+  useEffect(() => {
+    const run = (): void => void (polls && online && subscribe(chat, rooms).catch(ignore));
+    // The server keeps a subscription, so a start's renewal can wait for the user's first action.
+    if (!chat.isNew && roles === firstRoles.current) chat.store.gate.defer(run, subscribed);
+    else run();
+  }, [online, mayOnServer("administer"), rooms.join()]);
   return polls && open.value.user === chat.store.myId ? open.value : { count: 0, ids: "" };
 }
 

@@ -1,5 +1,5 @@
-/** Runs a request now, at an interval while the page is visible, and when it becomes visible. Returns a function that stops it. */
-export function poll(interval: number, request: () => Promise<void>): () => void {
+/** Runs a request `now`, at an interval while the page is visible, and when it becomes visible. Returns a function that stops it. */
+export function poll(interval: number, request: () => Promise<void>, now = true): () => void {
   let running = false;
   const run = (): void => {
     if (running || document.visibilityState !== "visible") return;
@@ -8,7 +8,7 @@ export function poll(interval: number, request: () => Promise<void>): () => void
   };
   const timer = setInterval(run, interval);
   document.addEventListener("visibilitychange", run);
-  run();
+  if (now) run();
   return () => {
     clearInterval(timer);
     document.removeEventListener("visibilitychange", run);

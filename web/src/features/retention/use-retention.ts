@@ -4,7 +4,7 @@ import { signal } from "@preact/signals";
 import { useLayoutEffect } from "preact/hooks";
 import type { Chat } from "../../state/chat.ts";
 
-class Retentions implements Part {
+export class Retentions implements Part {
   readonly byRoom = new SignalMap<RoomRetention>();
   readonly changes = signal(0);
   private readonly requests = new Map<string, Promise<unknown>>(); // by room, until it is outdated

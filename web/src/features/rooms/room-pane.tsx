@@ -9,6 +9,7 @@ import { entry, wideScreen } from "../../state/layers.ts";
 import { can } from "../../state/rights.ts";
 import { closeThread, route, type Route } from "../../state/route.ts";
 import { isolated } from "../../text/isolate.ts";
+import { firstFrame } from "../../ui/first-frame.ts";
 import { Icon, IconButton } from "../../ui/icon.tsx";
 import { lazy } from "../../ui/lazy.tsx";
 import { BackLink, UnreadThreads } from "../activity/controls.tsx";
@@ -121,12 +122,16 @@ function Head({ room: r, members, goTo }: { room: Room; members: Signal<boolean>
           </p>
         )}
       </div>
-      <PinsButton chat={chat} room={r.id} goTo={goTo} />
-      <IconButton name="search" label={words.searchMessages} onClick={() => search(chat)} />
-      <IconButton name="calendar" label={words.jumpToDate} onClick={() => jumpToDate(r.id, goTo)} />
-      {(r.role || can(r.id, "delete_room")) && <IconButton name="sliders" label={words.roomSettings} onClick={() => roomSettings(chat, r.id)} />}
-      {r.role && (
-        <IconButton name="users" label={words.members} expanded={members.value && !thread} controls="members" onClick={toggle} />
+      {!firstFrame.value && (
+        <>
+          <PinsButton chat={chat} room={r.id} goTo={goTo} />
+          <IconButton name="search" label={words.searchMessages} onClick={() => search(chat)} />
+          <IconButton name="calendar" label={words.jumpToDate} onClick={() => jumpToDate(r.id, goTo)} />
+          {(r.role || can(r.id, "delete_room")) && <IconButton name="sliders" label={words.roomSettings} onClick={() => roomSettings(chat, r.id)} />}
+          {r.role && (
+            <IconButton name="users" label={words.members} expanded={members.value && !thread} controls="members" onClick={toggle} />
+          )}
+        </>
       )}
     </header>
   );

@@ -12,6 +12,7 @@ import { wideScreen } from "../../state/layers.ts";
 import { goTo, home, route } from "../../state/route.ts";
 import { isolated } from "../../text/isolate.ts";
 import { closeDialog, DialogHost } from "../../ui/dialog.tsx";
+import { firstFrame } from "../../ui/first-frame.ts";
 import { mac } from "../../ui/keyboard.ts";
 import { lazy } from "../../ui/lazy.tsx";
 import { Toasts } from "../../ui/toast.tsx";
@@ -112,7 +113,7 @@ function Shell() {
   }, [listsMembers]);
   return (
     <div class="shell" data-pane={open || activity ? "room" : "list"}>
-      {open && (
+      {open && !firstFrame.value && (
         <a class="skip" href="#room" onClick={skip}>
           {words.skip}
         </a>
@@ -122,7 +123,7 @@ function Shell() {
         <NewVersion />
         <Offer />
       </div>
-      <Sidebar />
+      {firstFrame.value ? <div class="sidebar" /> : <Sidebar />}
       {activity ? <ActivityPane /> : <RoomPane members={members} />}
       {thread ? <Thread key={thread} room={open} root={thread} /> : member && members.value && <Members key={open} id={open} close={() => (members.value = false)} />}
     </div>

@@ -11,6 +11,7 @@ import { errorText } from "../../state/error-text.ts";
 import { can, knownRights } from "../../state/rights.ts";
 import { openThread } from "../../state/route.ts";
 import { Confirm, openDialog } from "../../ui/dialog.tsx";
+import { firstFrame } from "../../ui/first-frame.ts";
 import { lazy } from "../../ui/lazy.tsx";
 import { Composer, placeOf } from "../composer/composer.tsx";
 import { showPerson } from "../people/open-dialog.tsx";
@@ -83,6 +84,10 @@ export function Conversation({ controller, label, prompt, goTo, alsoInRoom, chil
         <p class="archived" role="status" data-testid="read-only">
           {r?.archived ? words.archived : knownRights.value[room] && (r?.announcement ? words.announcementOnly : alone ? `${words.alone[alone]}. ${words.cannotPost}` : words.cannotPost)}
         </p>
+      ) : !import.meta.env.WIDGET && firstFrame.value ? (
+        <div class="composer">
+          <div class="composer-line" />
+        </div>
       ) : (
         <Composer room={room} root={root} label={prompt} input={input} insertion={insertion} posted={posted} alsoInRoom={alsoInRoom} />
       )}

@@ -1,11 +1,9 @@
-import { useEffect } from "preact/hooks";
 import { lazy } from "../../ui/lazy.tsx";
 import type { ToolsProps } from "./message-toolbar.tsx";
 
-const Toolbar = lazy<ToolsProps>(async () => (await import("./message-toolbar.tsx")).Tools);
+export const Toolbar = lazy<ToolsProps>(async () => (await import("./message-toolbar.tsx")).Tools);
 
 /** The toolbar of the selected row. Its code loads once the first messages are drawn. */
 export function MessageToolbar(props: ToolsProps) {
-  useEffect(Toolbar.preload, []);
   return props.selection.has(props.entry.key) ? <Toolbar {...props} /> : null;
 }

@@ -5,6 +5,7 @@ import { timelineKey, type Entry } from "@klatch/client/core";
 import { computed, effect, signal, untracked } from "@preact/signals";
 import { isWatched, onWatched } from "../../state/attention.ts";
 import type { Chat } from "../../state/chat.ts";
+import { firstFrame } from "../../ui/first-frame.ts";
 import { activeElement } from "../../ui/focus.ts";
 import { afterPaint } from "../../ui/next-frame.ts";
 import { MessageListReader } from "./message-list-reader.ts";
@@ -42,6 +43,7 @@ export class MessageListController {
   private wanted = ""; // the id of a message that is to be shown
   private arriving = false; // at the wanted message: until it stays in its place, no scrolling is the person's
   private heir: string | null = null; // the key of the row that gets the focus of a deleted one; "" for the list
+  private readonly isOfStart = firstFrame.peek();
   private widening = false;
   private opening = true; // until it is at its first unread message, or the user has chosen a place
   private seeking = 0; // jumps that wait for their page
@@ -317,6 +319,7 @@ export class MessageListController {
     const { gate } = this.chat.store;
     if (gate.closed && scroller.stuck) return gate.defer(() => this.loadMore(), this); // deletions have shortened the list
     const { start, end } = scroller.distances;
+    if (this.isOfStart && scroller.stuck && start > this.listTop) return; // a start requests no page that is out of view
     if (end < loadAhead && timeline.hasNewer) void this.chat.history.newer(this.id);
     else if (start < loadAhead && timeline.hasOlder) void this.chat.history.older(this.id);
   }

@@ -14,9 +14,11 @@ import { activeElement } from "../../ui/focus.ts";
 import { Icon } from "../../ui/icon.tsx";
 import { touch } from "../../ui/keyboard.ts";
 import { lazy } from "../../ui/lazy.tsx";
+import { afterPaint } from "../../ui/next-frame.ts";
 import { count } from "../../ui/render-counts.ts";
 import { activateRow } from "./activate-row.ts";
 import { settingOf } from "./grouping.ts";
+import { Toolbar } from "./lazy-toolbar.tsx";
 import { MessageListController } from "./message-list-controller.ts";
 import { MessageRow } from "./message-row.tsx";
 import { jumpToDate } from "./open-dialog.tsx";
@@ -39,6 +41,7 @@ export function MessageList({ controller, act, label }: MessageListProps & { lab
   const tip = useMemo(() => new ReactorsTip(), []);
   const view = useRef<HTMLDivElement>(null);
   useLayoutEffect(() => controller.attach(view.current!), [controller]);
+  useLayoutEffect(() => afterPaint(Toolbar.preload), []);
   useLoading(chat, id, controller);
 
   const point = (e: Event): void => activateRow(e, selection, chat, id);

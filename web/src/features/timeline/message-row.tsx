@@ -15,6 +15,7 @@ import { can } from "../../state/rights.ts";
 import { isEmojiOnly } from "../../text/emoji-only.ts";
 import { clockTime, dayName, fullTime } from "../../text/time.ts";
 import { Avatar } from "../../ui/avatar.tsx";
+import { firstFrame } from "../../ui/first-frame.ts";
 import { Icon } from "../../ui/icon.tsx";
 import { lazy } from "../../ui/lazy.tsx";
 import { count } from "../../ui/render-counts.ts";
@@ -123,7 +124,7 @@ export function MessageRow({ entry, head: first, day, fresh, seen, act, selectio
 }
 
 function Day({ at }: { at: string }) {
-  const name = dayName(at);
+  const name = firstFrame.value ? { date: "" } : dayName(at);
   return (
     <div class="day">
       <button type="button" title={words.jumpToDate}>
@@ -135,7 +136,7 @@ function Day({ at }: { at: string }) {
 
 /** The title, and what the gutter shows, are filled in by fillTimes. */
 function Time({ at }: { at: string }) {
-  return <time dateTime={at}>{clockTime(at)}</time>;
+  return <time dateTime={at}>{firstFrame.value ? "\u00a0" : clockTime(at)}</time>;
 }
 
 function Gutter({ at }: { at: string }) {
@@ -163,7 +164,7 @@ function Content({ chat, shown: { message: m, state } }: { chat: Chat; shown: Sh
         </span>
       )}
       {m.edited_at && !m.stream && (
-        <span class="edited" title={fullTime(m.edited_at)} data-testid="edited">
+        <span class="edited" title={firstFrame.value ? "" : fullTime(m.edited_at)} data-testid="edited">
           {words.edited}
         </span>
       )}
