@@ -55,6 +55,7 @@ func releaseMemory(open func() int) (stop func() error) {
 				before := allocated[0].Value.Uint64()
 				metrics.Read(allocated)
 				if busy := allocated[0].Value.Uint64()-before > busyBytes; busy && open() >= hugeCrowd {
+					c.last = open()
 					collapseHeap()
 				} else if c.settled(open()) {
 					debug.FreeOSMemory()

@@ -1,7 +1,6 @@
 package core
 
 import (
-	"runtime"
 	"time"
 
 	"github.com/klatch-chat/klatch/internal/background"
@@ -17,7 +16,7 @@ type readQueues struct{ ordinary, searches *ReadQueue }
 
 // A full queue holds about a second of work for two cores.
 func newReadQueues() readQueues {
-	places := max(1, min(background.Processors(), runtime.GOMAXPROCS(0)-1))
+	places := max(1, background.Processors()-1)
 	return readQueues{
 		ordinary: turns.New[ID](places, 4096, 10*time.Millisecond),
 		searches: turns.New[ID](max(1, places/2), 256, 100*time.Millisecond),
