@@ -10,13 +10,20 @@ import (
 	"github.com/klatch-chat/klatch/internal/background"
 )
 
-// leastGCPercent bounds how much more often than by default the garbage collector runs.
-const leastGCPercent = 60
+// These bound how much more often than by default the garbage collector runs.
+const (
+	leastGCPercent     = 60
+	leastLongGCPercent = 90 // see longMarking
+)
 
 // gcPercent returns the GOGC that allows as much garbage as the heap has live bytes outside a cache.
 // It has steps of ten, because each change stops the world.
 func gcPercent(live, cache int64) int {
-	return int(max(leastGCPercent, 100-10*cache/max(live, 1)*10))
+	least := int64(leastGCPercent)
+	if live-cache > longMarking {
+		least = leastLongGCPercent
+	}
+	return int(max(least, 100-10*cache/max(live, 1)*10))
 }
 
 // longMarking is the size of the live heap, without the block cache, above which marking it delays requests.

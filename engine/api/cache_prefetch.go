@@ -19,6 +19,9 @@ type prefetcher struct {
 
 const maxPrefetches = 2
 
+// prefetchPause follows a read that had to wait: such a node has no CPU for guesses.
+const prefetchPause = 250 * time.Millisecond
+
 func newPrefetcher() *prefetcher { return &prefetcher{places: make(chan struct{}, maxPrefetches)} }
 
 // try runs read in another goroutine, unless maxPrefetches reads are running.

@@ -149,7 +149,7 @@ func (o *operation) entryOf(r *request, v view) (*cacheEntry, source, error) {
 }
 
 func (o *operation) prefetchOlder(r *request, v view, k *cacheEntry, how source) {
-	if how != bypass && v.older != nil && !k.prev.IsZero() && !core.ReadQueueOf(o.server.core, false).Busy() {
+	if how != bypass && v.older != nil && !k.prev.IsZero() && !core.ReadQueueOf(o.server.core, false).BusyWithin(prefetchPause) {
 		o.server.responses.prefetch(o.name, v.older(k.prev), r.who.User, o.ttl)
 	}
 }

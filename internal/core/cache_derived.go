@@ -7,10 +7,12 @@ import "github.com/klatch-chat/klatch/internal/recent"
 type Derived[T any] struct {
 	// Build adds to marks what the value depends on, before it reads that.
 	Build func(e *Engine, owner ID, marks *Marks) (T, error)
+
+	kind byte // its address is in the keys: an interface would be slow to hash
 }
 
 type derivedKey struct {
-	kind  any
+	kind  *byte
 	owner ID
 }
 
@@ -25,7 +27,7 @@ func newDerivedCache() *derivedCache { return recent.New[derivedKey, derivedValu
 
 // Get returns the present value. It is shared, so never change it.
 func (d *Derived[T]) Get(e *Engine, owner ID) (T, error) {
-	key := derivedKey{d, owner}
+	key := derivedKey{&d.kind, owner}
 	if v, ok := e.derived.Get(key); ok && e.store.Fresh(v.marks...) {
 		return v.value.(T), nil
 	}
@@ -41,7 +43,7 @@ func (d *Derived[T]) Get(e *Engine, owner ID) (T, error) {
 // that the look-ups wait for memory together.
 func (d *Derived[T]) GetAll(e *Engine, n int, owner func(i int) ID) (values []T, err error) {
 	values = make([]T, n)
-	for i, v := range e.derived.Newer(n, func(i int) derivedKey { return derivedKey{d, owner(i)} }) {
+	for i, v := range e.derived.Newer(n, func(i int) derivedKey { return derivedKey{&d.kind, owner(i)} }) {
 		if v.value != nil && e.store.Fresh(v.marks...) {
 			values[i] = v.value.(T)
 		} else if values[i], err = d.Get(e, owner(i)); IgnoreNotFound(err) != nil {

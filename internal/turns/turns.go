@@ -5,6 +5,7 @@ package turns
 import (
 	"context"
 	"errors"
+	"runtime"
 	"slices"
 	"sync"
 	"time"
@@ -24,10 +25,11 @@ type Queue[K comparable] struct {
 	mu      sync.Mutex
 	running []*Turn // oldest first
 	waiting map[K][]*Turn
-	order   []K  // the keys of waiting
-	count   int  // of the turns in waiting
-	lapsed  int  // turns that have lost their place, and have not ended
-	timed   bool // a timer will look for lapsed turns
+	order   []K       // the keys of waiting
+	count   int       // of the turns in waiting
+	lapsed  int       // turns that have lost their place, and have not ended
+	fullAt  time.Time // when a caller of Enter last began to wait
+	timed   bool      // a timer will look for lapsed turns
 
 	spare  [2][]*Turn // the callers of EnterSpare: those that begin, and those that continue
 	last   int        // the list of spare that had the last turn
@@ -61,6 +63,7 @@ func (q *Queue[K]) Enter(ctx context.Context, key K, deadline time.Time) (t *Tur
 	defer timeout.Stop()
 	select {
 	case <-t.granted:
+		yield()
 		return t, true, nil
 	case <-timeout.C:
 		err = context.DeadlineExceeded
@@ -71,6 +74,10 @@ func (q *Queue[K]) Enter(ctx context.Context, key K, deadline time.Time) (t *Tur
 	q.Leave(t) // it may just have been granted
 	return nil, true, err
 }
+
+// yield follows a wait. The scheduler runs a woken goroutine next, in the time slice of the one that woke it.
+// A chain of turns would so keep its processor from goroutines that return from a sync or the network.
+func yield() { runtime.Gosched() }
 
 // EnterSpare is Enter for work that brings further callers, and that should therefore wait while others do,
 // or while half of the places are in use.
@@ -87,6 +94,7 @@ func (q *Queue[K]) EnterSpare(ctx context.Context, continues bool) (*Turn, error
 	q.mu.Unlock()
 	select {
 	case <-t.granted:
+		yield()
 		return t, nil
 	case <-ctx.Done():
 	}
@@ -115,6 +123,13 @@ func (q *Queue[K]) Busy() bool {
 	return q.busyLocked()
 }
 
+// BusyWithin reports whether a caller waits, or one of Enter began to wait less than d ago.
+func (q *Queue[K]) BusyWithin(d time.Duration) bool {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	return q.busyLocked() || time.Since(q.fullAt) < d
+}
+
 func (q *Queue[K]) busyLocked() bool { return q.count+len(q.spare[0])+len(q.spare[1]) > 0 }
 
 func (q *Queue[K]) add(key K) (*Turn, error) {
@@ -132,6 +147,7 @@ func (q *Queue[K]) add(key K) (*Turn, error) {
 	}
 	t.granted, q.waiting[key] = make(chan struct{}), append(earlier, t)
 	q.count++
+	q.fullAt = time.Now()
 	q.grantLocked()
 	return t, nil
 }
