@@ -133,6 +133,7 @@ func (w *window) frames(t *testing.T) {
 		quantile(drawn, 0.5), quantile(drawn, 0.95), quantile(drawn, 0.99), quantile(drawn, 1), within(drawn, 17))
 	t.Logf("tasks of the main thread, ms: p99 %.1f, most %.1f", quantile(tasks, 0.99), quantile(tasks, 1))
 	t.Logf("in the longest: %s", longest(events))
+	t.Logf("CPU: %s", cpuShares(events))
 	if quantile(drawn, 1) > 100 {
 		t.Errorf("a frame took %.1f ms: want at most 100", quantile(drawn, 1))
 	}

@@ -20,6 +20,7 @@ type traceEvent struct {
 	Process  int64           `json:"pid"`
 	At       float64         `json:"ts"`
 	Lasts    float64         `json:"dur"`
+	CPU      float64         `json:"tdur"`
 	ID       json.RawMessage `json:"id"` // text or a number
 	Args     json.RawMessage `json:"args"`
 }
