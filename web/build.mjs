@@ -7,13 +7,15 @@ import { tmpdir } from "node:os";
 import { extname, join, relative, resolve } from "node:path";
 import { brotliCompressSync, constants } from "node:zlib";
 import { minify } from "terser";
-import { build, defaultClientConditions } from "vite";
-import { classicFirstScript } from "./classic.mjs";
+import { build, defaultClientConditions, runnerImport } from "vite";
 import { emojiData } from "./emoji.mjs";
 import { installable } from "./manifest.mjs";
 import { shortPrivateNames } from "./shorten.mjs";
 
 process.chdir(import.meta.dirname);
+
+process.env.NODE_ENV ??= "production"; // or runnerImport would choose development for the build
+const { classicFirstScript } = (await runnerImport(resolve("classic.ts"))).module; // Node.js 20 cannot import TypeScript
 
 const compressible = new Set([".css", ".html", ".js", ".json", ".svg", ".txt", ".wasm", ".webmanifest", ".xml"]);
 

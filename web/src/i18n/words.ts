@@ -22,7 +22,7 @@ export let locale: string | undefined;
 /** Takes the language that the browser prefers. What cannot be loaded is shown in English. */
 export async function loadWords(languages: readonly string[] = navigator.languages): Promise<void> {
   const found = languageIn(languages, ["en", ...Object.keys(catalogues)]);
-  locale = found?.tag; // before any chunk loads: see classic.mjs
+  locale = found?.tag; // before any chunk loads: see classic.ts
   try {
     const catalogue = await catalogues[found?.name ?? ""]?.();
     if (catalogue) Object.assign(words, catalogue.words);
