@@ -32,6 +32,7 @@ const (
 	costUnread   = engine.UnreadLimit + engine.UnreadLimit/5
 	costMentions = 2 * engine.UnreadLimit
 	costCounts   = costUnread + costMentions
+	costTail     = 50 // the newest messages, which the first count of a room reads for all its members
 )
 
 // costKept is what the beginning of a user's rooms is read to for the cache of
@@ -186,7 +187,7 @@ func (w *costWorld) odd() []costRow {
 	hall := cached(w.get("listMessages", "with both messages, to be kept", "/rooms/hall/messages"))
 	hall.first, hall.why = 64+costTaken, "who has reacted, at most 65 a message, and reactions taken back"
 	own := w.getAs("dave", "getRoom", fmt.Sprintf("%d own messages, none unread", costOwn), "/rooms/"+w.own.String())
-	own.first, own.why = 4*engine.UnreadLimit, "unread counts pass over own and deleted messages, at most 400"
+	own.first, own.why = costTail+4*engine.UnreadLimit, "unread counts pass over own and deleted messages, at most 400"
 	gone := w.getAs("carol", "listRooms", fmt.Sprintf("joined, by one who was in %d rooms that are deleted", costGone), "/rooms")
 	gone.first, gone.why = costGone, "deleted rooms"
 	return []costRow{crowded, tired, hall, own, gone}
@@ -354,7 +355,7 @@ func (w *costWorld) roomWrites() []costRow {
 	update := w.call("updateRoom", "topic", http.StatusOK, "PATCH", costPath("/rooms/room-00003"), func(i int) any {
 		return costBody{"topic": fmt.Sprint("topic ", i)}
 	})
-	update.first, update.why = costUnread, costWhyUnread
+	update.first, update.why = costTail+costUnread, costWhyUnread
 	remove := costRow{op: "deleteRoom", ask: func(n *costNode, i int) costCall {
 		name := fmt.Sprint("short-lived-", i)
 		n.do(costCall{method: "POST", path: "/rooms", token: w.token["dave"], body: costBody{"name": name}, status: http.StatusCreated})
