@@ -9,8 +9,8 @@ import (
 	"github.com/klatch-chat/klatch/internal/testenv"
 )
 
-// A page, and the count of unread messages, cost the same with threads of 10 and of 10,000 replies.
-// That also holds for an index that was built from an older version's store.
+// A page, and the count of unread messages, cost the same with threads of 50 replies, which fill a roomTail,
+// and of 10,000. That also holds for an index that was built from an older version's store.
 func TestCostOfAPageWithThreads(t *testing.T) {
 	t.Parallel()
 	testenv.Long(t, "writes 60,000 replies")
@@ -56,7 +56,7 @@ func TestCostOfAPageWithThreads(t *testing.T) {
 		after := s.Metrics()
 		return after.Seeks - before.Seeks, after.Steps - before.Steps
 	}
-	seeks, steps := cost(10, false)
+	seeks, steps := cost(tailMessages, false)
 	t.Logf("%d seeks and %d steps", seeks, steps)
 	for _, rebuilt := range []bool{false, true} {
 		if manySeeks, manySteps := cost(10_000, rebuilt); manySeeks != seeks || manySteps != steps {
