@@ -37,8 +37,9 @@ func (e *Engine) Dismiss() {
 // leaving, and then arrive at the next one all at once.
 const (
 	returnCrowd = 1000 // sessions
-	returnRate  = 200  // sessions a second, for each processor
-	returnLimit = 30 * time.Second
+	returnRate  = 250  // sessions a second at first, for each processor
+	returnHalf  = 3750 // sessions for each processor: once they are back, their own use halves that rate
+	returnLimit = 35 * time.Second
 	restartTime = drainLimit + 2*time.Second
 )
 
@@ -53,8 +54,16 @@ func (e *Engine) returnDelay(i, n int) (wait time.Duration) {
 	if e.cfg.Peers == nil {
 		wait = restartTime
 	}
-	each := min(time.Second/time.Duration(returnRate*min(background.Processors(), runtime.NumCPU())), returnLimit/time.Duration(n))
-	return wait + time.Duration(i)*each
+	return wait + returnTime(i, n, min(background.Processors(), runtime.NumCPU()))
+}
+
+// returnTime spreads n sessions with gaps that grow evenly, and shortens all to fit returnLimit.
+func returnTime(i, n, processors int) time.Duration {
+	after := func(sessions int) float64 {
+		each := float64(sessions) / float64(processors)
+		return each * (1 + each/(2*returnHalf)) / returnRate * float64(time.Second)
+	}
+	return time.Duration(after(i) * min(1, float64(returnLimit)/after(n)))
 }
 
 func (e *Engine) dismiss(sessions []*Session, reason string) {
