@@ -35,7 +35,7 @@ const (
 	Steady   = "steady"
 	Restart  = "restart"
 	AllHands = "all-hands"
-	// Crash is Restart after kill -9, so no page is told when to return.
+	// Crash is Restart after kill -9, so pages receive no retry hint.
 	Crash = "crash"
 	// Table measures posts in an unrelated room while the crowd does one thing at a time, without the mix.
 	Table = "table"
