@@ -2594,8 +2594,8 @@ type Membership = core.Membership
 //		// Stream is the state of a streamed message; absent after a later edit. While it is open, body is
 //		// the text so far.
 //		Stream StreamState `json:"stream,omitempty"`
-//		// Event is set if the server has worded the message: "arrival" of its author, or they have "added" the mentioned
-//		// user. Such a message cannot be changed, and is unread only for a user whom it mentions.
+//		// Event is set if the server has worded the message: "arrival" of its author, they have "added" the mentioned
+//		// user, or started a "call". Users cannot change such a message. It is unread only for those whom it mentions.
 //		Event string `json:"event,omitempty"`
 //	}
 type Message = core.Message
@@ -3387,6 +3387,8 @@ type Reader = core.Reader
 //		// Crowd tells a watching session that the server has more than 250 accounts. A notice that everybody
 //		// receives should then cause no request before the user's next action.
 //		Crowd bool `json:"crowd,omitempty"`
+//		// Features names the optional features that this node has: "calls", or else "meetings".
+//		Features []string `json:"features,omitempty"`
 //	}
 type Ready = core.Ready
 

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/eventline"
 )
 
 // This file erases posts, edits and attachments, by the rule in erase_events.go.
@@ -21,7 +22,7 @@ func (x *erasure) obsoleteOf(room, id engine.ID) (o obsolete, err error) {
 		return o, err
 	}
 	o.all, o.body = !o.deleted.IsZero() || x.status(room).deleted, o.edited != nil
-	if o.posted != nil && o.posted.Data != "" {
+	if o.posted != nil && o.posted.Data != "" && o.posted.Data != eventline.CallData { // that one makes it an event line
 		_, err := readRecord(x, room, engine.RecordSet{Type: engine.RecordMessageData, Message: id})
 		o.data = err == nil
 		x.note(ignoreNotFound(err))

@@ -10,6 +10,7 @@ import (
 	"github.com/cockroachdb/pebble/v2"
 
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/eventline"
 	"github.com/klatch-chat/klatch/storage/portable"
 )
 
@@ -109,7 +110,7 @@ func (c *eventReader) redact(e *exportedEvent, r *messageReader) error {
 		if err != nil {
 			return err
 		}
-		if c.within(version) {
+		if c.within(version) && !isCallLine(e.Data) {
 			e.redactions |= portable.NewData
 		}
 	}
@@ -125,6 +126,12 @@ func (c *eventReader) redact(e *exportedEvent, r *messageReader) error {
 		e.redactions |= portable.Closed
 	}
 	return err
+}
+
+// isCallLine reports whether an encoded post needs its first data, to remain an event line.
+func isCallLine(post []byte) bool {
+	var p engine.Posted
+	return decodeRecord(post, &p) == nil && p.Data == eventline.CallData
 }
 
 // redactRecords marks the values of records that have been replaced, removed, or deleted with

@@ -97,6 +97,7 @@ func (s *server) mount() {
 	}
 	s.mountProvider()
 	s.mountEndpoints()
+	s.mountTunnels()
 	s.mountMCP()
 	s.mountOAuth()
 	s.mux.HandleFunc("/", s.serveOther)

@@ -92,7 +92,7 @@ func (x *SocketIO) relayFrames(event socketio.Payload) (plain, recovering []byte
 func isOwnEvent(name string) bool {
 	for _, f := range features.All {
 		for _, n := range f.Notices {
-			if n.Frame == name {
+			if n.Frame == name && !n.Live {
 				return true
 			}
 		}

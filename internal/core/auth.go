@@ -89,6 +89,11 @@ func (c *Claims) Identity() *Identity {
 	return &Identity{User: c.User, Token: c.ID, Expires: c.Expires, rate: c.Rate, scope: c.Scope, issued: Time(c.Issued)}
 }
 
+// SessionOf returns the claims whose Identity ends when who does. They lack its scope, so they grant nothing.
+func SessionOf(who *Identity) Claims {
+	return Claims{ID: who.Token, User: who.User, Expires: who.Expires, Issued: int64(who.issued)}
+}
+
 // CheckIdentity returns nil while an identity is valid. Otherwise it returns the ban, or
 // ErrUnauthorized if the token has been revoked or the account disabled.
 func (e *Engine) CheckIdentity(who *Identity) error {

@@ -55,6 +55,7 @@ type hub struct {
 	plain                        []*Session // those that do not watch
 	userWatchers, memberWatchers watchers
 	folds                        folds
+	states                       map[ID]*liveState // by room
 
 	checkpoints [maxWires][]byte // the frames of position's, where one has been sent
 
@@ -70,6 +71,7 @@ func newHub(e *Engine) *hub {
 		engine: e, ringMax: ringEvents, position: p, base: p, deliveryTime: newLatency(),
 		rooms: map[ID]*room{}, users: map[ID][]*Session{}, waiters: map[*waiter]struct{}{},
 		statuses: map[ID]Status{}, userWatchers: watchers{}, memberWatchers: watchers{}, folds: folds{tables: map[ID]*foldTable{}},
+		states: map[ID]*liveState{},
 	}
 }
 

@@ -158,6 +158,11 @@ func (h *hub) publishLocked(en *entry) {
 		}
 		h.deliverLocked(en, h.audienceLocked(d), d)
 	}
+	for _, u := range en.joined { // now they know the room
+		for _, s := range h.users[u] {
+			h.sendStatesLocked(s, h.rooms[en.room])
+		}
+	}
 	for _, u := range en.left {
 		for _, s := range h.users[u] {
 			h.leaveLocked(s, en.room)

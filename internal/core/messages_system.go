@@ -99,3 +99,14 @@ func (e *Engine) managedMessage(who *Identity, id ID) (Message, error) {
 	}
 	return m, e.managesRoom(who, m.Room)
 }
+
+// AppendEventLine appends a line of package eventline that counts as its author's post in slow mode, and
+// returns its ID. It checks no rights.
+func AppendEventLine(b *Batch, room Room, author ID, line *Posted) (ID, error) {
+	ev := &Event{Kind: KindPosted, Room: room.ID, User: author, Payload: line}
+	err := b.Append(ev)
+	if err == nil && room.SlowMode > 0 {
+		err = slowPosts.SetIn(b, OfUser(author), room.ID.String(), ev.Stamp.Time())
+	}
+	return ev.ID(), err
+}

@@ -105,7 +105,12 @@ type Ready struct {
 	// Crowd tells a watching session that the server has more than 250 accounts. A notice that everybody
 	// receives should then cause no request before the user's next action.
 	Crowd bool `json:"crowd,omitempty"`
+	// Features names the optional features that this node has: "calls", or else "meetings".
+	Features []string `json:"features,omitempty"`
 }
+
+// Offered is the type of the Slot with Ready.Features.
+type Offered []string
 
 // HeartbeatNotice is how long the server may be silent.
 type HeartbeatNotice struct {

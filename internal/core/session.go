@@ -130,12 +130,16 @@ func (e *Engine) ready(ctx context.Context, s *Session, r *resumption) (*Ready, 
 	for i := range rooms {
 		s.start[i] = rooms[i].ID
 	}
+	var features []string
+	if offered := Slot[Offered](e).Load(); offered != nil {
+		features = *offered
+	}
 	return &Ready{
 		Type: "ready", User: user, Node: e.store.Origin().String(), Rooms: rooms,
 		Cursor: r.from.Cursor(), Resumed: r.resumed, CatchingUp: e.catchingUp(s, r),
 		Heartbeat:  HeartbeatNotice{e.cfg.HeartbeatInterval.Milliseconds(), e.cfg.HeartbeatTimeout.Milliseconds()},
 		MaxMessage: e.cfg.MaxMessage, At: Time(e.cfg.Now().UnixMilli()),
-		Watching: s.watch != nil, Crowd: s.watch != nil && e.hasCrowd(),
+		Watching: s.watch != nil, Crowd: s.watch != nil && e.hasCrowd(), Features: features,
 	}, nil
 }
 

@@ -144,8 +144,8 @@ type Message struct {
 	// Stream is the state of a streamed message; absent after a later edit. While it is open, body is
 	// the text so far.
 	Stream StreamState `json:"stream,omitempty"`
-	// Event is set if the server has worded the message: "arrival" of its author, or they have "added" the mentioned
-	// user. Such a message cannot be changed, and is unread only for a user whom it mentions.
+	// Event is set if the server has worded the message: "arrival" of its author, they have "added" the mentioned
+	// user, or started a "call". Users cannot change such a message. It is unread only for those whom it mentions.
 	Event string `json:"event,omitempty"`
 }
 

@@ -15,10 +15,15 @@ const (
 	DataPrefix  = `{"klatch":{"event":"`
 	AddedData   = DataPrefix + `added"}}`
 	ArrivalData = DataPrefix + `arrival"}}`
+	CallData    = DataPrefix + `call"}}`
 )
 
 // ArrivalBody says that its author is new on the server.
 const ArrivalBody = "Joined the community."
+
+// CallBody says that its author has started a call. At its end the message gets new data, but the post
+// keeps CallData.
+const CallBody = "Started a call."
 
 const beforeName, afterName = "Added @", " to this room."
 
@@ -31,6 +36,8 @@ func Of(body, data string) string {
 	switch {
 	case data == ArrivalData && body == ArrivalBody:
 		return "arrival"
+	case data == CallData && body == CallBody:
+		return "call"
 	case data == AddedData && strings.HasPrefix(body, beforeName) && strings.HasSuffix(body, afterName):
 		return "added"
 	}

@@ -34,6 +34,7 @@ type Feature struct {
 	Operations []Operation
 	Notices    []Notice
 	Endpoints  []Endpoint
+	Tunnels    []Tunnel
 	// CatchUp makes its operations below /admin first wait for the writes of other nodes. Those that
 	// name users or rooms always do.
 	CatchUp bool

@@ -13,6 +13,7 @@ type Notice struct {
 	Type    reflect.Type // a named struct
 	Class   core.NoticeClass
 	Source  core.RecordNotice
+	Live    bool // it has no Source: see LiveState
 	// Watched is the frame that watching sessions receive in its place; nil if that has the same type.
 	Watched *Notice
 }
@@ -27,6 +28,12 @@ func Notify[T, N any](class core.NoticeClass, frame, summary string, records cor
 		return nil
 	})
 	return Notice{Frame: frame, Summary: summary, Type: reflect.TypeFor[N](), Class: class, Source: core.WithClass(source, class, nil)}
+}
+
+// LiveState returns the notice of a state that the feature passes to core.SetLiveState. Only watching
+// sessions receive it.
+func LiveState[N any](frame, summary string) Notice {
+	return Notice{Frame: frame, Summary: summary, Type: reflect.TypeFor[N](), Class: core.Folded, Live: true}
 }
 
 // WithState gives a passing or folded notice the state that watching sessions receive in its place.

@@ -15,22 +15,11 @@ import (
 // reports whether this node is still elected, and has all that a majority has acknowledged.
 func Periodically(e *core.Engine, election string, pause time.Duration, job func(ctx context.Context, leads func() bool)) (stop func() error) {
 	ctx, cancel := context.WithCancel(context.Background())
-	elector, clustered := e.Config().Peers.(core.Elector)
-	elected := func() bool {
-		ready := e.Ready()
-		if !clustered {
-			return ready
-		}
-		elector.Offer(election, ready)
-		owner, known := elector.Owner(election)
-		return ready && known && owner == e.Store().Origin()
-	}
 	var running sync.WaitGroup
 	running.Go(func() {
-		if clustered {
-			elector.Offer(election, true)
-			defer elector.Offer(election, false)
-		}
+		defer Elected(e, election, false)
+		elected := func() bool { return Elected(e, election, e.Ready()) }
+		Elected(e, election, true)
 		for Sleep(ctx, pause) {
 			if elected() {
 				job(ctx, func() bool { return elected() && e.CatchUp(ctx) })
@@ -42,6 +31,19 @@ func Periodically(e *core.Engine, election string, pause time.Duration, job func
 		running.Wait()
 		return nil
 	}
+}
+
+// Elected tells the cluster whether this node is able to do a job, and reports whether it is the one to do it.
+func Elected(e *core.Engine, election string, able bool) bool {
+	elector, clustered := e.Config().Peers.(core.Elector)
+	if !clustered {
+		return able
+	}
+	if elector.Offer(election, able); !able {
+		return false
+	}
+	owner, known := elector.Owner(election)
+	return known && owner == e.Store().Origin()
 }
 
 // Sleep waits, and reports false if ctx has ended.

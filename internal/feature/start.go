@@ -51,3 +51,12 @@ func Start(e *core.Engine, list []Feature, settings Settings) (stop func() error
 	}
 	return stop, nil
 }
+
+// Offer tells clients that an optional feature has started, in the field features of ready.
+func Offer(e *core.Engine, name string) {
+	slot, names := core.Slot[core.Offered](e), core.Offered{name}
+	if before := slot.Load(); before != nil {
+		names = slices.Concat(*before, names)
+	}
+	slot.Store(&names)
+}
