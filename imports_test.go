@@ -88,6 +88,8 @@ var star = []room{
 		reason: "tokens and the API must read a backend's identifiers alike: it knows neither"},
 	{dir: "internal/outbound",
 		reason: "HTTP to users' addresses is a library of its own: it knows no part of klatch"},
+	{dir: "internal/fakelivekit",
+		reason: "the fake stands for another server: it shares no code with its client"},
 	{dir: "internal/smtp", reason: library},
 	{dir: "internal/pipenet", std: true,
 		reason: "the in-memory network is for the tests of any package, so it imports none"},

@@ -17,6 +17,7 @@ var serveTopics = []struct{ title, patterns string }{
 	{"STORAGE AND BACKUP", "memory files-bucket backup-* erase-every"},
 	{"LIMITS", "max-* rate-limit *-quota"},
 	{"SINGLE SIGN-ON", "oidc-* mcp-oauth"},
+	{"CALLS", "livekit-* meeting-url"},
 	{"CHAT INSIDE AN APP", "app-* auth-* cors-origins socketio-redis"},
 	{"NOTIFICATIONS, PREVIEWS AND WEBHOOKS", "notify-* digest-every push-* link-previews* outbound* before-post-*"},
 	{"CLUSTER", "join cluster-* write-concern nats*"},

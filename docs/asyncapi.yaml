@@ -162,6 +162,7 @@ channels:
       server.ack: {$ref: '#/components/messages/server.ack'}
       server.activity_changed: {$ref: '#/components/messages/server.activity_changed'}
       server.block_changed: {$ref: '#/components/messages/server.block_changed'}
+      server.call_changed: {$ref: '#/components/messages/server.call_changed'}
       server.categories_changed: {$ref: '#/components/messages/server.categories_changed'}
       server.checkpoint: {$ref: '#/components/messages/server.checkpoint'}
       server.community_changed: {$ref: '#/components/messages/server.community_changed'}
@@ -661,6 +662,7 @@ operations:
       - {$ref: '#/channels/session/messages/server.interaction'}
       - {$ref: '#/channels/session/messages/server.checkpoint'}
       - {$ref: '#/channels/session/messages/server.reset'}
+      - {$ref: '#/channels/session/messages/server.call_changed'}
       - {$ref: '#/channels/session/messages/server.pin_changed'}
       - {$ref: '#/channels/session/messages/server.poll_changed'}
       - {$ref: '#/channels/session/messages/server.poll_results'}
@@ -1270,6 +1272,23 @@ components:
           blocked: {type: boolean}
           id: {$ref: '#/components/schemas/Id', description: Of the user or the room}
           type: {const: block_changed}
+    server.call_changed:
+      name: call_changed
+      summary: Who is in a room's call. Only watching sessions receive it, also after each ready and for a room that they join
+      payload:
+        type: object
+        required: [type, room, count]
+        properties:
+          by: {$ref: '#/components/schemas/Id', description: Who started it}
+          count: {type: integer, description: 'Of participants; 0: there is no call', minimum: 0}
+          id: {$ref: '#/components/schemas/Id', description: Its message; absent for the first seconds}
+          quiet: {type: boolean, description: 'Somebody was not rung, because the caller has tried too often'}
+          ring: {type: boolean, description: The receiver's devices should ring now}
+          room: {$ref: '#/components/schemas/Id'}
+          type: {const: call_changed}
+          unanswered: {type: boolean, description: Nobody else has joined this direct call yet}
+          users: {type: array, description: The first five, items: {$ref: '#/components/schemas/User'}, maxItems: 5}
+          waiting: {type: array, description: 'Lists the members of a direct room who have neither answered nor declined, for 45 seconds', items: {$ref: '#/components/schemas/Id'}}
     server.categories_changed:
       name: categories_changed
       summary: 'An administrator has changed the categories of rooms: list them again'
@@ -1425,7 +1444,7 @@ components:
           data: {description: 'What an app has attached: any JSON value; removed when the message is deleted'}
           deleted: {type: boolean, description: The body is empty then, const: true}
           edited_at: {$ref: '#/components/schemas/Time'}
-          event: {type: string, description: 'Set if the server has worded the message: "arrival" of its author, or they have "added" the mentioned user. Such a message cannot be changed, and is unread only for a user whom it mentions'}
+          event: {type: string, description: 'Set if the server has worded the message: "arrival" of its author, they have "added" the mentioned user, or started a "call". Users cannot change such a message. It is unread only for those whom it mentions'}
           everyone: {type: boolean, description: The whole room is mentioned, const: true}
           id: {$ref: '#/components/schemas/Id'}
           mentions: {type: array, description: The members that the body mentions, items: {$ref: '#/components/schemas/Id'}}
@@ -1633,6 +1652,7 @@ components:
           catching_up: {type: boolean, description: 'The missed events must first be read from the log. Live events follow the first checkpoint without this field. Absent: the session is live at once'}
           crowd: {type: boolean, description: Tells a watching session that the server has more than 250 accounts. A notice that everybody receives should then cause no request before the user's next action}
           cursor: {$ref: '#/components/schemas/Cursor', description: 'Where the session starts. It may lie before the cursor that the client sent, if this node has not seen all of that yet: remember it'}
+          features: {type: array, description: 'Names the optional features that this node has: "calls", or else "meetings"', items: {type: string}}
           heartbeat: {$ref: '#/components/schemas/Heartbeat'}
           max_message: {type: integer, description: The most bytes of UTF-8 that the body of a message may have, minimum: 1}
           node: {type: string, description: The node that serves the session}
@@ -1967,7 +1987,7 @@ components:
         data: {description: 'What an app has attached: any JSON value; removed when the message is deleted'}
         deleted: {type: boolean, description: The body is empty then, const: true}
         edited_at: {$ref: '#/components/schemas/Time'}
-        event: {type: string, description: 'Set if the server has worded the message: "arrival" of its author, or they have "added" the mentioned user. Such a message cannot be changed, and is unread only for a user whom it mentions'}
+        event: {type: string, description: 'Set if the server has worded the message: "arrival" of its author, they have "added" the mentioned user, or started a "call". Users cannot change such a message. It is unread only for those whom it mentions'}
         everyone: {type: boolean, description: The whole room is mentioned, const: true}
         id: {$ref: '#/components/schemas/Id'}
         marks: {type: array, description: 'The parts of the body that match: start and end, in UTF-16 code units as in JavaScript', items: {type: array, items: {type: integer, minimum: 0}, minItems: 2, maxItems: 2}}
@@ -2057,7 +2077,7 @@ components:
         data: {description: 'What an app has attached: any JSON value; removed when the message is deleted'}
         deleted: {type: boolean, description: The body is empty then, const: true}
         edited_at: {$ref: '#/components/schemas/Time'}
-        event: {type: string, description: 'Set if the server has worded the message: "arrival" of its author, or they have "added" the mentioned user. Such a message cannot be changed, and is unread only for a user whom it mentions'}
+        event: {type: string, description: 'Set if the server has worded the message: "arrival" of its author, they have "added" the mentioned user, or started a "call". Users cannot change such a message. It is unread only for those whom it mentions'}
         everyone: {type: boolean, description: The whole room is mentioned, const: true}
         id: {$ref: '#/components/schemas/Id'}
         marks: {type: array, description: 'Only in responses to search: see FoundMessage', deprecated: true, items: {type: array, items: {type: integer, minimum: 0}, minItems: 2, maxItems: 2}}

@@ -84,6 +84,9 @@ type Config struct {
 
 	MCPOAuth bool // people may connect MCP clients to their accounts
 
+	LiveKitURL, LiveKitSecret string // of the media server; empty: no calls
+	MeetingURL                string // of another service, with {id}; used only without LiveKit
+
 	LinkPreviews      bool           // administrators may switch them on
 	LinkPreviewsAllow []netip.Prefix // networks that links may lead to besides public ones
 
@@ -117,6 +120,8 @@ func (c *Config) finish() error {
 		return errors.New("--app-disable requires --app-mode on")
 	case c.SMTP != "" && c.PublicURL == "":
 		return errors.New("--smtp requires --public-url, with which the links in e-mails begin")
+	case (c.LiveKitURL == "") != (c.LiveKitSecret == ""):
+		return errors.New("--livekit-url and --livekit-secret must be set together")
 	case (c.TLSCert == "") != (c.TLSKey == ""):
 		return errors.New("--tls-cert and --tls-key must be set together")
 	case c.TLSCert != "" && len(c.ACMEDomains) > 0:

@@ -243,6 +243,15 @@ var Settings = []setting{
 	{Name: "digest-every", recent: true, Value: "DURATION", Fallback: "1h",
 		Usage: "with --smtp, the least time between two e-mails with a user's missed messages; 0: no text of messages leaves by e-mail; set it on every node",
 		Set:   func(c *Config, text string) error { return setInterval(&c.DigestEvery, text) }},
+	{Name: "livekit-url", recent: true, Value: "URL",
+		Usage: "offer calls through the LiveKit server at this private address, such as http://127.0.0.1:7880; set it on every node",
+		Set:   setLiveKitURL},
+	{Name: "livekit-secret", recent: true, Shape: secretShape, Value: "SECRET",
+		Usage: "the secret of LiveKit's API key klatch; set it on every node, better in the environment",
+		Set:   setLiveKitSecret},
+	{Name: "meeting-url", recent: true, Value: "URL",
+		Usage: "without LiveKit, offer a button that posts this link with a random {id}, such as https://meet.example.org/{id}",
+		Set:   setMeetingURL},
 	{Name: "mcp-oauth", recent: true, Shape: switchShape, Value: "SWITCH", Fallback: "on",
 		Usage: "on lets people connect MCP clients to their accounts; off also refuses existing grants; set it on every node",
 		Set:   func(c *Config, text string) error { return setSwitch(&c.MCPOAuth, text) }},
@@ -253,7 +262,7 @@ var Settings = []setting{
 		Usage: "addresses that get link previews although they are not public: addresses, networks or loopback; every user can make the server request their pages",
 		Set:   func(c *Config, text string) (err error) { c.LinkPreviewsAllow, err = ParseNetworks(text); return err }},
 	{Name: "outbound", recent: true, Shape: switchShape, Value: "SWITCH", Fallback: "on",
-		Usage: "off sends no webhooks, Web Push or e-mail, and requests no links: for a restored copy beside the original",
+		Usage: "off sends no webhooks, Web Push or e-mail, requests no links, and ignores LiveKit: for a restored copy beside the original",
 		Set: func(c *Config, text string) error {
 			var on bool
 			err := setSwitch(&on, text)

@@ -10,6 +10,7 @@ import (
 	"github.com/klatch-chat/klatch/internal/core"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/features"
+	"github.com/klatch-chat/klatch/internal/features/calls"
 	"github.com/klatch-chat/klatch/internal/features/email"
 	"github.com/klatch-chat/klatch/internal/features/erasure"
 	"github.com/klatch-chat/klatch/internal/features/linkpreview"
@@ -43,6 +44,11 @@ func (n *node) startFeatures(c config.Config, e *core.Engine, store *storage.Sto
 	}
 	if c.MCPOAuth {
 		settings = append(settings, oauth.Config{Documents: outbound.Config{UserAgent: userAgent(), Off: c.OutboundOff}})
+	}
+	if c.LiveKitURL != "" && !c.OutboundOff { // a restored copy would apply its old rights to the original's calls
+		settings = append(settings, calls.Config{URL: c.LiveKitURL, Secret: c.LiveKitSecret})
+	} else if c.MeetingURL != "" {
+		settings = append(settings, calls.Config{MeetingURL: c.MeetingURL})
 	}
 	if c.SMTP != "" && !c.OutboundOff {
 		server, err := smtp.Parse(c.SMTP)

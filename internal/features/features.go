@@ -11,6 +11,7 @@ import (
 	"github.com/klatch-chat/klatch/internal/features/appusers"
 	"github.com/klatch-chat/klatch/internal/features/audit"
 	"github.com/klatch-chat/klatch/internal/features/bans"
+	"github.com/klatch-chat/klatch/internal/features/calls"
 	"github.com/klatch-chat/klatch/internal/features/categories"
 	"github.com/klatch-chat/klatch/internal/features/community"
 	"github.com/klatch-chat/klatch/internal/features/digest"
@@ -54,7 +55,7 @@ import (
 var basic = []feature.Feature{
 	accounts.Feature, providers.Feature, twofactor.Feature, people.Feature, rooms.Feature, roomadmin.Feature, messageadmin.Feature,
 	inbox.Feature, search.Feature, invites.Feature, bans.Feature, community.Feature, audit.Feature, appusers.Feature,
-	selfservice.Feature, recovery.Feature, interactions.Feature, oauth.Feature,
+	selfservice.Feature, recovery.Feature, interactions.Feature, oauth.Feature, calls.Feature,
 }
 
 // All is the list, in the order of the commands in the help. Features also start in this order, so each
@@ -101,7 +102,9 @@ func Install(e *core.Engine) {
 	feature.WatchWithdrawals(e, All...)
 	for _, f := range All {
 		for _, n := range f.Notices {
-			e.AddNotice(n.Source)
+			if !n.Live {
+				e.AddNotice(n.Source)
+			}
 		}
 	}
 }

@@ -398,6 +398,40 @@ export interface CacheStats {
   bytes: number;
 }
 
+/** A room's call as the caller sees it */
+export interface Call {
+  participants: CallParticipant[];
+  /** Of participants */
+  limit: number;
+  /** What the caller could do in it now */
+  may: "nothing" | "listen" | "speak";
+  /** Its message; absent without a call */
+  id?: string;
+  /** The caller was rung, and has neither joined nor declined so far */
+  missed?: boolean;
+  /** Says why they may not do more. busy means that they are in too many other calls */
+  reason?: "forbidden" | "archived" | "removed" | "muted" | "cannot_post" | "full" | "busy" | "slow_mode";
+  /** Lists up to 100 members whom a moderator has removed. Only moderators see it */
+  removed?: CallParticipant[];
+  /** The caller's devices should ring */
+  ring?: boolean;
+}
+
+/** A user in a call */
+export interface CallParticipant {
+  user: User;
+  /** By a moderator */
+  muted?: boolean;
+  /** The caller may mute or remove them */
+  restrictable?: boolean;
+}
+
+/** A moderator's decision about a member */
+export interface CallRestriction {
+  /** Muted to withdraw microphone, camera and screen. none lifts it, and turns nothing on */
+  restriction: "none" | "muted" | "removed";
+}
+
 /** A category with those of its rooms that the user is in */
 export interface Category {
   /** Of your choice: up to 16 of a-z, 0-9 and - */
@@ -1080,7 +1114,7 @@ export interface FoundMessage {
   /** The body is empty then */
   deleted?: boolean;
   edited_at?: string;
-  /** Set if the server has worded the message: "arrival" of its author, or they have "added" the mentioned user. Such a message cannot be changed, and is unread only for a user whom it mentions */
+  /** Set if the server has worded the message: "arrival" of its author, they have "added" the mentioned user, or started a "call". Users cannot change such a message. It is unread only for those whom it mentions */
   event?: string;
   /** The whole room is mentioned */
   everyone?: boolean;
@@ -1488,6 +1522,12 @@ export interface Me {
   token?: string;
 }
 
+/** Leads to a new meeting on another service */
+export interface MeetingLink {
+  /** Has at least 128 random bits */
+  url: string;
+}
+
 /** A user in a room */
 export interface Member {
   id: string;
@@ -1526,7 +1566,7 @@ export interface Message {
   /** The body is empty then */
   deleted?: boolean;
   edited_at?: string;
-  /** Set if the server has worded the message: "arrival" of its author, or they have "added" the mentioned user. Such a message cannot be changed, and is unread only for a user whom it mentions */
+  /** Set if the server has worded the message: "arrival" of its author, they have "added" the mentioned user, or started a "call". Users cannot change such a message. It is unread only for those whom it mentions */
   event?: string;
   /** The whole room is mentioned */
   everyone?: boolean;
@@ -2761,6 +2801,28 @@ export interface ServerBlockChanged {
   blocked: boolean;
 }
 
+/** Who is in a room's call. Only watching sessions receive it, also after each ready and for a room that they join */
+export interface ServerCallChanged {
+  type: "call_changed";
+  room: string;
+  /** Of participants; 0: there is no call */
+  count: number;
+  /** Who started it */
+  by?: string;
+  /** Its message; absent for the first seconds */
+  id?: string;
+  /** Somebody was not rung, because the caller has tried too often */
+  quiet?: boolean;
+  /** The receiver's devices should ring now */
+  ring?: boolean;
+  /** Nobody else has joined this direct call yet */
+  unanswered?: boolean;
+  /** The first five */
+  users?: User[];
+  /** Lists the members of a direct room who have neither answered nor declined, for 45 seconds */
+  waiting?: string[];
+}
+
 /** An administrator has changed the categories of rooms: list them again */
 export interface ServerCategoriesChanged {
   type: "categories_changed";
@@ -2895,7 +2957,7 @@ export interface ServerMessage {
   /** The body is empty then */
   deleted?: boolean;
   edited_at?: string;
-  /** Set if the server has worded the message: "arrival" of its author, or they have "added" the mentioned user. Such a message cannot be changed, and is unread only for a user whom it mentions */
+  /** Set if the server has worded the message: "arrival" of its author, they have "added" the mentioned user, or started a "call". Users cannot change such a message. It is unread only for those whom it mentions */
   event?: string;
   /** The whole room is mentioned */
   everyone?: boolean;
@@ -3078,6 +3140,8 @@ export interface ServerReady {
   catching_up?: boolean;
   /** Tells a watching session that the server has more than 250 accounts. A notice that everybody receives should then cause no request before the user's next action */
   crowd?: boolean;
+  /** Names the optional features that this node has: "calls", or else "meetings" */
+  features?: string[];
   /** The most bytes of UTF-8 that the body of a message may have */
   max_message?: number;
   /** Confirms the watch of hello. Absent: the session receives every notice at once */
@@ -3511,6 +3575,7 @@ export type ServerFrame =
   | ServerAck
   | ServerActivityChanged
   | ServerBlockChanged
+  | ServerCallChanged
   | ServerCategoriesChanged
   | ServerCheckpoint
   | ServerCommunityChanged

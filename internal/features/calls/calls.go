@@ -1,0 +1,117 @@
+package calls
+
+import (
+	"context"
+	"sync"
+	"time"
+
+	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/internal/feature"
+	"github.com/klatch-chat/klatch/internal/lifecycle"
+	"github.com/klatch-chat/klatch/internal/ratelimit"
+)
+
+// Feature is the feature.
+var Feature = feature.Feature{
+	Name: "calls", Summary: "calls: configure and check LiveKit",
+	Records: lifecycle.List(prefixes, openCalls, decisions),
+	Operations: []feature.Operation{{
+		ID: "getCall", Access: feature.RoomRead, Summary: "Who is in a room's call, and whether you may join or start it",
+		Method: "GET", Path: "/rooms/{room}/call", Errors: feature.Conflict, Handler: feature.Handle(show),
+	}, {
+		ID: "declineCall", Access: feature.RoomWrite, Summary: "Stop a direct call from ringing on all your devices",
+		Method: "POST", Path: "/rooms/{room}/call/decline", Handler: feature.Handle(decline),
+	}, {
+		ID: "restrictInCall", Access: feature.RoomManage, Summary: "Mute or remove a member until the room's call ends, or undo that",
+		Method: "PUT", Path: "/rooms/{room}/call/restrictions/{user}", Example: `{"restriction":"muted"}`,
+		Errors: feature.Conflict, Audited: true, Handler: feature.Handle(restrict),
+	}, {
+		ID: "createMeetingLink", Access: feature.RoomWrite, Summary: "Make a new link to the operator's meeting service, to post in the room",
+		Method: "POST", Path: "/rooms/{room}/meeting", Signs: true, Errors: feature.Conflict, Handler: feature.Handle(newMeeting),
+	}},
+	Tunnels: []feature.Tunnel{
+		{Path: "/rooms/{room}/call" + signalPath, Access: feature.RoomWrite, Serve: join},
+		{Path: "/rooms/{room}/call" + validatePath, Access: feature.RoomWrite, Serve: join},
+		{Path: "/admin/calls/test" + signalPath, Access: feature.Admin, Serve: joinTest},
+		{Path: "/admin/calls/test" + validatePath, Access: feature.Admin, Serve: joinTest},
+	},
+	Notices: []feature.Notice{feature.LiveState[CallChanged](noticeType,
+		"Who is in a room's call. Only watching sessions receive it, also after each ready and for a room that they join")},
+	Start: feature.With(start),
+}
+
+// Config has either URL and Secret, or MeetingURL.
+type Config struct {
+	URL, Secret string // of LiveKit
+	MeetingURL  string // with {id}
+}
+
+// service connects one node to LiveKit.
+type service struct {
+	engine  *core.Engine
+	livekit *livekit
+	tickets sealer
+	rings   *ratelimit.Limiter[ringPair]
+	ctx     context.Context // ends when the service stops
+	cancel  context.CancelFunc
+	running sync.WaitGroup
+
+	// The goroutine that polls owns these.
+	failures int       // of polls, in a row
+	backAt   time.Time // of the start, or of the first poll after a failure
+	shown    map[core.ID]core.LiveState
+
+	mu      sync.Mutex
+	rooms   map[core.ID]presence  // replaced, never changed; the goroutine that polls may read it without mu
+	hurried map[core.ID]time.Time // rooms to poll more often, until then
+	sockets map[core.ID]int       // by user
+}
+
+var errOff = &core.Error{Code: core.CodeConflict, Message: "this server has no calls: they need --livekit-url and --livekit-secret, and --outbound on"}
+
+func serviceOf(e *core.Engine) (*service, error) {
+	if s := core.Slot[service](e).Load(); s != nil {
+		return s, nil
+	}
+	return nil, errOff
+}
+
+func start(e *core.Engine, config Config) (stop func() error, err error) {
+	if config.URL == "" {
+		return startMeetings(e, config.MeetingURL), nil
+	}
+	s, err := newService(e, config)
+	if err != nil {
+		return nil, err
+	}
+	s.running.Go(s.run)
+	return s.close, nil
+}
+
+// newService returns a service that does not poll yet.
+func newService(e *core.Engine, config Config) (*service, error) {
+	tickets, err := newSealer(config.Secret)
+	if err != nil {
+		return nil, err
+	}
+	s := &service{
+		engine: e, livekit: newLiveKit(config), tickets: tickets, rings: ratelimit.NewLimiter[ringPair](ringRate, e.Now),
+		backAt: e.Now(), shown: map[core.ID]core.LiveState{},
+		rooms: map[core.ID]presence{}, hurried: map[core.ID]time.Time{}, sockets: map[core.ID]int{},
+	}
+	s.ctx, s.cancel = context.WithCancel(context.Background())
+	core.Slot[service](e).Store(s)
+	feature.Offer(e, "calls")
+	return s, nil
+}
+
+// close ends the signalling through this node. Media continues, and browsers resume through any node.
+func (s *service) close() error {
+	core.Slot[service](s.engine).Store(nil)
+	s.mu.Lock() // so that no socket is added from now on
+	s.cancel()
+	s.mu.Unlock()
+	s.running.Wait()
+	s.livekit.transport.CloseIdleConnections()
+	return nil
+}

@@ -1,0 +1,106 @@
+package calls
+
+import (
+	"context"
+	"slices"
+
+	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/internal/feature"
+	"github.com/klatch-chat/klatch/internal/lifecycle"
+)
+
+// decisions has what was decided about a user in a room's call. The end of the call removes them.
+var decisions = core.RecordType[decision]{
+	Name: "call.decision", Owner: lifecycle.Room, Key: lifecycle.Key{lifecycle.User}, Refs: lifecycle.Refs{"call": lifecycle.WeakMessage},
+	Limit: 1000, NoCopy: true,
+}
+
+type decision struct {
+	Call core.ID `json:"call"` // another node may store it just after the end
+	Kind string  `json:"kind"`
+}
+
+// The kinds of decisions. Only direct rooms ring, and they have no moderators.
+const (
+	muted    = "muted"
+	removed  = "removed"
+	declined = "declined"
+)
+
+// decisionOf returns the kind of the decision about a user in a room's present call; "" if there is none.
+func decisionOf(from core.Reader, room, user core.ID) (string, error) {
+	d, found, err := decisions.GetOf(from, room, user.String())
+	if !found {
+		return "", err
+	}
+	call, _, err := openCalls.Get(from, core.OfServer, room.String())
+	if call.ID != d.Call {
+		return "", err
+	}
+	return d.Kind, err
+}
+
+func decline(ctx context.Context, c *feature.Call, none feature.None) (feature.None, error) {
+	c.Engine.CatchUp(ctx) // a push can be faster than the call's record
+	return none, c.Update(ctx, func(u *core.Update) error {
+		call, _, err1 := openCalls.Get(u, core.OfServer, c.Room.String())
+		d, err2 := decisionOf(u, c.Room, c.Who.User)
+		if err := core.FirstError(err1, err2); err != nil || d != "" || !slices.Contains(call.Invited, c.Who.User) {
+			return err
+		}
+		return decisions.Set(u, core.OfRoom(c.Room), c.Who.User.String(), decision{call.ID, declined})
+	})
+}
+
+// CallRestriction is a moderator's decision about a member.
+type CallRestriction struct {
+	// Restriction is muted to withdraw microphone, camera and screen. none lifts it, and turns nothing on.
+	Restriction string `json:"restriction" schema:"enum=none|muted|removed"`
+}
+
+var (
+	errNoCall = &core.Error{Code: core.CodeConflict, Message: "this room has no call at present"}
+	errSelf   = &core.Error{Code: core.CodeConflict, Message: "you cannot change your own restriction"}
+)
+
+func restrict(ctx context.Context, c *feature.Call, in CallRestriction) (none feature.None, _ error) {
+	if _, err := c.Engine.Authorize(c.Who, c.Room, core.RightModerate); err != nil {
+		return none, err
+	}
+	if !slices.Contains([]string{"none", muted, removed}, in.Restriction) {
+		return none, feature.Invalid("restriction", "unknown", "restriction must be none, muted or removed")
+	}
+	c.Engine.CatchUp(ctx)
+	user, err1 := c.Engine.UserID(c.Path["user"])
+	s, err2 := serviceOf(c.Engine)
+	if err := core.FirstError(core.IgnoreNotFound(err1), mayRestrict(c, user), err2); err != nil {
+		return none, err
+	}
+	defer s.hurry(c.Room)
+	return none, c.Update(ctx, func(u *core.Update) error {
+		switch call, open, err := openCalls.Get(u, core.OfServer, c.Room.String()); {
+		case !open:
+			return core.FirstError(err, errNoCall)
+		case in.Restriction == "none":
+			return decisions.Remove(u, core.OfRoom(c.Room), user.String())
+		default:
+			return decisions.Set(u, core.OfRoom(c.Room), user.String(), decision{call.ID, in.Restriction})
+		}
+	})
+}
+
+// mayRestrict applies the ranks of a ban from the room, for a caller who moderates it.
+func mayRestrict(c *feature.Call, user core.ID) error {
+	role, err := c.Engine.Store().Role(c.Room, user)
+	if err != nil || role == core.RoleNone {
+		return core.FirstError(err, &core.Error{Code: core.CodeNotFound, Message: "the room has no such member"})
+	}
+	if user == c.Who.User {
+		return errSelf
+	}
+	account, err := c.Engine.Store().User(user)
+	if err == nil && (role > core.RoleMember || account.Admin()) {
+		_, err = c.Engine.Authorize(c.Who, c.Room, core.RightPromote)
+	}
+	return err
+}

@@ -1,0 +1,214 @@
+package calls
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"slices"
+	"time"
+
+	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/internal/eventline"
+	"github.com/klatch-chat/klatch/internal/feature"
+	"github.com/klatch-chat/klatch/internal/lifecycle"
+	"github.com/klatch-chat/klatch/internal/ratelimit"
+)
+
+// A call's line is a post of the user who started it. In a direct room it mentions those who are rung, so it
+// is unread for them, and Web Push and e-mail report it by their usual rules. Its end is new data.
+
+// A call without participants ends after one of these times.
+const (
+	leaveGrace  = 3 * time.Second  // they have left
+	rejoinGrace = 30 * time.Second // LiveKit has lost the room, and they may be reconnecting
+)
+
+// ringRate limits the unanswered rings of one user to another, in all their rooms together.
+var ringRate = ratelimit.Rate{PerSecond: 1. / 300, Burst: 3}
+
+type ringPair struct{ from, to core.ID }
+
+// openCalls has the calls that have not ended, by room. They belong to the server, so that one read lists them.
+var openCalls = core.RecordType[openCall]{
+	Name: "call.open", Owner: lifecycle.Server, Key: lifecycle.Key{lifecycle.Room}, NoCopy: true,
+	Refs: lifecycle.Refs{"id": lifecycle.WeakMessage, "by": lifecycle.WeakUser, "invited": lifecycle.WeakUser},
+}
+
+type openCall struct {
+	ID       core.ID   `json:"id"` // of its line
+	By       core.ID   `json:"by"`
+	Answered core.Time `json:"answered,omitzero"` // its start, unless the room is direct
+	Invited  []core.ID `json:"invited,omitempty"` // rung, and have not joined
+	Quiet    bool      `json:"quiet,omitempty"`   // ringRate has left somebody out
+}
+
+// outcome is the data of an ended call's line, below "klatch".
+type outcome struct {
+	Event   string `json:"event"`
+	Ended   bool   `json:"ended"`
+	Missed  bool   `json:"missed,omitempty"`
+	Seconds int    `json:"seconds,omitempty"` // absent if it is unknown
+}
+
+func (s *service) listOpen() (map[core.ID]openCall, error) {
+	list, err := openCalls.List(s.engine.Store(), core.OfServer)
+	open := make(map[core.ID]openCall, len(list))
+	for _, r := range list {
+		if room, err := core.ParseID(r.Key); err == nil {
+			open[room] = r.Value
+		}
+	}
+	return open, err
+}
+
+// change is a write about a room's call. It applies only while that is still the call with this ID.
+type change struct {
+	room, call core.ID
+	write      func(*core.Batch) error
+}
+
+// record stores what has changed, in one write, if this node is elected. A node that cannot reach LiveKit
+// leaves that to others. If none can, the calls end after it has returned.
+func (s *service) record() error {
+	if !feature.Elected(s.engine, election, s.engine.Ready() && s.failures < maxFailures) || s.failures > 0 {
+		return nil
+	}
+	changes, err := s.changes()
+	if len(changes) == 0 {
+		return err
+	}
+	ctx, cancel := context.WithTimeout(s.ctx, apiTimeout)
+	defer cancel()
+	s.engine.CatchUp(ctx) // with the node that was elected before
+	_, failed := s.engine.WriteSized(ctx, len(changes)*core.WriteOverhead, func(b *core.Batch) error {
+		for _, c := range changes {
+			call, _, err := openCalls.Get(b.Tx, core.OfServer, c.room.String())
+			if err == nil && call.ID == c.call {
+				err = c.write(b)
+			}
+			if err != nil {
+				return err
+			}
+		}
+		return nil
+	})
+	return cmp.Or(err, failed)
+}
+
+func (s *service) changes() (changes []change, failure error) {
+	open, err := s.listOpen()
+	if err != nil {
+		return nil, err
+	}
+	for room, call := range open {
+		p := s.rooms[room]
+		active := p.active()
+		answers := func(user core.ID) bool {
+			return slices.Contains(call.Invited, user) || call.Answered == 0 && user != call.By
+		}
+		if slices.ContainsFunc(active, answers) {
+			changes = append(changes, change{room, call.ID, func(b *core.Batch) error { return s.answer(b, room, call, active) }})
+		} else if s.isOver(call, p) {
+			changes = append(changes, change{room, call.ID, func(b *core.Batch) error { return end(b, room, call, p.activeAt) }})
+		}
+	}
+	for room, p := range s.rooms {
+		first := slices.IndexFunc(p.participants, func(p participant) bool { return p.State == "ACTIVE" && p.allowed == speaker })
+		if _, isOpen := open[room]; isOpen || first < 0 {
+			continue
+		}
+		callees, err := s.calleesOf(room, p)
+		if err != nil {
+			failure = core.IgnoreNotFound(err)
+			continue
+		}
+		changes = append(changes, change{room: room, write: func(b *core.Batch) error { return s.begin(b, room, p.participants[first].user(), callees) }})
+	}
+	return changes, failure
+}
+
+func (s *service) isOver(call openCall, p presence) bool {
+	now := s.engine.Now()
+	emptyFor := min(now.Sub(p.activeAt), now.Sub(call.ID.Time().Std()), now.Sub(s.backAt))
+	return len(p.participants) == 0 && (emptyFor >= rejoinGrace || p.listed && emptyFor >= leaveGrace)
+}
+
+// calleesOf returns the people of a direct room who could join its call.
+func (s *service) calleesOf(room core.ID, p presence) (callees []core.ID, _ error) {
+	if r, err := s.engine.Store().Room(room); err != nil || !r.Direct {
+		return nil, err
+	}
+	members, err := s.engine.Store().Members(room, core.ID{}, core.MaxDirect)
+	for _, m := range members {
+		may, failed := rightsOf(s.engine, &core.Identity{User: m.ID}, room)
+		if err = cmp.Or(err, failed); may.level != excluded && !m.Bot && !p.has(m.ID) {
+			callees = append(callees, m.ID)
+		}
+	}
+	return callees, err
+}
+
+func (s *service) begin(b *core.Batch, room, by core.ID, callees []core.ID) error {
+	r, err := b.Tx.Room(room)
+	if err != nil {
+		return core.IgnoreNotFound(err)
+	}
+	call := openCall{By: by}
+	for _, to := range callees {
+		if _, ok := s.rings.Allow(ringPair{by, to}); ok {
+			call.Invited = append(call.Invited, to)
+		} else {
+			call.Quiet = true
+		}
+	}
+	line := &core.Posted{Body: eventline.CallBody, Data: eventline.CallData, Mentions: call.Invited}
+	if call.ID, err = core.AppendEventLine(b, r, by, line); err != nil {
+		return err
+	}
+	if !r.Direct {
+		call.Answered = call.ID.Time()
+	}
+	return openCalls.SetIn(b, core.OfServer, room.String(), call)
+}
+
+func (s *service) answer(b *core.Batch, room core.ID, call openCall, active []core.ID) error {
+	invited := call.Invited
+	call.Invited, call.Answered = nil, cmp.Or(call.Answered, core.Time(s.engine.Now().UnixMilli()))
+	for _, user := range invited {
+		if slices.Contains(active, user) {
+			ratelimit.Refund(s.rings, ringPair{call.By, user})
+		} else {
+			call.Invited = append(call.Invited, user)
+		}
+	}
+	return openCalls.SetIn(b, core.OfServer, room.String(), call)
+}
+
+// end removes a call's records, and completes its line if that still exists.
+func end(b *core.Batch, room core.ID, call openCall, activeAt time.Time) error {
+	if err := openCalls.RemoveIn(b, core.OfServer, room.String()); err != nil {
+		return err
+	}
+	if _, err := b.Tx.Room(room); err != nil {
+		return core.IgnoreNotFound(err)
+	}
+	decided, err := decisions.List(b.Tx, core.OfRoom(room))
+	for i := 0; err == nil && i < len(decided); i++ {
+		err = decisions.RemoveIn(b, core.OfRoom(room), decided[i].Key)
+	}
+	if err != nil {
+		return err
+	}
+	if line, err := b.Tx.Message(room, call.ID, core.ID{}); err != nil || line.Deleted {
+		return core.IgnoreNotFound(err)
+	}
+	o := outcome{Event: "call", Ended: true, Missed: call.Answered == 0}
+	if !o.Missed && !activeAt.IsZero() {
+		o.Seconds = max(1, int(activeAt.Sub(call.Answered.Std()).Round(time.Second).Seconds()))
+	}
+	data, err := json.Marshal(object{"klatch": o})
+	if err != nil {
+		return err
+	}
+	return b.SetData(room, call.ID, string(data))
+}

@@ -1,0 +1,134 @@
+package calls
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"net"
+	"net/http"
+	"time"
+
+	"github.com/golang-jwt/jwt/v5"
+)
+
+const (
+	apiKey        = "klatch"
+	tokenLifetime = time.Minute
+	apiTimeout    = 2 * time.Second
+	signalTimeout = 15 * time.Second // until LiveKit accepts a connection
+	maxRequests   = 4                // to the API at a time
+	maxResponse   = 16 << 20         // bytes
+)
+
+type object = map[string]any
+
+// livekit is a client of LiveKit's room service. It uses no proxy, and follows no redirect.
+type livekit struct {
+	url, secret string
+	transport   *http.Transport
+}
+
+func newLiveKit(c Config) *livekit {
+	return &livekit{c.URL, c.Secret, &http.Transport{
+		DialContext: (&net.Dialer{Timeout: apiTimeout}).DialContext, TLSHandshakeTimeout: apiTimeout, ResponseHeaderTimeout: signalTimeout,
+		MaxIdleConnsPerHost: maxRequests, IdleConnTimeout: time.Minute,
+	}}
+}
+
+// statusError is a refusal of LiveKit. It lacks the response's text, which can quote the token.
+type statusError int
+
+func (status statusError) Error() string {
+	if status == http.StatusUnauthorized {
+		return "LiveKit refuses the token: its key " + apiKey + " needs the secret of --livekit-secret, and the clocks must agree"
+	}
+	return fmt.Sprintf("LiveKit returned %d %s", int(status), http.StatusText(int(status)))
+}
+
+// send adds a token with some claims to a request, and sends it.
+func (l *livekit) send(r *http.Request, claims jwt.MapClaims) (*http.Response, error) {
+	claims["iss"], claims["exp"] = apiKey, time.Now().Add(tokenLifetime).Unix()
+	token, err := jwt.NewWithClaims(jwt.SigningMethodHS256, claims).SignedString([]byte(l.secret))
+	if err != nil {
+		return nil, err
+	}
+	r.Header.Set("Authorization", "Bearer "+token)
+	return l.transport.RoundTrip(r)
+}
+
+// call runs a method of the API.
+func (l *livekit) call(ctx context.Context, method string, input object, output any) error {
+	ctx, cancel := context.WithTimeout(ctx, apiTimeout)
+	defer cancel()
+	body, err1 := json.Marshal(input)
+	r, err2 := http.NewRequestWithContext(ctx, http.MethodPost, l.url+"/twirp/livekit.RoomService/"+method, bytes.NewReader(body))
+	if err := errors.Join(err1, err2); err != nil {
+		return err
+	}
+	r.Header.Set("Content-Type", "application/json")
+	grant := object{"roomList": true}
+	if room, ok := input["room"]; ok {
+		grant = object{"roomAdmin": true, "room": room}
+	}
+	response, err := l.send(r, jwt.MapClaims{"video": grant})
+	if err != nil {
+		return err
+	}
+	defer response.Body.Close()
+	if body, err = io.ReadAll(io.LimitReader(response.Body, maxResponse)); err != nil {
+		return err
+	}
+	if response.StatusCode != http.StatusOK {
+		return statusError(response.StatusCode)
+	}
+	return json.Unmarshal(body, output)
+}
+
+func (l *livekit) listRooms(ctx context.Context) (names []string, err error) {
+	var out struct{ Rooms []struct{ Name string } }
+	err = l.call(ctx, "ListRooms", object{}, &out)
+	for _, r := range out.Rooms {
+		names = append(names, r.Name)
+	}
+	return names, err
+}
+
+// participantInfo is a participant as LiveKit lists them.
+type participantInfo struct {
+	SID                       string // new with each connection, but not with a resume
+	Identity, State, Metadata string
+	Tracks                    []struct{}
+	Permission                struct {
+		CanPublish bool `json:"can_publish"`
+	}
+}
+
+func (l *livekit) listParticipants(ctx context.Context, room string) ([]participantInfo, error) {
+	var out struct{ Participants []participantInfo }
+	err := l.call(ctx, "ListParticipants", object{"room": room}, &out)
+	return out.Participants, err
+}
+
+// setLevel removes a participant, or replaces all their permissions. One who has left is no error.
+func (l *livekit) setLevel(ctx context.Context, room, identity string, to level) error {
+	method, input := "RemoveParticipant", object{"room": room, "identity": identity}
+	if to != excluded {
+		method, input["permission"] = "UpdateParticipant", object{"can_subscribe": true, "can_publish": to == speaker}
+	}
+	if err := l.call(ctx, method, input, new(struct{})); !errors.Is(err, statusError(http.StatusNotFound)) {
+		return err
+	}
+	return nil
+}
+
+// joinClaims returns the claims that admit a participant. LiveKit grants each permission that they omit.
+func joinClaims(room, identity, metadata string, as level) jwt.MapClaims {
+	return jwt.MapClaims{
+		"sub": identity, "metadata": metadata,
+		"video":      object{"roomJoin": true, "room": room, "canSubscribe": true, "canPublish": as == speaker, "canPublishData": false},
+		"roomConfig": object{"maxParticipants": maxParticipants, "emptyTimeout": 20},
+	}
+}

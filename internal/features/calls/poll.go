@@ -1,0 +1,206 @@
+package calls
+
+import (
+	"cmp"
+	"context"
+	"maps"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"golang.org/x/sync/errgroup"
+
+	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/internal/feature"
+)
+
+const (
+	tick         = 500 * time.Millisecond // hurried rooms are polled at each
+	ticksPerPoll = 4
+	hurryFor     = 3 * time.Second
+	maxFailures  = 3 // polls in a row, after which nobody counts as present
+	election     = "calls"
+)
+
+// presence is what a node knows of a room in LiveKit.
+type presence struct {
+	participants []participant // in order of admission
+	listed       bool          // LiveKit has the room, as it does for a while after all have left
+	activeAt     time.Time     // when somebody's media last worked; zero: not since this node's start
+}
+
+// participant is a connection to a call.
+type participant struct {
+	participantInfo
+	ticket
+	allowed level // by this node's state
+	agreed  level // the last level on which this node and LiveKit have agreed; excluded: none
+}
+
+func (p *participant) user() core.ID { return p.Session.User }
+
+func (p presence) has(user core.ID) bool {
+	return slices.ContainsFunc(p.participants, func(p participant) bool { return p.user() == user })
+}
+
+// active returns the participants whose media works, and who may stay.
+func (p presence) active() (users []core.ID) {
+	for i := range p.participants {
+		if p := &p.participants[i]; p.State == "ACTIVE" && p.allowed != excluded {
+			users = append(users, p.user())
+		}
+	}
+	return users
+}
+
+// present returns the result of the last poll.
+func (s *service) present() map[core.ID]presence {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.rooms
+}
+
+// hurry polls a room more often, because it is about to change.
+func (s *service) hurry(room core.ID) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if !room.IsZero() {
+		s.hurried[room] = time.Now().Add(hurryFor)
+	}
+}
+
+func (s *service) hurriedRooms() []core.ID {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	maps.DeleteFunc(s.hurried, func(_ core.ID, until time.Time) bool { return time.Now().After(until) })
+	return slices.Collect(maps.Keys(s.hurried))
+}
+
+func (s *service) run() {
+	defer feature.Elected(s.engine, election, false)
+	opened, stopOpened := openCalls.Watch(s.engine)
+	defer stopOpened()
+	decided, stopDecided := decisions.Watch(s.engine)
+	defer stopDecided()
+	ticker := time.NewTicker(tick)
+	defer ticker.Stop()
+	var polledAt, warnedAt time.Time
+	for {
+		var err error
+		select {
+		case <-s.ctx.Done():
+			return
+		case <-opened:
+			err = s.publish()
+		case <-decided:
+			err = s.publish()
+		case <-ticker.C:
+			if hurried := s.hurriedRooms(); time.Since(polledAt) > ticksPerPoll*tick-tick/2 {
+				polledAt = time.Now()
+				err = s.pollAll()
+			} else if len(hurried) > 0 && s.failures == 0 {
+				err = s.pollRooms(maps.Clone(s.rooms), hurried)
+			}
+		}
+		if err != nil && s.ctx.Err() == nil && time.Since(warnedAt) > time.Minute {
+			warnedAt = time.Now()
+			s.engine.Logger().Warn("could not update calls; run klatch admin calls check", "err", err)
+		}
+	}
+}
+
+// pollAll polls every room of this installation that LiveKit has.
+func (s *service) pollAll() error {
+	prefix, err1 := s.prefix()
+	names, err2 := s.livekit.listRooms(s.ctx)
+	err, now := cmp.Or(err1, err2), s.engine.Now()
+	if err != nil {
+		s.failures++
+	} else if s.failures > 0 {
+		s.failures, s.backAt = 0, now
+	}
+	next := map[core.ID]presence{}
+	for room, p := range s.rooms {
+		if err != nil && s.failures < maxFailures {
+			next[room] = p
+		} else if err != nil || min(now.Sub(p.activeAt), now.Sub(s.backAt)) < 4*rejoinGrace {
+			next[room] = presence{activeAt: p.activeAt} // for the call's duration
+		}
+	}
+	var listed []core.ID
+	for _, name := range names {
+		if rest, ours := strings.CutPrefix(name, prefix); ours && prefix != "" {
+			if room, err := core.ParseID(rest); err == nil {
+				p := s.rooms[room]
+				p.listed = true
+				next[room], listed = p, append(listed, room)
+			}
+		}
+	}
+	return cmp.Or(err, s.pollRooms(next, listed))
+}
+
+// pollRooms reads the participants of some rooms into next, which then becomes the present state. A room that
+// cannot be read keeps its participants, and delays no other.
+func (s *service) pollRooms(next map[core.ID]presence, rooms []core.ID) error {
+	prefix, err := s.prefix()
+	if err != nil {
+		return err
+	}
+	var mu sync.Mutex
+	var requests errgroup.Group
+	requests.SetLimit(maxRequests)
+	ctx, cancel := s.step()
+	defer cancel()
+	var read []core.ID
+	for _, room := range rooms {
+		requests.Go(func() error {
+			list, err := s.livekit.listParticipants(ctx, prefix+room.String())
+			if err == nil {
+				mu.Lock()
+				defer mu.Unlock()
+				p := next[room]
+				p.participants = s.participantsOf(room, list)
+				next[room], read = p, append(read, room)
+			}
+			return err
+		})
+	}
+	err = cmp.Or(requests.Wait(), s.enforce(prefix, next, read))
+	for _, room := range read {
+		if p := next[room]; len(p.active()) > 0 {
+			p.activeAt = s.engine.Now()
+			next[room] = p
+		}
+	}
+	s.mu.Lock()
+	s.rooms = next
+	s.mu.Unlock()
+	// The state comes first: in a large room it then reaches everybody with the line.
+	return cmp.Or(err, s.publish(), s.record())
+}
+
+// step returns the context of one step of a poll. It bounds the step however many requests time out.
+func (s *service) step() (context.Context, context.CancelFunc) {
+	return context.WithTimeout(s.ctx, 2*apiTimeout)
+}
+
+// participantsOf opens the tickets of new participants, and keeps what is known of the others.
+func (s *service) participantsOf(room core.ID, list []participantInfo) []participant {
+	known, all := s.rooms[room].participants, make([]participant, len(list))
+	for i, info := range list {
+		if at := slices.IndexFunc(known, func(p participant) bool { return p.SID == info.SID }); at >= 0 {
+			all[i] = known[at]
+		} else {
+			all[i].ticket = s.tickets.open(&info, room)
+		}
+		all[i].participantInfo = info
+	}
+	slices.SortFunc(all, byAdmission)
+	return all
+}
+
+func byAdmission(a, b participant) int {
+	return cmp.Or(cmp.Compare(a.At, b.At), strings.Compare(a.SID, b.SID))
+}

@@ -1,0 +1,164 @@
+package calls
+
+import (
+	"cmp"
+	"context"
+	"reflect"
+	"slices"
+	"time"
+
+	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/internal/feature"
+	"github.com/klatch-chat/klatch/internal/features/notify"
+)
+
+const (
+	noticeType = "call_changed"
+	ringFor    = 45 * time.Second
+	// shownUsers bounds the notice, which all members of the room receive.
+	shownUsers = 5
+)
+
+// CallChanged is the present state of a room's call.
+type CallChanged struct {
+	Type  string      `json:"type"` // call_changed
+	Room  core.ID     `json:"room"`
+	Count int         `json:"count" schema:"minimum=0"`            // of participants; 0: there is no call
+	Users []core.User `json:"users,omitempty" schema:"maxItems=5"` // the first five
+	ID    core.ID     `json:"id,omitzero"`                         // its message; absent for the first seconds
+	By    core.ID     `json:"by,omitzero"`                         // who started it
+	// Waiting lists the members of a direct room who have neither answered nor declined, for 45 seconds.
+	Waiting    []core.ID `json:"waiting,omitempty"`
+	Ring       bool      `json:"ring,omitempty"`       // the receiver's devices should ring now
+	Unanswered bool      `json:"unanswered,omitempty"` // nobody else has joined this direct call yet
+	Quiet      bool      `json:"quiet,omitempty"`      // somebody was not rung, because the caller has tried too often
+}
+
+// publish sends this node's sessions the states that have changed.
+func (s *service) publish() error {
+	open, failure := s.listOpen()
+	if failure != nil {
+		return failure
+	}
+	for room := range s.shown {
+		if len(s.rooms[room].active()) == 0 {
+			delete(s.shown, room)
+			core.SetLiveState(s.engine, room, core.LiveState{Notice: &CallChanged{Type: noticeType, Room: room}, Ended: true})
+		}
+	}
+	for room, p := range s.rooms {
+		if len(p.active()) == 0 {
+			continue
+		}
+		if state, err := s.stateOf(room, p, open[room]); err != nil {
+			failure = core.IgnoreNotFound(err)
+		} else if !reflect.DeepEqual(state, s.shown[room]) {
+			s.shown[room] = state
+			core.SetLiveState(s.engine, room, state)
+		}
+	}
+	return failure
+}
+
+func (s *service) stateOf(room core.ID, p presence, call openCall) (core.LiveState, error) {
+	active := p.active()
+	users, err1 := s.engine.UsersOf(active[:min(len(active), shownUsers)])
+	waiting, rung, err2 := s.ringing(room, p, call)
+	notice := CallChanged{
+		Type: noticeType, Room: room, Count: len(active), Users: users, ID: call.ID, By: call.By, Waiting: waiting, Quiet: call.Quiet,
+		Unanswered: call.Answered == 0 && slices.Equal(active, []core.ID{call.By}),
+	}
+	state, ring := core.LiveState{Notice: &notice, Personal: map[core.ID]any{}}, notice
+	ring.Ring = true
+	for _, user := range rung {
+		state.Personal[user] = &ring
+	}
+	return state, cmp.Or(err1, err2)
+}
+
+// ringing returns the users for whom the caller waits, and those of them whose devices ring.
+func (s *service) ringing(room core.ID, p presence, call openCall) (waiting, rung []core.ID, _ error) {
+	if len(call.Invited) == 0 {
+		return nil, nil, nil
+	}
+	active, late := p.active(), s.engine.Now().Sub(call.ID.Time().Std()) >= ringFor
+	r, err := s.engine.Store().Room(room)
+	for _, user := range call.Invited {
+		if p.has(user) || late {
+			if p.has(user) && !slices.Contains(active, user) { // they have answered, and are connecting
+				waiting = append(waiting, user)
+			}
+			continue
+		}
+		d, err1 := decisionOf(s.engine.Store(), room, user)
+		rings, err2 := notify.MayRing(s.engine, user, call.By, r)
+		if err = cmp.Or(err, err1, err2); d == declined {
+			continue
+		}
+		if waiting = append(waiting, user); rings {
+			rung = append(rung, user)
+		}
+	}
+	return waiting, rung, err
+}
+
+// Call is a room's call as the caller sees it.
+type Call struct {
+	ID           core.ID           `json:"id,omitzero"` // its message; absent without a call
+	Participants []CallParticipant `json:"participants"`
+	// Removed lists up to 100 members whom a moderator has removed. Only moderators see it.
+	Removed []CallParticipant `json:"removed,omitempty"`
+	Limit   int               `json:"limit"`                                  // of participants
+	May     string            `json:"may" schema:"enum=nothing|listen|speak"` // what the caller could do in it now
+	// Reason says why they may not do more. busy means that they are in too many other calls.
+	Reason string `json:"reason,omitempty" schema:"enum=forbidden|archived|removed|muted|cannot_post|full|busy|slow_mode"`
+	Ring   bool   `json:"ring,omitempty"`   // the caller's devices should ring
+	Missed bool   `json:"missed,omitempty"` // the caller was rung, and has neither joined nor declined so far
+}
+
+// CallParticipant is a user in a call.
+type CallParticipant struct {
+	User         core.User `json:"user"`
+	Muted        bool      `json:"muted,omitempty"`        // by a moderator
+	Restrictable bool      `json:"restrictable,omitempty"` // the caller may mute or remove them
+}
+
+func show(_ context.Context, c *feature.Call, _ feature.None) (Call, error) {
+	s, err := serviceOf(c.Engine)
+	if err != nil {
+		return Call{}, err
+	}
+	p, me := s.present()[c.Room], c.Who.User
+	call, _, err1 := openCalls.Get(c.Engine.Store(), core.OfServer, c.Room.String())
+	decided, err2 := decisions.List(c.Engine.Store(), core.OfRoom(c.Room))
+	may, err3 := s.admission(c.Who, c.Room)
+	_, rung, err4 := s.ringing(c.Room, p, call)
+	if err := cmp.Or(err1, err2, err3, err4); err != nil {
+		return Call{}, err
+	}
+	_, err = c.Engine.Authorize(c.Who, c.Room, core.RightModerate)
+	moderates, kinds := err == nil, map[core.ID]string{}
+	var gone []core.ID
+	for _, d := range decided {
+		if user, _ := core.ParseID(d.Key); d.Value.Call == call.ID {
+			if kinds[user] = d.Value.Kind; moderates && d.Value.Kind == removed && len(gone) < maxParticipants {
+				gone = append(gone, user)
+			}
+		}
+	}
+	describe := func(ids []core.ID) ([]CallParticipant, error) {
+		users, err := c.Engine.UsersIn(c.Who, c.Room, ids)
+		list := make([]CallParticipant, len(users))
+		for i, u := range users {
+			list[i] = CallParticipant{u, kinds[u.ID] == muted, moderates && mayRestrict(c, u.ID) == nil}
+		}
+		return list, err
+	}
+	out := Call{
+		ID: call.ID, Limit: maxParticipants, May: [...]string{"nothing", "listen", "speak"}[may.level], Reason: may.reason,
+		Ring: slices.Contains(rung, me), Missed: slices.Contains(call.Invited, me) && kinds[me] == "" && !p.has(me),
+	}
+	out.Participants, err1 = describe(p.active())
+	out.Removed, err2 = describe(gone)
+	return out, cmp.Or(err1, err2)
+}

@@ -1,0 +1,65 @@
+package calls
+
+import (
+	"crypto/aes"
+	"crypto/cipher"
+	"crypto/hkdf"
+	"crypto/sha256"
+	"encoding/base64"
+	"encoding/json"
+	"net/netip"
+
+	"github.com/klatch-chat/klatch/internal/core"
+)
+
+// ticket says how a participant was admitted. It is their metadata in LiveKit, which the other participants
+// receive. So it is encrypted.
+type ticket struct {
+	Session core.Claims
+	Address netip.Addr
+	Node    string
+	At      core.Time
+}
+
+func newTicket(e *core.Engine, who *core.Identity, address netip.Addr) ticket {
+	return ticket{core.SessionOf(who), address, e.Store().Origin().String(), core.Time(e.Now().UnixMilli())}
+}
+
+// ended reports whether the session is over, or its address is banned.
+func (t *ticket) ended(e *core.Engine) bool {
+	_, banned := e.AddressBan(t.Address)
+	expires := t.Session.Expires
+	return banned || !expires.IsZero() && !e.Now().Before(expires) || e.Refuses(t.Session.Identity())
+}
+
+// sealer encrypts tickets with a key that all nodes derive from LiveKit's secret.
+type sealer struct{ aead cipher.AEAD }
+
+func newSealer(secret string) (s sealer, _ error) {
+	key, err := hkdf.Key(sha256.New, []byte(secret), nil, "klatch call ticket", 32)
+	if err != nil {
+		return s, err
+	}
+	block, err := aes.NewCipher(key)
+	if err == nil {
+		s.aead, err = cipher.NewGCMWithRandomNonce(block)
+	}
+	return s, err
+}
+
+func (s sealer) seal(t ticket, room core.ID) (string, error) {
+	text, err := json.Marshal(t)
+	return base64.RawURLEncoding.EncodeToString(s.aead.Seal(nil, nil, text, room[:])), err
+}
+
+// open returns the zero ticket, which admits nobody, unless a node has admitted this participant to this room.
+func (s sealer) open(p *participantInfo, room core.ID) (t ticket) {
+	text, err := base64.RawURLEncoding.DecodeString(p.Metadata)
+	if err == nil {
+		text, err = s.aead.Open(nil, nil, text, room[:])
+	}
+	if err != nil || json.Unmarshal(text, &t) != nil || t.Session.User.String() != p.Identity {
+		return ticket{}
+	}
+	return t
+}
