@@ -12,6 +12,7 @@ import (
 	"go.uber.org/goleak"
 
 	"github.com/klatch-chat/klatch/internal/testenv"
+	"github.com/klatch-chat/klatch/internal/testenv/twohosts"
 	"github.com/klatch-chat/klatch/web/browsertest"
 )
 
@@ -27,6 +28,11 @@ func TestMain(m *testing.M) {
 func run(m *testing.M) (code int) {
 	if err := flag.Set("test.parallel", strconv.Itoa(min(sideBySide, runtime.GOMAXPROCS(0)))); err != nil {
 		return complain(err)
+	}
+	if *liveKitBinary != "" {
+		if err := twohosts.Isolate(); err != nil {
+			return complain(err)
+		}
 	}
 	defer testenv.Cleanup()
 	code = m.Run()
