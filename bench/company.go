@@ -34,6 +34,7 @@ type companyRun struct {
 	pages   []*webPage // as Roster.People
 	size    int        // without the outsiders
 	timeout time.Duration
+	calls   companyCalls
 
 	posts      sync.Map // of *trackedPost, by number from 1
 	posted     atomic.Int64
@@ -83,7 +84,7 @@ func openCompany(ctx context.Context, cfg company.Config) (_ *companyRun, err er
 	if cfg.Released {
 		r.traffic = company.Released
 	}
-	r.report = company.Report{People: r.size, Released: cfg.Released, Length: cfg.Length}
+	r.report = company.Report{People: r.size, Released: cfg.Released, Calls: cfg.Calls, Length: cfg.Length}
 	r.ctx, r.cancel = context.WithCancel(ctx)
 	r.fleet = &fleet{cfg: Config{Protocol: webProtocol{}}, start: time.Now(), onEnd: pageEnded}
 	runtime.GOMAXPROCS(max(runtime.GOMAXPROCS(0), loopCount+4)) // see newFleet
@@ -93,6 +94,11 @@ func openCompany(ctx context.Context, cfg company.Config) (_ *companyRun, err er
 			return nil, errors.Join(err, r.close())
 		}
 		r.loops = append(r.loops, l)
+	}
+	if r.Calls > 0 {
+		if err := r.startLiveKit(); err != nil {
+			return nil, errors.Join(err, r.close())
+		}
 	}
 	if err := r.startNodes(); err != nil {
 		return nil, errors.Join(err, r.close())
@@ -128,6 +134,7 @@ func (r *companyRun) addPages() {
 
 func (r *companyRun) close() (err error) {
 	r.cancel()
+	r.calls.close()
 	r.each(func(*loop) {}) // from here on, no loop starts a request or calls another loop
 	r.requests.Wait()
 	for _, l := range r.loops {

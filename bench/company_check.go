@@ -86,7 +86,7 @@ func (p *webPage) delivered(data []byte) {
 			return
 		}
 	}
-	if t != nil || p.owedFrom > 0 { // only a page with a cache receives seeded messages
+	if t != nil || p.owedFrom > 0 && after(data, `"event":"call"`) == nil { // only a page with a cache receives seeded messages
 		p.shard.fail("a page received a message that it should not: %s", upTo(data, 200))
 	}
 }

@@ -20,7 +20,11 @@ func tinyCompany(t *testing.T, people int, released bool, phases ...string) *com
 	if err != nil {
 		t.Fatal(err)
 	}
-	r, err := openCompany(t.Context(), company.Config{Binary: testenv.Klatch(t), Store: store, Roster: roster, Nodes: 1,
+	calls := 0
+	if people > largeRoom {
+		calls = 3
+	}
+	r, err := openCompany(t.Context(), company.Config{Binary: testenv.Klatch(t), Store: store, Roster: roster, Nodes: 1, Calls: calls,
 		Released: released, Phases: phases, Length: 0.02, IdleHTTP: people, Log: io.Discard, Progress: func(string) {}})
 	if err != nil {
 		t.Fatal(err)

@@ -38,6 +38,7 @@ func (r *companyRun) startNodes() error {
 				c.Args = append(c.Args, "--join", first)
 			}
 		}
+		c.Args = append(c.Args, r.calls.flags...)
 		if err := r.startNode(c); err != nil {
 			return fmt.Errorf("node %d: %w", i+1, err)
 		}

@@ -67,6 +67,7 @@ type membership struct {
 	owed      []string // the rest of Missed
 	markerDue bool
 	markedAt  int64
+	inCall    int // participants
 }
 
 func (m *membership) large() bool  { return len(m.Members) > largeRoom }
@@ -223,6 +224,8 @@ func (p *webPage) receive(kind, data []byte) {
 		p.shard.fail("%s", data)
 	case "activity_changed":
 		p.activityChanged(data)
+	case "call_changed":
+		p.callChanged(data)
 	case "profile_changed":
 		p.refetchProfile(text(after(data, `"user":"`)))
 	case "reaction", "reaction_count", "poll_results", "poll_changed":
@@ -233,6 +236,9 @@ func (p *webPage) receive(kind, data []byte) {
 func (p *webPage) ready(data []byte) {
 	if !p.run.Released && !bytes.Contains(data, []byte(`"watching":true`)) {
 		p.shard.fail("this server supports only the released page")
+	}
+	for i := range p.rooms {
+		p.rooms[i].inCall = 0
 	}
 	p.attempt, p.owedFrom = 0, min(p.owedFrom, p.run.since())
 	p.replaying = bytes.Contains(data, []byte(`"resumed":true`))

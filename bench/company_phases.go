@@ -35,6 +35,9 @@ func (r *companyRun) playPhases() error {
 	add(company.Crash, func() error { return r.restart(company.Crash) })
 	add(company.AllHands, r.gather, react, vote)
 	add(company.Table, r.openHall, func() error { return r.play("quiet", r.scaled(10*time.Second), nil) }, r.statuses, react, vote)
+	if r.Calls > 0 {
+		steps = append(slices.Insert(steps, 0, r.startCalls), r.checkCalls)
+	}
 	for _, step := range steps {
 		if err := cmp.Or(step(), r.ctx.Err()); err != nil {
 			return err

@@ -35,6 +35,7 @@ func companyCommand() *cli.Command {
 			&cli.StringFlag{Name: "stores", Usage: "keep seeded stores in `DIR` for later runs"},
 			&cli.StringFlag{Name: "phases", Usage: "`NAMES` of phases, also crash; or table, which measures an unrelated room beside one action of the crowd at a time", Value: strings.Join(company.Phases, ",")},
 			&cli.Float64Flag{Name: "length", Usage: "play this `SHARE` of each phase, such as 0.25, at the same rates", Value: 1},
+			&cli.IntFlag{Name: "calls", Usage: "`N` calls in progress on a fake LiveKit, one of them in the room of everybody"},
 			&cli.BoolFlag{Name: "released", Usage: "play the earlier page, which reads by HTTP and receives every notice"},
 			&cli.IntFlag{Name: "http-connections", Usage: "all pages together keep at most `N` HTTP connections", DefaultText: "six each, within the descriptor limit"},
 			&cli.StringFlag{Name: "binary", Usage: "the `FILE` of klatch to measure", DefaultText: "this one"},
@@ -55,12 +56,14 @@ func checkCompanyFlags(c *cli.Context) error {
 	switch phases, length := c.String("phases"), c.Float64("length"); {
 	case c.NArg() > 0:
 		return terminal.NoArguments(c)
-	case c.Int("users") < 10 || c.Int("nodes") < 1 || c.Int("messages") < 0 || c.Int("http-connections") < 0:
+	case c.Int("users") < 10 || c.Int("nodes") < 1 || c.Int("messages") < 0 || c.Int("calls") < 0 || c.Int("http-connections") < 0:
 		return terminal.UsageErrorf(c, "--users must be at least 10, --nodes at least 1, and no number negative")
 	case !(length >= 0.01 && length <= 1):
 		return terminal.UsageErrorf(c, "--length must be from 0.01 to 1")
 	case phases != company.Table && slices.ContainsFunc(strings.Split(phases, ","), unknown):
 		return terminal.UsageErrorf(c, "--phases must be table, or some of %s,crash", strings.Join(company.Phases, ","))
+	case c.Int("calls") > 0 && c.Bool("released"):
+		return terminal.UsageErrorf(c, "--calls does not work with --released: that page has no calls")
 	case c.IsSet("nats") != c.IsSet("files-bucket"):
 		return terminal.UsageErrorf(c, "--nats and --files-bucket need each other")
 	case c.IsSet("nats") && c.Bool("find-max"):
@@ -116,7 +119,7 @@ func tryCompany(ctx context.Context, c *cli.Context, people, connections int) (o
 	}
 	cfg := company.Config{
 		Binary: cmp.Or(c.String("binary"), self), Nodes: c.Int("nodes"), Released: c.Bool("released"),
-		Phases: strings.Split(c.String("phases"), ","), Length: c.Float64("length"),
+		Phases: strings.Split(c.String("phases"), ","), Length: c.Float64("length"), Calls: c.Int("calls"),
 		IdleHTTP: cmp.Or(c.Int("http-connections"), connections-people), Profiles: c.String("profiles"), Log: log,
 		Progress: func(phase string) { fmt.Fprintf(c.App.ErrWriter, "%d people: %s\n", people, phase) },
 	}

@@ -87,6 +87,11 @@
 // An administrator schedules messages, and changes a group that grants a room (planner.go). In the end every
 // node must show each message once, and the members that the group says.
 //
+// # Calls
+//
+// A moderator mutes and removes a member of a call on a fake LiveKit (calls.go). No node may ever remove the
+// moderator, however far it is behind. In the end LiveKit must agree with every node about the member.
+//
 // # Watching
 //
 // Members react, vote, block and are removed in a room that crosses 250 members in both directions

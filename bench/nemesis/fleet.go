@@ -8,9 +8,11 @@ import (
 	"fmt"
 	mathrand "math/rand/v2"
 	"net"
+	"net/http"
 	"sync/atomic"
 	"time"
 
+	"github.com/klatch-chat/klatch/internal/fakelivekit"
 	"github.com/klatch-chat/klatch/internal/testenv/s3test"
 )
 
@@ -29,6 +31,9 @@ type fleet struct {
 	imports  bool     // likewise
 	jobs     bool     // likewise: scheduled messages, and groups that grant rooms
 	guests   bool     // likewise, and second factors
+
+	livekit       *fakelivekit.Server // nil: the binary has no calls
+	livekitServer http.Server
 
 	continuous bool // node 0 runs the continuous backup
 }
@@ -82,6 +87,11 @@ func openFleet(ctx context.Context, c Config) (_ *fleet, err error) {
 		}
 		f.nodes = append(f.nodes, n)
 	}
+	if hasFlag(c.Binary, "serve", "--livekit-url") {
+		if err := f.serveLiveKit(); err != nil {
+			return nil, err
+		}
+	}
 	if c.NATS { // all at once: they race to create the stream
 		if err := f.each(func(n *node) error { return n.start(ctx) }); err != nil {
 			return nil, err
@@ -133,7 +143,7 @@ func (f *fleet) close() error {
 	if f.brokers != nil {
 		errs = append(errs, f.brokers.close())
 	}
-	return errors.Join(append(errs, f.network.Close())...)
+	return errors.Join(append(errs, f.livekitServer.Close(), f.network.Close())...)
 }
 
 // sites returns the sites of all nodes and brokers.

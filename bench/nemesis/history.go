@@ -25,6 +25,7 @@ type History struct {
 
 	crowd crowdHistory
 
+	badCalls     []string
 	badJobs      []string
 	scheduled    int // messages that had to be sent
 	badBlocks    []string

@@ -109,6 +109,12 @@ func (r *run) run(ctx context.Context) (*Answers, error) {
 			return nil, fmt.Errorf("add a group: %w", err)
 		}
 	}
+	call := &conference{host: user{name: "chair", fleet: r.fleet, rec: r.rec}, member: user{name: "heckler", fleet: r.fleet, rec: r.rec}}
+	if r.fleet.livekit != nil {
+		if err := call.open(ctx); err != nil {
+			return nil, fmt.Errorf("start a call: %w", err)
+		}
+	}
 	r.crowd = &crowd{shop: shop{r.fleet, r.rec}}
 	if r.fleet.profiles { // polls are of the same release
 		if err := r.crowd.open(ctx); err != nil {
@@ -152,6 +158,9 @@ func (r *run) run(ctx context.Context) (*Answers, error) {
 	if r.fleet.jobs {
 		work.Go(func() { plans.work(working) })
 	}
+	if r.fleet.livekit != nil {
+		work.Go(func() { call.work(working) })
+	}
 	r.torment(ctx)
 	stop()
 	work.Wait()
@@ -170,6 +179,9 @@ func (r *run) run(ctx context.Context) (*Answers, error) {
 	}
 	if r.fleet.jobs {
 		plans.settle(ctx)
+	}
+	if r.fleet.livekit != nil {
+		call.settle(ctx)
 	}
 	r.last(bot.settle(ctx))
 	r.last(blocks.settle(ctx))

@@ -38,6 +38,7 @@ const (
 
 	deletedText Crime = "deleted text"
 	badBlock    Crime = "bad block"
+	badCall     Crime = "bad call"
 	badJob      Crime = "bad job"
 	badTotal    Crime = "bad total"
 
@@ -78,6 +79,7 @@ var crimes = []struct {
 	{leaked, "I9, I12: a private post in another room, a room that a stranger or guest reads, or a sign-in without a valid second factor"},
 	{deletedText, "text that a session received from a node which had acknowledged its deletion before the session connected"},
 	{badBlock, "a blocker's counts or activity that show the blocked user, or lack another's mention"},
+	{badCall, "a participant of a call with other rights in LiveKit than on the nodes"},
 	{badJob, "a scheduled message that was not sent exactly once, or a room that disagrees with its group"},
 	{badTotal, "I5: a watching client whose reactions or votes differ from a fresh read"},
 	{badStream, "a streamed reply with another text than was written, or that stays open, or whose acknowledged end is lost"},

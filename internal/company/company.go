@@ -17,6 +17,7 @@ type Config struct {
 	Nodes    int
 	NATS     []string // the flags that make nodes stateless; without them, several nodes use gossip
 	Released bool     // play the released page
+	Calls    int      // in progress, one of them in the Hall
 	Phases   []string // some of Phases, or only Table
 
 	// Length is the share of each phase to play, at most 1. Rates stay the same, so fewer people take part.

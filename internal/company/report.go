@@ -15,6 +15,7 @@ import (
 type Report struct {
 	People   int      `json:"people"`
 	Released bool     `json:"released_page"`
+	Calls    int      `json:"calls,omitempty"`
 	Length   float64  `json:"length"`
 	Phases   []Phase  `json:"phases"`
 	Misses   []string `json:"misses"`
