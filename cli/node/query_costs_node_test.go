@@ -17,6 +17,7 @@ import (
 	"github.com/klatch-chat/klatch/engine/api"
 	"github.com/klatch-chat/klatch/internal/core"
 	"github.com/klatch-chat/klatch/internal/features/oauth"
+	"github.com/klatch-chat/klatch/internal/testenv/calltest"
 	"github.com/klatch-chat/klatch/internal/testenv/enginetest"
 	"github.com/klatch-chat/klatch/storage"
 )
@@ -66,6 +67,7 @@ func (d costDisk) open(t *testing.T) *costNode {
 		t.Fatal(err)
 	}
 	fixture.OnStop(stopOAuth)
+	fixture.OnStop(calltest.Start(t, n.engine))
 	admission := newAdmission(c)
 	live, err := openRealtime(c, e, admission, nil, silent)
 	if err != nil {

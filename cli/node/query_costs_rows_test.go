@@ -206,7 +206,7 @@ func (w *costWorld) searches() []costRow {
 
 // writes are the rows of all other operations: what they read, whoever does.
 func (w *costWorld) writes() []costRow {
-	return slices.Concat(w.accountWrites(), w.factorRows(), w.roomWrites(), w.memberWrites(), w.messageWrites(), w.botRows(), w.featureRows(), w.emailRows(), w.adminWrites(), w.grantRows())
+	return slices.Concat(w.accountWrites(), w.factorRows(), w.roomWrites(), w.memberWrites(), w.messageWrites(), w.botRows(), w.callRows(), w.featureRows(), w.emailRows(), w.adminWrites(), w.grantRows())
 }
 
 // featureRows are the operations of features, as an administrator calls them. Ann calls those that are

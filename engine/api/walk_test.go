@@ -13,6 +13,7 @@ import (
 	"github.com/klatch-chat/klatch/internal/features"
 	"github.com/klatch-chat/klatch/internal/features/erasure"
 	"github.com/klatch-chat/klatch/internal/testenv/bottest"
+	"github.com/klatch-chat/klatch/internal/testenv/calltest"
 	"github.com/klatch-chat/klatch/internal/testenv/previewtest"
 )
 
@@ -45,6 +46,7 @@ func TestWalk(t *testing.T) {
 	walkCards(ann.postPoll(room), admin)
 	walkAnimation(t, n, room, ann)
 	walkBots(t, n, admin, ann)
+	walkCalls(t, n, ann, bob)
 	walkRetention(t, n, room, admin)
 	admin.do("DELETE", "/admin/bans?user=mallory", nil).want(204)
 	walkCommunity(t, n, admin, ann)
@@ -132,6 +134,20 @@ func walkBots(t *testing.T, n *node, admin, ann caller) {
 	ann.do("GET", "/rooms/orders/commands", nil).want(200)
 	ann.do("POST", "/rooms/orders/commands", `{"name":"status"}`).want(200)
 	ann.do("DELETE", "/rooms/orders", nil).want(204)
+}
+
+func walkCalls(t *testing.T, n *node, ann, bob caller) {
+	e, room := (*core.Engine)(n.engine), ann.room("standup", false).ID
+	ann.do("GET", "/rooms/standup/call", nil).refused(409, engine.CodeConflict)
+	ann.do("POST", "/rooms/standup/meeting", nil).refused(409, engine.CodeConflict)
+	defer calltest.Start(t, e)()
+	calltest.Open(t, e, room)
+	bob.do("POST", "/rooms/standup/join", nil).want(200)
+	ann.do("PUT", "/rooms/standup/call/restrictions/bob", `{"restriction":"removed"}`).want(204)
+	ann.do("GET", "/rooms/standup/call", nil).want(200)
+	bob.do("POST", "/rooms/standup/call/decline", nil).want(204)
+	ann.do("POST", "/rooms/standup/meeting", nil).want(200)
+	ann.do("DELETE", "/rooms/standup", nil).want(204)
 }
 
 // walkRetention makes the changes that the examples of these routes leave out.

@@ -84,6 +84,7 @@ var restBodies = map[string]string{
 	"POST /api/v1/admin/purge":                                       `{"user":"$target"}`,
 	"POST /api/v1/rooms/{room}/messages/{id}/press":                  `{"value":"yes"}`,
 	"POST /api/v1/rooms/{room}/commands":                             `{"name":"status"}`,
+	"PUT /api/v1/rooms/{room}/call/restrictions/{user}":              `{"restriction":"muted"}`,
 	"PUT /api/v1/me/commands":                                        `{"commands":[{"name":"help"}]}`,
 	"POST /api/v1/admin/bans":                                        `{"user":"$target"}`,
 	"POST /api/v1/admin/bans of an administrator":                    `{"user":"administrator"}`,
@@ -114,7 +115,7 @@ func (s *scene) fill(p permission) (path, body string) {
 	switch {
 	case p.variant == "who is a moderator" || p.variant == "to demote":
 		user = "mod"
-	case p.method == "PUT" && p.variant != "to promote":
+	case p.method == "PUT" && p.variant != "to promote" && !strings.Contains(p.target, "/call/"):
 		user = "outsider"
 	case strings.HasPrefix(p.target, "/api/v1/admin/users/{user}"):
 		user = s.target(p)

@@ -14,6 +14,7 @@ import (
 	"github.com/klatch-chat/klatch/engine/api"
 	"github.com/klatch-chat/klatch/internal/core"
 	"github.com/klatch-chat/klatch/internal/testenv/bottest"
+	"github.com/klatch-chat/klatch/internal/testenv/calltest"
 	"github.com/klatch-chat/klatch/internal/testenv/enginetest"
 	"github.com/klatch-chat/klatch/internal/testenv/previewtest"
 	"github.com/klatch-chat/klatch/storage/files"
@@ -52,6 +53,7 @@ func newHouseOf(t *testing.T, picture []byte, config nodeConfig) *house {
 	h.rest = h.serveAPI(api.Config{Files: uploads, Version: "test", Figures: func() api.NodeStats { return api.NodeStats{} }})
 	h.picture, h.operator = picture, h.rest.Operator()
 	enginetest.OpenMailbox(t, (*core.Engine)(h.engine))
+	h.fixture.OnStop(calltest.Start(t, (*core.Engine)(h.engine)))
 	h.people["administrator"] = h.administrator(t)
 	h.people["bot"] = h.bot(t)
 	for _, name := range []string{"stranger", "member", "moderator", "owner", "author", "mod", "outsider"} {
@@ -298,6 +300,9 @@ func (s *scene) prepare(p permission) {
 	s.t.Helper()
 	if strings.Contains(p.target, "{place}") {
 		s.message = s.sayWithFile()
+	}
+	if strings.Contains(p.target, "/call/") {
+		calltest.Open(s.t, (*core.Engine)(s.engine), s.room)
 	}
 	if strings.HasSuffix(p.variant, archivedRoom) {
 		_, err := s.engine.ArchiveRoom(testContext(s.t), engine.TheOperator, s.room, true)

@@ -2,6 +2,7 @@ package calls
 
 import (
 	"context"
+	"net"
 	"sync"
 	"time"
 
@@ -44,6 +45,10 @@ var Feature = feature.Feature{
 type Config struct {
 	URL, Secret string // of LiveKit
 	MeetingURL  string // with {id}
+
+	// Tests replace the network, and the timer of polls.
+	Dial  func(ctx context.Context, network, address string) (net.Conn, error)
+	Ticks <-chan time.Time
 }
 
 // service connects one node to LiveKit.
@@ -84,7 +89,10 @@ func start(e *core.Engine, config Config) (stop func() error, err error) {
 	if err != nil {
 		return nil, err
 	}
-	s.running.Go(s.run)
+	if config.Ticks == nil {
+		config.Ticks = time.Tick(tick)
+	}
+	s.running.Go(func() { s.run(config.Ticks) })
 	return s.close, nil
 }
 

@@ -32,8 +32,11 @@ type livekit struct {
 }
 
 func newLiveKit(c Config) *livekit {
+	if c.Dial == nil {
+		c.Dial = (&net.Dialer{Timeout: apiTimeout}).DialContext
+	}
 	return &livekit{c.URL, c.Secret, &http.Transport{
-		DialContext: (&net.Dialer{Timeout: apiTimeout}).DialContext, TLSHandshakeTimeout: apiTimeout, ResponseHeaderTimeout: signalTimeout,
+		DialContext: c.Dial, TLSHandshakeTimeout: apiTimeout, ResponseHeaderTimeout: signalTimeout,
 		MaxIdleConnsPerHost: maxRequests, IdleConnTimeout: time.Minute,
 	}}
 }

@@ -37,5 +37,6 @@ func newMeeting(_ context.Context, c *feature.Call, _ feature.None) (MeetingLink
 	if template == nil {
 		return MeetingLink{}, errNoMeetings
 	}
+	c.Receipt.Position = c.Engine.Position()
 	return MeetingLink{strings.ReplaceAll(string(*template), "{id}", strings.ToLower(rand.Text()))}, nil
 }

@@ -40,8 +40,9 @@ type participant struct {
 
 func (p *participant) user() core.ID { return p.Session.User }
 
+// has reports whether a user is connected or connecting, and may stay.
 func (p presence) has(user core.ID) bool {
-	return slices.ContainsFunc(p.participants, func(p participant) bool { return p.user() == user })
+	return slices.ContainsFunc(p.participants, func(p participant) bool { return p.user() == user && p.allowed != excluded })
 }
 
 // active returns the participants whose media works, and who may stay.
@@ -77,14 +78,12 @@ func (s *service) hurriedRooms() []core.ID {
 	return slices.Collect(maps.Keys(s.hurried))
 }
 
-func (s *service) run() {
+func (s *service) run(ticks <-chan time.Time) {
 	defer feature.Elected(s.engine, election, false)
 	opened, stopOpened := openCalls.Watch(s.engine)
 	defer stopOpened()
 	decided, stopDecided := decisions.Watch(s.engine)
 	defer stopDecided()
-	ticker := time.NewTicker(tick)
-	defer ticker.Stop()
 	var polledAt, warnedAt time.Time
 	for {
 		var err error
@@ -95,7 +94,7 @@ func (s *service) run() {
 			err = s.publish()
 		case <-decided:
 			err = s.publish()
-		case <-ticker.C:
+		case <-ticks:
 			if hurried := s.hurriedRooms(); time.Since(polledAt) > ticksPerPoll*tick-tick/2 {
 				polledAt = time.Now()
 				err = s.pollAll()

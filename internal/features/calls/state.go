@@ -36,6 +36,9 @@ type CallChanged struct {
 
 // publish sends this node's sessions the states that have changed.
 func (s *service) publish() error {
+	if len(s.rooms)+len(s.shown) == 0 {
+		return nil
+	}
 	open, failure := s.listOpen()
 	if failure != nil {
 		return failure
@@ -78,7 +81,7 @@ func (s *service) stateOf(room core.ID, p presence, call openCall) (core.LiveSta
 
 // ringing returns the users for whom the caller waits, and those of them whose devices ring.
 func (s *service) ringing(room core.ID, p presence, call openCall) (waiting, rung []core.ID, _ error) {
-	if len(call.Invited) == 0 {
+	if len(call.Invited) == 0 || len(p.active()) == 0 {
 		return nil, nil, nil
 	}
 	active, late := p.active(), s.engine.Now().Sub(call.ID.Time().Std()) >= ringFor

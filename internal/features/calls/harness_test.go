@@ -1,0 +1,284 @@
+package calls_test
+
+import (
+	"context"
+	"encoding/json"
+	"net/http"
+	"net/http/httptest"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/klatch-chat/klatch/engine/api"
+	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/internal/fakelivekit"
+	"github.com/klatch-chat/klatch/internal/features/accounts"
+	"github.com/klatch-chat/klatch/internal/features/calls"
+	"github.com/klatch-chat/klatch/internal/pipenet"
+	"github.com/klatch-chat/klatch/internal/testenv/enginetest"
+)
+
+// world is a fake LiveKit, a node, and a room of ann with bob and cyd. Its tests run in a synctest bubble.
+type world struct {
+	*node
+	livekit       fakelivekit.Server
+	address       *pipenet.Listener
+	down          atomic.Bool
+	last          atomic.Pointer[http.Request] // to LiveKit
+	nodes         []*node
+	ann, bob, cyd person
+	tea           core.ID
+}
+
+type person struct {
+	*core.Identity
+	token string
+}
+
+// node serves REST. The test polls for it.
+type node struct {
+	*enginetest.Node
+	t          *testing.T
+	world      *world
+	api        api.Handler
+	transport  *http.Transport
+	once, stop func() error
+	cut        bool // from the other nodes
+}
+
+func serve(t *testing.T, h http.Handler) *pipenet.Listener {
+	listener, server := pipenet.Listen(), &http.Server{Handler: h}
+	go func() { _ = server.Serve(listener) }()
+	t.Cleanup(func() { server.Close() })
+	return listener
+}
+
+func newWorld(t *testing.T) *world {
+	w := &world{}
+	w.address = serve(t, http.HandlerFunc(func(rw http.ResponseWriter, r *http.Request) {
+		if w.last.Store(r); w.down.Load() {
+			http.Error(rw, r.Header.Get("Authorization"), http.StatusInternalServerError)
+			return
+		}
+		w.livekit.ServeHTTP(rw, r)
+	}))
+	w.node = w.addNode(t)
+	w.ann, w.bob, w.cyd = w.person("ann"), w.person("bob"), w.person("cyd")
+	w.tea = w.AddRoom("tea", w.ann.Identity, w.bob.Identity, w.cyd.Identity)
+	return w
+}
+
+func (w *world) addNode(t *testing.T) *node {
+	n := &node{t: t, world: w}
+	n.Node = enginetest.Open(t, core.Config{Peers: peers{n}})
+	var err error
+	n.api, err = api.New(api.Config{Engine: n.Facade()})
+	n.Must(err)
+	n.OnStop(n.api.Close)
+	n.restart()
+	n.OnStop(func() error { return n.stop() })
+	n.transport = &http.Transport{DialContext: serve(t, n.api).DialContext, DisableKeepAlives: true}
+	w.nodes = append(w.nodes, n)
+	n.CatchUp(t.Context())
+	return n
+}
+
+// restart replaces the service, which forgets all that is not stored.
+func (n *node) restart() {
+	if n.stop != nil {
+		n.Must(n.stop())
+	}
+	var err error
+	n.once, n.stop, err = calls.StartStill(n.Engine, calls.Config{URL: "http://livekit.test", Secret: fakelivekit.Secret, Dial: n.world.address.DialContext})
+	n.Must(err)
+}
+
+// peers replicates only when a node catches up, and elects the first node.
+type peers struct{ n *node }
+
+func (peers) Published([]*core.Event)                           {}
+func (peers) Await(_ uint64, done func(core.Durability, error)) { done("local", nil) }
+func (peers) Accepting() error                                  { return nil }
+func (peers) Present([]core.Presence)                           {}
+func (peers) Relay(any)                                         {}
+func (peers) Expects(core.Origin) bool                          { return false }
+func (peers) Ready() bool                                       { return true }
+func (peers) Offer(string, bool)                                {}
+func (p peers) Owner(string) (core.Origin, bool)                { return p.n.world.Store().Origin(), true }
+
+func (p peers) Latest(context.Context) (core.Position, bool) {
+	for _, other := range p.n.world.nodes {
+		if other != p.n && !other.cut && !p.n.cut {
+			p.n.Learn(other.Node)
+		}
+	}
+	return core.Position{}, !p.n.cut
+}
+
+// operator is the person at the control socket.
+var operator person
+
+func (n *node) person(name string) person {
+	_, token, who := n.SignUp(accounts.Registering{Username: name, Password: "password-" + name})
+	return person{who, token}
+}
+
+func (n *node) direct(from person, to ...core.ID) core.ID {
+	v, _, err := n.Facade().DirectRoom(n.t.Context(), from.Identity, to)
+	n.Must(err)
+	return v.ID
+}
+
+// try makes a request such as "PUT /path BODY".
+func (n *node) try(who person, request string) *httptest.ResponseRecorder {
+	parts := append(strings.SplitN(request, " ", 3), "")
+	r, w := httptest.NewRequest(parts[0], "/api/v1"+parts[1], strings.NewReader(parts[2])), httptest.NewRecorder()
+	r.Header = http.Header{"Authorization": {"Bearer " + who.token}, "Content-Type": {"application/json"}}
+	if who == operator {
+		n.api.Operator().ServeHTTP(w, r)
+	} else {
+		n.api.ServeHTTP(w, r)
+	}
+	return w
+}
+
+func (n *node) do(who person, request string) []byte {
+	n.t.Helper()
+	w := n.try(who, request)
+	if w.Code >= 300 {
+		n.t.Fatalf("%s: %d %s", request, w.Code, w.Body)
+	}
+	return w.Body.Bytes()
+}
+
+func (n *node) show(who person, room core.ID) (c calls.Call) {
+	n.t.Helper()
+	n.Must(json.Unmarshal(n.do(who, "GET /rooms/"+room.String()+"/call"), &c))
+	return c
+}
+
+// tryJoin leaves a participant without signalling.
+func (n *node) tryJoin(who person, room core.ID) error {
+	time.Sleep(time.Millisecond) // for the order of admission
+	conn, err := fakelivekit.Join(n.t.Context(), n.transport, "http://chat.test", who.token, room.String())
+	if err == nil {
+		conn.Close()
+	}
+	return err
+}
+
+func (n *node) join(room core.ID, people ...person) {
+	n.t.Helper()
+	for _, p := range people {
+		n.Must(n.tryJoin(p, room))
+	}
+}
+
+func (n *node) refused(who person, room core.ID, reason string) {
+	n.t.Helper()
+	if err, c := n.tryJoin(who, room), n.show(who, room); err == nil || !strings.Contains(err.Error(), "403") || c.May != "nothing" || c.Reason != reason {
+		n.t.Errorf("want 403 and the reason %s: %v, %+v", reason, err, c)
+	}
+}
+
+// poll lets some seconds pass, with a poll after every two.
+func (n *node) poll(seconds int) {
+	n.t.Helper()
+	for range seconds / 2 {
+		time.Sleep(2 * time.Second)
+		if err := n.once(); (err != nil) != n.world.down.Load() {
+			n.t.Fatalf("the poll returned %v", err)
+		}
+	}
+}
+
+// hangUp empties a call, and waits for its end.
+func (w *world) hangUp(room core.ID) {
+	w.livekit.With(room.String(), func(r fakelivekit.Room) { clear(r) })
+	w.poll(4)
+}
+
+// level returns what LiveKit lets a person do.
+func (w *world) level(who person, room core.ID) string {
+	level := "nothing"
+	w.livekit.With(room.String(), func(r fakelivekit.Room) {
+		if p := r[who.User.String()]; p != nil {
+			level = map[fakelivekit.Permission]string{{CanSubscribe: true}: "listen", {CanSubscribe: true, CanPublish: true}: "speak"}[p.Permission]
+		}
+	})
+	return level
+}
+
+func (w *world) may(who person, want string) {
+	w.t.Helper()
+	if got := w.level(who, w.tea); got != want {
+		w.t.Errorf("LiveKit allows %q, want %q", got, want)
+	}
+}
+
+// lines compares the data of a room's call lines, without the part that all have.
+func (n *node) lines(room core.ID, want ...string) (lines []core.Message) {
+	n.t.Helper()
+	page, err := n.Store().History(room, core.Range{Limit: core.MaxPage}, core.ID{})
+	n.Must(err)
+	var got []string
+	for _, m := range page.Items {
+		if m.Event == "call" {
+			lines, got = append(lines, m), append(got, strings.Trim(strings.TrimPrefix(string(m.Data), `{"klatch":{"event":"call"`), ",}"))
+		}
+	}
+	if len(got) != len(want) || strings.Join(got, " ") != strings.Join(want, " ") {
+		n.t.Fatalf("the lines have %q, want %q", got, want)
+	}
+	return lines
+}
+
+// device is a watching session.
+type device struct {
+	mu     sync.Mutex
+	last   calls.CallChanged
+	frames int
+}
+
+type wire struct{}
+
+func (wire) Encode(notice any) []byte {
+	text, _ := json.Marshal(notice)
+	return text
+}
+
+func (n *node) device(who person) *device {
+	d := &device{}
+	session, err := n.Connect(n.t.Context(), who.Identity, d, wire{}, "")
+	n.Must(err)
+	n.t.Cleanup(session.Close)
+	return d
+}
+
+func (*device) FirstWatch() *core.Watch       { return &core.Watch{} }
+func (*device) Drained(context.Context) error { return nil }
+func (*device) Close(core.CloseCode, string)  {}
+
+func (d *device) Send(frame []byte) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	var c calls.CallChanged
+	if json.Unmarshal(frame, &c) == nil && c.Type == "call_changed" {
+		d.last = c
+		d.frames++
+	}
+}
+
+func (d *device) call() calls.CallChanged {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	return d.last
+}
+
+func inWorld(t *testing.T, test func(*testing.T, *world)) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) { test(t, newWorld(t)) })
+}
