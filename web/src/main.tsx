@@ -1,6 +1,7 @@
 import { earlySocket } from "./state/early-socket.ts"; // first
 import { effect } from "@preact/signals";
 import { render } from "preact";
+import { keepCallFrames } from "./features/calls/slot.ts";
 import { followDrops } from "./features/files/attach.ts";
 import type { Notifier } from "./features/notifications/notifier.ts";
 import { App } from "./features/shell/app.tsx";
@@ -28,6 +29,7 @@ if (!lastUser() && !location.hash.startsWith("#/room/")) void import("./features
 
 const chat = new Chat(toast, withNextFrame, { url: http.url, http });
 chat.client.core.connection.spare = earlySocket;
+keepCallFrames(chat);
 let painted: () => void;
 chat.painted = new Promise<void>((done) => (painted = done));
 const rest = chat.painted.then(() => import("./features/shell/after-paint.ts")).catch(() => undefined);

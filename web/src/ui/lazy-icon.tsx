@@ -6,6 +6,8 @@ import { Icon as FirstIcon, IconButton as FirstIconButton, paths, type IconButto
 const more = {
   copy: "M9 9h11v11H9zM15 9V4H4v11h5",
   megaphone: "M4 10v4h4l10 5V5L8 10zM8 14l1.5 6M21 10.5v3",
+  phone: "M5 4h3.5L10 8.5 8 10a11 11 0 0 0 6 6l1.5-2 4.5 1.5V19a1.5 1.5 0 0 1-1.5 1.5 15.5 15.5 0 0 1-15-15A1.5 1.5 0 0 1 5 4z",
+  meeting: "M3 7h12v10H3zM15 11l6-3.5v9L15 13",
   bookmark: "M7 4h10v16l-5-4-5 4z",
   forward: "M9 5l7 7-7 7",
   more: "M5 11a1 1 0 1 1 0 2 1 1 0 0 1 0-2zM12 11a1 1 0 1 1 0 2 1 1 0 0 1 0-2zM19 11a1 1 0 1 1 0 2 1 1 0 0 1 0-2z",

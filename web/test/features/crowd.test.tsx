@@ -7,6 +7,8 @@ import { render } from "preact";
 import { afterEach, expect, test, vi } from "vitest";
 import { FakeServer, wait } from "../../client/test/fake-server.ts";
 import { at, me, message, room } from "../../client/test/make.ts";
+import { callSlots, keepCallFrames } from "../../src/features/calls/slot.ts";
+import { startCalls } from "../../src/features/calls/start.tsx";
 import { Notifier } from "../../src/features/notifications/notifier.ts";
 import { followPins } from "../../src/features/pins/pins.ts";
 import { App } from "../../src/features/shell/app.tsx";
@@ -45,6 +47,7 @@ const news: Partial<Message>[] = [
   { reply_to: unloaded },
   { body: `https://coffee.example ${linkTo(unloaded)}` },
   ballot,
+  { event: "call", user: "UNKNOWN" },
   { system: true, data: { klatch: { buttons: [{ label: "Yes", value: "yes" }] } } },
   { room: other, id: unloaded },
 ];
@@ -70,6 +73,7 @@ const examples: Examples = {
   seen_changed: "one user",
   thread_changed: "one user",
   activity_changed: [{ room: hall, id: root }, { room: hall, id: unloaded, crowd: true }],
+  call_changed: [hall, other].flatMap((room) => [{ room, count: 40, id: fresh, by: "UNKNOWN", users: [{ ...bob, id: "NEW" }] }, { room, count: 0 }]),
   categories_changed: [{}],
   checkpoint: [{ cursor: "c2" }],
   community_changed: [{}],
@@ -150,15 +154,18 @@ async function open(view: (typeof views)[number]) {
   server.onFrame = (f) => (f.ref ? { type: "ack", ...(f.type === "get" ? { responses: (f["paths"] as string[]).map(respond) } : activity) } : undefined);
   const chat = new Chat(() => undefined, undefined, { url: http.url, http });
   followPins(chat);
+  keepCallFrames(chat);
   const page = document.body.appendChild(document.createElement("div"));
   close = () => {
     render(null, page);
     page.remove();
+    callSlots.value = undefined;
     chat.signOut("expired");
   };
   route.value = view === "activity" ? parseRoute("#/activity") : parseRoute(`#/room/${hall}${view === "thread" ? `/thread/${root}` : ""}`);
   void chat.client.connect();
-  await server.accept({ rooms, watching: true, crowd: true });
+  await server.accept({ rooms, watching: true, crowd: true, features: ["calls"] });
+  startCalls(chat);
   const notifier = new Notifier(chat);
   chat.client.on("message_complete", (m) => notifier.arrived(m));
   chat.client.core.part(InboxLoader).watch();

@@ -14,6 +14,7 @@ import { Icon, IconButton } from "../../ui/icon.tsx";
 import { lazy } from "../../ui/lazy.tsx";
 import { sidePanel } from "../../ui/panel-slot.ts";
 import { BackLink, UnreadThreads } from "../activity/controls.tsx";
+import { callFeature, callSlots } from "../calls/slot.ts";
 import { PartnerStatus } from "../people/lazy-status.ts";
 import { PinsButton } from "../pins/controls.tsx";
 import { search } from "../search/open-dialog.tsx";
@@ -127,6 +128,7 @@ function Head({ room: r, members, goTo }: { room: Room; members: Signal<boolean>
       {!firstFrame.value && (
         <>
           <PinsButton chat={chat} room={r.id} goTo={goTo} />
+          {callSlots.value?.head(r) ?? (callFeature.value && can(r.id, "post") && <span class="icon-button" />) /* keeps its place */}
           <IconButton name="search" label={words.searchMessages} onClick={() => search(chat)} />
           <IconButton name="calendar" label={words.jumpToDate} onClick={() => jumpToDate(r.id, goTo)} />
           {(r.role || can(r.id, "delete_room")) && <IconButton name="sliders" label={words.roomSettings} onClick={() => roomSettings(chat, r.id)} />}

@@ -1,7 +1,9 @@
 // The parts of the shell that have time until the first frame is painted.
 
+import { effect } from "@preact/signals";
 import type { Chat } from "../../state/chat.ts";
 import { goTo } from "../../state/route.ts";
+import { callFeature } from "../calls/slot.ts";
 import { followPins } from "../pins/pins.ts";
 import { followTitle } from "./title.ts";
 
@@ -13,6 +15,9 @@ const settleAfter = 1000; // what keeps the page for the next start has time unt
 export function start(chat: Chat, loadNotifier: () => void): void {
   followPins(chat);
   followTitle(chat); // the browser draws an SVG icon on the page's own thread
+  effect(() => {
+    if (callFeature.value && chat.store.connection.value === "online") import("../calls/start.tsx").then((m) => m.startCalls(chat), console.warn);
+  });
   chat.phase.subscribe((phase) => {
     if (phase !== "in") return;
     setTimeout(() => {

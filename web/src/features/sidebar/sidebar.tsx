@@ -16,6 +16,7 @@ import { Icon, IconButton } from "../../ui/icon.tsx";
 import { lazy } from "../../ui/lazy.tsx";
 import { VirtualList } from "../../ui/virtual-list.tsx";
 import { ActivityLink } from "../activity/controls.tsx";
+import { callSlots } from "../calls/slot.ts";
 import { PartnerStatus } from "../people/lazy-status.ts";
 import { messageSomeone } from "../people/open-dialog.tsx";
 import { browseRooms, makeRoom, switchRoom } from "../rooms/open-dialog.tsx";
@@ -131,6 +132,7 @@ function RoomLink({ id }: { id: string }) {
           <bdi>{chat.titleOf(r) || words.direct}</bdi>
           {r.direct && <PartnerStatus room={id} />}
         </span>
+        {callSlots.value?.mark(id)}
         {!current && chat.drafts.rooms.get(id) && <Icon name="pencil" label={words.draft} />}
         {chat.roomPreferences.byRoom.value[id]?.muted && <Icon name="muted" label={words.muted} />}
         {unread > 0 && (

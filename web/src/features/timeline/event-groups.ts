@@ -16,7 +16,7 @@ export type GroupEntry = Entry & { readonly earlier?: readonly Message[] };
 export function groupEvents(rows: readonly Entry[], { myId, blocked }: ChatStore): readonly GroupEntry[] {
   const lineOf = (e?: Entry): Message | undefined => {
     const m = e?.shown.peek().message.event ? e.shown.value.message : undefined;
-    return m && !m.reactions?.length && !m.thread && !m.mentions?.includes(myId) && !blocked.value.has(m.user) ? m : undefined;
+    return m && m.event !== "call" && !m.reactions?.length && !m.thread && !m.mentions?.includes(myId) && !blocked.value.has(m.user) ? m : undefined;
   };
   const grouped: GroupEntry[] = [];
   const earlier: Message[] = [];

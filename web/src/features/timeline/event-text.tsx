@@ -5,12 +5,29 @@ import { words } from "../../i18n/lazy-words.ts";
 import type { Chat } from "../../state/chat.ts";
 import { useChat } from "../../state/context.ts";
 import { isolated } from "../../text/isolate.ts";
+import { Icon } from "../../ui/lazy-icon.tsx";
+import { callSlots } from "../calls/slot.ts";
+
+/** Returns a duration in its two largest units, such as "1 hr 5 min". */
+function duration(seconds: number): string {
+  const parts = seconds < 3600 ? { minute: seconds / 60, second: seconds % 60 } : { hour: seconds / 3600, minute: (seconds / 60) % 60 };
+  return Object.entries(parts).filter(([, n]) => n >= 1).map(([unit, n]) => Math.floor(n).toLocaleString(words.lang, { style: "unit", unit })).join(" ");
+}
+
+function callText(m: Message, caller: string, own: boolean): string {
+  const { missed, seconds = 0 } = (m.data as { klatch?: { missed?: boolean; seconds?: number } } | undefined)?.klatch ?? {};
+  if (missed && !own) return words.calling.missedFrom(caller);
+  const start = own ? words.calling.youStarted : words.calling.started(caller);
+  const end = missed ? words.calling.noAnswer : duration(seconds);
+  return end ? `${start} · ${end}` : start;
+}
 
 /** Returns the sentence for some lines of one event. An event of a later version keeps its body. */
 export function eventText({ names, lookup, store }: Chat, lines: readonly Message[]): string {
   const m = lines[0]!;
   const nameOf = (user: string): string => isolated(names.titleOf(user));
   const list = (all: string[]): string => new Intl.ListFormat(words.lang).format(new Set(all));
+  if (m.event === "call") return callText(m, nameOf(m.user), m.user === store.myId);
   if (m.event === "arrival") return words.arrived(list(lines.map((line) => nameOf(line.user))), lines.length);
   if (m.event !== "added") return lines.map((line) => line.body).join(" ");
   const added = list(lines.map(({ mentions: [user = ""] = [], body }) => {
@@ -21,5 +38,14 @@ export function eventText({ names, lookup, store }: Chat, lines: readonly Messag
 }
 
 export function EventText({ lines }: { lines: readonly Message[] }) {
-  return <>{eventText(useChat(), lines)}</>;
+  const call = lines.find((m) => m.event === "call");
+  return (
+    <>
+      <Icon name={call ? "phone" : "users"} />
+      <span data-testid={call && "call-line"}>
+        {eventText(useChat(), lines)}
+        {!import.meta.env.WIDGET && call && callSlots.value?.line(call)}
+      </span>
+    </>
+  );
 }

@@ -64,7 +64,7 @@ export function MessageRow({ entry, head: first, day, fresh, seen, act, selectio
   const sender = head ? senderOf(m, author) : "";
   const handle = sender ? `@${author!.username}` : authorless ? "" : chat.names.handleOf(m.user);
   const me = store.me.value?.id ?? "";
-  const named = m.user !== me && (m.everyone || m.mentions?.includes(me));
+  const named = m.user !== me && m.event !== "call" && (m.everyone || m.mentions?.includes(me));
   useLayoutEffect(() => () => selection.forget(entry.key), [entry.key]); // at once, or it could forget a later row with this key
   return (
     <article
@@ -160,7 +160,6 @@ function Content({ chat, entry }: { chat: Chat; entry: GroupEntry }) {
   if (m.event) {
     return (
       <p class="event" data-testid="event">
-        <Icon name="users" />
         <EventText lines={[...(entry.earlier ?? []), m]} />
       </p>
     );
