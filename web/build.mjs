@@ -117,6 +117,7 @@ async function bundle(dir, widget, plugins) {
       assetsInlineLimit: 0, // the policy allows no inline style or script
       cssCodeSplit: false,
       modulePreload: false,
+      chunkSizeWarningLimit: 600, // for livekit-client
       reportCompressedSize: false,
       rolldownOptions: {
         input: { app: resolve(widget ? "src/widget/main.tsx" : "src/index.html") },

@@ -92,6 +92,7 @@ var otherDialogs = map[string]string{
 	"keeps a draft":               `composer/Composer`,
 	"a step of signing in":        `auth/Step auth/secondStep auth/AcceptInvitation auth/SignIn auth/Register auth/NewPassword oauth/Choices setup/Name setup/Invite`,
 	"needs an identity provider":  `settings/ProviderLink`,
+	"needs a call in LiveKit":     `calls/CallDialog calls/DeviceSettings calls/Participants`,
 }
 
 // TestEveryDialogIsKnown fails when the sources have a dialog or a form that the lists above lack.

@@ -35,7 +35,7 @@ export function chooseNames(sources: Map<string, string>, foreign: Iterable<stri
         for (const member of body.body) if ("key" in member && (superClass || member.accessibility !== "private")) names.add(nameOf(member.key));
       },
       ObjectExpression({ properties }) {
-        const catalogue = depth++ === 0 && /i18n\/(admin\/)?[a-z]{2}\.ts$/.test(file);
+        const catalogue = depth++ === 0 && /i18n\/([a-z-]+\/)?[a-z]{2}\.ts$/.test(file);
         for (const property of properties.filter((p) => p.type === "Property")) {
           if (!catalogue) keep(property);
           else if (file.endsWith("i18n/en.ts")) own.add(nameOf(property.key));
@@ -70,9 +70,17 @@ export function rename(code: string, names: Map<string, string>): string {
   return code;
 }
 
+const wordsOf = (file: string): string[] => readFileSync(`node_modules/${file}`, "utf8").match(/\w+/g) ?? [];
+
+/** Returns the words of livekit-client that its importers use as properties. Keeping all would lengthen the first script. */
+function liveKitNames(sources: Iterable<string>): string[] {
+  const used = new Set([...sources].flatMap((source) => (source.includes('"livekit-client"') && source.match(/(?<=\.)\w+/g)) || []));
+  return wordsOf("livekit-client/dist/livekit-client.umd.js").filter((word) => used.has(word));
+}
+
 export function shortPublicNames(): Plugin {
   const files = ["src", "client/src"].flatMap((dir) => readdirSync(dir, { recursive: true }).map((file) => `${dir}/${String(file)}`));
   const sources = new Map(files.filter((file) => /\.tsx?$/.test(file)).sort().map((file) => [file, readFileSync(file, "utf8")]));
-  const names = chooseNames(sources, foreignFiles.flatMap((file) => readFileSync(`node_modules/${file}`, "utf8").match(/\w+/g) ?? []));
+  const names = chooseNames(sources, [...foreignFiles.flatMap(wordsOf), ...liveKitNames(sources.values())]);
   return { name: "short-public-names", transform: { filter: { id: /\.tsx?$/ }, handler: (code) => rename(code, names) } };
 }

@@ -82,7 +82,8 @@ async function install(): Promise<void> {
   const hash = Array.from(digest, (b) => b.toString(16).padStart(2, "0")).join("");
   if (!got.ok || hash !== __PAGE_HASH__) throw new Error("the page is of another build");
   const read = ["en", ...navigator.languages].map((l) => l.slice(0, 2));
-  const wanted = __FILES__.filter((f) => !/^\w\w-/.test(f) || read.includes(f.slice(0, 2))); // no languages that nobody reads here
+  const common = __FILES__.filter((f) => !f.startsWith("livekit-")); // it is large, and loads with the first call
+  const wanted = common.filter((f) => !/^\w\w-/.test(f) || read.includes(f.slice(0, 2))); // no languages that nobody reads here
   await cache.addAll(wanted.map((f) => base + f));
   await cache.put(base, got);
 }

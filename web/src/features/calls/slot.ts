@@ -6,7 +6,6 @@ import type { ComponentChild } from "preact";
 import type { Chat } from "../../state/chat.ts";
 
 interface CallSlots {
-  dock: ComponentChild;
   head(room: Room): ComponentChild;
   /** Draws a part of a room's row in the sidebar. */
   mark(room: string): ComponentChild;

@@ -1,11 +1,12 @@
 import { words } from "../../i18n/lazy-words.ts";
 import { mac, touch } from "../../ui/keyboard.ts";
 import { Section } from "../../ui/section.tsx";
+import { callFeature } from "../calls/slot.ts";
 
 /** Lists the keyboard shortcuts, except on a touch screen. */
 export function Shortcuts() {
   if (touch.matches) return null;
-  const { shortcutNames: names, keyNames } = words;
+  const { shortcutNames: names, callShortcuts, keyNames } = words;
   const command = mac ? "⌘" : `${keyNames.ctrl}+`;
   const alt = mac ? "⌥" : "Alt+";
   const shift = mac ? "⇧" : `${keyNames.shift}+`;
@@ -21,6 +22,15 @@ export function Shortcuts() {
     [names.newLine, `${shift}↵`],
     [names.editLast, "↑"],
   ];
+  if (callFeature.value === "calls") {
+    shortcuts.push(
+      [callShortcuts.microphone, `${command}${shift}${keyNames.space}`],
+      [callShortcuts.talk, keyNames.space],
+      [callShortcuts.camera, `${command}${shift}O`],
+      [callShortcuts.largeView, `${command}${shift}F`],
+      [callShortcuts.hangUp, `${command}${shift}H`],
+    );
+  }
   return (
     <Section title={words.shortcuts}>
       <dl class="shortcuts">

@@ -16,7 +16,6 @@ import { Toasts } from "../../ui/toast.tsx";
 import { Offer } from "../notifications/offer-slot.ts";
 import { ActivityPane } from "../activity/controls.tsx";
 import { playerBar } from "../audio/slot.ts";
-import { callSlots } from "../calls/slot.ts";
 import { switchRoom } from "../rooms/open-dialog.tsx";
 import { hasMemberList, RoomPane } from "../rooms/room-pane.tsx";
 import { search } from "../search/open-dialog.tsx";
@@ -33,7 +32,6 @@ export function App({ chat }: { chat: Chat }) {
   });
   return (
     <ChatContext.Provider value={chat}>
-      {callSlots.value?.dock}
       <Face chat={chat} />
       <DialogHost />
       <Toasts />

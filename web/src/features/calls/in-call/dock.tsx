@@ -64,7 +64,7 @@ function Heading({ call }: CallProps) {
         <CallIcon name={call.line.isOver.value ? "hangUp" : "speaking"} />
       </span>
       <div class="who">
-        <a href={room && roomHref(call.room)} data-testid="call-room"><bdi>{title.current}</bdi></a>
+        <a href={roomHref(call.room)} data-testid="call-room"><bdi>{title.current}</bdi></a>
         <span role="status" data-testid="call-status">{statusText(chat, call, title.current)}</span>
       </div>
     </>
@@ -83,7 +83,7 @@ function statusText(chat: Chat, { line, calling }: ActiveCall, title: string): s
 function Faces({ call }: CallProps) {
   const peers = call.line.peers.value;
   return (
-    <ul class="call-faces">
+    <ul class="call-peers">
       {foremost(peers, maxFaces).map((peer) => <Tile key={peer.id} call={call} peer={peer} small />)}
       {peers.length > maxFaces && <li dir="ltr">+{peers.length - maxFaces}</li>}
     </ul>
