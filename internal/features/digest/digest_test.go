@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/internal/eventline"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/features/digest"
 	"github.com/klatch-chat/klatch/internal/features/notify"
@@ -152,4 +153,20 @@ func TestEmojiAndForwards(t *testing.T) {
 	}
 	x.Do(x.Managing(x.Bob.User), "adminChangeUser", `{"role":"guest"}`)
 	check(link(x.Ann, public, "secret from guests"), "> @bob https:")
+}
+
+func TestCalls(t *testing.T) {
+	x, _, after := digestsOfBob(t)
+	room, err := x.Store().Room(x.IDIn(x.Do(enginetest.As(x.Bob), "openDirectRoom", `{"users":["ann"]}`)))
+	x.Must(err)
+	for _, outcome := range []string{`"missed":true`, `"seconds":60`} {
+		_, err := x.WriteSized(t.Context(), core.WriteOverhead, func(b *core.Batch) error {
+			line, err := core.AppendEventLine(b, room, x.Ann.User, &core.Posted{Body: eventline.CallBody, Data: eventline.CallData, Mentions: []core.ID{x.Bob.User}})
+			return errors.Join(err, b.SetData(room.ID, line, `{"klatch":{"event":"call","ended":true,`+outcome+`}}`))
+		})
+		x.Must(err)
+	}
+	if got := after(2 * time.Hour); strings.Count(got, "> Missed call.") != 1 || strings.Contains(got, eventline.CallBody) {
+		t.Errorf("want only the missed call: %s", got)
+	}
 }

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/internal/features/calls"
 	"github.com/klatch-chat/klatch/internal/features/notify"
 	"github.com/klatch-chat/klatch/internal/features/seen"
 )
@@ -58,13 +59,27 @@ func (s *sweep) missedIn(id, user core.ID, since, until core.Time) (found []*not
 		var reason notify.Reason
 		if m, err = s.rule.Load(notify.News{Room: id, Message: ids[i], At: ids[i].Time()}); err == nil && m != nil {
 			m.Thread, m.ThreadOnly, m.Reminder = m.Content.ReplyTo, m.Content.ThreadOnly, true
-			reason, err = s.rule.Decide(m, user)
+			reason, err = s.decide(m, user)
 		}
 		if reason != "" && saw.IsUnread(&reader, &m.Content, core.ID{}) { // the rule knows only the markers
 			found = append(found, m)
 		}
 	}
 	return found, err
+}
+
+// decide is the rule, except that it says which calls were missed. It leaves out an answered call between two.
+func (s *sweep) decide(m *notify.Subject, user core.ID) (notify.Reason, error) {
+	if m.Content.Event == "call" {
+		ring, err := calls.RingOf(s.Engine, &m.Content, user)
+		if err != nil || ring == calls.Settled && m.InRoom.Members <= 2 {
+			return "", err
+		}
+		if ring == calls.Missed {
+			m.Content.Body = calls.MissedBody
+		}
+	}
+	return s.rule.Decide(m, user)
 }
 
 // candidates returns the messages of a direct room, or the user's mentions in another, newest first.

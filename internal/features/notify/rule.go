@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/internal/eventline"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/features/later"
 	"github.com/klatch-chat/klatch/internal/lifecycle"
@@ -29,6 +30,7 @@ type News struct {
 
 	Thread     core.ID // the root, if it is a reply
 	ThreadOnly bool
+	Call       bool // it is the line of a call
 
 	stream *streamEnd // nil unless it is the end of a stream
 }
@@ -140,6 +142,7 @@ func (r *Rule) Candidates(ev *core.Event) (n News, a Audience, err error) {
 		if p.Stream {
 			return n, Audience{}, nil
 		}
+		n.Call = eventline.Of(p.Body, p.Data) == "call"
 		m = core.Message{User: ev.User, ReplyTo: p.ReplyTo, ThreadOnly: p.ThreadOnly, Mentions: p.Mentions, Everyone: p.Everyone}
 	case *core.Edited:
 		if n.Message = p.Message; p.End == "" {

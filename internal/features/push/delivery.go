@@ -14,6 +14,7 @@ import (
 	webpush "github.com/ergochat/webpush-go/v2"
 
 	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/internal/features/calls"
 	"github.com/klatch-chat/klatch/internal/features/notify"
 	"github.com/klatch-chat/klatch/internal/outbound"
 )
@@ -68,8 +69,8 @@ func isTemporary(status int, err error) bool {
 
 // send makes one attempt. Without an error and a status, there was nothing to send.
 func (s *Sender) send(ctx context.Context, j *job, due []message) (none outbound.Response, err error) {
-	subject, reason, err := s.choose(j.user, due)
-	if err != nil || subject == nil {
+	chosen, err := s.choose(j.user, due)
+	if err != nil || chosen.reason == "" {
 		return none, err
 	}
 	sub, found, err := subscriptions.Get(s.engine.Store(), ofUser(j.user), j.key)
@@ -91,7 +92,7 @@ func (s *Sender) send(ctx context.Context, j *job, due []message) (none outbound
 	if err != nil {
 		return none, errors.New("the stored endpoint is not a URL") // the error would quote it
 	}
-	request, err := s.request(j.user, &sub, endpoint, subject, reason)
+	request, err := s.request(j.user, &sub, endpoint, chosen)
 	if err != nil {
 		return none, err
 	}
@@ -108,31 +109,46 @@ func (s *Sender) send(ctx context.Context, j *job, due []message) (none outbound
 	return response, nil
 }
 
-// choose returns the newest of some messages that notifies a user now; nil if none does. One that
-// mentions them comes first.
-func (s *Sender) choose(user core.ID, due []message) (best *notify.Subject, why notify.Reason, err error) {
-	for _, m := range slices.Backward(due) {
-		subject, err := s.rule.Load(m.News)
-		var reason notify.Reason
-		if err == nil && subject != nil {
-			reason, err = s.rule.Decide(subject, user)
-		}
-		if err != nil {
-			return nil, "", err
-		}
-		if reason == "" {
-			continue
-		}
-		mention, had := reason == notify.Mention, why == notify.Mention
-		if best == nil || mention && !had || mention == had && subject.At > best.At {
-			best, why = subject, reason
-		}
-	}
-	return best, why, nil
+// choice is a message, and why it notifies a user.
+type choice struct {
+	*notify.Subject
+	reason notify.Reason // "": it does not
+	ring   calls.Ring    // of a call's line
 }
 
-func (s *Sender) request(to core.ID, sub *subscription, endpoint *url.URL, subject *notify.Subject, reason notify.Reason) (r outbound.Request, err error) {
-	authors, err := s.engine.UsersIn(&core.Identity{User: to}, subject.Room, []core.ID{subject.Content.User})
+// choose returns the newest of some messages that notifies a user now, if any does. One that mentions
+// them comes first.
+func (s *Sender) choose(user core.ID, due []message) (best choice, _ error) {
+	for _, m := range slices.Backward(due) {
+		c, err := s.decide(m.News, user)
+		if err != nil {
+			return choice{}, err
+		}
+		if c.reason == "" {
+			continue
+		}
+		mention, had := c.reason == notify.Mention, best.reason == notify.Mention
+		if best.reason == "" || mention && !had || mention == had && c.At > best.At {
+			best = c
+		}
+	}
+	return best, nil
+}
+
+func (s *Sender) decide(news notify.News, user core.ID) (choice, error) {
+	subject, err := s.rule.Load(news)
+	if err != nil || subject == nil {
+		return choice{}, err
+	}
+	if news.Call {
+		return s.decideCall(subject, user)
+	}
+	reason, err := s.rule.Decide(subject, user)
+	return choice{Subject: subject, reason: reason}, err
+}
+
+func (s *Sender) request(to core.ID, sub *subscription, endpoint *url.URL, c choice) (r outbound.Request, err error) {
+	authors, err := s.engine.UsersIn(&core.Identity{User: to}, c.Room, []core.ID{c.Content.User})
 	if err != nil {
 		return r, err
 	}
@@ -140,7 +156,10 @@ func (s *Sender) request(to core.ID, sub *subscription, endpoint *url.URL, subje
 	if len(authors) > 0 {
 		author = authors[0]
 	}
-	p := newPayload(sub, subject, author)
+	p := newPayload(sub, c.Subject, author)
+	if c.Call {
+		p.markCall(c)
+	}
 	if strings.HasSuffix(endpoint.Hostname(), s.badgeHosts) {
 		if p.AppBadge, err = s.rule.Badge(to); err != nil {
 			return r, err
@@ -154,7 +173,7 @@ func (s *Sender) request(to core.ID, sub *subscription, endpoint *url.URL, subje
 		return r, err
 	}
 	urgency := "high" // wakes a phone that saves power
-	if reason == notify.Message {
+	if c.reason == notify.Message {
 		urgency = "normal"
 	}
 	r = outbound.Request{URL: sub.Endpoint, Timeout: requestTimeout, Limit: 4 << 10, Header: http.Header{

@@ -8,7 +8,7 @@
 // of its user (subscriptions.go). The consumer's owner turns each message into a job for each device of
 // each candidate (sender.go). A job waits in memory for the rule's delay, and then for its push service
 // (queue.go). Only then are the subscription, the rule and the text read, and the request made
-// (delivery.go).
+// (delivery.go). A call that rings has no delay, and is sent even if it is read (call.go).
 //
 // # Guarantees
 //

@@ -33,12 +33,17 @@ type payload struct {
 			Room    core.ID `json:"room"`
 			Message core.ID `json:"message"`
 			Thread  core.ID `json:"thread,omitzero"`
+			Call    string  `json:"call,omitempty"` // ringing or missed
 		} `json:"data"`
 	} `json:"notification"`
 }
 
-// tagOf returns the conversation of news: its room or, if only its thread shows it, the root.
+// tagOf returns the conversation of news: its room or, if only its thread shows it, the root. A call is
+// its own conversation.
 func tagOf(n notify.News) core.ID {
+	if n.Call {
+		return n.Message
+	}
 	if n.ThreadOnly {
 		return n.Thread
 	}

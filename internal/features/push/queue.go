@@ -14,7 +14,7 @@ import (
 
 const (
 	// A device has up to maxDeviceJobs, or fewDeviceJobs while the queue has maxJobs, of about 500 bytes
-	// each. Its further conversations share one job.
+	// each. Its further conversations share one job, apart from calls, which have a limit of their own.
 	maxJobs       = 200_000
 	maxDeviceJobs = 1000
 	fewDeviceJobs = 4
@@ -97,7 +97,7 @@ func (q *queue) add(to deviceID, m message) {
 		d = &device{deviceID: to, jobs: map[core.ID]*job{}}
 		q.devices[to] = d
 	}
-	if d.jobs[tag] == nil && (len(d.jobs) >= maxDeviceJobs || len(d.jobs) >= fewDeviceJobs && q.jobs >= maxJobs) {
+	if d.jobs[tag] == nil && !m.Call && (len(d.jobs) >= maxDeviceJobs || len(d.jobs) >= fewDeviceJobs && q.jobs >= maxJobs) {
 		tag = core.ID{}
 	}
 	j := d.jobs[tag]
@@ -173,6 +173,8 @@ func (q *queue) work(name string, s *service, line int) {
 		s.lines[line], j.inBulk = s.lines[line][1:], false
 		switch {
 		case j.replaced:
+		case j.running && j.messages[0].Call:
+			j.parked = slices.Insert(j.parked, 0, j)
 		case j.running:
 			j.parked = append(j.parked, j)
 		default:

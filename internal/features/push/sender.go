@@ -3,6 +3,7 @@ package push
 import (
 	"context"
 	"log/slog"
+	"slices"
 	"sync/atomic"
 	"time"
 
@@ -129,6 +130,10 @@ func (s *Sender) handle(_ context.Context, ev *core.Event) error {
 		return err
 	}
 	m := message{News: news, origin: ev.Origin, seq: ev.Seq, due: time.Now().Add(max(0, s.rule.Wait(news)))}
+	if news.Call {
+		m.due = time.Now()
+		audience.Users = slices.DeleteFunc(audience.Users, func(user core.ID) bool { return audience.Rank(user) != notify.Named })
+	}
 	for i, user := range audience.Users {
 		if i%bulkSize == bulkSize-1 {
 			time.Sleep(time.Millisecond) // leave the processor to posts
