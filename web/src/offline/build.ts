@@ -28,8 +28,20 @@ export interface NotificationData {
   message: string;
   /** The root, if the message is a reply. */
   thread?: string | undefined;
-  /** Only its thread shows it, so reading the room does not read it. A push says that by its tag, which is then not the room. */
+  /** Only its thread shows it, so reading the room does not read it. A push says that by its tag, which is then the root. */
   threadOnly?: boolean;
   /** The link to the message: a fragment. */
   href: string;
+  /** The state of a call when it was pushed. */
+  call?: "ringing" | "missed";
 }
+
+/** The notification of an incoming call. Its tag is its message. */
+export interface Ring {
+  title: string;
+  timestamp: number;
+  data: NotificationData;
+}
+
+/** Asks the worker to show and follow a call, to follow one that it shows, or to check now whether one still rings. */
+export type RingRequest = { kind: "ring" | "follow ring"; ring: Ring } | { kind: "check ring"; message: string };

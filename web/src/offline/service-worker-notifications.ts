@@ -1,9 +1,11 @@
 // The service worker's part in notifications: it shows pushed ones, and opens the message of one that is clicked.
 
 import { base } from "./base-path.ts";
-import type { Clicked, NotificationData } from "./build.ts";
-import { showInTurn } from "./notification-lock.ts";
+import type { Clicked, NotificationData, RingRequest } from "./build.ts";
+import { saveAnswer } from "./call-handover.ts";
+import { listInTurn, showInTurn } from "./notification-lock.ts";
 import { renew } from "./push-renewal.ts";
+import { Ringer } from "./service-worker-calls.ts";
 
 interface Extendable {
   waitUntil(p: Promise<unknown>): void;
@@ -17,6 +19,7 @@ interface Pushed extends Extendable {
 
 interface Client {
   readonly url: string;
+  readonly focused: boolean;
   focus(): Promise<unknown>;
   postMessage(m: Clicked): void;
 }
@@ -29,7 +32,8 @@ interface Scope {
   readonly registration: ServiceWorkerRegistration;
   addEventListener(type: "push", on: (e: Pushed) => void): void;
   addEventListener(type: "pushsubscriptionchange", on: (e: Extendable) => void): void;
-  addEventListener(type: "notificationclick", on: (e: Extendable & { readonly notification: Notification }) => void): void;
+  addEventListener(type: "notificationclick", on: (e: Extendable & { readonly notification: Notification; readonly action?: string }) => void): void;
+  addEventListener(type: "message", on: (e: Extendable & { readonly data: RingRequest }) => void): void;
 }
 
 /** The `notification` of a declarative push message. */
@@ -46,30 +50,38 @@ const worker = self as unknown as Scope;
 
 /** Handles notifications from now on. `icon` is the name of a file of the build. */
 export function handleNotifications(icon: string): void {
-  worker.addEventListener("push", (e) => e.notification || e.waitUntil(showInTurn(() => show(e, base + icon))));
+  const ringer = new Ringer(worker.registration, base + icon, async () => (await pages()).some((page) => page.focused));
+  worker.addEventListener("push", (e) => e.notification || e.waitUntil(show(e, base + icon, ringer)));
   worker.addEventListener("pushsubscriptionchange", (e) => e.waitUntil(renew(worker.registration.pushManager)));
+  worker.addEventListener("message", (e) => e.waitUntil(ringer.handle(e.data)));
   worker.addEventListener("notificationclick", (e) => {
     const data = e.notification.data as NotificationData | string | null; // pages of earlier releases give the link alone
     e.notification.close();
-    e.waitUntil(open(typeof data === "string" ? data : (data?.href ?? "")));
+    if (!data || typeof data === "string") e.waitUntil(open(data ?? ""));
+    else if (e.action === "decline") e.waitUntil(ringer.decline(data));
+    else if (e.action === "answer") e.waitUntil(saveAnswer(data.room, data.message).finally(() => open(data.href)));
+    else e.waitUntil(open(data.href ?? ""));
   });
 }
 
 /** Every push shows something, even one that cannot be read: Safari revokes the subscription otherwise. */
-async function show(e: Pushed, icon: string): Promise<void> {
+async function show(e: Pushed, icon: string, ringer: Ringer): Promise<void> {
   const { registration } = worker;
   try {
-    const { title, body, navigate, tag, timestamp, data } = (e.data!.json() as { notification: Payload }).notification;
-    // The tag is the conversation. A new message in it alerts again, but not one that the server repeats after a crash.
-    const [shown] = await registration.getNotifications({ tag });
-    const renotify = (shown?.data as NotificationData | undefined)?.message !== data.message;
-    const options = { body, icon, tag, timestamp, renotify, data: { ...data, href: new URL(navigate).hash } };
-    await registration.showNotification(title, options);
+    const { title, body, navigate, tag, timestamp, data: sent } = (e.data!.json() as { notification: Payload }).notification;
+    const data = { ...sent, href: new URL(navigate).hash };
+    const showMessage = async (): Promise<void> => {
+      // The tag is the conversation. A new message in it alerts again, but not one that the server repeats after a crash.
+      const [shown] = await registration.getNotifications({ tag });
+      const options = { body, icon, tag, timestamp, renotify: (shown?.data as NotificationData | undefined)?.message !== data.message, data };
+      await registration.showNotification(title, options);
+    };
+    await (data.call ? ringer.pushed({ title, timestamp, data }) : showInTurn(showMessage));
   } catch {
-    await registration.showNotification("klatch", { icon, tag: "klatch" });
+    await showInTurn(() => registration.showNotification("klatch", { icon, tag: "klatch" }));
   }
   // An open page knows the number of unread messages. Without one, the badge counts the conversations that wait.
-  if ((await pages()).length === 0) await navigator.setAppBadge?.((await registration.getNotifications()).length);
+  if ((await pages()).length === 0) await navigator.setAppBadge?.((await listInTurn(() => registration.getNotifications())).length);
 }
 
 /** Returns the open pages, the one that last had the focus first. A first visit has no controller yet. */

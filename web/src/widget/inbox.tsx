@@ -3,6 +3,7 @@
 import type { Conversation, InboxFilter } from "@klatch/client";
 import { createFilteredInbox } from "@klatch/client/core";
 import { useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
+import { eventText } from "../features/timeline/event-text.tsx";
 import { words } from "../i18n/lazy-words.ts";
 import { summary } from "../markdown/summary.ts";
 import { errorText } from "../state/error-text.ts";
@@ -73,7 +74,7 @@ function Entry({ room: r, people, current, choose }: { room: Conversation; peopl
       <span class="who">
         <strong><bdi>{titleOf(r)}</bdi></strong>
         {people.length > 0 && <span class="partner"><bdi>{people.map((id, i) => [i > 0 && ", ", <span key={id} dir="auto">{chat.names.titleOf(id)}</span>])}</bdi></span>}
-        <span class="handle"><bdi>{last && chat.withNames(summary(last), last)}</bdi></span>
+        <span class="handle"><bdi>{last && (last.event === "call" ? eventText(chat, [last]) : chat.withNames(summary(last), last))}</bdi></span>
       </span>
       <span class="facts">
         <time dateTime={r.active_at}>{pastTime(r.active_at)}</time>

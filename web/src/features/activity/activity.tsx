@@ -157,7 +157,7 @@ function Entry({ chat, entry: e, open }: { chat: Chat; entry: ActivityEntry; ope
               {pastTime(m.at)}
             </time>
           </div>
-          <p class="reason">
+          <p class="reason" hidden={m.event === "call"}>
             <Icon name={named ? "at" : "reply"} />
             {root ? words.inThread(isolated(textOf(chat, root))) : m.reply_to ? words.mentionInThread : words.mentionInRoom}
           </p>
@@ -166,7 +166,7 @@ function Entry({ chat, entry: e, open }: { chat: Chat; entry: ActivityEntry; ope
           </p>
         </div>
         {e.unread && (
-          <span class="badge named" role="img" aria-label={words.unread(count, e.kind === "mention" || state!.mentions > 0)}>
+          <span class="badge named" role="img" aria-label={words.unread(count, e.kind === "mention" ? m.event !== "call" : state!.mentions > 0)}>
             {count}
           </span>
         )}

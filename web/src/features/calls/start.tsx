@@ -1,14 +1,15 @@
 // Puts calls into the page.
 
 import type { Chat } from "../../state/chat.ts";
-import { allCalls } from "./calls.ts";
 import { CallHeader } from "./header.tsx";
+import { showIncoming } from "./incoming.tsx";
 import { CallMark, InProgress } from "./presence.tsx";
+import { Ringing } from "./ringing.ts";
 import { callSlots } from "./slot.ts";
 
 export function startCalls(chat: Chat): void {
   if (callSlots.peek()) return;
-  allCalls(chat);
+  showIncoming(chat, new Ringing(chat));
   callSlots.value = {
     head: (room) => <CallHeader room={room} />,
     mark: (room) => <CallMark room={room} />,

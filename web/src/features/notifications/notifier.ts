@@ -15,6 +15,7 @@ import type { Chat } from "../../state/chat.ts";
 import { notifying, notifyingText } from "../../state/preferences.ts";
 import { messageHref, route } from "../../state/route.ts";
 import { isolated } from "../../text/isolate.ts";
+import { announced, callFeature } from "../calls/slot.ts";
 import { eventText } from "../timeline/event-text.tsx";
 import { adopt, preview } from "./adoption.ts";
 import { offer } from "./offer-slot.ts";
@@ -28,6 +29,7 @@ import { throttle } from "./throttle.ts";
 
 const activeInterval = 2000;
 const closeInterval = 500;
+const callFrameDelay = 5000; // another node reports a call after its line
 const firstRetry = 10_000;
 const longestRetry = 3_600_000; // some browsers have no push service at all
 
@@ -64,7 +66,13 @@ export class Notifier {
 
   /** Handles a message that has its whole text. */
   arrived(m: Message): void {
-    this.notify(m).catch(failed("A notification"));
+    if (!this.rings(m)) this.notify(m).catch(failed("A notification"));
+  }
+
+  /** Reports whether a call's frames notify in place of its line. Long-polling has none, nor has a call that ended during an outage. */
+  private rings(m: Message): boolean {
+    const { store } = this.chat;
+    return m.event === "call" && callFeature.peek() === "calls" && store.watching && (announced.has(m.room) || store.now() - Date.parse(m.at) < callFrameDelay);
   }
 
   private async notify(m: Message): Promise<void> {
@@ -126,6 +134,7 @@ export class Notifier {
     const r = store.rooms.peek(room);
     if (phase.peek() === "out") return true;
     if (!r?.role) return store.connection.peek() === "online";
+    if (announced.get(room)?.ring && announced.get(room)?.id === message) return false;
     if (this.unseenEnds.has(message) && r.last_read <= message) return false;
     if (this.chat.reading.peek()?.hasSeen(timelineKey(room, threadOnly ? thread : ""), message)) return true;
     return (!threadOnly && r.last_read >= message) || (thread !== undefined && isReplyRead(this.activity, thread, message));

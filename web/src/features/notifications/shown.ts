@@ -39,7 +39,7 @@ export async function shownMessages(): Promise<NotificationData[]> {
 export async function closeWhere(isDone: (data: NotificationData) => boolean): Promise<void> {
   for (const n of await all()) {
     const data = n.data as NotificationData | null | undefined;
-    if (data?.message && !isDone({ threadOnly: n.tag !== data.room, ...data })) continue;
+    if (data?.message && !isDone({ threadOnly: n.tag !== data.room && n.tag !== data.message, ...data })) continue;
     own.delete(n);
     n.close();
   }

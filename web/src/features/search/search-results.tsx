@@ -14,6 +14,7 @@ import { Icon } from "../../ui/icon.tsx";
 import { touch } from "../../ui/keyboard.ts";
 import { optionId } from "../../ui/option-id.ts";
 import { ForwardExcerpt } from "../cards/forward-excerpt.tsx";
+import { eventText } from "../timeline/event-text.tsx";
 import type { SearchController } from "./search-controller.ts";
 
 /** The last search. People who come back from a result find it as they left it. */
@@ -117,7 +118,7 @@ function Result({ chat, message: m, id, chosen, go }: ResultProps) {
             {pastTime(m.at)}
           </time>
         </div>
-        {pieces.length > 0 && <p dir="auto">{pieces.map((p) => (p.found ? <mark>{p.text}</mark> : chat.withNames(p.text, m)))}</p>}
+        {pieces.length > 0 && <p dir="auto">{m.event === "call" ? eventText(chat, [m]) : pieces.map((p) => (p.found ? <mark>{p.text}</mark> : chat.withNames(p.text, m)))}</p>}
         <ForwardExcerpt body={m.body} />
         {m.attachments && <FileNames message={m} />}
       </div>

@@ -2,7 +2,7 @@
 
 import type { Message } from "@klatch/client";
 import { words } from "../../i18n/lazy-words.ts";
-import type { Chat } from "../../state/chat.ts";
+import type { BaseChat } from "../../state/base-chat.ts";
 import { useChat } from "../../state/context.ts";
 import { isolated } from "../../text/isolate.ts";
 import { Icon } from "../../ui/lazy-icon.tsx";
@@ -23,11 +23,14 @@ function callText(m: Message, caller: string, own: boolean): string {
 }
 
 /** Returns the sentence for some lines of one event. An event of a later version keeps its body. */
-export function eventText({ names, lookup, store }: Chat, lines: readonly Message[]): string {
+export function eventText({ names, lookup, store }: BaseChat, lines: readonly Message[]): string {
   const m = lines[0]!;
   const nameOf = (user: string): string => isolated(names.titleOf(user));
   const list = (all: string[]): string => new Intl.ListFormat(words.lang).format(new Set(all));
-  if (m.event === "call") return callText(m, nameOf(m.user), m.user === store.myId);
+  if (m.event === "call") {
+    void lookup.user(m.user);
+    return callText(m, nameOf(m.user), m.user === store.myId);
+  }
   if (m.event === "arrival") return words.arrived(list(lines.map((line) => nameOf(line.user))), lines.length);
   if (m.event !== "added") return lines.map((line) => line.body).join(" ");
   const added = list(lines.map(({ mentions: [user = ""] = [], body }) => {

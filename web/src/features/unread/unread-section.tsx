@@ -15,6 +15,7 @@ import { dayKey } from "../../text/time.ts";
 import { Icon } from "../../ui/lazy-icon.tsx";
 import { Composer } from "../composer/composer.tsx";
 import { activateRow } from "../timeline/activate-row.ts";
+import { eventText } from "../timeline/event-text.tsx";
 import { rowActions } from "../timeline/conversation.tsx";
 import { settingOf } from "../timeline/grouping.ts";
 import { MessageRow } from "../timeline/message-row.tsx";
@@ -92,7 +93,7 @@ export function UnreadSection({ of, queue, select }: SectionProps) {
       )}
       {excerpt.furtherMentions.value.map((m) => (
         <a key={m.id} class="further" href={messageHref(m)} data-testid="further-mention">
-          <strong>{isolated(chat.names.titleOf(m.user))}</strong> <bdi>{chat.withNames(summary(m), m)}</bdi>
+          <strong>{isolated(chat.names.titleOf(m.user))}</strong> <bdi>{m.event ? eventText(chat, [m]) : chat.withNames(summary(m), m)}</bdi>
         </a>
       ))}
       <Rows timeline={key} rows={excerpt.answers.value} act={act} />

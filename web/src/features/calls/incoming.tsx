@@ -1,0 +1,104 @@
+// Shows incoming calls above everything. They never take the focus, so typing continues and Enter answers nothing.
+
+import { computed, effect, untracked } from "@preact/signals";
+import { render } from "preact";
+import { words } from "../../i18n/lazy-words.ts";
+import type { Chat } from "../../state/chat.ts";
+import { Avatar } from "../../ui/avatar.tsx";
+import { dismissDialog, isDialogOpen } from "../../ui/dialog.tsx";
+import { mac } from "../../ui/keyboard.ts";
+import { Icon } from "../../ui/lazy-icon.tsx";
+import { addStyles } from "../../ui/styles.ts";
+import css from "./incoming.css?inline";
+import type { Incoming, Ringing } from "./ringing.ts";
+import { current } from "./session.ts";
+
+addStyles(css);
+
+interface Props {
+  chat: Chat;
+  ringing: Ringing;
+}
+
+export function showIncoming(chat: Chat, ringing: Ringing): void {
+  const rings = computed(() => ringing.incoming.value.length > 0);
+  effect(() => (rings.value ? untracked(() => mount({ chat, ringing })) : undefined));
+}
+
+/** All outside a modal dialog or a full screen is inert, even in the top layer. So the cards move into those. */
+function mount(props: Props): () => void {
+  const host = Object.assign(document.createElement("div"), { className: "call-rings", popover: "manual" });
+  const place = (): void => {
+    const parent = [...document.querySelectorAll("dialog[open]")].at(-1) ?? (document.fullscreenElement?.matches("video") ? null : document.fullscreenElement) ?? document.body;
+    if (host.parentElement === parent) return;
+    parent.append(host);
+    host.showPopover?.();
+  };
+  const press = (e: KeyboardEvent): void => {
+    const button = e.shiftKey && !e.altKey && (mac ? e.metaKey : e.ctrlKey) && [...host.querySelectorAll("button")].find((b) => b.value === letterOf(e));
+    if (!button) return;
+    e.preventDefault();
+    e.stopImmediatePropagation();
+    if (!e.repeat) button.click();
+  };
+  let before: HTMLElement | null = null; // had the focus
+  host.addEventListener("focusin", (e) => host.contains(e.relatedTarget as Node) || (before = e.relatedTarget as HTMLElement | null));
+  host.addEventListener("click", () => host.contains(document.activeElement) && before?.focus(), true);
+  const dialogs = new MutationObserver(place);
+  dialogs.observe(document.body, { subtree: true, childList: true, attributeFilter: ["open"] });
+  addEventListener("fullscreenchange", place);
+  addEventListener("keydown", press, true);
+  place();
+  render(<Cards {...props} />, host);
+  return () => {
+    dialogs.disconnect();
+    removeEventListener("fullscreenchange", place);
+    removeEventListener("keydown", press, true);
+    render(null, host);
+    host.remove();
+  };
+}
+
+/** A layout without Latin letters has them as its keys' codes. */
+const letterOf = (e: KeyboardEvent): string => (/^[a-z]$/i.test(e.key) ? e.key.toUpperCase() : e.code.replace("Key", ""));
+
+function Cards(props: Props) {
+  return <>{props.ringing.incoming.value.map((call, i) => <Card key={call.id} {...props} call={call} hasKeys={i === 0} />)}</>;
+}
+
+function Card({ chat, ringing, call, hasKeys }: Props & { call: Incoming; hasKeys: boolean }) {
+  const { names, store } = chat;
+  const r = store.rooms.get(call.room);
+  const group = r && r.members > 2 && chat.titleOf(r);
+  const answer = (): void => {
+    if (isDialogOpen()) dismissDialog(); // it would cover the call's controls
+    ringing.answer(call);
+  };
+  const choices = [
+    { name: "decline", letter: "D", label: words.calling.decline, run: () => void ringing.decline(call) },
+    { name: "answer", letter: "A", label: words.calling.answer, run: answer },
+  ];
+  return (
+    <section class="call-ring" aria-label={`${words.calling.incoming}: ${names.titleOf(call.by)}`} data-testid="call-ring">
+      <div role="alert">
+        <Avatar id={call.by} name={names.nameOf(call.by)} picture={store.people.users.get(call.by)?.avatar} />
+        <div class="who">
+          <strong><bdi>{names.titleOf(call.by)}</bdi></strong>
+          <span class="soft">{group ? words.calling.incomingGroup(group) : words.calling.incoming}</span>
+        </div>
+        {current.value && current.value.status !== "failed" && <p class="hint">{words.calling.leavesOther}</p>}
+        {hasKeys && <span class="hidden keys">{choices.map((c) => `${c.label}: ${keysOf(c.letter)}. `)}</span>}
+      </div>
+      {choices.map(({ name, letter, label, run }) => (
+        // The second half of a double click would meet the next call's button.
+        <button key={name} type="button" name={name} value={letter} data-testid={`call-${name}`} onClick={(e) => e.detail > 1 || run()}>
+          <Icon name="phone" />
+          {label}
+        </button>
+      ))}
+      {hasKeys && choices.map(({ letter }) => <kbd key={letter} class="keys" dir="ltr" aria-hidden="true">{keysOf(letter)}</kbd>)}
+    </section>
+  );
+}
+
+const keysOf = (letter: string): string => (mac ? "⌘⇧" : `${words.keyNames.ctrl}+${words.keyNames.shift}+`) + letter;

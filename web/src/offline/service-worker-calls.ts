@@ -1,0 +1,98 @@
+// Rings with a notification, for a push or for a hidden page. No push says that the ringing is over, because each must
+// show something. So the worker asks the server until it knows, and then replaces the notification quietly.
+
+import type { Call, Message } from "@klatch/client";
+import { base } from "./base-path.ts";
+import type { NotificationData, Ring, RingRequest } from "./build.ts";
+import { ringWords } from "./call-handover.ts";
+import { showInTurn } from "./notification-lock.ts";
+
+const ringFor = 45_000; // as in internal/features/calls
+const interval = 3000; // longer than a node may lag
+const requestTimeout = 2500;
+
+/** "deserted": it should ring, but has no participants. They have left, or this node has not seen them yet. */
+type State = "ringing" | "deserted" | "missed" | "settled" | "unknown";
+
+async function stateOf({ room, message }: NotificationData): Promise<State> {
+  const signal = AbortSignal.timeout(requestTimeout);
+  const get = (path: string): Promise<Response> => fetch(`${base}api/v1/rooms/${room}/${path}`, { cache: "no-store", signal });
+  try {
+    const response = await get("call");
+    if (response.status === 401) return "settled"; // signed out
+    const call = (await response.json()) as Call;
+    if (call.id === message && call.ring) return call.participants.length > 0 ? "ringing" : "deserted";
+    if (call.id === message) return call.missed ? "missed" : "settled";
+    const line = (await (await get(`messages/${message}`)).json()) as Message;
+    const end = (line.data as { klatch?: { ended?: boolean; missed?: boolean } } | undefined)?.klatch;
+    return end?.missed || line.deleted ? "missed" : end?.ended ? "settled" : "unknown";
+  } catch {
+    return "unknown";
+  }
+}
+
+export class Ringer {
+  /** By the line of each call that is being followed: ends the wait for the next request. */
+  private readonly wakers = new Map<string, () => void>();
+
+  constructor(
+    private readonly registration: ServiceWorkerRegistration,
+    private readonly icon: string,
+    private readonly hasFocus: () => Promise<boolean>,
+  ) {}
+
+  /** Shows a push. It asks first, because a push service keeps it for a day while the device is off. */
+  async pushed(ring: Ring): Promise<void> {
+    let state = ring.data.call === "missed" ? "missed" : await stateOf(ring.data);
+    if (state === "unknown" && Date.now() - ring.timestamp > ringFor) state = "missed";
+    const end = state === "missed" || state === "settled" ? state : undefined;
+    await showInTurn(() => this.show(ring, end, { silent: end === "settled" }));
+    // Chromium delivers the next push only after this one's event has ended, so another event does the rest.
+    if (!end) this.registration.active?.postMessage({ kind: "follow ring", ring } satisfies RingRequest);
+  }
+
+  async handle(request: RingRequest): Promise<void> {
+    if (request.kind === "check ring") return this.wakers.get(request.message)?.();
+    if (request.kind !== "ring" && request.kind !== "follow ring") return;
+    const { ring } = request;
+    if (this.wakers.has(ring.data.message)) return; // another tab was first
+    this.wakers.set(ring.data.message, () => undefined);
+    try {
+      if (request.kind === "ring") await showInTurn(() => this.show(ring));
+      await this.follow(ring);
+    } finally {
+      this.wakers.delete(ring.data.message);
+    }
+  }
+
+  async decline({ room, message }: NotificationData): Promise<void> {
+    await fetch(`${base}api/v1/rooms/${room}/call/decline`, { method: "POST" });
+    this.wakers.get(message)?.();
+  }
+
+  /** A notification that the user has closed rings no more, and returns only as a missed call. */
+  private async follow(ring: Ring): Promise<void> {
+    const { message } = ring.data;
+    const isShown = async (): Promise<boolean> => (await this.registration.getNotifications({ tag: message })).length > 0;
+    let state: State = "unknown";
+    for (const deadline = Date.now() + ringFor; state !== "missed" && state !== "settled" && Date.now() <= deadline; ) {
+      await new Promise<void>((wake) => {
+        this.wakers.set(message, wake);
+        setTimeout(wake, interval);
+      });
+      const now = await stateOf(ring.data);
+      state = now === "deserted" && state === "ringing" ? "missed" : now;
+      // A page that has the focus rings by itself.
+      if (state === "ringing" && !(await this.hasFocus())) await showInTurn(async () => (await isShown()) && this.show(ring, undefined, { renotify: true }));
+    }
+    await showInTurn(async () => (state === "missed" || (await isShown())) && this.show(ring, state === "settled" ? state : "missed", { silent: true }));
+  }
+
+  private async show({ title, timestamp, data }: Ring, end?: "missed" | "settled", alert?: { silent?: boolean; renotify?: boolean }): Promise<void> {
+    const words = await ringWords();
+    const actions = [{ action: "answer", title: words.answer }, { action: "decline", title: words.decline }];
+    const content = end ? { body: end === "missed" ? words.missed : words.elsewhere } : { body: words.incoming, actions, requireInteraction: true, vibrate: [400, 200, 400] };
+    const options = { icon: this.icon, tag: data.message, timestamp, data, ...content, ...alert };
+    await this.registration.showNotification(title, options);
+  }
+}
