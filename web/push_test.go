@@ -93,7 +93,7 @@ func TestPush(t *testing.T) {
 		t.Errorf("the page showed %.0f notifications beside the pushed one", own)
 	}
 	ada.comeBack()
-	ada.clickNotification()
+	ada.clickNotification("")
 	ada.Until("see the reply in its thread", "%s", onScreen(rowIn(threadLog, "The hand grinder")))
 	ada.shows()
 
@@ -223,10 +223,10 @@ const listed = `navigator.serviceWorker.ready.then((r) => new Promise((resolve) 
 	navigator.locks.request("klatch notifications", () => { const all = r.getNotifications(); resolve(all); return all }).catch(() => {}) // the worker may take the lock
 }))`
 
-// shows waits until the browser has exactly these notifications.
+// shows waits until the browser has exactly these notifications, in alphabetical order.
 func (p *pushed) shows(want ...string) {
 	p.T.Helper()
-	const list = listed + `.then((all) => all.map((n) => n.title + ": " + n.body))`
+	const list = listed + `.then((all) => all.map((n) => n.title + ": " + n.body).sort())`
 	eventually(p.T, fmt.Sprintf("show the notifications %q", want), func() (any, bool) {
 		got := browsertest.Value[[]string](p.Window, list)
 		return got, slices.Equal(got, want)
@@ -234,11 +234,14 @@ func (p *pushed) shows(want ...string) {
 }
 
 // clickNotification sends the service worker the event of a click. DevTools has no command for
-// a real one, and only a real one may extend the event or focus a window.
-func (p *pushed) clickNotification() {
+// a real one, and only a real one may extend the event or focus a window. button is "" for the notification itself.
+func (p *pushed) clickNotification(button string) {
 	p.T.Helper()
-	p.Worker().Eval(`registration.getNotifications().then(([notification]) => new Promise((done) => {
-		const click = new NotificationEvent("notificationclick", { notification });
+	p.Worker().Eval(`new Promise((resolve) => {
+		navigator.locks.request("klatch notifications", () => registration.getNotifications().then(resolve)).catch(() => {});
+	}).then(([notification]) => new Promise((done) => {
+		const action = notification.actions.find((a) => a.title === ` + quoted(button) + `)?.action;
+		const click = new NotificationEvent("notificationclick", { notification, action });
 		click.waitUntil = (work) => work.then(done, done);
 		dispatchEvent(click);
 	})).then(() => {})`)

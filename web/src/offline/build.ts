@@ -43,5 +43,5 @@ export interface Ring {
   data: NotificationData;
 }
 
-/** Asks the worker to show and follow a call, to follow one that it shows, or to check now whether one still rings. */
-export type RingRequest = { kind: "ring" | "follow ring"; ring: Ring } | { kind: "check ring"; message: string };
+/** Asks the worker to show and follow a call, to follow one that it shows, to check now whether one still rings, or to drop one. */
+export type RingRequest = { kind: "ring" | "follow ring"; ring: Ring } | { kind: "check ring" | "dismiss ring"; message: string };

@@ -5,14 +5,18 @@ import type { Call, Message } from "@klatch/client";
 import { base } from "./base-path.ts";
 import type { NotificationData, Ring, RingRequest } from "./build.ts";
 import { ringWords } from "./call-handover.ts";
-import { showInTurn } from "./notification-lock.ts";
+import { listInTurn, showInTurn } from "./notification-lock.ts";
 
 const ringFor = 45_000; // as in internal/features/calls
 const interval = 3000; // longer than a node may lag
 const requestTimeout = 2500;
 
 /** "deserted": it should ring, but has no participants. They have left, or this node has not seen them yet. */
-type State = "ringing" | "deserted" | "missed" | "settled" | "unknown";
+type State = "ringing" | "deserted" | "unknown" | End;
+type End = "missed" | "settled";
+type Alert = { silent: boolean } | { renotify: true };
+
+const isEnd = (state: State): state is End => state === "missed" || state === "settled";
 
 async function stateOf({ room, message }: NotificationData): Promise<State> {
   const signal = AbortSignal.timeout(requestTimeout);
@@ -43,9 +47,9 @@ export class Ringer {
 
   /** Shows a push. It asks first, because a push service keeps it for a day while the device is off. */
   async pushed(ring: Ring): Promise<void> {
-    let state = ring.data.call === "missed" ? "missed" : await stateOf(ring.data);
+    let state: State = ring.data.call === "missed" ? "missed" : await stateOf(ring.data);
     if (state === "unknown" && Date.now() - ring.timestamp > ringFor) state = "missed";
-    const end = state === "missed" || state === "settled" ? state : undefined;
+    const end = isEnd(state) ? state : undefined;
     await showInTurn(() => this.show(ring, end, { silent: end === "settled" }));
     // Chromium delivers the next push only after this one's event has ended, so another event does the rest.
     if (!end) this.registration.active?.postMessage({ kind: "follow ring", ring } satisfies RingRequest);
@@ -53,6 +57,7 @@ export class Ringer {
 
   async handle(request: RingRequest): Promise<void> {
     if (request.kind === "check ring") return this.wakers.get(request.message)?.();
+    if (request.kind === "dismiss ring") return this.dismiss(request.message);
     if (request.kind !== "ring" && request.kind !== "follow ring") return;
     const { ring } = request;
     if (this.wakers.has(ring.data.message)) return; // another tab was first
@@ -66,29 +71,38 @@ export class Ringer {
   }
 
   async decline({ room, message }: NotificationData): Promise<void> {
-    await fetch(`${base}api/v1/rooms/${room}/call/decline`, { method: "POST" });
-    this.wakers.get(message)?.();
+    await Promise.all([this.dismiss(message), fetch(`${base}api/v1/rooms/${room}/call/decline`, { method: "POST" })]);
+  }
+
+  /** Ends a ring that the user has answered or declined here. It waits for an alert that may just be showing it again. */
+  async dismiss(message: string): Promise<void> {
+    this.wakers.delete(message);
+    await listInTurn(async () => (await this.registration.getNotifications({ tag: message })).forEach((n) => n.close()));
   }
 
   /** A notification that the user has closed rings no more, and returns only as a missed call. */
   private async follow(ring: Ring): Promise<void> {
     const { message } = ring.data;
-    const isShown = async (): Promise<boolean> => (await this.registration.getNotifications({ tag: message })).length > 0;
+    const replace = (end: End | undefined, alert: Alert): Promise<void> =>
+      showInTurn(async () => {
+        const shown = await this.registration.getNotifications({ tag: message });
+        if (this.wakers.has(message) && (shown.length > 0 || end === "missed")) await this.show(ring, end, alert);
+      });
+    const deadline = Date.now() + ringFor;
     let state: State = "unknown";
-    for (const deadline = Date.now() + ringFor; state !== "missed" && state !== "settled" && Date.now() <= deadline; ) {
+    while (this.wakers.has(message) && !isEnd(state) && Date.now() <= deadline) {
       await new Promise<void>((wake) => {
         this.wakers.set(message, wake);
         setTimeout(wake, interval);
       });
       const now = await stateOf(ring.data);
       state = now === "deserted" && state === "ringing" ? "missed" : now;
-      // A page that has the focus rings by itself.
-      if (state === "ringing" && !(await this.hasFocus())) await showInTurn(async () => (await isShown()) && this.show(ring, undefined, { renotify: true }));
+      if (state === "ringing" && !(await this.hasFocus())) await replace(undefined, { renotify: true }); // or the page rings
     }
-    await showInTurn(async () => (state === "missed" || (await isShown())) && this.show(ring, state === "settled" ? state : "missed", { silent: true }));
+    await replace(isEnd(state) ? state : "missed", { silent: true });
   }
 
-  private async show({ title, timestamp, data }: Ring, end?: "missed" | "settled", alert?: { silent?: boolean; renotify?: boolean }): Promise<void> {
+  private async show({ title, timestamp, data }: Ring, end?: End, alert?: Alert): Promise<void> {
     const words = await ringWords();
     const actions = [{ action: "answer", title: words.answer }, { action: "decline", title: words.decline }];
     const content = end ? { body: end === "missed" ? words.missed : words.elsewhere } : { body: words.incoming, actions, requireInteraction: true, vibrate: [400, 200, 400] };

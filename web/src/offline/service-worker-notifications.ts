@@ -59,7 +59,7 @@ export function handleNotifications(icon: string): void {
     e.notification.close();
     if (!data || typeof data === "string") e.waitUntil(open(data ?? ""));
     else if (e.action === "decline") e.waitUntil(ringer.decline(data));
-    else if (e.action === "answer") e.waitUntil(saveAnswer(data.room, data.message).finally(() => open(data.href)));
+    else if (e.action === "answer") e.waitUntil(Promise.all([ringer.dismiss(data.message), saveAnswer(data.room, data.message).finally(() => open(data.href))]));
     else e.waitUntil(open(data.href ?? ""));
   });
 }

@@ -58,7 +58,7 @@ export function InProgress({ line: { room, id } }: { line: Message }) {
     <>
       {` · ${words.calling.inProgress} `}
       {can(room, "react") && !isIn(room) && (
-        <button type="button" class="call-join" aria-label={words.calling.join} onClick={() => void join(chat, room)}>
+        <button type="button" class="call-join" aria-label={words.calling.join} onClick={() => join(chat, room)}>
           {words.join}
         </button>
       )}

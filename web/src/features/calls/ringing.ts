@@ -10,7 +10,7 @@ import { errorText } from "../../state/error-text.ts";
 import { notifying } from "../../state/preferences.ts";
 import { goTo, messageHref, roomHref } from "../../state/route.ts";
 import { isolated } from "../../text/isolate.ts";
-import { closeWhere, show } from "../notifications/shown.ts";
+import { show } from "../notifications/shown.ts";
 import { isEnabled, isPushed } from "../notifications/subscription.ts";
 import { allCalls, callIn, type CallChanged } from "./calls.ts";
 import { isIn } from "./presence.tsx";
@@ -47,19 +47,23 @@ export class Ringing {
   }
 
   answer({ room }: CallChanged): void {
-    void join(this.chat, room);
+    join(this.chat, room);
     if (!location.hash.startsWith(roomHref(room))) goTo(roomHref(room));
   }
 
   async decline({ room, id }: Incoming): Promise<void> {
-    this.silence(id);
+    this.dismiss(id);
     this.markSeen(room, id);
     await this.chat.client.api.request("POST", `/rooms/${room}/call/decline`).catch((e: unknown) => this.chat.report(errorText(e)));
   }
 
   private silence(id: string): void {
     this.silenced.value = [...this.silenced.peek(), id].slice(-maxSilenced);
-    if (isEnabled()) closeWhere(({ message }) => message === id).catch(failed);
+  }
+
+  private dismiss(id: string): void {
+    askWorker({ kind: "dismiss ring", message: id }).catch(failed);
+    this.silence(id);
   }
 
   private changed(calls: readonly Incoming[]): void {
@@ -91,7 +95,7 @@ export class Ringing {
       const room = current.value?.room ?? "";
       const { id, by } = callIn(chat, room) ?? {};
       if (!id || id === seen || by === chat.store.myId || !isIn(room) || !chat.store.rooms.get(room)?.direct) return;
-      if (!this.silenced.peek().includes(id)) this.silence(id);
+      if (!this.silenced.peek().includes(id)) this.dismiss(id);
       void [chat.reading.value, chat.rooms.open.value === room && chat.store.timeline(room).rows.value]; // they may be loading
       if (untracked(() => this.markSeen(room, id))) seen = id;
     });

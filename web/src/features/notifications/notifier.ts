@@ -133,8 +133,8 @@ export class Notifier {
     const { phase, store } = this.chat;
     const r = store.rooms.peek(room);
     if (phase.peek() === "out") return true;
-    if (!r?.role) return store.connection.peek() === "online";
     if (announced.get(room)?.ring && announced.get(room)?.id === message) return false;
+    if (!r?.role) return store.connection.peek() === "online";
     if (this.unseenEnds.has(message) && r.last_read <= message) return false;
     if (this.chat.reading.peek()?.hasSeen(timelineKey(room, threadOnly ? thread : ""), message)) return true;
     return (!threadOnly && r.last_read >= message) || (thread !== undefined && isReplyRead(this.activity, thread, message));
