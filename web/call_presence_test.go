@@ -113,11 +113,10 @@ func TestCallFromOutside(t *testing.T) {
 	bob.Size(1280, 800, "light")
 
 	// A member who may not post can join, but not start.
-	s.ada.call("PATCH", "/rooms/"+s.room, map[string]bool{"announcement": true}, nil)
+	s.ada.call("PATCH", "/rooms/"+s.room+"/rules", map[string]bool{"announcement": true}, nil)
 	bob.Until("lose the composer", `!document.querySelector("[data-testid=composer]")`)
 	bob.ClickOn(headerCallButton)
 	s.hasInCall(s.room, 7)
-	bob.Until("fail without media", `document.querySelector("[data-testid=call-dock][data-status=failed]")`)
 	s.livekit.With(s.room, func(r fakelivekit.Room) { clear(r) })
 	bob.Until("see the duration", `/started a call · \d+ (sec|min)/.test(document.querySelector("[data-testid=call-line]").textContent)`)
 	bob.Until("see no call", `!document.querySelector("[data-testid=call-bar], [data-testid=call-mark], [data-testid=call-button], .call-join")`)

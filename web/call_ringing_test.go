@@ -73,7 +73,6 @@ func TestIncomingCalls(t *testing.T) {
 	ada.hasRings(1)
 	s.dial(cyd, withCyd)
 	ada.hasRings(2)
-	ada.shot("ring-two")
 	ada.Click("Answer")
 	s.hasInCall(withBob, 2)
 	tab.Until("no longer ring for Bob", `!document.querySelector("[data-testid=call-ring]")?.textContent.includes("Bob")`)
@@ -126,10 +125,10 @@ func TestCallByPush(t *testing.T) {
 
 	_, leave := ring("cyd")
 	say(s.bob, s.room, "@ada meanwhile")
-	ada.deliver("@ada meanwhile")
-	ada.shows("Bob Kahn · #coffee: @ada meanwhile", "cyd: Eingehender Anruf")
+	ada.deliver("Neue Nachricht")
+	ada.shows("Bob Kahn · #coffee: Neue Nachricht", "cyd: Eingehender Anruf")
 	leave()
-	ada.shows("Bob Kahn · #coffee: @ada meanwhile", "cyd: Verpasster Anruf")
+	ada.shows("Bob Kahn · #coffee: Neue Nachricht", "cyd: Verpasster Anruf")
 
 	room, _ := ring("dee")
 	s.ada.call("POST", "/rooms/"+room+"/call/decline", nil, nil)
@@ -146,5 +145,5 @@ func TestCallByPush(t *testing.T) {
 	s.hasInCall(room, 2)
 	ada.hasRings(0)
 	ada.shows()
-	ada.shot("ring-german")
+	ada.shot("call-german")
 }

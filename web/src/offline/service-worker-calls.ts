@@ -89,7 +89,7 @@ export class Ringer {
         if (this.wakers.has(message) && (shown.length > 0 || end === "missed")) await this.show(ring, end, alert);
       });
     const deadline = Date.now() + ringFor;
-    let state: State = "unknown";
+    let state = "unknown" as State;
     while (this.wakers.has(message) && !isEnd(state) && Date.now() <= deadline) {
       await new Promise<void>((wake) => {
         this.wakers.set(message, wake);

@@ -38,9 +38,10 @@ export function CallHeader({ room: r }: { room: Room }) {
   return (
     <div class={call ? "call-bar ongoing" : "call-bar"} data-testid={call && "call-bar"}>
       {call && (
-        <button key="who" type="button" class="call-who" title={who} aria-label={who} aria-haspopup="dialog" onClick={(e) => openDialog(<WhoIsIn room={r.id} anchor={e.currentTarget} />)}>
+        <button key="who" type="button" class="call-who" title={who} aria-haspopup="dialog" onClick={(e) => openDialog(<WhoIsIn room={r.id} anchor={e.currentTarget} />)}>
           <Faces call={call} />
-          <span class="title">{namesIn(chat, call)}</span>
+          <span class="title" aria-hidden="true">{namesIn(chat, call)}</span>
+          <span class="hidden">{who}</span>
         </button>
       )}
       {(!call || can(r.id, "react")) && (

@@ -55,13 +55,13 @@ export function InProgress({ line: { room, id } }: { line: Message }) {
   const chat = useChat();
   if (callIn(chat, room)?.id !== id) return null;
   return (
-    <>
-      {` · ${words.calling.inProgress} `}
+    <span class="call-progress">
+      {`· ${words.calling.inProgress} `}
       {can(room, "react") && !isIn(room) && (
         <button type="button" class="call-join" aria-label={words.calling.join} onClick={() => join(chat, room)}>
           {words.join}
         </button>
       )}
-    </>
+    </span>
   );
 }

@@ -5,6 +5,7 @@ import { words } from "../../i18n/lazy-words.ts";
 import type { BaseChat } from "../../state/base-chat.ts";
 import { useChat } from "../../state/context.ts";
 import { isolated } from "../../text/isolate.ts";
+import { clockTime } from "../../text/time.ts";
 import { Icon } from "../../ui/lazy-icon.tsx";
 import { callSlots } from "../calls/slot.ts";
 
@@ -14,8 +15,10 @@ function duration(seconds: number): string {
   return Object.entries(parts).filter(([, n]) => n >= 1).map(([unit, n]) => Math.floor(n).toLocaleString(words.lang, { style: "unit", unit })).join(" ");
 }
 
+const outcomeOf = (m: Message) => (m.data as { klatch?: { missed?: boolean; seconds?: number } } | undefined)?.klatch ?? {};
+
 function callText(m: Message, caller: string, own: boolean): string {
-  const { missed, seconds = 0 } = (m.data as { klatch?: { missed?: boolean; seconds?: number } } | undefined)?.klatch ?? {};
+  const { missed, seconds = 0 } = outcomeOf(m);
   if (missed && !own) return words.calling.missedFrom(caller);
   const start = own ? words.calling.youStarted : words.calling.started(caller);
   const end = missed ? words.calling.noAnswer : duration(seconds);
@@ -47,6 +50,7 @@ export function EventText({ lines }: { lines: readonly Message[] }) {
       <Icon name={call ? "phone" : "users"} />
       <span data-testid={call && "call-line"}>
         {eventText(useChat(), lines)}
+        {call && (outcomeOf(call).missed ? ` · ${clockTime(call.at)}` : " ")}
         {!import.meta.env.WIDGET && call && callSlots.value?.line(call)}
       </span>
     </>
