@@ -64,6 +64,10 @@
 //   - all-hands: all open the large room within 30 s, half react within 15 s, half vote within 30 s. Every
 //     page's totals must be right 2 s later, or 10 s where it refetches polls
 //
+// With --calls, 80 people are in a call of the large room, and four in each other call. They signal through
+// the nodes to a fake LiveKit, without media. Each leaves for some seconds within five minutes, and connects
+// again after a restart. In the end every page must show the right numbers. No call starts during a phase.
+//
 // A run also fails if a phase's p99 of acks, reads or deliveries exceeds 100 ms, a request fails, a message is
 // lost or duplicated, or a node exceeds 1 GiB. A page acts and counts once its opening, replay and first reads
 // are complete; until then its share of the mix is skipped. Openings and posts to everybody are reported
