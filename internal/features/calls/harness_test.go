@@ -80,7 +80,11 @@ func (w *world) addNode(t *testing.T) *node {
 	n.OnStop(n.api.Close)
 	n.restart()
 	n.OnStop(func() error { return n.stop() })
-	n.transport = &http.Transport{DialContext: serve(t, n.api).DialContext, DisableKeepAlives: true}
+	front := serve(t, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		r.RemoteAddr = "203.0.113.7:1234"
+		n.api.ServeHTTP(w, r)
+	}))
+	n.transport = &http.Transport{DialContext: front.DialContext, DisableKeepAlives: true}
 	w.nodes = append(w.nodes, n)
 	n.CatchUp(t.Context())
 	return n

@@ -20,6 +20,8 @@ func restriction(user, to string) string {
 func TestRightsApplyToMedia(t *testing.T) {
 	for _, c := range []struct{ name, by, request, want string }{
 		{"ban", "", `POST /admin/bans {"user":"bob"}`, "nothing"},
+		{"address ban", "", `POST /admin/bans {"network":"203.0.113.0/24"}`, "nothing"},
+		{"guest", "", `PATCH /admin/users/bob {"role":"guest"}`, "speak"},
 		{"disabled", "", `PATCH /admin/users/bob {"disabled":true}`, "nothing"},
 		{"deleted account", "", "DELETE /admin/users/bob", "nothing"},
 		{"revoked", "", "DELETE /admin/users/bob/sessions", "nothing"},
@@ -65,6 +67,36 @@ func TestOnlyTheEndedSessionLeaves(t *testing.T) {
 		w.may(w.bob, "speak")
 		w.poll(2)
 		w.may(w.bob, "nothing")
+	})
+}
+
+func TestSessionOfAnotherBackend(t *testing.T) {
+	inWorld(t, func(t *testing.T, w *world) {
+		token, err := w.Vouch(core.ExternalUser{Username: "dan"})
+		w.Must(err)
+		dan := person{w.Identify(token), token}
+		w.do(dan, "POST /rooms/tea/join")
+		w.join(w.tea, dan)
+		w.poll(300)
+		w.may(dan, "speak")
+		w.do(operator, "DELETE /admin/users/dan/sessions")
+		w.poll(2)
+		w.may(dan, "nothing")
+	})
+}
+
+func TestTokensAndGuestsStayInTheirRooms(t *testing.T) {
+	inWorld(t, func(t *testing.T, w *world) {
+		other := w.AddRoom("other", w.ann.Identity)
+		w.do(operator, `PATCH /admin/users/bob {"role":"guest"}`)
+		limited := func(scope core.TokenScope) person {
+			return person{token: w.SignToken(core.Claims{ID: w.TokenID(), Use: core.UseSession, User: w.ann.User, Expires: time.Now().Add(time.Hour), Scope: &scope})}
+		}
+		for name, who := range map[string]person{"guest": w.bob, "read-only": limited(core.TokenScope{ReadOnly: true}), "room": limited(core.TokenScope{Rooms: []core.ID{w.tea}})} {
+			if own, err := w.tryJoin(who, w.tea), w.tryJoin(who, other); (own != nil) != (name == "read-only") || !strings.Contains(fmt.Sprint(err), "403") {
+				t.Errorf("%s: %v in their room, and %v in another", name, own, err)
+			}
+		}
 	})
 }
 
