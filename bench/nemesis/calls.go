@@ -21,7 +21,7 @@ type conference struct {
 func (f *fleet) serveLiveKit() error {
 	f.livekit = &fakelivekit.Server{}
 	f.livekitServer.Handler = f.livekit
-	listeners, err := f.network.(sharedPort).listenOnAll(len(f.nodes))
+	listeners, err := f.network.(sharedPort).listenOnAll(len(f.nodes), 7880)
 	for _, l := range listeners {
 		go func() { _ = f.livekitServer.Serve(l) }() // until the fleet closes
 	}
@@ -29,7 +29,7 @@ func (f *fleet) serveLiveKit() error {
 		return err
 	}
 	for _, n := range f.nodes {
-		n.args = append(n.args, "--livekit-url", "http://"+listeners[0].Addr().String(), "--livekit-secret", fakelivekit.Secret)
+		n.env = append(n.env, "KLATCH_LIVEKIT_URL=http://"+listeners[0].Addr().String(), "KLATCH_LIVEKIT_SECRET="+fakelivekit.Secret)
 	}
 	return nil
 }

@@ -96,10 +96,10 @@ func (n *netns) listen(site int) (l net.Listener, err error) {
 	return l, err
 }
 
-func (n *netns) listenOnAll(sites int) (all []net.Listener, _ error) {
+func (n *netns) listenOnAll(sites, port int) (all []net.Listener, _ error) {
 	for _, s := range n.spaces[:sites] {
 		var l net.Listener
-		if err := s.visit(func() (err error) { l, err = net.Listen("tcp", "127.0.0.1:8090"); return err }); err != nil {
+		if err := s.visit(func() (err error) { l, err = net.Listen("tcp", fmt.Sprint("127.0.0.1:", port)); return err }); err != nil {
 			return all, err
 		}
 		all = append(all, l)

@@ -151,7 +151,7 @@ func (p *proxy) route(from, to int, addr string) (string, error) {
 
 func (p *proxy) listen(int) (net.Listener, error) { return net.Listen("tcp", "127.0.0.1:0") }
 
-func (p *proxy) listenOnAll(int) ([]net.Listener, error) {
+func (p *proxy) listenOnAll(_, _ int) ([]net.Listener, error) {
 	l, err := p.listen(0)
 	if err != nil {
 		return nil, err

@@ -56,7 +56,7 @@ func hasFlag(binary, command, flag string) bool {
 // open starts the receiver, and adds a webhook for all public rooms.
 func (r *receiver) open(ctx context.Context, f *fleet) error {
 	r.server, r.seen = &http.Server{Handler: r}, map[string]bool{}
-	listeners, err := f.network.(sharedPort).listenOnAll(len(f.nodes))
+	listeners, err := f.network.(sharedPort).listenOnAll(len(f.nodes), 8090)
 	if len(listeners) > 0 {
 		r.push = pushservice.New("http://"+listeners[0].Addr().String(), r.rec.unnotified)
 	}
@@ -82,8 +82,8 @@ func (r *receiver) open(ctx context.Context, f *fleet) error {
 
 // sharedPort is what the receiver needs from a [Network].
 type sharedPort interface {
-	// listenOnAll opens one address for the first sites. No rule applies to it.
-	listenOnAll(sites int) ([]net.Listener, error)
+	// listenOnAll opens one address for the first sites, with this port if they have their own. No rule applies to it.
+	listenOnAll(sites, port int) ([]net.Listener, error)
 }
 
 func (r *receiver) ServeHTTP(w http.ResponseWriter, request *http.Request) {
