@@ -124,6 +124,9 @@ func TestAdministration(t *testing.T) {
 	ada.Until("see its own connection", `Number(document.querySelector("[data-testid=plot] .figure").textContent) >= 1`)
 	ada.Eval(`clearInterval(window.post)`)
 	ada.inspect("server")
+	ada.section("Calls")
+	ada.Until("learn how to turn calls on", `document.querySelector("[data-testid=calls-off]").textContent.includes("klatch admin calls config")`)
+	ada.inspect("calls-off")
 	ada.Eval(`{ const real = fetch; window.fetch = (url, init) => {
 		if (!String(url).endsWith("/admin/stats") || !location.hash.includes("bots")) return real(url, init);
 		window.fetch = real;

@@ -28,7 +28,7 @@ func Command() *cli.Command {
 			"   klatch admin import chat.jsonl --data ./new",
 		Subcommands: []*cli.Command{
 			userCommand(), roomCommand(), messageCommand(), declared("invite"), tokenCommand(), banCommand(), providerCommand(), communityCommand(), emojiCommand(),
-			retentionCommand(), declared("audit"), statsCommand(), checkCommand(), eraseCommand(), compactCommand(), backupCommand(), restoreCommand(), exportCommand(), importCommand(),
+			callsCommand(), retentionCommand(), declared("audit"), statsCommand(), checkCommand(), eraseCommand(), compactCommand(), backupCommand(), restoreCommand(), exportCommand(), importCommand(),
 		},
 		Action: terminal.NoSuchSubcommand,
 	}))

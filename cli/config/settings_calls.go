@@ -24,7 +24,7 @@ func setLiveKitURL(c *Config, text string) error {
 
 func setLiveKitSecret(c *Config, text string) error {
 	if c.LiveKitSecret = text; len(text) < minLiveKitSecret {
-		return fmt.Errorf("it needs at least %d characters: make one with openssl rand -hex 32", minLiveKitSecret)
+		return fmt.Errorf("it needs at least %d characters: klatch admin calls config makes one", minLiveKitSecret)
 	}
 	return nil
 }

@@ -54,7 +54,7 @@ func TestUnderPath(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			data, listen := t.TempDir(), freeAddress(t)
-			n, _ := startNode(t, data, tt.flags)
+			n, _ := startNode(t, data, withFakeLiveKit(t, tt.flags))
 			node := strings.TrimSuffix(n.public.url(), "/chat")
 			url := "http://" + listen + "/chat"
 			runBalancer(t, "nginx", tt.config(data, listen, node), oneShot, url)
@@ -64,7 +64,7 @@ func TestUnderPath(t *testing.T) {
 	}
 }
 
-// programsUnderPath connects by the Go client, and opens a session of Socket.IO.
+// programsUnderPath connects by the Go client, joins a call, and opens a session of Socket.IO.
 func programsUnderPath(t *testing.T, n *testNode, host string) {
 	t.Helper()
 	ann, _ := register(t, n, "ann", "")
@@ -73,6 +73,7 @@ func programsUnderPath(t *testing.T, n *testNode, host string) {
 		t.Fatal(err)
 	}
 	c.Close()
+	wantCall(t, oneShot, host+"/chat", ann.Token)
 	resp, err := oneShot.Get(host + "/chat/socket.io/?EIO=4&transport=polling")
 	if err != nil {
 		t.Fatal(err)

@@ -6,6 +6,7 @@ import (
 	"path/filepath"
 	"testing"
 
+	"github.com/klatch-chat/klatch/cli/config"
 	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/testenv"
 )
@@ -31,6 +32,9 @@ func TestProxyOfOneNode(t *testing.T) {
 			t.Parallel() // most of its time it waits for the proxy
 			n := &groupNode{t: t, binary: binary, data: filepath.Join(t.TempDir(), "data"), addr: freeAddress(t), ops: "off", args: []string{"--memory", "32MiB"}}
 			n.environ = []string{"KLATCH_AUTH_JWT_SECRET=" + groupSecret}
+			for name, value := range withFakeLiveKit(t, nil) {
+				n.environ = append(n.environ, config.EnvName(name)+"="+value)
+			}
 			n.start()
 			t.Cleanup(n.end)
 			listen := freeAddress(t)
@@ -41,6 +45,7 @@ func TestProxyOfOneNode(t *testing.T) {
 				url, config = "https://"+listen, sampleConfig(t, c.program, listen, n.url(), cert, key)
 			}
 			runBalancer(t, c.program, config, h, url)
+			wantCall(t, h, url, groupToken(t, "ada", "lobby"))
 
 			status := func(after string) int {
 				r, err := http.NewRequest(http.MethodGet, url+"/api/v1/me", nil)

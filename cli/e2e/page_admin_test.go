@@ -88,7 +88,7 @@ func (s *pageScene) run(line string) string {
 	cmd.Dir, cmd.Env = s.dir, append(os.Environ(), "PATH="+programPath(s.t, os.Getenv("PATH")))
 	out, err := cmd.CombinedOutput()
 	want := 0
-	if strings.Contains(line, " outgoing-webhook test ") { // the page's URL never resolves
+	if strings.Contains(line, " outgoing-webhook test ") || strings.HasSuffix(line, " calls check") { // the page's URL never resolves, and calls are off
 		want = 1
 	}
 	if cmd.ProcessState.ExitCode() != want {
@@ -161,7 +161,8 @@ func TestAdminCommandsAreAlike(t *testing.T) {
 		if want := strings.TrimRight(path+" [flags] "+c.ArgsUsage, " "); c.UsageText != want {
 			t.Errorf("the usage of %s is %q, not %q", path, c.UsageText, want)
 		}
-		if !hasFlag(c, "json") || !hasFlag(c, "data") && path != "klatch admin backup verify" && path != "klatch admin backup abandon" {
+		withoutNode := []string{"klatch admin backup verify", "klatch admin backup abandon", "klatch admin calls config"}
+		if !hasFlag(c, "json") || !hasFlag(c, "data") && !slices.Contains(withoutNode, path) {
 			t.Errorf("%s has not both --data and --json", path)
 		}
 	})

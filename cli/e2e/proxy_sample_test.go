@@ -58,13 +58,13 @@ var proxySamples = map[string]struct {
 
 // TestProxySample runs nginx, Apache and Caddy with the configurations of
 // docs/install.md in front of one node. A client opens a WebSocket by TLS, the node knows that
-// it came by TLS, and a file of 2 MiB passes.
+// it came by TLS, and a file of 2 MiB and a call pass.
 func TestProxySample(t *testing.T) {
 	cert, key, trusted := certificateFiles(t)
 	for program := range proxySamples {
 		t.Run(program, func(t *testing.T) {
 			testenv.Tool(t, program)
-			listen, flags := freeAddress(t), values{}
+			listen, flags := freeAddress(t), withFakeLiveKit(t, nil)
 			if program == "apache2" { // the others say that they use TLS
 				flags["public-url"] = "https://" + listen
 			}
@@ -81,6 +81,7 @@ func TestProxySample(t *testing.T) {
 			c.Close()
 			wantSecureCookies(t, h, "https://"+listen)
 			wantUpload(t, h, "https://"+listen, ann.Token)
+			wantCall(t, h, "https://"+listen, ann.Token)
 		})
 	}
 }

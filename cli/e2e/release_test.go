@@ -50,6 +50,7 @@ func TestRelease(t *testing.T) {
 	version := strings.TrimPrefix(strings.Fields(run("", program, "version"))[1], "v")
 	find(*releaseDir, "klatch-client-"+version+".tgz") // the workflow publishes this name
 
+	find(installed, "usr/lib/systemd/system/klatch-livekit.service")
 	unit, err := os.ReadFile(filepath.Join(installed, "usr/lib/systemd/system/klatch.service"))
 	if err != nil {
 		t.Fatal(err)

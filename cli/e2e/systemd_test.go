@@ -217,18 +217,17 @@ func TestUnits(t *testing.T) {
 		t.Fatal(err)
 	}
 	var units []string
-	for _, name := range []string{"klatch.service", "klatch.socket", "klatch-backup.service", "klatch-backup.timer"} {
+	for _, name := range []string{"klatch.service", "klatch-livekit.service", "klatch.socket", "klatch-backup.service", "klatch-backup.timer"} {
 		text, err := os.ReadFile(filepath.Join("..", "..", "docs", "systemd", name))
 		if err != nil {
 			t.Fatal(err)
 		}
-		text = []byte(strings.ReplaceAll(string(text), "/usr/local/bin/klatch", program))
+		text = []byte(strings.NewReplacer("/usr/local/bin/klatch", program, "/usr/local/bin/livekit-server", program).Replace(string(text)))
 		if err := os.WriteFile(filepath.Join(dir, name), text, 0o600); err != nil {
 			t.Fatal(err)
 		}
 		units = append(units, filepath.Join(dir, name))
 	}
-	service := units[0]
 	out, err := exec.Command(analyze, append([]string{"verify", "--man=no"}, units...)...).CombinedOutput()
 	for line := range strings.Lines(string(out)) {
 		if strings.Contains(line, "klatch") { // others complain of this machine's units
@@ -239,8 +238,10 @@ func TestUnits(t *testing.T) {
 		t.Errorf("verify: %v\n%s", err, out)
 	}
 	const most = 20 // tenths of the exposure that is told as OK
-	out, err = exec.Command(analyze, "security", "--offline=true", fmt.Sprint("--threshold=", most), "--no-pager", service).CombinedOutput()
-	if err != nil {
-		t.Errorf("exposed by more than %d.%d: %v\n%s", most/10, most%10, err, out)
+	for _, service := range units[:2] {
+		out, err = exec.Command(analyze, "security", "--offline=true", fmt.Sprint("--threshold=", most), "--no-pager", service).CombinedOutput()
+		if err != nil {
+			t.Errorf("exposed by more than %d.%d: %v\n%s", most/10, most%10, err, out)
+		}
 	}
 }

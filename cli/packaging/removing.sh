@@ -7,4 +7,4 @@ remove | 0) ;;
 *) exit 0 ;;
 esac
 [ -d /run/systemd/system ] || exit 0
-systemctl disable --now klatch.service klatch.socket klatch-backup.timer || true
+systemctl disable --now klatch.service klatch.socket klatch-backup.timer klatch-livekit.service || true

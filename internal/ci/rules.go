@@ -48,6 +48,7 @@ var rules = []rule{
 	{paths: "web/client/ web/src/widget/ docs/examples/shop/ docs/apps.md docs/widget.md", dir: e2e, tests: "Shop|JWTApp"},
 	{paths: "web/client/ web/src/widget/ docs/examples/desk/", dir: e2e, tests: "Desk"},
 	{paths: "docs/deploy/ Dockerfile cli/packaging/ .ci/setup", dir: "cli/e2e/deploy"},
+	{paths: "docs/calls.md", dir: "cli/e2e/deploy"},
 	{paths: "docs/systemd/", dir: e2e, tests: "Units"},
 	{paths: "cli/testdata/lb/ docs/install.md", dir: e2e, tests: "Balancer|Behind|Proxy|Apache|ACME|UnderPath"},
 	{paths: "cli/e2e/testdata/script/", dir: e2e, tests: transcripts},

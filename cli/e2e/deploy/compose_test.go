@@ -22,10 +22,13 @@ type service struct {
 	Command     []string
 	Environment map[string]string
 	Volumes     []struct{ Type, Source, Target string }
-	Ports       []struct{ Target int }
-	ReadOnly    bool     `json:"read_only"`
-	CapDrop     []string `json:"cap_drop"`
-	Grace       string   `json:"stop_grace_period"`
+	Ports       []struct {
+		Target   int
+		Protocol string
+	}
+	ReadOnly bool     `json:"read_only"`
+	CapDrop  []string `json:"cap_drop"`
+	Grace    string   `json:"stop_grace_period"`
 }
 
 func composeConfig(t *testing.T, setup string, env ...string) *exec.Cmd {

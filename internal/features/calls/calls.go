@@ -29,6 +29,10 @@ var Feature = feature.Feature{
 	}, {
 		ID: "createMeetingLink", Access: feature.RoomWrite, Summary: "Make a new link to the operator's meeting service, to post in the room",
 		Method: "POST", Path: "/rooms/{room}/meeting", Signs: true, Errors: feature.Conflict, Handler: feature.Handle(newMeeting),
+	}, {
+		ID: "adminCheckCalls", Access: feature.Admin, Summary: "Check this node's LiveKit, and name each problem with its remedy",
+		Method: "POST", Path: "/admin/calls/check", Signs: true, AuditAs: "-", Handler: feature.Handle(checkCalls), Command: "check",
+		Help: "Exits with 1 if a check fails. Only the test call in the page can check UDP, and firewalls in front of the machine.",
 	}},
 	Tunnels: []feature.Tunnel{
 		{Path: "/rooms/{room}/call" + signalPath, Access: feature.RoomWrite, Serve: join},
@@ -47,19 +51,21 @@ type Config struct {
 	MeetingURL  string // with {id}
 
 	// Tests replace the network, and the timer of polls.
-	Dial  func(ctx context.Context, network, address string) (net.Conn, error)
-	Ticks <-chan time.Time
+	Dial      func(ctx context.Context, network, address string) (net.Conn, error)
+	Ticks     <-chan time.Time
+	PublicURL string // for the check; may be empty
 }
 
 // service connects one node to LiveKit.
 type service struct {
-	engine  *core.Engine
-	livekit *livekit
-	tickets sealer
-	rings   *ratelimit.Limiter[ringPair]
-	ctx     context.Context // ends when the service stops
-	cancel  context.CancelFunc
-	running sync.WaitGroup
+	engine    *core.Engine
+	livekit   *livekit
+	publicURL string
+	tickets   sealer
+	rings     *ratelimit.Limiter[ringPair]
+	ctx       context.Context // ends when the service stops
+	cancel    context.CancelFunc
+	running   sync.WaitGroup
 
 	// The goroutine that polls owns these.
 	failures int       // of polls, in a row
@@ -104,7 +110,7 @@ func newService(e *core.Engine, config Config) (*service, error) {
 	}
 	s := &service{
 		engine: e, livekit: newLiveKit(config), tickets: tickets, rings: ratelimit.NewLimiter[ringPair](ringRate, e.Now),
-		backAt: e.Now(), shown: map[core.ID]core.LiveState{},
+		publicURL: config.PublicURL, backAt: e.Now(), shown: map[core.ID]core.LiveState{},
 		rooms: map[core.ID]presence{}, hurried: map[core.ID]time.Time{}, sockets: map[core.ID]int{},
 	}
 	s.ctx, s.cancel = context.WithCancel(context.Background())

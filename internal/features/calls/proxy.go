@@ -62,10 +62,11 @@ type seat struct {
 	prefix string
 }
 
-// roomName gives each test call a room of its own, which polls ignore.
+// roomName gives each test call a room of its own, which polls ignore. The page makes several at once, and
+// after a failure LiveKit would offer only TCP in the same room.
 func (at *seat) roomName() string {
 	if at.room.IsZero() {
-		return at.prefix + "test-" + at.Session.User.String()
+		return at.prefix + "test-" + rand.Text()
 	}
 	return at.prefix + at.room.String()
 }

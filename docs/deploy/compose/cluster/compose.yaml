@@ -17,6 +17,9 @@ x-node: &node
   environment:
     KLATCH_CLUSTER_KEY: ${KLATCH_CLUSTER_KEY:?write it into .env, from docker run --rm klatch cluster key}
     KLATCH_PUBLIC_URL: ${KLATCH_PUBLIC_URL:-}
+    KLATCH_LIVEKIT_URL: ${KLATCH_LIVEKIT_URL:-}
+    KLATCH_LIVEKIT_SECRET: ${KLATCH_LIVEKIT_SECRET:-}
+    KLATCH_MEETING_URL: ${KLATCH_MEETING_URL:-}
     # Docker's address pools. The nodes publish no port, and HAProxy replaces X-Forwarded-For.
     KLATCH_TRUSTED_PROXIES: 10.0.0.0/8,172.16.0.0/12,192.168.0.0/16
   stop_grace_period: 20s # draining takes up to ten seconds
@@ -48,6 +51,19 @@ services:
       test: [CMD, wget, -q, -O, /dev/null, "http://127.0.0.1:8080/readyz"]
       interval: 5s
       start_period: 60s
+
+  # Only for calls: see docs/calls.md.
+  livekit:
+    <<: *hardened
+    profiles: [calls]
+    image: livekit/livekit-server:v1.13.4
+    user: "65534:65534"
+    ports: # never publish 7880: there, removed users could return to a call
+      - "7881:7881"
+      - "7882:7882/udp"
+    environment:
+      LIVEKIT_CONFIG: ${LIVEKIT_CONFIG:-}
+    stop_grace_period: 2s # it would wait until all calls have ended; pages rejoin
 
 volumes:
   data1:

@@ -17,6 +17,7 @@ import styles from "./admin.css?url";
 import { Audit } from "./audit.tsx";
 import { Bans } from "./bans.tsx";
 import { Bots } from "./bots.tsx";
+import { Calls } from "./calls.tsx";
 import { Emoji } from "./emoji.tsx";
 import { Glyph } from "./glyph.tsx";
 import { Groups } from "./groups.tsx";
@@ -45,6 +46,7 @@ const sections: Record<Section, FunctionComponent<{ open: string }>> = {
   bans: Bans,
   bots: Bots,
   webhooks: Webhooks,
+  calls: Calls,
   emoji: Emoji,
   retention: Retention,
   audit: Audit,
