@@ -22,5 +22,8 @@ func (w *costWorld) callRows() []costRow {
 		row("declineCall", "POST", "/call/decline", nil, http.StatusNoContent),
 		row("restrictInCall", "PUT", "/call/restrictions/ann", costBody{"restriction": "muted"}, http.StatusNoContent),
 		row("createMeetingLink", "POST", "/meeting", nil, http.StatusOK),
+		{op: "adminCheckCalls", ask: func(*costNode, int) costCall {
+			return costCall{method: "POST", path: "/admin/calls/check", token: w.token["root"]}
+		}},
 	}
 }

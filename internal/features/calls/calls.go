@@ -49,11 +49,11 @@ var Feature = feature.Feature{
 type Config struct {
 	URL, Secret string // of LiveKit
 	MeetingURL  string // with {id}
+	PublicURL   string // for the check; may be empty
 
 	// Tests replace the network, and the timer of polls.
-	Dial      func(ctx context.Context, network, address string) (net.Conn, error)
-	Ticks     <-chan time.Time
-	PublicURL string // for the check; may be empty
+	Dial  func(ctx context.Context, network, address string) (net.Conn, error)
+	Ticks <-chan time.Time
 }
 
 // service connects one node to LiveKit.

@@ -417,6 +417,23 @@ export interface Call {
   ring?: boolean;
 }
 
+/** What one node has found out about its LiveKit. It omits the checks that a failure prevents */
+export interface CallCheck {
+  findings: CallFinding[];
+}
+
+/** The result of one check */
+export interface CallFinding {
+  check: "livekit" | "clock" | "secret" | "joining" | "address" | "tcp" | "https";
+  status: "ok" | "warning" | "failed";
+  /** A code, such as off or wrong_secret */
+  problem?: string;
+  /** The problem and its remedy, in English */
+  remedy?: string;
+  /** What was checked or found, such as an address */
+  value?: string;
+}
+
 /** A user in a call */
 export interface CallParticipant {
   user: User;
