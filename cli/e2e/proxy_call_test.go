@@ -34,7 +34,7 @@ func (w withOffer) RoundTrip(r *http.Request) (*http.Response, error) {
 func wantCall(t *testing.T, h *http.Client, url, token string) {
 	t.Helper()
 	var room struct{ ID string }
-	mustSucceed(t, client.REST{URL: url, Token: token, HTTP: h}.Do(t.Context(), http.MethodPost, "/rooms", values{"name": "call", "visibility": "private"}, &room))
+	mustSucceed(t, client.REST{URL: url, Token: token, HTTP: h}.Do(t.Context(), http.MethodPost, "/rooms", values{"name": "call"}, &room))
 	conn, err := fakelivekit.Join(t.Context(), withOffer{h.Transport}, url, token, room.ID)
 	mustSucceed(t, err)
 	defer conn.Close()

@@ -46,7 +46,7 @@ func TestWalk(t *testing.T) {
 	walkCards(ann.postPoll(room), admin)
 	walkAnimation(t, n, room, ann)
 	walkBots(t, n, admin, ann)
-	walkCalls(t, n, ann, bob)
+	walkCalls(t, n, admin, ann, bob)
 	walkRetention(t, n, room, admin)
 	admin.do("DELETE", "/admin/bans?user=mallory", nil).want(204)
 	walkCommunity(t, n, admin, ann)
@@ -136,7 +136,7 @@ func walkBots(t *testing.T, n *node, admin, ann caller) {
 	ann.do("DELETE", "/rooms/orders", nil).want(204)
 }
 
-func walkCalls(t *testing.T, n *node, ann, bob caller) {
+func walkCalls(t *testing.T, n *node, admin, ann, bob caller) {
 	e, room := (*core.Engine)(n.engine), ann.room("standup", false).ID
 	ann.do("GET", "/rooms/standup/call", nil).refused(409, engine.CodeConflict)
 	ann.do("POST", "/rooms/standup/meeting", nil).refused(409, engine.CodeConflict)
@@ -147,6 +147,7 @@ func walkCalls(t *testing.T, n *node, ann, bob caller) {
 	ann.do("GET", "/rooms/standup/call", nil).want(200)
 	bob.do("POST", "/rooms/standup/call/decline", nil).want(204)
 	ann.do("POST", "/rooms/standup/meeting", nil).want(200)
+	admin.do("POST", "/admin/calls/check", nil).want(200)
 	ann.do("DELETE", "/rooms/standup", nil).want(204)
 }
 

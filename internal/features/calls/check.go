@@ -28,6 +28,7 @@ const (
 )
 
 func checkCalls(ctx context.Context, c *feature.Call, _ feature.None) (out CallCheck, _ error) {
+	c.Receipt.Position = c.Engine.Position()
 	s, err := serviceOf(c.Engine)
 	if err != nil {
 		out.fail("livekit", "", "off")
