@@ -3,6 +3,7 @@ import { en as adminEnglish } from "../../src/i18n/admin/en.ts";
 import type { Words } from "../../src/i18n/catalogue.ts";
 import { enLazy } from "../../src/i18n/en-lazy.ts";
 import { en } from "../../src/i18n/en.ts";
+import { en as callEnglish } from "../../src/i18n/in-call/en.ts";
 import { languageIn } from "../../src/i18n/words.ts";
 import { sources } from "./sources.ts";
 
@@ -50,6 +51,13 @@ test.each(others)("%s has all words of the administration area", async (language
   const { loadAdminWords, words } = await import("../../src/i18n/admin/words.ts");
   await loadAdminWords();
   expect(faults(adminEnglish, words, "")).toEqual([]);
+});
+
+test.each(others)("%s has all words of a call", async (language) => {
+  await wordsOf(language);
+  const { loadCallWords, words } = await import("../../src/i18n/in-call/words.ts");
+  await loadCallWords();
+  expect(faults(callEnglish, words, "")).toEqual([]);
 });
 
 /** What is missing, of another kind, or the same in both languages though it has several words. */

@@ -73,6 +73,7 @@ export const words: CallWords = {
     insecure: "Browser erlauben den Zugriff nur über HTTPS. Bitte einen Administrator um eine Adresse mit https://.",
     unpublished: "Das Senden an den Anrufserver ist fehlgeschlagen. Versuche es erneut.",
   },
+  perhapsPolicy: "Hilft das nicht, bitte einen Administrator, die Permissions-Policy des Proxys zu prüfen.",
   causes: {
     forbidden: "Du hast keinen Zugang zu den Anrufen dieses Raums. Falls das ein Irrtum ist, wende dich an die Moderation.",
     archived: "Dieser Raum ist archiviert und hat keine Anrufe. Nutze einen anderen Raum.",

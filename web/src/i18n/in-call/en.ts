@@ -71,6 +71,7 @@ export const en = {
     insecure: "Browsers allow access only over HTTPS. Ask an administrator for an https:// address.",
     unpublished: "Sending to the call server failed. Try again.",
   },
+  perhapsPolicy: "If that doesn’t help, ask an administrator to check the proxy’s Permissions-Policy.",
   causes: {
     forbidden: "You don’t have access to this room’s calls. If that’s a mistake, ask a moderator.",
     archived: "This room is archived, so it has no calls. Use another room.",

@@ -73,6 +73,7 @@ export const words: CallWords = {
     insecure: "Los navegadores solo permiten el acceso por HTTPS. Pide a un administrador una dirección https://.",
     unpublished: "Ha fallado el envío al servidor de llamadas. Reinténtalo.",
   },
+  perhapsPolicy: "Si no funciona, pide a un administrador que revise la Permissions-Policy del proxy.",
   causes: {
     forbidden: "No tienes acceso a las llamadas de esta sala. Si es un error, habla con un moderador.",
     archived: "Esta sala está archivada y no admite llamadas. Usa otra sala.",

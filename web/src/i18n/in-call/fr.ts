@@ -73,6 +73,7 @@ export const words: CallWords = {
     insecure: "Les navigateurs n’autorisent l’accès qu’en HTTPS. Demandez une adresse en https:// à un administrateur.",
     unpublished: "L’envoi au serveur d’appels a échoué. Réessayez.",
   },
+  perhapsPolicy: "Sinon, demandez à un administrateur de vérifier la Permissions-Policy du proxy.",
   causes: {
     forbidden: "Vous n’avez pas accès aux appels de ce salon. Si c’est une erreur, contactez la modération.",
     archived: "Ce salon est archivé et n’a plus d’appels. Utilisez un autre salon.",

@@ -17,6 +17,7 @@ export type Status = "connecting" | "connected" | "reconnecting" | "failed";
 const manyPeers = 8; // the next one joins muted
 const mediaTimeout = 15_000;
 const reconnectTimeout = 30 * 60_000;
+const longSleep = 5 * 60_000; // a hidden tab's timers still run each minute
 const removalWindow = 60_000; // a second removal within this time is final
 
 /** A rejoin outlasts these. After a new password, the session's cookie may be a moment late. */
@@ -49,6 +50,8 @@ export class CallConnection {
   private refreshing = false;
   private removedAt = -Infinity;
   private lostAt = 0;
+  private awakeAt = Date.now();
+  private readonly watchdog = setInterval(() => this.checkTimeouts(), 1000);
   private readonly viewed = new Set<string>();
   private readonly stopFollowing: () => void;
 
@@ -66,12 +69,13 @@ export class CallConnection {
   }
 
   /** Connects before it asks for the microphone, so that a user who denies it can listen. */
-  async start(muted: boolean): Promise<void> {
+  async start(muted: boolean, notBefore?: Promise<void>): Promise<void> {
     const { microphone } = this.capture.turnedOn;
     microphone.value = !muted && !pushToTalk.peek();
     const livekit = await import("livekit-client").catch(() => undefined);
     if (!livekit?.isBrowserSupported()) return this.endWith(livekit ? "unsupported" : "script");
     livekit.setLogLevel("silent"); // it logs each retry as an error
+    await notBefore;
     const cause = await this.attempt(livekit);
     if (cause) return this.endWith(cause);
     if (this.closed || !this.maySpeak.peek()) return;
@@ -119,6 +123,7 @@ export class CallConnection {
   close(): void {
     this.isOver.value = true;
     this.stopFollowing();
+    clearInterval(this.watchdog);
     document.removeEventListener("visibilitychange", this.refreshSoon);
     this.unlink();
     this.capture.releaseAll();
@@ -168,7 +173,7 @@ export class CallConnection {
       dynacast: true,
       stopLocalTrackOnUnpublish: false,
       disconnectOnPageLeave: false, // it would not wait for the answer to beforeunload
-      reconnectPolicy: { nextRetryDelayInMs: ({ retryCount, elapsedMs }) => (elapsedMs < reconnectTimeout + mediaTimeout ? retryDelay(retryCount) : null) },
+      reconnectPolicy: { nextRetryDelayInMs: ({ retryCount }) => retryDelay(retryCount) },
     });
     for (const event of changes) room.on(event, this.refreshSoon);
     room.on("participantDisconnected", (_, reason) => (this.deserted.value = reason === livekit.DisconnectReason.CLIENT_INITIATED && room.remoteParticipants.size === 0));
@@ -185,13 +190,19 @@ export class CallConnection {
       if (Date.now() - this.removedAt < removalWindow) return this.endWith((await this.askRefusal()) ?? "lost");
       this.removedAt = Date.now();
     }
-    for (let attempt = 1; !this.closed && Date.now() - this.lostAt < reconnectTimeout; attempt++) {
+    for (let attempt = 1; !this.closed; attempt++) {
       const cause = await this.attempt(livekit);
       if (!cause) return;
       if (!temporary.includes(cause)) return this.endWith(cause);
       await new Promise((resolve) => setTimeout(resolve, retryDelay(attempt)));
     }
-    this.endWith("lost");
+  }
+
+  /** A computer that wakes up hours later must not rejoin with an open microphone, or ring somebody. */
+  private checkTimeouts(): void {
+    const now = Date.now();
+    if (now - this.awakeAt > longSleep || (this.status.peek() === "reconnecting" && now - this.lostAt > reconnectTimeout)) this.endWith("lost");
+    this.awakeAt = now;
   }
 
   private noteLoss(): void {

@@ -8,6 +8,15 @@ import type { ActiveCall } from "./active-call.ts";
 /** The library also says goodbye before it joins anew, so the other side gets time to return. */
 const returnTimeout = 3000;
 
+/** klatch ends a call a few seconds after all have left. Joining before that would continue it, and ring nobody. */
+export async function awaitPreviousCall({ line, roster }: ActiveCall): Promise<void> {
+  for (let seconds = 0; seconds < 6 && !line.isOver.peek(); seconds++) {
+    const call = await roster.readCall().catch(() => undefined); // joining reports it
+    if (!call?.id || call.participants.length > 0) return;
+    await new Promise((resolve) => setTimeout(resolve, 1000));
+  }
+}
+
 /** Makes a direct call ring back, and end as a phone call does. It returns a function that stops this. */
 export function followDirectCall(chat: Chat, { room, line, calling, hangUp }: ActiveCall): () => void {
   if (!chat.store.rooms.peek(room)?.direct) return () => undefined;

@@ -17,7 +17,7 @@ import css from "./dock.css?inline";
 import { CallIcon } from "./icons.tsx";
 import { Voices } from "./media.tsx";
 import { foremost } from "./peers.ts";
-import type { Problem } from "./problems.ts";
+import { pagePolicy, type Problem } from "./problems.ts";
 import { Stage } from "./stage.tsx";
 import { Tile } from "./tile.tsx";
 
@@ -101,6 +101,12 @@ function Afterwards({ call }: CallProps) {
   );
 }
 
+function explain({ input, cause }: Problem): string {
+  if (!input) return words.causes[cause] ?? words.causes.forbidden; // a newer server may have more reasons
+  const text = `${words.inputFailed[input]} ${words.inputCauses[cause]}`;
+  return cause === "denied" && !pagePolicy() ? `${text} ${words.perhapsPolicy}` : text;
+}
+
 function Notices({ call: { line } }: CallProps) {
   const problem = line.problem.value;
   const live = !line.isOver.value;
@@ -108,7 +114,7 @@ function Notices({ call: { line } }: CallProps) {
     <div role="alert">
       {problem && (
         <div class="call-notice" data-testid="call-problem" data-cause={problem.cause}>
-          <p>{problem.input ? `${words.inputFailed[problem.input]} ${words.inputCauses[problem.cause]}` : (words.causes[problem.cause] ?? words.causes.forbidden)}</p>
+          <p>{explain(problem)}</p>
           {live && line.maySpeak.value && <IconButton name="close" label={common.close} onClick={() => (line.problem.value = undefined)} />}
         </div>
       )}

@@ -15,11 +15,16 @@ interface Policy {
   allowsFeature(name: string): boolean;
 }
 
-/** Returns why it is no use asking for an input. Only Chromium reveals the Permissions-Policy. */
+/** Returns the page's Permissions-Policy. A browser that hides it reports its refusals as the user's. */
+export function pagePolicy(): Policy | undefined {
+  const { permissionsPolicy, featurePolicy } = document as { permissionsPolicy?: Policy; featurePolicy?: Policy };
+  return permissionsPolicy ?? featurePolicy;
+}
+
+/** Returns why it is no use asking for an input. */
 export function obstacleTo(input: Input): InputCause | undefined {
   if (!navigator.mediaDevices) return "insecure";
-  const { featurePolicy, permissionsPolicy = featurePolicy } = document as { featurePolicy?: Policy; permissionsPolicy?: Policy };
-  return permissionsPolicy?.allowsFeature(input === "screen_share" ? "display-capture" : input) === false ? "policy" : undefined;
+  return pagePolicy()?.allowsFeature(input === "screen_share" ? "display-capture" : input) === false ? "policy" : undefined;
 }
 
 /** Explains an error of getUserMedia or getDisplayMedia. */

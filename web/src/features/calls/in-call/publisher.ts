@@ -74,7 +74,9 @@ export class Publisher {
       await this.applyMute(track, input);
       if (!isWanted()) return;
       if (media.readyState === "ended") return this.capture.giveUp(input, "unpublished");
+      const { isMuted } = track;
       await this.room.localParticipant.publishTrack(track);
+      if (track.isMuted !== isMuted) track.emit(isMuted ? "unmuted" : "muted", track); // the library signals no change while it publishes
       outgoing.published = true;
     } catch {
       if (!isWanted()) return;

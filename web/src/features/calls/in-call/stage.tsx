@@ -12,6 +12,8 @@ import { showParticipants } from "./participants.tsx";
 import { foremost } from "./peers.ts";
 import { Tile } from "./tile.tsx";
 
+const gap = 8; // between tiles, as in dock.css
+
 export function Stage({ call }: CallProps) {
   const { names } = useChat();
   const ref = useRef<HTMLDivElement>(null);
@@ -63,7 +65,7 @@ function Grid({ call, beside }: CallProps & { beside: boolean }) {
   const cells = Math.min(peers.length, beside ? 4 : width < 700 ? 6 : 12);
   const shown = foremost(peers, peers.length > cells ? cells - 1 : cells);
   // The width of a cell for each number of columns.
-  const widths = Array.from({ length: cells }, (_, i) => Math.min(width / (i + 1), (height / Math.ceil(cells / (i + 1))) * (16 / 10)));
+  const widths = Array.from({ length: cells }, (_, i) => Math.min(width / (i + 1), (height / Math.ceil(cells / (i + 1)) - gap) * (16 / 9) + gap));
   return (
     <ul class="call-grid" ref={ref} style={{ "--cell": `${Math.floor(Math.max(0, ...widths))}px` }}>
       {shown.map((peer) => <Tile key={peer.id} call={call} peer={peer} />)}

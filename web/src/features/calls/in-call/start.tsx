@@ -9,7 +9,7 @@ import { ChatContext } from "../../../state/context.ts";
 import { http } from "../../../state/http.ts";
 import type { ActiveCall } from "./active-call.ts";
 import { CallConnection, type Status } from "./connection.ts";
-import { followDirectCall } from "./direct.ts";
+import { awaitPreviousCall, followDirectCall } from "./direct.ts";
 import { CallDock } from "./dock.tsx";
 import { followKeys } from "./keys.ts";
 import { Roster } from "./roster.ts";
@@ -47,7 +47,7 @@ export async function startCall(chat: Chat, { room, muted, left, onStatus, hangU
   followKeys(call, live.signal);
   window.addEventListener("beforeunload", (e) => e.preventDefault(), { signal: live.signal });
   window.addEventListener("pagehide", hangUp, { signal: live.signal });
-  await line.start(muted);
+  await line.start(muted, chat.store.rooms.peek(room)?.direct ? awaitPreviousCall(call) : undefined);
 }
 
 /** LiveKit cannot tell a tab without signalling that another has replaced it, and it would take the call back. */
