@@ -30,7 +30,7 @@ function scriptNames(prefix) {
   return ({ name }) => {
     const earlier = counts.get(name) ?? 0;
     counts.set(name, earlier + 1);
-    return `${prefix}[name]-${String(earlier).padStart(4, "0")}00000000.js`;
+    return `${prefix}${name.endsWith(".esm") ? name.slice(0, -4) : "[name]"}-${String(earlier).padStart(4, "0")}00000000.js`;
   };
 }
 
