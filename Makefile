@@ -236,6 +236,23 @@ check-upgrade: have-releases
 check-bucket:
 	@.ci/check-bucket
 
+# Calls through a real LiveKit, in Chromium and Firefox: needs Linux, and root or user namespaces.
+# SEED orders the tests, and none starts after the SLICE.
+LIVEKIT_VERSION := v1.13.4
+LIVEKIT := $(or $(XDG_CACHE_HOME),$(HOME)/.cache)/klatch/livekit-$(LIVEKIT_VERSION)
+CALL_TESTS ?= LiveKit|NoCallCode
+
+.PHONY: check-calls
+check-calls: build web/node_modules
+	@.ci/setup check-calls
+	export TEST_REQUIRE_TOOLS=1 TEST_KLATCH_BINARY="$(CURDIR)/bin/klatch"
+	$(GO) test -vet=off -count=1 ./internal/testenv/twohosts -twohosts
+	if [ ! -x "$(LIVEKIT)/server" ]; then
+		echo 'compiling LiveKit into $(LIVEKIT): about five minutes, once' >&2
+		GOBIN="$(LIVEKIT)" $(GO) install github.com/livekit/livekit-server/cmd/server@$(LIVEKIT_VERSION)
+	fi
+	$(call limited,100) ./web -run '^Test($(CALL_TESTS))' -shuffle $(SEED) -calls.livekit "$(LIVEKIT)/server" -v
+
 check-model:
 	@$(call limited,25) ./storage -run TestModel -storage.histories 12000
 	$(call limited,15) ./storage -run TestErasureModel -storage.histories 10000

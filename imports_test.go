@@ -115,6 +115,8 @@ var star = []room{
 		reason: "the S3 server is for the tests of any package, so it imports none of ours"},
 	{dir: "internal/testenv/serve", std: true,
 		reason: "the launcher starts a binary: it knows no part of klatch"},
+	{dir: "internal/testenv/twohosts", may: []string{"internal/testenv"},
+		reason: "it builds a network: it knows no part of klatch"},
 	{dir: "internal/weborigin", std: true,
 		reason: "the settings and the API must read an origin alike: it knows neither"},
 	{dir: "engine", may: []string{"internal/core", "internal/features", "internal/histogram", "internal/password", "internal/background", "internal/feature", "internal/ratelimit"}, std: true,

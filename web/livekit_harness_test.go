@@ -12,6 +12,7 @@ import (
 
 	"github.com/chromedp/chromedp"
 
+	"github.com/klatch-chat/klatch/internal/testenv"
 	"github.com/klatch-chat/klatch/internal/testenv/serve"
 	"github.com/klatch-chat/klatch/internal/testenv/twohosts"
 	"github.com/klatch-chat/klatch/web/browsertest"
@@ -39,11 +40,19 @@ type callLab struct {
 	devices int
 }
 
+// callsTimeUp is the time limit of all these tests together.
+var callsTimeUp func() bool
+
 // newCallLab returns the two hosts, on which nothing runs yet.
 func newCallLab(t *testing.T) *callLab {
 	t.Helper()
 	if *liveKitBinary == "" {
 		t.Skip("make check-calls runs this")
+	}
+	if callsTimeUp == nil {
+		callsTimeUp = testenv.TimeLimit(t)
+	} else if callsTimeUp() {
+		t.Skip("the SLICE is over")
 	}
 	return &callLab{Network: twohosts.Start(t), t: t}
 }

@@ -36,6 +36,8 @@ jobs:
       - uses: mamba-org/setup-micromamba@v2 # for .ci/setup
         with:
           init-shell: none
+      - name: Allow the user namespaces of check-calls
+        run: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0
       - run: make check-next CHECK="$CHECK"
         timeout-minutes: 130 # leaves time to record a check that hangs
         env:

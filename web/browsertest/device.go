@@ -5,11 +5,15 @@ import (
 	"fmt"
 	"math"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/chromedp/chromedp"
+
+	"github.com/klatch-chat/klatch/internal/testenv"
 )
 
 // Device is a computer for calls. Its browser is a process of its own, and resolves no names.
@@ -30,6 +34,46 @@ func (d Device) Open(t testing.TB, name, url string, options ...chromedp.ExecAll
 	}, options...)...)
 	w.Run(OnNewDocument(d.Script), chromedp.Navigate(url))
 	return w
+}
+
+const firefoxDevice = `
+user_pref("media.navigator.audio.fake_frequency", %d);
+user_pref("media.cubeb.sandbox", false);
+user_pref("network.dns.disabled", true);
+user_pref("network.dns.native_https_query", false);`
+
+// OpenFirefox shows an address in Firefox.
+func (d Device) OpenFirefox(t testing.TB, url string) *Firefox {
+	t.Helper()
+	d.Prefix = append([]string{"env", "PULSE_SERVER=" + startSpeaker(t)}, d.Prefix...)
+	f := openFirefox(t, d.launcher(t, testenv.Tool(t, "firefox-esr", "firefox")), fmt.Sprintf(firefoxDevice, d.Tone))
+	f.command("script.addPreloadScript", map[string]any{"functionDeclaration": "() => {" + tellViolations + ";\n" + d.Script + "}"}, nil)
+	f.Navigate(url)
+	return f
+}
+
+// startSpeaker starts an audio server that discards its input. Without one, Firefox runs no AudioContext.
+func startSpeaker(t testing.TB) (socket string) {
+	t.Helper()
+	dir := t.TempDir()
+	socket = filepath.Join(dir, "audio")
+	cmd := exec.Command(testenv.Tool(t, "pulseaudio"), "-n", "--exit-idle-time=-1", "--disable-shm",
+		"--load=module-null-sink norewinds=1", "--load=module-native-protocol-unix auth-anonymous=1 socket="+socket)
+	cmd.Env = []string{"HOME=" + dir, "XDG_RUNTIME_DIR=" + dir, "DBUS_SYSTEM_BUS_ADDRESS=disabled:"}
+	if err := cmd.Start(); err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() {
+		_ = cmd.Process.Kill()
+		_ = cmd.Wait() // says only that it was killed
+	})
+	for deadline := time.Now().Add(Patience); ; time.Sleep(10 * time.Millisecond) {
+		if _, err := os.Stat(socket); err == nil {
+			return socket
+		} else if time.Now().After(deadline) {
+			t.Fatalf("pulseaudio does not listen: %v", err)
+		}
+	}
 }
 
 // launcher returns a script that runs a browser with the prefix.

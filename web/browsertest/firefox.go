@@ -48,25 +48,31 @@ type reply struct {
 // OpenFirefox starts Firefox and shows an address.
 func OpenFirefox(t testing.TB, url string) *Firefox {
 	t.Helper()
-	path := testenv.Tool(t, "firefox-esr", "firefox")
+	f := openFirefox(t, testenv.Tool(t, "firefox-esr", "firefox"), "")
+	f.Navigate(url)
+	return f
+}
+
+// openFirefox starts Firefox with more preferences, and opens an empty tab.
+func openFirefox(t testing.TB, path, preferences string) *Firefox {
+	t.Helper()
 	f := &Firefox{T: t, waiting: map[int]chan reply{}}
-	f.connect(start(t, path))
+	f.connect(start(t, path, preferences))
 	var tab struct{ Context string }
 	f.command("session.new", map[string]any{"capabilities": map[string]any{}}, nil)
 	f.command("session.subscribe", map[string]any{"events": []string{"log.entryAdded"}}, nil)
 	f.command("browsingContext.create", map[string]any{"type": "tab"}, &tab) // in the first tab, the address bar keeps the focus
 	f.context = tab.Context
-	f.Navigate(url)
 	return f
 }
 
 const fakeMicrophone = `user_pref("media.navigator.streams.fake", true); user_pref("media.navigator.permission.disabled", true);`
 
 // start runs Firefox with a profile of its own, and returns where it listens.
-func start(t testing.TB, path string) (address string) {
+func start(t testing.TB, path, preferences string) (address string) {
 	t.Helper()
 	profile := t.TempDir()
-	if err := os.WriteFile(filepath.Join(profile, "user.js"), []byte(fakeMicrophone), 0o600); err != nil {
+	if err := os.WriteFile(filepath.Join(profile, "user.js"), []byte(fakeMicrophone+preferences), 0o600); err != nil {
 		t.Fatal(err)
 	}
 	cmd := exec.Command(path, "--headless", "--no-remote", "--remote-debugging-port", "0", "--profile", profile)

@@ -2,11 +2,27 @@
 (() => {
   if (!navigator.mediaDevices) return;
 
+  // A test can reload during a call without a prompt.
+  addEventListener("beforeunload", (event) => event.stopImmediatePropagation(), true);
+
   const connections = [];
   window.RTCPeerConnection = new Proxy(RTCPeerConnection, {
     construct(target, args) {
       connections.push(new target(...args));
       return connections.at(-1);
+    },
+  });
+
+  const sockets = [];
+  window.WebSocket = new Proxy(WebSocket, {
+    construct(target, args) {
+      const socket = new target(...args);
+      sockets.push(socket);
+      socket.addEventListener("message", ({ data }) => {
+        const jwt = data instanceof ArrayBuffer && /eyJ[\w-]+\.[\w-]+\.[\w-]{43}/.exec(new TextDecoder().decode(data));
+        if (jwt) probe.token = jwt[0];
+      });
+      return socket;
     },
   });
 
@@ -47,6 +63,13 @@
 
   window.probe = {
     connections,
+    sockets,
+    carries,
+    token: "", // the last that LiveKit has sent
+    fetch: fetch.bind(window),
+    signalling: () => sockets.findLast((socket) => socket.url.includes("/rtc")),
+    receivers: () => open().flatMap((c) => c.getReceivers()),
+    decodedBy: async (receiver) => ofType(await receiver.getStats(), "inbound-rtp")[0]?.framesDecoded ?? 0,
 
     /** Reports whether the page plays a user's tone. */
     hears: (user, hz) =>
@@ -54,12 +77,21 @@
         (audio) => !audio.paused && !audio.muted && audio.volume > 0 && audio.srcObject?.getAudioTracks().some((track) => carries(track, hz)),
       ),
 
+    /** Keeps the longest time without a user's tone in longestGap, in milliseconds. */
+    watch(user, hz) {
+      let heardAt = Date.now();
+      setInterval(() => {
+        probe.longestGap = Math.max(probe.longestGap ?? 0, Date.now() - heardAt);
+        if (probe.hears(user, hz)) heardAt = Date.now();
+      }, 50);
+    },
+
     /** Counts the decoded frames of a user's video that the page plays. */
     async frames(user, source) {
       const video = document.querySelector(`video[data-user="${user}"][data-source="${source}"]`);
       const track = video?.videoWidth && !video.paused && video.srcObject?.getVideoTracks()[0];
-      const receiver = open().flatMap((c) => c.getReceivers()).find((r) => r.track === track);
-      return (receiver && ofType(await receiver.getStats(), "inbound-rtp")[0]?.framesDecoded) ?? 0;
+      const receiver = probe.receivers().find((r) => r.track === track);
+      return receiver ? probe.decodedBy(receiver) : 0;
     },
 
     /** Returns the remote ends of the selected candidate pairs, such as "198.51.100.1:7882/udp". */

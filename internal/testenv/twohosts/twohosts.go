@@ -118,6 +118,7 @@ nft 'table ip host {
 	chain input { type filter hook input priority 0; meta l4proto . th dport @closed drop; }
 	chain output {
 		type filter hook output priority 0
+		icmp type destination-unreachable accept
 		ip daddr { 127.0.0.0/8, 198.51.100.0/24, 224.0.0.0/24 } th dport != 53 accept
 		add @outside { ip daddr . th dport } reject
 	}
