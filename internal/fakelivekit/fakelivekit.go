@@ -50,8 +50,9 @@ type Room map[string]*Participant
 type Server struct {
 	Tracks []json.RawMessage // of each new participant
 
-	mu    sync.Mutex
-	rooms map[string]Room
+	mu       sync.Mutex
+	rooms    map[string]Room
+	restarts int
 }
 
 // With lets a function read or change each room whose name has a suffix, such as the ID of klatch's room.
@@ -73,6 +74,7 @@ func (s *Server) Restart() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	clear(s.rooms)
+	s.restarts++
 }
 
 type claims struct {
@@ -147,7 +149,7 @@ func (s *Server) call(method string, c *claims, in request) (status int, body []
 	case method == "ListRooms" && c.Video.RoomList:
 		names := []map[string]string{}
 		for name := range s.rooms {
-			names = append(names, map[string]string{"name": name})
+			names = append(names, map[string]string{"name": name, "sid": fmt.Sprint("RM_", s.restarts, name)})
 		}
 		out["rooms"] = names
 	case !c.Video.RoomAdmin || c.Video.Room != in.Room:

@@ -130,7 +130,7 @@ func (s *service) changes() (changes []change, failure error) {
 func (s *service) isOver(call openCall, p presence) bool {
 	now := s.engine.Now()
 	emptyFor := min(now.Sub(p.activeAt).Abs(), now.Sub(call.ID.Time().Std()).Abs(), now.Sub(s.backAt).Abs()) // a clock may have been ahead
-	return len(p.participants) == 0 && (emptyFor >= rejoinGrace || p.listed && emptyFor >= leaveGrace)
+	return len(p.participants) == 0 && (emptyFor >= rejoinGrace || p.used && emptyFor >= leaveGrace)
 }
 
 // calleesOf returns the people of a direct room who could join its call.

@@ -105,6 +105,31 @@ func TestCallOutlastsRestarts(t *testing.T) {
 	})
 }
 
+// A browser that tries to resume after a crash makes LiveKit create the room, seconds before anybody joins it.
+func TestCallOutlastsAnEmptyNewRoom(t *testing.T) {
+	for name, meanwhile := range map[string]func(*world){
+		"between two polls": func(*world) {},
+		"after a poll":      func(w *world) { w.poll(2) },
+		"with klatch":       func(w *world) { w.restart() },
+	} {
+		t.Run(name, func(t *testing.T) {
+			inWorld(t, func(t *testing.T, w *world) {
+				w.join(w.tea, w.ann)
+				w.poll(4)
+				w.livekit.Restart()
+				meanwhile(w)
+				w.join(w.tea, w.ann)
+				w.livekit.Leave("", w.ann.User.String())
+				w.poll(20)
+				w.lines(w.tea, going)
+				w.join(w.tea, w.ann)
+				w.poll(2)
+				w.lines(w.tea, going)
+			})
+		})
+	}
+}
+
 func TestDeletedLineStaysDeleted(t *testing.T) {
 	inWorld(t, func(t *testing.T, w *world) {
 		w.join(w.tea, w.bob)

@@ -90,13 +90,13 @@ func (l *livekit) call(ctx context.Context, method string, input object, output 
 	return json.Unmarshal(body, output)
 }
 
-func (l *livekit) listRooms(ctx context.Context) (names []string, err error) {
-	var out struct{ Rooms []struct{ Name string } }
-	err = l.call(ctx, "ListRooms", object{}, &out)
-	for _, r := range out.Rooms {
-		names = append(names, r.Name)
-	}
-	return names, err
+// roomInfo is a room as LiveKit lists it. It gets a new SID each time that it is created.
+type roomInfo struct{ SID, Name string }
+
+func (l *livekit) listRooms(ctx context.Context) ([]roomInfo, error) {
+	var out struct{ Rooms []roomInfo }
+	err := l.call(ctx, "ListRooms", object{}, &out)
+	return out.Rooms, err
 }
 
 // participantInfo is a participant as LiveKit lists them.

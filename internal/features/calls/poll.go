@@ -26,7 +26,8 @@ const (
 // presence is what a node knows of a room in LiveKit.
 type presence struct {
 	participants []participant // in order of admission
-	listed       bool          // LiveKit has the room, as it does for a while after all have left
+	sid          string        // of the room, which LiveKit keeps for a while after all have left
+	used         bool          // media has worked in the room with this SID; after a crash, a failed resume creates an empty one
 	activeAt     time.Time     // when somebody's media last worked; zero: not since this node's start
 }
 
@@ -112,7 +113,7 @@ func (s *service) run(ticks <-chan time.Time) {
 // pollAll polls every room of this installation that LiveKit has.
 func (s *service) pollAll() error {
 	prefix, err1 := s.prefix()
-	names, err2 := s.livekit.listRooms(s.ctx)
+	rooms, err2 := s.livekit.listRooms(s.ctx)
 	err, now := cmp.Or(err1, err2), s.engine.Now()
 	if err != nil {
 		s.failures++
@@ -128,11 +129,11 @@ func (s *service) pollAll() error {
 		}
 	}
 	var listed []core.ID
-	for _, name := range names {
-		if rest, ours := strings.CutPrefix(name, prefix); ours && prefix != "" {
+	for _, info := range rooms {
+		if rest, ours := strings.CutPrefix(info.Name, prefix); ours && prefix != "" {
 			if room, err := core.ParseID(rest); err == nil {
 				p := s.rooms[room]
-				p.listed = true
+				p.sid, p.used = info.SID, p.used && (p.sid == info.SID || p.sid == "") // a hurried poll reads no SID
 				next[room], listed = p, append(listed, room)
 			}
 		}
@@ -161,6 +162,7 @@ func (s *service) pollRooms(next map[core.ID]presence, rooms []core.ID) error {
 				defer mu.Unlock()
 				p := next[room]
 				p.participants = s.participantsOf(room, list)
+				p.used = p.used || slices.ContainsFunc(list, func(p participantInfo) bool { return p.State == "ACTIVE" })
 				next[room], read = p, append(read, room)
 			}
 			return err
