@@ -111,7 +111,7 @@ func TestLiveKitContract(t *testing.T) {
 	lab, _, ada, bob, room := liveCafe(t)
 	converse(ada, bob)
 	call := ada.api.awaitCall(room, "have both", func(c liveCall) bool { return c.ID != "" && len(c.Participants) == 2 })
-	if r := lab.onlyRoom(); r.MaxParticipants != call.Limit || r.EmptyTimeout != 20 || !strings.HasSuffix(r.Name, "-"+room) {
+	if r := lab.onlyRoom(); r.SID == "" || r.MaxParticipants != call.Limit || r.EmptyTimeout != 20 || !strings.HasSuffix(r.Name, "-"+room) {
 		t.Errorf("LiveKit has the room %+v, want a limit of %d", r, call.Limit)
 	}
 	bobHas := func(publish bool, tracks int) {
@@ -139,7 +139,7 @@ func TestLiveKitContract(t *testing.T) {
 }
 
 type liveKitRoom struct {
-	Name            string
+	SID, Name       string
 	MaxParticipants int `json:"max_participants"`
 	EmptyTimeout    int `json:"empty_timeout"`
 }

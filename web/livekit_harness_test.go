@@ -73,12 +73,12 @@ func liveCafe(t *testing.T) (lab *callLab, n *node, ada, bob *talker, room strin
 
 // config returns LiveKit's configuration, with the address that it advertises.
 func (lab *callLab) config(address string) string {
-	return fmt.Sprintf(`port: 7880
-bind_addresses: [127.0.0.1]
-keys: {klatch: %s}
-logging: {level: warn}
-rtc: {node_ip: %s, use_external_ip: false, udp_port: 7882, tcp_port: 7881, stun_servers: ["%[2]s:7882"]}
-`, liveKitSecret, address)
+	lab.t.Helper()
+	cmd := exec.Command(testenv.Klatch(lab.t), "admin", "calls", "config", "--address", address)
+	cmd.Env = append(serve.Environ(), "KLATCH_LIVEKIT_SECRET="+liveKitSecret)
+	config, err := cmd.Output()
+	check(lab.t, err)
+	return string(config)
 }
 
 // startLiveKit kills the previous LiveKit, if any, and waits until a new one serves.
@@ -95,7 +95,7 @@ func (lab *callLab) startLiveKit(config string) {
 	check(t, err)
 	lab.livekit = process
 	t.Cleanup(func() {
-		if process.Kill(); t.Failed() {
+		if process.Kill(); t.Failed() && log.Len() > 0 {
 			t.Logf("the end of LiveKit's log:\n%s", log.Bytes()[max(0, log.Len()-4000):])
 		}
 	})

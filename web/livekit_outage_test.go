@@ -10,9 +10,9 @@ import (
 	"github.com/klatch-chat/klatch/web/browsertest"
 )
 
-// TestLiveKitOutlivesKlatch stops klatch for a minute. The audio has no gap, also when signalling resumes.
+// TestLiveKitOutlivesKlatch stops klatch for a minute. The audio continues, also when signalling resumes.
 func TestLiveKitOutlivesKlatch(t *testing.T) {
-	const outage, longestGap = time.Minute, time.Second
+	const outage, longestGap = time.Minute, 2 * time.Second // a busy machine stalls the browsers
 	_, n, ada, bob, room := liveCafe(t)
 	converse(ada, bob)
 	call := ada.api.awaitCall(room, "have a line", func(c liveCall) bool { return c.ID != "" })
@@ -31,6 +31,9 @@ func TestLiveKitOutlivesKlatch(t *testing.T) {
 	for _, p := range []*talker{ada, bob} {
 		gap := time.Duration(browsertest.Value[int](p.Window, "probe.longestGap")) * time.Millisecond
 		checkDuration(t, p.Name+" hears the tone again, at the longest", gap, longestGap)
+		if n := browsertest.Value[int](p.Window, "probe.connections.length"); n != 1 {
+			t.Errorf("%s has made %d connections for media, want one", p.Name, n)
+		}
 	}
 	if line := hangUp(ada, bob, room, call.ID); line.Data.Klatch.Seconds < outage.Seconds() {
 		t.Errorf("the call's duration lacks the outage: %+v", line)

@@ -23,7 +23,9 @@ var callFreeze string
 func TestLiveKitRevocation(t *testing.T) {
 	_, _, ada, bob, room := liveCafe(t)
 	at := "/rooms/" + room
-	restrict := func(kind string) { ada.api.call("PUT", at+"/call/restrictions/bob", map[string]any{"restriction": kind}, nil) }
+	restrict := func(kind string) {
+		ada.api.call("PUT", at+"/call/restrictions/bob", map[string]any{"restriction": kind}, nil)
+	}
 	signIn := func() { bob.post("/login", fmt.Sprintf(`{"username": "bob", "password": %q}`, password)) }
 
 	converse(ada, bob)
@@ -130,7 +132,7 @@ func freeze(a, b *talker) {
 	a.t.Helper()
 	a.Eval(fmt.Sprintf("(%s)(%d)", callFreeze, b.tone))
 	b.Eval(fmt.Sprintf("(%s)(%d)", callFreeze, a.tone))
-	soon := time.Now().Add(500 * time.Millisecond) // buffers are empty by then
+	soon := time.Now().Add(3 * time.Second) // until then the closed sockets make klatch poll more often
 	a.receivesAfter(soon)
 	b.receivesAfter(soon)
 }

@@ -69,6 +69,7 @@ var featureTests = map[string]string{
 	"audit":        "Administration",
 	"auth":         "SignOut|Passkey|OneTimeCodes|PasswordReset|ProviderButton|Invite",
 	"bots":         "Buttons",
+	"calls":        "Meeting", // make check-calls has those with a real LiveKit
 	"cards":        "LinkPreview|Forward",
 	"categories":   "Sidebar",
 	"composer":     "Completion|Paste|FormattingBar|VoiceMessage|TypedText",
