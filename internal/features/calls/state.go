@@ -81,7 +81,7 @@ func (s *service) stateOf(room core.ID, p presence, call openCall) (core.LiveSta
 
 // ringing returns the users for whom the caller waits, and those of them whose devices ring.
 func (s *service) ringing(room core.ID, p presence, call openCall) (waiting, rung []core.ID, _ error) {
-	if len(call.Invited) == 0 || len(p.active()) == 0 {
+	if len(call.Invited) == 0 {
 		return nil, nil, nil
 	}
 	active, late := p.active(), s.engine.Now().Sub(call.ID.Time().Std()) >= ringFor
@@ -115,7 +115,7 @@ type Call struct {
 	May     string            `json:"may" schema:"enum=nothing|listen|speak"` // what the caller could do in it now
 	// Reason says why they may not do more. busy means that they are in too many other calls.
 	Reason string `json:"reason,omitempty" schema:"enum=forbidden|archived|removed|muted|cannot_post|full|busy|slow_mode"`
-	Ring   bool   `json:"ring,omitempty"`   // the caller's devices should ring
+	Ring   bool   `json:"ring,omitempty"`   // the caller's devices should ring; with no participants, this node is behind or the call is ending
 	Missed bool   `json:"missed,omitempty"` // the caller was rung, and has neither joined nor declined so far
 }
 

@@ -413,7 +413,7 @@ export interface Call {
   reason?: "forbidden" | "archived" | "removed" | "muted" | "cannot_post" | "full" | "busy" | "slow_mode";
   /** Lists up to 100 members whom a moderator has removed. Only moderators see it */
   removed?: CallParticipant[];
-  /** The caller's devices should ring */
+  /** The caller's devices should ring; with no participants, this node is behind or the call is ending */
   ring?: boolean;
 }
 
