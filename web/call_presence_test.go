@@ -100,6 +100,7 @@ func TestCallFromOutside(t *testing.T) {
 	bob.reads("call-line", "started a call · In progress Join")
 	bob.Until("see it in the sidebar", `%s.querySelector("[data-testid=call-mark]").ariaLabel.includes("Ada Lovelace")`, roomLink("coffee"))
 	bob.settled("Come and join us")
+	bob.Until("have read it", `!document.querySelector("[data-testid=badge]")`)
 	bob.hasSent("at a start during a call", "hello", "get", "get", "activity", "watch")
 	bob.review("call")
 	bob.ClickOn(`document.querySelector(".call-who")`)

@@ -98,8 +98,10 @@ export class Reading implements Part {
       const next = ids[i + 1];
       first = unseen.includes(id) ? "" : first || id;
       if (!first || (next && !unseen.includes(next))) return;
-      // A range is a write, and the marker is about to pass this gap.
       const after = this.before(key, first);
+      // Quiet lines wait for the message after them: a marker before an unread message makes the server count again.
+      if (next && !skip && this.core.store.timeline(key).message(id)?.event && !this.between(key, after, id).some((m) => this.mustSee(key, m.id, false))) return;
+      // A range is a write, and the marker is about to pass this gap.
       if (!unseen.includes(after) || this.between(key, after, id).some((m) => !skip || this.isPersonal(m))) this.sawRun(key, first, id, atEnd && !next, skip && atEnd);
     });
   }
