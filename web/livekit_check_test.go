@@ -9,6 +9,7 @@ import (
 
 	"github.com/klatch-chat/klatch/internal/testenv"
 	"github.com/klatch-chat/klatch/internal/testenv/twohosts"
+	"github.com/klatch-chat/klatch/web/browsertest"
 )
 
 // TestLiveKitCheck: the command and the test call report a wrong secret, a wrong address and each closed port.
@@ -54,5 +55,15 @@ func TestLiveKitCheck(t *testing.T) {
 		if text := c.browser.findsProblems("Start test call", "calls-test", c.problem); !strings.Contains(text, c.shows) {
 			t.Errorf("%s: the test call does not show %s: %s", c.name, c.shows, text)
 		}
+	}
+
+	firefox := lab.device().OpenFirefox(t, n.url()+"/#/admin/calls")
+	firefox.Fill("username", "ada")
+	firefox.Fill("password", password+browsertest.FirefoxEnter)
+	firefox.Click("Start test call")
+	const findings = `document.querySelector("[data-testid=calls-test] ul")`
+	firefox.Until("have findings", findings)
+	if text := firefox.Eval(findings + ".textContent"); strings.Contains(text, "Failed") || !strings.Contains(text, server+":7881") {
+		t.Errorf("Firefox finds: %s", text)
 	}
 }

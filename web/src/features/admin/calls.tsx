@@ -48,7 +48,7 @@ export function Calls() {
       <Heading title={words.sections.calls} text={words.calls.text} add={{ label: words.calls.checkAgain, run: check }} />
       {node.findings && !on.current ? <HowToEnable /> : <Findings id="calls-check" {...node} />}
       {on.current && <Heading level="h2" title={words.calls.test} text={words.calls.testText} add={{ label: words.calls.startTest, run: test }} />}
-      {on.current && <Findings id="calls-test" {...browser} />}
+      {on.current && <Findings id="calls-test" reveal {...browser} />}
     </>
   );
 }
@@ -58,7 +58,7 @@ function HowToEnable() {
     <section class="panel calls-off" data-testid="calls-off">
       <h2>{words.calls.off}</h2>
       <p>{words.calls.install}</p>
-      <code dir="ltr">{configCommand}</code>
+      <code dir="ltr"><WithFlags text={configCommand} /></code>
       <p>
         <WithFlags text={words.calls.restart} /> <a href={manual} target="_blank" rel="noreferrer">{words.calls.manual}</a>
       </p>
@@ -68,9 +68,14 @@ function HowToEnable() {
   );
 }
 
-function Findings({ id, busy, findings, error }: Run & { id: string }) {
+/** With `reveal`, new findings scroll into view. */
+function Findings({ id, reveal, busy, findings, error }: Run & { id: string; reveal?: boolean }) {
+  const box = useRef<HTMLDivElement>(null);
+  useLayoutEffect(() => {
+    if (reveal && (busy || findings)) box.current?.scrollIntoView({ block: "nearest" });
+  }, [busy, findings]);
   return (
-    <div class={busy || findings || error ? "admin-list" : ""} data-testid={id} aria-live="polite">
+    <div ref={box} class={busy || findings || error ? "admin-list" : ""} data-testid={id} aria-live="polite">
       {busy && <p class="admin-empty">{words.calls.checking}</p>}
       {error && <p class="admin-empty form-error">{error}</p>}
       {findings && <ul>{findings.map((f) => <RowView {...row(f)} key={f.check} />)}</ul>}

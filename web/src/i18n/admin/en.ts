@@ -262,7 +262,7 @@ export const en = {
     checkAgain: "Check again",
     checking: "Checking… This can take ten seconds.",
     test: "Test call",
-    testText: "Checks your proxy and firewalls from this browser, without a microphone. Best run it from outside the server’s network.",
+    testText: "Checks your proxy and firewalls from this browser, without a microphone. If you can, run it outside the server’s network.",
     startTest: "Start test call",
     off: "Calls are off",
     install: "Install LiveKit on the server, and open the ports 7882/udp and 7881/tcp. Then run this with the server’s public IP address:",
