@@ -401,6 +401,7 @@ export const words: AdminWords = {
     revoke_incoming_webhook: "إبطال خطاف وارد",
     create_outgoing_webhook: "إضافة خطاف صادر",
     change_outgoing_webhook: "تعديل خطاف صادر",
+    restrict_in_call: "تغيير قيد في مكالمة",
     test_outgoing_webhook: "اختبار خطاف صادر",
     rotate_outgoing_webhook_secret: "تجديد سر خطاف",
     resend_failed_webhook_events: "إعادة إرسال أحداث خطاف",

@@ -401,6 +401,7 @@ export const words: AdminWords = {
     revoke_incoming_webhook: "Eingehender Webhook widerrufen",
     create_outgoing_webhook: "Ausgehender Webhook hinzugefügt",
     change_outgoing_webhook: "Ausgehender Webhook geändert",
+    restrict_in_call: "Einschränkung in einem Anruf geändert",
     test_outgoing_webhook: "Ausgehender Webhook getestet",
     rotate_outgoing_webhook_secret: "Webhook-Schlüssel erneuert",
     resend_failed_webhook_events: "Webhook-Ereignisse erneut gesendet",

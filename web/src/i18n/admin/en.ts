@@ -399,6 +399,7 @@ export const en = {
     revoke_incoming_webhook: "Incoming webhook revoked",
     create_outgoing_webhook: "Outgoing webhook added",
     change_outgoing_webhook: "Outgoing webhook changed",
+    restrict_in_call: "Restriction in a call changed",
     test_outgoing_webhook: "Outgoing webhook tested",
     rotate_outgoing_webhook_secret: "Webhook secret rotated",
     resend_failed_webhook_events: "Webhook events resent",

@@ -401,6 +401,7 @@ export const words: AdminWords = {
     revoke_incoming_webhook: "Webhook entrante revocado",
     create_outgoing_webhook: "Webhook saliente añadido",
     change_outgoing_webhook: "Webhook saliente modificado",
+    restrict_in_call: "Restricción en una llamada cambiada",
     test_outgoing_webhook: "Webhook saliente probado",
     rotate_outgoing_webhook_secret: "Secreto del webhook renovado",
     resend_failed_webhook_events: "Eventos del webhook reenviados",

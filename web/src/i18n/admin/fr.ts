@@ -401,6 +401,7 @@ export const words: AdminWords = {
     revoke_incoming_webhook: "Webhook entrant révoqué",
     create_outgoing_webhook: "Webhook sortant ajouté",
     change_outgoing_webhook: "Webhook sortant modifié",
+    restrict_in_call: "Restriction dans un appel modifiée",
     test_outgoing_webhook: "Webhook sortant testé",
     rotate_outgoing_webhook_secret: "Secret du webhook renouvelé",
     resend_failed_webhook_events: "Événements du webhook renvoyés",
