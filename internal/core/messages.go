@@ -292,7 +292,7 @@ func (b *Batch) firstOf(ev *Event, sameBody bool) (*Message, error) {
 	case errors.Is(err, errors.ErrUnsupported): // then every post with the nonce counts as a repetition
 	case err != nil:
 		return nil, err
-	case n.Stream && p.Stream && n.Writer != p.Writer:
+	case n.Stream && p.Stream && p.Writer != "" && n.Writer != p.Writer: // an older node stores no writer
 		return nil, errOtherWriter
 	case !repeats(n, p, &m, sameBody):
 		return nil, errNonceTaken

@@ -93,3 +93,17 @@ func TestSecondWriterLoses(t *testing.T) {
 		})
 	}
 }
+
+// During an upgrade, a client may repeat on a newer node a start whose writer an older one has dropped.
+func TestRepeatedStartWithoutAStoredWriter(t *testing.T) {
+	t.Parallel()
+	n := openNode(t)
+	ann := n.AddUser("ann")
+	start := engine.NewMessage{Room: n.AddRoom("ticket", ann), Stream: true, Nonce: "re-1"}
+	first, _, err := n.Post(t.Context(), ann, start)
+	n.ok(err)
+	start.Writer = "one"
+	if again, _, err := n.Post(t.Context(), ann, start); err != nil || again.ID != first.ID {
+		t.Errorf("the repeated start is %v, want %v: %v", again.ID, first.ID, err)
+	}
+}
