@@ -6,7 +6,10 @@ import (
 	"net/http/httputil"
 	"net/url"
 	"strings"
+	"sync/atomic"
 	"testing"
+
+	"github.com/chromedp/chromedp"
 
 	"github.com/klatch-chat/klatch/internal/fakelivekit"
 	"github.com/klatch-chat/klatch/internal/testenv"
@@ -57,4 +60,33 @@ func TestCallsBehindWrongProxy(t *testing.T) {
 		t.Errorf("the camera is allowed: %s", text)
 	}
 	ada.inspect("calls")
+}
+
+// The service worker caches the page with a proxy's headers.
+func TestCorrectedPermissionsPolicy(t *testing.T) {
+	t.Parallel()
+	n := startNode(t)
+	target, err := url.Parse(n.url())
+	if err != nil {
+		t.Fatal(err)
+	}
+	var corrected atomic.Bool
+	proxy := httputil.NewSingleHostReverseProxy(target)
+	front := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if !corrected.Load() {
+			w.Header().Set("Permissions-Policy", "microphone=()")
+		}
+		proxy.ServeHTTP(w, r)
+	}))
+	t.Cleanup(front.Close)
+	const allowed = `document.featurePolicy.allowsFeature("microphone")`
+	ada := openWindow(t, "ada", through(t, n, front.URL))
+	ada.Register("ada", "Ada Lovelace", password)
+	furnishOne(ada, "kept")
+	corrected.Store(true)
+	ada.Run(chromedp.Reload())
+	ada.Until("start from the cache", "!"+allowed)
+	ada.Until("renew the page", `(caches.match("/", {ignoreVary: true}).then((r) => window.renewed = r && !r.headers.has("Permissions-Policy")), window.renewed)`)
+	ada.Run(chromedp.Reload())
+	ada.Until("allow the microphone", allowed)
 }

@@ -54,7 +54,7 @@ worker.addEventListener("fetch", (e) => {
   const url = new URL(request.url);
   if (request.method !== "GET" || url.origin !== location.origin || !url.pathname.startsWith(base)) return;
   const name = url.pathname.slice(base.length);
-  if (request.mode === "navigate" && name === "") e.respondWith(page(request));
+  if (request.mode === "navigate" && name === "") e.respondWith(page(e));
   else if (/^[\w.-]+-[0-9a-f]{12}\.\w+$/.test(name)) e.respondWith(file(request));
 });
 
@@ -75,12 +75,17 @@ async function serveNext(): Promise<void> {
 }
 
 /** Nodes may be of two builds while they are exchanged: a page of another one than ours is refused. */
-async function install(): Promise<void> {
-  const cache = await caches.open(cacheName);
+async function fetchPage(): Promise<Response> {
   const got = await fetch(new Request(base, { cache: "reload" })); // with credentials: a proxy may need them
   const digest = new Uint8Array(await crypto.subtle.digest("SHA-256", await got.clone().arrayBuffer()));
   const hash = Array.from(digest, (b) => b.toString(16).padStart(2, "0")).join("");
   if (!got.ok || hash !== __PAGE_HASH__) throw new Error("the page is of another build");
+  return got;
+}
+
+async function install(): Promise<void> {
+  const cache = await caches.open(cacheName);
+  const got = await fetchPage();
   const read = ["en", ...navigator.languages].map((l) => l.slice(0, 2));
   const common = __FILES__.filter((f) => !f.startsWith("livekit-")); // it is large, and loads with the first call
   const wanted = common.filter((f) => !/^\w\w-/.test(f) || read.includes(f.slice(0, 2))); // no languages that nobody reads here
@@ -88,8 +93,16 @@ async function install(): Promise<void> {
   await cache.put(base, got);
 }
 
-async function page(request: Request): Promise<Response> {
-  return (await cachedPage(nextCache)) ?? (await cachedPage(cacheName)) ?? fetch(request);
+async function page(e: Fetched): Promise<Response> {
+  const cached = (await cachedPage(nextCache)) ?? (await cachedPage(cacheName));
+  if (cached?.headers.has("Permissions-Policy")) e.waitUntil(renewPage().catch(() => undefined)); // the next start tries again
+  return cached ?? fetch(e.request);
+}
+
+/** The cache has a proxy's headers too. Without this, one that forbade the microphone would stay until the next build. */
+async function renewPage(): Promise<void> {
+  const got = await fetchPage();
+  await (await caches.open(cacheName)).put(base, got);
 }
 
 function cachedPage(cache: string): Promise<Response | undefined> {

@@ -302,7 +302,7 @@ export const words: AdminWords = {
       tcp_closed: "Der TCP-Port ist geschlossen oder die Adresse ist falsch. Öffne den Port oder korrigiere --address. Hinter NAT kann es von außen trotzdem gehen: Das zeigt ein Testanruf.",
       no_https: "Browser erlauben das Mikrofon nur mit HTTPS. Richte TLS ein und beginne --public-url mit https://.",
       no_public_url: "Ohne --public-url weiß der Knoten nicht, ob HTTPS verwendet wird, das das Mikrofon braucht.",
-      policy: "Der Header Permissions-Policy deines Proxys verbietet diese Geräte. Erlaube jedes, etwa mit microphone=(self). Ein Browser kann den alten Header behalten, bis seine Websitedaten gelöscht werden.",
+      policy: "Der Header Permissions-Policy deines Proxys verbietet diese Geräte. Erlaube jedes, etwa mit microphone=(self). Lade die Seite danach zweimal neu.",
       not_admitted: "Der Testanruf wurde nicht angenommen. Behebe, was die Prüfung oben meldet, oder lies die Protokolle von LiveKit und deinem Proxy.",
       no_websocket: "Ein Proxy verwirft WebSockets. Er muss die Header Upgrade und Connection für jeden Pfad weitergeben.",
       no_webrtc: "WebRTC ist in diesem Browser ausgeschaltet. Schalte es ein oder nimm einen anderen Browser.",

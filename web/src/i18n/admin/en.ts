@@ -300,7 +300,7 @@ export const en = {
       tcp_closed: "The TCP port is closed, or the address is wrong. Open the port, or correct --address. Behind NAT it may work from outside: a test call shows that.",
       no_https: "Browsers allow the microphone only with HTTPS. Set up TLS, and begin --public-url with https://.",
       no_public_url: "Without --public-url the node cannot tell whether people use HTTPS, which the microphone needs.",
-      policy: "Your proxy’s Permissions-Policy header forbids these devices. Allow each, as in microphone=(self). A browser may keep the old header until its site data is cleared.",
+      policy: "Your proxy’s Permissions-Policy header forbids these devices. Allow each, as in microphone=(self). Then reload the page twice.",
       not_admitted: "The test call was not accepted. Fix what the check above reports, or read the logs of LiveKit and your proxy.",
       no_websocket: "A proxy drops WebSockets. It must pass on the headers Upgrade and Connection for every path.",
       no_webrtc: "WebRTC is turned off in this browser. Turn it on, or use another browser.",

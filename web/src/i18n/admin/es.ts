@@ -302,7 +302,7 @@ export const words: AdminWords = {
       tcp_closed: "El puerto TCP está cerrado o la dirección es incorrecta. Abre el puerto o corrige --address. Tras un NAT puede funcionar desde fuera: una llamada de prueba lo muestra.",
       no_https: "Los navegadores solo permiten el micrófono con HTTPS. Configura TLS y empieza --public-url por https://.",
       no_public_url: "Sin --public-url el nodo no sabe si se usa HTTPS, que el micrófono necesita.",
-      policy: "La cabecera Permissions-Policy de tu proxy prohíbe estos dispositivos. Permite cada uno, como en microphone=(self). Un navegador puede conservar la cabecera anterior hasta que se borren los datos del sitio.",
+      policy: "La cabecera Permissions-Policy de tu proxy prohíbe estos dispositivos. Permite cada uno, como en microphone=(self). Después, recarga la página dos veces.",
       not_admitted: "No se aceptó la llamada de prueba. Corrige lo que indica la comprobación de arriba o lee los registros de LiveKit y del proxy.",
       no_websocket: "Un proxy descarta los WebSockets. Debe reenviar las cabeceras Upgrade y Connection en todas las rutas.",
       no_webrtc: "WebRTC está desactivado en este navegador. Actívalo o usa otro.",

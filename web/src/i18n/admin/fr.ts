@@ -302,7 +302,7 @@ export const words: AdminWords = {
       tcp_closed: "Le port TCP est fermé ou l’adresse est fausse. Ouvrez le port ou corrigez --address. Derrière un NAT, il peut fonctionner de l’extérieur : un appel de test le montre.",
       no_https: "Les navigateurs n’autorisent le micro qu’en HTTPS. Configurez TLS et commencez --public-url par https://.",
       no_public_url: "Sans --public-url, le nœud ignore si HTTPS est utilisé, ce que le micro exige.",
-      policy: "L’en-tête Permissions-Policy de votre proxy interdit ces appareils. Autorisez chacun, comme dans microphone=(self). Un navigateur peut garder l’ancien en-tête jusqu’à l’effacement des données du site.",
+      policy: "L’en-tête Permissions-Policy de votre proxy interdit ces appareils. Autorisez chacun, comme dans microphone=(self). Rechargez ensuite la page deux fois.",
       not_admitted: "L’appel de test n’a pas été accepté. Corrigez ce que signale la vérification ci-dessus ou lisez les journaux de LiveKit et du proxy.",
       no_websocket: "Un proxy bloque les WebSockets. Il doit transmettre les en-têtes Upgrade et Connection pour tous les chemins.",
       no_webrtc: "WebRTC est désactivé dans ce navigateur. Activez-le ou changez de navigateur.",

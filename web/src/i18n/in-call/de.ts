@@ -67,7 +67,7 @@ export const words: CallWords = {
   inputCauses: {
     denied: "Der Browser verweigert den Zugriff. Erlaube ihn in den Website-Einstellungen neben der Adressleiste und versuche es erneut.",
     system: "Dein System verweigert den Zugriff. Erlaube ihn diesem Browser in den Datenschutzeinstellungen des Systems und versuche es erneut.",
-    policy: "Die Permissions-Policy dieser Website verbietet den Zugriff. Bitte einen Administrator, im Proxy microphone, camera und display-capture zu erlauben. Lösche danach die Daten dieser Website im Browser.",
+    policy: "Die Permissions-Policy dieser Website verbietet den Zugriff. Bitte einen Administrator, im Proxy microphone, camera und display-capture zu erlauben. Lade die Seite danach zweimal neu.",
     missing: "Es wurde kein Gerät gefunden. Schließe eines an oder prüfe die Datenschutzeinstellungen des Systems und versuche es erneut.",
     occupied: "Das Gerät ist belegt oder startet nicht. Schließe andere Apps, die es nutzen, oder wähle ein anderes Gerät.",
     insecure: "Browser erlauben den Zugriff nur über HTTPS. Bitte einen Administrator um eine Adresse mit https://.",

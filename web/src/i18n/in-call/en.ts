@@ -65,7 +65,7 @@ export const en = {
   inputCauses: {
     denied: "The browser denied access. Allow it in the site settings beside the address bar, then try again.",
     system: "Your system denied access. Allow this browser in the system’s privacy settings, then try again.",
-    policy: "This site’s Permissions-Policy forbids access. Ask an administrator to allow microphone, camera and display-capture in the proxy. Then clear this site’s data in your browser.",
+    policy: "This site’s Permissions-Policy forbids access. Ask an administrator to allow microphone, camera and display-capture in the proxy. Then reload the page twice.",
     missing: "No device was found. Connect one, or check your system’s privacy settings, then try again.",
     occupied: "The device is busy or didn’t start. Close other apps that use it, or choose another device.",
     insecure: "Browsers allow access only over HTTPS. Ask an administrator for an https:// address.",

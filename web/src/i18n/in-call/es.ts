@@ -67,7 +67,7 @@ export const words: CallWords = {
   inputCauses: {
     denied: "El navegador ha denegado el acceso. Permítelo en los ajustes del sitio, junto a la barra de direcciones, y reinténtalo.",
     system: "Tu sistema ha denegado el acceso. Autoriza este navegador en los ajustes de privacidad del sistema y reinténtalo.",
-    policy: "La Permissions-Policy del sitio prohíbe el acceso. Pide a un administrador que permita microphone, camera y display-capture en el proxy. Después, borra los datos de este sitio en tu navegador.",
+    policy: "La Permissions-Policy del sitio prohíbe el acceso. Pide a un administrador que permita microphone, camera y display-capture en el proxy. Después, recarga la página dos veces.",
     missing: "No se ha encontrado ningún dispositivo. Conecta uno o revisa los ajustes de privacidad del sistema y reinténtalo.",
     occupied: "El dispositivo está ocupado o no arranca. Cierra otras aplicaciones que lo usen o elige otro.",
     insecure: "Los navegadores solo permiten el acceso por HTTPS. Pide a un administrador una dirección https://.",

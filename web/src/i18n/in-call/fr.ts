@@ -67,7 +67,7 @@ export const words: CallWords = {
   inputCauses: {
     denied: "Le navigateur a refusé l’accès. Autorisez-le dans les paramètres du site, près de la barre d’adresse, puis réessayez.",
     system: "Votre système a refusé l’accès. Autorisez ce navigateur dans ses réglages de confidentialité, puis réessayez.",
-    policy: "La Permissions-Policy du site interdit l’accès. Demandez à un administrateur d’autoriser microphone, camera et display-capture dans le proxy. Effacez ensuite les données de ce site dans votre navigateur.",
+    policy: "La Permissions-Policy du site interdit l’accès. Demandez à un administrateur d’autoriser microphone, camera et display-capture dans le proxy. Rechargez ensuite la page deux fois.",
     missing: "Aucun appareil n’a été trouvé. Branchez-en un ou vérifiez les réglages de confidentialité du système, puis réessayez.",
     occupied: "L’appareil est occupé ou ne démarre pas. Fermez les applications qui l’utilisent ou choisissez-en un autre.",
     insecure: "Les navigateurs n’autorisent l’accès qu’en HTTPS. Demandez une adresse en https:// à un administrateur.",
