@@ -58,6 +58,9 @@ func configureCalls(c *cli.Context) error {
 	if calls.IsPrivate(address) {
 		s.note("%s is a private address, so only people in that network can call. Behind NAT, give the public address.", address)
 	}
+	if address.String() == "203.0.113.7" {
+		s.note("%s is only the manual's example. Repeat the command with this machine's public address.", address)
+	}
 	if bind.IsUnspecified() {
 		s.note("Port 7880 listens on every address. Keep it closed to the internet, or removed users can return to a call.")
 	}
@@ -105,7 +108,7 @@ func (s *callSetup) configure(existing, nodeSecret string) (*livekitConfig, erro
 	secret := cmp.Or(nodeSecret, l.secret(), os.Getenv(secretVariable))
 	if secret == "" {
 		secret = rand.Text() + rand.Text()
-		s.note("The secret is new. If your nodes have one already, LiveKit needs that: see --help.")
+		s.note("The secret is new. That is right for a first setup; --help says how to keep an earlier one.")
 	} else if len(secret) < 32 {
 		return nil, errors.New("the existing secret has fewer than 32 characters: remove it to get a new one")
 	}

@@ -85,7 +85,7 @@ func (s *callSetup) writeCompose(dir string) error {
 		err = replacePrivate(path, env.text)
 	}
 	if err == nil {
-		s.note("Wrote .env. Open %s, run docker compose up -d, and then klatch admin calls check.", l.mediaPorts())
+		s.note("Wrote .env. Open %s, run docker compose up -d, and then open Administration → Calls.", l.mediaPorts())
 	}
 	return err
 }

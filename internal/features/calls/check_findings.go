@@ -22,7 +22,7 @@ type CallFinding struct {
 
 // remedies has the text of each problem. The page translates them (web/src/i18n/admin).
 var remedies = map[string]string{
-	"off":             "Calls are off. Run klatch admin calls config, and restart every node with --livekit-url and --livekit-secret, without --outbound off.",
+	"off":             "Calls are off. Run klatch admin calls config once. Then restart every node with its two settings (klatch.env or .env), and without --outbound off.",
 	"unreachable":     "LiveKit does not respond. Start it, read its log, and compare --livekit-url with its port and bind_addresses.",
 	"not_livekit":     "This is not LiveKit's API. Point --livekit-url directly at LiveKit's port, usually 7880.",
 	"clock":           "The clocks of LiveKit and this node differ. Run NTP on both machines.",
@@ -32,7 +32,7 @@ var remedies = map[string]string{
 	"no_address":      "LiveKit has not named its address, so the node cannot check the TCP port. Check rtc.node_ip, and make a test call.",
 	"private_address": "Only people in this private network can call. For others, run klatch admin calls config with the public --address, and restart LiveKit.",
 	"no_tcp":          "LiveKit offers no TCP, which people need where UDP is blocked. Set rtc.tcp_port to 7881.",
-	"tcp_closed":      "The TCP port is closed, or the address is wrong. Open the port, or correct --address. Behind NAT it may work from outside: a test call shows that.",
+	"tcp_closed":      "The TCP port is closed, or the address is wrong. Open the port, or correct --address and restart LiveKit. Behind NAT it may work from outside: a test call shows that.",
 	"no_https":        "Browsers allow the microphone only with HTTPS. Set up TLS, and begin --public-url with https://.",
 	"no_public_url":   "Without --public-url the node cannot tell whether people use HTTPS, which the microphone needs.",
 }

@@ -116,7 +116,7 @@ function Intro({ id }: { id: string }) {
   const { store } = useChat();
   const blank = useComputed(() => {
     const t = store.timeline(id);
-    return t.span.value && !t.hasOlder && t.rows.value.every((e) => e.shown.peek().message.event);
+    return t.span.value && !t.hasOlder && t.rows.value.every((e) => ["arrival", "added"].includes(e.shown.peek().message.event!));
   });
   return blank.value ? <RoomIntro id={id} /> : null;
 }

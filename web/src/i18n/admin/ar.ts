@@ -299,7 +299,7 @@ export const words: AdminWords = {
       no_address: "لم يذكر LiveKit عنوانه، فلا تستطيع العقدة فحص منفذ TCP. تحقق من rtc.node_ip وأجرِ مكالمة تجريبية.",
       private_address: "الاتصال ممكن من هذه الشبكة الخاصة فقط. للآخرين نفّذ klatch admin calls config بالعنوان العام في --address وأعد تشغيل LiveKit.",
       no_tcp: "لا يوفر LiveKit اتصال TCP اللازم حيث يُحظر UDP. اضبط rtc.tcp_port على 7881.",
-      tcp_closed: "منفذ TCP مغلق أو العنوان خاطئ. افتح المنفذ أو صحّح --address. خلف NAT قد يعمل من الخارج، وتُظهر ذلك المكالمة التجريبية.",
+      tcp_closed: "منفذ TCP مغلق أو العنوان خاطئ. افتح المنفذ أو صحّح --address وأعد تشغيل LiveKit. خلف NAT قد يعمل من الخارج، وتُظهر ذلك المكالمة التجريبية.",
       no_https: "لا تسمح المتصفحات بالميكروفون إلا مع HTTPS. فعّل TLS واستخدم https في --public-url.",
       no_public_url: "دون --public-url لا تعرف العقدة هل يُستخدم HTTPS الذي يحتاجه الميكروفون.",
       policy: "تمنع ترويسة Permissions-Policy في الوكيل هذه الأجهزة. اسمح لكل منها بالقيمة self. ثم أعد تحميل الصفحة مرتين.",

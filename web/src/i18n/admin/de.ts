@@ -299,7 +299,7 @@ export const words: AdminWords = {
       no_address: "LiveKit hat seine Adresse nicht genannt, daher kann der Knoten den TCP-Port nicht prüfen. Prüfe rtc.node_ip und starte einen Testanruf.",
       private_address: "Nur Personen in diesem privaten Netz können anrufen. Führe für andere klatch admin calls config mit der öffentlichen --address aus und starte LiveKit neu.",
       no_tcp: "LiveKit bietet kein TCP an, das nötig ist, wo UDP gesperrt ist. Setze rtc.tcp_port auf 7881.",
-      tcp_closed: "Der TCP-Port ist geschlossen oder die Adresse ist falsch. Öffne den Port oder korrigiere --address. Hinter NAT kann es von außen trotzdem gehen: Das zeigt ein Testanruf.",
+      tcp_closed: "Der TCP-Port ist geschlossen oder die Adresse ist falsch. Öffne den Port oder korrigiere --address und starte LiveKit neu. Hinter NAT kann es von außen trotzdem gehen: Das zeigt ein Testanruf.",
       no_https: "Browser erlauben das Mikrofon nur mit HTTPS. Richte TLS ein und beginne --public-url mit https://.",
       no_public_url: "Ohne --public-url weiß der Knoten nicht, ob HTTPS verwendet wird, das das Mikrofon braucht.",
       policy: "Der Header Permissions-Policy deines Proxys verbietet diese Geräte. Erlaube jedes, etwa mit microphone=(self). Lade die Seite danach zweimal neu.",

@@ -297,7 +297,7 @@ export const en = {
       no_address: "LiveKit has not named its address, so the node cannot check the TCP port. Check rtc.node_ip, and make a test call.",
       private_address: "Only people in this private network can call. For others, run klatch admin calls config with the public --address, and restart LiveKit.",
       no_tcp: "LiveKit offers no TCP, which people need where UDP is blocked. Set rtc.tcp_port to 7881.",
-      tcp_closed: "The TCP port is closed, or the address is wrong. Open the port, or correct --address. Behind NAT it may work from outside: a test call shows that.",
+      tcp_closed: "The TCP port is closed, or the address is wrong. Open the port, or correct --address and restart LiveKit. Behind NAT it may work from outside: a test call shows that.",
       no_https: "Browsers allow the microphone only with HTTPS. Set up TLS, and begin --public-url with https://.",
       no_public_url: "Without --public-url the node cannot tell whether people use HTTPS, which the microphone needs.",
       policy: "Your proxy’s Permissions-Policy header forbids these devices. Allow each, as in microphone=(self). Then reload the page twice.",

@@ -299,7 +299,7 @@ export const words: AdminWords = {
       no_address: "LiveKit no ha indicado su dirección, así que el nodo no puede comprobar el puerto TCP. Revisa rtc.node_ip y haz una llamada de prueba.",
       private_address: "Solo se puede llamar desde esta red privada. Para los demás, ejecuta klatch admin calls config con la --address pública y reinicia LiveKit.",
       no_tcp: "LiveKit no ofrece TCP, necesario donde UDP está bloqueado. Pon rtc.tcp_port en 7881.",
-      tcp_closed: "El puerto TCP está cerrado o la dirección es incorrecta. Abre el puerto o corrige --address. Tras un NAT puede funcionar desde fuera: una llamada de prueba lo muestra.",
+      tcp_closed: "El puerto TCP está cerrado o la dirección es incorrecta. Abre el puerto o corrige --address y reinicia LiveKit. Tras un NAT puede funcionar desde fuera: una llamada de prueba lo muestra.",
       no_https: "Los navegadores solo permiten el micrófono con HTTPS. Configura TLS y empieza --public-url por https://.",
       no_public_url: "Sin --public-url el nodo no sabe si se usa HTTPS, que el micrófono necesita.",
       policy: "La cabecera Permissions-Policy de tu proxy prohíbe estos dispositivos. Permite cada uno, como en microphone=(self). Después, recarga la página dos veces.",

@@ -299,7 +299,7 @@ export const words: AdminWords = {
       no_address: "LiveKit n’a pas indiqué son adresse ; le nœud ne peut donc pas vérifier le port TCP. Vérifiez rtc.node_ip et lancez un appel de test.",
       private_address: "Seules les personnes de ce réseau privé peuvent appeler. Pour les autres, exécutez klatch admin calls config avec l’adresse publique dans --address, puis redémarrez LiveKit.",
       no_tcp: "LiveKit ne propose pas TCP, nécessaire là où UDP est bloqué. Réglez rtc.tcp_port sur 7881.",
-      tcp_closed: "Le port TCP est fermé ou l’adresse est fausse. Ouvrez le port ou corrigez --address. Derrière un NAT, il peut fonctionner de l’extérieur : un appel de test le montre.",
+      tcp_closed: "Le port TCP est fermé ou l’adresse est fausse. Ouvrez le port ou corrigez --address et redémarrez LiveKit. Derrière un NAT, il peut fonctionner de l’extérieur : un appel de test le montre.",
       no_https: "Les navigateurs n’autorisent le micro qu’en HTTPS. Configurez TLS et commencez --public-url par https://.",
       no_public_url: "Sans --public-url, le nœud ignore si HTTPS est utilisé, ce que le micro exige.",
       policy: "L’en-tête Permissions-Policy de votre proxy interdit ces appareils. Autorisez chacun, comme dans microphone=(self). Rechargez ensuite la page deux fois.",

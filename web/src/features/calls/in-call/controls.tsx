@@ -42,7 +42,7 @@ export function Controls({ call }: CallProps) {
         <Icon name="users" />
       </Control>
       <Control class="call-minor" data-testid="call-settings" label={words.callSettings} onClick={() => openDialog(<DeviceSettings call={call} />)}>
-        <Icon name="sliders" />
+        <CallIcon name="headphones" />
       </Control>
       <Control class="call-minor" data-testid="call-expand" label={words.largeView} aria-expanded={Boolean(expanded.value)} onClick={() => (expanded.value = !expanded.value)}>
         <CallIcon name={expanded.value ? "collapse" : "expand"} />

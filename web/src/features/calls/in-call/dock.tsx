@@ -39,7 +39,7 @@ export function CallDock({ call }: CallProps) {
     if (hasVideo) expanded.value ??= true;
   });
   return (
-    <section class={large ? "call-dock large" : "call-dock"} aria-label={words.yourCall} data-testid="call-dock" data-status={line.status.value}>
+    <section class={large ? "call-dock large" : "call-dock"} tabIndex={-1} aria-label={words.yourCall} data-testid="call-dock" data-status={line.status.value}>
       <div class="call-strip">
         <Heading call={call} />
         {live && !large && <Faces call={call} />}

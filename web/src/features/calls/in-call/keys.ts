@@ -2,8 +2,8 @@ import { isComposing, mac } from "../../../ui/keyboard.ts";
 import type { ActiveCall } from "./active-call.ts";
 import { pushToTalk } from "./preferences.ts";
 
-/** Space types in these, or presses them. */
-const usesSpace = "input, textarea, select, summary, video[controls], [contenteditable], [role=button], button:not(.call-talk)";
+/** Space types in these, or presses them. Enter presses the call's own buttons, which keep the focus after a click. */
+const usesSpace = "input, textarea, select, summary, video[controls], [contenteditable], [role=button], button";
 
 /** Handles the shortcuts that settings/shortcuts.tsx lists, until the signal aborts. */
 export function followKeys({ line, expanded, hangUp }: ActiveCall, signal: AbortSignal): void {
@@ -16,7 +16,8 @@ export function followKeys({ line, expanded, hangUp }: ActiveCall, signal: Abort
   const actionOf = (e: KeyboardEvent): (() => void) | undefined => {
     const command = (mac ? e.metaKey : e.ctrlKey) && e.shiftKey;
     const plain = !e.ctrlKey && !e.metaKey && !e.shiftKey;
-    if (e.key === " " && pushToTalk.peek() && (command || (plain && !(e.target as Element).closest(usesSpace)))) return () => line.turn("microphone", true);
+    const isFree = (target: Element): boolean => !target.closest(usesSpace) || target.closest(".call-controls") !== null;
+    if (e.key === " " && pushToTalk.peek() && (command || (plain && isFree(e.target as Element)))) return () => line.turn("microphone", true);
     // A layout without Latin letters uses the key's position.
     return command ? shortcuts[(/^[ -~]$/.test(e.key) ? e.key : e.code.replace("Key", "")).toLowerCase()] : undefined;
   };

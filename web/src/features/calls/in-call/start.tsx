@@ -69,6 +69,8 @@ function mountDock(chat: Chat, call: ActiveCall): () => void {
     </ChatContext.Provider>,
     root,
   );
+  // The controls precede the whole page, so Tab would take long to reach them.
+  if (!document.activeElement?.matches("input, textarea")) root.querySelector("section")?.focus();
   return () => {
     if (root.contains(document.activeElement)) document.querySelector<HTMLElement>(".log")?.focus();
     render(null, root);
