@@ -70,7 +70,7 @@ type service struct {
 	// The goroutine that polls owns these.
 	failures int       // of polls, in a row
 	backAt   time.Time // of the start, or of the first poll after a failure
-	shown    map[core.ID]core.LiveState
+	shown    map[core.ID]shownState
 
 	mu      sync.Mutex
 	rooms   map[core.ID]presence  // replaced, never changed; the goroutine that polls may read it without mu
@@ -110,7 +110,7 @@ func newService(e *core.Engine, config Config) (*service, error) {
 	}
 	s := &service{
 		engine: e, livekit: newLiveKit(config), tickets: tickets, rings: ratelimit.NewLimiter[ringPair](ringRate, e.Now),
-		publicURL: config.PublicURL, backAt: e.Now(), shown: map[core.ID]core.LiveState{},
+		publicURL: config.PublicURL, backAt: e.Now(), shown: map[core.ID]shownState{},
 		rooms: map[core.ID]presence{}, hurried: map[core.ID]time.Time{}, sockets: map[core.ID]int{},
 	}
 	s.ctx, s.cancel = context.WithCancel(context.Background())

@@ -55,6 +55,28 @@ func TestOneQuietLine(t *testing.T) {
 	})
 }
 
+func TestChangesWaitBeforeACrowd(t *testing.T) {
+	inWorld(t, func(t *testing.T, w *world) {
+		var cyd *device
+		for range 3000 {
+			cyd = w.device(w.cyd)
+		}
+		shows := func(count int) {
+			t.Helper()
+			if w.poll(2); cyd.call().Count != count || cyd.call().ID.IsZero() != (count == 0) {
+				t.Errorf("want %d: %+v", count, cyd.call())
+			}
+		}
+		w.join(w.tea, w.ann)
+		shows(1)
+		w.join(w.tea, w.bob)
+		shows(1)
+		shows(2)
+		w.livekit.Restart()
+		shows(0)
+	})
+}
+
 func TestLineOutlastsErasureAndExport(t *testing.T) {
 	inWorld(t, func(t *testing.T, w *world) {
 		w.join(w.tea, w.ann)

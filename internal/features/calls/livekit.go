@@ -3,7 +3,6 @@ package calls
 import (
 	"bytes"
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -11,6 +10,7 @@ import (
 	"net/http"
 	"time"
 
+	"github.com/go-json-experiment/json"
 	"github.com/golang-jwt/jwt/v5"
 )
 
@@ -81,13 +81,10 @@ func (l *livekit) call(ctx context.Context, method string, input object, output 
 		return err
 	}
 	defer response.Body.Close()
-	if body, err = io.ReadAll(io.LimitReader(response.Body, maxResponse)); err != nil {
-		return err
-	}
 	if response.StatusCode != http.StatusOK {
 		return statusError(response.StatusCode)
 	}
-	return json.Unmarshal(body, output)
+	return json.UnmarshalRead(io.LimitReader(response.Body, maxResponse), output, json.MatchCaseInsensitiveNames(true))
 }
 
 // roomInfo is a room as LiveKit lists it. It gets a new SID each time that it is created.

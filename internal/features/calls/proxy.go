@@ -25,6 +25,7 @@ const (
 
 const (
 	maxSockets   = 8 // of a user on a node
+	pipeBuffer   = 2 << 10
 	recheckEvery = 5 * time.Second
 )
 
@@ -180,7 +181,9 @@ func (s *service) connect(w http.ResponseWriter, upstream io.ReadWriteCloser, ac
 	ctx, cancel := context.WithCancel(s.ctx)
 	pipe := func(to io.Writer, first string, from io.Reader) {
 		defer cancel()
-		_, _ = io.Copy(to, io.MultiReader(strings.NewReader(first), from)) // either end reports its own errors
+		// The structs hide the methods that would allocate 32 KiB. Either end reports its own errors.
+		all := io.MultiReader(strings.NewReader(first), from)
+		_, _ = io.CopyBuffer(struct{ io.Writer }{to}, struct{ io.Reader }{all}, make([]byte, pipeBuffer))
 	}
 	var pipes sync.WaitGroup
 	pipes.Go(func() { pipe(browser, handshake, upstream) })

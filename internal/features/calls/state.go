@@ -17,6 +17,9 @@ const (
 	ringFor    = 45 * time.Second
 	// shownUsers bounds the notice, which all members of the room receive.
 	shownUsers = 5
+	// Each change of a call can cost a write to every session of its room. So before a crowd it waits this
+	// long for each of them: ten seconds for 10,000. The start and the end do not wait.
+	pausePerSession = time.Millisecond
 )
 
 // CallChanged is the present state of a room's call.
@@ -32,6 +35,13 @@ type CallChanged struct {
 	Ring       bool      `json:"ring,omitempty"`       // the receiver's devices should ring now
 	Unanswered bool      `json:"unanswered,omitempty"` // nobody else has joined this direct call yet
 	Quiet      bool      `json:"quiet,omitempty"`      // somebody was not rung, because the caller has tried too often
+}
+
+// shownState is what the sessions of a room were last sent.
+type shownState struct {
+	core.LiveState
+	call core.ID
+	next time.Time // before which it stays
 }
 
 // publish sends this node's sessions the states that have changed.
@@ -50,13 +60,18 @@ func (s *service) publish() error {
 		}
 	}
 	for room, p := range s.rooms {
-		if len(p.active()) == 0 {
+		shown := s.shown[room]
+		if len(p.active()) == 0 || shown.call == open[room].ID && time.Now().Before(shown.next) {
 			continue
 		}
 		if state, err := s.stateOf(room, p, open[room]); err != nil {
 			failure = core.IgnoreNotFound(err)
-		} else if !reflect.DeepEqual(state, s.shown[room]) {
-			s.shown[room] = state
+		} else if !reflect.DeepEqual(state, shown.LiveState) {
+			shown = shownState{LiveState: state, call: open[room].ID}
+			if sessions := s.engine.SessionsIn(room); sessions > core.PresenceLimit {
+				shown.next = time.Now().Add(time.Duration(sessions) * pausePerSession)
+			}
+			s.shown[room] = shown
 			core.SetLiveState(s.engine, room, state)
 		}
 	}
