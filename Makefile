@@ -58,7 +58,7 @@ test: build
 # The short tests of the packages whose goroutines share the most state.
 CONCURRENT := ./engine/realtime ./internal/core ./cluster ./engine/socket ./engine/socketio/... ./engine/internal/... ./cluster/filesync ./cli/node/listen \
 	./storage/files ./internal/feature ./internal/ratelimit \
-	$(addprefix ./internal/features/,bans email groups inbox invites messageadmin providers push roomadmin rooms webhook/outgoing)
+	$(addprefix ./internal/features/,bans calls email groups inbox invites messageadmin providers push roomadmin rooms webhook/outgoing)
 
 .PHONY: list-concurrent
 list-concurrent:
