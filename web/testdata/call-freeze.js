@@ -1,6 +1,7 @@
 // Turns a page in a call into a client that has no signalling, and never hangs up or stops sending.
 // From then on only the server can end its media. It needs call-probe.js.
-(hz) => {
+/* global Audio, EventTarget, MediaStream, MediaStreamTrack, RTCDataChannel, RTCPeerConnection, RTCRtpSender, RTCRtpTransceiver, probe, setInterval, window */
+probe.freeze = (hz) => {
   const ignore = () => {};
   const hang = () => new Promise(ignore);
   const receivers = probe.receivers();

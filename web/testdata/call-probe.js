@@ -1,4 +1,5 @@
 // Measures the media of a page, for the tests of make check-calls. It runs before the page's scripts.
+/* global AnalyserNode, AudioContext, MediaDevices, MediaStream, RTCPeerConnection, TextDecoder, WebSocket, addEventListener, document, fetch, navigator, probe, setInterval, window */
 (() => {
   if (!navigator.mediaDevices) return;
 
