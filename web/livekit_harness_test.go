@@ -114,9 +114,9 @@ func (lab *callLab) newNode() *node {
 }
 
 // device returns a computer on the client host, whose tone is no overtone of another's.
-func (lab *callLab) device() browsertest.Device {
+func (lab *callLab) device() callDevice {
 	lab.devices++
-	return browsertest.Device{Tone: 550 + 150*lab.devices, Prefix: lab.OnClient, Script: callProbe}
+	return callDevice{Tone: 550 + 150*lab.devices, Prefix: lab.OnClient, Script: callProbe}
 }
 
 // talker is a user with a browser of their own, whose microphone plays a tone.

@@ -48,14 +48,11 @@ type reply struct {
 // OpenFirefox starts Firefox and shows an address.
 func OpenFirefox(t testing.TB, url string) *Firefox {
 	t.Helper()
-	f := openFirefox(t, testenv.Tool(t, "firefox-esr", "firefox"), "")
-	f.Navigate(url)
-	return f
-}
-
-// openFirefox starts Firefox with more preferences, and opens an empty tab.
-func openFirefox(t testing.TB, path, preferences string) *Firefox {
-	t.Helper()
+	path, preferences, script := testenv.Tool(t, "firefox-esr", "firefox"), "", ""
+	if custom, ok := t.(customLaunch); ok {
+		t, path = custom.Launcher(path)
+		preferences, script = custom.FirefoxSetup()
+	}
 	f := &Firefox{T: t, waiting: map[int]chan reply{}}
 	f.connect(start(t, path, preferences))
 	var tab struct{ Context string }
@@ -63,6 +60,10 @@ func openFirefox(t testing.TB, path, preferences string) *Firefox {
 	f.command("session.subscribe", map[string]any{"events": []string{"log.entryAdded"}}, nil)
 	f.command("browsingContext.create", map[string]any{"type": "tab"}, &tab) // in the first tab, the address bar keeps the focus
 	f.context = tab.Context
+	if script != "" {
+		f.command("script.addPreloadScript", map[string]any{"functionDeclaration": "() => {" + tellViolations + ";\n" + script + "}"}, nil)
+	}
+	f.Navigate(url)
 	return f
 }
 

@@ -16,12 +16,12 @@ const noPushService = `if (window.PushManager) PushManager.prototype.subscribe =
 // [Open] are incognito windows, in which Chromium installs no page and allows no notifications.
 func OpenInProfile(t testing.TB, name, url string) *Window {
 	t.Helper()
-	return openInProfile(t, Need(t), name, url, chromedp.Flag("host-resolver-rules", "MAP * ~NOTFOUND, EXCLUDE 127.0.0.1"))
-}
-
-func openInProfile(t testing.TB, path, name, url string, options ...chromedp.ExecAllocatorOption) *Window {
-	t.Helper()
-	own := &browser{options: options}
+	own := &browser{options: []chromedp.ExecAllocatorOption{chromedp.Flag("host-resolver-rules", "MAP * ~NOTFOUND, EXCLUDE 127.0.0.1")}}
+	path := Need(t)
+	if custom, ok := t.(customLaunch); ok {
+		t, path = custom.Launcher(path)
+		own.options = custom.ChromiumOptions()
+	}
 	ctx, err := own.started(path)
 	if err != nil {
 		t.Fatal(err)

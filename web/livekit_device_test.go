@@ -1,4 +1,4 @@
-package browsertest
+package web_test
 
 import (
 	"encoding/binary"
@@ -14,25 +14,27 @@ import (
 	"github.com/chromedp/chromedp"
 
 	"github.com/klatch-chat/klatch/internal/testenv"
+	"github.com/klatch-chat/klatch/web/browsertest"
 )
 
-// Device is a computer for calls. Its browser is a process of its own, and resolves no names.
-type Device struct {
+// callDevice is a computer for calls. Its browser is a process of its own, and resolves no names.
+type callDevice struct {
 	Tone   int      // of the microphone, in Hz
 	Prefix []string // a command that runs the browser, such as nsenter with its flags
 	Script string   // runs in each document, before the page's scripts
 }
 
 // Open shows an address in Chromium. Its camera and screen have five frames a second.
-func (d Device) Open(t testing.TB, name, url string, options ...chromedp.ExecAllocatorOption) *Window {
+func (d callDevice) Open(t testing.TB, name, url string, options ...chromedp.ExecAllocatorOption) *browsertest.Window {
 	t.Helper()
-	w := openInProfile(t, d.launcher(t, Need(t)), name, "about:blank", append([]chromedp.ExecAllocatorOption{
+	options = append([]chromedp.ExecAllocatorOption{
 		chromedp.Flag("host-resolver-rules", "MAP * ~NOTFOUND, EXCLUDE 127.0.0.1, EXCLUDE 198.51.100.*"), // the network of twohosts
 		chromedp.Flag("use-fake-device-for-media-stream", "fps=5"),
-		chromedp.Flag("use-file-for-fake-audio-capture", tempFile(t, "tone.wav", wave(d.Tone))),
+		chromedp.Flag("use-file-for-fake-audio-capture", deviceFile(t, "tone.wav", wave(d.Tone))),
 		chromedp.Flag("autoplay-policy", "no-user-gesture-required"), // ClickOn is no gesture
-	}, options...)...)
-	w.Run(OnNewDocument(d.Script), chromedp.Navigate(url))
+	}, options...)
+	w := browsertest.OpenInProfile(launch{t, d, options}, name, "about:blank")
+	w.Run(browsertest.OnNewDocument(d.Script), chromedp.Navigate(url))
 	return w
 }
 
@@ -43,13 +45,10 @@ user_pref("network.dns.disabled", true);
 user_pref("network.dns.native_https_query", false);`
 
 // OpenFirefox shows an address in Firefox.
-func (d Device) OpenFirefox(t testing.TB, url string) *Firefox {
+func (d callDevice) OpenFirefox(t testing.TB, url string) *browsertest.Firefox {
 	t.Helper()
 	d.Prefix = append([]string{"env", "PULSE_SERVER=" + startSpeaker(t)}, d.Prefix...)
-	f := openFirefox(t, d.launcher(t, testenv.Tool(t, "firefox-esr", "firefox")), fmt.Sprintf(firefoxDevice, d.Tone))
-	f.command("script.addPreloadScript", map[string]any{"functionDeclaration": "() => {" + tellViolations + ";\n" + d.Script + "}"}, nil)
-	f.Navigate(url)
-	return f
+	return browsertest.OpenFirefox(launch{TB: t, device: d}, url)
 }
 
 // startSpeaker starts an audio server that discards its input. Without one, Firefox runs no AudioContext.
@@ -67,7 +66,7 @@ func startSpeaker(t testing.TB) (socket string) {
 		_ = cmd.Process.Kill()
 		_ = cmd.Wait() // says only that it was killed
 	})
-	for deadline := time.Now().Add(Patience); ; time.Sleep(10 * time.Millisecond) {
+	for deadline := time.Now().Add(browsertest.Patience); ; time.Sleep(10 * time.Millisecond) {
 		if _, err := os.Stat(socket); err == nil {
 			return socket
 		} else if time.Now().After(deadline) {
@@ -76,13 +75,24 @@ func startSpeaker(t testing.TB) (socket string) {
 	}
 }
 
-// launcher returns a script that runs a browser with the prefix.
-func (d Device) launcher(t testing.TB, browser string) (path string) {
-	t.Helper()
-	return tempFile(t, "browser", fmt.Appendf(nil, "#!/bin/sh\nexec %s %q \"$@\"\n", strings.Join(d.Prefix, " "), browser))
+// launch tells package browsertest how to start a device's browser.
+type launch struct {
+	testing.TB
+	device  callDevice
+	options []chromedp.ExecAllocatorOption
 }
 
-func tempFile(t testing.TB, name string, content []byte) (path string) {
+func (l launch) Launcher(browser string) (testing.TB, string) {
+	return l.TB, deviceFile(l.TB, "browser", fmt.Appendf(nil, "#!/bin/sh\nexec %s %q \"$@\"\n", strings.Join(l.device.Prefix, " "), browser))
+}
+
+func (l launch) ChromiumOptions() []chromedp.ExecAllocatorOption { return l.options }
+
+func (l launch) FirefoxSetup() (preferences, script string) {
+	return fmt.Sprintf(firefoxDevice, l.device.Tone), l.device.Script
+}
+
+func deviceFile(t testing.TB, name string, content []byte) (path string) {
 	t.Helper()
 	path = filepath.Join(t.TempDir(), name)
 	if err := os.WriteFile(path, content, 0o700); err != nil {
