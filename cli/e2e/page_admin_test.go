@@ -194,8 +194,12 @@ func TestExamplesMakeSense(t *testing.T) {
 				continue
 			}
 			seen++
-			code, _, stderr := klatch(append([]string{"admin"}, words(line)...)...)
-			if code != 1 && !strings.Contains(stderr, "no terminal") || !strings.Contains(stderr, "no ") {
+			code, _, stderr := klatch(append([]string{"admin"}, words(strings.ReplaceAll(line, "/etc/klatch", t.TempDir()))...)...)
+			wrong := code != 1 && !strings.Contains(stderr, "no terminal") || !strings.Contains(stderr, "no ")
+			if strings.HasPrefix(line, "calls config") { // it needs no node
+				wrong = code != 0
+			}
+			if wrong {
 				t.Errorf("klatch admin %s\nends with %d: %s", line, code, stderr)
 			}
 		}

@@ -56,6 +56,8 @@ type Ready struct {
 
 	Watching bool `json:"watching"` // the node applies Config.Watch
 	Crowd    bool `json:"crowd"`    // with Watching: the server has more than 250 accounts
+
+	Features []string `json:"features"` // the optional ones that the node has, such as "calls"
 }
 
 // Heartbeat says how long the server may be silent.
