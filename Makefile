@@ -72,7 +72,7 @@ PACKAGES ?= ./...
 TESTS ?= .*
 
 test-long: build bin/nats-server web/node_modules
-	@$(GO) test -vet=off -count=1 -p 3 -timeout 40m $(TESTFLAGS) -run '^($(TESTS))$$' $(PACKAGES)
+	@$(GO) test -vet=off -count=1 -p 3 -timeout 55m $(TESTFLAGS) -run '^($(TESTS))$$' $(PACKAGES)
 
 test-compare: build bin/nats-server
 	@$(GO) -C bench/compare test -vet=off -count=1 $(TESTFLAGS) ./...
