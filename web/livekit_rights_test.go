@@ -73,13 +73,13 @@ func TestLiveKitRevocation(t *testing.T) {
 func TestLiveKitCluster(t *testing.T) {
 	lab := newCallLab(t)
 	lab.startLiveKit(lab.config(twohosts.ServerIP))
-	hers, his := lab.newNode(), lab.newNode()
-	hers.cluster = "127.0.0.1:0"
-	hers.start(t)
-	his.cluster, his.join = "127.0.0.1:0", hers.cluster
-	his.start(t)
-	ada := lab.signUp(hers.setupLink(t), "ada", "Ada Lovelace")
-	bob := lab.signUp(his.url(), "bob", "Bob Kahn")
+	adaNode, bobNode := lab.newNode(), lab.newNode()
+	adaNode.cluster = "127.0.0.1:0"
+	adaNode.start(t)
+	bobNode.cluster, bobNode.join = "127.0.0.1:0", adaNode.cluster
+	bobNode.start(t)
+	ada := lab.signUp(adaNode.setupLink(t), "ada", "Ada Lovelace")
+	bob := lab.signUp(bobNode.url(), "bob", "Bob Kahn")
 	room := openCafe(ada.api, bob.api)
 	ada.show(room)
 	bob.show(room)
@@ -89,14 +89,14 @@ func TestLiveKitCluster(t *testing.T) {
 	ada.api.call("PUT", "/rooms/"+room+"/call/restrictions/bob", map[string]any{"restriction": "muted"}, nil)
 	ada.hearsNot(bob)
 	bob.api.awaitCall(room, "have bob muted", func(c liveCall) bool { return c.Reason == "muted" })
-	hers.kill()
+	adaNode.kill()
 	bob.reopen(room)
 	bob.joinCall()
 	bob.hears(ada)
 	if p := lab.participants()[bob.id]; p.Permission["can_publish"] != false || len(p.Tracks) > 0 {
 		t.Errorf("bob has escaped the mute by joining again: %+v", p)
 	}
-	hers.start(t)
+	adaNode.start(t)
 	ada.reopen(room)
 	bob.ClickOn(visible("call-leave"))
 
@@ -110,7 +110,7 @@ func TestLiveKitCluster(t *testing.T) {
 	showCameras(ada, bob)
 	saved := bob.savedAccess()
 	freeze(ada, bob)
-	his.kill()
+	bobNode.kill()
 	bob.receivesAfter(time.Now().Add(time.Second))
 	const cause = "a ban while bob's node is dead"
 	began := time.Now()
@@ -118,10 +118,10 @@ func TestLiveKitCluster(t *testing.T) {
 	ada.losesMedia(cause, began)
 	bob.losesMedia(cause, began)
 
-	his.start(t)
-	await(t, "bob's node is ready", func() bool { return newBalancer(nil).ready(his.addr) })
+	bobNode.start(t)
+	await(t, "bob's node is ready", func() bool { return newBalancer(nil).ready(bobNode.addr) })
 	saved.admitsNobody(t, cause)
-	for _, c := range []*caller{ada.api, his.login(t, "ada", password)} {
+	for _, c := range []*caller{ada.api, bobNode.login(t, "ada", password)} {
 		c.onlyCallLine(room)
 		c.onlyCallLine(direct)
 	}

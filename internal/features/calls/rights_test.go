@@ -16,7 +16,7 @@ func restriction(user, to string) string {
 	return fmt.Sprintf(`PUT /rooms/tea/call/restrictions/%s {"restriction":%q}`, user, to)
 }
 
-// Each change happens while bob has no signalling, and the node has forgotten his admission.
+// Each change happens while bob has no signalling, and the node has forgotten the admission.
 func TestRightsApplyToMedia(t *testing.T) {
 	for _, c := range []struct{ name, by, request, want string }{
 		{"ban", "", `POST /admin/bans {"user":"bob"}`, "nothing"},
