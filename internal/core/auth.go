@@ -89,7 +89,7 @@ func (c *Claims) Identity() *Identity {
 	return &Identity{User: c.User, Token: c.ID, Expires: c.Expires, rate: c.Rate, scope: c.Scope, issued: Time(c.Issued)}
 }
 
-// SessionOf returns the claims whose Identity ends when who does. They lack its scope, so they grant nothing.
+// SessionOf returns the claims whose Identity ends when who does. They lack its scope: check that first, and never sign them.
 func SessionOf(who *Identity) Claims {
 	return Claims{ID: who.Token, User: who.User, Expires: who.Expires, Issued: int64(who.issued)}
 }
