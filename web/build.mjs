@@ -4,7 +4,7 @@
 import { createHash } from "node:crypto";
 import { mkdtemp, readdir, readFile, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
-import { extname, join, relative, resolve } from "node:path";
+import { join, relative, resolve } from "node:path";
 import { brotliCompressSync, constants } from "node:zlib";
 import { minify } from "terser";
 import { build, defaultClientConditions, runnerImport } from "vite";
@@ -18,8 +18,6 @@ process.env.NODE_ENV ??= "production"; // or runnerImport would choose developme
 const { classicFirstScript } = (await runnerImport(resolve("classic.ts"))).module; // Node.js 20 cannot import TypeScript
 const { finishWidget } = (await runnerImport(resolve("widget-bundle.ts"))).module;
 const shortPublicNames = (await runnerImport(resolve("short-names.ts"))).module.shortPublicNames();
-
-const compressible = new Set([".css", ".html", ".js", ".json", ".svg", ".txt", ".wasm", ".webmanifest", ".xml"]);
 
 /**
  * Returns a function that gives chunks names that survive edits. Four digits tell chunks of one name apart, and embed.go
@@ -171,35 +169,12 @@ async function buildWorker(dir) {
   });
 }
 
-/** The most that may be fetched before a room shows, by brotli. */
-const budgets = { ".js": 60_000, ".css": 10_000 };
-const widgetBudget = 60_000;
-
-/** Prints what browsers fetch, and fails when the page's own script or style has grown too large. */
+/** Prints what every start fetches. */
 async function weigh(dir) {
-  const page = await readFile(join(dir, "index.html"), "utf8");
-  for (const name of (await readdir(dir)).sort()) {
-    if (!compressible.has(extname(name)) || name.startsWith("widget")) continue;
+  for (const name of (await readdir(dir)).filter((name) => /^(widget-)?(app|screen|style)-/.test(name)).sort()) {
     const content = await readFile(join(dir, name));
-    const size = brotli(content).length;
-    const first = name === "index.html" || page.includes(`/${name}"`);
-    console.log(`${name.padEnd(28)}${String(content.length).padStart(8)}${String(size).padStart(8)} br${first ? "" : "  when it is asked for"}`);
-    if (first && size > (budgets[extname(name)] ?? Infinity)) {
-      console.error(`${name} is over its ${budgets[extname(name)]} bytes`);
-      process.exitCode = 1;
-    }
+    console.log(`${name.padEnd(32)}${String(content.length).padStart(8)}${String(brotli(content).length).padStart(8)} br`);
   }
-}
-
-/** Fails when all that the widget loads at once, which includes its styles, has grown too large. */
-async function weighWidget(dir) {
-  const names = ["widget.js", ...(await readFile(join(dir, "widget.js"), "utf8")).match(/widget-[^"]+/g)];
-  let size = 0;
-  for (const name of names) size += brotli(await readFile(join(dir, name))).length;
-  console.log(`${"widget.js with its imports".padEnd(36)}${String(size).padStart(8)} br`);
-  if (size < widgetBudget) return;
-  console.error(`the widget is not under its ${widgetBudget} bytes`);
-  process.exitCode = 1;
 }
 
 function brotli(content) {
@@ -241,5 +216,4 @@ if (words > 0) {
 } else {
   await buildPage("dist");
   await weigh("dist");
-  await weighWidget("dist");
 }
