@@ -4,7 +4,6 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
-	"sort"
 
 	"github.com/cockroachdb/pebble/v2"
 
@@ -230,21 +229,7 @@ func (s *Store) entryOf(id engine.ID) (head engine.LogEntry, err error) {
 	if len(last) != 8 {
 		return head, errRecord
 	}
-	sort.Search(int(binary.BigEndian.Uint64(last)), func(i int) bool {
-		if err != nil {
-			return true
-		}
-		var h engine.LogEntry
-		h, err = s.logHead(id.Origin(), uint64(i)+1)
-		if h.Stamp == id.Stamp() {
-			head = h
-		}
-		return h.Stamp >= id.Stamp()
-	})
-	if err == nil && head.Seq == 0 {
-		err = engine.ErrNotFound
-	}
-	return head, err
+	return searchLog(binary.BigEndian.Uint64(last), id.Stamp(), func(seq uint64) (engine.LogEntry, error) { return s.logHead(id.Origin(), seq) })
 }
 
 // readPosition reads the position: the last sequence number of each origin.
