@@ -23,7 +23,11 @@ import (
 // Tags share versions by hash (shards), so an entry is sometimes invalidated by a change to
 // something else. That only costs a read. cache_tags.go lists which answer has which tags.
 type cache struct {
-	entries   *ristretto.Cache[[]byte, *entry]
+	// Ristretto admits an entry only if it is used more often than each of its victims, so a page could not
+	// displace a hundred small entries. Hence pages have an instance of their own, and entries get what they leave.
+	entries, pages *ristretto.Cache[[]byte, *entry]
+	size           int64 // of both
+
 	front     frontTable
 	markers   *markerTable
 	seed      maphash.Seed
@@ -79,23 +83,58 @@ type entry struct {
 
 const entryCost = 256 // estimated bytes, with Ristretto's overhead
 
-func newCache(bytes int64) (*cache, error) {
-	c := &cache{seed: maphash.MakeSeed(), front: newFrontTable(bytes), markers: newMarkerTable(bytes)}
-	var err error
-	c.entries, err = ristretto.NewCache(&ristretto.Config[[]byte, *entry]{
-		NumCounters:        max(1000, bytes/entryCost*4),
-		MaxCost:            max(1<<16, bytes),
-		BufferItems:        64,
-		IgnoreInternalCost: true,
-		OnEvict:            func(*ristretto.Item[*entry]) { c.evictions.Add(1) },
-	})
+// leastPage is the lowest cost of an entry in cache.pages.
+const leastPage = 4 << 10
+
+// newCache returns a cache of size bytes, whose larger tables are those of a cache of tables bytes.
+func newCache(size, tables int64) (c *cache, err error) {
+	c = &cache{size: size, seed: maphash.MakeSeed(), front: newFrontTable(size), markers: newMarkerTable(tables)}
+	instance := func(bytes, entries int64) (*ristretto.Cache[[]byte, *entry], error) {
+		return ristretto.NewCache(&ristretto.Config[[]byte, *entry]{
+			NumCounters:        max(1000, 4*entries),
+			MaxCost:            bytes,
+			BufferItems:        64,
+			IgnoreInternalCost: true,
+			OnEvict:            func(*ristretto.Item[*entry]) { c.evictions.Add(1) },
+		})
+	}
+	if c.entries, err = instance(size, tables/entryCost); err != nil {
+		return nil, err
+	}
+	if c.pages, err = instance(size*2/3, size/leastPage); err != nil {
+		c.entries.Close()
+	}
 	return c, err
 }
 
-// bytes returns the cost of all entries.
-func (c *cache) bytes() int64 { return c.entries.MaxCost() - c.entries.RemainingCost() }
+func used(r *ristretto.Cache[[]byte, *entry]) int64 { return max(0, r.MaxCost()-r.RemainingCost()) }
 
-func (c *cache) close() { c.entries.Close() }
+// bytes returns the cost of all entries.
+func (c *cache) bytes() int64 { return used(c.entries) + used(c.pages) }
+
+func (c *cache) close() {
+	c.entries.Close()
+	c.pages.Close()
+}
+
+// getPage is get for an entry of setPage.
+func (c *cache) getPage(key []byte) *entry {
+	e, ok := c.pages.Get(key)
+	if !ok {
+		e, _ = c.get(key)
+	}
+	return e
+}
+
+// setPage adds an entry that may be large. A page that has shrunk stays where getPage looks first.
+func (c *cache) setPage(key []byte, e *entry, cost int64) {
+	if _, wasLarge := c.pages.GetTTL(key); cost < leastPage && !wasLarge {
+		c.entries.Set(key, e, cost)
+		return
+	}
+	c.pages.Set(key, e, cost)
+	c.entries.UpdateMaxCost(c.size - min(used(c.pages), c.pages.MaxCost()))
+}
 
 func (c *cache) shard(s *engine.Subject) uint32 {
 	return groupOf(s)*groupShards + uint32(maphash.Bytes(c.seed, s[:]))%groupShards

@@ -69,7 +69,7 @@ func changeMessages(t *testing.T, rng *rand.Rand) {
 				batch = nil
 			}
 		}
-		s.cache.entries.Wait()
+		s.cache.wait()
 		checkNewest(t, s, room, users, defaultPage)
 		for _, id := range ids {
 			got, err := s.Message(room, id, engine.ID{})

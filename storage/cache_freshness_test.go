@@ -99,7 +99,7 @@ type answered struct {
 // look asks everything, and compares with the last time.
 func (f *follower) look() {
 	f.old, f.now = f.now, map[string]answered{}
-	f.s.cache.entries.Wait()
+	f.s.cache.wait()
 	f.users()
 	f.rooms()
 	f.secrets()

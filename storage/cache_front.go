@@ -13,7 +13,7 @@ import (
 type frontTable []atomic.Pointer[entry]
 
 // smallEntry is the highest cost of an entry in the table.
-const smallEntry = 768
+const smallEntry = 1024
 
 // newFrontTable returns a table for a cache of this size. Its entries are mostly the cache's own.
 func newFrontTable(cacheBytes int64) frontTable {

@@ -19,7 +19,7 @@ func TestJoinIsSeenWhole(t *testing.T) {
 	c.commit()
 	must(c.s.Room(room))
 	must(c.s.Unread(room, goer))
-	c.s.cache.entries.Wait()
+	c.s.cache.wait()
 
 	c.add(engine.KindMemberSet, room, goer, &engine.MemberSet{Role: engine.RoleMember})
 	c.add(engine.KindRead, room, goer, &engine.Read{Message: last})

@@ -51,7 +51,7 @@ func (s *Store) newestPage(room engine.ID, collapsed bool, n int) (p *newestPage
 	if collapsed {
 		key = engine.About(engine.AboutAmended, room, room)
 	}
-	e, _ := s.cache.get(key[:])
+	e := s.cache.getPage(key[:])
 	if kept, ok := e.value.(*newestPage); ok {
 		size = max(size, kept.size) // the largest size that has been requested
 		if _, known := s.cache.changedSince(e.deps[0]); kept.size == size || !kept.more {
@@ -72,7 +72,7 @@ func (s *Store) newestPage(room engine.ID, collapsed bool, n int) (p *newestPage
 		p, err = s.updatePage(room, collapsed, size, nil, engine.Mark{})
 	}
 	if err == nil {
-		s.cache.entries.Set(key[:], &entry{deps: marks, value: p}, entryCost+p.cost())
+		s.cache.setPage(key[:], &entry{deps: marks, value: p}, entryCost+p.cost())
 	}
 	return p, cached, err
 }

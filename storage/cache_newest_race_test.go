@@ -293,7 +293,7 @@ func TestNewestInFlight(t *testing.T) {
 	first := w.event(engine.KindPosted, room, user, &engine.Posted{Body: "before"})
 	w.append(first)
 	checkNewest(t, s, room, nil, 50)
-	s.cache.entries.Wait()
+	s.cache.wait()
 	edit := w.event(engine.KindEdited, room, user, &engine.Edited{Message: first.ID(), Body: "after"})
 	post := w.event(engine.KindPosted, room, user, &engine.Posted{Body: "second"})
 	armed.Store(true)

@@ -137,7 +137,7 @@ func newestHistory(t *testing.T, seed uint64) (sum pageCounts) {
 	limits := [][]int{{0, 50, 3}, {10}, {200, 50}, {50, 60, 1, 1000}}[rng.IntN(4)]
 	for target := w.end(); !s.Position().Covers(target); {
 		commitSome(t, s, w, rng, 1+rng.IntN(8)*rng.IntN(12)*rng.IntN(2))
-		s.cache.entries.Wait()
+		s.cache.wait()
 		rng.Shuffle(len(limits), func(i, j int) { limits[i], limits[j] = limits[j], limits[i] })
 		checkNewest(t, s, room, w.users[:min(4, len(w.users))], limits...)
 		if rng.IntN(40) == 0 { // it forgets where rooms end
@@ -175,7 +175,7 @@ func TestNewestExtends(t *testing.T) {
 	}
 	want := func(when string, limit int, hits, extensions, misses, steps uint64) {
 		t.Helper()
-		s.cache.entries.Wait()
+		s.cache.wait()
 		before := s.Metrics()
 		if _, err := s.Newest(room, limit, user); err != nil {
 			t.Fatal(err)
@@ -187,7 +187,7 @@ func TestNewestExtends(t *testing.T) {
 		if n := m.Steps - before.Steps; n > steps {
 			t.Errorf("%s: %d steps, want at most %d", when, n, steps)
 		}
-		s.cache.entries.Wait()
+		s.cache.wait()
 		checkNewest(t, s, room, []engine.ID{user}, limit)
 	}
 	want("an empty room", 0, 0, 0, 1, 1)

@@ -12,7 +12,7 @@ type markedPart struct {
 
 // Part implements core.PartCache.
 func (c *cache) Part(key []byte) any {
-	e, _ := c.get(key)
+	e := c.getPage(key)
 	if p, ok := e.value.(*markedPart); ok && !c.bypasses(p.marks) && c.fresh(p.marks) {
 		c.hits.Add(1)
 		return p.value
@@ -24,5 +24,5 @@ func (c *cache) Part(key []byte) any {
 // SetPart implements core.PartCache.
 func (c *cache) SetPart(key []byte, value any, size int, marks core.Marks) {
 	const markBytes = 16
-	c.entries.Set(key, &entry{value: &markedPart{marks, value}}, int64(entryCost+size+cap(marks)*markBytes))
+	c.setPage(key, &entry{value: &markedPart{marks, value}}, int64(entryCost+size+cap(marks)*markBytes))
 }

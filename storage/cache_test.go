@@ -132,7 +132,7 @@ func readAtLeast(s *Store, room, user, reader engine.ID, floor int64) string {
 // commit is put into the cache after it.
 func TestCacheLateFill(t *testing.T) {
 	t.Parallel()
-	c, err := newCache(1 << 20)
+	c, err := newCache(1<<20, 1<<20)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -155,11 +155,11 @@ func TestCacheLateFill(t *testing.T) {
 	if err != nil || late != "old" {
 		t.Fatal(late, err)
 	}
-	c.entries.Wait()
+	c.wait()
 	if got := get(); got != "new" {
 		t.Fatalf("I8: the cache kept %q", got)
 	}
-	c.entries.Wait()
+	c.wait()
 	if got := get(); got != "new" || c.hits.Load() != 1 {
 		t.Fatalf("%q after %d hits", got, c.hits.Load())
 	}
@@ -196,5 +196,39 @@ func TestCacheAnswersAtOnce(t *testing.T) {
 	}
 	if n := s.cache.misses.Load() - before; n != 100 {
 		t.Errorf("%d reads for 100 users", n)
+	}
+}
+
+// wait waits until the cache has taken what was set.
+func (c *cache) wait() {
+	c.entries.Wait()
+	c.pages.Wait()
+}
+
+func TestSmallEntriesDoNotDisplacePages(t *testing.T) {
+	const size, pages, pageCost = 1 << 20, 20, 30 << 10
+	c, err := newCache(size, size)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer c.close()
+	for page := range byte(pages) {
+		c.SetPart([]byte{page}, "large", pageCost, nil)
+		for i := range byte(255) {
+			c.SetPart([]byte{page, i}, "small", 1000, nil)
+		}
+		c.wait()
+	}
+	for page := range byte(pages) {
+		if c.Part([]byte{page}) != "large" {
+			t.Errorf("page %d was displaced", page)
+		}
+	}
+	if got := c.bytes(); got < size*9/10 || got > size+2*pageCost {
+		t.Errorf("a full cache of %d bytes has %d", size, got)
+	}
+	c.SetPart([]byte{0}, "shrunk", 1, nil)
+	if c.wait(); c.Part([]byte{0}) != "shrunk" {
+		t.Error("a page hides its smaller successor")
 	}
 }

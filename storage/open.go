@@ -114,11 +114,10 @@ func (s *Store) openFiles(dir string, opts Options) (err error) {
 	}
 	s.space.present = newPresence(dir)
 	s.searchMemory = int(min(opts.Memory/searchShare, maxTail))
-	if s.cache, err = newCache(opts.shares().tables); err != nil {
+	if s.cache, err = newCache(opts.shares().records, opts.shares().tables); err != nil {
 		return err
 	}
 	s.engineParts = core.NewParts(s.cache)
-	s.cache.entries.UpdateMaxCost(opts.shares().records)
 	if !s.readOnly {
 		if err := errors.Join(removeTempDirs(opts.FS, dir), dropOldBallast(opts.FS, dir), roomToOpen(opts.FS, dir)); err != nil {
 			return err

@@ -42,7 +42,7 @@ func TestCostOfAPageWithThreads(t *testing.T) {
 		if _, err := s.hasChangedData(room); err != nil { // cached a moment later, and then read no more
 			t.Fatal(err)
 		}
-		s.cache.entries.Wait()
+		s.cache.wait()
 		before := s.Metrics()
 		for _, r := range []engine.Range{{Collapsed: true}, {Collapsed: true, After: engine.ID{0, 1}}} {
 			p, err := s.History(room, r, reader)

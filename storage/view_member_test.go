@@ -37,7 +37,7 @@ func TestRoomsOfFollows(t *testing.T) {
 					t.Fatalf("I8: %s: the first %d rooms are %v of %v", when, limit, list, ids)
 				}
 			}
-			s.cache.entries.Wait()
+			s.cache.wait()
 		}
 	}
 	want("nothing")

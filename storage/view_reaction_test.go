@@ -60,7 +60,7 @@ func TestReactorsBound(t *testing.T) {
 				if err != nil || got.Shared != c.listed || (got.Shared && len(got.Except) != c.users) {
 					t.Errorf("shared %v, but for %d: %v", got.Shared, len(got.Except), err)
 				}
-				s.cache.entries.Wait()
+				s.cache.wait()
 			}
 			checkNewest(t, s, room, []engine.ID{user(0), user(1), user(c.users)}, 50)
 		})

@@ -30,7 +30,7 @@ func TestUnreadLimits(t *testing.T) {
 			if err != nil || u.Messages != messages || u.Mentions != mentions {
 				t.Fatalf("%+v, %v; want %d, %d", u, err, messages, mentions)
 			}
-			s.cache.entries.Wait()
+			s.cache.wait()
 		}
 	}
 	want(0, 0)
