@@ -265,6 +265,27 @@ func (e *Engine) StatusOf(user ID) Status {
 	return moreOf(here, e.presence.elsewhere(user))
 }
 
+// StatusesIn returns the statuses of a room's members as another member sees them; "" for a hidden one.
+func (e *Engine) StatusesIn(r Room, viewer ID, users []ID) ([]Status, error) {
+	all := make([]Status, len(users))
+	e.hub.statusMu.RLock()
+	for i, user := range users {
+		all[i] = e.hub.statuses[user]
+	}
+	e.hub.statusMu.RUnlock()
+	for i, user := range users {
+		switch shown, err := e.Sees(viewer, user, r); {
+		case err != nil:
+			return nil, err
+		case !shown:
+			all[i] = ""
+		case all[i] != Online:
+			all[i] = moreOf(cmp.Or(all[i], Offline), e.presence.elsewhere(user))
+		}
+	}
+	return all, nil
+}
+
 // noteStatusLocked follows each change of a user's sessions, or of their status.
 func (h *hub) noteStatusLocked(user ID) {
 	best := Offline

@@ -18,19 +18,18 @@ type MemberList struct {
 	Next   *string           `json:"next" schema:"Cursor"`
 	People []profiles.Person `json:"people,omitzero"` // with details=true: those of the members who have a profile or are inactive
 
-	encoded [][]byte // each of Items without its status; may be nil
+	// If page is set, AppendJSON writes it with these statuses in the place of Items.
+	page     *memberPage
+	statuses []core.Status
 }
 
 // AppendJSON implements jsonout.Appender.
 func (l MemberList) AppendJSON(b []byte) ([]byte, error) {
-	encoded := l.encoded
-	b = jsonout.List(append(b, `{"items":`...), l.Items, func(b []byte, m *core.Member) []byte {
-		if encoded == nil {
-			return jsonout.Member(b, m)
-		}
-		b, encoded = append(b, encoded[0]...), encoded[1:]
-		return append(jsonout.Text(b[:len(b)-1], `,"status":`, string(m.Status)), '}')
-	})
+	if b = append(b, `{"items":`...); l.page != nil {
+		b = l.page.appendJSON(b, l.statuses)
+	} else {
+		b = jsonout.List(b, l.Items, jsonout.Member)
+	}
 	b, err := jsonout.Any(append(b, `,"next":`...), l.Next)
 	if l.People != nil {
 		b = jsonout.List(append(b, `,"people":`...), l.People, profiles.AppendPerson)
@@ -55,12 +54,14 @@ func listMembers(_ context.Context, c *feature.Call, _ feature.None) (l MemberLi
 	if err != nil {
 		return l, err
 	}
-	l = MemberList{Items: append([]core.Member{}, page.members...), encoded: page.encoded}
-	if page.more {
-		c.Next = l.Items[len(l.Items)-1].ID.String()
+	if l.page = page; page.more {
+		c.Next = page.ids[len(page.ids)-1].String()
 		l.Next = new(c.Next)
 	}
-	if err = addStatuses(c.Engine, c.Who, r, role, l.Items); err == nil && details {
+	if role != core.RoleNone {
+		l.statuses, err = c.Engine.StatusesIn(r, c.Who.User, page.ids)
+	}
+	if err == nil && details {
 		l.People, err = page.people.For(c)
 	}
 	return l, err
@@ -68,10 +69,27 @@ func listMembers(_ context.Context, c *feature.Call, _ feature.None) (l MemberLi
 
 // memberPage is what all readers share of a MemberList.
 type memberPage struct {
-	members []core.Member
-	encoded [][]byte
-	people  profiles.Stored
-	more    bool
+	ids    []core.ID
+	text   []byte  // the members' JSON, each without its status and closing brace
+	ends   []int32 // in text
+	people profiles.Stored
+	more   bool
+}
+
+// appendJSON appends the list of members. statuses may be nil.
+func (p *memberPage) appendJSON(b []byte, statuses []core.Status) []byte {
+	b = append(b, '[')
+	start := int32(0)
+	for i, end := range p.ends {
+		if i > 0 {
+			b = append(b, ',')
+		}
+		if b = append(b, p.text[start:end]...); statuses != nil {
+			b = jsonout.Text(b, `,"status":`, string(statuses[i]))
+		}
+		b, start = append(b, '}'), end
+	}
+	return append(b, ']')
 }
 
 func readMemberPage(e *core.Engine, room, after core.ID, limit int, details bool, marks *core.Marks) (_ *memberPage, size int, err error) {
@@ -80,12 +98,13 @@ func readMemberPage(e *core.Engine, room, after core.ID, limit int, details bool
 	if err != nil {
 		return nil, 0, err
 	}
-	p := &memberPage{members: all[:pagesize.Fit(all[:min(limit, len(all))])]}
-	p.more, p.encoded, *marks = len(p.members) < len(all), make([][]byte, len(p.members)), slices.Grow(*marks, 2*len(all))
-	const usualJSON, memberBytes = 176, 136
-	text := make([]byte, 0, usualJSON*len(p.members))
-	for i := range p.members {
-		m := &p.members[i]
+	n := pagesize.Fit(all[:min(limit, len(all))])
+	p := &memberPage{ids: make([]core.ID, n), ends: make([]int32, n), more: n < len(all)}
+	*marks = slices.Grow(*marks, 2*n)
+	const usualJSON = 176
+	text := make([]byte, 0, usualJSON*n)
+	for i := range n {
+		m := &all[i]
 		if marks.Add(e, core.About(core.AboutUser, m.ID, core.ID{})); details {
 			marks.Add(e, profiles.Subject(m.ID))
 		}
@@ -94,17 +113,13 @@ func readMemberPage(e *core.Engine, room, after core.ID, limit int, details bool
 		} else if core.IgnoreNotFound(err) != nil {
 			return nil, 0, err
 		}
-		start := len(text)
 		text = jsonout.Member(text, m)
-		p.encoded[i] = text[start:]
+		text = text[:len(text)-1]
+		p.ids[i], p.ends[i] = m.ID, int32(len(text))
 	}
-	text = slices.Clone(text) // without its spare capacity
-	size = cap(text) + memberBytes*len(all)
-	for i, m := range p.encoded {
-		p.encoded[i], text = text[:len(m)], text[len(m):]
-	}
+	p.text = slices.Clone(text) // without its spare capacity
 	if details {
-		p.people, err = profiles.Load(e, p.members)
+		p.people, err = profiles.Load(e, all[:n])
 	}
-	return p, size + pagesize.Of(p.people), err
+	return p, cap(p.text) + n*(len(core.ID{})+4) + pagesize.Of(p.people), err
 }

@@ -148,16 +148,15 @@ func addStatuses(e *core.Engine, who *core.Identity, r core.Room, role core.Role
 	if role == core.RoleNone {
 		return nil
 	}
+	ids := make([]core.ID, len(members))
 	for i := range members {
-		shown, err := e.Sees(who.User, members[i].ID, r)
-		if err != nil {
-			return err
-		}
-		if shown {
-			members[i].Status = e.StatusOf(members[i].ID)
-		}
+		ids[i] = members[i].ID
 	}
-	return nil
+	statuses, err := e.StatusesIn(r, who.User, ids)
+	for i, status := range statuses {
+		members[i].Status = status
+	}
+	return err
 }
 
 // CheckUser returns core.ErrNotFound if there was never such a user, and a conflict if they were deleted.

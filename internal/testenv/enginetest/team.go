@@ -65,6 +65,9 @@ func (x *Team) Try(c feature.Call, id, input string) (string, error) {
 	c.Engine, c.Room, c.Limit = x.Engine, cmp.Or(c.Room, x.Tea), core.MaxPage
 	out, err := op.Serve(x.T.Context(), &c, func(in any) error { return json.Unmarshal([]byte(input), in) })
 	text, _ := json.Marshal(out)
+	if a, ok := out.(interface{ AppendJSON([]byte) ([]byte, error) }); ok {
+		text, _ = a.AppendJSON(nil)
+	}
 	return string(text), err
 }
 
