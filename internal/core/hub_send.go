@@ -223,6 +223,9 @@ func (h *hub) sendLocked(s *Session, d *delivery) {
 			return
 		}
 	}
+	if !d.bulk && s.delayed != nil {
+		h.sendDelayedLocked(s) // they share the write
+	}
 	s.send(frameLocked(s, d), d.bulk)
 	h.deliveries.Add(1)
 }

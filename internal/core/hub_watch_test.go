@@ -246,7 +246,7 @@ func TestACrowdedNodeDelaysPresenceForLists(t *testing.T) {
 	card := n.view(bob, "", &core.Watch{Members: members.Members, Users: []core.ID{ann.User}})
 	n.core.TellPresence()
 	forgetFrames(list, leaving, card)
-	n.connect(ann, "")
+	own := n.view(ann, "", &core.Watch{}).session
 	n.core.TellPresence()
 	card.expect("presence")
 	list.expect("")
@@ -255,6 +255,14 @@ func TestACrowdedNodeDelaysPresenceForLists(t *testing.T) {
 	n.core.SendFolds(core.DelayRounds * core.FoldSlots)
 	list.expect("presence", "online")
 	card.expect("")
+
+	n.Succeeds(nil, own.SetStatus(core.Away))
+	n.core.TellPresence()
+	list.expect("")
+	n.Succeeds(nil, own.Signal(members.Members[0], "wave", nil))
+	list.expect("presence signal", "away")
+	n.core.SendFolds(core.DelayRounds * core.FoldSlots)
+	list.expect("")
 }
 
 func TestSlowCounts(t *testing.T) {

@@ -9,6 +9,7 @@ import (
 // everybody. So on a node with many sessions, presence that only such a list shows is collected, and the
 // timer of hub_fold.go sends it to a part of the sessions in each round. The same holds for the presence
 // and profile of a user whom a crowd watches, who could otherwise cause a write to everybody at will.
+// A notice of a small room takes the collected ones along.
 const (
 	delayCrowd  = 1000 // sessions
 	delayRounds = 5
