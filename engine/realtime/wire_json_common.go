@@ -2,6 +2,7 @@ package realtime
 
 import (
 	"bytes"
+	"cmp"
 	"strconv"
 	"strings"
 	"unicode/utf8"
@@ -10,59 +11,69 @@ import (
 	"github.com/klatch-chat/klatch/internal/jsonout"
 )
 
-// Posts, their acks and notices, and read markers are most of the frames, and encoding/json costs
+// Posts, their acks and notices, read markers, gets and watches are most of the frames, and encoding/json costs
 // more than their work. This file decodes and encodes their common forms without reflection. The
 // results equal those of encoding/json, which handles every other form and reports all errors.
 
-// decodeCommon decodes a flat object whose keys are among type, ref, room, id, body and nonce.
+// decodeCommon decodes an object that has only the keys of those frames.
 // f must be empty, and stays so if the result is false. Its strings share no memory with data.
 func decodeCommon(data []byte, f *frame) bool {
-	var kind, ref, room, id, body, nonce []byte // nil if absent
 	r := jsonReader{data}
-	if !r.skip('{') {
-		return false
-	}
-	for more := true; more; more = r.skip(',') {
-		var value *[]byte
-		switch string(r.text()) {
+	ok := r.object(func(key []byte) bool {
+		switch string(key) {
 		case "type":
-			value = &kind
+			text := r.text()
+			f.Type = typeName(text)
+			return text != nil
 		case "ref":
-			value = &ref
+			n, err := strconv.ParseInt(string(r.digits()), 10, 64)
+			f.Ref = &n
+			return err == nil
 		case "room":
-			value = &room
+			return r.string(&f.Room)
 		case "id":
-			value = &id
+			return r.string(&f.ID)
 		case "body":
-			value = &body
+			f.Body = new("")
+			return r.string(f.Body)
 		case "nonce":
-			value = &nonce
+			return r.string(&f.Nonce)
+		case "position":
+			return r.string(&f.Position)
+		case "paths":
+			return r.strings(&f.Paths)
+		case "etags":
+			return r.strings(&f.ETags)
+		case "compress":
+			return r.flag(&f.Compress)
+		case "interactive":
+			return r.flag(&f.Interactive)
+		case "watch":
+			f.Watch = cmp.Or(f.Watch, &watchList{})
+			return r.watch(f.Watch)
 		}
-		if value == nil || *value != nil || !r.skip(':') {
-			return false
-		}
-		if value == &ref {
-			*value = r.digits()
-		} else {
-			*value = r.text()
-		}
-		if *value == nil {
-			return false
-		}
-	}
-	if !r.skip('}') || len(r.rest) > 0 {
 		return false
+	}) && len(r.rest) == 0
+	if !ok {
+		*f = frame{}
 	}
+	return ok
+}
 
-	f.Type, f.Room, f.ID, f.Nonce = typeName(kind), unescape(room), unescape(id), unescape(nonce)
-	if body != nil {
-		f.Body = new(unescape(body))
-	}
-	if ref != nil {
-		n, _ := strconv.ParseInt(string(ref), 10, 64)
-		f.Ref = &n
-	}
-	return true
+func (r *jsonReader) watch(w *watchList) bool {
+	return r.object(func(key []byte) bool {
+		switch string(key) {
+		case "rooms":
+			return r.strings(&w.Rooms)
+		case "members":
+			return r.strings(&w.Members)
+		case "users":
+			return r.strings(&w.Users)
+		case "slow_counts":
+			return r.flag(&w.SlowCounts)
+		}
+		return false
+	})
 }
 
 // typeName is unescape without an allocation for the most frequent types.
@@ -90,6 +101,46 @@ func (r *jsonReader) skip(c byte) bool {
 		r.rest = r.rest[1:]
 	}
 	return true
+}
+
+// object consumes an object that is not empty. value consumes the value of a key.
+func (r *jsonReader) object(value func(key []byte) bool) bool {
+	for more := r.skip('{'); more; more = r.skip(',') {
+		if key := r.text(); !r.skip(':') || !value(key) {
+			return false
+		}
+		if r.skip('}') {
+			return true
+		}
+	}
+	return false
+}
+
+// strings consumes an array of strings that is not empty.
+func (r *jsonReader) strings(into *[]string) bool {
+	*into = make([]string, 0, 4)
+	for more := r.skip('['); more; more = r.skip(',') {
+		var s string
+		if !r.string(&s) {
+			return false
+		}
+		if *into = append(*into, s); r.skip(']') {
+			return true
+		}
+	}
+	return false
+}
+
+func (r *jsonReader) string(into *string) bool {
+	text := r.text()
+	*into = unescape(text)
+	return text != nil
+}
+
+// flag consumes true.
+func (r *jsonReader) flag(into *bool) bool {
+	r.rest, *into = bytes.CutPrefix(r.rest, []byte("true"))
+	return *into
 }
 
 // digits consumes an integer without a sign that cannot overflow an int64, or returns nil.

@@ -17,6 +17,9 @@ var commonFrames = []string{
 	`{"type":"read","room":"01ARZ3NDEKTSV4RRFFQ69G5FAV","id":"01ARZ3NDEKTSV4RRFFQ69G5FAW"}`,
 	`{"room": "tea", "ref": 0, "type": "typing"}`,
 	`{"body":""}`,
+	`{"type":"get","ref":1,"paths":["/me","/rooms"],"etags":["", "a"],"position":"p","compress":true,"interactive":true}`,
+	`{"type":"watch","watch":{"rooms":["A"],"members":["A","B"],"users":["C"],"slow_counts":true}}`,
+	`{"id":"A","id":"","ref":1,"ref":2,"paths":["a","b"],"paths":["c"],"watch":{"rooms":["A"]},"watch":{"users":["B"]}}`,
 	`{"type":"p\u006fst","body":"é 🍵 \"\\\/\b\f\n\r\t\u0000\u00E9\uffff\\u0041"}`,
 	`{"ref":999999999999999999}`,
 }
@@ -24,7 +27,8 @@ var commonFrames = []string{
 // unusualFrames must be left to encoding/json.
 var unusualFrames = []string{
 	``, `{`, `{}`, `null`, `[]`, `{"id"}`, `{"id":}`, `{"id":"A"`, `{"id":"A",}`, `{"id":"A"}x`, `{"id":"A""room":"B"}`,
-	`{"id":"","id":"B"}`, `{"ref":1,"ref":2}`, `{"ID":"A"}`, `{"\u0069d":"A"}`, `{"type":"post","data":1}`, `{"body":null}`, `{"room":1}`,
+	`{"paths":[]}`, `{"paths":["a",]}`, `{"paths":["a""b"]}`, `{"paths":[null]}`, `{"paths":["a"}`, `{"compress":truer}`, `{"watch":{"id":"A"}}`,
+	`{"ID":"A"}`, `{"\u0069d":"A"}`, `{"type":"post","data":1}`, `{"body":null}`, `{"room":1}`,
 	`{"ref":"1"}`, `{"ref":-1}`, `{"ref":01}`, `{"ref":1.0}`, `{"ref":1e3}`, `{"ref":9223372036854775808}`,
 	`{"body":"\ud83c\udf75"}`, `{"body":"\udc00"}`, `{"body":"\u+041"}`, `{"body":"\u0_41"}`, `{"body":"\u41"}`, `{"body":"\x"}`, `{"body":"\`,
 	"{\"body\":\"\xff\"}", "{\"body\":\"\xed\xa0\x80\"}", "{\"body\":\"\n\"}",
