@@ -6,6 +6,7 @@ import (
 	"io"
 	"math/rand/v2"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/klatch-chat/klatch/internal/company"
@@ -20,6 +21,8 @@ const (
 	costCount  = 3000             // of each action
 	costTime   = 10 * time.Second // after which no further one begins
 	costWindow = 8                // tasks at once
+
+	costProfile = 3 * time.Second // of each action
 )
 
 // costs measures the nodes' CPU for one action at a time, without the mix. People act in turn, so
@@ -55,6 +58,11 @@ func (r *companyRun) cost(action company.Action, posts []*task) error {
 		}
 	}
 	most := min(int(costCount*r.Length), 3*len(pages)) // within the rate limits of a user
+	profiled := make(chan error, 1)
+	go func() {
+		profiled <- r.profile(company.Costs+"-"+strings.ReplaceAll(string(action), " ", "-"), costProfile)
+	}()
+	before := r.counters()
 	cpu, begun, count := r.nodeCPU(), time.Now(), 0
 	for ; count < most && time.Since(begun) < costTime; count++ {
 		i, t := count%len(pages), &task{action: action, text: r.texts.Text(0)}
@@ -73,8 +81,11 @@ func (r *companyRun) cost(action company.Action, posts []*task) error {
 	if !r.until(r.idle) || r.settle() != nil || !r.until(r.idle) || count == 0 {
 		return errors.Join(r.ctx.Err(), company.ErrOverloaded)
 	}
-	r.report.Costs = append(r.report.Costs, company.Cost{Action: action, Count: count, MS: (r.nodeCPU() - cpu) * 1000 / float64(count)})
-	return nil
+	ms := (r.nodeCPU() - cpu) * 1000
+	var sums company.Phase
+	addCounters(&sums, before, r.counters())
+	r.report.Costs = append(r.report.Costs, company.Cost{Action: action, Count: count, MS: ms / float64(count), Bytes: int(sums.SentBytes) / count})
+	return <-profiled
 }
 
 // actAlone is act for a given page, which never skips its action.

@@ -19,6 +19,7 @@ type Cost struct {
 	Action Action  `json:"action"`
 	Count  int     `json:"count"`
 	MS     float64 `json:"cpu_ms"`
+	Bytes  int     `json:"sent_bytes"`      // on sockets
 	Ratio  float64 `json:"ratio,omitempty"` // to the baseline
 }
 
@@ -48,13 +49,13 @@ func (r *Report) writeCosts(w io.Writer) {
 	if len(r.Costs) == 0 {
 		return
 	}
-	fmt.Fprintln(w, "ACTION\tcount\tCPU ms\ttimes the baseline")
+	fmt.Fprintln(w, "ACTION\tcount\tCPU ms\tbytes sent\ttimes the baseline")
 	for _, c := range r.Costs {
 		ratio := "-"
 		if c.Ratio > 0 {
 			ratio = fmt.Sprintf("%.2f", c.Ratio)
 		}
-		fmt.Fprintf(w, "%s\t%d\t%.2f\t%s\n", c.Action, c.Count, c.MS, ratio)
+		fmt.Fprintf(w, "%s\t%d\t%.2f\t%d\t%s\n", c.Action, c.Count, c.MS, c.Bytes, ratio)
 	}
 	fmt.Fprintln(w)
 }
