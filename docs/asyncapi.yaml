@@ -120,6 +120,7 @@ channels:
       client.answer: {$ref: '#/components/messages/client.answer'}
       client.append: {$ref: '#/components/messages/client.append'}
       client.ban_from_room: {$ref: '#/components/messages/client.ban_from_room'}
+      client.cancel: {$ref: '#/components/messages/client.cancel'}
       client.delete: {$ref: '#/components/messages/client.delete'}
       client.dismiss_report: {$ref: '#/components/messages/client.dismiss_report'}
       client.edit: {$ref: '#/components/messages/client.edit'}
@@ -264,6 +265,17 @@ operations:
         - {$ref: '#/channels/session/messages/server.ack'}
         - {$ref: '#/channels/session/messages/server.error'}
     summary: Remove a user from a room, and keep them out
+  cancel:
+    action: receive
+    channel: {$ref: '#/channels/session'}
+    messages:
+      - {$ref: '#/channels/session/messages/client.cancel'}
+    reply:
+      channel: {$ref: '#/channels/session'}
+      messages:
+        - {$ref: '#/channels/session/messages/server.ack'}
+        - {$ref: '#/channels/session/messages/server.error'}
+    summary: Abandons the earlier gets with exactly these paths. Each still receives its ack, with status 503 for what was not read
   delete:
     action: receive
     channel: {$ref: '#/channels/session'}
@@ -805,6 +817,16 @@ components:
           ref: {$ref: '#/components/schemas/Ref'}
           room: {$ref: '#/components/schemas/RoomOrName'}
           type: {const: ban_from_room}
+    client.cancel:
+      name: cancel
+      summary: Abandons the earlier gets with exactly these paths. Each still receives its ack, with status 503 for what was not read
+      payload:
+        type: object
+        required: [type, paths]
+        properties:
+          paths: {type: array, description: 'GET routes below /api/v1, with their queries', items: {type: string}, minItems: 1, maxItems: 32}
+          ref: {$ref: '#/components/schemas/Ref'}
+          type: {const: cancel}
     client.delete:
       name: delete
       summary: Deletes one of the user's messages or, for moderators, any

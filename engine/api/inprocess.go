@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"net/http"
 	"net/url"
@@ -28,6 +29,7 @@ var (
 	errHTTPOnly   = core.InvalidField("paths", "unknown", "request this path by HTTP") // has status 400
 	errBadPath    = core.InvalidField("paths", "malformed", "a path must be a valid URL that starts with a slash, such as /me")
 	errFullPath   = core.InvalidField("paths", "malformed", "omit "+basePath+" from the path, as in /me")
+	errCancelled  = &engine.Error{Code: engine.CodeUnavailable, Message: "the client has cancelled this get", RetryAfter: time.Second}
 	errFrameLimit = &engine.Error{Code: engine.CodeTooLarge, Message: "the response does not fit into the frame: request it by HTTP"}
 )
 
@@ -232,6 +234,9 @@ func (p *pathRequest) read(room int) (body []byte, own bool, err error) {
 }
 
 func (s *server) failPath(p *pathRequest, err error) {
+	if errors.Is(err, context.Canceled) && p.Context().Err() != nil {
+		err = errCancelled
+	}
 	if s.fail(p, p.Request, err); p.header["Retry-After"] != nil {
 		wait := cmp.Or(engine.AsError(err).RetryAfter, time.Second)
 		p.response.RetryAfterMS = (wait + time.Millisecond - 1).Milliseconds()

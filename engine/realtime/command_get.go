@@ -6,6 +6,7 @@ import (
 	"net/http"
 	"runtime/debug"
 	"slices"
+	"sync"
 
 	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/engine/internal/buffers"
@@ -32,6 +33,15 @@ type gets struct {
 	cancel  context.CancelFunc
 	running chan struct{} // holds one value for each
 	sending chan struct{} // holds a value while one waits for room in the connection's queue
+
+	mu   sync.Mutex
+	open []*openGet
+}
+
+// openGet is a get that the frame cancel can still end.
+type openGet struct {
+	paths  []string
+	cancel context.CancelFunc
 }
 
 // checkGet validates a get, and returns the position that its responses must cover.
@@ -67,17 +77,54 @@ func (c *connection) startGet(f *frame) bool {
 	if err != nil || c.routes == nil {
 		return false
 	}
-	c.beside(f, func() error { return c.get(f, after) })
+	ctx, end := c.ownGets().begin(f.Paths)
+	c.beside(f, func() error {
+		defer end()
+		return c.get(ctx, f, after)
+	})
 	return true
 }
 
-// beside runs a read without holding up the connection's later frames.
-func (c *connection) beside(f *frame, read func() error) {
+func (c *connection) ownGets() *gets {
 	if c.gets == nil {
 		c.gets = &gets{running: make(chan struct{}, getsAtOnce), sending: make(chan struct{}, 1)}
 		c.gets.ctx, c.gets.cancel = context.WithCancel(context.Background())
 	}
-	c.gets.running <- struct{}{}
+	return c.gets
+}
+
+func (g *gets) begin(paths []string) (_ context.Context, end func()) {
+	ctx, cancel := context.WithCancel(g.ctx)
+	own := &openGet{paths, cancel}
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	g.open = append(g.open, own)
+	return ctx, func() {
+		cancel()
+		g.mu.Lock()
+		defer g.mu.Unlock()
+		g.open = slices.DeleteFunc(g.open, func(o *openGet) bool { return o == own })
+	}
+}
+
+func (c *connection) cancelGets(f *frame) (any, error) {
+	if len(f.Paths) == 0 {
+		return nil, invalid("paths", "required", "paths is missing")
+	}
+	g := c.ownGets()
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	for _, o := range g.open {
+		if slices.Equal(o.paths, f.Paths) {
+			o.cancel()
+		}
+	}
+	return done(f, nil)
+}
+
+// beside runs a read without holding up the connection's later frames.
+func (c *connection) beside(f *frame, read func() error) {
+	c.ownGets().running <- struct{}{}
 	c.handler.config.Sockets.Do(func() {
 		defer func() { <-c.gets.running }()
 		defer func() {
@@ -93,11 +140,10 @@ func (c *connection) beside(f *frame, read func() error) {
 
 // get sends the ack when the connection's queue is at most half full. An ack takes at most a quarter,
 // so it never evicts the client.
-func (c *connection) get(f *frame, after engine.Position) error {
+func (c *connection) get(ctx context.Context, f *frame, after engine.Position) error {
 	if err := c.awaitRoomIfBehind(); err != nil {
 		return err
 	}
-	ctx := c.gets.ctx
 	if f.Interactive {
 		ctx = inflight.Interactive(ctx)
 	}

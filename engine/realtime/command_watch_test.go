@@ -32,6 +32,7 @@ func watching(t *testing.T, f client.Format) []*raw {
 	want(t, b.next("poll_results"), fields{"id": id, "voters": int64(1), "votes": []any{int64(0), int64(1)}})
 	want(t, b.next("message_details")["quotes"].([]any)[0].(fields), fields{"id": id})
 	want(t, b.call(2, fields{"type": "subscribe", "archived": []any{hall}}), fields{"type": "ack"})
+	want(t, b.call(3, fields{"type": "cancel", "paths": []any{"/me"}}), fields{"type": "ack"})
 	return []*raw{a, b}
 }
 

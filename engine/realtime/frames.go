@@ -33,6 +33,7 @@ var clientFrames = []clientFrame{
 	{typeLeave, feature.RoomWrite, (*connection).leave, "room", ackFrame{}, "Ends the membership"},
 	{typeHistory, feature.RoomRead, (*connection).history, "room before? after? around? limit? collapsed? thread?", historyAck{}, "Requests a page of a room or thread: the newest, or that before, after or around a message"},
 	{typeGet, feature.AnyToken, (*connection).refuseGet, "paths position? etags? compress? interactive?", getAck{}, "Requests GET routes of REST, except files and /admin. Later frames do not wait for it. Over Socket.IO every status is 400"},
+	{typeCancel, feature.AnyToken, (*connection).cancelGets, "paths", plainAck{}, "Abandons the earlier gets with exactly these paths. Each still receives its ack, with status 503 for what was not read"},
 	{typeSearch, feature.RoomRead, (*connection).search, "q after? limit? time_zone? utc_offset? language?", searchAck{}, "Finds messages in the user's rooms, newest first; with in:, in any room that they may read"},
 	{typeRead, feature.RoomWrite, (*connection).read, "room id keep_unread?", ackFrame{}, "Moves the user's read marker to a message, never backwards"},
 	{typeThread, feature.RoomRead, (*connection).thread, "id", threadAck{}, "Asks whether the user follows a message's thread, and what is unread in it"},

@@ -2,6 +2,7 @@ package realtime
 
 import (
 	"context"
+	"fmt"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -68,4 +69,30 @@ func TestAReadLeavesTheQueueWithItsClient(t *testing.T) {
 			t.Error("the read still waits")
 		}
 	})
+}
+
+func TestCancelEndsOnlyItsOwnGet(t *testing.T) {
+	// One waits for its turn, and one for a write that never comes.
+	for _, ahead := range []uint64{0, 100} {
+		synctest.Test(t, func(t *testing.T) {
+			n := newPatientNode(t)
+			n.serveAPI(api.Config{})
+			c := n.raw(client.JSON)
+			c.send(fields{"type": "hello", "token": n.register("ann").token, "watch": fields{}})
+			c.next("ready")
+			synctest.Wait()
+			n.jamReads(t.Context())
+			at, own := n.engine.Position(), (*core.Engine)(n.engine).Writer()
+			start := time.Now()
+			c.send(fields{"type": typeGet, "ref": 1, "paths": []string{"/me"}, "position": at.With(own, at.Seq(own)+ahead).Cursor()})
+			c.send(fields{"type": typeGet, "ref": 2, "paths": []string{"/me", "/rooms"}, "position": at.With(own, at.Seq(own)+100).Cursor()})
+			c.send(fields{"type": typeCancel, "paths": []string{"/me"}})
+			for i, waits := range []bool{false, true} {
+				responses := c.next("ack")["responses"].([]any)
+				if len(responses) != i+1 || fmt.Sprint(responses[0].(fields)["status"]) != "503" || (time.Since(start) > 0) != waits {
+					t.Errorf("ack %d after %v: %v", i+1, time.Since(start), responses)
+				}
+			}
+		})
+	}
 }

@@ -41,6 +41,7 @@ var frameFields = map[string]fields{
 	typeListen:                     {},
 	typeAnswer:                     {"id": "$message"},
 	typeWatch:                      {"watch": fields{}},
+	typeCancel:                     {"paths": []any{"/me"}},
 	typePing:                       {},
 }
 

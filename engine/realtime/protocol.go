@@ -82,6 +82,7 @@ const (
 	typeLeave      = "leave"
 	typeHistory    = "history"
 	typeGet        = "get"
+	typeCancel     = "cancel"
 	typeSearch     = "search"
 	typeRead       = "read"
 	typeThread     = "thread"

@@ -106,3 +106,18 @@ test("a list of members does not undo the events that overtook it", async () => 
   await wait(10);
   expect([server.client.members("R").getSnapshot().map((m) => m.id), server.client.presence("A").getSnapshot()]).toEqual([["A"], "away"]);
 });
+
+test("an interactive client cancels a get that is aborted before its response", async () => {
+  const server = await connect();
+  server.client.core.screen.interactive = true;
+  const [early, late] = [new AbortController(), new AbortController()];
+  const answered = server.client.core.screen.get("/search?q=a", late.signal);
+  await wait(10);
+  await answered;
+  late.abort();
+  server.onFrame = () => undefined;
+  const aborted = server.client.core.screen.get("/search?q=b", early.signal);
+  early.abort();
+  await expect(aborted).rejects.toThrow();
+  expect(server.socket.sent.filter((f) => f.type === "cancel")).toMatchObject([{ paths: ["/search?q=b"] }]);
+});

@@ -525,6 +525,14 @@ export interface ClientBanFromRoom {
   ref?: number;
 }
 
+/** Abandons the earlier gets with exactly these paths. Each still receives its ack, with status 503 for what was not read */
+export interface ClientCancel {
+  type: "cancel";
+  /** GET routes below /api/v1, with their queries */
+  paths: string[];
+  ref?: number;
+}
+
 /** Deletes one of the user's messages or, for moderators, any */
 export interface ClientDelete {
   type: "delete";
@@ -3565,6 +3573,7 @@ export type ClientFrame =
   | ClientAnswer
   | ClientAppend
   | ClientBanFromRoom
+  | ClientCancel
   | ClientDelete
   | ClientDismissReport
   | ClientEdit

@@ -20,13 +20,14 @@ type Result = GetAck["responses"][number];
 
 interface Read {
   path: string;
+  signal: AbortSignal | undefined;
   done(result: Result | undefined): void;
 }
 
 export class Screen {
   /** Lets history wait for the next `hold` too. */
   holdsHistory = false;
-  /** Has an overloaded node refuse a read after a short wait. */
+  /** Has an overloaded node refuse a read after a short wait, and drop one that is aborted. */
   interactive = false;
   /** Sends a frame. `Validators` and `Compression` wrap it. */
   request = (frame: ClientGet): Promise<GetAck> => this.connection.request(frame) as Promise<GetAck>;
@@ -83,8 +84,8 @@ export class Screen {
         if (signal?.aborted) return done(undefined);
         signal?.addEventListener("abort", () => done(undefined));
         // A search may be slow, and would delay the other reads of its frame.
-        if (path.startsWith("/search") || (this.holds && !this.holdsHistory && path.includes("/messages?"))) return this.send([{ path, done }]);
-        this.reads.push({ path, done });
+        if (path.startsWith("/search") || (this.holds && !this.holdsHistory && path.includes("/messages?"))) return this.send([{ path, signal, done }]);
+        this.reads.push({ path, signal, done });
         this.schedule();
       });
       if (signal?.aborted) throw new OfflineError(signal.reason);
@@ -118,7 +119,15 @@ export class Screen {
   private send(reads: Read[]): void {
     const paths = [...new Set(reads.map((r) => r.path))];
     const position = this.http.written;
-    this.request({ type: "get", paths, ...(position && { position }), ...(this.interactive && { interactive: true }) }).then(
+    const response = this.request({ type: "get", paths, ...(position && { position }), ...(this.interactive && { interactive: true }) });
+    const cancel = (): void => {
+      // An older server refuses the frame.
+      if (this.connection.watching && reads.every((r) => r.signal?.aborted)) this.connection.request({ type: "cancel", paths }).catch(() => {});
+    };
+    const settled = (): void => reads.forEach((r) => r.signal?.removeEventListener("abort", cancel));
+    if (this.interactive) reads.forEach((r) => r.signal?.addEventListener("abort", cancel));
+    response.then(settled, settled);
+    response.then(
       (ack) => reads.forEach((r) => r.done(ack.responses[paths.indexOf(r.path)])),
       (e: ServerError) => reads.forEach((r) => r.done(retryAfter(e) ? { status: 503, body: { code: e.code, detail: e.message }, retry_after_ms: e.retryAfterMs } : undefined)),
     );
