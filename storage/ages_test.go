@@ -145,16 +145,20 @@ func (a aged) losesBlock(t *testing.T) {
 			path, size = "data/"+name, len(b)
 		}
 	}
-	bad := int64(size / 3)
+	var bad int64
 	disk := errorfs.Wrap(mem, errorfs.InjectorFunc(func(op errorfs.Op) error {
 		if op.Path == path && op.Kind == errorfs.OpFileReadAt && op.Offset <= bad && bad < op.Offset+4096 {
 			return syscall.EIO
 		}
 		return nil
 	}))
-	s, err := OpenRecovered(t.Context(), "data", Options{FS: disk, Memory: minMemory}, nil)
-	if err != nil {
-		t.Fatal(err)
+	var s *Recovered
+	for part := 1; part < 8 && (s == nil || s.Report.Missing == 0); part++ { // until the block has events, not only views
+		if s != nil {
+			noError(t, s.Close())
+		}
+		bad = int64(size * part / 8)
+		s = must(OpenRecovered(t.Context(), "data", Options{FS: disk, Memory: minMemory}, nil))
 	}
 	defer s.Close()
 	got := logOf(t, s.Store)
