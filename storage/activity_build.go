@@ -30,6 +30,7 @@ var activityAppliedKey = string(threadKey(activityApplied))
 func (s *Store) openActivity(h *heads) {
 	v, err := getOf(s.db, []byte(activityAppliedKey))
 	if err == nil && (h.events == 0 || bytes.Equal(v, appliedValue(h.events))) {
+		s.endPass()
 		s.activityIndexed.Store(true)
 	}
 }
@@ -42,13 +43,15 @@ func (s *Store) startActivityBuild() {
 	if ctx, end, err := s.work.begin(context.Background()); err == nil {
 		go func() {
 			defer end()
-			s.buildActivity(ctx)
+			var b activityBuild
+			s.runSteps(ctx, func() (bool, error) { return b.step(s) })
 		}()
 	}
 }
 
-func (s *Store) buildActivity(ctx context.Context) {
-	for b, complete := (activityBuild{}), false; !complete && ctx.Err() == nil; {
+// runSteps calls step with the store's turn until it is complete.
+func (s *Store) runSteps(ctx context.Context, step func() (complete bool, err error)) {
+	for complete := false; !complete && ctx.Err() == nil; {
 		select {
 		case s.turn <- struct{}{}:
 		case <-ctx.Done():
@@ -56,9 +59,7 @@ func (s *Store) buildActivity(ctx context.Context) {
 		}
 		start := time.Now()
 		var err error
-		if complete = s.installed.Load() > 0; !complete { // the repair after a snapshot builds the index
-			complete, err = b.step(s)
-		}
+		complete, err = step()
 		<-s.turn
 		switch {
 		case errors.Is(err, engine.ErrUnavailable):
@@ -80,6 +81,9 @@ type activityBuild struct {
 
 // step commits the next batch. The caller has the store's turn.
 func (b *activityBuild) step(s *Store) (complete bool, err error) {
+	if s.installed.Load() > 0 { // the repair after a snapshot builds the index
+		return true, nil
+	}
 	if err := s.writable(); err != nil {
 		return false, err
 	}
@@ -88,7 +92,7 @@ func (b *activityBuild) step(s *Store) (complete bool, err error) {
 	switch {
 	case !b.started:
 		next = activityBuild{true, threadKey(threadCount), idKey(kindMention)}
-		err = errors.Join(t.batch.DeleteRange(threadKey(activityEntry), threadKey(activityHead+1), nil), t.del([]byte(activityAppliedKey)))
+		err = errors.Join(t.batch.DeleteRange(threadKey(activityEntry), threadKey(activityCrowdUser+1), nil), t.del([]byte(activityAppliedKey)))
 	case b.threads != nil:
 		next.threads, err = s.scanBatch(threadPrefix(threadCount), b.threads, 2, func(ids, _ []byte) {
 			t.changeThread(engine.ID(ids), engine.ID(ids[idSize:]))
@@ -102,15 +106,24 @@ func (b *activityBuild) step(s *Store) (complete bool, err error) {
 	default:
 		complete, t.overlay[activityAppliedKey] = true, appliedValue(s.heads.events)
 	}
-	if err := errors.Join(err, t.seal(), s.awaitCapacity(t.batch.Len())); err != nil {
+	t.note(err)
+	if err := s.commitStep(t); err != nil {
 		return false, err
-	}
-	if err := errors.Join(s.db.Apply(t.batch, pebble.NoSync), s.guard.failure()); err != nil {
-		return false, failed(err)
 	}
 	*b = next
 	s.activityIndexed.Store(complete)
 	return complete, nil
+}
+
+// commitStep writes a batch without a sync: if a crash loses it, the work is done again.
+func (s *Store) commitStep(t *Tx) error {
+	if err := errors.Join(t.seal(), s.awaitCapacity(t.batch.Len())); err != nil {
+		return err
+	}
+	if err := errors.Join(s.db.Apply(t.batch, pebble.NoSync), s.guard.failure()); err != nil {
+		return failed(err)
+	}
+	return nil
 }
 
 // scanBatch calls fn for some keys that have n IDs after a prefix, and returns the next key.

@@ -10,8 +10,8 @@ import (
 
 // The values of the activity index:
 //
-//	head     newest reply, direct, crowd, (user, state)* in order of user
-//	entry    room, root and, unless the thread is a crowd, its newest reply and the user's state
+//	head     newest reply, direct, crowd + 2*settleAll, (user, state)* in order of user
+//	entry    room, root and, unless the user is zero, the newest reply and the user's state
 //	state    marker, follows, the four fields of backlog
 const (
 	stateSize = idSize + 6
@@ -24,6 +24,7 @@ const (
 type threadHead struct {
 	last          engine.ID
 	direct, crowd bool
+	settleAll     bool // users who are not participants may have wrong entries too
 	participants  []participant
 }
 
@@ -73,8 +74,12 @@ func (h *threadHead) find(user engine.ID) (int, bool) {
 	return slices.BinarySearchFunc(h.participants, user, func(p participant, user engine.ID) int { return p.user.Compare(user) })
 }
 
+func pendingPrefix(user engine.ID, ids ...engine.ID) []byte {
+	return appendIDs(threadPrefix(activityEntry, user), sectionPending, ids...)
+}
+
 func pendingKey(user, room, root engine.ID) []byte {
-	return append(appendIDs(threadPrefix(activityEntry, user), sectionPending, room, root), noSuffix)
+	return append(pendingPrefix(user, room, root), noSuffix)
 }
 
 func orderedKey(user, message engine.ID, kind byte) []byte {
@@ -88,19 +93,25 @@ func invertedID(id engine.ID) engine.ID {
 	return id
 }
 
+func (p *participant) isPending() bool {
+	return p.unread().Unread > 0 || p.replies == core.UnreadReplySteps
+}
+
+func (p *participant) needsEntry() bool { return p.follows || p.isPending() }
+
 func (p *participant) entryKey(c *threadChange, last engine.ID) []byte {
-	if p.unread().Unread > 0 || p.replies == core.UnreadReplySteps {
+	if p.isPending() {
 		return pendingKey(p.user, c.room, c.root)
 	}
 	return orderedKey(p.user, last, entryThread)
 }
 
-func crowdEntry(c *threadChange) []byte {
+func threadEntry(c *threadChange) []byte {
 	return append(append(make([]byte, 0, 3*idSize+stateSize), c.room[:]...), c.root[:]...)
 }
 
 func (p *participant) entry(c *threadChange, last engine.ID) []byte {
-	return p.appendState(append(crowdEntry(c), last[:]...))
+	return p.appendState(append(threadEntry(c), last[:]...))
 }
 
 // parseActivity parses an entry. k is its key after the user.
@@ -116,7 +127,7 @@ func parseActivity(k, v []byte) (e core.IndexedActivity, err error) {
 	if e.Root = engine.ID(v[idSize:]); len(v) > 2*idSize {
 		p := parseState(v[3*idSize:])
 		e.Message, e.Marker, e.Following = engine.ID(v[2*idSize:]), p.marker, p.follows
-		e.Counted, e.Read, e.InRoom, e.OnlyHere = p.replies < core.UnreadReplySteps, p.replies == 0, p.inRoom, p.unread()
+		e.Counted, e.InRoom, e.OnlyHere = p.replies < core.UnreadReplySteps, p.inRoom, p.unread()
 	}
 	return e, nil
 }
@@ -140,7 +151,7 @@ func parseState(v []byte) participant {
 
 func (h *threadHead) encode() []byte {
 	v := append(make([]byte, 0, headSize+len(h.participants)*(idSize+stateSize)), h.last[:]...)
-	v = append(v, flagByte(h.direct), flagByte(h.crowd))
+	v = append(v, flagByte(h.direct), flagByte(h.crowd)+2*flagByte(h.settleAll))
 	for i := 0; !h.crowd && i < len(h.participants); i++ {
 		v = h.participants[i].appendState(append(v, h.participants[i].user[:]...))
 	}
@@ -154,7 +165,7 @@ func parseHead(v []byte) (h threadHead, err error) {
 	if len(v)%(idSize+stateSize) != headSize {
 		return h, errRecord
 	}
-	h = threadHead{last: engine.ID(v), direct: v[idSize] == 1, crowd: v[idSize+1] == 1}
+	h = threadHead{last: engine.ID(v), direct: v[idSize] == 1, crowd: v[idSize+1]&1 != 0, settleAll: v[idSize+1]&2 != 0}
 	for part := range slices.Chunk(v[headSize:], idSize+stateSize) {
 		p := parseState(part[idSize:])
 		p.user = engine.ID(part)

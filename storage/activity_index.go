@@ -14,28 +14,26 @@ import (
 // changes those. Its keys are the node's own, beside those of the thread index:
 //
 //	f | user | 0 | room | root    a pending thread: it has unread replies that no marker of the room covers
-//	f | user | 1 | ^reply | 0     any other thread, under its newest reply; ^ sorts the newest first
+//	f | user | 1 | ^reply | 0     any other followed thread, under its newest reply; ^ sorts the newest first
 //	f | user | 1 | ^message | 1   a mention by name: room, author
 //	g | room | root               the thread's head: its newest reply, and the state of each participant
 //	x                             the number of events in the log, if the index is complete (activity_build.go)
 //
-// A thread with live replies has one entry for each participant: its users in the thread index, and the members
-// of a direct room. Events only note which threads they change. Sealing the batch then updates each
-// head once, and writes the entries that differ. A new reply adds to the counts, and any other change counts again.
+// A thread's participants are its users in the thread index, and the members of a direct room; a marker alone
+// does not make one. Events only note which threads they change. Sealing the batch then updates each head once,
+// and writes the entries that differ. A new reply adds to the counts, and any other change counts again.
 //
-// The index ignores what would change many entries at once: blocks, markers of rooms, leaving, and @room. Readers
-// apply these.
-//
-// A thread of more than maxParticipants is a crowd. Its entries stay pending and have no counts, so a reply
-// writes nothing for the others, and each of them looks at the thread whenever they read their activity.
+// The index ignores what would change many entries at once: blocks, markers of rooms, and leaving. Readers
+// apply these. Threads with many participants or with @room are updated later: see activity_crowd.go.
 //
 // Rejected: lists in memory, for which the first request after each start would read the user's past. Ordering
 // pending threads too: each reply would leave a deleted key for users who never read it.
 
 const (
-	activityEntry   = 'f'
-	activityHead    = 'g'
-	activityApplied = 'x'
+	activityEntry     = 'f'
+	activityHead      = 'g'
+	activityCrowdUser = 'h'
+	activityApplied   = 'x'
 
 	maxParticipants = 64
 )
@@ -89,6 +87,7 @@ func (t *Tx) indexActivity() error {
 	if t.s.scratch {
 		return nil
 	}
+	t.indexJoiners()
 	for _, c := range t.threads {
 		if err := t.updateThread(c); err != nil {
 			return err
@@ -113,13 +112,20 @@ func (t *Tx) updateThread(c *threadChange) error {
 	if h.last, err = t.lastReply(c, old.last); err != nil || stored == nil && h.last.IsZero() {
 		return err
 	}
-	if err := t.loadParticipants(c, &h); err != nil {
-		return err
+	if !h.crowd {
+		t.note(t.loadParticipants(c, &h))
+	}
+	if h.crowd {
+		return t.updateCrowd(c, &old, &h)
 	}
 	if err := t.countReplies(c, &h); err != nil {
 		return err
 	}
 	t.writeEntries(c, &old, &h)
+	return t.setHead(k, &h)
+}
+
+func (t *Tx) setHead(k []byte, h *threadHead) error {
 	if h.last.IsZero() {
 		return t.del(k)
 	}
@@ -191,25 +197,25 @@ func (t *Tx) addAllUsers(c *threadChange, h *threadHead) error {
 	})
 }
 
-// loadParticipants reads the changed users again. It writes the entries of a crowd, which its head does not list.
+// loadParticipants reads the changed users again. It stops if the thread has become a crowd.
 func (t *Tx) loadParticipants(c *threadChange, h *threadHead) error {
 	if c.allUsers || h.last.IsZero() {
 		if err := t.addAllUsers(c, h); err != nil {
 			return err
 		}
 	}
-	for _, user := range sortedIDs(c.users) {
+	c.users = sortedIDs(c.users)
+	for _, user := range c.users {
 		involved, err := t.get(threadKey(threadOfUser, user, c.room, c.root))
 		if err != nil {
 			return err
 		}
-		takesPart := (involved != nil || h.direct) && !user.IsZero() && !h.last.IsZero()
+		takesPart := (involved != nil || h.direct && !user.IsZero()) && !h.last.IsZero()
 		i, listed := h.find(user)
 		switch {
-		case h.crowd && takesPart:
-			t.note(t.set(pendingKey(user, c.room, c.root), crowdEntry(c)))
-		case h.crowd:
-			t.note(t.del(pendingKey(user, c.room, c.root)))
+		case takesPart && (user.IsZero() || !listed && len(h.participants) == maxParticipants):
+			h.crowd = true
+			return nil
 		case takesPart:
 			if !listed {
 				h.participants = slices.Insert(h.participants, i, participant{user: user, stale: true})
@@ -219,7 +225,6 @@ func (t *Tx) loadParticipants(c *threadChange, h *threadHead) error {
 			h.participants = slices.Delete(h.participants, i, i+1)
 		}
 	}
-	h.crowd = h.crowd || len(h.participants) > maxParticipants
 	return t.err
 }
 
@@ -239,7 +244,7 @@ func (t *Tx) loadParticipant(c *threadChange, p *participant, direct bool, invol
 		return nil
 	}
 	replies, err := parseCount(involved)
-	if p.follows = direct || replies > 0; err != nil || p.follows || t.hasExpired(c.room, c.root) {
+	if p.follows = direct || replies > 0; err != nil || p.follows || involved == nil || t.hasExpired(c.room, c.root) {
 		return err
 	}
 	root, err := t.message(c.room, c.root)
@@ -249,9 +254,6 @@ func (t *Tx) loadParticipant(c *threadChange, p *participant, direct bool, invol
 
 // countReplies updates each participant's backlog. It reads stored replies only for those who have not seen the newest.
 func (t *Tx) countReplies(c *threadChange, h *threadHead) error {
-	if h.crowd {
-		return nil
-	}
 	for i := 0; !c.rewritten && i < len(c.replies); i++ {
 		r, _ := t.changedReply(c, c.replies[i])
 		for j := range h.participants {
@@ -281,7 +283,7 @@ func (t *Tx) countReplies(c *threadChange, h *threadHead) error {
 func (t *Tx) writeEntries(c *threadChange, old, now *threadHead) {
 	differs := func(p participant, other *threadHead) bool {
 		i, listed := other.find(p.user)
-		return !listed || other.participants[i] != p || old.last != now.last || now.crowd
+		return !listed || other.participants[i] != p || old.last != now.last
 	}
 	for _, p := range old.participants {
 		if differs(p, now) {
@@ -289,9 +291,7 @@ func (t *Tx) writeEntries(c *threadChange, old, now *threadHead) {
 		}
 	}
 	for _, p := range now.participants {
-		if now.crowd {
-			t.note(t.set(pendingKey(p.user, c.room, c.root), crowdEntry(c)))
-		} else if differs(p, old) {
+		if p.needsEntry() && differs(p, old) {
 			t.note(t.set(p.entryKey(c, now.last), p.entry(c, now.last)))
 		}
 	}

@@ -8,17 +8,24 @@ import (
 	"github.com/klatch-chat/klatch/internal/core"
 )
 
-// ActivityIndex is for the engine's own use. It returns nil while the index is incomplete.
-func (s *Store) ActivityIndex() any {
-	if !s.activityIndexed.Load() {
-		return nil
-	}
-	return activityIndex{s}
-}
+type engineActivity = core.ActivitySource
 
 type activityIndex struct{ s *Store }
 
-var _ core.ActivityIndex = activityIndex{}
+func (x activityIndex) Complete() bool { return x.s.activityIndexed.Load() }
+
+func (x activityIndex) Unsettled(rooms []engine.ID, yield func(int, engine.ID)) error {
+	if x.Complete() && !x.s.settler.due.Load() {
+		return nil
+	}
+	return x.Scan(engine.ID{}, rooms, nil, engine.ID{}, func(room int, e core.IndexedActivity) bool { yield(room, e.Root); return true })
+}
+
+func (x activityIndex) Settle() (complete bool, err error) {
+	x.s.turn <- struct{}{}
+	defer func() { <-x.s.turn }()
+	return x.s.settleStep()
+}
 
 // maxSkippedEntries is how many entries of other rooms and blocked users a scan steps over before it gives up.
 const maxSkippedEntries = 1000

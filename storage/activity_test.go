@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"testing/synctest"
+	"time"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
@@ -26,28 +28,36 @@ func (w *world) addEvent(kind engine.Kind, room, user engine.ID, payload any) en
 func (w *world) addThreads(n int) {
 	for range n {
 		root, user := pick(w, w.messages), pick(w, w.users)
-		reply := w.addEvent(engine.KindPosted, root.Room, pick(w, w.users), &engine.Posted{ReplyTo: root.Message, ThreadOnly: w.chance(70), Mentions: []engine.ID{user}})
+		reply := w.addEvent(engine.KindPosted, root.Room, pick(w, w.users), &engine.Posted{ReplyTo: root.Message, ThreadOnly: w.chance(70), Mentions: []engine.ID{user}, Everyone: w.chance(10)})
 		if w.step(); w.chance(50) {
 			w.addEvent(engine.KindRecordSet, engine.ID{}, user, &engine.RecordSet{Type: engine.RecordThreadRead, Key: root.Room.String() + "/" + root.Message.String(), Value: `"` + reply.String() + `"`})
 		}
 	}
 }
 
-// activityOf lists the entries that show or count, for all users and rooms.
+func settle(s *Store) {
+	for s.settler.due.Load() {
+		must(activityIndex{s}.Settle())
+	}
+}
+
+// activityOf lists the entries of all users in their rooms.
 func activityOf(t *testing.T, s *Store, w *world) string {
 	t.Helper()
+	settle(s)
 	var b strings.Builder
 	for _, user := range w.users {
 		if u := must(readUserRecord(s, user)); !u.Deleted.IsZero() {
 			continue // their markers are gone, and nobody reads their entries
 		}
 		rooms := slices.DeleteFunc(sortedIDs(slices.Clone(w.rooms)), func(room engine.ID) bool { // former members keep their entries
-			return must(readRoomRecord(s, room)).Direct.Value && must(readRole(s, room, user)) == engine.RoleNone
+			return must(readRole(s, room, user)) == engine.RoleNone
 		})
 		noError(t, activityIndex{s}.Scan(user, rooms, nil, lastPossibleID, func(_ int, e core.IndexedActivity) bool {
-			if e.Root.IsZero() || e.Following || e.Pending {
-				fmt.Fprintf(&b, "%s %+v %v\n", user, e, must(s.mentionsEveryone(e.Room)))
+			if !e.Root.IsZero() && !e.Counted {
+				e.Message = engine.ID{}
 			}
+			fmt.Fprintf(&b, "%s %+v %v\n", user, e, must(s.mentionsEveryone(e.Room)))
 			return true
 		}))
 	}
@@ -63,7 +73,7 @@ func applyWithoutActivity(t *testing.T, s *Store, events []*engine.Event) {
 		_, _, err := tx.Append(e)
 		noError(t, err)
 	}
-	tx.threads = nil
+	tx.threads, tx.joiners = nil, nil
 	for k, v := range tx.overlay {
 		if strings.HasPrefix(k, string(threadPrefix(activityEntry))) {
 			delete(tx.overlay, k)
@@ -123,5 +133,43 @@ func TestReplyToACrowdWritesFewKeys(t *testing.T) {
 		if noError(t, tx.Commit()); i > maxParticipants && len(tx.overlay) > 12 {
 			t.Fatalf("reply %d writes %d keys", i, len(tx.overlay))
 		}
+		settle(s)
 	}
+}
+
+// The store settles a crowd by itself, also after a restart, and keeps no key of one without replies.
+func TestCrowdsSettle(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		const members = 3 * maxParticipants
+		w, disk, room := newWorld(1, 1, 0, 0), vfs.NewMem(), engine.ID{9}
+		s := openMem(t, disk)
+		defer func() { noError(t, s.Close()) }()
+		expect := func(when string, after time.Duration, want int) {
+			t.Helper()
+			apply(t, s, w, w.end(), w.rng)
+			time.Sleep(after)
+			it, n := must(s.within(threadKey(activityEntry), threadKey(activityCrowdUser+1))), 0
+			for ok := it.First(); ok; ok = it.Next() {
+				n++
+			}
+			if noError(t, done(it, nil)); n != want || s.settler.due.Load() != (after == 0) {
+				t.Fatalf("%s: %d keys, want %d; unsettled: %v", when, n, want, s.settler.due.Load())
+			}
+		}
+		for i := range members {
+			w.addEvent(engine.KindMemberSet, room, engine.ID{1, byte(i)}, &engine.MemberSet{Role: engine.RoleMember})
+		}
+		root := w.addEvent(engine.KindPosted, room, engine.ID{1}, &engine.Posted{})
+		reply := w.addEvent(engine.KindPosted, room, engine.ID{1}, &engine.Posted{ReplyTo: root, ThreadOnly: true, Everyone: true})
+		expect("after the reply", 0, 2)
+		must(activityIndex{s}.Settle())
+		expect("after a step", 0, 2+2*maxParticipants)
+		noError(t, s.Close())
+		s = openMem(t, disk)
+		expect("after a restart", 2*settleDelay, 1+2*members)
+		w.addEvent(engine.KindDeleted, room, engine.ID{1}, &engine.Deleted{Message: reply})
+		expect("after the deletion", 0, 2+2*members)
+		expect("in the end", 2*settleDelay, 0)
+	})
 }

@@ -52,6 +52,7 @@ func Open(dir string, opts Options) (*Store, error) {
 		s.log.Error("the disk failed: no more writes until the store is opened again", "dir", dir, "err", err)
 	})
 	s.work.init()
+	s.engineActivity = core.NewActivitySource(activityIndex{s})
 	s.stall.memtable = opts.shares().memtable
 	if opts.access == toDerive {
 		s.stall.memtable = 2 * scratchMemtable / stallMemtables
@@ -67,6 +68,7 @@ func Open(dir string, opts Options) (*Store, error) {
 		return nil, openError(dir, err)
 	}
 	s.guard.armed.Store(true)
+	s.startSettler()
 	s.startActivityBuild()
 	return s, nil
 }

@@ -17,6 +17,7 @@ import (
 // Store is an engine.Store on Pebble.
 type Store struct {
 	engineParts
+	engineActivity
 
 	// Set by Open.
 	db       *pebble.DB
@@ -58,6 +59,7 @@ type Store struct {
 
 	tempDirs atomic.Uint64 // the number of temporary directories so far
 	work     work
+	settler  settler
 
 	// Owned by the committer's Tx.
 	heads   heads
@@ -238,6 +240,7 @@ func (s *Store) Close() error {
 	s.close.Do(func() {
 		s.closed.Store(true)
 		s.work.stop()
+		s.settler.timer.Stop()
 		s.guard.open()
 		s.closeErr = s.shut()
 	})

@@ -8,6 +8,7 @@ import (
 	"sync/atomic"
 
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/core"
 )
 
 // The thread index makes the cost of a page independent of the size of its threads, and finds the
@@ -258,8 +259,12 @@ func (t *Tx) addToCount(room, root engine.ID, k []byte, change int) (int, error)
 	return n, errors.Join(err, t.set(k, appendCount(nil, n)))
 }
 
-// indexFollow adds the user of a record to the thread that it is about, and notes a new marker.
+// indexFollow adds the user of a record to the thread that it is about, and notes a new marker or time of joining.
 func (t *Tx) indexFollow(e *engine.Event, p *engine.RecordSet) error {
+	if p.Type == core.RecordJoined {
+		room, _ := engine.ParseID(p.Key) // no room has the zero ID
+		t.changeJoined(room, e.User)
+	}
 	thread, ok := engine.ParseThreadKey(p.Key)
 	if ok && p.Type == engine.RecordThreadRead {
 		t.changeParticipant(e.User, thread.Room, thread.Message)

@@ -42,6 +42,7 @@ type Tx struct {
 
 	indexedRooms map[engine.ID]*indexedRoom
 	threads      map[idPair]*threadChange // by room and root
+	joiners      []idPair                 // room and user: see changeJoined
 
 	invalidatedAll    bool // the whole cache
 	movesMembers      bool // somebody joins or leaves, or gets another role

@@ -92,6 +92,7 @@ func (t *Tx) setMember(room, user, version engine.ID, role engine.Role) error {
 		return err
 	}
 	t.invalidate(engine.About(engine.AboutRole, room, user))
+	t.changeJoined(room, user)
 	return t.listMember(room, user, old.role, role)
 }
 

@@ -57,6 +57,7 @@ func newCostWorld(t *testing.T, disk costDisk, size costSize) *costWorld {
 	w.fillUsers(f)
 	w.fillRooms(f)
 	w.fillPast(f)
+	w.fillCrowds(f)
 	w.fillMessages(f)
 	w.fillHall(f)
 	w.fillOdd(f)
@@ -66,6 +67,11 @@ func newCostWorld(t *testing.T, disk costDisk, size costSize) *costWorld {
 	}
 	// The first opening writes what is in memory into tables.
 	n = disk.open(t)
+	for settled, err := false, error(nil); !settled; {
+		if settled, err = n.engine.ActivityIndex().Settle(); err != nil {
+			t.Fatal(err)
+		}
+	}
 	n.rest(w.looks())
 	n.shut()
 	return w

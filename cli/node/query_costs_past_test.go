@@ -60,11 +60,37 @@ func (w *costWorld) fillPast(f *costFill) {
 	}
 }
 
+// fillCrowds adds threads that concern many, 1,000 of each kind in the old store. Carol has read those with many
+// participants, and follows every other one. Dave has read those with @room.
+func (w *costWorld) fillCrowds(f *costFill) {
+	if w.size.days == 0 {
+		return
+	}
+	crowd := []engine.ID{w.id["carol"]}
+	for i := range 65 {
+		crowd = append(crowd, costID(9, i))
+	}
+	for i, p := range []engine.Posted{{Mentions: crowd}, {Everyone: true}} {
+		room, user := costID(8, i), w.id[[]string{"carol", "dave"}[i]]
+		f.add(engine.KindRoomCreated, room, user, &engine.RoomCreated{Name: fmt.Sprint("crowds-", i), Private: true, Members: []engine.MemberRole{{User: user, Role: engine.RoleOwner}}})
+		for j := range 1000 * w.size.days / costOld {
+			p.Body, p.ThreadOnly, p.ReplyTo = "look", true, f.add(engine.KindPosted, room, crowd[1], &engine.Posted{Body: "news"})
+			thread, reply := room.String()+"/"+p.ReplyTo.String(), f.add(engine.KindPosted, room, crowd[1], new(p))
+			f.add(engine.KindRecordSet, engine.ID{}, user, &engine.RecordSet{Type: engine.RecordThreadRead, Key: thread, Value: `"` + reply.String() + `"`})
+			if j%2 == 0 {
+				f.add(engine.KindRecordSet, engine.ID{}, user, &engine.RecordSet{Type: engine.RecordThreadFollow, Key: thread, Value: "false"})
+			}
+		}
+	}
+}
+
 // pasts are the reads of the old room and its members that no other row makes.
 func (w *costWorld) pasts() []costRow {
 	room := "/rooms/" + w.rooms[0].String()
 	return []costRow{
 		w.getAs("bob", "getActivity", "of threads that were read", "/activity?limit=50"),
+		w.getAs("carol", "getActivity", "of crowded threads that were read", "/activity?limit=50"),
+		w.getAs("dave", "getActivity", "of a room with old @room threads", "/activity?limit=50"),
 		w.get("listMembers", "of a room that many have left", room+"/members"),
 		w.get("listMessages", "collapsed, with details", room+"/messages?collapsed=true&details=true"),
 	}

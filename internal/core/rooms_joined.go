@@ -5,15 +5,18 @@ import "github.com/klatch-chat/klatch/internal/lifecycle"
 // The store knows only when a member's role was last set. So a change of the role stores when they
 // joined, in a record that holds until they leave or join again.
 
-var tenures = RecordType[tenure]{Name: "user.joined", Owner: lifecycle.User, Key: lifecycle.Key{lifecycle.Room}, Personal: true, NoCopy: true}
+// RecordJoined is the type of that record.
+const RecordJoined = "user.joined"
+
+var tenures = RecordType[tenure]{Name: RecordJoined, Owner: lifecycle.User, Key: lifecycle.Key{lifecycle.Room}, Personal: true, NoCopy: true}
 
 type tenure struct {
 	Joined  Time `json:"joined"`
 	Changed Time `json:"changed"` // the change of the role that wrote the record
 }
 
-// joinedAt returns when a member joined a room.
-func joinedAt(from State, room, user ID) (Time, error) {
+// JoinedAt returns when a member joined a room.
+func JoinedAt(from State, room, user ID) (Time, error) {
 	changed, err1 := from.RoleChanged(room, user)
 	t, found, err2 := tenures.GetOf(from, user, room.String())
 	if found && t.Changed >= changed {
@@ -28,7 +31,7 @@ func (b *Batch) changeRole(room, user ID, role Role, by ID) error {
 	if role == RoleNone {
 		return b.Append(ev)
 	}
-	joined, err := joinedAt(b.Tx, room, user)
+	joined, err := JoinedAt(b.Tx, room, user)
 	if err == nil {
 		err = b.Append(ev)
 	}

@@ -184,7 +184,7 @@ func (e *Engine) NewThreadReader(user ID, room Room) (r ThreadReader, err error)
 		err = e.store.MentionsExcept(nil, ID{}, room.ID, ID{0xFF}, func(_, _ ID) bool { r.Everyone = true; return false })
 	}
 	if err == nil && r.Everyone {
-		r.joined, err = joinedAt(e.store, room.ID, user)
+		r.joined, err = JoinedAt(e.store, room.ID, user)
 	}
 	if err == nil {
 		r.blocked, err = e.BlocksOf(user)

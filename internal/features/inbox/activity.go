@@ -61,7 +61,7 @@ func SelectActivity(ctx context.Context, e *core.Engine, who *core.Identity, aft
 }
 
 func selectActivity(ctx context.Context, e *core.Engine, index core.ActivityIndex, who *core.Identity, after string, limit int, o ActivityOptions) (a Activity, err error) {
-	list := activityList{before: activityKey{0xFF}, size: max(limit, 1) + 1, brief: o.Brief, eachRoom: e.EachRoomOf}
+	list := activityList{before: activityKey{0xFF}, size: max(limit, 1) + 1, eachRoom: e.EachRoomOf}
 	if after != "" {
 		b, err := base64.RawURLEncoding.DecodeString(after)
 		if err != nil || len(b) != len(list.before) {
@@ -110,7 +110,7 @@ func selectActivity(ctx context.Context, e *core.Engine, index core.ActivityInde
 		if entry, err = list.items[i].load(saw); err == nil {
 			a.Items, err = append(a.Items, entry), page.add(&entry, &entry.Message, entry.Root)
 		}
-		err = core.IgnoreNotFound(err) // its root has not arrived yet, or the user does not follow it
+		err = core.IgnoreNotFound(err) // its root has not arrived yet
 	}
 	a.Users = page.users
 	return a, err
@@ -154,12 +154,6 @@ func (item *activityItem) load(saw seen.Set) (entry ActivityEntry, err error) {
 		m, err := r.Engine.ThreadRoot(r.Room.ID, id, r.User)
 		r.Engine.FillStream(&m)
 		return m, err
-	}
-	if !item.root.IsZero() && !item.state.Following {
-		s, err := saw.Scan(r, item.root)
-		if item.state = s.ThreadState; err != nil || !s.Following {
-			return entry, core.FirstError(err, core.ErrNotFound)
-		}
 	}
 	m, err := load(core.ID(item.key[:]))
 	if err != nil {

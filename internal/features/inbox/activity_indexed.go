@@ -9,7 +9,7 @@ import (
 )
 
 // collectIndexed is collectByRoom at the cost of the page and the unread threads. It reads the replies only of
-// threads whose entry in the index may be wrong for the user: with @room, with marks or ranges of package seen,
+// threads whose entry in the index may be wrong for the user: unsettled, with marks or ranges of package seen,
 // or with replies that are unread in the room. If the user blocks somebody, it trusts no entry's counts.
 func (l *activityList) collectIndexed(ctx context.Context, e *core.Engine, index core.ActivityIndex, user core.ID, saw seen.Set) (err error) {
 	c := collector{engine: e, user: user, saw: saw, list: l}
@@ -22,13 +22,16 @@ func (l *activityList) collectIndexed(ctx context.Context, e *core.Engine, index
 	c.rooms = make([]*activityRoom, len(c.ids))
 	c.addUnindexedThreads(index)
 	from := core.ID(l.before[:])
-	if l.brief || len(c.blocked) > 0 { // a newer thread may make an older mention unread, or end with blocked replies
+	if len(c.blocked) > 0 { // a newer thread may end with blocked replies
 		from = core.ID{0xFF}
 	}
 	if err := index.Scan(user, c.ids, c.blocked, from, c.add); err != nil {
 		return err
 	}
-	for _, r := range c.rooms {
+	for i, r := range c.rooms {
+		if r == nil && index.MayMentionEveryone(c.ids[i]) {
+			r = c.room(i)
+		}
 		if r == nil {
 			continue
 		}
@@ -67,7 +70,7 @@ func (c *collector) room(i int) *activityRoom {
 	return c.rooms[i]
 }
 
-// addUnindexedThreads adds the threads that the user has marked, and those with @room.
+// addUnindexedThreads adds the threads that the user has marked, and the unsettled ones.
 func (c *collector) addUnindexedThreads(index core.ActivityIndex) {
 	c.scanned = map[core.MessageRef]bool{}
 	add := func(i int, root core.ID) {
@@ -81,31 +84,22 @@ func (c *collector) addUnindexedThreads(index core.ActivityIndex) {
 			add(i, ref.Message)
 		}
 	}
-	for i, room := range c.ids {
-		if index.MayMentionEveryone(room) && c.room(i) != nil && c.rooms[i].Everyone {
-			roots, err := c.engine.Store().ThreadsOf(core.ID{}, room)
-			c.note(err)
-			for _, root := range roots {
-				add(i, root)
-			}
-		}
-	}
+	c.note(index.Unsettled(c.ids, add))
 }
 
 // add adds an entry of the index, and reports whether later ones are needed.
 func (c *collector) add(room int, e core.IndexedActivity) bool {
 	l := c.list
-	if !e.Pending && len(l.items) == l.size && keyOfActivity(e.Message, true).compare(l.items[l.size-1].key) < 0 {
+	if !e.Pending && l.endsAfter(e.Message) {
 		return false
 	}
 	switch r := c.room(room); {
 	case r == nil || c.scanned[core.MessageRef{Room: e.Room, Message: e.Root}]:
 	case e.Root.IsZero():
 		l.offerMention(r, e.Message, e.Author)
+	case !e.Following && r.counts.Mentions == core.UnreadLimit && len(c.ids) <= maxActivityRooms: // it can change nothing
 	case !e.Counted || len(c.blocked) > 0 || e.InRoom && !r.IsReadInRoom(e.Message):
 		c.note(l.scanThread(r, e.Root, c.saw))
-	case l.brief && e.Read && !e.Following: // as in scanThread
-		l.offer(activityItem{key: keyOfActivity(e.Message, true), room: r, root: e.Root})
 	default:
 		state := core.ThreadState{Following: e.Following, LastRead: e.Marker, Unread: e.OnlyHere.Unread, Mentions: e.OnlyHere.Mentions}
 		l.addThread(r, e.Root, core.ThreadScan{ThreadState: state, Last: e.Message, OnlyHere: e.OnlyHere})

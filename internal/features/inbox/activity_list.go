@@ -41,12 +41,17 @@ func openActivityRoom(e *core.Engine, user, room core.ID) (*activityRoom, error)
 	return &activityRoom{ThreadReader: r}, nil
 }
 
+func (r *activityRoom) isMarked(root core.ID, saw seen.Set) bool {
+	_, marked := saw[core.MessageRef{Room: r.Room.ID, Message: root}]
+	return marked
+}
+
 // activityItem is an entry whose messages have not been read yet.
 type activityItem struct {
 	key   activityKey
 	room  *activityRoom
 	root  core.ID          // zero for a mention
-	state core.ThreadState // of root; zero if it has not been scanned
+	state core.ThreadState // of root
 }
 
 func (item *activityItem) mayBeUnread(saw seen.Set) bool {
@@ -60,7 +65,6 @@ func (item *activityItem) mayBeUnread(saw seen.Set) bool {
 type activityList struct {
 	before   activityKey
 	size     int
-	brief    bool
 	eachRoom func(ctx context.Context, user core.ID, f func(core.Membership) error) error
 
 	items  []activityItem  // newest first
@@ -79,6 +83,11 @@ func (l *activityList) offer(item activityItem) bool {
 	return i < l.size
 }
 
+// endsAfter reports whether the list is full of items that are newer than a message.
+func (l *activityList) endsAfter(message core.ID) bool {
+	return len(l.items) == l.size && keyOfActivity(message, true).compare(l.items[l.size-1].key) < 0
+}
+
 func (l *activityList) offerMention(r *activityRoom, message, author core.ID) bool {
 	return author == r.User || l.offer(activityItem{key: keyOfActivity(message, false), room: r})
 }
@@ -89,14 +98,9 @@ func (l *activityList) mentionsBefore() core.ID {
 }
 
 func (l *activityList) scanThread(r *activityRoom, root core.ID, saw seen.Set) error {
-	if _, marked := saw[core.MessageRef{Room: r.Room.ID, Message: root}]; l.brief && !marked {
-		if newest, read, err := r.IsRead(root); err == nil && read { // most never reach the page
-			l.offer(activityItem{key: keyOfActivity(newest, true), room: r, root: root})
-			return nil
-		}
-	}
 	s, err := saw.Scan(&r.ThreadReader, root)
 	l.addThread(r, root, s)
+	r.inThreads = r.inThreads || s.Mentions > 0 && r.isMarked(root, saw)
 	return err
 }
 
@@ -104,7 +108,7 @@ func (l *activityList) addThread(r *activityRoom, root core.ID, s core.ThreadSca
 	if s.OnlyHere.Unread > 0 && s.Last.Compare(r.newest) > 0 {
 		r.newest = s.Last
 	}
-	r.counts, r.inThreads = core.AddCounts(r.counts, s.OnlyHere), r.inThreads || s.Mentions > 0
+	r.counts, r.inThreads = core.AddCounts(r.counts, s.OnlyHere), r.inThreads || s.OnlyHere.Mentions > 0
 	if s.Following && !s.Last.IsZero() {
 		l.offer(activityItem{keyOfActivity(s.Last, true), r, root, s.ThreadState})
 	}
@@ -130,7 +134,12 @@ func (l *activityList) collectByRoom(ctx context.Context, e *core.Engine, user c
 		}
 		r.Records = records
 		roots, err := candidates(&r.ThreadReader)
-		for i := 0; err == nil && i < len(roots); i++ {
+		for i := len(roots) - 1; err == nil && i >= 0; i-- {
+			if l.endsAfter(roots[i]) && !r.isMarked(roots[i], saw) {
+				if newest, read, err := r.IsRead(roots[i]); err == nil && read && l.endsAfter(newest) {
+					continue
+				}
+			}
 			err = l.scanThread(r, roots[i], saw)
 		}
 		l.addCounts(r)

@@ -28,6 +28,8 @@ type history struct {
 	seqs  [3]uint64
 	sent  [3][]*core.Event // and not delivered yet
 
+	crowds bool // many threads have @room, or too many participants
+
 	users []*core.Identity
 	rooms []core.ID // the first is direct
 	posts []core.Message
@@ -96,9 +98,14 @@ func (h *history) record(user core.ID, typ string, room, root core.ID, value any
 }
 
 func (h *history) step() {
-	user, p := h.anyUser(), core.Posted{Everyone: h.chance(3)}
+	user, p := h.anyUser(), core.Posted{Everyone: h.chance(3) || h.crowds && h.chance(15)}
 	if h.chance(25) {
 		p.Mentions = []core.ID{h.anyUser()}
+	}
+	if h.crowds && h.chance(10) {
+		for i := range 70 {
+			p.Mentions = append(p.Mentions, core.ID{byte(i%2) * 2, 0, byte(i), 1}) // before and after the users
+		}
 	}
 	if h.chance(15) {
 		p.Nonce = fmt.Sprint(len(h.posts) / 20) // a repeat is hidden
@@ -116,6 +123,8 @@ func (h *history) step() {
 	case n < 40:
 		p.ReplyTo, p.ThreadOnly = root, h.chance(70)
 		h.post(m.Room, user, p)
+	case n < 42:
+		h.record(user, core.RecordJoined, m.Room, core.ID{}, map[string]any{"joined": root.Time(), "changed": h.stamp.Time()})
 	case n < 58:
 		h.record(user, core.RecordThreadRead, m.Room, root, m.ID)
 	case n < 66:
@@ -150,6 +159,9 @@ func (h *history) compare(when string) (entries int) {
 	if index == nil {
 		h.t.Fatalf("%s there is no index", when)
 	}
+	for range h.rng.IntN(8) { // so that events arrive in the middle of a pass, and of a thread
+		h.Succeeds(index.Settle())
+	}
 	for i, who := range h.users {
 		o, limit, after := inbox.ActivityOptions{Brief: h.chance(50), OnlyOpen: h.chance(30)}, 1<<h.rng.IntN(7), new("")
 		for page := 0; page < 3 && after != nil; page++ {
@@ -173,6 +185,7 @@ func TestActivityAgainstTheScan(t *testing.T) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			disk := vfs.NewCrashableMem()
 			h, entries := newHistory(t, seed, storage.Options{FS: disk}), 0
+			h.crowds = seed%2 == 1
 			for round := range 60 {
 				for range h.rng.IntN(16) {
 					h.step()
@@ -229,4 +242,39 @@ func TestActivityBeyondTheLimitsOfItsIndex(t *testing.T) {
 			}
 		})
 	}
+}
+
+// @room means the members of its time, even if a node learns of them after it has settled the thread.
+func TestActivityAfterALateJoin(t *testing.T) {
+	t.Parallel()
+	h := newHistory(t, 1, storage.Options{})
+	room, author, who := h.rooms[1], h.users[0].User, h.users[3]
+	expect := func(when string, mentions int) {
+		t.Helper()
+		h.deliver(100)
+		for complete, err := false, error(nil); !complete; h.Must(err) {
+			complete, err = h.ActivityIndex().Settle()
+		}
+		a, err := inbox.ListActivity(t.Context(), h.Engine, who, "", 1)
+		if h.Must(err); len(a.Rooms) != min(1, mentions) || mentions > 0 && a.Rooms[0].Mentions != mentions {
+			t.Fatalf("%s: %+v, want %d mentions", when, a.Rooms, mentions)
+		}
+	}
+	joined := h.stamp
+	for range core.UnreadLimit + 20 {
+		h.post(room, author, core.Posted{ReplyTo: h.post(room, author, core.Posted{}), ThreadOnly: true, Everyone: true})
+	}
+	expect("before the join", 0)
+	data, err := h.Storage.EncodePayload(&core.MemberSet{Role: core.RoleMember})
+	h.Must(err)
+	h.Succeeds(h.Apply(t.Context(), []*core.Event{{Origin: 11, Seq: 1, Stamp: joined, Kind: core.KindMemberSet, Room: room, User: who.User, Data: data}}))
+	expect("after the join", core.UnreadLimit)
+	h.add(core.KindMemberSet, room, who.User, &core.MemberSet{Role: core.RoleOwner})
+	expect("after what seems a new join", 0)
+	h.Must(h.ActivityIndex().Scan(who.User, h.rooms, nil, core.ID{0xFF}, func(_ int, e core.IndexedActivity) bool {
+		t.Errorf("an entry is left: %+v", e)
+		return false
+	}))
+	h.record(who.User, core.RecordJoined, room, core.ID{}, map[string]any{"joined": joined.Time(), "changed": h.stamp.Time()})
+	expect("after it proves a change of role", core.UnreadLimit)
 }
