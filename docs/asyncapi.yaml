@@ -1342,7 +1342,9 @@ components:
         type: object
         required: [type]
         properties:
+          name: {type: string, description: 'Only in emoji_changed: the emoji'}
           type: {const: community_changed}
+          url: {type: string, description: 'Its image, as in the list; absent if it was removed'}
     server.delta:
       name: delta
       summary: More text of a message that is being streamed. The first one that a session receives of a message has offset 0 and the whole text so far; the others continue it without gaps
@@ -1357,12 +1359,14 @@ components:
           type: {const: delta}
     server.emoji_changed:
       name: emoji_changed
-      summary: 'A custom emoji was added, replaced or removed: read the list again'
+      summary: A custom emoji was added, replaced or removed. Without a name, read the list again
       payload:
         type: object
         required: [type]
         properties:
+          name: {type: string, description: 'Only in emoji_changed: the emoji'}
           type: {const: emoji_changed}
+          url: {type: string, description: 'Its image, as in the list; absent if it was removed'}
     server.error:
       name: error
       summary: A frame failed, or the connection is about to be closed
@@ -1419,6 +1423,7 @@ components:
         required: [type, room, id]
         properties:
           id: {$ref: '#/components/schemas/Id'}
+          no_image: {type: boolean, description: 'The preview is complete, so it needs no request', const: true}
           preview: {$ref: '#/components/schemas/LinkPreview', description: 'Absent: it has none'}
           room: {$ref: '#/components/schemas/Id'}
           type: {const: link_preview}
@@ -1517,10 +1522,11 @@ components:
         required: [type, room, id]
         properties:
           id: {$ref: '#/components/schemas/Id'}
+          linked: {$ref: '#/components/schemas/Message', description: 'A message that it forwards or links to, if the receiver may read it. Each has a notice of its own'}
           quotes: {type: array, description: 'The message that it replies to, without its reactions', items: {$ref: '#/components/schemas/Message'}}
           room: {$ref: '#/components/schemas/Id'}
           type: {const: message_details}
-          users: {type: array, description: 'The author of that, and up to 20 members whom the two mention', items: {$ref: '#/components/schemas/User'}}
+          users: {type: array, description: 'The author of that, and up to 20 mentioned members', items: {$ref: '#/components/schemas/User'}}
     server.message_edited:
       name: message_edited
       summary: The new content of a message
@@ -1843,7 +1849,7 @@ components:
           user: {$ref: '#/components/schemas/Id'}
     server.user_updated:
       name: user_updated
-      summary: A user has a new name, avatar or role. It goes to rooms of up to 250 members; the members of larger ones see the change when they look the user up
+      summary: A user has a new name, avatar or role. It goes to rooms of up to 250 members, and to sessions that watch a larger one. It is not replayed
       payload:
         type: object
         required: [type, id, username, display_name, role, bot]

@@ -3984,10 +3984,12 @@ type Secrets = core.Secrets
 //	}
 type Seed = core.Seed
 
-// ServerNotice says that something has changed which all users may read, without its new value.
+// ServerNotice says that something has changed which all users may read.
 //
 //	type ServerNotice struct {
-//		Type string `json:"type"` // community_changed or emoji_changed
+//		Type string `json:"type"`           // community_changed or emoji_changed
+//		Name string `json:"name,omitempty"` // only in emoji_changed: the emoji
+//		URL  string `json:"url,omitempty"`  // its image, as in the list; absent if it was removed
 //	}
 type ServerNotice = core.ServerNotice
 
@@ -4487,8 +4489,8 @@ type UserBanned = core.UserBanned
 //	}
 type UserCreated = core.UserCreated
 
-// UserNotice says that a user has a new name, avatar or role. It goes to rooms of up to 250 members; the
-// members of larger ones see the change when they look the user up.
+// UserNotice says that a user has a new name, avatar or role. It goes to rooms of up to 250 members, and to
+// sessions that watch a larger one. It is not replayed.
 //
 //	type UserNotice struct {
 //		Type string `json:"type"` // user_updated

@@ -91,7 +91,7 @@ var serverFrames = []serverFrame{
 	{name: "user_updated", class: core.Prompt, payload: engine.UserNotice{}},
 	{name: "block_changed", class: core.Prompt, payload: core.BlockNotice{}},
 	{name: "community_changed", class: core.Prompt, payload: engine.ServerNotice{}, summary: "The community has a new name, logo or rule: read it and your rights again"},
-	{name: "emoji_changed", class: core.Prompt, payload: engine.ServerNotice{}, summary: "A custom emoji was added, replaced or removed: read the list again"},
+	{name: "emoji_changed", class: core.Prompt, payload: engine.ServerNotice{}, summary: "A custom emoji was added, replaced or removed. Without a name, read the list again"},
 	{name: "presence", class: core.Passing, payload: engine.PresenceNotice{}},
 	{name: "signal", class: core.Prompt, payload: engine.SignalNotice{}},
 	{name: "interaction", class: core.Prompt, listening: true, payload: interactions.InteractionNotice{}},

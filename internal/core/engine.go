@@ -154,11 +154,12 @@ type Engine struct {
 	writer atomic.Pointer[mark] // see Writer; seq is that of the last event that an earlier node wrote
 	signer atomic.Pointer[Signer]
 
-	slots         sync.Map // see Slot
-	recordNotices sync.Map // RecordNotice, by the name of its type
-	watchers      recordWatchers
-	tallies       tallies
-	crowd         atomic.Bool // see hasCrowd
+	slots          sync.Map // see Slot
+	recordNotices  sync.Map // RecordNotice, by the name of its type
+	watchers       recordWatchers
+	tallies        tallies
+	crowd          atomic.Bool // see hasCrowd
+	accountChanges atomic.Uint64
 
 	commits                       *commitStats
 	conflicts, hidden             atomic.Uint64

@@ -21,6 +21,7 @@ type delivery struct {
 	of         *entry           // nil: it is of no event
 	whole      bool             // all that its entry tells has been sent with it
 	optional   bool             // a read marker that sessions of other users may opt out of
+	noGuests   bool             // it names a user whom guests may not know
 	bulk       bool             // a crowd receives it
 	frames     [maxWires][]byte // encoded on first need, then shared
 }
@@ -38,13 +39,13 @@ type entry struct {
 	left       []ID // ... and leave it after them
 	ended      bool // all leave it after them
 	deliveries []delivery
-	watched    *watched       // nil if the deliveries are prompt
-	details    *DetailsNotice // of the first delivery, until it is published
-	message    ID             // whose content the deliveries show, if any
-	revises    []ID           // see revisions
-	profile    bool           // it revises a user, and so concerns everybody
-	tallied    bool           // see dropReactors
-	blocker    ID             // the user whose blocks have changed
+	watched    *watched         // nil if the deliveries are prompt
+	details    []*DetailsNotice // of the first delivery, until it is published
+	message    ID               // whose content the deliveries show, if any
+	revises    []ID             // see revisions
+	profile    bool             // it revises a user, and so concerns everybody
+	tallied    bool             // see dropReactors
+	blocker    ID               // the user whose blocks have changed
 	blocks     BlockSet
 	revoke     *revocation
 	banned     netip.Prefix // sessions from there end, if the ban holds
@@ -189,15 +190,10 @@ func (h *hub) deliverLocked(en *entry, audience []*Session, d *delivery) {
 	if en.witness != (proof{}) {
 		h.witnessLocked(audience, d.bulk)
 	}
-	if en.details != nil {
-		details := &delivery{room: d.room, notice: en.details, bulk: d.bulk}
-		en.details = nil // the ring would keep the quoted text after its deletion
-		for _, s := range audience {
-			if s.watch != nil && slices.Contains(s.watch.Rooms, d.room) {
-				h.sendLocked(s, details)
-			}
-		}
+	for _, n := range en.details {
+		h.sendDetailsLocked(audience, n, d.bulk)
 	}
+	en.details = nil // the ring would keep the quoted text after its deletion
 	h.tellLocked(audience, d)
 }
 
@@ -215,7 +211,7 @@ func (h *hub) audienceLocked(d *delivery) []*Session {
 }
 
 func (h *hub) sendLocked(s *Session, d *delivery) {
-	if s.limited && !s.identity.scope.admits(d) || s.guest && s.hiddenFromGuest(d) {
+	if s.limited && !s.identity.scope.admits(d) || s.guest && (d.noGuests || s.hiddenFromGuest(d)) {
 		return
 	}
 	if len(s.blocks) > 0 {

@@ -1,7 +1,5 @@
 package core
 
-import "slices"
-
 // NoticeClass says when a watching session (hub_watch.go) receives a notice. Other sessions receive every
 // notice at once, and so does the user who caused it.
 type NoticeClass uint8
@@ -105,57 +103,4 @@ func (e *Engine) reactionState(n *ReactionNotice) (SubjectState, error) {
 // delivery returns the delivery of the state, to the audience of another one.
 func (s SubjectState) delivery(like *delivery) delivery {
 	return delivery{room: like.room, user: like.user, notice: s(nil), state: s, bulk: true}
-}
-
-// DetailsNotice has what a message refers to, so that a crowd need not request it. In rooms of more than 250
-// members it precedes a new or edited message, for sessions that watch the room. It is not replayed.
-type DetailsNotice struct {
-	Type   string    `json:"type"` // message_details
-	Room   ID        `json:"room"`
-	ID     ID        `json:"id"`
-	Quotes []Message `json:"quotes,omitempty"` // the message that it replies to, without its reactions
-	Users  []User    `json:"users,omitempty"`  // the author of that, and up to 20 members whom the two mention
-}
-
-const detailedMentions = 20
-
-// detailsOf returns the details of a delivery's message; nil if it needs none.
-func (e *Engine) detailsOf(d *delivery) (*DetailsNotice, error) {
-	var m Message
-	switch n := d.notice.(type) {
-	case *MessageNotice:
-		m.ID, m.ReplyTo, m.Mentions = n.ID, n.ReplyTo, n.Mentions
-	case *MessageEdited:
-		m.ID, m.Mentions = n.ID, n.Mentions
-	}
-	if m.ReplyTo.IsZero() && len(m.Mentions) == 0 || !e.large(d.room) {
-		return nil, nil
-	}
-	details := &DetailsNotice{Type: "message_details", Room: d.room, ID: m.ID}
-	var users []ID
-	if !m.ReplyTo.IsZero() {
-		parent, err := e.store.Message(d.room, m.ReplyTo, ID{})
-		if IgnoreNotFound(err) != nil {
-			return nil, err
-		}
-		if err == nil {
-			parent.Reactions = nil // they differ by reader
-			details.Quotes, m.Mentions = []Message{parent}, slices.Concat(m.Mentions, parent.Mentions)
-			if hidden, err := e.hidesProfile(d.room, parent.User); err == nil && !hidden {
-				users = append(users, parent.User)
-			}
-		}
-	}
-	for _, id := range m.Mentions[:min(len(m.Mentions), detailedMentions)] {
-		role, err := e.store.Role(d.room, id)
-		if err != nil {
-			return nil, err
-		}
-		if role != RoleNone && !slices.Contains(users, id) { // a guest must not learn of others
-			users = append(users, id)
-		}
-	}
-	var err error
-	details.Users, err = Each(users, e.store.User)
-	return details, err
 }

@@ -275,9 +275,14 @@ func (e *Engine) pastNotices(ev *Event) ([]delivery, error) {
 		case RecordThreadFollow, RecordThreadRead:
 			return e.pastThreadRecord(ev, p)
 		case RecordSetting:
-			return []delivery{{user: allUsers, notice: &ServerNotice{"community_changed"}}}, nil
+			return []delivery{{user: allUsers, notice: &ServerNotice{Type: "community_changed"}}}, nil
 		case RecordEmoji:
-			return []delivery{{user: allUsers, notice: &ServerNotice{"emoji_changed"}}}, nil
+			n := &ServerNotice{Type: "emoji_changed", Name: p.Key}
+			version, found, err := EmojiVersions.Get(e.store, OfServer, p.Key)
+			if found {
+				n.URL = EmojiURL(p.Key, version)
+			}
+			return []delivery{{user: allUsers, notice: n}}, err
 		case RecordRoomData, RecordRoomRule:
 			if p.Type == RecordRoomRule && p.Key == RuleAny {
 				return nil, nil

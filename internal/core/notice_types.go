@@ -217,8 +217,8 @@ type MemberNotice struct {
 	By          ID     `json:"by,omitzero"`      // who removed the user; their own id if they left
 }
 
-// UserNotice says that a user has a new name, avatar or role. It goes to rooms of up to 250 members; the
-// members of larger ones see the change when they look the user up.
+// UserNotice says that a user has a new name, avatar or role. It goes to rooms of up to 250 members, and to
+// sessions that watch a larger one. It is not replayed.
 type UserNotice struct {
 	Type string `json:"type"` // user_updated
 	User
@@ -266,7 +266,9 @@ type SignalNotice struct {
 	Data any    `json:"data,omitempty" schema:"SignalData"`
 }
 
-// ServerNotice says that something has changed which all users may read, without its new value.
+// ServerNotice says that something has changed which all users may read.
 type ServerNotice struct {
-	Type string `json:"type"` // community_changed or emoji_changed
+	Type string `json:"type"`           // community_changed or emoji_changed
+	Name string `json:"name,omitempty"` // only in emoji_changed: the emoji
+	URL  string `json:"url,omitempty"`  // its image, as in the list; absent if it was removed
 }

@@ -33,6 +33,7 @@ type presence struct {
 	// Owned by the goroutine.
 	announced     map[ID]Status // what the sessions on this node were sent
 	onlineCounter onlineCounter
+	crowdNames    []ID // users whose new names wait for tellCrowdNames
 
 	stop    chan struct{}
 	stopped chan struct{}
@@ -109,6 +110,7 @@ func (p *presence) tell() {
 	for user := range names {
 		p.tellName(user)
 	}
+	p.tellCrowdNames()
 	var changes []change
 	var own []Presence
 	for user := range dirty {
@@ -188,27 +190,6 @@ func (e *Engine) roomsHere(user ID) (rooms []ID, err error) {
 		}
 		after = ms[len(ms)-1].Room
 	}
-}
-
-// tellName sends a user's new name to their small rooms. Everybody else sees it when they
-// load the next page, because messages do not contain names.
-func (p *presence) tellName(user ID) {
-	u, err := p.engine.store.User(user)
-	if err != nil {
-		return
-	}
-	rooms, err := p.engine.roomsHere(user)
-	if err != nil {
-		p.engine.log.Warn("could not send a user's new name", "user", user, "err", err)
-		return
-	}
-	var small []ID
-	for _, id := range rooms {
-		if !p.engine.large(id) {
-			small = append(small, id)
-		}
-	}
-	p.engine.hub.tellOnce(small, user, &UserNotice{"user_updated", u})
 }
 
 // recount counts the online users of the large rooms among some rooms again.

@@ -1,6 +1,7 @@
 package core
 
 import (
+	"net/url"
 	"strings"
 
 	"github.com/klatch-chat/klatch/internal/emoji"
@@ -45,4 +46,9 @@ func checkNewReaction(from State, text string) error {
 		err = InvalidField("emoji", "malformed", "emoji must be one emoji, or the :name: of a custom one")
 	}
 	return err
+}
+
+// EmojiURL returns the address of a custom emoji's image, relative to the server's.
+func EmojiURL(name, version string) string {
+	return "api/v1/emoji/" + url.PathEscape(name) + "/image?v=" + version
 }

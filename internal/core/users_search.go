@@ -35,8 +35,12 @@ func (e *Engine) notePeople(c committed) {
 	switch c.Kind {
 	case KindUserCreated, KindUserUpdated, KindAccountSet:
 		e.people.Change(c.User)
+		e.accountChanges.Add(1)
 	}
 }
+
+// AccountChanges returns a number that grows after each event that may have changed a user's name.
+func AccountChanges(e *Engine) uint64 { return e.accountChanges.Load() }
 
 // IDsNamed finds accounts by the words of their names. The one with the text as its username is the first.
 func (e *Engine) IDsNamed(text string, limit int) ([]ID, error) {

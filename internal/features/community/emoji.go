@@ -3,7 +3,6 @@ package community
 import (
 	"context"
 	"fmt"
-	"net/url"
 	"regexp"
 	"strings"
 
@@ -27,7 +26,7 @@ func ListEmoji(e *core.Engine) ([]CustomEmoji, error) {
 	records, err := core.EmojiVersions.List(e.Store(), core.OfServer)
 	list := make([]CustomEmoji, len(records))
 	for i, r := range records {
-		list[i] = CustomEmoji{r.Key, fmt.Sprintf("api/v1/emoji/%s/image?v=%s", url.PathEscape(r.Key), r.Value)}
+		list[i] = CustomEmoji{r.Key, core.EmojiURL(r.Key, r.Value)}
 	}
 	return list, err
 }

@@ -72,7 +72,8 @@ type LinkPreviewState struct {
 	Type    string       `json:"type"` // link_preview
 	Room    core.ID      `json:"room"`
 	ID      core.ID      `json:"id"`
-	Preview *LinkPreview `json:"preview,omitempty"` // absent: it has none
+	Preview *LinkPreview `json:"preview,omitempty"`                      // absent: it has none
+	NoImage bool         `json:"no_image,omitempty" schema:"const=true"` // the preview is complete, so it needs no request
 }
 
 func state(e *core.Engine, of core.RecordOwner, _ string) (core.SubjectState, error) {
@@ -80,7 +81,7 @@ func state(e *core.Engine, of core.RecordOwner, _ string) (core.SubjectState, er
 	s, err := settingsOf(e)
 	if err == nil && s.active() {
 		if n.Preview, err = load(e.Store(), of); n.Preview != nil {
-			n.Preview.Image = ""
+			n.NoImage, n.Preview.Image = n.Preview.Image == "", ""
 		}
 	}
 	return core.Shared(n), err

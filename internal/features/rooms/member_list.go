@@ -39,8 +39,12 @@ func (l MemberList) AppendJSON(b []byte) ([]byte, error) {
 
 func listMembers(_ context.Context, c *feature.Call, _ feature.None) (l MemberList, err error) {
 	details, err1 := feature.BoolParameter(c.Query, "details")
-	after, err2 := feature.IDField("after", c.After)
-	if err := core.FirstError(err1, err2); err != nil {
+	sorted, err2 := feature.BoolParameter(c.Query, "sorted")
+	if sorted && err1 == nil {
+		return listSorted(c, details)
+	}
+	after, err3 := feature.IDField("after", c.After)
+	if err := core.FirstError(err1, err2, err3); err != nil {
 		return l, err
 	}
 	r, role, err := c.Engine.Enter(c.Who, c.Room, core.ActRead)

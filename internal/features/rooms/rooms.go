@@ -29,7 +29,11 @@ var Feature = feature.Feature{Records: recordTypes, Operations: []feature.Operat
 		Method: "POST", Path: "/rooms/direct", Names: true, Handler: feature.Handle(openDirectRoom)},
 	{ID: "listMembers", Access: feature.RoomRead, Summary: "A room's members and their presence",
 		Method: "GET", Path: "/rooms/{room}/members", Paged: true, Handler: feature.Handle(listMembers),
-		Params: []feature.Parameter{{Name: "details", Key: "memberDetails", Schema: "type=boolean", Description: "Add the profiles of the members"}}},
+		Params: []feature.Parameter{
+			{Name: "details", Key: "memberDetails", Schema: "type=boolean", Description: "Add the profiles of the members"},
+			{Name: "sorted", Key: "membersSorted", Schema: "type=boolean", Description: "List present members first, and sort by name instead of id. New members and names may take a second for each 10,000 members to find their place"},
+			{Name: "search", Key: "memberSearch", Schema: "type=string", Description: "With sorted: only members whose names contain all these words"},
+		}},
 	{ID: "setMember", Access: feature.RoomManage, Summary: "Add a user to a room, or change the role",
 		Method: "PUT", Path: "/rooms/{room}/members/{user}", Errors: feature.Conflict, Params: AnnounceParams, Handler: feature.Handle(setMember)},
 	{ID: "removeMember", Access: feature.RoomManage, Summary: "Remove a user from a room",

@@ -62,6 +62,9 @@ var Feature = feature.Feature{
 		Method: "PUT", Path: "/rooms/{room}/seen", Frame: "mark_seen",
 		Example: `{"ranges":[{"after":"7ZZZZZZZZZ0000000000000001","through":"7ZZZZZZZZZ0000000000000002","count":1}]}`,
 		Handler: feature.Handle(change),
+	}, {
+		ID: "readConversations", Access: feature.Account, Summary: "Move your markers of up to 500 rooms and threads forward. It skips messages that you cannot read",
+		Method: "POST", Path: "/me/read", Example: `{"items":[]}`, Handler: feature.Handle(readAll),
 	}},
 	Notices: []feature.Notice{
 		feature.Notify(core.Prompt, noticeType, "The user has seen messages out of order or marked a thread as unread, on any device", records,

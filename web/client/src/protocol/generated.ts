@@ -940,6 +940,19 @@ export interface CommunitySettings {
   name?: string;
 }
 
+/** A new read marker */
+export interface ConversationMarker {
+  room: string;
+  id: string;
+  /** Of the thread that has this reply, instead of the room */
+  thread?: boolean;
+}
+
+/** Names the newest message that the user has read in each conversation */
+export interface ConversationMarkers {
+  items: ConversationMarker[];
+}
+
 /** Numbers of unread messages; 100 means that many or more */
 export interface Counts {
   unread: number;
@@ -2878,6 +2891,10 @@ export interface ServerCheckpoint {
 /** The community has a new name, logo or rule: read it and your rights again */
 export interface ServerCommunityChanged {
   type: "community_changed";
+  /** Only in emoji_changed: the emoji */
+  name?: string;
+  /** Its image, as in the list; absent if it was removed */
+  url?: string;
 }
 
 /** More text of a message that is being streamed. The first one that a session receives of a message has offset 0 and the whole text so far; the others continue it without gaps */
@@ -2890,9 +2907,13 @@ export interface ServerDelta {
   text: string;
 }
 
-/** A custom emoji was added, replaced or removed: read the list again */
+/** A custom emoji was added, replaced or removed. Without a name, read the list again */
 export interface ServerEmojiChanged {
   type: "emoji_changed";
+  /** Only in emoji_changed: the emoji */
+  name?: string;
+  /** Its image, as in the list; absent if it was removed */
+  url?: string;
 }
 
 /** A frame failed, or the connection is about to be closed */
@@ -2946,6 +2967,8 @@ export interface ServerLinkPreview {
   type: "link_preview";
   room: string;
   id: string;
+  /** The preview is complete, so it needs no request */
+  no_image?: boolean;
   /** Absent: it has none */
   preview?: LinkPreview;
 }
@@ -3040,9 +3063,11 @@ export interface ServerMessageDetails {
   type: "message_details";
   room: string;
   id: string;
+  /** A message that it forwards or links to, if the receiver may read it. Each has a notice of its own */
+  linked?: Message;
   /** The message that it replies to, without its reactions */
   quotes?: Message[];
-  /** The author of that, and up to 20 members whom the two mention */
+  /** The author of that, and up to 20 mentioned members */
   users?: User[];
 }
 
@@ -3331,7 +3356,7 @@ export interface ServerTyping {
   user?: string;
 }
 
-/** A user has a new name, avatar or role. It goes to rooms of up to 250 members; the members of larger ones see the change when they look the user up */
+/** A user has a new name, avatar or role. It goes to rooms of up to 250 members, and to sessions that watch a larger one. It is not replayed */
 export interface ServerUserUpdated {
   type: "user_updated";
   id: string;
