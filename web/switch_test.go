@@ -43,6 +43,26 @@ func TestSwitcher(t *testing.T) {
 	ada.Until("write on", composed+`.includes("rd")`)
 }
 
+func TestSwitcherFindsWordsAndViews(t *testing.T) {
+	t.Parallel()
+	ada, _, a, bob, _ := cafe(t)
+	for _, r := range [][2]string{{"customer-onboarding-emea-12", "@ada"}, {"customer-care-emea-3", "newer"}} {
+		a.call("POST", "/rooms", map[string]string{"name": r[0]}, nil)
+		bob.call("POST", "/rooms/"+r[0]+"/join", nil, nil)
+		say(bob, r[0], r[1])
+	}
+	const offers = `/%s/.test([...document.querySelectorAll("dialog [role=option] bdi:first-of-type")].map((e) => e.textContent).join())`
+	ada.Run(browsertest.Ctrl('k'))
+	ada.Until("list mentions first, and views", offers, "^customer-onboarding-emea-12,customer-care-emea-3,.*Unread,Activity$")
+	for _, c := range [][2]string{{"customer onboarding", "customer-onboarding-emea-12"}, {"3 care", "customer-care-emea-3"}, {"emea 12", "customer-onboarding-emea-12"}, {"activ", "Activity"}} {
+		ada.Until("select the text", `document.activeElement.dataset.testid === "switcher" && !document.activeElement.select()`)
+		ada.Run(chromedp.KeyEvent(c[0]))
+		ada.Until("find "+c[0], offers, "^"+c[1]+"$")
+	}
+	ada.Run(browsertest.Enter)
+	ada.Until("show the view", `location.hash === "#/activity"`)
+}
+
 // TestMarkUnread marks a message as unread: the list says so until one comes back.
 func TestMarkUnread(t *testing.T) {
 	t.Parallel()

@@ -139,12 +139,12 @@ func TestUnreadViewOfManyRooms(t *testing.T) {
 	hasLoaded("news 183", 17)
 	ada.keyLeadsTo("k", "team-191")
 
-	for i, room := range rooms[:180] { // on another device
+	for i, room := range rooms[:20] { // on another device
 		a.call("PUT", "/rooms/"+room+"/read", map[string]string{"id": messages[i]}, nil)
 	}
-	ada.reads("unread-total", "19 unread conversations")
+	ada.reads("unread-total", "179 unread conversations")
 	ada.Click("Mark all as read")
 	ada.ClickOn(`[...document.querySelectorAll("dialog button")].find((b) => b.textContent === "Mark as read")`)
 	ada.Until("be done without loading more", `%s.textContent.includes("caught up") && loaded.size === 17`, visible("unread-total"))
-	ada.hasRead(rooms[180])
+	ada.hasRead(rooms[20])
 }

@@ -8,6 +8,12 @@ export interface Named {
 /** Returns a text without case and accents. */
 export const folded = (text: string): string => text.normalize("NFKD").replace(/[\u0300-\u036f\u064b-\u0655]/g, "").toLowerCase().replaceAll("’", "'");
 
+/** Reports whether a name contains all the typed words, in any order. */
+export function hasWords(name: string, typed: string): boolean {
+  const text = folded(name);
+  return folded(typed).split(/[\s@_-]+/).every((word) => text.includes(word));
+}
+
 /**
  * Those whose username or name has what is typed, the closest first. Like the server's search, it matches `inside` a word of a
  * name from three letters on.

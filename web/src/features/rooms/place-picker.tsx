@@ -12,7 +12,7 @@ import { isGuest, mayOpenDirect } from "../../state/rights.ts";
 import { directRoom, publicRooms } from "../../state/room-changes.ts";
 import { roomName, shownUnread } from "../../state/room-text.ts";
 import { shownName } from "../../state/user-names.ts";
-import { matching } from "../../text/matching.ts";
+import { folded, hasWords, matching } from "../../text/matching.ts";
 import { isComposing } from "../../ui/keyboard.ts";
 import { optionId } from "../../ui/option-id.ts";
 import { Suggestions, type Choice } from "../../ui/suggestions.tsx";
@@ -31,6 +31,8 @@ interface PlacePickerProps {
   most?: number;
   /** Narrows the rooms to some of the user's own. */
   offers?: (r: Room) => boolean;
+  /** Further choices, which follow the places. */
+  views?: readonly Choice[];
   /** The choice's text is the id of a room, or @ and a username. */
   choose: (choice: Choice) => Promise<void>;
 }
@@ -38,7 +40,7 @@ interface PlacePickerProps {
 /** Returns the room of a choice. For a person it opens a direct room. */
 export const roomOf = async (chat: Chat, { text }: Choice): Promise<string> => (text.startsWith("@") ? (await directRoom(chat, text.slice(1))).id : text);
 
-export function PlacePicker({ chat, most = mostFound, offers, choose }: PlacePickerProps) {
+export function PlacePicker({ chat, most = mostFound, offers, views = [], choose }: PlacePickerProps) {
   const typed = useSignal("");
   const chosen = useSignal(0);
   const input = useRef<HTMLInputElement>(null);
@@ -60,7 +62,8 @@ export function PlacePicker({ chat, most = mostFound, offers, choose }: PlacePic
     const name = typed.value.trim().toLowerCase().replace(/^[@#]/, "");
     const all = name ? places(chat, name, others.value, open.value) : recent(chat);
     const found = all.filter((p) => !p.room || !offers || offers(p.room)).slice(0, most);
-    return found.length > 0 || !name || isGuest() || !mayOpenDirect() ? found.map((p) => choiceOf(chat, p)) : [unknown(name)];
+    const offered = [...found.map((p) => choiceOf(chat, p)), ...views.filter((v) => folded(v.label).startsWith(folded(typed.value.trim())))];
+    return offered.length > 0 || !name || isGuest() || !mayOpenDirect() ? offered : [unknown(name)];
   });
   const take = (index: number): void => {
     const choice = choices.peek()[index];
@@ -106,13 +109,19 @@ function rooms(chat: Chat): Place[] {
   });
 }
 
+/** Returns the places with the text in a name, and then those with all its words. */
+function named(all: readonly Place[], text: string): Place[] {
+  const byWords = /\S[\s_-]+\S/.test(text) ? all.filter((p) => hasWords(`${p.username} ${p.display_name}`, text)) : [];
+  return [...new Set([...matching(all, text, mostFound), ...byWords.sort((a, b) => a.username.length - b.username.length)])].slice(0, mostFound);
+}
+
 /** Rooms and people of a name; rooms that the user has not joined, and people whom only the server knows, come last. */
 function places(chat: Chat, name: string, others: readonly User[], open: readonly Room[]): Place[] {
-  const known = matching([...rooms(chat), ...strangers(chat)], name, mostFound).filter((p) => p.room || !colleaguesOf(chat).get(p.id)?.inactive);
+  const known = named([...rooms(chat), ...strangers(chat)], name).filter((p) => p.room || !colleaguesOf(chat).get(p.id)?.inactive);
   const { store } = chat;
   const met = new Set([store.myId, ...known.map((p) => p.id), ...withDirect(chat)]);
   const unjoined = open.filter((r) => !r.role && !met.has(r.id)).map((r) => ({ id: r.id, username: r.name, display_name: roomName(r), room: r }));
-  return [...known, ...matching(unjoined, name, mostFound), ...others.filter((u) => !met.has(u.id))].filter((p: Place) => p.room || (mayOpenDirect() && (!isGuest() || others.some((u) => u.id === p.id)))).slice(0, mostFound);
+  return [...known, ...named(unjoined, name), ...others.filter((u) => !met.has(u.id))].filter((p: Place) => p.room || (mayOpenDirect() && (!isGuest() || others.some((u) => u.id === p.id)))).slice(0, mostFound);
 }
 
 /** The people with whom there is a direct room. */
@@ -128,11 +137,14 @@ function strangers(chat: Chat): Place[] {
   return store.people.users.keys.filter((id) => !met.has(id)).map((id) => store.people.users.peek(id)!);
 }
 
-/** The rooms that one is most likely to want: with something unread, and then those where something was said last. */
+/** The rooms that one is most likely to want: with mentions, with something unread, and then those where something was said last. */
 function recent(chat: Chat): Place[] {
   const others = rooms(chat).filter((p) => p.id !== chat.rooms.open.value);
-  const rank = ({ room: r }: Place): string => (chat.roomPreferences.countsOf(r!).unread > 0 ? "1" : "0") + (r!.last?.id ?? "");
-  return others.sort((a, b) => (rank(a) < rank(b) ? 1 : -1)).slice(0, mostFound);
+  const ranked = others.map((p) => {
+    const { mentions, unread } = chat.roomPreferences.countsOf(p.room!);
+    return { p, rank: `${mentions > 0 ? 2 : unread > 0 ? 1 : 0}${p.room!.last?.id ?? ""}` };
+  });
+  return ranked.sort((a, b) => (a.rank < b.rank ? 1 : -1)).slice(0, mostFound).map(({ p }) => p);
 }
 
 function choiceOf(chat: Chat, { id, username, display_name, room: r }: Place): Choice {

@@ -1,4 +1,4 @@
-// The unread conversations, in the order in which the user goes through them. It makes no request.
+// The unread conversations, in the order in which the user goes through them.
 
 import { threadCounts, timelineKey } from "@klatch/client/core";
 import { batch, computed, signal } from "@preact/signals";
@@ -7,6 +7,7 @@ import type { Chat } from "../../state/chat.ts";
 /** How many conversations are shown, and so loaded, at a time. A connection can watch as many rooms. */
 export const pageSize = 8;
 
+const markersPerCall = 500;
 const markInterval = 125; // leaves most of the rate limit to the user
 
 /** A room's timeline, or a thread. */
@@ -97,13 +98,22 @@ export class Queue {
     return last?.key;
   }
 
-  /** Marks one conversation after another. One that gets a message meanwhile stays unread. */
+  /** Marks all conversations. One that gets a message meanwhile stays unread. */
   async markAllRead(): Promise<void> {
-    const { closed } = this.chat.client.core;
+    const { api, closed } = this.chat.client.core;
+    const all = this.all.peek();
+    const items = all.filter((c) => c.last).map((c) => ({ room: c.room, id: c.last, ...(c.root && { thread: true }) }));
+    const calls: Promise<unknown>[] = [];
     this.markingAll.value = true;
-    for (const [i, { key, last }] of this.all.peek().entries()) {
+    // Browsers let 64 KiB outlive the page.
+    while (items.length > 0) calls.push(api.request("POST", "/me/read", { items: items.splice(0, markersPerCall) }, { keepalive: calls.length === 0 }));
+    await Promise.allSettled(calls);
+    this.marked.value = [];
+    // Events have removed them by now, unless the page is offline, or the node is of an earlier version.
+    for (const [i, { key, last }] of all.entries()) {
+      if (closed.aborted || !this.all.peek().some((c) => c.key === key && c.last === last)) continue;
+      this.markRead(key, undefined);
       if (i >= pageSize) await new Promise((later) => setTimeout(later, markInterval));
-      if (!closed.aborted && this.all.peek().some((c) => c.key === key && c.last === last)) this.markRead(key, undefined);
     }
     this.markingAll.value = false;
   }
