@@ -20,8 +20,7 @@ const (
 	shownMembers = 14  // rows of the member list
 	watchedLists = 8
 
-	// As in web/client/src/sync/member-loader.ts.
-	memberPage, shortMemberPage, leastOnline = 200, 50, 20
+	cachedAuthors = 50 // one for each message of a page
 )
 
 // webPage simulates one person's page. Its shard's loop owns it.
@@ -73,7 +72,7 @@ type membership struct {
 	markerDue bool
 	markedAt  int64
 	inCall    int  // participants
-	fullPage  bool // of members: the short one was not enough
+	listDue   bool // its members will be read again
 }
 
 func (m *membership) large() bool  { return len(m.Members) > largeRoom }
@@ -236,6 +235,8 @@ func (p *webPage) receive(kind, data []byte) {
 		p.shard.fail("%s", data)
 	case "activity_changed":
 		p.activityChanged(data)
+	case "presence":
+		p.refetchMembers(data)
 	case "call_changed":
 		p.callChanged(data)
 	case "profile_changed":
@@ -329,6 +330,21 @@ func (p *webPage) replyReplayed() {
 		p.refetchActivity()
 	}
 	p.hasActivity = true
+}
+
+// refetchMembers follows web/src/state/sorted-members.ts.
+func (p *webPage) refetchMembers(presence []byte) {
+	m := p.open
+	if !p.current() || !p.live || !m.large() || m.listDue || len(p.tasks) > 0 || string(text(after(presence, `"room":"`))) != m.ID {
+		return
+	}
+	pause := max(time.Second, time.Duration(integer(after(presence, `"online":`)))*60*time.Millisecond)
+	m.listDue = true
+	p.shard.after(pause/2+rand.N(pause/2), func() {
+		if m.listDue = false; p.live && p.open == m {
+			p.begin(&task{action: company.RefetchMembers, at: p.run.since(), room: m})
+		}
+	})
 }
 
 func (p *webPage) refetchProfile(user []byte) {

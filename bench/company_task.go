@@ -127,11 +127,20 @@ func (p *webPage) expand(t *task, paths string) string {
 	if strings.Contains(paths, "{shown}") {
 		paths = strings.ReplaceAll(paths, "{shown}", strings.Join(p.shownIDs(t.room), ","))
 	}
-	rows := memberPage
-	if t.room.large() && !t.room.fullPage {
-		rows = shortMemberPage
+	rows := "200"
+	if t.room.large() {
+		rows = company.SortedRows
 	}
-	for _, v := range [...][2]string{{"{rows}", strconv.Itoa(rows)}, {"{room}", t.room.ID}, {"{id}", t.id}, {"{me}", p.ID}, {"{word}", t.text}, {"{emoji}", escapedEmoji}} {
+	if rest, ok := strings.CutSuffix(paths, company.Authors); ok && t.room.large() {
+		ids := make([]string, cachedAuthors)
+		for i := range ids {
+			ids[i] = p.run.Roster.People[t.room.Members[i]].ID
+		}
+		paths = strings.ReplaceAll(paths, "{authors}", strings.Join(ids, ","))
+	} else {
+		paths = rest
+	}
+	for _, v := range [...][2]string{{"{rows}", rows}, {"{room}", t.room.ID}, {"{id}", t.id}, {"{me}", p.ID}, {"{word}", t.text}, {"{emoji}", escapedEmoji}} {
 		paths = strings.ReplaceAll(paths, v[0], v[1])
 	}
 	return paths
@@ -263,12 +272,6 @@ func (p *webPage) keep(t *task, path string, response []byte) {
 	if rest, ok := bytes.CutPrefix(response, []byte(`200,"etag":`)); ok && company.Revalidates(path) && t.action != company.Vote { // its totals are not kept
 		etag, _, _ := bytes.Cut(rest, []byte(`,"body":`))
 		p.etags[path] = string(etag)
-	}
-	if t.room.large() && !t.room.fullPage && strings.Contains(path, "/members?") { // the last path of its get
-		if t.room.fullPage = shortMemberPage-bytes.Count(response, []byte(`"status":"offline"`)) < leastOnline; t.room.fullPage {
-			t.id = string(text(after(response, `"next":"`)))
-			p.start(t, p.run.traffic[company.MoreMembers][0])
-		}
 	}
 }
 

@@ -13,7 +13,7 @@ import (
 const setVisibility = `Object.defineProperty(document, "visibilityState", { value: %q, configurable: true });
 	document.dispatchEvent(new Event("visibilitychange", { bubbles: true }))`
 
-// TestLargeRoom follows a room of more than 250 members, whose events must cause no request.
+// TestLargeRoom follows a room of more than 250 members, whose frequent events must cause no request.
 func TestLargeRoom(t *testing.T) {
 	t.Parallel()
 	n := newNode(t)
@@ -37,7 +37,7 @@ func TestLargeRoom(t *testing.T) {
 	bob.Run(login(t, door.url(), "bob", password).cookies())
 	bob.recordRequests()
 	bob.Run(chromedp.Navigate(door.url() + "/#/room/" + room))
-	bob.hasSent("at the start", "hello", "get", "get", "get", "activity", "watch", "watch") // few members are online, so it reads more
+	bob.hasSent("at the start", "hello", "get", "get", "activity", "watch", "watch")
 	const (
 		online    = `document.querySelector("[data-testid=members] h2").textContent.includes(%q)`
 		listed    = `document.querySelector("[data-testid=members]").textContent.includes(%q)`
@@ -63,9 +63,12 @@ func TestLargeRoom(t *testing.T) {
 	bob.Until("see the status", listed, "Presenting")
 	ada.Type("Well")
 	bob.Until("see typing", `document.querySelector("[data-testid=typing]").textContent`)
-	ada.Eval(`new WebSocket(location.origin.replace("http", "ws") + "/api/v1/ws", "klatch.v1.json").onopen = (e) => e.target.send('{"type":"hello","token":"` + token("user0", "coffee") + `"}')`)
-	bob.Until("count one more", online, "3")
 	bob.hasSent("while others acted")
+	ada.Eval(`new WebSocket(location.origin.replace("http", "ws") + "/api/v1/ws", "klatch.v1.json").onopen = (e) => e.target.send('{"type":"hello","token":"` + token("user99", "coffee") + `"}')`)
+	bob.Until("count one more", online, "3")
+	if paths := bob.hasSent("for a new number online", "get", "watch"); len(paths) != 1 {
+		t.Errorf("read %q: want only the members", paths)
+	}
 
 	bob.Eval(`document.querySelectorAll(".poll-option")[1].click(); document.querySelector("[data-testid=reaction]").click()`)
 	bob.Until("have voted", pollVotes, "2,1")

@@ -76,14 +76,14 @@ func TestTraffic(t *testing.T) {
 	w.Run(own.cookies())
 	w.Run(browsertest.OnNewDocument(recordTraffic), chromedp.Navigate(n.url()+"/#/room/"+hall))
 	w.Sees("good morning")
-	w.sentAsSimulated(company.FirstOpen, company.MoreMembers, company.ShowCrowd)
+	w.sentAsSimulated(company.FirstOpen, company.ShowCrowd)
 
 	w.settled("good morning")
 	w.Run(chromedp.Navigate("about:blank"))
 	say(other, hall, "good night")
 	w.Run(chromedp.Navigate(n.url() + "/#/room/" + hall))
 	w.Sees("good night")
-	w.sentAsSimulated(company.SecondOpen, company.MoreMembers, company.ShowCrowd)
+	w.sentAsSimulated(company.SecondOpen, company.ShowCrowd)
 
 	w.Eval(`traffic.socket.close()`)
 	w.Until("reconnect", `traffic.sent.includes("hello")`)
@@ -196,7 +196,7 @@ func (w *window) sentAsSimulated(actions ...company.Action) {
 	}
 }
 
-var memberLimit = regexp.MustCompile(`members\?limit=(50|200)`)
+var memberLimit = regexp.MustCompile(`members\?limit=(200|` + company.SortedRows + `)`)
 
 var trafficValues = regexp.MustCompile(`\b(q|ids|time_zone|utc_offset|language)=[^& ]*|\{\w+\}|[0-9A-Z]{26}|(?:%[0-9A-F]{2})+`)
 

@@ -28,8 +28,6 @@ const (
 
 	// MoreActivity follows Activity on a large server, where the page holds only the unread entries.
 	MoreActivity Action = "more activity"
-	// MoreMembers follows the short first page of a large room's members, if few of those are online.
-	MoreMembers Action = "more members"
 	// Root follows Activity for each thread whose replies the page has counted itself.
 	Root Action = "thread root"
 	// Notified follows a reply in a followed thread: the page spares the person's other devices a notification.
@@ -37,6 +35,7 @@ const (
 
 	// A notice has outdated something on screen.
 	RefetchActivity Action = "refetch activity"
+	RefetchMembers  Action = "refetch members" // of a large room
 	RefetchPoll     Action = "refetch poll"
 	RefetchProfile  Action = "refetch profile"
 )
@@ -58,11 +57,17 @@ const (
 	ofPerson = "/me/preferences /me/blocks /me/categories /me/seen /me/rights /me/saved?limit=1 /me/pause /community /people?ids={me}"
 )
 
+// In a large room, the page reads the names in its cached messages again, and SortedRows is the value of {rows}.
+const (
+	Authors    = "/people?ids={authors}"
+	SortedRows = "50&sorted=true"
+)
+
 // Current is the traffic of the page in web/src. TestTraffic in package web compares the two.
 var Current = Traffic{
 	FirstOpen:       {"hello", Then, "get " + history, Then, "activity", "watch", "get " + ofPerson + " " + ofRoom, "read"},
-	SecondOpen:      {"hello", Then, "activity", "watch", "get " + ofPerson + " " + ofRoom, "read"},
-	Reconnect:       {"hello", Then, "get /me/rights /rooms/{room}/rights /people?ids={me} " + members},
+	SecondOpen:      {"hello", Then, "activity", "watch", "get " + ofPerson + " " + ofRoom + " " + Authors, "read"},
+	Reconnect:       {"hello", Then, "get /me/rights /rooms/{room}/rights /people?ids={me} " + members + " " + Authors},
 	Switch:          {"watch", "get " + history + " " + ofRoom, Then, "read"},
 	ShowCrowd:       {"watch"},
 	Older:           {"get " + history + "&before={id}"},
@@ -74,7 +79,7 @@ var Current = Traffic{
 	Thread:          {"get " + message + "/replies?details=true " + message, "get " + message + "/thread", Then, "read_thread"},
 	Activity:        {"watch"},
 	MoreActivity:    {"activity"},
-	MoreMembers:     {"get /rooms/{room}/members?limit=150&after={id}&details=true"},
+	RefetchMembers:  {"get " + members},
 	Notified:        {"active"},
 	Root:            {"get " + message},
 	Search:          {"get " + search},

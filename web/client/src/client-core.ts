@@ -48,7 +48,7 @@ export interface CoreOptions extends Omit<ClientOptions, "token"> {
 }
 
 const maxRecent = 10_000;
-const actions = ["pointerdown", "click", "keydown", "wheel"];
+const actions = ["pointerdown", "click", "keydown", "wheel", "input"];
 const listening = { capture: true, passive: true };
 const lifecycleEvents = ["online", "pageshow", "pagehide", "visibilitychange"];
 
@@ -137,6 +137,7 @@ export class ClientCore {
     const online = (this.online ??= new Deferred());
     for (const type of lifecycleEvents) scope.addEventListener?.(type, this.lifecycle, true);
     for (const type of actions) scope.addEventListener?.(type, this.store.gate.release, listening);
+    scope.addEventListener?.("pointermove", this.store.gate.admit, listening);
     this.store.hidden.value = isHidden();
     this.refusal.value = undefined;
     this.outbox.setClosed(null);
@@ -160,6 +161,8 @@ export class ClientCore {
   close(): void {
     for (const type of lifecycleEvents) scope.removeEventListener?.(type, this.lifecycle, true);
     for (const type of actions) scope.removeEventListener?.(type, this.store.gate.release, listening);
+    scope.removeEventListener?.("pointermove", this.store.gate.admit, listening);
+    if (this.screen.interactive) this.screen.schedule(); // ends the reads that wait for a turn
     this.markers.sendNow();
     this.flushParts();
     this.http.tokens?.clear();

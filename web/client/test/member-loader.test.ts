@@ -12,8 +12,8 @@ function member(i: number): Member {
 }
 
 /** A server of a room of so many; tells which pages were asked for. */
-function serve(n: number, online = n): string[] {
-  const all = Array.from({ length: n }, (_, i) => ({ ...member(i), status: i < online ? "online" : "offline" }));
+function serve(n: number): string[] {
+  const all = Array.from({ length: n }, (_, i) => member(i));
   const asked: string[] = [];
   vi.stubGlobal("fetch", async (url: string) => {
     const query = new URL(url, "http://x").searchParams;
@@ -98,16 +98,4 @@ test("a response does not undo a new name that arrived before it", async () => {
   });
   await pages.load("R");
   expect([store.people.members.peek("R")?.[0]?.display_name, store.people.users.peek(member(0).id)?.display_name]).toEqual(["New", "New"]);
-});
-
-test.each([
-  [5000, 20, 50, 2],
-  [5000, 19, 200, 3],
-  [180, 180, 180, 2],
-])("two short loads of %d members, %d of them online, bring %d in %d requests", async (size, online, loaded, requests) => {
-  const asked = serve(size, online);
-  const { store, pages } = opened(size);
-  await pages.load("R", true);
-  await pages.load("R", true);
-  expect([known(store), asked.length]).toEqual([loaded, requests]);
 });

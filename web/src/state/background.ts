@@ -2,9 +2,10 @@
 
 import type { Notice, Rights, Room } from "@klatch/client";
 import { ActivityLoader, BlockLoader, Compression, InboxLoader, largeRoom, Reading, Validators, type ClientCore } from "@klatch/client/core";
-import { computed, effect } from "@preact/signals";
+import { computed, effect, untracked } from "@preact/signals";
 import type { Drafts } from "../offline/drafts.ts";
 import { rememberBlocked } from "../offline/last-session.ts";
+import { followAuthors } from "./authors.ts";
 import { followCategories } from "./categories-loader.ts";
 import { Colleagues } from "./colleagues.ts";
 import { followCommunity } from "./community-loader.ts";
@@ -29,6 +30,7 @@ export function startBackground(core: ClientCore, { open, listsMembers }: RoomAc
   followCommunity(core);
   followSharedLists(core);
   followRights(core, open, core.store.blocked);
+  followAuthors(core, open);
   followDeadEdits(core, drafts);
   core.members.received = (page, since) => core.part(Colleagues).addMembers(page, since);
   core.part(MemberLists).follow(computed(() => (listsMembers.value ? open.value : "")));
@@ -37,7 +39,7 @@ export function startBackground(core: ClientCore, { open, listsMembers }: RoomAc
     const r = core.store.rooms.get(open.value);
     return core.store.connection.value === "online" && !listsMembers.value && r?.role && r.members <= largeRoom ? r.id : "";
   });
-  effect(() => void (small.value && core.store.gate.run(() => small.peek() && core.members.need(small.peek()), small)));
+  effect(() => void (small.value && untracked(() => core.members.need(small.peek()))));
   const details = core.part(MessageDetails);
   core.history.requested = (page) => details.expect(page);
 }

@@ -24,7 +24,7 @@ export function followCategories(core: ClientCore): void {
   };
   core.events.on("event", (n) => {
     const outdated = n.type === "categories_changed" || mayHaveMissed(n) || (n.type === "ready" && failed);
-    if (outdated && core.store.watching) core.store.gate.run(load);
+    if (outdated && core.store.watching) load();
     else if (outdated) timer ??= setTimeout(load, Math.random() * spread);
     if (n.type === "room_created" || (n.type === "member_joined" && n.user === core.store.myId)) timer ??= setTimeout(load, 100);
   });

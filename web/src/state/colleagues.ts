@@ -3,6 +3,7 @@
 import type { MemberList, Notice, Person, PersonList, User } from "@klatch/client";
 import { SignalMap, type ClientCore } from "@klatch/client/core";
 import { batch } from "@preact/signals";
+import { isDeleted } from "./user-names.ts";
 
 const lifetime = 60_000; // no event says that an account was disabled
 const pageSize = 100;
@@ -20,10 +21,10 @@ export class Colleagues {
 
   /** Returns a profile as far as it is known, subscribes to it, and loads it if it is outdated. */
   get(id: string, maxAge = lifetime): Person | undefined {
-    const { connection, gate, watching, myId } = this.core.store;
+    const { connection, watching, myId } = this.core.store;
     const at = this.asked.get(id);
     const outdated = at === undefined || (Date.now() - at > maxAge && !(watching && id === myId));
-    if (connection.value === "online" && outdated) gate.run(() => this.refresh(id), `profile ${id}`);
+    if (connection.value === "online" && outdated) this.refresh(id);
     return this.profiles.get(id);
   }
 
@@ -72,13 +73,13 @@ export class Colleagues {
 
   apply(n: Notice): void {
     const { gate, people } = this.core.store;
-    const refresh = (id: string): void => gate.run(() => this.refresh(id), `profile ${id}`);
     const user = n.type === "profile_changed" ? n.user : n.type === "user_updated" ? n.id : "";
     const known = this.profiles.peek(user);
     if (n.type === "profile_changed" && n.profile && known && !this.loading.includes(user)) this.add([{ user: known.user, ...(known.inactive && { inactive: true }), ...n.profile }]);
-    else if (this.asked.has(user)) refresh(user);
+    else if (n.type === "user_updated" && known && !this.loading.includes(user)) this.add([{ ...(isDeleted(n) ? { inactive: true } : known), user: people.users.peek(user)! }]);
+    else if (this.asked.has(user)) gate.run(() => this.refresh(user), `profile ${user}`); // the gate opens again before the request begins
     // A deleted account leaves its rooms before they could hear of its new name.
-    if (n.type === "member_left" && n.by !== n.user && people.users.has(n.user)) refresh(n.user);
+    if (n.type === "member_left" && n.by !== n.user && people.users.has(n.user)) this.refresh(n.user);
   }
 
   clear(): void {

@@ -7,6 +7,7 @@ import { community, type KnownCommunity } from "./community.ts";
 import { mayHaveMissed } from "./missed.ts";
 
 const iconSize = 96;
+const retryDelay = 10_000;
 let turn = 0;
 
 /** Loads the community, and remembers it for the next start. A signed-out page keeps nothing, and passes false. */
@@ -23,8 +24,12 @@ export async function loadCommunity(keep = true): Promise<void> {
 
 /** Keeps the community current from now on. Offline, the known one stays. */
 export function followCommunity({ events, store }: ClientCore): void {
-  const load = (): void => void loadCommunity().catch(() => store.gate.defer(load));
-  events.on("event", (n) => (n.type === "community_changed" || mayHaveMissed(n)) && store.gate.run(load));
+  let retry: ReturnType<typeof setTimeout> | undefined;
+  const load = (): void => {
+    clearTimeout(retry);
+    loadCommunity().catch(() => (retry = setTimeout(() => store.myId && load(), retryDelay)));
+  };
+  events.on("event", (n) => (n.type === "community_changed" || mayHaveMissed(n)) && load());
   load();
 }
 

@@ -3,14 +3,17 @@
 // server their presence costs more than that, so only the last list does, for a minute, as while a thread covers it.
 
 import type { Notice } from "@klatch/client";
-import { largeRoom, type ClientCore, type Part } from "@klatch/client/core";
+import { largeRoom, SignalMap, type ClientCore, type Part } from "@klatch/client/core";
 import { computed, effect, signal, untracked, type ReadonlySignal } from "@preact/signals";
+import { SortedMembers } from "./sorted-members.ts";
 
 const maxWatched = 8;
 const linger = 60_000;
 const lifetime = 600_000; // no event says that an account was disabled
 
 export class MemberLists implements Part {
+  /** By room: the list of the latest one, if that is large. */
+  readonly sorted = new SignalMap<SortedMembers>();
   private readonly watched = new Map<string, { stop: () => void; loadedAt: number; timer?: ReturnType<typeof setTimeout> }>(); // by room, the latest last
   private readonly resets = signal(0);
 
@@ -20,29 +23,42 @@ export class MemberLists implements Part {
   follow(room: ReadonlySignal<string>): () => void {
     const { store } = this.core;
     const joined = computed(() => (store.rooms.get(room.value)?.role ? room.value : ""));
+    const large = computed(() => Boolean(store.connection.value && store.watching) && (store.rooms.get(room.value)?.members ?? 0) > largeRoom);
     return effect(() => {
       void this.resets.value;
       const id = joined.value;
       const live = store.connection.value === "online" && !store.hidden.value;
-      if (!live) this.clear();
-      return id ? untracked(() => this.show(id, live)) : undefined;
+      if (!live) this.dropAll();
+      const isLarge = large.value;
+      return id ? untracked(() => (isLarge ? this.showLarge(id, live) : this.show(id, live))) : undefined;
     });
   }
 
   /** Reports whether events keep a user's presence current. */
   covers(user: string): boolean {
     const { people, rooms, watching, myId } = this.core.store;
+    if (this.sorted.peekKeys().some((room) => this.sorted.peek(room)!.covers(user))) return true;
     return !watching || user === myId || rooms.joined.peek().some((r) => (r.direct || this.watched.has(r.id)) && people.members.peek(r.id)?.some((m) => m.id === user));
+  }
+
+  private showLarge(room: string, live: boolean): () => void {
+    const list = this.sorted.peek(room) ?? new SortedMembers(this.core, room);
+    for (const other of this.sorted.peekKeys()) if (other !== room) this.sorted.delete(other);
+    this.sorted.set(room, list);
+    this.dropAll();
+    const stops = [this.core.screen.watch({ members: [room], slow_counts: true }), live && list.follow()];
+    return () => stops.forEach((stop) => stop && stop());
   }
 
   private show(room: string, live: boolean): () => void {
     const { store, screen, members } = this.core;
-    const stop = screen.watch({ members: [room], slow_counts: (store.rooms.peek(room)?.members ?? 0) > largeRoom });
+    const stop = screen.watch({ members: [room] });
+    this.sorted.clear();
     if (!live || !store.watching) return stop;
     let loadedAt = this.watched.get(room)?.loadedAt ?? 0;
     if (Date.now() - loadedAt > lifetime || !members.current.has(room)) {
       loadedAt = Date.now();
-      void members.load(room, true);
+      void members.load(room);
     }
     this.drop(room);
     this.watched.set(room, { stop: screen.watch({ members: [room] }), loadedAt });
@@ -66,6 +82,11 @@ export class MemberLists implements Part {
   }
 
   clear(): void {
+    this.sorted.clear();
+    this.dropAll();
+  }
+
+  private dropAll(): void {
     for (const room of this.watched.keys()) this.drop(room);
   }
 }

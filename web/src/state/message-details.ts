@@ -24,6 +24,10 @@ export class Detail<T = unknown> {
   writes = 0;
   /** The totals of a poll that arrived after its last request began. Its names are then outdated. */
   totals: ServerPollResults | undefined;
+  /** The message was edited after its result was requested. */
+  edited = false;
+  /** When it last arrived without a request of its own, by performance.now. */
+  setAt = -Infinity;
   private due = false; // another request is to follow the pause
   private busy = false;
   private requests = 0;
@@ -44,28 +48,29 @@ export class Detail<T = unknown> {
     const result = await this.get(this.path).catch((e: unknown) => (hasCode(e, "not_found") || hasCode(e, "forbidden") ? null : undefined));
     if (result === undefined) this.stale = this.due = true;
     else if (mine > this.shown) [this.shown, this.result.value] = [mine, result];
+    this.edited &&= this.stale || mine < this.requests;
     if (this.totals) this.count(this.totals);
   }
 
   /** Takes a result that needed no request of its own. */
   set(result: T | null): void {
     this.shown = this.requests;
+    this.setAt = performance.now();
     this.stale = false;
     this.result.value = result;
   }
 
-  /** Takes the totals of a poll. */
+  /** Takes the totals of a poll. Options keep their places in an edit that keeps the votes. */
   count(totals: ServerPollResults): void {
     const { version, closed, voters, votes } = (this.totals = totals);
     const poll = this.result.peek() as Poll | null | undefined;
-    const known = poll && poll.version === version ? poll.options : [];
-    if (poll) this.result.value = { ...poll, version, closed, voters, options: votes.map((n, i) => ({ text: "", me: false, users: [], ...known[i], votes: n })) } as T;
+    if (poll) this.result.value = { ...poll, version, closed, voters, options: votes.map((n, i) => ({ text: "", me: false, users: [], ...((n > 0 || poll.version === version) && poll.options[i]), votes: n })) } as T;
   }
 
-  /** Requests it again as soon as it is on screen, the client is online, and no crowd would do the same. */
+  /** Requests it again as soon as it is on screen and the client is online. */
   outdate(): void {
     this.stale = true;
-    if (this.views && !this.writes && this.store?.connection.peek() === "online") this.store.gate.run(() => this.stale && this.refresh(), this);
+    if (this.views && !this.writes && this.store?.connection.peek() === "online") void this.refresh();
   }
 
   /** Requests it until it is current, with pauses. */
@@ -141,6 +146,7 @@ export class MessageDetails implements Part {
     const { store } = this.core;
     const mayBeOn = this.previewsOff.peek() && (n.type === "ready" ? !(n.resumed && n.watching) : n.type.startsWith("link_preview"));
     if (mayBeOn) this.previewsOff.value = false;
+    if (n.type === "message_details" && n.linked) this.get(n.linked, "").set(n.linked);
     if (n.type === "link_preview") this.get(n, "/link-preview");
     for (const detail of this.all.values()) {
       if (mayBeOn && detail.path.endsWith("/link-preview")) detail.outdate();
@@ -165,11 +171,12 @@ export class MessageDetails implements Part {
     if (n.type === "poll_results" && is("/poll")) return detail.count(n);
     if (n.type === "link_preview" && is("/link-preview")) {
       detail.set({ preview: n.preview });
-      if (n.preview) detail.outdate(); // for its image
+      if (n.preview && !n.no_image) detail.outdate(); // for its image
     }
     const effect = effectOf(n, detail.of, this.core.store.myId);
     if (!effect) return;
     const shown = detail.result.peek();
+    if (n.type === "message_edited" || n.type === "message_data") [detail.edited, detail.totals] = [true, undefined];
     if (n.type === "message_edited" && is("") && shown) detail.set({ ...shown, body: n.body, mentions: n.mentions });
     if (!detail.views) this.all.delete(detail.path);
     else if (effect === "gone") detail.remove();

@@ -1,7 +1,7 @@
 // Keeps the rights of rights.ts current: those outside of rooms, and those of the open room.
 
 import { hasCode, ServerError, type Rights } from "@klatch/client";
-import type { ClientCore } from "@klatch/client/core";
+import { largeRoom, type ClientCore } from "@klatch/client/core";
 import { computed, effect, signal, untracked, type ReadonlySignal } from "@preact/signals";
 import { remember } from "../offline/local-storage.ts";
 import { knownRights, type KnownRights } from "./rights.ts";
@@ -23,9 +23,15 @@ export function followRights({ store, api, events }: ClientCore, open: ReadonlyS
   // The server may have restarted with other flags, which no replay tells.
   for (const type of ["ready", "reset", "community_changed"] as const) events.on(type, outdate);
   events.on("room_removed", ({ id }) => set(id));
-  events.on("room_updated", ({ id }) => {
+  let size = 0; // of the open room, before an event
+  effect(() => void (size = store.rooms.get(open.value)?.members ?? 0));
+  const update = (): void => void updates.value++;
+  events.on("room_updated", ({ id, members }) => {
     current.delete(id);
-    if (id === open.peek()) updates.value++;
+    if (id !== open.peek()) return;
+    // A large room reports its size up to once a second, which hardly ever coincides with a new rule.
+    if (members > largeRoom && members !== size) store.gate.defer(update);
+    else update();
   });
 
   /** Returns what a room's rights follow from; "" if they can change without an event. */
@@ -61,7 +67,7 @@ export function followRights({ store, api, events }: ClientCore, open: ReadonlyS
         if (wanted && !hasCode(e, "not_found")) timer = setTimeout(() => void ask(), Math.max(retryDelay, e instanceof ServerError ? e.retryAfterMs : 0));
       }
     };
-    store.gate.run(ask, `rights ${room} ${open.peek()}`);
+    void ask();
     return () => {
       wanted = false;
       clearTimeout(timer);
@@ -73,7 +79,7 @@ export function followRights({ store, api, events }: ClientCore, open: ReadonlyS
   const room = computed(() => {
     const r = store.rooms.get(open.value);
     const partners = r?.direct && store.others(r.id).map((id) => [blocked.value.has(id), store.people.statusOf(id) === "offline"]); // as a disabled account is
-    return account.value && r ? [account.value, updates.value, partners, blocked.value.has(r.id), r.id, r.role, r.private, r.archived, r.announcement, r.slow_mode_s].join() : "";
+    return account.value && r ? [account.value, updates.value, partners, blocked.value.has(r.id), r.id, r.role, r.private, !r.archived, !r.announcement, r.slow_mode_s ?? 0].join() : "";
   });
   effect(() => {
     if (account.value && !store.watching) void open.value; // an older server may not tell a user of their new role

@@ -2,6 +2,7 @@
 
 import { ActivityLoader, ArchivedRooms, BlockLoader, Compression, InboxLoader, Reading, Validators } from "@klatch/client/core";
 import { signal, type Signal } from "@preact/signals";
+import { followAuthors } from "../state/authors.ts";
 import { followDeadEdits } from "../state/dead-edits.ts";
 import { followRights } from "../state/rights-loader.ts";
 import { chat } from "./session.ts";
@@ -33,6 +34,7 @@ export function watchRoom(room: string): () => void {
   slot.value = room;
   if (!slots.includes(slot)) {
     slots.push(slot);
+    followAuthors(core, slot);
     followRights(core, slot, chat.blocked);
   }
   const stop = inbox.watch(room);

@@ -1,5 +1,5 @@
 // @vitest-environment happy-dom
-// No frame that a crowd receives may make the page send anything but a read marker.
+// A frame that a crowd receives makes the page send nothing but read markers before its turn, and the frequent ones nothing at all.
 
 import type { Message, Notice, ServerFrame } from "@klatch/client";
 import { InboxLoader } from "@klatch/client/core";
@@ -112,6 +112,7 @@ const responses: Record<string, unknown> = {
   inbox: { items: rooms.map((r) => ({ ...r, active_at: at, last_message: history.at(-1) })), next: null },
   pins: { items: [{ message: history[0], at }], users: [] },
   saved: { items: [], ids: [mention], next: null },
+  "link-preview": { preview: { url: "https://tea.example", title: "Tea", image: "data:image/jpeg;base64," } },
   rights: { rights: ["post", "react"] },
   preferences: { notifications: {}, rooms: [] },
   blocks: { users: [], rooms: [] },
@@ -131,10 +132,13 @@ async function settle(): Promise<void> {
   }
 }
 
+const period = 15_000; // for 5,000 members
+
 let close = (): void => undefined;
 
 afterEach(() => {
   close();
+  delete responses["poll"];
   localStorage.clear();
   vi.clearAllTimers();
   vi.useRealTimers();
@@ -147,6 +151,7 @@ const views = ["members", "thread", "activity", "pins", "saved"] as const;
 /** Opens the large room with all that the page and the widget keep current. `sent` returns what it has sent since the last call. */
 async function open(view: (typeof views)[number]) {
   vi.useFakeTimers();
+  vi.spyOn(Math, "random").mockReturnValue(0.999); // the last turn
   vi.spyOn(document, "hasFocus").mockReturnValue(true);
   vi.spyOn(console, "info").mockReturnValue(); // that IndexedDB is missing
   const server = new FakeServer({ autoConnect: false });
@@ -181,13 +186,67 @@ async function open(view: (typeof views)[number]) {
 
 const cases = Object.entries(examples).flatMap(([type, all]) => (typeof all === "string" ? [] : views.map((view) => ({ type, view, frames: all.map((fields) => ({ ...fields, type }) as Notice) }))));
 
-test.each(cases)("$type causes no request beside the view of $view", async ({ view, frames }) => {
+test.each(cases)("$type causes no request before its turn beside the view of $view", async ({ view, frames }) => {
   const { server, sent } = await open(view);
   for (const frame of frames) {
     server.emit(frame);
     await settle();
     expect(sent(), JSON.stringify(frame)).toEqual([]);
+    await wait(period);
+    await settle();
+    sent();
   }
+});
+
+test("an untouched page loads what is outdated in one frame a period, however many events arrive", async () => {
+  const { server, sent } = await open("members");
+  for (let second = 0; second < 50; second++) {
+    server.emit({ type: "groups_changed" }, { type: "categories_changed" });
+    await wait(1100);
+  }
+  const frames = sent();
+  expect(frames[0]).toMatchObject({ type: "get", paths: ["/groups", "/me/categories"] });
+  expect(frames.length).toBeLessThanOrEqual(6); // an event may fall into the moment after each turn
+});
+
+test("forwards, emoji, names, previews without an image and the room's size need no request", async () => {
+  const { server, page, sent } = await open("members");
+  server.emit(
+    { type: "message_details", room: hall, id: fresh, linked: post(unloaded, { room: other, body: "the original" }) },
+    { ...post(fresh, { body: `@room :new:\n${location.origin}/#/room/${other}/${unloaded}`, everyone: true }), type: "message" },
+    { type: "emoji_changed", name: "new", url: "new.png" },
+    { ...bob, type: "user_updated", display_name: "Robert" },
+    { type: "link_preview", room: hall, id: link, preview: { url: "https://tea.example", title: "Brewing" }, no_image: true },
+    { ...rooms[0]!, type: "room_updated", members: 5001 },
+  );
+  await settle();
+  for (const text of ["the original", "Robert", "Brewing", "new.png"]) expect(page.innerHTML).toContain(text);
+  await wait(2 * period);
+  expect(sent()).toEqual([]);
+});
+
+test("a preview's image arrives without an action", async () => {
+  const { server, page } = await open("members");
+  server.emit({ type: "link_preview", room: hall, id: link, preview: { url: "https://tea.example", title: "Tea" } });
+  await wait(period);
+  await settle();
+  expect(page.querySelector(".link-card img")).not.toBeNull();
+});
+
+test.each([[true, [0, 1, 2]], [false, [2]]])("a click after a poll's edit adds to the votes that still count: %s", async (kept, options) => {
+  const { server, page, sent } = await open("members");
+  const results = (version: string, ...mine: boolean[]) => ({ question: "Tea?", multiple: true, closed: false, voters: 2, version, options: mine.map((me) => ({ text: "", votes: 1, me, users: [] })) });
+  const buttons = () => [...page.querySelectorAll<HTMLElement>(`[data-id="${fresh}"] .poll-option`)];
+  responses["poll"] = results("v1", true, true);
+  server.emit({ ...post(fresh, { ...ballot, data: { klatch: { poll: "multiple" } } }), type: "message" }, { type: "poll_changed", room: hall, id: fresh });
+  await settle();
+  responses["poll"] = results("v2", kept, kept, false);
+  server.emit({ type: "message_edited", room: hall, id: fresh, user: bob.id, body: `${ballot.body}\n- later`, edited_at: at }, { type: "poll_results", room: hall, id: fresh, version: "v2", closed: false, voters: 2, votes: [1, 1, 1] });
+  await settle();
+  expect(buttons().map((b) => b.getAttribute("aria-pressed"))).toEqual(["true", "true", "false"]);
+  buttons()[2]!.click();
+  await settle();
+  expect(sent()).toContainEqual(expect.objectContaining({ type: "vote", data: { options, version: "v2" } }));
 });
 
 test("the next action loads what is outdated, in one frame", async () => {

@@ -42,7 +42,7 @@ export class ChatStore {
   watching = false;
   /** Whether the tab is hidden. It then watches nothing. */
   readonly hidden = signal(false);
-  readonly gate: CrowdGate = new CrowdGate((room) => this.rooms.peek(room)?.members ?? 0);
+  readonly gate: CrowdGate = new CrowdGate((room) => this.rooms.peek(room)?.members ?? 0, () => this.rooms.joined.peek().reduce((most, r) => Math.max(most, r.members), 0));
   readonly rooms = new Rooms(
     () => this.myId,
     (room) => this.listener.stale?.(room),
@@ -172,7 +172,7 @@ export class ChatStore {
 
   /** Takes the messages and users that some messages refer to. Only the user's rooms have events to keep a quote current. */
   addDetails({ quotes = [], users = [] }: { quotes?: Message[]; users?: User[] }): void {
-    for (const u of users) this.people.users.set(u.id, u);
+    this.people.received(users);
     for (const m of quotes) if (this.rooms.peek(m.room)?.role && !this.quotes.has(m.id)) this.setQuote(m);
   }
 
@@ -319,6 +319,7 @@ export class ChatStore {
 
   private message({ type: _type, author, ...m }: ServerMessage): void {
     if (author) this.people.users.set(author.id, author);
+    if (this.live.peek()) this.people.confirmed.add(m.user); // the server leaves out only a name that it has sent
     this.update(m.room, (t) => t.arrived(m));
     this.typing.stopped(m.room, m.user);
     this.rooms.messageArrived(m, this.live.peek());

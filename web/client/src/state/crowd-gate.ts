@@ -1,7 +1,10 @@
-// Keeps an event that a crowd receives from causing a request by each of them.
+// The one queue of the loads that a crowd would otherwise make at the same moment.
 //
-// Such an event closes the gate, and the loads that it causes wait for the user's next action. The gate stays closed
-// after the event, because a view finds out later what it lacks. A response or a more personal event opens it for new loads.
+// An event that a crowd receives closes the gate for a moment, because a view finds out later what it lacks. Loads then
+// wait for this client's turn, which comes at a random time within a period that grows with the crowd. So a crowd of any
+// size sends a few hundred frames a second at most. A user who acts does not wait.
+//
+// `Screen` passes the reads of the page and the widget through the gate, so their features need not know it.
 
 import { untracked } from "@preact/signals-core";
 import type { Notice } from "../protocol/types.ts";
@@ -9,6 +12,11 @@ import type { Notice } from "../protocol/types.ts";
 /** A larger room has totals instead of events for single members. */
 export const largeRoom = 250;
 
+const periodPerMember = 3; // ms
+const closedFor = 2000;
+const openFor = 1000; // after an action or a turn, whose loads may need a timer or a script first
+/** The server does not tell its size, so the user's largest room stands for it. */
+const serverSize = { least: 1000, withoutLargeRoom: 10_000 };
 const maxWaiting = 1000;
 const maxMentioned = 20; // more are a group
 
@@ -19,56 +27,107 @@ const serverWide = /^(groups|emoji|categories|community|retention|profile|user)_
 const neutral = /^(read$|seen|activity|thread_changed|checkpoint|typing|presence|signal|delta|poll_results|profile)/;
 
 export class CrowdGate {
-  /** Whether `run` waits. */
-  closed = false;
   /** Whether the server has more accounts than a small room has members. */
   largeServer = false;
   private enabled = false;
   private me = "";
+  private closedUntil = 0; // by performance.now, like the next two
+  private openUntil = 0;
+  private lastTurn = -Infinity;
+  private period = 0; // of the latest crowd
+  private turn: ReturnType<typeof setTimeout> | undefined;
   private readonly waiting = new Map<unknown, () => unknown>();
+  private readonly deferred = new Map<unknown, () => unknown>();
 
-  constructor(private readonly membersOf: (room: string) => number) {}
+  constructor(
+    private readonly membersOf: (room: string) => number,
+    private readonly largestRoom: () => number,
+  ) {}
 
-  /** Runs a load now, or at the next action if the gate is closed. Of the loads with one key, only the last waits. */
+  /** Whether `run` waits. */
+  get closed(): boolean {
+    return performance.now() < this.closedUntil;
+  }
+
+  set closed(closed: boolean) {
+    this.closedUntil = closed ? Infinity : 0;
+  }
+
+  /** Runs a load now, or queues it if the gate is closed. */
   run(load: () => unknown, key: unknown = load): void {
-    if (this.closed) return this.defer(load, key);
+    if (this.closed) return this.queue(load, key);
     this.waiting.delete(key);
     untracked(load);
   }
 
-  /** Runs a load at the next action. */
-  defer(load: () => unknown, key: unknown = load): void {
-    if (this.waiting.set(key, load).size > maxWaiting) this.release();
+  /** Runs a load at the next turn or action. Of the loads with one key, only the last waits. */
+  queue(load: () => unknown, key: unknown = load): void {
+    if (this.waiting.set(key, load).size > maxWaiting) return this.open();
+    if (this.closedUntil === Infinity) return; // until `ready`
+    this.turn ??= setTimeout(() => {
+      this.lastTurn = performance.now();
+      this.open();
+    }, Math.max(Math.random() * this.period, this.lastTurn + this.period - performance.now()));
   }
 
-  /** The user has acted: runs the loads that wait. */
+  /** Runs work at the next action. It has no deadline, so nothing on screen may depend on it. */
+  defer(work: () => unknown, key: unknown = work): void {
+    if (this.deferred.set(key, work).size > maxWaiting) this.release();
+  }
+
+  /** The user has acted: runs all that waits. */
   readonly release = (): void => {
-    this.closed = false;
-    for (const [key, load] of this.waiting) this.run(load, key);
+    for (const [key, work] of this.deferred) this.waiting.set(key, work);
+    this.deferred.clear();
+    this.open();
   };
+
+  /** Lets new loads pass, such as that of a tooltip. */
+  readonly admit = (): void => {
+    if (this.closedUntil < Infinity) this.closedUntil = 0;
+  };
+
+  private open(): void {
+    clearTimeout(this.turn);
+    this.turn = undefined;
+    this.closed = false;
+    this.openUntil = performance.now() + openFor;
+    for (const [key, load] of [...this.waiting]) this.run(load, key);
+  }
 
   /** Reports whether a crowd receives an event that is not about the user. */
   isForCrowd(n: Notice): boolean {
+    return this.audienceOf(n) > largeRoom;
+  }
+
+  private audienceOf(n: Notice): number {
     const { type, id, room = type === "room_updated" && id, user = id, mentions = [] } = n as { type: string; id?: string; room?: string; user?: string; mentions?: string[] };
-    if (!this.enabled || user === this.me || personal.test(type) || (mentions.length <= maxMentioned && mentions.includes(this.me))) return false;
-    return room ? this.membersOf(room) > largeRoom : this.largeServer && serverWide.test(type);
+    if (!this.enabled || user === this.me || personal.test(type) || (mentions.length <= maxMentioned && mentions.includes(this.me))) return 1;
+    if (room) return this.membersOf(room);
+    if (!this.largeServer || !serverWide.test(type)) return 1;
+    const largest = this.largestRoom();
+    return largest > largeRoom ? Math.max(largest, serverSize.least) : serverSize.withoutLargeRoom;
   }
 
   /** Applies an event. `live` is false during a replay, which must not delay the loads of a page that is opening. */
   handle(n: Notice, live: boolean, apply: () => void): void {
     if (n.type === "ready") {
-      this.enabled = Boolean(n.watching) && "document" in globalThis; // elsewhere nobody would act
+      this.enabled = Boolean(n.watching) && "document" in globalThis; // a program has no screen
       this.largeServer = Boolean(n.crowd);
       this.me = n.user.id;
     }
-    const before = this.closed;
-    this.closed = this.isForCrowd(n);
+    const [before, audience, now] = [this.closedUntil, this.audienceOf(n), performance.now()];
+    const crowd = Math.max(audience, this.membersOf((n as { room?: string }).room ?? "")); // a personal event may follow from one to the room
+    if (crowd > largeRoom) this.period = Math.max(crowd * periodPerMember, now < before ? this.period : 0);
+    this.closedUntil = audience > largeRoom && now >= this.openUntil ? now + closedFor : 0;
     apply();
     if (n.type === "ready") this.release();
-    else if (!live || neutral.test(n.type) || (n.type === "reaction_count" && n.emoji[0] !== ":")) this.closed = before;
+    else if (!live || neutral.test(n.type) || (n.type === "reaction_count" && n.emoji[0] !== ":")) this.closedUntil = before;
   }
 
   clear(): void {
     this.waiting.clear();
+    this.deferred.clear();
+    this.open();
   }
 }

@@ -12,13 +12,15 @@ export class People {
   readonly moreMembers = new SignalMap<string>(); // by room: the cursor of its next page of members, if there is one
   readonly presence = new SignalMap<Status>();
   readonly online = new SignalMap<number>(); // by room: how many members of a large room are online
+  /** The users whose names have come from the server since this set was last emptied. */
+  readonly confirmed = new Set<string>();
   private readonly markers = new SignalMap<string>(); // of other users, by room and user
   private readonly announced = new Map<string, User>(); // the last `user_updated` of each user
   private present = ""; // the user of this client
 
   clear(): void {
     this.present = "";
-    for (const k of [this.users, this.members, this.moreMembers, this.presence, this.online, this.markers, this.announced]) k.clear();
+    for (const k of [this.users, this.members, this.moreMembers, this.presence, this.online, this.markers, this.announced, this.confirmed]) k.clear();
   }
 
   /** Returns the id of the newest message that another user is known to have read; "" if none. */
@@ -29,6 +31,14 @@ export class People {
   /** Moves another user's read marker, never backwards. */
   read(room: string, user: string, id: string): void {
     if (id > (this.markers.peek(`${room} ${user}`) ?? "")) this.markers.set(`${room} ${user}`, id);
+  }
+
+  /** Takes users from the server. */
+  received(users: readonly User[]): void {
+    for (const u of users) {
+      this.confirmed.add(u.id);
+      this.users.set(u.id, u);
+    }
   }
 
   statusOf(user: string): Status {
@@ -59,9 +69,14 @@ export class People {
     this.members.set(room, [...had.filter((m) => !listed.has(m.id)), ...members]);
     if (next) this.moreMembers.set(room, next);
     else this.moreMembers.delete(room);
+    this.listed(members);
+  }
+
+  /** Takes the names and the presence in a page of members. */
+  listed(members: Member[]): void {
+    this.received(members);
     const inside = members.some((m) => m.status); // only members of a room see presence
     for (const m of members) {
-      this.users.set(m.id, m);
       if (m.id === this.present && m.status === "offline") continue;
       if (m.status) this.presence.set(m.id, m.status);
       else if (inside) this.presence.delete(m.id); // a partner in a direct room who has not replied yet

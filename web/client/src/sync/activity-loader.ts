@@ -69,7 +69,7 @@ export class ActivityLoader implements Part {
   private roomMarkers = new Map<string, string>(); // as of the request for the list
   private size = pageSize; // how many entries are wanted
   private outdated = true;
-  private deferred = false; // it is outdated, and waits for the user's next action
+  private deferred = false; // it is outdated, and waits for its turn
   private resuming = false; // the list is from before a resume, whose replay has had no reply so far
   private previous: Notice | undefined;
   private during: Notice[] | null = null; // the events since the running request began
@@ -302,7 +302,7 @@ export class ActivityLoader implements Part {
 
   private defer(): void {
     this.deferred = true;
-    this.core.store.gate.defer(() => this.deferred && this.invalidate(), this);
+    this.core.store.gate.queue(() => this.deferred && this.invalidate(), this);
   }
 
   /** Reading a room also reads the replies that it shows, and only the server knows which those are. */

@@ -23,20 +23,20 @@ export class Lookup {
   /** Resolves when the user is in the store, or cannot be loaded now. */
   async user(id: string): Promise<void> {
     if (!id || this.store.people.users.has(id)) return;
-    if (this.store.gate.closed) return this.store.gate.defer(() => this.user(id), id);
-    await this.once(id, async () => this.store.people.users.set(id, await this.api.user(id)));
+    if (this.store.gate.closed) return this.store.gate.queue(() => this.user(id), id);
+    await this.once(id, async () => this.store.people.received([await this.api.user(id)]));
   }
 
   /** Takes the users that came with a page, and loads the other authors. */
   authorsOf({ items, users = [] }: Pick<Page, "items" | "users">): void {
-    for (const u of users) this.store.people.users.set(u.id, u);
+    this.store.people.received(users);
     for (const m of items) void this.user(m.user);
   }
 
   /** Loads a message into `ChatStore.quotes`, unless the store has it. */
   quote(room: string, id: string): void {
     if (untracked(() => this.store.quoted(room, id))) return;
-    if (this.store.gate.closed) return this.store.gate.defer(() => this.quote(room, id), id);
+    if (this.store.gate.closed) return this.store.gate.queue(() => this.quote(room, id), id);
     void this.once(id, async () => {
       const m = await this.api.message(room, id);
       this.store.setQuote(m);

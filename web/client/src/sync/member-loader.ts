@@ -4,8 +4,6 @@ import { largeRoom } from "../state/crowd-gate.ts";
 import type { CoreApi } from "../transport/core-api.ts";
 
 const pageSize = 200;
-const shortPage = 50;
-const screenful = 20; // rows
 const maxAutomatic = 1000; // members that are loaded without a call of `more`
 const pause = 3000;
 
@@ -15,6 +13,8 @@ export class MemberLoader {
   readonly current = new Set<string>();
   /** Is called with each page and its profiles, and the events since its request. */
   received: ((page: MemberList, since: Notice[]) => void) | undefined;
+  /** Each is called with the room of each `load`. */
+  readonly loads = new Set<(room: string) => void>();
   private readonly during = new Set<Notice[]>(); // for each running request
   private readonly running = new Map<string, Promise<void>>(); // by room
   private readonly pauses = new Map<string, number>(); // by room: when `more` may ask again
@@ -25,13 +25,11 @@ export class MemberLoader {
     private readonly report: (error: unknown) => void,
   ) {}
 
-  /**
-   * Loads all members of a small room. Of a large one, it loads the first page, or as many as were loaded before. With
-   * `short`, a part of that page is enough if its present members, whom a list shows first, fill the screen.
-   */
-  load(room: string, short = false): Promise<void> {
+  /** Loads all members of a small room. Of a large one, it loads the first page, or as many as were loaded before. */
+  load(room: string): Promise<void> {
     this.current.add(room);
-    return this.enqueue(room, (since) => this.reload(room, since, short));
+    for (const call of this.loads) call(room);
+    return this.enqueue(room, (since) => this.reload(room, since));
   }
 
   /** Like `load`, unless events have kept the members current. */
@@ -83,24 +81,22 @@ export class MemberLoader {
     });
   }
 
-  private async page(room: string, after: string, since: Notice[], limit = pageSize): Promise<MemberList> {
-    const page = await this.api.members(room, { limit, after, details: (this.received && this.store.watching) || undefined });
+  private async page(room: string, after: string, since: Notice[]): Promise<MemberList> {
+    const page = await this.api.members(room, { limit: pageSize, after, details: (this.received && this.store.watching) || undefined });
     if (this.store.myId) this.received?.(page, since);
     return page;
   }
 
-  private async reload(room: string, since: Notice[], short: boolean): Promise<void> {
+  private async reload(room: string, since: Notice[]): Promise<void> {
     const { people, rooms } = this.store;
     const small = (rooms.peek(room)?.members ?? 0) <= largeRoom;
-    let wanted = small ? largeRoom : Math.min(people.members.peek(room)?.length ?? 0, maxAutomatic);
+    const wanted = small ? largeRoom : Math.min(people.members.peek(room)?.length ?? 0, maxAutomatic);
     const found: Member[] = [];
     let next: string | null = "";
-    short &&= wanted <= shortPage;
     do {
-      const page: MemberList = await this.page(room, next, since, short ? (next ? pageSize - shortPage : shortPage) : pageSize);
+      const page: MemberList = await this.page(room, next, since);
       found.push(...page.items);
       next = page.next;
-      if (short && found.filter((m) => m.status !== "offline").length < screenful) wanted = pageSize;
     } while (next !== null && found.length < wanted);
     if (this.store.me.peek()) people.setMembers(room, found, next);
   }

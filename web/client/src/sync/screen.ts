@@ -27,7 +27,7 @@ interface Read {
 export class Screen {
   /** Lets history wait for the next `hold` too. */
   holdsHistory = false;
-  /** Has an overloaded node refuse a read after a short wait, and drop one that is aborted. */
+  /** Has an overloaded node refuse a read after a short wait, and drop one that is aborted. Reads also pass the `CrowdGate`. */
   interactive = false;
   /** Sends a frame. `Validators` and `Compression` wrap it. */
   request = (frame: ClientGet): Promise<GetAck> => this.connection.request(frame) as Promise<GetAck>;
@@ -71,6 +71,7 @@ export class Screen {
     const release = (): void => {
       this.holds--;
       this.holdsHistory = false;
+      this.store.gate.admit();
       this.schedule();
     };
     this.holds++;
@@ -86,7 +87,8 @@ export class Screen {
         // A search may be slow, and would delay the other reads of its frame.
         if (path.startsWith("/search") || (this.holds && !this.holdsHistory && path.includes("/messages?"))) return this.send([{ path, signal, done }]);
         this.reads.push({ path, signal, done });
-        this.schedule();
+        if (this.interactive && !/[?&](before|after)=/.test(path)) this.store.gate.run(this.schedule); // further pages follow scrolling
+        else this.schedule();
       });
       if (signal?.aborted) throw new OfflineError(signal.reason);
       if (!result || [400, 401, 413].includes(result.status)) break;
@@ -111,8 +113,10 @@ export class Screen {
     if (watch && sent !== this.sent) connection.send({ type: "watch", watch });
     while (reads.length > 0) {
       let length = 0;
-      const fitting = reads.slice(0, maxPaths).filter((r) => (length += r.path.length) < maxLength);
-      this.send(reads.splice(0, fitting.length || 1));
+      const paths = [...new Set(reads.map((r) => r.path))].slice(0, maxPaths).filter((path, i) => (length += path.length) < maxLength || i === 0);
+      const all = reads.splice(0);
+      reads.push(...all.filter((r) => !paths.includes(r.path)));
+      this.send(all.filter((r) => paths.includes(r.path)));
     }
   }
 

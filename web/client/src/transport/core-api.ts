@@ -51,7 +51,7 @@ export function bindCoreApi(http: Http, keepUnread = false) {
     user: (user: string) => get<wire.User>(`/users/${escape(user)}`),
     room: (room: string) => get<wire.Room>(roomPath(room)),
     join: (room: string) => request<wire.Room>("POST", `${roomPath(room)}/join`),
-    members: (room: string, page?: ListQuery & Pick<PageQuery, "details">) => get<wire.MemberList>(`${roomPath(room)}/members`, page),
+    members: (room: string, page?: ListQuery & Pick<PageQuery, "details"> & { sorted?: boolean; search?: string }) => get<wire.MemberList>(`${roomPath(room)}/members`, page),
     /** With `collapsed`, without the replies that only their thread shows. */
     messages: (room: string, page?: PageQuery & { collapsed?: boolean }) => get<wire.MessagePage>(`${roomPath(room)}/messages`, { limit: 50, ...page }),
     message: (room: string, id: string) => get<wire.Message>(messagePath(room, id)),

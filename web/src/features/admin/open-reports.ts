@@ -52,7 +52,7 @@ export function useOpenReports(chat: Chat, watch?: unknown): { count: number; id
     preloaded = "";
     return poll(interval, () => loadReports(chat).then(ignore, ignore), !known);
   }, [polls, watch]);
-  useEffect(() => (polls ? chat.client.on("message", (m) => void (isAlert(m) && chat.store.gate.run(() => loadReports(chat).catch(ignore), open))) : undefined), [polls]);
+  useEffect(() => (polls ? chat.client.on("message", (m) => void (isAlert(m) && loadReports(chat).catch(ignore))) : undefined), [polls]);
   const rooms = chat.store.rooms.joined.value.filter((r) => !r.direct && r.role !== "member").map((r) => r.id);
   const online = chat.store.connection.value === "online";
   const roles = [chat.store.me.value?.role, rooms].join();

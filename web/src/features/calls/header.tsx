@@ -67,7 +67,7 @@ function WhoIsIn({ room, anchor }: { room: string; anchor: Element }) {
       const { participants } = await chat.client.api.request<Call>("GET", `/rooms/${room}/call`);
       if (wanted) loaded.value = participants.map((p) => p.user);
     };
-    chat.store.gate.run(() => wanted && load().catch((e: unknown) => chat.report(errorText(e))), WhoIsIn);
+    if (wanted) load().catch((e: unknown) => chat.report(errorText(e)));
     return () => void (wanted = false);
   }, [call]);
   const users = (count > first.length && loaded.value) || first;

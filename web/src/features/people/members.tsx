@@ -1,6 +1,5 @@
 import type { Member, Status } from "@klatch/client";
-import { largeRoom } from "@klatch/client/core";
-import { useComputed } from "@preact/signals";
+import { useComputed, useSignal, type ReadonlySignal } from "@preact/signals";
 import type { ComponentChildren } from "preact";
 import { useId, useLayoutEffect, useRef } from "preact/hooks";
 import { words } from "../../i18n/lazy-words.ts";
@@ -8,30 +7,42 @@ import type { Chat } from "../../state/chat.ts";
 import { colleaguesOf } from "../../state/colleagues.ts";
 import { useChat } from "../../state/context.ts";
 import { addLayer } from "../../state/layers.ts";
+import { MemberLists } from "../../state/member-lists.ts";
 import { can } from "../../state/rights.ts";
 import { byName } from "../../text/collate.ts";
+import { hasWords } from "../../text/matching.ts";
 import { Avatar, Dot } from "../../ui/avatar.tsx";
 import { IconButton } from "../../ui/icon.tsx";
 import { VirtualList, type VirtualListProps } from "../../ui/virtual-list.tsx";
 import { addSomeone, showPerson } from "./open-dialog.tsx";
 
 const scrollPause = 300;
+const searchFrom = 15; // members
 const recent = 10_000;
 const rank: Record<Status, number> = { online: 0, busy: 1, away: 2, offline: 3 };
 
 export function Members({ id, close }: { id: string; close: () => void }) {
   const chat = useChat();
   const { people } = chat.store;
-  const groups = useGroups(id);
-  const { here, away } = groups.value;
-  const members = useComputed(() => new Map(people.members.get(id)?.map((m) => [m.id, m])));
-  const whole = people.moreMembers.get(id) === undefined;
+  const search = useSignal("");
+  const ofLargeRoom = chat.client.core.part(MemberLists).sorted.at(id);
+  const sorted = ofLargeRoom.value;
+  const listed = useComputed(() => ofLargeRoom.value?.items.value ?? matchingMembers(chat, id, search.value));
+  const { here, away } = useGroups(listed, ofLargeRoom).value;
+  const members = useComputed(() => new Map(listed.value.map((m) => [m.id, m])));
+  const whole = sorted ? sorted.next.value === null : people.moreMembers.get(id) === undefined;
+  const online = sorted && (whole || away.length > 0) ? here.length : (people.online.get(id) ?? here.length);
   const panel = useRef<HTMLElement>(null);
   // In a narrow window it covers the room.
   useLayoutEffect(() => (getComputedStyle(panel.current!).position === "absolute" ? addLayer(close) : undefined), []);
-  const large = chat.store.watching && members.value.size > 0 && (chat.store.rooms.get(id)?.members ?? 0) > largeRoom;
-  useLayoutEffect(() => (large ? watchRows(chat, panel.current!.querySelector(".groups")!) : undefined), [large]);
-  const more = (): void => void chat.members.more(id);
+  const view = useRef<HTMLDivElement>(null);
+  const first = sorted?.items.value.slice(0, searchFrom).map((m) => m.id).join();
+  useLayoutEffect(() => (first ? watchRows(chat, view.current!) : undefined), [first]);
+  useLayoutEffect(() => {
+    view.current!.scrollTop = 0;
+    sorted?.find(search.value.trim());
+  }, [sorted, search.value]);
+  const more = (): void => void (sorted ? sorted.more() : chat.members.more(id));
   const row = (key: string): ComponentChildren => {
     const m = members.value.get(key);
     return m && <Person member={m} />;
@@ -39,10 +50,14 @@ export function Members({ id, close }: { id: string; close: () => void }) {
   return (
     <aside ref={panel} class="members" id="members" aria-label={words.members} data-testid="members" onKeyDown={(e) => e.key === "Escape" && close()}>
       <header>
-        <h2>{members.value.size > 0 ? words.membersHere(people.online.get(id) ?? here.length) : words.members}</h2>
+        <h2>{members.value.size > 0 && !search.value ? words.membersHere(online) : words.members}</h2>
         <IconButton name="close" label={words.closeMembers} onClick={close} />
       </header>
-      <div class="groups" data-scroller>
+      {(search.value || (chat.store.rooms.get(id)?.members ?? 0) >= searchFrom) && (
+        <input type="search" class="find" maxLength={100} aria-label={words.findMember} placeholder={words.findMember} onInput={(e) => (search.value = e.currentTarget.value)} />
+      )}
+      <div ref={view} class="groups" data-scroller>
+        {search.value && members.value.size === 0 && <p class="soft" role="status">{words.noSuchMember}</p>}
         <Group title={words.here} keys={here} row={row} whole={whole} {...(away.length > 0 ? {} : { nearEnd: more })} />
         <Group title={words.notHere} keys={away} row={row} whole={whole} nearEnd={more} />
       </div>
@@ -76,17 +91,19 @@ function watchRows(chat: Chat, view: HTMLElement): () => void {
   };
 }
 
-/** The ids of those who are here, and of those who are not, by name; who is busy or away comes after the others. */
-function useGroups(id: string) {
-  const chat = useChat();
-  const { people } = chat.store;
-  const named = useComputed(() => {
-    const members = (people.members.get(id) ?? []).map((m) => ({ id: m.id, name: chat.names.nameOf(m.id) }));
-    return members.sort((a, b) => byName(a.name, b.name)).map((m) => m.id);
-  });
+/** Returns the loaded members who match a search, by name. */
+function matchingMembers({ store, names }: Chat, room: string, search: string): Member[] {
+  const named = (store.people.members.get(room) ?? []).map((m) => ({ m, name: names.nameOf(m.id) }));
+  return named.filter(({ m, name }) => !search || hasWords(`${name} ${m.username}`, search)).sort((a, b) => byName(a.name, b.name)).map(({ m }) => m);
+}
+
+/** The ids of the present members, and of the others. Busy and away ones follow those online, unless the server has sorted them. */
+function useGroups(members: ReadonlySignal<readonly Member[]>, sorted: ReadonlySignal<unknown>) {
+  const { people } = useChat().store;
   return useComputed(() => {
-    const known = named.value.map((id) => ({ id, status: people.statusOf(id) }));
-    const here = known.filter((m) => m.status !== "offline").sort((a, b) => rank[a.status] - rank[b.status]);
+    const known = members.value.map(({ id }) => ({ id, status: people.statusOf(id) }));
+    const here = known.filter((m) => m.status !== "offline");
+    if (!sorted.value) here.sort((a, b) => rank[a.status] - rank[b.status]);
     const away = known.filter((m) => m.status === "offline");
     return { here: here.map((m) => m.id), away: away.map((m) => m.id) };
   });

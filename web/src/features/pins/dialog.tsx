@@ -34,8 +34,7 @@ export function PinsDialog({ chat, room, goTo }: { chat: Chat; room: string; goT
       (e: unknown) => (error.value = current ? errorText(e) : ""),
     );
     if (items.peek()) items.value = items.peek()!.filter((p) => pins.by.peek().has(p.message.id));
-    if (items.peek()) store.gate.run(load, PinsDialog);
-    else load();
+    load();
     return () => void (current = false);
   }, [room, pins.by.value, pins.edits.value]);
   const go = (id: string): void => {

@@ -27,7 +27,7 @@ export function PollCard({ message: m, ballot, mayClose }: { message: Message; b
   const poll = detail.result.value;
   const unsent = useSignal<number[] | null>(null);
   const writes = useRef(Promise.resolve());
-  const chosen = (): number[] => unsent.value ?? poll?.options.flatMap((o, i) => (o.me ? [i] : [])) ?? [];
+  const chosen = (): number[] => unsent.value ?? detail.result.value?.options.flatMap((o, i) => (o.me ? [i] : [])) ?? [];
   const open = poll && !poll.closed;
   const mayVote = open && can(m.room, "react");
   /** Requests go one after the other, so the last click wins. */
@@ -45,13 +45,16 @@ export function PollCard({ message: m, ballot, mayClose }: { message: Message; b
   const vote = async (options: number[]): Promise<void> => {
     if (!mayVote) return;
     unsent.value = options;
-    const data = { options, ...(poll.version && { version: poll.version }) };
+    const { version } = detail.result.peek() ?? poll;
+    const data = { options, ...(version && { version }) };
     await write(() => core.write({ type: "vote", id: m.id, data }, () => api.request("PUT", `${detail.path}/vote`, data)));
     if (unsent.peek() === options) unsent.value = null;
   };
-  const toggle = (i: number): Promise<void> => {
-    const before = chosen();
-    return vote(before.includes(i) ? before.filter((other) => other !== i) : ballot.multiple ? [...before, i] : [i]);
+  const toggle = async (i: number): Promise<void> => {
+    const remove = chosen().includes(i);
+    if (detail.edited) await detail.load(); // a vote replaces the last one, and only the server knows whether that still counts
+    const others = chosen().filter((other) => other !== i);
+    await vote(remove ? others : ballot.multiple ? [...others, i] : [i]);
   };
   const reworded = [poll?.reworded && words.pollQuestion, ...ballot.options.map((_, i) => poll?.options[i]?.reworded && words.pollOption(i + 1))].filter(Boolean);
   const close = (): void => openDialog(<Confirm title={words.closePoll} text={words.closePollText} yes={words.closePoll} then={() => void write(() => api.request("POST", `${detail.path}/close`))} />);

@@ -35,7 +35,7 @@ export function OtherMention({ m, name, text }: { m: Message; name: string; text
       if ((await groups.loaded()).some((g) => g.name === name)) return;
       former.value = (await formerNames(m)).items;
     };
-    if (wanted) store.gate.run(() => load().catch(() => requests.delete(m)));
+    if (wanted) load().catch(() => requests.delete(m));
   }, [wanted, m.id, m.body]);
   const user = ids.includes(owner) ? store.people.users.get(owner) : undefined;
   if (user) return <bdi class="mention" data-user={user.id} title={import.meta.env.WIDGET ? undefined : `@${user.username}`}>{chat.names.mentionOf(user)}</bdi>;

@@ -30,7 +30,7 @@ function RoomLink({ name, text, message }: { name: string; text: string; message
   const id = useComputed(() => directory.get(name)?.id).value;
   const title = useComputed(() => roomName(directory.get(name) ?? { name })).value;
   const ready = chat.store.connection.value === "online" && message.stream !== "open"; // the name may still grow
-  useEffect(() => void (ready && chat.store.gate.run(() => directory.lookUp(name, message.id), `#${name}`)), [ready, message.id]);
+  useEffect(() => void (ready && directory.lookUp(name, message.id)), [ready, message.id]);
   if (!id) return <>{text}</>;
   return (
     <a class="room-link" href={roomHref(id)} title={title === name ? undefined : `#${name}`} dir="auto">

@@ -40,6 +40,6 @@ export class Retentions implements Part {
 export function useRetention({ client, store }: Chat, room: string): RoomRetention | undefined {
   const all = client.core.part(Retentions);
   const online = store.connection.value === "online";
-  useLayoutEffect(() => void (online && store.gate.run(() => all.load(room), all)), [room, online, all.changes.value]);
+  useLayoutEffect(() => void (online && all.load(room)), [room, online, all.changes.value]);
   return all.byRoom.get(room);
 }

@@ -28,7 +28,7 @@ export function SavedMessages({ chat }: { chat: Chat }) {
         const edited = (n.type === "message_edited" || n.type === "message_deleted") && saved.peek().includes(n.id);
         const gone = (m: Message): boolean => (n.type === "message_deleted" ? m.id === n.id : n.type === "messages_expired" ? m.room === n.room && m.id < n.before : n.type === "room_deleted" && m.room === n.room);
         if (items.peek()?.some(gone)) items.value = items.peek()!.filter((m) => !gone(m));
-        if (edited || n.type === "messages_expired" || n.type === "room_deleted" || (n.type === "member_left" && n.user === chat.store.myId)) chat.store.gate.run(() => changes.value++, changes);
+        if (edited || n.type === "messages_expired" || n.type === "room_deleted" || (n.type === "member_left" && n.user === chat.store.myId)) changes.value++;
       }),
     [],
   );

@@ -96,7 +96,7 @@ function Shell() {
   const at = route.value;
   const activity = at.kind === "activity";
   const thread = rooms.get(open) && at.kind === "room" && at.room === open && at.thread;
-  const listsMembers = member && members.value && !thread;
+  const listsMembers = member && members.value && !thread && !sidePanel.value;
   useLayoutEffect(() => {
     chat.rooms.listsMembers.value = listsMembers;
     return () => void (chat.rooms.listsMembers.value = false);

@@ -36,15 +36,7 @@ function Excerpt({ room: r }: { room: Room }) {
   const chat = useChat();
   const inbox = chat.client.core.part(InboxLoader);
   const empty = !r.last;
-  useEffect(() => {
-    let shown = !empty;
-    let stop: (() => void) | undefined;
-    chat.store.gate.run(() => shown && (stop = inbox.watch(r.id)), `excerpt ${r.id}`);
-    return () => {
-      shown = false;
-      stop?.();
-    };
-  }, [r.id, empty]);
+  useEffect(() => (empty ? undefined : inbox.watch(r.id)), [r.id, empty]);
   const m = inbox.previews.get(r.id)?.message;
   return (
     <span class="last-message" data-testid="last-message">

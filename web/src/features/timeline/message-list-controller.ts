@@ -338,7 +338,7 @@ export class MessageListController {
     const { scroller, timeline } = this;
     if (!scroller || this.chat.store.connection.peek() !== "online" || timeline.isStale) return;
     const { gate } = this.chat.store;
-    if (gate.closed && scroller.stuck) return gate.defer(() => this.loadMore(), this); // deletions have shortened the list
+    if (gate.closed && scroller.stuck) return gate.queue(() => this.loadMore(), this); // deletions have shortened the list
     const { start, end } = scroller.distances;
     if (this.isOfStart && scroller.stuck && start > this.listTop) return; // a start requests no page that is out of view
     const ahead = scroller.stuck || this.wanted || this.rows.length <= 100 ? loadAhead : loadFarAhead;

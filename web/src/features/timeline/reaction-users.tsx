@@ -18,17 +18,13 @@ export function Reactors({ chip, timeline }: ReactorsProps) {
   const { store } = useChat();
   const shown = useSignal<Reacted | undefined>(undefined);
   const box = useRef<HTMLDivElement>(null);
-  const asked = useRef(false);
   useSignalEffect(() => {
     const m = store.timeline(timeline).entry(chip.closest<HTMLElement>(".row")?.dataset["key"] ?? "")?.shown.value.message;
     if (!m) return;
-    const load = (): unknown => api.reactions(m.room, m.id).then(
+    api.reactions(m.room, m.id).then(
       ({ items }) => (shown.value = items.find((r) => r.emoji === chip.dataset["emoji"])),
       () => undefined, // offline: the number is all there is to see
     );
-    if (asked.current) store.gate.run(() => box.current && load(), Reactors);
-    else load();
-    asked.current = true;
   });
   useLayoutEffect(() => {
     const b = box.current;

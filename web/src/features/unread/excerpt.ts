@@ -69,7 +69,7 @@ export class Excerpt {
     const isCurrent = computed(() => this.isLoaded.value && !timeline.isStale);
     const stop = effect(() => {
       void [store.connection.value, history.resumed.value];
-      if (!isCurrent.value) store.gate.run(load);
+      if (!isCurrent.value) void untracked(load);
     });
     const unwatch = client.watch({ rooms: [room] });
     return () => {
