@@ -1,1 +1,1 @@
-const{66:e}=self.klatchExports;var t=t=>location.origin+location.pathname+e(t),n=e=>`${location.origin}${location.pathname}#invite=${encodeURIComponent(e)}`,r=e=>`${location.origin}${location.pathname}#password=${encodeURIComponent(e)}`;export{t as n,r,n as t};
+const{11:e}=self.klatchExports;var t=t=>location.origin+location.pathname+e(t),n=e=>`${location.origin}${location.pathname}#invite=${encodeURIComponent(e)}`,r=e=>`${location.origin}${location.pathname}#password=${encodeURIComponent(e)}`;export{t as n,r,n as t};

@@ -1,1 +1,1 @@
-const{67:e}=self.klatchExports;var t=class{empty;known;Cp=!1;load;constructor(t){this.empty=t,this.known=e(t)}get value(){return this.loaded(),this.known.value}async loaded(){return this.Cp=!0,await this.load?.(),this.known.peek()}};export{t};
+const{185:e}=self.klatchExports;var t=class{empty;known;Cv=!1;load;constructor(t){this.empty=t,this.known=e(t)}get value(){return this.loaded(),this.known.value}async loaded(){return this.Cv=!0,await this.load?.(),this.known.peek()}};export{t};

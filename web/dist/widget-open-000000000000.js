@@ -1,1 +1,1 @@
-import{dn as e}from"./widget-app-000000000000.js";e(null);
+import{fn as e}from"./widget-app-000000000000.js";e(null);
