@@ -405,13 +405,13 @@ func TestALargeRoomReceivesFewNamesAtATime(t *testing.T) {
 			}
 		}
 	}
-	for _, who := range h.people[10:17] {
+	for _, who := range h.people[10:25] {
 		h.Succeeds(h.core.Write(bg, func(b *core.Batch) error {
 			return b.Append(&core.Event{Kind: core.KindUserUpdated, User: who.User, Payload: &core.UserUpdated{DisplayName: new("New")}})
 		}))
 	}
-	expectNames(5, 5, 0, 0)
-	expectNames(2, 2, 0, 0)
+	expectNames(10, 10, 0, 0)
+	expectNames(0, 0, 0, 0)
 	h.Succeeds(accounts.DeleteAccount(bg, h.core, h.AddAdmin("root"), h.people[10].User))
 	expectNames(1, 0, 0, 0)
 }

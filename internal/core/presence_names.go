@@ -6,12 +6,9 @@ import (
 )
 
 // A new name goes to all sessions of the user's small rooms. In a large room it is a passing fold, so a
-// client reads the names that it has kept when it begins to watch. Few are sent in each run: a directory
+// client reads the names that it has kept when it begins to watch. A run sends only a few: a directory
 // that renames n members must not cause n squared frames.
-const (
-	crowdNamesPerRun = 5
-	maxCrowdNames    = 300 // waiting; further ones are not sent
-)
+const maxCrowdNames = 10
 
 // tellName sends a user's new name to their small rooms, and queues it for the large ones.
 func (p *presence) tellName(user ID) {
@@ -26,7 +23,7 @@ func (p *presence) tellName(user ID) {
 	}
 	small := slices.DeleteFunc(rooms, p.engine.large)
 	p.engine.hub.tellOnce(small, user, &UserNotice{"user_updated", u})
-	if (len(small) < len(rooms) || p.showsDeleted(user)) && len(p.crowdNames) < maxCrowdNames && !slices.Contains(p.crowdNames, user) {
+	if (len(small) < len(rooms) || p.showsDeleted(user)) && len(p.crowdNames) < maxCrowdNames {
 		p.crowdNames = append(p.crowdNames, user)
 	}
 }
@@ -38,13 +35,12 @@ func (p *presence) showsDeleted(user ID) bool {
 }
 
 func (p *presence) tellCrowdNames() {
-	n := min(len(p.crowdNames), crowdNamesPerRun)
-	for _, user := range p.crowdNames[:n] {
+	for _, user := range p.crowdNames {
 		if err := p.tellCrowdName(user); err != nil {
 			p.engine.log.Warn("could not send a user's new name", "user", user, "err", err)
 		}
 	}
-	p.crowdNames = p.crowdNames[n:]
+	p.crowdNames = nil
 }
 
 func (p *presence) tellCrowdName(user ID) error {
