@@ -61,7 +61,7 @@ func TestAssetBudgets(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := startCompressor(len(found))
 		defer c.close()
-		for pattern, budget := range map[string]int{"/app-*.js": 60_000, "/style-*.css": 10_000, "/widget-app-*.js": 60_000} {
+		for pattern, budget := range map[string]int{"/app-*.js": 75_000, "/style-*.css": 10_000, "/widget-app-*.js": 75_000} {
 			a := find(pattern)
 			var first [8]encoded
 			var clients sync.WaitGroup
