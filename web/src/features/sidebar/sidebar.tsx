@@ -1,5 +1,5 @@
 import type { Room } from "@klatch/client";
-import { useMemo, useRef } from "preact/hooks";
+import { useRef } from "preact/hooks";
 import { words } from "../../i18n/words.ts";
 import { base } from "../../offline/base-path.ts";
 import { layout, setLayout } from "../../state/categories.ts";
@@ -67,10 +67,7 @@ export function Sidebar() {
 }
 
 function Sections() {
-  const chat = useChat();
-  // Not a computed signal, which would sort for each event instead of each frame. Most changes leave the text the same.
-  const text = JSON.stringify(sectionsOf(chat));
-  return <>{useMemo(() => (JSON.parse(text) as Section[]).map((s) => <Rooms key={s.id} {...s} />), [text])}</>;
+  return <>{sectionsOf(useChat()).map((s) => <Rooms key={s.id} {...s} />)}</>;
 }
 
 function Rooms({ id, name, collapsed, shown, all }: Section) {
