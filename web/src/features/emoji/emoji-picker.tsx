@@ -1,4 +1,4 @@
-// The emoji picker: a chunk of its own.
+// The emoji picker: a chunk of its own. It builds only the rows near the view, and those that a key can reach next.
 
 import { useComputed, useSignal, type Signal } from "@preact/signals";
 import { useLayoutEffect, useRef } from "preact/hooks";
@@ -17,9 +17,13 @@ import { setSkinTone, skinTone, skinTones, toned } from "./skin-tone.ts";
 addStyles(css);
 
 const columns = 8;
+const rowsInView = 8;
+const spareRows = 4;
 const mostFound = 64;
 const mostRecent = 16;
 const key = "emoji";
+
+const rowsIn = (groups: readonly EmojiGroup[]): number => groups.reduce((n, g) => n + Math.ceil(g.emoji.length / columns), 0);
 
 function recent(): Emoji[] {
   const chars = (remembered(key) ?? "").split(" ");
@@ -38,6 +42,8 @@ export function EmojiPicker({ choose, anchor }: { choose: (emoji: string) => voi
   useLayoutEffect(() => input.current?.focus(), []);
   useLayoutEffect(() => void loadLocalNames(), []);
   const inView = useSignal(0);
+  const topRow = useSignal(0); // rows count through all groups
+  const focusedRow = useSignal(0);
   const usual = useComputed<readonly EmojiGroup[]>(() =>
     [{ label: words.recentEmoji, sign: "🕘", emoji: recent() }, { label: words.customEmoji, sign: "⭐", emoji: serverEmoji() }, ...emojiGroups].filter((g) => g.emoji.length > 0),
   );
@@ -60,7 +66,12 @@ export function EmojiPicker({ choose, anchor }: { choose: (emoji: string) => voi
   const scrolled = (): void => {
     const { top } = body.current!.getBoundingClientRect();
     inView.value = [...body.current!.children].findIndex((section) => section.getBoundingClientRect().bottom > top + 8);
+    const first = body.current!.children[inView.value]?.querySelector("[role=row]")?.getBoundingClientRect();
+    if (first) topRow.value = rowsIn(groups.value.slice(0, inView.value)) + Math.floor((top - first.top) / first.height);
   };
+  const rows = rowsIn(groups.value);
+  const top = Math.min(topRow.value, rows - rowsInView);
+  const isNear = (row: number): boolean => (row >= top - spareRows && row < top + rowsInView + spareRows) || Math.abs(row - focusedRow.value) <= 1 || row === rows - 1;
   const show = (index: number): void => {
     input.current!.value = typed.value = "";
     requestAnimationFrame(() => {
@@ -84,8 +95,8 @@ export function EmojiPicker({ choose, anchor }: { choose: (emoji: string) => voi
       />
       <Categories groups={usual.value} inView={inView} show={show} />
       <div class="emoji-groups" ref={body} onScroll={scrolled} onKeyDown={(e) => moveInGrid(e, body.current!)}>
-        {groups.value.map((g) => (
-          <Group key={g.label} group={g} take={take} />
+        {groups.value.map((g, i) => (
+          <Group key={g.label} group={g} start={rowsIn(groups.value.slice(0, i))} isNear={isNear} focusedRow={focusedRow} take={take} />
         ))}
       </div>
       <SkinTones />
@@ -118,15 +129,24 @@ function SkinTones() {
   );
 }
 
-function Group({ group: g, take }: { group: EmojiGroup; take: (e: Emoji) => void }) {
+interface GroupProps {
+  group: EmojiGroup;
+  /** The number of rows in the groups before it. */
+  start: number;
+  isNear: (row: number) => boolean;
+  focusedRow: Signal<number>;
+  take: (e: Emoji) => void;
+}
+
+function Group({ group: g, start, isNear, focusedRow, take }: GroupProps) {
   const rows = Array.from({ length: Math.ceil(g.emoji.length / columns) }, (_, i) => g.emoji.slice(i * columns, (i + 1) * columns));
   if (rows.length === 0) return <p class="soft">{words.noEmoji}</p>;
   return (
     <section style={{ "--rows": rows.length }}>
       <h3>{g.label}</h3>
-      <div role="grid" aria-label={g.label}>
-        {rows.map((row, r) => (
-          <div key={r} role="row" class="emoji-row">
+      <div role="grid" aria-label={g.label} aria-rowcount={rows.length}>
+        {rows.map((row, r) => (r === 0 || isNear(start + r)) && (
+          <div key={r} role="row" class="emoji-row" aria-rowindex={r + 1} style={{ gridRow: `${r + 1}` }} onFocusIn={() => (focusedRow.value = start + r)}>
             {row.map((e, c) => (
               <button
                 key={e.char}
