@@ -12,8 +12,8 @@ const heading = /^ {0,3}(#{1,6}) +(?=\S)/;
 const task = /^\[([ xX])\] +(?=\S)/;
 const language = /^\s*[\w+#.-]{1,30}\s*$/;
 
-export function parseBlocks(text: string): readonly Block[] {
-  return new Parser(text.split(/\r?\n/), 0, false).parse();
+export function parseBlocks(text: string, inline = parseInline): readonly Block[] {
+  return new Parser(text.split(/\r?\n/), 0, false, inline).parse();
 }
 
 interface Taken {
@@ -31,6 +31,7 @@ class Parser {
     private readonly lines: string[],
     private readonly depth: number,
     private readonly quoted: boolean,
+    private readonly inline: typeof parseInline,
   ) {}
 
   parse(): readonly Block[] {
@@ -52,12 +53,12 @@ class Parser {
   }
 
   private flush(): void {
-    if (this.paragraph.length > 0) this.out.push({ kind: "paragraph", children: parseInline(this.paragraph.join("\n"), this.quoted) });
+    if (this.paragraph.length > 0) this.out.push({ kind: "paragraph", children: this.inline(this.paragraph.join("\n"), this.quoted) });
     this.paragraph = [];
   }
 
   private inner(lines: string[], quoted = this.quoted): readonly Block[] {
-    return new Parser(lines, this.depth + 1, quoted).parse();
+    return new Parser(lines, this.depth + 1, quoted, this.inline).parse();
   }
 
   /** The first line from one on that is not blank, or the number of lines. */
@@ -70,7 +71,7 @@ class Parser {
     const mark = heading.exec(this.lines[at]!);
     const level = mark?.[1]!.length ?? 0;
     if (!mark || (level === 1 && this.lines.length === 1)) return null; // "# of users"
-    return { block: { kind: "heading", level, children: parseInline(this.lines[at]!.slice(mark[0].length), this.quoted) }, end: at + 1 };
+    return { block: { kind: "heading", level, children: this.inline(this.lines[at]!.slice(mark[0].length), this.quoted) }, end: at + 1 };
   }
 
   private rule(at: number): Taken | null {
@@ -82,7 +83,7 @@ class Parser {
     if (!align) return null;
     let end = at + 2;
     while (this.lines[end]?.includes("|")) end++;
-    const rows = [this.lines[at]!, ...this.lines.slice(at + 2, end)].map((line) => cellsOf(line, align.length).map((c) => parseInline(c, this.quoted)));
+    const rows = [this.lines[at]!, ...this.lines.slice(at + 2, end)].map((line) => cellsOf(line, align.length).map((c) => this.inline(c, this.quoted)));
     return { block: { kind: "table", align, rows }, end };
   }
 

@@ -4,6 +4,7 @@ import type { ComponentChildren } from "preact";
 import { words } from "../i18n/words.ts";
 import { Code } from "./code.tsx";
 import { Folded, isLong } from "./folded.tsx";
+import { each, parseGrowing } from "./growing.tsx";
 import { linkAttributes } from "./linked-text.tsx";
 import { checkbox, isBareMessageLink, markdown } from "./markdown.ts";
 import { Spoiler } from "./spoiler.tsx";
@@ -16,13 +17,21 @@ export interface Names {
   text(text: string, inLink: boolean): ComponentChildren;
 }
 
-/** Without `fold`, a long text stays open: one that is streamed must not collapse while it is read. */
-export function Body({ text, names, fold = true }: { text: string; names: Names; fold?: boolean }) {
-  const blocks = markdown(text).map((b) => block(b, names));
-  if (fold && isLong(text)) return <Folded>{blocks}</Folded>;
+interface BodyProps {
+  text: string;
+  names: Names;
+  /** Without it, a long text stays open: one that is streamed must not collapse while it is read. */
+  fold?: boolean;
+  /** Whether a streamed text still grows. */
+  growing?: boolean | undefined;
+}
+
+export function Body({ text, names, fold = true, growing }: BodyProps) {
+  const blocks = growing ? parseGrowing(text) : markdown(text);
+  if (fold && isLong(text)) return <Folded blocks={blocks} draw={(b) => block(b, names)} />;
   return (
     <div class="body" data-testid="body">
-      {blocks}
+      {each(blocks, growing, (b) => block(b, names, growing))}
     </div>
   );
 }
@@ -32,12 +41,12 @@ function nested(blocks: readonly Block[], names: Names): ComponentChildren {
   return blocks.map((b, i) => (i === 0 && b.kind === "paragraph" ? <p>{inlines(b.children, names)}</p> : block(b, names)));
 }
 
-function block(b: Block, names: Names): ComponentChildren {
+function block(b: Block, names: Names, growing?: boolean): ComponentChildren {
   switch (b.kind) {
     case "paragraph":
       return <p dir="auto">{inlines(b.children, names)}</p>;
     case "code":
-      return <Code language={b.language} text={b.text} />;
+      return <Code language={b.language} text={b.text} growing={Boolean(growing)} />;
     case "quote":
       return <blockquote dir="auto">{nested(b.children, names)}</blockquote>;
     case "heading": // no h1 to h6: a message is not a section of the page
@@ -45,10 +54,10 @@ function block(b: Block, names: Names): ComponentChildren {
     case "rule":
       return <hr />;
     case "table":
-      return table(b.rows, b.align, names);
+      return table(b.rows, b.align, names, growing);
     case "list": {
       const marks = b.items.map((i) => (i.mark && `${i.mark} `) + checkbox(i));
-      const items = b.items.map((i, n) => <li style={marks[n] && { listStyleType: `"${marks[n]}"` }}>{nested(i.children, names)}</li>);
+      const items = each(b.items, growing, (i, n) => <li style={marks[n] && { listStyleType: `"${marks[n]}"` }}>{nested(i.children, names)}</li>);
       if (!b.ordered) return <ul dir="auto">{items}</ul>;
       return <ol dir="auto" style={{ paddingInlineStart: `${Math.max(...marks.map((m) => m.length))}ch` }}>{items}</ol>;
     }
@@ -56,20 +65,20 @@ function block(b: Block, names: Names): ComponentChildren {
 }
 
 /** A table scrolls within its message, so the keyboard has to reach it. */
-function table(rows: readonly Row[], align: readonly string[], names: Names): ComponentChildren {
-  const [header, ...others] = rows.map((row, n) => (
+function table(rows: readonly Row[], align: readonly string[], names: Names, growing?: boolean): ComponentChildren {
+  const line = (row: Row, isHeader: boolean) => (
     <tr>
       {row.map((cell, i) => {
-        const Cell = n === 0 && cell.length > 0 ? "th" : "td";
+        const Cell = isHeader && cell.length > 0 ? "th" : "td";
         return <Cell style={{ textAlign: align[i] }}><span>{inlines(cell, names)}</span></Cell>;
       })}
     </tr>
-  ));
+  );
   return (
     <div class="body-table" tabIndex={0} dir="auto">
       <table style={{ "--columns": align.length }}>
-        <thead>{header}</thead>
-        <tbody>{others}</tbody>
+        <thead>{line(rows[0]!, true)}</thead>
+        <tbody>{each(rows.slice(1), growing, (row) => line(row, false))}</tbody>
       </table>
     </div>
   );

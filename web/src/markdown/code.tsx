@@ -1,9 +1,13 @@
 // A block of code, with colours once the chunk that knows its language is here.
+//
+// Colours cost an element for each token. So until the block is scrolled, only its visible part has them. The rest is
+// plain text, which can be selected and read out all the same.
 
 import { signal } from "@preact/signals";
 import type { ComponentChildren } from "preact";
-import { useEffect } from "preact/hooks";
-import { split, type Line } from "./lines.ts";
+import { useEffect, useMemo, useState } from "preact/hooks";
+import { phoneScreen } from "../state/phone.ts";
+import { segments, shownLines, split, type Line } from "./lines.ts";
 
 type Highlight = (language: string, text: string) => Line<ComponentChildren>[] | undefined;
 
@@ -21,17 +25,39 @@ function want(): void {
   );
 }
 
-export function Code({ language, text }: { language: string; text: string }) {
+/** A `growing` text is coloured in segments, so that an addition costs only the last one. */
+export function Code({ language, text, growing }: { language: string; text: string; growing: boolean }) {
   const known = language !== "" && text.length <= longest;
   useEffect(() => {
     if (known) want();
   }, [known]);
-  const lines = known ? highlight.value?.(language.toLowerCase(), text) : null;
+  const [whole, setWhole] = useState(false);
+  const lines = text.split("\n");
+  const below = whole ? [] : lines.splice(shownLines);
+  const parts = whole && !growing ? [[text, ""] as const] : segments(lines, whole ? Infinity : !import.meta.env.WIDGET && phoneScreen().matches ? 1000 : 120); // a phone wraps lines
+  // New elements would end a selection that is being dragged.
+  const scrolled = (e: Event): void => {
+    if (!(e.currentTarget as Element).matches(":active") || getSelection()?.type !== "Range") setWhole(true);
+  };
   return (
-    <pre tabIndex={0} dir="ltr" data-language={language || undefined}>
-      <code>{(lines ?? split(text)).map(line)}</code>
+    <pre tabIndex={0} dir="ltr" data-language={language || undefined} onScroll={scrolled}>
+      <code>
+        {parts.map(([coloured, plain], i) => (
+          <Segment language={known ? language : ""} coloured={coloured} plain={plain} last={i === parts.length - 1 && below.length === 0} />
+        ))}
+        {below.length > 0 && <span class="segment below" style={{ "--lines": below.length }}>{below.join("\n")}</span>}
+      </code>
     </pre>
   );
+}
+
+function Segment({ language, coloured, plain, last }: { language: string; coloured: string; plain: string; last: boolean }) {
+  const colour = language ? highlight.value : null;
+  return useMemo(() => {
+    const lines: Line<ComponentChildren>[] = colour?.(language, coloured) ?? split(coloured);
+    if (plain) lines.at(-1)!.tokens.push(plain);
+    return <span class={last || plain || lines.length < shownLines ? "segment" : "segment full"}>{lines.map(line)}{!last && "\n"}</span>;
+  }, [colour, language, coloured, plain, last]);
 }
 
 /** Where long lines are broken, what follows is indented like their beginning. */

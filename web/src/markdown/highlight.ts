@@ -45,7 +45,9 @@ function token(n: Node): Token[] {
   if (n.type === "text") return [n.value];
   if (n.type !== "element") return [];
   const classes = n.properties["className"];
-  return [{ kind: Array.isArray(classes) ? classes.join(" ") : "", children: (n.children as Node[]).flatMap(token) }];
+  const kind = Array.isArray(classes) ? classes.join(" ") : "";
+  const children = (n.children as Node[]).flatMap(token);
+  return kind === "hljs-punctuation" ? children : [{ kind, children }]; // half of JSON's tokens, and without a colour
 }
 
 /** The lines of a text in colours, each with what it is indented by. */

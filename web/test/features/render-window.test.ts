@@ -23,3 +23,12 @@ test("the spaces change only when the guessed height is far off", () => {
   expect(list.placed).toEqual(placed);
   expect(list.topOf(keys[start + 1]!)).toBe(placed.before + 63);
 });
+
+test("only the tall rows that fill the view are drawn, and they do not change the guess for short ones", () => {
+  const list = new RenderWindow();
+  list.setKeys(keys, keys.map((_, i) => (i < 190 ? 0 : 400)));
+  list.coverEnd(800);
+  expect(list.placed).toMatchObject({ start: 198, end: 200 });
+  expect(measure(list, 432)).toBe(false);
+  expect(list.topOf("100")).toBe(3200);
+});

@@ -11,6 +11,7 @@ import { afterPaint } from "../../ui/next-frame.ts";
 import { groupEvents, type GroupEntry } from "./event-groups.ts";
 import { MessageListReader } from "./message-list-reader.ts";
 import { RenderWindow, type Placed } from "./render-window.ts";
+import { extraHeight } from "./row-estimate.ts";
 import { Scroller } from "./scroller.ts";
 
 const loadAhead = 1200; // pixels
@@ -180,7 +181,7 @@ export class MessageListController {
     this.passOn();
     if (rows.at(-1)?.key !== this.rows.at(-1)?.key) this.release();
     this.rows = rows;
-    this.windowed.setKeys(rows.map((e) => e.key));
+    this.windowed.setKeys(rows.map((e) => e.key), rows.map((e) => extraHeight(e.shown.peek().message)));
     // Until these are drawn, pixels are those of the rows before: what is in view stays, more comes once it is placed.
     if (this.windowed.isEmpty || this.wanted || !this.scroller || this.scroller.stuck) this.cover();
   }

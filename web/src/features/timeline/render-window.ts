@@ -23,6 +23,7 @@ export const mostRows = 300;
 export class RenderWindow {
   private readonly heights = new Heights();
   private keys: readonly string[] = [];
+  private extras: readonly number[] = [];
   private tops: number[] = [0];
   private range: Range = { start: 0, end: 0 };
   private margin = 0;
@@ -32,11 +33,12 @@ export class RenderWindow {
     this.margin = wide;
   }
 
-  /** Takes other rows. Those that stood in the document and still are there stay. */
-  setKeys(keys: readonly string[]): void {
+  /** Takes other rows, with their estimated extra heights. Those that stood in the document and still are there stay. */
+  setKeys(keys: readonly string[], extras: readonly number[] = []): void {
     const stood = new Set(this.keys.slice(this.range.start, this.range.end));
     this.keys = keys;
-    this.tops = this.heights.tops(keys);
+    this.extras = extras;
+    this.tops = this.heights.tops(keys, extras);
     const start = keys.findIndex((k) => stood.has(k));
     const end = keys.findLastIndex((k) => stood.has(k)) + 1;
     this.range = end > 0 ? { start, end } : { start: keys.length, end: keys.length };
@@ -49,10 +51,13 @@ export class RenderWindow {
   /** Takes the heights of the drawn rows, and reports whether the spaces around them have to change. */
   measure(rows: Iterable<Element>): boolean {
     let changed = false;
-    for (const row of rows) if (this.heights.set(row.getAttribute("data-key")!, row.getBoundingClientRect().height)) changed = true;
+    for (const row of rows) {
+      const key = row.getAttribute("data-key")!;
+      if (this.heights.set(key, row.getBoundingClientRect().height, this.extras[this.keys.indexOf(key, this.range.start)] ?? 0)) changed = true;
+    }
     if (!changed) return false;
     const revised = this.heights.revise();
-    this.tops = this.heights.tops(this.keys);
+    this.tops = this.heights.tops(this.keys, this.extras);
     return revised;
   }
 
