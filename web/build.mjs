@@ -10,14 +10,13 @@ import { minify } from "terser";
 import { build, defaultClientConditions, runnerImport } from "vite";
 import { emojiData } from "./emoji.mjs";
 import { installable } from "./manifest.mjs";
-import { shortPrivateNames } from "./shorten.mjs";
 
 process.chdir(import.meta.dirname);
 
 process.env.NODE_ENV ??= "production"; // or runnerImport would choose development for the build
 const { classicFirstScript } = (await runnerImport(resolve("classic.ts"))).module; // Node.js 20 cannot import TypeScript
+const { chunkGroups, inlineHelpers, listChunks } = (await runnerImport(resolve("chunks.ts"))).module;
 const { finishWidget } = (await runnerImport(resolve("widget-bundle.ts"))).module;
-const shortPublicNames = (await runnerImport(resolve("short-names.ts"))).module.shortPublicNames();
 
 /**
  * Returns a function that gives chunks names that survive edits. Four digits tell chunks of one name apart, and embed.go
@@ -104,7 +103,7 @@ async function bundle(dir, widget, plugins) {
     configFile: false,
     logLevel: "warn",
     define: { "import.meta.env.WIDGET": widget },
-    plugins: [plainTags, plainImports, shortPrivateNames, shortPublicNames, shortJsx, smallFirstScript, emojiData, ...plugins],
+    plugins: [plainTags, plainImports, shortJsx, smallFirstScript, emojiData, inlineHelpers, listChunks, ...plugins],
     resolve: { conditions: ["klatch-source", ...defaultClientConditions] }, // @klatch/client needs no build of its own
     oxc: { jsx: { runtime: "classic", pragma: "_h", pragmaFrag: "_Fragment" } },
     build: {
@@ -119,11 +118,10 @@ async function bundle(dir, widget, plugins) {
       reportCompressedSize: false,
       rolldownOptions: {
         input: { app: resolve(widget ? "src/widget/main.tsx" : "src/index.html") },
-        checks: { pluginTimings: false },
-        // What main.tsx needs is one file. Left to itself, the bundler may split it, and the second part loads after the first.
+        checks: { pluginTimings: false, ineffectiveDynamicImport: false },
         preserveEntrySignatures: false,
         output: {
-          codeSplitting: { groups: [{ name: "app", test: /\/src\/(widget\/)?main\.tsx$/ }] },
+          codeSplitting: { groups: chunkGroups(widget) },
           hashCharacters: "hex",
           entryFileNames: scriptName,
           chunkFileNames: scriptName,

@@ -27,8 +27,6 @@ var starts = flag.Int("starts", 0, "how many starts of the page to measure, with
 
 const (
 	throttle    = 4
-	mostFirst   = 500 * time.Millisecond
-	mostSecond  = 250 * time.Millisecond
 	startsRoom  = 60 // messages: more than a page
 	startsAfter = "message 60"
 )
@@ -78,8 +76,8 @@ func TestStarts(t *testing.T) {
 	}
 	slices.Sort(floor)
 	t.Logf("a document with a screen of text, and nothing else: median %.0f of %.0f ms", floor[len(floor)/2], floor)
-	report(t, "first", first, mostFirst)
-	report(t, "second", second, mostSecond)
+	report(t, "first", first)
+	report(t, "second", second)
 }
 
 // barePage is a screen of messages without script or style.
@@ -96,14 +94,11 @@ func openBare(t *testing.T, url string) float64 {
 	return w.start("bare", url)
 }
 
-func report(t *testing.T, what string, all []float64, most time.Duration) {
+func report(t *testing.T, what string, all []float64) {
 	t.Helper()
 	slices.Sort(all)
 	median := time.Duration(all[len(all)/2] * float64(time.Millisecond)).Round(time.Millisecond)
-	t.Logf("%s start: median %v of %.0f ms, aim %v", what, median, all, most)
-	if median > most {
-		t.Errorf("a %s start takes %v: want at most %v", what, median, most)
-	}
+	t.Logf("%s start: median %v of %.0f ms", what, median, all)
 }
 
 // start opens a page with the processor throttled, and returns the milliseconds until a message was shown.

@@ -3,6 +3,8 @@ package web_test
 import (
 	"testing"
 
+	"github.com/chromedp/cdproto/network"
+
 	"github.com/klatch-chat/klatch/internal/testenv"
 	"github.com/klatch-chat/klatch/web/browsertest"
 )
@@ -99,7 +101,8 @@ func TestWidgetAttachesAfterOutage(t *testing.T) {
 	a := widget{openWindow(t, "bea", h.url), "a"}
 	a.hasRead("Hello")
 	a.Until("have loaded the composer's tools", "%s", a.find("[aria-label='More options']"))
-	a.Run(browsertest.Enter) // as any user has pressed something by now
+	a.Run(browsertest.Enter)                                                                                  // as any user has pressed something by now
+	a.Run(browsertest.Command(network.SetCacheDisabled, network.SetCacheDisabledParams{CacheDisabled: true})) // as before the prefetch
 	h.node.kill()
 	a.attach("plan.txt", []byte("tea"))
 	a.shows("Can’t reach the server")

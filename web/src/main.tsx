@@ -5,6 +5,7 @@ import { keepCallFrames } from "./features/calls/slot.ts";
 import { followDrops } from "./features/files/attach.ts";
 import type { Notifier } from "./features/notifications/notifier.ts";
 import { App } from "./features/shell/app.tsx";
+import { loadRowParts, needsRowParts } from "./features/timeline/row-parts.ts";
 import { loadWords, preferring, words } from "./i18n/words.ts";
 import { lastUser } from "./offline/last-session.ts";
 import { remembered } from "./offline/local-storage.ts";
@@ -26,6 +27,9 @@ followPreferences();
 
 // Who was not here before will sign in, most likely: the form loads while the server is asked.
 if (!lastUser() && !location.hash.startsWith("#/room/")) void import("./features/auth/sign-in.tsx").catch(() => undefined);
+
+// Without a cache, the second script loads during the handshake. A link in the document would slow the first one down.
+if (!lastUser()) void loadRowParts();
 
 const chat = new Chat(toast, withNextFrame, { url: http.url, http });
 chat.client.core.connection.spare = earlySocket;
@@ -78,12 +82,19 @@ followRoute();
 followDrops();
 followInput();
 
+/** Waits for the second script if the newest rows would move when it arrives, but not for long. */
+function rowParts(): Promise<unknown> | undefined {
+  const room = chat.rooms.open.peek();
+  if (!room || !chat.store.timeline(room).rows.peek().slice(-25).some((e) => needsRowParts(e.shown.peek().message))) return undefined;
+  return Promise.race([loadRowParts(), new Promise((done) => setTimeout(done, 1000))]);
+}
+
 // Until it is known who is here, the document's own picture stands there.
 let known = false; // a change of user passes two phases, and a second rendering would leave the page empty
 effect(() => {
   if (known || chat.phase.value === "starting") return;
   known = true;
-  void Promise.all([spoken, chat.firstPage]).then(() => {
+  void Promise.all([spoken, chat.firstPage]).then(rowParts).then(() => {
     const root = document.getElementById("app")!;
     root.replaceChildren();
     const at = parseRoute(location.hash);

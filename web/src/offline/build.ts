@@ -7,6 +7,15 @@ export function buildOf(files: string[]): string {
   return files.map((f) => /-([0-9a-f]{12})\.\w+$/.exec(f)?.[1]).filter(Boolean).sort().join("-");
 }
 
+/** Reports whether a file is the library for calls, which is large, and of no use on most servers. */
+export const isForCalls = (file: string): boolean => file.startsWith("livekit-");
+
+/** Reports whether a file may be needed on any server, in a language or in one of the browser's. */
+export function isCommon(file: string, language: string): boolean {
+  const of = /^(?:widget-)?(\w\w)-/.exec(file)?.[1];
+  return of ? ["en", language, ...navigator.languages].some((l) => l.startsWith(of)) : !isForCalls(file);
+}
+
 /** Held by each page of a build while it lives. */
 export const lockOf = (build: string): string => `klatch build ${build}`;
 export const cachePrefix = `${ownName("klatch-shell")}-`;

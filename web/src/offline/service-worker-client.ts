@@ -2,7 +2,7 @@
 
 import type { Signal } from "@preact/signals";
 import { base } from "./base-path.ts";
-import { buildOf, lockOf, type Asked, type Clicked } from "./build.ts";
+import { buildOf, cachePrefix, lockOf, type Asked, type Clicked } from "./build.ts";
 
 const lookEvery = 3_600_000;
 /** Workers of older releases never reply, nor does one whose request fails. */
@@ -21,9 +21,18 @@ export const ServiceWorkerClient = {
     navigator.serviceWorker.addEventListener("message", ({ data }: MessageEvent<Clicked>) => {
       if (data.kind === "open") goTo(data.href);
     });
-    setInterval(() => void look(), lookEvery);
+    setInterval(() => void ServiceWorkerClient.update().catch(() => undefined), lookEvery);
     registration.active?.postMessage({ kind: "tidy" } satisfies Asked);
   },
+
+  /** Has the browser look for another build. Returns false if there is no service worker. */
+  async update(): Promise<boolean> {
+    await registration?.update();
+    return registration !== undefined;
+  },
+
+  /** Returns the cache of this page's build, if a service worker serves from it. */
+  cache: (): Promise<Cache> | undefined => registration && caches.open(cachePrefix + buildOf(named())),
 
   /** Loads the other build. It does not wait for the browser to activate that build's worker: see worker.ts. */
   async reload(): Promise<void> {
@@ -58,15 +67,6 @@ function named(): string[] {
   return [...document.querySelectorAll("script[src], link[href]:not([rel=icon])")].map((e) => e.getAttribute("src") ?? e.getAttribute("href")!);
 }
 
-/** Looks whether the server has another build. */
-async function look(): Promise<void> {
-  try {
-    await registration?.update();
-  } catch {
-    // There is no network: later.
-  }
-}
-
 function watch(r: ServiceWorkerRegistration, build: string, newVersion: Signal<boolean>): void {
   const compare = async (w: ServiceWorker): Promise<void> => {
     if ((await ask(w, "build")) === build) takeOver(w); // after Reload, this page's own worker still waits
@@ -81,6 +81,7 @@ function watch(r: ServiceWorkerRegistration, build: string, newVersion: Signal<b
     w?.addEventListener("statechange", check);
   };
   follow(r.waiting);
+  follow(r.installing);
   r.addEventListener("updatefound", () => follow(r.installing));
   // A page of the new build has let it in.
   navigator.serviceWorker.addEventListener("controllerchange", () => {

@@ -10,7 +10,7 @@
 // a cache that the old one serves from, and the new page asks it to take over after it has loaded.
 
 import { base } from "./base-path.ts";
-import { buildOf, cachePrefix, lockOf, type Asked } from "./build.ts";
+import { buildOf, cachePrefix, isCommon, lockOf, type Asked } from "./build.ts";
 import { handleNotifications } from "./service-worker-notifications.ts";
 
 interface Extendable extends Event {
@@ -29,6 +29,7 @@ interface Messaged extends Extendable {
 
 interface Scope {
   readonly registration: ServiceWorkerRegistration;
+  readonly clients: { claim(): Promise<void> };
   skipWaiting(): Promise<void>;
   addEventListener(type: "install" | "activate", on: (e: Extendable) => void): void;
   addEventListener(type: "fetch", on: (e: Fetched) => void): void;
@@ -43,11 +44,11 @@ declare const __PAGE_HASH__: string;
 const worker = self as unknown as Scope;
 const build = buildOf(__NAMED__);
 const cacheName = cachePrefix + build;
-/** Holds the page of the waiting worker, from Reload until activation. */
+/** Holds the page of the waiting worker, from its installation until activation. */
 const nextCache = `${cachePrefix}next`;
 
 worker.addEventListener("install", (e) => e.waitUntil(install()));
-worker.addEventListener("activate", (e) => e.waitUntil(caches.delete(nextCache).then(tidy)));
+worker.addEventListener("activate", (e) => e.waitUntil(caches.delete(nextCache).then(tidy).then(() => worker.clients.claim()))); // a first visit needs the cache too
 worker.addEventListener("message", (e) => e.waitUntil(respond(e)));
 worker.addEventListener("fetch", (e) => {
   const { request } = e;
@@ -86,11 +87,9 @@ async function fetchPage(): Promise<Response> {
 async function install(): Promise<void> {
   const cache = await caches.open(cacheName);
   const got = await fetchPage();
-  const read = ["en", ...navigator.languages].map((l) => l.slice(0, 2));
-  const common = __FILES__.filter((f) => !f.startsWith("livekit-")); // it is large, and loads with the first call
-  const wanted = common.filter((f) => !/^\w\w-/.test(f) || read.includes(f.slice(0, 2))); // no languages that nobody reads here
-  await cache.addAll(wanted.map((f) => base + f));
+  await cache.addAll(__FILES__.filter((f) => isCommon(f, "en")).map((f) => base + f));
   await cache.put(base, got);
+  if (worker.registration.active) await serveNext(); // for the browser's own reload too
 }
 
 async function page(e: Fetched): Promise<Response> {

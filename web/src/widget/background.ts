@@ -3,6 +3,7 @@
 import { ActivityLoader, ArchivedRooms, BlockLoader, Compression, InboxLoader, Reading, Validators } from "@klatch/client/core";
 import { signal, type Signal } from "@preact/signals";
 import { followAuthors } from "../state/authors.ts";
+import { prefetch } from "../offline/prefetch.ts";
 import { followDeadEdits } from "../state/dead-edits.ts";
 import { followRights } from "../state/rights-loader.ts";
 import { chat } from "./session.ts";
@@ -24,6 +25,11 @@ chat.activity.value.brief = true;
 chat.activity.value.watch();
 keepUnsent();
 followDeadEdits(core, chat.drafts);
+
+const prefetchAfter = 3000; // the conversation and the host's page come first
+core.store.connection.subscribe((state) => {
+  if (state === "online") setTimeout(() => void prefetch().catch(() => undefined), prefetchAfter);
+});
 
 /** Each has the rights of one shown room loaded. Such a loader never ends, so later rooms reuse it. */
 const slots: Signal<string>[] = [];

@@ -7,6 +7,7 @@ import { useEffect, useLayoutEffect, useMemo, useRef } from "preact/hooks";
 import { followDrops } from "../features/files/attach.ts";
 import { Conversation } from "../features/timeline/conversation.tsx";
 import { MessageListController } from "../features/timeline/message-list-controller.ts";
+import { loadRowParts } from "../features/timeline/row-parts.ts";
 import { TypingLine } from "../features/timeline/typing-line.tsx";
 import { words } from "../i18n/words.ts";
 import { useWording } from "../state/wording.ts";
@@ -19,6 +20,7 @@ const { store, client } = chat;
 
 export const background = signal<typeof import("./background.ts") | null>(null);
 client.on("status", () => void import("./background.ts").then((loaded) => (background.value = loaded), console.warn));
+client.on("status", () => void loadRowParts());
 
 const partnerOf = (room: string): string | undefined => background.value?.partnerOf(room);
 

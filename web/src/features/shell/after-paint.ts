@@ -2,10 +2,10 @@
 
 import { effect } from "@preact/signals";
 import type { Chat } from "../../state/chat.ts";
-import { goTo } from "../../state/route.ts";
 import { callFeature } from "../calls/slot.ts";
 import { followPins } from "../pins/pins.ts";
 import { followTitle } from "./title.ts";
+import { followUpgrades } from "./upgrades.ts";
 
 export { NewVersion } from "./new-version.tsx";
 export { preload } from "./preload.ts";
@@ -18,21 +18,12 @@ export function start(chat: Chat, loadNotifier: () => void): void {
   effect(() => {
     if (callFeature.value && chat.store.connection.value === "online") import("../calls/start.tsx").then((m) => m.startCalls(chat), console.warn);
   });
+  const keepCode = followUpgrades(chat);
   chat.phase.subscribe((phase) => {
     if (phase !== "in") return;
     setTimeout(() => {
       loadNotifier();
-      void keepPage(chat);
+      void chat.settle().catch(console.info).then(keepCode);
     }, settleAfter);
   });
-}
-
-async function keepPage(chat: Chat): Promise<void> {
-  try {
-    await chat.settle();
-    const { ServiceWorkerClient } = await import("../../offline/service-worker-client.ts");
-    await ServiceWorkerClient.start(chat.newVersion, goTo);
-  } catch (e) {
-    console.info("The page is not kept for the next start:", e);
-  }
 }

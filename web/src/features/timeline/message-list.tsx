@@ -24,6 +24,7 @@ import { MessageListController } from "./message-list-controller.ts";
 import { MessageRow } from "./message-row.tsx";
 import { jumpToDate } from "./open-dialog.tsx";
 import type { RowActions } from "./row-actions.ts";
+import { loadRowParts } from "./row-parts.ts";
 import { Selection } from "./selection.ts";
 
 const RetentionNote = lazy<{ room: string }>(async () => (await import("../retention/note.tsx")).RetentionNote);
@@ -42,6 +43,7 @@ export function MessageList({ controller, act, label }: MessageListProps & { lab
   const view = useRef<HTMLDivElement>(null);
   useLayoutEffect(() => controller.attach(view.current!), [controller]);
   useLayoutEffect(() => afterPaint(Toolbar.preload), []);
+  useLayoutEffect(() => afterPaint(() => void loadRowParts()), []);
   useLoading(chat, id, controller);
 
   const point = (e: Event): void => activateRow(e, selection, chat, id);
@@ -151,8 +153,8 @@ function Rows({ controller, act, selection }: RowsProps) {
   useLayoutEffect(() => controller.observe(content.current!), [controller]);
   return (
     <>
-      <div class="log-space" style={{ height: `${before}px` }} />
-      <div class="log-rows" ref={content}>
+      {/* Below a space of its own, this would move with the window, which browsers report as a layout shift. */}
+      <div class="log-rows" ref={content} style={{ paddingTop: `${before}px` }}>
         {rows.slice(start, end).map((entry, i) => (
           <MessageRow key={entry.key} entry={entry} {...settingOf(entry, rows[start + i - 1], entry === fresh)} seen={entry.key === seen} act={act} selection={selection} />
         ))}

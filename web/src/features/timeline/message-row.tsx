@@ -18,7 +18,6 @@ import { clockTime, dayName, fullTime } from "../../text/time.ts";
 import { Avatar } from "../../ui/avatar.tsx";
 import { firstFrame } from "../../ui/first-frame.ts";
 import { Icon } from "../../ui/icon.tsx";
-import { lazy } from "../../ui/lazy.tsx";
 import { count } from "../../ui/render-counts.ts";
 import { hasButtons, textBesideButtons } from "../bots/slot.ts";
 import { Attachments } from "../files/attachments.tsx";
@@ -26,20 +25,14 @@ import { PinLabel } from "../pins/controls.tsx";
 import { ballotOf } from "../polls/ballot.ts";
 import { withReferences } from "../references/lazy-references.ts";
 import { namesIn } from "../references/names.tsx";
-import type { SummaryProps } from "../threads/summary.tsx";
 import type { GroupEntry } from "./event-groups.ts";
 import { eventLine } from "./event-line.tsx";
 import { MessageToolbar } from "./lazy-toolbar.tsx";
 import { isInline, quoteOf } from "./quote.ts";
 import type { RowActions } from "./row-actions.ts";
+import { Buttons, Cards, EventText, hasCards, StopButton, Summary } from "./row-parts.ts";
 import type { Selection } from "./selection.ts";
 import { senderOf } from "./sender.ts";
-
-const Summary = /* @__PURE__ */ lazy<SummaryProps>(async () => (await import("../threads/summary.tsx")).Summary);
-const Cards = /* @__PURE__ */ lazy(async () => (await import("../cards/cards.tsx")).Cards);
-const EventText = lazy(async () => (await import("./event-text.tsx")).EventText);
-const Buttons = lazy(async () => (await import("../composer/assistant.ts")).Buttons);
-const StopButton = lazy<{ message: Message }>(async () => (await import("./stop-button.tsx")).StopButton);
 
 export interface RowProps {
   entry: GroupEntry;
@@ -112,7 +105,7 @@ export function MessageRow({ entry, head: first, day, fresh, seen, act, selectio
           {Content({ chat, entry })}
           {m.stream === "open" && <StopButton message={m} />}
           {m.attachments && !chat.hides(m) && Attachments({ chat, message: m })}
-          {!import.meta.env.WIDGET && m.stream !== "open" && (/:\/\/|www\./.test(m.body) || ballotOf(m)) && !chat.hides(m) && <Cards message={m} goTo={act.goTo} />}
+          {!import.meta.env.WIDGET && hasCards(m) && !chat.hides(m) && <Cards message={m} goTo={act.goTo} />}
           {hasButtons(m) && <Buttons message={m} />}
           {m.reactions && m.reactions.length > 0 && Reactions({ message: m, act })}
           {!import.meta.env.WIDGET && m.thread && m.id !== act.root && <Replies message={m} act={act} />}
@@ -170,7 +163,7 @@ function Content({ chat, entry }: { chat: Chat; entry: GroupEntry }) {
   const text = m.stream === "open" ? m.body.replace(/(^|\n)#+ *$/, "") : (ballotOf(m)?.question ?? splitForward(hasButtons(m) && textBesideButtons.value ? textBesideButtons.value(chat, m) : m.body)[0]);
   return (
     <div class="content" data-large={!m.stream && isEmojiOnly(text) ? (text.includes(":") ? "custom" : "emoji") : undefined}>
-      {text && Body({ text, names: namesIn(chat, m), fold: !m.stream })}
+      {text && Body({ text, names: namesIn(chat, m), fold: !m.stream, growing: m.stream && m.stream === "open" })}
       {m.stream === "open" && <span class="cursor" role="img" aria-label={words.streaming} data-testid="streaming" />}
       {m.stream === "interrupted" && (
         <span class="interrupted" title={words.interruptedText} data-testid="interrupted">
