@@ -118,7 +118,7 @@ func TestDrawsWhatShows(t *testing.T) {
 	w, _, ada, bob, room := cafe(t)
 	const code = `[...document.querySelectorAll("pre")].at(-1)`
 	_, write := startStream(bob, room)
-	write("append", "```go\n"+repeated("var a# = 1\n", 0, 600))
+	write("append", "```c\n"+repeated("extern int a#;\n", 0, 600))
 	w.Until("colour the stream", code+`.querySelector(".hljs-keyword")`)
 	w.Eval(code + `.scrollTop = 1e6`)
 	write("append", "return")

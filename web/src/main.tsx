@@ -86,7 +86,7 @@ followInput();
 function rowParts(): Promise<unknown> | undefined {
   const room = chat.rooms.open.peek();
   if (!room || !chat.store.timeline(room).rows.peek().slice(-25).some((e) => needsRowParts(e.shown.peek().message))) return undefined;
-  return Promise.race([loadRowParts(), new Promise((done) => setTimeout(done, 1000))]);
+  return Promise.race([loadRowParts(), new Promise((done) => setTimeout(done, 3000))]);
 }
 
 // Until it is known who is here, the document's own picture stands there.

@@ -3,7 +3,7 @@
 // Colours cost an element for each token. So until the block is scrolled, only its visible part has them. The rest is
 // plain text, which can be selected and read out all the same.
 
-import { signal } from "@preact/signals";
+import { SignalMap } from "@klatch/client/core";
 import type { ComponentChildren } from "preact";
 import { useEffect, useMemo, useState } from "preact/hooks";
 import { phoneScreen } from "../state/phone.ts";
@@ -11,26 +11,21 @@ import { segments, shownLines, split, type Line } from "./lines.ts";
 
 type Highlight = (language: string, text: string) => Line<ComponentChildren>[] | undefined;
 
-const highlight = signal<Highlight | null>(null);
+const loaded = new SignalMap<Highlight>(); // by language
 const longest = 20_000; // letters; more would keep the page busy
-let asked = false;
 
-/** Asks for the chunk once. Offline it may be asked again. */
-function want(): void {
-  if (asked) return;
-  asked = true;
-  import("./highlight.ts").then(
-    (part) => (highlight.value = part.highlightedLines),
-    () => (asked = false),
-  );
+async function load(language: string): Promise<void> {
+  const { loadLanguage, highlightedLines } = await import("./highlight.ts");
+  await loadLanguage(language);
+  loaded.set(language, highlightedLines);
 }
 
 /** A `growing` text is coloured in segments, so that an addition costs only the last one. */
 export function Code({ language, text, growing }: { language: string; text: string; growing: boolean }) {
   const known = language !== "" && text.length <= longest;
   useEffect(() => {
-    if (known) want();
-  }, [known]);
+    if (known && !loaded.has(language)) load(language).catch(() => undefined); // offline: the next block tries again
+  }, [known, language]);
   const [whole, setWhole] = useState(false);
   const lines = text.split("\n");
   const below = whole ? [] : lines.splice(shownLines);
@@ -52,7 +47,7 @@ export function Code({ language, text, growing }: { language: string; text: stri
 }
 
 function Segment({ language, coloured, plain, last }: { language: string; coloured: string; plain: string; last: boolean }) {
-  const colour = language ? highlight.value : null;
+  const colour = language ? loaded.get(language) : null;
   return useMemo(() => {
     const lines: Line<ComponentChildren>[] = colour?.(language, coloured) ?? split(coloured);
     if (plain) lines.at(-1)!.tokens.push(plain);

@@ -2,15 +2,12 @@
 // and Prism's own highlighting make markup of text.
 
 import bash from "highlight.js/lib/languages/bash";
-import cpp from "highlight.js/lib/languages/cpp";
-import css from "highlight.js/lib/languages/css";
 import diff from "highlight.js/lib/languages/diff";
 import go from "highlight.js/lib/languages/go";
 import java from "highlight.js/lib/languages/java";
 import json from "highlight.js/lib/languages/json";
 import python from "highlight.js/lib/languages/python";
 import rust from "highlight.js/lib/languages/rust";
-import sql from "highlight.js/lib/languages/sql";
 import typescript from "highlight.js/lib/languages/typescript";
 import xml from "highlight.js/lib/languages/xml";
 import yaml from "highlight.js/lib/languages/yaml";
@@ -25,8 +22,15 @@ addStyles(colours);
 
 export type Token = string | { readonly kind: string; readonly children: readonly Token[] };
 
-const lowlight = createLowlight({ bash, cpp, css, diff, go, java, json, python, rust, sql, typescript, xml, yaml });
+const lowlight = createLowlight({ bash, diff, go, java, json, python, rust, typescript, xml, yaml });
 lowlight.registerAlias({ typescript: ["javascript", "js", "jsx", "ts", "tsx"], cpp: ["c", "h"] });
+
+/** Loads the remaining grammars if a language may be among them. */
+export async function loadLanguage(language: string): Promise<void> {
+  if (lowlight.registered(language) && !language.endsWith("html")) return; // HTML has CSS in it
+  const { cpp, css, sql } = await import("./highlight-more.ts");
+  if (!lowlight.registered("sql")) lowlight.register({ cpp, css, sql });
+}
 
 type Root = ReturnType<typeof lowlight.highlight>;
 type Node = Root["children"][number];

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { highlight, linesOf, type Token } from "../../src/markdown/highlight.ts";
+import { highlight, linesOf, loadLanguage, type Token } from "../../src/markdown/highlight.ts";
 
 const text = (tokens: readonly Token[]): string => tokens.map((t) => (typeof t === "string" ? t : text(t.children))).join("");
 const kinds = (tokens: readonly Token[]): string[] => tokens.flatMap((t) => (typeof t === "string" ? [] : [t.kind, ...kinds(t.children)]));
@@ -12,7 +12,8 @@ test("code keeps its text, and gains classes of highlight.js only", () => {
   for (const k of kinds(found)) expect(k).toMatch(/^(hljs-[\w-]+|\w+_)( \w+_)*$/);
 });
 
-test.each(["js", "tsx", "py", "rs", "sh", "html", "yml", "c", "json", "sql", "diff", "java", "css"])("%s is known", (language) => {
+test.each(["js", "tsx", "py", "rs", "sh", "html", "yml", "c", "json", "sql", "diff", "java", "css"])("%s is known", async (language) => {
+  await loadLanguage(language);
   expect(text(highlight(language, "a = 1 < 2\n")!)).toBe("a = 1 < 2\n");
 });
 
