@@ -43,7 +43,8 @@ func TestHostileBodies(t *testing.T) {
 	for i, body := range bodies {
 		ada.Until(fmt.Sprintf("see body %d as text", i), `(() => {
 			const log = document.querySelector("[data-testid=log]");
-			log.scrollTop = 0;
+			log.querySelector(".unfold[aria-expanded=false]")?.click();
+			log.scrollTop = log.scrollTop + log.clientHeight < log.scrollHeight - 2 ? log.scrollTop + 1000 : 0;
 			const bodies = [...log.querySelectorAll("[data-testid=body]")];
 			return bodies.some((b) => b.textContent.includes(%q));
 		})()`, firstWord(body))

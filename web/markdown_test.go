@@ -105,5 +105,6 @@ func TestBotMarkdown(t *testing.T) {
 
 	// Thousands of rows and columns, of which nearly all cells are missing.
 	say(bob, room, strings.Repeat("|", 8000)+"\n|-|\n"+strings.Repeat("|\n", 4000)+"\nthe end")
+	ada.ClickOn(`[...document.querySelectorAll(".fold")].find((f) => f.querySelectorAll("thead tr > *").length > 30)?.querySelector(".unfold")`)
 	ada.Until("survive a sparse table", `all("p").at(-1).textContent === "the end" && document.body.offsetHeight > 0`)
 }
