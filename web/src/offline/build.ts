@@ -2,9 +2,9 @@
 
 import { ownName } from "./base-path.ts";
 
-/** The hashes of the files that a page names: all others are named by these. */
+/** Returns the hash in the name of the first script, which covers all files: see embed.go. A page's icons and styles change while it runs. */
 export function buildOf(files: string[]): string {
-  return files.map((f) => /-([0-9a-f]{12})\.\w+$/.exec(f)?.[1]).filter(Boolean).sort().join("-");
+  return /\bapp-([0-9a-f]{12})\.js/.exec(files.join())?.[1] ?? "";
 }
 
 /** Reports whether a file is the library for calls, which is large, and of no use on most servers. */

@@ -62,9 +62,9 @@ function takeOver(worker: ServiceWorker): void {
   if (worker.state === "installed") worker.postMessage({ kind: "take over" } satisfies Asked);
 }
 
-/** The files that this page names. Its icon changes while it runs. */
+/** The scripts that this page names. */
 function named(): string[] {
-  return [...document.querySelectorAll("script[src], link[href]:not([rel=icon])")].map((e) => e.getAttribute("src") ?? e.getAttribute("href")!);
+  return [...document.querySelectorAll("script[src]")].map((e) => e.getAttribute("src")!);
 }
 
 function watch(r: ServiceWorkerRegistration, build: string, newVersion: Signal<boolean>): void {
