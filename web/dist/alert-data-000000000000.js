@@ -1,1 +1,0 @@
-var e=e=>e.data?.klatch??{},t=t=>t.system===!0&&e(t).event===`report`;export{t as n,e as t};

@@ -1,1 +1,0 @@
-const{43:e}=self.klatchExports;function t(t){let[n,r]=t%3600==0?[`hour`,3600]:t%60==0?[`minute`,60]:[`second`,1];return(t/r).toLocaleString(e,{style:`unit`,unit:n,unitDisplay:`long`})}export{t};

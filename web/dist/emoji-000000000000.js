@@ -1,1 +1,0 @@
-import{t as e}from"./custom-emoji-000000000000.js";const{51:t,134:n}=self.klatchExports;function r({text:r}){let i=/^:.+:$/.test(r)&&e.value.get(r.slice(1,-1));return i?t(`img`,{class:`custom-emoji`,src:i,alt:r,title:r,loading:`lazy`,draggable:!1}):t(n,null,r)}export{r as t};

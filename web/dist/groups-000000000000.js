@@ -1,1 +1,0 @@
-import{t as e}from"./shared-list-000000000000.js";var t=new e([]);export{t};

@@ -1,1 +1,0 @@
-var e=e=>e.type===`reset`||e.type===`ready`&&!(e.resumed&&e.watching);export{e as t};

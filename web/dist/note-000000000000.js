@@ -1,1 +1,0 @@
-import{n as e}from"./lazy-words-000000000000.js";const{51:t,58:n}=self.klatchExports;import{n as r}from"./period-000000000000.js";import{n as i}from"./use-retention-000000000000.js";function a({room:a}){let o=i(n(),a)?.keep_s;return o?t(`span`,{"data-retention":!0},e.keptFor(r(o))):null}export{a as RetentionNote};

@@ -1,1 +1,0 @@
-const{51:e,86:t,172:n}=self.klatchExports;var r=n=>t(()=>import(`./dialogs-000000000000.js`),({RemindMe:t})=>e(t,{message:n})),i=n=>t(()=>import(`./dialogs-000000000000.js`),({SendLater:t})=>e(t,n)),a=()=>n(()=>import(`./panel-000000000000.js`).then(({Scheduled:t})=>e(t,null)));export{i as n,a as r,r as t};

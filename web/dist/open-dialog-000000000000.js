@@ -1,1 +1,0 @@
-const{51:e,86:t}=self.klatchExports;var n=()=>import(`./dialogs-000100000000.js`),r=r=>t(n,({ReportMessage:t})=>e(t,{message:r})),i=r=>t(n,({RemoveReactions:t})=>e(t,{message:r})),a=(r,i)=>t(n,({BanAndDelete:t})=>e(t,{user:r,done:i})),o=(r,i,a)=>t(n,({BanFromRoom:t})=>e(t,{room:r,user:i,done:a}));export{r as i,o as n,i as r,a as t};

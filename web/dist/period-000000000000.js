@@ -1,1 +1,0 @@
-const{43:e}=self.klatchExports;import{t}from"./duration-000000000000.js";var n=86400,r=365*n;function i(i){let[a,o]=i%31536e3==0?[`year`,r]:[`day`,n];return i%o===0?(i/o).toLocaleString(e,{style:`unit`,unit:a,unitDisplay:`long`}):t(i)}export{i as n,r,n as t};

@@ -1,1 +1,0 @@
-const{185:e}=self.klatchExports;var t=class{empty;known;Cv=!1;load;constructor(t){this.empty=t,this.known=e(t)}get value(){return this.loaded(),this.known.value}async loaded(){return this.Cv=!0,await this.load?.(),this.known.peek()}};export{t};

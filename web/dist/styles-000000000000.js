@@ -1,1 +1,0 @@
-function e(e){if(!e)return;let t=new CSSStyleSheet;t.replaceSync(e),document.adoptedStyleSheets.push(t)}export{e as t};

@@ -1,1 +1,0 @@
-const{5:e,20:t,58:n}=self.klatchExports;import{t as r}from"./message-details-000000000000.js";var i=5e3;function a(a,o){let{client:s,store:c}=n(),l=e(()=>s.core.part(r).get(a,o),[a.room,a.id,o]);return t(()=>{l.views++;let e=!c.rooms.get(a.room)?.role&&performance.now()-l.Ul>i;return a.id&&(l.stale||e)&&l.Uh(),()=>void l.views--},[l]),l}export{a as t};

@@ -1,1 +1,0 @@
-import"./widget-app-000000000000.js";

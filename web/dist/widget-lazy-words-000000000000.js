@@ -1,1 +1,0 @@
-import{t as e}from"./widget-en-lazy-000000000000.js";import{wt as t}from"./widget-app-000000000000.js";var n=Object.assign(t,{...e,...t});export{n as t};

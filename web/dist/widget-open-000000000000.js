@@ -1,1 +1,0 @@
-import{fn as e}from"./widget-app-000000000000.js";e(null);
