@@ -21,7 +21,7 @@ const screenText = `(() => {
 	const all = (s, from = document) => [...from.querySelectorAll(s)];
 	const describe = (e) => {
 		const copy = e.cloneNode(true);
-		all("time, .hidden, .fresh, .day, .meta, .gutter", copy).forEach((part) => part.remove());
+		all("time, .hidden, .fresh, .day, .meta, .gutter, .message > .avatar", copy).forEach((part) => part.remove());
 		return [copy.textContent, ...all("img", e).map((i) => i.src), ...all("[aria-pressed]", e).map((b) => b.ariaPressed)].join(" ");
 	};
 	const authors = new Set(all("[data-testid=message]").slice(-24).map((row) => row.querySelector(".meta .name")?.textContent ?? ""));

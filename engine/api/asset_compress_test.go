@@ -45,7 +45,7 @@ func TestAssetCompressedOnRequest(t *testing.T) {
 	}
 }
 
-// The real page and widget, as they are served, stay within the budgets of web/build.mjs.
+// The real page and widget, as they are served, stay within their budgets.
 func TestAssetBudgets(t *testing.T) {
 	t.Parallel()
 	found, err := readAssets(web.Assets())
