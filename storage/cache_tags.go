@@ -21,7 +21,7 @@ import (
 //	                a cached newest page
 //	AboutMarker     Marker; Unread, with AboutContent
 //	AboutPublic     DefaultRooms; PublicRooms; their counts of members with each room's AboutRoom
-//	AboutRecords    Record, Records; those of the server also have AboutServerRecords, and all AboutRecordType
+//	AboutRecords    Record, Records; those of the server also have AboutServerRecords, and some AboutRecordType
 //	AboutKeyOf      NodeKey
 //	AboutUserName, AboutRoomName    UserNamed, RoomNamed, RoomsEverNamed
 

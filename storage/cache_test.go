@@ -2,6 +2,7 @@ package storage
 
 import (
 	"fmt"
+	"maps"
 	"strconv"
 	"sync"
 	"sync/atomic"
@@ -230,5 +231,19 @@ func TestSmallEntriesDoNotDisplacePages(t *testing.T) {
 	c.SetPart([]byte{0}, "shrunk", 1, nil)
 	if c.wait(); c.Part([]byte{0}) != "shrunk" {
 		t.Error("a page hides its smaller successor")
+	}
+}
+
+// Records are written all day, and a list of members depends on hundreds of versions.
+func TestRecordsLeaveTheVersionsOfAccounts(t *testing.T) {
+	c, err := newCache(1<<20, 1<<20)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer c.close()
+	tx := &Tx{s: &Store{cache: c}, invalidated: map[uint32]struct{}{}}
+	tx.invalidateRecords(engine.ID{1}, "any.type")
+	if want := map[uint32]struct{}{c.shard(new(recordsTag(engine.ID{1}))): {}}; !maps.Equal(tx.invalidated, want) {
+		t.Errorf("a record invalidates the shards %v, want %v", tx.invalidated, want)
 	}
 }

@@ -109,10 +109,20 @@ func HasOwnStore(e *Engine) bool {
 // AboutDeletedAccounts is the subject for which accounts are deleted. It needs HasOwnStore.
 var AboutDeletedAccounts = About('d', ID{}, ID{})
 
-// AboutRecordType returns the subject for an owner's records of one type. It needs HasOwnStore. The records of
-// threads change too often for a subject beside those of accounts, so they have only AboutRecords.
+// taggedTypes is only written while packages are initialised.
+var taggedTypes = map[string]bool{}
+
+// Tagged gives a type subjects of its own, and returns a function for them. Call it for a package variable.
+// The type must rarely change: its subjects share their versions with those of accounts and rooms, and a list
+// of members is stale if any of its 200 versions rises.
+func (t RecordType[T]) Tagged() func(owner ID) Subject {
+	taggedTypes[t.Name] = true
+	return func(owner ID) Subject { return AboutRecordType(owner, t.Name) }
+}
+
+// AboutRecordType returns the subject for an owner's records of one type. It needs HasOwnStore.
 func AboutRecordType(owner ID, typ string) Subject {
-	if typ == RecordThreadRead || typ == RecordThreadFollow {
+	if !taggedTypes[typ] {
 		return About(AboutRecords, owner, ID{})
 	}
 	var prefix ID
