@@ -9,6 +9,7 @@ import (
 	"github.com/dgraph-io/ristretto/v2"
 
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/core"
 )
 
 // cache caches answers of the store. It never returns one that is older than the last commit.
@@ -39,6 +40,8 @@ type cache struct {
 
 	pageHits, pageExtensions, pageMisses atomic.Uint64 // see cache_newest.go
 
+	markedTypes [1 << 12]atomic.Bool // see markedType
+
 	pending atomic.Pointer[pendingInvalidation]
 }
 
@@ -47,8 +50,6 @@ type cache struct {
 const (
 	groupShards = 1 << 15
 	shardCount  = 4 * groupShards
-
-	recordsGroup = 2
 )
 
 func groupOf(s *engine.Subject) uint32 {
@@ -58,7 +59,7 @@ func groupOf(s *engine.Subject) uint32 {
 	case engine.AboutContent, engine.AboutAmended:
 		return 1
 	case engine.AboutRecords:
-		return recordsGroup
+		return 2
 	}
 	return 3
 }
@@ -165,7 +166,18 @@ func (c *cache) fresh(marks []engine.Mark) bool {
 }
 
 // Mark implements engine.Freshness.
-func (s *Store) Mark(about engine.Subject) engine.Mark { return s.cache.mark(&about) }
+func (s *Store) Mark(about engine.Subject) engine.Mark {
+	if engine.SubjectKind(about[0]) == core.AboutTypedRecords {
+		s.cache.markedType(&about).Store(true)
+	}
+	return s.cache.mark(&about)
+}
+
+// markedType says whether a reader may depend on the type in a tag of AboutRecordType. Commits skip the tags of
+// other types: some are written all day, and a list of members is stale if any of its 200 shards changes.
+func (c *cache) markedType(tag *engine.Subject) *atomic.Bool {
+	return &c.markedTypes[maphash.Bytes(c.seed, tag[1+idSize:])%uint64(len(c.markedTypes))]
+}
 
 // Fresh implements engine.Freshness.
 func (s *Store) Fresh(marks ...engine.Mark) bool { return s.cache.fresh(marks) }

@@ -21,7 +21,7 @@ import (
 //	                a cached newest page
 //	AboutMarker     Marker; Unread, with AboutContent
 //	AboutPublic     DefaultRooms; PublicRooms; their counts of members with each room's AboutRoom
-//	AboutRecords    Record, Records; those of the server also have AboutServerRecords, and some AboutRecordType
+//	AboutRecords    Record, Records; those of the server also have AboutServerRecords, and all AboutRecordType
 //	AboutKeyOf      NodeKey
 //	AboutUserName, AboutRoomName    UserNamed, RoomNamed, RoomsEverNamed
 
@@ -111,12 +111,13 @@ func (s *Store) invalidate(t *Tx) {
 		return
 	}
 	s.cache.markers.committed(t.markers)
-	// Records come first: a reader with the new version of AboutRecordType must not find the old ones.
-	for _, records := range []bool{true, false} {
-		for shard := range t.invalidated {
-			if (shard/groupShards == recordsGroup) == records {
-				s.cache.invalidate(shard)
-			}
+	for shard := range t.invalidated {
+		s.cache.invalidate(shard)
+	}
+	// These come last: a reader with the new version, or the first of a type, must not find the old records.
+	for i := range t.typeTags {
+		if tag := &t.typeTags[i]; s.cache.markedType(tag).Load() {
+			s.cache.invalidate(s.cache.shard(tag))
 		}
 	}
 }

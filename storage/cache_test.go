@@ -2,7 +2,6 @@ package storage
 
 import (
 	"fmt"
-	"maps"
 	"strconv"
 	"sync"
 	"sync/atomic"
@@ -11,6 +10,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/core"
 )
 
 // writer appends events of one origin to a store, a batch each.
@@ -234,16 +234,21 @@ func TestSmallEntriesDoNotDisplacePages(t *testing.T) {
 	}
 }
 
-// Records are written all day, and a list of members depends on hundreds of versions.
-func TestRecordsLeaveTheVersionsOfAccounts(t *testing.T) {
+func TestOnlyMarkedRecordTypesRaiseVersions(t *testing.T) {
 	c, err := newCache(1<<20, 1<<20)
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer c.close()
-	tx := &Tx{s: &Store{cache: c}, invalidated: map[uint32]struct{}{}}
+	s, tag := &Store{cache: c}, core.AboutRecordType(engine.ID{1}, "any.type")
+	tx := &Tx{s: s, invalidated: map[uint32]struct{}{}}
 	tx.invalidateRecords(engine.ID{1}, "any.type")
-	if want := map[uint32]struct{}{c.shard(new(recordsTag(engine.ID{1}))): {}}; !maps.Equal(tx.invalidated, want) {
-		t.Errorf("a record invalidates the shards %v, want %v", tx.invalidated, want)
+	neighbour := c.mark(&tag)
+	if s.invalidate(tx); !s.Fresh(neighbour) {
+		t.Error("a type on which nobody depends makes the accounts of its shard stale")
+	}
+	first := s.Mark(tag)
+	if s.invalidate(tx); s.Fresh(first) {
+		t.Error("a batch that began before a type's first mark leaves that fresh")
 	}
 }

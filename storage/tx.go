@@ -30,6 +30,7 @@ type Tx struct {
 	signIns     map[engine.ID]map[engine.ID]struct{} // tokens of each user that the batch has written
 	records     map[engine.ID][]string               // keys of each owner's records that the batch has written
 	invalidated map[uint32]struct{}                  // shards of the cache to make stale
+	typeTags    []engine.Subject                     // see cache.markedType
 	amended     map[uint32][]engine.ID               // for those with AboutAmended tags: see listChanges
 	markers     []cachedMarker                       // that the batch has moved
 	early       int

@@ -237,7 +237,7 @@ func typeTag(owner engine.ID, typ string) engine.Subject {
 func (t *Tx) invalidateRecords(owner engine.ID, typ string) {
 	t.invalidate(recordsTag(owner))
 	t.invalidate(typeTag(owner, typ))
-	t.invalidate(core.AboutRecordType(owner, typ))
+	t.typeTags = append(t.typeTags, core.AboutRecordType(owner, typ))
 }
 
 func readRecord(g getter, owner engine.ID, p engine.RecordSet) (engine.RecordSet, error) {

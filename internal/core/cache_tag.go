@@ -30,6 +30,7 @@ const (
 	aboutRoomName SubjectKind = 'r'
 
 	aboutServerRecords SubjectKind = 'y'
+	AboutTypedRecords  SubjectKind = 'F' // see AboutRecordType
 )
 
 // About returns a subject. The second ID may be zero.
@@ -109,23 +110,10 @@ func HasOwnStore(e *Engine) bool {
 // AboutDeletedAccounts is the subject for which accounts are deleted. It needs HasOwnStore.
 var AboutDeletedAccounts = About('d', ID{}, ID{})
 
-// taggedTypes is only written while packages are initialised.
-var taggedTypes = map[string]bool{}
-
-// Tagged gives a type subjects of its own, and returns a function for them. Call it for a package variable.
-// The type must rarely change: its subjects share their versions with those of accounts and rooms, and a list
-// of members is stale if any of its 200 versions rises.
-func (t RecordType[T]) Tagged() func(owner ID) Subject {
-	taggedTypes[t.Name] = true
-	return func(owner ID) Subject { return AboutRecordType(owner, t.Name) }
-}
-
-// AboutRecordType returns the subject for an owner's records of one type. It needs HasOwnStore.
+// AboutRecordType returns the subject for an owner's records of one type. It needs HasOwnStore. Use it only for
+// a type that rarely changes: it shares its versions with accounts and rooms.
 func AboutRecordType(owner ID, typ string) Subject {
-	if !taggedTypes[typ] {
-		return About(AboutRecords, owner, ID{})
-	}
 	var prefix ID
 	copy(prefix[:], typ)
-	return About('F', owner, prefix)
+	return About(AboutTypedRecords, owner, prefix)
 }

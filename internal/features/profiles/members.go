@@ -31,7 +31,7 @@ type storedPerson struct {
 }
 
 // Subject returns the cache tag of a user's profile.
-var Subject = texts.Tagged()
+func Subject(user core.ID) core.Subject { return core.AboutRecordType(user, texts.Name) }
 
 // Load reads the profiles of members. They are valid until a member's AboutUser or Subject changes.
 func Load(e *core.Engine, members []core.Member) (all Stored, err error) {
