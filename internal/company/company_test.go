@@ -23,7 +23,7 @@ func TestJudgeOpeningsAndCosts(t *testing.T) {
 		Phases: []Phase{phase(Rush, 1000), phase(Steady, 1001), phase(Restart, 5000), phase(Restart, 5001), phase(Crash, 9000), phase(Costs, 9000)},
 		Costs:  []Cost{{Action: Post, MS: 3}, {Action: Reply, MS: 4}, {Action: Edit, MS: 9}},
 	}
-	r.Compare([]Cost{{Action: Reply, MS: 2}, {Action: Post, MS: 2}, {Action: Edit}, {Action: Search, MS: 1}})
+	r.Compare([]Cost{{Action: Reply, Count: 50, MS: 2}, {Action: Post, Count: 50, MS: 2}, {Action: Edit, Count: 49, MS: 2}, {Action: Search, Count: 100, MS: 1}})
 	r.Judge(time.Millisecond, time.Second)
 	want := []string{"steady: p99 of openings is 1001.0 ms", "restart: p99 of openings is 5001.0 ms", "reply costs 2.00 times the baseline"}
 	if !slices.Equal(r.Misses, want) {

@@ -36,10 +36,13 @@ func ReadCosts(file string) ([]Cost, error) {
 	return r.Costs, nil
 }
 
-// Compare sets the ratio of each cost that the baseline has too.
+// leastSampleMS is ten ticks of the clock by which Linux reports CPU.
+const leastSampleMS = 100
+
+// Compare sets the ratio of each cost that the baseline has measured for long enough.
 func (r *Report) Compare(baseline []Cost) {
 	for _, base := range baseline {
-		if i := slices.IndexFunc(r.Costs, func(c Cost) bool { return c.Action == base.Action }); i >= 0 && base.MS > 0 {
+		if i := slices.IndexFunc(r.Costs, func(c Cost) bool { return c.Action == base.Action }); i >= 0 && base.MS*float64(base.Count) >= leastSampleMS {
 			r.Costs[i].Ratio = r.Costs[i].MS / base.MS
 		}
 	}
@@ -49,7 +52,7 @@ func (r *Report) writeCosts(w io.Writer) {
 	if len(r.Costs) == 0 {
 		return
 	}
-	fmt.Fprintln(w, "ACTION\tcount\tCPU ms\tbytes sent\ttimes the baseline")
+	fmt.Fprintln(w, "ACTION\tcount\tCPU ms each\tbytes sent each\ttimes the baseline")
 	for _, c := range r.Costs {
 		ratio := "-"
 		if c.Ratio > 0 {
