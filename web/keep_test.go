@@ -222,7 +222,7 @@ func TestNewBuild(t *testing.T) {
 	ada.Click("Close")
 
 	ada.Run(browsertest.OnNewDocument(countReplies))
-	ada.Click("Reload")
+	ada.ClickToLeave("Reload")
 	ada.Until("be the second build", isBuild, "two")
 	ada.Sees("of the first build")
 	ada.Until("hear from its own worker", `replies > 0`)
@@ -259,7 +259,7 @@ func TestReloadWithBusyWorker(t *testing.T) {
 	f.serve(otherBuild(t, "two"))
 	ada.Run(browsertest.OnNewDocument(countReplies))
 	ada.Eval(`navigator.serviceWorker.ready.then((r) => r.update())`)
-	ada.Click("Reload")
+	ada.ClickToLeave("Reload")
 	ada.Until("be the second build", isBuild, "two")
 	if !browsertest.Value[bool](ada.Window, `navigator.serviceWorker.ready.then((r) => r.waiting !== null)`) {
 		t.Fatal("the new worker is active: the download did not keep the old one busy")
@@ -279,7 +279,7 @@ func TestReloadWithBusyWorker(t *testing.T) {
 	other.Click("Browse rooms") // from the first build's cache
 	other.Until("see rooms", `document.querySelector(".browse")`)
 	other.Click("Close")
-	other.Click("Reload")
+	other.ClickToLeave("Reload")
 	other.Until("be the second build", isBuild, "two")
 }
 

@@ -96,6 +96,6 @@ func TestMCPConsent(t *testing.T) {
 
 	ada.openTab("wrong", strings.Replace(again, "%2Fback", "%2Felsewhere", 1)).reads("consent-error", "redirect_uri must be")
 	refusing := ada.openTab("refusing", again)
-	refusing.Click("Cancel")
+	refusing.ClickToLeave("Cancel")
 	refusing.Until("be back without a code", `location.search.startsWith("?error=access_denied")`)
 }

@@ -119,7 +119,7 @@ func TestNewVersion(t *testing.T) {
 	ada.Until("be told", `document.querySelector("[data-testid=new-version]").textContent.startsWith("A new version")`)
 	ada.Until("still be the first", isBuild, "one")
 	loaded := ada.nextLoad()
-	ada.Click("Reload")
+	ada.ClickToLeave("Reload")
 	loaded()
 	ada.Until("be the second build", isBuild, "two")
 	ada.Until("have the draft", `document.querySelector("[data-testid=composer]")?.value === "half a wo"`)

@@ -65,7 +65,7 @@ func testProviderPage(t *testing.T, dir string) {
 
 	// A refused person chooses another account, and a logout at the provider reaches the open page.
 	bob := browsertest.OpenLight(t, "bob", page)
-	bob.Click("Sign in with Example")
+	bob.ClickToLeave("Sign in with Example")
 	prove(bob, "private")
 	providerShows(bob, "not-admitted", "provider-error", "doesn’t have access to this chat")
 	bob.Click("Use another Example account")
@@ -79,7 +79,7 @@ func testProviderPage(t *testing.T, dir string) {
 	callAPI(t, n, root.Token, "POST", "/admin/invites", jsonObject{}, &made)
 	guest := browsertest.OpenLight(t, "guest", page+"/#invite="+made.Invite)
 	providerShows(guest, "invited", "provider-invite", "accept the invitation with your Example account")
-	guest.Click("Sign in with Example")
+	guest.ClickToLeave("Sign in with Example")
 	prove(guest, "guest")
 	signedIn(guest, "guest")
 	guest.Click("Settings")
@@ -100,7 +100,7 @@ func testProviderPage(t *testing.T, dir string) {
 	verify(guest, 0)
 	guest.Click("I’ve saved them")
 	tablet := browsertest.OpenLight(t, "tablet", page+"/#email=CODE")
-	tablet.Click("Sign in with Example")
+	tablet.ClickToLeave("Sign in with Example")
 	prove(tablet, "guest")
 	verify(tablet, 30*time.Second)
 	tablet.Until("be asked to confirm the address", `location.hash === "#email=CODE" && document.body.textContent.includes("Confirm address")`)
@@ -125,14 +125,14 @@ func testProviderPage(t *testing.T, dir string) {
 	callAPI(t, n, root.Token, "POST", "/rooms", jsonObject{"name": "plans"}, nil)
 	callAPI(t, n, root.Token, "POST", "/rooms/plans/messages", jsonObject{"body": "the linked message"}, &linked)
 	phone := browsertest.OpenLight(t, "phone", page+"/#/room/"+linked.Room+"/"+linked.ID)
-	phone.Click("Sign in with Example")
+	phone.ClickToLeave("Sign in with Example")
 	prove(phone, "ada-1")
 	signedIn(phone, "ada")
 	phone.Sees("the linked message")
 
 	// An MCP client's request outlasts the sign-on.
 	laptop := browsertest.OpenLight(t, "laptop", page+"/oauth/authorize?"+enginetest.GrantRequest("Agent").Encode())
-	laptop.Click("Sign in with Example")
+	laptop.ClickToLeave("Sign in with Example")
 	prove(laptop, "ada-1")
 	laptop.Until("be asked to consent", `document.querySelector("[data-testid=consent]")?.textContent.includes("agent.example")`)
 

@@ -173,7 +173,7 @@ func TestProviderButton(t *testing.T) {
 	flags["addr"] = address
 	n, _ := startNode(t, t.TempDir(), flags)
 	w := browsertest.OpenLight(t, "test", n.public.url())
-	w.Click("Sign in with Example")
+	w.ClickToLeave("Sign in with Example")
 	w.Until("see the provider's form", `location.pathname === "/login/username" && document.querySelector("input[name=password]")`)
 	w.Fill("username", "test-user2")
 	w.Fill("password", "verysecure")

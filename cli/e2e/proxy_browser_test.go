@@ -151,7 +151,7 @@ func TestBehindApache(t *testing.T) {
 	for name, start := range map[string]string{"provider": page, "provider without the proxy": a.public.url()} {
 		t.Run(name, func(t *testing.T) {
 			w := browsertest.Open(t, "test", start+"/")
-			w.Click("Sign in with Example")
+			w.ClickToLeave("Sign in with Example")
 			w.Until("see the provider's form", `location.pathname === "/login/username" && document.querySelector("input[name=password]")`)
 			w.Fill("username", "test-user2")
 			w.Fill("password", "verysecure")

@@ -67,6 +67,14 @@ func (w *Window) Click(label string) {
 	w.ClickOn(labelled(label))
 }
 
+// ClickToLeave is Click for a control that loads another document. Chromium can drop a script's result when it
+// navigates, and Click would then look for the control in the new document.
+func (w *Window) ClickToLeave(label string) {
+	w.T.Helper()
+	w.Until("find "+label, "%s && (window.aboutToLeave = true)", labelled(label))
+	w.Until("click "+label, "!window.aboutToLeave || (%s.click(), true)", labelled(label))
+}
+
 // ClickOn presses the element that a script finds, as soon as there is one.
 func (w *Window) ClickOn(element string) {
 	w.T.Helper()
