@@ -178,6 +178,10 @@ func (h *observedHistory) mostReactions(v sight, m *observedMessage, emoji strin
 // judgeCounts checks the counts of a room, or of the threads of a room.
 func (h *observedHistory) judgeCounts(v sight, text []byte, o object) {
 	switch {
+	case o.text("room") != "" && o.child("by_marker") != nil: // listSeen has the counts of the room itself, with and without its ranges
+		for _, counts := range []object{o, o.child("by_marker")} {
+			h.limitCounts(v, text, counts, func(m *observedMessage) bool { return m.room.id == o.text("room") && m.request["thread_only"] != true })
+		}
 	case o.text("room") != "":
 		h.limitCounts(v, text, o, func(m *observedMessage) bool { return m.room.id == o.text("room") && m.request["thread_only"] == true })
 	case o.text("id") != "":
