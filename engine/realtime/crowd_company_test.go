@@ -77,7 +77,7 @@ func (subjectWire) Encode(notice any) []byte {
 }
 
 func newCompany(t *testing.T, picture []byte, size int) *company {
-	h := newHouseOf(t, picture, nodeConfig{pipes: pipenet.Listen()})
+	h := newHouseOf(t, picture, nodeConfig{pipes: pipenet.Listen(), memory: 256 << 20}) // evictions are random, and a miss counts more reads
 	c := &company{scene: &scene{house: h, t: t, kind: "public", author: h.people["author"]}, costs: map[string]crowdCost{}}
 	for i := range size + 1 {
 		c.pages = append(c.pages, &crowdPage{account: h.register(fmt.Sprint("person", i)), view: []string{viewRoom, viewNothing}[i%2], watch: &core.Watch{}})

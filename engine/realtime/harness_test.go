@@ -54,11 +54,16 @@ type nodeConfig struct {
 	sockets  socket.Config
 	realtime Config
 	pipes    *pipenet.Listener // replaces TCP for raw WebSockets, in a synctest bubble
+	memory   int64             // of the store; 0: 16 MiB
 }
 
 func newNode(t testing.TB, configs ...nodeConfig) *node {
 	t.Helper()
-	return newNodeOn(t, enginetest.New(t, "", storage.Options{Memory: 16 << 20, Reserve: -1}), configs...)
+	memory := int64(16 << 20)
+	if len(configs) > 0 && configs[0].memory > 0 {
+		memory = configs[0].memory
+	}
+	return newNodeOn(t, enginetest.New(t, "", storage.Options{Memory: memory, Reserve: -1}), configs...)
 }
 
 func newNodeOn(t testing.TB, fixture *enginetest.Node, configs ...nodeConfig) *node {
