@@ -40,3 +40,7 @@ func cloneMessage(m engine.Message) engine.Message {
 	}
 	return m
 }
+
+// roomOfKey names the cache entry of a message's room, whose tag is AboutAmended. A client that has read a thread
+// moves its marker by the newest reply's ID alone, and finding that in a long log takes over twenty reads.
+func roomOfKey(message engine.ID) engine.Subject { return engine.About('w', message, engine.ID{}) }

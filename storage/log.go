@@ -4,6 +4,7 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
+	"sort"
 
 	"github.com/cockroachdb/pebble/v2"
 
@@ -211,6 +212,9 @@ func (s *Store) checkEnds(said engine.Position) error {
 
 // RoomOf implements engine.Pages.
 func (s *Store) RoomOf(id engine.ID) (engine.ID, error) {
+	if e, ok := s.cache.find(new(roomOfKey(id))); ok {
+		return e.value.(engine.ID), nil
+	}
 	head, err := s.entryOf(id)
 	if err == nil && head.Kind != engine.KindPosted {
 		return engine.ID{}, engine.ErrNotFound
@@ -229,7 +233,21 @@ func (s *Store) entryOf(id engine.ID) (head engine.LogEntry, err error) {
 	if len(last) != 8 {
 		return head, errRecord
 	}
-	return searchLog(binary.BigEndian.Uint64(last), id.Stamp(), func(seq uint64) (engine.LogEntry, error) { return s.logHead(id.Origin(), seq) })
+	sort.Search(int(binary.BigEndian.Uint64(last)), func(i int) bool {
+		if err != nil {
+			return true
+		}
+		var h engine.LogEntry
+		h, err = s.logHead(id.Origin(), uint64(i)+1)
+		if h.Stamp == id.Stamp() {
+			head = h
+		}
+		return h.Stamp >= id.Stamp()
+	})
+	if err == nil && head.Seq == 0 {
+		err = engine.ErrNotFound
+	}
+	return head, err
 }
 
 // readPosition reads the position: the last sequence number of each origin.

@@ -64,3 +64,20 @@ func TestCostOfAPageWithThreads(t *testing.T) {
 		}
 	}
 }
+
+func TestReadingAThreadCachesTheRoomOfItsLastReply(t *testing.T) {
+	t.Parallel()
+	s := openMem(t, vfs.NewMem())
+	defer s.Close()
+	w, room := newWriter(t, s), engine.ID{1}
+	root := w.event(engine.KindPosted, room, engine.ID{2}, &engine.Posted{Body: "question"})
+	reply := w.event(engine.KindPosted, room, engine.ID{2}, &engine.Posted{Body: "answer", ReplyTo: root.ID()})
+	w.append(root, reply)
+	if _, err := s.Replies(room, root.ID(), engine.Range{}, engine.ID{}); err != nil {
+		t.Fatal(err)
+	}
+	before := s.Metrics().Seeks
+	if got, err := s.RoomOf(reply.ID()); got != room || err != nil || s.Metrics().Seeks != before {
+		t.Errorf("got %v after %d seeks, %v", got, s.Metrics().Seeks-before, err)
+	}
+}

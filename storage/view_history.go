@@ -57,6 +57,7 @@ func (s *Store) newestMessages(room engine.ID, n int) (all engine.Page, err erro
 
 // Replies implements engine.Pages.
 func (s *Store) Replies(room, parent engine.ID, r engine.Range, reader engine.ID) (engine.Page, error) {
+	mark := s.Mark(engine.About(engine.AboutAmended, room, engine.ID{}))
 	it, err := s.messages(room)
 	if err != nil {
 		return engine.Page{}, err
@@ -66,6 +67,9 @@ func (s *Store) Replies(room, parent engine.ID, r engine.Range, reader engine.ID
 		return engine.Page{}, done(it, err)
 	}
 	p, err := s.page(&thread{index, it, room, parent}, instant{it}, r, reader)
+	if n := len(p.Items); n > 0 {
+		s.cache.set(&entry{key: roomOfKey(p.Items[n-1].ID), deps: [2]engine.Mark{mark, mark}, value: room}, entryCost)
+	}
 	return p, done(it, done(index, err))
 }
 
