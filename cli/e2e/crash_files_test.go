@@ -55,14 +55,17 @@ func (x *crash) checkFiles(want crashFiles) {
 	if err != nil {
 		x.t.Fatal(err)
 	}
-	kept, err := files.Open(filepath.Join(x.config.Data, files.Dir), files.Options{
-		Named: store.NamedFiles, Now: func() time.Time { return time.Now().Add(48 * time.Hour) },
-	})
-	if err == nil {
-		err = errors.Join(kept.Sweep(), kept.Close())
-	}
-	if err != nil {
-		x.t.Fatal(err)
+	// The first sweep starts the grace period, in case the last server stopped before its own.
+	for _, later := range []time.Duration{0, 48 * time.Hour} {
+		kept, err := files.Open(filepath.Join(x.config.Data, files.Dir), files.Options{
+			Named: store.NamedFiles, Now: func() time.Time { return time.Now().Add(later) },
+		})
+		if err == nil {
+			err = errors.Join(kept.Sweep(), kept.Close())
+		}
+		if err != nil {
+			x.t.Fatal(err)
+		}
 	}
 	there := filesIn(x.t, x.config.Data)
 	for sum, content := range want {
