@@ -19,8 +19,7 @@ func TestLargeRoom(t *testing.T) {
 	n := newNode(t)
 	n.flags = []string{"--auth-jwt-secret", another}
 	n.start(t)
-	ada := n.setUp(t).open("ada", "/")
-	a, b, cy := n.login(t, "ada", password), n.register(t, "bob", "Bob Kahn"), n.register(t, "cyd", "Cyd Young")
+	a, b, cy := n.setUp(t), n.register(t, "bob", "Bob Kahn"), n.register(t, "cyd", "Cyd Young")
 	a.call("DELETE", "/rooms/general", nil, nil)
 	room := openCafe(a, b, cy)
 	check(t, atOnce(260, func(i int) error { return n.enter(fmt.Sprint("user", i), "coffee") }))
@@ -30,7 +29,9 @@ func TestLargeRoom(t *testing.T) {
 		last = say([]*caller{a, cy}[i%2], room, fmt.Sprint("message ", i))
 	}
 	b.call("PUT", "/rooms/"+room+"/read", map[string]string{"id": last}, nil)
-	ada.goTo(room)
+	n.kill() // or it would report the room's new size up to a second later, and pages would read the members again
+	n.start(t)
+	ada := a.open("ada", "/#/room/"+room)
 
 	door := newBalancer([]*node{n}).door(t)
 	bob := openWindow(t, "bob", "about:blank")
