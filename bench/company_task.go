@@ -184,6 +184,9 @@ func (p *webPage) fields(t *task, kind string) (fields string) {
 				fields += `,"slow_counts":true`
 			}
 		}
+		if p.current() {
+			fields += `,"details":true`
+		}
 		return `,"watch":{"rooms":` + jsonList(p.open.ID) + `,"members":` + jsonList(lists...) + fields + `}`
 	case "typing":
 		return `,"room":"` + t.room.ID + `"`

@@ -183,6 +183,7 @@ channels:
       server.message_details: {$ref: '#/components/messages/server.message_details'}
       server.message_edited: {$ref: '#/components/messages/server.message_edited'}
       server.messages_expired: {$ref: '#/components/messages/server.messages_expired'}
+      server.names_changed: {$ref: '#/components/messages/server.names_changed'}
       server.notification_settings_changed: {$ref: '#/components/messages/server.notification_settings_changed'}
       server.pause_changed: {$ref: '#/components/messages/server.pause_changed'}
       server.pin_changed: {$ref: '#/components/messages/server.pin_changed'}
@@ -657,6 +658,7 @@ operations:
       - {$ref: '#/channels/session/messages/server.reaction'}
       - {$ref: '#/channels/session/messages/server.reaction_count'}
       - {$ref: '#/channels/session/messages/server.message_details'}
+      - {$ref: '#/channels/session/messages/server.names_changed'}
       - {$ref: '#/channels/session/messages/server.room_created'}
       - {$ref: '#/channels/session/messages/server.room_updated'}
       - {$ref: '#/channels/session/messages/server.room_deleted'}
@@ -1522,7 +1524,7 @@ components:
         required: [type, room, id]
         properties:
           id: {$ref: '#/components/schemas/Id'}
-          linked: {$ref: '#/components/schemas/Message', description: 'A message that it forwards or links to, if the receiver may read it. Each has a notice of its own'}
+          linked: {$ref: '#/components/schemas/Message', description: 'Only for a watch with details: a message that it forwards or links to, if the receiver may read it. Each has a notice of its own'}
           quotes: {type: array, description: 'The message that it replies to, without its reactions', items: {$ref: '#/components/schemas/Message'}}
           room: {$ref: '#/components/schemas/Id'}
           type: {const: message_details}
@@ -1553,6 +1555,15 @@ components:
           before: {$ref: '#/components/schemas/Id'}
           room: {$ref: '#/components/schemas/Id'}
           type: {const: messages_expired}
+    server.names_changed:
+      name: names_changed
+      summary: 'Members or authors of a room may have changed: read those on screen again. It goes to sessions that watch the room with details, in place of user_updated or when a member is disabled, banned or restored'
+      payload:
+        type: object
+        required: [type, room]
+        properties:
+          room: {$ref: '#/components/schemas/Id'}
+          type: {const: names_changed}
     server.notification_settings_changed:
       name: notification_settings_changed
       summary: The user has changed their notification settings, on any device
@@ -1684,7 +1695,7 @@ components:
         properties:
           at: {$ref: '#/components/schemas/Time', description: 'The time on the node''s clock, for clients whose own clock is wrong'}
           catching_up: {type: boolean, description: 'The missed events must first be read from the log. Live events follow the first checkpoint without this field. Absent: the session is live at once'}
-          crowd: {type: boolean, description: Tells a watching session that the server has more than 250 accounts. A notice that everybody receives should then cause no request before the user's next action}
+          crowd: {type: boolean, description: Tells a watching session that the server has more than 250 accounts. A notice that everybody receives should then cause requests only after a random delay}
           cursor: {$ref: '#/components/schemas/Cursor', description: 'Where the session starts. It may lie before the cursor that the client sent, if this node has not seen all of that yet: remember it'}
           features: {type: array, description: 'Names the optional features that this node has: "calls", or else "meetings"', items: {type: string}}
           heartbeat: {$ref: '#/components/schemas/Heartbeat'}
@@ -1849,7 +1860,7 @@ components:
           user: {$ref: '#/components/schemas/Id'}
     server.user_updated:
       name: user_updated
-      summary: A user has a new name, avatar or role. It goes to rooms of up to 250 members, and to sessions that watch a larger one. It is not replayed
+      summary: A user has a new name, avatar or role. It goes to rooms of up to 250 members, and to sessions that watch a larger one or the user with details. It is not replayed
       payload:
         type: object
         required: [type, id, username, display_name, role, bot]
@@ -2470,6 +2481,7 @@ components:
       type: object
       description: What a client has on screen, by id. What the user may not see is ignored
       properties:
+        details: {type: boolean, description: 'Adds linked messages and new names in large rooms, and the new names of users'}
         members: {type: array, description: 'Rooms, for the presence and profiles of their members; above 250 members, for the number online', items: {type: string}, maxItems: 8}
         rooms: {type: array, description: 'For their typing, and their totals each second', items: {type: string}, maxItems: 8}
         slow_counts: {type: boolean, description: 'A node with 1,000 sessions or more then sends the number online every ten seconds at most'}

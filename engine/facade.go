@@ -3395,7 +3395,7 @@ type Reader = core.Reader
 //		// Watching confirms the watch of hello. Absent: the session receives every notice at once.
 //		Watching bool `json:"watching,omitempty"`
 //		// Crowd tells a watching session that the server has more than 250 accounts. A notice that everybody
-//		// receives should then cause no request before the user's next action.
+//		// receives should then cause requests only after a random delay.
 //		Crowd bool `json:"crowd,omitempty"`
 //		// Features names the optional features that this node has: "calls", or else "meetings".
 //		Features []string `json:"features,omitempty"`
@@ -4490,7 +4490,7 @@ type UserBanned = core.UserBanned
 type UserCreated = core.UserCreated
 
 // UserNotice says that a user has a new name, avatar or role. It goes to rooms of up to 250 members, and to
-// sessions that watch a larger one. It is not replayed.
+// sessions that watch a larger one or the user with details. It is not replayed.
 //
 //	type UserNotice struct {
 //		Type string `json:"type"` // user_updated

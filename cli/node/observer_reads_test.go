@@ -129,7 +129,7 @@ const (
 	// Sessions are judged by all that they receive. Check that a step causes a new frame, and whether a blocked user can.
 	framesOfSessions = `ack activity_changed block_changed checkpoint community_changed delta emoji_changed error interaction member_joined member_left message
 		message_data message_deleted message_edited messages_expired pong presence reaction read ready reset room_created
-		message_details reaction_count room_deleted room_updated signal thread_changed thread_updated typing user_updated`
+		message_details names_changed reaction_count room_deleted room_updated signal thread_changed thread_updated typing user_updated`
 )
 
 // The reference documents are generated from the server's tables, and other tests fail if they are stale.

@@ -35,8 +35,14 @@ func addCrowd(t *testing.T, n *node, room string) {
 	}
 }
 
+type detailedWatch struct {
+	client.Watch
+	Details bool `json:"details"`
+}
+
 // watchOf returns what a user watches. The second reader has no room on screen, so their folds wait.
-func (h *observedHistory) watchOf(u *observedUser) (w client.Watch) {
+func (h *observedHistory) watchOf(u *observedUser) (w detailedWatch) {
+	w.Details = true
 	if s := h.stranger; s != nil {
 		w.Members, w.Users = []string{s.room.id}, []string{s.id}
 	}

@@ -14,6 +14,7 @@ type watchList struct {
 	Users   []string `json:"users,omitempty" schema:"maxItems=200"` // for their presence and profiles
 
 	SlowCounts bool `json:"slow_counts,omitempty"` // a node with 1,000 sessions or more then sends the number online every ten seconds at most
+	Details    bool `json:"details,omitempty"`     // adds linked messages and new names in large rooms, and the new names of users
 }
 
 func (w *watchList) parse() (*core.Watch, error) {
@@ -29,7 +30,7 @@ func (w *watchList) parse() (*core.Watch, error) {
 	}
 	watch, err := core.NewWatch(ids[0], ids[1], ids[2])
 	if err == nil {
-		watch.SlowCounts = w.SlowCounts
+		watch.SlowCounts, watch.Details = w.SlowCounts, w.Details
 	}
 	return watch, err
 }

@@ -1,6 +1,7 @@
 package realtime
 
 import (
+	"errors"
 	"fmt"
 	"slices"
 	"testing"
@@ -9,6 +10,7 @@ import (
 	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/engine/api"
 	"github.com/klatch-chat/klatch/engine/client"
+	"github.com/klatch-chat/klatch/internal/core"
 )
 
 // watching speaks the frames of a watching session in a large room, and returns the connections.
@@ -23,7 +25,7 @@ func watching(t *testing.T, f client.Format) []*raw {
 	a.hello(members[0], "")
 	b.send(fields{"type": "hello", "token": members[1].token, "watch": fields{}})
 	want(t, b.next("ready"), fields{"watching": true, "crowd": true})
-	want(t, b.call(1, fields{"type": "watch", "watch": fields{"rooms": []any{hall}}}), fields{"type": "ack"})
+	want(t, b.call(1, fields{"type": "watch", "watch": fields{"rooms": []any{hall}, "details": true}}), fields{"type": "ack"})
 	id := a.call(1, fields{"type": "post", "room": hall, "body": "Tea?\n- green\n- black", "data": fields{"klatch": fields{"poll": "single"}}})["id"]
 	a.call(2, fields{"type": "react", "id": id, "emoji": "👍"})
 	want(t, b.next("reaction_count"), fields{"room": hall, "id": id, "emoji": "👍", "count": int64(1)})
@@ -33,6 +35,14 @@ func watching(t *testing.T, f client.Format) []*raw {
 	want(t, b.next("message_details")["quotes"].([]any)[0].(fields), fields{"id": id})
 	want(t, b.call(2, fields{"type": "subscribe", "archived": []any{hall}}), fields{"type": "ack"})
 	want(t, b.call(3, fields{"type": "cancel", "paths": []any{"/me"}}), fields{"type": "ack"})
+	_, err := (*core.Engine)(n.engine).Write(t.Context(), func(batch *core.Batch) (err error) {
+		for _, m := range members[2:30] {
+			err = errors.Join(err, batch.Append(&engine.Event{Kind: engine.KindUserUpdated, User: m.ID, Payload: &engine.UserUpdated{DisplayName: new("New")}}))
+		}
+		return err
+	})
+	noError(t, err)
+	want(t, b.next("names_changed"), fields{"room": hall})
 	return []*raw{a, b}
 }
 

@@ -133,6 +133,7 @@ func (c *company) replaceRoom() {
 	}
 	for _, p := range c.pages {
 		p.watch = watches[p.view]
+		p.watch.Details = true
 		noError(c.t, core.SetWatch(p.session, p.watch))
 	}
 }

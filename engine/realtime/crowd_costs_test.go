@@ -129,7 +129,7 @@ func (c *company) meet() {
 
 	everybody("closes the page", "presence", func(p *crowdPage) { p.session.Close() })
 	everybody("opens the page", "presence", func(p *crowdPage) { c.open(p, "") })
-	everybody("changes their name", "user_updated", sends("PATCH", "/me", `{"display_name":"New"}`))
+	everybody("changes their name", "names_changed", sends("PATCH", "/me", `{"display_name":"New"}`))
 	everybody("types", "typing", func(p *crowdPage) { noError(c.t, p.session.Typing(c.room)) })
 
 	leaver := c.register("leaver") // the permission table has only the refusal

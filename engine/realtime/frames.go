@@ -76,6 +76,7 @@ var serverFrames = []serverFrame{
 	{name: "reaction", class: core.Folded, payload: engine.ReactionNotice{}},
 	{name: "reaction_count", class: core.Folded, watching: true, payload: core.ReactionTotal{}},
 	{name: "message_details", class: core.Passing, watching: true, payload: core.DetailsNotice{}},
+	{name: "names_changed", class: core.Passing, watching: true, payload: core.NamesNotice{}},
 	{name: "room_created", class: core.Prompt, payload: engine.RoomNotice{}, summary: "A room was created with the user in it"},
 	{name: "room_updated", class: core.Prompt, payload: engine.RoomNotice{},
 		summary: "A room has a new name, topic, data, privacy or rules, or was archived or opened again. In rooms of more than 250 members also a new number of members, once a second"},

@@ -71,6 +71,8 @@ func (r *jsonReader) watch(w *watchList) bool {
 			return r.strings(&w.Users)
 		case "slow_counts":
 			return r.flag(&w.SlowCounts)
+		case "details":
+			return r.flag(&w.Details)
 		}
 		return false
 	})

@@ -22,6 +22,7 @@ type delivery struct {
 	whole      bool             // all that its entry tells has been sent with it
 	optional   bool             // a read marker that sessions of other users may opt out of
 	noGuests   bool             // it names a user whom guests may not know
+	onlyGuests bool             // it replaces such a one
 	bulk       bool             // a crowd receives it
 	frames     [maxWires][]byte // encoded on first need, then shared
 }
@@ -211,7 +212,7 @@ func (h *hub) audienceLocked(d *delivery) []*Session {
 }
 
 func (h *hub) sendLocked(s *Session, d *delivery) {
-	if s.limited && !s.identity.scope.admits(d) || s.guest && (d.noGuests || s.hiddenFromGuest(d)) {
+	if s.limited && !s.identity.scope.admits(d) || s.guest && (d.noGuests || s.hiddenFromGuest(d)) || d.onlyGuests && !s.guest {
 		return
 	}
 	if len(s.blocks) > 0 {

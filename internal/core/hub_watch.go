@@ -24,6 +24,21 @@ type Watch struct {
 	Users   []ID // in order
 
 	SlowCounts bool // see slowCountRuns
+	Details    bool // adds linked messages (notice_details.go) and new names (presence_names.go)
+}
+
+func (w *Watch) detailedRooms() []ID {
+	if !w.Details {
+		return nil
+	}
+	return w.Rooms
+}
+
+func (w *Watch) detailedLists() []ID {
+	if !w.Details {
+		return nil
+	}
+	return w.Members
 }
 
 // NewWatch checks the bounds, and takes over the lists.

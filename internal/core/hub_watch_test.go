@@ -9,11 +9,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/klatch-chat/klatch/engine"
 	"github.com/klatch-chat/klatch/internal/core"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/features"
-	"github.com/klatch-chat/klatch/internal/features/accounts"
 )
 
 // hall is a node with a room that is just large, whose timers the test runs.
@@ -370,48 +368,4 @@ func (h *hall) addGuest(who *core.Identity) *core.Identity {
 		return err
 	}))
 	return who
-}
-
-func TestAForwardBringsItsOriginalToThoseWhoMayReadIt(t *testing.T) {
-	t.Parallel()
-	h := openHall(t)
-	ann, watch := h.people[0], &core.Watch{Rooms: []core.ID{h.room}}
-	private, _, err := h.CreateRoom(bg, ann, engine.NewRoom{Name: "board", Private: true})
-	h.Succeeds(nil, err)
-	secret, news := h.AddPost(ann, private.ID, "the secret"), h.AddPost(ann, h.AddRoom("news", ann), "the news")
-	insider, member, guest := h.view(ann, "", watch), h.view(h.people[1], "", watch), h.view(h.addGuest(h.people[2]), "", watch)
-	const link = " https://chat.example/#/room/%s/%s"
-	h.AddPost(ann, h.room, fmt.Sprintf(link+link+link, secret.Room, secret.ID, news.Room, news.ID, news.Room, secret.ID))
-	insider.expect("ready message_details message_details message", "the secret", "the news")
-	member.expect("ready message_details message", "the news")
-	guest.expect("ready message")
-}
-
-func TestALargeRoomReceivesFewNamesAtATime(t *testing.T) {
-	t.Parallel()
-	h := openHall(t)
-	h.arrive("further-", 0, 1)
-	watch := &core.Watch{Rooms: []core.ID{h.room}}
-	open, guest := h.view(h.people[0], "", watch), h.view(h.addGuest(h.people[1]), "", watch)
-	hidden, released := h.view(h.people[2], "", &core.Watch{}), h.view(h.people[2], "", nil)
-	expectNames := func(want ...int) {
-		t.Helper()
-		h.core.TellPresence()
-		h.core.SendFolds(core.FoldSlots)
-		for i, v := range []*viewer{open, guest, hidden, released} {
-			v.session.Checkpoint()
-			if got := strings.Count(fmt.Sprint(v.take()), "user_updated"); got != want[i] {
-				t.Errorf("session %d has %d names, want %d", i, got, want[i])
-			}
-		}
-	}
-	for _, who := range h.people[10:25] {
-		h.Succeeds(h.core.Write(bg, func(b *core.Batch) error {
-			return b.Append(&core.Event{Kind: core.KindUserUpdated, User: who.User, Payload: &core.UserUpdated{DisplayName: new("New")}})
-		}))
-	}
-	expectNames(10, 10, 0, 0)
-	expectNames(0, 0, 0, 0)
-	h.Succeeds(accounts.DeleteAccount(bg, h.core, h.AddAdmin("root"), h.people[10].User))
-	expectNames(1, 0, 0, 0)
 }

@@ -9,7 +9,7 @@ type DetailsNotice struct {
 	Room   ID        `json:"room"`
 	ID     ID        `json:"id"`
 	Quotes []Message `json:"quotes,omitempty"` // the message that it replies to, without its reactions
-	Linked *Message  `json:"linked,omitempty"` // a message that it forwards or links to, if the receiver may read it. Each has a notice of its own
+	Linked *Message  `json:"linked,omitempty"` // only for a watch with details: a message that it forwards or links to, if the receiver may read it. Each has a notice of its own
 	Users  []User    `json:"users,omitempty"`  // the author of that, and up to 20 mentioned members
 
 	public bool // all but guests may read Linked
@@ -86,11 +86,12 @@ func (e *Engine) quotation(ref MessageRef, mentions []ID) (quoted *Message, _ []
 	return quoted, users, err
 }
 
-// sendDetailsLocked sends details to the sessions that watch their room, and may read them.
+// sendDetailsLocked sends details to the sessions that watch their room, and may read them. Blocks change
+// nothing: a blocker receives messages too (hub_blocks.go), and these have no reactions.
 func (h *hub) sendDetailsLocked(audience []*Session, n *DetailsNotice, bulk bool) {
 	d := &delivery{room: n.Room, notice: n, bulk: bulk}
 	for _, s := range audience {
-		if s.watch != nil && slices.Contains(s.watch.Rooms, n.Room) && (n.Linked == nil || n.public && !s.guest || h.inLocked(s, n.Linked.Room)) {
+		if s.watch != nil && slices.Contains(s.watch.Rooms, n.Room) && (n.Linked == nil || s.watch.Details && (n.public && !s.guest || h.inLocked(s, n.Linked.Room))) {
 			h.sendLocked(s, d)
 		}
 	}

@@ -73,6 +73,7 @@ func (e *Engine) entry(c committed) *entry {
 	case *AccountSet:
 		err = e.entryOfAccount(en, c.User)
 	case *UserBanned:
+		e.presence.standingChanged(c.User)
 		if ban, ok := e.bans.OfUser(c.User); ok {
 			en.revoke = &revocation{user: c.User, all: ban.refusal("this account").Message}
 		}
@@ -125,6 +126,8 @@ func (e *Engine) entryOfAccount(en *entry, user ID) error {
 	}
 	if st.Deleted {
 		e.presence.renamed(user)
+	} else {
+		e.presence.standingChanged(user)
 	}
 	return err
 }

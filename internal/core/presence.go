@@ -23,6 +23,7 @@ type presence struct {
 	mu        sync.Mutex // never held with hub.mu
 	dirty     map[ID]struct{}
 	names     map[ID]struct{} // users whose name changed
+	standings []ID            // users who were disabled, banned or restored
 	sizes     map[ID]struct{} // large rooms whose number of members changed
 	entrances []entrance
 	lastRooms map[ID][]ID              // of users whose last session ended, until that is sent
@@ -33,7 +34,7 @@ type presence struct {
 	// Owned by the goroutine.
 	announced     map[ID]Status // what the sessions on this node were sent
 	onlineCounter onlineCounter
-	crowdNames    []ID // users whose new names wait for tellCrowdNames
+	crowds        map[ID]struct{} // the large rooms with sessions, and some that were
 
 	stop    chan struct{}
 	stopped chan struct{}
@@ -43,8 +44,8 @@ func newPresence(e *Engine) *presence {
 	p := &presence{
 		engine: e, dirty: map[ID]struct{}{}, names: map[ID]struct{}{}, sizes: map[ID]struct{}{}, lastRooms: map[ID][]ID{},
 		typing: map[ID]map[ID]time.Time{}, remote: map[Origin]map[ID]Status{}, said: map[ID]Status{},
-		announced: map[ID]Status{},
-		stop:      make(chan struct{}), stopped: make(chan struct{}),
+		announced: map[ID]Status{}, crowds: map[ID]struct{}{},
+		stop: make(chan struct{}), stopped: make(chan struct{}),
 	}
 	p.onlineCounter = onlineCounter{presence: p, queued: map[ID]struct{}{}, slow: map[ID]*PresenceNotice{}}
 	go p.run()
@@ -107,10 +108,8 @@ func (p *presence) tell() {
 	dirty, names, last := p.dirty, p.names, p.lastRooms
 	p.dirty, p.names, p.lastRooms = map[ID]struct{}{}, map[ID]struct{}{}, map[ID][]ID{}
 	p.mu.Unlock()
-	for user := range names {
-		p.tellName(user)
-	}
-	p.tellCrowdNames()
+	p.tellNames(names)
+	p.tellStandings()
 	var changes []change
 	var own []Presence
 	for user := range dirty {
@@ -341,6 +340,9 @@ func (h *hub) tellOnce(rooms []ID, user ID, notice any) {
 		if s.watch != nil {
 			h.onceLocked(d, s)
 		}
+	}
+	if _, isName := notice.(*UserNotice); isName {
+		h.tellNameWatchersLocked(user, d)
 	}
 }
 

@@ -33,6 +33,7 @@ type onlineCounter struct {
 }
 
 func (c *onlineCounter) add(room ID) {
+	c.presence.crowds[room] = struct{}{}
 	if _, ok := c.queued[room]; !ok {
 		c.queued[room] = struct{}{}
 		c.queue = append(c.queue, room)

@@ -36,6 +36,9 @@ func (p *presence) tellSizes() {
 	p.mu.Unlock()
 	e := p.engine
 	e.hub.keepOccupied(rooms)
+	for id := range rooms {
+		p.crowds[id] = struct{}{}
+	}
 	if len(rooms) == 0 {
 		return
 	}

@@ -3063,7 +3063,7 @@ export interface ServerMessageDetails {
   type: "message_details";
   room: string;
   id: string;
-  /** A message that it forwards or links to, if the receiver may read it. Each has a notice of its own */
+  /** Only for a watch with details: a message that it forwards or links to, if the receiver may read it. Each has a notice of its own */
   linked?: Message;
   /** The message that it replies to, without its reactions */
   quotes?: Message[];
@@ -3090,6 +3090,12 @@ export interface ServerMessagesExpired {
   type: "messages_expired";
   room: string;
   before: string;
+}
+
+/** Members or authors of a room may have changed: read those on screen again. It goes to sessions that watch the room with details, in place of user_updated or when a member is disabled, banned or restored */
+export interface ServerNamesChanged {
+  type: "names_changed";
+  room: string;
 }
 
 /** The user has changed their notification settings, on any device */
@@ -3202,7 +3208,7 @@ export interface ServerReady {
   at?: string;
   /** The missed events must first be read from the log. Live events follow the first checkpoint without this field. Absent: the session is live at once */
   catching_up?: boolean;
-  /** Tells a watching session that the server has more than 250 accounts. A notice that everybody receives should then cause no request before the user's next action */
+  /** Tells a watching session that the server has more than 250 accounts. A notice that everybody receives should then cause requests only after a random delay */
   crowd?: boolean;
   /** Names the optional features that this node has: "calls", or else "meetings" */
   features?: string[];
@@ -3356,7 +3362,7 @@ export interface ServerTyping {
   user?: string;
 }
 
-/** A user has a new name, avatar or role. It goes to rooms of up to 250 members, and to sessions that watch a larger one. It is not replayed */
+/** A user has a new name, avatar or role. It goes to rooms of up to 250 members, and to sessions that watch a larger one or the user with details. It is not replayed */
 export interface ServerUserUpdated {
   type: "user_updated";
   id: string;
@@ -3559,6 +3565,8 @@ export interface ValidInvite {
 
 /** What a client has on screen, by id. What the user may not see is ignored */
 export interface WatchList {
+  /** Adds linked messages and new names in large rooms, and the new names of users */
+  details?: boolean;
   /** Rooms, for the presence and profiles of their members; above 250 members, for the number online */
   members?: string[];
   /** For their typing, and their totals each second */
@@ -3664,6 +3672,7 @@ export type ServerFrame =
   | ServerMessageDetails
   | ServerMessageEdited
   | ServerMessagesExpired
+  | ServerNamesChanged
   | ServerNotificationSettingsChanged
   | ServerPauseChanged
   | ServerPinChanged
