@@ -149,13 +149,14 @@ func TestRequestsOfOpenings(t *testing.T) {
 		w.recordRequests()
 		w.Run(chromedp.Navigate(n.url() + "/" + hash))
 		w.reads("reports-badge", "1")
+		w.Until("subscribe to alerts, which later starts need not repeat", `paths().includes("/me/alerts") && localStorage["klatch.alerts"]`)
 		return w
 	}
-	open(ada, "#/room/"+long.ID).hasSent("for an administrator", "hello", "get", "get", "activity", "watch")
-	open(ada, "").hasSent("without a link", "http", "hello", "get", "activity")
+	open(ada, "#/room/"+long.ID).hasSent("for an administrator", "http", "hello", "get", "get", "activity", "watch")
+	open(ada, "").hasSent("without a link", "http", "http", "hello", "get", "activity")
 	w := open(bob, "#/room/"+room)
 	w.settled("spam")
-	w.hasSent("for a moderator", "hello", "get", "get", "activity", "watch")
+	w.hasSent("for a moderator", "http", "hello", "get", "get", "activity", "watch")
 
 	w.Run(chromedp.Navigate("about:blank"), chromedp.Navigate(n.url()))
 	w.reads("reports-badge", "1")
@@ -166,8 +167,6 @@ func TestRequestsOfOpenings(t *testing.T) {
 	w.reads("reports-badge", "1")
 	w.Sees("spam")
 	w.hasSent("after a day", "http", "hello", "get", "activity", "watch")
-	w.Type("x")
-	w.Until("subscribe to alerts at the first action", `paths().includes("/me/alerts")`)
 }
 
 // TestMeteredLink has the page decode compressed responses, and use those that the server only confirms.

@@ -147,13 +147,13 @@ func TestTraffic(t *testing.T) {
 
 	for range 2 {
 		other.call("POST", "/rooms/"+hall+"/messages", map[string]any{"body": "a late reply", "reply_to": ownRoot, "thread_only": true}, nil)
+		w.sentAsSimulated(company.Notified)
 	}
 	w.Until("count the replies", `document.querySelector("[href$='%s'] [data-testid=badge]")?.textContent === "2"`, hall)
-	w.sentAsSimulated()
 
 	w.openActivity()
 	w.Until("name the thread", `document.querySelector("[data-testid=activity-entry]").textContent.includes("an old idea")`)
-	w.sentAsSimulated(company.Activity, company.Root, company.Notified) // in a large room that waits for an action
+	w.sentAsSimulated(company.Activity, company.Root)
 	w.Until("list its own reply", `document.querySelectorAll("[data-testid=activity-text]")[1].textContent === "y"`)
 
 	held := map[string]bool{}

@@ -1,48 +1,86 @@
 // Keeps the names in the open room current. No replay has new names, and a large room sends them only while it is
-// watched. So the names in messages from before that are read again. A small room's members bring theirs along.
+// watched. So the names in messages from before that are read again. A small room's members bring theirs along, and its
+// other authors are watched.
 
 import type { PersonList } from "@klatch/client";
 import { largeRoom, type ClientCore } from "@klatch/client/core";
-import { batch, computed, effect, untracked, type ReadonlySignal } from "@preact/signals";
+import { batch, computed, effect, signal, untracked, type ReadonlySignal } from "@preact/signals";
+import { isAppMode, isGuest } from "./rights.ts";
 import { isDeleted } from "./user-names.ts";
 
 const pageSize = 100;
 const maxMentioned = 20; // more are a group
+const recheckEvery = 60_000; // a small room tells guests and the users of an app nothing about its former members
+
+/** By user: their newest message; "" if others only name them. */
+type Named = Map<string, string>;
 
 export function followAuthors(core: ClientCore, open: ReadonlySignal<string>): void {
-  const { store } = core;
+  const { store, events } = core;
   const { people } = store;
   const watched = computed(() => (store.connection.value === "online" && store.watching && !store.hidden.value && store.rooms.get(open.value)?.role ? open.value : ""));
   const large = computed(() => (store.rooms.get(watched.value)?.members ?? 0) > largeRoom);
+  const doubts = signal(0);
+  const outsiders = signal(""); // of a small room
+  const doubt = (ids: Iterable<string> = people.confirmed): void => {
+    for (const id of ids) people.confirmed.delete(id);
+    doubts.value++;
+  };
+  events.on("names_changed", (n) => n.room === watched.peek() && store.gate.run(doubt));
+  // A deleted account leaves its rooms before they could hear of its new name.
+  events.on("member_left", (n) => n.room === watched.peek() && doubt([n.user]));
   effect(() => {
     const room = watched.value;
+    void large.value; // names may have been on their way
     return () => void (room && people.confirmed.clear());
+  });
+  const restricted = computed(() => isGuest() || isAppMode());
+  effect(() => {
+    if (!outsiders.value) return undefined;
+    const users = outsiders.value.split(",");
+    if (!restricted.value) return core.screen.watch({ users });
+    const timer = setInterval(doubt, recheckEvery, users);
+    return () => clearInterval(timer);
   });
   effect(() => {
     const room = watched.value;
     const members = room && (large.value ? [] : people.members.get(room));
-    if (!members) return;
-    void store.discarded.value;
-    const named = new Set<string>();
-    store.eachTimeline(room, (t) => {
-      for (const row of t.rows.value) {
-        const { user, system, reply_to: parent = "", mentions = [], thread } = row.shown.peek().message;
-        if (!system) named.add(user);
-        for (const id of [store.quotes.peek(parent)?.user ?? "", ...mentions.slice(0, maxMentioned), ...(thread?.participants.slice(0, 3) ?? [])]) named.add(id);
-      }
-    });
+    if (!members) return void (outsiders.value = "");
+    void [store.discarded.value, doubts.value];
+    const named = namedIn(core, room);
     for (const m of members) named.delete(m.id);
-    const ids = [...named].filter((id) => id !== store.myId && !people.confirmed.has(id) && people.users.has(id) && !isDeleted(people.users.peek(id)!));
+    const known = [...named.keys()].filter((id) => id !== store.myId && people.users.has(id) && !isDeleted(people.users.peek(id)!));
+    outsiders.value = large.value ? "" : known.sort().join();
+    const ids = known.filter((id) => !people.confirmed.has(id));
     for (const id of ids) people.confirmed.add(id);
-    while (ids.length > 0) untracked(() => void load(core, room, ids.splice(0, pageSize)));
+    while (ids.length > 0) untracked(() => void load(core, room, ids.splice(0, pageSize), named));
   });
 }
 
-function load({ api, closed, store: { people } }: ClientCore, room: string, ids: string[]): Promise<void> {
+function namedIn({ store }: ClientCore, room: string): Named {
+  const named: Named = new Map();
+  store.eachTimeline(room, (t) => {
+    for (const row of t.rows.value) {
+      const { id, user, system, reply_to: parent = "", mentions = [], thread } = row.shown.peek().message;
+      if (!system) named.set(user, id);
+      for (const other of [store.quotes.peek(parent)?.user ?? "", ...mentions.slice(0, maxMentioned), ...(thread?.participants.slice(0, 3) ?? [])]) named.set(other, named.get(other) ?? "");
+    }
+  });
+  return named;
+}
+
+function load({ api, closed, store: { people } }: ClientCore, room: string, ids: string[], named: Named): Promise<void> {
   const request = async (): Promise<void> => {
     const users = (await api.request<PersonList>("GET", `/people?ids=${ids.join()}`)).items.map((p) => p.user);
     // Guests and the users of an app see former members only beside their messages.
-    if (users.length < ids.length) users.push(...((await api.messages(room, { collapsed: true })).users ?? []));
+    const covered = new Set(users.map((u) => u.id));
+    for (const id of ids) {
+      const around = named.get(id);
+      if (!around || covered.has(id)) continue;
+      const page = await api.messages(room, { around });
+      users.push(...(page.users ?? []));
+      for (const m of page.items) covered.add(m.user);
+    }
     if (!closed.aborted) batch(() => people.received(users));
   };
   return people.keepUpdates(request).catch(() => ids.forEach((id) => people.confirmed.delete(id))); // the next message or connection asks again

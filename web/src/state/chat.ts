@@ -39,8 +39,6 @@ export class Chat extends BaseChat {
   firstPage: Promise<unknown> | undefined;
   /** Resolves when the first frame is painted. The background waits for that. */
   painted: Promise<unknown> = Promise.resolve();
-  /** Whether the session began in this page. */
-  isNew = false;
   private cache: OfflineCache | null = null;
   private ending: Promise<boolean> | null = null;
   private starting: Promise<void> | null = null;
@@ -110,7 +108,6 @@ export class Chat extends BaseChat {
   /** The new cookie replaces the old one, so a sign-out that the server refused, as for a ban, must not be repeated. */
   enterAnew(user: User): void {
     oweLogout(false);
-    this.isNew = true;
     this.enter(user);
   }
 

@@ -9,7 +9,7 @@ import { SortedMembers } from "./sorted-members.ts";
 
 const maxWatched = 8;
 const linger = 60_000;
-const lifetime = 600_000; // no event says that an account was disabled
+const lifetime = 600_000; // an older server does not say that an account was disabled
 
 export class MemberLists implements Part {
   /** By room: the list of the latest one, if that is large. */
@@ -79,6 +79,7 @@ export class MemberLists implements Part {
 
   apply(n: Notice): void {
     if (n.type === "reset") this.resets.value++;
+    if (n.type === "names_changed" && this.watched.has(n.room)) void this.core.members.load(n.room);
   }
 
   clear(): void {

@@ -4,6 +4,7 @@ import { hasCode, ServerError, type Rights } from "@klatch/client";
 import { largeRoom, type ClientCore } from "@klatch/client/core";
 import { computed, effect, signal, untracked, type ReadonlySignal } from "@preact/signals";
 import { remember } from "../offline/local-storage.ts";
+import { rarely } from "./missed.ts";
 import { knownRights, type KnownRights } from "./rights.ts";
 
 const retryDelay = 3000;
@@ -25,12 +26,17 @@ export function followRights({ store, api, events }: ClientCore, open: ReadonlyS
   events.on("room_removed", ({ id }) => set(id));
   let size = 0; // of the open room, before an event
   effect(() => void (size = store.rooms.get(open.value)?.members ?? 0));
-  const update = (): void => void updates.value++;
+  let late: ReturnType<typeof setTimeout> | undefined;
+  const update = (): void => {
+    clearTimeout(late);
+    late = undefined;
+    updates.value++;
+  };
   events.on("room_updated", ({ id, members }) => {
     current.delete(id);
     if (id !== open.peek()) return;
-    // A large room reports its size up to once a second, which hardly ever coincides with a new rule.
-    if (members > largeRoom && members !== size) store.gate.defer(update);
+    // A large room reports its size up to once a second. That hides a new rule only if the size changes just before and after it.
+    if (Math.min(members, size) > largeRoom && members !== size) late ??= setTimeout(update, rarely());
     else update();
   });
 

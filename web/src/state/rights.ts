@@ -30,6 +30,7 @@ export function restoreRights(of: ChatStore): void {
 export function forgetRights(): void {
   knownRights.value = {};
   remember("rights", null);
+  remember("alerts", null);
 }
 
 export function can(room: string, right: Right): boolean {

@@ -16,7 +16,7 @@ export class RoomActions {
     private readonly report: (message: string) => void,
   ) {
     const { store } = core;
-    effect(() => core.screen.watch({ rooms: [this.open.value] }));
+    effect(() => core.screen.watch({ rooms: [this.open.value], details: true }));
     const previewed = computed(() => (store.rooms.get(this.open.value)?.role === "" ? this.open.value : ""));
     effect(() => {
       const room = previewed.value;

@@ -76,7 +76,7 @@ export class SortedMembers {
     const items = this.items.peek();
     if (/^(presence|profile_changed)/.test(n.type)) this.since?.push(n);
     if (n.type === "user_updated") this.items.value = items.flatMap((m) => (m.id !== n.id ? m : isDeleted(n) ? [] : { ...m, avatar: "", ...n }));
-    if (n.type === "user_updated" || (n.type === "room_updated" && n.id === this.room)) this.outdate();
+    if (n.type === "user_updated" || n.type === "names_changed" || (n.type === "room_updated" && n.id === this.room)) this.outdate();
     if (n.type !== "presence" || n.room !== this.room) return;
     const present = items.filter((m) => m.status !== "offline").length;
     const expected = present < items.length && !this.search ? present : this.online;

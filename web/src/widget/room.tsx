@@ -58,8 +58,9 @@ function OpenRoom({ room: r, back }: { room: Room; back: RoomProps["back"] }) {
     return new MessageListController(chat, id, { unread, isPresented: () => true, partner: () => partnerOf(id) });
   }, []);
   const online = store.connection.value === "online";
-  useEffect(() => void (online && (!store.watching || r.members <= largeRoom) && chat.members.need(id)), [online]);
-  useLayoutEffect(() => client.watch({ rooms: [id] }), []);
+  const small = r.members <= largeRoom;
+  useEffect(() => void (online && (!store.watching || small) && chat.members.need(id)), [online, small]);
+  useLayoutEffect(() => client.watch({ rooms: [id], details: true }), []);
   useLayoutEffect(() => background.value?.watchRoom(id), [background.value]);
   useLayoutEffect(() => followDrops(pane.current!), []);
   const goTo = (message: string): void => void controller.goTo(message).then((found) => found || chat.report(words.goneMessage));

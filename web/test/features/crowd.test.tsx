@@ -87,6 +87,7 @@ const examples: Examples = {
   message_details: [{ room: hall, id: fresh, quotes: [post(unloaded, { user: "UNKNOWN" })] }],
   message_edited: [...ofEach, { room: hall, id: unloaded, stream: "finished" as const }].map((m) => ({ ...m, user: bob.id, body: "@cy @room https://new.example", mentions: ["CY"], everyone: true, edited_at: at })),
   messages_expired: [{ room: other, before: poll }, { room: hall, before: link }, { room: hall, before: fresh }],
+  names_changed: [{ room: hall }],
   pin_changed: [{ room: hall, id: unloaded, pinned: true, by: "UNKNOWN" }, { room: hall, id: mention, pinned: false }],
   poll_results: [{ room: hall, id: poll, version: "other", closed: true, voters: 3, votes: [1, 2] }],
   presence: [{ room: hall, online: 4000 }, { user: bob.id, status: "offline" }],
@@ -223,6 +224,27 @@ test("forwards, emoji, names, previews without an image and the room's size need
   for (const text of ["the original", "Robert", "Brewing", "new.png"]) expect(page.innerHTML).toContain(text);
   await wait(2 * period);
   expect(sent()).toEqual([]);
+});
+
+test("names that the server has not sent are read at the next turn", async () => {
+  const { server, page } = await open("thread");
+  const before = responses["people"];
+  responses["people"] = { items: [{ user: { ...bob, display_name: "Robert" } }] };
+  server.emit({ type: "names_changed", room: hall });
+  await wait(period);
+  await settle();
+  responses["people"] = before;
+  expect(page.textContent).toContain("Robert");
+});
+
+test("what no event reports is read within ten minutes", async () => {
+  const { server, sent } = await open("thread");
+  server.emit({ ...rooms[0]!, type: "room_updated", members: 5001 });
+  for (let i = 0; i < 60; i++) {
+    server.emit({ type: "checkpoint", cursor: "c2" });
+    await wait(10_000);
+  }
+  expect(sent()).toMatchObject([{ paths: [expect.stringContaining(`around=${mention}`)] }, { paths: [`/rooms/${hall}/rights`] }]);
 });
 
 test("a preview's image arrives without an action", async () => {

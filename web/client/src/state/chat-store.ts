@@ -268,6 +268,8 @@ export class ChatStore {
         return this.rooms.messagesExpired(n.room, n.before);
       case "thread_updated":
         return this.update(n.room, (t) => t.threadUpdated(n.id, n.thread));
+      case "block_changed": // the counts of reactions leave out blocked users
+        return void (this.watching && this.outdateHistory());
       case "message_details":
         return this.addDetails(n);
       case "reaction":
@@ -311,10 +313,14 @@ export class ChatStore {
 
   private reset(): void {
     this.live.value = true;
+    this.quotes.clear();
+    this.outdateHistory();
+  }
+
+  private outdateHistory(): void {
     this.cache?.reset();
     this.cachedRooms.clear();
     for (const t of [...this.timelines.values(), ...this.threads.values()]) t.reset();
-    this.quotes.clear();
   }
 
   private message({ type: _type, author, ...m }: ServerMessage): void {

@@ -16,7 +16,7 @@ const periodPerMember = 3; // ms
 const closedFor = 2000;
 const openFor = 1000; // after an action or a turn, whose loads may need a timer or a script first
 /** The server does not tell its size, so the user's largest room stands for it. */
-const serverSize = { least: 1000, withoutLargeRoom: 10_000 };
+const serverSize = { least: 800, withoutLargeRoom: 10_000 };
 const maxWaiting = 1000;
 const maxMentioned = 20; // more are a group
 
@@ -24,20 +24,20 @@ const maxMentioned = 20; // more are a group
 const personal = /^(activity|thread|seen|room_preferences|poll|link_preview)_changed/;
 const serverWide = /^(groups|emoji|categories|community|retention|profile|user)_/;
 /** Frequent events that show nothing new. They must not decide on the loads of the event before them. */
-const neutral = /^(read$|seen|activity|thread_changed|checkpoint|typing|presence|signal|delta|poll_results|profile)/;
+const neutral = /^(read$|seen|activity|thread_changed|checkpoint|typing|presence|signal|delta|poll_results|profile|user_)/;
 
 export class CrowdGate {
   /** Whether the server has more accounts than a small room has members. */
   largeServer = false;
   private enabled = false;
   private me = "";
-  private closedUntil = 0; // by performance.now, like the next two
+  private closedUntil = 0; // by performance.now, like the next three
   private openUntil = 0;
   private lastTurn = -Infinity;
+  private deadline = 0; // of the next turn. It counts from the event, so that a load's own delay does not add to it
   private period = 0; // of the latest crowd
   private turn: ReturnType<typeof setTimeout> | undefined;
   private readonly waiting = new Map<unknown, () => unknown>();
-  private readonly deferred = new Map<unknown, () => unknown>();
 
   constructor(
     private readonly membersOf: (room: string) => number,
@@ -64,23 +64,16 @@ export class CrowdGate {
   queue(load: () => unknown, key: unknown = load): void {
     if (this.waiting.set(key, load).size > maxWaiting) return this.open();
     if (this.closedUntil === Infinity) return; // until `ready`
+    const now = performance.now();
+    const left = Math.max(0, this.deadline - now);
     this.turn ??= setTimeout(() => {
       this.lastTurn = performance.now();
       this.open();
-    }, Math.max(Math.random() * this.period, this.lastTurn + this.period - performance.now()));
-  }
-
-  /** Runs work at the next action. It has no deadline, so nothing on screen may depend on it. */
-  defer(work: () => unknown, key: unknown = work): void {
-    if (this.deferred.set(key, work).size > maxWaiting) this.release();
+    }, Math.max(Math.random() * left, Math.min(left, this.lastTurn + this.period - now)));
   }
 
   /** The user has acted: runs all that waits. */
-  readonly release = (): void => {
-    for (const [key, work] of this.deferred) this.waiting.set(key, work);
-    this.deferred.clear();
-    this.open();
-  };
+  readonly release = (): void => this.open();
 
   /** Lets new loads pass, such as that of a tooltip. */
   readonly admit = (): void => {
@@ -116,18 +109,21 @@ export class CrowdGate {
       this.largeServer = Boolean(n.crowd);
       this.me = n.user.id;
     }
-    const [before, audience, now] = [this.closedUntil, this.audienceOf(n), performance.now()];
+    const [before, deadline, audience, now] = [this.closedUntil, this.deadline, this.audienceOf(n), performance.now()];
     const crowd = Math.max(audience, this.membersOf((n as { room?: string }).room ?? "")); // a personal event may follow from one to the room
-    if (crowd > largeRoom) this.period = Math.max(crowd * periodPerMember, now < before ? this.period : 0);
+    if (crowd > largeRoom) {
+      this.period = Math.max(crowd * periodPerMember, deadline - now);
+      this.deadline = now + this.period;
+    }
     this.closedUntil = audience > largeRoom && now >= this.openUntil ? now + closedFor : 0;
     apply();
+    if (neutral.test(n.type) && serverWide.test(n.type)) this.deadline = deadline;
     if (n.type === "ready") this.release();
     else if (!live || neutral.test(n.type) || (n.type === "reaction_count" && n.emoji[0] !== ":")) this.closedUntil = before;
   }
 
   clear(): void {
     this.waiting.clear();
-    this.deferred.clear();
     this.open();
   }
 }

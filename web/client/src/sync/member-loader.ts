@@ -39,7 +39,7 @@ export class MemberLoader {
 
   apply(n: Notice): void {
     if (/^(presence|member_|profile)/.test(n.type)) for (const since of this.during) since.push(n);
-    if (n.type === "reset" || (n.type === "ready" && !n.resumed)) this.current.clear();
+    if (n.type === "reset" || n.type === "ready") this.current.clear(); // no replay has new names
     if (n.type === "room_updated") this.current.delete(n.id);
   }
 

@@ -62,6 +62,7 @@ export class Screen {
       const ids = [...new Set(all.flatMap((w) => w[kind] ?? []))].filter((id) => kind === "users" || this.store.rooms.peek(id)?.role);
       if (ids.length > 0) watch[kind] = ids.slice(0, limit);
     }
+    if (watch.rooms && all.some((w) => w.details)) watch.details = true;
     this.sent = JSON.stringify(watch);
     return watch;
   }

@@ -2,14 +2,16 @@
 
 import type { ReportList } from "@klatch/client";
 import { signal } from "@preact/signals";
-import { useEffect, useRef } from "preact/hooks";
+import { useEffect } from "preact/hooks";
+import { remember, remembered } from "../../offline/local-storage.ts";
 import { api } from "../../state/api.ts";
 import type { Chat } from "../../state/chat.ts";
-import { isGuest, mayOnServer } from "../../state/rights.ts";
+import { isGuest, knownRights, mayOnServer } from "../../state/rights.ts";
 import { isAlert } from "../moderation/alert-data.ts";
 import { poll } from "./poll.ts";
 
 const interval = 30_000;
+const renewAfter = 86_400_000;
 
 const none = { user: "", items: [] as ReportList["items"], askedAt: 0 };
 
@@ -54,30 +56,21 @@ export function useOpenReports(chat: Chat, watch?: unknown): { count: number; id
   }, [polls, watch]);
   useEffect(() => (polls ? chat.client.on("message", (m) => void (isAlert(m) && loadReports(chat).catch(ignore))) : undefined), [polls]);
   const rooms = chat.store.rooms.joined.value.filter((r) => !r.direct && r.role !== "member").map((r) => r.id);
-  const online = chat.store.connection.value === "online";
-  const roles = [chat.store.me.value?.role, rooms].join();
-  const firstRoles = useRef(roles);
-  useEffect(() => {
-    const run = (): void => void (polls && online && subscribe(chat, rooms).catch(ignore));
-    // The server keeps a subscription, so a start's renewal can wait for the user's first action.
-    if (!chat.isNew && roles === firstRoles.current) chat.store.gate.defer(run, subscribed);
-    else run();
-  }, [online, mayOnServer("administer"), rooms.join()]);
+  const ready = chat.store.connection.value === "online" && "" in knownRights.value;
+  useEffect(() => void (polls && ready && subscribe(chat, rooms).catch(ignore)), [ready, mayOnServer("administer"), rooms.join()]);
   const { items } = knownReports(chat);
   return { count: items.length, ids: items.map((r) => r.message.id + r.reports.length).join() };
 }
 
-const subscribed = new Set<string>(); // by user and room
-
-/** Asks for alerts of the reports in some rooms. An administrator gets those of all rooms. */
-async function subscribe(chat: Chat, rooms: string[]): Promise<void> {
+/** Asks for alerts of the reports in some rooms. An administrator gets those of all rooms. The server keeps them, so a browser asks once a day. */
+async function subscribe(chat: Chat, moderated: string[]): Promise<void> {
   const user = chat.store.myId;
-  const missing = (mayOnServer("administer") ? [""] : rooms).filter((room) => !subscribed.has(user + room));
-  while (missing.length > 0) {
-    const some = missing.splice(0, 100);
-    await api.request("PUT", "/me/alerts", { rooms: some.filter(Boolean) });
-    for (const room of some) subscribed.add(user + room);
-  }
+  const rooms = mayOnServer("administer") ? [""] : [...moderated].sort();
+  const wanted = [user, rooms].join();
+  const [known, at] = remembered("alerts")?.split(" ") ?? [];
+  if (known === wanted && Date.now() - Number(at) < renewAfter) return;
+  while (rooms.length > 0) await api.request("PUT", "/me/alerts", { rooms: rooms.splice(0, 100).filter(Boolean) });
+  if (user === chat.store.myId) remember("alerts", `${wanted} ${Date.now()}`);
 }
 
 const ignore = (): void => undefined;

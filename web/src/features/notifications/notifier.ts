@@ -87,7 +87,7 @@ export class Notifier {
     if (!isWatched() || !isOpen(m)) chime();
     if (isWatched()) {
       showOffer(); // in the open room, the message is never unread
-      return store.gate.isForCrowd({ ...m, type: "message" }) ? store.gate.defer(this.sayActive) : this.sayActive();
+      return store.gate.isForCrowd({ ...m, type: "message" }) ? store.gate.queue(this.sayActive) : this.sayActive();
     }
     await chat.lookup.user(m.user); // of a room that was not opened yet, its people are not known
     const r = store.rooms.peek(m.room);

@@ -37,7 +37,7 @@ function follow(chat: Chat): ReadonlySignal<Section[]> {
     return stable(() => [...rooms.value].sort((a, b) => order(key(a), key(b))), (a, b) => a.id === b.id);
   };
   const named = sorted(false, roomName, byName);
-  const direct = sorted(true, (r) => r.last?.id ?? "", (a, b) => (a < b ? 1 : -1));
+  const direct = sorted(true, (r) => r.last?.id ?? ` ${r.id}`, (a, b) => (a < b ? 1 : -1)); // empty ones last, in the same order on every page
   return stable(
     () => arrange(chat, [...named.value, ...direct.value]),
     (a, b) => a.id === b.id && a.name === b.name && a.collapsed === b.collapsed && isSame(a.shown, b.shown) && isSame(a.all, b.all),
