@@ -1,10 +1,12 @@
 package web_test
 
 import (
-	"encoding/base64"
 	"flag"
 	"fmt"
 	"math/rand/v2"
+	"net/http"
+	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -13,179 +15,290 @@ import (
 	"github.com/klatch-chat/klatch/web/browsertest"
 )
 
-var untouchedSeed = flag.Uint64("untouched.seed", 1, "the seed of TestUntouchedPage")
+var (
+	untouchedSeed = flag.Uint64("untouched.seed", 1, "the seed of TestUntouchedPage")
+	untouchedWall = flag.Bool("untouched.wall", false, "check the deadline of untouched pages by the wall clock, on an idle machine")
+	untouchedEach = flag.Bool("untouched.each", false, "compare after each operation, so that no other one's reads can hide a fault")
+)
 
-// screenText describes the room's header, its last messages, the first members and the list of rooms. It
-// leaves out the line above unread messages, and so which rows repeat their author.
-const screenText = `(() => {
-	const all = (s, from = document) => [...from.querySelectorAll(s)];
+const untouchedDeadline = 5000 // ms
+
+// screenScript describes the screen, and measures when that last changed.
+//
+// The description leaves out the line above unread messages, and so which rows repeat their author.
+//
+// The stopwatch counts ticks. A late tick counts as a punctual one, and none counts while the page awaits a
+// response. So it measures the delays that are scheduled, and a busy machine makes it slower, not faster.
+// Random delays are near their longest.
+const screenScript = `{
+	const root = () => document.querySelector("klatch-chat")?.shadowRoot ?? document;
+	const all = (s, from = root()) => [...from.querySelectorAll(s)];
+	const images = (e) => all("img", e).map((i) => i.src.slice(0, 200).replace(/[?&](exp|sig)\w*=.*/, ""));
 	const describe = (e) => {
-		const copy = e.cloneNode(true);
+		const copy = inert.importNode(e, true);
 		all("time, .hidden, .fresh, .day, .meta, .gutter, .message > .avatar", copy).forEach((part) => part.remove());
-		return [copy.textContent, ...all("img", e).map((i) => i.src), ...all("[aria-pressed]", e).map((b) => b.ariaPressed)].join(" ");
+		return [copy.textContent, ...images(copy), ...all("[aria-pressed]", copy).map((b) => b.ariaPressed), e.dataset.stream].join(" ");
 	};
-	const authors = new Set(all("[data-testid=message]").slice(-24).map((row) => row.querySelector(".meta .name")?.textContent ?? ""));
-	return [...authors].sort() + [...all(".room > header, [data-testid=room-link], [data-testid=members] h2"), ...all("[data-testid=message]").slice(-24),
-		...all("[data-testid=members] li").slice(0, 12)].map(describe).join("\n");
-})()`
+	const inert = document.implementation.createHTMLDocument();
+	const describeScreen = () => [
+		...new Set(all(".message.head").map((m) => [m.querySelector(".meta strong")?.textContent, ...images(m.firstChild)].join(" ")).sort()),
+		...all("[data-testid=sidebar], .room > header, .room > .top, [data-testid=thread] header, [data-testid=members] h2").map(describe),
+		...all("[data-testid=message], [data-testid=activity-entry]").map(describe),
+		...all("[data-testid=members] li").slice(0, 20).map(describe),
+		"composers: " + all("textarea:enabled").length,
+	];
 
-// scene is a room in which others act while bob only looks.
-type scene struct {
-	t               *testing.T
-	node            *node
-	random          *rand.Rand
-	ada, bob        *caller
-	viewer          *caller // bob, at the address that can be cut off
-	admin           *window
-	room, elsewhere string
-	count           int
-}
-
-func (s *scene) name(prefix string) string {
-	s.count++
-	return fmt.Sprint(prefix, s.count)
-}
-
-func (s *scene) path(message string) string { return "/rooms/" + s.room + "/messages/" + message }
-
-func (s *scene) post(fields map[string]any) string {
-	var m message
-	s.ada.call("POST", "/rooms/"+s.room+"/messages", fields, &m)
-	return m.ID
-}
-
-func (s *scene) newAuthor() (_ *caller, username string) {
-	username = s.name("author")
-	c := s.node.register(s.t, username, s.name("Author "))
-	c.call("POST", "/rooms/"+s.room+"/join", nil, nil)
-	say(c, s.room, "hello")
-	return c, username
-}
-
-// changes puts subjects on the screen, and returns the operations that change them, in a random order.
-func (s *scene) changes() []func() {
-	type fields = map[string]any
-	later := func(c *caller, method, path string, body any) func() {
-		return func() { c.call(method, path, body, nil) }
-	}
-	forward := func(id string) { say(s.ada, s.room, "@room\n"+s.viewer.base+"/#/room/"+s.elsewhere+"/"+id) }
-	renamed, _ := s.newAuthor()
-	leaver, _ := s.newAuthor()
-	_, deleted := s.newAuthor()
-	busy, promoted := s.newAuthor()
-	emoji, original := s.name("blob"), say(s.ada, s.elsewhere, s.name("original "))
-	forward(original)
-	text, doomed := say(s.ada, s.room, "look :"+emoji+":"), say(s.ada, s.room, "a mistake")
-	poll := s.path(s.post(fields{"body": "Lunch?\n- soup\n- salad", "data": fields{"klatch": fields{"poll": "multiple"}}})) + "/poll"
-	s.bob.call("PUT", poll+"/vote", fields{"options": []int{0, 1}}, nil)
-	all := []func(){
-		later(renamed, "PATCH", "/me", fields{"display_name": s.name("Abe ")}),
-		later(leaver, "POST", "/rooms/"+s.room+"/leave", nil),
-		later(s.ada, "DELETE", "/admin/users/"+deleted, nil),
-		later(s.ada, "PUT", "/rooms/"+s.room+"/members/"+promoted, fields{"role": "moderator"}),
-		later(s.ada, "PATCH", "/me/profile", fields{"status": s.name("status ")}),
-		later(s.ada, "PATCH", "/rooms/"+s.room, fields{"topic": s.name("topic ")}),
-		later(s.ada, "PATCH", "/rooms/"+s.elsewhere, fields{"name": s.name("tea")}),
-		later(s.ada, "PATCH", "/rooms/"+s.elsewhere+"/messages/"+original, fields{"body": s.name("corrected ")}),
-		later(s.ada, "PATCH", s.path(text), fields{"body": "see :" + emoji + ": @" + promoted}),
-		later(s.ada, "DELETE", s.path(doomed), nil),
-		later(s.ada, "PUT", s.path(text)+"/pin", nil),
-		later(busy, "PUT", s.path(text)+"/reactions/👍", nil),
-		later(s.bob, "PUT", s.path(text)+"/reactions/🎉", nil),
-		later(s.ada, "PUT", poll, fields{"options": []string{"soup", "salad", "pie"}}),
-		later(busy, "PUT", poll+"/vote", fields{"options": []int{1}}),
-		later(s.ada, "POST", s.path(askPoll(s.ada, s.room))+"/poll/close", nil),
-		func() { s.post(fields{"body": "a reply", "reply_to": text, "thread_only": s.random.IntN(2) == 0}) },
-		func() { forward(say(s.ada, s.elsewhere, s.name("news "))) },
-		func() {
-			s.admin.Until("add an emoji", `fetch("/api/v1/admin/emoji/%s", { method: "PUT", headers: { "Content-Type": "image/png" },
-				body: Uint8Array.from(atob(%q), (c) => c.charCodeAt(0)) }).then((r) => r.ok)`, emoji, base64.StdEncoding.EncodeToString(picture(s.t, 32, 32)))
-		},
-	}
-	s.random.Shuffle(len(all), func(i, j int) { all[i], all[j] = all[j], all[i] })
-	return all
-}
-
-// awaitNames returns when the server has sent the new names, which it collects for a second.
-func (s *scene) awaitNames() {
-	name := s.name("Ada ")
-	s.ada.call("PATCH", "/me", map[string]string{"display_name": name}, nil)
-	s.admin.reads("sidebar", name)
-}
-
-// compare waits until a window shows what a new profile does.
-func (s *scene) compare(w *window, when string) {
-	equal := s.t.Run(when, func(t *testing.T) {
-		begun := time.Now()
-		fresh := openWindow(t, "fresh", "about:blank")
-		fresh.Size(1280, 3000, "light")
-		fresh.Run(s.viewer.cookies(), chromedp.Navigate(s.viewer.base+"/#/room/"+s.room))
-		fresh.Until("list the members", `document.querySelector("[data-testid=members] li")`)
-		for {
-			fresh.Settle()
-			got, want := browsertest.Value[string](w.Window, screenText), browsertest.Value[string](fresh.Window, screenText)
-			if got == want {
-				t.Logf("equal after %v", time.Since(begun))
-				return
-			}
-			if time.Since(begun) > 20*time.Second { // for a busy machine; crowd.test.tsx checks the deadline with a fake clock
-				t.Fatalf("seed %d: the untouched page shows\n%s\n\nbut a fresh one\n%s", *untouchedSeed, got, want)
-			}
+	const awaited = new Set(), { random } = Math;
+	Math.random = () => 0.95 + random() / 20;
+	window.lastNames = [];
+	window.WebSocket = class extends WebSocket {
+		constructor(...args) {
+			super(...args);
+			window.socket = this;
+			this.addEventListener("close", () => awaited.clear());
+			this.addEventListener("message", (e) => {
+				const frame = JSON.parse(e.data);
+				awaited.delete(frame.ref);
+				if (frame.type === "user_updated") lastNames.push(frame.display_name);
+			});
 		}
-	})
-	if !equal {
-		s.t.FailNow()
+		send(text) {
+			if (window.cutOff) return this.close();
+			const { ref } = JSON.parse(text);
+			if (ref) awaited.add(ref);
+			super.send(text);
+		}
+	};
+	const tick = 200, observer = new MutationObserver(() => (dirty = true));
+	let begun = 0, waited = 0, dirty = true, screen = { lines: [] };
+	window.startStopwatch = () => void ([begun, waited, screen] = [performance.now(), 0, { lines: describeScreen() }]);
+	window.readScreen = () => {
+		observer.observe(root(), { subtree: true, childList: true, attributes: true, characterData: true });
+		const lines = dirty ? describeScreen() : screen.lines;
+		if (String(lines) !== String(screen.lines)) screen = { lines, waited, wall: Math.round(performance.now() - begun), last: lines.find((l) => !screen.lines.includes(l)) };
+		dirty = root() === document && !!document.querySelector("klatch-chat");
+		return { ...screen, now: waited, busy: awaited.size > 0 };
+	};
+	(function count() {
+		if (!readScreen().busy && all(".log, [data-testid=activity]").length > 0) waited += tick;
+		for (const a of document.getAnimations()) a.cancel(); // painting tall windows is costly
+		window.ticked?.(true);
+		setTimeout(count, tick);
+	})();
+}`
+
+// screen is what a page shows, and since when.
+type screen struct {
+	Lines  []string `json:"lines"`
+	Last   string   `json:"last"` // a line of the last change
+	Waited int      `json:"waited"`
+	Wall   int      `json:"wall"`
+	Now    int      `json:"now"` // by the stopwatch
+	Busy   bool     `json:"busy"`
+}
+
+func (w *window) screen() screen { return browsertest.Value[screen](w.Window, `readScreen()`) }
+
+// onlooker is a page that nobody touches.
+type onlooker struct {
+	*window
+	name, url, absence string
+}
+
+// openTall opens a new profile in which all rows of a test fit.
+func openTall(t *testing.T, name, url string, before ...chromedp.Action[chromedp.Void]) *window {
+	w := openWindow(t, name, "about:blank")
+	w.Size(1280, 4000, "light")
+	w.Run(append(before, browsertest.OnNewDocument(screenScript), chromedp.Navigate(url))...)
+	w.Until("show something", `readScreen().lines.length > 3`)
+	return w
+}
+
+func (o onlooker) leave() {
+	switch o.absence {
+	case "hidden":
+		o.Eval(fmt.Sprintf(setVisibility, "hidden"))
+	case "offline":
+		o.Eval(`window.cutOff = true; socket.close()`)
+	case "closed":
+		o.Run(chromedp.Navigate("about:blank"))
 	}
+}
+
+func (o onlooker) comeBack() {
+	o.Eval(`startStopwatch()`)
+	switch o.absence {
+	case "hidden":
+		o.Eval(fmt.Sprintf(setVisibility, "visible"))
+	case "offline":
+		o.Eval(`window.cutOff = false; dispatchEvent(new Event("online"))`)
+	case "closed":
+		o.Run(chromedp.Navigate(o.url))
+	}
+}
+
+// catchesUp waits until the page shows what a fresh one does, and checks how long that took.
+func (o onlooker) catchesUp(t *testing.T, fresh *window) {
+	for begun := time.Now(); ; fresh.Eval(`new Promise((done) => (window.ticked = done))`) {
+		got, want := o.screen(), fresh.screen()
+		if slices.Equal(got.Lines, want.Lines) && !want.Busy {
+			t.Logf("%s: current after %d ms, of which it waited %d", o.name, got.Wall, got.Waited)
+			if got.Waited > untouchedDeadline || *untouchedWall && got.Wall > untouchedDeadline {
+				t.Errorf("seed %d: %s is late with %q", *untouchedSeed, o.name, got.Last)
+			}
+			return
+		}
+		if got.Now > 2*untouchedDeadline && want.Now > untouchedDeadline && !want.Busy || time.Since(begun) > patience {
+			t.Errorf("seed %d: %s shows\n%s\nbut a fresh page\n%s", *untouchedSeed, o.name, linesBeyond(got, want), linesBeyond(want, got))
+			return
+		}
+	}
+}
+
+func linesBeyond(a, b screen) string {
+	own := slices.DeleteFunc(slices.Clone(a.Lines), func(line string) bool { return slices.Contains(b.Lines, line) })
+	return fmt.Sprintf("%s\n(%d lines in all)", strings.Join(own, "\n"), len(a.Lines))
 }
 
 func TestUntouchedPage(t *testing.T) {
 	t.Parallel()
 	for _, members := range []int{20, 260} {
 		t.Run(fmt.Sprint(members), func(t *testing.T) {
-			n := newNode(t)
-			n.flags = []string{"--auth-jwt-secret", another}
-			n.start(t)
-			s := &scene{t: t, node: n, random: rand.New(rand.NewPCG(*untouchedSeed, 0)), ada: n.setUp(t)}
-			s.admin, s.bob = s.ada.open("ada", "/#/activity"), n.register(t, "bob", "Bob Kahn")
-			s.ada.call("DELETE", "/rooms/general", nil, nil) // it would bring the names
-			var tea struct{ ID string }
-			s.ada.call("POST", "/rooms", map[string]string{"name": "tea"}, &tea)
-			s.bob.call("POST", "/rooms/"+tea.ID+"/join", nil, nil)
-			s.room, s.elsewhere = openCafe(s.ada, s.bob), tea.ID
-			check(t, atOnce(members, func(i int) error { return n.enter(fmt.Sprint("user", i), "coffee") }))
-
-			door, w := newBalancer([]*node{n}).door(t), openWindow(t, "bob", "about:blank")
-			open := func() { w.Run(chromedp.Navigate(door.url() + "/#/room/" + s.room)) }
-			w.Size(1280, 3000, "light")
-			s.viewer = login(t, door.url(), "bob", password)
-			w.Run(s.viewer.cookies())
-			open()
-			for _, absence := range []struct {
-				name       string
-				begin, end func()
-			}{
-				{"present", func() {}, func() {}},
-				{"hidden", func() { w.Eval(fmt.Sprintf(setVisibility, "hidden")) }, func() { w.Eval(fmt.Sprintf(setVisibility, "visible")) }},
-				{"offline", door.cut, door.open},
-				{"closed", func() { w.Run(chromedp.Navigate("about:blank")) }, open},
+			s := newScene(t, members)
+			stories := s.script()
+			clear(s.played)
+			room := "/#/room/" + s.room
+			thread := room + "/thread/" + s.root
+			var pages []onlooker
+			for _, p := range [][3]string{
+				{"room", room, "present"}, {"room", room, "hidden"}, {"room", room, "closed"},
+				{"thread", thread, "present"}, {"thread", thread, "offline"}, {"activity", "/#/activity", "present"},
 			} {
-				changes, last := s.changes(), s.name("ready ")
-				say(s.ada, s.room, last)
-				w.settled(last)
-				absence.begin()
-				for _, change := range changes {
-					change()
+				name, url := p[0]+", "+p[2], s.node.url()+p[1]
+				if !*untouchedEach || p[2] == "present" {
+					pages = append(pages, onlooker{openTall(t, name, url, s.bob.cookies()), name, url, p[2]})
 				}
-				s.awaitNames()
-				absence.end()
-				s.compare(w, absence.name)
 			}
+			random := rand.New(rand.NewPCG(*untouchedSeed, 0))
+			for round := range len(story{}) {
+				var steps []step
+				for _, i := range random.Perm(len(stories)) {
+					if next := stories[i][round]; next.operation != "" {
+						steps = append(steps, next)
+					}
+				}
+				if !*untouchedEach {
+					s.playTo(pages, fmt.Sprint("round ", round), steps...)
+					continue
+				}
+				for _, next := range steps {
+					s.playTo(pages, next.operation, next)
+				}
+			}
+			s.checkCoverage()
 
+			w := pages[0]
 			w.Focus(`document.querySelector("[data-testid=members] input")`)
 			w.Run(chromedp.KeyEvent(fmt.Sprint(members-1, " USER")))
 			w.Until("find a member", `[...document.querySelectorAll("[data-testid=members] li strong")].map((e) => e.textContent).join() === "user%d"`, members-1)
 			w.Size(1280, 800, "light")
 			w.review("member-search")
+		})
+	}
+}
+
+// playTo plays steps during the pages' absences, and then compares each page with a fresh one.
+func (s *scene) playTo(pages []onlooker, name string, steps ...step) {
+	for _, p := range pages {
+		p.leave()
+	}
+	for _, next := range steps {
+		s.play(next)
+	}
+	for _, p := range pages {
+		if p.absence == "present" {
+			p.comeBack()
+		}
+	}
+	if !*untouchedEach {
+		s.awaitNames(pages[0].window)
+	}
+	for _, p := range pages {
+		if p.absence != "present" {
+			p.comeBack()
+		}
+	}
+	s.t.Run(name, func(t *testing.T) {
+		fresh := map[string]*window{}
+		for _, p := range pages {
+			if fresh[p.url] == nil {
+				fresh[p.url] = openTall(t, "fresh", p.url, s.bob.cookies())
+			}
+			p.catchesUp(t, fresh[p.url])
+		}
+	})
+}
+
+// awaitNames returns when the server has sent the new names, which it collects for a second. A page that
+// returned earlier would not have missed them.
+func (s *scene) awaitNames(w *window) {
+	name := s.name("Zoe ")
+	s.zoe.call("PATCH", "/me", jsonBody{"display_name": name}, nil)
+	w.Until("hear of a name", `window.lastNames.includes(%q)`, name)
+}
+
+func TestUntouchedWidget(t *testing.T) {
+	t.Parallel()
+	for _, members := range []int{20, 260} {
+		t.Run(fmt.Sprint(members), func(t *testing.T) {
+			h := startWidgetHost(t, `<link rel="stylesheet" href="/tall.css">`+bikeChat)
+			h.mux.HandleFunc("/tall.css", func(w http.ResponseWriter, _ *http.Request) {
+				w.Header().Set("Content-Type", "text/css")
+				fmt.Fprint(w, "#a { height: 3000px }")
+			})
+			const messages = "/rooms/key:bike/messages"
+			for i := range members {
+				h.call(fmt.Sprint("user", i), "GET", "/me", nil, nil)
+			}
+			admin := newCaller(t, h.klatch)
+			_, invite, _ := strings.Cut(h.node.setupLink(t), "#invite=")
+			admin.call("POST", "/register", jsonBody{"username": "ada", "password": password, "invite": invite}, nil)
+			posts := make([]struct{ ID, User string }, 15)
+			for i := range posts {
+				h.call(fmt.Sprint("user", i), "POST", messages, jsonBody{"body": fmt.Sprint("offer ", i)}, &posts[i])
+			}
+			var pages []onlooker
+			for _, absence := range []string{"present", "hidden", "offline"} {
+				pages = append(pages, onlooker{openTall(t, absence, h.url), absence, h.url, absence})
+			}
+			round := func(want string, play func()) {
+				for _, p := range pages {
+					p.leave()
+				}
+				play()
+				pages[0].comeBack()
+				widget{pages[0].window, "a"}.shows(want)
+				for _, p := range pages[1:] {
+					p.comeBack()
+				}
+				t.Run(want, func(t *testing.T) {
+					fresh := openTall(t, "fresh", h.url)
+					for _, p := range pages {
+						p.catchesUp(t, fresh)
+					}
+				})
+			}
+			round("Renamed 11", func() {
+				h.call("sam", "PUT", messages+"/"+posts[0].ID+"/reactions/👍", nil, nil)
+				h.call("sam", "POST", messages, jsonBody{"body": "ask @user19", "reply_to": posts[1].ID}, nil)
+				h.call("user12", "PATCH", messages+"/"+posts[12].ID, jsonBody{"body": "a better offer"}, nil)
+				h.call("user13", "DELETE", messages+"/"+posts[13].ID, nil, nil)
+				admin.call("PATCH", "/admin/rooms/key:bike", jsonBody{"topic": "for sale"}, nil)
+				for i, m := range posts[:12] { // more than a large room receives at once
+					admin.call("PATCH", "/admin/users/"+m.User, jsonBody{"display_name": fmt.Sprint("Renamed ", i)}, nil)
+				}
+			})
+			round("Deleted", func() { admin.call("DELETE", "/admin/users/"+posts[14].User, nil, nil) })
 		})
 	}
 }
