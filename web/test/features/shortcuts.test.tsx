@@ -18,6 +18,7 @@ test("Ctrl+F and / open the search; in it both are the browser's, and in a text 
   expect(press(composer, { key: "/" })).toBe(false);
   expect(press(root, { key: "f" })).toBe(false);
   expect(press(composer, { key: "f", ctrlKey: true })).toBe(true);
+  await vi.dynamicImportSettled();
   await vi.waitFor(() => expect(search()).not.toBeNull());
   expect(press(search()!, { key: "f", ctrlKey: true })).toBe(false);
   expect(press(search()!, { key: "/" })).toBe(false);
