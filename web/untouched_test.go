@@ -50,6 +50,7 @@ const screenScript = `{
 
 	const awaited = new Set(), { random } = Math;
 	Math.random = () => 0.95 + random() / 20;
+	document.hasFocus = () => false; // or it would mark messages as read, at a moment that its frames decide
 	window.lastNames = [];
 	window.WebSocket = class extends WebSocket {
 		constructor(...args) {
