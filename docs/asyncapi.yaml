@@ -170,6 +170,7 @@ channels:
       server.delta: {$ref: '#/components/messages/server.delta'}
       server.emoji_changed: {$ref: '#/components/messages/server.emoji_changed'}
       server.error: {$ref: '#/components/messages/server.error'}
+      server.first_room: {$ref: '#/components/messages/server.first_room'}
       server.groups_changed: {$ref: '#/components/messages/server.groups_changed'}
       server.interaction: {$ref: '#/components/messages/server.interaction'}
       server.later_changed: {$ref: '#/components/messages/server.later_changed'}
@@ -646,6 +647,7 @@ operations:
     channel: {$ref: '#/channels/session'}
     messages:
       - {$ref: '#/channels/session/messages/server.ready'}
+      - {$ref: '#/channels/session/messages/server.first_room'}
       - {$ref: '#/channels/session/messages/server.error'}
       - {$ref: '#/channels/session/messages/server.message'}
       - {$ref: '#/channels/session/messages/server.message_edited'}
@@ -909,6 +911,8 @@ components:
         properties:
           archived: {type: array, description: 'Has the ids of archived rooms that the client wants. With it in hello, even if it is empty, the session lacks all others, except those that were archived after its cursor', items: {type: string}, maxItems: 200}
           cursor: {$ref: '#/components/schemas/Cursor'}
+          first_room: {type: string, description: 'The id of the room on screen, for the frame first_room. Any other text is ignored'}
+          max_replay: {type: integer, description: 'About how many bytes of missed events the client wants. Past that, or if the cursor cannot be served, the session starts as if hello had no cursor: ready is not resumed, and no reset follows', minimum: 1, maximum: 1048576}
           ref: {$ref: '#/components/schemas/Ref'}
           token: {type: string, description: Overrides the header and the cookie}
           type: {const: hello}
@@ -1382,6 +1386,20 @@ components:
           ref: {$ref: '#/components/schemas/Ref'}
           retry_after_ms: {type: integer, minimum: 1}
           type: {const: error}
+    server.first_room:
+      name: first_room
+      summary: Precedes a ready of more than 100 rooms, if hello names one of them as first_room
+      payload:
+        type: object
+        required: [type, user, room, resumed, prev]
+        properties:
+          items: {type: array, description: 'The newest messages, without thread_only replies and those of blocked users', items: {$ref: '#/components/schemas/Message'}}
+          prev: {description: Null unless there are older ones, anyOf: [{$ref: '#/components/schemas/Id'}, {type: "null"}]}
+          resumed: {type: boolean, description: 'In place of items, the room''s missed messages and their changes follow, and again after ready'}
+          room: {$ref: '#/components/schemas/Room'}
+          type: {const: first_room}
+          user: {$ref: '#/components/schemas/User'}
+          users: {type: array, description: Their authors, items: {$ref: '#/components/schemas/User'}}
     server.groups_changed:
       name: groups_changed
       summary: A group of people was created, changed or deleted. Not sent for sign-ons, or for people beyond the first 100
@@ -1698,6 +1716,7 @@ components:
           crowd: {type: boolean, description: Tells a watching session that the server has more than 250 accounts. A notice that everybody receives should then cause requests only after a random delay}
           cursor: {$ref: '#/components/schemas/Cursor', description: 'Where the session starts. It may lie before the cursor that the client sent, if this node has not seen all of that yet: remember it'}
           features: {type: array, description: 'Names the optional features that this node has: "calls", or else "meetings"', items: {type: string}}
+          has_archived: {type: boolean, description: Tells a client whose hello had archived that the user may have such rooms. GET /inbox lists them}
           heartbeat: {$ref: '#/components/schemas/Heartbeat'}
           max_message: {type: integer, description: The most bytes of UTF-8 that the body of a message may have, minimum: 1}
           node: {type: string, description: The node that serves the session}

@@ -3399,6 +3399,8 @@ type Reader = core.Reader
 //		Crowd bool `json:"crowd,omitempty"`
 //		// Features names the optional features that this node has: "calls", or else "meetings".
 //		Features []string `json:"features,omitempty"`
+//		// HasArchived tells a client whose hello had archived that the user may have such rooms. GET /inbox lists them.
+//		HasArchived bool `json:"has_archived,omitempty"`
 //	}
 type Ready = core.Ready
 

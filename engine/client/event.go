@@ -58,6 +58,8 @@ type Ready struct {
 	Crowd    bool `json:"crowd"`    // with Watching: the server has more than 250 accounts
 
 	Features []string `json:"features"` // the optional ones that the node has, such as "calls"
+
+	HasArchived bool `json:"has_archived"` // only for a session that leaves out archived rooms: the user may have some
 }
 
 // Heartbeat says how long the server may be silent.

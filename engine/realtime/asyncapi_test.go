@@ -168,7 +168,7 @@ func resolves(doc fields, ref string) bool {
 func TestAsyncAPILive(t *testing.T) {
 	t.Parallel()
 	for _, format := range []client.Format{client.JSON, client.CBOR} {
-		seen := checkFrames(t, slices.Concat(contract(t, format), watching(t, format), interacting(t, format))...)
+		seen := checkFrames(t, slices.Concat(contract(t, format), watching(t, format), interacting(t, format), returning(t, format))...)
 		for _, f := range clientFrames {
 			if !seen["client."+f.name] {
 				t.Errorf("the client sent no %s", f.name)

@@ -21,7 +21,7 @@ type clientFrame struct {
 }
 
 var clientFrames = []clientFrame{
-	{typeHello, feature.AnyToken, (*connection).helloAgain, "token? cursor? watch? archived?", engine.Ready{}, "Opens the session; the first frame, sent once"},
+	{typeHello, feature.AnyToken, (*connection).helloAgain, "token? cursor? watch? archived? max_replay? first_room?", engine.Ready{}, "Opens the session; the first frame, sent once"},
 	{typePost, feature.RoomWrite, (*connection).post, "room body nonce? reply_to? data? attachments? stream? writer? thread_only?", postAck{}, "Posts a message. Acknowledged when it is stored and sent to all"},
 	{typeEdit, feature.RoomWrite, (*connection).edit, "id body? data?", ackFrame{}, "Replaces the body or the data of one of the user's messages"},
 	{typeAppend, feature.RoomWrite, (*connection).append, "id text offset? writer?", appendAck{}, "Adds text to a message that was posted with stream. It is not stored yet"},
@@ -63,6 +63,7 @@ type serverFrame struct {
 
 var serverFrames = []serverFrame{
 	{name: "ready", class: core.Prompt, payload: engine.Ready{}},
+	{name: "first_room", class: core.Prompt, payload: core.FirstRoom{}},
 	{name: typeError, class: core.Prompt, payload: errorFrame{}},
 	{name: typePong, class: core.Prompt, payload: pongFrame{}},
 	{name: "message", class: core.Prompt, payload: engine.MessageNotice{}},

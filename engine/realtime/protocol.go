@@ -142,6 +142,10 @@ type frame struct {
 	// Archived has the ids of archived rooms that the client wants. With it in hello, even if it is empty, the session
 	// lacks all others, except those that were archived after its cursor.
 	Archived []string `json:"archived,omitempty" schema:"maxItems=200"`
+	// MaxReplay is about how many bytes of missed events the client wants. Past that, or if the cursor cannot be
+	// served, the session starts as if hello had no cursor: ready is not resumed, and no reset follows.
+	MaxReplay *int   `json:"max_replay,omitempty" schema:"minimum=1,maximum=1048576"`
+	FirstRoom string `json:"first_room"` // the id of the room on screen, for the frame first_room. Any other text is ignored
 
 	Room string  `json:"room" schema:"RoomOrName"`
 	ID   string  `json:"id" schema:"Id"`

@@ -1,6 +1,7 @@
 package realtime
 
 import (
+	"cmp"
 	"net/http"
 	"time"
 
@@ -73,7 +74,7 @@ func (c *webSocket) begin(f *frame, err error) {
 	c.begun = true
 	c.checked = c.handler.config.Now()
 	if err == nil {
-		err = c.selectArchived(f.Archived)
+		err = cmp.Or(c.selectArchived(f.Archived), f.checkMaxReplay())
 	}
 	if err == nil && f.Watch != nil {
 		c.sessionOpening.Load().watch, err = f.Watch.parse()

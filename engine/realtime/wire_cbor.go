@@ -108,6 +108,11 @@ type messageNotice struct {
 	Author *engine.User `json:"author,omitempty"`
 }
 
+type cborFirstRoom struct {
+	core.FirstRoom
+	Items []message `json:"items,omitempty"`
+}
+
 type cborDetails struct {
 	core.DetailsNotice
 	Quotes []message `json:"quotes,omitempty"`
@@ -152,6 +157,12 @@ func cborShape(notice any) any {
 			details.Quotes = append(details.Quotes, cborMessage(m))
 		}
 		return details
+	case *core.FirstRoom:
+		first := &cborFirstRoom{FirstRoom: *n}
+		for _, m := range n.Items {
+			first.Items = append(first.Items, cborMessage(m))
+		}
+		return first
 	case *featureAck:
 		return n.plainResult()
 	case *getAck:

@@ -57,6 +57,9 @@ type resumption struct {
 	resumed bool     // at a client's cursor
 	made    uint64   // number in the log index from which on rooms may have been made that the session does not know
 
+	maxReplay int // see session_screen.go
+	firstRoom ID
+
 	witnessed uint64 // the last event of this node that a witness of the replay has named
 
 	compared bool

@@ -24,6 +24,8 @@ type Session struct {
 	watches    bool // likewise
 	start      []ID // rooms to enter when attached; owned by Connect
 
+	hasArchived bool // for Ready
+
 	// Guarded by hub.mu.
 	blocks    BlockSet    // owned by Connect until the session is attached
 	watch     *Watch      // nil unless the client has opted in; owned like blocks
@@ -60,6 +62,9 @@ func (e *Engine) Connect(ctx context.Context, who *Identity, conn Conn, wire Wir
 	s.status.Store(Online)
 	from, resumed, reason := e.resumePoint(ctx, cursor)
 	r := &resumption{from: from, resumed: resumed, named: map[ID]bool{}}
+	if c, ok := conn.(screenConn); ok {
+		r.maxReplay, r.firstRoom = c.Screen()
+	}
 	if err := e.awaitTurn(ctx, r, false); err != nil {
 		return nil, err
 	}
@@ -72,18 +77,23 @@ func (e *Engine) Connect(ctx context.Context, who *Identity, conn Conn, wire Wir
 	}
 	r.made = e.recent.next()
 	ready, err := e.ready(ctx, s, r)
+	if err == nil {
+		err = e.sendFirstRoom(s, r, ready)
+	}
 	if err != nil {
 		return nil, err
 	}
 	if err := e.listing.run(ctx, len(ready.Rooms) > RoomsPage, func() { conn.Send(wire.Encode(ready)) }); err != nil {
 		return nil, err
 	}
-	if resumed && ready.Cursor != cursor { // for clients that remember those of checkpoints alone
+	if r.resumed && ready.Cursor != cursor { // for clients that remember those of checkpoints alone
 		conn.Send(wire.Encode(&Checkpoint{Type: "checkpoint", Cursor: ready.Cursor}))
 	}
 	if reason != "" {
 		e.resets.Add(1)
-		conn.Send(wire.Encode(&Reset{Type: "reset", Reason: reason}))
+		if r.maxReplay == 0 { // or the client acts on Ready, and would load everything twice
+			conn.Send(wire.Encode(&Reset{Type: "reset", Reason: reason}))
+		}
 	}
 	sizes := sizesOf(ready.Rooms)
 	if err := e.catchUp(ctx, s, r); err != nil {
@@ -100,7 +110,7 @@ func (e *Engine) Connect(ctx context.Context, who *Identity, conn Conn, wire Wir
 	if s.guest != e.IsGuest(who.User) {
 		conn.Close(CloseLeaving, roleChanged)
 	}
-	if resumed {
+	if r.resumed {
 		e.resumed.Add(1)
 	}
 	e.presence.changed(who.User)
@@ -119,6 +129,10 @@ func closeRefused(conn Conn, err error) {
 
 // ready loads the user's rooms. They are at least as new as from, which was taken before.
 func (e *Engine) ready(ctx context.Context, s *Session, r *resumption) (*Ready, error) {
+	now := r.from
+	if r.resumed && r.maxReplay > 0 {
+		now = e.hub.current()
+	}
 	rooms, err := e.readyRooms(ctx, s, r.from, func() { e.endTurn(r) })
 	if err != nil {
 		return nil, err
@@ -132,6 +146,9 @@ func (e *Engine) ready(ctx context.Context, s *Session, r *resumption) (*Ready, 
 	for i := range rooms {
 		s.start[i] = rooms[i].ID
 	}
+	if err := e.boundReplay(s, r, now); err != nil {
+		return nil, err
+	}
 	var features []string
 	if offered := Slot[Offered](e).Load(); offered != nil {
 		features = *offered
@@ -141,7 +158,7 @@ func (e *Engine) ready(ctx context.Context, s *Session, r *resumption) (*Ready, 
 		Cursor: r.from.Cursor(), Resumed: r.resumed, CatchingUp: e.catchingUp(s, r),
 		Heartbeat:  HeartbeatNotice{e.cfg.HeartbeatInterval.Milliseconds(), e.cfg.HeartbeatTimeout.Milliseconds()},
 		MaxMessage: e.cfg.MaxMessage, At: Time(e.cfg.Now().UnixMilli()),
-		Watching: s.watch != nil, Crowd: s.watch != nil && e.hasCrowd(), Features: features,
+		Watching: s.watch != nil, Crowd: s.watch != nil && e.hasCrowd(), Features: features, HasArchived: s.hasArchived,
 	}, nil
 }
 

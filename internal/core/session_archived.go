@@ -22,7 +22,8 @@ type selectiveConn interface {
 }
 
 // eachPageOfSelected is eachPageOfRooms for a session that starts at from, and wants only some archived rooms.
-func (e *Engine) eachPageOfSelected(ctx context.Context, user ID, named []ID, from Position, waits func(), f func([]RoomView, bool) error) error {
+func (e *Engine) eachPageOfSelected(ctx context.Context, s *Session, named []ID, from Position, waits func(), f func([]RoomView, bool) error) error {
+	user := s.identity.User
 	list, err := e.membershipsIn(named, user)
 	if err != nil {
 		return err
@@ -34,7 +35,7 @@ func (e *Engine) eachPageOfSelected(ctx context.Context, user ID, named []ID, fr
 		return nil
 	}
 	// In this order, a room that is archived meanwhile is in one of the lists. One that is opened has an event.
-	if err := FirstError(e.EachOpenRoomOf(ctx, user, add), e.eachArchivedSince(ctx, user, from, add)); err != nil {
+	if err := FirstError(e.EachOpenRoomOf(ctx, user, add), e.eachArchivedSince(ctx, s, from, add)); err != nil {
 		return err
 	}
 	slices.SortFunc(list, func(a, b Membership) int { return a.Room.Compare(b.Room) })
@@ -52,9 +53,10 @@ func (e *Engine) eachPageOfSelected(ctx context.Context, user ID, named []ID, fr
 
 // eachArchivedSince calls f for the rooms of a user that were archived by an event that a position lacks. It
 // also includes later ones, which another node may have archived before it had their last posts.
-func (e *Engine) eachArchivedSince(ctx context.Context, user ID, from Position, f func(Membership) error) error {
+func (e *Engine) eachArchivedSince(ctx context.Context, s *Session, from Position, f func(Membership) error) error {
 	var since Stamp
-	return e.EachArchivedRoomOf(ctx, user, func(m Membership, event ID) (_ bool, err error) {
+	return e.EachArchivedRoomOf(ctx, s.identity.User, func(m Membership, event ID) (_ bool, err error) {
+		s.hasArchived = true
 		if since == 0 {
 			if since, err = e.oldestLacked(from); err != nil {
 				return false, err

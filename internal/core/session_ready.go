@@ -20,7 +20,7 @@ type reserver interface {
 func (e *Engine) readyRooms(ctx context.Context, s *Session, from Position, waits func()) ([]RoomView, error) {
 	eachPage := func(f func([]RoomView, bool) error) error {
 		if conn, ok := s.conn.(selectiveConn); ok && !s.limited && conn.ArchivedRooms() != nil {
-			return e.eachPageOfSelected(ctx, s.identity.User, conn.ArchivedRooms(), from, waits, f)
+			return e.eachPageOfSelected(ctx, s, conn.ArchivedRooms(), from, waits, f)
 		}
 		return e.eachPageOfRooms(ctx, s.identity, f)
 	}

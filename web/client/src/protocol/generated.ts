@@ -603,6 +603,10 @@ export interface ClientHello {
   /** Has the ids of archived rooms that the client wants. With it in hello, even if it is empty, the session lacks all others, except those that were archived after its cursor */
   archived?: string[];
   cursor?: string;
+  /** The id of the room on screen, for the frame first_room. Any other text is ignored */
+  first_room?: string;
+  /** About how many bytes of missed events the client wants. Past that, or if the cursor cannot be served, the session starts as if hello had no cursor: ready is not resumed, and no reset follows */
+  max_replay?: number;
   ref?: number;
   /** Overrides the header and the cookie */
   token?: string;
@@ -2928,6 +2932,21 @@ export interface ServerError {
   retry_after_ms?: number;
 }
 
+/** Precedes a ready of more than 100 rooms, if hello names one of them as first_room */
+export interface ServerFirstRoom {
+  type: "first_room";
+  user: User;
+  room: Room;
+  /** In place of items, the room's missed messages and their changes follow, and again after ready */
+  resumed: boolean;
+  /** Null unless there are older ones */
+  prev: string | null;
+  /** The newest messages, without thread_only replies and those of blocked users */
+  items?: Message[];
+  /** Their authors */
+  users?: User[];
+}
+
 /** A group of people was created, changed or deleted. Not sent for sign-ons, or for people beyond the first 100 */
 export interface ServerGroupsChanged {
   type: "groups_changed";
@@ -3212,6 +3231,8 @@ export interface ServerReady {
   crowd?: boolean;
   /** Names the optional features that this node has: "calls", or else "meetings" */
   features?: string[];
+  /** Tells a client whose hello had archived that the user may have such rooms. GET /inbox lists them */
+  has_archived?: boolean;
   /** The most bytes of UTF-8 that the body of a message may have */
   max_message?: number;
   /** Confirms the watch of hello. Absent: the session receives every notice at once */
@@ -3659,6 +3680,7 @@ export type ServerFrame =
   | ServerDelta
   | ServerEmojiChanged
   | ServerError
+  | ServerFirstRoom
   | ServerGroupsChanged
   | ServerInteraction
   | ServerLaterChanged
