@@ -120,7 +120,7 @@ func (r *companyRun) undelivered() (n int) {
 				continue
 			}
 			for place, m := range t.room.Members {
-				if p := r.pages[m]; p.shard == s && t.received[place] == 0 && t.sent >= p.owedFrom {
+				if p := r.pages[m]; p.shard == s && t.received[place] == 0 && t.sent >= p.owedFrom && !p.hasSkipped(t) {
 					n++
 				}
 			}

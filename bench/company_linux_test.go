@@ -93,6 +93,36 @@ func TestOldCompany(t *testing.T) {
 	}
 }
 
+// TestCompanySkipsReplay has a page open after more than it wants replayed. Only a later loss counts.
+func TestCompanySkipsReplay(t *testing.T) {
+	r := tinyCompany(t, "", 10, company.CurrentPage)
+	r.cfg.Protocol = &faultyLink{}
+	act := func(page int, do func(*webPage, int64)) {
+		if err := r.prepare(r.pages[page:page+1], do); err != nil {
+			t.Fatal(err)
+		}
+	}
+	post := func(p *webPage, at int64) {
+		p.publish(&task{action: company.Post, at: at, room: p.hall(), text: strings.Repeat("x", company.MaxReplay/2)})
+	}
+	act(0, loadFresh)
+	act(0, post)
+	act(0, post)
+	act(4, func(p *webPage, at int64) { p.load(at, true) }) // it receives no message
+	act(4, inHall(company.LookForUpgrade, ""))
+	for lost := range 2 {
+		if !r.until(func() bool { return r.undelivered() == lost }) {
+			t.Errorf("%d messages are lost, want %d", r.undelivered(), lost)
+		}
+		act(0, post)
+	}
+	r.eachShard(func(s *shard) {
+		if s.firstFailure != "" {
+			t.Error(s.firstFailure)
+		}
+	})
+}
+
 // faultyLink loses or repeats some frames of single pages.
 type faultyLink struct {
 	webProtocol

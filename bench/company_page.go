@@ -39,6 +39,7 @@ type webPage struct {
 	hint       time.Duration // the server's, for the next attempt
 	cursor     []byte
 	opening    *task // nil once the page is live
+	ahead      bool  // between first_room and ready, whose frames are repeated
 	replaying  bool
 	live       bool
 	liveAt     int64
@@ -69,6 +70,7 @@ type membership struct {
 	place     int // in Members
 	newest    string
 	owed      []string // the rest of Missed
+	skipped   string   // the last message of a skipped replay
 	markerDue bool
 	markedAt  int64
 	inCall    int  // participants
@@ -214,15 +216,23 @@ func (webProtocol) Message(c *Client, data []byte) {
 	}
 }
 
-func (p *webPage) receive(kind, data []byte) {
+func (p *webPage) countFrame(kind []byte) {
 	if n := p.shard.frames[string(kind)]; n != nil {
 		*n++
 	} else {
 		p.shard.frames[string(kind)] = new(1)
 	}
+}
+
+func (p *webPage) receive(kind, data []byte) {
+	p.countFrame(kind)
 	switch string(kind) {
+	case "first_room":
+		p.ahead = true
 	case "message":
-		p.delivered(data)
+		if !p.ahead {
+			p.delivered(data)
+		}
 	case "ack", "error":
 		p.responded(string(kind) == "ack", data)
 	case "ready":
@@ -255,6 +265,13 @@ func (p *webPage) ready(data []byte) {
 	}
 	p.attempt, p.owedFrom = 0, min(p.owedFrom, p.run.since())
 	p.replaying = bytes.Contains(data, []byte(`"resumed":true`))
+	p.ahead = false
+	if p.current() && len(p.cursor) > 0 && !p.replaying {
+		p.skipReplay(data)
+	}
+	if p.current() && p.opening.action == company.Reconnect {
+		p.lookForUpgrade()
+	}
 	p.cursor = append(p.cursor[:0], text(after(data, `"cursor":"`))...)
 	p.stepDone(p.opening)
 }

@@ -164,6 +164,9 @@ func (p *webPage) fields(t *task, kind string) (fields string) {
 		if len(p.cursor) > 0 {
 			fields = `,"cursor":"` + string(p.cursor) + `"`
 		}
+		if p.current() {
+			fields += fmt.Sprintf(`,"archived":%s,"max_replay":%d,"first_room":%q`, jsonList(p.open.ID), company.MaxReplay, p.open.ID)
+		}
 		switch {
 		case p.run.Released:
 			return fields

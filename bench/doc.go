@@ -65,6 +65,10 @@
 //     page's totals must be right 2 s later, or 10 s where it refetches polls
 //   - warm-up, costs and erasure: see docs/benchmarks.md, which also describes --age
 //
+// A page that has missed more than 16 KiB gets no replay, and reads its state again. The report counts that among
+// the frames, as "ready without replay". A message is then lost if the page neither receives it nor finds it covered
+// by its room's last message in ready. Within 5 s of each reconnect, a page requests sw.js to notice an upgrade.
+//
 // With --calls, 80 people are in a call of the large room, and four in each other call. They signal through
 // the nodes to a fake LiveKit, without media. Each leaves for some seconds within five minutes, and connects
 // again after a restart. In the end every page must show the right numbers. No call starts during a phase.
@@ -83,7 +87,7 @@
 // bound.
 //
 // The simulation differs from real use:
-//   - It has no network delay, TLS resumption, static files, uploads, link previews, push or live mentions.
+//   - It has no network delay, TLS resumption, scripts, uploads, link previews, push or live mentions.
 //   - It has direct rooms only with --age, and sends the same requests for them as for other rooms.
 //   - It omits requests that depend on the messages shown, such as the earlier page's for each poll, link and
 //     quotation in history.

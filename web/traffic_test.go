@@ -28,13 +28,16 @@ const recordTraffic = `(() => {
 	window.fetch = (url, init) => {
 		const path = String(url.url ?? url).split("api/v1")[1], response = fetch(url, init);
 		if (path) sent.push((init?.method ?? "GET") + " " + path);
+		if (url === "/") traffic.looked = true;
 		busy.add(response);
 		return response.finally(() => done(response));
 	};
+	if (window.ServiceWorkerRegistration) ServiceWorkerRegistration.prototype.update = async () => void (traffic.looked = true);
 	WebSocket.prototype.send = function (text) {
 		const frame = JSON.parse(text);
 		if (traffic.socket !== this) this.addEventListener("message", (e) => done("ref" + JSON.parse(e.data).ref));
 		traffic.socket = this;
+		if (frame.type === "hello") traffic.hello = frame;
 		if (frame.paths) traffic.gets.push(frame);
 		if (frame.ref) busy.add("ref" + frame.ref);
 		if (frame.type !== "ping") sent.push([frame.type, ...(frame.paths ?? [])].join(" "));
@@ -60,6 +63,7 @@ func TestTraffic(t *testing.T) {
 	small := roster.Rooms[1+slices.IndexFunc(roster.Rooms[1:], func(r company.Room) bool { return slices.Contains(r.Members, me) })]
 	colleague := small.Members[slices.IndexFunc(small.Members, func(m int) bool { return m != me })]
 	own, other, hall := sessionOf(t, n, roster.People[me]), sessionOf(t, n, roster.People[colleague]), roster.Rooms[company.Hall].ID
+	notes := roster.Rooms[slices.IndexFunc(roster.Rooms, func(r company.Room) bool { return r.ID != hall && r.ID != small.ID && slices.Contains(r.Members, me) })].ID
 	ownRoot := say(own, hall, "an old idea")
 	for room, name := range map[string]string{small.ID: "small", hall: "hall"} {
 		var last string
@@ -78,12 +82,31 @@ func TestTraffic(t *testing.T) {
 	w.Sees("good morning")
 	w.sentAsSimulated(company.FirstOpen, company.ShowCrowd)
 
+	missMuch := func(last string) {
+		for range 2 {
+			say(own, notes, strings.Repeat("x", company.MaxReplay/2))
+		}
+		say(other, hall, last)
+	}
 	w.settled("good morning")
+	w.Run(chromedp.Navigate("about:blank"))
+	missMuch("a day later")
+	w.Run(chromedp.Navigate(n.url() + "/#/room/" + hall))
+	w.Sees("a day later")
+	w.sentAsSimulated(company.LateOpen, company.ShowCrowd)
+
+	w.settled("a day later")
 	w.Run(chromedp.Navigate("about:blank"))
 	say(other, hall, "good night")
 	w.Run(chromedp.Navigate(n.url() + "/#/room/" + hall))
 	w.Sees("good night")
 	w.sentAsSimulated(company.SecondOpen, company.ShowCrowd)
+
+	w.Eval(`traffic.socket.onmessage = null`)
+	missMuch("an hour later")
+	w.Eval(`traffic.socket.close()`)
+	w.Sees("an hour later")
+	w.sentAsSimulated(company.LateReconnect)
 
 	w.Eval(`traffic.socket.close()`)
 	w.Until("reconnect", `traffic.sent.includes("hello")`)
@@ -155,6 +178,8 @@ func TestTraffic(t *testing.T) {
 	w.Until("name the thread", `document.querySelector("[data-testid=activity-entry]").textContent.includes("an old idea")`)
 	w.sentAsSimulated(company.Activity, company.Root)
 	w.Until("list its own reply", `document.querySelectorAll("[data-testid=activity-text]")[1].textContent === "y"`)
+
+	w.Until("have looked for an upgrade, and bound its replay", `traffic.looked && traffic.hello.max_replay === %d`, company.MaxReplay)
 
 	held := map[string]bool{}
 	for _, get := range browsertest.Value[[]struct {

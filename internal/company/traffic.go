@@ -26,6 +26,12 @@ const (
 	Status     Action = "status"
 	Receive    Action = "receive" // a post in the open room
 
+	// These replace SecondOpen and Reconnect if the page has missed more than MaxReplay.
+	LateOpen      Action = "late open"
+	LateReconnect Action = "late reconnect"
+	// LookForUpgrade follows a reconnect within five seconds.
+	LookForUpgrade Action = "look for upgrade"
+
 	// MoreActivity follows Activity on a large server, where the page holds only the unread entries.
 	MoreActivity Action = "more activity"
 	// Root follows Activity for each thread whose replies the page has counted itself.
@@ -43,6 +49,12 @@ const (
 // Traffic lists the steps of each action. A step is an HTTP request below /api/v1, the type of a
 // frame, or a get frame with its paths. Steps start together, except after Then.
 type Traffic map[Action][]string
+
+// MaxReplay is the current page's max_replay.
+const MaxReplay = 16384
+
+// Worker is the one path that is not below /api/v1. Its request is conditional.
+const Worker = "/sw.js"
 
 // Then waits for the responses to all earlier steps.
 const Then = "then"
@@ -68,6 +80,9 @@ var Current = Traffic{
 	FirstOpen:       {"hello", Then, "get " + history, Then, "activity", "watch", "get " + ofPerson + " " + ofRoom, "read"},
 	SecondOpen:      {"hello", Then, "activity", "watch", "get " + ofPerson + " " + ofRoom + " " + Authors, "read"},
 	Reconnect:       {"hello", Then, "get /me/rights /rooms/{room}/rights /people?ids={me} " + members + " " + Authors},
+	LateOpen:        {"hello", Then, "get " + history, "activity", "watch", "get " + ofPerson + " " + ofRoom, "read"},
+	LateReconnect:   {"hello", Then, "get " + history, "activity", "get " + ofPerson + " " + ofRoom, "read"},
+	LookForUpgrade:  {"GET " + Worker},
 	Switch:          {"watch", "get " + history + " " + ofRoom, Then, "read"},
 	ShowCrowd:       {"watch"},
 	Older:           {"get " + history + "&before={id}"},
