@@ -2,7 +2,7 @@ import { batch, signal } from "@preact/signals-core";
 import { Emitter, type ClientEvents } from "./events.ts";
 import type { Part } from "./part.ts";
 import { ServerError } from "./protocol/errors.ts";
-import type { Frame, Message, Notice, User } from "./protocol/types.ts";
+import type { Frame, Message, Notice, ServerFirstRoom, User } from "./protocol/types.ts";
 import { ChatStore } from "./state/chat-store.ts";
 import { edited, editOf, withData } from "./state/early-updates.ts";
 import { Deferred } from "./sync/deferred.ts";
@@ -45,8 +45,14 @@ export interface CoreOptions extends Omit<ClientOptions, "token"> {
   tokens?: TokenCache | undefined;
   /** Takes the place of `url` and `tokens`, for an app that also makes requests without the client. */
   http?: Http;
+  /**
+   * Is for an app that needs only the present state of what it shows. After a long absence the server then replays nothing,
+   * and the timelines that are not `watched` are emptied. The room on screen precedes a long list of rooms.
+   */
+  stateOnly?: boolean;
 }
 
+const maxReplay = 16_384; // bytes: about a page of history
 const maxRecent = 10_000;
 const actions = ["pointerdown", "click", "keydown", "wheel", "input"];
 const listening = { capture: true, passive: true };
@@ -83,6 +89,8 @@ export class ClientCore {
   posting: ((room: string, root: string | undefined, sent: Promise<unknown>) => void) | undefined;
   /** Returns the archived rooms that the next connection loads; undefined if it loads all. See `ArchivedRooms`. */
   archived: (() => string[]) | undefined;
+  /** Is called if the room on screen arrives before `ready`. It shows only if the store then knows the user. */
+  firstRoom: ((user: User) => void) | undefined;
   private named: string[] | undefined; // its last result
   private readonly parts = new Map<object, Part>(); // by class
   private readonly batchUpdates: (apply: () => void) => void;
@@ -93,10 +101,11 @@ export class ClientCore {
   private online: Deferred<void> | null = null;
   private status: ConnectionStatus = "offline";
 
-  constructor({ url, tokens, http = new Http(url, tokens), markers, cursor, watch, archived = true, batchUpdates = (apply) => apply() }: CoreOptions) {
+  constructor({ url, tokens, http = new Http(url, tokens), markers, cursor, watch, archived = true, stateOnly = false, batchUpdates = (apply) => apply() }: CoreOptions) {
     const { store, events } = this;
     const report = (operation: ClientEvents["error"]["operation"]) => (error: unknown) => this.report(operation, error);
     this.batchUpdates = batchUpdates;
+    store.forgetsStale = stateOnly;
     if (!archived) this.archived = () => [];
     if (tokens) tokens.now = () => store.now();
     this.http = http;
@@ -110,6 +119,8 @@ export class ClientCore {
         failed: (tokenError) => (tokenError === undefined ? events.emit("connect_failed", undefined) : report("token")(tokenError)),
         watch: () => (watch ? this.screen.take() : undefined),
         archived: () => (this.named = this.archived?.()),
+        screen: () => (stateOnly ? { max_replay: maxReplay, first_room: this.screen.room } : undefined),
+        ahead: (n) => batchUpdates(() => batch(() => this.ahead(n))),
         polling: () => events.emit("polling", undefined),
       },
       markers,
@@ -207,6 +218,20 @@ export class ClientCore {
       if (n.type === "ready" && me && n.user.id !== me) this.changeUser(n.user);
       else this.store.gate.handle(n, this.store.live.peek(), () => batch(() => this.apply(n)));
     });
+  }
+
+  /** Only the store takes what precedes `ready`: the replay repeats the events, and the page is read again. */
+  private ahead(n: ServerFirstRoom | Notice): void {
+    const { store } = this;
+    if (n.type !== "first_room") return store.apply(n);
+    if (store.myId && n.user.id !== store.myId) return this.changeUser(n.user);
+    this.firstRoom?.(n.user);
+    store.live.value = false;
+    if (n.resumed || !store.myId) return;
+    store.gate.closed = true; // until `ready`
+    store.rooms.set(n.room);
+    store.people.received(n.users ?? []);
+    store.timeline(n.room.id).addProvisional({ items: n.items ?? [], prev: n.prev, next: null });
   }
 
   private apply(n: Notice): void {

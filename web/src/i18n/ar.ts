@@ -276,6 +276,8 @@ export const words: Words = {
   addExistingHint: "يضيف كل من لديه حساب بالفعل.",
   addingMembers: (n) => `جارٍ إضافة الأعضاء… ${n} حتى الآن`,
   membersAdded: (n) => `الأعضاء المضافون: ${n}.`,
+  showArchived: "إظهار الغرف المؤرشفة",
+  hideArchived: "إخفاء الغرف المؤرشفة",
   archived: import.meta.env.WIDGET ? "هذه المحادثة مغلقة." : "هذه الغرفة مؤرشفة وللقراءة فقط.",
   announcementOnly: import.meta.env.WIDGET ? "يمكن للمشرفين فقط النشر هنا." : "يمكن للمشرفين فقط النشر في هذه الغرفة.",
   noReader: "لن يقرأ أحد ردّك.",

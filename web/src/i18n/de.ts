@@ -273,6 +273,8 @@ export const words: Words = {
   addExistingHint: "Fügt alle hinzu, die schon ein Konto haben.",
   addingMembers: (n) => `Mitglieder werden hinzugefügt… bisher ${n}`,
   membersAdded: (n) => plural(n, { one: "# Mitglied hinzugefügt.", other: "# Mitglieder hinzugefügt." }),
+  showArchived: "Archivierte Räume anzeigen",
+  hideArchived: "Archivierte Räume ausblenden",
   archived: import.meta.env.WIDGET ? "Diese Unterhaltung ist beendet." : "Dieser Raum ist archiviert und schreibgeschützt.",
   announcementOnly: import.meta.env.WIDGET ? "Hier können nur Moderatoren schreiben." : "In diesem Raum können nur Moderatoren schreiben.",
   noReader: "Niemand würde eine Antwort lesen.",

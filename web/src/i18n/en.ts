@@ -52,6 +52,8 @@ export const en = {
   roomMenu: "Room options",
   searchMessages: "Search messages",
   draft: "draft",
+  showArchived: "Show archived rooms",
+  hideArchived: "Hide archived rooms",
   archived: import.meta.env.WIDGET ? "This conversation is closed." : "This room is archived and read-only.",
   announcementOnly: import.meta.env.WIDGET ? "Only moderators can post here." : "Only moderators can post in this room.",
   noReader: "Nobody would read a reply.",

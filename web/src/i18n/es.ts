@@ -273,6 +273,8 @@ export const words: Words = {
   addExistingHint: "Añade a todas las personas que ya tienen cuenta.",
   addingMembers: (n) => `Añadiendo miembros… ${n} por ahora`,
   membersAdded: (n) => plural(n, { one: "# miembro añadido.", other: "# miembros añadidos." }),
+  showArchived: "Mostrar salas archivadas",
+  hideArchived: "Ocultar salas archivadas",
   archived: import.meta.env.WIDGET ? "Esta conversación está cerrada." : "Esta sala está archivada y es de solo lectura.",
   announcementOnly: import.meta.env.WIDGET ? "Solo los moderadores pueden publicar aquí." : "Solo los moderadores pueden publicar en esta sala.",
   noReader: "Nadie leería una respuesta.",

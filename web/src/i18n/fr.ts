@@ -273,6 +273,8 @@ export const words: Words = {
   addExistingHint: "Ajoute toutes les personnes qui ont déjà un compte.",
   addingMembers: (n) => `Ajout des membres… ${n} pour l’instant`,
   membersAdded: (n) => plural(n, { one: "# membre ajouté.", other: "# membres ajoutés." }),
+  showArchived: "Afficher les salons archivés",
+  hideArchived: "Masquer les salons archivés",
   archived: import.meta.env.WIDGET ? "Cette conversation est terminée." : "Ce salon est archivé et en lecture seule.",
   announcementOnly: import.meta.env.WIDGET ? "Seuls les modérateurs peuvent publier ici." : "Seuls les modérateurs peuvent publier dans ce salon.",
   noReader: "Personne ne lirait une réponse.",

@@ -60,6 +60,7 @@ export function followAuthors(core: ClientCore, open: ReadonlySignal<string>): v
 function namedIn({ store }: ClientCore, room: string): Named {
   const named: Named = new Map();
   store.eachTimeline(room, (t) => {
+    if (t.isStale) return; // its new page brings the names
     for (const row of t.rows.value) {
       const { id, user, system, reply_to: parent = "", mentions = [], thread } = row.shown.peek().message;
       if (!system) named.set(user, id);

@@ -35,7 +35,7 @@ export class BaseChat {
     batchUpdates: (apply: () => void) => void = (apply) => apply(),
     server: CoreOptions = { url: location.origin + base },
   ) {
-    const { core } = (this.client = new BaseClient({ ...server, autoConnect: false, watch: true, batchUpdates }));
+    const { core } = (this.client = new BaseClient({ ...server, autoConnect: false, watch: true, stateOnly: true, batchUpdates }));
     this.store = core.store;
     this.blocked = core.store.blocked;
     this.store.hideDeleted = true;

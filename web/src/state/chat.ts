@@ -8,6 +8,7 @@ import { isRecent, lastBlocked, lastUser, oweLogout, owesLogout, rememberAnswer 
 import { remember } from "../offline/local-storage.ts";
 import { OfflineCache } from "../offline/offline-cache.ts";
 import type { SignOut, TabMessage } from "../offline/tabs.ts";
+import { Archive } from "./archive.ts";
 import { BaseChat } from "./base-chat.ts";
 import { setLayout } from "./categories.ts";
 import { errorText, sentence } from "./error-text.ts";
@@ -29,6 +30,7 @@ const renewEvery = 500;
 
 export class Chat extends BaseChat {
   readonly rooms = new RoomActions(this.client.core, this.report);
+  readonly archive = this.client.core.part(Archive);
   readonly roomPreferences = new RoomPreferences(this.client.core, this.reading);
   readonly phase = signal<Phase>("starting");
   /** Whether another build of the page waits for this one to end. */
@@ -80,12 +82,14 @@ export class Chat extends BaseChat {
     if (!room) return this.ask();
     // A link to a room is mostly opened by a user who is signed in, and `ready` says who that is.
     this.wanted = room;
+    const unwatch = this.client.watch({ rooms: [room] }); // so that it precedes a long list
     await new Promise((done) => {
       this.client.connect().then(done, done);
       this.connectFailed = done;
       // A line that has opened is only waiting for its turn, and /me would add to the server's load.
       setTimeout(() => this.client.core.connection.opening && done(null), askAfter);
     });
+    unwatch();
     if (this.phase.peek() !== "in") await this.ask();
   }
 
@@ -274,6 +278,7 @@ export class Chat extends BaseChat {
   private listen(): void {
     const { client } = this;
     effect(() => this.noteAnswer());
+    client.core.firstRoom = (user) => this.enter(user);
     client.on("ready", (n) => {
       if (n.rooms.some((r) => r.id === this.wanted)) this.firstPage = Promise.race([this.history.newest(this.wanted), new Promise((done) => setTimeout(done, askAfter))]);
       this.enter(n.user);

@@ -78,7 +78,7 @@ export class MemberLists implements Part {
   }
 
   apply(n: Notice): void {
-    if (n.type === "reset") this.resets.value++;
+    if (n.type === "reset" || (n.type === "ready" && !n.resumed)) this.resets.value++;
     if (n.type === "names_changed" && this.watched.has(n.room)) void this.core.members.load(n.room);
   }
 

@@ -1,5 +1,5 @@
 import { hasCode, type Room } from "@klatch/client";
-import type { ClientCore } from "@klatch/client/core";
+import { ArchivedRooms, type ClientCore } from "@klatch/client/core";
 import { computed, effect, signal, untracked } from "@preact/signals";
 import { words } from "../i18n/words.ts";
 import { errorText } from "./error-text.ts";
@@ -17,6 +17,8 @@ export class RoomActions {
   ) {
     const { store } = core;
     effect(() => core.screen.watch({ rooms: [this.open.value], details: true }));
+    const archived = core.part(ArchivedRooms);
+    effect(() => archived.watch(this.open.value));
     const previewed = computed(() => (store.rooms.get(this.open.value)?.role === "" ? this.open.value : ""));
     effect(() => {
       const room = previewed.value;

@@ -40,6 +40,7 @@ export class RoomPreferences {
   }
 
   countsOf(r: Room): RoomCounts {
+    if (r.archived) return { timeline: 0, unread: 0, mentions: 0, personal: 0 }; // or badges would depend on whether it is loaded
     const { muted, readUpTo } = this.byRoom.value[r.id] ?? {};
     const own = ownCounts(r);
     const left = ((own.unread > 0 || readUpTo) && this.reading.value?.countsOf(r)) || own;

@@ -56,6 +56,7 @@ const examples: Examples = {
   ack: "one connection",
   error: "one connection",
   pong: "one connection",
+  first_room: "one connection",
   ready: "one connection",
   reset: "one connection",
   block_changed: "one user",

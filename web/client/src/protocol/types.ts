@@ -14,7 +14,7 @@ export type Counts = Pick<wire.Room, "unread" | "mentions">;
 export type Ready = wire.ServerReady;
 
 /** An event: a frame that the server sends without a request. */
-export type Notice = Exclude<wire.ServerFrame, { type: "ack" | "error" | "pong" }>;
+export type Notice = Exclude<wire.ServerFrame, { type: "ack" | "error" | "pong" | "first_room" }>;
 
 /** A frame that the client sends. The connection adds `ref`. */
 export type Frame = wire.ClientFrame;

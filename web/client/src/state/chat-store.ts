@@ -61,6 +61,8 @@ export class ChatStore {
   readonly discarded = signal(0);
   /** Whether timelines leave out the rows of deleted messages that have no replies. Set it before the first is created. */
   hideDeleted = false;
+  /** Whether a reset empties the timelines that are not `watched`. Their messages may have been deleted. */
+  forgetsStale = false;
   cache: HistoryCache | null = null;
   /** The rooms of which `cache` has messages, loaded or not. */
   readonly cachedRooms = new Set<string>();
@@ -315,6 +317,7 @@ export class ChatStore {
     this.live.value = true;
     this.quotes.clear();
     this.outdateHistory();
+    if (this.forgetsStale) for (const t of [...this.timelines.values(), ...this.threads.values()]) if (!t.watched) t.forget();
   }
 
   private outdateHistory(): void {

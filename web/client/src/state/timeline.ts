@@ -39,6 +39,9 @@ export class Timeline {
   /** Whether the user looks at the newest messages. If so, a full timeline drops its oldest, and else its newest. */
   following = true;
 
+  /** The id of the first message in view, or "" at the end. After a reset, the page around it is loaded first. */
+  anchor = "";
+
   /** Counts resets: a page that was requested before one must not be added after it. */
   epoch = 0;
 
@@ -157,6 +160,7 @@ export class Timeline {
   // What is shown.
 
   showNewest(): void {
+    this.anchor = "";
     this.place.value = live;
   }
 
@@ -181,6 +185,14 @@ export class Timeline {
       this.stale = new Set(this.keys.keys());
       this.listChanged();
     });
+  }
+
+  /** Replaces the messages by a newest page that stays stale, unless the user reads further up. */
+  addProvisional(p: Page): void {
+    if (!this.following) return;
+    this.reset();
+    this.addNewest(p);
+    this.reset();
   }
 
   /** Adds the newest page of a room that sends no events, because the user is not a member. It may leave a gap. */

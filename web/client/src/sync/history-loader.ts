@@ -52,18 +52,23 @@ export class HistoryLoader {
     const t = this.store.timeline(key);
     void this.resumed.value;
     if (this.store.connection.value !== "online" || this.loading.get(key)) return false;
-    if (t.isLive && t.wantsNewest) untracked(() => void this.newest(key));
+    if ((t.isLive && t.wantsNewest) || (t.isStale && t.anchor)) untracked(() => void this.newest(key));
     else if (t.isStale) untracked(() => void this.loadAround(key, t.shownAround));
     else return true;
     return false;
   }
 
-  /** Loads the newest messages from the cache or the server, unless the timeline has them. */
+  /** Loads the newest messages from the cache or the server, unless the timeline has them. After a reset, its `anchor` takes their place. */
   async newest(key: string): Promise<void> {
     if (!this.store.timeline(key).wantsNewest) return;
     await this.store.cache?.load(key);
-    if (!this.store.timeline(key).wantsNewest) return;
-    await this.load(key, "newest", {}, (t, p) => t.addNewest(p));
+    const { wantsNewest, isStale, anchor } = this.store.timeline(key);
+    if (!wantsNewest) return;
+    if (!isStale || !anchor) return this.load(key, "newest", {}, (t, p) => t.addNewest(p));
+    await this.load(key, "around", { around: anchor }, (t, p) => {
+      t.addAround(anchor, p);
+      if (t.anchor) t.showAround(anchor, false);
+    });
   }
 
   /** Requests the newest page before the user is known. If it arrives first, it waits for `showPrefetched`. */

@@ -54,6 +54,11 @@ export class Screen {
     };
   }
 
+  /** The room that was shown last, even if it is not loaded; "" for none. */
+  get room(): string {
+    return [...this.watches].flatMap((w) => w.rooms ?? []).findLast(Boolean) ?? "";
+  }
+
   /** Returns what to watch now. The caller sends it. */
   take(): WatchList {
     const all = this.store.hidden.peek() ? [] : [...this.watches].reverse();

@@ -2,7 +2,7 @@
 
 import { createWebSocket } from "#platform";
 import { OfflineError, ServerError } from "../protocol/errors.ts";
-import type { Ack, Frame, Notice, Ready, ServerFrame, WatchList } from "../protocol/types.ts";
+import type { Ack, ClientHello, Frame, Notice, Ready, ServerFirstRoom, ServerFrame, WatchList } from "../protocol/types.ts";
 import { backoff } from "./backoff.ts";
 import type { Http } from "./http.ts";
 import type { Line } from "./line.ts";
@@ -27,6 +27,10 @@ export interface ConnectionListener {
   watch?(): WatchList | undefined;
   /** Returns the `archived` of a hello; undefined for all rooms. */
   archived?(): string[] | undefined;
+  /** Returns further fields of a hello. */
+  screen?(): Pick<ClientHello, "max_replay" | "first_room"> | undefined;
+  /** Takes `first_room`, and the events between it and `ready`. */
+  ahead?(n: ServerFirstRoom | Notice): void;
 }
 
 interface Waiter {
@@ -56,6 +60,7 @@ export class Connection {
   line: Line | null = null;
   private current: ConnectionStatus = "offline";
   private isReady = false; // the present line has received `ready`
+  private isAhead = false; // it has received `first_room`, and no `ready` yet
   private generation = 0; // counts dropped lines, so that a late token opens none
   private attempt = 0;
   private retryAfter = 0; // the delay that the server asked for before it closed the line
@@ -169,7 +174,7 @@ export class Connection {
       this.opening = false;
       if (this.cursor) this.expect(queueTimeout, () => this.lost());
       this.unopened = polling ? triesBeforePolling - 1 : 0; // the next attempt is a WebSocket again
-      this.write({ type: "hello", cursor: this.cursor || undefined, token: token || undefined, watch: this.listener.watch?.(), archived: this.listener.archived?.() });
+      this.write({ type: "hello", cursor: this.cursor || undefined, token: token || undefined, watch: this.listener.watch?.(), archived: this.listener.archived?.(), ...this.listener.screen?.() });
       if (!polling || this.hasPolled) return;
       this.hasPolled = true;
       this.listener.polling?.();
@@ -224,15 +229,20 @@ export class Connection {
         return this.take(frame.ref)?.reject(new ServerError(frame.code, frame.message, frame.retry_after_ms, frame.errors));
       case "ready":
         return this.ready(frame);
+      case "first_room":
+        this.isAhead = true;
+        return this.listener.ahead?.(frame);
       case "checkpoint":
         this.cursor = frame.cursor;
     }
-    this.listener.notice(frame);
+    if (this.isAhead) this.listener.ahead?.(frame);
+    else this.listener.notice(frame);
   }
 
   private ready(frame: Ready): void {
     const { generation } = this;
     this.awake();
+    this.isAhead = false;
     this.attempt = this.refusals = 0;
     this.cursor = frame.cursor;
     this.heartbeat = frame.heartbeat;
@@ -281,7 +291,7 @@ export class Connection {
     clearTimeout(this.tokenTimer);
     this.generation++;
     this.line = null;
-    this.isReady = this.watching = false;
+    this.isReady = this.isAhead = this.watching = false;
     if (line) {
       line.onopen = line.onmessage = line.onclose = null;
       line.close(code);

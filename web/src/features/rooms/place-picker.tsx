@@ -52,6 +52,7 @@ export function PlacePicker({ chat, most = mostFound, offers, views = [], choose
   useEffect(() => {
     if (searching && !offers && open.peek().length === 0) publicRooms().then((found) => (open.value = found), () => undefined); // offline: joined rooms are found
   }, [searching]);
+  useEffect(() => (searching && !offers ? chat.archive.need() : undefined), [searching]);
   const ask = async (text: string): Promise<void> => {
     await new Promise((done) => setTimeout(done, 120));
     if (typed.peek() !== text || !text.trim()) return;

@@ -78,6 +78,7 @@ function Shell() {
     // The room is gone: the address asks for the list, so that a link to the room leads there again.
     if (chat.rooms.open.value === "" && chat.store.me.peek() && route.peek().kind === "room") goTo(home);
   });
+  useSignalEffect(() => (sidePanel.value ? chat.archive.need() : undefined)); // search, saved messages and reminders name any room
   useSignalEffect(() => {
     if (route.value.kind === "link") settings(chat);
   });

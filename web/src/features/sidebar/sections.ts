@@ -33,7 +33,7 @@ export function sectionsOf(chat: Chat): readonly Section[] {
 
 function follow(chat: Chat): ReadonlySignal<Section[]> {
   const sorted = (direct: boolean, key: (r: Room) => string, order: (a: string, b: string) => number) => {
-    const rooms = stable(() => chat.store.rooms.joined.value.filter((r) => r.direct === direct), (a, b) => a.id === b.id && key(a) === key(b));
+    const rooms = stable(() => chat.store.rooms.joined.value.filter((r) => r.direct === direct && (!r.archived || chat.archive.listed.value || r.id === chat.rooms.open.value)), (a, b) => a.id === b.id && key(a) === key(b));
     return stable(() => [...rooms.value].sort((a, b) => order(key(a), key(b))), (a, b) => a.id === b.id);
   };
   const named = sorted(false, roomName, byName);

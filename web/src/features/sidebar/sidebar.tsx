@@ -57,6 +57,7 @@ export function Sidebar() {
       <div class="sections-pane">
         <div ref={view} class="sections" data-scroller onContextMenu={(e) => openMenu(chat, e)}>
           <Sections />
+          {!unreadOnly && <ArchiveButton />}
           {unreadOnly && <button type="button" class="more-rooms" onClick={toggleFilter}>{words.allRooms}</button>}
         </div>
         <UnreadHints view={view} />
@@ -64,6 +65,11 @@ export function Sidebar() {
       <Me />
     </nav>
   );
+}
+
+function ArchiveButton() {
+  const { exists, listed } = useChat().archive;
+  return exists.value ? <button type="button" class="more-rooms" onClick={() => (listed.value = !listed.value)}>{listed.value ? words.hideArchived : words.showArchived}</button> : null;
 }
 
 function Sections() {

@@ -5,6 +5,7 @@ import { timelineKey, type Entry } from "@klatch/client/core";
 import { computed, effect, signal, untracked } from "@preact/signals";
 import { isWatched, onWatched } from "../../state/attention.ts";
 import type { Chat } from "../../state/chat.ts";
+import type { Place } from "../../state/scroll-positions.ts";
 import { firstFrame } from "../../ui/first-frame.ts";
 import { activeElement } from "../../ui/focus.ts";
 import { afterPaint } from "../../ui/next-frame.ts";
@@ -73,11 +74,13 @@ export class MessageListController {
     });
   }
 
-  /** Who was not at the end when the room was left is there again, as long as what stood there is here. */
+  /** Who was not at the end when the room was left is there again. After a reset, that page has to load first. */
   private comeBack(): void {
     const place = this.chat.scrollPositions.of(this.id);
     const { timeline } = this;
-    if (!place || this.chat.reading.peek()?.markOf(this.id) || timeline.isStale || !timeline.showAround(place.id)) return;
+    if (!place || this.chat.reading.peek()?.markOf(this.id)) return;
+    if (timeline.isStale) return void this.seek(() => this.showMessage(place.id, false, place.offset));
+    if (!timeline.showAround(place.id)) return;
     const entry = this.nearest(place.id);
     if (!entry) return;
     this.wanted = entry.order;
@@ -92,10 +95,10 @@ export class MessageListController {
     return rows.find((e) => e.order >= id) ?? rows.at(-1);
   }
 
-  private leave(): void {
+  private get place(): Place | null {
     const at = this.scroller?.place;
     const id = at && this.timeline.entry(at.key)?.shown.peek().message.id;
-    this.chat.scrollPositions.leave(this.id, at && id ? { id, offset: at.offset } : null);
+    return at && id ? { id, offset: at.offset } : null;
   }
 
   /** What nobody has seen here yet begins below a line. */
@@ -138,6 +141,7 @@ export class MessageListController {
 
   attach(view: HTMLElement): () => void {
     this.view = view;
+    this.timeline.watched = true;
     const scrolled = (): void => this.scrolled();
     const looked = (): void => {
       if (isWatched()) this.markUnread();
@@ -159,7 +163,8 @@ export class MessageListController {
       view.removeEventListener("scroll", scrolled);
       for (const kind of hands) view.removeEventListener(kind, taken);
       unwatch();
-      this.leave();
+      this.chat.scrollPositions.leave(this.id, this.place);
+      this.timeline.watched = false;
       this.reader.pause();
       this.view = this.scroller = null;
       this.timeline.following = true; // nobody looks
@@ -294,6 +299,7 @@ export class MessageListController {
     const { scroller } = this;
     if (!scroller) return;
     this.atEnd.value = this.timeline.following = scroller.stuck;
+    if (this.rows.length > 0) this.timeline.anchor = this.place?.id ?? "";
     const isPlaced = !this.arriving && !this.seeking && this.rows === this.grouped.peek();
     if (isPlaced && this.marker.isPresented() && this.isCurrent && this.readMarker && !this.open()) {
       const isEndDrawn = this.content!.lastElementChild?.getAttribute("data-key") === this.rows.at(-1)?.key;
@@ -401,7 +407,7 @@ export class MessageListController {
     return this.seek(() => this.showMessage(id, focus));
   }
 
-  private async showMessage(id: string, focus: boolean): Promise<boolean> {
+  private async showMessage(id: string, focus: boolean, offset?: number): Promise<boolean> {
     if (!(await this.chat.history.around(this.id, id))) return false;
     const scroller = this.ready(); // the list may not have had a frame yet
     const entry = this.nearest(id);
@@ -409,7 +415,8 @@ export class MessageListController {
     const found = entry.order === id || Boolean(entry.earlier?.some((m) => m.id === id));
     this.wanted = entry.order;
     this.arriving = true;
-    scroller.aim(entry.key);
+    if (offset === undefined) scroller.aim(entry.key);
+    else scroller.hold({ key: entry.key, offset });
     if (this.cover()) this.moves.value++;
     void this.arrive(entry.order, entry.key, focus && found);
     return found;

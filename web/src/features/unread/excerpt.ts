@@ -57,6 +57,7 @@ export class Excerpt {
     const cached = timeline.wantsNewest ? store.cache?.load(key) : undefined;
     if (cached) client.core.screen.hold(cached);
     scrollPositions.leave(key, null); // "Open" leads to the first unread message too
+    timeline.anchor = "";
     timeline.watched = true;
     timeline.following = false;
     let shown = true;
