@@ -22,10 +22,3 @@ func (r *userRecord) access(g getter, id engine.ID) (role string, disabled bool,
 	version, _, err := versioned(v)
 	return core.RoleGuest, r.Disabled.Value && r.Disabled.Version.Compare(version) > 0, err
 }
-
-// guestChanged invalidates the account that a record makes a guest or a member.
-func (t *Tx) guestChanged(e *engine.Event, p *engine.RecordSet) {
-	if p.Type == core.RecordGuest {
-		t.invalidate(engine.About(engine.AboutUser, e.User, engine.ID{}))
-	}
-}

@@ -147,7 +147,7 @@ func (t *Tx) setRecord(e *engine.Event, p *engine.RecordSet) error {
 	}
 	t.records[owner] = append(t.records[owner], string(k))
 	t.invalidateRecords(owner, p.Type)
-	t.guestChanged(e, p)
+	t.standingChanged(e, p)
 	t.note(t.del(recordKey(owner, p, !removed)))
 	return t.set(k, value)
 }

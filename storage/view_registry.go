@@ -16,12 +16,12 @@ func (s *Store) Account(id engine.ID) (engine.Account, error) {
 	if err != nil {
 		return engine.Account{}, err
 	}
-	_, disabled, err := r.access(s, id)
+	_, st, err := r.standing(s, id)
 	if err != nil {
 		return engine.Account{}, err
 	}
 	a := engine.Account{
-		User: u, Disabled: disabled, Deleted: r.deleted(),
+		User: u, Disabled: st.Disabled, Deleted: st.Deleted, Suspended: st.Suspended,
 		Password: r.Password.Value != "" && !r.deleted(), CreatedAt: r.Created.Time(),
 	}
 	v, err := s.get(idKey(kindLatest, id))
@@ -62,9 +62,9 @@ func (s *Store) ScanAccounts(after engine.ID, fn func(engine.Account) bool) erro
 		if err := decodeRecord(v, r); err != nil || !r.exists() {
 			return true, err
 		}
-		role, disabled, err := r.access(s, k.ids[0])
+		role, st, err := r.standing(s, k.ids[0])
 		u := engine.User{ID: k.ids[0], Role: role, Bot: r.Bot.Value}
-		return err == nil && fn(engine.Account{User: u, Disabled: disabled, Deleted: r.deleted()}), err
+		return err == nil && fn(engine.Account{User: u, Disabled: st.Disabled, Deleted: st.Deleted, Suspended: st.Suspended}), err
 	})
 }
 

@@ -111,8 +111,8 @@ func readCredentials(g getter, id engine.ID) (credentials, error) {
 	if err != nil {
 		return credentials{}, err
 	}
-	_, disabled, err := r.access(g, id)
-	c := credentials{r.Password.Value, r.Changed, engine.Standing{Disabled: disabled, Deleted: r.deleted()}}
+	_, standing, err := r.standing(g, id)
+	c := credentials{r.Password.Value, r.Changed, standing}
 	if c.Deleted {
 		c.phc = ""
 	}

@@ -106,7 +106,11 @@ func userEnableCommand() *cli.Command {
 		if err != nil {
 			return err
 		}
-		if err := e.changeUser(accountChange{Disabled: new(false)}, "is enabled"); err != nil || !before.Disabled {
+		done := "is enabled"
+		if before.Suspended {
+			done += ", but stays suspended until they sign on at the identity provider, or you run klatch admin provider unlink"
+		}
+		if err := e.changeUser(accountChange{Disabled: new(false)}, done); err != nil || !before.Disabled {
 			return err
 		}
 		return e.hintNewToken(user)

@@ -55,7 +55,7 @@ func (e *adminCommand) countContent(content purgeRequest) error {
 }
 
 func (e *adminCommand) emptyUser(a *adminAccount, content purgeRequest) error {
-	if !a.Disabled && !a.Deleted {
+	if (!a.Disabled || a.Suspended) && !a.Deleted {
 		if _, err := e.node.call(e.Context.Context, "PATCH", resource("user", a.ID.String()), accountChange{Disabled: new(true)}); err != nil {
 			return err
 		}

@@ -229,7 +229,7 @@ var Settings = []setting{
 		Usage: "scopes to request besides openid, profile and email; some providers send groups only for the scope groups",
 		Set:   setOIDCScopes},
 	{Name: "oidc-refresh-every", recent: true, Value: "DURATION", Fallback: "0",
-		Usage: "how often to check each person's claims and access at the provider, which must issue offline refresh tokens; 0: only at sign-on; set it on every node",
+		Usage: "how often to check each person's claims at the provider, which must issue offline refresh tokens, and to suspend those whom it does not confirm; 0: only at sign-on; set it on every node",
 		Set:   func(c *Config, text string) error { return setInterval(&c.OIDCRules.RefreshEvery, text) }},
 	{Name: "erase-every", Value: "DURATION", Fallback: "24h",
 		Usage: "how often all nodes remove deleted and replaced content from their disks; 0: only by klatch admin erase; set it on every node",

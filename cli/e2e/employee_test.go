@@ -39,7 +39,12 @@ type office struct {
 
 const officeRooms = "general eng sales"
 
-func (o *office) do(token, method, path string, body any) (response struct{ ID, Token string }) {
+type officeResponse struct {
+	ID, Token, URL, Invite string
+	Suspended              bool
+}
+
+func (o *office) do(token, method, path string, body any) (response officeResponse) {
 	o.t.Helper()
 	mustSucceed(o.t, client.REST{URL: o.node.public.url(), Token: token, HTTP: oneShot}.Do(o.t.Context(), method, path, body, &response))
 	return response
@@ -125,6 +130,15 @@ func (o *office) reaches(step, rooms string, ways ...*wayOut) {
 	}
 }
 
+// addTeams creates the private rooms, with groups that follow claims.
+func (o *office) addTeams() {
+	for _, team := range []string{"eng", "sales"} {
+		o.do(o.admin, "POST", "/rooms", jsonObject{"name": team, "private": true})
+		group := o.do(o.admin, "POST", "/admin/groups", jsonObject{"name": team, "claim": "groups=" + team})
+		o.do(o.admin, "PUT", "/admin/groups/"+group.ID+"/rooms/"+team, nil)
+	}
+}
+
 func TestEmployeeFromInvitationToDeparture(t *testing.T) {
 	testenv.Long(t, "a provider, a relay, and digests in real time")
 	t.Parallel()
@@ -138,11 +152,7 @@ func TestEmployeeFromInvitationToDeparture(t *testing.T) {
 	}))
 	root, _ := register(t, o.node, "root", o.node.setup)
 	o.admin = root.Token
-	for _, team := range []string{"eng", "sales"} {
-		o.do(o.admin, "POST", "/rooms", jsonObject{"name": team, "private": true})
-		group := o.do(o.admin, "POST", "/admin/groups", jsonObject{"name": team, "claim": "groups=" + team})
-		o.do(o.admin, "PUT", "/admin/groups/"+group.ID+"/rooms/"+team, nil)
-	}
+	o.addTeams()
 	employ := func(name string, groups ...string) {
 		provider.set(name, jsonObject{"email": name + "@example.org", "email_verified": true, "groups": groups})
 	}
@@ -198,6 +208,7 @@ func TestEmployeeFromInvitationToDeparture(t *testing.T) {
 
 	browser.logOut(provider)
 	employ("ada", "alumni")
+	await(t, "the suspension", func() bool { return o.do(o.admin, "GET", "/admin/users/"+id, nil).Suspended })
 	o.reaches("left", "")
 	if outcome := browser.signIn("ada", jsonObject{}); outcome != "/not-admitted" {
 		t.Errorf("a sign-in after the departure: %q", outcome)

@@ -3,7 +3,9 @@ package node
 import (
 	"context"
 	"errors"
+	"fmt"
 	"log/slog"
+	"net/http"
 	"net/url"
 
 	"golang.org/x/oauth2"
@@ -67,8 +69,13 @@ func (p *identityProvider) Finish(ctx context.Context, callback, secret string, 
 // refresh implements providers.Refresher.Ask.
 func (p *identityProvider) refresh(ctx context.Context, subject, token string) (engine.ProvidedUser, error) {
 	user, err := p.ask(ctx, func(ctx context.Context) (oidc.User, error) { return p.Refresh(ctx, subject, token) })
-	if refusal, ok := errors.AsType[*oauth2.RetrieveError](err); ok && refusal.ErrorCode == "invalid_grant" { // RFC 6749, section 5.2
-		err = providers.ErrRevoked
+	if refusal, ok := errors.AsType[*oauth2.RetrieveError](err); ok {
+		switch code := refusal.ErrorCode; { // RFC 6749, section 5.2
+		case code == "invalid_grant":
+			err = providers.ErrRevoked
+		case refusal.Response.StatusCode == http.StatusBadRequest && (code == "invalid_request" || code == "unsupported_grant_type"):
+			err = fmt.Errorf("%w: %w", providers.ErrBadRequest, err)
+		}
 	}
 	return user, err
 }

@@ -76,13 +76,15 @@ func (p *Provider) user(ctx context.Context, found *oidc.Provider, source oauth2
 		return User{}, fmt.Errorf("the ID token was issued to another client: its azp is %q", token.text("azp"))
 	}
 	undecided := p.cfg.Rules.lacking(token)
-	followed := claimcheck.From(ctx)
-	if (undecided != "" || !check(followed, token, nil) || token.text(p.cfg.UsernameClaim) == "") && found.UserInfoEndpoint() != "" {
+	followed, absent := claimcheck.From(ctx), claimcheck.Missing
+	unvouched := token["email_verified"] == nil && token["xms_edov"] == nil // Okta has that only in userinfo
+	if (undecided != "" || unvouched || !check(followed, token, nil, claimcheck.Unknown) || token.text(p.cfg.UsernameClaim) == "") && found.UserInfoEndpoint() != "" {
 		var err error
 		switch info, err = userInfo(ctx, found, source, proof.Subject); {
 		case err != nil && undecided != "": // a guess would refuse somebody, or leave a role, wrongly
 			return User{}, fmt.Errorf("the ID token has no claim %s, and the userinfo endpoint failed: %w", undecided, err)
-		case err != nil: // the person is known, and lacks only a name or groups
+		case err != nil: // the person is known, and lacks only a name, an address or groups
+			absent = claimcheck.Unknown
 			p.cfg.Logger.Warn("the provider's userinfo request failed", "issuer", p.cfg.Issuer, "err", err)
 		}
 	}
@@ -93,7 +95,7 @@ func (p *Provider) user(ctx context.Context, found *oidc.Provider, source oauth2
 	if unknown != "" {
 		p.cfg.Logger.Warn("the provider has left a claim out of the ID token, so the user's role stays as it is", "claim", unknown, "subject", proof.Subject)
 	}
-	check(followed, token, info)
+	check(followed, token, info, absent)
 	text := func(name string) string { return cmp.Or(info.text(name), token.text(name)) }
 	return User{
 		Issuer: proof.Issuer, Subject: proof.Subject, Session: token.text("sid"), Name: text("name"),

@@ -17,7 +17,7 @@ func TestClaimsOfGroups(t *testing.T) {
 		"listed":           {claims{"groups": []string{"sales", "eng"}}, "", claimcheck.Has},
 		"not listed":       {claims{"groups": []string{"sales"}}, "", claimcheck.Lacks},
 		"empty":            {claims{"groups": []string{}}, "", claimcheck.Lacks},
-		"missing":          {nil, plain, claimcheck.Unknown},
+		"missing":          {nil, plain, claimcheck.Missing},
 		"userinfo fails":   {nil, "", claimcheck.Unknown},
 		"only in userinfo": {nil, `{"sub":"ada","groups":["eng"]}`, claimcheck.Has},
 		"overage":          {claims{"hasgroups": true}, plain, claimcheck.Unknown},

@@ -22,9 +22,13 @@ func (p *Provider) Refresh(ctx context.Context, subject, refreshToken string) (U
 	var token *oauth2.Token
 	client := p.registration(found, "")
 	for _, client.Endpoint.AuthStyle = range []oauth2.AuthStyle{oauth2.AuthStyleInHeader, oauth2.AuthStyleInParams} {
+		first := err
 		token, err = client.TokenSource(ctx, &oauth2.Token{RefreshToken: refreshToken}).Token()
 		if refusal, ok := errors.AsType[*oauth2.RetrieveError](err); !ok || refusal.ErrorCode == "invalid_grant" {
 			break
+		}
+		if refusal, ok := errors.AsType[*oauth2.RetrieveError](first); ok && refusal.ErrorCode == "invalid_client" {
+			err = first
 		}
 	}
 	if err != nil {

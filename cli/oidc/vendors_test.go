@@ -64,3 +64,13 @@ func TestFreshPrompt(t *testing.T) {
 		p.cfg.Issuer = "https://accounts.google.com" // the endpoints are known by now, so nothing is requested
 	}
 }
+
+// Okta's ID token has the address, and only its userinfo says that it is verified.
+func TestAddressVerifiedInUserInfo(t *testing.T) {
+	f, p := newFaultyProvider(t, Rules{}, `{"sub":"ada","email":"ada@example.org","email_verified":true}`)
+	code := sign(f.key, f.token(t, claims{"nonce": "n", "preferred_username": "ada", "email": "ada@example.org"}))
+	u, err := p.Finish(t.Context(), "", "state.n.verifier", url.Values{"state": {"state"}, "code": {code}})
+	if err != nil || u.VerifiedEmail != "ada@example.org" {
+		t.Errorf("%+v, %v", u, err)
+	}
+}

@@ -8,9 +8,10 @@ import "context"
 type Result uint8
 
 const (
-	Unknown Result = iota // the claim is missing or truncated
+	Unknown Result = iota // the claim is truncated, or a request has failed
 	Has                   // it is the value, or lists it
 	Lacks
+	Missing // no response has the claim
 )
 
 // Results has a Result for each "NAME=VALUE".

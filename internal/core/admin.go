@@ -73,8 +73,11 @@ func (e *Engine) Manage(ctx context.Context, who *Identity, size int, prepare fu
 	})
 }
 
-// Standing says whether administrators have disabled or deleted an account.
-type Standing struct{ Disabled, Deleted bool }
+// Standing says whether an account is disabled or deleted.
+type Standing struct {
+	Disabled, Deleted bool
+	Suspended         bool // it is Disabled only because its identity provider does not confirm it
+}
 
 // CheckAccount returns why an account may not be used: ErrUnauthorized if it is disabled or
 // deleted, an error with CodeForbidden if it is banned, ErrNotFound if there is none.

@@ -27,7 +27,7 @@ type AuditEntry struct {
 	ID ID   `json:"id,omitzero" schema:"required"`
 	At Time `json:"at,omitzero" schema:"required"`
 	// Action is the operationId of the route under /admin without that word, in snake case, such as
-	// add_ban. Moderators' actions have the same names.
+	// add_ban. Moderators' actions have the same names. Those of the identity provider begin with provider_.
 	Action   string `json:"action"`
 	By       ID     `json:"by,omitzero"`   // absent: the operator
 	User     ID     `json:"user,omitzero"` // whom it concerns
@@ -138,6 +138,9 @@ func (a *pendingAudit) around(e *Engine, prepare func(*Batch) error) func(*Batch
 		return b.audit(entry)
 	}
 }
+
+// AuditIn adds an entry to a write that no request has caused.
+func AuditIn(b *Batch, entry AuditEntry) error { return b.audit(entry) }
 
 func (b *Batch) audit(entry AuditEntry) error {
 	key := auditKey(b.Id(b.Stamp()))

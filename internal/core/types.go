@@ -184,6 +184,8 @@ type Account struct {
 	LastSignIn Time `json:"last_sign_in_at,omitzero"`
 
 	Subject string `json:"sub,omitempty"` // the subject of another backend's JWTs that sign in to it
+
+	Suspended bool `json:"suspended,omitempty"` // it is disabled only until its identity provider confirms it at a sign-on
 }
 
 // Invitation is an invitation, without its token.

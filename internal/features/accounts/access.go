@@ -6,44 +6,17 @@ import (
 	"github.com/klatch-chat/klatch/internal/core"
 	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/features/email"
-	"github.com/klatch-chat/klatch/internal/lifecycle"
 )
 
-// ProviderEnded flags a user with a password whom the provider has refused or logged out, until it admits
-// them again. Their other sessions may continue, but show nothing about the provider.
-var ProviderEnded = core.RecordType[bool]{Name: "provider.ended", Owner: lifecycle.User, Personal: true}
+var errSuspended = &core.Error{Code: core.CodeForbidden, Message: "the identity provider no longer admits this account: use single sign-on, or ask an administrator to unlink it"}
 
-// ProviderRefused suspends the password of a linked account, until the provider admits its user again or an
-// administrator unlinks it.
-var ProviderRefused = core.RecordType[bool]{Name: "provider.refused", Owner: lifecycle.User, Personal: true}
-
-var errProviderRefused = &core.Error{Code: core.CodeForbidden, Message: "the identity provider no longer admits this account: use single sign-on, or ask an administrator to unlink it"}
-
-// checkProvider refuses a password, and a link that sets one, while it is suspended.
-func checkProvider(from core.Reader, user core.ID) error {
-	refused, _, err1 := ProviderRefused.GetOf(from, user, "")
-	link, _, err2 := ProviderLinks.GetOf(from, user, "") // an older release unlinks without removing the flag
-	if refused && link.Issuer != "" {
-		return errProviderRefused
+// checkProvider tells the holder of a suspended account's password, or of a link that sets one, what to do.
+func checkProvider(from core.Secrets, user core.ID) error {
+	st, err := from.Standing(user)
+	if st.Suspended {
+		return errSuspended
 	}
-	return core.FirstError(err1, err2)
-}
-
-// HasAccess reports whether messages may reach a user outside a session. Only a session shows that the
-// identity provider still admits a person, so an account with a provider needs one.
-func HasAccess(e *core.Engine, user core.ID) (bool, error) {
-	phc, _, err1 := e.Store().Credentials(user)
-	link, _, err2 := ProviderLinks.GetOf(e.Store(), user, "")
-	_, ofBackend, err3 := core.AccountSubjects.GetOf(e.Store(), user, "")
-	if err := core.FirstError(err1, err2, err3); err != nil || e.Refuses(&core.Identity{User: user}) {
-		return false, err
-	}
-	if link.Issuer == "" && (phc != "" || ofBackend) {
-		return true, nil
-	}
-	sessions, err1 := SignIns(e, e.Store(), user)
-	ended, _, err2 := ProviderEnded.GetOf(e.Store(), user, "")
-	return len(sessions) > 0 && !ended, core.FirstError(err1, err2)
+	return core.IgnoreNotFound(err)
 }
 
 func passwordWay(_ *core.Engine, from feature.AccountReader, user core.ID) ([]feature.WayIn, error) {
@@ -52,7 +25,7 @@ func passwordWay(_ *core.Engine, from feature.AccountReader, user core.ID) ([]fe
 		return nil, err
 	}
 	way := feature.WayIn{Kind: "password", Recovery: feature.Ends, Version: strings.TrimPrefix(phc, guardPrefix)}
-	if checkProvider(from, user) == errProviderRefused {
+	if checkProvider(from, user) == errSuspended {
 		way.Name = "suspended by the identity provider"
 	}
 	return []feature.WayIn{way}, err
@@ -83,6 +56,7 @@ func LockOut(b *core.Batch, user core.ID) error {
 func dropChosenAddress(b *core.Batch, user core.ID, c AccountChange) error {
 	was, err1 := b.Tx.Standing(user)
 	a, err2 := email.Of(b.Tx, user)
+	was.Disabled = was.Disabled && !was.Suspended
 	disabled := was.Disabled
 	if c.Disabled != nil {
 		disabled = *c.Disabled

@@ -10,11 +10,12 @@ import (
 )
 
 var accountKinds = map[string]func(core.Account) bool{
-	"":         func(core.Account) bool { return true },
-	"admin":    func(a core.Account) bool { return a.Role == "admin" && !a.Deleted },
-	"guest":    func(a core.Account) bool { return a.Role == core.RoleGuest },
-	"bot":      func(a core.Account) bool { return a.Bot && !a.Deleted },
-	"disabled": func(a core.Account) bool { return a.Disabled && !a.Deleted },
+	"":          func(core.Account) bool { return true },
+	"admin":     func(a core.Account) bool { return a.Role == "admin" && !a.Deleted },
+	"guest":     func(a core.Account) bool { return a.Role == core.RoleGuest },
+	"bot":       func(a core.Account) bool { return a.Bot && !a.Deleted },
+	"disabled":  func(a core.Account) bool { return a.Disabled && !a.Deleted },
+	"suspended": func(a core.Account) bool { return a.Suspended },
 }
 
 // FilterAccounts is Accounts with a filter. A search has one page, in the order of AccountsNamed.
@@ -28,7 +29,7 @@ func FilterAccounts(e *core.Engine, who *core.Identity, f feature.ListFilter, af
 	}
 	switch {
 	case !known:
-		return nil, core.ID{}, core.InvalidField("kind", "unknown", "kind must be admin, guest, bot, disabled or no-factor")
+		return nil, core.ID{}, core.InvalidField("kind", "unknown", "kind must be admin, guest, bot, disabled, suspended or no-factor")
 	case f.Search != "":
 		items, err = searchAccounts(e, f.Search, keep, limit)
 		return items, core.ID{}, err

@@ -11,7 +11,7 @@ func changeStanding(e *core.Engine, b *core.Batch, user, by core.ID, c AccountCh
 	u, err1 := b.Tx.User(user)
 	standing, err2 := b.Tx.Standing(user)
 	was := u.Role == core.RoleGuest
-	guest, disabled := was, standing.Disabled
+	guest, disabled := was, standing.Disabled && !standing.Suspended
 	if c.guest != nil {
 		guest = *c.guest
 	} else if c.Admin != nil && *c.Admin {

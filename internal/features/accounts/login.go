@@ -96,7 +96,7 @@ func Login(ctx context.Context, e *core.Engine, username, password, agent string
 	if !PasswordMatches(e, password, phc) {
 		return core.User{}, "", errPassword
 	}
-	if err := core.FirstError(e.CheckAccount(id), checkProvider(e.Store(), id)); err != nil {
+	if err := core.FirstError(checkProvider(e.Store(), id), e.CheckAccount(id)); err != nil {
 		if errors.Is(err, core.ErrUnauthorized) {
 			err = errPassword
 		}

@@ -15,7 +15,7 @@ import (
 	"github.com/klatch-chat/klatch/internal/lifecycle"
 )
 
-var recordTypes = lifecycle.List(FactorRequirement, ProviderAdmin, ProviderEnded, ProviderRefused, ProviderLinks, confirmations, ImportUndone, tokenRates, tokenScopes, Deletions, feature.AuditedReads)
+var recordTypes = lifecycle.List(FactorRequirement, ProviderAdmin, ProviderLinks, confirmations, ImportUndone, tokenRates, tokenScopes, Deletions, feature.AuditedReads)
 
 // Feature declares the operations on accounts and their sessions.
 var Feature = feature.Feature{Name: "user", Records: recordTypes, WaysIn: waysIn, Operations: []feature.Operation{
@@ -63,9 +63,9 @@ var Search = feature.Parameter{Name: "search", Schema: "type=string,maxLength=10
 	Description: "What words of the username or display name begin with or, from three letters on, contain; case and accents do not matter",
 	Flag:        "search", Usage: "list only those whose names contain TEXT; one or two letters must begin a word"}
 
-var kindParam = feature.Parameter{Name: "kind", Key: "account_kind", Schema: "type=string,enum=admin|guest|bot|disabled|no-factor",
+var kindParam = feature.Parameter{Name: "kind", Key: "account_kind", Schema: "type=string,enum=admin|guest|bot|disabled|no-factor|suspended",
 	Description: "Only accounts of this kind; no-factor is people without a second factor. A page may then be short or empty although next is set",
-	Flag:        "kind", Usage: "list only those of a KIND: admin, guest, bot, disabled or no-factor"}
+	Flag:        "kind", Usage: "list only those of a KIND: admin, guest, bot, disabled, suspended or no-factor"}
 
 // accountList is a page of accounts.
 type accountList feature.List[core.Account]
@@ -95,6 +95,8 @@ func describe(a core.Account) (role, state string) {
 	}
 	if a.Deleted {
 		state = "deleted"
+	} else if a.Suspended {
+		state = "suspended"
 	} else if a.Disabled {
 		state = "disabled"
 	}

@@ -39,14 +39,14 @@ func signLink(e *core.Engine, who *core.Identity, user core.ID, lifetime time.Du
 	case err != nil:
 	case a.Deleted:
 		err = core.ErrDeleted
+	case a.Suspended:
+		err = errSuspended
 	case a.Disabled:
 		err = errDisabled
 	case a.Bot:
 		err = errBot
 	case lifetime < 0 || lifetime > maxLinkLifetime:
 		err = core.InvalidField("expires_in_s", "malformed", "a link for a new password can be valid for at most 30 days")
-	default:
-		err = checkProvider(e.Store(), user)
 	}
 	if err != nil {
 		return "", 0, err

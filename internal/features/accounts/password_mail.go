@@ -52,7 +52,7 @@ func RequestReset(e *core.Engine, typed string) error {
 		if err != nil || to.Verified == 0 || e.Refuses(&core.Identity{User: user}) {
 			return err
 		}
-		if phc, _, err := e.Store().Credentials(user); err != nil || phc == "" || checkProvider(e.Store(), user) != nil {
+		if phc, _, err := e.Store().Credentials(user); err != nil || phc == "" {
 			return err
 		}
 		letter, err := linkLetter(e, core.TheOperator, user, to, email.Reset, email.ResetLifetime)

@@ -9,7 +9,7 @@ import (
 var ProviderAdmin = core.RecordType[bool]{Name: "provider.admin", Owner: lifecycle.User, Personal: true}
 
 // ProviderLinks belong to users. Package providers writes them, and deleting an account reduces its link to a hash.
-var ProviderLinks = core.RecordType[ProviderLink]{Name: "provider.link", Owner: lifecycle.User, Personal: true}
+var ProviderLinks = core.RecordType[ProviderLink](core.IdentityLinks)
 
 // ProviderLink is the identity at a provider that opens an account. In a response both fields are
 // empty if the account has no link. An account from before an upgrade gets one at its next sign-in.

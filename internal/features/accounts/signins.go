@@ -116,9 +116,31 @@ func EndTokens(b *core.Batch, user core.ID) error {
 func SignIns(e *core.Engine, from feature.AccountReader, user core.ID) ([]core.SignIn, error) {
 	tokens, err1 := from.SignIns(user)
 	pushed, err2 := devices(from, user)
-	list := unexpired(e, append(tokens, pushed...))
+	granted, err3 := unlistedGrants(from, user, tokens)
+	list := unexpired(e, slices.Concat(tokens, pushed, granted))
 	slices.SortFunc(list, func(a, b core.SignIn) int { return a.ID.Compare(b.ID) })
-	return list, core.FirstError(err1, err2)
+	return list, core.FirstError(err1, err2, err3)
+}
+
+// unlistedGrants returns the valid grants that have no sign-in, as after an export without secrets.
+func unlistedGrants(from feature.AccountReader, user core.ID, listed []core.SignIn) (list []core.SignIn, _ error) {
+	type terms struct {
+		Host    string    `json:"host"`
+		Expires core.Time `json:"expires_at"`
+	}
+	records, err := core.RecordType[terms](Grants).List(from, core.OfUser(user))
+	for _, r := range records {
+		id, malformed := core.ParseID(r.Key)
+		if malformed != nil || slices.ContainsFunc(listed, func(s core.SignIn) bool { return s.ID == id }) {
+			continue
+		}
+		_, changed, err1 := from.Credentials(user)
+		revoked, err2 := from.TokenRevoked(id)
+		if err = core.FirstError(err, err1, err2); !revoked && id.Compare(changed) >= 0 {
+			list = append(list, core.SignIn{ID: id, At: id.Time(), Expires: r.Value.Expires, Agent: r.Value.Host})
+		}
+	}
+	return list, err
 }
 
 func unexpired(e *core.Engine, list []core.SignIn) []core.SignIn {

@@ -61,9 +61,8 @@ func RevokeSessionOf(ctx context.Context, e *core.Engine, who *core.Identity, us
 	})
 }
 
-// RevokeSessionsOf ends all recorded sign-ins of a user on every node. To end one that
-// could not be recorded, change the password. It also ends the tokens that another backend has
-// issued so far, if they say when.
+// RevokeSessionsOf ends all tokens of a user on every node, recorded or not. That includes those that
+// another backend has issued so far, if they say when.
 func RevokeSessionsOf(ctx context.Context, e *core.Engine, who *core.Identity, user core.ID) (core.Receipt, error) {
 	if err := ManagesUser(e, who, user); err != nil {
 		return core.Receipt{}, err
@@ -73,7 +72,7 @@ func RevokeSessionsOf(ctx context.Context, e *core.Engine, who *core.Identity, u
 		if err != nil {
 			return err
 		}
-		if err := RevokeAll(b, user, list); err != nil {
+		if err := core.FirstError(RevokeAll(b, user, list), EndTokens(b, user)); err != nil {
 			return err
 		}
 		return core.SessionEnds.SetIn(b, core.OfUser(user), "", core.Time(e.Now().UnixMilli()))

@@ -28,9 +28,9 @@ import (
 
 	"github.com/klatch-chat/klatch/internal/core"
 	"github.com/klatch-chat/klatch/internal/feature"
-	"github.com/klatch-chat/klatch/internal/features/accounts"
 	"github.com/klatch-chat/klatch/internal/features/email"
 	"github.com/klatch-chat/klatch/internal/features/notify"
+	"github.com/klatch-chat/klatch/internal/features/providers"
 	"github.com/klatch-chat/klatch/internal/lifecycle"
 )
 
@@ -105,7 +105,7 @@ func (s *sweep) serve(ctx context.Context, user core.ID) error {
 	if err != nil || list == "" || !s.leads() {
 		return err
 	}
-	if has, err := accounts.HasAccess(s.Engine, user); err != nil || !has {
+	if left, err := providers.MayHaveLeft(s.Engine, user); err != nil || left || s.Refuses(&core.Identity{User: user}) {
 		return err
 	}
 	if err := s.advance(ctx, user, last, next); err != nil {

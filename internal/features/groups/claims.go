@@ -51,13 +51,17 @@ func Follow(b *core.Batch, user core.ID, results claimcheck.Results, admitted bo
 		switch err = cmp.Or(core.IgnoreNotFound(missing), failed); {
 		case err != nil || g.key != all[i].Key:
 		case !in && results[all[i].Value] == claimcheck.Has && admitted:
-			changed, err = append(changed, g), g.add(b, user, false)
+			changed, err = append(changed, g), cmp.Or(g.add(b, user, false), g.auditClaim(b, "provider_join_group", user))
 		case in && results[all[i].Value] == claimcheck.Lacks:
-			changed, err = append(changed, g), g.remove(b, user)
+			changed, err = append(changed, g), cmp.Or(g.remove(b, user), g.auditClaim(b, "provider_leave_group", user))
 		}
 	}
 	if err != nil {
 		return err
 	}
 	return applyToUser(b, user, changed)
+}
+
+func (g *group) auditClaim(b *core.Batch, action string, user core.ID) error {
+	return core.AuditIn(b, core.AuditEntry{Action: action, User: user, Object: g.ID.String(), Details: map[string]string{"name": g.Name}})
 }

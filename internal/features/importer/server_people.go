@@ -159,7 +159,7 @@ func (p *planner) restrict(a Account, person record.Person) (string, error) {
 		p.makeGuest(a.ID, true)
 		return outsider, nil
 	}
-	p.makeGuest(a.ID, here.Disabled)
+	p.makeGuest(a.ID, here.Disabled && !here.Suspended)
 	return guest, nil
 }
 

@@ -17,6 +17,7 @@ import (
 	"github.com/klatch-chat/klatch/internal/features/later"
 	"github.com/klatch-chat/klatch/internal/features/moderation"
 	"github.com/klatch-chat/klatch/internal/features/notify"
+	"github.com/klatch-chat/klatch/internal/features/providers"
 	"github.com/klatch-chat/klatch/internal/features/rooms"
 	"github.com/klatch-chat/klatch/internal/features/saved"
 	"github.com/klatch-chat/klatch/internal/testenv/enginetest"
@@ -274,4 +275,13 @@ func TestFiresOnce(t *testing.T) {
 			x.nothingIsLeft()
 		}
 	}
+}
+
+func TestSigningOutIsNotLeaving(t *testing.T) {
+	x := newTeam(t)
+	x.Succeeds(providers.LinkAccount(t.Context(), x.Engine, x.Root, x.Bob.User, accounts.ProviderLink{Issuer: "https://id.example", Subject: "bob"}))
+	x.add(x.message("hello"))
+	x.Succeeds(accounts.RevokeSession(t.Context(), x.Engine, x.Bob, x.Bob.Token))
+	x.pass(2 * time.Hour)
+	x.has(x.Tea, "hello")
 }

@@ -10,7 +10,6 @@ import (
 
 	"github.com/klatch-chat/klatch/internal/core"
 	"github.com/klatch-chat/klatch/internal/feature"
-	"github.com/klatch-chat/klatch/internal/features/accounts"
 	"github.com/klatch-chat/klatch/internal/features/rooms"
 )
 
@@ -158,13 +157,12 @@ func (it *item) send(ctx context.Context, e *core.Engine, who *core.Identity) er
 	if sent, err := it.posted(e, who.User); err != nil || !sent.Message.IsZero() {
 		return err
 	}
-	access, err1 := accounts.HasAccess(e, who.User)
-	_, changed, err2 := e.Store().Credentials(who.User)
-	ended, _, err3 := core.SessionEnds.GetOf(e.Store(), who.User, "")
-	switch err := cmp.Or(err1, err2, err3); {
+	_, changed, err1 := e.Store().Credentials(who.User)
+	ended, _, err2 := core.SessionEnds.GetOf(e.Store(), who.User, "")
+	switch err := cmp.Or(err1, err2); {
 	case err != nil:
 		return err
-	case !access || it.Confirmed < max(changed.Time(), ended):
+	case e.Refuses(who) || it.Confirmed < max(changed.Time(), ended):
 		return errSignedOut
 	case it.At < after(e, -maxLate):
 		return errLate

@@ -1,9 +1,24 @@
 package providers
 
 import (
+	"maps"
+	"strings"
+
 	"github.com/klatch-chat/klatch/internal/claimcheck"
 	"github.com/klatch-chat/klatch/internal/core"
 	"github.com/klatch-chat/klatch/internal/features/groups"
+	"github.com/klatch-chat/klatch/internal/lifecycle"
+)
+
+// Keycloak, Okta and dex omit an empty list, so a missing claim means that the person has no groups. But some
+// providers send groups only at a sign-on, and a mistyped name is always missing. So that holds only for a
+// kind of response that has carried the claim before, for anybody.
+var carriedClaims = core.RecordType[bool]{Name: "provider.carried", Owner: lifecycle.Server, Key: lifecycle.Key{lifecycle.Other}}
+
+// The kinds of responses.
+const (
+	atSignOn  = "sign-on"
+	atRefresh = "refresh"
 )
 
 // WithClaims returns a person whose sign-in updates the groups that follow claims.
@@ -12,9 +27,24 @@ func WithClaims(p ProvidedUser, results claimcheck.Results) ProvidedUser {
 	return p
 }
 
-func (s *providedSignIn) followClaims(b *core.Batch) error {
+func (s *providedSignIn) followClaims(b *core.Batch, kind string) error {
 	if s.claims == nil || len(*s.claims) == 0 {
 		return nil
 	}
-	return groups.Follow(b, s.user, *s.claims, s.refused == nil)
+	results := maps.Clone(*s.claims)
+	for rule, result := range results {
+		name, _, _ := strings.Cut(rule, "=")
+		key := core.DerivedID(kind+" at "+s.Issuer, name).String()
+		carried, _, err := carriedClaims.Get(b.Tx, core.OfServer, key)
+		switch {
+		case carried && result == claimcheck.Missing:
+			results[rule] = claimcheck.Lacks
+		case err == nil && !carried && (result == claimcheck.Has || result == claimcheck.Lacks):
+			err = carriedClaims.SetIn(b, core.OfServer, key, true)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return groups.Follow(b, s.user, results, s.refused == nil)
 }

@@ -95,7 +95,7 @@ func link(b *core.Batch, user core.ID, issuer, subject string) error {
 	if err != nil {
 		return err
 	}
-	if err := core.FirstError(accounts.ProviderEnded.RemoveIn(b, core.OfUser(user), ""), accounts.ProviderRefused.RemoveIn(b, core.OfUser(user), "")); err != nil {
+	if _, err := reinstate(b, user); err != nil {
 		return err
 	}
 	indexed, found, err := providerIndex.GetOf(b.Tx, core.ID{}, first.String())
@@ -134,6 +134,9 @@ func mayLink(b *core.Batch, user core.ID, issuer, subject string) error {
 // now, except for the caller's own session.
 func unlink(e *core.Engine, b *core.Batch, who *core.Identity, user core.ID) error {
 	if err := withdrawProvidedAdmin(b, who, user); err != nil {
+		return err
+	}
+	if _, err := reinstate(b, user); err != nil {
 		return err
 	}
 	if err := accounts.ProviderLinks.SetIn(b, core.OfUser(user), "", accounts.ProviderLink{}); err != nil {

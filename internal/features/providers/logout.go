@@ -32,13 +32,7 @@ func begunBy(token core.ID, issuer, session string) bool {
 
 // endSignIns revokes the sign-ins of a user for which ends returns true.
 func endSignIns(e *core.Engine, b *core.Batch, user core.ID, ends func(token core.ID) bool) error {
-	list, err1 := accounts.SignIns(e, b.Tx, user)
-	phc, _, err2 := b.Tx.Credentials(user)
-	noted, _, err3 := accounts.ProviderEnded.GetOf(b.Tx, user, "")
-	err := core.FirstError(err1, err2, err3)
-	if err == nil && phc != "" && !noted && !slices.ContainsFunc(list, func(s core.SignIn) bool { return isProvidedToken(s.ID) && !ends(s.ID) }) {
-		err = accounts.ProviderEnded.SetIn(b, core.OfUser(user), "", true)
-	}
+	list, err := accounts.SignIns(e, b.Tx, user)
 	if err != nil {
 		return err
 	}
@@ -54,21 +48,6 @@ func endProvidedSignIns(e *core.Engine, b *core.Batch, user, except core.ID) err
 		return err
 	}
 	return endSignIns(e, b, user, func(token core.ID) bool { return token != except && (phc == "" || isProvidedToken(token)) })
-}
-
-// endAccess ends all sessions of a person whom the provider no longer admits, and suspends their password. An
-// administrator who is the last one keeps theirs: a mistake in the rules must not lock everybody out.
-func endAccess(e *core.Engine, b *core.Batch, user core.ID) error {
-	phc, _, err1 := b.Tx.Credentials(user)
-	link, _, err2 := accounts.ProviderLinks.GetOf(b.Tx, user, "")
-	err := core.FirstError(err1, err2, grants.RemoveIn(b, core.OfUser(user), ""), endProvidedSignIns(e, b, user, core.ID{}))
-	if err != nil || phc == "" || link.Issuer == "" {
-		return err
-	}
-	if err = accounts.LeavesAdmin(b, &core.Identity{User: user}, user); err != nil && core.Denied(err) {
-		return nil
-	}
-	return core.FirstError(err, accounts.ProviderRefused.SetIn(b, core.OfUser(user), "", true), accounts.EndTokens(b, user))
 }
 
 // ProvidedLogout is a provider's verified request to end sessions. It has a Subject, a Session or both.

@@ -10,7 +10,7 @@ import (
 	"github.com/klatch-chat/klatch/internal/lifecycle"
 )
 
-var recordTypes = lifecycle.List(providerIndex, providerGuest, providerMoves, providerLogout, namedIdentity, grants)
+var recordTypes = lifecycle.List(providerIndex, providerGuest, providerMoves, providerLogout, namedIdentity, grants, deadlines, loggedOut, outages, carriedClaims)
 
 // Feature declares the operations on the links between accounts and the provider.
 var Feature = feature.Feature{Name: "provider", Records: recordTypes, WaysIn: waysIn, Start: feature.With(startRefresher), Operations: []feature.Operation{

@@ -14,15 +14,13 @@ import (
 
 // People who change teams or leave do not sign on again. So one node asks the provider about each person at
 // intervals, with the refresh token of their last sign-on, and applies the response as a sign-on would. A
-// token that the provider rejects ends their access until they sign on again. Any other failure changes nothing.
+// token that the provider rejects suspends their account until they sign on again. sweep.go has the other failures.
 //
 // Providers may accept a token only once, so only a node that reaches a majority uses one. If it dies before
 // it has stored the next token, that person must sign on again.
 //
 // Rejected: a token for each session, which multiplies requests and writes. Refreshing by default: many
 // providers end ordinary tokens after minutes, and offline ones need their administrator's permission.
-
-const maxRefreshFailures = 3 // in a row; they end a sweep
 
 // Refresher configures the refresh.
 type Refresher struct {
@@ -35,6 +33,9 @@ type Refresher struct {
 
 // ErrRevoked says that the provider no longer accepts a refresh token.
 var ErrRevoked = errors.New("the provider has rejected the refresh token")
+
+// ErrBadRequest says that the provider has refused a refresh, and has blamed neither the token nor this client.
+var ErrBadRequest = errors.New("the provider has refused the request")
 
 type grant struct {
 	accounts.ProviderLink
@@ -50,19 +51,22 @@ func WithRefreshToken(p ProvidedUser, token string) ProvidedUser {
 	return p
 }
 
+// keepGrant stores what a sign-on leaves for the Refresher.
 func keepGrant(ctx context.Context, e *core.Engine, user core.ID, p ProvidedUser) error {
-	if core.Slot[Refresher](e).Load() == nil {
-		return nil
-	}
-	if p.refreshToken == "" || len(p.refreshToken+p.Issuer+p.Subject) > core.MaxRecordValue-200 {
-		if _, has, err := grants.GetOf(e.Store(), user, ""); err != nil || has { // some providers send one only once
-			return err
-		}
-		e.Logger().Warn("the provider sent no usable refresh token, so this user is checked only at sign-on", "user", user, "bytes", len(p.refreshToken))
+	r, owner, identity := core.Slot[Refresher](e).Load(), core.OfUser(user), accounts.ProviderLink{Issuer: p.Issuer, Subject: p.Subject}
+	if r == nil {
 		return nil
 	}
 	_, err := e.Update(ctx, func(u *core.Update) error {
-		return grants.Set(u, core.OfUser(user), "", grant{accounts.ProviderLink{Issuer: p.Issuer, Subject: p.Subject}, p.refreshToken, u.Now()})
+		if p.refreshToken != "" && len(p.refreshToken+p.Issuer+p.Subject) <= core.MaxRecordValue-200 {
+			return cmp.Or(grants.Set(u, owner, "", grant{identity, p.refreshToken, u.Now()}), deadlines.Remove(u, owner, ""))
+		}
+		if g, _, err := grants.GetOf(u, user, ""); err != nil || g.ProviderLink == identity { // some providers send one only once
+			return err
+		}
+		lasts := signOnLasts * r.Every
+		e.Logger().Warn("the provider sent no usable refresh token, so this user must sign on again", "user", user, "within", lasts, "bytes", len(p.refreshToken))
+		return deadlines.Set(u, owner, "", deadline{u.Now() + core.Time(lasts.Milliseconds()), causeNoToken, u.Now()})
 	})
 	return err
 }
@@ -80,81 +84,51 @@ func startRefresher(e *core.Engine, r Refresher) (func() error, error) {
 	}, nil
 }
 
-// Sweep refreshes the people who are due, and returns the first failure.
-func (r *Refresher) Sweep(ctx context.Context, e *core.Engine, leads func() bool) error {
-	users, first := feature.ShuffledUsers(e)
-	for failures := 0; len(users) > 0 && failures < maxRefreshFailures && ctx.Err() == nil; users = users[1:] {
-		g, _, err := grants.GetOf(e.Store(), users[0], "")
-		if first = cmp.Or(first, err); g.Issuer != r.Issuer || e.Now().Sub(g.Checked.Std()) < r.Every {
-			continue
-		}
-		if !leads() {
-			break
-		}
-		if err := core.IgnoreNotFound(r.refresh(ctx, e, users[0], g)); err != nil {
-			first, failures = cmp.Or(first, err), failures+1
-		} else {
-			failures = 0
-		}
+// refresh asks the provider about an account. It puts the provider's error into a.failure, and clears an
+// account that needs no further check in this sweep.
+func (s *sweep) refresh(ctx context.Context, a *watched) error {
+	if ctx.Err() != nil || !s.leads() {
+		return errNotLeading
 	}
-	return first
-}
-
-// unchanged returns core.ErrNotFound if a sign-on or another node has replaced a grant.
-func (g grant) unchanged(from core.Reader, user core.ID) error {
-	if stored, _, err := grants.GetOf(from, user, ""); err != nil || stored != g {
-		return core.FirstError(err, core.ErrNotFound)
+	if err := s.unchanged(s.e.Store(), a); err != nil {
+		*a = watched{}
+		return core.IgnoreNotFound(err)
 	}
-	return nil
-}
-
-// needed reports whether the grant's identity has the account, and that can be used without another sign-on.
-func (g grant) needed(e *core.Engine, user core.ID) (bool, error) {
-	link, _, err1 := accounts.ProviderLinks.GetOf(e.Store(), user, "")
-	phc, _, err2 := e.Store().Credentials(user)
-	sessions, err3 := accounts.SignIns(e, e.Store(), user)
-	signingIn := e.Now().Sub(g.Checked.Std()) < accounts.TicketLifetime
-	return link == g.ProviderLink && (phc != "" || len(sessions) > 0 || signingIn), cmp.Or(err1, err2, err3)
-}
-
-func (r *Refresher) refresh(ctx context.Context, e *core.Engine, user core.ID, g grant) error {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), 15*time.Second) // a node that stops must not lose the next token
 	defer cancel()
-	write := func(g grant, change func(*core.Batch) error) error {
-		_, err := e.Write(ctx, func(b *core.Batch) error {
-			if err := g.unchanged(b.Tx, user); err != nil {
-				return err
-			}
-			return change(b)
-		})
-		return err
-	}
-	needed, err := g.needed(e, user)
-	if err := cmp.Or(err, g.unchanged(e.Store(), user)); err != nil {
-		return err
-	}
-	if !needed {
-		return write(g, func(b *core.Batch) error { return grants.RemoveIn(b, core.OfUser(user), "") })
-	}
-	p, failed := r.Ask(ctx, g.Subject, g.Token)
-	s := providedSignIn{e: e, ProvidedUser: p, user: user}
+	p, failed := s.Ask(ctx, a.grant.Subject, a.grant.Token)
 	if errors.Is(failed, ErrRevoked) {
-		e.Logger().Info("the provider has ended a user's access", "user", user, "reason", failed)
-		return write(g, func(b *core.Batch) error { return cmp.Or(s.withdrawAdmin(b), endAccess(e, b, user)) })
+		return s.suspend(ctx, a, causeRevoked)
 	}
 	if failed != nil && p.refreshToken == "" {
-		return failed
+		a.failure = failed
+		return nil
 	}
-	next := grant{g.ProviderLink, cmp.Or(p.refreshToken, g.Token), core.Time(e.Now().UnixMilli())}
-	_, err = e.Update(ctx, func(u *core.Update) error {
-		return cmp.Or(g.unchanged(u, user), grants.Set(u, core.OfUser(user), "", next))
+	if err := s.confirm(ctx, a, cmp.Or(p.refreshToken, a.grant.Token)); err != nil {
+		*a = watched{}
+		return core.IgnoreNotFound(err)
+	}
+	if failed != nil {
+		s.e.Logger().Warn("the provider confirms a user, but their claims could not be read", "user", a.user, "err", failed)
+	} else if !s.e.Refuses(&core.Identity{User: a.user}) {
+		person := providedSignIn{e: s.e, ProvidedUser: p, user: a.user}
+		if err := s.write(ctx, a, person.recheck); err != nil { // one account must not keep the others from their check
+			s.e.Logger().Warn("could not apply a user's claims", "user", a.user, "err", err)
+		} else if person.refused != nil {
+			s.e.Logger().Info("the provider has ended a user's access", "user", a.user, "reason", person.refused)
+		}
+	}
+	return s.noteOutage(ctx, false)
+}
+
+// confirm stores the next refresh token.
+func (s *sweep) confirm(ctx context.Context, a *watched, token string) error {
+	before, owner := *a, core.OfUser(a.user)
+	next := grant{a.grant.ProviderLink, token, core.Time(s.e.Now().UnixMilli())}
+	_, err := s.e.Update(ctx, func(u *core.Update) error {
+		return cmp.Or(s.unchanged(u, &before), grants.Set(u, owner, "", next), deadlines.Remove(u, owner, ""))
 	})
-	if err := cmp.Or(err, failed); err != nil || e.Refuses(&core.Identity{User: user}) {
-		return err
-	}
-	if err = write(next, s.recheck); err == nil && s.refused != nil {
-		e.Logger().Info("the provider has ended a user's access", "user", user, "reason", s.refused)
-	}
+	*a = watched{user: a.user, grant: next}
 	return err
 }
 
@@ -163,7 +137,7 @@ func (s *providedSignIn) recheck(b *core.Batch) error {
 	if err := s.admitAgain(b); err != nil {
 		return err
 	}
-	if err := s.followClaims(b); err != nil || s.refused != nil {
+	if err := s.followClaims(b, atRefresh); err != nil || s.refused != nil {
 		return err
 	}
 	return cmp.Or(s.keepAddress(b), s.applyRole(b))

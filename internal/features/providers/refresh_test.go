@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/klatch-chat/klatch/internal/core"
+	"github.com/klatch-chat/klatch/internal/feature"
 	"github.com/klatch-chat/klatch/internal/features/accounts"
 	"github.com/klatch-chat/klatch/internal/features/providers"
 	"github.com/klatch-chat/klatch/internal/testenv/enginetest"
@@ -22,7 +23,7 @@ type linked struct {
 
 func newLinked(t *testing.T) *linked {
 	x := &linked{Team: enginetest.NewTeam(t)}
-	core.Slot[providers.Refresher](x.Engine).Store(&providers.Refresher{})
+	core.Slot[providers.Refresher](x.Engine).Store(&providers.Refresher{Issuer: issuer, Every: time.Hour})
 	_, _, x.dan = x.SignUp(accounts.Registering{Username: "dan", Password: "password"})
 	x.GiveAddress(x.dan.User, "dan", true)
 	x.Must(x.signOn("first", ""))
@@ -70,9 +71,8 @@ func TestRefusalSuspendsThePassword(t *testing.T) {
 				t.Errorf("an administrator sees %+v, %v", ways, err)
 			}
 			x.Must(accounts.RequestReset(x.Engine, "dan@example.org"))
-			digests, err := accounts.HasAccess(x.Engine, x.dan.User)
-			if mails := box.Take(); err != nil || digests || len(mails) > 0 || !x.Refuses(x.dan) {
-				t.Errorf("digests: %t, %v; mails: %v; the session has ended: %t", digests, err, mails, x.Refuses(x.dan))
+			if mails := box.Take(); !x.suspended(x.dan.User) || len(mails) > 0 || !x.Refuses(x.dan) {
+				t.Errorf("suspended: %t; mails: %v; the session has ended: %t", x.suspended(x.dan.User), mails, x.Refuses(x.dan))
 			}
 			x.Must(x.signOn("second", ""))
 			x.Must(x.login())
@@ -89,7 +89,11 @@ func TestLastAdministratorKeepsThePassword(t *testing.T) {
 	x.Do(x.Managing(x.dan.User), "adminChangeUser", `{"role":"admin"}`)
 	x.Do(x.Managing(x.Root.User), "adminChangeUser", `{"role":"user"}`)
 	enginetest.Refusal(t, x.signOn("", "no group"), core.CodeForbidden)
+	x.Must(x.sweep(time.Hour, person("dan"), providers.ErrRevoked))
 	x.Must(x.login())
+	x.Do(feature.Call{Who: core.TheOperator, Admin: true, User: x.Root.User}, "adminChangeUser", `{"role":"admin"}`)
+	x.Must(x.sweep(time.Hour, person("dan"), providers.ErrRevoked))
+	enginetest.Refusal(t, x.login(), core.CodeForbidden)
 }
 
 func TestRefreshKeepsTheLatestToken(t *testing.T) {
@@ -99,7 +103,7 @@ func TestRefreshKeepsTheLatestToken(t *testing.T) {
 	}
 	x.Must(x.sweep(time.Minute, with("early"), nil))
 	for _, token := range []string{"", "second"} {
-		if err := x.sweep(2*time.Hour, with(token), down); err != down || x.Administers(x.dan) == nil {
+		if err := x.sweep(2*time.Hour, with(token), down); (err == down) != (token == "") || x.Administers(x.dan) == nil {
 			t.Errorf("a failure returns %v, or changes the role", err)
 		}
 	}

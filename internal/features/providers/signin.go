@@ -72,8 +72,7 @@ var (
 // VerifiedEmail finds, so nobody takes one over by its name.
 //
 // A person with a Refusal gets a *NotAdmittedError, unless an invitation admits them now or did
-// before. If they have an account, its sessions end, its password is suspended, and it loses the role that
-// the provider granted.
+// before. If they have an account, it is suspended, and loses the role that the provider granted.
 func SignInProvided(ctx context.Context, e *core.Engine, p ProvidedUser, agent string) (token string, r core.Receipt, err error) {
 	if err := checkIdentity(p.Issuer, p.Subject); err != nil {
 		return "", core.Receipt{}, err
@@ -136,8 +135,14 @@ func (s *providedSignIn) prepare(b *core.Batch) error {
 	} else {
 		err = s.admitFirst(b)
 	}
+	if err == nil && s.refused == nil {
+		var back bool
+		if back, err = reinstate(b, s.user); back && err == nil {
+			err = s.audit(b, "provider_reinstate_user")
+		}
+	}
 	if err == nil {
-		err = s.followClaims(b)
+		err = s.followClaims(b, atSignOn)
 	}
 	if err != nil || s.refused != nil {
 		return err
@@ -190,7 +195,7 @@ func (s *providedSignIn) createInvited(b *core.Batch, displayName string) error 
 
 // admitAgain checks an existing account. It uses an invitation only if that changes something.
 func (s *providedSignIn) admitAgain(b *core.Batch) error {
-	switch err := s.e.CheckAccountIn(b.Tx, s.user); {
+	switch err := s.e.CheckAccountIn(unsuspended{b.Tx}, s.user); {
 	case errors.Is(err, core.ErrUnauthorized), errors.Is(err, core.ErrForbidden):
 		return &NotAdmittedError{Reason: "the account " + s.user.String() + " is disabled, deleted or banned"}
 	case err != nil:
@@ -222,10 +227,11 @@ func (s *providedSignIn) admitAgain(b *core.Batch) error {
 		return nil
 	}
 	s.refused = &NotAdmittedError{s.Refusal, s.inviteErr}
-	if err := s.withdrawAdmin(b); err != nil {
-		return err
-	}
-	return endAccess(s.e, b, s.user)
+	return s.suspend(b, causeRules)
+}
+
+func (s *providedSignIn) audit(b *core.Batch, action string) error {
+	return core.AuditIn(b, core.AuditEntry{Action: action, User: s.user})
 }
 
 // acceptInvite counts an invitation for several people, and gives the account what it promises.
@@ -254,7 +260,7 @@ func (s *providedSignIn) applyRole(b *core.Batch) error {
 	if err != nil || s.Role != ProvidedAdmin || u.Admin() || u.Role == core.RoleGuest {
 		return err
 	}
-	if err := accounts.ProviderAdmin.SetIn(b, core.OfUser(s.user), "", true); err != nil {
+	if err := core.FirstError(accounts.ProviderAdmin.SetIn(b, core.OfUser(s.user), "", true), s.audit(b, "provider_grant_admin")); err != nil {
 		return err
 	}
 	return appoint(s.e, b, s.user)
@@ -263,11 +269,14 @@ func (s *providedSignIn) applyRole(b *core.Batch) error {
 // withdrawAdmin spares the last administrator: a mistake in the provider's groups must not leave the
 // server without one. A later sign-in tries again.
 func (s *providedSignIn) withdrawAdmin(b *core.Batch) error {
+	if granted, _, err := accounts.ProviderAdmin.GetOf(b.Tx, s.user, ""); err != nil || !granted {
+		return err
+	}
 	err := withdrawProvidedAdmin(b, &core.Identity{User: s.user}, s.user)
 	if s.keptAdmin = errors.Is(err, accounts.ErrLastAdmin); s.keptAdmin {
 		return nil
 	}
-	return err
+	return core.FirstError(err, s.audit(b, "provider_withdraw_admin"))
 }
 
 // withdrawProvidedAdmin takes back the role that the provider granted, if it did. It returns

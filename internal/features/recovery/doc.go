@@ -18,14 +18,13 @@
 //
 // Messages reach a person only while they could fetch them. No way of ending access knows the ways out. It
 // ends sessions or closes the account, and each way out checks that when it sends: a socket, a signed URL
-// and a push check their own session, and a digest asks accounts.HasAccess.
+// and a push check their own session, and a digest checks the account and providers.MayHaveLeft.
 //
 //	access ends by                           sessions      digests
 //	disabling, a ban, deletion, recovery     all end       end
-//	the provider's refusal or revocation     all end       end; the password is suspended
-//	the provider's logout                    its own end   end with its last session
+//	a suspension by the provider             all end       end
 //	unlinking, without a password            all end       end
-//	signing out, revocation, expiry          those end     continue only with a password and no provider
+//	signing out, logout, revocation, expiry  those end     end with the last, if a provider is not being asked
 //	an administrator's new password          all end       end, if the account chose the address
 //
 // # Not guaranteed

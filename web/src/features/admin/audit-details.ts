@@ -66,6 +66,7 @@ export function detailsOf({ action, details = {} }: Entry): string[] {
     const label = known[field] ?? field.replaceAll("_", " "); // a newer node may know more fields
     const value = String(raw);
     if (hidden.includes(field)) return [];
+    if (field === "cause") return (words.suspensionCauses as Texts)[value] ?? value;
     if (value === "") return changes ? label : [];
     if (freeTexts.includes(field)) return `${label}: ${isolated(value)}`;
     if (!changes && (value === "false" || value === "0")) return []; // the default

@@ -37,6 +37,6 @@ function row(chat: Chat, e: Entry): Row {
     sign: by ? <Avatar id={by.id} name={shownName(by)} picture={by.avatar} /> : <Tile name="node" />,
     title: labels[e.action] ?? e.action, // a newer node may know more actions
     tags: targets.map((t) => t && [t]),
-    details: [by ? shownName(by) : e.by ? words.deleted : words.commandLine, briefTime(e.at), ...detailsOf(e)],
+    details: [by ? shownName(by) : e.by ? words.deleted : e.action.startsWith("provider_") ? words.identityProvider : words.commandLine, briefTime(e.at), ...detailsOf(e)],
   };
 }

@@ -46,6 +46,7 @@ export function People() {
           <option value="admin">{words.administrators}</option>
           <option value="guest">{words.guests}</option>
           <option value="disabled">{words.disabled}</option>
+          <option value="suspended">{words.suspended}</option>
           <option value="no-factor">{words.withoutFactor}</option>
         </select>
       </List>
@@ -60,7 +61,7 @@ export function accountRow(a: Account): Required<Pick<Row, "key" | "sign" | "tit
     key: a.id,
     sign: <Avatar id={a.id} name={title} picture={a.avatar} />,
     title,
-    tags: [a.role === "admin" && [words.administrator], a.role === "guest" && [common.guest], a.disabled && !a.deleted && [words.disabled, "bad"]],
+    tags: [a.role === "admin" && [words.administrator], a.role === "guest" && [common.guest], a.disabled && !a.deleted && [a.suspended ? words.suspended : words.disabled, "bad"]],
     details: [!a.deleted && `@${a.username}`, words.created(pastTime(a.created_at)), a.last_sign_in_at && words.lastSignIn(pastTime(a.last_sign_in_at))],
   };
 }
@@ -106,7 +107,7 @@ async function resetPassword(a: Account): Promise<void> {
 const withInvitations = (a: Account, text: string): string => (a.role === "admin" ? `${text} ${words.invitationsEnd}` : text);
 
 export function switchAccount(a: Account): Action {
-  if (a.disabled) return { label: words.enable, run: () => update(a, { disabled: false }) };
+  if (a.disabled && !a.suspended) return { label: words.enable, run: () => update(a, { disabled: false }) };
   return confirmed(words.disable, words.disableAsk(shownName(a)), withInvitations(a, words.disableText), () => update(a, { disabled: true }));
 }
 

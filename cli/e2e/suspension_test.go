@@ -1,0 +1,134 @@
+package e2e_test
+
+import (
+	"encoding/json"
+	"net/http"
+	"net/url"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+
+	"github.com/klatch-chat/klatch/internal/features"
+	"github.com/klatch-chat/klatch/internal/features/oauth"
+	"github.com/klatch-chat/klatch/internal/testenv"
+	"github.com/klatch-chat/klatch/internal/testenv/enginetest"
+)
+
+// connectAgent returns the access token of a new MCP grant.
+func (o *office) connectAgent(token string) string {
+	request := enginetest.GrantRequest("Agent")
+	back, err := url.Parse(o.do(token, "POST", "/me/grants", jsonObject{"request": request.Encode()}).URL)
+	mustSucceed(o.t, err)
+	response, err := oneShot.PostForm(o.node.public.url()+"/oauth/token", url.Values{"grant_type": {"authorization_code"}, "code": back.Query()["code"],
+		"code_verifier": {enginetest.GrantVerifier}, "client_id": request["client_id"], "redirect_uri": request["redirect_uri"]})
+	mustSucceed(o.t, err)
+	defer response.Body.Close()
+	var tokens struct {
+		Access string `json:"access_token"`
+	}
+	mustSucceed(o.t, json.NewDecoder(response.Body).Decode(&tokens))
+	return tokens.Access
+}
+
+func pingMCP(t *testing.T, n *testNode, token string) (status int) {
+	r, err := http.NewRequest(http.MethodPost, n.public.url()+oauth.ResourcePath, strings.NewReader(`{"jsonrpc":"2.0","id":1,"method":"ping"}`))
+	mustSucceed(t, err)
+	r.Header = http.Header{"Authorization": {"Bearer " + token}, "Content-Type": {"application/json"}, "Accept": {"application/json, text/event-stream"}}
+	response, err := oneShot.Do(r)
+	mustSucceed(t, err)
+	defer response.Body.Close()
+	return response.StatusCode
+}
+
+// audited counts the recent entries of the audit log with an action.
+func (o *office) audited(action string) int {
+	var page json.RawMessage
+	callAPI(o.t, o.node, o.admin, "GET", "/admin/audit", nil, &page)
+	return strings.Count(string(page), `"action":"`+action+`"`)
+}
+
+// issued is what an administrator holds and has handed out.
+type issued struct{ id, token, grant, invite, link string }
+
+// outcomes returns the status of each declared operation for an account's token, and of what else it has issued.
+func (o *office) outcomes(x issued) map[string]int {
+	call := func(token, method, path string, body any) int {
+		return callAPI(o.t, o.node, token, method, path, body, nil)
+	}
+	got := map[string]int{
+		"grant":  pingMCP(o.t, o.node, x.grant),
+		"invite": call("", "POST", "/register", jsonObject{"username": "friend", "password": "correct horse", "invite": x.invite}),
+		"link":   call("", "POST", "/password", jsonObject{"token": x.link, "password": "correct horse"}),
+	}
+	parameter := regexp.MustCompile(`\{.*?\}`)
+	for _, f := range features.All {
+		for _, op := range f.Operations {
+			if op.Path != "" {
+				got[op.ID] = call(x.token, op.Method, parameter.ReplaceAllString(strings.ReplaceAll(op.Path, "{room}", "general"), x.id), nil)
+			}
+		}
+	}
+	return got
+}
+
+func TestSuspendedIsLikeDisabled(t *testing.T) {
+	testenv.Long(t, "a provider")
+	t.Parallel()
+	provider, data := startCertified(t, installCertified(t), chatURL, "127.0.0.1:1", false), t.TempDir()
+	o := &office{t: t}
+	o.node, _ = startNode(t, data, provider.flags(values{"registration": "invite", "rate-limit": "off", "oidc-refresh-every": "1s"}))
+	root, _ := register(t, o.node, "root", o.node.setup)
+	o.admin = root.Token
+	o.do(o.admin, "POST", "/admin/users", jsonObject{"username": "colleague"})
+	appoint := func(name string) issued {
+		browser := admitted(t, o.node, name)
+		id, token := browser.me().ID, browser.token()
+		o.do(o.admin, "PATCH", "/admin/users/"+id, jsonObject{"role": "admin"})
+		return issued{id, token, o.connectAgent(token), o.do(token, "POST", "/admin/invites", jsonObject{"admin": true}).Invite,
+			o.do(token, "POST", "/admin/users/colleague/password-link", jsonObject{}).Token}
+	}
+	suspended, disabled, active := appoint("sue"), appoint("dis"), appoint("act")
+	o.do(o.admin, "PATCH", "/admin/users/"+disabled.id, jsonObject{"disabled": true})
+	provider.set("sue", jsonObject{"removed": true})
+	await(t, "the suspension", func() bool { return o.audited("provider_suspend_user") == 1 })
+
+	compare := func(data string) {
+		t.Helper()
+		got := o.outcomes(suspended)
+		for what, want := range o.outcomes(disabled) {
+			if got[what] != want {
+				t.Errorf("%s returns %d, and %d for a disabled account", what, got[what], want)
+			}
+		}
+		for what, want := range map[string]int{"listSessions": 401, "grant": 401, "invite": 403, "link": 403} {
+			if got[what] != want {
+				t.Errorf("%s returns %d, want %d", what, got[what], want)
+			}
+		}
+		if list := mustKlatch(t, "admin", "user", "list", "--data", data, "--kind", "suspended"); !strings.Contains(list, suspended.id) || strings.Contains(list, disabled.id) {
+			t.Errorf("the suspended accounts are\n%s", list)
+		}
+	}
+	compare(data)
+	file, imported := filepath.Join(t.TempDir(), "export"), filepath.Join(t.TempDir(), "data")
+	mustKlatch(t, "admin", "export", "--data", data, file)
+	mustKlatch(t, "admin", "import", "--data", imported, file)
+	o.node, _ = startNode(t, imported, provider.flags(values{"registration": "invite", "rate-limit": "off"}))
+	compare(imported)
+
+	provider.set("sue", jsonObject{})
+	admitted(t, o.node, "sue")
+	works := func(who string, x issued, status, grants int) {
+		t.Helper()
+		var list struct{ Items []any }
+		callAPI(t, o.node, o.admin, "GET", "/admin/users/"+x.id+"/grants", nil, &list)
+		if rest, mcp := callAPI(t, o.node, x.token, "GET", "/me", nil, nil), pingMCP(t, o.node, x.grant); rest != status || mcp != status || len(list.Items) != grants {
+			t.Errorf("%s: REST returns %d and MCP %d, and %d grants are listed", who, rest, mcp, len(list.Items))
+		}
+	}
+	works("the old tokens of a reinstated account", suspended, 401, 0)
+	works("an active account", active, 200, 1)
+	mustKlatch(t, "admin", "user", "revoke", "--data", imported, "--all", active.id)
+	works("after revoke --all", active, 401, 0)
+}

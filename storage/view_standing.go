@@ -1,0 +1,32 @@
+package storage
+
+import (
+	"github.com/klatch-chat/klatch/engine"
+	"github.com/klatch-chat/klatch/internal/core"
+)
+
+// standing is access with the account's suspension (internal/core/suspension.go).
+func (r *userRecord) standing(g getter, id engine.ID) (role string, st engine.Standing, err error) {
+	role, st.Disabled, err = r.access(g, id)
+	if st.Deleted = r.deleted(); err != nil || st.Disabled || st.Deleted {
+		return role, st, err
+	}
+	if _, err := readRecord(g, id, engine.RecordSet{Type: core.Suspensions.Name}); err != nil {
+		return role, st, ignoreNotFound(err)
+	}
+	stored, err := readRecord(g, id, engine.RecordSet{Type: core.IdentityLinks.Name})
+	if err != nil {
+		return role, st, ignoreNotFound(err)
+	}
+	link, _, err := core.IdentityLinks.Decode(nil, &stored)
+	st.Suspended = link.Issuer != ""
+	st.Disabled = st.Suspended
+	return role, st, err
+}
+
+// standingChanged invalidates the account whose role or standing depends on a record.
+func (t *Tx) standingChanged(e *engine.Event, p *engine.RecordSet) {
+	if p.Type == core.RecordGuest || p.Type == core.Suspensions.Name || p.Type == core.IdentityLinks.Name {
+		t.invalidate(engine.About(engine.AboutUser, e.User, engine.ID{}))
+	}
+}
