@@ -1,7 +1,7 @@
 # The checks of correctness that do not fit into .ci/run. They run every night, and before a release.
 LONG_CHECKS := test-long test-compare check-race test-sample check-starved check-upgrade check-packages \
 	check-model check-observer check-stale check-crash check-flips check-backup check-bucket \
-	check-nemesis check-nemesis-nats check-nemesis-race check-soak check-recovery check-ends check-calls fuzz
+	check-nemesis check-nemesis-nats check-nemesis-race check-soak check-recovery check-ends check-calls check-ldap fuzz
 
 .PHONY: check-long check-release vuln $(LONG_CHECKS)
 
@@ -152,6 +152,21 @@ check-calls: build web/node_modules
 		GOBIN="$(LIVEKIT)" $(GO) install github.com/livekit/livekit-server/cmd/server@$(LIVEKIT_VERSION)
 	fi
 	$(call limited,200) ./web -run '^Test($(CALL_TESTS))' -shuffle $(SEED) -calls.livekit "$(LIVEKIT)/server" -v
+
+# The recipe of docs/ldap.md. This commit is dex v2.45.1, whose tags are no versions of its module.
+DEX_VERSION := v0.0.0-20260303133905-11d2eeb52b42
+DEX := $(or $(XDG_CACHE_HOME),$(HOME)/.cache)/klatch/dex-$(DEX_VERSION)
+
+check-ldap: setup build
+	@.ci/setup check-ldap
+	if [ ! -x "$(DEX)/dex" ]; then
+		echo 'compiling dex into $(DEX): about five minutes, once' >&2
+		mkdir -p "$(DEX)"
+		echo 'module dex' >"$(DEX)/go.mod"
+		go -C "$(DEX)" get github.com/dexidp/dex/cmd/dex@$(DEX_VERSION)
+		$(SETTINGS) CGO_ENABLED=1 CGO_CFLAGS=-O0 go -C "$(DEX)" build github.com/dexidp/dex/cmd/dex
+	fi
+	$(TEST) ./cli/e2e -run TestLDAPThroughDex -ldap.dex "$(DEX)/dex" -v $(TESTFLAGS)
 
 # Every fuzz target of both modules, each for FUZZTIME.
 FUZZTIME ?= $(call seconds,3,5m)
